@@ -123,7 +123,7 @@ proto:
 proto-check:
 	@tmp=$$(mktemp -d) && trap 'rm -rf "$$tmp"' EXIT && $(TOOL) buf generate -o "$$tmp" && \
 		$(TOOL) buf generate $(STARTER)/proto --template buf.gen.yaml -o "$$tmp/$(STARTER)" && \
-		for dir in proto/paxbank/v1 $(STARTER)/proto/peer; do for f in $$dir/*.pb.go "$$tmp"/$$dir/*.pb.go; do \
+		for dir in proto/paxbank/v1 proto/peerpb $(STARTER)/proto/peer; do for f in $$dir/*.pb.go "$$tmp"/$$dir/*.pb.go; do \
 			name=$$dir/$$(basename "$$f"); \
 			cmp -s "$$name" "$$tmp/$$name" || { echo "$$name is not what make proto generates (run: make proto)"; exit 1; }; \
 		done; done

@@ -23,6 +23,7 @@ import (
 	"paxbank/internal/topology"
 	"paxbank/internal/topologypb"
 	pb "paxbank/proto/paxbank/v1"
+	"paxbank/proto/peerpb"
 )
 
 // garbageTimeout ends one attempt: a node need not answer invalid input.
@@ -32,7 +33,7 @@ const garbageTimeout = 2 * time.Second
 func methods() []protoreflect.MethodDescriptor {
 	var all []protoreflect.MethodDescriptor
 	for _, file := range []protoreflect.FileDescriptor{
-		pb.File_paxbank_v1_bank_proto, pb.File_paxbank_v1_control_proto, pb.File_paxbank_v1_inspect_proto, pb.File_paxbank_v1_replica_proto,
+		pb.File_paxbank_v1_bank_proto, pb.File_paxbank_v1_control_proto, pb.File_paxbank_v1_inspect_proto, peerpb.File_peerpb_replica_proto,
 	} {
 		for i := range file.Services().Len() {
 			for j := range file.Services().Get(i).Methods().Len() {
@@ -346,26 +347,26 @@ func invalidPeers(b *bank, r *rand.Rand, conn *grpc.ClientConn, id string) {
 	b.t.Helper()
 	number, cluster, _ := b.topo.Lookup(id)
 	hash := b.topo.Hash()
-	depose := &pb.Ballot{Counter: math.MaxUint64, Node: uint32(number)}
-	harm := []*pb.PeerMessage{
-		{Message: &pb.PeerMessage_Prepare{Prepare: &pb.Prepare{Ballot: depose, FirstIndex: 1}}},
-		{Message: &pb.PeerMessage_PreVote{PreVote: &pb.PreVote{Ballot: depose}}},
-		{Message: &pb.PeerMessage_Commit{Commit: &pb.Commit{Ballot: depose, CommitIndex: math.MaxUint64}}},
-		{Message: &pb.PeerMessage_Heartbeat{Heartbeat: &pb.Heartbeat{Ballot: depose, CommitIndex: math.MaxUint64, SentIndex: math.MaxUint64}}},
-		{Message: &pb.PeerMessage_Accept{Accept: &pb.Accept{Ballot: depose, NewView: true, FirstIndex: math.MaxUint64, Entries: []byte(noise(r, 50))}}},
-		{Message: &pb.PeerMessage_CheckpointChunk{CheckpointChunk: &pb.CheckpointChunk{Ballot: depose, Index: math.MaxUint64, Total: math.MaxUint64, Data: []byte("x")}}},
+	depose := &peerpb.Ballot{Counter: math.MaxUint64, Node: uint32(number)}
+	harm := []*peerpb.PeerMessage{
+		{Message: &peerpb.PeerMessage_Prepare{Prepare: &peerpb.Prepare{Ballot: depose, FirstIndex: 1}}},
+		{Message: &peerpb.PeerMessage_PreVote{PreVote: &peerpb.PreVote{Ballot: depose}}},
+		{Message: &peerpb.PeerMessage_Commit{Commit: &peerpb.Commit{Ballot: depose, CommitIndex: math.MaxUint64}}},
+		{Message: &peerpb.PeerMessage_Heartbeat{Heartbeat: &peerpb.Heartbeat{Ballot: depose, CommitIndex: math.MaxUint64, SentIndex: math.MaxUint64}}},
+		{Message: &peerpb.PeerMessage_Accept{Accept: &peerpb.Accept{Ballot: depose, NewView: true, FirstIndex: math.MaxUint64, Entries: []byte(noise(r, 50))}}},
+		{Message: &peerpb.PeerMessage_CheckpointChunk{CheckpointChunk: &peerpb.CheckpointChunk{Ballot: depose, Index: math.MaxUint64, Total: math.MaxUint64, Data: []byte("x")}}},
 	}
-	malformed := []*pb.PeerMessage{
+	malformed := []*peerpb.PeerMessage{
 		{},
-		{Message: &pb.PeerMessage_Prepare{}},
-		{Message: &pb.PeerMessage_Prepare{Prepare: &pb.Prepare{Ballot: &pb.Ballot{Counter: 1}}}},
-		{Message: &pb.PeerMessage_Prepare{Prepare: &pb.Prepare{Ballot: &pb.Ballot{Node: 1}}}},
-		{Message: &pb.PeerMessage_Prepare{Prepare: &pb.Prepare{Ballot: &pb.Ballot{Counter: 9, Node: math.MaxUint32}}}},
-		{Message: &pb.PeerMessage_Accept{Accept: &pb.Accept{Ballot: &pb.Ballot{Counter: 9, Node: 1 << 16}}}},
-		{Message: &pb.PeerMessage_TwoPcCommitRequest{TwoPcCommitRequest: &pb.TwoPCCommitRequest{Seq: math.MaxUint64}}},
-		{Message: &pb.PeerMessage_TwoPcInquiryReply{TwoPcInquiryReply: &pb.TwoPCInquiryReply{Answer: math.MaxInt32}}},
-		{Message: &pb.PeerMessage_TwoPcAbortRequest{TwoPcAbortRequest: &pb.TwoPCAbortRequest{Reason: math.MinInt32}}},
-		{Message: &pb.PeerMessage_TwoPcPrepareRequest{TwoPcPrepareRequest: &pb.TwoPCPrepareRequest{Cluster: math.MaxUint32, Amount: math.MinInt64, RemainingNs: math.MinInt64}}},
+		{Message: &peerpb.PeerMessage_Prepare{}},
+		{Message: &peerpb.PeerMessage_Prepare{Prepare: &peerpb.Prepare{Ballot: &peerpb.Ballot{Counter: 1}}}},
+		{Message: &peerpb.PeerMessage_Prepare{Prepare: &peerpb.Prepare{Ballot: &peerpb.Ballot{Node: 1}}}},
+		{Message: &peerpb.PeerMessage_Prepare{Prepare: &peerpb.Prepare{Ballot: &peerpb.Ballot{Counter: 9, Node: math.MaxUint32}}}},
+		{Message: &peerpb.PeerMessage_Accept{Accept: &peerpb.Accept{Ballot: &peerpb.Ballot{Counter: 9, Node: 1 << 16}}}},
+		{Message: &peerpb.PeerMessage_TwoPcCommitRequest{TwoPcCommitRequest: &peerpb.TwoPCCommitRequest{Seq: math.MaxUint64}}},
+		{Message: &peerpb.PeerMessage_TwoPcInquiryReply{TwoPcInquiryReply: &peerpb.TwoPCInquiryReply{Answer: math.MaxInt32}}},
+		{Message: &peerpb.PeerMessage_TwoPcAbortRequest{TwoPcAbortRequest: &peerpb.TwoPCAbortRequest{Reason: math.MinInt32}}},
+		{Message: &peerpb.PeerMessage_TwoPcPrepareRequest{TwoPcPrepareRequest: &peerpb.TwoPCPrepareRequest{Cluster: math.MaxUint32, Amount: math.MinInt64, RemainingNs: math.MinInt64}}},
 	}
 	// Only a node with a lower number may open a stream, and a node of another cluster
 	// must not affect the log.
@@ -373,20 +374,20 @@ func invalidPeers(b *bank, r *rand.Rand, conn *grpc.ClientConn, id string) {
 	if cluster > 0 {
 		other = 2
 	}
-	send := func(from uint32, hello, then uint64, epoch uint64, messages []*pb.PeerMessage, welcome bool) {
+	send := func(from uint32, hello, then uint64, epoch uint64, messages []*peerpb.PeerMessage, welcome bool) {
 		b.t.Helper()
 		ctx, cancel := context.WithTimeout(b.ctx, garbageTimeout)
 		defer cancel()
-		s, err := pb.NewPeerClient(conn).Exchange(ctx, waitForReady)
+		s, err := peerpb.NewPeerClient(conn).Exchange(ctx, waitForReady)
 		if err != nil {
 			b.t.Errorf("%s: %v", id, err)
 			return
 		}
-		_ = s.Send(&pb.Envelope{Topology: hello, Epoch: epoch, From: from})
+		_ = s.Send(&peerpb.Envelope{Topology: hello, Epoch: epoch, From: from})
 		if _, err := s.Recv(); (err == nil) != welcome {
 			b.t.Errorf("%s answers the hello of number %d of topology %x: %v", id, from, hello, err)
 		}
-		_ = s.Send(&pb.Envelope{Topology: then, Epoch: epoch, From: from, Messages: messages})
+		_ = s.Send(&peerpb.Envelope{Topology: then, Epoch: epoch, From: from, Messages: messages})
 		_ = s.CloseSend()
 		for err == nil {
 			_, err = s.Recv()

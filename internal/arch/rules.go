@@ -86,6 +86,8 @@ var arrows = []arrow{
 		why: "fakes and tools are for tests and developers"},
 	{from: "server/...", never: []string{"internal/fakebank", "internal/arch", "internal/gen/..."},
 		why: "fakes and tools are for tests and developers"},
+	{from: "client/...", never: []string{"proto/peerpb"},
+		why: "students get the client, and the messages of the reference server are part of the solution"},
 	{from: "server", never: []string{"internal/history"},
 		why: "only the simulator checks histories, not a node"},
 	{from: "client/...", never: []string{"site/..."}, tests: true, why: "the page depends on the programs, and not they on it"},

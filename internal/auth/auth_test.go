@@ -16,6 +16,7 @@ import (
 
 	"paxbank/internal/topology"
 	pb "paxbank/proto/paxbank/v1"
+	"paxbank/proto/peerpb"
 )
 
 const testTimeout = 10 * time.Second
@@ -50,7 +51,7 @@ func serve(t *testing.T, identity *Identity, token string) topology.Node {
 	pb.RegisterBankServer(s, pb.UnimplementedBankServer{})
 	pb.RegisterControlServer(s, pb.UnimplementedControlServer{})
 	pb.RegisterInspectServer(s, pb.UnimplementedInspectServer{})
-	pb.RegisterPeerServer(s, pb.UnimplementedPeerServer{})
+	peerpb.RegisterPeerServer(s, peerpb.UnimplementedPeerServer{})
 	done := make(chan struct{})
 	go func() { defer close(done); _ = s.Serve(l) }()
 	t.Cleanup(func() { s.Stop(); <-done })
@@ -82,7 +83,7 @@ func TestRoles(t *testing.T) {
 			}
 			return s.RecvMsg(&pb.StatusReply{})
 		}
-		bank, control, inspect, peer := pb.NewBankClient(conn), pb.NewControlClient(conn), pb.NewInspectClient(conn), pb.NewPeerClient(conn)
+		bank, control, inspect, peer := pb.NewBankClient(conn), pb.NewControlClient(conn), pb.NewInspectClient(conn), peerpb.NewPeerClient(conn)
 		for method, call := range map[string]func() error{
 			"Submit":       func() error { _, err := bank.Submit(ctx, &pb.TransactionRequest{}); return err },
 			"SubmitStream": func() error { return received(bank.SubmitStream(ctx)) },

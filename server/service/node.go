@@ -19,6 +19,7 @@ import (
 	"paxbank/internal/topology"
 	"paxbank/internal/topologypb"
 	pb "paxbank/proto/paxbank/v1"
+	"paxbank/proto/peerpb"
 	"paxbank/server/ids"
 	"paxbank/server/paxos"
 	"paxbank/server/replica"
@@ -130,7 +131,7 @@ func (n *Node) Register(s *grpc.Server) {
 	pb.RegisterShardsServer(s, n)
 	s.RegisterService(n.limitLarge(&pb.Control_ServiceDesc, make(semaphore, 1), "Configure"), n)
 	s.RegisterService(n.limitLarge(&pb.Inspect_ServiceDesc, n.inspections, "Balance", "TransactionStatus", "Views", "Locks", "Timeline"), n)
-	pb.RegisterPeerServer(s, n.opts.Transport)
+	peerpb.RegisterPeerServer(s, n.opts.Transport)
 }
 
 // Close stops the replica and the transport and fails the pending calls. The store

@@ -19,7 +19,7 @@ import (
 
 	"paxbank/internal/auth"
 	"paxbank/internal/grpcopts"
-	pb "paxbank/proto/paxbank/v1"
+	"paxbank/proto/peerpb"
 )
 
 // The limits of a link.
@@ -300,7 +300,7 @@ func (l *link) dial() {
 		return
 	}
 	defer conn.Close()
-	client := pb.NewPeerClient(conn)
+	client := peerpb.NewPeerClient(conn)
 	pause := retryMin
 	for l.ctx.Err() == nil {
 		start := time.Now()
@@ -324,7 +324,7 @@ func (l *link) dial() {
 }
 
 // connect opens one stream, exchanges hellos and serves the stream until it breaks.
-func (l *link) connect(client pb.PeerClient) error {
+func (l *link) connect(client peerpb.PeerClient) error {
 	ctx, cancel := context.WithCancel(l.ctx)
 	defer cancel()
 	s, err := client.Exchange(ctx, grpc.WaitForReady(true))
@@ -356,7 +356,7 @@ func (l *link) connect(client pb.PeerClient) error {
 }
 
 // Exchange serves a stream that a node with a lower number opened.
-func (t *Transport) Exchange(s pb.Peer_ExchangeServer) error {
+func (t *Transport) Exchange(s peerpb.Peer_ExchangeServer) error {
 	t.mu.Lock()
 	if t.closed {
 		t.mu.Unlock()

@@ -13,7 +13,7 @@ import (
 
 	"paxbank/internal/auth"
 	"paxbank/internal/topology"
-	pb "paxbank/proto/paxbank/v1"
+	"paxbank/proto/peerpb"
 )
 
 // identities of the default bank's nodes, by name.
@@ -54,9 +54,9 @@ func TestMutualTLS(t *testing.T) {
 			t.Fatal(err)
 		}
 		ctx, cancel := context.WithTimeout(t.Context(), testTimeout)
-		s, err := pb.NewPeerClient(conn).Exchange(ctx)
+		s, err := peerpb.NewPeerClient(conn).Exchange(ctx)
 		if err == nil {
-			_ = s.Send(&pb.Envelope{Topology: 7, From: 1}) // Recv returns the reason
+			_ = s.Send(&peerpb.Envelope{Topology: 7, From: 1}) // Recv returns the reason
 			_, err = s.Recv()
 		}
 		if err == nil || !strings.Contains(err.Error(), want) {

@@ -30,7 +30,7 @@ import (
 	"google.golang.org/grpc/status"
 
 	"paxbank/internal/auth"
-	pb "paxbank/proto/paxbank/v1"
+	"paxbank/proto/peerpb"
 	"paxbank/server/ids"
 	"paxbank/server/paxos"
 	"paxbank/server/replica"
@@ -75,7 +75,7 @@ type session struct{ Config }
 // Transport connects one node with all others. Its methods may be called at any time
 // from any goroutine.
 type Transport struct {
-	pb.UnimplementedPeerServer
+	peerpb.UnimplementedPeerServer
 	log      *slog.Logger
 	identity *auth.Identity // nil: no TLS
 	ctx      context.Context

@@ -15,7 +15,7 @@ import (
 
 	"paxbank/internal/auth"
 	"paxbank/internal/grpcopts"
-	pb "paxbank/proto/paxbank/v1"
+	"paxbank/proto/peerpb"
 	"paxbank/server/ids"
 	"paxbank/server/paxos"
 	"paxbank/server/replica"
@@ -49,7 +49,7 @@ func listenAs(t *testing.T, number ids.Node, address string, identity *auth.Iden
 	}
 	n := &node{Transport: New(log, identity), number: number, address: l.Addr().String(), done: make(chan struct{}),
 		server: grpc.NewServer(append(ServerOptions(), auth.ServerOptions(fmt.Sprint("n", number), identity, "", nil)...)...), events: make(chan replica.Event, 10_000)}
-	pb.RegisterPeerServer(n.server, n)
+	peerpb.RegisterPeerServer(n.server, n)
 	go func() { defer close(n.done); _ = n.server.Serve(l) }()
 	return n
 }
@@ -323,17 +323,17 @@ func TestWrongHello(t *testing.T) {
 		t.Fatal(err)
 	}
 	for _, c := range []struct {
-		hello *pb.Envelope
+		hello *peerpb.Envelope
 		want  string
 	}{
-		{&pb.Envelope{Topology: 8, From: 1}, "belongs to topology 0000000000000008"},
-		{&pb.Envelope{Topology: 7, From: 2}, "may not open a stream"},
-		{&pb.Envelope{Topology: 7, From: 3}, "may not open a stream"}, // the lower number dials
-		{&pb.Envelope{Topology: 7, From: 0}, "may not open a stream"},
-		{&pb.Envelope{Topology: 7, From: 4_000_000_000}, "may not open a stream"},
+		{&peerpb.Envelope{Topology: 8, From: 1}, "belongs to topology 0000000000000008"},
+		{&peerpb.Envelope{Topology: 7, From: 2}, "may not open a stream"},
+		{&peerpb.Envelope{Topology: 7, From: 3}, "may not open a stream"}, // the lower number dials
+		{&peerpb.Envelope{Topology: 7, From: 0}, "may not open a stream"},
+		{&peerpb.Envelope{Topology: 7, From: 4_000_000_000}, "may not open a stream"},
 	} {
 		ctx, cancel := context.WithTimeout(context.Background(), testTimeout)
-		s, err := pb.NewPeerClient(conn).Exchange(ctx)
+		s, err := peerpb.NewPeerClient(conn).Exchange(ctx)
 		if err != nil {
 			t.Fatal(err)
 		}

@@ -11,7 +11,7 @@ import (
 	"google.golang.org/protobuf/encoding/protojson"
 	"google.golang.org/protobuf/proto"
 
-	pb "paxbank/proto/paxbank/v1"
+	"paxbank/proto/peerpb"
 	"paxbank/server/ids"
 	"paxbank/server/paxos"
 	"paxbank/server/twopc"
@@ -116,12 +116,12 @@ func TestWireIsProtobuf(t *testing.T) {
 		t.Fatal(err)
 	}
 	lines := strings.Split(strings.TrimSpace(string(golden)), "\n")
-	kinds := (&pb.PeerMessage{}).ProtoReflect().Descriptor().Oneofs().Get(0).Fields().Len()
+	kinds := (&peerpb.PeerMessage{}).ProtoReflect().Descriptor().Oneofs().Get(0).Fields().Len()
 	if len(messages) != kinds || len(lines) != kinds {
 		t.Fatalf("the table has %d kinds of message, the golden file %d, the wire %d", len(messages), len(lines), kinds)
 	}
 	for i, m := range messages {
-		var e pb.Envelope
+		var e peerpb.Envelope
 		if err := proto.Unmarshal(envelope(t, m), &e); err != nil {
 			t.Fatalf("%T: %v", m, err)
 		}
@@ -131,11 +131,11 @@ func TestWireIsProtobuf(t *testing.T) {
 		if got := strings.Join(strings.Fields(protojson.Format(e.Messages[0])), " "); got != lines[i] {
 			t.Errorf("%T is read as\n%s\nwant\n%s", m, got, lines[i])
 		}
-		var p pb.PeerMessage
+		var p peerpb.PeerMessage
 		if err := protojson.Unmarshal([]byte(lines[i]), &p); err != nil {
 			t.Fatal(err)
 		}
-		data, err := proto.Marshal(&pb.Envelope{Topology: 7, Epoch: 8, From: 9, Messages: []*pb.PeerMessage{&p}})
+		data, err := proto.Marshal(&peerpb.Envelope{Topology: 7, Epoch: 8, From: 9, Messages: []*peerpb.PeerMessage{&p}})
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -146,19 +146,19 @@ func TestWireIsProtobuf(t *testing.T) {
 }
 
 func TestMalformed(t *testing.T) {
-	good := &pb.Ballot{Counter: 1, Node: 1}
-	goodTxn := &pb.TxnID{ClientId: 1, Timestamp: 1, Ballot: good}
-	for name, p := range map[string]*pb.PeerMessage{
+	good := &peerpb.Ballot{Counter: 1, Node: 1}
+	goodTxn := &peerpb.TxnID{ClientId: 1, Timestamp: 1, Ballot: good}
+	for name, p := range map[string]*peerpb.PeerMessage{
 		"nothing":         {},
-		"no ballot":       {Message: &pb.PeerMessage_PreVote{PreVote: &pb.PreVote{}}},
-		"empty message":   {Message: &pb.PeerMessage_Accept{Accept: &pb.Accept{}}},
-		"no node":         {Message: &pb.PeerMessage_Commit{Commit: &pb.Commit{Ballot: &pb.Ballot{Counter: 1}}}},
-		"large node":      {Message: &pb.PeerMessage_Fetch{Fetch: &pb.Fetch{Ballot: &pb.Ballot{Counter: 1, Node: 65536}}}},
-		"no transaction":  {Message: &pb.PeerMessage_TwoPcCommitRequest{TwoPcCommitRequest: &pb.TwoPCCommitRequest{Seq: 1}}},
-		"unknown reason":  {Message: &pb.PeerMessage_TwoPcAbortRequest{TwoPcAbortRequest: &pb.TwoPCAbortRequest{TxnId: goodTxn, Reason: 99}}},
-		"negative reason": {Message: &pb.PeerMessage_TwoPcAbortRequest{TwoPcAbortRequest: &pb.TwoPCAbortRequest{TxnId: goodTxn, Reason: -1}}},
-		"unknown answer":  {Message: &pb.PeerMessage_TwoPcInquiryReply{TwoPcInquiryReply: &pb.TwoPCInquiryReply{TxnId: goodTxn, Answer: 5}}},
-		"large cluster":   {Message: &pb.PeerMessage_LeaderAnnouncement{LeaderAnnouncement: &pb.LeaderAnnouncement{Ballot: good, Cluster: 1 << 16}}},
+		"no ballot":       {Message: &peerpb.PeerMessage_PreVote{PreVote: &peerpb.PreVote{}}},
+		"empty message":   {Message: &peerpb.PeerMessage_Accept{Accept: &peerpb.Accept{}}},
+		"no node":         {Message: &peerpb.PeerMessage_Commit{Commit: &peerpb.Commit{Ballot: &peerpb.Ballot{Counter: 1}}}},
+		"large node":      {Message: &peerpb.PeerMessage_Fetch{Fetch: &peerpb.Fetch{Ballot: &peerpb.Ballot{Counter: 1, Node: 65536}}}},
+		"no transaction":  {Message: &peerpb.PeerMessage_TwoPcCommitRequest{TwoPcCommitRequest: &peerpb.TwoPCCommitRequest{Seq: 1}}},
+		"unknown reason":  {Message: &peerpb.PeerMessage_TwoPcAbortRequest{TwoPcAbortRequest: &peerpb.TwoPCAbortRequest{TxnId: goodTxn, Reason: 99}}},
+		"negative reason": {Message: &peerpb.PeerMessage_TwoPcAbortRequest{TwoPcAbortRequest: &peerpb.TwoPCAbortRequest{TxnId: goodTxn, Reason: -1}}},
+		"unknown answer":  {Message: &peerpb.PeerMessage_TwoPcInquiryReply{TwoPcInquiryReply: &peerpb.TwoPCInquiryReply{TxnId: goodTxn, Answer: 5}}},
+		"large cluster":   {Message: &peerpb.PeerMessage_LeaderAnnouncement{LeaderAnnouncement: &peerpb.LeaderAnnouncement{Ballot: good, Cluster: 1 << 16}}},
 	} {
 		data, err := proto.Marshal(p)
 		if err != nil {

@@ -5,9 +5,12 @@
 // versions:
 // - protoc-gen-go-grpc v1.6.2
 // - protoc             (unknown)
-// source: paxbank/v1/replica.proto
+// source: peerpb/replica.proto
 
-package paxbankv1
+// The package is part of the names of calls. It stays, so that nodes of different
+// versions understand each other.
+
+package peerpb
 
 import (
 	context "context"
@@ -120,5 +123,5 @@ var Peer_ServiceDesc = grpc.ServiceDesc{
 			ClientStreams: true,
 		},
 	},
-	Metadata: "paxbank/v1/replica.proto",
+	Metadata: "peerpb/replica.proto",
 }

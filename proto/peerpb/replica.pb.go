@@ -5,9 +5,12 @@
 // versions:
 // 	protoc-gen-go v1.36.12-devel
 // 	protoc        (unknown)
-// source: paxbank/v1/replica.proto
+// source: peerpb/replica.proto
 
-package paxbankv1
+// The package is part of the names of calls. It stays, so that nodes of different
+// versions understand each other.
+
+package peerpb
 
 import (
 	protoreflect "google.golang.org/protobuf/reflect/protoreflect"
@@ -86,11 +89,11 @@ func (x TwoPCReason) String() string {
 }
 
 func (TwoPCReason) Descriptor() protoreflect.EnumDescriptor {
-	return file_paxbank_v1_replica_proto_enumTypes[0].Descriptor()
+	return file_peerpb_replica_proto_enumTypes[0].Descriptor()
 }
 
 func (TwoPCReason) Type() protoreflect.EnumType {
-	return &file_paxbank_v1_replica_proto_enumTypes[0]
+	return &file_peerpb_replica_proto_enumTypes[0]
 }
 
 func (x TwoPCReason) Number() protoreflect.EnumNumber {
@@ -99,7 +102,7 @@ func (x TwoPCReason) Number() protoreflect.EnumNumber {
 
 // Deprecated: Use TwoPCReason.Descriptor instead.
 func (TwoPCReason) EnumDescriptor() ([]byte, []int) {
-	return file_paxbank_v1_replica_proto_rawDescGZIP(), []int{0}
+	return file_peerpb_replica_proto_rawDescGZIP(), []int{0}
 }
 
 type TwoPCAnswer int32
@@ -141,11 +144,11 @@ func (x TwoPCAnswer) String() string {
 }
 
 func (TwoPCAnswer) Descriptor() protoreflect.EnumDescriptor {
-	return file_paxbank_v1_replica_proto_enumTypes[1].Descriptor()
+	return file_peerpb_replica_proto_enumTypes[1].Descriptor()
 }
 
 func (TwoPCAnswer) Type() protoreflect.EnumType {
-	return &file_paxbank_v1_replica_proto_enumTypes[1]
+	return &file_peerpb_replica_proto_enumTypes[1]
 }
 
 func (x TwoPCAnswer) Number() protoreflect.EnumNumber {
@@ -154,7 +157,7 @@ func (x TwoPCAnswer) Number() protoreflect.EnumNumber {
 
 // Deprecated: Use TwoPCAnswer.Descriptor instead.
 func (TwoPCAnswer) EnumDescriptor() ([]byte, []int) {
-	return file_paxbank_v1_replica_proto_rawDescGZIP(), []int{1}
+	return file_peerpb_replica_proto_rawDescGZIP(), []int{1}
 }
 
 // Envelope carries many messages. One of another topology or epoch is dropped.
@@ -175,7 +178,7 @@ type Envelope struct {
 
 func (x *Envelope) Reset() {
 	*x = Envelope{}
-	mi := &file_paxbank_v1_replica_proto_msgTypes[0]
+	mi := &file_peerpb_replica_proto_msgTypes[0]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -187,7 +190,7 @@ func (x *Envelope) String() string {
 func (*Envelope) ProtoMessage() {}
 
 func (x *Envelope) ProtoReflect() protoreflect.Message {
-	mi := &file_paxbank_v1_replica_proto_msgTypes[0]
+	mi := &file_peerpb_replica_proto_msgTypes[0]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -200,7 +203,7 @@ func (x *Envelope) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Envelope.ProtoReflect.Descriptor instead.
 func (*Envelope) Descriptor() ([]byte, []int) {
-	return file_paxbank_v1_replica_proto_rawDescGZIP(), []int{0}
+	return file_peerpb_replica_proto_rawDescGZIP(), []int{0}
 }
 
 func (x *Envelope) GetTopology() uint64 {
@@ -281,7 +284,7 @@ type PeerMessage struct {
 
 func (x *PeerMessage) Reset() {
 	*x = PeerMessage{}
-	mi := &file_paxbank_v1_replica_proto_msgTypes[1]
+	mi := &file_peerpb_replica_proto_msgTypes[1]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -293,7 +296,7 @@ func (x *PeerMessage) String() string {
 func (*PeerMessage) ProtoMessage() {}
 
 func (x *PeerMessage) ProtoReflect() protoreflect.Message {
-	mi := &file_paxbank_v1_replica_proto_msgTypes[1]
+	mi := &file_peerpb_replica_proto_msgTypes[1]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -306,7 +309,7 @@ func (x *PeerMessage) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PeerMessage.ProtoReflect.Descriptor instead.
 func (*PeerMessage) Descriptor() ([]byte, []int) {
-	return file_paxbank_v1_replica_proto_rawDescGZIP(), []int{1}
+	return file_peerpb_replica_proto_rawDescGZIP(), []int{1}
 }
 
 func (x *PeerMessage) GetMessage() isPeerMessage_Message {
@@ -706,7 +709,7 @@ type Ballot struct {
 
 func (x *Ballot) Reset() {
 	*x = Ballot{}
-	mi := &file_paxbank_v1_replica_proto_msgTypes[2]
+	mi := &file_peerpb_replica_proto_msgTypes[2]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -718,7 +721,7 @@ func (x *Ballot) String() string {
 func (*Ballot) ProtoMessage() {}
 
 func (x *Ballot) ProtoReflect() protoreflect.Message {
-	mi := &file_paxbank_v1_replica_proto_msgTypes[2]
+	mi := &file_peerpb_replica_proto_msgTypes[2]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -731,7 +734,7 @@ func (x *Ballot) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Ballot.ProtoReflect.Descriptor instead.
 func (*Ballot) Descriptor() ([]byte, []int) {
-	return file_paxbank_v1_replica_proto_rawDescGZIP(), []int{2}
+	return file_peerpb_replica_proto_rawDescGZIP(), []int{2}
 }
 
 func (x *Ballot) GetCounter() uint64 {
@@ -758,7 +761,7 @@ type PreVote struct {
 
 func (x *PreVote) Reset() {
 	*x = PreVote{}
-	mi := &file_paxbank_v1_replica_proto_msgTypes[3]
+	mi := &file_peerpb_replica_proto_msgTypes[3]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -770,7 +773,7 @@ func (x *PreVote) String() string {
 func (*PreVote) ProtoMessage() {}
 
 func (x *PreVote) ProtoReflect() protoreflect.Message {
-	mi := &file_paxbank_v1_replica_proto_msgTypes[3]
+	mi := &file_peerpb_replica_proto_msgTypes[3]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -783,7 +786,7 @@ func (x *PreVote) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PreVote.ProtoReflect.Descriptor instead.
 func (*PreVote) Descriptor() ([]byte, []int) {
-	return file_paxbank_v1_replica_proto_rawDescGZIP(), []int{3}
+	return file_peerpb_replica_proto_rawDescGZIP(), []int{3}
 }
 
 func (x *PreVote) GetBallot() *Ballot {
@@ -808,7 +811,7 @@ type PreVoteReply struct {
 
 func (x *PreVoteReply) Reset() {
 	*x = PreVoteReply{}
-	mi := &file_paxbank_v1_replica_proto_msgTypes[4]
+	mi := &file_peerpb_replica_proto_msgTypes[4]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -820,7 +823,7 @@ func (x *PreVoteReply) String() string {
 func (*PreVoteReply) ProtoMessage() {}
 
 func (x *PreVoteReply) ProtoReflect() protoreflect.Message {
-	mi := &file_paxbank_v1_replica_proto_msgTypes[4]
+	mi := &file_peerpb_replica_proto_msgTypes[4]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -833,7 +836,7 @@ func (x *PreVoteReply) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PreVoteReply.ProtoReflect.Descriptor instead.
 func (*PreVoteReply) Descriptor() ([]byte, []int) {
-	return file_paxbank_v1_replica_proto_rawDescGZIP(), []int{4}
+	return file_peerpb_replica_proto_rawDescGZIP(), []int{4}
 }
 
 func (x *PreVoteReply) GetBallot() *Ballot {
@@ -875,7 +878,7 @@ type Prepare struct {
 
 func (x *Prepare) Reset() {
 	*x = Prepare{}
-	mi := &file_paxbank_v1_replica_proto_msgTypes[5]
+	mi := &file_peerpb_replica_proto_msgTypes[5]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -887,7 +890,7 @@ func (x *Prepare) String() string {
 func (*Prepare) ProtoMessage() {}
 
 func (x *Prepare) ProtoReflect() protoreflect.Message {
-	mi := &file_paxbank_v1_replica_proto_msgTypes[5]
+	mi := &file_peerpb_replica_proto_msgTypes[5]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -900,7 +903,7 @@ func (x *Prepare) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Prepare.ProtoReflect.Descriptor instead.
 func (*Prepare) Descriptor() ([]byte, []int) {
-	return file_paxbank_v1_replica_proto_rawDescGZIP(), []int{5}
+	return file_peerpb_replica_proto_rawDescGZIP(), []int{5}
 }
 
 func (x *Prepare) GetBallot() *Ballot {
@@ -932,7 +935,7 @@ type Promise struct {
 
 func (x *Promise) Reset() {
 	*x = Promise{}
-	mi := &file_paxbank_v1_replica_proto_msgTypes[6]
+	mi := &file_peerpb_replica_proto_msgTypes[6]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -944,7 +947,7 @@ func (x *Promise) String() string {
 func (*Promise) ProtoMessage() {}
 
 func (x *Promise) ProtoReflect() protoreflect.Message {
-	mi := &file_paxbank_v1_replica_proto_msgTypes[6]
+	mi := &file_peerpb_replica_proto_msgTypes[6]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -957,7 +960,7 @@ func (x *Promise) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Promise.ProtoReflect.Descriptor instead.
 func (*Promise) Descriptor() ([]byte, []int) {
-	return file_paxbank_v1_replica_proto_rawDescGZIP(), []int{6}
+	return file_peerpb_replica_proto_rawDescGZIP(), []int{6}
 }
 
 func (x *Promise) GetBallot() *Ballot {
@@ -1000,7 +1003,7 @@ type Reject struct {
 
 func (x *Reject) Reset() {
 	*x = Reject{}
-	mi := &file_paxbank_v1_replica_proto_msgTypes[7]
+	mi := &file_peerpb_replica_proto_msgTypes[7]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1012,7 +1015,7 @@ func (x *Reject) String() string {
 func (*Reject) ProtoMessage() {}
 
 func (x *Reject) ProtoReflect() protoreflect.Message {
-	mi := &file_paxbank_v1_replica_proto_msgTypes[7]
+	mi := &file_peerpb_replica_proto_msgTypes[7]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1025,7 +1028,7 @@ func (x *Reject) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Reject.ProtoReflect.Descriptor instead.
 func (*Reject) Descriptor() ([]byte, []int) {
-	return file_paxbank_v1_replica_proto_rawDescGZIP(), []int{7}
+	return file_peerpb_replica_proto_rawDescGZIP(), []int{7}
 }
 
 func (x *Reject) GetBallot() *Ballot {
@@ -1061,7 +1064,7 @@ type Accept struct {
 
 func (x *Accept) Reset() {
 	*x = Accept{}
-	mi := &file_paxbank_v1_replica_proto_msgTypes[8]
+	mi := &file_peerpb_replica_proto_msgTypes[8]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1073,7 +1076,7 @@ func (x *Accept) String() string {
 func (*Accept) ProtoMessage() {}
 
 func (x *Accept) ProtoReflect() protoreflect.Message {
-	mi := &file_paxbank_v1_replica_proto_msgTypes[8]
+	mi := &file_peerpb_replica_proto_msgTypes[8]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1086,7 +1089,7 @@ func (x *Accept) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Accept.ProtoReflect.Descriptor instead.
 func (*Accept) Descriptor() ([]byte, []int) {
-	return file_paxbank_v1_replica_proto_rawDescGZIP(), []int{8}
+	return file_peerpb_replica_proto_rawDescGZIP(), []int{8}
 }
 
 func (x *Accept) GetBallot() *Ballot {
@@ -1161,7 +1164,7 @@ type Accepted struct {
 
 func (x *Accepted) Reset() {
 	*x = Accepted{}
-	mi := &file_paxbank_v1_replica_proto_msgTypes[9]
+	mi := &file_peerpb_replica_proto_msgTypes[9]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1173,7 +1176,7 @@ func (x *Accepted) String() string {
 func (*Accepted) ProtoMessage() {}
 
 func (x *Accepted) ProtoReflect() protoreflect.Message {
-	mi := &file_paxbank_v1_replica_proto_msgTypes[9]
+	mi := &file_peerpb_replica_proto_msgTypes[9]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1186,7 +1189,7 @@ func (x *Accepted) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Accepted.ProtoReflect.Descriptor instead.
 func (*Accepted) Descriptor() ([]byte, []int) {
-	return file_paxbank_v1_replica_proto_rawDescGZIP(), []int{9}
+	return file_peerpb_replica_proto_rawDescGZIP(), []int{9}
 }
 
 func (x *Accepted) GetBallot() *Ballot {
@@ -1262,7 +1265,7 @@ type Commit struct {
 
 func (x *Commit) Reset() {
 	*x = Commit{}
-	mi := &file_paxbank_v1_replica_proto_msgTypes[10]
+	mi := &file_peerpb_replica_proto_msgTypes[10]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1274,7 +1277,7 @@ func (x *Commit) String() string {
 func (*Commit) ProtoMessage() {}
 
 func (x *Commit) ProtoReflect() protoreflect.Message {
-	mi := &file_paxbank_v1_replica_proto_msgTypes[10]
+	mi := &file_peerpb_replica_proto_msgTypes[10]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1287,7 +1290,7 @@ func (x *Commit) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Commit.ProtoReflect.Descriptor instead.
 func (*Commit) Descriptor() ([]byte, []int) {
-	return file_paxbank_v1_replica_proto_rawDescGZIP(), []int{10}
+	return file_peerpb_replica_proto_rawDescGZIP(), []int{10}
 }
 
 func (x *Commit) GetBallot() *Ballot {
@@ -1318,7 +1321,7 @@ type Heartbeat struct {
 
 func (x *Heartbeat) Reset() {
 	*x = Heartbeat{}
-	mi := &file_paxbank_v1_replica_proto_msgTypes[11]
+	mi := &file_peerpb_replica_proto_msgTypes[11]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1330,7 +1333,7 @@ func (x *Heartbeat) String() string {
 func (*Heartbeat) ProtoMessage() {}
 
 func (x *Heartbeat) ProtoReflect() protoreflect.Message {
-	mi := &file_paxbank_v1_replica_proto_msgTypes[11]
+	mi := &file_peerpb_replica_proto_msgTypes[11]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1343,7 +1346,7 @@ func (x *Heartbeat) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Heartbeat.ProtoReflect.Descriptor instead.
 func (*Heartbeat) Descriptor() ([]byte, []int) {
-	return file_paxbank_v1_replica_proto_rawDescGZIP(), []int{11}
+	return file_peerpb_replica_proto_rawDescGZIP(), []int{11}
 }
 
 func (x *Heartbeat) GetBallot() *Ballot {
@@ -1399,7 +1402,7 @@ type HeartbeatReply struct {
 
 func (x *HeartbeatReply) Reset() {
 	*x = HeartbeatReply{}
-	mi := &file_paxbank_v1_replica_proto_msgTypes[12]
+	mi := &file_peerpb_replica_proto_msgTypes[12]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1411,7 +1414,7 @@ func (x *HeartbeatReply) String() string {
 func (*HeartbeatReply) ProtoMessage() {}
 
 func (x *HeartbeatReply) ProtoReflect() protoreflect.Message {
-	mi := &file_paxbank_v1_replica_proto_msgTypes[12]
+	mi := &file_peerpb_replica_proto_msgTypes[12]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1424,7 +1427,7 @@ func (x *HeartbeatReply) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use HeartbeatReply.ProtoReflect.Descriptor instead.
 func (*HeartbeatReply) Descriptor() ([]byte, []int) {
-	return file_paxbank_v1_replica_proto_rawDescGZIP(), []int{12}
+	return file_peerpb_replica_proto_rawDescGZIP(), []int{12}
 }
 
 func (x *HeartbeatReply) GetBallot() *Ballot {
@@ -1502,7 +1505,7 @@ type Meet struct {
 
 func (x *Meet) Reset() {
 	*x = Meet{}
-	mi := &file_paxbank_v1_replica_proto_msgTypes[13]
+	mi := &file_peerpb_replica_proto_msgTypes[13]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1514,7 +1517,7 @@ func (x *Meet) String() string {
 func (*Meet) ProtoMessage() {}
 
 func (x *Meet) ProtoReflect() protoreflect.Message {
-	mi := &file_paxbank_v1_replica_proto_msgTypes[13]
+	mi := &file_peerpb_replica_proto_msgTypes[13]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1527,7 +1530,7 @@ func (x *Meet) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Meet.ProtoReflect.Descriptor instead.
 func (*Meet) Descriptor() ([]byte, []int) {
-	return file_paxbank_v1_replica_proto_rawDescGZIP(), []int{13}
+	return file_peerpb_replica_proto_rawDescGZIP(), []int{13}
 }
 
 func (x *Meet) GetRound() uint64 {
@@ -1562,7 +1565,7 @@ type MeetReply struct {
 
 func (x *MeetReply) Reset() {
 	*x = MeetReply{}
-	mi := &file_paxbank_v1_replica_proto_msgTypes[14]
+	mi := &file_peerpb_replica_proto_msgTypes[14]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1574,7 +1577,7 @@ func (x *MeetReply) String() string {
 func (*MeetReply) ProtoMessage() {}
 
 func (x *MeetReply) ProtoReflect() protoreflect.Message {
-	mi := &file_paxbank_v1_replica_proto_msgTypes[14]
+	mi := &file_peerpb_replica_proto_msgTypes[14]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1587,7 +1590,7 @@ func (x *MeetReply) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use MeetReply.ProtoReflect.Descriptor instead.
 func (*MeetReply) Descriptor() ([]byte, []int) {
-	return file_paxbank_v1_replica_proto_rawDescGZIP(), []int{14}
+	return file_peerpb_replica_proto_rawDescGZIP(), []int{14}
 }
 
 func (x *MeetReply) GetRound() uint64 {
@@ -1643,7 +1646,7 @@ type Fetch struct {
 
 func (x *Fetch) Reset() {
 	*x = Fetch{}
-	mi := &file_paxbank_v1_replica_proto_msgTypes[15]
+	mi := &file_peerpb_replica_proto_msgTypes[15]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1655,7 +1658,7 @@ func (x *Fetch) String() string {
 func (*Fetch) ProtoMessage() {}
 
 func (x *Fetch) ProtoReflect() protoreflect.Message {
-	mi := &file_paxbank_v1_replica_proto_msgTypes[15]
+	mi := &file_peerpb_replica_proto_msgTypes[15]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1668,7 +1671,7 @@ func (x *Fetch) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Fetch.ProtoReflect.Descriptor instead.
 func (*Fetch) Descriptor() ([]byte, []int) {
-	return file_paxbank_v1_replica_proto_rawDescGZIP(), []int{15}
+	return file_peerpb_replica_proto_rawDescGZIP(), []int{15}
 }
 
 func (x *Fetch) GetBallot() *Ballot {
@@ -1698,7 +1701,7 @@ type CatchUp struct {
 
 func (x *CatchUp) Reset() {
 	*x = CatchUp{}
-	mi := &file_paxbank_v1_replica_proto_msgTypes[16]
+	mi := &file_peerpb_replica_proto_msgTypes[16]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1710,7 +1713,7 @@ func (x *CatchUp) String() string {
 func (*CatchUp) ProtoMessage() {}
 
 func (x *CatchUp) ProtoReflect() protoreflect.Message {
-	mi := &file_paxbank_v1_replica_proto_msgTypes[16]
+	mi := &file_peerpb_replica_proto_msgTypes[16]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1723,7 +1726,7 @@ func (x *CatchUp) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CatchUp.ProtoReflect.Descriptor instead.
 func (*CatchUp) Descriptor() ([]byte, []int) {
-	return file_paxbank_v1_replica_proto_rawDescGZIP(), []int{16}
+	return file_peerpb_replica_proto_rawDescGZIP(), []int{16}
 }
 
 func (x *CatchUp) GetBallot() *Ballot {
@@ -1769,7 +1772,7 @@ type CheckpointChunk struct {
 
 func (x *CheckpointChunk) Reset() {
 	*x = CheckpointChunk{}
-	mi := &file_paxbank_v1_replica_proto_msgTypes[17]
+	mi := &file_peerpb_replica_proto_msgTypes[17]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1781,7 +1784,7 @@ func (x *CheckpointChunk) String() string {
 func (*CheckpointChunk) ProtoMessage() {}
 
 func (x *CheckpointChunk) ProtoReflect() protoreflect.Message {
-	mi := &file_paxbank_v1_replica_proto_msgTypes[17]
+	mi := &file_peerpb_replica_proto_msgTypes[17]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1794,7 +1797,7 @@ func (x *CheckpointChunk) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CheckpointChunk.ProtoReflect.Descriptor instead.
 func (*CheckpointChunk) Descriptor() ([]byte, []int) {
-	return file_paxbank_v1_replica_proto_rawDescGZIP(), []int{17}
+	return file_peerpb_replica_proto_rawDescGZIP(), []int{17}
 }
 
 func (x *CheckpointChunk) GetBallot() *Ballot {
@@ -1846,7 +1849,7 @@ type TxnID struct {
 
 func (x *TxnID) Reset() {
 	*x = TxnID{}
-	mi := &file_paxbank_v1_replica_proto_msgTypes[18]
+	mi := &file_peerpb_replica_proto_msgTypes[18]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1858,7 +1861,7 @@ func (x *TxnID) String() string {
 func (*TxnID) ProtoMessage() {}
 
 func (x *TxnID) ProtoReflect() protoreflect.Message {
-	mi := &file_paxbank_v1_replica_proto_msgTypes[18]
+	mi := &file_peerpb_replica_proto_msgTypes[18]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1871,7 +1874,7 @@ func (x *TxnID) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use TxnID.ProtoReflect.Descriptor instead.
 func (*TxnID) Descriptor() ([]byte, []int) {
-	return file_paxbank_v1_replica_proto_rawDescGZIP(), []int{18}
+	return file_peerpb_replica_proto_rawDescGZIP(), []int{18}
 }
 
 func (x *TxnID) GetClientId() uint64 {
@@ -1914,7 +1917,7 @@ type Age struct {
 
 func (x *Age) Reset() {
 	*x = Age{}
-	mi := &file_paxbank_v1_replica_proto_msgTypes[19]
+	mi := &file_peerpb_replica_proto_msgTypes[19]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1926,7 +1929,7 @@ func (x *Age) String() string {
 func (*Age) ProtoMessage() {}
 
 func (x *Age) ProtoReflect() protoreflect.Message {
-	mi := &file_paxbank_v1_replica_proto_msgTypes[19]
+	mi := &file_peerpb_replica_proto_msgTypes[19]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1939,7 +1942,7 @@ func (x *Age) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Age.ProtoReflect.Descriptor instead.
 func (*Age) Descriptor() ([]byte, []int) {
-	return file_paxbank_v1_replica_proto_rawDescGZIP(), []int{19}
+	return file_peerpb_replica_proto_rawDescGZIP(), []int{19}
 }
 
 func (x *Age) GetClock() int64 {
@@ -1979,7 +1982,7 @@ type TwoPCPrepareRequest struct {
 
 func (x *TwoPCPrepareRequest) Reset() {
 	*x = TwoPCPrepareRequest{}
-	mi := &file_paxbank_v1_replica_proto_msgTypes[20]
+	mi := &file_peerpb_replica_proto_msgTypes[20]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1991,7 +1994,7 @@ func (x *TwoPCPrepareRequest) String() string {
 func (*TwoPCPrepareRequest) ProtoMessage() {}
 
 func (x *TwoPCPrepareRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_paxbank_v1_replica_proto_msgTypes[20]
+	mi := &file_peerpb_replica_proto_msgTypes[20]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2004,7 +2007,7 @@ func (x *TwoPCPrepareRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use TwoPCPrepareRequest.ProtoReflect.Descriptor instead.
 func (*TwoPCPrepareRequest) Descriptor() ([]byte, []int) {
-	return file_paxbank_v1_replica_proto_rawDescGZIP(), []int{20}
+	return file_peerpb_replica_proto_rawDescGZIP(), []int{20}
 }
 
 func (x *TwoPCPrepareRequest) GetTxnId() *TxnID {
@@ -2073,7 +2076,7 @@ type TwoPCPrepareReply struct {
 
 func (x *TwoPCPrepareReply) Reset() {
 	*x = TwoPCPrepareReply{}
-	mi := &file_paxbank_v1_replica_proto_msgTypes[21]
+	mi := &file_peerpb_replica_proto_msgTypes[21]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2085,7 +2088,7 @@ func (x *TwoPCPrepareReply) String() string {
 func (*TwoPCPrepareReply) ProtoMessage() {}
 
 func (x *TwoPCPrepareReply) ProtoReflect() protoreflect.Message {
-	mi := &file_paxbank_v1_replica_proto_msgTypes[21]
+	mi := &file_peerpb_replica_proto_msgTypes[21]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2098,7 +2101,7 @@ func (x *TwoPCPrepareReply) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use TwoPCPrepareReply.ProtoReflect.Descriptor instead.
 func (*TwoPCPrepareReply) Descriptor() ([]byte, []int) {
-	return file_paxbank_v1_replica_proto_rawDescGZIP(), []int{21}
+	return file_peerpb_replica_proto_rawDescGZIP(), []int{21}
 }
 
 func (x *TwoPCPrepareReply) GetTxnId() *TxnID {
@@ -2169,7 +2172,7 @@ type TwoPCMoveRequest struct {
 
 func (x *TwoPCMoveRequest) Reset() {
 	*x = TwoPCMoveRequest{}
-	mi := &file_paxbank_v1_replica_proto_msgTypes[22]
+	mi := &file_peerpb_replica_proto_msgTypes[22]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2181,7 +2184,7 @@ func (x *TwoPCMoveRequest) String() string {
 func (*TwoPCMoveRequest) ProtoMessage() {}
 
 func (x *TwoPCMoveRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_paxbank_v1_replica_proto_msgTypes[22]
+	mi := &file_peerpb_replica_proto_msgTypes[22]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2194,7 +2197,7 @@ func (x *TwoPCMoveRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use TwoPCMoveRequest.ProtoReflect.Descriptor instead.
 func (*TwoPCMoveRequest) Descriptor() ([]byte, []int) {
-	return file_paxbank_v1_replica_proto_rawDescGZIP(), []int{22}
+	return file_peerpb_replica_proto_rawDescGZIP(), []int{22}
 }
 
 func (x *TwoPCMoveRequest) GetTxnId() *TxnID {
@@ -2256,7 +2259,7 @@ type TwoPCCommitRequest struct {
 
 func (x *TwoPCCommitRequest) Reset() {
 	*x = TwoPCCommitRequest{}
-	mi := &file_paxbank_v1_replica_proto_msgTypes[23]
+	mi := &file_peerpb_replica_proto_msgTypes[23]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2268,7 +2271,7 @@ func (x *TwoPCCommitRequest) String() string {
 func (*TwoPCCommitRequest) ProtoMessage() {}
 
 func (x *TwoPCCommitRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_paxbank_v1_replica_proto_msgTypes[23]
+	mi := &file_peerpb_replica_proto_msgTypes[23]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2281,7 +2284,7 @@ func (x *TwoPCCommitRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use TwoPCCommitRequest.ProtoReflect.Descriptor instead.
 func (*TwoPCCommitRequest) Descriptor() ([]byte, []int) {
-	return file_paxbank_v1_replica_proto_rawDescGZIP(), []int{23}
+	return file_peerpb_replica_proto_rawDescGZIP(), []int{23}
 }
 
 func (x *TwoPCCommitRequest) GetTxnId() *TxnID {
@@ -2310,7 +2313,7 @@ type TwoPCCommitReply struct {
 
 func (x *TwoPCCommitReply) Reset() {
 	*x = TwoPCCommitReply{}
-	mi := &file_paxbank_v1_replica_proto_msgTypes[24]
+	mi := &file_peerpb_replica_proto_msgTypes[24]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2322,7 +2325,7 @@ func (x *TwoPCCommitReply) String() string {
 func (*TwoPCCommitReply) ProtoMessage() {}
 
 func (x *TwoPCCommitReply) ProtoReflect() protoreflect.Message {
-	mi := &file_paxbank_v1_replica_proto_msgTypes[24]
+	mi := &file_peerpb_replica_proto_msgTypes[24]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2335,7 +2338,7 @@ func (x *TwoPCCommitReply) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use TwoPCCommitReply.ProtoReflect.Descriptor instead.
 func (*TwoPCCommitReply) Descriptor() ([]byte, []int) {
-	return file_paxbank_v1_replica_proto_rawDescGZIP(), []int{24}
+	return file_peerpb_replica_proto_rawDescGZIP(), []int{24}
 }
 
 func (x *TwoPCCommitReply) GetTxnId() *TxnID {
@@ -2376,7 +2379,7 @@ type TwoPCAbortRequest struct {
 
 func (x *TwoPCAbortRequest) Reset() {
 	*x = TwoPCAbortRequest{}
-	mi := &file_paxbank_v1_replica_proto_msgTypes[25]
+	mi := &file_peerpb_replica_proto_msgTypes[25]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2388,7 +2391,7 @@ func (x *TwoPCAbortRequest) String() string {
 func (*TwoPCAbortRequest) ProtoMessage() {}
 
 func (x *TwoPCAbortRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_paxbank_v1_replica_proto_msgTypes[25]
+	mi := &file_peerpb_replica_proto_msgTypes[25]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2401,7 +2404,7 @@ func (x *TwoPCAbortRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use TwoPCAbortRequest.ProtoReflect.Descriptor instead.
 func (*TwoPCAbortRequest) Descriptor() ([]byte, []int) {
-	return file_paxbank_v1_replica_proto_rawDescGZIP(), []int{25}
+	return file_peerpb_replica_proto_rawDescGZIP(), []int{25}
 }
 
 func (x *TwoPCAbortRequest) GetTxnId() *TxnID {
@@ -2429,7 +2432,7 @@ type TwoPCAbortReply struct {
 
 func (x *TwoPCAbortReply) Reset() {
 	*x = TwoPCAbortReply{}
-	mi := &file_paxbank_v1_replica_proto_msgTypes[26]
+	mi := &file_peerpb_replica_proto_msgTypes[26]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2441,7 +2444,7 @@ func (x *TwoPCAbortReply) String() string {
 func (*TwoPCAbortReply) ProtoMessage() {}
 
 func (x *TwoPCAbortReply) ProtoReflect() protoreflect.Message {
-	mi := &file_paxbank_v1_replica_proto_msgTypes[26]
+	mi := &file_peerpb_replica_proto_msgTypes[26]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2454,7 +2457,7 @@ func (x *TwoPCAbortReply) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use TwoPCAbortReply.ProtoReflect.Descriptor instead.
 func (*TwoPCAbortReply) Descriptor() ([]byte, []int) {
-	return file_paxbank_v1_replica_proto_rawDescGZIP(), []int{26}
+	return file_peerpb_replica_proto_rawDescGZIP(), []int{26}
 }
 
 func (x *TwoPCAbortReply) GetTxnId() *TxnID {
@@ -2488,7 +2491,7 @@ type TwoPCInquiryRequest struct {
 
 func (x *TwoPCInquiryRequest) Reset() {
 	*x = TwoPCInquiryRequest{}
-	mi := &file_paxbank_v1_replica_proto_msgTypes[27]
+	mi := &file_peerpb_replica_proto_msgTypes[27]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2500,7 +2503,7 @@ func (x *TwoPCInquiryRequest) String() string {
 func (*TwoPCInquiryRequest) ProtoMessage() {}
 
 func (x *TwoPCInquiryRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_paxbank_v1_replica_proto_msgTypes[27]
+	mi := &file_peerpb_replica_proto_msgTypes[27]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2513,7 +2516,7 @@ func (x *TwoPCInquiryRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use TwoPCInquiryRequest.ProtoReflect.Descriptor instead.
 func (*TwoPCInquiryRequest) Descriptor() ([]byte, []int) {
-	return file_paxbank_v1_replica_proto_rawDescGZIP(), []int{27}
+	return file_peerpb_replica_proto_rawDescGZIP(), []int{27}
 }
 
 func (x *TwoPCInquiryRequest) GetTxnId() *TxnID {
@@ -2542,7 +2545,7 @@ type TwoPCInquiryReply struct {
 
 func (x *TwoPCInquiryReply) Reset() {
 	*x = TwoPCInquiryReply{}
-	mi := &file_paxbank_v1_replica_proto_msgTypes[28]
+	mi := &file_peerpb_replica_proto_msgTypes[28]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2554,7 +2557,7 @@ func (x *TwoPCInquiryReply) String() string {
 func (*TwoPCInquiryReply) ProtoMessage() {}
 
 func (x *TwoPCInquiryReply) ProtoReflect() protoreflect.Message {
-	mi := &file_paxbank_v1_replica_proto_msgTypes[28]
+	mi := &file_peerpb_replica_proto_msgTypes[28]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2567,7 +2570,7 @@ func (x *TwoPCInquiryReply) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use TwoPCInquiryReply.ProtoReflect.Descriptor instead.
 func (*TwoPCInquiryReply) Descriptor() ([]byte, []int) {
-	return file_paxbank_v1_replica_proto_rawDescGZIP(), []int{28}
+	return file_peerpb_replica_proto_rawDescGZIP(), []int{28}
 }
 
 func (x *TwoPCInquiryReply) GetTxnId() *TxnID {
@@ -2609,7 +2612,7 @@ type LeaderAnnouncement struct {
 
 func (x *LeaderAnnouncement) Reset() {
 	*x = LeaderAnnouncement{}
-	mi := &file_paxbank_v1_replica_proto_msgTypes[29]
+	mi := &file_peerpb_replica_proto_msgTypes[29]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2621,7 +2624,7 @@ func (x *LeaderAnnouncement) String() string {
 func (*LeaderAnnouncement) ProtoMessage() {}
 
 func (x *LeaderAnnouncement) ProtoReflect() protoreflect.Message {
-	mi := &file_paxbank_v1_replica_proto_msgTypes[29]
+	mi := &file_peerpb_replica_proto_msgTypes[29]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2634,7 +2637,7 @@ func (x *LeaderAnnouncement) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LeaderAnnouncement.ProtoReflect.Descriptor instead.
 func (*LeaderAnnouncement) Descriptor() ([]byte, []int) {
-	return file_paxbank_v1_replica_proto_rawDescGZIP(), []int{29}
+	return file_peerpb_replica_proto_rawDescGZIP(), []int{29}
 }
 
 func (x *LeaderAnnouncement) GetCluster() uint32 {
@@ -2651,11 +2654,11 @@ func (x *LeaderAnnouncement) GetBallot() *Ballot {
 	return nil
 }
 
-var File_paxbank_v1_replica_proto protoreflect.FileDescriptor
+var File_peerpb_replica_proto protoreflect.FileDescriptor
 
-const file_paxbank_v1_replica_proto_rawDesc = "" +
+const file_peerpb_replica_proto_rawDesc = "" +
 	"\n" +
-	"\x18paxbank/v1/replica.proto\x12\n" +
+	"\x14peerpb/replica.proto\x12\n" +
 	"paxbank.v1\"\xad\x01\n" +
 	"\bEnvelope\x12\x1a\n" +
 	"\btopology\x18\x01 \x01(\x06R\btopology\x12\x14\n" +
@@ -2860,23 +2863,23 @@ const file_paxbank_v1_replica_proto_rawDesc = "" +
 	"\x15TWO_PC_ANSWER_PENDING\x10\x03\x12\x1c\n" +
 	"\x18TWO_PC_ANSWER_NOT_LEADER\x10\x042B\n" +
 	"\x04Peer\x12:\n" +
-	"\bExchange\x12\x14.paxbank.v1.Envelope\x1a\x14.paxbank.v1.Envelope(\x010\x01B$Z\"paxbank/proto/paxbank/v1;paxbankv1b\x06proto3"
+	"\bExchange\x12\x14.paxbank.v1.Envelope\x1a\x14.paxbank.v1.Envelope(\x010\x01B\x16Z\x14paxbank/proto/peerpbb\x06proto3"
 
 var (
-	file_paxbank_v1_replica_proto_rawDescOnce sync.Once
-	file_paxbank_v1_replica_proto_rawDescData []byte
+	file_peerpb_replica_proto_rawDescOnce sync.Once
+	file_peerpb_replica_proto_rawDescData []byte
 )
 
-func file_paxbank_v1_replica_proto_rawDescGZIP() []byte {
-	file_paxbank_v1_replica_proto_rawDescOnce.Do(func() {
-		file_paxbank_v1_replica_proto_rawDescData = protoimpl.X.CompressGZIP(unsafe.Slice(unsafe.StringData(file_paxbank_v1_replica_proto_rawDesc), len(file_paxbank_v1_replica_proto_rawDesc)))
+func file_peerpb_replica_proto_rawDescGZIP() []byte {
+	file_peerpb_replica_proto_rawDescOnce.Do(func() {
+		file_peerpb_replica_proto_rawDescData = protoimpl.X.CompressGZIP(unsafe.Slice(unsafe.StringData(file_peerpb_replica_proto_rawDesc), len(file_peerpb_replica_proto_rawDesc)))
 	})
-	return file_paxbank_v1_replica_proto_rawDescData
+	return file_peerpb_replica_proto_rawDescData
 }
 
-var file_paxbank_v1_replica_proto_enumTypes = make([]protoimpl.EnumInfo, 2)
-var file_paxbank_v1_replica_proto_msgTypes = make([]protoimpl.MessageInfo, 30)
-var file_paxbank_v1_replica_proto_goTypes = []any{
+var file_peerpb_replica_proto_enumTypes = make([]protoimpl.EnumInfo, 2)
+var file_peerpb_replica_proto_msgTypes = make([]protoimpl.MessageInfo, 30)
+var file_peerpb_replica_proto_goTypes = []any{
 	(TwoPCReason)(0),            // 0: paxbank.v1.TwoPCReason
 	(TwoPCAnswer)(0),            // 1: paxbank.v1.TwoPCAnswer
 	(*Envelope)(nil),            // 2: paxbank.v1.Envelope
@@ -2910,7 +2913,7 @@ var file_paxbank_v1_replica_proto_goTypes = []any{
 	(*TwoPCInquiryReply)(nil),   // 30: paxbank.v1.TwoPCInquiryReply
 	(*LeaderAnnouncement)(nil),  // 31: paxbank.v1.LeaderAnnouncement
 }
-var file_paxbank_v1_replica_proto_depIdxs = []int32{
+var file_peerpb_replica_proto_depIdxs = []int32{
 	3,  // 0: paxbank.v1.Envelope.messages:type_name -> paxbank.v1.PeerMessage
 	5,  // 1: paxbank.v1.PeerMessage.pre_vote:type_name -> paxbank.v1.PreVote
 	6,  // 2: paxbank.v1.PeerMessage.pre_vote_reply:type_name -> paxbank.v1.PreVoteReply
@@ -2978,12 +2981,12 @@ var file_paxbank_v1_replica_proto_depIdxs = []int32{
 	0,  // [0:58] is the sub-list for field type_name
 }
 
-func init() { file_paxbank_v1_replica_proto_init() }
-func file_paxbank_v1_replica_proto_init() {
-	if File_paxbank_v1_replica_proto != nil {
+func init() { file_peerpb_replica_proto_init() }
+func file_peerpb_replica_proto_init() {
+	if File_peerpb_replica_proto != nil {
 		return
 	}
-	file_paxbank_v1_replica_proto_msgTypes[1].OneofWrappers = []any{
+	file_peerpb_replica_proto_msgTypes[1].OneofWrappers = []any{
 		(*PeerMessage_PreVote)(nil),
 		(*PeerMessage_PreVoteReply)(nil),
 		(*PeerMessage_Prepare)(nil),
@@ -3014,18 +3017,18 @@ func file_paxbank_v1_replica_proto_init() {
 	out := protoimpl.TypeBuilder{
 		File: protoimpl.DescBuilder{
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
-			RawDescriptor: unsafe.Slice(unsafe.StringData(file_paxbank_v1_replica_proto_rawDesc), len(file_paxbank_v1_replica_proto_rawDesc)),
+			RawDescriptor: unsafe.Slice(unsafe.StringData(file_peerpb_replica_proto_rawDesc), len(file_peerpb_replica_proto_rawDesc)),
 			NumEnums:      2,
 			NumMessages:   30,
 			NumExtensions: 0,
 			NumServices:   1,
 		},
-		GoTypes:           file_paxbank_v1_replica_proto_goTypes,
-		DependencyIndexes: file_paxbank_v1_replica_proto_depIdxs,
-		EnumInfos:         file_paxbank_v1_replica_proto_enumTypes,
-		MessageInfos:      file_paxbank_v1_replica_proto_msgTypes,
+		GoTypes:           file_peerpb_replica_proto_goTypes,
+		DependencyIndexes: file_peerpb_replica_proto_depIdxs,
+		EnumInfos:         file_peerpb_replica_proto_enumTypes,
+		MessageInfos:      file_peerpb_replica_proto_msgTypes,
 	}.Build()
-	File_paxbank_v1_replica_proto = out.File
-	file_paxbank_v1_replica_proto_goTypes = nil
-	file_paxbank_v1_replica_proto_depIdxs = nil
+	File_peerpb_replica_proto = out.File
+	file_peerpb_replica_proto_goTypes = nil
+	file_peerpb_replica_proto_depIdxs = nil
 }
