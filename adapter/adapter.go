@@ -6,15 +6,15 @@
 // The package keeps epochs, configures and resets, answers requests that are sent again, and connects
 // the node to the others: the node listens at Config.Listen, and reaches the others at the addresses in
 // Config.Peers. So the client can fail and recover it, cut its links and see its messages, although the
-// node knows nothing of that. A node with fixed addresses can implement Live instead.
+// node knows nothing of that. A node with its own way to be disconnected implements Live.
 //
-// In a module of its own, beside a copy of this repository:
+// In a module of its own, with the directory kit of a release:
 //
-//	go mod edit -require paxbank@v0.0.0 -replace paxbank=../paxbank && go mod tidy
+//	go mod edit -require paxbank@v0.0.0 -replace paxbank=PATH/TO/kit && go mod tidy
 //
 // An adapter translates and repairs nothing: what the bank does wrong has to show. In particular, SetLive
 // only connects the node. If it also let the node catch up, a bank that works with old balances after a
-// failure would pass. examples/course-bank/README.md has more.
+// failure would pass. docs/adapters.md has more.
 //
 // Programs in other languages implement the same functions as lines of JSON; see Program.
 //
@@ -25,7 +25,7 @@
 //	control.go   service Control: epochs, reset, fail and recover
 //	bank.go      service Bank: transfers and reads
 //	inspect.go   service Inspect: balances
-//	peers.go     the way to the other nodes
+//	peers.go     relays to the other nodes
 //	program.go   Program: a node in another language
 package adapter
 
@@ -51,8 +51,8 @@ type Node interface {
 	Status(ctx context.Context) (Status, error)
 }
 
-// Live is implemented by nodes that do not use the addresses of the Config. They cut themselves off
-// from all others, and connect again.
+// Live is implemented by nodes that cut themselves off from all others, and connect again. The
+// package then cuts nothing. It calls SetLive(false) right after Start.
 type Live interface {
 	SetLive(live bool) error
 }

@@ -3,6 +3,7 @@ package adapter
 import (
 	"context"
 	"errors"
+	"fmt"
 	"time"
 
 	"google.golang.org/grpc/codes"
@@ -98,6 +99,7 @@ func (s bank) Submit(ctx context.Context, q *pb.TransactionRequest) (*pb.Transac
 	}
 	name := request{t.Client, t.Timestamp}
 	s.mu.Lock()
+	connected := s.connected
 	c, known := s.calls[name]
 	if !known {
 		c = &call{Transfer: t, done: make(chan struct{})}
@@ -113,7 +115,8 @@ func (s bank) Submit(ctx context.Context, q *pb.TransactionRequest) (*pb.Transac
 		return answer(pb.Result_RESULT_INVALID, true, "another transfer has this client_id and timestamp")
 	}
 	if !known {
-		go s.execute(ctx, c)
+		deadline, _ := ctx.Deadline()
+		go s.execute(connected, deadline, c)
 	}
 	select {
 	case <-c.done:
@@ -141,12 +144,15 @@ func (a *adapter) gone() <-chan struct{} {
 	return a.connected.Done()
 }
 
-// execute has the node execute a transfer, once.
-func (a *adapter) execute(ctx context.Context, c *call) {
+// execute has the node execute a transfer, once. It goes on when the client hangs up, so that a
+// resend gets the outcome.
+func (a *adapter) execute(connected context.Context, deadline time.Time, c *call) {
+	ctx, cancel := context.WithDeadline(connected, deadline)
+	defer cancel()
 	defer close(c.done)
 	defer func() {
 		if p := recover(); p != nil {
-			c.result, c.text = pb.Result_RESULT_UNKNOWN, Prefix+"Transfer: panic"
+			c.result, c.text = pb.Result_RESULT_UNKNOWN, fmt.Sprint(Prefix, "Transfer: panic: ", p)
 		}
 	}()
 	committed, err := a.node.Transfer(ctx, c.Transfer)
@@ -167,9 +173,7 @@ func (a *adapter) execute(ctx context.Context, c *call) {
 
 // invalid returns why a transfer can never be executed, or "".
 func (a *adapter) invalid(t *Transfer) string {
-	a.mu.Lock()
-	c := a.config
-	a.mu.Unlock()
+	c := a.configured()
 	switch own := c.Of(t.From); {
 	case t.Client == 0 || t.Timestamp == 0:
 		return "client_id and timestamp are needed"

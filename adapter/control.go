@@ -19,6 +19,7 @@ import (
 	"google.golang.org/grpc/status"
 	"google.golang.org/protobuf/proto"
 
+	"paxbank/client/ports"
 	pb "paxbank/proto/paxbank/v1"
 )
 
@@ -33,7 +34,7 @@ const (
 
 // header returns the header of all answers.
 func (a *adapter) header() metadata.MD {
-	if _, own := a.node.(Live); own {
+	if a.selfDisconnecting() != nil {
 		return metadata.Pairs(Header, HasSetLive)
 	}
 	return metadata.Pairs(Header, "1")
@@ -41,14 +42,15 @@ func (a *adapter) header() metadata.MD {
 
 // adapter is what the three services share.
 type adapter struct {
-	node              Node
-	id, private, data string
-	in                net.Listener // of the other nodes
+	node             Node
+	id, listen, data string
 
-	changes sync.Mutex // held by Configure, Reset and SetLive
+	changes sync.Mutex   // held by Configure, Reset and SetLive; guards what follows
+	in      net.Listener // of the other nodes
+	port    *ports.Port  // of the author's node
+	peers   *peers
 
-	mu       sync.Mutex // guards what follows
-	peers    *peers
+	mu       sync.Mutex   // guards what follows
 	topology *pb.Topology // nil before Configure
 	hash     uint64
 	epoch    uint64
@@ -63,15 +65,11 @@ type adapter struct {
 }
 
 func newAdapter(n Node, id, listen, data string) (*adapter, error) {
-	address, err := above(listen, peerOffset)
+	in, err := ports.ListenAt(ports.Add(listen, peerOffset))
 	if err != nil {
 		return nil, err
 	}
-	in, err := net.Listen("tcp", address)
-	if err != nil {
-		return nil, err
-	}
-	a := &adapter{node: n, id: id, private: listen, data: data, in: in}
+	a := &adapter{node: n, id: id, listen: listen, data: data, in: in}
 	a.connected, a.disconnect = context.WithCancel(context.Background())
 	a.disconnect()
 	return a, nil
@@ -81,6 +79,9 @@ func (a *adapter) close() error {
 	a.changes.Lock()
 	defer a.changes.Unlock()
 	a.stop()
+	if a.port != nil {
+		a.port.Release()
+	}
 	if a.peers != nil {
 		return a.peers.Close()
 	}
@@ -133,13 +134,14 @@ func (s control) Configure(_ context.Context, q *pb.ConfigureRequest) (*pb.Confi
 		return nil, status.Errorf(codes.FailedPrecondition, "%s is in epoch %d", s.id, s.epoch)
 	}
 	again := q.GetEpoch() == s.epoch
-	s.setLive(false)
-	if s.peers != nil && hash == s.hash {
-		err = s.peers.moved(addresses)
-	} else {
-		err = s.connect(config, addresses)
+	if !again {
+		s.stop()
+	} else if err := s.setLive(false); err != nil {
+		return nil, err
 	}
-	if err != nil {
+	if s.peers != nil && hash == s.hash {
+		s.peers.moved(addresses)
+	} else if err := s.connect(config, addresses); err != nil {
 		return nil, status.Errorf(codes.InvalidArgument, "connecting: %v", err)
 	}
 	s.mu.Lock()
@@ -151,32 +153,6 @@ func (s control) Configure(_ context.Context, q *pb.ConfigureRequest) (*pb.Confi
 	return &pb.ConfigureReply{Topology: hash, Epoch: q.GetEpoch()}, s.begin(again)
 }
 
-// connect opens the ways to the other nodes of a bank.
-func (a *adapter) connect(c *Config, addresses map[string]string) error {
-	in := a.in
-	if a.peers != nil { // of another topology
-		at := a.in.Addr().String()
-		_ = a.peers.Close() // only its connections count
-		var err error
-		if in, err = net.Listen("tcp", at); err != nil {
-			return err
-		}
-		a.in = in
-	}
-	var order []string
-	for _, p := range c.Peers {
-		order = append(order, p.ID)
-	}
-	// Distances that differ from node to node are not taken for another way to the others.
-	private, err := above(in.Addr().String(), c.Number)
-	if err != nil {
-		return err
-	}
-	a.private = private
-	a.peers, err = connect(a.id, private, in, addresses, order)
-	return err
-}
-
 // begin starts the node in the present epoch.
 func (a *adapter) begin(again bool) error {
 	a.stop()
@@ -186,12 +162,14 @@ func (a *adapter) begin(again bool) error {
 			return status.Errorf(codes.Unavailable, "%v", err)
 		}
 	}
-	if err := errors.Join(os.MkdirAll(dir, 0o755), a.save()); err != nil {
+	a.peers.setOpen(false)
+	listen, err := a.newPort()
+	if err := errors.Join(err, os.MkdirAll(dir, 0o755), a.save()); err != nil {
 		return status.Errorf(codes.Unavailable, "%v", err)
 	}
 	a.mu.Lock()
 	c := *a.config
-	c.Dir, c.Again, c.Listen = dir, again, a.private
+	c.Dir, c.Again, c.Listen = dir, again, listen
 	c.Peers = slices.Clone(c.Peers)
 	reached := a.peers.Addresses(a.id)
 	for i := range c.Peers {
@@ -199,18 +177,17 @@ func (a *adapter) begin(again bool) error {
 	}
 	a.calls, a.modified = map[request]*call{}, map[int64]bool{}
 	a.mu.Unlock()
-	a.peers.setLive(false)
 	if err := a.node.Start(&c); err != nil {
 		return mistake("Start", "%v", err)
 	}
 	a.mu.Lock()
 	a.running = true
 	a.mu.Unlock()
-	return nil
+	return a.setLive(false)
 }
 
 func (a *adapter) stop() {
-	a.setLive(false)
+	a.serve(false)
 	a.mu.Lock()
 	running := a.running
 	a.running = false
@@ -244,24 +221,43 @@ func (s control) SetLive(_ context.Context, q *pb.SetLiveRequest) (*pb.SetLiveRe
 	if q.GetLive() == s.live {
 		return &pb.SetLiveReply{}, nil
 	}
-	s.setLive(q.GetLive())
-	if n, own := s.node.(Live); own {
-		if err := n.SetLive(q.GetLive()); err != nil {
-			return nil, mistake("SetLive", "%v", err)
-		}
-	}
-	return &pb.SetLiveReply{}, nil
+	return &pb.SetLiveReply{}, s.setLive(q.GetLive())
 }
 
-func (a *adapter) setLive(live bool) {
+// selfDisconnecting returns the node if it implements Live, or nil.
+func (a *adapter) selfDisconnecting() Live {
+	if p, is := a.node.(*Program); is && !p.setLive.Load() {
+		return nil
+	}
+	n, _ := a.node.(Live)
+	return n
+}
+
+// setLive connects or disconnects the node. If it does so itself, the relays stay open: a node that
+// listens to others while it is down has a mistake that must show.
+func (a *adapter) setLive(live bool) error {
+	a.serve(false)
+	if !a.running {
+		return nil
+	}
+	own := a.selfDisconnecting()
+	if own != nil {
+		if err := own.SetLive(live); err != nil {
+			return mistake("SetLive", "%v", err)
+		}
+	}
+	a.peers.setOpen(live || own != nil)
+	a.serve(live)
+	return nil
+}
+
+// serve sets whether clients are served, and ends their calls in progress.
+func (a *adapter) serve(live bool) {
 	a.mu.Lock()
 	defer a.mu.Unlock()
 	a.live = live
 	if a.disconnect(); live {
 		a.connected, a.disconnect = context.WithCancel(context.Background())
-	}
-	if a.peers != nil {
-		a.peers.setLive(live)
 	}
 }
 
@@ -303,14 +299,22 @@ func (a *adapter) status(ctx context.Context) (Status, error) {
 		return st, nil
 	}
 	number, _ := strconv.Atoi(strings.TrimLeft(st.Leader, "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ_- "))
-	own := append(a.config.Own(), Peer{ID: a.id, Number: a.config.Number})
+	c := a.configured()
+	own := append(c.Own(), Peer{ID: a.id, Number: c.Number})
 	for _, p := range own {
 		if p.ID == st.Leader || p.Number == number {
 			st.Leader = p.ID
 			return st, nil
 		}
 	}
-	return Status{}, mistake("Status", "the leader %q is no node of cluster %s", st.Leader, a.config.Cluster)
+	return Status{}, mistake("Status", "the leader %q is no node of cluster %s", st.Leader, c.Cluster)
+}
+
+// configured returns the present configuration, or nil.
+func (a *adapter) configured() *Config {
+	a.mu.Lock()
+	defer a.mu.Unlock()
+	return a.config
 }
 
 // configOf returns what a node is told, and the addresses of the others.

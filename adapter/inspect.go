@@ -53,12 +53,12 @@ func (s inspect) Balance(ctx context.Context, q *pb.BalanceRequest) (*pb.Balance
 	if err != nil {
 		return nil, err
 	}
-	reply := &pb.BalanceReply{}
+	reply, c := &pb.BalanceReply{}, s.configured()
 	for _, item := range q.GetItems() {
-		if s.config == nil {
+		if c == nil {
 			break
 		}
-		if owner := s.config.Of(item); owner != nil && owner.ID == s.config.Cluster {
+		if owner := c.Of(item); owner != nil && owner.ID == c.Cluster {
 			reply.Items = append(reply.Items, &pb.BalanceReply_Item{Item: item, Balance: balance(item)})
 		}
 	}

@@ -1,11 +1,10 @@
 package adapter
 
 import (
-	"fmt"
 	"net"
-	"strconv"
 
 	"paxbank/client/links"
+	"paxbank/client/ports"
 	"paxbank/internal/topology"
 )
 
@@ -16,74 +15,82 @@ const peerOffset = 500
 // others stands for all nodes that connect to this one.
 const others = "others"
 
-// peers are the ways between the author's node and the other nodes. They are cut while the node is
-// not live: connections stay open and nothing passes, so that nobody backs off.
+// peers relays between the author's node and the other nodes.
 type peers struct {
 	*links.Links
 	self  string
 	nodes []string
 }
 
-// above returns an address with a higher port.
-func above(address string, by int) (string, error) {
-	host, port, err := net.SplitHostPort(address)
-	if err != nil {
-		return "", err
-	}
-	n, err := strconv.Atoi(port)
-	if err != nil {
-		return "", err
-	}
-	return net.JoinHostPort(host, strconv.Itoa(n+by)), nil
+// ownPorts returns the ports that this node may use besides that of its contract. A sandbox may
+// forbid all others.
+func (a *adapter) ownPorts() (first, last int) {
+	port, _ := ports.Of(a.listen) // newAdapter has checked it
+	return port + 1, port + ports.Above
 }
 
-// connect opens the ways. in is the listener for the other nodes, and private where the author's node
-// listens.
-func connect(self, private string, in net.Listener, addresses map[string]string, order []string) (*peers, error) {
-	p := &peers{self: self}
-	cluster := topology.Cluster{ID: "all", Nodes: []topology.Node{{ID: self, Address: private}, {ID: others, Address: private}}}
-	for _, id := range order {
-		address, err := above(addresses[id], peerOffset)
-		if err != nil {
-			return nil, fmt.Errorf("node %s: %w", id, err)
+// connect opens the relays to the other nodes of a bank, in place of those of an earlier one.
+func (a *adapter) connect(c *Config, addresses map[string]string) (err error) {
+	if a.peers != nil {
+		_ = a.peers.Close() // only its connections count
+		if a.in, err = ports.ListenAt(ports.Add(a.listen, peerOffset)); err != nil {
+			return err
 		}
-		p.nodes = append(p.nodes, id)
-		cluster.Nodes = append(cluster.Nodes, topology.Node{ID: id, Address: address})
 	}
-	var err error
-	p.Links, err = links.New(&topology.Topology{Clusters: []topology.Cluster{cluster}}, links.Options{
-		Only: func(from, to string) bool { return from == self && to != others || from == others && to == self },
+	p := &peers{self: a.id}
+	// The address of the author's node follows when it is started.
+	nodes := []topology.Node{{ID: a.id, Address: "127.0.0.1:0"}, {ID: others, Address: "127.0.0.1:0"}}
+	for _, peer := range c.Peers {
+		p.nodes = append(p.nodes, peer.ID)
+		nodes = append(nodes, topology.Node{ID: peer.ID, Address: ports.Add(addresses[peer.ID], peerOffset)})
+	}
+	p.Links, err = links.New(&topology.Topology{Clusters: []topology.Cluster{{ID: "all", Nodes: nodes}}}, links.Options{
+		// Many projects have no timeouts: in their course, a call of a node that is down fails.
+		Reset: true,
+		Only:  func(from, to string) bool { return from == a.id && to != others || from == others && to == a.id },
 		Listen: func(from, _ string) (net.Listener, error) {
 			if from == others {
-				return in, nil
+				return a.in, nil
 			}
-			// Another address where there is one: the client needs free ports next to its own.
-			if l, err := net.Listen("tcp", "127.0.0.2:0"); err == nil {
-				return l, nil
-			}
-			return net.Listen("tcp", "127.0.0.1:0")
+			return ports.Listen(a.ownPorts())
 		},
 	})
-	return p, err
+	if err == nil {
+		a.peers = p
+	}
+	return err
+}
+
+// newPort returns where the author's node is to listen. Each start gets a port that was free a moment
+// ago, and another one than the last start, whose connections may still linger on it.
+func (a *adapter) newPort() (string, error) {
+	p, err := ports.Reserve(a.ownPorts())
+	if err != nil {
+		return "", err
+	}
+	if a.port != nil {
+		a.port.Release()
+	}
+	a.port = p
+	a.peers.Moved(a.id, p.Address())
+	return p.Address(), nil
 }
 
 // moved tells where the other nodes are now.
-func (p *peers) moved(addresses map[string]string) error {
+func (p *peers) moved(addresses map[string]string) {
 	for _, id := range p.nodes {
-		address, err := above(addresses[id], peerOffset)
-		if err != nil {
-			return fmt.Errorf("node %s: %w", id, err)
-		}
-		p.Moved(id, address)
+		p.Moved(id, ports.Add(addresses[id], peerOffset))
 	}
-	return nil
 }
 
-// setLive cuts all ways, or opens them again.
-func (p *peers) setLive(live bool) {
+// setOpen cuts all relays, or opens them again.
+func (p *peers) setOpen(open bool) {
 	const reason = "not live"
-	p.Heal(reason)
-	if live {
+	if open {
+		p.Heal(reason)
+		return
+	}
+	if len(p.Faults()) > 0 {
 		return
 	}
 	p.Cut(others, p.self, reason)

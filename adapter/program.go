@@ -2,6 +2,7 @@ package adapter
 
 import (
 	"bufio"
+	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
@@ -11,33 +12,25 @@ import (
 	"os/exec"
 	"strings"
 	"sync"
+	"sync/atomic"
+	"time"
+
+	"paxbank/client/child"
 )
 
+// DefaultTimeout is how long a Program may take for start and set_live. The client waits a little
+// longer for a reset, so that it can show the reason.
+const DefaultTimeout = 25 * time.Second
+
 // Program is a node in another language: a program that implements the functions of Node as lines of
-// JSON on its standard input and output. It is started for every bank and ended by Stop, so it needs no
-// reset. Calls come at any time, and answers may come in any order:
-//
-//	{"id":1,"call":"start","config":{"id":"n1","number":1,"listen":"127.0.0.1:7501",…}}
-//	{"id":1}
-//	{"id":2,"call":"transfer","transfer":{"client":7,"timestamp":3,"from":21,"to":700,"amount":2}}
-//	{"id":2,"committed":true}
-//	{"id":3,"call":"balances"}
-//	{"id":3,"balances":{"21":8,"700":12}}
-//	{"id":4,"call":"status"}
-//	{"id":4,"leader":"n1","executed":1}
-//
-// An answer with "error" is an error of the function, one with "refused" is ErrRefused. Other lines, and
-// standard error, are the log of the program.
+// JSON on its standard input and output, as docs/adapters.md describes them. It is started for every
+// bank and killed by Stop, so it needs no reset.
 type Program struct {
 	Command []string
+	Timeout time.Duration // 0: DefaultTimeout
 
-	writing sync.Mutex // a program that does not read keeps it
-	mu      sync.Mutex // guards what follows
-	cmd     *exec.Cmd
-	in      io.WriteCloser
-	last    uint64
-	waiting map[uint64]chan *answer // by id; closed when the program has ended
-	ended   chan struct{}
+	running atomic.Pointer[process]
+	setLive atomic.Bool // it has asked for the call set_live
 }
 
 type question struct {
@@ -45,115 +38,86 @@ type question struct {
 	Call     string    `json:"call"`
 	Config   *Config   `json:"config,omitempty"`
 	Transfer *Transfer `json:"transfer,omitempty"`
+	Live     *bool     `json:"live,omitempty"`
 }
 
 type answer struct {
-	ID        uint64          `json:"id"`
 	Error     string          `json:"error"`
 	Refused   string          `json:"refused"`
-	Committed bool            `json:"committed"`
+	SetLive   bool            `json:"set_live"`
+	Committed *bool           `json:"committed"`
 	Balances  map[int64]int64 `json:"balances"`
-	Status
+	Leader    json.RawMessage `json:"leader"` // a name, a number or null
+	Executed  uint64          `json:"executed"`
+}
+
+// forms has a right answer to each call, for messages.
+var forms = map[string]string{
+	"start":    `{"id":1}`,
+	"set_live": `{"id":1}`,
+	"transfer": `{"id":1,"committed":true}`,
+	"balances": `{"id":1,"balances":{"21":8}}`,
+	"status":   `{"id":1,"leader":"n1","executed":3}`,
+}
+
+// parse reads the answer to a call. A missing field is an error: its zero value would be held against
+// the bank.
+func parse(call, line string) (*answer, error) {
+	a := &answer{}
+	switch err := json.Unmarshal([]byte(line), a); {
+	case a.Refused != "":
+		return nil, fmt.Errorf("%w: %s", ErrRefused, a.Refused)
+	case a.Error != "":
+		return nil, errors.New(a.Error)
+	case err != nil, call == "transfer" && a.Committed == nil, call == "balances" && a.Balances == nil, call == "status" && a.Leader == nil:
+		return nil, fmt.Errorf("the program answered %.80s, want the form %s", strings.TrimSpace(line), forms[call])
+	}
+	return a, nil
 }
 
 // Start starts the program.
 func (p *Program) Start(c *Config) error {
-	cmd := exec.Command(p.Command[0], p.Command[1:]...)
-	cmd.Stderr = os.Stderr
-	in, err := cmd.StdinPipe()
+	running, err := startProcess(p.Command)
 	if err != nil {
 		return err
 	}
-	out, err := cmd.StdoutPipe()
-	if err != nil {
-		return err
-	}
-	if err := cmd.Start(); err != nil {
-		return err
-	}
-	p.mu.Lock()
-	p.cmd, p.in, p.waiting, p.ended = cmd, in, map[uint64]chan *answer{}, make(chan struct{})
-	p.mu.Unlock()
-	go p.read(out)
-	_, err = p.call(context.Background(), &question{Call: "start", Config: c})
+	p.running.Store(running)
+	a, err := p.control(&question{Call: "start", Config: c})
 	if err != nil {
 		p.Stop()
+		return err
 	}
+	p.setLive.Store(a.SetLive)
+	return nil
+}
+
+// Stop kills the program and all that it has started.
+func (p *Program) Stop() { p.running.Load().kill() }
+
+// SetLive implements Live, if the program has asked for it in its answer to start.
+func (p *Program) SetLive(live bool) error {
+	_, err := p.control(&question{Call: "set_live", Live: &live})
 	return err
 }
 
-// read hands the answers on, until the program ends.
-func (p *Program) read(out io.Reader) {
-	lines := bufio.NewReader(out)
-	for {
-		line, err := lines.ReadString('\n')
-		a := &answer{}
-		if strings.HasPrefix(line, "{") && json.Unmarshal([]byte(line), a) == nil && a.ID > 0 {
-			p.mu.Lock()
-			if to := p.waiting[a.ID]; to != nil {
-				to <- a
-			}
-			delete(p.waiting, a.ID)
-			p.mu.Unlock()
-		} else {
-			fmt.Fprint(os.Stderr, line)
-		}
-		if err != nil {
-			_ = p.cmd.Wait() // how it ended is in its log
-			close(p.ended)
-			return
-		}
-	}
-}
-
-func (p *Program) call(ctx context.Context, q *question) (*answer, error) {
-	to := make(chan *answer, 1)
-	p.mu.Lock()
-	p.last++
-	q.ID = p.last
-	p.waiting[q.ID] = to
-	in, ended := p.in, p.ended
-	p.mu.Unlock()
-	text, err := json.Marshal(q)
-	if err == nil {
-		p.writing.Lock()
-		_, err = in.Write(append(text, '\n'))
-		p.writing.Unlock()
-	}
-	if err != nil {
-		return nil, fmt.Errorf("%s: %w", q.Call, err)
-	}
-	select {
-	case a := <-to:
-		switch {
-		case a.Refused != "":
-			return nil, fmt.Errorf("%w: %s", ErrRefused, a.Refused)
-		case a.Error != "":
-			return nil, errors.New(a.Error)
-		}
-		return a, nil
-	case <-ended:
-		return nil, fmt.Errorf("the program %s has ended", p.Command[0])
-	case <-ctx.Done():
-		return nil, fmt.Errorf("no answer to %q: %w", q.Call, ctx.Err())
-	}
-}
-
-// Stop kills the program.
-func (p *Program) Stop() {
-	_ = p.cmd.Process.Kill() // it may have ended
-	<-p.ended
+// control makes a call for which the client gives no deadline.
+func (p *Program) control(q *question) (*answer, error) {
+	limit := cmp.Or(p.Timeout, DefaultTimeout)
+	ctx, cancel := context.WithTimeoutCause(context.Background(), limit,
+		fmt.Errorf("waited %s for a line with its id; does the program flush its output?", limit))
+	defer cancel()
+	return p.running.Load().call(ctx, q)
 }
 
 // Transfer implements Node.
 func (p *Program) Transfer(ctx context.Context, t Transfer) (bool, error) {
-	a, err := p.call(ctx, &question{Call: "transfer", Transfer: &t})
-	return err == nil && a.Committed, err
+	a, err := p.running.Load().call(ctx, &question{Call: "transfer", Transfer: &t})
+	return err == nil && *a.Committed, err
 }
 
 // Balances implements Node.
 func (p *Program) Balances(ctx context.Context) (map[int64]int64, error) {
-	a, err := p.call(ctx, &question{Call: "balances"})
+	a, err := p.running.Load().call(ctx, &question{Call: "balances"})
 	if err != nil {
 		return nil, err
 	}
@@ -162,9 +126,117 @@ func (p *Program) Balances(ctx context.Context) (map[int64]int64, error) {
 
 // Status implements Node.
 func (p *Program) Status(ctx context.Context) (Status, error) {
-	a, err := p.call(ctx, &question{Call: "status"})
+	a, err := p.running.Load().call(ctx, &question{Call: "status"})
 	if err != nil {
 		return Status{}, err
 	}
-	return a.Status, nil
+	st := Status{Executed: a.Executed}
+	if json.Unmarshal(a.Leader, &st.Leader) != nil {
+		st.Leader = string(a.Leader)
+	}
+	return st, nil
+}
+
+// process is one start of a Program.
+type process struct {
+	all       *child.Process
+	questions chan *question
+	ended     chan struct{}
+	how       error // it ended; valid once ended is closed
+
+	mu      sync.Mutex
+	last    uint64
+	waiting map[uint64]chan string // for the line with this id
+}
+
+func startProcess(command []string) (*process, error) {
+	cmd := exec.Command(command[0], command[1:]...)
+	out, printed := io.Pipe()
+	cmd.Stdout, cmd.Stderr = printed, os.Stderr
+	cmd.WaitDelay = time.Second // what it has started may keep its output open
+	in, err := cmd.StdinPipe()
+	if err != nil {
+		return nil, err
+	}
+	p := &process{all: child.New(cmd), questions: make(chan *question), ended: make(chan struct{}), waiting: map[uint64]chan string{}}
+	if err := p.all.StartBound(); err != nil {
+		return nil, err
+	}
+	go func() {
+		_ = cmd.Wait() // the state says more
+		p.how = fmt.Errorf("the program %s has ended (%s); the node's log has its output", command[0], cmd.ProcessState)
+		printed.Close()
+	}()
+	go p.write(in)
+	go p.read(out)
+	return p, nil
+}
+
+func (p *process) kill() {
+	p.all.Kill()
+	<-p.ended
+}
+
+// write passes the questions on. A program that does not read blocks only this goroutine.
+func (p *process) write(in io.Writer) {
+	lines := json.NewEncoder(in)
+	for {
+		select {
+		case q := <-p.questions:
+			_ = lines.Encode(q) // the caller learns that the program has ended
+		case <-p.ended:
+			return
+		}
+	}
+}
+
+// read hands the answers to their callers, and logs all other lines, until the program ends.
+func (p *process) read(out io.Reader) {
+	defer close(p.ended)
+	for lines := bufio.NewReader(out); ; {
+		line, err := lines.ReadString('\n')
+		var named struct{ ID uint64 }
+		_ = json.Unmarshal([]byte(line), &named) // no call has the id 0
+		if to := p.take(named.ID); to != nil {
+			to <- line
+		} else {
+			fmt.Fprint(os.Stderr, line)
+		}
+		if err != nil {
+			return
+		}
+	}
+}
+
+// take removes a call from those that wait. It returns nil if there is none with the id.
+func (p *process) take(id uint64) chan string {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	to := p.waiting[id]
+	delete(p.waiting, id)
+	return to
+}
+
+func (p *process) call(ctx context.Context, q *question) (*answer, error) {
+	to := make(chan string, 1)
+	p.mu.Lock()
+	p.last++
+	q.ID = p.last
+	p.waiting[q.ID] = to
+	p.mu.Unlock()
+	defer p.take(q.ID)
+	for questions := p.questions; ; {
+		select {
+		case questions <- q:
+			questions = nil
+		case line := <-to:
+			return parse(q.Call, line)
+		case <-p.ended:
+			if len(to) == 0 {
+				return nil, p.how
+			}
+		case <-ctx.Done():
+			return nil, fmt.Errorf("no answer to %q: %w", q.Call, context.Cause(ctx))
+		}
+	}
 }

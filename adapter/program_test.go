@@ -8,6 +8,7 @@ import (
 	"os"
 	"strings"
 	"testing"
+	"time"
 )
 
 // TestMain also is a node in another language: a bank of one node, without a log.
@@ -34,6 +35,8 @@ func TestMain(m *testing.M) {
 			fmt.Printf(`{"id":%d,"refused":"no leader"}`+"\n", q.ID)
 		case t != nil && t.Amount == 8:
 			os.Exit(3)
+		case t != nil && t.Amount == 9:
+			fmt.Printf(`{"id":%d,"committed":"yes"}`+"\n", q.ID)
 		case t != nil:
 			balances[t.From], balances[t.To] = 10-t.Amount, 10+t.Amount
 			fmt.Printf(`{"id":%d,"committed":true}`+"\n", q.ID)
@@ -65,7 +68,51 @@ func TestProgram(t *testing.T) {
 	if st, err := p.Status(t.Context()); err != nil || st != (Status{"n1", 2}) {
 		t.Errorf("status: %v, %v", st, err)
 	}
-	if _, err := p.Transfer(t.Context(), Transfer{Amount: 8}); err == nil || !strings.Contains(err.Error(), "has ended") {
+	if _, err := p.Transfer(t.Context(), Transfer{Amount: 9}); err == nil || !strings.Contains(err.Error(), `"yes"}, want the form`) {
+		t.Errorf("an answer of the wrong type: %v", err)
+	}
+	if _, err := p.Transfer(t.Context(), Transfer{Amount: 8}); err == nil || !strings.Contains(err.Error(), "has ended (exit status 3)") {
 		t.Errorf("a program that ends: %v", err)
+	}
+}
+
+func TestAnswerWithoutItsField(t *testing.T) {
+	for call, form := range forms {
+		if _, err := parse(call, form); err != nil {
+			t.Errorf("%s: %v", call, err)
+		}
+	}
+	for _, call := range []string{"transfer", "balances", "status"} {
+		if _, err := parse(call, `{"id":1,"success":true}`); err == nil {
+			t.Errorf("%s: no error", call)
+		}
+	}
+}
+
+// A script that never answers is reported, and killed with what it has started.
+func TestSilentProgram(t *testing.T) {
+	p := &Program{Command: []string{"sh", "-c", "sleep 600; true"}, Timeout: 50 * time.Millisecond}
+	if err := p.Start(&Config{}); err == nil || !strings.Contains(err.Error(), "flush") {
+		t.Errorf("error %v", err)
+	}
+}
+
+func TestProgramWithSetLiveAndNumbers(t *testing.T) {
+	p := &Program{Command: []string{"sh", "-c", `read q; echo '{"id":1,"set_live":true}'
+		read q; case $q in *'"set_live","live":false'*) echo '{"id":2}';; *) exit 1;; esac
+		read q; echo '{"id":3,"leader":4}'`}}
+	a := &adapter{node: p}
+	if a.selfDisconnecting() != nil {
+		t.Error("the program has not asked for set_live yet")
+	}
+	if err := p.Start(&Config{}); err != nil {
+		t.Fatal(err)
+	}
+	defer p.Stop()
+	if err := a.selfDisconnecting().SetLive(false); err != nil {
+		t.Error(err)
+	}
+	if st, err := p.Status(t.Context()); st.Leader != "4" {
+		t.Errorf("status: %v, %v", st, err)
 	}
 }

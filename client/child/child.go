@@ -11,7 +11,6 @@ import (
 // none of them.
 type Process struct {
 	cmd *exec.Cmd
-	//lint:ignore U1000 only Windows has jobs
 	job
 }
 

@@ -122,6 +122,9 @@ func start(o Options) (*Session, error) {
 		}
 	}
 	terminal, tty, err := pty.Open()
+	if errors.Is(err, pty.ErrUnsupported) {
+		return nil, errors.New("a console needs Linux or macOS: use WSL, or save what the program prints and give it to client transcript")
+	}
 	if err != nil {
 		return nil, fmt.Errorf("a pseudo-terminal cannot be opened: %w", err)
 	}

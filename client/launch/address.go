@@ -1,15 +1,14 @@
 package launch
 
 import (
-	"errors"
 	"fmt"
-	"math/rand/v2"
 	"net"
 	"os"
 	"path/filepath"
 	"strconv"
 	"strings"
 
+	"paxbank/client/ports"
 	"paxbank/client/sandbox"
 )
 
@@ -30,20 +29,7 @@ func (f *Processes) Listen() (net.Listener, error) {
 		}
 		return l, nil
 	case f.cfg.Sandbox != nil && f.cfg.Sandbox.Alone():
-		var last error
-		for range portTries {
-			p, err := freePort(sandbox.FirstPort, sandbox.LastPort+1)
-			if err != nil {
-				return nil, err
-			}
-			l, err := net.Listen("tcp", p.address())
-			p.release() // listening keeps others away, too
-			if err == nil {
-				return l, nil
-			}
-			last = err
-		}
-		return nil, last
+		return ports.Listen(sandbox.FirstPort, sandbox.LastPort)
 	}
 	return net.Listen("tcp", "127.0.0.1:0")
 }
@@ -64,9 +50,9 @@ func (f *Processes) newEndpoint(id string) (endpoint, error) {
 		return socket(filepath.Join(f.sockets, id+".sock")), nil
 	}
 	if f.cfg.Sandbox != nil && f.cfg.Sandbox.Alone() {
-		return freePort(sandbox.FirstPort, sandbox.LastPort-ownPorts)
+		return freePort(sandbox.FirstPort, sandbox.LastPort-ports.Above)
 	}
-	return freePort(portFirst, portLast())
+	return freePort(portFirst, portLast()-ports.Above-1)
 }
 
 // socket is the path of a Unix socket. It is always free: its directory is private.
@@ -109,57 +95,22 @@ func socketDirectory(longest string) (string, error) {
 const (
 	portFirst       = 10_000
 	portLastDefault = 32_000
-	portTries       = 1000
-	// ownPorts above its own are also open to a node where a sandbox limits them. Nodes
-	// commonly add a constant for a second server.
-	ownPorts = 1000
 )
 
-// port is a free port that is reserved against other clients on this machine.
-type port struct {
-	number      int
-	reservation net.Listener // nil without abstract sockets
-}
+// port is a port that is reserved against other clients on this machine.
+type port struct{ *ports.Port }
 
-func (p *port) address() string { return net.JoinHostPort("127.0.0.1", strconv.Itoa(p.number)) }
+func (p port) address() string { return p.Address() }
+func (p port) clear()          {}
+func (p port) free() bool      { return p.Free() }
+func (p port) release()        { p.Release() }
 
-func (p *port) clear() {}
-
-func (p *port) release() {
-	if p.reservation != nil {
-		p.reservation.Close()
-	}
-}
-
-// free reports whether a node could listen on the port now.
-func (p *port) free() bool {
-	l, err := net.Listen("tcp", p.address())
+func freePort(first, last int) (endpoint, error) {
+	p, err := ports.Reserve(first, last)
 	if err != nil {
-		return false
+		return nil, err
 	}
-	return l.Close() == nil
-}
-
-// freePort returns a free port on 127.0.0.1 and reserves it against other clients. A
-// second client could otherwise find the same port free before the node listens on it,
-// and then connect to our node. The reservation is an abstract Unix socket, which the
-// system removes with this process.
-func freePort(first, last int) (*port, error) {
-	for range portTries {
-		p := &port{number: first + rand.IntN(last-first)}
-		if abstractNames {
-			reservation, err := net.Listen("unix", "@paxbank-port-"+strconv.Itoa(p.number))
-			if err != nil {
-				continue
-			}
-			p.reservation = reservation
-		}
-		if p.free() {
-			return p, nil
-		}
-		p.release()
-	}
-	return nil, errors.New("no free port found on 127.0.0.1 after " + fmt.Sprint(portTries) + " tries")
+	return port{p}, nil
 }
 
 // portLast returns the first ephemeral port.
@@ -173,7 +124,7 @@ func portLast() int {
 		return portLastDefault
 	}
 	first, err := strconv.Atoi(fields[0])
-	if err != nil || first < portFirst+portTries {
+	if err != nil || first < portFirst+2*ports.Above {
 		return portLastDefault
 	}
 	return min(first, 65_000)

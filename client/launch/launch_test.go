@@ -415,7 +415,7 @@ func TestProgramIsMissing(t *testing.T) {
 
 // TestDriverIsKilled: nodes end with a client that was killed before it stopped them.
 func TestDriverIsKilled(t *testing.T) {
-	if !abstractNames {
+	if runtime.GOOS != "linux" {
 		t.Skip("only Linux signals children when their parent ends")
 	}
 	dir := t.TempDir()
@@ -473,24 +473,6 @@ func running(pid int) bool {
 	}
 	_, after, _ := strings.Cut(string(stat), ") ")
 	return !strings.HasPrefix(after, "Z") && !strings.HasPrefix(after, "X")
-}
-
-func TestPortsAreReserved(t *testing.T) {
-	p, err := freePort(portFirst, portLast())
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer p.release()
-	if !p.free() {
-		t.Errorf("port %d is not free", p.number)
-	}
-	if !abstractNames {
-		return
-	}
-	if l, err := net.Listen("unix", fmt.Sprintf("@paxbank-port-%d", p.number)); err == nil {
-		l.Close()
-		t.Errorf("port %d can be reserved twice", p.number)
-	}
 }
 
 func TestSplit(t *testing.T) {

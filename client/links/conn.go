@@ -20,6 +20,7 @@ type conn struct {
 	// severed: the link is or was cut. Nothing passes any more, not even after it has healed:
 	// what was lost would be missing in the middle.
 	severed   atomic.Bool
+	resets    bool // see Options.Reset
 	out, back *outlet
 	tap       *tap
 
@@ -119,6 +120,9 @@ func (c *conn) pump(from net.Conn, o *outlet, direction int) {
 			seen += len(frames)
 		}
 		switch {
+		case lost && c.resets && s.framing == opaque:
+			c.refuse()
+			return
 		case lost:
 			if o.to == nil && s.framing == framed && seen >= greetAfter && seen-len(frames) < greetAfter {
 				if _, err := from.Write(greeting); err != nil {

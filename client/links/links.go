@@ -12,6 +12,7 @@ import (
 	"sync"
 	"time"
 
+	"paxbank/client/ports"
 	"paxbank/internal/topology"
 )
 
@@ -34,6 +35,9 @@ type Options struct {
 	Messages bool
 	// Only selects the links that are made. nil: all.
 	Only func(from, to string) bool
+	// Reset: a cut link resets a connection as soon as something is sent on it, like a process that has
+	// crashed. HTTP/2 is still swallowed, since gRPC would back off for seconds.
+	Reset bool
 }
 
 // Fault is something wrong with a link, and the reason for it. A link may have several.
@@ -48,6 +52,7 @@ type Fault struct {
 // Links are the links of a bank. All methods may be called concurrently.
 type Links struct {
 	topology *topology.Topology
+	options  Options
 	done     context.Context // until Close
 	cancel   context.CancelFunc
 	wg       sync.WaitGroup
@@ -105,7 +110,7 @@ func New(t *topology.Topology, o Options) (*Links, error) {
 	if o.Listen == nil {
 		o.Listen = func(string, string) (net.Listener, error) { return net.Listen("tcp", "127.0.0.1:0") }
 	}
-	l := &Links{topology: t, nodes: map[string]string{}, links: map[pair]*link{}}
+	l := &Links{topology: t, options: o, nodes: map[string]string{}, links: map[pair]*link{}}
 	l.recorder.messages = o.Messages
 	l.done, l.cancel = context.WithCancel(context.Background())
 	nodes := t.Nodes()
@@ -292,13 +297,14 @@ func (l *Links) accept(k *link, listener net.Listener, offset int) {
 		}
 		l.mu.Lock()
 		c := newConn(near, newTap(&l.recorder, k.pair), k.out, k.back)
+		c.resets = l.options.Reset
 		full := len(k.conns) == maxConnections
 		if !full {
 			k.conns[c] = true
 			k.opened++
 			c.severed.Store(k.cut)
 		}
-		target, closed := above(l.nodes[k.to], offset), l.done.Err() != nil
+		target, closed := ports.Add(l.nodes[k.to], offset), l.done.Err() != nil
 		l.mu.Unlock()
 		if full || closed {
 			c.refuse()

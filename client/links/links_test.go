@@ -20,6 +20,7 @@ import (
 	healthpb "google.golang.org/grpc/health/grpc_health_v1"
 	"google.golang.org/grpc/status"
 
+	"paxbank/client/ports"
 	"paxbank/internal/grpcopts"
 	"paxbank/internal/topology"
 )
@@ -277,9 +278,13 @@ func TestMoved(t *testing.T) {
 
 // Nodes that find each other at a fixed distance from their ports do so through the links.
 func TestMirrorPorts(t *testing.T) {
-	if len(listening()) == 0 {
-		t.Skip("this system does not tell which ports are open")
-	}
+	t.Run("listed", func(t *testing.T) { testMirrorPorts(t, (*Links).MirrorPorts) })
+	t.Run("probed, as on macOS and Windows", func(t *testing.T) {
+		testMirrorPorts(t, func(l *Links) (bool, error) { return l.mirrorPorts(taken) })
+	})
+}
+
+func testMirrorPorts(t *testing.T, mirror func(*Links) (bool, error)) {
 	const offset = 37
 	top, err := topology.Uniform(1, 3, 10, 10)
 	if err != nil {
@@ -291,7 +296,7 @@ func TestMirrorPorts(t *testing.T) {
 			if err != nil {
 				t.Fatal(err)
 			}
-			second, err := net.Listen("tcp", above(first.Addr().String(), offset))
+			second, err := net.Listen("tcp", ports.Add(first.Addr().String(), offset))
 			if err != nil && tries < 20 {
 				first.Close()
 				continue
@@ -310,17 +315,17 @@ func TestMirrorPorts(t *testing.T) {
 		t.Fatal(err)
 	}
 	t.Cleanup(func() { l.Close() })
-	taken, err := net.Listen("tcp", above(l.Addresses("n1")["n2"], offset))
+	taken, err := net.Listen("tcp", ports.Add(l.Addresses("n1")["n2"], offset))
 	if err == nil { // else another program has it
 		t.Cleanup(func() { taken.Close() })
 	}
-	if moved, err := l.MirrorPorts(); !moved || err != nil {
+	if moved, err := mirror(l); !moved || err != nil {
 		t.Fatalf("a port above a link is taken: moved %t, %v", moved, err)
 	}
-	if moved, err := l.MirrorPorts(); moved || err != nil {
+	if moved, err := mirror(l); moved || err != nil {
 		t.Errorf("again: moved %t, %v", moved, err)
 	}
-	conn, err := grpc.NewClient("passthrough:///"+above(l.Addresses("n1")["n2"], offset), grpc.WithTransportCredentials(insecure.NewCredentials()))
+	conn, err := grpc.NewClient("passthrough:///"+ports.Add(l.Addresses("n1")["n2"], offset), grpc.WithTransportCredentials(insecure.NewCredentials()))
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -8,26 +8,22 @@ import (
 	"regexp"
 	"slices"
 	"strconv"
-	"strings"
-)
 
-// maxOffset is the distance up to which nodes may open further ports above their own.
-const maxOffset = 1000
+	"paxbank/client/ports"
+)
 
 // MirrorPorts makes further ports of the nodes reachable through the links. Nodes may listen
 // on their own port plus a constant, and find those of their peers in the same way. It is to
-// be called when the nodes know their addresses and before they need each other. Where the
-// system does not tell which ports are open, it finds none. moved: links have other addresses now,
-// since the ports above them were taken, so the nodes have to be told again.
-func (l *Links) MirrorPorts() (moved bool, err error) {
-	open := listening()
-	if len(open) == 0 {
-		return false, nil
-	}
+// be called when the nodes know their addresses and before they need each other. moved: links
+// have other addresses now, since the ports above them were taken, so the nodes have to be told again.
+func (l *Links) MirrorPorts() (moved bool, err error) { return l.mirrorPorts(listening()) }
+
+// mirrorPorts is MirrorPorts with a way to tell whether something listens on a port.
+func (l *Links) mirrorPorts(open func(port int) bool) (moved bool, err error) {
 	l.mu.Lock()
 	var own []int
 	for _, address := range l.nodes {
-		port, ok := portOf(address)
+		port, ok := ports.Of(address)
 		if !ok {
 			l.mu.Unlock()
 			return false, nil
@@ -54,7 +50,7 @@ func (l *Links) mirror(offset int) (moved bool, err error) {
 	}
 	l.offsets = append(l.offsets, offset)
 	for _, k := range l.links {
-		listener, err := net.Listen("tcp", above(k.listeners[0].Addr().String(), offset))
+		listener, err := ports.ListenAt(ports.Add(k.listeners[0].Addr().String(), offset))
 		if err != nil {
 			if err := l.move(k); err != nil {
 				return moved, err
@@ -73,19 +69,16 @@ const maxMoves = 50
 
 // move gives a link another port, with all offsets. Its old ones go on working.
 func (l *Links) move(k *link) (err error) {
-	host, _, err := net.SplitHostPort(k.listeners[0].Addr().String())
-	if err != nil {
-		return err
-	}
 	for range maxMoves {
 		var found []net.Listener
-		address := net.JoinHostPort(host, "0")
 		for _, offset := range append([]int{0}, l.offsets...) {
 			var listener net.Listener
-			if len(found) > 0 {
-				address = above(found[0].Addr().String(), offset)
+			if offset == 0 {
+				listener, err = l.options.Listen(k.from, k.to)
+			} else {
+				listener, err = ports.ListenAt(ports.Add(found[0].Addr().String(), offset))
 			}
-			if listener, err = net.Listen("tcp", address); err != nil {
+			if err != nil {
 				break
 			}
 			found = append(found, listener)
@@ -110,38 +103,23 @@ func (l *Links) move(k *link) (err error) {
 }
 
 // commonOffsets returns the distances at which something listens above each of the ports.
-func commonOffsets(open map[int]bool, ports []int) (offsets []int) {
-	if len(ports) < 2 {
+func commonOffsets(open func(port int) bool, own []int) (offsets []int) {
+	if len(own) < 2 {
 		return nil
 	}
-	for offset := 1; offset <= maxOffset; offset++ {
-		if !slices.ContainsFunc(ports, func(p int) bool { return !open[p+offset] }) {
+	for offset := 1; offset <= ports.Above; offset++ {
+		if !slices.ContainsFunc(own, func(p int) bool { return !open(p + offset) }) {
 			offsets = append(offsets, offset)
 		}
 	}
 	return offsets
 }
 
-func portOf(address string) (int, bool) {
-	_, text, err := net.SplitHostPort(address)
-	port, wrong := strconv.Atoi(text)
-	return port, errors.Join(err, wrong) == nil
-}
-
-// above returns an address with its port increased.
-func above(address string, offset int) string {
-	port, ok := portOf(address)
-	if offset == 0 || !ok {
-		return address
-	}
-	return address[:strings.LastIndexByte(address, ':')+1] + strconv.Itoa(port+offset)
-}
-
 // listener matches a line of /proc/net/tcp about a socket that listens, with its port.
 var listener = regexp.MustCompile(`:([0-9A-F]{4}) 0+:0000 0A`)
 
-// listening returns the TCP ports on which programs of this machine listen, on Linux.
-func listening() map[int]bool {
+// listening returns a function that reports whether a program of this machine listens on a TCP port.
+func listening() func(port int) bool {
 	open := map[int]bool{}
 	for _, file := range []string{"/proc/net/tcp", "/proc/net/tcp6"} {
 		text, _ := os.ReadFile(file) // other systems have none
@@ -150,5 +128,14 @@ func listening() map[int]bool {
 			open[int(port)] = true
 		}
 	}
-	return open
+	if len(open) == 0 {
+		return taken
+	}
+	return func(port int) bool { return open[port] }
+}
+
+// taken tries to listen on a port, for systems that do not list them.
+func taken(port int) bool {
+	l, err := net.Listen("tcp", "127.0.0.1:"+strconv.Itoa(port))
+	return err != nil || l.Close() != nil
 }

@@ -32,9 +32,9 @@ func (p *Process) clear()                     { p.kill() }
 func (p *Process) release()                   {}
 
 func (p *Process) begin() error {
-	if p.terminal != nil {
-		return errors.New("programs with a console can only be started on Linux")
-	}
 	p.all = child.New(p.cmd)
+	if p.terminal != nil {
+		return p.all.StartInTerminal()
+	}
 	return p.all.Start()
 }

@@ -1,0 +1,163 @@
+package adapter
+
+import (
+	"context"
+	"errors"
+	"io"
+	"net"
+	"os"
+	"slices"
+	"testing"
+	"time"
+
+	"paxbank/client/ports"
+	"paxbank/internal/topology"
+	"paxbank/internal/topologypb"
+	pb "paxbank/proto/paxbank/v1"
+)
+
+// echo is a node that sends back what other nodes send it. Its transfers wait for commit.
+type echo struct {
+	listener net.Listener
+	commit   chan bool
+}
+
+func (e *echo) Start(c *Config) error {
+	l, err := net.Listen("tcp", c.Listen)
+	if err != nil {
+		return err
+	}
+	e.listener = l
+	go func() {
+		for c, err := l.Accept(); err == nil; c, err = l.Accept() {
+			_, _ = io.CopyN(c, c, 1)
+			c.Close()
+		}
+	}()
+	return nil
+}
+
+func (e *echo) Stop()                                           { e.listener.Close() }
+func (*echo) Balances(context.Context) (map[int64]int64, error) { return nil, nil }
+func (*echo) Status(context.Context) (Status, error)            { return Status{Leader: "n1"}, nil }
+
+func (e *echo) Transfer(ctx context.Context, _ Transfer) (bool, error) {
+	committed := <-e.commit
+	return committed, ctx.Err()
+}
+
+// switched is an echo with a SetLive that disconnects nothing.
+type switched struct {
+	echo
+	told []bool
+}
+
+func (s *switched) SetLive(live bool) error {
+	s.told = append(s.told, live)
+	return nil
+}
+
+// configure serves a node as n1 of the default bank, in epoch 1.
+func configure(t *testing.T, n Node) control {
+	t.Helper()
+	in, err := ports.Listen(20_000, 30_000)
+	if err != nil {
+		t.Fatal(err)
+	}
+	in.Close()
+	a, err := newAdapter(n, "n1", ports.Add(in.Addr().String(), -peerOffset), t.TempDir())
+	if err != nil {
+		t.Fatal(err)
+	}
+	t.Cleanup(func() { _ = a.close() })
+	q := &pb.ConfigureRequest{NodeId: "n1", Epoch: 1, Topology: topologypb.ToProto(topology.Default())}
+	for _, c := range q.Topology.Clusters {
+		for _, n := range c.Nodes {
+			n.Address = "127.0.0.1:1"
+		}
+	}
+	s := control{adapter: a}
+	if _, err := s.Configure(t.Context(), q); err != nil {
+		t.Fatal(err)
+	}
+	return s
+}
+
+func setLive(t *testing.T, s control, live bool) {
+	t.Helper()
+	if _, err := s.SetLive(t.Context(), &pb.SetLiveRequest{Live: live}); err != nil {
+		t.Fatal(err)
+	}
+}
+
+// ping calls the node as another node would.
+func ping(s control) error {
+	c, err := net.Dial("tcp", s.in.Addr().String())
+	if err != nil {
+		return err
+	}
+	defer c.Close()
+	_ = c.SetDeadline(time.Now().Add(10 * time.Second))
+	if _, err = c.Write([]byte("?")); err == nil {
+		_, err = c.Read(make([]byte, 1))
+	}
+	return err
+}
+
+// A caller without a timeout does not hang on a node that is down.
+func TestCallOfANodeThatIsDownFails(t *testing.T) {
+	s := configure(t, &echo{})
+	for _, live := range []bool{false, true, false, true} {
+		setLive(t, s, live)
+		if err := ping(s); (err == nil) != live || errors.Is(err, os.ErrDeadlineExceeded) {
+			t.Errorf("live %t: %v", live, err)
+		}
+	}
+}
+
+// A node that disconnects itself is told that it begins down, and the package does not do its work.
+func TestOwnSetLive(t *testing.T) {
+	n := &switched{}
+	s := configure(t, n)
+	if err := ping(s); err != nil {
+		t.Errorf("the node was cut off: %v", err)
+	}
+	if setLive(t, s, true); !slices.Equal(n.told, []bool{false, true}) {
+		t.Errorf("SetLive was called with %v", n.told)
+	}
+}
+
+func TestResetWhenThePortIsTaken(t *testing.T) {
+	n := &echo{}
+	s := configure(t, n)
+	n.listener.Close()
+	other, err := net.Listen("tcp", n.listener.Addr().String())
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer other.Close()
+	if _, err := s.Reset(t.Context(), &pb.ResetRequest{Epoch: 2}); err != nil {
+		t.Fatal(err)
+	}
+	setLive(t, s, true)
+	if err := ping(s); err != nil {
+		t.Error(err)
+	}
+}
+
+func TestResendGetsTheOutcome(t *testing.T) {
+	n := &echo{commit: make(chan bool, 1)}
+	s := configure(t, n)
+	setLive(t, s, true)
+	b := bank{adapter: s.adapter}
+	q := &pb.TransactionRequest{Epoch: 1, ClientId: 1, Timestamp: 1, Transfer: &pb.Transfer{From: 1, To: 2, Amount: 3}}
+	gone, hangUp := context.WithCancel(t.Context())
+	hangUp()
+	if reply, err := b.Submit(gone, q); reply.GetResult() != pb.Result_RESULT_UNKNOWN {
+		t.Fatalf("first call: %v, %v", reply, err)
+	}
+	n.commit <- true
+	if reply, err := b.Submit(t.Context(), q); reply.GetResult() != pb.Result_RESULT_COMMITTED {
+		t.Errorf("resend: %v, %v", reply, err)
+	}
+}

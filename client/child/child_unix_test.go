@@ -1,0 +1,67 @@
+//go:build unix
+
+package child
+
+import (
+	"bufio"
+	"io"
+	"os"
+	"os/exec"
+	"testing"
+	"time"
+
+	"github.com/creack/pty"
+)
+
+// A process that is killed takes with it what it has bound, and their children.
+func TestStartBound(t *testing.T) {
+	if os.Getenv("CHILD_TEST_PARENT") != "" {
+		cmd := exec.Command("sh", "-c", "sleep 60 & echo started; wait")
+		cmd.Stdout = os.Stdout
+		if err := New(cmd).StartBound(); err != nil {
+			t.Fatal(err)
+		}
+		t.Fatal(cmd.Wait())
+	}
+	out, printed, err := os.Pipe()
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer out.Close()
+	parent := exec.Command(os.Args[0], "-test.run=^TestStartBound$")
+	parent.Env, parent.Stdout = append(os.Environ(), "CHILD_TEST_PARENT=1"), printed
+	if err := parent.Start(); err != nil {
+		t.Fatal(err)
+	}
+	printed.Close()
+	_ = out.SetReadDeadline(time.Now().Add(30 * time.Second))
+	if line, err := bufio.NewReader(out).ReadString('\n'); line != "started\n" {
+		t.Errorf("%q, %v", line, err)
+	}
+	_ = parent.Process.Kill()
+	_ = parent.Wait()
+	if _, err := io.ReadAll(out); err != nil {
+		t.Errorf("a process still has the pipe: %v", err)
+	}
+}
+
+func TestStartInTerminal(t *testing.T) {
+	terminal, tty, err := pty.Open()
+	if err != nil {
+		t.Skipf("no pseudo-terminal: %v", err)
+	}
+	defer terminal.Close()
+	cmd := exec.Command("sh", "-c", "echo here >/dev/tty && sleep 60")
+	cmd.Stdin = tty
+	p := New(cmd)
+	if err := p.StartInTerminal(); err != nil {
+		t.Fatal(err)
+	}
+	tty.Close()
+	if line, err := bufio.NewReader(terminal).ReadString('\n'); line != "here\r\n" {
+		t.Errorf("%q, %v", line, err)
+	}
+	if p.Kill(); cmd.Wait() == nil {
+		t.Error("the program was not killed")
+	}
+}

@@ -1,0 +1,113 @@
+// Package ports chooses TCP ports of 127.0.0.1 for programs that will listen on them later.
+//
+// Two runs could find the same port free before either listens on it. So on Linux a port is
+// reserved by an abstract Unix socket, which the system removes with its process. Reservations
+// bind only those who use this package.
+package ports
+
+import (
+	"errors"
+	"fmt"
+	"math/rand/v2"
+	"net"
+	"runtime"
+	"strconv"
+	"syscall"
+)
+
+// Above is how many ports above its own are open to a node, also where a sandbox limits them.
+// Nodes commonly add a constant for a second server.
+const Above = 1000
+
+// tries bounds the search for a free port.
+const tries = 1000
+
+// Port is a reserved port.
+type Port struct {
+	number      int
+	reservation net.Listener // nil without abstract sockets
+}
+
+// Address returns the port with its host.
+func (p *Port) Address() string { return net.JoinHostPort("127.0.0.1", strconv.Itoa(p.number)) }
+
+// Free reports whether a program could listen on the port now.
+func (p *Port) Free() bool {
+	l, err := net.Listen("tcp", p.Address())
+	return err == nil && l.Close() == nil
+}
+
+// Release ends the reservation.
+func (p *Port) Release() {
+	if p.reservation != nil {
+		p.reservation.Close()
+	}
+}
+
+// reserve reports false if the port is reserved already.
+func reserve(number int) (*Port, bool) {
+	if runtime.GOOS != "linux" {
+		return &Port{number: number}, true
+	}
+	// A sandbox may forbid the socket. The port can be used all the same.
+	reservation, err := net.Listen("unix", "@paxbank-port-"+strconv.Itoa(number))
+	return &Port{number, reservation}, !errors.Is(err, syscall.EADDRINUSE)
+}
+
+// Reserve reserves a free port from first to last.
+func Reserve(first, last int) (*Port, error) {
+	for range tries {
+		p, ok := reserve(first + rand.IntN(last-first+1))
+		if ok && p.Free() {
+			return p, nil
+		}
+		p.Release()
+	}
+	return nil, noneFree(first, last)
+}
+
+// Listen listens on a port from first to last that is not reserved.
+func Listen(first, last int) (net.Listener, error) {
+	for range tries {
+		p := Port{number: first + rand.IntN(last-first+1)}
+		if l, err := ListenAt(p.Address()); err == nil {
+			return l, nil
+		}
+	}
+	return nil, noneFree(first, last)
+}
+
+// ListenAt listens on host:port, unless the port is reserved.
+func ListenAt(address string) (net.Listener, error) {
+	number, ok := Of(address)
+	if !ok {
+		return nil, fmt.Errorf("%s is not host:port", address)
+	}
+	p, ok := reserve(number)
+	if !ok {
+		return nil, fmt.Errorf("port %d is reserved for another node", number)
+	}
+	defer p.Release() // listening keeps others away, too
+	return net.Listen("tcp", address)
+}
+
+// Of returns the port of host:port.
+func Of(address string) (int, bool) {
+	_, text, err := net.SplitHostPort(address)
+	port, wrong := strconv.Atoi(text)
+	return port, err == nil && wrong == nil
+}
+
+// Add returns an address with its port increased. An address without a port stays as it is.
+func Add(address string, offset int) string {
+	port, ok := Of(address)
+	if !ok {
+		return address
+	}
+	host, _, _ := net.SplitHostPort(address) // Of has checked it
+	return net.JoinHostPort(host, strconv.Itoa(port+offset))
+}
+
+func noneFree(first, last int) error {
+	return fmt.Errorf("no free port from %d to %d found on 127.0.0.1 after %d tries", first, last, tries)
+}

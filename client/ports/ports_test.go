@@ -1,0 +1,41 @@
+package ports
+
+import (
+	"net"
+	"runtime"
+	"testing"
+)
+
+// A reserved port is given to nobody else, and the program that it is for can listen on it.
+func TestReservation(t *testing.T) {
+	if runtime.GOOS != "linux" {
+		t.Skip("only Linux has abstract sockets")
+	}
+	p, err := Reserve(20_000, 30_000)
+	if err != nil {
+		t.Fatal(err)
+	}
+	if _, err := Reserve(p.number, p.number); err == nil {
+		t.Error("the port was reserved twice")
+	}
+	if _, err := Listen(p.number, p.number); err == nil {
+		t.Error("Listen took the reserved port")
+	}
+	l, err := net.Listen("tcp", p.Address())
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer l.Close()
+	p.Release()
+	if _, err := Reserve(p.number, p.number); err == nil {
+		t.Error("a port in use was reserved")
+	}
+}
+
+func TestAdd(t *testing.T) {
+	for address, want := range map[string]string{"127.0.0.1:7000": "127.0.0.1:7500", "[::1]:1": "[::1]:501", "unix:///n1": "unix:///n1"} {
+		if got := Add(address, 500); got != want {
+			t.Errorf("%s: got %s, want %s", address, got, want)
+		}
+	}
+}
