@@ -43,6 +43,8 @@ func console(set *record.Set, v *check.SetVerdict, open []int) []check.Cause {
 		switch {
 		case c.Check == "process":
 			m = exits
+		case c.Source == check.SourceOracle && learnedWhileDown(set, c):
+			m = ignored
 		case c.Source == check.SourceOracle && differs(set, c):
 			m = partsPrinted
 		case c.Source == check.SourceOracle && overdrawn[wrong[i]]:
@@ -59,12 +61,12 @@ func console(set *record.Set, v *check.SetVerdict, open []int) []check.Cause {
 		if at < 0 || len(list) == 0 {
 			evidence, _, _ := strings.Cut(c.Message, "\n")
 			out := check.Cause{Name: m.name, Title: m.title, Rule: cmp.Or(c.Rule, m.rule), Nodes: c.Nodes, Evidence: clip(evidence)}
-			if m == overdraft {
+			if m == overdraft || m == ignored {
 				out.Rule = m.rule
 			}
 			if k, known := wrong[i]; known && k >= 0 {
 				out.Line, out.Command = set.Set.Commands[k].Line, set.Set.Commands[k].Text
-				if m != partsPrinted {
+				if m != partsPrinted && m != ignored {
 					out.Evidence = explained(set, k, out.Evidence)
 				}
 			}
@@ -137,4 +139,13 @@ func differs(set *record.Set, c *check.Check) bool {
 		}
 	}
 	return false
+}
+
+// learnedWhileDown reports whether the nodes of a check are down, and show the balance of a live one.
+func learnedWhileDown(set *record.Set, c *check.Check) bool {
+	live := func(node string) bool { return slices.Contains(set.LiveAtEnd, node) }
+	item, _, _ := strings.Cut(c.Target, "@")
+	return len(c.Nodes) > 0 && !slices.ContainsFunc(c.Nodes, live) && slices.ContainsFunc(set.Console.Balances, func(p record.Printed) bool {
+		return live(p.Node) && strconv.FormatInt(p.Item, 10) == item && strconv.FormatInt(p.Balance, 10) == c.Actual
+	})
 }

@@ -137,7 +137,7 @@ func expectPrinted(set *record.Set) (*oracle.Expectation, error) {
 	for _, item := range set.Console.Open {
 		may[item] = oracle.Values{Hi: math.MaxInt64}
 	}
-	opt := oracle.Options{Order: set.Order, Semantics: set.Semantics, Start: set.StartBalances, May: may, Kept: set.StartBalances != nil, Outdated: set.Outdated}
+	opt := oracle.Options{Order: set.Order, Semantics: set.Semantics, Start: set.StartBalances, May: may, Kept: set.StartBalances != nil, Outdated: set.Outdated, Down: set.Down}
 	e, err := oracle.Expect(&set.Set, set.Topology, opt)
 	if err != nil {
 		return nil, err

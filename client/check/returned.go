@@ -14,7 +14,7 @@ import (
 func (f *facts) options() oracle.Options {
 	opt := oracle.Options{
 		Order: f.set.Order, Semantics: f.set.Semantics, Start: f.set.StartBalances, Owners: f.owners, Ran: true, May: f.possibleStart(), Kept: f.set.StartBalances != nil,
-		DiskLags: f.set.Fault == record.FaultKill && !f.set.IdleReported, FailedNodes: failedLeaders(f.set), Open: map[int]bool{},
+		DiskLags: f.set.Fault == record.FaultKill && !f.set.IdleReported, FailedNodes: failedLeaders(f.set), Open: map[int]bool{}, Down: f.set.Down,
 	}
 	if f.course() {
 		opt.Outdated, opt.Commits = f.set.Outdated, f.commits

@@ -264,7 +264,9 @@ func (e *Expectation) Balance(node string, item int64) (v Values, known bool) {
 		seen := map[replicaState]bool{}
 		for _, life := range r.variants[cluster].scenarios {
 			h := life.state[at]
-			if h.any || e.absent(item, cluster, h) {
+			had, kept := e.opt.Down[node][item]
+			kept = kept && h.hi == 0 // down for the whole set
+			if h.any && !kept || e.absent(item, cluster, h) {
 				return v, false
 			}
 			if seen[h] {
@@ -272,6 +274,9 @@ func (e *Expectation) Balance(node string, item int64) (v Values, known bool) {
 			}
 			seen[h] = true
 			b := r.bank.at(item, h)
+			if kept { // or it caught up just before the set began
+				b = b.union(one(had))
+			}
 			if old, differs := e.opt.Outdated[node][item]; differs && h.late && h.lo == 0 {
 				b = b.union(one(old))
 			}

@@ -242,6 +242,8 @@ func (e *Expectation) WhyBalance(node string) string {
 		return fmt.Sprintf("%s, so %s keeps its earlier state", e.whyNoQuorum(cluster, e.last), node)
 	case w.since[at] > 0:
 		return fmt.Sprintf("%s failed at line %d and keeps its state", node, w.since[at])
+	case e.opt.Kept:
+		return fmt.Sprintf("%s is not live in this set and keeps its state", node)
 	}
 	return fmt.Sprintf("%s was never live and has its initial state", node)
 }

@@ -3,6 +3,7 @@ package record
 import (
 	"cmp"
 	"fmt"
+	"slices"
 	"strings"
 	"time"
 
@@ -71,6 +72,9 @@ type Set struct {
 	// Outdated are the nodes that did not have all of StartBalances, since they were not live or had
 	// just come back: by item, the other balances that they had; nil if these are not known.
 	Outdated map[string]map[int64]int64
+	// Down has, with StartBalances, the nodes that are not live at the start: what they had of the items
+	// of the set's transfers, as far as that is known.
+	Down map[string]map[int64]int64
 	// StartOwners are the items that were not in their first cluster when the set began
 	// (--keep-state), with the id of the cluster that had them.
 	StartOwners map[int64]string
@@ -436,4 +440,28 @@ type Histogram struct {
 // IsZero lets a set without lock holds leave the histogram out.
 func (h Histogram) IsZero() bool {
 	return h.Count == 0 && h.SumMicros == 0 && h.MaxMicros == 0 && h.Upper == nil && h.Counts == nil
+}
+
+// DownBalances returns Set.Down. had returns what a node had of an item after the set before.
+func DownBalances(set *testset.Set, t *topology.Topology, had func(node string, item int64) (balance int64, known bool)) map[string]map[int64]int64 {
+	down := map[string]map[int64]int64{}
+	for c, cluster := range t.Clusters {
+		for _, n := range cluster.Nodes {
+			if set.Live == nil || slices.Contains(set.Live, n.ID) {
+				continue
+			}
+			down[n.ID] = map[int64]int64{}
+			for i := range set.Commands {
+				for _, item := range []int64{set.Commands[i].From, set.Commands[i].To} {
+					if owner, exists := t.Items.Cluster(item); !exists || owner != c {
+						continue
+					}
+					if balance, known := had(n.ID, item); known {
+						down[n.ID][item] = balance
+					}
+				}
+			}
+		}
+	}
+	return down
 }

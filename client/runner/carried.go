@@ -49,6 +49,20 @@ func (s *setRun) outdated() map[string]map[int64]int64 {
 	return nodes
 }
 
+// collected returns the balance that a node had after the previous set, unless it may have changed since.
+func (s *setRun) collected(node string, item int64) (balance int64, known bool) {
+	own, differs := s.differing[node]
+	if differs && own == nil || s.uncertain[item] || s.res.StartOwners[item] != "" {
+		return 0, false
+	}
+	for _, balances := range []map[int64]int64{own, s.balances} {
+		if balance, listed := balances[item]; listed {
+			return balance, true
+		}
+	}
+	return s.topology.Balance(item), true
+}
+
 // takeOverState prepares a set that continues with the state of the previous one. It resolves the
 // open outcomes where possible, reads the uncertain balances again from idle replicas, and
 // records the calls whose outcome is still unknown in the set's result.

@@ -64,3 +64,21 @@ func TestContacts(t *testing.T) {
 		t.Errorf("events %+v", res.Events)
 	}
 }
+
+// With kept balances, too, a node that is down for a whole set must not have its transfers.
+func TestDownWithKeptState(t *testing.T) {
+	b, r := bank(t, Options{KeepState: true})
+	b.Keep = true
+	run(t, r, testset.Set{Number: 1, Commands: []testset.Command{transfer(1, 1, 2, 1)}})
+	res := run(t, r, testset.Set{Number: 2, Live: []string{"n1", "n2", "n4", "n5", "n6"}, Commands: []testset.Command{transfer(2, 1, 3, 3)}})
+	if d := cmp.Diff(map[int64]int64{1: 9, 3: 10}, res.Down["n3"]); d != "" {
+		t.Errorf("n3 (-want +got):\n%s", d)
+	}
+	if v := check.Set(&res, nil); v.Verdict != check.Pass {
+		t.Errorf("as it ran: %s", v.Verdict)
+	}
+	res.Nodes[2].Balances = res.Nodes[0].Balances
+	if v := check.Set(&res, nil); v.Verdict != check.Fail {
+		t.Errorf("with the balances of n1 on n3: %s", v.Verdict)
+	}
+}

@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 
+	"paxbank/client/record"
 	pb "paxbank/proto/paxbank/v1"
 )
 
@@ -30,7 +31,7 @@ func (s *setRun) start(ctx context.Context) error {
 				s.back[id] = comeback{}
 			}
 		}
-		s.res.Outdated = s.outdated()
+		s.res.Outdated, s.res.Down = s.outdated(), record.DownBalances(&s.res.Set, s.topology, s.collected)
 		if err := s.setLive(ctx); err != nil {
 			return &NodesError{err}
 		}

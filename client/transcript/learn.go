@@ -415,7 +415,7 @@ func (l *learner) unusual(c *Console) (list []Console) {
 	for i := range sets {
 		numbers[i] = sets[i].Set.Number
 	}
-	parts := c.Split(l.text, numbers)
+	parts := c.Split(l.text, numbers, l.run.On[0])
 	for i := range sets {
 		e := check.Predict(&sets[i])
 		if e == nil {

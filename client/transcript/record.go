@@ -24,12 +24,15 @@ type Bank struct {
 	open    []int64         // items with an unknown balance
 	// outdated are the nodes that may lack something of start, as in a record.Set.
 	outdated map[string]map[int64]int64
+	// shown has the items that earlier sets named, with what nodes showed of them after the last such set.
+	shown map[int64]map[string]int64
 }
 
 // Record returns the record of a set from what was printed. It can be called again when there is more.
 func (b *Bank) Record(c *Console, set *testset.Set, t *topology.Topology, parts []Part) record.Set {
 	if !b.Keep || b.last != t { // another topology is another bank
 		b.start, b.open, b.outdated, b.last, b.missed = nil, nil, nil, t, map[string]int{}
+		b.shown = map[int64]map[string]int64{}
 	}
 	shown := c.Read(parts, t)
 	r := record.Set{
@@ -49,6 +52,9 @@ func (b *Bank) Record(c *Console, set *testset.Set, t *topology.Topology, parts 
 	r.Console.Read = len(shown.Balances)
 	if len(b.missed) > 0 {
 		r.Console.Missed = maps.Clone(b.missed)
+	}
+	if b.start != nil {
+		r.Down = record.DownBalances(set, t, b.lastShown)
 	}
 	e := check.Predict(&r)
 	for _, cl := range t.Clusters {
@@ -77,6 +83,16 @@ func (b *Bank) Record(c *Console, set *testset.Set, t *topology.Topology, parts 
 	return r
 }
 
+// lastShown returns the balance that a node had after the last set, if that is known.
+func (b *Bank) lastShown(node string, item int64) (balance int64, known bool) {
+	by, named := b.shown[item]
+	if !named {
+		return b.last.Balance(item), true
+	}
+	balance, known = by[node]
+	return balance, known
+}
+
 // onlyPrinted is record.Node.Err: what the console did not print is not known.
 const onlyPrinted = "only what the console printed is known"
 
@@ -89,6 +105,14 @@ func (b *Bank) Ended(r *record.Set) {
 		return
 	}
 	b.miss(r)
+	for _, item := range e.Items() {
+		b.shown[item] = map[string]int64{}
+	}
+	for _, p := range r.Console.Balances {
+		if by := b.shown[p.Item]; by != nil {
+			by[p.Node] = p.Balance
+		}
+	}
 	next := e.After()
 	start, open := next.Start, slices.Sorted(maps.Keys(next.May))
 	votes := map[int64]map[int64]int{} // by item and balance: on how many live nodes
@@ -158,11 +182,14 @@ type Run struct {
 
 // Read returns the records of all sets, from a saved output.
 func (r *Run) Read(c *Console, text string) []record.Set {
+	if len(r.Sets) == 0 {
+		return nil
+	}
 	numbers := make([]int, len(r.Sets))
 	for i, set := range r.Sets {
 		numbers[i] = set.Number
 	}
-	parts, bank := c.Split(text, numbers), Bank{Order: r.Order, Semantics: r.Semantics, Keep: r.Keep}
+	parts, bank := c.Split(text, numbers, r.On[0]), Bank{Order: r.Order, Semantics: r.Semantics, Keep: r.Keep}
 	records := make([]record.Set, len(r.Sets))
 	for i, set := range r.Sets {
 		records[i] = bank.Record(c, set, r.On[i], parts[set.Number])

@@ -2,27 +2,32 @@ package transcript
 
 import (
 	"regexp"
-	"strconv"
 	"strings"
+
+	"paxbank/internal/topology"
 )
 
 // Split divides a saved output into the parts of the sets, by set number. sets are the numbers of
-// the sets that the program ran, in their order.
+// the sets that the program ran, in their order, and t is their bank.
 //
 // A line with "Set 4" begins the output of set 4. If the description says what is typed for the
 // next set, and no pattern for such lines, it is the prompt with this answer that begins a set. If
 // there is only one set, everything belongs to it.
-func (c *Console) Split(text string, sets []int) map[int][]Part {
+func (c *Console) Split(text string, sets []int, t *topology.Topology) map[int][]Part {
 	if c.Prompt != nil && c.setPart == nil {
-		if s := c.split(text, sets, true); s.found {
+		if s := c.split(text, sets, t, true); s.found {
 			return s.parts
 		}
 	}
-	return c.split(text, sets, false).parts // what was typed may be missing in the output
+	return c.split(text, sets, t, false).parts // what was typed may be missing in the output
 }
 
-func (c *Console) split(text string, sets []int, typed bool) *splitting {
-	s := &splitting{Console: c, sets: sets, typed: typed, parts: map[int][]Part{}, at: -1}
+// split divides at what was typed, or else at the lines that name sets.
+func (c *Console) split(text string, sets []int, t *topology.Topology, typed bool) *splitting {
+	s := &splitting{Console: c, sets: sets, bank: t, parts: map[int][]Part{}, at: -1}
+	if !typed {
+		s.named = c.mentions(text)
+	}
 	if len(sets) == 1 || typed && c.RunsFirst {
 		s.begin(0)
 	}
@@ -30,10 +35,11 @@ func (c *Console) split(text string, sets []int, typed bool) *splitting {
 	for raw := range strings.Lines(text) {
 		line++
 		shown := visible(Plain(raw))
-		switch begins := s.begins(shown); {
-		case begins && !typed:
+		switch {
+		case s.beginsByName(line):
 			continue // the line has a number, but no balance
-		case !begins && s.at >= 0:
+		case typed && s.beginsByCommand(shown):
+		case s.at >= 0:
 			s.command(shown)
 		}
 		if s.at < 0 {
@@ -52,9 +58,10 @@ func (c *Console) split(text string, sets []int, typed bool) *splitting {
 type splitting struct {
 	*Console
 	sets  []int
-	at    int  // the position of the present set, or -1
-	typed bool // sets begin with what was typed
-	found bool // something typed was found
+	at    int // the position of the present set, or -1
+	bank  *topology.Topology
+	named []mention // in the lines that follow
+	found bool      // something typed was found
 	parts map[int][]Part
 	// rest are the lines of the last command that were not typed yet.
 	rest Command
@@ -65,29 +72,15 @@ func (s *splitting) begin(at int) {
 	s.parts[s.sets[at]] = append(s.parts[s.sets[at]], Part{})
 }
 
-// begins begins a set if a line says so.
-func (s *splitting) begins(line string) bool {
-	if s.typed {
-		answer, asked := s.answer(line)
-		if !asked || answer != strings.TrimSpace(s.Next) || s.at+1 >= len(s.sets) {
-			return false
-		}
-		s.found = true
-		s.begin(s.at + 1)
-		return true
-	}
-	m := either(s.setPart, setPattern).FindStringSubmatch(line)
-	if m == nil {
+// beginsByCommand begins the next set if a line has the command for it.
+func (s *splitting) beginsByCommand(line string) bool {
+	answer, asked := s.answer(line)
+	if !asked || answer != strings.TrimSpace(s.Next) || s.at+1 >= len(s.sets) {
 		return false
 	}
-	number, err := strconv.Atoi(group(m))
-	for i, set := range s.sets {
-		if err == nil && set == number && i != s.at {
-			s.begin(i)
-			return true
-		}
-	}
-	return false
+	s.found = true
+	s.begin(s.at + 1)
+	return true
 }
 
 // answer returns what was typed at the prompt of a line.

@@ -3,7 +3,7 @@
 // contract.
 //
 //	console, err := transcript.ParseConsole("console.yaml", data) // or &transcript.Console{}
-//	parts := console.Split(text, sets)                            // of a saved output
+//	parts := console.Split(text, sets, topology)                  // of a saved output
 //	set := bank.Record(console, &sets[0], topology, parts[1])     // bank is a *transcript.Bank
 //	verdict := check.Set(&set, nil)
 //
@@ -13,6 +13,7 @@
 //
 //	console.go     Console: the description of a course's console
 //	split.go       Split: which part of a saved output belongs to which set and command
+//	headings.go    which of the lines that name a set begins it
 //	transcript.go  Read: which balances and views a part shows
 //	table.go       balances in tables
 //	said.go        what a program printed about transfers and in answer to a command

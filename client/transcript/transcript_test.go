@@ -15,7 +15,7 @@ import (
 // balances returns what was read of a set, as node/item=balance in order.
 func balances(c *Console, text string, set int, sets ...int) string {
 	var all []string
-	for _, b := range c.Read(c.Split(text, sets)[set], topology.Default()).Balances {
+	for _, b := range c.Read(c.Split(text, sets, topology.Default())[set], topology.Default()).Balances {
 		all = append(all, fmt.Sprintf("%s/%d=%d", b.Node, b.Item, b.Balance))
 	}
 	slices.Sort(all)
@@ -183,7 +183,7 @@ func FuzzRead(f *testing.F) {
 	}
 	f.Fuzz(func(t *testing.T, text string) {
 		for _, c := range []*Console{{}, menu} {
-			for _, parts := range c.Split(text, []int{1, 2}) {
+			for _, parts := range c.Split(text, []int{1, 2}, topology.Default()) {
 				for _, b := range c.Read(parts, topology.Default()).Balances {
 					if _, ok := topology.Default().Items.Cluster(b.Item); !ok || b.Line < 1 || b.Line > strings.Count(text, "\n")+1 {
 						t.Fatalf("read %+v", b)
@@ -220,6 +220,63 @@ func TestSaid(t *testing.T) {
 		set.Console.NoEffect = &record.NoEffect{Typed: "x", Answer: c.Answer(parts), Since: 1}
 		if got := fmt.Sprintf("%v %s %s", set.Console.Said, check.Set(&set, nil).Verdict, set.Console.NoEffect.Answer); got != want {
 			t.Errorf("%q\ngot  %s\nwant %s", text, got, want)
+		}
+	}
+}
+
+// A prompt that names the next set does not take the tables of this one.
+func TestOfferedSets(t *testing.T) {
+	short := strings.NewReplacer("|", "\n", "ONE", "PrintBalance(21) n1: 8", "TWO", "PrintBalance(22) n1: 7", "ASK", "Press Enter to process set")
+	for name, text := range map[string]string{
+		"with headings":         "ASK 1|Processing set 1|ASK 2|ONE|Processing set 2|TWO",
+		"repeated prompt":       "ASK 1|ASK 2|ONE|ASK 2|TWO",
+		"only prompts":          "ASK 1|ONE|ASK 2|TWO",
+		"tables after the end":  "ASK 1|Set 1 done|ASK 2|ONE|Set 2 done|TWO",
+		"tables before the end": "ASK 1|ONE|Set 1 done|ASK 2|TWO|Set 2 done",
+		"both on one line":      "Set 1 done. ASK 2|ONE|Set 2 done. Press Enter to leave|TWO",
+		"question":              "Run set 1? y|Run set 2? n|ONE|Run set 2? y|TWO",
+	} {
+		text = short.Replace(text)
+		if got := balances(&Console{}, text, 1, 1, 2) + "; " + balances(&Console{}, text, 2, 1, 2); got != "n1/21=8; n1/22=7" {
+			t.Errorf("%s: got %s", name, got)
+		}
+	}
+}
+
+// With kept balances, too, a node that is down learns nothing.
+func TestDownNodeKeepsItsBalances(t *testing.T) {
+	const down = `"[n1, n2]"` + "\n"
+	file, err := testset.Parse("t.csv", []byte(`1,"(21, 22, 2)","[n1, n2, n3]"`+"\n"+`2,"(21, 23, 2)",`+down+`3,"(21, 23, 2)",`+down))
+	if err != nil {
+		t.Fatal(err)
+	}
+	top := topology.Default()
+	run := Run{Sets: []*testset.Set{&file.Sets[0], &file.Sets[1], &file.Sets[2]}, On: []*topology.Topology{top, top, top}, Keep: true, Semantics: record.SemanticsCourse}
+	const output = `Set 1
+n1: {21: 8, 22: 12}
+n2: {21: 8, 22: 12}
+n3: {21: 8, 22: 12}
+Set 2
+n1: {21: 6, 23: 12}
+n2: {21: 6, 23: 12}
+n3: %s
+Set 3
+n1: {21: 4, 23: 14}
+n2: {21: 4, 23: 14}
+n3: %s
+`
+	for _, c := range []struct{ second, third, want string }{
+		{"{21: 8, 23: 10}", "{21: 8, 23: 10}", "[pass pass pass]"},
+		{"down", "{21: 8, 23: 10}", "[pass pass pass]"},
+		{"{21: 6, 23: 12}", "{21: 4, 23: 14}", "[pass fail fail]"},
+		{"{21: 8, 23: 12}", "{21: 8, 23: 12}", "[pass fail pass]"},
+	} {
+		var got []check.Verdict
+		for _, set := range run.Read(&Console{}, fmt.Sprintf(output, c.second, c.third)) {
+			got = append(got, check.Set(&set, nil).Verdict)
+		}
+		if fmt.Sprint(got) != c.want {
+			t.Errorf("n3 shows %s and %s: %v, want %s", c.second, c.third, got, c.want)
 		}
 	}
 }
