@@ -1,6 +1,7 @@
 package paxos
 
 import (
+	"math/rand/v2"
 	"slices"
 	"testing"
 
@@ -424,5 +425,24 @@ func TestSlowDisksKeepTheirLeader(t *testing.T) {
 	}
 	if c.px(leader).CommitIndex() < 5 { // these disks write one batch at a time
 		t.Errorf("only %d entries are committed", c.px(leader).CommitIndex())
+	}
+}
+
+// A node ignores answers while the reason for its vote is being written. Two such nodes must not
+// answer each MEET with another one (simulator seed 217887).
+func TestJoiningNodeAsksBackOnce(t *testing.T) {
+	now, cfg := ids.Time(1_000_000_000), usual
+	cfg.Self, cfg.Nodes, cfg.Disk, cfg.Rand = 2, []ids.Node{1, 2, 3}, 2, rand.New(rand.NewPCG(1, 2))
+	n := New(cfg, Stable{}, now)
+	n.SetLive(now, true)
+	take(n, now)
+	for range 2 {
+		for i, want := range []int{2, 1, 1} {
+			n.Step(now, 3, &Meet{Round: 5})
+			if sends := take(n, now).Sends; len(sends) != want {
+				t.Errorf("MEET %d of a connection causes %d messages, want %d", i+1, len(sends), want)
+			}
+		}
+		n.PeerReset(now, 3)
 	}
 }

@@ -118,16 +118,21 @@ func (n *Node) dropped(from ids.Node, b ids.Ballot) {
 // of range step by step, and the two need a ballot that both accept.
 func (n *Node) observeBallot(from ids.Node, b ids.Ballot) bool {
 	if n.implausible(from, b) {
-		if generation(b) == generation(n.Ballot()) {
-			// The next ballot of this node is still plausible to the others.
-			n.highestSeen = ids.Ballot{Counter: n.highestCounter() - 1, Node: from}
-		}
+		n.approach(from, b)
 		return false
 	}
 	if n.highestSeen.Less(b) {
 		n.highestSeen = b
 	}
 	return true
+}
+
+// approach raises the highest known ballot towards an implausible one. The next ballot of this
+// node is still plausible to the others.
+func (n *Node) approach(from ids.Node, b ids.Ballot) {
+	if generation(b) == generation(n.Ballot()) {
+		n.highestSeen = ids.Ballot{Counter: n.highestCounter() - 1, Node: from}
+	}
 }
 
 // hasOtherLeader reports whether this node follows a live leader other than the
@@ -146,6 +151,9 @@ func (n *Node) onPreVote(now ids.Time, p *peer, m *PreVote) {
 		return
 	}
 	if n.implausible(p.id, m.Ballot) {
+		if !n.Votes() { // it cannot campaign yet, so no answer will bring it closer
+			n.approach(p.id, m.Ballot)
+		}
 		return
 	}
 	r := &PreVoteReply{Ballot: m.Ballot, Promised: n.promised}

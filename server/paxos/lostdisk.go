@@ -30,6 +30,8 @@ type met struct {
 	blank  bool
 	ballot uint64 // counter of its promise
 	at     ids.Time
+	// askedBack: its MEET was answered with one of this node.
+	askedBack bool
 }
 
 // meeting is the state of a joining node that asks the others whether there is a bank.
@@ -161,8 +163,9 @@ func (n *Node) onMeet(p *peer, m *Meet) {
 		r.Founders, r.Begin = AppendDisks(nil, n.founders), n.begin
 	}
 	n.send(p.id, r, 0)
-	// Only while this node asks: two that vote would answer each other without end.
-	if !n.Votes() && n.meeting.round != 0 && p.met.at == 0 {
+	// Once for a connection: otherwise two nodes could answer each other without end.
+	if !n.Votes() && n.meeting.round != 0 && p.met.at == 0 && !p.met.askedBack {
+		p.met.askedBack = true
 		n.send(p.id, n.meet(), 0) // it has just started, so it can answer now
 	}
 }
