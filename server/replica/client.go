@@ -188,8 +188,15 @@ func (r *Replica) answerKnown(e *Event, transfer *ids.Transfer, c call, submit b
 		reply(o, true, outcomeMessage(o, contents))
 	case r.forgotten(id, e.DoneBelow, e.Since):
 		reply(bank.OutcomeUnknown, true, forgottenMessage(id.Client))
-	case id.Timestamp < r.bank.LowWaterMark(id.Client):
+	case id.Timestamp < max(r.bank.LowWaterMark(id.Client), e.DoneBelow):
 		reply(bank.OutcomeUnknown, false, "too old: the client said that it no longer needs this outcome")
+	case e.Since > r.px.LastIndex():
+		// The client is wrong, or this node leads no more. Only the log can tell, and it looks at since
+		// from the bounds on.
+		if r.proposeBounds(); r.checksSince() {
+			return false
+		}
+		reply(bank.OutcomeUnknown, false, fmt.Sprintf("since is %d, but the log of this node ends at %d", e.Since, r.px.LastIndex()))
 	default:
 		return false
 	}
@@ -213,7 +220,7 @@ func forgottenMessage(client uint64) string {
 // since returns what the first entry of a request carries. Before the entry with the bounds
 // it is not needed, and older servers do not know it.
 func (r *Replica) since(req *request) uint64 {
-	if r.bank.Bounds() == (bank.Bounds{}) && !r.lead.boundsProposed {
+	if !r.checksSince() {
 		return 0
 	}
 	return req.since

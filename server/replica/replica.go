@@ -153,13 +153,22 @@ const boundsEarly = 32
 // boundSessions proposes the bounds of sessions before they are needed. From then on the
 // log decides which clients are forgotten.
 func (r *Replica) boundSessions() {
-	if !r.lead.ready || r.lead.boundsProposed || r.bank.Bounds() == r.lim.Sessions || !r.px.Upgraded() {
-		return
-	}
 	if sessions, outcomes := r.bank.Sessions(); sessions > int(r.lim.Sessions.Sessions)/boundsEarly || outcomes > int(r.lim.Sessions.Outcomes)/boundsEarly {
+		r.proposeBounds()
+	}
+}
+
+// proposeBounds proposes the bounds of sessions once, if all nodes of the cluster can read them.
+func (r *Replica) proposeBounds() {
+	if r.lead.ready && !r.lead.boundsProposed && r.bank.Bounds() != r.lim.Sessions && r.px.Upgraded() {
 		r.lead.boundsProposed = true
 		r.propose(&bank.Entry{Kind: bank.KindBounds, Bounds: r.lim.Sessions})
 	}
+}
+
+// checksSince reports whether since will be checked when the next entry is applied.
+func (r *Replica) checksSince() bool {
+	return r.bank.Bounds() != (bank.Bounds{}) || r.lead.boundsProposed
 }
 
 // collect adds the output of paxos to the effects.

@@ -316,3 +316,31 @@ func TestDeadlines(t *testing.T) {
 	w.expect(asked, bank.OutcomeCommitted)
 	w.clean()
 }
+
+// A request below its own done_below is not proposed. Its entry would be void, but would create a
+// session without making room for it.
+func TestRequestBelowItsOwnDoneBelow(t *testing.T) {
+	w := newWorld(t, 1, 1, 10, func(*topology.Topology, *Limits) {})
+	r := w.nodes[1].r
+	before := r.Status().LastIndex
+	for i, kind := range []EventKind{EventSubmit, EventResolve} {
+		r.Step(w.now, []Event{{Kind: kind, Call: uint64(i + 1), Request: ids.Request{Client: uint64(i + 1), Timestamp: 1}, DoneBelow: 2,
+			Transfer: ids.Transfer{From: 1, To: 2, Amount: 1}, Item: 1, Deadline: w.now + ids.Time(Second)}})
+		if a := r.Effects().Answers; len(a) != 1 || a[0].Outcome != bank.OutcomeUnknown || r.Status().LastIndex != before {
+			t.Errorf("%v: answers %+v, and the log grew from %d to %d", kind, a, before, r.Status().LastIndex)
+		}
+	}
+}
+
+// A since beyond the log is invalid also before sessions are bounded. If the request were executed, its
+// client would pass for a new one after it was forgotten (simulator seed 202).
+func TestSinceAheadBeforeTheBounds(t *testing.T) {
+	w := newWorld(t, 1, 1, 10, func(*topology.Topology, *Limits) {})
+	r := w.nodes[1].r
+	r.Step(w.now, []Event{{Kind: EventSubmit, Call: 1, Request: ids.Request{Client: 1, Timestamp: 1}, Since: 1000,
+		Transfer: ids.Transfer{From: 1, To: 2, Amount: 1}, Deadline: w.now + ids.Time(Second)}})
+	r.Step(w.now, []Event{{Kind: EventDurable, Write: r.Effects().Write}})
+	if a := r.Effects().Answers; len(a) != 1 || a[0].Outcome != bank.OutcomeInvalid {
+		t.Errorf("answers %+v", a)
+	}
+}
