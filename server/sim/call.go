@@ -107,8 +107,8 @@ func (n *node) checkAnswer(s *send, a replica.Answer) {
 	if a.Outcome == bank.OutcomeUnknown && a.Final && w.plan.forgets {
 		return // the client was forgotten
 	}
-	if a.Outcome == bank.OutcomeInvalid && r.ahead {
-		return
+	if known && r.ahead {
+		w.fail("exactly once", "a request with a since beyond the log has the outcome %s: %s", truth.outcome, r)
 	}
 	definite := a.Final || a.Outcome == bank.OutcomeCommitted || a.Outcome == bank.OutcomeInsufficientFunds ||
 		s.resolve && a.Outcome == bank.OutcomeAborted

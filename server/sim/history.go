@@ -62,7 +62,7 @@ func (e *epoch) operations() []Operation {
 		switch {
 		case r.malformed, r.move, r.read && (!r.done || r.outcome != bank.OutcomeCommitted):
 			continue
-		case !r.done, r.outcome == bank.OutcomeUnknown, r.ahead && r.outcome == bank.OutcomeInvalid:
+		case !r.done, r.outcome == bank.OutcomeUnknown:
 			op.Outcome = bank.OutcomeNone
 		case r.outcome != bank.OutcomeCommitted && r.outcome != bank.OutcomeInsufficientFunds:
 			continue // aborted or unavailable: it had no effect

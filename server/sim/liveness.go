@@ -201,9 +201,6 @@ func (w *world) checkOutcomes(e *epoch) {
 		if !r.done {
 			continue // its client died, or the bank was reset: both outcomes are possible
 		}
-		if r.ahead && r.outcome == bank.OutcomeInvalid {
-			continue // it can have been executed before the bank looked at since
-		}
 		switch r.outcome {
 		case bank.OutcomeCommitted, bank.OutcomeInsufficientFunds:
 			if !known || s.outcome != r.outcome {

@@ -247,6 +247,9 @@ func (n *node) step() {
 	if w.steps > maxSteps {
 		w.fail("liveness", "%d steps: the cores do not come to rest", w.steps)
 	}
+	if pending := len(w.queue) + len(n.events); pending > maxPending {
+		w.fail("bounded", "%d events are pending: messages multiply", pending)
+	}
 	n.steps++
 	n.queued, n.observed = false, false
 	now := n.clock.local(w.now)

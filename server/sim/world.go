@@ -18,6 +18,9 @@ const (
 	// maxSteps bounds a run. Otherwise a core that always asks to be woken at once
 	// would prevent virtual time from advancing.
 	maxSteps = 3_000_000
+	// maxPending bounds the events that wait. Messages that cause each other would multiply
+	// without many steps, until memory is used up.
+	maxPending = 200_000
 )
 
 // event is an action at a virtual time. Events at the same time happen in the order

@@ -168,6 +168,13 @@ func (h *tester) test(ctx context.Context, m *mutants.Mutant) (finding, error) {
 	if (err != nil) != (f.invariant != "") {
 		return f, fmt.Errorf("the simulator ended with %v, but printed\n%s", err, out)
 	}
+	if f.invariant != "" {
+		plain := exec.CommandContext(ctx, h.program, "-seed", strconv.FormatUint(f.seed, 10), "-shrink", "0")
+		plain.Env = append(os.Environ(), mutants.Env+"=")
+		if err := plain.Run(); err != nil {
+			return f, fmt.Errorf("seed %d fails without a planted bug, too (%w): make sim SEED=%[1]d", f.seed, err)
+		}
+	}
 	return f, nil
 }
 

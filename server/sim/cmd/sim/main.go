@@ -31,6 +31,7 @@ import (
 
 func main() {
 	debug.SetGCPercent(800) // a run needs a few megabytes, and memory is cheaper than time
+	debug.SetMemoryLimit(2 * maxLiveHeap)
 	os.Exit(run())
 }
 
@@ -98,6 +99,7 @@ func run() int {
 }
 
 func (o *options) run(seed uint64) sim.Result {
+	defer watch(seed)()
 	return sim.Run(o.simOptions(seed))
 }
 
@@ -113,7 +115,9 @@ func runSeed(o *options) int {
 		opt.Trace = out
 	}
 	started := time.Now()
+	stop := watch(o.seed)
 	r := sim.Run(opt)
+	stop()
 	if err := out.Flush(); err != nil {
 		fmt.Fprintf(os.Stderr, "sim: cannot print the trace: %v\n", err)
 		return 70
@@ -172,6 +176,8 @@ func runSeeds(o *options) int {
 				}
 				if progress {
 					fmt.Fprintf(os.Stderr, "\r%d of %d seeds, %d failed ", done, o.seeds, len(failed))
+				} else if done%1000 == 0 {
+					fmt.Fprintf(os.Stderr, "%d of %d seeds, %d failed\n", done, o.seeds, len(failed))
 				}
 				mu.Unlock()
 			}
