@@ -28,7 +28,9 @@ func within(t *rapid.T, set *testset.Set, top *topology.Topology, one, open *Exp
 			for item := r.First; r.Cluster == c && item <= r.Last; item++ {
 				v, known := one.Balance(n.ID, item)
 				w, also := open.Balance(n.ID, item)
-				if !also && len(open.opt.Outdated) > 0 {
+				// A node that comes back has to catch up only if a commit is certain, which depends on the balances.
+				returns := open.opt.Kept && open.opt.Semantics == Course && open.clusters[c].returned
+				if !also && (len(open.opt.Outdated) > 0 || returns) {
 					continue // it may have anything
 				}
 				if known != also || known && !covers(w, v) {
