@@ -25,7 +25,7 @@ const mtu = 32 << 10
 // Host is one machine.
 type Host struct {
 	Name, Address string
-	Group         int       // see Network.Delay
+	Group         int       // see Network.Shape
 	holder        *exec.Cmd // keeps the namespace
 	device        *os.File
 }
@@ -38,9 +38,9 @@ func (h *Host) Command(name string, args ...string) *exec.Cmd {
 // Network connects hosts.
 type Network struct {
 	Hosts []*Host
-	// Delay is the time that a packet between hosts of different groups takes, in nanoseconds.
-	// The group -1 is near to all.
-	Delay atomic.Int64
+
+	delay, loseEvery atomic.Int64 // see Shape
+	passed, lost     atomic.Int64 // packets between groups
 
 	mu   sync.RWMutex
 	cut  func(from, to *Host) bool
@@ -100,6 +100,16 @@ func (n *Network) Close() {
 	}
 	close(n.done)
 }
+
+// Shape sets the round trip between hosts of different groups, and that one in loseEvery of their
+// packets is lost; 0 loses none. The group -1 is near to all.
+func (n *Network) Shape(roundTrip time.Duration, loseEvery int) {
+	n.delay.Store(int64(roundTrip / 2))
+	n.loseEvery.Store(int64(loseEvery))
+}
+
+// Lost returns the number of packets that were lost because of Shape.
+func (n *Network) Lost() int64 { return n.lost.Load() }
 
 // Cut drops all packets for which cut is true; nil drops none.
 func (n *Network) Cut(cut func(from, to *Host) bool) {
@@ -164,12 +174,7 @@ func (n *Network) forward(from *Host) {
 	for i, to := range n.Hosts {
 		queues[i] = make(chan packet, 4096)
 		defer close(queues[i])
-		go func() {
-			for p := range queues[i] {
-				time.Sleep(time.Until(p.due))
-				_, _ = to.device.Write(p.data) // a host that is gone loses what it is sent
-			}
-		}()
+		go to.deliver(queues[i])
 	}
 	buffer := make([]byte, mtu+100)
 	for {
@@ -186,7 +191,11 @@ func (n *Network) forward(from *Host) {
 		}
 		to, p := n.Hosts[index], packet{due: time.Now(), data: append([]byte(nil), buffer[:size]...)}
 		if from.Group != to.Group && from.Group >= 0 && to.Group >= 0 {
-			p.due = p.due.Add(time.Duration(n.Delay.Load()))
+			if every := n.loseEvery.Load(); every > 0 && n.passed.Add(1)%every == 0 {
+				n.lost.Add(1)
+				continue
+			}
+			p.due = p.due.Add(time.Duration(n.delay.Load()))
 		}
 		n.mu.RLock()
 		dropped := n.cut != nil && n.cut(from, to)
@@ -198,5 +207,23 @@ func (n *Network) forward(from *Host) {
 		case queues[index] <- p:
 		default: // full, as that of a router can be
 		}
+	}
+}
+
+// deliver gives packets to the host when they are due. It waits with a timer of the kernel: time.Sleep
+// rounds up to milliseconds, which would double a round trip of 1 ms.
+func (h *Host) deliver(packets <-chan packet) {
+	fd, _ := unix.TimerfdCreate(unix.CLOCK_MONOTONIC, unix.TFD_NONBLOCK|unix.TFD_CLOEXEC) // if not, setting it fails
+	timer := os.NewFile(uintptr(fd), "timer")
+	defer timer.Close()
+	var expirations [8]byte
+	for p := range packets {
+		if wait := time.Until(p.due); wait > 0 {
+			if unix.TimerfdSettime(fd, 0, &unix.ItimerSpec{Value: unix.NsecToTimespec(int64(wait))}, nil) == nil {
+				_, _ = timer.Read(expirations[:])
+			}
+			time.Sleep(time.Until(p.due)) // only if the timer has failed
+		}
+		_, _ = h.device.Write(p.data) // a host that is gone loses what it is sent
 	}
 }
