@@ -6,7 +6,7 @@ manifest: required
 
 # The contract, put beside the submission's own files before it is built.
 provide:
-  proto: ../../proto
+  proto/paxbank: ../../proto/paxbank
 
 limits:
   build: 3m

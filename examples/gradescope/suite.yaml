@@ -7,7 +7,7 @@ manifest: required
 
 # The contract, put beside the submission's own files before it is built.
 provide:
-  proto: ../../proto
+  proto/paxbank: ../../proto/paxbank
 
 # Gradescope ends an autograder after the time that the assignment's settings say
 # (at least 10 minutes); these are to be over before.

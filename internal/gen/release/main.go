@@ -4,7 +4,7 @@
 //	go run ./internal/gen/release -version v1.2.0 -o bin/release
 //
 // An archive has the program, the documents that its users need, the contract, the test sets,
-// the licences of what the program contains (NOTICE) and a list of it (sbom.cdx.json, in the
+// the adapter kit, the licences of what the program contains (NOTICE) and a list of it (sbom.cdx.json, in the
 // format CycloneDX). It has nothing of the reference server.
 package main
 
@@ -30,14 +30,6 @@ import (
 
 // systems for which there are archives.
 const systems = "linux/amd64 linux/arm64 darwin/amd64 darwin/arm64 windows/amd64 windows/arm64"
-
-// contents are the files and directories of the repository that every archive has.
-var contents = []string{
-	"LICENSE", "SECURITY.md",
-	"docs/testsets.md", "docs/courses.md", "docs/protocol.md", "docs/cli.md", "docs/grading.md", "docs/trace.md",
-	"proto/paxbank/v1/bank.proto", "proto/paxbank/v1/control.proto", "proto/paxbank/v1/inspect.proto", "proto/paxbank/v1/shards.proto",
-	"testsets",
-}
 
 func main() {
 	r := release{}
@@ -112,38 +104,6 @@ func (r *release) identify() error {
 	seconds, err := strconv.ParseInt(strings.TrimSpace(committed), 10, 64)
 	r.time = time.Unix(seconds, 0).UTC()
 	return err
-}
-
-func (r *release) readFiles() error {
-	for _, root := range contents {
-		err := filepath.WalkDir(root, func(name string, d fs.DirEntry, err error) error {
-			if err != nil || d.IsDir() {
-				return err
-			}
-			data, err := os.ReadFile(name)
-			r.files = append(r.files, file{filepath.ToSlash(name), data, 0o644})
-			return err
-		})
-		if err != nil {
-			return err
-		}
-	}
-	r.files = append(r.files, file{"README.md", []byte(readme(r.version)), 0o644})
-	return nil
-}
-
-// readme is the first page of an archive.
-func readme(version string) string {
-	return "# paxbank client " + version + `
-
-Tests and grades distributed banks, in any language. Put ` + "`client`" + ` into your PATH, or give its path instead of its name:
-
-    client                                # what it can do, with examples
-    client doctor                         # in the directory of your bank: what is missing, what to build next
-    client run testsets/course.csv        # run a test set and say what went wrong
-
-A file ` + "`paxbank.yaml`" + ` in the directory of your bank says how it is built and how a node is started. docs/protocol.md describes the calls of a node, docs/testsets.md the test sets, docs/cli.md every command. SHA256SUMS beside the archive has its checksum.
-`
 }
 
 // archive builds the client for a system, and returns its archive with its name.

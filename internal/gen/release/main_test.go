@@ -34,9 +34,17 @@ func TestArchive(t *testing.T) {
 	dir := t.TempDir()
 	files := unpack(t, dir, archive)
 	client := filepath.Join(dir, strings.TrimSuffix(name, ".tar.gz"), "client")
-	if bytes.Contains(files["client"], []byte("paxbank/server/")) {
-		t.Error("the client contains packages of the server")
+	for name, data := range files {
+		for _, part := range []string{"paxbank/server/", "replica.proto", "TwoPCPrepareRequest", "pre_vote_reply"} {
+			if bytes.Contains(data, []byte(part)) {
+				t.Errorf("%s contains %s of the server", name, part)
+			}
+		}
 	}
+	if page := string(files["README.md"]); strings.Contains(page, "(in the repository)") {
+		t.Errorf("the first page links to what is not there:\n%s", page)
+	}
+	buildWithKit(t, filepath.Join(filepath.Dir(client), "kit"))
 	if notice := string(files["NOTICE"]); !strings.Contains(notice, "github.com/alecthomas/kong") || strings.Contains(notice, "pebble") {
 		t.Error("NOTICE is not that of the client alone")
 	}
@@ -65,6 +73,27 @@ func TestArchive(t *testing.T) {
 	}
 	if out, code := run("run", "testsets/course.csv"); code == 0 || !strings.Contains(out, "paxbank.yaml") || !strings.Contains(out, "--node-cmd") {
 		t.Errorf("run without a bank: exit code %d: %s", code, out)
+	}
+}
+
+// buildWithKit builds the example adapter in a module of its own.
+func buildWithKit(t *testing.T, kit string) {
+	t.Helper()
+	dir := t.TempDir()
+	if err := os.CopyFS(dir, os.DirFS("examples/course-bank")); err != nil {
+		t.Fatal(err)
+	}
+	for _, args := range [][]string{
+		{"go", "mod", "init", "project"},
+		{"go", "mod", "edit", "-require", "paxbank@v0.0.0", "-replace", "paxbank=" + kit},
+		{"cp", filepath.Join(kit, "go.sum"), "."},
+		{"go", "build", "-mod=mod", "."},
+	} {
+		cmd := exec.Command(args[0], args[1:]...)
+		cmd.Dir = dir
+		if out, err := cmd.CombinedOutput(); err != nil {
+			t.Fatalf("%v: %v\n%s", args, err, out)
+		}
 	}
 }
 
