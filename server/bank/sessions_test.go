@@ -133,6 +133,20 @@ func TestCheckpointInPieces(t *testing.T) {
 	}
 }
 
+// A prepared session that eviction passes over counts as used again. A checkpoint that began
+// before must not see that.
+func TestSparedSessionDuringACheckpoint(t *testing.T) {
+	l := newLog(t)
+	l.apply(bounds(1, 100, 100), EffectApplied)
+	l.apply(cross(PhasePrepare, RoleCoordinator, 0, txn(2, 1), 5, 99, 4), EffectPrepared)
+	want := l.s.AppendCheckpoint(nil)
+	l.s.BeginCheckpoint()
+	l.apply(of(8, 1, 1), EffectApplied)
+	if got, last := l.s.NextPiece(nil, 1<<30); !last || !bytes.Equal(got, want) {
+		t.Errorf("the checkpoint is not that of the state at its beginning (complete: %t)", last)
+	}
+}
+
 // inParts cuts a checkpoint into parts of random sizes, some of them empty.
 func inParts(rng *rand.Rand, b []byte) (parts [][]byte) {
 	for len(b) > 0 {

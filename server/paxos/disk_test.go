@@ -265,6 +265,16 @@ func TestSlowTransferIsNotOutdated(t *testing.T) {
 		t.Errorf("n3 has %d of %d entries after 4 s under load", has, before)
 	}
 	c.awaitAgreement(c.all()...)
+
+	// Afterwards the log is compacted again.
+	caughtUp := c.px(1).CommitIndex()
+	for range 3 {
+		c.propose(1, 100)
+		c.awaitAgreement(c.all()...)
+	}
+	if base := c.px(1).log.base; base <= caughtUp {
+		t.Errorf("the leader keeps its log from %d, although all had %d three checkpoints ago", base, caughtUp)
+	}
 }
 
 // TestNewDiskUnderLoad: a node with an empty disk gets a large state and votes, although the

@@ -1,5 +1,6 @@
 // Command mutants tests the simulator: it builds the planted bugs of package mutants
-// into it, and simulates seeds with each until an invariant is violated.
+// into it, and simulates seeds with each until an invariant is violated. A bug that
+// survives them has to fail a test of the core; the table then names the test.
 //
 //	mutants                          all of them
 //	mutants -run 'checkpoint|undo'   those whose names match
@@ -32,6 +33,7 @@ func main() { os.Exit(run()) }
 
 type tester struct {
 	program  string // the simulator with all planted bugs
+	overlay  string // for go build, with all planted bugs
 	first    uint64
 	seeds    uint64
 	budget   time.Duration
@@ -68,7 +70,7 @@ func run() int {
 		return 70
 	}
 	defer os.RemoveAll(dir)
-	if h.program, err = build(ctx, dir, all); err != nil {
+	if err = h.build(ctx, dir, all); err != nil {
 		fmt.Fprintf(os.Stderr, "mutants: %v\n", err)
 		return 70
 	}
@@ -76,24 +78,25 @@ func run() int {
 }
 
 // build builds the simulator with the mutants in it.
-func build(ctx context.Context, dir string, all []mutants.Mutant) (string, error) {
+func (h *tester) build(ctx context.Context, dir string, all []mutants.Mutant) error {
 	mod, err := exec.CommandContext(ctx, "go", "env", "GOMOD").Output()
 	name := strings.TrimSpace(string(mod))
 	if err != nil || name == "" || name == os.DevNull {
-		return "", fmt.Errorf("not inside a module (%v)", err)
+		return fmt.Errorf("not inside a module (%v)", err)
 	}
 	root := filepath.Dir(name)
 	overlay, err := mutants.WriteOverlay(root, dir, all)
 	if err != nil {
-		return "", err
+		return err
 	}
 	program := filepath.Join(dir, "sim")
 	build := exec.CommandContext(ctx, "go", "build", "-overlay", overlay, "-o", program, "./server/sim/cmd/sim")
 	build.Dir = root
 	if out, err := build.CombinedOutput(); err != nil {
-		return "", fmt.Errorf("the planted bugs do not build: %w\n%s", err, out)
+		return fmt.Errorf("the planted bugs do not build: %w\n%s", err, out)
 	}
-	return program, nil
+	h.program, h.overlay = program, overlay
+	return nil
 }
 
 // testAll tests one mutant after the other and prints the results as a Markdown
@@ -101,10 +104,14 @@ func build(ctx context.Context, dir string, all []mutants.Mutant) (string, error
 func (h *tester) testAll(ctx context.Context, all []mutants.Mutant) int {
 	fmt.Printf("seeds from %d, at most %d or %s a mutant\n\n", h.first, h.seeds, h.budget)
 	fmt.Println("| planted bug | caught by | seed | seeds | CPU time |\n|---|---|---|---|---|")
-	var caught, survived, broken int
+	var caught, tested, survived, broken int
 	for i := range all {
 		m := &all[i]
 		f, err := h.test(ctx, m)
+		test := ""
+		if err == nil && f.invariant == "" {
+			test, err = h.failingTest(ctx, m)
+		}
 		switch {
 		case ctx.Err() != nil:
 			fmt.Println("interrupted")
@@ -112,6 +119,9 @@ func (h *tester) testAll(ctx context.Context, all []mutants.Mutant) int {
 		case err != nil:
 			broken++
 			fmt.Fprintf(os.Stderr, "mutants: %s: %v\n", m.Name, err)
+		case test != "":
+			tested++
+			fmt.Printf("| %s | `%s` | | %d | %s |\n", m.Name, test, f.seeds, f.took.Round(100*time.Millisecond))
 		case f.invariant == "":
 			survived++
 			fmt.Printf("| %s | **survived** | | %d | %s |\n", m.Name, f.seeds, f.took.Round(100*time.Millisecond))
@@ -120,9 +130,9 @@ func (h *tester) testAll(ctx context.Context, all []mutants.Mutant) int {
 			fmt.Printf("| %s | %s | %d | %d | %s |\n", m.Name, f.invariant, f.seed, f.seeds, f.took.Round(100*time.Millisecond))
 		}
 	}
-	fmt.Printf("\n%d planted bugs: %d caught, %d survived, %d could not be tried\n", caught+survived+broken, caught, survived, broken)
+	fmt.Printf("\n%d planted bugs: %d caught by the simulator, %d by tests, %d survived, %d could not be tried\n", len(all), caught, tested, survived, broken)
 	switch {
-	case broken > 0 || caught+survived == 0:
+	case broken > 0 || len(all) == 0:
 		return 70
 	case survived > 0:
 		return 1
@@ -178,7 +188,31 @@ func (h *tester) test(ctx context.Context, m *mutants.Mutant) (finding, error) {
 	return f, nil
 }
 
+// failingTest returns a test of the core that fails with the bug and passes without, or "".
+func (h *tester) failingTest(ctx context.Context, m *mutants.Mutant) (string, error) {
+	run := func(bug, tests string) ([]byte, error) {
+		cmd := exec.CommandContext(ctx, "go", "test", "-overlay", h.overlay, "-vet=off", "-count=1", "-timeout=2m", "-run", tests,
+			"paxbank/server/paxos", "paxbank/server/bank", "paxbank/server/twopc", "paxbank/server/replica")
+		cmd.Env = append(os.Environ(), mutants.Env+"="+bug, "RAPID_NOFAILFILE=true")
+		return cmd.CombinedOutput()
+	}
+	out, err := run(m.Name, ".")
+	if err == nil {
+		return "", nil
+	}
+	failed := testLine.FindSubmatch(out)
+	if failed == nil {
+		return "", fmt.Errorf("the tests broke: %w\n%s", err, out)
+	}
+	test := string(failed[1])
+	if _, err := run("", "^"+test+"$"); err != nil {
+		return "", fmt.Errorf("%s fails without a planted bug, too", test)
+	}
+	return test, nil
+}
+
 var (
+	testLine  = regexp.MustCompile(`(?m)^--- FAIL: (\w+)`)
 	failLine  = regexp.MustCompile(`(?m)^FAIL seed (\d+): (.+?) violated at `)
 	totalLine = regexp.MustCompile(`(?m)^(\d+) seeds in `)
 )

@@ -177,7 +177,7 @@ func runSeeds(o *options) int {
 				if progress {
 					fmt.Fprintf(os.Stderr, "\r%d of %d seeds, %d failed ", done, o.seeds, len(failed))
 				} else if done%1000 == 0 {
-					fmt.Fprintf(os.Stderr, "%d of %d seeds, %d failed\n", done, o.seeds, len(failed))
+					fmt.Printf("%d of %d seeds, %d failed\n", done, o.seeds, len(failed))
 				}
 				mu.Unlock()
 			}
