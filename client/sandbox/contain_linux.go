@@ -5,6 +5,7 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"maps"
 	"math"
 	"net"
 	"os"
@@ -191,15 +192,21 @@ func (p *Process) bubblewrap(s *Step) []string {
 	} else {
 		add("--bind", cmp.Or(s.Policy.Work, p.temp), WorkDir)
 	}
+	masks := s.Policy.shown()
+	maps.DeleteFunc(masks, func(at, _ string) bool { return strings.HasPrefix(at, WorkDir+"/") }) // Work covers them
+	for _, path := range s.Policy.Hidden {
+		if masked := s.Policy.inside(path); masked != path {
+			masks[masked] = path
+		}
+	}
 	var gone []string // masked directories, with all that is below them
-	for _, path := range slices.Sorted(slices.Values(s.Policy.Hidden)) {
-		info, err := os.Stat(path)
-		if masked := s.Policy.inside(path); err != nil || masked == path || slices.ContainsFunc(gone, func(dir string) bool { return strings.HasPrefix(masked, dir+"/") }) {
-			continue
-		} else if info.IsDir() {
+	for _, masked := range slices.Sorted(maps.Keys(masks)) {
+		switch info, err := os.Stat(masks[masked]); {
+		case err != nil || slices.ContainsFunc(gone, func(dir string) bool { return strings.HasPrefix(masked, dir+"/") }):
+		case info.IsDir():
 			gone = append(gone, masked)
 			add("--tmpfs", masked, "--remount-ro", masked)
-		} else {
+		default:
 			add("--ro-bind", "/dev/null", masked)
 		}
 	}

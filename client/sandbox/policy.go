@@ -50,9 +50,9 @@ type Policy struct {
 	// files.
 	Work         string
 	WorkReadOnly bool
-	// Hidden are files and directories that programs must not read. Inside of Work
-	// they are masked; elsewhere they are invisible already, unless only permissions
-	// protect them, which Check tries.
+	// Hidden are files and directories that programs must not read. Inside of Work and
+	// of visible directories they are masked; elsewhere they are invisible already, unless
+	// only permissions protect them, which Check tries.
 	Hidden []string
 	// Visible are further files and directories that programs may read: compilers in
 	// unusual places, for example.

@@ -128,3 +128,25 @@ func TestSignalsReachTheProgram(t *testing.T) {
 		p.Signal(syscall.SIGTERM) // to nobody
 	})
 }
+
+// Programs may read the directories of PATH, but not the test sets and submissions in them.
+func TestHiddenInPath(t *testing.T) {
+	if k := system().kind; k != bubblewrap && (k != ownUser || !landlocked()) {
+		t.Skip("this system has neither namespaces nor Landlock")
+	}
+	s := newScene(t, Auto)
+	t.Setenv("PATH", os.Getenv("PATH")+":"+s.dir)
+	defer func(h func() []string) { homes = h }(homes)
+	homes = func() []string { return nil }
+	s.policy.Hidden = []string{s.dir + "/basics.csv", s.dir + "/other"}
+	if !s.policy.HasOwnFiles() {
+		if err := s.policy.Check(true); err == nil || !strings.Contains(err.Error(), "basics.csv elsewhere") {
+			t.Errorf("error %v", err)
+		}
+		return
+	}
+	_, text := s.run(t, nil, "cat", s.dir+"/work/mine", s.dir+"/basics.csv", s.dir+"/other/submission.go")
+	if !strings.Contains(text, "my file") || strings.Contains(text, canary) {
+		t.Errorf("the program read:\n%s", text)
+	}
+}

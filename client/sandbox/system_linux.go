@@ -3,6 +3,7 @@ package sandbox
 import (
 	"errors"
 	"fmt"
+	"maps"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -132,6 +133,31 @@ func try(k kind, args ...string) (output string, err error) {
 	return output, err
 }
 
+// shown returns the hidden paths that lie in a directory that programs may read, such as a test set
+// beside a program in PATH. The keys are the paths by which programs would find them.
+func (p *Policy) shown() map[string]string {
+	dirs := map[string]string{} // without symbolic links, by their names in a sandbox
+	for _, dir := range slices.Concat(systemPaths(), p.Visible) {
+		// A link such as /bin stays a link, to a directory that is listed too.
+		if real, err := filepath.EvalSymlinks(dir); err == nil && (real == dir || filepath.Dir(dir) != "/") {
+			dirs[dir] = real
+		}
+	}
+	shown := map[string]string{}
+	for _, path := range p.Hidden {
+		path, err := filepath.EvalSymlinks(path)
+		if err != nil {
+			continue // there is nothing to hide
+		}
+		for dir, real := range dirs {
+			if strings.HasPrefix(path+"/", real+"/") {
+				shown[dir+path[len(real):]] = path
+			}
+		}
+	}
+	return shown
+}
+
 // exposed says what programs with a user of their own could reach although it is
 // hidden; "" when there is nothing.
 func (p *Policy) exposed() string {
@@ -141,6 +167,9 @@ func (p *Policy) exposed() string {
 		}
 	}
 	if landlocked() {
+		if shown := slices.Sorted(maps.Values(p.shown())); len(shown) > 0 {
+			return "without namespaces nothing can be hidden among the programs of the system, of PATH and of `tools`; move " + shown[0] + " elsewhere"
+		}
 		return ""
 	}
 	if p.Mode != Permissions {
