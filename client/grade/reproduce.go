@@ -44,7 +44,7 @@ func (s *Suite) again(sec *Section, set *plan.Set, score *SetScore, runs int, ch
 		}
 		args = []string{"client", "run", filepath.Base(sec.TestSet), "--sets", strings.Join(sets, ",")}
 	}
-	if sec.Order != record.OrderConflict {
+	if sec.Order != s.defaultOrder() {
 		args = append(args, "--order", sec.Order)
 	}
 	if sec.Fault != record.FaultPause && s.Console == "" {

@@ -189,10 +189,19 @@ func (s *Suite) Files() []string {
 	return files
 }
 
+// defaultOrder is that of client run. A console decides itself in which order it sends transfers.
+func (s *Suite) defaultOrder() string {
+	if s.Console != "" {
+		return record.OrderFree
+	}
+	return record.OrderConflict
+}
+
 // suiteReader reads a suite. Paths in it are relative to its directory.
 type suiteReader struct {
 	reader
 	course string // of the suite
+	order  string // of sections that nothing else gives one
 }
 
 func (r *suiteReader) path(p string) string {
@@ -221,7 +230,7 @@ func (r *suiteReader) suite(data []byte) *Suite {
 		r.Bad(root.Line, "the suite needs `node`, because it ignores the manifests of the submissions")
 	}
 	r.readCourse(f, &s.Course)
-	r.course = s.Course
+	r.course, r.order = s.Course, s.defaultOrder()
 	r.provide(f, s)
 	r.env(f, s)
 	r.tools(f, s)
@@ -404,7 +413,7 @@ func (r *suiteReader) section(n *yaml.Node, number int) (Section, bool) {
 	if s.plan = r.plan(&s); s.plan == nil {
 		return s, false
 	}
-	s.Order = cmp.Or(s.Order, s.plan.Order, record.OrderConflict)
+	s.Order = cmp.Or(s.Order, s.plan.Order, r.order)
 	if s.Randomise && s.plan.KeepState {
 		r.Bad(n.Line, "section %s: randomise changes the order of the sets, but balances are kept from set to set (%s)", s.Name, s.plan.Bank)
 		return s, false

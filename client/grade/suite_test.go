@@ -108,7 +108,7 @@ func TestConsoleOfSuite(t *testing.T) {
 		"bad suite2.yaml": "console: console.yaml\nsections: [{testset: basics.csv, randomise: true}]\n",
 	})
 	s, err := ReadSuite(filepath.Join(dir, "suite.yaml"))
-	if err != nil || s.Build != "make" || s.Node != "./client {testset}" || !strings.Contains(s.Console, "ask:") {
+	if err != nil || s.Build != "make" || s.Node != "./client {testset}" || !strings.Contains(s.Console, "ask:") || s.Sections[0].Order != "free" {
 		t.Errorf("%v: %+v", err, s)
 	}
 	for name, wants := range map[string][]string{"bad suite.yaml": {":2: the suite has `node` and `console`", "half.yaml: it lacks `prompt`"}, "bad suite2.yaml": {"nothing can be randomised"}} {
