@@ -49,6 +49,8 @@ type Proposal struct {
 	// not, what the test set gives.
 	Read, Right, Wrong []int
 	Verdicts           []check.SetVerdict
+
+	oneReplica bool // balances were read, and no item of a replicated bank on two nodes
 }
 
 // Field is a field of a description, with what speaks for it.
@@ -106,7 +108,7 @@ func LearnText(text string, run *Run) *Proposal {
 			word := strings.Trim(m[1], " :=>?$#")
 			_, node := names.nodeOf(word)
 			if _, item := names.itemOf(word); !node && !item {
-				count[strings.TrimRight(m[1], " ")]++
+				count[question(strings.TrimRight(m[1], " ")+" ")]++
 			}
 		}
 	}
@@ -118,19 +120,21 @@ func LearnText(text string, run *Run) *Proposal {
 		}
 		r, follows := &Recording{}, false
 		var before strings.Builder
+		upToPrompt := regexp.MustCompile("^.*?" + prompt)
 		for _, line := range lines {
-			typed, isPrompt := strings.CutPrefix(line, prompt)
+			shown := upToPrompt.FindString(line + " ")
+			typed, isPrompt := strings.TrimPrefix(line+" ", shown), shown != ""
 			m := asked.FindStringSubmatch(line)
-			question := false
+			asksItem := false
 			if m != nil && follows && !isPrompt && names.header(m[1]+"n") == "" { // Account id: 21
 				item, ok := names.itemOf(m[2])
-				question = ok && (&learner{run: run}).isNamed(item)
+				asksItem = ok && (&learner{run: run}).isNamed(item)
 			}
 			switch follows = isPrompt; {
 			case isPrompt:
-				r.Typed = append(r.Typed, Typed{before.String() + prompt + " ", strings.TrimSpace(typed)})
+				r.Typed = append(r.Typed, Typed{before.String() + shown, strings.TrimSpace(typed)})
 				before.Reset()
-			case question:
+			case asksItem:
 				r.Typed = append(r.Typed, Typed{before.String() + m[1], m[2]})
 				before.Reset()
 			default:
@@ -149,7 +153,7 @@ func LearnText(text string, run *Run) *Proposal {
 }
 
 // asked matches a line with a question and its answer.
-var asked = regexp.MustCompile(`^(.*?[:>?$#)\]](?: |$))\s*([\pL\pN_.-]*(?: [\pL\pN_.-]+)?)$`)
+var asked = regexp.MustCompile(`^(.*?[:>?$#)\]](?: |$))\s*([\pL\pN_.-]*(?: [\pL\pN_.-]+|\(\w*\))?)$`)
 
 // passed returns the number of sets that passed, and that of the balances that were read.
 func (p *Proposal) passed() (sets, balances int) {
@@ -192,7 +196,7 @@ func (p *Proposal) better(o *Proposal) bool {
 	otherSets, otherBalances := o.passed()
 	right, wrong, _ := p.agreed()
 	otherRight, otherWrong, _ := o.agreed()
-	return cmp.Or(cmp.Compare(sets, otherSets), cmp.Compare(right-wrong, otherRight-otherWrong), cmp.Compare(balances, otherBalances), cmp.Compare(p.sure(), o.sure())) > 0
+	return cmp.Or(cmp.Compare(right-wrong, otherRight-otherWrong), cmp.Compare(sets, otherSets), cmp.Compare(balances, otherBalances), cmp.Compare(p.sure(), o.sure())) > 0
 }
 
 func (p *Proposal) sure() (n int) {
@@ -205,13 +209,20 @@ func (p *Proposal) sure() (n int) {
 }
 
 // try reads a session by a description.
-func try(c *Console, text string, run *Run) *Proposal {
-	p := &Proposal{Console: c}
-	for _, set := range run.Read(c, text) {
+func try(c Console, text string, run *Run) *Proposal {
+	p := &Proposal{Console: &c}
+	var one, several bool
+	for _, set := range run.Read(&c, text) {
+		seen := map[int64]bool{}
+		for _, b := range set.Console.Balances {
+			one = one || len(set.Topology.Nodes()) > len(set.Topology.Clusters)
+			several, seen[b.Item] = several || seen[b.Item], true
+		}
 		right, wrong := check.Printed(&set)
 		p.Read, p.Right, p.Wrong = append(p.Read, set.Console.Read), append(p.Right, right), append(p.Wrong, wrong)
 		p.Verdicts = append(p.Verdicts, check.Set(&set, nil))
 	}
+	p.oneReplica = one && !several
 	return p
 }
 
@@ -267,11 +278,24 @@ var digits = regexp.MustCompile(`[0-9]+`)
 // general returns a pattern for a text whose numbers may change.
 func general(text string) string { return digits.ReplaceAllString(regexp.QuoteMeta(text), `\d+`) }
 
+// marker is the end of a prompt that is a word of its own, as in "Type a command > ".
+var marker = regexp.MustCompile(` [>$#]+ $`)
+
+// question returns a pattern for what a program has written last. A prompt that names the next set has
+// other words after the last one, so only its marker is kept.
+func question(printed string) string {
+	line := lastLine(printed)
+	if end := marker.FindString(line); end != "" && setPattern.MatchString(printed[strings.LastIndexByte(printed, '\n')+1:]) {
+		return regexp.QuoteMeta(end)
+	}
+	return general(line)
+}
+
 // steps finds the prompt, the commands that were typed at it, and the answers to other questions.
 func (l *learner) steps(r *Recording) {
 	shown, different := map[string]int{}, map[string]map[string]bool{}
 	for _, t := range r.Typed {
-		q := general(lastLine(t.Before))
+		q := question(t.Before)
 		if shown[q]++; different[q] == nil {
 			different[q] = map[string]bool{}
 		}
@@ -281,12 +305,13 @@ func (l *learner) steps(r *Recording) {
 		return cmp.Or(cmp.Compare(len(different[b]), len(different[a])), cmp.Compare(shown[b], shown[a]), cmp.Compare(a, b))
 	})
 	questions = slices.DeleteFunc(questions, func(q string) bool {
-		return len(questions) > 1 && l.onlyNames(different[q]) // Account id:
+		return shown[q] < slices.Max(slices.Collect(maps.Values(shown))) && l.onlyNames(different[q]) // Account id:
 	})
 	if len(questions) == 0 || strings.TrimSpace(questions[0]) == "" {
 		return
 	}
 	l.prompt, l.shown = questions[0], shown[questions[0]]
+	prompt := regexp.MustCompile(l.prompt + "$")
 	var last Command
 	var part Part
 	end := func() {
@@ -303,10 +328,13 @@ func (l *learner) steps(r *Recording) {
 	for _, t := range r.Typed {
 		part.Text += withoutEcho(t.Before, echo)
 		echo = t.Line
-		q := general(lastLine(t.Before))
+		q := question(t.Before)
 		switch line, named := l.generalise(t.Line); {
-		case q == l.prompt:
+		case prompt.MatchString(lastLine(t.Before)):
 			end()
+			if isNumber(t.Line) { // a choice in a menu, also if an item has this number
+				line = t.Line
+			}
 			last, part = Command{line}, Part{Line: 1}
 			typedAs(line, t.Line, &part)
 		case named && last != nil:
@@ -335,25 +363,19 @@ func (l *learner) onlyNames(typed map[string]bool) bool {
 // generalise replaces items and nodes in a line by their places. A number alone may be a choice in a
 // menu, so it is replaced only as an item that a set names.
 func (l *learner) generalise(line string) (text string, named bool) {
-	words := strings.Split(line, " ")
-	for i, w := range words {
-		bare := strings.Trim(w, "(),")
-		item, ok := l.names.itemOf(bare)
-		node, isNode := l.names.nodeOf(bare)
-		place := ""
-		switch {
-		case ok && (i > 0 || l.isNamed(item)):
-			place = ItemPlace
-		case isNode && node == bare:
-			place = NodePlace
-		case isNode && !isNumber(bare):
-			place = strings.TrimRight(bare, "0123456789") + NumberPlace
-		default:
-			continue
+	text = word.ReplaceAllStringFunc(line, func(w string) string {
+		item, isItem := l.names.itemOf(w)
+		switch node, isNode := l.names.nodeOf(w); {
+		case isItem && (w == line && l.isNamed(item) || w != word.FindString(line)):
+			return ItemPlace
+		case isNode && node == w:
+			return NodePlace
+		case isNode && !isNumber(w):
+			return strings.TrimRight(w, "0123456789") + NumberPlace
 		}
-		words[i], named = strings.Replace(w, bare, place, 1), true
-	}
-	return strings.Join(words, " "), named
+		return w
+	})
+	return text, text != line && !strings.HasSuffix(line, ".csv")
 }
 
 func (l *learner) isNamed(item int64) bool {
@@ -366,7 +388,8 @@ func (l *learner) isNamed(item int64) bool {
 
 // choose finds out which command runs the next set, by trying. Those that print balances are asked.
 func (l *learner) choose(c Console) *Proposal {
-	best := try(&c, l.text, l.run)
+	c.Prompt = nil // any description with a prompt is better than this one
+	best := try(c, l.text, l.run)
 	if l.prompt == "" {
 		return best
 	}
@@ -382,14 +405,9 @@ func (l *learner) choose(c Console) *Proposal {
 					c.Ask = append(c.Ask, o.Command)
 				}
 			}
-			tried := c
-			p := try(&tried, l.text, l.run)
-			if c.OneReplica && best.Console.Prompt != nil { // more is read then, but less is checked
-				before, _ := best.passed()
-				right, _, _ := best.agreed()
-				if now, _ := p.passed(); now <= before && right > 0 {
-					continue
-				}
+			p := try(c, l.text, l.run)
+			if c.OneReplica != p.oneReplica { // with one replica more sets pass, since less is checked
+				continue
 			}
 			if best.Console.Prompt == nil || p.better(best) {
 				best = p
@@ -397,110 +415,6 @@ func (l *learner) choose(c Console) *Proposal {
 		}
 	}
 	return best
-}
-
-// token is a word in a line of an output.
-var token = regexp.MustCompile(`-?[0-9]+|[\pL\pN_]+`)
-
-// maxPatterns is the number of patterns that are tried.
-const maxPatterns = 12
-
-// unusual returns descriptions with patterns for balances, for an output that is in none of the usual
-// forms. It looks for lines that name an item, with the balance that the test set gives.
-func (l *learner) unusual(c *Console) (list []Console) {
-	type found struct{ balance, node, item string }
-	count := map[found]int{}
-	sets := l.run.Read(c, l.text)
-	numbers := make([]int, len(sets))
-	for i := range sets {
-		numbers[i] = sets[i].Set.Number
-	}
-	parts := c.Split(l.text, numbers, l.run.On[0])
-	for i := range sets {
-		e := check.Predict(&sets[i])
-		if e == nil {
-			continue
-		}
-		top := sets[i].Topology
-		names := &reading{t: top, items: top.ItemsByName()}
-		for _, item := range e.Items() {
-			owner, _ := top.Items.Cluster(item)
-			want, known := e.Balance(top.Clusters[owner].Nodes[0].ID, item)
-			balance, certain := want.Single()
-			if !known || !certain || balance == top.Balance(item) {
-				continue // could stand for anything
-			}
-			header, headed := "", ""
-			for _, p := range parts[numbers[i]] {
-				for line := range strings.Lines(Plain(p.Text)) {
-					f, ok := names.pattern(visible(line), top.ItemName(item), balance, p.Item == top.ItemName(item))
-					if !ok {
-						if node := names.header(visible(line)); node != "" {
-							header, headed = node, p.Text
-						}
-						continue
-					}
-					if !strings.Contains(f, "<node>") && headed == p.Text {
-						count[found{f, header, ""}]++
-					} else {
-						count[found{f, "", ""}]++
-					}
-				}
-			}
-		}
-	}
-	all := slices.SortedFunc(maps.Keys(count), func(a, b found) int {
-		return cmp.Or(cmp.Compare(count[b], count[a]), cmp.Compare(a.balance, b.balance), cmp.Compare(a.node, b.node))
-	})
-	for _, f := range all[:min(len(all), maxPatterns)] {
-		own := *c
-		own.balance = regexp.MustCompile("(?m)" + f.balance)
-		if f.node != "" {
-			own.nodePart = regexp.MustCompile("(?m)" + f.node)
-		}
-		list = append(list, own)
-	}
-	return list
-}
-
-// pattern returns a pattern for a line with the balance of an item. given: the item was asked for, so
-// the line need not name it.
-func (r *reading) pattern(line, item string, balance int64, given bool) (string, bool) {
-	groups := map[string][]int{} // by name: the token
-	for _, at := range token.FindAllStringIndex(line, -1) {
-		word := line[at[0]:at[1]]
-		_, isNode := r.nodeOf(word)
-		switch {
-		case word == item && groups["item"] == nil && !given:
-			groups["item"] = at
-		case word == fmt.Sprint(balance):
-			groups["balance"] = at
-		case isNode && !isNumber(word) && groups["node"] == nil:
-			groups["node"] = at
-		}
-	}
-	if groups["balance"] == nil || groups["item"] == nil && !given {
-		return "", false
-	}
-	names := slices.SortedFunc(maps.Keys(groups), func(a, b string) int { return cmp.Compare(groups[a][0], groups[b][0]) })
-	var b strings.Builder
-	end := max(0, strings.LastIndexByte(strings.TrimRight(line[:groups[names[0]][0]], " "), ' ')+1)
-	for _, name := range names {
-		at := groups[name]
-		b.WriteString(general(line[end:at[0]]) + map[string]string{"item": `(?P<item>\w+)`, "node": `(?P<node>\w+)`, "balance": `(?P<balance>-?\d+)`}[name])
-		end = at[1]
-	}
-	return b.String(), true
-}
-
-// header returns a pattern for a line that names a node for those below it, or "".
-func (r *reading) header(line string) string {
-	for _, at := range token.FindAllStringIndex(line, -1) {
-		if _, ok := r.nodeOf(line[at[0]:at[1]]); ok && at[0] > 0 {
-			return general(strings.TrimLeft(line[:at[0]], " ")) + `(\w+)`
-		}
-	}
-	return ""
 }
 
 // newView finds lines about new-view messages.

@@ -1,6 +1,7 @@
 package transcript
 
 import (
+	"slices"
 	"strings"
 	"testing"
 
@@ -42,5 +43,38 @@ func TestLearn(t *testing.T) {
 	again, err := ParseConsole("learned", []byte(text))
 	if err != nil || again.Missing() != "" {
 		t.Errorf("%v, it lacks %s", err, again.Missing())
+	}
+}
+
+// Usual consoles are learned exactly, from what was typed and from the screen alone. Their output can be
+// read without any description, which must not decide what is proposed.
+func TestLearnUsualConsoles(t *testing.T) {
+	top := topology.Default()
+	file, err := testset.Parse("t.csv", []byte("1,\"(21, 1, 2)\",\n2,\"(22, 2, 3)\",\n"))
+	if err != nil {
+		t.Fatal(err)
+	}
+	run := &Run{Sets: []*testset.Set{&file.Sets[0], &file.Sets[1]}, On: []*topology.Topology{top, top}}
+	short := strings.NewReplacer("UP", "[S1] listening on 127.0.0.1:8101\n", "ONE", "Running set 1\n", "TWO", "Running set 2\n",
+		"A!", "Balance of 21\nS1: 8\nS2: 8\nS3: 8\n", "B!", "Balance of 22\nS1: 7\nS2: 7\nS3: 7\n")
+	for session, want := range map[string]string{ // what is printed and typed, in turn
+		"UPChoice: |1|ONEChoice: |2|Item: |21|A!Choice: |1|TWOChoice: |2|Item: |22|B!Choice: |5":                       "prompt: 'Choice: '; next: 1; ask: [[2, '{item}']]",
+		"Enter runs set 1 > ||ONEEnter runs set 2 > |b 21|A!Enter runs set 2 > ||TWONo more > |b 22|B!No more > |quit": "prompt: ' > '; next: Enter; ask: ['b {item}']",
+		"UPONEbank> |PrintBalance(21)|A!bank> |next|TWObank> |PrintBalance(22)|B!bank> |quit":                          "prompt: 'bank> '; next: next; first_set: runs; ask: ['PrintBalance({item})']",
+		"bank> |next|ONEbank> |b 21|Balance: 8\nbank> |next|TWObank> |b 22|Balance: 7\nbank> |quit":                    "prompt: 'bank> '; next: next; ask: ['b {item}']; replicas: one",
+	} {
+		r := &Recording{}
+		for pair := range slices.Chunk(strings.Split(short.Replace(session), "|"), 2) {
+			r.Typed = append(r.Typed, Typed{pair[0], pair[1]})
+		}
+		for from, p := range map[string]*Proposal{"typed": Learn(r, run), "saved": LearnText(r.Text(), run)} {
+			var fields []string
+			for _, f := range p.Fields {
+				fields = append(fields, f.Text)
+			}
+			if _, wrong, _ := p.agreed(); strings.Join(fields, "; ") != want || wrong > 0 {
+				t.Errorf("%s: %d balances are wrong; want %s, got\n%s", from, wrong, want, p.YAML(""))
+			}
+		}
 	}
 }

@@ -17,6 +17,7 @@
 //	transcript.go  Read: which balances and views a part shows
 //	table.go       balances in tables
 //	said.go        what a program printed about transfers and in answer to a command
+//	learn*.go      Learn: a description from a session, with patterns for unusual output
 //	record.go      Bank: the record of a set
 package transcript
 
@@ -68,8 +69,8 @@ type reading struct {
 	text     string
 }
 
-// times are those in the lines of a log.
-var times = regexp.MustCompile(`\b[0-9]{1,4}[-/][0-9]{1,2}[-/][0-9]{1,4}\b|\b[0-9]{1,2}:[0-9]{2}:[0-9]{2}(?:[.,][0-9]+)?\b`)
+// logNumbers are the addresses, dates and times in the lines of a log.
+var logNumbers = regexp.MustCompile(`\b[0-9]{1,3}(?:\.[0-9]{1,3}){3}:[0-9]+|\b[0-9]{1,4}[-/][0-9]{1,2}[-/][0-9]{1,4}\b|\b[0-9]{1,2}:[0-9]{2}:[0-9]{2}(?:[.,][0-9]+)?\b`)
 
 // escapes are the colours, movements and titles of a terminal.
 var escapes = regexp.MustCompile(`\x1b(?:\[[0-?]*[ -/]*[@-~]|\][^\x07\x1b]*(?:\x07|\x1b\\)|[()][A-Z0-9]|[=>78cDEHM])`)
@@ -117,7 +118,7 @@ func (c *Console) Read(parts []Part, t *topology.Topology) Shown {
 			r.text = visible(line)
 			r.readViews()
 			if r.balance == nil {
-				r.text = times.ReplaceAllString(r.text, "")
+				r.text = logNumbers.ReplaceAllString(r.text, "")
 			}
 			r.read()
 		}
