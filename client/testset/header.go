@@ -325,7 +325,8 @@ func (p *parser) columns(r []cell) []cell {
 				continue
 			}
 			contacts = c
-			if p.roleFor(i) == byContent {
+			if p.roleFor(i) == byContent && !p.notedContacts {
+				p.notedContacts = true
 				p.diag.warn(c.place(), "%s is taken for contact nodes, as no header names this column", c.Text)
 			}
 		case noteColumn:

@@ -103,13 +103,14 @@ type parser struct {
 	layout Layout
 	begun  bool // after the titles
 	columnsFound
-	notedColumns map[int]bool // columns that were warned about
-	seen         map[int]int  // set number → line
-	at           rowStart     // of the row
-	commands     int
-	firstOrphan  place // of the first command before the first set
-	numbered     bool  // there is a set number
-	gaps         bool  // blank rows separate commands
+	notedColumns  map[int]bool // columns that were warned about
+	notedContacts bool         // the same for contact nodes without a header
+	seen          map[int]int  // set number → line
+	at            rowStart     // of the row
+	commands      int
+	firstOrphan   place // of the first command before the first set
+	numbered      bool  // there is a set number
+	gaps          bool  // blank rows separate commands
 	// byzantine: the file is for another protocol, as this error says.
 	byzantine      bool
 	byzantineError int
