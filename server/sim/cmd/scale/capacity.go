@@ -5,64 +5,20 @@ import (
 	"fmt"
 	"io"
 	"strconv"
-	"strings"
 
 	"github.com/gocarina/gocsv"
 )
-
-// measured contains measurements of a bank on one machine, to compare the model
-// with.
-type measured struct {
-	cores         int
-	rates         rates
-	alone, across float64 // latency in µs of a single transfer: intra-shard, cross-shard
-}
-
-// rates are measured transfers per second by percentage of cross-shard transfers,
-// as a flag.
-type rates []struct {
-	cross int
-	perS  float64
-}
-
-func (r *rates) String() string {
-	texts := make([]string, len(*r))
-	for i, v := range *r {
-		texts[i] = fmt.Sprintf("%d=%.0f", v.cross, v.perS)
-	}
-	return strings.Join(texts, ",")
-}
-
-// Set implements flag.Value.
-func (r *rates) Set(text string) error {
-	*r = nil
-	for part := range strings.SplitSeq(text, ",") {
-		cross, perS, _ := strings.Cut(strings.TrimSpace(part), "=")
-		c, err1 := strconv.Atoi(cross)
-		v, err2 := strconv.ParseFloat(perS, 64)
-		if err1 != nil || err2 != nil || c < 0 || c > 100 || !(v > 0) {
-			return fmt.Errorf("%q: want SHARE=RATE such as 20=90000, the share in per cent", part)
-		}
-		*r = append(*r, struct {
-			cross int
-			perS  float64
-		}{c, v})
-	}
-	return nil
-}
 
 // capacityOptions are the parsed flags of the capacity command.
 type capacityOptions struct {
 	deployment
 	machines, crosses numbers
-	measured          measured
 	csvFile           string
 }
 
 // parseCapacity parses the command line.
 func parseCapacity(args []string, stderr io.Writer) (*capacityOptions, error) {
-	q := &capacityOptions{machines: numbers{3, 10, 30, 100, 300}, crosses: numbers{0, 20, 100},
-		measured: measured{rates: rates{{0, 253_342}, {20, 64_096}, {100, 20_281}}}}
+	q := &capacityOptions{machines: numbers{3, 10, 30, 100, 300}, crosses: numbers{0, 20, 100}}
 	fs := flag.NewFlagSet("scale capacity", flag.ContinueOnError)
 	fs.Var(&q.machines, "machines", "numbers of machines")
 	fs.Var(&q.crosses, "cross", "cross-shard shares, in per cent of the transfers")
@@ -76,13 +32,10 @@ func parseCapacity(args []string, stderr io.Writer) (*capacityOptions, error) {
 	fs.Float64Var(&q.envelopeCPU, "envelope-us", 20, "CPU of sending and receiving an envelope between nodes, µs")
 	fs.Float64Var(&q.fsync, "fsync-us", 148, "time of a synced write, µs")
 	fs.Float64Var(&q.rtt, "rtt-us", 200, "time of a round trip between two machines, µs")
+	fs.Float64Var(&q.between, "between-us", 0, "what a round trip between two clusters takes more, µs")
 	fs.Float64Var(&q.megabits, "mbit", 10_000, "what a machine can send, Mbit/s")
 	fs.IntVar(&q.inFlight, "under-way", 1024, "transfers in flight in every cluster")
 	fs.IntVar(&q.measuredClusters, "measured-clusters", 3, "clusters of the bank whose CPU was measured")
-	fs.IntVar(&q.measured.cores, "measured-cores", 2, "processors of the one machine that was measured")
-	fs.Var(&q.measured.rates, "measured", "transfers/s there, by cross-shard share in per cent")
-	fs.Float64Var(&q.measured.alone, "measured-alone-us", 552, "time of an intra-shard transfer that was alone there, µs")
-	fs.Float64Var(&q.measured.across, "measured-cross-alone-us", 1610, "time of a cross-shard transfer that was alone there, µs")
 	fs.StringVar(&q.csvFile, "csv", "", "write the table to this file too")
 	if err := parse(fs, args, stderr); err != nil {
 		return nil, err
@@ -132,13 +85,9 @@ func capacityCommand(args []string, stdout, stderr io.Writer) error {
 		return err
 	}
 	fmt.Fprintf(stdout, "\nA transfer that is alone, in delays + syncs: %d + %d = %.0f µs; cross-shard %d + %d = %.0f µs\n",
-		p.intra.delays, p.intra.syncs, q.alone(p.intra), p.cross.delays, p.cross.syncs, q.alone(p.cross))
+		p.intra.delays, p.intra.syncs, q.alone(p.intra), p.cross.delays, p.cross.syncs, q.alone(p.cross)+q.between)
 	fmt.Fprint(stdout, "\nTransfers/s at which something has no more to give\n")
-	if err := table(stdout, rows); err != nil {
-		return err
-	}
-	fmt.Fprint(stdout, "\nThe model on the machine that was measured\n")
-	return table(stdout, q.compare(&q.measured, &p))
+	return table(stdout, rows)
 }
 
 // row returns the results for a number of machines and a mix.
@@ -170,24 +119,4 @@ type capacityRow struct {
 func (d *deployment) String() string {
 	return fmt.Sprintf("clusters of %d, %d led by each machine; %d cores, %.0f %% busy; %g and %g µs of CPU, %g µs in the leader's loop, %g µs an envelope; fsync %g µs, round trip %g µs, %g Mbit/s; %d in flight a cluster",
 		d.nodes, d.leads, d.cores, 100*d.busy, d.cpu, d.crossCPU, d.loopCPU, d.envelopeCPU, d.fsync, d.rtt, d.megabits, d.inFlight)
-}
-
-// compare compares the model with measurements on one machine. It derives the round
-// trip from the latency of a single intra-shard transfer. The CPU times come from
-// the same runs as the throughputs, so these only show whether the processors were
-// the limit.
-func (d *deployment) compare(m *measured, p *prices) [][]string {
-	here := *d
-	here.rtt = 2 * (m.alone - float64(p.intra.syncs)*d.fsync) / float64(p.intra.delays)
-	rows := [][]string{{"", "Model", "Measured", "Measured / model"}}
-	add := func(what string, model, got float64) {
-		rows = append(rows, []string{what, rate(model), rate(got), fmt.Sprintf("%.0f %%", 100*got/model)})
-	}
-	for _, r := range m.rates {
-		mix := here.mix(r.cross)
-		add(fmt.Sprintf("transfers/s, %d %% of them cross-shard, all processors busy", r.cross), float64(m.cores)*1e6/mix, r.perS)
-	}
-	add(fmt.Sprintf("µs of a cross-shard transfer that is alone (round trip %.0f µs by the intra-shard one)", here.rtt),
-		here.alone(p.cross), m.across)
-	return rows
 }

@@ -5,6 +5,7 @@
 //	go run ./server/sim/cmd/scale -clusters 3 -nodes 3   one topology
 //	go run ./server/sim/cmd/scale -csv scale.csv         for internal/gen/plots too
 //	go run ./server/sim/cmd/scale capacity -cores 4      the capacity model
+//	go run ./server/sim/cmd/scale compare docs/scale.csv the model against measurements
 //
 // The counts depend only on the flags. Measured values that the capacity model
 // needs are flags too; their defaults are those of docs/performance.md.
@@ -12,7 +13,7 @@
 // The exit code is 0, 1 after an error, and 64 for invalid usage.
 //
 // Files: main.go flags; counts.go counting; print.go tables and CSV; model.go the
-// capacity model; capacity.go its command.
+// capacity model; capacity.go and compare.go its commands.
 package main
 
 import (
@@ -34,6 +35,8 @@ func run(args []string, stdout, stderr io.Writer) int {
 	command := countsCommand
 	if len(args) > 0 && args[0] == "capacity" {
 		command, args = capacityCommand, args[1:]
+	} else if len(args) > 0 && args[0] == "compare" {
+		command, args = compareCommand, args[1:]
 	}
 	switch err := command(args, stdout, stderr); {
 	case err == nil, errors.Is(err, flag.ErrHelp):

@@ -76,7 +76,7 @@ func TestCapacity(t *testing.T) {
 	path := filepath.Join(t.TempDir(), "capacity.csv")
 	code, out, stderr := play(t, "capacity", "-machines", "3,30", "-cross", "0,100", "-under-way", "40", "-cores", "2", "-busy", "0.5",
 		"-cpu-us", "10", "-cross-cpu-us", "100", "-owner-us", "1", "-envelope-us", "0.001", "-fsync-us", "50", "-rtt-us", "100",
-		"-measured", "0=100000,50=20000", "-measured-alone-us", "250", "-measured-cross-alone-us", "1100", "-csv", path)
+		"-csv", path)
 	if code != 0 || stderr != "" {
 		t.Fatalf("exit code %d, %s", code, stderr)
 	}
@@ -87,10 +87,6 @@ func TestCapacity(t *testing.T) {
 		// and a half syncs of 3 × 50 µs each, or for 250 µs if no disk is busy.
 		" 3 | 3 | 9 | 0 | 300,000 | 1,500,000 | 533,000 | ", " | 480,000 | 300,000 | processors | 0.4\n",
 		" 30 | 30 | 90 | 0 | 3,000,000 | 15,000,000 | 5,330,000 | ",
-		"transfers/s, 0 % of them cross-shard, all processors busy | 200,000 | 100,000 | 50 %\n",
-		"transfers/s, 50 % of them cross-shard, all processors busy | 36,364 | 20,000 | 55 %\n",
-		// Two round trips and a write take 250 µs there, so a round trip takes 100.
-		"(round trip 100 µs by the intra-shard one) | 500 | 1,100 | 220 %\n",
 	} {
 		if !strings.Contains(out, want) {
 			t.Errorf("no %q in\n%s", want, out)
@@ -163,12 +159,37 @@ func TestWrongUse(t *testing.T) {
 		{"capacity -fsync-us 0", 64, "must be positive"},
 		{"capacity -busy 1.5", 64, "more than all"},
 		{"capacity -leads 0", 64, "at least one node"},
-		{"capacity -measured 20", 64, "want SHARE=RATE"},
+		{"capacity -between-us -1", 64, "cannot be negative"},
+		{"compare", 64, "want scale compare FILE"},
 		{"-help", 0, "Usage of scale"},
 		{"capacity -help", 0, "-cross-cpu-us"},
 	} {
 		if code, _, stderr := play(t, strings.Fields(c.args)...); code != c.code || !strings.Contains(stderr, c.want) {
 			t.Errorf("%s: exit code %d with %q, want %d with %q", c.args, code, stderr, c.code, c.want)
+		}
+	}
+}
+
+func TestCompare(t *testing.T) {
+	path := filepath.Join(t.TempDir(), "runs.csv")
+	const runs = `between_ms,cross_percent,in_flight,committed_per_s
+0,0,1,1000
+0,100,1,500
+0,0,100,50000
+0,100,100,12500
+1,50,100,18000
+17,50,100,1
+17,50,100,8000
+17,50,100,9000
+`
+	if err := os.WriteFile(path, []byte(runs), 0o644); err != nil {
+		t.Fatal(err)
+	}
+	code, out, stderr := play(t, "compare", path)
+	// Half of 20 µs and 80 µs; 100 in flight for half of 1 ms and 2 + 17 ms.
+	for _, want := range []string{"| 18,000 | 20,000 | processors | 0.90", "| 8,000 | 10,000 | in flight | 0.80"} {
+		if code != 0 || !strings.Contains(out, want) {
+			t.Errorf("exit code %d, %s; no %q in\n%s", code, stderr, want, out)
 		}
 	}
 }

@@ -33,6 +33,7 @@ type deployment struct {
 	// disk, which executes one sync at a time.
 	fsync    float64
 	rtt      float64 // between any two machines, including clients, in µs
+	between  float64 // what a round trip between clusters takes more, in µs
 	megabits float64 // that a machine can send per second
 	inFlight int     // transfers in flight in every cluster
 	// measuredClusters is the number of clusters in the bank whose CPU was measured.
@@ -57,6 +58,8 @@ func (d *deployment) validate() error {
 	switch {
 	case d.nodes < 1 || d.leads < 1 || d.cores < 1 || d.measuredClusters < 1 || d.inFlight < 2:
 		return errors.New("want at least one node, one led cluster, one core and one measured cluster, and two transfers in flight")
+	case !(d.between >= 0):
+		return errors.New("the distance between clusters cannot be negative")
 	case d.busy > 1:
 		return fmt.Errorf("more than all of the processors cannot be busy: %g", d.busy)
 	}
@@ -120,6 +123,13 @@ func (d *deployment) alone(s steps) float64 {
 	return float64(s.delays)*d.rtt/2 + float64(s.syncs)*d.fsync
 }
 
+// latency returns the mean latency of a mix in µs, from that of single transfers between clusters
+// that are near. A cross-shard transfer takes one round trip between them.
+func (d *deployment) latency(cross int, intra, across float64) float64 {
+	share := float64(cross) / 100
+	return (1-share)*intra + share*(across+d.between)
+}
+
 // waitForDisks returns how long a transfer waits for disks that are always busy, in
 // µs. For each of its syncs it waits for the current sync, which is half done on
 // average, and then for the next one, whose duration does not depend on its size.
@@ -168,7 +178,7 @@ func (d *deployment) bounds(machines, cross int, p *prices) bounds {
 	mix := d.mix(cross)
 	more := envelopes(clusters, cross, d.halfInFlight()) - envelopes(d.measuredClusters, cross, d.halfInFlight())
 	cpu := mix + max(0, more)*d.envelopeCPU
-	alone := (1-share)*d.alone(p.intra) + share*d.alone(p.cross)
+	alone := d.latency(cross, d.alone(p.intra), d.alone(p.cross))
 	m := float64(machines)
 	b := bounds{
 		processors: m * float64(d.cores) * d.busy * second / cpu,
