@@ -23,6 +23,7 @@
 //	adapter.go   Node and what its functions take and return
 //	main.go      Main: flags and the server
 //	control.go   service Control: epochs, reset, fail and recover
+//	roster.go    who is live, and whom clients contact
 //	bank.go      service Bank: transfers and reads
 //	inspect.go   service Inspect: balances
 //	peers.go     relays to the other nodes
@@ -42,7 +43,7 @@ type Node interface {
 	// Stop ends the node: nothing of it may run when it returns.
 	Stop()
 	// Transfer executes a transfer, on the node that leads the sender's cluster. It reports whether the
-	// transfer was committed. An error means that this is not known, unless it is ErrRefused.
+	// transfer was committed. An error means that this is not known, unless it is a Reason or ErrRefused.
 	Transfer(ctx context.Context, t Transfer) (committed bool, err error)
 	// Balances returns the balances that this node stores, of all its items or of those that have
 	// changed, without asking others.
@@ -57,6 +58,25 @@ type Live interface {
 	SetLive(live bool) error
 }
 
+// Sets is implemented by nodes to which the project's own client says something when a set begins, such as
+// that the contact node is to lead. BeginSet is called on all live nodes, once they are connected.
+type Sets interface {
+	BeginSet(Set) error
+}
+
+// Set has the nodes of a set, by their numbers.
+type Set struct {
+	Live []int `json:"live"`
+	// Contacts has a node of each cluster: the one that the test set names, else the first live one.
+	Contacts []int `json:"contacts"`
+}
+
+// Reason is an error by which Transfer can say why a transfer was not committed, in the bank's words.
+// Reports quote it.
+type Reason string
+
+func (r Reason) Error() string { return string(r) }
+
 // ErrRefused is the error of a transfer that certainly did not and will not happen, such as while there is
 // no leader.
 var ErrRefused = errors.New("refused")
@@ -69,11 +89,13 @@ type Transfer struct {
 	From      int64  `json:"from"`
 	To        int64  `json:"to"`
 	Amount    int64  `json:"amount"`
+	// Contact is the number of the contact node of the receiver's cluster, as in a Set.
+	Contact int `json:"contact"`
 }
 
 // Status is what a node knows of its cluster.
 type Status struct {
-	// Leader is the node that it takes for the leader, or "" if the cluster has no majority. In a bank
+	// Leader is the node that it takes for the leader, or "" if it knows of none. In a bank
 	// where any node executes transfers, every node names itself: each transfer is then executed on the
 	// node that it is sent to, such as the contact node of a test set.
 	Leader string `json:"leader"`

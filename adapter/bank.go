@@ -99,7 +99,7 @@ func (s bank) Submit(ctx context.Context, q *pb.TransactionRequest) (*pb.Transac
 	}
 	name := request{t.Client, t.Timestamp}
 	s.mu.Lock()
-	connected := s.connected
+	connected, contact := s.connected, s.contact(s.config.Of(t.To))
 	c, known := s.calls[name]
 	if !known {
 		c = &call{Transfer: t, done: make(chan struct{})}
@@ -116,7 +116,8 @@ func (s bank) Submit(ctx context.Context, q *pb.TransactionRequest) (*pb.Transac
 	}
 	if !known {
 		deadline, _ := ctx.Deadline()
-		go s.execute(connected, deadline, c)
+		t.Contact = contact // no part of what a resend has to repeat
+		go s.execute(connected, deadline, c, t)
 	}
 	select {
 	case <-c.done:
@@ -146,7 +147,7 @@ func (a *adapter) gone() <-chan struct{} {
 
 // execute has the node execute a transfer, once. It goes on when the client hangs up, so that a
 // resend gets the outcome.
-func (a *adapter) execute(connected context.Context, deadline time.Time, c *call) {
+func (a *adapter) execute(connected context.Context, deadline time.Time, c *call, t Transfer) {
 	ctx, cancel := context.WithDeadline(connected, deadline)
 	defer cancel()
 	defer close(c.done)
@@ -155,14 +156,16 @@ func (a *adapter) execute(connected context.Context, deadline time.Time, c *call
 			c.result, c.text = pb.Result_RESULT_UNKNOWN, fmt.Sprint(Prefix, "Transfer: panic: ", p)
 		}
 	}()
-	committed, err := a.node.Transfer(ctx, c.Transfer)
-	switch {
+	committed, err := a.node.Transfer(ctx, t)
+	switch reason, failed := errors.AsType[Reason](err); {
+	case failed && !committed:
+		c.result, c.text = pb.Result_RESULT_FAILED, string(reason)
 	case errors.Is(err, ErrRefused):
 		c.result, c.text = pb.Result_RESULT_UNAVAILABLE, err.Error()
 		a.mu.Lock()
 		delete(a.calls, request{c.Client, c.Timestamp}) // it may be sent again
 		a.mu.Unlock()
-	case err != nil:
+	case err != nil && !failed:
 		c.result, c.text = pb.Result_RESULT_UNKNOWN, Prefix+"Transfer: "+err.Error()
 	case committed:
 		c.result = pb.Result_RESULT_COMMITTED
@@ -198,6 +201,7 @@ func (s bank) Read(ctx context.Context, q *pb.ReadRequest) (*pb.ReadReply, error
 	s.mu.Lock()
 	own := s.config.Of(q.GetItem())
 	valid := own != nil && own.ID == s.config.Cluster
+	majority := s.inMajority()
 	var wait []*call
 	for _, c := range s.calls {
 		if (c.From == q.GetItem() || c.To == q.GetItem()) && !c.ended() {
@@ -210,6 +214,9 @@ func (s bank) Read(ctx context.Context, q *pb.ReadRequest) (*pb.ReadReply, error
 		return reply, nil
 	case !valid:
 		reply.Result, reply.Message = pb.Result_RESULT_INVALID, "no such item here"
+		return reply, nil
+	case !majority:
+		reply.Result, reply.Leader, reply.Message = pb.Result_RESULT_UNAVAILABLE, "", "no majority of the cluster is live"
 		return reply, nil
 	case refusal != 0:
 		return reply, nil

@@ -55,6 +55,7 @@ type adapter struct {
 	hash     uint64
 	epoch    uint64
 	config   *Config
+	roster   *pb.Roster // nil: not known
 	running  bool
 	live     bool
 	// connected ends when the node is disconnected, and with it the calls in progress.
@@ -218,10 +219,14 @@ func (s control) SetLive(_ context.Context, q *pb.SetLiveRequest) (*pb.SetLiveRe
 	if s.topology == nil {
 		return nil, status.Errorf(codes.FailedPrecondition, "%s is not configured", s.id)
 	}
-	if q.GetLive() == s.live {
-		return &pb.SetLiveReply{}, nil
+	var err error
+	if q.GetLive() != s.live {
+		err = s.setLive(q.GetLive())
 	}
-	return &pb.SetLiveReply{}, s.setLive(q.GetLive())
+	if err == nil {
+		err = s.takeRoster(q.GetRoster())
+	}
+	return &pb.SetLiveReply{WantsRoster: true}, err
 }
 
 // selfDisconnecting returns the node if it implements Live, or nil.
@@ -264,7 +269,7 @@ func (a *adapter) serve(live bool) {
 func (s control) Status(ctx context.Context, _ *pb.StatusRequest) (*pb.StatusReply, error) {
 	s.mu.Lock()
 	st := &pb.StatusReply{NodeId: s.id, Configured: s.topology != nil, Topology: s.hash, Epoch: s.epoch, Live: s.live}
-	running, live := s.running, s.live
+	running, live, majority := s.running, s.live, s.live && s.inMajority()
 	if s.config != nil {
 		st.Cluster = s.config.Cluster
 	}
@@ -282,7 +287,7 @@ func (s control) Status(ctx context.Context, _ *pb.StatusRequest) (*pb.StatusRep
 		return nil, err
 	}
 	st.LastIndex, st.CommitIndex, st.AppliedIndex = own.Executed, own.Executed, own.Executed
-	if live {
+	if majority {
 		st.Leader, st.Ready, st.Quorum = own.Leader, own.Leader == s.id, own.Leader != ""
 	}
 	return st, nil

@@ -3,6 +3,7 @@ package adapter
 import (
 	"context"
 	"errors"
+	"fmt"
 	"io"
 	"net"
 	"os"
@@ -159,5 +160,48 @@ func TestResendGetsTheOutcome(t *testing.T) {
 	n.commit <- true
 	if reply, err := b.Submit(t.Context(), q); reply.GetResult() != pb.Result_RESULT_COMMITTED {
 		t.Errorf("resend: %v, %v", reply, err)
+	}
+}
+
+// told is a node that keeps what it is told, and refuses every transfer.
+type told struct {
+	echo
+	sets    []Set
+	contact int
+}
+
+func (n *told) BeginSet(s Set) error {
+	n.sets = append(n.sets, s)
+	return nil
+}
+
+func (n *told) Transfer(_ context.Context, t Transfer) (bool, error) {
+	n.contact = t.Contact
+	return false, Reason("locked")
+}
+
+// Without a majority the package answers status and reads, and the bank still decides transfers.
+func TestRoster(t *testing.T) {
+	n := &told{}
+	s := configure(t, n)
+	for _, begins := range []bool{true, false} {
+		roster := &pb.Roster{Live: []string{"n1", "n4", "n5", "n8"}, Contacts: []string{"n5"}, BeginsSet: begins}
+		if _, err := s.SetLive(t.Context(), &pb.SetLiveRequest{Live: true, Roster: roster}); err != nil {
+			t.Fatal(err)
+		}
+	}
+	if got := fmt.Sprint(n.sets); got != "[{[1 4 5 8] [1 5 8]}]" {
+		t.Errorf("sets: %s", got)
+	}
+	if st, err := s.Status(t.Context(), nil); err != nil || st.GetReady() || st.GetQuorum() {
+		t.Errorf("status: %v, %v", st, err)
+	}
+	b := bank{adapter: s.adapter}
+	if r, err := b.Read(t.Context(), &pb.ReadRequest{Epoch: 1, Item: 1}); r.GetResult() != pb.Result_RESULT_UNAVAILABLE {
+		t.Errorf("read: %v, %v", r, err)
+	}
+	r, err := b.Submit(t.Context(), &pb.TransactionRequest{Epoch: 1, ClientId: 1, Timestamp: 1, Transfer: &pb.Transfer{From: 1, To: 3001, Amount: 3}})
+	if r.GetResult() != pb.Result_RESULT_FAILED || r.GetMessage() != "locked" || n.contact != 5 {
+		t.Errorf("transfer: %v, %v, contact %d", r, err, n.contact)
 	}
 }

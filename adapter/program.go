@@ -18,8 +18,8 @@ import (
 	"paxbank/client/child"
 )
 
-// DefaultTimeout is how long a Program may take for start and set_live. The client waits a little
-// longer for a reset, so that it can show the reason.
+// DefaultTimeout is how long a Program may take for start, set_live and begin_set. The client waits
+// a little longer for a reset, so that it can show the reason.
 const DefaultTimeout = 25 * time.Second
 
 // Program is a node in another language: a program that implements the functions of Node as lines of
@@ -29,8 +29,8 @@ type Program struct {
 	Command []string
 	Timeout time.Duration // 0: DefaultTimeout
 
-	running atomic.Pointer[process]
-	setLive atomic.Bool // it has asked for the call set_live
+	running           atomic.Pointer[process]
+	setLive, beginSet atomic.Bool // it has asked for these calls
 }
 
 type question struct {
@@ -39,12 +39,15 @@ type question struct {
 	Config   *Config   `json:"config,omitempty"`
 	Transfer *Transfer `json:"transfer,omitempty"`
 	Live     *bool     `json:"live,omitempty"`
+	Set      *Set      `json:"set,omitempty"`
 }
 
 type answer struct {
 	Error     string          `json:"error"`
 	Refused   string          `json:"refused"`
 	SetLive   bool            `json:"set_live"`
+	BeginSet  bool            `json:"begin_set"`
+	Reason    Reason          `json:"reason"`
 	Committed *bool           `json:"committed"`
 	Balances  map[int64]int64 `json:"balances"`
 	Leader    json.RawMessage `json:"leader"` // a name, a number or null
@@ -53,11 +56,12 @@ type answer struct {
 
 // forms has a right answer to each call, for messages.
 var forms = map[string]string{
-	"start":    `{"id":1}`,
-	"set_live": `{"id":1}`,
-	"transfer": `{"id":1,"committed":true}`,
-	"balances": `{"id":1,"balances":{"21":8}}`,
-	"status":   `{"id":1,"leader":"n1","executed":3}`,
+	"start":     `{"id":1}`,
+	"set_live":  `{"id":1}`,
+	"begin_set": `{"id":1}`,
+	"transfer":  `{"id":1,"committed":true}`,
+	"balances":  `{"id":1,"balances":{"21":8}}`,
+	"status":    `{"id":1,"leader":"n1","executed":3}`,
 }
 
 // parse reads the answer to a call. A missing field is an error: its zero value would be held against
@@ -88,6 +92,7 @@ func (p *Program) Start(c *Config) error {
 		return err
 	}
 	p.setLive.Store(a.SetLive)
+	p.beginSet.Store(a.BeginSet)
 	return nil
 }
 
@@ -97,6 +102,14 @@ func (p *Program) Stop() { p.running.Load().kill() }
 // SetLive implements Live, if the program has asked for it in its answer to start.
 func (p *Program) SetLive(live bool) error {
 	_, err := p.control(&question{Call: "set_live", Live: &live})
+	return err
+}
+
+// BeginSet implements Sets.
+func (p *Program) BeginSet(s Set) (err error) {
+	if p.beginSet.Load() {
+		_, err = p.control(&question{Call: "begin_set", Set: &s})
+	}
 	return err
 }
 
@@ -112,6 +125,9 @@ func (p *Program) control(q *question) (*answer, error) {
 // Transfer implements Node.
 func (p *Program) Transfer(ctx context.Context, t Transfer) (bool, error) {
 	a, err := p.running.Load().call(ctx, &question{Call: "transfer", Transfer: &t})
+	if err == nil && !*a.Committed && a.Reason != "" {
+		return false, a.Reason
+	}
 	return err == nil && *a.Committed, err
 }
 

@@ -100,7 +100,8 @@ func (s *search) responsible(w *world, i int) *finding {
 	for _, f := range s.found {
 		lag := f.lag[c.Node]
 		for _, item := range items {
-			if _, off := lag[item]; off && (c.Outcome == outcome.Value || c.Outcome == outcome.InsufficientFunds || c.Outcome == outcome.Committed && !w.funded(i)) {
+			if _, off := lag[item]; off && (c.Outcome == outcome.Value || c.Outcome == outcome.InsufficientFunds || c.Outcome == outcome.Committed && !w.funded(i) ||
+				c.Outcome == outcome.Failed && item == c.Command.From && w.balanceAfter(item, i)+lag[item] < c.Command.Amount) {
 				return f
 			}
 		}

@@ -30,7 +30,7 @@ func Find(set *record.Set, expected []testset.Expectation, v *check.SetVerdict) 
 	if len(open) == 0 || set.Skipped || set.Unfinished == record.Interrupted {
 		return
 	}
-	if set.Console != nil {
+	if set = set.Undisputed(expected); set.Console != nil {
 		v.Causes = console(set, v, open)
 		return
 	}
@@ -339,7 +339,12 @@ func (s *search) complete(causes []check.Cause, open []int) []check.Cause {
 	}
 	failed := slices.ContainsFunc(open, func(i int) bool { return s.verdict.Checks[i].Verdict == check.Fail })
 	if len(open) > 0 && (failed || len(causes) == 0) {
-		causes = append(causes, s.other(open))
+		rest := s.other(open)
+		if same := slices.IndexFunc(causes, func(c check.Cause) bool { return c.Name == rest.Name }); same >= 0 {
+			causes[same].Checks = append(causes[same].Checks, open...)
+		} else {
+			causes = append(causes, rest)
+		}
 	}
 	if len(causes) > MaxCauses {
 		rest := &causes[MaxCauses-1]

@@ -223,7 +223,11 @@ func (s *search) replicas() {
 	for c := range s.top.Clusters {
 		speakers := s.speakers(c)
 		for _, n := range s.nodes[c] {
-			if !usable(n) || s.time.span[n.ID].unknown || s.settled[n.ID] {
+			if !usable(n) || s.settled[n.ID] {
+				continue
+			}
+			if s.time.span[n.ID].unknown {
+				s.downReplica(w, c, n)
 				continue
 			}
 			diff, common := s.differences(w, n), map[int64]int64{}
@@ -240,6 +244,20 @@ func (s *search) replicas() {
 				s.replica(w, c, n, diff)
 			}
 		}
+	}
+}
+
+// downReplica explains a node that has changed although it was down for the whole set. Only some of its
+// balances from before are known.
+func (s *search) downReplica(w *world, c int, n *record.Node) {
+	diff := map[int64]int64{}
+	for item, had := range s.set.Down[n.ID] {
+		if held := s.held(n, item); held != had && held != w.initial(item) {
+			diff[item] = held - had
+		}
+	}
+	if len(diff) > 0 && len(s.time.gaps[n.ID]) == 0 {
+		s.replica(w, c, n, diff)
 	}
 }
 

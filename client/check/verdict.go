@@ -18,6 +18,7 @@ func Set(set *record.Set, expected []testset.Expectation) SetVerdict {
 
 // checkSet is Set with a limit for the search for a serial order. 0 leaves that check out.
 func checkSet(set *record.Set, expected []testset.Expectation, history time.Duration) SetVerdict {
+	set = set.Undisputed(expected)
 	v := SetVerdict{Set: set.Set.Number, Skipped: set.Skipped, Verdict: Pass, MaxScore: 1}
 	rows := make([]testset.Expectation, 0, len(expected))
 	for i := range expected {

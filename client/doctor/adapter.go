@@ -7,6 +7,8 @@ import (
 
 	"google.golang.org/grpc"
 	"google.golang.org/grpc/metadata"
+
+	pb "paxbank/proto/paxbank/v1"
 )
 
 // Nodes that package adapter serves say so in the headers of their answers, and begin the errors of their
@@ -59,4 +61,26 @@ func whose(f *Finding, header string) string {
 		return "the function " + function + " of the adapter, or the bank behind it"
 	}
 	return ""
+}
+
+// setLive connects or disconnects nodes. Those that have asked for it are told who is live then, as at the
+// beginning of a set.
+func (s *suite) setLive(ctx context.Context, live bool, nodes ...*node) error {
+	if err := each(nodes, func(n *node) error { return n.setLive(ctx, live) }); err != nil {
+		return err
+	}
+	roster := &pb.Roster{BeginsSet: true}
+	for _, n := range s.nodes {
+		if n.live.Load() {
+			roster.Live = append(roster.Live, n.id)
+		}
+	}
+	ctx, cancel := context.WithTimeout(ctx, resetTimeout)
+	defer cancel()
+	return each(s.nodes, func(n *node) (err error) {
+		if n.live.Load() && n.wantsRoster.Load() {
+			_, err = n.control.SetLive(ctx, &pb.SetLiveRequest{Live: true, Roster: roster})
+		}
+		return err
+	})
 }

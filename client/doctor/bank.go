@@ -111,7 +111,7 @@ func (s *suite) reset(ctx context.Context, n *node, epoch uint64) error {
 
 // connectAll makes nodes live. Nodes without SetLive are always live.
 func (s *suite) connectAll(ctx context.Context, nodes []*node) error {
-	err := each(nodes, func(n *node) error { return n.setLive(ctx, true) })
+	err := s.setLive(ctx, true, nodes...)
 	if unimplemented(err) {
 		s.callFailed(refuses, "SetLive", err)
 		return nil

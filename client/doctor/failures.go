@@ -27,7 +27,7 @@ func (s *suite) minorityFails(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	if err := leader.setLive(ctx, false); err != nil {
+	if err := s.setLive(ctx, false, leader); err != nil {
 		s.callFailed(refuses, fmt.Sprintf("SetLive(false) of node %s", leader.id), err)
 		return fmt.Errorf("node could not be disconnected: %s", errorText(err))
 	}
@@ -114,7 +114,7 @@ func (s *suite) streamTo(ctx context.Context, n *node, q *pb.TransactionRequest)
 // checkRecovery connects a node again and checks that it catches up, with the next transfer at the
 // latest: some banks learn only then what they have missed.
 func (s *suite) checkRecovery(ctx context.Context, n *node, item, wantBalance int64) {
-	if err := n.setLive(ctx, true); err != nil {
+	if err := s.setLive(ctx, true, n); err != nil {
 		s.callFailed(recovers, fmt.Sprintf("SetLive(true) of node %s", n.id), err)
 		return
 	}
@@ -170,7 +170,7 @@ func (s *suite) majorityFails(ctx context.Context) error {
 	nodes := s.nodesOf(0)
 	keep := len(nodes) / 2 // the largest minority
 	down, left := nodes[keep:], nodes[:keep]
-	if err := each(down, func(n *node) error { return n.setLive(ctx, false) }); err != nil {
+	if err := s.setLive(ctx, false, down...); err != nil {
 		s.callFailed(refuses, "SetLive(false)", err)
 		return fmt.Errorf("node could not be disconnected: %s", errorText(err))
 	}

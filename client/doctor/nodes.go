@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"strings"
+	"sync/atomic"
 	"time"
 
 	"google.golang.org/grpc"
@@ -30,6 +31,8 @@ type node struct {
 	bank        pb.BankClient
 	inspect     pb.InspectClient
 	shards      pb.ShardsClient
+	// live is what the node was told last, and wantsRoster what it answered.
+	live, wantsRoster atomic.Bool
 }
 
 func connect(access *auth.Access, id, address string, cluster int, options ...grpc.DialOption) (*node, error) {
@@ -52,7 +55,9 @@ func (n *node) status(ctx context.Context) (*pb.StatusReply, error) {
 func (n *node) setLive(ctx context.Context, live bool) error {
 	ctx, cancel := context.WithTimeout(ctx, callTimeout)
 	defer cancel()
-	_, err := n.control.SetLive(ctx, &pb.SetLiveRequest{Live: live})
+	reply, err := n.control.SetLive(ctx, &pb.SetLiveRequest{Live: live})
+	n.live.Store(live)
+	n.wantsRoster.Store(reply.GetWantsRoster())
 	return err
 }
 

@@ -102,6 +102,7 @@ type setLine struct {
 	Balances   map[int64]int64     `json:"balances,omitzero"` // at the start
 	Outdated   nodeBalances        `json:"outdated,omitzero"` // at the start
 	Down       nodeBalances        `json:"down,omitzero"`     // at the start
+	Disputed   []int64             `json:"disputed,omitzero"` // at the start
 	Carried    []callLine          `json:"carried,omitzero"`  // from earlier sets
 	Owners     map[int64]string    `json:"owners,omitzero"`   // at the start
 	Reshards   []reshardLine       `json:"reshards,omitzero"`
@@ -121,7 +122,7 @@ func setLineOf(s *Set) *setLine {
 	l := &setLine{Type: typeSet, Set: s.Set.Number, Line: s.Set.Line, Start: Duration(s.Started), End: Duration(s.Ended), Busy: Duration(s.Busy),
 		Unfinished: s.Unfinished, Obstacle: s.Obstacle, Order: s.Order, Fault: s.Fault, Deadline: Duration(s.Deadline), Quiet: s.IdleReported, Listed: s.Set.Live, ListedLine: s.Set.LiveLine, ListedCol: s.Set.LiveColumn, Contacts: s.Set.Contacts,
 		Live: s.Live, Leaders: s.Leaders, LiveAtEnd: s.LiveAtEnd, Quorum: s.QuorumAtEnd, LockHold: s.LockHold,
-		Topology: storedTopologyOf(s.Topology), Balances: s.StartBalances, Outdated: s.Outdated, Down: s.Down, Semantics: s.Semantics, Crashed: s.Crashed, Violations: s.Violations, NoViews: s.NoViews, Unseen: s.Unseen, Console: s.Console, Earlier: s.Earlier}
+		Topology: storedTopologyOf(s.Topology), Balances: s.StartBalances, Outdated: s.Outdated, Down: s.Down, Disputed: s.Disputed, Semantics: s.Semantics, Crashed: s.Crashed, Violations: s.Violations, NoViews: s.NoViews, Unseen: s.Unseen, Console: s.Console, Earlier: s.Earlier}
 	l.Carried, l.Owners = callLines(s.Set.Number, s.Carried), s.StartOwners
 	for i := range s.Reshards {
 		r := &s.Reshards[i]
@@ -148,7 +149,7 @@ func (l *setLine) set() (Set, error) {
 		Started: time.Duration(l.Start), Ended: time.Duration(l.End), Busy: time.Duration(l.Busy),
 		Skipped: l.Text == skippedText, Unfinished: l.Unfinished, Obstacle: l.Obstacle, Live: l.Live, Leaders: l.Leaders, LiveAtEnd: l.LiveAtEnd, QuorumAtEnd: l.Quorum,
 		Order: l.Order, Fault: l.Fault, Deadline: time.Duration(l.Deadline), IdleReported: l.Quiet,
-		LockHold: l.LockHold, Topology: t, StartBalances: l.Balances, Outdated: l.Outdated, Down: l.Down, Carried: carried, StartOwners: l.Owners, Reshards: reshards,
+		LockHold: l.LockHold, Topology: t, StartBalances: l.Balances, Outdated: l.Outdated, Down: l.Down, Disputed: l.Disputed, Carried: carried, StartOwners: l.Owners, Reshards: reshards,
 		Semantics: l.Semantics, Crashed: l.Crashed, Violations: l.Violations, NoViews: l.NoViews, Unseen: l.Unseen, Console: l.Console, Earlier: l.Earlier,
 	}, err
 }

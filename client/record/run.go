@@ -75,6 +75,9 @@ type Set struct {
 	// Down has, with StartBalances, the nodes that are not live at the start: what they had of the items
 	// of the set's transfers, as far as that is known.
 	Down map[string]map[int64]int64
+	// Disputed are, with StartBalances, the items on which live replicas disagreed after an earlier set,
+	// ascending.
+	Disputed []int64
 	// StartOwners are the items that were not in their first cluster when the set began
 	// (--keep-state), with the id of the cluster that had them.
 	StartOwners map[int64]string

@@ -318,9 +318,19 @@ func (s *setRun) storeBalances() {
 			}
 		}
 	}
+	s.disputed = nil
 	for i := range s.res.Nodes {
-		s.compareWithCluster(&s.res.Nodes[i])
+		n := &s.res.Nodes[i]
+		s.compareWithCluster(n)
+		judged := current(n) && s.quorum(s.cluster[n.ID]) && s.follows(n.ID)
+		for item := range s.differing[n.ID] {
+			if _, before := slices.BinarySearch(s.res.Disputed, item); judged || before {
+				s.disputed = append(s.disputed, item)
+			}
+		}
 	}
+	slices.Sort(s.disputed)
+	s.disputed = slices.Compact(s.disputed)
 	s.uncertain = s.uncertainItems()
 }
 

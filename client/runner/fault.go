@@ -46,6 +46,7 @@ func (s *setRun) faultCommand(ctx context.Context, c testset.Command) {
 			s.executed(c, nil, "no cluster has a leader")
 		}
 	}
+	s.updateRoster(ctx, c.Line)
 	s.awaitStepDown(ctx)
 	if s.opt.Nudge {
 		s.awaitElections(ctx)
@@ -149,6 +150,7 @@ func (s *setRun) recover(ctx context.Context, c testset.Command) {
 	}
 	s.executed(c, []string{c.Node}, c.Node+" connected")
 	s.setServing(c.Node, true)
+	s.updateRoster(ctx, c.Line) // the cluster may have its majority again
 	s.returned(ctx, c.Node)
 	s.resolveOpen(ctx)
 	s.awaitIdle(ctx, stallBetween)

@@ -1,6 +1,7 @@
 package runner
 
 import (
+	"maps"
 	"slices"
 	"strings"
 	"testing"
@@ -80,5 +81,24 @@ func TestDownWithKeptState(t *testing.T) {
 	res.Nodes[2].Balances = res.Nodes[0].Balances
 	if v := check.Set(&res, nil); v.Verdict != check.Fail {
 		t.Errorf("with the balances of n1 on n3: %s", v.Verdict)
+	}
+}
+
+// A replica that went wrong in an earlier set costs only the sets that name the item again.
+func TestDisputedItemCountsOnce(t *testing.T) {
+	b, r := bank(t, Options{Nudge: true, KeepState: true})
+	b.Keep = true
+	first := run(t, r, testset.Set{Number: 1, Commands: []testset.Command{transfer(1, 1, 2, 1), transfer(2, 3, 4, 1)}})
+	first.Nodes[2].Balances[1], first.Nodes[2].Balances[3] = 77, 77
+	r.newSetRun(&first).storeBalances()
+	res := run(t, r, testset.Set{Number: 2, Commands: []testset.Command{transfer(3, 3, 4, 1)}})
+	res.Semantics = record.SemanticsCourse
+	right := res.Nodes[2].Balances
+	for item, want := range map[int64]check.Verdict{1: check.Pass, 2: check.Fail, 3: check.Fail} {
+		res.Nodes[2].Balances = maps.Clone(right)
+		res.Nodes[2].Balances[item] = 77
+		if v := check.Set(&res, nil); v.Verdict != want {
+			t.Errorf("item %d is wrong on n3, and %v were before: %s, want %s", item, res.Disputed, v.Verdict, want)
+		}
 	}
 }

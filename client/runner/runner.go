@@ -148,6 +148,10 @@ type Runner struct {
 	// history has the valid transfers since the last reset or PrintReshard, without those of the
 	// commands that are running.
 	history []record.Transferred
+	// wantsRoster: a node has asked to be told who is live.
+	wantsRoster atomic.Bool
+	// disputed are the items on which live replicas have disagreed at the end of a set.
+	disputed []int64
 	// ended are the processes whose end was reported.
 	ended   map[string]bool
 	led     bool // any cluster has had a leader

@@ -18,7 +18,7 @@ func (s *setRun) start(ctx context.Context) error {
 	s.healAll()
 	if s.opt.KeepState && s.ran {
 		s.note(s.res.Set.Line, "the state of the previous set is kept")
-		s.res.StartBalances, s.res.StartOwners = s.balances, s.elsewhere()
+		s.res.StartBalances, s.res.StartOwners, s.res.Disputed = s.balances, s.elsewhere(), s.disputed
 		s.watch()
 		for i := range s.open {
 			s.open[i].call, s.open[i].carried = -1, -1 // its set has ended
@@ -119,7 +119,7 @@ func (s *setRun) setLive(ctx context.Context) error {
 		}
 	}
 	s.note(s.res.Set.Line, "live: %s", strings.Join(s.res.Live, " "))
-	return nil
+	return s.sendRoster(ctx, true)
 }
 
 // setServing records that a node is live or not, and tells the session.
@@ -133,8 +133,12 @@ func (r *Runner) setServing(id string, live bool) {
 
 // setNodeLive connects or disconnects a node.
 func (r *Runner) setNodeLive(ctx context.Context, id string, live bool) error {
-	if _, err := r.opt.Nodes.Control(id).SetLive(ctx, &pb.SetLiveRequest{Live: live}); err != nil {
+	reply, err := r.opt.Nodes.Control(id).SetLive(ctx, &pb.SetLiveRequest{Live: live})
+	if err != nil {
 		return fmt.Errorf("node %s: SetLive(%t): %w", id, live, err)
+	}
+	if reply.GetWantsRoster() {
+		r.wantsRoster.Store(true)
 	}
 	return nil
 }

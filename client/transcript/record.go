@@ -24,6 +24,7 @@ type Bank struct {
 	open    []int64         // items with an unknown balance
 	// outdated are the nodes that may lack something of start, as in a record.Set.
 	outdated map[string]map[int64]int64
+	disputed map[int64]bool // as in a record.Set
 	// shown has the items that earlier sets named, with what nodes showed of them after the last such set.
 	shown map[int64]map[string]int64
 }
@@ -32,7 +33,7 @@ type Bank struct {
 func (b *Bank) Record(c *Console, set *testset.Set, t *topology.Topology, parts []Part) record.Set {
 	if !b.Keep || b.last != t { // another topology is another bank
 		b.start, b.open, b.outdated, b.last, b.missed = nil, nil, nil, t, map[string]int{}
-		b.shown = map[int64]map[string]int64{}
+		b.shown, b.disputed = map[int64]map[string]int64{}, map[int64]bool{}
 	}
 	shown := c.Read(parts, t)
 	r := record.Set{
@@ -54,7 +55,7 @@ func (b *Bank) Record(c *Console, set *testset.Set, t *topology.Topology, parts 
 		r.Console.Missed = maps.Clone(b.missed)
 	}
 	if b.start != nil {
-		r.Down = record.DownBalances(set, t, b.lastShown)
+		r.Down, r.Disputed = record.DownBalances(set, t, b.lastShown), slices.Sorted(maps.Keys(b.disputed))
 	}
 	e := check.Predict(&r)
 	for _, cl := range t.Clusters {
@@ -125,6 +126,9 @@ func (b *Bank) Ended(r *record.Set) {
 		}
 	}
 	for item, by := range votes {
+		if len(by) > 1 {
+			b.disputed[item] = true
+		}
 		best, most, tied := int64(0), 0, false
 		for balance, n := range by {
 			switch {

@@ -657,8 +657,10 @@ func (x *ResetReply) GetEpoch() uint64 {
 }
 
 type SetLiveRequest struct {
-	state         protoimpl.MessageState `protogen:"open.v1"`
-	Live          bool                   `protobuf:"varint,1,opt,name=live,proto3" json:"live,omitempty"`
+	state protoimpl.MessageState `protogen:"open.v1"`
+	Live  bool                   `protobuf:"varint,1,opt,name=live,proto3" json:"live,omitempty"`
+	// Only for nodes that have asked for it, in a call that leaves them live.
+	Roster        *Roster `protobuf:"bytes,2,opt,name=roster,proto3" json:"roster,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -700,15 +702,86 @@ func (x *SetLiveRequest) GetLive() bool {
 	return false
 }
 
+func (x *SetLiveRequest) GetRoster() *Roster {
+	if x != nil {
+		return x.Roster
+	}
+	return nil
+}
+
+// Roster is what the driver of a course project tells its nodes. Adapters need it.
+type Roster struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	Live  []string               `protobuf:"bytes,1,rep,name=live,proto3" json:"live,omitempty"`
+	// The live contact nodes of the set, at most one of a cluster.
+	Contacts []string `protobuf:"bytes,2,rep,name=contacts,proto3" json:"contacts,omitempty"`
+	// A set begins. Otherwise a node has failed or recovered.
+	BeginsSet     bool `protobuf:"varint,3,opt,name=begins_set,json=beginsSet,proto3" json:"begins_set,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *Roster) Reset() {
+	*x = Roster{}
+	mi := &file_paxbank_v1_control_proto_msgTypes[12]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *Roster) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*Roster) ProtoMessage() {}
+
+func (x *Roster) ProtoReflect() protoreflect.Message {
+	mi := &file_paxbank_v1_control_proto_msgTypes[12]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use Roster.ProtoReflect.Descriptor instead.
+func (*Roster) Descriptor() ([]byte, []int) {
+	return file_paxbank_v1_control_proto_rawDescGZIP(), []int{12}
+}
+
+func (x *Roster) GetLive() []string {
+	if x != nil {
+		return x.Live
+	}
+	return nil
+}
+
+func (x *Roster) GetContacts() []string {
+	if x != nil {
+		return x.Contacts
+	}
+	return nil
+}
+
+func (x *Roster) GetBeginsSet() bool {
+	if x != nil {
+		return x.BeginsSet
+	}
+	return false
+}
+
 type SetLiveReply struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
+	WantsRoster   bool                   `protobuf:"varint,1,opt,name=wants_roster,json=wantsRoster,proto3" json:"wants_roster,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
 
 func (x *SetLiveReply) Reset() {
 	*x = SetLiveReply{}
-	mi := &file_paxbank_v1_control_proto_msgTypes[12]
+	mi := &file_paxbank_v1_control_proto_msgTypes[13]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -720,7 +793,7 @@ func (x *SetLiveReply) String() string {
 func (*SetLiveReply) ProtoMessage() {}
 
 func (x *SetLiveReply) ProtoReflect() protoreflect.Message {
-	mi := &file_paxbank_v1_control_proto_msgTypes[12]
+	mi := &file_paxbank_v1_control_proto_msgTypes[13]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -733,7 +806,14 @@ func (x *SetLiveReply) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SetLiveReply.ProtoReflect.Descriptor instead.
 func (*SetLiveReply) Descriptor() ([]byte, []int) {
-	return file_paxbank_v1_control_proto_rawDescGZIP(), []int{12}
+	return file_paxbank_v1_control_proto_rawDescGZIP(), []int{13}
+}
+
+func (x *SetLiveReply) GetWantsRoster() bool {
+	if x != nil {
+		return x.WantsRoster
+	}
+	return false
 }
 
 type StatusRequest struct {
@@ -744,7 +824,7 @@ type StatusRequest struct {
 
 func (x *StatusRequest) Reset() {
 	*x = StatusRequest{}
-	mi := &file_paxbank_v1_control_proto_msgTypes[13]
+	mi := &file_paxbank_v1_control_proto_msgTypes[14]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -756,7 +836,7 @@ func (x *StatusRequest) String() string {
 func (*StatusRequest) ProtoMessage() {}
 
 func (x *StatusRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_paxbank_v1_control_proto_msgTypes[13]
+	mi := &file_paxbank_v1_control_proto_msgTypes[14]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -769,7 +849,7 @@ func (x *StatusRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use StatusRequest.ProtoReflect.Descriptor instead.
 func (*StatusRequest) Descriptor() ([]byte, []int) {
-	return file_paxbank_v1_control_proto_rawDescGZIP(), []int{13}
+	return file_paxbank_v1_control_proto_rawDescGZIP(), []int{14}
 }
 
 type StatusReply struct {
@@ -814,7 +894,7 @@ type StatusReply struct {
 
 func (x *StatusReply) Reset() {
 	*x = StatusReply{}
-	mi := &file_paxbank_v1_control_proto_msgTypes[14]
+	mi := &file_paxbank_v1_control_proto_msgTypes[15]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -826,7 +906,7 @@ func (x *StatusReply) String() string {
 func (*StatusReply) ProtoMessage() {}
 
 func (x *StatusReply) ProtoReflect() protoreflect.Message {
-	mi := &file_paxbank_v1_control_proto_msgTypes[14]
+	mi := &file_paxbank_v1_control_proto_msgTypes[15]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -839,7 +919,7 @@ func (x *StatusReply) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use StatusReply.ProtoReflect.Descriptor instead.
 func (*StatusReply) Descriptor() ([]byte, []int) {
-	return file_paxbank_v1_control_proto_rawDescGZIP(), []int{14}
+	return file_paxbank_v1_control_proto_rawDescGZIP(), []int{15}
 }
 
 func (x *StatusReply) GetNodeId() string {
@@ -1042,10 +1122,17 @@ const file_paxbank_v1_control_proto_rawDesc = "" +
 	"\x05epoch\x18\x01 \x01(\x04R\x05epoch\"\"\n" +
 	"\n" +
 	"ResetReply\x12\x14\n" +
-	"\x05epoch\x18\x01 \x01(\x04R\x05epoch\"$\n" +
+	"\x05epoch\x18\x01 \x01(\x04R\x05epoch\"P\n" +
 	"\x0eSetLiveRequest\x12\x12\n" +
-	"\x04live\x18\x01 \x01(\bR\x04live\"\x0e\n" +
-	"\fSetLiveReply\"\x0f\n" +
+	"\x04live\x18\x01 \x01(\bR\x04live\x12*\n" +
+	"\x06roster\x18\x02 \x01(\v2\x12.paxbank.v1.RosterR\x06roster\"W\n" +
+	"\x06Roster\x12\x12\n" +
+	"\x04live\x18\x01 \x03(\tR\x04live\x12\x1a\n" +
+	"\bcontacts\x18\x02 \x03(\tR\bcontacts\x12\x1d\n" +
+	"\n" +
+	"begins_set\x18\x03 \x01(\bR\tbeginsSet\"1\n" +
+	"\fSetLiveReply\x12!\n" +
+	"\fwants_roster\x18\x01 \x01(\bR\vwantsRoster\"\x0f\n" +
 	"\rStatusRequest\"\xe0\x04\n" +
 	"\vStatusReply\x12\x17\n" +
 	"\anode_id\x18\x01 \x01(\tR\x06nodeId\x12\x18\n" +
@@ -1092,7 +1179,7 @@ func file_paxbank_v1_control_proto_rawDescGZIP() []byte {
 	return file_paxbank_v1_control_proto_rawDescData
 }
 
-var file_paxbank_v1_control_proto_msgTypes = make([]protoimpl.MessageInfo, 15)
+var file_paxbank_v1_control_proto_msgTypes = make([]protoimpl.MessageInfo, 16)
 var file_paxbank_v1_control_proto_goTypes = []any{
 	(*Topology)(nil),         // 0: paxbank.v1.Topology
 	(*Cluster)(nil),          // 1: paxbank.v1.Cluster
@@ -1106,9 +1193,10 @@ var file_paxbank_v1_control_proto_goTypes = []any{
 	(*ResetRequest)(nil),     // 9: paxbank.v1.ResetRequest
 	(*ResetReply)(nil),       // 10: paxbank.v1.ResetReply
 	(*SetLiveRequest)(nil),   // 11: paxbank.v1.SetLiveRequest
-	(*SetLiveReply)(nil),     // 12: paxbank.v1.SetLiveReply
-	(*StatusRequest)(nil),    // 13: paxbank.v1.StatusRequest
-	(*StatusReply)(nil),      // 14: paxbank.v1.StatusReply
+	(*Roster)(nil),           // 12: paxbank.v1.Roster
+	(*SetLiveReply)(nil),     // 13: paxbank.v1.SetLiveReply
+	(*StatusRequest)(nil),    // 14: paxbank.v1.StatusRequest
+	(*StatusReply)(nil),      // 15: paxbank.v1.StatusReply
 }
 var file_paxbank_v1_control_proto_depIdxs = []int32{
 	1,  // 0: paxbank.v1.Topology.clusters:type_name -> paxbank.v1.Cluster
@@ -1118,19 +1206,20 @@ var file_paxbank_v1_control_proto_depIdxs = []int32{
 	4,  // 4: paxbank.v1.ItemMap.ranges:type_name -> paxbank.v1.ItemRange
 	0,  // 5: paxbank.v1.ConfigureRequest.topology:type_name -> paxbank.v1.Topology
 	6,  // 6: paxbank.v1.ConfigureRequest.limits:type_name -> paxbank.v1.Limits
-	7,  // 7: paxbank.v1.Control.Configure:input_type -> paxbank.v1.ConfigureRequest
-	9,  // 8: paxbank.v1.Control.Reset:input_type -> paxbank.v1.ResetRequest
-	11, // 9: paxbank.v1.Control.SetLive:input_type -> paxbank.v1.SetLiveRequest
-	13, // 10: paxbank.v1.Control.Status:input_type -> paxbank.v1.StatusRequest
-	8,  // 11: paxbank.v1.Control.Configure:output_type -> paxbank.v1.ConfigureReply
-	10, // 12: paxbank.v1.Control.Reset:output_type -> paxbank.v1.ResetReply
-	12, // 13: paxbank.v1.Control.SetLive:output_type -> paxbank.v1.SetLiveReply
-	14, // 14: paxbank.v1.Control.Status:output_type -> paxbank.v1.StatusReply
-	11, // [11:15] is the sub-list for method output_type
-	7,  // [7:11] is the sub-list for method input_type
-	7,  // [7:7] is the sub-list for extension type_name
-	7,  // [7:7] is the sub-list for extension extendee
-	0,  // [0:7] is the sub-list for field type_name
+	12, // 7: paxbank.v1.SetLiveRequest.roster:type_name -> paxbank.v1.Roster
+	7,  // 8: paxbank.v1.Control.Configure:input_type -> paxbank.v1.ConfigureRequest
+	9,  // 9: paxbank.v1.Control.Reset:input_type -> paxbank.v1.ResetRequest
+	11, // 10: paxbank.v1.Control.SetLive:input_type -> paxbank.v1.SetLiveRequest
+	14, // 11: paxbank.v1.Control.Status:input_type -> paxbank.v1.StatusRequest
+	8,  // 12: paxbank.v1.Control.Configure:output_type -> paxbank.v1.ConfigureReply
+	10, // 13: paxbank.v1.Control.Reset:output_type -> paxbank.v1.ResetReply
+	13, // 14: paxbank.v1.Control.SetLive:output_type -> paxbank.v1.SetLiveReply
+	15, // 15: paxbank.v1.Control.Status:output_type -> paxbank.v1.StatusReply
+	12, // [12:16] is the sub-list for method output_type
+	8,  // [8:12] is the sub-list for method input_type
+	8,  // [8:8] is the sub-list for extension type_name
+	8,  // [8:8] is the sub-list for extension extendee
+	0,  // [0:8] is the sub-list for field type_name
 }
 
 func init() { file_paxbank_v1_control_proto_init() }
@@ -1144,7 +1233,7 @@ func file_paxbank_v1_control_proto_init() {
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_paxbank_v1_control_proto_rawDesc), len(file_paxbank_v1_control_proto_rawDesc)),
 			NumEnums:      0,
-			NumMessages:   15,
+			NumMessages:   16,
 			NumExtensions: 0,
 			NumServices:   1,
 		},

@@ -1,0 +1,63 @@
+package adapter
+
+import (
+	"slices"
+
+	pb "paxbank/proto/paxbank/v1"
+)
+
+// takeRoster notes who is live, and tells the node if a set begins.
+func (a *adapter) takeRoster(r *pb.Roster) error {
+	a.mu.Lock()
+	a.roster = r
+	var set Set
+	for _, cluster := range a.config.Clusters {
+		for _, id := range a.liveOf(&cluster) {
+			set.Live = append(set.Live, a.config.number(id))
+		}
+		set.Contacts = append(set.Contacts, a.contact(&cluster))
+	}
+	a.mu.Unlock()
+	if n, wants := a.node.(Sets); wants && a.running && r.GetBeginsSet() {
+		if err := n.BeginSet(set); err != nil {
+			return mistake("BeginSet", "%v", err)
+		}
+	}
+	return nil
+}
+
+// liveOf returns the live nodes of a cluster; without a roster, all. REQUIRES: mu is held.
+func (a *adapter) liveOf(c *Cluster) []string {
+	return slices.DeleteFunc(slices.Clone(c.Nodes), func(id string) bool { return a.roster != nil && !slices.Contains(a.roster.GetLive(), id) })
+}
+
+// contact returns the number of the node that the test set names for a cluster, else of its first live
+// one, else of its first one. REQUIRES: mu is held.
+func (a *adapter) contact(c *Cluster) int {
+	for _, id := range slices.Concat(a.roster.GetContacts(), a.liveOf(c), c.Nodes) {
+		if slices.Contains(c.Nodes, id) {
+			return a.config.number(id)
+		}
+	}
+	return 0
+}
+
+// inMajority reports whether this node is one of a live majority. Many projects do not know that
+// themselves. It decides reads and the status, and never a transfer: what the bank does with one has to
+// show. REQUIRES: mu is held.
+func (a *adapter) inMajority() bool {
+	return slices.ContainsFunc(a.config.Clusters, func(c Cluster) bool {
+		live := a.liveOf(&c)
+		return slices.Contains(live, a.id) && 2*len(live) > len(c.Nodes)
+	})
+}
+
+// number returns the number of a node of the bank.
+func (c *Config) number(id string) int {
+	for _, p := range c.Peers {
+		if p.ID == id {
+			return p.Number
+		}
+	}
+	return c.Number
+}

@@ -1,0 +1,55 @@
+package record
+
+import (
+	"maps"
+	"slices"
+
+	"paxbank/client/testset"
+)
+
+// Undisputed returns the set as it is to be judged. A mistake counts once: items on which replicas
+// disagreed after an earlier set are left out, unless this set or its expected rows name them.
+func (s *Set) Undisputed(expected []testset.Expectation) *Set {
+	old := map[int64]bool{}
+	for _, item := range s.Disputed {
+		old[item] = true
+	}
+	for i := range s.Set.Commands {
+		c := &s.Set.Commands[i]
+		delete(old, c.From)
+		delete(old, c.To)
+		delete(old, c.Item)
+	}
+	for i := range expected {
+		if expected[i].Applies(s.Set.Number) {
+			delete(old, expected[i].Item)
+		}
+	}
+	if len(old) == 0 || s.Semantics != SemanticsCourse {
+		return s
+	}
+	out := *s
+	out.Nodes = slices.Clone(s.Nodes)
+	out.Audit = slices.DeleteFunc(slices.Clone(s.Audit), func(a AuditRead) bool { return old[a.Item] })
+	if s.Console != nil {
+		console := *s.Console
+		console.Balances = slices.DeleteFunc(slices.Clone(console.Balances), func(p Printed) bool { return old[p.Item] })
+		out.Console = &console
+		return &out
+	}
+	for i := range out.Nodes {
+		n := &out.Nodes[i]
+		n.Balances = maps.Clone(n.Balances)
+		for item := range old {
+			if c, ok := s.Topology.Items.Cluster(item); !ok || s.Topology.Clusters[c].ID != n.Cluster || n.Balances == nil || s.StartOwners[item] != "" {
+				continue
+			}
+			n.Checksum = 0 // it covers the item
+			delete(n.Balances, item)
+			if start, changed := s.StartBalances[item]; changed {
+				n.Balances[item] = start
+			}
+		}
+	}
+	return &out
+}
