@@ -61,7 +61,7 @@ func (s *switched) SetLive(live bool) error {
 // configure serves a node as n1 of the default bank, in epoch 1.
 func configure(t *testing.T, n Node) control {
 	t.Helper()
-	in, err := ports.Listen(20_000, 30_000)
+	in, err := ports.Range{First: 20_000, Last: 30_000, Step: 2}.Listen()
 	if err != nil {
 		t.Fatal(err)
 	}

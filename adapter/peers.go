@@ -23,10 +23,10 @@ type peers struct {
 }
 
 // ownPorts returns the ports that this node may use besides that of its contract. A sandbox may
-// forbid all others.
-func (a *adapter) ownPorts() (first, last int) {
+// forbid all others. They are odd, since the even ones may belong to a node that is being restarted.
+func (a *adapter) ownPorts() ports.Range {
 	port, _ := ports.Of(a.listen) // newAdapter has checked it
-	return port + 1, port + ports.Above
+	return ports.Range{First: port + 1, Last: port + ports.Above, Step: 2}
 }
 
 // connect opens the relays to the other nodes of a bank, in place of those of an earlier one.
@@ -52,7 +52,7 @@ func (a *adapter) connect(c *Config, addresses map[string]string) (err error) {
 			if from == others {
 				return a.in, nil
 			}
-			return ports.Listen(a.ownPorts())
+			return a.ownPorts().Listen()
 		},
 	})
 	if err == nil {
@@ -64,7 +64,7 @@ func (a *adapter) connect(c *Config, addresses map[string]string) (err error) {
 // newPort returns where the author's node is to listen. Each start gets a port that was free a moment
 // ago, and another one than the last start, whose connections may still linger on it.
 func (a *adapter) newPort() (string, error) {
-	p, err := ports.Reserve(a.ownPorts())
+	p, err := a.ownPorts().Reserve()
 	if err != nil {
 		return "", err
 	}

@@ -59,18 +59,11 @@ func (f *sandboxFlags) policy(plans []*plan.Plan, results string) (*sandbox.Poli
 		hidden = append(hidden, ".git")
 	}
 	for _, read := range plans {
-		for _, file := range []string{read.Path, read.ExpectedPath} {
-			stem := strings.TrimSuffix(filepath.Base(file), filepath.Ext(file))
-			entries, err := os.ReadDir(filepath.Dir(file))
-			if err != nil {
-				return nil, err
-			}
-			for _, e := range entries {
-				if file != "" && strings.HasPrefix(strings.TrimLeft(e.Name(), ".#~"), stem+".") {
-					hidden = append(hidden, filepath.Join(filepath.Dir(file), e.Name()))
-				}
-			}
+		copies, err := sandbox.Copies(read.Path, read.ExpectedPath)
+		if err != nil {
+			return nil, err
 		}
+		hidden = append(hidden, copies...)
 	}
 	p := &sandbox.Policy{Mode: sandbox.Mode(f.Sandbox), Work: here, WorkReadOnly: true}
 	for _, path := range hidden {

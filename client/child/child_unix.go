@@ -3,14 +3,15 @@
 package child
 
 import (
-	"cmp"
+	"fmt"
+	"os"
 	"os/exec"
 	"syscall"
 )
 
-// job is a process group.
+// job is a process group, known by the program's process ID.
 type job struct {
-	leader int // 0: the program itself
+	watcher *os.Process // of StartBound
 }
 
 func attributes() *syscall.SysProcAttr { return &syscall.SysProcAttr{Setpgid: true} }
@@ -21,22 +22,24 @@ func (p *Process) Start() error { return p.cmd.Start() }
 // StartBound is Start for processes that must not outlive this one, even if it is killed. The caller
 // has to call Kill.
 func (p *Process) StartBound() error {
-	// A shell leads the group, and kills it when the pipe from this process is closed.
-	leader := exec.Command("/bin/sh", "-c", "read line; kill -9 0")
-	leader.SysProcAttr = attributes()
-	if _, err := leader.StdinPipe(); err != nil { // open until Wait returns
-		return err
+	// A shell reads the program's ID, and kills its group when the pipe from this process is closed.
+	watcher := exec.Command("/bin/sh", "-c", `read id || exit; read end; kill -9 "-$id"`)
+	watcher.SysProcAttr = attributes()
+	pipe, err := watcher.StdinPipe() // open until Wait returns
+	if err == nil {
+		err = watcher.Start()
 	}
-	if err := leader.Start(); err != nil {
-		return err
-	}
-	p.leader, p.cmd.SysProcAttr.Pgid = leader.Process.Pid, leader.Process.Pid
-	go func() { _ = leader.Wait() }() // it is always killed
-	err := p.Start()
 	if err != nil {
-		_ = leader.Process.Kill()
+		return err
 	}
-	return err
+	go func() { _ = watcher.Wait() }()
+	if err := p.Start(); err != nil {
+		pipe.Close()
+		return err
+	}
+	p.watcher = watcher.Process
+	fmt.Fprintln(pipe, p.cmd.Process.Pid)
+	return nil
 }
 
 // StartInTerminal is Start for a command whose standard input is to be its controlling terminal.
@@ -47,5 +50,9 @@ func (p *Process) StartInTerminal() error {
 
 // Signal sends a signal to all processes. An error means that none is left.
 func (p *Process) Signal(sig syscall.Signal) error {
-	return syscall.Kill(-cmp.Or(p.leader, p.cmd.Process.Pid), sig)
+	err := syscall.Kill(-p.cmd.Process.Pid, sig)
+	if p.watcher != nil && sig == syscall.SIGKILL {
+		_ = p.watcher.Kill() // it may have been killed before
+	}
+	return err
 }

@@ -339,7 +339,11 @@ func (g *grader) finished(s *submission) {
 // submissions, the suite and the files of its sections.
 func (g *grader) hiddenPaths() ([]string, error) {
 	paths := append([]string{g.classDir, g.Dir, g.scratch}, g.Submissions...)
-	paths = append(paths, g.Suite.Files()...)
+	copies, err := sandbox.Copies(g.Suite.Files()...)
+	if err != nil {
+		return nil, err
+	}
+	paths = slices.Concat(paths, g.Suite.Files(), copies)
 	if g.Gradescope != "" {
 		paths = append(paths, g.Gradescope)
 	}

@@ -29,7 +29,7 @@ func (f *Processes) Listen() (net.Listener, error) {
 		}
 		return l, nil
 	case f.cfg.Sandbox != nil && f.cfg.Sandbox.Alone():
-		return ports.Listen(sandbox.FirstPort, sandbox.LastPort)
+		return ports.Range{First: sandbox.FirstPort, Last: sandbox.LastPort, Step: 1}.Listen()
 	}
 	return net.Listen("tcp", "127.0.0.1:0")
 }
@@ -105,8 +105,9 @@ func (p port) clear()          {}
 func (p port) free() bool      { return p.Free() }
 func (p port) release()        { p.Release() }
 
+// freePort reserves an even port. Adapters use the odd ones.
 func freePort(first, last int) (endpoint, error) {
-	p, err := ports.Reserve(first, last)
+	p, err := ports.Range{First: first, Last: last, Step: 2}.Reserve()
 	if err != nil {
 		return nil, err
 	}

@@ -265,7 +265,7 @@ func (e *Expectation) Balance(node string, item int64) (v Values, known bool) {
 		for _, life := range r.variants[cluster].scenarios {
 			h := life.state[at]
 			had, kept := e.opt.Down[node][item]
-			kept = kept && h.hi == 0 // down for the whole set
+			kept = kept && h.hi == 0 && !life.live[at] && life.since[at] == 0 // down for the whole set
 			if h.any && !kept || e.absent(item, cluster, h) {
 				return v, false
 			}

@@ -54,27 +54,32 @@ func reserve(number int) (*Port, bool) {
 	return &Port{number, reservation}, !errors.Is(err, syscall.EADDRINUSE)
 }
 
-// Reserve reserves a free port from first to last.
-func Reserve(first, last int) (*Port, error) {
+// Range is the ports First, First+Step, … up to Last.
+type Range struct{ First, Last, Step int }
+
+func (r Range) random() int { return r.First + r.Step*rand.IntN((r.Last-r.First)/r.Step+1) }
+
+// Reserve reserves a free port.
+func (r Range) Reserve() (*Port, error) {
 	for range tries {
-		p, ok := reserve(first + rand.IntN(last-first+1))
+		p, ok := reserve(r.random())
 		if ok && p.Free() {
 			return p, nil
 		}
 		p.Release()
 	}
-	return nil, noneFree(first, last)
+	return nil, r.noneFree()
 }
 
-// Listen listens on a port from first to last that is not reserved.
-func Listen(first, last int) (net.Listener, error) {
+// Listen listens on a port that is not reserved.
+func (r Range) Listen() (net.Listener, error) {
 	for range tries {
-		p := Port{number: first + rand.IntN(last-first+1)}
+		p := Port{number: r.random()}
 		if l, err := ListenAt(p.Address()); err == nil {
 			return l, nil
 		}
 	}
-	return nil, noneFree(first, last)
+	return nil, r.noneFree()
 }
 
 // ListenAt listens on host:port, unless the port is reserved.
@@ -108,6 +113,6 @@ func Add(address string, offset int) string {
 	return net.JoinHostPort(host, strconv.Itoa(port+offset))
 }
 
-func noneFree(first, last int) error {
-	return fmt.Errorf("no free port from %d to %d found on 127.0.0.1 after %d tries", first, last, tries)
+func (r Range) noneFree() error {
+	return fmt.Errorf("no free port from %d to %d found on 127.0.0.1 after %d tries", r.First, r.Last, tries)
 }

@@ -11,14 +11,14 @@ func TestReservation(t *testing.T) {
 	if runtime.GOOS != "linux" {
 		t.Skip("only Linux has abstract sockets")
 	}
-	p, err := Reserve(20_000, 30_000)
+	p, err := (Range{20_000, 30_000, 1}).Reserve()
 	if err != nil {
 		t.Fatal(err)
 	}
-	if _, err := Reserve(p.number, p.number); err == nil {
+	if _, err := (Range{p.number, p.number, 1}).Reserve(); err == nil {
 		t.Error("the port was reserved twice")
 	}
-	if _, err := Listen(p.number, p.number); err == nil {
+	if _, err := (Range{p.number, p.number, 1}).Listen(); err == nil {
 		t.Error("Listen took the reserved port")
 	}
 	l, err := net.Listen("tcp", p.Address())
@@ -27,7 +27,7 @@ func TestReservation(t *testing.T) {
 	}
 	defer l.Close()
 	p.Release()
-	if _, err := Reserve(p.number, p.number); err == nil {
+	if _, err := (Range{p.number, p.number, 1}).Reserve(); err == nil {
 		t.Error("a port in use was reserved")
 	}
 }

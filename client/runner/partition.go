@@ -122,6 +122,7 @@ func (s *setRun) heal(ctx context.Context, c testset.Command) {
 	s.opt.Links.Heal(byPartition, nodes...)
 	s.cuts = s.cuts.After(&c)
 	s.session.SetLive(s.serving())
+	s.updateRoster(ctx, c.Line)
 	s.executed(c, nodes, "links healed")
 	for _, id := range behind {
 		if s.follows(id) {

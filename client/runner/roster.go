@@ -7,7 +7,7 @@ import (
 	pb "paxbank/proto/paxbank/v1"
 )
 
-// sendRoster tells the live nodes who is live and whom clients contact, if they have asked for it. The
+// sendRoster tells the connected nodes who is live and whom clients contact, if they have asked for it. The
 // driver of a course project does so, and its nodes rely on it.
 func (s *setRun) sendRoster(ctx context.Context, beginsSet bool) error {
 	if !s.wantsRoster.Load() {
@@ -20,7 +20,7 @@ func (s *setRun) sendRoster(ctx context.Context, beginsSet bool) error {
 		}
 	}
 	return s.each(ctx, s.nodes, resetTimeout, func(ctx context.Context, _ int, id string) error {
-		if !s.live[id] || s.ended[id] {
+		if !s.live[id] && !s.cutOff[id] || s.ended[id] {
 			return nil
 		}
 		if _, err := s.opt.Nodes.Control(id).SetLive(ctx, &pb.SetLiveRequest{Live: true, Roster: roster}); err != nil {

@@ -1,10 +1,14 @@
 package sandbox
 
 import (
+	"errors"
 	"fmt"
 	"io"
 	"net"
+	"os"
 	"path/filepath"
+	"slices"
+	"strings"
 	"time"
 
 	"paxbank/client/procgroup"
@@ -160,4 +164,35 @@ func (p *Policy) Describe(ownNetwork bool) string {
 		return "a user of its own, files restricted by permissions alone, TCP to all that the machine reaches; " + limits
 	}
 	return "none: the programs had the rights of the user who ran them"
+}
+
+// Copies returns what has to be hidden with some files: all beside them that is named alike, such as
+// the backups of editors, and the repositories of Git that they are in.
+func Copies(files ...string) (paths []string, err error) {
+	for _, file := range files {
+		if file == "" {
+			continue
+		}
+		dir, err := filepath.Abs(filepath.Dir(file))
+		if err != nil {
+			return nil, err
+		}
+		entries, err := os.ReadDir(dir)
+		if err != nil && !errors.Is(err, os.ErrNotExist) {
+			return nil, err
+		}
+		stem := strings.TrimSuffix(filepath.Base(file), filepath.Ext(file))
+		for _, e := range entries {
+			if strings.HasPrefix(strings.TrimLeft(e.Name(), ".#~"), stem+".") {
+				paths = append(paths, filepath.Join(dir, e.Name()))
+			}
+		}
+		for ; dir != filepath.Dir(dir); dir = filepath.Dir(dir) {
+			if _, err := os.Stat(filepath.Join(dir, ".git")); err == nil {
+				paths = append(paths, filepath.Join(dir, ".git"))
+			}
+		}
+	}
+	slices.Sort(paths)
+	return slices.Compact(paths), nil
 }

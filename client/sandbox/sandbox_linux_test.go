@@ -138,14 +138,21 @@ func TestHiddenInPath(t *testing.T) {
 	t.Setenv("PATH", os.Getenv("PATH")+":"+s.dir)
 	defer func(h func() []string) { homes = h }(homes)
 	homes = func() []string { return nil }
-	s.policy.Hidden = []string{s.dir + "/basics.csv", s.dir + "/other"}
+	if err := os.Rename(s.dir+"/.ssh", s.dir+"/.git"); err != nil {
+		t.Fatal(err)
+	}
+	copies, err := Copies(s.dir + "/basics.csv")
+	if err != nil {
+		t.Fatal(err)
+	}
+	s.policy.Hidden = append(copies, s.dir+"/other")
 	if !s.policy.HasOwnFiles() {
-		if err := s.policy.Check(true); err == nil || !strings.Contains(err.Error(), "basics.csv elsewhere") {
+		if err := s.policy.Check(true); err == nil || !strings.Contains(err.Error(), "move "+s.dir) {
 			t.Errorf("error %v", err)
 		}
 		return
 	}
-	_, text := s.run(t, nil, "cat", s.dir+"/work/mine", s.dir+"/basics.csv", s.dir+"/other/submission.go")
+	_, text := s.run(t, nil, "cat", s.work+"/mine", s.dir+"/basics.csv", s.dir+"/.basics.csv.swp", s.dir+"/.git/id_ed25519", s.dir+"/other/submission.go")
 	if !strings.Contains(text, "my file") || strings.Contains(text, canary) {
 		t.Errorf("the program read:\n%s", text)
 	}

@@ -16,14 +16,15 @@ type mention struct {
 type mentionKind int
 
 const (
-	heading mentionKind = iota // Processing set 2
+	other   mentionKind = iota // Set 2 took 3 s
+	heading                    // Processing set 2
 	offer                      // Press Enter to process set 2
-	ending                     // Set 2 is done
 )
 
 var (
-	offerWords  = regexp.MustCompile(`(?i)\b(?:press|hit|enter|type|next|ready|continue|proceed)\b|\?`)
-	endingWords = regexp.MustCompile(`(?i)\b(?:done|finished|completed?|end(?:ed)?|processed)\b`)
+	offerWords   = regexp.MustCompile(`(?i)\b(?:press|hit|enter|type|next|ready|continue|proceed)\b|\?`)
+	headingWords = regexp.MustCompile(`(?i)\b(?:processing|running|executing|starting)\b`)
+	endingWords  = regexp.MustCompile(`(?i)\b(?:done|finished|completed?|end(?:ed)?|processed)\b`)
 )
 
 // mentions returns where a text names sets. What a pattern of the description finds is a heading.
@@ -40,10 +41,12 @@ func (c *Console) mentions(text string) (all []mention) {
 			case err != nil:
 				continue
 			case c.setPart != nil:
+				m.kind = heading
 			case offerWords.MatchString(line[from:at[0]]):
 				m.kind = offer
 			case endingWords.MatchString(line[from:]):
-				m.kind = ending
+			case headingWords.MatchString(line[from:at[0]]):
+				m.kind = heading
 			case offerWords.MatchString(line[at[1]:]):
 				m.kind = offer
 			}
@@ -58,7 +61,7 @@ func (s *splitting) beginsByName(line int) (begins bool) {
 	for len(s.named) > 0 && s.named[0].line == line {
 		m := s.named[0]
 		s.named = s.named[1:]
-		if at := slices.Index(s.sets, m.set); at >= 0 && at != s.at && (m.kind != offer || s.accepted(m)) {
+		if at := slices.Index(s.sets, m.set); (at > s.at || at >= 0 && at < s.at && !begins) && (m.kind != offer || s.accepted(m)) {
 			s.begin(at)
 			begins = true
 		}
@@ -73,8 +76,21 @@ func (s *splitting) accepted(offered mention) bool {
 	switch {
 	case next < 0:
 		return true
-	case s.named[next].kind != ending:
+	case s.named[next].kind != other:
 		return false
 	}
-	return s.at < 0 || len(s.Read(s.parts[s.sets[s.at]], s.bank).Balances) > 0
+	return s.at < 0 || !s.tablesLast || s.hasBalances(s.parts[s.sets[s.at]])
+}
+
+func (s *splitting) hasBalances(parts []Part) bool { return len(s.Read(parts, s.bank).Balances) > 0 }
+
+// findNames prepares beginsByName.
+func (s *splitting) findNames(text string) {
+	s.named = s.mentions(text)
+	for _, m := range slices.Backward(s.named) {
+		if m.kind != offer {
+			s.tablesLast = s.hasBalances([]Part{{Text: strings.Join(strings.SplitAfter(text, "\n")[m.line:], "")}})
+			return
+		}
+	}
 }

@@ -125,10 +125,8 @@ func (b *Bank) Ended(r *record.Set) {
 			votes[p.Item][p.Balance]++
 		}
 	}
+	_, wrong := check.Printed(r)
 	for item, by := range votes {
-		if len(by) > 1 {
-			b.disputed[item] = true
-		}
 		best, most, tied := int64(0), 0, false
 		for balance, n := range by {
 			switch {
@@ -137,6 +135,11 @@ func (b *Bank) Ended(r *record.Set) {
 			case n == most:
 				tied = true
 			}
+		}
+		if c, _ := r.Topology.Items.Cluster(item); most >= len(r.Topology.Clusters[c].Nodes) {
+			delete(b.disputed, item)
+		} else if len(by) > 1 && wrong > 0 {
+			b.disputed[item] = true
 		}
 		open = slices.DeleteFunc(open, func(i int64) bool { return i == item })
 		if delete(start, item); tied {

@@ -26,7 +26,7 @@ func (c *Console) Split(text string, sets []int, t *topology.Topology) map[int][
 func (c *Console) split(text string, sets []int, t *topology.Topology, typed bool) *splitting {
 	s := &splitting{Console: c, sets: sets, bank: t, parts: map[int][]Part{}, at: -1}
 	if !typed {
-		s.named = c.mentions(text)
+		s.findNames(text)
 	}
 	if len(sets) == 1 || typed && c.RunsFirst {
 		s.begin(0)
@@ -63,6 +63,8 @@ type splitting struct {
 	named []mention // in the lines that follow
 	found bool      // something typed was found
 	parts map[int][]Part
+	// tablesLast: the tables of the last set come after all that is said about it.
+	tablesLast bool
 	// rest are the lines of the last command that were not typed yet.
 	rest Command
 }

@@ -234,10 +234,13 @@ func TestOfferedSets(t *testing.T) {
 		"tables after the end":  "ASK 1|Set 1 done|ASK 2|ONE|Set 2 done|TWO",
 		"tables before the end": "ASK 1|ONE|Set 1 done|ASK 2|TWO|Set 2 done",
 		"both on one line":      "Set 1 done. ASK 2|ONE|Set 2 done. Press Enter to leave|TWO",
+		"time after the tables": "ASK 1|ONE|Set 1 took 3 s|ASK 2|TWO|Set 2 took 3 s",
+		"a set without tables":  "ASK 7|Set 7 done|ASK 1|ONE|Set 1 done|ASK 2|TWO|Set 2 done",
+		"looking back":          "Running set 1|ONE|Running set 2 (set 1 done)|TWO",
 		"question":              "Run set 1? y|Run set 2? n|ONE|Run set 2? y|TWO",
 	} {
 		text = short.Replace(text)
-		if got := balances(&Console{}, text, 1, 1, 2) + "; " + balances(&Console{}, text, 2, 1, 2); got != "n1/21=8; n1/22=7" {
+		if got := balances(&Console{}, text, 1, 7, 1, 2) + "; " + balances(&Console{}, text, 2, 7, 1, 2); got != "n1/21=8; n1/22=7" {
 			t.Errorf("%s: got %s", name, got)
 		}
 	}
