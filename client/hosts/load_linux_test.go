@@ -1,8 +1,10 @@
 package hosts
 
 import (
+	"bytes"
 	"fmt"
 	"os"
+	"os/exec"
 	"testing"
 	"time"
 )
@@ -17,6 +19,7 @@ func TestLoad(t *testing.T) {
 	// With so many items, transfers seldom wait for each other's locks.
 	b := start(t, options{balance: rich, items: 100_000})
 	text := []byte("verdict,kind,between_ms,cross_percent,in_flight,committed_per_s,p50_ms,p99_ms,host,commit\n")
+	commit, _ := exec.Command("git", "describe", "--always", "--dirty").Output() // a copy may have none
 	for range 3 {
 		for _, cross := range []int{0, 20, 100} {
 			for _, inFlight := range []int{1, 256, 4096} {
@@ -28,7 +31,7 @@ func TestLoad(t *testing.T) {
 						t.Fatal(r.Problems)
 					}
 					row := fmt.Sprintf("%s,all,%d,%d,%d,%.1f,%s,%s,%q,%s\n", r.Verdict, ms, cross, inFlight,
-						*r.CommittedPerS, millis(r.LatencyMicros.P50), millis(r.LatencyMicros.P99), r.Settings.Host, r.Settings.Commit)
+						*r.CommittedPerS, millis(r.LatencyMicros.P50), millis(r.LatencyMicros.P99), r.Settings.Host, bytes.TrimSpace(commit))
 					t.Log(row)
 					text = append(text, row...)
 					b.must(os.WriteFile(path, text, 0o644))
