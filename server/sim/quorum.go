@@ -73,6 +73,11 @@ func (n *node) checkChosen(index uint64) {
 	if n.acceptsLoss && !n.disk.votes {
 		return // by the word of the operator
 	}
+	for _, m := range n.w.clusters[n.cluster] {
+		if m.epoch == n.epoch && m.caughtUpAfterLoss() {
+			m.countStored()
+		}
+	}
 	members, most := len(n.w.clusters[n.cluster]), 0
 	for _, a := range n.epoch.accepted[n.cluster][index] {
 		most = max(most, len(a.nodes))
@@ -80,6 +85,17 @@ func (n *node) checkChosen(index uint64) {
 	if 2*most <= members && n.w.opt.sabotage == sabotageNone {
 		n.w.fail("durability", "%s applies index %d, which at most %d of %d disks have accepted at one ballot", n.name, index, most, members)
 	}
+}
+
+// caughtUpAfterLoss reports whether a founder has the survivor's log on its disk, and does not
+// report its vote yet. Its answers leave when the write is synced, before its next step.
+func (n *node) caughtUpAfterLoss() bool {
+	d := n.disk
+	if d.votes || d.givenUp || generationOf(d.promised) == 0 {
+		return false
+	}
+	st, err := paxos.Replay(d.synced)
+	return err == nil && st.Begin > 0 && st.Commit >= st.Begin && slices.Contains(st.Founders, paxos.Disk{Node: n.id, Number: d.number})
 }
 
 // checkPromise checks that a PROMISE contains every entry that its sender and a

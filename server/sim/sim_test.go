@@ -32,6 +32,15 @@ func TestSeeds(t *testing.T) {
 	t.Logf("%d seeds", seeds)
 }
 
+// TestSeedsThatFailed keeps the seeds that found a mistake in the core or in a check.
+func TestSeedsThatFailed(t *testing.T) {
+	for _, seed := range []uint64{202, 2078, 6473, 202686, 217887} {
+		if res := Run(Options{Seed: seed}); res.Failure != nil {
+			t.Errorf("seed %d: %v", seed, res.Failure)
+		}
+	}
+}
+
 // TestSeedRepeats: equal seeds have equal runs, and different seeds different ones.
 func TestSeedRepeats(t *testing.T) {
 	hashes := map[uint64]uint64{}
