@@ -44,7 +44,12 @@ func within(t *rapid.T, set *testset.Set, top *topology.Topology, one, open *Exp
 // covers reports whether w contains all values of v.
 func covers(w, v Values) bool {
 	if v.List == nil {
-		return w.List == nil && w.Lo <= v.Lo && v.Hi <= w.Hi
+		for b := v.Lo; w.List != nil && b <= v.Hi; b++ {
+			if !w.Contains(b) {
+				return false
+			}
+		}
+		return w.Contains(v.Lo) && w.Contains(v.Hi)
 	}
 	return !slices.ContainsFunc(v.List, func(b int64) bool { return !w.Contains(b) })
 }
