@@ -8,19 +8,15 @@ import (
 	"regexp"
 	"strings"
 	"testing"
+
+	"paxbank/internal/testenv"
 )
 
 // TestMutualTLS runs both programs as a user would. The nodes find their certificates,
 // and errors in the certificates are reported before anything starts.
 func TestMutualTLS(t *testing.T) {
 	t.Parallel()
-	dir := t.TempDir()
-	for _, program := range []string{"client", "server"} {
-		// Unlike `go build`, `go run` caches programs.
-		if out, err := exec.CommandContext(t.Context(), "go", "run", "-exec", "cp", "paxbank/"+program, dir).CombinedOutput(); err != nil {
-			t.Fatalf("%v\n%s", err, out)
-		}
-	}
+	dir := testenv.Programs(t, "client", "server")
 	run := func(program string, args ...string) (string, int) {
 		t.Helper()
 		cmd := exec.CommandContext(t.Context(), filepath.Join(dir, program), args...)

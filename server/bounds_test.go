@@ -20,6 +20,7 @@ import (
 	"google.golang.org/protobuf/encoding/protowire"
 	protobuf "google.golang.org/protobuf/proto"
 
+	"paxbank/internal/testenv"
 	pb "paxbank/proto/paxbank/v1"
 )
 
@@ -63,10 +64,7 @@ func TestManyLargeCalls(t *testing.T) {
 	)
 	topo := write(t, "alone.yaml", "clusters: [{id: c1, nodes: [{id: n1}], first_item: 1, last_item: 500000}]\n")
 	// Built without the race detector, which would use most of the memory.
-	program := filepath.Join(t.TempDir(), "server")
-	if out, err := exec.CommandContext(t.Context(), "go", "build", "-o", program, ".").CombinedOutput(); err != nil {
-		t.Fatalf("%v\n%s", err, out)
-	}
+	program := testenv.Program(t, "server")
 	p := startCommand(t, exec.CommandContext(t.Context(), program, "--id", "n1", "--listen", "127.0.0.1:0", "--data", filepath.Join(t.TempDir(), "data"), "--topology", topo))
 	transfer, err := protobuf.Marshal(&pb.TransactionRequest{Epoch: 1, ClientId: 1, Timestamp: 1, Transfer: &pb.Transfer{From: 1, To: 2, Amount: 1}})
 	if err != nil {

@@ -4,7 +4,6 @@ import (
 	"context"
 	"fmt"
 	"os"
-	"os/exec"
 	"path/filepath"
 	"strings"
 	"sync"
@@ -16,6 +15,7 @@ import (
 
 	"paxbank/client/launch"
 	"paxbank/client/session"
+	"paxbank/internal/testenv"
 	"paxbank/internal/topology"
 	"paxbank/internal/topologypb"
 	pb "paxbank/proto/paxbank/v1"
@@ -33,26 +33,11 @@ const (
 	logTail = 20
 )
 
-// program is the server under test, built once.
-var program string
-
-func TestMain(m *testing.M) { os.Exit(runTests(m)) }
-
-func runTests(m *testing.M) int {
-	dir, err := os.MkdirTemp("", "paxbank-chaos-")
-	if err != nil {
-		fmt.Fprintln(os.Stderr, err)
-		return 1
-	}
-	defer os.RemoveAll(dir)
-	program = filepath.Join(dir, "server")
-	// Always without the race detector: the timing of the nodes is part of the test.
-	build := exec.Command("go", "run", "-exec", "cp", "paxbank/server", program)
-	if out, err := build.CombinedOutput(); err != nil {
-		fmt.Fprintf(os.Stderr, "building the server: %v\n%s", err, out)
-		return 1
-	}
-	return m.Run()
+// server builds the server under test. Every test that runs it is long.
+func server(t *testing.T) string {
+	t.Helper()
+	testenv.Long(t)
+	return testenv.Program(t, "server")
 }
 
 // bank is a set of running node processes. Its methods fail the test on an error.
@@ -74,7 +59,7 @@ type bank struct {
 // the test, in its cleanup or with this process.
 func start(t *testing.T, topo *topology.Topology, limits *pb.Limits) *bank {
 	t.Helper()
-	return startAs(t, topo, limits, []string{program, "--id", "{id}", "--listen", "{listen}", "--data", "{data}"})
+	return startAs(t, topo, limits, []string{server(t), "--id", "{id}", "--listen", "{listen}", "--data", "{data}"})
 }
 
 // startAs is start with another node command.

@@ -46,7 +46,7 @@ func TestFullDisk(t *testing.T) {
 		t.Fatal(err)
 	}
 	b := startAs(t, topo, nil, append(command, fmt.Sprintf(
-		"if [ {id} = n1 ]; then mount -t tmpfs -o size=%s tmpfs {data}; fi; exec %s --id {id} --listen {listen} --data {data}", smallDisk, program)))
+		"if [ {id} = n1 ]; then mount -t tmpfs -o size=%s tmpfs {data}; fi; exec %s --id {id} --listen {listen} --data {data}", smallDisk, server(t))))
 	if leader := b.leaders()[0]; leader != "n1" {
 		t.Skipf("%s leads, not n1, because the machine is too busy", leader)
 	}

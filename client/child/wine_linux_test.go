@@ -11,6 +11,8 @@ import (
 	"syscall"
 	"testing"
 	"time"
+
+	"paxbank/internal/testenv"
 )
 
 // limit bounds every step. The first program that Wine starts may take a quarter of a minute.
@@ -18,9 +20,7 @@ const limit = time.Minute
 
 // TestWindows runs the client for Windows, with a bank for Windows, in Wine.
 func TestWindows(t *testing.T) {
-	if testing.Short() {
-		t.Skip("-short: building for Windows takes long")
-	}
+	testenv.Long(t)
 	wine := ""
 	for _, name := range []string{"wine", "wine64", "/usr/lib/wine/wine64"} { // Debian's wine64 is not in PATH
 		if path, err := exec.LookPath(name); err == nil && wine == "" {
@@ -28,7 +28,7 @@ func TestWindows(t *testing.T) {
 		}
 	}
 	if wine == "" {
-		t.Skip("Wine is not installed: the client for Windows is not tried")
+		testenv.Missing(t, "wine", "apt-get install wine64")
 	}
 	dir := filepath.Join(t.TempDir(), "a b")
 	client, bank := filepath.Join(dir, "client.exe"), filepath.Join(dir, "bank", "node.exe")

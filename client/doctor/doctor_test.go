@@ -6,7 +6,6 @@ import (
 	"flag"
 	"fmt"
 	"os"
-	"os/exec"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -20,13 +19,11 @@ import (
 
 	"paxbank/client/launch"
 	"paxbank/internal/auth"
+	"paxbank/internal/testenv"
 	"paxbank/internal/topology"
 	"paxbank/internal/topologypb"
 	pb "paxbank/proto/paxbank/v1"
 )
-
-// program is the server, built once.
-var program string
 
 func TestMain(m *testing.M) { os.Exit(runTests(m)) }
 
@@ -37,23 +34,11 @@ func runTests(m *testing.M) int {
 		fmt.Fprintln(os.Stderr, err)
 		return 1
 	}
-	dir, err := os.MkdirTemp("", "paxbank-doctor-")
-	if err != nil {
-		fmt.Fprintln(os.Stderr, err)
-		return 1
-	}
-	defer os.RemoveAll(dir)
-	program = filepath.Join(dir, "server")
-	build := exec.Command("go", "run", "-exec", "cp", "paxbank/server", program)
-	if out, err := build.CombinedOutput(); err != nil {
-		fmt.Fprintf(os.Stderr, "building the server: %v\n%s", err, out)
-		return 1
-	}
 	return m.Run()
 }
 
-func serverCommand() []string {
-	return []string{program, "--id", "{id}", "--listen", "{listen}", "--data", "{data}"}
+func serverCommand(t *testing.T) []string {
+	return []string{testenv.Program(t, "server"), "--id", "{id}", "--listen", "{listen}", "--data", "{data}"}
 }
 
 func small(t *testing.T) *topology.Topology {
@@ -70,7 +55,7 @@ func running(t *testing.T) *topology.Topology {
 	t.Helper()
 	dir := t.TempDir()
 	// The check suite attaches to them, so they run without a control token.
-	command := append([]string{"env", "-u", auth.TokenVariable}, serverCommand()...)
+	command := append([]string{"env", "-u", auth.TokenVariable}, serverCommand(t)...)
 	processes, err := launch.Start(t.Context(), launch.Config{Topology: small(t), Command: command,
 		LogDir: filepath.Join(dir, "logs"), DataDir: filepath.Join(dir, "data")})
 	if err != nil {
@@ -114,7 +99,7 @@ func expect(t *testing.T, r *Report, want map[id]Result) {
 func TestServerPasses(t *testing.T) {
 	t.Parallel()
 	dir := t.TempDir()
-	r, err := Examine(t.Context(), Options{Command: serverCommand(), Topology: small(t), Dir: dir})
+	r, err := Examine(t.Context(), Options{Command: serverCommand(t), Topology: small(t), Dir: dir})
 	if err != nil {
 		t.Fatal(err)
 	}

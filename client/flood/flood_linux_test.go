@@ -8,11 +8,11 @@ import (
 	"path/filepath"
 	"strconv"
 	"strings"
-	"sync"
 	"testing"
 	"time"
 
 	"paxbank/internal/fakebank"
+	"paxbank/internal/testenv"
 	"paxbank/internal/topology"
 )
 
@@ -34,44 +34,11 @@ func topologyOf(bank *fakebank.Bank) string {
 	return b.String()
 }
 
-func TestMain(m *testing.M) {
-	code := m.Run()
-	if programsDir != "" {
-		os.RemoveAll(programsDir)
-	}
-	os.Exit(code)
-}
-
-var programsDir string
-
-// programs is the directory of the client, the server and a node that floods, as
-// users build them: with the race detector they take many times the memory.
-var programs = sync.OnceValues(func() (dir string, err error) {
-	if dir, err = os.MkdirTemp("", "paxbank-client-test-"); err != nil {
-		return "", err
-	}
-	programsDir = dir
-	out, err := exec.Command("go", "build", "-o", dir+"/", "paxbank/client", "paxbank/server", "paxbank/client/flood/testdata/node").CombinedOutput()
-	if err != nil {
-		return "", fmt.Errorf("%w\n%s", err, out)
-	}
-	return dir, nil
-})
-
-func built(t *testing.T) string {
-	t.Helper()
-	dir, err := programs()
-	if err != nil {
-		t.Fatalf("building the programs: %v", err)
-	}
-	return dir
-}
-
 // measured runs the built client and returns what it printed, its exit code and
 // the most memory that it had, as taken tells it.
 func measured(t *testing.T, taken func(pid int) int64, args ...string) (output string, code int, memory int64) {
 	t.Helper()
-	cmd := exec.Command(filepath.Join(built(t), "client"), args...)
+	cmd := exec.Command(testenv.Program(t, "client"), args...)
 	var out bytes.Buffer
 	cmd.Stdout, cmd.Stderr = &out, &out
 	if err := cmd.Start(); err != nil {
@@ -117,6 +84,7 @@ func statusBytes(pid int, field string) int64 {
 // Nodes are other people's programs. One that answers with all that it has costs
 // its own points, and neither the driver's memory nor the tester's time.
 func TestFloods(t *testing.T) {
+	testenv.Long(t)
 	const one, some, many = 1, 2, 8
 	for _, tc := range []struct {
 		name  string
@@ -195,6 +163,7 @@ func graders(pid int) int64 {
 // A class in which most submissions flood the grader: the others have their points,
 // and the grader stays small.
 func TestFloodedClass(t *testing.T) {
+	testenv.Long(t)
 	dir := t.TempDir()
 	write := func(name, text string) {
 		t.Helper()
@@ -211,7 +180,7 @@ func TestFloodedClass(t *testing.T) {
 		fmt.Fprintf(&sets, "%d,\"(1, 2, 1)\",\n,\"(1, 3001, 1)\",\n,(2),\n", i+1)
 	}
 	write("set.csv", sets.String())
-	write("suite.yaml", fmt.Sprintf("provide: {server: %[1]s/server, flood: %[1]s/node}\nsections:\n  - {testset: set.csv, points: 5, deadline: 1s}\n", built(t)))
+	write("suite.yaml", fmt.Sprintf("provide: {server: %[1]s/server, flood: %[1]s/node}\nsections:\n  - {testset: set.csv, points: 5, deadline: 1s}\n", testenv.Programs(t, "server", "client/flood/testdata/node")))
 	args := []string{"grade", "--suite", filepath.Join(dir, "suite.yaml"), "--results", filepath.Join(dir, "results"), "--jobs", "2", "--sandbox", "none", "--slow-machine-ok"}
 	for name, node := range map[string]string{
 		"alice": "./server --id {id} --listen {listen} --data {data}", "entries": "./flood {id} {listen} entries {data}", "texts": "./flood {id} {listen} texts {data}",
@@ -237,6 +206,7 @@ func TestFloodedClass(t *testing.T) {
 
 // Reading a test set takes a few times its size, whatever is in it.
 func TestMemoryOfCheck(t *testing.T) {
+	testenv.Long(t)
 	const (
 		size = 3 << 20
 		base = 64 << 20 // the program itself, and what it reads at a time

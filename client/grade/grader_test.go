@@ -14,6 +14,7 @@ import (
 
 	"paxbank/client/check"
 	"paxbank/client/sandbox"
+	"paxbank/internal/testenv"
 )
 
 // testBound is the time limit for a class on a busy machine.
@@ -23,6 +24,7 @@ const good = "node: ./server --id {id} --listen {listen} --data {data}\n"
 
 // class is a suite with submissions on disk.
 type class struct {
+	server      string
 	t           *testing.T
 	dir         string
 	submissions []string
@@ -31,11 +33,8 @@ type class struct {
 // newClass writes a suite whose sections all run basics.csv.
 func newClass(t *testing.T, sections string) *class {
 	t.Helper()
-	server, err := server()
-	if err != nil {
-		t.Fatal(err)
-	}
-	k := &class{t: t, dir: t.TempDir()}
+	server := testenv.Program(t, "server")
+	k := &class{t: t, dir: t.TempDir(), server: server}
 	write(t, k.dir, basics)
 	write(t, k.dir, map[string]string{"suite.yaml": "provide: {server: " + server + "}\nlimits: {build: 2s, bytes: 1MiB}\nsections:\n" + sections})
 	return k
@@ -120,10 +119,7 @@ exit 0
 	k.add("builds endlessly", map[string]string{ManifestFile: "build: sleep 1000\n" + good})
 	k.add("floods", map[string]string{ManifestFile: "build: sh -c 'head -c 30000000 /dev/zero | tr \"\\0\" x'\n" + good})
 	k.add("crashes", map[string]string{ManifestFile: "node: sh -c 'echo boom; exit 1' {id} {listen} {data}\n"})
-	answer, err := server()
-	if err != nil {
-		t.Fatal(err)
-	}
+	answer := k.server
 	k.add("starts another's program", map[string]string{ManifestFile: "node: " + answer + " --id {id} --listen {listen} --data {data}\n"})
 	k.add("is large", map[string]string{ManifestFile: good, "large": strings.Repeat("x", 2<<20)})
 	k.add("has no commands", map[string]string{"README": "what?"})

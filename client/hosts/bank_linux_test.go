@@ -20,6 +20,7 @@ import (
 	"time"
 
 	"paxbank/client/bench"
+	"paxbank/internal/testenv"
 )
 
 // long selects the tests that take minutes; docs/scale.md has their results.
@@ -76,14 +77,9 @@ func (b *bank) exec(name string, args ...string) {
 
 func start(t *testing.T, o options) *bank {
 	t.Helper()
-	if os.Geteuid() != 0 {
-		t.Skip("machines for tests need root")
-	}
-	for _, program := range []string{"ip", "nsenter", "curl"} {
-		if _, err := exec.LookPath(program); err != nil {
-			t.Skipf("machines for tests need the program %s", program)
-		}
-	}
+	testenv.Long(t)
+	testenv.NeedRoot(t)
+	testenv.Need(t, "ip", "nsenter", "curl")
 	names := []string{"n1", "n2", "n3", "n4", "n5", "n6", "n7", "n8", "n9", "driver"}
 	network, err := New(names, func(i int) int { return []int{0, 1, 2, -1}[i/3] })
 	if err != nil {
@@ -92,7 +88,7 @@ func start(t *testing.T, o options) *bank {
 	t.Cleanup(network.Close)
 	b := &bank{T: t, network: network, dir: t.TempDir(), nodes: map[string]*node{}}
 	for _, program := range []string{"client", "server"} {
-		b.exec("go", "run", "-exec", "cp", "paxbank/"+program, b.path(program))
+		testenv.Install(t, program, b.path(program))
 	}
 	unit, err := os.ReadFile(unitFile)
 	b.must(err)

@@ -10,6 +10,8 @@ import (
 	"syscall"
 	"testing"
 	"time"
+
+	"paxbank/internal/testenv"
 )
 
 // Nodes on hosts of their own pass test sets over a network that delays and loses packets, while a
@@ -124,9 +126,7 @@ func TestRollingUpgrade(t *testing.T) {
 
 // systemd understands every line of the unit.
 func TestUnit(t *testing.T) {
-	if _, err := exec.LookPath("systemd-analyze"); err != nil {
-		t.Skip("systemd-analyze is not installed: the unit is not verified")
-	}
+	testenv.Need(t, "systemd-analyze")
 	unit, err := os.ReadFile(unitFile)
 	if err != nil {
 		t.Fatal(err)

@@ -21,6 +21,7 @@ import (
 	"paxbank/client/check"
 	"paxbank/client/record"
 	"paxbank/client/report"
+	"paxbank/internal/testenv"
 )
 
 // runTimeout is the timeout of one run of the client. It is more than ten times the usual
@@ -70,34 +71,14 @@ func variants(t *testing.T, root string) []variant {
 	return out
 }
 
-// needNode skips the test if node-bank cannot run.
-func needNode(t *testing.T, root string) {
-	t.Helper()
-	if testing.Short() {
-		t.Skip("-short: running a whole bank takes long")
-	}
-	if _, err := exec.LookPath("node"); err != nil {
-		t.Skip("node-bank needs Node.js, and node is not in PATH")
-	}
-	if _, err := os.Stat(filepath.Join(root, bank, "node_modules")); err != nil {
-		t.Skipf("node-bank's packages are not installed; run: npm ci --prefix %s", bank)
-	}
-}
-
 func TestVariants(t *testing.T) {
 	root, err := filepath.Abs("../..")
 	if err != nil {
 		t.Fatal(err)
 	}
-	needNode(t, root)
-	client := filepath.Join(t.TempDir(), "client")
-	// Never build with the race detector: it would slow down the runs, and timing is checked
-	// too.
-	// go run keeps the linked program in its cache, go build does not.
-	build := exec.Command("go", "run", "-exec", "cp", "paxbank/client", client)
-	if out, err := build.CombinedOutput(); err != nil {
-		t.Fatalf("building the client: %v\n%s", err, out)
-	}
+	testenv.Long(t)
+	testenv.NeedNodeModules(t, bank)
+	client := testenv.Program(t, "client")
 	mode := os.Getenv("INTEROP")
 	// Runs mostly wait, so three of them can run concurrently on two cores.
 	slots := make(chan struct{}, 3)

@@ -12,26 +12,19 @@ import (
 
 	"paxbank/client/check"
 	"paxbank/client/report"
+	"paxbank/internal/testenv"
 )
 
 // A bank whose nodes share one map gets every balance and outcome right. It fails, because its
 // transfers reach no other node before they are answered. The same bank passes when it sends what
 // banks send that replicate, in whatever way.
 func TestOneMap(t *testing.T) {
-	if testing.Short() {
-		t.Skip("-short: running a whole bank takes long")
-	}
+	testenv.Long(t)
 	root, err := filepath.Abs("../..")
 	if err != nil {
 		t.Fatal(err)
 	}
-	dir := t.TempDir()
-	client, node := filepath.Join(dir, "client"), filepath.Join(dir, "onemap")
-	for file, pkg := range map[string]string{client: "paxbank/client", node: "paxbank/client/interop/testdata/onemap"} {
-		if out, err := exec.Command("go", "run", "-exec", "cp", pkg, file).CombinedOutput(); err != nil {
-			t.Fatalf("building %s: %v\n%s", pkg, err, out)
-		}
-	}
+	client, node := testenv.Program(t, "client"), testenv.Program(t, "client/interop/testdata/onemap")
 	for _, style := range []string{"alone", "pull", "batch"} {
 		ctx, cancel := context.WithTimeout(t.Context(), runTimeout)
 		defer cancel()

@@ -19,6 +19,8 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"paxbank/internal/testenv"
 )
 
 var update = flag.Bool("update", false, "rewrite starters.zip")
@@ -217,14 +219,8 @@ func debianJava(t *testing.T, dir string) {
 // TestProjects makes a project in every language, builds it outside of this repository, and
 // earns the first points.
 func TestProjects(t *testing.T) {
-	if testing.Short() {
-		t.Skip("-short: building and running banks takes long")
-	}
-	client := filepath.Join(t.TempDir(), "client")
-	// go run keeps the linked program in its cache, go build does not.
-	if out, code := command(t, ".", "go", "run", "-exec", "cp", "paxbank/client", client); code != 0 {
-		t.Fatalf("building the client: %s", out)
-	}
+	testenv.Long(t)
+	client := testenv.Program(t, "client")
 	for _, l := range Languages {
 		t.Run(l.Name, func(t *testing.T) {
 			if missing := l.Missing(); missing != nil {

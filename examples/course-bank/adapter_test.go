@@ -6,17 +6,15 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
+
+	"paxbank/internal/testenv"
 )
 
 // A bank with a protocol of its own passes a test set by its adapter: with transfers in and across
 // clusters, and a node that fails and recovers.
 func TestAdapter(t *testing.T) {
-	dir := t.TempDir()
-	for name, pkg := range map[string]string{"client": "paxbank/client", "node": "."} {
-		if out, err := exec.Command("go", "run", "-exec", "cp", pkg, filepath.Join(dir, name)).CombinedOutput(); err != nil {
-			t.Fatalf("building %s: %v\n%s", pkg, err, out)
-		}
-	}
+	dir := testenv.Programs(t, "client")
+	testenv.Install(t, "examples/course-bank", filepath.Join(dir, "node"))
 	run := exec.Command(filepath.Join(dir, "client"), "run", "small.csv", "--clusters", "2", "--items", "600", "--results", filepath.Join(dir, "results"),
 		"--node-cmd", filepath.Join(dir, "node")+" --id {id} --listen {listen} --data {data}")
 	out, err := run.CombinedOutput()
@@ -27,9 +25,7 @@ func TestAdapter(t *testing.T) {
 
 // The node in docs/adapters.md passes a test set. If it asks for it, it is told when a set begins.
 func TestProgramOfThePage(t *testing.T) {
-	if _, err := exec.LookPath("python3"); err != nil {
-		t.Skip("python3 is not installed: the adapter in docs/adapters.md is not tried")
-	}
+	testenv.Need(t, "python3")
 	page, err := os.ReadFile("../../docs/adapters.md")
 	if err != nil {
 		t.Fatal(err)
@@ -38,10 +34,7 @@ func TestProgramOfThePage(t *testing.T) {
 	program, _, _ = strings.Cut(program, "```")
 	program = strings.Replace(program, `q["id"]}`, `q["id"], "begin_set": True}; print(q.get("set"))`, 1)
 	dir := t.TempDir()
-	client := filepath.Join(dir, "client")
-	if out, err := exec.Command("go", "run", "-exec", "cp", "paxbank/client", client).CombinedOutput(); err != nil {
-		t.Fatalf("%v\n%s", err, out)
-	}
+	client := testenv.Program(t, "client")
 	for name, text := range map[string]string{"node.py": program, "t.csv": "1,\"(1, 2, 3)\",[n1]\n,F(n1),\n,R(n1),\n,(1),\n2,\"(1, 2, 11)\",[n1]\n"} {
 		if err := os.WriteFile(filepath.Join(dir, name), []byte(text), 0o644); err != nil {
 			t.Fatal(err)

@@ -17,6 +17,8 @@ import (
 	"testing"
 	"time"
 
+	"paxbank/internal/testenv"
+
 	"go.yaml.in/yaml/v4"
 )
 
@@ -115,10 +117,7 @@ func TestWorkflow(t *testing.T) {
 func release(t *testing.T) (archive, checksum string) {
 	t.Helper()
 	dir := t.TempDir()
-	client := filepath.Join(dir, "client")
-	if out, err := exec.Command("go", "build", "-o", client, "../../client").CombinedOutput(); err != nil {
-		t.Fatalf("%v\n%s", err, out)
-	}
+	client := testenv.Program(t, "client")
 	program, err := os.ReadFile(client)
 	if err != nil {
 		t.Fatal(err)
@@ -167,10 +166,7 @@ func TestSteps(t *testing.T) {
 	read(t, "action.yml", &a)
 	archive, checksum := release(t)
 	repository, temp := t.TempDir(), t.TempDir()
-	server := filepath.Join(repository, "bank")
-	if out, err := exec.Command("go", "build", "-o", server, "../../server").CombinedOutput(); err != nil {
-		t.Fatalf("%v\n%s", err, out)
-	}
+	testenv.Install(t, "server", filepath.Join(repository, "bank"))
 	if err := os.WriteFile(filepath.Join(repository, "paxbank.yaml"), []byte("node: ./bank --id {id} --listen {listen} --data {data}\n"), 0o644); err != nil {
 		t.Fatal(err)
 	}

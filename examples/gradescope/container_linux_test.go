@@ -10,7 +10,6 @@ import (
 	"path/filepath"
 	"runtime"
 	"strings"
-	"sync"
 	"syscall"
 	"testing"
 	"time"
@@ -19,6 +18,7 @@ import (
 
 	"paxbank/client/grade"
 	"paxbank/internal/gradescope"
+	"paxbank/internal/testenv"
 )
 
 // runTimeout bounds one run of the autograder on a busy machine.
@@ -28,22 +28,10 @@ const runTimeout = 2 * time.Minute
 // suite.
 type built struct{ client, server, bundle string }
 
-// programs is the directory of what was built for tests.
-var programs string
-
-var build = sync.OnceValues(func() (*built, error) {
-	dir, err := os.MkdirTemp("", "paxbank-gradescope-test-")
-	if err != nil {
-		return nil, err
-	}
-	programs = dir
+func build(t *testing.T) (*built, error) {
+	testenv.Long(t)
+	dir := testenv.Programs(t, "client", "server")
 	p := &built{filepath.Join(dir, "client"), filepath.Join(dir, "server"), filepath.Join(dir, "bundle.zip")}
-	// Without the race detector even when the tests have it, as users build them.
-	for path, pkg := range map[string]string{p.client: "paxbank/client", p.server: "paxbank/server"} {
-		if out, err := exec.Command("go", "run", "-exec", "cp", pkg, path).CombinedOutput(); err != nil {
-			return p, fmt.Errorf("building %s: %w\n%s", pkg, err, out)
-		}
-	}
 	files := map[string]string{
 		"tests/a.csv":          "1,\"(1, 2, 3)\",\n2,\"(2, 1, 10)\",\n",
 		"tests/a.expected.csv": "Set Number,Check,Target,Expected,Points\n1,balance,1,7,4\n2,balance,1,20,4\n",
@@ -90,14 +78,6 @@ var build = sync.OnceValues(func() (*built, error) {
 		}
 	}
 	return p, nil
-})
-
-func TestMain(m *testing.M) {
-	code := m.Run()
-	if programs != "" {
-		os.RemoveAll(programs)
-	}
-	os.Exit(code)
 }
 
 // container is a directory laid out like Gradescope's /autograder.
@@ -110,7 +90,7 @@ type container struct {
 // whose build runs a script.
 func newContainer(t *testing.T, script string) *container {
 	t.Helper()
-	p, err := build()
+	p, err := build(t)
 	if err != nil {
 		t.Fatal(err)
 	}

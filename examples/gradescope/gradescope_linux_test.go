@@ -121,7 +121,7 @@ func TestSetupWithoutGo(t *testing.T) {
 
 // A bundle has what the suite names and nothing else, laid out as it was.
 func TestBundle(t *testing.T) {
-	p, err := build()
+	p, err := build(t)
 	if err != nil {
 		t.Fatal(err)
 	}

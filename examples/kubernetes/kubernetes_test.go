@@ -16,10 +16,13 @@ import (
 	"testing"
 	"time"
 
+	"paxbank/internal/testenv"
+
 	"go.yaml.in/yaml/v4"
 )
 
 func TestManifests(t *testing.T) {
+	testenv.Long(t)
 	files, err := filepath.Glob("*.yaml")
 	if err != nil || len(files) != 3 {
 		t.Fatalf("%v, %v", files, err)
@@ -90,10 +93,7 @@ func command(ctx context.Context, c container, paths *strings.Replacer, env ...s
 // programs builds both programs and puts them into PATH.
 func programs(t *testing.T) {
 	t.Helper()
-	bin := t.TempDir()
-	if out, err := exec.Command("go", "build", "-o", bin, "../../client", "../../server").CombinedOutput(); err != nil {
-		t.Fatalf("%v\n%s", err, out)
-	}
+	bin := testenv.Programs(t, "client", "server")
 	t.Setenv("PATH", bin+string(os.PathListSeparator)+os.Getenv("PATH"))
 }
 
@@ -129,6 +129,7 @@ func TestClass(t *testing.T) {
 
 // The pods of the first cluster begin a bank, and say that they are ready.
 func TestBank(t *testing.T) {
+	testenv.NeedLinux(t) // the nodes listen on 127.x.y.z
 	programs(t)
 	dir := t.TempDir()
 	topology := read(t, "bank.yaml", "ConfigMap").Data["bank.yaml"]

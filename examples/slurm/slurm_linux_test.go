@@ -8,16 +8,15 @@ import (
 	"strings"
 	"syscall"
 	"testing"
+
+	"paxbank/internal/testenv"
 )
 
 // TestArray grades a class as an array of four jobs, one of which is killed and started again.
 // The gradebook is that of a class graded on one machine.
 func TestArray(t *testing.T) {
-	for _, program := range []string{"slurmctld", "slurmd", "sbatch"} {
-		if _, err := exec.LookPath(program); err != nil {
-			t.Skipf("%s is not installed: the jobs for Slurm are not tried", program)
-		}
-	}
+	testenv.Long(t)
+	testenv.Need(t, "slurmctld", "slurmd", "sbatch")
 	dir := t.TempDir()
 	try := exec.Command("./try.sh", dir)
 	try.SysProcAttr = &syscall.SysProcAttr{Pdeathsig: syscall.SIGTERM}

@@ -12,12 +12,14 @@ import (
 	"testing"
 
 	"paxbank/client/testset"
+	"paxbank/internal/testenv"
 	"paxbank/internal/viewer/browser"
 )
 
 // TestPage builds the page, serves it below a path like any static web server, and drives it in
 // a browser: site/test.
 func TestPage(t *testing.T) {
+	testenv.Long(t)
 	t.Chdir("../..")
 	browser.Find(t, ".") // else there is nothing to do
 	dir := t.TempDir()

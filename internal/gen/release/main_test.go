@@ -15,10 +15,13 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"paxbank/internal/testenv"
 )
 
 // The archive for this system has a program that runs alone, and nothing of the server.
 func TestArchive(t *testing.T) {
+	testenv.Long(t)
 	t.Chdir("../../..")
 	r := release{version: "v1.2.3", time: time.Unix(1_700_000_000, 0).UTC()}
 	if err := r.readFiles(); err != nil {

@@ -5,8 +5,9 @@ package browser
 import (
 	"os"
 	"os/exec"
-	"path/filepath"
 	"testing"
+
+	"paxbank/internal/testenv"
 )
 
 // Run runs the tests in a directory with the environment env, or skips the test and says what
@@ -24,15 +25,8 @@ func Run(t *testing.T, root, dir string, env ...string) {
 // Find returns the program of the browser, or skips the test.
 func Find(t *testing.T, root string) string {
 	t.Helper()
-	if testing.Short() {
-		t.Skip("-short: starting a browser takes long")
-	}
-	if _, err := exec.LookPath("node"); err != nil {
-		t.Skip("the tests in a browser need Node.js, and node is not in PATH")
-	}
-	if _, err := os.Stat(filepath.Join(root, "internal/viewer/node_modules")); err != nil {
-		t.Skip("the packages for the tests in a browser are not installed; run: npm ci --prefix internal/viewer")
-	}
+	testenv.Long(t)
+	testenv.NeedNodeModules(t, "internal/viewer")
 	if path := os.Getenv("CHROMIUM"); path != "" {
 		return path
 	}
@@ -41,6 +35,6 @@ func Find(t *testing.T, root string) string {
 			return path
 		}
 	}
-	t.Skip("the tests in a browser need Chromium; install it, or name it in CHROMIUM")
+	testenv.Missing(t, "chromium", "apt-get install chromium, or name it in CHROMIUM")
 	return ""
 }

@@ -5,6 +5,8 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
+
+	"paxbank/internal/testenv"
 )
 
 // root is the module's root, relative to this package.
@@ -32,6 +34,7 @@ func TestMutantsMatchTheSource(t *testing.T) {
 
 // TestMutantsBuild compiles all mutants at once.
 func TestMutantsBuild(t *testing.T) {
+	testenv.Long(t)
 	all, err := All()
 	if err != nil {
 		t.Fatal(err)

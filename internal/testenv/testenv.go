@@ -1,0 +1,111 @@
+// Package testenv builds the programs that tests run, and states what a test requires.
+//
+// A test that cannot run is skipped with a reason that `make test` lists at its end. CI installs
+// the optional programs and fails if a test is still skipped for one of them.
+package testenv
+
+import (
+	"fmt"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"runtime"
+	"testing"
+)
+
+// The reasons for a skip start with these words, by which the test runner groups them.
+const (
+	LongPrefix    = "long test"
+	MissingPrefix = "not installed: "
+)
+
+// debianPackages names the Debian package of a program, where the two names differ.
+var debianPackages = map[string]string{
+	"bwrap":           "bubblewrap",
+	"ip":              "iproute2",
+	"node":            "nodejs",
+	"nsenter":         "util-linux",
+	"sbatch":          "slurm-client",
+	"soffice":         "libreoffice-calc-nogui",
+	"systemd-analyze": "systemd",
+	"unshare":         "util-linux",
+}
+
+// Long marks a test that takes more than a few seconds. `make test` and `go test -short` skip it.
+func Long(t testing.TB) {
+	t.Helper()
+	if testing.Short() {
+		t.Skip(LongPrefix)
+	}
+}
+
+// Need skips the test unless all programs are in PATH.
+func Need(t testing.TB, programs ...string) {
+	t.Helper()
+	for _, program := range programs {
+		if _, err := exec.LookPath(program); err != nil {
+			pkg, ok := debianPackages[program]
+			if !ok {
+				pkg = program
+			}
+			Missing(t, program, "apt-get install "+pkg)
+		}
+	}
+}
+
+// NeedNodeModules skips the test unless Node.js and the npm packages of dir, a directory
+// of this module, are installed.
+func NeedNodeModules(t testing.TB, dir string) {
+	t.Helper()
+	Need(t, "node")
+	if _, err := os.Stat(filepath.Join(ModuleRoot(t), dir, "node_modules")); err != nil {
+		Missing(t, "the npm packages of "+dir, "npm ci --prefix "+dir)
+	}
+}
+
+// Missing skips the test because what is not installed. install is the command that installs it.
+func Missing(t testing.TB, what, install string) {
+	t.Helper()
+	t.Skipf("%s%s (%s)", MissingPrefix, what, install)
+}
+
+// NeedLinux skips the test on other systems.
+func NeedLinux(t testing.TB) {
+	t.Helper()
+	if runtime.GOOS != "linux" {
+		t.Skip("needs Linux")
+	}
+}
+
+// NeedRoot skips the test for an ordinary user.
+func NeedRoot(t testing.TB) {
+	t.Helper()
+	if os.Geteuid() != 0 {
+		t.Skip("needs root")
+	}
+}
+
+// The root is found at start, since tests may change their directory.
+var root, rootErr = findRoot()
+
+func findRoot() (string, error) {
+	start, err := os.Getwd()
+	if err != nil {
+		return "", err
+	}
+	for dir := start; dir != filepath.Dir(dir); dir = filepath.Dir(dir) {
+		if _, err := os.Stat(filepath.Join(dir, "go.mod")); err == nil {
+			return dir, nil
+		}
+	}
+	return "", fmt.Errorf("no go.mod above %s", start)
+}
+
+// ModuleRoot returns the absolute path of the checkout.
+func ModuleRoot(t testing.TB) string {
+	t.Helper()
+	if rootErr != nil {
+		t.Fatal(rootErr)
+	}
+	return root
+}
