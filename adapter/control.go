@@ -20,6 +20,7 @@ import (
 	"google.golang.org/protobuf/proto"
 
 	"paxbank/client/ports"
+	"paxbank/internal/atomicfile"
 	pb "paxbank/proto/paxbank/v1"
 )
 
@@ -374,16 +375,7 @@ func (a *adapter) save() error {
 	if err != nil {
 		return err
 	}
-	path := a.file()
-	f, err := os.Create(path + ".new")
-	if err != nil {
-		return err
-	}
-	_, err = f.Write(text)
-	if err = errors.Join(err, f.Sync(), f.Close()); err != nil {
-		return err
-	}
-	return os.Rename(path+".new", path)
+	return atomicfile.WriteBytes(a.file(), 0o644, text)
 }
 
 func (a *adapter) file() string { return filepath.Join(a.data, "adapter.pb") }

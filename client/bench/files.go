@@ -1,17 +1,17 @@
 package bench
 
 import (
-	"bytes"
 	"encoding/csv"
 	"encoding/json"
 	"fmt"
 	"io"
-	"os"
 	"path/filepath"
 	"runtime"
 	"strconv"
 	"strings"
 	"time"
+
+	"paxbank/internal/atomicfile"
 
 	"github.com/HdrHistogram/hdrhistogram-go"
 	"github.com/gocarina/gocsv"
@@ -37,16 +37,7 @@ type file struct {
 
 func writeFiles(dir string, files []file) error {
 	for _, f := range files {
-		var b bytes.Buffer
-		if err := f.write(&b); err != nil {
-			return fmt.Errorf("%s: %w", f.name, err)
-		}
-		// Write and rename, so that no reader sees an incomplete file.
-		path := filepath.Join(dir, f.name)
-		if err := os.WriteFile(path+".new", b.Bytes(), 0o644); err != nil {
-			return fmt.Errorf("cannot write %s: %w", f.name, err)
-		}
-		if err := os.Rename(path+".new", path); err != nil {
+		if err := atomicfile.Write(filepath.Join(dir, f.name), 0o644, f.write); err != nil {
 			return fmt.Errorf("cannot write %s: %w", f.name, err)
 		}
 	}

@@ -14,6 +14,7 @@ import (
 	"paxbank/client/check"
 	"paxbank/client/record"
 	"paxbank/client/report"
+	"paxbank/internal/atomicfile"
 )
 
 // Schema is the version of grade.json. Fields may be added within a version; a change of
@@ -220,31 +221,10 @@ func (g *Grade) write(dir string) error {
 	})
 }
 
-// replace writes a temporary file in the same directory, syncs it and renames it, so
-// that readers never see a part of the file.
-func replace(path string, mode fs.FileMode, write func(io.Writer) error) (err error) {
-	f, err := os.CreateTemp(filepath.Dir(path), "."+filepath.Base(path)+".*")
-	if err != nil {
+// replace writes a file atomically, and names it in an error.
+func replace(path string, mode fs.FileMode, write func(io.Writer) error) error {
+	if err := atomicfile.Write(path, mode, write); err != nil {
 		return fmt.Errorf("cannot write %s: %w", path, reason(err))
 	}
-	defer func() {
-		if err != nil {
-			f.Close()
-			os.Remove(f.Name())
-			err = fmt.Errorf("cannot write %s: %w", path, reason(err))
-		}
-	}()
-	if err := write(f); err != nil {
-		return err
-	}
-	if err := f.Chmod(mode); err != nil {
-		return err
-	}
-	if err := f.Sync(); err != nil {
-		return err
-	}
-	if err := f.Close(); err != nil {
-		return err
-	}
-	return os.Rename(f.Name(), path)
+	return nil
 }

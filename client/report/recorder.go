@@ -15,6 +15,7 @@ import (
 
 	"paxbank/client/check"
 	"paxbank/client/record"
+	"paxbank/internal/atomicfile"
 	"paxbank/internal/trace"
 )
 
@@ -218,48 +219,20 @@ func backUp(path string, data []byte) (name string, err error) {
 	}
 }
 
-// writeAtomically writes a file under a temporary name in the same directory, syncs it and
-// renames it. If keep is not nil, it is called with the new content before the file is
-// replaced.
-func writeAtomically(path string, write func(io.Writer) error, keep func(path string, fresh []byte) error) (err error) {
-	fail := func(err error) error { return cannotWrite(filepath.Base(path), err) }
-	f, err := os.CreateTemp(filepath.Dir(path), "."+filepath.Base(path)+".*")
+// writeAtomically replaces a file. If keep is not nil, it is called with the new content first.
+func writeAtomically(path string, write func(io.Writer) error, keep func(path string, fresh []byte) error) error {
+	err := atomicfile.Write(path, 0o644, func(w io.Writer) error {
+		if keep == nil {
+			return write(w)
+		}
+		var fresh bytes.Buffer
+		if err := write(io.MultiWriter(w, &fresh)); err != nil {
+			return err
+		}
+		return keep(path, fresh.Bytes())
+	})
 	if err != nil {
-		return fail(err)
-	}
-	defer func() {
-		if err != nil {
-			f.Close()
-			os.Remove(f.Name())
-		}
-	}()
-	w := bufio.NewWriterSize(f, 1<<16)
-	if err := write(w); err != nil {
-		return fail(err)
-	}
-	if err := w.Flush(); err != nil {
-		return fail(err)
-	}
-	if err := f.Chmod(0o644); err != nil {
-		return fail(err)
-	}
-	if err := f.Sync(); err != nil {
-		return fail(err)
-	}
-	if keep != nil {
-		fresh, err := os.ReadFile(f.Name())
-		if err == nil {
-			err = keep(path, fresh)
-		}
-		if err != nil {
-			return fail(err)
-		}
-	}
-	if err := f.Close(); err != nil {
-		return fail(err)
-	}
-	if err := os.Rename(f.Name(), path); err != nil {
-		return fail(err)
+		return cannotWrite(filepath.Base(path), err)
 	}
 	return nil
 }

@@ -13,6 +13,7 @@ import (
 	"strings"
 
 	"paxbank/client/grade"
+	"paxbank/internal/atomicfile"
 )
 
 //go:embed setup.sh run_autograder
@@ -151,32 +152,18 @@ func (b *bundle) write(path string) (err error) {
 	if err := os.MkdirAll(filepath.Dir(path), 0o755); err != nil {
 		return err
 	}
-	f, err := os.CreateTemp(filepath.Dir(path), ".bundle-*")
-	if err != nil {
-		return err
-	}
-	defer func() {
-		if err != nil {
-			err = errors.Join(err, f.Close(), os.Remove(f.Name()))
-		}
-	}()
-	w := zip.NewWriter(f)
+	return atomicfile.Write(path, 0o644, b.pack)
+}
+
+func (b *bundle) pack(to io.Writer) error {
+	w := zip.NewWriter(to)
 	slices.SortFunc(b.entries, func(x, y entry) int { return strings.Compare(x.name, y.name) })
 	for _, e := range b.entries {
 		if err := e.write(w); err != nil {
 			return fmt.Errorf("packing %s: %w", e.name, err)
 		}
 	}
-	if err := w.Close(); err != nil {
-		return err
-	}
-	if err := f.Chmod(0o644); err != nil {
-		return err
-	}
-	if err := os.Rename(f.Name(), path); err != nil {
-		return err
-	}
-	return f.Close()
+	return w.Close()
 }
 
 func (e *entry) write(w *zip.Writer) error {

@@ -95,7 +95,7 @@ var arrows = []arrow{
 	{from: "internal/...", never: []string{"site/..."}, tests: true, why: "internal is shared by all programs"},
 	{from: "site/world", never: []string{"client/runner", "client/session", "server/service", "server/sim/..."},
 		why: "the page has its own clock, links and client, and only the core is that of real nodes"},
-	{from: "adapter", only: []string{"client/child", "client/links", "client/ports", "internal/topology", "internal/trace", "proto/..."},
+	{from: "adapter", only: []string{"internal/atomicfile", "client/child", "client/links", "client/ports", "internal/topology", "internal/trace", "proto/..."},
 		why: "other modules import it, so it depends on little"},
 	{from: "proto/...", only: []string{},
 		why: "the contract depends on no other package"},
