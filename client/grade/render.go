@@ -2,12 +2,10 @@ package grade
 
 import (
 	"cmp"
-	"errors"
 	"fmt"
 	"io"
 	"io/fs"
 	"math"
-	"os"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -252,17 +250,11 @@ func hundredth(v float64) float64 { return math.Round(v*100) / 100 }
 // readRun reads the history of a run and its traces. Without them, a report has no tables, and its
 // diagrams show less.
 func readRun(dir string) *record.Run {
-	f, err := os.Open(filepath.Join(dir, record.HistoryFile))
+	stored, err := regrade.Load(dir)
 	if err != nil {
 		return &record.Run{}
 	}
-	defer f.Close()
-	run, err := record.Read(f)
-	if run == nil || err != nil && !errors.Is(err, record.ErrUnfinished) {
-		return &record.Run{}
-	}
-	_ = regrade.ReadTraces(dir, run) // see above
-	return run
+	return stored.Run
 }
 
 // setOf returns a recorded set by its number, or nil.

@@ -55,21 +55,15 @@ type Regrade struct {
 // Open reads the run in dir and checks it against the named expected file, or against
 // the recorded one if expected is "".
 func Open(dir, expected string) (*Regrade, error) {
-	r := &Regrade{Dir: dir}
-	if err := r.readHistory(); err != nil {
-		return nil, err
-	}
-	if err := ReadTraces(dir, r.Run); err != nil {
-		r.Notes = append(r.Notes, fmt.Sprintf("%v; the report has fewer diagrams", err))
-	}
-	if err := r.readSummary(); err != nil {
+	r, err := loadJudged(dir)
+	if err != nil {
 		return nil, err
 	}
 	rows, err := r.readExpected(expected)
 	if err != nil {
 		return nil, err
 	}
-	r.check(rows)
+	r.Verdicts = cause.JudgeRun(r.Run.Sets, rows)
 	return r, nil
 }
 
@@ -79,28 +73,39 @@ const noExpectations = "Set Number,Check,Target,Expected,Points\n"
 // Against reads the run in dir and checks it against the expected file of a plan, which must
 // have the same test set. Without an expected file, the recorded one does not apply either.
 func Against(dir string, p *plan.Plan) (*Regrade, error) {
-	r := &Regrade{Dir: dir, expected: []byte(noExpectations)}
-	if err := r.readHistory(); err != nil {
+	r, err := loadJudged(dir)
+	if err != nil {
 		return nil, err
 	}
-	if err := r.readSummary(); err != nil {
-		return nil, err
-	}
+	r.expected = []byte(noExpectations)
 	for _, in := range p.Inputs {
 		if in.Name == plan.ExpectedInput {
 			r.expected = in.Data
 		}
 	}
-	r.check(p.Expected)
+	r.Verdicts = cause.JudgeRun(r.Run.Sets, p.Expected)
 	return r, nil
 }
 
-func (r *Regrade) check(rows []testset.Expectation) {
-	for i := range r.Run.Sets {
-		v := check.Set(&r.Run.Sets[i], rows)
-		cause.Find(&r.Run.Sets[i], rows, &v)
-		r.Verdicts = append(r.Verdicts, v)
+// Load reads the history and the traces of the run in dir, without judging it.
+func Load(dir string) (*Regrade, error) {
+	r := &Regrade{Dir: dir}
+	if err := r.readHistory(); err != nil {
+		return nil, err
 	}
+	if err := ReadTraces(dir, r.Run); err != nil {
+		r.Notes = append(r.Notes, fmt.Sprintf("%v; the report has fewer diagrams", err))
+	}
+	return r, nil
+}
+
+// loadJudged is Load with the stored verdict.
+func loadJudged(dir string) (*Regrade, error) {
+	r, err := Load(dir)
+	if err != nil {
+		return nil, err
+	}
+	return r, r.readSummary()
 }
 
 // Verdict returns the new verdict of the run.
