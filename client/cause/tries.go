@@ -23,7 +23,7 @@ func Counts(v *check.SetVerdict, earlier []record.Try) bool {
 
 // slowness are the mistakes that a right bank seems to make when it gets too little of the
 // processors: its timeouts expire.
-var slowness = []*mistake{noReason, unavailable, tooSlow}
+var slowness = []*mistake{noReason, unavailable, nothing, tooSlow}
 
 // Slowness reports whether a right bank could have the same verdict if it got too little of the
 // processors. Its transfers may then be aborted, refused or late, and commands may have no answer,

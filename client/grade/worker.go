@@ -17,7 +17,6 @@ import (
 
 	"github.com/gocarina/gocsv"
 
-	"paxbank/client/cause"
 	"paxbank/client/check"
 	"paxbank/client/harness"
 	"paxbank/client/launch"
@@ -106,13 +105,10 @@ func Worker(stdin io.Reader, stdout io.Writer) int {
 
 type worker struct {
 	*job
-	out      *json.Encoder
-	variant  *variant
-	plan     *plan.Plan // as in the file
-	result   record.Run
-	verdicts []check.SetVerdict
-	recorder *report.Recorder
-	console  *transcript.Console // or nil
+	out     *json.Encoder
+	variant *variant
+	plan    *plan.Plan          // as in the file
+	console *transcript.Console // or nil
 }
 
 // send sends an event to the grader. Errors are ignored: if the grader has exited, the
@@ -141,26 +137,17 @@ func (w *worker) run(ctx context.Context) *end {
 		return failed(fmt.Errorf("%s or one of its files was changed during grading", w.TestSet))
 	}
 	w.plan, w.variant = p, newVariant(p, w.Randomise, w.Seed)
-	if err := w.keepInputs(); err != nil {
+	if err := w.keepPermutation(); err != nil {
 		return failed(err)
 	}
 	// Without a sandbox, nodes inherit the working directory of this process.
 	if err := os.Chdir(w.Work); err != nil {
 		return failed(err)
 	}
-	w.recorder = report.NewRecorder(w.Dir)
 	seen := *w.variant.plan
-	if seen.Inputs = nil; w.console == nil {
-		seen.Expected = nil // add checks the results, with the items of the file
-	} else {
-		seen.Inputs = slices.DeleteFunc(slices.Clone(p.Inputs), func(in plan.Input) bool { return in.Name != plan.TestSetInput })
-	}
+	seen.Path = filepath.Base(w.TestSet)
 	res, err := harness.Run(ctx, &seen, w.options())
-	w.keepRun(&res.Run)
-	for i := len(w.result.Sets); i < len(res.Run.Sets); i++ { // sets for which After was not called
-		err = errors.Join(err, w.add(&res.Run.Sets[i]))
-	}
-	e.Measured, e.Nodes = measure(w.result.Sets), res.Run.NodesFailed
+	e.Measured, e.Nodes = measure(res.Run.Sets), res.Run.NodesFailed
 	if w.Randomise {
 		for i := range seen.Sets {
 			e.Order = append(e.Order, seen.Sets[i].Number)
@@ -172,7 +159,7 @@ func (w *worker) run(ctx context.Context) *end {
 	if errors.As(err, &nodes) && !machineFault(err) {
 		err = nil // a fault of the submission
 	}
-	if err = errors.Join(err, w.recorder.Finish(&w.result, w.verdicts), w.keepLogs()); err != nil {
+	if err = errors.Join(err, w.keepLogs()); err != nil {
 		return failed(err)
 	}
 	return e
@@ -185,52 +172,16 @@ func (w *worker) implementation() harness.Implementation {
 func (w *worker) options() harness.Options {
 	return harness.Options{
 		Implementation: w.implementation(),
-		Order:          w.Order, Fault: w.Fault, Semantics: w.Semantics, Deadline: w.Deadline, Dir: w.Scratch, TraceLimit: w.TraceLimit, KeepGoing: true,
+		Order:          w.Order, Fault: w.Fault, Semantics: w.Semantics, Deadline: w.Deadline, TraceLimit: w.TraceLimit, KeepGoing: true,
+		Dir: w.Dir, Scratch: w.Scratch, Restore: w.variant.restore,
 		Progress: func(text string) { w.send(event{Progress: text}) },
 		Hooks: harness.Hooks{
-			After: func(_ context.Context, r *runner.Runner, set *record.Set, _ *check.SetVerdict) (harness.Answer, error) {
-				if err := w.add(set); err != nil {
-					return harness.Go, err
-				}
-				return harness.Go, w.recorder.Write(&w.result, w.verdicts)
+			After: func(_ context.Context, _ *runner.Runner, set *record.Set, v *check.SetVerdict) (harness.Answer, error) {
+				w.send(event{Set: setRunOf(set, v)})
+				return harness.Go, nil
 			},
 		},
 	}
-}
-
-// keepRun copies the data of the run as a whole.
-func (w *worker) keepRun(run *record.Run) {
-	sets := w.result.Sets
-	w.result = *run
-	w.result.Sets, w.result.Topology, w.result.TestSet = sets, w.plan.Sets[0].Topology, filepath.Base(w.TestSet)
-}
-
-// add restores the items of a set that ran, and checks it, with its earlier tries.
-func (w *worker) add(set *record.Set) error {
-	if w.result.Topology == nil {
-		impl := w.implementation()
-		w.keepRun(&record.Run{Started: time.Now(), Order: w.Order, Fault: w.Fault, NodeCmd: w.Name, Host: harness.Host(), Commit: harness.Commit(), Containment: impl.Containment()})
-	}
-	restored, v := w.judge(set)
-	restored.Earlier = nil
-	for i, t := range set.Earlier {
-		tried, v := w.judge(t.Set)
-		restored.Earlier = append(restored.Earlier, cause.TryOf(&tried, &v, t.Contention))
-		if err := w.recorder.Try(&w.result, i+1, &tried, &v); err != nil {
-			return err
-		}
-	}
-	w.result.Sets, w.verdicts = append(w.result.Sets, restored), append(w.verdicts, v)
-	w.send(event{Set: setRunOf(&restored, &v)})
-	return nil
-}
-
-// judge restores the items of a set and checks it.
-func (w *worker) judge(set *record.Set) (record.Set, check.SetVerdict) {
-	restored := w.variant.restore(set)
-	v := check.Set(&restored, w.plan.Expected)
-	cause.Find(&restored, w.plan.Expected, &v)
-	return restored, v
 }
 
 // machineFault reports whether an error is not the fault of a submission: its sandbox could
@@ -312,14 +263,8 @@ type renamedItem struct {
 	Sent int64 `csv:"sent as"`
 }
 
-// keepInputs copies the input files into the run directory. items.csv has the
-// permutation of the items, because the logs of the nodes contain the permuted ones.
-func (w *worker) keepInputs() error {
-	for _, in := range w.plan.Inputs {
-		if err := os.WriteFile(filepath.Join(w.Dir, in.Name), in.Data, 0o644); err != nil {
-			return fmt.Errorf("writing results: %w", err)
-		}
-	}
+// keepPermutation writes items.csv, because the logs of the nodes contain the permuted items.
+func (w *worker) keepPermutation() error {
 	if !w.Randomise {
 		return nil
 	}

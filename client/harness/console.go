@@ -14,6 +14,7 @@ import (
 	"paxbank/client/console"
 	"paxbank/client/plan"
 	"paxbank/client/record"
+	"paxbank/client/runner"
 	"paxbank/client/sandbox"
 	"paxbank/client/testset"
 	"paxbank/client/transcript"
@@ -40,53 +41,48 @@ type consoleRun struct {
 	idle    int // number of the first set, if no balance has changed since
 }
 
-// withConsole runs the sets in file order. The program reads the test set itself. If it hangs or
-// ends, it is started again with the sets that are left.
-func (x *run) withConsole(ctx context.Context) (err error) {
-	c := &consoleRun{run: x, bank: transcript.Bank{Order: x.Order, Semantics: x.Semantics, Keep: x.plan.KeepState}}
-	defer func() { err = errors.Join(err, c.stop()) }()
-	for i := range x.plan.Sets {
-		if ctx.Err() != nil {
-			return nil
-		}
-		if c.session == nil {
-			if err := c.start(ctx, i); err != nil && ctx.Err() == nil {
-				return err
-			} else if err != nil {
-				return nil
-			}
-		}
-		set, failed := c.set(ctx, i)
-		x.Progress("")
-		x.res.Run.Sets = append(x.res.Run.Sets, set)
-		unfinished := ""
-		if ctx.Err() != nil {
-			unfinished = record.Interrupted
-		}
-		x.checkLast(unfinished)
-		quit, err := x.report(ctx, nil)
-		if err != nil || ctx.Err() != nil {
-			return err
-		}
-		c.bank.Ended(&set)
-		switch {
-		case quit:
-			x.res.Quit = true
-			x.skipRest(i + 1)
-			return nil
-		case failed == nil:
-			x.failedSets = 0
-			continue
-		}
-		if err := c.stop(); err != nil {
-			return err
-		}
-		if x.failedSets++; i+1 < len(x.plan.Sets) && (x.failedSets >= maxFailedSets || x.plan.KeepState) {
-			return &NodesError{fmt.Errorf("%d sets were not run, since the program stopped in set %d: %w", len(x.plan.Sets)-i-1, set.Set.Number, failed)}
-		}
+func newConsoleSource(x *run) *consoleRun {
+	return &consoleRun{run: x, bank: x.consoleBank()}
+}
+
+func (x *run) consoleBank() transcript.Bank {
+	return transcript.Bank{Order: x.Order, Semantics: x.Semantics, Keep: x.plan.KeepState}
+}
+
+// open starts the program with the sets that are left, unless it is running.
+func (c *consoleRun) open(ctx context.Context, i int) error {
+	if c.session != nil {
+		return nil
+	}
+	return c.start(ctx, i)
+}
+
+func (c *consoleRun) execute(ctx context.Context, i int) (record.Set, error) {
+	set, failed := c.set(ctx, i)
+	c.bank.Ended(&set)
+	return set, failed
+}
+
+func (c *consoleRun) discard() error {
+	if c.plan.KeepState {
+		c.bank, c.idle = c.consoleBank(), 0
+	}
+	return c.stop()
+}
+
+func (c *consoleRun) recover(i int, failed error) error {
+	if err := c.stop(); err != nil {
+		return err
+	}
+	if left := len(c.plan.Sets) - i - 1; left > 0 && (c.failedSets >= maxFailedSets || c.plan.KeepState) {
+		return &NodesError{fmt.Errorf("%d sets were not run, since the program stopped in set %d: %w", left, c.plan.Sets[i].Number, failed)}
 	}
 	return nil
 }
+
+func (c *consoleRun) inspector() *runner.Runner { return nil }
+
+func (c *consoleRun) close() error { return c.stop() }
 
 // start starts the program with the sets from position first.
 func (c *consoleRun) start(ctx context.Context, first int) error {
@@ -104,7 +100,7 @@ func (c *consoleRun) start(ctx context.Context, first int) error {
 		return &NodesError{fmt.Errorf("%s: %w", c.plan.Path, err)}
 	}
 	c.session, err = console.Start(ctx, console.Options{
-		Console: c.Console, TestSet: data, Name: filepath.Base(c.plan.Path), Dir: filepath.Join(c.Dir, "data"), Sandbox: c.Sandbox,
+		Console: c.Console, TestSet: data, Name: filepath.Base(c.plan.Path), Dir: filepath.Join(c.Scratch, "data"), Sandbox: c.Sandbox,
 	})
 	c.first, c.printed = first, 0
 	if err != nil {
@@ -130,7 +126,7 @@ func (c *consoleRun) stop() error {
 
 // keep adds what was printed to ConsoleFile.
 func (c *consoleRun) keep() error {
-	text, path := c.session.Text(), filepath.Join(c.Dir, ConsoleFile)
+	text, path := c.session.Text(), filepath.Join(c.Scratch, ConsoleFile)
 	err := os.MkdirAll(filepath.Dir(path), 0o755)
 	var f *os.File
 	if err == nil {

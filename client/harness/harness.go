@@ -16,7 +16,9 @@
 //
 //	harness.go          Run, its options and its result
 //	sets.go             running the sets one by one, and checking each
-//	console.go          running the sets with the submission's own console
+//	retry.go            running a set again on a busy machine
+//	nodes.go            the source of records for nodes and adapters
+//	console.go          the source of records for the submission's own console
 //	implementation.go   which nodes are tested, and how they are sandboxed
 //	rundir.go           run directories; removing absolute paths from results
 //	commandline.go      the name of this program, for command lines
@@ -28,24 +30,17 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"net"
 	"os"
 	"path/filepath"
-	"slices"
 	"strings"
 	"time"
 
 	"paxbank/client/check"
 	"paxbank/client/launch"
-	"paxbank/client/links"
-	"paxbank/client/oracle"
 	"paxbank/client/plan"
 	"paxbank/client/record"
 	"paxbank/client/report"
 	"paxbank/client/runner"
-	"paxbank/client/session"
-	"paxbank/client/testset"
-	"paxbank/internal/topology"
 )
 
 // Answer is the reply of a hook: what to do next.
@@ -89,6 +84,11 @@ type Options struct {
 	// Dir is the run directory. It must exist; see RunDir. Nodes keep their data and
 	// logs in it.
 	Dir string
+	// Scratch takes the data and logs of the nodes instead of Dir, which they then need not reach.
+	Scratch string
+	// Restore translates the record of a set before it is judged and stored, for plans whose items
+	// were renamed. Optional.
+	Restore func(*record.Set) record.Set
 	// Args is the command line. It is stored with the results.
 	Args []string
 	// Progress is called with short progress messages. Optional.
@@ -134,22 +134,12 @@ type run struct {
 	Options
 	plan       *plan.Plan
 	res        *Result
-	bank       *bank
+	source     source
 	failedSets int // consecutive sets that could not be run
 	// recorder writes the run directory.
 	recorder *report.Recorder
 	// unwritten: the results of a set could not be written, and the error says so.
 	unwritten bool
-}
-
-// bank is a set of running nodes and the runner that uses them.
-type bank struct {
-	planned   *topology.Topology // as the plan has it, without addresses
-	topology  *topology.Topology
-	processes *launch.Processes // nil with Attach
-	links     *links.Links      // nil without
-	nodes     *session.Nodes
-	runner    *runner.Runner
 }
 
 // Run executes the plan. The result is never nil. The error is a *NodesError if nodes
@@ -170,9 +160,17 @@ func Run(ctx context.Context, p *plan.Plan, o Options) (res *Result, err error) 
 		order = record.OrderFree // the program decides it
 	}
 	o.Order, o.Semantics = cmp.Or(o.Order, p.Order, order), SemanticsFor(&o.Implementation, o.Semantics, p.Semantics)
+	o.Scratch = cmp.Or(o.Scratch, o.Dir)
+	if o.Restore == nil {
+		o.Restore = func(set *record.Set) record.Set { return *set }
+	}
 	x := &run{Options: o, plan: p, res: &Result{Dir: o.Dir}, recorder: report.NewRecorder(o.Dir)}
+	x.source = &nodeSource{run: x}
+	if o.Console != nil {
+		x.source = newConsoleSource(x)
+	}
 	x.res.Run = record.Run{
-		TestSet: Relative(p.Path), Started: time.Now(), Topology: p.Sets[0].Topology, Order: o.Order, Fault: o.Fault,
+		TestSet: Relative(p.Path), Started: time.Now(), Topology: x.notRun(&p.Sets[0]).Topology, Order: o.Order, Fault: o.Fault,
 		NodeCmd: strings.Join(Unplaced(strings.Fields(o.Name)), " "), Args: Unplaced(o.Args), Host: Host(), Commit: Commit(),
 		Containment: o.Containment(),
 	}
@@ -183,16 +181,12 @@ func Run(ctx context.Context, p *plan.Plan, o Options) (res *Result, err error) 
 		}
 	}()
 	// Stop the nodes even after a panic. The caller reports the panic.
-	defer x.close()
+	defer func() { err = errors.Join(err, x.source.close()) }()
 	if err = x.keepInputs(); err == nil {
 		err = x.begin()
 	}
 	if err == nil {
-		run := x.sets
-		if x.Console != nil {
-			run = x.withConsole
-		}
-		err = run(ctx)
+		err = x.sets(ctx)
 	}
 	x.res.Run.Interrupted = ctx.Err() != nil
 	var nodes *NodesError
@@ -232,120 +226,12 @@ func (x *run) begin() error {
 	return nil
 }
 
-// open starts or connects to nodes with the given topology, unless they are running
-// already.
-func (x *run) open(ctx context.Context, t *topology.Topology) error {
-	if x.bank != nil && x.bank.planned == t && !x.mustRestart() {
-		return nil
-	}
-	x.close()
-	b := &bank{planned: t, topology: t}
-	var processes runner.Processes
-	access := x.Access
-	if x.Attach {
-		if err := access.Check(ctx, t.Nodes()); err != nil {
-			return &NodesError{err}
-		}
-		if len(x.FaultCommand) > 0 {
-			processes = launch.NewHosts(x.FaultCommand, t, access)
-		}
-	} else {
-		x.Progress(fmt.Sprintf("starting %d nodes", len(t.Nodes())))
-		started, err := launch.Start(ctx, launch.Config{
-			Topology: t, Command: x.Command, Listen: x.Listen, Sandbox: x.Sandbox, Access: x.Access,
-			LogDir:  filepath.Join(x.Dir, "nodes"),
-			DataDir: filepath.Join(x.Dir, "data"),
-			Notice:  x.notice,
-		})
-		if err != nil {
-			return &NodesError{err}
-		}
-		b.processes, b.topology, processes, access = started, started.Topology(), started, started.Access()
-		x.Hooks.Processes(started)
-	}
-	x.bank = b
-	var err error
-	if b.nodes, err = session.Connect(b.topology, access); err != nil {
-		return &NodesError{err}
-	}
-	impossible := links.Possible(b.topology)
-	if impossible != nil && x.cuts() {
-		return &NodesError{fmt.Errorf("the links between the nodes cannot be cut: %w", impossible)}
-	}
-	if (x.Links || x.cuts() || !x.Direct && (x.Name != "" || x.Attach)) && impossible == nil {
-		if b.links, err = links.New(b.topology, links.Options{Listen: b.listen, Messages: x.TraceLimit > 0}); err != nil {
-			return err
-		}
-	}
-	b.runner, err = runner.New(runner.Options{
-		Nodes: b.nodes, Processes: processes, Links: b.links, Cuts: x.cuts(), Elsewhere: b.elsewhere(), Order: x.Order, Fault: x.Fault, Deadline: x.Deadline,
-		KeepState: x.plan.KeepState, KeepGoing: x.KeepGoing, Notice: x.notice, Nudge: x.Semantics == oracle.Course, TraceLimit: x.TraceLimit, Schema: x.Schema, Started: x.res.Run.Started, Progress: x.Progress,
-	})
-	return err
-}
-
-// cuts reports whether the run cuts links between nodes.
-func (x *run) cuts() bool {
-	return x.Fault == record.FaultPartition || slices.ContainsFunc(x.plan.Sets, func(s plan.Set) bool {
-		return slices.ContainsFunc(s.Commands, func(c testset.Command) bool { return c.Kind == testset.Partition })
-	})
-}
-
-// mustRestart reports whether the processes have to be replaced because the last set
-// could not be run on them. (The runner itself restarts processes that exited.) Nodes
-// that were not started here are not replaced, and neither are nodes whose state has to
-// be kept.
-func (x *run) mustRestart() bool {
-	return x.bank.processes != nil && x.failedSets > 0 && !x.plan.KeepState
-}
-
 // notice clears the progress line before it shows a sentence.
 func (x *run) notice(text string) {
 	if x.Notice != nil {
 		x.Progress("")
 		x.Notice(text)
 	}
-}
-
-func (x *run) close() {
-	b := x.bank
-	if b == nil {
-		return
-	}
-	x.bank = nil
-	if b.links != nil && b.processes == nil && b.runner != nil {
-		if err := b.runner.Unlink(context.Background()); err != nil {
-			x.notice(fmt.Sprintf("the nodes could not be given each other's addresses again, so configure them before you use them: %v", err))
-		}
-	}
-	if b.nodes != nil {
-		b.nodes.Close()
-	}
-	if b.processes != nil {
-		x.Progress("stopping the nodes")
-		b.processes.Stop()
-		x.Hooks.Processes(nil)
-	}
-	if b.links != nil {
-		b.links.Close() // an error has no consequence now
-	}
-}
-
-// elsewhere returns what runner.Options.Elsewhere needs, or nil if nothing is known about the
-// processes of the nodes.
-func (b *bank) elsewhere() func() string {
-	if b.processes == nil {
-		return nil
-	}
-	return b.processes.Elsewhere
-}
-
-// listen returns the listener of a link, where the nodes of the bank can reach it.
-func (b *bank) listen(_, _ string) (net.Listener, error) {
-	if b.processes != nil {
-		return b.processes.Listen()
-	}
-	return net.Listen("tcp", "127.0.0.1:0")
 }
 
 // Shown returns a directory relative to the working directory, for messages.

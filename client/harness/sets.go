@@ -1,21 +1,41 @@
 package harness
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
 
 	"paxbank/client/cause"
 	"paxbank/client/check"
-	"paxbank/client/launch"
 	"paxbank/client/plan"
 	"paxbank/client/record"
-	"paxbank/client/report"
 	"paxbank/client/runner"
 )
 
-// sets runs the sets in file order. It keeps the nodes as long as the topology stays the
-// same and the nodes can be reset.
+// source executes the sets of a plan, given by position, and returns their records. It does not judge.
+type source interface {
+	// open starts what the set needs, unless that is running.
+	open(ctx context.Context, i int) error
+	// execute runs the set once. The error says why the bank cannot take the next set as it is.
+	execute(ctx context.Context, i int) (record.Set, error)
+	// discard forgets all executed sets, so that the next one runs on a new bank.
+	discard() error
+	// recover prepares for the next set after execute has failed, or says why the run must end.
+	recover(i int, failed error) error
+	// inspector gives hooks access to the nodes. It is nil if they do not serve the contract.
+	inspector() *runner.Runner
+	close() error
+}
+
+// try is one execution of a set.
+type try struct {
+	set     record.Set
+	verdict check.SetVerdict
+	failed  error // of source.execute
+}
+
+// sets runs the sets in the order of the plan.
 func (x *run) sets(ctx context.Context) error {
 	for i := range x.plan.Sets {
 		set := &x.plan.Sets[i]
@@ -34,10 +54,7 @@ func (x *run) sets(ctx context.Context) error {
 				return nil
 			}
 		}
-		if err := x.open(ctx, set.Topology); err != nil {
-			return err
-		}
-		quit, err := x.runSet(ctx, set)
+		quit, err := x.runSet(ctx, i)
 		if err != nil {
 			return err
 		}
@@ -59,17 +76,17 @@ func (x *run) sets(ctx context.Context) error {
 // skip records a set that is not run. Its verdict is unknown, so a run that was ended
 // early does not pass.
 func (x *run) skip(set *plan.Set) {
-	x.res.Run.Sets = append(x.res.Run.Sets, *x.notRun(set))
-	x.checkLast("")
+	r := x.notRun(set)
+	x.add(&try{set: *r, verdict: cause.Judge(r, x.plan.Expected)})
 }
 
 // notRun returns the record of a set that was not run.
 func (x *run) notRun(set *plan.Set) *record.Set {
-	r := &record.Set{Set: set.Set, Topology: set.Topology, Skipped: true}
+	r := x.Restore(&record.Set{Set: set.Set, Topology: set.Topology, Semantics: x.Semantics, Skipped: true})
 	if x.Console != nil {
 		r.Console, r.NoViews = &record.Console{}, !x.Console.ShowsViews()
 	}
-	return r
+	return &r
 }
 
 func (x *run) skipRest(from int) {
@@ -78,70 +95,51 @@ func (x *run) skipRest(from int) {
 	}
 }
 
-// runSet runs and checks one set. If it does not pass and a busy machine can be the reason, it is
-// executed again on a fresh bank.
-func (x *run) runSet(ctx context.Context, set *plan.Set) (quit bool, err error) {
-	var earlier []record.Try
-	failed := x.execute(ctx, set)
-	last := len(x.res.Run.Sets) - 1
-	for failed == nil && ctx.Err() == nil && !x.Once && !x.plan.KeepState {
-		v := x.res.Verdicts[last]
-		if cause.Counts(&v, earlier) {
-			break
-		}
-		busy := x.contention()
-		if busy < launch.BusyMachine {
-			break
-		}
-		tried := x.res.Run.Sets[last]
-		earlier = append(earlier, cause.TryOf(&tried, &v, busy))
-		x.notice(fmt.Sprintf("set %d %s", set.Number, report.Tried(&earlier[len(earlier)-1], "runs again")))
-		if err := x.recorder.Try(&x.res.Run, len(earlier), &tried, &v); err != nil {
-			x.unwritten = true
-			return false, fmt.Errorf("writing results: %w", err)
-		}
-		x.res.Run.Sets, x.res.Verdicts = x.res.Run.Sets[:last], x.res.Verdicts[:last]
-		failed = x.execute(ctx, set)
-	}
-	x.res.Run.Sets[last].Earlier = earlier
-	_, stop := errors.AsType[*runner.ObstacleError](failed)
-	if quit, err = x.report(ctx, x.bank.runner); err != nil {
+// runSet runs, judges and stores the set at position i.
+func (x *run) runSet(ctx context.Context, i int) (quit bool, err error) {
+	if err := x.source.open(ctx, i); err != nil {
 		return false, err
 	}
-	if failed == nil || stop {
+	t, retryErr := x.retry(ctx, i, x.try(ctx, i))
+	x.add(t)
+	if quit, err = x.report(ctx); err != nil || retryErr != nil {
+		return false, cmp.Or(err, retryErr)
+	}
+	if _, stop := errors.AsType[*runner.ObstacleError](t.failed); t.failed == nil || stop {
 		x.failedSets = 0
 		x.res.Stopped = stop && ctx.Err() == nil
 		return quit, nil
 	}
 	x.failedSets++
-	if x.failedSets >= maxFailedSets || x.Attach {
-		return false, &NodesError{failed}
+	if quit && x.Console != nil { // the program is not needed any more
+		return true, nil
 	}
-	return quit, nil
+	return quit, x.source.recover(i, t.failed)
 }
 
-// execute runs a set once, and adds its record and its verdict.
-func (x *run) execute(ctx context.Context, set *plan.Set) error {
-	result, failed := x.bank.runner.RunSet(ctx, set.Set)
+// try executes a set once and judges it.
+func (x *run) try(ctx context.Context, i int) *try {
+	set, failed := x.source.execute(ctx, i)
 	x.Progress("")
-	x.res.Run.Sets = append(x.res.Run.Sets, result)
-	obstacle, stop := errors.AsType[*runner.ObstacleError](failed)
-	switch {
-	case ctx.Err() != nil:
-		x.checkLast(record.Interrupted)
-	case failed != nil && (!stop || obstacle.Cut && result.Obstacle == ""):
-		x.checkLast(failed.Error())
-	default:
-		x.checkLast("")
+	if ctx.Err() != nil {
+		set.Unfinished = record.Interrupted
 	}
-	return failed
+	set.Semantics = x.Semantics
+	t := &try{set: x.Restore(&set), failed: failed}
+	t.verdict = cause.Judge(&t.set, x.plan.Expected)
+	return t
 }
 
-// report hands the last set to the caller and writes it. r is nil if there is no runner.
-func (x *run) report(ctx context.Context, r *runner.Runner) (quit bool, err error) {
+// add appends the try that counts to the result.
+func (x *run) add(t *try) {
+	x.res.Run.Sets, x.res.Verdicts = append(x.res.Run.Sets, t.set), append(x.res.Verdicts, t.verdict)
+}
+
+// report hands the last set to the caller and writes it.
+func (x *run) report(ctx context.Context) (quit bool, err error) {
 	last := len(x.res.Run.Sets) - 1
 	if x.After != nil {
-		answer, err := x.After(ctx, r, &x.res.Run.Sets[last], &x.res.Verdicts[last])
+		answer, err := x.After(ctx, x.source.inspector(), &x.res.Run.Sets[last], &x.res.Verdicts[last])
 		if err != nil {
 			return false, err
 		}
@@ -152,14 +150,4 @@ func (x *run) report(ctx context.Context, r *runner.Runner) (quit bool, err erro
 		return false, fmt.Errorf("writing results: %w", err)
 	}
 	return quit, nil
-}
-
-// checkLast checks the last set and adds its verdict. unfinished is the reason why the
-// set did not run to its end, or "".
-func (x *run) checkLast(unfinished string) {
-	set := &x.res.Run.Sets[len(x.res.Run.Sets)-1]
-	set.Unfinished, set.Semantics = unfinished, x.Semantics
-	v := check.Set(set, x.plan.Expected)
-	cause.Find(set, x.plan.Expected, &v)
-	x.res.Verdicts = append(x.res.Verdicts, v)
 }

@@ -1,0 +1,181 @@
+package harness
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"net"
+	"path/filepath"
+	"slices"
+
+	"paxbank/client/launch"
+	"paxbank/client/links"
+	"paxbank/client/oracle"
+	"paxbank/client/plan"
+	"paxbank/client/record"
+	"paxbank/client/runner"
+	"paxbank/client/session"
+	"paxbank/client/testset"
+	"paxbank/internal/topology"
+)
+
+// nodeSource runs sets on nodes that serve the contract, by themselves or through an adapter. It
+// keeps the nodes as long as the topology stays the same and they can be reset.
+type nodeSource struct {
+	*run
+	bank *bank
+}
+
+func (x *nodeSource) execute(ctx context.Context, i int) (record.Set, error) {
+	set, failed := x.bank.runner.RunSet(ctx, x.plan.Sets[i].Set)
+	obstacle, stop := errors.AsType[*runner.ObstacleError](failed)
+	if failed != nil && (!stop || obstacle.Cut && set.Obstacle == "") {
+		set.Unfinished = failed.Error()
+	}
+	return set, failed
+}
+
+func (x *nodeSource) discard() error {
+	if x.plan.KeepState { // otherwise every set begins with a reset
+		x.stop()
+	}
+	return nil
+}
+
+func (x *nodeSource) recover(_ int, failed error) error {
+	if x.failedSets >= maxFailedSets || x.Attach {
+		return &NodesError{failed}
+	}
+	return nil
+}
+
+func (x *nodeSource) inspector() *runner.Runner {
+	if x.bank == nil {
+		return nil
+	}
+	return x.bank.runner
+}
+
+func (x *nodeSource) close() error {
+	x.stop()
+	return nil
+}
+
+// bank is a set of running nodes and the runner that uses them.
+type bank struct {
+	planned   *topology.Topology // as the plan has it, without addresses
+	topology  *topology.Topology
+	processes *launch.Processes // nil with Attach
+	links     *links.Links      // nil without
+	nodes     *session.Nodes
+	runner    *runner.Runner
+}
+
+// open starts or connects to nodes with the topology of a set, unless they are running
+// already.
+func (x *nodeSource) open(ctx context.Context, i int) error {
+	t := x.plan.Sets[i].Topology
+	if x.bank != nil && x.bank.planned == t && !x.mustRestart() {
+		return nil
+	}
+	x.stop()
+	b := &bank{planned: t, topology: t}
+	var processes runner.Processes
+	access := x.Access
+	if x.Attach {
+		if err := access.Check(ctx, t.Nodes()); err != nil {
+			return &NodesError{err}
+		}
+		if len(x.FaultCommand) > 0 {
+			processes = launch.NewHosts(x.FaultCommand, t, access)
+		}
+	} else {
+		x.Progress(fmt.Sprintf("starting %d nodes", len(t.Nodes())))
+		started, err := launch.Start(ctx, launch.Config{
+			Topology: t, Command: x.Command, Listen: x.Listen, Sandbox: x.Sandbox, Access: x.Access,
+			LogDir:  filepath.Join(x.Scratch, "nodes"),
+			DataDir: filepath.Join(x.Scratch, "data"),
+			Notice:  x.notice,
+		})
+		if err != nil {
+			return &NodesError{err}
+		}
+		b.processes, b.topology, processes, access = started, started.Topology(), started, started.Access()
+		x.Hooks.Processes(started)
+	}
+	x.bank = b
+	var err error
+	if b.nodes, err = session.Connect(b.topology, access); err != nil {
+		return &NodesError{err}
+	}
+	impossible := links.Possible(b.topology)
+	if impossible != nil && x.cuts() {
+		return &NodesError{fmt.Errorf("the links between the nodes cannot be cut: %w", impossible)}
+	}
+	if (x.Links || x.cuts() || !x.Direct && (x.Name != "" || x.Attach)) && impossible == nil {
+		if b.links, err = links.New(b.topology, links.Options{Listen: b.listen, Messages: x.TraceLimit > 0}); err != nil {
+			return err
+		}
+	}
+	b.runner, err = runner.New(runner.Options{
+		Nodes: b.nodes, Processes: processes, Links: b.links, Cuts: x.cuts(), Elsewhere: b.elsewhere(), Order: x.Order, Fault: x.Fault, Deadline: x.Deadline,
+		KeepState: x.plan.KeepState, KeepGoing: x.KeepGoing, Notice: x.notice, Nudge: x.Semantics == oracle.Course, TraceLimit: x.TraceLimit, Schema: x.Schema, Started: x.res.Run.Started, Progress: x.Progress,
+	})
+	return err
+}
+
+// cuts reports whether the run cuts links between nodes.
+func (x *nodeSource) cuts() bool {
+	return x.Fault == record.FaultPartition || slices.ContainsFunc(x.plan.Sets, func(s plan.Set) bool {
+		return slices.ContainsFunc(s.Commands, func(c testset.Command) bool { return c.Kind == testset.Partition })
+	})
+}
+
+// mustRestart reports whether the processes have to be replaced because the last set
+// could not be run on them. (The runner itself restarts processes that exited.) Nodes
+// that were not started here are not replaced, and neither are nodes whose state has to
+// be kept.
+func (x *nodeSource) mustRestart() bool {
+	return x.bank.processes != nil && x.failedSets > 0 && !x.plan.KeepState
+}
+
+func (x *nodeSource) stop() {
+	b := x.bank
+	if b == nil {
+		return
+	}
+	x.bank = nil
+	if b.links != nil && b.processes == nil && b.runner != nil {
+		if err := b.runner.Unlink(context.Background()); err != nil {
+			x.notice(fmt.Sprintf("the nodes could not be given each other's addresses again, so configure them before you use them: %v", err))
+		}
+	}
+	if b.nodes != nil {
+		b.nodes.Close()
+	}
+	if b.processes != nil {
+		x.Progress("stopping the nodes")
+		b.processes.Stop()
+		x.Hooks.Processes(nil)
+	}
+	if b.links != nil {
+		b.links.Close() // an error has no consequence now
+	}
+}
+
+// elsewhere returns what runner.Options.Elsewhere needs, or nil if nothing is known about the
+// processes of the nodes.
+func (b *bank) elsewhere() func() string {
+	if b.processes == nil {
+		return nil
+	}
+	return b.processes.Elsewhere
+}
+
+// listen returns the listener of a link, where the nodes of the bank can reach it.
+func (b *bank) listen(_, _ string) (net.Listener, error) {
+	if b.processes != nil {
+		return b.processes.Listen()
+	}
+	return net.Listen("tcp", "127.0.0.1:0")
+}

@@ -1,0 +1,91 @@
+package record
+
+import (
+	"cmp"
+	"fmt"
+	"strings"
+
+	"paxbank/client/outcome"
+)
+
+// Console is what a console showed of a set.
+type Console struct {
+	// Balances that were read, of the items that the set names or that have changed. Read is the
+	// number of all.
+	Balances []Printed `json:"balances,omitzero"`
+	Read     int       `json:"read,omitzero"`
+	// Open are the items whose balance at the start of the set is not known.
+	Open []int64 `json:"open,omitzero"`
+	// OneReplica: the console shows an item on one node of its cluster.
+	OneReplica bool `json:"one_replica,omitzero"`
+	// Said are the lines that name transfers of the set, printed while it ran.
+	Said []Said `json:"said,omitzero"`
+	// Answers are the outcomes of transfers and the values of reads that the program printed.
+	Answers []Answer `json:"answers,omitzero"`
+	// Missed are the nodes that were down in an earlier set, by its number, and have not been live in a
+	// set with a transfer of their cluster since.
+	Missed map[string]int `json:"missed,omitzero"`
+	// NoEffect is set as long as nothing that was typed to run a set has changed a balance.
+	NoEffect *NoEffect `json:"no_effect,omitzero"`
+	// End is the end of what was printed.
+	End string `json:"end,omitzero"`
+	// Exit is how the program ended, if it ended by itself before it was done.
+	Exit string `json:"exit,omitzero"`
+}
+
+// Answer is how a program says that a command ended.
+type Answer struct {
+	Command int `json:"command"` // its position in the set
+	// Outcome is Committed, InsufficientFunds, Failed for any other refusal, Value for a read that
+	// was answered, or Unknown for a timeout.
+	Outcome outcome.Outcome `json:"outcome"`
+	Value   int64           `json:"value,omitzero"`
+	Line    int             `json:"line"` // of the output, from 1
+	Text    string          `json:"text"`
+}
+
+// Said is what a program printed about a transfer.
+type Said struct {
+	Command int    `json:"command"` // its position in the set
+	Line    int    `json:"line"`    // of the output, from 1
+	Text    string `json:"text"`
+}
+
+// NoEffect is what was typed to run a set, and the first line of the answer.
+type NoEffect struct {
+	Typed  string `json:"typed,omitzero"`
+	Answer string `json:"answer,omitzero"`
+	// Since is the number of the first set without an effect.
+	Since int `json:"since"`
+}
+
+// Silent reports whether a set was run with a console that showed no balance, or nothing that says that the
+// set was run.
+func (c *Console) Silent() bool { return c != nil && (c.Read == 0 || c.Unheard()) }
+
+// Unheard reports whether perhaps the program was not told to run the set: no balance has changed in any set
+// so far, and it printed nothing about the transfers.
+func (c *Console) Unheard() bool { return c.NoEffect != nil && c.Said == nil && c.Exit == "" }
+
+// LastWords returns the end of what was printed, as the end of a sentence: first the last line.
+func (c *Console) LastWords() string {
+	if c.End == "" {
+		return "; nothing was printed"
+	}
+	last := c.End[strings.LastIndexByte(c.End, '\n')+1:]
+	return fmt.Sprintf("; the output ends with %q\n    %s", last, strings.ReplaceAll(c.End, "\n", "\n    "))
+}
+
+// Printed is a balance that a program printed.
+type Printed struct {
+	Node    string `json:"node,omitzero"` // "" if the console does not name it
+	Item    int64  `json:"item"`
+	Balance int64  `json:"balance"`
+	Line    int    `json:"line"` // of the output, from 1
+	Text    string `json:"text"` // of this line
+}
+
+// Compare orders by line, item and node.
+func (p *Printed) Compare(o *Printed) int {
+	return cmp.Or(cmp.Compare(p.Line, o.Line), cmp.Compare(p.Item, o.Item), cmp.Compare(p.Node, o.Node))
+}
