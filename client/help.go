@@ -29,7 +29,7 @@ var commandGroups = []struct {
 	title    string
 	commands []string
 }{
-	{"Test your bank", []string{"init", "run", "doctor", "shrink", "view", "expect", "diff", "adapter"}},
+	{"Test your bank", []string{"init", "testsets", "run", "doctor", "shrink", "view", "expect", "diff", "adapter"}},
 	{"Grade a class", []string{"grade", "regrade", "transcript", "console", "check"}},
 	{"Measure", []string{"bench"}},
 }
@@ -42,6 +42,10 @@ var examples = map[string][]example{
 	"init": {
 		{"init my-bank --lang go", "in Go"},
 		{"init my-bank --lang node", "in Node.js"},
+	},
+	"testsets": {
+		{"testsets", "into ./testsets"},
+		{"testsets my-tests", "into another directory"},
 	},
 	"run": {
 		{"run testsets/course.csv", "run all sets"},

@@ -14,7 +14,7 @@
 //	shrink.go, reproduction.go     client shrink: the search, and its result
 //	diff.go, comparison.go         client diff: the runs, and the comparison
 //	console.go                     client run --console, and client console
-//	adapter.go, bench.go, check.go, doctor.go, expect.go, grade.go, init.go, regrade.go, transcript.go, view.go   one command each
+//	adapter.go, bench.go, check.go, doctor.go, expect.go, grade.go, init.go, regrade.go, testsets.go, transcript.go, view.go   one command each
 package main
 
 import (
@@ -42,6 +42,7 @@ type command interface {
 // commandLine is parsed by kong. Every field but the last is a command.
 type commandLine struct {
 	Init       initCommand       `cmd:"" help:"Make a project to begin with: a bank that earns its first points."`
+	Testsets   testsetsCommand   `cmd:"" help:"Write the shipped test sets to a directory."`
 	Run        runCommand        `cmd:"" help:"Run test sets on a bank, and say what went wrong."`
 	Doctor     doctorCommand     `cmd:"" help:"Try every call of a bank: what is missing, and what to build next."`
 	Shrink     shrinkCommand     `cmd:"" help:"Make a failing test set as small as it can be and still fail."`

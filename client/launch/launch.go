@@ -121,7 +121,11 @@ func DefaultCommand() ([]string, error) {
 	if err != nil {
 		return nil, fmt.Errorf("the path of this program cannot be determined: %w", err)
 	}
-	server, err := exec.LookPath(filepath.Join(filepath.Dir(self), "server")) // server.exe on Windows
+	name := "server" // server.exe on Windows
+	if strings.TrimSuffix(filepath.Base(self), ".exe") == "paxbank" {
+		name = "paxbank-server" // installed, where "server" may be any program
+	}
+	server, err := exec.LookPath(filepath.Join(filepath.Dir(self), name))
 	if err != nil {
 		return nil, errors.New("there is no bank to test: write a paxbank.yaml in the directory of your bank, which says how it is built and how a node is started, and start the client there; or give --node-cmd \"./my-node --id {id} --listen {listen} --data {data}\". The reference server is not beside this program (make build)")
 	}

@@ -31,7 +31,7 @@ func (r *release) readFiles() error {
 	r.files = []file{{"README.md", []byte(strings.Replace(readme, "VERSION", r.version, 1)), 0o644}}
 	for _, root := range contents {
 		err := filepath.WalkDir(root, func(name string, d fs.DirEntry, err error) error {
-			if err != nil || d.IsDir() {
+			if err != nil || d.IsDir() || name == filepath.Join("testsets", "testsets.go") {
 				return err
 			}
 			return r.add("", name)

@@ -77,6 +77,9 @@ func TestArchive(t *testing.T) {
 	if out, code := run("run", "testsets/course.csv"); code == 0 || !strings.Contains(out, "paxbank.yaml") || !strings.Contains(out, "--node-cmd") {
 		t.Errorf("run without a bank: exit code %d: %s", code, out)
 	}
+	if out, code := run("run", "testsets/walkthrough.csv", "--node-cmd", testenv.Program(t, "server")+" --id {id} --listen {listen} --data {data}"); code != 0 {
+		t.Errorf("run: exit code %d: %s", code, out)
+	}
 }
 
 // buildWithKit builds the example adapter in a module of its own.
