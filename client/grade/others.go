@@ -98,6 +98,7 @@ func (g *grader) update(old *Grade, dir string, check bool) (*Grade, error) {
 		sec := &g.Suite.Sections[i]
 		r := g.openSection(sec, "")
 		last := old.section(sec.Name)
+		last.adoptInputs(sec, dir)
 		switch {
 		case last == nil:
 			r.Note = "the suite did not have this section when the submission was graded"

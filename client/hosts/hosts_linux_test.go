@@ -96,15 +96,20 @@ func TestRoundTrips(t *testing.T) {
 	}
 }
 
-// One node after the other is restarted under load: every transfer commits, and within a second. With
-// HOSTS_BEFORE, the server of an earlier version, it is an upgrade.
+// One node after the other is upgraded under load, from the last release or the server in HOSTS_BEFORE:
+// every transfer commits. With HOSTS=all, which needs a quiet machine, it does so within a second.
 func TestRollingUpgrade(t *testing.T) {
-	if !long {
-		t.Skip("needs a quiet machine: set HOSTS=all, and HOSTS_BEFORE to the server to upgrade from")
+	testenv.NeedRoot(t)
+	before, rate := os.Getenv("HOSTS_BEFORE"), "100"
+	if before == "" {
+		before = filepath.Join(testenv.ReleasedPrograms(t, "server"), "server")
 	}
-	b := start(t, options{balance: rich, server: os.Getenv("HOSTS_BEFORE")})
+	if long {
+		rate = "500"
+	}
+	b := start(t, options{balance: rich, server: before})
 	b.network.Shape(10*time.Millisecond, 0)
-	wait := b.bench("--duration 20s --warmup 0s --rate 500 --cross 20")
+	wait := b.bench("--duration 20s --warmup 0s --cross 20 --rate " + rate)
 	for cluster := range slices.Chunk([]string{"n1", "n2", "n3", "n4", "n5", "n6", "n7", "n8", "n9"}, 3) {
 		b.awaitAnswers("committed", cluster...)
 		for _, name := range cluster {
@@ -119,7 +124,7 @@ func TestRollingUpgrade(t *testing.T) {
 	r := wait()
 	// From the intended start, so this includes every pause of the service.
 	c, longest := r.Counts, micros(r.LatencyMicros.Max)
-	if t.Logf("%+v; the slowest took %s", c, longest); c.Aborted+c.Unavailable+c.Unknown+r.NotStarted > 0 || longest > time.Second {
+	if t.Logf("%+v; the slowest took %s", c, longest); c.Aborted+c.Unavailable+c.Unknown+r.NotStarted > 0 || long && longest > time.Second {
 		t.Error("want all committed within a second")
 	}
 }

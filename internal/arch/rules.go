@@ -155,6 +155,8 @@ var arrows = []arrow{
 	{from: "client/launch", never: []string{"client/session", "client/runner", "client/check", "client/report", "client/bench"},
 		why: "processes are started without knowing what for"},
 	{from: "client/starter", only: []string{"docs"}, why: "a new project is files, which nothing here runs"},
+	{from: "testsets", only: []string{}, why: "test sets depend on no program"},
+	{from: "internal/compat", only: []string{}, why: "compatibility is checked from outside, by running the programs"},
 	{from: "docs", only: []string{}, why: "pages depend on no program"},
 	{from: "client/project", never: []string{"client/session", "client/runner", "client/check", "client/report", "client/harness", "client/grade"},
 		why: "a file that names two commands is read without knowing what they are for"},

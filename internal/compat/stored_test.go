@@ -1,0 +1,56 @@
+package compat
+
+import (
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"paxbank/internal/testenv"
+)
+
+func TestStoredResultsOpen(t *testing.T) {
+	testenv.Need(t, "tar", "gzip")
+	client := filepath.Join(testenv.Programs(t, "client", "server"), "client")
+	for _, release := range []string{"987f075", "b363519"} {
+		t.Run(release, func(t *testing.T) {
+			t.Parallel()
+			dir := t.TempDir()
+			testenv.Run(t, "testdata", "tar", "-xzf", release+".tar.gz", "-C", dir)
+			expect := func(wantCode int, line string, parts ...string) {
+				t.Helper()
+				out, code := testenv.Try(t, dir, append([]string{client}, strings.Fields(line)...)...)
+				if code != wantCode {
+					t.Errorf("%s: exit code %d, want %d\n%s", line, code, wantCode, out)
+				}
+				for _, part := range parts {
+					if !strings.Contains(out, part) {
+						t.Errorf("%s does not print %q:\n%s", line, part, out)
+					}
+				}
+			}
+			scores := func(ann string) {
+				t.Helper()
+				rows := strings.Split(testenv.ReadFile(t, dir, "results/class/suite/gradebook.csv"), "\n")
+				if len(rows) != 4 || !strings.Contains(rows[1], ",graded,"+ann+",8,") || !strings.Contains(rows[2], ",failed,0,8,") {
+					t.Errorf("want %s points for ann and 0 for bob: %q", ann, rows)
+				}
+			}
+			expect(1, "regrade results/a/latest", "3 of 4")
+			if release != "987f075" { // which had no traces
+				expect(0, "view results/a/latest --export trace.json")
+				if trace := testenv.ReadFile(t, dir, "trace.json"); !strings.Contains(trace, "(3, 11, 4)") {
+					t.Error("the exported trace lacks the cross-shard transfer")
+				}
+			}
+			expect(0, "bench --clusters 1 --nodes-per-cluster 1 --duration 1s --warmup 0s --rate 50 --compare results/bench/latest", "before")
+			expect(0, "grade --suite suite.yaml --again")
+			scores("6")
+
+			// The corrected value can only pass if the stored histories are read.
+			testenv.WriteFiles(t, dir, map[string]string{"a.expected.csv": strings.Replace(testenv.ReadFile(t, dir, "a.expected.csv"), "1,8,1", "1,9,1", 1)})
+			expect(0, "regrade results/a/latest --expected a.expected.csv", "4 of 4")
+			expect(0, "grade --suite suite.yaml")
+			scores("8")
+		})
+	}
+}

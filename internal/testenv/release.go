@@ -1,0 +1,36 @@
+package testenv
+
+import (
+	"os/exec"
+	"path"
+	"path/filepath"
+	"testing"
+)
+
+// Release is the commit of the last release, which compatibility is checked against.
+const Release = "b363519"
+
+// ReleasedSource returns a directory with the source of the last release. The test is long.
+func ReleasedSource(t testing.TB) string {
+	t.Helper()
+	Long(t)
+	Need(t, "git", "tar")
+	if exec.Command("git", "-C", ModuleRoot(t), "cat-file", "-e", Release+"^{commit}").Run() != nil {
+		t.Skipf("needs commit %s (git fetch --unshallow)", Release)
+	}
+	dir, archive := t.TempDir(), filepath.Join(t.TempDir(), "source.tar")
+	Run(t, ModuleRoot(t), "git", "archive", "-o", archive, Release)
+	Run(t, dir, "tar", "-xf", archive)
+	return dir
+}
+
+// ReleasedPrograms is Programs for the last release.
+func ReleasedPrograms(t testing.TB, pkgs ...string) string {
+	t.Helper()
+	source, dir := ReleasedSource(t), t.TempDir()
+	for _, pkg := range pkgs {
+		// With -trimpath the build cache serves a source in any directory.
+		Run(t, source, "go", "run", "-trimpath", "-exec", "cp", "./"+pkg, filepath.Join(dir, path.Base(pkg)))
+	}
+	return dir
+}
