@@ -1,6 +1,8 @@
 # make            build bin/server and bin/client
-# make test       vet, then every test with the race detector (TIMEOUT=5m for a package)
-# make race       the same afresh, without the test cache
+# make install    install them as paxbank and paxbank-server; PREFIX=~/.local, DESTDIR=
+# make test       the tests to run before a commit; TESTFLAGS=-count=1 ignores the test cache
+# make test-all   also the long tests (TIMEOUT=15m for a package)
+# make race       all tests afresh, every package with the race detector
 # make sim        the simulator: SEEDS=n FIRST=n FOR=10m, or SEED=n V=1 to repeat one; SHAPE=3x3 FAULTS=rift,crash
 # make mutants    planted bugs, each hunted by the simulator: FIRST=n, SEEDS=n at most, MUTANTS='undo|fence'
 # make lint       gofmt, vet, staticcheck, buf lint, generated code up to date
@@ -9,7 +11,7 @@
 # make e2e        ./run.sh on every test set, both kinds of fault, two runs at once
 # make fuzz       every fuzz target for FUZZTIME each
 # make bench      Go benchmarks; BENCH=Apply for some of them
-# make profile    profiles of nodes and driver under load, into results/profile
+# make profile    profiles of nodes and client under load, into results/profile
 # make release    bin/release, archives of the client for Linux, macOS and Windows; VERSION=v1.2.0
 # make gradescope bin/gradescope.zip, an autograder; SUITE=suite.yaml, BUNDLE_ARCH=arm64, GO_TARBALL=go1.….tar.gz
 # make proto      regenerate proto/ (needs no protoc)
@@ -21,8 +23,10 @@
 GO        ?= go
 # Tools live in a module of their own, so that they do not weigh on go.mod.
 TOOL       = $(GO) tool -modfile=internal/tools/go.mod
-SOURCES    = client docs examples internal proto server site
-TIMEOUT   ?= 5m
+SOURCES    = client docs examples internal proto server site adapter testsets
+PREFIX    ?= /usr/local
+TESTFLAGS ?=
+TIMEOUT   ?= 15m
 SEEDS     ?= 200
 FIRST     ?= 1
 SEED      ?=
@@ -38,8 +42,11 @@ BUNDLE_ARCH ?= amd64
 GO_TARBALL ?=
 VERSION   ?=
 
+# The server does not compress with zstd. Without the tag, Pebble compiles its C sources all the same.
+export GOFLAGS := -tags=pebblegozstd $(shell $(GO) env GOFLAGS)
+
 .DEFAULT_GOAL := build
-.PHONY: build test race sim mutants fuzz bench profile release gradescope lint audit notice proto proto-check viewer viewer-check site e2e clean help
+.PHONY: build install test test-all race sim mutants fuzz bench profile release gradescope lint audit notice proto proto-check viewer viewer-check site e2e clean help
 
 # Built aside and renamed into place, like run.sh does: a run that uses the old
 # programs, or builds at the same time, is not disturbed. The copies let go build
@@ -50,20 +57,26 @@ build:
 		$(GO) build -o "$$tmp/" ./client ./server && \
 		mv -f "$$tmp/client" bin/client && mv -f "$$tmp/server" bin/server
 
+# Some shells leave the ~ in PREFIX=~/.local to us.
+BINDIR = $(DESTDIR)$(if $(filter ~%,$(firstword $(PREFIX))),$(patsubst ~%,$(HOME)%,$(PREFIX)),$(PREFIX))/bin
+install: build
+	mkdir -p "$(BINDIR)"
+	install -m 755 bin/client "$(BINDIR)/paxbank"
+	install -m 755 bin/server "$(BINDIR)/paxbank-server"
+
 # By default, every program with the race detector waits for a second at its end.
 export GORACE ?= atexit_sleep_ms=10
 
-# Packages that the race detector would only slow down, ten times in part: client/flood
-# measures the memory of other processes, and the others start no goroutine. make race tests
-# these with it all the same.
-PLAIN = client/flood client/cause client/oracle client/starter client/testset internal/planner site/build site/page
+# SLOWEST=20 lists the slowest tests. With STRICT=1 a skip for a missing program is a failure.
+RUN_TESTS = $(GO) run ./internal/testenv/suite $(if $(STRICT),-strict) $(if $(SLOWEST),-slowest $(SLOWEST)) -- -timeout $(TIMEOUT)
 
 test:
-	$(GO) vet ./...
-	$(GO) test -race -timeout $(TIMEOUT) $$($(GO) list ./... | grep -vxF "$$(printf 'paxbank/%s\n' $(PLAIN))")
-	$(GO) test -timeout $(TIMEOUT) $(addprefix ./,$(PLAIN))
+	@$(RUN_TESTS) -short $(TESTFLAGS)
 
-# The same tests afresh: nothing is taken from the test cache.
+test-all:
+	@$(RUN_TESTS) $(TESTFLAGS)
+
+# client/flood measures memory, which the race detector multiplies.
 race:
 	$(GO) test -race -count=1 -timeout $(TIMEOUT) $$($(GO) list ./... | grep -v /client/flood$$)
 
@@ -101,6 +114,7 @@ gradescope:
 lint: proto-check viewer-check
 	@files=$$(gofmt -l $(SOURCES)); \
 		if [ -n "$$files" ]; then echo "not gofmt'ed (run: gofmt -w FILE):"; echo "$$files"; exit 1; fi
+	$(GO) mod tidy -diff
 	$(GO) vet ./...
 	$(GO) vet -C examples/starter-go ./...
 	$(TOOL) staticcheck ./...

@@ -14,7 +14,8 @@ mkdir -p "$here/bin"
 build=$(mktemp -d "$here/bin/.build.XXXXXX")
 trap 'rm -rf "$build"' EXIT
 cp -p "$here/bin/client" "$here/bin/server" "$build/" 2>/dev/null || true
-(cd "$here" && go build -o "$build/" ./client ./server)
+# The tag spares compiling the C sources of zstd, which the server does not use.
+(cd "$here" && go build -tags=pebblegozstd -o "$build/" ./client ./server)
 mv -f "$build/client" "$here/bin/client"
 mv -f "$build/server" "$here/bin/server"
 rm -rf "$build"

@@ -256,14 +256,13 @@ func TestLifecycle(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	start := time.Now()
 	p.signal(syscall.SIGTERM)
 	out, code := p.end()
 	if code != 0 || out != "" {
 		t.Errorf("after SIGTERM: exit %d, %q", code, out)
 	}
-	if d := time.Since(start); d > 2*time.Second {
-		t.Errorf("it took %v to stop, want at most 2 s", d)
+	if ctx.Err() != nil {
+		t.Error("the server stopped only after the client gave up its stream")
 	}
 	if _, err := stream.Recv(); err == nil {
 		t.Error("the stream of a stopped server is still open")

@@ -28,7 +28,7 @@ func TestWindows(t *testing.T) {
 		}
 	}
 	if wine == "" {
-		testenv.Missing(t, "wine", "apt-get install wine64")
+		t.Skip("needs a Wine that runs programs in Go, which CI does not have")
 	}
 	dir := filepath.Join(t.TempDir(), "a b")
 	client, bank := filepath.Join(dir, "client.exe"), filepath.Join(dir, "bank", "node.exe")

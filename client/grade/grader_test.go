@@ -163,7 +163,7 @@ exit 0
 	if v := find(t, c, "crashes").Sections[0].Verdict; v != check.Fail {
 		t.Errorf("nodes that do not start are %s, want fail", v)
 	}
-	k.reads(grades)
+	k.reads(grades, o.Sandbox)
 	k.gradebook(len(c.Grades))
 	scratch, err := os.ReadFile(filepath.Join(k.dir, "class", ".lock"))
 	if err != nil || !strings.HasPrefix(filepath.Base(string(scratch)), scratchPrefix) {
@@ -190,7 +190,7 @@ func TestWithoutSandbox(t *testing.T) {
 }
 
 // reads checks the files for staff in a run directory.
-func (k *class) reads(grades string) {
+func (k *class) reads(grades string, mode sandbox.Mode) {
 	k.t.Helper()
 	run := filepath.Join(grades, "good", "01-Basics", "run-1")
 	for name, part := range map[string]string{
@@ -203,8 +203,12 @@ func (k *class) reads(grades string) {
 		}
 	}
 	// All reports show the sandbox that was used.
+	used := "limits: "
+	if mode == sandbox.None {
+		used = "none: the programs had"
+	}
 	for _, name := range []string{"summary.json", "summary.txt", "history.jsonl", "report.html", "../../report.md", "../../report.html", "../../staff.html", "../../results.json", "../../junit.xml"} {
-		if len(shows(k.t, filepath.Join(run, name), []string{"limits: "})) == 0 {
+		if len(shows(k.t, filepath.Join(run, name), []string{used})) == 0 {
 			k.t.Errorf("%s does not name the sandbox of the nodes", name)
 		}
 	}

@@ -7,6 +7,7 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"hash/crc32"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -71,6 +72,14 @@ func variants(t *testing.T, root string) []variant {
 	return out
 }
 
+// rotationGroups divides the rows that do not run every time.
+const rotationGroups = 10
+
+// inRotation reports whether a row is in the group that a commit selects.
+func inRotation(row int, commit string) bool {
+	return commit != "" && row%rotationGroups == int(crc32.ChecksumIEEE([]byte(commit))%rotationGroups)
+}
+
 func TestVariants(t *testing.T) {
 	root, err := filepath.Abs("../..")
 	if err != nil {
@@ -89,7 +98,7 @@ func TestVariants(t *testing.T) {
 			runs = append(runs, v)
 		}
 	}
-	for _, v := range runs {
+	for i, v := range runs {
 		name := strings.Trim(v.kind+"-"+v.name, "-") + "-" + strings.TrimSuffix(filepath.Base(v.testset), ".csv")
 		if v.fault != "" {
 			name += "-" + v.fault
@@ -98,7 +107,7 @@ func TestVariants(t *testing.T) {
 			if mode == "none" {
 				t.Skip("not with INTEROP=none")
 			}
-			if v.when != "usual" && v.when != cmp.Or(mode, "usual") && mode != "all" {
+			if v.when != "usual" && v.when != cmp.Or(mode, "usual") && mode != "all" && !inRotation(i, os.Getenv("INTEROP_ROTATE")) {
 				t.Skip("only with INTEROP=all")
 			}
 			t.Parallel()

@@ -21,6 +21,7 @@ import (
 	"paxbank/client/procgroup"
 	"paxbank/client/sandbox"
 	"paxbank/internal/grpcopts"
+	"paxbank/internal/testenv"
 	pb "paxbank/proto/paxbank/v1"
 )
 
@@ -40,6 +41,8 @@ func startIn(t *testing.T, role string, policy *sandbox.Policy, listen string) (
 	}
 	if policy != nil {
 		if err := policy.Check(listen == ListenUnix); err != nil {
+			testenv.NeedLinux(t)
+			testenv.Need(t, "bwrap")
 			t.Skip(err)
 		}
 	}

@@ -15,6 +15,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 	"google.golang.org/grpc"
 	"google.golang.org/grpc/codes"
+	"google.golang.org/grpc/connectivity"
 	"google.golang.org/grpc/credentials/insecure"
 	"google.golang.org/grpc/health"
 	healthpb "google.golang.org/grpc/health/grpc_health_v1"
@@ -65,6 +66,7 @@ func serve(t testing.TB, listener net.Listener) {
 type peer struct {
 	t      testing.TB
 	client healthpb.HealthClient
+	conn   *grpc.ClientConn
 }
 
 func connect(t testing.TB, l *Links, from, to string) peer {
@@ -74,7 +76,7 @@ func connect(t testing.TB, l *Links, from, to string) peer {
 		t.Fatal(err)
 	}
 	t.Cleanup(func() { conn.Close() })
-	return peer{t, healthpb.NewHealthClient(conn)}
+	return peer{t, healthpb.NewHealthClient(conn), conn}
 }
 
 // call makes one call, again if its connection ends, and returns how long it took.
@@ -142,13 +144,19 @@ func TestCut(t *testing.T) {
 	}
 	l.Heal("line 2", "n3") // a link of n3 has no fault
 	to.silent()
-	l.Heal("", "n2")
-	// The connections were established, so nothing makes their nodes wait before they
+	// The connections are established, so nothing makes their nodes wait before they
 	// reconnect. gRPC would wait for a second after a failed attempt.
+	ctx, cancel := context.WithTimeout(t.Context(), testTimeout)
+	defer cancel()
 	for _, p := range []peer{to, late} {
-		if took := p.call(); took > 500*time.Millisecond {
-			t.Errorf("the first call after the cut took %s", took)
+		p.conn.WaitForStateChange(ctx, connectivity.Connecting)
+		if state := p.conn.GetState(); state != connectivity.Ready {
+			t.Errorf("a connection is %s during the cut", state)
 		}
+	}
+	l.Heal("", "n2")
+	for _, p := range []peer{to, late} {
+		p.call()
 	}
 }
 
@@ -167,9 +175,9 @@ func TestDelay(t *testing.T) {
 			t.Errorf("a call took %s, want at least %s", took, by)
 		}
 	}
-	if took := other.call(); took > by/2 {
-		t.Logf("another link took %s; the machine may be busy", took)
-	}
+	l.Delay("n1", "n2", 2*testTimeout, "endless")
+	other.call() // would time out if the delay reached its link
+	l.Heal("endless")
 	l.Heal("long")
 	if took := to.call(); took < by/2 {
 		t.Errorf("a call took %s, want at least %s", took, by/2)
@@ -330,7 +338,7 @@ func testMirrorPorts(t *testing.T, mirror func(*Links) (bool, error)) {
 		t.Fatal(err)
 	}
 	t.Cleanup(func() { conn.Close() })
-	p := peer{t, healthpb.NewHealthClient(conn)}
+	p := peer{t, healthpb.NewHealthClient(conn), conn}
 	p.call()
 	l.Cut("n1", "n2", "cut")
 	p.silent()

@@ -9,6 +9,8 @@ import (
 	"syscall"
 	"testing"
 	"time"
+
+	"paxbank/internal/testenv"
 )
 
 // eachMode runs a test in a sandbox, where this system and user can have one, and
@@ -25,6 +27,7 @@ func eachMode(t *testing.T, test func(t *testing.T, mode Mode)) {
 func contained(t *testing.T) {
 	t.Helper()
 	if err := (&Policy{Mode: Auto}).Check(true); err != nil {
+		testenv.Need(t, "bwrap")
 		t.Skip(err)
 	}
 }

@@ -162,6 +162,9 @@ var expression = regexp.MustCompile(`\$\{\{ *inputs\.([a-z0-9-]+) *\}\}`)
 // TestSteps runs the steps of the action in a repository whose bank is our server, and then the
 // autograder script with what they have installed.
 func TestSteps(t *testing.T) {
+	testenv.Long(t)
+	testenv.NeedLinux(t)
+	testenv.Need(t, "bwrap", "curl", "sha256sum")
 	var a action
 	read(t, "action.yml", &a)
 	archive, checksum := release(t)

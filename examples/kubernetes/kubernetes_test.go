@@ -109,6 +109,9 @@ func write(t *testing.T, dir string, files map[string]string) {
 
 // All shards of a small class are graded, and the gradebook has every submission.
 func TestClass(t *testing.T) {
+	testenv.Long(t)
+	testenv.NeedLinux(t)
+	testenv.Need(t, "bwrap")
 	programs(t)
 	dir := t.TempDir()
 	write(t, filepath.Join(dir, "suite"), read(t, "class.yaml", "ConfigMap").Data)

@@ -1,0 +1,80 @@
+// Command suite is `make test` and `make test-all`. It runs go test on every package, with the race
+// detector where the machine has it, and ends with what was skipped and what to install for it.
+//
+//	go run ./internal/testenv/suite [-strict] [-slowest N] -- [flags of go test]
+package main
+
+import (
+	"errors"
+	"flag"
+	"fmt"
+	"os"
+	"os/exec"
+	"slices"
+	"strings"
+)
+
+// withoutRace are packages that the race detector would only slow down, up to ten times: they start
+// no goroutine, or only run other programs. `make race` covers them too.
+var withoutRace = []string{
+	"client/cause", "client/flood", "client/interop", "client/oracle", "client/starter", "client/testset",
+	"docs", "internal/arch", "internal/compat", "internal/planner", "site/build", "site/page",
+}
+
+func main() {
+	strict := flag.Bool("strict", false, "fail if a test is skipped for a missing program")
+	slowest := flag.Int("slowest", 0, "list this many of the slowest tests")
+	flag.Parse()
+	r := newResults(os.Stdout)
+	err := run(r, flag.Args())
+	r.summarize(*slowest)
+	if *strict && r.missesPrograms() {
+		err = errors.Join(err, errors.New("tests were skipped for missing programs"))
+	}
+	if err != nil {
+		fmt.Fprintln(os.Stderr, "FAIL:", err)
+		os.Exit(1)
+	}
+}
+
+func run(r *results, flags []string) error {
+	list := exec.Command("go", "list", "-f", "{{if or .TestGoFiles .XTestGoFiles}}{{.ImportPath}}{{end}}", "./...")
+	list.Stderr = os.Stderr
+	listed, err := list.Output()
+	if err != nil {
+		return fmt.Errorf("go list: %w", err)
+	}
+	// This fails without a C compiler and on systems that the detector does not support.
+	r.race = exec.Command("go", "build", "-race", "runtime/race").Run() == nil
+	var plain, raced []string
+	for pkg := range strings.FieldsSeq(string(listed)) {
+		if r.race && !slices.Contains(withoutRace, shortName(pkg)) {
+			raced = append(raced, pkg)
+		} else {
+			plain = append(plain, pkg)
+		}
+	}
+	return errors.Join(goTest(r, flags, plain), goTest(r, append([]string{"-race"}, flags...), raced))
+}
+
+func goTest(r *results, flags, pkgs []string) error {
+	if len(pkgs) == 0 {
+		return nil
+	}
+	// make lint runs all of vet.
+	cmd := exec.Command("go", slices.Concat([]string{"test", "-json", "-vet=off"}, flags, pkgs)...)
+	cmd.Stderr = os.Stderr
+	events, err := cmd.StdoutPipe()
+	if err != nil {
+		return err
+	}
+	if err := cmd.Start(); err != nil {
+		return err
+	}
+	if err := errors.Join(r.read(events), cmd.Wait()); err != nil {
+		return fmt.Errorf("go test: %w", err)
+	}
+	return nil
+}
+
+func shortName(pkg string) string { return strings.TrimPrefix(pkg, "paxbank/") }
