@@ -4,6 +4,7 @@ import (
 	"fmt"
 
 	"paxbank/client/check"
+	"paxbank/client/internal/format"
 	"paxbank/client/plan"
 )
 
@@ -36,7 +37,7 @@ func (c *checkCommand) run(d *cli) (int, error) {
 		for _, s := range p.Sets {
 			commands += s.Len()
 		}
-		d.note("%s: %s, %s, %s, %s", p.Path, count(len(p.Sets), "set"), count(commands, "command"), count(len(p.Expected), "expectation"), count(p.Warned, "warning"))
+		d.note("%s: %s, %s, %s, %s", p.Path, format.Count(len(p.Sets), "set"), format.Count(commands, "command"), format.Count(len(p.Expected), "expectation"), format.Count(p.Warned, "warning"))
 		if c.Quiet {
 			continue
 		}

@@ -1,22 +1,17 @@
 package main
 
 import (
-	"cmp"
-	"context"
 	"errors"
-	"fmt"
 	"os"
-	"path/filepath"
 	"strings"
 	"time"
 
 	"paxbank/client/check"
-	"paxbank/client/diff"
 	"paxbank/client/harness"
+	"paxbank/client/internal/compare"
+	"paxbank/client/internal/format"
 	"paxbank/client/plan"
 	"paxbank/client/project"
-	"paxbank/client/record"
-	"paxbank/client/report"
 )
 
 // diffCommand is `client diff`.
@@ -33,16 +28,6 @@ type diffCommand struct {
 // attachPrefix selects nodes that are already running.
 const attachPrefix = "attach:"
 
-// side is one of the two implementations, with its plan and its results.
-type side struct {
-	flag string // --a or --b
-	spec string
-	plan *plan.Plan
-	impl harness.Implementation
-	dir  string
-	res  *harness.Result
-}
-
 func (c *diffCommand) run(d *cli) (int, error) {
 	if _, err := os.Stat(project.File); c.A == "" && c.B == "" && err != nil {
 		return check.ExitUsage, usage(`no implementation to compare with: give --b "CMD {id} {listen} {data}", or --a and --b, or write %s`, project.File)
@@ -50,7 +35,7 @@ func (c *diffCommand) run(d *cli) (int, error) {
 	if err := c.runFlags.check(); err != nil {
 		return check.ExitUsage, err
 	}
-	sides := [2]*side{{flag: "--a", spec: c.A}, {flag: "--b", spec: c.B}}
+	sides := [2]*compare.Side{{Flag: "--a", Spec: c.A}, {Flag: "--b", Spec: c.B}}
 	for _, s := range sides {
 		if err := c.prepare(d, s); err != nil {
 			return check.ExitUsage, err
@@ -63,140 +48,63 @@ func (c *diffCommand) run(d *cli) (int, error) {
 	if err != nil {
 		return check.ExitUsage, &exitError{check.ExitUsage, err}
 	}
-	d.notes(sides[0].plan)
+	d.notes(sides[0].Plan)
 	defer d.note("results in %s", harness.Shown(dir))
 	ctx, stop := d.interruptible()
 	defer stop()
-	var errs []error
-	for _, s := range sides {
-		if ctx.Err() == nil {
-			errs = append(errs, c.runSide(ctx, d, s, dir))
-		}
-	}
-	x := c.compare(sides)
-	errs = append(errs, replaceFile(filepath.Join(dir, "diff.json"), x.json))
+	o := c.runFlags.options(harness.Implementation{}, d)
+	o.Dir, o.Progress = dir, progressTo(d.stderr, false)
+	x, err := compare.Run(ctx, sides, o)
 	if c.JSON {
-		errs = append(errs, x.json(d.stdout))
+		err = errors.Join(err, format.JSON(d.stdout, x))
 	} else {
-		errs = append(errs, x.print(d.stdout))
+		err = errors.Join(err, x.Print(d.stdout))
 	}
 	if ctx.Err() != nil {
-		return check.ExitInterrupted, errors.Join(errs...)
+		return check.ExitInterrupted, err
 	}
-	return x.exitCode(), errors.Join(errs...)
+	return x.ExitCode(), err
 }
 
 // prepare reads the test set for a side and selects its nodes.
-func (c *diffCommand) prepare(d *cli, s *side) error {
-	topologyFlags, nodes := c.Options, nodeFlags{NodeCmd: s.spec, Server: s.spec == "" && s.flag == "--a", tlsFlag: c.tlsFlag}
-	if file, attached := strings.CutPrefix(s.spec, attachPrefix); attached {
+func (c *diffCommand) prepare(d *cli, s *compare.Side) error {
+	topologyFlags, nodes := c.Options, nodeFlags{NodeCmd: s.Spec, Server: s.Spec == "" && s.Flag == "--a", tlsFlag: c.tlsFlag}
+	if file, attached := strings.CutPrefix(s.Spec, attachPrefix); attached {
 		nodes = nodeFlags{Attach: true, tlsFlag: c.tlsFlag}
 		if len(topologyFlags.Topology)+len(topologyFlags.Bank.Args()) > 0 {
-			return usage("%s %s: the file specifies the topology; remove --topology and the size flags", s.flag, s.spec)
+			return usage("%s %s: the file specifies the topology; remove --topology and the size flags", s.Flag, s.Spec)
 		}
 		topologyFlags.Topology = []string{file}
 		if c.Fault == "kill" {
-			return usage("--fault kill works only with nodes that the client starts: %s names running nodes", s.flag)
+			return usage("--fault kill works only with nodes that the client starts: %s names running nodes", s.Flag)
 		}
 	}
 	plans, err := d.plans(&topologyFlags, []string{c.TestSet})
 	if err != nil {
 		return err
 	}
-	s.plan = plans[0]
+	s.Plan = plans[0]
 	defer func() {
-		if s.spec == "" {
-			s.spec = s.impl.Name // of paxbank.yaml
+		if s.Spec == "" {
+			s.Spec = s.Implementation.Name // of paxbank.yaml
 		}
 	}()
-	if s.impl, err = nodes.implementation(d, plans); err != nil {
+	if s.Implementation, err = nodes.implementation(d, plans); err != nil {
 		// The errors are those of client run, which names other flags.
-		text := strings.ReplaceAll(err.Error(), "--node-cmd", s.flag)
-		return &exitError{codeOf(err), errors.New(strings.ReplaceAll(text, "--attach:", s.flag+":"))}
+		text := strings.ReplaceAll(err.Error(), "--node-cmd", s.Flag)
+		return &exitError{codeOf(err), errors.New(strings.ReplaceAll(text, "--attach:", s.Flag+":"))}
 	}
 	return nil
 }
 
 // sameTopologies reports an error if the topologies differ, because the results cannot
 // be compared then.
-func sameTopologies(sides [2]*side) error {
-	a, b := sides[0].plan, sides[1].plan
+func sameTopologies(sides [2]*compare.Side) error {
+	a, b := sides[0].Plan, sides[1].Plan
 	for i := range a.Sets {
 		if a.Sets[i].Topology.Hash() != b.Sets[i].Topology.Hash() {
 			return usage("set %d: A and B have different topologies: both need the same clusters, items and balances; use --topology for nodes that the client starts", a.Sets[i].Number)
 		}
 	}
 	return nil
-}
-
-// runSide runs one side. If its nodes cannot be started, the other side still runs.
-func (c *diffCommand) runSide(ctx context.Context, d *cli, s *side, dir string) error {
-	name := strings.TrimPrefix(s.flag, "--")
-	s.dir = filepath.Join(dir, name)
-	if err := os.Mkdir(s.dir, 0o755); err != nil {
-		return fmt.Errorf("run directory: %w", err)
-	}
-	o := c.runFlags.options(s.impl, d)
-	o.Dir, o.TraceLimit = s.dir, record.TraceLimit
-	progress := progressTo(d.stderr, false)
-	o.Progress = func(text string) {
-		if text != "" {
-			text = strings.ToUpper(name) + ": " + text
-		}
-		progress(text)
-	}
-	var err error
-	s.res, err = harness.Run(ctx, s.plan, o)
-	if err != nil {
-		return fmt.Errorf("%s: %w", s.flag, err)
-	}
-	v := s.res.Verdict()
-	d.note("%s (%s): %s, report: %s", strings.ToUpper(name), orReference(s.spec), v.Verdict, harness.Shown(filepath.Join(s.dir, report.HTMLFile)))
-	return nil
-}
-
-func orReference(spec string) string {
-	if spec == "" {
-		return "reference server"
-	}
-	return spec
-}
-
-// compare compares the results of both sides, set by set.
-func (c *diffCommand) compare(sides [2]*side) *comparison {
-	x := &comparison{Schema: comparisonSchema, TestSet: harness.Relative(c.TestSet), Order: cmp.Or(c.Order, sides[0].plan.Order, record.OrderConflict), Fault: c.Fault, Classes: map[diff.Class]int{}, Causes: map[diff.Class]int{}}
-	for i, to := range []*comparedSide{&x.A, &x.B} {
-		to.Name = strings.Join(harness.Unplaced([]string{orReference(sides[i].spec)}), " ")
-		if res := sides[i].res; res != nil {
-			to.Run, to.Verdict = filepath.Base(sides[i].dir), res.Verdict().Verdict
-			x.Interrupted = x.Interrupted || res.Run.Interrupted
-		}
-	}
-	for i := range sides[0].plan.Sets {
-		a, b := sides[0].result(i), sides[1].result(i)
-		set := comparedSet{Set: sides[0].plan.Sets[i].Number, Differences: diff.Sets(a, b)}
-		set.Class = diff.Worst(set.Differences)
-		if a.Verdict != nil {
-			set.A, set.Commands = a.Verdict.Verdict, len(a.Result.Calls)
-		}
-		if b.Verdict != nil {
-			set.B = b.Verdict.Verdict
-		}
-		for k := range set.Differences {
-			x.Classes[set.Differences[k].Class]++
-		}
-		for _, cause := range diff.Groups(set.Differences) {
-			x.Causes[cause[0].Class]++
-		}
-		x.Sets = append(x.Sets, set)
-	}
-	return x
-}
-
-// result returns the results of a side for the i-th set.
-func (s *side) result(i int) diff.Side {
-	if s.res == nil || i >= len(s.res.Verdicts) {
-		return diff.Side{}
-	}
-	return diff.Side{Result: &s.res.Run.Sets[i], Verdict: &s.res.Verdicts[i]}
 }

@@ -1,17 +1,15 @@
 package main
 
 import (
-	"cmp"
 	"context"
 	"errors"
-	"fmt"
-	"slices"
 	"time"
 
 	"paxbank/client/check"
 	"paxbank/client/harness"
+	"paxbank/client/internal/format"
+	"paxbank/client/internal/repeat"
 	"paxbank/client/plan"
-	"paxbank/client/record"
 )
 
 // repeatFlags run a test set several times to measure pass rates.
@@ -57,50 +55,16 @@ func (c *runCommand) runRepeated(ctx context.Context, d *cli, p *plan.Plan, impl
 	d.notes(p)
 	d.noteSandbox(&impl)
 	defer d.note("results in %s", harness.Shown(dir))
-	k := &campaign{
-		Schema: campaignSchema, TestSet: harness.Relative(p.Path), Requested: *c.Repeat, FlakeBudget: budget.String(), RepeatFailed: c.RepeatFailed,
-		Confidence: 0.95, Started: time.Now().UTC(), Order: cmp.Or(c.Order, p.Order, record.OrderConflict), Fault: c.Fault, budget: budget, dir: dir,
-	}
-	for i := range p.Sets {
-		k.Sets = append(k.Sets, repeatedSet{Set: p.Sets[i].Number})
-	}
-	progress := progressTo(d.stderr, false)
-	next := p
-	for i := 1; i <= *c.Repeat && len(next.Sets) > 0 && ctx.Err() == nil && err == nil; i++ {
-		o := c.harnessFlags.options(impl, d)
-		o.Once = true // every execution counts in the rate
-		if o.Dir, err = k.newRun(i); err != nil {
-			break
-		}
-		o.Progress = func(text string) {
-			if text != "" {
-				text = fmt.Sprintf("run %d of %d: %s", i, *c.Repeat, text)
-			}
-			progress(text)
-		}
-		var res *harness.Result
-		res, err = harness.Run(ctx, next, o)
-		passed := k.add(res, func(v *check.SetVerdict) []string { return c.repeatArgs(p, v) })
-		d.note("run %d of %d: %d of %d sets passed", i, *c.Repeat, len(passed), len(next.Sets))
-		err = errors.Join(err, k.write())
-		if res.Stopped {
-			break
-		}
-		if c.RepeatFailed && i == 1 {
-			next = without(p, passed)
-		}
-	}
+	o := c.harnessFlags.options(impl, d)
+	o.Dir, o.Progress = dir, progressTo(d.stderr, false)
+	k, err := repeat.Run(ctx, p, repeat.Options{
+		Harness: o, Runs: *c.Repeat, Budget: budget, OnlyFailed: c.RepeatFailed, Note: d.note,
+		Command: func(v *check.SetVerdict) []string { return c.repeatArgs(p, v) },
+	})
 	if c.JSON {
-		err = errors.Join(err, printJSON(d.stdout, k))
+		err = errors.Join(err, format.JSON(d.stdout, k))
 	} else {
-		err = errors.Join(err, k.print(d.stdout))
+		err = errors.Join(err, k.Print(d.stdout))
 	}
-	return k.exitCode(), err
-}
-
-// without returns the plan without the given sets.
-func without(p *plan.Plan, sets []int) *plan.Plan {
-	rest := *p
-	rest.Sets = slices.DeleteFunc(slices.Clone(p.Sets), func(s plan.Set) bool { return slices.Contains(sets, s.Number) })
-	return &rest
+	return k.ExitCode(), err
 }

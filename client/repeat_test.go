@@ -14,6 +14,7 @@ import (
 	"paxbank/client/course"
 	"paxbank/client/escape"
 	"paxbank/client/harness"
+	"paxbank/client/internal/repeat"
 	"paxbank/client/plan"
 	"paxbank/client/record"
 	"paxbank/client/runner"
@@ -91,7 +92,7 @@ func TestRepeatInterrupted(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	var got campaign
+	var got repeat.Campaign
 	if err := json.Unmarshal(data, &got); err != nil {
 		t.Fatal(err)
 	}

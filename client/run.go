@@ -14,6 +14,7 @@ import (
 	"paxbank/client/check"
 	"paxbank/client/escape"
 	"paxbank/client/harness"
+	"paxbank/client/internal/watch"
 	"paxbank/client/plan"
 	"paxbank/client/record"
 	"paxbank/client/report"
@@ -163,7 +164,7 @@ func (c *runCommand) runPlan(ctx context.Context, d *cli, p *plan.Plan, impl har
 			d.note("client: internal error: %v\n%s", v, debug.Stack())
 			code, err = check.ExitInternal, nil
 		}
-		if (!ended || c.JSON) && !outdated(ctx) { // otherwise the screen ends with the path of the report
+		if (!ended || c.JSON) && !watch.Outdated(ctx) { // otherwise the screen ends with the path of the report
 			d.note("results in %s", harness.Shown(dir))
 		}
 	}()
@@ -181,7 +182,7 @@ func (c *runCommand) runPlan(ctx context.Context, d *cli, p *plan.Plan, impl har
 	}
 	o.After = x.after
 	res, err := harness.Run(ctx, p, o)
-	if outdated(ctx) {
+	if watch.Outdated(ctx) {
 		return check.ExitInterrupted, false, nil
 	}
 	*grades = append(*grades, res.Grade())
@@ -228,7 +229,7 @@ func (x *execution) before(ctx context.Context, set *plan.Set) harness.Answer {
 
 // after prints a set that was checked and, with --step, accepts commands about it.
 func (x *execution) after(ctx context.Context, r *runner.Runner, set *record.Set, v *check.SetVerdict) (harness.Answer, error) {
-	if outdated(ctx) {
+	if watch.Outdated(ctx) {
 		return harness.Quit, nil
 	}
 	if err := x.printSet(set, v); err != nil {

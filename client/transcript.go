@@ -10,6 +10,7 @@ import (
 
 	"paxbank/client/check"
 	"paxbank/client/escape"
+	"paxbank/client/internal/format"
 	"paxbank/client/plan"
 	"paxbank/client/record"
 	"paxbank/client/report"
@@ -77,7 +78,7 @@ func (c *transcriptCommand) run(d *cli) (int, error) {
 		defer d.note("If an output has what was typed, --console FILE with prompt, next and ask says which set and item its balances belong to (docs/courses.md).")
 	}
 	if c.JSON {
-		return code, printJSON(d.stdout, results)
+		return code, format.JSON(d.stdout, results)
 	}
 	columns, _ := report.Size(d.stdout)
 	out := report.Fit(d.stdout, columns)

@@ -1,7 +1,6 @@
-package main
+package repeat
 
 import (
-	"encoding/json"
 	"fmt"
 	"io"
 	"os"
@@ -13,12 +12,13 @@ import (
 	"paxbank/client/check"
 	"paxbank/client/escape"
 	"paxbank/client/harness"
+	"paxbank/client/internal/format"
 	"paxbank/client/record"
 	"paxbank/client/report"
 )
 
-// campaign is a series of runs of one test set. It is also the content of repeat.json.
-type campaign struct {
+// Campaign is a series of runs of one test set. It is also the content of repeat.json.
+type Campaign struct {
 	Schema    string        `json:"schema"` // campaignSchema
 	TestSet   string        `json:"testset"`
 	Verdict   check.Verdict `json:"verdict"`
@@ -78,7 +78,7 @@ type notPassed struct {
 }
 
 // newRun creates the directory of the i-th run.
-func (k *campaign) newRun(i int) (string, error) {
+func (k *Campaign) newRun(i int) (string, error) {
 	name := fmt.Sprintf("run-%0*d", len(strconv.Itoa(k.Requested)), i)
 	k.Runs = append(k.Runs, name)
 	dir := filepath.Join(k.dir, name)
@@ -90,7 +90,7 @@ func (k *campaign) newRun(i int) (string, error) {
 
 // add counts one run and returns the sets that passed in it. A set that the user
 // interrupted does not count.
-func (k *campaign) add(res *harness.Result, repeat func(v *check.SetVerdict) []string) (passed []int) {
+func (k *Campaign) add(res *harness.Result, repeat func(v *check.SetVerdict) []string) (passed []int) {
 	r := &res.Run
 	k.NodeCmd, k.Args, k.Host, k.Commit = r.NodeCmd, r.Args, r.Host, r.Commit
 	k.Interrupted, k.NodesFailed = r.Interrupted, r.NodesFailed
@@ -123,7 +123,7 @@ func decisiveCheck(v *check.SetVerdict) check.Check {
 	return v.Checks[i]
 }
 
-func (k *campaign) updateVerdicts() {
+func (k *Campaign) updateVerdicts() {
 	k.Verdict = check.Pass
 	for i := range k.Sets {
 		s := &k.Sets[i]
@@ -141,55 +141,17 @@ func (k *campaign) updateVerdicts() {
 	}
 }
 
-func (k *campaign) exitCode() int {
+// ExitCode returns the exit code of the process for the series.
+func (k *Campaign) ExitCode() int {
 	return check.ExitCode(&record.Run{Interrupted: k.Interrupted, NodesFailed: k.NodesFailed}, check.RunVerdict{Verdict: k.Verdict})
-}
-
-// write replaces repeat.json.
-func (k *campaign) write() error {
-	return replaceFile(filepath.Join(k.dir, "repeat.json"), func(w io.Writer) error { return printJSON(w, k) })
-}
-
-// printJSON prints v as indented JSON.
-func printJSON(w io.Writer, v any) error {
-	e := json.NewEncoder(w)
-	e.SetEscapeHTML(false)
-	e.SetIndent("", " ")
-	return e.Encode(v)
-}
-
-// replaceFile writes a temporary file in the same directory and renames it, so that
-// readers never see a part of the file.
-func replaceFile(path string, write func(io.Writer) error) (err error) {
-	f, err := os.CreateTemp(filepath.Dir(path), "."+filepath.Base(path)+".*")
-	if err != nil {
-		return err
-	}
-	defer func() {
-		if err != nil {
-			f.Close()
-			os.Remove(f.Name())
-			err = fmt.Errorf("cannot write %s: %w", filepath.Base(path), err)
-		}
-	}()
-	if err := write(f); err != nil {
-		return err
-	}
-	if err := f.Chmod(0o644); err != nil {
-		return err
-	}
-	if err := f.Close(); err != nil {
-		return err
-	}
-	return os.Rename(f.Name(), path)
 }
 
 // maxListed is how many runs of a set that did not pass are printed; repeat.json has
 // all.
 const maxListed = 3
 
-// print prints the table of pass rates and the runs that did not pass.
-func (k *campaign) print(w io.Writer) error {
+// Print prints the table of pass rates and the runs that did not pass.
+func (k *Campaign) Print(w io.Writer) error {
 	var rows [][]string
 	for i := range k.Sets {
 		s := &k.Sets[i]
@@ -212,7 +174,7 @@ func (k *campaign) print(w io.Writer) error {
 	return err
 }
 
-func (k *campaign) printNotPassed(w io.Writer) {
+func (k *Campaign) printNotPassed(w io.Writer) {
 	heading := "\nRuns that did not pass\n"
 	for i := range k.Sets {
 		s := &k.Sets[i]
@@ -221,7 +183,7 @@ func (k *campaign) printNotPassed(w io.Writer) {
 				fmt.Fprintf(w, "         set %d: %d more runs, see repeat.json\n", s.Set, len(s.NotPassed)-n)
 				break
 			}
-			fmt.Fprintf(w, "%s%-7s  set %d, %s: %s\n", heading, bad.Verdict, s.Set, bad.Run, describe(&bad.Check))
+			fmt.Fprintf(w, "%s%-7s  set %d, %s: %s\n", heading, bad.Verdict, s.Set, bad.Run, format.Check(&bad.Check))
 			heading = ""
 		}
 		if s.repeat != nil {
@@ -231,7 +193,7 @@ func (k *campaign) printNotPassed(w io.Writer) {
 }
 
 // passing returns the number of sets whose verdict is pass.
-func (k *campaign) passing() int {
+func (k *Campaign) passing() int {
 	n := 0
 	for i := range k.Sets {
 		if k.Sets[i].Verdict == check.Pass {
@@ -239,16 +201,4 @@ func (k *campaign) passing() int {
 		}
 	}
 	return n
-}
-
-// describe formats a check on one line: its name, and its message or both values.
-func describe(c *check.Check) string {
-	name := c.Source + " " + c.Check
-	if c.Target != "" {
-		name += " " + c.Target
-	}
-	if c.Message != "" {
-		return name + ": " + c.Message
-	}
-	return fmt.Sprintf("%s: want %s, got %s", name, c.Expected, c.Actual)
 }

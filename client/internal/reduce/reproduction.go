@@ -1,4 +1,4 @@
-package main
+package reduce
 
 import (
 	"context"
@@ -12,6 +12,7 @@ import (
 	"paxbank/client/check"
 	"paxbank/client/escape"
 	"paxbank/client/harness"
+	"paxbank/client/internal/format"
 	"paxbank/client/plan"
 	"paxbank/client/report"
 	"paxbank/client/shrink"
@@ -39,7 +40,7 @@ func (s *shrinking) finish(ctx context.Context, how string) (check.Tally, error)
 		return r.tally, err
 	}
 	for _, row := range files.Dropped {
-		s.note("the expectation %s is dropped: its command was removed", row)
+		s.Note("the expectation %s is dropped: its command was removed", row)
 	}
 	// The file stays, even if it could not be verified.
 	err = r.verify(ctx)
@@ -55,7 +56,7 @@ func (s *shrinking) finish(ctx context.Context, how string) (check.Tally, error)
 func (r *reproduction) write() (*shrink.Files, error) {
 	head := []string{
 		fmt.Sprintf("set %d of %s reduced: %s", r.set.Number, harness.Relative(r.plan.Path), r.how),
-		r.rate() + ": " + describe(&r.seen),
+		r.rate() + ": " + format.Check(&r.seen),
 		"run it with: " + escape.CommandLine(harness.Unplaced(r.args())),
 	}
 	expected := r.plan.Expected
@@ -116,15 +117,15 @@ func (r *reproduction) rate() string {
 // print prints the result of the search. With -o - the test set goes to stdout and the
 // result to stderr.
 func (r *reproduction) print(files *shrink.Files) error {
-	to := r.stdout
+	to := r.Stdout
 	if r.Output == "-" {
-		if _, err := r.stdout.Write(files.TestSet); err != nil {
+		if _, err := r.Stdout.Write(files.TestSet); err != nil {
 			return err
 		}
-		to = r.stderr
+		to = r.Stderr
 	}
 	_, err := fmt.Fprintf(to, "set %d of %s reduced: %s\n%s: %s\nwritten to %s\nrun it with: %s\n",
-		r.set.Number, r.TestSet, r.how, r.rate(), describe(&r.seen), harness.Shown(r.path), escape.CommandLine(r.args()))
+		r.set.Number, r.plan.Path, r.how, r.rate(), format.Check(&r.seen), harness.Shown(r.path), escape.CommandLine(r.args()))
 	if r.drawn != "" && err == nil {
 		_, err = fmt.Fprintf(to, "see what happens in it: %s\n", harness.Shown(r.drawn))
 	}
@@ -133,7 +134,7 @@ func (r *reproduction) print(files *shrink.Files) error {
 
 // args returns the command that runs the result.
 func (r *reproduction) args() []string {
-	return runArgs(r.path, "", r.topologyFlags(), &r.harnessFlags)
+	return r.Command(r.path, r.topologyFlags())
 }
 
 var ofOneSet = regexp.MustCompile(`^([0-9]+)=(.+)$`)
@@ -141,9 +142,9 @@ var ofOneSet = regexp.MustCompile(`^([0-9]+)=(.+)$`)
 // topologyFlags returns the topology flags for the new file, which has one set and
 // another directory.
 func (r *reproduction) topologyFlags() *plan.Options {
-	topologyFlags := r.Options
+	topologyFlags := r.Bank
 	topologyFlags.Sets, topologyFlags.Topology = "", nil
-	for _, t := range r.Options.Topology {
+	for _, t := range r.Bank.Topology {
 		m := ofOneSet.FindStringSubmatch(t)
 		switch {
 		case m == nil:

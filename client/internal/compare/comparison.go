@@ -1,4 +1,4 @@
-package main
+package compare
 
 import (
 	"fmt"
@@ -11,9 +11,9 @@ import (
 	"paxbank/client/report"
 )
 
-// comparison is the content of diff.json: the results of two implementations for the
+// Comparison is the content of diff.json: the results of two implementations for the
 // same test set.
-type comparison struct {
+type Comparison struct {
 	Schema  string       `json:"schema"` // comparisonSchema
 	TestSet string       `json:"testset"`
 	Order   string       `json:"order"`
@@ -48,10 +48,8 @@ type comparedSet struct {
 	Differences []diff.Difference `json:"differences,omitempty"`
 }
 
-func (x *comparison) json(w io.Writer) error { return printJSON(w, x) }
-
-// exitCode is 1 if there is a bug, 2 if a difference is undecidable, and 0 otherwise.
-func (x *comparison) exitCode() int {
+// ExitCode is 1 if there is a bug, 2 if a difference is undecidable, and 0 otherwise.
+func (x *Comparison) ExitCode() int {
 	switch {
 	case x.Classes[diff.Bug] > 0:
 		return check.ExitFail
@@ -69,8 +67,8 @@ const (
 	maxPlaces = 4
 )
 
-// print prints a table of the sets, and for each set its differences, grouped by cause.
-func (x *comparison) print(w io.Writer) error {
+// Print prints a table of the sets, and for each set its differences, grouped by cause.
+func (x *Comparison) Print(w io.Writer) error {
 	fmt.Fprintf(w, "A  %s\nB  %s\n\n", x.A.Name, x.B.Name)
 	rows := make([][]string, 0, len(x.Sets))
 	for i := range x.Sets {
@@ -96,7 +94,7 @@ func (x *comparison) print(w io.Writer) error {
 }
 
 // counted returns a text such as "2 bugs (in 7 places)".
-func (x *comparison) counted(class diff.Class, one, many string) string {
+func (x *Comparison) counted(class diff.Class, one, many string) string {
 	what := many
 	if x.Causes[class] == 1 {
 		what = one

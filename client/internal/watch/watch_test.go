@@ -1,4 +1,4 @@
-package main
+package watch
 
 import (
 	"maps"
@@ -22,7 +22,7 @@ func TestWatchIgnoresResults(t *testing.T) {
 		}
 	}
 	for _, results := range []string{"results", "./results/", filepath.Join(dir, "results")} {
-		w := watcher{skip: results}
+		w := Watcher{Skip: results}
 		if got := slices.Sorted(maps.Keys(w.scan(nil))); !slices.Equal(got, []string{"node.go"}) {
 			t.Errorf("--results %s: watched %q, want node.go alone", results, got)
 		}
