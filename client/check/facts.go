@@ -4,7 +4,6 @@ import (
 	"math"
 	"slices"
 	"sort"
-	"time"
 
 	"paxbank/client/oracle"
 	"paxbank/client/outcome"
@@ -56,7 +55,7 @@ type facts struct {
 	byText map[string][]int
 	byLine map[int][]int
 	// historyBudget limits the search for a serial order.
-	historyBudget time.Duration
+	historyBudget int
 	// predictOnly: compare nothing with the prediction.
 	predictOnly bool
 }

@@ -11,8 +11,13 @@ import (
 	"paxbank/client/record"
 )
 
-// HistoryBudget limits the search of the serialisability check for one set.
+// HistoryBudget has no effect.
+//
+// Deprecated: searches are limited in steps, so that a verdict does not depend on the machine.
 const HistoryBudget = 10 * time.Second
+
+// historySteps limits the search of the serialisability check for one set, to a few seconds.
+const historySteps = 20_000_000
 
 // maxListed limits how many items with the same kind of failure are reported
 // individually.

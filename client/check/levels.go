@@ -45,7 +45,7 @@ func (f *facts) levels() []Check {
 			continue // transfers of earlier sets may change it at any time
 		}
 		ops, start := f.itemHistory(item)
-		r := history.Check(start, ops, f.historyBudget/10)
+		r := history.CheckSteps(start, ops, f.historyBudget/10)
 		if r.Verdict == history.Yes {
 			continue
 		}

@@ -62,7 +62,7 @@ func (f *facts) serialisable() Check {
 		ops = append(ops, history.Op{ID: -1, Read: true, Item: item, Value: f.balance(f.best[c], item), Call: end + 1, Return: end + 1, Outcome: history.Value})
 	}
 	ops, start := f.carriedOps(ops)
-	r := history.Check(start, ops, f.historyBudget)
+	r := history.CheckSteps(start, ops, f.historyBudget)
 	verdict := map[history.Verdict]Verdict{history.Yes: Pass, history.No: Fail, history.Unknown: Unknown}[r.Verdict]
 	message := ""
 	if verdict != Pass {

@@ -3,7 +3,6 @@ package check
 import (
 	"fmt"
 	"slices"
-	"time"
 
 	"paxbank/client/record"
 	"paxbank/client/testset"
@@ -13,11 +12,11 @@ import (
 // predictions of the oracle, and the rows of the expected file for this set. It does not
 // modify the set.
 func Set(set *record.Set, expected []testset.Expectation) SetVerdict {
-	return checkSet(set, expected, HistoryBudget)
+	return checkSet(set, expected, historySteps)
 }
 
 // checkSet is Set with a limit for the search for a serial order. 0 leaves that check out.
-func checkSet(set *record.Set, expected []testset.Expectation, history time.Duration) SetVerdict {
+func checkSet(set *record.Set, expected []testset.Expectation, history int) SetVerdict {
 	set = set.Undisputed(expected)
 	v := SetVerdict{Set: set.Set.Number, Skipped: set.Skipped, Verdict: Pass, MaxScore: 1}
 	rows := make([]testset.Expectation, 0, len(expected))
