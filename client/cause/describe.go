@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
-	"strings"
 
 	"paxbank/client/check"
 	"paxbank/client/outcome"
@@ -53,7 +52,9 @@ func (s *search) other(checks []int) check.Cause {
 	switch {
 	case first.Check == "finished":
 		m = silent
-		if strings.Contains(first.Message, "not implemented") {
+		if slices.ContainsFunc(s.set.Problems, func(p record.Problem) bool {
+			return p.Reason == outcome.NotImplemented || p.LikelyKind() == record.Unimplemented
+		}) {
 			m = noCall
 		}
 	case first.Check == "usable":

@@ -143,7 +143,7 @@ func TestHangingNode(t *testing.T) {
 			*n = record.Node{ID: n.ID, Cluster: n.Cluster, Live: true, Err: "Status: no answer in time"}
 		}
 	}
-	r.Problems = []record.Problem{{Kind: record.NoState, Nodes: []string{"n4"}, Text: "node n4: Status: no answer in time"}}
+	r.Problems = []record.Problem{{Kind: record.NoState, Reason: outcome.NoStatus, Nodes: []string{"n4"}, Text: "node n4: Status: no answer in time"}}
 	v := check.Set(r, nil)
 	if Find(r, nil, &v); v.Verdict == check.Pass || len(v.Causes) != 1 || v.Causes[0].Name != "node-hangs" {
 		t.Errorf("%s:%s", v.Verdict, shown(&v))

@@ -106,7 +106,7 @@ func (w *world) arrive(commands int, kept func(*finding) bool) {
 // kept the clusters from it.
 func (s *search) immobile(i int) *mistake {
 	switch c := &s.set.Calls[i]; {
-	case strings.HasPrefix(c.Message, "not offered"):
+	case c.Reason == outcome.NotImplemented:
 		return noShards
 	case s.late(i) || c.Outcome == outcome.Unavailable:
 		return nil

@@ -26,7 +26,7 @@ func TestMistakesWithMoves(t *testing.T) {
 	}{
 		{"", nil}, {"item-not-moved", nil}, {"item-in-two-clusters", nil}, {"balance-lost-by-move", nil},
 		{"moves-not-offered", func(set *record.Set) {
-			set.Calls[1].Outcome, set.Calls[1].Message = outcome.Failed, "not offered: n1: not implemented"
+			set.Calls[1].Outcome, set.Calls[1].Reason = outcome.Failed, outcome.NotImplemented
 		}},
 		{"impossible-plan", func(set *record.Set) {
 			set.Set.Commands = append(set.Set.Commands[:len(set.Set.Commands):len(set.Set.Commands)], testset.Command{Line: 7, Kind: testset.Reshard, Text: "PrintReshard"})

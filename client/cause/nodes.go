@@ -34,7 +34,7 @@ func (s *search) silences() {
 	}
 	for i := range s.set.Problems {
 		p := &s.set.Problems[i]
-		if p.Kind != record.NoState || !strings.HasSuffix(p.Text, "Status: no answer in time") {
+		if p.Reason != outcome.NoStatus {
 			continue
 		}
 		for _, id := range p.Nodes {
@@ -54,7 +54,7 @@ func (s *search) broke() {
 	s.exits()
 	s.silences()
 	for i := range s.set.Problems {
-		if p := &s.set.Problems[i]; problemKind(p) == record.Unimplemented {
+		if p := &s.set.Problems[i]; p.LikelyKind() == record.Unimplemented {
 			s.of(noCall).tell("%s", p.Text)
 		}
 	}
@@ -65,7 +65,7 @@ func (s *search) broke() {
 		case v.Call == "Balance, Database":
 			m = twoSums
 			s.doubtful[v.Node] = true
-		case v.Call == "SetLive" || v.Call == "Read" && strings.Contains(v.Rule, "disconnected"):
+		case v.Call == "SetLive" || v.Call == "Read" && v.Rule == outcome.RuleDisconnected:
 			m = ignored
 		}
 		f := s.of(m)
@@ -170,7 +170,7 @@ func (s *search) problems() {
 	for i := range s.set.Problems {
 		p := &s.set.Problems[i]
 		m := silent
-		switch problemKind(p) {
+		switch p.LikelyKind() {
 		case record.Unimplemented:
 			m = noCall
 		case record.NoLeader:
@@ -181,7 +181,7 @@ func (s *search) problems() {
 		case record.NotCaughtUp:
 			m = noCatchUp
 		case record.NotIdle, record.NotIdleAtEnd:
-			if m = s.either(leftOut, noCatchUp, memoryLost, replicasPart); strings.Contains(p.Text, "two-phase commit") {
+			if m = s.either(leftOut, noCatchUp, memoryLost, replicasPart); p.Reason == outcome.OpenTransactions {
 				m = s.either(locked, notPaidBack)
 			}
 		}
@@ -192,29 +192,6 @@ func (s *search) problems() {
 			f.tell("%s", p.Text)
 		}
 	}
-}
-
-// problemKind returns what was missing. In files of older programs only the text has it.
-func problemKind(p *record.Problem) record.ProblemKind {
-	if p.Kind != "" {
-		return p.Kind
-	}
-	for _, k := range [...]struct {
-		part string
-		kind record.ProblemKind
-	}{
-		{"not implemented by this node", record.Unimplemented},
-		{"two-phase commit", record.NotIdle},
-		{"has no majority", record.NoStepDown},
-		{"a leader in ", record.NoLeader},
-		{"to catch up", record.NotCaughtUp},
-		{"to apply all entries", record.NotIdle},
-	} {
-		if strings.Contains(p.Text, k.part) {
-			return k.kind
-		}
-	}
-	return ""
 }
 
 // either returns the last of some mistakes that was found, or the first of them.

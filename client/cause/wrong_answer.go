@@ -96,9 +96,8 @@ func (s *search) unhindered(i int) string {
 func (s *search) silence(i int) string {
 	c := &s.set.Calls[i]
 	text := fmt.Sprintf("no answer for %.1f s", c.Latency().Seconds())
-	if _, who, ok := strings.Cut(c.Message, "no answer from "); ok {
-		who, _, _ = strings.Cut(who, ";")
-		text = "no answer from " + who
+	if c.Unanswered != "" {
+		text = "no answer from " + c.Unanswered
 		if c.Outcome.Definite() { // it was sent again, or resolved
 			text += fmt.Sprintf(", and %s after %.1f s", answerOf(c), c.Latency().Seconds())
 		}

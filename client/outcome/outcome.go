@@ -44,7 +44,21 @@ type Reply struct {
 	Attempts int    // how often the command was sent
 	Node     string // the node that answered last; empty if none did
 	Message  string // the reason, for messages
+	Reason   Reason // the reason, for programs
+	// Unanswered names the nodes whose answer was outstanding at the deadline: "n4 for 2.0 s".
+	Unanswered string
 }
+
+// Reason says why a command or a wait did not succeed, so that no program has to read messages. It is
+// empty for reasons that nothing depends on.
+type Reason string
+
+// The reasons.
+const (
+	NotImplemented   Reason = "not_implemented"   // a node lacks the call
+	NoStatus         Reason = "no_status"         // a node did not even answer Status in time
+	OpenTransactions Reason = "open_transactions" // two-phase commit did not finish
+)
 
 // Violation is an answer or behaviour of a node that docs/protocol.md forbids in every
 // state of the bank. Late answers and errors are allowed.
@@ -60,6 +74,9 @@ type Violation struct {
 	Client    ClientID `json:"client,omitzero"`
 	Timestamp uint64   `json:"timestamp,omitzero"`
 }
+
+// RuleDisconnected is the Rule of a Violation by a failed node that still serves clients.
+const RuleDisconnected = "a disconnected node refuses all calls of Bank"
 
 // ClientID identifies a client of the bank, and together with a timestamp a request. It is
 // written as 16 hexadecimal digits, since most programs read JSON numbers as floating

@@ -184,21 +184,23 @@ type callLine struct {
 	Timestamp uint64           `json:"timestamp,omitzero"`
 	Batch     int              `json:"batch,omitzero"`
 	testset.Command
-	Kind     string          `json:"kind,omitzero"`
-	Outcome  outcome.Outcome `json:"outcome,omitzero"`
-	Value    *int64          `json:"value,omitzero"`
-	Node     string          `json:"node,omitzero"`
-	Attempts int             `json:"attempts,omitzero"`
-	Settled  bool            `json:"resolved,omitzero"`
-	Resolved Duration        `json:"resolved_us,omitzero"`
-	Reached  int             `json:"reached,omitzero"`
-	Message  string          `json:"message,omitzero"`
+	Kind       string          `json:"kind,omitzero"`
+	Outcome    outcome.Outcome `json:"outcome,omitzero"`
+	Value      *int64          `json:"value,omitzero"`
+	Node       string          `json:"node,omitzero"`
+	Attempts   int             `json:"attempts,omitzero"`
+	Settled    bool            `json:"resolved,omitzero"`
+	Resolved   Duration        `json:"resolved_us,omitzero"`
+	Reached    int             `json:"reached,omitzero"`
+	Message    string          `json:"message,omitzero"`
+	Reason     outcome.Reason  `json:"reason,omitzero"`
+	Unanswered string          `json:"unanswered,omitzero"`
 }
 
 func callLineOf(set, number int, c *Call) *callLine {
 	l := &callLine{Type: typeCall, Set: set, Start: Duration(c.Start), End: Duration(c.End), Number: number,
 		Client: c.ClientID, Timestamp: c.Timestamp, Batch: c.Batch, Command: c.Command, Kind: c.Kind,
-		Outcome: c.Outcome, Node: c.Node, Attempts: c.Attempts, Settled: c.Resolved, Resolved: Duration(c.ResolvedAt), Reached: c.Reached, Message: c.Message}
+		Outcome: c.Outcome, Node: c.Node, Attempts: c.Attempts, Settled: c.Resolved, Resolved: Duration(c.ResolvedAt), Reached: c.Reached, Message: c.Message, Reason: c.Reason, Unanswered: c.Unanswered}
 	if c.Outcome == outcome.Value || c.Value != 0 {
 		l.Value = &c.Value
 	}
@@ -207,7 +209,7 @@ func callLineOf(set, number int, c *Call) *callLine {
 
 func (l *callLine) call() Call {
 	c := Call{Command: l.Command, Batch: l.Batch, Kind: l.Kind, ClientID: l.Client, Timestamp: l.Timestamp,
-		Start: time.Duration(l.Start), End: time.Duration(l.End), Reply: outcome.Reply{Outcome: l.Outcome, Attempts: l.Attempts, Node: l.Node, Message: l.Message}, Resolved: l.Settled,
+		Start: time.Duration(l.Start), End: time.Duration(l.End), Reply: outcome.Reply{Outcome: l.Outcome, Attempts: l.Attempts, Node: l.Node, Message: l.Message, Reason: l.Reason, Unanswered: l.Unanswered}, Resolved: l.Settled,
 		ResolvedAt: time.Duration(l.Resolved), Reached: l.Reached}
 	if l.Value != nil {
 		c.Value = *l.Value
@@ -260,20 +262,22 @@ type problemLine struct {
 
 // auditLine is one read of the audit at the end of the set.
 type auditLine struct {
-	Type     string          `json:"type"`
-	Set      int             `json:"set"`
-	Item     int64           `json:"item"`
-	Outcome  outcome.Outcome `json:"outcome,omitzero"`
-	Value    int64           `json:"value"`
-	Attempts int             `json:"attempts,omitzero"`
-	Node     string          `json:"node,omitzero"`
-	Message  string          `json:"message,omitzero"`
+	Type       string          `json:"type"`
+	Set        int             `json:"set"`
+	Item       int64           `json:"item"`
+	Outcome    outcome.Outcome `json:"outcome,omitzero"`
+	Value      int64           `json:"value"`
+	Attempts   int             `json:"attempts,omitzero"`
+	Node       string          `json:"node,omitzero"`
+	Message    string          `json:"message,omitzero"`
+	Reason     outcome.Reason  `json:"reason,omitzero"`
+	Unanswered string          `json:"unanswered,omitzero"`
 }
 
 func auditLineOf(set int, a AuditRead) *auditLine {
-	return &auditLine{Type: typeAudit, Set: set, Item: a.Item, Outcome: a.Outcome, Value: a.Value, Attempts: a.Attempts, Node: a.Node, Message: a.Message}
+	return &auditLine{Type: typeAudit, Set: set, Item: a.Item, Outcome: a.Outcome, Value: a.Value, Attempts: a.Attempts, Node: a.Node, Message: a.Message, Reason: a.Reason, Unanswered: a.Unanswered}
 }
 
 func (l *auditLine) read() AuditRead {
-	return AuditRead{Item: l.Item, Reply: outcome.Reply{Outcome: l.Outcome, Value: l.Value, Attempts: l.Attempts, Node: l.Node, Message: l.Message}}
+	return AuditRead{Item: l.Item, Reply: outcome.Reply{Outcome: l.Outcome, Value: l.Value, Attempts: l.Attempts, Node: l.Node, Message: l.Message, Reason: l.Reason, Unanswered: l.Unanswered}}
 }

@@ -2,10 +2,12 @@ package record
 
 import (
 	"strings"
+
+	"paxbank/client/outcome"
 )
 
 // deriveKinds sets the kind of events in files that were written before events had one.
-// Their texts describe what a fault command did: "LF: n1 n4 killed". No other code reads
+// Their texts describe what a fault command did: "LF: n1 n4 killed". No other file reads
 // facts from texts.
 func deriveKinds(set *Set) {
 	next := 0 // command
@@ -31,4 +33,52 @@ func deriveKinds(set *Set) {
 			break
 		}
 	}
+}
+
+// deriveReasons sets the typed reasons in files that have only the messages.
+func deriveReasons(set *Set) {
+	for i := range set.Problems {
+		switch p := &set.Problems[i]; {
+		case p.Reason != "":
+		case p.Kind == NoState && strings.HasSuffix(p.Text, "Status: no answer in time"):
+			p.Reason = outcome.NoStatus
+		case p.Kind == Stopped && strings.Contains(p.Text, "not implemented"):
+			p.Reason = outcome.NotImplemented
+		case strings.Contains(p.Text, "to finish two-phase commit"):
+			p.Reason = outcome.OpenTransactions
+		}
+	}
+	for i := range set.Calls {
+		c := &set.Calls[i]
+		if c.Reason == "" && strings.HasPrefix(c.Message, "not offered") {
+			c.Reason = outcome.NotImplemented
+		}
+		if _, who, ok := strings.Cut(c.Message, "no answer from "); ok && c.Unanswered == "" {
+			c.Unanswered, _, _ = strings.Cut(who, ";")
+		}
+	}
+}
+
+// LikelyKind returns what was missing. In files of older programs only the text has it,
+// which is enough to name a cause but not to change a verdict.
+func (p *Problem) LikelyKind() ProblemKind {
+	if p.Kind != "" {
+		return p.Kind
+	}
+	for _, k := range [...]struct {
+		part string
+		kind ProblemKind
+	}{
+		{"not implemented by this node", Unimplemented},
+		{"two-phase commit", NotIdle},
+		{"has no majority", NoStepDown},
+		{"a leader in ", NoLeader},
+		{"to catch up", NotCaughtUp},
+		{"to apply all entries", NotIdle},
+	} {
+		if strings.Contains(p.Text, k.part) {
+			return k.kind
+		}
+	}
+	return ""
 }

@@ -102,6 +102,7 @@ func (s *openSet) result() (Set, error) {
 		s.set.Events, err = ordered(typeEvent, s.events)
 	}
 	deriveKinds(&s.set)
+	deriveReasons(&s.set)
 	return s.set, err
 }
 

@@ -217,7 +217,8 @@ func EventOf(command testset.Kind) EventKind { return EventKind(command.String()
 // Problem is something that kept the set from running as written. Kind, Clusters and Nodes
 // say what depends on it.
 type Problem struct {
-	Kind ProblemKind `json:"kind,omitzero"` // absent in files of older programs
+	Kind   ProblemKind    `json:"kind,omitzero"` // absent in files of older programs
+	Reason outcome.Reason `json:"reason,omitzero"`
 	// Clusters and Nodes are those concerned, in topology order.
 	Clusters []string `json:"clusters,omitzero"`
 	Nodes    []string `json:"nodes,omitzero"`

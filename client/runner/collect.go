@@ -10,6 +10,8 @@ import (
 	"sync"
 	"time"
 
+	"google.golang.org/grpc/codes"
+
 	"paxbank/client/outcome"
 	"paxbank/client/record"
 	"paxbank/client/rpc"
@@ -24,13 +26,14 @@ func (s *setRun) collect(ctx context.Context) {
 	views := make([][]*pb.NewView, len(s.nodes))
 	lockHolds := make([]*pb.Histogram, len(s.nodes))
 	returned := make([][]*pb.BalanceReply_Item, len(s.nodes))
+	reasons := make([]outcome.Reason, len(s.nodes))
 	var wg sync.WaitGroup
 	for i, id := range s.nodes {
 		wg.Go(func() {
 			c := s.cluster[id]
 			st := &states[i]
 			*st = record.Node{ID: id, Cluster: s.topology.Clusters[c].ID, Live: s.live[id]}
-			views[i], lockHolds[i] = s.node(ctx, st, named[c])
+			views[i], lockHolds[i], reasons[i] = s.node(ctx, st, named[c])
 			returned[i] = s.readBalances(ctx, st, sample(named[c], auditItems))
 		})
 	}
@@ -44,7 +47,7 @@ func (s *setRun) collect(ctx context.Context) {
 	s.res.LockHold = mergeHistograms(lockHolds)
 	for i := range states {
 		if st := &states[i]; st.Err != "" {
-			s.problem(record.Problem{Kind: record.NoState, Nodes: []string{st.ID}}, "node %s: %s", st.ID, st.Err)
+			s.problem(record.Problem{Kind: record.NoState, Reason: reasons[i], Nodes: []string{st.ID}}, "node %s: %s", st.ID, st.Err)
 		}
 	}
 	s.storeBalances()
@@ -79,7 +82,7 @@ func (s *setRun) namedItems() [][]int64 {
 
 // node records the state of one node in st. Errors are stored in st.Err and st.LogErr. views
 // is nil if the node does not implement Views.
-func (s *setRun) node(ctx context.Context, st *record.Node, named []int64) (views []*pb.NewView, lockHold *pb.Histogram) {
+func (s *setRun) node(ctx context.Context, st *record.Node, named []int64) (views []*pb.NewView, lockHold *pb.Histogram, reason outcome.Reason) {
 	id := st.ID
 	fail := func(what string, err error) {
 		if st.Err == "" && err != nil {
@@ -91,7 +94,10 @@ func (s *setRun) node(ctx context.Context, st *record.Node, named []int64) (view
 	status, err := s.opt.Nodes.Control(id).Status(statusCtx, &pb.StatusRequest{})
 	if err != nil {
 		fail("Status", err)
-		return nil, nil
+		if failedWith(err, codes.DeadlineExceeded) {
+			reason = outcome.NoStatus
+		}
+		return nil, nil, reason
 	}
 	st.Reachable = true
 	st.Leader, st.Ballot, st.Ready, st.Epoch = clipWord(status.GetLeader()), clipWord(status.GetBallot()), status.GetReady(), status.GetEpoch()
@@ -161,7 +167,7 @@ func (s *setRun) node(ctx context.Context, st *record.Node, named []int64) (view
 			Slowest: record.Microseconds(reply.GetLatency().GetMaxUs()), LockHeld: record.Microseconds(lockHold.GetMaxUs()),
 		}
 	}
-	return views, lockHold
+	return views, lockHold, ""
 }
 
 // readBalances reads balances with the call Balance that the node has already reported in its

@@ -54,7 +54,7 @@ func (s *setRun) checkDisconnected(ctx context.Context, c testset.Command, ids [
 	})
 	for i, got := range served {
 		if got != "" {
-			s.addViolation(ids[i], "Read", "result", got, "a disconnected node refuses all calls of Bank")
+			s.addViolation(ids[i], "Read", "result", got, outcome.RuleDisconnected)
 		}
 	}
 }

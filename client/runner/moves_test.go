@@ -11,6 +11,7 @@ import (
 	"google.golang.org/grpc/status"
 	"google.golang.org/protobuf/testing/protocmp"
 
+	"paxbank/client/outcome"
 	"paxbank/client/record"
 	"paxbank/client/testset"
 	pb "paxbank/proto/paxbank/v1"
@@ -86,7 +87,7 @@ func TestMovesAreNotOffered(t *testing.T) {
 	ctx, cancel := context.WithTimeout(context.Background(), 30*time.Second)
 	defer cancel()
 	now := r.Continue(ctx, &set, []testset.Command{move(0, 1, "c2"), reshard(0)})
-	if c := now.Calls[1]; c.Outcome != "failed" || c.Message != "not offered: n1: not implemented" {
+	if c := now.Calls[1]; c.Outcome != "failed" || c.Reason != outcome.NotImplemented || c.Message != "not offered: n1: not implemented" {
 		t.Errorf("%s: %s", c.Outcome, c.Message)
 	}
 	want := record.Reshard{Earlier: []record.Transferred{{1, 51, 3}}, Failed: true, Refused: true, Message: "not offered: Shards.Plan is not implemented by n1 n2 n3 n4 n5 n6"}

@@ -10,7 +10,10 @@ import (
 	"sync/atomic"
 	"time"
 
+	"google.golang.org/grpc/codes"
+
 	"paxbank/client/links"
+	"paxbank/client/outcome"
 	"paxbank/client/partition"
 	"paxbank/client/record"
 	"paxbank/client/schema"
@@ -277,8 +280,12 @@ func (r *Runner) RunSet(ctx context.Context, set testset.Set) (record.Set, error
 	r.ran = true
 	var nodes *NodesError
 	if errors.As(err, &nodes) {
+		p := record.Problem{Kind: record.Stopped}
+		if failedWith(nodes.err, codes.Unimplemented) {
+			p.Reason = outcome.NotImplemented
+		}
 		err = &NodesError{run.withExit(nodes.err)}
-		run.problem(record.Problem{Kind: record.Stopped}, "%v", err)
+		run.problem(p, "%v", err)
 		return res, err
 	}
 	if run.obstacle != "" {

@@ -12,7 +12,9 @@ import (
 
 	"google.golang.org/grpc"
 	"google.golang.org/grpc/codes"
+	"google.golang.org/grpc/status"
 
+	"paxbank/client/outcome"
 	"paxbank/client/record"
 	"paxbank/client/rpc"
 	pb "paxbank/proto/paxbank/v1"
@@ -76,7 +78,21 @@ func readable(err error) error {
 	if explained == err.Error() {
 		return err
 	}
-	return errors.New(explained)
+	return &callError{explained, status.Code(err)}
+}
+
+// callError is the error of a gRPC call with a readable text.
+type callError struct {
+	text string
+	code codes.Code
+}
+
+func (e *callError) Error() string { return e.text }
+
+// failedWith reports whether err is that of a call that ended with the code.
+func failedWith(err error, code codes.Code) bool {
+	e, ok := errors.AsType[*callError](readable(err))
+	return ok && e.code == code
 }
 
 // statuses requests the status of several nodes concurrently. It is nil for a node that
@@ -140,6 +156,7 @@ func (s *setRun) awaitIdle(ctx context.Context, stallLimit time.Duration) {
 	var lastProgress string
 	var since time.Time
 	var late []int // clusters
+	var reason outcome.Reason
 	timedOut := s.await(ctx, idleTimeout, func(ctx context.Context) (bool, string) {
 		late = late[:0]
 		waiting := ""
@@ -155,6 +172,9 @@ func (s *setRun) awaitIdle(ctx context.Context, stallLimit time.Duration) {
 			}
 		}
 		if waiting != "" {
+			if w.noAnswer == "" && !rpc.CutShort(ctx) {
+				reason = ""
+			}
 			if s.nudge(ctx, nudges, late) {
 				if nudged++; nudged == maxNudges {
 					w.waive()
@@ -171,12 +191,13 @@ func (s *setRun) awaitIdle(ctx context.Context, stallLimit time.Duration) {
 		if (!s.allQuorum() || !s.cuts.None()) && time.Since(since) >= stallLimit {
 			return true, ""
 		}
+		reason = outcome.OpenTransactions
 		return false, w.unfinished
 	})
 	if timedOut == "" {
 		return
 	}
-	p := record.Problem{Kind: record.NotIdle}
+	p := record.Problem{Kind: record.NotIdle, Reason: reason}
 	if w.atEnd {
 		p.Kind = record.NotIdleAtEnd
 	}

@@ -60,6 +60,7 @@ type conclusion struct {
 	unclear bool
 	// notOffered: a node does not implement the call. It was the last one that was asked.
 	notOffered bool
+	unanswered string // as in outcome.Reply
 	attempts   int
 	node       string
 	message    string
@@ -120,7 +121,8 @@ func (s *Session) sendWithRetry(ctx context.Context, op operation) (e conclusion
 		if outstanding > 0 {
 			e.unclear = true
 			if !e.decided {
-				e.message = fmt.Sprintf("no answer from %s", unanswered(conns, asked, since))
+				e.unanswered = unanswered(conns, asked, since)
+				e.message = "no answer from " + e.unanswered
 			}
 		}
 		if ctx.Err() != nil && !e.decided {

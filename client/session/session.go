@@ -304,7 +304,7 @@ func (s *Session) submitOnce(ctx context.Context, item int64, until time.Time, s
 			at = s.learn(item, &e.answer)
 		}
 	}
-	r.Node, r.Message, r.NotOffered, r.at = e.node, e.message, e.notOffered, at
+	r.Node, r.Message, r.Unanswered, r.NotOffered, r.at = e.node, e.message, e.unanswered, e.notOffered, at
 	switch {
 	case !e.decided && e.unclear:
 		r.Outcome = outcome.Unknown
@@ -444,7 +444,7 @@ func readDecided(a *answer) bool {
 
 // concludeRead sets the outcome of a read.
 func (r *Result) concludeRead(e *conclusion) {
-	r.Node, r.Message = e.node, e.message
+	r.Node, r.Message, r.Unanswered = e.node, e.message, e.unanswered
 	switch {
 	case e.decided && e.answer.result == pb.Result_RESULT_COMMITTED:
 		r.Outcome, r.Value = outcome.Value, e.answer.balance
