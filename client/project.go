@@ -14,10 +14,16 @@ func (f *nodeFlags) project(d *cli) (*project.Project, error) {
 	p, err := project.Read(".")
 	switch {
 	case errors.Is(err, fs.ErrNotExist):
+		if name := project.Misnamed("."); name != "" {
+			return nil, usage("%s looks like a %s: rename it, or add --server to test the reference server", name, project.File)
+		}
 		return nil, nil
 	case err != nil:
 		return nil, &exitError{check.ExitUsage, err}
-	case f.NoBuild || p.Build == "":
+	case p.Name != project.File:
+		d.note("%s is read as %s", p.Name, project.File)
+	}
+	if f.NoBuild || p.Build == "" {
 		return p, nil
 	}
 	if err := d.build(project.File, p.Build); err != nil {

@@ -27,7 +27,7 @@ const flakyRuns = 10
 // earlier: the set fails only after those before it, so the command names all of them.
 func (s *Suite) again(sec *Section, set *plan.Set, score *SetScore, runs int, checks []check.Check, node string, earlier bool) string {
 	stem := strings.TrimSuffix(filepath.Base(sec.TestSet), filepath.Ext(sec.TestSet))
-	name := fmt.Sprintf("%s-%d", stem, set.Number)
+	name := fmt.Sprintf("%s-%d", strings.TrimLeft(stem, "-"), set.Number)
 	var b strings.Builder
 	args := []string{"client", "run", name + ".csv"}
 	if earlier || !s.paste(&b, sec, set, checks, name) {
@@ -76,7 +76,11 @@ func (s *Suite) again(sec *Section, set *plan.Set, score *SetScore, runs int, ch
 
 // writeFile writes the command that creates a file.
 func writeFile(b *strings.Builder, name string, data []byte) {
-	fmt.Fprintf(b, "cat >%s <<'END'\n%s\nEND\n", name, strings.TrimRight(string(data), "\n"))
+	text, end := strings.TrimRight(string(data), "\n"), "END"
+	for slices.Contains(strings.Split(text, "\n"), end) {
+		end += "_"
+	}
+	fmt.Fprintf(b, "cat >%s <<'%s'\n%s\n%[2]s\n", escape.CommandLine([]string{name}), end, text)
 }
 
 // paste writes the commands that create the files of a set. It reports false if the set is

@@ -24,7 +24,7 @@ import (
 
 // sections runs the sections that are not graded yet, in the order of the suite.
 func (s *submission) sections(ctx context.Context, how commands) error {
-	node, err := launch.Split(how.Node)
+	node, err := launch.Argv(how.Node)
 	if err != nil {
 		return &rejected{"node: " + err.Error()}
 	}

@@ -267,7 +267,7 @@ func (s *submission) build(ctx context.Context, key string, how commands) (bool,
 	s.machine.RLock()
 	defer s.machine.RUnlock()
 	s.time.start()
-	args, err := launch.Split(how.Build)
+	args, err := launch.Argv(how.Build)
 	if err != nil {
 		return false, &rejected{"build: " + err.Error()}
 	}

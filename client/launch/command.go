@@ -69,7 +69,7 @@ func split(line string, windows bool) ([]string, error) {
 // ParseCommand splits a --node-cmd and checks its placeholders and that its program
 // exists.
 func ParseCommand(line string) ([]string, error) {
-	words, err := Split(line)
+	words, err := Argv(line)
 	if err != nil {
 		return nil, fmt.Errorf("--node-cmd: %w", err)
 	}

@@ -26,7 +26,7 @@ type Hosts struct {
 
 // ParseFaultCommand splits a --fault-cmd and checks its placeholders and that its program exists.
 func ParseFaultCommand(line string) ([]string, error) {
-	words, err := Split(line)
+	words, err := Argv(line)
 	switch {
 	case err != nil:
 		return nil, err
@@ -72,11 +72,7 @@ func (h *Hosts) run(ctx context.Context, id, action string) error {
 	if err != nil {
 		host = h.nodes[id].Address
 	}
-	placeholders := strings.NewReplacer("{id}", id, "{host}", host, "{action}", action)
-	args := make([]string, len(h.command))
-	for i, a := range h.command {
-		args[i] = placeholders.Replace(a)
-	}
+	args := Fill(h.command, map[string]string{"{id}": id, "{host}": host, "{action}": action})
 	cmd := exec.CommandContext(ctx, args[0], args[1:]...)
 	cmd.WaitDelay = time.Second
 	out, err := cmd.CombinedOutput()

@@ -7,7 +7,6 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
-	"strings"
 	"sync"
 	"time"
 
@@ -110,12 +109,7 @@ func (f *Processes) startProcess(id, address, data, log string) (process, error)
 
 // arguments returns the node command with its placeholders replaced.
 func (f *Processes) arguments(id, address, data string) []string {
-	placeholders := strings.NewReplacer("{id}", id, "{listen}", address, "{data}", data)
-	args := make([]string, len(f.cfg.Command))
-	for i, a := range f.cfg.Command {
-		args[i] = placeholders.Replace(a)
-	}
-	return args
+	return Fill(f.cfg.Command, map[string]string{"{id}": id, "{listen}": address, "{data}": data})
 }
 
 // EndedError reports that a node ended by itself before it was ready.

@@ -35,7 +35,7 @@ func Build(ctx context.Context, file, command, dir string) error {
 	if command == "" {
 		return nil
 	}
-	words, err := launch.Split(command)
+	words, err := launch.Argv(command)
 	if err != nil {
 		return err
 	}

@@ -13,6 +13,7 @@
 // # Files
 //
 //	project.go  Read and the checks of the commands
+//	find.go     files with another name
 //	build.go    running the build command
 package project
 
@@ -44,7 +45,11 @@ type Project struct {
 	// Proto are .proto files with the messages between the nodes, below the directory.
 	Proto []string
 	// Course is the course of the bank: a name, a file, or its content in braces.
-	Course   string
+	Course string
+	// Console is the file, below the directory, that describes the bank's own console.
+	Console string
+	// Name is the name of the file that was read: File, or a near miss.
+	Name     string
 	nodeLine int
 }
 
@@ -56,7 +61,11 @@ func Read(dir string) (*Project, error) {
 		return nil, err
 	}
 	defer root.Close()
-	info, err := root.Stat(File)
+	name, err := find(root)
+	if err != nil {
+		return nil, err
+	}
+	info, err := root.Stat(name)
 	switch {
 	case err != nil:
 	case !info.Mode().IsRegular(): // reading a pipe would block
@@ -66,7 +75,7 @@ func Read(dir string) (*Project, error) {
 	}
 	var data []byte
 	if err == nil {
-		data, err = root.ReadFile(File)
+		data, err = root.ReadFile(name)
 	}
 	var path *fs.PathError
 	if errors.As(err, &path) {
@@ -75,7 +84,9 @@ func Read(dir string) (*Project, error) {
 	if err != nil {
 		return nil, fmt.Errorf("%s cannot be read: %w", File, err)
 	}
-	return Parse(data)
+	p, err := Parse(data)
+	p.Name = name
+	return p, err
 }
 
 // Parse reads the content of a file. The error lists everything that is wrong, with lines.
@@ -84,8 +95,11 @@ func Parse(data []byte) (*Project, error) { return parse(data, runtime.GOOS == "
 func parse(data []byte, windows bool) (*Project, error) {
 	r, p := yamlfile.Reader{Name: File}, &Project{}
 	if n := r.Document(data); n != nil {
-		f := r.Mapping(n, "the file", "build", "node", "proto", "course", "windows")
+		f := r.Mapping(n, "the file", "build", "node", "console", "proto", "course", "windows")
 		r.Text(f, "course", &p.Course)
+		if r.Text(f, "console", &p.Console); p.Console != "" && !filepath.IsLocal(p.Console) {
+			r.Bad(f["console"].Line, "console: %q is not a file below this directory", p.Console)
+		}
 		if f["proto"] != nil {
 			for _, name := range r.List(f["proto"], "proto") {
 				if name.Kind != yaml.ScalarNode || !filepath.IsLocal(name.Value) {
@@ -119,7 +133,7 @@ func (p *Project) Command() ([]string, error) {
 	if p.Node == "" {
 		return nil, fmt.Errorf("%s:1: it has no command that starts a node, such as node: ./my-node --id {id} --listen {listen} --data {data}", File)
 	}
-	words, err := launch.Split(p.Node)
+	words, err := launch.Argv(p.Node)
 	if err == nil {
 		err = launch.LookUp(words)
 	}
@@ -137,12 +151,12 @@ func Commands(r *yamlfile.Reader, f yamlfile.Fields, build, node *string) {
 	r.Text(f, "build", build)
 	r.Text(f, "node", node)
 	if n := f["build"]; n != nil && *build != "" {
-		if _, err := launch.Split(*build); err != nil {
+		if _, err := launch.Argv(*build); err != nil {
 			r.Bad(n.Line, "build: %v", err)
 		}
 	}
 	if n := f["node"]; n != nil && *node != "" {
-		if _, err := launch.Split(*node); err != nil {
+		if _, err := launch.Argv(*node); err != nil {
 			r.Bad(n.Line, "node: %v", err)
 		}
 		missing := slices.DeleteFunc([]string{"{id}", "{listen}", "{data}"}, func(place string) bool { return strings.Contains(*node, place) })
