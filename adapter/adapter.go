@@ -44,6 +44,7 @@ type Node interface {
 	Stop()
 	// Transfer executes a transfer, on the node that leads the sender's cluster. It reports whether the
 	// transfer was committed. An error means that this is not known, unless it is a Reason or ErrRefused.
+	// If a cluster elects no leader by itself, Transfer is called on its other nodes too.
 	Transfer(ctx context.Context, t Transfer) (committed bool, err error)
 	// Balances returns the balances that this node stores, of all its items or of those that have
 	// changed, without asking others.

@@ -68,6 +68,8 @@ func (a *adapter) serving(ctx context.Context, epoch, topology uint64, deadlineM
 	case err != nil:
 		end()
 		return nil, nil, 0, "", err
+	case a.standIn(st.Leader) != "": // the request may be what starts an election
+		st.Leader = ""
 	case st.Leader == "":
 		refusal = pb.Result_RESULT_UNAVAILABLE
 	case st.Leader != a.id:

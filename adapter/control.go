@@ -1,6 +1,7 @@
 package adapter
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -289,6 +290,7 @@ func (s control) Status(ctx context.Context, _ *pb.StatusRequest) (*pb.StatusRep
 	}
 	st.LastIndex, st.CommitIndex, st.AppliedIndex = own.Executed, own.Executed, own.Executed
 	if majority {
+		own.Leader = cmp.Or(s.standIn(own.Leader), own.Leader)
 		st.Leader, st.Ready, st.Quorum = own.Leader, own.Leader == s.id, own.Leader != ""
 	}
 	return st, nil

@@ -205,3 +205,38 @@ func TestRoster(t *testing.T) {
 		t.Errorf("transfer: %v, %v, contact %d", r, err, n.contact)
 	}
 }
+
+// follower is a node that names a given leader, and commits every transfer that reaches it.
+type follower struct {
+	echo
+	leader string
+}
+
+func (f *follower) Status(context.Context) (Status, error)         { return Status{Leader: f.leader}, nil }
+func (*follower) Transfer(context.Context, Transfer) (bool, error) { return true, nil }
+
+func TestRequestsReachAClusterWithoutALeader(t *testing.T) {
+	for _, c := range []struct {
+		leader, standIn string
+		ready           bool
+		want            pb.Result
+	}{
+		{"", "n4", false, pb.Result_RESULT_UNAVAILABLE},
+		{"", "n1", true, pb.Result_RESULT_COMMITTED},
+		{"n3", "n2", false, pb.Result_RESULT_COMMITTED}, // n3 is down
+		{"n2", "n1", false, pb.Result_RESULT_NOT_LEADER},
+	} {
+		s := configure(t, &follower{leader: c.leader})
+		roster := &pb.Roster{Live: []string{"n1", "n2", "n4", "n5"}, StandIns: []string{c.standIn}}
+		if _, err := s.SetLive(t.Context(), &pb.SetLiveRequest{Live: true, Roster: roster}); err != nil {
+			t.Fatal(err)
+		}
+		if st, err := s.Status(t.Context(), nil); err != nil || st.GetReady() != c.ready {
+			t.Errorf("%+v: status %v, %v", c, st, err)
+		}
+		q := &pb.TransactionRequest{Epoch: 1, ClientId: 1, Timestamp: 1, Transfer: &pb.Transfer{From: 1, To: 2, Amount: 3}}
+		if r, err := (bank{adapter: s.adapter}).Submit(t.Context(), q); r.GetResult() != c.want {
+			t.Errorf("%+v: transfer %v, %v", c, r, err)
+		}
+	}
+}

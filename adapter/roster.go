@@ -61,3 +61,19 @@ func (c *Config) number(id string) int {
 	}
 	return c.Number
 }
+
+// standIn returns the node that the client has named in place of a leader of this cluster. It
+// returns "" if there is none, or if the leader that this node knows is live.
+func (a *adapter) standIn(leader string) string {
+	a.mu.Lock()
+	defer a.mu.Unlock()
+	if slices.Contains(a.roster.GetLive(), leader) {
+		return ""
+	}
+	for _, id := range a.roster.GetStandIns() {
+		if id == a.id || slices.ContainsFunc(a.config.Own(), func(p Peer) bool { return p.ID == id }) {
+			return id
+		}
+	}
+	return ""
+}

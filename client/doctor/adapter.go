@@ -69,7 +69,23 @@ func (s *suite) setLive(ctx context.Context, live bool, nodes ...*node) error {
 	if err := each(nodes, func(n *node) error { return n.setLive(ctx, live) }); err != nil {
 		return err
 	}
-	roster := &pb.Roster{BeginsSet: true}
+	s.standIns = nil
+	return s.sendRoster(ctx, &pb.Roster{BeginsSet: true})
+}
+
+// standIn lets requests reach the cluster of an adapter that elects no leader without them. It
+// reports whether the node is ready then.
+func (s *suite) standIn(ctx context.Context, n *node) bool {
+	s.standIns = append(s.standIns, n.id)
+	if !n.wantsRoster.Load() || s.sendRoster(ctx, &pb.Roster{StandIns: s.standIns}) != nil {
+		return false
+	}
+	st, err := n.status(ctx)
+	return err == nil && st.GetReady()
+}
+
+// sendRoster adds the live nodes to a roster and sends it to those that have asked for it.
+func (s *suite) sendRoster(ctx context.Context, roster *pb.Roster) error {
 	for _, n := range s.nodes {
 		if n.live.Load() {
 			roster.Live = append(roster.Live, n.id)

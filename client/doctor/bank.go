@@ -189,6 +189,9 @@ func (s *suite) leader(ctx context.Context, among []*node) (leader *node, err er
 		}
 		return false, fmt.Sprintf("one of %s to report ready", names(among))
 	})
+	if err != nil && len(among) > 0 && s.standIn(ctx, among[0]) {
+		return among[0], nil
+	}
 	return leader, err
 }
 

@@ -66,6 +66,8 @@ type suite struct {
 	client        uint64
 	timestamp     uint64 // of the last request
 	transfersFail bool   // a first transfer did not commit
+
+	standIns []string // as in the last roster
 }
 
 // scenario is a sequence of calls that yields the results of several probes.

@@ -243,11 +243,12 @@ func PrintViews(w io.Writer, set *record.Set) error { return printViews(w, set, 
 
 // printViews prints at most limit rows.
 func printViews(w io.Writer, set *record.Set, limit int) error {
-	if set.Console != nil && set.NoViews {
-		return nil
-	}
 	p := &printer{w: w}
 	p.title("PrintView")
+	if set.NoViews && len(set.Views) == 0 {
+		p.printf("not reported\n")
+		return p.err
+	}
 	if len(set.Views) == 0 {
 		p.printf("no new-view message was sent or received\n")
 		return p.err

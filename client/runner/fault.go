@@ -48,7 +48,7 @@ func (s *setRun) faultCommand(ctx context.Context, c testset.Command) {
 	}
 	s.updateRoster(ctx, c.Line)
 	s.awaitStepDown(ctx)
-	if s.opt.Nudge {
+	if s.opt.Nudge || s.electsLazily {
 		s.awaitElections(ctx)
 	}
 	s.askDeposed()

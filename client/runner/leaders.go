@@ -47,7 +47,7 @@ func (s *setRun) findLeaders(ctx context.Context, clusters []int, timeout time.D
 		return ids
 	}
 	nudges, began := newNudges(), time.Now()
-	timedOut := s.await(ctx, timeout, func(ctx context.Context) (bool, string) {
+	found := func(ctx context.Context) (bool, string) {
 		missing = missing[:0]
 		for _, c := range clusters {
 			if leaders[c] = s.leaderOf(ctx, c); leaders[c] == "" {
@@ -60,7 +60,14 @@ func (s *setRun) findLeaders(ctx context.Context, clusters []int, timeout time.D
 		s.noticeMissingLeader(began, names())
 		s.nudge(ctx, nudges, missing)
 		return false, "a leader in " + strings.Join(names(), ", ") + purpose
-	})
+	}
+	if s.electsLazily {
+		timeout = lazyElectionTimeout
+	}
+	timedOut := s.await(ctx, timeout, found)
+	if timedOut != "" && s.appointStandIns(ctx, missing) && s.await(ctx, statusTimeout, found) == "" {
+		s.electsLazily, timedOut = true, ""
+	}
 	if timedOut != "" {
 		s.problem(record.Problem{Kind: record.NoLeader, Clusters: names()}, "%s", timedOut)
 	}

@@ -153,6 +153,8 @@ type Runner struct {
 	history []record.Transferred
 	// wantsRoster: a node has asked to be told who is live.
 	wantsRoster atomic.Bool
+	// electsLazily: a cluster has needed a stand-in for its leader.
+	electsLazily bool
 	// disputed are the items on which live replicas have disagreed at the end of a set.
 	disputed []int64
 	// ended are the processes whose end was reported.

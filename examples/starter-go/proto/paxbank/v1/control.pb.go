@@ -9,11 +9,12 @@
 package paxbankv1
 
 import (
-	protoreflect "google.golang.org/protobuf/reflect/protoreflect"
-	protoimpl "google.golang.org/protobuf/runtime/protoimpl"
 	reflect "reflect"
 	sync "sync"
 	unsafe "unsafe"
+
+	protoreflect "google.golang.org/protobuf/reflect/protoreflect"
+	protoimpl "google.golang.org/protobuf/runtime/protoimpl"
 )
 
 const (
@@ -716,7 +717,10 @@ type Roster struct {
 	// The live contact nodes of the set, at most one of a cluster.
 	Contacts []string `protobuf:"bytes,2,rep,name=contacts,proto3" json:"contacts,omitempty"`
 	// A set begins. Otherwise a node has failed or recovered.
-	BeginsSet     bool `protobuf:"varint,3,opt,name=begins_set,json=beginsSet,proto3" json:"begins_set,omitempty"`
+	BeginsSet bool `protobuf:"varint,3,opt,name=begins_set,json=beginsSet,proto3" json:"begins_set,omitempty"`
+	// One node of each cluster that has a majority and elects no leader without
+	// requests. It reports ready, and all nodes of its cluster take transfers.
+	StandIns      []string `protobuf:"bytes,4,rep,name=stand_ins,json=standIns,proto3" json:"stand_ins,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -770,6 +774,13 @@ func (x *Roster) GetBeginsSet() bool {
 		return x.BeginsSet
 	}
 	return false
+}
+
+func (x *Roster) GetStandIns() []string {
+	if x != nil {
+		return x.StandIns
+	}
+	return nil
 }
 
 type SetLiveReply struct {
@@ -1125,12 +1136,13 @@ const file_paxbank_v1_control_proto_rawDesc = "" +
 	"\x05epoch\x18\x01 \x01(\x04R\x05epoch\"P\n" +
 	"\x0eSetLiveRequest\x12\x12\n" +
 	"\x04live\x18\x01 \x01(\bR\x04live\x12*\n" +
-	"\x06roster\x18\x02 \x01(\v2\x12.paxbank.v1.RosterR\x06roster\"W\n" +
+	"\x06roster\x18\x02 \x01(\v2\x12.paxbank.v1.RosterR\x06roster\"t\n" +
 	"\x06Roster\x12\x12\n" +
 	"\x04live\x18\x01 \x03(\tR\x04live\x12\x1a\n" +
 	"\bcontacts\x18\x02 \x03(\tR\bcontacts\x12\x1d\n" +
 	"\n" +
-	"begins_set\x18\x03 \x01(\bR\tbeginsSet\"1\n" +
+	"begins_set\x18\x03 \x01(\bR\tbeginsSet\x12\x1b\n" +
+	"\tstand_ins\x18\x04 \x03(\tR\bstandIns\"1\n" +
 	"\fSetLiveReply\x12!\n" +
 	"\fwants_roster\x18\x01 \x01(\bR\vwantsRoster\"\x0f\n" +
 	"\rStatusRequest\"\xe0\x04\n" +
