@@ -68,6 +68,8 @@ func writeToFailingDisk(dir, name string) {
 			continue
 		}
 		var sick atomic.Bool
+		_, missing := os.Stat(dir)
+		sick.Store(missing == nil) // a restart: the disk has failed already
 		injector := errorfs.InjectorFunc(func(op errorfs.Op) error {
 			for _, kind := range c.ops {
 				if sick.Load() && op.Kind == kind && strings.Contains(filepath.Base(op.Path), c.file) {
@@ -110,19 +112,23 @@ func TestFailingDisk(t *testing.T) {
 			dir := filepath.Join(t.TempDir(), "data")
 			ctx, cancel := context.WithTimeout(t.Context(), 30*time.Second)
 			defer cancel()
-			cmd := exec.CommandContext(ctx, os.Args[0])
-			cmd.Env = append(os.Environ(), sickDir+"="+dir, sickCase+"="+c.name)
-			var stdout, stderr bytes.Buffer
-			cmd.Stdout, cmd.Stderr = &stdout, &stderr
-			err := cmd.Run()
-			var exit *exec.ExitError
-			if !errors.As(err, &exit) || exit.ExitCode() != sickExit {
-				t.Errorf("ended with %v, want exit status %d", err, sickExit)
-			}
-			line := stderr.String()
-			if !strings.HasPrefix(line, "server: n1: data directory "+dir+": the disk failed: ") ||
-				!strings.Contains(line, c.err.Error()) || strings.Count(line, "\n") != 1 {
-				t.Errorf("said %.2000q, want one line with %q", line, c.err)
+			var stdout bytes.Buffer
+			var line string
+			for range 2 { // the second process is a restart on the same disk
+				cmd := exec.CommandContext(ctx, os.Args[0])
+				cmd.Env = append(os.Environ(), sickDir+"="+dir, sickCase+"="+c.name)
+				var stderr bytes.Buffer
+				cmd.Stdout, cmd.Stderr = &stdout, &stderr
+				err := cmd.Run()
+				var exit *exec.ExitError
+				if !errors.As(err, &exit) || exit.ExitCode() != sickExit {
+					t.Errorf("ended with %v, want exit status %d", err, sickExit)
+				}
+				line = stderr.String()
+				if !strings.HasPrefix(line, "server: n1: data directory "+dir+": the disk failed: ") ||
+					!strings.Contains(line, c.err.Error()) || strings.Count(line, "\n") != 1 {
+					t.Errorf("said %.2000q, want one line with %q", line, c.err)
+				}
 			}
 			acknowledged := strings.Count(stdout.String(), "a")
 			if acknowledged < 1 || acknowledged == bulkyRecords {
@@ -141,5 +147,42 @@ func TestFailingDisk(t *testing.T) {
 			}
 			t.Logf("%d records acknowledged; %s", acknowledged, strings.TrimPrefix(line, "server: n1: data directory "+dir+": "))
 		})
+	}
+}
+
+func TestLostAndFoundIsEmpty(t *testing.T) {
+	dir := t.TempDir()
+	check(t, os.Mkdir(filepath.Join(dir, "lost+found"), 0o700))
+	for _, want := range []bool{false, true} {
+		s := open(t, dir, Options{})
+		if _, configured := s.Identity(); configured != want {
+			t.Errorf("configured: %t, want %t", configured, want)
+		}
+		check(t, errors.Join(s.Configure(identity), s.Close()))
+	}
+}
+
+func TestWrittenIsSyncedWithEveryLog(t *testing.T) {
+	var created, recycled, synced atomic.Int64
+	count := errorfs.InjectorFunc(func(op errorfs.Op) error {
+		switch {
+		case op.Kind == errorfs.OpCreate && strings.HasSuffix(op.Path, ".log"):
+			created.Add(1)
+		case op.Kind == errorfs.OpReuseForWrite:
+			recycled.Add(1)
+		case op.Kind == errorfs.OpFileSync && filepath.Base(op.Path) == writtenName:
+			synced.Add(1)
+		}
+		return nil
+	})
+	s := open(t, t.TempDir(), Options{FS: errorfs.Wrap(vfs.Default, count)})
+	check(t, s.Configure(identity))
+	for n := uint64(1); n <= 6; n++ {
+		check(t, s.Write([]paxos.Record{accepted(1, n, n)}))
+		check(t, s.db.Flush())
+	}
+	check(t, s.Close())
+	if recycled.Load() == 0 || synced.Load() != created.Load()+recycled.Load() {
+		t.Errorf("%d syncs for %d new and %d recycled logs", synced.Load(), created.Load(), recycled.Load())
 	}
 }

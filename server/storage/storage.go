@@ -67,7 +67,8 @@ type Options struct {
 	// the crash tests detect its absence.
 	Unsynced bool
 	// OnFatal is called when the disk has failed, possibly on a goroutine of Pebble.
-	// The node must stop then. If it is nil, the next Write returns the error.
+	// That can happen during Open. The node must stop then. If it is nil, the next Write
+	// returns the error, and Open may wait until the disk has room.
 	OnFatal func(error)
 }
 
@@ -149,7 +150,12 @@ func (s *Store) open(fsys vfs.FS) error {
 		L0CompactionThreshold: 2,
 	}
 	opts.Experimental.CompactionScheduler = newCompactions()
+	// Errors are reported from here on: Open retries the flush of what it has recovered
+	// until that succeeds.
 	db, err := pebble.Open(s.dir, opts)
+	if failure := s.failure(); err != nil && failure != nil {
+		return failure // not damage: nobody should replace a directory because its disk is full
+	}
 	if err != nil {
 		return s.damaged(rootCause(err))
 	}
@@ -170,7 +176,6 @@ func (s *Store) open(fsys vfs.FS) error {
 	if err := s.openWritten(watched); err != nil {
 		return fmt.Errorf("data directory %s cannot be used: %w", s.dir, rootCause(err))
 	}
-	watched.armed.Store(true) // before that, Open returns all errors
 	return nil
 }
 
@@ -246,6 +251,8 @@ func checkForeign(dir string, fsys vfs.FS) error {
 		case name == "LOCK" || strings.HasPrefix(name, "marker.") || strings.HasPrefix(name, "MANIFEST-") ||
 			strings.HasPrefix(name, "OPTIONS-") || strings.HasSuffix(name, ".dbtmp"):
 			// Left by a process that stopped while it created the directory.
+		case name == "lost+found":
+			// The directory is the root of a new file system.
 		default:
 			return fmt.Errorf("data directory %s is not one of a server: it holds %s; choose an empty one", dir, name)
 		}

@@ -19,13 +19,12 @@ import (
 type watchFS struct {
 	vfs.FS
 	failed func(error)
-	armed  atomic.Bool             // errors are reported
 	newLog atomic.Pointer[written] // is synced with every new log
 }
 
 // report reports an error, if any, and returns it.
 func (w *watchFS) report(err error) error {
-	if err != nil && w.armed.Load() {
+	if err != nil {
 		w.failed(err)
 	}
 	return err
@@ -41,18 +40,27 @@ func (w *watchFS) file(f vfs.File, err error) (vfs.File, error) {
 func (w *watchFS) Create(name string, category vfs.DiskWriteCategory) (vfs.File, error) {
 	f, err := w.file(w.FS.Create(name, category))
 	if err == nil && strings.HasSuffix(name, ".log") {
-		f = &logFile{File: f}
-		if last := w.newLog.Load(); last != nil {
-			if err := last.Sync(); err != nil {
-				return nil, errors.Join(err, f.Close())
-			}
-		}
+		return w.beginLog(&logFile{File: f})
 	}
 	return f, err
 }
 
+// beginLog syncs the number of writes before Pebble changes to the log f.
+func (w *watchFS) beginLog(f vfs.File) (vfs.File, error) {
+	if last := w.newLog.Load(); last != nil {
+		if err := last.Sync(); err != nil {
+			return nil, errors.Join(err, f.Close())
+		}
+	}
+	return f, nil
+}
+
 func (w *watchFS) ReuseForWrite(oldname, newname string, category vfs.DiskWriteCategory) (vfs.File, error) {
-	return w.file(w.FS.ReuseForWrite(oldname, newname, category))
+	f, err := w.file(w.FS.ReuseForWrite(oldname, newname, category))
+	if err != nil {
+		return nil, err
+	}
+	return w.beginLog(f) // only logs are recycled
 }
 
 func (w *watchFS) OpenReadWrite(name string, category vfs.DiskWriteCategory, opts ...vfs.OpenOption) (vfs.File, error) {
