@@ -26,6 +26,8 @@ type nodeFlags struct {
 	Server  bool   `help:"Use the reference server, the one of this repository, also where there is a paxbank.yaml."`
 	Attach  bool   `help:"Use running nodes, at the addresses in the topology."`
 	NoBuild bool   `help:"Do not run the build command of paxbank.yaml."`
+	// EarlyRelease is passed on to the server.
+	EarlyRelease bool `help:"Use the reference server with --early-release: a cross-shard transfer is unlocked and answered before the participant has acknowledged its commit."`
 	// FaultCmd is for running nodes.
 	FaultCmd string `placeholder:"\"CMD {host} {action}\"" help:"With --attach and --fault kill: the command that stops and starts a node, such as 'ssh {host} systemctl {action} paxbank'. {action} is stop or start, {id} the node."`
 	tlsFlag
@@ -115,6 +117,8 @@ func (f *nodeFlags) check() error {
 		return usage("--fault-cmd is for running nodes: add --attach, or leave it out, since the client kills nodes that it has started by itself")
 	case f.Server && (f.Attach || f.NodeCmd != ""):
 		return usage("--server excludes --node-cmd and --attach: it selects the reference server")
+	case f.EarlyRelease && (f.Attach || f.NodeCmd != ""):
+		return usage("--early-release excludes --node-cmd and --attach: add it to the command that starts the nodes")
 	}
 	return nil
 }
@@ -155,7 +159,7 @@ func (f *nodeFlags) implementation(d *cli, plans []*plan.Plan) (harness.Implemen
 			return impl, usage("%w", err)
 		}
 	default:
-		if !f.Server {
+		if !f.Server && !f.EarlyRelease {
 			own, err := f.project(d)
 			if err != nil {
 				return impl, err
@@ -173,6 +177,9 @@ func (f *nodeFlags) implementation(d *cli, plans []*plan.Plan) (harness.Implemen
 		}
 		if impl.Command, err = launch.DefaultCommand(); err != nil {
 			return impl, &exitError{check.ExitNodes, err}
+		}
+		if f.EarlyRelease {
+			impl.Command = append(impl.Command, "--early-release")
 		}
 	}
 	return impl, nil
@@ -215,6 +222,8 @@ func (f *nodeFlags) args() []string {
 		}
 	case f.NodeCmd != "":
 		args = []string{"--node-cmd", f.NodeCmd}
+	case f.EarlyRelease:
+		args = []string{"--early-release"}
 	case f.Server:
 		args = []string{"--server"}
 	}

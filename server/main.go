@@ -3,7 +3,7 @@
 // services Bank, Control and Inspect.
 //
 //	server --id n1 --listen 127.0.0.1:7001 --data DIR
-//	       [--topology FILE [--new | --accept-loss]]
+//	       [--topology FILE [--new | --accept-loss]] [--early-release]
 //	       [--tls DIR] [--metrics ADDR [--pprof]] [--log-level warn] [--log-json]
 //	server certificates DIR [--topology FILE]
 //
@@ -85,6 +85,7 @@ type options struct {
 	tls               string
 	pprof, newBank    bool
 	acceptLoss        bool
+	earlyRelease      bool
 	logLevel          slog.Level
 	logJSON           bool
 }
@@ -105,6 +106,8 @@ One node of the bank. Without --topology it waits until it is configured over gR
   --accept-loss     the disks of all other nodes of the cluster are lost for good:
                     go on from what this one has, once the others run with empty
                     data directories. What only they had is lost
+  --early-release   unlock the sender and answer a cross-shard transfer as soon
+                    as its commit is chosen, before the participant acknowledges
   --tls DIR         mutual TLS with DIR/cert.pem, key.pem and ca.pem
   --metrics ADDR    serve Prometheus metrics on host:port; without a host on
                     loopback; with port 0 on a free port, which the log names
@@ -132,6 +135,7 @@ func parse(args []string, stderr io.Writer) (options, error) {
 	fs.BoolVar(&o.pprof, "pprof", false, "")
 	fs.BoolVar(&o.newBank, "new", false, "")
 	fs.BoolVar(&o.acceptLoss, "accept-loss", false, "")
+	fs.BoolVar(&o.earlyRelease, "early-release", false, "")
 	fs.StringVar(&level, "log-level", level, "")
 	fs.BoolVar(&o.logJSON, "log-json", false, "")
 	err := fs.Parse(args)
@@ -318,6 +322,7 @@ func run(args []string, stderr io.Writer) (err error) {
 	}
 	node, err := service.New(service.Options{
 		ID: o.id, Store: store, Transport: transport.New(log, identity), AcceptLoss: o.acceptLoss, Fatal: fatal, Log: log,
+		EarlyRelease: o.earlyRelease,
 	})
 	if err != nil {
 		return fail(exitSoftware, "%v", err)

@@ -300,6 +300,9 @@ func (s *Settings) rows() [][]string {
 	if s.FaultsBy != "" {
 		add("faults by", "%s", s.FaultsBy)
 	}
+	if s.EarlyRelease {
+		add("locks", "released early, before the acknowledgement")
+	}
 	if s.Profiled {
 		add("profiled", "yes, which slows down nodes and driver")
 	}

@@ -181,6 +181,7 @@ type Settings struct {
 	Commit          string   `json:"commit,omitempty"`
 	Host            string   `json:"host,omitempty"`
 	NodeCommand     string   `json:"node_command,omitempty"`
+	EarlyRelease    bool     `json:"early_release,omitempty"`
 	// Profiled reports that profiles were taken, which slows down nodes and driver.
 	Profiled bool   `json:"profiled,omitempty"`
 	Fsync    string `json:"fsync"`

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
+	"slices"
 	"strconv"
 	"strings"
 	"time"
@@ -190,6 +191,7 @@ func (c *Command) settings(env *Env, p *plan, chosen *preset, items *layout) Set
 		Transactions: l.transactions, DurationSeconds: l.duration.Seconds(), WarmupSeconds: l.warmup.Seconds(), DeadlineSeconds: l.deadline.Seconds(),
 		Clusters: len(p.topology.Clusters), Nodes: len(p.topology.Nodes()), Items: items.total, InitialBalance: p.topology.InitialBalance,
 		Repeat: c.Repeat, Commit: env.Commit, Host: env.Host, NodeCommand: env.Name, Profiled: c.Profile != "", Fsync: "not reported by the nodes",
+		EarlyRelease: slices.Contains(env.Command, "--early-release"),
 	}
 	if l.rate > 0 {
 		s.Loop = "open (" + c.Arrivals + ")"

@@ -75,7 +75,7 @@ func TestPartitions(t *testing.T) {
 	})
 }
 
-// A cross-shard transfer takes one round trip between the clusters: the participant's vote.
+// A cross-shard transfer takes two round trips between the clusters: the vote and the acknowledgement.
 // 50 ms are more than a busy machine adds.
 func TestRoundTrips(t *testing.T) {
 	b := start(t, options{balance: rich})
@@ -90,7 +90,7 @@ func TestRoundTrips(t *testing.T) {
 	for _, between := range distances {
 		far := alone(between)
 		trips := float64(far-near) / float64(between)
-		if t.Logf("%s between clusters: %s instead of %s, which is %.2f round trips", between, far, near, trips); trips < 0.8 || trips > 1.5 {
+		if t.Logf("%s between clusters: %s instead of %s, which is %.2f round trips", between, far, near, trips); trips < 1.8 || trips > 2.5 {
 			t.Error("want one")
 		}
 	}

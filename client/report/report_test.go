@@ -171,7 +171,7 @@ func TestPrintTimeline(t *testing.T) {
 	run, _ := sampleRun(t)
 	at := func(n int) time.Time { return run.Started.Add(us(n)) }
 	c := record.Timeline{Node: "n1", Role: "coordinator", TxnID: "abc/3@1.n1#1", Text: "(3, 12, 20)", Outcome: "committed", Item: 3, Seq: 3, PeerSeq: 2,
-		Locked: at(100), PrepareSent: at(105), PrepareChosen: at(900), ParticipantPrepared: at(1300), DecisionChosen: at(2000), Released: at(2010), Acknowledged: at(2600),
+		Locked: at(100), PrepareSent: at(105), PrepareChosen: at(900), ParticipantPrepared: at(1300), DecisionChosen: at(2000), Acknowledged: at(2600), Released: at(2610),
 		BalanceBefore: 100, BalancePrepared: 80, BalanceAfter: 80}
 	p := record.Timeline{Node: "n3", Role: "participant", TxnID: "abc/3@1.n1#1", Text: "(3, 12, 20)", Outcome: "committed", Item: 12, Seq: 2, PeerSeq: 3,
 		Locked: at(300), PrepareChosen: at(1200), DecisionChosen: at(2500), Released: at(2500), BalanceBefore: 10, BalancePrepared: 30, BalanceAfter: 30}

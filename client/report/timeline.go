@@ -3,6 +3,7 @@ package report
 import (
 	"fmt"
 	"io"
+	"slices"
 	"strconv"
 	"time"
 
@@ -62,8 +63,8 @@ var steps = []struct {
 	{"P chosen", func(t *record.Timeline) time.Time { return t.PrepareChosen }},
 	{"participant prepared", func(t *record.Timeline) time.Time { return t.ParticipantPrepared }},
 	{"C or A chosen", func(t *record.Timeline) time.Time { return t.DecisionChosen }},
-	{"lock released", func(t *record.Timeline) time.Time { return t.Released }},
 	{"acknowledged", func(t *record.Timeline) time.Time { return t.Acknowledged }},
+	{"lock released", func(t *record.Timeline) time.Time { return t.Released }},
 }
 
 func (p *printer) attempt(attempt []*record.Timeline) {
@@ -91,7 +92,11 @@ func (p *printer) attempt(attempt []*record.Timeline) {
 			out.add(cells...)
 		}
 	}
-	for _, s := range steps {
+	ordered := slices.Clone(steps)
+	if t := attempt[0]; t.Released.Before(t.Acknowledged) { // early release, or a late acknowledgement
+		slices.Reverse(ordered[len(ordered)-2:])
+	}
+	for _, s := range ordered {
 		name := s.name
 		if name == "C or A chosen" {
 			switch attempt[0].Outcome {

@@ -17,7 +17,10 @@ type Config struct {
 	Disk uint64
 	// AcceptLoss: the bank goes on from this disk (paxos.Config).
 	AcceptLoss bool
-	Limits     Limits
+	// EarlyRelease: as coordinator, this node unlocks the sender and answers once C is
+	// applied, without waiting for the acknowledgement. Nodes of one bank may differ.
+	EarlyRelease bool
+	Limits       Limits
 	// Seed seeds the only source of randomness (timeouts, backoff).
 	Seed uint64
 	// Observer is informed from the start, also of the entries that New applies.

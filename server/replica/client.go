@@ -184,6 +184,8 @@ func (r *Replica) answerKnown(e *Event, transfer *ids.Transfer, c call, submit b
 	switch {
 	case known && transfer != nil && contents != (ids.Transfer{}) && contents != *transfer:
 		reply(bank.OutcomeInvalid, true, "this client and timestamp belong to "+contentsText(contents))
+	case known && submit && r.lead.requests[id].awaitsAck():
+		return false // a resend is answered together with the first send
 	case known:
 		reply(o, true, outcomeMessage(o, contents))
 	case r.forgotten(id, e.DoneBelow, e.Since):
@@ -360,6 +362,10 @@ func (r *Replica) expire(req *request) {
 		return r.now >= c.deadline+deadlineGrace
 	}
 	req.calls = slices.DeleteFunc(req.calls, func(c call) bool {
+		if req.awaitsAck() && r.now >= c.deadline {
+			r.answerSubmitAt(c, bank.OutcomeCommitted, true, "", r.peerOf(req.attempt))
+			return true
+		}
 		if expired(c) {
 			r.answerSubmit(c, bank.OutcomeUnknown, false, message)
 			return true

@@ -303,11 +303,12 @@ func TestUndeliveredDecisionsAreBounded(t *testing.T) {
 	w.clean()
 }
 
-// The client is answered and the sender is free as soon as the commit is logged. The
+// With early release the client is answered and the sender is free as soon as the commit is logged. The
 // receiver stays locked until the decision arrives; a read of it waits and returns the
 // credited balance.
 func TestAnswerBeforeAcknowledgement(t *testing.T) {
 	w := threeByThree(t)
+	w.nodes[1].r.cfg.EarlyRelease = true
 	release := hold[*twopc.TwoPCCommitRequest](w)
 	c := w.submit(1, 1, 1001, 3001, 10)
 	w.deliverAll()

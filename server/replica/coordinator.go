@@ -17,6 +17,7 @@ type attempt struct {
 	retry    retransmission
 	effect   bank.Effect // of P, if it was void
 	noQuorum bool        // the participant's last answer was that it has no quorum
+	ack      timer       // bounds the wait for the acknowledgement
 	timeline *Timeline
 }
 
@@ -113,7 +114,7 @@ func (r *Replica) advanceAttempt(a *attempt) {
 		case twopc.ActDeliver:
 			d, _ := r.bank.Decision(a.Txn)
 			r.deliver(d, a.timeline)
-			r.committed(a)
+			r.awaitAck(a)
 			return
 		}
 	}
@@ -227,8 +228,28 @@ func (r *Replica) coordinatorApplied(e *bank.Entry, effect bank.Effect) {
 	r.advanceAttempt(a)
 }
 
-// committed releases the lock and answers the client. The participant may not know of the
-// decision yet, but the receiver is locked there until it does.
+// awaitAck keeps the sender locked and the client waiting until the participant has
+// acknowledged the commit, at most for AckTimeout.
+func (r *Replica) awaitAck(a *attempt) {
+	if r.cfg.EarlyRelease {
+		r.committed(a)
+		return
+	}
+	r.lead.timers.set(&a.ack, r.now+ids.Time(r.lim.AckTimeout), (*ackWait)(a))
+}
+
+// ackWait is a committed attempt that waits for the participant's acknowledgement.
+type ackWait attempt
+
+func (w *ackWait) onTimeout(r *Replica) { r.committed((*attempt)(w)) }
+
+// awaitsAck reports whether a request, which may be nil, is committed and not answered yet.
+func (req *request) awaitsAck() bool {
+	return req != nil && req.attempt != nil && req.attempt.ack.armed()
+}
+
+// committed releases the lock and answers the client. That is safe also without the
+// acknowledgement: the receiver is locked until the participant knows the decision.
 func (r *Replica) committed(a *attempt) {
 	a.timeline.Outcome = bank.OutcomeCommitted.String()
 	r.dropAttempt(a)
@@ -246,6 +267,7 @@ func (r *Replica) peerOf(a *attempt) peerEntry {
 
 func (r *Replica) dropAttempt(a *attempt) {
 	a.retry.timer.stop()
+	a.ack.stop()
 	delete(r.lead.attempts, a.Txn)
 	r.unlock(a.Transfer.From, a.Txn, a.timeline)
 	if a.kind != bank.KindMove {

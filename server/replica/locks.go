@@ -9,7 +9,8 @@ import (
 // Locks are released when a transaction has ended, and granted to the requests that
 // wait for them. The lock table itself is twopc.Locks. unlock is called by
 //
-//   - committed, when the coordinator's C is applied
+//   - committed, when the participant has acknowledged the commit, after AckTimeout, or
+//     with Config.EarlyRelease when C is applied
 //   - endAttempt, when an attempt was aborted or had no effect
 //   - participantApplied, when the participant's C or A is applied, or its P had no effect
 

@@ -63,7 +63,7 @@ func TestWalkthrough(t *testing.T) {
 	}
 	tl := w.nodes[1].r.Timelines(ids.Request{Client: 7, Timestamp: 1})
 	if len(tl) != 1 || tl[0].BalanceBefore != 100 || tl[0].BalancePrepared != 90 || tl[0].BalanceAfter != 90 ||
-		tl[0].Released < tl[0].DecisionChosen || tl[0].Acknowledged < tl[0].Released || tl[0].Outcome != "committed" {
+		tl[0].Released < tl[0].Acknowledged || tl[0].Acknowledged < tl[0].DecisionChosen || tl[0].Outcome != "committed" {
 		t.Fatalf("timeline: %+v", tl)
 	}
 }

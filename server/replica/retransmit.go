@@ -129,6 +129,9 @@ func (r *Replica) onCommitReply(from ids.Node, m *twopc.TwoPCCommitReply) {
 		if dl.timeline != nil {
 			dl.timeline.Acknowledged = r.now
 		}
+		if a := r.lead.attempts[m.Txn]; a != nil {
+			r.committed(a)
+		}
 	}
 }
 

@@ -116,7 +116,7 @@ func sceneLimits() Limits {
 	lim := DefaultLimits()
 	lim.HeartbeatEvery, lim.ElectionMin, lim.FirstElection = 200*Millisecond, 400*Millisecond, 150*Millisecond
 	lim.PrepareTimeout, lim.RetryInterval, lim.MaxRetryInterval = 2*Second, 100*Millisecond, 1*Second
-	lim.InquiryDelay, lim.NoQuorumTimeout = 500*Millisecond, 300*Millisecond
+	lim.AckTimeout, lim.InquiryDelay, lim.NoQuorumTimeout = 400*Millisecond, 500*Millisecond, 300*Millisecond
 	lim.BackoffMin, lim.BackoffMax = 2*Millisecond, 100*Millisecond
 	lim.StarvationDelay, lim.EndDelay = 200*Millisecond, 20*Millisecond
 	lim.CommitNotifyDelay, lim.ThriftyDelay = 0, 0

@@ -42,6 +42,9 @@ type Timeouts struct {
 	// MaxRetryInterval bounds the doubling of RetryInterval for messages that are
 	// repeated until they are acknowledged (commit, abort, inquiry).
 	MaxRetryInterval ids.Duration
+	// AckTimeout: a coordinator answers the client and releases its lock this long
+	// after C, even without the participant's acknowledgement. Delivery continues.
+	AckTimeout ids.Duration
 	// InquiryDelay: a participant that has been prepared for this long asks for the
 	// decision.
 	InquiryDelay ids.Duration
@@ -70,6 +73,7 @@ func DefaultTimeouts() Timeouts {
 		PrepareTimeout:    2 * Second,
 		RetryInterval:     100 * Millisecond,
 		MaxRetryInterval:  1 * Second,
+		AckTimeout:        400 * Millisecond,
 		InquiryDelay:      500 * Millisecond,
 		NoQuorumTimeout:   300 * Millisecond,
 		BackoffMin:        2 * Millisecond,

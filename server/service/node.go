@@ -35,6 +35,8 @@ type Options struct {
 	// AcceptLoss: the disks of all other nodes of the cluster are lost for good, and the
 	// bank goes on from this one (paxos.Config).
 	AcceptLoss bool
+	// EarlyRelease is that of replica.Config.
+	EarlyRelease bool
 	// Fatal is called once, with the reason why the node must stop. The node must not
 	// continue afterwards: in production Fatal ends the process.
 	Fatal func(error)
@@ -240,7 +242,7 @@ func (n *Node) start(inc *incarnation) error {
 	}
 	r, err := newReplica(replica.Config{
 		Topology: inc.topo, Self: inc.self, Epoch: inc.epoch, Disk: inc.disk, AcceptLoss: n.opts.AcceptLoss,
-		Limits: inc.limits, Seed: rand.Uint64(),
+		EarlyRelease: n.opts.EarlyRelease, Limits: inc.limits, Seed: rand.Uint64(),
 	}, st, n.now())
 	if err != nil {
 		return n.damaged(err)

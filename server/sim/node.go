@@ -105,7 +105,8 @@ func (n *node) boot(e *epoch) {
 	w.stepping = n.name
 	c, err := w.opt.newCore(replica.Config{
 		Topology: w.plan.topology, Self: n.id, Epoch: e.number, Disk: n.disk.number, AcceptLoss: n.acceptsLoss, Limits: w.plan.limits,
-		Seed: w.rng.Uint64(), Observer: replica.Observer{Applied: n.observe},
+		EarlyRelease: w.plan.early>>(n.id%64)&1 == 1,
+		Seed:         w.rng.Uint64(), Observer: replica.Observer{Applied: n.observe},
 	}, st, n.clock.local(w.now))
 	w.stepping = ""
 	if err != nil {

@@ -19,9 +19,10 @@ type plan struct {
 	shape       string
 	topology    *topology.Topology
 	limits      replica.Limits
-	smallBounds bool // the limits of the log are low enough to be reached
-	faultless   bool // no faults: every request has to succeed
-	unannounced bool // the nodes have to find out that the bank is new
+	early       uint64 // bit n%64: node n releases locks early
+	smallBounds bool   // the limits of the log are low enough to be reached
+	faultless   bool   // no faults: every request has to succeed
+	unannounced bool   // the nodes have to find out that the bank is new
 
 	net        netPlan
 	disk       diskPlan
@@ -222,6 +223,7 @@ func (p *plan) chooseLimits(rng *rand.Rand) {
 	if rng.Float64() < 0.5 {
 		l.PrepareTimeout = oneOf(rng, 300*millisecond, second, 5*second)
 		l.RetryInterval = oneOf(rng, 5*millisecond, 20*millisecond, 100*millisecond, 300*millisecond)
+		l.AckTimeout = oneOf(rng, 50*millisecond, 400*millisecond, 2*second)
 		l.InquiryDelay = oneOf(rng, millisecond, 20*millisecond, 100*millisecond, 2*second)
 		l.EndDelay = oneOf(rng, millisecond, 20*millisecond, 500*millisecond)
 		l.StarvationDelay = oneOf(rng, 20*millisecond, 200*millisecond)
@@ -252,6 +254,7 @@ func (p *plan) chooseLimits(rng *rand.Rand) {
 	if !p.faultless && rng.Float64() < 0.3 {
 		p.work = oneOf(rng, microsecond, 10*microsecond, 50*microsecond)
 	}
+	p.early = oneOf(rng, 0, 0, ^uint64(0), rng.Uint64())
 	p.limits = l
 }
 
@@ -396,6 +399,11 @@ func (p *plan) String() string {
 	}
 	if p.forgets {
 		tight += fmt.Sprintf(", bounds %+v", p.limits.Sessions)
+	}
+	if p.early == ^uint64(0) {
+		tight += ", early release"
+	} else if p.early != 0 {
+		tight += ", early release on some nodes"
 	}
 	if p.moves > 0 {
 		tight += fmt.Sprintf(", moves %g", p.moves)

@@ -65,7 +65,7 @@ func TestCostsOfSingleTransfer(t *testing.T) {
 					for _, name := range []string{"Prepare", "PrepareReply", "Commit", "CommitReply"} {
 						messages["TwoPC"+name] = 1
 					}
-					latency, wantDelays, wantSyncs = l.Cross, 4, 2
+					latency, wantDelays, wantSyncs = l.Cross, 6, 3
 				}
 				active := float64(nodes / 2)
 				deferred := float64(nodes) - 1 - active

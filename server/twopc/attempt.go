@@ -77,7 +77,8 @@ const (
 	// ActEndAborted: the attempt ended without effect. Release the lock, send an
 	// abort if the participant was asked, and answer.
 	ActEndAborted
-	// ActDeliver: C is applied. Deliver the decision, release the lock and answer.
+	// ActDeliver: C is applied. Deliver the decision, then release the lock and
+	// answer.
 	ActDeliver
 )
 

@@ -85,7 +85,7 @@ func capacityCommand(args []string, stdout, stderr io.Writer) error {
 		return err
 	}
 	fmt.Fprintf(stdout, "\nA transfer that is alone, in delays + syncs: %d + %d = %.0f µs; cross-shard %d + %d = %.0f µs\n",
-		p.intra.delays, p.intra.syncs, q.alone(p.intra), p.cross.delays, p.cross.syncs, q.alone(p.cross)+q.between)
+		p.intra.delays, p.intra.syncs, q.alone(p.intra), p.cross.delays, p.cross.syncs, q.alone(p.cross)+roundTrips*q.between)
 	fmt.Fprint(stdout, "\nTransfers/s at which something has no more to give\n")
 	return table(stdout, rows)
 }

@@ -23,7 +23,7 @@ func (m measurements) median(l load) float64 {
 
 // predict returns the model's rate for a load, and what limits it. Its inputs are the runs without distance
 // that had only one kind of transfers: their latency alone, and their cost at this load.
-func (m measurements) predict(l load) (perS float64, limit string, err error) {
+func (m measurements) predict(l load, earlyRelease bool) (perS float64, limit string, err error) {
 	var micros [4]float64
 	for i, input := range []load{{0, 0, 1}, {0, 100, 1}, {0, 0, l.InFlight}, {0, 100, l.InFlight}} {
 		if m[input] == nil {
@@ -32,6 +32,9 @@ func (m measurements) predict(l load) (perS float64, limit string, err error) {
 		micros[i] = 1e6 / m.median(input)
 	}
 	d := deployment{cpu: micros[2], crossCPU: micros[3], between: 1000 * float64(l.Between)}
+	if earlyRelease {
+		d.between /= roundTrips // only the vote is waited for
+	}
 	processors, clients := 1e6/d.mix(l.Cross), float64(l.InFlight)*1e6/d.latency(l.Cross, micros[0], micros[1])
 	if processors < clients {
 		return processors, "processors", nil
@@ -41,8 +44,12 @@ func (m measurements) predict(l load) (perS float64, limit string, err error) {
 
 // compareCommand holds the model against what TestLoad of client/hosts has measured.
 func compareCommand(args []string, stdout, stderr io.Writer) error {
+	earlyRelease := len(args) > 0 && args[0] == "-early-release"
+	if earlyRelease {
+		args = args[1:]
+	}
 	if len(args) != 1 {
-		return badUsage(stderr, "want scale compare FILE, such as docs/scale.csv")
+		return badUsage(stderr, "want scale compare FILE, such as docs/scale.csv; -early-release before it if the servers ran with that")
 	}
 	data, err := os.ReadFile(args[0])
 	if err != nil {
@@ -70,7 +77,7 @@ func compareCommand(args []string, stdout, stderr io.Writer) error {
 	}
 	rows := [][]string{{"Cross %", "In flight", "Apart, ms", "Measured", "Model", "Limit", "Ratio"}}
 	for _, l := range loads {
-		model, limit, err := m.predict(l)
+		model, limit, err := m.predict(l, earlyRelease)
 		if err != nil {
 			return fmt.Errorf("%s: %w", args[0], err)
 		}

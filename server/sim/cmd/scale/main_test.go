@@ -34,7 +34,7 @@ func TestCounts(t *testing.T) {
 		// Nodes, cross, clusters, messages, envelopes, bytes as encoded by the
 		// transport, entries, syncs, waits.
 		`3 \| 0 \| 1 \| 5 \| 5 \| \d{3} \| 1 \| 3 \| 4 \+ 1 \|`,
-		`3 \| 100 \| 3 \| 28 \| 28 \| 1\d{3} \| 5 \| 14 \| \| 8 \+ 2`,
+		`3 \| 100 \| 3 \| 28 \| 28 \| 1\d{3} \| 5 \| 14 \| \| 12 \+ 3`,
 		`3 \| 0 \| 3 \| 0\.5 \| 0\.5 \| \d{3} \| 1 \| 0\.3`,
 		`3 \| 100 \| 3 \| alone \| 9 \| 9 \| 6 \| 1 \| 1 \| 1 \| 1`,
 		`3 \| 3 \| \d+ \| 18 \| 60 \| 20 \| 8`,
@@ -81,7 +81,7 @@ func TestCapacity(t *testing.T) {
 		t.Fatalf("exit code %d, %s", code, stderr)
 	}
 	for _, want := range []string{
-		"A transfer that is alone, in delays + syncs: 4 + 1 = 250 µs; cross-shard 8 + 2 = 500 µs\n",
+		"A transfer that is alone, in delays + syncs: 4 + 1 = 250 µs; cross-shard 12 + 3 = 750 µs\n",
 		// 3 machines with 2 processors, half busy: 3 s of CPU per second, at 10 µs;
 		// one event loop per machine, half busy, at 1 µs; 3 × 40 in flight, for one
 		// and a half syncs of 3 × 50 µs each, or for 250 µs if no disk is busy.
@@ -185,7 +185,10 @@ func TestCompare(t *testing.T) {
 	if err := os.WriteFile(path, []byte(runs), 0o644); err != nil {
 		t.Fatal(err)
 	}
-	code, out, stderr := play(t, "compare", path)
+	if _, out, _ := play(t, "compare", path); !strings.Contains(out, "| 8,000 | 5,405 | in flight") {
+		t.Errorf("want 100 in flight for half of 1 ms and 2 + 2 × 17 ms:\n%s", out)
+	}
+	code, out, stderr := play(t, "compare", "-early-release", path)
 	// Half of 20 µs and 80 µs; 100 in flight for half of 1 ms and 2 + 17 ms.
 	for _, want := range []string{"| 18,000 | 20,000 | processors | 0.90", "| 8,000 | 10,000 | in flight | 0.80"} {
 		if code != 0 || !strings.Contains(out, want) {

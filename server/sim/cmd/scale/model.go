@@ -123,11 +123,15 @@ func (d *deployment) alone(s steps) float64 {
 	return float64(s.delays)*d.rtt/2 + float64(s.syncs)*d.fsync
 }
 
+// roundTrips between the clusters before a cross-shard transfer is answered: for the vote, and
+// for the acknowledgement.
+const roundTrips = 2
+
 // latency returns the mean latency of a mix in µs, from that of single transfers between clusters
-// that are near. A cross-shard transfer takes one round trip between them.
+// that are near. A cross-shard transfer takes roundTrips between them.
 func (d *deployment) latency(cross int, intra, across float64) float64 {
 	share := float64(cross) / 100
-	return (1-share)*intra + share*(across+d.between)
+	return (1-share)*intra + share*(across+roundTrips*d.between)
 }
 
 // waitForDisks returns how long a transfer waits for disks that are always busy, in
