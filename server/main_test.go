@@ -61,6 +61,11 @@ func startProcess(t *testing.T, args ...string) *process {
 
 func startCommand(t *testing.T, cmd *exec.Cmd) *process {
 	t.Helper()
+	return startNamed(t, cmd, "n1")
+}
+
+func startNamed(t *testing.T, cmd *exec.Cmd, name string) *process {
+	t.Helper()
 	p := &process{t: t, cmd: cmd}
 	pipe, err := p.cmd.StderrPipe()
 	if err != nil {
@@ -80,7 +85,7 @@ func startCommand(t *testing.T, cmd *exec.Cmd) *process {
 		t.Fatalf("the server printed %q, %v", line, err)
 	}
 	id, address, ok := strings.Cut(strings.TrimSpace(line), " listening on ")
-	if !ok || id != "n1" {
+	if !ok || id != name {
 		t.Fatalf("the server printed %q, not that it is ready", line)
 	}
 	p.address = address

@@ -84,7 +84,7 @@ func writeToFailingDisk(dir, name string) {
 		}
 		s, err := Open(dir, Options{FS: errorfs.Wrap(vfs.Default, injector), OnFatal: end})
 		if err == nil {
-			err = s.Configure(identity)
+			err = s.Amend(identity)
 		}
 		for n := uint64(1); n <= bulkyRecords && err == nil; n++ {
 			if err = s.Write([]paxos.Record{bulky(n)}); err == nil {
