@@ -1256,9 +1256,11 @@ func (x *Accepted) GetFormat() uint64 {
 }
 
 type Commit struct {
-	state         protoimpl.MessageState `protogen:"open.v1"`
-	Ballot        *Ballot                `protobuf:"bytes,1,opt,name=ballot,proto3" json:"ballot,omitempty"`
-	CommitIndex   uint64                 `protobuf:"varint,2,opt,name=commit_index,json=commitIndex,proto3" json:"commit_index,omitempty"`
+	state       protoimpl.MessageState `protogen:"open.v1"`
+	Ballot      *Ballot                `protobuf:"bytes,1,opt,name=ballot,proto3" json:"ballot,omitempty"`
+	CommitIndex uint64                 `protobuf:"varint,2,opt,name=commit_index,json=commitIndex,proto3" json:"commit_index,omitempty"`
+	// Of the entry at commit_index: 1 P, 2 C, 3 A; 0 if it has none.
+	Phase         uint32 `protobuf:"varint,3,opt,name=phase,proto3" json:"phase,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -1303,6 +1305,13 @@ func (x *Commit) GetBallot() *Ballot {
 func (x *Commit) GetCommitIndex() uint64 {
 	if x != nil {
 		return x.CommitIndex
+	}
+	return 0
+}
+
+func (x *Commit) GetPhase() uint32 {
+	if x != nil {
+		return x.Phase
 	}
 	return 0
 }
@@ -2736,10 +2745,11 @@ const file_peerpb_replica_proto_rawDesc = "" +
 	"\x04disk\x18\x06 \x01(\x06R\x04disk\x12\x18\n" +
 	"\ajoining\x18\a \x01(\bR\ajoining\x12\x16\n" +
 	"\x06before\x18\b \x01(\x06R\x06before\x12\x16\n" +
-	"\x06format\x18\t \x01(\x04R\x06format\"W\n" +
+	"\x06format\x18\t \x01(\x04R\x06format\"m\n" +
 	"\x06Commit\x12*\n" +
 	"\x06ballot\x18\x01 \x01(\v2\x12.paxbank.v1.BallotR\x06ballot\x12!\n" +
-	"\fcommit_index\x18\x02 \x01(\x04R\vcommitIndex\"\xb9\x01\n" +
+	"\fcommit_index\x18\x02 \x01(\x04R\vcommitIndex\x12\x14\n" +
+	"\x05phase\x18\x03 \x01(\rR\x05phase\"\xb9\x01\n" +
 	"\tHeartbeat\x12*\n" +
 	"\x06ballot\x18\x01 \x01(\v2\x12.paxbank.v1.BallotR\x06ballot\x12!\n" +
 	"\fcommit_index\x18\x02 \x01(\x04R\vcommitIndex\x12\x14\n" +

@@ -21,14 +21,16 @@ import (
 // change a page encodes that one first. So the result is the state at the beginning.
 //
 // Version 1 has no bounds of sessions, and version 2 no moved items, which follow the
-// sessions in movedPages parts. Both are written as long as they suffice, so that servers
+// sessions in movedPages parts. Version 3 has no filter of forgotten clients, which comes
+// last. The lowest version that suffices is written, so that servers
 // that do not know the rest can read them.
 const (
 	version1 = 1
 	version2 = 2
 	version3 = 3
+	version4 = 4
 	// checkpointVersion is the highest version that is read.
-	checkpointVersion = version3
+	checkpointVersion = version4
 	// pageItems is small, because a step can change thousands of random items of a large
 	// state, and encodes a page for each of them.
 	pageItems = 64
@@ -45,6 +47,8 @@ type snapshot struct {
 
 func (s *State) version() byte {
 	switch {
+	case s.clients.filter.pages != nil:
+		return version4
 	case s.moved.used:
 		return version3
 	case s.clients.bounded():
@@ -56,10 +60,11 @@ func (s *State) version() byte {
 // The numbers of pages: 0 is the head, and the balances follow.
 func (s *State) transactionPage() int { return 1 + s.balancePages }
 func (s *State) movedPage() int       { return 2 + s.balancePages + sessionPages }
+func (s *State) filterPage() int      { return s.movedPage() + movedPages }
 
 func (s *State) pageCount() int {
-	if s.moved.used {
-		return s.movedPage() + movedPages
+	if s.version() >= version3 {
+		return s.filterPage() + len(s.clients.filter.pages)
 	}
 	return s.movedPage()
 }
@@ -139,6 +144,8 @@ func (s *State) appendPage(b []byte, page int) []byte {
 		return s.appendTransactions(b)
 	case page < s.movedPage():
 		return s.appendSessions(b, page-small-1)
+	case page >= s.filterPage():
+		return s.clients.filter.appendPage(b, page-s.filterPage())
 	default:
 		return s.appendMoved(b, page-s.movedPage())
 	}
@@ -157,7 +164,14 @@ func (s *State) appendHead(b []byte) []byte {
 		b = order.AppendUint64(b, c.forgotten)
 		b = order.AppendUint64(b, c.uses)
 	}
-	if s.version() == version3 {
+	if s.version() == version4 {
+		used := byte(0)
+		if s.moved.used {
+			used = 1
+		}
+		b = append(s.clients.filter.appendHead(b), used)
+	}
+	if s.moved.used {
 		b = order.AppendUint32(b, uint32(s.moved.count))
 	}
 	return order.AppendUint32(b, uint32(len(s.spans)))
@@ -339,7 +353,11 @@ func (s *State) Restore(checkpoint ...[]byte) error {
 		}
 	}
 	moved := uint32(0)
-	if n.moved.used = version == version3; n.moved.used {
+	if n.moved.used = version == version3; version == version4 {
+		n.clients.filter.readHead(r)
+		n.moved.used = r.u8() == 1
+	}
+	if n.moved.used {
 		moved = r.u32()
 	}
 	for range r.count(uint64(r.u32()), 16) {
@@ -365,6 +383,7 @@ func (s *State) Restore(checkpoint ...[]byte) error {
 	}
 	n.readSessions(r)
 	n.readMoved(r, moved)
+	n.clients.filter.readPages(r)
 	if err := n.linkPrepared(); r.err == nil && err != nil {
 		return err
 	}

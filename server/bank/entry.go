@@ -25,9 +25,13 @@ const (
 	KindMove
 )
 
-// Format is the newest format of entries that this version reads. Each kind that older
-// servers do not know raises it.
-const Format = 3
+// The formats of entries. Whatever older servers cannot read gets a higher one.
+const (
+	// Format adds KindMove.
+	Format = 3
+	// FormatFilter adds Entry.FilterPages. It is the newest that this version reads.
+	FormatFilter = 4
+)
 
 // Phase is the step of two-phase commit that an entry records.
 type Phase uint8
@@ -41,6 +45,14 @@ const (
 )
 
 func (p Phase) String() string { return [...]string{"", "P", "C", "A"}[p] }
+
+// PhaseOf returns the phase of an encoded entry, or PhaseNone for no data.
+func PhaseOf(data []byte) Phase {
+	if len(data) < 2 {
+		return PhaseNone
+	}
+	return Phase(data[1])
+}
 
 // Role is the role of a cluster in a cross-shard transfer.
 type Role uint8
@@ -84,6 +96,8 @@ type Entry struct {
 	Ended []ids.Txn
 	// Bounds of a KindBounds entry.
 	Bounds Bounds
+	// FilterPages of a KindBounds entry, unless 0, creates the filter of forgotten clients.
+	FilterPages uint32
 }
 
 func (e *Entry) String() string {
@@ -186,7 +200,10 @@ func (e *Entry) Append(b []byte) []byte {
 	if e.Kind == KindBounds {
 		b = order.AppendUint32(b, e.Bounds.Sessions)
 		b = order.AppendUint32(b, e.Bounds.Outcomes)
-		return order.AppendUint32(b, e.Bounds.PerClient)
+		if b = order.AppendUint32(b, e.Bounds.PerClient); e.FilterPages != 0 {
+			b = order.AppendUint32(b, e.FilterPages)
+		}
+		return b
 	}
 	b = order.AppendUint64(b, e.Seq)
 	b = appendTxn(b, e.Txn)
@@ -227,7 +244,11 @@ func (e *Entry) Decode(index uint64, origin ids.Ballot, b []byte) error {
 		return nil
 	}
 	if e.Kind == KindBounds {
-		if len(b) != 12 {
+		if len(b) == 16 {
+			if e.FilterPages = order.Uint32(b[12:]); e.FilterPages == 0 || e.FilterPages > MaxFilterPages {
+				return fmt.Errorf("entry %d: a filter of %d pages", index, e.FilterPages)
+			}
+		} else if len(b) != 12 {
 			return fmt.Errorf("entry %d: BOUNDS has %d bytes", index, len(b))
 		}
 		e.Bounds = Bounds{Sessions: order.Uint32(b), Outcomes: order.Uint32(b[4:]), PerClient: order.Uint32(b[8:])}

@@ -15,7 +15,8 @@ import (
 // A forgotten client must not execute an old request again. So requests carry since: the
 // commit index that the client saw in this cluster before its first request. The state
 // keeps the highest since of any forgotten session. A client without a session is new only
-// if its since is above that; otherwise its requests are void.
+// if its since is above that; otherwise its requests are void. Clients that send no since are
+// looked up in a filter instead (filter.go).
 
 // Bounds limit what the state remembers of clients. The zero value does not limit it.
 type Bounds struct {
@@ -57,6 +58,7 @@ type sessions struct {
 	forgotten      uint64 // highest since of a forgotten session; 0: none was forgotten
 	uses           uint64 // number of uses since there are bounds
 	oldest, newest *session
+	filter         filter
 }
 
 func (c *sessions) get(client uint64) *session { return c.pages[client%sessionPages][client] }
@@ -124,6 +126,9 @@ func (s *State) Sessions() (count, outcomes int) { return s.clients.count, s.cli
 // Forgets reports whether a request is void because its client may have been forgotten.
 func (s *State) Forgets(client, since uint64) bool {
 	c := &s.clients
+	if since == 0 && c.filter.pages != nil {
+		return c.get(client) == nil && c.filter.contains(client)
+	}
 	return c.forgotten != 0 && since <= c.forgotten && c.get(client) == nil
 }
 
@@ -152,6 +157,9 @@ func (s *State) setBounds(e *Entry) {
 			ses.since = e.Index - 1
 			c.use(ses)
 		}
+	}
+	if e.FilterPages != 0 && s.CanFilter() {
+		c.filter = newFilter(e.Index, e.FilterPages)
 	}
 	c.bounds = e.Bounds
 	s.forgetOldest(nil)
@@ -189,9 +197,10 @@ func (s *State) forget(ses *session) {
 	c := &s.clients
 	c.unlink(ses)
 	delete(c.pages[ses.client%sessionPages], ses.client)
+	s.addToFilter(ses)
 	c.count--
 	c.outcomes -= len(ses.outcomes)
-	c.forgotten = max(c.forgotten, ses.since, 1) // 1: clients that know no since are refused from now on
+	c.forgotten = max(c.forgotten, ses.since, 1) // 0 would mean that none was forgotten
 	s.mix(ses.client, c.forgotten)
 }
 

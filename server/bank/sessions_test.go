@@ -88,6 +88,7 @@ func TestCheckpointInPieces(t *testing.T) {
 			client := rng.Uint64N(3000)
 			if s.Bounds() == (Bounds{}) && rng.IntN(400) == 0 {
 				e.Kind, e.Bounds = KindBounds, Bounds{Sessions: 200, Outcomes: 300, PerClient: 5}
+				e.FilterPages = uint32(seed % 3 * 20)
 			} else {
 				from := 1 + rng.Int64N(items)
 				e.Kind, e.Seq = KindTransfer, e.Index

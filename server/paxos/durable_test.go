@@ -198,7 +198,7 @@ func TestPrepareAndOwnVoteWaitForTheDisk(t *testing.T) {
 		t.Fatalf("a quorum has the VIEW, commit index %d", n.CommitIndex())
 	}
 	out = take(n, now)
-	if diff := cmp.Diff([]Send{{To: 1, Message: &Commit{asked, 1}}, {To: 3, Message: &Commit{asked, 1}}}, out.Sends); diff != "" {
+	if diff := cmp.Diff([]Send{{To: 1, Message: &Commit{Ballot: asked, CommitIndex: 1}}, {To: 3, Message: &Commit{Ballot: asked, CommitIndex: 1}}}, out.Sends); diff != "" {
 		t.Fatal(diff)
 	}
 	if out.Write != 0 || n.Idle() {

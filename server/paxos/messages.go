@@ -83,6 +83,9 @@ type Voter struct {
 type Commit struct {
 	Ballot      ids.Ballot
 	CommitIndex uint64
+	// Phase is that of the entry at CommitIndex in two-phase commit. Entries are opaque here,
+	// so the caller fills it in.
+	Phase uint8
 }
 
 // Heartbeat shows that the leader of Ballot is alive. Round is its leadership

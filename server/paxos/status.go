@@ -89,6 +89,25 @@ func (n *Node) Reads(format uint64) bool {
 	return n.cfg.Format >= format
 }
 
+// HeardAll reports whether every follower has answered this leader, so that Reads speaks
+// for all of them.
+func (n *Node) HeardAll() bool {
+	for _, p := range n.peers {
+		if !p.known {
+			return false
+		}
+	}
+	return true
+}
+
+// Data returns the data of the caller's entry at an index, or nil if the log has none there.
+func (n *Node) Data(index uint64) []byte {
+	if e := n.log.at(index); e != nil && e.Kind == KindApp {
+		return e.Data
+	}
+	return nil
+}
+
 // QueuedWrites returns how many batches are not on disk yet.
 func (n *Node) QueuedWrites() uint64 { return n.lastWrite() - n.durable }
 

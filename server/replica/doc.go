@@ -31,6 +31,7 @@
 //	observer.go     reporting what happens inside a Step
 //	message.go      the names of messages
 //	timeouts.go     the election timeout and all others, with their reasons
+//	sessions.go     when the log bounds what is remembered of clients
 //	limits.go       all bounds, with their reasons
 //	inspect.go, timeline.go, histogram.go   status, lock timelines and counters
 package replica

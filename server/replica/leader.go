@@ -31,6 +31,8 @@ type leadership struct {
 	endTimer       timer
 	endsInFlight   int // proposed ENDs that are not applied yet
 	boundsProposed bool
+	filterProposed bool
+	readyAt        ids.Time
 	timers         timers
 	deadlines      map[ids.Time][]*request // by deadline, in units of deadlineGranularity
 	ages           uint64
@@ -74,6 +76,7 @@ func (r *Replica) observeAge(a ids.Age) { r.lead.ageClock = max(r.lead.ageClock,
 // before any request is admitted.
 func (r *Replica) becomeReady() {
 	r.lead.ready = true
+	r.lead.readyAt = r.now
 	r.observeLeading(true)
 	// Decisions go first, because they release locks that attempts need.
 	for _, d := range r.bank.Decisions() {

@@ -17,6 +17,9 @@ type Limits struct {
 	// sessions as requests in progress, so that a client is hardly ever forgotten during
 	// a request.
 	Sessions bank.Bounds
+	// FilterPages is the size of the filter of forgotten clients. With 0, clients without
+	// since are refused once any client was forgotten.
+	FilterPages uint32
 	// MaxFrameEntries and MaxFrameBytes bound one ACCEPT or CATCH-UP message. Each
 	// is one record on disk and one element of a peer's queue. One megabyte keeps
 	// both fast without reducing throughput.
@@ -58,6 +61,7 @@ func DefaultLimits() Limits {
 		CheckpointEvery:  50_000,
 		PieceBytes:       64 << 10,
 		Sessions:         bank.Bounds{Sessions: 131_072, Outcomes: 262_144, PerClient: 65_536},
+		FilterPages:      bank.MaxFilterPages,
 		MaxFrameEntries:  4096,
 		MaxFrameBytes:    1 << 20,
 		MaxInFlight:      32_768,

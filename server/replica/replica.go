@@ -94,7 +94,7 @@ func New(cfg Config, st paxos.Stable, now ids.Time) (*Replica, error) {
 		Nodes:             r.clusters[r.cluster],
 		Disk:              cfg.Disk,
 		AcceptLoss:        cfg.AcceptLoss,
-		Format:            bank.Format,
+		Format:            bank.FormatFilter,
 		HeartbeatEvery:    r.lim.HeartbeatEvery,
 		CommitNotifyDelay: r.lim.CommitNotifyDelay,
 		ThriftyDelay:      r.lim.ThriftyDelay,
@@ -146,31 +146,6 @@ func (r *Replica) Step(now ids.Time, events []Event) {
 	r.collect()
 }
 
-// boundsEarly: the bounds of sessions are proposed when there are this many times fewer of
-// them. The entry brings all sessions into an order, which takes long if there are many.
-const boundsEarly = 32
-
-// boundSessions proposes the bounds of sessions before they are needed. From then on the
-// log decides which clients are forgotten.
-func (r *Replica) boundSessions() {
-	if sessions, outcomes := r.bank.Sessions(); sessions > int(r.lim.Sessions.Sessions)/boundsEarly || outcomes > int(r.lim.Sessions.Outcomes)/boundsEarly {
-		r.proposeBounds()
-	}
-}
-
-// proposeBounds proposes the bounds of sessions once, if all nodes of the cluster can read them.
-func (r *Replica) proposeBounds() {
-	if r.lead.ready && !r.lead.boundsProposed && r.bank.Bounds() != r.lim.Sessions && r.px.Upgraded() {
-		r.lead.boundsProposed = true
-		r.propose(&bank.Entry{Kind: bank.KindBounds, Bounds: r.lim.Sessions})
-	}
-}
-
-// checksSince reports whether since will be checked when the next entry is applied.
-func (r *Replica) checksSince() bool {
-	return r.bank.Bounds() != (bank.Bounds{}) || r.lead.boundsProposed
-}
-
 // collect adds the output of paxos to the effects.
 func (r *Replica) collect() {
 	out := r.px.Output()
@@ -178,6 +153,9 @@ func (r *Replica) collect() {
 	r.out.Joining = !r.px.Votes()
 	r.out.Records = append(r.out.Records, out.Records...)
 	for _, s := range out.Sends {
+		if m, ok := s.Message.(*paxos.Commit); ok {
+			m.Phase = uint8(bank.PhaseOf(r.px.Data(m.CommitIndex)))
+		}
 		r.out.Sends = append(r.out.Sends, Send{To: s.To, Message: s.Message, After: s.After})
 	}
 	if !r.live {

@@ -156,6 +156,20 @@ func TestRule6DecisionReusesSequenceNumber(t *testing.T) {
 	}
 }
 
+func TestRule6CommitCarriesItsPhase(t *testing.T) {
+	w, got := threeByThree(t), ""
+	w.drop = func(p packet) bool {
+		if m, ok := p.m.(*paxos.Commit); ok && p.to == 5 {
+			got += bank.Phase(m.Phase).String()
+		}
+		return false
+	}
+	w.expect2(w.submit(1, 1, 1001, 3001, 10))
+	if got != "PC" {
+		t.Errorf("a follower received COMMITs with the phases %q, want PC", got)
+	}
+}
+
 func TestRule7LockHeldUntilAcknowledgement(t *testing.T) {
 	w, c := bothPrepared(t)
 	w.deliverExcept(is[*paxos.Accept])

@@ -42,9 +42,12 @@ func (c *client) rename() {
 
 // learn asks a node of the cluster for its commit index, before the first request. If
 // none is there the client does not know any.
-func (d *identity) learn(w *world, cluster ids.Cluster) uint64 {
+func (d *identity) learn(w *world, cluster ids.Cluster, mustBeServed bool) uint64 {
 	if d.since[cluster] == 0 {
 		d.since[cluster] = 1
+		if d.id%3 == 0 && !mustBeServed { // a client that never sends since
+			return 0
+		}
 		members := w.clusters[cluster]
 		for i, first := 0, w.rng.IntN(len(members)); i < len(members); i++ {
 			if n := members[(first+i)%len(members)]; n.up && n.epoch == w.epoch {
@@ -238,7 +241,7 @@ func (c *client) send(r *request, n *node, resolve bool) {
 		e.To = ids.Cluster(r.transfer.To)
 	}
 	if !r.read {
-		e.DoneBelow, e.Since = r.identity.doneBelow(), r.identity.learn(w, r.cluster)
+		e.DoneBelow, e.Since = r.identity.doneBelow(), r.identity.learn(w, r.cluster, r.probe)
 		if r.ahead {
 			e.Since += 1 << 40
 		}

@@ -246,6 +246,7 @@ func (p *plan) chooseLimits(rng *rand.Rand) {
 	if !p.faultless && rng.Float64() < 0.25 {
 		l.Sessions = bank.Bounds{Sessions: oneOf(rng, uint32(2), 4, 8), Outcomes: oneOf(rng, uint32(8), 100), PerClient: oneOf(rng, uint32(3), 20)}
 		p.forgets = true
+		l.FilterPages = oneOf(rng, uint32(0), 1, 1, 3)
 		p.oneShot = oneOf(rng, 0.1, 0.5, 1)
 	}
 	if rng.Float64() < 0.3 {

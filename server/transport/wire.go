@@ -224,6 +224,7 @@ func (c *coder) fields(m any) protowire.Number {
 	case *paxos.Commit:
 		c.ballot(1, &m.Ballot)
 		c.uint(2, &m.CommitIndex)
+		number(c, 3, &m.Phase, math.MaxUint8)
 		return 8
 	case *paxos.Heartbeat:
 		c.ballot(1, &m.Ballot)

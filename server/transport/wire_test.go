@@ -35,7 +35,7 @@ var messages = []any{
 	&paxos.Reject{Ballot: b1, Promised: b2},
 	&paxos.Accept{Ballot: b1, NewView: true, FirstIndex: 2, ViewFirst: 3, CommitIndex: 4, Round: 5, Entries: bytes},
 	&paxos.Accepted{Ballot: b1, UpTo: 2, CommitIndex: 3, Round: 4, Gap: true, Voter: paxos.Voter{Disk: 5, Joining: true, Before: 6, Format: 7}},
-	&paxos.Commit{Ballot: b1, CommitIndex: 2},
+	&paxos.Commit{Ballot: b1, CommitIndex: 2, Phase: 2},
 	&paxos.Heartbeat{Ballot: b1, CommitIndex: 2, Round: 3, Sent: 4, ViewFirst: 5},
 	&paxos.HeartbeatReply{Ballot: b1, Round: 2, UpTo: 3, CommitIndex: 4, Gap: true, Voter: paxos.Voter{Disk: 5, Joining: true, Before: 6, Format: 7}},
 	&paxos.Fetch{Ballot: b1, FromIndex: 2},

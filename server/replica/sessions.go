@@ -1,0 +1,58 @@
+package replica
+
+import (
+	"paxbank/server/bank"
+	"paxbank/server/ids"
+)
+
+const (
+	// boundsEarly: the bounds of sessions are proposed when there are this many times fewer of
+	// them. The entry brings all sessions into an order, which takes long if there are many.
+	boundsEarly = 32
+	// filterEarly is the same for the filter of forgotten clients. It comes later, because
+	// older servers cannot read the log from then on, but before the requests in progress
+	// can make the bank forget a client.
+	filterEarly = 4
+	// formatWait is the number of election timeouts for which a new leader waits to learn
+	// which format a silent follower reads.
+	formatWait = 2
+)
+
+// boundSessions proposes the bounds of sessions before they are needed. From then on the
+// log decides which clients are forgotten.
+func (r *Replica) boundSessions() {
+	if r.sessionsAbove(boundsEarly) {
+		r.proposeBounds()
+	}
+}
+
+// sessionsAbove reports whether sessions or outcomes exceed their bound divided by divisor.
+func (r *Replica) sessionsAbove(divisor int) bool {
+	sessions, outcomes := r.bank.Sessions()
+	return sessions > int(r.lim.Sessions.Sessions)/divisor || outcomes > int(r.lim.Sessions.Outcomes)/divisor
+}
+
+// proposeBounds proposes the bounds of sessions and the filter, each once, if all nodes of
+// the cluster can read them.
+func (r *Replica) proposeBounds() {
+	if !r.lead.ready || !r.px.Upgraded() {
+		return
+	}
+	reads, waited := r.px.Reads(bank.FormatFilter), r.now-r.lead.readyAt > formatWait*ids.Time(r.lim.ElectionMin)
+	switch {
+	case r.lim.FilterPages > 0 && !r.lead.filterProposed && r.bank.CanFilter() && r.sessionsAbove(filterEarly) && (!waited || reads):
+		// The bounds wait too: alone, they might forget clients at once.
+		if reads && (waited || r.px.HeardAll()) {
+			r.lead.boundsProposed, r.lead.filterProposed = true, true
+			r.propose(&bank.Entry{Kind: bank.KindBounds, Bounds: r.lim.Sessions, FilterPages: r.lim.FilterPages})
+		}
+	case !r.lead.boundsProposed && r.bank.Bounds() != r.lim.Sessions:
+		r.lead.boundsProposed = true
+		r.propose(&bank.Entry{Kind: bank.KindBounds, Bounds: r.lim.Sessions})
+	}
+}
+
+// checksSince reports whether since will be checked when the next entry is applied.
+func (r *Replica) checksSince() bool {
+	return r.bank.Bounds() != (bank.Bounds{}) || r.lead.boundsProposed
+}
