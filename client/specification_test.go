@@ -23,7 +23,7 @@ func runWalkthrough(t *testing.T, flags ...string) string {
 // Rules 1 to 9 of docs/specification.md are tested in server/replica.
 func TestRule10ClientRunsComparesAndPrints(t *testing.T) {
 	out := runWalkthrough(t)
-	for _, want := range []string{"(1001, 3001, 10)", "committed", "PrintBalance", "PrintDB", "PrintView", "Performance", "points"} {
+	for _, want := range []string{"PrintBalance(1001)  n1 : 90", "PrintDB", "PrintView", "Performance", "10 of 10 points"} {
 		if !strings.Contains(out, want) {
 			t.Errorf("no %q in\n%s", want, out)
 		}
