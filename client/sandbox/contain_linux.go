@@ -87,7 +87,7 @@ func (p *Process) contain(s *Step) error {
 	} else if e.Filter = true; landlocked() {
 		proc, _ := filepath.Glob("/proc/[a-z]*") // not the command lines of other processes
 		e.Read = slices.Concat(systemPaths(), proc, []string{e.Dir}, s.Policy.Visible)
-		e.Write, e.Ports = p.written, ports()
+		e.Write, e.Ports = p.written, slices.Concat(ports(), unused(s.Ports))
 	}
 	p.cmd, err = become(&e, `for f in $0; do echo 0 >"$f" || exit; done; exec "$@"`, files, args...)
 	return err

@@ -29,6 +29,11 @@ type Step struct {
 	// Terminal, when set, is a terminal that the program has in place of the log. The caller
 	// closes it once the step has started.
 	Terminal *os.File
+	// Stdin, when set, is the program's standard input. The caller closes it once the step has started.
+	Stdin *os.File
+	// Ports are further TCP ports that a program without a network of its own may connect to, unless
+	// another program listens there.
+	Ports []int
 	// Data, when set, is a directory that the program may write: DataDir in the
 	// sandbox, or its own name where there are no separate files.
 	Data string
@@ -115,6 +120,9 @@ func start(k kind, s *Step) (*Process, error) {
 	}
 	p := &Process{kind: k, log: log, terminal: s.Terminal, done: make(chan struct{})}
 	if err = p.prepare(s); err == nil {
+		if s.Stdin != nil {
+			p.cmd.Stdin = s.Stdin
+		}
 		started := make(chan error)
 		go p.attend(started)
 		err = <-started

@@ -189,14 +189,26 @@ func (p *Policy) exposed() string {
 // without what other programs listened on when this process began.
 var ports = sync.OnceValue(freePorts)
 
-func freePorts() (free []uint16) {
+func freePorts() []uint16 {
+	var all []int
+	for port := FirstPort; port <= LastPort; port++ {
+		all = append(all, port)
+	}
+	return unused(all)
+}
+
+// unused returns the ports on which no program listens.
+func unused(wanted []int) (free []uint16) {
+	if len(wanted) == 0 {
+		return nil
+	}
 	text, _ := os.ReadFile("/proc/net/tcp")
 	text6, _ := os.ReadFile("/proc/net/tcp6") // there may be no IPv6
 	taken := map[string]bool{}
 	for _, m := range regexp.MustCompile(`:(\w{4}) 0+:0000 0A`).FindAllStringSubmatch(string(text)+string(text6), -1) { // no peer, and it listens
 		taken[m[1]] = true
 	}
-	for port := FirstPort; port <= LastPort; port++ {
+	for _, port := range wanted {
 		if !taken[fmt.Sprintf("%04X", port)] {
 			free = append(free, uint16(port))
 		}

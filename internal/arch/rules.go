@@ -162,6 +162,8 @@ var arrows = []arrow{
 		why: "a file that names two commands is read without knowing what they are for"},
 	{from: "client/transcript", only: []string{"client/check", "client/oracle", "client/owners", "client/partition", "client/record", "client/testset", "client/outcome", "client/yamlfile", "internal/topology", "internal/history", "internal/planner", "internal/trace"},
 		why: "what a console printed is read without running it"},
+	{from: "client/internal/supervisor", only: []string{"client/sandbox", "client/child", "client/netns", "client/procgroup"},
+		why: "processes share a sandbox without knowing what they are for"},
 	{from: "client/console", never: []string{"client/session", "client/runner", "client/check", "client/report", "client/harness"}, direct: true,
 		why: "a program is run by its console without knowing what its output is worth"},
 	{from: "client/shrink", never: []string{"client/harness", "client/report"},
