@@ -1,14 +1,7 @@
 package main
 
 import (
-	"fmt"
-	"os"
-	"path/filepath"
-
-	"github.com/mattn/go-isatty"
-
 	"paxbank/client/check"
-	"paxbank/client/console"
 	"paxbank/client/harness"
 	"paxbank/client/launch"
 	"paxbank/client/plan"
@@ -74,90 +67,4 @@ func (c *runCommand) console(d *cli, plans []*plan.Plan) (harness.Implementation
 // needsPrivateNetwork: a program with its own console has a network for itself.
 func (c *runCommand) needsPrivateNetwork() bool {
 	return c.Console == "" && c.harnessFlags.needsPrivateNetwork()
-}
-
-// consoleCommand is `client console`.
-type consoleCommand struct {
-	TestSet      string `arg:"" name:"testset" placeholder:"TESTSET.csv" help:"Test set (CSV) that the program runs."`
-	plan.Options `group:"Test set and bank:"`
-	Learn        bool   `required:"" help:"Propose a description of a console, from a session with it: run sets, and print the balances of a few items after each."`
-	Start        string `placeholder:"\"CMD {testset}\"" help:"Start this program, and type: the session is recorded until the program or the input ends."`
-	From         string `placeholder:"FILE" help:"Read a session that was saved, such as by script(1)."`
-	Output       string `short:"o" placeholder:"FILE" help:"Write the description to a file, and not to standard output."`
-}
-
-func (c *consoleCommand) run(d *cli) (int, error) {
-	if (c.Start == "") == (c.From == "") {
-		return check.ExitUsage, usage("say where the session comes from: --start 'CMD {testset}' starts the program, --from FILE reads a saved session")
-	}
-	plans, err := d.plans(&c.Options, []string{c.TestSet})
-	if err != nil {
-		return check.ExitUsage, err
-	}
-	run := printedRun(plans[0], "", "")
-	var p *transcript.Proposal
-	if c.From != "" {
-		data, err := plan.ReadFile(c.From, maxTranscript)
-		if err != nil {
-			return check.ExitUsage, usage("--from %s: %w", c.From, err)
-		}
-		p = transcript.LearnText(string(data), run)
-	} else {
-		recording, err := c.record(d, plans[0])
-		if err != nil {
-			return check.ExitNodes, &exitError{check.ExitNodes, err}
-		}
-		p = transcript.Learn(recording, run)
-	}
-	text := p.YAML(c.Start)
-	again, err := transcript.ParseConsole("the description", []byte(text))
-	if err != nil {
-		return check.ExitInternal, err
-	}
-	if c.Output == "" {
-		fmt.Fprint(d.stdout, text)
-	} else if err := os.WriteFile(c.Output, []byte(text), 0o644); err != nil {
-		return check.ExitUsage, usage("--output: %w", err)
-	}
-	return c.report(d, run, p, again)
-}
-
-// record lets the user type.
-func (c *consoleCommand) record(d *cli, p *plan.Plan) (*transcript.Recording, error) {
-	dir, err := os.MkdirTemp("", "paxbank-console-")
-	if err != nil {
-		return nil, err
-	}
-	defer os.RemoveAll(dir)
-	ctx, stop := d.interruptible()
-	defer stop()
-	person := isatty.IsTerminal(d.stdin.Fd())
-	if person {
-		d.note("Run sets with the program, and print the balances of a few items after each. Ctrl-D ends the recording.\n")
-	}
-	r, err := console.Record(ctx, console.Options{
-		Console: &transcript.Console{Start: c.Start, Deadline: transcript.DefaultDeadline}, TestSet: p.Inputs[0].Data, Name: filepath.Base(p.Path), Dir: dir,
-	}, d.stdin, person, d.stderr)
-	fmt.Fprintln(d.stderr)
-	return r, err
-}
-
-// report says what the session shows when it is read by the description.
-func (c *consoleCommand) report(d *cli, run *transcript.Run, p *transcript.Proposal, again *transcript.Console) (int, error) {
-	balances, read := 0, 0
-	for i := range p.Verdicts {
-		if balances += p.Read[i]; p.Read[i] > 0 {
-			read++
-		}
-	}
-	if balances > 0 {
-		d.note("Read back: %d balances in %d of %d sets, %s.", balances, read, len(run.Sets), p.Agreement())
-	}
-	if missing := again.Missing(); missing != "" {
-		d.note("For client run --console it still lacks %s.", missing)
-	}
-	if balances == 0 {
-		return check.ExitUnknown, fmt.Errorf("no balance was recognised: name the patterns item, node and balance yourself (docs/courses.md)")
-	}
-	return check.ExitPass, nil
 }

@@ -22,11 +22,16 @@ type doctorCommand struct {
 	NodesPerCluster *int   `group:"Bank:" placeholder:"N" help:"Nodes in a cluster (default 3)."`
 	Items           *int64 `group:"Bank:" placeholder:"N" help:"Number of items (default 600)."`
 	InitialBalance  *int64 `group:"Bank:" placeholder:"N" help:"Initial balance of every item (default 10)."`
+	Console         string `group:"Console:" placeholder:"FILE" help:"Test this description of a console instead: run a small calibration set by it, and name the field at fault (docs/consoles.md)."`
+	TestSet         string `arg:"" optional:"" name:"testset" placeholder:"TESTSET.csv" help:"With --console: a test set of the course, whose bank and form the calibration set gets."`
 	Results         string `default:"results" env:"PAXBANK_RESULTS" placeholder:"DIR" help:"Directory for the nodes' logs, in DIR/doctor/TIME/nodes (default: results)."`
 	JSON            bool   `name:"json" help:"Print the report as JSON."`
 }
 
 func (c *doctorCommand) run(d *cli) (int, error) {
+	if c.Console != "" || c.TestSet != "" {
+		return c.examineConsole(d)
+	}
 	o, err := c.options(d)
 	if err != nil {
 		return check.ExitUsage, err
@@ -73,7 +78,7 @@ func (c *doctorCommand) options(d *cli) (o doctor.Options, err error) {
 	if c.Attach && c.Topology == "" {
 		return o, usage("--attach: specify the addresses of the nodes with --topology FILE")
 	}
-	if o.Topology, err = c.bank(); err != nil {
+	if o.Topology, err = c.bank(2, 600); err != nil {
 		return o, &exitError{check.ExitUsage, err}
 	}
 	if err := doctor.Suits(o.Topology); err != nil {
@@ -96,8 +101,8 @@ func (c *doctorCommand) options(d *cli) (o doctor.Options, err error) {
 	return o, nil
 }
 
-// bank returns the topology that the flags specify.
-func (c *doctorCommand) bank() (*topology.Topology, error) {
+// bank returns the topology that the flags specify, with these defaults.
+func (c *doctorCommand) bank(clusters int, items int64) (*topology.Topology, error) {
 	sized := c.Clusters != nil || c.NodesPerCluster != nil || c.Items != nil || c.InitialBalance != nil
 	switch {
 	case c.Topology != "" && sized:
@@ -118,7 +123,7 @@ func (c *doctorCommand) bank() (*topology.Topology, error) {
 			}
 			return own.Topology(nil, course.Bank{Clusters: c.Clusters, NodesPerCluster: c.NodesPerCluster, Items: c.Items, InitialBalance: c.InitialBalance})
 		}
-		return topology.Uniform(orElse(c.Clusters, 2), orElse(c.NodesPerCluster, 3), orElse(c.Items, 600), orElse(c.InitialBalance, 10))
+		return topology.Uniform(orElse(c.Clusters, clusters), orElse(c.NodesPerCluster, 3), orElse(c.Items, items), orElse(c.InitialBalance, 10))
 	}
 	data, err := plan.ReadFile(c.Topology, plan.MaxTopology)
 	if err != nil {

@@ -39,6 +39,9 @@ func checkSet(set *record.Set, expected []testset.Expectation, history int) SetV
 	case set.Obstacle != "":
 		v.add(Check{Source: SourceInvariant, Check: "usable", Target: fmt.Sprintf("set %d", set.Set.Number),
 			Expected: "nodes that execute transfers", Actual: "none", Verdict: Fail, Message: set.Obstacle})
+	case set.Console != nil && set.Console.Doubt != "":
+		v.add(Check{Source: SourceInvariant, Check: "description", Target: fmt.Sprintf("set %d", set.Set.Number),
+			Expected: "balances that can be judged", Actual: "none", Verdict: Unknown, Message: set.Console.Doubt})
 	case set.Console != nil:
 		for _, c := range console(set, rows) {
 			v.add(c)

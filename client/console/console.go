@@ -1,41 +1,42 @@
-// Package console runs a submission by its own console: it starts the program in a pseudo-terminal,
-// waits for its prompt, and types what the description of the course's console says.
+// Package console runs a submission by its own console: it starts the client and the servers in
+// pseudo-terminals, and types what the description says.
 //
-//	s, err := console.Start(ctx, console.Options{Console: description, TestSet: data, Name: "course.csv", Dir: dir})
+//	s, err := console.Start(ctx, console.Options{Console: description, Topology: t, TestSet: data, Name: "course.csv", Dir: dir})
 //	defer s.Close()
 //	for i := range sets {
-//		parts, err := s.Run(ctx, i == 0, i == len(sets)-1)     // runs the next set
-//		more, err := s.Ask(ctx, sets[i].Topology, items)       // the tables
+//		parts, err := s.RunSet(ctx, &sets[i], i == 0, i == len(sets)-1)
+//		more, err := s.Ask(ctx, t, items)                          // the tables
 //		set := bank.Record(description, …, append(parts, more...)) // package transcript
 //	}
 //
-// The program runs in a sandbox like any other part of a submission. Every wait has a deadline, and
-// an error says what was waited for and what the screen showed.
+// All processes run in one sandbox. Every wait has a deadline, and an error says what was waited
+// for and what the screen showed.
 //
 // # Files
 //
-//	console.go   Session: the sets and tables
-//	wait.go      waiting for a prompt
-//	record.go    Record: a session that a person has with the program
+//	console.go    Session: start and end
+//	workdir.go    the copy of the project in which it runs
+//	processes.go  starting processes, readiness and crashes
+//	terminal.go   the output of one process
+//	wait.go       waiting for a prompt
+//	sets.go       running a set
+//	ask.go        asking for balances
+//	calibrate.go  Calibrate and Confirm: trying descriptions on a small test set
+//	record.go     Record: a session that a person has with the program
 package console
 
 import (
 	"bytes"
 	"context"
 	"errors"
-	"fmt"
 	"os"
 	"os/exec"
 	"path/filepath"
-	"strconv"
-	"strings"
-	"sync"
+	"slices"
+	"time"
 
-	"github.com/creack/pty"
-
-	"paxbank/client/launch"
+	"paxbank/client/internal/supervisor"
 	"paxbank/client/sandbox"
-	"paxbank/client/testset"
 	"paxbank/client/transcript"
 	"paxbank/internal/topology"
 )
@@ -43,241 +44,134 @@ import (
 // Options say what is run.
 type Options struct {
 	Console *transcript.Console
+	// Topology is the bank; nil is the default one.
+	Topology *topology.Topology
 	// TestSet has the rows of the sets, and Name is the name of the file that the program reads.
 	TestSet []byte
 	Name    string
 	// Dir is a directory for the files of the program. It is created, and removed by Close.
 	Dir string
+	// Logs is a directory where the output of each process is appended to NAME.log; "" for none.
+	Logs string
 	// Sandbox contains the program; nil runs it with the rights of this process.
 	Sandbox *sandbox.Policy
 	// Silent: the terminal does not repeat what is typed.
 	Silent bool
+	// Progress is told what is being waited for. It may be nil.
+	Progress func(string)
+
+	inCopy bool // also if the description does not ask for it
 }
 
 // Session is a running program.
 type Session struct {
 	Options
-	process  *sandbox.Process
-	terminal *os.File
-	testset  string // its path, as the program knows it
+	supervisor *supervisor.Supervisor
+	policy     *sandbox.Policy
+	testset    string // its path, as the program knows it
+	copied     string // directory with the copy of the project, or ""
 
-	mu      sync.Mutex
-	text    []byte        // all that was printed
-	changed chan struct{} // closed when there is more, and replaced
-	ended   bool          // nothing more will come
-	reading sync.WaitGroup
+	client    *terminal
+	terminals []*terminal   // the client's too
+	changed   chan struct{} // a terminal has more
+	polled    time.Time
+	questions map[string]bool // unfinished lines at which a program has waited for input
 
-	from  int // beginning of the text that was not returned yet
-	typed int // end of the text when something was typed last
+	down map[string]bool // nodes that were told to fail
+	set  setState
 }
 
-// maxText is how much a program may print. Tables of a large bank for all sets are far smaller.
-const maxText = 64 << 20
-
-// The size of the terminal. Tables are wider than usual screens.
-var size = &pty.Winsize{Rows: 200, Cols: 400}
-
-// Start starts the program, and waits for its first prompt if that comes before the first set. The
-// session is not nil if the program was started: it has what was printed, also after an error.
+// Start starts the processes, and waits for the first prompt if that comes before the first set.
+// The session is not nil if anything was started: it has what was printed, also after an error.
 func Start(ctx context.Context, o Options) (*Session, error) {
-	s, err := start(o)
-	if err != nil || o.Console.RunsFirst {
+	s, err := start(ctx, o)
+	if err != nil || o.Console.RunsFirst && o.Console.Load == nil {
 		return s, err
 	}
-	return s, s.wait(ctx, "the first prompt", false)
+	if err := s.await(ctx, s.client, wait{what: "the first prompt"}); err != nil {
+		return s, inField("prompt", err)
+	}
+	last, err := s.typeLines(ctx, o.Console.Load, nil)
+	if err == nil && last != nil && !o.Console.RunsFirst {
+		err = s.await(ctx, last, wait{what: "the prompt after `load`"})
+	}
+	return s, inField("load", err)
 }
 
-func start(o Options) (*Session, error) {
-	words, err := launch.Split(o.Console.Start)
-	if err != nil {
-		return nil, fmt.Errorf("start: %w", err)
+// lingerTimeout is how long a system keeps a port from programs that do not ask to reuse it.
+const lingerTimeout = 70 * time.Second
+
+// start starts the processes, and again while their last run still blocks a port.
+func start(ctx context.Context, o Options) (*Session, error) {
+	if o.Topology == nil {
+		o.Topology = topology.Default()
 	}
-	data := filepath.Join(o.Dir, "files")
-	if err := os.MkdirAll(data, 0o755); err != nil {
-		return nil, err
+	if o.Progress == nil {
+		o.Progress = func(string) {}
 	}
-	if data, err = filepath.Abs(data); err != nil {
-		return nil, err
-	}
-	if err := os.WriteFile(filepath.Join(data, o.Name), o.TestSet, 0o644); err != nil {
-		return nil, err
-	}
-	policy, inside := o.Sandbox, data
-	if policy == nil {
-		here, err := os.Getwd()
-		if err != nil {
+	for began := time.Now(); ; {
+		s := &Session{Options: o, changed: make(chan struct{}, 1), down: map[string]bool{}, questions: map[string]bool{}, client: &terminal{}}
+		if err := s.openSandbox(); err != nil {
+			return nil, errors.Join(err, s.Close())
+		}
+		err := s.startProcesses(ctx)
+		if !errors.Is(err, errAddressInUse) || s.policy.HasOwnFiles() || time.Since(began) > lingerTimeout || !slices.ContainsFunc(s.namedPorts(), s.supervisor.Lingers) {
+			return s, err
+		}
+		o.Progress("waiting until the system releases the ports of the last run")
+		if err := errors.Join(s.Close(), Sleep(ctx, 10*time.Second)); err != nil {
 			return nil, err
 		}
-		policy = &sandbox.Policy{Mode: sandbox.None, Work: here, WorkReadOnly: true, Env: os.Environ()}
-	} else if policy.HasOwnFiles() {
-		inside = sandbox.DataDir
 	}
-	path := filepath.Join(inside, o.Name)
-	for i := range words {
-		words[i] = policy.Inside(strings.ReplaceAll(words[i], transcript.TestSetPlace, path))
-	}
-	if policy.Mode == sandbox.None {
-		if err := launch.LookUp(words); err != nil {
-			return nil, fmt.Errorf("start: %w", err)
-		}
-	}
-	terminal, tty, err := pty.Open()
-	if errors.Is(err, pty.ErrUnsupported) {
-		return nil, errors.New("a console needs Linux or macOS: use WSL, or save what the program prints and give it to client transcript")
-	}
-	if err != nil {
-		return nil, fmt.Errorf("a pseudo-terminal cannot be opened: %w", err)
-	}
-	defer tty.Close() // the program has its own copy
-	if err = pty.Setsize(terminal, size); err == nil && o.Silent {
-		quiet := exec.Command("stty", "-echo")
-		quiet.Stdin = tty
-		err = quiet.Run()
+}
+
+func (s *Session) openSandbox() error {
+	data, err := filepath.Abs(filepath.Join(s.Dir, "files"))
+	if err == nil {
+		err = errors.Join(os.MkdirAll(data, 0o755), os.WriteFile(filepath.Join(data, s.Name), s.TestSet, 0o644))
 	}
 	if err == nil {
-		s := &Session{Options: o, terminal: terminal, testset: path, changed: make(chan struct{})}
-		s.process, err = sandbox.Start(sandbox.Step{
-			Policy: policy, Args: words, Log: filepath.Join(o.Dir, "sandbox.log"), Data: data, Terminal: tty, OwnNetwork: true,
-			Env: []string{"TERM=xterm"},
-		})
-		if err == nil {
-			s.reading.Go(s.read)
-			return s, nil
-		}
+		err = s.prepareWork()
 	}
-	terminal.Close()
-	return nil, err
-}
-
-// read collects what the program prints.
-func (s *Session) read() {
-	buffer := make([]byte, 32<<10)
-	for {
-		n, err := s.terminal.Read(buffer) // an error when no process has the terminal any more
-		s.mu.Lock()
-		s.text = append(s.text, buffer[:n]...)
-		s.ended = err != nil || len(s.text) > maxText
-		ended := s.ended
-		close(s.changed)
-		s.changed = make(chan struct{})
-		s.mu.Unlock()
-		if ended {
-			return
-		}
-	}
-}
-
-// Run runs the next set and returns what the program printed. first: it is the first one of the test
-// set, and last: it is the last one, after which the program may end.
-func (s *Session) Run(ctx context.Context, first, last bool) ([]transcript.Part, error) {
-	if !first || !s.Console.RunsFirst {
-		s.rest()
-		if err := s.enter(s.Console.Next); err != nil {
-			return s.rest(), err
-		}
-	}
-	err := s.wait(ctx, "the prompt after the set", last)
-	return s.rest(), err
-}
-
-// maxItems bounds the items that are asked for one by one.
-const maxItems = 200
-
-// Ask asks for the tables of a bank, for these items, and returns what was printed.
-func (s *Session) Ask(ctx context.Context, t *topology.Topology, items []int64) ([]transcript.Part, error) {
-	if s.Ended() {
-		return nil, nil
-	}
-	var parts []transcript.Part
-	ask := func(c transcript.Command, item, node string) error {
-		places := strings.NewReplacer(transcript.ItemPlace, item, transcript.NodePlace, node, transcript.NumberPlace, strconv.Itoa(testset.NodeNumber(node)))
-		command := places.Replace(strings.Join(c, " "))
-		for i, line := range c {
-			if i > 0 { // the program asks for more
-				if err := s.quiet(ctx, settled); err != nil {
-					return err
-				}
-			}
-			if err := s.enter(places.Replace(line)); err != nil {
-				return err
-			}
-		}
-		err := s.wait(ctx, fmt.Sprintf("the prompt after %q", command), false)
-		for _, p := range s.rest() {
-			p.Item, p.Node, p.Asked = item, node, true
-			parts = append(parts, p)
-		}
+	if err != nil {
 		return err
 	}
-	for _, c := range s.Console.Ask {
-		names, nodes := []string{""}, []string{""}
-		byItem, byNode := c.Each()
-		if byItem {
-			names = nil
-			for _, item := range items[:min(len(items), maxItems)] {
-				names = append(names, t.ItemName(item))
-			}
-		}
-		if byNode {
-			nodes = nil
-			for _, n := range t.Nodes() {
-				nodes = append(nodes, n.ID)
-			}
-		}
-		for _, name := range names {
-			for _, node := range nodes {
-				if err := ask(c, name, node); err != nil {
-					return parts, err
-				}
-			}
-		}
+	if s.testset = filepath.Join(data, s.Name); s.policy.HasOwnFiles() {
+		s.testset = filepath.Join(sandbox.DataDir, s.Name)
 	}
-	return parts, nil
+	ports := s.Console.OpenPorts
+	if ports == nil {
+		ports = s.namedPorts()
+	}
+	s.supervisor, err = supervisor.Start(sandbox.Step{
+		Policy: s.policy, Log: filepath.Join(s.Dir, "sandbox.log"), Data: data, OwnNetwork: true, Ports: ports, Env: []string{"TERM=xterm"},
+	})
+	return err
 }
 
-// enter types a line.
-func (s *Session) enter(line string) error {
-	s.mu.Lock()
-	s.typed = len(s.text)
-	s.mu.Unlock()
-	line = strings.ReplaceAll(line, transcript.TestSetPlace, s.testset)
-	if _, err := s.terminal.WriteString(line + "\n"); err != nil && !s.Ended() {
-		return fmt.Errorf("typing %q: %w", line, err)
-	}
-	return nil
-}
-
-// rest returns what was printed since the last call.
-func (s *Session) rest() []transcript.Part {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	text := string(s.text[s.from:])
-	line := bytes.Count(s.text[:s.from], []byte("\n")) + 1
-	if s.from = len(s.text); text == "" {
-		return nil
-	}
-	return []transcript.Part{{Text: text, Line: line}}
-}
-
-// Ended reports whether the program has ended.
+// Ended reports whether the client has ended.
 func (s *Session) Ended() bool {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	return s.ended
+	_ = s.poll() // a sandbox that has ended ends all terminals
+	return s.client.ended()
 }
 
-// Text returns all that was printed.
+// Text returns all that the client printed.
 func (s *Session) Text() []byte {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	return bytes.Clone(s.text)
+	s.client.mu.Lock()
+	defer s.client.mu.Unlock()
+	return bytes.Clone(s.client.text)
 }
 
-// Close ends the program and all that it has started, and removes its files.
-func (s *Session) Close() error {
-	s.process.Kill()
-	s.reading.Wait()
-	return errors.Join(s.terminal.Close(), removeAll(s.Dir))
+// Close ends all processes and removes their files.
+func (s *Session) Close() (err error) {
+	if s.supervisor != nil {
+		s.supervisor.Close()
+	}
+	for _, t := range s.terminals {
+		err = errors.Join(err, t.close())
+	}
+	s.terminals = nil
+	return errors.Join(err, removeAll(s.Dir), removeAll(s.copied))
 }
 
 // removeAll removes a directory also if the program has taken away the right to.
@@ -287,4 +181,19 @@ func removeAll(dir string) error {
 	}
 	_ = exec.Command("chmod", "-R", "u+rwX", dir).Run()
 	return os.RemoveAll(dir)
+}
+
+// fieldError is an error with the field of the description that is most likely at fault.
+type fieldError struct {
+	field string
+	error
+}
+
+func (e *fieldError) Unwrap() error { return e.error }
+
+func inField(field string, err error) error {
+	if _, has := errors.AsType[*fieldError](err); has || err == nil {
+		return err
+	}
+	return &fieldError{field, err}
 }

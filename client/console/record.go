@@ -4,31 +4,40 @@ import (
 	"bufio"
 	"context"
 	"errors"
+	"fmt"
 	"io"
 	"strings"
-	"sync"
 	"time"
 
 	"paxbank/client/transcript"
 )
 
-// pause is how long a program prints nothing until the next line of a file is typed.
-const pause = 300 * time.Millisecond
+// promptTimeout is the silence after which the next line of a file is typed although the program has
+// not shown a prompt again.
+const promptTimeout = 20 * time.Second
 
 // Record starts a program, types the lines of in and copies what is printed to out, until either
-// ends. If in is not typed by a person, each line waits until the program is quiet.
-func Record(ctx context.Context, o Options, in io.Reader, person bool, out io.Writer) (r *transcript.Recording, err error) {
+// ends. A line such as "@n1 PrintDB" goes to another process. If in is not typed by a person, each line
+// waits until the program is ready for it.
+func Record(ctx context.Context, o Options, in io.Reader, person bool, out io.Writer) (_ *transcript.Recording, err error) {
 	o.Silent = true // the person's own terminal repeats what is typed
-	s, err := start(o)
+	s, err := start(ctx, o)
+	if s != nil {
+		defer func() { err = errors.Join(err, s.Close()) }()
+	}
 	if err != nil {
 		return nil, err
 	}
-	var copying sync.WaitGroup
-	copying.Go(func() { s.copy(out) })
-	defer func() {
-		err = errors.Join(err, s.Close())
-		copying.Wait()
-	}()
+	s.Progress("")
+	ctx, cancel := context.WithCancel(ctx)
+	defer cancel()
+	r := &recorder{Session: s, out: out, at: s.client, typedAt: time.Now(), shown: map[*terminal]int{}, prompts: map[*terminal][]string{}}
+	err = r.run(ctx, linesOf(ctx, in), person)
+	r.After = r.take()
+	return &r.Recording, err
+}
+
+func linesOf(ctx context.Context, in io.Reader) <-chan string {
 	lines := make(chan string)
 	go func() { // it may wait for a line until this program ends
 		defer close(lines)
@@ -40,65 +49,99 @@ func Record(ctx context.Context, o Options, in io.Reader, person bool, out io.Wr
 			}
 		}
 	}()
-	r = &transcript.Recording{}
-	printed := func() string {
-		text := ""
-		for _, p := range s.rest() {
-			text += p.Text
+	return lines
+}
+
+type recorder struct {
+	*Session
+	transcript.Recording
+	out     io.Writer
+	at      *terminal // where the last line was typed
+	typedAt time.Time
+	shown   map[*terminal]int      // bytes since the last line that were copied to out
+	prompts map[*terminal][]string // unfinished lines at which something was typed
+}
+
+func (r *recorder) run(ctx context.Context, lines <-chan string, person bool) error {
+	for !r.Ended() || r.Console.HasProcesses() {
+		if err := errors.Join(r.Crashed(), r.readFiles()); err != nil {
+			return err
 		}
-		return text
+		r.show()
+		next := lines
+		if !person && !r.ready() {
+			next = nil
+		}
+		select {
+		case line, more := <-next:
+			if !more {
+				return nil
+			}
+			if err := r.enter(line, person); err != nil {
+				return err
+			}
+		case <-time.After(tick):
+		case <-ctx.Done():
+			return nil
+		}
 	}
-	for {
-		if !person {
-			if err := s.quiet(ctx, pause); err != nil {
-				return r, err
-			}
-		}
-		_, _, ended := s.since()
-		for !ended {
-			_, changed, now := s.since()
-			if ended = now; ended {
-				break
-			}
-			select {
-			case line, more := <-lines:
-				if !more {
-					r.After = printed()
-					return r, nil
-				}
-				r.Typed = append(r.Typed, transcript.Typed{Before: printed(), Line: line})
-				if err := s.enter(line); err != nil {
-					return r, err
-				}
-			case <-changed:
-				continue
-			case <-ctx.Done():
-				r.After = printed()
-				return r, nil
-			}
-			break
-		}
-		if ended {
-			r.After = printed()
-			return r, nil
-		}
+	return nil
+}
+
+// ready reports whether the process that got the last line waits for another.
+func (r *recorder) ready() bool {
+	text, quiet := r.at.since()
+	prompted, waited := unfinished(text) != "", time.Since(r.typedAt)
+	for _, prompt := range r.prompts[r.at] {
+		prompted = prompted || strings.Contains(text, prompt)
+	}
+	switch {
+	case prompted || r.at.ended():
+		return quiet >= pause && !r.supervisor.Busy() || waited > maxNoise
+	case r.prompts[r.at] != nil && !strings.HasSuffix(strings.TrimSpace(text), ":"):
+		return quiet >= promptTimeout || waited > r.Console.Deadline
+	case len(r.Typed) == 0: // it may be waiting for its servers
+		return quiet >= maxNoise && !r.supervisor.Busy() || waited > promptTimeout
+	}
+	return quiet >= 2*noisy || waited > 2*maxNoise
+}
+
+func (r *recorder) enter(line string, person bool) error {
+	t, typed, err := r.address(nil, line, nil)
+	if err != nil {
+		fmt.Fprintln(r.out, err)
+		return nil
+	}
+	if text, _ := t.since(); unfinished(text) != "" {
+		r.prompts[t] = append(r.prompts[t], unfinished(text))
+	}
+	r.Typed = append(r.Typed, transcript.Typed{Before: r.take(), Line: line})
+	if r.at, r.typedAt = t, time.Now(); !person {
+		fmt.Fprintln(r.out, line)
+	}
+	return t.enter(typed)
+}
+
+// show copies new text of the client and of the process that got the last line. The logs of all
+// servers would hide the prompt.
+func (r *recorder) show() {
+	for _, t := range []*terminal{r.client, r.at} {
+		text := t.part(false).Text
+		fmt.Fprint(r.out, text[min(r.shown[t], len(text)):])
+		r.shown[t] = len(text)
 	}
 }
 
-// copy copies what is printed to out until the program ends.
-func (s *Session) copy(out io.Writer) {
-	for at := 0; ; {
-		s.mu.Lock()
-		text, changed, ended := s.text[at:], s.changed, s.ended
-		s.mu.Unlock()
-		if at += len(text); len(text) > 0 {
-			if _, err := out.Write(text); err != nil {
-				return
-			}
+// take records what the other processes have printed, and returns the client's text.
+func (r *recorder) take() string {
+	r.show()
+	clear(r.shown)
+	var others []transcript.Part
+	for _, t := range r.terminals {
+		if t != r.client {
+			others = append(others, t.part(true))
 		}
-		if ended {
-			return
-		}
-		<-changed
 	}
+	r.Others = append(r.Others, others)
+	return r.client.part(true).Text
 }

@@ -21,6 +21,12 @@ const (
 	noisy = time.Second
 	// window is how much of the text is searched for a prompt.
 	window = 64 << 10
+	// pause is the silence that stands for a prompt where there is none. maxNoise ends the wait for
+	// it, since some programs log all the time.
+	pause    = 300 * time.Millisecond
+	maxNoise = 5 * time.Second
+	// tick is how often conditions are checked that no output announces.
+	tick = 20 * time.Millisecond
 )
 
 // TimeoutError reports that the program did not show its prompt in time.
@@ -56,88 +62,90 @@ func (e *EndedError) Reason() string {
 // screen says what was on the screen.
 func screen(end string) string { return (&record.Console{End: end}).LastWords() }
 
-// wait waits for the prompt, and answers questions. If mayEnd is set, the program may end instead.
-func (s *Session) wait(ctx context.Context, what string, mayEnd bool) error {
-	limit := time.NewTimer(s.Console.Deadline)
-	defer limit.Stop()
-	seen := time.Time{} // when the prompt was seen first, with other text behind it
-	for {
-		text, changed, ended := s.since()
-		which, last := s.prompted(text)
-		if ended {
-			result := s.result(ctx)
-			if mayEnd && result == sandbox.Success || which == 0 && last {
-				return nil
-			}
-			return &EndedError{what, result, transcript.End(string(s.Text()))}
-		}
-		pause := settled
-		switch {
-		case which < 0:
-			seen = time.Time{}
-			pause = s.Console.Deadline
-		case !last && seen.IsZero():
-			seen = time.Now()
-			fallthrough
-		case !last:
-			pause = noisy - time.Since(seen)
-		}
-		quiet := time.NewTimer(pause)
-		more := false
-		if pause > 0 {
-			select {
-			case <-changed:
-				more = true
-			case <-quiet.C:
-			case <-limit.C:
-				quiet.Stop()
-				return &TimeoutError{what, s.Console.Deadline, transcript.End(string(s.Text()))}
-			case <-ctx.Done():
-				quiet.Stop()
-				return ctx.Err()
-			}
-		}
-		quiet.Stop()
-		switch {
-		case more || which < 0:
-		case which == 0:
-			return nil
-		default:
-			seen = time.Time{}
-			if err := s.enter(s.Console.Answers[which-1].Type); err != nil {
-				return err
-			}
-		}
-	}
-}
-
-// result returns how a program ended that prints nothing more.
-func (s *Session) result(ctx context.Context) sandbox.Result {
-	if len(s.Text()) > maxText {
-		s.process.Kill()
-		return sandbox.Result(fmt.Sprintf("killed: printed more than %d MiB", maxText>>20))
-	}
-	limited, cancel := context.WithTimeout(ctx, noisy)
-	defer cancel()
+// Sleep waits for a time, or until the context ends.
+func Sleep(ctx context.Context, d time.Duration) error {
 	select {
-	case <-s.process.Done():
-		return s.process.Result()
-	case <-limited.Done():
-		return "it closed its terminal"
+	case <-time.After(d):
+	case <-ctx.Done():
+	}
+	return ctx.Err()
+}
+
+// until waits for a condition, up to the deadline or a crash.
+func (s *Session) until(ctx context.Context, t *terminal, what string, done func() (bool, error)) error {
+	for began := time.Now(); ; {
+		checked := time.Now()
+		if err := s.Crashed(); err != nil {
+			return err
+		}
+		if ok, err := done(); ok || err != nil {
+			return err
+		}
+		if time.Since(began) > s.Console.Deadline {
+			return &TimeoutError{what, s.Console.Deadline, t.end()}
+		}
+		// A flood of output must leave the processor to the bank.
+		if err := Sleep(ctx, min(4*time.Since(checked), pause)); err != nil {
+			return err
+		}
+		select {
+		case <-s.changed:
+		case <-time.After(tick):
+		}
 	}
 }
 
-// since returns the text since something was typed, without the movements of a terminal, and a
-// channel that is closed when there is more.
-func (s *Session) since() (text string, changed <-chan struct{}, ended bool) {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	return transcript.Plain(string(s.text[max(s.typed, len(s.text)-window):])), s.changed, s.ended
+// wait says what is waited for in a terminal.
+type wait struct {
+	what   string
+	mayEnd bool           // the program may end instead
+	done   *regexp.Regexp // must be printed as well
+	// early reports whether the prompt counts at once. It may be nil.
+	early func() bool
+	// check can end the wait with an error. It may be nil.
+	check func(text string) error
+}
+
+// await waits for the prompt, or for silence if there is none, and answers questions.
+func (s *Session) await(ctx context.Context, t *terminal, w wait) error {
+	began, done, which := time.Now(), w.done == nil, -1
+	var seen time.Time // when the prompt or question was seen first
+	return s.until(ctx, t, w.what, func() (bool, error) {
+		ended := t.ended()
+		text, quiet := t.since()
+		done = done || w.done.MatchString(transcript.Plain(t.part(false).Text))
+		now, last := s.prompted(t, text)
+		if now >= 0 && now != which {
+			which, seen = now, time.Now()
+		}
+		shown := which >= 0 && (last && quiet >= settled || time.Since(seen) >= noisy)
+		switch {
+		case ended && (t != s.client || w.mayEnd && t.exit == sandbox.Success || which == 0 && last):
+			return true, nil
+		case ended && addressInUse.MatchString(text):
+			return false, fmt.Errorf("%w%s", errAddressInUse, screen(t.end()))
+		case ended:
+			return false, &EndedError{w.what, t.exit, t.end()}
+		case shown && which > 0:
+			answer := s.Console.Answers[which-1].Type
+			which, began = -1, time.Now()
+			return false, t.enter(s.fill(answer, nil))
+		case !done || which > 0:
+		case shown, (t.prompt == nil || last) && w.early != nil && w.early():
+			return true, nil
+		case t.prompt == nil:
+			return w.done != nil || quiet >= pause && !s.supervisor.Busy() || time.Since(began) > min(maxNoise, s.Console.Deadline/2), nil
+		}
+		if w.check != nil && (which < 0 || !done) {
+			return false, w.check(text)
+		}
+		return false, nil
+	})
 }
 
 // prompted returns which pattern matches: 0 for the prompt, 1 for the first question, and so on, or
 // -1. last: nothing follows it.
-func (s *Session) prompted(text string) (which int, last bool) {
+func (s *Session) prompted(t *terminal, text string) (which int, last bool) {
 	which, at := -1, -1
 	try := func(i int, p *regexp.Regexp) {
 		all := p.FindAllStringIndex(text, -1)
@@ -148,34 +156,62 @@ func (s *Session) prompted(text string) (which int, last bool) {
 	for i, a := range s.Console.Answers {
 		try(i+1, a.Question)
 	}
-	try(0, s.Console.Prompt)
-	return which, at >= 0 && strings.TrimSpace(text[at:]) == ""
+	if t.prompt != nil {
+		try(0, t.prompt)
+	}
+	// A pattern may match only the first words of the line at which the program waits.
+	return which, at >= 0 && (strings.TrimSpace(text[at:]) == "" || !strings.Contains(text[at:], "\n"))
 }
 
-// quiet waits until the program has printed something and then nothing for a moment, such as a
-// question.
-func (s *Session) quiet(ctx context.Context, moment time.Duration) error {
-	limit := time.NewTimer(s.Console.Deadline)
-	defer limit.Stop()
-	for {
-		text, changed, ended := s.since()
-		if ended {
-			return nil // what follows says so
+// unfinished returns the last line of a text if it has no line break, like most questions.
+func unfinished(text string) string {
+	return strings.TrimSpace(text[strings.LastIndexByte(text, '\n')+1:])
+}
+
+// awaitQuestion waits until a program wants the next line of a command: it shows its prompt or a
+// question, or is silent for some time.
+func (s *Session) awaitQuestion(ctx context.Context, t *terminal, silence time.Duration) error {
+	began := time.Now()
+	return s.until(ctx, t, "a question", func() (bool, error) {
+		text, quiet := t.since()
+		text = strings.TrimLeft(text, "\r\n")
+		trimmed := strings.TrimSpace(text)
+		_, prompted := s.prompted(t, text)
+		asks := prompted || unfinished(text) != "" || strings.HasSuffix(trimmed, ":") || strings.HasSuffix(trimmed, "?")
+		if trimmed != "" && (asks && quiet >= settled || quiet >= silence) {
+			s.questions[unfinished(trimmed)] = true
 		}
-		pause := s.Console.Deadline
-		if text != "" {
-			pause = moment
-		}
-		quiet := time.NewTimer(pause)
-		select {
-		case <-changed:
-			quiet.Stop()
-		case <-quiet.C:
-			return nil
-		case <-limit.C:
-			return &TimeoutError{"a question", s.Console.Deadline, transcript.End(string(s.Text()))}
-		case <-ctx.Done():
-			return ctx.Err()
+		return s.questions[unfinished(trimmed)] || quiet >= silence || t.ended() || time.Since(began) > min(2*silence, s.Console.Deadline/2), nil
+	})
+}
+
+// awaitSilence waits until the client has printed nothing for some time, at most until the deadline:
+// a client without a majority may report its retries all the time.
+func (s *Session) awaitSilence(ctx context.Context, silence time.Duration) error {
+	began, news := time.Now(), newNews()
+	return s.until(ctx, s.client, "silence", func() (bool, error) {
+		text, _ := s.client.since()
+		return news.age(text) >= silence || time.Since(began) >= s.Console.Deadline, nil
+	})
+}
+
+// news tells progress from messages that are only repeated.
+type news struct {
+	text  string
+	lines map[string]bool
+	last  time.Time
+}
+
+func newNews() *news { return &news{lines: map[string]bool{}, last: time.Now()} }
+
+// age returns how long ago a growing text gained a line that it did not have before.
+func (n *news) age(text string) time.Duration {
+	text = text[strings.IndexByte(text, '\n')+1 : strings.LastIndexByte(text, '\n')+1] // whole lines
+	for line := range strings.Lines(strings.TrimPrefix(text, n.text)) {
+		if line = transcript.Gist(line); !n.lines[line] {
+			n.lines[line], n.last = true, time.Now()
 		}
 	}
+	n.text = text
+	return time.Since(n.last)
 }

@@ -38,7 +38,7 @@ func TestConsole(t *testing.T) {
 		if err := os.WriteFile(program, []byte(script), 0o644); err != nil {
 			t.Fatal(err)
 		}
-		c, err := transcript.ParseConsole("c", []byte("start: sh "+program+"\nprompt: '> '\nnext: x\nask: ['b {item}']\n"))
+		c, err := transcript.ParseConsole("c", []byte("start: sh "+program+"\nprompt: '> '\nnext: x\nsettle: 100ms\ndeadline: 2s\nask: ['b {item}']\n"))
 		if err != nil {
 			t.Fatal(err)
 		}

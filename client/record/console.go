@@ -31,6 +31,12 @@ type Console struct {
 	End string `json:"end,omitzero"`
 	// Exit is how the program ended, if it ended by itself before it was done.
 	Exit string `json:"exit,omitzero"`
+	// Crashed is the process that Exit and End are about, if that is not the client.
+	Crashed string `json:"crashed,omitzero"`
+	// Doubt says why what was read cannot be judged. The set is unknown then.
+	Doubt string `json:"doubt,omitzero"`
+	// Performance is what the program says of its own speed.
+	Performance string `json:"performance,omitzero"`
 }
 
 // Answer is how a program says that a command ended.
@@ -61,11 +67,19 @@ type NoEffect struct {
 
 // Silent reports whether a set was run with a console that showed no balance, or nothing that says that the
 // set was run.
-func (c *Console) Silent() bool { return c != nil && (c.Read == 0 || c.Unheard()) }
+func (c *Console) Silent() bool { return c != nil && (c.Read == 0 || c.Doubt != "" || c.Unheard()) }
 
 // Unheard reports whether perhaps the program was not told to run the set: no balance has changed in any set
 // so far, and it printed nothing about the transfers.
 func (c *Console) Unheard() bool { return c.NoEffect != nil && c.Said == nil && c.Exit == "" }
+
+// ExitMessage says which process has ended, and how.
+func (c *Console) ExitMessage() string {
+	if c.Crashed != "" {
+		return fmt.Sprintf("%s crashed (%s)", c.Crashed, c.Exit)
+	}
+	return fmt.Sprintf("the program ended by itself (%s) before the set was done", c.Exit)
+}
 
 // LastWords returns the end of what was printed, as the end of a sentence: first the last line.
 func (c *Console) LastWords() string {
@@ -83,6 +97,16 @@ type Printed struct {
 	Balance int64  `json:"balance"`
 	Line    int    `json:"line"` // of the output, from 1
 	Text    string `json:"text"` // of this line
+	// File is the log in nodes/ that has the line; "" for the client's output.
+	File string `json:"file,omitzero"`
+}
+
+// Where returns the place of the line, such as "line 7 of nodes/n3.log".
+func (p *Printed) Where() string {
+	if p.File == "" {
+		return fmt.Sprintf("line %d of the output", p.Line)
+	}
+	return fmt.Sprintf("line %d of nodes/%s", p.Line, p.File)
 }
 
 // Compare orders by line, item and node.

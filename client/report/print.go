@@ -243,10 +243,14 @@ func outcomeTable(set *record.Set) *table {
 // PrintPerformance prints the throughput, the latencies by kind, and the time for which locks
 // were held.
 func PrintPerformance(w io.Writer, set *record.Set) error {
-	if set.Console != nil {
-		return nil
-	}
 	p := &printer{w: w}
+	if c := set.Console; c != nil {
+		if c.Performance != "" {
+			p.title("Performance")
+			p.text("", 0, 2, "self-reported, not measured: "+c.Performance)
+		}
+		return p.err
+	}
 	perf := performanceOf(set)
 	p.title("Performance")
 	if perf.Transactions == 0 {

@@ -1,24 +1,27 @@
 package transcript
 
 import (
+	"maps"
 	"regexp"
+	"slices"
 	"strings"
 	"time"
 
 	"go.yaml.in/yaml/v4"
 
+	"paxbank/client/testset"
 	"paxbank/client/yamlfile"
 )
 
 // Console describes the console of a course: how its program is started and used, and what its
 // output looks like. Without patterns, usual forms are recognised: tables with nodes and items,
-// and lines such as n1: 8, n2: 8. docs/courses.md describes the fields of the file.
+// and lines such as n1: 8, n2: 8. docs/consoles.md describes the fields of the file.
 type Console struct {
 	// Build and Start are the commands that build the program and start it. TestSetPlace in
 	// Start is replaced by the path of the test set.
 	Build, Start string
-	// Prompt is shown when the program waits for a command. It is nil if a file only describes
-	// what output looks like.
+	// Prompt is shown when the program waits for a command. If it is nil, silence ends an
+	// answer.
 	Prompt *regexp.Regexp
 	// Next is typed to run the next set. RunsFirst: the program runs the first set before it
 	// asks for a command.
@@ -32,9 +35,50 @@ type Console struct {
 	Deadline time.Duration
 	// OneReplica: an item is shown on one node of its cluster, and not on all.
 	OneReplica bool
+	// ChangedOnly: tables list only the items that have changed.
+	ChangedOnly bool
 
-	setPart, itemPart, nodePart *regexp.Regexp // nil: the built-in pattern
-	balance, view               *regexp.Regexp
+	// Dir is the working directory of Start, and the default of the other processes.
+	Dir string
+	// Env has variables for all processes, as KEY=VALUE.
+	Env []string
+	// Setup commands run to their end before every start. Then Processes are started in order,
+	// then Servers once for each node, and then Start.
+	Setup     []string
+	Processes []Process
+	Servers   *Process
+	// Ports are those of the nodes, in order. A single one is the first of consecutive ports.
+	Ports []int
+	// OpenPorts are what a sandbox without a network of its own lets the programs connect to.
+	// nil: the ports that the description names.
+	OpenPorts []int
+	// TestSet is the path from which the program reads the test set, if that is fixed.
+	TestSet string
+	// RestartEachSet: with fresh sets, every set gets new processes.
+	RestartEachSet bool
+
+	// Load is typed once after the start, and BeforeNext before every Next.
+	Load, BeforeNext Command
+	// Type has what is typed for each kind of command, if the program reads no test set. SkipNext
+	// is set if nothing is typed to begin a set then.
+	Type     map[testset.Kind]Command
+	SkipNext bool
+	// ReadFrom is where answers appear besides the terminal that was asked: FromServers, the name of
+	// a process, or the path of a log file.
+	ReadFrom string
+
+	// Done is printed when a set has ended, and Silence is how long nothing is printed then.
+	Done    *regexp.Regexp
+	Silence time.Duration
+	// OnTimeout is typed when a set has printed nothing new for Timeout, or has reached the deadline.
+	OnTimeout Command
+	Timeout   time.Duration
+	// Settle is how long balances must stay the same; 0 is DefaultSettle.
+	Settle time.Duration
+
+	setPart, itemPart, nodePart  *regexp.Regexp // nil: the built-in pattern
+	balance, view                *regexp.Regexp
+	reads, outcomes, performance []*regexp.Regexp
 }
 
 // Command is a command of a console: the lines that are typed, one after another. It is given
@@ -58,6 +102,9 @@ const (
 // DefaultDeadline is the time that a set, or a table, may take.
 const DefaultDeadline = time.Minute
 
+// DefaultSettle is the time for which balances must stay the same before they are judged.
+const DefaultSettle = time.Second
+
 // ParseConsole reads the description of a console. The error lists everything that is wrong, with
 // lines.
 func ParseConsole(name string, data []byte) (*Console, error) {
@@ -66,31 +113,38 @@ func ParseConsole(name string, data []byte) (*Console, error) {
 	if root == nil {
 		return nil, r.Err()
 	}
-	r.f = r.Mapping(root, "the console", "build", "start", "prompt", "next", "first_set", "ask", "answers", "deadline", "replicas", "set", "item", "node", "balance", "view")
+	r.f = r.Mapping(root, "the console", "build", "start", "prompt", "next", "first_set", "ask", "answers", "deadline", "replicas", "set", "item", "node", "balance", "view",
+		"dir", "env", "setup", "processes", "servers", "port", "open_ports", "testset", "restart", "load", "type", "read_from",
+		"done", "silence", "on_timeout", "timeout", "settle", "tables", "read", "outcome", "performance")
 	r.Text(r.f, "build", &c.Build)
 	r.Text(r.f, "start", &c.Start)
 	c.Prompt = r.pattern("prompt", false)
-	if n := r.f["next"]; n != nil {
-		c.Next = r.typed(n, "next")
-	}
-	first, replicas := "typed", "all"
+	r.processes(c)
+	r.commands(c)
+	first, replicas, tables := "typed", "all", "all"
+	r.Choice(r.f, "tables", &tables, "all", "changed")
+	c.ChangedOnly = tables == "changed"
 	r.Choice(r.f, "first_set", &first, "typed", "runs")
 	r.Choice(r.f, "replicas", &replicas, "all", "one")
 	c.RunsFirst, c.OneReplica = first == "runs", replicas == "one"
 	r.ask(c)
 	r.answers(c)
-	if n := r.f["deadline"]; n != nil {
-		d, err := time.ParseDuration(n.Value)
-		if err != nil || d < 100*time.Millisecond || d > time.Hour {
-			r.Bad(n.Line, "deadline must be a time from 100ms to 1h, got %q", n.Value)
-		}
-		c.Deadline = d
+	r.restart(c)
+	r.duration("deadline", &c.Deadline)
+	r.duration("silence", &c.Silence)
+	r.duration("timeout", &c.Timeout)
+	r.duration("settle", &c.Settle)
+	if c.Timeout != 0 && c.OnTimeout == nil {
+		r.Bad(r.f["timeout"].Line, "timeout needs on_timeout, which is typed then; the time that a set may take is deadline")
 	}
+	c.Done = r.pattern("done", false)
 	c.setPart, c.itemPart, c.nodePart = r.pattern("set", true), r.pattern("item", true), r.pattern("node", true)
 	c.balance, c.view = r.pattern("balance", true), r.pattern("view", false)
 	if c.balance != nil && c.balance.SubexpIndex("balance") < 0 {
 		r.Bad(r.f["balance"].Line, "balance: name the balance, as in (?P<balance>-?[0-9]+)")
 	}
+	c.reads, c.performance = r.patterns("read", "item"), r.patterns("performance")
+	c.outcomes = r.patterns("outcome", "from", "to", "outcome")
 	return c, r.Err()
 }
 
@@ -99,8 +153,6 @@ func (c *Console) Missing() string {
 	switch {
 	case c.Start == "":
 		return "`start`, the command that starts the program, such as start: ./client {testset}"
-	case c.Prompt == nil:
-		return "`prompt`, a pattern for what the program shows when it waits for a command"
 	case len(c.Ask) == 0:
 		return "`ask`, the commands that print balances, such as ask: [PrintDB]"
 	}
@@ -158,16 +210,98 @@ func (r *consoleReader) ask(c *Console) {
 		return
 	}
 	for _, each := range r.List(n, "ask") {
-		command := Command{}
-		if each.Kind == yaml.SequenceNode {
-			for _, word := range r.List(each, "a command in ask") {
-				command = append(command, r.typed(word, "ask"))
-			}
-		} else {
-			command = append(command, r.typed(each, "ask"))
-		}
-		c.Ask = append(c.Ask, command)
+		c.Ask = append(c.Ask, r.command(c, each, "ask"))
 	}
+}
+
+// command reads a line or a list of lines. It returns nil for an absent field.
+func (r *consoleReader) command(c *Console, n *yaml.Node, what string) (lines Command) {
+	for _, each := range r.oneOrMore(n, what) {
+		line := r.typed(each, what)
+		if name, _ := c.Target(line); name == "" && (strings.HasPrefix(line, "@"+NodePlace) || strings.HasPrefix(line, "@") && c.HasProcesses()) {
+			r.Bad(each.Line, "%s: %q names no process: write @{node} with `servers`, or @ and a name from `processes`", what, line)
+		}
+		lines = append(lines, line)
+	}
+	return lines
+}
+
+func (r *consoleReader) oneOrMore(n *yaml.Node, what string) []*yaml.Node {
+	switch {
+	case n == nil:
+		return nil
+	case n.Kind == yaml.SequenceNode:
+		return r.List(n, what)
+	}
+	return []*yaml.Node{n}
+}
+
+// typedKinds are the fields of `type`.
+var typedKinds = map[string]testset.Kind{
+	"transfer": testset.Transfer, "read": testset.Read, "fail": testset.Fail, "recover": testset.Recover, "fail_leader": testset.LeaderFail,
+}
+
+// commands reads what is typed to run sets.
+func (r *consoleReader) commands(c *Console) {
+	c.Load, c.OnTimeout = r.command(c, r.f["load"], "load"), r.command(c, r.f["on_timeout"], "on_timeout")
+	next, typed := r.command(c, r.f["next"], "next"), map[testset.Kind]Command{}
+	if next.Has("{from}") {
+		typed[testset.Transfer], next = next, nil
+	}
+	if n := r.f["type"]; n != nil {
+		names := slices.Sorted(maps.Keys(typedKinds))
+		fields := r.Mapping(n, "type", names...)
+		for _, name := range names {
+			if fields[name] != nil {
+				typed[typedKinds[name]] = r.command(c, fields[name], name)
+			}
+		}
+		if t := typed[testset.Transfer]; !t.Has("{from}") || !t.Has("{to}") || !t.Has("{amount}") {
+			r.Bad(n.Line, "type needs a transfer with all its parts, such as transfer: 'pay {from} {to} {amount}'")
+		}
+	}
+	if len(next) > 0 {
+		c.BeforeNext, c.Next = next[:len(next)-1], next[len(next)-1]
+	}
+	if len(typed) > 0 {
+		c.Type, c.SkipNext = typed, next == nil
+	}
+}
+
+func (r *consoleReader) restart(c *Console) {
+	restart := "after_crash"
+	if c.RunsInCopy() && c.TakesTestSet() {
+		restart = "each_set"
+	}
+	r.Choice(r.f, "restart", &restart, "each_set", "after_crash")
+	c.RestartEachSet = restart == "each_set" || c.SkipNext // nothing else would reset the bank
+}
+
+func (r *consoleReader) duration(key string, to *time.Duration) {
+	if n := r.f[key]; n != nil {
+		d, err := time.ParseDuration(n.Value)
+		if err != nil || d < 100*time.Millisecond || d > time.Hour {
+			r.Bad(n.Line, "%s must be a time from 100ms to 1h, got %q", key, n.Value)
+		}
+		*to = d
+	}
+}
+
+// patterns reads one or several patterns that must have the named groups.
+func (r *consoleReader) patterns(key string, groups ...string) (all []*regexp.Regexp) {
+	for _, n := range r.oneOrMore(r.f[key], key) {
+		p := r.compile(n.Line, key, n.Value, false)
+		if p == nil {
+			continue
+		}
+		for _, name := range groups {
+			if p.SubexpIndex(name) < 0 {
+				r.Bad(n.Line, `%s: the pattern needs a group (?P<%s>\w+)`, key, name)
+			}
+		}
+		all = append(all, p)
+	}
+	return all
 }
 
 func (r *consoleReader) answers(c *Console) {
@@ -184,6 +318,26 @@ func (r *consoleReader) answers(c *Console) {
 
 // Each reports whether the command is given for every item, and for every node.
 func (c Command) Each() (item, node bool) {
-	text := strings.Join(c, "\n")
-	return strings.Contains(text, ItemPlace), strings.Contains(text, NodePlace) || strings.Contains(text, NumberPlace)
+	return c.Has(ItemPlace), c.Has(NodePlace) || c.Has("{number") || c.Has("{port") || c.Has("{member")
+}
+
+// Has reports whether a line contains a placeholder.
+func (c Command) Has(place string) bool { return strings.Contains(strings.Join(c, "\n"), place) }
+
+// NextLines returns what is typed to begin a set.
+func (c *Console) NextLines() Command {
+	if c.SkipNext {
+		return nil
+	}
+	return append(slices.Clone(c.BeforeNext), c.Next)
+}
+
+// TakesTestSet reports whether the description says how the program gets a test set. Otherwise it
+// always runs the same file.
+func (c *Console) TakesTestSet() bool {
+	lines := slices.Concat(Command{c.Start}, c.Setup, c.Env, c.Load, c.NextLines())
+	for _, a := range c.Answers {
+		lines = append(lines, a.Type)
+	}
+	return c.TestSet != "" || c.Type != nil || lines.Has(TestSetPlace)
 }

@@ -1,9 +1,6 @@
 package transcript
 
 import (
-	"cmp"
-	"fmt"
-	"maps"
 	"regexp"
 	"slices"
 	"strings"
@@ -12,486 +9,336 @@ import (
 	"paxbank/client/testset"
 )
 
-// Recording is a session that a person had with a console.
-type Recording struct {
-	Typed []Typed
-	After string // what was printed after the last line was typed
-}
-
-// Typed is a line that was typed, and what the program had printed since the one before.
-type Typed struct{ Before, Line string }
-
-// Text returns the session as it is on the screen.
-func (r *Recording) Text() string {
-	var b strings.Builder
-	echo := ""
-	for _, t := range r.Typed {
-		b.WriteString(withoutEcho(t.Before, echo) + t.Line + "\n")
-		echo = t.Line
-	}
-	return b.String() + withoutEcho(r.After, echo)
-}
-
-// withoutEcho removes what the terminal has repeated of a line that was typed.
-func withoutEcho(printed, typed string) string {
-	rest := strings.TrimLeft(strings.TrimPrefix(printed, typed), "\r")
-	if printed == rest && typed != "" { // nothing was repeated
-		return printed
-	}
-	return strings.TrimPrefix(rest, "\n")
-}
-
-// Proposal is a description that was learned, and what a session shows when it is read by it.
-type Proposal struct {
-	Console *Console
-	Fields  []Field
-	// Read has, by set, the number of balances that were read. Right and Wrong are those that are, and are
-	// not, what the test set gives.
-	Read, Right, Wrong []int
-	Verdicts           []check.SetVerdict
-
-	oneReplica bool // balances were read, and no item of a replicated bank on two nodes
-}
-
-// Field is a field of a description, with what speaks for it.
-type Field struct {
-	Text string // YAML
-	Sure bool
-	Why  string
-}
-
-// YAML returns the description.
-func (p *Proposal) YAML(start string) string {
-	var b strings.Builder
-	if start != "" {
-		fmt.Fprintf(&b, "start: %s\n", scalar(start))
-	}
-	for _, f := range p.Fields {
-		word := "guess"
-		if f.Sure {
-			word = "sure"
-		}
-		fmt.Fprintf(&b, "%-40s # %s: %s\n", f.Text, word, f.Why)
-	}
-	return b.String()
-}
-
-var plainScalar = regexp.MustCompile(`^[A-Za-z0-9./][A-Za-z0-9_./-]*( [A-Za-z0-9_./-]+)*$`)
-
-// scalar returns a string in YAML.
-func scalar(s string) string {
-	if plainScalar.MatchString(s) && s != "null" {
-		return s
-	}
-	return "'" + strings.ReplaceAll(s, "'", "''") + "'"
-}
-
-func typedScalar(s string) string {
-	if s == "" {
-		return enter
-	}
-	return scalar(s)
-}
-
-// maxPrompts is the number of lines in a saved output that are tried as prompts.
-const maxPrompts = 12
-
-// LearnText learns from a saved output, such as one of script(1). What was typed is found by lines
-// that begin alike.
-func LearnText(text string, run *Run) *Proposal {
-	count := map[string]int{}
-	names := &reading{t: run.On[0], items: run.On[0].ItemsByName()}
-	lines := slices.Collect(strings.Lines(Plain(text)))
-	for i := range lines {
-		lines[i] = visible(lines[i])
-		if m := asked.FindStringSubmatch(lines[i]); m != nil {
-			word := strings.Trim(m[1], " :=>?$#")
-			_, node := names.nodeOf(word)
-			if _, item := names.itemOf(word); !node && !item {
-				count[question(strings.TrimRight(m[1], " ")+" ")]++
-			}
-		}
-	}
-	prompts := slices.SortedFunc(maps.Keys(count), func(a, b string) int { return cmp.Or(cmp.Compare(count[b], count[a]), cmp.Compare(a, b)) })
-	var best *Proposal
-	for _, prompt := range prompts[:min(len(prompts), maxPrompts)] {
-		if count[prompt] < 2 {
-			break
-		}
-		r, follows := &Recording{}, false
-		var before strings.Builder
-		upToPrompt := regexp.MustCompile("^.*?" + prompt)
-		for _, line := range lines {
-			shown := upToPrompt.FindString(line + " ")
-			typed, isPrompt := strings.TrimPrefix(line+" ", shown), shown != ""
-			m := asked.FindStringSubmatch(line)
-			asksItem := false
-			if m != nil && follows && !isPrompt && names.header(m[1]+"n") == "" { // Account id: 21
-				item, ok := names.itemOf(m[2])
-				asksItem = ok && (&learner{run: run}).isNamed(item)
-			}
-			switch follows = isPrompt; {
-			case isPrompt:
-				r.Typed = append(r.Typed, Typed{before.String() + shown, strings.TrimSpace(typed)})
-				before.Reset()
-			case asksItem:
-				r.Typed = append(r.Typed, Typed{before.String() + m[1], m[2]})
-				before.Reset()
-			default:
-				before.WriteString(line + "\n")
-			}
-		}
-		r.After = before.String()
-		if p := Learn(r, run); best == nil || p.better(best) {
-			best = p
-		}
-	}
-	if best == nil {
-		best = Learn(&Recording{After: text}, run)
-	}
-	return best
-}
-
-// asked matches a line with a question and its answer.
-var asked = regexp.MustCompile(`^(.*?[:>?$#)\]](?: |$))\s*([\pL\pN_.-]*(?: [\pL\pN_.-]+|\(\w*\))?)$`)
-
-// passed returns the number of sets that passed, and that of the balances that were read.
-func (p *Proposal) passed() (sets, balances int) {
-	for i := range p.Verdicts {
-		if p.Verdicts[i].Verdict == check.Pass {
-			sets++
-		}
-		balances += p.Read[i]
-	}
-	return sets, balances
-}
-
-// agreed returns how many balances are, and are not, what the test set gives, and in how many sets all are.
-func (p *Proposal) agreed() (right, wrong, sets int) {
-	for i := range p.Read {
-		right, wrong = right+p.Right[i], wrong+p.Wrong[i]
-		if p.Right[i] > 0 && p.Wrong[i] == 0 {
-			sets++
-		}
-	}
-	return right, wrong, sets
-}
-
-// Agreement says how many of the balances that were read are what the test set gives.
-func (p *Proposal) Agreement() string {
-	switch right, wrong, _ := p.agreed(); {
-	case wrong == 0:
-		return "all as the test set gives"
-	case right == 0:
-		return "none as the test set gives"
-	default:
-		return fmt.Sprintf("%d of them not as the test set gives", wrong)
-	}
-}
-
-// better reports whether a proposal explains more of a session. Few sessions print all balances of a set,
-// which a set needs to pass.
-func (p *Proposal) better(o *Proposal) bool {
-	sets, balances := p.passed()
-	otherSets, otherBalances := o.passed()
-	right, wrong, _ := p.agreed()
-	otherRight, otherWrong, _ := o.agreed()
-	return cmp.Or(cmp.Compare(right-wrong, otherRight-otherWrong), cmp.Compare(sets, otherSets), cmp.Compare(balances, otherBalances), cmp.Compare(p.sure(), o.sure())) > 0
-}
-
-func (p *Proposal) sure() (n int) {
-	for _, f := range p.Fields {
-		if f.Sure {
-			n++
-		}
-	}
-	return n
-}
-
-// try reads a session by a description.
-func try(c Console, text string, run *Run) *Proposal {
-	p := &Proposal{Console: &c}
-	var one, several bool
-	for _, set := range run.Read(&c, text) {
-		seen := map[int64]bool{}
-		for _, b := range set.Console.Balances {
-			one = one || len(set.Topology.Nodes()) > len(set.Topology.Clusters)
-			several, seen[b.Item] = several || seen[b.Item], true
-		}
-		right, wrong := check.Printed(&set)
-		p.Read, p.Right, p.Wrong = append(p.Read, set.Console.Read), append(p.Right, right), append(p.Wrong, wrong)
-		p.Verdicts = append(p.Verdicts, check.Set(&set, nil))
-	}
-	p.oneReplica = one && !several
-	return p
-}
-
 // Learn proposes a description of the console of a session, which ran the sets of run or the first of
-// them. It tries what can be meant, and takes what explains most: the balances that the test set
-// gives are known.
-func Learn(r *Recording, run *Run) *Proposal {
-	l := &learner{run: run, text: r.Text(), names: &reading{t: run.On[0], items: run.On[0].ItemsByName()}}
-	l.steps(r)
-	best := l.choose(Console{Deadline: DefaultDeadline})
-	if _, balances := best.passed(); balances == 0 {
-		for _, c := range l.unusual(best.Console) {
-			if p := l.choose(c); p.better(best) {
-				best = p
+// them. All its fields are guesses until a replay has confirmed them.
+func Learn(r *Recording, run *Run) *Proposal { return Proposals(r, run, "")[0] }
+
+// Proposals returns the descriptions that can explain a session, at least one, the most likely first.
+// base is a valid description with the fields that the user gave, or "".
+func Proposals(r *Recording, run *Run, base string) []*Proposal {
+	given := (&Proposal{base: base}).with()
+	l := &learner{run: run, base: given.Console, names: given.Console.newReading(run.On[0])}
+	l.commands = l.commandsOf(stepsOf(r, l.base, l.names))
+	var rounds [][]*Proposal
+	for _, ask := range l.asks() {
+		var all []*Proposal
+		for _, way := range l.waysToRun(ask) {
+			if p := given.with(slices.Concat(way.fields, l.askFields(ask), l.extras(r))...); p != nil {
+				p.plausible = way.plausible
+				all = append(all, l.bestReading(p, l.partsBySet(way, ask)))
 			}
 		}
+		slices.SortStableFunc(all, (*Proposal).compare)
+		rounds = append(rounds, all)
 	}
-	l.explain(best)
-	return best
+	var all []*Proposal
+	for i := 0; slices.ContainsFunc(rounds, func(list []*Proposal) bool { return i < len(list) }); i += 2 {
+		for _, list := range rounds { // each way to ask gets its turn early
+			all = append(all, list[min(i, len(list)):min(i+2, len(list))]...)
+		}
+	}
+	if all == nil {
+		all = append(all, l.bestReading(given, l.partsByHeading(r.Text())))
+	}
+	return all
 }
 
 type learner struct {
-	run     *Run
-	text    string
-	names   *reading
-	prompt  string // the text that is shown before most commands
-	shown   int    // how often
-	answers []Answer
-	given   []string // the patterns of answers, as text
-	typed   []command
+	run      *Run
+	base     *Console
+	names    *reading
+	commands []step
 }
 
-// command is a command that was typed, with all that was printed after it.
-type command struct {
-	Command
-	printed []Part
-}
-
-// lastLine returns what a program has written last: its question.
-func lastLine(text string) string {
-	text = strings.TrimRight(Plain(text), "\r\n")
-	text = text[strings.LastIndexAny(text, "\r\n")+1:]
-	const most = 40
-	if r := []rune(text); len(r) > most {
-		text = string(r[len(r)-most:])
-		text = text[strings.IndexByte(text, ' ')+1:]
-	}
-	return text
-}
-
-var digits = regexp.MustCompile(`[0-9]+`)
-
-// general returns a pattern for a text whose numbers may change.
-func general(text string) string { return digits.ReplaceAllString(regexp.QuoteMeta(text), `\d+`) }
-
-// marker is the end of a prompt that is a word of its own, as in "Type a command > ".
-var marker = regexp.MustCompile(` [>$#]+ $`)
-
-// question returns a pattern for what a program has written last. A prompt that names the next set has
-// other words after the last one, so only its marker is kept.
-func question(printed string) string {
-	line := lastLine(printed)
-	if end := marker.FindString(line); end != "" && setPattern.MatchString(printed[strings.LastIndexByte(printed, '\n')+1:]) {
-		return regexp.QuoteMeta(end)
-	}
-	return general(line)
-}
-
-// steps finds the prompt, the commands that were typed at it, and the answers to other questions.
-func (l *learner) steps(r *Recording) {
-	shown, different := map[string]int{}, map[string]map[string]bool{}
-	for _, t := range r.Typed {
-		q := question(t.Before)
-		if shown[q]++; different[q] == nil {
-			different[q] = map[string]bool{}
+// distinct returns the first use of each command.
+func (l *learner) distinct() (all []*step) {
+	for i := range l.commands {
+		if !slices.ContainsFunc(all, l.commands[i].same) {
+			all = append(all, &l.commands[i])
 		}
-		different[q][t.Line] = true
 	}
-	questions := slices.SortedFunc(maps.Keys(shown), func(a, b string) int {
-		return cmp.Or(cmp.Compare(len(different[b]), len(different[a])), cmp.Compare(shown[b], shown[a]), cmp.Compare(a, b))
-	})
-	questions = slices.DeleteFunc(questions, func(q string) bool {
-		return shown[q] < slices.Max(slices.Collect(maps.Values(shown))) && l.onlyNames(different[q]) // Account id:
-	})
-	if len(questions) == 0 || strings.TrimSpace(questions[0]) == "" {
-		return
-	}
-	l.prompt, l.shown = questions[0], shown[questions[0]]
-	prompt := regexp.MustCompile(l.prompt + "$")
-	var last Command
-	var part Part
-	end := func() {
-		if last == nil {
-			return
+	return all
+}
+
+func (s *step) same(o *step) bool {
+	return slices.Equal(s.lines, o.lines) && (s.question == o.question || s.process != "")
+}
+
+// answer returns the output of a command in its own terminal, and if wanted in those of the nodes.
+func (s *step) answer(servers bool) (parts []Part) {
+	for _, p := range s.output {
+		if p.File == s.file() || servers && (p.Process != "" || strings.Contains(p.File, ".file")) {
+			p.Item, p.Node, p.Asked = s.item, s.node, true
+			parts = append(parts, p)
 		}
-		at := slices.IndexFunc(l.typed, func(c command) bool { return slices.Equal(c.Command, last) })
-		if at < 0 {
-			at, l.typed = len(l.typed), append(l.typed, command{Command: last})
-		}
-		l.typed[at].printed = append(l.typed[at].printed, part)
 	}
-	echo := ""
-	for _, t := range r.Typed {
-		part.Text += withoutEcho(t.Before, echo)
-		echo = t.Line
-		q := question(t.Before)
-		switch line, named := l.generalise(t.Line); {
-		case prompt.MatchString(lastLine(t.Before)):
-			end()
-			if isNumber(t.Line) { // a choice in a menu, also if an item has this number
-				line = t.Line
+	return parts
+}
+
+// nodesShown returns for how many nodes the answers to a command have balances in a usual form.
+func (l *learner) nodesShown(ask *step, servers bool) int {
+	c, nodes := *l.base, map[string]bool{}
+	c.OneReplica = true
+	for i := range l.commands {
+		if s := &l.commands[i]; s.same(ask) {
+			for _, b := range c.Read(s.answer(servers), l.names.t).Balances {
+				nodes[b.Node] = true
 			}
-			last, part = Command{line}, Part{Line: 1}
-			typedAs(line, t.Line, &part)
-		case named && last != nil:
-			last = append(last, line)
-			typedAs(line, t.Line, &part)
-		case strings.TrimSpace(q) != "" && !slices.Contains(l.given, q):
-			if strings.HasSuffix(t.Line, ".csv") {
-				t.Line = TestSetPlace
+		}
+	}
+	return len(nodes)
+}
+
+func (l *learner) readsServers(ask *step) bool {
+	return l.base.ReadFrom != "" || l.nodesShown(ask, false) < min(2, l.nodesShown(ask, true))
+}
+
+// asks returns the commands that may print balances, the best first: one that shows several nodes, in
+// its own terminal, for a given item.
+func (l *learner) asks() []*step {
+	const most = 3
+	rank, want := map[*step]int{}, serialBalances(l.run.Sets[0], l.names.t)
+	all := slices.DeleteFunc(l.distinct(), func(s *step) bool {
+		nodes := l.nodesShown(s, true)
+		if rank[s] = 4*min(nodes, 2) + points(nodes == 1 && s.node != "", 4) + points(s.item != "", 2); rank[s] == 0 {
+			return derivePatterns(l.base, l.names.t, s.answer(false), want) == nil
+		}
+		rank[s] += points(!l.readsServers(s), 1) - points(l.namesTransfers(s), 6)
+		return s.lines.Has("{from}")
+	})
+	slices.SortStableFunc(all, func(a, b *step) int { return rank[b] - rank[a] })
+	return all[:min(most, len(all))]
+}
+
+func points(given bool, n int) int {
+	if given {
+		return n
+	}
+	return 0
+}
+
+func (l *learner) namesTransfers(s *step) bool {
+	return slices.ContainsFunc(l.run.Sets, func(set *testset.Set) bool { return said(s.output, set, l.names.t) != nil })
+}
+
+func (l *learner) askFields(ask *step) []Field {
+	fields := []Field{guess("ask", "["+ask.lines.yaml()+"]", "balances followed it")}
+	if l.readsServers(ask) {
+		fields = append(fields, guess("read_from", FromServers, "the nodes printed the balances"))
+	}
+	return fields
+}
+
+// way is a way to run sets.
+type way struct {
+	fields    []Field
+	next      *step // nil if nothing was typed for it
+	runsFirst bool
+	plausible int
+}
+
+var (
+	nextWords    = regexp.MustCompile(`(?i)next|run|process|proceed|continue|start|send|\bgo\b`)
+	printWords   = regexp.MustCompile(`(?i)print|show|view|log|perf|status|help|skip`)
+	quitWords    = regexp.MustCompile(`(?i)\b(?:q|quit|exit|bye)\b`)
+	stopWords    = regexp.MustCompile(`(?i)stop|halt|reset|flush`)
+	failWords    = regexp.MustCompile(`(?i)fail|crash|kill|down|disconnect|deactivate`)
+	recoverWords = regexp.MustCompile(`(?i)recover|revive|restore|\bup\b|\b(?:re)?(?:connect|activate)`)
+)
+
+// label returns a command or, for a choice, its entry in the menu.
+func (s *step) label() string {
+	entry := regexp.MustCompile(`(?m)(?:^|\s)\W?` + regexp.QuoteMeta(strings.ToValidUTF8(s.typed[0], "")) + `\s*[.):\]-]\s*(\pL[^\d\n]*)`)
+	if all := entry.FindAllStringSubmatch(s.before, -1); all != nil && s.typed[0] != "" {
+		return all[len(all)-1][1]
+	}
+	return s.typed[0]
+}
+
+// promptOf returns the client's prompt: where balances are asked for, or else the most frequent one.
+func (l *learner) promptOf(ask *step) (prompt string) {
+	count := map[string]int{}
+	for _, s := range l.commands {
+		if s.process == "" && (ask.process != "" || slices.Equal(s.lines, ask.lines)) {
+			if count[s.question]++; count[s.question] >= count[prompt] {
+				prompt = s.question
 			}
-			l.given, l.answers = append(l.given, q), append(l.answers, Answer{regexp.MustCompile("(?m)" + q), t.Line})
 		}
 	}
-	part.Text += withoutEcho(r.After, echo)
-	end()
+	return prompt
 }
 
-func (l *learner) onlyNames(typed map[string]bool) bool {
-	for line := range typed {
-		if item, ok := l.names.itemOf(line); !ok || !l.isNamed(item) {
-			return false
+// dialogue returns the fields for the prompt and for what was typed elsewhere, and the other commands
+// that were typed at the prompt.
+func (l *learner) dialogue(ask *step) (fields []Field, commands []*step) {
+	prompt, answered := l.promptOf(ask), map[string]bool{}
+	if prompt != "" {
+		fields = append(fields, guess("prompt", scalar(prompt), "shown before commands"))
+	}
+	var answers []string
+	for _, s := range l.distinct() {
+		elsewhere := slices.ContainsFunc(l.commands, func(o step) bool { return o.question == prompt && slices.Equal(o.lines, s.lines) })
+		switch {
+		case s.same(ask) || quitWords.MatchString(s.label()):
+		case s.process != "" || s.question == prompt || prompt == "" && !s.lines.Has(TestSetPlace):
+			commands = append(commands, s)
+		case s.question == "" && !elsewhere && s.typed[0] != "":
+			fields = append(fields, guess("on_timeout", s.typed.yaml(), "typed without a prompt"), guess("timeout", "20s", "longer than usual retries"))
+		case s.question != "" && !answered[s.question]:
+			answered[s.question] = true
+			answers = append(answers, quoted(s.question)+": "+listed(s.typed[0]))
+			for i, q := range s.asked {
+				answers = append(answers, quoted(question(q))+": "+listed(s.typed[i+1]))
+			}
 		}
 	}
-	return true
-}
-
-// generalise replaces items and nodes in a line by their places. A number alone may be a choice in a
-// menu, so it is replaced only as an item that a set names.
-func (l *learner) generalise(line string) (text string, named bool) {
-	text = word.ReplaceAllStringFunc(line, func(w string) string {
-		item, isItem := l.names.itemOf(w)
-		switch node, isNode := l.names.nodeOf(w); {
-		case isItem && (w == line && l.isNamed(item) || w != word.FindString(line)):
-			return ItemPlace
-		case isNode && node == w:
-			return NodePlace
-		case isNode && !isNumber(w):
-			return strings.TrimRight(w, "0123456789") + NumberPlace
-		}
-		return w
-	})
-	return text, text != line && !strings.HasSuffix(line, ".csv")
-}
-
-func (l *learner) isNamed(item int64) bool {
-	return slices.ContainsFunc(l.run.Sets, func(s *testset.Set) bool {
-		return slices.ContainsFunc(s.Commands, func(c testset.Command) bool {
-			return c.From == item || c.To == item || c.Item == item
-		})
-	})
-}
-
-// choose finds out which command runs the next set, by trying. Those that print balances are asked.
-func (l *learner) choose(c Console) *Proposal {
-	c.Prompt = nil // any description with a prompt is better than this one
-	best := try(c, l.text, l.run)
-	if l.prompt == "" {
-		return best
+	if answers != nil {
+		fields = append(fields, guess("answers", "{"+strings.Join(answers, ", ")+"}", "these were asked besides"))
 	}
-	c.Prompt, c.Answers = regexp.MustCompile("(?m)"+l.prompt), l.answers
-	for _, next := range l.typed {
-		if item, node := next.Each(); item || node || len(next.Command) > 1 {
+	return fields, commands
+}
+
+func quoted(s string) string { return "'" + strings.ReplaceAll(s, "'", "''") + "'" }
+
+// waysToRun returns how the session may have run its sets.
+func (l *learner) waysToRun(ask *step) (ways []way) {
+	common, commands := l.dialogue(ask)
+	if typed := typedFields(commands); typed != nil {
+		return []way{{fields: append(common, typed...), runsFirst: true}}
+	}
+	runsFirst := guess("first_set", "runs", "it ran before the first prompt")
+	firstAsk := slices.IndexFunc(l.commands, func(s step) bool { return s.same(ask) })
+	for i, next := range commands {
+		if next.process != "" || (next.item != "" || next.node != "") && l.nodesShown(next, true) > 0 {
 			continue
 		}
-		for k := range 4 {
-			c.Next, c.RunsFirst, c.OneReplica, c.Ask = next.Command[0], k&1 != 0, k&2 != 0, nil
-			for _, o := range l.typed {
-				if !slices.Equal(o.Command, next.Command) && len(c.Read(o.printed, l.run.On[0]).Balances) > 0 {
-					c.Ask = append(c.Ask, o.Command)
-				}
-			}
-			p := try(c, l.text, l.run)
-			if c.OneReplica != p.oneReplica { // with one replica more sets pass, since less is checked
-				continue
-			}
-			if best.Console.Prompt == nil || p.better(best) {
-				best = p
-			}
+		w := way{next: next, plausible: points(l.namesTransfers(next), 2) + points(nextWords.MatchString(next.label()) || next.typed[0] == "", 3)}
+		w.plausible -= points(printWords.MatchString(next.label()), 4) + points(l.nodesShown(next, true) > 0, 2)
+		early := slices.ContainsFunc(l.commands[:firstAsk], func(s step) bool { return s.same(next) })
+		w.fields = slices.Concat(common, l.nextFields(next, commands[:i], commands, early))
+		other := w
+		other.runsFirst, other.fields = true, append(slices.Clone(w.fields), runsFirst)
+		w.plausible, other.plausible = w.plausible+points(early, 2), w.plausible+1
+		ways = append(ways, w, other)
+	}
+	return append(ways, way{fields: append(common, runsFirst), runsFirst: true})
+}
+
+// nextFields returns `next` with the commands that prepare it. early: it was typed before balances
+// were asked for.
+func (l *learner) nextFields(next *step, before, all []*step, early bool) (fields []Field) {
+	var load, lines Command
+	for _, s := range all {
+		uses := 0
+		for i := range l.commands {
+			uses += points(l.commands[i].same(s), 1)
+		}
+		prepares := early && slices.Contains(before, s) && !printWords.MatchString(s.label()) && l.nodesShown(s, true) == 0
+		switch {
+		case s == next || s.process != "":
+		case uses == 1 && (prepares || s.lines.Has(TestSetPlace)):
+			load = append(load, s.typed...)
+		case prepares, stopWords.MatchString(s.label()) && !l.run.Keep && s.node == "":
+			lines = append(lines, s.typed...)
+		}
+	}
+	if load != nil {
+		fields = append(fields, guess("load", load.yaml(), "typed once, at the start"))
+	}
+	for _, line := range next.lines {
+		lines = append(lines, strings.NewReplacer(ItemPlace, "{set}", NumberPlace, "{set}").Replace(line))
+	}
+	return append(fields, guess("next", lines.yaml(), "explains most balances"))
+}
+
+// typedFields returns `type` if transfers were typed.
+func typedFields(commands []*step) []Field {
+	kinds := map[string]string{}
+	for _, s := range commands {
+		lines := strings.ReplaceAll(s.lines.yaml(), ItemPlace, NumberPlace)
+		switch named := s.item != "" || s.node != ""; {
+		case s.lines.Has("{from}"):
+			kinds["transfer"] = "transfer: " + lines
+		case named && recoverWords.MatchString(s.label()):
+			kinds["recover"] = ", recover: " + lines
+		case named && failWords.MatchString(s.label()):
+			kinds["fail"] = ", fail: " + lines
+		}
+	}
+	if kinds["transfer"] == "" {
+		return nil
+	}
+	return []Field{guess("type", "{"+kinds["transfer"]+kinds["fail"]+kinds["recover"]+"}", "transfers were typed")}
+}
+
+var throughputLine = regexp.MustCompile(`(?i)throughput\W+\d.*`)
+
+// extras returns the fields that no replay can confirm.
+func (l *learner) extras(r *Recording) (fields []Field) {
+	text := strings.ToValidUTF8(Plain(r.Text()), "")
+	if line := newView.FindString(text); line != "" {
+		fields = append(fields, guess("view", scalar(newViewPattern(l.names, visible(line))), "looks like a new-view message"))
+	}
+	if throughputLine.MatchString(text) {
+		fields = append(fields, guess("performance", scalar(throughputLine.String()), "the program reports its speed"))
+	}
+	return fields
+}
+
+// partsBySet returns the answers to ask, by the position of the set that a way puts them in.
+func (l *learner) partsBySet(w way, ask *step) [][]Part {
+	parts, at, servers := make([][]Part, len(l.run.Sets)), points(w.runsFirst, 1)-1, l.readsServers(ask)
+	for i := range l.commands {
+		if s := &l.commands[i]; w.next != nil && s.same(w.next) {
+			at++
+		} else if s.same(ask) && at >= 0 && at < len(parts) {
+			parts[at] = append(parts[at], s.answer(servers)...)
+		}
+	}
+	return parts
+}
+
+// partsByHeading divides an output in which nothing was typed.
+func (l *learner) partsByHeading(text string) (parts [][]Part) {
+	var numbers []int
+	for _, set := range l.run.Sets {
+		numbers = append(numbers, set.Number)
+	}
+	bySet := l.base.Split(text, numbers, l.names.t)
+	for _, number := range numbers {
+		for i := range bySet[number] {
+			bySet[number][i].Asked = true
+		}
+		parts = append(parts, bySet[number])
+	}
+	return parts
+}
+
+// bestReading returns the proposal with the patterns that explain most of the session.
+func (l *learner) bestReading(p *Proposal, parts [][]Part) (best *Proposal) {
+	for _, reading := range p.readings(l.names.t, parts[0], serialBalances(l.run.Sets[0], l.names.t)) {
+		l.score(reading, parts)
+		if best == nil || reading.compare(best) < 0 {
+			best = reading
+		}
+		if right, _, _ := best.agreed(); right > 0 && best.Console.balance == nil { // the usual forms do
+			break
 		}
 	}
 	return best
 }
 
-// newView finds lines about new-view messages.
-var newView = regexp.MustCompile(`(?im)new[ _-]?view.*[0-9].*$`)
-
-// explain makes the fields of a proposal.
-func (l *learner) explain(p *Proposal) {
-	c := p.Console
-	_, balances := p.passed()
-	right, wrong, sets := p.agreed()
-	add := func(sure bool, text, why string, args ...any) {
-		p.Fields = append(p.Fields, Field{text, sure, fmt.Sprintf(why, args...)})
-	}
-	if c.Prompt != nil {
-		add(l.shown > 2, "prompt: "+scalar(l.prompt), "shown before %d commands", l.shown)
-		text := fmt.Sprintf("%d balances after it are right", right)
-		if wrong > 0 {
-			text = fmt.Sprintf("%d of %d balances are right", right, right+wrong)
+// score reads the session by a proposal.
+func (l *learner) score(p *Proposal, parts [][]Part) {
+	n, bank := len(parts), Bank{Order: l.run.Order, Semantics: l.run.Semantics, Keep: l.run.Keep}
+	p.Read, p.Right, p.Wrong, p.Verdicts = make([]int, n), make([]int, n), make([]int, n), make([]check.SetVerdict, n)
+	for i, set := range l.run.Sets {
+		if p.Verdicts[i] = (check.SetVerdict{Set: set.Number, Verdict: check.Unknown}); len(slices.Concat(parts[i:]...)) == 0 {
+			continue // the session has ended
 		}
-		sure := sets > 1
-		add(sure, "next: "+typedScalar(c.Next), "%s", text)
-		if c.RunsFirst {
-			add(sure, "first_set: runs", "the first set was run before the first command")
-		}
+		r := bank.Record(p.Console, set, l.run.On[i], parts[i])
+		p.Right[i], p.Wrong[i] = check.Printed(&r)
+		p.Read[i], p.Verdicts[i] = r.Console.Read, check.Set(&r, nil)
+		bank.Ended(&r)
 	}
-	for i, a := range c.Answers {
-		if i == 0 {
-			add(true, "answers:", "these questions were asked besides")
-		}
-		add(false, "  "+scalar(l.given[i])+": "+typedScalar(a.Type), "typed once")
-	}
-	if c.Ask != nil {
-		var list []string
-		for _, command := range c.Ask {
-			var words []string
-			for _, w := range command {
-				words = append(words, listed(w))
-			}
-			text := strings.Join(words, ", ")
-			if len(words) > 1 {
-				text = "[" + text + "]"
-			}
-			list = append(list, text)
-		}
-		add(true, "ask: ["+strings.Join(list, ", ")+"]", "%d balances were read after them", balances)
-	}
-	if c.OneReplica {
-		add(false, "replicas: one", "no item was shown on all nodes of its cluster")
-	}
-	if c.nodePart != nil {
-		add(balances > 2, "node: "+scalar(strings.TrimPrefix(c.nodePart.String(), "(?m)")), "the node of the lines below")
-	}
-	if c.balance != nil {
-		add(balances > 2, "balance: "+scalar(strings.TrimPrefix(c.balance.String(), "(?m)")), "%d balances were read by it", balances)
-	}
-	if lines := newView.FindAllString(Plain(l.text), -1); lines != nil {
-		view := newViewPattern(l.names, visible(lines[0]))
-		c.view = regexp.MustCompile("(?m)" + view)
-		add(false, "view: "+scalar(view), "%d lines look like new-view messages", len(lines))
-	}
-}
-
-// newViewPattern returns a pattern for lines such as this one. The first node that it names is taken
-// for the leader.
-func newViewPattern(r *reading, line string) string {
-	for _, at := range token.FindAllStringIndex(line, -1) {
-		if _, ok := r.nodeOf(line[at[0]:at[1]]); ok && !isNumber(line[at[0]:at[1]]) {
-			return "(?P<ballot>" + general(line[:at[0]]) + `(?P<leader>\w+).*)`
-		}
-	}
-	return "(?P<ballot>" + general(line) + ")"
-}
-
-// listed returns what is typed as an element of a list in brackets.
-func listed(s string) string {
-	if text := typedScalar(s); !strings.ContainsAny(s, ",[]{}") || text[0] == '\'' {
-		return text
-	}
-	return "'" + s + "'"
 }

@@ -1,116 +1,130 @@
 package transcript
 
 import (
-	"cmp"
-	"fmt"
 	"maps"
 	"regexp"
 	"slices"
 	"strings"
 
-	"paxbank/client/check"
+	"paxbank/internal/topology"
 )
 
-// token is a word in a line of an output.
-var token = regexp.MustCompile(`-?[0-9]+|[\pL\pN_]+`)
+var (
+	// atom is a number or a word, so that R3 is a word and a number.
+	atom   = regexp.MustCompile(`[0-9]+(?:\.0+\b)?|[\pL_]+`)
+	digits = regexp.MustCompile(`[0-9]+`)
+	blanks = regexp.MustCompile(`\s{2,}`)
+)
 
-// maxPatterns is the number of patterns that are tried.
-const maxPatterns = 12
+const (
+	// maxPatterns is the number of patterns that are tried, and maxAtoms the length of their lines.
+	maxPatterns = 60
+	maxAtoms    = 200
+)
 
-// unusual returns descriptions with patterns for balances, for an output that is in none of the usual
-// forms. It looks for lines that name an item, with the balance that the test set gives.
-func (l *learner) unusual(c *Console) (list []Console) {
-	type found struct{ balance, node, item string }
-	count := map[found]int{}
-	sets := l.run.Read(c, l.text)
-	numbers := make([]int, len(sets))
-	for i := range sets {
-		numbers[i] = sets[i].Set.Number
-	}
-	parts := c.Split(l.text, numbers, l.run.On[0])
-	for i := range sets {
-		e := check.Predict(&sets[i])
-		if e == nil {
-			continue
-		}
-		top := sets[i].Topology
-		names := &reading{t: top, items: top.ItemsByName()}
-		for _, item := range e.Items() {
-			owner, _ := top.Items.Cluster(item)
-			want, known := e.Balance(top.Clusters[owner].Nodes[0].ID, item)
-			balance, certain := want.Single()
-			if !known || !certain || balance == top.Balance(item) {
-				continue // could stand for anything
+// general returns a pattern for a text whose numbers may change.
+func general(text string) string {
+	return blanks.ReplaceAllString(digits.ReplaceAllString(regexp.QuoteMeta(text), `\d+`), `\s+`)
+}
+
+// patterns are the fields `balance` and `node`; the latter may be "".
+type patterns struct{ balance, node string }
+
+// derivePatterns proposes patterns from the places where the answers have a wanted balance. It looks
+// for those of receivers, which are larger than the amounts and most numbers of nodes.
+func derivePatterns(c *Console, t *topology.Topology, parts []Part, want map[int64]int64) (all []patterns) {
+	r := c.newReading(t)
+	for _, item := range slices.Sorted(maps.Keys(want)) {
+		for _, p := range parts {
+			if !p.Asked || want[item] <= t.Balance(item) || p.Item != "" && p.Item != t.ItemName(item) {
+				continue
 			}
-			header, headed := "", ""
-			for _, p := range parts[numbers[i]] {
-				for line := range strings.Lines(Plain(p.Text)) {
-					f, ok := names.pattern(visible(line), top.ItemName(item), balance, p.Item == top.ItemName(item))
-					if !ok {
-						if node := names.header(visible(line)); node != "" {
-							header, headed = node, p.Text
-						}
-						continue
-					}
-					if !strings.Contains(f, "<node>") && headed == p.Text {
-						count[found{f, header, ""}]++
-					} else {
-						count[found{f, "", ""}]++
+			var above []string
+			for _, line := range numbered([]Part{p}) {
+				if len(above) == 0 || general(above[len(above)-1]) != general(line) {
+					above = append(above[max(0, len(above)-4):], line)
+				}
+				for _, found := range r.patternsOf(line, above, t.ItemName(item), want[item], p.Item != "") {
+					if len(all) < maxPatterns && !slices.Contains(all, found) {
+						all = append(all, found)
 					}
 				}
 			}
 		}
 	}
-	all := slices.SortedFunc(maps.Keys(count), func(a, b found) int {
-		return cmp.Or(cmp.Compare(count[b], count[a]), cmp.Compare(a.balance, b.balance), cmp.Compare(a.node, b.node))
+	return all
+}
+
+// patternsOf returns a pattern for each way in which a line can state a balance. asked: the line need
+// not name the item. above are lines that may name the node.
+func (r *reading) patternsOf(line string, above []string, item string, balance int64, asked bool) (all []patterns) {
+	atoms := atom.FindAllStringIndex(line, maxAtoms)
+	for _, value := range atoms {
+		if n, ok := whole(line[value[0]:value[1]]); !ok || n != balance {
+			continue
+		}
+		spans := map[string][]int{"balance": value}
+		if at := regexp.MustCompile(`\b` + regexp.QuoteMeta(item) + `\b`).FindStringIndex(line); at != nil && !asked {
+			spans["item"] = at
+		} else if !asked {
+			continue
+		}
+		plain := spanPattern(line, spans)
+		for _, at := range r.nodeAtoms(line) {
+			spans["node"] = at
+			all = append(all, patterns{balance: spanPattern(line, spans)})
+		}
+		for _, heading := range slices.Backward(above) {
+			for _, at := range r.nodeAtoms(heading) {
+				all = append(all, patterns{plain, spanPattern(heading, map[string][]int{"node": at})})
+			}
+		}
+		all = append(all, patterns{balance: plain})
+	}
+	return slices.DeleteFunc(all, func(p patterns) bool { return p.balance == "" })
+}
+
+func (r *reading) nodeAtoms(line string) [][]int {
+	return slices.DeleteFunc(atom.FindAllStringIndex(line, maxAtoms), func(at []int) bool {
+		_, ok := r.nodeOrPort(line[at[0]:at[1]])
+		return !ok
 	})
-	for _, f := range all[:min(len(all), maxPatterns)] {
-		own := *c
-		own.balance = regexp.MustCompile("(?m)" + f.balance)
-		if f.node != "" {
-			own.nodePart = regexp.MustCompile("(?m)" + f.node)
-		}
-		list = append(list, own)
-	}
-	return list
 }
 
-// pattern returns a pattern for a line with the balance of an item. given: the item was asked for, so
-// the line need not name it.
-func (r *reading) pattern(line, item string, balance int64, given bool) (string, bool) {
-	groups := map[string][]int{} // by name: the token
-	for _, at := range token.FindAllStringIndex(line, -1) {
-		word := line[at[0]:at[1]]
-		_, isNode := r.nodeOf(word)
-		switch {
-		case word == item && groups["item"] == nil && !given:
-			groups["item"] = at
-		case word == fmt.Sprint(balance):
-			groups["balance"] = at
-		case isNode && !isNumber(word) && groups["node"] == nil:
-			groups["node"] = at
-		}
+// leadIn is the word before the first group of a pattern.
+var leadIn = regexp.MustCompile(`\pL+[ #:=_-]{0,3}$`)
+
+// spanPattern returns a pattern with a named group for each span of a line, or "" if they overlap.
+func spanPattern(line string, spans map[string][]int) string {
+	names := slices.SortedFunc(maps.Keys(spans), func(a, b string) int { return spans[a][0] - spans[b][0] })
+	end := spans[names[0]][0]
+	pattern := general(leadIn.FindString(line[:end]))
+	if pattern == "" && len(names) == 1 {
+		pattern = "^" + general(line[:end])
 	}
-	if groups["balance"] == nil || groups["item"] == nil && !given {
-		return "", false
-	}
-	names := slices.SortedFunc(maps.Keys(groups), func(a, b string) int { return cmp.Compare(groups[a][0], groups[b][0]) })
-	var b strings.Builder
-	end := max(0, strings.LastIndexByte(strings.TrimRight(line[:groups[names[0]][0]], " "), ' ')+1)
 	for _, name := range names {
-		at := groups[name]
-		b.WriteString(general(line[end:at[0]]) + map[string]string{"item": `(?P<item>\w+)`, "node": `(?P<node>\w+)`, "balance": `(?P<balance>-?\d+)`}[name])
-		end = at[1]
+		if spans[name][0] < end {
+			return ""
+		}
+		pattern += general(line[end:spans[name][0]]) + map[string]string{"item": `(?P<item>\w+)`, "node": `(?P<node>\d+)`, "balance": `(?P<balance>-?\d+(?:\.\d+)?)`}[name]
+		end = spans[name][1]
 	}
-	return b.String(), true
+	return pattern
 }
 
-// header returns a pattern for a line that names a node for those below it, or "".
-func (r *reading) header(line string) string {
-	for _, at := range token.FindAllStringIndex(line, -1) {
-		if _, ok := r.nodeOf(line[at[0]:at[1]]); ok && at[0] > 0 {
-			return general(strings.TrimLeft(line[:at[0]], " ")) + `(\w+)`
+// newView finds lines about new-view messages.
+var newView = regexp.MustCompile(`(?im)new[ _-]?view.*[0-9].*$`)
+
+// newViewPattern returns a pattern for lines such as this one. The first node that it names is taken
+// for the leader.
+func newViewPattern(r *reading, line string) string {
+	for _, at := range word.FindAllStringIndex(line, -1) {
+		if _, ok := r.nodeOf(line[at[0]:at[1]]); ok && !isNumber(line[at[0]:at[1]]) {
+			return "(?P<ballot>" + general(line[:at[0]]) + `(?P<leader>\w+).*)`
 		}
 	}
-	return ""
+	return "(?P<ballot>" + general(line) + ")"
 }
+
+// namesNode reports whether a line such as "Server 1: " has a node.
+func (r *reading) namesNode(line string) bool { return len(r.nodeAtoms(strings.TrimSpace(line))) > 0 }

@@ -19,8 +19,8 @@ func TestLearn(t *testing.T) {
 	run := &Run{Sets: []*testset.Set{&file.Sets[0], &file.Sets[1]}, On: []*topology.Topology{top, top}}
 	show := func(item, balance string) string {
 		text := ""
-		for _, node := range []string{"S1", "S2", "S3"} {
-			text += "machine " + node + "\nacct " + item + " holds " + balance + " units\n"
+		for _, node := range []string{"M1", "M2", "M3"} {
+			text += "machine " + node + "\nacct " + item + " ~ " + balance + " units\n"
 		}
 		return text + "\ncmd 5> "
 	}
@@ -31,11 +31,11 @@ func TestLearn(t *testing.T) {
 		},
 	}
 	p := Learn(r, run)
-	if sets, balances := p.passed(); sets != 2 || balances != 12 {
+	if balances, _, sets := p.agreed(); sets != 2 || balances != 12 {
 		t.Errorf("%d sets and %d balances were read by\n%s", sets, balances, p.YAML(""))
 	}
 	text := p.YAML("./client")
-	for _, want := range []string{"start: ./client\n", `prompt: 'cmd \d+> ' `, "next: go ", "ask: ['show {item}'] ", "  'Path: ': '{testset}'", "node: 'machine (\\w+)' ", "balance: 'acct (?P<item>"} {
+	for _, want := range []string{"start: ./client\n", `prompt: 'cmd \d+> ' `, "next: go ", "ask: ['show {item}'] ", "{'Path: ': '{testset}'}", `node: 'M(?P<node>\d+)' `, `~ (?P<balance>`} {
 		if !strings.Contains(text, want) {
 			t.Errorf("no %s in\n%s", want, text)
 		}

@@ -35,10 +35,10 @@ func (b *Bank) Record(c *Console, set *testset.Set, t *topology.Topology, parts 
 		b.start, b.open, b.outdated, b.last, b.missed = nil, nil, nil, t, map[string]int{}
 		b.shown, b.disputed = map[int64]map[string]int64{}, map[int64]bool{}
 	}
-	shown := c.Read(parts, t)
+	shown := c.readSet(parts, set, t, b.start)
 	r := record.Set{
 		Set: *set, Topology: t, Order: b.Order, Semantics: b.Semantics, StartBalances: b.start, Outdated: b.outdated, Views: shown.Views, NoViews: !c.ShowsViews(),
-		Console: &record.Console{Open: b.open, OneReplica: c.OneReplica, End: shown.End, Said: said(parts, set, t)},
+		Console: &record.Console{Open: b.open, OneReplica: c.OneReplica, End: shown.End, Said: said(parts, set, t), Answers: c.answers(parts, set, t), Performance: c.selfReported(parts)},
 	}
 	named := map[int64]bool{}
 	for _, cmd := range set.Commands {

@@ -12,9 +12,12 @@ import (
 )
 
 var (
-	word = regexp.MustCompile(`[\pL\pN_]+`)
+	word         = regexp.MustCompile(`[\pL\pN_]+`)
+	zeroFraction = regexp.MustCompile(`(\d)\.0+\b`)
+	// requestID finds the number by which later lines refer to a request.
+	requestID = regexp.MustCompile(`(?i)(?:#|τ=|\b(?:id|ts|timestamp|txn?|request|transaction)[ :=]+)(\d+)`)
 	// outcomeWord finds lines that say what became of a transfer.
-	outcomeWord = regexp.MustCompile(`(?i)abort|commit|reject|refus|fail|success|succeed|insuffic|enough|invalid|error|time[d ]*out|skip`)
+	outcomeWord = regexp.MustCompile(`(?i)abort|commit|reject|refus|fail|success|succeed|insuffic|enough|invalid|error|time[d ]*out|skip|result`)
 )
 
 // maxSaid is the number of characters that are kept of a line.
@@ -38,18 +41,35 @@ func said(parts []Part, set *testset.Set, t *topology.Topology) []record.Said {
 	}
 	found, names := map[int]record.Said{}, t.ItemsByName()
 	for _, p := range parts {
-		if p.Asked {
+		if p.Asked || p.File != "" {
 			continue // tables may list transfers too
 		}
 		line := p.Line - 1
+		requests := map[string]int{} // transfers by the ids that the program gave them
 		for text := range strings.Lines(Plain(p.Text)) {
 			line++
 			text = strings.ToValidUTF8(strings.Join(strings.Fields(visible(text)), " "), "?")
-			words := word.FindAllString(text, -1)
+			words := word.FindAllString(zeroFraction.ReplaceAllString(withoutTimes(text), "$1"), -1)
 			words = slices.DeleteFunc(words, func(w string) bool { _, item := names[w]; return !item && !isNumber(w) })
+			var named []int
 			for k := range max(0, len(words)-2) {
-				i, known := at[transfer(words[k:k+3])]
-				if !known || i < 0 || found[i].Text != "" && outcomeWord.MatchString(found[i].Text) && !outcomeWord.MatchString(text) {
+				if i, known := at[transfer(words[k:k+3])]; known && i >= 0 {
+					named = append(named, i)
+				}
+			}
+			if id := requestID.FindStringSubmatch(text); id != nil {
+				i, known := requests[id[1]]
+				switch {
+				case len(named) == 1 && known && i != named[0]: // each client counts for itself
+					requests[id[1]] = -1
+				case len(named) == 1:
+					requests[id[1]] = named[0]
+				case known && i >= 0 && outcomeWord.MatchString(text):
+					named = append(named, i)
+				}
+			}
+			for _, i := range named {
+				if found[i].Text != "" && outcomeWord.MatchString(found[i].Text) && !outcomeWord.MatchString(text) {
 					continue
 				}
 				if r := []rune(text); len(r) > maxSaid {
@@ -72,12 +92,12 @@ func said(parts []Part, set *testset.Set, t *topology.Topology) []record.Said {
 // showed its prompt again at once.
 func (c *Console) Answer(parts []Part) string {
 	for _, p := range parts {
-		if p.Asked {
+		if p.Asked || p.File != "" {
 			continue
 		}
 		for line := range strings.Lines(withoutEcho(Plain(p.Text), c.Next)) {
 			line = strings.TrimSpace(visible(line))
-			if line != "" && !c.Prompt.MatchString(line+" ") {
+			if line != "" && (c.Prompt == nil || !c.Prompt.MatchString(line+" ")) {
 				return strings.ToValidUTF8(line, "?")
 			}
 		}

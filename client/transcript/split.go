@@ -4,6 +4,8 @@ import (
 	"regexp"
 	"strings"
 
+	"golang.org/x/text/encoding/unicode"
+
 	"paxbank/internal/topology"
 )
 
@@ -14,6 +16,7 @@ import (
 // next set, and no pattern for such lines, it is the prompt with this answer that begins a set. If
 // there is only one set, everything belongs to it.
 func (c *Console) Split(text string, sets []int, t *topology.Topology) map[int][]Part {
+	text = decoded(text)
 	if c.Prompt != nil && c.setPart == nil {
 		if s := c.split(text, sets, t, true); s.found {
 			return s.parts
@@ -31,9 +34,9 @@ func (c *Console) split(text string, sets []int, t *topology.Topology, typed boo
 	if len(sets) == 1 || typed && c.RunsFirst {
 		s.begin(0)
 	}
-	line := 0
+	line, end := 0, 0
 	for raw := range strings.Lines(text) {
-		line++
+		line, end = line+1, end+len(raw)
 		shown := visible(Plain(raw))
 		switch {
 		case s.beginsByName(line):
@@ -50,7 +53,7 @@ func (c *Console) split(text string, sets []int, t *topology.Topology, typed boo
 		if last.Text == "" {
 			last.Line = line
 		}
-		last.Text += raw
+		last.Text = text[end-len(raw)-len(last.Text) : end] // appending would copy the part for each line
 	}
 	return s
 }
@@ -142,4 +145,28 @@ func typedAs(line, text string, p *Part) bool {
 		}
 	}
 	return true
+}
+
+// decoded returns a saved output as UTF-8. PowerShell redirects to UTF-16, which is recognised by
+// its byte order mark or by its zero bytes.
+func decoded(text string) string {
+	var zeros [2]int
+	head := text[:min(len(text), 256)]
+	for i := range len(head) {
+		if head[i] == 0 {
+			zeros[i%2]++
+		}
+	}
+	order := unicode.LittleEndian
+	switch {
+	case strings.HasPrefix(text, "\xff\xfe"), strings.HasPrefix(text, "\xfe\xff"), zeros[1]-zeros[0] > len(head)/4:
+	case zeros[0]-zeros[1] > len(head)/4:
+		order = unicode.BigEndian
+	case !strings.Contains(text, "\n"):
+		return strings.ReplaceAll(strings.TrimPrefix(text, "\ufeff"), "\r", "\n")
+	default:
+		return strings.TrimPrefix(text, "\ufeff")
+	}
+	text, _ = unicode.UTF16(order, unicode.UseBOM).NewDecoder().String(text) // it replaces what is invalid
+	return text
 }

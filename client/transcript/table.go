@@ -1,8 +1,9 @@
 package transcript
 
 import (
+	"cmp"
 	"regexp"
-	"strconv"
+	"slices"
 	"strings"
 	"unicode/utf8"
 )
@@ -17,7 +18,7 @@ type column struct {
 	cell
 	node string
 	item int64
-	key  bool // its cells name what the columns do not
+	role role // what its cells are; 0 for a column that is skipped
 }
 
 type cell struct {
@@ -27,8 +28,6 @@ type cell struct {
 
 // gap separates the cells of a row.
 var gap = regexp.MustCompile(`\s*[|│┃║]\s*|\t+|\s{2,}`)
-
-var keyHeading = regexp.MustCompile(`(?i)^(?:item|id|data ?item|client|account|key|node|server|replica)s?(?: ?id)?$`)
 
 func cells(line string) []cell {
 	var all []cell
@@ -54,7 +53,7 @@ var remark = regexp.MustCompile(`\s*\([^()]*\)$`) // n5 (down)
 func (r *reading) byTable() bool {
 	row := cells(r.text)
 	if len(row) < 2 {
-		if len(row) == 0 || strings.Trim(row[0].text, "-+=─┼═╪ ") != "" {
+		if len(row) == 0 || word.MatchString(row[0].text) {
 			r.table = nil
 		}
 		return false
@@ -66,53 +65,63 @@ func (r *reading) byTable() bool {
 	if r.table == nil {
 		return false
 	}
-	found := false
-	var node string
-	var item int64
+	node, item, isRow := r.node, r.item, len(row) == len(r.table.columns)
 	for i, c := range row {
-		col := r.table.of(c, i, len(row))
-		if col.key {
-			node, _ = r.nodeOf(c.text)
-			item, _ = r.itemOf(c.text)
-			continue
-		}
-		is, err := strconv.ParseInt(c.text, 10, 64)
-		switch {
-		case err != nil:
-		case col.node != "" && item != 0:
-			r.add(col.node, item, is)
-			found = true
-		case col.item != 0 && node != "":
-			r.add(node, col.item, is)
-			found = true
+		switch col, text := r.table.of(c, i, len(row)), remark.ReplaceAllString(c.text, ""); {
+		case col.role == isNode:
+			node, _ = r.nodeOrPort(text)
+			clear(r.block)
+		case col.role == isItem:
+			item, _ = r.itemOf(text[strings.LastIndexByte(text, ' ')+1:])
+		case col.role == isValue && numberLike.MatchString(text):
+			if col.node != "" {
+				clear(r.block)
+			}
+			r.add(cmp.Or(col.node, node), cmp.Or(col.item, item), text)
+			isRow = true
 		}
 	}
-	return found
+	return isRow
 }
 
-// heading returns a table if the row is its heading: a key, and nodes or items.
+// heading returns a table if the row is its heading. The columns with balances are named after
+// nodes, after items, or "Balance".
 func (r *reading) heading(row []cell) *table {
 	t := &table{}
-	keys, named := 0, 0
-	items := regexp.MustCompile(`(?i)node|server|replica`).MatchString(row[0].text) // the columns are items
-	for _, c := range row {
+	count := map[role]int{}
+	log := false // the table lists transfers
+	for i, c := range row {
 		col := column{cell: c}
 		name := remark.ReplaceAllString(c.text, "")
-		if keyHeading.MatchString(name) {
-			col.key = true
-			keys++
-		} else if items {
-			col.item, _ = r.itemOf(name)
-		} else if !isNumber(name) {
-			col.node, _ = r.nodeOf(name)
+		key := strings.TrimSuffix(keyword(name), "s")
+		item, namesItem := r.itemOf(name)
+		node, namesNode := r.nodeOf(strings.TrimSuffix(name, " Balance"))
+		switch {
+		case nodeLabels[key] || key == "port":
+			col.role = isNode
+		case itemLabels[key]:
+			col.role = isItem
+		case valueLabels[key] || key == "currentbalance" || key == "finalbalance":
+			col.role = isValue
+		case namesItem && i > 0 && t.columns[0].role == isNode:
+			col.role, col.item = isValue, item
+		case numberLike.MatchString(name) || strings.ContainsAny(name, ":="):
+			return nil
+		case namesNode:
+			col.role, col.node = isValue, node
 		}
-		if col.item != 0 || col.node != "" {
-			named++
-		}
+		log = log || key == "sender" || key == "receiver" || key == "from"
+		count[col.role]++
 		t.columns = append(t.columns, col)
 	}
-	if keys == 0 || named == 0 {
+	byNode := slices.ContainsFunc(t.columns, func(c column) bool { return c.node != "" })
+	switch first := &t.columns[0]; {
+	case log:
+		return &table{columns: make([]column, len(row))}
+	case count[isValue] == 0, byNode && count[isValue] == 1 && count[isItem] == 0: // n2 | down
 		return nil
+	case count[isItem]+count[isNode] == 0 && first.role == 0:
+		first.role = isItem
 	}
 	return t
 }

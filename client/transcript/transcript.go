@@ -15,13 +15,23 @@
 //	split.go       Split: which part of a saved output belongs to which set and command
 //	headings.go    which of the lines that name a set begins it
 //	transcript.go  Read: which balances and views a part shows
+//	processes.go   the processes of a description, and its placeholders
+//	restrict.go    Restrict: a submission's description within the rules of a suite
+//	tokens.go      the words and numbers of a line
+//	line.go        balances in lines
+//	changed.go     tables of changed items only
+//	answers.go     reads, outcomes, speed and crashes
+//	calibration.go a small test set that shows whether a description is right
 //	table.go       balances in tables
 //	said.go        what a program printed about transfers and in answer to a command
 //	learn*.go      Learn: a description from a session, with patterns for unusual output
+//	proposal.go    Proposal: a learned description, and what a replay confirms of it
+//	dialect.go     writing test sets in the form of the course
 //	record.go      Bank: the record of a set
 package transcript
 
 import (
+	"cmp"
 	"regexp"
 	"slices"
 	"strconv"
@@ -40,13 +50,16 @@ type Part struct {
 	Item, Node string
 	// Asked: it followed a command that prints tables.
 	Asked bool
+	// File is the log that Line counts in; "" for the client's. Process is the node whose process
+	// printed the text, or "".
+	File, Process string
 }
 
 // Shown is what was read of a set.
 type Shown struct {
 	Balances []record.Printed // the last of each item on each node, in the order of their lines
 	Views    []record.View
-	// End is the end of the text.
+	// End is the end of the text that was not understood, or else of all.
 	End string
 }
 
@@ -60,17 +73,37 @@ type reading struct {
 	*Console
 	t        *topology.Topology
 	items    map[string]int64
+	nodes    map[string]string // cache of nodeOf
+	moved    bool              // the set moves items, so any cluster may have them
 	balances map[place]record.Printed
 	shown    Shown
-	node     string // that the next balances belong to, or ""
-	item     int64  // the same, or 0
-	table    *table
-	line     int
-	text     string
+	unread   []string // lines with a balance that cannot be used
+	listings
+	portsFromZero bool
+
+	part  *Part
+	asked int64           // the item that the part answers, or 0
+	found []foundBalance  // in the part
+	block map[place]int64 // balances since the last heading
+	node  string          // that the next balances belong to, or ""
+	item  int64           // the same, or 0
+	table *table
+	line  int
+	text  string
 }
 
-// logNumbers are the addresses, dates and times in the lines of a log.
-var logNumbers = regexp.MustCompile(`\b[0-9]{1,3}(?:\.[0-9]{1,3}){3}:[0-9]+|\b[0-9]{1,4}[-/][0-9]{1,2}[-/][0-9]{1,4}\b|\b[0-9]{1,2}:[0-9]{2}:[0-9]{2}(?:[.,][0-9]+)?\b`)
+// foundBalance is a balance in a part. One that is not valid takes back what was read before.
+type foundBalance struct {
+	record.Printed
+	valid bool
+}
+
+func (c *Console) newReading(t *topology.Topology) *reading {
+	return &reading{
+		Console: c, t: t, items: t.ItemsByName(), nodes: map[string]string{}, balances: map[place]record.Printed{},
+		listings: listings{listed: map[string]record.Printed{}}, block: map[place]int64{}, part: &Part{},
+	}
+}
 
 // escapes are the colours, movements and titles of a terminal.
 var escapes = regexp.MustCompile(`\x1b(?:\[[0-?]*[ -/]*[@-~]|\][^\x07\x1b]*(?:\x07|\x1b\\)|[()][A-Z0-9]|[=>78cDEHM])`)
@@ -106,26 +139,37 @@ func End(text string) string {
 	return text
 }
 
-// Read finds the balances and views that the parts of a set show.
+// Read finds the balances and views that the parts of a set show. If some parts are answers to
+// `ask`, balances come from these alone.
 func (c *Console) Read(parts []Part, t *topology.Topology) Shown {
-	r := &reading{Console: c, t: t, items: t.ItemsByName(), balances: map[place]record.Printed{}}
-	for _, p := range parts {
-		r.table, r.line = nil, p.Line-1
-		r.node, _ = r.nodeOf(p.Node)
-		r.item, _ = r.itemOf(p.Item)
-		for line := range strings.Lines(Plain(p.Text)) {
-			r.line++
-			r.text = visible(line)
-			r.readViews()
-			if r.balance == nil {
-				r.text = logNumbers.ReplaceAllString(r.text, "")
+	return c.ReadSet(parts, &testset.Set{}, t)
+}
+
+// ReadSet is Read for a known set: its items count as unchanged where a table of changed items
+// lacks them.
+func (c *Console) ReadSet(parts []Part, set *testset.Set, t *topology.Topology) Shown {
+	return c.readSet(parts, set, t, nil)
+}
+
+// readSet takes the balances that differed from the initial ones at the start of the set.
+func (c *Console) readSet(parts []Part, set *testset.Set, t *topology.Topology, start map[int64]int64) Shown {
+	r := c.newReading(t)
+	r.moved = MovesItems(set)
+	r.notePorts(parts)
+	anyAsked := slices.ContainsFunc(parts, func(p Part) bool { return p.Asked })
+	var last, barren string
+	for i := range parts {
+		p := &parts[i]
+		counts := p.Asked || !anyAsked
+		r.readPart(p, counts)
+		if end := c.withoutPrompt(p.Text); counts && end != "" {
+			if last = end; len(r.found) == 0 && barren == "" && p.Item != "" {
+				barren = end
 			}
-			r.read()
-		}
-		if strings.TrimSpace(p.Text) != "" {
-			r.shown.End = End(p.Text)
 		}
 	}
+	r.addUnchanged(Items(set, t), start)
+	r.shown.End = End(cmp.Or(strings.Join(r.unread, "\n"), barren, last))
 	for _, b := range r.balances {
 		r.shown.Balances = append(r.shown.Balances, b)
 	}
@@ -133,138 +177,174 @@ func (c *Console) Read(parts []Part, t *topology.Topology) Shown {
 	return r.shown
 }
 
-// The built-in patterns.
-var (
-	setPattern     = regexp.MustCompile(`(?i)\b(?:set|test ?case)\s*(?:number|no\.?|id)?\s*[#:=-]?\s*([0-9]+)\b`)
-	itemPattern    = regexp.MustCompile(`(?i)\bPrintBalance\s*[( ]\s*(\w+)|\bbalance (?:of|for)\s+(?:(?:item|client|account|id)\s*)?[#:]?\s*(\w+)`)
-	nodePattern    = regexp.MustCompile(`(?i)^\W*(?:(?:node|server|replica)\s*[#:]?\s*)?([A-Za-z]+[ _-]?[0-9]+|[0-9]+)\b`)
-	nodeWord       = regexp.MustCompile(`(?i)\b(?:node|server|replica)\s*[#:]?\s*([A-Za-z]*[0-9]+)\b`)
-	wordAfter      = regexp.MustCompile(`^\s*\pL`)
-	keyAfter       = regexp.MustCompile(`^\s+[\pL\pN_]+\s*(?:\([^()]*\)\s*)?(?::|=|->|→)`)
-	anyNumber      = regexp.MustCompile(`(?i)\bbalance\b[^0-9]*?(-?[0-9]+)\W*$`)
-	lastNumber     = regexp.MustCompile(`^(?:is|=|:)?\s*[$]?(-?[0-9]+)\W*$`)
-	balancePattern = regexp.MustCompile(`([\pL\pN_]+)["']?\s*(?:\([^()]*\)\s*)?(?::|=|->|→)\s*["']?(-?[0-9]+)\b|\(\s*([\pL\pN_]+)\s*,\s*(-?[0-9]+)\s*\)`)
-)
+// Items returns the items of the bank that a set names, in ascending order.
+func Items(set *testset.Set, t *topology.Topology) (items []int64) {
+	for _, c := range set.Commands {
+		switch c.Kind {
+		case testset.Transfer:
+			items = append(items, c.From, c.To)
+		case testset.Read:
+			items = append(items, c.Item)
+		}
+	}
+	slices.Sort(items)
+	return slices.DeleteFunc(slices.Compact(items), func(item int64) bool {
+		_, owned := t.Items.Cluster(item)
+		return !owned
+	})
+}
 
-// read reads one line.
-func (r *reading) read() {
-	if r.balance != nil {
-		r.byPattern()
+// MovesItems reports whether a set may move items to other clusters.
+func MovesItems(set *testset.Set) bool {
+	return slices.ContainsFunc(set.Commands, func(c testset.Command) bool { return c.Kind == testset.Move || c.Kind == testset.Reshard })
+}
+
+// menuLine matches the entries, titles and rules of menus.
+var menuLine = regexp.MustCompile(`(?i)^\W*$|^\W*\d{1,2}\s*[.):\]-]\s*\pL\D*$|\bmenu\b`)
+
+// withoutPrompt returns the end of a text without the prompt and the menu above it.
+func (c *Console) withoutPrompt(text string) string {
+	lines := strings.Split(Plain(text[max(0, len(text)-8*endBytes):]), "\n")
+	for i, line := range slices.Backward(lines) {
+		isPrompt := i == len(lines)-1 && (c.Prompt != nil && c.Prompt.MatchString(line) || c.Servers != nil && c.Servers.Prompt != nil && c.Servers.Prompt.MatchString(line))
+		if !isPrompt && !menuLine.MatchString(line) {
+			return strings.Join(lines[:i+1], "\n")
+		}
+	}
+	return ""
+}
+
+// readPart reads the views of a part and, if they count, its balances.
+func (r *reading) readPart(p *Part, balances bool) {
+	r.part, r.table, r.line, r.found = p, nil, p.Line-1, nil
+	if !balances && r.view == nil {
 		return
 	}
-	if r.byTable() {
-		return
+	r.node, _ = r.nodeOf(cmp.Or(p.Process, p.Node))
+	r.asked, _ = r.itemOf(p.Item)
+	r.item = r.asked
+	clear(r.block)
+	bare, bareLine := "", 0
+	for line := range strings.Lines(Plain(p.Text)) {
+		r.line++
+		r.text = visible(line)
+		r.readViews()
+		if r.balance != nil {
+			r.byPattern()
+		} else if !r.byTable() {
+			r.byLine()
+		}
+		if text := strings.TrimSpace(r.text); r.asked != 0 && wholeNumber.MatchString(text) {
+			bare, bareLine = text, r.line
+		}
 	}
-	rest := r.text
-	if at := either(r.itemPart, itemPattern).FindStringSubmatchIndex(rest); at != nil {
-		if item, ok := r.itemOf(group(submatches(rest, at))); ok {
-			before := rest[:at[0]]
-			rest = strings.TrimLeft(rest[at[1]:], " ):=")
-			r.item = item
-			// Server n1: balance of 21 is 8
-			if m := lastNumber.FindStringSubmatch(rest); m != nil {
-				if on := r.nodeAt(before); on != nil {
-					r.node, _ = r.nodeOf(group(submatches(before, on)))
-				}
-				if r.node != "" || r.OneReplica {
-					r.number(r.node, m[1])
-				}
-				return
+	if len(r.found) == 0 && bare != "" && r.balance == nil && (r.OneReplica || p.Node != "") { // the answer is just a number
+		r.text, r.line = bare, bareLine
+		r.add(r.node, r.asked, bare)
+	}
+	if balances {
+		r.keepFound()
+	}
+}
+
+// keepFound stores the balances of a part. What a node's process prints is about that node, whatever
+// it calls itself, unless it lists several nodes.
+func (r *reading) keepFound() {
+	own := r.part.Process != "" && !slices.ContainsFunc(r.found, func(b foundBalance) bool { return b.Node != r.found[0].Node })
+	for _, b := range r.found {
+		if own {
+			b.Node = r.part.Process
+		}
+		switch at := (place{b.Node, b.Item}); {
+		case !r.holds(b.Node, b.Item):
+			r.stray = true
+		case b.valid:
+			r.balances[at] = b.Printed
+			if r.asked == 0 {
+				r.listed[b.Node] = b.Printed
 			}
-		}
-	} else if at := r.nodeAt(rest); at != nil {
-		r.node, _ = r.nodeOf(group(submatches(rest, at)))
-		if r.pairs(rest, false) {
-			return
-		}
-		rest = rest[at[1]:]
-		if m := lastNumber.FindStringSubmatch(strings.TrimSpace(rest)); m != nil && r.item != 0 { // Server 1: 8
-			r.number(r.node, m[1])
-			return
-		}
-	}
-	if !r.pairs(rest, true) && r.item != 0 && r.OneReplica {
-		if m := anyNumber.FindStringSubmatch(rest); m != nil { // Balance: 8
-			r.number("", m[1])
-		}
-	}
-}
-
-// number adds a balance of the present item.
-func (r *reading) number(node, text string) {
-	if is, err := strconv.ParseInt(text, 10, 64); err == nil {
-		r.add(node, r.item, is)
-	}
-}
-
-// nodeAt returns the match of a node that the balances of a line belong to.
-func (r *reading) nodeAt(text string) []int {
-	for _, p := range []*regexp.Regexp{r.nodePart, nodeWord, nodePattern} {
-		if p == nil {
-			continue
-		}
-		if at := p.FindStringSubmatchIndex(text); at != nil {
-			if _, ok := r.nodeOf(group(submatches(text, at))); ok {
-				return at
+		default:
+			delete(r.balances, at)
+			if len(r.unread) < endLines && !slices.Contains(r.unread, b.Text) {
+				r.unread = append(r.unread, b.Text)
 			}
 		}
 	}
-	return nil
 }
 
-// pairs reads balances such as n1: 8 of the present item or, if items, 501: 8 on the present
-// node. It reports whether there were any.
-func (r *reading) pairs(text string, items bool) (found bool) {
-	for _, at := range balancePattern.FindAllStringSubmatchIndex(text, -1) {
-		if wordAfter.MatchString(text[at[1]:]) && !keyAfter.MatchString(text[at[1]:]) {
-			continue // n1: 3 messages
-		}
-		m := submatches(text, at)
-		key, value := m[1]+m[3], m[2]+m[4]
-		is, err := strconv.ParseInt(value, 10, 64)
-		if err != nil {
-			continue
-		}
-		if node, ok := r.nodeOf(key); ok && r.item != 0 && !isNumber(key) {
-			r.add(node, r.item, is)
-			found = true
-		} else if item, ok := r.itemOf(key); ok && items && r.node != "" {
-			r.add(r.node, item, is)
-			found = true
-		}
-	}
-	return found
+// holds reports whether an item can be on a node.
+func (r *reading) holds(node string, item int64) bool {
+	_, cluster, _ := r.t.Lookup(node)
+	owner, _ := r.t.Items.Cluster(item)
+	return node == "" || r.moved || cluster == owner
 }
 
-// byPattern reads a line with the patterns of the console alone.
-func (r *reading) byPattern() {
+// setPattern is the built-in pattern for the lines that name a set.
+var setPattern = regexp.MustCompile(`(?i)\b(?:set|test ?case)\s*(?:number|no\.?|id)?\s*[#:=-]?\s*([0-9]+)\b`)
+
+// byHeadings applies the description's patterns for the item and the node of what follows.
+func (r *reading) byHeadings() {
 	if r.itemPart != nil {
 		if m := r.itemPart.FindStringSubmatch(r.text); m != nil {
 			r.item, _ = r.itemOf(group(m))
+			clear(r.block)
 		}
 	}
 	if r.nodePart != nil {
 		if m := r.nodePart.FindStringSubmatch(r.text); m != nil {
-			r.node, _ = r.nodeOf(group(m))
-		}
-	}
-	for _, m := range r.balance.FindAllStringSubmatch(r.text, -1) {
-		node, item, known := r.node, r.item, true
-		if i := r.balance.SubexpIndex("node"); i > 0 && m[i] != "" {
-			node, known = r.nodeOf(m[i])
-		}
-		if i := r.balance.SubexpIndex("item"); i > 0 && m[i] != "" && known {
-			item, known = r.itemOf(m[i])
-		}
-		is, err := strconv.ParseInt(m[r.balance.SubexpIndex("balance")], 10, 64)
-		if err == nil && known && (node != "" || r.OneReplica) && item != 0 {
-			r.add(node, item, is)
+			r.node, _ = r.nodeOrPort(group(m))
+			clear(r.block)
+			r.noteHeading()
 		}
 	}
 }
 
-func (r *reading) add(node string, item, is int64) {
-	r.balances[place{node, item}] = record.Printed{Node: node, Item: item, Balance: is, Line: r.line, Text: strings.ToValidUTF8(strings.TrimSpace(r.text), "?")}
+// byPattern reads a line with the patterns of the console alone.
+func (r *reading) byPattern() {
+	r.byHeadings()
+	for _, at := range r.balance.FindAllStringSubmatchIndex(r.text, -1) {
+		m := submatches(r.text, at)
+		node, item, known := r.node, r.item, true
+		if i := r.balance.SubexpIndex("node"); i > 0 && m[i] != "" {
+			node, known = r.nodeOrPort(m[i])
+		}
+		if i := r.balance.SubexpIndex("item"); i > 0 && m[i] != "" && known {
+			item, known = r.itemOf(m[i])
+		}
+		if i := r.balance.SubexpIndex("balance"); known && strings.ContainsAny(m[i], "0123456789") {
+			clear(r.block)
+			r.add(node, item, numberAround(r.text, at[2*i], at[2*i+1]))
+		}
+	}
+}
+
+// add notes a balance. Two different ones under one heading mean that the output of several nodes
+// is interleaved, so neither counts.
+func (r *reading) add(node string, item int64, number string) {
+	if item == 0 || node == "" && !r.OneReplica {
+		return
+	}
+	is, valid := whole(number)
+	if before, twice := r.block[place{node, item}]; twice && before != is {
+		valid = false
+	} else {
+		r.block[place{node, item}] = is
+	}
+	b := r.here(node)
+	b.Item, b.Balance = item, is
+	r.found = append(r.found, foundBalance{b, valid})
+}
+
+// maxQuoted is the number of bytes that are kept of a line, which may list a whole database.
+const maxQuoted = 300
+
+// here returns the present line as evidence about a node.
+func (r *reading) here(node string) record.Printed {
+	text := r.text
+	if len(text) > maxQuoted {
+		text = text[:maxQuoted] + "…"
+	}
+	return record.Printed{Node: node, File: r.part.File, Line: r.line, Text: strings.ToValidUTF8(strings.TrimSpace(text), "?")}
 }
 
 // readViews reads the new-view messages of a line. One that several nodes print is one view.
@@ -280,8 +360,8 @@ func (r *reading) readViews() {
 			}
 		}
 		v := record.View{Ballot: named["ballot"], Cluster: r.clusterOf(named["cluster"])}
-		v.Leader, _ = r.nodeOf(named["leader"])
-		by, known := r.nodeOf(named["node"])
+		v.Leader, _ = r.nodeOrPort(named["leader"])
+		by, known := r.nodeOrPort(named["node"])
 		if !known {
 			by = r.node
 		}
@@ -319,9 +399,14 @@ func (r *reading) nodeOf(name string) (string, bool) {
 	if name == "" {
 		return "", false
 	}
+	if id, cached := r.nodes[name]; cached {
+		return id, id != ""
+	}
+	r.nodes[name] = ""
 	number := testset.NodeNumber(strings.TrimSpace(name))
 	for i, n := range r.t.Nodes() {
 		if strings.EqualFold(n.ID, name) || number > 0 && (testset.NodeNumber(n.ID) == number || testset.NodeNumber(n.ID) == 0 && i+1 == number) {
+			r.nodes[name] = n.ID
 			return n.ID, true
 		}
 	}
@@ -337,8 +422,10 @@ func (r *reading) itemOf(name string) (int64, bool) {
 	if err != nil {
 		return 0, false
 	}
-	_, ok := r.t.Items.Cluster(item)
-	return item, ok
+	if _, ok := r.t.Items.Cluster(item); !ok {
+		return 0, false
+	}
+	return item, true
 }
 
 func isNumber(s string) bool { return strings.Trim(s, "0123456789") == "" }

@@ -1,0 +1,238 @@
+package console
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"strconv"
+	"strings"
+	"time"
+
+	"paxbank/client/testset"
+	"paxbank/client/transcript"
+	"paxbank/internal/topology"
+)
+
+// setState is what a session knows about the present set.
+type setState struct {
+	places   transcript.Placeholders
+	moved    bool // items may be in any cluster
+	cutShort bool
+	// barren has the questions for which waiting for more of an answer has brought nothing.
+	barren map[string]bool
+}
+
+// Run is RunSet for a description that types nothing of the set itself.
+func (s *Session) Run(ctx context.Context, first, last bool) ([]transcript.Part, error) {
+	return s.RunSet(ctx, &testset.Set{}, first, last)
+}
+
+// RunSet runs the next set and returns what the program printed. first: it is the first one of the
+// session, and last: it is the last one, after which the program may end.
+func (s *Session) RunSet(ctx context.Context, set *testset.Set, first, last bool) ([]transcript.Part, error) {
+	s.set = setState{moved: transcript.MovesItems(set), places: transcript.Placeholders{"set": strconv.Itoa(set.Number)}}
+	if s.Console.Type == nil {
+		for _, id := range nodeIDs(s.Topology) {
+			s.down[id] = !isLive(set, id) || slices.ContainsFunc(set.Commands, func(c testset.Command) bool {
+				return c.Kind == testset.LeaderFail || c.Kind == testset.Fail && c.Node == id
+			})
+		}
+	}
+	err := s.runSet(ctx, set, first, last)
+	if err == nil && s.Console.Silence > 0 {
+		err = s.awaitSilence(ctx, s.Console.Silence)
+	}
+	return s.rest(), err
+}
+
+// CutShort reports whether `on_timeout` ended the last set while it was still making progress.
+func (s *Session) CutShort() bool { return s.set.cutShort }
+
+func (s *Session) runSet(ctx context.Context, set *testset.Set, first, last bool) (err error) {
+	c, t := s.Console, s.client
+	if !first || !c.RunsFirst {
+		s.rest()
+		if t, err = s.typeLines(ctx, c.NextLines(), nil); err != nil {
+			return inField("next", err)
+		}
+	}
+	if c.Type == nil {
+		return s.awaitEnd(ctx, cmp.Or(t, s.client), wait{what: "the prompt after the set", mayEnd: last, done: c.Done})
+	}
+	if t != nil {
+		if err := s.await(ctx, t, wait{what: "the prompt after `next`"}); err != nil {
+			return inField("next", err)
+		}
+	}
+	return inField("type", s.typeSet(ctx, set))
+}
+
+// awaitEnd waits for the end of a set or a transfer, and types `on_timeout` if it does not come.
+func (s *Session) awaitEnd(ctx context.Context, t *terminal, w wait) error {
+	c, field, news := s.Console, "next", newNews()
+	if w.done != nil {
+		w.what, field = "the pattern `done` and "+w.what, "done"
+	}
+	if c.OnTimeout == nil {
+		return inField(field, s.await(ctx, t, w))
+	}
+	w.check = func(text string) error {
+		if news.age(text) >= cmp.Or(c.Timeout, c.Deadline) {
+			return &TimeoutError{}
+		}
+		return nil
+	}
+	err := s.await(ctx, t, w)
+	if _, late := errors.AsType[*TimeoutError](err); !late {
+		return inField(field, err)
+	}
+	s.set.cutShort = time.Since(news.last) < cmp.Or(c.Timeout, c.Deadline)/2
+	if _, err = s.typeLines(ctx, c.OnTimeout, nil); err == nil {
+		err = s.await(ctx, t, wait{what: "the prompt after `on_timeout`", mayEnd: w.mayEnd})
+	}
+	return inField("on_timeout", err)
+}
+
+// typeSet types the commands of a set one by one, after those that make its nodes live.
+func (s *Session) typeSet(ctx context.Context, set *testset.Set) error {
+	var commands []testset.Command
+	for _, id := range nodeIDs(s.Topology) {
+		if live := isLive(set, id); live && s.down[id] {
+			commands = append(commands, testset.Command{Kind: testset.Recover, Node: id, Text: "R(" + id + ")"})
+		} else if !live && !s.down[id] {
+			commands = append(commands, testset.Command{Kind: testset.Fail, Node: id, Text: "F(" + id + ")"})
+		}
+	}
+	for _, cmd := range set.Commands {
+		if cmd.Kind != testset.Read || s.Console.Type[cmd.Kind] != nil { // a read changes nothing
+			commands = append(commands, cmd)
+		}
+	}
+	for _, cmd := range commands {
+		if s.Console.Type[cmd.Kind] == nil {
+			return &UntypedError{cmd.Text}
+		}
+	}
+	for i, cmd := range commands {
+		s.Progress(fmt.Sprintf("set %d: typing command %d of %d", set.Number, i+1, len(commands)))
+		if i > 0 && cmd.Marker() != commands[i-1].Marker() { // faults are barriers
+			if err := s.awaitSilence(ctx, cmp.Or(s.Console.Silence, s.Console.Settle, transcript.DefaultSettle)); err != nil {
+				return err
+			}
+		}
+		if err := s.typeCommand(ctx, set, &cmd); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// UntypedError reports a set that was not run, since the description cannot type one of its commands.
+type UntypedError struct{ Command string }
+
+func (e *UntypedError) Error() string {
+	return "the set was not run: `type` does not say what to type for " + e.Command
+}
+
+func (s *Session) typeCommand(ctx context.Context, set *testset.Set, cmd *testset.Command) error {
+	name := s.Topology.ItemName
+	places := s.Console.OfNode(s.Topology, cmp.Or(cmd.Node, s.contact(set, cmd)))
+	places["from"], places["to"], places["item"], places["amount"] = name(cmd.From), name(cmd.To), name(cmd.Item), strconv.FormatInt(cmd.Amount, 10)
+	if cmd.Node != "" {
+		s.down[cmd.Node] = cmd.Kind == testset.Fail
+	}
+	t, err := s.typeLines(ctx, s.Console.Type[cmd.Kind], places)
+	if err != nil || t == nil {
+		return err
+	}
+	return s.awaitEnd(ctx, t, wait{what: "the prompt after " + cmd.Text})
+}
+
+// contact returns the node that a client would send a command to.
+func (s *Session) contact(set *testset.Set, cmd *testset.Command) string {
+	owner, _ := s.Topology.Items.Cluster(cmp.Or(cmd.From, cmd.Item))
+	owner = max(0, owner, slices.IndexFunc(s.Topology.Clusters, func(c topology.Cluster) bool { return c.ID == cmd.Cluster }))
+	for _, id := range slices.Concat(set.Contacts, nodeIDs(s.Topology)) {
+		if _, cluster, _ := s.Topology.Lookup(id); cluster == owner && !s.down[id] {
+			return id
+		}
+	}
+	return s.Topology.Clusters[owner].Nodes[0].ID
+}
+
+// typeLines types a command, and returns the terminal of its last line, if any.
+func (s *Session) typeLines(ctx context.Context, lines transcript.Command, places transcript.Placeholders) (t *terminal, err error) {
+	for _, line := range lines {
+		if t != nil {
+			if err := s.awaitQuestion(ctx, t, 2*noisy); err != nil {
+				return nil, err
+			}
+		}
+		if server := s.terminal(places["node"]); server != nil && server.node != "" && (line == transcript.KillServer || line == transcript.StartServer) {
+			t, err = nil, s.switchServer(ctx, server, line == transcript.StartServer)
+		} else if t, line, err = s.address(t, line, places); err == nil {
+			err = t.enter(line)
+		}
+		if err != nil {
+			return nil, err
+		}
+	}
+	return t, nil
+}
+
+// address returns where a line is typed, and what. Without a name it follows the line before.
+func (s *Session) address(before *terminal, line string, places transcript.Placeholders) (*terminal, string, error) {
+	name, line := s.Console.Target(line)
+	t := cmp.Or(before, s.client)
+	if name != "" {
+		if t = s.terminal(places.Fill(name)); t == nil {
+			return nil, "", fmt.Errorf("there is no process %s", places.Fill(name))
+		}
+	}
+	return t, s.fill(line, places), nil
+}
+
+func (s *Session) fill(line string, places transcript.Placeholders) string {
+	return strings.ReplaceAll(s.set.places.Fill(places.Fill(line)), transcript.TestSetPlace, s.testset)
+}
+
+// switchServer kills a node's process, or starts it again with its files.
+func (s *Session) switchServer(ctx context.Context, t *terminal, on bool) error {
+	switch {
+	case on != t.ended():
+		return nil
+	case on:
+		t.part(true) // what it printed before does not show that it is ready
+		if err := s.spawn(t, s.Console.Servers); err != nil {
+			return err
+		}
+		return s.awaitReady(ctx, s.Console.Servers, t)
+	}
+	if err := s.supervisor.Kill(t.pid); err != nil {
+		return err
+	}
+	return s.until(ctx, t, "the end of "+t.name, func() (bool, error) { return t.ended(), nil })
+}
+
+// rest returns what was printed since the last call. Of the other processes only views are wanted.
+func (s *Session) rest() (parts []transcript.Part) {
+	for _, t := range slices.Backward(s.terminals) {
+		if p := t.part(true); p.Text != "" && (t == s.client || s.Console.ShowsViews()) {
+			parts = append(parts, p)
+		}
+	}
+	return parts
+}
+
+func isLive(set *testset.Set, id string) bool {
+	return set.Live == nil || slices.Contains(set.Live, id)
+}
+
+func nodeIDs(t *topology.Topology) (ids []string) {
+	for _, n := range t.Nodes() {
+		ids = append(ids, n.ID)
+	}
+	return ids
+}

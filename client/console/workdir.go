@@ -1,0 +1,140 @@
+package console
+
+import (
+	"errors"
+	"fmt"
+	"io"
+	"io/fs"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+
+	"paxbank/client/sandbox"
+)
+
+// A directory beyond these limits is hardly one project, and is not copied for every start.
+const (
+	maxCopyBytes = 2 << 30
+	maxCopyFiles = 100_000
+)
+
+var errTooLarge = fmt.Errorf("it has more than %d GiB or %d files: start the client in the directory of the project", maxCopyBytes>>30, maxCopyFiles)
+
+// prepareWork chooses the policy and its working directory, and puts the test set at its fixed path.
+func (s *Session) prepareWork() error {
+	here, err := os.Getwd()
+	if err != nil {
+		return err
+	}
+	s.policy = &sandbox.Policy{Mode: sandbox.None, Work: here, WorkReadOnly: true, Env: os.Environ()}
+	if s.Sandbox != nil {
+		*s.policy = *s.Sandbox
+	}
+	if !s.inCopy && !s.Console.RunsInCopy() {
+		return nil
+	}
+	if err := s.copyWork(); err != nil {
+		return fmt.Errorf("copying %s: %w", s.policy.Work, err)
+	}
+	path := s.Console.TestSet
+	if path == "" {
+		return nil
+	}
+	root, err := os.OpenRoot(s.policy.Work) // no link of the submission may lead out of the copy
+	if err != nil {
+		return err
+	}
+	defer root.Close()
+	_ = root.Remove(path) // it need not exist
+	if err := errors.Join(root.MkdirAll(filepath.Dir(path), 0o755), root.WriteFile(path, s.TestSet, 0o644)); err != nil {
+		return inField("testset", fmt.Errorf("the test set cannot be put at %s: %w", path, err))
+	}
+	return nil
+}
+
+// copyWork replaces the policy's directory by a copy without what is hidden.
+func (s *Session) copyWork() error {
+	p := s.policy
+	own, err := filepath.Abs(s.Dir)
+	if err != nil {
+		return err
+	}
+	if s.copied, err = os.MkdirTemp("", "paxbank-project-"); err != nil {
+		return err
+	}
+	to := filepath.Join(s.copied, filepath.Base(p.Work))
+	c := copier{skip: append(slices.Clone(p.Hidden), s.copied, own), results: own, link: p.Mode == sandbox.None}
+	if err := errors.Join(os.Chmod(s.copied, 0o711), c.dir(p.Work, to)); err != nil {
+		return err
+	}
+	if c.link { // so that ../shared is still found
+		siblings, _ := os.ReadDir(filepath.Dir(p.Work))
+		for _, e := range siblings {
+			_ = os.Symlink(filepath.Join(filepath.Dir(p.Work), e.Name()), filepath.Join(s.copied, e.Name())) // fails for the copy itself
+		}
+	}
+	p.Work, p.WorkReadOnly = to, s.Sandbox == nil // which keeps the user's HOME
+	return nil
+}
+
+type copier struct {
+	skip         []string
+	results      string // a directory of this run
+	link         bool   // installed libraries are linked
+	bytes, files int64
+}
+
+func (c *copier) dir(from, to string) error {
+	entries, err := os.ReadDir(from)
+	if err = errors.Join(err, os.Mkdir(to, 0o755)); err != nil {
+		return err
+	}
+	for _, e := range entries {
+		if err := c.entry(e, filepath.Join(from, e.Name()), filepath.Join(to, e.Name())); err != nil && !errors.Is(err, fs.ErrNotExist) {
+			return err
+		}
+	}
+	return nil
+}
+
+func (c *copier) entry(e fs.DirEntry, from, to string) error {
+	if slices.Contains(c.skip, from) || e.Name() == ".git" {
+		return nil
+	}
+	info, err := e.Info()
+	if err != nil {
+		return err
+	}
+	switch c.bytes, c.files = c.bytes+info.Size(), c.files+1; {
+	case c.bytes > maxCopyBytes || c.files > maxCopyFiles:
+		return errTooLarge
+	case c.link && slices.Contains([]string{"node_modules", ".venv", "venv"}, e.Name()):
+		return os.Symlink(from, to)
+	case e.Name() == "results" && strings.HasPrefix(c.results, from+string(filepath.Separator)):
+		return os.Mkdir(to, 0o755)
+	case e.IsDir():
+		return c.dir(from, to)
+	case e.Type() == fs.ModeSymlink:
+		target, err := os.Readlink(from)
+		return errors.Join(err, os.Symlink(target, to))
+	case e.Type().IsRegular():
+		return copyFile(from, to, info)
+	}
+	return nil
+}
+
+// copyFile keeps the time of the file, or make would build everything again.
+func copyFile(from, to string, info fs.FileInfo) error {
+	in, err := os.Open(from)
+	if err != nil {
+		return err
+	}
+	defer in.Close()
+	out, err := os.OpenFile(to, os.O_CREATE|os.O_EXCL|os.O_WRONLY, info.Mode().Perm()|0o200)
+	if err != nil {
+		return err
+	}
+	_, err = io.Copy(out, in)
+	return errors.Join(err, out.Close(), os.Chtimes(to, info.ModTime(), info.ModTime()))
+}

@@ -1,0 +1,202 @@
+package harness
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+	"time"
+
+	"paxbank/client/check"
+	"paxbank/client/console"
+	"paxbank/client/plan"
+	"paxbank/client/record"
+	"paxbank/client/sandbox"
+	"paxbank/client/testset"
+	"paxbank/client/transcript"
+)
+
+const (
+	// minReadings are made also after the deadline: asking for many items can take that long.
+	minReadings = 3
+	// maxBackoff bounds the pause between readings that stay the same, which load the bank.
+	maxBackoff = 5 * time.Second
+	// maxOldAnswer is the size up to which an outdated answer is kept for the messages between its lines.
+	maxOldAnswer = 4 << 10
+)
+
+// consoleSet runs one set and reads its balances until they can be judged.
+type consoleSet struct {
+	*consoleRun
+	set     *plan.Set
+	log     []transcript.Part // what was printed besides the latest answers
+	answers []transcript.Part
+	record  record.Set
+}
+
+// observe fills in the record. The error says why the program cannot go on.
+func (s *consoleSet) observe(ctx context.Context, i int) (err error) {
+	given := s.set.Set
+	if s.Console.RunsInCopy() && s.last-s.first+1 < len(s.plan.File.Sets) {
+		given.Number = i - s.first + 1 // as in the file that the program has
+	}
+	if s.log, err = s.session.RunSet(ctx, &given, i == s.first, i == s.last); err == nil {
+		err = s.settle(ctx)
+	}
+	if err != nil {
+		s.answers = []transcript.Part{{Asked: true}} // balances that have not settled prove nothing
+		s.read()
+		s.record.Console.End = transcript.End(string(s.session.Text()))
+	}
+	if err != nil && ctx.Err() == nil {
+		s.explain(err)
+	}
+	return err
+}
+
+func (s *consoleSet) read() {
+	s.record = s.bank.Record(s.Console, &s.set.Set, s.set.Topology, slices.Concat(s.log, s.answers))
+}
+
+// settle asks until two readings agree, and beyond that while pending transfers can still make a wrong
+// state right: many consoles prompt before their transfers are done.
+func (s *consoleSet) settle(ctx context.Context) error {
+	settle, began := cmp.Or(s.Console.Settle, transcript.DefaultSettle), time.Now()
+	var before map[record.Printed]bool
+	for readings, same := 1, 0; ; readings++ {
+		if err := s.ask(ctx); err != nil {
+			return err
+		}
+		now, late := balancesOf(s.record.Console), readings >= minReadings && time.Since(began) > s.Console.Deadline
+		if same++; before == nil || !maps.Equal(before, now) {
+			before, same = now, 0
+		}
+		if same > 0 {
+			if done, err := s.decide(same, late); done {
+				return err
+			}
+			s.Progress(fmt.Sprintf("set %d: waiting for pending transfers, %s of %s", s.set.Number, time.Since(began).Round(time.Second), s.Console.Deadline))
+		} else if late && time.Since(began) > s.Console.Deadline+2*max(settle, maxBackoff) {
+			s.record.Console.Doubt = fmt.Sprintf("the balances were still changing after %s; if the set needs more time, raise `deadline`", s.Console.Deadline)
+			return nil
+		}
+		if err := console.Sleep(ctx, max(settle, min(time.Duration(same)*settle/2, maxBackoff))); err != nil {
+			return err
+		}
+	}
+}
+
+// decide reports whether a reading is final that has been repeated so many times.
+func (s *consoleSet) decide(same int, late bool) (bool, error) {
+	verdict := check.Set(&s.record, nil).Verdict
+	if reason := s.crashOnScreen(); reason != "" {
+		return true, &console.CrashError{Process: "a server", How: "it no longer shows balances", End: reason}
+	}
+	switch {
+	case verdict == check.Pass || s.unfit() || s.session.Ended() && !s.Console.HasProcesses():
+		return true, nil
+	case verdict == check.Unknown: // an answer may have been late
+		return same+1 >= minReadings, nil
+	case s.idle != 0 && s.bank.Unchanged(&s.record):
+		return true, nil
+	case s.session.CutShort():
+		s.record.Console.Doubt = fmt.Sprintf("the set was still running when `on_timeout` was typed after %s; raise `deadline`", s.Console.Deadline)
+		return true, nil
+	}
+	return late, nil
+}
+
+// ask replaces the answers by new ones, unless the program can no longer be asked.
+func (s *consoleSet) ask(ctx context.Context) error {
+	parts, err := s.session.Ask(ctx, s.set.Topology, s.items())
+	if slices.ContainsFunc(parts, func(p transcript.Part) bool { return p.Asked }) {
+		for _, p := range s.answers {
+			if p.Asked = false; p.File == "" && len(p.Text) < maxOldAnswer {
+				s.log = append(s.log, p)
+			}
+		}
+		s.answers = nil
+	}
+	for _, p := range parts {
+		if p.Asked {
+			s.answers = append(s.answers, p)
+		} else {
+			s.log = append(s.log, p)
+		}
+	}
+	s.read()
+	return cmp.Or(err, s.session.Crashed())
+}
+
+// crashOnScreen returns why a server died that shares the client's terminal, or "". Programs survive
+// many a stack trace, so a live node must also be missing from the answers.
+func (s *consoleSet) crashOnScreen() string {
+	t, r := s.set.Topology, &s.record
+	shown, used := map[string]bool{}, map[int]bool{}
+	for _, b := range r.Console.Balances {
+		owner, _ := t.Items.Cluster(b.Item)
+		shown[b.Node], used[owner] = true, true
+	}
+	missing := slices.ContainsFunc(r.LiveAtEnd, func(id string) bool {
+		_, cluster, _ := t.Lookup(id)
+		return used[cluster] && !shown[id]
+	})
+	if !missing || s.Console.OneReplica || check.Set(r, nil).Verdict == check.Pass {
+		return ""
+	}
+	var text strings.Builder
+	for _, p := range s.log {
+		text.WriteString(p.Text)
+	}
+	return cmp.Or(transcript.Crash(text.String()), s.session.PrintedCrash())
+}
+
+// explain records why the set could not be finished.
+func (s *consoleSet) explain(err error) {
+	c := s.record.Console
+	var reason interface{ Reason() string }
+	crash, crashed := errors.AsType[*console.CrashError](err)
+	ended, exited := errors.AsType[*console.EndedError](err)
+	switch {
+	case crashed:
+		c.Crashed, c.Exit, c.End = crash.Process, string(crash.How), crash.End
+	case exited && ended.How != sandbox.Success:
+		c.Exit = string(ended.How)
+	case errors.As(err, &reason):
+		s.record.Problems = []record.Problem{{Kind: record.NoPrompt, Text: reason.Reason()}}
+	default:
+		c.Doubt = err.Error()
+	}
+}
+
+// items returns the items that the set and its expected rows name. With kept balances, a transfer
+// of an earlier set may commit now, so its items are added as long as there are few.
+func (s *consoleSet) items() []int64 {
+	const few = 100
+	all := testset.Set{Commands: slices.Clone(s.set.Commands)}
+	for i := range s.plan.Expected {
+		if e := &s.plan.Expected[i]; e.Check == testset.CheckBalance && e.Applies(s.set.Number) {
+			all.Commands = append(all.Commands, testset.Command{Kind: testset.Read, Item: e.Item})
+		}
+	}
+	items := transcript.Items(&all, s.set.Topology)
+	for i := 0; s.plan.KeepState && &s.plan.Sets[i] != s.set; i++ {
+		all.Commands = append(all.Commands, s.plan.Sets[i].Commands...)
+	}
+	if more := transcript.Items(&all, s.set.Topology); len(more) <= len(items)+few {
+		return more
+	}
+	return items
+}
+
+// balancesOf returns the balances without the lines that showed them.
+func balancesOf(c *record.Console) map[record.Printed]bool {
+	all := map[record.Printed]bool{}
+	for _, p := range c.Balances {
+		all[record.Printed{Node: p.Node, Item: p.Item, Balance: p.Balance}] = true
+	}
+	return all
+}

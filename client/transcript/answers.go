@@ -1,0 +1,151 @@
+package transcript
+
+import (
+	"cmp"
+	"iter"
+	"regexp"
+	"slices"
+	"strings"
+
+	"paxbank/client/outcome"
+	"paxbank/client/record"
+	"paxbank/client/testset"
+	"paxbank/internal/topology"
+)
+
+// outcomeWords classify what a program says of a transfer. The first match counts.
+var outcomeWords = []struct {
+	words   *regexp.Regexp
+	outcome outcome.Outcome
+}{
+	{regexp.MustCompile(`(?i)time[d _-]*out|unknown|pending|retry|deadline|cancel|error|quorum|majority|unavailable`), outcome.Unknown},
+	{regexp.MustCompile(`(?i)insuffic|not enough`), outcome.InsufficientFunds},
+	{regexp.MustCompile(`(?i)abort|reject|refus|fail|false|skip|denied|unsuccess|\bnot?\b`), outcome.Failed},
+	{regexp.MustCompile(`(?i)commit|succe|true|executed|\b(?:ok|yes)\b`), outcome.Committed},
+}
+
+func outcomeOf(text string) outcome.Outcome {
+	for _, o := range outcomeWords {
+		if o.words.MatchString(text) {
+			return o.outcome
+		}
+	}
+	return outcome.Unknown
+}
+
+// numbered yields the visible lines of parts, each with its part, whose Line is that of the line.
+func numbered(parts []Part) iter.Seq2[Part, string] {
+	return func(yield func(Part, string) bool) {
+		for _, p := range parts {
+			for line := range strings.Lines(Plain(p.Text)) {
+				if !yield(p, strings.ToValidUTF8(visible(line), "?")) {
+					return
+				}
+				p.Line++
+			}
+		}
+	}
+}
+
+// groups returns the named groups of the first pattern that matches, or nil.
+func groups(patterns []*regexp.Regexp, line string) map[string]string {
+	for _, p := range patterns {
+		at := p.FindStringSubmatchIndex(line)
+		if at == nil {
+			continue
+		}
+		named := map[string]string{}
+		for i, name := range p.SubexpNames() {
+			if begin, end := at[2*i], at[2*i+1]; begin < end && (name == "balance" || name == "amount") {
+				named[name] = numberAround(line, begin, end)
+			} else if begin < end {
+				named[name] = line[begin:end]
+			}
+		}
+		return named
+	}
+	return nil
+}
+
+// answers returns the reads and outcomes that the description's patterns find. The last line about a
+// command counts, since programs retry. Equal commands cannot be told apart, so they get answers only
+// if there is one for each and all agree.
+func (c *Console) answers(parts []Part, set *testset.Set, t *topology.Topology) (all []record.Answer) {
+	if c.reads == nil && c.outcomes == nil {
+		return nil
+	}
+	type key struct{ from, to, amount int64 } // a read has only from; amount is 0 if it is not printed
+	commands, found, r := map[key][]int{}, map[key][]record.Answer{}, c.newReading(t)
+	for i, cmd := range set.Commands {
+		for _, k := range map[testset.Kind][]key{testset.Read: {{from: cmd.Item}}, testset.Transfer: {{cmd.From, cmd.To, cmd.Amount}, {cmd.From, cmd.To, 0}}}[cmd.Kind] {
+			commands[k] = append(commands[k], i)
+		}
+	}
+	for at, line := range numbered(parts) {
+		var k key
+		r.text = line
+		a := record.Answer{Line: at.Line, Text: r.here("").Text}
+		if m := groups(c.outcomes, line); m != nil {
+			k.from, _ = r.itemOf(m["from"])
+			k.to, _ = r.itemOf(m["to"])
+			k.amount, _ = whole(m["amount"])
+			a.Outcome = outcomeOf(m["outcome"])
+		} else if m := groups(c.reads, line); m != nil && at.Item == "" {
+			k.from, _ = r.itemOf(m["item"])
+			a.Outcome = outcome.Failed
+			if value, ok := whole(m["balance"]); ok {
+				a.Outcome, a.Value = outcome.Value, value
+			}
+		}
+		if commands[k] != nil {
+			found[k] = append(found[k], a)
+		}
+	}
+	for k, lines := range found {
+		if len(commands[k]) == 1 {
+			lines = lines[len(lines)-1:]
+		}
+		if len(lines) != len(commands[k]) || slices.ContainsFunc(lines, func(a record.Answer) bool { return a.Outcome != lines[0].Outcome || a.Value != lines[0].Value }) {
+			continue
+		}
+		for i, a := range lines {
+			a.Command = commands[k][i]
+			all = append(all, a)
+		}
+	}
+	slices.SortFunc(all, func(a, b record.Answer) int { return cmp.Or(a.Command-b.Command, b.Line-a.Line) })
+	return slices.CompactFunc(all, func(a, b record.Answer) bool { return a.Command == b.Command })
+}
+
+// selfReported returns what a program says of its own speed: the last match of each pattern.
+func (c *Console) selfReported(parts []Part) string {
+	var texts []string
+	for _, p := range c.performance {
+		last := ""
+		for _, line := range numbered(parts) {
+			last = cmp.Or(p.FindString(line), last)
+		}
+		if last != "" {
+			texts = append(texts, strings.Join(strings.Fields(strings.ToValidUTF8(last[:min(len(last), maxQuoted)], "")), " "))
+		}
+	}
+	return strings.Join(texts, ", ")
+}
+
+// crashLine begins what a runtime prints when a program dies.
+var crashLine = regexp.MustCompile(`(?m)(?:^|[>:] )(panic: |fatal error: |Traceback \(most recent call last\)|Exception in thread "main"|thread 'main' panicked|terminate called |Segmentation fault)`)
+
+// Crash returns the line that says why a program died, or "" if the text shows no crash.
+func Crash(text string) string {
+	text = Plain(text)
+	at := crashLine.FindStringSubmatchIndex(text)
+	if at == nil {
+		return ""
+	}
+	for line := range strings.Lines(text[at[2]:]) { // Python gives the reason after the stack
+		if !strings.HasPrefix(line, "Traceback") && !strings.HasPrefix(line, " ") {
+			return End(line[:min(len(line), maxQuoted)])
+		}
+	}
+	return text[at[2]:at[3]]
+}

@@ -1,0 +1,205 @@
+package transcript
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+
+	"paxbank/client/outcome"
+	"paxbank/client/record"
+	"paxbank/client/testset"
+	"paxbank/internal/topology"
+)
+
+// Calibration is a test set that any working bank gets right: all nodes are live, and each transfer
+// has its own items within one cluster. The amounts differ, so a balance says whose it is. If its
+// balances are not read, the description is in doubt and not the bank.
+type Calibration struct {
+	Topology *topology.Topology
+	Sets     []testset.Set
+	Keep     bool   // balances are kept from set to set
+	File     []byte // in the dialect of the course
+	spare    int64  // an item that no transfer names, or 0
+}
+
+// NewCalibration returns the calibration for a test set, which was parsed from data.
+func NewCalibration(file *testset.File, data []byte, t *topology.Topology, keep bool) (*Calibration, error) {
+	const clusters = 3 // enough to tell the numbers of nodes from their positions
+	d := dialectOf(file, data)
+	c := &Calibration{Topology: t, Keep: keep, Sets: []testset.Set{{Number: 1}, {Number: 2}}}
+	if !d.numbered {
+		c.Sets = c.Sets[:1]
+	}
+	amounts := []int64{3, 7, 4, 8, 6, 9}
+	for k, r := range t.Items.Ranges[:min(clusters, len(t.Items.Ranges))] {
+		from := r.First
+		if r.Last-r.First > 500 { // away from the numbers of nodes and from balances
+			from += 410
+		}
+		for i := range c.Sets {
+			if amount := min(amounts[2*k+i], t.Balance(from)); from < r.Last && amount > 0 {
+				text := fmt.Sprintf("(%s, %s, %d)", t.ItemName(from), t.ItemName(from+1), amount)
+				c.Sets[i].Commands = append(c.Sets[i].Commands, testset.Command{Kind: testset.Transfer, From: from, To: from + 1, Amount: amount, Text: text})
+			}
+			from += 2
+		}
+		if from <= r.Last {
+			c.spare = from
+		}
+	}
+	if c.Sets = slices.DeleteFunc(c.Sets, func(s testset.Set) bool { return s.Commands == nil }); len(c.Sets) == 0 {
+		return nil, errors.New("the bank has no two items for a transfer within a cluster")
+	}
+	c.File = d.write(c.Sets, t)
+	return c, nil
+}
+
+// Needed returns how many sets confirm a description. A program that is restarted for each set never
+// runs a second one.
+func (c *Calibration) Needed(d *Console) int {
+	if d.RestartEachSet && !c.Keep {
+		return 1
+	}
+	return len(c.Sets)
+}
+
+// serialBalances returns the balances of a set's items after its transfers, in order and on a new bank.
+func serialBalances(set *testset.Set, t *topology.Topology) map[int64]int64 {
+	balances := map[int64]int64{}
+	for _, item := range Items(set, t) {
+		balances[item] = t.Balance(item)
+	}
+	for _, c := range set.Commands {
+		if c.Kind == testset.Transfer && balances[c.From] >= c.Amount {
+			balances[c.From] -= c.Amount
+			balances[c.To] += c.Amount
+		}
+	}
+	return balances
+}
+
+// Fault says why a description does not work, and which of its fields is most likely wrong.
+type Fault struct {
+	Field  string `json:"field"`
+	Reason string `json:"reason"`
+}
+
+func (f *Fault) String() string { return fmt.Sprintf("check `%s`: %s", f.Field, f.Reason) }
+
+// Comparison is what was read of a set of the calibration.
+type Comparison struct {
+	Read, Right int
+	Fault       *Fault // nil if the description works, even if the bank has some balances wrong
+}
+
+// Compare compares what a description reads of set i with its balances.
+func (c *Calibration) Compare(d *Console, i int, parts []Part) (result Comparison) {
+	t, set := c.Topology, &c.Sets[i]
+	want, shown := serialBalances(set, t), d.ReadSet(parts, set, t)
+	nodes, right := map[int64][]string{}, map[int64]bool{}
+	var wrong *record.Printed
+	for _, b := range shown.Balances {
+		balance, wanted := want[b.Item]
+		if !wanted {
+			continue
+		}
+		result.Read, nodes[b.Item] = result.Read+1, append(nodes[b.Item], b.Node)
+		if b.Balance == balance {
+			result.Right, right[b.Item] = result.Right+1, true
+		} else if b.Balance != t.Balance(b.Item) {
+			wrong = cmp.Or(wrong, &b)
+		}
+	}
+	switch {
+	case result.Read == 0:
+		result.Fault = c.nothingRead(d, want, parts, shown.End)
+	case 2*len(right) < len(want) && wrong != nil:
+		result.Fault = &Fault{"balance", fmt.Sprintf("item %s must be %d, and %d was read from %q", t.ItemName(wrong.Item), want[wrong.Item], wrong.Balance, wrong.Text)}
+	case len(right) == 0:
+		result.Fault = c.nothingChanged(d, i, parts)
+	default:
+		result.Fault = c.incomplete(d, want, nodes)
+	}
+	return result
+}
+
+func (c *Calibration) nothingRead(d *Console, want map[int64]int64, parts []Part, end string) *Fault {
+	one := *d
+	if one.OneReplica = true; !d.OneReplica && slices.ContainsFunc(one.Read(parts, c.Topology).Balances, func(b record.Printed) bool { return b.Balance == want[b.Item] }) {
+		return &Fault{"replicas", fmt.Sprintf("no node was recognised in %q; a console that shows an item once needs `replicas: one`, another a pattern `balance`", end)}
+	}
+	switch {
+	case len(derivePatterns(d, c.Topology, parts, want)) > 0:
+		return &Fault{"balance", fmt.Sprintf("the answers have the balances in a form that was not understood: %q", end)}
+	case end == "" && d.ReadFrom != "":
+		return &Fault{"read_from", "nothing appeared there after `ask`"}
+	case d.Servers != nil && d.ReadFrom == "":
+		return &Fault{"ask", fmt.Sprintf("no balance of the set is in the answer %q; if the servers print it, add `read_from: servers`", end)}
+	}
+	return &Fault{"ask", fmt.Sprintf("no balance of the set is in the answer %q", end)}
+}
+
+func (c *Calibration) nothingChanged(d *Console, i int, parts []Part) *Fault {
+	f := &Fault{"next", fmt.Sprintf("%s changed no balance", c.Sets[i].Commands[0].Text)}
+	switch lines := said(parts, &c.Sets[i], c.Topology); {
+	case d.Type != nil:
+		f.Field = "type"
+	case lines != nil:
+		f.Field, f.Reason = "servers", f.Reason+fmt.Sprintf(", so the servers are not ready or the bank is broken; the program printed %q", lines[0].Text)
+		return f
+	case i == 0 && d.TestSet != "":
+		f.Field, f.Reason = "testset", f.Reason+": the program reads another file, or `next` or `first_set` is wrong"
+	case i == 0 && (d.RunsFirst || len(c.Sets) > 1 && said(parts, &c.Sets[1], c.Topology) != nil):
+		f.Field = "first_set"
+	}
+	if answer := d.Answer(parts); answer != "" {
+		f.Reason += fmt.Sprintf("; the program answered %q", answer)
+	}
+	return f
+}
+
+// incomplete reports an item that was read on no majority of its nodes. One silent node may be the
+// bank's fault.
+func (c *Calibration) incomplete(d *Console, want map[int64]int64, nodes map[int64][]string) *Fault {
+	for _, item := range slices.Sorted(maps.Keys(want)) {
+		owner, _ := c.Topology.Items.Cluster(item)
+		switch name := c.Topology.ItemName(item); {
+		case nodes[item] == nil:
+			return &Fault{"ask", "no answer has item " + name}
+		case !d.OneReplica && 2*len(nodes[item]) <= len(c.Topology.Clusters[owner].Nodes):
+			return &Fault{"replicas", fmt.Sprintf("item %s was read only on %s: ask for each {node}, or add `replicas: one`", name, strings.Join(nodes[item], " "))}
+		}
+	}
+	return nil
+}
+
+// ShowsItRan reports whether a record shows by itself that its set was run and its balances are read
+// rightly: they have changed, mostly by amounts of the set, or the program says why they have not.
+func ShowsItRan(r *record.Set) bool {
+	type change struct{ item, by int64 }
+	possible := map[change]bool{}
+	for _, c := range r.Set.Commands {
+		possible[change{c.From, -c.Amount}], possible[change{c.To, c.Amount}] = true, true
+	}
+	explained, other := 0, 0
+	for _, b := range r.Console.Balances {
+		start, kept := r.StartBalances[b.Item]
+		if !kept {
+			start = r.Topology.Balance(b.Item)
+		}
+		switch {
+		case b.Balance == start:
+		case possible[change{b.Item, b.Balance - start}]:
+			explained++
+		default:
+			other++
+		}
+	}
+	refused := slices.ContainsFunc(r.Console.Said, func(s record.Said) bool {
+		return outcomeOf(s.Text) == outcome.Failed || outcomeOf(s.Text) == outcome.InsufficientFunds
+	})
+	return explained >= other && (explained > 0 || refused && r.Console.Read > 0)
+}

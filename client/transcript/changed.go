@@ -1,0 +1,72 @@
+package transcript
+
+import (
+	"regexp"
+
+	"paxbank/client/record"
+)
+
+// listings is what a reading knows about tables that list only changed items. An item that such a
+// table lacks has its initial balance on that node.
+type listings struct {
+	listed      map[string]record.Printed // a line of each node's table
+	headings    []record.Printed          // of tables that may have no rows
+	saysChanged bool                      // the output says that its tables are of this kind
+	stray       bool                      // a row stood below the heading of another cluster's node
+}
+
+var (
+	changedWords = regexp.MustCompile(`(?i)\b(?:modified|changed|updated|touched) (?:data )?(?:items|keys|accounts|balances|records|entries|only)\b|\b(?:items|keys|accounts|balances)\b[\pL (]{0,16}\b(?:modified|changed)\b`)
+	emptyTable   = regexp.MustCompile(`(?i)(?:\{\s*\}|\[\s*\]|\bempty\b|\bnone\b)\W*$|\bno(?:thing)?\b[\pL ]{0,20}\b(?:modifi|change)`)
+	tableHeading = regexp.MustCompile(`(?i)[:=\]-]\s*$|\b(?:db|database|datastore|store|balances|holds)\b`)
+	noTable      = regexp.MustCompile(`(?i)\b(?:err|error|fail\w*|down|unreachable|unavailable|inactive|disconnected|offline|timeout|refused|view|views|log|locks)\b`)
+)
+
+func (r *reading) noteChangedOnly() {
+	r.saysChanged = r.saysChanged || changedWords.MatchString(r.text)
+}
+
+// noteHeading notes a line that names a node and has no balance.
+func (r *reading) noteHeading() {
+	if r.asked == 0 && r.node != "" && tableHeading.MatchString(r.text) && !noTable.MatchString(r.text) {
+		r.headings = append(r.headings, r.here(r.node))
+	}
+}
+
+// noteEmpty notes a line that says that the present node's table is empty, or could not be printed.
+func (r *reading) noteEmpty() {
+	switch last := len(r.headings) - 1; {
+	case r.asked != 0 || r.node == "" || menuLine.MatchString(r.text) && !emptyTable.MatchString(r.text):
+	case noTable.MatchString(r.text):
+		if last >= 0 && r.headings[last].Node == r.node {
+			r.headings = r.headings[:last]
+		}
+	case emptyTable.MatchString(r.text):
+		r.listed[r.node] = r.here(r.node)
+	}
+}
+
+// addUnchanged adds the items that tables of changed items lack. Items that an earlier set changed
+// are left out, since "changed" may or may not include that.
+func (r *reading) addUnchanged(items []int64, start map[int64]int64) {
+	if !r.ChangedOnly && !r.saysChanged || r.unread != nil || r.moved {
+		return
+	}
+	if !r.stray && (len(r.listed) > 0 || r.ChangedOnly) {
+		for _, h := range r.headings {
+			if _, known := r.listed[h.Node]; !known {
+				r.listed[h.Node] = h
+			}
+		}
+	}
+	for node, line := range r.listed {
+		line.Text = "not among the changed items: " + line.Text
+		for _, item := range items {
+			_, shown := r.balances[place{node, item}]
+			if before, changed := start[item]; !shown && r.holds(node, item) && (!changed || before == r.t.Balance(item)) {
+				line.Item, line.Balance = item, r.t.Balance(item)
+				r.balances[place{node, item}] = line
+			}
+		}
+	}
+}

@@ -1,0 +1,122 @@
+package transcript
+
+import (
+	"cmp"
+	"fmt"
+	"regexp"
+	"slices"
+	"strconv"
+	"strings"
+
+	"paxbank/client/testset"
+	"paxbank/internal/topology"
+)
+
+// dialect has rows of a course's test set as templates. The parsers of submissions accept little else:
+// they rely on its header, quotes, blanks and names of nodes.
+type dialect struct {
+	header         string
+	first, further string // rows with a transfer: one that begins a set, and one that continues it
+	newline        string
+	numbered       bool
+}
+
+var (
+	tuple     = regexp.MustCompile(`(\(\s*)\w+(\s*,\s*)\w+(\s*,\s*)\d+(\s*\))`)
+	triple    = regexp.MustCompile(`^(\W*)\w+(\W+)\w+(\W+)\d+(\W*)$`)
+	setNumber = regexp.MustCompile(`^([^\d,;\t(]*)\d+`)
+	nodeList  = regexp.MustCompile(`\[\s*(\pL*)\d+(?:([,; ]+)[^\]]*)?\]`)
+	listCell  = regexp.MustCompile(`"?\[[^\]]*\]"?`)
+)
+
+func dialectOf(file *testset.File, data []byte) dialect {
+	text := decoded(string(data))
+	d := dialect{newline: "\n"}
+	if strings.Contains(text, "\r\n") {
+		d.newline = "\r\n"
+	}
+	lines := strings.Split(strings.ReplaceAll(text, "\r\n", "\n"), "\n")
+	for _, set := range file.Sets {
+		for _, c := range set.Commands {
+			if c.Kind != testset.Transfer || c.Line < 1 || c.Line > len(lines) || d.first != "" && d.further != "" {
+				continue
+			}
+			switch row := lines[c.Line-1]; {
+			case len(tuple.FindAllString(row, 2)) != 1 && !triple.MatchString(row):
+			case c.Line == set.Line && d.first == "":
+				d.first = row
+			case c.Line != set.Line && d.further == "":
+				d.further = row
+			}
+		}
+	}
+	if d.first == "" {
+		return dialect{"Set Number,Transactions,Live Nodes\n", `1,"(1, 2, 3)","[n1, n2]"`, `,"(1, 2, 3)",`, "\n", true}
+	}
+	for _, line := range lines[:max(0, file.Sets[0].Line-1)] {
+		d.header += line + d.newline
+	}
+	d.numbered = !triple.MatchString(d.first) && setNumber.MatchString(d.first)
+	if d.further == "" {
+		if d.further = listCell.ReplaceAllString(d.first, ""); d.numbered {
+			d.further = d.further[max(0, strings.IndexAny(d.further, ",;\t")):]
+		}
+	}
+	return d
+}
+
+// write returns a file with sets of transfers. The first list of a row gets all nodes, and the second
+// the first node of each cluster.
+func (d dialect) write(sets []testset.Set, t *topology.Topology) []byte {
+	var all, contacts []string
+	for _, c := range t.Clusters {
+		contacts = append(contacts, strconv.Itoa(len(all)+1))
+		for range c.Nodes {
+			all = append(all, strconv.Itoa(len(all)+1))
+		}
+	}
+	out := []byte(d.header)
+	for _, set := range sets {
+		row := d.first
+		for _, c := range set.Commands {
+			transfer, nodes := triple, all
+			if tuple.MatchString(row) {
+				transfer = tuple
+			}
+			row = transfer.ReplaceAllString(row, fmt.Sprintf("${1}%s${2}%s${3}%d${4}", t.ItemName(c.From), t.ItemName(c.To), c.Amount))
+			row = nodeList.ReplaceAllStringFunc(row, func(list string) string {
+				m := nodeList.FindStringSubmatch(list)
+				list, nodes = "["+m[1]+strings.Join(nodes, cmp.Or(m[2], ", ")+m[1])+"]", contacts
+				return list
+			})
+			if d.numbered {
+				row = withSetNumber(row, set.Number)
+			}
+			out, row = append(out, row+d.newline...), d.further
+		}
+	}
+	return out
+}
+
+func withSetNumber(row string, number int) string {
+	return setNumber.ReplaceAllString(row, "${1}"+strconv.Itoa(number))
+}
+
+// Renumbered returns a test set in which the given sets have the numbers 1, 2, …, on the same lines.
+// Many programs look their sets up by a counter.
+func Renumbered(file *testset.File, data []byte, numbers []int) []byte {
+	if len(numbers) == len(file.Sets) || slices.Contains(data, 0) || !dialectOf(file, data).numbered {
+		return data
+	}
+	lines, next := strings.SplitAfter(string(data), "\n"), 0
+	for i, set := range file.Sets {
+		if !slices.Contains(numbers, set.Number) {
+			continue
+		}
+		next++
+		for k := set.Line - 1; k < len(lines) && (i+1 == len(file.Sets) || k < file.Sets[i+1].Line-1); k++ {
+			lines[k] = withSetNumber(lines[k], next)
+		}
+	}
+	return []byte(strings.Join(lines, ""))
+}

@@ -1,0 +1,275 @@
+package transcript
+
+import (
+	"cmp"
+	"fmt"
+	"regexp"
+	"slices"
+	"strconv"
+	"strings"
+
+	"paxbank/client/testset"
+)
+
+// Recording is a session that a person had with a console.
+type Recording struct {
+	Typed []Typed
+	After string // what was printed after the last line was typed
+	// Others has what the other processes printed before each typed line, and after the last. It may
+	// be nil. A line that was typed to one of them begins with its name, as in "@n1 PrintDB".
+	Others [][]Part
+}
+
+// Typed is a line that was typed, and what the program had printed since the one before.
+type Typed struct{ Before, Line string }
+
+// Text returns the session as it is on the screen.
+func (r *Recording) Text() string {
+	var b strings.Builder
+	echo := ""
+	for _, t := range r.Typed {
+		b.WriteString(withoutEcho(t.Before, echo) + t.Line + "\n")
+		echo = t.Line
+	}
+	return b.String() + withoutEcho(r.After, echo)
+}
+
+// withoutEcho removes what the terminal has repeated of a line that was typed.
+func withoutEcho(printed, typed string) string {
+	rest := strings.TrimLeft(strings.TrimPrefix(printed, typed), "\r")
+	if printed == rest && typed != "" { // nothing was repeated
+		return printed
+	}
+	return strings.TrimPrefix(rest, "\n")
+}
+
+// lastLine returns what a program has written last: its question.
+func lastLine(text string) string {
+	text = strings.TrimRight(Plain(text), "\r\n")
+	text = text[strings.LastIndexAny(text, "\r\n")+1:]
+	const most = 40
+	if r := []rune(text); len(r) > most {
+		text = string(r[len(r)-most:])
+		text = text[strings.IndexByte(text, ' ')+1:]
+	}
+	return text
+}
+
+var (
+	// marker is the end of a prompt that is a word of its own, as in "Type a command > ".
+	marker = regexp.MustCompile(` [>$#]+ $`)
+	// choices tell menus apart: (1-7), [1/2].
+	choices = regexp.MustCompile(`\b[01] ?(?:-|to|\.\.) ?\d+|\b1/2(?:/\d)+`)
+	// invitation is a prompt that ends with a line break.
+	invitation = regexp.MustCompile(`(?i)\b(?:enter|press|type|choose|select|choice|option)\b|[>?]\s*$|^\W*\d{1,2}\s*[.):\]-]\s*\pL\D*$|^\W*(?:exit|quit)\b`)
+	// A question with argumentWords and without menuWords continues a command.
+	argumentWords = regexp.MustCompile(`(?i)item|account|client|\bid\b|key|data|shard|node|server|cluster|sender|receiver|amount|file|path|\bset (?:n|id)|sequence`)
+	menuWords     = regexp.MustCompile(`(?i)choice|option|command|\bpress\b|>\s*$`)
+	nodeWords     = regexp.MustCompile(`(?i)node|server|replica|db|datastore|database`)
+	fileName      = regexp.MustCompile(`\S+\.(?:csv|txt)\b`)
+)
+
+// question returns a pattern for what a program has written last. A prompt that names the next set has
+// other words after the last one, so only its marker is kept.
+func question(printed string) string {
+	line := strings.ToValidUTF8(lastLine(printed), "")
+	if end := marker.FindString(line); end != "" && setPattern.MatchString(printed[strings.LastIndexByte(printed, '\n')+1:]) {
+		return regexp.QuoteMeta(end)
+	}
+	switch {
+	case strings.TrimSpace(line) == "":
+		return ""
+	case !word.MatchString(line): // "> " is also in "1 -> 2"
+		return "^" + regexp.QuoteMeta(line)
+	case choices.MatchString(line) && !setPattern.MatchString(line):
+		return regexp.QuoteMeta(line)
+	}
+	return general(line)
+}
+
+// step is a line that was typed, or a command of several.
+type step struct {
+	process  string // where; "" for the client
+	before   string // what that had printed since its last line
+	question string // the pattern of its prompt or question there, or ""
+	typed    Command
+	asked    []string // the question of each further line
+	output   []Part   // of all processes, until the next step
+
+	lines      Command // with placeholders
+	item, node string  // that these stand for
+}
+
+// file returns the Part.File of the step's terminal.
+func (s *step) file() string {
+	if s.process == "" {
+		return ""
+	}
+	return s.process + ".log"
+}
+
+// stepsOf returns the typed lines of a recording.
+func stepsOf(r *Recording, base *Console, names *reading) (steps []step) {
+	screens := map[string]string{}
+	for i, t := range append(slices.Clone(r.Typed), Typed{Before: r.After}) {
+		parts := []Part{{Text: t.Before, Line: 1}}
+		if i < len(r.Others) {
+			parts = append(parts, r.Others[i]...)
+		}
+		for _, p := range parts {
+			screens[p.File] += Plain(p.Text)
+		}
+		if i > 0 {
+			steps[i-1].output = parts
+		}
+		process, line := base.Target(t.Line)
+		node, _ := names.nodeOf(process)
+		s := step{process: cmp.Or(node, process), typed: Command{fileName.ReplaceAllString(line, TestSetPlace)}}
+		s.before, screens[s.file()] = screens[s.file()], ""
+		steps = append(steps, s)
+	}
+	findQuestions(steps)
+	return steps[:len(steps)-1]
+}
+
+// findQuestions finds what each line has answered. Late messages may have followed a prompt, so the
+// prompts of other steps are looked for too.
+func findQuestions(steps []step) {
+	var known []*regexp.Regexp
+	for _, finished := range []bool{false, true} {
+		for i := range steps {
+			s := &steps[i]
+			line := lastLine(strings.TrimRight(s.before, " \r\n"))
+			if s.question == "" && strings.HasSuffix(s.before, "\n") == finished && (!finished || invitation.MatchString(line)) {
+				if s.question = question(s.before); s.question != "" {
+					known = append(known, regexp.MustCompile("(?m)"+s.question))
+				}
+			}
+		}
+		for i := range steps {
+			s, latest := &steps[i], -1
+			if s.question != "" {
+				continue
+			}
+			for _, p := range known {
+				if all := p.FindAllStringIndex(s.before, -1); all != nil && all[len(all)-1][1] > latest {
+					s.question, latest = strings.TrimPrefix(p.String(), "(?m)"), all[len(all)-1][1]
+				}
+			}
+		}
+	}
+	for _, p := range known { // a marker stands for all prompts that end with it
+		end := strings.TrimPrefix(p.String(), "(?m)")
+		for i := range steps {
+			if !word.MatchString(end) && strings.HasSuffix(steps[i].question, end) {
+				steps[i].question = end
+			}
+		}
+	}
+}
+
+// commandsOf joins each step with the arguments that the program asked for after it.
+func (l *learner) commandsOf(steps []step) (commands []step) {
+	for i, s := range steps {
+		if i == 0 || !l.isArgument(steps, i) {
+			commands = append(commands, s)
+			continue
+		}
+		c := &commands[len(commands)-1]
+		c.typed, c.asked, c.output = append(c.typed, s.typed...), append(c.asked, lastLine(s.before)), append(c.output, s.output...)
+	}
+	for i := range commands {
+		l.generalise(&commands[i])
+	}
+	return commands
+}
+
+func (l *learner) isArgument(steps []step, i int) bool {
+	s, shown := &steps[i], lastLine(steps[i].before)
+	if s.process != steps[i-1].process || s.typed[0] == "" || s.question != "" && (s.question == steps[i-1].question || s.question == steps[0].question) {
+		return false
+	}
+	if len(l.base.Read([]Part{{Text: s.before, Item: s.typed[0]}}, l.names.t).Balances) > 0 || menuWords.MatchString(shown) || choices.MatchString(shown) {
+		return false
+	}
+	item, _ := l.names.itemOf(s.typed[0])
+	short := strings.Count(strings.TrimSpace(s.before), "\n") < 3 && (s.question != "" || strings.HasSuffix(strings.TrimSpace(shown), ":"))
+	return short && (argumentWords.MatchString(shown) || l.run.names(item) && (item > 9 || !isNumber(s.typed[0])))
+}
+
+// generalise replaces the transfer, or the item and the node, of a command by placeholders.
+func (l *learner) generalise(s *step) {
+	s.lines = l.asTransfer(s.typed)
+	if s.lines == nil {
+		s.lines = l.withNames(s)
+	}
+	if node, ok := l.names.nodeOf(s.process); ok {
+		s.node, s.lines[0] = node, "@"+NodePlace+" "+s.lines[0]
+	} else if s.process != "" {
+		s.lines[0] = "@" + s.process + " " + s.lines[0]
+	}
+}
+
+func (l *learner) withNames(s *step) (lines Command) {
+	for i, line := range s.typed {
+		context, first := line, i == 0 // the first word is a command or a choice, whatever it looks like
+		if i > 0 {
+			context = s.asked[i-1]
+		}
+		arguments := len(word.FindAllString(line, -1))
+		lines = append(lines, word.ReplaceAllStringFunc(line, func(w string) string {
+			item, namesItem := l.names.itemOf(w)
+			node, namesNode := l.names.nodeOrPort(w)
+			port := namesNode && isNumber(w) && len(w) > 3
+			arguments--
+			switch {
+			case first:
+				first = false
+			case namesNode && !port && strings.Contains(strings.ToLower(context), "cluster"):
+				return strings.TrimRight(w, "0123456789") + "{cluster}"
+			case port && (strings.Contains(line, ":"+w) || !namesItem):
+				number, _ := strconv.Atoi(w)
+				s.node = node
+				return fmt.Sprintf("{number+%d}", number-testset.NodeNumber(node))
+			case namesNode && !port && s.node == "" && (!l.run.names(item) || s.item != "" || arguments > 0 || nodeWords.MatchString(context)):
+				if s.node = node; w == node {
+					return NodePlace
+				}
+				return strings.TrimRight(w, "0123456789") + NumberPlace
+			case namesItem:
+				s.item = w
+				return ItemPlace
+			}
+			return w
+		}))
+	}
+	return lines
+}
+
+// asTransfer returns a command with placeholders if it ends with two items and an amount, or nil.
+func (l *learner) asTransfer(typed Command) Command {
+	text := strings.Join(typed, "\n")
+	spans := slices.DeleteFunc(word.FindAllStringIndex(text, -1), func(at []int) bool {
+		_, item := l.names.itemOf(text[at[0]:at[1]])
+		return !item && !isNumber(text[at[0]:at[1]])
+	})
+	if len(spans) < 3 {
+		return nil
+	}
+	var words [3]string
+	for i, at := range slices.Backward(spans[len(spans)-3:]) {
+		words[i], text = text[at[0]:at[1]], text[:at[0]]+[]string{"{from}", "{to}", "{amount}"}[i]+text[at[1]:]
+	}
+	_, from := l.names.itemOf(words[0])
+	if _, to := l.names.itemOf(words[1]); !from || !to || !isNumber(words[2]) || spans[len(spans)-3][1] == len(typed[0]) && len(typed) > 1 {
+		return nil // the latter is a choice in a menu with two arguments
+	}
+	return strings.Split(text, "\n")
+}
+
+// names reports whether a set names an item.
+func (r *Run) names(item int64) bool {
+	return item != 0 && slices.ContainsFunc(r.Sets, func(s *testset.Set) bool {
+		return slices.ContainsFunc(s.Commands, func(c testset.Command) bool { return c.From == item || c.To == item || c.Item == item })
+	})
+}

@@ -1,0 +1,295 @@
+package transcript
+
+import (
+	"slices"
+	"strings"
+)
+
+// A line is read in two steps: its tokens become mentions of nodes, items and values, and then each
+// value is given its node and item.
+
+// role is what a word or a column stands for.
+type role int
+
+const (
+	isNode role = iota + 1
+	isItem
+	isValue
+)
+
+type term struct {
+	role  role
+	node  string
+	item  int64
+	value string
+}
+
+var (
+	nodeLabels  = wordSet("node server replica peer site")
+	itemLabels  = wordSet("item dataitem datapoint client account acct acc key id user customer holder record printbalance getbalance")
+	valueLabels = wordSet("balance balances bal amount amt value val funds money")
+	// otherLabels precede numbers that are no items.
+	otherLabels = wordSet("cluster shard set case test seq sequence slot index entry round term view ballot txn tx transaction request block step line option")
+
+	// afterLabel may stand between a label and its name, and beforeValue between a name and its value.
+	afterLabel  = wordSet("id item number no # : = - [ (")
+	beforeValue = wordSet(": = -> | │ - is has holds have reports says returned now currently")
+	pairSigns   = wordSet(": = ->")
+	// afterValue are the words that may follow a balance: "n1: 3 messages" is none.
+	afterValue = wordSet("unit units dollars usd coins credits on at in from for and leader follower up down live active inactive alive locked unlocked")
+
+	// The rest of a line after one of notBalances is skipped. So is that after one of protocolWords,
+	// unless the line has one of storeWords.
+	notBalances   = wordSet("total sum initial insufficient sender receiver latency throughput elapsed")
+	protocolWords = wordSet("ballot round term seq sequence prepare promise accept accepted commit committed abort aborted heartbeat election elected " +
+		"transfer transaction txn request sending sent calling timeout timer ack vote log wal lock locks listening")
+	storeWords = wordSet("balance balances bal db database datastore store state accounts printdb printbalance")
+)
+
+// lineParser finds the terms of a line.
+type lineParser struct {
+	*reading
+	tokens []token
+	terms  []term
+	count  [isValue + 1]int
+}
+
+// at returns the token at a position, or an empty one.
+func (p *lineParser) at(i int) token {
+	if i < 0 || i >= len(p.tokens) {
+		return token{}
+	}
+	return p.tokens[i]
+}
+
+// skip passes over a few tokens of a kind.
+func (p *lineParser) skip(i int, keys map[string]bool) int {
+	for end := i + 4; i < end && keys[p.at(i).key]; {
+		i++
+	}
+	return i
+}
+
+func (p *lineParser) emit(t term) {
+	p.terms = append(p.terms, t)
+	p.count[t.role]++
+}
+
+// byLine reads a line in one of the usual forms.
+func (r *reading) byLine() {
+	r.byHeadings()
+	r.noteChangedOnly()
+	p := &lineParser{reading: r, tokens: tokens(r.text)}
+	if !p.parse() {
+		return
+	}
+	if p.count[isNode] > 0 || p.count[isValue] == 0 && p.count[isItem] > 0 {
+		clear(r.block)
+	}
+	p.assign()
+	if p.count[isValue] == 0 && p.count[isItem] == 0 && p.count[isNode] <= 1 {
+		if p.count[isNode] == 1 {
+			r.noteHeading()
+		}
+		r.noteEmpty()
+	}
+}
+
+// parse reports false for a line of a log.
+func (p *lineParser) parse() bool {
+	store := slices.ContainsFunc(p.tokens, func(t token) bool { return storeWords[t.key] })
+	for i := 0; i < len(p.tokens); {
+		if key := p.at(i).key; notBalances[key] || protocolWords[key] && !store && p.count[isValue] == 0 {
+			return p.count[isValue] > 0
+		}
+		next := p.labelled(i)
+		if next == i {
+			next = p.bare(i)
+		}
+		i = max(next, i+1)
+	}
+	return true
+}
+
+// labelled reads "Server 1", "account: 21" or "balance is 8", and returns the position after it.
+func (p *lineParser) labelled(i int) int {
+	key, name := p.at(i).key, p.skip(i+1, afterLabel)
+	item, namesItem := p.itemOf(p.at(name).text)
+	switch {
+	case key == "leader" && pairSigns[p.at(i+1).key]: // leader=n1
+		return name + 1
+	case nodeLabels[key]:
+		if node, ok := p.nodeOrPort(p.at(name).text); ok {
+			return p.named(term{role: isNode, node: node}, name+1)
+		}
+		if numberLike.MatchString(p.at(name).text) && p.count[isNode] == 0 && p.part.Process == "" { // of another bank
+			p.emit(term{role: isNode})
+		}
+		if numberLike.MatchString(p.at(name).text) {
+			return name + 1
+		}
+	case otherLabels[key] && numberLike.MatchString(p.at(name).text):
+		if key == "shard" && p.at(i+1).key == "id" && namesItem && (p.asked == 0 || p.asked == item) {
+			return p.named(term{role: isItem, item: item}, name+1)
+		}
+		return name + 1
+	case itemLabels[key] && namesItem:
+		if after := p.at(name + 1).key; key == "printbalance" && name == i+1 && (after == "." || after == ")") {
+			return name + 1 // the next entry of a menu
+		}
+		return p.named(term{role: isItem, item: item}, name+1)
+	case valueLabels[key]:
+		return p.afterValueLabel(i)
+	}
+	return i
+}
+
+// afterValueLabel reads what follows "balance": its value, or whose it is.
+func (p *lineParser) afterValueLabel(i int) int {
+	name := i + 1
+	link := p.at(name).key
+	linked := link == "of" || link == "for" || link == "(" || link == "["
+	if linked {
+		name++
+	}
+	if link == "of" && (p.count[isItem] > 0 || p.at(i-1).key == "a") { // has a balance of 8
+		return max(p.value(name), name)
+	}
+	item, ok := p.itemOf(p.at(name).text)
+	if ok && (linked || pairSigns[p.at(name+1).key] || len(p.terms) == 0 && (p.asked == 0 || p.asked == item)) {
+		return p.named(term{role: isItem, item: item}, name+1)
+	}
+	return max(p.value(p.skip(i+1, beforeValue)), i)
+}
+
+// bare reads a node or an item without a label, and returns the position after it.
+func (p *lineParser) bare(i int) int {
+	text, before, after := p.at(i).text, p.at(i-1).key, p.at(i+1).key
+	item, namesItem := p.itemOf(text)
+	node, namesNode := p.nodeOf(text)
+	numeric := isNumber(text)
+	if strings.HasPrefix(text, "@") && (p.count[isNode] == 0 || p.count[isValue] > 0) || numeric && p.asked != 0 && item != p.asked && p.Ports != nil {
+		node, namesNode = p.nodeOrPort(text)
+	}
+	opens := pairSigns[after] && slices.Contains([]string{"{", "[", "map"}, p.at(i+2).key)
+	if namesNode && (numeric || namesItem) { // 1 or S1 can be both
+		namesNode = p.answersByNode(node, item) && pairSigns[after] || len(p.terms) == 0 && (opens && i <= 1 || !numeric && !numberLike.MatchString(p.at(i+2).text))
+	}
+	switch {
+	case namesNode:
+		return p.named(term{role: isNode, node: node}, i+1)
+	case !namesItem:
+	case after == "->" && (pairSigns[p.at(i+3).key] || p.at(i+3).key == "(" || p.at(i+4).key == "amount" || valueLabels[p.at(i+3).key]): // a transfer, 4→5: 1
+		return len(p.tokens)
+	case (before == "(" || before == "[") && after == "," && (p.at(i+3).key == ")" || p.at(i+3).key == "]" && p.at(i-2).key != ":") && numberLike.MatchString(p.at(i+2).text):
+		p.emit(term{role: isItem, item: item})
+		return p.value(i + 2)
+	case len(p.tokens) == 2 && i == 0 && numberLike.MatchString(p.at(1).text): // a row without a sign
+		p.emit(term{role: isItem, item: item})
+		return p.value(1)
+	case valueLabels[after], beforeValue[after] && after != "-" && p.continues(p.skip(i+1, beforeValue)):
+		return p.named(term{role: isItem, item: item}, i+1)
+	}
+	return i
+}
+
+// answersByNode reports whether "2: 8" is the balance of the present item on node 2, and not that of
+// item 2 on the present node.
+func (p *lineParser) answersByNode(node string, item int64) bool {
+	present := p.item
+	if len(p.terms) > 0 && p.terms[0].role == isItem && (len(p.terms) == 1 || p.terms[1].role != isValue) {
+		present = p.terms[0].item
+	}
+	headed := p.count[isNode] > p.count[isValue] || p.count[isItem] > 0 && p.terms[0].role == isNode || p.node != "" && p.count[isNode] == 0
+	return present != 0 && p.holds(node, present) && !headed && (item != present || !p.OneReplica)
+}
+
+// continues reports whether a balance or a list of nodes begins at a position.
+func (p *lineParser) continues(i int) bool {
+	if key := p.at(i).key; key == "{" || key == "[" {
+		i++
+	}
+	_, node := p.nodeOf(p.at(i).text)
+	return node || numberLike.MatchString(p.at(i).text) || valueLabels[p.at(i).key] && numberLike.MatchString(p.at(p.skip(i+1, beforeValue)).text)
+}
+
+// named adds a node or an item, and the value if one follows at position i.
+func (p *lineParser) named(t term, i int) int {
+	p.emit(t)
+	if key := p.at(i).key; key == ")" || key == "]" || key == ">" {
+		i++
+	}
+	if key := p.at(i).key; (key == "(" || key == "[") && !nodeLabels[p.at(i+1).key] && !itemLabels[p.at(i+1).key] { // n1 (leader): 8
+		_, node := p.nodeOf(p.at(i + 1).text)
+		for end := i; end < i+10 && !node; end++ {
+			if key := p.at(end).key; (key == ")" || key == "]") && pairSigns[p.at(end+1).key] {
+				i = end + 1
+				break
+			}
+		}
+	}
+	if (p.at(i).key == "in" || p.at(i).key == "of") && p.at(i+1).key == "cluster" {
+		i += 3
+	}
+	if at := p.skip(i, beforeValue); at > i || at == len(p.tokens)-1 {
+		return max(p.value(at), i)
+	}
+	return i
+}
+
+// value adds the balance at a position and returns the position after it, or 0 if there is none.
+func (p *lineParser) value(i int) int {
+	t, next := p.at(i), p.at(i+1)
+	if !numberLike.MatchString(t.text) || pairSigns[next.key] || next.key == "|" && p.at(i-1).key == "|" && numberLike.MatchString(p.at(i+2).text) {
+		return 0
+	}
+	if _, node := p.nodeOf(next.text); word.MatchString(next.text) && !node && !pairSigns[p.at(i+2).key] && !afterValue[next.key] && !nodeLabels[next.key] && !itemLabels[next.key] {
+		return 0
+	}
+	p.emit(term{role: isValue, value: t.text + continuation(t.rest)})
+	return i + 1
+}
+
+// assign gives each value the node and the item before it. If the line names these after their
+// values, as in "8 on n1, 8 on n2", it is those that follow.
+func (p *lineParser) assign() {
+	first := func(r role) int { return slices.IndexFunc(p.terms, func(t term) bool { return t.role == r }) }
+	var follows [isValue]bool
+	for _, r := range []role{isNode, isItem} {
+		follows[r] = first(r) > first(isValue)
+	}
+	node, item, fresh := p.node, p.item, true
+	for i, t := range p.terms {
+		switch t.role {
+		case isNode:
+			node, fresh = t.node, true
+		case isItem:
+			item, fresh = t.item, true
+		case isValue:
+			for _, next := range p.terms[i+1:] {
+				if next.role == isValue {
+					break
+				} else if follows[next.role] && next.role == isNode {
+					node = next.node
+				} else if follows[next.role] {
+					item = next.item
+				}
+			}
+			if fresh {
+				p.add(node, item, t.value)
+			}
+			fresh = false
+		}
+	}
+	switch {
+	case p.count[isNode] == 1 && (p.count[isValue] == 0 || p.count[isItem] > 0):
+		if p.part.Process == "" || p.asked != 0 {
+			p.node = node
+		}
+	case p.count[isNode] > 0:
+		p.node = p.part.Process
+	}
+	if p.count[isItem] == 1 && (p.count[isValue] == 0 || p.count[isNode] > 0) {
+		p.item = item
+	}
+}

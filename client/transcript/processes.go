@@ -1,0 +1,250 @@
+package transcript
+
+import (
+	"path"
+	"regexp"
+	"slices"
+	"strconv"
+	"strings"
+	"time"
+
+	"go.yaml.in/yaml/v4"
+
+	"paxbank/client/testset"
+	"paxbank/internal/topology"
+)
+
+// Process is a program that runs beside the client, in its own terminal.
+type Process struct {
+	Name, Start, Dir string
+	// Prompt is shown when it waits for a command.
+	Prompt *regexp.Regexp
+	// It is ready when it has printed Ready, uses Port and has run for Delay, as far as these are set.
+	Ready *regexp.Regexp
+	Port  int
+	Delay time.Duration
+	// AfterServers: it is started after the servers, since it stands below them in the description.
+	AfterServers bool
+}
+
+const (
+	// FromServers is the ReadFrom of answers that appear in the terminals of the nodes.
+	FromServers = "servers"
+	// KillServer and StartServer stand in place of a typed line, for a node's process.
+	KillServer, StartServer = "Kill", "Start"
+
+	// maxProcesses leaves room for a database and a client for each node of a large bank.
+	maxProcesses = 64
+)
+
+var processName = regexp.MustCompile(`^[a-zA-Z][\w-]{0,31}$`)
+
+// HasProcesses reports whether anything runs beside the client.
+func (c *Console) HasProcesses() bool { return c.Servers != nil || len(c.Processes) > 0 }
+
+// RunsInCopy reports whether every start gets a new copy of the working directory, so that no
+// database is left from the last one and no file of the user is replaced.
+func (c *Console) RunsInCopy() bool {
+	return c.HasProcesses() || c.TestSet != "" || c.Setup != nil || c.Type != nil || c.RestartEachSet
+}
+
+// Target splits a line such as "@n3 PrintDB" into the process and what is typed there. The process
+// is "" for a line without one.
+func (c *Console) Target(line string) (process, typed string) {
+	first, rest, _ := strings.Cut(line, " ")
+	name, marked := strings.CutPrefix(first, "@")
+	node := c.Servers != nil && (name == NodePlace || name == "{from}" || testset.NodeNumber(name) > 0)
+	if marked && (node || name == "client" || slices.ContainsFunc(c.Processes, func(p Process) bool { return p.Name == name })) {
+		return name, rest
+	}
+	return "", line
+}
+
+// Port returns the port of the node at a position of the bank, or 0.
+func (c *Console) Port(position int) int {
+	switch {
+	case len(c.Ports) == 1:
+		return c.Ports[0] + position
+	case position < len(c.Ports):
+		return c.Ports[position]
+	}
+	return 0
+}
+
+// Placeholders has the values of placeholders, by their names without braces.
+type Placeholders map[string]string
+
+var placeholder = regexp.MustCompile(`\{([a-z_]+)([+-][0-9]{1,6})?\}`)
+
+// Fill replaces the placeholders of a text. Numbers take an offset, as in {number-1}.
+func (p Placeholders) Fill(text string) string {
+	return placeholder.ReplaceAllStringFunc(text, func(all string) string {
+		m := placeholder.FindStringSubmatch(all)
+		value, known := p[m[1]]
+		if known && m[2] == "" {
+			return value
+		}
+		number, err := strconv.Atoi(value)
+		if err != nil {
+			return all
+		}
+		offset, _ := strconv.Atoi(m[2])
+		return strconv.Itoa(number + offset)
+	})
+}
+
+// In returns the values of the placeholders in a text, by their spelling there.
+func (p Placeholders) In(text string) map[string]string {
+	values := map[string]string{}
+	for _, place := range placeholder.FindAllString(text, -1) {
+		if value := p.Fill(place); value != place {
+			values[place] = value
+		}
+	}
+	return values
+}
+
+// serverPlaceholders are those that the command of a server may have.
+var serverPlaceholders = []string{"node", "number", "port", "cluster", "member", "members", "ports", "first_item", "last_item", "items", "testset"}
+
+// OfNode returns the placeholders that describe a node, except for its items.
+func (c *Console) OfNode(t *topology.Topology, id string) Placeholders {
+	p, position := Placeholders{}, 0
+	for k, cluster := range t.Clusters {
+		var members, ports []string
+		for i, n := range cluster.Nodes {
+			number := testset.NodeNumber(n.ID)
+			if number == 0 {
+				number = position + 1
+			}
+			members, ports = append(members, strconv.Itoa(number)), append(ports, strconv.Itoa(c.Port(position)))
+			if position++; n.ID == id {
+				p = Placeholders{"node": id, "number": members[i], "port": ports[i], "cluster": strconv.Itoa(k + 1), "member": strconv.Itoa(i + 1)}
+			}
+		}
+		if len(p) > 0 {
+			p["members"], p["ports"] = strings.Join(members, ","), strings.Join(ports, ",")
+			break
+		}
+	}
+	return p
+}
+
+// processes reads what is started, and where its files are.
+func (r *consoleReader) processes(c *Console) {
+	c.Dir, c.TestSet, c.ReadFrom = r.localPath(r.f["dir"], "dir"), r.localPath(r.f["testset"], "testset"), r.localPath(r.f["read_from"], "read_from")
+	c.Ports, c.OpenPorts = r.ports("port"), r.ports("open_ports")
+	for _, n := range r.oneOrMore(r.f["setup"], "setup") {
+		c.Setup = append(c.Setup, r.commandLine(n, "setup"))
+	}
+	if n := r.f["env"]; n != nil {
+		r.Pairs(n, "env", "a mapping of variables to their values", func(key, value *yaml.Node) {
+			if value.Kind != yaml.ScalarNode {
+				r.Bad(key.Line, "env: the value of %s must be text; put it in quotes", key.Value)
+			}
+			c.Env = append(c.Env, key.Value+"="+value.Value)
+		})
+	}
+	servers := r.f["servers"]
+	if servers != nil {
+		p := r.process(c, servers, "servers")
+		c.Servers = &p
+		if p.Port != 0 && c.Ports == nil {
+			c.Ports = []int{p.Port}
+		}
+		for _, m := range placeholder.FindAllStringSubmatch(strings.ReplaceAll(p.Start, "${", ""), -1) {
+			if !slices.Contains(serverPlaceholders, m[1]) {
+				r.Bad(servers.Line, "servers: there is no placeholder %s; there are {%s}", m[0], strings.Join(serverPlaceholders, "}, {"))
+			} else if strings.HasPrefix(m[1], "port") && c.Ports == nil {
+				r.Bad(servers.Line, "servers: %s needs the port of the first node, such as port: 5001", m[0])
+			}
+		}
+	}
+	if n := r.f["processes"]; n != nil {
+		r.Pairs(n, "processes", "a mapping of names to commands", func(key, value *yaml.Node) {
+			if !processName.MatchString(key.Value) || testset.NodeNumber(key.Value) > 0 || slices.Contains([]string{"client", "console", "setup", FromServers}, key.Value) {
+				r.Bad(key.Line, "processes: %q cannot name a process; use a word such as database", key.Value)
+			}
+			p := r.process(c, value, key.Value)
+			p.AfterServers = servers != nil && servers.Line < n.Line
+			c.Processes = append(c.Processes, p)
+		})
+		if len(c.Processes) > maxProcesses {
+			r.Bad(n.Line, "processes: at most %d can be started", maxProcesses)
+		}
+	}
+	if c.ReadFrom == FromServers && servers == nil {
+		r.Bad(r.f["read_from"].Line, "read_from: servers needs `servers`, the command that starts a node")
+	}
+}
+
+// process reads a command, or a mapping with one.
+func (r *consoleReader) process(c *Console, n *yaml.Node, name string) Process {
+	p := Process{Name: name, Dir: c.Dir}
+	if n.Kind != yaml.MappingNode {
+		p.Start = r.commandLine(n, name)
+		return p
+	}
+	f := r.Mapping(n, name, "start", "dir", "ready", "prompt")
+	if r.Text(f, "start", &p.Start); strings.TrimSpace(p.Start) == "" {
+		r.Bad(n.Line, "%s lacks start, the command", name)
+	}
+	if f["dir"] != nil {
+		p.Dir = r.localPath(f["dir"], "dir")
+	}
+	if prompt := f["prompt"]; prompt != nil {
+		p.Prompt = r.compile(prompt.Line, "prompt", prompt.Value, false)
+	}
+	for _, ready := range r.oneOrMore(f["ready"], "ready") {
+		if port, err := strconv.ParseUint(ready.Value, 10, 16); err == nil {
+			p.Port = int(port)
+		} else if delay, err := time.ParseDuration(ready.Value); err == nil {
+			p.Delay = delay
+		} else {
+			p.Ready = r.compile(ready.Line, "ready", ready.Value, false)
+		}
+	}
+	return p
+}
+
+func (r *consoleReader) commandLine(n *yaml.Node, what string) string {
+	if n.Kind != yaml.ScalarNode || strings.TrimSpace(n.Value) == "" {
+		r.Bad(n.Line, "%s must be a command", what)
+	}
+	return n.Value
+}
+
+// localPath reads a path that stays inside the project.
+func (r *consoleReader) localPath(n *yaml.Node, what string) string {
+	if n == nil {
+		return ""
+	}
+	clean := path.Clean(n.Value)
+	if n.Value == "" || path.IsAbs(clean) || strings.HasPrefix(clean+"/", "../") {
+		r.Bad(n.Line, "%s must be a path inside the project, from its top directory, got %q", what, n.Value)
+	}
+	return clean
+}
+
+// ports reads ports and ranges such as 5001-5009, or none.
+func (r *consoleReader) ports(key string) (all []int) {
+	for _, n := range r.oneOrMore(r.f[key], key) {
+		if n == r.f[key] && n.Value == "none" {
+			return []int{}
+		}
+		from, to, isRange := strings.Cut(n.Value, "-")
+		if !isRange {
+			to = from
+		}
+		first, errFirst := strconv.ParseUint(from, 10, 16)
+		last, errLast := strconv.ParseUint(to, 10, 16)
+		if errFirst != nil || errLast != nil || first == 0 || last < first || len(all) > 1<<16 {
+			r.Bad(n.Line, "%s must be ports from 1 to 65535, such as 5001 or 5001-5009, got %q", key, n.Value)
+			return nil
+		}
+		for port := first; port <= last; port++ {
+			all = append(all, int(port))
+		}
+	}
+	return all
+}
