@@ -8,6 +8,7 @@ import (
 	"strconv"
 	"strings"
 
+	"paxbank/client/cause"
 	"paxbank/client/check"
 	"paxbank/client/escape"
 	"paxbank/client/internal/format"
@@ -43,6 +44,7 @@ type judgedSet struct {
 	Set     int           `json:"set"`
 	Verdict check.Verdict `json:"verdict"`
 	Checks  []check.Check `json:"checks"`
+	Causes  []check.Cause `json:"causes,omitempty"`
 	record  record.Set
 }
 
@@ -92,7 +94,7 @@ func (c *transcriptCommand) run(d *cli) (int, error) {
 
 // printedRun returns what a program ran that prints its balances.
 func printedRun(p *plan.Plan, order, semantics string) *transcript.Run {
-	run := &transcript.Run{Order: cmp.Or(order, p.Order, record.OrderFree), Semantics: cmp.Or(semantics, p.Semantics, record.SemanticsCourse), Keep: p.KeepState}
+	run := &transcript.Run{Order: cmp.Or(order, p.Order, record.OrderFree), Semantics: cmp.Or(semantics, p.Semantics, record.SemanticsCourse), Keep: p.KeepState, Rules: p.Rules}
 	for i := range p.Sets {
 		run.Sets, run.On = append(run.Sets, &p.Sets[i].Set), append(run.On, p.Sets[i].Topology)
 	}
@@ -101,13 +103,12 @@ func printedRun(p *plan.Plan, order, semantics string) *transcript.Run {
 
 // judge checks the balances of an output.
 func judge(path string, sets []record.Set) judged {
-	r, verdicts := judged{Output: path}, []check.SetVerdict{}
-	for i := range sets {
-		v := check.Set(&sets[i], nil)
+	r, verdicts := judged{Output: path}, cause.JudgeRun(sets, nil)
+	for i, v := range verdicts {
 		if v.Verdict == check.Pass {
 			r.Passed++
 		}
-		verdicts, r.Sets = append(verdicts, v), append(r.Sets, judgedSet{v.Set, v.Verdict, v.Checks, sets[i]})
+		r.Sets = append(r.Sets, judgedSet{v.Set, v.Verdict, v.Checks, v.Causes, sets[i]})
 	}
 	r.Verdict = check.Combine(verdicts).Verdict
 	return r
@@ -134,6 +135,9 @@ func (r *judged) print(w io.Writer) error {
 		if v.record.Console.Read == 0 {
 			continue
 		}
+		for _, c := range v.Causes {
+			fmt.Fprintf(&b, "%s: set %d fails: %s\n", r.Output, v.Set, c.Title)
+		}
 		shown := 0
 		for k := range v.Checks {
 			if c := &v.Checks[k]; c.Verdict != check.Pass {
@@ -159,7 +163,7 @@ func (r *judged) mistake(b *strings.Builder, set *record.Set, c *check.Check) {
 	text, _, _ := strings.Cut(c.Message, "\n")
 	item, _, _ := strings.Cut(c.Target, "@")
 	for _, p := range set.Console.Balances {
-		if c.Verdict == check.Fail && strconv.FormatInt(p.Item, 10) == item && (p.Node == "" || slices.Contains(c.Nodes, p.Node)) {
+		if c.Verdict == check.Fail && c.Check != check.CheckWitness && strconv.FormatInt(p.Item, 10) == item && (p.Node == "" || slices.Contains(c.Nodes, p.Node)) {
 			text, _, _ = strings.Cut(text, "; line ")
 			fmt.Fprintf(b, "%s:%d: set %d: %s\n    %s\n", r.Output, p.Line, set.Set.Number, escape.Text(text), escape.Text(p.Text))
 			return

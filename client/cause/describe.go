@@ -57,6 +57,8 @@ func (s *search) other(checks []int) check.Cause {
 		}) {
 			m = noCall
 		}
+	case first.Check == check.CheckWitness && unwitnessed[first.Actual] != nil:
+		m = unwitnessed[first.Actual]
 	case first.Check == "usable":
 		m = unable
 	case first.Check == "replication":

@@ -27,7 +27,7 @@ func Find(set *record.Set, expected []testset.Expectation, v *check.SetVerdict) 
 			open = append(open, i)
 		}
 	}
-	if len(open) == 0 || set.Skipped || set.Unfinished == record.Interrupted {
+	if len(open) == 0 || v.Checks[open[0]].Check == check.CheckRules || set.Skipped || set.Unfinished == record.Interrupted {
 		return
 	}
 	if set = set.Undisputed(expected); set.Console != nil {

@@ -38,6 +38,8 @@ var (
 var (
 	exits        = &mistake{"program-ends", "the program ends by itself", "a program runs until the last set was run"}
 	wrongPrinted = &mistake{"wrong-balance", "balances are not what the test set gives", bothRule}
+	dropped      = &mistake{"left-out-without-reason", "transfers are left out although nothing prevents them", "a transfer is left out only for a reason that the course allows: no money, no majority, or a lock held by another transfer"}
+	contradicted = &mistake{"answer-against-balances", "an answer contradicts the balances", "one execution explains all answers, reads and balances"}
 	partsPrinted = &mistake{"replicas-differ", "a replica has other balances than the rest of its cluster", replicaRule}
 )
 

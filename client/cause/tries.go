@@ -23,7 +23,7 @@ func Counts(v *check.SetVerdict, earlier []record.Try) bool {
 
 // slowness are the mistakes that a right bank seems to make when it gets too little of the
 // processors: its timeouts expire.
-var slowness = []*mistake{noReason, unavailable, nothing, tooSlow}
+var slowness = []*mistake{noReason, dropped, unavailable, nothing, tooSlow}
 
 // Slowness reports whether a right bank could have the same verdict if it got too little of the
 // processors. Its transfers may then be aborted, refused or late, and commands may have no answer,
@@ -42,7 +42,7 @@ func Slowness(v *check.SetVerdict) bool {
 		}
 	}
 	for i := range v.Checks {
-		if c := &v.Checks[i]; c.Verdict == check.Fail && (c.Source == check.SourceInvariant || !explained[i]) {
+		if c := &v.Checks[i]; c.Check == check.CheckRules || c.Verdict == check.Fail && (c.Source == check.SourceInvariant || !explained[i]) {
 			return false
 		}
 	}

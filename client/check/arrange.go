@@ -35,6 +35,8 @@ func rank(c *Check) int {
 	switch {
 	case c.Verdict == Pass:
 		return 0
+	case c.Check == CheckWitness: // a single wrong balance is easier to follow
+		return len(causes) + 3
 	case c.Source == SourceInvariant && at >= 0:
 		return at
 	case c.Source == SourceInvariant:
@@ -42,5 +44,5 @@ func rank(c *Check) int {
 	case c.Source == SourceOracle:
 		return len(causes) + 2
 	}
-	return len(causes) + 3
+	return len(causes) + 4
 }

@@ -2,12 +2,15 @@ package check
 
 import (
 	"fmt"
+	"maps"
 	"math"
 	"slices"
 	"strconv"
 	"strings"
 
+	"paxbank/client/internal/witness"
 	"paxbank/client/oracle"
+	"paxbank/client/outcome"
 	"paxbank/client/record"
 	"paxbank/client/testset"
 	"paxbank/internal/topology"
@@ -16,10 +19,9 @@ import (
 // printed is what a console showed of a set, with what is possible.
 type printed struct {
 	*record.Console
-	set *record.Set
-	top *topology.Topology
-	e   *oracle.Expectation
-	by  map[int64]map[string]*record.Printed // by item and node
+	*evidence
+	top  *topology.Topology
+	best *solution
 }
 
 // The rules that wrong balances break.
@@ -28,9 +30,8 @@ const (
 	ruleReplicas = "a live replica has applied everything that its cluster committed, and a failed node keeps its state"
 )
 
-// console checks a set that was run with the submission's own console: the balances that it showed,
-// and the rows of the expected file for balances and views. It shows no answers, so the invariants
-// are not checked.
+// console checks a set that was run with the submission's own console: that a witness explains all that it
+// showed, and the rows of the expected file for balances and views.
 func console(set *record.Set, rows []testset.Expectation) []Check {
 	f := &facts{set: set, top: set.Topology}
 	out := f.problems()
@@ -48,7 +49,8 @@ func console(set *record.Set, rows []testset.Expectation) []Check {
 			Message: fmt.Sprintf("the oracle cannot evaluate the set: %v", err)})
 	}
 	p := printedBy(set, e)
-	out = append(out, p.balances(stopped)...)
+	p.best = p.solve(witnessSteps)
+	out = slices.Concat(out, p.verdict(stopped), p.unanswered())
 	for i := range rows {
 		if rows[i].Check == testset.CheckBalance {
 			out = append(out, p.row(&rows[i]))
@@ -85,15 +87,7 @@ func unheard(set *record.Set) Check {
 }
 
 func printedBy(set *record.Set, e *oracle.Expectation) *printed {
-	p := &printed{Console: set.Console, set: set, top: set.Topology, e: e, by: map[int64]map[string]*record.Printed{}}
-	for i := range p.Balances {
-		b := &p.Balances[i]
-		if p.by[b.Item] == nil {
-			p.by[b.Item] = map[string]*record.Printed{}
-		}
-		p.by[b.Item][b.Node] = b
-	}
-	return p
+	return &printed{Console: set.Console, evidence: newEvidence(set, e, set.Console), top: set.Topology}
 }
 
 // Printed returns how many of the balances that a console showed of a set are what the test set gives, and
@@ -138,14 +132,8 @@ func expectPrinted(set *record.Set) (*oracle.Expectation, error) {
 		may[item] = oracle.Values{Hi: math.MaxInt64}
 	}
 	opt := oracle.Options{Order: set.Order, Semantics: set.Semantics, Start: set.StartBalances, May: may, Kept: set.StartBalances != nil, Outdated: set.Outdated, Down: set.Down}
-	e, err := oracle.Expect(&set.Set, set.Topology, opt)
-	if err != nil {
-		return nil, err
-	}
-	if opt.Commits = printedCommits(set, e); opt.Commits != nil {
-		return oracle.Expect(&set.Set, set.Topology, opt)
-	}
-	return e, nil
+	opt.Unsupervised, opt.NoLockAborts = true, set.Rules.NoLockAborts
+	return oracle.Expect(&set.Set, set.Topology, opt)
 }
 
 // shownByConsole returns the rows that the console of a set can show.
@@ -155,39 +143,96 @@ func shownByConsole(set *record.Set, rows []testset.Expectation) []testset.Expec
 	})
 }
 
-// balances compares what was printed with what is possible. explained: it is known why something is
-// missing.
-func (p *printed) balances(explained bool) []Check {
-	var off, missing []Check
-	compared := 0
-	items := p.e.Items()
-	for item := range p.by {
-		items = append(items, item)
+// verdict returns the checks that follow from the search for a witness. explained: it is known why
+// something is missing.
+func (p *printed) verdict(explained bool) []Check {
+	s := p.best
+	unknown := func(actual, format string, args ...any) Check {
+		return Check{Source: SourceOracle, Check: CheckWitness, Expected: oneExecution, Actual: actual, Verdict: Unknown, Message: fmt.Sprintf(format, args...)}
 	}
-	slices.Sort(items)
-	for _, item := range slices.Compact(items) {
-		n, wrong := p.item(item)
-		if compared += n; wrong != nil {
-			off = append(off, *wrong)
+	if s.incomplete {
+		return []Check{unknown(Unsettled, "no witness was found, and there are too many ways in which LF can have failed nodes to try them all")}
+	}
+	var wrong, open []Check
+	for _, g := range slices.Concat(s.refuted, s.unsettled) {
+		wrong = append(wrong, p.wrongAlone(g)...)
+	}
+	wrong = append(limited(wrong, "items with a wrong balance"), limited(p.refutations(s), "groups of items without a witness")...)
+	for _, item := range slices.Sorted(maps.Keys(s.missing)) {
+		open = append(open, p.missing(item, s.missing[item]))
+	}
+	if open = limited(open, "items without a balance"); len(open) > 0 && !explained {
+		open[0].Message += p.LastWords()
+	}
+	unread := slices.DeleteFunc(p.e.Items(), func(item int64) bool { return !p.open[item] })
+	switch {
+	case len(wrong)+len(open) > 0:
+		return append(wrong, open...)
+	case len(s.unsettled) > 0:
+		g := s.unsettled[0]
+		return []Check{unknown(Unsettled, "the search for an execution of the %d transfers of item %s reached its limit of steps", len(g.Transfers), firstFew(g.Items(), maxNamed, p.top.ItemName))}
+	case len(unread) > 0:
+		return []Check{unknown("no known start", "the set before left open what item %s began with", firstFew(unread, maxNamed, p.top.ItemName))}
+	case s.compared > 0:
+		return []Check{{Source: SourceOracle, Check: testset.CheckBalance, Verdict: Pass, Expected: "as predicted", Actual: fmt.Sprintf("%d balances", s.compared)}, p.witnessCheck(s)}
+	case explained:
+		return nil
+	case len(p.Balances) > 0:
+		return []Check{unknown("nothing to compare", "%d balances were read, but only on nodes that may lag or may not hold the item", len(p.Balances))}
+	case len(p.e.Items()) == 0 && p.Read > 0: // only fault commands, and all balances are the initial ones
+		return []Check{p.witnessCheck(s)}
+	}
+	return []Check{{Source: SourceOracle, Check: testset.CheckBalance, Expected: "balances", Actual: "none", Verdict: Unknown,
+		Message: "no balance of an item of the set was found" + p.LastWords()}}
+}
+
+// wrongAlone returns the items of a group whose balance is wrong whatever the others are. The prediction does
+// not know of retries, so it says nothing about a group with one.
+func (p *printed) wrongAlone(g *witness.Problem) (list []Check) {
+	if slices.ContainsFunc(g.Transfers, func(t witness.Transfer) bool { return t.Known != witness.Omit && p.retried(p.best.hypothesis, t.ID) }) {
+		return nil
+	}
+	nodes := map[int64][]string{}
+	for _, o := range g.Observations {
+		for _, b := range o.Balances {
+			// Nor does it know of transfers in doubt.
+			if o.ID < 0 && (!o.InDoubt || o.Until == 0 || p.set.Semantics != record.SemanticsCourse) {
+				nodes[b.Item] = append(nodes[b.Item], p.best.replica(&o).ID)
+			}
 		}
-		if m := p.missing(item); m != nil {
-			missing = append(missing, *m)
+	}
+	for _, item := range g.Items() {
+		if c := p.item(item, nodes[item]); c != nil {
+			list = append(list, *c)
 		}
 	}
-	if len(missing) > 0 {
-		if missing = limited(missing, "items without a balance"); !explained {
-			missing[0].Message += p.LastWords()
+	return list
+}
+
+// unanswered checks the answers that balances say nothing about: reads that were refused, and invalid
+// transfers.
+func (p *printed) unanswered() (list []Check) {
+	for i := range p.set.Set.Commands {
+		command, a := &p.set.Set.Commands[i], p.answers[i]
+		want, certain := p.e.Commands[i].Must()
+		locks := func(k int) bool {
+			return lockAborts(p.set) && p.batch[k] == p.batch[i] && (p.commands[k].From == command.Item || p.commands[k].To == command.Item)
 		}
+		wrong := certain && want == outcome.Value && a.Outcome != "" && a.Outcome != want
+		for k := 0; wrong && k < len(p.commands); k++ {
+			wrong = !locks(k)
+		}
+		if !wrong && (want != outcome.Invalid || a.Outcome != outcome.Committed) {
+			continue
+		}
+		c := Check{Source: SourceOracle, Check: testset.CheckOutcome, Target: fmt.Sprintf("line:%d", command.Line), Expected: string(want), Actual: string(a.Outcome),
+			Verdict: Fail, Lines: []int{command.Line}, Message: fmt.Sprintf("%s: want %s (%s); the program printed: %s", command.Text, want, p.e.Why(i), a.Text)}
+		if !a.Outcome.Definite() {
+			c.Verdict = Unknown
+		}
+		list = append(list, c)
 	}
-	if compared == 0 && len(off) == 0 && len(missing) == 0 && !explained {
-		missing = []Check{{Source: SourceOracle, Check: testset.CheckBalance, Expected: "balances", Actual: "none", Verdict: Unknown,
-			Message: "no balance of an item of the set was found" + p.LastWords()}}
-	}
-	off = limited(off, "items with a wrong balance")
-	if len(off) == 0 && compared > 0 {
-		off = []Check{{Source: SourceOracle, Check: testset.CheckBalance, Verdict: Pass, Expected: "as predicted", Actual: fmt.Sprintf("%d balances", compared)}}
-	}
-	return append(off, missing...)
+	return limited(list, "commands with a wrong outcome")
 }
 
 // possible returns the balances that an item may have on a node, or on any live node if the console
@@ -206,6 +251,9 @@ func (p *printed) possible(node string, item int64) (v oracle.Values, known bool
 
 // live returns the nodes of an item's cluster that must have everything at the end.
 func (p *printed) live(item int64) (ids []string) {
+	if p.best != nil {
+		return p.required(p.best.hypothesis, item)
+	}
 	c, ok := p.e.Cluster(item)
 	if !ok {
 		return nil
@@ -218,14 +266,10 @@ func (p *printed) live(item int64) (ids []string) {
 	return ids
 }
 
-// item compares the balances of an item. It returns their number, and a failed check or nil.
-func (p *printed) item(item int64) (compared int, off *Check) {
+// item compares the balances of an item on some nodes with the prediction. It returns a failed check or nil.
+func (p *printed) item(item int64, nodes []string) (off *Check) {
 	var wants, gots, whys, ids []string
 	var first *record.Printed
-	nodes := []string{""}
-	for _, n := range p.top.Nodes() {
-		nodes = append(nodes, n.ID)
-	}
 	for _, id := range nodes {
 		b := p.by[item][id]
 		if b == nil {
@@ -235,7 +279,7 @@ func (p *printed) item(item int64) (compared int, off *Check) {
 		if !known {
 			continue
 		}
-		if compared++; allowed.Contains(b.Balance) {
+		if allowed.Contains(b.Balance) {
 			continue
 		}
 		if first == nil {
@@ -247,7 +291,7 @@ func (p *printed) item(item int64) (compared int, off *Check) {
 		wants, gots = append(wants, allowed.String()), append(gots, strconv.FormatInt(b.Balance, 10))
 	}
 	if first == nil {
-		return compared, nil
+		return nil
 	}
 	lines := p.e.Lines(item)
 	off = &Check{Source: SourceOracle, Check: testset.CheckBalance, Target: fmt.Sprintf("%d@%s", item, strings.Join(ids, ",")),
@@ -267,29 +311,12 @@ func (p *printed) item(item int64) (compared int, off *Check) {
 		off.Message += "\n" + strings.Join(whys, "; ")
 	}
 	off.Message += touched(lines)
-	return compared, off
+	return off
 }
 
-// missing returns an unknown check if an item must have changed and was not found on all nodes
-// that the console can show.
-func (p *printed) missing(item int64) *Check {
-	if p.OneReplica && len(p.by[item]) > 0 || p.by[item][""] != nil {
-		return nil
-	}
-	var ids []string
-	for _, id := range p.live(item) {
-		start := p.top.Balance(item)
-		if b, changed := p.set.StartBalances[item]; changed {
-			start = b
-		}
-		if want, known := p.e.Balance(id, item); known && p.by[item][id] == nil && (!want.Contains(start) || slices.Contains(p.Open, item)) {
-			ids = append(ids, id)
-		}
-	}
-	if ids == nil {
-		return nil
-	}
-	c := &Check{Source: SourceOracle, Check: testset.CheckBalance, Target: fmt.Sprintf("%d@%s", item, strings.Join(ids, ",")), Expected: "a balance", Actual: "none", Verdict: Unknown,
+// missing returns the check of an item that has changed and was not found on these nodes.
+func (p *printed) missing(item int64, ids []string) Check {
+	c := Check{Source: SourceOracle, Check: testset.CheckBalance, Target: fmt.Sprintf("%d@%s", item, strings.Join(ids, ",")), Expected: "a balance", Actual: "none", Verdict: Unknown,
 		Nodes: ids, Message: fmt.Sprintf("no balance of item %s was found on %s", p.top.ItemName(item), strings.Join(ids, " "))}
 	if len(p.by[item]) == 1 && len(ids) == len(p.live(item))-1 {
 		c.Message += "; if the console shows one node of a cluster only, add `replicas: one` to its description"
@@ -321,7 +348,7 @@ func (p *printed) row(e *testset.Expectation) Check {
 			continue
 		}
 		// The set may leave open which of several results it has.
-		if allowed, known := p.possible(id, e.Item); known && allowed.Contains(b.Balance) && holdsOneOf(e, allowed) {
+		if allowed, known := p.possible(id, e.Item); known && allowed.Contains(b.Balance) && holdsOneOf(e, allowed) && len(p.best.refuted) == 0 {
 			c.Remark = true
 			continue
 		}
@@ -334,6 +361,8 @@ func (p *printed) row(e *testset.Expectation) Check {
 		c.unknown("no balance of item %s was found", p.top.ItemName(e.Item))
 	case lacking != nil:
 		c.unknown("no balance of item %s was found on %s", p.top.ItemName(e.Item), strings.Join(lacking, " "))
+	case c.Remark && len(p.best.unsettled) > 0:
+		c.unknown("item %s is %s, want %s; no witness for that was found", p.top.ItemName(e.Item), c.Actual, e.Expected)
 	case c.Remark:
 		c.Message = fmt.Sprintf("item %s is %s, want %s; both are right, since the set leaves it open", p.top.ItemName(e.Item), c.Actual, e.Expected)
 	}

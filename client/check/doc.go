@@ -79,6 +79,10 @@
 //	returned.go      nodes that came back and may still have to catch up
 //	expected.go      rows of the expected file
 //	console.go       sets that were run with the submission's own console
+//	hypothesis.go, problem.go, witness.go   the search for one execution that explains them
+//	refute.go        why a group of items has none
+//	carry.go         what a console's set leaves to the next
+//	local.go         courses whose servers execute transfers alone
 //	logs.go          the reason of a wrong balance, as far as logs show it
 //	choose.go        searching for transfers that add up to a difference
 //	whatif.go        what package cause asks, which groups and names the failures
@@ -121,6 +125,8 @@ type Check struct {
 	Lines []int `json:"lines,omitempty"`
 	// Nodes that differ from the expected state or from each other.
 	Nodes []string `json:"nodes,omitempty"`
+	// Items are those of a group without a witness.
+	Items []int64 `json:"items,omitempty"`
 	// FirstDifference is "want X, got Y" at the first point of difference: an outcome,
 	// the first divergent replica and log index, or the first item.
 	FirstDifference string `json:"first_difference,omitempty"`

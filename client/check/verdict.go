@@ -53,8 +53,20 @@ func checkSet(set *record.Set, expected []testset.Expectation, history int) SetV
 		for _, c := range slices.Concat(f.invariants(), predicted) {
 			v.add(c)
 		}
+		if v.Verdict == Pass {
+			for _, c := range limited(f.reasons(), "groups of items without a witness") {
+				v.add(c)
+			}
+		}
 		for i := range rows {
 			v.add(f.expectation(&rows[i]))
+		}
+	}
+	if set.Rules.LocalExecution && set.Semantics == record.SemanticsCourse && !set.Skipped && set.Unfinished == "" {
+		checks := localExecution(set, v.Checks)
+		v.Checks, v.Verdict = nil, Pass
+		for _, c := range checks {
+			v.add(c)
 		}
 	}
 	arrange(v.Checks)

@@ -32,6 +32,7 @@ import (
 
 	"go.yaml.in/yaml/v4"
 
+	"paxbank/client/outcome"
 	"paxbank/client/testset"
 	"paxbank/client/yamlfile"
 	"paxbank/internal/topology"
@@ -47,6 +48,7 @@ type Course struct {
 	// Columns are the columns of files without a header; see testset.ColumnNames.
 	Columns          []string
 	Order, Semantics string // as the flags
+	Rules            outcome.Rules
 }
 
 // The values of Course.Sets.
@@ -63,7 +65,7 @@ func Parse(name string, data []byte) (*Course, error) {
 	if root == nil {
 		return nil, r.Err()
 	}
-	f := r.Mapping(root, "the course", "bank", "topologies", "item_names", "sets", "columns", "order", "semantics")
+	f := r.Mapping(root, "the course", "bank", "topologies", "item_names", "sets", "columns", "order", "semantics", "lock_aborts", "late_commits", "execution")
 	if n := f["bank"]; n != nil {
 		c.Bank = readBank(r, n, "bank")
 	}
@@ -103,6 +105,7 @@ func Parse(name string, data []byte) (*Course, error) {
 	}
 	r.Choice(f, "order", &c.Order, "conflict", "free", "serial")
 	r.Choice(f, "semantics", &c.Semantics, "strict", "course")
+	c.Rules = readRules(r, f)
 	if err := r.Err(); err != nil {
 		return nil, err
 	}

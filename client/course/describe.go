@@ -61,6 +61,7 @@ func (c *Course) Inline() string {
 	}
 	add("order", c.Order)
 	add("semantics", c.Semantics)
+	inlineRules(c.Rules, add)
 	return "{" + strings.Join(fields, ", ") + "}"
 }
 

@@ -37,7 +37,7 @@ func newConsoleSource(x *run) *consoleRun {
 }
 
 func (x *run) consoleBank() transcript.Bank {
-	return transcript.Bank{Order: x.Order, Semantics: x.Semantics, Keep: x.plan.KeepState}
+	return transcript.Bank{Order: x.Order, Semantics: x.Semantics, Keep: x.plan.KeepState, Rules: x.plan.Rules}
 }
 
 // open starts the program with the sets that are left, unless it is running and may go on.

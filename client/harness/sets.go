@@ -124,7 +124,7 @@ func (x *run) try(ctx context.Context, i int) *try {
 	if ctx.Err() != nil {
 		set.Unfinished = record.Interrupted
 	}
-	set.Semantics = x.Semantics
+	set.Semantics, set.Rules = x.Semantics, x.plan.Rules
 	t := &try{set: x.Restore(&set), failed: failed}
 	t.verdict = cause.Judge(&t.set, x.plan.Expected)
 	return t

@@ -220,7 +220,7 @@ func (e *Expectation) start(item int64) Values {
 // balances at the end of this set, with the same order and semantics. Dependencies
 // between items are lost, so the next prediction may allow more than is possible.
 func (e *Expectation) After() Options {
-	next := Options{Order: e.opt.Order, Semantics: e.opt.Semantics, DiskLags: e.opt.DiskLags, Kept: true, Outdated: e.outdated(), Owners: e.owners, Start: map[int64]int64{}, May: map[int64]Values{}}
+	next := Options{Order: e.opt.Order, Semantics: e.opt.Semantics, DiskLags: e.opt.DiskLags, NoLockAborts: e.opt.NoLockAborts, Kept: true, Outdated: e.outdated(), Owners: e.owners, Start: map[int64]int64{}, May: map[int64]Values{}}
 	items := slices.Concat(e.Items(), slices.Collect(maps.Keys(e.opt.Start)), slices.Collect(maps.Keys(e.opt.May)))
 	for _, item := range items {
 		v := e.atEnd(item)

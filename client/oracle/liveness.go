@@ -25,6 +25,8 @@ type replicaState struct {
 	any    bool // or the unknown state that an earlier set left
 	// late: the node was away and has not caught up for certain.
 	late bool
+	// returned is the batch since which a late node is back, with a quorum.
+	returned int
 }
 
 // nodeState is a possible state of a node of a cluster, by its position; -1: of any node.
@@ -121,7 +123,7 @@ func newLiveness(set *testset.Set, t *topology.Topology, at int, opt *Options, m
 	}
 	if l.quorum(first) == hasQuorum {
 		first.leader = anyLeader
-		if !opt.Kept {
+		if !opt.Kept && !(opt.Unsupervised && opt.Semantics == Course) {
 			first.leader = slices.Index(first.live, true)
 		}
 	}
@@ -197,7 +199,7 @@ func (l *liveness) batch(k int, used bool) {
 					l.comeBack(w, i, k, before)
 				}
 			default:
-				w.state[i].hi = k
+				w.state[i].hi, w.state[i].returned = k, 0
 			}
 			if reach, s := &l.liveStates[w.quorums], (nodeState{i, w.state[i]}); !slices.Contains(*reach, s) {
 				*reach = append(*reach, s)
@@ -212,7 +214,10 @@ func (l *liveness) batch(k int, used bool) {
 // comeBack handles a node that has a quorum again in the k-th batch, and had the state before.
 func (l *liveness) comeBack(w *scenario, node, k int, before replicaState) {
 	l.returned = true
-	behind := replicaState{lo: before.lo, hi: k, any: before.any, late: true}
+	behind := replicaState{lo: before.lo, hi: k, any: before.any, late: true, returned: k}
+	if before.returned > 0 && before.hi == k-1 {
+		behind.returned = before.returned
+	}
 	if before.late || before.hi < k-1 { // during the batch
 		l.liveStates[w.quorums] = append(l.liveStates[w.quorums], nodeState{node, behind})
 	}
@@ -342,8 +347,8 @@ func (w *scenario) clone() *scenario {
 
 func (l *liveness) fail(w *scenario, node, line int) *scenario {
 	w = w.clone()
-	w.live[node], w.since[node] = false, line
-	if l.opt.DiskLags {
+	w.live[node], w.since[node], w.state[node].returned = false, line, 0
+	if l.opt.DiskLags || l.opt.Unsupervised && l.opt.Semantics == Course && slices.Contains(w.live, true) {
 		w.state[node].lo, w.state[node].any = 0, w.state[node].any || l.opt.Kept
 	}
 	l.elect(w)
@@ -375,7 +380,7 @@ func (l *liveness) learn(w *scenario) {
 	}
 	for i := range w.state {
 		if apart(i) {
-			w.state[i].hi, w.state[i].any = most.hi, most.any
+			w.state[i].hi, w.state[i].any, w.state[i].returned = most.hi, most.any, 0
 		}
 	}
 }

@@ -56,6 +56,11 @@ type Options struct {
 	// entries are on disk. After a restart such a node may have applied any prefix of
 	// its earlier state.
 	DiskLags bool
+	// Unsupervised: the program itself ran the set. With Course semantics any node may then be the first
+	// leader, and a node may fail before it has applied what was committed, since nothing waits for that.
+	Unsupervised bool
+	// NoLockAborts: with Course semantics, too, no transfer is given up because of a lock.
+	NoLockAborts bool
 	// FailedNodes are the nodes that each LF failed in a run, by the position of the LF
 	// among the set's commands. An LF without an entry may fail any possible leader.
 	FailedNodes map[int][]string

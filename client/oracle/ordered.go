@@ -47,6 +47,7 @@ type prediction struct {
 	other         int
 	batch         int
 	cutOff        bool // the leaders of the two clusters may be unable to reach each other
+	locked        bool // the transfer may find an item locked
 	// byNode has the values of an eventual read by the node that answers it. nil if they are not
 	// known.
 	byNode map[place]Values

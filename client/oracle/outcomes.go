@@ -55,7 +55,7 @@ func (e *Expectation) rules(batch batchRange, k int, variants []variant, b *bank
 			e.fund(r, f, variants, own, to, k)
 		}
 		e.elsewhere(r, f, i, k, variants, b)
-		if locked(i) {
+		if f.locked = locked(i); f.locked {
 			r.funded, r.unfunded = r.funded|aborted, r.unfunded|aborted
 		}
 	}
@@ -130,7 +130,7 @@ func stale(f *prediction, item int64, reach []nodeState, b *bank) {
 // an item with another one. Otherwise it is a transfer that shares an item with an
 // earlier cross-shard transfer, whose locks may remain after its answer.
 func (e *Expectation) locks(batch batchRange) func(i int) bool {
-	if e.opt.Semantics != Course {
+	if e.opt.Semantics != Course || e.opt.NoLockAborts {
 		return func(int) bool { return false }
 	}
 	by := map[int64][]int{} // item → transfers that may lock it

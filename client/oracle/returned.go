@@ -44,10 +44,18 @@ func (e *Expectation) Commits() Commits {
 	if e.opt.Commits != nil {
 		return e.opt.Commits
 	}
-	return CommitsOf(e.set, e.topology, e.owners, func(i int) (may, must bool) {
+	commits := CommitsOf(e.set, e.topology, e.owners, func(i int) (may, must bool) {
 		o := e.found[i].outcomes
 		return o&committed != 0, o == committed
 	})
+	for _, batches := range commits {
+		for k := 1; k <= e.last && e.opt.Unsupervised; k++ {
+			if _, known := batches[k]; !known {
+				batches[k] = false // a transfer that was sent again may commit in any batch
+			}
+		}
+	}
+	return commits
 }
 
 // Late reports whether a live node came back and may still lack what its cluster committed before,

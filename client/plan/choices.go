@@ -59,6 +59,7 @@ func (s *Options) choices(p *Plan) (*choices, error) {
 		c.kept, c.keptFlag = *s.KeepState, keepFlag(*s.KeepState)
 	}
 	p.KeepState, p.Order, p.Semantics = c.kept, c.course.Order, c.course.Semantics
+	p.Rules = c.course.Rules
 	if c.file != "" {
 		c.common, err = p.readTopology(c.file, TopologyInput)
 		return c, err

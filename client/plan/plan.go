@@ -12,6 +12,7 @@ import (
 	"strings"
 
 	"paxbank/client/course"
+	"paxbank/client/outcome"
 	"paxbank/client/testset"
 	"paxbank/internal/topology"
 )
@@ -28,6 +29,7 @@ type Plan struct {
 	KeepState bool
 	// Order and Semantics are those of the course; "" if it has none. Flags come before them.
 	Order, Semantics string
+	Rules            outcome.Rules // of the course
 	// ExpectedPath is the expected file; "" when there is none.
 	ExpectedPath string
 	// Notes tell the user which files were found beside the test set and read.

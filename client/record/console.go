@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"paxbank/client/outcome"
+	"paxbank/client/testset"
 )
 
 // Console is what a console showed of a set.
@@ -16,6 +17,11 @@ type Console struct {
 	Read     int       `json:"read,omitzero"`
 	// Open are the items whose balance at the start of the set is not known.
 	Open []int64 `json:"open,omitzero"`
+	// Stale has, with kept balances, the nodes that may begin the set with other balances than their
+	// cluster: by item, the lowest and the highest. It is nil if that was not recorded.
+	Stale map[string]map[int64][2]int64 `json:"stale,omitzero"`
+	// Pending are the transfers of earlier sets that lacked a majority and may still commit.
+	Pending []testset.Command `json:"pending,omitzero"`
 	// OneReplica: the console shows an item on one node of its cluster.
 	OneReplica bool `json:"one_replica,omitzero"`
 	// Said are the lines that name transfers of the set, printed while it ran.

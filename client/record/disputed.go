@@ -20,6 +20,12 @@ func (s *Set) Undisputed(expected []testset.Expectation) *Set {
 		delete(old, c.To)
 		delete(old, c.Item)
 	}
+	if s.Console != nil {
+		for _, c := range s.Console.Pending {
+			delete(old, c.From)
+			delete(old, c.To)
+		}
+	}
 	for i := range expected {
 		if expected[i].Applies(s.Set.Number) {
 			delete(old, expected[i].Item)

@@ -107,6 +107,7 @@ type setLine struct {
 	Owners     map[int64]string    `json:"owners,omitzero"`   // at the start
 	Reshards   []reshardLine       `json:"reshards,omitzero"`
 	Semantics  string              `json:"semantics,omitzero"`
+	Rules      outcome.Rules       `json:"rules,omitzero"`
 	Crashed    map[string]string   `json:"crashed,omitzero"`
 	Violations []outcome.Violation `json:"violations,omitzero"`
 	NoViews    bool                `json:"no_views,omitzero"`
@@ -122,7 +123,7 @@ func setLineOf(s *Set) *setLine {
 	l := &setLine{Type: typeSet, Set: s.Set.Number, Line: s.Set.Line, Start: Duration(s.Started), End: Duration(s.Ended), Busy: Duration(s.Busy),
 		Unfinished: s.Unfinished, Obstacle: s.Obstacle, Order: s.Order, Fault: s.Fault, Deadline: Duration(s.Deadline), Quiet: s.IdleReported, Listed: s.Set.Live, ListedLine: s.Set.LiveLine, ListedCol: s.Set.LiveColumn, Contacts: s.Set.Contacts,
 		Live: s.Live, Leaders: s.Leaders, LiveAtEnd: s.LiveAtEnd, Quorum: s.QuorumAtEnd, LockHold: s.LockHold,
-		Topology: storedTopologyOf(s.Topology), Balances: s.StartBalances, Outdated: s.Outdated, Down: s.Down, Disputed: s.Disputed, Semantics: s.Semantics, Crashed: s.Crashed, Violations: s.Violations, NoViews: s.NoViews, Unseen: s.Unseen, Console: s.Console, Earlier: s.Earlier}
+		Topology: storedTopologyOf(s.Topology), Balances: s.StartBalances, Outdated: s.Outdated, Down: s.Down, Disputed: s.Disputed, Semantics: s.Semantics, Rules: s.Rules, Crashed: s.Crashed, Violations: s.Violations, NoViews: s.NoViews, Unseen: s.Unseen, Console: s.Console, Earlier: s.Earlier}
 	l.Carried, l.Owners = callLines(s.Set.Number, s.Carried), s.StartOwners
 	for i := range s.Reshards {
 		r := &s.Reshards[i]
@@ -150,7 +151,7 @@ func (l *setLine) set() (Set, error) {
 		Skipped: l.Text == skippedText, Unfinished: l.Unfinished, Obstacle: l.Obstacle, Live: l.Live, Leaders: l.Leaders, LiveAtEnd: l.LiveAtEnd, QuorumAtEnd: l.Quorum,
 		Order: l.Order, Fault: l.Fault, Deadline: time.Duration(l.Deadline), IdleReported: l.Quiet,
 		LockHold: l.LockHold, Topology: t, StartBalances: l.Balances, Outdated: l.Outdated, Down: l.Down, Disputed: l.Disputed, Carried: carried, StartOwners: l.Owners, Reshards: reshards,
-		Semantics: l.Semantics, Crashed: l.Crashed, Violations: l.Violations, NoViews: l.NoViews, Unseen: l.Unseen, Console: l.Console, Earlier: l.Earlier,
+		Semantics: l.Semantics, Rules: l.Rules, Crashed: l.Crashed, Violations: l.Violations, NoViews: l.NoViews, Unseen: l.Unseen, Console: l.Console, Earlier: l.Earlier,
 	}, err
 }
 

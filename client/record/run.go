@@ -63,6 +63,8 @@ type Set struct {
 	// Semantics that the implementation may have, strict or course; "" is strict. Only
 	// checks use it.
 	Semantics string
+	// Rules of the course, which refine the semantics course.
+	Rules outcome.Rules
 	// StartBalances are the balances that the set started from, when they were not the
 	// topology's (--keep-state); else nil.
 	StartBalances map[int64]int64

@@ -105,6 +105,7 @@ func loadJudged(dir string) (*Regrade, error) {
 	if err != nil {
 		return nil, err
 	}
+	r.upgrade()
 	return r, r.readSummary()
 }
 

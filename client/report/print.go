@@ -353,6 +353,13 @@ func printChecks(w io.Writer, set int, v *check.SetVerdict, opts Options) error 
 		p.message(c.Message)
 	}
 	printRemarks(p, v)
+	for i := range v.Checks {
+		if c := &v.Checks[i]; c.Check == check.CheckWitness && c.Verdict == check.Pass {
+			p.title("Witness")
+			p.printf("%s\n", c.Actual)
+			p.message(c.Message)
+		}
+	}
 	p.printf("\nSet %d: %s, %s of %s points, %d of %d checks passed\n", set, opts.paint(v.Verdict),
 		points(v.Score), points(v.MaxScore), len(v.Checks)-bad, len(v.Checks))
 	return p.err

@@ -149,6 +149,9 @@ func viewerSet(g *Grade, section int, set *GradedSet) viewer.Set {
 	for i := range set.Checks {
 		c := &set.Checks[i]
 		if c.Verdict == check.Pass {
+			if c.Check == check.CheckWitness {
+				out.Note = oneLine("Witness: "+c.Actual+"; "+c.Message+".", maxMessage)
+			}
 			continue
 		}
 		if out.Failed++; out.Failed <= maxViewed {

@@ -330,7 +330,7 @@ func (l *learner) bestReading(p *Proposal, parts [][]Part) (best *Proposal) {
 
 // score reads the session by a proposal.
 func (l *learner) score(p *Proposal, parts [][]Part) {
-	n, bank := len(parts), Bank{Order: l.run.Order, Semantics: l.run.Semantics, Keep: l.run.Keep}
+	n, bank := len(parts), Bank{Order: l.run.Order, Semantics: l.run.Semantics, Keep: l.run.Keep, Rules: l.run.Rules}
 	p.Read, p.Right, p.Wrong, p.Verdicts = make([]int, n), make([]int, n), make([]int, n), make([]check.SetVerdict, n)
 	for i, set := range l.run.Sets {
 		if p.Verdicts[i] = (check.SetVerdict{Set: set.Number, Verdict: check.Unknown}); len(slices.Concat(parts[i:]...)) == 0 {

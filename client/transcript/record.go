@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"paxbank/client/check"
+	"paxbank/client/outcome"
 	"paxbank/client/record"
 	"paxbank/client/testset"
 	"paxbank/internal/topology"
@@ -14,48 +15,40 @@ import (
 type Bank struct {
 	Order, Semantics string // as in a record.Set
 	// Keep: balances are kept from set to set.
-	Keep bool
+	Keep  bool
+	Rules outcome.Rules
 
 	last *topology.Topology
 	// changed: a balance has differed from the initial one.
 	changed bool
-	missed  map[string]int  // as record.Console.Missed
-	start   map[int64]int64 // balances that differ from the initial ones; nil for a new bank
-	open    []int64         // items with an unknown balance
-	// outdated are the nodes that may lack something of start, as in a record.Set.
-	outdated map[string]map[int64]int64
-	disputed map[int64]bool // as in a record.Set
-	// shown has the items that earlier sets named, with what nodes showed of them after the last such set.
-	shown map[int64]map[string]int64
+	missed  map[string]int // as record.Console.Missed
+	carry   check.Carry
 }
 
 // Record returns the record of a set from what was printed. It can be called again when there is more.
 func (b *Bank) Record(c *Console, set *testset.Set, t *topology.Topology, parts []Part) record.Set {
 	if !b.Keep || b.last != t { // another topology is another bank
-		b.start, b.open, b.outdated, b.last, b.missed = nil, nil, nil, t, map[string]int{}
-		b.shown, b.disputed = map[int64]map[string]int64{}, map[int64]bool{}
+		b.carry, b.last, b.missed = check.Carry{}, t, map[string]int{}
 	}
-	shown := c.readSet(parts, set, t, b.start)
+	shown := c.readSet(parts, set, t, b.carry.Balances())
 	r := record.Set{
-		Set: *set, Topology: t, Order: b.Order, Semantics: b.Semantics, StartBalances: b.start, Outdated: b.outdated, Views: shown.Views, NoViews: !c.ShowsViews(),
-		Console: &record.Console{Open: b.open, OneReplica: c.OneReplica, End: shown.End, Said: said(parts, set, t), Answers: c.answers(parts, set, t), Performance: c.selfReported(parts)},
+		Set: *set, Topology: t, Order: b.Order, Semantics: b.Semantics, Rules: b.Rules, Views: shown.Views, NoViews: !c.ShowsViews(),
+		Console: &record.Console{OneReplica: c.OneReplica, End: shown.End, Said: said(parts, set, t), Answers: c.answers(parts, set, t), Performance: c.selfReported(parts)},
 	}
+	b.carry.Begin(&r)
 	named := map[int64]bool{}
-	for _, cmd := range set.Commands {
+	for _, cmd := range slices.Concat(set.Commands, b.Pending()) {
 		named[cmd.From], named[cmd.To], named[cmd.Item] = true, true, true
 	}
 	for _, p := range shown.Balances {
 		// Some consoles print all items of the bank.
-		if _, changed := b.start[p.Item]; changed || named[p.Item] || p.Balance != t.Balance(p.Item) {
+		if _, changed := r.StartBalances[p.Item]; changed || slices.Contains(r.Console.Open, p.Item) || named[p.Item] || p.Balance != t.Balance(p.Item) {
 			r.Console.Balances = append(r.Console.Balances, p)
 		}
 	}
 	r.Console.Read = len(shown.Balances)
 	if len(b.missed) > 0 {
 		r.Console.Missed = maps.Clone(b.missed)
-	}
-	if b.start != nil {
-		r.Down, r.Disputed = record.DownBalances(set, t, b.lastShown), slices.Sorted(maps.Keys(b.disputed))
 	}
 	e := check.Predict(&r)
 	for _, cl := range t.Clusters {
@@ -84,15 +77,8 @@ func (b *Bank) Record(c *Console, set *testset.Set, t *topology.Topology, parts 
 	return r
 }
 
-// lastShown returns the balance that a node had after the last set, if that is known.
-func (b *Bank) lastShown(node string, item int64) (balance int64, known bool) {
-	by, named := b.shown[item]
-	if !named {
-		return b.last.Balance(item), true
-	}
-	balance, known = by[node]
-	return balance, known
-}
+// Pending returns the transfers of earlier sets that may still commit. Their items are to be asked for too.
+func (b *Bank) Pending() []testset.Command { return b.carry.Pending() }
 
 // onlyPrinted is record.Node.Err: what the console did not print is not known.
 const onlyPrinted = "only what the console printed is known"
@@ -101,55 +87,10 @@ const onlyPrinted = "only what the console printed is known"
 // counts once.
 func (b *Bank) Ended(r *record.Set) {
 	b.changed = b.changed || changed(r)
-	e := check.Predict(r)
-	if !b.Keep || e == nil {
-		return
+	if b.Keep {
+		b.miss(r)
+		b.carry.End(r)
 	}
-	b.miss(r)
-	for _, item := range e.Items() {
-		b.shown[item] = map[string]int64{}
-	}
-	for _, p := range r.Console.Balances {
-		if by := b.shown[p.Item]; by != nil {
-			by[p.Node] = p.Balance
-		}
-	}
-	next := e.After()
-	start, open := next.Start, slices.Sorted(maps.Keys(next.May))
-	votes := map[int64]map[int64]int{} // by item and balance: on how many live nodes
-	for _, p := range r.Console.Balances {
-		if p.Node == "" || slices.Contains(r.LiveAtEnd, p.Node) && !e.Late(p.Node) {
-			if votes[p.Item] == nil {
-				votes[p.Item] = map[int64]int{}
-			}
-			votes[p.Item][p.Balance]++
-		}
-	}
-	_, wrong := check.Printed(r)
-	for item, by := range votes {
-		best, most, tied := int64(0), 0, false
-		for balance, n := range by {
-			switch {
-			case n > most:
-				best, most, tied = balance, n, false
-			case n == most:
-				tied = true
-			}
-		}
-		if c, _ := r.Topology.Items.Cluster(item); most >= len(r.Topology.Clusters[c].Nodes) {
-			delete(b.disputed, item)
-		} else if len(by) > 1 && wrong > 0 {
-			b.disputed[item] = true
-		}
-		open = slices.DeleteFunc(open, func(i int64) bool { return i == item })
-		if delete(start, item); tied {
-			open = append(open, item)
-		} else {
-			start[item] = best
-		}
-	}
-	slices.Sort(open)
-	b.start, b.open, b.outdated = start, open, next.Outdated
 }
 
 // Unchanged reports whether balances were read, and all of this set and of those before were the initial
@@ -185,6 +126,7 @@ type Run struct {
 	On               []*topology.Topology // the bank of each set
 	Order, Semantics string               // as in a record.Set
 	Keep             bool                 // balances are kept from set to set
+	Rules            outcome.Rules
 }
 
 // Read returns the records of all sets, from a saved output.
@@ -196,7 +138,7 @@ func (r *Run) Read(c *Console, text string) []record.Set {
 	for i, set := range r.Sets {
 		numbers[i] = set.Number
 	}
-	parts, bank := c.Split(text, numbers, r.On[0]), Bank{Order: r.Order, Semantics: r.Semantics, Keep: r.Keep}
+	parts, bank := c.Split(text, numbers, r.On[0]), Bank{Order: r.Order, Semantics: r.Semantics, Keep: r.Keep, Rules: r.Rules}
 	records := make([]record.Set, len(r.Sets))
 	for i, set := range r.Sets {
 		records[i] = bank.Record(c, set, r.On[i], parts[set.Number])

@@ -134,9 +134,9 @@ func TestRecord(t *testing.T) {
 	for text, want := range map[string]string{
 		all:                                       "pass 3/3",
 		all + "PrintBalance(24) n2 : 9\n":         "fail 2/3: item 24 is 9 on n2, want 10; line 5",
-		all + "PrintBalance(21) n3 : 10\n":        "fail 1/3: item 21 is 10 on n3, want 8; line 5",
-		all + "PrintBalance(22) n1 : -89\n":       "fail 3/3: item 22 is -89 on n1, want 10; line 5",
-		all + "PrintBalance(24) n1 : 1, n3 : 1\n": "fail 3/3: item 24 is 1 on n1 n3, want 9; line 5",
+		all + "PrintBalance(21) n3 : 10\n":        "fail 0/3: item 21 is 10 on n3, want 8; line 5",
+		all + "PrintBalance(22) n1 : -89\n":       "fail 0/3: item 22 is -89 on n1, want 10; line 5",
+		all + "PrintBalance(24) n1 : 1, n3 : 1\n": "fail 0/3: item 24 is 1 on n1 n3, want 9; line 5",
 		"PrintBalance(21) n1 : 8\n":               "unknown 0/3: no balance of item 21 was found on n3",
 		"panic: no such file\n":                   "unknown 0/3: no balance of item 21 was found on n1 n3",
 	} {

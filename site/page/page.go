@@ -163,22 +163,21 @@ func judge(set *record.Set, faults []world.Fault, shown *viewer.Set) {
 	if len(faults) > 0 {
 		set = withFaults(set, faults)
 	}
-	v := check.Set(set, nil)
-	if len(faults) > 0 {
-		// What cannot be known because of them is no finding.
-		v.Checks = slices.DeleteFunc(v.Checks, func(c check.Check) bool { return c.Verdict == check.Unknown })
-		v.Verdict = check.Pass
-		if slices.ContainsFunc(v.Checks, func(c check.Check) bool { return c.Verdict == check.Fail }) {
-			v.Verdict = check.Fail
-		}
+	v := cause.Judge(set, nil)
+	// What cannot be known because of the faults is no finding.
+	finding := func(i int) bool {
+		return v.Checks[i].Verdict == check.Fail || v.Checks[i].Verdict == check.Unknown && len(faults) == 0
 	}
-	cause.Find(set, nil, &v)
+	v.Causes = slices.DeleteFunc(v.Causes, func(c check.Cause) bool { return !slices.ContainsFunc(c.Checks, finding) })
+	if len(faults) > 0 && v.Verdict == check.Unknown {
+		v.Verdict = check.Pass
+	}
 	shown.Verdict = string(v.Verdict)
 	for _, c := range v.Causes {
 		shown.Causes = append(shown.Causes, viewer.Cause{Name: c.Name, Title: c.Title, Line: c.Line, Command: c.Command, Evidence: c.Evidence, Rule: c.Rule, Nodes: c.Nodes, Items: c.Items})
 	}
-	for _, c := range v.Checks {
-		if c.Verdict == check.Pass {
+	for i, c := range v.Checks {
+		if !finding(i) {
 			continue
 		}
 		shown.Failed++

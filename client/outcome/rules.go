@@ -1,0 +1,13 @@
+package outcome
+
+// Rules are what a course allows beside, or instead of, the usual course semantics. They have no effect with
+// strict semantics.
+type Rules struct {
+	// NoLockAborts: the bank has one log and no locks, so a conflict is no reason to give up a transfer.
+	NoLockAborts bool `json:"no_lock_aborts,omitzero"`
+	// LateCommits: with kept balances, a transfer that lacked a majority may commit, once, in a later set.
+	LateCommits bool `json:"late_commits,omitzero"`
+	// LocalExecution: a covered transfer executes on the sender's server alone, and the others learn of it
+	// at the next consensus.
+	LocalExecution bool `json:"local_execution,omitzero"`
+}
