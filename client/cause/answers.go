@@ -63,6 +63,8 @@ func (s *search) idle(w *world) *mistake {
 		return nil
 	case s.known(noCall) != nil:
 		return noCall
+	case s.refuted[nothing]:
+		return nil
 	}
 	return nothing
 }
@@ -151,7 +153,7 @@ func (s *search) misjudged(w *world, i int) *mistake {
 		switch {
 		case !p.own || !p.valid:
 			return wrongWord
-		case w.balanceAfter(c.Command.From, i) == c.Command.Amount:
+		case w.balanceAfter(c.Command.From, i) == c.Command.Amount && !s.refuted[refusesAll]:
 			return refusesAll
 		}
 		return refusesFunded
@@ -239,7 +241,7 @@ func (s *search) leaderChanged(item int64, after int, node string) bool {
 // stuck explains commands that should have been executed and were not.
 func (s *search) stuck(w *world, calls []int) {
 	obstacles, clusters := make([]*mistake, len(calls)), make([]int, len(calls))
-	whole := true // only transfers of a whole balance failed, without a reason
+	whole := !s.refuted[refusesAll] // only transfers of a whole balance failed, without a reason
 	for k, i := range calls {
 		obstacles[k], clusters[k] = s.obstacle(i, calls)
 		c := &s.set.Calls[i]
@@ -247,6 +249,7 @@ func (s *search) stuck(w *world, calls []int) {
 		whole = whole && c.Kind != "read" && noWord && !s.late(i) && w.balanceAfter(c.Command.From, i) == c.Command.Amount &&
 			slices.Contains([]*mistake{noLeader, noNewLeader, firstNode, noReason, unavailable}, obstacles[k])
 	}
+	whole = whole && !s.reachedParticipant(calls)
 	for k, i := range calls {
 		m := obstacles[k]
 		if whole {
@@ -254,6 +257,9 @@ func (s *search) stuck(w *world, calls []int) {
 		}
 		f := s.of(m)
 		s.blame(f, i)
+		if whole && len(f.calls) == 1 && len(calls) == 1 { // once, and without a reason: too little for a rule
+			f.title = "a transfer of the sender's whole balance was refused"
+		}
 		if clusters[k] >= 0 {
 			f.headless = append(f.headless, headless{i, clusters[k]})
 		}
@@ -424,7 +430,7 @@ func (s *search) asksFirst(cluster int, calls []int) bool {
 			return false
 		}
 	}
-	return true
+	return !s.refuted[firstNode]
 }
 
 // unresponsive are the mistakes that leave reads without an answer.

@@ -1,8 +1,7 @@
 // Package cause explains why a set failed: it groups the checks that did not pass by the
 // mistakes that they follow from, and names the mistakes.
 //
-//	v := check.Set(&set, expectations)
-//	cause.Find(&set, expectations, &v)
+//	v := cause.Judge(&set, expectations)
 //	v.Causes[0].Title    // "after an abort the sender does not get its money back"
 //	v.Causes[0].Evidence // "aborted, but item 1001 stayed 4 lower on n1 n2 n3"
 //	v.Causes[0].Checks   // the checks that follow from it
@@ -39,6 +38,8 @@
 //	evidence.go   the command and the numbers that show a mistake
 //	repair.go     the record as if a mistake had not happened
 //	console.go    sets that were run with the submission's own console
+//	judge.go      Judge: the verdict of a set with its causes
+//	weigh.go      diagnoses that other sets, or the trace, refute
 //	run.go        causes of a run of several sets
 //	tries.go      whether a busy machine explains a failure, so that the set is executed again
 package cause

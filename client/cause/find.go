@@ -20,6 +20,11 @@ const MaxCauses = 3
 // Find sets v.Causes to the causes of the checks in v that did not pass. set and expected
 // are those that v was made from.
 func Find(set *record.Set, expected []testset.Expectation, v *check.SetVerdict) {
+	find(set, expected, v, nil)
+}
+
+// find is Find without the diagnoses that are refuted.
+func find(set *record.Set, expected []testset.Expectation, v *check.SetVerdict, refuted map[*mistake]bool) {
 	v.Causes = nil
 	var open []int
 	for i := range v.Checks {
@@ -43,7 +48,7 @@ func Find(set *record.Set, expected []testset.Expectation, v *check.SetVerdict) 
 		if anyOrder && set.Order != record.OrderFree {
 			continue
 		}
-		s = &search{set: set, expected: expected, verdict: v, open: open, anyOrder: anyOrder}
+		s = &search{set: set, expected: expected, verdict: v, open: open, anyOrder: anyOrder, refuted: refuted}
 		if !s.prepare() {
 			if f := s.exits(); f != nil {
 				causes, left = []check.Cause{s.cause(f, open)}, nil
@@ -70,8 +75,9 @@ type search struct {
 	set      *record.Set
 	expected []testset.Expectation
 	verdict  *check.SetVerdict
-	open     []int // positions of the checks that did not pass
-	anyOrder bool  // commands may take effect in any order
+	open     []int             // positions of the checks that did not pass
+	anyOrder bool              // commands may take effect in any order
+	refuted  map[*mistake]bool // by the sets of the run
 
 	top     *topology.Topology
 	owners  *owners.Map // which cluster has an item when

@@ -19,6 +19,7 @@ func JudgeRun(sets []record.Set, expected []testset.Expectation) []check.SetVerd
 	var verdicts []check.SetVerdict
 	for i := range sets {
 		verdicts = append(verdicts, Judge(&sets[i], expected))
+		Weigh(sets[:i+1], expected, verdicts)
 	}
 	return verdicts
 }

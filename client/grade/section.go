@@ -149,7 +149,11 @@ func (s *submission) runOnce(ctx context.Context, i, k int, r *SectionResult, na
 			return
 		}
 		e.Set.Note = oneLine(e.Set.Note)
-		run.Sets = append(run.Sets, *e.Set)
+		if at := slices.IndexFunc(run.Sets, func(set SetRun) bool { return set.Set == e.Set.Set }); at >= 0 {
+			run.Sets[at] = *e.Set
+		} else {
+			run.Sets = append(run.Sets, *e.Set)
+		}
 		r.Runs[k-1] = run
 		failed = errors.Join(failed, s.write())
 	})

@@ -11,6 +11,7 @@ import (
 	"os"
 	"os/signal"
 	"path/filepath"
+	"reflect"
 	"slices"
 	"syscall"
 	"time"
@@ -107,6 +108,7 @@ type worker struct {
 	*job
 	out     *json.Encoder
 	variant *variant
+	sent    [][]check.Cause     // by set, as the grader knows them
 	plan    *plan.Plan          // as in the file
 	console *transcript.Console // or nil
 }
@@ -148,6 +150,11 @@ func (w *worker) run(ctx context.Context) *end {
 	seen.Path = filepath.Base(w.TestSet)
 	res, err := harness.Run(ctx, &seen, w.options())
 	e.Measured, e.Nodes = measure(res.Run.Sets), res.Run.NodesFailed
+	for i := range res.Verdicts {
+		if v := &res.Verdicts[i]; i < len(w.sent) && !reflect.DeepEqual(w.sent[i], v.Causes) { // a later set has refuted a diagnosis
+			w.send(event{Set: setRunOf(&res.Run.Sets[i], v)})
+		}
+	}
 	if w.Randomise {
 		for i := range seen.Sets {
 			e.Order = append(e.Order, seen.Sets[i].Number)
@@ -177,6 +184,7 @@ func (w *worker) options() harness.Options {
 		Progress: func(text string) { w.send(event{Progress: text}) },
 		Hooks: harness.Hooks{
 			After: func(_ context.Context, _ *runner.Runner, set *record.Set, v *check.SetVerdict) (harness.Answer, error) {
+				w.sent = append(w.sent, v.Causes)
 				w.send(event{Set: setRunOf(set, v)})
 				return harness.Go, nil
 			},

@@ -133,6 +133,7 @@ func (x *run) try(ctx context.Context, i int) *try {
 // add appends the try that counts to the result.
 func (x *run) add(t *try) {
 	x.res.Run.Sets, x.res.Verdicts = append(x.res.Run.Sets, t.set), append(x.res.Verdicts, t.verdict)
+	cause.Weigh(x.res.Run.Sets, x.plan.Expected, x.res.Verdicts)
 }
 
 // report hands the last set to the caller and writes it.

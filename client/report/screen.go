@@ -10,6 +10,7 @@ import (
 	"time"
 	"unicode/utf8"
 
+	"paxbank/client/cause"
 	"paxbank/client/check"
 	"paxbank/client/oracle"
 	"paxbank/client/outcome"
@@ -238,6 +239,9 @@ func (s *Screen) End(run *record.Run, rv *check.RunVerdict, repeat func(v *check
 		s.tables(&run.Sets[i], &rv.Sets[i])
 	}
 	s.closing(run, rv)
+	if all := cause.OfRun(rv.Sets); len(all) > 1 && len(all[0].Sets) > 1 {
+		s.text("", 0, 2, fmt.Sprintf("Begin with this, which shows in %d sets: %s", len(all[0].Sets), all[0].Title))
+	}
 	if i := worst(rv); i >= 0 && (!run.Interrupted || rv.Sets[i].Verdict == check.Fail) {
 		s.printf("Repeat it with: %s\n", safe(oneLine(repeat(&rv.Sets[i]), maxMessage)))
 	}
