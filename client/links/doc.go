@@ -21,6 +21,7 @@
 // # Files
 //
 //	links.go    listeners, faults and their reasons
+//	hold.go     holding one direction until it is released
 //	conn.go     a connection and its two directions
 //	outlet.go   one direction: what is held, and what overtakes it
 //	frame.go    where HTTP/2 frames begin and end

@@ -62,6 +62,7 @@ type Links struct {
 	nodes  map[string]string // id → address
 	links  map[pair]*link
 	faults []Fault
+	gates  map[pair]*gate // by direction
 	// offsets of the further ports that are linked too; see MirrorPorts.
 	offsets []int
 }
@@ -110,7 +111,7 @@ func New(t *topology.Topology, o Options) (*Links, error) {
 	if o.Listen == nil {
 		o.Listen = func(string, string) (net.Listener, error) { return net.Listen("tcp", "127.0.0.1:0") }
 	}
-	l := &Links{topology: t, options: o, nodes: map[string]string{}, links: map[pair]*link{}}
+	l := &Links{topology: t, options: o, nodes: map[string]string{}, links: map[pair]*link{}, gates: map[pair]*gate{}}
 	l.recorder.messages = o.Messages
 	l.done, l.cancel = context.WithCancel(context.Background())
 	nodes := t.Nodes()
@@ -297,6 +298,8 @@ func (l *Links) accept(k *link, listener net.Listener, offset int) {
 		}
 		l.mu.Lock()
 		c := newConn(near, newTap(&l.recorder, k.pair), k.out, k.back)
+		c.out.gate.Store(l.gates[k.pair])
+		c.back.gate.Store(l.gates[pair{k.to, k.from}])
 		c.resets = l.options.Reset
 		full := len(k.conns) == maxConnections
 		if !full {

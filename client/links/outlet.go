@@ -15,7 +15,8 @@ const maxHeld = 1 << 20
 type outlet struct {
 	to      net.Conn
 	severed *atomic.Bool
-	delay   atomic.Int64 // a time.Duration
+	delay   atomic.Int64         // a time.Duration
+	gate    atomic.Pointer[gate] // nil unless the direction is held
 
 	mu      sync.Mutex // held while writing, too
 	held    []heldFrame
@@ -29,7 +30,8 @@ type outlet struct {
 
 type heldFrame struct {
 	frame
-	due time.Time
+	due  time.Time
+	gate *gate // that it waits at, or nil
 }
 
 func newOutlet(severed *atomic.Bool) *outlet {
@@ -43,7 +45,8 @@ func (o *outlet) send(all []byte, frames []frame) error {
 	o.mu.Lock()
 	defer o.mu.Unlock()
 	delay := time.Duration(o.delay.Load())
-	if delay == 0 && len(o.held) == 0 {
+	g := o.gate.Load()
+	if g == nil && delay == 0 && len(o.held) == 0 {
 		_, err := o.to.Write(all)
 		return err
 	}
@@ -65,7 +68,10 @@ func (o *outlet) send(all []byte, frames []frame) error {
 			due = o.held[n-1].due // the delay has become shorter
 		}
 		f.bytes = append([]byte(nil), f.bytes...)
-		o.held = append(o.held, heldFrame{f, due})
+		o.held = append(o.held, heldFrame{f, due, g})
+		if g != nil && (f.opaque || f.kind == frameData) {
+			g.queued.Store(true)
+		}
 		o.size += len(f.bytes)
 		if len(o.held) == 1 {
 			o.drained.Go(o.drain)
@@ -99,6 +105,16 @@ func (o *outlet) drain() {
 	o.mu.Lock()
 	defer o.mu.Unlock()
 	for len(o.held) > 0 && !o.closed {
+		if g := o.held[0].gate; g != nil {
+			o.held[0].gate = nil
+			o.mu.Unlock()
+			select {
+			case <-g.opened:
+			case <-o.done:
+			}
+			o.mu.Lock()
+			continue
+		}
 		if wait := time.Until(o.held[0].due); wait > 0 {
 			o.mu.Unlock()
 			select {
