@@ -143,6 +143,11 @@ func (nc *nodeConn) submit(d *delivery) {
 		return
 	}
 	nc.mu.Unlock()
+	nc.submitUnary(d)
+}
+
+// submitUnary sends a transfer as a call of its own.
+func (nc *nodeConn) submitUnary(d *delivery) {
 	sent := requestID{d.request.GetClientId(), d.request.GetTimestamp()}
 	nc.unaryCall(callSubmit, sent, d.call, d.at, func(ctx context.Context, bank pb.BankClient) (answer, error) {
 		reply, err := bank.Submit(ctx, d.request)

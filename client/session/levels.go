@@ -103,7 +103,7 @@ func (s *Session) readLocal(ctx context.Context, item int64, level pb.ReadLevel,
 		s.mu.Unlock()
 		if known.missing > 0 && level == pb.ReadLevel_READ_LEVEL_SESSION {
 			// Nobody has said how far a replica must have come. A linearisable read finds out.
-			return s.read(ctx, item, pb.ReadLevel_READ_LEVEL_LINEARIZABLE, until)
+			return s.read(ctx, item, pb.ReadLevel_READ_LEVEL_LINEARIZABLE, until, aim{})
 		}
 		members := s.members(place.cluster)
 		first := s.nextReader(place.cluster, members)

@@ -38,7 +38,8 @@ const (
 // operation is a transfer, a read or a resolve, as a parameter of sendWithRetry.
 type operation struct {
 	cluster int
-	first   int // 1 + position of the node to try first; 0: the presumed leader
+	first   int  // 1 + position of the node to try first; 0: the presumed leader
+	once    bool // no other node is tried, and that one only once
 	// members are the nodes that may answer, whether they lead or not. nil: the leader answers.
 	members []bool
 	until   time.Time
@@ -202,6 +203,9 @@ func (s *Session) sendWithRetry(ctx context.Context, op operation) (e conclusion
 			if a.kind == noAnswer || a.kind == replied && !noEffect(a.result) {
 				e.unclear = true
 			}
+			if op.once {
+				return e
+			}
 			states[a.at] = stateAfter(&a)
 			if pausing {
 				continue // the pass has ended; a late answer counts for the next one
@@ -218,7 +222,7 @@ func (s *Session) sendWithRetry(ctx context.Context, op operation) (e conclusion
 			switch {
 			case !now.Before(latest):
 				return e
-			case !now.Before(op.until):
+			case !now.Before(op.until), op.once:
 				continue
 			case pausing:
 				at = op.newPass(states, asked, int(s.leader[op.cluster].Load()))

@@ -233,17 +233,7 @@ func (s *Session) doneBelow(id *identity) uint64 {
 // beyond it, and the nodes must remember all later outcomes.
 func (s *Session) Transfer(ctx context.Context, from, to, amount int64, deadline time.Duration) Result {
 	r := s.submit(ctx, from, time.Now().Add(deadline), func(c *call, nc *nodeConn, at int, h header) {
-		nc.submit(&delivery{call: c, at: at, request: &pb.TransactionRequest{
-			Epoch:       h.epoch,
-			Topology:    h.topology,
-			ClientId:    h.client,
-			Timestamp:   h.timestamp,
-			DoneBelow:   h.doneBelow,
-			Since:       h.since,
-			ItemVersion: h.version,
-			Transfer:    &pb.Transfer{From: from, To: to, Amount: amount},
-			DeadlineMs:  h.deadlineMillis,
-		}})
+		nc.submit(&delivery{call: c, at: at, request: h.request(&pb.Transfer{From: from, To: to, Amount: amount})})
 	})
 	s.hearTransfer(&r, to)
 	return r
@@ -255,10 +245,24 @@ type header struct {
 	version, deadlineMillis                              uint32
 }
 
+func (h *header) request(t *pb.Transfer) *pb.TransactionRequest {
+	return &pb.TransactionRequest{
+		Epoch:       h.epoch,
+		Topology:    h.topology,
+		ClientId:    h.client,
+		Timestamp:   h.timestamp,
+		DoneBelow:   h.doneBelow,
+		Since:       h.since,
+		ItemVersion: h.version,
+		Transfer:    t,
+		DeadlineMs:  h.deadlineMillis,
+	}
+}
+
 // submit executes a request about an item. send makes one attempt.
 func (s *Session) submit(ctx context.Context, item int64, until time.Time, send func(*call, *nodeConn, int, header)) Result {
 	for {
-		r, again := s.submitOnce(ctx, item, until, send)
+		r, again := s.submitOnce(ctx, item, until, aim{}, send)
 		if !again || ctx.Err() != nil || !time.Now().Before(until) {
 			return r
 		}
@@ -269,10 +273,12 @@ func (s *Session) submit(ctx context.Context, item int64, until time.Time, send 
 // it may have forgotten the client. It has had no effect and never will, so it can be sent
 // with the new id of the session. An old id must not claim to be new: a request that was
 // sent twice could then be executed twice.
-func (s *Session) submitOnce(ctx context.Context, item int64, until time.Time, send func(*call, *nodeConn, int, header)) (_ Result, again bool) {
+func (s *Session) submitOnce(ctx context.Context, item int64, until time.Time, target aim, send func(*call, *nodeConn, int, header)) (_ Result, again bool) {
 	s.mu.Lock()
-	id := s.id
-	epoch, hash, timestamp := s.epoch, s.hash, id.ids.open()
+	epoch, hash, id, timestamp := s.epoch, s.hash, target.id, target.timestamp
+	if id == nil {
+		id, timestamp = s.id, s.id.ids.open()
+	}
 	s.mu.Unlock()
 	r := Result{Client: outcome.ClientID(id.client), Timestamp: timestamp, Epoch: epoch}
 	at, ok := s.whereIs(item)
@@ -286,7 +292,7 @@ func (s *Session) submitOnce(ctx context.Context, item int64, until time.Time, s
 		s.mu.Lock()
 		since := id.since[at.cluster]
 		s.mu.Unlock()
-		e = s.sendWithRetry(ctx, operation{
+		e = s.sendWithRetry(ctx, s.aimed(target, operation{
 			cluster: at.cluster,
 			until:   until,
 			send: func(c *call, nc *nodeConn, node int, left time.Duration) {
@@ -296,7 +302,7 @@ func (s *Session) submitOnce(ctx context.Context, item int64, until time.Time, s
 			decides: func(a *answer) bool {
 				return decided(a) || a.result == pb.Result_RESULT_UNAVAILABLE && a.final || s.follows(at, a) && a.asked == at.version
 			},
-		})
+		}))
 		r.Attempts += e.attempts
 		// The request was not executed at this version, and never will be. It goes on at the
 		// next one with the same timestamp.
@@ -326,7 +332,9 @@ func (s *Session) submitOnce(ctx context.Context, item int64, until time.Time, s
 	}
 	if r.Outcome != outcome.Unknown {
 		r.Answered = e.answered
-		s.close(epoch, id, timestamp)
+		if target.id == nil {
+			s.close(epoch, id, timestamp)
+		}
 	} else if at.version > 1 {
 		s.mu.Lock()
 		s.asked[requestID{id.client, timestamp}] = at
@@ -392,11 +400,11 @@ func (s *Session) ReadAt(ctx context.Context, item int64, level pb.ReadLevel, de
 	if _, ok := s.whereIs(item); ok && (level == pb.ReadLevel_READ_LEVEL_SESSION || level == pb.ReadLevel_READ_LEVEL_EVENTUAL) {
 		return s.readLocal(ctx, item, level, until)
 	}
-	return s.read(ctx, item, level, until)
+	return s.read(ctx, item, level, until, aim{})
 }
 
 // read reads from the leader.
-func (s *Session) read(ctx context.Context, item int64, level pb.ReadLevel, until time.Time) Result {
+func (s *Session) read(ctx context.Context, item int64, level pb.ReadLevel, until time.Time, target aim) Result {
 	s.mu.Lock()
 	epoch, hash := s.epoch, s.hash
 	s.mu.Unlock()
@@ -412,7 +420,7 @@ func (s *Session) read(ctx context.Context, item int64, level pb.ReadLevel, unti
 		s.mu.Lock()
 		missing := s.heard[place.cluster].missing
 		s.mu.Unlock()
-		e = s.sendWithRetry(ctx, operation{
+		e = s.sendWithRetry(ctx, s.aimed(target, operation{
 			cluster: place.cluster,
 			first:   int(first),
 			until:   until,
@@ -422,7 +430,7 @@ func (s *Session) read(ctx context.Context, item int64, level pb.ReadLevel, unti
 				}, 0)
 			},
 			decides: func(a *answer) bool { return readDecided(a) || s.follows(place, a) },
-		})
+		}))
 		r.Attempts += e.attempts
 		if first > 0 && (!e.decided || e.answer.at != int(first)-1) {
 			s.first[place.cluster].CompareAndSwap(first, 0)
