@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"io"
+	"slices"
 	"strconv"
 	"strings"
 
@@ -32,6 +33,9 @@ func (c *expectCommand) run(d *cli) (int, error) {
 	for _, p := range plans {
 		for _, w := range p.Warnings {
 			d.note("%s", w)
+		}
+		if i := slices.IndexFunc(p.Sets, func(s plan.Set) bool { return s.Midflight() }); i >= 0 {
+			return check.ExitUsage, usage("%s: set %d has mid-flight commands, whose results are not predicted: invariants judge them. Choose other sets with --sets", p.Path, p.Sets[i].Number)
 		}
 		err := eachExpectation(p, cmp.Or(c.Order, p.Order), cmp.Or(c.Semantics, p.Semantics), func(i int, e *oracle.Expectation) error {
 			if c.Why {

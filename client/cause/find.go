@@ -35,6 +35,10 @@ func find(set *record.Set, expected []testset.Expectation, v *check.SetVerdict, 
 	if len(open) == 0 || v.Checks[open[0]].Check == check.CheckRules || set.Skipped || set.Unfinished == record.Interrupted {
 		return
 	}
+	if set.Set.Midflight() {
+		v.Causes = midflight(set, v, open)
+		return
+	}
 	if set = set.Undisputed(expected); set.Console != nil {
 		v.Causes = console(set, v, open)
 		return

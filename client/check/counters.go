@@ -26,7 +26,7 @@ func (f *facts) counters() []Check {
 		return nil
 	}
 	// A node may count moves of items as transactions, or not.
-	if slices.ContainsFunc(f.set.Set.Commands, func(c testset.Command) bool { return c.Marker() || c.Kind == testset.Move }) {
+	if slices.ContainsFunc(f.set.Set.Commands, func(c testset.Command) bool { return c.Marker() || c.Step != nil || c.Kind == testset.Move }) {
 		return nil
 	}
 	var reported record.Counters

@@ -25,6 +25,9 @@ func (f *facts) options() oracle.Options {
 // cameBack returns the live nodes that need not have caught up yet, and sets commits. What has to
 // commit counts as well as what was answered so: a bank that refuses everything has no excuse.
 func (f *facts) cameBack() []string {
+	if f.set.Set.Midflight() {
+		return f.lagging()
+	}
 	returns := func(c testset.Command) bool { return c.Kind == testset.Recover || c.Kind == testset.Heal }
 	if !f.course() || len(f.set.Outdated) == 0 && !slices.ContainsFunc(f.set.Set.Commands, returns) {
 		return nil

@@ -39,6 +39,8 @@ func checkSet(set *record.Set, expected []testset.Expectation, history int) SetV
 	case set.Obstacle != "":
 		v.add(Check{Source: SourceInvariant, Check: "usable", Target: fmt.Sprintf("set %d", set.Set.Number),
 			Expected: "nodes that execute transfers", Actual: "none", Verdict: Fail, Message: set.Obstacle})
+	case set.Console != nil && set.Set.Midflight():
+		v.add(midflightOnConsole())
 	case set.Console != nil && set.Console.Doubt != "":
 		v.add(Check{Source: SourceInvariant, Check: "description", Target: fmt.Sprintf("set %d", set.Set.Number),
 			Expected: "balances that can be judged", Actual: "none", Verdict: Unknown, Message: set.Console.Doubt})
@@ -49,8 +51,7 @@ func checkSet(set *record.Set, expected []testset.Expectation, history int) SetV
 	default:
 		f := gather(set)
 		f.historyBudget = history
-		predicted := f.oracle() // the invariants use it
-		for _, c := range slices.Concat(f.invariants(), predicted) {
+		for _, c := range f.checks() {
 			v.add(c)
 		}
 		if v.Verdict == Pass {
@@ -73,6 +74,15 @@ func checkSet(set *record.Set, expected []testset.Expectation, history int) SetV
 	v.score(rows)
 	v.Score, v.MaxScore = roundPoints(v.Score), roundPoints(v.MaxScore)
 	return v
+}
+
+// checks returns all checks but the rows of the expected file.
+func (f *facts) checks() []Check {
+	if f.set.Set.Midflight() {
+		return f.midflight()
+	}
+	predicted := f.oracle() // the invariants use it
+	return slices.Concat(f.invariants(), predicted)
 }
 
 func (v *SetVerdict) add(c Check) {

@@ -49,6 +49,8 @@ type Course struct {
 	Columns          []string
 	Order, Semantics string // as the flags
 	Rules            outcome.Rules
+	// Progress is optional if transfers may stay blocked after mid-flight faults; else required or "".
+	Progress string
 }
 
 // The values of Course.Sets.
@@ -65,7 +67,7 @@ func Parse(name string, data []byte) (*Course, error) {
 	if root == nil {
 		return nil, r.Err()
 	}
-	f := r.Mapping(root, "the course", "bank", "topologies", "item_names", "sets", "columns", "order", "semantics", "lock_aborts", "late_commits", "execution")
+	f := r.Mapping(root, "the course", "bank", "topologies", "item_names", "sets", "columns", "order", "semantics", "lock_aborts", "late_commits", "execution", "progress")
 	if n := f["bank"]; n != nil {
 		c.Bank = readBank(r, n, "bank")
 	}
@@ -106,6 +108,7 @@ func Parse(name string, data []byte) (*Course, error) {
 	r.Choice(f, "order", &c.Order, "conflict", "free", "serial")
 	r.Choice(f, "semantics", &c.Semantics, "strict", "course")
 	c.Rules = readRules(r, f)
+	r.Choice(f, "progress", &c.Progress, "required", "optional")
 	if err := r.Err(); err != nil {
 		return nil, err
 	}

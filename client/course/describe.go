@@ -62,6 +62,7 @@ func (c *Course) Inline() string {
 	add("order", c.Order)
 	add("semantics", c.Semantics)
 	inlineRules(c.Rules, add)
+	add("progress", c.Progress)
 	return "{" + strings.Join(fields, ", ") + "}"
 }
 

@@ -70,7 +70,9 @@ func (c *consoleRun) start(ctx context.Context) (err error) {
 	o.Topology = c.plan.Sets[c.first].Topology
 	var numbers []int
 	for _, s := range c.plan.Sets[c.first : c.last+1] {
-		numbers = append(numbers, s.Number)
+		if !s.Midflight() { // the program could not read these
+			numbers = append(numbers, s.Number)
+		}
 	}
 	if c.Console.RunsInCopy() {
 		o.TestSet = transcript.Renumbered(c.plan.File, o.TestSet, numbers)

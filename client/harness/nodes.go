@@ -112,7 +112,8 @@ func (x *nodeSource) open(ctx context.Context, i int) error {
 	if impossible != nil && x.cuts() {
 		return &NodesError{fmt.Errorf("the links between the nodes cannot be cut: %w", impossible)}
 	}
-	if (x.Links || x.cuts() || !x.Direct && (x.Name != "" || x.Attach)) && impossible == nil {
+	holds := slices.ContainsFunc(x.plan.Sets, func(s plan.Set) bool { return s.Midflight() })
+	if (x.Links || holds || x.cuts() || !x.Direct && (x.Name != "" || x.Attach)) && impossible == nil {
 		if b.links, err = links.New(b.topology, links.Options{Listen: b.listen, Messages: x.TraceLimit > 0}); err != nil {
 			return err
 		}

@@ -54,6 +54,15 @@ func (x *run) sets(ctx context.Context) error {
 				return nil
 			}
 		}
+		if x.Console != nil && set.Midflight() { // the judge gives the reason
+			r := x.notRun(set)
+			r.Skipped = false
+			x.add(&try{set: *r, verdict: cause.Judge(r, x.plan.Expected)})
+			if _, err := x.report(ctx); err != nil {
+				return err
+			}
+			continue
+		}
 		quit, err := x.runSet(ctx, i)
 		if err != nil {
 			return err

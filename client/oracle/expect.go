@@ -1,6 +1,7 @@
 package oracle
 
 import (
+	"errors"
 	"maps"
 	"slices"
 
@@ -66,6 +67,9 @@ type run struct {
 // Expect predicts the results of a set. The set must have been checked against the
 // topology (testset.File.Check). An error names an invalid option.
 func Expect(set *testset.Set, t *topology.Topology, opt Options) (*Expectation, error) {
+	if set.Midflight() {
+		return nil, errors.New("the results of mid-flight commands are not predicted: invariants judge them")
+	}
 	if err := opt.check(); err != nil {
 		return nil, err
 	}

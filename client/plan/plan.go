@@ -204,6 +204,7 @@ func (s *Options) check(p *Plan, c *choices) *checked {
 		if len(wrong) > 0 {
 			k.rows = testset.Join(testset.MaxErrors, k.rows, wrong)
 		}
+		set.SafetyOnly = c.course.Progress == "optional"
 		k.sets = append(k.sets, Set{Set: *set, Topology: t})
 	}
 	for number := range c.files {

@@ -114,6 +114,9 @@ type setLine struct {
 	Unseen     string              `json:"unseen,omitzero"`
 	Console    *Console            `json:"console,omitzero"`
 	Earlier    []Try               `json:"earlier_tries,omitzero"`
+	Title      string              `json:"title,omitzero"`
+	SafetyOnly bool                `json:"safety_only,omitzero"`
+	Midflight  *Midflight          `json:"midflight,omitzero"`
 }
 
 // nodeBalances are balances by node and item.
@@ -124,6 +127,7 @@ func setLineOf(s *Set) *setLine {
 		Unfinished: s.Unfinished, Obstacle: s.Obstacle, Order: s.Order, Fault: s.Fault, Deadline: Duration(s.Deadline), Quiet: s.IdleReported, Listed: s.Set.Live, ListedLine: s.Set.LiveLine, ListedCol: s.Set.LiveColumn, Contacts: s.Set.Contacts,
 		Live: s.Live, Leaders: s.Leaders, LiveAtEnd: s.LiveAtEnd, Quorum: s.QuorumAtEnd, LockHold: s.LockHold,
 		Topology: storedTopologyOf(s.Topology), Balances: s.StartBalances, Outdated: s.Outdated, Down: s.Down, Disputed: s.Disputed, Semantics: s.Semantics, Rules: s.Rules, Crashed: s.Crashed, Violations: s.Violations, NoViews: s.NoViews, Unseen: s.Unseen, Console: s.Console, Earlier: s.Earlier}
+	l.Title, l.SafetyOnly, l.Midflight = s.Set.Title, s.Set.SafetyOnly, s.Midflight
 	l.Carried, l.Owners = callLines(s.Set.Number, s.Carried), s.StartOwners
 	for i := range s.Reshards {
 		r := &s.Reshards[i]
@@ -146,8 +150,9 @@ func (l *setLine) set() (Set, error) {
 		reshards, err = append(reshards, r), errors.Join(err, bad)
 	}
 	return Set{
-		Set:     testset.Set{Number: l.Set, Line: l.Line, Live: l.Listed, LiveLine: l.ListedLine, LiveColumn: l.ListedCol, Contacts: l.Contacts},
-		Started: time.Duration(l.Start), Ended: time.Duration(l.End), Busy: time.Duration(l.Busy),
+		Set:       testset.Set{Number: l.Set, Line: l.Line, Live: l.Listed, LiveLine: l.ListedLine, LiveColumn: l.ListedCol, Contacts: l.Contacts, Title: l.Title, SafetyOnly: l.SafetyOnly},
+		Midflight: l.Midflight,
+		Started:   time.Duration(l.Start), Ended: time.Duration(l.End), Busy: time.Duration(l.Busy),
 		Skipped: l.Text == skippedText, Unfinished: l.Unfinished, Obstacle: l.Obstacle, Live: l.Live, Leaders: l.Leaders, LiveAtEnd: l.LiveAtEnd, QuorumAtEnd: l.Quorum,
 		Order: l.Order, Fault: l.Fault, Deadline: time.Duration(l.Deadline), IdleReported: l.Quiet,
 		LockHold: l.LockHold, Topology: t, StartBalances: l.Balances, Outdated: l.Outdated, Down: l.Down, Disputed: l.Disputed, Carried: carried, StartOwners: l.Owners, Reshards: reshards,

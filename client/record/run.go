@@ -105,6 +105,9 @@ type Set struct {
 	// are no calls then, and what it did not show is not known.
 	Console *Console
 
+	// Midflight is set if mid-flight commands were executed.
+	Midflight *Midflight
+
 	// What the nodes reported afterwards.
 	Nodes []Node // topology order
 	Views []View

@@ -2,6 +2,7 @@ package record
 
 import (
 	"slices"
+	"strings"
 	"time"
 
 	"paxbank/client/outcome"
@@ -19,7 +20,7 @@ const TraceLimit = 1000
 func TraceOf(started time.Time, set *Set) *trace.Trace {
 	micros := func(at time.Duration) int64 { return (at - set.Started).Microseconds() }
 	t := &trace.Trace{
-		Schema: trace.Schema, Set: set.Set.Number, End: micros(set.Ended),
+		Schema: trace.Schema, Set: set.Set.Number, Title: set.Set.Title, End: micros(set.Ended),
 		Initial: map[int64]int64{}, Final: map[string]map[int64]int64{}, Live: append([]string{}, set.Live...), Leaders: set.Leaders,
 		Commands: []trace.Command{},
 	}
@@ -41,6 +42,7 @@ func TraceOf(started time.Time, set *Set) *trace.Trace {
 		}
 		t.Clusters = append(t.Clusters, c)
 	}
+	defer addHolds(t, set)
 	calls, faults := set.Calls, slices.DeleteFunc(slices.Clone(set.Events), func(e Event) bool { return e.Kind == Noted || e.Kind == "" })
 	links := linkState{set: set, alone: map[string]bool{}, cut: map[partition.Link]bool{}}
 	last := int64(0)
@@ -70,6 +72,9 @@ func TraceOf(started time.Time, set *Set) *trace.Trace {
 				break // it was not executed
 			}
 			out.Nodes, out.Start, out.End = faults[0].Nodes, micros(faults[0].At), micros(faults[0].At)
+			if c.Step != nil {
+				out.Message = strings.TrimPrefix(faults[0].Text, c.Text+": ")
+			}
 			for _, e := range links.after(c, faults[0].Nodes) {
 				e.Time, e.Commands = out.End, []int{i + 1}
 				t.Events = append(t.Events, e)
@@ -108,7 +113,7 @@ func (s *linkState) after(c *testset.Command, nodes []string) (changed []trace.E
 	switch {
 	case c.Kind == testset.Partition || c.Kind == testset.Heal:
 		s.cuts = s.cuts.After(c)
-	case s.set.Fault != FaultPartition:
+	case s.set.Fault != FaultPartition || c.Step != nil:
 		return nil
 	default:
 		for _, id := range nodes {

@@ -36,6 +36,7 @@ type Screen struct {
 
 // line is what Screen prints about a set.
 type line struct {
+	title       string
 	set         int
 	score, max  float64
 	commands    int
@@ -107,8 +108,10 @@ func (s *Screen) Set(set *record.Set, v *check.SetVerdict) error {
 			l.faults = append(l.faults, c.Text)
 		}
 	}
+	l.title = set.Set.Title
+	missed := set.Midflight != nil && set.Midflight.Missed != ""
 	s.ended++
-	if v.Verdict == check.Pass && s.group > 1 && l.tries == 0 {
+	if v.Verdict == check.Pass && s.group > 1 && l.tries == 0 && l.title == "" && !missed {
 		if s.passed = append(s.passed, l); s.ended%s.group == 0 {
 			s.flush()
 		}
@@ -116,6 +119,9 @@ func (s *Screen) Set(set *record.Set, v *check.SetVerdict) error {
 	}
 	s.flush()
 	s.line(&l)
+	if missed {
+		s.text("", 0, 2, fmt.Sprintf("Set %d did not reach its situation: line %d: %s", v.Set, set.Midflight.MissedLine, set.Midflight.Missed))
+	}
 	s.causes(set, v, maxCauses)
 	if s.opts.Log {
 		s.call(func() error { return PrintLog(s.w, set, "") })
@@ -157,14 +163,16 @@ func (s *Screen) line(l *line) {
 		verdict = "FAIL"
 	}
 	head := fmt.Sprintf("%*s  %-7s  %9s  ", s.label, label, verdict, points(l.score)+"/"+points(l.max))
-	text := count(l.commands, "command", "commands")
+	text := cmp.Or(l.title, count(l.commands, "command", "commands"))
 	if l.tries > 0 {
 		text += fmt.Sprintf(", try %d", l.tries+1)
 	}
-	if len(l.faults) > 0 {
+	if len(l.faults) > 0 && l.title == "" {
 		text += ", " + strings.Join(l.faults, " ")
 	}
-	if columns := columnsOf(s.w); columns > 0 {
+	if columns := columnsOf(s.w); columns > 0 && l.title != "" {
+		text = oneLine(text, max(columns-utf8.RuneCountInString(head), 10))
+	} else if columns > 0 {
 		text = shortenList(text, columns-utf8.RuneCountInString(head))
 	}
 	s.printf("%s%s\n", safe(strings.Replace(head, verdict, string(s.opts.paintText(l.verdict, verdict)), 1)), text)

@@ -20,6 +20,10 @@ import (
 // commands runs the set's commands: the batches and the fault commands between them. After
 // an interrupt the remaining transfers and reads are recorded with the outcome unknown.
 func (s *setRun) commands(ctx context.Context) {
+	if s.res.Set.Midflight() {
+		s.midflight(ctx)
+		return
+	}
 	batch := 0
 	for commands := s.res.Set.Commands; len(commands) > 0 && !s.cut(); {
 		if commands[0].Marker() {

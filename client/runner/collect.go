@@ -33,6 +33,10 @@ func (s *setRun) collect(ctx context.Context) {
 			c := s.cluster[id]
 			st := &states[i]
 			*st = record.Node{ID: id, Cluster: s.topology.Clusters[c].ID, Live: s.live[id]}
+			if s.killed[id] {
+				st.Err = "killed by the test set"
+				return
+			}
 			views[i], lockHolds[i], reasons[i] = s.node(ctx, st, named[c])
 			returned[i] = s.readBalances(ctx, st, sample(named[c], auditItems))
 		})
@@ -46,7 +50,7 @@ func (s *setRun) collect(ctx context.Context) {
 	s.res.NoViews = !slices.ContainsFunc(views, func(list []*pb.NewView) bool { return list != nil })
 	s.res.LockHold = mergeHistograms(lockHolds)
 	for i := range states {
-		if st := &states[i]; st.Err != "" {
+		if st := &states[i]; st.Err != "" && !s.killed[st.ID] {
 			s.problem(record.Problem{Kind: record.NoState, Reason: reasons[i], Nodes: []string{st.ID}}, "node %s: %s", st.ID, st.Err)
 		}
 	}

@@ -133,6 +133,10 @@ func (s *setRun) notExecuted(c testset.Command, nodes []string, err error) {
 // recover connects a node again and waits until it has caught up. Then it resolves the
 // outcomes that could not be resolved without the node.
 func (s *setRun) recover(ctx context.Context, c testset.Command) {
+	if err := s.revive(ctx, c.Node); err != nil {
+		s.notExecuted(c, []string{c.Node}, err)
+		return
+	}
 	if s.cutOff[c.Node] {
 		s.opt.Links.Heal(c.Node)
 		delete(s.cutOff, c.Node)

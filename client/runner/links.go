@@ -3,6 +3,8 @@ package runner
 import (
 	"context"
 	"errors"
+	"slices"
+	"time"
 
 	"paxbank/client/outcome"
 	"paxbank/client/record"
@@ -69,6 +71,7 @@ func (s *setRun) seen() {
 		return
 	}
 	s.passed = s.opt.Links.Recorded()
+	s.passes = s.passed.Passes
 	if !s.ran && len(s.nodes) > 1 && !s.usesLinks() {
 		s.opt.Notice("No node has connected to another one at the address that Configure gave it, so no messages are recorded.")
 	}
@@ -97,6 +100,15 @@ func (s *setRun) seen() {
 	default:
 		s.res.Unseen = clipText(s.opt.Elsewhere())
 	}
+}
+
+// Passes returns what passed between the nodes in the last set, which is given, from a time of the
+// run on. The error says why that is not known.
+func (r *Runner) Passes(set *record.Set, from time.Duration) ([]trace.Pass, error) {
+	if err := r.holdable(); err != nil {
+		return nil, err
+	}
+	return slices.DeleteFunc(slices.Clone(r.passes), func(p trace.Pass) bool { return p.Time < (from - set.Started).Microseconds() }), nil
 }
 
 // Unlink gives the nodes each other's own addresses, for nodes that go on when the links of

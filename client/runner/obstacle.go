@@ -72,7 +72,7 @@ func (s *setRun) checkSupport(ctx context.Context) {
 			s.transfers = s.transfers || n.call == "Submit"
 			continue
 		}
-		name, next := n.service+"."+n.call, "so no set can pass. Build it next: docs/protocol.md#"+n.page+"."
+		name, next := n.service+"."+n.call, "so no set can pass. Build it next: docs/protocol-"+n.page+".md."
 		switch missing, refused := len(found.Unimplemented), len(found.Refused); {
 		case missing+refused == 0:
 			continue // the set has not called it yet
@@ -172,7 +172,7 @@ func (s *setRun) checkLeaders(ctx context.Context) {
 			return
 		}
 	}
-	s.obstruct("No leader in %s: Control.Status of %s never reported ready within %s, so no set can pass. Build the election next: docs/protocol.md#statusreply.",
+	s.obstruct("No leader in %s: Control.Status of %s never reported ready within %s, so no set can pass. Build the election next: docs/protocol-control.md#statusreply.",
 		strings.Join(names, ", "), s.subject("all", live), startTimeout)
 }
 

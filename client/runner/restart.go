@@ -46,6 +46,7 @@ func (s *setRun) restart(ctx context.Context, id string) error {
 		return err
 	}
 	delete(s.ended, id)
+	delete(s.killed, id)
 	if err := s.opt.Nodes.Renew(id, address); err != nil {
 		return err
 	}

@@ -22,7 +22,7 @@ func (s *setRun) sendRoster(ctx context.Context, beginsSet bool, standIns ...str
 		}
 	}
 	return s.each(ctx, s.nodes, resetTimeout, func(ctx context.Context, _ int, id string) error {
-		if !s.live[id] && !s.cutOff[id] || s.ended[id] {
+		if !s.live[id] && !s.cutOff[id] || s.ended[id] || s.frozen[id] {
 			return nil
 		}
 		if _, err := s.opt.Nodes.Control(id).SetLive(ctx, &pb.SetLiveRequest{Live: true, Roster: roster}); err != nil {

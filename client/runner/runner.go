@@ -157,6 +157,9 @@ type Runner struct {
 	electsLazily bool
 	// disputed are the items on which live replicas have disagreed at the end of a set.
 	disputed []int64
+	// killed and frozen are the nodes that mid-flight commands have stopped. Killed ones are in
+	// ended too.
+	killed, frozen map[string]bool
 	// ended are the processes whose end was reported.
 	ended   map[string]bool
 	led     bool // any cluster has had a leader
@@ -168,7 +171,8 @@ type Runner struct {
 	untraced map[string]bool
 	// linked: the nodes use their links. linksWork: they have elected leaders with them.
 	linked, linksWork bool
-	unlinked          string // why the links were removed
+	passes            []trace.Pass // of the last set
+	unlinked          string       // why the links were removed
 }
 
 // comeback is a node that came back. waived: it did not catch up when its cluster was read, so it is
@@ -225,6 +229,7 @@ func New(opt Options) (*Runner, error) {
 	}
 	t := opt.Nodes.Topology()
 	r := &Runner{opt: opt, topology: t, session: s, cluster: map[string]int{}, live: map[string]bool{}, cutOff: map[string]bool{}, ended: map[string]bool{}, back: map[string]comeback{}, untraced: map[string]bool{},
+		killed: map[string]bool{}, frozen: map[string]bool{},
 		silenceLimit: max(silenceLimit, 6*opt.Deadline)}
 	for c, cl := range t.Clusters {
 		for _, n := range cl.Nodes {

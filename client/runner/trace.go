@@ -44,7 +44,7 @@ func (s *setRun) recordEvents(ctx context.Context, ids []string, on bool) {
 	}
 	ctx, cancel := context.WithTimeout(ctx, traceTimeout)
 	defer cancel()
-	able := slices.DeleteFunc(slices.Clone(ids), func(id string) bool { return s.untraced[id] || s.ended[id] })
+	able := slices.DeleteFunc(slices.Clone(ids), func(id string) bool { return s.untraced[id] || s.ended[id] || s.frozen[id] })
 	var mu sync.Mutex // guards untraced and recordings
 	var wg sync.WaitGroup
 	for _, id := range able {
@@ -138,7 +138,7 @@ func addExits(t *trace.Trace, ended map[string]string) {
 			}
 		}
 		for i := range t.Events {
-			if e := &t.Events[i]; e.Node == id && e.Kind != trace.Link {
+			if e := &t.Events[i]; e.Node == id && e.Kind != trace.Link && e.Kind != trace.Hold {
 				last = max(last, e.Time)
 			}
 		}

@@ -58,6 +58,9 @@ func (s *search) stages() error {
 		if err != nil {
 			return err
 		}
+		if s.best.Midflight() {
+			continue // with fewer nodes, roles would name others
+		}
 		_, err = Minimise(s.best.Live, func(live []string) (bool, error) {
 			candidate := s.best
 			candidate.Live = live
@@ -67,7 +70,7 @@ func (s *search) stages() error {
 			return err
 		}
 	}
-	if !s.Simplify {
+	if !s.Simplify || s.best.Midflight() { // different amounts show which unknown transfers happened
 		return nil
 	}
 	if err := s.amounts(); err != nil {
@@ -84,7 +87,7 @@ func (s *search) size() int { return len(s.best.Commands) + len(s.best.Live) }
 // fails runs a candidate, and stores it as the best set if it fails.
 func (s *search) fails(candidate testset.Set) (bool, error) {
 	key := keyOf(&candidate)
-	if s.tried[key] {
+	if s.tried[key] || !candidate.InOrder() {
 		return false, nil
 	}
 	failed, err := s.run(candidate)

@@ -36,6 +36,7 @@ type expectedRow struct {
 // with line numbers adjusted to the new file. name is the name of the test set, for
 // messages.
 func Write(name string, head []string, set testset.Set, expected []testset.Expectation, t *topology.Topology) (*Files, error) {
+	set.Title = "" // it described the larger set
 	var b bytes.Buffer
 	for _, line := range head {
 		fmt.Fprintf(&b, "# %s\n", strings.Join(strings.Fields(line), " "))

@@ -76,6 +76,7 @@ func packed(t *testing.T) map[string]string {
 	for _, end := range []string{".csv", ".expected.csv"} {
 		add(common+"/steps/9-course"+end, "testsets/course"+end)
 	}
+	add(common+"/steps/10-midflight.csv", "testsets/midflight.csv")
 	return files
 }
 

@@ -20,7 +20,11 @@ func (f *File) Check(set *Set, t *topology.Topology) []Error {
 	set.Live = checkNodes(&diag, set, liveList, set.Live, set.liveAt, t)
 	set.Contacts = checkNodes(&diag, set, contactList, set.Contacts, set.contactsAt, t)
 	checker := commandChecker{&diag, newResolver(t), t}
-	f.Each(set, checker.check)
+	order := sequence{diag: &diag}
+	f.Each(set, func(c *Command) {
+		checker.check(c)
+		order.check(c)
+	})
 	set.on = t
 	return sorted(append(diag.errors, diag.warnings...))
 }
@@ -51,6 +55,9 @@ func (k *commandChecker) item(c *Command, i int, number *int64) bool {
 }
 
 func (k *commandChecker) check(c *Command) {
+	if c.Step != nil {
+		k.step(c)
+	}
 	switch c.Kind {
 	case Transfer:
 		known := k.item(c, 0, &c.From)

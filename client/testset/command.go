@@ -86,6 +86,9 @@ func (r *commandReader) command(p piece) []Command {
 // fault parses the commands that begin with a word: F(n3), R(n3), LF, LF(c2), P(n1 | n2), H,
 // H(n1), M(2007, c2) and PrintReshard.
 func (r *commandReader) fault(p piece) []Command {
+	if word, rest := p.firstWord(); stepKinds[word] != 0 {
+		return r.step(stepKinds[word], p, rest)
+	}
 	s := p.text
 	m := faultPattern.FindStringSubmatchIndex(s)
 	if m == nil || m[4] < 0 {

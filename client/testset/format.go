@@ -51,6 +51,11 @@ func formatRows[R any](f *File, w io.Writer, of func(contactRow) R) error {
 	for i := range f.Sets {
 		s := &f.Sets[i]
 		head := contactRow{Set: strconv.Itoa(s.Number), Live: formatNodes(s.Live), Contacts: formatNodes(s.Contacts)}
+		if s.Title != "" {
+			head.Command = "Title(" + s.Title + ")"
+			add(head)
+			head = contactRow{}
+		}
 		var named *commandChecker // resolves the nodes of commands that each parses again
 		if f.source != nil && s.on != nil {
 			named = &commandChecker{&diagnostics{}, newResolver(s.on), s.on}

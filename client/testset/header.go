@@ -27,9 +27,9 @@ const (
 var (
 	setNumber      = regexp.MustCompile(`^(?i:(?:test\s*)?(?:set|case|test|scenario)?\s*(?:number|num|no\.?)?\s*(?:[#:-]\s*)?)([0-9]+)(\.0*)?[.:)]?$`)
 	minusNumber    = regexp.MustCompile(`^-`)
-	looksCommand   = regexp.MustCompile(`^\(|^(?i:F|R|LF|M|fail|recover|move)\s*\(|^(?i:LF|PrintReshard)$|^-[0-9]+(?:\.0*)?$|` + spacedTriple.String())
+	looksCommand   = regexp.MustCompile(`^\(|^(?i:F|R|LF|M|fail|recover|move)\s*\(|^(?i:LF|PrintReshard)$|^-[0-9]+(?:\.0*)?$|` + stepStart + "|" + spacedTriple.String())
 	spacedTriple   = regexp.MustCompile(`^(?:[0-9]+|[A-Z][0-9]*)\s+(?:[0-9]+|[A-Z][0-9]*)\s+[0-9]+$`)
-	holdsData      = regexp.MustCompile(`^["']?[(\[{].*[0-9]|^(?i:F|R|LF|M|fail|recover|move)\s*\(|^(?i:LF|PrintReshard)$|^-?[0-9]+$|` + spacedTriple.String())
+	holdsData      = regexp.MustCompile(`^["']?[(\[{].*[0-9]|^(?i:F|R|LF|M|fail|recover|move)\s*\(|^(?i:LF|PrintReshard)$|^-?[0-9]+$|` + stepStart + "|" + spacedTriple.String())
 	byzantine      = regexp.MustCompile(`(?i)byzant|malicious|attack|adversar|traitor|equivocat`)
 	attack         = regexp.MustCompile(`(?i)byzant|malicious|attack|equivocat|^\W*(?:crash|dark|sign|time)\b`)
 	contactHeader  = regexp.MustCompile(`(?i)contact`)

@@ -347,6 +347,14 @@ func (p piece) commands() iter.Seq[piece] {
 }
 
 func (p *parser) add(cmd Command) {
+	if cmd.Kind == titleKind {
+		if set := p.current(); set != nil && set.Title != "" {
+			p.cellDiag.add(place{cmd.Line, cmd.Column}, "set %d has a title already", set.Number)
+		} else if set != nil {
+			set.Title = cmd.Text
+		}
+		return
+	}
 	p.commands++
 	if p.commands > MaxCommands {
 		if p.commands == MaxCommands+1 {

@@ -22,10 +22,22 @@ const (
 	Heal                       // H: the links that P has cut work again; H(Node): those at a node
 	Reshard                    // PrintReshard: items move so that fewer transfers are cross-shard
 
-	lastKind = Reshard
+	// The mid-flight commands; see Step. Start is a Transfer or Read with a Step.
+	Resend  // the latest transfer is sent again
+	Hold    // messages on links are kept back
+	Release // they arrive
+	Drop    // they are lost
+	Kill    // processes end at once
+	Restart // they start again from their disks
+	Freeze  // processes are suspended
+	Thaw    // they continue
+	Wait    // for a condition
+
+	lastKind = Wait
 )
 
-var kindNames = [...]string{Transfer: "transfer", Read: "read", Move: "move", Fail: "fail", Recover: "recover", LeaderFail: "leader_fail", Partition: "partition", Heal: "heal", Reshard: "reshard"}
+var kindNames = [...]string{Transfer: "transfer", Read: "read", Move: "move", Fail: "fail", Recover: "recover", LeaderFail: "leader_fail", Partition: "partition", Heal: "heal", Reshard: "reshard",
+	Resend: "resend", Hold: "hold", Release: "release", Drop: "drop", Kill: "kill", Restart: "restart", Freeze: "freeze", Thaw: "thaw", Wait: "wait"}
 
 // String returns the name of the kind in stored runs.
 func (k Kind) String() string {
@@ -64,6 +76,8 @@ type Command struct {
 	// Groups of a Partition cannot call each other; OneWay: the first cannot call the second.
 	Groups [][]string `json:"groups,omitempty"`
 	OneWay bool       `json:"one_way,omitzero"`
+	// Step is set for mid-flight commands.
+	Step *Step `json:"step,omitzero"`
 	// parts are sender, receiver and amount, item and cluster, or the item, node or cluster.
 	// A named item gets its number in File.Check.
 	parts [3]part
@@ -78,7 +92,7 @@ type part struct {
 }
 
 // Marker reports whether the command is a barrier: a fault command (F, R, LF, P or H) or
-// PrintReshard. The others are transfers, reads and moves.
+// PrintReshard; or a mid-flight command other than Start. The others are transfers, reads and moves.
 func (c Command) Marker() bool { return c.Kind >= Fail }
 
 // Names returns the names of the items in a transfer or read, "" for items that are given by
@@ -101,6 +115,10 @@ type Set struct {
 	// the start. nil means none.
 	Contacts []string
 	Commands []Command
+	// Title says what the set is about; "" if it has no Title(…).
+	Title string
+	// SafetyOnly: the course lets transfers stay blocked after mid-flight faults.
+	SafetyOnly bool
 
 	liveAt, contactsAt []place // of each of Live and Contacts
 

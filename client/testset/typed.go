@@ -19,6 +19,9 @@ func ParseCommands(text string, t *topology.Topology) ([]Command, error) {
 			continue
 		}
 		for _, c := range reader.command(p) {
+			if c.Step != nil || c.Kind == titleKind {
+				return nil, errors.New("titles and mid-flight commands work only in a test set")
+			}
 			checker.check(&c)
 			c.Line, c.Column = 0, 0
 			commands = append(commands, c)

@@ -52,6 +52,27 @@ function everyNth(n) {
 }
 
 export const bugs = {
+  'votes-before-majority': {
+    about: 'a participant votes yes as soon as it has proposed its prepare',
+    plant: () =>
+      override(Transactions, 'receive', function (receive, kind, body) {
+        const early = kind === 'prepare' && this.raft.ready && !this.bank.locks.has(body.to);
+        const answer = receive(kind, body);
+        return early ? { done: true, yes: true } : answer;
+      }),
+  },
+  'gives-up-alone': {
+    about: 'a prepared participant aborts when the coordinator does not answer its inquiry',
+    plant: () =>
+      override(Replica, 'send', (send, node, kind, body, timeout) => {
+        const answer = send(node, kind, body, timeout);
+        return kind === 'inquire' ? answer.catch(() => Object.fromEntries(body.transactions.map((name) => [name, false]))) : answer;
+      }),
+  },
+  'elects-short-log': {
+    about: 'a node votes for a candidate whose log lacks entries',
+    plant: () => override(Raft, 'receive', (receive, message) => receive(message.type === 'vote' ? { ...message, lastTerm: Infinity } : message)),
+  },
   'loses-money-on-abort': {
     about: 'the sender pays for transfers that were aborted',
     plant: () =>

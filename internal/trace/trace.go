@@ -26,6 +26,8 @@ type Trace struct {
 	Live    []string `json:"live"`
 	Leaders []string `json:"leaders,omitzero"`
 
+	// Title is that of the set, if it has one.
+	Title    string    `json:"title,omitzero"`
 	Commands []Command `json:"commands"`
 
 	// Recorded are the nodes whose events are known. Without them, there are only those that
@@ -54,7 +56,8 @@ type Cluster struct {
 type Command struct {
 	Line int    `json:"line"`
 	Text string `json:"text"`
-	// Kind is transfer, read, move, fail, recover, leader_fail, partition, heal or reshard.
+	// Kind is transfer, read, move, fail, recover, leader_fail, partition, heal, reshard, or the name of a
+	// mid-flight command in lower case.
 	Kind   string `json:"kind"`
 	From   int64  `json:"from,omitzero"`
 	To     int64  `json:"to,omitzero"`
@@ -103,6 +106,7 @@ const (
 	Lead   Kind = "lead"   // the node begins or ends to serve as leader
 	Live   Kind = "live"   // the node fails or is back, without a fault command
 	Link   Kind = "link"   // the node can no longer call another one, or can again
+	Hold   Kind = "hold"   // what Node sends To is kept back, or no longer; without To, Node is frozen
 	// Receive is only in what a node records. Join adds it to the Send.
 	Receive Kind = "receive"
 )
@@ -120,6 +124,7 @@ var Kinds = []struct {
 	{Lead, "`node` serves as the leader of its cluster from now on, or no longer (`on`)"},
 	{Live, "`node` fails, or is back (`on`), without a command"},
 	{Link, "`node` can no longer call the node `to`, or can again (`on`)"},
+	{Hold, "what `node` sends to the node `to` is held (`on`), or no longer. Without `to`, `node` is frozen"},
 }
 
 // Event is one thing that happened. Kind determines which fields are set.

@@ -4,6 +4,7 @@ import {closedRow, crownIcon, foldedLanes, hand, openRow, tone} from './draw';
 import {findings, missing, type Finding, type Missing} from './findings';
 import {fold, type Fold} from './fold';
 import {layout, narrow, type Layout} from './layout';
+import {isStep} from './holds';
 import {isFault, Model, type Story} from './model';
 import {balances, panel, verdict} from './panel';
 import {Scale} from './scale';
@@ -21,6 +22,7 @@ const icons = {
 const key = (colour: string, text: string, dashed = false) => `<span><svg viewBox="0 0 22 10" aria-hidden="true"><path d="M0 5h15" stroke="${colour}" stroke-width="2"${dashed ? ' stroke-dasharray="4 3"' : ''}/><path d="M22 5l-8-4v8z" fill="${colour}"/></svg>${text}</span>`;
 const chip = (full: boolean, text: string) => `<span><svg class="chip" viewBox="0 0 30 17" aria-hidden="true"><rect x="1" y="1" width="28" height="15" rx="5" stroke="var(--P)" stroke-width="1.4" fill="${full ? 'var(--P)' : 'none'}"/><text x="15" y="12.5" text-anchor="middle" font-size="10.5" font-weight="650" style="fill:${full ? 'var(--bg)' : 'var(--P)'}">2 P</text></svg>${text}</span>`;
 
+const holdKey = '<span><svg class="chip" viewBox="0 0 30 17" aria-hidden="true"><rect x="3" width="24" height="17" fill="var(--cut)" opacity=".2"/></svg>held or frozen</span>';
 const cutKey = '<span><svg class="chip" viewBox="0 0 30 17" aria-hidden="true"><rect x="3" width="24" height="17" fill="var(--cut)" opacity=".2"/><path d="M27 0V17" stroke="var(--cut)" stroke-width="2" stroke-dasharray="6 4"/></svg>links cut</span>';
 
 /** The open command. */
@@ -186,9 +188,9 @@ export class App {
   }
 
   private note(set: SetInfo, problem: string): void {
-    const notes = [problem, set.note ?? ''], m = this.model;
+    const notes = [this.model?.trace.title ? `Situation: ${this.model.trace.title}.` : '', problem, set.note ?? ''], m = this.model;
     if (m?.trace.linked) notes.push('These nodes do not record what they do. Messages between them were seen on their way, which takes a little time, so do not compare latencies with those of other runs. Dashed arrows are conclusions: their messages do not name the command.');
-    else if (m && m.recorded.size === 0) notes.push('These nodes do not record what they do (Inspect.Trace). The diagram shows what the test driver knows: commands, outcomes, failures, and the log entries that nodes reported at the end, without times.');
+    else if (m && m.recorded.size === 0) notes.push('These nodes do not record what they do (Inspect.Trace). The diagram shows what the client knows: commands, outcomes, failures, and the log entries that nodes reported at the end, without times.');
     if (m?.trace.dropped) notes.push(`${m.trace.dropped} events are missing, because nodes recorded too many.`);
     this.el['note']!.textContent = notes.filter(Boolean).join(' ');
   }
@@ -339,6 +341,7 @@ ${d.background}<g fill="none" mask="url(#past)">${d.ink}</g>${d.text}<g class="h
     const network = this.model!.network(c.end);
     if (c.kind === 'partition') return network.whole ? '' : `<span class="hidden">${esc(network.text)}</span>`;
     if (c.kind === 'heal') return network.whole ? 'all links work' : esc(network.text);
+    if (isStep(c)) return esc(c.message ?? '');
     if (isFault(c)) return c.kind === 'leader_fail' ? esc((c.nodes ?? []).join(' ')) : '';
     if (c.kind === 'reshard') return esc(c.message ?? '');
     const apart = network.whole ? '' : `<span class="hidden">. ${esc(network.text)}</span>`;
@@ -354,7 +357,7 @@ ${d.background}<g fill="none" mask="url(#past)">${d.ink}</g>${d.text}<g class="h
     const steps = (phases.has('P') ? key('var(--P)', 'prepare: for now') : '') + (phases.has('C') || outcomes.has('committed') ? key('var(--C)', 'commit: final') : '') +
       (phases.has('A') || outcomes.has('aborted') ? key('var(--A)', 'abort: undone') : '');
     const others = (trace.linked ? key('var(--muted)', 'other message') : '') + (trace.linked && events.some(e => e.by !== undefined) ? key('var(--muted)', 'concluded', true) : '') +
-      (entries ? chip(false, 'entry 2 on disk') + chip(true, 'applied') : '') + (networks.length > 1 ? cutKey : '');
+      (entries ? chip(false, 'entry 2 on disk') + chip(true, 'applied') : '') + (networks.length > 1 ? cutKey : '') + (this.model!.holds.length ? holdKey : '');
     return `<div class="legend">${[steps, others].filter(Boolean).map(s => `<div>${s}</div>`).join('')}</div>`;
   }
 

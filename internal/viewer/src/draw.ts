@@ -3,7 +3,8 @@
 import type {Command, Event as TraceEvent} from './types.gen';
 import type {Finding, Missing} from './findings';
 import type {Layout} from './layout';
-import {arrival, groupOf, isFault, type Model, type Story} from './model';
+import {drawHold} from './holds';
+import {arrival, groupOf, isFailure, isFault, isReturn, type Model, type Story} from './model';
 import type {Network} from './network';
 import type {Scale} from './scale';
 import {duration, esc, words} from './text';
@@ -93,6 +94,9 @@ function lanes(model: Model, l: Layout, from: number, until: number, height: num
     const begin = t < from ? 0 : at(t), end = next > until ? height : at(next);
     if (end > begin) s += cuts(model, l, network, model.at(t).live, begin, end);
   });
+  for (const h of model.holds) {
+    if (h.start <= until && h.end >= from) s += drawHold(l, h, h.start < from ? 0 : at(h.start), h.end > until ? height : at(h.end), h.start === until || h.start >= from && at(Math.min(h.end, until)) - at(h.start) > 60);
+  }
   const before = model.at(from - 1), marks = model.marks.filter(m => m.t >= from && m.t <= until);
   for (const node of model.nodes) {
     const x = l.x.get(node)!, width = Math.min(l.cell.get(node)! - 4, 46);
@@ -147,9 +151,9 @@ export function closedRow(model: Model, l: Layout, i: number, height: number, fi
   const c = model.trace.commands[i]!, mid = height / 2 + (l.small ? 9 : 0), colour = tone(c, finding);
   let s = lanes(model, l, c.start, c.end, height, () => mid);
   if (isFault(c)) {
-    for (const node of c.kind === 'partition' || c.kind === 'heal' ? [] : c.nodes ?? []) {
+    for (const node of isFailure(c) || isReturn(c) ? c.nodes ?? [] : []) {
       const x = l.x.get(node);
-      if (x !== undefined) s += c.kind === 'recover' ? `<circle cx="${x}" cy="${mid}" r="6" fill="var(--panel)" stroke="var(--ink)" stroke-width="2.2"/>` : cross(x, mid);
+      if (x !== undefined) s += isReturn(c) ? `<circle cx="${x}" cy="${mid}" r="6" fill="var(--panel)" stroke="var(--ink)" stroke-width="2.2"/>` : cross(x, mid);
     }
     return s;
   }

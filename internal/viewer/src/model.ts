@@ -1,6 +1,7 @@
 // What a trace says about any moment, and which events belong to a command.
 import type {Command, Event as TraceEvent, Trace} from './types.gen';
 import {groups} from './types.gen';
+import {type Hold, holdsOf, isStep} from './holds';
 import {Network} from './network';
 
 /** A change of who is live or leads. */
@@ -27,12 +28,18 @@ export interface Story {
   events: TraceEvent[];
   repeated: Repeated[];
   marks: Mark[];
+  /** Mid-flight commands that follow a Start. */
+  steps: Command[];
   start: number;
   end: number;
 }
 
 export const groupOf = (e: TraceEvent): string => groups[e.message ?? ''] ?? 'other';
-export const isFault = (c: Command): boolean => ['fail', 'recover', 'leader_fail', 'partition', 'heal'].includes(c.kind);
+export const isFault = (c: Command): boolean => ['fail', 'recover', 'leader_fail', 'partition', 'heal'].includes(c.kind) || isStep(c);
+
+/** Whether a command makes its nodes fail, or brings them back. */
+export const isFailure = (c: Command): boolean => ['fail', 'leader_fail', 'kill'].includes(c.kind);
+export const isReturn = (c: Command): boolean => c.kind === 'recover' || c.kind === 'restart';
 
 /** When a message arrived, as far as that is known. */
 export const arrival = (e: TraceEvent): number => e.arrived ?? e.t;
@@ -41,6 +48,7 @@ export class Model {
   readonly nodes: string[] = [];
   readonly home = new Map<string, number>(); // node → position of its cluster
   readonly marks: Mark[] = [];
+  readonly holds: Hold[];
   readonly recorded: ReadonlySet<string>;
   /** The links between the nodes, from some time on. */
   readonly networks: {t: number; network: Network}[] = [];
@@ -59,8 +67,10 @@ export class Model {
     });
     this.recorded = new Set(trace.recorded ?? []);
     this.own = trace.commands.map(() => []);
+    this.holds = holdsOf(trace.events ?? []);
     const links: TraceEvent[] = [];
     for (const e of trace.events ?? []) {
+      if (e.kind === 'hold') continue;
       if (e.kind === 'link') { links.push(e); continue; }
       for (const n of e.commands ?? []) this.own[n - 1]?.push(e);
       if (!e.commands?.length) this.common.push(e);
@@ -78,9 +88,9 @@ export class Model {
     });
     const apart = new Set<string>(); // failed by cutting their links: they are live
     trace.commands.forEach((c, i) => {
-      if (c.kind === 'partition' || c.kind === 'heal' || !isFault(c)) return;
+      if (!isFailure(c) && !isReturn(c)) return;
       for (const node of c.nodes ?? []) {
-        const on = c.kind === 'recover';
+        const on = isReturn(c);
         if (on && apart.delete(node)) continue;
         if (!on && links.some(e => e.node === node && !e.on && e.commands?.includes(i + 1))) apart.add(node);
         else this.marks.push({t: c.end, node, what: 'live', on});
@@ -187,11 +197,15 @@ export class Model {
     if (known) return known;
     const c = this.trace.commands[i]!, fault = isFault(c);
     // What followers do later belongs to the next fault command, if one comes before.
-    const barrier = this.trace.commands.find((d, k) => k > i && isFault(d) && d.start >= c.end)?.start ?? Infinity;
+    const barrier = this.trace.commands.find((d, k) => k > i && isFault(d) && !isStep(d) && d.start >= c.end)?.start ?? Infinity;
     const {events, repeated} = fold((this.own[i] ?? []).filter(e => e.t < barrier));
     // A fault command lasts until the next command begins.
     const next = this.trace.commands.find((d, k) => k > i && d.start > c.end);
-    const until = fault ? next?.start ?? this.trace.end : Math.min(barrier, Math.max(c.end, ...events.map(arrival)));
+    // What becomes of a started request depends on the faults after its answer, too.
+    const idle = this.trace.commands.findIndex((d, k) => k > i && (d.text === 'Wait(idle)' || isFault(d) && !isStep(d)));
+    const later = c.text.startsWith('Start') ? this.trace.commands.slice(i + 1, idle < 0 ? undefined : idle) : [];
+    const steps = later.filter(d => isStep(d) && d.kind !== 'wait'), stepped = steps.at(-1)?.end ?? c.end;
+    const until = fault ? next?.start ?? this.trace.end : Math.min(barrier, Math.max(c.end, stepped, ...events.map(arrival)));
     const near = (t: number) => t >= c.start - (fault ? 2000 : 0) && t <= until;
     const marks = this.marks.filter(m => near(m.t) && !m.concluded && (m.what === 'lead' || !fault || m.node !== '' && c.nodes?.includes(m.node)));
     if (fault || marks.length > 0) {
@@ -199,8 +213,8 @@ export class Model {
       events.push(...elections.events.slice(0, 200));
       events.sort((a, b) => a.t - b.t);
     }
-    const end = Math.max(c.end, ...events.map(arrival), ...marks.map(m => m.t));
-    const story = {events, repeated, marks, start: c.start, end};
+    const end = Math.max(c.end, stepped, ...events.map(arrival), ...marks.map(m => m.t));
+    const story = {events, repeated, marks, steps, start: c.start, end};
     this.stories.set(i, story);
     return story;
   }

@@ -1,4 +1,5 @@
 // One command in sentences, each with its moment.
+import {holdText, isStep} from './holds';
 import type {Command, Event as TraceEvent} from './types.gen';
 import type {Missing} from './findings';
 import {isReply} from './draw';
@@ -30,7 +31,12 @@ export function tell(model: Model, i: number, story: Story, gone: readonly Missi
   const to = moves ? model.trace.clusters.findIndex(k => k.id === c.cluster) : model.clusterOf(c.to, c);
   const network = model.network(c.end);
   if (c.kind === 'reshard') return [{t: c.end, last: true, text: c.message ?? ''}];
-  if (isFault(c)) {
+  const step = (d: Command) => { say(d.end, `${(d.message ?? '').replace(/^(?=[a-z]+ )./, first => first.toUpperCase())}.`); };
+  story.steps.filter(d => d.kind !== 'kill' && d.kind !== 'restart').forEach(step);
+  for (const h of model.holds) if (!isFault(c) && h.start < c.start && h.end > c.start) say(c.start, `From the start: ${holdText(h)}.`);
+  if (isStep(c)) {
+    step(c);
+  } else if (isFault(c)) {
     const nodes = c.nodes ?? [], changed = network !== model.network(c.end - 1);
     if (c.kind === 'heal' && changed && network.whole) say(c.end, 'All links work again.');
     else if (c.kind === 'partition' || c.kind === 'heal') say(c.end, changed ? network.text : 'Nothing changes.');
@@ -128,6 +134,7 @@ function ending(model: Model, c: Command, gone: readonly Missing[], wrong: boole
   if (c.outcome === 'value') return `The client receives: ${c.value ?? 0}.`;
   if (c.outcome === 'unavailable') {
     const {nodes} = model.trace.clusters[model.clusterOf(c.kind === 'transfer' ? c.from : c.item, c)] ?? {nodes: []}, {live} = model.at(c.end);
+    if (model.holds.some(h => h.start < c.end && h.end > c.start)) return 'The client receives: unavailable.';
     const able = nodes.filter(n => live.has(n) && model.network(c.end).majority(n, live));
     return able.length ? `The client receives: unavailable, although ${list(able)} ${able.length > 1 ? 'are' : 'is'} live.` : 'The client receives: unavailable. The cluster has no majority.';
   }

@@ -11,6 +11,7 @@ export interface Trace {
   final?: Record<string, Record<string, number>>;
   live: string[];
   leaders?: string[];
+  title?: string;
   commands: Command[];
   recorded?: string[];
   events?: Event[];

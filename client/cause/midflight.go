@@ -1,0 +1,291 @@
+package cause
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"paxbank/client/check"
+	"paxbank/client/outcome"
+	"paxbank/client/record"
+	"paxbank/client/testset"
+)
+
+// Mistakes that show only when something fails in the middle of a transfer.
+var (
+	earlyVote = &mistake{"vote-before-majority", "a participant votes before a majority has its prepare",
+		"a participant votes yes only when its prepare is chosen"}
+	earlyAnswer = &mistake{"answer-before-majority", "a transfer is answered before a majority has its commit",
+		"the client is told committed only when the commit is chosen"}
+	earlyCommit = &mistake{"commit-before-decision", "the participant commits what the coordinator's cluster has not decided",
+		"a coordinator sends its decision only when it is chosen, and a participant never decides by itself"}
+	lostByLeader = &mistake{"lost-by-new-leader", "a new leader loses a committed transfer",
+		"a new leader keeps, at every index, the value with the highest ballot that any node of its majority has accepted"}
+	halfDone = &mistake{"decisions-differ", "the coordinator commits a transfer, and the participant does not",
+		"a decision never changes, and a prepared participant keeps its prepare until it learns the decision"}
+	deposedRead = &mistake{"read-by-deposed-leader", "a leader that was replaced still answers reads",
+		"a leader confirms with a majority that it still leads before it answers a read"}
+	blocked = &mistake{"never-finished", "an interrupted transfer is never finished",
+		"a new leader finishes what is prepared, a decision is sent until it is acknowledged, and a participant without one asks for it"}
+)
+
+// flight explains a set with mid-flight commands. Nothing is predicted there, so it starts from the
+// balances and answers that are wrong, and from the faults at that time.
+type flight struct {
+	*record.Set
+	verdict *check.SetVerdict
+}
+
+// midflight returns the one cause of such a set: it has one situation.
+func midflight(set *record.Set, v *check.SetVerdict, open []int) []check.Cause {
+	s, f := &search{set: set, verdict: v, open: open}, &flight{set, v}
+	if exit := s.exits(); exit != nil {
+		return []check.Cause{s.cause(exit, open)}
+	}
+	if v.Verdict != check.Fail {
+		return nil // the first check gives the reason
+	}
+	for _, explain := range []func() *check.Cause{f.diverged, f.wrongEffect, f.wrongRead, f.unfinished} {
+		if set.Midflight == nil {
+			break
+		}
+		if c := explain(); c != nil {
+			c.Checks = open
+			return []check.Cause{*c}
+		}
+	}
+	return []check.Cause{s.other(open)}
+}
+
+// failed returns the first failed check of a name, or nil.
+func (f *flight) failed(name string) *check.Check {
+	for i := range f.verdict.Checks {
+		if c := &f.verdict.Checks[i]; c.Check == name && c.Verdict == check.Fail && c.Source == check.SourceInvariant {
+			return c
+		}
+	}
+	return nil
+}
+
+func blame(m *mistake, c *record.Call, format string, args ...any) *check.Cause {
+	items := []int64{c.Command.From, c.Command.To}
+	if c.Command.Kind != testset.Transfer {
+		items = []int64{c.Command.Item}
+	}
+	return &check.Cause{Name: m.name, Title: m.title, Rule: m.rule, Line: c.Command.Line, Command: c.Command.Text, Items: items, Evidence: fmt.Sprintf(format, args...)}
+}
+
+// diverged finds replicas that differ. There is no one final balance to explain then.
+func (f *flight) diverged() *check.Cause {
+	c := f.failed("agreement")
+	if c == nil {
+		return nil
+	}
+	return &check.Cause{Name: replicasPart.name, Title: replicasPart.title, Rule: c.Rule, Nodes: c.Nodes, Evidence: clipped(c) + f.faults()}
+}
+
+// wrongEffect finds the transfer whose wrong effect explains the final balances.
+func (f *flight) wrongEffect() *check.Cause {
+	if f.failed("balance") == nil {
+		return nil
+	}
+	for i := range f.Calls {
+		if c := &f.Calls[i]; c.Command.Kind == testset.Transfer {
+			if paid, received, ok := f.timesApplied(c); ok {
+				return f.nameEffect(c, paid, received, slices.Contains(f.Midflight.Resent, i))
+			}
+		}
+	}
+	return nil
+}
+
+// timesApplied returns how often each side of a transfer was applied, if all others did what
+// their answers say. ok: that explains all balances.
+func (f *flight) timesApplied(suspect *record.Call) (paid, received int64, ok bool) {
+	change, owners := map[int64]int64{}, f.Owners()
+	for i := range f.Calls {
+		c := &f.Calls[i].Command
+		for _, item := range []int64{c.From, c.To} {
+			if cluster, known := owners.End(item); known && c.Kind == testset.Transfer {
+				change[item] = f.final(f.Topology.Clusters[cluster].ID, item) - f.initial(item)
+			}
+		}
+	}
+	for i := range f.Calls {
+		if c := &f.Calls[i]; c != suspect && c.Outcome == outcome.Committed {
+			change[c.Command.From] += c.Command.Amount
+			change[c.Command.To] -= c.Command.Amount
+		}
+	}
+	t := &suspect.Command
+	for item, d := range change {
+		if t.Amount <= 0 || d%t.Amount != 0 || d != 0 && item != t.From && item != t.To {
+			return 0, 0, false
+		}
+	}
+	paid, received = -change[t.From]/max(t.Amount, 1), change[t.To]/max(t.Amount, 1)
+	return paid, received, min(paid, received) >= 0 && max(paid, received) <= 3
+}
+
+func (f *flight) initial(item int64) int64 {
+	if b, ok := f.StartBalances[item]; ok {
+		return b
+	}
+	return f.Topology.Balance(item)
+}
+
+// final returns a balance on the live node of a cluster that has applied most.
+func (f *flight) final(cluster string, item int64) int64 {
+	balance, applied := f.initial(item), uint64(0)
+	for i := range f.Nodes {
+		n := &f.Nodes[i]
+		if b, ok := n.Balances[item]; ok && n.Live && n.Cluster == cluster && n.AppliedIndex >= applied {
+			balance, applied = b, n.AppliedIndex+1
+		}
+	}
+	return balance
+}
+
+func (f *flight) nameEffect(c *record.Call, paid, received int64, resent bool) *check.Cause {
+	from, to := f.Topology.ItemName(c.Command.From), f.Topology.ItemName(c.Command.To)
+	coordinator, participant := f.killedMute(c.Command.From, c), f.killedMute(c.Command.To, c)
+	switch {
+	case max(paid, received) > 1:
+		m := twice
+		if resent || c.Attempts > 1 {
+			m = twiceResent
+		}
+		return blame(m, c, "item %s paid %d for it, and item %s received %d", from, paid*c.Command.Amount, to, received*c.Command.Amount)
+	case paid == received && paid == 1:
+		return blame(doneAnyway, c, "%s answered %s, and the transfer took effect all the same%s", c.Node, c.Outcome, f.faults())
+	case paid == received && (c.Kind == "cross" && coordinator == c.Node || f.mute(c.Node, c.Start, c.End)):
+		return blame(earlyAnswer, c, "%s answered committed while its messages to its cluster were held; after its failure the transfer was gone", c.Node)
+	case paid == received && f.faults() != "":
+		return blame(lostByLeader, c, "%s answered committed, and under the next leader the transfer was gone%s", c.Node, f.faults())
+	case paid == received:
+		return blame(lost, c, "%s answered committed, and no balance changed", c.Node)
+	case c.Kind != "cross":
+		return nil
+	case paid == 1 && c.Outcome.WithoutEffect():
+		return blame(notPaidBack, c, "answered %s, but item %s paid, and item %s received nothing%s", c.Outcome, from, to, f.faults())
+	case paid == 1 && participant != "":
+		return blame(earlyVote, c, "%s voted yes before a majority had its prepare; after its failure the credit to item %s was gone", participant, to)
+	case paid == 1:
+		return blame(halfDone, c, "item %s paid, and item %s received nothing%s", from, to, f.faults())
+	case coordinator != "":
+		return blame(earlyCommit, c, "item %s kept the credit, although %s failed before a majority had its decision, and item %s paid nothing", to, coordinator, from)
+	}
+	return blame(earlyCommit, c, "item %s kept the credit, but item %s paid nothing%s", to, from, f.faults())
+}
+
+// mute reports whether, for all of a period, what a node sent reached no majority of its cluster.
+func (f *flight) mute(node string, from, until time.Duration) bool {
+	_, cluster, ok := f.Topology.Lookup(node)
+	if !ok {
+		return false
+	}
+	nodes, held := f.Topology.Clusters[cluster].Nodes, 0
+	for _, n := range nodes {
+		if slices.ContainsFunc(f.Midflight.Holds, func(h record.Hold) bool {
+			return h.From == node && h.To == n.ID && time.Duration(h.Start) <= from && until <= time.Duration(h.End)
+		}) {
+			held++
+		}
+	}
+	return len(nodes)-held <= len(nodes)/2
+}
+
+// killedMute returns a node of an item's cluster that was killed after the start of a call, while
+// its messages to its cluster were held; or "".
+func (f *flight) killedMute(item int64, c *record.Call) string {
+	home, _ := f.Owners().End(item)
+	for i, e := range f.Events {
+		if i == 0 || e.Kind != record.EventOf(testset.Kill) || e.At < c.Start {
+			continue
+		}
+		for _, id := range e.Nodes {
+			before := f.Events[i-1].At // the kill itself ends the holds
+			if _, cluster, _ := f.Topology.Lookup(id); cluster == home && f.mute(id, before, before) {
+				return id
+			}
+		}
+	}
+	return ""
+}
+
+// faults names the failures of the set, or else its last hold, as the end of a sentence.
+func (f *flight) faults() string {
+	var failures, hold []string
+	for _, e := range f.Events {
+		_, what, _ := strings.Cut(e.Text, ": ")
+		what = fmt.Sprintf("line %d: %s", e.Line, what)
+		switch e.Kind {
+		case record.EventOf(testset.Kill), record.EventOf(testset.Freeze), record.EventOf(testset.Restart), record.EventOf(testset.Drop):
+			if e.Nodes != nil || f.Reached() {
+				failures = append(failures, what)
+			}
+		case record.EventOf(testset.Hold):
+			if e.Nodes != nil {
+				hold = []string{what}
+			}
+		}
+	}
+	if failures == nil {
+		failures = hold
+	}
+	if failures == nil {
+		return ""
+	}
+	return " (" + strings.Join(failures[:min(len(failures), 3)], "; ") + ")"
+}
+
+// wrongRead finds a read that has a transfer too many or too few.
+func (f *flight) wrongRead() *check.Cause {
+	serial := f.failed("serialisable")
+	for i := range f.Calls {
+		read := &f.Calls[i]
+		if serial == nil || read.Outcome != outcome.Value || !slices.Contains(serial.Lines, read.Command.Line) {
+			continue
+		}
+		effect := func(t *record.Call) int64 {
+			return map[int64]int64{t.Command.From: -t.Command.Amount, t.Command.To: t.Command.Amount}[read.Command.Item]
+		}
+		precedes := func(t *record.Call) bool { return t.Outcome == outcome.Committed && !t.Resolved && t.End <= read.Start }
+		excess := read.Value - f.initial(read.Command.Item)
+		for k := range f.Calls {
+			if precedes(&f.Calls[k]) {
+				excess -= effect(&f.Calls[k])
+			}
+		}
+		for k := range f.Calls {
+			switch t := &f.Calls[k]; {
+			case excess == 0 || t.Start > read.End:
+			case t.Outcome != outcome.Committed && excess == effect(t):
+				return blame(dirtyRead, read, "%s answered %d, which includes the transfer of line %d; that was only prepared, and did not commit%s", read.Node, read.Value, t.Command.Line, f.faults())
+			case precedes(t) && excess == -effect(t):
+				m := staleRead
+				if f.mute(read.Node, read.Start, read.End) {
+					m = deposedRead
+				}
+				return blame(m, read, "%s answered %d after %s had committed the transfer of line %d%s", read.Node, read.Value, t.Node, t.Command.Line, f.faults())
+			}
+		}
+	}
+	return nil
+}
+
+// unfinished finds a bank that does not go on after the faults.
+func (f *flight) unfinished() *check.Cause {
+	left, refused := f.failed("clean end"), f.failed(check.CheckProgress)
+	for i := range f.Calls {
+		switch c := &f.Calls[i]; {
+		case left != nil && c.Kind == "cross" && !slices.Contains(f.Midflight.Due, i):
+			what, node, _ := strings.Cut(left.Target, "@")
+			return blame(blocked, c, "all messages arrive again, but %s still has %s: %s%s", node, what, left.Actual, f.faults())
+		case refused != nil && c.Command.Line == refused.Lines[0]:
+			return blame(unavailable, c, "%s, although nothing was held any more%s", c.Outcome, f.faults())
+		}
+	}
+	return nil
+}

@@ -1,0 +1,54 @@
+package record
+
+import (
+	"cmp"
+	"slices"
+	"time"
+
+	"paxbank/internal/trace"
+)
+
+// Midflight is what only a set with mid-flight commands has. Each of these commands also has an
+// Event or a Call.
+type Midflight struct {
+	// Missed says which condition did not come about, in MissedLine. The remaining faults were
+	// left out, so the set did not cover its situation.
+	Missed     string `json:"missed,omitzero"`
+	MissedLine int    `json:"missed_line,omitzero"`
+	// Holds are in the order in which they began.
+	Holds []Hold `json:"holds,omitzero"`
+	// Due are the positions of the calls that nothing hindered, and that the bank had to execute.
+	Due []int `json:"due,omitzero"`
+	// Resent are the positions of the calls that Resend repeated.
+	Resent []int `json:"resent,omitzero"`
+	// Lagging are the nodes that missed messages, and whose cluster has committed nothing since.
+	Lagging []string `json:"lagging,omitzero"`
+}
+
+// Hold is a time in which what one node sent to another was kept back. Without To, the node
+// From was frozen.
+type Hold struct {
+	From  string   `json:"from"`
+	To    string   `json:"to,omitzero"`
+	Start Duration `json:"start_us"`
+	End   Duration `json:"end_us"`
+}
+
+// Reached reports whether a set with mid-flight commands came to its situation.
+func (s *Set) Reached() bool {
+	return s.Midflight != nil && s.Midflight.Missed == "" && s.Unfinished == "" &&
+		!slices.ContainsFunc(s.Problems, func(p Problem) bool { return p.Kind == NotExecuted })
+}
+
+// addHolds adds the beginning and the end of each hold to a trace.
+func addHolds(t *trace.Trace, set *Set) {
+	if set.Midflight == nil {
+		return
+	}
+	for _, h := range set.Midflight.Holds {
+		for i, at := range []Duration{h.Start, h.End} {
+			t.Events = append(t.Events, trace.Event{Time: (time.Duration(at) - set.Started).Microseconds(), Kind: trace.Hold, Node: h.From, To: h.To, On: i == 0})
+		}
+	}
+	slices.SortStableFunc(t.Events, func(a, b trace.Event) int { return cmp.Compare(a.Time, b.Time) })
+}

@@ -1,0 +1,194 @@
+package runner
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"maps"
+	"slices"
+	"time"
+
+	"paxbank/client/record"
+	"paxbank/client/testset"
+)
+
+// flight executes the commands of a set with mid-flight commands, one after the other. Only the
+// sends of requests run concurrently, and they touch nothing but the session.
+type flight struct {
+	*setRun
+	rec   *record.Midflight
+	batch int
+
+	roles *testset.Roles // nil until the first mid-flight command after a barrier
+	// settle is how long the logs have to stand still to count as quiet.
+	settle time.Duration
+	// holds are the open ones by position in rec.Holds. A frozen node has no receiver.
+	holds map[direction]int
+	// disturbed: there was a fault or a Start since the last barrier.
+	disturbed bool
+	// abandoned: the situation cannot be reached any more, so further faults are left out.
+	abandoned bool
+
+	requests []*request // since the last barrier
+	latest   *sending
+}
+
+// missedError reports that the bank did not come to the situation that a command needs. A
+// correct bank with another protocol may never do so.
+type missedError string
+
+func (e missedError) Error() string { return string(e) }
+
+// midflight is setRun.commands for a set with mid-flight commands.
+func (s *setRun) midflight(ctx context.Context) {
+	f := &flight{setRun: s, rec: &record.Midflight{}, holds: map[direction]int{}, batch: 1}
+	s.res.Midflight = f.rec
+	for at, c := range s.res.Set.Commands {
+		if s.recordExits(); s.cut() {
+			break
+		}
+		s.opt.Progress(fmt.Sprintf("set %d: %s", s.res.Set.Number, c.Text))
+		switch {
+		case c.Marker() && ctx.Err() != nil:
+		case c.EndsFaults():
+			f.barrier(ctx, c, at)
+		case c.Marker():
+			f.step(ctx, c)
+		default:
+			f.request(ctx, c)
+		}
+	}
+	f.endFaults(ctx)
+	f.checkLinksUsed()
+	f.rec.Lagging = slices.Sorted(maps.Keys(s.back))
+	s.checkSupport(ctx)
+}
+
+// barrier ends the faults, lets the bank finish its work, and then executes a command.
+func (f *flight) barrier(ctx context.Context, c testset.Command, at int) {
+	f.endFaults(ctx)
+	if len(f.res.Crashed) == 0 { // otherwise the set has failed already
+		f.resolveOpen(ctx)
+		f.awaitIdle(ctx, stallBetween)
+	}
+	switch c.Kind {
+	case testset.Wait:
+		f.executed(c, nil, "the faults have ended")
+	case testset.Move:
+		f.setRun.batch(ctx, f.batch, []testset.Command{c})
+	default:
+		f.batch++
+		f.setRun.barrier(ctx, at)
+	}
+}
+
+// endFaults releases all links, thaws all nodes and waits for all requests, also after an
+// interrupt. Killed nodes stay down.
+func (f *flight) endFaults(ctx context.Context) {
+	f.endHolds(false, func(direction) bool { return true })
+	for _, q := range f.requests {
+		f.conclude(q)
+	}
+	if f.disturbed && f.opt.Nudge && ctx.Err() == nil {
+		f.awaitElections(ctx)
+	}
+	f.roles, f.requests, f.latest, f.disturbed = nil, nil, nil, false
+}
+
+// step executes a mid-flight command other than Start.
+func (f *flight) step(ctx context.Context, c testset.Command) {
+	if f.abandoned {
+		f.executed(c, nil, "left out")
+		return
+	}
+	nodes, to, err := f.selected(ctx, c.Step)
+	what, holds := "", len(f.rec.Holds)
+	switch {
+	case err != nil:
+	case c.Kind == testset.Wait:
+		what, err = f.wait(ctx, c.Step, nodes, to)
+		nodes = nil
+	case c.Kind == testset.Resend:
+		what, err = f.resend(ctx, c.Step, nodes)
+	case c.Kind == testset.Hold || c.Kind == testset.Release || c.Kind == testset.Drop:
+		what, err = f.linkFault(c, nodes, to)
+	default:
+		what, err = f.nodeFault(ctx, c, nodes)
+	}
+	if err != nil {
+		f.abandon(c, err)
+		nodes, what = nil, err.Error()
+	}
+	f.executed(c, nodes, what)
+	for i := holds; i < len(f.rec.Holds); i++ { // a hold is in force at the time of its command
+		f.rec.Holds[i].Start = record.Duration(f.res.Events[len(f.res.Events)-1].At)
+	}
+	if err == nil && (c.Kind == testset.Kill || c.Kind == testset.Restart) {
+		f.updateRoster(ctx, c.Line)
+	}
+}
+
+// abandon gives up the situation, and records why.
+func (f *flight) abandon(c testset.Command, err error) {
+	if _, missed := errors.AsType[missedError](err); missed {
+		f.rec.Missed, f.rec.MissedLine = clipText(c.Text+": "+err.Error()), c.Line
+	} else {
+		f.notExecuted(c, nil, err)
+	}
+	f.abandoned = true
+	f.endHolds(false, func(direction) bool { return true })
+}
+
+// selected returns the nodes that the two lists of a command name.
+func (f *flight) selected(ctx context.Context, step *testset.Step) (nodes, to []string, err error) {
+	if f.roles == nil {
+		f.assignRoles(ctx)
+	}
+	var lists [2][]string
+	for i, names := range [][]string{step.Nodes, step.To} {
+		for _, name := range names {
+			selector, err := testset.ParseSelector(name, f.topology)
+			if err != nil {
+				return nil, nil, err
+			}
+			ids := selector.Nodes(f.roles)
+			if len(ids) == 0 {
+				return nil, nil, missedError("no node has the role " + name)
+			}
+			lists[i] = append(lists[i], slices.DeleteFunc(ids, func(id string) bool { return slices.Contains(lists[i], id) })...)
+		}
+	}
+	return lists[0], lists[1], nil
+}
+
+// assignRoles fixes the roles until the next barrier, so that c1.leader still names a leader
+// after it has failed.
+func (f *flight) assignRoles(ctx context.Context) {
+	f.calibrate(ctx)
+	f.awaitQuiet(ctx) // what earlier commands have caused must not be held
+	f.roles = &testset.Roles{Leaders: f.presentLeaders(ctx), Successors: make([]string, len(f.topology.Clusters)), Live: f.running()}
+}
+
+// running returns the live nodes that can answer.
+func (f *flight) running() []string {
+	return slices.DeleteFunc(slices.Clone(f.nodes), func(id string) bool {
+		return !f.live[id] || f.frozen[id] || f.ended[id] || f.unresponsive[id]
+	})
+}
+
+// checkLinksUsed finds holds that cannot have had an effect, because the nodes bypass the links.
+func (f *flight) checkLinksUsed() {
+	at := slices.IndexFunc(f.res.Set.Commands, func(c testset.Command) bool { return c.Kind == testset.Hold })
+	if at < 0 || !f.linked || len(f.nodes) == 1 {
+		return
+	}
+	why := ""
+	if !f.usesLinks() {
+		why = "no node has connected to another one at the address that Configure gave it"
+	} else if f.rec.Missed != "" && f.opt.Elsewhere != nil {
+		why = f.opt.Elsewhere()
+	}
+	if why != "" {
+		f.notExecuted(f.res.Set.Commands[at], nil, cannotHold(why))
+	}
+}

@@ -1,0 +1,138 @@
+package runner
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"slices"
+	"strings"
+	"sync"
+	"time"
+
+	"paxbank/client/testset"
+)
+
+const (
+	// A bank is quiet when its logs have stood still for settleReads times the duration of a read,
+	// within these bounds. The lower one is above the usual delays of batching. A longer pause would
+	// let election timeouts expire while a link is held.
+	settleReads          = 3
+	minSettle, maxSettle = 30 * time.Millisecond, 250 * time.Millisecond
+	// maxSettles ends the wait for a bank that writes to its log all the time.
+	maxSettles = 10
+	// heldTimeout: a node sends something into a held link. It covers an election timeout.
+	heldTimeout = 3 * time.Second
+	// pastDeadline lets a node notice that the deadline of a request has passed.
+	pastDeadline = 60 * time.Millisecond
+)
+
+// calibrate measures how long a step of the bank takes, by a read in each cluster. That also
+// makes nodes connect, and elect a leader, if they do so only on demand.
+func (f *flight) calibrate(ctx context.Context) {
+	began := time.Now()
+	var wg sync.WaitGroup
+	for c := range f.topology.Clusters {
+		if item, ok := f.otherItem(c); ok && f.quorum(c) {
+			wg.Go(func() { f.session.Read(ctx, item, nudgeTimeout) })
+		}
+	}
+	wg.Wait()
+	f.settle = min(max(settleReads*time.Since(began), minSettle), maxSettle)
+}
+
+// wait executes a Wait.
+func (f *flight) wait(ctx context.Context, step *testset.Step, nodes, to []string) (what string, err error) {
+	switch step.Until {
+	case testset.UntilHeld:
+		return f.awaitHeld(ctx, nodes, to, step.Both)
+	case testset.UntilLeader:
+		return f.awaitSuccessor(ctx, nodes)
+	case testset.UntilQuiet:
+		f.awaitQuiet(ctx)
+		return "the logs stand still", nil
+	case testset.UntilElapsed:
+		pause(ctx, step.Duration())
+		return "the time has passed", nil
+	}
+	if f.latest == nil {
+		return "", missedError("no request was started")
+	}
+	if step.Until == testset.UntilDeadline {
+		pause(ctx, f.latest.deadline+pastDeadline-f.now())
+		return "the deadline of the request has passed", nil
+	}
+	<-f.latest.done
+	return "the request has ended: " + string(f.latest.Outcome), nil
+}
+
+func pause(ctx context.Context, d time.Duration) {
+	select {
+	case <-time.After(d):
+	case <-ctx.Done():
+	}
+}
+
+// awaitHeld waits until a message is held. It may be a heartbeat, with the message that matters
+// still to come, so the bank has to be quiet as well.
+func (f *flight) awaitHeld(ctx context.Context, from, to []string, both bool) (what string, err error) {
+	named, where := directions(from, to, both), linkText(from, to, both)
+	if !slices.ContainsFunc(named, func(d direction) bool { _, held := f.holds[d]; return held }) {
+		return "", missedError("no link " + where + " is held")
+	}
+	timeout := max(heldTimeout, f.opt.Deadline/2)
+	if f.await(ctx, timeout, func(context.Context) (bool, string) {
+		return slices.ContainsFunc(named, func(d direction) bool { return f.opt.Links.Queued(d.from, d.to) }), "a message"
+	}) != "" {
+		return "", missedError(fmt.Sprintf("nothing was sent %s within %s", where, timeout))
+	}
+	f.awaitQuiet(ctx)
+	return "a message " + where + " waits", nil
+}
+
+// awaitQuiet waits until the bank has done what it can do without the held messages.
+func (f *flight) awaitQuiet(ctx context.Context) {
+	ids, before := f.running(), ""
+	for range maxSettles {
+		var now strings.Builder
+		for _, st := range f.statuses(ctx, ids) {
+			fmt.Fprintln(&now, st.GetLastIndex(), st.GetCommitIndex(), st.GetAppliedIndex(), st.GetLocks())
+		}
+		if now.String() == before || ctx.Err() != nil {
+			return
+		}
+		before = now.String()
+		pause(ctx, f.settle)
+	}
+}
+
+// awaitSuccessor waits until one of the nodes leads, in each of their clusters. Requests go there
+// from then on.
+func (f *flight) awaitSuccessor(ctx context.Context, ids []string) (what string, err error) {
+	var waiting []int
+	for _, id := range ids {
+		if !slices.Contains(waiting, f.cluster[id]) {
+			waiting = append(waiting, f.cluster[id])
+			f.session.SetLeader(f.cluster[id], id) // for nudges
+		}
+	}
+	var found []string
+	nudges := newNudges()
+	nudges.next = time.Now().Add(nudgeTimeout) // most banks elect by themselves, and a nudge can take long
+	timedOut := f.await(ctx, max(startTimeout, f.opt.Deadline), func(ctx context.Context) (bool, string) {
+		f.recordExits()
+		able := slices.DeleteFunc(f.running(), func(id string) bool { return !slices.Contains(ids, id) })
+		for i, st := range f.statuses(ctx, able) {
+			c := f.cluster[able[i]]
+			if at := slices.Index(waiting, c); at >= 0 && st.GetReady() {
+				f.roles.Successors[c], found, waiting = able[i], append(found, able[i]+" leads"), slices.Delete(waiting, at, at+1)
+				f.session.SetLeader(c, able[i])
+			}
+		}
+		f.nudge(ctx, nudges, waiting)
+		return !slices.ContainsFunc(waiting, f.quorumResponding), "a leader among " + strings.Join(ids, " ")
+	})
+	if len(waiting) > 0 {
+		return "", missedError(cmp.Or(timedOut, "no leader was elected"))
+	}
+	return strings.Join(found, ", "), nil
+}

@@ -1,0 +1,256 @@
+package testset
+
+import (
+	"fmt"
+	"regexp"
+	"strings"
+	"time"
+)
+
+// Limits of a set with mid-flight commands.
+const (
+	// MaxMidflight bounds its commands. They run one by one, and all messages are recorded.
+	MaxMidflight = 1000
+	// maxDuration bounds a pause or a deadline.
+	maxDuration = time.Minute
+	maxTitle    = 200
+)
+
+// Step has the arguments of a mid-flight command: one that does not wait for the transfers
+// before it. Nodes are selectors; see Selector.
+type Step struct {
+	// Nodes are those that the command is about, the senders of a link, or the only node that a
+	// request is sent to.
+	Nodes []string `json:"nodes,omitzero"`
+	// To are the receivers of a link. Both: the opposite direction is meant too.
+	To    []string `json:"to,omitzero"`
+	Both  bool     `json:"both,omitzero"`
+	Until Until    `json:"until,omitzero"` // of a Wait
+	// Millis is the length of a pause, or the deadline of a request.
+	Millis int64 `json:"ms,omitzero"`
+}
+
+// Duration returns Millis as a duration.
+func (s *Step) Duration() time.Duration { return time.Duration(s.Millis) * time.Millisecond }
+
+// Until is what a Wait waits for. docs/midflight.md defines each.
+type Until string
+
+// The conditions.
+const (
+	UntilElapsed  Until = ""
+	UntilHeld     Until = "held"
+	UntilLeader   Until = "leader"
+	UntilQuiet    Until = "quiet"
+	UntilAnswer   Until = "answer"
+	UntilDeadline Until = "deadline"
+	UntilIdle     Until = "idle"
+)
+
+// Midflight reports whether the set has mid-flight commands. Its results cannot be predicted then.
+func (s *Set) Midflight() bool {
+	for i := range s.Commands {
+		if s.Commands[i].Step != nil {
+			return true
+		}
+	}
+	return false
+}
+
+// titleKind is the kind of Title(…), which the parser stores in its set and not among the commands.
+const titleKind Kind = -1
+
+var (
+	stepKinds = map[string]Kind{"title": titleKind, "start": Transfer, "resend": Resend, "hold": Hold, "release": Release,
+		"drop": Drop, "kill": Kill, "restart": Restart, "freeze": Freeze, "thaw": Thaw, "wait": Wait}
+	stepTips = map[Kind]string{
+		titleKind: "write Title(the coordinator fails)",
+		Transfer:  "write Start(1, 3001, 2) or Start(1), and if needed: at c1.leader within 500ms",
+		Resend:    "write Resend, or Resend at c1.leader",
+		Hold:      "write Hold(c1.leader > c1.followers), or | for both directions",
+		Release:   "write Release for all links, or Release(c1 > c2)",
+		Drop:      "write Drop for all links, or Drop(c1 > c2)",
+		Kill:      "write Kill(n1) or Kill(c1.leader)",
+		Restart:   "write Restart(n1) or Restart(c1.leader)",
+		Freeze:    "write Freeze(n1) or Freeze(c1.leader)",
+		Thaw:      "write Thaw(n1) or Thaw(c1.leader)",
+		Wait:      "write Wait(held c1 > c2), Wait(leader c1), Wait(quiet), Wait(answer), Wait(deadline), Wait(idle) or Wait(200ms)",
+	}
+	sendOptions = regexp.MustCompile(`^(?i:at\s+(\S+))?\s*(?i:within\s+(.+))?$`)
+)
+
+// stepStart matches the beginning of a cell with a mid-flight command.
+const stepStart = `^(?i:title|start|hold|release|drop|kill|restart|freeze|thaw|wait)\(`
+
+// firstWord splits p after its leading letters, which it returns in lower case.
+func (p piece) firstWord() (word string, rest piece) {
+	n := len(p.text) - len(strings.TrimLeftFunc(p.text, func(r rune) bool { return r|0x20 >= 'a' && r|0x20 <= 'z' }))
+	return strings.ToLower(p.text[:n]), p.sub(n, len(p.text))
+}
+
+func (p piece) sub(from, to int) piece { return piece{p.text[from:to], p.offset + from}.trim() }
+
+// stepReader parses one mid-flight command.
+type stepReader struct {
+	*commandReader
+	Command
+	tip    string
+	failed bool
+}
+
+func (r *stepReader) fail(at piece, format string, args ...any) {
+	if !r.failed {
+		r.bad(at.offset, format+" ("+r.tip+")", args...)
+	}
+	r.failed = true
+}
+
+// step parses a mid-flight command of the given kind. rest follows its word.
+func (r *commandReader) step(kind Kind, p, rest piece) []Command {
+	s := &stepReader{commandReader: r, tip: stepTips[kind], Command: Command{Kind: kind, Step: &Step{}}}
+	tuple, arg := rest.sub(0, 0), rest.sub(0, 0)
+	if strings.HasPrefix(rest.text, "(") {
+		end := strings.IndexByte(rest.text, ')')
+		if kind == titleKind {
+			end = strings.LastIndexByte(rest.text, ')')
+		}
+		if end < 0 {
+			s.fail(p, "%q has no closing parenthesis", p.text)
+			return nil
+		}
+		tuple, arg, rest = rest.sub(0, end+1), rest.sub(1, end), rest.sub(end+1, len(rest.text))
+	}
+	switch {
+	case arg.text == "" && kind != Resend && kind != Release && kind != Drop:
+		s.fail(p, "%q needs an argument in parentheses", p.text)
+	case kind == Transfer:
+		request := r.tuple(tuple)
+		if len(request) != 1 {
+			return nil
+		}
+		s.Command = request[0]
+		s.Step = &Step{}
+		s.options(rest)
+	case kind == Resend && arg.text != "":
+		s.fail(arg, "Resend takes no argument: it sends the latest transfer again")
+	case kind == Resend:
+		s.options(rest)
+	case rest.text != "":
+		s.fail(rest, "%q after a command", rest.text)
+	case kind == titleKind && len(arg.text) > maxTitle:
+		s.fail(arg, "the title is longer than %d bytes", maxTitle)
+	case kind == titleKind:
+		return []Command{{Kind: titleKind, Text: strings.Join(strings.Fields(arg.text), " ")}}
+	case kind == Wait:
+		s.condition(arg)
+	case kind != Hold && kind != Release && kind != Drop:
+		s.Step.Nodes = s.selectors(arg)
+	case arg.text != "":
+		s.link(arg)
+	}
+	if s.failed {
+		return nil
+	}
+	s.Text = s.stepText()
+	return []Command{s.Command}
+}
+
+// options parses "at NODE within DURATION".
+func (r *stepReader) options(p piece) {
+	m := sendOptions.FindStringSubmatchIndex(p.text)
+	if m == nil {
+		r.fail(p, "%q after a command", p.text)
+		return
+	}
+	if m[2] >= 0 {
+		if r.Step.Nodes = r.selectors(p.sub(m[2], m[3])); r.Level.Local() {
+			r.fail(p, "a read of this level chooses its node itself")
+		}
+	}
+	if m[4] >= 0 {
+		r.duration(p.sub(m[4], m[5]))
+	}
+}
+
+func (r *stepReader) duration(p piece) {
+	d, err := time.ParseDuration(strings.ToLower(strings.ReplaceAll(p.text, " ", "")))
+	if err != nil || d < time.Millisecond || d > maxDuration {
+		r.fail(p, "%q is not a time from 1ms to 60s", p.text)
+	}
+	r.Step.Millis = d.Milliseconds()
+}
+
+func (r *stepReader) condition(p piece) {
+	word, rest := p.firstWord()
+	switch r.Step.Until = Until(word); r.Step.Until {
+	case UntilElapsed:
+		r.duration(p)
+	case UntilHeld:
+		r.link(rest)
+	case UntilLeader:
+		r.Step.Nodes = r.selectors(rest)
+	case UntilQuiet, UntilAnswer, UntilDeadline, UntilIdle:
+		if rest.text != "" {
+			r.fail(rest, "%q after %s", rest.text, word)
+		}
+	default:
+		r.fail(p, "unknown condition %q", p.text)
+	}
+}
+
+// link parses "A > B" and "A | B".
+func (r *stepReader) link(p piece) {
+	sides := p.split(oneWay + bothWays)
+	if len(sides) != 2 {
+		r.fail(p, "%q does not name the two ends of a link", p.text)
+		return
+	}
+	from := sides[0].sub(0, len(strings.TrimSuffix(sides[0].text, "-"))) // A -> B
+	r.Step.Nodes, r.Step.To, r.Step.Both = r.selectors(from), r.selectors(sides[1]), strings.Contains(p.text, bothWays)
+}
+
+// selectors parses a list of nodes, clusters and roles. File.Check resolves them.
+func (r *stepReader) selectors(p piece) (names []string) {
+	var group []part
+	for _, one := range p.split(",;") {
+		one = one.unquote()
+		name, ok := canonicalMember(one.text)
+		if !ok {
+			r.fail(one, "%q is not a node, a cluster or a role", one.text)
+		}
+		names, group = append(names, name), append(group, part{name, r.at(one.offset)})
+	}
+	r.members = append(r.members, group)
+	return names
+}
+
+// stepText returns the canonical form of a mid-flight command. Text of a request is its tuple so far.
+func (c *Command) stepText() string {
+	s, name := c.Step, c.Kind.String()
+	name = strings.ToUpper(name[:1]) + name[1:]
+	arg := strings.Join(s.Nodes, ", ")
+	if !c.Marker() || c.Kind == Resend {
+		if c.Kind != Resend {
+			name = "Start" + c.Text
+		}
+		if arg != "" {
+			name += " at " + arg
+		}
+		if s.Millis != 0 {
+			name += " within " + s.Duration().String()
+		}
+		return name
+	}
+	switch {
+	case s.Both:
+		arg += " | " + strings.Join(s.To, ", ")
+	case s.To != nil:
+		arg += " > " + strings.Join(s.To, ", ")
+	case s.Millis != 0:
+		arg = s.Duration().String()
+	}
+	if arg = strings.TrimSpace(string(s.Until) + " " + arg); arg == "" {
+		return name
+	}
+	return fmt.Sprintf("%s(%s)", name, arg)
+}

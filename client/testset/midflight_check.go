@@ -1,0 +1,80 @@
+package testset
+
+import "slices"
+
+// step checks the selectors of a mid-flight command.
+func (k *commandChecker) step(c *Command) {
+	for _, p := range slices.Concat(c.members...) {
+		s, err := ParseSelector(p.name, k.t)
+		switch {
+		case err != nil:
+			k.diag.add(p.place, "%s", c.Text+": "+err.Error())
+		case (!c.Marker() || c.Kind == Resend) && (!s.single() || len(c.Step.Nodes) > 1):
+			k.diag.add(p.place, "%s: a request is sent to one node (write at n1, or at c1.leader)", c.Text)
+		}
+	}
+}
+
+// sequence checks that each mid-flight command follows what it refers to.
+type sequence struct {
+	diag     *diagnostics
+	commands int
+	stepped  bool // there was a mid-flight command
+	tooLong  bool
+	// seen has the kinds of commands since the last barrier.
+	seen      [lastKind + 1]bool
+	started   bool // by Start or Resend
+	successor bool // a leader was waited for
+}
+
+func (q *sequence) check(c *Command) {
+	at := place{c.Line, c.Column}
+	q.commands++
+	if q.stepped = q.stepped || c.Step != nil; q.stepped && q.commands > MaxMidflight && !q.tooLong {
+		q.tooLong = true
+		q.diag.add(at, "a set with mid-flight commands has at most %d commands (split it)", MaxMidflight)
+	}
+	if s := c.Step; s != nil {
+		lacks := ""
+		switch {
+		case c.Kind == Resend && !q.seen[Transfer]:
+			lacks = "a transfer"
+		case (s.Until == UntilAnswer || s.Until == UntilDeadline) && !q.started:
+			lacks = "Start"
+		case (c.Kind == Release || c.Kind == Drop || s.Until == UntilHeld) && !q.seen[Hold]:
+			lacks = "Hold"
+		case c.Kind == Thaw && !q.seen[Freeze]:
+			lacks = "Freeze"
+		case !q.successor && slices.ContainsFunc(slices.Concat(s.Nodes, s.To), namesSuccessor):
+			lacks = "Wait(leader …)"
+		}
+		if lacks != "" {
+			q.diag.add(at, "%s needs %s before it, and no barrier or Wait(idle) in between", c.Text, lacks)
+		}
+		q.started = q.started || !c.Marker() || c.Kind == Resend
+		q.successor = q.successor || s.Until == UntilLeader
+	}
+	if c.EndsFaults() {
+		q.seen, q.started, q.successor = [lastKind + 1]bool{}, false, false
+	} else if c.Kind >= Transfer && c.Kind <= lastKind {
+		q.seen[c.Kind] = true
+	}
+}
+
+// EndsFaults reports whether, in a set with mid-flight commands, all links are released, all nodes
+// are thawed and all requests end before this command.
+func (c *Command) EndsFaults() bool {
+	if c.Step != nil {
+		return c.Step.Until == UntilIdle
+	}
+	return c.Marker() || c.Kind == Move
+}
+
+// InOrder reports whether each mid-flight command of a set follows what it refers to.
+func (s *Set) InOrder() bool {
+	q := sequence{diag: &diagnostics{}}
+	for i := range s.Commands {
+		q.check(&s.Commands[i])
+	}
+	return len(q.diag.errors) == 0
+}
