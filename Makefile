@@ -5,6 +5,7 @@
 # make race       all tests afresh, every package with the race detector
 # make sim        the simulator: SEEDS=n FIRST=n FOR=10m, or SEED=n V=1 to repeat one; SHAPE=3x3 FAULTS=rift,crash
 # make mutants    planted bugs, each hunted by the simulator: FIRST=n, SEEDS=n at most, MUTANTS='undo|fence'
+# make outside    planted bugs in real nodes, hunted by the client: MUTANTS='undo|fence', FOR=5m of explore
 # make lint       gofmt, vet, staticcheck, buf lint, generated code up to date
 # make audit      known vulnerabilities in what the programs use (needs the network)
 # make notice     write NOTICE, the licences of what the programs contain
@@ -46,7 +47,7 @@ VERSION   ?=
 export GOFLAGS := -tags=pebblegozstd $(shell $(GO) env GOFLAGS)
 
 .DEFAULT_GOAL := build
-.PHONY: build install test test-all race sim mutants fuzz bench profile release gradescope lint audit notice proto proto-check viewer viewer-check site e2e clean help
+.PHONY: build install test test-all race sim mutants outside fuzz bench profile release gradescope lint audit notice proto proto-check viewer viewer-check site e2e clean help
 
 # Built aside and renamed into place, like run.sh does: a run that uses the old
 # programs, or builds at the same time, is not disturbed. The copies let go build
@@ -88,6 +89,9 @@ sim:
 mutants:
 	$(GO) run ./server/sim/cmd/mutants -first $(FIRST) -seeds $(if $(filter file,$(origin SEEDS)),4000,$(SEEDS)) \
 		$(if $(FOR),-for $(FOR)) $(if $(MUTANTS),-run '$(MUTANTS)')
+
+outside:
+	$(GO) run ./server/internal/outside $(if $(FOR),-for $(FOR)) $(if $(MUTANTS),-run '$(MUTANTS)')
 
 # go test -fuzz takes one target of one package at a time.
 fuzz:

@@ -39,14 +39,19 @@ type cli struct {
 	idle atomic.Bool
 
 	mu        sync.Mutex
-	processes *launch.Processes
+	processes []*launch.Processes
 }
 
-// setProcesses sets the processes that a second interrupt stops.
+// setProcesses adds processes that a second interrupt stops. Several banks may run at a time, so
+// nil removes those that have ended.
 func (d *cli) setProcesses(f *launch.Processes) {
 	d.mu.Lock()
 	defer d.mu.Unlock()
-	d.processes = f
+	if f != nil {
+		d.processes = append(d.processes, f)
+		return
+	}
+	d.processes = slices.DeleteFunc(d.processes, func(p *launch.Processes) bool { return len(p.PIDs()) == 0 })
 }
 
 // note prints a message. On a terminal it is wrapped at words.
@@ -168,10 +173,10 @@ func (d *cli) interruptible() (context.Context, func()) {
 			return
 		}
 		d.mu.Lock()
-		processes := d.processes
+		processes := slices.Clone(d.processes)
 		d.mu.Unlock()
-		if processes != nil {
-			processes.StopNow()
+		for _, p := range processes {
+			p.StopNow()
 		}
 		os.Exit(check.ExitInterrupted)
 	})

@@ -29,7 +29,7 @@ var commandGroups = []struct {
 	title    string
 	commands []string
 }{
-	{"Test your bank", []string{"init", "testsets", "run", "doctor", "shrink", "view", "expect", "diff", "adapter"}},
+	{"Test your bank", []string{"init", "testsets", "run", "doctor", "shrink", "explore", "view", "expect", "diff", "adapter"}},
 	{"Grade a class", []string{"grade", "regrade", "transcript", "console", "check"}},
 	{"Measure", []string{"bench"}},
 }
@@ -61,6 +61,10 @@ var examples = map[string][]example{
 	"shrink": {
 		{"shrink testsets/course.csv", "reduce the first set that fails"},
 		{"shrink testsets/course.csv --sets 4 --budget 1m", "reduce set 4, for a minute"},
+	},
+	"explore": {
+		{"explore --budget 10s", "search for ten seconds"},
+		{"explore --seed 2 --schedules 5 --restarts", "five other schedules, also with restarts"},
 	},
 	"expect": {
 		{"expect testsets/course.csv", "as an expected file"},

@@ -1,0 +1,113 @@
+package explore
+
+import (
+	"fmt"
+	"os"
+	"path/filepath"
+	"strconv"
+	"time"
+
+	"github.com/gocarina/gocsv"
+
+	"paxbank/client/check"
+	"paxbank/client/internal/format"
+	"paxbank/client/internal/schedule"
+	"paxbank/client/record"
+	"paxbank/client/report"
+)
+
+// coverage is what a search has tried.
+type coverage struct {
+	points []schedule.Point
+	rows   []row
+	// covered has the situations that a schedule reached with a definite verdict.
+	covered map[string]schedule.Schedule
+
+	missed, unknown, findings int
+	confirmed                 bool
+}
+
+// row is a row of schedules.csv.
+type row struct {
+	Situation string `csv:"situation"`
+	Faults    int    `csv:"faults"`
+	Verdict   string `csv:"verdict"`
+	Reached   bool   `csv:"reached"`
+	Note      string `csv:"note"`
+}
+
+func newCoverage(points []schedule.Point) coverage {
+	return coverage{points: points, covered: map[string]schedule.Schedule{}}
+}
+
+func (c *coverage) add(s schedule.Schedule, set *record.Set, v *check.SetVerdict) {
+	r := row{Situation: s.Situation, Faults: s.Faults, Verdict: string(v.Verdict), Reached: set.Reached()}
+	switch {
+	case v.Verdict == check.Unknown:
+		c.unknown++
+	case r.Reached:
+		c.covered[s.Situation] = s
+	case set.Midflight != nil:
+		c.missed++
+		r.Note = set.Midflight.Missed
+	}
+	if v.Verdict != check.Pass {
+		r.Note = reason(v)
+	}
+	c.rows = append(c.rows, r)
+}
+
+func (c *coverage) exitCode() int {
+	switch {
+	case c.confirmed:
+		return check.ExitFail
+	case c.findings+c.unknown > 0 || len(c.covered) == 0:
+		return check.ExitUnknown
+	}
+	return check.ExitPass
+}
+
+// print prints what was covered, and writes schedules.csv.
+func (x *exploration) print() error {
+	if x.generator == nil {
+		return nil
+	}
+	data, err := gocsv.MarshalBytes(x.rows)
+	if err == nil {
+		err = os.WriteFile(filepath.Join(x.Reduce.Harness.Dir, "schedules.csv"), data, 0o644)
+	}
+	if err != nil {
+		return err
+	}
+	var table [][]string
+	var total [2]int
+	for _, p := range x.points {
+		var n [2]int
+		for _, s := range x.covered {
+			if s.Point == p.String() {
+				n[s.Faults-1]++
+				total[s.Faults-1]++
+			}
+		}
+		table = append(table, []string{p.String(), strconv.Itoa(n[0]), strconv.Itoa(n[1])})
+	}
+	out := x.Reduce.Stdout
+	if !x.confirmed { // the finding stays on the screen
+		if err := report.PrintTable(out, []string{"Situations covered at", ">1 fault", ">2 faults"}, table); err != nil {
+			return err
+		}
+	}
+	verdict := "no failure found"
+	switch {
+	case x.confirmed:
+		verdict = "fail"
+	case x.findings > 0:
+		verdict = "unknown: " + format.Count(x.findings, "failure") + " did not happen again"
+	case x.exitCode() == check.ExitUnknown:
+		verdict = "unknown: see schedules.csv"
+	}
+	_, err = fmt.Fprintf(out, "\n%s in %s with seed %d: %d missed their situation, %d unknown\ncovered %d of %d situations with one fault, %d of %d with two\n%s\n",
+		format.Count(len(x.rows), "schedule"), x.spent.Round(time.Second), x.Seed, x.missed, x.unknown,
+		total[0], x.generator.Situations(1), total[1], x.generator.Situations(2), verdict)
+	return err
+}

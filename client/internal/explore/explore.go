@@ -1,0 +1,217 @@
+// Package explore runs the schedules of package schedule on real nodes until one fails, and has
+// package reduce confirm and reduce it.
+package explore
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"os"
+	"path/filepath"
+	"slices"
+	"sync"
+	"time"
+
+	"paxbank/client/check"
+	"paxbank/client/harness"
+	"paxbank/client/internal/reduce"
+	"paxbank/client/internal/schedule"
+	"paxbank/client/record"
+	"paxbank/client/runner"
+	"paxbank/internal/topology"
+)
+
+// Options configure an exploration.
+type Options struct {
+	// Reduce says how a finding is reduced, and with that how all sets are run and where output goes.
+	Reduce reduce.Options
+	Seed   uint64
+	Budget time.Duration
+	// Schedules ends the search after so many; 0: only the budget does.
+	Schedules int
+	Jobs      int // banks that run at a time
+	Restarts  bool
+}
+
+// batchSize is the number of schedules that share the start of a bank's processes.
+const batchSize = 20
+
+// exploration is the state of a search.
+type exploration struct {
+	Options
+	spent time.Duration // searching, before began
+	began time.Time
+
+	mu        sync.Mutex
+	generator *schedule.Generator
+	returned  []schedule.Schedule // taken, and not run
+	taken     int
+	batches   int
+	coverage
+}
+
+// finding is a schedule that failed. As an error it stops the search.
+type finding struct {
+	schedule.Schedule
+	why string
+}
+
+func (f *finding) Error() string { return f.Situation + ": " + f.why }
+
+// unfitError reports that a bank cannot be explored.
+type unfitError string
+
+func (e unfitError) Error() string { return string(e) }
+
+// Run explores a bank and returns an exit code.
+func Run(ctx context.Context, bank *topology.Topology, o Options) (int, error) {
+	x := &exploration{Options: o}
+	err := x.probe(ctx, bank)
+	for {
+		if err == nil {
+			err = x.search(ctx)
+		}
+		found, ok := errors.AsType[*finding](err)
+		if !ok || ctx.Err() != nil {
+			break
+		}
+		if err = x.confirm(ctx, found); err != nil || x.confirmed || x.generator == nil {
+			break
+		}
+	}
+	if unfit, ok := errors.AsType[unfitError](err); ok && ctx.Err() == nil {
+		_, err = fmt.Fprintf(x.Reduce.Stdout, "unknown: %s\n", unfit)
+		return check.ExitUnknown, err
+	}
+	if ctx.Err() != nil {
+		return check.ExitInterrupted, x.print()
+	}
+	return x.exitCode(), errors.Join(err, x.print())
+}
+
+// probe runs each transfer without faults, and derives the schedules from its messages.
+func (x *exploration) probe(ctx context.Context, bank *topology.Topology) error {
+	transfers := schedule.Transfers(bank)
+	if len(transfers) == 0 {
+		return unfitError("no cluster of this bank has two items")
+	}
+	var probes []schedule.Schedule
+	for _, t := range transfers {
+		probes = append(probes, schedule.Schedule{Situation: t.String() + " without faults", Commands: t.Probe()})
+	}
+	var points []schedule.Point
+	err := x.run(ctx, "probe", probes, func(i int, r *runner.Runner, set *record.Set, v *check.SetVerdict) error {
+		switch v.Verdict {
+		case check.Fail:
+			return &finding{probes[i], reason(v)}
+		case check.Unknown:
+			return unfitError(probes[i].Situation + ": " + reason(v))
+		}
+		passes, err := r.Passes(set, set.Calls[0].Start)
+		if err != nil {
+			return unfitError(err.Error())
+		}
+		points = append(points, schedule.Points(transfers[i], set.Topology, set.Leaders, passes)...)
+		return nil
+	})
+	if err != nil {
+		return err
+	}
+	if len(points) == 0 {
+		return unfitError("no message passed between the nodes during a transfer, so there is nothing to hold")
+	}
+	x.generator = schedule.NewGenerator(points, x.Seed, x.Restarts)
+	x.coverage = newCoverage(points)
+	x.Reduce.Note("seed %d: %d points, %d situations with one fault and %d with two", x.Seed, len(points), x.generator.Situations(1), x.generator.Situations(2))
+	return nil
+}
+
+// search runs schedules until one fails, which is returned as a *finding, or the budget ends.
+func (x *exploration) search(parent context.Context) error {
+	x.began = time.Now()
+	defer func() { x.spent += time.Since(x.began) }()
+	defer x.Reduce.Harness.Progress("")
+	ctx, cancel := context.WithTimeout(parent, x.Budget-x.spent)
+	defer cancel()
+	errs := make([]error, x.Jobs)
+	var wg sync.WaitGroup
+	for job := range x.Jobs {
+		wg.Go(func() {
+			if errs[job] = x.work(ctx); errs[job] != nil {
+				cancel()
+			}
+		})
+	}
+	wg.Wait()
+	return errors.Join(errs...)
+}
+
+// work runs batches on one bank after the other.
+func (x *exploration) work(ctx context.Context) error {
+	for ctx.Err() == nil {
+		name, batch := x.take()
+		if len(batch) == 0 {
+			break
+		}
+		done := 0
+		err := x.run(ctx, name, batch, func(i int, _ *runner.Runner, set *record.Set, v *check.SetVerdict) error {
+			done = i + 1
+			return x.count(batch[i], set, v)
+		})
+		x.mu.Lock()
+		x.returned = append(x.returned, batch[done:]...)
+		x.mu.Unlock()
+		if err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// take returns the next schedules, and a name for their run.
+func (x *exploration) take() (name string, batch []schedule.Schedule) {
+	x.mu.Lock()
+	defer x.mu.Unlock()
+	batch, x.returned = x.returned, nil
+	for ; len(batch) < batchSize && (x.Schedules == 0 || x.taken < x.Schedules); x.taken++ {
+		batch = append(batch, x.generator.Next())
+	}
+	x.batches++
+	return fmt.Sprintf("batch-%d", x.batches), batch
+}
+
+// count records the result of a schedule. An error ends the search.
+func (x *exploration) count(s schedule.Schedule, set *record.Set, v *check.SetVerdict) error {
+	x.mu.Lock()
+	defer x.mu.Unlock()
+	x.add(s, set, v)
+	x.Reduce.Harness.Progress(fmt.Sprintf("%s of %s: %d schedules, %d situations covered", (x.spent + time.Since(x.began)).Round(time.Second), x.Budget, len(x.rows), len(x.covered)))
+	if v.Verdict == check.Fail {
+		return &finding{s, reason(v)}
+	}
+	if i := slices.IndexFunc(set.Problems, func(p record.Problem) bool { return p.Kind == record.NotExecuted }); i >= 0 {
+		return unfitError(set.Problems[i].Text)
+	}
+	return nil
+}
+
+// confirm runs a finding again on new processes, and reduces it.
+func (x *exploration) confirm(ctx context.Context, f *finding) error {
+	x.findings++
+	name := fmt.Sprintf("finding-%d", x.findings)
+	p, err := x.plan(name+".csv", f.Schedule)
+	if err != nil {
+		return err
+	}
+	o := x.Reduce
+	o.Harness.Dir = filepath.Join(o.Harness.Dir, name)
+	if err := os.Mkdir(o.Harness.Dir, 0o755); err != nil {
+		return err
+	}
+	if _, err := fmt.Fprintf(o.Stdout, "FAIL %s\n  %s\n  schedule: %s\n", f.Situation, f.why, harness.Shown(p.Path)); err != nil {
+		return err
+	}
+	code, err := reduce.Run(ctx, p, o)
+	x.confirmed = code == check.ExitPass
+	return err
+}
