@@ -7,6 +7,8 @@ import (
 	"slices"
 	"strings"
 	"testing"
+
+	"paxbank/internal/testenv"
 )
 
 // The headings and the table of docs/protocol.md match the probes and calls.
@@ -16,8 +18,8 @@ func TestPageAndReportAgree(t *testing.T) {
 		t.Fatal(err)
 	}
 	page := string(data)
-	headings := regexp.MustCompile("(?m)^#+ (.+)$").FindAllStringSubmatch(page, -1)
 	for _, p := range probes {
+		headings := regexp.MustCompile("(?m)^#+ (.+)$").FindAllStringSubmatch(testenv.ReadFile(t, "..", "..", "docs", pageWith(p.page)), -1)
 		if !slices.ContainsFunc(headings, func(m []string) bool { return m[1] == p.page }) {
 			t.Errorf("%s, %s: docs/protocol.md has no heading %q", p.call, p.what, p.page)
 		}

@@ -4,10 +4,13 @@ import (
 	"encoding/json"
 	"fmt"
 	"io"
+	"io/fs"
 	"slices"
 	"strings"
 	"unicode"
 	"unicode/utf8"
+
+	"paxbank/docs"
 )
 
 // shownAdvice is the number of steps that are printed.
@@ -134,8 +137,19 @@ func (r *Report) JSON(w io.Writer) error {
 	return enc.Encode(r)
 }
 
-// Reference returns the section of docs/protocol.md that specifies the behaviour.
-func (f *Finding) Reference() string { return "docs/protocol.md#" + anchor(f.Page) }
+// Reference returns the section of the contract that specifies the behaviour.
+func (f *Finding) Reference() string { return "docs/" + pageWith(f.Page) + "#" + anchor(f.Page) }
+
+// pageWith returns the page of the contract that has a heading, or else the first page.
+func pageWith(heading string) string {
+	names, _ := fs.Glob(docs.Pages, "protocol-*.md") // the pattern is valid
+	for _, name := range names {
+		if text, err := docs.Pages.ReadFile(name); err == nil && strings.Contains(string(text), "# "+heading+"\n") {
+			return name
+		}
+	}
+	return "protocol.md"
+}
 
 // anchor returns the anchor of a heading, as GitHub generates it.
 func anchor(heading string) string {

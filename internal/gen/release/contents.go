@@ -15,6 +15,8 @@ import (
 // contents are the files and directories of the repository that every archive has.
 var contents = []string{
 	"LICENSE", "SECURITY.md", "results/README.md",
+	"docs/protocol-run.md", "docs/protocol-bank.md", "docs/protocol-control.md", "docs/protocol-inspect.md", "docs/protocol-shards.md",
+	"docs/midflight.md", "docs/explore.md",
 	"docs/testsets.md", "docs/courses.md", "docs/adapters.md", "docs/protocol.md", "docs/cli.md", "docs/grading.md", "docs/trace.md",
 	"proto/paxbank/v1/bank.proto", "proto/paxbank/v1/control.proto", "proto/paxbank/v1/inspect.proto", "proto/paxbank/v1/shards.proto",
 	"examples/github/action.yml", "examples/github/bank.yml", "examples/github/class.yml", "examples/github/autograde.sh",

@@ -20,7 +20,19 @@ func public() []protoreflect.FileDescriptor {
 
 var quoted = regexp.MustCompile("`([A-Za-z_]+)`")
 
-// page is docs/protocol.md by heading: what is in the first column of the tables
+// servicePages returns the pages of the four services as one text.
+func servicePages() (text []byte, err error) {
+	for _, service := range []string{"bank", "shards", "control", "inspect"} {
+		page, err := os.ReadFile(filepath.Join("..", "..", "..", "docs", "protocol-"+service+".md"))
+		if err != nil {
+			return nil, err
+		}
+		text = append(text, page...)
+	}
+	return text, nil
+}
+
+// page is that text by heading: what is in the first column of the tables
 // below it. A heading may name several messages, and they share what follows.
 type page struct {
 	messages map[string][]string // "#### Name, Name"
@@ -148,7 +160,7 @@ func leveled(text string) []string {
 }
 
 func TestEveryCallHasALevel(t *testing.T) {
-	text, err := os.ReadFile(filepath.Join("..", "..", "..", "docs", "protocol.md"))
+	text, err := servicePages()
 	if err != nil {
 		t.Fatal(err)
 	}
