@@ -29,7 +29,7 @@ type runCommand struct {
 	harnessFlags
 	repeatFlags `group:"Repeated runs:"`
 	watchFlag
-	Console string   `group:"Nodes:" placeholder:"FILE" help:"Run the submission with its own console, as FILE describes it (docs/courses.md), and check the balances that it prints. The nodes need not serve the contract."`
+	Console string   `group:"Nodes:" placeholder:"FILE" help:"Run the submission with its own console, as FILE describes it (docs/consoles.md), and check the balances that it prints. The nodes need not serve the contract."`
 	Step    bool     `help:"Ask before each set, and accept commands after it."`
 	Print   []string `enum:"all,log,status,locks,timeline" placeholder:"all,log,status,locks,timeline" help:"Print more: all prints every table of every set, the others add one table to every set. summary.txt has all of them."`
 	JSON    bool     `name:"json" help:"Print only the summary, as JSON."`

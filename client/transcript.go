@@ -77,7 +77,7 @@ func (c *transcriptCommand) run(d *cli) (int, error) {
 		code = maxSeverity(code, check.ExitCode(&record.Run{}, check.RunVerdict{Verdict: results[k].Verdict}))
 	}
 	if console.Prompt == nil && slices.ContainsFunc(results, func(r judged) bool { return r.silent() != nil }) {
-		defer d.note("If an output has what was typed, --console FILE with prompt, next and ask says which set and item its balances belong to (docs/courses.md).")
+		defer d.note("If an output has what was typed, --console FILE with prompt, next and ask says which set and item its balances belong to (docs/console-output.md).")
 	}
 	if c.JSON {
 		return code, format.JSON(d.stdout, results)
@@ -152,6 +152,12 @@ func (r *judged) print(w io.Writer) error {
 	}
 	if silent := r.silent(); silent != nil {
 		fmt.Fprintf(&b, "%s: no balances were found of set %s\n", r.Output, strings.Join(silent, ", "))
+		if i := slices.IndexFunc(r.Sets, func(s judgedSet) bool { return s.record.Console.Read == 0 && s.record.Console.End != "" }); i >= 0 {
+			fmt.Fprintf(&b, "%s: set %d: this was not understood:\n", r.Output, r.Sets[i].Set)
+			for line := range strings.SplitSeq(r.Sets[i].record.Console.End, "\n") {
+				fmt.Fprintf(&b, "    %s\n", escape.Text(line))
+			}
+		}
 	}
 	fmt.Fprintf(&b, "%s: %s, %d of %d sets passed\n", r.Output, r.Verdict, r.Passed, len(r.Sets))
 	_, err := io.WriteString(w, b.String())

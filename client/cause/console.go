@@ -41,6 +41,8 @@ func console(set *record.Set, v *check.SetVerdict, open []int) []check.Cause {
 		c := &v.Checks[i]
 		m := expectedFile
 		switch {
+		case c.Check == "process" && set.Console.Crashed != "":
+			m = crashed
 		case c.Check == "process":
 			m = exits
 		case c.Target == "more" && len(list) > 0:

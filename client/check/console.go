@@ -37,7 +37,7 @@ func console(set *record.Set, rows []testset.Expectation) []Check {
 	out := f.problems()
 	if set.Console.Exit != "" {
 		out = append(out, invariant("process", "console", Fail, "runs", set.Console.Exit,
-			"the program ended by itself (%s) before the set was done", set.Console.Exit))
+			"%s", set.Console.ExitMessage()))
 	}
 	stopped := len(out) > 0
 	if stopped {
@@ -306,7 +306,7 @@ func (p *printed) item(item int64, nodes []string) (off *Check) {
 	} else {
 		off.Nodes, off.Target = nil, strconv.FormatInt(item, 10)
 	}
-	off.Message = fmt.Sprintf("item %s is %s%s, want %s; line %d of the output: %s", p.top.ItemName(item), off.Actual, where, off.Expected, first.Line, first.Text)
+	off.Message = fmt.Sprintf("item %s is %s%s, want %s; %s: %s", p.top.ItemName(item), off.Actual, where, off.Expected, first.Where(), first.Text)
 	if whys = slices.Compact(whys); len(whys) > 0 {
 		off.Message += "\n" + strings.Join(whys, "; ")
 	}
@@ -353,7 +353,7 @@ func (p *printed) row(e *testset.Expectation) Check {
 			continue
 		}
 		c.Verdict = Fail
-		c.Message = fmt.Sprintf("item %s is %d, want %s; line %d of the output: %s", p.top.ItemName(e.Item), b.Balance, e.Expected, b.Line, b.Text)
+		c.Message = fmt.Sprintf("item %s is %d, want %s; %s: %s", p.top.ItemName(e.Item), b.Balance, e.Expected, b.Where(), b.Text)
 	}
 	switch c.Actual = strings.Join(values, ", "); {
 	case c.Verdict == Fail:

@@ -100,7 +100,7 @@ func (s *consoleSet) decide(same int, late bool) (bool, error) {
 		return true, nil
 	case verdict == check.Unknown: // an answer may have been late
 		return same+1 >= minReadings, nil
-	case s.idle != 0 && s.bank.Unchanged(&s.record):
+	case !check.MayStillPass(&s.record) || s.idle != 0 && s.bank.Unchanged(&s.record):
 		return true, nil
 	case s.session.CutShort():
 		s.record.Console.Doubt = fmt.Sprintf("the set was still running when `on_timeout` was typed after %s; raise `deadline`", s.Console.Deadline)
@@ -172,24 +172,16 @@ func (s *consoleSet) explain(err error) {
 	}
 }
 
-// items returns the items that the set and its expected rows name. With kept balances, a transfer
-// of an earlier set may commit now, so its items are added as long as there are few.
+// items returns the items that the set and its expected rows name, and those of earlier transfers
+// that may commit now.
 func (s *consoleSet) items() []int64 {
-	const few = 100
-	all := testset.Set{Commands: slices.Clone(s.set.Commands)}
+	all := testset.Set{Commands: slices.Concat(s.set.Commands, s.bank.Pending())}
 	for i := range s.plan.Expected {
 		if e := &s.plan.Expected[i]; e.Check == testset.CheckBalance && e.Applies(s.set.Number) {
 			all.Commands = append(all.Commands, testset.Command{Kind: testset.Read, Item: e.Item})
 		}
 	}
-	items := transcript.Items(&all, s.set.Topology)
-	for i := 0; s.plan.KeepState && &s.plan.Sets[i] != s.set; i++ {
-		all.Commands = append(all.Commands, s.plan.Sets[i].Commands...)
-	}
-	if more := transcript.Items(&all, s.set.Topology); len(more) <= len(items)+few {
-		return more
-	}
-	return items
+	return transcript.Items(&all, s.set.Topology)
 }
 
 // balancesOf returns the balances without the lines that showed them.

@@ -465,6 +465,9 @@ func nodesFailed(run *record.Run) string {
 
 // nodesOf returns the nodes of a set by cluster, in topology order.
 func nodesOf(set *record.Set) [][]*record.Node {
+	if unnamed := unnamedReplicas(set); unnamed != nil {
+		return unnamed
+	}
 	out := make([][]*record.Node, len(set.Topology.Clusters))
 	for i := range set.Nodes {
 		n := &set.Nodes[i]
@@ -477,7 +480,7 @@ func nodesOf(set *record.Set) [][]*record.Node {
 
 // label returns a node's id, with "(down)" if it was not live at the end of the set.
 func label(set *record.Set, n *record.Node) string {
-	if slices.Contains(set.LiveAtEnd, n.ID) {
+	if slices.Contains(set.LiveAtEnd, n.ID) || n.ID == n.Cluster && set.Console != nil {
 		return n.ID
 	}
 	return n.ID + " (down)"

@@ -445,3 +445,19 @@ func PrintLocks(w io.Writer, set *record.Set) error {
 	p.table(t)
 	return p.err
 }
+
+// unnamedReplicas returns one column for each cluster if a console does not say which node has a
+// balance, and nil otherwise.
+func unnamedReplicas(set *record.Set) (byCluster [][]*record.Node) {
+	if set.Console == nil || !slices.ContainsFunc(set.Console.Balances, func(p record.Printed) bool { return p.Node == "" }) {
+		return nil
+	}
+	balances := map[int64]int64{}
+	for _, p := range set.Console.Balances {
+		balances[p.Item] = p.Balance
+	}
+	for _, c := range set.Topology.Clusters {
+		byCluster = append(byCluster, []*record.Node{{ID: c.ID, Cluster: c.ID, Reachable: true, Err: "only what the console printed is known", Balances: balances}})
+	}
+	return byCluster
+}

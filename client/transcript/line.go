@@ -33,7 +33,7 @@ var (
 
 	// afterLabel may stand between a label and its name, and beforeValue between a name and its value.
 	afterLabel  = wordSet("id item number no # : = - [ (")
-	beforeValue = wordSet(": = -> | │ - is has holds have reports says returned now currently")
+	beforeValue = wordSet(": = -> | │ - is has holds have reports says returned response reply replied responded with result now currently")
 	pairSigns   = wordSet(": = ->")
 	// afterValue are the words that may follow a balance: "n1: 3 messages" is none.
 	afterValue = wordSet("unit units dollars usd coins credits on at in from for and leader follower up down live active inactive alive locked unlocked")
@@ -79,7 +79,7 @@ func (p *lineParser) emit(t term) {
 func (r *reading) byLine() {
 	r.byHeadings()
 	r.noteChangedOnly()
-	p := &lineParser{reading: r, tokens: tokens(r.text)}
+	p := &lineParser{reading: r, tokens: tokens(r.withZeros(r.text))}
 	if !p.parse() {
 		return
 	}
@@ -184,9 +184,9 @@ func (p *lineParser) bare(i int) int {
 	case (before == "(" || before == "[") && after == "," && (p.at(i+3).key == ")" || p.at(i+3).key == "]" && p.at(i-2).key != ":") && numberLike.MatchString(p.at(i+2).text):
 		p.emit(term{role: isItem, item: item})
 		return p.value(i + 2)
-	case len(p.tokens) == 2 && i == 0 && numberLike.MatchString(p.at(1).text): // a row without a sign
+	case len(p.tokens) == i+2 && (i == 0 || i <= 2 && p.count[isNode] == 1 && !pairSigns[before]) && numberLike.MatchString(p.at(i+1).text): // a row without a sign
 		p.emit(term{role: isItem, item: item})
-		return p.value(1)
+		return p.value(i + 1)
 	case valueLabels[after], beforeValue[after] && after != "-" && p.continues(p.skip(i+1, beforeValue)):
 		return p.named(term{role: isItem, item: item}, i+1)
 	}
@@ -231,6 +231,9 @@ func (p *lineParser) named(t term, i int) int {
 	if (p.at(i).key == "in" || p.at(i).key == "of") && p.at(i+1).key == "cluster" {
 		i += 3
 	}
+	if t.role == isNode && p.at(i-2).key == "(" && p.at(i).key == "," && p.at(i+2).key == ")" { // (S1, 8)
+		return max(p.value(i+1), i)
+	}
 	if at := p.skip(i, beforeValue); at > i || at == len(p.tokens)-1 {
 		return max(p.value(at), i)
 	}
@@ -243,7 +246,7 @@ func (p *lineParser) value(i int) int {
 	if !numberLike.MatchString(t.text) || pairSigns[next.key] || next.key == "|" && p.at(i-1).key == "|" && numberLike.MatchString(p.at(i+2).text) {
 		return 0
 	}
-	if _, node := p.nodeOf(next.text); word.MatchString(next.text) && !node && !pairSigns[p.at(i+2).key] && !afterValue[next.key] && !nodeLabels[next.key] && !itemLabels[next.key] {
+	if _, node := p.nodeOf(next.text); continuation(t.rest) == "" && word.MatchString(next.text) && !node && !pairSigns[p.at(i+2).key] && !afterValue[next.key] && !nodeLabels[next.key] && !itemLabels[next.key] {
 		return 0
 	}
 	p.emit(term{role: isValue, value: t.text + continuation(t.rest)})

@@ -48,7 +48,7 @@ func Restrict(name string, own, suite []byte) (text []byte, notes []string, err 
 	}
 	overrule("open_ports", cmp.Or(given["open_ports"], any("none")))
 	for _, key := range []string{"view", "read", "outcome"} { // without a pattern they would not be graded
-		if given[key] != nil && (fields[key] == nil || key == "view" && !c.ShowsViews()) {
+		if given[key] != nil && fields[key] == nil {
 			fields[key] = given[key]
 		}
 	}

@@ -18,9 +18,9 @@ var (
 	numberLike  = regexp.MustCompile(`^[-−–+.\p{Sc}]{0,3}\d`)
 	wholeNumber = regexp.MustCompile(`^\p{Sc}?([-−–+]?)\p{Sc}?(\d+|[1-9]\d{0,2}(?:,\d{3})+)(?:\.0+|,00?)?\p{Sc}?$`)
 	// commaDigits continue a number, as in 1,000 or 8,5, unless they are the next key, as in 1:7,2:13.
-	commaDigits = regexp.MustCompile(`^((?:,\d+)+(?:\.\d+)?)(\s*(?:[:=→]|->))?`)
-	numberTail  = regexp.MustCompile(`^(?:\d|\.\d|[eE][+-]?\d)*`)
-	signBefore  = regexp.MustCompile(`(?:^|[\s:=(])([-−])$`)
+	commaDigits = regexp.MustCompile(`^((?:,\d+|\p{Zs}\d{3}\b)+(?:\.\d+)?)(\s*(?:[:=→]|->))?`)
+	numberTail  = regexp.MustCompile(`^(?:\d|[./_x'’]\d|[eE][+-]?\d|[kKM]\b)*`)
+	signBefore  = regexp.MustCompile(`(?:^|[\s:=(])([-−]\$?|\.)$`)
 )
 
 func withoutTimes(line string) string { return times.ReplaceAllString(line, "") }
@@ -46,7 +46,7 @@ func numberAround(line string, begin, end int) string {
 	for begin > 0 && (isNumber(line[begin-1:begin]) || begin > 1 && line[begin-1] == '.' && isNumber(line[begin-2:begin-1])) {
 		begin--
 	}
-	if m := signBefore.FindStringSubmatch(line[max(0, begin-4):begin]); m != nil {
+	if m := signBefore.FindStringSubmatch(line[max(0, begin-5):begin]); m != nil {
 		begin -= len(m[1])
 	}
 	end += len(numberTail.FindString(line[end:]))

@@ -20,6 +20,7 @@
 //	tokens.go      the words and numbers of a line
 //	line.go        balances in lines
 //	changed.go     tables of changed items only
+//	zeros.go       zeros that are not printed, and zeros that are no balances
 //	answers.go     reads, outcomes, speed and crashes
 //	calibration.go a small test set that shows whether a description is right
 //	table.go       balances in tables
@@ -80,6 +81,7 @@ type reading struct {
 	unread   []string // lines with a balance that cannot be used
 	listings
 	portsFromZero bool
+	fields        map[string][]int // see noteFields
 
 	part  *Part
 	asked int64           // the item that the part answers, or 0
@@ -156,6 +158,7 @@ func (c *Console) readSet(parts []Part, set *testset.Set, t *topology.Topology, 
 	r := c.newReading(t)
 	r.moved = MovesItems(set)
 	r.notePorts(parts)
+	r.noteFields(parts)
 	anyAsked := slices.ContainsFunc(parts, func(p Part) bool { return p.Asked })
 	var last, barren string
 	for i := range parts {
@@ -173,6 +176,7 @@ func (c *Console) readSet(parts []Part, set *testset.Set, t *topology.Topology, 
 	for _, b := range r.balances {
 		r.shown.Balances = append(r.shown.Balances, b)
 	}
+	r.shown.Balances = withoutErrorValues(r.shown.Balances, set)
 	slices.SortFunc(r.shown.Balances, func(a, b record.Printed) int { return a.Compare(&b) })
 	return r.shown
 }

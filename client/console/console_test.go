@@ -1,0 +1,236 @@
+package console_test
+
+import (
+	"errors"
+	"fmt"
+	"net"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"testing"
+
+	"paxbank/client/console"
+	"paxbank/client/harness"
+	"paxbank/client/plan"
+	"paxbank/client/sandbox"
+	"paxbank/client/transcript"
+	"paxbank/internal/testenv"
+)
+
+func TestMain(m *testing.M) {
+	sandbox.Early()
+	os.Exit(m.Run())
+}
+
+const (
+	header = "Set Number,Transactions,Live Nodes\n"
+	oneSet = header + `1,"(21, 22, 3)","[n1, n2, n3, n4, n5, n6]"` + "\n"
+	// The toy's bugs show in the first set.
+	twoSets = header + `1,"(21, 1021, 3)","[n1, n2, n3, n4, n5, n6]"
+,F(n3),
+,"(21, 22, 50)",
+,"(23, 24, 2)",
+2,"(31, 32, 4)","[n1, n2, n3, n4]"
+,"(1031, 1032, 1)",
+`
+)
+
+// project is a directory in which a program runs a test set.
+type project struct {
+	*testing.T
+	plan    *plan.Plan
+	policy  *sandbox.Policy
+	results string // of the last run
+}
+
+func newProject(t *testing.T, sets string) *project {
+	testenv.NeedLinux(t)
+	p := &project{T: t, policy: &sandbox.Policy{Mode: sandbox.None, Work: t.TempDir()}}
+	var err error
+	if p.plan, err = (&plan.Options{Default: "{bank: {clusters: 2, items: 2000}}"}).Read(p.write("t.csv", sets)); err != nil {
+		t.Fatal(err)
+	}
+	return p
+}
+
+func (p *project) write(name, text string) string {
+	path := filepath.Join(p.policy.Work, name)
+	if err := errors.Join(os.MkdirAll(filepath.Dir(path), 0o755), os.WriteFile(path, []byte(text), 0o644)); err != nil {
+		p.Fatal(err)
+	}
+	return path
+}
+
+const toy = "client/console/testdata/toy"
+
+func (p *project) withToy(description string) string {
+	return strings.ReplaceAll(description, "TOY", testenv.Program(p.T, toy))
+}
+
+func (p *project) options(description string) console.Options {
+	c, err := transcript.ParseConsole("c", []byte(p.withToy(description)))
+	if err != nil {
+		p.Fatal(err)
+	}
+	o := harness.ConsoleOptions(p.plan, c, p.TempDir())
+	o.Sandbox = p.policy
+	return o
+}
+
+func (p *project) calibration() *transcript.Calibration {
+	o := p.options("{}")
+	c, err := transcript.NewCalibration(p.plan.File, o.TestSet, o.Topology, false)
+	if err != nil {
+		p.Fatal(err)
+	}
+	return c
+}
+
+// expect runs the test set, and checks the verdicts and that the messages or the error have some texts.
+func (p *project) expect(description, verdicts string, texts ...string) {
+	p.Helper()
+	p.results = p.TempDir()
+	o := harness.Options{Implementation: harness.Implementation{Console: p.options(description).Console, Sandbox: p.policy}, Dir: p.results}
+	o.Once = true
+	res, err := harness.Run(p.Context(), p.plan, o)
+	var got []string
+	messages := fmt.Sprintln(err)
+	for _, v := range res.Verdicts {
+		got = append(got, string(v.Verdict))
+		for _, c := range v.Checks {
+			messages += c.Message + "\n"
+		}
+	}
+	if strings.Join(got, " ") != verdicts || slices.ContainsFunc(texts, func(text string) bool { return !strings.Contains(messages, text) }) {
+		p.Errorf("got %s, want %s with %q\n%s\n%s", got, verdicts, texts, messages, description)
+	}
+}
+
+func TestCrashCostsOneSet(t *testing.T) {
+	t.Parallel()
+	p := newProject(t, twoSets)
+	p.expect(habits{where: "menu", restart: "after_crash"}.description("crash"), "fail pass", "n2 crashed (exit status 2)", `"panic: the log has a hole"`)
+	if log := testenv.ReadFile(t, filepath.Join(p.results, "nodes", "n2.log")); !strings.Contains(log, "goroutine") {
+		t.Errorf("n2.log: %s", log)
+	}
+}
+
+func TestProjectIsLeftAsItWas(t *testing.T) {
+	t.Parallel()
+	p := newProject(t, oneSet)
+	own := p.write("in/tests.csv", "the student's own sets")
+	p.expect(habits{input: "fixed"}.description(""), "pass")
+	if files, _ := os.ReadDir(p.policy.Work); testenv.ReadFile(t, own) != "the student's own sets" || len(files) != 2 {
+		t.Errorf("the project has changed: %v", files)
+	}
+}
+
+func TestTestSetFollowsNoLinkOutOfTheProject(t *testing.T) {
+	t.Parallel()
+	p, outside := newProject(t, oneSet), t.TempDir()
+	if err := os.Symlink(outside, filepath.Join(p.policy.Work, "in")); err != nil {
+		t.Fatal(err)
+	}
+	p.expect(habits{input: "fixed"}.description(""), "", "the test set cannot be put at in/tests.csv")
+	if files, _ := os.ReadDir(outside); len(files) > 0 {
+		t.Errorf("written outside: %v", files)
+	}
+}
+
+func TestFixedPort(t *testing.T) {
+	t.Parallel()
+	taken, err := net.Listen("tcp", "127.0.0.1:0")
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer taken.Close()
+	p, port := newProject(t, oneSet), taken.Addr().(*net.TCPAddr).Port
+	description := habits{}.description("") + fmt.Sprintf("processes: {store: {start: TOY server 9 %d, ready: %d}}\n", port, port)
+	p.expect(description, "", fmt.Sprintf("port %d is taken", port))
+
+	t.Run("a sandbox has its own", func(t *testing.T) {
+		testenv.Need(t, "bwrap")
+		p := newProject(t, oneSet)
+		if p.policy.Mode = sandbox.Required; p.policy.Check(true) != nil {
+			t.Skip(p.policy.Check(true))
+		}
+		testenv.Install(t, toy, filepath.Join(p.policy.Work, "toy"))
+		p.expect(strings.ReplaceAll(description, "TOY", "./toy"), "pass")
+	})
+}
+
+func TestFaultsByKillingServers(t *testing.T) {
+	t.Parallel()
+	p := newProject(t, oneSet+",F(n3),\n,R(n3),\n,F(n5),\n")
+	description := habits{input: "typed", where: "menu"}.description("")
+	p.expect(description, "unknown", "what to type for R(n3)")
+	p.expect(strings.Replace(description, "'fail {number}'", "Kill, recover: Start", 1), "pass")
+	if log := testenv.ReadFile(t, filepath.Join(p.results, "nodes", "n3.log")); !strings.HasPrefix(log, "node> node> ") {
+		t.Errorf("n3 was not started twice: %q", log)
+	}
+}
+
+func TestDaemonLivesAsLongAsTheSession(t *testing.T) {
+	t.Parallel()
+	o := newProject(t, oneSet).options("setup: sleep 600 & echo $! >pid\nstart: kill -0 $(cat pid) && cat pid && echo ready && read line\nprompt: ready")
+	s, err := console.Start(t.Context(), o)
+	if err != nil {
+		t.Fatal(err)
+	}
+	process := "/proc/" + strings.Fields(string(s.Text()))[0]
+	if err := s.Close(); err != nil {
+		t.Fatal(err)
+	}
+	if _, err := os.Stat(process); err == nil {
+		t.Errorf("%s is left", process)
+	}
+}
+
+// The program shows the next of a list of states whenever it is asked, and then stays at the last.
+func TestReadingsSettle(t *testing.T) {
+	t.Parallel()
+	const script = `while printf '> '; read line; do [ "$line" = db ] || continue
+for n in 1 2 3; do echo "n$n: {21: ${1%,*}, 22: ${1#*,}}"; done; [ $# = 1 ] || shift; done`
+	for states, want := range map[string]string{"7,13 4,16": "fail", "10,10 10,10 10,10 7,10 7,10 7,13": "pass", "7.5,13": "unknown"} {
+		p := newProject(t, oneSet)
+		p.write("bank.sh", script)
+		p.expect("prompt: '> '\nask: [db]\nsettle: 100ms\nstart: sh bank.sh "+states, want)
+	}
+}
+
+func TestEveryItemIsAskedFor(t *testing.T) {
+	t.Parallel()
+	sets := oneSet
+	for item := 100; item < 320; item += 2 {
+		sets += fmt.Sprintf(",\"(%d, %d, 1)\",\n", item, item+1)
+	}
+	newProject(t, sets).expect(habits{}.description(""), "pass")
+}
+
+func TestCalibrationNamesTheField(t *testing.T) {
+	testenv.Long(t)
+	t.Parallel()
+	for field, change := range map[string][2]string{
+		"prompt":  {"'bank> '", "'shell> '"},
+		"next":    {"next: go", "next: run"},
+		"ask":     {"show {item}", "print {item}"},
+		"start":   {"TOY client", "./missing"},
+		"servers": {"server {number}", "server x"},
+		"setup":   {"next:", "setup: 'false'\nnext:"},
+		"done":    {"next:", "done: finished\nnext:"},
+		"balance": {"next:", "balance: 'n(?P<node>(?P<balance>\\d))'\nnext:"},
+	} {
+		t.Run(field, func(t *testing.T) {
+			t.Parallel()
+			p, description := newProject(t, oneSet), strings.Replace(habits{}.description(""), change[0], change[1], 1)+"deadline: 5s\n"
+			trial, err := console.Calibrate(t.Context(), p.options(description), p.calibration())
+			if err != nil || trial.Fault == nil || trial.Fault.Field != field {
+				t.Fatalf("%+v, %v", trial, err)
+			}
+			if field == "next" || field == "balance" { // these read wrong balances from a correct bank
+				p.expect(description, "unknown", "check `"+field+"`")
+			}
+		})
+	}
+}

@@ -1,0 +1,121 @@
+package console_test
+
+import (
+	"cmp"
+	"fmt"
+	"io"
+	"math/rand/v2"
+	"strings"
+	"testing"
+
+	"paxbank/client/console"
+	"paxbank/client/record"
+	"paxbank/client/transcript"
+	"paxbank/internal/testenv"
+)
+
+// habits is a combination of the toy's habits.
+type habits struct {
+	prompt, input, form, where, end, noise, restart string
+}
+
+func randomHabits(seed uint64) habits {
+	r := rand.New(rand.NewPCG(seed, 28))
+	pick := func(all ...string) string { return all[r.IntN(len(all))] }
+	h := habits{
+		pick("", "menu", "none"), pick("", "fixed", "load", "typed"), pick("", "sentence", "protobuf", "port", "box", "changed"),
+		pick("", "menu", "output", "file"), pick("", "late", "done", "hangs"), pick("", "log"), pick("each_set", "after_crash"),
+	}
+	if h.input == "typed" || h.end == "hangs" && h.prompt == "none" {
+		h.end = ""
+	}
+	return h
+}
+
+// start returns the fields that start the toy.
+func (h habits) start(bug string) string {
+	return fmt.Sprintf("env: {PROMPT: %q, INPUT: %q, FORM: %q, WHERE: %q, END: %q, NOISE: %q, BUG: %q}\n", h.prompt, h.input, h.form, h.where, h.end, h.noise, bug) +
+		"servers: {start: 'TOY server {number}', prompt: 'node> '}\nsettle: 100ms\nrestart: " + cmp.Or(h.restart, "each_set") + "\n" +
+		"start: TOY client" + map[string]string{"": " {testset}", "fixed": "\ntestset: in/tests.csv"}[h.input] + "\n" +
+		map[string]string{"file": "read_from: node{number}.log\n"}[h.where]
+}
+
+// ask returns what is typed for balances.
+func (h habits) ask() []string {
+	at := map[string]string{"menu": "@{node} "}[h.where]
+	switch {
+	case h.form == "changed":
+		return []string{at + "show"}
+	case h.prompt == "menu" && at == "":
+		return []string{"2", "{item}"}
+	}
+	return []string{at + "show {item}"}
+}
+
+func (h habits) description(bug string) string {
+	return h.start(bug) + "ask: [['" + strings.Join(h.ask(), "', '") + "']]\n" +
+		map[string]string{"": "prompt: 'bank> '\n", "menu": "prompt: Choice\n"}[h.prompt] +
+		cmp.Or(map[string]string{"load": "load: open {testset}\nnext: go\n", "typed": "type: {transfer: 'pay {from} {to} {amount}', fail: 'fail {number}'}\n"}[h.input], "next: go\n") +
+		map[string]string{"changed": "tables: changed\n"}[h.form] +
+		map[string]string{"output": "read_from: servers\n"}[h.where] +
+		map[string]string{"done": "done: all answered\n", "hangs": "on_timeout: giveup\ntimeout: 300ms\n"}[h.end]
+}
+
+// eachSeed runs a test for combinations of habits, of which the first few are not long tests.
+func eachSeed(t *testing.T, quick, all uint64, test func(*testing.T, uint64, habits)) {
+	t.Parallel()
+	for seed := range all {
+		t.Run(fmt.Sprint(seed), func(t *testing.T) {
+			if t.Parallel(); seed >= quick {
+				testenv.Long(t)
+			}
+			test(t, seed, randomHabits(seed))
+		})
+	}
+}
+
+func TestCorrectBankPassesWithAnyHabits(t *testing.T) {
+	eachSeed(t, 2, 24, func(t *testing.T, _ uint64, h habits) {
+		newProject(t, twoSets).expect(h.description(""), "pass pass")
+	})
+}
+
+func TestFaultyBankFailsWithAnyHabits(t *testing.T) {
+	eachSeed(t, 2, 16, func(t *testing.T, seed uint64, h habits) {
+		bug := []string{"overdraft", "twice", "lost", "stale"}[seed%4]
+		newProject(t, twoSets).expect(h.description(bug)+"deadline: 8s\n", "fail pass")
+	})
+}
+
+func TestLearnedDescriptionJudgesRightly(t *testing.T) {
+	eachSeed(t, 0, 10, func(t *testing.T, seed uint64, h habits) {
+		if h.end == "hangs" {
+			h.end = ""
+		}
+		if seed%3 == 0 && h.where == "" {
+			h.form = "unusual"
+		}
+		ask := func(item string) string {
+			return strings.NewReplacer("{item}", item, "{node}", "n1").Replace(strings.Join(h.ask(), "\n")) + "\n"
+		}
+		typed := map[string]string{"load": "open {testset}\n"}[h.input] + "go\n" + ask("21") + ask("24") + "go\n" + ask("32")
+		if h.input == "typed" {
+			typed = "pay 23 24 2\n" + ask("23") + ask("24") + "fail 3\n"
+		}
+		p := newProject(t, twoSets)
+		o := p.options(h.start(""))
+		recording, err := console.Record(t.Context(), o, strings.NewReader(typed), false, io.Discard)
+		if err != nil {
+			t.Fatal(err)
+		}
+		run := &transcript.Run{Order: record.OrderFree, Semantics: record.SemanticsCourse}
+		for _, set := range p.plan.Sets {
+			run.Sets, run.On = append(run.Sets, &set.Set), append(run.On, set.Topology)
+		}
+		learned, fault, err := console.Confirm(t.Context(), o, p.calibration(), transcript.Proposals(recording, run, p.withToy(h.start(""))))
+		if err != nil || fault != nil || learned.Console.OneReplica {
+			t.Fatalf("%v, %v:\n%s\n%s", err, fault, learned.YAML(""), recording.Text())
+		}
+		p.expect(learned.YAML(""), "pass pass")
+	})
+}
