@@ -76,7 +76,7 @@ func (p *Process) contain(s *Step) error {
 	}
 	p.report = os.NewFile(uintptr(pair[0]), "report")
 	files := []*os.File{os.NewFile(uintptr(pair[1]), "report")}
-	e := entry{User: p.group.User, Limits: limits, Dir: p.cmd.Dir, Env: p.cmd.Env, Args: s.Args}
+	e := entry{User: p.group.User, Limits: limits, Dir: p.cmd.Dir, Env: p.cmd.Env, Args: s.Args, Internet: s.Internet}
 	args := []string{strings.Join(p.group.Joins(), " ")}
 	if p.kind == bubblewrap {
 		rules, err := filterFile()
@@ -86,11 +86,23 @@ func (p *Process) contain(s *Step) error {
 		files, args = append(files, rules), append(args, p.bubblewrap(s)...)
 	} else if e.Filter = true; landlocked() {
 		proc, _ := filepath.Glob("/proc/[a-z]*") // not the command lines of other processes
-		e.Read = slices.Concat(systemPaths(), proc, []string{e.Dir}, s.Policy.Visible)
 		e.Write, e.Ports = p.written, slices.Concat(ports(), unused(s.Ports))
+		e.Read = slices.Concat(s.readable(), proc, []string{e.Dir})
 	}
 	p.cmd, err = become(&e, `for f in $0; do echo 0 >"$f" || exit; done; exec "$@"`, files, args...)
 	return err
+}
+
+// readable returns what a step may read besides its own files.
+func (s *Step) readable() []string {
+	paths := slices.Concat(systemPaths(), s.Policy.Visible)
+	// Red Hat's certificates are links into the second.
+	for _, path := range []string{"/etc/resolv.conf", "/etc/pki/ca-trust"} {
+		if _, err := os.Stat(path); err == nil && s.Internet {
+			paths = append(paths, path)
+		}
+	}
+	return paths
 }
 
 // become makes the command of a shell script that gets args and, as the last of them,
@@ -158,7 +170,8 @@ func (p *Process) startGuard(user int) error {
 func (p *Process) bubblewrap(s *Step) []string {
 	path, _ := exec.LookPath("bwrap") // without it, no sandbox is of this kind
 	args := []string{
-		path, "--unshare-ipc", "--unshare-pid", "--unshare-uts", "--unshare-cgroup-try", "--hostname", "sandbox",
+		path, "--unshare-ipc", "--unshare-pid", "--unshare-uts", "--unshare-cgroup-try",
+		"--hostname", "localhost", // a name that resolves: Java and Python look it up
 		"--die-with-parent", "--new-session", "--seccomp", "5", "--proc", "/proc", "--dev", "/dev",
 		"--bind", p.temp, "/tmp", "--bind", p.temp, "/dev/shm",
 	}
@@ -175,7 +188,7 @@ func (p *Process) bubblewrap(s *Step) []string {
 		add("--unshare-user")
 	}
 	made := map[string]bool{"/": true}
-	for _, path := range slices.Concat(systemPaths(), s.Policy.Visible) {
+	for _, path := range s.readable() {
 		dir := filepath.Dir(path)
 		if link, err := os.Readlink(path); err == nil && dir == "/" {
 			add("--symlink", link, path)
@@ -183,7 +196,7 @@ func (p *Process) bubblewrap(s *Step) []string {
 		}
 		if !made[dir] { // bwrap itself would make it for its own user alone
 			made[dir] = true
-			add("--perms", "0755", "--dir", dir)
+			add("--dir", dir) // with mode 0755
 		}
 		add("--ro-bind", path, path)
 	}

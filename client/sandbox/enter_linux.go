@@ -28,6 +28,7 @@ type entry struct {
 	Filter      bool     // bwrap has not filtered the system calls
 	Read, Write []string // all files that Landlock leaves; without Write it is not used
 	Ports       []uint16 // the same of TCP, to connect to
+	Internet    bool     // all ports, and UDP for name servers
 	Dir         string
 	Env, Args   []string
 }
@@ -90,7 +91,7 @@ func enter(text string) error {
 	}
 	if e.Filter {
 		// A change of user clears the first.
-		err = errors.Join(unix.Prctl(unix.PR_SET_PDEATHSIG, uintptr(unix.SIGKILL), 0, 0, 0), unix.Prctl(unix.PR_SET_NO_NEW_PRIVS, 1, 0, 0, 0), filterCalls())
+		err = errors.Join(unix.Prctl(unix.PR_SET_PDEATHSIG, uintptr(unix.SIGKILL), 0, 0, 0), unix.Prctl(unix.PR_SET_NO_NEW_PRIVS, 1, 0, 0, 0), filterCalls(!e.Internet))
 		if err != nil {
 			return fmt.Errorf("restricting system calls: %w", err)
 		}
@@ -133,6 +134,9 @@ func (e *entry) restrict() error {
 	}
 	for _, dir := range e.Write { // who syncs a new directory syncs the one above it as well
 		rules = append(rules, landlock.PathAccess(llsys.AccessFSReadDir, filepath.Dir(dir)))
+	}
+	if e.Internet {
+		return landlock.V4.RestrictPaths(rules...)
 	}
 	for _, port := range e.Ports {
 		rules = append(rules, landlock.ConnectTCP(port))

@@ -85,7 +85,8 @@ func newFilter(sharedNetwork bool) ([]bpf.RawInstruction, error) {
 	if sharedNetwork { // TCP only, since Landlock restricts nothing else
 		f.deny(unix.EAFNOSUPPORT, unix.SYS_SOCKET, test{0, all, is, unix.AF_UNIX})
 		f.deny(unix.EPROTONOSUPPORT, unix.SYS_SOCKET, internet, test{1, 0xf, not, unix.SOCK_STREAM})
-		f.deny(unix.EPROTONOSUPPORT, unix.SYS_SOCKETPAIR, test{1, 0xf, not, unix.SOCK_STREAM})
+		// A pair of datagram sockets could send to others. Rust starts programs with a SOCK_SEQPACKET pair.
+		f.deny(unix.EPROTONOSUPPORT, unix.SYS_SOCKETPAIR, test{1, 0xf, not, unix.SOCK_STREAM}, test{1, 0xf, not, unix.SOCK_SEQPACKET})
 		for call, flags := range map[uint32]uint32{unix.SYS_SENDTO: 3, unix.SYS_SENDMSG: 2, unix.SYS_SENDMMSG: 3} {
 			f.deny(unix.EOPNOTSUPP, call, test{flags, unix.MSG_FASTOPEN, not, 0}) // connects
 		}
@@ -94,8 +95,8 @@ func newFilter(sharedNetwork bool) ([]bpf.RawInstruction, error) {
 }
 
 // filterCalls restricts this thread and what it becomes.
-func filterCalls() error {
-	raw, err := newFilter(true)
+func filterCalls(tcpOnly bool) error {
+	raw, err := newFilter(tcpOnly)
 	if err != nil {
 		return err
 	}

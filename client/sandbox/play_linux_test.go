@@ -9,6 +9,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"slices"
 	"strconv"
 	"strings"
 	"syscall"
@@ -39,6 +40,15 @@ var (
 
 func play(role string, args []string) {
 	switch role {
+	case "runtime": // what the runtimes of Rust, Java and Python do
+		_, err := unix.Socketpair(unix.AF_UNIX, unix.SOCK_SEQPACKET|unix.SOCK_CLOEXEC, 0)
+		name, _ := os.Hostname()
+		hosts, _ := os.ReadFile("/etc/hosts")
+		fmt.Println(err, slices.Contains(strings.Fields(string(hosts)), name))
+	case "download":
+		_, udp := net.Dial("udp", args[0])
+		_, tcp := net.Dial("tcp", args[0])
+		fmt.Println(errors.Join(udp, tcp))
 	case "hog": // memory, until it is stopped
 		var all [][]byte
 		for {

@@ -45,6 +45,9 @@ type Step struct {
 	// OwnNetwork: the program has no network but a loopback of its own. Otherwise it
 	// shares that of this process, which must be a private one (see Worker).
 	OwnNetwork bool
+	// Internet gives the program the network of this machine. It is for package managers, and never
+	// for a program of a submission.
+	Internet bool
 	// Timeout of Run; 0 means none but the context's.
 	Timeout time.Duration
 }
@@ -100,7 +103,7 @@ type Process struct {
 
 // Start starts a step.
 func Start(s Step) (*Process, error) {
-	if err := s.Policy.Check(s.OwnNetwork); err != nil {
+	if err := s.Policy.Check(s.OwnNetwork || s.Internet); err != nil {
 		return nil, err
 	}
 	return start(s.Policy.kind(), &s)

@@ -17,6 +17,7 @@ import (
 	"golang.org/x/sys/unix"
 
 	"paxbank/client/procgroup"
+	"paxbank/internal/testenv"
 )
 
 // nobody is a user without rights that every system has.
@@ -25,6 +26,7 @@ const nobody = 65534
 // TestSettings runs all other tests as the users that grade on other machines. Each
 // can contain programs in the expected way, or is told that nothing was started.
 func TestSettings(t *testing.T) {
+	testenv.Long(t)
 	if os.Getenv("SETTING") != "" || os.Geteuid() != 0 {
 		t.Skip("only root can become the others")
 	}
@@ -52,7 +54,7 @@ func TestSettings(t *testing.T) {
 		return errors.Join(unix.Prctl(unix.PR_CAPBSET_DROP, unix.CAP_SYS_ADMIN, 0, 0, 0), unix.Prctl(unix.PR_CAPBSET_DROP, unix.CAP_SYS_PTRACE, 0, 0, 0))
 	}
 	noNamespaces := func() error {
-		return errors.Join(unix.Prctl(unix.PR_SET_NO_NEW_PRIVS, 1, 0, 0, 0), filterCalls())
+		return errors.Join(unix.Prctl(unix.PR_SET_NO_NEW_PRIVS, 1, 0, 0, 0), filterCalls(true))
 	}
 	asNobody := func(a *syscall.SysProcAttr) { a.Credential = &syscall.Credential{Uid: nobody, Gid: nobody} }
 	for _, s := range []struct {

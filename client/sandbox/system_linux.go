@@ -94,6 +94,9 @@ var system = sync.OnceValue(func() finding {
 		}
 	}
 	if !manyUsers() {
+		if !deniedNamespace.MatchString(err.Error()) {
+			return finding{impossible, "bubblewrap does not work: " + err.Error()}
+		}
 		return finding{impossible, "this system does not let ordinary users make user namespaces: " + err.Error() + ". Allow it (sysctl user.max_user_namespaces, kernel.unprivileged_userns_clone or kernel.apparmor_restrict_unprivileged_userns), or run this as root"}
 	}
 	if _, alone := try(ownUser, "true"); alone != nil {
@@ -101,6 +104,8 @@ var system = sync.OnceValue(func() finding {
 	}
 	return finding{ownUser, err.Error()}
 })
+
+var deniedNamespace = regexp.MustCompile(`(?i)namespace|not permitted|permission|no space left`)
 
 // manyUsers reports whether this process can start programs as other users.
 func manyUsers() bool {
