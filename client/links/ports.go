@@ -1,13 +1,16 @@
 package links
 
 import (
+	"context"
 	"errors"
 	"fmt"
 	"net"
+	"net/netip"
 	"os"
 	"regexp"
 	"slices"
 	"strconv"
+	"syscall"
 
 	"paxbank/client/ports"
 )
@@ -129,13 +132,32 @@ func listening() func(port int) bool {
 		}
 	}
 	if len(open) == 0 {
-		return taken
+		return func(port int) bool { return taken(port, inUse) }
 	}
 	return func(port int) bool { return open[port] }
 }
 
-// taken tries to listen on a port, for systems that do not list them.
-func taken(port int) bool {
-	l, err := net.Listen("tcp", "127.0.0.1:"+strconv.Itoa(port))
-	return err != nil || l.Close() != nil
+// taken probes a port, for systems that do not list them. On macOS and Windows only a listener on
+// the very same address conflicts, so each address is tried.
+func taken(port int, inUse func(network string, address netip.AddrPort) bool) bool {
+	at := func(host string) netip.AddrPort { return netip.AddrPortFrom(netip.MustParseAddr(host), uint16(port)) }
+	return inUse("tcp4", at("127.0.0.1")) || inUse("tcp4", at("0.0.0.0")) || inUse("tcp6", at("::"))
+}
+
+// inUse binds an address without listening on it, which would make a firewall ask the user.
+func inUse(network string, address netip.AddrPort) (used bool) {
+	var name syscall.Sockaddr = &syscall.SockaddrInet6{Port: int(address.Port()), Addr: address.Addr().As16()}
+	if address.Addr().Is4() {
+		name = &syscall.SockaddrInet4{Port: int(address.Port()), Addr: address.Addr().As4()}
+	}
+	config := net.ListenConfig{Control: func(_, _ string, socket syscall.RawConn) error {
+		return errors.Join(errors.ErrUnsupported, socket.Control(func(fd uintptr) { used = bind(syscall.Bind, fd, name) != nil }))
+	}}
+	_, _ = config.Listen(context.Background(), network, address.String()) // Control always ends it
+	return used
+}
+
+// bind hides that the type of a socket differs on Windows.
+func bind[Socket ~int | ~uintptr](call func(Socket, syscall.Sockaddr) error, fd uintptr, name syscall.Sockaddr) error {
+	return call(Socket(fd), name)
 }

@@ -163,7 +163,8 @@ func (c *chrome) events() {
 
 // message adds a message: a short slice at both ends, and an arrow that joins them.
 func (c *chrome) message(i int, e *Event) {
-	id, args := fmt.Sprintf("%d/%d", c.set, i), c.args(e)
+	// Perfetto drops a flow whose id is not a hexadecimal number.
+	id, args := fmt.Sprintf("0x%x%08x", c.set+1, i), c.args(e)
 	end := func(node, phase string, at int64) {
 		c.add(chromeEvent{Name: string(e.Message), Category: "message", Phase: "X", Time: at, Duration: 1, Process: c.pid[node], Thread: rowMessages, Args: args})
 		if e.Arrived != 0 {

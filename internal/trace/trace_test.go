@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"encoding/json"
 	"io"
+	"strconv"
 	"strings"
 	"testing"
 
@@ -189,6 +190,9 @@ func TestChrome(t *testing.T) {
 	count, ends := map[string]int{}, map[string]int{}
 	for _, e := range file.TraceEvents {
 		count[e.Cat+" "+e.Ph]++
+		if _, err := strconv.ParseUint(strings.TrimPrefix(e.ID, "0x"), 16, 64); err != nil && (e.Ph == "s" || e.Ph == "f") {
+			t.Errorf("Perfetto would drop this arrow: %v", err)
+		}
 		if e.ID != "" {
 			ends[e.Cat+e.ID]++
 		}
