@@ -14,7 +14,7 @@
 # make bench      Go benchmarks; BENCH=Apply for some of them
 # make profile    profiles of nodes and client under load, into results/profile
 # make release    bin/release, archives of the client for Linux, macOS and Windows; VERSION=v1.2.0
-# make gradescope bin/gradescope.zip, an autograder; SUITE=suite.yaml, BUNDLE_ARCH=arm64, GO_TARBALL=go1.….tar.gz
+# make gradescope bin/gradescope.zip, an autograder; SUITE=suite.yaml and more in docs/autograders.md
 # make proto      regenerate proto/ (needs no protoc)
 # make site       bin/site, the page that runs the bank in a browser (needs only Go)
 # make viewer     bundle the programs of report.html and of the site (needs only Go)
@@ -42,6 +42,8 @@ SUITE     ?= examples/gradescope/suite.yaml
 BUNDLE_ARCH ?= amd64
 GO_TARBALL ?=
 VERSION   ?=
+# Only from the command line: a variable of the environment must not weaken the sandbox.
+SANDBOX    =
 
 # The server does not compress with zstd. Without the tag, Pebble compiles its C sources all the same.
 export GOFLAGS := -tags=pebblegozstd $(shell $(GO) env GOFLAGS)
@@ -72,7 +74,7 @@ export GORACE ?= atexit_sleep_ms=10
 RUN_TESTS = $(GO) run ./internal/testenv/suite $(if $(STRICT),-strict) $(if $(SLOWEST),-slowest $(SLOWEST)) -- -timeout $(TIMEOUT)
 
 test:
-	@$(RUN_TESTS) -short $(TESTFLAGS)
+	@PAXBANK_SKIP_LONG=1 $(RUN_TESTS) $(TESTFLAGS)
 
 test-all:
 	@$(RUN_TESTS) $(TESTFLAGS)
@@ -113,7 +115,8 @@ release:
 	$(GO) run ./internal/gen/release -o bin/release $(if $(VERSION),-version $(VERSION))
 
 gradescope:
-	$(GO) run ./examples/gradescope -o bin/gradescope.zip -suite $(SUITE) -arch $(BUNDLE_ARCH) $(if $(GO_TARBALL),-go $(GO_TARBALL))
+	$(GO) run ./examples/gradescope -o bin/gradescope.zip -suite $(SUITE) -arch $(BUNDLE_ARCH) $(if $(GO_TARBALL),-go $(GO_TARBALL)) \
+		$(if $(SANDBOX),-sandbox $(SANDBOX)) $(if $(MINUTES),-minutes $(MINUTES)) $(if $(FETCH),-fetch=$(FETCH))
 
 lint: proto-check viewer-check
 	@files=$$(gofmt -l $(SOURCES)); \

@@ -15,6 +15,7 @@ import (
 // TestMutualTLS runs both programs as a user would. The nodes find their certificates,
 // and errors in the certificates are reported before anything starts.
 func TestMutualTLS(t *testing.T) {
+	testenv.Long(t)
 	t.Parallel()
 	dir := testenv.Programs(t, "client", "server")
 	run := func(program string, args ...string) (string, int) {

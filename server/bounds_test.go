@@ -54,6 +54,7 @@ func nested(n protowire.Number, body []byte) []byte {
 // the peak memory of the server. It uses a real process, whose peak includes all memory
 // that other processes lack.
 func TestManyLargeCalls(t *testing.T) {
+	testenv.Long(t)
 	if _, err := os.Stat("/proc/self/status"); err != nil {
 		t.Skip("the peak of a process's memory is read from /proc, which this system does not have")
 	}

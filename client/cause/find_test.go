@@ -10,6 +10,7 @@ import (
 	"paxbank/client/outcome"
 	"paxbank/client/record"
 	"paxbank/client/testset"
+	"paxbank/internal/testenv"
 	"paxbank/internal/topology"
 )
 
@@ -181,6 +182,7 @@ func TestUnknownWithoutMajority(t *testing.T) {
 // In a large set a mistake is named by what explains most, without a search for every
 // transfer.
 func TestLargeSet(t *testing.T) {
+	testenv.Long(t)
 	top := topology.Default()
 	set := testset.Set{Number: 1}
 	for i := range int64(manyCalls + 1000) {

@@ -11,6 +11,7 @@ import (
 	"paxbank/client/check"
 	"paxbank/client/outcome"
 	"paxbank/client/record"
+	"paxbank/internal/testenv"
 )
 
 // The files of testdata are histories of examples/node-bank with a bug. The name of each
@@ -64,6 +65,7 @@ func recorded(t *testing.T, path string) *record.Run {
 // Whatever is missing or wrong in a record, the causes are few and refer to checks that did
 // not pass, each to its own.
 func TestDamagedRecords(t *testing.T) {
+	testenv.Long(t)
 	paths, err := filepath.Glob("testdata/*.jsonl")
 	if err != nil {
 		t.Fatal(err)

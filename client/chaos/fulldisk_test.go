@@ -12,6 +12,7 @@ import (
 
 	"paxbank/client/outcome"
 	"paxbank/client/session"
+	"paxbank/internal/testenv"
 	"paxbank/internal/topology"
 )
 
@@ -37,6 +38,7 @@ func ownMounts(dir string) []string {
 // TestFullDisk: a leader whose disk is full ends with one line of output and the right
 // exit status, the others continue, and every acknowledged transfer is there.
 func TestFullDisk(t *testing.T) {
+	testenv.Long(t)
 	command := ownMounts(t.TempDir())
 	if command == nil {
 		t.Skip("this machine does not allow mount namespaces, so there is no small disk (server/storage tests a simulated one)")

@@ -114,6 +114,7 @@ func TestServerPasses(t *testing.T) {
 
 // Missing calls and fields of L2 are not graded and not a failure.
 func TestMissingL2IsNotGraded(t *testing.T) {
+	testenv.Long(t)
 	t.Parallel()
 	interceptors := interceptors{"Status": changed(func(_ string, r *pb.StatusReply) {
 		// Only the required fields.
@@ -148,6 +149,7 @@ func TestMissingL2IsNotGraded(t *testing.T) {
 
 // RESULT_FAILED is right wherever a reason could stand.
 func TestFailedWithoutReasonIsAccepted(t *testing.T) {
+	testenv.Long(t)
 	t.Parallel()
 	r := examine(t, running(t), interceptors{"Submit": changed(func(_ string, r *pb.TransactionReply) {
 		switch r.GetResult() {
@@ -164,6 +166,7 @@ func TestFailedWithoutReasonIsAccepted(t *testing.T) {
 
 // An implementation that is configured in another way can pass L0 without L1.
 func TestL0Alone(t *testing.T) {
+	testenv.Long(t)
 	t.Parallel()
 	real := running(t)
 	interceptors := interceptors{"Configure": absent, "SetLive": absent, "Database": absent, "Balance": absent}
@@ -201,6 +204,7 @@ func TestL0Alone(t *testing.T) {
 
 // Every wrong answer is found by its probe.
 func TestWrongAnswersAreFound(t *testing.T) {
+	testenv.Long(t)
 	t.Parallel()
 	withoutPrefix := func(_ string, q proto.Message, call func(proto.Message) (proto.Message, error)) (proto.Message, error) {
 		r, err := call(q)
@@ -282,6 +286,7 @@ func setStatus(r *pb.LogReply, status string) {
 
 // A bank that applies resent transfers twice, forgets tombstones and ignores Reset.
 func TestWrongEffectsAreFound(t *testing.T) {
+	testenv.Long(t)
 	t.Parallel()
 	var mu sync.Mutex
 	seen := map[uint64]int{}

@@ -7,11 +7,14 @@ import (
 	"os/exec"
 	"testing"
 	"time"
+
+	"paxbank/internal/testenv"
 )
 
 // TestLoad measures throughput and latency by distance between the clusters, into the CSV file that
 // HOSTS_CSV names. Rounds take turns, so that a change in the machine's speed affects all rows alike.
 func TestLoad(t *testing.T) {
+	testenv.Long(t)
 	path := os.Getenv("HOSTS_CSV")
 	if path == "" {
 		t.Skip("takes ten minutes: set HOSTS_CSV to a file for the figures")

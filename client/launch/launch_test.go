@@ -21,6 +21,7 @@ import (
 	"google.golang.org/grpc/credentials/insecure"
 
 	"paxbank/client/sandbox"
+	"paxbank/internal/testenv"
 	"paxbank/internal/topology"
 	pb "paxbank/proto/paxbank/v1"
 )
@@ -83,7 +84,7 @@ func runNode(mode string, args []string) {
 			os.Exit(3)
 		}
 	case "hang":
-		select {}
+		time.Sleep(time.Hour)
 	case "ignore-term":
 		signal.Ignore(syscall.SIGTERM)
 	case "graceful":
@@ -99,7 +100,7 @@ func runNode(mode string, args []string) {
 		for i := range all {
 			all[i] = 1
 		}
-		select {}
+		time.Sleep(time.Hour)
 	}
 	network, name := "tcp", listen
 	if path, ok := strings.CutPrefix(listen, "unix://"); ok {
@@ -142,7 +143,7 @@ func driver() {
 		fmt.Println(n.process.pid())
 	}
 	fmt.Println("ready")
-	select {}
+	time.Sleep(time.Hour)
 }
 
 func config(logs, data string) Config {
@@ -394,6 +395,7 @@ func TestNodeThatNeverServes(t *testing.T) {
 
 // The error for a program that is not a node requires no knowledge of gRPC.
 func TestProgramThatIsNoNode(t *testing.T) {
+	testenv.Long(t)
 	for mode, want := range map[string]string{
 		"web":   "no answer to Control.Status within 2s: what listens there does not speak gRPC",
 		"other": "is not ready: it speaks gRPC but does not offer paxbank.v1.Control",

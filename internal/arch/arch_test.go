@@ -8,6 +8,8 @@ import (
 	"slices"
 	"sync"
 	"testing"
+
+	"paxbank/internal/testenv"
 )
 
 // root is the path from this package to the repository's root.
@@ -143,6 +145,7 @@ func TestEveryPackageHasAComment(t *testing.T) {
 }
 
 func TestTextStandsAlone(t *testing.T) {
+	testenv.Need(t, "git")
 	if _, err := os.Stat(filepath.Join(root, ".git")); errors.Is(err, fs.ErrNotExist) {
 		t.Skip("not a git checkout")
 	}

@@ -8,6 +8,8 @@ import (
 	"regexp"
 	"strings"
 	"testing"
+
+	"paxbank/internal/testenv"
 )
 
 var (
@@ -51,6 +53,7 @@ func brokenLinks(name, page string, read func(string) (string, error)) (findings
 }
 
 func TestDocumentsLinkToWhatIsThere(t *testing.T) {
+	testenv.Need(t, "git")
 	names, err := repositoryFiles(root)
 	if err != nil {
 		t.Fatal(err)

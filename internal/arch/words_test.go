@@ -8,11 +8,14 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
+
+	"paxbank/internal/testenv"
 )
 
 // TestWords finds phrases of the old private vocabulary in Go comments and strings, and in
 // Markdown.
 func TestWords(t *testing.T) {
+	testenv.Need(t, "git")
 	touchDirectories(t)
 	names, err := repositoryFiles(root)
 	if err != nil {

@@ -34,7 +34,8 @@ var debianPackages = map[string]string{
 // Long marks a test that takes more than a few seconds. `make test` and `go test -short` skip it.
 func Long(t testing.TB) {
 	t.Helper()
-	if testing.Short() {
+	// make test does not use -short, with which property tests try a fifth of their cases.
+	if testing.Short() || os.Getenv("PAXBANK_SKIP_LONG") != "" {
 		t.Skip(LongPrefix)
 	}
 }

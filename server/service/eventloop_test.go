@@ -8,6 +8,7 @@ import (
 	"testing"
 	"time"
 
+	"paxbank/internal/testenv"
 	"paxbank/server/ids"
 	"paxbank/server/paxos"
 	"paxbank/server/replica"
@@ -271,6 +272,7 @@ func TestCancelledCaller(t *testing.T) {
 // TestConnectedTwice: connecting a connected node does not affect its requests in
 // progress.
 func TestConnectedTwice(t *testing.T) {
+	testenv.Long(t)
 	asked := make(chan uint64, 1)
 	c := &fakeCore{step: func(_ ids.Time, events []replica.Event, out *replica.Effects) {
 		for _, e := range events {

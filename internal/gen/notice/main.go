@@ -80,7 +80,7 @@ var legal = regexp.MustCompile(`(?i)^(.*_)?(licen[cs]e|copying|notice|patents)([
 func linked(root string, of *programs) (map[string]*module, error) {
 	all := map[string]*module{}
 	for _, platform := range of.systems {
-		cmd := exec.Command("go", append([]string{"list", "-deps", "-json=Dir,Module"}, of.packages...)...)
+		cmd := exec.Command("go", append([]string{"list", "-tags=", "-deps", "-json=Dir,Module"}, of.packages...)...)
 		cmd.Dir, cmd.Env = root, append(os.Environ(), platform...)
 		var failed bytes.Buffer
 		cmd.Stderr = &failed

@@ -94,6 +94,9 @@ var logLine = regexp.MustCompile(`^\s+\S+\.go:\d+: (.+)`)
 func skipReason(output []string) string {
 	reason := "no reason given"
 	for _, line := range output {
+		if _, why, found := strings.Cut(line, " skip '"); found { // a line of a test script
+			return strings.TrimRight(why, "'\n")
+		}
 		if m := logLine.FindStringSubmatch(line); m != nil {
 			if reason = m[1]; reason == testenv.LongPrefix || strings.HasPrefix(reason, testenv.MissingPrefix) {
 				break
