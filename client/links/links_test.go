@@ -288,7 +288,7 @@ func TestMoved(t *testing.T) {
 func TestMirrorPorts(t *testing.T) {
 	t.Run("listed", func(t *testing.T) { testMirrorPorts(t, (*Links).MirrorPorts) })
 	t.Run("probed, as on macOS and Windows", func(t *testing.T) {
-		testMirrorPorts(t, func(l *Links) (bool, error) { return l.mirrorPorts(taken) })
+		testMirrorPorts(t, func(l *Links) (bool, error) { return l.mirrorPorts(func(port int) bool { return taken(port, inUse) }) })
 	})
 }
 

@@ -1,0 +1,114 @@
+package intake
+
+import (
+	"archive/tar"
+	"archive/zip"
+	"bufio"
+	"bytes"
+	"compress/bzip2"
+	"compress/gzip"
+	"errors"
+	"io"
+	"io/fs"
+	"os"
+	"path"
+	"strings"
+
+	"golang.org/x/text/encoding/charmap"
+)
+
+// member is an entry of an archive. The content of a link is its target.
+type member struct {
+	name     string // clean, with slashes, in UTF-8; it may still lead outside
+	mode     fs.FileMode
+	size     int64
+	hardLink bool
+	open     func() (io.ReadCloser, error)
+}
+
+var (
+	errFormat    = errors.New("it is damaged, or not a zip, tar, tar.gz or tar.bz2 archive")
+	errEncrypted = errors.New("it is protected by a password")
+)
+
+// walkArchive calls each for every member. The format is taken from the content, since people rename archives.
+func walkArchive(file string, each func(member) error) error {
+	f, err := os.Open(file)
+	if err != nil {
+		return err
+	}
+	defer f.Close()
+	in := bufio.NewReader(f)
+	head, _ := in.Peek(512) // a shorter file matches less
+	switch {
+	case bytes.HasPrefix(head, []byte("\x1f\x8b")):
+		plain, err := gzip.NewReader(in)
+		if err != nil {
+			return errFormat
+		}
+		return walkTar(plain, each)
+	case bytes.HasPrefix(head, []byte("BZh")):
+		return walkTar(bzip2.NewReader(in), each)
+	case len(head) == 512 && string(head[257:262]) == "ustar":
+		return walkTar(in, each)
+	}
+	return walkZip(f, each)
+}
+
+func walkZip(f *os.File, each func(member) error) error {
+	info, err := f.Stat()
+	if err != nil {
+		return err
+	}
+	archive, err := zip.NewReader(f, info.Size())
+	if err != nil && !errors.Is(err, zip.ErrInsecurePath) {
+		return errFormat
+	}
+	for _, file := range archive.File {
+		// Names without UTF-8 are in code page 437 (APPNOTE, appendix D). PowerShell 5 writes backslashes.
+		name := strings.ReplaceAll(toUTF8(file.Name, charmap.CodePage437), `\`, "/")
+		m := member{name: path.Clean(name), mode: file.Mode(), size: int64(min(file.UncompressedSize64, 1<<60)), open: file.Open}
+		if strings.HasSuffix(name, "/") {
+			m.mode = fs.ModeDir
+		}
+		if file.Flags&1 != 0 {
+			m.open = func() (io.ReadCloser, error) { return nil, errEncrypted }
+		}
+		if err := each(m); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+func walkTar(r io.Reader, each func(member) error) error {
+	// Skipping a member means reading it, so even a listing needs a limit.
+	const overhead = 512
+	left := int64(maxDownloadBytes)
+	for archive := tar.NewReader(r); ; {
+		h, err := archive.Next()
+		switch {
+		case errors.Is(err, io.EOF):
+			return nil
+		case err != nil && !errors.Is(err, tar.ErrInsecurePath):
+			return errFormat
+		case h.Size > left-overhead:
+			return ErrTooLarge
+		}
+		left -= max(h.Size, 0) + overhead
+		if h.Typeflag == tar.TypeXGlobalHeader { // git archive stores the commit there
+			continue
+		}
+		var content io.Reader = archive
+		if h.Linkname != "" {
+			content = strings.NewReader(toUTF8(h.Linkname, charmap.Windows1252))
+		}
+		err = each(member{
+			name: path.Clean(toUTF8(h.Name, charmap.Windows1252)), mode: h.FileInfo().Mode(), size: max(h.Size, 0), hardLink: h.Typeflag == tar.TypeLink,
+			open: func() (io.ReadCloser, error) { return io.NopCloser(content), nil },
+		})
+		if err != nil {
+			return err
+		}
+	}
+}

@@ -1,0 +1,79 @@
+package intake
+
+import (
+	"regexp"
+	"slices"
+	"strings"
+	"unicode"
+	"unicode/utf8"
+
+	"golang.org/x/text/encoding/charmap"
+
+	"paxbank/client/project"
+)
+
+var (
+	// archiveSuffix includes formats that cannot be unpacked, so that their owners get a row and a reason.
+	archiveSuffix = regexp.MustCompile(`(?i)(\.(zip|tar|tgz|tar(-\d+)?\.(gz|bz2|xz|zst)|rar|7z))+$`)
+	sourceFile    = regexp.MustCompile(`(?i)\.(go|py|java|kt|scala|[cm]?js|ts|rs|c|cc|cpp|cs|rb|exs?|erl|hs|ml|sh|jar)$|^(makefile|go\.(mod|work)|package\.json|pom\.xml|cargo\.toml|cmakelists\.txt|build\.gradle(\.kts)?)$`)
+	document      = regexp.MustCompile(`(?i)\.(pdf|docx?|odt|pptx?|xlsx?|rtf|md|txt|html?|csv|png|jpe?g|mp4|mov)$|^(readme|license|\..*)$`)
+	// projectPart matches folders that are a part of a project, and neither a student nor a wrapper.
+	projectPart = regexp.MustCompile(`(?i)^(src|cmd|bin|lib|pkg|internal|vendor|clients?|servers?|nodes?|protos?|common|tests?|docs?|node_modules)$`)
+	// attachment matches what one student calls the parts of a submission.
+	attachment = regexp.MustCompile(`(?i)^(code|source|report|logs?|data|outputs?|results?)$`)
+)
+
+// siteNames match the names in the bulk downloads of course sites. The groups name the submission.
+var siteNames = []*regexp.Regexp{
+	regexp.MustCompile(`^(.+_\d+)_assignsubmission_`),                    // Moodle
+	regexp.MustCompile(`^.+_([^_]+)_attempt_(\d{4}(?:-\d\d){5})`),        // Blackboard
+	regexp.MustCompile(`^([^_]+)_(?:(?i:late)_)?(\d{2,})_\d{3,}_.+`),     // Canvas
+	regexp.MustCompile(`^(\d+-\d+ - .+? - .+?\d{4} \d{3,4}(?: [AP]M)?)`), // Brightspace
+	regexp.MustCompile(`^(submission_\d+)$`),                             // Gradescope
+}
+
+// siteName returns the name of the submission that a course site's file belongs to, or "".
+func siteName(file string) string {
+	for _, pattern := range siteNames {
+		if m := pattern.FindStringSubmatch(file); m != nil {
+			return strings.Join(m[1:], "_")
+		}
+	}
+	return ""
+}
+
+func isArchive(name string) bool { return archiveSuffix.MatchString(name) }
+
+func isProjectFile(name string) bool { return sourceFile.MatchString(name) || project.IsManifest(name) }
+
+// isJunk reports whether a path is, or lies in, something that an operating system or version control has added.
+func isJunk(path string) bool {
+	return slices.ContainsFunc(strings.Split(path, "/"), func(name string) bool {
+		return strings.HasPrefix(name, "._") || slices.Contains([]string{"__MACOSX", ".DS_Store", "Thumbs.db", "desktop.ini", ".git", ".hg", ".svn"}, name)
+	})
+}
+
+func toUTF8(name string, otherwise *charmap.Charmap) string {
+	if utf8.ValidString(name) {
+		return name
+	}
+	decoded, _ := otherwise.NewDecoder().String(name) // every byte has a character
+	return decoded
+}
+
+// maxName leaves room for a suffix within the 255 bytes of a file name.
+const maxName = 240
+
+// directoryName makes a name from an archive fit for a directory of the results.
+func directoryName(name string) string {
+	name = strings.Map(func(r rune) rune {
+		if unicode.IsControl(r) || r == '/' || r == '\\' {
+			return '_'
+		}
+		return r
+	}, name)
+	if strings.Trim(name, ". ") == "" {
+		return "unnamed"
+	}
+	return strings.ToValidUTF8(name[:min(len(name), maxName)], "")
+}
