@@ -61,10 +61,13 @@ func (c *runCommand) console(d *cli, plans []*plan.Plan) (harness.Implementation
 	if impl.Console.Build != "" && !c.NoBuild {
 		return impl, d.build(c.Console, impl.Console.Build)
 	}
-	return impl, nil
+	if c.Console == c.ownConsole() {
+		_, err = c.project(d) // for its build
+	}
+	return impl, err
 }
 
 // needsPrivateNetwork: a program with its own console has a network for itself.
 func (c *runCommand) needsPrivateNetwork() bool {
-	return c.Console == "" && c.harnessFlags.needsPrivateNetwork()
+	return c.Console == "" && c.ownConsole() == "" && c.harnessFlags.needsPrivateNetwork()
 }

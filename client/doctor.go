@@ -1,6 +1,7 @@
 package main
 
 import (
+	"cmp"
 	"fmt"
 	"path/filepath"
 	"time"
@@ -29,7 +30,7 @@ type doctorCommand struct {
 }
 
 func (c *doctorCommand) run(d *cli) (int, error) {
-	if c.Console != "" || c.TestSet != "" {
+	if c.Console = cmp.Or(c.Console, c.ownConsole()); c.Console != "" || c.TestSet != "" {
 		return c.examineConsole(d)
 	}
 	o, err := c.options(d)

@@ -1,14 +1,13 @@
 package main
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
 	"os"
 	"path/filepath"
 	"runtime"
-	"slices"
-	"strings"
 	"time"
 
 	"paxbank/client/check"
@@ -19,9 +18,13 @@ import (
 
 // gradeCommand is `client grade`.
 type gradeCommand struct {
-	Submissions   []string          `arg:"" optional:"" name:"submission" placeholder:"DIR" help:"Directories of the submissions. The name of a directory is the name of the submission. Without any, the stored runs of the class are checked and scored by the current suite, and nothing is run. After the word merge: directories of shards whose grades are put together."`
-	Suite         string            `required:"" placeholder:"SUITE.yaml" help:"Suite file (docs/grading.md)."`
+	Submissions   []string          `arg:"" optional:"" name:"submission" placeholder:"DIR" help:"Submissions: directories, zip or tar archives, or the bulk download of a course site. Without any, the stored runs of the class are checked and scored by the current suite, and nothing is run. After the word merge: directories of shards whose grades are put together."`
+	Suite         string            `required:"" placeholder:"SUITE.yaml" help:"Suite file (docs/suites.md)."`
 	Check         bool              `help:"Only check the suite, and whether this machine has enough memory and is fast enough."`
+	Bulk          string            `enum:"auto,yes,no" default:"auto" help:"Whether an archive holds a whole class: yes, no, or auto (decide by its content, if it is the only archive)."`
+	Fetch         bool              `help:"Download the dependencies that Go, npm, Python, Maven and Cargo projects declare. Builds and runs stay offline (docs/dependencies.md)."`
+	FetchOnly     bool              `help:"Download the dependencies and grade nothing, for machines that grade without a network."`
+	Dependencies  string            `placeholder:"DIR" help:"Directory of the downloaded dependencies (default: .dependencies in the results)."`
 	Jobs          *int              `placeholder:"N" help:"Number of submissions to grade in parallel. Default: one for every four CPUs, at least one."`
 	Budget        time.Duration     `placeholder:"2h" help:"Start no further runs after this time. The remaining submissions are not graded."`
 	Shard         string            `placeholder:"3/16" help:"Grade only the third of 16 shares of the class, for a job array: auto/16 takes the number from the job's environment (Slurm, Kubernetes, GitLab), auto also how many there are. See client grade merge."`
@@ -41,10 +44,15 @@ func (c *gradeCommand) run(d *cli) (int, error) {
 	if len(c.Submissions) > 0 && c.Submissions[0] == mergeWord {
 		return c.merge(d, c.Submissions[1:])
 	}
-	submissions, err := c.submissions()
-	if err != nil {
-		return check.ExitUsage, err
+	o := grade.Options{
+		Budget: c.Budget, Again: c.Again, Sandbox: sandbox.Mode(c.Sandbox), Gradescope: c.Gradescope,
+		Dir: filepath.Join(c.Results, "class", harness.Stem(c.Suite)), Progress: progressTo(d.stderr, false), Note: d.note,
+		Fetch: c.Fetch || c.FetchOnly, FetchOnly: c.FetchOnly, Dependencies: cmp.Or(c.Dependencies, filepath.Join(c.Results, ".dependencies")),
 	}
+	if err := o.Collect(c.Submissions, c.Bulk); err != nil {
+		return check.ExitUsage, &exitError{check.ExitUsage, err}
+	}
+	submissions := o.Submissions
 	suite, err := c.suite()
 	if err != nil {
 		return check.ExitUsage, err
@@ -55,6 +63,8 @@ func (c *gradeCommand) run(d *cli) (int, error) {
 		return check.ExitUsage, usage("--jobs %d: must be at least 1", jobs)
 	case c.Shard != "" && len(submissions) == 0:
 		return check.ExitUsage, usage("--shard %s is a share of the class: name the directories of all submissions", c.Shard)
+	case o.Fetch && len(submissions) == 0 && !c.Check:
+		return check.ExitUsage, usage("name the submissions whose dependencies are to be fetched")
 	case c.Budget < 0:
 		return check.ExitUsage, usage("--budget %s must not be negative", c.Budget)
 	case len(submissions) != 1 && c.Gradescope != "" && !c.Check:
@@ -71,12 +81,7 @@ func (c *gradeCommand) run(d *cli) (int, error) {
 	}
 	ctx, stop := d.interruptible()
 	defer stop()
-	o := grade.Options{
-		Suite: suite, Submissions: submissions, Jobs: jobs, Budget: c.Budget, Again: c.Again, Sandbox: sandbox.Mode(c.Sandbox),
-		Dir:    filepath.Join(c.Results, "class", harness.Stem(c.Suite)),
-		Worker: []string{self, grade.WorkerCommand}, Progress: progressTo(d.stderr, false), Note: d.note,
-		Machine: grade.ReadMachine(), Gradescope: c.Gradescope,
-	}
+	o.Suite, o.Jobs, o.Worker, o.Machine = suite, jobs, []string{self, grade.WorkerCommand}, grade.ReadMachine()
 	if len(submissions) == 0 && !c.Check {
 		return c.update(ctx, d, o)
 	}
@@ -85,6 +90,15 @@ func (c *gradeCommand) run(d *cli) (int, error) {
 	}
 	if len(o.Submissions) == 0 && !c.Check {
 		d.note("this share of the class is empty: there is nothing to grade")
+		return check.ExitPass, nil
+	}
+	if c.FetchOnly && !c.Check {
+		o.Speed = grade.Reference // nothing is timed
+		if _, err := grade.Run(ctx, o); ctx.Err() != nil {
+			return check.ExitInterrupted, nil
+		} else if err != nil {
+			return check.ExitUsage, startError(err)
+		}
 		return check.ExitPass, nil
 	}
 	if err := c.checkMachine(ctx, d, &o); err != nil {
@@ -186,6 +200,7 @@ func (c *gradeCommand) print(d *cli, class *grade.Class, err error) (int, error)
 		d.note("the budget of %s is used up: run the same command again to continue", c.Budget)
 	}
 	d.note("gradebook of %d submissions: %s", len(class.All()), harness.Shown(filepath.Join(class.Dir, grade.GradebookFile)))
+	d.note("class page: %s", harness.Shown(filepath.Join(class.Dir, grade.ClassPageFile)))
 	return class.ExitCode(), err
 }
 
@@ -247,39 +262,6 @@ func startError(err error) error {
 		return &exitError{check.ExitUsage, err}
 	}
 	return &exitError{check.ExitNodes, err}
-}
-
-// submissions returns the directories of the submissions. Their names must differ.
-func (c *gradeCommand) submissions() ([]string, error) {
-	var errs []error
-	byName := map[string]string{}
-	var dirs []string
-	for _, path := range c.Submissions {
-		dir, err := filepath.Abs(path)
-		if err != nil {
-			return nil, err
-		}
-		name := filepath.Base(dir)
-		key := strings.ToLower(name) // many file systems ignore case
-		info, err := os.Stat(dir)
-		switch other, twice := byName[key]; {
-		case err != nil:
-			errs = append(errs, usage("submission %s cannot be read: %w", path, err))
-		case !info.IsDir():
-			errs = append(errs, usage("submission %s is not a directory: unpack or remove it", path))
-		case !filepath.IsLocal(name): // the root directory
-			errs = append(errs, usage("submission %s has no name: copy it into a directory", path))
-		case twice:
-			errs = append(errs, usage("submissions %s and %s have the same name; rename one of the directories", other, path))
-		}
-		byName[key] = path
-		dirs = append(dirs, dir)
-	}
-	if len(errs) > 0 {
-		return nil, &exitError{check.ExitUsage, errors.Join(errs...)}
-	}
-	slices.Sort(dirs)
-	return dirs, nil
 }
 
 // cpusPerJob is the number of CPUs for a submission. Nine nodes and the client keep two

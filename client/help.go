@@ -90,7 +90,7 @@ var examples = map[string][]example{
 	},
 	"regrade": {
 		{"regrade results/course/latest", "the last run of course.csv"},
-		{"regrade results/sample --expected testsets/course.expected.csv", "with other expected values"},
+		{"regrade results/sample --expected testsets/walkthrough.expected.csv", "with other expected values"},
 	},
 	"transcript": {
 		{"transcript testsets/walkthrough.csv results/sample/summary.txt", "the output of one program"},

@@ -59,3 +59,12 @@ func (f *nodeFlags) buildFirst(d *cli) ([]string, error) {
 	}
 	return []string{"--no-build"}, nil
 }
+
+// ownConsole returns the description that paxbank.yaml names in place of a node command, or "".
+func (f *nodeFlags) ownConsole() string {
+	p, err := project.Read(".") // an error is reported when the bank is built
+	if err != nil || p.Node != "" || f.Attach || f.Server || f.NodeCmd != "" {
+		return ""
+	}
+	return p.Console
+}

@@ -114,7 +114,7 @@ func reference(client *kong.Node) string {
 // row formats a flag as a row of a table.
 func row(f *kong.Flag) string {
 	text, name := f.Help, f.String()
-	if f.HasDefault && !strings.Contains(text, "efault") && !f.IsBool() {
+	if f.Default != "" && !strings.Contains(text, "efault") && !f.IsBool() {
 		text += " Default: " + f.Default + "."
 	}
 	if f.Short != 0 {

@@ -1,6 +1,7 @@
 package main
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -69,6 +70,7 @@ func (c *runCommand) run(d *cli) (int, error) {
 	if err := c.harnessFlags.check(); err != nil {
 		return check.ExitUsage, err
 	}
+	c.Console = cmp.Or(c.Console, c.ownConsole())
 	if err := c.checkConsole(); err != nil {
 		return check.ExitUsage, err
 	}

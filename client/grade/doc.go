@@ -1,5 +1,5 @@
 // Package grade grades a class: it builds many submissions, runs them with a suite of test
-// sets and calculates their scores. docs/grading.md describes suites and results.
+// sets and calculates their scores. docs/grading.md describes it for users.
 //
 //	suite, err := grade.ReadSuite("suite.yaml")
 //	speed, err := grade.MeasureSpeed(ctx, os.TempDir())
@@ -36,6 +36,9 @@
 //	grader.go, submission.go, section.go           grading a class, a submission, a section
 //	run.go, worker.go, memory.go                   worker processes: both sides, and their memory
 //	randomise.go                                   randomised variants of a test set
+//	prepare.go                                     unpacking, repairs and dependencies
+//	consoles.go, override.go                       descriptions and scores that staff supply
+//	review.go, overview.go                         what needs a look; the class page and workbook
 //	files.go                                       reading and copying submitted files
 //	cachekey.go, state.go, regrade.go, others.go   grade.json, and when a result is still valid
 //	allowance.go                                   the time that a submission may use

@@ -9,11 +9,14 @@ import (
 // Durations on the reference machine, measured with the server of this repository. Most
 // submissions are slower.
 const (
-	buildEstimate   = 10 * time.Second
-	startEstimate   = 2 * time.Second // starting and stopping nine nodes
-	setEstimate     = 400 * time.Millisecond
-	faultEstimate   = 300 * time.Millisecond
-	commandEstimate = 2 * time.Millisecond
+	// A build starts with empty caches, and compiles the standard library and gRPC, unless they were fetched.
+	buildEstimate        = 40 * time.Second
+	fetchedBuildEstimate = 10 * time.Second
+	consoleSetEstimate   = 5 * time.Second // with the wait for stable balances
+	startEstimate        = 2 * time.Second // starting and stopping nine nodes
+	setEstimate          = 400 * time.Millisecond
+	faultEstimate        = 300 * time.Millisecond
+	commandEstimate      = 2 * time.Millisecond
 )
 
 // Estimate is the expected duration of grading a class.
@@ -42,13 +45,18 @@ func (o *Options) Estimate() (Estimate, error) {
 		}
 	}
 	e.Left = e.Submissions - done
-	one, most := o.Suite.estimate()
+	one, most := o.Suite.estimate(o.Fetch)
 	one, most = scaled(one, factor), scaled(most, factor)
 	if done >= 3 {
 		one, e.Measured = spent/time.Duration(done), true
 	}
 	rounds := (e.Left + o.Jobs - 1) / o.Jobs
 	e.Likely, e.Most = one*time.Duration(rounds), most*time.Duration(rounds)
+	if o.Fetch && e.Left > 0 {
+		e.Likely += scaled(buildEstimate, factor)
+		e.Most += scaled(fetchLimit, factor) * time.Duration(rounds)
+	}
+	e.Likely = min(e.Likely, e.Most)
 	if o.Budget > 0 {
 		e.Most = min(e.Most, o.Budget+most) // running submissions are finished
 		e.Likely = min(e.Likely, o.Budget+one)
@@ -58,15 +66,22 @@ func (o *Options) Estimate() (Estimate, error) {
 
 // estimate returns the expected and the maximum time for one submission on the reference
 // machine.
-func (s *Suite) estimate() (likely, most time.Duration) {
+func (s *Suite) estimate(fetch bool) (likely, most time.Duration) {
 	if s.Build != "" || s.Manifest != ManifestIgnored {
 		likely, most = buildEstimate, s.Limits.Build
+		if fetch {
+			likely = fetchedBuildEstimate
+		}
 	}
+	console := s.Console != "" || s.Consoles != ""
 	for i := range s.Sections {
 		sec := &s.Sections[i]
 		run := startEstimate
 		for _, set := range sec.plan.Sets {
 			run += setEstimate
+			if console {
+				run += consoleSetEstimate
+			}
 			for _, c := range set.Commands {
 				if c.Marker() {
 					run += faultEstimate
@@ -76,9 +91,14 @@ func (s *Suite) estimate() (likely, most time.Duration) {
 			}
 		}
 		likely += run * time.Duration(sec.Repeats)
-		most += (sec.Limit + stopGrace) * time.Duration(sec.Repeats)
+		most += (sec.limit(console) + stopGrace) * time.Duration(sec.Repeats)
 	}
 	return min(likely, s.Limits.Submission), min(most, s.Limits.Submission+stopGrace)
+}
+
+// timeLeft extrapolates from the submissions that this grading has run. The caller holds g.mu.
+func (g *grader) timeLeft() time.Duration {
+	return time.Since(g.started) / time.Duration(max(g.ran, g.Jobs, 1)) * time.Duration(len(g.Submissions)-g.handled)
 }
 
 // String returns the estimate as text.

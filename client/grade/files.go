@@ -31,6 +31,12 @@ type rejected struct{ why string }
 
 func (e *rejected) Error() string { return e.why }
 
+func (l Limits) tooManyFiles() error {
+	return &rejected{fmt.Sprintf("it has more than %d files", l.Files)}
+}
+
+func (l Limits) tooLarge() error { return &rejected{"its files are larger than " + bytesText(l.Bytes)} }
+
 // unreadable returns the error for a submitted file that cannot be read. That depends on the
 // user who grades, so it is no fault of the submission.
 func unreadable(path string, err error) error {
@@ -43,9 +49,9 @@ func unreadable(path string, err error) error {
 // maxNotices is how many notices are listed. Of the others only the number is given.
 const maxNotices = 20
 
-// toolDirs are directories of version control systems. They do not belong to the
+// toolDirs are directories of version control systems and archivers. They do not belong to the
 // submission.
-var toolDirs = map[string]bool{".git": true, ".hg": true, ".svn": true}
+var toolDirs = map[string]bool{".git": true, ".hg": true, ".svn": true, "__MACOSX": true}
 
 // scan reads a submission within its limits. It leaves out symbolic links that lead out
 // of the submission, and everything that is neither a file nor a directory. os.Root
@@ -63,7 +69,10 @@ func scan(dir string, limits Limits) (*fileSet, error) {
 			h.notices = append(h.notices, fmt.Sprintf("%q is left out: %s", path, why))
 		}
 	}
-	err = fs.WalkDir(root.FS(), ".", func(path string, d fs.DirEntry, err error) error {
+	// Not fs.WalkDir, which refuses names that are not UTF-8.
+	err = filepath.WalkDir(dir, func(path string, d fs.DirEntry, err error) error {
+		path, _ = filepath.Rel(dir, path)
+		path = filepath.ToSlash(path)
 		if err != nil {
 			return unreadable(path, err)
 		}
@@ -74,7 +83,7 @@ func scan(dir string, limits Limits) (*fileSet, error) {
 			return fs.SkipDir
 		}
 		if len(h.entries) >= limits.Files {
-			return &rejected{fmt.Sprintf("it has more than %d files", limits.Files)}
+			return limits.tooManyFiles()
 		}
 		e := entry{path: path, mode: d.Type()}
 		switch {
@@ -93,7 +102,7 @@ func scan(dir string, limits Limits) (*fileSet, error) {
 				return err
 			}
 			if bytes += info.Size(); bytes > limits.Bytes {
-				return &rejected{fmt.Sprintf("its files are larger than %s", bytesText(limits.Bytes))}
+				return limits.tooLarge()
 			}
 			e.mode = info.Mode().Perm() & 0o111
 		default:

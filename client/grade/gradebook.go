@@ -19,6 +19,8 @@ import (
 // Files of a class, in its directory.
 const (
 	GradebookFile   = "gradebook.csv"
+	WorkbookFile    = "gradebook.xlsx"
+	ClassPageFile   = "class.html"
 	LeaderboardFile = "leaderboard.csv"
 )
 
@@ -26,6 +28,9 @@ const (
 func (c *Class) write() error {
 	c.Board = c.Suite.board(c.All())
 	if err := replace(filepath.Join(c.Dir, GradebookFile), 0o600, c.gradebook); err != nil {
+		return err
+	}
+	if err := replace(filepath.Join(c.Dir, ClassPageFile), 0o600, c.overview().WritePage); err != nil {
 		return err
 	}
 	if c.Board == nil {
@@ -123,10 +128,15 @@ func (g *Grade) runAgain() string {
 
 func (g *Grade) remark() string {
 	switch {
+	case g.Override != nil:
+		return g.Override.String()
 	case len(g.outdated) > 0:
 		return fmt.Sprintf("graded by an earlier version of %s; name the submission to grade it again", strings.Join(g.outdated, ", "))
 	case g.Note != "" || g.Score != nil && *g.Score == g.Max:
 		return oneLine(g.Note)
+	}
+	if r := g.review(); r != nil {
+		return r.Name + ": " + oneLine(r.Note)
 	}
 	for i := range g.Sections {
 		r := &g.Sections[i]

@@ -15,6 +15,7 @@ import (
 
 	"paxbank/client/check"
 	"paxbank/client/escape"
+	"paxbank/client/internal/intake"
 	"paxbank/client/launch"
 	"paxbank/client/procgroup"
 	"paxbank/client/sandbox"
@@ -25,8 +26,14 @@ type Options struct {
 	Suite *Suite
 	// Submissions are directories. The last element of each path is the name of the
 	// submission. If there are none, nothing is built or run: the stored runs of the class
-	// are checked and scored by the current suite.
+	// are checked and scored by the current suite. Collect also accepts archives.
 	Submissions []string
+	// collected has what Collect has found, by its entry in Submissions.
+	collected map[string]intake.Submission
+	// Dependencies is the directory of downloaded dependencies, or "". Fetch adds to it what
+	// submissions declare. With FetchOnly, nothing is built or run after that.
+	Dependencies     string
+	Fetch, FetchOnly bool
 	// Dir is the directory of the class. It is created if necessary. Final grades that
 	// it contains are kept.
 	Dir string
@@ -91,7 +98,7 @@ func (c *Class) shown() []*Grade {
 }
 
 // ExitCode returns 0 if every submission has a final grade, whatever its score; 130
-// after an interrupt, 70 if the grader failed, and 2 if the budget was not sufficient.
+// after an interrupt, 70 if the grader failed, and 2 if the budget was not sufficient or a review is needed.
 func (c *Class) ExitCode() int {
 	code := check.ExitPass
 	for _, g := range c.shown() {
@@ -126,6 +133,8 @@ type grader struct {
 	spent bool
 	state map[string]string // progress by submission
 	done  int
+	// handled counts the submissions that this grading is through with, ran those of them that it ran.
+	handled, ran int
 }
 
 // BusyError reports that another process is grading the same class.
@@ -179,6 +188,9 @@ func Run(ctx context.Context, o Options) (_ *Class, err error) {
 			g.Jobs = 1
 			g.Note("grading one submission at a time: without namespaces, submissions could reach each other's nodes")
 		}
+	}
+	if g.FetchOnly {
+		return &Class{Suite: g.Suite, Dir: g.Dir}, g.fetchAll(ctx)
 	}
 	return g.class(ctx)
 }
@@ -265,7 +277,8 @@ func (g *grader) class(ctx context.Context) (*Class, error) {
 	wg.Wait()
 	g.Progress("")
 	c.Interrupted, c.Spent = ctx.Err() != nil, g.spent
-	return c, errors.Join(failure, c.write())
+	g.noteUnusedOverrides(c)
+	return c, errors.Join(failure, c.write(), c.writeWorkbook())
 }
 
 // overloaded returns an error if other programs use so much of this machine that a timeout
@@ -319,7 +332,10 @@ func (g *grader) finished(s *submission) {
 	if s.grade.Status.final() {
 		g.done++
 	}
-	done := g.done
+	if g.handled++; !s.kept {
+		g.ran++
+	}
+	done, left := g.handled, g.timeLeft()
 	g.mu.Unlock()
 	g.Progress("")
 	text := fmt.Sprintf("%d of %d: %s: %s", done, len(g.Submissions), escape.Text(s.grade.Submission), s.grade.Status)
@@ -331,6 +347,8 @@ func (g *grader) finished(s *submission) {
 		text += fmt.Sprintf(" (stored runs were checked again; before: %s)", number(*s.before))
 	case s.kept:
 		text += " (unchanged)"
+	case left > time.Minute:
+		text += "; about " + words(left) + " left"
 	}
 	g.Note("%s", text)
 }
@@ -338,7 +356,13 @@ func (g *grader) finished(s *submission) {
 // hiddenPaths returns the paths that submissions must not read: the class, all
 // submissions, the suite and the files of its sections.
 func (g *grader) hiddenPaths() ([]string, error) {
-	paths := append([]string{g.classDir, g.Dir, g.scratch}, g.Submissions...)
+	paths := []string{g.classDir, g.Dir, g.scratch}
+	for _, dir := range g.Submissions {
+		for _, part := range g.handedIn(dir).Parts {
+			paths = append(paths, part.Path)
+		}
+	}
+	paths = slices.Compact(paths)
 	copies, err := sandbox.Copies(g.Suite.Files()...)
 	if err != nil {
 		return nil, err

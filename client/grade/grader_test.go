@@ -277,6 +277,7 @@ func (k *class) gradebook(submissions int) {
 
 // The time limits of a run and of a submission end a submission that hangs.
 func TestHanging(t *testing.T) {
+	testenv.Long(t)
 	const hangs = "node: sh -c 'sleep 1000' {id} {listen} {data}\n"
 	t.Parallel()
 	k := newClass(t, "  - {name: A, testset: basics.csv, limit: 2s}\n  - {name: B, testset: basics.csv, limit: 2s}\n")
@@ -305,6 +306,7 @@ func TestHanging(t *testing.T) {
 // An interrupted grading continues where it stopped, and does not repeat unchanged
 // sections.
 func TestResume(t *testing.T) {
+	testenv.Long(t)
 	t.Parallel()
 	k := newClass(t, "  - {name: One, testset: basics.csv, sets: 1}\n  - {name: Two, testset: basics.csv, sets: 2, points: 3}\n")
 	for _, name := range []string{"a", "b", "c"} {

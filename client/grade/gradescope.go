@@ -31,7 +31,7 @@ const unfinished = "Grading is in progress. If this message stays, the grader wa
 // the submission; if it is "", the file has no tables.
 func (g *Grade) gradescope(s *Suite, dir, path string) error {
 	m := *g.forStudents(s, g.model(s, dir))
-	if g.Status == Open && g.Note == "" {
+	if g.Status == Open && g.Note == "" && g.review() == nil {
 		m.Note = strings.TrimSpace(m.Note + "\n" + unfinished)
 	}
 	return replace(path, 0o644, func(w io.Writer) error { return report.Gradescope(w, &m) })

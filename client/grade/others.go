@@ -67,7 +67,7 @@ func (g *grader) others(ctx context.Context) ([]*Grade, error) {
 	}
 	var list []*Grade
 	for i, e := range entries {
-		if named[strings.ToLower(e.Name())] {
+		if named[strings.ToLower(e.Name())] || e.Type().IsRegular() {
 			continue
 		}
 		dir := g.resultDir(e.Name())
@@ -93,7 +93,7 @@ func (g *grader) others(ctx context.Context) ([]*Grade, error) {
 // the grade if it has changed.
 func (g *grader) update(old *Grade, dir string, check bool) (*Grade, error) {
 	grade := *old
-	grade.Sections = nil
+	grade.Sections, grade.Override = nil, g.Suite.override(old.Submission)
 	for i := range g.Suite.Sections {
 		sec := &g.Suite.Sections[i]
 		r := g.openSection(sec, "")

@@ -35,7 +35,7 @@ func (c *Class) Print(w io.Writer) error {
 	if err := c.printNotes(w); err != nil {
 		return err
 	}
-	for _, text := range c.doubtful() {
+	for _, text := range slices.Concat(c.nextSteps(), c.doubtful()) {
 		if _, err := fmt.Fprintf(w, "\n%s\n", text); err != nil {
 			return err
 		}

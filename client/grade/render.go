@@ -50,7 +50,9 @@ func (g *Grade) render(s *Suite, dir string) error {
 func (g *Grade) forStudents(s *Suite, all *report.Grade) *report.Grade {
 	m := *all
 	m.Sections = slices.Clone(all.Sections)
-	if g.Status == Broken {
+	if g.Override != nil {
+		m.Note = g.Override.String()
+	} else if g.Status == Broken {
 		m.Note = "the grader failed; this grade is not final"
 	}
 	for i := range m.Sections {
@@ -114,12 +116,15 @@ func conceal(s *report.Section) {
 func (g *Grade) model(s *Suite, dir string) *report.Grade {
 	m := &report.Grade{
 		Submission: g.Submission, Suite: g.Suite, Started: g.Started, Duration: seconds(g.Seconds),
-		Containment: g.Containment, MachineFactor: g.Factor, Note: strings.Join(append(slices.Clone(g.Notices), g.Note), "\n"),
+		Containment: g.Containment, MachineFactor: g.Factor, Note: strings.Join(slices.Concat(g.Notices, g.Repairs, []string{g.Note}), "\n"),
 	}
 	for i := range g.Sections {
 		m.Sections = append(m.Sections, g.Sections[i].model(s, &s.Sections[i], dir))
 	}
 	m.Total()
+	if g.Override != nil {
+		m.Score, m.Override, m.Note = g.Override.Score, &g.Override.Score, g.Override.String()+"\n"+m.Note
+	}
 	if b := s.Leaderboard; b != nil && g.correct() {
 		if values := measured(g.section(b.Section).Runs, b.Measure, b.Kind); len(values) > 0 {
 			m.Leaderboard = []report.Metric{{Name: b.column(), Value: b.shown(geometricMean(values)), Ascending: !higherIsBetter(b.Measure)}}
@@ -228,7 +233,7 @@ func (r *SectionResult) sets(s *Suite, sec *Section, dir string) []report.Graded
 		if set := sec.set(score.Set); run.Sets[at].Verdict != check.Pass && m.Result != nil {
 			m.Line = set.Line
 			earlier := slices.ContainsFunc(m.Findings, func(f report.Finding) bool { return f.Name == cause.NotReset }) || sec.plan.KeepState
-			m.Again = s.again(sec, set, score, len(r.Runs), m.Checks, recorded[score.Run].NodeCmd, earlier)
+			m.Again = s.withConsole(r.Console).again(sec, set, score, len(r.Runs), m.Checks, recorded[score.Run].NodeCmd, earlier)
 		}
 		list = append(list, m)
 	}

@@ -44,8 +44,8 @@ func (s *Suite) again(sec *Section, set *plan.Set, score *SetScore, runs int, ch
 		}
 		args = []string{"client", "run", filepath.Base(sec.TestSet), "--sets", strings.Join(sets, ",")}
 	}
-	if sec.Order != s.defaultOrder() {
-		args = append(args, "--order", sec.Order)
+	if order := sec.order(s.Console != ""); order != s.defaultOrder() {
+		args = append(args, "--order", order)
 	}
 	if sec.Fault != record.FaultPause && s.Console == "" {
 		args = append(args, "--fault", sec.Fault)

@@ -61,6 +61,7 @@ func (s *Section) score(r *SectionResult) {
 		r.Thresholds = append(r.Thresholds, t)
 	}
 	r.Score = scored(score)
+	r.holdUnread()
 }
 
 // setMax returns the points of a set within the test set: the sum of its expected rows,
@@ -203,7 +204,7 @@ func (g *Grade) score() {
 		switch {
 		case r.Status == Broken:
 			status = Broken
-		case r.Status == Open && status != Broken:
+		case r.Score == nil && status != Broken:
 			status = Open
 		}
 	}
@@ -213,5 +214,8 @@ func (g *Grade) score() {
 	g.Score, g.Max, g.Status = nil, tidy(g.Max), status
 	if complete {
 		g.Score = scored(total)
+	}
+	if g.Override != nil {
+		g.Score, g.Status = scored(g.Override.Score), Graded
 	}
 }

@@ -37,11 +37,15 @@ func (s *submission) sections(ctx context.Context, how commands) error {
 			if err := s.overloaded(); err != nil {
 				return err
 			}
+			if how.Console != "" { // a description that does not fit waits for every deadline
+				return &heldError{unreadOutput, errSubmissionTime.Error()}
+			}
 			s.fail(errSubmissionTime.Error())
 			return nil
 		case s.stopped(ctx):
 			return nil
 		}
+		r.Console = how.Console
 		if err := s.section(ctx, i, r, how.Node, node); err != nil {
 			return err
 		}
@@ -71,7 +75,11 @@ func (s *submission) section(ctx context.Context, i int, r *SectionResult, name 
 			return nil
 		}
 		run, err := s.runOnce(ctx, i, k, r, name, node)
+		var held *heldError
 		switch {
+		case errors.As(err, &held):
+			r.hold(held)
+			return nil
 		case err != nil:
 			r.Status, r.Note = Broken, "the grader failed: "+escape.Text(err.Error())
 			return nil
@@ -96,7 +104,7 @@ func (s *submission) runOnce(ctx context.Context, i, k int, r *SectionResult, na
 	dir := filepath.Join(sec.directory(i), fmt.Sprintf("run-%0*d", len(strconv.Itoa(sec.Repeats)), k))
 	j := &job{
 		TestSet: abs(sec.TestSet), Sets: sec.Sets, Inputs: sec.inputs + sec.expected, Command: node, Name: name, Work: s.work,
-		Dir: abs(filepath.Join(s.resultDir(), dir)), Order: sec.Order, Fault: sec.Fault, Semantics: sec.Semantics, Deadline: scaled(sec.Deadline, s.factor),
+		Dir: abs(filepath.Join(s.resultDir(), dir)), Order: sec.order(r.Console != ""), Fault: sec.Fault, Semantics: sec.Semantics, Deadline: scaled(sec.Deadline, s.factor),
 		Randomise: sec.Randomise, Policy: s.policy(), Memory: cmp.Or(s.memory, memoryFor(sec.plan)),
 	}
 	if !s.Suite.measures(sec) { // recording takes time
@@ -109,7 +117,7 @@ func (s *submission) runOnce(ctx context.Context, i, k int, r *SectionResult, na
 		j.Topology = append(j.Topology, abs(t))
 	}
 	j.Policy.Work, j.Policy.WorkReadOnly = s.work, true
-	if j.Console = s.Suite.Console; name == s.Suite.Node {
+	if j.Console = r.Console; name == s.Suite.Node {
 		launch.ShowProgram(j.Policy, node)
 	}
 	j.Policy.Env = append(j.Policy.Env, s.Suite.nodeEnv()...)
@@ -137,12 +145,13 @@ func (s *submission) runOnce(ctx context.Context, i, k int, r *SectionResult, na
 		}
 		j.Policy.Work, j.Policy.WorkReadOnly = j.Work, false
 	}
+	s.deps.Apply(j.Policy)
 	r.Runs = append(r.Runs[:k-1], run)
 	label := fmt.Sprintf("%s %d/%d", sec.Name, k, sec.Repeats)
 	s.progress(s.grade.Submission, label)
 	start := time.Now()
 	var failed error
-	limit := scaled(sec.Limit, s.factor)
+	limit := scaled(sec.limit(r.Console != ""), s.factor)
 	e, err := runWorker(ctx, s.Worker, j, limit, func(e *event) {
 		if e.Set == nil {
 			s.progress(s.grade.Submission, strings.TrimSpace(label+" "+escape.Text(e.Progress)))
@@ -164,6 +173,9 @@ func (s *submission) runOnce(ctx context.Context, i, k int, r *SectionResult, na
 	case e != nil:
 		run.Measured, run.Order, run.Note, run.NodesFailed = e.Measured, e.Order, oneLine(e.Nodes), e.Nodes != ""
 		s.grade.Containment = e.Containment
+		if held := s.diagnose(e.Nodes); held != nil && run.NodesFailed && len(run.Sets) == 0 {
+			return nil, held
+		}
 	case errors.Is(context.Cause(ctx), errSubmissionTime):
 		run.Note = errSubmissionTime.Error()
 	case ctx.Err() != nil:
@@ -171,7 +183,8 @@ func (s *submission) runOnce(ctx context.Context, i, k int, r *SectionResult, na
 	default:
 		run.Note = fmt.Sprintf("not finished after %s", limit.Round(time.Second))
 	}
-	if run.timedOut() && (e == nil || !e.Ended) {
+	// A console that timed out gets no score in any case.
+	if r.Console == "" && run.timedOut() && (e == nil || !e.Ended) {
 		if err := s.overloaded(); err != nil {
 			return nil, err
 		}

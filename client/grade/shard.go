@@ -57,7 +57,8 @@ var schedulers = []scheduler{
 	{"SLURM_ARRAY_TASK_ID", func(number func(string) int) int {
 		n := number("SLURM_ARRAY_TASK_COUNT")
 		// In an array with gaps, two jobs could have the same index modulo n.
-		if number("SLURM_ARRAY_TASK_MAX")-number("SLURM_ARRAY_TASK_MIN")+1 != n {
+		// One that starts above 1, such as --array=3, repeats a part of a larger one.
+		if number("SLURM_ARRAY_TASK_MIN") > 1 || number("SLURM_ARRAY_TASK_MAX")-number("SLURM_ARRAY_TASK_MIN")+1 != n {
 			return 0
 		}
 		return n

@@ -22,6 +22,8 @@ func TestParseShard(t *testing.T) {
 		want string // the shard, or a part of the error
 	}{
 		{"3/16", nil, "3 of 16"},
+		{"auto", slurm("3", "1", "3", "3"), "not of how many"},
+		{"auto/16", slurm("3", "1", "3", "3"), "3 of 16"},
 		{"1/1", nil, "1 of 1"},
 		{"0/4", nil, "must be from 1 to 4"},
 		{"5/4", nil, "must be from 1 to 4"},

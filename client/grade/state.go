@@ -34,7 +34,7 @@ const (
 	// Failed: the submission could not run through its own fault: it was rejected, did
 	// not build, or exceeded its time limit. The score is 0 and final.
 	Failed Status = "failed"
-	// Open: not run yet, because of the budget or an interrupt.
+	// Open: not run yet, because of the budget or an interrupt, or waiting for a Review.
 	Open Status = "not graded"
 	// Broken: the grader failed, not the submission.
 	Broken Status = "grader error"
@@ -67,6 +67,10 @@ type Grade struct {
 	Seconds  float64         `json:"seconds"` // total time, including earlier gradings
 	Build    *Build          `json:"build,omitempty"`
 	Sections []SectionResult `json:"sections"`
+	// Repairs say what was changed in the copy, and which dependencies could not be fetched.
+	Repairs []string `json:"repairs,omitempty"`
+	// Override is set if Score is that of the staff.
+	Override *Override `json:"override,omitempty"`
 
 	// outdated are the sections whose test set has changed since they were graded.
 	outdated []string
@@ -99,7 +103,7 @@ type SectionResult struct {
 	Machine string `json:"machine,omitempty"`
 	// Verdict over all runs that count, or "" if there are none.
 	Verdict check.Verdict `json:"verdict,omitempty"`
-	// Score is nil unless the status is final.
+	// Score is nil unless the status is final and no review is needed.
 	Score      *float64          `json:"score"`
 	Max        float64           `json:"max_score"`
 	Visibility string            `json:"visibility"`
@@ -108,6 +112,10 @@ type SectionResult struct {
 	Sets       []SetScore        `json:"sets,omitempty"`
 	Thresholds []ThresholdResult `json:"performance,omitempty"`
 	Runs       []SectionRun      `json:"runs,omitempty"`
+	// Console is the description by which the section ran, or "".
+	Console string `json:"console,omitempty"`
+	// Review is set if there is no score until staff have acted.
+	Review *Review `json:"review,omitempty"`
 }
 
 // SetScore is the result of one set over all runs.

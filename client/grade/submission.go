@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"paxbank/client/escape"
+	"paxbank/client/internal/deps"
 	"paxbank/client/launch"
 	"paxbank/client/report"
 	"paxbank/client/sandbox"
@@ -29,12 +30,16 @@ type submission struct {
 	kept  bool       // nothing was run, because the grade was final already
 	// before is the score before stored runs were checked again, or nil.
 	before *float64
+	// unpacked has the content of its archives, and root is the directory of its project.
+	unpacked, root string
+	deps           deps.Environment
 }
 
 // newGrade returns an empty grade with the final results of the last grading.
 func (g *grader) newGrade(name string, old *Grade) *Grade {
 	grade := &Grade{
 		Schema: Schema, Submission: name, Pseudonym: pseudonym(g.secret, name), Suite: g.Suite.Name, Factor: tidy(g.factor), Started: g.started.UTC(),
+		Override: g.Suite.override(name),
 	}
 	for i := range g.Suite.Sections {
 		sec := &g.Suite.Sections[i]
@@ -48,6 +53,7 @@ func (g *grader) newGrade(name string, old *Grade) *Grade {
 	}
 	if old != nil {
 		grade.Build, grade.Notices, grade.Content, grade.Note = old.Build, old.Notices, old.Content, old.Note
+		grade.Repairs = old.Repairs
 		grade.Started, grade.Seconds, grade.Factor, grade.Containment = old.Started, old.Seconds, old.Factor, old.Containment
 	}
 	grade.score()
@@ -94,7 +100,10 @@ func (s *submission) run(ctx context.Context) error {
 	start, before := time.Now(), s.grade.Seconds
 	err := s.grading(ctx)
 	var no *rejected
+	var held *heldError
 	switch {
+	case errors.As(err, &held):
+		s.hold(held)
 	case errors.As(err, &no):
 		s.fail(escape.Text(no.why))
 	case err != nil:
@@ -103,7 +112,7 @@ func (s *submission) run(ctx context.Context) error {
 	if !s.kept {
 		s.grade.Seconds = tidy(before + time.Since(start).Seconds())
 	}
-	if s.grade.score(); s.grade.Status == Open && s.grade.Note == "" {
+	if s.grade.score(); s.grade.Status == Open && s.grade.Note == "" && s.grade.review() == nil {
 		s.grade.Note = "not graded: the time budget was used up"
 		if ctx.Err() != nil {
 			s.grade.Note = "not graded: the grading was interrupted"
@@ -136,17 +145,8 @@ func (s *submission) broken(err error) {
 
 // grading performs all steps, from reading the submitted files to the last section.
 func (s *submission) grading(ctx context.Context) error {
-	s.progress(s.grade.Submission, "reading")
-	files, err := scan(s.dir, s.Suite.Limits)
-	s.grade.Notices = nil
-	for _, n := range files.noticesOrNone() {
-		s.grade.Notices = append(s.grade.Notices, escape.Text(n))
-	}
-	if err != nil {
-		s.reopen(nil)
-		return err
-	}
-	how, err := s.Suite.commandsOf(s.dir)
+	defer s.clear()
+	files, how, err := s.read()
 	if err != nil {
 		s.reopen(nil)
 		return err
@@ -155,7 +155,7 @@ func (s *submission) grading(ctx context.Context) error {
 	build := s.Suite.buildKey(files.hash, s.provided, how)
 	keys := make([]string, len(s.Suite.Sections))
 	for i := range keys {
-		keys[i] = s.Suite.Sections[i].key(build, how, s.Suite.Console)
+		keys[i] = s.Suite.Sections[i].key(build, how, how.Console)
 	}
 	if !s.reopen(keys) {
 		s.kept = true
@@ -167,14 +167,15 @@ func (s *submission) grading(ctx context.Context) error {
 	}
 	// Each run replaces this by the sandbox of its nodes.
 	s.grade.Factor, s.grade.Containment = tidy(s.factor), s.policy().Describe(true)
+	if err := s.prepare(ctx, files, how); ctx.Err() != nil {
+		return nil // interrupted: the sections stay open
+	} else if err != nil {
+		return err
+	}
 	ctx, cancel := context.WithCancelCause(ctx)
 	defer cancel(nil)
 	s.time = newAllowance(scaled(s.Suite.Limits.Submission, s.factor), func() { cancel(errSubmissionTime) })
 	defer s.time.stop()
-	if err := s.unpack(files); err != nil {
-		return err
-	}
-	defer s.clear()
 	if err := s.write(); err != nil {
 		return err
 	}
@@ -202,7 +203,7 @@ func (s *submission) reopen(keys []string) bool {
 	open := false
 	for i := range s.grade.Sections {
 		r, sec := &s.grade.Sections[i], &s.Suite.Sections[i]
-		if keys != nil && r.Status.final() && r.Key == keys[i] {
+		if keys != nil && r.Status.final() && r.Key == keys[i] && !r.failedUnfairly() {
 			if r.Expected == sec.expected {
 				continue
 			}
@@ -226,26 +227,6 @@ func (s *submission) reopen(keys []string) bool {
 	}
 	return open
 }
-
-// unpack copies the submission and the files of the suite to the build directory.
-func (s *submission) unpack(files *fileSet) error {
-	s.progress(s.grade.Submission, "copying")
-	var err error
-	if s.work, err = os.MkdirTemp(s.scratch, "work-"); err != nil {
-		return err
-	}
-	if err := os.Chmod(s.work, 0o755); err != nil {
-		return err
-	}
-	if err := files.copyTo(s.dir, s.work); err != nil {
-		return err
-	}
-	return provide(s.Suite.Provide, s.work)
-}
-
-// clear removes the copy. If that fails, the scratch directory is removed later, and
-// errors are reported then.
-func (s *submission) clear() { _ = removeAll(s.work) }
 
 // policy returns the sandbox of the submission's programs.
 func (g *grader) policy() *sandbox.Policy {
@@ -279,6 +260,7 @@ func (s *submission) build(ctx context.Context, key string, how commands) (bool,
 	policy := s.policy()
 	policy.Work = s.work
 	policy.Env = append(policy.Env, s.Machine.buildEnv(s.Suite)...)
+	s.deps.Apply(policy)
 	start := time.Now()
 	result, err := sandbox.Run(ctx, sandbox.Step{
 		Policy: policy, Args: args, Log: log, OwnNetwork: true, Timeout: scaled(s.Suite.Limits.Build, s.factor),
@@ -299,10 +281,16 @@ func (s *submission) build(ctx context.Context, key string, how commands) (bool,
 	case ctx.Err() != nil:
 		s.grade.Build = nil
 		return false, nil // interrupted: the sections stay open
+	case errors.Is(err, exec.ErrNotFound): // without a sandbox
+		return false, &heldError{missingTool, err.Error()}
 	case err != nil: // the sandbox could not be set up
 		s.grade.Build = nil
 		return false, err
 	case !b.OK:
+		output, _ := os.ReadFile(log) // at most 1 MiB
+		if held := s.diagnose(string(output)); held != nil {
+			return false, held
+		}
 		s.fail("it did not build: " + b.How + logTail(log))
 		return false, nil
 	}

@@ -17,12 +17,11 @@ import (
 	"paxbank/client/project"
 	"paxbank/client/record"
 	"paxbank/client/runner"
-	"paxbank/client/transcript"
 	"paxbank/client/yamlfile"
 	"paxbank/internal/topology"
 )
 
-// Suite defines how a class is graded. docs/grading.md describes the fields of the file.
+// Suite defines how a class is graded. docs/suites.md describes the fields of the file.
 type Suite struct {
 	Name string
 	Path string // as given by the user
@@ -32,6 +31,13 @@ type Suite struct {
 	// Console is the description of the console by which submissions are run, in place of Node;
 	// ConsolePath is its file, or "".
 	Console, ConsolePath string
+	// Consoles is a directory with descriptions that staff supply, as SUBMISSION.yaml, or "".
+	Consoles string
+	// OwnConsole: a submission's manifest may name its own description.
+	OwnConsole bool
+	// Overrides are the scores that staff have set, by submission; OverridesPath is their file, or "".
+	Overrides     map[string]Override
+	OverridesPath string
 	// Manifest determines how paxbank.yaml in a submission is used: allowed, ignored or
 	// required.
 	Manifest string
@@ -90,6 +96,8 @@ type Section struct {
 
 	plan *plan.Plan
 	line int
+	// orderGiven and limitGiven: the values are no defaults, which differ for a console.
+	orderGiven, limitGiven bool
 	// inputs and expected are hashes of the test set with its topologies, and of the
 	// expected file.
 	inputs, expected string
@@ -174,8 +182,10 @@ func ReadSuite(path string) (*Suite, error) {
 // not.
 func (s *Suite) Files() []string {
 	files := []string{s.Path}
-	if s.ConsolePath != "" {
-		files = append(files, s.ConsolePath)
+	for _, path := range []string{s.ConsolePath, s.Consoles, s.OverridesPath} {
+		if path != "" {
+			files = append(files, path)
+		}
 	}
 	for i := range s.Sections {
 		sec := &s.Sections[i]
@@ -216,7 +226,7 @@ func (r *suiteReader) suite(data []byte) *Suite {
 	if root == nil {
 		return nil
 	}
-	f := r.Mapping(root, "the suite", "name", "build", "node", "console", "manifest", "provide", "env", "tools", "limits", "course", "semantics", "sections", "leaderboard")
+	f := r.Mapping(root, "the suite", "name", "build", "node", "console", "consoles", "own_console", "overrides", "manifest", "provide", "env", "tools", "limits", "course", "semantics", "sections", "leaderboard")
 	s := &Suite{
 		Name: strings.TrimSuffix(filepath.Base(r.Name), filepath.Ext(r.Name)), Manifest: ManifestAllowed,
 		Limits: Limits{Build: defaultBuildLimit, Submission: defaultTotalLimit, Bytes: defaultBytes, Files: defaultFiles},
@@ -226,7 +236,7 @@ func (r *suiteReader) suite(data []byte) *Suite {
 	r.Choice(f, "semantics", &s.Semantics, record.SemanticsStrict, record.SemanticsCourse)
 	project.Commands(&r.Reader, f, &s.Build, &s.Node)
 	r.console(f, s)
-	if s.Node == "" && s.Manifest == ManifestIgnored {
+	if s.Node == "" && f["consoles"] == nil && s.Manifest == ManifestIgnored {
 		r.Bad(root.Line, "the suite needs `node`, because it ignores the manifests of the submissions")
 	}
 	r.readCourse(f, &s.Course)
@@ -264,6 +274,8 @@ func (r *suiteReader) suite(data []byte) *Suite {
 	}
 	s.Semantics = cmp.Or(s.Semantics, record.SemanticsCourse)
 	r.leaderboard(f, s)
+	r.consoles(f, s)
+	r.overrides(f, s)
 	return s
 }
 
@@ -286,10 +298,7 @@ func (r *suiteReader) console(f yamlfile.Fields, s *Suite) {
 		r.Bad(n.Line, "console: %s cannot be read: %v", s.ConsolePath, reason(err))
 		return
 	}
-	c, err := transcript.ParseConsole(s.ConsolePath, data)
-	if err == nil && c.Missing() != "" {
-		err = fmt.Errorf("%s: it lacks %s", s.ConsolePath, c.Missing())
-	}
+	c, err := parseConsole(s.ConsolePath, data)
 	if err != nil {
 		r.Bad(n.Line, "console:\n%v", err)
 		return
@@ -413,6 +422,7 @@ func (r *suiteReader) section(n *yaml.Node, number int) (Section, bool) {
 	if s.plan = r.plan(&s); s.plan == nil {
 		return s, false
 	}
+	s.orderGiven, s.limitGiven = s.Order != "" || s.plan.Order != "", f["limit"] != nil
 	s.Order = cmp.Or(s.Order, s.plan.Order, r.order)
 	if s.Randomise && s.plan.KeepState {
 		r.Bad(n.Line, "section %s: randomise changes the order of the sets, but balances are kept from set to set (%s)", s.Name, s.plan.Bank)

@@ -83,7 +83,8 @@ leaderboard: {section: Fast, measure: p50}
 		Sections: []Section{
 			{Name: "basics", TestSet: testset, Points: 1, Visibility: "visible", Commands: CommandsHidden, Deadline: 5 * time.Second, Limit: defaultRunLimit,
 				Repeats: 1, Passes: PassesAll, Order: "conflict", Fault: "pause", Semantics: "strict"},
-			{Name: "Fast", TestSet: testset, Sets: "2", Points: 2.5, Visibility: "after_due_date", Commands: CommandsShown, Deadline: 2 * time.Second, Limit: 40 * time.Second,
+			{orderGiven: true, limitGiven: true,
+				Name: "Fast", TestSet: testset, Sets: "2", Points: 2.5, Visibility: "after_due_date", Commands: CommandsShown, Deadline: 2 * time.Second, Limit: 40 * time.Second,
 				Repeats: 3, Passes: PassesMajority, Order: "serial", Fault: "kill", Semantics: "course", Randomise: true,
 				Performance: []Threshold{{Measure: "throughput", Want: 500, Points: 3}, {Measure: "p99", Kind: "intra", Want: 20_000, Points: 1}}},
 		},
@@ -111,7 +112,7 @@ func TestConsoleOfSuite(t *testing.T) {
 	if err != nil || s.Build != "make" || s.Node != "./client {testset}" || !strings.Contains(s.Console, "ask:") || s.Sections[0].Order != "free" {
 		t.Errorf("%v: %+v", err, s)
 	}
-	for name, wants := range map[string][]string{"bad suite.yaml": {":2: the suite has `node` and `console`", "half.yaml: it lacks `prompt`"}, "bad suite2.yaml": {"nothing can be randomised"}} {
+	for name, wants := range map[string][]string{"bad suite.yaml": {":2: the suite has `node` and `console`", "half.yaml: it lacks `ask`"}, "bad suite2.yaml": {"nothing can be randomised"}} {
 		_, err := ReadSuite(filepath.Join(dir, name))
 		for _, want := range wants {
 			if err == nil || !strings.Contains(err.Error(), want) {
@@ -248,10 +249,10 @@ func TestManifest(t *testing.T) {
 		want                      commands
 		wrong                     string
 	}{
-		{ManifestAllowed, "./suite", "", commands{"make", "./suite"}, ""},
-		{ManifestAllowed, "./suite", node, commands{"make", "./mine {id} {listen} {data}"}, ""},
-		{ManifestAllowed, "./suite", "build: ./b\n" + node, commands{"./b", "./mine {id} {listen} {data}"}, ""},
-		{ManifestIgnored, "./suite", node, commands{"make", "./suite"}, ""},
+		{ManifestAllowed, "./suite", "", commands{Build: "make", Node: "./suite"}, ""},
+		{ManifestAllowed, "./suite", node, commands{Build: "make", Node: "./mine {id} {listen} {data}"}, ""},
+		{ManifestAllowed, "./suite", "build: ./b\n" + node, commands{Build: "./b", Node: "./mine {id} {listen} {data}"}, ""},
+		{ManifestIgnored, "./suite", node, commands{Build: "make", Node: "./suite"}, ""},
 		{ManifestRequired, "./suite", "", commands{}, "it has no paxbank.yaml"},
 		{ManifestAllowed, "", "build: x", commands{}, "has the command that starts a node"},
 		{ManifestAllowed, "./suite", "run: x", commands{}, `paxbank.yaml:1: the file has no field "run"`},
@@ -263,7 +264,7 @@ func TestManifest(t *testing.T) {
 			write(t, dir, map[string]string{ManifestFile: c.manifest})
 		}
 		s := &Suite{Build: "make", Node: c.suiteNode, Manifest: c.rule}
-		got, err := s.commandsOf(dir)
+		got, _, err := s.commandsOf(dir, "")
 		switch {
 		case c.wrong == "" && (err != nil || got != c.want):
 			t.Errorf("%s, %q: %+v, %v; want %+v", c.rule, c.manifest, got, err, c.want)
@@ -275,7 +276,7 @@ func TestManifest(t *testing.T) {
 	if err := syscall.Mkfifo(filepath.Join(dir, ManifestFile), 0o600); err != nil {
 		t.Fatal(err)
 	}
-	if _, err := (&Suite{Manifest: ManifestAllowed}).commandsOf(dir); err == nil || !strings.Contains(err.Error(), "is not a file") {
+	if _, _, err := (&Suite{Manifest: ManifestAllowed}).commandsOf(dir, ""); err == nil || !strings.Contains(err.Error(), "is not a file") {
 		t.Errorf("a pipe as manifest: %v", err)
 	}
 }

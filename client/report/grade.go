@@ -20,7 +20,8 @@ type Grade struct {
 	Started    time.Time
 	Duration   time.Duration
 	Verdict    check.Verdict
-	Score, Max float64 // of all sections; computed by Total
+	Score, Max float64  // of all sections; computed by Total
+	Override   *float64 // the score, if staff have set it
 	Sections   []Section
 	// Leaderboard is empty unless everything passed, since the speed of a wrong
 	// implementation means nothing.

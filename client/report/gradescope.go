@@ -13,7 +13,8 @@ import (
 // (https://gradescope-autograders.readthedocs.io/en/latest/specs/). There is no total score,
 // since Gradescope then adds up the scores of the tests.
 type gradescope struct {
-	ExecutionTime    float64             `json:"execution_time"` // seconds
+	Score            *float64            `json:"score,omitempty"` // replaces the sum of the tests
+	ExecutionTime    float64             `json:"execution_time"`  // seconds
 	Output           string              `json:"output"`
 	OutputFormat     string              `json:"output_format"`
 	TestOutputFormat string              `json:"test_output_format"`
@@ -66,7 +67,7 @@ func Gradescope(w io.Writer, g *Grade) error {
 		ExecutionTime: math.Round(g.Duration.Seconds()*1000) / 1000, Output: lines(strings.TrimSpace(g.Note), maxOutput),
 		OutputFormat: "text", TestOutputFormat: "text", TestNameFormat: "text", Visibility: Visible, StdoutVisibility: Hidden,
 		ExtraData: gradescopeExtra{Suite: oneLine(g.Suite, maxName), Verdict: g.Verdict, Containment: oneLine(g.Containment, maxMessage), MachineFactor: g.MachineFactor},
-		Tests:     []gradescopeTest{},
+		Tests:     []gradescopeTest{}, Score: g.Override,
 	}
 	for i := range g.Sections {
 		s := &g.Sections[i]

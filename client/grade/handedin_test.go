@@ -1,0 +1,207 @@
+package grade
+
+import (
+	"fmt"
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"paxbank/client/check"
+	"paxbank/internal/testenv"
+)
+
+type texts = map[string]string
+
+const oneNode = "course: {bank: {clusters: 1, nodes_per_cluster: 1, items: 9}}\n"
+
+// collect grades what is in the directory "handed in".
+func (k *class) collect() *Class {
+	k.t.Helper()
+	o := k.options()
+	paths, _ := filepath.Glob(filepath.Join(k.dir, "handed in", "*"))
+	if err := o.Collect(paths, "auto"); err != nil {
+		k.t.Fatal(err)
+	}
+	return k.grade(k.t.Context(), o)
+}
+
+// expectGrade checks a score, -1 for none, and a part of the notes.
+func expectGrade(t *testing.T, c *Class, name string, score float64, note string) {
+	t.Helper()
+	for _, g := range c.All() {
+		if g.Submission != name {
+			continue
+		}
+		if notes := fmt.Sprint(g.note(), g.Notices, g.Repairs); points(g.Score) != score || !strings.Contains(notes, note) {
+			t.Errorf("%s: %v, %s; want %v, %s", name, points(g.Score), notes, score, note)
+		}
+		return
+	}
+	t.Errorf("%s has no grade", name)
+}
+
+func TestClassAsHandedIn(t *testing.T) {
+	t.Parallel()
+	k := newClass(t, "")
+	write(t, k.dir, texts{
+		"suite.yaml": oneNode + "provide: {server: " + k.server + "}\nlimits: {bytes: 1MiB}\noverrides: scores.yaml\nsections: [{testset: a.csv, points: 10}]\n",
+		"a.csv":      "1,\"(1, 2, 3)\",\n", "scores.yaml": "# none so far\n",
+		"handed in/download.zip": testenv.Zip(t, texts{
+			"windows.zip": testenv.Zip(t, texts{
+				`lab\paxbank.yml`: "build: true && X=1 true\r\n" + strings.Replace(good, "server", "start", 1), `lab\start`: "#!/bin/sh\r\nexec ./server \"$@\"\r\n",
+			}),
+			"damaged.zip":              "PK",
+			"large.tar.gz":             testenv.TarGz(t, texts{"zeros": strings.Repeat("0", 2<<20)}),
+			"no compiler/paxbank.yaml": "build: no-such-compiler\n" + good,
+			"no runtime/paxbank.yaml":  "node: no-such-runtime {id} {listen} {data}\n",
+			"no module/paxbank.yaml":   "build: echo \"No module named 'grpc'\" && false\n" + good,
+			"no commands/main.go":      "",
+			"typo/paxbank.yaml":        "build: echo syntax error && false\n" + good,
+			"__MACOSX/._windows.zip":   "",
+		}),
+	})
+	c := k.collect()
+	expectGrade(t, c, "windows", 10, "converted from Windows line endings: start")
+	expectGrade(t, c, "damaged", -1, "cannot be unpacked")
+	expectGrade(t, c, "large", 0, "larger than 1 MiB")
+	expectGrade(t, c, "no compiler", -1, missingTool.Cause)
+	expectGrade(t, c, "no runtime", -1, missingTool.Cause)
+	expectGrade(t, c, "no module", -1, notFetched.Cause)
+	expectGrade(t, c, "no commands", -1, noCommands.Cause)
+	expectGrade(t, c, "typo", 0, "syntax error")
+	page := testenv.ReadFile(t, c.Dir, ClassPageFile)
+	if len(c.Grades) != 8 || c.ExitCode() != check.ExitUnknown || !strings.Contains(page, "--fetch") || !strings.Contains(page, "submissions/no%20module/"+StaffFile) {
+		t.Errorf("%d grades, exit code %d, page:\n%s", len(c.Grades), c.ExitCode(), page)
+	}
+
+	write(t, k.dir, texts{"scores.yaml": "windows: {score: 9, reason: late}\nno module: {score: 7.5, reason: shown in person}\n"})
+	again := k.options()
+	again.Again = true
+	for _, c := range []*Class{k.grade(t.Context(), again), k.collect()} {
+		expectGrade(t, c, "windows", 9, "by staff: late")
+		expectGrade(t, c, "no module", 7.5, "shown in person")
+	}
+	if results := testenv.ReadFile(t, c.Dir, "submissions/no module/results.json"); !strings.Contains(results, `"score": 7.5`) {
+		t.Errorf("the score is not in %s", results)
+	}
+	write(t, k.dir, texts{"scores.yaml": ""})
+	c = k.grade(t.Context(), k.options())
+	expectGrade(t, c, "windows", 10, "made executable")
+	expectGrade(t, c, "no module", -1, notFetched.Cause)
+}
+
+func TestNamesThatAreNotUTF8(t *testing.T) {
+	testenv.NeedLinux(t)
+	t.Parallel()
+	k := newClass(t, "  - {testset: basics.csv, sets: 2}\n")
+	write(t, k.dir, texts{"handed in/M\xfcller/\xdcbung/paxbank.yaml": good, "handed in/M\xfcller/\xdcbung/\xe4/\xf6": ""})
+	expectGrade(t, k.collect(), "Müller", 1, "the project is in the folder")
+}
+
+func TestDescriptions(t *testing.T) {
+	testenv.Long(t)
+	t.Parallel()
+	k := newClass(t, "")
+	// A console that knows the balances after the only set.
+	console := func(prompt string, receiver int) string {
+		return fmt.Sprintf(`while printf '%s> ' && read word item; do case $item in '') ;; 1) echo n1: 7;; 2) echo n1: %d;; *) echo n1: 10;; esac; done`, prompt, receiver)
+	}
+	description := func(prompt string) string {
+		return "start: sh bank.sh {testset}\nprompt: '" + prompt + "> '\nnext: go\nask: ['show {item}']\ndeadline: 4s\n"
+	}
+	write(t, k.dir, texts{
+		"suite.yaml": oneNode + "console: c.yaml\nconsoles: consoles\nsections: [{testset: a.csv}]\n", "a.csv": "1,\"(1, 2, 3)\",\n",
+		"c.yaml": description("bank"), "consoles/README": "",
+	})
+	k.add("fits", texts{"lab/bank.sh": console("bank", 13)})
+	k.add("wrong", texts{"bank.sh": console("bank", 16)})
+	k.add("misfit", texts{"bank.sh": console("other", 13)})
+	k.add("own", texts{"bank.sh": console("mine", 13), ManifestFile: "console: own.yaml\n", "own.yaml": description("mine") + "replicas: one\n"})
+	k.add("invalid", texts{"bank.sh": console("other", 13), ManifestFile: "console: own.yaml\n", "own.yaml": "strat: x\n"})
+	c := k.collect()
+	expectGrade(t, c, "fits", 1, "")
+	expectGrade(t, c, "wrong", 0, "")
+	expectGrade(t, c, "misfit", -1, unreadOutput.Cause)
+	expectGrade(t, c, "own", 1, "rules replace `replicas`")
+	expectGrade(t, c, "invalid", -1, badDescription.Cause)
+
+	write(t, k.dir, texts{"consoles/misfit.yaml": description("other"), "consoles/invalid.yaml": description("other")})
+	c = k.collect()
+	expectGrade(t, c, "misfit", 1, "staff supplied")
+	expectGrade(t, c, "invalid", 1, "staff supplied")
+
+	// A student checks the description before handing in.
+	testenv.Run(t, filepath.Join(k.dir, "handed in/own"), testenv.Program(t, "client"), "run", "../../a.csv", "--clusters", "1", "--nodes-per-cluster", "1", "--items", "9")
+}
+
+func TestConsoleCannotReplaceTheContract(t *testing.T) {
+	for suite, accepted := range map[string]bool{
+		"sections: [{testset: basics.csv}]":                     true,
+		"sections: [{testset: basics.csv}]\nown_console: false": false,
+		"sections: [{testset: basics.csv}]\n" + good:            false,
+		"sections: [{testset: basics.csv, randomise: true}]":    false,
+	} {
+		dir := t.TempDir()
+		write(t, dir, basics)
+		write(t, dir, texts{"suite.yaml": suite, ManifestFile: "console: c.yaml", "c.yaml": "start: x {testset}\nprompt: '> '\nnext: go\nask: [show]\n"})
+		s, err := ReadSuite(filepath.Join(dir, "suite.yaml"))
+		if err != nil {
+			t.Fatal(err)
+		}
+		if how, _, err := s.commandsOf(dir, ""); (how.Console != "") != accepted {
+			t.Errorf("%s: %+v, %v", suite, how, err)
+		}
+	}
+}
+
+func TestLacking(t *testing.T) {
+	for output, want := range map[string]Review{
+		"main.go:3:8: module lookup disabled by GOPROXY=off":          notFetched,
+		`Get "https://proxy.example/x/@v/v1.zip": dial tcp: lookup x`: notFetched,
+		"npm error code EAI_AGAIN":                                    notFetched,
+		"Error: Cannot find module '@grpc/grpc-js'":                   notFetched,
+		"Plugin x or one of its dependencies could not be resolved":   notFetched,
+		"error: failed to get `tokio` as a dependency":                notFetched,
+		"sh: 1: protoc: not found\nmake: *** Error 127":               missingTool,
+		"make: cargo: No such file or directory":                      missingTool,
+		"go: go.mod requires go >= 1.99":                              missingTool,
+		"./main.go:7:2: undefined: ballot":                            {},
+		"sh: 1: ./bank: not found":                                    {},
+		"Error: Cannot find module './peers.js'":                      {},
+		"dial tcp 127.0.0.1:5001: connection refused":                 {},
+	} {
+		var got Review
+		if held := lacking(output, notFetched); held != nil {
+			got = held.Review
+		}
+		if got != want {
+			t.Errorf("%s: %q, want %q", output, got.Cause, want.Cause)
+		}
+	}
+}
+
+func TestBadOverrides(t *testing.T) {
+	for text, want := range (texts{
+		"ann: {score: 5}":             "f:1: ann needs a score and a reason",
+		"ann: {score: 85, reason: x}": "more than the 10 points",
+		"ann: {score: -1, reason: x}": "must be a number of points",
+		"- ann":                       "a mapping such as",
+		"ann: {score: 1, reason: x}\nann: {score: 2, reason: y}": "f:2:",
+	}) {
+		if _, err := parseOverrides("f", []byte(text), 10); err == nil || !strings.Contains(err.Error(), want) {
+			t.Errorf("%s: %v, want %s", text, err, want)
+		}
+	}
+}
+
+func TestPastedFile(t *testing.T) {
+	const name, text = "Lab 3's tests(1)-2.csv", "$HOME\nEND\nmore\n"
+	var script strings.Builder
+	writeFile(&script, name, []byte(text))
+	dir := t.TempDir()
+	testenv.Run(t, dir, "sh", "-ec", script.String())
+	if got, err := os.ReadFile(filepath.Join(dir, name)); string(got) != text {
+		t.Errorf("%q, %v", got, err)
+	}
+}

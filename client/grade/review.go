@@ -1,0 +1,143 @@
+package grade
+
+import (
+	"fmt"
+	"regexp"
+	"slices"
+	"strings"
+
+	"paxbank/client/check"
+)
+
+// Review says why a section has no score although grading was tried: the cause may not be the student's.
+type Review struct {
+	Cause string `json:"cause"`
+	Next  string `json:"next"` // what staff can do
+}
+
+const supplyDescription = "put a description NAME.yaml into the suite's `consoles` directory"
+
+var (
+	notFetched     = Review{"a dependency is missing", "Builds have no network: grade again with --fetch."}
+	notFetchable   = Review{"a dependency could not be provided", "See fetch.log. Install it on this machine or add it to the suite's `provide`, and grade again."}
+	missingTool    = Review{"a compiler or tool is missing", "Install it, name it in the suite's `tools` if it is in a home directory, and grade again."}
+	badArchive     = Review{"its archive cannot be unpacked", "Unpack it into a directory with the submission's name, and grade that."}
+	noCommands     = Review{"it is not known how to start it", "Give it one paxbank.yaml, or " + supplyDescription + "."}
+	badDescription = Review{"its console description has errors", "Correct it: " + supplyDescription + "."}
+	unreadOutput   = Review{"its console could not be read", "Read its report. Then " + supplyDescription + ", or set a score in `overrides`."}
+)
+
+// heldError reports that a submission needs a review.
+type heldError struct {
+	Review
+	detail string
+}
+
+func (e *heldError) Error() string { return e.Cause + ": " + oneLine(e.detail) }
+
+// What compilers, package managers and runtimes print when the machine lacks something. A program that prints
+// this to avoid a zero gets no score either.
+var (
+	toolSigns = anyOf(
+		`executable file not found in`, `(^|\s)[\w+-][\w.+-]*: ([Cc]ommand )?not found\s*$`, `(make(\[\d+\])?|env): [^\s/]+: No such file`,
+		`bad interpreter`, `program not found or is not executable`, `[Ee]xec format error`, `error while loading shared libraries`, `GLIBC\S+ not found`,
+		`requires go >=`, `go: download(ing)? go1`, `toolchain not available`, `requires cgo`,
+		`invalid (target|source) release`, `release version \d+ not supported`, `UnsupportedClassVersionError`, `JAVA_HOME`,
+		`ensurepip is not`, `No module named pip`, `requires rustc`, `rustup could not choose`, "linker `.*` not found", `lock file version`, "feature `edition",
+	)
+	dependencySigns = anyOf(
+		`module lookup disabled`, `dial tcp: lookup`, `proxyconnect`, `reading file://`, `/@v/\S+:`, `pkg/mod\S*: (read-only|permission)`, `go/mod\S*: (read-only|permission)`,
+		`\b(ENOTCACHED|ENOTFOUND|EAI_AGAIN|ENETUNREACH)\b`, `Exit handler never called`, `Cannot find (module|package) '[^./]`, `Could not locate the bindings file`,
+		`No module named`, `No matching distribution`, `externally-managed-environment`,
+		`could not be resolved`, `Could not resolve`, `in offline mode`, `Non-resolvable`, `No plugin found for prefix`, `UnknownHostException`, `package (io|com|org)\.\S+ does not exist`,
+		`failed to (get|download|load source for) `, `no matching package named`,
+		`failure in name resolution`, `[Nn]etwork is unreachable`, `fatal error: \S+/\S+: No such file`, `Could NOT find`, `Could not find a package configuration`, `cannot find -l`,
+	)
+)
+
+func anyOf(patterns ...string) *regexp.Regexp { return regexp.MustCompile(strings.Join(patterns, "|")) }
+
+// lacking returns the review that the output of a failed build or start calls for, or nil.
+func lacking(output string, dependency Review) *heldError {
+	for line := range strings.Lines(output) {
+		switch {
+		case toolSigns.MatchString(line):
+			return &heldError{missingTool, line}
+		case dependencySigns.MatchString(line):
+			return &heldError{dependency, line}
+		}
+	}
+	return nil
+}
+
+func (s *submission) diagnose(output string) *heldError {
+	if !s.Fetch {
+		return lacking(output, notFetched)
+	}
+	return lacking(output, notFetchable)
+}
+
+// failedUnfairly recognises a zero that an earlier release gave for something missing.
+func (r *SectionResult) failedUnfairly() bool {
+	return r.Status == Failed && lacking(r.Note, notFetched) != nil
+}
+
+// hold leaves all open sections without a score. The next grading tries them again.
+func (s *submission) hold(e *heldError) {
+	s.grade.Note = e.Error()
+	for i := range s.grade.Sections {
+		if r := &s.grade.Sections[i]; !r.Status.final() {
+			r.hold(e)
+		}
+	}
+}
+
+func (r *SectionResult) hold(e *heldError) {
+	r.Status, r.Note, r.Review, r.Runs = Open, e.Error(), &e.Review, nil
+}
+
+// holdUnread withdraws the score of a section that ran by a console, if a set could not be judged. From outside,
+// a description that does not fit looks like a program that hangs. The runs stay until the description changes.
+func (r *SectionResult) holdUnread() {
+	if r.Console == "" {
+		return
+	}
+	r.Review, r.Note = nil, ""
+	var unread []string
+	for _, set := range r.Sets {
+		ran := slices.ContainsFunc(r.Runs[set.Run].Sets, func(run SetRun) bool { return run.Set == set.Set })
+		if set.Verdict == check.Unknown || set.Verdict == check.Fail && !ran {
+			unread = append(unread, fmt.Sprint(set.Set))
+		}
+	}
+	if len(unread) > 0 {
+		r.Note = fmt.Sprintf("%s in set %s; %s of %s points are certain", unreadOutput.Cause, strings.Join(unread, ", "), scoreText(r.Score), number(r.Max))
+		r.Score, r.Review = nil, &unreadOutput
+	}
+}
+
+// review returns the first section that waits for staff, or nil.
+func (g *Grade) review() *SectionResult {
+	for i := range g.Sections {
+		if g.Sections[i].Review != nil && g.Override == nil {
+			return &g.Sections[i]
+		}
+	}
+	return nil
+}
+
+// nextSteps says once for each cause what staff can do.
+func (c *Class) nextSteps() []string {
+	counts := map[Review]int{}
+	for _, g := range c.shown() {
+		if r := g.review(); r != nil {
+			counts[*r.Review]++
+		}
+	}
+	var steps []string
+	for review, n := range counts {
+		steps = append(steps, fmt.Sprintf("%d without a score, because %s.\n%s", n, review.Cause, strings.Join(wrapped(review.Next, columns), "\n")))
+	}
+	slices.Sort(steps)
+	return steps
+}

@@ -1,0 +1,43 @@
+// Package overview renders a graded class for staff, as a page and as an Excel workbook.
+package overview
+
+// Class is a graded class. A nil score means that there is none, which is not zero.
+type Class struct {
+	Name        string
+	Max         float64
+	Sections    []Section
+	Submissions []Submission
+	Doubts      []string // about the suite's expected values
+}
+
+// Section is a section of the suite.
+type Section struct {
+	Name string
+	Max  float64
+	Sets []int
+}
+
+// Submission is a row of the class.
+type Submission struct {
+	Name, Pseudonym, Status, Note string
+	Report                        string // relative URL, or ""
+	Score                         *float64
+	Sections                      []Result
+	Notices                       []string // how its files were read and repaired
+	// Attention is why it needs a look, or "". Next is what to do then.
+	Attention, Next string
+}
+
+// Result is a submission's result in a section.
+type Result struct {
+	Score *float64
+	Sets  []Set
+}
+
+// Set is a submission's result in a set.
+type Set struct {
+	Number  int
+	Verdict string // pass, fail, unknown, or "" if it did not run
+	// Kind identifies the first mistake across submissions, Cause describes it, and Note adds its place.
+	Kind, Cause, Note string
+}
