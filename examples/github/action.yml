@@ -48,6 +48,7 @@ runs:
       if: ${{ runner.environment == 'github-hosted' }}
       shell: bash
       run: |
+        sudo apt-get update
         sudo apt-get install -y bubblewrap
         sudo sysctl -w kernel.apparmor_restrict_unprivileged_userns=0
 

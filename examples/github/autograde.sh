@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # An autograder for classrooms that run a script in every submission and read the points from
-# a file that it leaves, such as Classroom 50. It needs only the released client:
+# a file in Gradescope's format. For Classroom 50, use autograder.py. It needs only the released client:
 #
 #   CLIENT=/opt/paxbank/client TESTSET=/opt/paxbank/testsets/course.csv autograde.sh
 #

@@ -34,13 +34,15 @@ jobs:
       - name: Prepare the sandbox
         if: ${{ runner.environment == 'github-hosted' }}
         run: |
+          sudo apt-get update
           sudo apt-get install -y bubblewrap
           sudo sysctl -w kernel.apparmor_restrict_unprivileged_userns=0
 
+      # Exit code 2: some submissions need a look. class.html in the gradebook says which.
       - name: Grade a share
         env:
           SHARD: ${{ matrix.shard }}
-        run: client/client grade submissions/* --suite suite.yaml --shard "$SHARD/8"
+        run: client/client grade submissions/* --suite suite.yaml --fetch --shard "$SHARD/8" || [ $? -eq 2 ]
 
       - name: Keep its grades
         if: ${{ !cancelled() }}

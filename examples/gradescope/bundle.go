@@ -62,7 +62,7 @@ func (b *bundle) addGrader(client string) error {
 // addSuite adds a suite with all files that it names, where they lie relative to
 // each other, and what results.json is before anything has run; work is a directory
 // for the latter.
-func (b *bundle) addSuite(s *grade.Suite, work string) error {
+func (b *bundle) addSuite(s *grade.Suite, work string, chosen settings) error {
 	var paths []string
 	for _, path := range s.Files() {
 		switch _, err := os.Stat(path); {
@@ -108,7 +108,7 @@ func (b *bundle) addSuite(s *grade.Suite, work string) error {
 	if strings.Contains(name, "'") {
 		return fmt.Errorf("the suite's path %s has a quote in it, which the scripts cannot do with", name)
 	}
-	b.content("bundle.env", fmt.Appendf(nil, "SUITE='suite/%s'\n", filepath.ToSlash(name)), 0o644)
+	b.content("bundle.env", fmt.Appendf(nil, "SUITE='suite/%s'\n%s", filepath.ToSlash(name), chosen.variables()), 0o644)
 	pending := filepath.Join(work, "pending.json")
 	if err := grade.Pending(pending, s, ""); err != nil {
 		return err

@@ -66,7 +66,7 @@ func build(t *testing.T) (*built, error) {
 	b := &bundle{}
 	for _, step := range []func() error{
 		func() error { return b.addGrader(p.client) },
-		func() error { return b.addSuite(suite, dir) },
+		func() error { return b.addSuite(suite, dir, defaults) },
 		func() error {
 			return b.addModules([]module{{Path: "example.com/Answer", Version: "v1.0.0", Info: filepath.Join(dir, "answer.info"),
 				GoMod: filepath.Join(dir, "answer", "go.mod"), Zip: moduleZip}})
@@ -91,6 +91,7 @@ type container struct {
 func newContainer(t *testing.T, script string) *container {
 	t.Helper()
 	p, err := build(t)
+	testenv.Need(t, "bwrap")
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -111,7 +112,7 @@ func newContainer(t *testing.T, script string) *container {
 		t.Fatal(err)
 	}
 	out, err := c.command("source/setup.sh").CombinedOutput()
-	if err != nil || !bytes.Contains(out, []byte("the grader is ready")) && !bytes.Contains(out, []byte("grading would be refused")) {
+	if err != nil || !bytes.Contains(out, []byte("the grader is ready")) {
 		t.Fatalf("setup.sh: %v\n%s", err, out)
 	}
 	return c
@@ -133,7 +134,7 @@ func (c *container) write(name, text string) {
 func (c *container) command(name string) *exec.Cmd {
 	cmd := exec.Command(filepath.Join(c.root, name))
 	cmd.Env = []string{
-		"PATH=" + os.Getenv("PATH"), "HOME=" + os.Getenv("HOME"), "TMPDIR=" + filepath.Join(c.root, "tmp"), "AUTOGRADER_ROOT=" + c.root,
+		"PATH=" + os.Getenv("PATH"), "HOME=" + filepath.Join(c.root, "source"), "TMPDIR=" + filepath.Join(c.root, "tmp"), "AUTOGRADER_ROOT=" + c.root,
 		"AUTOGRADER_TOOLS=" + filepath.Join(c.root, "tools"), "AUTOGRADER_OFFLINE=1", "AUTOGRADER_FLAGS=--slow-machine-ok",
 	}
 	cmd.SysProcAttr = &syscall.SysProcAttr{Setpgid: true}

@@ -84,7 +84,7 @@ func TestKilled(t *testing.T) {
 func TestSetupWithoutGo(t *testing.T) {
 	c := newContainer(t, "")
 	tools := t.TempDir()
-	for _, name := range []string{"bash", "chmod", "cp", "mkdir", "tar", "gzip", "rm", "cat"} {
+	for _, name := range []string{"bash", "chmod", "cp", "mkdir", "tar", "gzip", "rm", "cat", "bwrap", "chown", "true"} {
 		path, err := exec.LookPath(name)
 		if err != nil {
 			t.Fatal(err)
@@ -165,7 +165,7 @@ func TestShippedSuite(t *testing.T) {
 		t.Fatal(err)
 	}
 	b := &bundle{}
-	if err := b.addSuite(s, t.TempDir()); err != nil {
+	if err := b.addSuite(s, t.TempDir(), defaults); err != nil {
 		t.Fatal(err)
 	}
 	var names []string

@@ -9,7 +9,7 @@
 //	setup.sh         runs once, when the image is built
 //	run_autograder   runs for every submission
 //	client           this repository's client, linked statically
-//	bundle.env       where the suite lies
+//	bundle.env       where the suite lies, and the settings
 //	pending.json     results.json before anything has run
 //	suite/           the suite and its files, as they lay beside each other
 //	modules/         a module proxy
@@ -36,23 +36,33 @@ func main() {
 	out := flag.String("o", "bin/gradescope.zip", "zip to write")
 	arch := flag.String("arch", "amd64", "processor of the containers: amd64 or arm64")
 	tarball := flag.String("go", "", "put in this archive of Go (go1.….linux-amd64.tar.gz), for images that have none")
+	s := defaults
+	flag.StringVar(&s.sandbox, "sandbox", s.sandbox, "auto needs Linux 6.7; with permissions, older kernels grade too, and submissions reach the network there")
+	flag.IntVar(&s.minutes, "minutes", s.minutes, "the timeout in the assignment's settings; grading stops a minute earlier")
+	flag.BoolVar(&s.fetch, "fetch", s.fetch, "download the dependencies that submissions declare")
 	flag.Parse()
 	if flag.NArg() > 0 {
 		fmt.Fprintf(os.Stderr, "gradescope: %q is not expected; see -help\n", flag.Arg(0))
 		os.Exit(64)
 	}
-	if err := pack(*suite, *out, *arch, *tarball); err != nil {
+	if err := pack(*suite, *out, *arch, *tarball, s); err != nil {
 		fmt.Fprintf(os.Stderr, "gradescope: %v\n", err)
 		os.Exit(1)
 	}
-	fmt.Fprintf(os.Stderr, "%s: upload it as the autograder; docs/grading.md#gradescope\n", *out)
+	fmt.Fprintf(os.Stderr, "%s: upload it as the autograder; docs/autograders.md\n", *out)
 }
 
 // pack writes the zip.
-func pack(path, out, arch, tarball string) error {
+func pack(path, out, arch, tarball string, s settings) error {
 	suite, err := grade.ReadSuite(path)
-	if err != nil {
+	if err = errors.Join(err, s.check()); err != nil {
 		return err
+	}
+	if suite.Limits.Submission > s.gradingTime() {
+		fmt.Fprintf(os.Stderr, "limits.submission is %s, but grading stops after %s; sections that are not finished by then are not graded\n", suite.Limits.Submission, s.gradingTime())
+	}
+	if s.sandbox == defaults.sandbox {
+		fmt.Fprintln(os.Stderr, "this bundle needs Linux 6.7, and Gradescope's kernels may be older: see SANDBOX=permissions")
 	}
 	work, err := os.MkdirTemp("", "paxbank-gradescope-")
 	if err != nil {
@@ -67,7 +77,7 @@ func pack(path, out, arch, tarball string) error {
 	if err := b.addGrader(client); err != nil {
 		return err
 	}
-	if err := b.addSuite(suite, work); err != nil {
+	if err := b.addSuite(suite, work, s); err != nil {
 		return err
 	}
 	modules, err := serverModules()

@@ -11,6 +11,11 @@ tools=${AUTOGRADER_TOOLS:-/usr/local}
 source=$root/source
 export PATH=$PATH:$tools/go/bin
 
+# shellcheck disable=SC1091 # written when the bundle is made
+. "$source/bundle.env"
+read -ra flags <<<"${AUTOGRADER_FLAGS:-}"
+grade=("$source/client" grade --suite "$source/$SUITE" --sandbox "$SANDBOX" "${flags[@]}")
+
 say() { printf 'setup: %s\n' "$*"; }
 
 chmod 755 "$source/client" "$source/run_autograder"
@@ -37,7 +42,7 @@ fi
 
 # Compiled now, the packages of others need not be compiled for every submission.
 mkdir -p "$source/gocache"
-if command -v go >/dev/null && [ -d "$source/warm" ]; then
+if ! "$FETCH" && command -v go >/dev/null && [ -d "$source/warm" ]; then
 	say "compiling ahead"
 	if (
 		cd "$source/warm"
@@ -57,17 +62,16 @@ else
 	say "MISSING: no Node.js. Submissions in JavaScript will not start."
 fi
 
-# The grader runs here, its suite is whole, and this container has room for it. The
-# container that builds images may be another than those that grade, which look
-# again; so too little room is no reason to stop.
-. "$source/bundle.env"
-rc=0
-"$source/client" grade --check --suite "$source/$SUITE" || rc=$?
-case $rc in
-0) say "the grader is ready" ;;
-69) say "WARNING: grading would be refused in a container like this one; see above" ;;
-*)
-	say "the grader does not work here (exit code $rc); see above"
+# An image in which nobody would be graded must not be built.
+if ! "${grade[@]}" --check; then
+	say "grading would fail in this container; see above."
+	[ "$SANDBOX" = permissions ] || say "For a kernel without Landlock, pack the bundle with: make gradescope SANDBOX=permissions"
 	exit 1
-	;;
-esac
+fi
+if "$FETCH" && [ -d "$source/warm" ]; then
+	say "fetching and compiling the usual Go modules ahead"
+	{ echo "package warm" && sed 's/..*/import _ "&"/' "$source/warm/packages"; } >"$source/warm/imports.go"
+	chmod go= "$source"
+	"${grade[@]}" "$source/warm" --fetch-only --dependencies "$root/dependencies" --results "$source/fetched"
+fi
+say "the grader is ready"

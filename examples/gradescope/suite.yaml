@@ -1,5 +1,5 @@
 # The project of examples/class for Gradescope's smallest container: half a CPU and
-# 768 MiB for nine nodes and the grader. The fields are described in docs/grading.md.
+# 768 MiB for nine nodes and the grader. The fields are described in docs/suites.md.
 name: Bank project
 
 # Submissions say in a paxbank.yaml of their own how they are built and started.
@@ -9,11 +9,10 @@ manifest: required
 provide:
   proto/paxbank: ../../proto/paxbank
 
-# Gradescope ends an autograder after the time that the assignment's settings say
-# (at least 10 minutes); these are to be over before.
+# Within Gradescope's default timeout of 10 minutes.
 limits:
   build: 5m
-  submission: 15m
+  submission: 9m
   bytes: 100MiB
   memory: 56MiB
 

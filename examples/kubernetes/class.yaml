@@ -4,7 +4,8 @@ kind: PersistentVolumeClaim
 metadata:
   name: paxbank-class # submissions/NAME/…, and the results
 spec:
-  accessModes: [ReadWriteMany]
+  # Volumes for many machines are usually NFS, which a pod with hostUsers: false cannot mount.
+  accessModes: [ReadWriteOnce]
   resources:
     requests:
       storage: 20Gi
@@ -27,12 +28,19 @@ kind: Job
 metadata:
   name: paxbank-grade
 spec:
+  suspend: true # until the submissions are in the volume
   completionMode: Indexed
   completions: 16 # the number in --shard, too
   parallelism: 4
   backoffLimitPerIndex: 3 # a shard that is started again goes on where it was
   template:
+    metadata:
+      labels: {volume: paxbank-class}
     spec:
+      affinity: # on the machine that has the volume
+        podAffinity:
+          requiredDuringSchedulingIgnoredDuringExecution:
+            - {labelSelector: {matchLabels: {volume: paxbank-class}}, topologyKey: kubernetes.io/hostname}
       restartPolicy: Never
       automountServiceAccountToken: false
       # Root of the pod is nobody on its machine. It runs every program of a submission as a
@@ -45,7 +53,8 @@ spec:
       containers:
         - name: grade
           image: paxbank-grader
-          command: [sh, -c, "exec client grade /class/submissions/* --suite /suite/suite.yaml --results /class/results --shard auto/16"]
+          # Exit code 2: some submissions need a look, which another try would not change.
+          command: [sh, -c, "client grade /class/submissions/* --suite /suite/suite.yaml --results /class/results --fetch --shard auto/16 || [ $? -eq 2 ]"]
           securityContext:
             allowPrivilegeEscalation: false
             readOnlyRootFilesystem: true
@@ -63,3 +72,36 @@ spec:
         - {name: class, persistentVolumeClaim: {claimName: paxbank-class}}
         - {name: suite, configMap: {name: paxbank-suite, defaultMode: 0400}}
         - {name: temporary, emptyDir: {sizeLimit: 8Gi}}
+---
+# Holds the volume open, to copy submissions in and results out.
+apiVersion: batch/v1
+kind: Job
+metadata:
+  name: paxbank-files
+spec:
+  template:
+    metadata:
+      labels: {volume: paxbank-class}
+    spec:
+      affinity: # on the machine that has the volume
+        podAffinity:
+          requiredDuringSchedulingIgnoredDuringExecution:
+            - {labelSelector: {matchLabels: {volume: paxbank-class}}, topologyKey: kubernetes.io/hostname}
+      restartPolicy: Never
+      automountServiceAccountToken: false
+      hostUsers: false
+      securityContext:
+        runAsUser: 0
+        seccompProfile: {type: RuntimeDefault}
+      containers:
+        - name: files
+          image: paxbank-grader
+          command: [sleep, infinity]
+          securityContext:
+            allowPrivilegeEscalation: false
+            readOnlyRootFilesystem: true
+            capabilities: {drop: [ALL]}
+          volumeMounts:
+            - {name: class, mountPath: /class}
+      volumes:
+        - {name: class, persistentVolumeClaim: {claimName: paxbank-class}}

@@ -12,6 +12,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -48,6 +49,8 @@ type manifest struct {
 	Data     map[string]string
 	Spec     struct {
 		Completions int
+		Suspend     bool
+		AccessModes []string `yaml:"accessModes"`
 		Template    struct {
 			Spec struct {
 				InitContainers []container `yaml:"initContainers"`
@@ -107,6 +110,16 @@ func write(t *testing.T, dir string, files map[string]string) {
 	}
 }
 
+// A job without submissions would use up its retries, and its user namespace excludes NFS.
+func TestClassCanStart(t *testing.T) {
+	if !read(t, "class.yaml", "Job").Spec.Suspend {
+		t.Error("the job starts before the submissions are copied")
+	}
+	if modes := read(t, "class.yaml", "PersistentVolumeClaim").Spec.AccessModes; slices.Contains(modes, "ReadWriteMany") {
+		t.Errorf("the volume is %s", modes)
+	}
+}
+
 // All shards of a small class are graded, and the gradebook has every submission.
 func TestClass(t *testing.T) {
 	testenv.Long(t)
@@ -116,7 +129,7 @@ func TestClass(t *testing.T) {
 	dir := t.TempDir()
 	write(t, filepath.Join(dir, "suite"), read(t, "class.yaml", "ConfigMap").Data)
 	write(t, filepath.Join(dir, "class/submissions"), map[string]string{"ann/README": "nothing yet", "bob/README": "nothing yet", "cid/README": "nothing yet"})
-	paths := strings.NewReplacer("/class/", dir+"/class/", "/suite/", dir+"/suite/")
+	paths := strings.NewReplacer("/class/", dir+"/class/", "/suite/", dir+"/suite/", "--shard", "--slow-machine-ok --shard")
 	grade := read(t, "class.yaml", "Job").Spec
 	for index := range grade.Completions {
 		cmd := command(t.Context(), grade.Template.Spec.Containers[0], paths, fmt.Sprintf("JOB_COMPLETION_INDEX=%d", index))

@@ -6,7 +6,13 @@ metadata:
 spec:
   backoffLimit: 0
   template:
+    metadata:
+      labels: {volume: paxbank-class}
     spec:
+      affinity: # on the machine that has the volume
+        podAffinity:
+          requiredDuringSchedulingIgnoredDuringExecution:
+            - {labelSelector: {matchLabels: {volume: paxbank-class}}, topologyKey: kubernetes.io/hostname}
       restartPolicy: Never
       automountServiceAccountToken: false
       hostUsers: false

@@ -6,7 +6,9 @@
 #SBATCH --open-mode=append
 #SBATCH --output=results/grade-%A_%a.log
 set -euo pipefail
+# Not the size of the array, which is 1 when a single task is submitted again.
+shards=${SHARDS:?set it to the number of shards of the whole class}
 suite=$1
 shift
 # shellcheck disable=SC2086 # several options in one variable
-exec bin/client grade "$@" --suite "$suite" --shard auto ${GRADE_OPTIONS:-}
+exec bin/client grade "$@" --suite "$suite" --fetch --shard "auto/$shards" ${GRADE_OPTIONS:-}

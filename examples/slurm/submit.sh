@@ -13,7 +13,7 @@ shift 2
 here=$(cd "$(dirname "$0")" && pwd)
 mkdir -p results
 
-array=$(sbatch --parsable --array="1-$shards" "$here/grade.sbatch" "$suite" "$@")
+array=$(sbatch --parsable --array="1-$shards" --export="ALL,SHARDS=$shards" "$here/grade.sbatch" "$suite" "$@")
 # afterany: also when a job failed, since the gradebook says what is missing.
 merge=$(sbatch --parsable --dependency="afterany:${array%%;*}" "$here/merge.sbatch" "$suite")
 echo "grading in $shards shards: job ${array%%;*}; the gradebook follows in job ${merge%%;*} (results/merge-${merge%%;*}.log)"
