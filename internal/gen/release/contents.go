@@ -18,8 +18,9 @@ var contents = []string{
 	"docs/protocol-run.md", "docs/protocol-bank.md", "docs/protocol-control.md", "docs/protocol-inspect.md", "docs/protocol-shards.md",
 	"docs/midflight.md", "docs/explore.md",
 	"docs/testsets.md", "docs/courses.md", "docs/adapters.md", "docs/protocol.md", "docs/cli.md", "docs/grading.md", "docs/trace.md",
+	"docs/guide-grade.md", "docs/suites.md", "docs/submissions.md", "docs/dependencies.md", "docs/sandbox.md", "docs/autograders.md",
 	"proto/paxbank/v1/bank.proto", "proto/paxbank/v1/control.proto", "proto/paxbank/v1/inspect.proto", "proto/paxbank/v1/shards.proto",
-	"examples/github/action.yml", "examples/github/bank.yml", "examples/github/class.yml", "examples/github/autograde.sh",
+	"examples/github/action.yml", "examples/github/bank.yml", "examples/github/class.yml", "examples/github/autograde.sh", "examples/github/autograder.py",
 	"examples/course-bank/adapter.go", // without its bank, which is a solution
 	"testsets",
 }

@@ -1,0 +1,98 @@
+package docs
+
+import (
+	"fmt"
+	"path/filepath"
+	"regexp"
+	"strings"
+	"testing"
+
+	"paxbank/internal/testenv"
+)
+
+// fence matches a code block with the marker on the line before it:
+//
+//	<!-- exit 1 -->           the sh block's last command ends with this code
+//	<!-- not run: reason -->  the sh block is not run
+//	<!-- output -->           each line of the block occurs in the output of the last sh block; … is anything
+var fence = regexp.MustCompile("(?m)^(?:<!-- (.*) -->\n+)?```(\\w*)\n((?s:.*?))^```")
+
+// step is an sh block with what is expected of it.
+type step struct{ script, exit, output string }
+
+func stepsOf(page string) (steps []step) {
+	for _, m := range fence.FindAllStringSubmatch(page, -1) {
+		switch marker, language, text := m[1], m[2], m[3]; {
+		case marker == "output" && len(steps) > 0:
+			steps[len(steps)-1].output += text
+		case language != "sh" || strings.HasPrefix(marker, "not run"):
+		case strings.HasPrefix(marker, "exit "):
+			steps = append(steps, step{script: text, exit: strings.TrimPrefix(marker, "exit ")})
+		default:
+			steps = append(steps, step{script: text})
+		}
+	}
+	return steps
+}
+
+// follow runs the steps in one shell, from an empty directory, and returns the first deviation.
+func follow(t *testing.T, steps []step, bin string) error {
+	const separator = "\n=== next step\n"
+	script := `PATH="$0:$PATH"` + "\n"
+	for _, s := range steps {
+		if s.exit != "" {
+			s.script = "set +e\n" + s.script + "code=$?; set -e; echo exit code $code; test $code = " + s.exit + "\n"
+		}
+		script += s.script + "printf '" + separator + "'\n"
+	}
+	out, _ := testenv.Try(t, t.TempDir(), "bash", "-ec", script, bin)
+	outputs := strings.Split(out, separator)
+	oneBlank := regexp.MustCompile(`[ \t]+`)
+	for i, s := range steps {
+		if i == len(outputs)-1 {
+			return fmt.Errorf("%s\nfailed:\n%s", s.script, outputs[i])
+		}
+		for line := range strings.Lines(oneBlank.ReplaceAllString(s.output, " ")) {
+			pattern := regexp.MustCompile(` ?… ?`).ReplaceAllString(regexp.QuoteMeta(strings.TrimSpace(line)), ".*")
+			if !regexp.MustCompile(pattern).MatchString(oneBlank.ReplaceAllString(outputs[i], " ")) {
+				return fmt.Errorf("%s\ndid not print %q:\n%s", s.script, line, outputs[i])
+			}
+		}
+	}
+	return nil
+}
+
+func TestGuides(t *testing.T) {
+	testenv.Long(t)
+	testenv.NeedLinux(t)
+	testenv.Need(t, "bwrap")
+	bin := testenv.Programs(t, "client", "server")
+	testenv.Install(t, "client", filepath.Join(bin, "paxbank"))
+	testenv.Install(t, "server", filepath.Join(bin, "paxbank-server"))
+	guides, _ := filepath.Glob("guide-*.md")
+	for _, guide := range guides {
+		t.Run(guide, func(t *testing.T) {
+			steps := stepsOf(testenv.ReadFile(t, guide))
+			if len(steps) == 0 {
+				t.Fatal("it has no sh block")
+			}
+			if err := follow(t, steps, bin); err != nil {
+				t.Error(err)
+			}
+		})
+	}
+}
+
+func TestWrongGuideIsNoticed(t *testing.T) {
+	for page, right := range map[string]bool{
+		"```sh\nx=a\n```\n<!-- exit 1 -->\n```sh\necho $x b c; false\n```\n<!-- output -->\n```text\na … c\n```": true,
+		"<!-- not run: why -->\n```sh\nfalse\n```":             true,
+		"```sh\nfalse\ntrue\n```":                              false,
+		"<!-- exit 1 -->\n```sh\ntrue\n```":                    false,
+		"```sh\necho a\n```\n<!-- output -->\n```text\nb\n```": false,
+	} {
+		if err := follow(t, stepsOf(page), t.TempDir()); (err == nil) != right {
+			t.Errorf("%s: %v", page, err)
+		}
+	}
+}
