@@ -12,6 +12,7 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
+	"time"
 
 	"paxbank/client/check"
 	"paxbank/client/record"
@@ -33,7 +34,9 @@ type Recorder struct {
 	ended      bool // the last line of the history has been written
 	// planned are the sets that are part of the grade before they have been run.
 	planned []Planned
-	tries   []*tries // by number of the try, from 1
+	// paged is the time of the run up to which summary.txt and report.html show it.
+	paged time.Duration
+	tries []*tries // by number of the try, from 1
 }
 
 // NewRecorder returns a recorder for dir, which must exist and must not contain a history.
@@ -52,7 +55,28 @@ func (r *Recorder) Write(run *record.Run, verdicts []check.SetVerdict) error {
 	if err := errors.Join(r.history(run, false), r.appendTraces(run)); err != nil {
 		return err
 	}
-	return r.otherFiles(run, verdicts)
+	list := files(run, verdicts, r.planned)
+	if !r.pagesDue(run, verdicts) {
+		list = slices.DeleteFunc(list, func(f file) bool { return f.name == "summary.txt" || f.name == HTMLFile })
+	}
+	return writeFiles(r.dir, list)
+}
+
+// pagesEvery is how far summary.txt and report.html may lag while sets pass. Rendering them after
+// every set takes quadratic time. The history and the files with scores never lag.
+const pagesEvery = 10 * time.Second
+
+// pagesDue reports whether these two files have to be written now.
+func (r *Recorder) pagesDue(run *record.Run, verdicts []check.SetVerdict) bool {
+	last := min(len(run.Sets), len(verdicts)) - 1
+	if last < 1 {
+		return true
+	}
+	if verdicts[last].Verdict == check.Pass && run.Sets[last].Ended-r.paged < pagesEvery {
+		return false
+	}
+	r.paged = run.Sets[last].Ended
+	return true
 }
 
 // Finish is Write for a run that has ended.

@@ -245,6 +245,7 @@ func (s *Screen) End(run *record.Run, rv *check.RunVerdict, repeat func(v *check
 	// The tables of nodes that cannot execute anything are empty.
 	if i := s.chosen(run, rv); i >= 0 && !run.Interrupted && run.Sets[i].Obstacle == "" && !run.Sets[i].Console.Silent() {
 		s.tables(&run.Sets[i], &rv.Sets[i])
+		s.wholeRun(run)
 	}
 	s.closing(run, rv)
 	if all := cause.OfRun(rv.Sets); len(all) > 1 && len(all[0].Sets) > 1 {
