@@ -47,7 +47,7 @@ func (s *setRun) audit(ctx context.Context) {
 	}
 	// A bank may write reads to its log, so wait until it is idle again, unless the wait
 	// before already timed out.
-	if !slices.ContainsFunc(s.res.Problems, func(p record.Problem) bool { return p.Kind == record.NotIdleAtEnd }) {
+	if !s.restless {
 		s.awaitIdle(ctx, 0)
 	}
 }

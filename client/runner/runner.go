@@ -50,6 +50,9 @@ const (
 	// stallBetween before a fault command, stallAtEnd at the end of a set.
 	stallBetween = 500 * time.Millisecond
 	stallAtEnd   = 2 * time.Second
+	// stallRestless is the same before a fault command, once such a wait has timed out. The wait at
+	// the end of the set is never shortened.
+	stallRestless = time.Second
 	// resolveTimeout bounds one attempt to resolve an unknown outcome.
 	resolveTimeout = 5 * time.Second
 	// silenceLimit is the lowest value of Runner.silenceLimit.
@@ -334,6 +337,8 @@ type setRun struct {
 	// command. They are not waited for again either.
 	leading    map[string]bool
 	leaderless map[int]bool
+	// restless: a wait until the nodes are idle has timed out in this set, and none has succeeded since.
+	restless bool
 	// hopeless: a command failed maxTries times.
 	hopeless atomic.Bool
 	// deposed are the leaders, by cluster, before the cuts of the present fault command.

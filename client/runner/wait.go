@@ -156,12 +156,13 @@ func (s *setRun) awaitIdle(ctx context.Context, stallLimit time.Duration) {
 	var lastProgress string
 	var since time.Time
 	var late []int // clusters
+	stuck := ""    // why the wait was given up early
 	var reason outcome.Reason
 	timedOut := s.await(ctx, idleTimeout, func(ctx context.Context) (bool, string) {
 		late = late[:0]
 		waiting := ""
 		w.progress.Reset()
-		w.unfinished = ""
+		w.unfinished, w.electing = "", false
 		for c := range s.topology.Clusters {
 			if !s.quorumResponding(c) {
 				continue
@@ -170,6 +171,10 @@ func (s *setRun) awaitIdle(ctx context.Context, stallLimit time.Duration) {
 				late = append(late, c)
 				waiting = cmp.Or(waiting, text)
 			}
+		}
+		if left := cmp.Or(waiting, w.unfinished); left != "" && w.stillStuck() {
+			stuck = fmt.Sprintf("gave up after another %s without progress, waiting for %s", stallRestless, left)
+			return true, ""
 		}
 		if waiting != "" {
 			if w.noAnswer == "" && !rpc.CutShort(ctx) {
@@ -194,7 +199,8 @@ func (s *setRun) awaitIdle(ctx context.Context, stallLimit time.Duration) {
 		reason = outcome.OpenTransactions
 		return false, w.unfinished
 	})
-	if timedOut == "" {
+	timedOut = cmp.Or(timedOut, stuck)
+	if s.restless = timedOut != ""; !s.restless {
 		return
 	}
 	p := record.Problem{Kind: record.NotIdle, Reason: reason}
@@ -220,6 +226,16 @@ type idleWait struct {
 	progress  strings.Builder   // changes as long as transactions make progress
 	// unfinished describes a node with unfinished transactions.
 	unfinished string
+	// standstill is for how long progress has not changed, and electing whether a poll found no leader.
+	standstill idleDetector
+	electing   bool
+}
+
+// stillStuck reports whether a bank that has used up an earlier wait of this set makes no progress in
+// this one either. An election shows no progress, so it is waited for.
+func (w *idleWait) stillStuck() bool {
+	w.standstill.observe(w.progress.String())
+	return w.restless && !w.atEnd && !w.electing && w.noAnswer == "" && w.standstill.idle() && time.Since(w.standstill.since) >= stallRestless
 }
 
 // waive stops waiting for the nodes that came back and have not caught up.
@@ -262,6 +278,7 @@ func (w *idleWait) poll(ctx context.Context, c int) string {
 	}
 	cluster := w.topology.Clusters[c].ID
 	if !ready {
+		w.electing = true
 		return "a leader in " + cluster
 	}
 	first := -1 // the node that the others are compared with
