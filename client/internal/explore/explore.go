@@ -56,6 +56,13 @@ type finding struct {
 	why string
 }
 
+func newFinding(s schedule.Schedule, v *check.SetVerdict) *finding {
+	if len(v.Causes) > 0 { // its evidence names lines of the batch, which the finding's file does not have
+		return &finding{s, v.Causes[0].Title}
+	}
+	return &finding{s, reason(v)}
+}
+
 func (f *finding) Error() string { return f.Situation + ": " + f.why }
 
 // unfitError reports that a bank cannot be explored.
@@ -103,7 +110,7 @@ func (x *exploration) probe(ctx context.Context, bank *topology.Topology) error 
 	err := x.run(ctx, "probe", probes, func(i int, r *runner.Runner, set *record.Set, v *check.SetVerdict) error {
 		switch v.Verdict {
 		case check.Fail:
-			return &finding{probes[i], reason(v)}
+			return newFinding(probes[i], v)
 		case check.Unknown:
 			return unfitError(probes[i].Situation + ": " + reason(v))
 		}
@@ -187,7 +194,7 @@ func (x *exploration) count(s schedule.Schedule, set *record.Set, v *check.SetVe
 	x.add(s, set, v)
 	x.Reduce.Harness.Progress(fmt.Sprintf("%s of %s: %d schedules, %d situations covered", (x.spent + time.Since(x.began)).Round(time.Second), x.Budget, len(x.rows), len(x.covered)))
 	if v.Verdict == check.Fail {
-		return &finding{s, reason(v)}
+		return newFinding(s, v)
 	}
 	if i := slices.IndexFunc(set.Problems, func(p record.Problem) bool { return p.Kind == record.NotExecuted }); i >= 0 {
 		return unfitError(set.Problems[i].Text)
