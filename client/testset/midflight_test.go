@@ -71,7 +71,7 @@ func TestMidflightErrors(t *testing.T) {
 func TestSelectors(t *testing.T) {
 	roles := &Roles{Leaders: []string{"n2", "n4", ""}, Successors: []string{"n3", "", ""}, Live: []string{"n1", "n2", "n3", "n4", "n6"}}
 	for name, want := range map[string]string{"n5": "n5", "c2": "n4 n5 n6", "c1.leader": "n2", "c1.followers": "n1 n3", "c1.follower2": "n3",
-		"c1.successor": "n3", "c2.follower1": "n6", "c2.follower2": "", "c3.leader": ""} {
+		"c1.successor": "n3", "c1.others": "n1", "c2.follower1": "n6", "c2.follower2": "", "c3.leader": ""} {
 		s, err := ParseSelector(name, topology.Default())
 		if got := strings.Join(s.Nodes(roles), " "); err != nil || got != want {
 			t.Errorf("%s is %q (%v), want %q", name, got, err, want)

@@ -10,7 +10,7 @@ import (
 )
 
 // Selector names nodes in a mid-flight command: a node, a cluster, * for all nodes, or a role:
-// c1.leader, c1.followers, c1.follower2, c1.successor.
+// c1.leader, c1.followers, c1.follower2, c1.successor, c1.others.
 type Selector struct {
 	among    []string
 	cluster  int
@@ -30,6 +30,7 @@ const (
 	followersRole = "followers"
 	followerRole  = "follower"
 	successorRole = "successor"
+	othersRole    = "others" // followers but the successor
 )
 
 func namesSuccessor(name string) bool {
@@ -53,13 +54,13 @@ func ParseSelector(name string, t *topology.Topology) (Selector, error) {
 		if dot < 0 || !strings.EqualFold(name[:dot], cl.ID) {
 			continue
 		}
-		if s.role = strings.ToLower(name[dot+1:]); s.role == leaderRole || s.role == followersRole || s.role == successorRole {
+		if s.role = strings.ToLower(name[dot+1:]); s.role == leaderRole || s.role == followersRole || s.role == successorRole || s.role == othersRole {
 			return s, nil
 		}
 		digits, ok := strings.CutPrefix(s.role, followerRole)
 		n, err := strconv.Atoi(digits)
 		if !ok || err != nil {
-			return s, fmt.Errorf("unknown role %s (roles are leader, followers, follower1, follower2, … and successor)", s.role)
+			return s, fmt.Errorf("unknown role %s (roles are leader, followers, follower1, follower2, …, successor and others)", s.role)
 		}
 		if n < 1 || n >= len(cl.Nodes) {
 			return s, fmt.Errorf("%s has %d followers, numbered from 1", cl.ID, len(cl.Nodes)-1)
@@ -79,7 +80,7 @@ func nodeIDs(nodes []topology.Node) (ids []string) {
 
 // single reports whether the selector names at most one node.
 func (s *Selector) single() bool {
-	return len(s.among) == 1 || s.role != "" && s.role != followersRole
+	return len(s.among) == 1 || s.role != "" && s.role != followersRole && s.role != othersRole
 }
 
 // Nodes returns the selected nodes in the order of the topology; none if nobody has the role.
@@ -93,7 +94,7 @@ func (s *Selector) Nodes(r *Roles) []string {
 		case successorRole:
 			return id != r.Successors[s.cluster]
 		}
-		return id == r.Leaders[s.cluster] || !slices.Contains(r.Live, id)
+		return id == r.Leaders[s.cluster] || !slices.Contains(r.Live, id) || s.role == othersRole && id == r.Successors[s.cluster]
 	})
 	if s.role == followerRole {
 		return ids[min(s.follower-1, len(ids)):min(s.follower, len(ids))]
