@@ -58,13 +58,7 @@ func (c *runCommand) console(d *cli, plans []*plan.Plan) (harness.Implementation
 			return impl, &exitError{check.ExitNodes, err}
 		}
 	}
-	if impl.Console.Build != "" && !c.NoBuild {
-		return impl, d.build(c.Console, impl.Console.Build)
-	}
-	if c.Console == c.ownConsole() {
-		_, err = c.project(d) // for its build
-	}
-	return impl, err
+	return impl, c.buildConsole(d, c.Console, impl.Console.Build)
 }
 
 // needsPrivateNetwork: a program with its own console has a network for itself.

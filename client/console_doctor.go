@@ -75,10 +75,8 @@ func (c *doctorCommand) consolePlan(d *cli, description *transcript.Console) (*p
 }
 
 func (c *doctorCommand) calibrate(d *cli, p *plan.Plan, description *transcript.Console) (*console.Trial, error) {
-	if description.Build != "" && !c.NoBuild {
-		if err := d.build(c.Console, description.Build); err != nil {
-			return nil, err
-		}
+	if err := c.buildConsole(d, c.Console, description.Build); err != nil {
+		return nil, err
 	}
 	dir, err := harness.RunDir(c.Results, "doctor", time.Now())
 	if err != nil {

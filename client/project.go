@@ -68,3 +68,15 @@ func (f *nodeFlags) ownConsole() string {
 	}
 	return p.Console
 }
+
+// buildConsole runs the build command of a description or, without one, that of the paxbank.yaml which names it.
+func (f *nodeFlags) buildConsole(d *cli, file, command string) (err error) {
+	switch {
+	case f.NoBuild:
+	case command != "":
+		err = d.build(file, command)
+	case file == f.ownConsole():
+		_, err = f.project(d)
+	}
+	return err
+}

@@ -13,6 +13,7 @@ import (
 	"os/exec"
 	"path/filepath"
 	"runtime"
+	"slices"
 	"time"
 
 	"paxbank/client/check"
@@ -78,6 +79,10 @@ func newestRun(results string) (string, error) {
 	watched, _ := filepath.Glob(filepath.Join(results, watchDir, "*", started)) // the same pattern
 	newest := ""
 	for _, dir := range append(runs, watched...) {
+		// doctor and explore also name their directories by the time, and write no report there.
+		if _, err := os.Stat(filepath.Join(dir, report.HTMLFile)); err != nil && slices.Contains([]string{"doctor", "explore"}, filepath.Base(filepath.Dir(dir))) {
+			continue
+		}
 		if newest == "" || filepath.Base(dir) > filepath.Base(newest) {
 			newest = dir
 		}

@@ -19,6 +19,7 @@ grade=("$source/client" grade --suite "$source/$SUITE" --sandbox "$SANDBOX" "${f
 say() { printf 'setup: %s\n' "$*"; }
 
 chmod 755 "$source/client" "$source/run_autograder"
+chmod go= "$source"
 cp "$source/run_autograder" "$root/run_autograder"
 
 # Compilers and runtimes. Distributions have older versions of Go than the modules
@@ -71,7 +72,6 @@ fi
 if "$FETCH" && [ -d "$source/warm" ]; then
 	say "fetching and compiling the usual Go modules ahead"
 	{ echo "package warm" && sed 's/..*/import _ "&"/' "$source/warm/packages"; } >"$source/warm/imports.go"
-	chmod go= "$source"
 	"${grade[@]}" "$source/warm" --fetch-only --dependencies "$root/dependencies" --results "$source/fetched"
 fi
 say "the grader is ready"
