@@ -116,11 +116,13 @@ func TestDescriptions(t *testing.T) {
 	})
 	k.add("fits", texts{"lab/bank.sh": console("bank", 13)})
 	k.add("wrong", texts{"bank.sh": console("bank", 16)})
+	k.add("no module", texts{"bank.sh": "echo \"No module named 'grpc'\"; seq 30; exit 1"})
 	k.add("misfit", texts{"bank.sh": console("other", 13)})
 	k.add("own", texts{"bank.sh": console("mine", 13), ManifestFile: "console: own.yaml\n", "own.yaml": description("mine") + "replicas: one\n"})
 	k.add("invalid", texts{"bank.sh": console("other", 13), ManifestFile: "console: own.yaml\n", "own.yaml": "strat: x\n"})
 	c := k.collect()
 	expectGrade(t, c, "fits", 1, "")
+	expectGrade(t, c, "no module", -1, notFetched.Cause)
 	expectGrade(t, c, "wrong", 0, "")
 	expectGrade(t, c, "misfit", -1, unreadOutput.Cause)
 	expectGrade(t, c, "own", 1, "rules replace `replicas`")
@@ -167,6 +169,7 @@ func TestLacking(t *testing.T) {
 		"make: cargo: No such file or directory":                      missingTool,
 		"go: go.mod requires go >= 1.99":                              missingTool,
 		"./main.go:7:2: undefined: ballot":                            {},
+		"failed to get item 5: not found":                             {},
 		"sh: 1: ./bank: not found":                                    {},
 		"Error: Cannot find module './peers.js'":                      {},
 		"dial tcp 127.0.0.1:5001: connection refused":                 {},

@@ -60,6 +60,9 @@ func (g *Grade) forStudents(s *Suite, all *report.Grade) *report.Grade {
 			m.Sections[i].Note, m.Sections[i].Output = "the grader failed", ""
 		}
 		if s.Sections[i].Commands == CommandsHidden {
+			if review := g.Sections[i].Review; review != nil {
+				m.Sections[i].Note = review.Cause // the rest quotes the program
+			}
 			conceal(&m.Sections[i])
 		}
 	}

@@ -2,6 +2,8 @@ package grade
 
 import (
 	"fmt"
+	"os"
+	"path/filepath"
 	"regexp"
 	"slices"
 	"strings"
@@ -39,7 +41,7 @@ func (e *heldError) Error() string { return e.Cause + ": " + oneLine(e.detail) }
 // this to avoid a zero gets no score either.
 var (
 	toolSigns = anyOf(
-		`executable file not found in`, `(^|\s)[\w+-][\w.+-]*: ([Cc]ommand )?not found\s*$`, `(make(\[\d+\])?|env): [^\s/]+: No such file`,
+		`executable file not found in`, `(sh|: (line )?\d+|exec): [\w.+-]+: not found`, `\s[\w.+-]+: [Cc]ommand not found`, `(make(\[\d+\])?|env): [^\s/]+: No such file`,
 		`bad interpreter`, `program not found or is not executable`, `[Ee]xec format error`, `error while loading shared libraries`, `GLIBC\S+ not found`,
 		`requires go >=`, `go: download(ing)? go1`, `toolchain not available`, `requires cgo`,
 		`invalid (target|source) release`, `release version \d+ not supported`, `UnsupportedClassVersionError`, `JAVA_HOME`,
@@ -50,7 +52,7 @@ var (
 		`\b(ENOTCACHED|ENOTFOUND|EAI_AGAIN|ENETUNREACH)\b`, `Exit handler never called`, `Cannot find (module|package) '[^./]`, `Could not locate the bindings file`,
 		`No module named`, `No matching distribution`, `externally-managed-environment`,
 		`could not be resolved`, `Could not resolve`, `in offline mode`, `Non-resolvable`, `No plugin found for prefix`, `UnknownHostException`, `package (io|com|org)\.\S+ does not exist`,
-		`failed to (get|download|load source for) `, `no matching package named`,
+		"failed to (get|download|load source for dependency) `", `no matching package named`,
 		`failure in name resolution`, `[Nn]etwork is unreachable`, `fatal error: \S+/\S+: No such file`, `Could NOT find`, `Could not find a package configuration`, `cannot find -l`,
 	)
 )
@@ -75,6 +77,24 @@ func (s *submission) diagnose(output string) *heldError {
 		return lacking(output, notFetched)
 	}
 	return lacking(output, notFetchable)
+}
+
+// startOfLog is how much of a process's log is searched for the reason why it did not start.
+const startOfLog = 16 << 10
+
+// diagnoseRun looks for something missing if the programs of a run never worked. dir is its run directory.
+func (s *submission) diagnoseRun(run *SectionRun, console bool, dir string) *heldError {
+	if !console && !run.NodesFailed || slices.ContainsFunc(run.Sets, func(set SetRun) bool { return set.Verdict == check.Pass }) {
+		return nil
+	}
+	logs, _ := os.ReadDir(filepath.Join(dir, "nodes")) // there are none if nothing started
+	for _, log := range logs {
+		text, _ := os.ReadFile(filepath.Join(dir, "nodes", log.Name())) // at most maxLog
+		if held := s.diagnose(string(text[:min(len(text), startOfLog)])); held != nil {
+			return held
+		}
+	}
+	return s.diagnose(run.Note)
 }
 
 // failedUnfairly recognises a zero that an earlier release gave for something missing.

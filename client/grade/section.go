@@ -173,7 +173,7 @@ func (s *submission) runOnce(ctx context.Context, i, k int, r *SectionResult, na
 	case e != nil:
 		run.Measured, run.Order, run.Note, run.NodesFailed = e.Measured, e.Order, oneLine(e.Nodes), e.Nodes != ""
 		s.grade.Containment = e.Containment
-		if held := s.diagnose(e.Nodes); held != nil && run.NodesFailed && len(run.Sets) == 0 {
+		if held := s.diagnoseRun(&run, r.Console != "", j.Dir); held != nil {
 			return nil, held
 		}
 	case errors.Is(context.Cause(ctx), errSubmissionTime):

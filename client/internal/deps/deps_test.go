@@ -98,11 +98,14 @@ func (c *class) works(project files, script, dependencyFile string) {
 func TestGo(t *testing.T) {
 	c := newClass(t)
 	c.policy.Visible = []string{setting(t.Context(), "go", "env", "GOROOT")} // it may be in a home directory
-	const at = "/example.com/answer/@v/v1.0.0"
+	const at, newer = "/example.com/answer/@v/v1.0.0", "/example.com/answer/@v/v1.1.0"
 	t.Setenv("GOSUMDB", "off")
 	t.Setenv("GOPROXY", c.registry(files{
 		at + ".info": `{"Version": "v1.0.0"}`, at + ".mod": "module example.com/answer\n",
-		at + ".zip": testenv.Zip(t, files{"example.com/answer@v1.0.0/answer.go": "package answer\nconst Is = 42\n"}),
+		at + ".zip":                   testenv.Zip(t, files{"example.com/answer@v1.0.0/answer.go": "package answer\nconst Is = 42\n"}),
+		"/example.com/answer/@v/list": "v1.0.0\nv1.1.0\n",
+		newer + ".info":               `{"Version": "v1.1.0"}`, newer + ".mod": "module example.com/answer\n",
+		newer + ".zip": testenv.Zip(t, files{"example.com/answer@v1.1.0/answer.go": "package answer\nconst Is = 43\n"}),
 	}, "")+",direct")
 	project := func(name string) files {
 		return files{
@@ -114,6 +117,11 @@ func TestGo(t *testing.T) {
 	// -v lists what is compiled.
 	if out := c.build(project("bob"), true, "go build -v"); out != "bob\n" || c.requests.Load() > 0 {
 		t.Errorf("another module with the same dependencies made %d requests and compiled:\n%s", c.requests.Load(), out)
+	}
+	unpinned := project("cy")
+	unpinned["go.mod"] = "module cy\ngo 1.21\n"
+	if out := c.build(unpinned, true, "go mod tidy; go run ."); !strings.Contains(out, "answer 43") {
+		t.Errorf("the latest version is the one that others have asked for:\n%s", out)
 	}
 }
 

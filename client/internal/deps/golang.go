@@ -22,6 +22,8 @@ const (
 	importsPackage = "paxbankimports"
 	// hintsFile lists what the build's commands say about how it runs the go command.
 	hintsFile = "hints"
+	// versionsDir, in a layer, is a module proxy that only lists versions.
+	versionsDir = "versions"
 	// The pool of all layers, in the store.
 	goPool    = "go"
 	goModules = goPool + "/mod"
@@ -83,9 +85,10 @@ func importsOf(src *source, dir string, own []string) string {
 }
 
 // pooledModules are the variables with which the go command reads the pool and nothing else.
-func pooledModules(store string) []string {
-	modules := filepath.Join(store, goModules)
-	return []string{"GOMODCACHE=" + modules, "GOPROXY=" + fileURL(filepath.Join(modules, "cache/download")), "GOSUMDB=off", "GOTOOLCHAIN=local"}
+func (l *layer) pooledModules() []string {
+	modules := filepath.Join(l.store, goModules)
+	proxies := fileURL(filepath.Join(l.dir, versionsDir)) + "," + fileURL(filepath.Join(modules, "cache/download"))
+	return []string{"GOMODCACHE=" + modules, "GOPROXY=" + proxies, "GOSUMDB=off", "GOTOOLCHAIN=local"}
 }
 
 func fetchGo(ctx context.Context, f *fetcher) error {
@@ -105,7 +108,7 @@ func fetchGo(ctx context.Context, f *fetcher) error {
 	if hinted("mod tidy") {
 		download = append(download, []string{"mod", "tidy", "-e"})
 	}
-	f.setenv(append(pooledModules(f.store), "GOPROXY=off")...)
+	f.setenv(append(f.pooledModules(), "GOPROXY=off")...)
 	// The pool may have everything already.
 	if hinted("mod tidy") || len(f.declared.find("go.mod")) > 1 || f.inModules(ctx, f.offline, download[0]) != nil {
 		if err := f.downloadModules(ctx, download); err != nil {
@@ -113,7 +116,7 @@ func fetchGo(ctx context.Context, f *fetcher) error {
 		}
 	}
 	// The go command runs no code of the packages that it compiles.
-	f.setenv(append(pooledModules(f.store), "GOCACHE="+f.inside("gocache"))...)
+	f.setenv(append(f.pooledModules(), "GOCACHE="+f.inside("gocache"))...)
 	if err := seedCache(f.store, f.path("gocache"), recentEntries(f.store)); err != nil {
 		return err
 	}
@@ -148,17 +151,23 @@ func (f *fetcher) downloadModules(ctx context.Context, commands [][]string) erro
 	f.setenv("GOMODCACHE="+f.inside("modules"), "GOVCS=*:off",
 		"GOPROXY="+strings.Join(append([]string{fileURL(filepath.Join(pool, "cache/download"))}, proxies...), ","),
 		"GOSUMDB="+setting(ctx, "go", "env", "GOSUMDB"), "GONOSUMDB="+setting(ctx, "go", "env", "GONOSUMDB"))
-	if err := errors.Join(f.work.Mkdir("modules", 0o755), f.inModules(ctx, f.online, commands...), seal(f.path("modules")), refusePartial(f.path("modules"))); err != nil {
+	if err := errors.Join(f.work.MkdirAll("modules/cache/download", 0o755), f.inModules(ctx, f.online, commands...), seal(f.path("modules")), f.prepareForPool("modules/cache/download")); err != nil {
 		return err
 	}
 	return moveMissing(f.path("modules"), pool)
 }
 
-// refusePartial keeps a module out of the pool whose extraction was interrupted, as by a limit of the sandbox.
-func refusePartial(cache string) error {
-	return filepath.WalkDir(cache, func(file string, _ fs.DirEntry, err error) error {
-		if filepath.Ext(file) == ".partial" && filepath.Base(filepath.Dir(file)) == "@v" {
+// prepareForPool moves the lists of versions to the layer: they decide what "latest" means, which must not depend
+// on other submissions. It refuses a module whose extraction was interrupted, as by a limit of the sandbox.
+func (f *fetcher) prepareForPool(downloads string) error {
+	return fs.WalkDir(f.work.FS(), downloads, func(file string, _ fs.DirEntry, err error) error {
+		switch {
+		case path.Base(path.Dir(file)) != "@v":
+		case path.Ext(file) == ".partial":
 			return errors.New("a module was not unpacked completely")
+		case path.Base(file) == "list":
+			to := path.Join(outDir, versionsDir, strings.TrimPrefix(file, downloads))
+			return errors.Join(f.work.MkdirAll(path.Dir(to), 0o755), f.work.Rename(file, to))
 		}
 		return err
 	})
@@ -181,8 +190,8 @@ func moveMissing(from, to string) error {
 }
 
 func useGo(l *layer, src *source, env *Environment) error {
-	env.visible = append(env.visible, filepath.Join(l.store, goPool))
-	env.env = append(env.env, pooledModules(l.store)...)
+	env.visible = append(env.visible, l.dir, filepath.Join(l.store, goPool))
+	env.env = append(env.env, l.pooledModules()...)
 	env.writableEnv = append(env.writableEnv, "GOCACHE="+privatePath+"/gocache")
 	if len(l.declared.find("go.sum"))+len(l.declared.find("go.work")) == 0 { // go.sum is often in .gitignore
 		env.writableEnv = append(env.writableEnv, "GOFLAGS=-mod=mod")
