@@ -11,9 +11,9 @@ import (
 const (
 	// A build starts with empty caches, and compiles the standard library and gRPC, unless they were fetched.
 	buildEstimate        = 40 * time.Second
-	fetchedBuildEstimate = 10 * time.Second
-	consoleSetEstimate   = 5 * time.Second // with the wait for stable balances
-	startEstimate        = 2 * time.Second // starting and stopping nine nodes
+	fetchedBuildEstimate = 20 * time.Second
+	consoleSetEstimate   = 15 * time.Second // with the wait for stable balances
+	startEstimate        = 2 * time.Second  // starting and stopping nine nodes
 	setEstimate          = 400 * time.Millisecond
 	faultEstimate        = 300 * time.Millisecond
 	commandEstimate      = 2 * time.Millisecond
