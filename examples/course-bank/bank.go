@@ -1,4 +1,4 @@
-// Command course-bank is a bank as students build it: its nodes talk by net/rpc, with a protocol of their
+// Command course-bank imitates a course project: its nodes talk by net/rpc, with a protocol of their
 // own, and know nothing of the contract in docs/protocol.md. A log is replicated in each cluster by a
 // leader that a majority has elected, and transfers across clusters use two-phase commit. It keeps
 // nothing on disk. adapter.go makes it a bank that the client can run.
