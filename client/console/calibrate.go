@@ -37,7 +37,10 @@ func Calibrate(ctx context.Context, o Options, c *transcript.Calibration) (*Tria
 }
 
 func calibrate(ctx context.Context, o Options, c *transcript.Calibration, sets int) (*Trial, error) {
-	o.TestSet, o.Topology, o.inCopy = c.File, c.Topology, true
+	if o.Console.RunsWholeFile() {
+		sets = c.Needed(o.Console)
+	}
+	o.TestSet, o.Topology, o.inCopy = c.File(o.Console), c.Topology, true
 	trial := &Trial{}
 	s, err := Start(ctx, o)
 	if s == nil {
@@ -73,7 +76,7 @@ func faultOf(err error) *transcript.Fault {
 
 // calibrateSet runs a set, and asks until its balances are right or more time cannot help.
 func (s *Session) calibrateSet(ctx context.Context, c *transcript.Calibration, i int, trial *Trial) (transcript.Comparison, error) {
-	ran, err := s.RunSet(ctx, &c.Sets[i], i == 0, i == len(c.Sets)-1)
+	ran, err := s.RunSet(ctx, &c.Sets[i], i == 0, i == len(c.Sets)-1 || s.Console.RunsWholeFile())
 	for began, asked := time.Now(), 1; err == nil; asked++ {
 		var answers []transcript.Part
 		if answers, err = s.Ask(ctx, c.Topology, transcript.Items(&c.Sets[i], c.Topology)); err != nil {
@@ -95,7 +98,11 @@ func (s *Session) calibrateSet(ctx context.Context, c *transcript.Calibration, i
 // returns the first one with its fault.
 func Confirm(ctx context.Context, o Options, c *transcript.Calibration, proposals []*transcript.Proposal) (*transcript.Proposal, *transcript.Fault, error) {
 	var first *transcript.Fault
-	for i, p := range proposals[:min(len(proposals), maxReplays)] {
+	tried := proposals
+	if best := proposals[0].Console; best.Start != "" && !best.TakesTestSet() {
+		first, tried = Uncalibrated(best), withTestSets(proposals, copiesOf(o))
+	}
+	for i, p := range tried[:min(len(tried), maxReplays)] {
 		if fault := Uncalibrated(p.Console); fault != nil {
 			first = cmp.Or(first, fault)
 			continue
@@ -117,6 +124,18 @@ func Confirm(ctx context.Context, o Options, c *transcript.Calibration, proposal
 		first = cmp.Or(first, trial.Fault, &transcript.Fault{Field: "balance", Reason: "no pattern reads the balances"})
 	}
 	return proposals[0], first, nil
+}
+
+// withTestSets returns the best proposals with each path from which the program may read its test set.
+func withTestSets(proposals []*transcript.Proposal, paths []string) (all []*transcript.Proposal) {
+	for _, p := range proposals[:min(len(proposals), 2)] {
+		for _, path := range paths {
+			if next := p.WithTestSet(path); next != nil {
+				all = append(all, next)
+			}
+		}
+	}
+	return all
 }
 
 // Uncalibrated says why a description cannot run the calibration, or returns nil.

@@ -53,6 +53,8 @@ type Options struct {
 	Dir string
 	// Logs is a directory where the output of each process is appended to NAME.log; "" for none.
 	Logs string
+	// Note is written to each log before the output, as a line of its own.
+	Note string
 	// Sandbox contains the program; nil runs it with the rights of this process.
 	Sandbox *sandbox.Policy
 	// Silent: the terminal does not repeat what is typed.

@@ -234,3 +234,31 @@ func TestCalibrationNamesTheField(t *testing.T) {
 		})
 	}
 }
+
+// These programs answer with the result of the transfer in the first row of their file.
+func TestWhenProgramsStopAndStart(t *testing.T) {
+	t.Parallel()
+	const functions = `show() { set -- $(sed -n 2p "$FILE" | tr -c 0-9 ' '); for n in 1 2 3; do echo "n$n: {$2: $((10-$4)), $3: $((10+$4))}"; done; }
+menu() { while printf '> '; read line && [ "$line" = db ]; do show; done; }
+`
+	for name, c := range map[string]struct{ script, fields string }{
+		"ends after its last set": {`for set in $(sed 1d "$FILE" | cut -c1); do menu; done`, ""},
+		"runs its whole file":     {`[ $(grep -c "^[S0-9]" "$FILE") = 2 ] && menu`, "next: None"},
+		"waits for servers to join": {`touch client; menu; until [ -e joined6 ]; do sleep .1; done; menu`,
+			"servers: {start: 'until [ -e client ]; do sleep .1; done; printf up:; read w; touch $w; printf up:; cat', prompt: 'up:', after: client}\nload: '@{node} joined{number}'"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			p := newProject(t, oneSet+`2,"(31, 32, 4)","[n1, n2, n3]"`)
+			p.write("bank.sh", functions+c.script)
+			p.expect("env: {FILE: '{testset}'}\nstart: sh bank.sh\nprompt: '> '\nask: [db]\nsettle: 100ms\nrestart: each_set\n"+c.fields, "pass pass")
+		})
+	}
+}
+
+func TestNodesAreAskedWhileTheClientHangs(t *testing.T) {
+	testenv.Long(t)
+	t.Parallel()
+	description, _, _ := strings.Cut(habits{where: "menu", end: "hangs"}.description(""), "on_timeout")
+	newProject(t, oneSet).expect(description+"deadline: 5s", "pass")
+}

@@ -103,7 +103,9 @@ func TestLearnedDescriptionJudgesRightly(t *testing.T) {
 			typed = "pay 23 24 2\n" + ask("23") + ask("24") + "fail 3\n"
 		}
 		p := newProject(t, twoSets)
-		o := p.options(h.start(""))
+		p.write("in/tests.csv", twoSets)
+		base := strings.Replace(h.start(""), "testset: in/tests.csv\n", "", 1) // which is to be found
+		o := p.options(base)
 		recording, err := console.Record(t.Context(), o, strings.NewReader(typed), false, io.Discard)
 		if err != nil {
 			t.Fatal(err)
@@ -112,7 +114,7 @@ func TestLearnedDescriptionJudgesRightly(t *testing.T) {
 		for _, set := range p.plan.Sets {
 			run.Sets, run.On = append(run.Sets, &set.Set), append(run.On, set.Topology)
 		}
-		learned, fault, err := console.Confirm(t.Context(), o, p.calibration(), transcript.Proposals(recording, run, p.withToy(h.start(""))))
+		learned, fault, err := console.Confirm(t.Context(), o, p.calibration(), transcript.Proposals(recording, run, p.withToy(base)))
 		if err != nil || fault != nil || learned.Console.OneReplica {
 			t.Fatalf("%v, %v:\n%s\n%s", err, fault, learned.YAML(""), recording.Text())
 		}

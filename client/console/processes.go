@@ -45,8 +45,8 @@ func (s *Session) namedPorts() (ports []int) {
 	return slices.DeleteFunc(ports, func(port int) bool { return port == 0 })
 }
 
-// startProcesses starts everything in order, the client last.
-func (s *Session) startProcesses(ctx context.Context) (err error) {
+// startProcesses starts everything in order.
+func (s *Session) startProcesses(ctx context.Context) error {
 	c := s.Console
 	if n, nodes := len(c.Ports), len(s.Topology.Nodes()); n > 1 && n < nodes {
 		return inField("port", fmt.Errorf("`port` lists %d ports, and the bank has %d nodes", n, nodes))
@@ -62,12 +62,23 @@ func (s *Session) startProcesses(ctx context.Context) (err error) {
 	if err := s.startOthers(ctx, false); err != nil {
 		return err
 	}
+	clientFirst := c.Servers != nil && c.Servers.AfterClient
+	if clientFirst {
+		if err := cmp.Or(s.startClient(), s.awaitIdle(ctx)); err != nil {
+			return err
+		}
+	}
 	if err := s.startServers(ctx); err != nil {
 		return inField("servers", err)
 	}
-	if err := s.startOthers(ctx, true); err != nil {
+	if err := s.startOthers(ctx, true); err != nil || clientFirst {
 		return err
 	}
+	return s.startClient()
+}
+
+func (s *Session) startClient() (err error) {
+	c := s.Console
 	if s.client, err = s.newTerminal(clientName, ""); err != nil {
 		return err
 	}
@@ -118,7 +129,7 @@ func (s *Session) startServers(ctx context.Context) error {
 	for _, n := range s.Topology.Nodes() {
 		t, err := s.newTerminal(n.ID, n.ID)
 		if err == nil {
-			err = s.spawn(t, s.Console.Servers)
+			err = cmp.Or(s.spawn(t, s.Console.Servers), Sleep(ctx, min(s.Console.Servers.Gap, s.Console.Deadline)))
 		}
 		if all = append(all, t); err != nil {
 			return err

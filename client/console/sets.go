@@ -164,6 +164,9 @@ func (s *Session) contact(set *testset.Set, cmd *testset.Command) string {
 
 // typeLines types a command, and returns the terminal of its last line, if any.
 func (s *Session) typeLines(ctx context.Context, lines transcript.Command, places transcript.Placeholders) (t *terminal, err error) {
+	if places == nil {
+		lines = s.forEachNode(lines)
+	}
 	for _, line := range lines {
 		if t != nil {
 			if err := s.awaitQuestion(ctx, t, 2*noisy); err != nil {
@@ -180,6 +183,20 @@ func (s *Session) typeLines(ctx context.Context, lines transcript.Command, place
 		}
 	}
 	return t, nil
+}
+
+// forEachNode repeats the lines that are addressed to @{node}.
+func (s *Session) forEachNode(lines transcript.Command) (all transcript.Command) {
+	for _, line := range lines {
+		if process, _ := s.Console.Target(line); process != transcript.NodePlace {
+			all = append(all, line)
+			continue
+		}
+		for _, id := range nodeIDs(s.Topology) {
+			all = append(all, s.Console.OfNode(s.Topology, id).Fill(line))
+		}
+	}
+	return all
 }
 
 // address returns where a line is typed, and what. Without a name it follows the line before.

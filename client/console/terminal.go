@@ -72,6 +72,10 @@ func (s *Session) newTerminal(name, node string) (*terminal, error) {
 	if err == nil {
 		t.log, err = os.OpenFile(path, os.O_CREATE|os.O_APPEND|os.O_WRONLY, 0o644)
 	}
+	if err == nil && s.Note != "" {
+		_, err = fmt.Fprintf(t.log, "[%s]\n", s.Note)
+		t.line++
+	}
 	return t, err
 }
 

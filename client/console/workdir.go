@@ -1,6 +1,8 @@
 package console
 
 import (
+	"bytes"
+	"cmp"
 	"errors"
 	"fmt"
 	"io"
@@ -137,4 +139,22 @@ func copyFile(from, to string, info fs.FileInfo) error {
 	}
 	_, err = io.Copy(out, in)
 	return errors.Join(err, out.Close(), os.Chtimes(to, info.ModTime(), info.ModTime()))
+}
+
+// copiesOf returns the files near the top of the project that have the words of the test set.
+func copiesOf(o Options) (paths []string) {
+	project := os.DirFS(cmp.Or(o.Sandbox, &sandbox.Policy{Work: "."}).Work)
+	for depth := range 5 { // as deep as src/main/resources
+		found, _ := fs.Glob(project, strings.Repeat("*/", depth)+"*"+filepath.Ext(o.Name))
+		for _, path := range found {
+			info, err := fs.Stat(project, path)
+			if err != nil || !info.Mode().IsRegular() || info.Size() > 2*int64(len(o.TestSet)) || strings.HasPrefix(path, "results/") {
+				continue
+			}
+			if data, _ := fs.ReadFile(project, path); slices.EqualFunc(bytes.Fields(data), bytes.Fields(o.TestSet), bytes.Equal) {
+				paths = append(paths, path)
+			}
+		}
+	}
+	return paths
 }

@@ -42,6 +42,9 @@ func (x *run) consoleBank() transcript.Bank {
 
 // open starts the program with the sets that are left, unless it is running and may go on.
 func (c *consoleRun) open(ctx context.Context, i int) error {
+	if c.Console.SkipNext && c.Console.Type == nil && c.plan.KeepState && len(c.plan.Sets) > 1 {
+		return &NodesError{errors.New("`next: None` starts the program for each set, so balances cannot be kept from set to set")}
+	}
 	fresh := c.Console.RestartEachSet && !c.plan.KeepState
 	otherBank := c.Console.Servers != nil && c.plan.Sets[i].Topology != c.plan.Sets[c.first].Topology
 	if c.session != nil && !fresh && !otherBank {
@@ -55,8 +58,8 @@ func (c *consoleRun) open(ctx context.Context, i int) error {
 	if c.plan.KeepState && len(c.plan.Sets) > 1 || c.Console.TestSet != "" {
 		c.calibrate(ctx)
 	}
-	if c.first, c.last = i, len(c.plan.Sets)-1; fresh && c.Console.RunsFirst && c.Console.Prompt == nil {
-		c.last = i // such a program may run all its sets without a pause
+	if c.first, c.last = i, len(c.plan.Sets)-1; fresh && c.Console.RunsWholeFile() {
+		c.last = i
 	}
 	if err := c.start(ctx); err != nil {
 		return &NodesError{err}
@@ -74,8 +77,10 @@ func (c *consoleRun) start(ctx context.Context) (err error) {
 			numbers = append(numbers, s.Number)
 		}
 	}
-	if c.Console.RunsInCopy() {
-		o.TestSet = transcript.Renumbered(c.plan.File, o.TestSet, numbers)
+	whole, highest := o.TestSet, slices.Max(numbers)
+	if c.renumbers() {
+		o.TestSet, highest = transcript.Renumbered(c.plan.File, whole, numbers), len(numbers)
+		o.Note = fmt.Sprintf("paxbank: started for set %d, which is set 1 in the program's file", numbers[0])
 	}
 	if o.TestSet, err = c.plan.File.Cut(o.TestSet, func(number int) bool { return slices.Contains(numbers, number) }); err != nil {
 		return fmt.Errorf("%s: %w", c.plan.Path, err)
@@ -83,8 +88,16 @@ func (c *consoleRun) start(ctx context.Context) (err error) {
 	if c.Console.RunsInCopy() && !c.Console.TakesTestSet() && numbers[0] != c.plan.File.Sets[0].Number {
 		return fmt.Errorf("the program cannot be started at set %d; %s", numbers[0], console.Uncalibrated(c.Console))
 	}
+	if c.Console.RunsInCopy() && !c.Console.RunsWholeFile() {
+		o.TestSet = transcript.Padded(c.plan.File, whole, o.TestSet, highest+1, o.Topology)
+	}
 	c.session, err = console.Start(ctx, o)
 	return err
+}
+
+// renumbers reports whether the sets of the session are numbered from 1 in the program's file.
+func (c *consoleRun) renumbers() bool {
+	return c.Console.RunsInCopy() && c.last-c.first+1 < len(c.plan.File.Sets)
 }
 
 // options returns those of a session whose logs go to a directory of the run.

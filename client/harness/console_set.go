@@ -22,6 +22,8 @@ import (
 const (
 	// minReadings are made also after the deadline: asking for many items can take that long.
 	minReadings = 3
+	// maxUnknown is how often a reading is repeated that lacks balances: for about ten times `settle`.
+	maxUnknown = 6
 	// maxBackoff bounds the pause between readings that stay the same, which load the bank.
 	maxBackoff = 5 * time.Second
 	// maxOldAnswer is the size up to which an outdated answer is kept for the messages between its lines.
@@ -35,16 +37,22 @@ type consoleSet struct {
 	log     []transcript.Part // what was printed besides the latest answers
 	answers []transcript.Part
 	record  record.Set
+	hung    bool // the client has not ended the set by the deadline
 }
 
 // observe fills in the record. The error says why the program cannot go on.
 func (s *consoleSet) observe(ctx context.Context, i int) (err error) {
 	given := s.set.Set
-	if s.Console.RunsInCopy() && s.last-s.first+1 < len(s.plan.File.Sets) {
+	if s.renumbers() {
 		given.Number = i - s.first + 1 // as in the file that the program has
 	}
 	if s.log, err = s.session.RunSet(ctx, &given, i == s.first, i == s.last); err == nil {
 		err = s.settle(ctx)
+	} else if _, s.hung = errors.AsType[*console.TimeoutError](err); s.hung && !s.Console.AsksClient() && !s.plan.KeepState {
+		// A client may wait without limit for a cluster that has no majority. The nodes can still be asked.
+		if s.settle(ctx) == nil && (check.Set(&s.record, nil).Verdict == check.Pass || !check.MayStillPass(&s.record)) {
+			return s.stop()
+		}
 	}
 	if err != nil {
 		s.answers = []transcript.Part{{Asked: true}} // balances that have not settled prove nothing
@@ -96,10 +104,10 @@ func (s *consoleSet) decide(same int, late bool) (bool, error) {
 		return true, &console.CrashError{Process: "a server", How: "it no longer shows balances", End: reason}
 	}
 	switch {
-	case verdict == check.Pass || s.unfit() || s.session.Ended() && !s.Console.HasProcesses():
+	case verdict == check.Pass || s.unfit() || s.hung || s.session.Ended() && !s.Console.HasProcesses():
 		return true, nil
-	case verdict == check.Unknown: // an answer may have been late
-		return same+1 >= minReadings, nil
+	case verdict == check.Unknown: // an answer may have been late, or a table lists an item only once it has changed
+		return late || same >= maxUnknown, nil
 	case !check.MayStillPass(&s.record) || s.idle != 0 && s.bank.Unchanged(&s.record):
 		return true, nil
 	case s.session.CutShort():

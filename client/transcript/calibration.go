@@ -20,16 +20,16 @@ import (
 type Calibration struct {
 	Topology *topology.Topology
 	Sets     []testset.Set
-	Keep     bool   // balances are kept from set to set
-	File     []byte // in the dialect of the course
-	spare    int64  // an item that no transfer names, or 0
+	Keep     bool // balances are kept from set to set
+	dialect  dialect
+	spare    int64 // an item that no transfer names, or 0
 }
 
 // NewCalibration returns the calibration for a test set, which was parsed from data.
 func NewCalibration(file *testset.File, data []byte, t *topology.Topology, keep bool) (*Calibration, error) {
 	const clusters = 3 // enough to tell the numbers of nodes from their positions
 	d := dialectOf(file, data)
-	c := &Calibration{Topology: t, Keep: keep, Sets: []testset.Set{{Number: 1}, {Number: 2}}}
+	c := &Calibration{Topology: t, Keep: keep, dialect: d, Sets: []testset.Set{{Number: 1}, {Number: 2}}}
 	if !d.numbered {
 		c.Sets = c.Sets[:1]
 	}
@@ -53,8 +53,19 @@ func NewCalibration(file *testset.File, data []byte, t *topology.Topology, keep 
 	if c.Sets = slices.DeleteFunc(c.Sets, func(s testset.Set) bool { return s.Commands == nil }); len(c.Sets) == 0 {
 		return nil, errors.New("the bank has no two items for a transfer within a cluster")
 	}
-	c.File = d.write(c.Sets, t)
 	return c, nil
+}
+
+// File returns the calibration in the dialect of the course, as a run would give it to the program.
+func (c *Calibration) File(d *Console) []byte {
+	if d.RunsWholeFile() && !c.Keep {
+		return c.dialect.write(c.Sets[:1], c.Topology)
+	}
+	file := c.dialect.write(c.Sets, c.Topology)
+	if d.RunsInCopy() {
+		return c.dialect.pad(file, len(c.Sets)+1, c.Topology)
+	}
+	return file
 }
 
 // Needed returns how many sets confirm a description. A program that is restarted for each set never

@@ -60,7 +60,7 @@ type Console struct {
 	// Load is typed once after the start, and BeforeNext before every Next.
 	Load, BeforeNext Command
 	// Type has what is typed for each kind of command, if the program reads no test set. SkipNext
-	// is set if nothing is typed to begin a set then.
+	// is set if nothing is typed to begin a set.
 	Type     map[testset.Kind]Command
 	SkipNext bool
 	// ReadFrom is where answers appear besides the terminal that was asked: FromServers, the name of
@@ -126,14 +126,14 @@ func ParseConsole(name string, data []byte) (*Console, error) {
 	c.ChangedOnly = tables == "changed"
 	r.Choice(r.f, "first_set", &first, "typed", "runs")
 	r.Choice(r.f, "replicas", &replicas, "all", "one")
-	c.RunsFirst, c.OneReplica = first == "runs", replicas == "one"
+	c.RunsFirst, c.OneReplica = c.RunsFirst || first == "runs", replicas == "one"
 	r.ask(c)
 	r.answers(c)
 	r.restart(c)
-	r.duration("deadline", &c.Deadline)
-	r.duration("silence", &c.Silence)
-	r.duration("timeout", &c.Timeout)
-	r.duration("settle", &c.Settle)
+	r.duration(r.f, "deadline", &c.Deadline)
+	r.duration(r.f, "silence", &c.Silence)
+	r.duration(r.f, "timeout", &c.Timeout)
+	r.duration(r.f, "settle", &c.Settle)
 	if c.Timeout != 0 && c.OnTimeout == nil {
 		r.Bad(r.f["timeout"].Line, "timeout needs on_timeout, which is typed then; the time that a set may take is deadline")
 	}
@@ -193,6 +193,9 @@ func (r *consoleReader) compile(line int, key, text string, captures bool) *rege
 // enter stands for an empty line.
 const enter = "Enter"
 
+// none is the `next` of a program that runs its whole file without a pause.
+const none = "None"
+
 // typed returns what is typed. Enter, or nothing, is an empty line.
 func (r *consoleReader) typed(n *yaml.Node, what string) string {
 	switch {
@@ -245,7 +248,9 @@ var typedKinds = map[string]testset.Kind{
 func (r *consoleReader) commands(c *Console) {
 	c.Load, c.OnTimeout = r.command(c, r.f["load"], "load"), r.command(c, r.f["on_timeout"], "on_timeout")
 	next, typed := r.command(c, r.f["next"], "next"), map[testset.Kind]Command{}
-	if next.Has("{from}") {
+	if slices.Equal(next, Command{none}) {
+		c.SkipNext, c.RunsFirst, next = true, r.f["type"] == nil, nil
+	} else if next.Has("{from}") {
 		typed[testset.Transfer], next = next, nil
 	}
 	if n := r.f["type"]; n != nil {
@@ -277,8 +282,8 @@ func (r *consoleReader) restart(c *Console) {
 	c.RestartEachSet = restart == "each_set" || c.SkipNext // nothing else would reset the bank
 }
 
-func (r *consoleReader) duration(key string, to *time.Duration) {
-	if n := r.f[key]; n != nil {
+func (r *consoleReader) duration(f yamlfile.Fields, key string, to *time.Duration) {
+	if n := f[key]; n != nil {
 		d, err := time.ParseDuration(n.Value)
 		if err != nil || d < 100*time.Millisecond || d > time.Hour {
 			r.Bad(n.Line, "%s must be a time from 100ms to 1h, got %q", key, n.Value)
@@ -340,4 +345,18 @@ func (c *Console) TakesTestSet() bool {
 		lines = append(lines, a.Type)
 	}
 	return c.TestSet != "" || c.Type != nil || lines.Has(TestSetPlace)
+}
+
+// RunsWholeFile reports whether the program may run all sets of its file without a pause. It is
+// given one at a time.
+func (c *Console) RunsWholeFile() bool {
+	return c.RestartEachSet && c.RunsFirst && (c.SkipNext || c.Prompt == nil)
+}
+
+// AsksClient reports whether a command of Ask is typed to the client.
+func (c *Console) AsksClient() bool {
+	return slices.ContainsFunc(c.Ask, func(command Command) bool {
+		process, _ := c.Target(command[0])
+		return process == "" || process == "client"
+	})
 }

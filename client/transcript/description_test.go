@@ -82,8 +82,8 @@ func TestCalibrationHasTheFormOfTheCourse(t *testing.T) {
 			`2,"(3,4,7)","[S1,S2,S3,S4]","[S1, S3]"` + "\n" + `,"(13,14,8)",,` + "\n",
 		"Set;Transactions\n3;F(n1)\n3;(5, 6, 1)\n4;(5, 6, 1)\n": "Set;Transactions\n1;(1, 2, 3)\n1;(11, 12, 4)\n2;(3, 4, 7)\n2;(13, 14, 8)\n",
 	} {
-		if c, err := NewCalibration(parseSets(t, given), []byte(given), top, false); err != nil || string(c.File) != want {
-			t.Errorf("%q: got %q, %v", given, c.File, err)
+		if c, err := NewCalibration(parseSets(t, given), []byte(given), top, false); err != nil || string(c.File(&Console{})) != want {
+			t.Errorf("%q: got %q, %v", given, c.File(&Console{}), err)
 		}
 	}
 }

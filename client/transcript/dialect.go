@@ -19,6 +19,7 @@ type dialect struct {
 	first, further string // rows with a transfer: one that begins a set, and one that continues it
 	newline        string
 	numbered       bool
+	own            bool // the rows are from the file
 }
 
 var (
@@ -31,7 +32,7 @@ var (
 
 func dialectOf(file *testset.File, data []byte) dialect {
 	text := decoded(string(data))
-	d := dialect{newline: "\n"}
+	d := dialect{newline: "\n", own: true}
 	if strings.Contains(text, "\r\n") {
 		d.newline = "\r\n"
 	}
@@ -51,7 +52,7 @@ func dialectOf(file *testset.File, data []byte) dialect {
 		}
 	}
 	if d.first == "" {
-		return dialect{"Set Number,Transactions,Live Nodes\n", `1,"(1, 2, 3)","[n1, n2]"`, `,"(1, 2, 3)",`, "\n", true}
+		return dialect{"Set Number,Transactions,Live Nodes\n", `1,"(1, 2, 3)","[n1, n2]"`, `,"(1, 2, 3)",`, "\n", true, false}
 	}
 	for _, line := range lines[:max(0, file.Sets[0].Line-1)] {
 		d.header += line + d.newline
@@ -119,4 +120,22 @@ func Renumbered(file *testset.File, data []byte, numbers []int) []byte {
 		}
 	}
 	return []byte(strings.Join(lines, ""))
+}
+
+// Padded returns some sets of a file followed by one that is never run, with the given number. Many
+// programs end after their last set, before its balances can be asked for.
+func Padded(file *testset.File, data, sets []byte, number int, t *topology.Topology) []byte {
+	if d := dialectOf(file, data); len(file.Sets) > 1 && d.own && !slices.Contains(data, 0) {
+		return d.pad(sets, number, t)
+	}
+	return sets
+}
+
+func (d dialect) pad(sets []byte, number int, t *topology.Topology) []byte {
+	if !d.numbered {
+		return sets
+	}
+	items := t.Items.Ranges[0]
+	d.header = strings.TrimRight(string(sets), "\r\n") + d.newline
+	return d.write([]testset.Set{{Number: number, Commands: []testset.Command{{From: items.First, To: items.Last, Amount: 1}}}}, t)
 }

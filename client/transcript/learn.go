@@ -221,6 +221,9 @@ func (l *learner) waysToRun(ask *step) (ways []way) {
 		w.plausible, other.plausible = w.plausible+points(early, 2), w.plausible+1
 		ways = append(ways, w, other)
 	}
+	if ways == nil && !l.run.Keep {
+		runsFirst = guess("next", none, "nothing was typed to run a set")
+	}
 	return append(ways, way{fields: append(common, runsFirst), runsFirst: true})
 }
 

@@ -240,11 +240,17 @@ func (p *lineParser) named(t term, i int) int {
 	return i
 }
 
+// maxPairTokens is the length of a row such as "| Server 1 (leader) | 8 |".
+const maxPairTokens = 9
+
 // value adds the balance at a position and returns the position after it, or 0 if there is none.
 func (p *lineParser) value(i int) int {
 	t, next := p.at(i), p.at(i+1)
-	if !numberLike.MatchString(t.text) || pairSigns[next.key] || next.key == "|" && p.at(i-1).key == "|" && numberLike.MatchString(p.at(i+2).text) {
+	if !numberLike.MatchString(t.text) || pairSigns[next.key] {
 		return 0
+	}
+	if bar := p.at(i - 1).key; (bar == "|" || bar == "│") && (len(p.tokens) > maxPairTokens || len(cells(p.text)) > 2) {
+		return 0 // a row of some other table
 	}
 	if _, node := p.nodeOf(next.text); continuation(t.rest) == "" && word.MatchString(next.text) && !node && !pairSigns[p.at(i+2).key] && !afterValue[next.key] && !nodeLabels[next.key] && !itemLabels[next.key] {
 		return 0

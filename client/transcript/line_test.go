@@ -65,7 +65,7 @@ func TestFormsOfAnAnswer(t *testing.T) {
 
 func TestWhatIsNoBalance(t *testing.T) {
 	for _, line := range []string{
-		"4→5: 1", "21 -> 22 (3)", "reply {Round:{21:42 Owner:1}}", "n1: 3 messages", "n4: 8", "Total balance: 30", "Sender: 21, Receiver: 22, Amount: 3",
+		"4→5: 1", "c1 | 1.n1 | n1 | 1 | 0 | view", "3 | 2 | C", "21 -> 22 (3)", "reply {Round:{21:42 Owner:1}}", "n1: 3 messages", "n4: 8", "Total balance: 30", "Sender: 21, Receiver: 22, Amount: 3",
 		"n1 accepted seq 21: 7", "(21, 22, 3)", "Cluster 1: 3", "Server 1: rpc error: code = 14", "Live: [1, 2]", "Server 77: 8", "n1 : down", "n2: 12ms",
 		"| Sender | Receiver | Amount |\n| 21 | 22 | 3 |", "Node 2 holds\n21: 7\n21: 10", "dial tcp 127.0.0.1:5001: connect: connection refused",
 	} {

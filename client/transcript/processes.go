@@ -25,6 +25,10 @@ type Process struct {
 	Delay time.Duration
 	// AfterServers: it is started after the servers, since it stands below them in the description.
 	AfterServers bool
+	// For servers: AfterClient starts them last, for a client that they connect to, and Gap is the time
+	// between two of them.
+	AfterClient bool
+	Gap         time.Duration
 }
 
 const (
@@ -185,7 +189,14 @@ func (r *consoleReader) process(c *Console, n *yaml.Node, name string) Process {
 		p.Start = r.commandLine(n, name)
 		return p
 	}
-	f := r.Mapping(n, name, "start", "dir", "ready", "prompt")
+	known, after := []string{"start", "dir", "ready", "prompt"}, ""
+	if name == FromServers {
+		known = append(known, "after", "gap")
+	}
+	f := r.Mapping(n, name, known...)
+	r.Choice(f, "after", &after, "client")
+	r.duration(f, "gap", &p.Gap)
+	p.AfterClient = after != ""
 	if r.Text(f, "start", &p.Start); strings.TrimSpace(p.Start) == "" {
 		r.Bad(n.Line, "%s lacks start, the command", name)
 	}

@@ -129,6 +129,11 @@ func (p *Proposal) with(fields ...Field) *Proposal {
 	return &next
 }
 
+// WithTestSet returns the proposal for a program that reads its test set from a path, or nil.
+func (p *Proposal) WithTestSet(path string) *Proposal {
+	return p.with(guess("testset", scalar(path), "the project has the test set there"))
+}
+
 // readings returns the proposal with each way to read answers that have the wanted balances. Those
 // that check all replicas come first.
 func (p *Proposal) readings(t *topology.Topology, parts []Part, want map[int64]int64) []*Proposal {
@@ -190,7 +195,7 @@ func (p *Proposal) Confirmed(c *Calibration, parts [][]Part) *Proposal {
 func (p *Proposal) replayed(key string, sets int, parts []Part) bool {
 	switch c := p.Console; key {
 	case "next":
-		return sets > 1 || !c.RunsFirst
+		return sets > 1 || !c.RunsFirst || c.SkipNext
 	case "type":
 		return len(c.Type) == 1
 	case "answers":
@@ -198,7 +203,7 @@ func (p *Proposal) replayed(key string, sets int, parts []Part) bool {
 			return !slices.ContainsFunc(parts, func(p Part) bool { return a.Question.MatchString(Plain(p.Text)) })
 		})
 	}
-	return slices.Contains([]string{"prompt", "first_set", "load", "ask", "read_from", "balance", "node"}, key)
+	return slices.Contains([]string{"testset", "prompt", "first_set", "load", "ask", "read_from", "balance", "node"}, key)
 }
 
 // yaml returns a command as one line, or as a list.
