@@ -61,10 +61,7 @@ func (c *consoleCommand) run(d *cli) (int, error) {
 	} else if err := os.WriteFile(c.Output, []byte(p.YAML("")), 0o644); err != nil {
 		return check.ExitUsage, usage("--output: %w", err)
 	}
-	if confirmed {
-		return check.ExitPass, nil
-	}
-	return reportGuess(d, p)
+	return reportSession(d, p, confirmed)
 }
 
 // base returns the fields that the user gave.
@@ -127,8 +124,8 @@ func confirm(d *cli, o console.Options, p *plan.Plan, proposals []*transcript.Pr
 	return best, err == nil && fault == nil
 }
 
-// reportGuess says what the session shows when it is read by the description.
-func reportGuess(d *cli, p *transcript.Proposal) (int, error) {
+// reportSession says what the session shows when it is read by the description.
+func reportSession(d *cli, p *transcript.Proposal, confirmed bool) (int, error) {
 	balances, sets := 0, 0
 	for _, n := range p.Read {
 		balances, sets = balances+n, sets+min(n, 1)
@@ -139,7 +136,7 @@ func reportGuess(d *cli, p *transcript.Proposal) (int, error) {
 	if missing := p.Console.Missing(); missing != "" {
 		d.note("For client run --console it still lacks %s.", missing)
 	}
-	if balances == 0 {
+	if balances == 0 && !confirmed {
 		return check.ExitUnknown, fmt.Errorf("no balance was recognised: name the patterns item, node and balance yourself (docs/console-output.md)")
 	}
 	return check.ExitPass, nil

@@ -28,6 +28,9 @@ type consoleRun struct {
 	first, last int // positions of the sets that the session was given
 	idle        int // number of the first set, if no balance has changed since
 
+	// What sets that passed have shown: balances are read correctly, and `next` goes on to another set.
+	reads, advances bool
+
 	calibrated bool           // it was tried
 	trial      *console.Trial // nil if that was not possible
 }
@@ -144,8 +147,13 @@ func (c *consoleRun) execute(ctx context.Context, i int) (record.Set, error) {
 	r := &s.record
 	r.Started, r.Ended = started, time.Since(c.res.Run.Started)
 	// A failure stands only if the description is known to work.
-	fails := ctx.Err() == nil && check.Set(r, c.plan.Expected).Verdict == check.Fail
-	if fails && !c.calibrated && c.Console.TakesTestSet() && r.Console.Crashed == "" && !transcript.ShowsItRan(r) {
+	verdict := check.Set(r, c.plan.Expected).Verdict
+	fails := ctx.Err() == nil && verdict == check.Fail
+	if verdict == check.Pass && transcript.ShowsItRan(r) && !c.bank.Unchanged(r) {
+		c.reads, c.advances = true, c.advances || i > c.first
+	}
+	proven := c.reads && (c.advances || c.Console.Announces(s.log, r.Set.Number))
+	if fails && !proven && !c.calibrated && c.Console.TakesTestSet() && r.Console.Crashed == "" && !transcript.ShowsItRan(r) {
 		failed = errors.Join(failed, c.stop())
 		c.calibrate(ctx)
 	}

@@ -94,3 +94,10 @@ func (s *splitting) findNames(text string) {
 		}
 	}
 }
+
+// Announces reports whether a program said that it begins a set, as in "Processing set 2".
+func (c *Console) Announces(parts []Part, set int) bool {
+	return slices.ContainsFunc(parts, func(p Part) bool {
+		return slices.ContainsFunc(c.mentions(p.Text), func(m mention) bool { return m.set == set && m.kind == heading })
+	})
+}
