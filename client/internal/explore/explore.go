@@ -138,8 +138,10 @@ func (x *exploration) search(parent context.Context) error {
 	x.began = time.Now()
 	defer func() { x.spent += time.Since(x.began) }()
 	defer x.Reduce.Harness.Progress("")
-	ctx, cancel := context.WithTimeout(parent, x.Budget-x.spent)
+	ctx, cancel := context.WithCancel(parent)
 	defer cancel()
+	// Not a deadline: that would reach the nodes with each call, and shorten their time.
+	defer time.AfterFunc(x.Budget-x.spent, cancel).Stop()
 	errs := make([]error, x.Jobs)
 	var wg sync.WaitGroup
 	for job := range x.Jobs {

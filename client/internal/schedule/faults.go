@@ -81,3 +81,9 @@ func apart(t Transfer) fault {
 	return fault{name: "the clusters are apart", begin: []string{hold(t.from.cluster + " | " + t.to.cluster)},
 		end: []string{fmt.Sprintf("Start(%s) within 3s", t.from.item), "Wait(answer)"}}
 }
+
+// unreplicatedAbort lets the deadline pass while the coordinator's proposals are held. The hold begins
+// late, so that the coordinator still leads then.
+func unreplicatedAbort(t Transfer) fault {
+	return fault{name: "the abort is held", expires: true, begin: []string{"Wait(300ms)", hold(t.from.proposals()), "Wait(deadline)"}}
+}

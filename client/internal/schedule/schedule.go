@@ -41,6 +41,9 @@ func NewGenerator(points []Point, seed uint64, restarts bool) *Generator {
 			for _, second := range secondFaults(p, first, restarts) {
 				g.situations[1] = append(g.situations[1], situation{p, first.then(second)})
 			}
+			if first.target == p.transfer.from && p.at.cluster != first.target.cluster {
+				g.situations[1] = append(g.situations[1], situation{p, unreplicatedAbort(p.transfer).then(first)})
+			}
 			if len(p.transfer.sides()) == 2 && first.target != (side{}) {
 				g.situations[1] = append(g.situations[1], situation{p, apart(p.transfer).then(first)})
 			}
