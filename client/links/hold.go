@@ -31,6 +31,14 @@ func (l *Links) Queued(from, to string) bool {
 	return g != nil && g.queued.Load()
 }
 
+// Connected reports whether one of two nodes has ever connected to the other through the links.
+func (l *Links) Connected(a, b string) bool {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	there, back := l.links[pair{a, b}], l.links[pair{b, a}]
+	return there != nil && there.opened > 0 || back != nil && back.opened > 0
+}
+
 // Release ends a hold. What was kept back arrives in its order.
 func (l *Links) Release(from, to string) { l.endHold(pair{from, to}, false) }
 

@@ -31,6 +31,9 @@ func TestHold(t *testing.T) {
 				}
 			}
 			connect(t, l, "n1", "n3").call()
+			if !l.Connected("n2", "n1") || l.Connected("n2", "n3") {
+				t.Error("want n2 to be connected with n1 only")
+			}
 			if len(answered) > 0 {
 				t.Fatalf("%v: the call ended during the hold", held)
 			}

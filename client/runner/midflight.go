@@ -28,6 +28,8 @@ type flight struct {
 	disturbed bool
 	// abandoned: the situation cannot be reached any more, so further faults are left out.
 	abandoned bool
+	// unused: a message was awaited in vain between nodes that have never used their links.
+	unused bool
 
 	requests []*request // since the last barrier
 	latest   *sending
@@ -185,7 +187,7 @@ func (f *flight) checkLinksUsed() {
 	why := ""
 	if !f.usesLinks() {
 		why = "no node has connected to another one at the address that Configure gave it"
-	} else if f.rec.Missed != "" && f.opt.Elsewhere != nil {
+	} else if f.unused && f.opt.Elsewhere != nil { // alone, Elsewhere also suspects connections that a fault has closed
 		why = f.opt.Elsewhere()
 	}
 	if why != "" {

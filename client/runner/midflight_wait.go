@@ -83,6 +83,7 @@ func (f *flight) awaitHeld(ctx context.Context, from, to []string, both bool) (w
 	if f.await(ctx, timeout, func(context.Context) (bool, string) {
 		return slices.ContainsFunc(named, func(d direction) bool { return f.opt.Links.Queued(d.from, d.to) }), "a message"
 	}) != "" {
+		f.unused = !slices.ContainsFunc(named, func(d direction) bool { return f.opt.Links.Connected(d.from, d.to) })
 		return "", missedError(fmt.Sprintf("nothing was sent %s within %s", where, timeout))
 	}
 	f.awaitQuiet(ctx)
