@@ -33,6 +33,10 @@ func (s *Options) examine(p *Plan, c *choices, now *checked) []error {
 		p.Warnings = append(p.Warnings, fmt.Sprintf("%s:%d:%d: warning: %s. If that is its bank: %s", base, m.Line, m.Column, m.Why, s.suggest(p.Path, other)))
 		return nil
 	}
+	if p.File.LikelyByzantine != nil && len(now.rows) > 0 {
+		now.rows = p.File.LikelyByzantine
+		return nil
+	}
 	var lines []string
 	if m.Why != "" {
 		lines = append(lines, fmt.Sprintf("%s:%d:%d: %s", base, m.Line, m.Column, m.Why))

@@ -139,7 +139,7 @@ func (s *Options) read(path string, parse func(testset.Layout, string, []byte) (
 		errs = append(errs, err)
 	}
 	var checked *checked
-	if parsed := err == nil; p.File != nil && !p.File.Byzantine {
+	if parsed := err == nil; p.File != nil && !p.File.Byzantine && !p.File.TooLarge {
 		checked = s.check(p, c)
 		if parsed {
 			errs = append(errs, checked.others...)

@@ -108,6 +108,8 @@ type setLine struct {
 	Reshards   []reshardLine       `json:"reshards,omitzero"`
 	Semantics  string              `json:"semantics,omitzero"`
 	Rules      outcome.Rules       `json:"rules,omitzero"`
+	Prints     []testset.Print     `json:"prints,omitzero"`
+	Tables     []string            `json:"tables,omitzero"`
 	Crashed    map[string]string   `json:"crashed,omitzero"`
 	Violations []outcome.Violation `json:"violations,omitzero"`
 	NoViews    bool                `json:"no_views,omitzero"`
@@ -126,7 +128,7 @@ func setLineOf(s *Set) *setLine {
 	l := &setLine{Type: typeSet, Set: s.Set.Number, Line: s.Set.Line, Start: Duration(s.Started), End: Duration(s.Ended), Busy: Duration(s.Busy),
 		Unfinished: s.Unfinished, Obstacle: s.Obstacle, Order: s.Order, Fault: s.Fault, Deadline: Duration(s.Deadline), Quiet: s.IdleReported, Listed: s.Set.Live, ListedLine: s.Set.LiveLine, ListedCol: s.Set.LiveColumn, Contacts: s.Set.Contacts,
 		Live: s.Live, Leaders: s.Leaders, LiveAtEnd: s.LiveAtEnd, Quorum: s.QuorumAtEnd, LockHold: s.LockHold,
-		Topology: storedTopologyOf(s.Topology), Balances: s.StartBalances, Outdated: s.Outdated, Down: s.Down, Disputed: s.Disputed, Semantics: s.Semantics, Rules: s.Rules, Crashed: s.Crashed, Violations: s.Violations, NoViews: s.NoViews, Unseen: s.Unseen, Console: s.Console, Earlier: s.Earlier}
+		Topology: storedTopologyOf(s.Topology), Balances: s.StartBalances, Outdated: s.Outdated, Down: s.Down, Disputed: s.Disputed, Semantics: s.Semantics, Rules: s.Rules, Prints: s.Set.Prints, Tables: s.Tables, Crashed: s.Crashed, Violations: s.Violations, NoViews: s.NoViews, Unseen: s.Unseen, Console: s.Console, Earlier: s.Earlier}
 	l.Title, l.SafetyOnly, l.Midflight = s.Set.Title, s.Set.SafetyOnly, s.Midflight
 	l.Carried, l.Owners = callLines(s.Set.Number, s.Carried), s.StartOwners
 	for i := range s.Reshards {
@@ -150,13 +152,13 @@ func (l *setLine) set() (Set, error) {
 		reshards, err = append(reshards, r), errors.Join(err, bad)
 	}
 	return Set{
-		Set:       testset.Set{Number: l.Set, Line: l.Line, Live: l.Listed, LiveLine: l.ListedLine, LiveColumn: l.ListedCol, Contacts: l.Contacts, Title: l.Title, SafetyOnly: l.SafetyOnly},
+		Set:       testset.Set{Number: l.Set, Line: l.Line, Live: l.Listed, LiveLine: l.ListedLine, LiveColumn: l.ListedCol, Contacts: l.Contacts, Prints: l.Prints, Title: l.Title, SafetyOnly: l.SafetyOnly},
 		Midflight: l.Midflight,
 		Started:   time.Duration(l.Start), Ended: time.Duration(l.End), Busy: time.Duration(l.Busy),
 		Skipped: l.Text == skippedText, Unfinished: l.Unfinished, Obstacle: l.Obstacle, Live: l.Live, Leaders: l.Leaders, LiveAtEnd: l.LiveAtEnd, QuorumAtEnd: l.Quorum,
 		Order: l.Order, Fault: l.Fault, Deadline: time.Duration(l.Deadline), IdleReported: l.Quiet,
 		LockHold: l.LockHold, Topology: t, StartBalances: l.Balances, Outdated: l.Outdated, Down: l.Down, Disputed: l.Disputed, Carried: carried, StartOwners: l.Owners, Reshards: reshards,
-		Semantics: l.Semantics, Rules: l.Rules, Crashed: l.Crashed, Violations: l.Violations, NoViews: l.NoViews, Unseen: l.Unseen, Console: l.Console, Earlier: l.Earlier,
+		Semantics: l.Semantics, Rules: l.Rules, Tables: l.Tables, Crashed: l.Crashed, Violations: l.Violations, NoViews: l.NoViews, Unseen: l.Unseen, Console: l.Console, Earlier: l.Earlier,
 	}, err
 }
 

@@ -122,6 +122,10 @@ type Set struct {
 	// Audit are the items that were read back at the end, ascending.
 	Audit []AuditRead
 
+	// Tables are those that Set.Prints ask for, as they were printed at that point. Those that are missing
+	// show the end of the set.
+	Tables []string
+
 	// Trace is the set's trace, packed by package trace; nil if none was recorded. It has a
 	// file of its own and is not part of the history: no check depends on it.
 	Trace []byte

@@ -1,13 +1,12 @@
 package testset
 
 import (
-	"fmt"
-	"io"
 	"iter"
 	"slices"
-	"strconv"
 	"strings"
 	"unicode/utf8"
+
+	"paxbank/client/internal/table"
 )
 
 // cell is a cell of a row with the position of its text in the file. The text has the same
@@ -16,119 +15,63 @@ type cell struct {
 	Text         string // without surrounding blanks
 	Line, Column int
 	Quoted       bool
+	// parts are the cells that were joined to this one, with commas.
+	parts []cell
 }
 
-// unreadable is the text of a cell with an error that was already reported. decode rejects
-// files that contain it.
-const unreadable = "\x00"
+func cellOf(c table.Cell) cell {
+	return cell{Text: c.Text, Line: c.Line, Column: c.Column, Quoted: c.Quoted}
+}
 
-func (c cell) unreadable() bool { return c.Text == unreadable }
+func cellsOf(row []table.Cell) []cell {
+	cells := make([]cell, len(row))
+	for i, c := range row {
+		cells[i] = cellOf(c)
+	}
+	return cells
+}
+
+const curly = table.Curly
+
+func (c cell) unreadable() bool { return c.Text == table.Unreadable }
 
 func (c cell) place() place { return place{c.Line, c.Column} }
 
 // place is a position in a file, from 1; columns count characters.
 type place struct{ line, column int }
 
-// cursor converts byte offsets of a text to places. It counts from the last offset, which
-// is fast if offsets are close together.
+// cursor converts byte offsets of a text to places.
 type cursor struct {
-	text  string
-	start place // of the text
-	i     int
-	place // of byte i
+	within table.Cursor
+	parts  []cell // of a joined cell
 }
 
 func newCursor(text string, start place) *cursor {
-	return &cursor{text: text, start: start, place: start}
+	return &cursor{within: *table.NewCursor(text, table.Place{Line: start.line, Column: start.column})}
 }
 
 // at returns the place of byte i.
 func (c *cursor) at(i int) place {
-	if i < c.i {
-		if back := c.text[i:c.i]; strings.IndexByte(back, '\n') < 0 {
-			c.column -= utf8.RuneCountInString(back)
-			c.i = i
-			return c.place
+	i = max(i, 0)
+	for k, part := range c.parts {
+		if i <= len(part.Text) || k == len(c.parts)-1 {
+			return part.cursor().at(min(i, len(part.Text)))
 		}
-		c.i, c.place = 0, c.start
+		i -= len(part.Text) + len(",")
 	}
-	between := c.text[c.i:i]
-	if n := strings.Count(between, "\n"); n > 0 {
-		c.line, c.column = c.line+n, 1
-		between = between[strings.LastIndexByte(between, '\n')+1:]
-	}
-	c.column += utf8.RuneCountInString(between)
-	c.i = i
-	return c.place
-}
-
-// UnmarshalCSV decodes "line:column:quoted:text", the form in which rowsReader passes cells
-// to gocsv, which does not support positions.
-func (c *cell) UnmarshalCSV(s string) error {
-	parts := strings.SplitN(s, ":", 4)
-	if len(parts) != 4 {
-		return fmt.Errorf("malformed cell %q", s)
-	}
-	var err error
-	if c.Line, err = strconv.Atoi(parts[0]); err != nil {
-		return err
-	}
-	if c.Column, err = strconv.Atoi(parts[1]); err != nil {
-		return err
-	}
-	if c.Quoted, err = strconv.ParseBool(parts[2]); err != nil {
-		return err
-	}
-	c.Text = parts[3]
-	return nil
-}
-
-func (c cell) encode() string {
-	return strconv.Itoa(c.Line) + ":" + strconv.Itoa(c.Column) + ":" + strconv.FormatBool(c.Quoted) + ":" + c.Text
-}
-
-// rowsReader is a gocsv.CSVReader for rows that are already split.
-type rowsReader struct {
-	rows [][]cell
-}
-
-func (r *rowsReader) Read() ([]string, error) {
-	if len(r.rows) == 0 {
-		return nil, io.EOF
-	}
-	row := make([]string, len(r.rows[0]))
-	for i, c := range r.rows[0] {
-		row[i] = c.encode()
-	}
-	r.rows = r.rows[1:]
-	return row, nil
-}
-
-func (r *rowsReader) ReadAll() ([][]string, error) {
-	all := make([][]string, 0, len(r.rows))
-	for {
-		row, err := r.Read()
-		if err == io.EOF {
-			return all, nil
-		}
-		all = append(all, row)
-	}
+	at := c.within.At(i)
+	return place{at.Line, at.Column}
 }
 
 // blankRunes are removed around the parts of a cell.
 const blankRunes = " \t\r\n"
 
-// trim removes blanks at both ends and adjusts the position.
-func (c cell) trim() cell {
-	left := strings.TrimLeft(c.Text, blankRunes)
-	at := c.cursor().at(len(c.Text) - len(left))
-	c.Line, c.Column = at.line, at.column
-	c.Text = strings.TrimRight(left, blankRunes)
-	return c
-}
-
 // cursor returns a cursor for the text of the cell.
-func (c cell) cursor() *cursor { return newCursor(c.Text, c.place()) }
+func (c cell) cursor() *cursor {
+	at := newCursor(c.Text, c.place())
+	at.parts = c.parts
+	return at
+}
 
 // following returns an empty cell at the position after c.
 func (c cell) following() cell {
@@ -143,6 +86,9 @@ type piece struct {
 
 // trim removes blanks at both ends.
 func (p piece) trim() piece {
+	if p.text == "" || p.text[0] > ' ' && p.text[len(p.text)-1] > ' ' {
+		return p
+	}
 	left := strings.TrimLeft(p.text, blankRunes)
 	return piece{strings.TrimRight(left, blankRunes), p.offset + len(p.text) - len(left)}
 }

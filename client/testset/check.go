@@ -17,7 +17,8 @@ import (
 // their numbers, and nodes their names in the topology, such as s1 for the n1 of Parse.
 func (f *File) Check(set *Set, t *topology.Topology) []Error {
 	diag := diagnostics{file: filepath.Base(f.Name)}
-	set.Live = checkNodes(&diag, set, liveList, set.Live, set.liveAt, t)
+	checkLive(&diag, set, t)
+	checkPrints(&diag, set, t)
 	set.Contacts = checkNodes(&diag, set, contactList, set.Contacts, set.contactsAt, t)
 	checker := commandChecker{&diag, newResolver(t), t}
 	order := sequence{diag: &diag}

@@ -5,6 +5,8 @@ import (
 	"regexp"
 	"strconv"
 	"strings"
+
+	"paxbank/client/internal/table"
 )
 
 var (
@@ -54,7 +56,7 @@ func (r *commandReader) command(p piece) []Command {
 		r.bad(p.offset, "%q is not a command (%s)", s, commandTip)
 	case strings.HasPrefix(s, "("):
 		all = r.tuple(p)
-	case damagedRead.MatchString(s):
+	case damagedRead.MatchString(s) && !table.Grouped(s):
 		item, err := strconv.ParseInt(damagedRead.FindStringSubmatch(s)[1], 10, 64)
 		if err != nil {
 			r.bad(p.offset, "number %s is too large (%s)", s, wholeNumberTip)

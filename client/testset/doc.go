@@ -58,9 +58,11 @@
 // # Files
 //
 //	testset.go                      File, Set and Command
-//	decode.go                       bytes to plain text
-//	scan.go, cells.go               text to rows of cells with their positions
-//	header.go                       the roles of columns
+//	roles.go, columns.go            what the header says; package table finds it and splits the rows
+//	header.go, cells.go             the cells of a row, with their positions
+//	byzantine.go                    files for another protocol
+//	failed.go                       a column of failed nodes
+//	print.go                        rows that ask for a table
 //	parse.go                        rows to sets
 //	command.go, tuple.go, nodes.go  the contents of cells
 //	partition.go                    P and H
@@ -69,6 +71,6 @@
 //	typed.go                        commands that a user typed
 //	check.go, names.go              checking a set against its topology
 //	format.go                       writing the canonical form
-//	expected.go, expected_check.go  parsing and checking expected files
+//	expected*.go                    parsing and checking expected files
 //	errors.go                       collecting errors and warnings
 package testset

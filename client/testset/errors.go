@@ -5,6 +5,8 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+
+	"paxbank/client/internal/table"
 )
 
 // Error is an error or a warning about a test set or an expected file.
@@ -74,6 +76,15 @@ func (d *diagnostics) warn(at place, format string, args ...any) {
 		return
 	}
 	d.warnings = d.more(d.warnings, MaxWarnings, at, true)
+}
+
+// Error and Warn make diagnostics a table.Reporter.
+func (d *diagnostics) Error(at table.Place, format string, args ...any) {
+	d.add(place{at.Line, at.Column}, format, args...)
+}
+
+func (d *diagnostics) Warn(at table.Place, format string, args ...any) {
+	d.warn(place{at.Line, at.Column}, format, args...)
 }
 
 // more counts an error that is not listed.

@@ -3,15 +3,13 @@ package testset
 import (
 	"fmt"
 	"math"
-	"path/filepath"
 	"regexp"
 	"slices"
 	"strconv"
 	"strings"
 	"time"
 
-	"github.com/gocarina/gocsv"
-
+	"paxbank/client/internal/table"
 	"paxbank/client/outcome"
 	"paxbank/internal/topology"
 )
@@ -36,7 +34,7 @@ var (
 	itemTarget = regexp.MustCompile(`^([0-9]+|\p{L}[\p{L}\p{N}_]*)(?:\s*@\s*(\S+))?$`)
 	lineTarget = regexp.MustCompile(`^line\s*:?\s*([0-9]+)$`)
 	condition  = regexp.MustCompile(`^(<=|>=|!=|=|<|>)?\s*(.+)$`)
-	quantity   = regexp.MustCompile(`^([+-]?[0-9]+(?:\.[0-9]+)?)\s*(us|µs|μs|ms|s|/s|tps)?$`)
+	quantity   = regexp.MustCompile(`^([+-]?[0-9]+(?:[.,][0-9]+)?)\s*(us|µs|μs|ms|s|/s|tps)?$`)
 )
 
 // Condition is one alternative of an expectation: a comparison with a number,
@@ -117,71 +115,6 @@ func compare(a float64, op string, b float64) bool {
 	return a == b
 }
 
-// expectedRow is a row of an expected file as gocsv decodes it, by position.
-type expectedRow struct {
-	Set      cell `csv:"Set Number"`
-	Check    cell `csv:"Check"`
-	Target   cell `csv:"Target"`
-	Expected cell `csv:"Expected"`
-	Points   cell `csv:"Points"`
-}
-
-// ParseExpected parses an expected file with the columns Set Number, Check, Target,
-// Expected and Points; the header is optional. An empty set number means the set above,
-// and empty points mean 1. Errors are like those of Parse.
-func ParseExpected(name string, data []byte) ([]Expectation, error) {
-	diag := diagnostics{file: filepath.Base(name)}
-	var out []Expectation
-	var rows [][]cell
-	set := cell{}
-	decode := func() {
-		if len(rows) == 0 {
-			return
-		}
-		var decoded []expectedRow
-		if err := gocsv.UnmarshalCSVWithoutHeaders(&rowsReader{rows}, &decoded); err != nil {
-			diag.add(rows[0][0].place(), "%v", err)
-		}
-		for _, r := range decoded {
-			if r.Set.Text != "" {
-				set = r.Set
-			}
-			if e, ok := parseExpectation(r, set, &diag); ok {
-				out = append(out, e)
-			}
-		}
-		rows = rows[:0]
-	}
-	checks := func(r []cell) bool { return slices.Contains(checkNames, strings.ToLower(r[1].Text)) }
-	begun := false
-	for _, r := range scan(data, &diag, checks).rows() {
-		before := begun
-		begun = true
-		if slices.ContainsFunc(r, cell.unreadable) {
-			continue // already reported
-		}
-		if _, numbered := setNumberOf(r[0].Text); !before && len(r) > 1 && r[0].Text != "*" && !numbered && !checks(r) {
-			continue // header
-		}
-		for len(r) < 5 {
-			r = append(r, r[len(r)-1].following())
-		}
-		for _, c := range r[5:] {
-			if c.Text != "" {
-				diag.add(c.place(), "unexpected text %q in a further column (a row is: set number, check, target, expected, points)", c.Text)
-			}
-		}
-		if rows = append(rows, r[:5]); len(rows) == batchRows {
-			decode()
-		}
-	}
-	decode()
-	if len(diag.errors) > 0 {
-		return nil, Join(MaxErrors, diag.errors)
-	}
-	return out, nil
-}
-
 func parseExpectation(r expectedRow, set cell, diag *diagnostics) (Expectation, bool) {
 	before := diag.wrong
 	e := Expectation{Line: r.Check.Line, Column: r.Check.Column, TargetRow: r.Target.Line, TargetColumn: r.Target.Column, Expected: r.Expected.Text, Points: 1}
@@ -209,7 +142,7 @@ func parseExpectation(r expectedRow, set cell, diag *diagnostics) (Expectation, 
 		diag.add(r.Expected.place(), "%s", why)
 	}
 	if r.Points.Text != "" {
-		v, err := strconv.ParseFloat(r.Points.Text, 64)
+		v, err := strconv.ParseFloat(table.DecimalPoint(r.Points.Text), 64)
 		if err != nil || v < 0 || math.IsInf(v, 0) || math.IsNaN(v) {
 			diag.add(r.Points.place(), "%q is not a number of points (write e.g. 1, or 0.5)", r.Points.Text)
 		}
@@ -257,11 +190,15 @@ func (e *Expectation) parseTarget(s string) string {
 			e.TargetLine, e.Target = n, "line:"+strconv.Itoa(n)
 			return ""
 		}
-		read := (&commandReader{&diagnostics{}, newCursor(s, place{1, 1})}).command(piece{s, 0})
-		if len(read) != 1 || read[0].Marker() {
-			return fmt.Sprintf("%q is not a command (write it as in the test set, e.g. \"(1005, 1006, 1)\", or line:12, or * for all)", s)
+		reader := &commandReader{&diagnostics{}, newCursor(s, place{1, 1})}
+		cmd, plain := reader.plain(s)
+		if !plain {
+			read := reader.command(piece{s, 0})
+			if len(read) != 1 || read[0].Marker() {
+				return fmt.Sprintf("%q is not a command (write it as in the test set, e.g. \"(1005, 1006, 1)\", or line:12, or * for all)", s)
+			}
+			cmd = read[0]
 		}
-		cmd := read[0]
 		if e.Check == CheckValue && cmd.Kind != Read {
 			return fmt.Sprintf("%q is not a read (only reads have a value)", s)
 		}
@@ -322,7 +259,10 @@ func (e *Expectation) parseConditions(s string) string {
 		if q == nil {
 			return fmt.Sprintf("%q is not a number (write e.g. 10, >=2 or <=20ms)", m[2])
 		}
-		v, err := strconv.ParseFloat(q[1], 64)
+		if table.Grouped(q[1]) && (!Measured(e.Check) || strings.Contains(q[1], ",")) {
+			return fmt.Sprintf("%q may have a decimal mark or a separator of thousands (write e.g. 3000, or 2.5)", q[1])
+		}
+		v, err := strconv.ParseFloat(table.DecimalPoint(q[1]), 64)
 		if err != nil || math.IsInf(v, 0) {
 			return fmt.Sprintf("the number %q is out of range", q[1])
 		}

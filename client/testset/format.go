@@ -3,6 +3,7 @@ package testset
 import (
 	"encoding/csv"
 	"io"
+	"math"
 	"slices"
 	"strconv"
 	"strings"
@@ -35,6 +36,9 @@ func (f *File) Format(w io.Writer) error {
 	return formatRows(f, w, func(r contactRow) formattedRow { return formattedRow{r.Set, r.Command, r.Live} })
 }
 
+// batchRows is the number of rows that gocsv encodes at a time.
+const batchRows = 1024
+
 // formatRows writes a header and rows in batches. of converts a row.
 func formatRows[R any](f *File, w io.Writer, of func(contactRow) R) error {
 	out := gocsv.NewSafeCSVWriter(csv.NewWriter(w))
@@ -60,7 +64,17 @@ func formatRows[R any](f *File, w io.Writer, of func(contactRow) R) error {
 		if f.source != nil && s.on != nil {
 			named = &commandChecker{&diagnostics{}, newResolver(s.on), s.on}
 		}
+		prints, written := s.Prints, 0
+		addPrints := func(upTo int) {
+			for ; len(prints) > 0 && prints[0].After <= upTo; prints = prints[1:] {
+				head.Command = prints[0].String()
+				add(head)
+				head = contactRow{}
+			}
+		}
 		f.Each(s, func(c *Command) {
+			addPrints(written)
+			written++
 			if named != nil && c.Marker() {
 				named.check(c)
 			}
@@ -68,6 +82,7 @@ func formatRows[R any](f *File, w io.Writer, of func(contactRow) R) error {
 			add(head)
 			head = contactRow{}
 		})
+		addPrints(math.MaxInt)
 		if head.Set != "" { // no commands
 			add(head)
 		}

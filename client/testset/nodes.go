@@ -7,6 +7,7 @@ import (
 	"strconv"
 	"strings"
 
+	"paxbank/client/internal/table"
 	"paxbank/internal/topology"
 )
 
@@ -19,13 +20,14 @@ var (
 
 // maxWord is the maximum length of a list or command in bytes, enough for a thousand nodes
 // with long names.
-const maxWord = 128 << 10
+const maxWord = table.MaxWord
 
 const listTip = `write "[n1, n2, n3]"`
 
 // Names of the lists in messages.
 const (
 	liveList    = "live list"
+	failedList  = "list of failed nodes"
 	contactList = "contact list"
 )
 

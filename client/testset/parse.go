@@ -7,20 +7,15 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/gocarina/gocsv"
+	"paxbank/client/internal/table"
 )
 
 // MaxCommands limits the commands of a file, so that a wrong file causes an error instead
 // of using all memory.
 const MaxCommands = 5_000_000
 
-// row is a row of a test set. gocsv decodes it by position.
-type row struct {
-	Set      cell `csv:"Set Number"`
-	Command  cell `csv:"Transactions"`
-	Live     cell `csv:"Live Nodes"`
-	Contacts cell `csv:"Contact Nodes"`
-}
+// row is a row of a test set.
+type row struct{ Set, Command, Live, Failed, Contacts cell }
 
 // MaxSets limits the sets of a file for the same reason.
 const MaxSets = 20_000
@@ -34,12 +29,12 @@ type Layout struct {
 }
 
 // ColumnNames are the names for Layout.Columns.
-var ColumnNames = []string{"set", "commands", "live", "contacts", "note", ByzantineColumn}
+var ColumnNames = []string{"set", "commands", "live", "failed", "contacts", "note", ByzantineColumn}
 
 // ByzantineColumn names Byzantine nodes. A file with this column is for another protocol.
 const ByzantineColumn = "byzantine"
 
-var columnRoles = map[string]role{"set": setColumn, "commands": commandColumn, "live": liveColumn, "contacts": contactColumn, "note": noteColumn, ByzantineColumn: refusedColumn}
+var columnRoles = map[string]role{"set": setColumn, "commands": commandColumn, "live": liveColumn, "failed": failedColumn, "contacts": contactColumn, "note": noteColumn, ByzantineColumn: refusedColumn}
 
 // Parse parses a test set. name is used in messages only. The error is of type Errors and
 // lists all errors with file, line, column and a suggestion. The returned file then
@@ -49,7 +44,7 @@ func Parse(name string, data []byte) (*File, error) { return Layout{}.Parse(name
 // Parse is the function Parse for a file with this layout.
 func (l Layout) Parse(name string, data []byte) (*File, error) {
 	p := newParser(name, l)
-	p.rows(scan(data, &p.diag, looksLikeTestSet))
+	p.rows(p.open(data))
 	return p.finish()
 }
 
@@ -62,19 +57,16 @@ func Skim(name string, data []byte) (*File, error) { return Layout{}.Skim(name, 
 func (l Layout) Skim(name string, data []byte) (*File, error) {
 	p := newParser(name, l)
 	p.take = func(Command) {}
-	s := scan(data, &p.diag, looksLikeTestSet)
+	s := p.open(data)
 	p.rows(s)
-	if s != nil {
-		p.file.source = &source{s.text, s.delimiter, p.columnsFound}
-	}
+	p.file.source = &source{s, p.columnsFound}
 	return p.finish()
 }
 
 // source contains what is needed to parse the commands of a file again.
 type source struct {
-	text      string
-	delimiter byte
-	found     columnsFound
+	table *table.Scanner
+	found columnsFound
 }
 
 // Each calls do with the commands of a set, in the order of the file.
@@ -88,9 +80,7 @@ func (f *File) Each(set *Set, do func(*Command)) {
 	p := newParser(f.Name, Layout{})
 	p.take = func(c Command) { do(&c) }
 	p.columnsFound, p.begun = f.source.found, true
-	s := newScanner(f.source.text[:set.end], f.source.delimiter, &p.diag)
-	s.i, s.cursor.i, s.place = set.begin.offset, set.begin.offset, set.begin.place
-	p.rows(s)
+	p.rows(f.source.table.Part(set.begin, set.end, &p.diag))
 }
 
 type parser struct {
@@ -103,10 +93,10 @@ type parser struct {
 	layout Layout
 	begun  bool // after the titles
 	columnsFound
-	notedColumns  map[int]bool // columns that were warned about
-	notedContacts bool         // the same for contact nodes without a header
-	seen          map[int]int  // set number → line
-	at            rowStart     // of the row
+	notedColumns  map[int]bool   // columns that were warned about
+	notedContacts bool           // the same for contact nodes without a header
+	seen          map[int]int    // set number → line
+	at            table.RowStart // of the row
 	commands      int
 	firstOrphan   place // of the first command before the first set
 	numbered      bool  // there is a set number
@@ -114,21 +104,8 @@ type parser struct {
 	// byzantine: the file is for another protocol, as this error says.
 	byzantine      bool
 	byzantineError int
-	badSet         bool // the number of the current set is invalid, which was reported
-	full           bool // there are too many sets, which was reported
-}
-
-// columnsFound is where a file has what.
-type columnsFound struct {
-	header []cell
-	roles  []role // of the header's columns
-	// unnumbered: there is no column for set numbers.
-	unnumbered bool
-	// triple: sender, receiver and amount have columns of their own.
-	triple bool
-	// order has the columns of the set number and the commands, and all others; nil if these
-	// are the first two columns. -1 is a missing column.
-	order []int
+	badSet         bool   // the number of the current set is invalid, which was reported
+	unnamedLists   []cell // that were taken for contact nodes
 }
 
 func newParser(name string, layout Layout) *parser {
@@ -139,49 +116,25 @@ func newParser(name string, layout Layout) *parser {
 	}
 }
 
-// batchRows is the number of rows that gocsv decodes at a time.
-const batchRows = 1024
-
 // rows adds the rows of s to the file.
-func (p *parser) rows(s *scanner) {
-	var rows [][]cell
-	var starts []rowStart
-	decode := func() {
-		if len(rows) == 0 {
-			return
-		}
-		var decoded []row
-		if err := gocsv.UnmarshalCSVWithoutHeaders(&rowsReader{rows}, &decoded); err != nil {
-			p.diag.add(rows[0][0].place(), "%v", err)
-		}
-		for i, r := range decoded {
-			p.at = starts[i]
-			p.row(r)
-		}
-		rows, starts = rows[:0], starts[:0]
-	}
-	for at, r := range s.rows() {
+func (p *parser) rows(s *table.Scanner) {
+	for at, cells := range s.Rows() {
+		r := cellsOf(cells)
 		if p.title(r) {
 			continue
 		}
-		if !p.begun {
-			p.begin(s)
+		p.begun, p.at = true, at
+		if arranged, ok := p.arrange(r); ok {
+			p.row(arranged)
 		}
-		if r = p.arrange(r); r == nil {
-			continue
-		}
-		if rows, starts = append(rows, r), append(starts, at); len(rows) == batchRows {
-			decode()
+		if p.file.TooLarge {
+			return
 		}
 	}
-	if !p.begun {
-		p.begin(s)
-	}
-	decode()
 	if n := len(p.file.Sets); n > 0 {
 		set := &p.file.Sets[n-1]
-		set.end = len(s.text)
-		p.gaps = p.unmarked() && blankRows.MatchString(strings.TrimRight(s.text[set.begin.offset:], blankRunes+",;"))
+		set.end = len(s.Text())
+		p.gaps = p.unmarked() && blankRows.MatchString(strings.TrimRight(s.Text()[set.begin.Offset:], blankRunes+",;"))
 	}
 }
 
@@ -207,6 +160,9 @@ func (p *parser) row(r row) {
 	default:
 		p.liveCell(r.Live)
 	}
+	if r.Failed.Text != "" {
+		p.failedCell(r.Failed)
+	}
 	if r.Contacts.Text != "" {
 		p.contactCell(r.Contacts)
 	}
@@ -231,7 +187,7 @@ func (p *parser) setCell(r row) bool {
 	if !ok || err != nil {
 		p.cellDiag.add(c.place(), "%q is not a set number (write a whole number, leave the cell empty to go on with the set above, or put # in front of a remark)", c.Text)
 		p.badSet = true
-		return looksCommand.MatchString(r.Command.Text)
+		return isCommand(r.Command.Text)
 	}
 	if strings.Contains(c.Text, ".0") {
 		p.cellDiag.warn(c.place(), "set number %s is read as %d", c.Text, number)
@@ -244,11 +200,9 @@ func (p *parser) setCell(r row) bool {
 		return true
 	}
 	if len(p.file.Sets) == MaxSets {
-		if !p.full {
-			p.cellDiag.add(c.place(), "more than %d sets (split the file)", MaxSets)
-		}
-		p.full, p.badSet = true, true
-		return true
+		p.cellDiag.add(c.place(), "more than %d sets (split the file)", MaxSets)
+		p.file.TooLarge = true
+		return false
 	}
 	p.badSet = false
 	if first, dup := p.seen[number]; dup {
@@ -257,7 +211,7 @@ func (p *parser) setCell(r row) bool {
 		p.seen[number] = c.Line
 	}
 	if n := len(p.file.Sets); n > 0 {
-		p.file.Sets[n-1].end = p.at.offset
+		p.file.Sets[n-1].end = p.at.Offset
 	}
 	p.file.Sets = append(p.file.Sets, Set{Number: number, Line: c.Line, begin: p.at})
 	return true
@@ -306,11 +260,22 @@ func (p *parser) commandCell(c cell) {
 		p.cellDiag.add(c.place(), "%q is not a command (%s)", c.Text, commandTip)
 	}
 	reader := commandReader{&p.cellDiag, c.cursor()}
+	if cmd, ok := reader.plain(c.Text); ok {
+		p.add(cmd)
+		return
+	}
+	c.Text = withoutComments(c.Text)
 	for part := range (piece{c.Text, 0}).unquote().unlisted().parts(";\n") {
 		if part.text == "" {
 			continue
 		}
 		for one := range part.commands() {
+			if p.file.TooLarge {
+				return
+			}
+			if p.print(&reader, one) {
+				continue
+			}
 			for _, cmd := range reader.command(one) {
 				p.add(cmd)
 			}
@@ -318,9 +283,23 @@ func (p *parser) commandCell(c cell) {
 	}
 }
 
+var remark = regexp.MustCompile(`(?m)(^|\)|\b(?:LF|H|Print[A-Za-z]+|Performance)[ \t])[ \t;]*(?:#|//).*`)
+
+// withoutComments blanks the comments of a cell, which stand on a line alone or behind a command.
+func withoutComments(text string) string {
+	if !strings.ContainsAny(text, "#/") || strings.Trim(text, "#") == "" { // ### is a number in a narrow column
+		return text
+	}
+	out := []byte(text)
+	for _, m := range remark.FindAllStringSubmatchIndex(text, -1) {
+		copy(out[m[3]:], strings.Repeat(" ", m[1]-m[3]))
+	}
+	return string(out)
+}
+
 // unlisted removes the brackets around a list of commands, such as [(1, 2, 3), (4)].
 func (p piece) unlisted() piece {
-	if n := len(p.text); n > 1 && p.text[0] == '[' && p.text[n-1] == ']' && looksCommand.MatchString(strings.TrimSpace(p.text[1:n-1])) {
+	if n := len(p.text); n > 1 && p.text[0] == '[' && p.text[n-1] == ']' && isCommand(strings.TrimSpace(p.text[1:n-1])) {
 		return piece{p.text[1 : n-1], p.offset + 1}.trim()
 	}
 	return p
@@ -333,7 +312,7 @@ func (p piece) commands() iter.Seq[piece] {
 		return one
 	}
 	for part := range p.parts(",") {
-		if part.text != "" && !looksCommand.MatchString(part.text) {
+		if part.text != "" && !isCommand(part.text) {
 			return one
 		}
 	}
@@ -358,6 +337,7 @@ func (p *parser) add(cmd Command) {
 	p.commands++
 	if p.commands > MaxCommands {
 		if p.commands == MaxCommands+1 {
+			p.file.TooLarge = true
 			p.cellDiag.add(place{cmd.Line, cmd.Column}, "more than %d commands (split the file)", MaxCommands)
 		}
 		return
@@ -375,6 +355,7 @@ func (p *parser) add(cmd Command) {
 
 // finish reports the errors that concern the whole file, and returns the result.
 func (p *parser) finish() (*File, error) {
+	p.examineLists()
 	switch hidden := p.diag.commentedSet; {
 	case p.firstOrphan == place{} || len(p.diag.errors) > 0: // an error may have hidden the set
 	case hidden != place{}:
@@ -392,7 +373,7 @@ func (p *parser) finish() (*File, error) {
 		p.cellDiag.add(place{1, 1}, "no sets in the file (a set is a row such as 1,\"(21, 700, 2)\",\"[n1, n2, n3]\")")
 	}
 	for _, s := range p.file.Sets {
-		if s.count == 0 {
+		if s.count == 0 && s.Prints == nil {
 			p.cellDiag.warn(place{s.Line, 1}, "set %d has no commands", s.Number)
 		}
 	}

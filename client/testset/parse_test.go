@@ -218,6 +218,9 @@ func FuzzParse(f *testing.F) {
 		for i := range file.Sets {
 			s := &file.Sets[i]
 			known[s.Line] = true
+			for _, p := range s.Prints {
+				known[p.Line] = true
+			}
 			for _, c := range s.Commands {
 				known[c.Line] = true
 				if c.Text == "" || c.Kind == 0 || c.Line < 1 || c.Column < 1 {
@@ -233,13 +236,14 @@ func FuzzParse(f *testing.F) {
 			}
 			known[line] = true
 		}
-		p := parser{notedColumns: map[int]bool{}}
-		for _, r := range scan(data, &diagnostics{}, looksLikeTestSet).rows() {
+		p := newParser("", Layout{})
+		for _, cells := range p.open(data).Rows() {
+			r := cellsOf(cells)
 			if p.title(r) {
 				continue
 			}
 			p.begun = true
-			found := false
+			found := slices.ContainsFunc(r, func(c cell) bool { return remark.MatchString(c.Text) })
 			for line := r[0].Line; line <= r[len(r)-1].Line+strings.Count(r[len(r)-1].Text, "\n"); line++ {
 				found = found || known[line]
 			}

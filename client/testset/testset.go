@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"slices"
 
+	"paxbank/client/internal/table"
 	"paxbank/internal/topology"
 )
 
@@ -119,10 +120,14 @@ type Set struct {
 	Title string
 	// SafetyOnly: the course lets transfers stay blocked after mid-flight faults.
 	SafetyOnly bool
+	// Prints are the rows that ask for a table.
+	Prints []Print
 
+	// failed are the nodes of a column of failed nodes, from which Check derives Live.
+	failed             *listed
 	liveAt, contactsAt []place // of each of Live and Contacts
 
-	begin rowStart // in the text of the file
+	begin table.RowStart // in the text of the file
 	end   int
 	count int // of its commands
 	// on is the topology that Check used.
@@ -148,10 +153,16 @@ type File struct {
 	Warnings []string
 	// Byzantine: the file is for a protocol with Byzantine nodes, and the error says so.
 	Byzantine bool
+	// LikelyByzantine is the error to give if the file does not fit its bank: a column without a header was
+	// taken for contact nodes, and looks more like Byzantine ones.
+	LikelyByzantine Errors
 	// Unnumbered: no set has a number, and the error says that blank rows may separate sets.
 	Unnumbered bool
 	// Warned is the number of warnings, of which at most MaxWarnings are listed.
 	Warned int
+
+	// TooLarge: reading ended at a limit, and the error says so.
+	TooLarge bool
 
 	source *source // after Skim
 }

@@ -8,6 +8,7 @@ import (
 	"strconv"
 	"strings"
 
+	"paxbank/client/internal/table"
 	"paxbank/internal/topology"
 )
 
@@ -36,6 +37,37 @@ func (v value) String() string {
 }
 
 func (r *commandReader) part(v value) part { return part{v.name, r.at(v.offset)} }
+
+// plain parses a cell that is a transfer or a read of numbers, with nothing unusual. Most cells are, and
+// this is several times as fast as the patterns that the others need.
+func (r *commandReader) plain(text string) (c Command, ok bool) {
+	offset := 0
+	if inside, open := strings.CutPrefix(text, "("); open && strings.HasSuffix(inside, ")") {
+		text, offset = inside[:len(inside)-1], 1
+	} else if !r.diag.bare { // the first transfer without parentheses gets a warning
+		return c, false
+	}
+	at, bare, n := r.at(0), offset == 0, 0
+	var numbers [len(transferParts)]int64
+	canonical := append(make([]byte, 0, 64), '(')
+	for word := range strings.SplitSeq(text, ",") {
+		digits := strings.TrimLeft(word, " ")
+		if n == len(numbers) || len(digits) > 18 || !allDigits(digits) {
+			return c, false
+		}
+		numbers[n], _ = strconv.ParseInt(digits, 10, 64)
+		c.parts[n].place = r.at(offset + len(word) - len(digits))
+		canonical = append(strconv.AppendInt(canonical, numbers[n], 10), ", "...)
+		offset, n = offset+len(word)+1, n+1
+	}
+	c.Line, c.Column, c.Text = at.line, at.column, string(append(canonical[:len(canonical)-2], ')'))
+	if n == 1 {
+		c.Kind, c.Item = Read, numbers[0]
+		return c, !bare
+	}
+	c.Kind, c.From, c.To, c.Amount = Transfer, numbers[0], numbers[1], numbers[2]
+	return c, n == len(numbers)
+}
 
 // tuple parses (s) and (s, r, amt), with an optional consistency level.
 func (r *commandReader) tuple(p piece) []Command {
@@ -150,7 +182,7 @@ func (r *commandReader) values(p piece, parts []piece) (values []value, ok bool)
 		if m := moneyPattern.FindStringSubmatch(text); m != nil && len(values) == len(transferParts)-1 {
 			text = m[1] + m[2]
 		}
-		if m := wholeDecimal.FindStringSubmatch(text); m != nil {
+		if m := wholeDecimal.FindStringSubmatch(text); m != nil && !table.Grouped(text) {
 			text = m[1]
 		}
 		if text != one.text {
@@ -163,6 +195,9 @@ func (r *commandReader) values(p piece, parts []piece) (values []value, ok bool)
 			ok = false
 		case errors.Is(err, strconv.ErrRange):
 			r.bad(one.offset, "number %s is too large (%s)", text, wholeNumberTip)
+			ok = false
+		case table.Grouped(text):
+			r.bad(one.offset, "%q may have a decimal point or a separator of thousands (%s)", text, wholeNumberTip)
 			ok = false
 		case err == nil:
 			v.number = number

@@ -1,4 +1,4 @@
-package testset
+package table
 
 import (
 	"bytes"
@@ -8,36 +8,35 @@ import (
 	"unicode"
 	"unicode/utf16"
 	"unicode/utf8"
+
+	"golang.org/x/text/encoding/charmap"
 )
 
-// decode converts a file from a spreadsheet or editor to plain text with \n between lines.
-// Each character is replaced by one character, so lines and columns stay the same. Only a
-// byte order mark is removed, which editors do not count. ok is false when data is not text.
-func decode(data []byte, diag *diagnostics) (text string, ok bool) {
+// decode converts a file from a spreadsheet or editor to UTF-8. Only a byte order mark is removed, which
+// editors do not count. ok is false when data is not text.
+func decode(data []byte, diag Reporter) (text string, ok bool) {
 	switch {
 	case bytes.HasPrefix(data, []byte("\xff\xfe\x00\x00")): // UTF-32, which is refused below
 	case bytes.HasPrefix(data, []byte("\xff\xfe")):
-		text, ok = decodeUTF16(data[2:], binary.LittleEndian, diag)
-		return plainText(text, diag), ok
+		return decodeUTF16(data[2:], binary.LittleEndian, diag)
 	case bytes.HasPrefix(data, []byte("\xfe\xff")):
-		text, ok = decodeUTF16(data[2:], binary.BigEndian, diag)
-		return plainText(text, diag), ok
+		return decodeUTF16(data[2:], binary.BigEndian, diag)
 	}
 	data = bytes.TrimPrefix(data, []byte("\xef\xbb\xbf"))
 	if i := bytes.IndexByte(data, 0); i >= 0 {
 		// An archive, a spreadsheet or a program: one error explains more than hundreds of
 		// invalid rows.
-		diag.add(placeIn(string(data[:i]), i), "file is not text (save it as CSV UTF-8)")
+		diag.Error(placeIn(string(data[:i]), i), "file is not text (save it as CSV UTF-8)")
 		return "", false
 	}
 	if utf8.Valid(data) {
-		return plainText(string(data), diag), true
+		return string(data), true
 	}
-	return plainText(decodeWindows(data, diag), diag), true
+	return decodeWindows(data, diag), true
 }
 
 // decodeUTF16 decodes what spreadsheets call Unicode text.
-func decodeUTF16(data []byte, order binary.ByteOrder, diag *diagnostics) (string, bool) {
+func decodeUTF16(data []byte, order binary.ByteOrder, diag Reporter) (string, bool) {
 	var b strings.Builder
 	b.Grow(len(data) / 2) // enough for a file of ASCII
 	for ; len(data) >= 2; data = data[2:] {
@@ -59,18 +58,15 @@ func decodeUTF16(data []byte, order binary.ByteOrder, diag *diagnostics) (string
 			i = len(text)
 		}
 		at := placeIn(text, i)
-		diag.add(at, "file is not UTF-16 text, although it begins with a byte order mark (save it as CSV UTF-8)")
+		diag.Error(at, "file is not UTF-16 text, although it begins with a byte order mark (save it as CSV UTF-8)")
 		return "", false
 	}
 	return text, true
 }
 
-// windows contains the relevant characters of Windows-1252 whose code differs in Unicode.
-var windows = map[byte]rune{0x85: '…', 0x91: '‘', 0x92: '’', 0x93: '“', 0x94: '”', 0x96: '–', 0x97: '—'}
-
 // decodeWindows decodes bytes that are not UTF-8 as Windows-1252, one by one, so that it
 // also handles files with both encodings.
-func decodeWindows(data []byte, diag *diagnostics) string {
+func decodeWindows(data []byte, diag Reporter) string {
 	var b strings.Builder
 	warned := false
 	for len(data) > 0 {
@@ -79,12 +75,9 @@ func decodeWindows(data []byte, diag *diagnostics) string {
 			if !warned {
 				warned = true
 				at := placeIn(b.String(), b.Len())
-				diag.warn(at, "%s", fmt.Sprintf("byte 0x%02x is not UTF-8 and is read as Windows-1252 (save the file as CSV UTF-8)", data[0]))
+				diag.Warn(at, "%s", fmt.Sprintf("byte 0x%02x is not UTF-8 and is read as Windows-1252 (save the file as CSV UTF-8)", data[0]))
 			}
-			r = rune(data[0])
-			if special, ok := windows[data[0]]; ok {
-				r = special
-			}
+			r = charmap.Windows1252.DecodeByte(data[0])
 		}
 		b.WriteRune(r)
 		data = data[size:]
@@ -92,15 +85,12 @@ func decodeWindows(data []byte, diag *diagnostics) string {
 	return b.String()
 }
 
-// curly replaces every typographic double quote. It differs from the plain one, because a
+// Curly replaces every typographic double quote. It differs from the plain one, because a
 // typographic quote needs no escape inside a quoted cell.
-const curly = '“'
+const Curly = '“'
 
 // plainText replaces typographic characters by their plain forms, one for one.
-func plainText(s string, diag *diagnostics) string {
-	if !strings.Contains(s, "\n") {
-		s = strings.ReplaceAll(s, "\r", "\n")
-	}
+func plainText(s string, diag Reporter) string {
 	for i := range len(s) {
 		if s[i] >= utf8.RuneSelf || s[i] < ' ' && s[i] != '\n' && s[i] != '\t' && s[i] != '\r' {
 			return plainRunes(s, diag)
@@ -109,7 +99,7 @@ func plainText(s string, diag *diagnostics) string {
 	return s
 }
 
-func plainRunes(s string, diag *diagnostics) string {
+func plainRunes(s string, diag Reporter) string {
 	var b strings.Builder
 	b.Grow(len(s))
 	warned, lineStart := false, 0
@@ -119,18 +109,18 @@ func plainRunes(s string, diag *diagnostics) string {
 		if r == '\n' {
 			lineStart = i + 1
 		}
-		if p == r && r != curly || p == ' ' || warned || strings.HasPrefix(strings.TrimLeft(s[lineStart:i], " \t"), "#") {
+		if p == r && r != Curly || p == ' ' || warned || commentMarker(strings.TrimLeft(s[lineStart:i], " \t")) != "" {
 			continue
 		}
 		warned = true
 		at := placeIn(s, i)
-		diag.warn(at, "%s", fmt.Sprintf("typographic characters such as %q are read as their plain forms, such as %q", r, plainForm(p)))
+		diag.Warn(at, "%s", fmt.Sprintf("typographic characters such as %q are read as their plain forms, such as %q", r, plainForm(p)))
 	}
 	return b.String()
 }
 
 func plainForm(r rune) rune {
-	if r == curly {
+	if r == Curly {
 		return '"'
 	}
 	return r
@@ -141,7 +131,7 @@ func plainRune(r rune) rune {
 	case '\n', '\t', '\r':
 		return r
 	case '“', '”', '„', '‟', '«', '»', '″', '〝', '〞':
-		return curly
+		return Curly
 	case '‘', '’', '‚', '‛', '′', '`', '´':
 		return '\''
 	case '‐', '‑', '‒', '–', '—', '―', '−':
@@ -159,4 +149,4 @@ func plainRune(r rune) rune {
 }
 
 // placeIn returns the place of byte i of a file.
-func placeIn(s string, i int) place { return newCursor(s, place{1, 1}).at(i) }
+func placeIn(s string, i int) Place { return NewCursor(s, Place{1, 1}).At(i) }

@@ -1,62 +1,25 @@
-package testset
+package table
 
 import (
-	"iter"
 	"slices"
 	"strings"
 )
 
-// scanner splits plain text into rows of cells. encoding/csv is not suitable: it splits
+// Scanner splits plain text into rows of cells. encoding/csv is not suitable: it splits
 // (21, 700, 2), rejects blanks after a closing quote, stops at a quote that is not closed,
 // and counts columns in bytes.
-type scanner struct {
-	*cursor
+type Scanner struct {
+	Cursor
 	delimiter byte
-	diag      *diagnostics
-	i         int // next byte
-}
-
-// scan returns a scanner for data, or nil if data is not text. good reports whether a row
-// is valid; the delimiter with most valid rows is chosen.
-func scan(data []byte, diag *diagnostics, good func([]cell) bool) *scanner {
-	text, ok := decode(data, diag)
-	if !ok {
-		return nil
-	}
-	s := newScanner(text, 0, diag)
-	if s.delimiter = s.directive(); s.delimiter == 0 {
-		s.delimiter = chooseDelimiter(text, good)
-	}
-	return s
-}
-
-// rows returns the remaining rows with their starts, without blank rows and comments. CSV
-// errors are reported, and the scanner continues after them. Rows are not stored, because a
-// file may have millions.
-func (s *scanner) rows() iter.Seq2[rowStart, []cell] {
-	return func(yield func(rowStart, []cell) bool) {
-		for s != nil {
-			at := rowStart{s.i, s.at(min(s.i, len(s.text)))}
-			row, more := s.row()
-			if !more || len(row) > 0 && !yield(at, row) {
-				return
-			}
-		}
-	}
-}
-
-// rowStart is the position of the start of a row.
-type rowStart struct {
-	offset int
-	place
-}
-
-func newScanner(text string, delimiter byte, diag *diagnostics) *scanner {
-	return &scanner{cursor: newCursor(text, place{1, 1}), delimiter: delimiter, diag: diag}
+	diag      Reporter
+	i         int  // next byte
+	verbatim  bool // see Records
+	// Comment is called with each row that is commented out, without its marker. Optional.
+	Comment func(at Place, marker, text string)
 }
 
 // directive parses the line sep=; which specifies the delimiter for spreadsheets.
-func (s *scanner) directive() byte {
+func (s *Scanner) directive() byte {
 	line, _, _ := strings.Cut(s.text, "\n")
 	bare := strings.ToLower(strings.Trim(line, "\" \r"))
 	if len(bare) == len("sep=")+1 && strings.HasPrefix(bare, "sep=") && strings.Contains(delimiters, bare[4:]) {
@@ -78,12 +41,13 @@ const sampleRows = 1000
 
 // chooseDelimiter returns the delimiter with most valid rows. Among equals it prefers the
 // one with the fewest CSV errors, and then the most frequent one.
-func chooseDelimiter(text string, good func([]cell) bool) byte {
+func (s *Scanner) chooseDelimiter(good func([]Cell) bool) byte {
 	var best byte
 	var most [3]int
 	for _, d := range []byte(delimiters) {
-		trial, sense := &diagnostics{}, 0
-		s := newScanner(text, d, trial)
+		trial, sense := &errorList{}, 0
+		s := s.Again(trial)
+		s.delimiter = d
 		for range sampleRows {
 			row, more := s.row()
 			if !more {
@@ -93,7 +57,7 @@ func chooseDelimiter(text string, good func([]cell) bool) byte {
 				sense++
 			}
 		}
-		score := [3]int{sense, -trial.wrong, strings.Count(text, string(d))}
+		score := [3]int{sense, -trial.count, strings.Count(s.text, string(d))}
 		if best == 0 || slices.Compare(score[:], most[:]) > 0 {
 			best, most = d, score
 		}
@@ -102,24 +66,24 @@ func chooseDelimiter(text string, good func([]cell) bool) byte {
 }
 
 // blanks returns the end of the blanks at i.
-func (s *scanner) blanks(i int) int {
+func (s *Scanner) blanks(i int) int {
 	for i < len(s.text) && (s.text[i] == ' ' || s.text[i] == '\r' || s.text[i] == '\t' && s.delimiter != '\t') {
 		i++
 	}
 	return i
 }
 
-func (s *scanner) lineEnd(i int) int {
+func (s *Scanner) lineEnd(i int) int {
 	if n := strings.IndexByte(s.text[i:], '\n'); n >= 0 {
 		return i + n
 	}
 	return len(s.text)
 }
 
-// wordEnd returns the end of the line, but at most maxWord bytes after i. This limits the
+// wordEnd returns the end of the line, but at most MaxWord bytes after i. This limits the
 // search for a closing bracket or quote.
-func (s *scanner) wordEnd(i int) int {
-	window := s.text[i:min(i+maxWord, len(s.text))]
+func (s *Scanner) wordEnd(i int) int {
+	window := s.text[i:min(i+MaxWord, len(s.text))]
 	if n := strings.IndexByte(window, '\n'); n >= 0 {
 		return i + n
 	}
@@ -127,27 +91,31 @@ func (s *scanner) wordEnd(i int) int {
 }
 
 // ends reports whether a cell ends at i.
-func (s *scanner) ends(i int) bool {
+func (s *Scanner) ends(i int) bool {
 	return i >= len(s.text) || s.text[i] == '\n' || s.text[i] == s.delimiter
 }
 
 // row returns the next row; it is empty for a blank row or a comment.
-func (s *scanner) row() (row []cell, more bool) {
+func (s *Scanner) row() (row []Cell, more bool) {
 	if s.i >= len(s.text) {
 		return nil, false
 	}
-	if start := s.blanks(s.i); start < len(s.text) && s.text[start] == '#' {
-		s.comment(start)
+	if s.skipComment() {
 		return nil, true
 	}
+	row = make([]Cell, 0, 5)
 	filled := false
 	for {
 		if len(row) == maxColumns {
-			s.diag.add(s.at(s.i), "a row has more than %d columns (is this a test set, with a line for each row?)", maxColumns)
+			s.diag.Error(s.At(s.i), "a row has more than %d columns (is this a table, with a line for each row?)", maxColumns)
 			s.i = s.lineEnd(s.i) + 1
 			break
 		}
 		c := s.cell()
+		if isErrorValue(c.Text) {
+			s.diag.Error(c.Place(), "%s is an error value of a spreadsheet (mend the formula, or paste its value)", c.Text)
+			c.Text = Unreadable
+		}
 		row = append(row, c)
 		filled = filled || c.Text != ""
 		if s.i >= len(s.text) || s.text[s.i] == '\n' {
@@ -162,33 +130,17 @@ func (s *scanner) row() (row []cell, more bool) {
 	return row, true
 }
 
-// comment skips a comment. It warns if the comment looks like the first row of a set, as in
-// #3,(7).
-func (s *scanner) comment(start int) {
-	end := s.lineEnd(start)
-	first, rest, delimited := strings.Cut(s.text[start:end], string(s.delimiter))
-	first = strings.TrimSpace(first)
-	if delimited && strings.Trim(rest, " \r\t,;") != "" && len(first) > 1 && strings.Trim(first[1:], "0123456789") == "" {
-		at := s.at(start)
-		if s.diag.commentedSet == (place{}) {
-			s.diag.commentedSet = at
-		}
-		s.diag.warn(at, "row taken for a comment, as it begins with # (write %s if it is a set)", first[1:])
-	}
-	s.i = min(end+1, len(s.text))
-}
-
 // cell returns the next cell and stops at the delimiter or newline after it.
-func (s *scanner) cell() cell {
+func (s *Scanner) cell() Cell {
 	s.i = s.blanks(s.i)
-	at := s.at(s.i)
-	c := cell{Line: at.line, Column: at.column}
+	at := s.At(s.i)
+	c := Cell{Line: at.Line, Column: at.Column}
 	switch {
 	case s.ends(s.i):
 	case s.text[s.i] == '"':
 		s.quoted(&c)
-	case strings.HasPrefix(s.text[s.i:], string(curly)) && s.curlyEnd() > 0:
-		s.close(&c, s.i+len(string(curly)), s.curlyEnd(), len(string(curly)))
+	case !s.verbatim && strings.HasPrefix(s.text[s.i:], string(Curly)) && s.curlyEnd() > 0:
+		s.close(&c, s.i+len(string(Curly)), s.curlyEnd(), len(string(Curly)))
 	default:
 		s.bare(&c)
 	}
@@ -197,8 +149,8 @@ func (s *scanner) cell() cell {
 
 // curlyEnd returns the position of the typographic quote that closes the one at s.i, on the
 // same line and outside brackets; 0 if there is none.
-func (s *scanner) curlyEnd() int {
-	quote := string(curly)
+func (s *Scanner) curlyEnd() int {
+	quote := string(Curly)
 	for i, end := s.i+len(quote), s.wordEnd(s.i); i < end; i = s.step(i) {
 		if strings.HasPrefix(s.text[i:end], quote) {
 			return i
@@ -209,14 +161,14 @@ func (s *scanner) curlyEnd() int {
 
 // close ends a quoted cell with the text start:end, which is followed by a closing quote of
 // width bytes.
-func (s *scanner) close(c *cell, start, end, width int) {
+func (s *Scanner) close(c *Cell, start, end, width int) {
 	s.i = s.blanks(end + width)
 	if s.ends(s.i) {
 		c.Text, c.Column, c.Quoted = s.text[start:end], c.Column+1, true
 		return
 	}
-	s.diag.add(s.at(s.i), "text %q after a closing quote (put the whole cell in quotes, a quote inside doubled)", s.excerpt(s.i))
-	c.Text = unreadable
+	s.diag.Error(s.At(s.i), "text %q after a closing quote (put the whole cell in quotes, a quote inside doubled)", s.excerpt(s.i))
+	c.Text = Unreadable
 	for !s.ends(s.i) {
 		s.i = s.step(s.i)
 	}
@@ -224,7 +176,7 @@ func (s *scanner) close(c *cell, start, end, width int) {
 
 // quoted scans a cell in quotes. Doubled quotes inside stay doubled, so that the positions
 // of all characters stay correct.
-func (s *scanner) quoted(c *cell) {
+func (s *Scanner) quoted(c *Cell) {
 	open := s.i
 	end := open + 1
 	for end < len(s.text) {
@@ -251,16 +203,16 @@ func (s *scanner) quoted(c *cell) {
 
 // unclosed reports that the quote at open is not closed, and continues with the next line:
 // the next quote probably starts another cell.
-func (s *scanner) unclosed(c *cell, open int) {
-	at := s.at(open)
-	s.diag.add(at, `a quoted cell begins here and is never closed (add the closing ")`)
-	c.Text = unreadable
+func (s *Scanner) unclosed(c *Cell, open int) {
+	at := s.At(open)
+	s.diag.Error(at, `a quoted cell begins here and is never closed (add the closing ")`)
+	c.Text = Unreadable
 	s.i = s.lineEnd(open)
 }
 
 // opens reports whether the quote at i is at the start of a cell. open is the position of
 // the quote before it.
-func (s *scanner) opens(open, i int) bool {
+func (s *Scanner) opens(open, i int) bool {
 	before := strings.TrimRight(s.text[open+1:i], " \t\r")
 	if s.delimiter == '\t' {
 		before = strings.TrimRight(s.text[open+1:i], " \r")
@@ -269,16 +221,16 @@ func (s *scanner) opens(open, i int) bool {
 }
 
 // bare scans a cell without quotes. A delimiter inside brackets does not end it.
-func (s *scanner) bare(c *cell) {
+func (s *Scanner) bare(c *Cell) {
 	start := s.i
 	for !s.ends(s.i) {
-		if s.text[s.i] == '"' {
-			at := s.at(s.i)
-			s.diag.add(at, "quote inside an unquoted cell (put the whole cell in quotes)")
+		if s.text[s.i] == '"' && !s.verbatim {
+			at := s.At(s.i)
+			s.diag.Error(at, "quote inside an unquoted cell (put the whole cell in quotes)")
 			for !s.ends(s.i) {
 				s.i++
 			}
-			c.Text = unreadable
+			c.Text = Unreadable
 			return
 		}
 		s.i = s.step(s.i)
@@ -287,8 +239,8 @@ func (s *scanner) bare(c *cell) {
 }
 
 // step returns the position after the character at i, or after the bracketed text at i.
-func (s *scanner) step(i int) int {
-	if strings.IndexByte("([{", s.text[i]) < 0 {
+func (s *Scanner) step(i int) int {
+	if c := s.text[i]; c != '(' && c != '[' && c != '{' || s.verbatim {
 		return i + 1
 	}
 	depth := 0
@@ -316,7 +268,7 @@ func (s *scanner) step(i int) int {
 }
 
 // excerpt returns the text from i to the end of its cell.
-func (s *scanner) excerpt(i int) string {
+func (s *Scanner) excerpt(i int) string {
 	end := i
 	for !s.ends(end) {
 		end++

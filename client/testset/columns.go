@@ -1,0 +1,271 @@
+package testset
+
+import (
+	"cmp"
+	"regexp"
+	"slices"
+	"strings"
+
+	"paxbank/client/internal/table"
+)
+
+// columnsFound is where a file has what.
+type columnsFound struct {
+	header []cell
+	bound  boundColumns
+	// rest are the columns beside the set number and the commands, from 0; roles are theirs, from position 2.
+	rest  []int
+	roles []role
+	width int // the number of columns with a role; 0: they are recognised by their content
+	// unnumbered: there is no column for set numbers.
+	unnumbered bool
+}
+
+var commentedSet = regexp.MustCompile(`^\s*([0-9]+)\s*[,;\t].*[^,;\s]`)
+
+// open returns the rows of a file behind its header, and binds its columns.
+func (p *parser) open(data []byte) *table.Scanner {
+	s := table.Open(data, &p.diag, looksLikeTestSet)
+	s.Comment = func(at table.Place, marker, text string) {
+		// The rows below the first one of a set would go to the set above.
+		if m := commentedSet.FindStringSubmatch(text); m != nil && (text[0] != ' ' || strings.Contains(text, "(")) {
+			if marker == "#" && text[0] != ' ' {
+				p.diag.commentedSet = cmp.Or(p.diag.commentedSet, place{at.Line, at.Column})
+			}
+			p.diag.Warn(at, "row taken for a comment, as it begins with %s (write %s if it is a set)", marker, m[1])
+		}
+	}
+	header, titles := s.Header(headerScore)
+	for _, title := range titles {
+		p.diag.Warn(title[0].Place(), titleWarning)
+	}
+	var roles []role
+	if header != nil {
+		p.header = cellsOf(header)
+		roles = rolesOf(p.header)
+	} else {
+		for _, c := range p.layout.Columns {
+			roles = append(roles, columnRoles[c])
+		}
+	}
+	p.bind(roles, header, s)
+	p.unnumbered = p.layout.One || p.width == 0 && onlyTriples(s)
+	return s
+}
+
+const titleWarning = "row taken for a title (put # in front of what is not part of the test set)"
+
+// title reports whether a row is a title between the header and the first set.
+func (p *parser) title(r []cell) bool {
+	if p.begun || !isWords(r) || p.isHeader(r) {
+		return false
+	}
+	p.diag.warn(r[0].place(), titleWarning)
+	return true
+}
+
+// looksLikeTestSet reports whether a row looks like one of a test set, by which the delimiter is chosen.
+func looksLikeTestSet(cells []table.Cell) bool {
+	r := cellsOf(cells)
+	_, numbered := setNumberOf(r[0].Text)
+	return (numbered || r[0].Text == "") && slices.ContainsFunc(r[1:], func(c cell) bool { return holdsData.MatchString(c.Text) }) ||
+		isTriple(r) || isWords(r) && headerScore(cells) > 1
+}
+
+// maxTitled is how many cells of a row are looked at to recognise a header.
+const maxTitled = 64
+
+// headerScore rates a row for table.Scanner.Header.
+func headerScore(cells []table.Cell) int {
+	r, known := cellsOf(cells), map[role]bool{}
+	if !isWords(r) {
+		numbers := len(slices.DeleteFunc(slices.Clone(r), func(c cell) bool { return !isNumber(c.Text) }))
+		if _, numbered := setNumberOf(r[0].Text); numbers > 1 || numbered && filled(r) > 1 || isTriple(r) ||
+			slices.ContainsFunc(r, func(c cell) bool { return c.unreadable() || isCommand(c.Text) }) {
+			return -1
+		}
+		return 0 // a title such as "Exported,2025"
+	}
+	if filled(r) < 2 {
+		return 0
+	}
+	for _, role := range rolesOf(r[:min(len(r), maxTitled)]) {
+		known[role] = true
+	}
+	delete(known, byContent)
+	return max(1, len(known)) // one known word may be in any title
+}
+
+// bind decides which column is which. Only the set number and the commands may have titles that are not known,
+// at their usual places, since their content cannot be mistaken.
+func (p *parser) bind(roles []role, header []table.Cell, s *table.Scanner) {
+	if !slices.ContainsFunc(roles, func(r role) bool { return r != byContent }) {
+		if header != nil {
+			p.diag.Warn(header[0].Place(), "no title of the header is known, so columns are read by position (write Set Number, Transactions, Live Nodes)")
+		}
+		return
+	}
+	p.complete(roles, s)
+	names := make([]string, len(roles))
+	for i, r := range roles {
+		names[i] = boundNames[r]
+	}
+	p.bound, p.width = table.Bind[boundColumns](names, header, &p.diag), len(roles)
+	p.roles = []role{byContent, byContent}
+	for i, r := range roles {
+		if r == byContent && header != nil && header[i].Text != "" {
+			r = noteColumn
+		}
+		if r < setColumn {
+			p.rest, p.roles = append(p.rest, i), append(p.roles, r)
+		}
+		switch {
+		case r != refusedColumn || header == nil:
+		case byzantine.MatchString(header[i].Text):
+			p.otherProtocol(p.header[i])
+		default:
+			p.diag.Error(header[i].Place(), "the header is ambiguous: %q may name the live or the failed nodes (write Live Nodes or Failed Nodes)", header[i].Text)
+		}
+	}
+}
+
+// complete adds the roles that follow from the others.
+func (p *parser) complete(roles []role, s *table.Scanner) {
+	has := func(r role) bool { return slices.Contains(roles, r) }
+	triple := has(senderColumn) && has(receiverColumn) && has(amountColumn)
+	for i, r := range roles {
+		if r < senderColumn || triple {
+			continue
+		}
+		if roles[i] = byContent; len(p.header[i].Text) > 1 && !has(commandColumn) && len(p.diag.errors) == 0 {
+			p.diag.add(p.header[i].place(), "the header has %q, but not all of Sender, Receiver and Amount", p.header[i].Text)
+		}
+	}
+	first := slices.IndexFunc(p.header, func(c cell) bool { return c.Text != "" })
+	if first < 2 {
+		first = 0 // the column of the set numbers may have no title
+	}
+	if !has(setColumn) && roles[first] == byContent {
+		// Beside a column of nodes, "No." is the usual title of the sets.
+		title := table.Words(p.header[first].Text)
+		if roles[first] = setColumn; (title == "id" || numberTitle.MatchString(title) && !has(liveColumn) && !has(failedColumn)) && numbersRows(s, first, roles) {
+			roles[first] = idColumn
+		}
+	}
+	if at := slices.Index(roles, byContent); !has(commandColumn) && !triple && at >= 0 {
+		roles[at] = commandColumn
+	}
+}
+
+// numbersRows reports whether a column with a title such as "id" numbers rows and not sets: every row has a
+// number of its own, and only the first has nodes.
+func numbersRows(s *table.Scanner, column int, roles []role) bool {
+	nodes := table.Column(1 + slices.IndexFunc(roles, func(r role) bool { return r == liveColumn || r == failedColumn }))
+	rows, last := 0, ""
+	for _, r := range s.Again(&diagnostics{}).Rows() {
+		id := table.Column(column + 1).Of(r).Text
+		if id == "" || id == last || rows > 0 && nodes.Of(r).Text != "" {
+			return false
+		}
+		rows, last = rows+1, id
+	}
+	return rows > 1 || nodes == 0
+}
+
+// in returns the cell of a row in a column, or an empty one.
+func in(r []cell, column table.Column) cell {
+	if column > 0 && int(column) <= len(r) {
+		return r[column-1]
+	}
+	return cell{Line: r[0].Line, Column: r[0].Column}
+}
+
+// contradicts reports a row whose cells are not what the header says.
+func (p *parser) contradicts(r []cell) bool {
+	if p.header == nil || p.width == 0 {
+		return false
+	}
+	wrong := func(column table.Column, format string) bool {
+		p.diag.add(in(r, column).place(), format, in(r, column).Text, in(p.header, column).Text)
+		return true
+	}
+	for _, nodes := range [...]table.Column{p.bound.Live, p.bound.Failed, p.bound.Set} {
+		if command := in(r, p.bound.Command).Text; isCommand(in(r, nodes).Text) && (strings.HasPrefix(command, "[") && nodes != p.bound.Set || allDigits(command)) {
+			return wrong(nodes, "command %q contradicts the header, which calls its column %q")
+		}
+	}
+	if p.bound.Live != 0 || p.bound.Failed != 0 {
+		return false
+	}
+	for k, i := range p.rest {
+		if c := in(r, table.Column(i+1)); p.roles[k+2] == noteColumn && strings.ContainsAny(c.Text, "0123456789") && !isNumber(c.Text) && isNodeList(c) {
+			p.roles[k+2] = refusedColumn // once is enough
+			wrong(table.Column(i+1), "%s is a list of nodes, but the header %q does not say which (write Live Nodes, Failed Nodes or Contact Nodes)")
+		}
+	}
+	return false
+}
+
+// inOrder returns a row with the set number and the command in its first two cells.
+func (p *parser) inOrder(r []cell) []cell {
+	b := &p.bound
+	if p.width == 0 || b.Set == 1 && b.Command == 2 && b.Sender == 0 {
+		return r
+	}
+	command := in(r, b.Command)
+	if b.Sender != 0 {
+		switch transfer := p.joined([]cell{in(r, b.Sender), in(r, b.Receiver), in(r, b.Amount)}); {
+		case transfer.Text == "":
+		case isCommand(command.Text):
+			p.diag.add(transfer.place(), "the row has both a transfer and the command %q (one command a row)", command.Text)
+		default: // the other column has a number or a word for the transfer
+			command = transfer
+		}
+	}
+	ordered := append(make([]cell, 0, len(r)+2), in(r, b.Set), command)
+	for _, i := range p.rest {
+		ordered = append(ordered, in(r, table.Column(i+1)))
+	}
+	return append(ordered, r[min(p.width, len(r)):]...)
+}
+
+// joined joins sender, receiver and amount with commas; every part keeps its position. A single cell is a
+// command by itself.
+func (p *parser) joined(cells []cell) cell {
+	if at := slices.IndexFunc(cells, func(c cell) bool { return c.Text != "" }); filled(cells) < 2 && !strings.Contains(cells[max(at, 0)].Text, ",") || filled(cells) == 1 && isCommand(cells[at].Text) {
+		return cells[max(at, 0)]
+	}
+	all := cell{Line: cells[0].Line, Column: cells[0].Column, parts: slices.Clone(cells)}
+	for i := range all.parts {
+		c := &all.parts[i]
+		if c.Text = table.DecimalPoint(c.Text); strings.ContainsAny(c.Text, ",;\n") {
+			p.diag.add(c.place(), "%s %q is not one whole number (write it without separators)", transferParts[i], c.Text)
+			c.Text = table.Unreadable
+		}
+		if c.unreadable() {
+			return *c
+		}
+	}
+	all.Text = all.parts[0].Text + "," + all.parts[1].Text + "," + all.parts[2].Text
+	return all
+}
+
+func isTriple(r []cell) bool {
+	r = withoutEmpty(r)
+	return len(r) == len(transferParts) && isNumber(r[2].Text) && plainItem(r[0]) && plainItem(r[1])
+}
+
+// onlyTriples reports whether the remaining rows are transfers in three columns without set numbers, perhaps
+// with other commands between them.
+func onlyTriples(s *table.Scanner) (found bool) {
+	for _, cells := range s.Again(&diagnostics{}).Rows() {
+		switch r := cellsOf(cells); {
+		case isTriple(r):
+			found = true
+		case !found && isWords(r), filled(r) == 1 && isCommand(r[0].Text):
+		default:
+			return false
+		}
+	}
+	return found
+}
