@@ -35,6 +35,7 @@ type gradeCommand struct {
 	Env           map[string]string `mapsep:"none" placeholder:"NAME=VALUE" help:"Environment variable for builds and nodes, in addition to the suite's; {work} is replaced by the directory of the submission's copy. May be repeated."`
 	Gradescope    string            `placeholder:"FILE" help:"Write results.json for Gradescope to this file, at the start and after every set. For a single submission."`
 	Results       string            `default:"results" env:"PAXBANK_RESULTS" placeholder:"DIR" help:"Directory for the results, in DIR/class/SUITE (default: results)."`
+	rosterFlags
 }
 
 // mergeWord in front of directories makes them shards instead of submissions.
@@ -151,7 +152,7 @@ func (c *gradeCommand) share(d *cli, o *grade.Options) error {
 // merge is `client grade merge`.
 func (c *gradeCommand) merge(d *cli, dirs []string) (int, error) {
 	if c.Shard != "" || c.Check || c.Again || c.Gradescope != "" {
-		return check.ExitUsage, usage("grade merge takes only --suite and --results")
+		return check.ExitUsage, usage("grade merge takes only --suite, --results and --roster")
 	}
 	suite, err := c.suite()
 	if err != nil {
@@ -195,7 +196,7 @@ func nothingGraded(dir string) error {
 
 // print prints the class. err is the error of grading it.
 func (c *gradeCommand) print(d *cli, class *grade.Class, err error) (int, error) {
-	err = errors.Join(err, class.Print(d.stdout))
+	err = errors.Join(err, class.Print(d.stdout), c.fillRoster(d, class))
 	if class.Spent {
 		d.note("the budget of %s is used up: run the same command again to continue", c.Budget)
 	}
@@ -204,7 +205,7 @@ func (c *gradeCommand) print(d *cli, class *grade.Class, err error) (int, error)
 	return class.ExitCode(), err
 }
 
-// suite reads the suite and adds the files and variables of the command line.
+// suite reads the suite and adds the files and variables of the command line. It also reads the roster.
 func (c *gradeCommand) suite() (*grade.Suite, error) {
 	suite, err := grade.ReadSuite(c.Suite)
 	if err != nil {
@@ -213,7 +214,7 @@ func (c *gradeCommand) suite() (*grade.Suite, error) {
 	if err := suite.Add(c.Provide, c.Env); err != nil {
 		return nil, &exitError{check.ExitUsage, err}
 	}
-	return suite, nil
+	return suite, c.readRoster(suite)
 }
 
 // notGraded introduces the reason that Gradescope shows if nothing was graded.

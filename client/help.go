@@ -83,7 +83,8 @@ var examples = map[string][]example{
 		{"adapter --id n1 --listen 127.0.0.1:7001 --data n1 java Node", "one node, by hand"},
 	},
 	"grade": {
-		{"grade submissions/* --suite examples/class/suite.yaml", "every directory in submissions/"},
+		{"grade submissions/* --suite examples/class/suite.yaml --fetch", "directories and archives, with their dependencies"},
+		{"grade --suite examples/class/suite.yaml --roster roster.csv", "fill in the table of a course site"},
 		{"grade submissions/* --suite examples/class/suite.yaml --shard 1/4", "a quarter of them, on one of four machines"},
 		{"grade merge --suite examples/class/suite.yaml", "put the shards together"},
 		{"grade --check --suite examples/class/suite.yaml", "only check the suite and this machine"},

@@ -74,6 +74,15 @@ func (c *Class) gradebook(w io.Writer) error {
 	return gocsv.MarshalCSV(rows.Interface(), gocsv.NewSafeCSVWriter(csv.NewWriter(w)))
 }
 
+// Scores returns the total scores as the gradebook has them, by submission. "" is no score.
+func (c *Class) Scores() map[string]string {
+	scores := map[string]string{}
+	for _, g := range c.All() {
+		scores[g.Submission] = scoreText(g.Score)
+	}
+	return scores
+}
+
 // severalMachines reports whether the class was graded on machines of several kinds. Then the
 // gradebook names them, since measured times and rates do not compare.
 func (c *Class) severalMachines() bool {

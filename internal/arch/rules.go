@@ -158,6 +158,7 @@ var arrows = []arrow{
 		why: "processes are started without knowing what for"},
 	{from: "client/internal/intake", only: []string{"client/project"}, direct: true, why: "submissions are unpacked without knowing the suite"},
 	{from: "client/internal/deps", only: []string{"client/sandbox"}, direct: true, why: "what has a network knows no test set"},
+	{from: "client/internal/roster", only: []string{"client/internal/table"}, why: "scores are filled in without knowing how they came about"},
 	{from: "client/internal/overview", only: []string{}, why: "a class is rendered without knowing how it was graded"},
 	{from: "client/starter", only: []string{"docs"}, why: "a new project is files, which nothing here runs"},
 	{from: "testsets", only: []string{}, why: "test sets depend on no program"},
