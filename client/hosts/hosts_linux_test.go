@@ -109,7 +109,7 @@ func TestRollingUpgrade(t *testing.T) {
 	}
 	b := start(t, options{balance: rich, server: before})
 	b.network.Shape(10*time.Millisecond, 0)
-	wait := b.bench("--duration 20s --warmup 0s --cross 20 --rate " + rate)
+	wait := b.bench("--duration 20s --warmup 0s --cross 20 --rate %s", rate)
 	for cluster := range slices.Chunk([]string{"n1", "n2", "n3", "n4", "n5", "n6", "n7", "n8", "n9"}, 3) {
 		b.awaitAnswers("committed", cluster...)
 		for _, name := range cluster {
