@@ -9,6 +9,7 @@ import (
 	"io"
 	"io/fs"
 	"os"
+	"os/exec"
 	"os/signal"
 	"path/filepath"
 	"reflect"
@@ -196,7 +197,7 @@ func (w *worker) options() harness.Options {
 // not be set up, or this machine has run out of something.
 func machineFault(err error) bool {
 	var setup *sandbox.Error
-	return errors.As(err, &setup) || slices.ContainsFunc(exhausted, func(e error) bool { return errors.Is(err, e) })
+	return errors.As(err, &setup) && !errors.Is(err, exec.ErrNotFound) || slices.ContainsFunc(exhausted, func(e error) bool { return errors.Is(err, e) })
 }
 
 var exhausted = []error{syscall.ENOSPC, syscall.EDQUOT, syscall.EMFILE, syscall.ENFILE, syscall.ENOMEM, syscall.EIO, syscall.EROFS}
