@@ -89,7 +89,7 @@ func ownCourse(o *plan.Options) error {
 
 // bankFlags are the flags of plan.Options that suggest replaces, with whether a value follows.
 var bankFlags = map[string]bool{"--course": true, "--topology": true, "--clusters": true, "--nodes-per-cluster": true, "--items": true, "--initial-balance": true,
-	"--expected": true, "--keep-state": false, "--no-keep-state": false}
+	"--expected": true, "--sheet": true, "--keep-state": false, "--no-keep-state": false}
 
 // suggest returns a function that returns this command line for one of the test sets, with
 // other options.
@@ -113,7 +113,11 @@ func (d *cli) suggest(paths []string) func(string, *plan.Options) string {
 		if !named { // PAXBANK_TESTSET
 			args = append(args, path)
 		}
-		return escape.CommandLine(append(args, o.Args()...))
+		end := slices.Index(args, "--") // no flag can follow it
+		if end < 0 {
+			end = len(args)
+		}
+		return escape.CommandLine(slices.Insert(args, end, o.Args()...))
 	}
 }
 

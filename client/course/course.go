@@ -45,6 +45,7 @@ type Course struct {
 	// ItemNames are the names of items 1, 2, …
 	ItemNames []string
 	Sets      string // Fresh, Kept or One
+	Sheet     string // of test sets that are workbooks
 	// Columns are the columns of files without a header; see testset.ColumnNames.
 	Columns          []string
 	Order, Semantics string // as the flags
@@ -67,7 +68,7 @@ func Parse(name string, data []byte) (*Course, error) {
 	if root == nil {
 		return nil, r.Err()
 	}
-	f := r.Mapping(root, "the course", "bank", "topologies", "item_names", "sets", "columns", "order", "semantics", "lock_aborts", "late_commits", "execution", "progress")
+	f := r.Mapping(root, "the course", "bank", "topologies", "item_names", "sets", "columns", "order", "semantics", "lock_aborts", "late_commits", "execution", "progress", "sheet")
 	if n := f["bank"]; n != nil {
 		c.Bank = readBank(r, n, "bank")
 	}
@@ -107,6 +108,7 @@ func Parse(name string, data []byte) (*Course, error) {
 	}
 	r.Choice(f, "order", &c.Order, "conflict", "free", "serial")
 	r.Choice(f, "semantics", &c.Semantics, "strict", "course")
+	r.Text(f, "sheet", &c.Sheet)
 	c.Rules = readRules(r, f)
 	r.Choice(f, "progress", &c.Progress, "required", "optional")
 	if err := r.Err(); err != nil {

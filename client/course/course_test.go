@@ -44,7 +44,7 @@ func TestParseErrors(t *testing.T) {
 		"topologies: {last: {items: 9}}":    `f:1: topologies: "last" is not a set number`,
 		"\nsets: keep":                      `f:2: sets must be one of fresh, kept, one, got "keep"`,
 		"columns: [set, live]":              "f:1: columns: there is no column of commands",
-		"columns: [commands, lives]":        `f:1: columns: "lives" is none of set, commands, live, contacts, note, byzantine`,
+		"columns: [commands, lives]":        `f:1: columns: "lives" is none of set, commands, live, failed, contacts, note, byzantine`,
 		"columns: [commands, commands]":     "f:1: columns: commands is listed twice",
 		"item_names: A-J-K":                 `f:1: item_names: "A-J-K" is not a range such as A-J or S1-S5; write a list such as [ann, bob]`,
 		"item_names: J-A":                   `f:1: item_names: "J-A" is not a range of up to 10000 names`,

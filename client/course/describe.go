@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"maps"
 	"slices"
+	"strconv"
 	"strings"
 
 	"paxbank/internal/topology"
@@ -61,6 +62,9 @@ func (c *Course) Inline() string {
 	}
 	add("order", c.Order)
 	add("semantics", c.Semantics)
+	if c.Sheet != "" {
+		add("sheet", strconv.Quote(c.Sheet))
+	}
 	inlineRules(c.Rules, add)
 	add("progress", c.Progress)
 	return "{" + strings.Join(fields, ", ") + "}"

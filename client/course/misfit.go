@@ -28,6 +28,8 @@ type Misfit struct {
 	Line, Column int
 	// Warning: it may be meant like this.
 	Warning bool
+	// Hint: a Warning that is too weak to refuse an unattended run.
+	Hint bool
 	// Answers are courses on which the test set runs. They have only what has to be said in
 	// addition.
 	Answers []Course
@@ -123,6 +125,10 @@ func Examine(q *Question) *Misfit {
 		found, otherItems, m.Warning, m.Meant = true, true, true, Bank{Items: &last}
 		m.Line, m.Column = q.Sets[0].Line, 1
 		m.Why = fmt.Sprintf("with %d items no transfer is between clusters; with %d there would be some", last, items(clusters))
+	case !spread && !found && e.first && items(clusters) < last && e.item > items(clusters)/clusters:
+		found, otherItems, m.Warning, m.Hint = true, true, true, true
+		m.Line, m.Column = q.Sets[0].Line, 1
+		m.Why = fmt.Sprintf("with %d items only the first cluster is used; with %d others would be", last, items(clusters))
 	}
 	if poor := said.InitialBalance == nil && e.transfers >= minTransfers && 2*e.broke > e.transfers && 4*e.broke10 <= e.transfers; poor {
 		balance := balanceStep * q.On(q.Sets[0].Number).InitialBalance

@@ -47,8 +47,11 @@ func shapes(sets []setEvidence, node int) []shape {
 		return most(votes)
 	}
 	// Clusters that survive f failed nodes have 2f + 1, or 3f + 1 in courses that compare
-	// protocols. If no number of them has exactly as many nodes, the last ones are not named.
+	// protocols. The last nodes may never be live, so a larger bank comes first if more sets have all
+	// their majorities in it.
+	ranked, best := []shape{{1, node}}, -1
 	for total := node; total <= node+maxUnnamed; total++ {
+		clear(votes)
 		for clusters := 2; clusters <= total/3; clusters++ {
 			nodes := total / clusters
 			if s := (shape{clusters, nodes}); total%clusters == 0 && (nodes%2 == 1 || nodes%3 == 1) {
@@ -60,11 +63,14 @@ func shapes(sets []setEvidence, node int) []shape {
 				}
 			}
 		}
-		if len(votes) > 0 {
-			return most(votes)
+		if top := most(votes); top != nil && votes[top[0]] > best {
+			if best <= 0 {
+				ranked = nil
+			}
+			ranked, best = append(top, ranked...), votes[top[0]]
 		}
 	}
-	return []shape{{1, node}}
+	return ranked
 }
 
 // maxUnnamed is how many nodes of a bank may be missing in its test set.

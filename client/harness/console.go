@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"path/filepath"
 	"slices"
+	"strings"
 	"time"
 
 	"paxbank/client/check"
@@ -113,6 +114,9 @@ func (c *consoleRun) options(logs string) console.Options {
 // ConsoleOptions returns the options of a session that runs a plan, with its files and logs below dir.
 func ConsoleOptions(p *plan.Plan, c *transcript.Console, dir string) console.Options {
 	o := console.Options{Console: c, Topology: p.Sets[0].Topology, Name: filepath.Base(p.Path), Dir: filepath.Join(dir, "data"), Logs: filepath.Join(dir, "nodes")}
+	if stem, ok := strings.CutSuffix(o.Name, ".xlsx"); ok { // the program gets the sheet as text
+		o.Name = stem + ".csv"
+	}
 	for _, in := range p.Inputs {
 		if in.Name == plan.TestSetInput {
 			o.TestSet = in.Data

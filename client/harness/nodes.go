@@ -13,6 +13,7 @@ import (
 	"paxbank/client/oracle"
 	"paxbank/client/plan"
 	"paxbank/client/record"
+	"paxbank/client/report"
 	"paxbank/client/runner"
 	"paxbank/client/session"
 	"paxbank/client/testset"
@@ -119,7 +120,8 @@ func (x *nodeSource) open(ctx context.Context, i int) error {
 		}
 	}
 	b.runner, err = runner.New(runner.Options{
-		Nodes: b.nodes, Processes: processes, Links: b.links, Cuts: x.cuts(), Elsewhere: b.elsewhere(), Order: x.Order, Fault: x.Fault, Deadline: x.Deadline,
+		Render: func(now *record.Set, p testset.Print) string { return report.Table(new(x.Restore(now)), p) },
+		Nodes:  b.nodes, Processes: processes, Links: b.links, Cuts: x.cuts(), Elsewhere: b.elsewhere(), Order: x.Order, Fault: x.Fault, Deadline: x.Deadline,
 		KeepState: x.plan.KeepState, KeepGoing: x.KeepGoing, Notice: x.notice, Nudge: x.Semantics == oracle.Course, TraceLimit: x.TraceLimit, Schema: x.Schema, Started: x.res.Run.Started, Progress: x.Progress,
 	})
 	return err

@@ -37,7 +37,11 @@ func ReadFile(path string, limit int64) ([]byte, error) {
 	if err != nil {
 		return nil, reason(err)
 	}
-	tooLarge := fmt.Errorf("it is larger than %d MiB, which is the limit (split it, or leave out what is not needed)", limit>>20)
+	most := fmt.Sprintf("%d MiB", limit>>20)
+	if limit < 1<<20 {
+		most = fmt.Sprintf("%d KiB", limit>>10)
+	}
+	tooLarge := fmt.Errorf("it is larger than %s, which is the limit (split it, or leave out what is not needed)", most)
 	size := info.Size()
 	if size > limit {
 		return nil, tooLarge

@@ -1,6 +1,7 @@
 package plan
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"io/fs"
@@ -82,6 +83,7 @@ type Options struct {
 	Topology []string `placeholder:"[SET=]FILE" sep:"none" help:"Topology file (YAML); with SET= only for that set. May be repeated. Default: NAME.yaml or NAME.topology.yaml beside NAME.csv, else 3 clusters of 3 nodes, items 1 to 9000, balance 10."`
 	course.Bank
 	KeepState *bool  `negatable:"" help:"Keep the balances from set to set instead of resetting the nodes."`
+	Sheet     string `placeholder:"NAME" help:"Sheet with the test set, if it is an .xlsx workbook with several."`
 	Sets      string `placeholder:"1,4-6" help:"Only these sets."`
 }
 
@@ -106,6 +108,9 @@ func (s *Options) Args() []string {
 	args = append(args, s.Bank.Args()...)
 	if s.KeepState != nil {
 		args = append(args, keepFlag(*s.KeepState))
+	}
+	if s.Sheet != "" {
+		args = append(args, "--sheet", s.Sheet)
 	}
 	if s.ExpectedFile != "" {
 		args = append(args, "--expected", s.ExpectedFile)
@@ -132,6 +137,14 @@ func (s *Options) read(path string, parse func(testset.Layout, string, []byte) (
 	if err != nil {
 		return nil, err
 	}
+	read, expected := sheets{}, s.ExpectedFile
+	data, own, err := read.testSet(path, data, cmp.Or(s.Sheet, c.course.Sheet))
+	if err != nil {
+		return nil, err
+	}
+	if p.Inputs[0].Data = data; own {
+		expected = cmp.Or(expected, path)
+	}
 	var errs []error
 	var rows testset.Errors // errors in rows of the test set
 	p.File, err = parse(c.course.Layout(), path, data)
@@ -152,8 +165,11 @@ func (s *Options) read(path string, parse func(testset.Layout, string, []byte) (
 	if len(rows) > 0 {
 		errs = slices.Insert(errs, 0, error(rows))
 	}
-	if err := p.readExpected(s.ExpectedFile, len(errs) == 0); err != nil {
+	if err := p.readExpected(read, expected, len(errs) == 0); err != nil {
 		errs = append(errs, err)
+	}
+	if len(errs) > 0 && len(read) > 0 {
+		return nil, errors.New(read.addressed(errors.Join(errs...).Error()))
 	}
 	if len(errs) > 0 {
 		return nil, errors.Join(errs...)
@@ -162,6 +178,9 @@ func (s *Options) read(path string, parse func(testset.Layout, string, []byte) (
 		p.Warnings = append(p.Warnings[:testset.MaxWarnings], fmt.Sprintf("%s: warning: and %d more", filepath.Base(path), more))
 	}
 	p.Warnings, p.Warned = append(slices.Clone(p.File.Warnings), p.Warnings...), p.File.Warned+p.Warned
+	for i := range p.Warnings {
+		p.Warnings[i] = read.addressed(p.Warnings[i])
+	}
 	p.Bank = fmt.Sprintf("bank: %s (%s)", checked.describe(c), c.who())
 	return p, nil
 }
@@ -249,7 +268,7 @@ func ParseSets(s string) (func(int) bool, error) {
 
 // readExpected reads the named expected file, or the one beside the test set if it
 // exists. valid reports that the test set and its topologies have no errors.
-func (p *Plan) readExpected(named string, valid bool) error {
+func (p *Plan) readExpected(read sheets, named string, valid bool) error {
 	path := named
 	if named == "" {
 		path = strings.TrimSuffix(p.Path, filepath.Ext(p.Path)) + ".expected.csv"
@@ -262,8 +281,14 @@ func (p *Plan) readExpected(named string, valid bool) error {
 		return err
 	}
 	p.ExpectedPath = path
+	if data, path, err = read.expected(path, data); err != nil {
+		return err
+	}
 	if p.Expected, err = testset.ParseExpected(path, data); err != nil {
 		return err
+	}
+	if len(p.Expected) == 0 {
+		p.Warnings, p.Warned = append(p.Warnings, filepath.Base(path)+":1:1: warning: the expected file has no rows, so each set is worth one point"), p.Warned+1
 	}
 	p.Inputs = append(p.Inputs, Input{ExpectedInput, data})
 	if named == "" {

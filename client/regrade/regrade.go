@@ -244,6 +244,9 @@ func (r *Regrade) readExpected(path string) ([]testset.Expectation, error) {
 	if err != nil {
 		return nil, fmt.Errorf("expected file %s cannot be read: %w", path, plain(err))
 	}
+	if data, err = plan.ExpectedText(path, data); err != nil {
+		return nil, err
+	}
 	rows, err := testset.ParseExpected(path, data)
 	if err != nil {
 		return nil, err

@@ -35,6 +35,7 @@ func PrintSet(w io.Writer, set *record.Set, v *check.SetVerdict, opts Options) e
 		p.text("problem: ", 9, 9, problem.Text)
 	}
 	p.call(func() error { return PrintTransactions(w, set, opts) })
+	p.asked(set)
 	p.call(func() error { return PrintReshards(w, set, opts) })
 	p.call(func() error { return printDB(w, set, opts.maxItems(), v.Checks) })
 	read := readItems(set)

@@ -111,7 +111,7 @@ func (s *Screen) Set(set *record.Set, v *check.SetVerdict) error {
 	l.title = set.Set.Title
 	missed := set.Midflight != nil && set.Midflight.Missed != ""
 	s.ended++
-	if v.Verdict == check.Pass && s.group > 1 && l.tries == 0 && l.title == "" && !missed {
+	if v.Verdict == check.Pass && s.group > 1 && l.tries == 0 && set.Set.Prints == nil && l.title == "" && !missed {
 		if s.passed = append(s.passed, l); s.ended%s.group == 0 {
 			s.flush()
 		}
@@ -123,6 +123,7 @@ func (s *Screen) Set(set *record.Set, v *check.SetVerdict) error {
 		s.text("", 0, 2, fmt.Sprintf("Set %d did not reach its situation: line %d: %s", v.Set, set.Midflight.MissedLine, set.Midflight.Missed))
 	}
 	s.causes(set, v, maxCauses)
+	s.asked(set)
 	if s.opts.Log {
 		s.call(func() error { return PrintLog(s.w, set, "") })
 	}

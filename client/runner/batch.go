@@ -26,10 +26,12 @@ func (s *setRun) commands(ctx context.Context) {
 	}
 	batch := 0
 	for commands := s.res.Set.Commands; len(commands) > 0 && !s.cut(); {
+		at := len(s.res.Set.Commands) - len(commands)
+		s.printTables(ctx, at)
 		if commands[0].Marker() {
 			if ctx.Err() == nil {
 				s.awaitIdle(ctx, stallBetween)
-				s.barrier(ctx, len(s.res.Set.Commands)-len(commands))
+				s.barrier(ctx, at)
 			}
 			commands = commands[1:]
 			continue
@@ -38,7 +40,9 @@ func (s *setRun) commands(ctx context.Context) {
 		if n < 0 {
 			n = len(commands)
 		}
-		batch++
+		if n = min(n, s.untilTable(at)); at == 0 || s.res.Set.Commands[at-1].Marker() { // a table does not end a batch
+			batch++
+		}
 		s.opt.Progress(fmt.Sprintf("set %d: batch %d, %d commands", s.res.Set.Number, batch, n))
 		limited, end := s.whileUsable(ctx)
 		s.batch(limited, batch, commands[:n])

@@ -17,7 +17,7 @@ import (
 // the balances that the commands leave.
 func (r *Runner) Continue(ctx context.Context, set *record.Set, commands []testset.Command) record.Set {
 	res := *set
-	res.Set.Commands = commands
+	res.Set.Commands, res.Set.Prints = commands, nil
 	res.Calls, res.Carried, res.Events = slices.Clone(set.Calls), slices.Clone(set.Carried), slices.Clone(set.Events)
 	res.Reshards = slices.Clone(set.Reshards)
 	res.Crashed, res.Problems, res.Violations = maps.Clone(set.Crashed), nil, nil

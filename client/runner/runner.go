@@ -92,6 +92,8 @@ type Options struct {
 	// Nudge: nodes may do some things only with the next request, such as catching up after
 	// a recovery or electing a leader. While it waits for these, the runner reads items.
 	Nudge bool
+	// Render returns the table that a row of the test set asks for, from the state at that row. Optional.
+	Render func(now *record.Set, p testset.Print) string
 	// KeepState: a set continues with the state of the previous one, without a reset.
 	KeepState bool
 	// Started is the start of the run. All recorded times are relative to it.

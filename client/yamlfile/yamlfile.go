@@ -55,12 +55,34 @@ func (r *Reader) Err() error {
 // yamlLine matches the line number in a syntax error of the library.
 var yamlLine = regexp.MustCompile(`\bline (\d+)(?:, column \d+|\.\d+)?:? ?`)
 
+var (
+	tabIndent = regexp.MustCompile(`(?m)^ *\t[ \t]*[^\s#]`)
+	oddSpace  = regexp.MustCompile(`(?m)^ *(?:-|[\w-]+: *)?[\x{a0}\x{2007}\x{202f}]`)
+)
+
+// invisible finds a character that looks like a space and is none in YAML. Tabs are allowed in some places, so
+// they are blamed only for a file that is broken.
+func invisible(text string, broken bool) (line int, what string) {
+	at, what := oddSpace.FindStringIndex(text), "a no-break space"
+	if at == nil && broken {
+		at, what = tabIndent.FindStringIndex(text), "a tab in its indentation"
+	}
+	if at == nil {
+		return 0, ""
+	}
+	return strings.Count(text[:at[0]], "\n") + 1, what
+}
+
 // Document returns the root of the only document in the file. If there is none, it
 // reports an error and returns nil.
 func (r *Reader) Document(data []byte) *yaml.Node {
 	decoder := yaml.NewDecoder(strings.NewReader(string(data)))
 	var doc, more yaml.Node
 	err := decoder.Decode(&doc)
+	if line, what := invisible(string(data), err != nil); line > 0 {
+		r.Bad(line, "not YAML: the line has %s (replace it by ordinary spaces)", what)
+		return nil
+	}
 	switch {
 	case errors.Is(err, io.EOF):
 		r.Bad(1, "the file is empty")
