@@ -1,6 +1,7 @@
 package check
 
 import (
+	"cmp"
 	"maps"
 	"slices"
 
@@ -66,6 +67,9 @@ func (k *Carry) End(set *record.Set) {
 	}
 	judged, all := newEvidence(set, e, set.Undisputed(nil).Console), newEvidence(set, e, set.Console)
 	s := judged.plainest()
+	if len(s.refuted) > 0 {
+		s = cmp.Or(judged.butForOneNode(), s)
+	}
 	if set.Semantics == record.SemanticsCourse && set.Rules.LateCommits {
 		k.pending = judged.stillPending(s)
 	}
@@ -83,7 +87,7 @@ func (k *Carry) End(set *record.Set) {
 		if !named {
 			span = [2]int64{all.start(item), all.start(item)}
 		}
-		balance, known := k.vote(all, s.hypothesis, item)
+		balance, known := k.vote(all, s, item)
 		switch {
 		case known || all.open[item]:
 		case span[0] == span[1]:
@@ -123,16 +127,34 @@ func (v *evidence) plainest() *solution {
 	return best
 }
 
+// butForOneNode returns a solution for a failed set with LF that explains all nodes but one, or nil. A stale
+// node and the failed leaders could otherwise pass for the live ones, and hand their state to the next set.
+func (v *evidence) butForOneNode() *solution {
+	if !slices.ContainsFunc(v.commands, func(c testset.Command) bool { return c.Kind == testset.LeaderFail }) {
+		return nil
+	}
+	for _, id := range slices.Sorted(maps.Keys(v.byNode)) {
+		without := *v
+		without.byNode = maps.Clone(v.byNode)
+		delete(without.byNode, id)
+		if s := without.solve(probeSteps); s.distance == 0 && s.compared > 0 {
+			return s
+		}
+	}
+	return nil
+}
+
 // vote returns the balance that most of the nodes with the final state show of an item.
-func (k *Carry) vote(v *evidence, h *hypothesis, item int64) (balance int64, known bool) {
+func (k *Carry) vote(v *evidence, h *solution, item int64) (balance int64, known bool) {
+	result, witnessed := h.result[item]
 	votes, most := map[int64]int{}, 0
 	for _, r := range h.replicas {
 		b := v.by[item][r.ID]
 		if b == nil || !v.current(r.Replica) || !v.e.Holds(r.cluster, r.Replica, item) {
 			continue
 		}
-		// In a tie, the node that has not changed is the one that lags.
-		if votes[b.Balance]++; votes[b.Balance] > most || votes[b.Balance] == most && balance == v.start(item) {
+		// In a tie the witness decides. Without one, the node that has not changed is the one that lags.
+		if votes[b.Balance]++; votes[b.Balance] > most || votes[b.Balance] == most && (witnessed && b.Balance == result || !witnessed && balance == v.start(item)) {
 			balance, most = b.Balance, votes[b.Balance]
 		}
 		if most == len(h.scenarios[r.cluster].Replicas) {

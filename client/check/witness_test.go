@@ -133,6 +133,19 @@ func TestAnsweredTransfersNeedAWinner(t *testing.T) {
 	}
 }
 
+// A stale node that agrees with the failed leader does not decide what the next set starts from.
+func TestStaleNodeCostsOneSet(t *testing.T) {
+	var carry Carry
+	for i, text := range []string{"(1,2,1) LF (1,2,1) || 1=9/9/8 2=11/11/12", "(1,2,3) || 1=5 2=15"} {
+		set := shownSet(t, outcome.Rules{NoLockAborts: true}, text)
+		carry.Begin(set)
+		if v := Set(set, nil); v.Verdict != []Verdict{Fail, Pass}[i] {
+			t.Errorf("%s: %s: %s", text, v.Verdict, v.Checks[0].Message)
+		}
+		carry.End(set)
+	}
+}
+
 func TestMayStillPass(t *testing.T) {
 	for text, want := range map[string]bool{
 		"(1,3001,3) || 1=10 3001=10": true, "(1,3001,3) || 1=7/7/10 3001=10": true,
