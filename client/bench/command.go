@@ -70,8 +70,8 @@ type Command struct {
 	Compare      []string       `placeholder:"RUN_DIR" help:"Compare with this earlier benchmark, and draw both. With two directories, compare these and measure nothing."`
 	Floor        bool           `help:"Also measure the baseline, the best that this machine can do: fsync, unary calls and streamed messages between two processes."`
 	JSON         bool           `name:"json" help:"Print only the result, as JSON."`
-	CPUProfile   string         `name:"cpuprofile" placeholder:"FILE" help:"Write a CPU profile of the driver."`
-	Profile      string         `placeholder:"DIR" help:"Write CPU, allocation, mutex and block profiles of every node and the driver over the measured time, such as n1.cpu.pprof. Our own server only."`
+	CPUProfile   string         `name:"cpuprofile" placeholder:"FILE" help:"Write a CPU profile of the client."`
+	Profile      string         `placeholder:"DIR" help:"Write CPU, allocation, mutex and block profiles of every node and the client over the measured time, such as n1.cpu.pprof. Our own server only."`
 	EchoServer   bool           `hidden:"" help:"Serve as the echo process of --floor."`
 }
 
