@@ -68,7 +68,7 @@ func (k *Carry) End(set *record.Set) {
 	judged, all := newEvidence(set, e, set.Undisputed(nil).Console), newEvidence(set, e, set.Console)
 	s := judged.plainest()
 	if len(s.refuted) > 0 {
-		s = cmp.Or(judged.butForOneNode(), s)
+		s = cmp.Or(judged.withoutStale(), s)
 	}
 	if set.Semantics == record.SemanticsCourse && set.Rules.LateCommits {
 		k.pending = judged.stillPending(s)
@@ -127,34 +127,43 @@ func (v *evidence) plainest() *solution {
 	return best
 }
 
-// butForOneNode returns a solution for a failed set with LF that explains all nodes but one, or nil. A stale
-// node and the failed leaders could otherwise pass for the live ones, and hand their state to the next set.
-func (v *evidence) butForOneNode() *solution {
-	if !slices.ContainsFunc(v.commands, func(c testset.Command) bool { return c.Kind == testset.LeaderFail }) {
-		return nil
-	}
-	for _, id := range slices.Sorted(maps.Keys(v.byNode)) {
-		without := *v
-		without.byNode = maps.Clone(v.byNode)
-		delete(without.byNode, id)
-		if s := without.solve(probeSteps); s.distance == 0 && s.compared > 0 {
-			return s
+// withoutStale returns a solution for a failed set that explains all nodes but one, or else one live node of a
+// cluster; or nil. Stale nodes could otherwise hand their state to the next set, in which they catch up.
+func (v *evidence) withoutStale() *solution {
+	set, console := *v.set, *v.set.Console
+	set.Console, console.OneReplica = &console, true
+	for _, alone := range []bool{false, true} {
+		for _, id := range slices.Sorted(maps.Keys(v.byNode)) {
+			_, home, _ := set.Topology.Lookup(id)
+			rest := *v
+			rest.set, rest.byNode = &set, maps.Clone(v.byNode)
+			for _, n := range set.Topology.Clusters[home].Nodes {
+				if (n.ID == id) != alone {
+					delete(rest.byNode, n.ID)
+				}
+			}
+			s := rest.solve(probeSteps)
+			if s.distance == 0 && slices.ContainsFunc(s.replicas, func(r replica) bool {
+				return r.cluster == home && v.current(r.Replica) && rest.byNode[r.ID] != nil
+			}) {
+				return s
+			}
 		}
 	}
 	return nil
 }
 
-// vote returns the balance that most of the nodes with the final state show of an item.
+// vote returns the balance of an item on the nodes with the final state: that of the witness if one shows
+// it, else that of most.
 func (k *Carry) vote(v *evidence, h *solution, item int64) (balance int64, known bool) {
-	result, witnessed := h.result[item]
 	votes, most := map[int64]int{}, 0
 	for _, r := range h.replicas {
 		b := v.by[item][r.ID]
 		if b == nil || !v.current(r.Replica) || !v.e.Holds(r.cluster, r.Replica, item) {
 			continue
 		}
-		// In a tie the witness decides. Without one, the node that has not changed is the one that lags.
-		if votes[b.Balance]++; votes[b.Balance] > most || votes[b.Balance] == most && (witnessed && b.Balance == result || !witnessed && balance == v.start(item)) {
+		// In a tie, the node that has not changed is the one that lags.
+		if votes[b.Balance]++; votes[b.Balance] > most || votes[b.Balance] == most && balance == v.start(item) {
 			balance, most = b.Balance, votes[b.Balance]
 		}
 		if most == len(h.scenarios[r.cluster].Replicas) {
@@ -163,6 +172,9 @@ func (k *Carry) vote(v *evidence, h *solution, item int64) (balance int64, known
 	}
 	if len(votes) > 1 {
 		k.disputed[item] = true
+	}
+	if result, witnessed := h.result[item]; witnessed && votes[result] > 0 {
+		return result, true
 	}
 	return balance, most > 0
 }

@@ -136,10 +136,10 @@ func TestAnsweredTransfersNeedAWinner(t *testing.T) {
 // A stale node that agrees with the failed leader does not decide what the next set starts from.
 func TestStaleNodeCostsOneSet(t *testing.T) {
 	var carry Carry
-	for i, text := range []string{"(1,2,1) LF (1,2,1) || 1=9/9/8 2=11/11/12", "(1,2,3) || 1=5 2=15"} {
+	for i, text := range []string{"(1,2,1) LF (1,2,1) || 1=9/9/8 2=11/11/12", "(1,2,3) || 1=5 2=15", "(1,2,1) || 1=5/4/5 2=15/16/15", "(1,2,1) || 1=3 2=17"} {
 		set := shownSet(t, outcome.Rules{NoLockAborts: true}, text)
 		carry.Begin(set)
-		if v := Set(set, nil); v.Verdict != []Verdict{Fail, Pass}[i] {
+		if v := Set(set, nil); v.Verdict != []Verdict{Fail, Pass}[i%2] {
 			t.Errorf("%s: %s: %s", text, v.Verdict, v.Checks[0].Message)
 		}
 		carry.End(set)
