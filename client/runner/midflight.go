@@ -28,7 +28,7 @@ type flight struct {
 	disturbed bool
 	// abandoned: the situation cannot be reached any more, so further faults are left out.
 	abandoned bool
-	// unused: a message was awaited in vain between nodes that have never used their links.
+	// unused: a wait for a message timed out between nodes that have never used their links.
 	unused bool
 
 	requests []*request // since the last barrier
