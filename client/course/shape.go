@@ -47,7 +47,7 @@ func shapes(sets []setEvidence, node int) []shape {
 		return most(votes)
 	}
 	// Clusters that survive f failed nodes have 2f + 1, or 3f + 1 in courses that compare
-	// protocols. The last nodes may never be live, so a larger bank comes first if more sets have all
+	// protocols. The last nodes may never be live, so a larger bank comes first if far more sets have all
 	// their majorities in it.
 	ranked, best := []shape{{1, node}}, -1
 	for total := node; total <= node+maxUnnamed; total++ {
@@ -63,7 +63,7 @@ func shapes(sets []setEvidence, node int) []shape {
 				}
 			}
 		}
-		if top := most(votes); top != nil && votes[top[0]] > best {
+		if top := most(votes); top != nil && votes[top[0]] > 2*best {
 			if best <= 0 {
 				ranked = nil
 			}
