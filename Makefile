@@ -69,6 +69,8 @@ install: build
 
 # By default, every program with the race detector waits for a second at its end.
 export GORACE ?= atexit_sleep_ms=10
+# Property tests draw the same cases every time; RAPID_SEED=0 draws new ones.
+export RAPID_SEED ?= 1
 
 # SLOWEST=20 lists the slowest tests. With STRICT=1 a skip for a missing program is a failure.
 RUN_TESTS = $(GO) run ./internal/testenv/suite $(if $(STRICT),-strict) $(if $(SLOWEST),-slowest $(SLOWEST)) -- -timeout $(TIMEOUT)
