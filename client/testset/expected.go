@@ -229,6 +229,10 @@ func (e *Expectation) parseTarget(s string) string {
 // parseConditions parses conditions such as "a|b", "<=20ms" and ">=2". Latencies without a
 // unit are in milliseconds.
 func (e *Expectation) parseConditions(s string) string {
+	if o := outcome.Outcome(s); e.Check == CheckOutcome && slices.Contains(outcome.All[:], o) { // most rows
+		e.Conditions = []Condition{{Op: "=", Outcome: o}}
+		return ""
+	}
 	latency := false
 	switch e.Check {
 	case CheckMean, CheckP50, CheckP95, CheckP99, CheckMax:

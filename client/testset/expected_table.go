@@ -111,6 +111,9 @@ func ParseExpected(name string, data []byte) ([]Expectation, error) {
 			set = r.Set
 		}
 		if e, ok := parseExpectation(r, set, diag); ok {
+			if len(out) == cap(out) { // rows are large, and append would copy them five times over
+				out = slices.Grow(out, len(out))
+			}
 			out = append(out, e)
 		}
 	}
@@ -122,6 +125,7 @@ func ParseExpected(name string, data []byte) ([]Expectation, error) {
 
 // fit reports cells that have no column, or the wrong one. It returns false if the row cannot be read.
 func (x *expectedColumns) fit(row, header []table.Cell, diag *diagnostics) bool {
+	misplaced := !isCheck(x.Check.Of(row))
 	for i, c := range row {
 		column := table.Column(i + 1)
 		title := ""
@@ -131,7 +135,7 @@ func (x *expectedColumns) fit(row, header []table.Cell, diag *diagnostics) bool 
 		switch bound := slices.Contains([]table.Column{x.Set, x.Check, x.Target, x.Expected, x.Points}, column); {
 		case c.Text == table.Unreadable:
 			return false
-		case bound && title != "" && !isCheck(x.Check.Of(row)) && isCheck(c):
+		case bound && title != "" && misplaced && isCheck(c):
 			diag.Error(c.Place(), "check %q contradicts the header, which calls its column %q", c.Text, title)
 			return false
 		case bound || c.Text == "":
