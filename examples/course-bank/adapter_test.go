@@ -33,8 +33,8 @@ func TestProgramOfThePage(t *testing.T) {
 	_, program, _ := strings.Cut(string(page), "```python\n")
 	program, _, _ = strings.Cut(program, "```")
 	program = strings.Replace(program, `q["id"]}`, `q["id"], "begin_set": True}; print(q.get("set"))`, 1)
-	dir := t.TempDir()
-	client := testenv.Program(t, "client")
+	dir := testenv.Programs(t, "client")
+	client := filepath.Join(dir, "client")
 	for name, text := range map[string]string{"node.py": program, "t.csv": "1,\"(1, 2, 3)\",[n1]\n,F(n1),\n,R(n1),\n,(1),\n2,\"(1, 2, 11)\",[n1]\n"} {
 		if err := os.WriteFile(filepath.Join(dir, name), []byte(text), 0o644); err != nil {
 			t.Fatal(err)
