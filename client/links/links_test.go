@@ -288,7 +288,11 @@ func TestMoved(t *testing.T) {
 func TestMirrorPorts(t *testing.T) {
 	t.Run("listed", func(t *testing.T) { testMirrorPorts(t, (*Links).MirrorPorts) })
 	t.Run("probed, as on macOS and Windows", func(t *testing.T) {
-		testMirrorPorts(t, func(l *Links) (bool, error) { return l.mirrorPorts(func(port int) bool { return taken(port, inUse) }) })
+		testMirrorPorts(t, func(l *Links) (bool, error) {
+			// A probe also finds the ports of other programs' connections, which come and go.
+			listed := listening()
+			return l.mirrorPorts(func(port int) bool { return listed(port) && taken(port, inUse) })
+		})
 	})
 }
 
