@@ -199,10 +199,10 @@ func (s *State) appendBalances(b []byte, page int) []byte {
 
 // appendTransactions appends what is prepared and decided, and the number of sessions.
 func (s *State) appendTransactions(b []byte) []byte {
-	b = order.AppendUint32(b, uint32(len(s.prepared)))
+	b = order.AppendUint32(b, uint32(s.prepared.Len()))
 	for _, seq := range s.PreparedSeqs() {
-		p := s.prepared[seq]
-		u := s.undo[seq]
+		p := s.prepared.Get(seq)
+		u := s.undo.Get(seq)
 		b = order.AppendUint64(b, p.Index)
 		b = order.AppendUint64(b, p.Origin.Counter)
 		b = order.AppendUint16(b, uint16(p.Origin.Node))
@@ -212,7 +212,7 @@ func (s *State) appendTransactions(b []byte) []byte {
 			b = order.AppendUint64(b, 0) // all have the same size
 		}
 	}
-	b = order.AppendUint32(b, uint32(len(s.decided)))
+	b = order.AppendUint32(b, uint32(s.decided.Len()))
 	for _, d := range s.Decisions() {
 		b = appendTxn(b, d.Txn)
 		b = order.AppendUint16(b, uint16(d.Peer))
@@ -235,11 +235,11 @@ func (s *State) appendSessions(b []byte, page int) []byte {
 			b = order.AppendUint64(b, ses.since)
 			b = order.AppendUint64(b, ses.used)
 		}
-		b = order.AppendUint32(b, uint32(len(ses.outcomes)))
-		timestamps = slices.AppendSeq(timestamps[:0], maps.Keys(ses.outcomes))
+		b = order.AppendUint32(b, uint32(ses.outcomes.Len()))
+		timestamps = slices.AppendSeq(timestamps[:0], ses.outcomes.Keys())
 		slices.Sort(timestamps)
 		for _, ts := range timestamps {
-			c := ses.outcomes[ts]
+			c := ses.outcomes.Get(ts)
 			b = order.AppendUint64(b, ts)
 			b = append(b, byte(c.outcome))
 			b = order.AppendUint64(b, uint64(c.transfer.From))
@@ -407,17 +407,17 @@ func (s *State) readTransactions(r *reader, entry int) error {
 		}
 		u.Item = p.Item()
 		if p.Role == RoleParticipant {
-			s.participated[p.Txn] = p.Seq
+			s.participated.Set(p.Txn, p.Seq)
 		} else {
-			s.coordinated[p.Txn.Request] = p.Seq
+			s.coordinated.Set(p.Txn.Request, p.Seq)
 		}
-		s.prepared[p.Seq] = p
-		s.undo[p.Seq] = u
+		s.prepared.Set(p.Seq, p)
+		s.undo.Set(p.Seq, u)
 	}
 	for range r.count(uint64(r.u32()), txnSize+10) {
 		d := Decision{Txn: decodeTxn(r.take(txnSize))}
 		d.Peer, d.PeerSeq = ids.Cluster(r.u16()), r.u64()
-		s.decided[d.Txn] = d
+		s.decided.Set(d.Txn, delivery{d.Peer, d.PeerSeq})
 	}
 	return nil
 }
@@ -431,22 +431,22 @@ func (s *State) readSessions(r *reader) {
 			ses.since, ses.used = r.u64(), r.u64()
 		}
 		n := r.count(uint64(r.u32()), 33)
-		ses.outcomes = make(map[uint64]cached, n)
+		ses.outcomes = newOutcomes()
 		for range n {
 			ts := r.u64()
 			o := cached{outcome: Outcome(r.u8())}
 			o.transfer = ids.Transfer{From: int64(r.u64()), To: int64(r.u64()), Amount: int64(r.u64())}
-			ses.outcomes[ts] = o
+			ses.outcomes.Set(ts, o)
 		}
 		if c.get(ses.client) != nil {
 			r.err = cmp.Or(r.err, fmt.Errorf("checkpoint has client %d twice", ses.client))
 			return
 		}
 		c.add(ses)
-		c.outcomes += len(ses.outcomes)
+		c.outcomes += ses.outcomes.Len()
 		list = append(list, ses)
 	}
-	for request := range s.coordinated {
+	for request := range s.coordinated.Keys() {
 		if ses := c.get(request.Client); ses != nil {
 			ses.prepared++
 		} else {
@@ -481,7 +481,7 @@ func (s *State) readMoved(r *reader, count uint32) {
 // linkPrepared marks the items of prepared transactions as undecided or arriving.
 func (s *State) linkPrepared() error {
 	for _, seq := range s.PreparedSeqs() {
-		p := s.prepared[seq]
+		p := s.prepared.Get(seq)
 		if p.Kind == KindMove && p.Role == RoleParticipant {
 			s.arrive(p.Item(), seq)
 			continue

@@ -94,7 +94,7 @@ func (s *State) Version(item int64) (version uint32, here bool) {
 // Arriving returns the version of an item that another cluster is giving to this one.
 func (s *State) Arriving(item int64) (version uint32, arriving bool) {
 	if seq, ok := s.moved.arriving[item]; ok {
-		return uint32(s.prepared[seq].Transfer.To), true
+		return uint32(s.prepared.Get(seq).Transfer.To), true
 	}
 	return 0, false
 }
@@ -145,7 +145,7 @@ func (s *State) present(e *Entry) bool {
 
 // applyArrival applies the participant's P of a move.
 func (s *State) applyArrival(e *Entry) Effect {
-	if _, again := s.participated[e.Txn]; again {
+	if _, again := s.participated.Lookup(e.Txn); again {
 		return EffectDuplicate
 	}
 	item := e.Transfer.From
@@ -153,14 +153,12 @@ func (s *State) applyArrival(e *Entry) Effect {
 		return EffectMoved
 	}
 	if seq, ok := s.moved.arriving[item]; ok {
-		panic(ids.Violated("isolation", e.Index, "item %d is arriving (%s) when %s is applied", item, s.prepared[seq].Txn, e))
+		panic(ids.Violated("isolation", e.Index, "item %d is arriving (%s) when %s is applied", item, s.prepared.Get(seq).Txn, e))
 	}
 	s.moved.used = true
-	p := *e
-	p.Ended = nil
-	s.prepared[e.Seq] = &p
-	s.undo[e.Seq] = Undo{Item: item, After: e.Transfer.Amount}
-	s.participated[e.Txn] = e.Seq
+	s.keepPrepared(e)
+	s.undo.Set(e.Seq, Undo{Item: item, After: e.Transfer.Amount})
+	s.participated.Set(e.Txn, e.Seq)
 	s.arrive(item, e.Seq)
 	return EffectPrepared
 }

@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"paxbank/server/ids"
+	"paxbank/server/internal/ringmap"
 )
 
 // A bank has more clients over time than it can remember. Bounds limit the sessions and
@@ -35,13 +36,23 @@ type cached struct {
 type session struct {
 	client       uint64
 	lowWaterMark uint64
-	outcomes     map[uint64]cached
-	prepared     int // prepared transactions of which this cluster is coordinator
+	outcomes     ringmap.Map[uint64, cached] // by timestamp
+	prepared     int                         // prepared transactions of which this cluster is coordinator
 
 	// With bounds only:
 	since        uint64
 	used         uint64 // order of the last use
 	older, newer *session
+}
+
+func newOutcomes() ringmap.Map[uint64, cached] { return ringmap.New[uint64, cached](ringmap.Identity) }
+
+func (ses *session) discardBelow(timestamp uint64) {
+	for ts := range ses.outcomes.Keys() {
+		if ts < timestamp {
+			ses.outcomes.Delete(ts)
+		}
+	}
 }
 
 // sessionPages is the number of parts in which sessions are encoded, by client. They are
@@ -137,7 +148,7 @@ func (s *State) session(client, since uint64) *session {
 	s.beforeSession(client)
 	ses := s.clients.get(client)
 	if ses == nil {
-		ses = &session{client: client, outcomes: map[uint64]cached{}, since: since}
+		ses = &session{client: client, outcomes: newOutcomes(), since: since}
 		s.clients.add(ses)
 	}
 	if s.clients.bounded() {
@@ -173,8 +184,8 @@ func (s *State) forgetOldest(current *session) {
 	if !c.bounded() {
 		return
 	}
-	if current != nil && len(current.outcomes) > int(c.bounds.PerClient) {
-		timestamps := slices.Sorted(maps.Keys(current.outcomes))
+	if current != nil && current.outcomes.Len() > int(c.bounds.PerClient) {
+		timestamps := slices.Sorted(current.outcomes.Keys())
 		s.raiseLowWaterMark(current, timestamps[len(timestamps)/16]+1)
 	}
 	last := c.newest // a session that stays is used again, and each is looked at once
@@ -199,7 +210,7 @@ func (s *State) forget(ses *session) {
 	delete(c.pages[ses.client%sessionPages], ses.client)
 	s.addToFilter(ses)
 	c.count--
-	c.outcomes -= len(ses.outcomes)
+	c.outcomes -= ses.outcomes.Len()
 	c.forgotten = max(c.forgotten, ses.since, 1) // 0 would mean that none was forgotten
 	s.mix(ses.client, c.forgotten)
 }
@@ -208,7 +219,7 @@ func (s *State) forget(ses *session) {
 // which are zero for a tombstone.
 func (s *State) Outcome(req ids.Request) (Outcome, ids.Transfer, bool) {
 	if ses := s.clients.get(req.Client); ses != nil {
-		if c, ok := ses.outcomes[req.Timestamp]; ok {
+		if c, ok := ses.outcomes.Lookup(req.Timestamp); ok {
 			return c.outcome, c.transfer, true
 		}
 	}
@@ -230,15 +241,15 @@ func (s *State) raiseLowWaterMark(ses *session, mark uint64) {
 	if mark <= ses.lowWaterMark {
 		return
 	}
-	before := len(ses.outcomes)
+	before := ses.outcomes.Len()
 	if mark-ses.lowWaterMark <= uint64(before) {
 		for ts := ses.lowWaterMark; ts < mark; ts++ {
-			delete(ses.outcomes, ts)
+			ses.outcomes.Delete(ts)
 		}
 	} else {
-		maps.DeleteFunc(ses.outcomes, func(ts uint64, _ cached) bool { return ts < mark })
+		ses.discardBelow(mark)
 	}
-	s.clients.outcomes -= before - len(ses.outcomes)
+	s.clients.outcomes -= before - ses.outcomes.Len()
 	ses.lowWaterMark = mark
 	s.mix(ses.client, mark)
 }
@@ -249,6 +260,6 @@ func (s *State) remember(ses *session, e *Entry, o Outcome) {
 	if e.Txn.Timestamp < ses.lowWaterMark {
 		return
 	}
-	ses.outcomes[e.Txn.Timestamp] = cached{outcome: o, transfer: e.contents()}
+	ses.outcomes.Set(e.Txn.Timestamp, cached{outcome: o, transfer: e.contents()})
 	s.clients.outcomes++
 }

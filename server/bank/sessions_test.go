@@ -10,6 +10,7 @@ import (
 	"github.com/google/go-cmp/cmp/cmpopts"
 
 	"paxbank/server/ids"
+	"paxbank/server/internal/ringmap"
 )
 
 // of returns a transfer of any client.
@@ -114,7 +115,9 @@ func TestCheckpointInPieces(t *testing.T) {
 		if err := before.Restore(inParts(rng, want)...); err != nil {
 			t.Fatalf("seed %d: %v", seed, err)
 		}
-		if diff := cmp.Diff(s, before, cmp.AllowUnexported(State{}, span{}, movedItems{}, movedItem{}), cmpopts.EquateEmpty(),
+		if diff := cmp.Diff(s, before, cmp.AllowUnexported(State{}, span{}, movedItems{}, movedItem{}, delivery{}), cmpopts.EquateEmpty(),
+			cmpopts.IgnoreFields(State{}, "entries"), byContents[uint64, Undo](), byContents[uint64, *Entry](),
+			byContents[ids.Request, uint64](), byContents[ids.Txn, uint64](), byContents[ids.Txn, delivery](),
 			cmp.Transformer("order", func(c sessions) string { return fmt.Sprint(orderOf(&c)) })); diff != "" {
 			t.Fatalf("seed %d: restored state: -saved +restored\n%s", seed, diff)
 		}
@@ -162,7 +165,7 @@ func inParts(rng *rand.Rand, b []byte) (parts [][]byte) {
 func orderOf(c *sessions) []string {
 	var list []string
 	add := func(s *session) {
-		list = append(list, fmt.Sprint(s.client, s.lowWaterMark, s.since, s.used, s.prepared, s.outcomes))
+		list = append(list, fmt.Sprint(s.client, s.lowWaterMark, s.since, s.used, s.prepared, plainMap(s.outcomes)))
 	}
 	if c.bounded() {
 		for s := c.oldest; s != nil; s = s.newer {
@@ -206,3 +209,13 @@ func TestNewClientAfterBounds(t *testing.T) {
 	l.apply(of(1, 1, 4), EffectForgotten)
 	l.apply(of(9, 1, 6), EffectApplied)
 }
+
+func plainMap[K comparable, V any](m ringmap.Map[K, V]) map[K]V {
+	plain := map[K]V{}
+	for key := range m.Keys() {
+		plain[key] = m.Get(key)
+	}
+	return plain
+}
+
+func byContents[K comparable, V any]() cmp.Option { return cmp.Transformer("contents", plainMap[K, V]) }

@@ -1,12 +1,13 @@
 package bank
 
 import (
-	"maps"
 	"math"
 	"slices"
 	"sort"
 
 	"paxbank/server/ids"
+	"paxbank/server/internal/freelist"
+	"paxbank/server/internal/ringmap"
 )
 
 // Undo is the undo record of a transaction in this cluster: the balance of the item
@@ -21,6 +22,12 @@ type Decision struct {
 	Txn     ids.Txn
 	Peer    ids.Cluster
 	PeerSeq uint64
+}
+
+// delivery is a Decision without its transaction.
+type delivery struct {
+	peer    ids.Cluster
+	peerSeq uint64
 }
 
 // span contains the balances of a contiguous range of items.
@@ -39,19 +46,20 @@ func newSpan(first int64, size int) span {
 // State is the replicated state of one cluster.
 type State struct {
 	applied      uint64
-	view         ids.Ballot        // highest VIEW applied; earlier origins are fenced
-	spans        []span            // ascending
-	undo         map[uint64]Undo   // by seq
-	prepared     map[uint64]*Entry // by seq
-	coordinated  map[ids.Request]uint64
-	participated map[ids.Txn]uint64 // participant's P: txn → seq
-	decided      map[ids.Txn]Decision
+	view         ids.Ballot                  // highest VIEW applied; earlier origins are fenced
+	spans        []span                      // ascending
+	undo         ringmap.Map[uint64, Undo]   // by seq
+	prepared     ringmap.Map[uint64, *Entry] // by seq
+	coordinated  ringmap.Map[ids.Request, uint64]
+	participated ringmap.Map[ids.Txn, uint64] // participant's P: txn → seq
+	decided      ringmap.Map[ids.Txn, delivery]
 	clients      sessions
 	moved        movedItems
 	checksum     uint64 // over all effects
 
-	balancePages int       // pages of balances in a checkpoint
-	snapshot     *snapshot // the checkpoint that is being encoded; nil: none
+	entries      freelist.List[Entry] // for prepared
+	balancePages int                  // pages of balances in a checkpoint
+	snapshot     *snapshot            // the checkpoint that is being encoded; nil: none
 }
 
 // Range is a range of items, including both ends.
@@ -61,11 +69,11 @@ type Range struct{ First, Last int64 }
 // and initial returns the initial balance of an item.
 func New(ranges []Range, initial func(item int64) int64) *State {
 	s := &State{
-		undo:         map[uint64]Undo{},
-		prepared:     map[uint64]*Entry{},
-		coordinated:  map[ids.Request]uint64{},
-		participated: map[ids.Txn]uint64{},
-		decided:      map[ids.Txn]Decision{},
+		undo:         ringmap.New[uint64, Undo](ringmap.Identity),
+		prepared:     ringmap.New[uint64, *Entry](ringmap.Identity),
+		coordinated:  ringmap.ByRequest[uint64](),
+		participated: ringmap.ByTxn[uint64](),
+		decided:      ringmap.ByTxn[delivery](),
 	}
 	for _, r := range ranges {
 		sp := newSpan(r.First, int(r.Last-r.First+1))
@@ -116,7 +124,7 @@ func (s *State) Balance(item int64) (balance int64, ok bool) {
 // also while it is arriving.
 func (s *State) Decided(item int64) (balance int64, undecided uint64, here bool) {
 	if seq := s.undecided(item); seq != 0 {
-		return s.undo[seq].Before, seq, true
+		return s.undo.Get(seq).Before, seq, true
 	}
 	balance, here = s.Balance(item)
 	return balance, s.moved.arriving[item], here
@@ -196,28 +204,32 @@ func (s *State) Checksum() uint64 { return s.checksum }
 // Counts returns the number of undo records, of prepared transactions and of
 // decisions to be delivered.
 func (s *State) Counts() (undo, prepared, decided int) {
-	return len(s.undo), len(s.prepared), len(s.decided)
+	return s.undo.Len(), s.prepared.Len(), s.decided.Len()
 }
 
 // Undo returns the undo record of the transaction prepared at seq.
 func (s *State) Undo(seq uint64) (Undo, bool) {
-	u, ok := s.undo[seq]
+	u, ok := s.undo.Lookup(seq)
 	return u, ok
 }
 
-// Prepared returns the P at seq if it is undecided, or nil. The caller must not
-// change it.
-func (s *State) Prepared(seq uint64) *Entry { return s.prepared[seq] }
+// Prepared returns a copy of the P at seq if it is undecided, or nil.
+func (s *State) Prepared(seq uint64) *Entry {
+	if p := s.prepared.Get(seq); p != nil {
+		return new(*p)
+	}
+	return nil
+}
 
 // PreparedSeqs returns the sequence numbers of all prepared transactions,
 // ascending.
-func (s *State) PreparedSeqs() []uint64 { return slices.Sorted(maps.Keys(s.prepared)) }
+func (s *State) PreparedSeqs() []uint64 { return slices.Sorted(s.prepared.Keys()) }
 
 // CoordinatorPrepared returns the P that this cluster has prepared as coordinator
 // of req, or nil.
 func (s *State) CoordinatorPrepared(req ids.Request) *Entry {
-	if seq, ok := s.coordinated[req]; ok {
-		return s.prepared[seq]
+	if seq, ok := s.coordinated.Lookup(req); ok {
+		return s.Prepared(seq)
 	}
 	return nil
 }
@@ -225,21 +237,29 @@ func (s *State) CoordinatorPrepared(req ids.Request) *Entry {
 // ParticipantPrepared returns the P that this cluster has prepared as participant
 // of txn, or nil.
 func (s *State) ParticipantPrepared(txn ids.Txn) *Entry {
-	if seq, ok := s.participated[txn]; ok {
-		return s.prepared[seq]
+	if seq, ok := s.participated.Lookup(txn); ok {
+		return s.Prepared(seq)
 	}
 	return nil
 }
 
 // Decision returns the decision of txn if it is still to be delivered.
 func (s *State) Decision(txn ids.Txn) (Decision, bool) {
-	d, ok := s.decided[txn]
-	return d, ok
+	d, ok := s.decided.Lookup(txn)
+	if !ok {
+		return Decision{}, false
+	}
+	return Decision{Txn: txn, Peer: d.peer, PeerSeq: d.peerSeq}, true
 }
 
 // Decisions returns all decisions to be delivered, in a deterministic order.
 func (s *State) Decisions() []Decision {
-	return slices.SortedFunc(maps.Values(s.decided), func(a, b Decision) int { return a.Txn.Compare(b.Txn) })
+	var all []Decision
+	for _, txn := range slices.SortedFunc(s.decided.Keys(), ids.Txn.Compare) {
+		d, _ := s.Decision(txn)
+		all = append(all, d)
+	}
+	return all
 }
 
 // advance checks that entries are applied in order.
@@ -281,7 +301,7 @@ func (s *State) apply(e *Entry) Effect {
 	switch {
 	case e.Kind == KindEnd:
 		for _, t := range e.Ended {
-			delete(s.decided, t)
+			s.decided.Delete(t)
 		}
 		return EffectApplied
 	case e.Kind == KindBounds:
@@ -312,11 +332,11 @@ func (s *State) applyFirst(e *Entry) Effect {
 	if e.Txn.Timestamp < ses.lowWaterMark {
 		return EffectTooOld
 	}
-	if _, known := ses.outcomes[e.Txn.Timestamp]; known {
+	if _, known := ses.outcomes.Lookup(e.Txn.Timestamp); known {
 		return EffectDuplicate
 	}
 	if ses.prepared > 0 {
-		if _, other := s.coordinated[e.Txn.Request]; other {
+		if _, other := s.coordinated.Lookup(e.Txn.Request); other {
 			return EffectDuplicate
 		}
 	}
@@ -351,7 +371,7 @@ func (s *State) execute(e *Entry, ses *session) Effect {
 	}
 	if e.Phase == PhasePrepare {
 		s.prepare(e, t.From, from, from-t.Amount)
-		s.coordinated[e.Txn.Request] = e.Seq
+		s.coordinated.Set(e.Txn.Request, e.Seq)
 		ses.prepared++
 		return EffectPrepared
 	}
@@ -369,7 +389,7 @@ func (s *State) execute(e *Entry, ses *session) Effect {
 }
 
 func (s *State) applyParticipantPrepare(e *Entry) Effect {
-	if _, again := s.participated[e.Txn]; again {
+	if _, again := s.participated.Lookup(e.Txn); again {
 		return EffectDuplicate
 	}
 	to, here := s.Balance(e.Transfer.To)
@@ -380,14 +400,14 @@ func (s *State) applyParticipantPrepare(e *Entry) Effect {
 		return EffectOverflow
 	}
 	s.prepare(e, e.Transfer.To, to, to+e.Transfer.Amount)
-	s.participated[e.Txn] = e.Seq
+	s.participated.Set(e.Txn, e.Seq)
 	return EffectPrepared
 }
 
 // checkIsolation panics if an undecided transaction has changed the item.
 func (s *State) checkIsolation(e *Entry, item int64) {
 	if seq := s.undecided(item); seq != 0 {
-		panic(ids.Violated("isolation", e.Index, "item %d is undecided (%s) when %s is applied", item, s.prepared[seq].Txn, e))
+		panic(ids.Violated("isolation", e.Index, "item %d is undecided (%s) when %s is applied", item, s.prepared.Get(seq).Txn, e))
 	}
 }
 
@@ -417,22 +437,28 @@ func (s *State) setUndecided(item int64, seq uint64) {
 // prepare writes the undo record of P and changes the balance. A move only freezes it.
 func (s *State) prepare(e *Entry, item, before, after int64) {
 	s.checkIsolation(e, item)
-	s.undo[e.Seq] = Undo{Item: item, Before: before, After: after}
+	s.undo.Set(e.Seq, Undo{Item: item, Before: before, After: after})
 	s.setUndecided(item, e.Seq)
-	p := *e
-	p.Ended = nil
-	s.prepared[e.Seq] = &p
+	s.keepPrepared(e)
 	if after != before {
 		s.set(e.Index, item, after)
 	}
 }
 
+// keepPrepared stores a copy of a P until its decision.
+func (s *State) keepPrepared(e *Entry) {
+	p := s.entries.Get()
+	*p = *e
+	p.Ended = nil
+	s.prepared.Set(e.Seq, p)
+}
+
 func (s *State) applyDecision(e *Entry) Effect {
-	p := s.prepared[e.Seq]
+	p := s.prepared.Get(e.Seq)
 	if p == nil || p.Txn != e.Txn || p.Role != e.Role {
 		return EffectUnmatched
 	}
-	u, ok := s.undo[e.Seq]
+	u, ok := s.undo.Lookup(e.Seq)
 	if !ok {
 		panic(ids.Violated("clean end", e.Index, "no undo record of prepared %s", p))
 	}
@@ -447,17 +473,18 @@ func (s *State) applyDecision(e *Entry) Effect {
 			s.depart(p)
 		}
 	}
-	delete(s.undo, e.Seq)
-	delete(s.prepared, e.Seq)
+	s.undo.Delete(e.Seq)
+	s.prepared.Delete(e.Seq)
+	defer s.entries.Put(p)
 	if p.Role == RoleParticipant {
-		delete(s.participated, p.Txn)
+		s.participated.Delete(p.Txn)
 		return EffectApplied
 	}
-	delete(s.coordinated, p.Txn.Request)
+	s.coordinated.Delete(p.Txn.Request)
 	ses := s.session(p.Txn.Client, p.Since)
 	ses.prepared--
 	if e.Phase == PhaseCommit {
-		s.decided[p.Txn] = Decision{Txn: p.Txn, Peer: p.Peer, PeerSeq: e.PeerSeq}
+		s.decided.Set(p.Txn, delivery{p.Peer, e.PeerSeq})
 		s.remember(ses, p, OutcomeCommitted)
 	}
 	s.forgetOldest(ses)

@@ -115,7 +115,7 @@ func (r *Replica) submit(e *Event) {
 	if r.answerKnown(e, &e.Transfer, c, true) {
 		return
 	}
-	if req := r.lead.requests[e.Request]; req != nil {
+	if req := r.lead.requests.Get(e.Request); req != nil {
 		if !req.tombstone && req.transfer != (ids.Transfer{}) && req.transfer != e.Transfer {
 			r.answerSubmit(c, bank.OutcomeInvalid, true, "this client and timestamp belong to "+req.String())
 			return
@@ -144,7 +144,7 @@ func (r *Replica) submit(e *Event) {
 		age:   r.newAge(),
 		calls: []call{c},
 	}
-	r.lead.requests[e.Request] = req
+	r.lead.requests.Set(e.Request, req)
 	r.addDeadline(req, c)
 	r.start(req)
 }
@@ -152,7 +152,7 @@ func (r *Replica) submit(e *Event) {
 // requestsFull reports whether the leader has reached its limit of requests and
 // reads.
 func (r *Replica) requestsFull() bool {
-	return len(r.lead.requests)+len(r.lead.reads) >= r.lim.MaxRequests
+	return r.lead.requests.Len()+len(r.lead.reads) >= r.lim.MaxRequests
 }
 
 // callQueueFull reports whether the maximum number of calls wait for a request.
@@ -184,7 +184,7 @@ func (r *Replica) answerKnown(e *Event, transfer *ids.Transfer, c call, submit b
 	switch {
 	case known && transfer != nil && contents != (ids.Transfer{}) && contents != *transfer:
 		reply(bank.OutcomeInvalid, true, "this client and timestamp belong to "+contentsText(contents))
-	case known && submit && r.lead.requests[id].awaitsAck():
+	case known && submit && r.lead.requests.Get(id).awaitsAck():
 		return false // a resend is answered together with the first send
 	case known:
 		reply(o, true, outcomeMessage(o, contents))
@@ -427,7 +427,7 @@ func (r *Replica) answerAll(req *request, o bank.Outcome, final bool, message st
 		r.answer(c, Answer{Outcome: o, Final: final, Message: message})
 	}
 	req.state = stateOver
-	delete(r.lead.requests, req.id)
+	r.lead.requests.Delete(req.id)
 }
 
 // resolve answers with the final outcome of a request: the cached one, that of the
@@ -449,7 +449,7 @@ func (r *Replica) resolve(e *Event) {
 	case r.answerKnown(e, nil, c, false):
 		return
 	}
-	req := r.lead.requests[e.Request]
+	req := r.lead.requests.Get(e.Request)
 	switch {
 	case req == nil && r.requestsFull():
 		r.answer(c, Answer{Outcome: bank.OutcomeUnknown,
@@ -459,7 +459,7 @@ func (r *Replica) resolve(e *Event) {
 		return
 	case req == nil:
 		req = &request{id: e.Request, item: e.Item, version: version, since: e.Since}
-		r.lead.requests[e.Request] = req
+		r.lead.requests.Set(e.Request, req)
 		req.resolvers = append(req.resolvers, c)
 		req.doneBelow = e.DoneBelow
 		r.watchDeadline(req, c.deadline)

@@ -68,7 +68,7 @@ func (r *Replica) adoptAttempt(p *bank.Entry) {
 	} else {
 		r.lead.locks.Reserve(p.Transfer.To)
 	}
-	r.lead.requests[req.id] = req
+	r.lead.requests.Set(req.id, req)
 	r.watchDeadline(req, req.deadline)
 	a := &attempt{request: req, started: r.now, kind: p.Kind, deadline: req.deadline}
 	a.Attempt = twopc.Attempt{Txn: p.Txn, Transfer: p.Transfer, Age: p.Age, Peer: p.Peer,
@@ -86,7 +86,7 @@ func (r *Replica) adoptAttempt(p *bank.Entry) {
 func (r *Replica) addAttempt(a *attempt) {
 	a.retry.peer = a.Peer
 	a.request.state, a.request.attempt = stateAttempt, a
-	r.lead.attempts[a.Txn] = a
+	r.lead.attempts.Set(a.Txn, a)
 }
 
 // advanceAttempt executes the next actions of an attempt.
@@ -153,7 +153,7 @@ func (a *attempt) onTimeout(r *Replica) {
 }
 
 func (r *Replica) onPrepareReply(from ids.Node, m *twopc.TwoPCPrepareReply) {
-	a := r.lead.attempts[m.Txn]
+	a := r.lead.attempts.Get(m.Txn)
 	if a == nil || a.Voted && m.Success && m.Seq != a.PeerSeq {
 		// This vote belongs to an attempt unknown here, or names another P than the
 		// first vote did. The participant must not stay prepared, so it receives the
@@ -204,7 +204,7 @@ func (r *Replica) onPrepareReply(from ids.Node, m *twopc.TwoPCPrepareReply) {
 }
 
 func (r *Replica) coordinatorApplied(e *bank.Entry, effect bank.Effect) {
-	a := r.lead.attempts[e.Txn]
+	a := r.lead.attempts.Get(e.Txn)
 	if a == nil || effect == bank.EffectUnmatched {
 		return
 	}
@@ -268,7 +268,7 @@ func (r *Replica) peerOf(a *attempt) peerEntry {
 func (r *Replica) dropAttempt(a *attempt) {
 	a.retry.timer.stop()
 	a.ack.stop()
-	delete(r.lead.attempts, a.Txn)
+	r.lead.attempts.Delete(a.Txn)
 	r.unlock(a.Transfer.From, a.Txn, a.timeline)
 	if a.kind != bank.KindMove {
 		r.endReservation(a.Transfer.To)
@@ -329,7 +329,7 @@ func (r *Replica) onInquiry(from ids.Node, m *twopc.TwoPCInquiryRequest) {
 func (r *Replica) answerInquiry(to ids.Node, txn ids.Txn, seq uint64) {
 	reply := &twopc.TwoPCInquiryReply{Txn: txn, Seq: seq}
 	d, decided := r.bank.Decision(txn)
-	a := r.lead.attempts[txn]
+	a := r.lead.attempts.Get(txn)
 	p := r.bank.CoordinatorPrepared(txn.Request)
 	switch {
 	case !r.lead.ready || r.lead.ballot.Less(txn.Ballot):

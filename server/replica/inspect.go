@@ -13,7 +13,7 @@ func (r *Replica) Status() Status {
 	s := Status{
 		Live: r.live, Ready: r.lead.ready, Quorum: r.live && r.px.Quorum(),
 		Ballot: r.px.Ballot(), LastIndex: r.px.LastIndex(), CommitIndex: r.px.CommitIndex(), Applied: r.bank.Applied(),
-		Requests: len(r.lead.requests) + len(r.lead.reads), Locks: r.lead.locks.Held(),
+		Requests: r.lead.requests.Len() + len(r.lead.reads), Locks: r.lead.locks.Held(),
 		UndoRecords: undo, Prepared: prepared, Decided: decided,
 		Checksum: r.bank.Checksum(), Elections: r.px.Elections(),
 	}

@@ -7,6 +7,7 @@ import (
 
 	"paxbank/server/bank"
 	"paxbank/server/ids"
+	"paxbank/server/internal/ringmap"
 	"paxbank/server/twopc"
 )
 
@@ -17,15 +18,15 @@ type leadership struct {
 	ballot ids.Ballot // of this leadership
 	ready  bool       // the leader's own VIEW is applied
 
-	requests       map[ids.Request]*request
+	requests       ringmap.Map[ids.Request, *request]
 	reads          map[*readCall]struct{}
 	readQueue      []*readCall // not served yet, in order of arrival
 	locks          *twopc.Locks
 	freed          []int64 // items whose waiters have to be checked, each once
 	isFreed        map[int64]struct{}
-	attempts       map[ids.Txn]*attempt
-	participations map[ids.Txn]*participation
-	deliveries     map[ids.Txn]*delivery
+	attempts       ringmap.Map[ids.Txn, *attempt]
+	participations ringmap.Map[ids.Txn, *participation]
+	deliveries     ringmap.Map[ids.Txn, *delivery]
 	pendingAborts  map[ids.Txn]*pendingAbort
 	acknowledged   []ids.Txn // decisions acknowledged whose END is not proposed yet
 	endTimer       timer
@@ -44,13 +45,13 @@ func (l *leadership) reset(lim Limits) {
 	// Numbers continue, so that a process never assigns an age or an attempt number
 	// twice.
 	*l = leadership{
-		requests:       map[ids.Request]*request{},
+		requests:       ringmap.ByRequest[*request](),
 		reads:          map[*readCall]struct{}{},
 		locks:          twopc.NewLocks(lim.StarvationDelay, lim.MaxWaiters),
 		isFreed:        map[int64]struct{}{},
-		attempts:       map[ids.Txn]*attempt{},
-		participations: map[ids.Txn]*participation{},
-		deliveries:     map[ids.Txn]*delivery{},
+		attempts:       ringmap.ByTxn[*attempt](),
+		participations: ringmap.ByTxn[*participation](),
+		deliveries:     ringmap.ByTxn[*delivery](),
 		pendingAborts:  map[ids.Txn]*pendingAbort{},
 		deadlines:      map[ids.Time][]*request{},
 		ages:           l.ages,
@@ -106,8 +107,8 @@ func (r *Replica) becomeReady() {
 // rest are unknown.
 func (r *Replica) stepDown() {
 	r.observeLeading(false)
-	for _, id := range slices.SortedFunc(maps.Keys(r.lead.requests), ids.Request.Compare) {
-		req := r.lead.requests[id]
+	for _, id := range slices.SortedFunc(r.lead.requests.Keys(), ids.Request.Compare) {
+		req := r.lead.requests.Get(id)
 		o, final, message := bank.OutcomeUnavailable, false, "the leader stepped down before anything was proposed"
 		if cached, contents, known := r.bank.Outcome(id); known {
 			o, final, message = cached, true, outcomeMessage(cached, contents)

@@ -160,7 +160,7 @@ func (r *Replica) answerMoved(req *request) {
 		r.answer(c, a)
 	}
 	req.state, req.calls, req.resolvers = stateOver, nil, nil
-	delete(r.lead.requests, req.id)
+	r.lead.requests.Delete(req.id)
 }
 
 // mayResolve reports whether a tombstone can settle a request that is not known here.

@@ -53,7 +53,7 @@ func (r *Replica) prepare(from ids.Node, m *participation, remaining ids.Duratio
 	r.directory.Heard(m.Coordinator, from, r.now)
 	r.observeAge(m.Age)
 	m.replyTo = from
-	if p := r.lead.participations[m.Txn]; p != nil {
+	if p := r.lead.participations.Get(m.Txn); p != nil {
 		p.replyTo = from
 		switch {
 		case p.Stage == twopc.PrepareApplied && p.Decision != twopc.Abort:
@@ -72,14 +72,14 @@ func (r *Replica) prepare(from ids.Node, m *participation, remaining ids.Duratio
 	if lock, held := r.lead.locks.Holder(item); held && lock.Txn.Request == m.Txn.Request {
 		// Another attempt of the same request holds the lock. It has ended or is
 		// about to, so ask for its decision at once.
-		if other := r.lead.participations[lock.Txn]; other != nil && other.Stage == twopc.PrepareApplied {
+		if other := r.lead.participations.Get(lock.Txn); other != nil && other.Stage == twopc.PrepareApplied {
 			r.inquire(other)
 		}
 	}
 	p := m
 	p.retry.peer = p.Coordinator
 	if r.lead.locks.TryLock(item, m.Txn, m.Age, r.now) {
-		r.lead.participations[m.Txn] = p
+		r.lead.participations.Set(m.Txn, p)
 		r.participantLocked(p)
 		return
 	}
@@ -90,7 +90,7 @@ func (r *Replica) prepare(from ids.Node, m *participation, remaining ids.Duratio
 	case twopc.QueueFull:
 		no(twopc.ReasonQueueFull, 0)
 	case twopc.Waiting:
-		r.lead.participations[m.Txn] = p
+		r.lead.participations.Set(m.Txn, p)
 		p.waitUntil = r.waitDeadline(remaining)
 		r.watchLockWait(p)
 		no(twopc.ReasonWaiting, 0)
@@ -125,7 +125,7 @@ func (w *lockWait) onTimeout(r *Replica) {
 func (r *Replica) refuse(p *participation, reason twopc.Reason) {
 	p.deadline.stop()
 	p.waiter = nil
-	delete(r.lead.participations, p.Txn)
+	r.lead.participations.Delete(p.Txn)
 	m := &twopc.TwoPCPrepareReply{Txn: p.Txn, Reason: reason}
 	if reason == twopc.ReasonMoved {
 		m.Place = r.place(p.item)
@@ -155,7 +155,7 @@ func (r *Replica) adoptParticipation(e *bank.Entry) {
 	p.Participation = twopc.Participation{Txn: e.Txn, Transfer: e.Transfer, Age: e.Age, Coordinator: e.Peer,
 		Stage: twopc.PrepareApplied, Seq: e.Seq}
 	p.retry.peer = e.Peer
-	r.lead.participations[e.Txn] = p
+	r.lead.participations.Set(e.Txn, p)
 	r.relock(p.item, e)
 	p.timeline = r.newTimeline(e.Txn, bank.RoleParticipant, p.item, e.Transfer)
 	p.timeline.Seq, p.timeline.PrepareChosen = e.Seq, r.now
@@ -196,7 +196,7 @@ func (p *participation) onTimeout(r *Replica) {
 }
 
 func (r *Replica) onInquiryReply(from ids.Node, m *twopc.TwoPCInquiryReply) {
-	p := r.lead.participations[m.Txn]
+	p := r.lead.participations.Get(m.Txn)
 	if p == nil || p.Stage != twopc.PrepareApplied || p.Seq != m.Seq || r.clusterOfNode[from] != p.Coordinator {
 		return
 	}
@@ -224,7 +224,7 @@ func (r *Replica) onCommit(from ids.Node, m *twopc.TwoPCCommitRequest) {
 	}
 	switch e := r.bank.Prepared(m.Seq); {
 	case e != nil && e.Txn == m.Txn && e.Role == bank.RoleParticipant:
-		p := r.lead.participations[m.Txn]
+		p := r.lead.participations.Get(m.Txn)
 		if r.clusterOfNode[from] != p.Coordinator {
 			return
 		}
@@ -245,11 +245,11 @@ func (r *Replica) onAbort(from ids.Node, m *twopc.TwoPCAbortRequest) {
 		r.send(from, &twopc.TwoPCAbortReply{Txn: m.Txn, Leader: leader})
 		return
 	}
-	if p := r.lead.participations[m.Txn]; p != nil && r.clusterOfNode[from] == p.Coordinator {
+	if p := r.lead.participations.Get(m.Txn); p != nil && r.clusterOfNode[from] == p.Coordinator {
 		if p.waiter != nil {
 			r.cancelWait(p.waiter)
 			p.deadline.stop()
-			delete(r.lead.participations, p.Txn)
+			r.lead.participations.Delete(p.Txn)
 		} else {
 			p.SetDecision(twopc.Abort)
 			r.advanceParticipation(p)
@@ -275,7 +275,7 @@ func (r *Replica) advanceParticipation(p *participation) {
 }
 
 func (r *Replica) participantApplied(e *bank.Entry, effect bank.Effect) {
-	p := r.lead.participations[e.Txn]
+	p := r.lead.participations.Get(e.Txn)
 	if p == nil || effect == bank.EffectUnmatched {
 		return
 	}
@@ -312,5 +312,5 @@ func (r *Replica) participantApplied(e *bank.Entry, effect bank.Effect) {
 		}
 	}
 	r.unlock(p.item, p.Txn, p.timeline)
-	delete(r.lead.participations, p.Txn)
+	r.lead.participations.Delete(p.Txn)
 }

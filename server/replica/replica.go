@@ -361,7 +361,7 @@ func (r *Replica) applied(e *bank.Entry, effect bank.Effect) {
 	case e.Kind == bank.KindEnd:
 		r.endsApplied(e.Ended)
 	case e.Phase == bank.PhaseNone:
-		if req := r.lead.requests[e.Txn.Request]; req != nil && req.state == stateProposed {
+		if req := r.lead.requests.Get(e.Txn.Request); req != nil && req.state == stateProposed {
 			r.complete(req, effect)
 		}
 	case e.Role == bank.RoleCoordinator:

@@ -67,8 +67,8 @@ func (r *Replica) resendTo(c ids.Cluster) {
 		p.every, p.hops = 0, 0
 		return true
 	}
-	for _, txn := range slices.SortedFunc(maps.Keys(r.lead.deliveries), ids.Txn.Compare) {
-		if dl := r.lead.deliveries[txn]; restart(&dl.retry) {
+	for _, txn := range slices.SortedFunc(r.lead.deliveries.Keys(), ids.Txn.Compare) {
+		if dl := r.lead.deliveries.Get(txn); restart(&dl.retry) {
 			r.sendCommit(dl)
 		}
 	}
@@ -77,13 +77,13 @@ func (r *Replica) resendTo(c ids.Cluster) {
 			r.sendAbort(t)
 		}
 	}
-	for _, txn := range slices.SortedFunc(maps.Keys(r.lead.attempts), ids.Txn.Compare) {
-		if a := r.lead.attempts[txn]; restart(&a.retry) {
+	for _, txn := range slices.SortedFunc(r.lead.attempts.Keys(), ids.Txn.Compare) {
+		if a := r.lead.attempts.Get(txn); restart(&a.retry) {
 			r.sendPrepare(a)
 		}
 	}
-	for _, txn := range slices.SortedFunc(maps.Keys(r.lead.participations), ids.Txn.Compare) {
-		if p := r.lead.participations[txn]; restart(&p.retry) {
+	for _, txn := range slices.SortedFunc(r.lead.participations.Keys(), ids.Txn.Compare) {
+		if p := r.lead.participations.Get(txn); restart(&p.retry) {
 			r.inquire(p)
 		}
 	}
@@ -98,7 +98,7 @@ type delivery struct {
 
 func (r *Replica) deliver(d bank.Decision, tl *Timeline) {
 	dl := &delivery{Decision: d, timeline: tl, retry: retransmission{peer: d.Peer}}
-	r.lead.deliveries[d.Txn] = dl
+	r.lead.deliveries.Set(d.Txn, dl)
 	r.sendCommit(dl)
 }
 
@@ -113,7 +113,7 @@ func (dl *delivery) onTimeout(r *Replica) {
 }
 
 func (r *Replica) onCommitReply(from ids.Node, m *twopc.TwoPCCommitReply) {
-	dl := r.lead.deliveries[m.Txn]
+	dl := r.lead.deliveries.Get(m.Txn)
 	switch {
 	case dl == nil || r.clusterOfNode[from] != dl.Peer:
 	case !m.Success:
@@ -121,7 +121,7 @@ func (r *Replica) onCommitReply(from ids.Node, m *twopc.TwoPCCommitReply) {
 	case m.Seq == dl.PeerSeq:
 		r.directory.Heard(dl.Peer, from, r.now)
 		dl.retry.timer.stop()
-		delete(r.lead.deliveries, m.Txn)
+		r.lead.deliveries.Delete(m.Txn)
 		r.lead.acknowledged = append(r.lead.acknowledged, m.Txn)
 		if !r.lead.endTimer.armed() {
 			r.lead.timers.set(&r.lead.endTimer, r.now+ids.Time(r.lim.EndDelay), timeoutFunc(func(r *Replica) { r.proposeEnds(true) }))
@@ -129,7 +129,7 @@ func (r *Replica) onCommitReply(from ids.Node, m *twopc.TwoPCCommitReply) {
 		if dl.timeline != nil {
 			dl.timeline.Acknowledged = r.now
 		}
-		if a := r.lead.attempts[m.Txn]; a != nil {
+		if a := r.lead.attempts.Get(m.Txn); a != nil {
 			r.committed(a)
 		}
 	}

@@ -218,7 +218,7 @@ func TestRule7WithoutAcknowledgement(t *testing.T) {
 func TestRule8UnlockOnAbort(t *testing.T) {
 	w, _ := bothPrepared(t)
 	refuse := func(reason twopc.Reason) {
-		for txn := range w.nodes[1].r.lead.attempts {
+		for txn := range w.nodes[1].r.lead.attempts.Keys() {
 			w.step(1, Event{Kind: EventMessage, From: 4, Message: &twopc.TwoPCPrepareReply{Txn: txn, Reason: reason}})
 		}
 	}

@@ -3,11 +3,11 @@ package twopc
 import (
 	"cmp"
 	"fmt"
-	"maps"
 	"slices"
 	"sort"
 
 	"paxbank/server/ids"
+	"paxbank/server/internal/ringmap"
 )
 
 // WaitKind is the purpose for which a request waits for an item.
@@ -118,7 +118,7 @@ func (s *slot) add(w *Waiter) {
 // Locks is the lock table of one leader. It has a slot for every item that is
 // locked, reserved or waited for.
 type Locks struct {
-	slots           map[int64]*slot
+	slots           ringmap.Map[int64, *slot]
 	starvationDelay ids.Duration
 	maxWaiters      int
 	held            int
@@ -129,7 +129,7 @@ type Locks struct {
 // intra-shard transfer that has waited for starvationDelay. At most maxWaiters
 // requests wait for one item.
 func NewLocks(starvationDelay ids.Duration, maxWaiters int) *Locks {
-	return &Locks{slots: map[int64]*slot{}, starvationDelay: starvationDelay, maxWaiters: maxWaiters}
+	return &Locks{slots: ringmap.New[int64, *slot](ringmap.Identity), starvationDelay: starvationDelay, maxWaiters: maxWaiters}
 }
 
 // Held returns the number of locks held.
@@ -137,7 +137,7 @@ func (l *Locks) Held() int { return l.held }
 
 // Holder returns the lock on an item, if it is held.
 func (l *Locks) Holder(item int64) (Lock, bool) {
-	if s := l.slots[item]; s != nil && s.held {
+	if s := l.slots.Get(item); s != nil && s.held {
 		return s.lock, true
 	}
 	return Lock{}, false
@@ -146,7 +146,7 @@ func (l *Locks) Holder(item int64) (Lock, bool) {
 // Free reports whether none of the items is locked.
 func (l *Locks) Free(items ...int64) bool {
 	for _, item := range items {
-		if s := l.slots[item]; s != nil && s.held {
+		if s := l.slots.Get(item); s != nil && s.held {
 			return false
 		}
 	}
@@ -191,7 +191,7 @@ func (l *Locks) mayStart(from, to *slot, age ids.Age, now ids.Time) bool {
 // The caller names the attempt with SetTxn, and ends the reservation with
 // EndReservation.
 func (l *Locks) TryStart(from, to int64, age ids.Age, now ids.Time) bool {
-	if !l.mayStart(l.slots[from], l.slots[to], age, now) {
+	if !l.mayStart(l.slots.Get(from), l.slots.Get(to), age, now) {
 		return false
 	}
 	l.lock(from, ids.Txn{}, age, now)
@@ -201,7 +201,7 @@ func (l *Locks) TryStart(from, to int64, age ids.Age, now ids.Time) bool {
 
 // TryMove locks an item that is to move to another cluster, where nobody else uses it.
 func (l *Locks) TryMove(item int64, age ids.Age, now ids.Time) bool {
-	if !l.mayStart(l.slots[item], nil, age, now) {
+	if !l.mayStart(l.slots.Get(item), nil, age, now) {
 		return false
 	}
 	l.lock(item, ids.Txn{}, age, now)
@@ -215,7 +215,7 @@ func (l *Locks) Reserve(to int64) { l.slot(to).reservations++ }
 // EndReservation ends a reservation made by TryStart, Grant or Reserve. The caller
 // calls Grant next.
 func (l *Locks) EndReservation(to int64) {
-	s := l.slots[to]
+	s := l.slots.Get(to)
 	if s == nil || s.reservations == 0 {
 		panic(fmt.Sprintf("twopc: no reservation of item %d to end", to))
 	}
@@ -226,7 +226,7 @@ func (l *Locks) EndReservation(to int64) {
 // TryLock takes the lock on an item for an attempt, if it is free and no starving
 // transfer has to go first.
 func (l *Locks) TryLock(item int64, txn ids.Txn, age ids.Age, now ids.Time) bool {
-	if s := l.slots[item]; s != nil && (s.held || l.mustYield(s, age, now)) {
+	if s := l.slots.Get(item); s != nil && (s.held || l.mustYield(s, age, now)) {
 		return false
 	}
 	l.lock(item, txn, age, now)
@@ -234,10 +234,10 @@ func (l *Locks) TryLock(item int64, txn ids.Txn, age ids.Age, now ids.Time) bool
 }
 
 func (l *Locks) slot(item int64) *slot {
-	s := l.slots[item]
+	s := l.slots.Get(item)
 	if s == nil {
 		s = &slot{}
-		l.slots[item] = s
+		l.slots.Set(item, s)
 	}
 	return s
 }
@@ -271,7 +271,7 @@ const (
 // holder only while no older request wants the lock. That one would wait for as long as
 // younger ones keep coming.
 func (l *Locks) MayWait(item int64, txn ids.Txn, age ids.Age, now ids.Time) bool {
-	s := l.slots[item]
+	s := l.slots.Get(item)
 	if s == nil {
 		return true
 	}
@@ -295,7 +295,7 @@ func (l *Locks) Wait(w *Waiter, now ids.Time) WaitResult {
 		return Die
 	}
 	for _, item := range w.Items {
-		if s := l.slots[item]; s != nil && s.waiting() >= l.maxWaiters {
+		if s := l.slots.Get(item); s != nil && s.waiting() >= l.maxWaiters {
 			return QueueFull
 		}
 	}
@@ -344,14 +344,14 @@ func (l *Locks) Cancel(w *Waiter) {
 
 func (l *Locks) dropIfUnused(item int64, s *slot) {
 	if !s.held && s.reservations == 0 && s.waiting() == 0 {
-		delete(l.slots, item)
+		l.slots.Delete(item)
 	}
 }
 
 // Release releases the lock on an item. The caller calls Grant next. It panics if
 // txn does not hold the lock.
 func (l *Locks) Release(item int64, txn ids.Txn) Lock {
-	s := l.slots[item]
+	s := l.slots.Get(item)
 	if s == nil || !s.held || s.lock.Txn != txn {
 		panic(fmt.Sprintf("twopc: %s releases item %d that it does not hold", txn, item))
 	}
@@ -372,7 +372,7 @@ func (l *Locks) Release(item int64, txn ids.Txn) Lock {
 // finds its sender free and its receiver not reserved.
 func (l *Locks) Grant(item int64, now ids.Time) Granted {
 	var g Granted
-	s := l.slots[item]
+	s := l.slots.Get(item)
 	if s == nil || s.held {
 		return g
 	}
@@ -424,18 +424,18 @@ func (l *Locks) Grant(item int64, now ids.Time) Granted {
 // SetTxn names the attempt that holds an item. A WaitStart has no attempt while it
 // waits.
 func (l *Locks) SetTxn(item int64, txn ids.Txn) {
-	l.slots[item].lock.Txn = txn
+	l.slots.Get(item).lock.Txn = txn
 }
 
 // SetDecided notes that the holder of an item is decided.
 func (l *Locks) SetDecided(item int64) {
-	l.slots[item].lock.Decided = true
+	l.slots.Get(item).lock.Decided = true
 }
 
 // All returns the held locks, ordered by item, with the number of waiters of each.
 func (l *Locks) All() (locks []Lock, waiters []int) {
-	for _, item := range slices.SortedFunc(maps.Keys(l.slots), cmp.Compare[int64]) {
-		if s := l.slots[item]; s.held {
+	for _, item := range slices.SortedFunc(l.slots.Keys(), cmp.Compare[int64]) {
+		if s := l.slots.Get(item); s.held {
 			locks = append(locks, s.lock)
 			waiters = append(waiters, s.waiting())
 		}

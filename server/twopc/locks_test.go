@@ -59,8 +59,8 @@ func TestWaitDie(t *testing.T) {
 	l.SetTxn(1, tx(9))
 	l.Release(1, tx(9))
 	l.EndReservation(99)
-	if l.Held() != 0 || len(l.slots) != 0 {
-		t.Fatalf("%d held, %d slots left", l.Held(), len(l.slots))
+	if l.Held() != 0 || l.slots.Len() != 0 {
+		t.Fatalf("%d held, %d slots left", l.Held(), l.slots.Len())
 	}
 }
 
@@ -266,8 +266,8 @@ func TestManyLeaveTheQueue(t *testing.T) {
 	if len(g.Proceed) != left || g.Proceed[0] != waiters[1] || g.Proceed[left-1] != waiters[many-1] {
 		t.Fatalf("%d proceed, want %d in order of arrival", len(g.Proceed), left)
 	}
-	if g.NewHolder == nil || g.NewHolder.Kind != WaitStart || len(l.slots) != 2 || l.slots[1].waiting() != 0 {
-		t.Fatalf("winner %+v, %d slots", g.NewHolder, len(l.slots))
+	if g.NewHolder == nil || g.NewHolder.Kind != WaitStart || l.slots.Len() != 2 || l.slots.Get(1).waiting() != 0 {
+		t.Fatalf("winner %+v, %d slots", g.NewHolder, l.slots.Len())
 	}
 }
 
