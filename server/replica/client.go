@@ -55,6 +55,9 @@ type request struct {
 	waiter    *twopc.Waiter
 	attempt   *attempt
 	backoff   timer
+	watch     timer // of watchAt
+	watchAt   ids.Time
+	firstCall [1]call // the memory of calls, unless the request is sent again
 }
 
 func (r *Replica) answer(c call, a Answer) {
@@ -141,9 +144,9 @@ func (r *Replica) submit(e *Event) {
 	req := &request{
 		id: e.Request, transfer: e.Transfer, move: move, item: e.Transfer.From, version: version,
 		doneBelow: e.DoneBelow, since: e.Since,
-		age:   r.newAge(),
-		calls: []call{c},
+		age: r.newAge(),
 	}
+	req.calls = append(req.firstCall[:0], c)
 	r.lead.requests.Set(e.Request, req)
 	r.addDeadline(req, c)
 	r.start(req)
@@ -302,20 +305,19 @@ func (r *Replica) proceedIntra(req *request) {
 
 // watchDeadline schedules expire for a request soon after the given time, or
 // earlier. Times are rounded up to deadlineGranularity, so that thousands of
-// requests share a timer.
+// requests share an alarm.
 func (r *Replica) watchDeadline(req *request, at ids.Time) {
-	slot := min(at, r.now+maxWatchInterval)/deadlineGranularity + 1
-	if _, armed := r.lead.deadlines[slot]; !armed {
-		r.lead.timers.set(&timer{}, slot*deadlineGranularity, timeoutFunc(func(r *Replica) {
-			due := r.lead.deadlines[slot]
-			delete(r.lead.deadlines, slot)
-			for _, req := range due {
-				r.expire(req)
-			}
-		}))
+	at = (at/deadlineGranularity + 1) * deadlineGranularity
+	if !req.watch.armed() || at < req.watchAt {
+		req.watchAt = at
+		r.lead.timers.set(&req.watch, at, (*deadlineWatch)(req))
 	}
-	r.lead.deadlines[slot] = append(r.lead.deadlines[slot], req)
 }
+
+// deadlineWatch is a request that waits for the next deadline of its callers.
+type deadlineWatch request
+
+func (w *deadlineWatch) onTimeout(r *Replica) { r.expire((*request)(w)) }
 
 const (
 	// deadlineGranularity is the precision of deadlines.
@@ -323,9 +325,6 @@ const (
 	// deadlineGrace: an entry that is in the log at the request's deadline has this
 	// much longer to be chosen before its callers receive "unknown".
 	deadlineGrace = ids.Time(300 * Millisecond)
-	// maxWatchInterval bounds how long a finished request stays in memory because of
-	// its deadline.
-	maxWatchInterval = ids.Time(2 * Second)
 )
 
 // expire ends a request whose last caller has reached its deadline, if it can still
@@ -426,7 +425,13 @@ func (r *Replica) answerAll(req *request, o bank.Outcome, final bool, message st
 	for _, c := range req.resolvers {
 		r.answer(c, Answer{Outcome: o, Final: final, Message: message})
 	}
-	req.state = stateOver
+	r.endRequest(req)
+}
+
+// endRequest removes a request whose callers are answered.
+func (r *Replica) endRequest(req *request) {
+	req.state, req.calls, req.resolvers = stateOver, nil, nil
+	req.watch.stop()
 	r.lead.requests.Delete(req.id)
 }
 

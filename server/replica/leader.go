@@ -35,7 +35,6 @@ type leadership struct {
 	filterProposed bool
 	readyAt        ids.Time
 	timers         timers
-	deadlines      map[ids.Time][]*request // by deadline, in units of deadlineGranularity
 	ages           uint64
 	ageClock       ids.Time // highest clock in any age assigned or received
 	attemptNo      uint32
@@ -53,7 +52,6 @@ func (l *leadership) reset(lim Limits) {
 		participations: ringmap.ByTxn[*participation](),
 		deliveries:     ringmap.ByTxn[*delivery](),
 		pendingAborts:  map[ids.Txn]*pendingAbort{},
-		deadlines:      map[ids.Time][]*request{},
 		ages:           l.ages,
 		ageClock:       l.ageClock,
 		attemptNo:      l.attemptNo,

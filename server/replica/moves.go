@@ -159,8 +159,7 @@ func (r *Replica) answerMoved(req *request) {
 	for _, c := range req.resolvers {
 		r.answer(c, a)
 	}
-	req.state, req.calls, req.resolvers = stateOver, nil, nil
-	r.lead.requests.Delete(req.id)
+	r.endRequest(req)
 }
 
 // mayResolve reports whether a tombstone can settle a request that is not known here.

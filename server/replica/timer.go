@@ -2,6 +2,7 @@ package replica
 
 import (
 	"container/heap"
+	"maps"
 	"slices"
 
 	"paxbank/server/ids"
@@ -18,95 +19,109 @@ type timeoutFunc func(r *Replica)
 func (f timeoutFunc) onTimeout(r *Replica) { f(r) }
 
 // timer expires once each time it is set, unless it is stopped or set again before.
-// It is embedded in its owner, because every cross-shard transfer needs several.
+// It is embedded in its owner, because every cross-shard transfer needs several, and
+// must not be copied while it is set.
 type timer struct {
-	number uint64 // of the current alarm; 0: none
+	prev, next *timer // in the circular list of its alarm; nil: not set
+	owner      timeoutHandler
 }
 
-func (t *timer) stop() { t.number = 0 }
+func (t *timer) stop() {
+	if t.armed() {
+		t.prev.next, t.next.prev = t.next, t.prev
+		*t = timer{}
+	}
+}
 
-func (t *timer) armed() bool { return t.number != 0 }
+func (t *timer) armed() bool { return t.next != nil }
 
-// alarm is one setting of a timer.
+// alarm lists the timers that expire at one time, in the order in which they were set. The
+// clock stands still during a step, so a batch of transfers shares a few alarms.
 type alarm struct {
-	at     ids.Time
-	number uint64 // breaks ties in order of creation
-	timer  *timer
-	owner  timeoutHandler
+	at   ids.Time
+	head timer
 }
 
-func (a *alarm) stopped() bool { return a.timer.number != a.number }
+func (a *alarm) empty() bool { return a.head.next == &a.head }
 
-// timers contains the alarms in a heap, including stopped ones.
+// timers contains the alarms in a heap, including empty ones.
 type timers struct {
 	heap    alarms
-	number  uint64
-	sweepAt int // stopped alarms are removed when the heap reaches this size
+	byTime  map[ids.Time]*alarm
+	sweepAt int // empty alarms are removed when the heap reaches this size
 }
 
-// minSweep is the smallest heap from which stopped alarms are removed.
-const minSweep = 1024
+// minSweep is the smallest heap from which empty alarms are removed.
+const minSweep = 256
 
-type alarms []alarm
+type alarms []*alarm
 
-func (h alarms) Len() int { return len(h) }
-func (h alarms) Less(i, j int) bool {
-	a, b := &h[i], &h[j]
-	return a.at < b.at || a.at == b.at && a.number < b.number
+func (h alarms) Len() int           { return len(h) }
+func (h alarms) Less(i, j int) bool { return h[i].at < h[j].at }
+func (h alarms) Swap(i, j int)      { h[i], h[j] = h[j], h[i] }
+func (h *alarms) Push(a any)        { *h = append(*h, a.(*alarm)) }
+
+func (h *alarms) Pop() any {
+	last := len(*h) - 1
+	a := (*h)[last]
+	*h = slices.Delete(*h, last, last+1)
+	return a
 }
-func (h alarms) Swap(i, j int) { h[i], h[j] = h[j], h[i] }
-
-// Push and Pop would allocate for every alarm. They are not used.
-func (h alarms) Push(any) { panic("not used") }
-func (h alarms) Pop() any { panic("not used") }
 
 // set makes a timer expire at the given time, instead of when it was set to before.
 func (t *timers) set(tm *timer, when ids.Time, owner timeoutHandler) {
+	tm.stop()
+	a := t.byTime[when]
+	if a == nil {
+		a = t.newAlarm(when)
+	}
+	*tm = timer{prev: a.head.prev, next: &a.head, owner: owner}
+	tm.prev.next, tm.next.prev = tm, tm
+}
+
+func (t *timers) newAlarm(at ids.Time) *alarm {
+	if t.byTime == nil {
+		t.byTime = map[ids.Time]*alarm{}
+	}
 	if len(t.heap) >= max(t.sweepAt, minSweep) {
 		// Most timers are stopped long before they expire. A read's timer, for
 		// example, is set to its deadline.
-		t.heap = slices.DeleteFunc(t.heap, func(a alarm) bool { return a.stopped() })
+		maps.DeleteFunc(t.byTime, func(_ ids.Time, a *alarm) bool { return a.empty() })
+		t.heap = slices.DeleteFunc(t.heap, (*alarm).empty)
 		heap.Init(&t.heap)
 		t.sweepAt = 2 * len(t.heap)
 	}
-	t.number++
-	tm.number = t.number
-	t.heap = append(t.heap, alarm{at: when, number: t.number, timer: tm, owner: owner})
-	heap.Fix(&t.heap, len(t.heap)-1)
+	a := &alarm{at: at}
+	a.head.prev, a.head.next = &a.head, &a.head
+	t.byTime[at] = a
+	heap.Push(&t.heap, a)
+	return a
 }
 
-// drop removes the first alarm.
-func (t *timers) drop() {
-	last := len(t.heap) - 1
-	t.heap[0], t.heap[last] = t.heap[last], alarm{}
-	if t.heap = t.heap[:last]; last > 0 {
-		heap.Fix(&t.heap, 0)
+// first returns the earliest alarm that has a timer, or nil.
+func (t *timers) first() *alarm {
+	for len(t.heap) > 0 {
+		if a := t.heap[0]; !a.empty() {
+			return a
+		}
+		delete(t.byTime, heap.Pop(&t.heap).(*alarm).at)
 	}
+	return nil
 }
 
 // run calls the handlers of all expired timers.
 func (t *timers) run(r *Replica, now ids.Time) {
-	for len(t.heap) > 0 {
-		a := t.heap[0]
-		stopped := a.stopped()
-		if !stopped && a.at > now {
-			return
-		}
-		t.drop()
-		if !stopped {
-			a.timer.stop()
-			a.owner.onTimeout(r)
-		}
+	for a := t.first(); a != nil && a.at <= now; a = t.first() {
+		owner := a.head.next.owner
+		a.head.next.stop()
+		owner.onTimeout(r)
 	}
 }
 
 // next returns when run has to be called; 0: never.
 func (t *timers) next() ids.Time {
-	for len(t.heap) > 0 {
-		if a := &t.heap[0]; !a.stopped() {
-			return a.at
-		}
-		t.drop()
+	if a := t.first(); a != nil {
+		return a.at
 	}
 	return 0
 }
