@@ -266,7 +266,7 @@ func newReplica(cfg replica.Config, st paxos.Stable, now ids.Time) (r *replica.R
 
 // connect configures the transport with the other nodes.
 func (n *Node) connect(inc *incarnation) {
-	cfg := transport.Config{Self: inc.self, Topology: inc.hash, Epoch: inc.epoch, Deliver: inc.loop.deliver, NewerEpoch: n.newerEpoch}
+	cfg := transport.Config{Self: inc.self, Topology: inc.hash, Epoch: inc.epoch, Deliver: inc.loop.deliver, ReuseEvents: true, NewerEpoch: n.newerEpoch}
 	for i, node := range inc.topo.Nodes() {
 		cfg.Peers = append(cfg.Peers, transport.Peer{Number: ids.Node(i + 1), ID: node.ID, Address: node.Address})
 	}

@@ -93,6 +93,7 @@ func readHeader(envelope []byte) (h header, messages int, err error) {
 		c.envelope(&h)
 		if c.found(envelopeMessages, protowire.BytesType) {
 			messages++
+			c.next()
 		}
 	})
 	return h, messages, c.err
@@ -121,11 +122,14 @@ func readMessage(b []byte) (m any, err error) {
 		if b, err = f.Read(b); err != nil {
 			return nil, err
 		}
-		if f.Type == protowire.BytesType && newMessage(f.Number) != nil {
-			found = f // the last one is valid, as in protobuf
+		if f.Type != protowire.BytesType {
+			continue
+		}
+		if known := newMessage(f.Number); known != nil {
+			m, found = known, f // the last one is valid, as in protobuf
 		}
 	}
-	if m = newMessage(found.Number); m == nil {
+	if m == nil {
 		return nil, errors.New("message of unknown type")
 	}
 	c := coder{mode: reading}

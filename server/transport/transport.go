@@ -52,6 +52,8 @@ type Config struct {
 	// Deliver takes events from other nodes. It owns the slice and must not block. It
 	// is called only while the transport is live.
 	Deliver func([]replica.Event)
+	// ReuseEvents: Deliver does not keep the slice, so it can be used again.
+	ReuseEvents bool
 	// NewerEpoch, if set, is called for messages of a leader whose bank is in a higher
 	// epoch. It must not block.
 	NewerEpoch func(epoch uint64)
@@ -220,7 +222,8 @@ func (t *Transport) receive(l *link, envelope []byte) {
 	if !t.live.Load() || messages == 0 {
 		return
 	}
-	events := make([]replica.Event, 0, messages)
+	buffer := eventBuffers.Get().(*[]replica.Event)
+	events := slices.Grow(*buffer, messages)
 	eachMessage(envelope, func(m any, err error) {
 		if err != nil {
 			t.malformed.Add(1)
@@ -233,7 +236,15 @@ func (t *Transport) receive(l *link, envelope []byte) {
 		t.received.Add(uint64(len(events)))
 		s.Deliver(events)
 	}
+	if s.ReuseEvents && cap(events) <= maxQueued {
+		clear(events)
+		*buffer = events[:0]
+		eventBuffers.Put(buffer)
+	}
 }
+
+// eventBuffers contains empty slices. An event is several times as large as its message.
+var eventBuffers = sync.Pool{New: func() any { return new([]replica.Event) }}
 
 // hasBank reports whether an envelope comes from a leader in whose epoch something was
 // chosen, or from a joining node that has something. A reset that has reached only one node

@@ -23,6 +23,7 @@ type coder struct {
 	mode mode
 	b    []byte     // writing: the message so far
 	f    wire.Field // reading: the current field
+	rest []byte     // reading: the fields after it
 	err  error      // the first error
 }
 
@@ -30,7 +31,7 @@ type mode uint8
 
 const (
 	writing  mode = iota
-	reading       // the method with the current field's number stores it
+	reading       // the method with the current field's number stores it and moves on
 	checking      // validates the message, including absent fields
 )
 
@@ -61,6 +62,7 @@ func number[T ~uint8 | ~uint16 | ~uint32 | ~uint64 | ~int64](c *coder, n protowi
 			return
 		}
 		*p = T(c.f.Value)
+		c.next()
 	}
 }
 
@@ -83,6 +85,7 @@ func (c *coder) bool(n protowire.Number, p *bool) {
 		c.varint(n, 1)
 	case c.found(n, protowire.VarintType):
 		*p = c.f.Value != 0
+		c.next()
 	}
 }
 
@@ -92,6 +95,7 @@ func (c *coder) fixed(n protowire.Number, p *uint64) {
 		c.b = protowire.AppendFixed64(protowire.AppendTag(c.b, n, protowire.Fixed64Type), *p)
 	case c.found(n, protowire.Fixed64Type):
 		*p = c.f.Value
+		c.next()
 	}
 }
 
@@ -102,6 +106,7 @@ func (c *coder) bytes(n protowire.Number, p *[]byte) {
 		c.b = protowire.AppendBytes(protowire.AppendTag(c.b, n, protowire.BytesType), *p)
 	case c.found(n, protowire.BytesType) && len(c.f.Bytes) > 0:
 		*p = c.f.Bytes
+		c.next()
 	}
 }
 
@@ -116,21 +121,31 @@ func (c *coder) nested(n protowire.Number, fields func()) {
 	case c.mode == checking:
 		fields()
 	case c.found(n, protowire.BytesType):
+		rest := c.rest
 		c.read(c.f.Bytes, fields)
+		c.rest = rest
+		c.next()
 	}
 }
 
-// read calls fields for every field in b.
-func (c *coder) read(b []byte, fields func()) {
-	for len(b) > 0 && c.err == nil {
-		var err error
-		if b, err = c.f.Read(b); err != nil {
-			c.err = err
-			return
-		}
-		fields()
+// next moves to the next field. At the end and after an error its number is 0.
+func (c *coder) next() {
+	if len(c.rest) == 0 || c.err != nil {
+		c.f.Number = 0
+	} else if c.rest, c.err = c.f.Read(c.rest); c.err != nil {
+		c.f.Number = 0
 	}
-	c.f = wire.Field{} // so that no field of the outer message has its number
+}
+
+// read calls fields until all of b is read: once, if its fields are in ascending order.
+func (c *coder) read(b []byte, fields func()) {
+	c.rest = b
+	for c.next(); c.f.Number != 0; {
+		before := len(c.rest)
+		if fields(); len(c.rest) == before {
+			c.next() // no method took it
+		}
+	}
 }
 
 func (c *coder) optionalBallot(n protowire.Number, p *ids.Ballot) {
