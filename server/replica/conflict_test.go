@@ -67,8 +67,7 @@ func TestReadsAndIntraGoBeforeTheNextHolder(t *testing.T) {
 }
 
 // A lock that is released in the step in which a new prepare arrives goes to the
-// request that is already waiting. If an older newcomer took it, the younger
-// waiting one would wait for an older holder, and wait-die could deadlock.
+// request that is already waiting.
 func TestReleasedLockGoesToWaitingRequest(t *testing.T) {
 	w := newWorld(t, 3, 1, 30, nil)
 	r := w.nodes[2].r // item 11 belongs to its cluster

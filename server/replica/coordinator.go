@@ -173,6 +173,7 @@ func (r *Replica) onPrepareReply(from ids.Node, m *twopc.TwoPCPrepareReply) {
 			a.timeline.ParticipantPrepared, a.timeline.PeerSeq = r.now, m.Seq
 		}
 		a.Vote(true, m.Seq, twopc.ReasonNone)
+		r.lead.locks.Unblock(a.Transfer.From)
 		a.retry.timer.stop()
 	case m.Reason == twopc.ReasonWaiting:
 		// The participant is alive and has queued the request, so the attempt may
@@ -180,6 +181,7 @@ func (r *Replica) onPrepareReply(from ids.Node, m *twopc.TwoPCPrepareReply) {
 		r.directory.Heard(a.Peer, from, r.now)
 		a.noQuorum = false
 		a.deadline = max(a.deadline, min(a.request.deadline, r.now+ids.Time(r.lim.PrepareTimeout)))
+		r.block(a)
 		return
 	case m.Reason == twopc.ReasonNotLeader:
 		a.noQuorum = false

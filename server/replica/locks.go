@@ -18,7 +18,7 @@ import (
 // that expire together name the same item, which is checked once.
 func (l *leadership) markFreed(items ...int64) {
 	for _, item := range items {
-		if _, noted := l.isFreed[item]; !noted {
+		if _, noted := l.isFreed[item]; !noted && l.locks.Contended(item) {
 			l.isFreed[item] = struct{}{}
 			l.freed = append(l.freed, item)
 		}
@@ -28,9 +28,8 @@ func (l *leadership) markFreed(items ...int64) {
 // grantWaiters gives freed items to the requests that wait for them. It decides who
 // is next by twopc.Locks.Grant.
 func (r *Replica) grantWaiters() {
-	for len(r.lead.freed) > 0 {
-		item := r.lead.freed[0]
-		r.lead.freed = r.lead.freed[1:]
+	for i := 0; i < len(r.lead.freed); i++ { // it grows meanwhile
+		item := r.lead.freed[i]
 		delete(r.lead.isFreed, item)
 		g := r.lead.locks.Grant(item, r.now)
 		var moved []*request // they may take the lock, so the others go first
@@ -73,6 +72,7 @@ func (r *Replica) grantWaiters() {
 			r.start(req)
 		}
 	}
+	r.lead.freed = r.lead.freed[:0]
 }
 
 // unlock releases the lock on an item and records how long it was held.
@@ -109,4 +109,14 @@ func (r *Replica) endReservation(item int64) {
 func (r *Replica) cancelWait(w *twopc.Waiter) {
 	r.lead.locks.Cancel(w)
 	r.lead.markFreed(w.Items...)
+}
+
+// block applies wait-die to the sender of an attempt that waits at its participant.
+func (r *Replica) block(a *attempt) {
+	if a.Voted || a.Decision != twopc.Undecided {
+		return // a late message
+	}
+	for _, w := range r.lead.locks.Block(a.Transfer.From, r.now) {
+		r.refuse(w.Owner.(*participation), twopc.ReasonConflict)
+	}
 }

@@ -58,6 +58,9 @@ func (r *Replica) prepare(from ids.Node, m *participation, remaining ids.Duratio
 		switch {
 		case p.Stage == twopc.PrepareApplied && p.Decision != twopc.Abort:
 			r.vote(p)
+		case p.waiter != nil && !r.lead.locks.MayWait(p.item, p.Txn, p.Age, r.now):
+			r.cancelWait(p.waiter)
+			r.refuse(p, twopc.ReasonConflict)
 		case p.waiter != nil:
 			p.waitUntil = r.waitDeadline(remaining)
 			no(twopc.ReasonWaiting, 0)

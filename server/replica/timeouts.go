@@ -55,7 +55,8 @@ type Timeouts struct {
 	// random pause, which doubles from BackoffMin to BackoffMax.
 	BackoffMin, BackoffMax ids.Duration
 	// StarvationDelay: younger cross-shard requests yield to an intra-shard transfer
-	// that has waited this long for its items.
+	// that has waited this long for its items, and stop waiting for a lock that has been
+	// held this long without a decision.
 	StarvationDelay ids.Duration
 	// EndDelay: an acknowledged decision is removed by an END entry after at most
 	// this delay, so that many share one entry.

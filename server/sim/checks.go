@@ -77,7 +77,7 @@ type firstPrepare struct {
 
 // checkWaitDie checks the rules that prevent deadlock and starvation: a request
 // keeps its age in every attempt of its leader, and no prepare waits for an older
-// transaction that is undecided, or joins older prepares that wait for a decided one.
+// transaction that has been undecided for StarvationDelay.
 func (n *node) checkWaitDie(m any) {
 	if move, ok := m.(*twopc.TwoPCMoveRequest); ok {
 		m = asPrepare(move)
@@ -114,15 +114,21 @@ func (n *node) checkWaitDie(m any) {
 		if !p.Age.Older(ask.Age) || p.Txn.Request == m.Txn.Request {
 			return
 		}
-		if !n.epoch.locks.decided[p.Txn] {
+		if !n.epoch.locks.decided[p.Txn] && n.lockedFor(p.Txn) >= n.w.plan.limits.StarvationDelay {
 			n.w.fail("wait-die", "%s lets %s of age %v wait for item %d, which the older undecided %s of age %v holds",
 				n.name, m.Txn, ask.Age, ask.Transfer.To, p.Txn, p.Age)
 		}
-		if older, ok := n.epoch.locks.overtaken(n.id, &ask); ok && older != p.Txn {
-			n.w.fail("wait-die", "%s lets %s of age %v wait for item %d, and it will overtake the older %s",
-				n.name, m.Txn, ask.Age, ask.Transfer.To, older)
+	}
+}
+
+// lockedFor returns how long a transaction has held its lock at this node, or 0.
+func (n *node) lockedFor(txn ids.Txn) ids.Duration {
+	for _, lock := range n.core.Locks() {
+		if lock.Txn == txn {
+			return ids.Duration(n.clock.local(n.w.now) - lock.Since)
 		}
 	}
+	return 0
 }
 
 // check compares the replica with the reference model after a step.

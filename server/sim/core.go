@@ -13,6 +13,7 @@ type core interface {
 	Status() replica.Status
 	Balances(all bool) []replica.ItemBalance
 	Owners() []replica.ItemPlace
+	Locks() []replica.LockRow
 }
 
 func newReplica(cfg replica.Config, st paxos.Stable, now ids.Time) (core, error) {

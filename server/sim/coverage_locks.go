@@ -23,19 +23,20 @@ type waitKey struct {
 
 // The branches of wait-die and of granting a lock.
 const (
-	branchOlderWaits    = "an older prepare waits"
-	branchYoungerGives  = "a younger prepare gives way"
-	branchDecided       = "a younger prepare waits for a decided transaction"
-	branchOwnWaits      = "a prepare waits for another attempt of its own request"
-	branchStandsBack    = "an older prepare yields to an urgent transfer"
-	branchGranted       = "a waiting prepare gets the lock"
-	branchYoungestFirst = "the youngest of several waiting prepares gets the lock"
-	branchRefusedLater  = "a waiting prepare is refused after all"
-	branchCalledOff     = "a waiting prepare is called off"
+	branchOlderWaits   = "an older prepare waits"
+	branchYoungerGives = "a younger prepare gives way"
+	branchDecided      = "a younger prepare waits for a decided transaction"
+	branchYoungerWaits = "a younger prepare waits for an undecided transaction"
+	branchOwnWaits     = "a prepare waits for another attempt of its own request"
+	branchStandsBack   = "an older prepare yields to an urgent transfer"
+	branchGranted      = "a waiting prepare gets the lock"
+	branchOldestFirst  = "the oldest of several waiting prepares gets the lock"
+	branchRefusedLater = "a waiting prepare is refused after all"
+	branchCalledOff    = "a waiting prepare is called off"
 )
 
 var waitDieBranches = []string{branchOlderWaits, branchYoungerGives, branchDecided, branchOwnWaits, branchStandsBack,
-	branchGranted, branchYoungestFirst, branchRefusedLater, branchCalledOff}
+	branchYoungerWaits, branchGranted, branchOldestFirst, branchRefusedLater, branchCalledOff}
 
 // refusals are parts of the messages with which a client's call is refused or ends
 // without success.
@@ -123,8 +124,8 @@ func (w *world) voted(from *node, b *lockCoverage, m *twopc.TwoPCPrepareReply) {
 	switch {
 	case m.Success && waited:
 		w.cov.add("wait-die", branchGranted)
-		if b.youngest(from.id, item, ask.Age) {
-			w.cov.add("wait-die", branchYoungestFirst)
+		if b.oldest(from.id, item, ask.Age) {
+			w.cov.add("wait-die", branchOldestFirst)
 		}
 	case m.Reason == twopc.ReasonWaiting && !waited:
 		b.waits[key] = item
@@ -135,6 +136,8 @@ func (w *world) voted(from *node, b *lockCoverage, m *twopc.TwoPCPrepareReply) {
 			w.cov.add("wait-die", branchOlderWaits)
 		case decided:
 			w.cov.add("wait-die", branchDecided)
+		case held:
+			w.cov.add("wait-die", branchYoungerWaits)
 		}
 	case m.Reason == twopc.ReasonConflict && waited:
 		w.cov.add("wait-die", branchRefusedLater)
@@ -148,36 +151,22 @@ func (w *world) voted(from *node, b *lockCoverage, m *twopc.TwoPCPrepareReply) {
 	}
 }
 
-// youngest reports whether other attempts wait for the item at a node, and all of
-// them are older.
-func (b *lockCoverage) youngest(at ids.Node, item int64, age ids.Age) bool {
+// oldest reports whether other attempts wait for the item at a node, and all of
+// them are younger.
+func (b *lockCoverage) oldest(at ids.Node, item int64, age ids.Age) bool {
 	others := false
 	for key, i := range b.waits {
 		if key.node != at || i != item {
 			continue
 		}
 		if a := b.prepares[key.txn].Age; a != age {
-			if !a.Older(age) {
+			if a.Older(age) {
 				return false
 			}
 			others = true
 		}
 	}
 	return others
-}
-
-// overtaken returns an older attempt that waits at a node for the item that ask concerns,
-// unless that one waits there already.
-func (b *lockCoverage) overtaken(at ids.Node, ask *twopc.TwoPCPrepareRequest) (older ids.Txn, ok bool) {
-	if _, waits := b.waits[waitKey{at, ask.Txn}]; waits {
-		return ids.Txn{}, false
-	}
-	for key, item := range b.waits {
-		if key.node == at && item == ask.Transfer.To && b.prepares[key.txn].Age.Older(ask.Age) && (!ok || key.txn.Compare(older) < 0) {
-			older, ok = key.txn, true
-		}
-	}
-	return older, ok
 }
 
 // dropWaiters is called when a node has lost its volatile state.

@@ -6,13 +6,14 @@
 //
 //	locks.go      the lock table and its waiters. Locks are released by package
 //	              replica, in locks.go there
+//	grant.go      who is next when a lock is released
 //	attempt.go    the coordinator's and the participant's state machines
 //	directory.go  the leaders of the other clusters
 //	messages.go   the messages between leaders
 //
 // Waiting follows wait-die (Rosenkrantz, Stearns, Lewis, System Level Concurrency
-// Control for Distributed Database Systems, 1978): a TwoPCPrepare that finds its item
-// locked waits only if it is older than the holder, and is aborted otherwise. So
-// transactions never wait for each other in a cycle. A request that holds no lock yet
-// can always wait.
+// Control for Distributed Database Systems, 1978): a TwoPCPrepare is aborted if its item
+// has an older holder that waits for a lock itself. So transactions never stay in a cycle.
+// Most holders wait for no lock, and waiting for them is cheaper than an abort. A request
+// that holds no lock yet can always wait.
 package twopc

@@ -7,6 +7,7 @@ import (
 	"sort"
 
 	"paxbank/server/ids"
+	"paxbank/server/internal/freelist"
 	"paxbank/server/internal/ringmap"
 )
 
@@ -41,6 +42,8 @@ type Waiter struct {
 	slots  [2]*slot // of Items, while it waits
 }
 
+func (w *Waiter) itemsFree() bool { return !w.slots[0].held && (w.slots[1] == nil || !w.slots[1].held) }
+
 // Lock is a lock that is held.
 type Lock struct {
 	Item  int64
@@ -53,7 +56,11 @@ type Lock struct {
 
 type slot struct {
 	held bool
-	lock Lock
+	// credited: the lock was last granted to a prepare.
+	credited bool
+	// blocked: the holder is a coordinator whose own TwoPCPrepare waits for a lock.
+	blocked bool
+	lock    Lock
 	// released: the lock was released, and Grant has not chosen the next holder yet.
 	released     bool
 	reservations int   // attempts in progress that credit this item of another cluster
@@ -122,6 +129,7 @@ type Locks struct {
 	starvationDelay ids.Duration
 	maxWaiters      int
 	held            int
+	unused          freelist.List[slot]
 	scratch         []*Waiter // reused by Grant
 }
 
@@ -170,7 +178,10 @@ func (l *Locks) mustYield(s *slot, age ids.Age, now ids.Time) bool {
 			continue
 		}
 		waited := ids.Duration(now - w.Since)
-		if waited >= l.starvationDelay && w.Age.Older(age) || waited >= starvationFactor*l.starvationDelay {
+		if waited < l.starvationDelay {
+			break // the others arrived later
+		}
+		if w.Age.Older(age) || waited >= starvationFactor*l.starvationDelay {
 			return true
 		}
 	}
@@ -236,7 +247,7 @@ func (l *Locks) TryLock(item int64, txn ids.Txn, age ids.Age, now ids.Time) bool
 func (l *Locks) slot(item int64) *slot {
 	s := l.slots.Get(item)
 	if s == nil {
-		s = &slot{}
+		s = l.unused.Get()
 		l.slots.Set(item, s)
 	}
 	return s
@@ -264,12 +275,11 @@ const (
 	QueueFull
 )
 
-// MayWait reports whether a TwoPCPrepare may wait for an item: only if it is older
-// than the holder, or if the holder waits for no other transaction. That is so if it is
-// another attempt of the same request, which has ended or is about to end, or if it is
-// decided. The youngest prepare gets the lock next, so a younger one may wait for a decided
-// holder only while no older request wants the lock. That one would wait for as long as
-// younger ones keep coming.
+// MayWait reports whether a TwoPCPrepare may wait for an item, or go on waiting. An older
+// one than the holder may, and so may another attempt of the same request. A younger one
+// must not wait for a blocked holder: every cycle has such a pair. Nor must it wait for one
+// that is still undecided after starvationDelay, probably because a cluster has failed: its
+// sender would stay locked for as long.
 func (l *Locks) MayWait(item int64, txn ids.Txn, age ids.Age, now ids.Time) bool {
 	s := l.slots.Get(item)
 	if s == nil {
@@ -278,15 +288,33 @@ func (l *Locks) MayWait(item int64, txn ids.Txn, age ids.Age, now ids.Time) bool
 	if l.mustYield(s, age, now) {
 		return false
 	}
-	return !s.held || age.Older(s.lock.Age) || s.lock.Txn.Request == txn.Request || s.lock.Decided && !s.olderWaits(age)
+	stalled := !s.lock.Decided && ids.Duration(now-s.lock.Since) >= l.starvationDelay
+	return !s.held || age.Older(s.lock.Age) || s.lock.Txn.Request == txn.Request || !s.blocked && !stalled
 }
 
-// olderWaits reports whether an older prepare or cross-shard request waits for the lock.
-func (s *slot) olderWaits(age ids.Age) bool {
-	if starts := s.starts.list; len(starts) > 0 && starts[0].Age.Older(age) { // the first one always waits
-		return true
+// Block notes that the holder of an item waits for a lock in another cluster. It removes
+// and returns the prepares that may not wait any longer.
+func (l *Locks) Block(item int64, now ids.Time) (refused []*Waiter) {
+	s := l.slots.Get(item)
+	s.blocked = true
+	for _, w := range s.prepares.list {
+		if w.queued && !l.MayWait(item, w.Txn, w.Age, now) {
+			refused = append(refused, w)
+		}
 	}
-	return slices.ContainsFunc(s.prepares.list, func(w *Waiter) bool { return w.queued && w.Age.Older(age) })
+	for _, w := range refused {
+		l.Cancel(w)
+	}
+	return refused
+}
+
+// Unblock notes that the holder of an item has its vote.
+func (l *Locks) Unblock(item int64) { l.slots.Get(item).blocked = false }
+
+// Contended reports whether any request waits for an item.
+func (l *Locks) Contended(item int64) bool {
+	s := l.slots.Get(item)
+	return s != nil && s.waiting() > 0
 }
 
 // Wait adds w to the queues of all its items.
@@ -307,21 +335,6 @@ func (l *Locks) Wait(w *Waiter, now ids.Time) WaitResult {
 		s.add(w)
 	}
 	return Waiting
-}
-
-// Granted lists the requests that can proceed after an item was released, in this
-// order.
-type Granted struct {
-	// Proceed are reads and intra-shard transfers whose items are all free. They are
-	// served before NewHolder, and must not check the lock again, because NewHolder
-	// has it already.
-	Proceed []*Waiter
-	// Refused are prepares that have to be aborted after all.
-	Refused []*Waiter
-	// NewHolder has the lock on its first item now; nil: none has. A WaitStart also
-	// has the reservation of its receiver, and the caller has to name its attempt
-	// with SetTxn.
-	NewHolder *Waiter
 }
 
 // Cancel removes w from its queues. The caller then calls Grant for its items,
@@ -345,6 +358,7 @@ func (l *Locks) Cancel(w *Waiter) {
 func (l *Locks) dropIfUnused(item int64, s *slot) {
 	if !s.held && s.reservations == 0 && s.waiting() == 0 {
 		l.slots.Delete(item)
+		l.unused.Put(s)
 	}
 }
 
@@ -356,69 +370,12 @@ func (l *Locks) Release(item int64, txn ids.Txn) Lock {
 		panic(fmt.Sprintf("twopc: %s releases item %d that it does not hold", txn, item))
 	}
 	lock := s.lock
-	s.held = false
+	s.held, s.blocked = false, false
 	s.lock = Lock{}
-	s.released = true
+	s.released = s.waiting() > 0
 	l.held--
 	l.dropIfUnused(item, s)
 	return lock
-}
-
-// Grant chooses the next requests after an item was released or its reservation
-// ended. First come reads and intra-shard transfers whose items are all free; they
-// reserve nothing while they wait. Then comes the youngest waiting prepare, so that
-// all that keep waiting are older than the holder. First come, first served would
-// deadlock here. Last comes the oldest cross-shard request without a lock that
-// finds its sender free and its receiver not reserved.
-func (l *Locks) Grant(item int64, now ids.Time) Granted {
-	var g Granted
-	s := l.slots.Get(item)
-	if s == nil || s.held {
-		return g
-	}
-	s.released = false
-	// Cancel changes the queues while this loop runs.
-	l.scratch = append(append(l.scratch[:0], s.shared.list...), s.prepares.list...)
-	var prepare, start *Waiter
-	for _, w := range l.scratch {
-		switch {
-		case !w.queued:
-		case w.Kind != WaitPrepare:
-			if l.Free(w.Items...) {
-				l.Cancel(w)
-				g.Proceed = append(g.Proceed, w)
-			}
-		case l.mustYield(s, w.Age, now):
-			// It would wait for an older transfer, which wait-die forbids.
-			l.Cancel(w)
-			g.Refused = append(g.Refused, w)
-		case prepare == nil || prepare.Age.Older(w.Age):
-			prepare = w
-		}
-	}
-	clear(l.scratch)
-	if prepare == nil {
-		for _, w := range s.starts.list {
-			if w.queued && l.mayStart(w.slots[0], w.slots[1], w.Age, now) {
-				start = w
-				break
-			}
-		}
-	}
-	switch {
-	case prepare != nil:
-		l.Cancel(prepare)
-		l.lock(item, prepare.Txn, prepare.Age, now)
-		g.NewHolder = prepare
-	case start != nil:
-		l.Cancel(start)
-		l.lock(start.Items[0], ids.Txn{}, start.Age, now)
-		if len(start.Items) > 1 {
-			l.Reserve(start.Items[1])
-		}
-		g.NewHolder = start
-	}
-	return g
 }
 
 // SetTxn names the attempt that holds an item. A WaitStart has no attempt while it

@@ -19,11 +19,12 @@ func TestWaitDie(t *testing.T) {
 	if !l.TryLock(1, tx(1), age(5), 0) || l.TryLock(1, tx(2), age(1), 0) {
 		t.Fatal("lock")
 	}
+	l.Block(1, 0)
 	if v := l.Wait(prepare(1, 2, 6), 0); v != Die {
 		t.Fatalf("a younger prepare must give way, got %d", v)
 	}
 	old, older := prepare(1, 3, 4), prepare(1, 4, 3)
-	for _, w := range []*Waiter{older, old} {
+	for _, w := range []*Waiter{old, older} {
 		if v := l.Wait(w, 0); v != Waiting {
 			t.Fatalf("an older prepare may wait, got %d", v)
 		}
@@ -44,15 +45,14 @@ func TestWaitDie(t *testing.T) {
 	if len(g.Proceed) != 2 || g.Proceed[0] != intra || g.Proceed[1] != read {
 		t.Fatalf("reads and intra-shard transfers go first: %v", g.Proceed)
 	}
-	// Youngest first, so that all that keep waiting are older than the holder.
-	if g.NewHolder != old {
-		t.Fatalf("the youngest prepare wins: %+v", g.NewHolder)
-	}
-	l.Release(1, tx(3))
-	if g = l.Grant(1, 0); g.NewHolder != older {
-		t.Fatalf("then the next: %+v", g.NewHolder)
+	if g.NewHolder != older {
+		t.Fatalf("the oldest prepare wins: %+v", g.NewHolder)
 	}
 	l.Release(1, tx(4))
+	if g = l.Grant(1, 0); g.NewHolder != old {
+		t.Fatalf("then the next: %+v", g.NewHolder)
+	}
+	l.Release(1, tx(3))
 	if g = l.Grant(1, 0); g.NewHolder != start {
 		t.Fatalf("step 0 last: %+v", g.NewHolder)
 	}
@@ -64,37 +64,54 @@ func TestWaitDie(t *testing.T) {
 	}
 }
 
-// A prepare may wait for a decided holder whatever its age, unless it would overtake an older
-// request.
-func TestWaitForDecidedHolder(t *testing.T) {
+// A younger prepare waits only for a holder that will release the lock soon.
+func TestYoungerPrepareWaits(t *testing.T) {
 	l := NewLocks(100, 10)
 	l.TryLock(1, tx(1), age(5), 0)
-	if v := l.Wait(prepare(1, 2, 6), 0); v != Die {
-		t.Fatalf("the holder is undecided, got %d", v)
+	younger, older := prepare(1, 2, 6), prepare(1, 3, 4)
+	if l.Wait(younger, 0) != Waiting || l.Wait(older, 0) != Waiting {
+		t.Fatal("the holder waits for no lock")
+	}
+	if refused := l.Block(1, 0); len(refused) != 1 || refused[0] != younger || l.MayWait(1, tx(2), age(6), 0) {
+		t.Fatalf("the holder is blocked; refused: %v", refused)
+	}
+	l.Unblock(1)
+	if !l.MayWait(1, tx(2), age(6), 99) || l.MayWait(1, tx(2), age(6), 100) {
+		t.Fatal("want it to wait until the holder has stalled")
 	}
 	l.SetDecided(1)
-	next := prepare(1, 2, 6)
-	if v := l.Wait(next, 0); v != Waiting {
-		t.Fatalf("the holder is decided, got %d", v)
+	if !l.MayWait(1, tx(2), age(6), 100) {
+		t.Fatal("the holder is decided")
 	}
-	if v := l.Wait(prepare(1, 3, 7), 0); v != Die {
-		t.Fatalf("the youngest would overtake an older prepare, got %d", v)
+}
+
+func TestStarvingStartsAndPreparesTakeTurns(t *testing.T) {
+	l := NewLocks(100, 10)
+	l.TryLock(1, tx(1), age(9), 0)
+	order := []*Waiter{prepare(1, 2, 5), start(1, 50, 1), prepare(1, 3, 6), start(1, 51, 2)}
+	for _, w := range order {
+		l.Wait(w, 0)
 	}
-	l.Release(1, tx(1))
-	if g := l.Grant(1, 0); g.NewHolder != next {
-		t.Fatalf("%+v", g.NewHolder)
+	holder := tx(1)
+	for i, want := range order {
+		l.Release(1, holder)
+		if g := l.Grant(1, 100); g.NewHolder != want {
+			t.Fatalf("holder %d is %+v, want %+v", i, g.NewHolder, want)
+		}
+		holder = want.Txn
 	}
-	if v := l.Wait(prepare(1, 3, 7), 0); v != Die {
-		t.Fatalf("the next holder is undecided, got %d", v)
+}
+
+func TestStarvingStartPassesTheReservation(t *testing.T) {
+	l := NewLocks(100, 10)
+	l.TryStart(2, 50, age(9), 0)
+	next, later := start(1, 50, 1), start(3, 50, 2)
+	l.Wait(next, 0)
+	l.Wait(later, 0)
+	if l.Grant(1, 99).NewHolder != nil || l.Grant(3, 100).NewHolder != nil {
+		t.Fatal("only a starving request that is next for its receiver passes")
 	}
-	start := &Waiter{Kind: WaitStart, Items: []int64{1, 99}, Age: age(8)}
-	l.Wait(start, 0)
-	l.SetDecided(1)
-	if v := l.Wait(prepare(1, 4, 9), 0); v != Die {
-		t.Fatalf("it would overtake an older cross-shard request, got %d", v)
-	}
-	l.Release(1, tx(2))
-	if g := l.Grant(1, 0); g.NewHolder != start {
+	if g := l.Grant(1, 100); g.NewHolder != next {
 		t.Fatalf("%+v", g.NewHolder)
 	}
 }
@@ -350,8 +367,8 @@ func TestReservations(t *testing.T) {
 }
 
 // A request that gets the reservation of its receiver does not pass the prepares
-// that wait for its sender, which was released at the same moment. Otherwise a
-// prepare would wait for an older holder.
+// that wait for its sender, which was released at the same moment. Otherwise they
+// could starve.
 func TestReservationDoesNotPassWaitingPrepares(t *testing.T) {
 	l := NewLocks(100, 10)
 	l.TryStart(1, 50, age(5), 0)
