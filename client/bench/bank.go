@@ -25,8 +25,11 @@ import (
 // Limits for connecting to the nodes and setting up the bank.
 const (
 	// connections is the number of connections to a node. The first carries the streams
-	// and control calls; unary calls are distributed over all of them.
+	// and control calls; unary calls fill one after the other.
 	connections = 4
+	// callersPerConnection is well below the limit of calls of the reference server. Calls on
+	// one connection share writes and wake-ups.
+	callersPerConnection = 1024
 	// callTimeout limits a Control or Inspect call that does little work.
 	callTimeout = 5 * time.Second
 	// resetTimeout limits a Configure, which replaces the contents of a disk.
@@ -64,7 +67,7 @@ func (p *peer) connection() *grpc.ClientConn { return p.connectionFor(0) }
 func (p *peer) connectionFor(caller int) *grpc.ClientConn {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	return p.conns[caller%len(p.conns)]
+	return p.conns[caller/callersPerConnection%len(p.conns)]
 }
 
 // dial connects to a node, and replaces earlier connections to another address.

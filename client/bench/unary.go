@@ -26,6 +26,7 @@ type caller struct {
 	id        uint64
 	timestamp uint64
 	record    *sharedRecorder
+	watchdog  watchdog
 }
 
 // sharedRecorder is a recorder that several callers use.
@@ -176,8 +177,8 @@ func (p *unaryCall) sendWithRetry(ctx context.Context) outcome {
 // may take half of the whole deadline, so that another node can be tried.
 func (p *unaryCall) send(ctx context.Context, to *peer, left time.Duration) answer {
 	e := p.engine
-	callCtx, cancel := context.WithTimeout(ctx, min(left, e.load.deadline/2)+deadlineGrace)
-	defer cancel()
+	callCtx := p.watchdog.start(ctx, min(left, e.load.deadline/2)+deadlineGrace)
+	defer p.watchdog.stop()
 	millis := uint32(max(left.Milliseconds(), 1))
 	bank := pb.NewBankClient(to.connectionFor(p.number))
 	var a answer

@@ -111,21 +111,23 @@ func queueFull(node string) string {
 
 // call submits one event to the event loop and waits for its answer.
 func (n *Node) call(ctx context.Context, inc *incarnation, e replica.Event) (replica.Answer, error) {
-	c := newUnaryCall()
-	if !inc.loop.submit(submission{c, []replica.Event{e}}) {
+	w := unaryWaiters.Get().(*unaryWaiter)
+	w.event[0] = e
+	if !inc.loop.submit(submission{w.call, w.event[:]}) {
 		return replica.Answer{Outcome: bank.OutcomeUnavailable, Message: queueFull(n.opts.ID)}, nil
 	}
-	timer := time.NewTimer(time.Duration(e.Deadline-n.now()) + answerGrace)
-	defer timer.Stop()
+	w.timer.Reset(time.Duration(e.Deadline-n.now()) + answerGrace)
 	select {
-	case r := <-c:
+	case r := <-w.call:
+		w.timer.Stop()
 		if r.err != nil {
 			return replica.Answer{}, status.Error(codes.Unavailable, r.err.Error())
 		}
+		unaryWaiters.Put(w) // only after an answer is the event loop done with it
 		return r.answer, nil
 	case <-ctx.Done():
 		return replica.Answer{}, status.FromContextError(ctx.Err()).Err()
-	case <-timer.C:
+	case <-w.timer.C:
 		return replica.Answer{Outcome: bank.OutcomeUnknown,
 			Message: fmt.Sprintf("timed out waiting for an answer of %s, %v after the deadline", n.opts.ID, answerGrace)}, nil
 	}
