@@ -23,7 +23,7 @@ import (
 // nodeFlags select the nodes under test.
 type nodeFlags struct {
 	NodeCmd string `placeholder:"\"CMD {id} {listen} {data}\"" help:"Program to start as a node. Default: the one that paxbank.yaml in the working directory names, else the reference server."`
-	Server  bool   `help:"Use the reference server, the one of this repository, also where there is a paxbank.yaml."`
+	Server  bool   `help:"Use the reference server, even if there is a paxbank.yaml."`
 	Attach  bool   `help:"Use running nodes, at the addresses in the topology."`
 	NoBuild bool   `help:"Do not run the build command of paxbank.yaml."`
 	// EarlyRelease is passed on to the server.
@@ -35,7 +35,7 @@ type nodeFlags struct {
 
 // tlsFlag selects the client's certificate.
 type tlsFlag struct {
-	TLS string `name:"tls" placeholder:"DIR" help:"Mutual TLS with DIR/cert.pem, key.pem and ca.pem. The server of this repository uses the certificates next to DIR, by node name; create them with server certificates."`
+	TLS string `name:"tls" placeholder:"DIR" help:"Mutual TLS with DIR/cert.pem, key.pem and ca.pem. The reference server uses the certificates next to DIR, by node name; create them with server certificates."`
 }
 
 // access returns the client's certificate and, for running nodes, the control token from
@@ -69,7 +69,7 @@ type harnessFlags struct {
 type runFlags struct {
 	Order     string        `enum:"conflict,free,serial," default:"" placeholder:"conflict|free|serial" help:"When the commands of a batch start: conflict (a command waits for earlier ones that share an item), free (all at once), serial. Default: that of the course, else conflict; with --console free, since the program decides it."`
 	Fault     string        `enum:"pause,kill,partition" default:"pause" help:"How the fault commands F and LF fail a node: pause (disconnect), kill (kill -9, later restarted from its disk) or partition (cut it off from the other nodes, while clients still reach it)."`
-	Semantics string        `enum:"strict,course," default:"" placeholder:"strict|course" help:"What nodes may do: strict is the protocol to the letter; course also takes what course projects do, such as giving up on locked items. Default: that of the course, else strict for the server of this repository and course for all others."`
+	Semantics string        `enum:"strict,course," default:"" placeholder:"strict|course" help:"Which outcomes are permitted: strict follows the protocol; course also permits what course projects do, such as giving up on locked items. Default: that of the course, else strict for the reference server and course for all others."`
 	KeepGoing bool          `help:"Run all sets, also on nodes on which none can pass: they do not implement what every set needs, or never elect a leader."`
 	Deadline  time.Duration `default:"5s" help:"Time limit of a command, including retries."`
 	Results   string        `default:"results" env:"PAXBANK_RESULTS" placeholder:"DIR" help:"Directory for the results (default: results)."`

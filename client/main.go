@@ -47,7 +47,7 @@ type commandLine struct {
 	Doctor     doctorCommand     `cmd:"" help:"Try every call of a bank: what is missing, and what to build next."`
 	Shrink     shrinkCommand     `cmd:"" help:"Make a failing test set as small as it can be and still fail."`
 	Explore    exploreCommand    `cmd:"" help:"Search for faults in the middle of a transfer that break a bank."`
-	Expect     expectCommand     `cmd:"" help:"Print what must come of a test set, and why."`
+	Expect     expectCommand     `cmd:"" help:"Print the expected results of a test set, and why."`
 	View       viewCommand       `cmd:"" help:"Show the report of a run in the browser, with its diagrams."`
 	Diff       diffCommand       `cmd:"" help:"Run a test set on two banks, and say which differences are bugs."`
 	Grade      gradeCommand      `cmd:"" help:"Build, run and grade submissions, unattended."`

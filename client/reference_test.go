@@ -12,93 +12,103 @@ import (
 	"github.com/alecthomas/kong"
 )
 
-var update = flag.Bool("update", false, "rewrite docs/cli.md")
+var update = flag.Bool("update", false, "rewrite the client's docs/cli*.md")
 
-const (
-	referencePage = "../docs/cli.md"
-	// serverHeading starts the part that a test of the server checks.
-	serverHeading = "\n## server\n"
-)
-
-// TestReference checks that docs/cli.md has all commands and flags. With -update it
-// writes the page.
+// TestReference checks that docs/cli.md and the pages of the command groups have all
+// commands and flags. With -update it writes them.
 func TestReference(t *testing.T) {
 	parser, err := newParser(&commandLine{}, "bin/client", io.Discard, io.Discard, func() {})
 	if err != nil {
 		t.Fatal(err)
 	}
-	page, err := os.ReadFile(referencePage)
-	if err != nil {
-		t.Fatal(err)
-	}
-	_, server, found := strings.Cut(string(page), serverHeading)
-	if !found {
-		t.Fatalf("%s has no heading for the server", referencePage)
-	}
-	want := reference(parser.Model.Node) + serverHeading + server
-	if *update {
-		if err := os.WriteFile(referencePage, []byte(want), 0o644); err != nil {
-			t.Fatal(err)
+	for name, want := range reference(parser.Model.Node) {
+		path := "../docs/" + name
+		if *update {
+			if err := os.WriteFile(path, []byte(want), 0o644); err != nil {
+				t.Fatal(err)
+			}
+		} else if page, err := os.ReadFile(path); err != nil || string(page) != want {
+			t.Errorf("%s is out of date, run go test ./client -run TestReference -update", path)
 		}
-	} else if string(page) != want {
-		t.Errorf("%s is out of date, run go test ./client -run TestReference -update", referencePage)
 	}
 }
 
-// shared is how many commands must have the same flag with the same text for it to be
-// listed once.
-const shared = 2
+const flagHeader = "\n| flag | meaning |\n|---|---|\n"
 
-func reference(client *kong.Node) string {
-	var b strings.Builder
-	b.WriteString("# Commands\n\nAll commands and flags of both programs. This page is generated from them; `--help` prints the same.\n\n")
-	var children []*kong.Node
+// reference returns the pages by name: cli.md, and one for each group of commands, named
+// after the first word of its title.
+func reference(client *kong.Node) map[string]string {
+	pages := map[string]string{}
+	shared := sharedRows(client)
+	index := referenceIntro
 	for _, g := range commandGroups {
+		title := strings.ToLower(g.title)
+		page := "cli-" + strings.Fields(title)[0] + ".md"
+		pages[page] = "# Commands to " + title + "\n\nGenerated from `--help`. [Commands](cli.md) has the shared flags and the exit codes.\n"
 		for _, name := range g.commands {
-			children = append(children, commandNamed(client, name))
+			c := commandNamed(client, name)
+			index += fmt.Sprintf("| [`%s`](%s#client-%s) | %s |\n", name, page, name, c.Help)
+			pages[page] += commandSection(c, shared)
 		}
 	}
-	commands := map[string][]string{} // by row
-	for _, c := range children {
-		fmt.Fprintf(&b, "[`client %s`](#client-%s) · ", c.Name, c.Name)
+	pages["cli.md"] = index + "\n## Shared flags\n" + flagHeader + strings.Join(shared, "") + exitCodeSection
+	return pages
+}
+
+// sharedRows returns the flags that several commands have with the same text.
+func sharedRows(client *kong.Node) (rows []string) {
+	count := map[string]int{}
+	for _, c := range client.Children {
 		for _, f := range c.Flags {
-			commands[row(f)] = append(commands[row(f)], c.Name)
-		}
-	}
-	b.WriteString("[shared flags](#shared-flags) · [`server`](#server) · [exit codes](#exit-codes)\n")
-	var common []string
-	for _, c := range children {
-		fmt.Fprintf(&b, "\n## client %s\n\n    client %s", c.Name, c.Name)
-		for _, a := range c.Positional {
-			fmt.Fprintf(&b, " %s", a.Summary())
-		}
-		fmt.Fprintf(&b, "\n\n%s\n\n", c.Help)
-		for _, e := range examples[c.Name] {
-			fmt.Fprintf(&b, "    bin/client %s  # %s\n", e.args, e.what)
-		}
-		b.WriteString("\n| flag | |\n|---|---|\n")
-		var also []string
-		for _, f := range c.Flags {
-			switch r := row(f); {
-			case f.Hidden || f.Name == "help":
-			case len(commands[r]) < shared:
-				b.WriteString(r)
-			default:
-				also = append(also, "`--"+f.Name+"`")
-				if !slices.Contains(common, r) {
-					common = append(common, r)
+			if r := row(f); !f.Hidden {
+				if count[r]++; count[r] == 1 {
+					rows = append(rows, r)
 				}
 			}
 		}
-		if also != nil {
-			fmt.Fprintf(&b, "| [shared](#shared-flags) | %s |\n", strings.Join(also, " "))
+	}
+	return slices.DeleteFunc(rows, func(r string) bool { return count[r] == 1 })
+}
+
+// commandSection describes a command. It only names the shared flags.
+func commandSection(c *kong.Node, shared []string) string {
+	var b strings.Builder
+	fmt.Fprintf(&b, "\n## client %s\n\n    client %s", c.Name, c.Name)
+	for _, a := range c.Positional {
+		fmt.Fprintf(&b, " %s", a.Summary())
+	}
+	fmt.Fprintf(&b, "\n\n%s\n\n", c.Help)
+	for _, e := range examples[c.Name] {
+		fmt.Fprintf(&b, "    bin/client %s  # %s\n", e.args, e.what)
+	}
+	var rows, also []string
+	for _, f := range c.Flags {
+		switch r := row(f); {
+		case f.Hidden:
+		case slices.Contains(shared, r):
+			also = append(also, "`--"+f.Name+"`")
+		default:
+			rows = append(rows, r)
 		}
 	}
-	fmt.Fprintf(&b, "\n## shared flags\n\n| flag | |\n|---|---|\n%s", strings.Join(common, ""))
-	b.WriteString(`
-## exit codes
+	if also != nil {
+		rows = append(rows, "| [shared](cli.md#shared-flags) | "+strings.Join(also, " ")+" |\n")
+	}
+	if rows != nil {
+		b.WriteString(flagHeader + strings.Join(rows, ""))
+	}
+	return b.String()
+}
 
-| client | |
+const referenceIntro = "# Commands\n\n" +
+	"The client is `bin/client` after `make`, `paxbank` after `make install`, and `client` in a release archive. " +
+	"This page is generated from its `--help`. The server has [its own page](cli-server.md).\n\n" +
+	"| command | purpose |\n|---|---|\n"
+
+const exitCodeSection = `
+## Exit codes
+
+| code | meaning |
 |---|---|
 | 0 | pass; help was asked for |
 | 1 | something failed |
@@ -107,9 +117,7 @@ func reference(client *kong.Node) string {
 | 69 | nodes could not be built, started, reached or sandboxed |
 | 70 | an error of the client itself |
 | 130 | interrupted. The first Ctrl-C stops the nodes and writes the results so far; the second one exits immediately |
-`)
-	return b.String()
-}
+`
 
 // row formats a flag as a row of a table.
 func row(f *kong.Flag) string {

@@ -34,7 +34,7 @@ type runCommand struct {
 	Step    bool     `help:"Ask before each set, and accept commands after it."`
 	Print   []string `enum:"all,log,status,locks,timeline" placeholder:"all,log,status,locks,timeline" help:"Print more: all prints every table of every set, the others add one table to every set. summary.txt has all of them."`
 	JSON    bool     `name:"json" help:"Print only the summary, as JSON."`
-	Trace   int      `default:"1000" placeholder:"N" help:"Record what the nodes do in sets of up to N commands, for the diagrams of report.html (default: 1000; 0: never, and nodes reach each other directly)."`
+	Trace   int      `default:"1000" placeholder:"N" help:"Record what the nodes do in sets of up to N commands, for the diagrams of report.html (default: 1000; 0: never, and nodes reach each other directly unless the test set cuts or holds links)."`
 }
 
 // execution is a run of one test set.

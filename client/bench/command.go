@@ -71,7 +71,7 @@ type Command struct {
 	Floor        bool           `help:"Also measure the baseline, the best that this machine can do: fsync, unary calls and streamed messages between two processes."`
 	JSON         bool           `name:"json" help:"Print only the result, as JSON."`
 	CPUProfile   string         `name:"cpuprofile" placeholder:"FILE" help:"Write a CPU profile of the client."`
-	Profile      string         `placeholder:"DIR" help:"Write CPU, allocation, mutex and block profiles of every node and the client over the measured time, such as n1.cpu.pprof. Our own server only."`
+	Profile      string         `placeholder:"DIR" help:"Write CPU, allocation, mutex and block profiles of every node and the client over the measured time, such as n1.cpu.pprof. Reference server only."`
 	EchoServer   bool           `hidden:"" help:"Serve as the echo process of --floor."`
 }
 
