@@ -1,10 +1,10 @@
 #!/usr/bin/env bash
-# Makes a class of 47 submissions in a directory, to try the grader with:
+# Makes a class in a directory, to try the grader with:
 #
 #     examples/class/generate.sh DIR
 #     bin/client grade DIR/* --suite examples/class/suite.yaml
 #
-# Four are right, each in a way of its own; 34 have one mistake each
+# Four are right, each in a way of its own; most have one mistake each
 # (examples/node-bank --bug); the others hang, crash, fork without end, do not build,
 # lack a manifest, fill the disk or are what client init makes, and two are right but
 # flood their output or attack the grader. DIR/../expected.csv says what each has to
