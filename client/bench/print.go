@@ -63,7 +63,7 @@ func (r *Result) sections() []section {
 		runs = append(runs, run.row(i+1))
 	}
 	header := []string{">Run", "Verdict", ">Committed/s", ">Throughput/s", ">Aborted/s", ">Committed", ">Aborted", ">No money", ">Unavailable", ">Invalid", ">Unknown",
-		">Fsyncs/s", ">CPU/commit", ">Driver"}
+		">Fsyncs/s", ">CPU/commit", ">Client"}
 	header, runs = withoutZeros(header, runs)
 	add("Runs", header, runs, "")
 
