@@ -44,7 +44,7 @@ func (n *Node) Collector() prometheus.Collector {
 		locks:     desc("locks", "Items locked by cross-shard transfers."),
 		prepared:  desc("prepared", "Cross-shard transfers prepared and not decided."),
 		decided:   desc("decided", "Decisions that the participant has not acknowledged."),
-		elections: desc("elections_won", "Elections won since the process started or was reset."),
+		elections: desc("elections_won", "Elections won since the last reset."),
 		answers:   desc("answers_total", "Transfers answered since the last reset, by outcome.", "outcome"),
 		reads:     desc("reads_total", "Reads answered since the last reset."),
 		latency:   desc("latency_seconds", "Time from a request to its answer at this node."),

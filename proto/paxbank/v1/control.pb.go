@@ -894,7 +894,7 @@ type StatusReply struct {
 	// Checksum of the state at applied_index; equal on replicas of a cluster that
 	// have applied the same index. 0 when not offered.
 	Checksum uint64 `protobuf:"fixed64,20,opt,name=checksum,proto3" json:"checksum,omitempty"`
-	// Elections this process won since it started.
+	// Elections that this node has won in the epoch.
 	Elections uint64 `protobuf:"varint,21,opt,name=elections,proto3" json:"elections,omitempty"`
 	// Why this node does not vote, for people; empty if it does.
 	Joining       string `protobuf:"bytes,22,opt,name=joining,proto3" json:"joining,omitempty"`
