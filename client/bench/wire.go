@@ -2,10 +2,10 @@ package bench
 
 import (
 	"fmt"
-	"sync"
 
 	"google.golang.org/protobuf/encoding/protowire"
 
+	"paxbank/internal/grpcopts"
 	pb "paxbank/proto/paxbank/v1"
 )
 
@@ -15,23 +15,8 @@ import (
 // a test compares them. This file has the messages of SubmitStream, wire_read.go those of
 // ReadStream.
 
-// sendPool contains buffers for whole batches, which gRPC returns to it. The pool of gRPC
-// clears every buffer, which would take a quarter of the CPU time.
-var sendPool batchPool
-
-type batchPool struct{ sync.Pool }
-
-// Get implements mem.BufferPool; every buffer has the capacity for a whole batch.
-func (p *batchPool) Get(int) *[]byte {
-	if b, ok := p.Pool.Get().(*[]byte); ok {
-		return b
-	}
-	b := make([]byte, 0, maxBatch*maxRequestBytes)
-	return &b
-}
-
-// Put implements mem.BufferPool.
-func (p *batchPool) Put(b *[]byte) { p.Pool.Put(b) }
+// sendPool contains the buffers of requests. gRPC returns them.
+var sendPool grpcopts.Pool
 
 // maxRequestBytes is the size of the largest request in a batch, its own tag and
 // length included. It stays below 128, so that the length is one byte.

@@ -3,6 +3,7 @@ package bank
 import (
 	"encoding/binary"
 	"fmt"
+	"slices"
 
 	"paxbank/server/ids"
 )
@@ -191,7 +192,7 @@ const Size = entrySize + 8
 func (e *Entry) Append(b []byte) []byte {
 	b = append(b, byte(e.Kind), byte(e.Phase), byte(e.Role))
 	if e.Kind == KindEnd {
-		b = order.AppendUint32(b, uint32(len(e.Ended)))
+		b = order.AppendUint32(slices.Grow(b, 4+len(e.Ended)*txnSize), uint32(len(e.Ended)))
 		for _, t := range e.Ended {
 			b = appendTxn(b, t)
 		}

@@ -111,7 +111,7 @@ func (c *streamCalls) put(encode func(b []byte) []byte) {
 func (c *streamCalls) last() (r *replies, first bool) {
 	n := len(c.ready)
 	if n == 0 || c.ready[n-1].count >= grpcopts.MaxReplies {
-		c.ready = append(c.ready, replies{bytes: buffers.empty()})
+		c.ready = append(c.ready, replies{bytes: buffers.Empty(replyBuffer)})
 	}
 	return &c.ready[len(c.ready)-1], n == 0
 }

@@ -1,9 +1,6 @@
 package service
 
 import (
-	"sync"
-
-	"google.golang.org/grpc/mem"
 	"google.golang.org/protobuf/encoding/protowire"
 
 	"paxbank/internal/grpcopts"
@@ -334,34 +331,11 @@ func appendStringField(b []byte, tag byte, s string) []byte {
 	return protowire.AppendString(append(b, tag), s)
 }
 
-// bufferPool contains buffers for the messages of streams. gRPC returns them.
-type bufferPool struct{ pool sync.Pool }
+// buffers are reused for the messages of streams. gRPC returns them.
+var buffers grpcopts.Pool
 
-var buffers bufferPool
-
-var _ mem.BufferPool = (*bufferPool)(nil)
-
-// Get implements mem.BufferPool.
-func (p *bufferPool) Get(length int) *[]byte {
-	b := p.empty()
-	if cap(*b) < length {
-		*b = make([]byte, length)
-	}
-	*b = (*b)[:length]
-	return b
-}
-
-// empty returns a buffer to append to.
-func (p *bufferPool) empty() *[]byte {
-	if b, ok := p.pool.Get().(*[]byte); ok {
-		*b = (*b)[:0]
-		return b
-	}
-	return new([]byte)
-}
-
-// Put implements mem.BufferPool.
-func (p *bufferPool) Put(b *[]byte) { p.pool.Put(b) }
+// replyBuffer is above the size below which gRPC does not return a buffer.
+const replyBuffer = 2 << 10
 
 // outgoing returns the message in a buffer of the pool.
 func outgoing(b *[]byte) grpcopts.Out { return grpcopts.Out{Bytes: b, Pool: &buffers} }

@@ -82,7 +82,7 @@ type batch struct {
 }
 
 // buffers are reused for envelopes. gRPC returns them.
-var buffers = mem.DefaultBufferPool()
+var buffers = &grpcopts.Pool{}
 
 // link is this node's connection with one peer, across streams.
 type link struct {
@@ -123,8 +123,7 @@ func (l *link) push(s *session, m any) (err error) {
 	}
 	n := len(l.queue)
 	if n == 0 || l.queue[n-1].session != s || len(*l.queue[n-1].bytes)+size > maxEnvelope {
-		b := buffers.Get(max(size, firstBuffer))
-		*b = (*b)[:0]
+		b := buffers.Empty(max(size, firstBuffer))
 		l.queue = append(l.queue, batch{session: s, bytes: b})
 		n++
 	}
