@@ -304,7 +304,7 @@ func (s *Settings) rows() [][]string {
 		add("locks", "released early, before the acknowledgement")
 	}
 	if s.Profiled {
-		add("profiled", "yes, which slows down nodes and driver")
+		add("profiled", "yes, which slows down nodes and client")
 	}
 	add("commit", "%s", orUnknown(s.Commit))
 	add("host", "%s", orUnknown(s.Host))

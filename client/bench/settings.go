@@ -87,7 +87,7 @@ func (c *Command) checkProfile(env *Env, p *plan) error {
 	case env.Attach || env.Name != "":
 		return errors.New("--profile works with our own server only: leave --node-cmd and --attach out")
 	case c.CPUProfile != "":
-		return errors.New("--profile and --cpuprofile exclude each other: --profile includes the CPU profile of the driver")
+		return errors.New("--profile and --cpuprofile exclude each other: --profile includes the CPU profile of the client")
 	case c.Repeat > 1:
 		return errors.New("--profile is for one run: leave --repeat out")
 	case c.Fault == faultKill && len(p.events) > 0:

@@ -59,10 +59,10 @@ func (f *facts) counters() []Check {
 		switch {
 		case reported < received:
 			remark(name, fmt.Sprintf(">=%d", received), fmt.Sprint(reported),
-				"the nodes together count %d answers %s (Performance), but the test driver received %d: the counters are wrong%s", reported, o, received, f.countsByNode(o))
+				"the nodes together count %d answers %s (Performance), but the client received %d: the counters are wrong%s", reported, o, received, f.countsByNode(o))
 		case sure && reported > sent:
 			remark(name, fmt.Sprintf("<=%d", sent), fmt.Sprint(reported),
-				"the nodes together count %d answers %s (Performance), but the test driver sent at most %d requests that can have this outcome: the counters are wrong%s", reported, o, sent, f.countsByNode(o))
+				"the nodes together count %d answers %s (Performance), but the client sent at most %d requests that can have this outcome: the counters are wrong%s", reported, o, sent, f.countsByNode(o))
 		}
 	}
 	took := f.set.Ended - f.set.Started

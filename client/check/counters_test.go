@@ -23,10 +23,10 @@ func TestCounters(t *testing.T) {
 			*n1 = record.Counters{LockHeld: record.Duration(time.Millisecond)}
 		}, ""},
 		{"more than was sent", func(_ *record.Set, n1 *record.Counters) { n1.Committed = 2000 },
-			"the nodes together count 2000 answers committed (Performance), but the test driver sent at most 2 requests that can have this outcome: the counters are wrong; n1: 2000"},
-		{"less than was received", func(_ *record.Set, n1 *record.Counters) { n1.Committed = 1 }, "count 1 answers committed (Performance), but the test driver received 2"},
+			"the nodes together count 2000 answers committed (Performance), but the client sent at most 2 requests that can have this outcome: the counters are wrong; n1: 2000"},
+		{"less than was received", func(_ *record.Set, n1 *record.Counters) { n1.Committed = 1 }, "count 1 answers committed (Performance), but the client received 2"},
 		{"refusals that are hidden", func(_ *record.Set, n1 *record.Counters) { n1.InsufficientFunds = 0 }, "count 0 answers insufficient_funds"},
-		{"more aborts than transfers", func(_ *record.Set, n1 *record.Counters) { n1.Aborted = 4 }, "count 4 answers aborted (Performance), but the test driver sent at most 3"},
+		{"more aborts than transfers", func(_ *record.Set, n1 *record.Counters) { n1.Aborted = 4 }, "count 4 answers aborted (Performance), but the client sent at most 3"},
 		{"aborts of sends that were repeated", func(set *record.Set, n1 *record.Counters) { n1.Aborted, set.Calls[1].Attempts = 3, 2 }, ""},
 		{"a resend was answered twice", func(set *record.Set, n1 *record.Counters) { n1.Committed, set.Calls[0].Attempts = 3, 2 }, ""},
 		{"one outcome was resolved later", func(set *record.Set, n1 *record.Counters) { n1.Committed, set.Calls[0].Resolved = 1, true }, ""},

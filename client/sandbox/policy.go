@@ -109,7 +109,7 @@ func (p *Policy) Reserve() (io.Closer, error) {
 			return l, nil
 		}
 		if time.Now().After(end) {
-			return nil, fmt.Errorf("without namespaces only one test driver at a time can contain programs: timed out after %s waiting for another one to end", reserveTimeout)
+			return nil, fmt.Errorf("without namespaces only one client at a time can contain programs: timed out after %s waiting for another one to end", reserveTimeout)
 		}
 	}
 }
@@ -138,7 +138,7 @@ func (p *Policy) Check(ownNetwork bool) error {
 	case p.Mode != Auto && p.Mode != Permissions && p.Mode != Required && p.Mode != None:
 		return fmt.Errorf("sandbox: there is no mode %q: it is auto, permissions, required or none", p.Mode)
 	case kind == bubblewrap && !ownNetwork && !Private():
-		why = "they would share this machine's network, since the test driver was not started in a private one"
+		why = "they would share this machine's network, since the client was not started in a private one"
 	case kind == ownUser && p.Mode == Required:
 		why += "; `auto` would run them as users of their own"
 	case kind == ownUser:
@@ -157,7 +157,7 @@ func (p *Policy) Describe(ownNetwork bool) string {
 	case kind == bubblewrap && ownNetwork:
 		return "bubblewrap: own files, processes and network; " + limits
 	case kind == bubblewrap:
-		return "bubblewrap: own files and processes, a network with the test driver alone; " + limits
+		return "bubblewrap: own files and processes, a network with the client alone; " + limits
 	case kind == ownUser && landlocked():
 		return fmt.Sprintf("a user of its own, files restricted by Landlock, TCP to ports %d to %d only; %s", FirstPort, LastPort, limits)
 	case kind == ownUser:
