@@ -80,6 +80,17 @@ func TestOpenStart(t *testing.T) {
 	}
 }
 
+// Item 21 depends on item 1, but the second batch does not name it. So a node that may have
+// applied a part of that batch has one of its two balances, and none between them.
+func TestBatchLeavesDependentItemsAlone(t *testing.T) {
+	set, top := small(t, nil, "(2, 1, 1)", "(1, 21, 11)", "P(n7, n8 > n9)", "(1)", "(11, 1, 1)")
+	for _, opt := range []Options{{Order: Free}, {Order: Free, May: map[int64]Values{11: span(1, 10)}}} {
+		if v, known := expect(t, set, top, opt).Balance("n9", 21); !known || v.String() != "10 or 21" {
+			t.Errorf("open balances %v: got %s (known: %t), want 10 or 21", opt.May, v, known)
+		}
+	}
+}
+
 // The options of After must include every final state that the enumeration finds.
 func TestAfter(t *testing.T) {
 	for _, opt := range []Options{{Order: Conflict}, {Order: Free}, {Order: Conflict, Semantics: Course}} {

@@ -138,7 +138,9 @@ func (b *bank) search(p *part, budget *int) bool {
 		}
 	}
 	for k, item := range j.items {
-		b.observe(item, s.lo[k], s.hi[k])
+		if slices.Contains(p.items, item) { // the others only depend on these, and do not change
+			b.observe(item, s.lo[k], s.hi[k])
+		}
 	}
 	b.store(&joint{items: j.items, worlds: worlds})
 	return true
