@@ -39,7 +39,7 @@ const (
 // WorkPlace stands for the policy's Work, by its name in the sandbox, in variables.
 const WorkPlace = "{work}"
 
-// Ports of programs without a network of their own: others they cannot connect to.
+// Ports of programs without a network of their own: they can connect to these and to Step.Ports.
 const (
 	FirstPort = 10_000
 	LastPort  = 13_999
@@ -152,14 +152,20 @@ func (p *Policy) Check(ownNetwork bool) error {
 
 // Describe says in one line what contains the programs.
 func (p *Policy) Describe(ownNetwork bool) string {
+	kind := p.kind()
+	return p.describe(kind, kind == ownUser && landlocked(), ownNetwork)
+}
+
+func (p *Policy) describe(kind kind, landlock, ownNetwork bool) string {
 	limits := "limits: " + p.Limits.OrDefaults().String()
-	switch kind := p.kind(); {
+	switch {
 	case kind == bubblewrap && ownNetwork:
 		return "bubblewrap: own files, processes and network; " + limits
 	case kind == bubblewrap:
 		return "bubblewrap: own files and processes, a network with the client alone; " + limits
-	case kind == ownUser && landlocked():
-		return fmt.Sprintf("a user of its own, files restricted by Landlock, TCP to ports %d to %d only; %s", FirstPort, LastPort, limits)
+	case kind == ownUser && landlock:
+		// The line is for all steps of the policy, and each can add Step.Ports.
+		return fmt.Sprintf("a user of its own, files restricted by Landlock, TCP only to ports %d to %d and those of a console description; %s", FirstPort, LastPort, limits)
 	case kind == ownUser:
 		return "a user of its own, files restricted by permissions alone, TCP to all that the machine reaches; " + limits
 	}
