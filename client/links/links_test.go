@@ -288,27 +288,25 @@ func TestMoved(t *testing.T) {
 func TestMirrorPorts(t *testing.T) {
 	t.Run("listed", func(t *testing.T) { testMirrorPorts(t, (*Links).MirrorPorts) })
 	t.Run("probed, as on macOS and Windows", func(t *testing.T) {
-		testMirrorPorts(t, func(l *Links) (bool, error) {
-			// A probe also finds the ports of other programs' connections, which come and go.
-			listed := listening()
-			return l.mirrorPorts(func(port int) bool { return listed(port) && taken(port, inUse) })
-		})
+		testMirrorPorts(t, func(l *Links) (bool, error) { return l.mirrorPorts(func(port int) bool { return taken(port, inUse) }) })
 	})
 }
 
 func testMirrorPorts(t *testing.T, mirror func(*Links) (bool, error)) {
 	const offset = 37
+	// Below the ports of outgoing connections, like the nodes that the client starts: see taken.
+	nodePorts := ports.Range{First: 20_000, Last: 30_000, Step: 2}
 	top, err := topology.Uniform(1, 3, 10, 10)
 	if err != nil {
 		t.Fatal(err)
 	}
 	for i := range top.Clusters[0].Nodes {
 		for tries := 0; ; tries++ { // until both ports are free
-			first, err := net.Listen("tcp", "127.0.0.1:0")
+			first, err := nodePorts.Listen()
 			if err != nil {
 				t.Fatal(err)
 			}
-			second, err := net.Listen("tcp", ports.Add(first.Addr().String(), offset))
+			second, err := ports.ListenAt(ports.Add(first.Addr().String(), offset))
 			if err != nil && tries < 20 {
 				first.Close()
 				continue

@@ -139,6 +139,10 @@ func listening() func(port int) bool {
 
 // taken probes a port, for systems that do not list them. On macOS and Windows only a listener on
 // the very same address conflicts, so each address is tried.
+//
+// The local port of an outgoing connection can look taken too. Only connecting would tell them
+// apart, and a node may not survive a peer that says nothing. Nodes that the client starts lie
+// more than ports.Above below such ports; for others the cost is a mirror that nobody uses.
 func taken(port int, inUse func(network string, address netip.AddrPort) bool) bool {
 	at := func(host string) netip.AddrPort { return netip.AddrPortFrom(netip.MustParseAddr(host), uint16(port)) }
 	return inUse("tcp4", at("127.0.0.1")) || inUse("tcp4", at("0.0.0.0")) || inUse("tcp6", at("::"))
