@@ -8,6 +8,8 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+
+	"paxbank/client/ports"
 )
 
 // unknownSockets is the result of Elsewhere where the system does not tell.
@@ -71,6 +73,8 @@ func stray(sockets, all []openSocket, mine map[int]bool, own string) string {
 	for _, s := range sockets {
 		internal[s.port] = true
 	}
+	// After a fault the node's end of a connection outlasts that of this program, so mine lacks it.
+	known := func(s openSocket) bool { return mine[s.peer] || internal[s.peer] || ports.Dialed(s.peer, s.port) }
 	for _, s := range sockets {
 		switch {
 		case s.protocol == "unix":
@@ -79,11 +83,11 @@ func stray(sockets, all []openSocket, mine map[int]bool, own string) string {
 			}
 		case s.listens:
 			for _, o := range all {
-				if o.port == s.port && o.peer != 0 && !mine[o.peer] && !internal[o.peer] {
+				if o.port == s.port && o.peer != 0 && !known(o) {
 					return fmt.Sprintf("is reached by others on port %d", s.port)
 				}
 			}
-		case mine[s.peer] || internal[s.peer]:
+		case known(s):
 		case s.protocol == "udp":
 			return fmt.Sprintf("uses UDP port %d", s.port)
 		default:

@@ -1,10 +1,21 @@
 package launch
 
 import (
+	"io"
 	"net"
 	"os"
+	"runtime"
 	"slices"
+	"strings"
 	"testing"
+	"time"
+
+	"google.golang.org/grpc"
+
+	"paxbank/client/links"
+	"paxbank/client/quota"
+	"paxbank/client/rpc"
+	pb "paxbank/proto/paxbank/v1"
 )
 
 func TestStray(t *testing.T) {
@@ -59,5 +70,64 @@ func TestSocketsOf(t *testing.T) {
 	}
 	if children, err := childrenOf(); err != nil || !slices.Contains(family(children, os.Getppid()), os.Getpid()) {
 		t.Errorf("this process is no child of its parent: %v", err)
+	}
+}
+
+// The connections of a killed node linger on its port after their other ends are gone. They are
+// a bypass only if neither a link nor a call of the client made them.
+func TestElsewhereAfterKill(t *testing.T) {
+	if runtime.GOOS != "linux" {
+		t.Skip(unknownSockets)
+	}
+	f, _, err := start(t, "serve")
+	if err != nil {
+		t.Fatal(err)
+	}
+	if why := f.Elsewhere(); why != "" {
+		t.Skipf("connections of an earlier program linger on the port: %s", why)
+	}
+	l, err := links.New(f.Topology(), links.Options{})
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer l.Close()
+	node, peer := f.Topology().Nodes()[0], f.Topology().Nodes()[1]
+	killWhileConnected := func(address string) {
+		t.Helper()
+		c, err := net.Dial("tcp", address)
+		if err != nil {
+			t.Fatal(err)
+		}
+		if err := c.SetDeadline(time.Now().Add(time.Minute)); err != nil {
+			t.Fatal(err)
+		}
+		if _, err := c.Read(make([]byte, 1)); err != nil { // the node has accepted it
+			t.Fatal(err)
+		}
+		if err := f.Kill(node.ID); err != nil {
+			t.Fatal(err)
+		}
+		_, _ = io.Copy(io.Discard, c) // with unread bytes, closing would reset it
+		c.Close()
+		if _, err := f.Restart(t.Context(), node.ID); err != nil {
+			t.Fatal(err)
+		}
+	}
+
+	conn, err := rpc.Dial(node.ID, node.Address, quota.New(0), f.Access())
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer conn.Close()
+	if _, err := pb.NewControlClient(conn).Status(t.Context(), &pb.StatusRequest{}, grpc.WaitForReady(true)); err != nil {
+		t.Fatal(err)
+	}
+	killWhileConnected(l.Addresses(peer.ID)[node.ID])
+	if why := f.Elsewhere(); why != "" {
+		t.Errorf("through a link: %s", why)
+	}
+	killWhileConnected(node.Address)
+	if why := f.Elsewhere(); !strings.Contains(why, "is reached by others") {
+		t.Errorf("past the links: %q", why)
 	}
 }

@@ -15,6 +15,7 @@ import (
 	"google.golang.org/grpc/status"
 
 	"paxbank/client/escape"
+	"paxbank/client/ports"
 	"paxbank/client/quota"
 	"paxbank/internal/auth"
 	"paxbank/internal/grpcopts"
@@ -134,7 +135,7 @@ func (e *timeoutError) Error() string {
 func awaitReady(ctx context.Context, address string, options []grpc.DialOption, ended <-chan struct{}, timeout time.Duration) error {
 	ctx, cancel := context.WithTimeout(ctx, timeout)
 	defer cancel()
-	conn, err := grpc.NewClient(grpcopts.Target(address), slices.Concat(quota.New(0).DialOptions(), options, []grpc.DialOption{grpc.WithNoProxy(), quickConnect()})...)
+	conn, err := grpc.NewClient(grpcopts.Target(address), slices.Concat(quota.New(0).DialOptions(), options, []grpc.DialOption{grpc.WithNoProxy(), grpc.WithContextDialer(ports.Dial), quickConnect()})...)
 	if err != nil {
 		return err
 	}

@@ -5,10 +5,11 @@ import (
 	"errors"
 	"io"
 	"net"
-	"strings"
 	"sync"
 	"sync/atomic"
 	"time"
+
+	"paxbank/client/ports"
 )
 
 // readSize is the size of the buffer for what is read at once.
@@ -67,11 +68,9 @@ func (c *conn) run(ctx context.Context, target string) {
 		c.pump(c.near, c.out, asking)
 		return
 	}
-	network, address := "tcp", target
-	if path, ok := strings.CutPrefix(target, "unix:"); ok {
-		network, address = "unix", strings.TrimPrefix(path, "//")
-	}
-	far, err := (&net.Dialer{Timeout: dialTimeout}).DialContext(ctx, network, address)
+	ctx, cancel := context.WithTimeout(ctx, dialTimeout)
+	far, err := ports.Dial(ctx, target)
+	cancel()
 	if err != nil {
 		c.refuse()
 		return

@@ -3,6 +3,8 @@
 // Two runs could find the same port free before either listens on it. So on Linux a port is
 // reserved by an abstract Unix socket, which the system removes with its process. Reservations
 // bind only those who use this package.
+//
+// Dial remembers from which ports this process has connected to those programs.
 package ports
 
 import (

@@ -152,7 +152,7 @@ var arrows = []arrow{
 		why: "programs are contained without knowing what they do"},
 	{from: "client/quota", only: []string{"proto/..."},
 		why: "what a node may answer does not depend on what is asked of it"},
-	{from: "client/rpc", only: []string{"client/quota", "internal/auth", "internal/grpcopts", "internal/topology", "proto/..."},
+	{from: "client/rpc", only: []string{"client/ports", "client/quota", "internal/auth", "internal/grpcopts", "internal/topology", "proto/..."},
 		why: "reaching a node does not depend on what is asked of it"},
 	{from: "client/ports", only: []string{}, why: "a port is chosen without knowing what for"},
 	{from: "client/links", only: []string{"client/ports", "internal/topology", "internal/trace"},
