@@ -65,7 +65,8 @@ export const bugs = {
     about: 'a prepared participant aborts when the coordinator does not answer its inquiry',
     plant: () =>
       override(Replica, 'send', (send, node, kind, body, timeout) => {
-        const answer = send(node, kind, body, timeout);
+        // The bug shows only if the coordinator commits, so it waits for a vote that is held up.
+        const answer = send(node, kind, body, kind === 'prepare' ? 5 * timeout : timeout);
         return kind === 'inquire' ? answer.catch(() => Object.fromEntries(body.transactions.map((name) => [name, false]))) : answer;
       }),
   },
@@ -77,8 +78,15 @@ export const bugs = {
     about: 'the sender pays for transfers that were aborted',
     plant: () =>
       override(Bank, 'decide', function (decide, command) {
-        const { commit, transfer } = this.coordinated.get(command.transaction);
-        if (commit === undefined && !command.commit) this.add(transfer.from, -BigInt(transfer.amount));
+        const { commit, request, transfer } = this.coordinated.get(command.transaction);
+        if (commit !== undefined) return decide(command);
+        // Only the last attempt counts: how many a request needs depends on timing.
+        this.charged ??= new Set();
+        if (this.charged.delete(request)) this.add(transfer.from, BigInt(transfer.amount));
+        if (!command.commit) {
+          this.charged.add(request);
+          this.add(transfer.from, -BigInt(transfer.amount));
+        }
         return decide(command);
       }),
   },
@@ -97,7 +105,11 @@ export const bugs = {
     about: 'later leaders answer reads from the state in which they took over',
     plant: () => {
       override(Transactions, 'inherit', function (inherit) {
-        if (this.raft.term > 1) this.stale = new Map(this.bank.balances);
+        // Once in a term: inherit also runs on a timer, which would make the copy fresh.
+        if (this.raft.term > (this.staleTerm ?? 1)) {
+          this.staleTerm = this.raft.term;
+          this.stale = new Map(this.bank.balances);
+        }
         inherit();
       });
       override(Transactions, 'read', function (read, item, until) {
