@@ -19,6 +19,7 @@
 //	process.go        a process in a process group, and the environment of nodes
 //	sandboxed.go      a process in a sandbox
 //	address.go        ports and Unix sockets that nodes listen on
+//	copies.go         how many banks can run beside each other
 //	command.go        parsing --node-cmd
 //	startup_error.go  explaining why a node did not start
 package launch

@@ -64,6 +64,14 @@ func Compile(ctx context.Context, dir string, names ...string) (*Schema, error) 
 	return s, nil
 }
 
+// Clone returns a schema that knows the same files, for another goroutine. That of nil is nil.
+func (s *Schema) Clone() *Schema {
+	if s == nil {
+		return nil
+	}
+	return &Schema{files: append([]resolver(nil), s.files...)}
+}
+
 // Ask asks a node by server reflection about the services of methods that are not known yet.
 func (s *Schema) Ask(ctx context.Context, conn grpc.ClientConnInterface, methods []string) {
 	for _, method := range methods {

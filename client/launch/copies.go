@@ -1,0 +1,109 @@
+package launch
+
+import (
+	"fmt"
+	"os"
+	"path/filepath"
+	"slices"
+	"strconv"
+	"strings"
+
+	"paxbank/client/ports"
+)
+
+// Copies of the nodes may together use maxCopyMemory, and one part in copyShare of what is free.
+const (
+	maxCopyMemory = 2 << 30
+	copyShare     = 4
+)
+
+// Copies returns how many further banks of the same command can run beside these nodes, which
+// have been in use. It is 0 if two banks might share a file, a port or another server, and where the
+// system does not tell.
+func (f *Processes) Copies() int {
+	children, err := childrenOf()
+	own := isOwn(f.cfg.Command)
+	if err != nil || f.cfg.Sandbox != nil || len(f.Ended()) > 0 || !own && f.Elsewhere() != "" {
+		return 0
+	}
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	var used int64
+	for id, n := range f.nodes {
+		pids := family(children, n.process.pid())
+		if !own && (listensElsewhere(pids, n.address) || storesElsewhere(pids, filepath.Join(f.cfg.DataDir, id), n.log)) {
+			return 0
+		}
+		for _, pid := range pids {
+			used += procBytes(fmt.Sprintf("/proc/%d/status", pid), "RssAnon:")
+		}
+	}
+	if used == 0 {
+		return 0
+	}
+	return int(min(maxCopyMemory, freeMemory()/copyShare) / used)
+}
+
+// listensElsewhere reports whether processes may listen on a port that was not reserved for them.
+func listensElsewhere(pids []int, address string) bool {
+	own, _ := ports.Of(address) // a Unix socket has none
+	sockets, _, err := socketsOf(pids)
+	return err != nil || slices.ContainsFunc(sockets, func(s openSocket) bool {
+		return s.protocol == "tcp" && s.listens && s.port != own
+	})
+}
+
+// storesElsewhere reports whether processes may keep their state outside of their data directory:
+// it is empty, or they have another file than their log open for writing.
+func storesElsewhere(pids []int, data, log string) bool {
+	if files, err := os.ReadDir(data); err != nil || len(files) == 0 {
+		return true
+	}
+	data, dataErr := filepath.EvalSymlinks(data)
+	log, logErr := filepath.EvalSymlinks(log)
+	return dataErr != nil || logErr != nil || slices.ContainsFunc(writtenFiles(pids), func(path string) bool {
+		return path != log && !strings.HasPrefix(path, data+"/")
+	})
+}
+
+// writtenFiles returns the regular files that processes have open for writing.
+func writtenFiles(pids []int) (paths []string) {
+	for _, pid := range pids {
+		links, _ := filepath.Glob(fmt.Sprintf("/proc/%d/fd/*", pid)) // the pattern is valid
+		for _, link := range links {
+			// The permissions of the link tell how the file was opened.
+			if opened, err := os.Lstat(link); err != nil || opened.Mode()&0o200 == 0 {
+				continue
+			}
+			path, _ := os.Readlink(link) // empty if it was closed meanwhile
+			if file, err := os.Stat(path); err == nil && file.Mode().IsRegular() {
+				paths = append(paths, path)
+			}
+		}
+	}
+	return paths
+}
+
+// freeMemory returns the bytes that the machine has available, or the limit of the container if
+// that is less.
+func freeMemory() int64 {
+	free := procBytes("/proc/meminfo", "MemAvailable:")
+	for _, file := range []string{"/sys/fs/cgroup/memory.max", "/sys/fs/cgroup/memory/memory.limit_in_bytes"} {
+		text, _ := os.ReadFile(file) // without it there is no limit
+		if limit, err := strconv.ParseInt(strings.TrimSpace(string(text)), 10, 64); err == nil {
+			free = min(free, limit)
+		}
+	}
+	return free
+}
+
+// procBytes returns the size in a line such as "RssAnon: 512 kB" of a file in /proc, or 0.
+func procBytes(file, name string) int64 {
+	text, _ := os.ReadFile(file) // the process may have ended
+	_, rest, _ := strings.Cut(string(text), name)
+	var kilobytes int64
+	if _, err := fmt.Sscan(rest, &kilobytes); err != nil {
+		return 0
+	}
+	return kilobytes << 10
+}
