@@ -61,8 +61,9 @@ func storesElsewhere(pids []int, data, log string) bool {
 	}
 	data, dataErr := filepath.EvalSymlinks(data)
 	log, logErr := filepath.EvalSymlinks(log)
+	inherited := writtenFiles([]int{os.Getpid()}) // such as a lock file of the shell
 	return dataErr != nil || logErr != nil || slices.ContainsFunc(writtenFiles(pids), func(path string) bool {
-		return path != log && !strings.HasPrefix(path, data+"/")
+		return path != log && !strings.HasPrefix(path, data+"/") && !slices.Contains(inherited, path)
 	})
 }
 
