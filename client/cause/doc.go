@@ -41,5 +41,6 @@
 //	judge.go      Judge: the verdict of a set with its causes
 //	weigh.go      diagnoses that other sets, or the trace, refute
 //	run.go        causes of a run of several sets
+//	stuck.go      whether waiting longer would help a bank
 //	tries.go      whether a busy machine explains a failure, so that the set is executed again
 package cause

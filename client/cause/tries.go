@@ -14,11 +14,27 @@ const MaxTries = 3
 
 // Counts reports whether a try of a set counts, however busy the machine was. earlier are the
 // tries before. A try does not count if it did not pass and Slowness explains that, except for the
-// second one that failed, and the last one.
+// second one that failed, and the last one. A try beside other sets uses up none of these.
 func Counts(v *check.SetVerdict, earlier []record.Try) bool {
+	earlier = slices.DeleteFunc(slices.Clone(earlier), func(t record.Try) bool { return t.Overlapped })
 	failed := func(t record.Try) bool { return t.Verdict == string(check.Fail) }
 	return v.Verdict == check.Pass || !Slowness(v) || len(earlier)+1 >= MaxTries ||
 		v.Verdict == check.Fail && slices.ContainsFunc(earlier, failed)
+}
+
+// Known reports whether a set shows only mistakes that the bank has shown in earlier sets that count,
+// with a verdict that was no better. The sets that ran beside it are not needed to explain it then.
+// Answers that were merely late once are no such mistake.
+func Known(v *check.SetVerdict, earlier []check.SetVerdict) bool {
+	shown := map[string]bool{}
+	for i := range earlier {
+		if e := &earlier[i]; e.Verdict == check.Fail || e.Verdict == v.Verdict {
+			for _, c := range e.Causes {
+				shown[c.Name] = shown[c.Name] || e.Verdict == check.Fail || c.Name != silent.name
+			}
+		}
+	}
+	return len(v.Causes) > 0 && !slices.ContainsFunc(v.Causes, func(c check.Cause) bool { return !shown[c.Name] })
 }
 
 // slowness are the mistakes that a right bank seems to make when it gets too little of the

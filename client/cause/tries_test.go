@@ -130,3 +130,27 @@ func TestCounts(t *testing.T) {
 		}
 	}
 }
+
+func TestKnown(t *testing.T) {
+	for name, c := range map[string]struct {
+		earlier, now *check.SetVerdict
+		want         bool
+	}{
+		"the same":        {showing(check.Fail, noReason), showing(check.Fail, noReason), true},
+		"another mistake": {showing(check.Fail, dropped), showing(check.Fail, noReason), false},
+		"worse":           {showing(check.Unknown, noReason), showing(check.Fail, noReason), false},
+		"late again":      {showing(check.Unknown, silent), showing(check.Unknown, silent), false},
+	} {
+		if got := Known(c.now, []check.SetVerdict{*c.earlier}); got != c.want {
+			t.Errorf("%s: %t", name, got)
+		}
+	}
+}
+
+func TestAnOverlappedTryUsesUpNone(t *testing.T) {
+	for _, overlapped := range []bool{false, true} {
+		if Counts(showing(check.Fail, noReason), []record.Try{{Verdict: string(check.Fail), Overlapped: overlapped}}) == overlapped {
+			t.Errorf("after a failure with overlapped %t, the next one counts: %[1]t", overlapped)
+		}
+	}
+}

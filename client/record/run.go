@@ -154,6 +154,8 @@ type Try struct {
 	// Contention is how many times longer than alone a computation took right afterwards.
 	Contention float64 `json:"contention"`
 	Verdict    string  `json:"verdict"` // fail or unknown
+	// Overlapped: other sets of the run were executed at the same time.
+	Overlapped bool `json:"overlapped,omitzero"`
 	// Found is what did not pass, the most important first.
 	Found []Found `json:"found,omitzero"`
 	// Set is what happened. It has a run directory of its own, and is nil in a run that was read.

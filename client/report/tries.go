@@ -82,7 +82,11 @@ func Tried(t *record.Try, and string) string {
 	if t.Verdict == string(check.Fail) {
 		text = "failed"
 	}
-	text += fmt.Sprintf(" on a busy machine (a computation took %s times as long as alone) and %s", number(t.Contention), and)
+	if t.Overlapped {
+		text += " while other sets ran, and " + and
+	} else {
+		text += fmt.Sprintf(" on a busy machine (a computation took %s times as long as alone) and %s", number(t.Contention), and)
+	}
 	for i, x := range t.Found {
 		f := Finding{Title: x.Title, Line: x.Line, Command: x.Command, Evidence: x.Evidence}
 		text += []string{": ", ". Also "}[min(i, 1)] + f.Title
