@@ -146,7 +146,7 @@ func (s *setRun) call(ctx context.Context, c *record.Call, keep func(session.Req
 		if try == maxTries {
 			s.hopeless.Store(true)
 		}
-		if s.hopeless.Load() {
+		if s.hopeless.Load() || s.lost() {
 			return
 		}
 		c.Resolved, c.ResolvedAt = false, 0
@@ -234,7 +234,7 @@ func (s *setRun) send(ctx context.Context, c *record.Call, keep func(session.Req
 	}
 	q := session.Request{Client: r.Client, Timestamp: r.Timestamp, Epoch: r.Epoch, From: item}
 	cluster, _ := s.clusterOf(item)
-	if !s.quorum(cluster) || !s.resolve(ctx, cmd, c, q) {
+	if !s.quorum(cluster) || !s.resolve(ctx, cmd, c, q, resolveTimeout) {
 		keep(q, cluster)
 	}
 }

@@ -37,6 +37,7 @@
 //	fault.go      F, R and LF
 //	moves.go      M and PrintReshard, and which cluster has an item now
 //	wait.go       waiting until nodes are idle or have recovered
+//	stuck.go      not waiting again on a bank that stays stuck
 //	nudge.go      reads during a wait
 //	collect.go    collecting balances, logs, views and counters
 //	obstacle.go   finding out that no set can pass, and not waiting for what cannot succeed

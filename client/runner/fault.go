@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"time"
 
 	"paxbank/client/record"
 	"paxbank/client/testset"
@@ -12,6 +13,7 @@ import (
 
 // barrier executes the command at a position that is a barrier. All earlier commands have ended.
 func (s *setRun) barrier(ctx context.Context, at int) {
+	s.lastBarrier = time.Now()
 	switch c := s.res.Set.Commands[at]; c.Kind {
 	case testset.Reshard:
 		s.reshard(ctx, c, at)

@@ -3,6 +3,7 @@ package runner
 import (
 	"context"
 	"sync"
+	"time"
 
 	"paxbank/client/outcome"
 	"paxbank/client/record"
@@ -12,9 +13,13 @@ import (
 
 // resolve determines the outcome of an unknown command and reports whether it succeeded. c is its
 // call, or nil.
-func (s *setRun) resolve(ctx context.Context, cmd *testset.Command, c *record.Call, q session.Request) bool {
-	r := s.session.Resolve(ctx, q, resolveTimeout)
+func (s *setRun) resolve(ctx context.Context, cmd *testset.Command, c *record.Call, q session.Request, timeout time.Duration) bool {
+	began := time.Now()
+	r := s.session.Resolve(ctx, q, timeout)
 	if r.Outcome == outcome.Unknown {
+		if time.Since(began) >= resolveTimeout*9/10 { // not a node that declines to tell
+			s.unresolved.Store(true)
+		}
 		return false
 	}
 	if r.Outcome == outcome.Committed && cmd.Kind == testset.Move {
@@ -31,6 +36,10 @@ func (s *setRun) resolve(ctx context.Context, cmd *testset.Command, c *record.Ca
 func (s *setRun) resolveOpen(ctx context.Context) {
 	if ctx.Err() != nil || len(s.open) == 0 {
 		return
+	}
+	timeout := resolveTimeout
+	if s.lost() {
+		timeout = stallRestless
 	}
 	resolved := make([]bool, len(s.open))
 	next := make(chan int, len(s.open))
@@ -51,7 +60,7 @@ func (s *setRun) resolveOpen(ctx context.Context) {
 				case o.carried >= 0:
 					c = &s.res.Carried[o.carried]
 				}
-				resolved[i] = s.resolve(ctx, &s.open[i].was.Command, c, s.open[i].request)
+				resolved[i] = s.resolve(ctx, &s.open[i].was.Command, c, s.open[i].request, timeout)
 			}
 		})
 	}

@@ -27,6 +27,8 @@ import (
 const (
 	// pollEvery is the interval between two status requests to a node.
 	pollEvery = 5 * time.Millisecond
+	// pollStuck is what that grows to while the nodes are not idle and nothing changes.
+	pollStuck = 100 * time.Millisecond
 	// statusTimeout bounds a call that does little work.
 	statusTimeout = 3 * time.Second
 	// resetTimeout bounds Configure and Reset, which replace the data on disk.
@@ -51,7 +53,7 @@ const (
 	stallBetween = 500 * time.Millisecond
 	stallAtEnd   = 2 * time.Second
 	// stallRestless is the same before a fault command, once such a wait has timed out. The wait at
-	// the end of the set is never shortened.
+	// the end of the set is shortened only if the set is lost.
 	stallRestless = time.Second
 	// resolveTimeout bounds one attempt to resolve an unknown outcome.
 	resolveTimeout = 5 * time.Second
@@ -104,6 +106,9 @@ type Options struct {
 	// KeepGoing: run every set to its end, also on nodes on which no set can pass; see
 	// ObstacleError.
 	KeepGoing bool
+	// StaysStuck, when set, reports whether the bank has failed another set without coming to rest.
+	// A set that is stuck too does not repeat its waits then. It is called concurrently.
+	StaysStuck func() bool
 	// TraceLimit: nodes that can record what they do are asked to in sets of up to this many
 	// commands. Such a set has a trace, also without these nodes. 0: no set.
 	TraceLimit int
@@ -263,8 +268,7 @@ func (r *Runner) RunSet(ctx context.Context, set testset.Set) (record.Set, error
 	}
 	if err == nil && ctx.Err() == nil && !run.cut() {
 		r.opt.Progress(fmt.Sprintf("set %d: waiting until the nodes are idle", set.Number))
-		run.resolveOpen(ctx)
-		run.awaitIdle(ctx, stallAtEnd)
+		run.settle(ctx)
 		run.recordEvents(ctx, r.nodes, false)
 		run.audit(ctx)
 	}
@@ -341,6 +345,10 @@ type setRun struct {
 	leaderless map[int]bool
 	// restless: a wait until the nodes are idle has timed out in this set, and none has succeeded since.
 	restless bool
+	// unresolved: the same of an attempt to resolve an outcome.
+	unresolved atomic.Bool
+	// lastBarrier is when the last fault command was executed.
+	lastBarrier time.Time
 	// hopeless: a command failed maxTries times.
 	hopeless atomic.Bool
 	// deposed are the leaders, by cluster, before the cuts of the present fault command.

@@ -159,6 +159,7 @@ func (s *setRun) awaitIdle(ctx context.Context, stallLimit time.Duration) {
 	stuck := ""    // why the wait was given up early
 	var reason outcome.Reason
 	timedOut := s.await(ctx, idleTimeout, func(ctx context.Context) (bool, string) {
+		w.relax(ctx)
 		late = late[:0]
 		waiting := ""
 		w.progress.Reset()
@@ -172,6 +173,7 @@ func (s *setRun) awaitIdle(ctx context.Context, stallLimit time.Duration) {
 				waiting = cmp.Or(waiting, text)
 			}
 		}
+		w.standstill.observe(w.progress.String())
 		if left := cmp.Or(waiting, w.unfinished); left != "" && w.stillStuck() {
 			stuck = fmt.Sprintf("gave up after another %s without progress, waiting for %s", stallRestless, left)
 			return true, ""
@@ -201,6 +203,7 @@ func (s *setRun) awaitIdle(ctx context.Context, stallLimit time.Duration) {
 	})
 	timedOut = cmp.Or(timedOut, stuck)
 	if s.restless = timedOut != ""; !s.restless {
+		s.unresolved.Store(false)
 		return
 	}
 	p := record.Problem{Kind: record.NotIdle, Reason: reason}
@@ -234,8 +237,19 @@ type idleWait struct {
 // stillStuck reports whether a bank that has used up an earlier wait of this set makes no progress in
 // this one either. An election shows no progress, so it is waited for.
 func (w *idleWait) stillStuck() bool {
-	w.standstill.observe(w.progress.String())
-	return w.restless && !w.atEnd && !w.electing && w.noAnswer == "" && w.standstill.idle() && time.Since(w.standstill.since) >= stallRestless
+	return (w.restless && !w.atEnd || w.lost()) && !w.electing && w.noAnswer == "" && w.standstill.idle() && time.Since(w.standstill.since) >= stallRestless
+}
+
+// relax pauses before a poll while nothing changes, so that a bank that is stuck leaves the processors
+// to other sets. The end of the wait is polled at the full rate, so no bank loses time.
+func (w *idleWait) relax(ctx context.Context) {
+	end, _ := ctx.Deadline() // await sets it
+	if w.standstill.polls > idlePolls && time.Until(end) > 2*pollStuck {
+		select {
+		case <-time.After(min(pollStuck, time.Since(w.standstill.since)/10)):
+		case <-ctx.Done():
+		}
+	}
 }
 
 // waive stops waiting for the nodes that came back and have not caught up.
