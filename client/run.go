@@ -35,6 +35,9 @@ type runCommand struct {
 	Print   []string `enum:"all,log,status,locks,timeline" placeholder:"all,log,status,locks,timeline" help:"Print more: all prints every table of every set, the others add one table to every set. summary.txt has all of them."`
 	JSON    bool     `name:"json" help:"Print only the summary, as JSON."`
 	Trace   int      `default:"1000" placeholder:"N" help:"Record what the nodes do in sets of up to N commands, for the diagrams of report.html (default: 1000; 0: never, and nodes reach each other directly unless the test set cuts or holds links)."`
+
+	NoOverlap bool `group:"How sets are run:" help:"Run one set after the other on the same nodes, as client grade does. Otherwise later sets run on further nodes while earlier ones wait, where that is safe (docs/protocol-run.md)."`
+	FullWaits bool `group:"How sets are run:" help:"Give every set all its time, as client grade does, also after the bank has failed a set without coming to rest."`
 }
 
 // execution is a run of one test set.
@@ -183,6 +186,8 @@ func (c *runCommand) runPlan(ctx context.Context, d *cli, p *plan.Plan, impl har
 		o.Before = x.before
 	}
 	o.After = x.after
+	o.ShortWaits = !c.FullWaits
+	o.Overlap = !c.NoOverlap && !x.prints("timeline") // timelines are asked of the nodes after a set
 	res, err := harness.Run(ctx, p, o)
 	if watch.Outdated(ctx) {
 		return check.ExitInterrupted, false, nil

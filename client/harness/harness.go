@@ -17,6 +17,9 @@
 //	harness.go          Run, its options and its result
 //	sets.go             running the sets one by one, and checking each
 //	retry.go            running a set again on a busy machine
+//	overlap.go          running later sets while earlier ones wait
+//	overlap_rules.go    which sets may do so
+//	group.go, voice.go  the further nodes that they run on; what these tell the user
 //	nodes.go            the source of records for nodes and adapters
 //	console.go          the source of records for the submission's own console
 //	implementation.go   which nodes are tested, and how they are sandboxed
@@ -33,6 +36,8 @@ import (
 	"os"
 	"path/filepath"
 	"strings"
+	"sync"
+	"sync/atomic"
 	"time"
 
 	"paxbank/client/check"
@@ -77,6 +82,13 @@ type Options struct {
 	TraceLimit   int           // as in package runner
 	// Once: a set is never executed again because the machine is busy.
 	Once bool
+	// Overlap: while a set waits, later ones may run on further nodes, where that is safe. They are
+	// still reported in order. The hook After gets no runner then, and Processes and Restore are
+	// called concurrently.
+	Overlap bool
+	// ShortWaits: once the bank has failed a set without coming to rest, sets that are stuck too do
+	// not repeat their waits; see runner.Options.StaysStuck.
+	ShortWaits bool
 	// Links: the nodes of this repository, too, reach each other through this program, which can
 	// then disturb what they say. All others always do, unless they may be on other machines or
 	// Direct is set: that is how it is known whether they replicate.
@@ -95,7 +107,8 @@ type Options struct {
 	Progress func(string)
 	Hooks
 
-	contention func() float64 // replaces launch.Contention, for tests
+	contention func() float64              // replaces launch.Contention, for tests
+	copies     func(*launch.Processes) int // replaces their Copies, for tests
 }
 
 // Result is the outcome of a run.
@@ -135,7 +148,11 @@ type run struct {
 	plan       *plan.Plan
 	res        *Result
 	source     source
-	failedSets int // consecutive sets that could not be run
+	ahead      *overlap
+	told       sync.Map // the notices that the user has got
+	failedSets int      // consecutive sets that could not be run
+	// stuck: with ShortWaits, the bank has failed a set without coming to rest.
+	stuck atomic.Bool
 	// recorder writes the run directory.
 	recorder *report.Recorder
 	// unwritten: the results of a set could not be written, and the error says so.
@@ -152,6 +169,9 @@ func Run(ctx context.Context, p *plan.Plan, o Options) (res *Result, err error) 
 	if o.contention == nil {
 		o.contention = launch.Contention
 	}
+	if o.copies == nil {
+		o.copies = (*launch.Processes).Copies
+	}
 	if o.Hooks.Processes == nil {
 		o.Hooks.Processes = func(*launch.Processes) {}
 	}
@@ -165,7 +185,8 @@ func Run(ctx context.Context, p *plan.Plan, o Options) (res *Result, err error) 
 		o.Restore = func(set *record.Set) record.Set { return *set }
 	}
 	x := &run{Options: o, plan: p, res: &Result{Dir: o.Dir}, recorder: report.NewRecorder(o.Dir)}
-	x.source = &nodeSource{run: x}
+	first := newNodeSource(x)
+	x.source, x.ahead = first, newOverlap(x, first)
 	if o.Console != nil {
 		x.source = newConsoleSource(x)
 	}
@@ -181,7 +202,8 @@ func Run(ctx context.Context, p *plan.Plan, o Options) (res *Result, err error) 
 		}
 	}()
 	// Stop the nodes even after a panic. The caller reports the panic.
-	defer func() { err = errors.Join(err, x.source.close()) }()
+	defer func() { err = errors.Join(err, x.source.close(), x.ahead.mergeLogs()) }()
+	defer x.ahead.end()
 	if err = x.keepInputs(); err == nil {
 		err = x.begin()
 	}
@@ -231,6 +253,7 @@ func (x *run) notice(text string) {
 	if x.Notice != nil {
 		x.Progress("")
 		x.Notice(text)
+		x.told.Store(text, true)
 	}
 }
 

@@ -7,6 +7,7 @@ import (
 	"net"
 	"path/filepath"
 	"slices"
+	"time"
 
 	"paxbank/client/launch"
 	"paxbank/client/links"
@@ -24,7 +25,13 @@ import (
 // keeps the nodes as long as the topology stays the same and they can be reset.
 type nodeSource struct {
 	*run
-	bank *bank
+	bank       *bank
+	logs, data string // directories
+	voice      *voice
+}
+
+func newNodeSource(x *run) *nodeSource {
+	return &nodeSource{run: x, logs: filepath.Join(x.Scratch, "nodes"), data: filepath.Join(x.Scratch, "data"), voice: &voice{x: x}}
 }
 
 func (x *nodeSource) execute(ctx context.Context, i int) (record.Set, error) {
@@ -51,7 +58,7 @@ func (x *nodeSource) recover(_ int, failed error) error {
 }
 
 func (x *nodeSource) inspector() *runner.Runner {
-	if x.bank == nil {
+	if x.bank == nil || x.overlaps(x.plan) { // the nodes may be running another set
 		return nil
 	}
 	return x.bank.runner
@@ -70,6 +77,7 @@ type bank struct {
 	links     *links.Links      // nil without
 	nodes     *session.Nodes
 	runner    *runner.Runner
+	startup   time.Duration // how long the processes took to start
 }
 
 // open starts or connects to nodes with the topology of a set, unless they are running
@@ -80,6 +88,11 @@ func (x *nodeSource) open(ctx context.Context, i int) error {
 		return nil
 	}
 	x.stop()
+	return x.start(ctx, t)
+}
+
+// start starts or connects to nodes. REQUIRES: there are none.
+func (x *nodeSource) start(ctx context.Context, t *topology.Topology) error {
 	b := &bank{planned: t, topology: t}
 	var processes runner.Processes
 	access := x.Access
@@ -91,17 +104,17 @@ func (x *nodeSource) open(ctx context.Context, i int) error {
 			processes = launch.NewHosts(x.FaultCommand, t, access)
 		}
 	} else {
-		x.Progress(fmt.Sprintf("starting %d nodes", len(t.Nodes())))
+		x.voice.progress(fmt.Sprintf("starting %d nodes", len(t.Nodes())))
+		began := time.Now()
 		started, err := launch.Start(ctx, launch.Config{
 			Topology: t, Command: x.Command, Listen: x.Listen, Sandbox: x.Sandbox, Access: x.Access,
-			LogDir:  filepath.Join(x.Scratch, "nodes"),
-			DataDir: filepath.Join(x.Scratch, "data"),
-			Notice:  x.notice,
+			LogDir: x.logs, DataDir: x.data, Notice: x.voice.notice,
 		})
 		if err != nil {
 			return &NodesError{err}
 		}
 		b.processes, b.topology, processes, access = started, started.Topology(), started, started.Access()
+		b.startup = time.Since(began)
 		x.Hooks.Processes(started)
 	}
 	x.bank = b
@@ -122,7 +135,8 @@ func (x *nodeSource) open(ctx context.Context, i int) error {
 	b.runner, err = runner.New(runner.Options{
 		Render: func(now *record.Set, p testset.Print) string { return report.Table(new(x.Restore(now)), p) },
 		Nodes:  b.nodes, Processes: processes, Links: b.links, Cuts: x.cuts(), Elsewhere: b.elsewhere(), Order: x.Order, Fault: x.Fault, Deadline: x.Deadline,
-		KeepState: x.plan.KeepState, KeepGoing: x.KeepGoing, Notice: x.notice, Nudge: x.Semantics == oracle.Course, TraceLimit: x.TraceLimit, Schema: x.Schema, Started: x.res.Run.Started, Progress: x.Progress,
+		StaysStuck: x.stuck.Load,
+		KeepState:  x.plan.KeepState, KeepGoing: x.KeepGoing, Notice: x.voice.notice, Nudge: x.Semantics == oracle.Course, TraceLimit: x.TraceLimit, Schema: x.Schema.Clone(), Started: x.res.Run.Started, Progress: x.voice.progress,
 	})
 	return err
 }
@@ -150,14 +164,14 @@ func (x *nodeSource) stop() {
 	x.bank = nil
 	if b.links != nil && b.processes == nil && b.runner != nil {
 		if err := b.runner.Unlink(context.Background()); err != nil {
-			x.notice(fmt.Sprintf("the nodes could not be given each other's addresses again, so configure them before you use them: %v", err))
+			x.voice.notice(fmt.Sprintf("the nodes could not be given each other's addresses again, so configure them before you use them: %v", err))
 		}
 	}
 	if b.nodes != nil {
 		b.nodes.Close()
 	}
 	if b.processes != nil {
-		x.Progress("stopping the nodes")
+		x.voice.progress("stopping the nodes")
 		b.processes.Stop()
 		x.Hooks.Processes(nil)
 	}

@@ -6,22 +6,28 @@ import (
 	"slices"
 
 	"paxbank/client/cause"
+	"paxbank/client/check"
 	"paxbank/client/launch"
 	"paxbank/client/record"
 	"paxbank/client/report"
 )
 
-// retry runs the set at position i again while it does not pass and a busy machine can be the
-// reason. It returns the try that counts, also with an error.
+// retry runs the set at position i again while it does not pass and a busy machine, or the sets
+// beside it, can be the reason. It returns the try that counts, also with an error.
 func (x *run) retry(ctx context.Context, i int, t *try) (*try, error) {
 	for ctx.Err() == nil && x.repeatable(t) && !cause.Counts(&t.verdict, t.set.Earlier) {
 		busy := x.contention()
-		if busy < launch.BusyMachine {
+		disturbed := x.disturbed(t)
+		if busy < launch.BusyMachine && !disturbed {
+			break
+		}
+		if x.ahead.clear(); ctx.Err() != nil {
 			break
 		}
 		tried := t.set
 		tried.Earlier = nil
 		earlier := append(slices.Clip(t.set.Earlier), cause.TryOf(&tried, &t.verdict, busy))
+		earlier[len(earlier)-1].Overlapped = t.overlapped
 		x.notice(fmt.Sprintf("set %d %s", tried.Set.Number, report.Tried(&earlier[len(earlier)-1], "runs again")))
 		if err := x.rewind(ctx, i); err != nil {
 			return t, err
@@ -32,8 +38,18 @@ func (x *run) retry(ctx context.Context, i int, t *try) (*try, error) {
 		}
 		t = x.try(ctx, i)
 		t.set.Earlier = earlier
+		if disturbed && t.verdict.Verdict == check.Pass { // this bank needs the machine to itself
+			x.ahead.ended = true
+		}
 	}
 	return t, nil
+}
+
+// disturbed reports whether the sets beside a try may be why it did not pass: the bank is not known
+// to do the same by itself.
+func (x *run) disturbed(t *try) bool {
+	known := cause.Known(&t.verdict, x.res.Verdicts) || x.stuck.Load() && cause.EndedRestless(&t.set)
+	return t.overlapped && !known
 }
 
 // repeatable reports whether a try can be made again from the same state. Commands that a user

@@ -33,6 +33,9 @@ type try struct {
 	set     record.Set
 	verdict check.SetVerdict
 	failed  error // of source.execute
+	// overlapped: the nodes of other sets ran at the same time.
+	overlapped bool
+	notices    []string // that were held back until its turn
 }
 
 // sets runs the sets in the order of the plan.
@@ -106,10 +109,14 @@ func (x *run) skipRest(from int) {
 
 // runSet runs, judges and stores the set at position i.
 func (x *run) runSet(ctx context.Context, i int) (quit bool, err error) {
-	if err := x.source.open(ctx, i); err != nil {
+	t, err := x.firstTry(ctx, i)
+	if err != nil {
 		return false, err
 	}
-	t, retryErr := x.retry(ctx, i, x.try(ctx, i))
+	t, retryErr := x.retry(ctx, i, t)
+	if endsOverlap(t) {
+		x.ahead.end()
+	}
 	x.add(t)
 	if quit, err = x.report(ctx); err != nil || retryErr != nil {
 		return false, cmp.Or(err, retryErr)
@@ -126,16 +133,43 @@ func (x *run) runSet(ctx context.Context, i int) (quit bool, err error) {
 	return quit, x.source.recover(i, t.failed)
 }
 
-// try executes a set once and judges it.
+// firstTry executes a set, unless it has run ahead.
+func (x *run) firstTry(ctx context.Context, i int) (*try, error) {
+	if t := x.ahead.take(ctx, i); t != nil {
+		for _, text := range t.notices {
+			if _, told := x.told.Load(text); !told { // every group finds out the same about the bank
+				x.notice(text)
+			}
+		}
+		return t, nil
+	}
+	if err := ctx.Err(); err != nil {
+		return nil, err
+	}
+	if err := x.source.open(ctx, i); err != nil {
+		return nil, err
+	}
+	return x.try(ctx, i), nil
+}
+
+// try executes a set once, in its turn, and judges it.
 func (x *run) try(ctx context.Context, i int) *try {
-	set, failed := x.source.execute(ctx, i)
-	x.Progress("")
+	defer x.Progress("")
+	return x.tryOn(ctx, x.source, i)
+}
+
+// tryOn is try on any source. Several may run at a time.
+func (x *run) tryOn(ctx context.Context, s source, i int) *try {
+	set, failed := s.execute(ctx, i)
 	if ctx.Err() != nil {
 		set.Unfinished = record.Interrupted
 	}
 	set.Semantics, set.Rules = x.Semantics, x.plan.Rules
 	t := &try{set: x.Restore(&set), failed: failed}
 	t.verdict = cause.Judge(&t.set, x.plan.Expected)
+	if x.ShortWaits && cause.StayedStuck(&t.set, &t.verdict) {
+		x.stuck.Store(true)
+	}
 	return t
 }
 

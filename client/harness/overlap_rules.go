@@ -1,0 +1,49 @@
+package harness
+
+import (
+	"errors"
+	"slices"
+
+	"paxbank/client/cause"
+	"paxbank/client/plan"
+	"paxbank/client/record"
+	"paxbank/client/runner"
+	"paxbank/client/testset"
+)
+
+// smallSet is the number of commands up to which the throughput of a set says nothing about a bank.
+const smallSet = 100
+
+// timedChecks are the rows of an expected file that measure the bank.
+var timedChecks = []string{testset.CheckThroughput, testset.CheckMean, testset.CheckP50, testset.CheckP95, testset.CheckP99, testset.CheckMax}
+
+// overlaps reports whether a run may execute several sets at a time.
+func (o *Options) overlaps(p *plan.Plan) bool {
+	// The first two sets always follow each other on the same nodes, which tests the reset.
+	return o.Overlap && len(p.Sets) > 2 && !p.KeepState && o.Before == nil && !o.Once &&
+		!o.Attach && o.Console == nil && o.Sandbox == nil
+}
+
+// runsAlone reports whether the set at position i needs the machine to itself. stalled: the bank
+// has let a set wait for timeouts, so its speed is of interest only where a test set asks for it.
+func runsAlone(p *plan.Plan, i int, stalled bool) bool {
+	set, limit := &p.Sets[i], smallSet
+	if stalled {
+		limit = record.TraceLimit
+	}
+	return i == 0 || len(set.Commands) > limit || set.Topology != p.Sets[0].Topology || set.Midflight() ||
+		slices.ContainsFunc(p.Expected, func(e testset.Expectation) bool {
+			return e.Applies(set.Number) && slices.Contains(timedChecks, e.Check)
+		})
+}
+
+// endsOverlap reports whether a try shows that sets are not independent on this bank: what a set
+// comes to depends on the nodes that it gets.
+func endsOverlap(t *try) bool { return t.failed != nil || cause.NeedsSetsBefore(&t.verdict) }
+
+// void reports whether a try on further nodes says nothing about its set. New nodes may have failed
+// because others run, and only the first nodes have seen enough to tell that no set can pass.
+func void(t *try, newNodes bool) bool {
+	_, obstacle := errors.AsType[*runner.ObstacleError](t.failed)
+	return obstacle || newNodes && t.failed != nil
+}

@@ -1,0 +1,67 @@
+package harness
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"testing"
+
+	"paxbank/client/plan"
+	"paxbank/client/record"
+	"paxbank/client/sandbox"
+	"paxbank/client/testset"
+	"paxbank/client/transcript"
+	"paxbank/internal/topology"
+)
+
+// throughputOf returns an expected file that measures a set, and that any bank meets.
+func throughputOf(t *testing.T, set int) []testset.Expectation {
+	t.Helper()
+	rows, err := testset.ParseExpected("e.csv", fmt.Appendf(nil, "Set Number,Check,Target,Expected,Points\n%d,throughput,,>=0,1\n", set))
+	if err != nil {
+		t.Fatal(err)
+	}
+	return rows
+}
+
+func TestWhichRunsOverlap(t *testing.T) {
+	for name, change := range map[string]func(*Options, *plan.Plan){
+		"usual":         func(*Options, *plan.Plan) {},
+		"turned off":    func(o *Options, _ *plan.Plan) { o.Overlap = false },
+		"kept balances": func(_ *Options, p *plan.Plan) { p.KeepState = true },
+		"two sets":      func(_ *Options, p *plan.Plan) { p.Sets = p.Sets[:2] },
+		"step":          func(o *Options, _ *plan.Plan) { o.Before = func(context.Context, *plan.Set) Answer { return Go } },
+		"no second try": func(o *Options, _ *plan.Plan) { o.Once = true },
+		"attached":      func(o *Options, _ *plan.Plan) { o.Attach = true },
+		"console":       func(o *Options, _ *plan.Plan) { o.Console = &transcript.Console{} },
+		"sandbox":       func(o *Options, _ *plan.Plan) { o.Sandbox = &sandbox.Policy{} },
+	} {
+		o, p := &Options{Overlap: true}, fourSets(t)
+		if change(o, p); o.overlaps(p) != (name == "usual") {
+			t.Errorf("%s: overlaps is %t", name, o.overlaps(p))
+		}
+	}
+}
+
+func TestWhichSetsRunAlone(t *testing.T) {
+	commands := func(n int) func(*plan.Plan) {
+		return func(p *plan.Plan) { p.Sets[2].Commands = slices.Repeat(p.Sets[2].Commands, n) }
+	}
+	for name, c := range map[string]struct {
+		change         func(*plan.Plan)
+		alone, stalled bool // the latter: also on a bank that has stalled
+	}{
+		"small":                {commands(smallSet), false, false},
+		"larger":               {commands(smallSet + 1), true, false},
+		"long":                 {commands(record.TraceLimit + 1), true, true},
+		"measured":             {func(p *plan.Plan) { p.Expected = throughputOf(t, 3) }, true, true},
+		"another one measured": {func(p *plan.Plan) { p.Expected = throughputOf(t, 4) }, false, false},
+		"another topology":     {func(p *plan.Plan) { p.Sets[2].Topology = topology.Default() }, true, true},
+	} {
+		p := fourSets(t)
+		c.change(p)
+		if alone, stalled := runsAlone(p, 2, false), runsAlone(p, 2, true); alone != c.alone || stalled != c.stalled {
+			t.Errorf("%s: %t and %t, want %t and %t", name, alone, stalled, c.alone, c.stalled)
+		}
+	}
+}
