@@ -140,14 +140,17 @@ func (s *Store) open(fsys vfs.FS) error {
 	s.cache = pebble.NewCache(cacheBytes)
 	watched := &watchFS{FS: fsys, failed: func(err error) { _ = s.fail(err) }}
 	opts := &pebble.Options{
-		FS:                    watched,
-		Lock:                  s.lock,
-		Cache:                 s.cache,
-		MemTableSize:          memTableBytes,
-		FormatMajorVersion:    pebble.FormatNewest,
-		Logger:                logger{s},
-		MaxOpenFiles:          64,
-		L0CompactionThreshold: 2,
+		FS:                 watched,
+		Lock:               s.lock,
+		Cache:              s.cache,
+		MemTableSize:       memTableBytes,
+		FormatMajorVersion: pebble.FormatNewest,
+		Logger:             logger{s},
+		MaxOpenFiles:       64,
+		// Most frames are dropped by a checkpoint before that many tables exist, and are
+		// then never rewritten.
+		L0CompactionThreshold: 8,
+		L0StopWritesThreshold: 18,
 	}
 	opts.Experimental.CompactionScheduler = newCompactions()
 	// Errors are reported from here on: Open retries the flush of what it has recovered
