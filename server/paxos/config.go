@@ -34,6 +34,9 @@ type Config struct {
 	// ones. The others, the deferred ones, are sent what they lack after this delay,
 	// in one message. 0 defers no follower. See thrifty.go.
 	ThriftyDelay ids.Duration
+	// BatchDelay: while entries are in flight, new proposals and leadership rounds wait
+	// until those are chosen, at most this long. 0 sends them at once.
+	BatchDelay ids.Duration
 	// ElectionMin is the election timeout. A follower that has heard no leader for a
 	// random time in [ElectionMin, 1.5·ElectionMin) starts an election; a leader
 	// that has heard no quorum for ElectionMin steps down.

@@ -6,9 +6,9 @@ import (
 	"paxbank/server/ids"
 )
 
-// Propose appends an entry to the log and returns its index. The next Flush sends
-// it together with all other new proposals. It takes ownership of data. REQUIRES:
-// IsLeader.
+// Propose appends an entry to the log and returns its index. A Flush sends it together
+// with all other new proposals, see Config.BatchDelay. It takes ownership of data.
+// REQUIRES: IsLeader.
 func (n *Node) Propose(data []byte) uint64 {
 	if n.role != roleLeader {
 		panic(ids.Violated("only a leader proposes", n.LastIndex()+1, "n%d does not lead", n.self))
@@ -39,11 +39,14 @@ func (n *Node) RequestRound() uint64 {
 func (n *Node) ConfirmedRound() uint64 { return n.confirmedRound }
 
 func (n *Node) flushLeader(now ids.Time) {
-	if n.requestedRound > n.round && (n.confirmedRound >= n.round || n.mayFrame()) {
+	batching := n.batching(now)
+	if !batching && n.requestedRound > n.round && (n.confirmedRound >= n.round || n.mayFrame()) {
 		n.round = n.requestedRound
 	}
 	n.replaceUnresponsive(now)
-	n.frame(now)
+	if !batching {
+		n.frame(now)
+	}
 	// The next ACCEPT carries the commit index if there is one soon. No caller waits
 	// for it, and a COMMIT of its own wakes two processes.
 	due, pending := n.cfg.CommitNotifyDelay == 0 || n.notifyAt != 0 && now >= n.notifyAt, false
@@ -67,6 +70,23 @@ func (n *Node) flushLeader(now ids.Time) {
 	case n.notifyAt == 0:
 		n.notifyAt = now + ids.Time(n.cfg.CommitNotifyDelay)
 	}
+}
+
+// batching reports whether new proposals and leadership rounds wait for the entries in
+// flight. A round costs about the same however much it carries, and a second one would
+// mostly queue behind the first at the disks.
+func (n *Node) batching(now ids.Time) bool {
+	waiting := n.mayFrame() || n.requestedRound > n.round
+	if waiting && n.viewLast <= n.commit && n.commit < n.framed {
+		if n.batchUntil == 0 {
+			n.batchUntil = now + ids.Time(n.cfg.BatchDelay)
+		}
+		if now < n.batchUntil {
+			return true
+		}
+	}
+	n.batchUntil = 0
+	return false
 }
 
 // mayFrame reports whether there are proposals that can be recorded now. The leader

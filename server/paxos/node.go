@@ -118,11 +118,12 @@ type Node struct {
 	incoming     incomingCheckpoint
 
 	// Leader only.
-	framed         uint64 // last index that was recorded and offered to followers
-	viewLast       uint64 // index of the leader's own VIEW
-	round          uint64 // last round started
-	requestedRound uint64 // highest round requested, at most round+1
-	confirmedRound uint64 // highest round confirmed by a quorum
+	batchUntil     ids.Time // when waiting proposals are framed at the latest; 0: none wait
+	framed         uint64   // last index that was recorded and offered to followers
+	viewLast       uint64   // index of the leader's own VIEW
+	round          uint64   // last round started
+	requestedRound uint64   // highest round requested, at most round+1
+	confirmedRound uint64   // highest round confirmed by a quorum
 	graceEnd       ids.Time
 	notifyAt       ids.Time // when followers are notified of the commit index; 0: all are
 
@@ -383,6 +384,9 @@ func (n *Node) Wake() ids.Time {
 	}
 	switch n.role {
 	case roleLeader:
+		if n.batchUntil != 0 {
+			sooner(n.batchUntil)
+		}
 		if n.notifyAt != 0 {
 			sooner(n.notifyAt)
 		}

@@ -98,6 +98,7 @@ func New(cfg Config, st paxos.Stable, now ids.Time) (*Replica, error) {
 		HeartbeatEvery:    r.lim.HeartbeatEvery,
 		CommitNotifyDelay: r.lim.CommitNotifyDelay,
 		ThriftyDelay:      r.lim.ThriftyDelay,
+		BatchDelay:        r.lim.BatchDelay,
 		ElectionMin:       r.lim.ElectionMin,
 		FirstElection:     r.lim.FirstElection,
 		MaxFrameEntries:   r.lim.MaxFrameEntries,

@@ -119,7 +119,7 @@ func sceneLimits() Limits {
 	lim.AckTimeout, lim.InquiryDelay, lim.NoQuorumTimeout = 400*Millisecond, 500*Millisecond, 300*Millisecond
 	lim.BackoffMin, lim.BackoffMax = 2*Millisecond, 100*Millisecond
 	lim.StarvationDelay, lim.EndDelay = 200*Millisecond, 20*Millisecond
-	lim.CommitNotifyDelay, lim.ThriftyDelay = 0, 0
+	lim.CommitNotifyDelay, lim.ThriftyDelay, lim.BatchDelay = 0, 0, 0
 	return lim
 }
 

@@ -22,6 +22,9 @@ type Timeouts struct {
 	// ThriftyDelay: followers whose answers a quorum does not need are sent
 	// proposals this much later.
 	ThriftyDelay ids.Duration
+	// BatchDelay bounds how long proposals wait for the round before them. It is the most
+	// that batching adds to a round between distant nodes.
+	BatchDelay ids.Duration
 	// ElectionMin is the election timeout. A follower that has heard no leader for a
 	// random time in [ElectionMin, 1.5·ElectionMin) starts an election; a leader
 	// that has heard no quorum for ElectionMin steps down. Connections lose no
@@ -69,6 +72,7 @@ func DefaultTimeouts() Timeouts {
 		HeartbeatEvery:    200 * Millisecond,
 		CommitNotifyDelay: 2 * Millisecond,
 		ThriftyDelay:      10 * Millisecond,
+		BatchDelay:        5 * Millisecond,
 		ElectionMin:       480 * Millisecond,
 		FirstElection:     150 * Millisecond,
 		PrepareTimeout:    2 * Second,

@@ -239,6 +239,7 @@ func (p *plan) chooseLimits(rng *rand.Rand) {
 	}
 	l.CommitNotifyDelay = oneOf(rng, 0, l.CommitNotifyDelay, 50*millisecond)
 	l.ThriftyDelay = oneOf(rng, 0, l.ThriftyDelay, 50*millisecond)
+	l.BatchDelay = l.ThriftyDelay / 2
 	if rng.Float64() < 0.5 {
 		p.chooseSmallBounds(&l, rng)
 	}

@@ -36,7 +36,7 @@ type node struct {
 // transfers nothing is gained by it, and the picture is easier to read.
 func limits() replica.Limits {
 	l := replica.DefaultLimits()
-	l.ThriftyDelay, l.CommitNotifyDelay = 0, 0
+	l.ThriftyDelay, l.CommitNotifyDelay, l.BatchDelay = 0, 0, 0
 	return l
 }
 
