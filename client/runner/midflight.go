@@ -187,7 +187,7 @@ func (f *flight) checkLinksUsed() {
 	why := ""
 	if !f.usesLinks() {
 		why = "no node has connected to another one at the address that Configure gave it"
-	} else if f.unused && f.opt.Elsewhere != nil { // alone, Elsewhere also suspects connections that a fault has closed
+	} else if f.unused && f.opt.Elsewhere != nil { // alone, Elsewhere may suspect the connections of another program
 		why = f.opt.Elsewhere()
 	}
 	if why != "" {

@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
-# Measures the results in docs/performance.md, one experiment after the other, and creates
-# its tables and plots:
+# Runs the experiments that docs/performance.md names, one after the other, and creates
+# tables and plots:
 #
 #     internal/gen/measure.sh                    all experiments
 #     internal/gen/measure.sh clients rate       some of them

@@ -2,7 +2,7 @@
 // files of client bench and writes one plot as SVG.
 //
 //	go run ./internal/gen/plots -x clients -y committed_per_s -title 'Throughput by clients' \
-//	    -out docs/img/clients.svg results/bench/*/performance.csv
+//	    -out clients.svg results/bench/*/performance.csv
 //
 // With -table COLUMN,... it prints the medians as a table in Markdown instead.
 //
