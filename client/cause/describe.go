@@ -2,8 +2,11 @@ package cause
 
 import (
 	"cmp"
+	"errors"
 	"fmt"
 	"slices"
+	"strconv"
+	"strings"
 
 	"paxbank/client/check"
 	"paxbank/client/outcome"
@@ -95,7 +98,26 @@ func (s *search) other(checks []int) check.Cause {
 			out.Command = s.set.Set.Commands[i].Text
 		}
 	}
+	if c := s.uncommittedIn(first); c != nil && m == wrongBalance {
+		out.Line, out.Command, out.Evidence = c.Command.Line, c.Command.Text, answerOf(c)+"; "+out.Evidence
+	}
 	return out
+}
+
+// uncommittedIn returns a transfer that did not commit and whose amount is the whole error of a
+// balance, or nil.
+func (s *search) uncommittedIn(c *check.Check) *record.Call {
+	target, _, _ := strings.Cut(c.Target, "@")
+	item, itemErr := strconv.ParseInt(target, 10, 64)
+	want, wantErr := strconv.ParseInt(c.Expected, 10, 64)
+	got, gotErr := strconv.ParseInt(c.Actual, 10, 64)
+	if errors.Join(itemErr, wantErr, gotErr) != nil {
+		return nil
+	}
+	if i := s.visible(item, got-want, len(s.set.Calls)); i >= 0 {
+		return &s.set.Calls[i]
+	}
+	return nil
 }
 
 func clipped(c *check.Check) string {

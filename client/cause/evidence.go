@@ -186,6 +186,9 @@ func (s *search) leftover(f *finding) (int, string) {
 	if n.Locks > 0 {
 		return -1, fmt.Sprintf("locks left on %s at the end: %d", nodes, n.Locks)
 	}
+	if n.UndoRecords == 0 && n.Prepared == 0 {
+		return -1, fmt.Sprintf("decisions still to be delivered on %s: %d", nodes, n.Decided)
+	}
 	return -1, fmt.Sprintf("left on %s: %d undo records, %d prepared", nodes, n.UndoRecords, n.Prepared)
 }
 

@@ -148,3 +148,13 @@ func proved(t *testing.T, set *record.Set, v *check.SetVerdict) {
 		}
 	}
 }
+
+func TestUndeliveredDecisionsAreNamed(t *testing.T) {
+	file, top := course(t)
+	r := (&bank{t: t, top: top, fault: "pause"}).run(&file.Sets[2], nil)
+	r.Nodes[0].Decided = 2
+	v := check.Set(r, nil)
+	if Find(r, nil, &v); len(v.Causes) != 1 || v.Causes[0].Evidence != "decisions still to be delivered on n1: 2" {
+		t.Errorf("causes:%s", shown(&v))
+	}
+}
