@@ -201,3 +201,13 @@ func progressTo(f *os.File, step bool) func(string) {
 	}
 	return func(text string) { fmt.Fprintf(f, "\r\033[K%s", text) }
 }
+
+// onceEach passes on each text once, for commands that run the same bank many times.
+func onceEach(notice func(string)) func(string) {
+	var told sync.Map
+	return func(text string) {
+		if _, again := told.LoadOrStore(text, true); !again {
+			notice(text)
+		}
+	}
+}

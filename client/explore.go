@@ -74,6 +74,7 @@ func (c *exploreCommand) run(d *cli) (int, error) {
 	d.notes(bank)
 	defer d.note("results in %s", harness.Shown(dir))
 	o := c.harnessFlags.options(impl, d)
+	o.Notice = onceEach(o.Notice)
 	o.Dir, o.Progress = dir, progressTo(d.stderr, false)
 	return explore.Run(ctx, bank.Sets[0].Topology, explore.Options{
 		Seed: c.Seed, Budget: c.Budget, Schedules: c.Schedules, Jobs: c.Jobs, Restarts: c.Restarts,

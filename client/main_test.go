@@ -256,3 +256,14 @@ func TestInterrupt(t *testing.T) {
 		t.Errorf("exit code %d", code)
 	}
 }
+
+func TestNoticesAreNotRepeated(t *testing.T) {
+	told := ""
+	notice := onceEach(func(text string) { told += text })
+	for _, text := range []string{"a", "b", "a"} {
+		notice(text)
+	}
+	if told != "ab" {
+		t.Errorf("told %q", told)
+	}
+}

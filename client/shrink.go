@@ -70,6 +70,7 @@ func (c *shrinkCommand) shrink(ctx context.Context, d *cli, p *plan.Plan, impl h
 	d.notes(p)
 	defer d.note("results in %s", harness.Shown(dir))
 	o := c.harnessFlags.options(impl, d)
+	o.Notice = onceEach(o.Notice)
 	o.Dir, o.Progress = dir, progressTo(d.stderr, false)
 	return reduce.Run(ctx, p, reduce.Options{
 		Harness: o, Bank: c.Options, Check: c.Check, Attempts: c.Attempts, Budget: c.Budget, Output: c.Output,
