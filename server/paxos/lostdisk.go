@@ -159,10 +159,12 @@ func (n *Node) meet() *Meet { return &Meet{Round: n.meeting.round, Bank: !n.empt
 
 func (n *Node) onMeet(p *peer, m *Meet) {
 	r := &MeetReply{Round: m.Round, Disk: n.cfg.Disk, Blank: n.blank(), Ballot: n.promised}
-	if n.votes {
+	// A disk that is about to vote answers once it does. If it passed for a lost one meanwhile,
+	// another node could accept the loss and begin a generation without it.
+	if n.votes || n.voteWrite != 0 {
 		r.Founders, r.Begin = AppendDisks(nil, n.founders), n.begin
 	}
-	n.send(p.id, r, 0)
+	n.send(p.id, r, n.voteWrite)
 	// Once for a connection: otherwise two nodes could answer each other without end.
 	if !n.Votes() && n.meeting.round != 0 && p.met.at == 0 && !p.met.askedBack {
 		p.met.askedBack = true

@@ -34,7 +34,7 @@ func TestSeeds(t *testing.T) {
 
 // TestSeedsThatFailed keeps the seeds that found a mistake in the core or in a check.
 func TestSeedsThatFailed(t *testing.T) {
-	for _, seed := range []uint64{202, 2078, 6473, 202686, 217887} {
+	for _, seed := range []uint64{202, 2078, 6473, 202686, 212858, 217887} {
 		if res := Run(Options{Seed: seed}); res.Failure != nil {
 			t.Errorf("seed %d: %v", seed, res.Failure)
 		}
