@@ -4,6 +4,7 @@ package child
 
 import (
 	"bufio"
+	"fmt"
 	"io"
 	"os"
 	"os/exec"
@@ -21,6 +22,7 @@ func TestStartBound(t *testing.T) {
 		if err := New(cmd).StartBound(); err != nil {
 			t.Fatal(err)
 		}
+		fmt.Println("started")
 		t.Fatal(cmd.Wait())
 	}
 	out, printed, err := os.Pipe()
@@ -35,8 +37,12 @@ func TestStartBound(t *testing.T) {
 	}
 	printed.Close()
 	_ = out.SetReadDeadline(time.Now().Add(30 * time.Second))
-	if line, err := bufio.NewReader(out).ReadString('\n'); line != "started\n" {
-		t.Errorf("%q, %v", line, err)
+	// One line is the shell's. The other says that StartBound has returned, which can be later.
+	lines := bufio.NewReader(out)
+	for range 2 {
+		if line, err := lines.ReadString('\n'); line != "started\n" {
+			t.Errorf("%q, %v", line, err)
+		}
 	}
 	_ = parent.Process.Kill()
 	_ = parent.Wait()
