@@ -71,6 +71,7 @@ func TestMajorityWithoutTheBank(t *testing.T) {
 	n1, n2, n3 := b.nodes[0], b.nodes[1], b.nodes[2]
 	defer b.stop()
 	b.submit(b.ready(n1, n2, n3), 1, 1, 2, 3, pb.Result_RESULT_COMMITTED)
+	b.awaitIdle(b.nodes...) // a majority has answered, which need not include n3
 	n3.stop()
 	b.submit(b.ready(n1, n2), 2, 1, 2, 4, pb.Result_RESULT_COMMITTED)
 	n1.stop()
