@@ -87,8 +87,13 @@ func (o *outlet) overtakes(f *frame) bool {
 		return false
 	}
 	switch f.kind {
-	case frameSettings, framePing:
+	case frameSettings:
 		return true
+	case framePing:
+		// gRPC pings again with the first data after an answer. If answers overtook a backlog, its
+		// sender would see pings without having sent anything, and close the connection. During a
+		// hold no data flows, and answers keep the connection alive.
+		return f.flags&flagAck == 0 || len(o.held) == 0 || o.gate.Load() != nil
 	case frameWindow:
 		for i := range o.held {
 			if o.held[i].kind == frameHeaders && o.held[i].stream == f.stream {
