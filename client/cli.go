@@ -199,7 +199,10 @@ func progressTo(f *os.File, step bool) func(string) {
 	if !isatty.IsTerminal(f.Fd()) || step {
 		return func(string) {}
 	}
-	return func(text string) { fmt.Fprintf(f, "\r\033[K%s", text) }
+	return func(text string) {
+		columns, _ := report.Size(f)
+		fmt.Fprintf(f, "\r\033[K%s", report.Clip(text, columns-1)) // a line that wraps cannot be erased
+	}
 }
 
 // onceEach passes on each text once, for commands that run the same bank many times.

@@ -113,6 +113,14 @@ func Wrap(text string, columns int) string {
 	return strings.Join(out, "\n")
 }
 
+// Clip cuts a line that is longer than columns, and ends it with an ellipsis.
+func Clip(line string, columns int) string {
+	if runes := []rune(line); len(runes) > columns {
+		return string(runes[:max(columns-1, 0)]) + "…"
+	}
+	return line
+}
+
 // text prints a text after head, which takes used columns, and wraps it at words. Further lines
 // are indented.
 func (p *printer) text(head safe, used, indent int, s string) {

@@ -11,6 +11,14 @@ import (
 	"pgregory.net/rapid"
 )
 
+func TestClip(t *testing.T) {
+	for line, want := range map[string]string{"": "", "µµµµ": "µµµµ", "µµµµµ": "µµµ…"} {
+		if got := Clip(line, 4); got != want {
+			t.Errorf("%q: %q, want %q", line, got, want)
+		}
+	}
+}
+
 func TestWrap(t *testing.T) {
 	for _, c := range []struct {
 		text           string

@@ -62,14 +62,16 @@ const maxBalances = 5
 // NewScreen returns a Screen for a run of p. w should be a writer of Fit.
 func NewScreen(w io.Writer, p *plan.Plan, opts Options) *Screen {
 	s := &Screen{printer: printer{w: w}, opts: opts, plan: p, group: 1}
-	for _, size := range []int{10, 20, 50, 100, 200, 500, 1000} {
-		if len(p.Sets) > screenSets && !opts.Log && !opts.Status && !opts.Locks && s.group*screenSets < len(p.Sets) {
-			s.group = size
+	last, untitled := 0, 0 // a set with a title never shares its line
+	for i := range p.Sets {
+		if last = max(last, p.Sets[i].Number); p.Sets[i].Title == "" {
+			untitled++
 		}
 	}
-	last := 0
-	for i := range p.Sets {
-		last = max(last, p.Sets[i].Number)
+	for _, size := range []int{10, 20, 50, 100, 200, 500, 1000} {
+		if !opts.Log && !opts.Status && !opts.Locks && s.group*screenSets < untitled {
+			s.group = size
+		}
 	}
 	s.label = max(len(strconv.Itoa(last)), 3)
 	if s.group > 1 {
@@ -172,7 +174,7 @@ func (s *Screen) line(l *line) {
 		text += ", " + strings.Join(l.faults, " ")
 	}
 	if columns := columnsOf(s.w); columns > 0 && l.title != "" {
-		text = oneLine(text, max(columns-utf8.RuneCountInString(head), 10))
+		text = Clip(oneLine(text, maxMessage), max(columns-utf8.RuneCountInString(head), 10))
 	} else if columns > 0 {
 		text = shortenList(text, columns-utf8.RuneCountInString(head))
 	}

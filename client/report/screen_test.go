@@ -79,6 +79,20 @@ func TestScreen(t *testing.T) {
 }
 
 // Passing sets share lines if there are hundreds of them. Sets that did not pass do not.
+func TestScreenOfTitledSets(t *testing.T) {
+	p := &plan.Plan{Sets: make([]plan.Set, screenSets+1)}
+	for i := range p.Sets {
+		p.Sets[i].Number, p.Sets[i].Title = i+1, "a title that is longer than the line"
+	}
+	var out strings.Builder
+	if err := NewScreen(Fit(&out, 40), p, Options{}).Set(&record.Set{Set: p.Sets[0].Set}, &check.SetVerdict{Verdict: check.Pass}); err != nil {
+		t.Fatal(err)
+	}
+	if want := "  1  pass           0/0  a title that i…\n"; out.String() != want {
+		t.Errorf("%q, want %q", out.String(), want)
+	}
+}
+
 func TestScreenOfManySets(t *testing.T) {
 	sample, _ := sampleRun(t)
 	run := &record.Run{TestSet: "many.csv", Topology: sample.Topology}
