@@ -1,6 +1,7 @@
 package cause
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -157,11 +158,13 @@ func (f *flight) nameEffect(c *record.Call, paid, received int64, resent bool) *
 			m = twiceResent
 		}
 		return blame(m, c, "item %s paid %d for it, and item %s received %d", from, paid*c.Command.Amount, to, received*c.Command.Amount)
+	case paid == received && (paid == 1 && !c.Outcome.WithoutEffect() || paid == 0 && c.Outcome != outcome.Committed):
+		return nil // it did what its answer says
 	case paid == received && paid == 1:
 		return blame(doneAnyway, c, "%s answered %s, and the transfer took effect all the same%s", c.Node, c.Outcome, f.faults())
-	case paid == received && (c.Kind == "cross" && coordinator == c.Node || f.mute(c.Node, c.Start, c.End)):
-		return blame(earlyAnswer, c, "%s answered committed while its messages to its cluster were held; after its failure the transfer was gone", c.Node)
-	case paid == received && f.faults() != "":
+	case paid == received && (c.Kind == "cross" && coordinator == c.Node || f.mute(c.Node, c.Start, c.End)) && f.deposed(c):
+		return blame(earlyAnswer, c, "%s answered committed while its messages to its cluster were held; under the next leader the transfer was gone", c.Node)
+	case paid == received && f.deposed(c):
 		return blame(lostByLeader, c, "%s answered committed, and under the next leader the transfer was gone%s", c.Node, f.faults())
 	case paid == received:
 		return blame(lost, c, "%s answered committed, and no balance changed", c.Node)
@@ -177,6 +180,16 @@ func (f *flight) nameEffect(c *record.Call, paid, received int64, resent bool) *
 		return blame(earlyCommit, c, "item %s kept the credit, although %s failed before a majority had its decision, and item %s paid nothing", to, coordinator, from)
 	}
 	return blame(earlyCommit, c, "item %s kept the credit, but item %s paid nothing%s", to, from, f.faults())
+}
+
+// deposed reports whether the node that answered a call lost its leadership afterwards.
+func (f *flight) deposed(c *record.Call) bool {
+	_, cluster, known := f.Topology.Lookup(c.Node)
+	return slices.ContainsFunc(f.Events, func(e record.Event) bool {
+		return (e.Kind == record.EventOf(testset.Kill) || e.Kind == record.EventOf(testset.Restart)) && e.At >= c.Start && slices.Contains(e.Nodes, c.Node)
+	}) || known && slices.ContainsFunc(f.Nodes, func(n record.Node) bool {
+		return n.Live && n.Cluster == f.Topology.Clusters[cluster].ID && n.Leader != "" && n.Leader != c.Node
+	})
 }
 
 // mute reports whether, for all of a period, what a node sent reached no majority of its cluster.
@@ -227,7 +240,7 @@ func (f *flight) faults() string {
 			}
 		case record.EventOf(testset.Hold):
 			if e.Nodes != nil {
-				hold = []string{what}
+				hold = []string{strings.Replace(what, " are held", " were held", 1)}
 			}
 		}
 	}
@@ -275,6 +288,9 @@ func (f *flight) wrongRead() *check.Cause {
 	return nil
 }
 
+// leftovers has the protocol's terms for the counters of Status whose names say too little.
+var leftovers = map[string]string{"prepared": "prepared transfers without a decision", "decided": "decisions without an acknowledgement"}
+
 // unfinished finds a bank that does not go on after the faults.
 func (f *flight) unfinished() *check.Cause {
 	left, refused := f.failed("clean end"), f.failed(check.CheckProgress)
@@ -282,7 +298,7 @@ func (f *flight) unfinished() *check.Cause {
 		switch c := &f.Calls[i]; {
 		case left != nil && c.Kind == "cross" && !slices.Contains(f.Midflight.Due, i):
 			what, node, _ := strings.Cut(left.Target, "@")
-			return blame(blocked, c, "all messages arrive again, but %s still has %s: %s%s", node, what, left.Actual, f.faults())
+			return blame(blocked, c, "after the faults had ended, %s still had %s: %s%s", node, cmp.Or(leftovers[what], what), left.Actual, f.faults())
 		case refused != nil && c.Command.Line == refused.Lines[0]:
 			return blame(unavailable, c, "%s, although nothing was held any more%s", c.Outcome, f.faults())
 		}

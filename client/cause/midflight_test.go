@@ -63,6 +63,8 @@ func TestMidflight(t *testing.T) {
 		{"n1", outcome.Committed, 9, 10, nil, halfDone.name},
 		{"n1", outcome.Committed, 10, 10, nil, earlyAnswer.name},
 		{"n1", outcome.Committed, 10, 10, func(s *record.Set) { s.Midflight.Holds = nil }, lostByLeader.name},
+		{"n7", outcome.Committed, 10, 10, nil, lost.name},
+		{"n7", outcome.Committed, 10, 10, func(s *record.Set) { s.Nodes[1].Leader = "n2" }, lostByLeader.name},
 		{"n1", outcome.Unknown, 10, 11, nil, earlyCommit.name},
 		{"n1", outcome.Unavailable, 9, 11, nil, doneAnyway.name},
 		{"n1", outcome.Committed, 8, 12, func(s *record.Set) { s.Midflight.Resent = []int{0} }, twiceResent.name},
