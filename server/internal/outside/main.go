@@ -7,6 +7,7 @@
 package main
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
@@ -109,20 +110,38 @@ func measure(ctx context.Context, only string, budget time.Duration) (map[findin
 	return counts, nil
 }
 
+// lookEvery is the interval at which the results of a running client are read.
+const lookEvery = 250 * time.Millisecond
+
 // try runs the client on the server with one bug, as it would on a submission.
 func try(ctx context.Context, dir, bug string, args []string) (best finding, where string, err error) {
 	results := filepath.Join(dir, "results")
 	defer os.RemoveAll(results)
 	node := fmt.Sprintf("%q --id {id} --listen {listen} --data {data}", filepath.Join(dir, "server"))
-	cmd := exec.CommandContext(ctx, filepath.Join(dir, "client"), append(args, "--results", results, "--node-cmd", node)...)
+	running, stop := context.WithCancel(ctx)
+	defer stop()
+	go func() { // later sets cannot improve on a finding by results
+		for ; running.Err() == nil; time.Sleep(lookEvery) {
+			if found, _, _ := bestIn(results, args[0]); found == byResults {
+				stop()
+			}
+		}
+	}()
+	cmd := exec.CommandContext(running, filepath.Join(dir, "client"), append(args, "--results", results, "--node-cmd", node)...)
 	cmd.Env = append(os.Environ(), mutants.Env+"="+bug)
 	cmd.Cancel = func() error { return cmd.Process.Signal(os.Interrupt) }
 	// 69: a node does not start again after its assertion has failed.
-	if out, err := cmd.CombinedOutput(); !slices.Contains([]int{0, 1, 2, 69}, cmd.ProcessState.ExitCode()) {
-		return survived, "", fmt.Errorf("%w\n%s", err, out)
+	out, err := cmd.CombinedOutput()
+	if ctx.Err() != nil || running.Err() == nil && !slices.Contains([]int{0, 1, 2, 69}, cmd.ProcessState.ExitCode()) {
+		return survived, "", fmt.Errorf("%w\n%s", cmp.Or(ctx.Err(), err), out)
 	}
+	return bestIn(results, args[0])
+}
+
+// bestIn returns the best finding that a command of the client has written so far.
+func bestIn(results, command string) (best finding, where string, err error) {
 	pattern := "summary.json"
-	if args[0] == "explore" {
+	if command == "explore" {
 		pattern = "finding-*/verify-*/summary.json"
 	}
 	files, err := filepath.Glob(filepath.Join(results, "*", "latest", pattern))
