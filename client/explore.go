@@ -1,6 +1,7 @@
 package main
 
 import (
+	"cmp"
 	"os"
 	"path/filepath"
 	"time"
@@ -17,10 +18,10 @@ type exploreCommand struct {
 	Budget       time.Duration `default:"5m" help:"Time limit of the search."`
 	Seed         uint64        `default:"1" placeholder:"N" help:"Seed for the order of the schedules and their other requests (default 1)."`
 	Schedules    int           `placeholder:"N" help:"End after N schedules, also if time is left."`
-	Jobs         int           `default:"3" placeholder:"N" help:"Run N banks at a time (default 3). Use 1 for nodes with fixed ports or files."`
+	Jobs         *int          `placeholder:"N" help:"Run N banks at a time. Default: 3, or 1 if two banks might share a file or a port."`
 	Restarts     bool          `help:"Also restart whole clusters. The bank needs a disk for that."`
 	ShrinkBudget time.Duration `default:"1m" help:"Time limit for reducing a schedule that fails."`
-	Output       string        `short:"o" placeholder:"FILE" help:"File for the reduced test set. Default: shrunk.csv in the results."`
+	Output       string        `short:"o" placeholder:"FILE" help:"File for the reduced test set. Default: finding-N/shrunk.csv in the results."`
 	plan.Options `group:"Test set and bank:"`
 	harnessFlags
 }
@@ -38,8 +39,8 @@ func (c *exploreCommand) check() error {
 		return usage("--budget and --shrink-budget must be positive")
 	case c.Schedules < 0:
 		return usage("--schedules %d: must be at least 1", c.Schedules)
-	case c.Jobs < 1 || c.Jobs > maxExploreJobs:
-		return usage("--jobs %d: must be from 1 to %d", c.Jobs, maxExploreJobs)
+	case c.Jobs != nil && (*c.Jobs < 1 || *c.Jobs > maxExploreJobs):
+		return usage("--jobs %d: must be from 1 to %d", *c.Jobs, maxExploreJobs)
 	case c.Output == "-":
 		return usage("--output must name a file")
 	}
@@ -77,7 +78,7 @@ func (c *exploreCommand) run(d *cli) (int, error) {
 	o.Notice = onceEach(o.Notice)
 	o.Dir, o.Progress = dir, progressTo(d.stderr, false)
 	return explore.Run(ctx, bank.Sets[0].Topology, explore.Options{
-		Seed: c.Seed, Budget: c.Budget, Schedules: c.Schedules, Jobs: c.Jobs, Restarts: c.Restarts,
+		Seed: c.Seed, Budget: c.Budget, Schedules: c.Schedules, Jobs: *cmp.Or(c.Jobs, new(int)), Restarts: c.Restarts,
 		Reduce: reduce.Options{
 			Harness: o, Bank: c.Options, Attempts: 3, Budget: c.ShrinkBudget, Output: c.Output, Stdout: d.stdout, Stderr: d.stderr, Note: d.note,
 			Command: func(path string, bank *plan.Options) []string { return runArgs(path, "", bank, &c.harnessFlags) },

@@ -24,7 +24,7 @@ type coverage struct {
 	covered map[string]schedule.Schedule
 
 	missed, unknown, findings int
-	confirmed                 bool
+	confirmed, interrupted    bool
 }
 
 // row is a row of schedules.csv.
@@ -59,12 +59,33 @@ func (c *coverage) add(s schedule.Schedule, set *record.Set, v *check.SetVerdict
 
 func (c *coverage) exitCode() int {
 	switch {
+	case c.interrupted:
+		return check.ExitInterrupted
 	case c.confirmed:
 		return check.ExitFail
 	case c.findings+c.unknown > 0 || len(c.covered) == 0:
 		return check.ExitUnknown
 	}
 	return check.ExitPass
+}
+
+// verdict is the last line of the output.
+func (c *coverage) verdict() string {
+	switch {
+	case c.confirmed:
+		return "fail"
+	case c.interrupted && c.findings > 0:
+		return "interrupted after " + format.Count(c.findings, "failure")
+	case c.interrupted:
+		return "interrupted"
+	case c.findings > 0:
+		return "unknown: " + format.Count(c.findings, "failure") + " did not happen again"
+	case c.unknown > 0:
+		return "unknown: schedules.csv has the reasons"
+	case len(c.covered) == 0:
+		return "unknown: no schedule reached its situation"
+	}
+	return "no failure found"
 }
 
 // print prints what was covered, and writes schedules.csv.
@@ -97,17 +118,8 @@ func (x *exploration) print() error {
 			return err
 		}
 	}
-	verdict := "no failure found"
-	switch {
-	case x.confirmed:
-		verdict = "fail"
-	case x.findings > 0:
-		verdict = "unknown: " + format.Count(x.findings, "failure") + " did not happen again"
-	case x.exitCode() == check.ExitUnknown:
-		verdict = "unknown: see schedules.csv"
-	}
 	_, err = fmt.Fprintf(out, "\n%s in %s with seed %d: %d missed their situation, %d unknown\ncovered %d of %d situations with one fault, %d of %d with two\n%s\n",
 		format.Count(len(x.rows), "schedule"), x.spent.Round(time.Second), x.Seed, x.missed, x.unknown,
-		total[0], x.generator.Situations(1), total[1], x.generator.Situations(2), verdict)
+		total[0], x.generator.Situations(1), total[1], x.generator.Situations(2), x.verdict())
 	return err
 }

@@ -17,7 +17,6 @@ import (
 	"paxbank/client/internal/reduce"
 	"paxbank/client/internal/schedule"
 	"paxbank/client/record"
-	"paxbank/client/runner"
 	"paxbank/internal/topology"
 )
 
@@ -29,12 +28,15 @@ type Options struct {
 	Budget time.Duration
 	// Schedules ends the search after so many; 0: only the budget does.
 	Schedules int
-	Jobs      int // banks that run at a time
+	Jobs      int // banks that run at a time; 0: defaultJobs, as far as they cannot disturb each other
 	Restarts  bool
 }
 
 // batchSize is the number of schedules that share the start of a bank's processes.
 const batchSize = 20
+
+// defaultJobs keeps two processors busy: a schedule mostly waits.
+const defaultJobs = 3
 
 // exploration is the state of a search.
 type exploration struct {
@@ -90,8 +92,8 @@ func Run(ctx context.Context, bank *topology.Topology, o Options) (int, error) {
 		_, err = fmt.Fprintf(x.Reduce.Stdout, "unknown: %s\n", unfit)
 		return check.ExitUnknown, err
 	}
-	if ctx.Err() != nil {
-		return check.ExitInterrupted, x.print()
+	if x.interrupted = ctx.Err() != nil; x.interrupted {
+		err = nil // it only says that a run was cut short
 	}
 	return x.exitCode(), errors.Join(err, x.print())
 }
@@ -107,14 +109,16 @@ func (x *exploration) probe(ctx context.Context, bank *topology.Topology) error 
 		probes = append(probes, schedule.Schedule{Situation: t.String() + " without faults", Commands: t.Probe()})
 	}
 	var points []schedule.Point
-	err := x.run(ctx, "probe", probes, func(i int, r *runner.Runner, set *record.Set, v *check.SetVerdict) error {
+	copies := 0
+	err := x.run(ctx, "probe", probes, func(i int, b running, set *record.Set, v *check.SetVerdict) error {
 		switch v.Verdict {
 		case check.Fail:
 			return newFinding(probes[i], v)
 		case check.Unknown:
 			return unfitError(probes[i].Situation + ": " + reason(v))
 		}
-		passes, err := r.Passes(set, set.Calls[0].Start)
+		copies = b.processes.Copies()
+		passes, err := b.runner.Passes(set, set.Calls[0].Start)
 		if err != nil {
 			return unfitError(err.Error())
 		}
@@ -130,6 +134,11 @@ func (x *exploration) probe(ctx context.Context, bank *topology.Topology) error 
 	x.generator = schedule.NewGenerator(points, x.Seed, x.Restarts)
 	x.coverage = newCoverage(points)
 	x.Reduce.Note("seed %d: %d points, %d situations with one fault and %d with two", x.Seed, len(points), x.generator.Situations(1), x.generator.Situations(2))
+	if x.Jobs == 0 {
+		if x.Jobs = min(defaultJobs, 1+copies); copies == 0 {
+			x.Reduce.Note("one bank runs at a time, since two might share a file or a port; if they do not, --jobs %d is faster", defaultJobs)
+		}
+	}
 	return nil
 }
 
@@ -163,7 +172,7 @@ func (x *exploration) work(ctx context.Context) error {
 			break
 		}
 		done := 0
-		err := x.run(ctx, name, batch, func(i int, _ *runner.Runner, set *record.Set, v *check.SetVerdict) error {
+		err := x.run(ctx, name, batch, func(i int, _ running, set *record.Set, v *check.SetVerdict) error {
 			done = i + 1
 			return x.count(batch[i], set, v)
 		})

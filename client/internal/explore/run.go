@@ -13,6 +13,7 @@ import (
 	"paxbank/client/harness"
 	"paxbank/client/internal/format"
 	"paxbank/client/internal/schedule"
+	"paxbank/client/launch"
 	"paxbank/client/plan"
 	"paxbank/client/record"
 	"paxbank/client/runner"
@@ -55,10 +56,16 @@ func writePlan(path string, flags *plan.Options, schedules ...schedule.Schedule)
 	return p, nil
 }
 
+// running is a bank between two schedules.
+type running struct {
+	runner    *runner.Runner
+	processes *launch.Processes
+}
+
 // run runs schedules on one bank, and calls after with each result until that returns an error.
 // The run's directory is kept only if a schedule did not pass.
 func (x *exploration) run(ctx context.Context, name string, schedules []schedule.Schedule,
-	after func(i int, r *runner.Runner, set *record.Set, v *check.SetVerdict) error) error {
+	after func(i int, b running, set *record.Set, v *check.SetVerdict) error) error {
 	p, err := x.plan(name+".csv", schedules...)
 	if err != nil {
 		return err
@@ -68,6 +75,11 @@ func (x *exploration) run(ctx context.Context, name string, schedules []schedule
 	if err := errors.Join(os.Remove(p.Path), os.Mkdir(o.Dir, 0o755)); err != nil {
 		return err
 	}
+	var processes *launch.Processes
+	o.Processes = func(p *launch.Processes) {
+		processes = p
+		x.Reduce.Harness.Processes(p)
+	}
 	var stop error
 	keep := false
 	o.After = func(ctx context.Context, r *runner.Runner, set *record.Set, v *check.SetVerdict) (harness.Answer, error) {
@@ -75,7 +87,7 @@ func (x *exploration) run(ctx context.Context, name string, schedules []schedule
 			return harness.Quit, nil
 		}
 		keep = keep || v.Verdict != check.Pass
-		if stop = after(set.Set.Number-1, r, set, v); stop != nil {
+		if stop = after(set.Set.Number-1, running{r, processes}, set, v); stop != nil {
 			return harness.Quit, nil
 		}
 		return harness.Go, nil

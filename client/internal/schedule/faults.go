@@ -23,6 +23,7 @@ func firstFaults(p Point, restarts bool) []fault {
 	}
 	all := []fault{
 		{name: "messages are late"},
+		{name: "messages are a second late", end: []string{"Wait(1s)"}}, // resends and inquiries begin
 		{name: "messages are lost", begin: []string{"Drop"}},
 		{name: "the deadline passes", end: []string{"Wait(deadline)"}, expires: true},
 	}
@@ -68,6 +69,22 @@ func secondFaults(p Point, first fault, restarts bool) (all []fault) {
 			hold(successor + " > " + s.cluster), release(replies), quiet, "Kill(" + successor + ")"}})
 	}
 	return all
+}
+
+// maxElectionRounds: an election takes one round trip, or two with a pre-vote.
+const maxElectionRounds = 2
+
+// stoppedElection kills a leader and lets its first follower campaign for some round trips only. Other
+// requests then meet a node that may have won, and has not finished its predecessor's log.
+func stoppedElection(s side, rounds int) fault {
+	candidate := s.cluster + ".follower1"
+	out, back := candidate+" > "+s.followers(), s.followers()+" > "+candidate
+	begin := []string{hold(candidate + " | " + s.followers()), "Kill(" + s.leader() + ")", awaitHeld(out)}
+	for range rounds {
+		begin = append(begin, hold(back), release(out), awaitHeld(back), hold(out), release(back), awaitHeld(out))
+	}
+	return fault{name: fmt.Sprintf("%s is killed, the election stops after round %d", s.leader(), rounds), target: s, begin: begin,
+		end: []string{fmt.Sprintf("Start(%s) at %s", s.item, candidate), fmt.Sprintf("Start(%s, %s, 1) at %s", s.item, s.other, candidate), quiet}}
 }
 
 // then combines two faults.

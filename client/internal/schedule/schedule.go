@@ -33,6 +33,9 @@ type Generator struct {
 func NewGenerator(points []Point, seed uint64, restarts bool) *Generator {
 	g := &Generator{rng: rand.New(rand.NewPCG(seed, 0))}
 	for _, p := range points {
+		for rounds := 1; rounds <= maxElectionRounds && p.at.nodes >= 3; rounds++ {
+			g.situations[1] = append(g.situations[1], situation{p, stoppedElection(p.at, rounds)})
+		}
 		for _, first := range firstFaults(p, restarts) {
 			g.situations[0] = append(g.situations[0], situation{p, first})
 			if first.begin == nil { // any second fault includes a delay
