@@ -35,7 +35,7 @@ func (c *initCommand) run(d *cli) (int, error) {
 		return check.ExitUsage, usage("--lang %s: there are projects in %s. docs/protocol.md says what a bank in another language has to offer", c.Lang, strings.Join(names, ", "))
 	}
 	language := &starter.Languages[i]
-	if err := language.Create(c.Dir); err != nil {
+	if err := language.CreateFor(c.Dir, programFrom(c.Dir)); err != nil {
 		return check.ExitUsage, usage("%w", err)
 	}
 	_, err := fmt.Fprintf(d.stdout, `%s has a bank in %s. It earns its first points:

@@ -6,5 +6,5 @@ import "embed"
 
 // Pages has the pages by name.
 //
-//go:embed protocol*.md midflight.md testsets.md
+//go:embed protocol*.md midflight.md explore.md testsets.md
 var Pages embed.FS

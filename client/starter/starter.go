@@ -68,7 +68,11 @@ func (l *Language) Missing() (messages []string) {
 }
 
 // Create writes a project into a directory, which must be empty or not exist yet.
-func (l *Language) Create(dir string) error {
+func (l *Language) Create(dir string) error { return l.CreateFor(dir, "client") }
+
+// CreateFor is Create for a user who starts the client in that directory as program. The commands
+// in the project's pages use that name.
+func (l *Language) CreateFor(dir, program string) error {
 	if info, err := os.Stat(dir); err == nil && !info.IsDir() {
 		return fmt.Errorf("%s is a file: choose a new directory", dir)
 	}
@@ -92,7 +96,28 @@ func (l *Language) Create(dir string) error {
 			return err
 		}
 	}
-	return writePages(filepath.Join(dir, "docs"))
+	if err := writePages(filepath.Join(dir, "docs")); err != nil {
+		return err
+	}
+	return renameClient(dir, program)
+}
+
+// clientCommand matches the start of a command line of the client in a page.
+var clientCommand = regexp.MustCompile("(?m)(^    |`)(?:bin/)?client ([a-z])")
+
+// renameClient puts program into the command lines of all pages below dir.
+func renameClient(dir, program string) error {
+	replacement := []byte("${1}" + strings.ReplaceAll(program, "$", "$$") + " ${2}")
+	return filepath.WalkDir(dir, func(path string, _ fs.DirEntry, err error) error {
+		if err != nil || filepath.Ext(path) != ".md" {
+			return err
+		}
+		page, err := os.ReadFile(path)
+		if err != nil {
+			return err
+		}
+		return os.WriteFile(path, clientCommand.ReplaceAll(page, replacement), 0o666)
+	})
 }
 
 // writePages writes the pages about the contract and about test sets.

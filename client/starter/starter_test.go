@@ -149,6 +149,22 @@ func TestGoModule(t *testing.T) {
 	}
 }
 
+func TestPagesNameTheProgram(t *testing.T) {
+	dir := filepath.Join(t.TempDir(), "bank")
+	if err := Languages[0].CreateFor(dir, "../$1/paxbank"); err != nil {
+		t.Fatal(err)
+	}
+	for name, want := range map[string]string{
+		"README.md":         "\n    ../$1/paxbank run steps/1-one-node.csv\n",
+		"steps/README.md":   "`../$1/paxbank explore`",
+		"docs/midflight.md": "[`../$1/paxbank explore`](explore.md)",
+	} {
+		if page, err := os.ReadFile(filepath.Join(dir, name)); !strings.Contains(string(page), want) || clientCommand.Match(page) {
+			t.Errorf("%s lacks %q, or still has a command with client (%v):\n%s", name, want, err, page)
+		}
+	}
+}
+
 func TestCreate(t *testing.T) {
 	for _, l := range Languages {
 		dir := filepath.Join(t.TempDir(), "a", "bank")

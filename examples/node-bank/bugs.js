@@ -70,6 +70,23 @@ export const bugs = {
         return kind === 'inquire' ? answer.catch(() => Object.fromEntries(body.transactions.map((name) => [name, false]))) : answer;
       }),
   },
+  'successor-commits': {
+    about: 'a new coordinator commits what its predecessor has prepared, without a vote',
+    plant: () =>
+      override(Transactions, 'inherit', function () {
+        for (const transaction of this.bank.open.values()) {
+          if (!this.driven.has(transaction)) this.raft.propose({ op: 'decide', transaction, commit: true }).catch(() => {});
+        }
+      }),
+  },
+  'presumes-abort-early': {
+    about: 'an inquiry about a transfer that is not decided yet is answered with abort',
+    plant: () =>
+      override(Transactions, 'receive', async (receive, kind, body) => {
+        const answer = await receive(kind, body);
+        return kind === 'inquire' ? Object.fromEntries(Object.entries(answer).map(([name, commit]) => [name, commit ?? false])) : answer;
+      }),
+  },
   'elects-short-log': {
     about: 'a node votes for a candidate whose log lacks entries',
     plant: () => override(Raft, 'receive', (receive, message) => receive(message.type === 'vote' ? { ...message, lastTerm: Infinity } : message)),

@@ -29,7 +29,7 @@ function changeReplies(bank, change) {
 
 export const variations = {
   slow: {
-    about: `each answer to a client or the driver takes ${pause} ms more`,
+    about: `each answer to a client takes ${pause} ms more`,
     plant: (services) => {
       for (const service of Object.values(services)) {
         for (const [name, handle] of Object.entries(service)) {
