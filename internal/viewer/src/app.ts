@@ -161,7 +161,7 @@ export class App {
     const before = this.model;
     this.model = data && new Model(data);
     this.found = findings(set);
-    this.el['verdict']!.innerHTML = verdict(set);
+    this.el['verdict']!.innerHTML = verdict(set, this.model?.trace.title);
     this.el['panel']!.innerHTML = panel(set, this.model, this.found);
     this.el['balances']!.innerHTML = balances(set, this.model, this.found);
     this.el['picture']!.hidden = !this.model?.trace.commands.length;
@@ -188,7 +188,7 @@ export class App {
   }
 
   private note(set: SetInfo, problem: string): void {
-    const notes = [this.model?.trace.title ? `Situation: ${this.model.trace.title}.` : '', problem, set.note ?? ''], m = this.model;
+    const notes = [problem, set.note ?? ''], m = this.model;
     if (m?.trace.linked) notes.push('These nodes do not record what they do. Messages between them were seen on their way, which takes a little time, so do not compare latencies with those of other runs. Dashed arrows are conclusions: their messages do not name the command.');
     else if (m && m.recorded.size === 0) notes.push('These nodes do not record what they do (Inspect.Trace). The diagram shows what the client knows: commands, outcomes, failures, and the log entries that nodes reported at the end, without times.');
     if (m?.trace.dropped) notes.push(`${m.trace.dropped} events are missing, because nodes recorded too many.`);

@@ -9,10 +9,10 @@ const number = (n: number): string => String(Math.round(n * 100) / 100);
 // Names such as n1 keep their first letter.
 const sentence = (s: string): string => s && (/^[a-z]+(?![\w-])/.test(s) ? s.charAt(0).toUpperCase() : s.charAt(0)) + s.slice(1) + (/[.!?]$/.test(s) ? '' : '.');
 
-export function verdict(set: SetInfo): string {
+export function verdict(set: SetInfo, title?: string): string {
   const causes = set.causes?.filter(c => c.name).length ?? 0, failed = set.failed ?? 0;
   const detail = failed ? `${count(failed, 'check')} did not pass${causes ? `, ${count(causes, 'cause')}` : ''}` : set.verdict === 'pass' ? 'all checks passed' : '';
-  return `<h2>${esc(set.name)}</h2> <b class="${esc(set.verdict)}">${set.max ? `${number(set.score)} of ${number(set.max)} points` : esc(set.verdict)}</b> <span>${detail}</span>`;
+  return `<h2>${esc(title ? `${set.name}: ${title}` : set.name)}</h2> <b class="${esc(set.verdict)}">${set.max ? `${number(set.score)} of ${number(set.max)} points` : esc(set.verdict)}</b> <span>${detail}</span>`;
 }
 
 /** The balance that shows the mistake, or ''. */

@@ -33,7 +33,8 @@ export function tell(model: Model, i: number, story: Story, gone: readonly Missi
   if (c.kind === 'reshard') return [{t: c.end, last: true, text: c.message ?? ''}];
   const step = (d: Command) => { say(d.end, `${(d.message ?? '').replace(/^(?=[a-z]+ )./, first => first.toUpperCase())}.`); };
   story.steps.filter(d => d.kind !== 'kill' && d.kind !== 'restart').forEach(step);
-  for (const h of model.holds) if (!isFault(c) && h.start < c.start && h.end > c.start) say(c.start, `From the start: ${holdText(h)}.`);
+  const held = model.holds.filter(h => !isFault(c) && h.start < c.start && h.end > c.start);
+  if (held.length) say(c.start, `From the start: ${held.map(holdText).join('; ')}.`);
   if (isStep(c)) {
     step(c);
   } else if (isFault(c)) {
