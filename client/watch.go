@@ -83,7 +83,7 @@ func (c *runCommand) watched() *watch.Watcher {
 	w := &watch.Watcher{Skip: filepath.Clean(c.Results)}
 	for _, path := range c.TestSets {
 		stem := strings.TrimSuffix(path, filepath.Ext(path))
-		w.Inputs = append(w.Inputs, path, stem+".expected.csv", stem+".yaml", stem+".topology.yaml", stem+".course.yaml")
+		w.Inputs = append(w.Inputs, path, stem+".expected.csv", stem+".expected.xlsx", stem+".yaml", stem+".topology.yaml", stem+".course.yaml")
 	}
 	for _, t := range c.Topology {
 		_, file, ofSet := strings.Cut(t, "=")

@@ -190,7 +190,7 @@ func (s *Suite) Files() []string {
 	for i := range s.Sections {
 		sec := &s.Sections[i]
 		stem := strings.TrimSuffix(sec.TestSet, filepath.Ext(sec.TestSet))
-		files = append(files, sec.TestSet, stem+".expected.csv", stem+".yaml", stem+".topology.yaml", stem+".course.yaml")
+		files = append(files, sec.TestSet, stem+".expected.csv", stem+".expected.xlsx", stem+".yaml", stem+".topology.yaml", stem+".course.yaml")
 		if course.IsFile(sec.Course) {
 			files = append(files, sec.Course)
 		}

@@ -136,6 +136,70 @@ func TestWhatFilesSay(t *testing.T) {
 	}
 }
 
+// Each file is read as the first of its group, or refused with the text in front of it.
+func TestHeadersMeanWhatTheySay(t *testing.T) {
+	const down, up = "1,(1,2,3),[n3,n6,n9]\n", "1,(1,2,3),[n1,n2,n4,n5,n7,n8]\n"
+	const checks = "Set,Check,Target,Expected,Points\n"
+	for _, group := range [][]string{
+		{up, "Set,Transactions,Never live\n" + down, "Set,Transactions,Nodes that aren't up\n" + down, "Set,Transactions,Fault-free nodes\n" + up,
+			"Set,Transactions,Nodes without failure\n" + up, "Set,Transfers and failures,Live nodes for the transactions\n" + up, "Set,Test,Live Node No.\n" + up,
+			"# Set,Transactions,Failed Nodes\n" + down, "# test set, transfers, leader fails\n" + up, "Set,Transaction description,Live\n" + up,
+			"Set,Von,An,Betrag,Live\n1,1,2,3,[n1,n2,n4,n5,n7,n8]\n", "Notes,Set,Transactions,Down\noh :(," + down, "Notes,Set,Transactions,Down\n(draft," + down,
+			"1,(1,2,3),[n1,n2,n4,n5,n7,n8] # one\n", "1,(1,2,3),\"[n1,n2,n4,n5,n7,n8]\" // one\n", strings.Join(strings.Split(up, ""), "\x00") + "\x00"},
+		{"1,2,3\n4,5,6\n", "# to,from,amount\n2,1,3\n5,4,6\n", "tid,sender,receiver,amount\n1,1,2,3\n2,4,5,6\n", "date,from,to,qty\n2025-01-02,1,2,3\n2025-01-02,4,5,6\n",
+			"Beneficiary No.,Sending Account,Amount\n2,1,3\n5,4,6\n", "# from sender to receiver\n1,2,3\n4,5,6\n"},
+		{"1,(1)\n,(2)\n2,(3)\n", "S.No,Transactions\n1,(1)\n,(2)\n2,(3)\n", "round,Transactions,Hint\n1,(1),(optional)\n,(2),-2\n2,(3)\n", "1,(1)\n#1,(9)\n,(2)\n# 5,(9)\n#,(8)\n2,(3)\n"},
+	} {
+		want, _ := understood(t, Options{}, "t.csv", []byte(group[0]))
+		for _, file := range group[1:] {
+			if got, _ := understood(t, Options{}, "t.csv", []byte(file)); got != want || !strings.HasPrefix(got, "Set Number") {
+				t.Errorf("%q is read as\n%s", file, got)
+			}
+		}
+	}
+	for _, c := range [][]string{ // the error or a warning has, the test set, the expected file
+		{"may name the live or the failed", "Set,Transactions,Live nodes except\n" + down},
+		{`"Failed" is in another row than "Nodes"`, ",,Failed\nSet,Transactions,Nodes\n" + down},
+		{"another order than", "Set,\"Transfer (to, from, amount)\"\n1,(1,2,3)\n"},
+		{"another order than", "receiver sender amount\n1 2 3\n"},
+		{`command "F(n1)" is in the column "Events"`, "Set,Transactions,Events\n1,(1),first\n,(2),F(n1)\n"},
+		{"2:7: 5 stands behind the last column", "From,To,Amount\n1,2,3,5\n"},
+		{"line 3 would join the set above", "1,(1)\n# 2,(2)\n,(3)\n"},
+		{"2:1: #Н/Д is an error value", "1,(1)\n#Н/Д,(2)\n"},
+		{"is #FOO an error value", "1,(1)\n#FOO,(2)\n"},
+		{`its "Notes" begins with #`, "Notes,Set,Transactions\n,1,(1)\n#2 of two,,(2)\n"},
+		{"is a single cell", "1|(1,2,3)|[n1]\n"},
+		{"carriage return alone", "# a\r1,(1)\n2,(2)\n"},
+		{"1 balance 1 7 2", up, "# Set,Check,Target,Points,Expected\n1,balance,1,2,7\n"},
+		{"1 balance 1 7 2", up, "Set,Check,Item,Expected Points,Expected Balance\n1.0,balance,1.0,2,7\n"},
+		{"1 balance 1 7 1", up, "Set,Check,Target,Expected,ID\n1,balance,1,7,99\n"},
+		{"1 p99  2e+06 1", up, "Set,Check,Target,Expected (s)\n1,p99,,<=2\n"},
+		{`"Actual" may name the points`, up, "Set,Check,Target,Expected,Actual\n1,balance,1,7,7\n"},
+		{`"Punkte" is not known, so its column is taken for Expected`, up, "Set,Check,Target,Punkte,Soll\n1,balance,1,2,7\n"},
+		{`the column "Node" is not read`, up, "Set,Check,Item,Node,Expected\n1,balance,1,n1,7\n"},
+		{`unknown check "balanse"`, up, "one,balanse,1,7\n1,balance,2,13\n"},
+		{"is a single cell", up, "1|balance|1|7\n"},
+		{"not a whole number", up, checks + "1,balance,1,7.5\n"},
+		{`its "Notes" begins with #`, up, "Notes," + checks + "#2 of two,1,balance,1,7\n"},
+	} {
+		if got, warnings := understood(t, Options{}, "t.csv", []byte(c[1]), c[2:]...); !strings.Contains(got+warnings, c[0]) {
+			t.Errorf("%q: want %q in\n%s%s", c[1:], c[0], got, warnings)
+		}
+	}
+}
+
+func TestSheetsOfAWorkbook(t *testing.T) {
+	tests, checks := [][]string{{"Notes", "Set", "From", "To", "Amount"}, {"(1 of two", "1", "1", "2", "3.0000000000000004"}}, [][]string{{"1", "balance", "1", "7"}}
+	for want, sheets := range map[string]map[string][][]string{
+		"1,\"(1, 2, 3)\",\n1 balance 1 7 1": {"Read me": {{"Write (s, r, amt)"}}, "Students": {{"1", "Ann"}}, "Week 1": tests, "Week 1 expected": checks, "Expected": {{"1", "balance", "1", "8"}}},
+		"Answers, Tests: choose one":        {"Tests": tests, "Answers": checks},
+	} {
+		if got, _ := understood(t, Options{}, "t.xlsx", xlsx(t, sheets)); !strings.Contains(got, want) {
+			t.Errorf("want %q in\n%s", want, got)
+		}
+	}
+}
+
 func TestWorkbooks(t *testing.T) {
 	data := xlsx(t, map[string][][]string{
 		"Good":     {{"1", "(1, 2, 3)\n(2)"}, {"", "-1002"}},

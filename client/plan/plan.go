@@ -142,8 +142,10 @@ func (s *Options) read(path string, parse func(testset.Layout, string, []byte) (
 	if err != nil {
 		return nil, err
 	}
-	if p.Inputs[0].Data = data; own {
-		expected = cmp.Or(expected, path)
+	if p.Inputs[0].Data = data; own != "" && expected == "" {
+		expected = path
+	} else if expected != path {
+		own = ""
 	}
 	var errs []error
 	var rows testset.Errors // errors in rows of the test set
@@ -165,7 +167,7 @@ func (s *Options) read(path string, parse func(testset.Layout, string, []byte) (
 	if len(rows) > 0 {
 		errs = slices.Insert(errs, 0, error(rows))
 	}
-	if err := p.readExpected(read, expected, len(errs) == 0); err != nil {
+	if err := p.readExpected(read, expected, own, len(errs) == 0); err != nil {
 		errs = append(errs, err)
 	}
 	if len(errs) > 0 && len(read) > 0 {
@@ -267,25 +269,34 @@ func ParseSets(s string) (func(int) bool, error) {
 }
 
 // readExpected reads the named expected file, or the one beside the test set if it
-// exists. valid reports that the test set and its topologies have no errors.
-func (p *Plan) readExpected(read sheets, named string, valid bool) error {
+// exists. sheet is optional. valid reports that the test set and its topologies have no errors.
+func (p *Plan) readExpected(read sheets, named, sheet string, valid bool) error {
 	path := named
 	if named == "" {
-		path = strings.TrimSuffix(p.Path, filepath.Ext(p.Path)) + ".expected.csv"
-		if _, err := os.Stat(path); errors.Is(err, fs.ErrNotExist) {
+		stem := strings.TrimSuffix(p.Path, filepath.Ext(p.Path))
+		beside := slices.DeleteFunc([]string{stem + ".expected.csv", stem + ".expected.xlsx"}, func(path string) bool {
+			_, err := os.Stat(path)
+			return errors.Is(err, fs.ErrNotExist)
+		})
+		if len(beside) == 0 {
 			return nil
 		}
+		path = beside[0]
 	}
 	data, err := readFile(path, "expected file", MaxExpected)
 	if err != nil {
 		return err
 	}
 	p.ExpectedPath = path
-	if data, path, err = read.expected(path, data); err != nil {
+	if data, path, err = read.expected(path, data, sheet); err != nil {
 		return err
 	}
-	if p.Expected, err = testset.ParseExpected(path, data); err != nil {
+	var warnings testset.Errors
+	if p.Expected, warnings, err = testset.ReadExpected(path, data); err != nil {
 		return err
+	}
+	for _, w := range warnings {
+		p.Warnings, p.Warned = append(p.Warnings, w.Error()), p.Warned+max(w.More, 1)
 	}
 	if len(p.Expected) == 0 {
 		p.Warnings, p.Warned = append(p.Warnings, filepath.Base(path)+":1:1: warning: the expected file has no rows, so each set is worth one point"), p.Warned+1

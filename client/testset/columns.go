@@ -1,7 +1,6 @@
 package testset
 
 import (
-	"cmp"
 	"regexp"
 	"slices"
 	"strings"
@@ -21,23 +20,17 @@ type columnsFound struct {
 	unnumbered bool
 }
 
-var commentedSet = regexp.MustCompile(`^\s*([0-9]+)\s*[,;\t].*[^,;\s]`)
-
 // open returns the rows of a file behind its header, and binds its columns.
 func (p *parser) open(data []byte) *table.Scanner {
 	s := table.Open(data, &p.diag, looksLikeTestSet)
-	s.Comment = func(at table.Place, marker, text string) {
-		// The rows below the first one of a set would go to the set above.
-		if m := commentedSet.FindStringSubmatch(text); m != nil && (text[0] != ' ' || strings.Contains(text, "(")) {
-			if marker == "#" && text[0] != ' ' {
-				p.diag.commentedSet = cmp.Or(p.diag.commentedSet, place{at.Line, at.Column})
-			}
-			p.diag.Warn(at, "row taken for a comment, as it begins with %s (write %s if it is a set)", marker, m[1])
-		}
-	}
+	commented := s.CommentedHeader(plainlyHeader)
+	s.Comment = p.comment
 	header, titles := s.Header(headerScore)
-	for _, title := range titles {
-		p.diag.Warn(title[0].Place(), titleWarning)
+	if header == nil && commented != nil {
+		header = commented
+		if !slices.IsSortedFunc(rolesOf(cellsOf(header)), byUsualPlace) || slices.Contains(rolesOf(cellsOf(header)), failedColumn) {
+			p.diag.Warn(header[0].Place(), "this comment is taken for the header")
+		}
 	}
 	var roles []role
 	if header != nil {
@@ -49,19 +42,11 @@ func (p *parser) open(data []byte) *table.Scanner {
 		}
 	}
 	p.bind(roles, header, s)
+	for _, title := range titles {
+		p.skipTitle(cellsOf(title))
+	}
 	p.unnumbered = p.layout.One || p.width == 0 && onlyTriples(s)
 	return s
-}
-
-const titleWarning = "row taken for a title (put # in front of what is not part of the test set)"
-
-// title reports whether a row is a title between the header and the first set.
-func (p *parser) title(r []cell) bool {
-	if p.begun || !isWords(r) || p.isHeader(r) {
-		return false
-	}
-	p.diag.warn(r[0].place(), titleWarning)
-	return true
 }
 
 // looksLikeTestSet reports whether a row looks like one of a test set, by which the delimiter is chosen.
@@ -96,9 +81,33 @@ func headerScore(cells []table.Cell) int {
 	return max(1, len(known)) // one known word may be in any title
 }
 
+// plainlyHeader reports whether a comment is a header and no prose: short, known titles for the set number and the
+// commands, or for the parts of a transfer.
+func plainlyHeader(cells []table.Cell) bool {
+	r := withoutEmpty(cellsOf(cells[:min(len(cells), maxTitled)]))
+	roles := rolesOf(r)
+	for i, c := range r {
+		words := table.Words(c.Text)
+		if roles[i] == byContent || strings.Count(words, " ") > 1 || strings.ContainsAny(words, "0123456789") ||
+			roles[i] == failedColumn && !nodeWord.MatchString(words) && words != "failed" && words != "down" {
+			return false
+		}
+	}
+	has := func(r role) bool { return slices.Contains(roles, r) }
+	return len(r) > 2 && has(setColumn) && has(commandColumn) || has(senderColumn) && has(receiverColumn) && has(amountColumn)
+}
+
+func byUsualPlace(a, b role) int {
+	usual := []role{setColumn, commandColumn, senderColumn, receiverColumn, amountColumn, liveColumn, contactColumn, noteColumn}
+	return slices.Index(usual, a) - slices.Index(usual, b)
+}
+
 // bind decides which column is which. Only the set number and the commands may have titles that are not known,
 // at their usual places, since their content cannot be mistaken.
 func (p *parser) bind(roles []role, header []table.Cell, s *table.Scanner) {
+	for _, c := range p.header {
+		p.checkOrder(c)
+	}
 	if !slices.ContainsFunc(roles, func(r role) bool { return r != byContent }) {
 		if header != nil {
 			p.diag.Warn(header[0].Place(), "no title of the header is known, so columns are read by position (write Set Number, Transactions, Live Nodes)")
@@ -114,7 +123,7 @@ func (p *parser) bind(roles []role, header []table.Cell, s *table.Scanner) {
 	p.roles = []role{byContent, byContent}
 	for i, r := range roles {
 		if r == byContent && header != nil && header[i].Text != "" {
-			r = noteColumn
+			r = unknownColumn
 		}
 		if r < setColumn {
 			p.rest, p.roles = append(p.rest, i), append(p.roles, r)
@@ -145,16 +154,57 @@ func (p *parser) complete(roles []role, s *table.Scanner) {
 	if first < 2 {
 		first = 0 // the column of the set numbers may have no title
 	}
-	if !has(setColumn) && roles[first] == byContent {
-		// Beside a column of nodes, "No." is the usual title of the sets.
-		title := table.Words(p.header[first].Text)
-		if roles[first] = setColumn; (title == "id" || numberTitle.MatchString(title) && !has(liveColumn) && !has(failedColumn)) && numbersRows(s, first, roles) {
-			roles[first] = idColumn
+	if !has(setColumn) && p.header != nil {
+		roles[first] = p.firstColumn(s, first, roles, triple)
+	}
+	at := slices.Index(roles, byContent)
+	if has(commandColumn) || triple || at < 0 {
+		return
+	}
+	roles[at] = commandColumn
+	if end := at + len(transferParts); end <= len(p.header) && roles[at+1] == byContent && roles[at+2] == byContent && filled(p.header[at:end]) == len(transferParts) {
+		if r := firstRow(s); end <= len(r) && isTriple(r[at:end]) {
+			copy(roles[at:], []role{senderColumn, receiverColumn, amountColumn})
+			p.diag.warn(p.header[at].place(), "%q, %q and %q are taken for Sender, Receiver and Amount, in this order", p.header[at].Text, p.header[at+1].Text, p.header[at+2].Text)
 		}
 	}
-	if at := slices.Index(roles, byContent); !has(commandColumn) && !triple && at >= 0 {
-		roles[at] = commandColumn
+}
+
+// Titles of a first column whose content decides whether it numbers sets or rows, and titles that mean sets.
+var (
+	countingTitle = regexp.MustCompile(`^(?:id|index|idx|(?:s|serial) ?(?:no|nr|num|number))$`)
+	groupTitle    = regexp.MustCompile(`round|batch|group|phase|stage|part|run`)
+)
+
+// firstColumn returns the role of the first column of a header that has no title for the sets.
+func (p *parser) firstColumn(s *table.Scanner, column int, roles []role, triple bool) role {
+	title := table.Words(p.header[column].Text)
+	nodes := slices.Contains(roles, liveColumn) || slices.Contains(roles, failedColumn)
+	unknown := triple && !numberTitle.MatchString(title) && !groupTitle.MatchString(title)
+	// Beside a column of nodes, "No." is the usual title of the sets.
+	mayCount := countingTitle.MatchString(title) || numberTitle.MatchString(title) && !nodes || unknown
+	switch {
+	case roles[column] != byContent && !countingTitle.MatchString(title):
+		return roles[column]
+	case mayCount && numbersRows(s, column, roles):
+		return idColumn
+	case !unknown:
+		return setColumn
 	}
+	if r := firstRow(s); column < len(r) {
+		if _, numbered := setNumberOf(r[column].Text); !numbered {
+			return byContent
+		}
+	}
+	p.diag.warn(p.header[column].place(), "the column %q is taken for the set numbers (write Set Number, or Notes)", p.header[column].Text)
+	return setColumn
+}
+
+func firstRow(s *table.Scanner) []cell {
+	for _, r := range s.Again(&diagnostics{}).Rows() {
+		return cellsOf(r)
+	}
+	return nil
 }
 
 // numbersRows reports whether a column with a title such as "id" numbers rows and not sets: every row has a
@@ -194,11 +244,16 @@ func (p *parser) contradicts(r []cell) bool {
 			return wrong(nodes, "command %q contradicts the header, which calls its column %q")
 		}
 	}
-	if p.bound.Live != 0 || p.bound.Failed != 0 {
-		return false
+	if p.bound.Sender != 0 && len(r) > p.width && int(p.bound.Amount) == p.width && allDigits(r[p.width].Text) {
+		p.diag.add(r[p.width].place(), "%s stands behind the last column of the header (write whole numbers, without a decimal comma or separators of thousands)", r[p.width].Text)
+		return true
 	}
 	for k, i := range p.rest {
-		if c := in(r, table.Column(i+1)); p.roles[k+2] == noteColumn && strings.ContainsAny(c.Text, "0123456789") && !isNumber(c.Text) && isNodeList(c) {
+		c := in(r, table.Column(i+1))
+		if p.roles[k+2] == unknownColumn && holdsCommand(c.Text) {
+			return wrong(table.Column(i+1), "command %q is in the column %q, which is not run (move it to the commands, or call the column Notes)")
+		}
+		if p.bound.Live == 0 && p.bound.Failed == 0 && (p.roles[k+2] == noteColumn || p.roles[k+2] == unknownColumn) && strings.ContainsAny(c.Text, "0123456789") && !isNumber(c.Text) && isNodeList(c) {
 			p.roles[k+2] = refusedColumn // once is enough
 			wrong(table.Column(i+1), "%s is a list of nodes, but the header %q does not say which (write Live Nodes, Failed Nodes or Contact Nodes)")
 		}

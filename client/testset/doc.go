@@ -25,7 +25,7 @@
 //
 //	            accepted                         with a warning                   rejected
 //	text        UTF-8 with and without byte      bytes of Windows-1252;           NUL bytes, UTF-32
-//	            order mark; UTF-16 with one;     typographic quotes, dashes,
+//	            order mark; UTF-16 likewise;     typographic quotes, dashes,
 //	            \n, \r\n, \r; no-break and       full-width characters
 //	            zero-width spaces
 //	rows        comma, tab or semicolon,         title before the header;         text after a closing
@@ -60,6 +60,7 @@
 //	testset.go                      File, Set and Command
 //	roles.go, columns.go            what the header says; package table finds it and splits the rows
 //	header.go, cells.go             the cells of a row, with their positions
+//	skipped.go                      titles and comments
 //	byzantine.go                    files for another protocol
 //	failed.go                       a column of failed nodes
 //	print.go                        rows that ask for a table

@@ -156,6 +156,9 @@ func (e *Expectation) parseTarget(s string) string {
 	e.Target = s
 	switch e.Check {
 	case CheckBalance:
+		if m := wholeDecimal.FindStringSubmatch(s); m != nil && !table.Grouped(s) {
+			s = m[1]
+		}
 		m := itemTarget.FindStringSubmatch(s)
 		if m == nil {
 			return fmt.Sprintf("%q is not an item (write e.g. 1002, or 1002@n3)", s)
@@ -269,6 +272,9 @@ func (e *Expectation) parseConditions(s string) string {
 		v, err := strconv.ParseFloat(table.DecimalPoint(q[1]), 64)
 		if err != nil || math.IsInf(v, 0) {
 			return fmt.Sprintf("the number %q is out of range", q[1])
+		}
+		if !Measured(e.Check) && c.Op == "=" && v != math.Trunc(v) {
+			return fmt.Sprintf("%q is not a whole number, so no result can match it", q[1])
 		}
 		unit := q[2]
 		switch {

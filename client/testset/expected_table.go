@@ -28,8 +28,8 @@ var expectedTitles = []struct {
 	{"Set Number", regexp.MustCompile(`^(?:test )?(?:set|test|case|scenario) ?(?:number|num|no|nr|id|#)?$`)},
 	{"Check", regexp.MustCompile(`^(?:checks?(?: type| name)?|type|kind|metric|what)$`)},
 	{"Target", regexp.MustCompile(`^(?:targets?|item|account|subject|where)$`)},
-	{"Expected", regexp.MustCompile(`^(?:expect(?:ed|ation)?(?: value| result)?|want|value|result)$`)},
-	{"Points", regexp.MustCompile(`^(?:max )?(?:points?|pts|score|weight|marks?)$`)},
+	{"Expected", regexp.MustCompile(`^(?:expect(?:ed|ation)?(?: value| result| output| outcome| balance| answer)?|want(?:ed)?|value|result|answer|should be)$`)},
+	{"Points", regexp.MustCompile(`^(?:max(?:imum)? |total |expected )?(?:points?|pts?|score|weight|marks?|credits?|worth|grade)(?: possible| each| value| awarded)?$`)},
 }
 
 // expectedNames returns the names that the cells of a row answer to as titles, and how many do.
@@ -53,8 +53,9 @@ func hasCheck(row []table.Cell) bool { return slices.ContainsFunc(row, isCheck) 
 func expectedHeaderScore(row []table.Cell) int {
 	_, known := expectedNames(row)
 	_, numbered := setNumberOf(row[0].Text)
+	numbers := len(slices.DeleteFunc(slices.Clone(row), func(c table.Cell) bool { return !isNumber(c.Text) }))
 	switch cells := filled(cellsOf(row)); {
-	case known < 3 && cells > 1 && (hasCheck(row) || numbered || row[0].Text == "*"):
+	case known < 3 && cells > 1 && (hasCheck(row) || numbered || row[0].Text == "*" || cells > 2 && numbers > 1):
 		return -1
 	case cells < 2:
 		return 0
@@ -63,19 +64,25 @@ func expectedHeaderScore(row []table.Cell) int {
 }
 
 // bindExpected returns the columns that a header names. A title that is not known stands for the usual column
-// at its place, if all known ones are at theirs; any other has notes.
+// at its place, if all known ones are at theirs; any other has notes. Points are optional, so behind a known title
+// any column may follow in their place.
 func bindExpected(header []table.Cell, diag *diagnostics) expectedColumns {
 	names, _ := expectedNames(header)
 	usual := true
 	for i, name := range names {
 		usual = usual && (name == "" || i < len(expectedTitles) && name == expectedTitles[i].name)
 	}
+	titled := slices.Contains(names, "Expected")
 	for i := 0; usual && i < len(expectedTitles); i++ {
 		if i == len(names) {
 			names = append(names, "")
 		}
-		if i >= len(header) || !noteTitle.MatchString(table.Words(header[i].Text)) {
-			names[i] = expectedTitles[i].name
+		switch name := expectedTitles[i].name; {
+		case i >= len(header) || header[i].Text == "":
+			names[i] = name
+		case names[i] == "" && !noteTitle.MatchString(table.Words(header[i].Text)) && !(titled && name == "Points"):
+			names[i] = name
+			diag.Warn(header[i].Place(), "the title %q is not known, so its column is taken for %s", header[i].Text, name)
 		}
 	}
 	for _, name := range []string{"Set Number", "Check", "Expected"} {
@@ -90,18 +97,67 @@ func bindExpected(header []table.Cell, diag *diagnostics) expectedColumns {
 // this order, or in any that a header gives. An empty set number means the set above, and empty points mean 1.
 // Errors are like those of Parse.
 func ParseExpected(name string, data []byte) ([]Expectation, error) {
+	rows, _, err := ReadExpected(name, data)
+	return rows, err
+}
+
+// ReadExpected is ParseExpected with the warnings about the file.
+func ReadExpected(name string, data []byte) (rows []Expectation, warnings Errors, err error) {
 	diag := &diagnostics{file: filepath.Base(name)}
+	if rows = expectations(data, diag); diag.wrong > 0 {
+		return nil, nil, Join(MaxErrors, diag.errors)
+	}
+	return rows, Join(MaxWarnings, diag.warnings), nil
+}
+
+var checkInText = regexp.MustCompile(`^\W*(?:[0-9]+|\*)\W+(?i:` + strings.Join(checkNames, "|") + `)\W`)
+
+// skipExpectedTitle reports a title that may be meant as a row.
+func skipExpectedTitle(row []table.Cell, diag *diagnostics) {
+	switch cells := filled(cellsOf(row)); {
+	case cells == 1 && checkInText.MatchString(row[0].Text):
+		diag.Error(row[0].Place(), "the row %q is a single cell (separate the columns with commas, semicolons or tabs)", row[0].Text)
+	case cells > 2:
+		diag.Warn(row[0].Place(), "row taken for a title (put # in front of what is no check)")
+	}
+}
+
+var unitInTitle = regexp.MustCompile(`\((us|µs|ms|s)\)$`)
+
+func expectations(data []byte, diag *diagnostics) []Expectation {
 	s := table.Open(data, diag, hasCheck)
-	header, _ := s.Header(expectedHeaderScore)
+	commented := s.CommentedHeader(func(row []table.Cell) bool {
+		_, known := expectedNames(row)
+		return known > 3
+	})
+	header, titles := s.Header(expectedHeaderScore)
+	for _, title := range titles {
+		skipExpectedTitle(title, diag)
+	}
+	if _, known := expectedNames(header); known == 0 && commented != nil {
+		header = commented
+	}
 	columns := bindExpected(header, diag)
 	if diag.wrong > 0 {
-		return nil, Join(MaxErrors, diag.errors)
+		return nil
+	}
+	s.Comment = func(at table.Place, marker string, row []table.Cell) {
+		if columns.Set != 1 && len(row) > 0 && row[0].Text != "" && isCheck(columns.Check.Of(row)) {
+			diag.Warn(at, "row taken for a comment, as its %q begins with %s", header[0].Text, marker)
+		}
+	}
+	var unit []string
+	if header != nil {
+		unit = unitInTitle.FindStringSubmatch(columns.Expected.Of(header).Text)
 	}
 	var out []Expectation
 	set := cell{}
 	for _, cells := range s.Rows() {
 		title := set.Text == "" && filled(cellsOf(cells)) == 1 && !strings.ContainsAny(cells[0].Text, ",;\t") && !hasCheck(cells)
 		repeated := slices.EqualFunc(cells, header, func(a, b table.Cell) bool { return strings.EqualFold(a.Text, b.Text) })
+		if title {
+			skipExpectedTitle(cells, diag)
+		}
 		if title || repeated || !columns.fit(cells, header, diag) {
 			continue
 		}
@@ -110,6 +166,9 @@ func ParseExpected(name string, data []byte) ([]Expectation, error) {
 		if r.Set.Text != "" {
 			set = r.Set
 		}
+		if check := strings.ToLower(r.Check.Text); unit != nil && Measured(check) && check != CheckThroughput && !strings.HasSuffix(r.Expected.Text, "s") {
+			r.Expected.Text = strings.ReplaceAll(r.Expected.Text, "|", unit[1]+"|") + unit[1]
+		}
 		if e, ok := parseExpectation(r, set, diag); ok {
 			if len(out) == cap(out) { // rows are large, and append would copy them five times over
 				out = slices.Grow(out, len(out))
@@ -117,10 +176,7 @@ func ParseExpected(name string, data []byte) ([]Expectation, error) {
 			out = append(out, e)
 		}
 	}
-	if diag.wrong > 0 {
-		return nil, Join(MaxErrors, diag.errors)
-	}
-	return out, nil
+	return out
 }
 
 // fit reports cells that have no column, or the wrong one. It returns false if the row cannot be read.
@@ -141,6 +197,8 @@ func (x *expectedColumns) fit(row, header []table.Cell, diag *diagnostics) bool 
 		case bound || c.Text == "":
 		case title == "" && i > 0:
 			diag.Error(c.Place(), "unexpected text %q in a further column (a row is: set number, check, target, expected, points)", c.Text)
+		case NodeNumber(c.Text) > 0 && nodesTitle.MatchString(table.Words(title)):
+			diag.Error(c.Place(), "the column %q is not read (write the node behind the item, as in 1002@n3)", title)
 		case x.Points == 0 && i > 0 && isNumber(c.Text) && roleOf(title) == byContent && !numberTitle.MatchString(table.Words(title)):
 			diag.Error(c.Place(), "the header is ambiguous: %q may name the points (write Points, or Notes)", title)
 		}

@@ -49,6 +49,19 @@ func isCommand(s string) bool {
 	return looksCommand.MatchString(s) || cutsLinks.MatchString(s) || printPattern.MatchString(s)
 }
 
+// holdsCommand reports whether a text begins with a valid command. A negative number does not count.
+func holdsCommand(text string) bool {
+	if !isCommand(text) || text[0] == '-' {
+		return false
+	}
+	reader := commandReader{&diagnostics{}, newCursor(text, place{1, 1})}
+	for part := range (piece{text, 0}).parts(";\n") {
+		all := reader.command(part)
+		return printPattern.MatchString(part.text) || len(all) > 0 && (all[0].Kind != Read || all[0].parts[0].name == "") // "(optional)"
+	}
+	return false
+}
+
 // isWords reports whether a row can be a title or a header: it contains nothing that looks
 // like a set number, a command or a list.
 func isWords(r []cell) bool {
@@ -175,7 +188,7 @@ func (p *parser) columns(r []cell) row {
 				p.notedContacts = true
 				p.diag.warn(c.place(), "%s is taken for contact nodes, as no header names this column", c.Text)
 			}
-		case noteColumn:
+		case noteColumn, unknownColumn:
 			p.note(i, c, filled(r) == 1 || r[1].Text == "" && isCommand(c.Text))
 		}
 	}
@@ -244,7 +257,7 @@ func (p *parser) joinUnquoted(r []cell, i int) (live cell, last int) {
 // errors, and warns about other text: once for each column, and for rows without other
 // cells.
 func (p *parser) note(i int, c cell, only bool) {
-	named := p.roleFor(i) == noteColumn
+	named := p.roleFor(i) != byContent
 	switch {
 	case !named && (attack.MatchString(c.Text) || strings.HasPrefix(c.Text, "[") && isNodeList(c)): // a third list of nodes
 		p.otherProtocol(c)

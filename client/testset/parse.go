@@ -106,6 +106,8 @@ type parser struct {
 	byzantineError int
 	badSet         bool   // the number of the current set is invalid, which was reported
 	unnamedLists   []cell // that were taken for contact nodes
+	lostStart      place  // of a set, commented out since the last row
+	unsplit        cell   // a title with a command in it
 }
 
 func newParser(name string, layout Layout) *parser {
@@ -145,7 +147,10 @@ func (p *parser) unmarked() bool { return p.firstOrphan != (place{}) && !p.numbe
 
 // row adds one row to the file.
 func (p *parser) row(r row) {
-	if r.Set.Text != "" && !p.setCell(r) {
+	if lost := p.lostStart; lost != (place{}) && r.Set.Text == "" {
+		p.cellDiag.add(lost, "the first row of a set is commented out, so line %d would join the set above (comment out all its rows, or move the set number down)", r.Command.Line)
+	}
+	if p.lostStart = (place{}); r.Set.Text != "" && !p.setCell(r) {
 		return
 	}
 	if len(p.file.Sets) == 0 && p.firstOrphan == (place{}) && !p.badSet {
@@ -370,7 +375,14 @@ func (p *parser) finish() (*File, error) {
 		p.cellDiag.warn(p.firstOrphan, "no set has a number: all commands are taken for set 1")
 	}
 	if len(p.file.Sets) == 0 && len(p.diag.errors)+len(p.cellDiag.errors) == 0 {
-		p.cellDiag.add(place{1, 1}, "no sets in the file (a set is a row such as 1,\"(21, 700, 2)\",\"[n1, n2, n3]\")")
+		switch {
+		case p.unsplit.Text != "":
+			p.cellDiag.add(p.unsplit.place(), "no sets in the file: the row %q is a single cell (separate the columns with commas, semicolons or tabs)", p.unsplit.Text)
+		case p.diag.commentedSet != place{}:
+			p.cellDiag.add(p.diag.commentedSet, "no sets in the file: rows that begin with # are comments (write the first cell without #)")
+		default:
+			p.cellDiag.add(place{1, 1}, "no sets in the file (a set is a row such as 1,\"(21, 700, 2)\",\"[n1, n2, n3]\")")
+		}
 	}
 	for _, s := range p.file.Sets {
 		if s.count == 0 && s.Prints == nil {

@@ -17,6 +17,7 @@ const (
 	failedColumn
 	contactColumn
 	noteColumn
+	unknownColumn // has a title that is not known; it may have notes, but no commands
 	idColumn      // numbers the rows
 	refusedColumn // reported at its header
 	setColumn
@@ -42,15 +43,26 @@ var boundNames = map[role]string{
 	senderColumn: "Sender", receiverColumn: "Receiver", amountColumn: "Amount",
 }
 
+// Parts of the patterns below.
+const (
+	negation    = `not|non|never|un|no longer|no|without|\w+n t`
+	partyPrefix = `(?:(?:account|item|transfer|transaction|txn|withdraw|deposit|pay) )?`
+	partySuffix = `(?: ?(?:id|account|acct|acc|item|client|user|name|number|num|no|#)| [sxry])*`
+)
+
 // Titles of columns, as table.Words has them.
 var (
-	liveTitle   = regexp.MustCompile(`^l$|\b(?:a?live|active|available|up\b|online|running|healthy|working|connected|reachable|enabled|operational|participa)`)
-	failedTitle = regexp.MustCompile(`\b(?:fail|fault|down|dead|crash|kill|stopped|off ?line|disconnect|disabled|absent|excluded|missing|inactive|unavailable|unreachable|unhealthy)`)
-	negation    = regexp.MustCompile(`\b(?:not|non)\b`)
-	nodesTitle  = regexp.MustCompile(`^(?:list of |initial )?(?:node|server|replica|member)s?(?: list| ids?)?$`)
-	setTitle    = regexp.MustCompile(`\bset(?:s|number|num|no|id)?\b|\btest|\bcase|scenario`)
-	noteTitle   = regexp.MustCompile(`note|comment|remark|descri|expla|purpose|reason|^expect|result|outcome`)
-	numberTitle = regexp.MustCompile(`^(?:#|id|no|nr|num|number)?$`) // of rows or of sets
+	// The groups of these two negate them.
+	liveTitle   = regexp.MustCompile(`^l$|\b(?:(` + negation + `) ?)?(?:a?live|active|available|up\b|online|running|healthy|working|connected|reachable|enabled|operational|participa|surviv)`)
+	failedTitle = regexp.MustCompile(`\b(?:(` + negation + `) ?)?(?:fail|fault|down|dead|crash|kill|stopped|off ?line|off$|disconnect|disabled|deactivated|absent|excluded|missing|inactive|paused|suspended|broken)\w*( free)?`)
+	// unclearNegation is what is left of "live nodes except" or "not yet live".
+	unclearNegation = regexp.MustCompile(`\b(?:not|non|never|without|except|excluding|but|minus|other than)\b`)
+	commandTitle    = regexp.MustCompile(`transaction|txn|command|operation\b|operations|transfer`)
+	nodeWord        = regexp.MustCompile(`node|server|replica`)
+	nodesTitle      = regexp.MustCompile(`^(?:list of |initial )?(?:node|server|replica|member)s?(?: list| ids?)?$`)
+	setTitle        = regexp.MustCompile(`\bset(?:s|number|num|no|id)?\b|\btest|\bcase|scenario`)
+	noteTitle       = regexp.MustCompile(`note|comment|remark|descri|expla|purpose|reason|^expect|result|outcome`)
+	numberTitle     = regexp.MustCompile(`^(?:#|id|no|nr|num|number)?$`) // of rows or of sets
 
 	otherTitles = []struct {
 		pattern *regexp.Regexp
@@ -58,9 +70,9 @@ var (
 	}{
 		{regexp.MustCompile(`leader|coordinator`), contactColumn},
 		{regexp.MustCompile(`^(?:(?:transaction|txn|tx|transfer|command|request|op|row|line|seq|sequence|serial|step|s) ?(?:id|no|nr|num|number|#)|row|line|index|idx|seq|unnamed 0)$`), idColumn},
-		{regexp.MustCompile(`^(?:account |item |transfer )?(?:sender|from|source|src|payer|debit|s|x)(?: ?(?:id|account|acct|item|client|s|x))*$`), senderColumn},
-		{regexp.MustCompile(`^(?:account |item |transfer )?(?:receiver|reciever|recipient|to|dest|destination|dst|target|payee|credit|r|y)(?: ?(?:id|account|acct|item|client|r|y))*$`), receiverColumn},
-		{regexp.MustCompile(`^(?:(?:transfer |transaction |txn )?(?:amount|amt)(?: \w+)?|value|money|sum|units)$`), amountColumn},
+		{regexp.MustCompile(`^` + partyPrefix + `(?:sender|sending|send|from|source|src|origin|originator|payer|debit|debtor|s|x)` + partySuffix + `$`), senderColumn},
+		{regexp.MustCompile(`^` + partyPrefix + `(?:receiver|reciever|receiving|recv|recipient|beneficiary|to|dest|destination|dst|target|payee|credit|creditor|r|y)` + partySuffix + `$`), receiverColumn},
+		{regexp.MustCompile(`^(?:(?:transfer |transaction |txn )?(?:amount|amt)(?: \w+)?|value|money|sum|units|quantity|qty)$`), amountColumn},
 		{regexp.MustCompile(`transaction|txn|sender.*receiver|^s r am|command|operation|transfer|^(?:tx|op|cmd|request|action)s?$`), commandColumn},
 		{setTitle, setColumn},
 		{regexp.MustCompile(`expect|point|status`), noteColumn},
@@ -73,21 +85,22 @@ func roleOf(title string) role {
 	if name, _, explained := strings.Cut(title, "("); explained && roleOf(name) != byContent {
 		words = table.Words(name) // "Live Nodes (the others are down)"
 	}
-	live, failed := liveTitle.MatchString(words), failedTitle.MatchString(words)
-	switch commands := strings.Contains(words, "transaction") || strings.Contains(words, "command"); {
+	if rest, negated := strings.CutPrefix(title, "!"); negated {
+		words = "not " + table.Words(rest)
+	}
+	nodes, command := nodesRole(words), commandTitle.FindStringIndex(words)
+	switch {
 	case byzantine.MatchString(words):
 		return refusedColumn
 	case noteTitle.MatchString(words):
 		return noteColumn
+	case strings.Contains(words, "contact") && (nodes == failedColumn || nodes == liveColumn && strings.Contains(title, "/")):
+		return refusedColumn
 	case strings.Contains(words, "contact"):
 		return contactColumn
-	case commands || !live && !failed: // also "Transactions and failures"
-	case live && failed:
-		return refusedColumn
-	case live != negation.MatchString(words):
-		return liveColumn
-	default:
-		return failedColumn
+	case command != nil && !nodeWord.MatchString(words[:command[0]]): // "Transactions and failures"
+	case nodes != byContent:
+		return nodes
 	}
 	for _, t := range otherTitles {
 		if t.pattern.MatchString(words) {
@@ -95,6 +108,33 @@ func roleOf(title string) role {
 		}
 	}
 	return byContent
+}
+
+// nodesRole returns whether a title names the live or the failed nodes, refusedColumn if that is unclear, and
+// byContent if it names neither.
+func nodesRole(words string) role {
+	live, failed := liveTitle.FindStringSubmatch(words), failedTitle.FindStringSubmatch(words)
+	m := append(live, failed...)
+	switch {
+	case m == nil:
+		return byContent
+	case live != nil && failed != nil, unclearNegation.MatchString(strings.Replace(words, m[0], "", 1)):
+		return refusedColumn
+	case (live != nil) == (strings.Join(m[1:], "") == ""):
+		return liveColumn
+	}
+	return failedColumn
+}
+
+// otherOrder reports whether a text ends with the parts of a transfer in another order than sender, receiver and
+// amount.
+func otherOrder(text string) bool {
+	words := strings.Fields(table.Words(text))
+	var parts []role
+	for _, word := range words[max(0, len(words)-len(transferParts)):] {
+		parts = append(parts, roleOf(word))
+	}
+	return !slices.IsSorted(parts) && slices.Equal(slices.Sorted(slices.Values(parts)), []role{senderColumn, receiverColumn, amountColumn})
 }
 
 // rolesOf returns the roles of the columns of a header. Where two titles could mean the same, the plainer one
@@ -112,6 +152,10 @@ func rolesOf(header []cell) []role {
 			roles[i] = setColumn
 		case (r == setColumn || r == commandColumn) && has(r) && descriptive.MatchString(words): // "Test name"
 			roles[i] = noteColumn
+		case r == setColumn && slices.Contains(roles[:i], r) && !has(commandColumn) && !has(senderColumn): // "Set, Test"
+			roles[i] = commandColumn
+		case r == noteColumn && !has(commandColumn) && !has(senderColumn) && !has(byContent) && commandTitle.MatchString(words): // "Transaction description"
+			roles[i] = commandColumn
 		case r == byContent && nodesTitle.MatchString(words) && !has(liveColumn) && !has(failedColumn):
 			roles[i] = liveColumn
 		case r == byContent && has(setColumn) && numberTitle.MatchString(words) && (words != "" || i == 0):

@@ -31,7 +31,8 @@ func (c Cell) trim() Cell {
 }
 
 // errorValue matches what spreadsheets show for a formula that fails, also in other languages.
-var errorValue = regexp.MustCompile(`^(?:#[¡¿]?\p{Lu}[\p{Lu}/0._]+[!?]|#N/?[AVDB]|#GETTING_DATA|Err:[0-9]{3})$`)
+var errorValue = regexp.MustCompile(`^(?:#[¡¿]?[\p{Lu}\p{Lo}][\p{Lu}\p{Lo}/0._]+[!?]|(?i:#(?:ref|value|num|div/0)!|#name\?|#\pL/\pL)|#REF!\S+|` +
+	`#(?:N[AVDB]|YOK|HIÁNYZIK|NEDOSTUPNÝ|NENÍ_K_DISPOZICI|GETTING_DATA)|Err:[0-9]{3})$`)
 
 func isErrorValue(text string) bool {
 	return (strings.HasPrefix(text, "#") || strings.HasPrefix(text, "Err:")) && errorValue.MatchString(text)

@@ -42,9 +42,42 @@ func (s *Scanner) skipComment() bool {
 	if len(first) > 2 && strings.Trim(first, "#") == "" && strings.ContainsAny(line, "0123456789") {
 		return false
 	}
+	if at := strings.IndexByte(strings.TrimRight(line, " \r"), '\r'); at >= 0 && !quoted && at+1 < len(line) && line[at+1] != s.delimiter {
+		s.diag.Error(s.At(start), "this comment ends with a carriage return alone, and other lines with a line feed (save the file with one kind of line ending)")
+	}
 	if s.Comment != nil {
-		s.Comment(s.At(start), marker, line)
+		at := s.At(start)
+		s.Comment(at, marker, s.uncommented(len(s.text)-len(rest)+len(marker), len(line)))
 	}
 	s.i = min(end+1, len(s.text))
 	return true
+}
+
+// uncommented returns the cells of the n bytes at i, which follow a marker.
+func (s *Scanner) uncommented(i, n int) []Cell {
+	trial := s.Again(&errorList{})
+	trial.text, trial.i = s.text[:i+n], i
+	return trial.cells()
+}
+
+// CommentedHeader returns the last comment above the first row that is a header, or nil. numpy and many people
+// put # in front of theirs.
+func (s *Scanner) CommentedHeader(is func([]Cell) bool) (header []Cell) {
+	trial := s.Again(&errorList{})
+	trial.Comment = func(_ Place, _ string, row []Cell) {
+		if len(row) > 0 && is(row) {
+			header = row
+		}
+	}
+	for range trial.Rows() {
+		break
+	}
+	return header
+}
+
+// trailingComment reports whether the line ends at i with a comment. One with a list or a command may have
+// swallowed the next cell.
+func (s *Scanner) trailingComment(i int) bool {
+	rest := s.text[i:s.wordEnd(i)]
+	return !s.verbatim && commentMarker(rest) != "" && !isErrorValue(rest) && !strings.ContainsAny(rest, `"([{`+string(s.delimiter))
 }

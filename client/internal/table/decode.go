@@ -21,6 +21,10 @@ func decode(data []byte, diag Reporter) (text string, ok bool) {
 		return decodeUTF16(data[2:], binary.LittleEndian, diag)
 	case bytes.HasPrefix(data, []byte("\xfe\xff")):
 		return decodeUTF16(data[2:], binary.BigEndian, diag)
+	case unmarkedUTF16(data, 1):
+		return decodeUTF16(data, binary.LittleEndian, diag)
+	case unmarkedUTF16(data, 0):
+		return decodeUTF16(data, binary.BigEndian, diag)
 	}
 	data = bytes.TrimPrefix(data, []byte("\xef\xbb\xbf"))
 	if i := bytes.IndexByte(data, 0); i >= 0 {
@@ -33,6 +37,18 @@ func decode(data []byte, diag Reporter) (text string, ok bool) {
 		return string(data), true
 	}
 	return decodeWindows(data, diag), true
+}
+
+// unmarkedUTF16 reports whether data begins with ASCII in UTF-16, whose zero bytes are at even (0) or odd (1)
+// offsets.
+func unmarkedUTF16(data []byte, zero int) bool {
+	const sample = 16
+	for i, b := range data[:min(len(data), sample)] {
+		if (b == 0) != (i%2 == zero) || b >= utf8.RuneSelf {
+			return false
+		}
+	}
+	return len(data) >= sample && len(data)%2 == 0
 }
 
 // decodeUTF16 decodes what spreadsheets call Unicode text.

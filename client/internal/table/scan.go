@@ -1,6 +1,7 @@
 package table
 
 import (
+	"regexp"
 	"slices"
 	"strings"
 )
@@ -14,8 +15,8 @@ type Scanner struct {
 	diag      Reporter
 	i         int  // next byte
 	verbatim  bool // see Records
-	// Comment is called with each row that is commented out, without its marker. Optional.
-	Comment func(at Place, marker, text string)
+	// Comment is called with each row that is commented out, without its marker; the row may be empty. Optional.
+	Comment func(at Place, marker string, row []Cell)
 }
 
 // directive parses the line sep=; which specifies the delimiter for spreadsheets.
@@ -103,7 +104,12 @@ func (s *Scanner) row() (row []Cell, more bool) {
 	if s.skipComment() {
 		return nil, true
 	}
-	row = make([]Cell, 0, 5)
+	return s.cells(), true
+}
+
+// cells returns the cells up to the end of the row, or nil if all are empty.
+func (s *Scanner) cells() []Cell {
+	row := make([]Cell, 0, 5)
 	filled := false
 	for {
 		if len(row) == maxColumns {
@@ -125,9 +131,9 @@ func (s *Scanner) row() (row []Cell, more bool) {
 		s.i++ // the delimiter
 	}
 	if !filled {
-		return nil, true
+		return nil
 	}
-	return row, true
+	return row
 }
 
 // cell returns the next cell and stops at the delimiter or newline after it.
@@ -162,7 +168,9 @@ func (s *Scanner) curlyEnd() int {
 // close ends a quoted cell with the text start:end, which is followed by a closing quote of
 // width bytes.
 func (s *Scanner) close(c *Cell, start, end, width int) {
-	s.i = s.blanks(end + width)
+	if s.i = s.blanks(end + width); !s.ends(s.i) && s.trailingComment(s.i) {
+		s.i = s.lineEnd(s.i)
+	}
 	if s.ends(s.i) {
 		c.Text, c.Column, c.Quoted = s.text[start:end], c.Column+1, true
 		return
@@ -233,14 +241,31 @@ func (s *Scanner) bare(c *Cell) {
 			c.Text = Unreadable
 			return
 		}
+		// "Set #" and "Test # 1" are no comments.
+		if at := s.text[s.i]; (at == '#' || at == '/') && s.i > 0 && s.text[s.i-1] == ' ' && s.afterData(start) && s.trailingComment(s.i) {
+			c.Text, s.i = s.text[start:s.i], s.lineEnd(s.i)
+			return
+		}
 		s.i = s.step(s.i)
 	}
 	c.Text = s.text[start:s.i]
 }
 
+// afterData reports whether the cell from start to s.i ends with a bracket or digit, or is empty before //.
+func (s *Scanner) afterData(start int) bool {
+	text := strings.TrimRight(s.text[start:s.i], " ")
+	if text == "" {
+		return s.text[s.i] == '/'
+	}
+	return strings.IndexByte(")]}0123456789", text[len(text)-1]) >= 0
+}
+
+// firstElement matches the start of a tuple or list: a number, a node, or the letter of an item.
+var firstElement = regexp.MustCompile(`^[ '"(\[]*(?:[A-Za-z]*-?[0-9]|[A-Z]\b)`)
+
 // step returns the position after the character at i, or after the bracketed text at i.
 func (s *Scanner) step(i int) int {
-	if c := s.text[i]; c != '(' && c != '[' && c != '{' || s.verbatim {
+	if c := s.text[i]; c != '(' && c != '[' && c != '{' || s.verbatim || i > 0 && strings.HasPrefix(s.text[i-1:], ":("+string(s.delimiter)) {
 		return i + 1
 	}
 	depth := 0
@@ -255,8 +280,11 @@ func (s *Scanner) step(i int) int {
 			}
 		}
 	}
-	// Not closed: continue to the next cell that begins with a bracket or a quote, so that
-	// there is one error instead of one for each part.
+	// Not closed. In a note, it protects nothing. In a command or list, continue to the next cell that begins
+	// with a bracket or a quote, so that there is one error instead of one for each part.
+	if !firstElement.MatchString(s.text[i+1 : end]) {
+		return i + 1
+	}
 	for j := i + 1; j < end; j++ {
 		if s.text[j] == s.delimiter {
 			if k := s.blanks(j + 1); k >= end || strings.IndexByte(`"[{`+string(s.delimiter), s.text[k]) >= 0 {

@@ -49,7 +49,8 @@ func Open(data []byte, diag Reporter, good func([]Cell) bool) *Scanner {
 
 func open(data []byte, diag Reporter, good func([]Cell) bool, verbatim bool) *Scanner {
 	text, _ := decode(data, diag)
-	if !strings.Contains(text, "\n") {
+	// An editor may have added a last line end of its own to a file with those of old Macs.
+	if !strings.Contains(strings.TrimRight(text, "\r\n"), "\n") {
 		text = strings.ReplaceAll(text, "\r", "\n")
 	}
 	if !verbatim {

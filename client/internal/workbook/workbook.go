@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"regexp"
 	"slices"
+	"strconv"
 	"strings"
 	"unicode/utf8"
 
@@ -62,6 +63,7 @@ type Sheet struct {
 
 var (
 	negative = regexp.MustCompile(`^-([0-9]+)$`)
+	computed = regexp.MustCompile(`^-?[0-9]+\.[0-9]{12,}$|^-?[0-9](?:\.[0-9]+)?E[+-]?[0-9]{1,2}$`)
 	wrapped  = regexp.MustCompile(`([,;(\[])\s*\n\s*`)
 	breaks   = regexp.MustCompile(`\s*\n\s*`)
 )
@@ -111,10 +113,14 @@ func (s *Sheet) add(cells []string, reads bool) bool {
 		if strings.Contains(text, "\n") {
 			text = breaks.ReplaceAllString(wrapped.ReplaceAllString(strings.TrimSpace(text), "$1 "), "; ")
 		}
+		if strings.ContainsAny(text, ".E") && computed.MatchString(text) {
+			text = displayed(text)
+		}
 		if reads && strings.HasPrefix(text, "-") {
 			text = negative.ReplaceAllString(text, "($1)")
 		}
-		if strings.ContainsAny(text, ",;\t\"") {
+		// Outside of quotes, a bracket that is not closed would take in the next cells.
+		if strings.ContainsAny(text, ",;\t\"") || strings.ContainsAny(text, "([{") && !strings.ContainsAny(text[len(text)-1:], ")]}") {
 			text = `"` + strings.ReplaceAll(text, `"`, `""`) + `"`
 		}
 		if i > 0 {
@@ -127,6 +133,13 @@ func (s *Sheet) add(cells []string, reads bool) bool {
 	}
 	s.CSV, s.starts = append(s.CSV, '\n'), append(s.starts, starts)
 	return true
+}
+
+// displayed rounds a stored number to the 15 digits that spreadsheets show: 0.1*30 is stored as 3.0000000000000004.
+func displayed(number string) string {
+	v, _ := strconv.ParseFloat(number, 64) // it matches computed
+	v, _ = strconv.ParseFloat(strconv.FormatFloat(v, 'g', 15, 64), 64)
+	return strconv.FormatFloat(v, 'f', -1, 64)
 }
 
 // Address returns the cell at a position of the text, such as Tests!B4.
