@@ -4,6 +4,7 @@ import (
 	"maps"
 	"path/filepath"
 	"regexp"
+	"runtime"
 	"slices"
 	"strings"
 
@@ -40,7 +41,7 @@ func needsShell(line string) bool {
 			if n.Pos() != file.Pos() {
 				break
 			}
-			found = found || len(n.Assigns) > 0
+			found = found || len(n.Assigns) > 0 || needsExpansion(n.Args)
 			// ssh passes the operators on to the shell of the other machine.
 			remote = len(n.Assigns) == 0 && slices.ContainsFunc(n.Args, func(w *syntax.Word) bool { return filepath.Base(w.Lit()) == "ssh" })
 		case *syntax.BinaryCmd:
@@ -55,6 +56,24 @@ func needsShell(line string) bool {
 		return true
 	})
 	return found && !remote
+}
+
+var (
+	// literalTools take file names as they are. Others, such as find, make and java, have a meaning of their own
+	// for * or $.
+	literalTools = regexp.MustCompile(`^(javac|kotlinc|scalac|(cc|c\+\+|gcc|g\+\+|clang|clang\+\+)(-\d+)?|go|protoc|cp|mv|chmod)$`)
+	filePattern  = regexp.MustCompile(`^[^-].*\*.*\.\w+$|^\*.*\.\w+$`)
+)
+
+// needsExpansion reports whether a call can only work in a shell, as `javac *.java` and `. env.sh`.
+func needsExpansion(args []*syntax.Word) bool {
+	if len(args) < 2 || runtime.GOOS == "windows" { // where programs expand patterns themselves
+		return false
+	}
+	return args[0].Lit() == "." || literalTools.MatchString(args[0].Lit()) && slices.ContainsFunc(args, func(w *syntax.Word) bool {
+		_, substitution := w.Parts[0].(*syntax.CmdSubst)
+		return substitution || filePattern.MatchString(w.Lit())
+	})
 }
 
 // Fill replaces placeholders such as "{data}" in the words of a command. Values stay text: in the

@@ -61,3 +61,14 @@ func FuzzArgv(f *testing.F) {
 		}
 	})
 }
+
+func TestPatternsAreExpandedOnlyWhereTheyCouldNotWork(t *testing.T) {
+	for line, shell := range map[string]bool{
+		"javac -d out src/*.java": true, "g++ *.cpp": true, "javac $(find . -name '*.java')": true, ". ./build.sh": true,
+		"javac -cp lib/* Main.java": false, "find . -name *.o -delete": false, "make X=$(Y)": false, "javac '*.java'": false, "go build ./...": false,
+	} {
+		if words, err := Argv(line); err != nil || (words[0] == "sh") != shell {
+			t.Errorf("%s: %q, %v", line, words, err)
+		}
+	}
+}

@@ -2,6 +2,7 @@ package project
 
 import (
 	"bytes"
+	"errors"
 	"fmt"
 	"io/fs"
 	"os"
@@ -11,10 +12,13 @@ import (
 )
 
 // nearName matches what editors, browsers and habit make of the name.
-var nearName = regexp.MustCompile(`(?i)^\.?pax[-_ ]?bank( ?\(\d+\)| \d| copy| - copy)?\.(ya?ml|ymal)(\.txt|\.ya?ml)?$`)
+var nearName = regexp.MustCompile(`(?i)^\.?pax[-_ ]?bank( ?\(\d+\)|[ -]\d| copy| - copy)?\.(ya?ml|ymal)(\.txt|\.ya?ml)?$`)
 
 // IsManifest reports whether a file name is File or a near miss, such as paxbank.yml.
 func IsManifest(name string) bool { return nearName.MatchString(name) }
+
+// ErrSeveral is the error of a directory with several near misses.
+var ErrSeveral = errors.New("rename the right one")
 
 // find returns the name of the manifest in a directory: File, or else the only near miss.
 func find(root *os.Root) (string, error) {
@@ -34,7 +38,7 @@ func find(root *os.Root) (string, error) {
 	case 1:
 		return near[0], nil
 	}
-	return "", fmt.Errorf("there is no %s, but %s: rename the right one", File, strings.Join(near, " and "))
+	return "", fmt.Errorf("there is no %s, but %s: %w", File, strings.Join(near, " and "), ErrSeveral)
 }
 
 var mayBeManifest = regexp.MustCompile(`(?i)pax|\.(ya?ml|txt)$`)

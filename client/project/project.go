@@ -23,6 +23,7 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
+	"regexp"
 	"runtime"
 	"slices"
 	"strings"
@@ -146,9 +147,31 @@ func (p *Project) Command() ([]string, error) {
 	return words, nil
 }
 
+// startsCommand matches a line that is a command, and not further arguments of the line above.
+var startsCommand = regexp.MustCompile(`^(?:[a-z][\w+-]* +\S|make$|\w+=\S* +\S|\S*\.sh\b|\./(?:gradlew|mvnw|configure)\b|fi$|done$)`)
+
+// isScript reports whether the lines of a build are several commands. Otherwise line breaks separate words.
+func isScript(build string) bool {
+	lines := slices.DeleteFunc(strings.Split(strings.TrimSpace(build), "\n"), func(line string) bool { return strings.HasPrefix(line, "#") })
+	for i := 1; i < len(lines); i++ {
+		if startsCommand.MatchString(lines[i]) && !strings.HasSuffix(lines[i-1], `\`) {
+			// A command may have a quoted script of its own.
+			if _, err := launch.Split(strings.Join(lines[:i], "\n")); err == nil {
+				return true
+			}
+		}
+	}
+	return false
+}
+
 // Commands reads build and node, which project files and suites have in common.
 func Commands(r *yamlfile.Reader, f yamlfile.Fields, build, node *string) {
-	r.Text(f, "build", build)
+	if n := f["build"]; n == nil || !yamlfile.IsNull(n) {
+		r.Text(f, "build", build)
+	}
+	if isScript(*build) {
+		*build = "sh -ec '" + strings.ReplaceAll(*build, "'", `'\''`) + "'"
+	}
 	r.Text(f, "node", node)
 	if n := f["build"]; n != nil && *build != "" {
 		if _, err := launch.Argv(*build); err != nil {

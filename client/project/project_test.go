@@ -163,3 +163,24 @@ func FuzzParse(f *testing.F) {
 		}
 	})
 }
+
+func TestBuildsOfSeveralLines(t *testing.T) {
+	for text, want := range map[string]string{
+		"build: |\n  mkdir a\n  # it's here\n  touch 'a/b c'\n": "a/b c",
+		"build: |\n  touch\n  a\n":                              "a",
+		"build: |\n  sh -c 'mkdir a\n  touch a/b'\n":            "a/b",
+		"# Jos\xe9\nbuild: touch a\n":                           "a",
+		"build:\n" + node:                                       File,
+		"build: |\n  false\n  touch a\n":                        "",
+	} {
+		dir := write(t, text)
+		p, err := Read(dir)
+		if err != nil {
+			t.Fatalf("%q: %v", text, err)
+		}
+		err = p.RunBuild(t.Context(), dir)
+		if _, missing := os.Stat(filepath.Join(dir, want)); missing != nil || (err != nil) != (want == "") {
+			t.Errorf("%q: %v, %v", text, err, missing)
+		}
+	}
+}

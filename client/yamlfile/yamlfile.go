@@ -11,6 +11,7 @@
 package yamlfile
 
 import (
+	"bytes"
 	"cmp"
 	"errors"
 	"fmt"
@@ -19,8 +20,10 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"unicode/utf8"
 
 	"go.yaml.in/yaml/v4"
+	"golang.org/x/text/encoding/charmap"
 )
 
 // Reader reads a YAML tree and collects all errors.
@@ -76,6 +79,10 @@ func invisible(text string, broken bool) (line int, what string) {
 // Document returns the root of the only document in the file. If there is none, it
 // reports an error and returns nil.
 func (r *Reader) Document(data []byte) *yaml.Node {
+	// The library reads UTF-8, and UTF-16 with a byte order mark.
+	if !utf8.Valid(data) && !bytes.ContainsRune(data, 0) {
+		data, _ = charmap.Windows1252.NewDecoder().Bytes(data) // every byte has a character
+	}
 	decoder := yaml.NewDecoder(strings.NewReader(string(data)))
 	var doc, more yaml.Node
 	err := decoder.Decode(&doc)
