@@ -49,7 +49,7 @@ var (
 	fieldSeparator = regexp.MustCompile(`_| - | \(\d+\)$`)
 	// keyDecoration is what Moodle and Brightspace put before an id, and the domain of an address.
 	keyDecoration = regexp.MustCompile(`^participant |^#|@.*`)
-	leadingZeros  = regexp.MustCompile(`^0+(\d+)$`)
+	leadingZeros  = regexp.MustCompile(`^0*(\d+)(?:\.0)?$`)
 )
 
 // match returns the submissions that each row may mean, and for each submission the number of such rows.
@@ -58,6 +58,9 @@ func (r *Roster) match(rows [][]string, names []string) (candidates [][]string, 
 	for i, row := range rows {
 		if key := keyOf(row[r.key]); key != "" {
 			byKey[key] = append(byKey[key], i)
+			for _, name := range otherSpellings(key) {
+				byKey[name] = append(byKey[name], i)
+			}
 		}
 	}
 	candidates, rowsOf = make([][]string, len(rows)), map[string]int{}
@@ -79,6 +82,17 @@ func (r *Roster) match(rows [][]string, names []string) (candidates [][]string, 
 	return candidates, rowsOf
 }
 
+var nonLetters = regexp.MustCompile(`\PL`)
+
+// otherSpellings returns how downloads name the student "lee, ann": Canvas leeann, and Moodle ann lee.
+func otherSpellings(key string) []string {
+	last, first, found := strings.Cut(key, ", ")
+	if !found {
+		return nil
+	}
+	return []string{nonLetters.ReplaceAllString(key, ""), first + " " + last}
+}
+
 // assignmentPrefix returns what all sorted names start with, up to a hyphen, as in repositories named lab3-USER.
 func assignmentPrefix(names []string) string {
 	if len(names) < 2 {
@@ -91,7 +105,7 @@ func assignmentPrefix(names []string) string {
 	return prefix
 }
 
-// keyOf also drops the leading zeros of a number, as spreadsheets do.
+// keyOf also ignores what spreadsheets do to a number: they drop leading zeros, or add .0.
 func keyOf(text string) string {
 	return leadingZeros.ReplaceAllString(keyDecoration.ReplaceAllString(normalize(text), ""), "$1")
 }

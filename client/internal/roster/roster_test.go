@@ -22,6 +22,8 @@ func TestFill(t *testing.T) {
 		{"Title\nid;x\nM\xfcller\n", scores{"mu\u0308ller": "7.5"}, "\ufeffTitle\nid;x;Lab 3\nMüller;;7,5\n", "{[] [] [] []}"},
 		{"ID\nParticipant 12\n#bo\ncy@example.com\n", scores{"Ann Lee_12": "1", "Bo": "2", "cy": "0"}, "ID,Lab 3\nParticipant 12,1\n#bo,2\ncy@example.com,0\n", "{[] [] [] []}"},
 		{"ID\nann\nann-lee\n", scores{"lab-3-ann-lee": "1", "lab-3-bo": "2"}, "ID,Lab 3\nann,\nann-lee,1\n", "{[ann] [lab-3-bo] [] []}"},
+		{"ID\n\"Lee, Ann\"\n\"Wu, Bo\"\n70.0\n", scores{"leeann_123": "1", "Bo Wu_12": "2", "cy_70": "3"}, "ID,Lab 3\n\"Lee, Ann\",1\n\"Wu, Bo\",2\n70.0,3\n", "{[] [] [] []}"},
+		{"ID\n\"Lee, Ann\"\n\"Le, Eann\"\n", scores{"leeann_1": "1"}, "ID,Lab 3\n\"Lee, Ann\",\n\"Le, Eann\",\n", "{[] [] [] [Lee, Ann (leeann_1) Le, Eann (leeann_1)]}"},
 		{"ID\nann\nann_lee\n", scores{"ann_lee": "1"}, "ID,Lab 3\nann,\nann_lee,1\n", "{[ann] [] [] []}"},
 		{"ID\nann\nbo\nbo\n", scores{"ann": "1", "ann (2)": "2", "bo": "3"}, "ID,Lab 3\nann,\nbo,\nbo,\n", "{[] [] [] [ann (ann or ann (2)) bo (bo) bo (bo)]}"},
 	} {
