@@ -91,6 +91,48 @@ func TestClassAsHandedIn(t *testing.T) {
 	expectGrade(t, c, "no module", -1, notFetched.Cause)
 }
 
+// None of these ran, but all may work on their students' machines.
+func TestNoZeroForAnotherMachine(t *testing.T) {
+	testenv.NeedLinux(t)
+	t.Parallel()
+	k := newClass(t, "")
+	const arguments = " --id {id} --listen {listen} --data {data}\n"
+	project := testenv.Zip(t, texts{"go.mod": "", "built": ""})
+	write(t, k.dir, texts{
+		"suite.yaml": oneNode + "build: test -f built\nnode: ./server" + arguments + "provide: {server: " + k.server + "}\nsections: [{testset: a.csv}]\n",
+		"a.csv":      "1,\"(1, 2, 3)\",\n",
+		"handed in/download.zip": testenv.Zip(t, texts{
+			"loose_11_101_paxbank-1.yaml": "node: ./run.sh" + arguments, "loose_11_102_built": "",
+			"loose_11_103_run.sh":  "\xff\xfe" + strings.Join(strings.Split("#!/bin/sh\r\nexec ./server \"$@\"\r\n", ""), "\x00") + "\x00",
+			"bare_12_104_lab":      project,
+			"twice_13_105_lab.zip": project, "twice_13_106_lab-1.zip": project,
+			"link_14_link.html": "",
+			"mac_15_107_a.zip":  testenv.Zip(t, texts{"built": "", "bank": "\xcf\xfa\xed\xfe", ManifestFile: "node: ./bank" + arguments}),
+			"case_16_108_a.zip": testenv.Zip(t, texts{"Main.c": "", ManifestFile: "build: cat main.c\n"}),
+			"typo_17_109_a.zip": testenv.Zip(t, texts{"main.c": "", ManifestFile: "name: Ann\n"}),
+			"ends_19_111_a.zip": testenv.Zip(t, texts{"built": "", ManifestFile: "node: false" + arguments}),
+			"both_20_112_a.zip": testenv.Zip(t, texts{"paxbank.yml": good, "paxbank (1).yaml": good}),
+			"lost_18_110_a.zip": testenv.Zip(t, texts{"other.c": "", ManifestFile: "build: cat main.c\n"}),
+		}),
+	})
+	c := k.collect()
+	expectGrade(t, c, "loose_11", 1, "paxbank-1.yaml is read as")
+	expectGrade(t, c, "bare_12", 1, "unpacked: lab")
+	expectGrade(t, c, "twice_13", -1, "beside lab, lab-1")
+	expectGrade(t, c, "link_14", -1, elsewhere.Cause)
+	expectGrade(t, c, "mac_15", -1, otherSystem.Cause)
+	expectGrade(t, c, "case_16", -1, "differ in case")
+	expectGrade(t, c, "typo_17", -1, badManifest.Cause)
+	expectGrade(t, c, "both_20", -1, "rename the right one")
+	expectGrade(t, c, "lost_18", 0, "No such file")
+	page := testenv.ReadFile(t, c.Dir, ClassPageFile)
+	for _, group := range []string{"it did not build (1)", "its nodes did not start (1)", "not run (6)", "every set passed (2)"} {
+		if !strings.Contains(page, group) {
+			t.Errorf("the page has no group %q", group)
+		}
+	}
+}
+
 func TestNamesThatAreNotUTF8(t *testing.T) {
 	testenv.NeedLinux(t)
 	t.Parallel()
@@ -120,7 +162,11 @@ func TestDescriptions(t *testing.T) {
 	k.add("misfit", texts{"bank.sh": console("other", 13)})
 	k.add("own", texts{"bank.sh": console("mine", 13), ManifestFile: "console: own.yaml\n", "own.yaml": description("mine") + "replicas: one\n"})
 	k.add("invalid", texts{"bank.sh": console("other", 13), ManifestFile: "console: own.yaml\n", "own.yaml": "strat: x\n"})
+	k.add("other folders", texts{"bank.sh": "", ManifestFile: "console: own.yaml\n", "own.yaml": description("bank") + "build: make server\n"})
+	k.add("syntax error", texts{"bank.sh": "if then", ManifestFile: "console: own.yaml\n", "own.yaml": description("bank") + "build: sh -n bank.sh\n"})
 	c := k.collect()
+	expectGrade(t, c, "other folders", -1, misfitBuild.Cause)
+	expectGrade(t, c, "syntax error", 0, "did not build")
 	expectGrade(t, c, "fits", 1, "")
 	expectGrade(t, c, "no module", -1, notFetched.Cause)
 	expectGrade(t, c, "wrong", 0, "")
@@ -159,20 +205,25 @@ func TestConsoleCannotReplaceTheContract(t *testing.T) {
 
 func TestLacking(t *testing.T) {
 	for output, want := range map[string]Review{
-		"main.go:3:8: module lookup disabled by GOPROXY=off":          notFetched,
-		`Get "https://proxy.example/x/@v/v1.zip": dial tcp: lookup x`: notFetched,
-		"npm error code EAI_AGAIN":                                    notFetched,
-		"Error: Cannot find module '@grpc/grpc-js'":                   notFetched,
-		"Plugin x or one of its dependencies could not be resolved":   notFetched,
-		"error: failed to get `tokio` as a dependency":                notFetched,
-		"sh: 1: protoc: not found\nmake: *** Error 127":               missingTool,
-		"make: cargo: No such file or directory":                      missingTool,
-		"go: go.mod requires go >= 1.99":                              missingTool,
-		"./main.go:7:2: undefined: ballot":                            {},
-		"failed to get item 5: not found":                             {},
-		"sh: 1: ./bank: not found":                                    {},
-		"Error: Cannot find module './peers.js'":                      {},
-		"dial tcp 127.0.0.1:5001: connection refused":                 {},
+		"main.go:3:8: module lookup disabled by GOPROXY=off":                               notFetched,
+		`Get "https://proxy.example/x/@v/v1.zip": dial tcp: lookup x`:                      notFetched,
+		"npm error code EAI_AGAIN":                                                         notFetched,
+		"Error: Cannot find module '@grpc/grpc-js'":                                        notFetched,
+		"Plugin x or one of its dependencies could not be resolved":                        notFetched,
+		"error: failed to get `tokio` as a dependency":                                     notFetched,
+		"sh: 1: protoc: not found\nmake: *** Error 127":                                    missingTool,
+		"make: cargo: No such file or directory":                                           missingTool,
+		"go: go.mod requires go >= 1.99":                                                   missingTool,
+		"a.c:1:10: fatal error: zmq.h: No such file or directory\n 1 | #include <zmq.h>":   notInstalled,
+		"a.c:1:10: fatal error: own.h: No such file or directory\n 1 | #include \"own.h\"": {},
+		"Package x was not found in the pkg-config search path.":                           notFetched,
+		"b.sh: 2: set: Illegal option -o pipefail":                                         otherSystem,
+		`./bank cannot be started: exec: "./bank": stat ./bank: no such file or directory`: {},
+		"./main.go:7:2: undefined: ballot":                                                 {},
+		"failed to get item 5: not found":                                                  {},
+		"sh: 1: ./bank: not found":                                                         {},
+		"Error: Cannot find module './peers.js'":                                           {},
+		"dial tcp 127.0.0.1:5001: connection refused":                                      {},
 	} {
 		var got Review
 		if held := lacking(output, notFetched); held != nil {

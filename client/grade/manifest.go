@@ -46,7 +46,7 @@ func (s *Suite) commandsOf(dir, supplied string) (c commands, notes []string, er
 		notes = append(notes, "its console description is ignored: the suite does not accept one")
 	}
 	if c.Node == "" {
-		return c, notes, withoutCommands(dir, "neither its "+ManifestFile+" nor the suite has the command that starts a node (node)")
+		return c, notes, heldWithSource(dir, noCommands, "neither its "+ManifestFile+" nor the suite has the command that starts a node (node)")
 	}
 	return c, notes, nil
 }
@@ -62,8 +62,10 @@ func (s *Suite) manifestOf(dir string) (project.Project, error) {
 		return *own, nil
 	case errors.Is(err, fs.ErrPermission):
 		return project.Project{}, unreadable(ManifestFile, err)
+	case errors.Is(err, project.ErrSeveral):
+		return project.Project{}, &heldError{noCommands, err.Error()}
 	case !errors.Is(err, fs.ErrNotExist):
-		return project.Project{}, &rejected{err.Error()}
+		return project.Project{}, heldWithSource(dir, badManifest, err.Error())
 	}
 	if name := project.Misnamed(dir); name != "" {
 		return project.Project{}, &heldError{noCommands, name + " looks like a " + ManifestFile}
@@ -74,10 +76,10 @@ func (s *Suite) manifestOf(dir string) (project.Project, error) {
 	return project.Project{}, nil
 }
 
-// withoutCommands is the error of a submission that nothing says how to start. If it has source code, staff can.
-func withoutCommands(dir, why string) error {
+// heldWithSource is the error of a submission that nothing says how to start. If it has source code, staff can.
+func heldWithSource(dir string, review Review, why string) error {
 	if intake.Survey(dir).HasSource {
-		return &heldError{noCommands, why}
+		return &heldError{review, why}
 	}
 	return &rejected{why}
 }

@@ -29,7 +29,7 @@ func (c *Class) overview() *overview.Class {
 	for _, g := range c.All() {
 		row := overview.Submission{
 			Name: escape.Text(g.Submission), Pseudonym: g.Pseudonym, Status: string(g.Status), Score: g.Score, Note: g.note(),
-			Notices: slices.Concat(g.Notices, g.Repairs),
+			Notices: slices.Concat(g.Notices, g.Repairs), Obstacle: g.obstacle(),
 		}
 		if g.Status != Open || g.Note != "" || g.review() != nil { // else it has no report yet
 			row.Report = "submissions/" + url.PathEscape(g.Submission) + "/" + StaffFile
@@ -66,6 +66,25 @@ func (r *SectionResult) setOverview(number int) overview.Set {
 	}
 	o.Kind = cmp.Or(o.Kind, o.Cause)
 	return o
+}
+
+// obstacle returns why a submission with a score ran no set, or "".
+func (g *Grade) obstacle() string {
+	switch {
+	case g.Status != Failed:
+	case g.Build != nil && !g.Build.OK:
+		return "it did not build"
+	default:
+		return "it is empty, too large or has no start command"
+	}
+	var runs []SectionRun
+	for i := range g.Sections {
+		runs = append(runs, g.Sections[i].Runs...)
+	}
+	if len(runs) > 0 && !slices.ContainsFunc(runs, func(run SectionRun) bool { return !run.NodesFailed || len(run.Sets) > 0 }) {
+		return "its nodes did not start"
+	}
+	return ""
 }
 
 // attention says why staff should look at a grade before they publish it, or is empty.

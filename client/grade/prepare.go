@@ -97,9 +97,13 @@ func (s *submission) unpack() (err error) {
 
 // enterProject moves root to the folder with the manifest or, without one, through the top folders.
 func (s *submission) enterProject(supplied string) error {
-	var manifests []string
-	if s.Suite.Manifest != ManifestIgnored {
-		manifests = intake.Survey(s.root).Manifests
+	content := intake.Survey(s.root)
+	manifests := content.Manifests
+	if content.Link != "" && !content.HasSource && manifests == nil {
+		return &heldError{elsewhere, content.Link}
+	}
+	if s.Suite.Manifest == ManifestIgnored {
+		manifests = nil
 	}
 	inner := intake.Unwrap(s.root, s.Suite.mentions()+supplied)
 	// A project that the suite's commands build may contain an example with a manifest.

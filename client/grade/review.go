@@ -1,14 +1,17 @@
 package grade
 
 import (
+	"cmp"
 	"fmt"
 	"os"
+	"path"
 	"path/filepath"
 	"regexp"
 	"slices"
 	"strings"
 
 	"paxbank/client/check"
+	"paxbank/client/internal/intake"
 )
 
 // Review says why a section has no score although grading was tried: the cause may not be the student's.
@@ -22,10 +25,16 @@ const supplyDescription = "put a description NAME.yaml into the suite's `console
 var (
 	notFetched     = Review{"a dependency is missing", "Builds have no network: grade again with --fetch."}
 	notFetchable   = Review{"a dependency could not be provided", "See fetch.log. Install it on this machine or add it to the suite's `provide`, and grade again."}
+	notInstalled   = Review{"a library is missing", "Install it on this machine, and grade again."}
 	missingTool    = Review{"a compiler or tool is missing", "Install it, name it in the suite's `tools` if it is in a home directory, and grade again."}
 	badArchive     = Review{"its archive cannot be unpacked", "Unpack it into a directory with the submission's name, and grade that."}
 	noCommands     = Review{"it is not known how to start it", "Give it one paxbank.yaml, or " + supplyDescription + "."}
 	badDescription = Review{"its console description has errors", "Correct it: " + supplyDescription + "."}
+	badManifest    = Review{"its manifest has errors", "Correct its paxbank.yaml and grade it again, or set a score in `overrides`."}
+	elsewhere      = Review{"it has a link and no files", "Download the project into a directory with the submission's name, and grade that."}
+	unclearRoot    = Review{"it is not clear which folder is the project", "Copy the right one to a directory with the submission's name, and grade that."}
+	otherSystem    = Review{"it depends on the student's machine", "Read its report. Then correct a copy and grade that, or set a score in `overrides`."}
+	misfitBuild    = Review{"the build command does not fit its folders", "Correct it: " + supplyDescription + "."}
 	unreadOutput   = Review{"its console could not be read", "Read its report. Then " + supplyDescription + ", or set a score in `overrides`."}
 )
 
@@ -54,7 +63,20 @@ var (
 		`could not be resolved`, `Could not resolve`, `in offline mode`, `Non-resolvable`, `No plugin found for prefix`, `UnknownHostException`, `package (io|com|org)\.\S+ does not exist`,
 		"failed to (get|download|load source for dependency) `", `no matching package named`,
 		`failure in name resolution`, `[Nn]etwork is unreachable`, `fatal error: \S+/\S+: No such file`, `Could NOT find`, `Could not find a package configuration`, `cannot find -l`,
+		`pkg-config search path`, `GradleWrapperMain`, `MavenWrapperMain`, `/etc/apt/|/var/lib/(apt|dpkg)`, `unable to access 'http`,
 	)
+	// What works in a student's terminal: programs and paths of another system, sh that is bash, a repository, and
+	// writing beside the code.
+	systemSigns = anyOf(
+		`^/(opt|usr|bin|Users|home|Library|snap)/\S+ cannot be started`, `cannot be started: (exec: "[^"]*": permission denied|no such file)`, `/(opt/homebrew|Users)/\S+: (not found|No such file)`,
+		`Illegal option -o pipefail`, `Bad substitution`, `\[\[: not found`, `not a git repository`, `[Rr]ead-only file system|\bEROFS\b`,
+	)
+	// What a build prints whose command was written for other folders.
+	misfitSigns = anyOf(`directory not found`, `no Go files`, `go\.mod file not found`, `cannot find main module`, `No rule to make target '[^']*'\. `, `No targets specified`, `can't cd to`, `no POM in this directory`)
+	// A header in quotes is the student's own.
+	missingHeader = regexp.MustCompile(`fatal error: .*(No such file|not found).*\n.*#\s*include\s*<.*`)
+	missingFile   = regexp.MustCompile(`(?i)no such file|not in std|cannot find|not found|does not exist|can't open`)
+	fileName      = regexp.MustCompile(`[\w-]*[./][\w./-]*\w`)
 )
 
 func anyOf(patterns ...string) *regexp.Regexp { return regexp.MustCompile(strings.Join(patterns, "|")) }
@@ -67,16 +89,58 @@ func lacking(output string, dependency Review) *heldError {
 			return &heldError{missingTool, line}
 		case dependencySigns.MatchString(line):
 			return &heldError{dependency, line}
+		case systemSigns.MatchString(line):
+			return &heldError{otherSystem, line}
+		}
+	}
+	if lines := missingHeader.FindString(output); lines != "" {
+		return &heldError{notInstalled, lines}
+	}
+	return nil
+}
+
+// otherCase finds a missing file that exists in another case, which macOS and Windows ignore.
+func otherCase(output string, files []entry) *heldError {
+	exact, folded := map[string]bool{}, map[string]string{}
+	for _, e := range files {
+		exact[path.Base(e.path)], folded[strings.ToLower(path.Base(e.path))] = true, e.path
+	}
+	for line := range strings.Lines(output) {
+		if !missingFile.MatchString(line) {
+			continue
+		}
+		for _, file := range fileName.FindAllString(line, -1) {
+			for name := range strings.SplitSeq(file, "/") {
+				if other, found := folded[strings.ToLower(name)]; found && !exact[name] {
+					return &heldError{otherSystem, fmt.Sprintf("it asks for %s and has %s, which differ in case", file, other)}
+				}
+			}
 		}
 	}
 	return nil
 }
 
+// diagnose returns the review that the output of a failed build or start calls for, or nil if the fault is the
+// student's.
 func (s *submission) diagnose(output string) *heldError {
-	if !s.Fetch {
-		return lacking(output, notFetched)
+	dependency := notFetched
+	if s.Fetch {
+		dependency = notFetchable
 	}
-	return lacking(output, notFetchable)
+	if names := intake.Alternatives(s.root); len(names) > 0 && s.suiteCommands {
+		return &heldError{unclearRoot, "the suite's commands fail beside " + strings.Join(names, ", ")}
+	}
+	return cmp.Or(lacking(output, dependency), otherCase(output, s.files.entries))
+}
+
+// diagnoseBuild is diagnose for a build. That of a console description may not fit the submission.
+func (s *submission) diagnoseBuild(output string, how commands) *heldError {
+	for line := range strings.Lines(output) {
+		if how.Console != "" && misfitSigns.MatchString(line) {
+			return &heldError{misfitBuild, line}
+		}
+	}
+	return s.diagnose(output)
 }
 
 // startOfLog is how much of a process's log is searched for the reason why it did not start.

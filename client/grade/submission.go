@@ -32,6 +32,8 @@ type submission struct {
 	before *float64
 	// unpacked has the content of its archives, and root is the directory of its project.
 	unpacked, root string
+	files          *fileSet // of the project
+	suiteCommands  bool     // it is built and started as the suite says, which may not fit its folders
 	deps           deps.Environment
 }
 
@@ -151,7 +153,8 @@ func (s *submission) grading(ctx context.Context) error {
 		s.reopen(nil)
 		return err
 	}
-	s.grade.Content = files.hash
+	s.grade.Content, s.files = files.hash, files
+	s.suiteCommands = how == commands{s.Suite.Build, s.Suite.Node, s.Suite.Console}
 	build := s.Suite.buildKey(files.hash, s.provided, how)
 	keys := make([]string, len(s.Suite.Sections))
 	for i := range keys {
@@ -288,7 +291,7 @@ func (s *submission) build(ctx context.Context, key string, how commands) (bool,
 		return false, err
 	case !b.OK:
 		output, _ := os.ReadFile(log) // at most 1 MiB
-		if held := s.diagnose(string(output)); held != nil {
+		if held := s.diagnoseBuild(string(output), how); held != nil {
 			return false, held
 		}
 		s.fail("it did not build: " + b.How + logTail(log))

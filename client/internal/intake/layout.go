@@ -1,6 +1,7 @@
 package intake
 
 import (
+	"bytes"
 	"io/fs"
 	"os"
 	"path"
@@ -24,7 +25,9 @@ type Content struct {
 	HasSource bool
 	// Manifests are the folders with a manifest that lie nearest to the top.
 	Manifests []string
-	archives  []string
+	Archives  []string
+	// Link is a file that may point to a project elsewhere, or "".
+	Link string
 }
 
 // Survey searches a directory without following links. It skips what cannot be read.
@@ -49,13 +52,48 @@ func Survey(dir string) Content {
 			}
 			c.Manifests = slices.Compact(append(c.Manifests, path.Dir(name)))
 		case isArchive(name) && d.Type().IsRegular():
-			c.archives = append(c.archives, name)
+			c.Archives = append(c.Archives, name)
 		case sourceFile.MatchString(d.Name()):
 			c.HasSource = true
+		case linkFile.MatchString(d.Name()):
+			c.Link = name
+		case depth == 0 && d.Type().IsRegular() && isUnnamedArchive(file):
+			c.Archives = append(c.Archives, name)
 		}
 		return nil
 	})
 	return c
+}
+
+// isUnnamedArchive recognises an archive that has lost its extension, or the tar of .tar.gz. Documents are zip
+// files too, but have an extension.
+func isUnnamedArchive(file string) bool {
+	if extension := filepath.Ext(file); extension != "" && extension != ".gz" {
+		return false
+	}
+	head, _ := readHead(file) // copying reports the error
+	return bytes.HasPrefix(head, []byte("PK\x03\x04")) || bytes.HasPrefix(head, []byte("\x1f\x8b"))
+}
+
+// Alternatives returns the folders and archives of a directory that may each be the project, if it is none
+// itself: it has no build file, and at most scripts or notes beside them.
+func Alternatives(dir string) (names []string) {
+	entries, _ := os.ReadDir(dir) // copying reports the error
+	for _, e := range entries {
+		switch name := e.Name(); {
+		case buildFile.MatchString(name) || project.IsManifest(name):
+			return nil
+		case isJunk(name) || projectPart.MatchString(name):
+		case !e.IsDir() && isArchive(name), e.IsDir() && hasBuildFile(filepath.Join(dir, name)):
+			names = append(names, name)
+		}
+	}
+	return names
+}
+
+func hasBuildFile(dir string) bool {
+	entries, _ := os.ReadDir(dir) // copying reports the error
+	return slices.ContainsFunc(entries, func(e fs.DirEntry) bool { return buildFile.MatchString(e.Name()) })
 }
 
 // Unwrap returns the folder that holds the project, relative to dir: it descends while there is a single
@@ -87,11 +125,11 @@ func belongsToProject(folder, commands string) bool {
 		_, err := os.Stat(filepath.Join(folder, filepath.Base(folder)))
 		return err != nil // in bank/bank, they mean the inner one
 	}
-	hasBuildFile := slices.ContainsFunc([]string{"go.mod", "package.json", "pom.xml", "Cargo.toml"}, func(file string) bool {
+	isModule := slices.ContainsFunc([]string{"go.mod", "package.json", "pom.xml", "Cargo.toml"}, func(file string) bool {
 		_, err := os.Lstat(filepath.Join(folder, file))
 		return err == nil
 	})
-	return projectPart.MatchString(filepath.Base(folder)) && !hasBuildFile
+	return projectPart.MatchString(filepath.Base(folder)) && !isModule
 }
 
 // IsProject reports whether a directory has source or build files at its top.

@@ -15,7 +15,8 @@ import (
 var (
 	// archiveSuffix includes formats that cannot be unpacked, so that their owners get a row and a reason.
 	archiveSuffix = regexp.MustCompile(`(?i)(\.(zip|tar|tgz|tar(-\d+)?\.(gz|bz2|xz|zst)|rar|7z))+$`)
-	sourceFile    = regexp.MustCompile(`(?i)\.(go|py|java|kt|scala|[cm]?js|ts|rs|c|cc|cpp|cs|rb|exs?|erl|hs|ml|sh|jar)$|^(makefile|go\.(mod|work)|package\.json|pom\.xml|cargo\.toml|cmakelists\.txt|build\.gradle(\.kts)?)$`)
+	sourceFile    = regexp.MustCompile(`(?i)\.(go|py|java|kt|scala|[cm]?js|ts|rs|c|cc|cpp|cs|rb|exs?|erl|hs|ml|sh|jar)$|` + buildFile.String())
+	buildFile     = regexp.MustCompile(`(?i)^(makefile|go\.(mod|work)|package\.json|pom\.xml|cargo\.toml|cmakelists\.txt|build\.gradle(\.kts)?)$`)
 	document      = regexp.MustCompile(`(?i)\.(pdf|docx?|odt|pptx?|xlsx?|rtf|md|txt|html?|csv|png|jpe?g|mp4|mov)$|^(readme|license|\..*)$`)
 	// projectPart matches folders that are a part of a project, and neither a student nor a wrapper.
 	projectPart = regexp.MustCompile(`(?i)^(src|cmd|bin|lib|pkg|internal|vendor|clients?|servers?|nodes?|protos?|common|tests?|docs?|node_modules)$`)
@@ -25,11 +26,12 @@ var (
 
 // siteNames match the names in the bulk downloads of course sites. The groups name the submission.
 var siteNames = []*regexp.Regexp{
-	regexp.MustCompile(`^(.+_\d+)_assignsubmission_`),                    // Moodle
-	regexp.MustCompile(`^.+_([^_]+)_attempt_(\d{4}(?:-\d\d){5})`),        // Blackboard
-	regexp.MustCompile(`^([^_]+)_(?:(?i:late)_)?(\d{2,})_\d{3,}_.+`),     // Canvas
-	regexp.MustCompile(`^(\d+-\d+ - .+? - .+?\d{4} \d{3,4}(?: [AP]M)?)`), // Brightspace
-	regexp.MustCompile(`^(submission_\d+)$`),                             // Gradescope
+	regexp.MustCompile(`^(.+_\d+)_assignsubmission_`),                           // Moodle
+	regexp.MustCompile(`^.+_([^_]+)_attempt_(\d{4}(?:-\d\d){5})`),               // Blackboard
+	regexp.MustCompile(`^([^_]+)_(?:(?i:late)_)?(\d{2,})_\d{3,}_.+`),            // Canvas
+	regexp.MustCompile(`^([^_]+)_(?:(?i:late)_)?(\d{2,})_(?:link|text)\.html$`), // Canvas, without a file
+	regexp.MustCompile(`^(\d+-\d+ - .+? - .+?\d{4} \d{3,4}(?: [AP]M)?)`),        // Brightspace
+	regexp.MustCompile(`^(submission_\d+)$`),                                    // Gradescope
 }
 
 // siteName returns the name of the submission that a course site's file belongs to, or "".
@@ -41,6 +43,13 @@ func siteName(file string) string {
 	}
 	return ""
 }
+
+var (
+	// sitePrefix is what Canvas and Blackboard put before the name of a student's file.
+	sitePrefix = regexp.MustCompile(`^(?:.+_attempt_\d{4}(?:-\d\d){5}|[^_]+_(?:(?i:late)_)?\d{2,}_\d{3,})_`)
+	// linkFile matches what is handed in for a project that is kept elsewhere.
+	linkFile = regexp.MustCompile(`(?i)(_link|_text|^onlinetext)\.html$|\.(url|webloc)$`)
+)
 
 func isArchive(name string) bool { return archiveSuffix.MatchString(name) }
 

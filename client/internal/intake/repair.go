@@ -8,6 +8,8 @@ import (
 	"os"
 	"path/filepath"
 	"strings"
+
+	"golang.org/x/text/encoding/unicode"
 )
 
 // maxScript is the size up to which a script is rewritten. Larger ones carry data.
@@ -65,8 +67,12 @@ func readHead(file string) ([]byte, error) {
 
 func toUnixText(file string) (changed bool, err error) {
 	text, err := os.ReadFile(file)
-	unix := bytes.ReplaceAll(bytes.TrimPrefix(text, byteOrderMark), []byte("\r\n"), []byte("\n"))
-	if err != nil || len(unix) == len(text) || bytes.ContainsRune(text, 0) {
+	unix := bytes.TrimPrefix(text, byteOrderMark)
+	if bytes.HasPrefix(text, []byte("\xff\xfe")) { // from a redirection in PowerShell
+		unix, _ = unicode.UTF16(unicode.LittleEndian, unicode.UseBOM).NewDecoder().Bytes(text) // invalid units are replaced
+	}
+	unix = bytes.ReplaceAll(unix, []byte("\r\n"), []byte("\n"))
+	if err != nil || len(unix) == len(text) || bytes.ContainsRune(unix, 0) {
 		return false, err
 	}
 	return true, os.WriteFile(file, unix, 0o644)

@@ -37,7 +37,7 @@ func (s Submission) Unpack(scratch string, limits Limits) (dir string, notes []s
 	}
 	for depth := 0; err == nil; depth++ {
 		content := Survey(dir)
-		if content.HasSource || len(content.Manifests) > 0 || len(content.archives) == 0 {
+		if content.HasSource || len(content.Manifests) > 0 || len(content.Archives) == 0 {
 			break
 		}
 		if depth == maxNesting {
@@ -45,16 +45,22 @@ func (s Submission) Unpack(scratch string, limits Limits) (dir string, notes []s
 		}
 		var more []string
 		from := dir
-		dir, more, err = extract(scratch, limits, func(x *extractor) error { return x.addArchives(from, content.archives) })
+		dir, more, err = extract(scratch, limits, func(x *extractor) error { return x.addArchives(from, content.Archives) })
 		notes = append(notes, more...)
 	}
 	return dir, notes, err
 }
 
 func (s Submission) copyParts(x *extractor) error {
+	taken := map[string]bool{}
 	for _, p := range s.Parts {
-		if p.Member == "" {
-			if err := x.add(member{name: p.base(), open: func() (io.ReadCloser, error) { return os.Open(p.Path) }}, ""); err != nil {
+		// Commands and imports know a file by the name that the student gave it.
+		name := sitePrefix.ReplaceAllString(p.base(), "")
+		if taken[name] || !filepath.IsLocal(name) || name == "." {
+			name = p.base()
+		}
+		if taken[name] = true; p.Member == "" {
+			if err := x.add(member{name: name, open: func() (io.ReadCloser, error) { return os.Open(p.Path) }}, ""); err != nil {
 				return err
 			}
 			continue
@@ -63,7 +69,7 @@ func (s Submission) copyParts(x *extractor) error {
 			if rest, inside := strings.CutPrefix(m.name, p.Member+"/"); inside {
 				m.name = rest
 			} else if m.name == p.Member && !p.Folder {
-				m.name = p.base()
+				m.name = name
 			} else {
 				return nil
 			}

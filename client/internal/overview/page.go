@@ -64,6 +64,9 @@ func byAttention(s *Submission) group {
 }
 
 func byFirstMistake(s *Submission) group {
+	if s.Obstacle != "" {
+		return group{Title: s.Obstacle, key: "obstacle " + s.Obstacle}
+	}
 	complete := true
 	for _, verdict := range []string{"fail", "unknown"} {
 		for _, result := range s.Sections {
