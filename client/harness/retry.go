@@ -8,6 +8,7 @@ import (
 	"paxbank/client/cause"
 	"paxbank/client/check"
 	"paxbank/client/launch"
+	"paxbank/client/outcome"
 	"paxbank/client/record"
 	"paxbank/client/report"
 )
@@ -53,11 +54,12 @@ func (x *run) disturbed(t *try) bool {
 }
 
 // repeatable reports whether a try can be made again from the same state. Commands that a user
-// typed between sets cannot be replayed.
+// typed between sets cannot be replayed, and nodes that bypass their links would do so again.
 func (x *run) repeatable(t *try) bool {
 	interactive := x.Before != nil && x.plan.KeepState
 	late := slices.ContainsFunc(t.set.Problems, func(p record.Problem) bool { return p.Kind == record.NoPrompt })
-	return !x.Once && !interactive && (t.failed == nil || late)
+	bypassed := slices.ContainsFunc(t.set.Problems, func(p record.Problem) bool { return p.Reason == outcome.LinksBypassed })
+	return !x.Once && !interactive && !(bypassed && t.verdict.Verdict == check.Unknown) && (t.failed == nil || late)
 }
 
 // rewind brings a new bank to the start of the set at position i. Kept balances are rebuilt by

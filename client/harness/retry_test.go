@@ -59,6 +59,15 @@ func TestRetryReplaysKeptSets(t *testing.T) {
 	}
 }
 
+// The nodes of a fake bank never connect to each other, however idle the machine is.
+func TestNoRetryOfLinksThatCannotBeHeld(t *testing.T) {
+	res, transfers := busyRun(t, "1,\"Hold(c1 > c2); Wait(held c2 > c1); (1, 2, 3)\",\n", 0, func(*plan.Plan, *Options) {})
+	set := &res.Run.Sets[0]
+	if v := res.Verdict().Verdict; v != check.Unknown || transfers != 1 || set.Midflight.Missed != "" || set.Reached() {
+		t.Errorf("%s after %d transfers; missed: %q; problems: %v", v, transfers, set.Midflight.Missed, set.Problems)
+	}
+}
+
 // A try that does not count has the commands of the file, although the bank was sent others.
 func TestEveryTryIsRestored(t *testing.T) {
 	res, _ := busyRun(t, "1,\"(1, 2, 3)\",\n", 1, func(_ *plan.Plan, o *Options) {

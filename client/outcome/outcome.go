@@ -58,6 +58,7 @@ const (
 	NotImplemented   Reason = "not_implemented"   // a node lacks the call
 	NoStatus         Reason = "no_status"         // a node did not even answer Status in time
 	OpenTransactions Reason = "open_transactions" // two-phase commit did not finish
+	LinksBypassed    Reason = "links_bypassed"    // no node uses the addresses that it was given
 )
 
 // Violation is an answer or behaviour of a node that docs/protocol.md forbids in every

@@ -39,7 +39,7 @@ func (s *setRun) firstLinked() bool { return s.linked && !s.linksWork }
 
 // usesLinks reports whether any node has connected to another one through its links. If not, they
 // are not the reason why there is no leader.
-func (s *setRun) usesLinks() bool { return len(s.opt.Links.Unused()) < len(s.nodes) }
+func (r *Runner) usesLinks() bool { return len(r.opt.Links.Unused()) < len(r.nodes) }
 
 // mirrorPorts makes further ports of the nodes reachable through their links. moved: the nodes have to
 // be told other addresses.
@@ -107,6 +107,9 @@ func (s *setRun) seen() {
 func (r *Runner) Passes(set *record.Set, from time.Duration) ([]trace.Pass, error) {
 	if err := r.holdable(); err != nil {
 		return nil, err
+	}
+	if replicated := len(r.nodes) > len(set.Topology.Clusters); replicated && !r.usesLinks() {
+		return nil, cannotHold(linksBypassed)
 	}
 	return slices.DeleteFunc(slices.Clone(r.passes), func(p trace.Pass) bool { return p.Time < (from - set.Started).Microseconds() }), nil
 }

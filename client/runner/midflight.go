@@ -8,6 +8,7 @@ import (
 	"slices"
 	"time"
 
+	"paxbank/client/outcome"
 	"paxbank/client/record"
 	"paxbank/client/testset"
 )
@@ -184,13 +185,15 @@ func (f *flight) checkLinksUsed() {
 	if at < 0 || !f.linked || len(f.nodes) == 1 {
 		return
 	}
-	why := ""
+	why, reason := "", outcome.Reason("")
 	if !f.usesLinks() {
-		why = "no node has connected to another one at the address that Configure gave it"
+		why, reason = linksBypassed, outcome.LinksBypassed
 	} else if f.unused && f.opt.Elsewhere != nil { // alone, Elsewhere may suspect the connections of another program
 		why = f.opt.Elsewhere()
 	}
 	if why != "" {
-		f.notExecuted(f.res.Set.Commands[at], nil, cannotHold(why))
+		c := f.res.Set.Commands[at]
+		f.problem(record.Problem{Kind: record.NotExecuted, Reason: reason}, "line %d: %s: %v", c.Line, c.Text, cannotHold(why))
+		f.rec.Missed, f.rec.MissedLine = "", 0 // only a consequence
 	}
 }

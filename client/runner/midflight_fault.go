@@ -44,6 +44,8 @@ func linkText(from, to []string, both bool) string {
 	return fmt.Sprintf("from %s to %s", strings.Join(from, " "), strings.Join(to, " "))
 }
 
+const linksBypassed = "no node has connected to another one at the address that Configure gave it"
+
 func cannotHold(why string) error {
 	return errors.New("the links of this bank cannot be held: " + why)
 }
