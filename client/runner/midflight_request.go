@@ -18,6 +18,9 @@ type request struct {
 	call     int                 // position in Calls
 	transfer *session.Repeatable // nil for a read
 	sends    []*sending
+	// unjudged: a read that an adapter answers during a fault. It takes the balance that the node has
+	// stored, which a correct bank may still undo, so the answer says nothing about the bank.
+	unjudged bool
 }
 
 // sending is one Start or Resend. Result and end are valid once done is closed.
@@ -42,7 +45,7 @@ func (f *flight) request(ctx context.Context, c testset.Command) {
 			f.abandon(c, err)
 		}
 	}
-	q := &request{call: len(f.res.Calls)}
+	q := &request{call: len(f.res.Calls), unjudged: c.Kind != testset.Transfer && f.disturbed && f.wantsRoster.Load()}
 	f.requests = append(f.requests, q)
 	f.res.Calls = append(f.res.Calls, record.Call{Command: c, Batch: f.batch, Kind: f.kindOf(&c), Start: f.now()})
 	due := !f.disturbed && f.allQuorum() && f.cuts.None() && len(f.res.Crashed) == 0
@@ -147,6 +150,10 @@ func (f *flight) conclude(q *request) {
 	})
 	c.Reply, c.End, c.ClientID, c.Timestamp = best.Reply, best.end, best.Client, best.Timestamp
 	c.Attempts = attempts
+	if q.unjudged && c.Outcome == outcome.Value {
+		c.Message = fmt.Sprintf("not judged: the adapter answered %d from the stored balances during a fault", c.Value)
+		c.Outcome, c.Value = outcome.Unavailable, 0
+	}
 	for _, s := range q.sends {
 		if best.Outcome == outcome.Committed && s.Outcome == outcome.InsufficientFunds {
 			f.addViolation(s.Node, "Submit", "result", fmt.Sprintf("insufficient_funds for line %d, which %s answered with committed", c.Command.Line, best.Node),

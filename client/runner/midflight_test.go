@@ -1,0 +1,23 @@
+package runner
+
+import (
+	"testing"
+
+	"paxbank/client/outcome"
+	"paxbank/client/testset"
+)
+
+func TestReadsOfAnAdapterDuringFaults(t *testing.T) {
+	file, err := testset.Parse("f", []byte(`1,"(1); Start(1, 2, 3); Wait(answer); Start(1); Wait(idle); (1)"`))
+	if err != nil {
+		t.Fatal(err)
+	}
+	for adapter, want := range map[bool]outcome.Outcome{false: outcome.Value, true: outcome.Unavailable} {
+		_, r := bank(t, Options{})
+		r.wantsRoster.Store(adapter)
+		calls := run(t, r, file.Sets[0]).Calls
+		if calls[0].Value != 10 || calls[1].Outcome != outcome.Committed || calls[2].Outcome != want || calls[3].Value != 7 {
+			t.Errorf("adapter %t: %+v; want the read in between to be %s", adapter, calls, want)
+		}
+	}
+}
