@@ -46,8 +46,9 @@ func lastBytes(path string, offset, most int64) []byte {
 	return data[:n]
 }
 
-// complaint matches lines with which programs say why they end: a panic, an exception.
-var complaint = regexp.MustCompile(`^(panic: |fatal error: |thread '.*' panicked |Exception in thread |terminate called |(Caused by: |Uncaught )?[\w.]*(Error|Exception)\b)`)
+// complaint matches lines with which programs say why they end: a panic, an exception. A recovered panic
+// is often logged behind a name or a time.
+var complaint = regexp.MustCompile(`^((\S+ ){0,3}panic: |fatal error: |thread '.*' panicked |Exception in thread |terminate called |(Caused by: |Uncaught )?[\w.]*(Error|Exception)\b)`)
 
 // lastWords returns the line of a log after offset that says why the program ended: the last
 // one with a panic or an exception, else the last one of all. It is "" if there is none.

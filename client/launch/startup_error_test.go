@@ -35,6 +35,7 @@ func TestLastWords(t *testing.T) {
 		{"nothing printed", "\n", ""},
 		{"go", "ready\npanic: assignment to entry in nil map\n\ngoroutine 7 [running]:\nmain.main()\nexit status 2\n", "panic: assignment to entry in nil map"},
 		{"go, all goroutines", "fatal error: concurrent map writes\n\n" + goroutines, "fatal error: concurrent map writes"},
+		{"go, recovered", "server: n2: panic: nil pointer\n" + goroutines, "server: n2: panic: nil pointer"},
 		{"go, log.Fatal", "ready\n2026/12/17 12:00:00 disk full\n", "2026/12/17 12:00:00 disk full"},
 		{"python", "Traceback (most recent call last):\n  File \"bank.py\", line 3, in <module>\nKeyError: 1001\n", "KeyError: 1001"},
 		{"java", "Exception in thread \"main\" java.lang.IllegalStateException: log\n\tat Bank.main(Bank.java:3)\nCaused by: java.io.IOException: disk\n\t... 1 more\n",
