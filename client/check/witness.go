@@ -114,10 +114,18 @@ func (v *evidence) complete(s *solution, g *witness.Problem, steps []witness.Ste
 	}
 	s.steps = append(s.steps, steps...)
 	for _, item := range items {
-		if s.result[item] = v.start(item) + result[item]; result[item] != 0 && lacking[item] != nil {
+		if s.result[item] = v.start(item) + result[item]; lacking[item] != nil && (result[item] != 0 || v.unread(item, lacking[item])) {
 			s.missing[item] = lacking[item]
 		}
 	}
+}
+
+// unread reports whether one of the nodes printed something for an item that is no balance. It cannot count
+// as unchanged then.
+func (v *evidence) unread(item int64, nodes []string) bool {
+	return slices.ContainsFunc(v.set.Console.Unread, func(p record.Printed) bool {
+		return p.Item == item && (p.Node == "" || slices.Contains(nodes, p.Node))
+	})
 }
 
 // replay returns by how much a witness changes its items.

@@ -15,6 +15,8 @@ type Console struct {
 	// number of all.
 	Balances []Printed `json:"balances,omitzero"`
 	Read     int       `json:"read,omitzero"`
+	// Unread are the places where an item of the set has a number that is no balance, such as 8.5.
+	Unread []Printed `json:"unread,omitzero"`
 	// Open are the items whose balance at the start of the set is not known.
 	Open []int64 `json:"open,omitzero"`
 	// Stale has, with kept balances, the nodes that may begin the set with other balances than their

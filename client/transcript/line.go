@@ -33,10 +33,13 @@ var (
 
 	// afterLabel may stand between a label and its name, and beforeValue between a name and its value.
 	afterLabel  = wordSet("id item number no # : = - [ (")
-	beforeValue = wordSet(": = -> | │ - is has holds have reports says returned response reply replied responded with result now currently")
+	beforeValue = wordSet(": = -> | │ - is has holds have stores shows reports says returns returned response reply replied responded with result now currently usd")
 	pairSigns   = wordSet(": = ->")
+	opening     = wordSet("( [ {")
+	closing     = wordSet(") ] }")
+	wrappers    = wordSet("( [ { & some ok optional")
 	// afterValue are the words that may follow a balance: "n1: 3 messages" is none.
-	afterValue = wordSet("unit units dollars usd coins credits on at in from for and leader follower up down live active inactive alive locked unlocked")
+	afterValue = wordSet("unit units dollars usd coins credits tokens now committed on at in from for and leader follower up down live active inactive alive locked unlocked")
 
 	// The rest of a line after one of notBalances is skipped. So is that after one of protocolWords,
 	// unless the line has one of storeWords.
@@ -52,6 +55,7 @@ type lineParser struct {
 	tokens []token
 	terms  []term
 	count  [isValue + 1]int
+	store  bool // the line has one of storeWords
 }
 
 // at returns the token at a position, or an empty one.
@@ -79,8 +83,13 @@ func (p *lineParser) emit(t term) {
 func (r *reading) byLine() {
 	r.byHeadings()
 	r.noteChangedOnly()
-	p := &lineParser{reading: r, tokens: tokens(r.withZeros(r.text))}
-	if !p.parse() {
+	p, below := &lineParser{reading: r, tokens: tokens(r.withZeros(r.text))}, r.headed
+	r.headed = false
+	if text := strings.TrimSpace(r.text); below && r.asked != 0 && wholeNumber.MatchString(text) {
+		r.add(r.node, r.item, text)
+		return
+	}
+	if p.addSigns(); !p.parse() {
 		return
 	}
 	if p.count[isNode] > 0 || p.count[isValue] == 0 && p.count[isItem] > 0 {
@@ -93,13 +102,47 @@ func (r *reading) byLine() {
 		}
 		r.noteEmpty()
 	}
+	r.headed = p.count[isValue] == 0 && p.count[isNode] == 1 && !noTable.MatchString(r.text)
+}
+
+// addSigns gives "A 7, B 13" and "[{S1 8} {S2 8}]" their colons. All that follows the last sign of the line
+// must be such pairs, which "(S1, S2, 3)" is not.
+func (p *lineParser) addSigns() {
+	from := 0
+	for i, t := range p.tokens {
+		if pairSigns[t.key] {
+			from = i + 1
+		}
+	}
+	signed := slices.Clone(p.tokens[:from])
+	for i := from; i < len(p.tokens); i++ {
+		t := p.tokens[i]
+		if signed = append(signed, t); !word.MatchString(t.text) {
+			continue
+		}
+		if i++; p.at(i).key == "," {
+			i++
+		}
+		if !p.isName(t.text) || !numberLike.MatchString(p.at(i).text) {
+			return
+		}
+		signed = append(signed, token{text: ":", key: ":"}, p.tokens[i])
+	}
+	p.tokens = signed
+}
+
+// isName reports whether a word that is no number names a node or an item.
+func (p *lineParser) isName(text string) bool {
+	_, item := p.itemOf(text)
+	_, node := p.nodeOf(text)
+	return (item || node) && !isNumber(text)
 }
 
 // parse reports false for a line of a log.
 func (p *lineParser) parse() bool {
-	store := slices.ContainsFunc(p.tokens, func(t token) bool { return storeWords[t.key] })
+	p.store = slices.ContainsFunc(p.tokens, func(t token) bool { return storeWords[t.key] })
 	for i := 0; i < len(p.tokens); {
-		if key := p.at(i).key; notBalances[key] || protocolWords[key] && !store && p.count[isValue] == 0 {
+		if key := p.at(i).key; notBalances[key] || protocolWords[key] && !p.store && p.count[isValue] == 0 {
 			return p.count[isValue] > 0
 		}
 		next := p.labelled(i)
@@ -137,9 +180,16 @@ func (p *lineParser) labelled(i int) int {
 		if after := p.at(name + 1).key; key == "printbalance" && name == i+1 && (after == "." || after == ")") {
 			return name + 1 // the next entry of a menu
 		}
+		if p.asked != 0 && item != p.asked && p.at(i-1).key == "[" && p.at(name+1).key == "]" && !pairSigns[p.at(name+2).key] {
+			return name + 1 // who writes the line: [Client 1]
+		}
 		return p.named(term{role: isItem, item: item}, name+1)
 	case valueLabels[key]:
 		return p.afterValueLabel(i)
+	case storeWords[key] && p.at(i+1).key == "[" && namesItem && p.at(name+1).key == "]": // db[21] = 8
+		return p.named(term{role: isItem, item: item}, name+1)
+	case key == "result" && p.asked != 0 && p.count[isValue] == 0 && pairSigns[p.at(i+1).key]:
+		return max(p.value(i+2), i)
 	}
 	return i
 }
@@ -187,7 +237,9 @@ func (p *lineParser) bare(i int) int {
 	case len(p.tokens) == i+2 && (i == 0 || i <= 2 && p.count[isNode] == 1 && !pairSigns[before]) && numberLike.MatchString(p.at(i+1).text): // a row without a sign
 		p.emit(term{role: isItem, item: item})
 		return p.value(i + 1)
-	case valueLabels[after], beforeValue[after] && after != "-" && p.continues(p.skip(i+1, beforeValue)):
+	case before == "-" && after == "-" && p.isName(p.at(i-2).text) && !numeric: // a transfer, A - B - 3
+	case valueLabels[after], !numeric && p.wrapped(i+1) > 0,
+		beforeValue[after] && (after != "-" || !numeric || item == p.asked) && p.continues(p.skip(i+1, beforeValue)):
 		return p.named(term{role: isItem, item: item}, i+1)
 	}
 	return i
@@ -234,10 +286,31 @@ func (p *lineParser) named(t term, i int) int {
 	if t.role == isNode && p.at(i-2).key == "(" && p.at(i).key == "," && p.at(i+2).key == ")" { // (S1, 8)
 		return max(p.value(i+1), i)
 	}
+	if at := p.wrapped(i); at > 0 && (p.asked != 0 || t.role == isItem) {
+		return max(p.value(at), i)
+	}
 	if at := p.skip(i, beforeValue); at > i || at == len(p.tokens)-1 {
 		return max(p.value(at), i)
 	}
 	return i
+}
+
+// wrapped returns the position of a single number in brackets that follows a name, or 0: S1(8), and after
+// a sign what languages print for a result, such as Some(8), [(8,)] and &{8}.
+func (p *lineParser) wrapped(i int) int {
+	at := p.skip(i, pairSigns)
+	if at == i && !strings.HasPrefix(p.at(i-1).rest, "(") { // Server 1 (5001)
+		return 0
+	}
+	at = p.skip(at, wrappers)
+	end := at + 1
+	if p.at(end).key == "," {
+		end++
+	}
+	if !opening[p.at(at-1).key] || !numberLike.MatchString(p.at(at).text) || !closing[p.at(end).key] || pairSigns[p.at(end+1).key] {
+		return 0
+	}
+	return at
 }
 
 // maxPairTokens is the length of a row such as "| Server 1 (leader) | 8 |".
@@ -246,13 +319,15 @@ const maxPairTokens = 9
 // value adds the balance at a position and returns the position after it, or 0 if there is none.
 func (p *lineParser) value(i int) int {
 	t, next := p.at(i), p.at(i+1)
-	if !numberLike.MatchString(t.text) || pairSigns[next.key] {
+	if !numberLike.MatchString(t.text) || pairSigns[next.key] || next.key == "-" && numberLike.MatchString(p.at(i+2).text) {
 		return 0
 	}
-	if bar := p.at(i - 1).key; (bar == "|" || bar == "│") && (len(p.tokens) > maxPairTokens || len(cells(p.text)) > 2) {
+	if bar := p.at(i - 1).key; (bar == "|" || bar == "│") && (len(p.tokens) > maxPairTokens || len(cells(p.text, gap)) > 2) {
 		return 0 // a row of some other table
 	}
-	if _, node := p.nodeOf(next.text); continuation(t.rest) == "" && word.MatchString(next.text) && !node && !pairSigns[p.at(i+2).key] && !afterValue[next.key] && !nodeLabels[next.key] && !itemLabels[next.key] {
+	_, node := p.nodeOf(next.text)
+	label := nodeLabels[next.key] || itemLabels[next.key] || valueLabels[next.key] && opening[p.at(i+2).key]
+	if continuation(t.rest) == "" && word.MatchString(next.text) && !node && !label && !pairSigns[p.at(i+2).key] && !afterValue[next.key] {
 		return 0
 	}
 	p.emit(term{role: isValue, value: t.text + continuation(t.rest)})
@@ -298,7 +373,11 @@ func (p *lineParser) assign() {
 	case p.count[isNode] > 0:
 		p.node = p.part.Process
 	}
-	if p.count[isItem] == 1 && (p.count[isValue] == 0 || p.count[isNode] > 0) {
+	// A message such as "Client 5 has connected" may come between the lines of an answer.
+	last := p.at(len(p.tokens) - 1).text
+	_, endsWithItem := p.itemOf(last)
+	aside := p.asked != 0 && !p.store && word.MatchString(last) && !endsWithItem
+	if p.count[isItem] == 1 && (p.count[isValue] == 0 || p.count[isNode] > 0) && !aside {
 		p.item = item
 	}
 }

@@ -46,6 +46,10 @@ var forms = []string{
 	"| Server | Balance |\n|---|---|\n| S№ | § |", "│ Node │ Account │ Balance │\n├─┼─┼─┤\n│ № │ ¶ │ § │", "Node n№:\n| Owner | Balance |\n| ¶ | § |",
 	"Server №: § units", "Server № response: §", "S№ balance of ¶ --> §", "Server S№: Data item ¶ -> Balance §", "Server №\t¶\t§", "Server № | Client ¶ | Balance §",
 	"Server № committed balance: §", "S№ (C1) | Balance: §", "(S№, §)", "Server №: ¶ : §", "The balance of ¶ in server № is §",
+	"Server № ... §", "Server №: Some(§)", "Server №: [(§,)]", "Server №: &{§}", "S№(§)", "S№,§", "¶@n№: §", "Node № datastore[¶] = §", "Server № - ¶ - §",
+	"Server №: {'status': 'ok', 'result': §}", "Server № returns §", "Server №: USD §", "[Client 1] Server №: §", "Server №:\n§", "Server № (5001)\nBalance: §",
+	"Server №\nClient 5 has connected\nBalance: §", "server,client,balance\n№,¶,§", "Server ID Client ID Balance\n№ ¶ §",
+	"| Server Name | Balance ($) |\n| S№ | § |", "| Server Address | Current Balance |\n| localhost:500№ | § |",
 }
 
 func TestFormsOfAnAnswer(t *testing.T) {
@@ -63,11 +67,55 @@ func TestFormsOfAnAnswer(t *testing.T) {
 	}
 }
 
+func TestFormsOfSeveralNodes(t *testing.T) {
+	for _, text := range []string{
+		"S1(8) S2(2) S3(13)", "n1 8, n2 2, n3 13", "[{S1 8} {S2 2} {S3 13}]", "Client S1 S2 S3\n21 8 2 13", "S1 S2 S3\n8 2 13\nsent 3 requests",
+		"Item | :5001 | :5002 | :5003\n21 | 8 | 2 | 13", "Balance: map[S1:8 S2:2 S3:13]", "live nodes\nn1 n2 n3\n21: n1=8 n2=2 n3=13",
+	} {
+		if got := read(&Console{}, Part{Text: text + "\n> ", Item: "21", Asked: true}); got != "n1/21=8 n2/21=2 n3/21=13" {
+			t.Errorf("%q: got %q", text, got)
+		}
+	}
+}
+
+func TestFormsOfNamedItems(t *testing.T) {
+	top := topology.Default()
+	top.ItemNames = map[int64]string{1: "A", 2: "B"}
+	balances := func(text string) (all string) {
+		for _, b := range (&Console{}).Read([]Part{{Text: text, Process: "n1"}}, top).Balances {
+			all += fmt.Sprintf("%s=%d ", top.ItemName(b.Item), b.Balance)
+		}
+		return all
+	}
+	for _, text := range []string{
+		"client_A: 7\nclient_B: 13", "ClientA=7 ClientB=13", "A 7 B 13", "DB: [{A 7} {B 13}]", "A B\n7 13", "| A | B |\n| 7 | 13 |", "A(7), B(13)", "A - 7, B - 13",
+		"A,7\nB,13", "A ..... 7\nB ..... 13", "A's balance: 7\nB's balance: 13", "balance[A]=7 balance[B]=13",
+	} {
+		if got := balances(text); got != "A=7 B=13 " {
+			t.Errorf("%q: got %q", text, got)
+		}
+	}
+	for _, text := range []string{"(A, B, 3)", "1: (A, B, 3)", "A,B,3", "A B 3", "A - B - 3", "A B\ndone 3", "A sends 3", "[(A, B, 3), (B, A, 1)]"} {
+		if got := balances(text); got != "" {
+			t.Errorf("%q: got %q", text, got)
+		}
+	}
+}
+
+// The result of an earlier read may be printed in the answer about another item.
+func TestLateMessageDoesNotReplaceAnAnswer(t *testing.T) {
+	got := read(&Console{}, Part{Text: "n1: 8\n", Item: "21"}, Part{Text: "n1: 12\nclient 21 has balance 10 on n1\n", Item: "22"})
+	if got != "n1/21=8 n1/22=12" {
+		t.Error(got)
+	}
+}
+
 func TestWhatIsNoBalance(t *testing.T) {
 	for _, line := range []string{
 		"4→5: 1", "c1 | 1.n1 | n1 | 1 | 0 | view", "3 | 2 | C", "21 -> 22 (3)", "reply {Round:{21:42 Owner:1}}", "n1: 3 messages", "n4: 8", "Total balance: 30", "Sender: 21, Receiver: 22, Amount: 3",
 		"n1 accepted seq 21: 7", "(21, 22, 3)", "Cluster 1: 3", "Server 1: rpc error: code = 14", "Live: [1, 2]", "Server 77: 8", "n1 : down", "n2: 12ms",
 		"| Sender | Receiver | Amount |\n| 21 | 22 | 3 |", "Node 2 holds\n21: 7\n21: 10", "dial tcp 127.0.0.1:5001: connect: connection refused",
+		"n1 (5001)", "n1: [2, 3]", "n1 n2 n3", "(n1, n2, 3)", "Server 1 is down\n3", "Server 1...\nwaiting\n3", "Transfer result: 1",
 	} {
 		if got := read(&Console{}, Part{Text: "Server 1:\n" + line + "\n", Item: "21", Asked: true}); got != "" {
 			t.Errorf("%q: got %s", line, got)

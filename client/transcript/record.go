@@ -46,6 +46,11 @@ func (b *Bank) Record(c *Console, set *testset.Set, t *topology.Topology, parts 
 			r.Console.Balances = append(r.Console.Balances, p)
 		}
 	}
+	for _, p := range shown.Unread {
+		if named[p.Item] {
+			r.Console.Unread = append(r.Console.Unread, p)
+		}
+	}
 	r.Console.Read = len(shown.Balances)
 	if len(b.missed) > 0 {
 		r.Console.Missed = maps.Clone(b.missed)

@@ -11,6 +11,7 @@ import (
 // table is a table whose columns are nodes or items.
 type table struct {
 	columns []column
+	gap     *regexp.Regexp // between its cells
 }
 
 // column is a column of a table by its heading.
@@ -19,6 +20,8 @@ type column struct {
 	node string
 	item int64
 	role role // what its cells are; 0 for a column that is skipped
+	// guessed: its heading does not say so.
+	guessed bool
 }
 
 type cell struct {
@@ -26,10 +29,13 @@ type cell struct {
 	begin, end int // in characters
 }
 
-// gap separates the cells of a row.
-var gap = regexp.MustCompile(`\s*[|│┃║]\s*|\t+|\s{2,}`)
+var (
+	// gap separates the cells of a row, and narrowGap those of a table that is not aligned.
+	gap       = regexp.MustCompile(`\s*[|│┃║]\s*|\t+|\s{2,}`)
+	narrowGap = regexp.MustCompile(`(?i:\s+id\b)?(?:\s*,\s*|\s+)`)
+)
 
-func cells(line string) []cell {
+func cells(line string, gap *regexp.Regexp) []cell {
 	var all []cell
 	from := 0
 	add := func(to int) {
@@ -47,22 +53,32 @@ func cells(line string) []cell {
 	return all
 }
 
-var remark = regexp.MustCompile(`\s*\([^()]*\)$`) // n5 (down)
+var remark = regexp.MustCompile(`\s+\([^()]*\)$|\(\D[^()]*\)$`) // n5 (down), but not n5(8)
 
 // byTable reads the heading or a row of a table. It reports false for other lines.
 func (r *reading) byTable() bool {
-	row := cells(r.text)
-	if len(row) < 2 {
-		if len(row) == 0 || word.MatchString(row[0].text) {
-			r.table = nil
+	row := cells(r.text, gap)
+	if len(row) >= 2 {
+		if t := r.heading(row, gap); t != nil {
+			r.table = t
+			return true
 		}
-		return false
-	}
-	if t := r.heading(row); t != nil {
+	} else if t := r.narrowHeading(); t != nil {
 		r.table = t
 		return true
 	}
 	if r.table == nil {
+		return false
+	}
+	if r.table.gap == narrowGap {
+		if row = cells(r.text, narrowGap); !slices.EqualFunc(row, r.table.columns, func(c cell, col column) bool { return col.role != isValue || numberLike.MatchString(c.text) }) {
+			row = row[:min(1, len(row))]
+		}
+	}
+	if len(row) < 2 {
+		if len(row) == 0 || word.MatchString(row[0].text) {
+			r.table = nil
+		}
 		return false
 	}
 	node, item, isRow := r.node, r.item, len(row) == len(r.table.columns)
@@ -84,26 +100,58 @@ func (r *reading) byTable() bool {
 	return isRow
 }
 
+// columnFiller are the words of a heading that do not change its role, as in "Server name".
+var columnFiller = regexp.MustCompile(`(?i)[ _](?:name|no\.?|number|address|#)$|^(?:current|final|account|client)[ _]?(balance)`)
+
+// narrowHeading returns a table if every word of the line names a column, as in "Client S1 S2 S3".
+func (r *reading) narrowHeading() *table {
+	if strings.ContainsAny(r.text, ":=") || len(r.text) > maxQuoted {
+		return nil
+	}
+	row := cells(r.text, narrowGap)
+	if len(row) < 2 {
+		return nil
+	}
+	t := r.heading(row, narrowGap)
+	if t == nil || slices.ContainsFunc(t.columns, func(c column) bool { return c.role == 0 || c.guessed }) {
+		return nil
+	}
+	if slices.ContainsFunc(t.columns, func(c column) bool { return isNumber(c.text) }) || t.columns[0].role == isNode && len(row) == 2 && t.columns[1].item != 0 {
+		return nil // "Server 1" is no heading of item 1
+	}
+	return t
+}
+
 // heading returns a table if the row is its heading. The columns with balances are named after
 // nodes, after items, or "Balance".
-func (r *reading) heading(row []cell) *table {
-	t := &table{}
+func (r *reading) heading(row []cell, gap *regexp.Regexp) *table {
+	t := &table{gap: gap}
+	// Without a column of labels, only names tell items from balances.
+	named := !slices.ContainsFunc(row, func(c cell) bool {
+		_, item := r.items[c.text]
+		_, node := r.nodeOf(c.text)
+		return !item || node
+	})
 	count := map[role]int{}
 	log := false // the table lists transfers
 	for i, c := range row {
 		col := column{cell: c}
 		name := remark.ReplaceAllString(c.text, "")
-		key := strings.TrimSuffix(keyword(name), "s")
+		key := strings.TrimSuffix(keyword(columnFiller.ReplaceAllString(name, "$1")), "s")
 		item, namesItem := r.itemOf(name)
 		node, namesNode := r.nodeOf(strings.TrimSuffix(name, " Balance"))
+		if at := address.FindStringIndex(name); at != nil && at[0] == 0 && at[1] == len(name) {
+			node, namesNode = r.nodeOrPort(name)
+			name = node
+		}
 		switch {
 		case nodeLabels[key] || key == "port":
 			col.role = isNode
 		case itemLabels[key]:
 			col.role = isItem
-		case valueLabels[key] || key == "currentbalance" || key == "finalbalance":
+		case valueLabels[key]:
 			col.role = isValue
-		case namesItem && i > 0 && t.columns[0].role == isNode:
+		case namesItem && (named || i > 0 && t.columns[0].role == isNode):
 			col.role, col.item = isValue, item
 		case numberLike.MatchString(name) || strings.ContainsAny(name, ":="):
 			return nil
@@ -117,11 +165,11 @@ func (r *reading) heading(row []cell) *table {
 	byNode := slices.ContainsFunc(t.columns, func(c column) bool { return c.node != "" })
 	switch first := &t.columns[0]; {
 	case log:
-		return &table{columns: make([]column, len(row))}
+		return &table{make([]column, len(row)), gap}
 	case count[isValue] == 0, byNode && count[isValue] == 1 && count[isItem] == 0: // n2 | down
 		return nil
 	case count[isItem]+count[isNode] == 0 && first.role == 0:
-		first.role = isItem
+		first.role, first.guessed = isItem, true
 	}
 	return t
 }

@@ -15,6 +15,11 @@ var (
 	// currency signs are skipped.
 	lexeme = regexp.MustCompile(`(?:\B[-−–]\p{Sc}?|\B\.)?\d+(?:[./'’]\d+|[eE][+-]\d+|[\pL\pN_%])*|@?[\pL\pN_]+|[-=]+>|[^\s\p{Z}\p{Cf}\p{Sc}"'‘’“”*]`)
 
+	// joined is an item with its label, as in client_A. dots lead from a name to its number.
+	joined     = regexp.MustCompile(`^((?i:client|account|acct|user|item))_?([A-Z]|\d+)$`)
+	possessive = regexp.MustCompile(`\b['’]s\s`)
+	dots       = regexp.MustCompile(`\s\.{3,}\s`)
+
 	numberLike  = regexp.MustCompile(`^[-−–+.\p{Sc}]{0,3}\d`)
 	wholeNumber = regexp.MustCompile(`^\p{Sc}?([-−–+]?)\p{Sc}?(\d+|[1-9]\d{0,2}(?:,\d{3})+)(?:\.0+|,00?)?\p{Sc}?$`)
 	// commaDigits continue a number, as in 1,000 or 8,5, unless they are the next key, as in 1:7,2:13.
@@ -76,8 +81,20 @@ func tokens(line string) (all []token) {
 		}
 		return " @" + port
 	})
+	if strings.ContainsAny(line, "'’") {
+		line = possessive.ReplaceAllString(line, " ")
+	}
+	if strings.Contains(line, "...") {
+		line = dots.ReplaceAllString(line, " : ")
+	}
 	for _, at := range lexeme.FindAllStringIndex(line, -1) {
 		t := token{text: line[at[0]:at[1]], rest: line[at[1]:]}
+		if len(t.text) > 1 && t.text[0] == '@' && !isNumber(t.text[1:]) { // 21@n1
+			t.text = t.text[1:]
+		}
+		if m := joined.FindStringSubmatch(t.text); m != nil {
+			all, t.text = append(all, token{text: m[1], key: keyword(m[1])}), m[2]
+		}
 		if t.key = keyword(t.text); t.text == "→" || t.text == "⇒" || len(t.text) > 1 && strings.HasSuffix(t.text, ">") {
 			t.key = "->"
 		}

@@ -59,7 +59,9 @@ type Part struct {
 // Shown is what was read of a set.
 type Shown struct {
 	Balances []record.Printed // the last of each item on each node, in the order of their lines
-	Views    []record.View
+	// Unread are the lines with a number in the place of a balance that is none, such as 8.5.
+	Unread []record.Printed
+	Views  []record.View
 	// End is the end of the text that was not understood, or else of all.
 	End string
 }
@@ -79,6 +81,8 @@ type reading struct {
 	balances map[place]record.Printed
 	shown    Shown
 	unread   []string // lines with a balance that cannot be used
+	unreadAt map[place]record.Printed
+	answered map[place]bool // the balance is from the answer about its item
 	listings
 	portsFromZero bool
 	fields        map[string][]int // see noteFields
@@ -90,8 +94,10 @@ type reading struct {
 	node  string          // that the next balances belong to, or ""
 	item  int64           // the same, or 0
 	table *table
-	line  int
-	text  string
+	// headed: the line before named a node, and had no balance.
+	headed bool
+	line   int
+	text   string
 }
 
 // foundBalance is a balance in a part. One that is not valid takes back what was read before.
@@ -104,6 +110,7 @@ func (c *Console) newReading(t *topology.Topology) *reading {
 	return &reading{
 		Console: c, t: t, items: t.ItemsByName(), nodes: map[string]string{}, balances: map[place]record.Printed{},
 		listings: listings{listed: map[string]record.Printed{}}, block: map[place]int64{}, part: &Part{},
+		unreadAt: map[place]record.Printed{}, answered: map[place]bool{},
 	}
 }
 
@@ -178,6 +185,11 @@ func (c *Console) readSet(parts []Part, set *testset.Set, t *topology.Topology, 
 	}
 	r.shown.Balances = withoutErrorValues(r.shown.Balances, set)
 	slices.SortFunc(r.shown.Balances, func(a, b record.Printed) int { return a.Compare(&b) })
+	for _, b := range r.unreadAt {
+		b.Balance = 0
+		r.shown.Unread = append(r.shown.Unread, b)
+	}
+	slices.SortFunc(r.shown.Unread, func(a, b record.Printed) int { return a.Compare(&b) })
 	return r.shown
 }
 
@@ -220,7 +232,7 @@ func (c *Console) withoutPrompt(text string) string {
 
 // readPart reads the views of a part and, if they count, its balances.
 func (r *reading) readPart(p *Part, balances bool) {
-	r.part, r.table, r.line, r.found = p, nil, p.Line-1, nil
+	r.part, r.table, r.line, r.found, r.headed = p, nil, p.Line-1, nil, false
 	if !balances && r.view == nil {
 		return
 	}
@@ -262,13 +274,16 @@ func (r *reading) keepFound() {
 		switch at := (place{b.Node, b.Item}); {
 		case !r.holds(b.Node, b.Item):
 			r.stray = true
+		case r.asked != 0 && b.Item != r.asked && r.answered[at]: // a late message, such as the result of a read
 		case b.valid:
-			r.balances[at] = b.Printed
+			r.balances[at], r.answered[at] = b.Printed, b.Item == r.asked
+			delete(r.unreadAt, at)
 			if r.asked == 0 {
 				r.listed[b.Node] = b.Printed
 			}
 		default:
 			delete(r.balances, at)
+			r.unreadAt[at] = b.Printed
 			if len(r.unread) < endLines && !slices.Contains(r.unread, b.Text) {
 				r.unread = append(r.unread, b.Text)
 			}

@@ -283,3 +283,21 @@ n3: %s
 		}
 	}
 }
+
+// An item that is not shown counts as unchanged, but not one with a number that is no balance.
+func TestUnreadBalanceIsNotUnchanged(t *testing.T) {
+	file, err := testset.Parse("t.csv", []byte("1,\"(21, 22, 20)\",\n"))
+	if err != nil {
+		t.Fatal(err)
+	}
+	for text, want := range map[string]check.Verdict{
+		"n3: {22: 10}":               check.Pass,
+		"n3: {21: 10.5, 22: 10}":     check.Unknown,
+		"n3: {21: 10.5}\nn3: 21: 10": check.Pass,
+	} {
+		r := (&Bank{}).Record(&Console{}, &file.Sets[0], topology.Default(), []Part{{Text: "n1: {21: 10, 22: 10}\nn2: {21: 10, 22: 10}\n" + text}})
+		if v := check.Set(&r, nil); v.Verdict != want {
+			t.Errorf("%q: got %+v, want %s", text, v, want)
+		}
+	}
+}
