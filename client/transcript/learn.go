@@ -1,6 +1,7 @@
 package transcript
 
 import (
+	"cmp"
 	"regexp"
 	"slices"
 	"strings"
@@ -18,7 +19,36 @@ func Learn(r *Recording, run *Run) *Proposal { return Proposals(r, run, "")[0] }
 func Proposals(r *Recording, run *Run, base string) []*Proposal {
 	given := (&Proposal{base: base}).with()
 	l := &learner{run: run, base: given.Console, names: given.Console.newReading(run.On[0])}
-	l.commands = l.commandsOf(stepsOf(r, l.base, l.names))
+	steps := stepsOf(r, l.base, l.names)
+	l.commands = l.commandsOf(steps)
+	all := l.proposals(r, given)
+	if trips := l.roundTrips(steps); len(trips) < len(l.commands) {
+		l.commands = trips
+		all = merged(all, l.proposals(r, given))
+	}
+	if all == nil {
+		all = append(all, l.bestReading(given, l.partsByHeading(r.Text())))
+	}
+	return all
+}
+
+// merged lets the best proposals of two ways to divide a session take turns. In a tie the one begins that
+// leaves fewer questions to `answers`.
+func merged(a, b []*Proposal) []*Proposal {
+	if a == nil || b == nil {
+		return append(a, b...)
+	}
+	rightA, wrongA, _ := a[0].agreed()
+	rightB, wrongB, _ := b[0].agreed()
+	if cmp.Or(rightB-wrongB-(rightA-wrongA), len(a[0].Console.Answers)-len(b[0].Console.Answers)) > 0 && rightB > 0 && b[0].plausible >= a[0].plausible {
+		a, b = b, a
+	}
+	i, k := min(2, len(a)), min(2, len(b))
+	return slices.Concat(a[:i], b[:k], a[i:], b[k:])
+}
+
+// proposals returns those that follow from the learner's commands.
+func (l *learner) proposals(r *Recording, given *Proposal) []*Proposal {
 	var rounds [][]*Proposal
 	for _, ask := range l.asks() {
 		var all []*Proposal
@@ -36,9 +66,6 @@ func Proposals(r *Recording, run *Run, base string) []*Proposal {
 		for _, list := range rounds { // each way to ask gets its turn early
 			all = append(all, list[min(i, len(list)):min(i+2, len(list))]...)
 		}
-	}
-	if all == nil {
-		all = append(all, l.bestReading(given, l.partsByHeading(r.Text())))
 	}
 	return all
 }
@@ -186,7 +213,11 @@ func (l *learner) dialogue(ask *step) (fields []Field, commands []*step) {
 			fields = append(fields, guess("on_timeout", s.typed.yaml(), "typed without a prompt"), guess("timeout", "20s", "longer than usual retries"))
 		case s.question != "" && !answered[s.question]:
 			answered[s.question] = true
-			answers = append(answers, quoted(s.question)+": "+listed(s.typed[0]))
+			typed := s.typed[0]
+			if s.lines[0] == setPlace {
+				typed = setPlace
+			}
+			answers = append(answers, quoted(s.question)+": "+listed(typed))
 			for i, q := range s.asked {
 				answers = append(answers, quoted(question(q))+": "+listed(s.typed[i+1]))
 			}
@@ -249,7 +280,7 @@ func (l *learner) nextFields(next *step, before, all []*step, early bool) (field
 		fields = append(fields, guess("load", load.yaml(), "typed once, at the start"))
 	}
 	for _, line := range next.lines {
-		lines = append(lines, strings.NewReplacer(ItemPlace, "{set}", NumberPlace, "{set}").Replace(line))
+		lines = append(lines, strings.NewReplacer(ItemPlace, setPlace, NumberPlace, setPlace).Replace(line))
 	}
 	return append(fields, guess("next", lines.yaml(), "explains most balances"))
 }

@@ -66,6 +66,8 @@ var (
 	argumentWords = regexp.MustCompile(`(?i)item|account|client|\bid\b|key|data|shard|node|server|cluster|sender|receiver|amount|file|path|\bset (?:n|id)|sequence`)
 	menuWords     = regexp.MustCompile(`(?i)choice|option|command|\bpress\b|>\s*$`)
 	nodeWords     = regexp.MustCompile(`(?i)node|server|replica|db|datastore|database`)
+	setWords      = regexp.MustCompile(`(?i)\b(?:set|test ?case) (?:no\b|num|id\b)|\bwhich (?:set|test)`)
+	clusterName   = regexp.MustCompile(`^[cC]\d+$`)
 	fileName      = regexp.MustCompile(`\S+\.(?:csv|txt)\b`)
 )
 
@@ -139,7 +141,10 @@ func findQuestions(steps []step) {
 	for _, finished := range []bool{false, true} {
 		for i := range steps {
 			s := &steps[i]
-			line := lastLine(strings.TrimRight(s.before, " \r\n"))
+			line := strings.TrimRight(s.before, " \r\n")
+			if line = line[strings.LastIndexAny(line, "\r\n")+1:]; !strings.HasSuffix(line, ":") {
+				line = lastLine(line) // a long message may have any word
+			}
 			if s.question == "" && strings.HasSuffix(s.before, "\n") == finished && (!finished || invitation.MatchString(line)) {
 				if s.question = question(s.before); s.question != "" {
 					known = append(known, regexp.MustCompile("(?m)"+s.question))
@@ -175,11 +180,56 @@ func (l *learner) commandsOf(steps []step) (commands []step) {
 			commands = append(commands, s)
 			continue
 		}
-		c := &commands[len(commands)-1]
-		c.typed, c.asked, c.output = append(c.typed, s.typed...), append(c.asked, lastLine(s.before)), append(c.output, s.output...)
+		commands[len(commands)-1].extend(&s)
+	}
+	return l.generalised(commands)
+}
+
+func (s *step) extend(next *step) {
+	s.typed, s.asked, s.output = slices.Concat(s.typed, next.typed), append(s.asked, lastLine(next.before)), slices.Concat(s.output, next.output)
+}
+
+// roundTrips joins the steps from the first prompt back to it, through submenus and loops. What is typed
+// again on the way, such as a second item, is left out.
+func (l *learner) roundTrips(steps []step) (commands []step) {
+	home, seen := map[string]string{}, map[[2]string]bool{}
+	for i, s := range steps {
+		if _, known := home[s.process]; !known {
+			home[s.process] = s.question
+		}
+		again := [2]string{s.question, s.typed[0]}
+		if item, _ := l.names.itemOf(s.typed[0]); l.run.names(item) && argumentWords.MatchString(lastLine(s.before)) {
+			again[1] = ItemPlace
+		}
+		switch {
+		case i == 0 || s.process != steps[i-1].process || s.question == "" || s.question == home[s.process]:
+			commands = append(commands, s)
+			clear(seen)
+		case !seen[again]:
+			seen[again] = true
+			commands[len(commands)-1].extend(&s)
+		}
+	}
+	return l.generalised(commands)
+}
+
+// generalised gives commands their placeholders. A number that names no node of the item in one use, and
+// its cluster in all, stands for the cluster.
+func (l *learner) generalised(commands []step) []step {
+	notNode, notCluster := map[string]bool{}, map[string]bool{}
+	for i := range commands {
+		s := &commands[i]
+		l.generalise(s)
+		if item, named := l.names.itemOf(s.item); named && s.node != "" && s.process == "" && s.lines.Has(NumberPlace) {
+			owner, _ := l.names.t.Items.Cluster(item)
+			key := s.lines.yaml()
+			notNode[key], notCluster[key] = notNode[key] || !l.names.holds(s.node, item), notCluster[key] || testset.NodeNumber(s.node) != owner+1
+		}
 	}
 	for i := range commands {
-		l.generalise(&commands[i])
+		if s := &commands[i]; notNode[s.lines.yaml()] && !notCluster[s.lines.yaml()] {
+			s.lines, s.node = strings.Split(strings.ReplaceAll(strings.Join(s.lines, "\n"), NumberPlace, "{cluster}"), "\n"), ""
+		}
 	}
 	return commands
 }
@@ -189,7 +239,10 @@ func (l *learner) isArgument(steps []step, i int) bool {
 	if s.process != steps[i-1].process || s.typed[0] == "" || s.question != "" && (s.question == steps[i-1].question || s.question == steps[0].question) {
 		return false
 	}
-	if len(l.base.Read([]Part{{Text: s.before, Item: s.typed[0]}}, l.names.t).Balances) > 0 || menuWords.MatchString(shown) || choices.MatchString(shown) {
+	if len(l.base.Read([]Part{{Text: s.before, Item: s.typed[0]}}, l.names.t).Balances) > 0 || menuWords.MatchString(shown) {
+		return false
+	}
+	if choices.MatchString(shown) && !argumentWords.MatchString(shown) { // unlike "Item (1-9000): "
 		return false
 	}
 	item, _ := l.names.itemOf(s.typed[0])
@@ -210,6 +263,12 @@ func (l *learner) generalise(s *step) {
 	}
 }
 
+const (
+	setPlace = "{set}"
+	// maxChoice is more than menus have entries.
+	maxChoice = 20
+)
+
 func (l *learner) withNames(s *step) (lines Command) {
 	for i, line := range s.typed {
 		context, first := line, i == 0 // the first word is a command or a choice, whatever it looks like
@@ -222,9 +281,13 @@ func (l *learner) withNames(s *step) (lines Command) {
 			node, namesNode := l.names.nodeOrPort(w)
 			port := namesNode && isNumber(w) && len(w) > 3
 			arguments--
-			switch {
-			case first:
-				first = false
+			opens := first
+			switch first = false; {
+			case opens && w == line && isNumber(w) && setWords.MatchString(lastLine(s.before)):
+				return setPlace
+			case opens && !(w == line && isNumber(w) && item > maxChoice && l.run.names(item)):
+			case clusterName.MatchString(w) && !namesItem:
+				return w[:1] + "{cluster}"
 			case namesNode && !port && strings.Contains(strings.ToLower(context), "cluster"):
 				return strings.TrimRight(w, "0123456789") + "{cluster}"
 			case port && (strings.Contains(line, ":"+w) || !namesItem):

@@ -46,6 +46,41 @@ func TestLearn(t *testing.T) {
 	}
 }
 
+// Commands of several steps, and what stands for a set, a cluster or an item.
+func TestLearnDialogues(t *testing.T) {
+	top := topology.Default()
+	file, err := testset.Parse("t.csv", []byte("1,\"(21, 3001, 2)\",\n2,\"(22, 23, 3)\",\n"))
+	if err != nil {
+		t.Fatal(err)
+	}
+	run := &Run{Sets: []*testset.Set{&file.Sets[0], &file.Sets[1]}, On: []*topology.Topology{top, top}}
+	short := strings.NewReplacer("A!", "S1: 8\nS2: 8\nS3: 8\n", "B!", "S4: 12\nS5: 12\nS6: 12\n", "C!", "S1: 7\nS2: 7\nS3: 7\n",
+		"MENU", "1. Next set\n2. Balances\nSelect: ", "LONG", "Enter one of Next, PrintBalance(id), PrintDatastore, Performance:\n")
+	for session, want := range map[string]string{ // what is printed and typed, in turn
+		"MENU|1|MENU|2|Item (1-9000): |21|A!MENU|1|MENU|2|Item (1-9000): |22|C!MENU|":                                  "next: 1; ask: [[2, '{item}']]",
+		"MENU|1|MENU|2|Query: |a|Item: |21|A!MENU|1|MENU|2|Query: |a|Item: |22|C!MENU|":                                "next: 1; ask: [[2, a, '{item}']]",
+		"MENU|1|MENU|2|Item: |21|A!Item: |3001|B!Item: |back|MENU|1|MENU|2|Item: |22|C!Item: |back|MENU|":              "next: 1; ask: [[2, '{item}', back]]",
+		"LONG|Next|LONG|PrintBalance(21)|A!LONG|Next|LONG|PrintBalance(22)|C!LONG|":                                    "next: Next; ask: ['PrintBalance({item})']",
+		"Enter or item: ||Enter or item: |21|A!Enter or item: ||Enter or item: |22|C!Enter or item: |":                 "next: Enter; ask: ['{item}']",
+		"Set number or b: |1|Set number or b: |b 21|A!Set number or b: |2|Set number or b: |b 22|C!Set number or b: |": "next: '{set}'; ask: ['b {item}']",
+		"> |go|> |b 1 21|A!> |b 2 3001|B!> |go|> |b 1 22|C!> |":                                                        "next: go; ask: ['b {cluster} {item}']",
+		"> |go|> |b C1 21|A!> |go|> |b C1 22|C!> |":                                                                    "next: go; ask: ['b C{cluster} {item}']",
+	} {
+		turns := strings.Split(short.Replace(session), "|")
+		r := &Recording{After: turns[len(turns)-2]}
+		for pair := range slices.Chunk(turns[:len(turns)-2], 2) {
+			r.Typed = append(r.Typed, Typed{pair[0], pair[1]})
+		}
+		var fields []string
+		for _, f := range Learn(r, run).Fields {
+			fields = append(fields, f.Text)
+		}
+		if _, got, _ := strings.Cut(strings.Join(fields, "; "), "; "); got != want { // after the prompt
+			t.Errorf("%s: got %q, want %s", session, fields, want)
+		}
+	}
+}
+
 // Usual consoles are learned exactly, from what was typed and from the screen alone. Their output can be
 // read without any description, which must not decide what is proposed.
 func TestLearnUsualConsoles(t *testing.T) {

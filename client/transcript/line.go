@@ -1,6 +1,7 @@
 package transcript
 
 import (
+	"regexp"
 	"slices"
 	"strings"
 )
@@ -89,7 +90,7 @@ func (r *reading) byLine() {
 		r.add(r.node, r.item, text)
 		return
 	}
-	if p.addSigns(); !p.parse() {
+	if p.addSigns(); p.byList() || !p.parse() {
 		return
 	}
 	if p.count[isNode] > 0 || p.count[isValue] == 0 && p.count[isItem] > 0 {
@@ -103,6 +104,31 @@ func (r *reading) byLine() {
 		r.noteEmpty()
 	}
 	r.headed = p.count[isValue] == 0 && p.count[isNode] == 1 && !noTable.MatchString(r.text)
+}
+
+// balanceList is a list of numbers that are called balances, and end their line.
+var balanceList = regexp.MustCompile(`(?i)\bbalances?\b[^\[\]]*\[([-\d., ]+)\]\s*$`)
+
+// byList reads an answer such as "Balances of 21: [8, 8, 10]", with one for each node of the item's cluster.
+func (p *lineParser) byList() bool {
+	if p.asked == 0 || p.node != "" {
+		return false
+	}
+	m := balanceList.FindStringSubmatch(p.text)
+	if m == nil || slices.ContainsFunc(p.tokens, func(t token) bool {
+		return nodeLabels[strings.TrimSuffix(t.key, "s")] || p.isName(t.text) && t.text != p.part.Item
+	}) {
+		return false
+	}
+	owner, _ := p.t.Items.Cluster(p.asked)
+	nodes, values := p.t.Clusters[owner].Nodes, strings.Fields(strings.ReplaceAll(m[1], ",", " "))
+	if len(values) != len(nodes) {
+		return false
+	}
+	for i, n := range nodes {
+		p.add(n.ID, p.asked, values[i])
+	}
+	return true
 }
 
 // addSigns gives "A 7, B 13" and "[{S1 8} {S2 8}]" their colons. All that follows the last sign of the line

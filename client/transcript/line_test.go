@@ -70,7 +70,8 @@ func TestFormsOfAnAnswer(t *testing.T) {
 func TestFormsOfSeveralNodes(t *testing.T) {
 	for _, text := range []string{
 		"S1(8) S2(2) S3(13)", "n1 8, n2 2, n3 13", "[{S1 8} {S2 2} {S3 13}]", "Client S1 S2 S3\n21 8 2 13", "S1 S2 S3\n8 2 13\nsent 3 requests",
-		"Item | :5001 | :5002 | :5003\n21 | 8 | 2 | 13", "Balance: map[S1:8 S2:2 S3:13]", "live nodes\nn1 n2 n3\n21: n1=8 n2=2 n3=13",
+		"Item | :5001 | :5002 | :5003\n21 | 8 | 2 | 13", "Balance: map[S1:8 S2:2 S3:13]", "Balances of 21: [8, 2, 13]",
+		"Asking for the balance on servers [1, 2, 3]\nbalances: [8 2 13]", "live nodes\nn1 n2 n3\n21: n1=8 n2=2 n3=13",
 	} {
 		if got := read(&Console{}, Part{Text: text + "\n> ", Item: "21", Asked: true}); got != "n1/21=8 n2/21=2 n3/21=13" {
 			t.Errorf("%q: got %q", text, got)

@@ -200,7 +200,7 @@ func (p *Proposal) replayed(key string, sets int, parts []Part) bool {
 		return len(c.Type) == 1
 	case "answers":
 		return !slices.ContainsFunc(c.Answers, func(a Answer) bool {
-			return !slices.ContainsFunc(parts, func(p Part) bool { return a.Question.MatchString(Plain(p.Text)) })
+			return a.Type != TestSetPlace && !slices.ContainsFunc(parts, func(p Part) bool { return a.Question.MatchString(Plain(p.Text)) })
 		})
 	}
 	return slices.Contains([]string{"testset", "prompt", "first_set", "load", "ask", "read_from", "balance", "node"}, key)
