@@ -39,6 +39,9 @@ func (c *doctorCommand) examineConsole(d *cli) (int, error) {
 	if trial.Fault != nil {
 		code, text = check.ExitFail, "does not work; "+trial.Fault.String()
 	}
+	if trial.WarmUp > 0 {
+		d.note("%s", trial.WarmUpNote())
+	}
 	if c.JSON {
 		return code, format.JSON(d.stdout, trial)
 	}

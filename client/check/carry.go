@@ -275,6 +275,22 @@ func MayStillPass(set *record.Set) bool {
 	return false
 }
 
+// LeftOut returns the positions of the transfers that the witness of a console's set does not commit. That the
+// set passes rests on something that has not happened yet.
+func LeftOut(set *record.Set) (commands []int) {
+	set = set.Undisputed(nil)
+	e := Predict(set)
+	if e == nil {
+		return nil
+	}
+	for _, step := range newEvidence(set, e, set.Console).solve(witnessSteps).steps {
+		if step.Fate != witness.Committed && step.ID < len(set.Set.Commands) {
+			commands = append(commands, step.ID)
+		}
+	}
+	return commands
+}
+
 func (v *evidence) underWay(h *hypothesis) bool {
 	p := v.problem(h)
 	spans := reachable(p)

@@ -18,6 +18,8 @@ const (
 	// maxReplays is the number of proposals that are tried, and replayDeadline limits their waits.
 	maxReplays     = 6
 	replayDeadline = 30 * time.Second
+	// maxWarmUp covers a first election with the timeouts that are usual in demonstrations.
+	maxWarmUp = 10 * time.Second
 )
 
 // Trial is a run of the calibration.
@@ -27,13 +29,43 @@ type Trial struct {
 	Right int `json:"right"`
 	// Fault is nil if the description works.
 	Fault *transcript.Fault `json:"fault,omitzero"`
+	// WarmUp is the pause after the start without which the calibration failed, or 0.
+	WarmUp time.Duration `json:"warm_up_ns,omitzero"`
 
 	parts [][]transcript.Part // by set
 }
 
+// WarmUpNote explains WarmUp.
+func (t *Trial) WarmUpNote() string {
+	return fmt.Sprintf("the bank works only if its first set comes some time after the start, so a run waits %s; `ready` in the description can say how long", t.WarmUp)
+}
+
+// tooEarly reports whether the servers may not have been ready for the first set.
+func (t *Trial) tooEarly() bool {
+	if t.Fault == nil {
+		return t.Right < t.Read
+	}
+	return slices.Contains([]string{"servers", "type", "next", "testset", "first_set", "ask"}, t.Fault.Field)
+}
+
 // Calibrate runs the calibration in a copy of the project. The error says why it could not be tried.
 func Calibrate(ctx context.Context, o Options, c *transcript.Calibration) (*Trial, error) {
-	return calibrate(ctx, o, c, c.Needed(o.Console))
+	trial, err := calibrate(ctx, o, c, c.Needed(o.Console))
+	if err != nil || !trial.tooEarly() {
+		return trial, err
+	}
+	warm, err := calibrate(ctx, warmedUp(o), c, c.Needed(o.Console))
+	if err != nil || warm.Fault == nil && warm.Right == warm.Read {
+		return warm, err
+	}
+	return trial, nil
+}
+
+// warmedUp adds a pause after the start. Staff never type as early as this package can, so many banks
+// refuse or lose what comes before their first election.
+func warmedUp(o Options) Options {
+	o.WarmUp = min(maxWarmUp, o.Console.Deadline/3)
+	return o
 }
 
 func calibrate(ctx context.Context, o Options, c *transcript.Calibration, sets int) (*Trial, error) {
@@ -41,7 +73,7 @@ func calibrate(ctx context.Context, o Options, c *transcript.Calibration, sets i
 		sets = c.Needed(o.Console)
 	}
 	o.TestSet, o.Topology, o.inCopy = c.File(o.Console), c.Topology, true
-	trial := &Trial{}
+	trial := &Trial{WarmUp: o.WarmUp}
 	s, err := Start(ctx, o)
 	if s == nil {
 		return nil, err
@@ -102,6 +134,7 @@ func Confirm(ctx context.Context, o Options, c *transcript.Calibration, proposal
 	if best := proposals[0].Console; best.Start != "" && !best.TakesTestSet() {
 		first, tried = Uncalibrated(best), withTestSets(proposals, copiesOf(o))
 	}
+	var early []*transcript.Proposal
 	for i, p := range tried[:min(len(tried), maxReplays)] {
 		if fault := Uncalibrated(p.Console); fault != nil {
 			first = cmp.Or(first, fault)
@@ -110,11 +143,7 @@ func Confirm(ctx context.Context, o Options, c *transcript.Calibration, proposal
 		if o.Progress != nil {
 			o.Progress(fmt.Sprintf("replaying proposal %d", i+1))
 		}
-		description := *p.Console
-		if o.Console = &description; description.Deadline == transcript.DefaultDeadline {
-			description.Deadline = replayDeadline
-		}
-		trial, err := calibrate(ctx, o, c, len(c.Sets))
+		trial, err := calibrate(ctx, replaying(o, p), c, len(c.Sets))
 		if err != nil {
 			return proposals[0], nil, err
 		}
@@ -122,8 +151,29 @@ func Confirm(ctx context.Context, o Options, c *transcript.Calibration, proposal
 			return confirmed, nil, nil
 		}
 		first = cmp.Or(first, trial.Fault, &transcript.Fault{Field: "balance", Reason: "no pattern reads the balances"})
+		if trial.tooEarly() {
+			early = append(early, p)
+		}
+	}
+	for _, p := range early[:min(len(early), 2)] {
+		trial, err := calibrate(ctx, warmedUp(replaying(o, p)), c, len(c.Sets))
+		if err != nil {
+			return proposals[0], nil, err
+		}
+		if confirmed := p.Confirmed(c, trial.parts); confirmed != nil {
+			return confirmed, nil, nil
+		}
 	}
 	return proposals[0], first, nil
+}
+
+// replaying returns the options for the replay of a proposal.
+func replaying(o Options, p *transcript.Proposal) Options {
+	description := *p.Console
+	if o.Console = &description; description.Deadline == transcript.DefaultDeadline {
+		description.Deadline = replayDeadline
+	}
+	return o
 }
 
 // withTestSets returns the best proposals with each path from which the program may read its test set.

@@ -59,6 +59,8 @@ type Options struct {
 	Sandbox *sandbox.Policy
 	// Silent: the terminal does not repeat what is typed.
 	Silent bool
+	// WarmUp is a pause between the start of the servers and the first set.
+	WarmUp time.Duration
 	// Progress is told what is being waited for. It may be nil.
 	Progress func(string)
 
@@ -96,6 +98,9 @@ func Start(ctx context.Context, o Options) (*Session, error) {
 	last, err := s.typeLines(ctx, o.Console.Load, nil)
 	if err == nil && last != nil && !o.Console.RunsFirst {
 		err = s.await(ctx, last, wait{what: "the prompt after `load`"})
+	}
+	if err == nil && !o.Console.RunsFirst { // the client may have started or connected the servers
+		err = Sleep(ctx, o.WarmUp)
 	}
 	return s, inField("load", err)
 }

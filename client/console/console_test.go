@@ -199,6 +199,63 @@ for n in 1 2 3; do echo "n$n: {21: ${1%,*}, 22: ${1#*,}}"; done; [ $# = 1 ] || s
 	}
 }
 
+// A refusal is the absence of an effect, which a later reading can refute.
+func TestLeftOutTransferIsWatched(t *testing.T) {
+	t.Parallel()
+	const script = `while printf '> '; read line; do [ "$line" = db ] || { echo "$SAYS"; continue; }
+for n in 1 2 3; do echo "n$n: {21: ${1%,*}, 22: ${1#*,}}"; done; [ $# = 1 ] || shift; done`
+	for _, c := range []struct{ says, states, want string }{
+		{"sent", "10,10", "pass"},
+		{"sent", "10,10 10,10 10,10 -20,40", "fail"},
+		{"(21, 22, 30) was refused", "10,10 10,10 10,10 -20,40", "pass"}, // the last two are not asked for
+	} {
+		p := newProject(t, strings.Replace(oneSet, "22, 3", "22, 30", 1))
+		p.write("bank.sh", script)
+		p.expect("prompt: '> '\nask: [db]\nsettle: 100ms\nenv: {SAYS: '"+c.says+"'}\nstart: sh bank.sh "+c.states, c.want)
+	}
+}
+
+// The bank loses what is sent before its first election, which only a pause after the start lets it finish.
+func TestFirstSetWaitsForAnElection(t *testing.T) {
+	testenv.Long(t)
+	t.Parallel()
+	const script = `(sleep $ELECTION; touch leader) &
+while printf '> '; read line; do case $line in
+pay*) set -- $line; [ -e leader ] && echo $((10-$4)) >item$2 && echo $((10+$4)) >item$3;;
+*) for n in 1 2 3 4 5 6; do echo "n$n: $(cat item$line 2>/dev/null || echo 10)"; done;;
+esac; done`
+	for election, want := range map[string]string{"3": "pass", "600": "unknown"} {
+		t.Run(election, func(t *testing.T) {
+			t.Parallel()
+			p := newProject(t, oneSet)
+			p.write("bank.sh", script)
+			p.expect("start: sh bank.sh\nprompt: '> '\ntype: {transfer: 'pay {from} {to} {amount}'}\nask: ['{item}']\nsettle: 100ms\ndeadline: 15s\nenv: {ELECTION: "+election+"}", want)
+		})
+	}
+}
+
+// Servers without `port` or `ready` are waited for while they load.
+func TestServersThatLoadSlowly(t *testing.T) {
+	testenv.Long(t)
+	t.Parallel()
+	p := newProject(t, oneSet)
+	p.write("server.sh", `if [ $1 = 1 ]; then sleep 8 & while kill -0 $! 2>/dev/null; do :; done; fi; touch up$1; exec $2 server $1 0`)
+	o := p.options("servers: sh server.sh {number} TOY\nstart: ls up1 && read line\nprompt: '^up1'")
+	s, err := console.Start(t.Context(), o)
+	if s != nil {
+		err = errors.Join(err, s.Close())
+	}
+	if err != nil {
+		t.Fatal(err)
+	}
+}
+
+func TestFailedStartIsRepeated(t *testing.T) {
+	t.Parallel()
+	description := habits{}.description("") + "setup: 'echo >>COUNT; [ $(wc -l <COUNT) != 2 ]'\n"
+	newProject(t, twoSets).expect(strings.ReplaceAll(description, "COUNT", filepath.Join(t.TempDir(), "starts")), "pass pass")
+}
+
 func TestEveryItemIsAskedFor(t *testing.T) {
 	t.Parallel()
 	sets := oneSet

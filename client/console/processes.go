@@ -74,6 +74,11 @@ func (s *Session) startProcesses(ctx context.Context) error {
 	if err := s.startOthers(ctx, true); err != nil || clientFirst {
 		return err
 	}
+	if c.RunsFirst && c.HasProcesses() {
+		if err := Sleep(ctx, s.WarmUp); err != nil {
+			return err
+		}
+	}
 	return s.startClient()
 }
 
@@ -126,12 +131,20 @@ func (s *Session) startServers(ctx context.Context) error {
 		return nil
 	}
 	var all []*terminal
+	others := s.supervisor.Listeners()
 	for _, n := range s.Topology.Nodes() {
 		t, err := s.newTerminal(n.ID, n.ID)
 		if err == nil {
 			err = cmp.Or(s.spawn(t, s.Console.Servers), Sleep(ctx, min(s.Console.Servers.Gap, s.Console.Deadline)))
 		}
 		if all = append(all, t); err != nil {
+			return err
+		}
+	}
+	if p := s.Console.Servers; p.Ready == nil && p.Prompt == nil && s.Console.Ports == nil {
+		// Nothing says when they are ready, and compiling or loading them can take longer than maxNoise.
+		err := s.awaitIdleOr(ctx, s.Console.Deadline/2, func() bool { return s.supervisor.Listeners() >= others+len(all) })
+		if err != nil {
 			return err
 		}
 	}
@@ -231,8 +244,12 @@ func (s *Session) awaitReady(ctx context.Context, p *transcript.Process, all ...
 
 // awaitIdle waits until no process has needed a processor for a moment. Some always do.
 func (s *Session) awaitIdle(ctx context.Context) error {
+	return s.awaitIdleOr(ctx, maxNoise, func() bool { return false })
+}
+
+func (s *Session) awaitIdleOr(ctx context.Context, limit time.Duration, done func() bool) error {
 	const samples = 8
-	for idle, began := 0, time.Now(); idle < samples && time.Since(began) < maxNoise; {
+	for idle, began := 0, time.Now(); idle < samples && time.Since(began) < limit && !done(); {
 		if idle++; s.supervisor.Busy() {
 			idle = max(0, idle-3)
 		}

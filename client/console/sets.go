@@ -19,6 +19,7 @@ import (
 type setState struct {
 	places   transcript.Placeholders
 	moved    bool // items may be in any cluster
+	timedOut bool // `on_timeout` was typed
 	cutShort bool
 	// barren has the questions for which waiting for more of an answer has brought nothing.
 	barren map[string]bool
@@ -49,6 +50,11 @@ func (s *Session) RunSet(ctx context.Context, set *testset.Set, first, last bool
 
 // CutShort reports whether `on_timeout` ended the last set while it was still making progress.
 func (s *Session) CutShort() bool { return s.set.cutShort }
+
+// Concluded reports whether more than a prompt has marked the end of the last set: `done` or `on_timeout`.
+func (s *Session) Concluded() bool {
+	return s.set.timedOut || s.Console.Done != nil && s.Console.Type == nil
+}
 
 func (s *Session) runSet(ctx context.Context, set *testset.Set, first, last bool) (err error) {
 	c, t := s.Console, s.client
@@ -88,7 +94,7 @@ func (s *Session) awaitEnd(ctx context.Context, t *terminal, w wait) error {
 	if _, late := errors.AsType[*TimeoutError](err); !late {
 		return inField(field, err)
 	}
-	s.set.cutShort = time.Since(news.last) < cmp.Or(c.Timeout, c.Deadline)/2
+	s.set.timedOut, s.set.cutShort = true, time.Since(news.last) < cmp.Or(c.Timeout, c.Deadline)/2
 	if _, err = s.typeLines(ctx, c.OnTimeout, nil); err == nil {
 		err = s.await(ctx, t, wait{what: "the prompt after `on_timeout`", mayEnd: w.mayEnd})
 	}

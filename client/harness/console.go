@@ -26,12 +26,14 @@ type consoleRun struct {
 	*run
 	bank        transcript.Bank
 	session     *console.Session
-	first, last int // positions of the sets that the session was given
-	idle        int // number of the first set, if no balance has changed since
+	first, last int  // positions of the sets that the session was given
+	started     bool // the program has come up once
+	idle        int  // number of the first set, if no balance has changed since
 
 	// What sets that passed have shown: balances are read correctly, and `next` goes on to another set.
 	reads, advances bool
 
+	doubted    bool           // the output alone does not show that the description works
 	calibrated bool           // it was tried
 	trial      *console.Trial // nil if that was not possible
 }
@@ -60,14 +62,20 @@ func (c *consoleRun) open(ctx context.Context, i int) error {
 	// Later, the calibration could not have the ports without ending a bank that keeps its balances.
 	// And a program that reads another file than `testset` can look like one that is only wrong.
 	if c.plan.KeepState && len(c.plan.Sets) > 1 || c.Console.TestSet != "" {
+		c.doubted = true
 		c.calibrate(ctx)
 	}
 	if c.first, c.last = i, len(c.plan.Sets)-1; fresh && c.Console.RunsWholeFile() {
 		c.last = i
 	}
-	if err := c.start(ctx); err != nil {
+	err := c.start(ctx)
+	if err != nil && c.started && ctx.Err() == nil { // a race at the start must not cost all sets that are left
+		err = cmp.Or(c.stop(), c.start(ctx))
+	}
+	if err != nil {
 		return &NodesError{err}
 	}
+	c.started = true
 	return nil
 }
 
@@ -108,6 +116,9 @@ func (c *consoleRun) renumbers() bool {
 func (c *consoleRun) options(logs string) console.Options {
 	o := ConsoleOptions(c.plan, c.Console, c.Scratch)
 	o.Logs, o.Sandbox, o.Progress = filepath.Join(c.Scratch, logs), c.Sandbox, c.Progress
+	if c.trial != nil {
+		o.WarmUp = c.trial.WarmUp
+	}
 	return o
 }
 
@@ -139,10 +150,12 @@ func (c *consoleRun) calibrate(ctx context.Context) {
 	}
 	if err != nil && ctx.Err() == nil {
 		c.notice(fmt.Sprintf("the description of the console was not calibrated: %v", err))
+	} else if err == nil && c.trial.WarmUp > 0 {
+		c.notice(c.trial.WarmUpNote())
 	}
 }
 
-func (c *consoleRun) unfit() bool { return c.trial != nil && c.trial.Fault != nil }
+func (c *consoleRun) unfit() bool { return c.doubted && c.trial != nil && c.trial.Fault != nil }
 
 func (c *consoleRun) execute(ctx context.Context, i int) (record.Set, error) {
 	c.Progress(fmt.Sprintf("set %d", c.plan.Sets[i].Number))
@@ -157,14 +170,19 @@ func (c *consoleRun) execute(ctx context.Context, i int) (record.Set, error) {
 		c.reads, c.advances = true, c.advances || i > c.first
 	}
 	proven := c.reads && (c.advances || c.Console.Announces(s.log, r.Set.Number))
-	if fails && !proven && !c.calibrated && c.Console.TakesTestSet() && r.Console.Crashed == "" && !transcript.ShowsItRan(r) {
+	// The first set after a start may also have come too early.
+	early := ctx.Err() == nil && verdict != check.Pass && i == c.first && !c.reads && check.MayStillPass(r)
+	c.doubted = c.doubted || fails && !proven && r.Console.Crashed == "" && !transcript.ShowsItRan(r)
+	if (early && r.Console.Crashed == "" || c.doubted) && !c.calibrated && c.Console.TakesTestSet() {
 		failed = errors.Join(failed, c.stop())
-		c.calibrate(ctx)
+		if c.calibrate(ctx); early && c.trial != nil && c.trial.WarmUp > 0 && c.open(ctx, i) == nil {
+			return c.execute(ctx, i)
+		}
 	}
 	switch {
 	case c.unfit() && (fails || !transcript.ShowsItRan(r) && c.bank.Unchanged(r)):
 		r.Console.Doubt = "not judged, since the description fails its calibration; " + c.trial.Fault.String()
-	case c.trial == nil && c.bank.Unchanged(r) && (i > c.first || !c.Console.RunsFirst):
+	case (c.trial == nil || c.trial.Fault != nil && !c.doubted) && c.bank.Unchanged(r) && (i > c.first || !c.Console.RunsFirst):
 		c.idle = cmp.Or(c.idle, r.Set.Number)
 		r.Console.NoEffect = &record.NoEffect{Typed: c.Console.Next, Answer: c.Console.Answer(s.log[:min(1, len(s.log))]), Since: c.idle}
 	}

@@ -24,6 +24,9 @@ const (
 	minReadings = 3
 	// maxUnknown is how often a reading is repeated that lacks balances: for about ten times `settle`.
 	maxUnknown = 6
+	// leftOutSettles is how many times `settle` a transfer must stay without effect, unless the program says
+	// that it is done with it. That covers usual retries, and a timeout after which a bank commits wrongly.
+	leftOutSettles = 8
 	// maxBackoff bounds the pause between readings that stay the same, which load the bank.
 	maxBackoff = 5 * time.Second
 	// maxOldAnswer is the size up to which an outdated answer is kept for the messages between its lines.
@@ -74,16 +77,17 @@ func (s *consoleSet) read() {
 func (s *consoleSet) settle(ctx context.Context) error {
 	settle, began := cmp.Or(s.Console.Settle, transcript.DefaultSettle), time.Now()
 	var before map[record.Printed]bool
+	var changed time.Time
 	for readings, same := 1, 0; ; readings++ {
 		if err := s.ask(ctx); err != nil {
 			return err
 		}
 		now, late := balancesOf(s.record.Console), readings >= minReadings && time.Since(began) > s.Console.Deadline
 		if same++; before == nil || !maps.Equal(before, now) {
-			before, same = now, 0
+			before, same, changed = now, 0, time.Now()
 		}
 		if same > 0 {
-			if done, err := s.decide(same, late); done {
+			if done, err := s.decide(same, same >= minReadings && time.Since(changed) >= leftOutSettles*settle, late); done {
 				return err
 			}
 			s.Progress(fmt.Sprintf("set %d: waiting for pending transfers, %s of %s", s.set.Number, time.Since(began).Round(time.Second), s.Console.Deadline))
@@ -97,15 +101,18 @@ func (s *consoleSet) settle(ctx context.Context) error {
 	}
 }
 
-// decide reports whether a reading is final that has been repeated so many times.
-func (s *consoleSet) decide(same int, late bool) (bool, error) {
+// decide reports whether a reading is final that has been repeated so many times. lasting: it has
+// stayed the same for leftOutSettles.
+func (s *consoleSet) decide(same int, lasting, late bool) (bool, error) {
 	verdict := check.Set(&s.record, nil).Verdict
 	if reason := s.crashOnScreen(); reason != "" {
 		return true, &console.CrashError{Process: "a server", How: "it no longer shows balances", End: reason}
 	}
 	switch {
-	case verdict == check.Pass || s.unfit() || s.hung || s.session.Ended() && !s.Console.HasProcesses():
+	case s.unfit() || s.hung || s.session.Ended() && !s.Console.HasProcesses():
 		return true, nil
+	case verdict == check.Pass:
+		return lasting || late || s.concluded(), nil
 	case verdict == check.Unknown: // an answer may have been late, or a table lists an item only once it has changed
 		return late || same >= maxUnknown, nil
 	case !check.MayStillPass(&s.record) || s.idle != 0 && s.bank.Unchanged(&s.record):
@@ -115,6 +122,11 @@ func (s *consoleSet) decide(same int, late bool) (bool, error) {
 		return true, nil
 	}
 	return late, nil
+}
+
+// concluded reports whether every transfer of a set that passes has committed or is known to be over.
+func (s *consoleSet) concluded() bool {
+	return s.session.Concluded() || !slices.ContainsFunc(check.LeftOut(&s.record), func(i int) bool { return !transcript.Refused(s.record.Console, i) })
 }
 
 // ask replaces the answers by new ones, unless the program can no longer be asked.

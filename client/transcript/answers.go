@@ -33,6 +33,12 @@ func outcomeOf(text string) outcome.Outcome {
 	return outcome.Unknown
 }
 
+// Refused reports whether the program has said that it refused the transfer at a position of the set.
+func Refused(c *record.Console, command int) bool {
+	return slices.ContainsFunc(c.Answers, func(a record.Answer) bool { return a.Command == command && a.Outcome.WithoutEffect() }) ||
+		slices.ContainsFunc(c.Said, func(s record.Said) bool { return s.Command == command && outcomeOf(s.Text).WithoutEffect() })
+}
+
 // numbered yields the visible lines of parts, each with its part, whose Line is that of the line.
 func numbered(parts []Part) iter.Seq2[Part, string] {
 	return func(yield func(Part, string) bool) {

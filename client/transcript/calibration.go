@@ -8,7 +8,6 @@ import (
 	"slices"
 	"strings"
 
-	"paxbank/client/outcome"
 	"paxbank/client/record"
 	"paxbank/client/testset"
 	"paxbank/internal/topology"
@@ -209,8 +208,6 @@ func ShowsItRan(r *record.Set) bool {
 			other++
 		}
 	}
-	refused := slices.ContainsFunc(r.Console.Said, func(s record.Said) bool {
-		return outcomeOf(s.Text) == outcome.Failed || outcomeOf(s.Text) == outcome.InsufficientFunds
-	})
+	refused := slices.ContainsFunc(r.Console.Said, func(s record.Said) bool { return outcomeOf(s.Text).WithoutEffect() })
 	return explained >= other && (explained > 0 || refused && r.Console.Read > 0)
 }

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 
 	"golang.org/x/sys/unix"
@@ -38,11 +39,38 @@ func busy() bool {
 	return false
 }
 
+// Columns of the kernel's tables of sockets. A connection that only lingers has no inode.
+const local, state, inode = 1, 3, 9
+
+var socketTables = []string{"tcp", "tcp6", "udp", "udp6"}
+
+func listeners() (count int64) {
+	const listen, unconnected = "0A", "07"
+	waiting := map[string]bool{}
+	for _, table := range socketTables {
+		text, _ := os.ReadFile("/proc/net/" + table) // there may be no IPv6
+		for line := range strings.Lines(string(text)) {
+			if f := strings.Fields(line); len(f) > inode && (f[state] == listen || f[state] == unconnected) {
+				waiting["socket:["+f[inode]+"]"] = true
+			}
+		}
+	}
+	for _, pid := range descendants() {
+		files, _ := filepath.Glob(fmt.Sprintf("/proc/%d/fd/*", pid))
+		if slices.ContainsFunc(files, func(path string) bool {
+			target, _ := os.Readlink(path) // it may have been closed
+			return waiting[target]
+		}) {
+			count++
+		}
+	}
+	return count
+}
+
 // portState asks the kernel. A trial connection would confuse servers that take each one for a peer.
 func portState(port int) (bound, lingers bool) {
-	const local, inode = 1, 9 // columns; a connection that only lingers has no inode
 	suffix := fmt.Sprintf(":%04X", port)
-	for _, table := range []string{"tcp", "tcp6", "udp", "udp6"} {
+	for _, table := range socketTables {
 		text, err := os.ReadFile("/proc/net/" + table)
 		if err != nil && table == "tcp" {
 			return accepts(port), false

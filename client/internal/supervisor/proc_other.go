@@ -7,6 +7,7 @@ package supervisor
 func executable(path string) string { return path }
 func adoptOrphans()                 {}
 func descendants() []int            { return nil }
+func listeners() int64              { return 0 }
 func busy() bool                    { return false }
 
 func portState(port int) (bound, lingers bool) { return accepts(port), false }

@@ -72,6 +72,8 @@ func (s *server) handle(q *request, file *os.File) (r reply) {
 		r.Yes, _ = portState(int(q.Number))
 	case "lingers":
 		_, r.Yes = portState(int(q.Number))
+	case "listeners":
+		r.Number = listeners()
 	case "busy":
 		r.Yes = busy()
 	case "read":

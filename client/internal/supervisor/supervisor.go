@@ -121,6 +121,13 @@ func (s *Supervisor) Lingers(port int) bool {
 	return r.Yes
 }
 
+// Listeners returns how many programs wait for connections or datagrams. It is 0 where the system does not
+// tell.
+func (s *Supervisor) Listeners() int {
+	r, _ := s.call(request{Call: "listeners"}, nil) // none if the sandbox has ended
+	return int(r.Number)
+}
+
 // Busy reports whether a program is computing, or waiting for a processor or a disk. On a loaded
 // machine, silence alone does not mean that it is done. It is false where the system does not tell.
 func (s *Supervisor) Busy() bool {
