@@ -48,6 +48,9 @@ func PrintSet(w io.Writer, set *record.Set, v *check.SetVerdict, opts Options) e
 		p.call(func() error { return PrintBalance(w, set, item) })
 	}
 	p.call(func() error { return PrintViews(w, set) })
+	if set.Console != nil { // "empty" would be a claim about what it does not show
+		opts.Log, opts.Status, opts.Locks = false, false, false
+	}
 	if opts.Log {
 		p.call(func() error { return PrintLog(w, set, "") })
 	}
@@ -433,12 +436,16 @@ func PrintRun(w io.Writer, run *record.Run, rv *check.RunVerdict, opts Options) 
 		if l := perf.LatencyMicros; l.Count > 0 {
 			p50, p99 = micros(l.P50), micros(l.P99)
 		}
-		t.add(strconv.Itoa(set.Set.Number), strconv.Itoa(len(set.Set.Commands)), strconv.Itoa(perf.Committed), strconv.Itoa(perf.Outcomes[outcome.Value]),
+		committed, reads := strconv.Itoa(perf.Committed), strconv.Itoa(perf.Outcomes[outcome.Value])
+		if set.Console != nil { // its calls are not seen
+			committed, reads = "-", "-"
+		}
+		t.add(strconv.Itoa(set.Set.Number), strconv.Itoa(len(set.Set.Commands)), committed, reads,
 			strings.Join(other, ", "), throughput, p50, p99, verdict, points(v.Score)+"/"+points(v.MaxScore))
 		if n := perf.Outcomes[outcome.Value]; n > 0 {
 			other = append([]string{count(n, "read", "reads")}, other...)
 		}
-		short.add(strconv.Itoa(set.Set.Number), strconv.Itoa(perf.Committed), strings.Join(other, ", "), throughput, verdict, points(v.Score)+"/"+points(v.MaxScore))
+		short.add(strconv.Itoa(set.Set.Number), committed, strings.Join(other, ", "), throughput, verdict, points(v.Score)+"/"+points(v.MaxScore))
 	}
 	if len(run.Sets) > 0 {
 		p.oneOf(t, func() *table { return short })
