@@ -110,10 +110,16 @@ func (c *Calibration) Compare(d *Console, i int, parts []Part) (result Compariso
 	t, set := c.Topology, &c.Sets[i]
 	want, shown := serialBalances(set, t), d.ReadSet(parts, set, t)
 	nodes, right := map[int64][]string{}, map[int64]bool{}
-	var wrong *record.Printed
+	named := func(sets []testset.Set, item int64) bool {
+		return slices.ContainsFunc(sets, func(s testset.Set) bool { return slices.Contains(Items(&s, t), item) })
+	}
+	var wrong, stray *record.Printed
 	for _, b := range shown.Balances {
 		balance, wanted := want[b.Item]
 		if !wanted {
+			if b.Balance != t.Balance(b.Item) && !named(c.Sets[:i], b.Item) {
+				stray = cmp.Or(stray, &b)
+			}
 			continue
 		}
 		result.Read, nodes[b.Item] = result.Read+1, append(nodes[b.Item], b.Node)
@@ -130,6 +136,10 @@ func (c *Calibration) Compare(d *Console, i int, parts []Part) (result Compariso
 		result.Fault = &Fault{"balance", fmt.Sprintf("item %s must be %d, and %d was read from %q", t.ItemName(wrong.Item), want[wrong.Item], wrong.Balance, wrong.Text)}
 	case len(right) == 0:
 		result.Fault = c.nothingChanged(d, i, parts)
+	case stray != nil && named(c.Sets, stray.Item):
+		result.Fault = &Fault{"first_set", fmt.Sprintf("item %s of the next set has changed too: the program runs a set by itself, or `next` runs several", t.ItemName(stray.Item))}
+	case stray != nil:
+		result.Fault = &Fault{"balance", fmt.Sprintf("no transfer names item %s, and %d was read for it from %q; if an old database has that, remove it in `setup`", t.ItemName(stray.Item), stray.Balance, stray.Text)}
 	default:
 		result.Fault = c.incomplete(d, want, nodes)
 	}
@@ -194,7 +204,7 @@ func ShowsItRan(r *record.Set) bool {
 	for _, c := range r.Set.Commands {
 		possible[change{c.From, -c.Amount}], possible[change{c.To, c.Amount}] = true, true
 	}
-	explained, other := 0, 0
+	explained, other, named := 0, 0, Items(&r.Set, r.Topology)
 	for _, b := range r.Console.Balances {
 		start, kept := r.StartBalances[b.Item]
 		if !kept {
@@ -202,6 +212,8 @@ func ShowsItRan(r *record.Set) bool {
 		}
 		switch {
 		case b.Balance == start:
+		case r.StartBalances == nil && !slices.Contains(named, b.Item): // more likely some other number
+			return false
 		case possible[change{b.Item, b.Balance - start}]:
 			explained++
 		default:

@@ -1,6 +1,7 @@
 package transcript
 
 import (
+	"cmp"
 	"fmt"
 	"strings"
 	"testing"
@@ -108,5 +109,30 @@ func TestOutcomeIsQuotedByItsRequestID(t *testing.T) {
 	lines := said([]Part{{Text: "request #90 sent: (1, 2, 3.00)\nrequest #90 refused\nrequest #91 failed\n"}}, &parseSets(t, "1,\"(1, 2, 3)\"\n").Sets[0], topology.Default())
 	if len(lines) != 1 || lines[0].Text != "request #90 refused" {
 		t.Error(lines)
+	}
+}
+
+// A number that is taken for the balance of another item would fail every set of a right bank.
+func TestCalibrationFindsStrayBalances(t *testing.T) {
+	top := topology.Default()
+	c, err := NewCalibration(&testset.File{}, nil, top, true)
+	if err != nil {
+		t.Fatal(err)
+	}
+	for stray, field := range map[string]string{"5: 10": "", "411: 7": "", "5: 4": "balance"} {
+		text := "n1: " + stray + "\n"
+		for item, balance := range serialBalances(&c.Sets[1], top) {
+			owner, _ := top.Items.Cluster(item)
+			for _, n := range top.Clusters[owner].Nodes {
+				text += fmt.Sprintf("%s: {%d: %d}\n", n.ID, item, balance)
+			}
+		}
+		parts := []Part{{Text: text, Asked: true}}
+		if fault := cmp.Or(c.Compare(&Console{}, 1, parts).Fault, &Fault{}); fault.Field != field {
+			t.Errorf("%s: %v", stray, fault)
+		}
+		if r := (&Bank{}).Record(&Console{}, &c.Sets[1], top, parts); ShowsItRan(&r) != (stray == "5: 10") {
+			t.Errorf("%s: a fresh set shows that it ran: %t", stray, ShowsItRan(&r))
+		}
 	}
 }

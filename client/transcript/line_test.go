@@ -117,6 +117,7 @@ func TestWhatIsNoBalance(t *testing.T) {
 		"n1 accepted seq 21: 7", "(21, 22, 3)", "Cluster 1: 3", "Server 1: rpc error: code = 14", "Live: [1, 2]", "Server 77: 8", "n1 : down", "n2: 12ms",
 		"| Sender | Receiver | Amount |\n| 21 | 22 | 3 |", "Node 2 holds\n21: 7\n21: 10", "dial tcp 127.0.0.1:5001: connect: connection refused",
 		"n1 (5001)", "n1: [2, 3]", "n1 n2 n3", "(n1, n2, 3)", "Server 1 is down\n3", "Server 1...\nwaiting\n3", "Transfer result: 1",
+		"Data item (1-9000): ", "Account [1 to 3000]: 21",
 	} {
 		if got := read(&Console{}, Part{Text: "Server 1:\n" + line + "\n", Item: "21", Asked: true}); got != "" {
 			t.Errorf("%q: got %s", line, got)

@@ -19,6 +19,8 @@ var (
 	joined     = regexp.MustCompile(`^((?i:client|account|acct|user|item))_?([A-Z]|\d+)$`)
 	possessive = regexp.MustCompile(`\b['’]s\s`)
 	dots       = regexp.MustCompile(`\s\.{3,}\s`)
+	// span is what a question accepts, as in "Item (1-9000): ".
+	span = regexp.MustCompile(`[(\[](?:\pL?\d+ ?(?:[-–]|to|\.\.\.?) ?\pL?\d+|\p{Lu}[-–]\p{Lu})[)\]]`)
 
 	numberLike  = regexp.MustCompile(`^[-−–+.\p{Sc}]{0,3}\d`)
 	wholeNumber = regexp.MustCompile(`^\p{Sc}?([-−–+]?)\p{Sc}?(\d+|[1-9]\d{0,2}(?:,\d{3})+)(?:\.0+|,00?)?\p{Sc}?$`)
@@ -74,7 +76,7 @@ type token struct {
 
 // tokens splits a line. An address becomes one token, @5001.
 func tokens(line string) (all []token) {
-	line = address.ReplaceAllStringFunc(withoutTimes(line), func(found string) string {
+	line = address.ReplaceAllStringFunc(span.ReplaceAllString(withoutTimes(line), ""), func(found string) string {
 		port := address.FindStringSubmatch(found)[1]
 		if before := strings.TrimSuffix(found, ":"+port); len(before) <= 2 {
 			return before + " @" + port
