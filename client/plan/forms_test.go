@@ -247,3 +247,21 @@ func BenchmarkSkim(b *testing.B) {
 		})
 	}
 }
+
+func BenchmarkSkimWithExpected(b *testing.B) {
+	const n = 300_000
+	var commands, checks strings.Builder
+	for i := range n {
+		fmt.Fprintf(&commands, "1,\"(%d, %d, 1)\"\n", 1+i%9000, 1+(i+3001)%9000)
+		fmt.Fprintf(&checks, "1,outcome,line:%d,committed,1\n", i+1)
+	}
+	dir := b.TempDir()
+	if err := errors.Join(os.WriteFile(filepath.Join(dir, "t.csv"), []byte(commands.String()), 0o644), os.WriteFile(filepath.Join(dir, "t.expected.csv"), []byte(checks.String()), 0o644)); err != nil {
+		b.Fatal(err)
+	}
+	for b.Loop() {
+		if _, err := (&Options{}).Skim(filepath.Join(dir, "t.csv")); err != nil {
+			b.Fatal(err)
+		}
+	}
+}

@@ -185,8 +185,8 @@ func (e *Expectation) parseTarget(s string) string {
 			e.TargetAll = true
 			return ""
 		}
-		if m := lineTarget.FindStringSubmatch(s); m != nil {
-			n, err := strconv.Atoi(m[1])
+		if digits := lineOf(s); digits != "" {
+			n, err := strconv.Atoi(digits)
 			if err != nil || n < 1 {
 				return fmt.Sprintf("%q is not a line of the test set", s)
 			}
@@ -225,6 +225,20 @@ func (e *Expectation) parseTarget(s string) string {
 		default:
 			return fmt.Sprintf("%q is not a kind (leave the cell empty, or write intra, cross or read)", s)
 		}
+	}
+	return ""
+}
+
+// lineOf returns the digits of a target such as line:12, or "". The usual targets need no pattern.
+func lineOf(target string) string {
+	if digits, ok := strings.CutPrefix(target, "line:"); ok && allDigits(digits) {
+		return digits
+	}
+	if !strings.HasPrefix(target, "line") {
+		return ""
+	}
+	if m := lineTarget.FindStringSubmatch(target); m != nil {
+		return m[1]
 	}
 	return ""
 }

@@ -68,7 +68,12 @@ type indexedSet struct {
 	topology *topology.Topology
 	all      kinds
 	byText   map[string]kinds
-	byLine   map[int]kinds
+	byLine   []lineKinds // ascending
+}
+
+type lineKinds struct {
+	line int
+	kinds
 }
 
 // kinds of commands, without fault commands.
@@ -79,13 +84,19 @@ func (k kinds) or(other kinds) kinds {
 }
 
 func (f *File) index(expected []Expectation, on func(set int) *topology.Topology) *expectedIndex {
-	texts, lines := map[string]bool{}, map[int]bool{}
+	texts := map[string]bool{}
+	var lines []int
 	for i := range expected {
-		texts[expected[i].Target], lines[expected[i].TargetLine] = true, true
+		if e := &expected[i]; e.TargetLine > 0 {
+			lines = append(lines, e.TargetLine)
+		} else {
+			texts[e.Target] = true
+		}
 	}
+	slices.Sort(lines)
 	x := &expectedIndex{byNumber: map[int][]*indexedSet{}, resolvers: map[*topology.Topology]resolver{}}
 	for i := range f.Sets {
-		s := &indexedSet{topology: on(f.Sets[i].Number), byText: map[string]kinds{}, byLine: map[int]kinds{}}
+		s := &indexedSet{topology: on(f.Sets[i].Number), byText: map[string]kinds{}}
 		f.Each(&f.Sets[i], func(c *Command) {
 			k := kinds{c.Kind == Transfer, c.Kind == Read}
 			x.moves = x.moves || c.Kind == Move || c.Kind == Reshard
@@ -97,8 +108,10 @@ func (f *File) index(expected []Expectation, on func(set int) *topology.Topology
 			if texts[c.Text] {
 				s.byText[c.Text] = s.byText[c.Text].or(k)
 			}
-			if lines[c.Line] {
-				s.byLine[c.Line] = s.byLine[c.Line].or(k)
+			if n := len(s.byLine); n > 0 && s.byLine[n-1].line == c.Line {
+				s.byLine[n-1].kinds = s.byLine[n-1].or(k)
+			} else if _, named := slices.BinarySearch(lines, c.Line); named {
+				s.byLine = append(s.byLine, lineKinds{c.Line, k})
 			}
 		})
 		if _, known := x.resolvers[s.topology]; !known && s.topology != nil {
@@ -117,7 +130,9 @@ func (s *indexedSet) matches(e *Expectation) bool {
 		k = s.all
 		k.read = k.read && e.Check == CheckValue
 	case e.TargetLine > 0:
-		k = s.byLine[e.TargetLine]
+		if at, found := slices.BinarySearchFunc(s.byLine, e.TargetLine, func(l lineKinds, line int) int { return l.line - line }); found {
+			k = s.byLine[at].kinds
+		}
 	default:
 		k = s.byText[e.Target]
 	}

@@ -166,7 +166,7 @@ func expectations(data []byte, diag *diagnostics) []Expectation {
 		if r.Set.Text != "" {
 			set = r.Set
 		}
-		if check := strings.ToLower(r.Check.Text); unit != nil && Measured(check) && check != CheckThroughput && !strings.HasSuffix(r.Expected.Text, "s") {
+		if unit != nil && Measured(strings.ToLower(r.Check.Text)) && !strings.EqualFold(r.Check.Text, CheckThroughput) && !strings.HasSuffix(r.Expected.Text, "s") {
 			r.Expected.Text = strings.ReplaceAll(r.Expected.Text, "|", unit[1]+"|") + unit[1]
 		}
 		if e, ok := parseExpectation(r, set, diag); ok {

@@ -51,7 +51,9 @@ func isCommand(s string) bool {
 
 // holdsCommand reports whether a text begins with a valid command. A negative number does not count.
 func holdsCommand(text string) bool {
-	if !isCommand(text) || text[0] == '-' {
+	// Notes may fill a column of a large file, and most need no pattern.
+	words := strings.ContainsAny(text, " (") && !strings.ContainsAny(text, "0123456789,") && !strings.HasSuffix(text, "()")
+	if words || !isCommand(text) || text[0] == '-' {
 		return false
 	}
 	reader := commandReader{&diagnostics{}, newCursor(text, place{1, 1})}

@@ -97,6 +97,7 @@ type parser struct {
 	notedContacts bool           // the same for contact nodes without a header
 	seen          map[int]int    // set number → line
 	at            table.RowStart // of the row
+	cursor        cursor         // in its command cell; a field, to save an allocation for each row
 	commands      int
 	firstOrphan   place // of the first command before the first set
 	numbered      bool  // there is a set number
@@ -120,8 +121,12 @@ func newParser(name string, layout Layout) *parser {
 
 // rows adds the rows of s to the file.
 func (p *parser) rows(s *table.Scanner) {
+	var r []cell // only copies of its cells are kept
 	for at, cells := range s.Rows() {
-		r := cellsOf(cells)
+		r = r[:0]
+		for _, c := range cells {
+			r = append(r, cellOf(c))
+		}
 		if p.title(r) {
 			continue
 		}
@@ -264,7 +269,8 @@ func (p *parser) commandCell(c cell) {
 	if strings.Trim(c.Text, ";"+blankRunes) == "" {
 		p.cellDiag.add(c.place(), "%q is not a command (%s)", c.Text, commandTip)
 	}
-	reader := commandReader{&p.cellDiag, c.cursor()}
+	p.cursor = *c.cursor()
+	reader := commandReader{&p.cellDiag, &p.cursor}
 	if cmd, ok := reader.plain(c.Text); ok {
 		p.add(cmd)
 		return
