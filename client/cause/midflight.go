@@ -172,7 +172,7 @@ func (f *flight) nameEffect(c *record.Call, paid, received int64, resent bool) *
 		return nil
 	case paid == 1 && c.Outcome.WithoutEffect():
 		return blame(notPaidBack, c, "answered %s, but item %s paid, and item %s received nothing%s", c.Outcome, from, to, f.faults())
-	case paid == 1 && participant != "":
+	case paid == 1 && participant != "" && f.muteAtPrepare(participant, c):
 		return blame(earlyVote, c, "%s voted yes before a majority had its prepare; after its failure the credit to item %s was gone", participant, to)
 	case paid == 1:
 		return blame(halfDone, c, "item %s paid, and item %s received nothing%s", from, to, f.faults())
@@ -207,6 +207,19 @@ func (f *flight) mute(node string, from, until time.Duration) bool {
 		}
 	}
 	return len(nodes)-held <= len(nodes)/2
+}
+
+// muteAtPrepare reports whether a participant was mute already when the prepare of a call could first
+// reach it. If it became mute later, a majority may have had the prepare.
+func (f *flight) muteAtPrepare(node string, c *record.Call) bool {
+	coordinator, _ := f.Owners().End(c.Command.From)
+	arrival := c.Start
+	for _, h := range f.Midflight.Holds {
+		if _, cluster, _ := f.Topology.Lookup(h.From); cluster == coordinator && h.To == node && time.Duration(h.Start) <= c.Start {
+			arrival = max(arrival, time.Duration(h.End))
+		}
+	}
+	return f.mute(node, arrival, arrival)
 }
 
 // killedMute returns a node of an item's cluster that was killed after the start of a call, while

@@ -44,6 +44,12 @@ func TestMidflight(t *testing.T) {
 	reads := func(value int64) func(*record.Set) {
 		return func(s *record.Set) { s.Calls[1].Outcome, s.Calls[1].Value = outcome.Value, value }
 	}
+	heldLater := func(s *record.Set) { // after the start of the transfer
+		s.Events[0].At = 3
+		for i := range s.Midflight.Holds {
+			s.Midflight.Holds[i].Start = 3
+		}
+	}
 	locked := func(s *record.Set) { s.Nodes[3].Locks = 1 }
 	behind := func(s *record.Set) {
 		s.Nodes[0].AppliedIndex, s.Nodes[0].Balances[1], s.Midflight.Lagging = 1, 10, []string{s.Nodes[0].ID}
@@ -60,6 +66,11 @@ func TestMidflight(t *testing.T) {
 		{"n1", outcome.Unknown, 10, 10, nil, "pass"},
 		{"n1", outcome.Unknown, 9, 11, reads(10), "pass"},
 		{"n4", outcome.Committed, 9, 10, nil, earlyVote.name},
+		{"n4", outcome.Committed, 9, 10, heldLater, halfDone.name},
+		{"n4", outcome.Committed, 9, 10, func(s *record.Set) {
+			heldLater(s)
+			s.Midflight.Holds = append(s.Midflight.Holds, record.Hold{From: "n1", To: "n4", Start: 1, End: 3})
+		}, earlyVote.name},
 		{"n1", outcome.Committed, 9, 10, nil, halfDone.name},
 		{"n1", outcome.Committed, 10, 10, nil, earlyAnswer.name},
 		{"n1", outcome.Committed, 10, 10, func(s *record.Set) { s.Midflight.Holds = nil }, lostByLeader.name},
