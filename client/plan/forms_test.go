@@ -124,6 +124,8 @@ func TestWhatFilesSay(t *testing.T) {
 		{`the header "Chosen" does not say which`, "Set,Transactions,Chosen\n1,(1),[n1]\n"},
 		{"n1 is listed as live and as failed", "Set,Transactions,Live,Inactive\n1,(1),[n1],[n1]\n"},
 		{"another protocol", "1,(A,B,1)," + seven + ",[]\n2,(B,C,1)," + seven + ",[S2,S5]\n"},
+		{"another protocol", "1,(A,B,1),[S1,S2,S3,S4],[S4]\n"},
+		{"Choose:\n  1 × 4 nodes", "1,(A,B,1),[S1,S2,S3,S4],[S1]\n"},
 		{"Choose:\n  5 × 5 nodes", "1,(40,2000,2),[n1,n2,n3,n6,n7,n8,n11,n12,n13,n16,n17,n18,n21,n22,n23]\n"},
 		{"--items 3000", "50,60,1\n1700,1800,2\n"},
 		{"1 balance 1 7 0.5", one, "Lab\nNotes;Points;Set;Check;Target;Expected\nx;0,5;1;balance;1;7\n"},

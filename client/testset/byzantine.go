@@ -40,6 +40,9 @@ func (p *parser) examineLists() {
 
 // likeContacts reports whether a list has one node of each cluster, or of the first ones, for some usual size.
 func likeContacts(list []string, nodes int) bool {
+	if nodes == 4 && len(list) == 1 { // the smallest bank for Byzantine faults, and an unusual one for Paxos
+		return NodeNumber(list[0]) == 1
+	}
 	return list != nil && slices.ContainsFunc([]int{3, 4, 5, 7}, func(size int) bool {
 		for cluster, id := range list {
 			if (NodeNumber(id)-1)/size != cluster {
