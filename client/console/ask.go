@@ -2,6 +2,7 @@ package console
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"slices"
 	"strings"
@@ -30,7 +31,7 @@ type question struct {
 // marked as asked.
 func (s *Session) Ask(ctx context.Context, t *topology.Topology, items []int64) (parts []transcript.Part, err error) {
 	if s.set.barren == nil {
-		s.set.barren = map[string]bool{}
+		s.set.barren, s.set.mute = map[string]bool{}, map[string]bool{}
 	}
 	for _, command := range s.Console.Ask {
 		all := s.questionsOf(command, t, items)
@@ -104,7 +105,7 @@ func (s *Session) ask(ctx context.Context, q *question, bank *topology.Topology)
 			}
 			a.earlier = append(a.earlier, a.at.part(true))
 		}
-		if a.at, line, err = s.address(a.at, line, q.places); err != nil || i == 0 && a.at.ended() {
+		if a.at, line, err = s.address(a.at, line, q.places); err != nil || i == 0 && (a.at.ended() || s.set.mute[a.at.node]) {
 			return nil, err
 		}
 		if err := a.at.enter(line); err != nil {
@@ -113,7 +114,11 @@ func (s *Session) ask(ctx context.Context, q *question, bank *topology.Topology)
 	}
 	what := fmt.Sprintf("the prompt after %q", q.places.Fill(strings.Join(q.command, " ")))
 	// Without a prompt, the balances say better than silence when the answer has ended.
-	err = s.await(ctx, a.at, wait{what: what, early: func() bool { return a.at.prompt == nil || a.read() }})
+	err = s.await(ctx, a.at, wait{what: what, early: func() bool { return a.at.prompt == nil || a.read() }, check: a.checkMute})
+	if errors.Is(err, errMute) {
+		s.set.mute[a.at.node] = true
+		return a.parts(true), nil
+	}
 	if err == nil {
 		err = a.awaitRest(ctx)
 	}
@@ -131,6 +136,16 @@ type answer struct {
 	size, balances int       // at the last reading
 	complete       bool      // every wanted balance is there
 	grown          time.Time // when a balance was added last
+}
+
+var errMute = errors.New("a failed node does not answer")
+
+// checkMute ends the wait for a node that the set has failed. Some stop their menu as well.
+func (a *answer) checkMute(string) error {
+	if _, quiet := a.at.since(); a.down[a.at.node] && quiet >= min(2*lateAnswer, a.Console.Deadline/2) {
+		return errMute
+	}
+	return nil
 }
 
 func (a *answer) parts(take bool) []transcript.Part {

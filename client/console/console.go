@@ -74,6 +74,7 @@ type Session struct {
 	policy     *sandbox.Policy
 	testset    string // its path, as the program knows it
 	copied     string // directory with the copy of the project, or ""
+	plainDir   string // directory that holds the test set in place of Dir, or ""
 
 	client    *terminal
 	terminals []*terminal   // the client's too
@@ -133,9 +134,10 @@ func start(ctx context.Context, o Options) (*Session, error) {
 }
 
 func (s *Session) openSandbox() error {
-	data, err := filepath.Abs(filepath.Join(s.Dir, "files"))
+	data, err := s.dataDir()
+	name := unusualInPath.ReplaceAllString(s.Name, "_")
 	if err == nil {
-		err = errors.Join(os.MkdirAll(data, 0o755), os.WriteFile(filepath.Join(data, s.Name), s.TestSet, 0o644))
+		err = errors.Join(os.MkdirAll(s.Dir, 0o755), os.MkdirAll(data, 0o755), os.WriteFile(filepath.Join(data, name), s.TestSet, 0o644))
 	}
 	if err == nil {
 		err = s.prepareWork()
@@ -143,8 +145,8 @@ func (s *Session) openSandbox() error {
 	if err != nil {
 		return err
 	}
-	if s.testset = filepath.Join(data, s.Name); s.policy.HasOwnFiles() {
-		s.testset = filepath.Join(sandbox.DataDir, s.Name)
+	if s.testset = filepath.Join(data, name); s.policy.HasOwnFiles() {
+		s.testset = filepath.Join(sandbox.DataDir, name)
 	}
 	ports := s.Console.OpenPorts
 	if ports == nil {
@@ -178,7 +180,7 @@ func (s *Session) Close() (err error) {
 		err = errors.Join(err, t.close())
 	}
 	s.terminals = nil
-	return errors.Join(err, removeAll(s.Dir), removeAll(s.copied))
+	return errors.Join(err, removeAll(s.Dir), removeAll(s.copied), removeAll(s.plainDir))
 }
 
 // removeAll removes a directory also if the program has taken away the right to.

@@ -250,6 +250,35 @@ func TestServersThatLoadSlowly(t *testing.T) {
 	}
 }
 
+func TestFailedNodeMayStopItsMenu(t *testing.T) {
+	testenv.Long(t)
+	t.Parallel()
+	for node, want := range map[string]string{"3": "pass", "2": "unknown"} {
+		t.Run(node, func(t *testing.T) {
+			t.Parallel()
+			description := strings.Replace(habits{where: "menu"}.description(""), "env: {", "env: {MUTE: "+node+", ", 1)
+			newProject(t, oneSet+",F(n3),\n").expect(description+"deadline: 6s", want)
+		})
+	}
+}
+
+func TestTypedPathHasNoBlanks(t *testing.T) {
+	t.Parallel()
+	o := newProject(t, oneSet).options("start: printf '> '; read path rest; cat $path && printf '> ' && read line\nprompt: '> '\nload: '{testset}'")
+	o.Name, o.Dir = "Test Cases (3).csv", filepath.Join(o.Dir, "Test Cases")
+	s, err := console.Start(t.Context(), o)
+	if err != nil {
+		t.Fatal(err)
+	}
+	text := string(s.Text())
+	if err := s.Close(); err != nil || !strings.Contains(text, "(21, 22, 3)") {
+		t.Fatalf("%v, %q", err, text)
+	}
+	if _, err := os.Stat(strings.Fields(text)[1]); err == nil {
+		t.Errorf("the test set is left: %s", text)
+	}
+}
+
 func TestFailedStartIsRepeated(t *testing.T) {
 	t.Parallel()
 	description := habits{}.description("") + "setup: 'echo >>COUNT; [ $(wc -l <COUNT) != 2 ]'\n"

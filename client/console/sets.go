@@ -23,6 +23,8 @@ type setState struct {
 	cutShort bool
 	// barren has the questions for which waiting for more of an answer has brought nothing.
 	barren map[string]bool
+	// mute has the failed nodes that do not answer in their terminal.
+	mute map[string]bool
 }
 
 // Run is RunSet for a description that types nothing of the set itself.

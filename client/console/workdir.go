@@ -9,6 +9,7 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
+	"regexp"
 	"slices"
 	"strings"
 
@@ -22,6 +23,21 @@ const (
 )
 
 var errTooLarge = fmt.Errorf("it has more than %d GiB or %d files: start the client in the directory of the project", maxCopyBytes>>30, maxCopyFiles)
+
+// unusualInPath is what splits or ends a path that is typed, or passed on by make or Maven. Official test sets
+// have blanks in their names, and so has the directory of their run.
+var unusualInPath = regexp.MustCompile(`[^\w./-]`)
+
+// dataDir returns the directory for the test set.
+func (s *Session) dataDir() (string, error) {
+	dir, err := filepath.Abs(s.Dir)
+	if err == nil && unusualInPath.MatchString(dir) {
+		if s.plainDir, err = os.MkdirTemp("", "paxbank-testset-"); err == nil {
+			dir, err = s.plainDir, os.Chmod(s.plainDir, 0o711)
+		}
+	}
+	return filepath.Join(dir, "files"), err
+}
 
 // prepareWork chooses the policy and its working directory, and puts the test set at its fixed path.
 func (s *Session) prepareWork() error {
@@ -66,7 +82,7 @@ func (s *Session) copyWork() error {
 		return err
 	}
 	to := filepath.Join(s.copied, filepath.Base(p.Work))
-	c := copier{skip: append(slices.Clone(p.Hidden), s.copied, own), results: own, link: p.Mode == sandbox.None}
+	c := copier{skip: append(slices.Clone(p.Hidden), s.copied, s.plainDir, own), results: own, link: p.Mode == sandbox.None}
 	if err := errors.Join(os.Chmod(s.copied, 0o711), c.dir(p.Work, to)); err != nil {
 		return err
 	}

@@ -151,6 +151,9 @@ func server(node int) {
 	}()
 	for {
 		item := append(numbers(readLine("node> ")), 0)[0]
+		if is("MUTE", os.Args[2]) {
+			time.Sleep(time.Hour)
+		}
 		if is("BUG", "crash") && node == 2 && item == 21 {
 			panic("the log has a hole")
 		}
