@@ -3,6 +3,7 @@ package console_test
 import (
 	"errors"
 	"fmt"
+	"io"
 	"net"
 	"os"
 	"path/filepath"
@@ -14,8 +15,10 @@ import (
 	"paxbank/client/harness"
 	"paxbank/client/plan"
 	"paxbank/client/sandbox"
+	"paxbank/client/testset"
 	"paxbank/client/transcript"
 	"paxbank/internal/testenv"
+	"paxbank/internal/topology"
 )
 
 func TestMain(m *testing.M) {
@@ -276,6 +279,24 @@ func TestTypedPathHasNoBlanks(t *testing.T) {
 	}
 	if _, err := os.Stat(strings.Fields(text)[1]); err == nil {
 		t.Errorf("the test set is left: %s", text)
+	}
+}
+
+func TestLearningLeavesNoDatabase(t *testing.T) {
+	t.Parallel()
+	for script, left := range map[string]bool{"true": false, "touch bank.db": true} {
+		p := newProject(t, oneSet)
+		p.write("bank.sh", script+`; while printf '> '; read line; do [ $line = go ] || echo 'n1: {21: 7, 22: 13}'; done`)
+		const base = "start: sh bank.sh {testset}\n"
+		r, err := console.Record(t.Context(), p.options(base), strings.NewReader("go\ndb\n"), false, io.Discard)
+		if err != nil {
+			t.Fatal(err)
+		}
+		set := &p.plan.Sets[0]
+		learned := transcript.Proposals(r, &transcript.Run{Sets: []*testset.Set{&set.Set}, On: []*topology.Topology{set.Topology}}, base)[0]
+		if _, err := os.Stat(filepath.Join(p.policy.Work, "bank.db")); err == nil || learned.Console.RunsInCopy() != left {
+			t.Errorf("%s: %v\n%s", script, err, learned.YAML(""))
+		}
 	}
 }
 

@@ -21,7 +21,11 @@ const promptTimeout = 20 * time.Second
 // waits until the program is ready for it.
 func Record(ctx context.Context, o Options, in io.Reader, person bool, out io.Writer) (_ *transcript.Recording, err error) {
 	o.Silent = true // the person's own terminal repeats what is typed
+	o.inCopy = true // a database that the session leaves would spoil the replay and every run
 	s, err := start(ctx, o)
+	if o.inCopy = false; errors.Is(err, errTooLarge) && !o.Console.RunsInCopy() {
+		s, err = start(ctx, o)
+	}
 	if s != nil {
 		defer func() { err = errors.Join(err, s.Close()) }()
 	}
@@ -33,7 +37,7 @@ func Record(ctx context.Context, o Options, in io.Reader, person bool, out io.Wr
 	defer cancel()
 	r := &recorder{Session: s, out: out, at: s.client, typedAt: time.Now(), shown: map[*terminal]int{}, prompts: map[*terminal][]string{}}
 	err = r.run(ctx, linesOf(ctx, in), person)
-	r.After = r.take()
+	r.After, r.LeftFiles = r.take(), s.copied != "" && s.leftFiles()
 	return &r.Recording, err
 }
 

@@ -96,6 +96,22 @@ func (s *Session) copyWork() error {
 	return nil
 }
 
+// leftFiles reports whether the copy of the project has a file that the original lacks, or has with another time.
+func (s *Session) leftFiles() (left bool) {
+	original := cmp.Or(s.Sandbox, &sandbox.Policy{Work: "."}).Work
+	_ = fs.WalkDir(os.DirFS(s.policy.Work), ".", func(path string, e fs.DirEntry, err error) error { // what cannot be read does not count
+		if err != nil || e.Name() == "__pycache__" {
+			return fs.SkipDir
+		}
+		if now, err := e.Info(); err == nil && e.Type().IsRegular() {
+			before, err := os.Stat(filepath.Join(original, path))
+			left = left || err != nil || !before.ModTime().Equal(now.ModTime())
+		}
+		return nil
+	})
+	return left
+}
+
 type copier struct {
 	skip         []string
 	results      string // a directory of this run

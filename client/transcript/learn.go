@@ -54,6 +54,9 @@ func (l *learner) proposals(r *Recording, given *Proposal) []*Proposal {
 		var all []*Proposal
 		for _, way := range l.waysToRun(ask) {
 			if p := given.with(slices.Concat(way.fields, l.askFields(ask), l.extras(r))...); p != nil {
+				if r.LeftFiles && p.Console.TakesTestSet() && !p.Console.RunsInCopy() {
+					p = p.with(guess("restart", "each_set", "the program leaves files, so it runs in a copy"))
+				}
 				p.plausible = way.plausible
 				all = append(all, l.bestReading(p, l.partsBySet(way, ask)))
 			}

@@ -18,6 +18,8 @@ type Recording struct {
 	// Others has what the other processes printed before each typed line, and after the last. It may
 	// be nil. A line that was typed to one of them begins with its name, as in "@n1 PrintDB".
 	Others [][]Part
+	// LeftFiles: the program has written to its directory.
+	LeftFiles bool
 }
 
 // Typed is a line that was typed, and what the program had printed since the one before.
