@@ -209,6 +209,7 @@ func TestLeftOutTransferIsWatched(t *testing.T) {
 for n in 1 2 3; do echo "n$n: {21: ${1%,*}, 22: ${1#*,}}"; done; [ $# = 1 ] || shift; done`
 	for _, c := range []struct{ says, states, want string }{
 		{"sent", "10,10", "pass"},
+		{"sent", "10,10 10,10 busy,busy", "pass"},
 		{"sent", "10,10 10,10 10,10 -20,40", "fail"},
 		{"(21, 22, 30) was refused", "10,10 10,10 10,10 -20,40", "pass"}, // the last two are not asked for
 	} {

@@ -78,17 +78,25 @@ func (s *consoleSet) settle(ctx context.Context) error {
 	settle, began := cmp.Or(s.Console.Settle, transcript.DefaultSettle), time.Now()
 	var before map[record.Printed]bool
 	var changed time.Time
+	var passed *record.Set // a stable reading that is only being watched
 	for readings, same := 1, 0; ; readings++ {
 		if err := s.ask(ctx); err != nil {
 			return err
 		}
 		now, late := balancesOf(s.record.Console), readings >= minReadings && time.Since(began) > s.Console.Deadline
+		if passed != nil && onlyLacks(now, before) && s.crashOnScreen() == "" { // more questions must not cost a pass
+			s.record = *passed
+			return nil
+		}
 		if same++; before == nil || !maps.Equal(before, now) {
-			before, same, changed = now, 0, time.Now()
+			before, same, changed, passed = now, 0, time.Now(), nil
 		}
 		if same > 0 {
 			if done, err := s.decide(same, same >= minReadings && time.Since(changed) >= leftOutSettles*settle, late); done {
 				return err
+			}
+			if passed == nil && check.Set(&s.record, nil).Verdict == check.Pass {
+				passed = new(s.record)
 			}
 			s.Progress(fmt.Sprintf("set %d: waiting for pending transfers, %s of %s", s.set.Number, time.Since(began).Round(time.Second), s.Console.Deadline))
 		} else if late && time.Since(began) > s.Console.Deadline+2*max(settle, maxBackoff) {
@@ -202,6 +210,16 @@ func (s *consoleSet) items() []int64 {
 		}
 	}
 	return transcript.Items(&all, s.set.Topology)
+}
+
+// onlyLacks reports whether a reading has fewer balances than an earlier one, and no others.
+func onlyLacks(now, before map[record.Printed]bool) bool {
+	for b := range now {
+		if !before[b] {
+			return false
+		}
+	}
+	return len(now) < len(before)
 }
 
 // balancesOf returns the balances without the lines that showed them.
