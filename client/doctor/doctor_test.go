@@ -10,8 +10,8 @@ import (
 	"slices"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"testing"
-	"time"
 
 	"google.golang.org/grpc/codes"
 	"google.golang.org/grpc/status"
@@ -335,11 +335,12 @@ func TestWrongEffectsAreFound(t *testing.T) {
 	}
 }
 
-// If no node can be configured, the check suite ends after seconds.
+// If no node can be configured, the check suite does not keep trying.
 func TestNoNodeCanBeConfigured(t *testing.T) {
 	t.Parallel()
-	start := time.Now()
+	var calls atomic.Int32
 	r := examine(t, running(t), interceptors{"Configure": func(string, proto.Message, func(proto.Message) (proto.Message, error)) (proto.Message, error) {
+		calls.Add(1)
 		return nil, status.Error(codes.Internal, "out of order")
 	}})
 	if f := r.of("Control.Configure")[0]; f.Result != Wrong || !strings.Contains(f.Got, `node n1: status INTERNAL ("out of order")`) {
@@ -348,7 +349,7 @@ func TestNoNodeCanBeConfigured(t *testing.T) {
 	if f := r.of("Bank.Submit")[0]; f.Result != NotTried || !strings.Contains(f.Got, "no bank could be set up") {
 		t.Errorf("Submit: %s, got %q", f.Result, f.Got)
 	}
-	if d := time.Since(start); d > 30*time.Second {
-		t.Errorf("it took %s", d)
+	if n := calls.Load(); n > maxFailedSetups*6 { // six nodes
+		t.Errorf("Configure was called %d times", n)
 	}
 }

@@ -1,11 +1,11 @@
 package grade
 
 import (
+	"context"
 	"math"
 	"slices"
 	"strings"
 	"testing"
-	"time"
 
 	"paxbank/client/check"
 	"paxbank/client/plan"
@@ -117,14 +117,16 @@ func TestFactor(t *testing.T) {
 			t.Errorf("%s: factor %v, want %v", c.speed, got, c.want)
 		}
 	}
-	start := time.Now()
 	s, err := MeasureSpeed(t.Context(), t.TempDir())
 	if err != nil || s.CPU <= 0 || s.Sync <= 0 || s.Call <= 0 {
 		t.Errorf("%s, %v", s, err)
 	}
-	// A step that has started is finished, so the limit may be exceeded slightly.
-	if took := time.Since(start); took > 2*maxMeasureTime {
-		t.Errorf("measuring took %s, want about %s at most", took, maxMeasureTime)
+	// Once the time is up, a slow operation is not repeated.
+	ended, cancel := context.WithCancel(t.Context())
+	cancel()
+	samples := 0
+	if _, err := median(ended, 1, func() error { samples++; return nil }); err != nil || samples != 1 {
+		t.Errorf("%d samples after the limit, %v", samples, err)
 	}
 }
 

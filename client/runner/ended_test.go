@@ -3,9 +3,9 @@ package runner
 import (
 	"strings"
 	"testing"
-	"time"
 
 	"paxbank/client/outcome"
+	"paxbank/client/record"
 	"paxbank/client/testset"
 	"paxbank/internal/fakebank"
 )
@@ -32,20 +32,17 @@ func TestCrashedNodeIsNotWaitedFor(t *testing.T) {
 			s.ended = map[string]string{"n2": "signal: killed"}
 		}
 	}
-	began := time.Now()
 	res := run(t, r, testset.Set{Number: 1, Commands: []testset.Command{
 		transfer(1, 1, 2, 1), failed(2, "n6"), transfer(3, 2, 3, 1), recovered(4, "n6"), transfer(5, 3, 51, 1), failed(6, "n5"), transfer(7, 51, 1, 1),
 	}})
-	if took := time.Since(began); took >= idleTimeout {
-		t.Errorf("the set took %s, so it waited for the crashed node", took)
-	}
 	for i := range res.Calls {
 		if res.Calls[i].Outcome != outcome.Committed {
 			t.Errorf("%s: %s (%s)", res.Calls[i].Command.Text, res.Calls[i].Outcome, res.Calls[i].Message)
 		}
 	}
 	for _, p := range res.Problems {
-		if strings.Contains(p.Text, "timed out") || strings.Contains(p.Text, "rpc error") || strings.Contains(p.Text, "transport") {
+		if p.Kind == record.NotIdle || p.Kind == record.NotIdleAtEnd || strings.Contains(p.Text, "timed out") ||
+			strings.Contains(p.Text, "rpc error") || strings.Contains(p.Text, "transport") {
 			t.Errorf("problem: %s", p.Text)
 		}
 	}

@@ -19,10 +19,9 @@ import (
 func TestNudge(t *testing.T) {
 	b, r := bank(t, Options{Nudge: true})
 	b.ElectOnRead = true
-	began := time.Now()
 	res := run(t, r, testset.Set{Commands: []testset.Command{transfer(1, 1, 51, 1)}})
-	if len(res.Problems) > 0 || time.Since(began) >= startTimeout {
-		t.Errorf("problems %v after %s", res.Problems, time.Since(began))
+	if len(res.Problems) > 0 || len(res.Leaders) != 2 {
+		t.Errorf("problems %v, leaders %v", res.Problems, res.Leaders)
 	}
 	if len(res.Calls) != 1 || res.Calls[0].Outcome != outcome.Committed {
 		t.Errorf("calls %q", summary(res))
@@ -95,14 +94,11 @@ func TestCatchesUpWithNextTransfer(t *testing.T) {
 		}
 		return index
 	}
-	began := time.Now()
 	res := run(t, r, testset.Set{Commands: []testset.Command{
 		transfer(1, 51, 52, 1), failed(2, "n4"), transfer(3, 51, 52, 2), recovered(4, "n4"), failed(5, "n1"), transfer(6, 51, 52, 3),
 	}})
-	if took := time.Since(began); took >= idleTimeout {
-		t.Errorf("the set took %s", took)
-	}
-	if len(res.Problems) != 1 || res.Problems[0].Kind != record.NotCaughtUp || res.Problems[0].Nodes[0] != "n4" {
+	if len(res.Problems) != 1 || res.Problems[0].Kind != record.NotCaughtUp || res.Problems[0].Nodes[0] != "n4" ||
+		!strings.HasSuffix(res.Problems[0].Text, "it may do so with the next transfer") {
 		t.Errorf("problems %+v", res.Problems)
 	}
 }
