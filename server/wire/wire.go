@@ -20,11 +20,15 @@ type Field struct {
 
 // Read reads the first field of a message and returns the fields after it.
 func (f *Field) Read(message []byte) (rest []byte, err error) {
-	number, kind, n := protowire.ConsumeTag(message)
-	if n < 0 {
+	var number protowire.Number
+	var kind protowire.Type
+	n := 1
+	if len(message) > 0 && message[0] >= 1<<3 && message[0] < 0x80 {
+		// The tags of fields 1 to 15, nearly all, are one byte.
+		number, kind = protowire.Number(message[0]>>3), protowire.Type(message[0]&7)
+	} else if number, kind, n = protowire.ConsumeTag(message); n < 0 {
 		return nil, protowire.ParseError(n)
-	}
-	if number > protowire.MaxValidNumber {
+	} else if number > protowire.MaxValidNumber {
 		return nil, fmt.Errorf("field number %d is too large", number)
 	}
 	message = message[n:]
