@@ -36,6 +36,8 @@ const (
 	pageItems = 64
 	// maxTake is the most that is read at once.
 	maxTake = 9 * pageItems
+	// outcomeSize: timestamp, outcome and transfer.
+	outcomeSize = 8 + 1 + 24
 )
 
 // snapshot is a checkpoint that is being encoded.
@@ -236,7 +238,9 @@ func (s *State) appendSessions(b []byte, page int) []byte {
 			b = order.AppendUint64(b, ses.used)
 		}
 		b = order.AppendUint32(b, uint32(ses.outcomes.Len()))
-		timestamps = slices.AppendSeq(timestamps[:0], ses.outcomes.Keys())
+		// A busy client has thousands of outcomes, which would be copied with every growth.
+		b = slices.Grow(b, ses.outcomes.Len()*outcomeSize)
+		timestamps = slices.AppendSeq(slices.Grow(timestamps[:0], ses.outcomes.Len()), ses.outcomes.Keys())
 		slices.Sort(timestamps)
 		for _, ts := range timestamps {
 			c := ses.outcomes.Get(ts)
@@ -430,7 +434,7 @@ func (s *State) readSessions(r *reader) {
 		if c.bounded() {
 			ses.since, ses.used = r.u64(), r.u64()
 		}
-		n := r.count(uint64(r.u32()), 33)
+		n := r.count(uint64(r.u32()), outcomeSize)
 		ses.outcomes = newOutcomes()
 		for range n {
 			ts := r.u64()

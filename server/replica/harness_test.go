@@ -13,7 +13,7 @@ import (
 // world is a bank with a minimal event loop: messages arrive in order and at once,
 // writes are durable at once, and time advances only when a test says so.
 type world struct {
-	t       *testing.T
+	t       testing.TB
 	topo    *topology.Topology
 	lim     Limits
 	now     ids.Time
@@ -36,7 +36,7 @@ type packet struct {
 	m        any
 }
 
-func newWorld(t *testing.T, clusters, nodes int, items int64, change func(*topology.Topology, *Limits)) *world {
+func newWorld(t testing.TB, clusters, nodes int, items int64, change func(*topology.Topology, *Limits)) *world {
 	topo, err := topology.Uniform(clusters, nodes, items, 10)
 	if err != nil {
 		t.Fatal(err)
