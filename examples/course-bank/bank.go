@@ -245,12 +245,17 @@ func (s *Server) campaign() {
 	for id := range s.others {
 		s.acked[id] = time.Now()
 	}
-	undecided := map[name]Txn{}
+	undecided, decided := map[name]Txn{}, map[name]bool{}
 	for _, e := range s.log { // what was prepared is still locked
-		if delete(undecided, e.Txn.name()); e.Phase == "P" { // whatever comes next decides it
-			undecided[e.Txn.name()] = e.Txn
-		} else if e.Phase != "" && s.owns(e.Txn.From) { // the last leader may not have told it
-			go s.tell(e.Txn, e.Phase == "C")
+		switch n := e.Txn.name(); {
+		case e.Phase == "" || decided[n]: // the first decision counts
+		case e.Phase == "P":
+			undecided[n] = e.Txn
+		default:
+			delete(undecided, n)
+			if decided[n] = true; s.owns(e.Txn.From) { // the last leader may not have told it
+				go s.tell(e.Txn, e.Phase == "C")
+			}
 		}
 	}
 	for n, t := range undecided {
@@ -475,7 +480,7 @@ func (s *Server) transfer(t Txn) (bool, error) {
 	commits := s.prepared[t.name()]
 	s.mu.Unlock()
 	commits = commits && s.ask(t.To, "Prepare", t)
-	return commits, s.decide(t, commits)
+	return s.decide(t, commits)
 }
 
 // ask calls the leader of the cluster that owns an item, and reports whether it said yes.
@@ -497,17 +502,19 @@ type Decision struct {
 	Commits bool
 }
 
-// decide logs the decision, and tells the other cluster until it has heard it.
-func (s *Server) decide(t Txn, commits bool) error {
+// decide logs the decision, and tells the other cluster until it has heard it. It returns the
+// decision that counts: a new leader may have logged its abort first.
+func (s *Server) decide(t Txn, commits bool) (bool, error) {
 	phase := map[bool]string{true: "C", false: "A"}[commits]
 	if err := s.propose(phase, t); err != nil {
-		return err
+		return false, err
 	}
 	s.mu.Lock()
+	commits = s.outcome[t.name()]
 	s.unlock(t.name())
 	s.mu.Unlock()
 	go s.tell(t, commits)
-	return nil
+	return commits, nil
 }
 
 // tell tells the other cluster of a decision, until it has heard it.
