@@ -74,7 +74,7 @@ func expect(t testing.TB, set *testset.Set, top *topology.Topology, opt Options)
 }
 
 // The predictions for the test sets of the repository are unique and equal the expected
-// files that were derived by hand.
+// files, which a model derived from the rules without it.
 func TestHandDerivedFiles(t *testing.T) {
 	for _, name := range []string{"course.csv", "walkthrough.csv", "shape-4x5.csv", "shape-1x1.csv", "bulk-30000.csv", "partitions.csv", "resharding.csv", "levels.csv"} {
 		t.Run(name, func(t *testing.T) {
@@ -102,7 +102,7 @@ func TestHandDerivedFiles(t *testing.T) {
 	}
 }
 
-// agrees compares a row that was derived by hand with the prediction: every allowed
+// agrees compares a row of an expected file with the prediction: every allowed
 // result must satisfy the row, unless it depends on the node that the second LF failed.
 // It returns the number of comparisons.
 func agrees(t *testing.T, e *Expectation, set *testset.Set, row *testset.Expectation) int {
@@ -118,18 +118,18 @@ func agrees(t *testing.T, e *Expectation, set *testset.Set, row *testset.Expecta
 			n++
 			x := &e.Commands[k]
 			if row.Check == testset.CheckOutcome && slices.ContainsFunc(x.Outcomes, func(o outcome.Outcome) bool { return !row.HoldsOutcome(o) }) {
-				t.Errorf("%s: by hand %s, the oracle says %v (%s)", where, row.Expected, x.Outcomes, e.Why(k))
+				t.Errorf("%s: expected %s, the oracle says %v (%s)", where, row.Expected, x.Outcomes, e.Why(k))
 			}
 			must, _ := x.Must()
 			if row.Check == testset.CheckValue && (must != outcome.Value || x.Values.List == nil || slices.ContainsFunc(x.Values.List, func(v int64) bool { return !row.Holds(float64(v)) })) {
-				t.Errorf("%s: by hand %s, the oracle says %v", where, row.Expected, x.Values)
+				t.Errorf("%s: expected %s, the oracle says %v", where, row.Expected, x.Values)
 			}
 		}
 	case testset.CheckBalance:
 		cluster, sure := e.Cluster(row.Item)
 		if !sure { // PrintReshard may have moved it anywhere
 			if v, known := e.anywhere(row.Item); !known || !row.Holds(float64(v.Lo)) || !row.Holds(float64(v.Hi)) {
-				t.Errorf("%s: by hand %s, the oracle says %v", where, row.Expected, v)
+				t.Errorf("%s: expected %s, the oracle says %v", where, row.Expected, v)
 			}
 			return 1
 		}
@@ -147,7 +147,7 @@ func agrees(t *testing.T, e *Expectation, set *testset.Set, row *testset.Expecta
 				if known && !ok && slices.ContainsFunc(v.List, func(b int64) bool { return row.Holds(float64(b)) }) && !sure {
 					continue
 				}
-				t.Errorf("%s on %s: by hand %s, the oracle says %v (%s)", where, node.ID, row.Expected, v, e.WhyBalance(node.ID))
+				t.Errorf("%s on %s: expected %s, the oracle says %v (%s)", where, node.ID, row.Expected, v, e.WhyBalance(node.ID))
 			}
 		}
 	}
