@@ -34,6 +34,27 @@ func (s *setEvidence) quorums(of shape) bool {
 	return !slices.ContainsFunc(live, func(n int) bool { return n <= of.nodes/2 })
 }
 
+// symmetric reports whether some nodes are down, and at the same positions in every cluster.
+func (s *setEvidence) symmetric(of shape) bool {
+	live := make([]int, of.nodes) // by position
+	for _, n := range s.live {
+		live[(n-1)%of.nodes]++
+	}
+	return slices.Contains(live, 0) && !slices.ContainsFunc(live, func(n int) bool { return n != 0 && n != of.clusters })
+}
+
+// vote returns how much the live nodes of the set speak for a shape. Majorities can fit by chance,
+// and symmetry hardly does.
+func (s *setEvidence) vote(of shape) int {
+	switch {
+	case s.live == nil || !s.quorums(of):
+		return 0
+	case s.symmetric(of):
+		return 3
+	}
+	return 1
+}
+
 // shapes returns the shapes that fit sets of which one names the given node, the likeliest ones
 // if there are several.
 func shapes(sets []setEvidence, node int) []shape {
@@ -57,9 +78,7 @@ func shapes(sets []setEvidence, node int) []shape {
 			if s := (shape{clusters, nodes}); total%clusters == 0 && (nodes%2 == 1 || nodes%3 == 1) {
 				votes[s] = 0
 				for i := range sets {
-					if sets[i].live != nil && sets[i].quorums(s) {
-						votes[s]++
-					}
+					votes[s] += sets[i].vote(s)
 				}
 			}
 		}
