@@ -13,7 +13,7 @@ var (
 	address = regexp.MustCompile(`(?i)(?:(?:\b\d{1,3}(?:\.\d{1,3}){3}|localhost|\[::1?\]):|\bport\s*[:=]?\s*|(?:^|[(\[@]|[^\d\s]\s):)(\d{4,5})\b`)
 	// lexeme is a number with all that is attached to it, a word, an arrow or a sign. Quotes and
 	// currency signs are skipped.
-	lexeme = regexp.MustCompile(`(?:\B[-−–]\p{Sc}?|\B\.)?\d+(?:[./'’]\d+|[eE][+-]\d+|[\pL\pN_%])*|@?[\pL\pN_]+|[-=]+>|[^\s\p{Z}\p{Cf}\p{Sc}"'‘’“”*]`)
+	lexeme = regexp.MustCompile(`(?:\B[-−–]\p{Sc}?|\B\.)?\d+(?:[-+./'’]\d+|[eE][+-]\d+|[\pL\pN_%])*|@?[\pL\pN_]+|[-=]+>|[^\s\p{Z}\p{Cf}\p{Sc}"'‘’“”*]`)
 
 	// joined is an item with its label, as in client_A. dots lead from a name to its number.
 	joined     = regexp.MustCompile(`^((?i:client|account|acct|user|item))_?([A-Z]|\d+)$`)
@@ -26,7 +26,7 @@ var (
 	wholeNumber = regexp.MustCompile(`^\p{Sc}?([-−–+]?)\p{Sc}?(\d+|[1-9]\d{0,2}(?:,\d{3})+)(?:\.0+|,00?)?\p{Sc}?$`)
 	// commaDigits continue a number, as in 1,000 or 8,5, unless they are the next key, as in 1:7,2:13.
 	commaDigits = regexp.MustCompile(`^((?:,\d+|\p{Zs}\d{3}\b)+(?:\.\d+)?)(\s*(?:[:=→]|->))?`)
-	numberTail  = regexp.MustCompile(`^(?:\d|[./_x'’]\d|[eE][+-]?\d|[kKM]\b)*`)
+	numberTail  = regexp.MustCompile(`^(?:\d|[-+./_x'’]\d|[eE][+-]?\d|[kKM]\b)*`)
 	signBefore  = regexp.MustCompile(`(?:^|[\s:=(])([-−]\$?|\.)$`)
 )
 
