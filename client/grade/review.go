@@ -68,7 +68,7 @@ var (
 	// What works in a student's terminal: programs and paths of another system, sh that is bash, a repository, and
 	// writing beside the code.
 	systemSigns = anyOf(
-		`^/(opt|usr|bin|Users|home|Library|snap)/\S+ cannot be started`, `cannot be started: (exec: "[^"]*": permission denied|no such file)`, `/(opt/homebrew|Users)/\S+: (not found|No such file)`,
+		`^/(opt|usr|bin|Users|home|Library|snap)/\S+ cannot be started`, `cannot be started: ((exec: "[^"]*"|sandbox: fork/exec .*): permission denied|no such file)`, `/(opt/homebrew|Users)/\S+: (not found|No such file)`,
 		`Illegal option -o pipefail`, `Bad substitution`, `\[\[: not found`, `not a git repository`, `[Rr]ead-only file system|\bEROFS\b`,
 	)
 	// What a build prints whose command was written for other folders.

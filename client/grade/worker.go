@@ -197,7 +197,14 @@ func (w *worker) options() harness.Options {
 // not be set up, or this machine has run out of something.
 func machineFault(err error) bool {
 	var setup *sandbox.Error
-	return errors.As(err, &setup) && !errors.Is(err, exec.ErrNotFound) || slices.ContainsFunc(exhausted, func(e error) bool { return errors.Is(err, e) })
+	return errors.As(err, &setup) && !notExecutable(err) || slices.ContainsFunc(exhausted, func(e error) bool { return errors.Is(err, e) })
+}
+
+// notExecutable reports whether a program cannot run here. Without a sandbox, its start fails; in
+// one, it starts and prints that.
+func notExecutable(err error) bool {
+	start, ok := errors.AsType[*os.PathError](err)
+	return errors.Is(err, exec.ErrNotFound) || ok && start.Op == "fork/exec" && (start.Err == syscall.EACCES || start.Err == syscall.ENOEXEC)
 }
 
 var exhausted = []error{syscall.ENOSPC, syscall.EDQUOT, syscall.EMFILE, syscall.ENFILE, syscall.ENOMEM, syscall.EIO, syscall.EROFS}
