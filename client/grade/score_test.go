@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"time"
 
 	"paxbank/client/check"
 	"paxbank/client/plan"
@@ -128,7 +129,15 @@ func TestFactor(t *testing.T) {
 	if _, err := median(ended, 1, func() error { samples++; return nil }); err != nil || samples != 1 {
 		t.Errorf("%d samples after the limit, %v", samples, err)
 	}
+	if _, err := measureCall(lateContext{t.Context()}, 1); err != nil {
+		t.Errorf("a call at the limit: %v", err)
+	}
 }
+
+// lateContext is past its deadline, and its timer has not fired yet.
+type lateContext struct{ context.Context }
+
+func (lateContext) Deadline() (time.Time, bool) { return time.Unix(1, 0), true }
 
 // grades returns submissions that passed every section, with the given throughput of
 // their runs.

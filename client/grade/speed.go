@@ -164,7 +164,8 @@ func measureCall(ctx context.Context, cpus float64) (time.Duration, error) {
 	control := pb.NewControlClient(conn)
 	return median(ctx, cpus, func() error {
 		_, err := control.Status(ctx, &pb.StatusRequest{})
-		if code := status.Code(err); code != codes.Unimplemented && ctx.Err() == nil {
+		// gRPC can notice the deadline before the context does.
+		if code := status.Code(err); code != codes.Unimplemented && code != codes.DeadlineExceeded && ctx.Err() == nil {
 			return err
 		}
 		return nil
