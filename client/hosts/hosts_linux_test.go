@@ -109,7 +109,8 @@ func TestRollingUpgrade(t *testing.T) {
 	}
 	b := start(t, options{balance: rich, server: before})
 	b.network.Shape(10*time.Millisecond, 0)
-	wait := b.bench("--duration 20s --warmup 0s --cross 20 --rate %s", rate)
+	// The load must outlast nine restarts, which take several seconds each on a busy machine.
+	wait, began := b.bench("--duration 60s --warmup 0s --cross 20 --rate %s", rate), time.Now()
 	for cluster := range slices.Chunk([]string{"n1", "n2", "n3", "n4", "n5", "n6", "n7", "n8", "n9"}, 3) {
 		b.awaitAnswers("committed", cluster...)
 		for _, name := range cluster {
@@ -119,6 +120,7 @@ func TestRollingUpgrade(t *testing.T) {
 			b.must(b.begin(n))
 			b.awaitReady(n)
 			b.awaitAnswers("committed", cluster...) // so the load has lasted until now
+			t.Logf("%s is upgraded after %s", name, time.Since(began).Round(time.Second))
 		}
 	}
 	r := wait()
