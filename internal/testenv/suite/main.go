@@ -18,7 +18,7 @@ import (
 // no goroutine, or only run other programs. `make race` covers them too.
 var withoutRace = []string{
 	"client/cause", "client/flood", "client/interop", "client/oracle", "client/starter", "client/testset",
-	"docs", "internal/arch", "internal/compat", "internal/planner", "site/build", "site/page",
+	"docs", "examples/gradescope", "internal/arch", "internal/compat", "internal/planner", "site/build", "site/page",
 }
 
 func main() {
