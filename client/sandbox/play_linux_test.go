@@ -12,6 +12,7 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"sync"
 	"syscall"
 	"testing"
 	"time"
@@ -29,7 +30,10 @@ func TestMain(m *testing.M) {
 		play(os.Args[2], os.Args[3:])
 		os.Exit(0)
 	}
-	goleak.VerifyTestMain(m)
+	goleak.VerifyTestMain(m, goleak.Cleanup(func(code int) {
+		os.RemoveAll(programDir)
+		os.Exit(code)
+	}))
 }
 
 // Of play, so that nothing is collected or left out.
@@ -289,12 +293,30 @@ func reach(args []string) {
 // program is the test binary, as a program that a sandbox can start.
 func program(t *testing.T) string {
 	t.Helper()
-	path, err := os.Executable()
+	path, err := copyProgram()
 	if err != nil {
 		t.Fatal(err)
 	}
 	return path
 }
+
+// programDir has a copy of the test binary, because other users cannot enter the directory
+// in which go test builds it.
+var programDir string
+
+var copyProgram = sync.OnceValues(func() (path string, err error) {
+	binary, err := os.ReadFile("/proc/self/exe")
+	if err != nil {
+		return "", err
+	}
+	if programDir, err = os.MkdirTemp("", "paxbank-test-"); err != nil {
+		return "", err
+	}
+	path = filepath.Join(programDir, "sandbox.test")
+	syscall.ForkLock.RLock() // see testenv.Install
+	defer syscall.ForkLock.RUnlock()
+	return path, errors.Join(os.Chmod(programDir, 0o755), os.WriteFile(path, binary, 0o755))
+})
 
 // scene is a submission's directory beside things that programs must not see.
 type scene struct {

@@ -107,6 +107,27 @@ func TestSettings(t *testing.T) {
 	}
 }
 
+// Root with namespaces is told to install bubblewrap, and gets no weaker sandbox, whichever
+// other programs are missing.
+func TestRootWithoutBubblewrap(t *testing.T) {
+	if !manyUsers() || system().kind == ownUser {
+		t.Skip("needs root, with namespaces")
+	}
+	dir := t.TempDir()
+	for _, name := range []string{"chmod", "chown", "true"} { // what the weaker sandbox needs
+		path, err := exec.LookPath(name)
+		if err = errors.Join(err, os.Symlink(path, filepath.Join(dir, name))); err != nil {
+			t.Fatal(err)
+		}
+	}
+	if err := os.Chmod(filepath.Dir(dir), 0o755); err != nil {
+		t.Fatal(err)
+	}
+	t.Setenv("PATH", dir)
+	t.Setenv("SETTING", strconv.Itoa(int(impossible)))
+	testenv.Run(t, dir, program(t), "-test.run=^TestSystem$")
+}
+
 // TestSystem checks how this process can contain programs, as TestSettings says.
 func TestSystem(t *testing.T) {
 	setting := os.Getenv("SETTING")
@@ -367,6 +388,7 @@ func TestDiskIsLimited(t *testing.T) {
 
 func TestNothingIsLeftBehind(t *testing.T) {
 	contained(t)
+	testenv.Need(t, "setsid")
 	s := newScene(t, Auto)
 	for what, script := range map[string]string{
 		"an orphan":            "sleep NAP & exit 0",
@@ -387,18 +409,26 @@ func TestNothingIsLeftBehind(t *testing.T) {
 	}
 }
 
+func awaitSleepers(t *testing.T, nap string, n int) {
+	t.Helper()
+	for end := time.Now().Add(10 * time.Second); sleepers(t, nap) < n; time.Sleep(time.Millisecond) {
+		if time.Now().After(end) {
+			t.Fatalf("%d of %d processes run after 10 s", sleepers(t, nap), n)
+		}
+	}
+}
+
 // Whatever kills the process that set up a sandbox, the sandbox ends with it.
 func TestSandboxIsKilledFromOutside(t *testing.T) {
 	contained(t)
+	testenv.Need(t, "setsid")
 	s := newScene(t, Auto)
 	nap := nap()
 	p, err := Start(Step{Policy: s.policy, Log: s.log, OwnNetwork: true, Args: []string{"sh", "-c", "setsid sleep " + nap + " & sleep " + nap}})
 	if err != nil {
 		t.Fatal(err)
 	}
-	for end := time.Now().Add(10 * time.Second); sleepers(t, nap) < 2 && time.Now().Before(end); {
-		time.Sleep(time.Millisecond)
-	}
+	awaitSleepers(t, nap, 2)
 	if err := syscall.Kill(p.PID(), syscall.SIGKILL); err != nil {
 		t.Fatal(err)
 	}
@@ -409,6 +439,7 @@ func TestSandboxIsKilledFromOutside(t *testing.T) {
 
 func TestTestDriverIsKilled(t *testing.T) {
 	contained(t)
+	testenv.Need(t, "setsid")
 	nap := nap()
 	s := newScene(t, Auto)
 	driver := exec.Command("/proc/self/exe", "play", "driver", string(Auto), s.log, nap)
@@ -423,11 +454,7 @@ func TestTestDriverIsKilled(t *testing.T) {
 	if err != nil || line != "started <nil>\n" {
 		t.Errorf("the driver printed %q, %v", line, err)
 	}
-	for end := time.Now().Add(10 * time.Second); sleepers(t, nap) < 2; time.Sleep(time.Millisecond) {
-		if time.Now().After(end) {
-			t.Fatalf("%d of 2 processes run after 10 s", sleepers(t, nap))
-		}
-	}
+	awaitSleepers(t, nap, 2)
 	if err := driver.Process.Kill(); err != nil {
 		t.Fatal(err)
 	}

@@ -89,7 +89,7 @@ var system = sync.OnceValue(func() finding {
 		}
 	} else {
 		err = errors.New("bubblewrap is not installed (apt-get install bubblewrap, or dnf install bubblewrap)")
-		if !manyUsers() || exec.Command("unshare", "--mount", "true").Run() == nil {
+		if !manyUsers() || hasNamespaces() {
 			return finding{impossible, err.Error()}
 		}
 	}
@@ -111,6 +111,13 @@ var deniedNamespace = regexp.MustCompile(`(?i)namespace|not permitted|permission
 func manyUsers() bool {
 	cmd := exec.Command("/bin/true")
 	cmd.SysProcAttr = &syscall.SysProcAttr{Credential: &syscall.Credential{Uid: firstUser, Gid: firstUser}}
+	return cmd.Run() == nil
+}
+
+// hasNamespaces reports whether bubblewrap would work for root, if it were installed.
+func hasNamespaces() bool {
+	cmd := exec.Command("/bin/true")
+	cmd.SysProcAttr = &syscall.SysProcAttr{Cloneflags: syscall.CLONE_NEWNS}
 	return cmd.Run() == nil
 }
 
