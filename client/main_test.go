@@ -52,7 +52,8 @@ func TestScripts(t *testing.T) {
 			if name != "contained" {
 				return false, fmt.Errorf("unknown condition %s", name)
 			}
-			err := (&sandbox.Policy{Mode: sandbox.Auto}).Check(true)
+			// Scripts run in parallel, which takes namespaces.
+			err := (&sandbox.Policy{Mode: sandbox.Required}).Check(true)
 			if err != nil {
 				t.Log(err)
 			}

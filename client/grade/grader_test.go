@@ -54,7 +54,8 @@ func (k *class) options() Options {
 		k.t.Fatal(err)
 	}
 	mode := sandbox.Auto
-	if err := (&sandbox.Policy{Mode: mode}).Check(true); err != nil {
+	// Classes are graded in parallel, which takes namespaces.
+	if err := (&sandbox.Policy{Mode: sandbox.Required}).Check(true); err != nil {
 		k.t.Logf("submissions run without a sandbox: %v", err)
 		mode = sandbox.None
 	}

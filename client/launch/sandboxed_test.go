@@ -40,6 +40,10 @@ func startIn(t *testing.T, role string, policy *sandbox.Policy, listen string) (
 		t.Setenv(roleVariable, role)
 	}
 	if policy != nil {
+		if policy.Alone() { // no Unix sockets, and only one client at a time
+			testenv.Need(t, "bwrap")
+			t.Skip("needs namespaces")
+		}
 		if err := policy.Check(listen == ListenUnix); err != nil {
 			testenv.NeedLinux(t)
 			testenv.Need(t, "bwrap")
