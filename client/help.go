@@ -3,6 +3,7 @@ package main
 import (
 	"fmt"
 	"io"
+	"path/filepath"
 	"regexp"
 	"runtime"
 	"slices"
@@ -127,7 +128,7 @@ func exampleText(program, command string) string {
 // version was printed.
 func newParser(cl *commandLine, program string, stdout, stderr io.Writer, exited func()) (*kong.Kong, error) {
 	parser, err := kong.New(cl,
-		kong.Name("client"),
+		kong.Name(strings.TrimSuffix(filepath.Base(program), ".exe")),
 		kong.Vars{"version": version()},
 		kong.Writers(stdout, stderr),
 		kong.Exit(func(int) { exited() }),

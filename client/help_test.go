@@ -98,3 +98,16 @@ func TestPlainUsage(t *testing.T) {
 		}
 	}
 }
+
+// make install names the program paxbank.
+func TestHelpUsesTheInstalledName(t *testing.T) {
+	var out strings.Builder
+	parser, err := newParser(&commandLine{}, "paxbank", &out, io.Discard, func() {})
+	if err != nil {
+		t.Fatal(err)
+	}
+	_, _ = parser.Parse([]string{"doctor", "--help"}) // it goes on after the help
+	if !strings.HasPrefix(out.String(), "Usage: paxbank doctor") {
+		t.Errorf("the help is:\n%s", &out)
+	}
+}
