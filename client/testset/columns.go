@@ -269,6 +269,7 @@ func (p *parser) inOrder(r []cell) []cell {
 	}
 	command := in(r, b.Command)
 	if b.Sender != 0 {
+		p.cellDiag.bare = true // the titles say what the numbers are, so no warning asks for parentheses
 		switch transfer := p.joined([]cell{in(r, b.Sender), in(r, b.Receiver), in(r, b.Amount)}); {
 		case transfer.Text == "":
 		case isCommand(command.Text):
