@@ -21,6 +21,7 @@ import (
 	"time"
 
 	"paxbank/internal/testenv"
+	"paxbank/testsets"
 )
 
 var update = flag.Bool("update", false, "rewrite starters.zip")
@@ -73,10 +74,9 @@ func packed(t *testing.T) map[string]string {
 		add(path.Join(common, contract, name+".proto"), path.Join(contract, name+".proto"))
 	}
 	tree(common+"/steps", "testsets/steps")
-	for _, end := range []string{".csv", ".expected.csv"} {
-		add(common+"/steps/9-course"+end, "testsets/course"+end)
+	for step, name := range testsets.LastSteps() {
+		add(path.Join(common, step), path.Join("testsets", name))
 	}
-	add(common+"/steps/10-midflight.csv", "testsets/midflight.csv")
 	return files
 }
 
