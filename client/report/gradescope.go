@@ -10,8 +10,8 @@ import (
 )
 
 // gradescope is results.json in the format of Gradescope's autograders
-// (https://gradescope-autograders.readthedocs.io/en/latest/specs/). There is no total score,
-// since Gradescope then adds up the scores of the tests.
+// (https://gradescope-autograders.readthedocs.io/en/latest/specs/). Without a total score,
+// Gradescope adds up the scores of the tests.
 type gradescope struct {
 	Score            *float64            `json:"score,omitempty"` // replaces the sum of the tests
 	ExecutionTime    float64             `json:"execution_time"`  // seconds
