@@ -26,6 +26,7 @@ var debianPackages = map[string]string{
 	"node":            "nodejs",
 	"nsenter":         "util-linux",
 	"sbatch":          "slurm-client",
+	"setsid":          "util-linux",
 	"soffice":         "libreoffice-calc-nogui",
 	"systemd-analyze": "systemd",
 	"unshare":         "util-linux",
