@@ -32,7 +32,9 @@ type Host struct {
 
 // Command returns a command that runs on the host.
 func (h *Host) Command(name string, args ...string) *exec.Cmd {
-	return exec.Command("nsenter", append([]string{"--target", strconv.Itoa(h.holder.Process.Pid), "--net", name}, args...)...)
+	cmd := exec.Command("nsenter", append([]string{"--target", strconv.Itoa(h.holder.Process.Pid), "--net", name}, args...)...)
+	cmd.SysProcAttr = &syscall.SysProcAttr{Pdeathsig: syscall.SIGKILL} // a test that is killed cleans up nothing
+	return cmd
 }
 
 // Network connects hosts.
