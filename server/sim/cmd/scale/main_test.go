@@ -103,7 +103,7 @@ func TestCapacity(t *testing.T) {
 
 // TestCapacityOfSingleNodes: a resource that is not used is no bound.
 func TestCapacityOfSingleNodes(t *testing.T) {
-	code, out, stderr := play(t, "capacity", "-nodes", "1", "-machines", "1", "-cross", "0", "-under-way", "4")
+	code, out, stderr := play(t, "capacity", "-nodes", "1", "-machines", "1", "-cross", "0", "-under-way", "4", "-cpu-us", "7.2")
 	if want := " 1 | 1 | 1 | 0 | 389,000 | 875,000 | 18,000 | | 11,500 | 11,500 | in flight | 0.348\n"; code != 0 || !strings.Contains(out, want) {
 		t.Errorf("exit code %d, %s; no %q in\n%s", code, stderr, want, out)
 	}
