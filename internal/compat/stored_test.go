@@ -11,7 +11,7 @@ import (
 func TestStoredResultsOpen(t *testing.T) {
 	testenv.Need(t, "tar", "gzip")
 	client := filepath.Join(testenv.Programs(t, "client", "server"), "client")
-	for _, release := range []string{"987f075", "b363519"} {
+	for _, release := range []string{"987f075", "b363519", "a4a8ead"} {
 		t.Run(release, func(t *testing.T) {
 			t.Parallel()
 			dir := t.TempDir()
