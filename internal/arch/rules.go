@@ -137,6 +137,7 @@ var arrows = []arrow{
 	{from: "server/sim/cmd/mutants", never: []string{"server/transport"},
 		why: "the simulator has its own network"},
 
+	{from: "client", only: []string{"client/internal/cli"}, direct: true, why: "main only starts the command line"},
 	{from: "client/outcome", only: []string{}, why: "the words for outcomes depend on nothing"},
 	{from: "client/testset", only: []string{"client/internal/table", "client/outcome", "internal/topology"},
 		why: "a test set is read before anything else is known"},

@@ -1,0 +1,83 @@
+package cli
+
+import (
+	"os"
+	"path/filepath"
+	"time"
+
+	"paxbank/client/bench"
+	"paxbank/client/check"
+	"paxbank/client/harness"
+	"paxbank/client/launch"
+	"paxbank/client/plan"
+)
+
+// benchCommand is `client bench`.
+type benchCommand struct {
+	bench.Command
+	plan.Bank `group:"Bank:"`
+	nodeFlags `group:"Nodes:"`
+	Results   string `default:"results" env:"PAXBANK_RESULTS" placeholder:"DIR" help:"Directory for the results (default: results)."`
+}
+
+func (c *benchCommand) run(d *cli) (int, error) {
+	env := bench.Env{Stdin: d.stdin, Stdout: d.stdout, Stderr: d.stderr, Commit: harness.Commit(), Host: harness.Host()}
+	ctx, stop := d.interruptible()
+	defer stop()
+	if c.EchoServer { // a child process of client bench, which needs no topology
+		return c.Command.Run(ctx, env)
+	}
+	earlier, err := c.Earlier()
+	if err != nil {
+		return check.ExitUsage, usage("%w", err)
+	}
+	switch len(earlier) {
+	case 1:
+		env.Before = earlier[0]
+	case 2: // measure nothing
+		dir := c.Compare[1]
+		if err := bench.Compare(d.stdout, dir, earlier[0], earlier[1]); err != nil {
+			return check.ExitUsage, err
+		}
+		d.note("report: %s", harness.Shown(filepath.Join(dir, bench.PageFile)))
+		return check.ExitPass, nil
+	}
+	if env.Topology, err = c.Bank.Choose(bench.DefaultInitialBalance); err != nil {
+		return check.ExitUsage, usage("%w", err)
+	}
+	if err := c.nodeFlags.check(); err != nil {
+		return check.ExitUsage, err
+	}
+	env.Name, env.Attach = c.NodeCmd, c.Attach
+	if c.FaultCmd != "" {
+		if env.FaultCommand, err = launch.ParseFaultCommand(c.FaultCmd); err != nil {
+			return check.ExitUsage, usage("--fault-cmd: %w", err)
+		}
+	}
+	if err := c.Command.Check(env); err != nil { // before a build
+		return check.ExitUsage, usage("%w", err)
+	}
+	impl, err := c.implementation(d, nil)
+	if err != nil {
+		return check.ExitUsage, err
+	}
+	env.Command, env.Name, env.Attach, env.Access = impl.Command, impl.Name, impl.Attach, impl.Access
+	if err := c.Command.Check(env); err != nil {
+		return check.ExitUsage, usage("%w", err)
+	}
+	if env.Dir, err = harness.RunDir(c.Results, "bench", time.Now()); err != nil {
+		return check.ExitUsage, usage("%w", err)
+	}
+	env.Progress, env.Processes = progressTo(d.stderr, false), d.setProcesses
+	code, err := c.Command.Run(ctx, env)
+	page := filepath.Join(env.Dir, bench.PageFile)
+	if _, missing := os.Stat(page); missing == nil {
+		d.note("report: %s", harness.Shown(page))
+	} else {
+		d.note("results in %s", harness.Shown(env.Dir))
+	}
+	if err != nil {
+		err = &exitError{code, err}
+	}
+	return code, err
+}

@@ -1,0 +1,49 @@
+package cli
+
+import (
+	"fmt"
+
+	"paxbank/client/check"
+	"paxbank/client/internal/format"
+	"paxbank/client/plan"
+)
+
+// checkCommand is `client check`.
+type checkCommand struct {
+	TestSets     []string `arg:"" name:"testset" placeholder:"TESTSET.csv" help:"Test sets (CSV)."`
+	plan.Options `group:"Test set and bank:"`
+	expectedFlag `group:"Test set and bank:"`
+	Quiet        bool `short:"q" help:"Print only errors and warnings, not the parsed test set."`
+}
+
+// run parses the test sets and prints them in normal form: one command per row, nodes
+// and items by their names.
+func (c *checkCommand) run(d *cli) (int, error) {
+	topologyFlags, err := c.expectedFlag.addTo(c.Options, c.TestSets)
+	if err != nil {
+		return check.ExitUsage, err
+	}
+	topologyFlags.Suggest = d.suggest(c.TestSets)
+	if err := ownCourse(topologyFlags); err != nil {
+		return check.ExitUsage, err
+	}
+	plans, err := readPlans(topologyFlags.Skim, c.TestSets)
+	if err != nil {
+		return check.ExitUsage, err
+	}
+	for _, p := range plans {
+		d.notes(p)
+		commands := 0
+		for _, s := range p.Sets {
+			commands += s.Len()
+		}
+		d.note("%s: %s, %s, %s, %s", p.Path, format.Count(len(p.Sets), "set"), format.Count(commands, "command"), format.Count(len(p.Expected), "expectation"), format.Count(p.Warned, "warning"))
+		if c.Quiet {
+			continue
+		}
+		if err := p.File.Format(d.stdout); err != nil {
+			return check.ExitInternal, fmt.Errorf("printing: %w", err)
+		}
+	}
+	return check.ExitPass, nil
+}

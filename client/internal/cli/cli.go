@@ -1,0 +1,195 @@
+// Package cli is the command line of paxbank: its commands, their flags and help, errors and
+// exit codes. Results go to stdout, messages to stderr. docs/cli.md describes it for users.
+//
+// # Files
+//
+//	cli.go, help.go                   the command line, help, errors and exit codes
+//	shared.go, flags.go, sandbox.go   what the commands share
+//	system_*.go                       what differs between Windows and others
+//	project.go                        the bank that paxbank.yaml names
+//
+// Every other file is one command, or one mode of run, and is named after it.
+package cli
+
+import (
+	"errors"
+	"fmt"
+	"io"
+	"io/fs"
+	"os"
+	"runtime/debug"
+	"strings"
+
+	"github.com/alecthomas/kong"
+
+	"paxbank/client/check"
+	"paxbank/client/grade"
+	"paxbank/client/harness"
+	"paxbank/client/sandbox"
+)
+
+// command is a command of the client. Its exported fields are its flags.
+type command interface {
+	run(d *cli) (exitCode int, err error)
+}
+
+// commandLine is parsed by kong. Every field but the last is a command.
+type commandLine struct {
+	Init       initCommand       `cmd:"" help:"Make a project to begin with: a bank that earns its first points."`
+	Testsets   testsetsCommand   `cmd:"" help:"Write the shipped test sets to a directory."`
+	Run        runCommand        `cmd:"" help:"Run test sets on a bank, and say what went wrong."`
+	Doctor     doctorCommand     `cmd:"" help:"Try every call of a bank: what is missing, and what to build next."`
+	Shrink     shrinkCommand     `cmd:"" help:"Make a failing test set as small as it can be and still fail."`
+	Explore    exploreCommand    `cmd:"" help:"Search for faults in the middle of a transfer that break a bank."`
+	Expect     expectCommand     `cmd:"" help:"Print the expected results of a test set, and why."`
+	View       viewCommand       `cmd:"" help:"Show the report of a run in the browser, with its diagrams."`
+	Diff       diffCommand       `cmd:"" help:"Run a test set on two banks, and say which differences are bugs."`
+	Grade      gradeCommand      `cmd:"" help:"Build, run and grade submissions, unattended."`
+	Regrade    regradeCommand    `cmd:"" help:"Check recorded runs again: which scores change, and why."`
+	Adapter    adapterCommand    `cmd:"" help:"Serve a node in another language, by lines of JSON."`
+	Console    consoleCommand    `cmd:"" help:"Propose a description of a console, from a session with it."`
+	Check      checkCommand      `cmd:"" help:"Check test sets and their files for errors, without a run."`
+	Transcript transcriptCommand `cmd:"" help:"Judge the balances that a program printed, without running it."`
+	Bench      benchCommand      `cmd:"" help:"Measure throughput and latency, then check the balances."`
+	Help       helpCommand       `cmd:"" hidden:"" help:"Explain a command, with examples."`
+	Version    kong.VersionFlag  `hidden:"" help:"Print the version."`
+}
+
+// exitError is an error with an exit code.
+type exitError struct {
+	code int
+	err  error
+}
+
+func (e *exitError) Error() string { return e.err.Error() }
+func (e *exitError) Unwrap() error { return e.err }
+
+func usage(format string, args ...any) error {
+	return &exitError{check.ExitUsage, fmt.Errorf(format, args...)}
+}
+
+// Main runs the command line of this process and exits. version is that of a release, or empty.
+func Main(version string) {
+	release = version
+	sandbox.Early()
+	if len(os.Args) == 2 && os.Args[1] == grade.WorkerCommand {
+		os.Exit(grade.Worker(os.Stdin, os.Stdout))
+	}
+	prepare(os.Stdout, os.Stderr)
+	os.Exit(execute(arguments(os.Args[1:]), os.Stdin, os.Stdout, os.Stderr))
+}
+
+// execute runs the command line and returns the exit code.
+func execute(args []string, stdin *os.File, stdout, stderr *os.File) (code int) {
+	defer func() {
+		if p := recover(); p != nil {
+			fmt.Fprintf(stderr, "client: internal error: %v\n%s", p, debug.Stack())
+			code = check.ExitInternal
+		}
+	}()
+	var cl commandLine
+	helped := false
+	parser, err := newParser(&cl, harness.Program(), stdout, stderr, func() { helped = true })
+	if err != nil {
+		fmt.Fprintf(stderr, "client: %v\n", err)
+		return check.ExitInternal
+	}
+	if len(args) == 0 {
+		args = []string{"--help"}
+	}
+	ctx, err := parser.Parse(args)
+	if helped {
+		return check.ExitPass
+	}
+	if err != nil {
+		fmt.Fprintf(stderr, "client: %s\n", plainUsage(err, parser.Model.Node, args))
+		return check.ExitUsage
+	}
+	d := &cli{stdin: stdin, stdout: stdout, stderr: stderr, args: args}
+	chosen := ctx.Selected().Target.Addr().Interface().(command)
+	if c, ok := chosen.(isolated); ok && c.needsPrivateNetwork() && !sandbox.Private() {
+		flags, err := c.buildFirst(d)
+		if err != nil {
+			printError(stderr, err)
+			return codeOf(err)
+		}
+		if code, done := d.rerun(flags); done {
+			return code
+		}
+	}
+	code, err = chosen.run(d)
+	if err != nil {
+		if err = withoutClosedPipe(err, stdout); err == nil {
+			return check.ExitInterrupted
+		}
+		printError(stderr, err)
+		return maxSeverity(code, codeOf(err))
+	}
+	return code
+}
+
+// withoutClosedPipe removes the errors of writing to stdout after its reader has ended, as head
+// does: there is nothing to tell. All else is kept.
+func withoutClosedPipe(err error, stdout *os.File) error {
+	if all, ok := err.(interface{ Unwrap() []error }); ok {
+		var rest []error
+		for _, e := range all.Unwrap() {
+			rest = append(rest, withoutClosedPipe(e, stdout))
+		}
+		return errors.Join(rest...)
+	}
+	var write *fs.PathError
+	if errors.As(err, &write) && write.Path == stdout.Name() && isClosedPipe(write.Err) {
+		return nil
+	}
+	return err
+}
+
+// printError prints each line of an error after the name of the program, except for
+// lines that start with a position in a file and indented lines, which come from a log.
+func printError(w io.Writer, err error) {
+	for line := range strings.Lines(err.Error()) {
+		line = strings.TrimRight(line, "\n")
+		switch {
+		case strings.HasPrefix(line, " ") || hasPosition(line):
+			fmt.Fprintln(w, line)
+		default:
+			fmt.Fprintf(w, "client: %s\n", line)
+		}
+	}
+}
+
+// hasPosition reports whether a line starts with file:line:.
+func hasPosition(line string) bool {
+	parts := strings.SplitN(line, ":", 3)
+	return len(parts) == 3 && parts[1] != "" && strings.Trim(parts[1], "0123456789") == ""
+}
+
+// codeOf returns the exit code for an error.
+func codeOf(err error) int {
+	var e *exitError
+	var nodes *harness.NodesError
+	switch {
+	case err == nil:
+		return check.ExitPass
+	case errors.As(err, &e):
+		return e.code
+	case errors.As(err, &nodes):
+		return check.ExitNodes
+	}
+	return check.ExitInternal
+}
+
+// severity orders the exit codes, the most severe first. An interrupt comes before the
+// verdicts, which cover only a part of an interrupted run.
+var severity = []int{check.ExitInternal, check.ExitInterrupted, check.ExitNodes, check.ExitUsage, check.ExitFail, check.ExitUnknown, check.ExitPass}
+
+// maxSeverity returns the more severe of two exit codes.
+func maxSeverity(a, b int) int {
+	for _, g := range severity {
+		if a == g || b == g {
+			return g
+		}
+	}
+	return max(a, b)
+}

@@ -1,0 +1,106 @@
+package cli
+
+import (
+	"fmt"
+	"os"
+	"path/filepath"
+	"time"
+
+	"paxbank/client/check"
+	"paxbank/client/console"
+	"paxbank/client/harness"
+	"paxbank/client/internal/format"
+	"paxbank/client/plan"
+	"paxbank/client/report"
+	"paxbank/client/testset"
+	"paxbank/client/transcript"
+)
+
+// examineConsole is `client doctor --console`.
+func (c *doctorCommand) examineConsole(d *cli) (int, error) {
+	if c.Console == "" || c.Attach || c.Server || c.NodeCmd != "" {
+		return check.ExitUsage, usage("a console is tested with: client doctor TESTSET.csv --console FILE, and without --attach, --server or --node-cmd")
+	}
+	description, err := readConsole(c.Console)
+	if err != nil {
+		return check.ExitUsage, err
+	}
+	p, err := c.consolePlan(d, description)
+	if err != nil {
+		return check.ExitUsage, err
+	}
+	trial := &console.Trial{Fault: console.Uncalibrated(description)}
+	if trial.Fault == nil {
+		if trial, err = c.calibrate(d, p, description); err != nil {
+			return codeOf(err), err
+		}
+	}
+	code, text := check.ExitPass, fmt.Sprintf("works: %d of %d balances of the calibration set are right", trial.Right, trial.Read)
+	if trial.Fault != nil {
+		code, text = check.ExitFail, "does not work; "+trial.Fault.String()
+	}
+	if trial.WarmUp > 0 {
+		d.note("%s", trial.WarmUpNote())
+	}
+	if c.JSON {
+		return code, format.JSON(d.stdout, trial)
+	}
+	columns, _ := report.Size(d.stdout)
+	_, err = fmt.Fprintf(report.Fit(d.stdout, columns), "%s %s\n", c.Console, text)
+	return code, err
+}
+
+// consolePlan returns the test set that the calibration imitates: the given one, the program's own,
+// or an empty one on the chosen bank.
+func (c *doctorCommand) consolePlan(d *cli, description *transcript.Console) (*plan.Plan, error) {
+	path := c.TestSet
+	if _, err := os.Stat(description.TestSet); path == "" && err == nil {
+		path = description.TestSet
+	}
+	if path == "" {
+		d.note("Without a test set of the course, the calibration set has the usual three columns.")
+		t, err := c.bank(3, 9000)
+		if err != nil {
+			return nil, &exitError{check.ExitUsage, err}
+		}
+		return &plan.Plan{Path: "calibration.csv", File: &testset.File{}, Sets: []plan.Set{{Topology: t}}}, nil
+	}
+	var o plan.Options
+	o.Course, o.Clusters, o.NodesPerCluster, o.Items, o.InitialBalance = c.Course, c.Clusters, c.NodesPerCluster, c.Items, c.InitialBalance
+	if c.Topology != "" {
+		o.Topology = []string{c.Topology}
+	}
+	plans, err := d.plans(&o, []string{path})
+	if err != nil {
+		return nil, err
+	}
+	return plans[0], nil
+}
+
+func (c *doctorCommand) calibrate(d *cli, p *plan.Plan, description *transcript.Console) (*console.Trial, error) {
+	if err := c.buildConsole(d, c.Console, description.Build); err != nil {
+		return nil, err
+	}
+	dir, err := harness.RunDir(c.Results, "doctor", time.Now())
+	if err != nil {
+		return nil, &exitError{check.ExitUsage, err}
+	}
+	o := harness.ConsoleOptions(p, description, dir)
+	o.Progress = progressTo(d.stderr, false)
+	calibration, err := transcript.NewCalibration(p.File, o.TestSet, o.Topology, p.KeepState)
+	if err != nil {
+		return nil, &exitError{check.ExitUsage, err}
+	}
+	ctx, stop := d.interruptible()
+	defer stop()
+	trial, err := console.Calibrate(ctx, o, calibration)
+	o.Progress("")
+	d.note("logs in %s", filepath.Join(harness.Shown(dir), "nodes"))
+	switch {
+	case ctx.Err() != nil:
+		return nil, &exitError{check.ExitInterrupted, err}
+	case err != nil:
+		return nil, &exitError{check.ExitNodes, err}
+	}
+	return trial, nil
+}

@@ -1,0 +1,110 @@
+package cli
+
+import (
+	"errors"
+	"os"
+	"strings"
+	"time"
+
+	"paxbank/client/check"
+	"paxbank/client/harness"
+	"paxbank/client/internal/compare"
+	"paxbank/client/internal/format"
+	"paxbank/client/plan"
+	"paxbank/client/project"
+)
+
+// diffCommand is `client diff`.
+type diffCommand struct {
+	TestSet      string `arg:"" name:"testset" placeholder:"TESTSET.csv" help:"Test set (CSV) to run on both."`
+	plan.Options `group:"Test set and bank:"`
+	runFlags     `group:"How sets are run:"`
+	tlsFlag
+	A    string `name:"a" placeholder:"\"CMD {id} {listen} {data}\"" help:"First implementation; attach:FILE uses running nodes at the addresses in a topology file. Default: the reference server."`
+	B    string `name:"b" placeholder:"\"CMD {id} {listen} {data}\"" help:"Second implementation, in the same form. Default: the one that paxbank.yaml in the working directory names."`
+	JSON bool   `name:"json" help:"Print the comparison as JSON."`
+}
+
+// attachPrefix selects nodes that are already running.
+const attachPrefix = "attach:"
+
+func (c *diffCommand) run(d *cli) (int, error) {
+	if _, err := os.Stat(project.File); c.A == "" && c.B == "" && err != nil {
+		return check.ExitUsage, usage(`no implementation to compare with: give --b "CMD {id} {listen} {data}", or --a and --b, or write %s`, project.File)
+	}
+	if err := c.runFlags.check(); err != nil {
+		return check.ExitUsage, err
+	}
+	sides := [2]*compare.Side{{Flag: "--a", Spec: c.A}, {Flag: "--b", Spec: c.B}}
+	for _, s := range sides {
+		if err := c.prepare(d, s); err != nil {
+			return check.ExitUsage, err
+		}
+	}
+	if err := sameTopologies(sides); err != nil {
+		return check.ExitUsage, err
+	}
+	dir, err := harness.RunDir(c.Results, c.TestSet, time.Now())
+	if err != nil {
+		return check.ExitUsage, &exitError{check.ExitUsage, err}
+	}
+	d.notes(sides[0].Plan)
+	defer d.note("results in %s", harness.Shown(dir))
+	ctx, stop := d.interruptible()
+	defer stop()
+	o := c.runFlags.options(harness.Implementation{}, d)
+	o.Dir, o.Progress = dir, progressTo(d.stderr, false)
+	x, err := compare.Run(ctx, sides, o)
+	if c.JSON {
+		err = errors.Join(err, format.JSON(d.stdout, x))
+	} else {
+		err = errors.Join(err, x.Print(d.stdout))
+	}
+	if ctx.Err() != nil {
+		return check.ExitInterrupted, err
+	}
+	return x.ExitCode(), err
+}
+
+// prepare reads the test set for a side and selects its nodes.
+func (c *diffCommand) prepare(d *cli, s *compare.Side) error {
+	topologyFlags, nodes := c.Options, nodeFlags{NodeCmd: s.Spec, Server: s.Spec == "" && s.Flag == "--a", tlsFlag: c.tlsFlag}
+	if file, attached := strings.CutPrefix(s.Spec, attachPrefix); attached {
+		nodes = nodeFlags{Attach: true, tlsFlag: c.tlsFlag}
+		if len(topologyFlags.Topology)+len(topologyFlags.Bank.Args()) > 0 {
+			return usage("%s %s: the file specifies the topology; remove --topology and the size flags", s.Flag, s.Spec)
+		}
+		topologyFlags.Topology = []string{file}
+		if c.Fault == "kill" {
+			return usage("--fault kill works only with nodes that the client starts: %s names running nodes", s.Flag)
+		}
+	}
+	plans, err := d.plans(&topologyFlags, []string{c.TestSet})
+	if err != nil {
+		return err
+	}
+	s.Plan = plans[0]
+	defer func() {
+		if s.Spec == "" {
+			s.Spec = s.Implementation.Name // of paxbank.yaml
+		}
+	}()
+	if s.Implementation, err = nodes.implementation(d, plans); err != nil {
+		// The errors are those of client run, which names other flags.
+		text := strings.ReplaceAll(err.Error(), "--node-cmd", s.Flag)
+		return &exitError{codeOf(err), errors.New(strings.ReplaceAll(text, "--attach:", s.Flag+":"))}
+	}
+	return nil
+}
+
+// sameTopologies reports an error if the topologies differ, because the results cannot
+// be compared then.
+func sameTopologies(sides [2]*compare.Side) error {
+	a, b := sides[0].Plan, sides[1].Plan
+	for i := range a.Sets {
+		if a.Sets[i].Topology.Hash() != b.Sets[i].Topology.Hash() {
+			return usage("set %d: A and B have different topologies: both need the same clusters, items and balances; use --topology for nodes that the client starts", a.Sets[i].Number)
+		}
+	}
+	return nil
+}

@@ -1,0 +1,142 @@
+package cli
+
+import (
+	"cmp"
+	"fmt"
+	"path/filepath"
+	"time"
+
+	"paxbank/client/check"
+	"paxbank/client/course"
+	"paxbank/client/doctor"
+	"paxbank/client/harness"
+	"paxbank/client/plan"
+	"paxbank/internal/topology"
+)
+
+// doctorCommand is `client doctor`.
+type doctorCommand struct {
+	nodeFlags       `group:"Nodes:"`
+	Course          string `group:"Bank:" placeholder:"NAME|FILE" help:"Bank of a course: the name of a shipped one, a file, or its content in braces (docs/courses.md). Default: the course of paxbank.yaml."`
+	Topology        string `group:"Bank:" placeholder:"FILE" help:"Topology file (YAML), instead of the size flags below."`
+	Clusters        *int   `group:"Bank:" placeholder:"N" help:"Number of clusters (default 2)."`
+	NodesPerCluster *int   `group:"Bank:" placeholder:"N" help:"Nodes in a cluster (default 3)."`
+	Items           *int64 `group:"Bank:" placeholder:"N" help:"Number of items (default 600)."`
+	InitialBalance  *int64 `group:"Bank:" placeholder:"N" help:"Initial balance of every item (default 10)."`
+	Console         string `group:"Console:" placeholder:"FILE" help:"Test this description of a console instead: run a small calibration set by it, and name the field at fault (docs/consoles.md)."`
+	TestSet         string `arg:"" optional:"" name:"testset" placeholder:"TESTSET.csv" help:"With --console: a test set of the course, whose bank and form the calibration set gets."`
+	Results         string `default:"results" env:"PAXBANK_RESULTS" placeholder:"DIR" help:"Directory for the nodes' logs, in DIR/doctor/TIME/nodes (default: results)."`
+	JSON            bool   `name:"json" help:"Print the report as JSON."`
+}
+
+func (c *doctorCommand) run(d *cli) (int, error) {
+	if c.Console = cmp.Or(c.Console, c.ownConsole()); c.Console != "" || c.TestSet != "" {
+		return c.examineConsole(d)
+	}
+	o, err := c.options(d)
+	if err != nil {
+		return check.ExitUsage, err
+	}
+	if !o.Attach {
+		if o.Dir, err = harness.RunDir(c.Results, "doctor", time.Now()); err != nil {
+			return check.ExitUsage, &exitError{check.ExitUsage, err}
+		}
+		defer func() { d.note("logs in %s", filepath.Join(harness.Shown(o.Dir), "nodes")) }()
+	}
+	ctx, stop := d.interruptible()
+	defer stop()
+	if !c.JSON {
+		o.Found = func(f *doctor.Finding) {
+			if err := f.Print(d.stdout); err != nil {
+				stop() // nobody reads the results any more
+			}
+		}
+	}
+	report, err := doctor.Examine(ctx, o)
+	o.Progress("")
+	switch {
+	case ctx.Err() != nil:
+		return check.ExitInterrupted, nil
+	case err != nil:
+		return check.ExitNodes, &exitError{check.ExitNodes, err}
+	}
+	if c.JSON {
+		err = report.JSON(d.stdout)
+	} else {
+		err = report.Print(d.stdout)
+	}
+	if err != nil || report.Sound() {
+		return check.ExitPass, err
+	}
+	return check.ExitFail, nil
+}
+
+// options checks the flags and returns the options of the check suite.
+func (c *doctorCommand) options(d *cli) (o doctor.Options, err error) {
+	if err := c.check(); err != nil {
+		return o, err
+	}
+	if c.Attach && c.Topology == "" {
+		return o, usage("--attach: specify the addresses of the nodes with --topology FILE")
+	}
+	if o.Topology, err = c.bank(2, 600); err != nil {
+		return o, &exitError{check.ExitUsage, err}
+	}
+	if err := doctor.Suits(o.Topology); err != nil {
+		return o, &exitError{check.ExitUsage, err}
+	}
+	impl, err := c.implementation(d, nil)
+	if err != nil {
+		return o, err
+	}
+	if impl.Attach {
+		for _, n := range o.Topology.Nodes() {
+			if n.Address == "" {
+				return o, usage("--attach: node %s has no address in %s", n.ID, c.Topology)
+			}
+		}
+	}
+	o.Command, o.Attach, o.Access = impl.Command, impl.Attach, impl.Access
+	o.Progress, o.Processes = progressTo(d.stderr, false), d.setProcesses
+	o.Notice = func(text string) { d.note("%s", text) }
+	return o, nil
+}
+
+// bank returns the topology that the flags specify, with these defaults.
+func (c *doctorCommand) bank(clusters int, items int64) (*topology.Topology, error) {
+	sized := c.Clusters != nil || c.NodesPerCluster != nil || c.Items != nil || c.InitialBalance != nil
+	switch {
+	case c.Topology != "" && sized:
+		return nil, fmt.Errorf("--topology %s cannot be combined with --clusters, --nodes-per-cluster, --items or --initial-balance: the file specifies all of these", c.Topology)
+	case c.Topology != "" && c.Course != "":
+		return nil, fmt.Errorf("--topology %s and --course %s both describe the bank: remove one of them", c.Topology, c.Course)
+	case c.Topology == "":
+		o := plan.Options{Default: c.Course, DefaultFrom: "--course"}
+		if c.Course == "" {
+			if err := ownCourse(&o); err != nil {
+				return nil, err
+			}
+		}
+		if o.Default != "" {
+			own, _, err := plan.ReadCourse(o.Default, o.DefaultFrom)
+			if err != nil {
+				return nil, err
+			}
+			return own.Topology(nil, course.Bank{Clusters: c.Clusters, NodesPerCluster: c.NodesPerCluster, Items: c.Items, InitialBalance: c.InitialBalance})
+		}
+		return topology.Uniform(orElse(c.Clusters, clusters), orElse(c.NodesPerCluster, 3), orElse(c.Items, items), orElse(c.InitialBalance, 10))
+	}
+	data, err := plan.ReadFile(c.Topology, plan.MaxTopology)
+	if err != nil {
+		return nil, fmt.Errorf("topology %s cannot be read: %w", c.Topology, err)
+	}
+	return topology.ParseYAML(c.Topology, data)
+}
+
+// orElse returns the value of a flag, or the default if the flag was not given.
+func orElse[T any](flag *T, otherwise T) T {
+	if flag != nil {
+		return *flag
+	}
+	return otherwise
+}

@@ -1,0 +1,281 @@
+package cli
+
+import (
+	"context"
+	"os"
+	"slices"
+	"strconv"
+	"strings"
+	"time"
+
+	"paxbank/client/cause"
+	"paxbank/client/check"
+	"paxbank/client/harness"
+	"paxbank/client/launch"
+	"paxbank/client/plan"
+	"paxbank/client/project"
+	"paxbank/client/record"
+	"paxbank/client/runner"
+	"paxbank/client/schema"
+	"paxbank/internal/auth"
+)
+
+// nodeFlags select the nodes under test.
+type nodeFlags struct {
+	NodeCmd string `placeholder:"\"CMD {id} {listen} {data}\"" help:"Program to start as a node. Default: the one that paxbank.yaml in the working directory names, else the reference server."`
+	Server  bool   `help:"Use the reference server, even if there is a paxbank.yaml."`
+	Attach  bool   `help:"Use running nodes, at the addresses in the topology."`
+	NoBuild bool   `help:"Do not run the build command of paxbank.yaml."`
+	// EarlyRelease is passed on to the server.
+	EarlyRelease bool `help:"Use the reference server with --early-release: a cross-shard transfer is unlocked and answered before the participant has acknowledged its commit."`
+	// FaultCmd is for running nodes.
+	FaultCmd string `placeholder:"\"CMD {host} {action}\"" help:"With --attach and --fault kill: the command that stops and starts a node, such as 'ssh {host} systemctl {action} paxbank'. {action} is stop or start, {id} the node."`
+	tlsFlag
+}
+
+// tlsFlag selects the client's certificate.
+type tlsFlag struct {
+	TLS string `name:"tls" placeholder:"DIR" help:"Mutual TLS with DIR/cert.pem, key.pem and ca.pem. The reference server uses the certificates next to DIR, by node name; create them with server certificates."`
+}
+
+// access returns the client's certificate and, for running nodes, the control token from
+// the environment.
+func (f *tlsFlag) access(attach bool) (*auth.Access, error) {
+	a := &auth.Access{}
+	if attach {
+		a.Token = os.Getenv(auth.TokenVariable)
+	}
+	if f.TLS == "" {
+		return a, nil
+	}
+	var err error
+	if a.TLS, err = auth.Load(f.TLS); err != nil {
+		return nil, usage("--tls: %w", err)
+	}
+	if role := a.TLS.Missing(); role != "" {
+		return nil, usage("--tls %s: the certificate of %q lacks the role %q; the client needs client, control and inspect, as the one in driver has", f.TLS, a.TLS.Name, role)
+	}
+	return a, nil
+}
+
+// harnessFlags select the nodes, their sandbox and how test sets are run.
+type harnessFlags struct {
+	nodeFlags    `group:"Nodes:"`
+	sandboxFlags `group:"Nodes:"`
+	runFlags     `group:"How sets are run:"`
+}
+
+// runFlags determine how test sets are run. All commands that run test sets have them.
+type runFlags struct {
+	Order     string        `enum:"conflict,free,serial," default:"" placeholder:"conflict|free|serial" help:"When the commands of a batch start: conflict (a command waits for earlier ones that share an item), free (all at once), serial. Default: that of the course, else conflict; with --console free, since the program decides it."`
+	Fault     string        `enum:"pause,kill,partition" default:"pause" help:"How the fault commands F and LF fail a node: pause (disconnect), kill (kill -9, later restarted from its disk) or partition (cut it off from the other nodes, while clients still reach it)."`
+	Semantics string        `enum:"strict,course," default:"" placeholder:"strict|course" help:"Which outcomes are permitted: strict follows the protocol; course also permits what course projects do, such as giving up on locked items. Default: that of the course, else strict for the reference server and course for all others."`
+	KeepGoing bool          `help:"Run all sets, also on nodes on which none can pass: they do not implement what every set needs, or never elect a leader."`
+	Deadline  time.Duration `default:"5s" help:"Time limit of a command, including retries."`
+	Results   string        `default:"results" env:"PAXBANK_RESULTS" placeholder:"DIR" help:"Directory for the results (default: results)."`
+}
+
+// expectedFlag selects the expected file.
+type expectedFlag struct {
+	Expected string `placeholder:"FILE" help:"Expected file (default: NAME.expected.csv next to NAME.csv, if it exists)."`
+}
+
+// addTo returns the topology flags with the expected file. An expected file belongs to a
+// single test set.
+func (f *expectedFlag) addTo(topologyFlags plan.Options, paths []string) (*plan.Options, error) {
+	if f.Expected != "" && len(paths) > 1 {
+		return nil, usage("--expected %s belongs to a single test set: give only one", f.Expected)
+	}
+	topologyFlags.ExpectedFile = f.Expected
+	return &topologyFlags, nil
+}
+
+// check reports flags that contradict each other.
+func (f *harnessFlags) check() error {
+	if err := f.runFlags.check(); err != nil {
+		return err
+	}
+	if err := f.nodeFlags.check(); err != nil {
+		return err
+	}
+	switch {
+	case f.Attach && (f.contained() || f.Listen == launch.ListenUnix):
+		return usage("--sandbox and --listen work only with nodes that the client starts: remove --attach")
+	case f.contained() && f.TLS != "":
+		return usage("--sandbox and --tls exclude each other: sandboxed nodes cannot read certificates. Use --listen unix to keep other processes out")
+	case f.Attach && f.Fault == record.FaultKill && f.FaultCmd == "":
+		return usage("--fault kill needs to know how running nodes are stopped and started: add --fault-cmd 'ssh {host} systemctl {action} paxbank', or use --fault pause")
+	}
+	return nil
+}
+
+func (f *nodeFlags) check() error {
+	switch {
+	case f.Attach && f.NodeCmd != "":
+		return usage("--attach and --node-cmd exclude each other: nodes are either running or started by the client")
+	case f.FaultCmd != "" && !f.Attach:
+		return usage("--fault-cmd is for running nodes: add --attach, or leave it out, since the client kills nodes that it has started by itself")
+	case f.Server && (f.Attach || f.NodeCmd != ""):
+		return usage("--server excludes --node-cmd and --attach: it selects the reference server")
+	case f.EarlyRelease && (f.Attach || f.NodeCmd != ""):
+		return usage("--early-release excludes --node-cmd and --attach: add it to the command that starts the nodes")
+	}
+	return nil
+}
+
+func (f *runFlags) check() error {
+	if f.Deadline < time.Millisecond {
+		return usage("--deadline %s is too short", f.Deadline)
+	}
+	return nil
+}
+
+// implementation returns the implementation that the flags select. With --attach, every
+// node in the topologies of the plans needs an address.
+func (f *nodeFlags) implementation(d *cli, plans []*plan.Plan) (harness.Implementation, error) {
+	impl := harness.Implementation{Attach: f.Attach, Name: f.NodeCmd}
+	var err error
+	if impl.Access, err = f.access(f.Attach); err != nil {
+		return impl, err
+	}
+	if f.FaultCmd != "" {
+		if impl.FaultCommand, err = launch.ParseFaultCommand(f.FaultCmd); err != nil {
+			return impl, usage("--fault-cmd: %w", err)
+		}
+	}
+	switch {
+	case f.Attach:
+		for _, p := range plans {
+			for _, s := range p.Sets {
+				for _, n := range s.Topology.Nodes() {
+					if n.Address == "" {
+						return impl, usage("--attach: node %s has no address; use a --topology file with addresses", n.ID)
+					}
+				}
+			}
+		}
+	case f.NodeCmd != "":
+		if impl.Command, err = launch.ParseCommand(f.NodeCmd); err != nil {
+			return impl, usage("%w", err)
+		}
+	default:
+		if !f.Server && !f.EarlyRelease {
+			own, err := f.project(d)
+			if err != nil {
+				return impl, err
+			}
+			if own != nil {
+				if impl.Command, err = own.Command(); err != nil {
+					return impl, &exitError{check.ExitUsage, err}
+				}
+				impl.Name, impl.Source = own.Node, project.File
+				if impl.Schema, err = schema.Compile(context.Background(), ".", own.Proto...); err != nil {
+					return impl, usage("%s: proto: %w", project.File, err)
+				}
+				return impl, nil
+			}
+		}
+		if impl.Command, err = launch.DefaultCommand(); err != nil {
+			return impl, &exitError{check.ExitNodes, err}
+		}
+		if f.EarlyRelease {
+			impl.Command = append(impl.Command, "--early-release")
+		}
+	}
+	return impl, nil
+}
+
+// implementation returns the implementation that the flags select, with its sandbox.
+func (f *harnessFlags) implementation(d *cli, plans []*plan.Plan) (harness.Implementation, error) {
+	impl, err := f.nodeFlags.implementation(d, plans)
+	if err != nil {
+		return impl, err
+	}
+	impl.Listen = f.Listen
+	if impl.Sandbox, err = f.policy(plans, f.Results); err != nil || impl.Sandbox == nil {
+		return impl, err
+	}
+	launch.ShowProgram(impl.Sandbox, impl.Command)
+	if err := impl.Sandbox.Check(impl.OwnNetwork()); err != nil {
+		return impl, &exitError{check.ExitNodes, err}
+	}
+	return impl, nil
+}
+
+// options returns the options of a run.
+func (f *runFlags) options(impl harness.Implementation, d *cli) harness.Options {
+	return harness.Options{
+		Implementation: impl, Order: f.Order, Fault: f.Fault, Deadline: f.Deadline, KeepGoing: f.KeepGoing, Semantics: f.Semantics, Args: d.args,
+		Hooks: harness.Hooks{Processes: d.setProcesses, Notice: func(text string) { d.note("%s", text) }},
+	}
+}
+
+// args returns the flags as command line arguments, without defaults and without the
+// results directory.
+func (f *nodeFlags) args() []string {
+	var args []string
+	switch {
+	case f.Attach:
+		args = []string{"--attach"}
+		if f.FaultCmd != "" {
+			args = append(args, "--fault-cmd", f.FaultCmd)
+		}
+	case f.NodeCmd != "":
+		args = []string{"--node-cmd", f.NodeCmd}
+	case f.EarlyRelease:
+		args = []string{"--early-release"}
+	case f.Server:
+		args = []string{"--server"}
+	}
+	if f.TLS != "" {
+		args = append(args, "--tls", f.TLS)
+	}
+	return args
+}
+
+func (f *runFlags) args() []string {
+	var args []string
+	if f.Order != "" {
+		args = append(args, "--order", f.Order)
+	}
+	if f.Fault != record.FaultPause {
+		args = append(args, "--fault", f.Fault)
+	}
+	if f.Semantics != "" {
+		args = append(args, "--semantics", f.Semantics)
+	}
+	if f.KeepGoing {
+		args = append(args, "--keep-going")
+	}
+	if f.Deadline != runner.DefaultDeadline {
+		args = append(args, "--deadline", f.Deadline.String())
+	}
+	return args
+}
+
+// repeatArgs returns the command that runs one set of a plan again; see
+// harness.CommandLine. It includes the sets before if the set depends on their balances: if
+// these are kept, or if the nodes do not reset them.
+func repeatArgs(p *plan.Plan, v *check.SetVerdict, topologyFlags *plan.Options, f *harnessFlags) []string {
+	sets := strconv.Itoa(v.Set)
+	if p.KeepState || cause.NeedsSetsBefore(v) {
+		var all []string
+		for i := range p.Sets {
+			all = append(all, strconv.Itoa(p.Sets[i].Number))
+			if p.Sets[i].Number == v.Set {
+				break
+			}
+		}
+		sets = strings.Join(all, ",")
+	}
+	return runArgs(p.Path, sets, topologyFlags, f)
+}
+
+// runArgs returns the arguments of a client run; sets may be empty.
+func runArgs(path, sets string, topologyFlags *plan.Options, f *harnessFlags) []string {
+	args := []string{harness.Program(), "run", harness.Shown(path)}
+	if sets != "" {
+		args = append(args, "--sets", sets)
+	}
+	return slices.Concat(args, topologyFlags.Args(), f.runFlags.args(), f.sandboxFlags.args(), f.nodeFlags.args())
+}

@@ -1,0 +1,297 @@
+package cli
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"os"
+	"path/filepath"
+	"runtime"
+	"time"
+
+	"paxbank/client/check"
+	"paxbank/client/grade"
+	"paxbank/client/harness"
+	"paxbank/client/sandbox"
+)
+
+// gradeCommand is `client grade`.
+type gradeCommand struct {
+	Submissions   []string          `arg:"" optional:"" name:"submission" placeholder:"DIR" help:"Submissions: directories, zip or tar archives, or the bulk download of a course site. Without any, the stored runs of the class are checked and scored by the current suite, and nothing is run. After the word merge: directories of shards whose grades are put together."`
+	Suite         string            `required:"" placeholder:"SUITE.yaml" help:"Suite file (docs/suites.md)."`
+	Check         bool              `help:"Only check the suite, and whether this machine has enough memory and is fast enough."`
+	Bulk          string            `enum:"auto,yes,no" default:"auto" help:"Whether an archive holds a whole class: yes, no, or auto (decide by its content, if it is the only archive)."`
+	Fetch         bool              `help:"Download the dependencies that Go, npm, Python, Maven and Cargo projects declare. Builds and runs stay offline (docs/dependencies.md)."`
+	FetchOnly     bool              `help:"Download the dependencies and grade nothing, for machines that grade without a network."`
+	Dependencies  string            `placeholder:"DIR" help:"Directory of the downloaded dependencies (default: .dependencies in the results)."`
+	Jobs          *int              `placeholder:"N" help:"Number of submissions to grade in parallel. Default: one for every four CPUs, at least one."`
+	Budget        time.Duration     `placeholder:"2h" help:"Start no further runs after this time. The remaining submissions are not graded."`
+	Shard         string            `placeholder:"3/16" help:"Grade only the third of 16 shares of the class, for a job array: auto/16 takes the number from the job's environment (Slurm, Kubernetes, GitLab), auto also how many there are. See client grade merge."`
+	Again         bool              `help:"Grade everything again, also what was graded before. Without submissions: check all stored runs again."`
+	Sandbox       string            `enum:"auto,none,permissions,required" default:"auto" help:"Run submissions in a sandbox: auto (bubblewrap or, as root in a container without namespaces, separate users and Landlock), permissions (the same, but also without Landlock), required (bubblewrap only), none (they run with all your permissions)."`
+	SlowMachineOK bool              `name:"slow-machine-ok" help:"Grade even if this machine is too slow for fair deadlines."`
+	Provide       map[string]string `mapsep:"none" placeholder:"NAME=PATH" help:"Copy this file or directory into every submission, in addition to the suite's own. May be repeated."`
+	Env           map[string]string `mapsep:"none" placeholder:"NAME=VALUE" help:"Environment variable for builds and nodes, in addition to the suite's; {work} is replaced by the directory of the submission's copy. May be repeated."`
+	Gradescope    string            `placeholder:"FILE" help:"Write results.json for Gradescope to this file, at the start and after every set. For a single submission."`
+	Results       string            `default:"results" env:"PAXBANK_RESULTS" placeholder:"DIR" help:"Directory for the results, in DIR/class/SUITE (default: results)."`
+	rosterFlags
+}
+
+// mergeWord in front of directories makes them shards instead of submissions.
+const mergeWord = "merge"
+
+func (c *gradeCommand) run(d *cli) (int, error) {
+	if len(c.Submissions) > 0 && c.Submissions[0] == mergeWord {
+		return c.merge(d, c.Submissions[1:])
+	}
+	o := grade.Options{
+		Budget: c.Budget, Again: c.Again, Sandbox: sandbox.Mode(c.Sandbox), Gradescope: c.Gradescope,
+		Dir: filepath.Join(c.Results, "class", harness.Stem(c.Suite)), Progress: progressTo(d.stderr, false), Note: d.note,
+		Fetch: c.Fetch || c.FetchOnly, FetchOnly: c.FetchOnly, Dependencies: cmp.Or(c.Dependencies, filepath.Join(c.Results, ".dependencies")),
+	}
+	if err := o.Collect(c.Submissions, c.Bulk); err != nil {
+		return check.ExitUsage, &exitError{check.ExitUsage, err}
+	}
+	submissions := o.Submissions
+	suite, err := c.suite()
+	if err != nil {
+		return check.ExitUsage, err
+	}
+	jobs, why := c.jobs()
+	switch {
+	case jobs < 1:
+		return check.ExitUsage, usage("--jobs %d: must be at least 1", jobs)
+	case c.Shard != "" && len(submissions) == 0:
+		return check.ExitUsage, usage("--shard %s is a share of the class: name the directories of all submissions", c.Shard)
+	case o.Fetch && len(submissions) == 0 && !c.Check:
+		return check.ExitUsage, usage("name the submissions whose dependencies are to be fetched")
+	case c.Budget < 0:
+		return check.ExitUsage, usage("--budget %s must not be negative", c.Budget)
+	case len(submissions) != 1 && c.Gradescope != "" && !c.Check:
+		return check.ExitUsage, usage("--gradescope %s works with one submission only, got %d", c.Gradescope, len(submissions))
+	}
+	// Write this file before any step that takes long or can fail, so that Gradescope
+	// finds it in every case.
+	if err := c.pending(suite, ""); err != nil {
+		return check.ExitInternal, err
+	}
+	self, err := os.Executable()
+	if err != nil {
+		return check.ExitInternal, fmt.Errorf("finding the path of this program: %w", err)
+	}
+	ctx, stop := d.interruptible()
+	defer stop()
+	o.Suite, o.Jobs, o.Worker, o.Machine = suite, jobs, []string{self, grade.WorkerCommand}, grade.ReadMachine()
+	if len(submissions) == 0 && !c.Check {
+		return c.update(ctx, d, o)
+	}
+	if err := c.share(d, &o); err != nil {
+		return check.ExitUsage, err
+	}
+	if len(o.Submissions) == 0 && !c.Check {
+		d.note("this share of the class is empty: there is nothing to grade")
+		return check.ExitPass, nil
+	}
+	if c.FetchOnly && !c.Check {
+		o.Speed = grade.Reference // nothing is timed
+		if _, err := grade.Run(ctx, o); ctx.Err() != nil {
+			return check.ExitInterrupted, nil
+		} else if err != nil {
+			return check.ExitUsage, startError(err)
+		}
+		return check.ExitPass, nil
+	}
+	if err := c.checkMachine(ctx, d, &o); err != nil {
+		return codeOf(err), err
+	}
+	if len(o.Submissions) == 0 { // with --check: estimate one submission
+		o.Submissions = []string{"submission"}
+	}
+	estimate, err := o.Estimate()
+	if err != nil {
+		return check.ExitUsage, &exitError{check.ExitUsage, err}
+	}
+	d.note("%s", estimate)
+	if c.Check {
+		return check.ExitPass, nil
+	}
+	d.note("%d in parallel, %s", jobs, why)
+	class, err := grade.Run(ctx, o)
+	if class == nil {
+		return check.ExitUsage, errors.Join(startError(err), c.pending(suite, notGraded+"the grader cannot start"))
+	}
+	return c.print(d, class, err)
+}
+
+// share limits the options to the shard that was asked for.
+func (c *gradeCommand) share(d *cli, o *grade.Options) error {
+	if c.Shard == "" {
+		// The class may be divided in another way, so this is only a hint.
+		if s, from, err := grade.ParseShard("auto", os.Getenv); err == nil && s.Of > 1 && len(o.Submissions) > 1 && !c.Check {
+			d.note("%s is set, and every job grades all %d submissions: with --shard auto each takes a share", from, len(o.Submissions))
+		}
+		return nil
+	}
+	s, from, err := grade.ParseShard(c.Shard, os.Getenv)
+	switch {
+	case err != nil:
+		return usage("--shard %w", err)
+	case c.Gradescope != "":
+		return usage("--shard and --gradescope exclude each other: Gradescope grades one submission at a time")
+	}
+	all := len(o.Submissions)
+	o.Take(s)
+	if from != "" {
+		from = " (" + from + ")"
+	}
+	d.note("shard %s%s: %d of %d submissions", s, from, len(o.Submissions), all)
+	return nil
+}
+
+// merge is `client grade merge`.
+func (c *gradeCommand) merge(d *cli, dirs []string) (int, error) {
+	if c.Shard != "" || c.Check || c.Again || c.Gradescope != "" {
+		return check.ExitUsage, usage("grade merge takes only --suite, --results and --roster")
+	}
+	suite, err := c.suite()
+	if err != nil {
+		return check.ExitUsage, err
+	}
+	ctx, stop := d.interruptible()
+	defer stop()
+	o := grade.Options{
+		Suite: suite, Dir: filepath.Join(c.Results, "class", harness.Stem(c.Suite)), Progress: progressTo(d.stderr, false), Note: d.note,
+	}
+	class, missing, err := grade.Merge(ctx, o, dirs)
+	if class == nil {
+		return check.ExitUsage, &exitError{check.ExitUsage, err}
+	}
+	code, err := c.print(d, class, err)
+	for _, m := range missing {
+		d.note("%s", m)
+	}
+	return code, err
+}
+
+// update grades the class by the current suite from its stored runs.
+func (c *gradeCommand) update(ctx context.Context, d *cli, o grade.Options) (int, error) {
+	if _, err := os.Stat(o.Dir); err != nil {
+		return check.ExitUsage, nothingGraded(o.Dir)
+	}
+	o.Speed = grade.Reference // nothing is run
+	class, err := grade.Run(ctx, o)
+	switch {
+	case class == nil:
+		return check.ExitUsage, &exitError{check.ExitUsage, err}
+	case len(class.All()) == 0 && err == nil:
+		return check.ExitUsage, nothingGraded(o.Dir)
+	}
+	return c.print(d, class, err)
+}
+
+func nothingGraded(dir string) error {
+	return usage("no submission given, and %s has no earlier grades: name the directories of the submissions, or use --check", harness.Shown(dir))
+}
+
+// print prints the class. err is the error of grading it.
+func (c *gradeCommand) print(d *cli, class *grade.Class, err error) (int, error) {
+	err = errors.Join(err, class.Print(d.stdout), c.fillRoster(d, class))
+	if class.Spent {
+		d.note("the budget of %s is used up: run the same command again to continue", c.Budget)
+	}
+	d.note("gradebook of %d submissions: %s", len(class.All()), harness.Shown(filepath.Join(class.Dir, grade.GradebookFile)))
+	d.note("class page: %s", harness.Shown(filepath.Join(class.Dir, grade.ClassPageFile)))
+	return class.ExitCode(), err
+}
+
+// suite reads the suite and adds the files and variables of the command line. It also reads the roster.
+func (c *gradeCommand) suite() (*grade.Suite, error) {
+	suite, err := grade.ReadSuite(c.Suite)
+	if err != nil {
+		return nil, &exitError{check.ExitUsage, err}
+	}
+	if err := suite.Add(c.Provide, c.Env); err != nil {
+		return nil, &exitError{check.ExitUsage, err}
+	}
+	return suite, c.readRoster(suite)
+}
+
+// notGraded introduces the reason that Gradescope shows if nothing was graded.
+const notGraded = "The submission was not graded, for a reason that is not its fault: "
+
+// pending writes the file for Gradescope in its state before any run. Students see why.
+func (c *gradeCommand) pending(suite *grade.Suite, why string) error {
+	if c.Gradescope == "" {
+		return nil
+	}
+	return grade.Pending(c.Gradescope, suite, why)
+}
+
+// checkMachine checks whether this machine has enough memory for the suite and is fast
+// enough.
+func (c *gradeCommand) checkMachine(ctx context.Context, d *cli, o *grade.Options) error {
+	refused := func(err error) error {
+		return errors.Join(err, c.pending(o.Suite, notGraded+err.Error()))
+	}
+	if o.Sandbox == sandbox.None {
+		d.note("without a sandbox: submissions run with all your permissions, and can read and change all your files")
+	} else if err := (&sandbox.Policy{Mode: o.Sandbox}).Check(true); err != nil {
+		return refused(&exitError{check.ExitNodes, err})
+	}
+	if shortage := o.Machine.Shortage(o.Suite, o.Jobs); shortage != "" {
+		return refused(&exitError{check.ExitNodes, errors.New(shortage)})
+	}
+	var err error
+	if o.Speed, err = grade.MeasureSpeed(ctx, os.TempDir()); err != nil {
+		return refused(fmt.Errorf("measuring this machine: %w", err))
+	}
+	if o.Machine.Quota {
+		d.note("available here: %s", o.Machine)
+	}
+	if err := c.checkSpeed(d, o.Speed); err != nil {
+		return refused(err)
+	}
+	return nil
+}
+
+// startError returns the error of a grading that could not start.
+func startError(err error) error {
+	var busy *grade.BusyError
+	var foreign *grade.ForeignError
+	if errors.As(err, &busy) || errors.As(err, &foreign) {
+		return &exitError{check.ExitUsage, err}
+	}
+	return &exitError{check.ExitNodes, err}
+}
+
+// cpusPerJob is the number of CPUs for a submission. Nine nodes and the client keep two
+// CPUs busy; the rest is reserve.
+const cpusPerJob = 4
+
+// jobs returns how many submissions are graded in parallel, and the reason.
+func (c *gradeCommand) jobs() (n int, why string) {
+	if c.Jobs != nil {
+		return *c.Jobs, "as set by --jobs"
+	}
+	n = max(1, runtime.NumCPU()/cpusPerJob)
+	return n, fmt.Sprintf("because each starts many processes and this machine has %d CPUs (change it with --jobs)", runtime.NumCPU())
+}
+
+// checkSpeed reports how fast this machine is. It returns an error if correct
+// submissions could miss their deadlines here.
+func (c *gradeCommand) checkSpeed(d *cli, speed grade.Speed) error {
+	factor := speed.Factor()
+	if factor > 1 {
+		d.note("this machine is %.2f times slower than the reference: %s; deadlines are extended accordingly", factor, speed)
+	}
+	switch {
+	case factor <= grade.SlowestFactor:
+		return nil
+	case c.SlowMachineOK:
+		d.note("it is too slow for fair grades, but --slow-machine-ok is set")
+		return nil
+	}
+	return &exitError{check.ExitNodes, fmt.Errorf("this machine is too slow to grade on (%.2f times slower than the reference, the limit is %d): correct submissions may fail here; stop other programs, use another machine, or set --slow-machine-ok",
+		factor, grade.SlowestFactor)}
+}

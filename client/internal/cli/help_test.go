@@ -1,0 +1,113 @@
+package cli
+
+import (
+	"io"
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"github.com/alecthomas/kong"
+
+	"paxbank/client/launch"
+)
+
+func testParser(t *testing.T) (*kong.Kong, *commandLine) {
+	t.Helper()
+	var cl commandLine
+	parser, err := newParser(&cl, "client", io.Discard, io.Discard, func() {})
+	if err != nil {
+		t.Fatal(err)
+	}
+	return parser, &cl
+}
+
+// Every command has at least two examples, which parse, and whose files exist in the
+// repository. Submissions and results are those of the user.
+func TestExamples(t *testing.T) {
+	parser, _ := testParser(t)
+	for _, c := range parser.Model.Children {
+		if c.Hidden {
+			continue
+		}
+		if len(examples[c.Name]) < 2 {
+			t.Errorf("client %s has %d examples, want two or more", c.Name, len(examples[c.Name]))
+		}
+		for _, e := range examples[c.Name] {
+			args, err := launch.Split(e.args)
+			if err != nil {
+				t.Fatal(err)
+			}
+			fresh, _ := testParser(t)
+			ctx, err := fresh.Parse(args)
+			if err != nil || ctx.Selected().Name != c.Name {
+				t.Errorf("client %s: %v", e.args, err)
+			}
+			for _, arg := range args {
+				if !strings.Contains(arg, "/") || strings.ContainsAny(arg, " *") || strings.Trim(arg, "0123456789/") == "" || strings.HasSuffix(arg, "/latest") {
+					continue
+				}
+				if _, err := os.Stat(filepath.Join("../../..", arg)); err != nil {
+					t.Errorf("client %s: %v", e.args, err)
+				}
+			}
+		}
+	}
+}
+
+// The first screen names every command once and fits a terminal of 80 columns.
+func TestFirstScreen(t *testing.T) {
+	parser, _ := testParser(t)
+	var b strings.Builder
+	if err := firstScreen(&b, parser.Model.Node, "bin/client"); err != nil {
+		t.Fatal(err)
+	}
+	for _, c := range parser.Model.Children {
+		if n := strings.Count(b.String(), "\n  "+c.Name+" "); !c.Hidden && n != 1 {
+			t.Errorf("%s is named %d times", c.Name, n)
+		}
+	}
+	for line := range strings.Lines(b.String()) {
+		if len(line) > 80 {
+			t.Errorf("%d columns: %s", len(line)-1, line)
+		}
+	}
+}
+
+func TestPlainUsage(t *testing.T) {
+	for line, want := range map[string]string{
+		"rnu":                           `did you mean "run"?`,
+		"hlep":                          `did you mean "help"?`,
+		"doctr --json":                  `did you mean "doctor"?`,
+		"run --nodes-command x":         `unknown flag --nodes-command, did you mean "--node-cmd"?`,
+		"run x.csv --expectation f":     `did you mean "--expected"?`,
+		"bench --time 3s":               "unknown flag --time",
+		"run x.csv --deadline soon":     `"soon" is not a duration`,
+		"run x.csv --sets":              "--sets needs a value",
+		"doctor --clusters 1 --itmes 5": `did you mean "--items"?`,
+	} {
+		parser, _ := testParser(t)
+		args := strings.Fields(line)
+		_, err := parser.Parse(args)
+		if err == nil {
+			t.Errorf("client %s was accepted", line)
+			continue
+		}
+		if got := plainUsage(err, parser.Model.Node, args); !strings.Contains(got, want) || strings.Count(got, "did you mean") > 1 {
+			t.Errorf("client %s: %s; want %s", line, got, want)
+		}
+	}
+}
+
+// make install names the program paxbank.
+func TestHelpUsesTheInstalledName(t *testing.T) {
+	var out strings.Builder
+	parser, err := newParser(&commandLine{}, "paxbank", &out, io.Discard, func() {})
+	if err != nil {
+		t.Fatal(err)
+	}
+	_, _ = parser.Parse([]string{"doctor", "--help"}) // it goes on after the help
+	if !strings.HasPrefix(out.String(), "Usage: paxbank doctor") {
+		t.Errorf("the help is:\n%s", &out)
+	}
+}

@@ -1,0 +1,68 @@
+//go:build unix
+
+package cli
+
+import (
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"paxbank/internal/testenv"
+)
+
+// clientSays runs the client beside the reference server, and checks its exit code and output.
+func clientSays(t *testing.T, dir string, code int, args []string, wanted ...string) string {
+	t.Helper()
+	out, got := testenv.Try(t, dir, append([]string{filepath.Join(testenv.Programs(t, "client", "server"), "client")}, args...)...)
+	if got != code {
+		t.Fatalf("%q: exit code %d, want %d\n%s", args, got, code, out)
+	}
+	for _, want := range wanted {
+		if !strings.Contains(strings.Join(strings.Fields(out), " "), want) {
+			t.Errorf("%q: no %q in\n%s", args, want, out)
+		}
+	}
+	return out
+}
+
+func TestMidflightCommands(t *testing.T) {
+	t.Parallel()
+	dir := t.TempDir()
+	testenv.WriteFiles(t, dir, map[string]string{
+		"f.csv": `1,"Title(all faults); Hold(c2 > c1); Start(1, 3001, 1); Resend; Wait(held c2 > c1); Kill(n1); Wait(leader c1); Drop; Restart(n9); R(n1); (2, 3, 4); Freeze(c3)"
+2,"Hold(c1 > c2); Wait(held c2 > c1); Kill(c1); Start(1, 2, 3)"
+`,
+		"f.expected.csv": "Set Number,Check,Target,Expected,Points\n1,balance,3@n1,14,1\n2,balance,2,13,1\n",
+	})
+	out := clientSays(t, dir, 0, []string{"run", "f.csv"}, "1/1 all faults", "Set 2 did not reach its situation: line 2: Wait(held c2 > c1): no link")
+	if strings.Contains(out, "Set 1 did not") {
+		t.Error(out)
+	}
+	clientSays(t, dir, 0, []string{"regrade", "results/f/latest"})
+	clientSays(t, dir, 64, []string{"expect", "f.csv"}, "set 1 has mid-flight commands")
+}
+
+func TestMidflightSetsPass(t *testing.T) {
+	testenv.Long(t)
+	for _, mode := range []string{"--server", "--early-release"} {
+		clientSays(t, t.TempDir(), 0, []string{"run", filepath.Join(testenv.ModuleRoot(t), "testsets", "midflight.csv"), mode})
+	}
+}
+
+func TestExploreCorrectBank(t *testing.T) {
+	t.Parallel()
+	dir := t.TempDir()
+	clientSays(t, dir, 0, strings.Fields("explore --clusters 2 --schedules 2"), "2 schedules in", "hop 1, c2 > c1", "no failure found")
+	clientSays(t, dir, 2, strings.Fields("explore --clusters 1 --nodes-per-cluster 1"), "there is nothing to hold")
+	clientSays(t, dir, 64, strings.Fields("explore --jobs 0"), "--jobs 0")
+}
+
+func TestExploreFindsABug(t *testing.T) {
+	testenv.Long(t)
+	testenv.NeedNodeModules(t, "examples/node-bank")
+	dir := t.TempDir()
+	bank := []string{"--clusters", "2", "--node-cmd",
+		"node '" + filepath.Join(testenv.ModuleRoot(t), "examples/node-bank/node.js") + "' --id {id} --listen {listen} --data {data} --bug gives-up-alone"}
+	clientSays(t, dir, 1, append(strings.Fields("explore --jobs 2 --shrink-budget 1s -o found.csv"), bank...), "FAIL", "fails in")
+	clientSays(t, dir, 0, strings.Fields("run found.csv --clusters 2"))
+}

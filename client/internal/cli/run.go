@@ -1,0 +1,334 @@
+package cli
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"os"
+	"path/filepath"
+	"runtime/debug"
+	"slices"
+	"time"
+
+	"paxbank/client/check"
+	"paxbank/client/escape"
+	"paxbank/client/harness"
+	"paxbank/client/internal/watch"
+	"paxbank/client/plan"
+	"paxbank/client/record"
+	"paxbank/client/report"
+	"paxbank/client/runner"
+)
+
+// runCommand is `client run`.
+type runCommand struct {
+	TestSets     []string `arg:"" optional:"" name:"testset" placeholder:"TESTSET.csv" help:"Test sets (CSV). Default: the value of PAXBANK_TESTSET."`
+	plan.Options `group:"Test set and bank:"`
+	expectedFlag `group:"Test set and bank:"`
+	harnessFlags
+	repeatFlags `group:"Repeated runs:"`
+	watchFlag
+	Console string   `group:"Nodes:" placeholder:"FILE" help:"Run the submission with its own console, as FILE describes it (docs/consoles.md), and check the balances that it prints. The nodes need not serve the contract."`
+	Step    bool     `help:"Ask before each set, and accept commands after it."`
+	Print   []string `enum:"all,log,status,locks,timeline" placeholder:"all,log,status,locks,timeline" help:"Print more: all prints every table of every set, the others add one table to every set. summary.txt has all of them."`
+	JSON    bool     `name:"json" help:"Print only the summary, as JSON."`
+	Trace   int      `default:"1000" placeholder:"N" help:"Record what the nodes do in sets of up to N commands, for the diagrams of report.html (default: 1000; 0: never, and nodes reach each other directly unless the test set cuts or holds links)."`
+
+	NoOverlap bool `group:"How sets are run:" help:"Run one set after the other on the same nodes, as client grade does. Otherwise later sets run on further nodes while earlier ones wait, where that is safe (docs/protocol-run.md)."`
+	FullWaits bool `group:"How sets are run:" help:"Give every set all its time, as client grade does, also after the bank has failed a set without coming to rest."`
+}
+
+// execution is a run of one test set.
+type execution struct {
+	*runCommand
+	*cli
+	plan   *plan.Plan
+	out    io.Writer // tables; discarded with --json
+	opts   report.Options
+	screen *report.Screen
+	quit   bool // the user ended the run
+	// explained: the user was told about the commands of --step.
+	explained bool
+}
+
+func (c *runCommand) run(d *cli) (int, error) {
+	if name := os.Getenv("PAXBANK_TESTSET"); len(c.TestSets) == 0 && name != "" {
+		c.TestSets = []string{name}
+	}
+	if c.Watch && d.parent == nil {
+		return c.watch(d)
+	}
+	paths := c.TestSets
+	if len(paths) == 0 {
+		return check.ExitUsage, usage("no test set given, for example: client run testsets/course.csv")
+	}
+	switch {
+	case c.Step && c.JSON:
+		return check.ExitUsage, usage("--step and --json exclude each other: --json prints nothing but the summary")
+	case c.JSON && len(paths) > 1:
+		return check.ExitUsage, usage("--json prints one summary: give one test set")
+	}
+	if err := c.harnessFlags.check(); err != nil {
+		return check.ExitUsage, err
+	}
+	c.Console = cmp.Or(c.Console, c.ownConsole())
+	if err := c.checkConsole(); err != nil {
+		return check.ExitUsage, err
+	}
+	budget, err := c.checkRepeat()
+	if err != nil {
+		return check.ExitUsage, err
+	}
+	topologyFlags, err := c.expectedFlag.addTo(c.Options, paths)
+	if err != nil {
+		return check.ExitUsage, err
+	}
+	c.Options = *topologyFlags
+	plans, err := d.plans(&c.Options, paths)
+	if err != nil {
+		return check.ExitUsage, err
+	}
+	for _, p := range plans {
+		if c.RepeatFailed && p.KeepState {
+			return check.ExitUsage, usage("--repeat-failed: the balances of %s are kept from set to set, and a set that depends on an earlier one cannot be repeated alone", p.Path)
+		}
+	}
+	which := c.implementation
+	if c.Console != "" {
+		which = c.console
+	}
+	impl, err := which(d, plans)
+	if err != nil {
+		return check.ExitUsage, err
+	}
+	ctx, stop := d.interruptible()
+	defer stop()
+	var grades []*report.Grade
+	if step := report.GitHubFrom(os.Getenv); step != nil {
+		log := d.stdout
+		if c.JSON {
+			log = d.stderr
+		}
+		if err := step.Begin(log); err != nil {
+			return check.ExitInternal, err
+		}
+		defer func() {
+			if err := step.Finish(log, report.Join(grades)); err != nil {
+				d.note("client: GitHub Actions summary: %v", err)
+			}
+		}()
+	}
+	code := check.ExitPass
+	for i, p := range plans {
+		if i > 0 && !c.JSON {
+			fmt.Fprintln(d.stdout)
+		}
+		var one int
+		var quit bool
+		if c.Repeat != nil {
+			one, err = c.runRepeated(ctx, d, p, impl, budget)
+		} else {
+			one, quit, err = c.runPlan(ctx, d, p, impl, &grades)
+		}
+		code = maxSeverity(code, one)
+		if err != nil {
+			return code, err
+		}
+		if ctx.Err() != nil {
+			return maxSeverity(code, check.ExitInterrupted), nil
+		}
+		if quit {
+			if left := len(plans) - i - 1; left > 0 {
+				d.note("quit: %d more test sets (files) were not run", left)
+				code = maxSeverity(code, check.ExitUnknown)
+			}
+			break
+		}
+	}
+	return code, nil
+}
+
+// runPlan runs one test set and returns its exit code. In all cases it stops the nodes
+// that it started and writes the results so far.
+func (c *runCommand) runPlan(ctx context.Context, d *cli, p *plan.Plan, impl harness.Implementation, grades *[]*report.Grade) (code int, quit bool, err error) {
+	dir, err := harness.RunDir(c.Results, p.Path, time.Now())
+	if err != nil {
+		return check.ExitUsage, false, &exitError{check.ExitUsage, err}
+	}
+	columns, _ := report.Size(d.stdout)
+	x := &execution{runCommand: c, cli: d, plan: p, out: report.Fit(d.stdout, columns), opts: c.options(d.stdout)}
+	if c.JSON {
+		x.out = io.Discard
+	}
+	x.screen = report.NewScreen(x.out, p, x.opts)
+	ended := false
+	defer func() {
+		if v := recover(); v != nil {
+			d.note("client: internal error: %v\n%s", v, debug.Stack())
+			code, err = check.ExitInternal, nil
+		}
+		if (!ended || c.JSON) && !watch.Outdated(ctx) { // otherwise the screen ends with the path of the report
+			d.note("results in %s", harness.Shown(dir))
+		}
+	}()
+	o := c.harnessFlags.options(impl, d)
+	o.Dir, o.TraceLimit, o.Direct = dir, c.Trace, c.Trace == 0
+	o.Progress = progressTo(d.stderr, false)
+	d.notes(p)
+	if err := x.screen.Begin(filepath.Base(p.Path), impl.Title(), harness.SemanticsFor(&impl, o.Semantics, p.Semantics)); err != nil {
+		return check.ExitInternal, false, fmt.Errorf("printing: %w", err)
+	}
+	d.noteSandbox(&impl)
+	if c.Step {
+		o.Links = true // the user may cut them
+		o.Before = x.before
+	}
+	o.After = x.after
+	o.ShortWaits = !c.FullWaits
+	o.Overlap = !c.NoOverlap && !x.prints("timeline") // timelines are asked of the nodes after a set
+	res, err := harness.Run(ctx, p, o)
+	if watch.Outdated(ctx) {
+		return check.ExitInterrupted, false, nil
+	}
+	*grades = append(*grades, res.Grade())
+	if c.JSON {
+		err = errors.Join(err, report.JSON(d.stdout, &res.Run, res.Verdicts))
+	} else {
+		err = errors.Join(err, x.end(res))
+		ended = true
+	}
+	return maxSeverity(res.ExitCode(), codeOf(err)), res.Quit, err
+}
+
+// noteSandbox prints how the nodes are contained, if they are.
+func (d *cli) noteSandbox(impl *harness.Implementation) {
+	if impl.Sandbox != nil {
+		d.note("sandbox: %s", impl.Sandbox.Describe(impl.OwnNetwork()))
+	}
+}
+
+// notes prints on which bank the test set runs, which files were found next to it, and the
+// warnings.
+func (d *cli) notes(p *plan.Plan) {
+	d.note("%s", p.Bank)
+	for _, n := range p.Notes {
+		d.note("%s", n)
+	}
+	for _, w := range p.Warnings {
+		d.note("%s", w)
+	}
+}
+
+// repeatArgs returns the command that runs the set again.
+func (c *runCommand) repeatArgs(p *plan.Plan, v *check.SetVerdict) []string {
+	args := repeatArgs(p, v, &c.Options, &c.harnessFlags)
+	if c.Console != "" {
+		args = append(args, "--console", c.Console)
+	}
+	return args
+}
+
+func (x *execution) before(ctx context.Context, set *plan.Set) harness.Answer {
+	return x.askBefore(ctx, set.Number, len(set.Commands))
+}
+
+// after prints a set that was checked and, with --step, accepts commands about it.
+func (x *execution) after(ctx context.Context, r *runner.Runner, set *record.Set, v *check.SetVerdict) (harness.Answer, error) {
+	if watch.Outdated(ctx) {
+		return harness.Quit, nil
+	}
+	if err := x.printSet(set, v); err != nil {
+		return harness.Go, fmt.Errorf("printing: %w", err)
+	}
+	if x.prints("timeline") && r != nil {
+		x.printTimelines(ctx, r, set)
+	}
+	if x.Step && ctx.Err() == nil {
+		x.commands(ctx, r, set)
+	}
+	if x.quit || x.Watch && v.Verdict != check.Pass {
+		return harness.Quit, nil
+	}
+	return harness.Go, nil
+}
+
+func (x *execution) printSet(set *record.Set, v *check.SetVerdict) error {
+	if !x.prints("all") {
+		return x.screen.Set(set, v)
+	}
+	if err := report.PrintSet(x.out, set, v, x.opts); err != nil || v.Verdict == check.Pass {
+		return err
+	}
+	_, err := fmt.Fprintf(x.out, "Repeat it with: %s\n", x.repeatLine(v))
+	return err
+}
+
+// end prints the verdict of the run.
+func (x *execution) end(res *harness.Result) error {
+	verdict := res.Verdict()
+	file := harness.Shown(filepath.Join(res.Dir, report.HTMLFile))
+	if !x.prints("all") {
+		return x.screen.End(&res.Run, &verdict, x.repeatLine, file)
+	}
+	err := report.PrintRun(x.out, &res.Run, &verdict, x.opts)
+	if err == nil {
+		_, err = fmt.Fprintf(x.out, "Report: %s\n", file)
+	}
+	return err
+}
+
+// repeatLine returns the command that runs the set again.
+func (x *execution) repeatLine(v *check.SetVerdict) string {
+	return escape.CommandLine(x.repeatArgs(x.plan, v))
+}
+
+func (c *runCommand) options(out *os.File) report.Options {
+	o := report.OptionsFor(out)
+	for _, p := range c.Print {
+		switch p {
+		case "log":
+			o.Log = true
+		case "status":
+			o.Status = true
+		case "locks":
+			o.Locks = true
+		}
+	}
+	return o
+}
+
+func (x *execution) prints(what string) bool { return slices.Contains(x.Print, what) }
+
+// maxTimelines is how many timelines --print timeline prints for a set. With --step the
+// user can ask for any.
+const maxTimelines = 20
+
+func (x *execution) printTimelines(ctx context.Context, r *runner.Runner, set *record.Set) {
+	printed := 0
+	for i := range set.Calls {
+		c := &set.Calls[i]
+		if c.Kind != "cross" || c.ClientID == 0 {
+			continue
+		}
+		if printed++; printed > maxTimelines {
+			fmt.Fprintf(x.out, "… timelines of the first %d cross-shard transfers only\n", maxTimelines)
+			return
+		}
+		if err := x.timeline(ctx, r, x.out, c); err != nil {
+			x.note("%v", err)
+		}
+	}
+}
+
+func (x *execution) timeline(ctx context.Context, r *runner.Runner, out io.Writer, c *record.Call) error {
+	lines, err := r.Timelines(context.WithoutCancel(ctx), c.ClientID, c.Timestamp)
+	if err == nil {
+		err = report.PrintTimeline(out, c, lines)
+	}
+	if err != nil {
+		return fmt.Errorf("timeline of %s: %w", c.Command.Text, err)
+	}
+	return nil
+}

@@ -1,0 +1,216 @@
+package cli
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io/fs"
+	"os"
+	"os/signal"
+	"slices"
+	"strings"
+	"sync"
+	"sync/atomic"
+	"syscall"
+
+	"github.com/mattn/go-isatty"
+
+	"paxbank/client/check"
+	"paxbank/client/escape"
+	"paxbank/client/harness"
+	"paxbank/client/launch"
+	"paxbank/client/plan"
+	"paxbank/client/project"
+	"paxbank/client/report"
+)
+
+// cli has what all commands share: standard input and output, the arguments, and the
+// node processes to stop when the user presses Ctrl-C twice.
+type cli struct {
+	stdin          *os.File
+	stdout, stderr *os.File
+	args           []string
+	input          *lineReader // of --step
+	// parent ends a run of --watch. The signals are handled outside of it.
+	parent context.Context
+	// building is set while the build command of paxbank.yaml runs.
+	building atomic.Bool
+	// idle is set while nothing has to be cleaned up after Ctrl-C.
+	idle atomic.Bool
+
+	mu        sync.Mutex
+	processes []*launch.Processes
+}
+
+// setProcesses adds processes that a second interrupt stops. Several banks may run at a time, so
+// nil removes those that have ended.
+func (d *cli) setProcesses(f *launch.Processes) {
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	if f != nil {
+		d.processes = append(d.processes, f)
+		return
+	}
+	d.processes = slices.DeleteFunc(d.processes, func(p *launch.Processes) bool { return len(p.PIDs()) == 0 })
+}
+
+// note prints a message. On a terminal it is wrapped at words.
+func (d *cli) note(format string, args ...any) {
+	text := fmt.Sprintf(format, args...)
+	if isatty.IsTerminal(d.stderr.Fd()) {
+		columns, _ := report.Size(d.stderr)
+		text = report.Wrap(text, columns)
+	}
+	fmt.Fprintln(d.stderr, text)
+}
+
+// plans reads and checks all test sets, so that no node is started if any of them is
+// wrong.
+func (d *cli) plans(o *plan.Options, paths []string) ([]*plan.Plan, error) {
+	o.Suggest = d.suggest(paths)
+	if err := ownCourse(o); err != nil {
+		return nil, err
+	}
+	return readPlans(o.Read, paths)
+}
+
+// ownCourse sets the default course to the one that paxbank.yaml in the working directory names.
+func ownCourse(o *plan.Options) error {
+	p, err := project.Read(".")
+	switch {
+	case errors.Is(err, fs.ErrNotExist):
+	case err != nil:
+		return &exitError{check.ExitUsage, err}
+	case p.Course != "":
+		o.Default, o.DefaultFrom = p.Course, project.File
+	}
+	return nil
+}
+
+// bankFlags are the flags of plan.Options that suggest replaces, with whether a value follows.
+var bankFlags = map[string]bool{"--course": true, "--topology": true, "--clusters": true, "--nodes-per-cluster": true, "--items": true, "--initial-balance": true,
+	"--expected": true, "--sheet": true, "--keep-state": false, "--no-keep-state": false}
+
+// suggest returns a function that returns this command line for one of the test sets, with
+// other options.
+func (d *cli) suggest(paths []string) func(string, *plan.Options) string {
+	return func(path string, o *plan.Options) string {
+		args := []string{harness.Program()}
+		named := false
+		for i := 0; i < len(d.args); i++ {
+			word := d.args[i]
+			name, _, joined := strings.Cut(word, "=")
+			if value, drop := bankFlags[name]; drop {
+				if value && !joined {
+					i++
+				}
+				continue
+			}
+			if named = named || word == path; word == path || !slices.Contains(paths, word) {
+				args = append(args, word)
+			}
+		}
+		if !named { // PAXBANK_TESTSET
+			args = append(args, path)
+		}
+		end := slices.Index(args, "--") // no flag can follow it
+		if end < 0 {
+			end = len(args)
+		}
+		return escape.CommandLine(slices.Insert(args, end, o.Args()...))
+	}
+}
+
+// readPlans reads test sets. A pattern such as testsets/*.csv also names their expected files, which
+// are no test sets.
+func readPlans(read func(string) (*plan.Plan, error), paths []string) ([]*plan.Plan, error) {
+	var list []*plan.Plan
+	var errs []error
+	for _, path := range paths {
+		if stem, ok := strings.CutSuffix(path, ".expected.csv"); ok && slices.Contains(paths, stem+".csv") {
+			continue
+		}
+		p, err := read(path)
+		if err != nil {
+			errs = append(errs, err)
+			continue
+		}
+		list = append(list, p)
+	}
+	if len(errs) > 0 {
+		return nil, &exitError{check.ExitUsage, errors.Join(errs...)}
+	}
+	return list, nil
+}
+
+// interruptible returns a context that is cancelled by the first SIGINT, SIGTERM or
+// SIGHUP. The second signal stops all processes and exits.
+func (d *cli) interruptible() (context.Context, func()) {
+	if d.parent != nil {
+		ctx, cancel := context.WithCancel(d.parent)
+		return ctx, cancel
+	}
+	ctx, cancel := context.WithCancel(context.Background())
+	signals := make(chan os.Signal, 2)
+	signal.Notify(signals, syscall.SIGINT, syscall.SIGTERM, syscall.SIGHUP)
+	// Without this, a closed pipe on stdout (| head) would end the process before it has
+	// stopped the nodes. Now the write fails instead.
+	pipe := make(chan os.Signal, 1)
+	signal.Notify(pipe, syscall.SIGPIPE)
+	done := make(chan struct{})
+	var wg sync.WaitGroup
+	wg.Go(func() {
+		select {
+		case <-signals:
+		case <-done:
+			return
+		}
+		if d.idle.Load() {
+			d.note("")
+		} else {
+			d.note("\nclient: interrupted, cleaning up (press Ctrl-C again to stop immediately)")
+		}
+		cancel()
+		select {
+		case <-signals:
+		case <-done:
+			return
+		}
+		d.mu.Lock()
+		processes := slices.Clone(d.processes)
+		d.mu.Unlock()
+		for _, p := range processes {
+			p.StopNow()
+		}
+		os.Exit(check.ExitInterrupted)
+	})
+	return ctx, func() {
+		signal.Stop(signals)
+		signal.Stop(pipe)
+		close(done)
+		wg.Wait()
+		cancel()
+	}
+}
+
+// progressTo returns a function that shows progress messages on one line of a terminal.
+// An empty message clears the line. If f is not a terminal, nothing is printed.
+func progressTo(f *os.File, step bool) func(string) {
+	if !isatty.IsTerminal(f.Fd()) || step {
+		return func(string) {}
+	}
+	return func(text string) {
+		columns, _ := report.Size(f)
+		fmt.Fprintf(f, "\r\033[K%s", report.Clip(text, columns-1)) // a line that wraps cannot be erased
+	}
+}
+
+// onceEach passes on each text once, for commands that run the same bank many times.
+func onceEach(notice func(string)) func(string) {
+	var told sync.Map
+	return func(text string) {
+		if _, again := told.LoadOrStore(text, true); !again {
+			notice(text)
+		}
+	}
+}

@@ -1,0 +1,80 @@
+package cli
+
+import (
+	"context"
+	"os"
+	"path/filepath"
+	"time"
+
+	"paxbank/client/check"
+	"paxbank/client/harness"
+	"paxbank/client/internal/reduce"
+	"paxbank/client/plan"
+)
+
+// shrinkCommand is `client shrink`.
+type shrinkCommand struct {
+	TestSet      string `arg:"" name:"testset" placeholder:"TESTSET.csv" help:"Test set (CSV) in which a set fails. The first failing set is reduced; --sets restricts the choice."`
+	plan.Options `group:"Test set and bank:"`
+	expectedFlag `group:"Test set and bank:"`
+	harnessFlags
+	Check    string        `placeholder:"'TEXT'" help:"Keep the failure of a check whose line contains this text. Default: the first failed check."`
+	Attempts int           `default:"3" placeholder:"N" help:"Run each candidate up to N times until it fails (default 3)."`
+	Budget   time.Duration `default:"5m" help:"Time limit of the search; the result is the smallest set found so far."`
+	Output   string        `short:"o" placeholder:"FILE" help:"File for the reduced test set; - for stdout. Default: shrunk.csv in the results."`
+}
+
+func (c *shrinkCommand) run(d *cli) (int, error) {
+	switch {
+	case c.KeepState != nil && *c.KeepState:
+		return check.ExitUsage, usage("--keep-state: a reduced set runs alone, with the initial balances; remove the flag")
+	case c.Attempts < 1:
+		return check.ExitUsage, usage("--attempts %d: must be at least 1", c.Attempts)
+	case c.Budget <= 0:
+		return check.ExitUsage, usage("--budget %s is too short", c.Budget)
+	}
+	if c.Output != "" && c.Output != "-" {
+		if _, err := os.Stat(filepath.Dir(c.Output)); err != nil {
+			return check.ExitUsage, usage("--output: %w", err)
+		}
+	}
+	if err := c.harnessFlags.check(); err != nil {
+		return check.ExitUsage, err
+	}
+	topologyFlags, err := c.expectedFlag.addTo(c.Options, []string{c.TestSet})
+	if err != nil {
+		return check.ExitUsage, err
+	}
+	plans, err := d.plans(topologyFlags, []string{c.TestSet})
+	if err != nil {
+		return check.ExitUsage, err
+	}
+	if plans[0].KeepState { // as the course says
+		plans[0].KeepState, c.KeepState = false, new(bool)
+	}
+	impl, err := c.implementation(d, plans)
+	if err != nil {
+		return check.ExitUsage, err
+	}
+	ctx, stop := d.interruptible()
+	defer stop()
+	return c.shrink(ctx, d, plans[0], impl)
+}
+
+// shrink finds a failing set, reduces it and measures how often the result fails.
+func (c *shrinkCommand) shrink(ctx context.Context, d *cli, p *plan.Plan, impl harness.Implementation) (int, error) {
+	dir, err := harness.RunDir(c.Results, p.Path, time.Now())
+	if err != nil {
+		return check.ExitUsage, &exitError{check.ExitUsage, err}
+	}
+	d.notes(p)
+	defer d.note("results in %s", harness.Shown(dir))
+	o := c.harnessFlags.options(impl, d)
+	o.Notice = onceEach(o.Notice)
+	o.Dir, o.Progress = dir, progressTo(d.stderr, false)
+	return reduce.Run(ctx, p, reduce.Options{
+		Harness: o, Bank: c.Options, Check: c.Check, Attempts: c.Attempts, Budget: c.Budget, Output: c.Output,
+		Stdout: d.stdout, Stderr: d.stderr, Note: d.note,
+		Command: func(path string, bank *plan.Options) []string { return runArgs(path, "", bank, &c.harnessFlags) },
+	})
+}

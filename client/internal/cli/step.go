@@ -1,0 +1,350 @@
+package cli
+
+import (
+	"bufio"
+	"bytes"
+	"context"
+	"fmt"
+	"io"
+	"math"
+	"regexp"
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/mattn/go-isatty"
+
+	"paxbank/client/harness"
+	"paxbank/client/record"
+	"paxbank/client/report"
+	"paxbank/client/runner"
+	"paxbank/client/testset"
+)
+
+// lineReader reads lines in the background, so that the caller can also wait for an
+// interrupt.
+type lineReader struct {
+	lines chan string // closed at the end of the input
+}
+
+// newLineReader starts reading. A read from a terminal cannot be interrupted, so the
+// goroutine may run until the process exits.
+func newLineReader(r io.Reader) *lineReader {
+	l := &lineReader{lines: make(chan string)}
+	go func() {
+		defer close(l.lines)
+		scanner := bufio.NewScanner(r)
+		for scanner.Scan() {
+			l.lines <- scanner.Text()
+		}
+	}()
+	return l
+}
+
+// next returns the next line, or false at the end of the input or when ctx ends.
+func (l *lineReader) next(ctx context.Context) (string, bool) {
+	select {
+	case line, ok := <-l.lines:
+		return strings.TrimSpace(line), ok
+	case <-ctx.Done():
+		return "", false
+	}
+}
+
+func (d *cli) reader() *lineReader {
+	if d.input == nil {
+		d.input = newLineReader(d.stdin)
+	}
+	return d.input
+}
+
+// ask prints a prompt if the input is a terminal, and returns the answer; false at the
+// end of the input or when ctx ends.
+func (d *cli) ask(ctx context.Context, prompt string) (string, bool) {
+	terminal := isatty.IsTerminal(d.stdin.Fd())
+	if terminal {
+		fmt.Fprint(d.stderr, prompt)
+	}
+	line, ok := d.reader().next(ctx)
+	if !ok && terminal {
+		fmt.Fprintln(d.stderr)
+	}
+	return line, ok
+}
+
+// askBefore asks what to do with the next set. The end of the input ends the run.
+func (d *cli) askBefore(ctx context.Context, number, commands int) harness.Answer {
+	for {
+		plural := "s"
+		if commands == 1 {
+			plural = ""
+		}
+		line, ok := d.ask(ctx, fmt.Sprintf("set %d, %d command%s: press Enter to run, or type skip or quit > ", number, commands, plural))
+		if !ok {
+			return harness.Quit
+		}
+		switch strings.ToLower(line) {
+		case "", "run", "next":
+			return harness.Go
+		case "skip", "s":
+			return harness.Skip
+		case "quit", "q", "exit":
+			return harness.Quit
+		case "help":
+			d.note("press Enter to run the set; skip skips it, quit ends the run. After a set there are more\n%s", stepHelp)
+			continue
+		}
+		d.note("%q: press Enter to run the set, or type skip or quit", line)
+	}
+}
+
+const stepHelp = `Print what the nodes report (short forms in brackets):
+  PrintBalance(1001)   an item on every node of its cluster (balance 1001)
+  PrintDB              modified items on all nodes (db)
+  PrintView            NEW-VIEW messages (view)
+  PrintPerformance     throughput and latency (performance)
+  PrintLog(n1)         a node's log, or without a node every log (log n1)
+  PrintStatus(3)       sequence number 3 on all nodes, or all numbers (status 3)
+  PrintLocks           locks that are held (locks)
+  PrintTimeline(3)     the locks of the transfer on line 3 of the file, or of the
+                       3rd command; its text will do, too (timeline 3)
+Act on the bank; separate several commands by semicolons:
+  F(n3)  R(n3)         fail a node, recover it
+  LF  LF(c2)           fail the leader of every cluster, of one cluster
+  P(n1 | n2, n3)  H    cut the links between nodes, let them work again
+  M(1001, c2)          move item 1001 to cluster c2
+  PrintReshard         move items so that fewer transfers are cross-shard
+  (1001, 3008, 4)      transfer 4 from item 1001 to item 3008
+  (1001)               read an item
+This changes what is printed from then on, but neither the verdict nor the files.
+Go on:
+  next, or just Enter  continue with the next set
+  quit                 end the run; the remaining sets are skipped`
+
+// commandPattern splits "balance 1001" and "PrintBalance(1001)" into name and argument.
+var commandPattern = regexp.MustCompile(`^([A-Za-z]+)\s*(.*)$`)
+
+// inspection is the dialogue about a set that has run.
+type inspection struct {
+	*execution
+	runner *runner.Runner
+	// now is the set with the commands that the user added, and the present state of the
+	// nodes. The recorded set does not change.
+	now *record.Set
+	// typed is a command that the user typed where the next page was offered.
+	typed string
+}
+
+// commands accepts commands about a set that has run, until an empty line or quit, which
+// ends the run.
+func (x *execution) commands(ctx context.Context, r *runner.Runner, set *record.Set) {
+	i := &inspection{execution: x, runner: r, now: set}
+	if isatty.IsTerminal(x.stdin.Fd()) && !x.explained {
+		x.explained = true
+		x.note("PrintDB, PrintBalance(1001), F(n3), (1001, 3008, 4), …; help lists all commands")
+	}
+	for {
+		line, ok := i.typed, true
+		if i.typed = ""; line == "" {
+			line, ok = x.ask(ctx, fmt.Sprintf("set %d > ", set.Set.Number))
+		}
+		if !ok {
+			return
+		}
+		switch strings.ToLower(line) {
+		case "", "next", "run":
+			return
+		case "quit", "q", "exit":
+			x.quit = true
+			return
+		}
+		if err := i.run(ctx, line); err != nil {
+			x.note("%v", err)
+		}
+	}
+}
+
+// run runs a command and prints its output in pages.
+func (i *inspection) run(ctx context.Context, line string) error {
+	columns, height := report.Size(i.stdout)
+	var out bytes.Buffer
+	if err := i.execute(ctx, report.Fit(&out, columns), line); err != nil {
+		return err
+	}
+	if !isatty.IsTerminal(i.stdin.Fd()) || !isatty.IsTerminal(i.stdout.Fd()) {
+		height = math.MaxInt
+	}
+	return i.pages(ctx, out.String(), height-1)
+}
+
+// pages prints a text, and asks after each page of height lines whether to continue.
+func (i *inspection) pages(ctx context.Context, text string, height int) error {
+	lines := strings.SplitAfter(text, "\n")
+	for height = max(height, 1); len(lines) > height+1; {
+		if _, err := io.WriteString(i.out, strings.Join(lines[:height], "")); err != nil {
+			return err
+		}
+		lines = lines[height:]
+		answer, ok := i.ask(ctx, fmt.Sprintf("%d more lines: press Enter for the next page, or type all or stop > ", len(lines)-1))
+		switch strings.ToLower(answer) {
+		case "":
+		case "all", "a":
+			height = len(lines)
+		case "stop", "s", "q":
+			return nil
+		default:
+			i.typed = answer
+			return nil
+		}
+		if !ok {
+			return nil
+		}
+	}
+	_, err := io.WriteString(i.out, strings.Join(lines, ""))
+	return err
+}
+
+// parseStep splits a command into its name, in lower case and without Print, and its
+// argument.
+func parseStep(line string) (name, arg string, ok bool) {
+	m := commandPattern.FindStringSubmatch(strings.TrimSuffix(strings.TrimSpace(line), ";"))
+	if m == nil {
+		return "", "", false
+	}
+	name = strings.ToLower(m[1])
+	if rest := strings.TrimPrefix(name, "print"); rest != "" {
+		name = rest
+	}
+	arg = strings.TrimSpace(m[2])
+	// PrintBalance(4005) loses its parentheses; timeline (1001, 3001, 10) keeps them.
+	if strings.HasPrefix(arg, "(") && strings.HasSuffix(arg, ")") {
+		if inner := strings.TrimSpace(arg[1 : len(arg)-1]); !strings.Contains(inner, ",") || strings.HasPrefix(inner, "(") {
+			arg = inner
+		}
+	}
+	return name, arg, true
+}
+
+func (i *inspection) execute(ctx context.Context, out io.Writer, line string) error {
+	name, arg, ok := parseStep(line)
+	if strings.HasPrefix(line, "(") || testset.IsFault(name) {
+		return i.change(ctx, out, line)
+	}
+	if !ok {
+		return fmt.Errorf("%q is not a command; help lists them", line)
+	}
+	set := i.now
+	switch name {
+	case "help":
+		_, err := fmt.Fprintln(out, stepHelp)
+		return err
+	case "balance":
+		item, named := set.Topology.ItemsByName()[arg]
+		if !named {
+			var err error
+			if item, err = strconv.ParseInt(arg, 10, 64); err != nil {
+				return fmt.Errorf("balance: no item given, for example: balance 1001")
+			}
+		}
+		c, ok := set.Owners().End(item)
+		if !ok {
+			return fmt.Errorf("balance %d: no cluster owns that item", item)
+		}
+		return report.PrintBalance(out, i.withBalance(ctx, c, item), item)
+	case "db", "database":
+		return report.PrintDB(out, set)
+	case "log":
+		if arg != "" {
+			if _, _, ok := set.Topology.Lookup(arg); !ok {
+				return fmt.Errorf("log %s: no such node", arg)
+			}
+		}
+		return report.PrintLog(out, set, arg)
+	case "status":
+		var seq uint64
+		if arg != "" {
+			var err error
+			if seq, err = strconv.ParseUint(arg, 10, 64); err != nil || seq == 0 {
+				return fmt.Errorf("status: %q is not a sequence number, which starts at 1", arg)
+			}
+		}
+		return report.PrintStatus(out, set, seq)
+	case "view", "views":
+		return report.PrintViews(out, set)
+	case "performance":
+		return report.PrintPerformance(out, set)
+	case "locks", "lock":
+		return report.PrintLocks(out, set)
+	case "timeline":
+		c, err := findCall(set, arg)
+		if err != nil {
+			return err
+		}
+		return i.timeline(ctx, i.runner, out, c)
+	}
+	return fmt.Errorf("%q is not a command; help lists them", line)
+}
+
+// change runs fault commands, transfers and reads that the user typed.
+func (i *inspection) change(ctx context.Context, out io.Writer, line string) error {
+	commands, err := testset.ParseCommands(strings.TrimSuffix(line, ";"), i.now.Topology)
+	if err != nil {
+		return err
+	}
+	before := i.now
+	after := i.runner.Continue(ctx, before, commands)
+	i.now = &after
+	return report.PrintContinued(out, before, &after)
+}
+
+// withBalance returns the set with the balance of an item on all nodes of its cluster. If
+// the set did not use the item, the nodes are queried now. The answers are not added to
+// the state of the set, where they would look like modified items.
+func (i *inspection) withBalance(ctx context.Context, cluster int, item int64) *record.Set {
+	set := *i.now
+	set.Nodes = slices.Clone(set.Nodes)
+	for k := range set.Nodes {
+		n := &set.Nodes[k]
+		if n.Cluster != set.Topology.Clusters[cluster].ID || n.Balances == nil {
+			continue
+		}
+		if _, ok := n.Balances[item]; !ok {
+			if b, ok := i.runner.Balance(ctx, n.ID, item); ok {
+				n.Balances = map[int64]int64{item: b}
+			}
+		}
+	}
+	return &set
+}
+
+// findCall finds a transfer by its line in the file, by its position in the set, or by
+// its text.
+func findCall(set *record.Set, arg string) (*record.Call, error) {
+	if n, err := strconv.Atoi(arg); err == nil {
+		for i := range set.Calls {
+			if set.Calls[i].Command.Line == n {
+				return transferOnly(&set.Calls[i])
+			}
+		}
+		if n >= 1 && n <= len(set.Calls) {
+			return transferOnly(&set.Calls[n-1])
+		}
+		return nil, fmt.Errorf("timeline %d: the set has no command on line %d, and only %d commands", n, n, len(set.Calls))
+	}
+	want := withoutSpaces(arg)
+	for i := range set.Calls {
+		if want != "" && withoutSpaces(set.Calls[i].Command.Text) == want {
+			return transferOnly(&set.Calls[i])
+		}
+	}
+	return nil, fmt.Errorf("timeline: no such transfer: give its line in the file, its number in the set, or its text such as (1001, 3001, 10)")
+}
+
+func transferOnly(c *record.Call) (*record.Call, error) {
+	if c.Kind == "read" {
+		return nil, fmt.Errorf("line %d: %s is a read, which takes no locks", c.Command.Line, c.Command.Text)
+	}
+	return c, nil
+}
+
+func withoutSpaces(s string) string { return strings.ReplaceAll(s, " ", "") }

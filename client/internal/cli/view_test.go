@@ -1,0 +1,95 @@
+package cli
+
+import (
+	"context"
+	"errors"
+	"io"
+	"net/http"
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+)
+
+func TestNewestRun(t *testing.T) {
+	results := t.TempDir()
+	if _, err := newestRun(results); err == nil || !strings.Contains(err.Error(), "run a test set first") {
+		t.Errorf("without runs: %v", err)
+	}
+	for name, started := range map[string]string{"a": "20260102T000000Z", "b": "20260103T000000Z", "c": "20260101T000000Z", "watch/a": "20260102T120000Z"} {
+		if err := os.MkdirAll(filepath.Join(results, name, started), 0o755); err != nil {
+			t.Fatal(err)
+		}
+	}
+	if dir, err := newestRun(results); err != nil || dir != filepath.Join(results, "b", "20260103T000000Z") {
+		t.Errorf("got %s, %v", dir, err)
+	}
+	if err := os.RemoveAll(filepath.Join(results, "b")); err != nil {
+		t.Fatal(err)
+	}
+	if dir, err := newestRun(results); err != nil || dir != filepath.Join(results, "watch", "a", "20260102T120000Z") {
+		t.Errorf("of client run --watch: got %s, %v", dir, err)
+	}
+}
+
+func TestServePage(t *testing.T) {
+	for _, address := range []string{"0.0.0.0:0", ":0", "example.org:80", "127.0.0.1"} {
+		if l, err := listenLoopback(address); err == nil {
+			l.Close()
+			t.Errorf("%s is accepted", address)
+		}
+	}
+	l, err := listenLoopback("127.0.0.1:0")
+	if err != nil {
+		t.Fatal(err)
+	}
+	ctx, cancel := context.WithCancel(t.Context())
+	ended := make(chan error, 1)
+	go func() { ended <- servePage(ctx, l, []byte("<title>report</title>")) }()
+	get := func(method, path, host string) (int, string) {
+		t.Helper()
+		r, err := http.NewRequestWithContext(ctx, method, "http://"+l.Addr().String()+path, nil)
+		if err != nil {
+			t.Fatal(err)
+		}
+		r.Host = host
+		reply, err := http.DefaultClient.Do(r)
+		if err != nil {
+			t.Fatal(err)
+		}
+		defer reply.Body.Close()
+		text, err := io.ReadAll(reply.Body)
+		if err != nil {
+			t.Fatal(err)
+		}
+		return reply.StatusCode, reply.Header.Get("Content-Type") + " " + string(text)
+	}
+	if code, text := get("GET", "/", ""); code != 200 || text != "text/html; charset=utf-8 <title>report</title>" {
+		t.Errorf("%d %s", code, text)
+	}
+	for _, c := range []struct {
+		method, path, host string
+		want               int
+	}{{"GET", "/", "evil.example", 403}, {"GET", "/history.jsonl", "", 404}, {"POST", "/", "", 405}} {
+		if code, text := get(c.method, c.path, c.host); code != c.want {
+			t.Errorf("%v: %d %s", c, code, text)
+		}
+	}
+	cancel()
+	if err := <-ended; err != nil {
+		t.Error(err)
+	}
+}
+
+func TestBrowserNeedsADisplay(t *testing.T) {
+	found := func(string) (string, error) { return "/usr/bin/xdg-open", nil }
+	missing := func(string) (string, error) { return "", errors.New("not found") }
+	display := func(name string) string { return map[string]string{"DISPLAY": ":0"}[name] }
+	none := func(string) string { return "" }
+	if name, _ := browser(none, found); name == "xdg-open" {
+		t.Error("a browser is opened without a display")
+	}
+	if name, _ := browser(display, missing); name == "xdg-open" {
+		t.Error("a program is used that is not installed")
+	}
+}

@@ -1,0 +1,108 @@
+package cli
+
+import (
+	"context"
+	"os"
+	"path/filepath"
+	"strings"
+
+	"paxbank/client/check"
+	"paxbank/client/harness"
+	"paxbank/client/internal/watch"
+	"paxbank/client/launch"
+)
+
+// watchFlag is the flag of client run that repeats it after every change.
+type watchFlag struct {
+	Watch bool `help:"Build and run again whenever a source file, the test set or paxbank.yaml changes. Every run ends at the first set that does not pass."`
+}
+
+// watchDir is the directory of its results, below those of other runs.
+const watchDir = "watch"
+
+func (c *runCommand) checkWatch() error {
+	for _, other := range []struct {
+		flag string
+		set  bool
+	}{
+		{"--step", c.Step}, {"--json", c.JSON}, {"--repeat", c.Repeat != nil}, {"--attach", c.Attach}, {"--sandbox", c.contained()},
+	} {
+		if other.set {
+			return usage("--watch and %s exclude each other", other.flag)
+		}
+	}
+	return nil
+}
+
+// watch runs the command again after every change, until the user ends it.
+func (c *runCommand) watch(d *cli) (int, error) {
+	if err := c.checkWatch(); err != nil {
+		return check.ExitUsage, err
+	}
+	if len(c.TestSets) == 0 {
+		if name := os.Getenv("PAXBANK_TESTSET"); name != "" {
+			c.TestSets = []string{name}
+		}
+	}
+	ctx, stop := d.interruptible()
+	defer stop()
+	defer func() { d.parent = nil }()
+	// The results of a watched run are replaced by the next one.
+	results := filepath.Join(c.Results, watchDir)
+	w := c.watched()
+	w.Building = d.building.Load
+	err := w.Loop(ctx, func(attempt context.Context, changed string) error {
+		if d.idle.Store(false); changed != "" {
+			d.note("\n%s changed", changed)
+		}
+		one := *c
+		one.Results = results
+		for _, path := range c.TestSets {
+			if err := os.RemoveAll(filepath.Join(results, harness.Stem(path))); err != nil {
+				return usage("results of the previous run: %w", err)
+			}
+		}
+		d.parent = attempt
+		if _, err := one.run(d); attempt.Err() == nil {
+			if err != nil {
+				printError(d.stderr, err)
+			}
+			d.note("\nwaiting for a change (Ctrl-C ends)")
+			d.idle.Store(true)
+		}
+		return nil
+	})
+	if err != nil {
+		return check.ExitUsage, err
+	}
+	return check.ExitInterrupted, nil
+}
+
+// watched returns the watcher for the working directory and the files of the command line.
+func (c *runCommand) watched() *watch.Watcher {
+	w := &watch.Watcher{Skip: filepath.Clean(c.Results)}
+	for _, path := range c.TestSets {
+		stem := strings.TrimSuffix(path, filepath.Ext(path))
+		w.Inputs = append(w.Inputs, path, stem+".expected.csv", stem+".expected.xlsx", stem+".yaml", stem+".topology.yaml", stem+".course.yaml")
+	}
+	for _, t := range c.Topology {
+		_, file, ofSet := strings.Cut(t, "=")
+		if !ofSet {
+			file = t
+		}
+		w.Inputs = append(w.Inputs, file)
+	}
+	if c.Course != "" {
+		w.Inputs = append(w.Inputs, c.Course) // a file, or the name of a shipped course
+	}
+	for _, file := range []string{c.Expected, c.Console} {
+		if file != "" {
+			w.Inputs = append(w.Inputs, file)
+		}
+	}
+	// The program of --node-cmd is built by hand.
+	if words, err := launch.Split(c.NodeCmd); err == nil {
+		w.Inputs = append(w.Inputs, words...)
+	}
+	return w
+}
