@@ -113,7 +113,7 @@ var (
 	noReason      = &mistake{"aborted-without-reason", "transfers are aborted although nothing prevents them", workRule}
 	unavailable   = &mistake{"unavailable-with-majority", "a cluster refuses to work although it has a majority", workRule}
 	wrongWord     = &mistake{"wrong-outcome", "a transfer that fails is answered with another reason", "the outcome names the reason why a transfer did not happen"}
-	expectedFile  = &mistake{"expected-file", "the expected file wants other results than the test set gives", "a row of an expected file agrees with what client expect prints"}
+	expectedFile  = &mistake{"expected-file", "the expected file wants other results than the test set gives", "a row of an expected file agrees with what the command expect prints"}
 	tooSlow       = &mistake{"too-slow", "the bank is slower than the expected file demands", ""}
 	noOrder       = &mistake{"no-serial-order", "the answers contradict each other", "one serial order that respects real time explains all answers"}
 )

@@ -20,7 +20,7 @@ const (
 // midflightOnConsole is the only check of a set with mid-flight commands that a console was to run.
 func midflightOnConsole() Check {
 	return invariant("run", "", Unknown, "run as written", "not run",
-		"mid-flight commands need nodes that serve the contract, or an adapter: a console runs a set by itself, so the client cannot stop a transfer halfway")
+		"mid-flight commands need nodes that serve the contract, or an adapter: a console runs a set by itself, so paxbank cannot stop a transfer halfway")
 }
 
 // midflight checks a set with mid-flight commands. Any request may fail during a fault, so

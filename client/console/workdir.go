@@ -22,7 +22,7 @@ const (
 	maxCopyFiles = 100_000
 )
 
-var errTooLarge = fmt.Errorf("it has more than %d GiB or %d files: start the client in the directory of the project", maxCopyBytes>>30, maxCopyFiles)
+var errTooLarge = fmt.Errorf("it has more than %d GiB or %d files: start paxbank in the directory of the project", maxCopyBytes>>30, maxCopyFiles)
 
 // unusualInPath is what splits or ends a path that is typed, or passed on by make or Maven. Official test sets
 // have blanks in their names, and so has the directory of their run.

@@ -39,7 +39,7 @@ func TestCorrectedExpectedFile(t *testing.T) {
 	if want := "Basics, set 1: no submission has the expected balance 2 = 14; 3 of 3 have 13."; !strings.Contains(printed.String(), want) {
 		t.Errorf("%q is missing in\n%s", want, printed.String())
 	}
-	k.studentReport("a", "client run basics-1.csv")
+	k.studentReport("a", "paxbank run basics-1.csv")
 
 	// regrade grades the named submissions with a worker that cannot run anything.
 	regrade := func(submissions []string, again bool) *Class {
@@ -107,7 +107,7 @@ func TestAgain(t *testing.T) {
 	failed := []check.Check{{Source: check.SourceExpected, Verdict: check.Fail}}
 	text := s.again(sec, sec.set(1), &SetScore{Passed: 2}, 3, failed, "./bank", false)
 	files := strings.Split(text, "\nEND\n")
-	if len(files) != 4 || files[3] != "client run basics-1.csv --order free --fault kill --repeat 10" {
+	if len(files) != 4 || files[3] != "paxbank run basics-1.csv --order free --fault kill --repeat 10" {
 		t.Fatalf("got\n%s", text)
 	}
 	csv, ok := strings.CutPrefix(files[0], "cat >basics-1.csv <<'END'\n")
@@ -123,12 +123,12 @@ func TestAgain(t *testing.T) {
 	s.Node, s.Build = "./bank {id} {listen} {data}", "make"
 	failed[0].Source = check.SourceInvariant
 	text = s.again(sec, sec.set(1), &SetScore{}, 3, failed, s.Node, false)
-	if strings.Contains(text, "expected") || !strings.HasSuffix(text, "\nmake &&\nclient run basics-1.csv --order free --fault kill --node-cmd './bank {id} {listen} {data}'") {
+	if strings.Contains(text, "expected") || !strings.HasSuffix(text, "\nmake &&\npaxbank run basics-1.csv --order free --fault kill --node-cmd './bank {id} {listen} {data}'") {
 		t.Errorf("got\n%s", text)
 	}
 	// A set that fails because of an earlier one is run after it.
 	text = s.again(sec, sec.set(2), &SetScore{}, 1, failed, "./bank", true)
-	if text != "client run basics.csv --sets 1,2 --order free --fault kill" {
+	if text != "paxbank run basics.csv --sets 1,2 --order free --fault kill" {
 		t.Errorf("got\n%s", text)
 	}
 }

@@ -9,6 +9,7 @@ import (
 
 	"paxbank/client/check"
 	"paxbank/client/escape"
+	"paxbank/client/internal/invoked"
 	"paxbank/client/plan"
 	"paxbank/client/record"
 	"paxbank/client/runner"
@@ -29,7 +30,7 @@ func (s *Suite) again(sec *Section, set *plan.Set, score *SetScore, runs int, ch
 	stem := strings.TrimSuffix(filepath.Base(sec.TestSet), filepath.Ext(sec.TestSet))
 	name := fmt.Sprintf("%s-%d", strings.TrimLeft(stem, "-"), set.Number)
 	var b strings.Builder
-	args := []string{"client", "run", name + ".csv"}
+	args := []string{invoked.Name(), "run", name + ".csv"}
 	if earlier || !s.paste(&b, sec, set, checks, name) {
 		b.Reset()
 		var sets []string
@@ -42,7 +43,7 @@ func (s *Suite) again(sec *Section, set *plan.Set, score *SetScore, runs int, ch
 				break
 			}
 		}
-		args = []string{"client", "run", filepath.Base(sec.TestSet), "--sets", strings.Join(sets, ",")}
+		args = []string{invoked.Name(), "run", filepath.Base(sec.TestSet), "--sets", strings.Join(sets, ",")}
 	}
 	if order := sec.order(s.Console != ""); order != s.defaultOrder() {
 		args = append(args, "--order", order)

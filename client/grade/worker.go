@@ -21,6 +21,7 @@ import (
 
 	"paxbank/client/check"
 	"paxbank/client/harness"
+	"paxbank/client/internal/invoked"
 	"paxbank/client/launch"
 	"paxbank/client/plan"
 	"paxbank/client/record"
@@ -86,7 +87,7 @@ func Worker(stdin io.Reader, stdout io.Writer) int {
 	var j job
 	in := json.NewDecoder(stdin)
 	if err := in.Decode(&j); err != nil {
-		fmt.Fprintf(os.Stderr, "%s is an internal command of client grade\n", WorkerCommand)
+		fmt.Fprintf(os.Stderr, "%s is an internal command of %s grade\n", WorkerCommand, invoked.Name())
 		return check.ExitUsage
 	}
 	limitMemory(j.Memory)

@@ -127,7 +127,7 @@ func DefaultCommand() ([]string, error) {
 	}
 	server, err := exec.LookPath(filepath.Join(filepath.Dir(self), name))
 	if err != nil {
-		return nil, errors.New("there is no bank to test: write a paxbank.yaml in the directory of your bank, which says how it is built and how a node is started, and start the client there; or give --node-cmd \"./my-node --id {id} --listen {listen} --data {data}\". The reference server is not beside this program (make build)")
+		return nil, errors.New("there is no bank to test: write a paxbank.yaml in the directory of your bank, which says how it is built and how a node is started, and start paxbank there; or give --node-cmd \"./my-node --id {id} --listen {listen} --data {data}\". The reference server is not beside this program (make build)")
 	}
 	return []string{server, "--id", "{id}", "--listen", "{listen}", "--data", "{data}"}, nil
 }

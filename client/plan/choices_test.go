@@ -100,7 +100,7 @@ t.csv:3:10: (1, 2, 0): amount 0 is not positive (amounts start at 1)`
 	want = `t.csv:1:8: (1, 10000, 2): unknown item 10000 (items are 1 to 9000)
 if t.csv is right, it is for another bank than this one (built in, nothing says otherwise). Choose:
   3 × 3 nodes, items 1–12000 at 10, fresh sets:
-    client run t.csv --items 12000`
+    paxbank run t.csv --items 12000`
 	if err == nil || err.Error() != want {
 		t.Errorf("got %v", err)
 	}
@@ -113,18 +113,18 @@ func TestUnattended(t *testing.T) {
 		t.Fatal(err)
 	}
 	p, err := (&Options{}).Read("t.csv")
-	if err != nil || len(p.Warnings) != 1 || p.Warned != 1 || !strings.HasSuffix(p.Warnings[0], "If that is its bank: client run t.csv --items 3000") {
+	if err != nil || len(p.Warnings) != 1 || p.Warned != 1 || !strings.HasSuffix(p.Warnings[0], "If that is its bank: paxbank run t.csv --items 3000") {
 		t.Errorf("got %v, %v", p, err)
 	}
 	_, err = (&Options{Unattended: true}).Read("t.csv")
 	want := `t.csv:1:1: with 9000 items no transfer is between clusters; with 3000 there would be some
 t.csv may be for another bank than this one (built in, nothing says otherwise). Choose:
   the course sbu-2024-3, 3 × 3 nodes, items 1–3000 at 10, balances kept from set to set:
-    client run t.csv --course sbu-2024-3
+    paxbank run t.csv --course sbu-2024-3
   3 × 3 nodes, items 1–3000 at 10, fresh sets:
-    client run t.csv --items 3000
+    paxbank run t.csv --items 3000
   this bank, if it is meant:
-    client run t.csv --items 9000`
+    paxbank run t.csv --items 9000`
 	if err == nil || err.Error() != want {
 		t.Errorf("got %v", err)
 	}

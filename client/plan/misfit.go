@@ -9,6 +9,7 @@ import (
 
 	"paxbank/client/course"
 	"paxbank/client/escape"
+	"paxbank/client/internal/invoked"
 	"paxbank/client/testset"
 	"paxbank/internal/topology"
 )
@@ -98,7 +99,7 @@ func (s *Options) suggest(path string, o *Options) string {
 	if s.Suggest != nil {
 		return s.Suggest(path, o)
 	}
-	args := append([]string{"client", "run", path}, o.Args()...)
+	args := append([]string{invoked.Command(), "run", path}, o.Args()...)
 	if o.Sets != "" {
 		args = append(args, "--sets", o.Sets)
 	}

@@ -28,6 +28,7 @@ import (
 	"paxbank/client/cause"
 	"paxbank/client/check"
 	"paxbank/client/course"
+	"paxbank/client/internal/invoked"
 	"paxbank/client/plan"
 	"paxbank/client/record"
 	"paxbank/client/report"
@@ -198,7 +199,7 @@ func (r *Regrade) noHistory(err error) error {
 	case !has("."):
 		return fmt.Errorf("%s: no such directory", r.Dir)
 	}
-	return fmt.Errorf("%s: not a run directory (results/NAME/TIME, as written by client run)", r.Dir)
+	return fmt.Errorf("%s: not a run directory (results/NAME/TIME, as written by %s run)", r.Dir, invoked.Name())
 }
 
 // plain removes the path from an error, because the caller adds it.

@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"paxbank/client/escape"
+	"paxbank/client/internal/invoked"
 	"paxbank/client/record"
 )
 
@@ -21,7 +22,7 @@ func again(run *record.Run, i int, earlier bool) string {
 	if len(run.Args) == 0 || run.Args[0] != "run" {
 		return ""
 	}
-	words := []string{"client", "run"}
+	words := []string{invoked.Command(), "run"}
 	if !slices.Contains(run.Args, run.TestSet) { // it was named by PAXBANK_TESTSET
 		words = append(words, run.TestSet)
 	}

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"paxbank/client/check"
+	"paxbank/client/internal/invoked"
 	"paxbank/client/record"
 	"paxbank/internal/trace"
 	"paxbank/internal/viewer"
@@ -106,9 +107,9 @@ func fitTraces(started time.Time, shown []viewer.Set, sets []*record.Set, left i
 		if err != nil {
 			return nil, err
 		}
-		traces[i], shown[i].Note = plain, "The events of the nodes are left out to keep this page small. client view shows them."
+		traces[i], shown[i].Note = plain, "The events of the nodes are left out to keep this page small. "+invoked.Name()+" view shows them."
 		if len(plain) > left {
-			traces[i], shown[i].Note = nil, "This page has reached its size limit. client view draws this set."
+			traces[i], shown[i].Note = nil, "This page has reached its size limit. "+invoked.Name()+" view draws this set."
 		}
 		left -= len(traces[i])
 	}

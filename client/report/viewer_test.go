@@ -94,7 +94,7 @@ func TestTracesOfThePage(t *testing.T) {
 	if _, traces := render(maxPage); len(traces["0"].Events) != 3000 {
 		t.Error("the recorded events are missing")
 	}
-	if page, traces := render(len(run.Sets[0].Trace)); len(traces["0"].Events) != 0 || !strings.Contains(page.Sets[0].Note, "client view shows them") {
+	if page, traces := render(len(run.Sets[0].Trace)); len(traces["0"].Events) != 0 || !strings.Contains(page.Sets[0].Note, "paxbank view shows them") {
 		t.Errorf("%d events in a page without room, note %q", len(traces["0"].Events), page.Sets[0].Note)
 	}
 	if page, traces := render(10); traces["0"] != nil || page.Sets[0].Traced || page.Sets[0].Note == "" {
@@ -123,16 +123,16 @@ func TestAgain(t *testing.T) {
 	for args, want := range map[string]string{
 		"":                             "",
 		"diff|a.csv":                   "",
-		"run|a.csv":                    "client run a.csv --sets 5",
-		"run|b.csv|a.csv|--fault|kill": "client run a.csv --fault kill --sets 5",
-		"run|--sets|2-9|a.csv|--json":  "client run a.csv --sets 5",
-		"run|--results=x|--sets=5|--expected|e.csv|a.csv|--step": "client run --expected e.csv a.csv --sets 5",
-		"run|a.csv|--repeat|9|--flake-budget|5%|--repeat-failed": "client run a.csv --sets 5",
-		"run|--watch|a.csv":                  "client run a.csv --sets 5",
-		"run|--fault|kill":                   "client run a.csv --fault kill --sets 5",
-		"run|a.csv|--keep-state":             "client run a.csv --keep-state --sets 2,5",
-		"run|a.csv|--node-cmd|./n --id {id}": "client run a.csv --node-cmd './n --id {id}' --sets 5",
-		"run|a.csv|earlier.csv":              "client run a.csv --sets 2,5",
+		"run|a.csv":                    "paxbank run a.csv --sets 5",
+		"run|b.csv|a.csv|--fault|kill": "paxbank run a.csv --fault kill --sets 5",
+		"run|--sets|2-9|a.csv|--json":  "paxbank run a.csv --sets 5",
+		"run|--results=x|--sets=5|--expected|e.csv|a.csv|--step": "paxbank run --expected e.csv a.csv --sets 5",
+		"run|a.csv|--repeat|9|--flake-budget|5%|--repeat-failed": "paxbank run a.csv --sets 5",
+		"run|--watch|a.csv":                  "paxbank run a.csv --sets 5",
+		"run|--fault|kill":                   "paxbank run a.csv --fault kill --sets 5",
+		"run|a.csv|--keep-state":             "paxbank run a.csv --keep-state --sets 2,5",
+		"run|a.csv|--node-cmd|./n --id {id}": "paxbank run a.csv --node-cmd './n --id {id}' --sets 5",
+		"run|a.csv|earlier.csv":              "paxbank run a.csv --sets 2,5",
 	} {
 		run := &record.Run{TestSet: "a.csv", Sets: sets}
 		if strings.Contains(args, "--keep-state") {

@@ -128,7 +128,7 @@ func Answer(q *Request) *Reply {
 		set := &file.Sets[i]
 		shown := viewer.Set{Name: fmt.Sprintf("Set %d", set.Number), Number: fmt.Sprint(set.Number), Section: i, Traced: true}
 		if n := len(set.Commands); n > maxCommands {
-			shown.Traced, shown.Note = false, fmt.Sprintf("The set has %d commands, and this page plays up to %d. Run it with: client run", n, maxCommands)
+			shown.Traced, shown.Note = false, fmt.Sprintf("The set has %d commands, and this page plays up to %d. Run it with: paxbank run", n, maxCommands)
 		}
 		r.Sets = append(r.Sets, shown)
 		if set.Number == q.Set && shown.Traced {

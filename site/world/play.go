@@ -59,7 +59,7 @@ type Options struct {
 func Play(set *testset.Set, t *topology.Topology, opt Options) (run Run, err error) {
 	for i := range set.Commands {
 		if c := &set.Commands[i]; !playable(c.Kind) || c.Step != nil {
-			return run, &Error{c.Line, c.Column, fmt.Sprintf("%s can only be run on real processes, with: client run", c.Text)}
+			return run, &Error{c.Line, c.Column, fmt.Sprintf("%s can only be run on real processes, with: paxbank run", c.Text)}
 		}
 	}
 	w, err := newWorld(t)

@@ -25,6 +25,7 @@ import (
 	"paxbank/client/check"
 	"paxbank/client/grade"
 	"paxbank/client/harness"
+	"paxbank/client/internal/invoked"
 	"paxbank/client/sandbox"
 )
 
@@ -71,6 +72,7 @@ func usage(format string, args ...any) error {
 // Main runs the command line of this process and exits. version is that of a release, or empty.
 func Main(version string) {
 	release = version
+	invoked.As(harness.Program())
 	sandbox.Early()
 	if len(os.Args) == 2 && os.Args[1] == grade.WorkerCommand {
 		os.Exit(grade.Worker(os.Stdin, os.Stdout))
@@ -83,15 +85,15 @@ func Main(version string) {
 func execute(args []string, stdin *os.File, stdout, stderr *os.File) (code int) {
 	defer func() {
 		if p := recover(); p != nil {
-			fmt.Fprintf(stderr, "client: internal error: %v\n%s", p, debug.Stack())
+			fmt.Fprintf(stderr, "%s: internal error: %v\n%s", invoked.Name(), p, debug.Stack())
 			code = check.ExitInternal
 		}
 	}()
 	var cl commandLine
 	helped := false
-	parser, err := newParser(&cl, harness.Program(), stdout, stderr, func() { helped = true })
+	parser, err := newParser(&cl, invoked.Command(), stdout, stderr, func() { helped = true })
 	if err != nil {
-		fmt.Fprintf(stderr, "client: %v\n", err)
+		fmt.Fprintf(stderr, "%s: %v\n", invoked.Name(), err)
 		return check.ExitInternal
 	}
 	if len(args) == 0 {
@@ -102,7 +104,7 @@ func execute(args []string, stdin *os.File, stdout, stderr *os.File) (code int) 
 		return check.ExitPass
 	}
 	if err != nil {
-		fmt.Fprintf(stderr, "client: %s\n", plainUsage(err, parser.Model.Node, args))
+		fmt.Fprintf(stderr, "%s: %s\n", invoked.Name(), plainUsage(err, parser.Model.Node, args))
 		return check.ExitUsage
 	}
 	d := &cli{stdin: stdin, stdout: stdout, stderr: stderr, args: args}
@@ -154,7 +156,7 @@ func printError(w io.Writer, err error) {
 		case strings.HasPrefix(line, " ") || hasPosition(line):
 			fmt.Fprintln(w, line)
 		default:
-			fmt.Fprintf(w, "client: %s\n", line)
+			fmt.Fprintf(w, "%s: %s\n", invoked.Name(), line)
 		}
 	}
 }

@@ -10,6 +10,7 @@ import (
 	"paxbank/client/console"
 	"paxbank/client/harness"
 	"paxbank/client/internal/format"
+	"paxbank/client/internal/invoked"
 	"paxbank/client/plan"
 	"paxbank/client/report"
 	"paxbank/client/testset"
@@ -19,7 +20,7 @@ import (
 // examineConsole is `client doctor --console`.
 func (c *doctorCommand) examineConsole(d *cli) (int, error) {
 	if c.Console == "" || c.Attach || c.Server || c.NodeCmd != "" {
-		return check.ExitUsage, usage("a console is tested with: client doctor TESTSET.csv --console FILE, and without --attach, --server or --node-cmd")
+		return check.ExitUsage, usage("a console is tested with: %s doctor TESTSET.csv --console FILE, and without --attach, --server or --node-cmd", invoked.Command())
 	}
 	description, err := readConsole(c.Console)
 	if err != nil {

@@ -11,6 +11,7 @@ import (
 	"paxbank/client/check"
 	"paxbank/client/console"
 	"paxbank/client/harness"
+	"paxbank/client/internal/invoked"
 	"paxbank/client/plan"
 	"paxbank/client/transcript"
 )
@@ -134,7 +135,7 @@ func reportSession(d *cli, p *transcript.Proposal, confirmed bool) (int, error) 
 		d.note("Read back: %d balances in %d of %d sets, %s.", balances, sets, len(p.Read), p.Agreement())
 	}
 	if missing := p.Console.Missing(); missing != "" {
-		d.note("For client run --console it still lacks %s.", missing)
+		d.note("For %s run --console it still lacks %s.", invoked.Name(), missing)
 	}
 	if balances == 0 && !confirmed {
 		return check.ExitUnknown, fmt.Errorf("no balance was recognised: name the patterns item, node and balance yourself (docs/console-output.md)")

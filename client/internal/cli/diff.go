@@ -76,7 +76,7 @@ func (c *diffCommand) prepare(d *cli, s *compare.Side) error {
 		}
 		topologyFlags.Topology = []string{file}
 		if c.Fault == "kill" {
-			return usage("--fault kill works only with nodes that the client starts: %s names running nodes", s.Flag)
+			return usage("--fault kill works only with nodes that paxbank starts: %s names running nodes", s.Flag)
 		}
 	}
 	plans, err := d.plans(&topologyFlags, []string{c.TestSet})
@@ -103,7 +103,7 @@ func sameTopologies(sides [2]*compare.Side) error {
 	a, b := sides[0].Plan, sides[1].Plan
 	for i := range a.Sets {
 		if a.Sets[i].Topology.Hash() != b.Sets[i].Topology.Hash() {
-			return usage("set %d: A and B have different topologies: both need the same clusters, items and balances; use --topology for nodes that the client starts", a.Sets[i].Number)
+			return usage("set %d: A and B have different topologies: both need the same clusters, items and balances; use --topology for nodes that paxbank starts", a.Sets[i].Number)
 		}
 	}
 	return nil

@@ -19,7 +19,7 @@ import (
 type expectCommand struct {
 	TestSets     []string `arg:"" name:"testset" placeholder:"TESTSET.csv" help:"Test sets (CSV)."`
 	plan.Options `group:"Test set and bank:"`
-	Order        string `enum:"conflict,free,serial," default:"" placeholder:"conflict|free|serial" help:"When the commands of a batch start, as for client run."`
+	Order        string `enum:"conflict,free,serial," default:"" placeholder:"conflict|free|serial" help:"When the commands of a batch start, as for run."`
 	Semantics    string `enum:"strict,course," default:"" placeholder:"strict|course" help:"Which outcomes are permitted: strict follows the protocol; course also permits aborts on locked items and reads without a quorum. Default: that of the course, else strict."`
 	Why          bool   `help:"Print a table with the possible outcomes of every command and the reasons."`
 }

@@ -11,6 +11,7 @@ import (
 	"paxbank/client/cause"
 	"paxbank/client/check"
 	"paxbank/client/harness"
+	"paxbank/client/internal/invoked"
 	"paxbank/client/launch"
 	"paxbank/client/plan"
 	"paxbank/client/project"
@@ -53,7 +54,7 @@ func (f *tlsFlag) access(attach bool) (*auth.Access, error) {
 		return nil, usage("--tls: %w", err)
 	}
 	if role := a.TLS.Missing(); role != "" {
-		return nil, usage("--tls %s: the certificate of %q lacks the role %q; the client needs client, control and inspect, as the one in driver has", f.TLS, a.TLS.Name, role)
+		return nil, usage("--tls %s: the certificate of %q lacks the role %q; paxbank needs client, control and inspect, as the one in driver has", f.TLS, a.TLS.Name, role)
 	}
 	return a, nil
 }
@@ -100,7 +101,7 @@ func (f *harnessFlags) check() error {
 	}
 	switch {
 	case f.Attach && (f.contained() || f.Listen == launch.ListenUnix):
-		return usage("--sandbox and --listen work only with nodes that the client starts: remove --attach")
+		return usage("--sandbox and --listen work only with nodes that paxbank starts: remove --attach")
 	case f.contained() && f.TLS != "":
 		return usage("--sandbox and --tls exclude each other: sandboxed nodes cannot read certificates. Use --listen unix to keep other processes out")
 	case f.Attach && f.Fault == record.FaultKill && f.FaultCmd == "":
@@ -112,9 +113,9 @@ func (f *harnessFlags) check() error {
 func (f *nodeFlags) check() error {
 	switch {
 	case f.Attach && f.NodeCmd != "":
-		return usage("--attach and --node-cmd exclude each other: nodes are either running or started by the client")
+		return usage("--attach and --node-cmd exclude each other: nodes are either running or started by paxbank")
 	case f.FaultCmd != "" && !f.Attach:
-		return usage("--fault-cmd is for running nodes: add --attach, or leave it out, since the client kills nodes that it has started by itself")
+		return usage("--fault-cmd is for running nodes: add --attach, or leave it out, since paxbank kills nodes that it has started by itself")
 	case f.Server && (f.Attach || f.NodeCmd != ""):
 		return usage("--server excludes --node-cmd and --attach: it selects the reference server")
 	case f.EarlyRelease && (f.Attach || f.NodeCmd != ""):
@@ -273,7 +274,7 @@ func repeatArgs(p *plan.Plan, v *check.SetVerdict, topologyFlags *plan.Options, 
 
 // runArgs returns the arguments of a client run; sets may be empty.
 func runArgs(path, sets string, topologyFlags *plan.Options, f *harnessFlags) []string {
-	args := []string{harness.Program(), "run", harness.Shown(path)}
+	args := []string{invoked.Command(), "run", harness.Shown(path)}
 	if sets != "" {
 		args = append(args, "--sets", sets)
 	}

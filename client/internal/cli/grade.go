@@ -27,7 +27,7 @@ type gradeCommand struct {
 	Dependencies  string            `placeholder:"DIR" help:"Directory of the downloaded dependencies (default: .dependencies in the results)."`
 	Jobs          *int              `placeholder:"N" help:"Number of submissions to grade in parallel. Default: one for every four CPUs, at least one."`
 	Budget        time.Duration     `placeholder:"2h" help:"Start no further runs after this time. The remaining submissions are not graded."`
-	Shard         string            `placeholder:"3/16" help:"Grade only the third of 16 shares of the class, for a job array: auto/16 takes the number from the job's environment (Slurm, Kubernetes, GitLab), auto also how many there are. See client grade merge."`
+	Shard         string            `placeholder:"3/16" help:"Grade only the third of 16 shares of the class, for a job array: auto/16 takes the number from the job's environment (Slurm, Kubernetes, GitLab), auto also how many there are. See grade merge."`
 	Again         bool              `help:"Grade everything again, also what was graded before. Without submissions: check all stored runs again."`
 	Sandbox       string            `enum:"auto,none,permissions,required" default:"auto" help:"Run submissions in a sandbox: auto (bubblewrap or, as root in a container without namespaces, separate users and Landlock), permissions (the same, but also without Landlock), required (bubblewrap only), none (they run with all your permissions)."`
 	SlowMachineOK bool              `name:"slow-machine-ok" help:"Grade even if this machine is too slow for fair deadlines."`

@@ -12,6 +12,7 @@ import (
 	"github.com/alecthomas/kong"
 
 	"paxbank/client/harness"
+	"paxbank/client/internal/invoked"
 )
 
 // helpCommand is `client help`.
@@ -249,7 +250,7 @@ func plainUsage(err error, model *kong.Node, args []string) string {
 	if command != nil {
 		more = "help " + command.Name
 	}
-	return fmt.Sprintf("%s (see: %s %s)", strings.TrimSuffix(s, "."), harness.Program(), more)
+	return fmt.Sprintf("%s (see: %s %s)", strings.TrimSuffix(s, "."), invoked.Command(), more)
 }
 
 // nearest returns the word that needs the fewest changes to become s, or "" if more than

@@ -9,7 +9,7 @@ import (
 
 	"paxbank/client/check"
 	"paxbank/client/escape"
-	"paxbank/client/harness"
+	"paxbank/client/internal/invoked"
 	"paxbank/client/starter"
 )
 
@@ -20,7 +20,7 @@ type initCommand struct {
 }
 
 func (c *initCommand) run(d *cli) (int, error) {
-	example := fmt.Sprintf("%s init %s --lang %s", harness.Program(), escape.CommandLine([]string{cmp.Or(c.Dir, "my-bank")}), starter.Languages[0].Name)
+	example := fmt.Sprintf("%s init %s --lang %s", invoked.Command(), escape.CommandLine([]string{cmp.Or(c.Dir, "my-bank")}), starter.Languages[0].Name)
 	var names []string
 	for _, l := range starter.Languages {
 		names = append(names, l.Name)
@@ -46,14 +46,14 @@ func (c *initCommand) run(d *cli) (int, error) {
 README.md describes its files, and steps/README.md says what to build next.
 `, c.Dir, language.Title, escape.CommandLine([]string{c.Dir}), programFrom(c.Dir))
 	for _, message := range language.Missing() {
-		d.note("client: %s", message)
+		d.note("%s: %s", invoked.Name(), message)
 	}
 	return check.ExitPass, err
 }
 
 // programFrom returns the name of this program for a command line in another directory.
 func programFrom(dir string) string {
-	name := harness.Program()
+	name := invoked.Command()
 	if filepath.Base(name) == name {
 		return name // found in PATH
 	}

@@ -14,6 +14,7 @@ import (
 	"paxbank/client/course"
 	"paxbank/client/escape"
 	"paxbank/client/harness"
+	"paxbank/client/internal/invoked"
 	"paxbank/client/internal/repeat"
 	"paxbank/client/plan"
 	"paxbank/client/record"
@@ -168,7 +169,7 @@ func TestRepeatArgs(t *testing.T) {
 		f := attached("elsewhere")
 		f.Attach = false
 		c.change(&f)
-		want := escape.CommandLine([]string{harness.Program()}) + " run 'my sets/course.csv' " + c.want
+		want := escape.CommandLine([]string{invoked.Command()}) + " run 'my sets/course.csv' " + c.want
 		p.KeepState = c.topologyFlags.KeepState != nil
 		if got := escape.CommandLine(repeatArgs(p, &check.SetVerdict{Set: 4}, &c.topologyFlags, &f)); got != want {
 			t.Errorf("got  %s\nwant %s", got, want)

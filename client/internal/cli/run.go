@@ -15,6 +15,7 @@ import (
 	"paxbank/client/check"
 	"paxbank/client/escape"
 	"paxbank/client/harness"
+	"paxbank/client/internal/invoked"
 	"paxbank/client/internal/watch"
 	"paxbank/client/plan"
 	"paxbank/client/record"
@@ -36,8 +37,8 @@ type runCommand struct {
 	JSON    bool     `name:"json" help:"Print only the summary, as JSON."`
 	Trace   int      `default:"1000" placeholder:"N" help:"Record what the nodes do in sets of up to N commands, for the diagrams of report.html (default: 1000; 0: never, and nodes reach each other directly unless the test set cuts or holds links)."`
 
-	NoOverlap bool `group:"How sets are run:" help:"Run one set after the other on the same nodes, as client grade does. Otherwise later sets run on further nodes while earlier ones wait, where that is safe (docs/protocol-run.md)."`
-	FullWaits bool `group:"How sets are run:" help:"Give every set all its time, as client grade does, also after the bank has failed a set without coming to rest."`
+	NoOverlap bool `group:"How sets are run:" help:"Run one set after the other on the same nodes, as grade does. Otherwise later sets run on further nodes while earlier ones wait, where that is safe (docs/protocol-run.md)."`
+	FullWaits bool `group:"How sets are run:" help:"Give every set all its time, as grade does, also after the bank has failed a set without coming to rest."`
 }
 
 // execution is a run of one test set.
@@ -62,7 +63,7 @@ func (c *runCommand) run(d *cli) (int, error) {
 	}
 	paths := c.TestSets
 	if len(paths) == 0 {
-		return check.ExitUsage, usage("no test set given, for example: client run testsets/course.csv")
+		return check.ExitUsage, usage("no test set given, for example: %s run testsets/course.csv", invoked.Command())
 	}
 	switch {
 	case c.Step && c.JSON:
@@ -116,7 +117,7 @@ func (c *runCommand) run(d *cli) (int, error) {
 		}
 		defer func() {
 			if err := step.Finish(log, report.Join(grades)); err != nil {
-				d.note("client: GitHub Actions summary: %v", err)
+				d.note("%s: GitHub Actions summary: %v", invoked.Name(), err)
 			}
 		}()
 	}
@@ -166,7 +167,7 @@ func (c *runCommand) runPlan(ctx context.Context, d *cli, p *plan.Plan, impl har
 	ended := false
 	defer func() {
 		if v := recover(); v != nil {
-			d.note("client: internal error: %v\n%s", v, debug.Stack())
+			d.note("%s: internal error: %v\n%s", invoked.Name(), v, debug.Stack())
 			code, err = check.ExitInternal, nil
 		}
 		if (!ended || c.JSON) && !watch.Outdated(ctx) { // otherwise the screen ends with the path of the report

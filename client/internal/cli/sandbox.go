@@ -52,7 +52,7 @@ func (f *sandboxFlags) policy(plans []*plan.Plan, results string) (*sandbox.Poli
 		return nil, err
 	}
 	if home, err := os.UserHomeDir(); err == nil && strings.HasPrefix(filepath.Clean(home)+"/", strings.TrimSuffix(here, "/")+"/") {
-		return nil, usage("nodes can read the working directory, and %s contains your home directory: start the client in the directory of the nodes' program", here)
+		return nil, usage("nodes can read the working directory, and %s contains your home directory: start paxbank in the directory of the nodes' program", here)
 	}
 	hidden := []string{results}
 	if _, err := os.Stat(".git"); err == nil {

@@ -17,7 +17,7 @@ import (
 
 	"paxbank/client/check"
 	"paxbank/client/escape"
-	"paxbank/client/harness"
+	"paxbank/client/internal/invoked"
 	"paxbank/client/launch"
 	"paxbank/client/plan"
 	"paxbank/client/project"
@@ -95,7 +95,7 @@ var bankFlags = map[string]bool{"--course": true, "--topology": true, "--cluster
 // other options.
 func (d *cli) suggest(paths []string) func(string, *plan.Options) string {
 	return func(path string, o *plan.Options) string {
-		args := []string{harness.Program()}
+		args := []string{invoked.Command()}
 		named := false
 		for i := 0; i < len(d.args); i++ {
 			word := d.args[i]
@@ -168,7 +168,7 @@ func (d *cli) interruptible() (context.Context, func()) {
 		if d.idle.Load() {
 			d.note("")
 		} else {
-			d.note("\nclient: interrupted, cleaning up (press Ctrl-C again to stop immediately)")
+			d.note("\n%s: interrupted, cleaning up (press Ctrl-C again to stop immediately)", invoked.Name())
 		}
 		cancel()
 		select {

@@ -12,7 +12,7 @@ import (
 
 	"paxbank/client/check"
 	"paxbank/client/escape"
-	"paxbank/client/harness"
+	"paxbank/client/internal/invoked"
 	"paxbank/testsets"
 )
 
@@ -38,7 +38,7 @@ func (c *testsetsCommand) run(d *cli) (int, error) {
 		return check.ExitUsage, usage("writing the test sets: %w", err)
 	}
 	_, err = fmt.Fprintf(d.stdout, "The test sets are in %s. Run one:\n\n    %s\n",
-		c.Dir, escape.CommandLine([]string{harness.Program(), "run", filepath.Join(c.Dir, "course.csv")}))
+		c.Dir, escape.CommandLine([]string{invoked.Command(), "run", filepath.Join(c.Dir, "course.csv")}))
 	return check.ExitPass, err
 }
 

@@ -9,6 +9,8 @@ import (
 	"slices"
 	"strconv"
 	"sync"
+
+	"paxbank/client/internal/markup"
 )
 
 //go:embed page.html.tmpl
@@ -17,7 +19,9 @@ var pageText string
 var pageTemplate = sync.OnceValue(func() *template.Template {
 	marks := map[string]string{"pass": "✓", "fail": "✗", "unknown": "?"}
 	return template.Must(template.New("page").Funcs(template.FuncMap{
-		"mark": func(verdict string) string { return marks[verdict] },
+		"mark":     func(verdict string) string { return marks[verdict] },
+		"code":     markup.Code,
+		"unquoted": markup.Unquoted,
 		"points": func(score *float64) string {
 			if score == nil {
 				return "–"

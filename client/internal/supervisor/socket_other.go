@@ -8,7 +8,7 @@ import (
 	"os"
 )
 
-var errSystem = errors.New("a console needs Linux or macOS: use WSL, or save what the program prints and give it to client transcript")
+var errSystem = errors.New("a console needs Linux or macOS: use WSL, or save what the program prints and give it to the command transcript")
 
 func socketPair() (*net.UnixConn, *os.File, error) { return nil, nil, errSystem }
 func sendFile(*net.UnixConn, *os.File) error       { return errSystem }

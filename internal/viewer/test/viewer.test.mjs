@@ -19,7 +19,7 @@ test('the first thing in a failed run is its mistake', () => report('failed.html
   assert.match(await text(page, '#viewer .verdict'), /^Set 4\s.*0 of [\d.]+ points/s);
   assert.match(await text(page, '#viewer .finding'), /1001/);
   assert.match(await text(page, '#viewer .finding figure'), /Balance of 1001/);
-  assert.match(await text(page, '#viewer .finding pre'), /^cd bank\nclient run .*--sets 4$/, 'commands are on lines of their own');
+  assert.match(await text(page, '#viewer .finding pre'), /^cd bank\npaxbank run .*--sets 4$/, 'commands are on lines of their own');
   assert.match(await text(page, open), /45\s*\(1001, 3008, 4\)/, 'the line at fault is open');
   assert.match(await page.locator(`${open} .absent`).textContent(), /missing: abort1001 gets 4 back/);
   assert.match(await page.locator(`${open} .story`).textContent(), /receives: aborted\. But a step is missing/);
