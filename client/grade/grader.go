@@ -122,6 +122,8 @@ type grader struct {
 	secret  []byte
 	scratch string
 	hidden  []string
+	// withheld are the reference server, its source, and the submissions that were not named.
+	withheld []string
 	// provided is a hash of the files that the suite provides.
 	provided string
 	started  time.Time
@@ -175,6 +177,9 @@ func Run(ctx context.Context, o Options) (_ *Class, err error) {
 	if err := policy.Check(true); err != nil {
 		return nil, err
 	}
+	if err := g.withhold(); err != nil {
+		return nil, err
+	}
 	if g.Sandbox == sandbox.None {
 		g.Note("without a sandbox: submissions run with all your permissions, and can read and change all your files")
 	}
@@ -184,6 +189,7 @@ func Run(ctx context.Context, o Options) (_ *Class, err error) {
 			return nil, err
 		}
 		defer reserved.Close()
+		g.Note("bubblewrap cannot be used here (%s), so submissions get a weaker sandbox: %s", oneLine(policy.Fallback()), policy.Describe(true))
 		if g.Jobs > 1 {
 			g.Jobs = 1
 			g.Note("grading one submission at a time: without namespaces, submissions could reach each other's nodes")

@@ -97,6 +97,8 @@ func (g *Grade) attention() Review {
 		return Review{"the grader failed", "Remove the cause and grade again."}
 	case g.Status == Open:
 		return Review{"not graded yet", "Run the same command again."}
+	case g.ranReference():
+		return referenceNode
 	case len(g.outdated) > 0:
 		return Review{"graded by an earlier test set", "Name the submission to grade it again."}
 	case *g.Score == 0 && g.Max > 0:

@@ -148,7 +148,7 @@ const startOfLog = 16 << 10
 
 // diagnoseRun looks for something missing if the programs of a run never worked. dir is its run directory.
 func (s *submission) diagnoseRun(run *SectionRun, console bool, dir string) *heldError {
-	if !console && !run.NodesFailed || slices.ContainsFunc(run.Sets, func(set SetRun) bool { return set.Verdict == check.Pass }) {
+	if run.Reference || !console && !run.NodesFailed || slices.ContainsFunc(run.Sets, func(set SetRun) bool { return set.Verdict == check.Pass }) {
 		return nil
 	}
 	logs, _ := os.ReadDir(filepath.Join(dir, "nodes")) // there are none if nothing started

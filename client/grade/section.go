@@ -172,7 +172,7 @@ func (s *submission) runOnce(ctx context.Context, i, k int, r *SectionResult, na
 		return nil, errors.Join(err, failed)
 	case e != nil:
 		run.Measured, run.Order, run.Note, run.NodesFailed = e.Measured, e.Order, oneLine(e.Nodes), e.Nodes != ""
-		s.grade.Containment = e.Containment
+		s.grade.Containment, run.Reference = e.Containment, e.Reference
 		if held := s.diagnoseRun(&run, r.Console != "", j.Dir); held != nil {
 			return nil, held
 		}

@@ -153,9 +153,11 @@ type SectionRun struct {
 	Note    string  `json:"note,omitempty"`
 	// NodesFailed: nodes could not be started or reached. Sets that did not run for this
 	// reason fail instead of being unknown.
-	NodesFailed bool     `json:"nodes_failed,omitempty"`
-	Sets        []SetRun `json:"sets"`
-	Measured    Measured `json:"measured"`
+	NodesFailed bool `json:"nodes_failed,omitempty"`
+	// Reference: the node is the reference server.
+	Reference bool     `json:"reference_server,omitempty"`
+	Sets      []SetRun `json:"sets"`
+	Measured  Measured `json:"measured"`
 }
 
 // SetRun is the result of one set in one run.

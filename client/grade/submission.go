@@ -234,7 +234,7 @@ func (s *submission) reopen(keys []string) bool {
 // policy returns the sandbox of the submission's programs.
 func (g *grader) policy() *sandbox.Policy {
 	return &sandbox.Policy{
-		Mode: g.Sandbox, Hidden: g.hidden, Visible: g.Suite.Tools,
+		Mode: g.Sandbox, Hidden: g.hidden, Withheld: g.withheld, Visible: g.Suite.Tools,
 		Env: append(g.Machine.env(g.Suite), g.Suite.Env...), Limits: g.Programs,
 	}
 }

@@ -72,6 +72,8 @@ type end struct {
 	Nodes    string // why nodes could not be started or reached
 	Ended    bool   // they ended by themselves, so this was no timeout
 	Error    string // fault of the grader
+	// Reference: the node is the reference server, or its command names that.
+	Reference bool
 	// Containment describes the sandbox of the nodes.
 	Containment string
 }
@@ -113,6 +115,8 @@ type worker struct {
 	sent    [][]check.Cause     // by set, as the grader knows them
 	plan    *plan.Plan          // as in the file
 	console *transcript.Console // or nil
+	// reference: a process of the submission was the reference server when the first set ended.
+	reference bool
 }
 
 // send sends an event to the grader. Errors are ignored: if the grader has exited, the
@@ -152,6 +156,7 @@ func (w *worker) run(ctx context.Context) *end {
 	seen.Path = filepath.Base(w.TestSet)
 	res, err := harness.Run(ctx, &seen, w.options())
 	e.Measured, e.Nodes = measure(res.Run.Sets), res.Run.NodesFailed
+	e.Reference = w.reference || namesReference(w.Command)
 	for i := range res.Verdicts {
 		if v := &res.Verdicts[i]; i < len(w.sent) && !reflect.DeepEqual(w.sent[i], v.Causes) { // a later set has refuted a diagnosis
 			w.send(event{Set: setRunOf(&res.Run.Sets[i], v)})
@@ -186,6 +191,7 @@ func (w *worker) options() harness.Options {
 		Progress: func(text string) { w.send(event{Progress: text}) },
 		Hooks: harness.Hooks{
 			After: func(_ context.Context, _ *runner.Runner, set *record.Set, v *check.SetVerdict) (harness.Answer, error) {
+				w.reference = w.reference || w.sent == nil && runsReference()
 				w.sent = append(w.sent, v.Causes)
 				w.send(event{Set: setRunOf(set, v)})
 				return harness.Go, nil

@@ -87,22 +87,23 @@ func (p *Process) contain(s *Step) error {
 	} else if e.Filter = true; landlocked() {
 		proc, _ := filepath.Glob("/proc/[a-z]*") // not the command lines of other processes
 		e.Write, e.Ports = p.written, slices.Concat(ports(), unused(s.Ports))
-		e.Read = slices.Concat(s.readable(), proc, []string{e.Dir})
+		v := s.view()
+		e.Read, e.Masked = slices.Concat(resolved(v.granted), proc, []string{e.Dir}), slices.Collect(maps.Values(v.masked))
 	}
 	p.cmd, err = become(&e, `for f in $0; do echo 0 >"$f" || exit; done; exec "$@"`, files, args...)
 	return err
 }
 
-// readable returns what a step may read besides its own files.
-func (s *Step) readable() []string {
-	paths := slices.Concat(systemPaths(), s.Policy.Visible)
+// view returns what a step may read besides its own files.
+func (s *Step) view() view {
+	v := s.Policy.view()
 	// Red Hat's certificates are links into the second.
 	for _, path := range []string{"/etc/resolv.conf", "/etc/pki/ca-trust"} {
 		if _, err := os.Stat(path); err == nil && s.Internet {
-			paths = append(paths, path)
+			v.granted = append(v.granted, path)
 		}
 	}
-	return paths
+	return v
 }
 
 // become makes the command of a shell script that gets args and, as the last of them,
@@ -187,42 +188,23 @@ func (p *Process) bubblewrap(s *Step) []string {
 	default:
 		add("--unshare-user")
 	}
-	made := map[string]bool{"/": true}
-	for _, path := range s.readable() {
-		dir := filepath.Dir(path)
-		if link, err := os.Readlink(path); err == nil && dir == "/" {
-			add("--symlink", link, path)
-			continue
-		}
-		if !made[dir] { // bwrap itself would make it for its own user alone
-			made[dir] = true
-			add("--dir", dir) // with mode 0755
-		}
-		add("--ro-bind", path, path)
-	}
+	v := s.view()
+	maps.DeleteFunc(v.masked, func(at, _ string) bool { return within(at, WorkDir) }) // Work covers them
+	m := mounts{made: map[string]bool{"/": true}}
+	m.show(v)
 	if s.Policy.WorkReadOnly {
-		add("--ro-bind", s.Policy.Work, WorkDir)
+		m.add("--ro-bind", s.Policy.Work, WorkDir)
 	} else {
-		add("--bind", cmp.Or(s.Policy.Work, p.temp), WorkDir)
+		m.add("--bind", cmp.Or(s.Policy.Work, p.temp), WorkDir)
 	}
-	masks := s.Policy.shown()
-	maps.DeleteFunc(masks, func(at, _ string) bool { return strings.HasPrefix(at, WorkDir+"/") }) // Work covers them
+	inWork := view{masked: map[string]string{}}
 	for _, path := range s.Policy.Hidden {
 		if masked := s.Policy.inside(path); masked != path {
-			masks[masked] = path
+			inWork.masked[masked] = path
 		}
 	}
-	var gone []string // masked directories, with all that is below them
-	for _, masked := range slices.Sorted(maps.Keys(masks)) {
-		switch info, err := os.Stat(masks[masked]); {
-		case err != nil || slices.ContainsFunc(gone, func(dir string) bool { return strings.HasPrefix(masked, dir+"/") }):
-		case info.IsDir():
-			gone = append(gone, masked)
-			add("--tmpfs", masked, "--remount-ro", masked)
-		default:
-			add("--ro-bind", "/dev/null", masked)
-		}
-	}
+	m.show(inWork)
+	add(m.args...)
 	if s.Data != "" {
 		add("--bind", s.Data, DataDir)
 	}
@@ -230,6 +212,59 @@ func (p *Process) bubblewrap(s *Step) []string {
 		add("--bind", s.Sockets, s.Sockets)
 	}
 	return append(args, "--remount-ro", "/dev", "--remount-ro", "/", "--")
+}
+
+// mounts are arguments of bwrap.
+type mounts struct {
+	args []string
+	made map[string]bool // directories
+}
+
+func (m *mounts) add(words ...string) { m.args = append(m.args, words...) }
+
+// parent makes the directory of a path, with mode 0755. bwrap itself would make it for its own user alone.
+func (m *mounts) parent(path string) {
+	if dir := filepath.Dir(path); !m.made[dir] {
+		m.made[dir] = true
+		m.add("--dir", dir)
+	}
+}
+
+// show mounts a view from the outside in, so that the inner of two paths decides.
+func (m *mounts) show(v view) {
+	for _, link := range slices.Sorted(maps.Keys(v.links)) {
+		m.parent(link)
+		m.add("--symlink", v.links[link], link)
+	}
+	paths := slices.AppendSeq(slices.Clone(v.granted), maps.Keys(v.masked))
+	slices.Sort(paths)
+	var emptied []string
+	hides := map[string]bool{} // by mount point
+	for _, path := range slices.Compact(paths) {
+		outer := path
+		for _, mounted := hides[outer]; !mounted && outer != filepath.Dir(outer); _, mounted = hides[outer] {
+			outer = filepath.Dir(outer)
+		}
+		real, masked := v.masked[path]
+		switch info, err := os.Stat(real); {
+		case !masked:
+			m.parent(path)
+			m.add("--ro-bind", path, path)
+		case err != nil || hides[outer]:
+			continue
+		case info.IsDir():
+			m.parent(path)
+			m.add("--tmpfs", path)
+			emptied = append(emptied, path)
+		default:
+			m.parent(path)
+			m.add("--ro-bind", "/dev/null", path)
+		}
+		hides[path] = masked
+	}
+	for _, dir := range emptied {
+		m.add("--remount-ro", dir)
+	}
 }
 
 // await waits until enter has told of the network, and thereby bwrap has made its

@@ -27,6 +27,7 @@ type entry struct {
 	Limits      procgroup.Limits
 	Filter      bool     // bwrap has not filtered the system calls
 	Read, Write []string // all files that Landlock leaves; without Write it is not used
+	Masked      []string // in Read, and left out
 	Ports       []uint16 // the same of TCP, to connect to
 	Internet    bool     // all ports, and UDP for name servers
 	Dir         string
@@ -126,9 +127,13 @@ func (e *entry) restrict() error {
 		info, err := os.Stat(path)
 		return err == nil && !info.IsDir()
 	}
+	var read []string
+	for _, path := range e.Read {
+		read = append(read, without(path, e.Masked)...)
+	}
 	rules := []landlock.Rule{
-		landlock.RODirs(slices.DeleteFunc(slices.Clone(e.Read), isFile)...),
-		landlock.ROFiles(slices.DeleteFunc(slices.Clone(e.Read), func(path string) bool { return !isFile(path) })...),
+		landlock.RODirs(slices.DeleteFunc(slices.Clone(read), isFile)...).IgnoreIfMissing(),
+		landlock.ROFiles(slices.DeleteFunc(slices.Clone(read), func(path string) bool { return !isFile(path) })...).IgnoreIfMissing(),
 		landlock.RWDirs(e.Write...).WithRefer(),
 		landlock.RWFiles("/dev/null", "/dev/zero", "/dev/full", "/dev/random", "/dev/urandom"),
 	}

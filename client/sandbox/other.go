@@ -19,6 +19,8 @@ type containment struct{ all *child.Process }
 
 func system() finding                         { return finding{impossible, errNotLinux.Error()} }
 func (p *Policy) exposed() string             { return "" }
+func (p *Policy) Shown() []string             { return nil }
+func (p *Policy) Withhold(...string) []string { return nil }
 func landlocked() bool                        { return false }
 func Early()                                  {}
 func Private() bool                           { return false }

@@ -58,6 +58,9 @@ type Policy struct {
 	// of visible directories they are masked; elsewhere they are invisible already, unless
 	// only permissions protect them, which Check tries.
 	Hidden []string
+	// Withheld are masked like Hidden, with two differences: Visible can grant one, and where only
+	// permissions protect them, Check accepts that. See Withhold.
+	Withheld []string
 	// Visible are further files and directories that programs may read: compilers in
 	// unusual places, for example.
 	Visible []string
@@ -148,6 +151,14 @@ func (p *Policy) Check(ownNetwork bool) error {
 		return nil
 	}
 	return fmt.Errorf("programs cannot be contained here, so none was started: %s. To run them without a sandbox, with all your rights and access to all your files, add --sandbox none", why)
+}
+
+// Fallback says why programs get a weaker sandbox than bubblewrap, or is "".
+func (p *Policy) Fallback() string {
+	if p.kind() != ownUser {
+		return ""
+	}
+	return system().why
 }
 
 // Describe says in one line what contains the programs.

@@ -149,12 +149,6 @@ func TestHiddenInPath(t *testing.T) {
 		t.Fatal(err)
 	}
 	s.policy.Hidden = append(copies, s.dir+"/other")
-	if !s.policy.HasOwnFiles() {
-		if err := s.policy.Check(true); err == nil || !strings.Contains(err.Error(), "move "+s.dir) {
-			t.Errorf("error %v", err)
-		}
-		return
-	}
 	_, text := s.run(t, nil, "cat", s.work+"/mine", s.dir+"/basics.csv", s.dir+"/.basics.csv.swp", s.dir+"/.git/id_ed25519", s.dir+"/other/submission.go")
 	if !strings.Contains(text, "my file") || strings.Contains(text, canary) {
 		t.Errorf("the program read:\n%s", text)

@@ -3,7 +3,6 @@ package sandbox
 import (
 	"errors"
 	"fmt"
-	"maps"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -15,43 +14,6 @@ import (
 
 	"paxbank/client/netns"
 )
-
-// systemFiles are libraries, compilers and what these read of /etc: the allow-list
-// that all programs share.
-var systemFiles = []string{
-	"/usr", "/bin", "/sbin", "/lib*", "/nix/store", "/sys/devices/system",
-	"/etc/alternatives", "/etc/ca-certificates*", "/etc/fonts", "/etc/group", "/etc/hosts", "/etc/java*", "/etc/ld.so.*", "/etc/localtime",
-	"/etc/magic", "/etc/maven", "/etc/mime.types", "/etc/nsswitch.conf", "/etc/os-release", "/etc/passwd", "/etc/pki/tls/certs",
-	"/etc/protocols", "/etc/python*", "/etc/services", "/etc/ssl/certs", "/etc/ssl/openssl.cnf", "/etc/terminfo", "/etc/timezone",
-}
-
-// systemPaths are the systemFiles that exist, and what PATH names elsewhere, but not
-// in people's homes: for /opt/go/bin, that is /opt/go.
-func systemPaths() (paths []string) {
-	for _, pattern := range systemFiles {
-		found, _ := filepath.Glob(pattern) // the patterns are well-formed
-		paths = append(paths, found...)
-	}
-	for _, dir := range filepath.SplitList(os.Getenv("PATH")) {
-		dir, err := filepath.EvalSymlinks(dir)
-		if top := filepath.Dir(dir); filepath.Base(dir) == "bin" && filepath.Dir(top) != "/" {
-			dir = top
-		}
-		if err == nil && filepath.IsAbs(dir) && !slices.ContainsFunc(append(homes(), paths...), func(p string) bool { return strings.HasPrefix(dir+"/", p+"/") }) {
-			paths = append(paths, dir)
-		}
-	}
-	return paths
-}
-
-// homes of people; tests replace it.
-var homes = func() []string {
-	list, _ := filepath.Glob("/home/*")
-	if home, err := filepath.EvalSymlinks(os.Getenv("HOME")); err == nil && home != "/" {
-		list = append(list, home)
-	}
-	return append(list, "/root")
-}
 
 // Early has to be the first thing that a program does which uses this package: the
 // program also starts the programs in its sandboxes, and may be in a private network.
@@ -145,31 +107,6 @@ func try(k kind, args ...string) (output string, err error) {
 	return output, err
 }
 
-// shown returns the hidden paths that lie in a directory that programs may read, such as a test set
-// beside a program in PATH. The keys are the paths by which programs would find them.
-func (p *Policy) shown() map[string]string {
-	dirs := map[string]string{} // without symbolic links, by their names in a sandbox
-	for _, dir := range slices.Concat(systemPaths(), p.Visible) {
-		// A link such as /bin stays a link, to a directory that is listed too.
-		if real, err := filepath.EvalSymlinks(dir); err == nil && (real == dir || filepath.Dir(dir) != "/") {
-			dirs[dir] = real
-		}
-	}
-	shown := map[string]string{}
-	for _, path := range p.Hidden {
-		path, err := filepath.EvalSymlinks(path)
-		if err != nil {
-			continue // there is nothing to hide
-		}
-		for dir, real := range dirs {
-			if strings.HasPrefix(path+"/", real+"/") {
-				shown[dir+path[len(real):]] = path
-			}
-		}
-	}
-	return shown
-}
-
 // exposed says what programs with a user of their own could reach although it is
 // hidden; "" when there is nothing.
 func (p *Policy) exposed() string {
@@ -179,15 +116,17 @@ func (p *Policy) exposed() string {
 		}
 	}
 	if landlocked() {
-		if shown := slices.Sorted(maps.Values(p.shown())); len(shown) > 0 {
-			return "without namespaces nothing can be hidden among the programs of the system, of PATH and of `tools`; move " + shown[0] + " elsewhere"
-		}
 		return ""
 	}
 	if p.Mode != Permissions {
 		return "there are no namespaces, and no Landlock that restricts ports (Linux 6.7). Programs with a user of their own could connect to all that this machine reaches; if they may, add --sandbox permissions"
 	}
-	open, err := try(ownUser, append([]string{"sh", "-c", `for f; do if test -r "$f"; then echo "$f"; break; fi; done`, "sh"}, append(homes(), p.Hidden...)...)...)
+	return readableToAll(append(homes(), p.Hidden...))
+}
+
+// readableToAll says which of the paths a user of its own can read; "" when there is none.
+func readableToAll(paths []string) string {
+	open, err := try(ownUser, append([]string{"sh", "-c", `for f; do if test -r "$f"; then echo "$f"; break; fi; done`, "sh"}, paths...)...)
 	if err != nil {
 		return err.Error()
 	}
@@ -195,6 +134,26 @@ func (p *Policy) exposed() string {
 		return "only permissions protect files here, and every user may read " + open + "; close it with: chmod go= " + open
 	}
 	return ""
+}
+
+// Withhold adds paths to Withheld. It leaves out those that cannot be kept from programs, and says why.
+func (p *Policy) Withhold(paths ...string) (problems []string) {
+	if p.Mode == None {
+		return nil
+	}
+	p.Withheld = resolved(slices.Concat(p.Withheld, paths))
+	slices.Sort(p.Withheld)
+	p.Withheld = slices.Compact(p.Withheld)
+	for dir := p.needed(); dir != ""; dir = p.needed() {
+		p.Withheld = slices.DeleteFunc(p.Withheld, func(path string) bool { return path == dir })
+		problems = append(problems, "programs need "+dir+", as a directory of the system, of PATH or of `tools`")
+	}
+	if p.kind() == ownUser && !landlocked() {
+		if why := readableToAll(p.Withheld); why != "" {
+			problems = append(problems, why)
+		}
+	}
+	return problems
 }
 
 // ports that programs may connect to which share a network with others: those of nodes,
