@@ -71,6 +71,8 @@ type Grade struct {
 	Repairs []string `json:"repairs,omitempty"`
 	// Override is set if Score is that of the staff.
 	Override *Override `json:"override,omitempty"`
+	// Sources are all places that the submission was read from, the most recent last.
+	Sources []Source `json:"sources,omitempty"`
 
 	// outdated are the sections whose test set has changed since they were graded.
 	outdated []string

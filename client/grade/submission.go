@@ -58,6 +58,7 @@ func (g *grader) newGrade(name string, old *Grade) *Grade {
 		grade.Repairs = old.Repairs
 		grade.Started, grade.Seconds, grade.Factor, grade.Containment = old.Started, old.Seconds, old.Factor, old.Containment
 	}
+	g.identify(grade, old)
 	grade.score()
 	return grade
 }

@@ -72,5 +72,3 @@ func (g *grader) classmates() (paths []string) {
 	}
 	return paths
 }
-
-func (g *grader) storedSources() []string { return nil }
