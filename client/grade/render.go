@@ -231,7 +231,7 @@ func (r *SectionResult) sets(s *Suite, sec *Section, dir string) []report.Graded
 			if recorded[score.Run] == nil {
 				recorded[score.Run] = readRun(filepath.Join(dir, filepath.FromSlash(run.Dir)))
 			}
-			m.Result = setOf(recorded[score.Run], score.Set)
+			m.Result, m.Dir = setOf(recorded[score.Run], score.Set), filepath.Join(dir, filepath.FromSlash(run.Dir))
 		}
 		if set := sec.set(score.Set); run.Sets[at].Verdict != check.Pass && m.Result != nil {
 			m.Line = set.Line

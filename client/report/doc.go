@@ -46,13 +46,14 @@
 //
 //	summary.go                     Summary: summary.json
 //	grade.go, finding.go           Grade, and its mistakes
-//	grade.go                       Grade
+//	heading.go                     the score and the tally that a report begins with
 //	screen.go                      what client run prints: sets, causes, the tables of one set
 //	print.go, state.go, timeline.go   the printed tables
 //	table.go, print_table.go       tables, colour, units
 //	fit.go                         layout for the width of the screen
 //	blocks.go                      the same tables as parts of Markdown and HTML
 //	markdown.go, html.go           report.md and report.html
+//	differing.go, excerpt.go       what a failed set shows in report.html: wrong balances, a console's lines
 //	viewer.go, again.go            the data of the diagrams in report.html; the command that runs a set again
 //	gradescope.go, junit.go        results.json and junit.xml
 //	github.go                      GitHub Actions

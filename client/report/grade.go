@@ -84,6 +84,9 @@ type GradedSet struct {
 	Findings []Finding
 	// Again has the commands for a shell that repeat the set, or is "".
 	Again string
+	// Dir is the run directory, or "". HTML reads from its logs what a console printed around the
+	// lines that the checks quote.
+	Dir string
 }
 
 // Metric is one column of a leaderboard.
@@ -269,14 +272,19 @@ func (g *Grade) title() string {
 	return oneLine(g.Submission, maxName)
 }
 
-// summary returns the verdict and the points: "fail, 12 of 40 points".
-func (g *Grade) summary() (verdict, earned string) {
-	open := 0.0
+// notGradedPoints returns the points of the sections without a result.
+func (g *Grade) notGradedPoints() (open float64) {
 	for i := range g.Sections {
 		if s := &g.Sections[i]; s.NotGraded {
 			open += s.Max
 		}
 	}
+	return open
+}
+
+// summary returns the verdict and the points: "fail, 12 of 40 points".
+func (g *Grade) summary() (verdict, earned string) {
+	open := g.notGradedPoints()
 	verdict, earned = string(g.Verdict), points(g.Score)+" of "+points(g.Max)+" points"
 	switch {
 	case open > 0 && g.Max == 0:

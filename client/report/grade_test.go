@@ -364,7 +364,7 @@ func TestNotGradedIsNoScore(t *testing.T) {
 	if x := file.Tests[1]; x.Name != "Two (not graded)" || x.Output != "Not graded. This is not a result of 0 points.\n\nthe disk was full" {
 		t.Errorf("%+v", x)
 	}
-	if text := rendered(t, Markdown, g); !strings.Contains(text, "3 of 3 points; sections with 5 more are not graded") || strings.Contains(text, "0 of 5") {
+	if text := rendered(t, Markdown, g); !strings.Contains(text, "**3 of 3 points**: 1 of 2 sets passed; sections with 5 more points are not graded") || strings.Contains(text, "0 of 5") {
 		t.Errorf("the report has\n%s", text)
 	}
 }

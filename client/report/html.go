@@ -1,43 +1,60 @@
 package report
 
 import (
+	"cmp"
 	_ "embed" // of the template
+	"fmt"
 	"html/template"
 	"io"
 	"math"
+	"slices"
 	"strings"
 
 	"paxbank/client/check"
+	"paxbank/client/internal/markup"
 )
 
 //go:embed report.html.tmpl
 var htmlSource string
 
-var htmlTemplate = template.Must(template.New("report").Parse(htmlSource))
+var htmlTemplate = template.Must(template.New("report").Funcs(template.FuncMap{"code": markup.Code, "sentence": sentence}).Parse(htmlSource))
 
 // The data of report.html. The template escapes all strings.
 type (
 	htmlPage struct {
-		Title, Class, Verdict, Points string
-		Viewer                        interactive
-		Note                          string
-		Mistakes                      []mistake
-		More                          int // mistakes that are not listed
-		Facts                         [][2]string
-		Measured                      [][2]string
-		Sections                      []htmlSection
+		Title, Score, Tally string
+		Viewer              interactive
+		Note                string
+		Mistakes            []mistake
+		More                int // mistakes that are not listed
+		Facts               [][2]string
+		Sections            []htmlSection // those that did not pass come first
+	}
+	// htmlRow is the line that heads a section or a set.
+	htmlRow struct {
+		Name, About, Class, Verdict, Points string
 	}
 	htmlSection struct {
-		Number, Name, TestSet, Class, Verdict, Points, Output, Note, Brief string
-		Sets                                                               []htmlSet
+		Position int // in the grade; other pages link to it
+		// Row is nil if the section is a single set of a run, which has its own.
+		Row          *htmlRow
+		Output, Note string
+		Sets         []htmlSet
+		rank         int
 	}
 	htmlSet struct {
-		Headline, About, Again, Failures string
-		// Folded: the details are shown on request, because the set passed.
-		Folded   bool
-		Tried    []string
-		Findings []Finding
-		Blocks   []htmlBlock
+		Row                    htmlRow
+		Open                   bool
+		Findings               []Finding
+		Differing              []balanceTable
+		Excerpts               []outputExcerpt
+		Tried                  []string
+		About, Again, Failures string
+		// Diagram is the position of the set in the data of the viewer, if Drawn.
+		Diagram int
+		Drawn   bool
+		Blocks  []htmlBlock
+		rank    int
 	}
 	htmlBlock struct {
 		block
@@ -45,13 +62,13 @@ type (
 		Rows   [][]htmlCell
 	}
 	htmlCell struct {
-		Text  string
-		Right bool
+		Text         string
+		Right, Wrong bool
 	}
 )
 
 // HTML writes report.html: one page without external resources, with a light and a dark theme.
-// It has the content of Markdown, and the viewer, which draws the sets.
+// It has the content of Markdown and reads without JavaScript, which only adds the diagrams.
 func HTML(w io.Writer, g *Grade) error { return writeHTML(w, g, maxPage) }
 
 // WholeHTML is HTML with the traces of all sets, however large the page becomes.
@@ -59,25 +76,9 @@ func WholeHTML(w io.Writer, g *Grade) error { return writeHTML(w, g, math.MaxInt
 
 // writeHTML writes the page. It has the events of nodes as far as its size does not exceed limit.
 func writeHTML(w io.Writer, g *Grade, limit int) error {
-	page := htmlPage{Title: g.title(), Class: string(g.Verdict), Note: lines(strings.TrimSpace(g.Note), maxOutput), Facts: g.facts()}
-	page.Verdict, page.Points = g.summary()
-	page.Mistakes, page.More = g.mistakes()
-	for _, m := range g.measured() {
-		page.Measured = append(page.Measured, [2]string{oneLine(m.Name, maxName), number(m.Value)})
-	}
-	for i := range g.Sections {
-		s := &g.Sections[i]
-		section := htmlSection{
-			Number: g.number(i), Name: oneLine(s.Name, maxName), TestSet: oneLine(s.TestSet, maxName), Class: string(s.Verdict), Verdict: s.result(),
-			Points: s.points(), Output: lines(s.Output, maxOutput), Note: lines(s.Note, maxMessage), Brief: s.brief(),
-		}
-		for j := range s.Sets {
-			section.Sets = append(section.Sets, htmlSetOf(&s.Sets[j]))
-		}
-		page.Sections = append(page.Sections, section)
-	}
+	page := htmlPageOf(g)
 	var tables counter
-	if err := htmlTemplate.Execute(&tables, &page); err != nil {
+	if err := htmlTemplate.Execute(&tables, page); err != nil {
 		return err
 	}
 	const data = 100_000 // the viewer, and what it says about the sets
@@ -85,7 +86,7 @@ func writeHTML(w io.Writer, g *Grade, limit int) error {
 	if page.Viewer, err = interactiveOf(g, limit-int(tables)-data); err != nil {
 		return err
 	}
-	return htmlTemplate.Execute(w, &page)
+	return htmlTemplate.Execute(w, page)
 }
 
 // counter counts the bytes that are written to it.
@@ -96,15 +97,118 @@ func (c *counter) Write(p []byte) (int, error) {
 	return len(p), nil
 }
 
+func htmlPageOf(g *Grade) *htmlPage {
+	page := &htmlPage{Title: g.title(), Note: lines(strings.TrimSpace(g.Note), maxOutput)}
+	page.Score, page.Tally = g.heading()
+	// A single mistake needs no index: it is the first thing below.
+	if list, more := g.mistakes(); len(list) > 1 {
+		page.Mistakes, page.More = list, more
+	}
+	for _, m := range g.measured() {
+		page.Facts = append(page.Facts, [2]string{oneLine(m.Name, maxName), number(m.Value)})
+	}
+	page.Facts = append(page.Facts, g.facts()...)
+	diagrams := 0
+	for i := range g.Sections {
+		s := &g.Sections[i]
+		section := htmlSection{Position: i, Output: lines(s.Output, maxOutput), Note: lines(s.Note, maxMessage), rank: s.rank()}
+		for j := range s.Sets {
+			set := htmlSetOf(&s.Sets[j])
+			if set.Drawn = s.Sets[j].drawn(); set.Drawn {
+				set.Diagram = diagrams
+				diagrams++
+			}
+			section.Sets = append(section.Sets, set)
+		}
+		if len(s.Sets) != 1 || !s.isSet(&s.Sets[0]) {
+			section.Row = s.row()
+		} else if s.Sets[0].Skipped {
+			section.Note = "" // its row says so
+		}
+		slices.SortStableFunc(section.Sets, func(a, b htmlSet) int { return cmp.Compare(a.rank, b.rank) })
+		page.Sections = append(page.Sections, section)
+	}
+	slices.SortStableFunc(page.Sections, func(a, b htmlSection) int { return cmp.Compare(a.rank, b.rank) })
+	return page
+}
+
+// The ranks of sections and sets on the page. What needs attention comes first.
+const (
+	rankFailed = iota
+	rankUnknown
+	rankPassed
+	rankNotRun
+)
+
+func rankOf(v check.Verdict) int {
+	switch v {
+	case check.Fail:
+		return rankFailed
+	case check.Pass:
+		return rankPassed
+	}
+	return rankUnknown
+}
+
+func (s *Section) rank() int {
+	if s.notRun() {
+		return rankNotRun
+	}
+	return rankOf(s.Verdict)
+}
+
+func (s *Section) row() *htmlRow {
+	row := &htmlRow{Name: oneLine(s.Name, maxName), About: oneLine(s.TestSet, maxName), Class: string(s.Verdict), Verdict: s.result(), Points: s.points()}
+	if !s.public() {
+		row.About += " (" + oneLine(strings.ReplaceAll(string(s.Visibility), "_", " "), maxName) + ")"
+	}
+	return row
+}
+
 func htmlSetOf(s *GradedSet) htmlSet {
 	set := htmlSet{
-		Headline: s.headline(), About: s.about(), Again: lines(s.Again, maxOutput), Failures: lines(s.failures(), maxOutput),
-		Folded: s.Verdict == check.Pass, Tried: triedTexts(s.Earlier), Findings: s.findings(),
+		Row: s.row(), Open: s.Verdict != check.Pass && !s.Skipped, rank: rankOf(s.Verdict),
+		About: s.about(), Again: lines(s.Again, maxOutput), Failures: lines(s.failures(), maxOutput),
+		Tried: triedTexts(s.Earlier), Findings: s.findings(),
+	}
+	if s.Skipped {
+		set.Row.Verdict, set.rank = "skipped", rankNotRun
+	}
+	if set.Open {
+		set.Differing, set.Excerpts = s.differing(), s.excerpts()
 	}
 	for _, b := range s.blocks() {
 		set.Blocks = append(set.Blocks, htmlOf(b))
 	}
 	return set
+}
+
+func (s *GradedSet) row() htmlRow {
+	var about []string
+	if s.Result != nil && s.Result.Set.Title != "" {
+		about = append(about, oneLine(s.Result.Set.Title, maxName))
+	} else if s.Result != nil {
+		about = append(about, count(len(s.Result.Set.Commands), "command", "commands"))
+	}
+	if s.Note != "" {
+		about = append(about, oneLine(s.Note, maxMessage))
+	} else if s.Repeat > 0 {
+		about = append(about, fmt.Sprintf("run %d", s.Repeat))
+	}
+	if n := len(s.Earlier); n > 0 {
+		about = append(about, fmt.Sprintf("try %d", n+1))
+	}
+	return htmlRow{Name: fmt.Sprintf("Set %d", s.Set), About: strings.Join(about, ", "), Class: string(s.Verdict), Verdict: string(s.Verdict),
+		Points: points(s.Score) + " of " + points(s.MaxScore)}
+}
+
+// sentence begins a text with a capital letter, unless its first word is a name such as n1.
+func sentence(text string) string {
+	word, _, _ := strings.Cut(text, " ")
+	if word == "" || strings.Trim(word, "abcdefghijklmnopqrstuvwxyz") != "" {
+		return text
+	}
+	return strings.ToUpper(text[:1]) + text[1:]
 }
 
 func htmlOf(b block) htmlBlock {
@@ -116,7 +220,7 @@ func htmlOf(b block) htmlBlock {
 	row := func(cells []string) []htmlCell {
 		row := make([]htmlCell, len(cells))
 		for i, c := range cells {
-			row[i] = htmlCell{c, b.Table.right[i]}
+			row[i] = htmlCell{Text: c, Right: b.Table.right[i]}
 		}
 		return row
 	}

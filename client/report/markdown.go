@@ -69,8 +69,8 @@ func (m *markdown) set(s *Section, set *GradedSet) {
 
 // head writes the title, the verdict, the mistakes, and the table of sections.
 func (m *markdown) head(g *Grade) {
-	verdict, earned := g.summary()
-	m.printf("# Report: %s\n\n**%s**, %s\n", safe(inline(g.title())), safe(verdict), safe(earned))
+	score, tally := g.heading()
+	m.printf("# Report: %s\n\n%s\n", safe(inline(g.title())), safe(strings.TrimSuffix("**"+score+"**: "+tally, ": ")))
 	m.fence(lines(strings.TrimSpace(g.Note), maxOutput))
 	if list, more := g.mistakes(); len(list) > 0 {
 		m.printf("\n")

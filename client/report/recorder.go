@@ -55,7 +55,7 @@ func (r *Recorder) Write(run *record.Run, verdicts []check.SetVerdict) error {
 	if err := errors.Join(r.history(run, false), r.appendTraces(run)); err != nil {
 		return err
 	}
-	list := files(run, verdicts, r.planned)
+	list := files(r.dir, run, verdicts, r.planned)
 	if !r.pagesDue(run, verdicts) {
 		list = slices.DeleteFunc(list, func(f file) bool { return f.name == "summary.txt" || f.name == HTMLFile })
 	}
@@ -179,7 +179,7 @@ func (r *Recorder) append(name string, size *int64, write func(io.Writer) error)
 }
 
 func (r *Recorder) otherFiles(run *record.Run, verdicts []check.SetVerdict) error {
-	return writeFiles(r.dir, files(run, verdicts, r.planned))
+	return writeFiles(r.dir, files(r.dir, run, verdicts, r.planned))
 }
 
 // Write writes all files of a run that has ended into dir, which must exist.
@@ -213,7 +213,7 @@ func Rewrite(dir string, run *record.Run, verdicts []check.SetVerdict, extra map
 		kept = append(kept, name)
 		return err
 	}
-	for _, f := range append(list, files(run, verdicts, nil)...) {
+	for _, f := range append(list, files(dir, run, verdicts, nil)...) {
 		keep := keep
 		if f.rendered {
 			keep = nil

@@ -160,7 +160,8 @@ func validMarkdown(t tester, g *Grade, text string) {
 
 // htmlAttributes are the attributes of the template and their allowed values.
 var htmlAttributes = map[string]*regexp.Regexp{
-	"id": regexp.MustCompile(`^section-\d+$`), "href": regexp.MustCompile(`^#section-\d+$`), "class": regexp.MustCompile(`^(r|wide|pass|fail|unknown|cause|lead|again|mistakes)?$`),
+	"id": regexp.MustCompile(`^section-\d+$`), "href": regexp.MustCompile(`^#section-\d+$`), "class": regexp.MustCompile(`^(r|wide|(set )?(pass|fail|unknown)?|cause|again|heading|name|about|points|differing|output|line|repeat|tables|facts)$`),
+	"open": regexp.MustCompile(`^$`), "tabindex": regexp.MustCompile(`^0$`), "data-diagram": regexp.MustCompile(`^\d+$`),
 	"scope": regexp.MustCompile(`^row$`), "lang": regexp.MustCompile(`^en$`),
 }
 
@@ -171,7 +172,7 @@ var htmlScripts = regexp.MustCompile(`^(type="application/json" id="viewer-data"
 func validHTML(t tester, g *Grade, text string) {
 	t.Helper()
 	printable(t, "HTML", text)
-	elements := strings.Fields("html head meta link title style script body h1 h2 h3 h4 p b a ul li pre div table thead tbody tr th td section details summary")
+	elements := strings.Fields("html head meta link title style script body h1 h2 h3 h4 p b a ul li pre div table thead tbody tr th td section details summary span code mark")
 	root, err := html.Parse(strings.NewReader(text))
 	if err != nil {
 		t.Fatal(err)
@@ -191,7 +192,7 @@ func validHTML(t tester, g *Grade, text string) {
 			sections++
 		}
 		switch {
-		case n.Data == "meta" || n.Data == "link" || n.Data == "div" && len(n.Attr) == 1 && n.Attr[0].Val == "viewer":
+		case n.Data == "meta" || n.Data == "link":
 			continue
 		case n.Data == "script":
 			var attributes []string

@@ -37,7 +37,13 @@ type interactive struct {
 	Source string // for the Content-Security-Policy
 }
 
-// interactiveOf returns the data for the viewer: every set whose commands are known, with at
+// drawn reports whether the set has a diagram. A console shows neither messages nor the times
+// of its commands.
+func (s *GradedSet) drawn() bool {
+	return s.Result != nil && !s.Result.Skipped && s.Result.Console == nil
+}
+
+// interactiveOf returns the data for the viewer: every set that has a diagram, with at
 // most limit bytes of traces in the page.
 func interactiveOf(g *Grade, limit int) (interactive, error) {
 	var page viewer.Page
@@ -45,7 +51,7 @@ func interactiveOf(g *Grade, limit int) (interactive, error) {
 	var sets []*record.Set
 	for i := range g.Sections {
 		for j := range g.Sections[i].Sets {
-			if set := &g.Sections[i].Sets[j]; set.Result != nil && !set.Result.Skipped {
+			if set := &g.Sections[i].Sets[j]; set.drawn() {
 				sets = append(sets, set.Result)
 				page.Sets = append(page.Sets, viewerSet(g, i, set))
 			}
@@ -135,7 +141,7 @@ func viewerSet(g *Grade, section int, set *GradedSet) viewer.Set {
 	s := &g.Sections[section]
 	out := viewer.Set{
 		Name: oneLine(s.Name, maxName), Number: g.number(section), TestSet: oneLine(s.TestSet, maxName),
-		Verdict: string(set.Verdict), Score: set.Score, Max: set.MaxScore, Repeat: lines(set.Again, maxOutput), Section: section,
+		Verdict: string(set.Verdict), Score: set.Score, Max: set.MaxScore,
 	}
 	if !s.isSet(set) {
 		out.Name, out.Number = fmt.Sprintf("%s, set %d", out.Name, set.Set), fmt.Sprintf("%s.%d", out.Number, set.Set)

@@ -4,7 +4,7 @@
 //
 // The page contains its data and loads nothing:
 //
-//	<div id="viewer"></div>
+//	<details class="set" data-diagram="0">…what the page says about Sets[0]…</details>
 //	<script type="application/json" id="viewer-data">…a Page…</script>
 //	<script type="text/plain" id="trace-0">…the packed trace of Sets[0], in base64…</script>
 //	<script>…Script…</script>
@@ -50,7 +50,6 @@ type Page struct {
 type Set struct {
 	Name    string  `json:"name"`
 	Number  string  `json:"number"`
-	Section int     `json:"section"` // its position in the rest of the page
 	TestSet string  `json:"testset"`
 	Verdict string  `json:"verdict"`
 	Score   float64 `json:"score"`
@@ -60,8 +59,6 @@ type Set struct {
 	// Checks that did not pass, and how many there are in all.
 	Checks []Check `json:"checks,omitzero"`
 	Failed int     `json:"failed,omitzero"`
-	// Repeat is the command that runs the set again.
-	Repeat string `json:"repeat,omitzero"`
 	// Note says why there is nothing to draw, or not everything.
 	Note string `json:"note,omitzero"`
 	// Traced: the page has the trace.

@@ -126,7 +126,7 @@ func Answer(q *Request) *Reply {
 	}
 	for i := range file.Sets {
 		set := &file.Sets[i]
-		shown := viewer.Set{Name: fmt.Sprintf("Set %d", set.Number), Number: fmt.Sprint(set.Number), Section: i, Traced: true}
+		shown := viewer.Set{Name: fmt.Sprintf("Set %d", set.Number), Number: fmt.Sprint(set.Number), Traced: true}
 		if n := len(set.Commands); n > maxCommands {
 			shown.Traced, shown.Note = false, fmt.Sprintf("The set has %d commands, and this page plays up to %d. Run it with: paxbank run", n, maxCommands)
 		}

@@ -106,7 +106,7 @@ func reportOf(dir string) (page []byte, notes []string, err error) {
 		return nil, nil, err
 	}
 	var b bytes.Buffer
-	err = report.WholeHTML(&b, report.FromRun(r.Run, r.Verdicts))
+	err = report.WholeHTML(&b, report.FromRun(r.Run, r.Verdicts).ReadOutputFrom(dir))
 	return b.Bytes(), r.Notes, err
 }
 

@@ -42,8 +42,6 @@ interface Opened {
 
 const rowHeight = (small: boolean): number => small ? 56 : 48, foldHeight = 32;
 
-const order: Record<string, number> = {fail: 0, unknown: 1, pass: 2};
-
 /** Where sets and traces come from. */
 export interface Source {
   sets: SetInfo[];
@@ -62,6 +60,8 @@ export interface Place {
 export interface Options {
   /** Nodes are buttons: press is called with the time in the set. press.label says what it does. */
   press?: {label(node: string, live: boolean, t: number): string; do(node: string, live: boolean, t: number): void; hint: string};
+  /** The page has its own list of sets, verdicts and causes, so only the diagram is shown. */
+  diagramOnly?: boolean;
   /** Something else is shown. By default the address leads back to it. */
   moved?(place: Place): void;
 }
@@ -83,7 +83,7 @@ export class App {
 
   constructor(private readonly root: HTMLElement, private source: Source, private readonly options: Options = {}) {}
 
-  /** Makes the elements. Then start or load shows something. */
+  /** Makes the elements. Then load or show fills them. */
   build(): this {
     this.root.innerHTML = `<nav aria-label="Sets"></nav><div data-el="verdict" class="verdict"></div><div data-el="panel"></div>
 <div data-el="picture" class="picture"><svg width="0" height="0" aria-hidden="true" class="defs"><defs><pattern id="hatch" width="7" height="7" patternUnits="userSpaceOnUse" patternTransform="rotate(45)"><path d="M0 0V7" stroke="var(--faint)" stroke-width="2.2"/></pattern></defs></svg>
@@ -92,19 +92,9 @@ export class App {
 <button type="button" data-do="play" aria-label="Play">${icons.play}</button><button type="button" data-do="back" aria-label="One step back">${icons.back}</button><button type="button" data-do="next" aria-label="One step on">${icons.next}</button>
 <span class="track"><input type="range" min="0" max="1000" step="1" aria-label="Moment"><span data-el="ticks" class="ticks"></span></span><output data-el="clock"></output></div></div></div><div data-el="balances" class="balances"></div><details data-el="messages" class="messages"><summary></summary><ol></ol></details><p data-el="note" class="note"></p>`;
     for (const e of this.root.querySelectorAll<HTMLElement>('[data-el]')) this.el[e.dataset['el']!] = e;
+    this.root.classList.toggle('diagram-only', !!this.options.diagramOnly);
     this.listen();
-    this.mistakes();
     return this;
-  }
-
-  /** Shows what the address names. */
-  start(): void {
-    this.tabs();
-    const wanted = new URLSearchParams(location.hash.slice(1)), named = this.source.sets.findIndex(s => s.number === wanted.get('set'));
-    const rank = (i: number) => order[this.source.sets[i]!.verdict] ?? 1; // what failed first
-    const first = this.source.sets.map((_, i) => i).sort((a, b) => rank(a) - rank(b) || a - b)[0] ?? -1;
-    const line = Number(wanted.get('line')), t = wanted.get('t');
-    void this.show(named < 0 ? first : named, line || undefined, t === null ? undefined : Number(t) * 1000);
   }
 
   /** Shows another source. */
@@ -116,19 +106,6 @@ export class App {
 
   /** Sets have got a verdict. */
   judged(): void { this.tabs(); }
-
-  /** The list of mistakes above leads to the sets here. */
-  private mistakes(): void {
-    const list = document.querySelector<HTMLElement>('.mistakes');
-    if (list?.children.length === 1) list.hidden = true; // it is the headline here
-    list?.addEventListener('click', e => {
-      const section = /^#section-(\d+)$/.exec((e.target as HTMLElement).closest('a')?.getAttribute('href') ?? '')?.[1];
-      const i = this.source.sets.findIndex(s => s.section === Number(section) && s.verdict !== 'pass');
-      if (section === undefined || i < 0) return;
-      e.preventDefault();
-      void this.show(i).then(() => { this.link(); this.root.scrollIntoView(); });
-    });
-  }
 
   private tabs(): void {
     const nav = this.root.querySelector('nav')!, sets = this.source.sets;
@@ -148,7 +125,7 @@ export class App {
   }
 
   /** Shows a set, and opens the command on a line; else the one at fault. */
-  private async show(i: number, line?: number, t?: number): Promise<void> {
+  async show(i: number, line?: number, t?: number): Promise<void> {
     let set = this.source.sets[i];
     if (!set) return;
     this.stop();
@@ -161,9 +138,11 @@ export class App {
     const before = this.model;
     this.model = data && new Model(data);
     this.found = findings(set);
-    this.el['verdict']!.innerHTML = verdict(set, this.model?.trace.title);
-    this.el['panel']!.innerHTML = panel(set, this.model, this.found);
-    this.el['balances']!.innerHTML = balances(set, this.model, this.found);
+    if (!this.options.diagramOnly) {
+      this.el['verdict']!.innerHTML = verdict(set, this.model?.trace.title);
+      this.el['panel']!.innerHTML = panel(set, this.model, this.found);
+      this.el['balances']!.innerHTML = balances(set, this.model, this.found);
+    }
     this.el['picture']!.hidden = !this.model?.trace.commands.length;
     this.note(set, problem);
     const commands = this.model?.trace.commands ?? [];
@@ -283,7 +262,7 @@ export class App {
   /** Draws the rows that are visible, and removes the others. */
   private draw(): void {
     const m = this.model;
-    if (!m || this.el['picture']!.hidden) return;
+    if (!m || this.el['picture']!.hidden || !this.root.isConnected) return;
     const rows = this.el['rows']!, above = rows.getBoundingClientRect().top;
     const first = this.all ? 0 : -above - 400, last = this.all ? Infinity : -above + innerHeight + 400;
     const focused = document.activeElement?.closest<HTMLElement>('.row');
@@ -493,7 +472,7 @@ ${d.background}<g fill="none" mask="url(#past)">${d.ink}</g>${d.text}<g class="h
   }
 
   /** Opens the command on a line and shows it. */
-  private goto(line: number): void {
+  goto(line: number): void {
     const i = this.model?.trace.commands.findIndex(c => c.line === line) ?? -1;
     if (i < 0) return;
     this.stop();
@@ -508,7 +487,7 @@ ${d.background}<g fill="none" mask="url(#past)">${d.ink}</g>${d.text}<g class="h
   }
 
   /** The address leads back to what is shown. */
-  private link(): void {
+  link(): void {
     const {set, line} = this.place;
     if (this.options.moved) { this.options.moved(this.place); return; }
     try {
@@ -558,7 +537,7 @@ ${d.background}<g fill="none" mask="url(#past)">${d.ink}</g>${d.text}<g class="h
     });
     addEventListener('keydown', e => {
       const target = e.target as HTMLElement;
-      if (e.altKey || e.ctrlKey || e.metaKey || !this.model || target.matches('input, textarea, select, summary, pre')) return;
+      if (e.altKey || e.ctrlKey || e.metaKey || !this.model || !this.root.isConnected || target.matches('input, textarea, select, summary, pre')) return;
       const inside = this.root.contains(target);
       if (!inside && target !== document.body) return;
       const move = (by: number) => {

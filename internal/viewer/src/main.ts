@@ -1,5 +1,5 @@
-import {App} from './app';
-import {page, trace} from './load';
+import {page} from './load';
+import {Report} from './report';
 
-const root = document.getElementById('viewer'), data = page();
-if (root && data) new App(root, {sets: data.sets, trace}).build().start();
+const data = page();
+if (data) void new Report(data.sets).start();

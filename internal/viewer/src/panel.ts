@@ -3,7 +3,7 @@ import type {Set as SetInfo} from './types.gen';
 import {chart, series, wrongItem} from './balance';
 import {blamedLines, type Finding} from './findings';
 import type {Model} from './model';
-import {count, esc, escLines} from './text';
+import {count, esc} from './text';
 
 const number = (n: number): string => String(Math.round(n * 100) / 100);
 // Names such as n1 keep their first letter.
@@ -32,8 +32,6 @@ export function panel(set: SetInfo, model: Model | undefined, findings: Readonly
   if (lines.length) s += `<p class="goto">${lines.map(n => `<button type="button" data-goto="${n}">Show line ${n}</button>`).join('')}</p>`;
   const more = set.causes?.slice(1) ?? [];
   if (more.length) s += `<p><b>Also:</b></p><ul>${more.map(c => `<li>${esc(sentence(c.title))}${c.line ? ` Line ${c.line}.` : ''}</li>`).join('')}</ul>`;
-  // No word of the command is torn at a hyphen.
-  if (set.repeat) s += `<p><b>Run this set again:</b></p><pre tabindex="0">${escLines(set.repeat).replace(/\S+/g, '<span>$&</span>')}</pre>`;
   s += '</div>';
   s += `${balances(set, model, findings)}</div>`;
   const rest = (set.checks ?? []).length;

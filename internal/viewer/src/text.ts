@@ -9,9 +9,6 @@ const unprintable = /[\u0000-\u001f\u007f-\u009f\u200b-\u200f\u2028-\u202e\u2060
 export const esc = (text: unknown): string => String(text).replace(/[&<>"']/g, c => entities[c] ?? c)
   .replace(unprintable, c => `\\x${c.charCodeAt(0).toString(16).padStart(2, '0')}`);
 
-/** The same for a text of several lines. */
-export const escLines = (text: string): string => text.split('\n').map(esc).join('\n');
-
 /** A duration in microseconds as people read it. */
 export function duration(us: number, rough = false): string {
   if (rough && us >= 1950 && us < 999_500) return `${Math.round(us / 1000)} ms`;

@@ -85,7 +85,6 @@ export interface Page {
 export interface Set {
   name: string;
   number: string;
-  section: number;
   testset: string;
   verdict: string;
   score: number;
@@ -93,7 +92,6 @@ export interface Set {
   causes?: Cause[];
   checks?: Check[];
   failed?: number;
-  repeat?: string;
   note?: string;
   traced?: boolean;
 }

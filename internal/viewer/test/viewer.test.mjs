@@ -10,27 +10,46 @@ import {test} from 'node:test';
 import {accessible, browse, phone, wide} from '../browser/browse.mjs';
 
 /** Opens a report and runs f. */
-const report = (name, options, hash, f) => browse(name, options, hash, '#viewer[data-ready]', f);
+const report = (name, options, hash, f) => browse(name, options, hash, 'body[data-ready]', f);
 
 const open = '.row.open', clock = '#viewer output';
 const text = (page, selector) => page.locator(selector).first().innerText();
 
 test('the first thing in a failed run is its mistake', () => report('failed.html', wide, '', async page => {
-  assert.match(await text(page, '#viewer .verdict'), /^Set 4\s.*0 of [\d.]+ points/s);
-  assert.match(await text(page, '#viewer .finding'), /1001/);
-  assert.match(await text(page, '#viewer .finding figure'), /Balance of 1001/);
-  assert.match(await text(page, '#viewer .finding pre'), /^cd bank\npaxbank run .*--sets 4$/, 'commands are on lines of their own');
+  assert.match(await text(page, 'h1'), /^[\d.]+ of [\d.]+ points$/);
+  assert.match(await text(page, '.set > summary'), /^Set 4\s.*0 of [\d.]+/s);
+  assert.match(await text(page, '.cause .differing'), /1001.*4\s+4\s+4/s);
+  assert.match(await text(page, '.cause figure'), /Balance of 1001/);
+  assert.equal(await page.locator('.again').first().isVisible(), false);
+  assert.match(await page.locator('.again').first().textContent(), /^cd bank\npaxbank run .*--sets 4$/, 'commands are on lines of their own');
   assert.match(await text(page, open), /45\s*\(1001, 3008, 4\)/, 'the line at fault is open');
   assert.match(await page.locator(`${open} .absent`).textContent(), /missing: abort1001 gets 4 back/);
   assert.match(await page.locator(`${open} .story`).textContent(), /receives: aborted\. But a step is missing/);
   assert.match(await text(page, '.row.follows'), /insufficient funds, want committed/);
-  const top = await page.locator('#viewer .finding').boundingBox();
+  const top = await page.locator('.cause').first().boundingBox();
   assert.ok(top.y < 400, `the mistake begins at ${top.y} px`);
-  const button = page.locator('#viewer [data-goto]').last(), line = /\d+/.exec(await button.innerText())[0];
+  const button = page.locator('.cause').first().locator('button').last(), line = /\d+/.exec(await button.innerText())[0];
   await button.click();
+  await page.waitForFunction(line => location.hash.endsWith(`line=${line}`), line);
   assert.equal(await text(page, `${open} .number`), line);
   const row = await page.locator(open).boundingBox();
   assert.ok(row.y > 0 && row.y < 700, `the line is shown at ${row.y} px`);
+}));
+
+test('a set that passed shows its diagram when it is opened', () => report('recorded.html', wide, '', async page => {
+  assert.equal(await page.locator('#viewer').count(), 0);
+  for (const set of [1, 2]) {
+    await page.locator('.set > summary').nth(set - 1).click();
+    await page.waitForSelector(`#section-${set - 1} #viewer[data-ready="${set}"] .row`);
+  }
+  assert.equal(await page.locator('.diagram[open]').count(), 1);
+}));
+
+test('without JavaScript only the diagrams are missing', () => browse('failed.html', {...wide, javaScriptEnabled: false}, '', '.cause', async page => {
+  assert.match(await text(page, '.cause'), /money back.*Balances that differ/s);
+  assert.doesNotMatch(await text(page, 'body'), /diagram/i);
+  await page.locator('.tables > summary').first().click();
+  assert.match(await text(page, '.tables'), /PrintDB/);
 }));
 
 test('what would push the mistake off the screen is folded', async () => {
@@ -107,7 +126,7 @@ test('a finger does, too', () => report('recorded.html', phone, '#set=1&line=2&t
   await page.touchscreen.tap(box.x + 200, box.y + 250);
   assert.notEqual(await text(page, clock), '0.00 ms');
   assert.notEqual(await text(page, '#viewer .controls p'), '', 'the sentence of the moment is shown');
-  await page.locator('#viewer nav button').nth(1).tap();
+  await page.locator('.set > summary').nth(1).tap();
   await page.waitForSelector('#viewer[data-ready="2"]');
 }));
 
@@ -152,15 +171,15 @@ test('links that are cut are drawn and said', () => report('split.html', wide, '
 
 test('texts of nodes stay texts', () => report('hostile.html', wide, '', async page => {
   assert.equal(await page.evaluate(() => globalThis.broken), undefined);
-  assert.equal(await page.locator('#viewer img').count(), 0);
-  assert.ok((await page.locator('#viewer').innerText()).includes('<img src=x'));
+  assert.equal(await page.locator('img').count(), 0);
+  assert.ok((await page.locator('.cause').first().innerText()).includes('<img src=x'));
 }));
 
 for (const [size, options] of [['1280 px', wide], ['390 px', phone]]) for (const colorScheme of ['light', 'dark']) {
   test(`${size}, ${colorScheme}: accessible, and nothing sticks out`, async () => {
-    for (const name of ['failed.html', 'recorded.html']) await report(name, {...options, colorScheme, bypassCSP: true}, '', async page => {
+    for (const name of ['failed.html', 'recorded.html']) await report(name, {...options, colorScheme, bypassCSP: true}, name === 'recorded.html' ? '#set=1' : '', async page => {
       if (await page.locator(open).count() === 0) await page.locator('#viewer .line').first().click();
-      await accessible(page, name, '#viewer');
+      await accessible(page, name, 'body');
     });
   });
 }

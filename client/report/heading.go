@@ -1,0 +1,62 @@
+package report
+
+import (
+	"fmt"
+	"strings"
+
+	"paxbank/client/check"
+)
+
+// heading returns what a report begins with: the score, and how its parts have ended, as in
+// "90 of 100 points" and "9 of 10 sets passed, 1 failed".
+func (g *Grade) heading() (score, tally string) {
+	score, tally = points(g.Score)+" of "+points(g.Max)+" points", g.tally()
+	switch open := g.notGradedPoints(); {
+	case open > 0 && g.Max == 0:
+		return notGraded, "sections with " + points(open) + " points"
+	case open > 0:
+		tally += "; sections with " + points(open) + " more points are not graded"
+	}
+	return score, tally
+}
+
+// tally counts the sections by how they ended, or returns "" if there are none. The sections of
+// a run are its sets.
+func (g *Grade) tally() string {
+	if len(g.Sections) == 0 {
+		return ""
+	}
+	ended := map[string]int{}
+	for i := range g.Sections {
+		switch s := &g.Sections[i]; {
+		case s.NotGraded: // heading names their points
+		case s.notRun():
+			ended["not run"]++
+		case s.Verdict == check.Pass:
+			ended["passed"]++
+		case s.Verdict == check.Fail:
+			ended["failed"]++
+		default:
+			ended["unknown"]++
+		}
+	}
+	all := count(len(g.Sections), "section", "sections")
+	if g.Submission == "" {
+		all = count(len(g.Sections), "set", "sets")
+	}
+	text := fmt.Sprintf("%d of %s passed", ended["passed"], all)
+	for _, how := range []string{"failed", "unknown", "not run"} {
+		if ended[how] > 0 {
+			text += fmt.Sprintf(", %d %s", ended[how], how)
+		}
+	}
+	return text
+}
+
+// notRun reports whether the section was skipped, or was never reached.
+func (s *Section) notRun() bool {
+	if len(s.Sets) == 1 {
+		return s.Sets[0].Skipped
+	}
+	return len(s.Sets) == 0 && s.Verdict == check.Unknown && strings.HasPrefix(s.Note, "not run")
+}
