@@ -148,6 +148,14 @@ type Set struct {
 	Obstacle string
 }
 
+// StartBalance returns the balance of an item at the start of the set.
+func (s *Set) StartBalance(item int64) int64 {
+	if b, kept := s.StartBalances[item]; kept {
+		return b
+	}
+	return s.Topology.Balance(item)
+}
+
 // Try is one execution of a set that was executed again: it did not pass while the processors were
 // busy, and that alone can be the reason. Package cause decides it.
 type Try struct {

@@ -3,8 +3,6 @@ package report
 import (
 	"maps"
 	"slices"
-	"strconv"
-	"strings"
 
 	"paxbank/client/check"
 	"paxbank/client/record"
@@ -38,17 +36,13 @@ func (w *wrongBalance) isOn(node, balance string) bool {
 // wrongBalances returns the items whose balance failed a check. What follows from the test set
 // takes precedence over the expected file.
 func wrongBalances(set *record.Set, checks []check.Check) map[int64]wrongBalance {
-	wrong, byName := map[int64]wrongBalance{}, set.Topology.ItemsByName()
+	wrong := map[int64]wrongBalance{}
 	for i := range checks {
 		c := &checks[i]
 		if c.Verdict != check.Fail || c.Check != testset.CheckBalance {
 			continue
 		}
-		name, _, _ := strings.Cut(c.Target, "@")
-		item, err := strconv.ParseInt(name, 10, 64)
-		if err != nil {
-			item = byName[name]
-		}
+		item := c.Item
 		if _, known := wrong[item]; known && c.Source != check.SourceOracle {
 			continue
 		}

@@ -50,7 +50,7 @@ func suiteGrade(t *testing.T) *Grade {
 	t.Helper()
 	run := sampleResult(t)
 	good := check.Check{Source: check.SourceInvariant, Check: "money", Target: "c1", Expected: "170", Actual: "170", Verdict: check.Pass}
-	bad := check.Check{Source: check.SourceExpected, Check: "balance", Target: "3", Expected: "80", Actual: "79", Verdict: check.Fail, Points: 2,
+	bad := check.Check{Source: check.SourceExpected, Check: "balance", Target: "3", Item: 3, Expected: "80", Actual: "79", Verdict: check.Fail, Points: 2,
 		Message: "item 3 on n1: 79, n2: 79, want 80", Lines: []int{3, 5}, FirstDifference: "n1: want 80, got 79"}
 	open := check.Check{Source: check.SourceInvariant, Check: "reachable", Target: "n4", Expected: "answers", Verdict: check.Unknown, Message: "n4 could not be reached"}
 	set := func(v check.Verdict, checks ...check.Check) GradedSet {

@@ -25,7 +25,7 @@ func consoleGrade() *Grade {
 	}
 	first := set
 	first.Set.Number = 1
-	wrong := check.Check{Source: check.SourceOracle, Check: testset.CheckBalance, Target: "21@n2", Expected: "7", Actual: "10", Verdict: check.Fail, Nodes: []string{"n2"},
+	wrong := check.Check{Source: check.SourceOracle, Check: testset.CheckBalance, Target: "21@n2", Item: 21, Expected: "7", Actual: "10", Verdict: check.Fail, Nodes: []string{"n2"},
 		Message: "item 21 is 10 on n2, see `ask`; line 20 of the output"}
 	return FromRun(&record.Run{TestSet: "lab.csv", Sets: []record.Set{first, set}},
 		[]check.SetVerdict{{Set: 1, Verdict: check.Pass, Score: 90, MaxScore: 90}, {Set: 2, Verdict: check.Fail, MaxScore: 10, Checks: []check.Check{wrong}}})

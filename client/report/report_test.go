@@ -391,7 +391,11 @@ func TestWantedBalance(t *testing.T) {
 		{"n4 n5 n6", "8, 9, 8", "8, n5: 9"},
 		{"n4 n5", "8, 9", "n4: 8, n5: 9"},
 	} {
-		if got := wantedBalance(&check.Check{Nodes: strings.Fields(c.nodes), Expected: c.expected}, 3); got != c.want {
+		wrong, wants := check.Check{Nodes: strings.Fields(c.nodes)}, strings.Split(c.expected, ", ")
+		for i, node := range wrong.Nodes {
+			wrong.Balances = append(wrong.Balances, check.NodeBalance{Node: node, Want: wants[i%len(wants)]})
+		}
+		if got := wantedBalance(&wrong, 3); got != c.want {
 			t.Errorf("%s on %s: %q, want %q", c.expected, c.nodes, got, c.want)
 		}
 	}

@@ -178,7 +178,7 @@ func TestScreenOfWrongBanks(t *testing.T) {
 		"swapped":                  {" 3001 | 12 | 12 | 12 | 8  "},
 		"no-new-leader":            {"\n  unknown, not fail: commands reached their deadline"},
 	} {
-		f, err := os.Open("../cause/testdata/" + name + ".jsonl")
+		f, err := os.Open("../internal/judge/testdata/" + name + ".jsonl")
 		if err != nil {
 			t.Fatal(err)
 		}

@@ -117,13 +117,9 @@ func wantedBalances(set *record.Set, at *owners.Map, checks []check.Check) map[i
 		if c.Verdict != check.Fail || c.Source != check.SourceOracle || c.Check != testset.CheckBalance {
 			continue
 		}
-		text, _, _ := strings.Cut(c.Target, "@")
-		item, err := strconv.ParseInt(text, 10, 64)
-		owner, ok := at.End(item)
-		if err != nil || !ok {
-			continue
+		if owner, ok := at.End(c.Item); ok && len(c.Balances) > 0 {
+			want[c.Item] = wantedBalance(c, len(set.Topology.Clusters[owner].Nodes))
 		}
-		want[item] = wantedBalance(c, len(set.Topology.Clusters[owner].Nodes))
 	}
 	return want
 }
@@ -131,19 +127,18 @@ func wantedBalances(set *record.Set, at *owners.Map, checks []check.Check) map[i
 // wantedBalance returns what a check wants of one item. If it wants another balance on every node,
 // the most frequent one comes first, and the others follow with their nodes: "8, n5: 9".
 func wantedBalance(c *check.Check, nodes int) string {
+	if len(c.Balances) == 0 {
+		return c.Expected
+	}
 	on := map[string][]string{}
-	if each := strings.Split(c.Expected, ", "); len(each) > 1 && len(each) == len(c.Nodes) {
-		for i, balance := range each {
-			on[balance] = append(on[balance], c.Nodes[i])
-		}
-	} else {
-		on[c.Expected] = c.Nodes
+	for _, b := range c.Balances {
+		on[b.Want] = append(on[b.Want], b.Node)
 	}
 	balances := slices.SortedFunc(maps.Keys(on), func(a, b string) int {
 		return cmp.Or(cmp.Compare(len(on[b]), len(on[a])), cmp.Compare(on[a][0], on[b][0]))
 	})
 	for i, balance := range balances {
-		if i > 0 || len(c.Nodes) < nodes {
+		if i > 0 || len(c.Nodes) > 0 && len(c.Nodes) < nodes {
 			balances[i] = strings.Join(on[balance], " ") + ": " + balance
 		}
 	}

@@ -167,10 +167,13 @@ func (r *judged) print(w io.Writer) error {
 // mistake prints a check that did not pass: with the line of the output, if a balance is wrong.
 func (r *judged) mistake(b *strings.Builder, set *record.Set, c *check.Check) {
 	text, _, _ := strings.Cut(c.Message, "\n")
-	item, _, _ := strings.Cut(c.Target, "@")
 	for _, p := range set.Console.Balances {
-		if c.Verdict == check.Fail && c.Check != check.CheckWitness && strconv.FormatInt(p.Item, 10) == item && (p.Node == "" || slices.Contains(c.Nodes, p.Node)) {
-			text, _, _ = strings.Cut(text, "; line ")
+		if len(c.Balances) > 0 && p.Item == c.Item && p.Node == c.Balances[0].Node {
+			text = "item " + set.Topology.ItemName(c.Item) + " is " + c.Actual
+			if len(c.Nodes) > 0 {
+				text += " on " + strings.Join(c.Nodes, " ")
+			}
+			text += ", want " + c.Expected
 			fmt.Fprintf(b, "%s:%d: set %d: %s\n    %s\n", r.Output, p.Line, set.Set.Number, escape.Text(text), escape.Text(p.Text))
 			return
 		}

@@ -17,7 +17,7 @@ import (
 // withoutRace are packages that the race detector would only slow down, up to ten times: they start
 // no goroutine, or only run other programs. `make race` covers them too.
 var withoutRace = []string{
-	"client/cause", "client/flood", "client/interop", "client/oracle", "client/starter", "client/testset",
+	"client/flood", "client/internal/judge", "client/interop", "client/oracle", "client/starter", "client/testset",
 	"docs", "examples/gradescope", "internal/arch", "internal/compat", "internal/planner", "site/build", "site/page",
 }
 

@@ -1,0 +1,309 @@
+package judge
+
+import (
+	"cmp"
+	"maps"
+	"slices"
+
+	"paxbank/client/internal/witness"
+	"paxbank/client/record"
+	"paxbank/client/testset"
+)
+
+// Carry follows a bank whose balances are kept through the sets that a console showed. Each set starts from
+// what was read after the one before, so a mistake counts once. The zero value is a new bank.
+type Carry struct {
+	start          map[int64]int64 // nil for a new bank
+	open, disputed map[int64]bool
+	stale          map[string]map[int64][2]int64 // as in record.Console
+	pending        []testset.Command
+}
+
+// Pending returns the transfers of earlier sets that may still commit.
+func (k *Carry) Pending() []testset.Command { return k.pending }
+
+// Balances returns those that the next set starts from, as in record.Set.StartBalances.
+func (k *Carry) Balances() map[int64]int64 { return maps.Clone(k.start) }
+
+// Begin writes into the record of a set what it starts from.
+func (k *Carry) Begin(set *record.Set) {
+	if k.start == nil {
+		return
+	}
+	set.StartBalances, set.Disputed = k.Balances(), slices.Sorted(maps.Keys(k.disputed))
+	set.Console.Open, set.Console.Pending = slices.Sorted(maps.Keys(k.open)), k.pending
+	set.Outdated, set.Console.Stale = map[string]map[int64]int64{}, map[string]map[int64][2]int64{}
+	for node, spans := range k.stale {
+		if len(spans) == 0 {
+			continue
+		}
+		set.Console.Stale[node], set.Outdated[node] = maps.Clone(spans), map[int64]int64{}
+		for item, span := range spans {
+			if set.Outdated[node][item] = span[0]; span[0] != span[1] {
+				set.Outdated[node] = nil
+				break
+			}
+		}
+	}
+	set.Down = record.DownBalances(&set.Set, set.Topology, func(node string, item int64) (int64, bool) {
+		if span, lags := k.stale[node][item]; lags {
+			return span[0], span[0] == span[1]
+		}
+		return set.StartBalance(item), !k.open[item]
+	})
+}
+
+// End takes over what a set has left.
+func (k *Carry) End(set *record.Set) {
+	e := Predict(set)
+	if e == nil {
+		return
+	}
+	if k.start == nil {
+		*k = Carry{start: map[int64]int64{}, open: map[int64]bool{}, disputed: map[int64]bool{}, stale: map[string]map[int64][2]int64{}}
+		for _, n := range set.Topology.Nodes() {
+			k.stale[n.ID] = map[int64][2]int64{}
+		}
+	}
+	x := newIndex(set)
+	judged, all := newEvidence(x, e, set.Undisputed(nil).Console), newEvidence(x, e, set.Console)
+	s := judged.plainest()
+	if len(s.refuted) > 0 {
+		s = cmp.Or(judged.withoutStale(), s)
+	}
+	if set.Semantics == record.SemanticsCourse && set.Rules.LateCommits {
+		k.pending = judged.stillPending(s)
+	}
+	p, predicted := all.problem(s.hypothesis), e.After()
+	reach := reachable(p)
+	for _, r := range s.replicas {
+		if all.current(r.Replica) {
+			maps.DeleteFunc(k.stale[r.ID], func(item int64, _ [2]int64) bool { return !k.disputed[item] })
+		}
+	}
+	items := slices.AppendSeq(p.Items(), maps.Keys(all.by))
+	slices.Sort(items)
+	for _, item := range slices.Compact(items) {
+		span, named := reach[item]
+		if !named {
+			span = [2]int64{all.start(item), all.start(item)}
+		}
+		balance, known := k.vote(all, s, item)
+		switch {
+		case known || all.open[item]:
+		case span[0] == span[1]:
+			balance, known = span[0], true
+		case s.distance == 0 && s.compared > 0:
+			balance, known = s.result[item]
+		default:
+			balance, known = predicted.Start[item]
+		}
+		if k.start[item] = balance; known {
+			delete(k.open, item)
+		} else {
+			k.open[item] = true
+			delete(k.start, item)
+		}
+		k.lag(all, s.hypothesis, item, span)
+	}
+}
+
+// plainest returns a solution without late commits if one passes, and else the best.
+func (v *evidence) plainest() *solution {
+	without := *v
+	without.withheld = map[int]bool{}
+	for i := len(v.set.Set.Commands); i < len(v.commands); i++ {
+		without.withheld[i] = true
+	}
+	best := v.solve(witnessSteps)
+	if len(without.withheld) == 0 {
+		return best
+	}
+	anchored := func(s *solution) bool { // by a node that shows the final state
+		return slices.ContainsFunc(s.replicas, func(r replica) bool { return v.current(r.Replica) })
+	}
+	if s := without.solve(refuteSteps); s.distance == 0 && (anchored(s) || !anchored(best)) {
+		return s
+	}
+	return best
+}
+
+// withoutStale returns a solution for a failed set that explains all nodes but one, or else one live node of a
+// cluster; or nil. Stale nodes could otherwise hand their state to the next set, in which they catch up.
+func (v *evidence) withoutStale() *solution {
+	set, console := *v.set, *v.set.Console
+	set.Console, console.OneReplica = &console, true
+	x := newIndex(&set)
+	for _, alone := range []bool{false, true} {
+		for _, id := range slices.Sorted(maps.Keys(v.byNode)) {
+			_, home, _ := set.Topology.Lookup(id)
+			rest := *v
+			rest.index, rest.byNode = x, maps.Clone(v.byNode)
+			for _, n := range set.Topology.Clusters[home].Nodes {
+				if (n.ID == id) != alone {
+					delete(rest.byNode, n.ID)
+				}
+			}
+			s := rest.solve(probeSteps)
+			if s.distance == 0 && slices.ContainsFunc(s.replicas, func(r replica) bool {
+				return r.cluster == home && v.current(r.Replica) && rest.byNode[r.ID] != nil
+			}) {
+				return s
+			}
+		}
+	}
+	return nil
+}
+
+// vote returns the balance of an item on the nodes with the final state: that of the witness if one shows
+// it, else that of most.
+func (k *Carry) vote(v *evidence, h *solution, item int64) (balance int64, known bool) {
+	votes, most := map[int64]int{}, 0
+	for _, r := range h.replicas {
+		b := v.by[item][r.ID]
+		if b == nil || !v.current(r.Replica) || !v.e.Holds(r.cluster, r.Replica, item) {
+			continue
+		}
+		// In a tie, the node that has not changed is the one that lags.
+		if votes[b.Balance]++; votes[b.Balance] > most || votes[b.Balance] == most && balance == v.start(item) {
+			balance, most = b.Balance, votes[b.Balance]
+		}
+		if most == len(h.scenarios[r.cluster].Replicas) {
+			delete(k.disputed, item)
+		}
+	}
+	if len(votes) > 1 {
+		k.disputed[item] = true
+	}
+	if result, witnessed := h.result[item]; witnessed && votes[result] > 0 {
+		return result, true
+	}
+	return balance, most > 0
+}
+
+// lag notes which nodes may have another balance of an item than their cluster. span has all that the item
+// can have had during the set.
+func (k *Carry) lag(v *evidence, h *hypothesis, item int64, span [2]int64) {
+	home, ok := v.e.Cluster(item)
+	if !ok {
+		return
+	}
+	for _, r := range h.scenarios[home].Replicas {
+		has := span
+		switch {
+		case v.open[item]:
+			has = [2]int64{0, plenty}
+		case r.Until == 0:
+			has = [2]int64{v.start(item), v.start(item)}
+		}
+		old, lagged := k.stale[r.ID][item]
+		switch b := v.by[item][r.ID]; {
+		case b != nil:
+			has = [2]int64{b.Balance, b.Balance}
+		case v.current(r):
+			continue
+		case lagged:
+			has = [2]int64{min(has[0], old[0]), max(has[1], old[1])}
+		}
+		if k.stale[r.ID][item] = has; !k.open[item] && has == [2]int64{k.start[item], k.start[item]} {
+			delete(k.stale[r.ID], item)
+		}
+	}
+}
+
+// reachable returns the lowest and the highest balance that the items of transfers can have at any moment.
+func reachable(p *witness.Problem) map[int64][2]int64 {
+	spans := map[int64][2]int64{}
+	for _, t := range p.Transfers {
+		for side, item := range [...]int64{t.From, t.To} {
+			span, seen := spans[item]
+			if !seen {
+				span = [2]int64{p.Start(item), p.Start(item)}
+			}
+			switch {
+			case t.Known == witness.Omit && !t.Prepares[side]:
+			case side == 0:
+				span[0] -= min(t.Amount, max(span[0], 0))
+			default:
+				span[1] += min(t.Amount, plenty)
+			}
+			spans[item] = span
+		}
+	}
+	return spans
+}
+
+// stillPending returns the transfers without a majority that may not have committed yet. The witness is only
+// one of several, so a transfer is used up only if no witness does without it. Equal transfers are tested
+// together, since each could stand in for the other.
+func (v *evidence) stillPending(s *solution) (pending []testset.Command) {
+	committed, spared := map[int]bool{}, map[[3]int64]map[int]bool{}
+	for _, step := range s.steps {
+		committed[step.ID] = step.Fate == witness.Committed
+	}
+	budget := refuteSteps
+	for i := range v.commands {
+		c := &v.commands[i]
+		if !v.valid(c) || !v.retried(s.hypothesis, i) {
+			continue
+		}
+		kind, without := [3]int64{c.From, c.To, c.Amount}, *v
+		without.withheld = map[int]bool{i: true}
+		maps.Copy(without.withheld, spared[kind])
+		if (committed[i] || spared[kind] != nil) && budget > 0 {
+			if budget -= 50 * len(v.commands); len(without.solveWith(s.hypothesis, &budget).refuted) > len(s.refuted) {
+				continue
+			}
+		}
+		spared[kind], pending = without.withheld, append(pending, *c)
+	}
+	return pending
+}
+
+// MayStillPass reports whether transfers and messages that are under way could still make the balances of a
+// console's set right: each is one that its item can have on the way.
+func MayStillPass(set *record.Set) bool {
+	set = set.Undisputed(nil)
+	e := Predict(set)
+	if e == nil {
+		return false
+	}
+	v, tried := newEvidence(newIndex(set), e, &record.Console{Balances: set.Console.Balances, Open: set.Console.Open, Pending: set.Console.Pending}), 0
+	for h := range v.hypotheses {
+		if tried++; tried > maxListed || v.underWay(h) {
+			return true
+		}
+	}
+	return false
+}
+
+// LeftOut returns the positions of the transfers that the witness of a console's set does not commit. That the
+// set passes rests on something that has not happened yet.
+func LeftOut(set *record.Set) (commands []int) {
+	set = set.Undisputed(nil)
+	e := Predict(set)
+	if e == nil {
+		return nil
+	}
+	for _, step := range newEvidence(newIndex(set), e, set.Console).solve(witnessSteps).steps {
+		if step.Fate != witness.Committed && step.ID < len(set.Set.Commands) {
+			commands = append(commands, step.ID)
+		}
+	}
+	return commands
+}
+
+func (v *evidence) underWay(h *hypothesis) bool {
+	p := v.problem(h)
+	spans := reachable(p)
+	for _, o := range p.Observations {
+		for _, b := range o.Balances {
+			span, named := spans[b.Item]
+			moving := named && o.Until > 0 && span[0] <= b.Value && b.Value <= span[1]
+			if !moving && b.Value != v.start(b.Item) && !v.stale(h.replica(&o).ID, b.Item, b.Value) {
+				return false
+			}
+		}
+	}
+	return true
+}

@@ -1,0 +1,311 @@
+package judge
+
+import (
+	"cmp"
+	"slices"
+
+	"paxbank/client/oracle"
+	"paxbank/client/record"
+	"paxbank/client/testset"
+)
+
+// MaxCauses is the number of causes that a set has at most. More would hide the one to
+// begin with.
+const MaxCauses = 3
+
+// causes explains the findings that did not pass, without the mistakes that are refuted.
+func (j *judgement) causes(refuted map[*mistake]bool) []Cause {
+	var open []int
+	for i := range j.findings {
+		if j.findings[i].verdict != Pass {
+			open = append(open, i)
+		}
+	}
+	set := j.set
+	switch {
+	case len(open) == 0, j.findings[open[0]].kind == kindRules, set.Skipped, set.Unfinished == record.Interrupted:
+		return nil
+	case set.Set.Midflight():
+		return j.midflightCauses(open)
+	case set.Console != nil:
+		return j.consoleCauses(open)
+	}
+	var s *causeSearch
+	var causes []Cause
+	left := open
+	// If commands may take effect in any order, first accept every answer that some order
+	// explains. If that leaves nothing to explain the failure, take the order of the file.
+	for _, anyOrder := range [...]bool{true, false} {
+		if anyOrder && set.Order != record.OrderFree {
+			continue
+		}
+		s = j.newCauseSearch(open)
+		s.anyOrder, s.refuted = anyOrder, refuted
+		if !s.prepare() {
+			if f := s.exits(); f != nil {
+				causes, left = []Cause{s.cause(f, open)}, nil
+			}
+			break
+		}
+		s.broke()
+		s.recoveries()
+		s.moves()
+		s.money()
+		s.replicas()
+		s.replies()
+		s.leftovers()
+		s.problems()
+		if causes, left = s.attribute(); len(causes) > 0 {
+			break
+		}
+	}
+	return s.complete(causes, left)
+}
+
+func (j *judgement) newCauseSearch(open []int) *causeSearch {
+	return &causeSearch{index: newIndex(j.set), rows: j.rows, findings: j.findings, open: open}
+}
+
+// causeSearch explains the findings of a set that ran on nodes. It replays the commands on a simple
+// model of the bank, following the answers that the nodes gave, and explains the balances that differ by
+// transfers that changed them wrongly in one way. So a refusal that is right after a wrong debit is no
+// second mistake.
+//
+// Which findings follow from a mistake is tested: the record is changed as if the mistake had not
+// happened, and examined again.
+type causeSearch struct {
+	*index
+	rows     []testset.Expectation
+	findings []finding
+	open     []int             // positions of the findings that did not pass
+	passed   bool              // the set did, and serves to refute the causes of others
+	anyOrder bool              // commands may take effect in any order
+	refuted  map[*mistake]bool // by the sets of the run
+
+	time    *timeline
+	want    *oracle.Expectation
+	excused map[string]bool // nodes that came back, and rightly have not caught up yet
+	named   [][]int64       // by cluster: the items that the set names, ascending
+	isNamed map[int64]bool
+	waiting map[string]map[int64]int64 // by node and item: changes that must wait
+
+	found []*diagnosis
+	// What the diagnoses are responsible for.
+	blamed   []*diagnosis       // by call: for its answer
+	effects  [][]effect         // by call: for changes of balances
+	start    map[int64][]effect // by item: for its balance at the start; only sender is used
+	arrivals []arrival          // balances that changed when items moved
+	happened []bool             // by call with an unknown outcome: it took effect
+	doubtful map[string]bool    // nodes that report two balances for an item
+	settled  map[string]bool    // nodes whose balances are explained
+	began    bool               // beginnings was tried
+	idleIn   map[question]bool  // the answers of headless
+
+	asRecorded *world // the model with all mistakes
+}
+
+// diagnosis is a mistake and where it shows.
+type diagnosis struct {
+	*mistake
+	// title and rule are used instead of the mistake's, if they are set.
+	title, rule string
+	calls       []int // ascending
+	nodes       []string
+	items       []int64                    // ascending
+	lag         map[string]map[int64]int64 // by node and item: differences from its cluster
+	differ      map[string][]int           // by node: transfers that made the differences
+	left        []string                   // nodes on which locks or records remain
+	violations  []int
+	problems    []int
+	audits      []int
+	headless    []headless
+	checks      []int // that say themselves which rule is broken
+	line        int   // where it shows if no call does
+	evidence    string
+}
+
+// prepare returns false if the record is too incomplete to replay it.
+func (s *causeSearch) prepare() bool {
+	set := s.set
+	if set.Unfinished != "" {
+		return false
+	}
+	if len(s.command) != len(set.Calls) {
+		return false
+	}
+	if s.want = Predict(set); s.want == nil {
+		return false
+	}
+	s.time, s.excused, s.waiting = s.timeline(), map[string]bool{}, map[string]map[int64]int64{}
+	for id := range s.clusterOf {
+		if s.want.Late(id) && !slices.ContainsFunc(s.open, func(i int) bool { return slices.Contains(s.findings[i].nodes, id) }) {
+			s.excused[id], s.time.span[id] = true, span{unknown: true}
+		}
+	}
+	for i := range set.Nodes {
+		s.waiting[set.Nodes[i].ID] = s.undecided(&set.Nodes[i])
+	}
+	s.named, s.isNamed = make([][]int64, len(s.top.Clusters)), map[int64]bool{}
+	for _, item := range s.want.Items() {
+		c, _ := s.cluster(item)
+		s.named[c], s.isNamed[item] = append(s.named[c], item), true
+	}
+	s.blamed, s.effects, s.happened = make([]*diagnosis, len(set.Calls)), make([][]effect, len(set.Calls)), make([]bool, len(set.Calls))
+	s.start, s.doubtful, s.settled, s.idleIn = map[int64][]effect{}, map[string]bool{}, map[string]bool{}, map[question]bool{}
+	return true
+}
+
+// diagnosis returns a new diagnosis that does not count yet.
+func (s *causeSearch) diagnosis(m *mistake) *diagnosis {
+	return &diagnosis{mistake: m, lag: map[string]map[int64]int64{}, differ: map[string][]int{}}
+}
+
+func (s *causeSearch) keep(f *diagnosis) { s.found = append(s.found, f) }
+
+// known returns the diagnosis of a mistake, or nil.
+func (s *causeSearch) known(m *mistake) *diagnosis {
+	for _, f := range s.found {
+		if f.mistake == m {
+			return f
+		}
+	}
+	return nil
+}
+
+// of returns the diagnosis of a mistake, new if there is none.
+func (s *causeSearch) of(m *mistake) *diagnosis {
+	f := s.known(m)
+	if f == nil {
+		f = s.diagnosis(m)
+		s.keep(f)
+	}
+	return f
+}
+
+func (f *diagnosis) addNode(id string) {
+	if !slices.Contains(f.nodes, id) {
+		f.nodes = append(f.nodes, id)
+	}
+}
+
+func (f *diagnosis) addCalls(calls []int) { f.calls = merged(f.calls, calls) }
+
+func (f *diagnosis) addItems(items []int64) { f.items = merged(f.items, items) }
+
+// merged returns the union of two lists, ascending.
+func merged[T cmp.Ordered](a, b []T) []T {
+	if len(a) > 0 && len(b) == 1 && b[0] > a[len(a)-1] {
+		return append(a, b[0]) // the usual case, without a copy
+	}
+	out := slices.Concat(a, b)
+	slices.Sort(out)
+	return slices.Compact(out)
+}
+
+// maxDiagnoses limits the diagnoses that are tested one by one.
+const maxDiagnoses = 12
+
+// attribute finds out which checks follow from which diagnosis. It returns the causes, the one
+// that explains most first, and the checks that none explains.
+func (s *causeSearch) attribute() (causes []Cause, open []int) {
+	type ranked struct {
+		*diagnosis
+		gain, line int
+	}
+	var order []ranked
+	for _, f := range s.found {
+		r := ranked{diagnosis: f, line: s.firstLine(f)}
+		if len(s.set.Calls) <= manyCalls && len(s.found) <= maxDiagnoses {
+			r.gain = len(s.open) - len(s.failing(s.open, func(other *diagnosis) bool { return other != f }))
+		} else {
+			r.gain = len(f.calls) + len(f.items)
+		}
+		order = append(order, r)
+	}
+	slices.SortStableFunc(order, func(a, b ranked) int {
+		return cmp.Or(cmp.Compare(b.gain, a.gain), cmp.Compare(a.line, b.line))
+	})
+	gone := map[*diagnosis]bool{}
+	open = s.open
+	for _, r := range order {
+		if len(open) == 0 {
+			break
+		}
+		gone[r.diagnosis] = true
+		left := s.failing(open, func(f *diagnosis) bool { return !gone[f] })
+		if len(left) < len(open) {
+			follow := slices.DeleteFunc(slices.Clone(open), func(i int) bool { return slices.Contains(left, i) })
+			causes = append(causes, s.cause(r.diagnosis, follow))
+		}
+		open = left
+	}
+	if len(causes) == 0 && len(open) == 1 && s.findings[open[0]].kind == kindSerialisable {
+		// The prediction allows more than the answers of this run leave possible.
+		for _, r := range order {
+			if slices.ContainsFunc(r.calls, func(i int) bool { return slices.Contains(s.findings[open[0]].lines, s.set.Calls[i].Command.Line) }) {
+				return []Cause{s.cause(r.diagnosis, open)}, nil
+			}
+		}
+	}
+	return causes, open
+}
+
+// failing returns those of the checks that would still not pass if only the mistakes that
+// kept allows had happened.
+func (s *causeSearch) failing(checks []int, kept func(*diagnosis) bool) []int {
+	still := map[subject]bool{}
+	for _, f := range examine(s.repaired(kept), s.rows, 0).findings {
+		if f.verdict != Pass {
+			still[f.subject()] = true
+		}
+	}
+	var out []int
+	for _, i := range checks {
+		if c := &s.findings[i]; (still[c.subject()] || c.kind == kindSerialisable) && !s.explained(i, kept) {
+			out = append(out, i)
+		}
+	}
+	return out
+}
+
+// complete adds the checks that no diagnosis explains. A history without a serial order is
+// always a consequence, if there is anything else.
+func (s *causeSearch) complete(causes []Cause, open []int) []Cause {
+	if len(causes) > 0 {
+		open = slices.DeleteFunc(slices.Clone(open), func(i int) bool {
+			if s.findings[i].kind != kindSerialisable {
+				return false
+			}
+			causes[0].Checks = append(causes[0].Checks, i)
+			return true
+		})
+	}
+	// The views show elections, which these mistakes cause or prevent.
+	if len(causes) > 0 && slices.ContainsFunc(slices.Concat(unresponsive, []*mistake{ignored, noMajority, keepsLeading}), func(m *mistake) bool { return m.name == causes[0].Name }) {
+		open = slices.DeleteFunc(slices.Clone(open), func(i int) bool {
+			if s.findings[i].row == nil || s.findings[i].row.Check != testset.CheckViews {
+				return false
+			}
+			causes[0].Checks = append(causes[0].Checks, i)
+			return true
+		})
+	}
+	failed := slices.ContainsFunc(open, func(i int) bool { return s.findings[i].verdict == Fail })
+	if len(open) > 0 && (failed || len(causes) == 0) {
+		rest := s.other(open)
+		if same := slices.IndexFunc(causes, func(c Cause) bool { return c.Name == rest.Name }); same >= 0 {
+			causes[same].Checks = append(causes[same].Checks, open...)
+		} else {
+			causes = append(causes, rest)
+		}
+	}
+	if len(causes) > MaxCauses {
+		rest := &causes[MaxCauses-1]
+		for _, c := range causes[MaxCauses:] {
+			rest.Checks = append(rest.Checks, c.Checks...)
+		}
+		rest.Name, rest.Title, rest.Rule = "other", "other checks do not pass either", ""
+		causes = causes[:MaxCauses]
+	}
+	return causes
+}

@@ -1,0 +1,480 @@
+package judge
+
+import (
+	"regexp"
+	"slices"
+
+	"paxbank/client/oracle"
+	"paxbank/client/outcome"
+	"paxbank/client/record"
+	"paxbank/client/testset"
+)
+
+// replies explains every answer that a correct bank would not give in the state of the model.
+func (s *causeSearch) replies() {
+	w := s.replay(nil)
+	if m := s.idle(w); m != nil {
+		f := s.of(m)
+		for i := range s.set.Calls {
+			if w.answers[i] != w.properAt(i) {
+				s.blame(f, i)
+			}
+		}
+		s.audits(w)
+		return
+	}
+	var stuck []int
+	for _, i := range w.odd {
+		if s.blamed[i] != nil {
+			continue
+		}
+		if f := s.responsible(w, i); f != nil {
+			s.blame(f, i)
+			continue
+		}
+		if m := s.misjudged(w, i); m != nil {
+			s.blame(s.of(m), i)
+			continue
+		}
+		stuck = append(stuck, i)
+	}
+	s.stuck(w, stuck)
+	s.audits(w)
+	// What commits without a majority answers reads, too.
+	s.merge(noMajority, readAlone)
+	s.merge(noLeader, noNewLeader)
+	s.merge(missesOwn, wentBackwards)
+}
+
+// idle returns the mistake of a bank that executed nothing at all, although it should have
+// from the start; nil if it did.
+func (s *causeSearch) idle(w *world) *mistake {
+	early := false
+	for i := range s.set.Calls {
+		switch s.set.Calls[i].Outcome {
+		case outcome.Committed, outcome.Value, outcome.InsufficientFunds:
+			return nil
+		}
+		proper := w.properAt(i).outcome
+		early = early || s.batchOf(i) == 1 && (proper == outcome.Committed || proper == outcome.Value)
+	}
+	switch {
+	case !early || s.known(broken) != nil || s.known(crashed) != nil:
+		return nil
+	case s.known(noCall) != nil:
+		return noCall
+	case s.refuted[nothing]:
+		return nil
+	}
+	return nothing
+}
+
+// merge makes the diagnosis of one mistake part of that of another, if there are both.
+func (s *causeSearch) merge(into, from *mistake) {
+	f, part := s.known(into), s.known(from)
+	if f == nil || part == nil {
+		return
+	}
+	for i, by := range s.blamed {
+		if by == part {
+			s.blamed[i] = f
+		}
+	}
+	f.addCalls(part.calls)
+	f.audits = append(f.audits, part.audits...)
+	s.found = slices.DeleteFunc(s.found, func(g *diagnosis) bool { return g == part })
+}
+
+// blame makes a diagnosis responsible for the answer of a call.
+func (s *causeSearch) blame(f *diagnosis, i int) {
+	s.blamed[i] = f
+	f.addCalls([]int{i})
+}
+
+// responsible returns an earlier diagnosis that explains the answer of a call as well: an
+// effect of the same transfer, or a node that answered from its own wrong state.
+func (s *causeSearch) responsible(w *world, i int) *diagnosis {
+	for _, x := range s.effects[i] {
+		return x.of
+	}
+	c := &s.set.Calls[i]
+	items := itemsOf(&c.Command)
+	for _, f := range s.found {
+		lag := f.lag[c.Node]
+		for _, item := range items {
+			if _, off := lag[item]; off && (c.Outcome == outcome.Value || c.Outcome == outcome.InsufficientFunds || c.Outcome == outcome.Committed && !w.funded(i) ||
+				c.Outcome == outcome.Failed && item == c.Command.From && w.balanceAfter(item, i)+lag[item] < c.Command.Amount) {
+				return f
+			}
+		}
+	}
+	return nil
+}
+
+// funded reports whether the sender had the amount before a call.
+func (w *world) funded(i int) bool {
+	c := &w.set.Calls[i].Command
+	return w.balanceAfter(c.From, i) >= c.Amount
+}
+
+// misjudged names the mistake behind an answer that should have been another one; nil if
+// the command should have been executed and was not.
+func (s *causeSearch) misjudged(w *world, i int) *mistake {
+	c, p, proper := &s.set.Calls[i], s.parties(i), w.properAt(i)
+	if c.Kind == "move" && proper.outcome == outcome.Committed {
+		return s.immobile(i)
+	}
+	if c.Command.Level == testset.Eventual && c.Outcome != outcome.Value && c.Outcome != outcome.Invalid && !p.own {
+		return eventualAlone
+	}
+	switch c.Outcome {
+	case outcome.Value:
+		switch {
+		case s.cheated():
+			return ignored
+		case c.Command.Level.Local():
+			return s.misreadLocal(w, i, s.misread(w, c.Command.Item, c.Value, i, c.Node))
+		case !p.own:
+			return readAlone
+		}
+		return s.misread(w, c.Command.Item, c.Value, i, c.Node)
+	case outcome.Committed:
+		switch {
+		case !p.valid:
+			return invalidDone
+		case !p.own || !p.other:
+			if s.cheated() {
+				return ignored
+			}
+			return noMajority
+		}
+		return overdraft
+	case outcome.InsufficientFunds:
+		switch {
+		case !p.own || !p.valid:
+			return wrongWord
+		case w.balanceAfter(c.Command.From, i) == c.Command.Amount && !s.refuted[refusesAll]:
+			return refusesAll
+		}
+		return refusesFunded
+	case outcome.Invalid:
+		return validRefused
+	case outcome.Unknown, "":
+		return nil
+	}
+	if c.Outcome == outcome.Unavailable && p.own {
+		return nil // the cluster does not work at all
+	}
+	if !s.timedOut(&s.set.Calls[i]) && proper.outcome != outcome.Committed && proper.outcome != outcome.Value {
+		return wrongWord
+	}
+	return nil
+}
+
+// cheated reports whether a failed node was seen working.
+func (s *causeSearch) cheated() bool {
+	return slices.ContainsFunc(s.found, func(f *diagnosis) bool { return f.mistake == ignored })
+}
+
+// misread names the mistake behind a wrong value of a read that was sent after a number of
+// commands.
+func (s *causeSearch) misread(w *world, item, value int64, after int, node string) *mistake {
+	if s.doubtful[node] {
+		return twoSums
+	}
+	past := w.past[item]
+	old := value == w.set.StartBalance(item) && len(past) > 0
+	for _, p := range past {
+		old = old || p.after < after && p.balance == value
+	}
+	if old {
+		if s.time.apart[s.batchAfter(after)][node] {
+			return readAlone
+		}
+		if s.leaderChanged(item, after, node) {
+			return staleLeader
+		}
+		return staleRead
+	}
+	now := w.balanceAfter(item, after)
+	for i := range s.set.Calls[:min(after, len(s.set.Calls))] {
+		c := &s.set.Calls[i]
+		if c.Kind == "read" || c.Outcome == outcome.Committed {
+			continue
+		}
+		if c.Command.From == item && value == now-c.Command.Amount || c.Command.To == item && value == now+c.Command.Amount {
+			return dirtyRead
+		}
+	}
+	return wrongRead
+}
+
+// batchAfter returns the batch of the call at a position, the last one at the end of the set.
+func (s *causeSearch) batchAfter(calls int) int {
+	if calls < len(s.command) {
+		return s.batchOf(calls)
+	}
+	return len(s.time.apart) - 1
+}
+
+// leaderChanged reports whether another node led the cluster of an item before: one that
+// answered, or the first live one, which failed since.
+func (s *causeSearch) leaderChanged(item int64, after int, node string) bool {
+	for i := range s.set.Calls[:min(after, len(s.set.Calls))] {
+		c := &s.set.Calls[i]
+		if c.Node != "" && c.Node != node && s.clusterOf[c.Node] == s.clusterOf[node] && c.Outcome.Definite() {
+			return true
+		}
+	}
+	c, ok := s.cluster(item)
+	if !ok || after == 0 {
+		return false
+	}
+	for _, n := range s.top.Clusters[c].Nodes {
+		if s.time.live[0][n.ID] {
+			return n.ID != node && s.time.failedBefore(n.ID, s.batchOf(after-1))
+		}
+	}
+	return false
+}
+
+// stuck explains commands that should have been executed and were not.
+func (s *causeSearch) stuck(w *world, calls []int) {
+	obstacles, clusters := make([]*mistake, len(calls)), make([]int, len(calls))
+	whole := !s.refuted[refusesAll] // only transfers of a whole balance failed, without a reason
+	for k, i := range calls {
+		obstacles[k], clusters[k] = s.obstacle(i, calls)
+		c := &s.set.Calls[i]
+		noWord := c.Outcome == outcome.Failed || c.Outcome == outcome.Aborted && s.set.Semantics == oracle.Course
+		whole = whole && c.Kind != "read" && noWord && !s.timedOut(&s.set.Calls[i]) && w.balanceAfter(c.Command.From, i) == c.Command.Amount &&
+			slices.Contains([]*mistake{noLeader, noNewLeader, firstNode, noReason, unavailable}, obstacles[k])
+	}
+	whole = whole && !s.reachedParticipant(calls)
+	for k, i := range calls {
+		m := obstacles[k]
+		if whole {
+			m = refusesAll
+		}
+		f := s.of(m)
+		s.blame(f, i)
+		if whole && len(f.calls) == 1 && len(calls) == 1 { // once, and without a reason: too little for a rule
+			f.title = "a transfer of the sender's whole balance was refused"
+		}
+		if clusters[k] >= 0 {
+			f.headless = append(f.headless, headless{i, clusters[k]})
+		}
+		if m == locked {
+			// The transfer that left the lock is where to look.
+			if k := s.lockedBy(i); k >= 0 {
+				f.addCalls([]int{k})
+			}
+		}
+	}
+}
+
+// lockedBy returns the last transfer between clusters before a call that locked one of its
+// items, or -1.
+func (s *causeSearch) lockedBy(i int) int {
+	c := &s.set.Calls[i].Command
+	for k := i - 1; k >= 0; k-- {
+		other := &s.set.Calls[k]
+		if other.Kind != "cross" || s.blamed[k] != nil {
+			continue
+		}
+		for _, item := range [...]int64{other.Command.From, other.Command.To} {
+			if item == c.Item || item == c.From || item == c.To {
+				return k
+			}
+		}
+	}
+	return -1
+}
+
+// obstacle names what kept a command from being executed, and the cluster without a leader if
+// that is it, else -1.
+func (s *causeSearch) obstacle(i int, calls []int) (m *mistake, cluster int) {
+	c := &s.set.Calls[i]
+	items := itemsOf(&c.Command)
+	for _, m := range []*mistake{noCall, nothing, broken} {
+		if f := s.known(m); f != nil && (m == noCall || !c.Outcome.Definite()) {
+			return m, -1
+		}
+	}
+	for _, m := range []*mistake{crashed, hangs} {
+		f := s.known(m)
+		if f == nil {
+			continue
+		}
+		for _, id := range f.nodes {
+			for _, item := range items {
+				if at, ok := s.clusterAt(item, i); ok && at == s.clusterOf[id] {
+					return m, -1
+				}
+			}
+		}
+	}
+	if s.lockedItem(items) || saysLocked(c.Message) {
+		return locked, -1
+	}
+	batch := s.batchOf(i)
+	lost := func(item int64) bool {
+		at, ok := s.clusterAt(item, i)
+		return ok && s.time.failedSince(s.top.Clusters[at].Nodes, batch)
+	}
+	if c.Outcome == outcome.Failed && c.Kind == "cross" && !lost(items[0]) && lost(items[1]) {
+		slices.Reverse(items) // either cluster may be the reason
+	}
+	for _, item := range items {
+		at, ok := s.clusterAt(item, i)
+		if !ok || !s.headless(at, batch, calls) {
+			continue
+		}
+		if lost(item) {
+			return noNewLeader, at
+		}
+		return noLeader, at
+	}
+	if c.Kind == "cross" {
+		if at, ok := s.clusterAt(c.Command.To, i); ok && s.asksFirst(at, calls) {
+			return firstNode, -1
+		}
+	}
+	switch {
+	case s.timedOut(&s.set.Calls[i]):
+		return silent, -1
+	case c.Outcome == outcome.Aborted:
+		return noReason, -1
+	}
+	return unavailable, -1
+}
+
+// headless is a call that failed for want of a leader, and the cluster without one.
+type headless struct{ call, cluster int }
+
+// lockWord finds locks in the text of an answer. Locks of Status are optional, and many banks
+// tell of them only there.
+var lockWord = regexp.MustCompile(`(?i)\block(s|ed)?\b`)
+
+func saysLocked(message string) bool { return lockWord.MatchString(message) }
+
+// question is one that headless has answered. The answer depends on whether the mistake
+// noNewLeader is known.
+type question struct {
+	cluster, batch int
+	noNewLeader    bool
+}
+
+// headless reports whether a cluster executed nothing in a batch, although several commands
+// or a read tried: no leader works there. calls are those that should have been executed,
+// always the same.
+func (s *causeSearch) headless(cluster, batch int, calls []int) bool {
+	q := question{cluster, batch, s.known(noNewLeader) != nil}
+	if _, answered := s.idleIn[q]; !answered {
+		s.idleIn[q] = s.executesNothing(cluster, batch, calls)
+	}
+	return s.idleIn[q]
+}
+
+// executesNothing is headless without its memory. The answer "failed" does not say whether a
+// leader gave it. If the coordinators ask the first node of the other cluster, that explains it.
+func (s *causeSearch) executesNothing(cluster, batch int, calls []int) bool {
+	failed := false
+	asksFirst := map[int]bool{} // by cluster of the receiver
+	for i := range s.set.Calls {
+		c := &s.set.Calls[i]
+		if s.batchOf(i) != batch {
+			continue
+		}
+		item := c.Command.From
+		if c.Kind == "read" {
+			item = c.Command.Item
+		}
+		if at, ok := s.clusterAt(item, i); !ok || at != cluster {
+			continue
+		}
+		if c.Outcome == outcome.Committed || c.Outcome == outcome.Value || c.Outcome == outcome.InsufficientFunds || c.Outcome == outcome.Aborted {
+			return false
+		}
+		if failed || !slices.Contains(calls, i) {
+			continue
+		}
+		if to, ok := s.clusterAt(c.Command.To, i); ok && c.Kind == "cross" && c.Outcome == outcome.Failed && s.known(noNewLeader) == nil {
+			first, known := asksFirst[to]
+			if !known {
+				first = s.asksFirst(to, calls)
+				asksFirst[to] = first
+			}
+			if first {
+				continue
+			}
+		}
+		failed = true
+	}
+	return failed
+}
+
+// asksFirst reports whether transfers into a cluster fail exactly since its first node is
+// not its leader any more.
+func (s *causeSearch) asksFirst(cluster int, calls []int) bool {
+	for i := range s.set.Calls {
+		c := &s.set.Calls[i]
+		at, ok := s.clusterAt(c.Command.To, i)
+		if c.Kind != "cross" || !ok {
+			continue
+		}
+		first, batch := s.top.Clusters[at].Nodes[0].ID, s.batchOf(i)
+		if c.Outcome == outcome.Committed && !s.time.live[batch][first] {
+			return false // in whichever cluster: the coordinators found another node
+		}
+		if at == cluster && slices.Contains(calls, i) && !s.time.failedBefore(first, batch) {
+			return false
+		}
+	}
+	return !s.refuted[firstNode]
+}
+
+// unresponsive are the mistakes that leave reads without an answer.
+var unresponsive = []*mistake{noCall, broken, crashed, hangs, locked, noNewLeader, noLeader, silent}
+
+// audits explains reads at the end of the set that differ from the balances of the nodes.
+func (s *causeSearch) audits(w *world) {
+	for k := range s.set.Audit {
+		a := &s.set.Audit[k]
+		c, ok := s.cluster(a.Item)
+		if !ok {
+			continue
+		}
+		if a.Outcome != outcome.Value {
+			i := slices.IndexFunc(unresponsive, func(m *mistake) bool { return s.known(m) != nil })
+			switch {
+			case i >= 0:
+				f := s.known(unresponsive[i])
+				f.audits = append(f.audits, k)
+			case saysLocked(a.Message):
+				f := s.of(locked)
+				f.addItems([]int64{a.Item})
+				f.audits = append(f.audits, k)
+			}
+			continue
+		}
+		if a.Value == w.balance(a.Item) || !slices.ContainsFunc(s.nodes[c], func(n *record.Node) bool { return s.isLive(n) && usable(n) && s.held(n, a.Item) != a.Value }) {
+			continue
+		}
+		var f *diagnosis
+		for _, other := range s.found {
+			if other.lag[a.Node][a.Item] != 0 {
+				f = other
+				break
+			}
+		}
+		if f == nil {
+			m := s.misread(w, a.Item, a.Value, len(s.set.Calls), a.Node)
+			f = s.of(m)
+			f.addItems([]int64{a.Item})
+			if m == dirtyRead {
+				f.addCalls(slices.DeleteFunc(s.callsOn([]int64{a.Item}, 0), func(i int) bool { return s.set.Calls[i].Outcome == outcome.Committed }))
+			}
+		}
+		f.audits = append(f.audits, k)
+	}
+}

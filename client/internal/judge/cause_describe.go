@@ -1,0 +1,113 @@
+package judge
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+
+	"paxbank/client/outcome"
+	"paxbank/client/record"
+	"paxbank/client/testset"
+)
+
+// firstLine returns the first line on which a diagnosis shows, or a high number.
+func (s *causeSearch) firstLine(f *diagnosis) int {
+	if len(f.calls) == 0 {
+		return 1 << 30
+	}
+	return s.set.Calls[f.calls[0]].Command.Line
+}
+
+// cause describes a diagnosis that explains checks.
+func (s *causeSearch) cause(f *diagnosis, checks []int) Cause {
+	call, evidence := s.prove(f)
+	title, rule := s.titleOf(f, call)
+	out := Cause{Name: f.name, Title: title, Rule: rule, Evidence: evidence, Nodes: f.nodes, Items: f.items, Checks: checks}
+	if call < 0 {
+		s.whereMoved(&out, f)
+		return out
+	}
+	c := &s.set.Calls[call].Command
+	out.Line, out.Command = c.Line, c.Text
+	// The items of the command come first: their balances are printed.
+	own := itemsOf(c)
+	if len(f.items) > 0 {
+		own = slices.DeleteFunc(own, func(item int64) bool { return !slices.Contains(f.items, item) })
+	}
+	out.Items = slices.Concat(own, slices.DeleteFunc(slices.Clone(f.items), func(item int64) bool { return slices.Contains(own, item) }))
+	return out
+}
+
+// other describes checks that no diagnosis explains, by the first of them.
+func (s *causeSearch) other(checks []int) Cause {
+	first := &s.findings[checks[0]]
+	m := &mistake{name: "other", title: "other checks do not pass"}
+	switch {
+	case first.kind == kindUnfinished:
+		m = silent
+		if slices.ContainsFunc(s.set.Problems, func(p record.Problem) bool {
+			return p.Reason == outcome.NotImplemented || p.LikelyKind() == record.Unimplemented
+		}) {
+			m = noCall
+		}
+	case first.kind.aboutWitness() && unwitnessed[first.kind] != nil:
+		m = unwitnessed[first.kind]
+	case first.kind == kindUnusable:
+		m = unable
+	case first.kind == kindReplication:
+		m = notReplicated
+	case first.kind == kindSerialisable:
+		m = noOrder
+	case first.kind == kindLevels:
+		m = readOrder
+	case first.kind == kindAuditUnanswered:
+		m = unread
+	case first.row != nil && !testset.Measured(first.row.Check):
+		m = expectedFile // all that the test set itself implies is right
+	case first.row != nil:
+		m = tooSlow
+	case first.kind == kindBalance || first.kind == kindNodeBalance || first.kind == kindTotal:
+		m = wrongBalance
+	case first.kind == kindOverdraft:
+		m = overdraft
+	case first.kind == kindAgreement:
+		m = replicasPart
+	}
+	out := Cause{Name: m.name, Title: m.title, Rule: first.rule, Nodes: first.nodes, Evidence: first.evidence(), Checks: checks}
+	if m == unread {
+		if k := slices.IndexFunc(s.set.Audit, func(a record.AuditRead) bool { return a.Outcome != outcome.Value }); k >= 0 {
+			out.Evidence = s.unread(k)
+		}
+	}
+	if out.Rule == "" {
+		out.Rule = m.rule
+	}
+	if len(first.lines) > 0 {
+		out.Line = first.lines[0]
+		if i := s.commandOnLine(out.Line); i >= 0 {
+			out.Command = s.set.Set.Commands[i].Text
+		}
+	}
+	if c := s.uncommittedIn(first); c != nil && m == wrongBalance {
+		out.Line, out.Command, out.Evidence = c.Command.Line, c.Command.Text, answerOf(c)+"; "+out.Evidence
+	}
+	return out
+}
+
+// uncommittedIn returns a transfer that did not commit and whose amount is the whole error of a
+// balance, or nil.
+func (s *causeSearch) uncommittedIn(c *finding) *record.Call {
+	if c.item == 0 || !c.wanted.isNumber || !c.seen.isNumber {
+		return nil
+	}
+	if i := s.visible(c.item, c.seen.number-c.wanted.number, len(s.set.Calls)); i >= 0 {
+		return &s.set.Calls[i]
+	}
+	return nil
+}
+
+// unread says why an item could not be read at the end of the set.
+func (s *causeSearch) unread(audit int) string {
+	a := &s.set.Audit[audit]
+	return clip(fmt.Sprintf("item %d cannot be read at the end: %s", a.Item, cmp.Or(a.Message, "no answer")))
+}

@@ -1,0 +1,399 @@
+package judge
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"paxbank/client/outcome"
+	"paxbank/client/record"
+	"paxbank/client/testset"
+)
+
+// prove returns the command that shows a diagnosis best, or -1, and what was seen there. The
+// items in the text are those of the command, and its numbers are in the record.
+func (s *causeSearch) prove(f *diagnosis) (call int, text string) {
+	for _, try := range [...]func(*diagnosis) (int, string){s.contract, s.difference, s.beginning, s.lock, s.leftover, s.finalRead, s.told, s.effect} {
+		if call, text = try(f); text != "" {
+			return call, text
+		}
+	}
+	return s.reply(f)
+}
+
+// answerOf returns the answer to a call in words.
+func answerOf(c *record.Call) string {
+	if c.Outcome == outcome.Unknown || c.Outcome == "" {
+		if c.Node != "" {
+			return "no clear answer"
+		}
+		return "no answer"
+	}
+	return strings.ReplaceAll(string(c.Outcome), "_", " ")
+}
+
+// difference shows a node whose balances differ from those of its cluster, by a transfer that
+// made the difference. If possible it is one whose amount is the whole difference.
+func (s *causeSearch) difference(f *diagnosis) (call int, text string) {
+	const partly, exactly = 1, 2
+	rank, node, item := 0, "", int64(0)
+	call = -1
+	missing := f.mistake == noCatchUp || f.mistake == memoryLost || f.mistake == leftOut
+	for _, id := range f.nodes {
+		for _, i := range f.differ[id] {
+			c := &s.set.Calls[i].Command
+			for _, side := range [...]struct{ item, by int64 }{{c.From, -c.Amount}, {c.To, c.Amount}} {
+				off, r := f.lag[id][side.item], partly
+				if missing {
+					side.by = -side.by
+				}
+				if off == side.by {
+					r = exactly
+				}
+				if off != 0 && (r > rank || r == rank && i < call) {
+					rank, call, node, item = r, i, id, side.item
+				}
+			}
+		}
+	}
+	for _, id := range f.nodes {
+		for _, other := range f.items {
+			if rank == 0 && f.lag[id][other] != 0 {
+				rank, node, item = exactly, id, other
+			}
+		}
+	}
+	if rank == 0 {
+		return -1, ""
+	}
+	held, off := s.reported(node, item), f.lag[node][item]
+	var same, others []string
+	for _, id := range f.nodes {
+		switch {
+		case f.lag[id][item] == off && s.reported(id, item) == held:
+			same = append(same, id)
+		case len(f.lag[id]) > 0:
+			others = append(others, id)
+		}
+	}
+	text = fmt.Sprintf("item %d is %d on %s, want %d", item, held, strings.Join(same, " "), held-off)
+	if rank == partly {
+		n := 0
+		for _, i := range f.differ[node] {
+			if names(&s.set.Calls[i].Command, item) {
+				n++
+			}
+		}
+		if n > 1 {
+			text += fmt.Sprintf(", because of %d transfers", n)
+		}
+	}
+	if line := s.failedAt(node); f.mistake == ignored && line > 0 {
+		return call, fmt.Sprintf("%s: %s failed at line %d", text, node, line)
+	}
+	switch len(others) {
+	case 0:
+	case 1:
+		text += "; " + others[0] + " differs too"
+	default:
+		text += "; " + strings.Join(others, " ") + " differ too"
+	}
+	return call, text
+}
+
+// reported returns the balance of an item that PrintDB shows for a node.
+func (s *causeSearch) reported(id string, item int64) int64 {
+	return s.held(s.node(id), item) + s.waiting[id][item]
+}
+
+// failedAt returns the line at which a node failed last, or 0.
+func (s *causeSearch) failedAt(id string) (line int) {
+	for i := range s.set.Events {
+		if e := &s.set.Events[i]; slices.Contains(e.Nodes, id) && e.Kind != record.EventOf(testset.Recover) {
+			line = e.Line
+		}
+	}
+	return line
+}
+
+// beginning shows an item that began with a wrong balance.
+func (s *causeSearch) beginning(f *diagnosis) (int, string) {
+	for _, item := range f.items {
+		for _, x := range s.start[item] {
+			if x.of == f {
+				return -1, fmt.Sprintf("item %d began with %d on %s, want %d", item, s.set.StartBalance(item)+x.sender, s.showing(item), s.set.StartBalance(item))
+			}
+		}
+	}
+	return -1, ""
+}
+
+// lock shows a transfer that left an item locked, and the command that failed because of it.
+func (s *causeSearch) lock(f *diagnosis) (int, string) {
+	if f.mistake != locked {
+		return -1, ""
+	}
+	at := slices.IndexFunc(f.left, func(id string) bool { return len(s.node(id).LockTable) > 0 })
+	if at >= 0 {
+		l := s.node(f.left[at]).LockTable[0]
+		var nodes []string
+		for _, other := range f.left {
+			if slices.ContainsFunc(s.node(other).LockTable, func(o record.Lock) bool { return o.Item == l.Item }) {
+				nodes = append(nodes, other)
+			}
+		}
+		text := fmt.Sprintf("item %d is still locked on %s at the end", l.Item, strings.Join(nodes, " "))
+		for i := range s.set.Calls {
+			c := &s.set.Calls[i]
+			if l.Timestamp != 0 && c.ClientID == l.ClientID && c.Timestamp == l.Timestamp && c.Kind != "read" && names(&c.Command, l.Item) {
+				return i, answerOf(c) + ", but " + text
+			}
+		}
+		return -1, text
+	}
+	for _, k := range f.calls {
+		if s.blamed[k] != f {
+			continue
+		}
+		i, waits := s.lockedBy(k), &s.set.Calls[k].Command
+		if i < 0 {
+			continue
+		}
+		c := &s.set.Calls[i]
+		item := c.Command.From
+		if !names(waits, item) {
+			item = c.Command.To
+		}
+		return i, fmt.Sprintf("%s, but item %d stays locked: line %d %s fails", answerOf(c), item, waits.Line, waits.Text)
+	}
+	return -1, ""
+}
+
+// leftover shows how many locks or records remain on a node.
+func (s *causeSearch) leftover(f *diagnosis) (int, string) {
+	if len(f.left) == 0 || f.mistake != locked && f.mistake != leftBehind {
+		return -1, ""
+	}
+	n, nodes := s.node(f.left[0]), strings.Join(f.left, " ")
+	if n.Locks > 0 {
+		return -1, fmt.Sprintf("locks left on %s at the end: %d", nodes, n.Locks)
+	}
+	if n.UndoRecords == 0 && n.Prepared == 0 {
+		return -1, fmt.Sprintf("decisions still to be delivered on %s: %d", nodes, n.Decided)
+	}
+	return -1, fmt.Sprintf("left on %s: %d undo records, %d prepared", nodes, n.UndoRecords, n.Prepared)
+}
+
+// finalRead shows a read at the end of the set, if no command of the set shows the mistake.
+func (s *causeSearch) finalRead(f *diagnosis) (int, string) {
+	if slices.ContainsFunc(f.calls, func(i int) bool { return s.blamed[i] == f || len(s.effects[i]) > 0 }) {
+		return -1, ""
+	}
+	for _, k := range f.audits {
+		a := &s.set.Audit[k]
+		want := s.asRecorded.balance(a.Item)
+		if a.Outcome != outcome.Value || a.Value == want {
+			continue
+		}
+		text := fmt.Sprintf("%s returned %d for item %d at the end, want %d", a.Node, a.Value, a.Item, want)
+		if i := s.visible(a.Item, a.Value-want, len(s.set.Calls)); f.mistake == dirtyRead && i >= 0 {
+			return i, answerOf(&s.set.Calls[i]) + ", but " + text
+		}
+		return -1, text
+	}
+	if len(f.audits) > 0 && f.evidence == "" {
+		return -1, s.unread(f.audits[0])
+	}
+	return -1, ""
+}
+
+// visible returns the last transfer before a position that did not commit and would change an
+// item by an amount, or -1.
+func (s *causeSearch) visible(item, by int64, before int) int {
+	for i := before - 1; i >= 0; i-- {
+		c := &s.set.Calls[i]
+		if c.Kind != "read" && c.Outcome != outcome.Committed && (c.Command.From == item && by == -c.Command.Amount || c.Command.To == item && by == c.Command.Amount) {
+			return i
+		}
+	}
+	return -1
+}
+
+// told returns what was noted when the diagnosis was made.
+func (s *causeSearch) told(f *diagnosis) (int, string) { return -1, f.evidence }
+
+// contract shows an answer that breaks the protocol.
+func (s *causeSearch) contract(f *diagnosis) (int, string) {
+	if len(f.violations) == 0 || f.mistake != broken && f.mistake != twoSums {
+		return -1, ""
+	}
+	first := &s.set.Violations[f.violations[0]]
+	if f.mistake == twoSums {
+		// If possible for an item that the set reads.
+		for _, k := range f.violations {
+			v := &s.set.Violations[k]
+			var item int64
+			if _, err := fmt.Sscanf(v.Got, "item %d:", &item); err != nil {
+				continue
+			}
+			for i := range s.set.Calls {
+				if c := &s.set.Calls[i]; c.Kind == "read" && c.Command.Item == item {
+					return i, fmt.Sprintf("%s, want %d", strings.Replace(v.Got, ":", " on "+v.Node+":", 1), s.asRecorded.balance(item))
+				}
+			}
+		}
+		return -1, first.Node + ": " + first.Got
+	}
+	answered := slices.ContainsFunc(s.set.Calls, func(c record.Call) bool { return c.Outcome.Definite() })
+	if first.Field == "result" && !answered {
+		return -1, fmt.Sprintf("none of the %d commands got a result, only %s: is the handler still empty?", len(s.set.Calls), first.Got)
+	}
+	if first.Field == requestID {
+		// The answer was that to a request that got none.
+		for i := range s.set.Calls {
+			if c := &s.set.Calls[i]; c.Kind != "read" && (c.Resolved || !c.Outcome.Definite()) && s.reaches(first.Node, &c.Command) {
+				return i, fmt.Sprintf("%s answered with %s, want timestamp %d", first.Node, first.Got, c.Timestamp)
+			}
+		}
+	}
+	for _, k := range f.violations {
+		v := &s.set.Violations[k]
+		if i := s.callOf(v); i >= 0 && v.Field == first.Field {
+			return i, fmt.Sprintf("%s of %s: %s is %s", v.Call, v.Node, v.Field, v.Got)
+		}
+	}
+	return -1, fmt.Sprintf("%s of %s: %s is %s", first.Call, first.Node, first.Field, first.Got)
+}
+
+// reaches reports whether a node belongs to the cluster that a transfer is sent to.
+func (s *causeSearch) reaches(id string, c *testset.Command) bool {
+	at, ok := s.cluster(c.From)
+	own, known := s.clusterOf[id]
+	return ok && known && own == at
+}
+
+// effect shows a transfer that changed balances wrongly. If possible it is the only one that
+// did so with its items, so that its amount is the whole difference.
+func (s *causeSearch) effect(f *diagnosis) (int, string) {
+	wrong := map[int64]int{}
+	for i, list := range s.effects {
+		c := &s.set.Calls[i].Command
+		for _, x := range list {
+			if x.sender != 0 {
+				wrong[c.From]++
+			}
+			if x.receiver != 0 {
+				wrong[c.To]++
+			}
+		}
+	}
+	call, least := -1, 0
+	var p *pattern
+	for _, i := range f.calls {
+		for _, x := range s.effects[i] {
+			c, n := &s.set.Calls[i].Command, 0
+			if x.sender != 0 {
+				n = wrong[c.From]
+			}
+			if x.receiver != 0 {
+				n = max(n, wrong[c.To])
+			}
+			if x.of == f && (call < 0 || n < least) {
+				call, least, p = i, n, x.pattern
+			}
+		}
+	}
+	if call < 0 {
+		return -1, ""
+	}
+	return call, s.moved(f, p, call) + s.scope(f, p)
+}
+
+// moved describes what a transfer did to balances.
+func (s *causeSearch) moved(f *diagnosis, p *pattern, i int) string {
+	c := &s.set.Calls[i]
+	from, to, amount, answer := c.Command.From, c.Command.To, c.Command.Amount, answerOf(c)
+	switch {
+	case f.mistake == foreignItem:
+		own, _ := s.clusterAt(from, i)
+		other, _ := s.clusterAt(to, i)
+		for _, n := range s.nodes[own] {
+			if balance, has := n.Balances[to]; has {
+				return fmt.Sprintf("%s has item %d with %d, but it belongs to %s", n.ID, to, balance, s.top.Clusters[other].ID)
+			}
+		}
+		return fmt.Sprintf("committed, but item %d did not get %d on %s", to, amount, s.showing(to))
+	case p.sender < 0 && p.receiver == 0 && !p.committed:
+		return fmt.Sprintf("%s, but item %d stayed %d lower on %s", answer, from, amount, s.showing(from))
+	case p.sender == 0 && !p.committed:
+		return fmt.Sprintf("%s, but item %d got %d on %s", answer, to, amount, s.showing(to))
+	case !p.committed && f.mistake == twice:
+		return fmt.Sprintf("%s, but %d moved from item %d to %d: executed again", answer, amount, from, to)
+	case !p.committed:
+		sent := "sent once"
+		if c.Attempts > 1 {
+			sent = fmt.Sprintf("sent %d times", c.Attempts)
+		}
+		return fmt.Sprintf("%s, but %d moved from item %d to %d (%s)", answer, amount, from, to, sent)
+	case p.sender < 0 && p.receiver > 0:
+		return fmt.Sprintf("%d moved twice from item %d to %d", amount, from, to)
+	case p.sender == 1 && p.receiver == -1:
+		if had := s.asRecorded.balanceAfter(from, i); had < amount {
+			return fmt.Sprintf("committed, but item %d had only %d, and nothing moved", from, had)
+		}
+		return fmt.Sprintf("committed, but nothing moved from item %d to %d", from, to)
+	case p.sender == 2:
+		return fmt.Sprintf("%d moved from item %d to %d", amount, to, from)
+	case p.receiver < 0:
+		return fmt.Sprintf("committed, but item %d did not get %d on %s", to, amount, s.showing(to))
+	case p.sender > 0:
+		return fmt.Sprintf("committed, but item %d did not pay %d on %s", from, amount, s.showing(from))
+	case p.sender < 0:
+		return fmt.Sprintf("item %d paid %d twice on %s", from, amount, s.showing(from))
+	}
+	return fmt.Sprintf("item %d got %d twice on %s", to, amount, s.showing(to))
+}
+
+// scope says where a mistake with committed transfers shows, if others of the set went well.
+func (s *causeSearch) scope(f *diagnosis, p *pattern) string {
+	if !p.committed {
+		return ""
+	}
+	// Transfers within each cluster, and last those between clusters.
+	wrong, right := make([]int, len(s.top.Clusters)+1), make([]int, len(s.top.Clusters)+1)
+	for i := range s.set.Calls {
+		c := &s.set.Calls[i]
+		if !p.fits(c) {
+			continue
+		}
+		at, _ := s.clusterAt(c.Command.From, i)
+		if c.Kind == "cross" {
+			at = len(s.top.Clusters)
+		}
+		if slices.ContainsFunc(s.effects[i], func(x effect) bool { return x.of == f }) {
+			wrong[at]++
+		} else {
+			right[at]++
+		}
+	}
+	where, elsewhere := -1, false
+	for at := range wrong {
+		switch {
+		case wrong[at] == 0:
+			elsewhere = elsewhere || right[at] > 0
+		case where >= 0 || right[at] > 0:
+			return ""
+		default:
+			where = at
+		}
+	}
+	switch {
+	case where < 0 || !elsewhere:
+		return ""
+	case where == len(s.top.Clusters) && (f.mistake == notCredited || f.mistake == notDebited):
+		return "" // the title says so
+	case where == len(s.top.Clusters):
+		return "; only between clusters"
+	}
+	return "; only in " + s.top.Clusters[where].ID
+}

@@ -1,0 +1,305 @@
+package judge
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"paxbank/client/outcome"
+	"paxbank/client/record"
+	"paxbank/client/testset"
+)
+
+// Mistakes that show only when something fails in the middle of a transfer.
+var (
+	earlyVote = &mistake{"vote-before-majority", "a participant votes before a majority has its prepare",
+		"a participant votes yes only when its prepare is chosen"}
+	earlyAnswer = &mistake{"answer-before-majority", "a transfer is answered before a majority has its commit",
+		"the client is told committed only when the commit is chosen"}
+	earlyCommit = &mistake{"commit-before-decision", "the participant commits what the coordinator's cluster has not decided",
+		"a coordinator sends its decision only when it is chosen, and a participant never decides by itself"}
+	lostByLeader = &mistake{"lost-by-new-leader", "a new leader loses a committed transfer",
+		"a new leader keeps, at every index, the value with the highest ballot that any node of its majority has accepted"}
+	halfDone = &mistake{"decisions-differ", "the coordinator commits a transfer, and the participant does not",
+		"a decision never changes, and a prepared participant keeps its prepare until it learns the decision"}
+	deposedRead = &mistake{"read-by-deposed-leader", "a leader that was replaced still answers reads",
+		"a leader confirms with a majority that it still leads before it answers a read"}
+	blocked = &mistake{"never-finished", "an interrupted transfer is never finished",
+		"a new leader finishes what is prepared, a decision is sent until it is acknowledged, and a participant without one asks for it"}
+)
+
+// flight explains a set with mid-flight commands. Nothing is predicted there, so it starts from the
+// balances and answers that are wrong, and from the faults at that time.
+type flight struct {
+	*causeSearch
+}
+
+// midflightCauses returns the one cause of such a set: it has one situation.
+func (j *judgement) midflightCauses(open []int) []Cause {
+	set, s := j.set, j.newCauseSearch(open)
+	f := &flight{s}
+	if exit := s.exits(); exit != nil {
+		return []Cause{s.cause(exit, open)}
+	}
+	if j.verdict != Fail {
+		return nil // the first check gives the reason
+	}
+	for _, explain := range []func() *Cause{f.diverged, f.wrongEffect, f.wrongRead, f.unfinished} {
+		if set.Midflight == nil {
+			break
+		}
+		if c := explain(); c != nil {
+			c.Checks = open
+			return []Cause{*c}
+		}
+	}
+	return []Cause{s.other(open)}
+}
+
+// failed returns the first failed finding of a kind, or nil.
+func (f *flight) failed(k kind) *finding {
+	if i := slices.IndexFunc(f.findings, func(c finding) bool { return c.kind == k && fails(c) }); i >= 0 {
+		return &f.findings[i]
+	}
+	return nil
+}
+
+func blame(m *mistake, c *record.Call, format string, args ...any) *Cause {
+	return &Cause{Name: m.name, Title: m.title, Rule: m.rule, Line: c.Command.Line, Command: c.Command.Text, Items: itemsOf(&c.Command), Evidence: fmt.Sprintf(format, args...)}
+}
+
+// diverged finds replicas that differ. There is no one final balance to explain then.
+func (f *flight) diverged() *Cause {
+	c := f.failed(kindAgreement)
+	if c == nil {
+		return nil
+	}
+	return &Cause{Name: replicasPart.name, Title: replicasPart.title, Rule: c.rule, Nodes: c.nodes, Evidence: c.evidence() + f.faults()}
+}
+
+// wrongEffect finds the transfer whose wrong effect explains the final balances.
+func (f *flight) wrongEffect() *Cause {
+	if f.failed(kindBalance) == nil {
+		return nil
+	}
+	for i := range f.set.Calls {
+		if c := &f.set.Calls[i]; c.Command.Kind == testset.Transfer {
+			if paid, received, ok := f.timesApplied(c); ok {
+				return f.nameEffect(c, paid, received, slices.Contains(f.set.Midflight.Resent, i))
+			}
+		}
+	}
+	return nil
+}
+
+// timesApplied returns how often each side of a transfer was applied, if all others did what
+// their answers say. ok: that explains all balances.
+func (f *flight) timesApplied(suspect *record.Call) (paid, received int64, ok bool) {
+	change, owners := map[int64]int64{}, f.owners
+	for i := range f.set.Calls {
+		c := &f.set.Calls[i].Command
+		for _, item := range []int64{c.From, c.To} {
+			if cluster, known := owners.End(item); known && c.Kind == testset.Transfer {
+				change[item] = f.final(f.set.Topology.Clusters[cluster].ID, item) - f.set.StartBalance(item)
+			}
+		}
+	}
+	for i := range f.set.Calls {
+		if c := &f.set.Calls[i]; c != suspect && c.Outcome == outcome.Committed {
+			change[c.Command.From] += c.Command.Amount
+			change[c.Command.To] -= c.Command.Amount
+		}
+	}
+	t := &suspect.Command
+	for item, d := range change {
+		if t.Amount <= 0 || d%t.Amount != 0 || d != 0 && item != t.From && item != t.To {
+			return 0, 0, false
+		}
+	}
+	paid, received = -change[t.From]/max(t.Amount, 1), change[t.To]/max(t.Amount, 1)
+	return paid, received, min(paid, received) >= 0 && max(paid, received) <= 3
+}
+
+// final returns a balance on the live node of a cluster that has applied most.
+func (f *flight) final(cluster string, item int64) int64 {
+	balance, applied := f.set.StartBalance(item), uint64(0)
+	for i := range f.set.Nodes {
+		n := &f.set.Nodes[i]
+		if b, ok := n.Balances[item]; ok && n.Live && n.Cluster == cluster && n.AppliedIndex >= applied {
+			balance, applied = b, n.AppliedIndex+1
+		}
+	}
+	return balance
+}
+
+func (f *flight) nameEffect(c *record.Call, paid, received int64, resent bool) *Cause {
+	from, to := f.set.Topology.ItemName(c.Command.From), f.set.Topology.ItemName(c.Command.To)
+	coordinator, participant := f.killedMute(c.Command.From, c), f.killedMute(c.Command.To, c)
+	switch {
+	case max(paid, received) > 1:
+		m := twice
+		if resent || c.Attempts > 1 {
+			m = twiceResent
+		}
+		return blame(m, c, "item %s paid %d for it, and item %s received %d", from, paid*c.Command.Amount, to, received*c.Command.Amount)
+	case paid == received && (paid == 1 && !c.Outcome.WithoutEffect() || paid == 0 && c.Outcome != outcome.Committed):
+		return nil // it did what its answer says
+	case paid == received && paid == 1:
+		return blame(doneAnyway, c, "%s answered %s, and the transfer took effect all the same%s", c.Node, c.Outcome, f.faults())
+	case paid == received && (c.Kind == "cross" && coordinator == c.Node || f.mute(c.Node, c.Start, c.End)) && f.deposed(c):
+		return blame(earlyAnswer, c, "%s answered committed while its messages to its cluster were held; under the next leader the transfer was gone", c.Node)
+	case paid == received && f.deposed(c):
+		return blame(lostByLeader, c, "%s answered committed, and under the next leader the transfer was gone%s", c.Node, f.faults())
+	case paid == received:
+		return blame(lost, c, "%s answered committed, and no balance changed", c.Node)
+	case c.Kind != "cross":
+		return nil
+	case paid == 1 && c.Outcome.WithoutEffect():
+		return blame(notPaidBack, c, "answered %s, but item %s paid, and item %s received nothing%s", c.Outcome, from, to, f.faults())
+	case paid == 1 && participant != "" && f.muteAtPrepare(participant, c):
+		return blame(earlyVote, c, "%s voted yes before a majority had its prepare; after its failure the credit to item %s was gone", participant, to)
+	case paid == 1:
+		return blame(halfDone, c, "item %s paid, and item %s received nothing%s", from, to, f.faults())
+	case coordinator != "":
+		return blame(earlyCommit, c, "item %s kept the credit, although %s failed before a majority had its decision, and item %s paid nothing", to, coordinator, from)
+	}
+	return blame(earlyCommit, c, "item %s kept the credit, but item %s paid nothing%s", to, from, f.faults())
+}
+
+// deposed reports whether the node that answered a call lost its leadership afterwards.
+func (f *flight) deposed(c *record.Call) bool {
+	_, cluster, known := f.set.Topology.Lookup(c.Node)
+	return slices.ContainsFunc(f.set.Events, func(e record.Event) bool {
+		return (e.Kind == record.EventOf(testset.Kill) || e.Kind == record.EventOf(testset.Restart)) && e.At >= c.Start && slices.Contains(e.Nodes, c.Node)
+	}) || known && slices.ContainsFunc(f.set.Nodes, func(n record.Node) bool {
+		return n.Live && n.Cluster == f.set.Topology.Clusters[cluster].ID && n.Leader != "" && n.Leader != c.Node
+	})
+}
+
+// mute reports whether, for all of a period, what a node sent reached no majority of its cluster.
+func (f *flight) mute(node string, from, until time.Duration) bool {
+	_, cluster, ok := f.set.Topology.Lookup(node)
+	if !ok {
+		return false
+	}
+	nodes, held := f.set.Topology.Clusters[cluster].Nodes, 0
+	for _, n := range nodes {
+		if slices.ContainsFunc(f.set.Midflight.Holds, func(h record.Hold) bool {
+			return h.From == node && h.To == n.ID && time.Duration(h.Start) <= from && until <= time.Duration(h.End)
+		}) {
+			held++
+		}
+	}
+	return len(nodes)-held <= len(nodes)/2
+}
+
+// muteAtPrepare reports whether a participant was mute already when the prepare of a call could first
+// reach it. If it became mute later, a majority may have had the prepare.
+func (f *flight) muteAtPrepare(node string, c *record.Call) bool {
+	coordinator, _ := f.owners.End(c.Command.From)
+	arrival := c.Start
+	for _, h := range f.set.Midflight.Holds {
+		if _, cluster, _ := f.set.Topology.Lookup(h.From); cluster == coordinator && h.To == node && time.Duration(h.Start) <= c.Start {
+			arrival = max(arrival, time.Duration(h.End))
+		}
+	}
+	return f.mute(node, arrival, arrival)
+}
+
+// killedMute returns a node of an item's cluster that was killed after the start of a call, while
+// its messages to its cluster were held; or "".
+func (f *flight) killedMute(item int64, c *record.Call) string {
+	home, _ := f.owners.End(item)
+	for i, e := range f.set.Events {
+		if i == 0 || e.Kind != record.EventOf(testset.Kill) || e.At < c.Start {
+			continue
+		}
+		for _, id := range e.Nodes {
+			before := f.set.Events[i-1].At // the kill itself ends the holds
+			if _, cluster, _ := f.set.Topology.Lookup(id); cluster == home && f.mute(id, before, before) {
+				return id
+			}
+		}
+	}
+	return ""
+}
+
+// faults names the failures of the set, or else its last hold, as the end of a sentence.
+func (f *flight) faults() string {
+	var failures, hold []string
+	for _, e := range f.set.Events {
+		_, what, _ := strings.Cut(e.Text, ": ")
+		what = fmt.Sprintf("line %d: %s", e.Line, what)
+		switch e.Kind {
+		case record.EventOf(testset.Kill), record.EventOf(testset.Freeze), record.EventOf(testset.Restart), record.EventOf(testset.Drop):
+			if e.Nodes != nil || f.set.Reached() {
+				failures = append(failures, what)
+			}
+		case record.EventOf(testset.Hold):
+			if e.Nodes != nil {
+				hold = []string{strings.Replace(what, " are held", " were held", 1)}
+			}
+		}
+	}
+	if failures == nil {
+		failures = hold
+	}
+	if failures == nil {
+		return ""
+	}
+	return " (" + strings.Join(failures[:min(len(failures), 3)], "; ") + ")"
+}
+
+// wrongRead finds a read that has a transfer too many or too few.
+func (f *flight) wrongRead() *Cause {
+	serial := f.failed(kindSerialisable)
+	for i := range f.set.Calls {
+		read := &f.set.Calls[i]
+		if serial == nil || read.Outcome != outcome.Value || !slices.Contains(serial.lines, read.Command.Line) {
+			continue
+		}
+		effect := func(t *record.Call) int64 {
+			return map[int64]int64{t.Command.From: -t.Command.Amount, t.Command.To: t.Command.Amount}[read.Command.Item]
+		}
+		precedes := func(t *record.Call) bool { return t.Outcome == outcome.Committed && !t.Resolved && t.End <= read.Start }
+		excess := read.Value - f.set.StartBalance(read.Command.Item)
+		for k := range f.set.Calls {
+			if precedes(&f.set.Calls[k]) {
+				excess -= effect(&f.set.Calls[k])
+			}
+		}
+		for k := range f.set.Calls {
+			switch t := &f.set.Calls[k]; {
+			case excess == 0 || t.Start > read.End:
+			case t.Outcome != outcome.Committed && excess == effect(t):
+				return blame(dirtyRead, read, "%s answered %d, which includes the transfer of line %d; that was only prepared, and did not commit%s", read.Node, read.Value, t.Command.Line, f.faults())
+			case precedes(t) && excess == -effect(t):
+				m := staleRead
+				if f.mute(read.Node, read.Start, read.End) {
+					m = deposedRead
+				}
+				return blame(m, read, "%s answered %d after %s had committed the transfer of line %d%s", read.Node, read.Value, t.Node, t.Command.Line, f.faults())
+			}
+		}
+	}
+	return nil
+}
+
+// leftovers has the protocol's terms for the counters of Status whose names say too little.
+var leftovers = map[leftover]string{leftPrepared: "prepared transfers without a decision", leftDecided: "decisions without an acknowledgement"}
+
+// unfinished finds a bank that does not go on after the faults.
+func (f *flight) unfinished() *Cause {
+	left, refused := f.failed(kindCleanEnd), f.failed(kindProgress)
+	for i := range f.set.Calls {
+		switch c := &f.set.Calls[i]; {
+		case left != nil && c.Kind == "cross" && !slices.Contains(f.set.Midflight.Due, i):
+			return blame(blocked, c, "after the faults had ended, %s still had %s: %s%s", left.node, cmp.Or(leftovers[left.leftover], left.leftover.String()), left.seen, f.faults())
+		case refused != nil && c.Command.Line == refused.lines[0]:
+			return blame(unavailable, c, "%s, although nothing was held any more%s", c.Outcome, f.faults())
+		}
+	}
+	return nil
+}

@@ -1,0 +1,105 @@
+package judge
+
+import (
+	"strings"
+	"testing"
+	"time"
+
+	"paxbank/client/outcome"
+	"paxbank/client/record"
+	"paxbank/client/testset"
+	"paxbank/internal/topology"
+)
+
+// interrupted returns the record of a transfer of 1 from item 1 to item 3001 and a read of the
+// receiver. A leader is killed meanwhile, with its messages to its followers held.
+func interrupted(t *testing.T, leader string, answer outcome.Outcome, sender, receiver int64) *record.Set {
+	t.Helper()
+	f, err := testset.Parse("f", []byte(strings.ReplaceAll("1,Hold(N > *)\n,\"Start(1, 3001, 1)\"\n,Kill(N)\n,(3001)\n", "N", leader)))
+	if err != nil {
+		t.Fatal(err)
+	}
+	commands := f.Sets[0].Commands
+	set := &record.Set{Set: f.Sets[0], Topology: topology.Default(), Deadline: time.Second, Ended: 9, QuorumAtEnd: []string{"c1", "c2", "c3"}, Midflight: &record.Midflight{},
+		Calls: []record.Call{
+			{Command: commands[1], Kind: "cross", Start: 2, End: 3, Reply: outcome.Reply{Outcome: answer, Node: "n1"}},
+			{Command: commands[3], Kind: "read", Start: 6, End: 7, Reply: outcome.Reply{Outcome: outcome.Unavailable, Node: "n5"}}},
+		Events: []record.Event{{At: 1, Line: 1, Kind: "hold", Nodes: []string{leader}}, {At: 5, Line: 3, Kind: "kill", Nodes: []string{leader}}}}
+	for c, cl := range set.Topology.Clusters {
+		for _, n := range cl.Nodes {
+			if n.ID == leader {
+				continue
+			}
+			set.LiveAtEnd = append(set.LiveAtEnd, n.ID)
+			set.Midflight.Holds = append(set.Midflight.Holds, record.Hold{From: leader, To: n.ID, Start: 1, End: 4})
+			set.Nodes = append(set.Nodes, record.Node{ID: n.ID, Cluster: cl.ID, Live: true, Reachable: true, AppliedIndex: 2,
+				Balances: []map[int64]int64{{1: sender}, {3001: receiver}, {}}[c]})
+		}
+	}
+	return set
+}
+
+func TestMidflight(t *testing.T) {
+	reads := func(value int64) func(*record.Set) {
+		return func(s *record.Set) { s.Calls[1].Outcome, s.Calls[1].Value = outcome.Value, value }
+	}
+	heldLater := func(s *record.Set) { // after the start of the transfer
+		s.Events[0].At = 3
+		for i := range s.Midflight.Holds {
+			s.Midflight.Holds[i].Start = 3
+		}
+	}
+	locked := func(s *record.Set) { s.Nodes[3].Locks = 1 }
+	behind := func(s *record.Set) {
+		s.Nodes[0].AppliedIndex, s.Nodes[0].Balances[1], s.Midflight.Lagging = 1, 10, []string{s.Nodes[0].ID}
+	}
+	for i, c := range []struct {
+		killed           string
+		answer           outcome.Outcome
+		sender, receiver int64
+		change           func(*record.Set)
+		want             string // the verdict, or the cause of a failure
+	}{
+		{"n1", outcome.Committed, 9, 11, reads(11), "pass"},
+		{"n1", outcome.Aborted, 10, 10, nil, "pass"},
+		{"n1", outcome.Unknown, 10, 10, nil, "pass"},
+		{"n1", outcome.Unknown, 9, 11, reads(10), "pass"},
+		{"n4", outcome.Committed, 9, 10, nil, earlyVote.name},
+		{"n4", outcome.Committed, 9, 10, heldLater, halfDone.name},
+		{"n4", outcome.Committed, 9, 10, func(s *record.Set) {
+			heldLater(s)
+			s.Midflight.Holds = append(s.Midflight.Holds, record.Hold{From: "n1", To: "n4", Start: 1, End: 3})
+		}, earlyVote.name},
+		{"n1", outcome.Committed, 9, 10, nil, halfDone.name},
+		{"n1", outcome.Committed, 10, 10, nil, earlyAnswer.name},
+		{"n1", outcome.Committed, 10, 10, func(s *record.Set) { s.Midflight.Holds = nil }, lostByLeader.name},
+		{"n7", outcome.Committed, 10, 10, nil, lost.name},
+		{"n7", outcome.Committed, 10, 10, func(s *record.Set) { s.Nodes[1].Leader = "n2" }, lostByLeader.name},
+		{"n1", outcome.Unknown, 10, 11, nil, earlyCommit.name},
+		{"n1", outcome.Unavailable, 9, 11, nil, doneAnyway.name},
+		{"n1", outcome.Committed, 8, 12, func(s *record.Set) { s.Midflight.Resent = []int{0} }, twiceResent.name},
+		{"n1", outcome.Unknown, 10, 10, reads(11), dirtyRead.name},
+		{"n1", outcome.Committed, 9, 11, reads(10), staleRead.name},
+		{"n1", outcome.Aborted, 10, 10, locked, blocked.name},
+		{"n1", outcome.Aborted, 10, 10, func(s *record.Set) { locked(s); s.Set.SafetyOnly = true }, "pass"},
+		{"n4", outcome.Committed, 9, 10, func(s *record.Set) { s.Set.SafetyOnly = true }, earlyVote.name},
+		{"n1", outcome.Aborted, 10, 10, func(s *record.Set) { s.Midflight.Due = []int{1} }, unavailable.name},
+		{"n1", outcome.Committed, 9, 11, behind, replicasPart.name},
+		{"n1", outcome.Committed, 9, 11, func(s *record.Set) { behind(s); s.Semantics = record.SemanticsCourse }, "pass"},
+		{"n1", outcome.Aborted, 10, 10, func(s *record.Set) { s.Problems = []record.Problem{{Kind: record.NotExecuted}} }, "unknown"},
+		{"n1", outcome.Aborted, 10, 10, func(s *record.Set) { s.Console = &record.Console{} }, "unknown"},
+	} {
+		set := interrupted(t, c.killed, c.answer, c.sender, c.receiver)
+		if c.change != nil {
+			c.change(set)
+		}
+		v := Judge(set, nil)
+		got := string(v.Verdict)
+		if v.Verdict == Fail {
+			got = v.Causes[0].Name
+		}
+		if got != c.want {
+			t.Errorf("case %d: %s, want %s: %+v", i, got, c.want, v.Checks[0])
+		}
+	}
+}

@@ -1,0 +1,136 @@
+package judge
+
+import (
+	"math"
+	"slices"
+
+	"paxbank/client/outcome"
+	"paxbank/client/record"
+)
+
+// arrival is a wrong balance with which an item has come to another cluster.
+type arrival struct {
+	of       *diagnosis
+	after    int // commands before it that are no barriers
+	item, by int64
+}
+
+// moveMistakes has the mistakes by the kind of finding that shows them.
+var moveMistakes = map[kind]*mistake{
+	kindOneOwner: inTwoClusters, kindPlan: impossiblePlan, kindPlanWorth: worsePlan, kindPlanEven: unevenPlan,
+	kindNoShards: noShards, kindMoveRefused: notMoved,
+}
+
+// moves explains checks of moved items and plans, and items that changed their balance when they
+// moved.
+func (s *causeSearch) moves() {
+	for _, i := range s.open {
+		c := &s.findings[i]
+		m := moveMistakes[c.kind]
+		if m == nil {
+			continue
+		}
+		f := s.of(m)
+		f.checks = append(f.checks, i)
+		for _, id := range c.nodes {
+			f.addNode(id)
+		}
+		f.tell("%s", clip(c.message.String()))
+		if f.line == 0 && len(c.lines) > 0 {
+			f.line = c.lines[0]
+		}
+	}
+	s.changed()
+}
+
+// changed finds items whose balance is not the one that they had before their last move: they have
+// their initial balance again, or nothing, and what has happened to them since.
+func (s *causeSearch) changed() {
+	w := s.replay(nil)
+	off, known := s.off(w)
+	for _, item := range s.owners.Moved() {
+		last, _ := s.owners.Last(item)
+		by := off[item]
+		if by == 0 || !known(item) || last < 0 {
+			continue
+		}
+		after := 0
+		for after < len(s.command) && s.command[after] <= last {
+			after++
+		}
+		had := w.balanceAfter(item, after)
+		if had+by != 0 && had+by != s.top.Balance(item) {
+			continue
+		}
+		f := s.of(lostOnMove)
+		c := &s.set.Set.Commands[last]
+		to, _ := s.cluster(item)
+		f.tell("item %d had %d, and %d when it came to %s", item, had, had+by, s.top.Clusters[to].ID)
+		if f.line == 0 {
+			f.line = c.Line
+		}
+		f.addItems([]int64{item})
+		s.arrivals = append(s.arrivals, arrival{f, after, item, by})
+	}
+}
+
+// arrive changes the balances of items that arrive after a number of commands.
+func (w *world) arrive(commands int, kept func(*diagnosis) bool) {
+	for _, a := range w.arrivals {
+		if a.after == commands && (kept == nil || kept(a.of)) {
+			w.change(commands, a.item, a.by)
+		}
+	}
+}
+
+// immobile names the mistake behind a move that should have been committed; nil if something else
+// kept the clusters from it.
+func (s *causeSearch) immobile(i int) *mistake {
+	switch c := &s.set.Calls[i]; {
+	case c.Reason == outcome.NotImplemented:
+		return noShards
+	case s.timedOut(&s.set.Calls[i]) || c.Outcome == outcome.Unavailable:
+		return nil
+	}
+	return notMoved
+}
+
+// relocate changes the balances of nodes as if the moves of a repaired set had come out as they do
+// there.
+func (s *causeSearch) relocate(set *record.Set, now *world) {
+	after := set.Owners()
+	for _, item := range after.Moved() {
+		was, _ := s.cluster(item)
+		is, _ := after.End(item)
+		if was == is {
+			continue
+		}
+		for i := range set.Nodes {
+			n := &set.Nodes[i]
+			c, known := s.clusterOf[n.ID]
+			if !known || !usable(n) || c != was && c != is {
+				continue
+			}
+			if delete(n.Balances, item); c == is {
+				n.Balances[item] = now.balanceAfter(item, math.MaxInt)
+			}
+			n.Log, n.Checksum = nil, 0
+		}
+	}
+}
+
+// explained reports whether a check follows from a mistake that kept does not allow, as the check
+// itself says.
+func (s *causeSearch) explained(check int, kept func(*diagnosis) bool) bool {
+	return slices.ContainsFunc(s.found, func(f *diagnosis) bool { return !kept(f) && slices.Contains(f.checks, check) })
+}
+
+// whereMoved shows the command that moved an item, or made a plan.
+func (s *causeSearch) whereMoved(out *Cause, f *diagnosis) {
+	if out.Line != 0 || f.line == 0 {
+		return
+	}
+	if i := s.commandOnLine(f.line); i >= 0 {
+		out.Line, out.Command = f.line, s.set.Set.Commands[i].Text
+	}
+}

@@ -1,0 +1,202 @@
+package judge
+
+import (
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+
+	"paxbank/client/outcome"
+	"paxbank/client/record"
+)
+
+// exits returns the diagnosis of processes that ended, or nil.
+func (s *causeSearch) exits() *diagnosis {
+	if len(s.set.Crashed) == 0 {
+		return nil
+	}
+	f := s.of(crashed)
+	for _, id := range slices.Sorted(maps.Keys(s.set.Crashed)) {
+		f.addNode(id)
+		how := s.set.Crashed[id]
+		if strings.HasPrefix(how, "signal: ") || !strings.Contains(how, ": ") { // without its last words
+			how += fmt.Sprintf("; its output is in nodes/%s.log", id)
+		}
+		f.tell("%s ended: %s", id, how)
+	}
+	return f
+}
+
+// silences explains live nodes that do not even answer Status at the end of the set.
+func (s *causeSearch) silences() {
+	if s.known(crashed) != nil {
+		return
+	}
+	for i := range s.set.Problems {
+		p := &s.set.Problems[i]
+		if p.Reason != outcome.NoStatus {
+			continue
+		}
+		for _, id := range p.Nodes {
+			if n := s.node(id); n == nil || !s.isLive(n) {
+				continue
+			}
+			f := s.of(hangs)
+			f.addNode(id)
+			f.problems = append(f.problems, i)
+			f.evidence = strings.Join(f.nodes, " ") + ": not even Status was answered at the end. Do calls wait for each other (deadlock)?"
+		}
+	}
+}
+
+// broke explains what nodes did against the contract, and processes that ended.
+func (s *causeSearch) broke() {
+	s.exits()
+	s.silences()
+	for i := range s.set.Problems {
+		if p := &s.set.Problems[i]; p.LikelyKind() == record.Unimplemented {
+			s.of(noCall).tell("%s", p.Text)
+		}
+	}
+	for i := range s.set.Violations {
+		v := &s.set.Violations[i]
+		m := broken
+		switch {
+		case v.Call == "Balance, Database":
+			m = twoSums
+			s.doubtful[v.Node] = true
+		case v.Call == "SetLive" || v.Call == "Read" && v.Rule == outcome.RuleDisconnected:
+			m = ignored
+		}
+		f := s.of(m)
+		f.addNode(v.Node)
+		f.violations = append(f.violations, i)
+		if call := s.callOf(v); call >= 0 {
+			f.addCalls([]int{call})
+		}
+		if m == broken && f.rule == "" {
+			f.rule, f.title = v.Rule, brokenTitles[v.Field]
+		}
+		if m == ignored {
+			f.tell("%s: %s", v.Node, v.Got)
+		}
+	}
+}
+
+// requestID is the field of a violation by an answer with the id of another request.
+const requestID = "client_id, timestamp"
+
+// brokenTitles are sentences for answers that break the protocol, by field.
+var brokenTitles = map[string]string{
+	"result":  "answers contain no valid result",
+	requestID: "answers contain the id of another request",
+	"message": "answers cannot be decoded",
+}
+
+// leftovers explains locks and records that remain on live nodes of clusters with a
+// majority.
+func (s *causeSearch) leftovers() {
+	for _, id := range s.unclean() {
+		n := s.node(id)
+		if n == nil {
+			continue
+		}
+		m := leftBehind
+		if n.Locks > 0 {
+			m = locked
+		}
+		f := s.of(m)
+		for _, other := range s.found {
+			if other.mistake == notPaidBack && slices.Contains(other.nodes, n.ID) {
+				f = other // the same transfer was never undone
+			}
+		}
+		f.addNode(n.ID)
+		f.left = append(f.left, n.ID)
+		for _, l := range n.LockTable {
+			f.addItems([]int64{l.Item})
+		}
+	}
+}
+
+// unclean returns the nodes on which a check found locks or records that should be gone.
+func (s *causeSearch) unclean() (nodes []string) {
+	for _, i := range s.open {
+		if c := &s.findings[i]; c.kind == kindCleanEnd && !slices.Contains(nodes, c.node) {
+			nodes = append(nodes, c.node)
+		}
+	}
+	return nodes
+}
+
+// lockedItem reports whether an item is still locked at the end, or may be: its node reports
+// locks but does not list them, and a transfer to or from another cluster used the item.
+func (s *causeSearch) lockedItem(items []int64) bool {
+	for _, item := range items {
+		c, ok := s.cluster(item)
+		if !ok {
+			continue
+		}
+		for _, n := range s.nodes[c] {
+			if !s.isLive(n) || n.Locks == 0 {
+				continue
+			}
+			if slices.ContainsFunc(n.LockTable, func(l record.Lock) bool { return l.Item == item }) {
+				return true
+			}
+			if len(n.LockTable) == 0 && slices.ContainsFunc(s.set.Calls, func(c record.Call) bool {
+				return c.Kind == "cross" && (c.Command.From == item || c.Command.To == item)
+			}) {
+				return true
+			}
+		}
+	}
+	return false
+}
+
+// problems explains what kept the set from running as written.
+func (s *causeSearch) problems() {
+	for i := range s.set.Problems {
+		p := &s.set.Problems[i]
+		m := silent
+		switch p.LikelyKind() {
+		case record.Unimplemented:
+			m = noCall
+		case record.NoLeader:
+			// If no command failed because of it, the machine may have been slow.
+			m = s.either(lateLeader, noNewLeader, noLeader)
+		case record.NoStepDown:
+			m = s.either(keepsLeading, ignored, noMajority)
+		case record.NotCaughtUp:
+			m = noCatchUp
+		case record.NotIdle, record.NotIdleAtEnd:
+			if m = s.either(leftOut, noCatchUp, memoryLost, replicasPart); p.Reason == outcome.OpenTransactions {
+				m = s.either(locked, notPaidBack)
+			}
+		}
+		m = s.either(m, ignored, nothing, noCall, crashed, hangs)
+		f := s.of(m)
+		f.problems = append(f.problems, i)
+		if len(f.calls) == 0 {
+			f.tell("%s", p.Text)
+		}
+	}
+}
+
+// either returns the last of some mistakes that was found, or the first of them.
+func (s *causeSearch) either(list ...*mistake) *mistake {
+	m := list[0]
+	for _, other := range list[1:] {
+		if s.known(other) != nil {
+			m = other
+		}
+	}
+	return m
+}
+
+// tell sets the evidence of a diagnosis unless it has some already.
+func (f *diagnosis) tell(format string, args ...any) {
+	if f.evidence == "" {
+		f.evidence = fmt.Sprintf(format, args...)
+	}
+}

@@ -1,0 +1,47 @@
+package judge
+
+import (
+	"cmp"
+	"slices"
+)
+
+// RunCause is a mistake that shows in one or several sets of a run. The JSON names are those
+// of summary.json.
+type RunCause struct {
+	// Cause is that of the first set with it. Its Checks are omitted.
+	Cause
+	Sets []int `json:"sets"`
+	// Explained is the number of checks of all sets that follow from it.
+	Explained int `json:"explained"`
+}
+
+// NotReset is the name of the cause that needs the sets before: alone such a set passes.
+const NotReset = "not-reset"
+
+// NeedsSetsBefore reports whether a set failed because of the sets before it.
+func NeedsSetsBefore(v *SetVerdict) bool {
+	return slices.ContainsFunc(v.Causes, func(c Cause) bool { return c.Name == NotReset })
+}
+
+// OfRun combines the causes of the sets of a run: the same mistake in several sets is one
+// cause. The one that shows in most sets comes first.
+func OfRun(verdicts []SetVerdict) []RunCause {
+	var out []RunCause
+	at := map[string]int{}
+	for i := range verdicts {
+		for _, c := range verdicts[i].Causes {
+			k, known := at[c.Name]
+			if !known {
+				k = len(out)
+				at[c.Name], out = k, append(out, RunCause{Cause: c})
+				out[k].Checks = nil
+			}
+			out[k].Sets = append(out[k].Sets, verdicts[i].Set)
+			out[k].Explained += len(c.Checks)
+		}
+	}
+	slices.SortStableFunc(out, func(a, b RunCause) int {
+		return cmp.Or(cmp.Compare(len(b.Sets), len(a.Sets)), cmp.Compare(b.Explained, a.Explained))
+	})
+	return out
+}

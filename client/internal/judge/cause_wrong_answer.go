@@ -1,0 +1,196 @@
+package judge
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"paxbank/client/outcome"
+)
+
+// reply shows an answer that a correct bank would not give.
+func (s *causeSearch) reply(f *diagnosis) (int, string) {
+	if len(f.calls) == 0 {
+		return -1, ""
+	}
+	i := f.calls[max(0, slices.IndexFunc(f.calls, func(i int) bool { return s.blamed[i] == f }))]
+	return i, s.wrongAnswer(f, i)
+}
+
+func (s *causeSearch) wrongAnswer(f *diagnosis, i int) string {
+	w := s.asRecorded
+	c, p, proper := &s.set.Calls[i], s.parties(i), w.properAt(i)
+	from, to, answer := c.Command.From, c.Command.To, answerOf(c)
+	switch {
+	case c.Kind == "move" && c.Message != "" && c.Outcome.Definite():
+		return fmt.Sprintf("%s, with the message %q", answer, clip(c.Message))
+	case c.Kind == "move" && c.Message != "":
+		return answer + ": " + clip(c.Message)
+	case f.mistake == eventualAlone:
+		return answer + ", but " + s.liveOne(i)
+	case c.Outcome == outcome.Value && !p.own && !c.Command.Level.Local():
+		return fmt.Sprintf("%s returned %d, but %s", c.Node, c.Value, s.minority(c.Command.Item, i))
+	case c.Outcome == outcome.Value:
+		return fmt.Sprintf("%s returned %d, %s", c.Node, c.Value, s.lastChange(c.Command.Item, i, proper.value))
+	case c.Outcome == outcome.Committed && !p.valid:
+		return "committed, but the transfer is invalid"
+	case c.Outcome == outcome.Committed && !p.own:
+		return "committed, but " + s.minority(from, i)
+	case c.Outcome == outcome.Committed && !p.other:
+		return "committed, but " + s.minority(to, i)
+	case c.Outcome == outcome.Committed && w.balanceAfter(from, i) < c.Command.Amount:
+		return fmt.Sprintf("committed, but item %d had only %d", from, w.balanceAfter(from, i))
+	case f.mistake == refusesAll || c.Outcome == outcome.InsufficientFunds && p.valid && p.own:
+		return fmt.Sprintf("%s, but item %d had %d", answer, from, w.balanceAfter(from, i))
+	case f.mistake == nothing && c.Message != "":
+		return answer + ": " + c.Message
+	case f.mistake == firstNode:
+		return answer + ", but " + s.leads(to, i)
+	case f.mistake == noLeader || f.mistake == noNewLeader || f.mistake == unavailable:
+		if text := s.majority(f, i); text != "" {
+			return answer + ", but " + text
+		}
+	case f.mistake == silent:
+		return s.silence(i)
+	}
+	if s.timedOut(&s.set.Calls[i]) && c.Message != "" {
+		return answer + ": " + c.Message
+	}
+	if proper.outcome == outcome.Committed {
+		return answer + ", but " + s.unhindered(i)
+	}
+	if proper.outcome == outcome.Value {
+		return fmt.Sprintf("%s, want %d", answer, proper.value)
+	}
+	return fmt.Sprintf("%s, want %s", answer, strings.ReplaceAll(string(proper.outcome), "_", " "))
+}
+
+// unhindered says why a transfer should have been committed.
+func (s *causeSearch) unhindered(i int) string {
+	c := &s.set.Calls[i]
+	text := fmt.Sprintf("item %d had %d", c.Command.From, s.asRecorded.balanceAfter(c.Command.From, i))
+	all := true
+	for _, item := range [...]int64{c.Command.From, c.Command.To} {
+		at, _ := s.clusterAt(item, i)
+		for _, n := range s.top.Clusters[at].Nodes {
+			all = all && s.time.live[s.batchOf(i)][n.ID]
+		}
+	}
+	if all {
+		text += ", all nodes were live"
+	} else {
+		text += ", majorities were live"
+	}
+	for k := range s.set.Calls {
+		o := &s.set.Calls[k]
+		if k != i && o.Kind != "read" && o.Start < c.End && c.Start < o.End && (names(&o.Command, c.Command.From) || names(&o.Command, c.Command.To)) {
+			return text
+		}
+	}
+	return text + " and no other transfer used these items"
+}
+
+// silence says who did not answer, and how long the other commands took: if they were fast,
+// the machine is not the reason.
+func (s *causeSearch) silence(i int) string {
+	c := &s.set.Calls[i]
+	text := fmt.Sprintf("no answer for %.1f s", c.Latency().Seconds())
+	if c.Unanswered != "" {
+		text = "no answer from " + c.Unanswered
+		if c.Outcome.Definite() { // it was sent again, or resolved
+			text += fmt.Sprintf(", and %s after %.1f s", answerOf(c), c.Latency().Seconds())
+		}
+	}
+	others, longest := 0, time.Duration(0)
+	for k := range s.set.Calls {
+		if !s.timedOut(&s.set.Calls[k]) {
+			others++
+			longest = max(longest, s.set.Calls[k].Latency())
+		}
+	}
+	if others == 0 {
+		return text
+	}
+	return fmt.Sprintf("%s; %d other commands were answered within %d ms", text, others, longest.Milliseconds()+1)
+}
+
+// leads says which node led the cluster of an item at the time of a call, as far as the
+// answers of the set show it.
+func (s *causeSearch) leads(item int64, i int) string {
+	at, _ := s.clusterAt(item, i)
+	first, live := s.top.Clusters[at].Nodes[0].ID, s.time.live[s.batchOf(i)]
+	leader, least := "", 0
+	for k := range s.set.Calls {
+		c, away := &s.set.Calls[k], max(i-k, k-i)
+		if own, ok := s.clusterOf[c.Node]; ok && own == at && c.Outcome.Definite() && live[c.Node] && (leader == "" || away < least) {
+			leader, least = c.Node, away
+		}
+	}
+	switch {
+	case leader == "" || leader == first:
+		return s.majorityOf(at, i)
+	case !live[first]:
+		return fmt.Sprintf("%s leads %s, since %s is down", leader, s.top.Clusters[at].ID, first)
+	}
+	return fmt.Sprintf("%s leads %s, not %s", leader, s.top.Clusters[at].ID, first)
+}
+
+// majority says which nodes of the cluster that did not work were live.
+func (s *causeSearch) majority(f *diagnosis, i int) string {
+	for _, h := range f.headless {
+		if h.call == i {
+			return s.majorityOf(h.cluster, i)
+		}
+	}
+	c := &s.set.Calls[i]
+	item := c.Command.From
+	if c.Kind == "read" {
+		item = c.Command.Item
+	}
+	at, ok := s.clusterAt(item, i)
+	if !ok {
+		return ""
+	}
+	return s.majorityOf(at, i)
+}
+
+func (s *causeSearch) majorityOf(cluster, i int) string {
+	var live []string
+	for _, n := range s.top.Clusters[cluster].Nodes {
+		if s.time.live[s.batchOf(i)][n.ID] {
+			live = append(live, n.ID)
+		}
+	}
+	return fmt.Sprintf("%s of %s are live", strings.Join(live, " "), s.top.Clusters[cluster].ID)
+}
+
+// minority says which nodes a cluster lacked at the time of a call.
+func (s *causeSearch) minority(item int64, i int) string {
+	c, ok := s.clusterAt(item, i)
+	if !ok {
+		return "it has no cluster"
+	}
+	var down []string
+	for _, n := range s.top.Clusters[c].Nodes {
+		if !s.time.live[s.batchOf(i)][n.ID] {
+			down = append(down, n.ID)
+		}
+	}
+	return fmt.Sprintf("%s of %s are down", strings.Join(down, " "), s.top.Clusters[c].ID)
+}
+
+// lastChange says what a read before a call should have returned, and since which transfer.
+func (s *causeSearch) lastChange(item int64, i int, want int64) string {
+	for k := i - 1; k >= 0; k-- {
+		c := &s.set.Calls[k]
+		if c.Kind == "read" || !names(&c.Command, item) || c.Outcome != outcome.Committed {
+			continue
+		}
+		if s.asRecorded.balanceAfter(item, k+1) == want {
+			return fmt.Sprintf("but line %d %s left %d", c.Command.Line, c.Command.Text, want)
+		}
+		break
+	}
+	return fmt.Sprintf("want %d", want)
+}

@@ -1,0 +1,71 @@
+// Package judge decides whether a recorded set passed, and says why not. It is a pure function of the
+// record and the expected results:
+//
+//	record.Set → index → findings → verdict, coverage, causes → text
+//
+// The index answers questions about the record. Checks make typed findings from it, with the help of
+// three searches: the packages oracle, witness and history. Verdict, points and causes read only the
+// fields of findings. Their text is made last, so a reworded message changes no diagnosis.
+//
+// # Verdicts
+//
+// A verdict is pass, fail or unknown. Unknown means that the record does not contain
+// enough to decide: a wait timed out, a node did not answer, or the history checker
+// exceeded its budget. The check names the reason. Unknown never counts as pass.
+//
+// The verdict of a set combines three kinds of check:
+//
+//   - Invariants, which every bank must satisfy: balances that match the committed
+//     transfers, equal replicas, no overdraft, no leftover locks, strict
+//     serialisability, reads that agree with the reported state (claims), processes
+//     items that are in one cluster only and plans that are worth it (moves), processes
+//     that keep running (process), answers that follow docs/protocol.md (contract), and
+//     transfers that other nodes can know of before they are answered (replication).
+//   - The outcomes and balances that package oracle predicts from the test set.
+//   - The rows of the expected file, if there is one.
+//
+// Any failed check makes the verdict fail.
+//
+// # Points
+//
+// Without an expected file a set is worth one point, which requires that every check
+// passes. With an expected file the points are those of its rows, and a row that passes
+// earns its points even if a prediction of the oracle failed. A failed invariant reduces
+// the set to 0 points.
+//
+// # Timeouts
+//
+// A transfer without a known outcome is settled by the final balances: it was applied on
+// both sides or on neither. This is for single answers that were missed, not for a bank that
+// does not answer. Where a cluster had no quorum, unknown is an honest answer and
+// passes. Any other command that reached its deadline with an unexpected outcome is unknown,
+// not failed. The oracle is then asked again with the outcome of that command left open.
+// Everything that depends on it, including rows of the expected file, becomes unknown and
+// earns nothing. The same applies to differences that follow from nodes that failed
+// unexpectedly.
+//
+// A wait of the runner that timed out makes unknown only what depends on it (record.Problem):
+// what a node held when it failed, or at the end of the set.
+//
+// # Several right results
+//
+// A row of an expected file asks for one result. If the oracle allows several with the order
+// and semantics of the set, and the run has another of them, the row passes.
+//
+// # Files
+//
+//	judge.go         the entry points, and the points of a set
+//	index*.go        the record, indexed; who was live when
+//	finding.go       the type of a finding, and their order
+//	verdict.go       the results, as other packages see them
+//	text.go          from findings to checks with text
+//	facts.go         what the checks of a set on nodes share
+//	invariants.go    the list of invariants; most have a file of their own
+//	prediction*.go   outcomes and balances compared with the oracle's
+//	expected.go      rows of the expected file
+//	console*.go      sets that were run with the submission's own console
+//	witness*.go      the search for one execution, and why there is none
+//	carry*.go        what a console's set leaves to the next
+//	cause*.go        the mistakes that explain findings; cause_mistakes.go lists them
+//	tries.go         whether a busy machine explains a failure
+package judge

@@ -1,0 +1,322 @@
+package judge
+
+import (
+	"fmt"
+	"slices"
+	"strconv"
+	"strings"
+	"time"
+
+	"paxbank/client/oracle"
+	"paxbank/client/outcome"
+	"paxbank/client/record"
+	"paxbank/client/testset"
+)
+
+// expectation checks one row of the expected file.
+func (f *facts) expectation(e *testset.Expectation) finding {
+	c := finding{kind: kindRow, row: e}
+	switch e.Check {
+	case testset.CheckBalance:
+		f.expectBalance(e, &c)
+	case testset.CheckOutcome, testset.CheckValue:
+		f.expectCalls(e, &c)
+	case testset.CheckViews:
+		f.expectViews(e, &c)
+	case testset.CheckThroughput:
+		tps, ok := Throughput(f.set)
+		if !ok {
+			c.unknown("no command was in flight, so there is no throughput")
+			break
+		}
+		c.number(e, tps, strconv.FormatFloat(tps, 'f', 0, 64), "throughput of the set (%s): %s committed transactions a second, want %s", "all kinds")
+	default:
+		f.expectLatency(e, &c)
+	}
+	switch {
+	case c.verdict == Pass:
+	case f.leftOpen(e):
+		c.verdict, c.remark = Pass, true
+		c.add("; both are right, since the set leaves it open")
+	case c.verdict == Fail && f.tooSlow(e):
+		c.verdict = Unknown
+		c.add(slowNote)
+	}
+	return c
+}
+
+// leftOpen reports whether what a row wants is only one of several results that the oracle
+// allows with the order and semantics of the set, and the run has another one of them. That does
+// not excuse what follows from a wrong outcome: otherwise a bank that refuses every transfer would
+// earn the points of all that might have met a lock.
+func (f *facts) leftOpen(e *testset.Expectation) bool {
+	if f.fair == nil {
+		return false
+	}
+	switch e.Check {
+	case testset.CheckOutcome, testset.CheckValue:
+		calls := f.callsOf(e)
+		for _, at := range calls {
+			call := &f.set.Calls[at]
+			if verdict, _, _ := f.checkCall(e, call); verdict == Pass {
+				continue
+			}
+			if at >= len(f.command) {
+				return false // a call without a command
+			}
+			i := f.command[at]
+			if f.predicted.afterWrong(call) || !mayCome(e, &f.strict.Commands[i]) || !f.allowsCall(f.fair, i, call) && !f.predicted.excused(i) {
+				return false
+			}
+		}
+		return len(calls) > 0
+	case testset.CheckBalance:
+		if _, wrong := f.predicted.firstWrong[e.Item]; wrong {
+			return false // the balance follows from a wrong outcome
+		}
+		cluster, _ := f.cluster(e.Item)
+		compared := false
+		for _, s := range f.replicasOf(e, cluster) {
+			got := f.balance(s, e.Item)
+			if !usable(s) {
+				continue
+			}
+			compared = true
+			if e.Holds(float64(got)) {
+				continue
+			}
+			timely, _ := f.strict.Balance(s.ID, e.Item)
+			if allowed, known := f.fair.Balance(s.ID, e.Item); !known || !allowed.Contains(got) || !holdsOneOf(e, timely) {
+				return false
+			}
+		}
+		return compared
+	}
+	return false
+}
+
+// mayCome reports whether one of the possible results of a command satisfies a row.
+func mayCome(e *testset.Expectation, x *oracle.Expected) bool {
+	if e.Check == testset.CheckValue {
+		return slices.Contains(x.Outcomes, outcome.Value) && holdsOneOf(e, x.Values)
+	}
+	return slices.ContainsFunc(x.Outcomes, e.HoldsOutcome)
+}
+
+// holdsOneOf reports whether one of the values satisfies a row.
+func holdsOneOf(e *testset.Expectation, v oracle.Values) bool {
+	candidates := append(slices.Clone(v.List), v.Lo, v.Hi)
+	for _, c := range e.Conditions {
+		candidates = append(candidates, int64(c.Number)-1, int64(c.Number), int64(c.Number)+1)
+	}
+	return slices.ContainsFunc(candidates, func(n int64) bool { return v.Contains(n) && e.Holds(float64(n)) })
+}
+
+// expectViews counts the new-view messages. Course semantics leaves open whether the first
+// election of a cluster is one. Views are optional, and a busy machine causes elections, so a
+// row without points is only remarked upon.
+func (f *facts) expectViews(e *testset.Expectation, c *finding) {
+	if f.set.NoViews {
+		if c.unknown("no node reports its new-view messages (Inspect.Views), so they cannot be counted"); e.Points == 0 {
+			c.verdict, c.remark = Pass, true
+		}
+		return
+	}
+	n := f.views(e.Target)
+	c.number(e, float64(n), strconv.Itoa(n), "new-view messages seen in %s: %s, want %s", orAll(e.Target))
+	first := 0 // elections that may not have counted
+	if f.course() {
+		first = 1
+		if e.Target == "" {
+			first = len(f.top.Clusters)
+		}
+	}
+	for k := 1; k <= first && c.verdict == Fail; k++ {
+		if e.Holds(float64(n + k)) {
+			c.verdict, c.message = Pass, nil
+		}
+	}
+	if c.verdict == Fail && e.Points == 0 {
+		c.verdict, c.remark = Pass, true
+	}
+}
+
+// views counts the new-view messages of a cluster, or of all when it is "".
+func (f *facts) views(cluster string) (n int) {
+	for i := range f.set.Views {
+		if cluster == "" || f.set.Views[i].Cluster == cluster {
+			n++
+		}
+	}
+	return n
+}
+
+func orAll(cluster string) string {
+	if cluster == "" {
+		return "all clusters"
+	}
+	return cluster
+}
+
+// number sets the verdict and message for a numeric value. The arguments of format are
+// the target, the value and the expected value.
+func (c *finding) number(e *testset.Expectation, value float64, shown, format, target string) {
+	c.seen, c.verdict = words("%s", shown), Pass
+	if !e.Holds(value) {
+		c.verdict, c.message = Fail, say(format, target, shown, e.Expected)
+	}
+}
+
+// replicasOf returns the replicas that a row of balances is about: the named node, or every
+// live replica of the item's cluster, also if PrintReshard has moved the item away from the node. If the cluster has no quorum, these are the replicas
+// with the highest applied index.
+func (f *facts) replicasOf(e *testset.Expectation, cluster int) (from []*record.Node) {
+	if e.Node != "" {
+		for _, s := range f.nodes[cluster] {
+			if s.ID == e.Node {
+				from = append(from, s)
+			}
+		}
+		if len(from) > 0 || len(f.set.Reshards) == 0 {
+			return from
+		}
+	}
+	if from = f.responsive(cluster); !f.quorum[cluster] || len(from) == 0 {
+		from = mostAdvanced(f.nodes[cluster])
+	}
+	return from
+}
+
+// expectBalance checks an item on the replicas that the row is about.
+func (f *facts) expectBalance(e *testset.Expectation, c *finding) {
+	cluster, ok := f.cluster(e.Item)
+	if !ok {
+		c.unknown("no cluster owns item %d (correct the expected file)", e.Item)
+		return
+	}
+	from := f.replicasOf(e, cluster)
+	switch {
+	case len(from) == 0 && e.Node != "" && len(f.owners.Moved()) > 0:
+		c.verdict, c.seen = Fail, words("not there")
+		c.message = say("item %d is in %s at the end, not on %s", e.Item, f.top.Clusters[cluster].ID, e.Node)
+		return
+	case len(from) == 0 && e.Node != "":
+		c.unknown("%s is not a node of %s, which owns item %d (correct the expected file)", e.Node, f.top.Clusters[cluster].ID, e.Item)
+		return
+	case len(from) == 0:
+		c.unknown("no replica of %s answered", f.top.Clusters[cluster].ID)
+		return
+	case !usable(from[0]):
+		c.unknown("node %s did not answer: %s", e.Node, reasonOr(from[0].Err))
+		return
+	}
+	var values []string
+	c.verdict = Pass
+	for _, s := range from {
+		b := f.balance(s, e.Item)
+		if v := strconv.FormatInt(b, 10); !slices.Contains(values, v) {
+			values = append(values, v)
+		}
+		if !e.Holds(float64(b)) {
+			c.verdict = Fail
+		}
+	}
+	c.seen = words("%s", strings.Join(values, ", "))
+	if c.verdict == Fail {
+		var where []string
+		for _, s := range from {
+			where = append(where, fmt.Sprintf("%s: %d", s.ID, f.balance(s, e.Item)))
+		}
+		c.message = say("item %d on %s, want %s", e.Item, strings.Join(where, ", "), e.Expected)
+	}
+}
+
+// mostAdvanced returns the reachable replicas with the highest applied index.
+func mostAdvanced(nodes []*record.Node) []*record.Node {
+	var out []*record.Node
+	for _, s := range nodes {
+		switch {
+		case !usable(s):
+		case len(out) == 0 || s.AppliedIndex > out[0].AppliedIndex:
+			out = []*record.Node{s}
+		case s.AppliedIndex == out[0].AppliedIndex:
+			out = append(out, s)
+		}
+	}
+	return out
+}
+
+// expectCalls checks the outcome or value of every call that the target names.
+func (f *facts) expectCalls(e *testset.Expectation, c *finding) {
+	var seen []string
+	c.verdict = Pass
+	matched, bad := false, 0
+	for _, i := range f.callsOf(e) {
+		call := &f.set.Calls[i]
+		matched = true
+		verdict, actual, message := f.checkCall(e, call)
+		if !slices.Contains(seen, actual) && len(seen) <= maxListed {
+			seen = append(seen, actual)
+		}
+		if verdict != Pass {
+			bad++
+		}
+		if moreSevere(c.verdict, verdict) != c.verdict {
+			c.message = message
+		}
+		c.verdict = moreSevere(c.verdict, verdict)
+	}
+	if len(seen) > maxListed {
+		seen[maxListed] = "…"
+	}
+	c.seen = words("%s", strings.Join(seen, ", "))
+	if bad > 1 {
+		c.add("; and %d more", bad-1)
+	}
+	if !matched {
+		c.unknown("no call of the set matches %q", e.Target)
+	}
+}
+
+// checkCall compares one call with a row.
+func (f *facts) checkCall(e *testset.Expectation, call *record.Call) (v Verdict, actual string, message phrase) {
+	actual = string(call.Outcome)
+	where := say("line %d: %s", call.Command.Line, call.Command.Text)
+	if e.Check == testset.CheckValue && call.Outcome == outcome.Value {
+		actual = strconv.FormatInt(call.Value, 10)
+		if e.Holds(float64(call.Value)) {
+			return Pass, actual, nil
+		}
+		return Fail, actual, say("%s read %s, want %s", where, actual, e.Expected)
+	}
+	if e.Check == testset.CheckOutcome {
+		o := f.outcomeOf(call)
+		if e.HoldsOutcome(call.Outcome) || e.HoldsOutcome(o) || f.course() && o == outcome.Aborted && e.HoldsOutcome(outcome.Failed) {
+			return Pass, actual, nil
+		}
+	}
+	message = say("%s: %s, want %s%s", where, actual, e.Expected, inBrackets(call.Message))
+	if !call.Outcome.Definite() {
+		return Unknown, actual, message
+	}
+	return Fail, actual, message
+}
+
+// expectLatency checks a latency statistic, in microseconds.
+func (f *facts) expectLatency(e *testset.Expectation, c *finding) {
+	l := Latencies(f.set, e.Target)
+	if l.Count == 0 {
+		c.unknown("no call with a known outcome, so there is no latency")
+		return
+	}
+	us := map[string]float64{
+		testset.CheckMean: l.Mean, testset.CheckP50: l.P50, testset.CheckP95: l.P95,
+		testset.CheckP99: l.P99, testset.CheckMax: l.Max,
+	}[e.Check]
+	kind := e.Target
+	if kind == "" {
+		kind = "all kinds"
+	}
+	shown := (time.Duration(us) * time.Microsecond).String()
+	c.number(e, us, shown, e.Check+" latency (%s): %s, want %s", kind)
+}

@@ -1,0 +1,355 @@
+package judge
+
+import (
+	"fmt"
+	"maps"
+	"strings"
+
+	"paxbank/client/outcome"
+	"paxbank/client/record"
+)
+
+// money checks the balance of every item, the sum of every cluster and the total of the
+// bank against the committed transfers.
+//
+// A committed call counts on both sides. Transfers that a replica has prepared and
+// cannot decide, because the other cluster lost its quorum, are excluded. A transfer
+// with an unknown outcome may have happened or not, but on both sides alike, so there
+// must be one choice of such transfers that explains every item. Transfers of earlier
+// sets may have been applied on one side already before this set.
+func (f *facts) money() []finding {
+	a := &f.accounts
+	out := f.itemChecks(a.want, a.off, a.explained)
+	return append(out, f.sums(maps.Clone(a.want), a.got, a.explained)...)
+}
+
+// accounts has the changes of all items during the set.
+type accounts struct {
+	want map[int64]int64 // by committed calls
+	got  map[int64]int64 // the actual ones, on clusters that answered
+	off  []int64         // items for which they differ
+	// explained is the search for unknown transfers that explain the differences.
+	explained explanation
+}
+
+func (f *facts) reckon() accounts {
+	a := accounts{want: map[int64]int64{}, got: map[int64]int64{}}
+	for i := range f.set.Calls {
+		if c := &f.set.Calls[i]; c.Kind != "read" && c.Outcome == outcome.Committed {
+			f.addEffect(a.want, c)
+		}
+	}
+	for _, item := range f.items() {
+		c, _ := f.cluster(item)
+		if f.best[c] == nil {
+			continue
+		}
+		a.got[item] = f.balance(f.best[c], item) - f.doubt[c].delta[item] - f.set.StartBalance(item)
+		if a.got[item] != a.want[item] {
+			a.off = append(a.off, item)
+		}
+	}
+	a.explained = f.explain(a.want, a.got, a.off)
+	return a
+}
+
+// addEffect adds the effect of a committed call to its items. A side that is still
+// prepared is omitted: its cluster has not decided yet.
+func (f *facts) addEffect(sum map[int64]int64, c *record.Call) {
+	if i, ok := f.cluster(c.Command.From); ok && !f.doubt[i].requests[requestOf(c)] {
+		sum[c.Command.From] -= c.Command.Amount
+	}
+	if i, ok := f.cluster(c.Command.To); ok && !f.doubt[i].requests[requestOf(c)] {
+		sum[c.Command.To] += c.Command.Amount
+	}
+}
+
+// explanation is the result of the search for a choice of unknown transfers.
+type explanation struct {
+	verdict Verdict // Pass: some choice explains every item; Fail: none does
+	// applied are the unknown transfers that the choice takes as committed.
+	applied []choice
+	cause   string // why the verdict is Unknown
+	open    map[int64]bool
+}
+
+// choice is a transfer that may have happened, and its effect on the items that are
+// known.
+type choice struct {
+	call   *record.Call
+	effect map[int64]int64
+}
+
+// explain searches for a choice of unknown transfers that accounts for the wrong items.
+// Each unknown transfer touches two items, so the search is small.
+func (f *facts) explain(want, got map[int64]int64, off []int64) explanation {
+	e := explanation{verdict: Pass, open: map[int64]bool{}}
+	incomplete := false
+	for c := range f.doubt {
+		if f.best[c] == nil || f.doubt[c].complete {
+			continue
+		}
+		incomplete = true
+		s := f.best[c]
+		e.cause = fmt.Sprintf("%s has %d prepared transfers, but its log shows only %d", s.ID, s.Prepared, len(f.doubt[c].rows))
+		for _, item := range off {
+			if i, _ := f.cluster(item); i == c {
+				e.open[item] = true
+			}
+		}
+	}
+	var choices []choice
+	effects := make([]map[int64]int64, 0, len(f.unknowns))
+	for _, x := range f.carried() {
+		e.open[x.item] = true
+		if _, asked := got[x.item]; asked {
+			effect := map[int64]int64{x.item: x.change}
+			choices, effects = append(choices, choice{x.call, effect}), append(effects, effect)
+		}
+	}
+	for _, c := range f.unknowns {
+		effect := map[int64]int64{}
+		f.addEffect(effect, c)
+		for item := range effect {
+			e.open[item] = true
+			if _, asked := got[item]; !asked {
+				delete(effect, item)
+			}
+		}
+		if len(effect) > 0 {
+			choices = append(choices, choice{c, effect})
+			effects = append(effects, effect)
+		}
+	}
+	if len(off) == 0 && len(choices) == 0 {
+		return e
+	}
+	lack := map[int64]int64{} // differences that the choice must explain
+	last := map[int64]int{}   // the last choice that touches an item
+	for item := range got {
+		if d := got[item] - want[item]; d != 0 {
+			lack[item] = d
+		}
+	}
+	for i := range effects {
+		for item := range effects[i] {
+			last[item] = i
+		}
+	}
+	for item := range lack {
+		if _, touched := last[item]; touched {
+			continue
+		}
+		if !e.open[item] {
+			e.verdict = Fail
+			return e
+		}
+		e.verdict = Unknown // the log is incomplete there
+	}
+	if e.verdict == Unknown {
+		return e
+	}
+	const most = 1 << 20
+	chosen, ok, exhausted := choose(effects, lack, last, most)
+	switch {
+	case ok:
+		for i := range choices {
+			if chosen[i] {
+				e.applied = append(e.applied, choices[i])
+			}
+		}
+	case exhausted:
+		e.verdict, e.cause = Unknown, fmt.Sprintf("the outcomes of %d transfers are unknown, too many to try all combinations", len(choices))
+	case incomplete:
+		e.verdict = Unknown
+	default:
+		e.verdict = Fail
+	}
+	return e
+}
+
+// itemChecks reports every wrong item, or a single pass for all.
+func (f *facts) itemChecks(want map[int64]int64, off []int64, e explanation) []finding {
+	items := len(f.items())
+	if e.verdict == Pass {
+		c := found(kindBalance, Pass, words("what committed transfers give"), words("the same"), "").titled("every item")
+		if len(e.applied) > 0 {
+			c.message = say("if these transfers with unknown outcome committed: %s", texts(e.applied))
+		}
+		return []finding{c}
+	}
+	var out []finding
+	for n, item := range off {
+		if n == maxListed {
+			more := found(kindBalance, e.verdict, value{}, number(len(off)-n), "%d more of %d items do not match the committed transfers", len(off)-n, items)
+			more.omitted = len(off) - n
+			out = append(out, more.titled("more items"))
+			break
+		}
+		c, _ := f.cluster(item)
+		start := f.set.StartBalance(item)
+		expected := number(start + want[item] + f.doubt[c].delta[item])
+		where := f.valuesByNode(c, item)
+		verdict, note := e.verdict, ""
+		if verdict == Fail && e.open[item] {
+			low, high := f.possibleChange(item, want[item])
+			note = fmt.Sprintf(", or %d to %d with transfers of unknown outcome, which must be applied on both sides or on neither", start+low, start+high)
+		}
+		if verdict == Unknown {
+			note = "; " + e.cause
+		}
+		got := number(f.balance(f.best[c], item))
+		check := found(kindBalance, verdict, expected, got,
+			"item %d on %s, want %s (%d at the start, %+d by committed transfers)%s: balances must match the committed transfers",
+			item, where, expected, start, want[item], note).onItem(item)
+		check.lines = f.linesOf(item)
+		check.add("%s%s", touched(check.lines), f.logEvidence(f.best[c], item))
+		check.lines = check.lines[:min(len(check.lines), maxListed)]
+		check.rule = "every balance matches the committed transfers, each applied exactly once on both sides"
+		check.difference = say("item %d on %s: want %s, got %s", item, f.best[c].ID, expected, got)
+		out = append(out, check)
+	}
+	if e.verdict == Unknown && len(out) == 0 {
+		out = append(out, found(kindBalance, Unknown, words("what committed transfers give"), value{}, "%s", e.cause).titled("every item"))
+	}
+	return out
+}
+
+// linesOf returns the lines of the transfers that name an item.
+func (f *facts) linesOf(item int64) []int {
+	var out []int
+	for i := range f.set.Calls {
+		if c := &f.set.Calls[i]; c.Kind != "read" && (c.Command.From == item || c.Command.To == item) {
+			out = append(out, c.Command.Line)
+		}
+	}
+	return out
+}
+
+// possibleChange returns the range of an item's change if any subset of the unknown
+// transfers committed.
+func (f *facts) possibleChange(item, want int64) (low, high int64) {
+	low, high = want, want
+	for _, c := range f.unknowns {
+		effect := map[int64]int64{}
+		f.addEffect(effect, c)
+		low += min(effect[item], 0)
+		high += max(effect[item], 0)
+	}
+	for _, x := range f.carried() {
+		if x.item == item {
+			low, high = low+min(x.change, 0), high+max(x.change, 0)
+		}
+	}
+	return low, high
+}
+
+// valuesByNode lists the balances of an item on the live replicas: "n1,n2,n3: 9".
+func (f *facts) valuesByNode(c int, item int64) string {
+	var parts []string
+	byValue := map[int64][]string{}
+	var order []int64
+	for _, s := range f.responsive(c) {
+		b := f.balance(s, item)
+		if byValue[b] == nil {
+			order = append(order, b)
+		}
+		byValue[b] = append(byValue[b], s.ID)
+	}
+	for _, b := range order {
+		parts = append(parts, fmt.Sprintf("%s: %d", strings.Join(byValue[b], ","), b))
+	}
+	return strings.Join(parts, "; ")
+}
+
+func texts(list []choice) string {
+	var parts []string
+	for i, p := range list {
+		if i == maxListed {
+			parts = append(parts, fmt.Sprintf("and %d more", len(list)-i))
+			break
+		}
+		parts = append(parts, p.call.Command.Text)
+	}
+	return strings.Join(parts, "; ")
+}
+
+// sums compares the total balance of every cluster, and of all together, with the
+// committed transfers.
+func (f *facts) sums(want, got map[int64]int64, e explanation) []finding {
+	for _, p := range e.applied {
+		for item, d := range p.effect {
+			want[item] += d
+		}
+	}
+	wantSum, gotSum := make([]int64, len(f.nodes)), make([]int64, len(f.nodes))
+	for item, d := range want {
+		if c, ok := f.cluster(item); ok {
+			wantSum[c] += d
+		}
+	}
+	for item, d := range got {
+		c, _ := f.cluster(item)
+		gotSum[c] += d
+	}
+	var out []finding
+	all, wantAll, gotAll := true, int64(0), int64(0)
+	start := f.startTotals()
+	for c := range f.nodes {
+		if f.best[c] == nil {
+			all = false
+			continue
+		}
+		id := f.top.Clusters[c].ID
+		wantAll += start[c] + wantSum[c]
+		gotAll += start[c] + gotSum[c]
+		out = append(out, total(start[c]+wantSum[c], start[c]+gotSum[c], e, "the items of "+id, " on "+f.best[c].ID).onCluster(id))
+	}
+	if all && len(f.nodes) > 1 {
+		out = append(out, total(wantAll, gotAll, e, "all balances", "").titled("total"))
+	}
+	return out
+}
+
+// total compares what some balances add up to with what the committed transfers give.
+func total(want, got int64, e explanation, what, where string) finding {
+	c := found(kindTotal, Pass, number(want), number(got), "")
+	switch {
+	case want != got:
+		c.verdict = Fail
+		c.add("%s add up to %d%s, want %d (%+d): invariant money, balances with every committed transfer counted on both sides add up to the initial total", what, got, where, want, got-want)
+		if e.verdict == Unknown {
+			c.verdict = Unknown
+			c.add("; %s", e.cause)
+		}
+	case e.verdict == Unknown:
+		c.unknown("%s", e.cause)
+	}
+	return c
+}
+
+// startTotals returns the total balance at the start of the set of the items that every cluster has
+// at the end.
+func (f *facts) startTotals() []int64 {
+	sums := make([]int64, len(f.nodes))
+	for _, r := range f.top.Items.Ranges {
+		sums[r.Cluster] += f.top.InitialBalance * (r.Last - r.First + 1)
+	}
+	for item, b := range f.top.Balances {
+		if c, ok := f.cluster(item); ok {
+			sums[c] += b - f.top.InitialBalance
+		}
+	}
+	for _, item := range f.owners.Moved() { // it counts where it is at the end
+		from, _ := f.top.Items.Cluster(item)
+		to, _ := f.cluster(item)
+		sums[from] -= f.top.InitialBalance
+		sums[to] += f.top.InitialBalance
+	}
+	for item, b := range f.set.StartBalances {
+		if c, ok := f.cluster(item); ok {
+			sums[c] += b - f.top.Balance(item)
+		}
+	}
+	return sums
+}

@@ -1,0 +1,18 @@
+package judge
+
+import (
+	"slices"
+
+	"paxbank/client/record"
+)
+
+// EndedRestless reports whether the nodes were not idle at the end of a set.
+func EndedRestless(set *record.Set) bool {
+	return slices.ContainsFunc(set.Problems, func(p record.Problem) bool { return p.Kind == record.NotIdleAtEnd })
+}
+
+// StayedStuck reports whether a set shows that waiting does not help this bank: it did not come to
+// rest, and it failed as a right bank does not, however slow it is.
+func StayedStuck(set *record.Set, v *SetVerdict) bool {
+	return EndedRestless(set) && v.Verdict == Fail && !Slowness(v)
+}

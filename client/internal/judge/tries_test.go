@@ -1,0 +1,155 @@
+package judge
+
+import (
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"paxbank/client/outcome"
+	"paxbank/client/record"
+	"paxbank/client/testset"
+	"paxbank/internal/topology"
+)
+
+// A transfer is aborted without reason, as by a right bank whose timeouts expire, and something else
+// happens. What no timeout explains is never put down to a busy machine.
+func TestSlowness(t *testing.T) {
+	file, err := testset.Parse("t.csv", []byte("1,\"(1, 2, 4)\"\n,\"(3, 3001, 2)\"\n,\"(5, 6, 1)\"\n,(2)\n,(5)\n"))
+	if err != nil {
+		t.Fatal(err)
+	}
+	top := topology.Default()
+	if errs := file.Check(&file.Sets[0], top); len(errs) > 0 {
+		t.Fatal(errs)
+	}
+	// add changes the balance of an item on some nodes.
+	add := func(r *record.Set, nodes string, item, by int64) {
+		for i := range r.Nodes {
+			if strings.Contains(nodes, r.Nodes[i].ID) {
+				r.Nodes[i].Balances[item] += by
+			}
+		}
+	}
+	for _, c := range []struct {
+		name   string
+		change func(r *record.Set)
+		want   bool
+	}{
+		{"nothing else", func(*record.Set) {}, true},
+		{"another transfer is refused", func(r *record.Set) {
+			r.Calls[2].Outcome, r.Calls[4].Value = outcome.Unavailable, 10
+			r.Audit = nil
+			add(r, "n1 n2 n3", 5, 1)
+			add(r, "n1 n2 n3", 6, -1)
+		}, true},
+		{"a read has no answer", func(r *record.Set) {
+			r.Calls[4].Outcome, r.Calls[4].Value, r.Calls[4].End = outcome.Unknown, 0, r.Calls[4].Start+r.Deadline
+		}, true},
+		{"money is created", func(r *record.Set) { add(r, "n1 n2 n3", 5, 7) }, false},
+		{"money is lost", func(r *record.Set) { add(r, "n4 n5 n6", 3001, -2) }, false},
+		{"a replica differs", func(r *record.Set) { add(r, "n2", 6, 1) }, false},
+		{"a transfer is applied twice", func(r *record.Set) { add(r, "n1 n2 n3", 5, -1); add(r, "n1 n2 n3", 6, 1) }, false},
+		{"the aborted transfer is applied", func(r *record.Set) { add(r, "n1 n2 n3", 1, -4); add(r, "n1 n2 n3", 2, 4) }, false},
+		{"a read shows the aborted transfer", func(r *record.Set) { r.Calls[3].Value = 14 }, false},
+		{"a read misses a transfer", func(r *record.Set) { r.Calls[4].Value = 10 }, false},
+		{"a lock is left", func(r *record.Set) { r.Nodes[0].Locks = 1 }, false},
+		{"a process ends", func(r *record.Set) { r.Crashed = map[string]string{"n9": "signal: killed"} }, false},
+		{"nodes lack a call", func(r *record.Set) {
+			for i := range r.Calls {
+				r.Calls[i].Outcome, r.Calls[i].End = outcome.Unknown, r.Calls[i].Start+r.Deadline
+			}
+			r.Problems = []record.Problem{{Kind: record.Unimplemented, Text: "Submit: not implemented by this node"}}
+		}, false},
+	} {
+		b := &bank{t: t, top: top, mistakes: []string{"aborted-without-reason"}, fault: "pause"}
+		r := b.run(&file.Sets[0], nil)
+		c.change(r)
+		for _, semantics := range []string{"strict", "course"} {
+			r.Semantics = semantics
+			v := Set(r, nil)
+			Find(r, nil, &v)
+			if v.Verdict == Pass || Slowness(&v) != c.want {
+				t.Errorf("%s, %s: %s, a busy machine explains it: %v, want %v:%s", c.name, semantics, v.Verdict, !c.want, c.want, shown(&v))
+			}
+		}
+	}
+}
+
+// The same for a commit without a majority, and for recorded runs.
+func TestSlownessOfMistakes(t *testing.T) {
+	file, top := course(t)
+	b := &bank{t: t, top: top, mistakes: []string{"aborted-without-reason", "commit-without-majority"}, fault: "pause"}
+	r := b.run(&file.Sets[3], nil)
+	v := Set(r, nil)
+	if Find(r, nil, &v); len(v.Causes) != 2 || Slowness(&v) {
+		t.Errorf("a commit without a majority is put down to a busy machine:%s", shown(&v))
+	}
+	paths, err := filepath.Glob("testdata/*.jsonl")
+	if err != nil || len(paths) == 0 {
+		t.Fatalf("%d histories: %v", len(paths), err)
+	}
+	for _, path := range paths {
+		run := recorded(t, path)
+		for i := range run.Sets {
+			set := &run.Sets[i]
+			v := Set(set, nil)
+			Find(set, nil, &v)
+			want := strings.HasPrefix(filepath.Base(path), "aborted-without-reason.")
+			if v.Verdict == Fail && Slowness(&v) != want {
+				t.Errorf("%s, set %d: a busy machine explains it: %v:%s", path, set.Set.Number, !want, shown(&v))
+			}
+		}
+	}
+}
+
+func TestCounts(t *testing.T) {
+	verdict := func(v Verdict, cause string) *SetVerdict {
+		return &SetVerdict{Verdict: v, Checks: []Check{{Source: SourceOracle, Verdict: v}}, Causes: []Cause{{Name: cause, Checks: []int{0}}}}
+	}
+	aborted, unanswered := verdict(Fail, "aborted-without-reason"), verdict(Unknown, "no-answer")
+	failed, unknown := record.Try{Verdict: "fail"}, record.Try{Verdict: "unknown"}
+	for _, c := range []struct {
+		name    string
+		v       *SetVerdict
+		earlier []record.Try
+		want    bool
+	}{
+		{"a pass", &SetVerdict{Verdict: Pass}, nil, true},
+		{"a pass after failures", &SetVerdict{Verdict: Pass}, []record.Try{failed, unknown}, true},
+		{"aborted", aborted, nil, false},
+		{"aborted again", aborted, []record.Try{failed}, true},
+		{"aborted after an unknown result", aborted, []record.Try{unknown}, false},
+		{"no answer", unanswered, nil, false},
+		{"no answer after a failure", unanswered, []record.Try{failed}, false},
+		{"the last try", unanswered, []record.Try{unknown, unknown}, true},
+		{"what no busy machine explains", verdict(Fail, "applied-twice"), nil, true},
+	} {
+		if got := Counts(c.v, c.earlier); got != c.want {
+			t.Errorf("%s: %v, want %v", c.name, got, c.want)
+		}
+	}
+}
+
+func TestKnown(t *testing.T) {
+	for name, c := range map[string]struct {
+		earlier, now *SetVerdict
+		want         bool
+	}{
+		"the same":        {showing(Fail, noReason), showing(Fail, noReason), true},
+		"another mistake": {showing(Fail, dropped), showing(Fail, noReason), false},
+		"worse":           {showing(Unknown, noReason), showing(Fail, noReason), false},
+		"late again":      {showing(Unknown, silent), showing(Unknown, silent), false},
+	} {
+		if got := Known(c.now, []SetVerdict{*c.earlier}); got != c.want {
+			t.Errorf("%s: %t", name, got)
+		}
+	}
+}
+
+func TestAnOverlappedTryUsesUpNone(t *testing.T) {
+	for _, overlapped := range []bool{false, true} {
+		if Counts(showing(Fail, noReason), []record.Try{{Verdict: string(Fail), Overlapped: overlapped}}) == overlapped {
+			t.Errorf("after a failure with overlapped %t, the next one counts: %[1]t", overlapped)
+		}
+	}
+}
