@@ -31,7 +31,7 @@
 //	session.go   Session: transfers and reads, and the identity of requests
 //	moves.go     moving items, and following them
 //	resolve.go   resolving unknown outcomes
-//	retry.go     finding the node that answers a request, and repeating it
+//	retry*.go    finding the node that answers a request, and repeating it
 //	answer.go    interpreting answers
 //	nodes.go     the connections to all nodes
 //	conn.go      the connection to one node, and unary calls
