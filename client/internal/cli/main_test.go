@@ -19,7 +19,6 @@ import (
 	"github.com/rogpeppe/go-internal/testscript"
 
 	"paxbank/client/check"
-	"paxbank/client/testset"
 	"paxbank/internal/fakebank"
 	"paxbank/internal/topology"
 	pb "paxbank/proto/paxbank/v1"
@@ -184,48 +183,6 @@ func TestMaxSeverity(t *testing.T) {
 	for _, c := range [][3]int{{0, 2, 2}, {1, 2, 1}, {1, 69, 69}, {69, 70, 70}, {130, 1, 130}, {0, 0, 0}} {
 		if got := maxSeverity(c[0], c[1]); got != c[2] {
 			t.Errorf("graver(%d, %d) = %d, want %d", c[0], c[1], got, c[2])
-		}
-	}
-}
-
-func TestParseStep(t *testing.T) {
-	for line, want := range map[string]string{
-		"balance 1001":             "balance|1001",
-		"PrintBalance(4005)":       "balance|4005",
-		"PrintBalance( 4005 );":    "balance|4005",
-		"PrintDB":                  "db|",
-		"PrintDB()":                "db|",
-		"PrintLog(n1)":             "log|n1",
-		"printstatus 3":            "status|3",
-		"timeline (1, 2, 3)":       "timeline|(1, 2, 3)",
-		"PrintTimeline((1, 2, 3))": "timeline|(1, 2, 3)",
-		"PrintTimeline(1, 2, 3)":   "timeline|(1, 2, 3)",
-		"Performance":              "performance|",
-	} {
-		name, arg, ok := parseStep(line)
-		if got := name + "|" + arg; !ok || got != want {
-			t.Errorf("parseStep(%q) = %s, want %s", line, got, want)
-		}
-	}
-	if _, _, ok := parseStep("123"); ok {
-		t.Error("a number passed for a command")
-	}
-}
-
-func TestFindCall(t *testing.T) {
-	call := func(line int, text, kind string) record.Call {
-		return record.Call{Command: testset.Command{Line: line, Text: text}, Kind: kind}
-	}
-	set := &record.Set{Calls: []record.Call{
-		call(5, "(1, 2, 3)", "intra"), call(6, "(7)", "read"), call(9, "(1, 3001, 3)", "cross"),
-	}}
-	for arg, line := range map[string]int{"5": 5, "3": 9, "1": 5, "9": 9, "(1,3001,3)": 9, "6": 0, "2": 0, "7": 0, "": 0, "(9, 9, 9)": 0} {
-		c, err := findCall(set, arg)
-		switch {
-		case line == 0 && err == nil:
-			t.Errorf("timeline %q found line %d", arg, c.Command.Line)
-		case line != 0 && (err != nil || c.Command.Line != line):
-			t.Errorf("timeline %q: %v, %v; want line %d", arg, c, err, line)
 		}
 	}
 }

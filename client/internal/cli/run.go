@@ -15,6 +15,7 @@ import (
 	"paxbank/client/check"
 	"paxbank/client/escape"
 	"paxbank/client/harness"
+	"paxbank/client/internal/dialogue"
 	"paxbank/client/internal/invoked"
 	"paxbank/client/internal/watch"
 	"paxbank/client/plan"
@@ -49,9 +50,6 @@ type execution struct {
 	out    io.Writer // tables; discarded with --json
 	opts   report.Options
 	screen *report.Screen
-	quit   bool // the user ended the run
-	// explained: the user was told about the commands of --step.
-	explained bool
 }
 
 func (c *runCommand) run(d *cli) (int, error) {
@@ -232,7 +230,7 @@ func (c *runCommand) repeatArgs(p *plan.Plan, v *check.SetVerdict) []string {
 }
 
 func (x *execution) before(ctx context.Context, set *plan.Set) harness.Answer {
-	return x.askBefore(ctx, set.Number, len(set.Commands))
+	return x.dialogue().Before(ctx, set.Number, len(set.Commands))
 }
 
 // after prints a set that was checked and, with --step, accepts commands about it.
@@ -247,9 +245,9 @@ func (x *execution) after(ctx context.Context, r *runner.Runner, set *record.Set
 		x.printTimelines(ctx, r, set)
 	}
 	if x.Step && ctx.Err() == nil {
-		x.commands(ctx, r, set)
+		return x.dialogue().After(ctx, r, set), nil
 	}
-	if x.quit || x.Watch && v.Verdict != check.Pass {
+	if x.Watch && v.Verdict != check.Pass {
 		return harness.Quit, nil
 	}
 	return harness.Go, nil
@@ -317,19 +315,8 @@ func (x *execution) printTimelines(ctx context.Context, r *runner.Runner, set *r
 			fmt.Fprintf(x.out, "… timelines of the first %d cross-shard transfers only\n", maxTimelines)
 			return
 		}
-		if err := x.timeline(ctx, r, x.out, c); err != nil {
+		if err := dialogue.Timeline(ctx, r, x.out, c); err != nil {
 			x.note("%v", err)
 		}
 	}
-}
-
-func (x *execution) timeline(ctx context.Context, r *runner.Runner, out io.Writer, c *record.Call) error {
-	lines, err := r.Timelines(context.WithoutCancel(ctx), c.ClientID, c.Timestamp)
-	if err == nil {
-		err = report.PrintTimeline(out, c, lines)
-	}
-	if err != nil {
-		return fmt.Errorf("timeline of %s: %w", c.Command.Text, err)
-	}
-	return nil
 }

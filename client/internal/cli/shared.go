@@ -17,6 +17,7 @@ import (
 
 	"paxbank/client/check"
 	"paxbank/client/escape"
+	"paxbank/client/internal/dialogue"
 	"paxbank/client/internal/invoked"
 	"paxbank/client/launch"
 	"paxbank/client/plan"
@@ -30,7 +31,7 @@ type cli struct {
 	stdin          *os.File
 	stdout, stderr *os.File
 	args           []string
-	input          *lineReader // of --step
+	talk           *dialogue.Dialogue // of --step; see dialogue
 	// parent ends a run of --watch. The signals are handled outside of it.
 	parent context.Context
 	// building is set while the build command of paxbank.yaml runs.
@@ -52,6 +53,14 @@ func (d *cli) setProcesses(f *launch.Processes) {
 		return
 	}
 	d.processes = slices.DeleteFunc(d.processes, func(p *launch.Processes) bool { return len(p.PIDs()) == 0 })
+}
+
+// dialogue returns the one reader of the user's input.
+func (d *cli) dialogue() *dialogue.Dialogue {
+	if d.talk == nil {
+		d.talk = dialogue.New(d.stdin, d.stdout, d.stderr, d.note)
+	}
+	return d.talk
 }
 
 // note prints a message. On a terminal it is wrapped at words.

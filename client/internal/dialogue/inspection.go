@@ -1,7 +1,6 @@
-package cli
+package dialogue
 
 import (
-	"bufio"
 	"bytes"
 	"context"
 	"fmt"
@@ -21,112 +20,13 @@ import (
 	"paxbank/client/testset"
 )
 
-// lineReader reads lines in the background, so that the caller can also wait for an
-// interrupt.
-type lineReader struct {
-	lines chan string // closed at the end of the input
-}
-
-// newLineReader starts reading. A read from a terminal cannot be interrupted, so the
-// goroutine may run until the process exits.
-func newLineReader(r io.Reader) *lineReader {
-	l := &lineReader{lines: make(chan string)}
-	go func() {
-		defer close(l.lines)
-		scanner := bufio.NewScanner(r)
-		for scanner.Scan() {
-			l.lines <- scanner.Text()
-		}
-	}()
-	return l
-}
-
-// next returns the next line, or false at the end of the input or when ctx ends.
-func (l *lineReader) next(ctx context.Context) (string, bool) {
-	select {
-	case line, ok := <-l.lines:
-		return strings.TrimSpace(line), ok
-	case <-ctx.Done():
-		return "", false
-	}
-}
-
-func (d *cli) reader() *lineReader {
-	if d.input == nil {
-		d.input = newLineReader(d.stdin)
-	}
-	return d.input
-}
-
-// ask prints a prompt if the input is a terminal, and returns the answer; false at the
-// end of the input or when ctx ends.
-func (d *cli) ask(ctx context.Context, prompt string) (string, bool) {
-	terminal := isatty.IsTerminal(d.stdin.Fd())
-	if terminal {
-		fmt.Fprint(d.stderr, prompt)
-	}
-	line, ok := d.reader().next(ctx)
-	if !ok && terminal {
-		fmt.Fprintln(d.stderr)
-	}
-	return line, ok
-}
-
-// askBefore asks what to do with the next set. The end of the input ends the run.
-func (d *cli) askBefore(ctx context.Context, number, commands int) harness.Answer {
-	for {
-		plural := "s"
-		if commands == 1 {
-			plural = ""
-		}
-		line, ok := d.ask(ctx, fmt.Sprintf("set %d, %d command%s: press Enter to run, or type skip or quit > ", number, commands, plural))
-		if !ok {
-			return harness.Quit
-		}
-		switch strings.ToLower(line) {
-		case "", "run", "next":
-			return harness.Go
-		case "skip", "s":
-			return harness.Skip
-		case "quit", "q", "exit":
-			return harness.Quit
-		case "help":
-			d.note("press Enter to run the set; skip skips it, quit ends the run. After a set there are more\n%s", stepHelp)
-			continue
-		}
-		d.note("%q: press Enter to run the set, or type skip or quit", line)
-	}
-}
-
-const stepHelp = `Print what the nodes report (short forms in brackets):
-  PrintBalance(1001)   an item on every node of its cluster (balance 1001)
-  PrintDB              modified items on all nodes (db)
-  PrintView            NEW-VIEW messages (view)
-  PrintPerformance     throughput and latency (performance)
-  PrintLog(n1)         a node's log, or without a node every log (log n1)
-  PrintStatus(3)       sequence number 3 on all nodes, or all numbers (status 3)
-  PrintLocks           locks that are held (locks)
-  PrintTimeline(3)     the locks of the transfer on line 3 of the file, or of the
-                       3rd command; its text will do, too (timeline 3)
-Act on the bank; separate several commands by semicolons:
-  F(n3)  R(n3)         fail a node, recover it
-  LF  LF(c2)           fail the leader of every cluster, of one cluster
-  P(n1 | n2, n3)  H    cut the links between nodes, let them work again
-  M(1001, c2)          move item 1001 to cluster c2
-  PrintReshard         move items so that fewer transfers are cross-shard
-  (1001, 3008, 4)      transfer 4 from item 1001 to item 3008
-  (1001)               read an item
-This changes what is printed from then on, but neither the verdict nor the files.
-Go on:
-  next, or just Enter  continue with the next set
-  quit                 end the run; the remaining sets are skipped`
-
 // commandPattern splits "balance 1001" and "PrintBalance(1001)" into name and argument.
 var commandPattern = regexp.MustCompile(`^([A-Za-z]+)\s*(.*)$`)
 
 // inspection is the dialogue about a set that has run.
 type inspection struct {
-	*execution
+	*Dialogue
+	out    io.Writer
 	runner *runner.Runner
 	// now is the set with the commands that the user added, and the present state of the
 	// nodes. The recorded set does not change.
@@ -135,31 +35,30 @@ type inspection struct {
 	typed string
 }
 
-// commands accepts commands about a set that has run, until an empty line or quit, which
-// ends the run.
-func (x *execution) commands(ctx context.Context, r *runner.Runner, set *record.Set) {
-	i := &inspection{execution: x, runner: r, now: set}
-	if isatty.IsTerminal(x.stdin.Fd()) && !x.explained {
-		x.explained = true
-		x.note("PrintDB, PrintBalance(1001), F(n3), (1001, 3008, 4), …; help lists all commands")
+// After accepts commands about a set that has run, until an empty line or quit, which ends the
+// run.
+func (d *Dialogue) After(ctx context.Context, r *runner.Runner, set *record.Set) harness.Answer {
+	i := &inspection{Dialogue: d, out: d.stdout, runner: r, now: set}
+	if isatty.IsTerminal(d.stdin.Fd()) && !d.explained {
+		d.explained = true
+		d.note("%s", hint(set))
 	}
 	for {
 		line, ok := i.typed, true
 		if i.typed = ""; line == "" {
-			line, ok = x.ask(ctx, fmt.Sprintf("set %d > ", set.Set.Number))
+			line, ok = d.ask(ctx, fmt.Sprintf("set %d > ", set.Set.Number))
 		}
 		if !ok {
-			return
+			return harness.Go
 		}
 		switch strings.ToLower(line) {
 		case "", "next", "run":
-			return
+			return harness.Go
 		case "quit", "q", "exit":
-			x.quit = true
-			return
+			return harness.Quit
 		}
 		if err := i.run(ctx, line); err != nil {
-			x.note("%v", err)
+			d.note("%v", err)
 		}
 	}
 }
@@ -236,14 +135,14 @@ func (i *inspection) execute(ctx context.Context, out io.Writer, line string) er
 	set := i.now
 	switch name {
 	case "help":
-		_, err := fmt.Fprintln(out, stepHelp)
+		_, err := io.WriteString(out, help(set))
 		return err
 	case "balance":
 		item, named := set.Topology.ItemsByName()[arg]
 		if !named {
 			var err error
 			if item, err = strconv.ParseInt(arg, 10, 64); err != nil {
-				return fmt.Errorf("balance: no item given, for example: balance 1001")
+				return fmt.Errorf("balance: no item given, for example: balance %s", samplesOf(set).item)
 			}
 		}
 		c, ok := set.Owners().End(item)
@@ -280,7 +179,7 @@ func (i *inspection) execute(ctx context.Context, out io.Writer, line string) er
 		if err != nil {
 			return err
 		}
-		return i.timeline(ctx, i.runner, out, c)
+		return Timeline(ctx, i.runner, out, c)
 	}
 	return fmt.Errorf("%q is not a command; help lists them", line)
 }
@@ -337,7 +236,7 @@ func findCall(set *record.Set, arg string) (*record.Call, error) {
 			return transferOnly(&set.Calls[i])
 		}
 	}
-	return nil, fmt.Errorf("timeline: no such transfer: give its line in the file, its number in the set, or its text such as (1001, 3001, 10)")
+	return nil, fmt.Errorf("timeline: no such transfer: give its line in the file, its number in the set, or its text")
 }
 
 func transferOnly(c *record.Call) (*record.Call, error) {
@@ -348,3 +247,15 @@ func transferOnly(c *record.Call) (*record.Call, error) {
 }
 
 func withoutSpaces(s string) string { return strings.ReplaceAll(s, " ", "") }
+
+// Timeline asks the nodes for the timeline of a transfer, and prints it.
+func Timeline(ctx context.Context, r *runner.Runner, out io.Writer, c *record.Call) error {
+	lines, err := r.Timelines(context.WithoutCancel(ctx), c.ClientID, c.Timestamp)
+	if err == nil {
+		err = report.PrintTimeline(out, c, lines)
+	}
+	if err != nil {
+		return fmt.Errorf("timeline of %s: %w", c.Command.Text, err)
+	}
+	return nil
+}

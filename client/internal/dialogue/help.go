@@ -1,0 +1,91 @@
+package dialogue
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"paxbank/client/record"
+	"paxbank/internal/topology"
+)
+
+// samples are items, nodes and clusters that a set's bank has, for the examples.
+type samples struct {
+	item, transfer  string
+	node, cluster   string
+	cut             string // the argument of P; "" if the first cluster has one node
+	otherCluster    string // "" if there is one cluster
+	crossShardLine  int    // of a cross-shard transfer of the set, or 0
+	offersOptionals bool   // the nodes returned their logs
+}
+
+func samplesOf(set *record.Set) samples {
+	t := set.Topology
+	ranges := t.Items.Ranges
+	from, to := ranges[0].First, ranges[len(ranges)-1].Last
+	home, _ := set.Owners().End(from)
+	nodes := nodeIDs(&t.Clusters[home])
+	s := samples{item: t.ItemName(from), node: nodes[len(nodes)-1], cluster: t.Clusters[home].ID}
+	if from != to {
+		s.transfer = fmt.Sprintf("(%s, %s, 1)", s.item, t.ItemName(to))
+	}
+	if len(nodes) > 1 {
+		s.cut = s.node + " | " + nodes[0]
+	}
+	if len(t.Clusters) > 1 {
+		s.otherCluster = t.Clusters[(home+1)%len(t.Clusters)].ID
+	}
+	if i := slices.IndexFunc(set.Calls, func(c record.Call) bool { return c.Kind == "cross" && c.Command.Line > 0 }); i >= 0 {
+		s.crossShardLine = set.Calls[i].Command.Line
+	}
+	s.offersOptionals = slices.ContainsFunc(set.Nodes, func(n record.Node) bool { return n.Reachable && n.LogErr == "" })
+	return s
+}
+
+func nodeIDs(c *topology.Cluster) (ids []string) {
+	for _, n := range c.Nodes {
+		ids = append(ids, n.ID)
+	}
+	return ids
+}
+
+// hint returns the line that introduces the commands.
+func hint(set *record.Set) string {
+	s := samplesOf(set)
+	return fmt.Sprintf("Try PrintDB, PrintBalance(%s) or F(%s); help lists all commands", s.item, s.node)
+}
+
+// help lists the commands that work on the bank of a set, with its own items and nodes.
+func help(set *record.Set) string {
+	s := samplesOf(set)
+	var b strings.Builder
+	row := func(works bool, command, meaning string) {
+		if works {
+			fmt.Fprintf(&b, "  %-20s %s\n", command, meaning)
+		}
+	}
+	b.WriteString("Print what the nodes report (short forms in brackets):\n")
+	row(true, "PrintBalance("+s.item+")", "an item on every node of its cluster (balance "+s.item+")")
+	row(true, "PrintDB", "modified items on all nodes (db)")
+	row(true, "PrintPerformance", "throughput and latency (performance)")
+	row(!set.NoViews, "PrintView", "NEW-VIEW messages (view)")
+	row(s.offersOptionals, "PrintLog("+s.node+")", "a node's log; without a node, every log (log "+s.node+")")
+	row(s.offersOptionals, "PrintStatus(2)", "sequence number 2 on all nodes, or all (status 2)")
+	row(s.offersOptionals, "PrintLocks", "locks that are held (locks)")
+	row(s.offersOptionals && s.crossShardLine > 0, fmt.Sprintf("PrintTimeline(%d)", s.crossShardLine), fmt.Sprintf("the locks of the transfer on that line (timeline %d)", s.crossShardLine))
+	b.WriteString("Act on the bank; this changes neither the verdict nor the files:\n")
+	row(s.transfer != "", s.transfer, "transfer 1 from the first item to the second")
+	row(true, "("+s.item+")", "read an item")
+	row(true, "F("+s.node+"); R("+s.node+")", "fail a node, then recover it")
+	row(s.cut != "", "P("+s.cut+"); H", "cut the links between nodes, then heal all links")
+	row(s.offersOptionals && s.otherCluster != "", "M("+s.item+", "+s.otherCluster+")", "move an item to another cluster")
+	row(s.offersOptionals && s.otherCluster != "", "PrintReshard", "move items so that fewer transfers are cross-shard")
+	row(true, "LF("+s.cluster+")", "fail the leader of a cluster; LF fails every leader")
+	b.WriteString("Go on:\n")
+	row(true, "next", "continue with the next set; Enter does the same")
+	row(true, "quit", "end the run and skip the remaining sets")
+	if !s.offersOptionals {
+		b.WriteString("Nodes with the optional calls (docs/protocol.md) have more commands.\n")
+	}
+	return b.String()
+}
