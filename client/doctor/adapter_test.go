@@ -24,7 +24,7 @@ func TestAdapter(t *testing.T) {
 		{"leaders", "item 3 holds 4, want 5", false},
 	} {
 		r := &Report{Findings: []Finding{{Call: "Control.Status", Probe: c.probe, Result: Wrong, Got: c.got}}}
-		r.advise(topology.Default())
+		r.advise(topology.Default(), &Options{})
 		if hint := strings.Contains(r.Advice[0], "(3 clusters, items 1 to 9000): --course, or --clusters"); hint != c.hint {
 			t.Errorf("%s, %s: advice %q", c.probe, c.got, r.Advice)
 		}

@@ -32,6 +32,9 @@ type Options struct {
 	// Dir is an existing directory, which receives the output of every started node in
 	// nodes/ID.log.
 	Dir string
+	// Steps is the directory with the test sets of testsets/steps, or "". With it the advice has the
+	// command that tests each step, in which Program starts paxbank.
+	Steps, Program string
 	// Progress, when set, is called with the name of each scenario.
 	Progress func(string)
 	// Notice, when set, is called with a sentence that the user should read now.

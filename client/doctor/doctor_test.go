@@ -142,7 +142,7 @@ func TestMissingL2IsNotGraded(t *testing.T) {
 	if err := r.Print(&b); err != nil {
 		t.Fatal(err)
 	}
-	if text := b.String(); !strings.Contains(text, "\nL2: not graded\n") || !strings.Contains("\n"+text, "\nnot graded  Bank.Resolve, ") || strings.Contains(text, "missing") {
+	if text := b.String(); !strings.Contains(text, "\nOptional calls (level 2): not graded\n") || !strings.Contains("\n"+text, "\nnot graded  Bank.Resolve, ") || strings.Contains(text, "missing") {
 		t.Errorf("wrong report:\n%s", text)
 	}
 }
@@ -330,7 +330,7 @@ func TestWrongEffectsAreFound(t *testing.T) {
 	if r.Sound() {
 		t.Error("a bank that applies transfers twice is sound")
 	}
-	if first := r.Advice[0]; !strings.HasPrefix(first, "L0 Bank.Submit, the same again") {
+	if first := r.Advice[0]; !strings.HasPrefix(first, "Step 1, Memory: Bank.Submit, the same again") {
 		t.Errorf("advice begins with %q", first)
 	}
 }

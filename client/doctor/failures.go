@@ -42,7 +42,7 @@ func (s *suite) minorityFails(ctx context.Context) error {
 	}
 	if _, err := s.leader(ctx, rest); err != nil {
 		s.wrong(minority, "after SetLive(false) of leader %s: %v", leader.id, err)
-		return err
+		return s.followerFails(ctx)
 	}
 	q := s.request(from, to, 1)
 	r, err := s.submit(ctx, rest, q)
@@ -55,15 +55,52 @@ func (s *suite) minorityFails(ctx context.Context) error {
 		return errNoTransfer
 	}
 	s.ok(minority)
-	switch b, listed, err := leader.balance(ctx, from); {
+	s.checkMissedTransfer(ctx, leader, from, wantBalance)
+	return nil
+}
+
+// followerFails tries what does not need an election on a bank that has none yet: it disconnects a
+// follower, and connects it again.
+func (s *suite) followerFails(ctx context.Context) error {
+	if _, err := s.prepare(ctx); err != nil {
+		return err
+	}
+	if _, err := s.awaitIdle(ctx); err != nil {
+		return err
+	}
+	leader, err := s.leader(ctx, s.nodesOf(0))
+	if err != nil {
+		return err
+	}
+	follower := others(s.nodesOf(0), leader)[0]
+	if err := s.setLive(ctx, false, follower); err != nil {
+		return fmt.Errorf("node could not be disconnected: %s", errorText(err))
+	}
+	from, to := s.items[0][0], s.items[0][1]
+	q := s.request(from, to, 1)
+	switch r, err := s.submit(ctx, []*node{leader}, q); {
 	case err != nil:
-		s.callFailed(frozen, "Balance of node "+leader.id, err)
-	case !listed || b != wantBalance:
-		s.wrong(frozen, "Balance of node %s, which failed when the balance of item %d was %d: %d", leader.id, from, wantBalance, b)
+		s.callFailed(recovers, "Submit "+text(q)+" while "+follower.id+" is disconnected", err)
+		return errNoTransfer
+	case r.GetResult() != pb.Result_RESULT_COMMITTED:
+		s.wrong(recovers, "Submit %s while %s is disconnected: %s", text(q), follower.id, answer(r))
+		return errNoTransfer
+	}
+	s.checkMissedTransfer(ctx, follower, from, s.top.Balance(from)-1)
+	return nil
+}
+
+// checkMissedTransfer checks a disconnected node that has missed a transfer of 1 from an item: it
+// keeps the old balance, and catches up when it is back.
+func (s *suite) checkMissedTransfer(ctx context.Context, n *node, item, old int64) {
+	switch b, listed, err := n.balance(ctx, item); {
+	case err != nil:
+		s.callFailed(frozen, "Balance of node "+n.id, err)
+	case !listed || b != old:
+		s.wrong(frozen, "Balance of node %s, which failed when the balance of item %d was %d: %d", n.id, item, old, b)
 	}
 	s.ok(frozen)
-	s.checkRecovery(ctx, leader, from, wantBalance-1)
-	return nil
+	s.checkRecovery(ctx, n, item, old-1)
 }
 
 // checkDisconnected checks a node that was just disconnected, with no call in progress.

@@ -1,6 +1,7 @@
 package doctor
 
 import (
+	"fmt"
 	"os"
 	"path/filepath"
 	"regexp"
@@ -79,13 +80,16 @@ func TestVerdicts(t *testing.T) {
 	}{
 		{"all probes pass", nil, [3]string{"L0 complete", "L1 complete", "L2 complete"}, true, ""},
 		{"one L2 call missing", map[id]Result{locks: Missing},
-			[3]string{"L0 complete", "L1 complete", "L2: 1 of 16 calls not graded"}, true, "L2 Inspect.Locks: build it"},
+			[3]string{"L0 complete", "L1 complete", "L2: 1 of 16 calls not graded"}, true, "Optional: build Inspect.Locks"},
 		{"one L2 call wrong", map[id]Result{locks: Wrong},
-			[3]string{"L0 complete", "L1 complete", "L2: 1 of 16 calls not as the contract says"}, true, "L2 Inspect.Locks, an idle bank: want an answer without locks"},
+			[3]string{"L0 complete", "L1 complete", "L2: 1 of 16 calls not as the contract says"}, true, "Optional: Inspect.Locks, an idle bank: want an answer without locks"},
 		{"probes that do not apply", map[id]Result{restarts: NotHere, crosses: NotHere},
 			[3]string{"L0 complete", "L1 complete", "L2 complete"}, true, ""},
 		{"one probe of a call that is offered", map[id]Result{frozen: Wrong, balances: NotTried, database: Missing},
-			[3]string{"L0 complete", "L1: 1 of 5 calls missing, 1 of 5 calls not as the contract says", "L2 complete"}, false, "L1 Inspect.Database: build it"},
+			[3]string{"L0 complete", "L1: 1 of 5 calls missing, 1 of 5 calls not as the contract says", "L2 complete"}, false, "Step 1, Memory: build Inspect.Database"},
+		{"a new project", map[id]Result{crosses: Wrong, minority: Wrong, majority: Wrong, recovers: Wrong, restarts: Wrong},
+			[3]string{"L0: 1 of 4 calls not as the contract says", "L1: 2 of 5 calls not as the contract says", "L2 complete"}, false,
+			"Step 3, The disk: process, kill -9 of all, restart: want " + probes[slices.IndexFunc(probes, func(p probe) bool { return p.id == restarts })].want},
 		{"one probe not tried", map[id]Result{resets: NotTried, quiet: Missing},
 			[3]string{"L0: 1 of 4 calls not tried to the end", "L1 complete", "L2: 1 of 16 calls not graded"}, false, ""},
 	} {
@@ -109,6 +113,20 @@ func TestVerdicts(t *testing.T) {
 		}
 		if r.Sound() != c.sound || first != c.advice {
 			t.Errorf("%s: sound %t, advice %q", c.name, r.Sound(), r.Advice)
+		}
+	}
+}
+
+// The advice names the steps and their commands as testsets/steps/README.md does.
+func TestStepsAgreeWithTheirPage(t *testing.T) {
+	page := testenv.ReadFile(t, "..", "..", "testsets", "steps", "README.md")
+	for i, s := range steps {
+		_, command, _ := strings.Cut(task{step: i + 1}.advice(&Options{Steps: "steps"}), "\n")
+		for _, want := range []string{fmt.Sprintf("**%d. %s.**", i+1, s.title), "    " + command + "\n"} {
+			var found bool
+			if _, page, found = strings.Cut(page, want); !found {
+				t.Fatalf("step %d: the page lacks %q", i+1, want)
+			}
 		}
 	}
 }

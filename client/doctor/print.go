@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"io"
 	"io/fs"
+	"regexp"
 	"slices"
 	"strings"
 	"unicode"
@@ -24,7 +25,7 @@ func (f *Finding) Print(w io.Writer) error {
 		return nil
 	}
 	var b strings.Builder
-	fmt.Fprintf(&b, "%-10s  L%d %s, %s\n", f.Result, f.Level, f.Call, f.Probe)
+	fmt.Fprintf(&b, "%-10s  %s, %s\n", f.Result, f.Call, f.Probe)
 	if f.Result != OK {
 		detail := func(name, text string) {
 			for i, l := range strings.Split(wrap(text, detailWidth), "\n") {
@@ -49,6 +50,9 @@ func (f *Finding) Print(w io.Writer) error {
 // detailWidth is the width of the details, so that lines have 80 columns.
 const detailWidth = 80 - 18
 
+// wordPattern matches what stays on one line: a word, or a number with its unit.
+var wordPattern = regexp.MustCompile(`\S*\d m?s\b\S*|\S+`)
+
 // wrap breaks the lines of a text between words.
 func wrap(text string, width int) string {
 	var b strings.Builder
@@ -57,7 +61,7 @@ func wrap(text string, width int) string {
 			b.WriteByte('\n')
 		}
 		column := 0
-		for _, word := range strings.Fields(line) {
+		for _, word := range wordPattern.FindAllString(line, -1) {
 			n := utf8.RuneCountInString(word)
 			switch {
 			case column == 0:
@@ -73,6 +77,20 @@ func wrap(text string, width int) string {
 		}
 	}
 	return b.String()
+}
+
+// hanging wraps a text for 80 columns, and indents all lines but the first.
+func hanging(text string, indent int) string {
+	return strings.ReplaceAll(wrap(text, 80-indent), "\n", "\n"+strings.Repeat(" ", indent))
+}
+
+// levelNames say what the calls of each level are for.
+var levelNames = map[int]string{0: "Transfers and reads", 1: "Failures and balances", 2: "Optional calls"}
+
+// explained returns the verdict with the purpose of the level in the place of its short name.
+func (l Level) explained() string {
+	state := strings.TrimLeft(strings.TrimPrefix(l.Verdict, fmt.Sprintf("L%d", l.Level)), ": ")
+	return fmt.Sprintf("%s (level %d): %s", levelNames[l.Level], l.Level, state)
 }
 
 // rest lists the results that Finding.Print leaves out: by reason, since most have the same.
@@ -99,11 +117,10 @@ func (r *Report) rest(b *strings.Builder) {
 		if n := count[why]; n > 1 {
 			probes = fmt.Sprintf("%d probes", n)
 		}
-		fmt.Fprintf(b, "%-10s  %s (%s)\n", why[0], probes, why[1])
+		fmt.Fprintf(b, "%-10s  %s\n", why[0], hanging(probes+" ("+why[1]+")", 12))
 	}
 	if len(optional) > 0 {
-		text := wrap(strings.Join(optional, ", ")+" (optional)", 80-12)
-		fmt.Fprintf(b, "%-10s  %s\n", "not graded", strings.ReplaceAll(text, "\n", "\n"+strings.Repeat(" ", 12)))
+		fmt.Fprintf(b, "%-10s  %s\n", "not graded", hanging(strings.Join(optional, ", ")+" (optional)", 12))
 	}
 }
 
@@ -113,7 +130,7 @@ func (r *Report) Print(w io.Writer) error {
 	r.rest(&b)
 	b.WriteString("\n")
 	for _, l := range r.Levels {
-		b.WriteString(l.Verdict + "\n")
+		b.WriteString(hanging(l.explained(), 2) + "\n")
 	}
 	if len(r.Advice) > 0 {
 		b.WriteString("\nBuild next:\n")
@@ -122,7 +139,7 @@ func (r *Report) Print(w io.Writer) error {
 				fmt.Fprintf(&b, " … and %d more\n", len(r.Advice)-i)
 				break
 			}
-			fmt.Fprintf(&b, " %d. %s\n", i+1, strings.ReplaceAll(wrap(a, 76), "\n", "\n    "))
+			fmt.Fprintf(&b, " %d. %s\n", i+1, hanging(a, 4))
 		}
 	}
 	_, err := io.WriteString(w, b.String())

@@ -69,7 +69,7 @@ func (s *suite) report() *Report {
 	for level := range 3 {
 		r.Levels = append(r.Levels, r.level(level))
 	}
-	r.advise(s.top)
+	r.advise(s.top, &s.Options)
 	return r
 }
 
@@ -171,9 +171,8 @@ func (r *Report) level(level int) Level {
 // noItem finds answers that a bank gives if it has other items than the one that it was configured with.
 var noItem = regexp.MustCompile(`(?i)\bno (?:such )?item\b`)
 
-// advise lists what to implement or correct, in the order of the calls: every call follows
-// those that it needs.
-func (r *Report) advise(bank *topology.Topology) {
+// advise lists what to implement or correct, in the order of the steps.
+func (r *Report) advise(bank *topology.Topology, o *Options) {
 	r.Advice = []string{}
 	if slices.ContainsFunc(r.Findings, func(f Finding) bool {
 		// These probes ask for items that no bank has.
@@ -183,22 +182,7 @@ func (r *Report) advise(bank *topology.Topology) {
 		r.Advice = append(r.Advice, fmt.Sprintf("describe your bank, which seems to have other items than this one (%d clusters, items %d to %d): --course, or --clusters, --nodes-per-cluster and --items",
 			len(bank.Clusters), items[0].First, items[len(items)-1].Last))
 	}
-	for _, c := range calls {
-		if c.level == 2 && !r.Sound() {
-			return // L0 and L1 come first
-		}
-		for _, f := range r.of(c.name) {
-			switch f.Result {
-			case Missing:
-				r.Advice = append(r.Advice, fmt.Sprintf("L%d %s: build it", c.level, c.name))
-			case Wrong:
-				r.Advice = append(r.Advice, fmt.Sprintf("L%d %s, %s: want %s", c.level, c.name, f.Probe, f.Want))
-			default:
-				continue
-			}
-			if f.Result == Missing {
-				break
-			}
-		}
+	for _, t := range r.tasks() {
+		r.Advice = append(r.Advice, t.advice(o))
 	}
 }
