@@ -1,6 +1,7 @@
 package report
 
 import (
+	"fmt"
 	"io"
 	"os"
 	"regexp"
@@ -53,16 +54,17 @@ func columnsOf(w io.Writer) int {
 	return 0
 }
 
-// commandText matches a transfer or read. It is not wrapped.
-var commandText = regexp.MustCompile(`\([^() ]+(?:, [^() ]+)+\)`)
+// oneWord matches what has blanks and is not wrapped: a transfer, or a number with its unit.
+var oneWord = regexp.MustCompile(`\([^() ]+(?:, [^() ]+)+\)|\d (?:%|(?:µs|ms|s|[KMG]i?B)\b)`)
 
-// unbroken replaces the blanks in commands while a text is split into words.
+// unbroken replaces these blanks while a text is split into words.
 const unbroken = "\x00"
 
-// words splits a text at blanks, but not within a command such as (1001, 3008, 4).
+// words splits a text at blanks, but not within a command such as (1001, 3008, 4) or
+// a quantity such as 3.2 ms.
 func words(s string) []string {
-	if strings.Contains(s, ", ") {
-		s = commandText.ReplaceAllStringFunc(s, func(c string) string { return strings.ReplaceAll(c, " ", unbroken) })
+	if strings.Contains(s, " ") {
+		s = oneWord.ReplaceAllStringFunc(s, func(c string) string { return strings.ReplaceAll(c, " ", unbroken) })
 	}
 	list := strings.Fields(s)
 	for i := range list {
@@ -78,10 +80,13 @@ func wrap(s string, first, columns int) []string {
 	line, limit := "", max(first, 1)
 	end := func(text, rest string) { out, line, limit = append(out, text), rest, max(columns, 1) }
 	for _, word := range words(s) {
+		length := utf8.RuneCountInString(word)
 		switch {
+		case line == "" && length > limit && length <= columns: // only the first line is too short for it
+			end("", word)
 		case line == "":
 			line = word
-		case utf8.RuneCountInString(line)+1+utf8.RuneCountInString(word) <= limit:
+		case utf8.RuneCountInString(line)+1+length <= limit:
 			line += " " + word
 		default:
 			end(line, word)
@@ -225,7 +230,7 @@ func (t *table) wrapped(columns int) *table {
 			}
 		}
 		if widest < 0 { // only a broken word helps
-			if widest = slices.Index(widths, slices.Max(widths)); widths[widest] == 1 {
+			if widest = t.widestText(widths); widest < 0 {
 				break
 			}
 		}
@@ -246,13 +251,38 @@ func (t *table) wrapped(columns int) *table {
 	return out
 }
 
-// oneOf prints the full table if the writer is wide enough for it, and otherwise the narrow one,
-// which has the same information in fewer columns.
-func (p *printer) oneOf(full *table, narrow func() *table) {
-	if columns := columnsOf(p.w); columns > 0 && full.width() > columns {
-		full = narrow()
+// quantity matches a cell that is a number, with or without a unit.
+var quantity = regexp.MustCompile(`^[-+]?\d[\d.,/]* ?\S{0,3}$`)
+
+// widestText returns the widest column whose words may be broken, or -1. Numbers never are.
+func (t *table) widestText(widths []int) int {
+	widest := -1
+	for i, width := range widths {
+		if width == 1 || widest >= 0 && width <= widths[widest] {
+			continue
+		}
+		fills := func(row []string) bool {
+			return utf8.RuneCountInString(row[i]) >= width && quantity.MatchString(row[i])
+		}
+		if !slices.ContainsFunc(t.rows, fills) {
+			widest = i
+		}
 	}
-	p.table(full)
+	return widest
+}
+
+// oneOf prints the full table if the writer is wide enough for it, and otherwise the narrow one.
+// leftOut names the columns whose content the narrow one lacks, and is printed below it.
+func (p *printer) oneOf(full, narrow *table, leftOut string) {
+	columns := columnsOf(p.w)
+	if columns == 0 || full.width() <= columns {
+		p.table(full)
+		return
+	}
+	p.table(narrow)
+	if leftOut != "" {
+		p.text("", 0, 2, fmt.Sprintf("(no room for %s: see summary.txt)", leftOut))
+	}
 }
 
 // gap separates tables that are next to each other.

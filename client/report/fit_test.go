@@ -110,3 +110,18 @@ func TestWrapText(t *testing.T) {
 		t.Errorf("got\n%s\nwant\n%s", got, want)
 	}
 }
+
+func TestNumbersAreNotBroken(t *testing.T) {
+	table := newTable("Name", ">Balance", "Latency")
+	table.add(strings.Repeat("n", 22), "-9223372036854775808", "at most 158.72 ms")
+	var b strings.Builder
+	if err := table.render(Fit(&b, 40)); err != nil {
+		t.Fatal(err)
+	}
+	if !strings.Contains(b.String(), "-9223372036854775808") || !strings.Contains(b.String(), "158.72 ms") {
+		t.Errorf("a number is broken:\n%s", &b)
+	}
+	if got := Wrap(strings.Repeat("x", 36)+" 10 s later", 40); !strings.Contains(got, "10 s") {
+		t.Errorf("a number is parted from its unit:\n%s", got)
+	}
+}

@@ -192,7 +192,7 @@ func (p *printer) calls(set *record.Set, show func(int) bool, withFaults bool) {
 		full.add(number, strconv.Itoa(c.Batch), l.Text, c.Kind, string(c.Outcome), value, span(c.Latency()), strconv.Itoa(c.Attempts), note)
 		short.add(number, l.Text, c.Kind, span(c.Latency()), answer)
 	}
-	p.oneOf(full, func() *table { return short })
+	p.oneOf(full, short, "Batch")
 }
 
 // noteOf returns why a call was not committed, and whether its outcome was found out later.
@@ -288,7 +288,7 @@ func PrintPerformance(w io.Writer, set *record.Set) error {
 	if perf.LockHold.Count > 0 {
 		row("lock hold", perf.LockHold.Count, "", perf.LockHold)
 	}
-	p.oneOf(full, func() *table { return short })
+	p.oneOf(full, short, "Committed")
 	return p.err
 }
 
@@ -448,7 +448,7 @@ func PrintRun(w io.Writer, run *record.Run, rv *check.RunVerdict, opts Options) 
 		short.add(strconv.Itoa(set.Set.Number), committed, strings.Join(other, ", "), throughput, verdict, points(v.Score)+"/"+points(v.MaxScore))
 	}
 	if len(run.Sets) > 0 {
-		p.oneOf(t, func() *table { return short })
+		p.oneOf(t, short, "Commands, p50, p99")
 	}
 	if run.NodesFailed != "" {
 		p.text("", 0, 2, "nodes failed: "+nodesFailed(run))

@@ -96,7 +96,7 @@ func (s *Screen) Begin(testset, implementation, semantics string) error {
 	}
 	rules := "strict rules"
 	if semantics == oracle.Course {
-		rules = "rules of courses"
+		rules = "lenient rules"
 	}
 	s.text("", 0, 2, fmt.Sprintf("%s: %s on %s, %s, %s", testset, count(len(s.plan.Sets), "set", "sets"), nodes, implementation, rules))
 	return s.err

@@ -261,12 +261,9 @@ func printViews(w io.Writer, set *record.Set, limit int) error {
 			head = []string{"", "", "", "", "", "", ""}
 		}
 	}
-	if columns := columnsOf(w); columns > 0 && t.width() > columns {
-		t = shortViews(set)
-	}
-	more := len(t.rows) - limit
-	t.rows = t.rows[:min(len(t.rows), limit)]
-	p.table(t)
+	short, more := shortViews(set), len(t.rows)-limit
+	t.rows, short.rows = t.rows[:min(len(t.rows), limit)], short.rows[:min(len(short.rows), limit)]
+	p.oneOf(t, short, "First index, Seq, Origin")
 	if more > 0 {
 		p.printf("%s in summary.txt\n", count(more, "more row is", "more rows are"))
 	}
@@ -351,7 +348,7 @@ func PrintLog(w io.Writer, set *record.Set, node string) error {
 			p.printf("empty\n")
 			continue
 		}
-		p.oneOf(t, func() *table { return short })
+		p.oneOf(t, short, "Role")
 	}
 	if !found {
 		p.printf("unknown node %s\n", node)
