@@ -1,11 +1,11 @@
-# make            build bin/server and bin/client
-# make install    install them as paxbank and paxbank-server; PREFIX=~/.local, DESTDIR=
+# make            build bin/paxbank and bin/paxbank-server, also named bin/client and bin/server
+# make install    install paxbank and paxbank-server; PREFIX=~/.local, DESTDIR=
 # make test       the tests to run before a commit; TESTFLAGS=-count=1 ignores the test cache
 # make test-all   also the long tests (TIMEOUT=15m for a package)
 # make race       all tests afresh, every package with the race detector
 # make sim        the simulator: SEEDS=n FIRST=n FOR=10m, or SEED=n V=1 to repeat one; SHAPE=3x3 FAULTS=rift,crash
 # make mutants    planted bugs, each hunted by the simulator: FIRST=n, SEEDS=n at most, MUTANTS='undo|fence'
-# make outside    planted bugs in real nodes, hunted by the client: MUTANTS='undo|fence', FOR=5m of explore
+# make outside    planted bugs in real nodes, hunted by paxbank: MUTANTS='undo|fence', FOR=5m of explore
 # make lint       gofmt, vet, staticcheck, buf lint, generated code up to date
 # make audit      known vulnerabilities in what the programs use (needs the network)
 # make notice     write NOTICE, the licences of what the programs contain
@@ -13,7 +13,7 @@
 # make fuzz       every fuzz target for FUZZTIME each
 # make bench      Go benchmarks; BENCH=Apply for some of them
 # make profile    profiles of nodes and client under load, into results/profile
-# make release    bin/release, archives of the client for Linux, macOS and Windows; VERSION=v1.2.0
+# make release    bin/release, archives of paxbank for Linux, macOS and Windows; VERSION=v1.2.0
 # make gradescope bin/gradescope.zip, an autograder; SUITE=suite.yaml and more in docs/autograders.md
 # make proto      regenerate proto/ (needs no protoc)
 # make site       bin/site, the page that runs the bank in a browser (needs only Go)
@@ -58,7 +58,8 @@ build:
 	@mkdir -p bin && tmp=$$(mktemp -d bin/.build.XXXXXX) && trap 'rm -rf "$$tmp"' EXIT && \
 		{ cp -p bin/client bin/server "$$tmp" 2>/dev/null || true; } && \
 		$(GO) build -o "$$tmp/" ./client ./server && \
-		mv -f "$$tmp/client" bin/client && mv -f "$$tmp/server" bin/server
+		mv -f "$$tmp/client" bin/client && mv -f "$$tmp/server" bin/server && \
+		ln -s client "$$tmp/paxbank" && ln -s server "$$tmp/paxbank-server" && mv -f "$$tmp/paxbank" "$$tmp/paxbank-server" bin/
 
 # Some shells leave the ~ in PREFIX=~/.local to us.
 BINDIR = $(DESTDIR)$(if $(filter ~%,$(firstword $(PREFIX))),$(patsubst ~%,$(HOME)%,$(PREFIX)),$(PREFIX))/bin
@@ -111,7 +112,7 @@ bench:
 	$(GO) test -run '^$$' -bench '$(BENCH)' -benchmem ./...
 
 profile: build
-	bin/client bench --duration 10s --profile results/profile
+	bin/paxbank bench --duration 10s --profile results/profile
 
 release:
 	$(GO) run ./internal/gen/release -o bin/release $(if $(VERSION),-version $(VERSION))

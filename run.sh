@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Builds client and server and runs test sets: ./run.sh [ARGS of client run].
+# Builds paxbank and the server and runs test sets: ./run.sh [ARGS of paxbank run].
 # Without a test set among ARGS it runs testsets/course.csv. It works from any
 # directory; file names in ARGS are relative to that directory.
 set -euo pipefail
@@ -18,6 +18,9 @@ cp -p "$here/bin/client" "$here/bin/server" "$build/" 2>/dev/null || true
 (cd "$here" && go build -tags=pebblegozstd -o "$build/" ./client ./server)
 mv -f "$build/client" "$here/bin/client"
 mv -f "$build/server" "$here/bin/server"
+ln -s client "$build/paxbank"
+ln -s server "$build/paxbank-server"
+mv -f "$build/paxbank" "$build/paxbank-server" "$here/bin/"
 rm -rf "$build"
 trap - EXIT
 
@@ -27,4 +30,4 @@ if [ "$PWD" != "$here" ]; then
 else
 	export PAXBANK_TESTSET="${PAXBANK_TESTSET:-testsets/course.csv}"
 fi
-exec "$here/bin/client" run "$@"
+exec "$here/bin/paxbank" run "$@"

@@ -68,7 +68,7 @@ func (l *Language) Missing() (messages []string) {
 }
 
 // Create writes a project into a directory, which must be empty or not exist yet.
-func (l *Language) Create(dir string) error { return l.CreateFor(dir, "client") }
+func (l *Language) Create(dir string) error { return l.CreateFor(dir, "paxbank") }
 
 // CreateFor is Create for a user who starts the client in that directory as program. The commands
 // in the project's pages use that name.
@@ -103,7 +103,7 @@ func (l *Language) CreateFor(dir, program string) error {
 }
 
 // clientCommand matches the start of a command line of the client in a page.
-var clientCommand = regexp.MustCompile("(?m)(^    |`)(?:bin/)?client ([a-z])")
+var clientCommand = regexp.MustCompile("(?m)(^    |`)(?:bin/)?paxbank ([a-z])")
 
 // renameClient puts program into the command lines of all pages below dir.
 func renameClient(dir, program string) error {
@@ -120,6 +120,9 @@ func renameClient(dir, program string) error {
 	})
 }
 
+// projectPaths gives the shipped test sets the names that they have in a project.
+var projectPaths = strings.NewReplacer("testsets/course.", "steps/9-course.", "testsets/midflight.csv", "steps/10-midflight.csv", "testsets/steps", "steps")
+
 // writePages writes the pages about the contract and about test sets.
 func writePages(dir string) error {
 	if err := os.Mkdir(dir, 0o777); err != nil {
@@ -134,7 +137,7 @@ func writePages(dir string) error {
 		if err != nil {
 			return err
 		}
-		page := standalone(string(text), func(target string) bool {
+		page := standalone(projectPaths.Replace(string(text)), func(target string) bool {
 			_, err := os.Stat(filepath.Join(dir, filepath.FromSlash(target)))
 			_, other := fs.Stat(docs.Pages, path.Clean(target))
 			return err == nil || other == nil

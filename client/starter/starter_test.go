@@ -165,6 +165,28 @@ func TestPagesNameTheProgram(t *testing.T) {
 	}
 }
 
+// The test sets that the commands in a project's pages name are in the project.
+func TestSuggestedTestSetsExist(t *testing.T) {
+	dir := t.TempDir()
+	if err := Languages[0].Create(dir); err != nil {
+		t.Fatal(err)
+	}
+	top, _ := filepath.Glob(filepath.Join(dir, "*.md"))
+	below, _ := filepath.Glob(filepath.Join(dir, "*", "*.md"))
+	named := 0
+	for _, page := range append(top, below...) {
+		for _, m := range regexp.MustCompile(`paxbank [a-z]+ ([\w/-]+\.csv)`).FindAllStringSubmatch(testenv.ReadFile(t, page), -1) {
+			named++
+			if _, err := os.Stat(filepath.Join(dir, m[1])); err != nil {
+				t.Errorf("%s: %s: %v", filepath.Base(page), m[0], err)
+			}
+		}
+	}
+	if named < 10 {
+		t.Errorf("only %d commands were found", named)
+	}
+}
+
 func TestCreate(t *testing.T) {
 	for _, l := range Languages {
 		dir := filepath.Join(t.TempDir(), "a", "bank")

@@ -1,4 +1,4 @@
-# How the client builds this bank and starts one of its nodes. It reads this file from the
+# How paxbank builds this bank and starts one of its nodes. It reads this file from the
 # directory in which it is started, and fills in {id}, {listen} and {data}.
 build: mvn --quiet --batch-mode compile
 node: java -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -cp target/classes:target/lib/* bank.Main --id {id} --listen {listen} --data {data}

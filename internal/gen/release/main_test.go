@@ -36,7 +36,10 @@ func TestArchive(t *testing.T) {
 	}
 	dir := t.TempDir()
 	files := unpack(t, dir, archive)
-	client := filepath.Join(dir, strings.TrimSuffix(name, ".tar.gz"), "client")
+	client := filepath.Join(dir, strings.TrimSuffix(name, ".tar.gz"), "paxbank")
+	if len(files["client"]) == 0 || !bytes.Equal(files["client"], files["paxbank"]) {
+		t.Error("client and paxbank are not the same program")
+	}
 	for name, data := range files {
 		for _, part := range []string{"paxbank/server/", "replica.proto", "TwoPCPrepareRequest", "pre_vote_reply"} {
 			if bytes.Contains(data, []byte(part)) {
@@ -123,6 +126,9 @@ func unpack(t *testing.T, dir string, archive []byte) map[string][]byte {
 		data, err := io.ReadAll(in)
 		if err != nil {
 			t.Fatal(err)
+		}
+		if _, target, isLink := strings.Cut(h.Linkname, "/"); isLink {
+			data = files[target]
 		}
 		_, name, _ := strings.Cut(h.Name, "/")
 		files[name] = data
