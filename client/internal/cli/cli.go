@@ -3,7 +3,8 @@
 //
 // # Files
 //
-//	cli.go, help.go                   the command line, help, errors and exit codes
+//	cli.go                            the command line, errors and exit codes
+//	help*.go, examples.go             the texts of --help and -h
 //	shared.go, flags.go, sandbox.go   what the commands share
 //	system_*.go                       what differs between Windows and others
 //	project.go                        the bank that paxbank.yaml names
@@ -36,22 +37,23 @@ type command interface {
 
 // commandLine is parsed by kong. Every field but the last is a command.
 type commandLine struct {
-	Init       initCommand       `cmd:"" help:"Make a project to begin with: a bank that earns its first points."`
+	Init       initCommand       `cmd:"" help:"Create a project with a small bank to build on."`
 	Testsets   testsetsCommand   `cmd:"" help:"Write the shipped test sets to a directory."`
 	Run        runCommand        `cmd:"" help:"Run test sets on a bank, and say what went wrong."`
-	Doctor     doctorCommand     `cmd:"" help:"Try every call of a bank: what is missing, and what to build next."`
+	Doctor     doctorCommand     `cmd:"" help:"Try every call of a bank, and say what to build next."`
 	Shrink     shrinkCommand     `cmd:"" help:"Make a failing test set as small as it can be and still fail."`
 	Explore    exploreCommand    `cmd:"" help:"Search for faults in the middle of a transfer that break a bank."`
-	Expect     expectCommand     `cmd:"" help:"Print the expected results of a test set, and why."`
+	Expect     expectCommand     `cmd:"" help:"Print the results that a test set must have, and the reasons."`
 	View       viewCommand       `cmd:"" help:"Show the report of a run in the browser, with its diagrams."`
 	Diff       diffCommand       `cmd:"" help:"Run a test set on two banks, and say which differences are bugs."`
 	Grade      gradeCommand      `cmd:"" help:"Build, run and grade submissions, unattended."`
-	Regrade    regradeCommand    `cmd:"" help:"Check recorded runs again: which scores change, and why."`
-	Adapter    adapterCommand    `cmd:"" help:"Serve a node in another language, by lines of JSON."`
-	Console    consoleCommand    `cmd:"" help:"Propose a description of a console, from a session with it."`
+	Regrade    regradeCommand    `cmd:"" help:"Judge stored runs again, and say which scores change."`
+	Adapter    adapterCommand    `cmd:"" help:"Run a node that speaks lines of JSON instead of gRPC."`
+	Console    consoleCommand    `cmd:"" help:"Learn how to operate a program's console, by watching you."`
 	Check      checkCommand      `cmd:"" help:"Check test sets and their files for errors, without a run."`
 	Transcript transcriptCommand `cmd:"" help:"Judge the balances that a program printed, without running it."`
 	Bench      benchCommand      `cmd:"" help:"Measure throughput and latency, then check the balances."`
+	Completion completionCommand `cmd:"" help:"Print the script that completes commands and flags in a shell."`
 	Help       helpCommand       `cmd:"" hidden:"" help:"Explain a command, with examples."`
 	Version    kong.VersionFlag  `hidden:"" help:"Print the version."`
 }
@@ -89,6 +91,9 @@ func execute(args []string, stdin *os.File, stdout, stderr *os.File) (code int) 
 			code = check.ExitInternal
 		}
 	}()
+	if len(args) > 0 && args[0] == completeCommand {
+		return codeOf(completeLine(stdout))
+	}
 	var cl commandLine
 	helped := false
 	parser, err := newParser(&cl, invoked.Command(), stdout, stderr, func() { helped = true })
@@ -97,7 +102,7 @@ func execute(args []string, stdin *os.File, stdout, stderr *os.File) (code int) 
 		return check.ExitInternal
 	}
 	if len(args) == 0 {
-		args = []string{"--help"}
+		args = []string{"-h"}
 	}
 	ctx, err := parser.Parse(args)
 	if helped {

@@ -10,6 +10,7 @@ import (
 	"paxbank/client/course"
 	"paxbank/client/doctor"
 	"paxbank/client/harness"
+	"paxbank/client/internal/invoked"
 	"paxbank/client/plan"
 	"paxbank/internal/topology"
 )
@@ -23,8 +24,8 @@ type doctorCommand struct {
 	NodesPerCluster *int   `group:"Bank:" placeholder:"N" help:"Nodes in a cluster (default 3)."`
 	Items           *int64 `group:"Bank:" placeholder:"N" help:"Number of items (default 600)."`
 	InitialBalance  *int64 `group:"Bank:" placeholder:"N" help:"Initial balance of every item (default 10)."`
-	Console         string `group:"Console:" placeholder:"FILE" help:"Test this description of a console instead: run a small calibration set by it, and name the field at fault (docs/consoles.md)."`
-	TestSet         string `arg:"" optional:"" name:"testset" placeholder:"TESTSET.csv" help:"With --console: a test set of the course, whose bank and form the calibration set gets."`
+	Console         string `group:"Console:" placeholder:"FILE" help:"Test the description of a console instead of a bank. A few simple transfers are run, and a wrong field is named (docs/consoles.md)."`
+	TestSet         string `arg:"" optional:"" name:"testset" placeholder:"TESTSET.csv" help:"With --console: a test set of the course. The trial uses its bank and its format."`
 	Results         string `default:"results" env:"PAXBANK_RESULTS" placeholder:"DIR" help:"Directory for the nodes' logs, in DIR/doctor/TIME/nodes (default: results)."`
 	JSON            bool   `name:"json" help:"Print the report as JSON."`
 }
@@ -97,6 +98,7 @@ func (c *doctorCommand) options(d *cli) (o doctor.Options, err error) {
 		}
 	}
 	o.Command, o.Attach, o.Access = impl.Command, impl.Attach, impl.Access
+	o.Steps, o.Program = stepsDir(), invoked.Command()
 	o.Progress, o.Processes = progressTo(d.stderr, false), d.setProcesses
 	o.Notice = func(text string) { d.note("%s", text) }
 	return o, nil

@@ -25,18 +25,18 @@ import (
 type nodeFlags struct {
 	NodeCmd string `placeholder:"\"CMD {id} {listen} {data}\"" help:"Program to start as a node. Default: the one that paxbank.yaml in the working directory names, else the reference server."`
 	Server  bool   `help:"Use the reference server, even if there is a paxbank.yaml."`
-	Attach  bool   `help:"Use running nodes, at the addresses in the topology."`
+	Attach  bool   `group:"Running nodes and TLS:" help:"Use nodes that are already running, at the addresses in the topology."`
 	NoBuild bool   `help:"Do not run the build command of paxbank.yaml."`
 	// EarlyRelease is passed on to the server.
-	EarlyRelease bool `help:"Use the reference server with --early-release: a cross-shard transfer is unlocked and answered before the participant has acknowledged its commit."`
+	EarlyRelease bool `help:"Use the reference server with --early-release. It then unlocks and answers a cross-shard transfer before the participant acknowledges the commit."`
 	// FaultCmd is for running nodes.
-	FaultCmd string `placeholder:"\"CMD {host} {action}\"" help:"With --attach and --fault kill: the command that stops and starts a node, such as 'ssh {host} systemctl {action} paxbank'. {action} is stop or start, {id} the node."`
+	FaultCmd string `group:"Running nodes and TLS:" placeholder:"\"CMD {host} {action}\"" help:"With --attach and --fault kill: the command that stops and starts a node, such as 'ssh {host} systemctl {action} paxbank'. {action} is stop or start, {id} the node."`
 	tlsFlag
 }
 
 // tlsFlag selects the client's certificate.
 type tlsFlag struct {
-	TLS string `name:"tls" placeholder:"DIR" help:"Mutual TLS with DIR/cert.pem, key.pem and ca.pem. The reference server uses the certificates next to DIR, by node name; create them with server certificates."`
+	TLS string `group:"Running nodes and TLS:" name:"tls" placeholder:"DIR" help:"Use mutual TLS, with cert.pem, key.pem and ca.pem in DIR. Each node of the reference server finds its certificate beside DIR, under its own name. paxbank-server certificates creates them."`
 }
 
 // access returns the client's certificate and, for running nodes, the control token from
@@ -68,10 +68,10 @@ type harnessFlags struct {
 
 // runFlags determine how test sets are run. All commands that run test sets have them.
 type runFlags struct {
-	Order     string        `enum:"conflict,free,serial," default:"" placeholder:"conflict|free|serial" help:"When the commands of a batch start: conflict (a command waits for earlier ones that share an item), free (all at once), serial. Default: that of the course, else conflict; with --console free, since the program decides it."`
+	Order     string        `enum:"conflict,free,serial," default:"" placeholder:"conflict|free|serial" help:"When the commands between two faults start: conflict (each waits for earlier ones that share an item), free (all at once) or serial (one after the other). Default: the order of the course, else conflict. With --console it is free, because the program decides."`
 	Fault     string        `enum:"pause,kill,partition" default:"pause" help:"How the fault commands F and LF fail a node: pause (disconnect), kill (kill -9, later restarted from its disk) or partition (cut it off from the other nodes, while clients still reach it)."`
-	Semantics string        `enum:"strict,course," default:"" placeholder:"strict|course" help:"Which outcomes are permitted: strict follows the protocol; course also permits what course projects do, such as giving up on locked items. Default: that of the course, else strict for the reference server and course for all others."`
-	KeepGoing bool          `help:"Run all sets, also on nodes on which none can pass: they do not implement what every set needs, or never elect a leader."`
+	Semantics string        `enum:"strict,course," default:"" placeholder:"strict|course" help:"Which outcomes are permitted. strict follows the protocol. course has lenient rules: it also permits what course projects commonly do, such as aborting a transfer whose item is locked. Default: what the course says, else strict for the reference server and course for all others."`
+	KeepGoing bool          `help:"Run the remaining sets even when none can pass, because the nodes lack a necessary call or never elect a leader."`
 	Deadline  time.Duration `default:"5s" help:"Time limit of a command, including retries."`
 	Results   string        `default:"results" env:"PAXBANK_RESULTS" placeholder:"DIR" help:"Directory for the results (default: results)."`
 }

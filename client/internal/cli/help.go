@@ -31,98 +31,9 @@ var commandGroups = []struct {
 	title    string
 	commands []string
 }{
-	{"Test your bank", []string{"init", "testsets", "run", "doctor", "shrink", "explore", "view", "expect", "diff", "adapter"}},
+	{"Test your bank", []string{"init", "testsets", "run", "doctor", "shrink", "explore", "view", "expect", "diff", "adapter", "completion"}},
 	{"Grade a class", []string{"grade", "regrade", "transcript", "console", "check"}},
 	{"Measure", []string{"bench"}},
-}
-
-// example is a command line that works as written in the root of the repository.
-type example struct{ args, what string }
-
-// examples are printed by the help of every command.
-var examples = map[string][]example{
-	"init": {
-		{"init my-bank --lang go", "in Go"},
-		{"init my-bank --lang node", "in Node.js"},
-	},
-	"testsets": {
-		{"testsets", "into ./testsets"},
-		{"testsets my-tests", "into another directory"},
-	},
-	"run": {
-		{"run testsets/course.csv", "run all sets"},
-		{"run testsets/course.csv --sets 4 --step", "run set 4, then ask for balances and logs"},
-		{"run testsets/steps/1-one-node.csv --watch", "build and run again when a file changes"},
-		{"run lab3.csv --console lab3.console.yaml", "a program with a console of its own"},
-	},
-	"doctor": {
-		{"doctor", "two clusters of three nodes"},
-		{"doctor --course sbu-2024-3", "the bank of a course"},
-		{"doctor --clusters 1 --nodes-per-cluster 1", "a bank of one node, the first step"},
-	},
-	"shrink": {
-		{"shrink testsets/course.csv", "reduce the first set that fails"},
-		{"shrink testsets/course.csv --sets 4 --budget 1m", "reduce set 4, for a minute"},
-	},
-	"explore": {
-		{"explore --budget 10s", "search for ten seconds"},
-		{"explore --seed 2 --schedules 5 --restarts", "five other schedules, also with restarts"},
-	},
-	"expect": {
-		{"expect testsets/course.csv", "as an expected file"},
-		{"expect testsets/course.csv --sets 4 --why", "with the reasons"},
-	},
-	"view": {
-		{"view", "the last run"},
-		{"view results/sample --export trace.json", "for ui.perfetto.dev"},
-	},
-	"diff": {
-		{"diff testsets/course.csv", "the bank of paxbank.yaml and the reference server"},
-		{`diff testsets/course.csv --b "bin/server --id {id} --listen {listen} --data {data}"`, "any two programs"},
-	},
-	"adapter": {
-		{"adapter --id {id} --listen {listen} --data {data} python3 node.py", "as the node command in paxbank.yaml"},
-		{"adapter --id n1 --listen 127.0.0.1:7001 --data n1 java Node", "one node, by hand"},
-	},
-	"grade": {
-		{"grade submissions/* --suite examples/class/suite.yaml --fetch", "directories and archives, with their dependencies"},
-		{"grade --suite examples/class/suite.yaml --roster roster.csv", "fill in the table of a course site"},
-		{"grade submissions/* --suite examples/class/suite.yaml --shard 1/4", "a quarter of them, on one of four machines"},
-		{"grade merge --suite examples/class/suite.yaml", "put the shards together"},
-		{"grade --check --suite examples/class/suite.yaml", "only check the suite and this machine"},
-	},
-	"regrade": {
-		{"regrade results/course/latest", "the last run of course.csv"},
-		{"regrade results/sample --expected testsets/walkthrough.expected.csv", "with other expected values"},
-	},
-	"transcript": {
-		{"transcript testsets/walkthrough.csv results/sample/summary.txt", "the output of one program"},
-		{"transcript testsets/course.csv submissions/*/output.txt --console console.yaml", "of a class, in the form of its console"},
-	},
-	"console": {
-		{"console lab3.csv --learn --start './client {testset}' -o lab3.console.yaml", "type, and get a description"},
-		{"console lab3.csv --learn --from typescript", "of a saved session"},
-	},
-	"check": {
-		{"check testsets/course.csv", "print the test set as it is understood"},
-		{"check testsets/course.csv testsets/walkthrough.csv --quiet", "only errors and warnings"},
-	},
-	"bench": {
-		{"bench --duration 20s", "transfers within clusters, as many as possible"},
-		{"bench smallbank --rate 2000", "a known workload at a given load"},
-		{"bench --reshard 10s", "throughput before, while and after items move"},
-		{"bench --repeat 6 --compare results/bench/latest", "compare with the last benchmark"},
-	},
-}
-
-// exampleText returns the examples of a command, for a program with the given name.
-func exampleText(program, command string) string {
-	var b strings.Builder
-	b.WriteString("Examples:\n")
-	for _, e := range examples[command] {
-		fmt.Fprintf(&b, "\n\t# %s\n\t%s %s", e.what, program, e.args)
-	}
-	return b.String()
 }
 
 // newParser returns the parser of the command line. exited is called after help or the
@@ -134,8 +45,14 @@ func newParser(cl *commandLine, program string, stdout, stderr io.Writer, exited
 		kong.Writers(stdout, stderr),
 		kong.Exit(func(int) { exited() }),
 		kong.Help(func(o kong.HelpOptions, ctx *kong.Context) error {
-			if ctx.Selected() == nil {
-				return firstScreen(ctx.Stdout, ctx.Model.Node, program)
+			short := slices.Contains(ctx.Args, "-h") && !slices.Contains(ctx.Args, "--help")
+			switch c := ctx.Selected(); {
+			case c == nil && short:
+				return shortOverview(ctx.Stdout, ctx.Model.Node, program)
+			case c == nil:
+				return overview(ctx.Stdout, ctx.Model.Node, program)
+			case short:
+				return shortHelp(ctx.Stdout, c, program)
 			}
 			return kong.DefaultHelpPrinter(o, ctx)
 		}),
@@ -143,6 +60,7 @@ func newParser(cl *commandLine, program string, stdout, stderr io.Writer, exited
 	if err != nil {
 		return nil, err
 	}
+	parser.Model.HelpFlag.Help = "Show help: -h the usual flags, --help all."
 	for _, c := range parser.Model.Children {
 		if examples[c.Name] != nil {
 			c.Detail = exampleText(program, c.Name)
@@ -166,23 +84,24 @@ func version() string {
 	return fmt.Sprintf("%s, commit %s, %s, %s/%s", name, commit, runtime.Version(), runtime.GOOS, runtime.GOARCH)
 }
 
-// firstScreen prints what the client is for and its commands.
-func firstScreen(w io.Writer, model *kong.Node, program string) error {
-	var b strings.Builder
-	b.WriteString("Tests and grades distributed banks: sharded, replicated, with transactions.\n\n")
+// introduction returns what the program is for, and the first commands to type.
+func introduction(program string) string {
 	first := []example{
 		{"init my-bank --lang go", "begin a bank of your own"},
-		{"run testsets/course.csv", "run a test set"},
-		{"run testsets/course.csv --watch", "after every change"},
-		{"doctor", "see what is missing"},
+		{"run steps/1-one-node.csv", "in my-bank: run its first test set"},
+		{"doctor", "in my-bank: see what to build next"},
 	}
-	width := 0
+	text := "Tests and grades distributed banks: sharded, replicated, with transactions.\n\n"
 	for _, e := range first {
-		width = max(width, len(e.args))
+		text += fmt.Sprintf("  %s %-24s  # %s\n", program, e.args, e.what)
 	}
-	for _, e := range first {
-		fmt.Fprintf(&b, "  %s %-*s  # %s\n", program, width, e.args, e.what)
-	}
+	return text
+}
+
+// overview prints all commands.
+func overview(w io.Writer, model *kong.Node, program string) error {
+	var b strings.Builder
+	b.WriteString(introduction(program))
 	for _, g := range commandGroups {
 		fmt.Fprintf(&b, "\n%s\n", g.title)
 		for _, name := range g.commands {
@@ -190,14 +109,15 @@ func firstScreen(w io.Writer, model *kong.Node, program string) error {
 		}
 	}
 	fmt.Fprintf(&b, `
-The bank is the one that paxbank.yaml in this directory names:
+The file paxbank.yaml in this directory says how to build and start your bank:
 
     build: make
     node: ./my-node --id {id} --listen {listen} --data {data}
 
-or the one of --node-cmd; without both it is the reference server.
+--node-cmd names another program. Without either, the reference server runs.
 
-%s help COMMAND  explains a command, with examples.
+%[1]s COMMAND -h    shows examples and the usual flags
+%[1]s help COMMAND  shows all flags
 `, program)
 	_, err := io.WriteString(w, b.String())
 	return err

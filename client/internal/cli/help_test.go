@@ -4,12 +4,15 @@ import (
 	"io"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
+	"unicode/utf8"
 
 	"github.com/alecthomas/kong"
 
 	"paxbank/client/launch"
+	"paxbank/client/starter"
 )
 
 func testParser(t *testing.T) (*kong.Kong, *commandLine) {
@@ -59,7 +62,7 @@ func TestExamples(t *testing.T) {
 func TestFirstScreen(t *testing.T) {
 	parser, _ := testParser(t)
 	var b strings.Builder
-	if err := firstScreen(&b, parser.Model.Node, "bin/client"); err != nil {
+	if err := overview(&b, parser.Model.Node, "bin/paxbank"); err != nil {
 		t.Fatal(err)
 	}
 	for _, c := range parser.Model.Children {
@@ -109,5 +112,76 @@ func TestHelpUsesTheInstalledName(t *testing.T) {
 	_, _ = parser.Parse([]string{"doctor", "--help"}) // it goes on after the help
 	if !strings.HasPrefix(out.String(), "Usage: paxbank doctor") {
 		t.Errorf("the help is:\n%s", &out)
+	}
+}
+
+// -h fits a screen of 80 × 24, and names only flags that exist.
+func TestShortHelp(t *testing.T) {
+	model, _ := testParser(t)
+	lines := [][]string{{"-h"}}
+	for _, c := range model.Model.Children {
+		if c.Hidden {
+			continue
+		}
+		lines = append(lines, []string{c.Name, "-h"})
+		if len(c.Flags) > 0 && usualFlags[c.Name] == nil {
+			t.Errorf("%s has no usual flags", c.Name)
+		}
+		for _, usual := range usualFlags[c.Name] {
+			if !slices.ContainsFunc(c.Flags, func(f *kong.Flag) bool { return "--"+f.Name == strings.Fields(usual.typed)[0] }) {
+				t.Errorf("%s has no flag %s", c.Name, usual.typed)
+			}
+		}
+	}
+	for _, args := range lines {
+		var out strings.Builder
+		parser, err := newParser(&commandLine{}, "bin/paxbank", &out, io.Discard, func() {})
+		if err != nil {
+			t.Fatal(err)
+		}
+		_, _ = parser.Parse(args) // it goes on after the help
+		printed := strings.Split(out.String(), "\n")
+		tooWide := slices.ContainsFunc(printed, func(line string) bool { return utf8.RuneCountInString(line) > 80 })
+		if len(printed) > 24 || tooWide || !strings.Contains(out.String(), "  bin/paxbank ") {
+			t.Errorf("%q prints %d lines:\n%s", args, len(printed), &out)
+		}
+	}
+}
+
+// In a project of init, the examples name its own test sets.
+func TestExamplesInAProject(t *testing.T) {
+	dir := t.TempDir()
+	if err := starter.Languages[0].Create(dir); err != nil {
+		t.Fatal(err)
+	}
+	t.Chdir(dir)
+	for _, command := range []string{"run", "shrink", "expect", "check", "view"} {
+		for _, e := range examples[command] {
+			for arg := range strings.FieldsSeq(e.here()) {
+				if strings.Contains(arg, "/") && !exists(arg) {
+					t.Errorf("%s: there is no %s", e.here(), arg)
+				}
+			}
+		}
+	}
+}
+
+func TestCompletion(t *testing.T) {
+	for line, want := range map[string]string{
+		"paxbank sh":                  "shrink",
+		"paxbank help do":             "doctor",
+		"paxbank run a.csv --wat":     "--watch",
+		"paxbank run a.csv --fault ":  "kill partition pause",
+		"paxbank run a.csv --fault=k": "kill",
+		"paxbank run st":              "", // the shell offers files
+	} {
+		t.Setenv("COMP_LINE", line)
+		var out strings.Builder
+		if err := completeLine(&out); err != nil {
+			t.Fatal(err)
+		}
+		if got := strings.Join(slices.Sorted(strings.FieldsSeq(out.String())), " "); got != want {
+			t.Errorf("%q: got %q, want %q", line, got, want)
+		}
 	}
 }

@@ -17,7 +17,7 @@ var update = flag.Bool("update", false, "rewrite the client's docs/cli*.md")
 // TestReference checks that docs/cli.md and the pages of the command groups have all
 // commands and flags. With -update it writes them.
 func TestReference(t *testing.T) {
-	parser, err := newParser(&commandLine{}, "bin/client", io.Discard, io.Discard, func() {})
+	parser, err := newParser(&commandLine{}, "paxbank", io.Discard, io.Discard, func() {})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -47,7 +47,7 @@ func reference(client *kong.Node) map[string]string {
 		pages[page] = "# Commands to " + title + "\n\nGenerated from `--help`. [Commands](cli.md) has the shared flags and the exit codes.\n"
 		for _, name := range g.commands {
 			c := commandNamed(client, name)
-			index += fmt.Sprintf("| [`%s`](%s#client-%s) | %s |\n", name, page, name, c.Help)
+			index += fmt.Sprintf("| [`%s`](%s#paxbank-%s) | %s |\n", name, page, name, c.Help)
 			pages[page] += commandSection(c, shared)
 		}
 	}
@@ -73,13 +73,13 @@ func sharedRows(client *kong.Node) (rows []string) {
 // commandSection describes a command. It only names the shared flags.
 func commandSection(c *kong.Node, shared []string) string {
 	var b strings.Builder
-	fmt.Fprintf(&b, "\n## client %s\n\n    client %s", c.Name, c.Name)
+	fmt.Fprintf(&b, "\n## paxbank %s\n\n    paxbank %s", c.Name, c.Name)
 	for _, a := range c.Positional {
 		fmt.Fprintf(&b, " %s", a.Summary())
 	}
 	fmt.Fprintf(&b, "\n\n%s\n\n", c.Help)
 	for _, e := range examples[c.Name] {
-		fmt.Fprintf(&b, "    bin/client %s  # %s\n", e.args, e.what)
+		fmt.Fprintf(&b, "    # %s\n    paxbank %s\n", e.what, e.args)
 	}
 	var rows, also []string
 	for _, f := range c.Flags {
@@ -101,8 +101,9 @@ func commandSection(c *kong.Node, shared []string) string {
 }
 
 const referenceIntro = "# Commands\n\n" +
-	"The client is `bin/client` after `make`, `paxbank` after `make install`, and `client` in a release archive. " +
-	"This page is generated from its `--help`. The server has [its own page](cli-server.md).\n\n" +
+	"`paxbank COMMAND -h` shows examples and the usual flags. `paxbank help COMMAND` shows all flags, and these pages are generated from it. " +
+	"The reference server has [its own page](cli-server.md).\n\n" +
+	"`make` builds the program as `bin/paxbank`. The build and the release archive also have it under the name `client`.\n\n" +
 	"| command | purpose |\n|---|---|\n"
 
 const exitCodeSection = `
@@ -115,7 +116,7 @@ const exitCodeSection = `
 | 2 | something is unknown |
 | 64 | bad usage or input; nothing was started |
 | 69 | nodes could not be built, started, reached or sandboxed |
-| 70 | an error of the client itself |
+| 70 | an error of paxbank itself |
 | 130 | interrupted. The first Ctrl-C stops the nodes and writes the results so far; the second one exits immediately |
 `
 

@@ -32,14 +32,14 @@ type runCommand struct {
 	harnessFlags
 	repeatFlags `group:"Repeated runs:"`
 	watchFlag
-	Console string   `group:"Nodes:" placeholder:"FILE" help:"Run the submission with its own console, as FILE describes it (docs/consoles.md), and check the balances that it prints. The nodes need not serve the contract."`
+	Console string   `group:"Nodes:" placeholder:"FILE" help:"Operate the project's own client program as FILE describes, and check the balances that it prints (docs/consoles.md). The nodes need no gRPC services of paxbank."`
 	Step    bool     `help:"Ask before each set, and accept commands after it."`
-	Print   []string `enum:"all,log,status,locks,timeline" placeholder:"all,log,status,locks,timeline" help:"Print more: all prints every table of every set, the others add one table to every set. summary.txt has all of them."`
+	Print   []string `enum:"all,log,status,locks,timeline" placeholder:"all,log,status,locks,timeline" help:"Print more tables for every set: all of them, or the ones named. summary.txt always has all."`
 	JSON    bool     `name:"json" help:"Print only the summary, as JSON."`
-	Trace   int      `default:"1000" placeholder:"N" help:"Record what the nodes do in sets of up to N commands, for the diagrams of report.html (default: 1000; 0: never, and nodes reach each other directly unless the test set cuts or holds links)."`
+	Trace   int      `default:"1000" placeholder:"N" help:"Record the messages of sets with up to N commands, for the diagrams (default: 1000). With 0 nothing is recorded, and nodes call each other directly unless the test set cuts or holds links."`
 
-	NoOverlap bool `group:"How sets are run:" help:"Run one set after the other on the same nodes, as grade does. Otherwise later sets run on further nodes while earlier ones wait, where that is safe (docs/protocol-run.md)."`
-	FullWaits bool `group:"How sets are run:" help:"Give every set all its time, as grade does, also after the bank has failed a set without coming to rest."`
+	NoOverlap bool `group:"How sets are run:" help:"Run one set after the other, as grade does. By default, while a set waits, later sets may run on additional nodes (docs/protocol-run.md)."`
+	FullWaits bool `group:"How sets are run:" help:"Never shorten a wait, as in grade. By default, waits get shorter once the bank has failed a set and did not become idle."`
 }
 
 // execution is a run of one test set.
@@ -61,7 +61,7 @@ func (c *runCommand) run(d *cli) (int, error) {
 	}
 	paths := c.TestSets
 	if len(paths) == 0 {
-		return check.ExitUsage, usage("no test set given, for example: %s run testsets/course.csv", invoked.Command())
+		return check.ExitUsage, usage("no test set given, for example: %s %s", invoked.Command(), examples["run"][0].here())
 	}
 	switch {
 	case c.Step && c.JSON:

@@ -2,6 +2,7 @@ package cli
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -13,7 +14,6 @@ import (
 	"os/exec"
 	"path/filepath"
 	"runtime"
-	"slices"
 	"time"
 
 	"paxbank/client/check"
@@ -41,6 +41,7 @@ func (c *viewCommand) run(d *cli) (int, error) {
 			return check.ExitUsage, &exitError{check.ExitUsage, err}
 		}
 	}
+	dir = cmp.Or(runIn(dir), dir)
 	if c.Export != "" {
 		return c.export(d, dir)
 	}
@@ -69,28 +70,6 @@ func (c *viewCommand) run(d *cli) (int, error) {
 		return check.ExitInternal, err
 	}
 	return check.ExitPass, nil
-}
-
-// newestRun returns the run directory below results that was started last.
-func newestRun(results string) (string, error) {
-	// Run directories have the time of their start as name.
-	const started = "[0-9]*T*Z*"
-	runs, err := filepath.Glob(filepath.Join(results, "*", started))
-	watched, _ := filepath.Glob(filepath.Join(results, watchDir, "*", started)) // the same pattern
-	newest := ""
-	for _, dir := range append(runs, watched...) {
-		// doctor and explore also name their directories by the time, and write no report there.
-		if _, err := os.Stat(filepath.Join(dir, report.HTMLFile)); err != nil && slices.Contains([]string{"doctor", "explore"}, filepath.Base(filepath.Dir(dir))) {
-			continue
-		}
-		if newest == "" || filepath.Base(dir) > filepath.Base(newest) {
-			newest = dir
-		}
-	}
-	if newest == "" && err == nil {
-		err = fmt.Errorf("no run in %s: run a test set first, or name a run directory", results)
-	}
-	return newest, err
 }
 
 // reportOf returns the report of a run as one page. A run with a history is checked again, and

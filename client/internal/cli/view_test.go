@@ -9,6 +9,8 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
+
+	"paxbank/internal/testenv"
 )
 
 func TestNewestRun(t *testing.T) {
@@ -17,10 +19,9 @@ func TestNewestRun(t *testing.T) {
 		t.Errorf("without runs: %v", err)
 	}
 	for name, started := range map[string]string{"a": "20260102T000000Z", "b": "20260103T000000Z", "c": "20260101T000000Z", "watch/a": "20260102T120000Z"} {
-		if err := os.MkdirAll(filepath.Join(results, name, started), 0o755); err != nil {
-			t.Fatal(err)
-		}
+		testenv.WriteFiles(t, filepath.Join(results, name, started), map[string]string{"history.jsonl": ""})
 	}
+	testenv.WriteFiles(t, results, map[string]string{"doctor/20260109T000000Z/nodes/n1.log": ""})
 	if dir, err := newestRun(results); err != nil || dir != filepath.Join(results, "b", "20260103T000000Z") {
 		t.Errorf("got %s, %v", dir, err)
 	}
@@ -29,6 +30,19 @@ func TestNewestRun(t *testing.T) {
 	}
 	if dir, err := newestRun(results); err != nil || dir != filepath.Join(results, "watch", "a", "20260102T120000Z") {
 		t.Errorf("of client run --watch: got %s, %v", dir, err)
+	}
+}
+
+// After shrink, view shows the last run of the reduced set that failed.
+func TestNewestRunAfterShrink(t *testing.T) {
+	results := t.TempDir()
+	shrunk := filepath.Join(results, "a", "20260102T000000Z")
+	testenv.WriteFiles(t, results, map[string]string{"a/20260101T000000Z/history.jsonl": ""})
+	for _, run := range [][2]string{{"original-1", "fail"}, {"verify-1", "fail"}, {"verify-2", "pass"}} {
+		testenv.WriteFiles(t, filepath.Join(shrunk, run[0]), map[string]string{"history.jsonl": "", "summary.json": `{"verdict": "` + run[1] + `"}`})
+	}
+	if dir, err := newestRun(results); err != nil || dir != filepath.Join(shrunk, "verify-1") {
+		t.Errorf("got %s, %v", dir, err)
 	}
 }
 

@@ -1,0 +1,111 @@
+package cli
+
+import (
+	"fmt"
+	"io"
+	"slices"
+	"strings"
+
+	"github.com/alecthomas/kong"
+
+	"paxbank/client/report"
+)
+
+// usualCommands are those that -h explains. It only names the others.
+var usualCommands = []string{"init", "run", "view", "doctor", "shrink", "grade", "console", "bench"}
+
+// usualFlag is a flag as -h shows it, on one line.
+type usualFlag struct{ typed, meaning string }
+
+var (
+	setsFlag   = usualFlag{"--sets 1,4-6", "Only these sets."}
+	courseFlag = usualFlag{"--course NAME", "Use the bank and the rules of a course."}
+	killFlag   = usualFlag{"--fault kill", "Fail nodes with kill -9, not by disconnecting them."}
+	nodeFlag   = usualFlag{"--node-cmd CMD", "Start this as a node, not what paxbank.yaml names."}
+)
+
+// usualFlags are the flags that most users of a command need.
+var usualFlags = map[string][]usualFlag{
+	"init": {{"--lang LANGUAGE", "go, node, python or java."}},
+	"run": {setsFlag, {"--watch", "Build and run again whenever a file changes."}, {"--step", "Stop after each set, and accept commands."},
+		killFlag, {"--repeat N", "Run N times, and say how often each set passes."}, courseFlag, nodeFlag},
+	"doctor": {courseFlag, {"--clusters N", "Number of clusters (default 2)."}, {"--nodes-per-cluster N", "Nodes in a cluster (default 3)."},
+		{"--console FILE", "Test the description of a console instead."}},
+	"shrink":  {setsFlag, {"--budget 5m", "Time limit of the search."}, {"--output FILE", "Write the reduced test set to this file."}, killFlag},
+	"explore": {{"--budget 5m", "Time limit of the search."}, {"--seed N", "Try the faults in another order."}, {"--restarts", "Also restart whole clusters."}, courseFlag},
+	"view":    {{"--export FILE", "Write the traces to a file instead."}},
+	"expect":  {setsFlag, {"--why", "Give the reason for each result."}, courseFlag},
+	"diff":    {{"--a CMD", "Node of the first bank (default: the reference server)."}, {"--b CMD", "Node of the second bank (default: paxbank.yaml)."}, setsFlag},
+	"adapter": {{"--id ID", "Which node of the bank this is."}, {"--listen ADDRESS", "Address to serve on."}, {"--data DIR", "Directory for the node's files."}},
+	"grade": {{"--suite FILE", "The test sets and their points."}, {"--fetch", "Download the dependencies that submissions declare."},
+		{"--roster FILE", "Fill the scores into a table from your course site."}, {"--jobs N", "Grade N submissions at a time."}, {"--check", "Only check the suite and this machine."}},
+	"regrade":    {{"--expected FILE", "Judge by this expected file."}, {"--write", "Store the new verdict."}},
+	"transcript": {setsFlag, courseFlag, {"--console FILE", "Read the output by this description."}},
+	"console": {{"--learn", "Watch a session, and propose a description."}, {"--start CMD", "The command that starts the program."},
+		{"--servers CMD", "Start this for each node first."}, {"--output FILE", "Write the description to this file."}, courseFlag},
+	"check": {{"--quiet", "Print only errors and warnings."}, courseFlag},
+	"bench": {{"--duration 10s", "How long to measure."}, {"--rate N", "Start N operations a second (default: all it can take)."},
+		{"--cross PERCENT", "Share of the transfers that are cross-shard."}, {"--read PERCENT", "Share of reads."}, {"--repeat N", "Measure N times, and print the median."}, nodeFlag},
+}
+
+// maxShortExamples keeps -h on one screen.
+const maxShortExamples = 3
+
+// shortOverview prints the usual commands, on one screen.
+func shortOverview(w io.Writer, model *kong.Node, program string) error {
+	var b strings.Builder
+	b.WriteString(introduction(program) + "\n")
+	for _, name := range usualCommands {
+		fmt.Fprintf(&b, "  %-10s %s\n", name, commandNamed(model, name).Help)
+	}
+	var others []string
+	for _, g := range commandGroups {
+		others = append(others, slices.DeleteFunc(slices.Clone(g.commands), func(name string) bool { return slices.Contains(usualCommands, name) })...)
+	}
+	fmt.Fprintf(&b, "\n%s\n\n", report.Wrap("More commands: "+strings.Join(others, ", "), 80))
+	fmt.Fprintf(&b, "%[1]s COMMAND -h  shows examples and the usual flags\n%[1]s --help      explains all commands\n", program)
+	_, err := io.WriteString(w, b.String())
+	return err
+}
+
+// shortHelp prints examples of a command and its usual flags, on one screen.
+func shortHelp(w io.Writer, c *kong.Node, program string) error {
+	var b strings.Builder
+	fmt.Fprintf(&b, "%s\n\nUsage: %s %s", c.Help, program, c.Name)
+	if len(c.Flags) > 0 {
+		b.WriteString(" [flags]")
+	}
+	for _, arg := range c.Positional {
+		b.WriteString(" " + arg.Summary())
+	}
+	b.WriteString("\n\nExamples:\n")
+	for _, e := range examples[c.Name][:min(len(examples[c.Name]), maxShortExamples)] {
+		fmt.Fprintf(&b, "  # %s\n%s\n", e.what, continued("  "+program+" "+e.here()))
+	}
+	if flags := usualFlags[c.Name]; flags != nil {
+		b.WriteString("\nUsual flags:\n")
+		for _, f := range flags {
+			fmt.Fprintf(&b, "  %-21s  %s\n", f.typed, f.meaning)
+		}
+	}
+	if len(c.Flags) > len(usualFlags[c.Name]) {
+		fmt.Fprintf(&b, "\nAll flags: %s help %s\n", program, c.Name)
+	}
+	_, err := io.WriteString(w, b.String())
+	return err
+}
+
+// continued breaks a command line of more than 80 columns before a flag, so that a shell still
+// reads it as one.
+func continued(line string) string {
+	const columns = 80
+	if len(line) <= columns {
+		return line
+	}
+	for at := strings.LastIndex(line[:columns-2], " -"); at > 0; at = strings.LastIndex(line[:at], " -") {
+		if inQuotes := strings.Count(line[:at], `"`)%2+strings.Count(line[:at], "'")%2 > 0; !inQuotes {
+			return line[:at] + " \\\n" + continued("     "+line[at:])
+		}
+	}
+	return line
+}
