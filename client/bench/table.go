@@ -10,8 +10,16 @@ import (
 	"github.com/olekukonko/tablewriter/tw"
 )
 
+// screen is a writer that lays out tables itself, for its width.
+type screen interface {
+	Table(header []string, rows [][]string) error
+}
+
 // table prints rows below a header. A column whose name begins with ">" is right-aligned.
 func table(w io.Writer, header []string, rows [][]string) error {
+	if s, ok := w.(screen); ok {
+		return s.Table(header, rows)
+	}
 	align, names := make([]tw.Align, len(header)), make([]string, len(header))
 	for i, h := range header {
 		align[i], names[i] = tw.AlignLeft, h

@@ -10,6 +10,7 @@ import (
 	"paxbank/client/harness"
 	"paxbank/client/launch"
 	"paxbank/client/plan"
+	"paxbank/client/report"
 )
 
 // benchCommand is `client bench`.
@@ -21,7 +22,7 @@ type benchCommand struct {
 }
 
 func (c *benchCommand) run(d *cli) (int, error) {
-	env := bench.Env{Stdin: d.stdin, Stdout: d.stdout, Stderr: d.stderr, Commit: harness.Commit(), Host: harness.Host()}
+	env := bench.Env{Stdin: d.stdin, Stdout: fitting{d.stdout}, Stderr: d.stderr, Commit: harness.Commit(), Host: harness.Host()}
 	ctx, stop := d.interruptible()
 	defer stop()
 	if c.EchoServer { // a child process of client bench, which needs no topology
@@ -36,7 +37,7 @@ func (c *benchCommand) run(d *cli) (int, error) {
 		env.Before = earlier[0]
 	case 2: // measure nothing
 		dir := c.Compare[1]
-		if err := bench.Compare(d.stdout, dir, earlier[0], earlier[1]); err != nil {
+		if err := bench.Compare(env.Stdout, dir, earlier[0], earlier[1]); err != nil {
 			return check.ExitUsage, err
 		}
 		d.note("report: %s", harness.Shown(filepath.Join(dir, bench.PageFile)))
@@ -80,4 +81,11 @@ func (c *benchCommand) run(d *cli) (int, error) {
 		err = &exitError{code, err}
 	}
 	return code, err
+}
+
+// fitting is an output whose tables fit its width if it is a terminal.
+type fitting struct{ *os.File }
+
+func (f fitting) Table(header []string, rows [][]string) error {
+	return report.PrintTable(f.File, header, rows)
 }
