@@ -37,6 +37,11 @@ import (
 // higher version are refused. Version 1 had no numbers for disks and no file "written".
 const FormatVersion = 2
 
+// pebbleFormat is the format of Pebble's own files. Pebble upgrades a directory to the format that it is
+// asked for when it opens it, and an older server cannot open it afterwards. So an update of Pebble must
+// not change this.
+const pebbleFormat = pebble.FormatValueSeparation
+
 // Pebble's caches. A node reads its log only when it starts, so both can be small,
 // because nine nodes share one machine. But a mem table should hold more than the
 // entries between two checkpoints (50,000, about 10 MB): entries that a checkpoint
@@ -144,7 +149,7 @@ func (s *Store) open(fsys vfs.FS) error {
 		Lock:               s.lock,
 		Cache:              s.cache,
 		MemTableSize:       memTableBytes,
-		FormatMajorVersion: pebble.FormatNewest,
+		FormatMajorVersion: pebbleFormat,
 		Logger:             logger{s},
 		MaxOpenFiles:       64,
 		// Most frames are dropped by a checkpoint before that many tables exist, and are

@@ -337,7 +337,7 @@ func TestOpenErrors(t *testing.T) {
 	}
 	raw := func(t *testing.T, dir string, key, value []byte) {
 		t.Helper()
-		db, err := pebble.Open(dir, &pebble.Options{Logger: logger{}, FormatMajorVersion: pebble.FormatNewest})
+		db, err := pebble.Open(dir, &pebble.Options{Logger: logger{}, FormatMajorVersion: pebbleFormat})
 		check(t, err)
 		check(t, db.Set(key, value, pebble.Sync))
 		check(t, db.Close())

@@ -137,3 +137,12 @@ func TestFormat1IsRead(t *testing.T) {
 		t.Errorf("read as %+v, %v, went back %v", id, ok, s.WentBack())
 	}
 }
+
+// A server of the last release must be able to open the directory again, after a rollback.
+func TestPebbleFormatStays(t *testing.T) {
+	s := open(t, t.TempDir(), Options{})
+	defer s.Close()
+	if got := s.db.FormatMajorVersion(); got != 24 {
+		t.Errorf("Pebble's format is %d, and the release a4a8ead reads up to 24", got)
+	}
+}
