@@ -1,18 +1,31 @@
-"""An autograder for Classroom 50. Put it into CLASSROOM/autograders/ASSIGNMENT/, together with
-the released `client` for Linux, a `suite.yaml` and its test sets (docs/autograders.md)."""
+"""An autograder for Classroom 50. Set ARCHIVE and SHA256 below, and put it into
+CLASSROOM/autograders/ASSIGNMENT/ with a `suite.yaml` and its test sets (docs/autograders.md)."""
 
 import datetime
+import hashlib
+import io
 import json
 import math
 import os
 import subprocess
 import sys
+import tarfile
 import tempfile
+import time
+import urllib.request
 from pathlib import Path
 from typing import Any
 
+# The release for Linux, and its checksum. Classroom 50 fetches at most 10 MiB of this directory,
+# which is less than the program takes.
+ARCHIVE = "https://github.com/YOUR-COURSE/paxbank/releases/download/v1.0.0/paxbank-client_1.0.0_linux_amd64.tar.gz"
+SHA256 = "CHECKSUM"
+# Classroom 50 ends a job after 15 minutes, and then publishes nothing.
+SECONDS = 13 * 60
+
+STARTED = time.monotonic()
 HERE = Path(__file__).resolve().parent
-# Further flags of client grade.
+# Further flags of paxbank grade.
 FLAGS = os.environ.get("AUTOGRADER_FLAGS", "").split()
 
 
@@ -26,14 +39,37 @@ def prepare_sandbox() -> None:
         subprocess.run(["sudo", *command.split()], check=True)
 
 
+def install(directory: Path) -> Path:
+    """Returns the program: one beside this script, or else that of the release."""
+    program = HERE / "client"
+    if not program.exists():
+        with urllib.request.urlopen(ARCHIVE, timeout=60) as response:
+            archive = response.read()
+        if hashlib.sha256(archive).hexdigest() != SHA256.split()[0]:
+            sys.exit(f"autograder.py: {ARCHIVE} does not have the checksum {SHA256}")
+        with tarfile.open(fileobj=io.BytesIO(archive)) as release:
+            members = [member for member in release if Path(member.name).parts[1:] == ("client",)]
+            content = release.extractfile(members[0]) if members else None
+            if content is None:
+                sys.exit(f"autograder.py: {ARCHIVE} is not a release of paxbank")
+            program = directory / "paxbank"
+            program.write_bytes(content.read())
+    program.chmod(0o755)
+    return program
+
+
 def grade() -> list[dict[str, Any]]:
     """Grades the working directory and returns its sections."""
-    client = HERE / "client"
-    client.chmod(0o755)
     with tempfile.TemporaryDirectory() as results:
-        done = subprocess.run([client, "grade", ".", "--suite", HERE / "suite.yaml", "--fetch", "--results", results, *FLAGS], check=False)
-        if done.returncode != 0:  # there is no score, which the runner reports as an error and not as 0
-            sys.exit(done.returncode)
+        program = install(Path(results))
+        with subprocess.Popen([program, "grade", ".", "--suite", HERE / "suite.yaml", "--fetch", "--results", results, *FLAGS]) as grader:
+            try:
+                grader.wait(SECONDS - (time.monotonic() - STARTED))
+            except subprocess.TimeoutExpired:
+                grader.terminate()
+                sys.exit(f"autograder.py: not graded within {SECONDS} seconds; shorten the suite or its limits")
+        if grader.returncode != 0:  # there is no score, which the runner reports as an error and not as 0
+            sys.exit(grader.returncode)
         (submission,) = Path(results).glob("class/suite/submissions/*")
         Path("release-body.md").write_text((submission / "report.md").read_text("utf-8")[:100_000], "utf-8")
         return list(json.loads((submission / "grade.json").read_bytes())["sections"])

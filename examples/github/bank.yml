@@ -16,7 +16,7 @@ jobs:
     timeout-minutes: 30
     steps:
       - name: Check out the submission
-        uses: actions/checkout@v4
+        uses: actions/checkout@v6
 
       - name: Run the test sets
         id: bank
@@ -28,7 +28,7 @@ jobs:
 
       - name: Keep what the run left behind
         if: ${{ !cancelled() }}
-        uses: actions/upload-artifact@v4
+        uses: actions/upload-artifact@v7
         with:
           name: graded
           path: graded

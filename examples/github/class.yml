@@ -23,7 +23,7 @@ jobs:
         shard: [1, 2, 3, 4, 5, 6, 7, 8]
     steps:
       - name: Check out the class
-        uses: actions/checkout@v4
+        uses: actions/checkout@v6
 
       - name: Install the client
         run: |
@@ -46,7 +46,7 @@ jobs:
 
       - name: Keep its grades
         if: ${{ !cancelled() }}
-        uses: actions/upload-artifact@v4
+        uses: actions/upload-artifact@v7
         with:
           name: shard-${{ matrix.shard }}
           path: results/class/suite/shards
@@ -58,7 +58,7 @@ jobs:
     timeout-minutes: 10
     steps:
       - name: Check out the class
-        uses: actions/checkout@v4
+        uses: actions/checkout@v6
 
       - name: Install the client
         run: |
@@ -67,7 +67,7 @@ jobs:
           mkdir -p client && tar -xzf client.tar.gz -C client --strip-components=1
 
       - name: Get all grades
-        uses: actions/download-artifact@v4
+        uses: actions/download-artifact@v8
         with:
           path: results/class/suite/shards
           merge-multiple: true
@@ -77,7 +77,7 @@ jobs:
         run: client/client grade merge --suite suite.yaml || [ $? -eq 2 ]
 
       - name: Keep the gradebook
-        uses: actions/upload-artifact@v4
+        uses: actions/upload-artifact@v7
         with:
           name: gradebook
           path: results/class/suite

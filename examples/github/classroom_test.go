@@ -2,8 +2,11 @@ package github
 
 import (
 	"encoding/json"
+	"fmt"
 	"os"
 	"path/filepath"
+	"regexp"
+	"strconv"
 	"strings"
 	"testing"
 	"time"
@@ -16,9 +19,14 @@ import (
 func TestClassroom50(t *testing.T) {
 	testenv.Long(t)
 	testenv.Need(t, "python3")
-	bundle, checkout := testenv.Programs(t, "client"), testenv.Programs(t, "server")
+	// The runner fetches at most 10 MiB, so the bundle has no program.
+	bundle, checkout := t.TempDir(), testenv.Programs(t, "server")
+	archive, checksum := release(t)
+	configure := func(checksum, seconds string) {
+		settings := fmt.Sprintf("\nARCHIVE, SHA256, SECONDS = %q, %q, %s\nSTARTED =", "file://"+archive, checksum, seconds)
+		testenv.WriteFiles(t, bundle, map[string]string{"autograder.py": strings.Replace(testenv.ReadFile(t, "autograder.py"), "\nSTARTED =", settings, 1)})
+	}
 	testenv.WriteFiles(t, bundle, map[string]string{
-		"autograder.py":  testenv.ReadFile(t, "autograder.py"),
 		"suite.yaml":     "course: {bank: {clusters: 1, nodes_per_cluster: 1, items: 9}}\nsections: [{testset: a.csv, points: 10}]\n",
 		"a.csv":          "1,\"(1, 2, 3)\",\n2,\"(1, 2, 3)\",\n",
 		"a.expected.csv": "Set Number,Check,Target,Expected,Points\n1,balance,1,7,2\n2,balance,1,8,1\n",
@@ -28,9 +36,16 @@ func TestClassroom50(t *testing.T) {
 		return testenv.Try(t, checkout, "env", "CLASSROOM=c", "ASSIGNMENT=a", "ASSIGNMENT_TYPE=individual", "OWNER=ann", "SUBMISSION_TAG=submit/1", "COMMIT_URL=u", "RELEASE_URL=r",
 			"RUNNER_ENVIRONMENT=", "AUTOGRADER_FLAGS=--sandbox none --slow-machine-ok", "python3", filepath.Join(bundle, "autograder.py"))
 	}
-	out, code := run("build: no-such-compiler\n")
-	if _, err := os.Stat(filepath.Join(checkout, "result.json")); err == nil || code == 0 {
-		t.Errorf("a missing compiler gave a score:\n%s", out)
+	for _, c := range []struct{ checksum, seconds, build, want string }{
+		{strings.Repeat("0", 64), "SECONDS", "", "does not have the checksum"},
+		{checksum, "0", "build: sleep 100\n", "not graded within"},
+		{checksum, "SECONDS", "build: no-such-compiler\n", "tool is missing"},
+	} {
+		configure(c.checksum, c.seconds)
+		out, code := run(c.build)
+		if _, err := os.Stat(filepath.Join(checkout, "result.json")); err == nil || code == 0 || !strings.Contains(out, c.want) {
+			t.Errorf("want no score and %q:\n%s", c.want, out)
+		}
 	}
 	if out, code := run(""); code != 0 {
 		t.Fatal(out)
@@ -61,6 +76,18 @@ func TestUpdateBeforeInstall(t *testing.T) {
 	for _, file := range []string{"action.yml", "bank.yml", "class.yml", "autograder.py"} {
 		if before, _, found := strings.Cut(testenv.ReadFile(t, file), "apt-get install"); found && !strings.Contains(before, "apt-get update") {
 			t.Errorf("%s installs without apt-get update", file)
+		}
+	}
+}
+
+// Earlier versions of these actions are written for Node 20, which the runners no longer have.
+func TestActionsRunOnNode24(t *testing.T) {
+	first := map[string]int{"checkout": 5, "upload-artifact": 6, "download-artifact": 7}
+	for _, file := range []string{"action.yml", "bank.yml", "class.yml"} {
+		for _, m := range regexp.MustCompile(`uses: actions/(\S+)@v(\d+)`).FindAllStringSubmatch(testenv.ReadFile(t, file), -1) {
+			if version, _ := strconv.Atoi(m[2]); first[m[1]] == 0 || version < first[m[1]] {
+				t.Errorf("%s: %s", file, m[0])
+			}
 		}
 	}
 }

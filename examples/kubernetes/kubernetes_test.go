@@ -213,3 +213,12 @@ func probe(ctx context.Context, url string) string {
 	text, _ := io.ReadAll(reply.Body)
 	return string(text)
 }
+
+// With an older runtime the pods get no user namespace, and with an older kernel nothing is graded.
+func TestRequirementsAreNamed(t *testing.T) {
+	for _, version := range []string{"1.33", "containerd 2.0", "runc 1.2", "Linux 6.7"} {
+		if !strings.Contains(testenv.ReadFile(t, "README.md"), version) {
+			t.Errorf("README.md does not name %s", version)
+		}
+	}
+}
