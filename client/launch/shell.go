@@ -14,6 +14,9 @@ import (
 // Argv returns the program and arguments that run a command line. A line that needs a shell, such as
 // `a && b` or `X=1 cmd`, is run by sh -c. Any other is split by Split, and nothing in it is expanded.
 func Argv(line string) ([]string, error) {
+	if needsBash(line) {
+		return []string{"bash", "-c", strings.TrimSpace(line)}, nil
+	}
 	if needsShell(line) {
 		return []string{"sh", "-c", strings.TrimSpace(line)}, nil
 	}
@@ -22,6 +25,25 @@ func Argv(line string) ([]string, error) {
 
 func parseShell(script string) (*syntax.File, error) {
 	return syntax.NewParser().Parse(strings.NewReader(script), "")
+}
+
+// bashBuiltins are missing in the sh of Debian and Ubuntu. On macOS and Fedora sh is bash, so students use them.
+var bashBuiltins = []string{"source", "pushd", "popd", "shopt"}
+
+// needsBash reports whether a line calls one of bashBuiltins.
+func needsBash(line string) bool {
+	file, err := parseShell(line)
+	if err != nil {
+		return false
+	}
+	found := false
+	syntax.Walk(file, func(n syntax.Node) bool {
+		if call, ok := n.(*syntax.CallExpr); ok && len(call.Args) > 0 && slices.Contains(bashBuiltins, call.Args[0].Lit()) {
+			found = found || call.Pos() == file.Pos() || needsShell(line)
+		}
+		return !found
+	})
+	return found
 }
 
 // needsShell looks for assignments and operators. An operator inside of a word stays text, as in

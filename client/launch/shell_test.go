@@ -25,6 +25,14 @@ func TestArgv(t *testing.T) {
 	}
 }
 
+func TestArgvOfBash(t *testing.T) {
+	for line, want := range map[string]string{"source env.sh": "bash", "a && pushd b; c": "bash", "make source": "make", "cd source && make": "sh", "ssh host a && source b": "ssh"} {
+		if got, err := Argv(line); err != nil || got[0] != want {
+			t.Errorf("%s: %q, %v; want %s", line, got, err, want)
+		}
+	}
+}
+
 func TestFillKeepsText(t *testing.T) {
 	for _, line := range []string{
 		`printf %s {data}`,
