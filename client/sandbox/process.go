@@ -63,6 +63,11 @@ const Success Result = "exit status 0"
 // TimedOut reports whether the program did not end in time.
 func (r Result) TimedOut() bool { return strings.HasPrefix(string(r), "killed: not finished") }
 
+// Exceeded reports whether the program was ended for exceeding a limit, that of time included.
+func (r Result) Exceeded() bool {
+	return strings.HasPrefix(string(r), "killed: ") || r == "signal: file size limit exceeded"
+}
+
 // Run runs a step to its end. When its time is up, or ctx ends, everything in its
 // sandbox is killed; the end of ctx is an error, returned with the result so far.
 func Run(ctx context.Context, s Step) (Result, error) {

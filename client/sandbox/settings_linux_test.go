@@ -145,6 +145,9 @@ func TestSystem(t *testing.T) {
 	} else if err != nil {
 		t.Error(err)
 	}
+	if why := (&Policy{Mode: Auto}).Fallback(); (why != "") != (system().kind == ownUser) {
+		t.Errorf("the reason for a weaker sandbox: %q", why)
+	}
 	if err := (&Policy{Mode: Required}).Check(true); (err == nil) != (setting == "2") {
 		t.Errorf("required: %v", err)
 	}
