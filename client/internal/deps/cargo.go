@@ -25,33 +25,40 @@ var (
 // defaultCargoSource is how a lock file names the default registry, whichever mirror serves it.
 const defaultCargoSource = "registry+https://github.com/rust-lang/crates.io-index"
 
-func declareCargo(src *source) (declaration, error) {
+func declareCargo(src *source) []declaration {
 	d := declaration{}
 	for _, file := range src.find("Cargo.toml") {
-		var manifest map[string]any
-		if err := decodeTOML(src.read(file), &manifest); err != nil {
-			return nil, fmt.Errorf("%s: %w", file, err)
-		}
-		maps.DeleteFunc(manifest, func(table string, _ any) bool { return !slices.Contains(cargoTables, table) })
-		if p, ok := manifest["package"].(map[string]any); ok { // these refer to files that are left out
-			delete(p, "default-run")
-			delete(p, "links")
-		}
-		text, err := toml.Marshal(manifest)
-		if err != nil {
-			return nil, fmt.Errorf("%s: %w", file, err)
-		}
 		dir := path.Dir(file)
 		lock := src.read(path.Join(dir, "Cargo.lock"))
-		if otherSource.Match(text) || strings.ContainsAny(strings.ReplaceAll(lock, defaultCargoSource, ""), `:\`) {
-			return nil, fmt.Errorf("%s has a dependency from git or another registry", file)
+		manifest, err := cargoManifest(src.read(file), lock)
+		if err != nil {
+			src.skip(file, err)
+			continue
 		}
-		d[file], d[path.Join(dir, "src/lib.rs")] = string(text), ""
+		d[file], d[path.Join(dir, "src/lib.rs")] = manifest, ""
 		if lock != "" {
 			d[path.Join(dir, "Cargo.lock")] = lock
 		}
 	}
-	return d, nil
+	return only(d)
+}
+
+// cargoManifest returns a manifest with only what says which crates it needs.
+func cargoManifest(original, lock string) (string, error) {
+	var manifest map[string]any
+	if err := decodeTOML(original, &manifest); err != nil {
+		return "", err
+	}
+	maps.DeleteFunc(manifest, func(table string, _ any) bool { return !slices.Contains(cargoTables, table) })
+	if p, ok := manifest["package"].(map[string]any); ok { // these refer to files that are left out
+		delete(p, "default-run")
+		delete(p, "links")
+	}
+	text, err := toml.Marshal(manifest)
+	if err == nil && (otherSource.Match(text) || strings.ContainsAny(strings.ReplaceAll(lock, defaultCargoSource, ""), `:\`)) {
+		err = errors.New("it has a dependency from git or another registry")
+	}
+	return string(text), err
 }
 
 func fetchCargo(ctx context.Context, f *fetcher) error {
@@ -68,11 +75,19 @@ func fetchCargo(ctx context.Context, f *fetcher) error {
 		return err
 	}
 	f.setenv("CARGO_HOME=" + f.inside("cargo"))
-	args, flag := []string{"cargo", "vendor", outDir + "/vendor", "--respect-source-config"}, "--manifest-path"
-	for _, file := range outermost(f.declared.find("Cargo.toml")) {
-		args, flag = append(args, flag, path.Join(projectDir, file)), "--sync"
+	// A workspace includes its members. Any other crate is a project of its own, and may be an abandoned one.
+	manifests := f.declared.find("Cargo.toml")
+	for _, file := range manifests {
+		if slices.ContainsFunc(manifests, func(above string) bool {
+			return above != file && within(file, path.Dir(above)) && strings.Contains(f.declared[above], "[workspace")
+		}) {
+			continue
+		}
+		if err := f.online(ctx, "cargo", "vendor", outDir+"/vendor", "--respect-source-config", "--no-delete", "--versioned-dirs", "--manifest-path", path.Join(projectDir, file)); err != nil {
+			f.skip(file, err)
+		}
 	}
-	return f.online(ctx, args...)
+	return nil
 }
 
 // Compiled crates are not shared: compiling them runs their build scripts.

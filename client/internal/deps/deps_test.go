@@ -10,6 +10,7 @@ import (
 	"net/http/httptest"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"sync/atomic"
 	"testing"
@@ -32,6 +33,10 @@ type class struct {
 	store    string
 	policy   sandbox.Policy
 	requests atomic.Int64
+	packages []string // of Python, for the whole class
+	// problems are those of the last build. Unless lenient is set, there must be none.
+	problems []string
+	lenient  bool
 }
 
 func newClass(t testing.TB, programs ...string) *class {
@@ -61,26 +66,44 @@ func (c *class) registry(served files, dir string) string {
 	return server.URL
 }
 
-// build provides the dependencies of a project and runs a script in it, offline.
+// build provides the dependencies of a project and runs a script in it, offline, until it misses nothing.
 func (c *class) build(project files, fetch bool, script string) string {
 	c.Helper()
-	dir := c.TempDir()
-	work, log := filepath.Join(dir, "work"), filepath.Join(dir, "build.log")
-	testenv.WriteFiles(c, work, project)
-	env, err := Provide(c.Context(), Request{
-		Store: c.store, Work: work, Commands: script, Fetch: fetch, Policy: c.policy, Timeout: 10 * time.Minute, Log: filepath.Join(dir, "fetch.log"), Progress: func(string) {},
-	})
-	if err != nil || env.Problems != nil {
-		c.Fatalf("%v %s\n%s", err, env.Problems, testenv.ReadFile(c, dir, "fetch.log"))
+	var missed []string
+	for {
+		dir := c.TempDir()
+		work, log := filepath.Join(dir, "work"), filepath.Join(dir, "build.log")
+		testenv.WriteFiles(c, work, project)
+		env, err := Provide(c.Context(), Request{
+			Store: c.store, Work: work, Commands: script, PythonPackages: c.packages, Missed: missed,
+			Fetch: fetch, Policy: c.policy, Timeout: 10 * time.Minute, Log: filepath.Join(dir, "fetch.log"), Progress: func(string) {},
+		})
+		if c.problems = env.Problems; err != nil || env.Problems != nil && !c.lenient {
+			c.Fatalf("%v %s\n%s", err, env.Problems, testenv.ReadFile(c, dir, "fetch.log"))
+		}
+		policy := c.policy
+		policy.Work = work
+		env.Apply(&policy)
+		result, err := sandbox.Run(c.Context(), sandbox.Step{Policy: &policy, Args: []string{"sh", "-ec", script}, Log: log, OwnNetwork: true})
+		output := testenv.ReadFile(c, log)
+		if err == nil && result == sandbox.Success {
+			return output
+		}
+		more := env.Missed(output)
+		if err != nil || len(more) == 0 || slices.Contains(missed, more[0]) {
+			c.Fatalf("%s: %s, %v\n%s", script, result, err, output)
+		}
+		missed = append(missed, more...)
 	}
-	policy := c.policy
-	policy.Work = work
-	env.Apply(&policy)
-	result, err := sandbox.Run(c.Context(), sandbox.Step{Policy: &policy, Args: []string{"sh", "-ec", script}, Log: log, OwnNetwork: true})
-	if err != nil || result != sandbox.Success {
-		c.Fatalf("%s: %s, %v\n%s", script, result, err, testenv.ReadFile(c, log))
+}
+
+// expect builds a project with --fetch, and checks a part of the output and of the problems.
+func (c *class) expect(project files, script, output, problem string) {
+	c.Helper()
+	c.lenient = problem != ""
+	if got := c.build(project, true, script); !strings.Contains(got, output) || !strings.Contains(fmt.Sprint(c.problems), problem) {
+		c.Errorf("%s: problems %q, output:\n%s\nwant %q and %q", script, c.problems, got, problem, output)
 	}
-	return testenv.ReadFile(c, log)
 }
 
 // works builds a project twice. The first build then overwrites what it can of the dependency, and the second
@@ -123,6 +146,17 @@ func TestGo(t *testing.T) {
 	if out := c.build(unpinned, true, "go mod tidy; go run ."); !strings.Contains(out, "answer 43") {
 		t.Errorf("the latest version is the one that others have asked for:\n%s", out)
 	}
+	// Only cy has declared the newer version.
+	c.expect(project("dee"), "(go get example.com/answer@v1.1.0 && go build) || echo refused", "refused", "")
+
+	several := files{"lab1/go.mod": "module old\ngo 1.99\n", "lab1/go.sum": "", "scripts/all.sh": "cd lab3 && go mod tidy && go run ."}
+	for name, text := range unpinned {
+		several["lab3/"+name] = text
+	}
+	c.expect(several, "sh scripts/all.sh", "answer 43", "lab1/go.mod")
+
+	t.Setenv("GOPROXY", "direct")
+	c.expect(files{"go.mod": "module eve\ngo 1.21\nrequire example.com/other v1.0.0\n"}, "true", "", "GOPROXY names no proxy besides direct")
 }
 
 func TestNpm(t *testing.T) {
@@ -142,21 +176,70 @@ func TestNpm(t *testing.T) {
 		"package-lock.json": `{"lockfileVersion": 3, "packages": {"": {` + needs + `},
 			"node_modules/answer": {"version": "1.0.0", "hasInstallScript": true, "resolved": "` + registry + `/elsewhere.tgz", ` + integrity + `}}}`,
 	}, show+"; npm ci --ignore-scripts; "+show, "index.js")
+	// The registry has no package bank-common.
+	c.expect(files{
+		"package.json":                 `{"workspaces": ["packages/*"]}`,
+		"packages/common/package.json": `{"name": "bank-common", "version": "1.0.0", ` + needs + `}`, "packages/common/index.js": `module.exports = require("answer")`,
+		"packages/node/package.json": `{"name": "bank-node", "dependencies": {"bank-common": "*"}}`,
+		"lab1/package.json":          `{"dependencies": {"withdrawn": "1"}}`, "lab2/package.json": "{,",
+	}, `npm install --ignore-scripts; cd packages/node; node -p '"answer " + require("bank-common")'`, "answer 42", "lab1/package.json")
 }
 
 func TestPython(t *testing.T) {
 	c := newClass(t, "python3")
-	const wheel, info = "answer-1.0-py3-none-any.whl", "answer-1.0.dist-info/"
-	t.Setenv("PIP_INDEX_URL", c.registry(files{
-		// The newer source package would have to be run, and is not served.
-		"/answer/": `<!DOCTYPE html><a href="/` + wheel + `">w</a><a href="/answer-2.0.tar.gz">s</a>`,
-		"/" + wheel: testenv.Zip(t, files{
-			"answer.py": "IS = 42", info + "METADATA": "Metadata-Version: 2.1\nName: answer\nVersion: 1.0\n",
+	// The newest source package would have to be run, and is not served.
+	served := files{"/answer/": `<!DOCTYPE html><a href="/answer-2.0.tar.gz">s</a>`}
+	for version, is := range (files{"0.9": "41", "1.0": "42"}) {
+		wheel, info := "/answer-"+version+"-py3-none-any.whl", "answer-"+version+".dist-info/"
+		served["/answer/"] += `<a href="` + wheel + `">w</a>`
+		served[wheel] = testenv.Zip(t, files{
+			"answer.py": "IS = " + is, info + "METADATA": "Metadata-Version: 2.1\nName: answer\nVersion: " + version + "\n",
 			info + "WHEEL": "Wheel-Version: 1.0\nRoot-Is-Purelib: true\nTag: py3-none-any\n", info + "RECORD": "",
-		}),
-	}, ""))
-	c.works(files{"requirements.txt": "answer>=1 # why\r\n"},
-		`python3 -m pip install -r requirements.txt; python3 -c 'import answer; print("answer", answer.IS)'`, "answer.py")
+		})
+	}
+	t.Setenv("PIP_INDEX_URL", c.registry(served, ""))
+	const install, show = "python3 -m pip install -r requirements.txt; ", `python3 -c 'import answer; print("answer", answer.IS)'`
+	c.works(files{"requirements.txt": "answer>=1 # why\r\n"}, install+show, "answer.py")
+	c.expect(files{"requirements.txt": "answer>=1", "lab1/requirements.txt": "answer==0.9\nonly-for-windows"}, show, "answer 42", "only-for-windows")
+	c.expect(files{"requirements.txt": "# the standard library is enough"}, install+"echo done", "done", "")
+	c.packages = []string{"answer>=1"}
+	c.expect(files{"main.py": ""}, show, "answer 42", "")
+}
+
+func TestPythonFilesByRelevance(t *testing.T) {
+	labs := files{"requirements.txt": "top", "lab1/requirements.txt": "one", "lab3/requirements.txt": "-r more.txt", "lab3/more.txt": "three"}
+	for _, c := range []struct {
+		project        files
+		commands, want string
+	}{
+		{labs, "python3 main.py", "top one three"},
+		{labs, "cd lab3 && pip install -r requirements.txt", "three top one"},
+		{labs, "pip install -r lab3/requirements.txt", "three top one"},
+		{labs, "python3 lab3/main.py", "top three one"},
+		{files{"deps.txt": "own", "go.sh": "pip3 install -q --target lib 'direct>=1' -r deps.txt >log"}, "sh go.sh", "own direct>=1"},
+		{files{"main.py": "", "requirements.txt": "\n"}, "", "class"},
+		{files{"main.py": "", "third_party/lib/requirements.txt": "stray"}, "", "stray class"},
+		{files{"main.go": ""}, "", ""},
+	} {
+		var got []string
+		for _, d := range declarePython(sourceOf(t, c.project, &Request{Commands: c.commands, PythonPackages: []string{"class"}})) {
+			got = append(got, d[requirementsFile])
+		}
+		if strings.Join(got, " ") != c.want {
+			t.Errorf("%s: %q, want %s", c.commands, got, c.want)
+		}
+	}
+}
+
+func sourceOf(t *testing.T, project files, r *Request) *source {
+	dir := t.TempDir()
+	testenv.WriteFiles(t, dir, project)
+	root, err := os.OpenRoot(dir)
+	if err != nil {
+		t.Fatal(err)
+	}
+	t.Cleanup(func() { root.Close() })
+	return newSource(root, r)
 }
 
 func TestCargo(t *testing.T) {
@@ -177,39 +260,16 @@ func TestCargo(t *testing.T) {
 		"Cargo.toml":      "[package]\nname = 'bank'\nversion = '0.1.0'\n[[bin]]\nname = 'node'\n[dependencies]\nanswer = '1'\n",
 		"src/bin/node.rs": `extern crate answer; fn main() { println!("answer {}", answer::IS) }`,
 	}, "cargo run", "lib.rs")
-}
-
-func TestMaven(t *testing.T) {
-	c := newClass(t, "mvn")
-	const debian = "/usr/share/maven-repo"
-	if _, err := os.Stat(debian + "/org/apache/maven/plugins/maven-dependency-plugin"); err != nil {
-		testenv.Missing(t, "Maven's dependency plugin", "apt-get install libmaven-dependency-plugin-java junit4")
-	}
-	served := files{}
-	publish := func(group, name, content string) (coordinates string) {
-		coordinates = "<groupId>" + group + "</groupId><artifactId>" + name + "</artifactId><version>1</version>"
-		at := "/" + strings.ReplaceAll(group, ".", "/") + "/" + name + "/1/" + name + "-1"
-		served[at+".pom"], served[at+".jar"] = "<project><modelVersion>4.0.0</modelVersion>"+coordinates+"</project>", content
-		return coordinates
-	}
-	var plugins string
-	for _, name := range []string{"clean", "install", "deploy", "site"} { // every project has these
-		plugins += "<plugin>" + publish("org.apache.maven.plugins", "maven-"+name+"-plugin", "") + "</plugin>"
-	}
-	answer := publish("example", "answer", "answer 42")
-	home := t.TempDir()
-	t.Setenv("HOME", home)
-	testenv.WriteFiles(t, home, files{".m2/settings.xml": "<settings><mirrors><mirror><id>local</id><mirrorOf>*</mirrorOf><url>" + c.registry(served, debian) + "</url></mirror></mirrors></settings>"})
-	c.works(files{"pom.xml": `<project xmlns="http://maven.apache.org/POM/4.0.0"><modelVersion>4.0.0</modelVersion>
-		<groupId>bank</groupId><artifactId>bank</artifactId><version>1</version><packaging>pom</packaging><properties><when>runtime</when></properties>
-		<dependencies><dependency>` + answer + `<scope>${when}</scope></dependency></dependencies><build><plugins>` + plugins + `</plugins></build></project>`},
-		"mvn -q "+dependencyPlugin+":copy-dependencies; cat target/dependency/answer-1.jar", "answer-1.jar")
+	c.expect(files{
+		"Cargo.toml": "[package]\nname = 'bank'\nversion = '0.1.0'\n[dependencies]\nanswer = '1'\n", "src/lib.rs": "extern crate answer;",
+		"lab1/Cargo.toml": "[package]\nname = 'old'\nversion = '0.1.0'\n[dependencies]\nwithdrawn = '1'\n",
+	}, "cargo check", "Finished", "lab1/Cargo.toml")
 }
 
 // Nothing that is marked "foreign" may reach a package manager.
 func TestDeclarations(t *testing.T) {
 	for _, c := range []struct {
-		declare func(*source) (declaration, error)
+		declare func(*source) []declaration
 		project files
 		want    string // in the declaration or the error
 	}{
@@ -217,24 +277,15 @@ func TestDeclarations(t *testing.T) {
 		{declareNpm, files{".npmrc": "foreign", "package.json": `{"scripts": {"a": "foreign"}, "dependencies":
 			{"a": "^1 || 2", "b": "foreign/b", "c": "git+ssh://foreign", "integrity": "https://foreign", "d": "../foreign"}}`}, `{"a":"^1 || 2"}`},
 		{declarePython, files{"requirements.txt": "-i https://foreign\n-e foreign\nb @ https://foreign\n./foreign\na[x]==1 \\\n --hash=foreign\n"}, "a[x]==1"},
-		{declarePython, files{"requirements.txt": "\xff\xfea\x00>\x001\x00\r\x00\n\x00", "pyproject.toml": "[project]\ndependencies = ['b']"}, "a>1\nb"},
+		{declarePython, files{"requirements.txt": "\xff\xfea\x00>\x001\x00\r\x00\n\x00", "pyproject.toml": "[project]\ndependencies = ['b']"}, "b] map[requirements.txt:a>1"},
 		{declareCargo, files{"Cargo.toml": "[dependencies]\na = {git = 'https://foreign'}"}, "from git"},
 		{declareCargo, files{"Cargo.toml": "a = " + strings.Repeat("[", 1<<20)}, "too large"},
-		{declareMaven, files{"pom.xml": "<project><parent><artifactId>foreign</artifactId></parent></project>"}, "has a parent"},
-		{declareMaven, files{".mvn/extensions.xml": "foreign", "pom.xml": `<project><repositories>foreign</repositories><build><extensions><extension>
-			<artifactId>os</artifactId></extension></extensions></build></project>`}, "<extensions></extensions><plugins><plugin><artifactId>os"},
-		{declareMaven, files{"pom.xml": testenv.ReadFile(t, testenv.ModuleRoot(t), "examples/starter-java/pom.xml")}, "protoc</artifactId><version>${protobuf.version}</version><type>exe"},
+		{declareNpm, files{"package.json": `{"workspaces": ["a", "../foreign", "https://foreign"]}`, "a/package.json": `{"name": "a", "version": "foreign/a", "bin": "foreign"}`}, `{"name":"a"}`},
 	} {
-		dir := t.TempDir()
-		testenv.WriteFiles(t, dir, c.project)
-		root, err := os.OpenRoot(dir)
-		if err != nil {
-			t.Fatal(err)
-		}
-		if got := fmt.Sprint(c.declare(newSource(root, ""))); !strings.Contains(got, c.want) || strings.Contains(got, "foreign") {
+		src := sourceOf(t, c.project, &Request{})
+		if got := fmt.Sprint(c.declare(src), src.gaps); !strings.Contains(got, c.want) || strings.Contains(got, "foreign") {
 			t.Errorf("%s\nwant %s", got, c.want)
 		}
-		root.Close()
 	}
 }
 

@@ -1,7 +1,9 @@
 package deps
 
 import (
+	"cmp"
 	"context"
+	"encoding/json"
 	"errors"
 	"fmt"
 	"io/fs"
@@ -28,6 +30,20 @@ type fetcher struct {
 	work   *os.Root
 	policy sandbox.Policy
 	log    string
+	gaps   []gap
+}
+
+// skip notes that a part of the declaration was not fetched. The rest still is.
+func (f *fetcher) skip(file string, why error) {
+	f.gaps = append(f.gaps, gap{Dir: path.Dir(file), Why: file + ": " + why.Error()})
+}
+
+// logf adds a line to the log.
+func (f *fetcher) logf(format string, args ...any) {
+	if log, err := os.OpenFile(f.log, os.O_CREATE|os.O_APPEND|os.O_WRONLY, 0o644); err == nil { // it only explains
+		fmt.Fprintf(log, format+"\n", args...)
+		log.Close()
+	}
 }
 
 func (r *Request) fetch(ctx context.Context, eco ecosystem, l *layer) (err error) {
@@ -56,10 +72,17 @@ func (r *Request) fetch(ctx context.Context, eco ecosystem, l *layer) (err error
 		return err
 	}
 	f.inheritNetworkSettings()
-	if err := eco.fetch(ctx, f); errors.Is(err, context.DeadlineExceeded) {
+	if err := eco.fetch(ctx, f); ctx.Err() != nil {
 		return fmt.Errorf("not finished after %s", r.Timeout)
 	} else if err != nil {
 		return err
+	}
+	if f.gaps != nil {
+		text, err := json.Marshal(f.gaps)
+		if err = errors.Join(err, writeFile(f.work, path.Join(outDir, gapsFile), string(text))); err != nil {
+			return err
+		}
+		l.dir += partialMark + digest(text)
 	}
 	if err := seal(f.path(outDir)); err != nil {
 		return err
@@ -99,8 +122,20 @@ func (f *fetcher) offline(ctx context.Context, args ...string) error {
 	return f.run(ctx, sandbox.Step{Args: args, OwnNetwork: true})
 }
 
+// output runs a command offline, and returns what it printed.
+func (f *fetcher) output(ctx context.Context, args ...string) (string, error) {
+	log := f.work.Name() + ".log" // out of the command's reach
+	defer os.Remove(log)
+	err := f.run(ctx, sandbox.Step{Args: args, OwnNetwork: true, Log: log})
+	text, readErr := os.ReadFile(log)
+	return string(text), errors.Join(err, readErr)
+}
+
 func (f *fetcher) run(ctx context.Context, step sandbox.Step) error {
-	step.Policy, step.Log = &f.policy, f.log
+	if err := ctx.Err(); err != nil {
+		return err
+	}
+	step.Policy, step.Log = &f.policy, cmp.Or(step.Log, f.log)
 	result, err := sandbox.Run(ctx, step)
 	if err == nil && result != sandbox.Success {
 		return fmt.Errorf("%s: %s (see %s)", step.Args[0], result, filepath.Base(f.log))

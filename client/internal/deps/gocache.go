@@ -71,20 +71,12 @@ func harvestCache(store, dir string) (string, error) {
 
 // recentEntries returns the entries of the newest layers.
 func recentEntries(store string) []string {
-	files, _ := fs.Glob(os.DirFS(store), "go-*/"+entriesFile) // the pattern is valid
-	written := map[string]time.Time{}
-	for _, file := range files {
-		if info, err := os.Stat(filepath.Join(store, file)); err == nil {
-			written[file] = info.ModTime()
-		}
-	}
-	slices.SortFunc(files, func(a, b string) int { return written[b].Compare(written[a]) })
 	entries := map[string]bool{}
-	for _, file := range files {
+	for _, file := range newestFirst(store, "go-*/"+entriesFile) {
 		if len(entries) >= maxSeeded {
 			break
 		}
-		text, _ := os.ReadFile(filepath.Join(store, file)) // what is missing is compiled again
+		text, _ := os.ReadFile(file) // what is missing is compiled again
 		for line := range strings.Lines(string(text)) {
 			entries[line] = true
 		}

@@ -1,7 +1,9 @@
 package deps
 
 import (
+	"cmp"
 	"context"
+	"encoding/json"
 	"errors"
 	"fmt"
 	"go/parser"
@@ -24,6 +26,8 @@ const (
 	hintsFile = "hints"
 	// versionsDir, in a layer, is a module proxy that only lists versions.
 	versionsDir = "versions"
+	// modulesFile, in a layer, lists the directories of its modules in the pool.
+	modulesFile = "modules"
 	// The pool of all layers, in the store.
 	goPool    = "go"
 	goModules = goPool + "/mod"
@@ -32,7 +36,7 @@ const (
 
 var moduleLine = regexp.MustCompile(`(?m)^\s*module\s+"?([^\s"]+)`)
 
-func declareGo(src *source) (declaration, error) {
+func declareGo(src *source) []declaration {
 	d, modules := declaration{}, src.find("go.mod")
 	var own []string
 	for _, file := range modules {
@@ -42,27 +46,32 @@ func declareGo(src *source) (declaration, error) {
 	}
 	for _, file := range modules {
 		if dir := path.Dir(file); !src.has(path.Join(dir, "vendor/modules.txt")) && len(d) <= maxDeclared {
-			d[file], d[path.Join(dir, importsPackage, "imports.go")] = src.read(file), importsOf(src, dir, own)
+			d[file], d[path.Join(dir, importsPackage, "imports.go")] = src.read(file), importsOf(src, dir, modules, own)
 		}
 	}
 	if len(d) == 0 {
-		return nil, nil
+		return nil
 	}
 	for _, file := range slices.Concat(src.find("go.sum"), src.find("go.work"), src.find("go.work.sum")) {
 		d[file] = src.read(file)
 	}
-	for _, hint := range []string{"-trimpath", "-race", "CGO_ENABLED=0", "mod tidy"} {
+	for _, hint := range []string{"-trimpath", "-race", "CGO_ENABLED=0"} {
 		if strings.Contains(src.commands, hint) {
 			d[hintsFile] += hint + "\n"
 		}
 	}
-	return d, nil
+	if src.mentions("tidy") {
+		d[hintsFile] += "mod tidy\n"
+	}
+	return only(d)
 }
 
-func importsOf(src *source, dir string, own []string) string {
+// importsOf returns a source file with the imports of the module in dir. own are the names of all modules.
+func importsOf(src *source, dir string, modules, own []string) string {
 	imports := map[string]bool{"runtime": true}
 	for _, file := range src.find("*.go") {
-		if !within(file, dir) {
+		inInnerModule := slices.ContainsFunc(modules, func(module string) bool { return within(file, path.Dir(module)) && !within(dir, path.Dir(module)) })
+		if !within(file, dir) || inInnerModule {
 			continue
 		}
 		parsed, err := parser.ParseFile(token.NewFileSet(), file, src.read(file), parser.ImportsOnly)
@@ -100,61 +109,113 @@ func fetchGo(ctx context.Context, f *fetcher) error {
 	if hinted("CGO_ENABLED=0") {
 		f.setenv("CGO_ENABLED=0")
 	}
-	list := []string{"list", "-e", "-deps", "-f={{with .Error}}{{.}}{{end}}", "-trimpath=" + strconv.FormatBool(hinted("-trimpath")), "-race=" + strconv.FormatBool(hinted("-race"))}
+	list := []string{"list", "-deps", "-f={{with .Error}}{{.}}{{end}}", "-trimpath=" + strconv.FormatBool(hinted("-trimpath")), "-race=" + strconv.FormatBool(hinted("-race"))}
 	if len(f.declared.find("go.work")) == 0 {
 		list = append(list, "-mod=mod")
 	}
-	download := [][]string{{"mod", "download"}, slices.Concat(list, []string{"./" + importsPackage})}
+	const imports = "./" + importsPackage
+	download := [][]string{{"mod", "download"}, slices.Concat(list, []string{"-e", imports})}
 	if hinted("mod tidy") {
 		download = append(download, []string{"mod", "tidy", "-e"})
 	}
-	f.setenv(append(f.pooledModules(), "GOPROXY=off")...)
-	// The pool may have everything already.
-	if hinted("mod tidy") || len(f.declared.find("go.mod")) > 1 || f.inModules(ctx, f.offline, download[0]) != nil {
-		if err := f.downloadModules(ctx, download); err != nil {
+	modules := f.declared.find("go.mod")
+	var dirs []string
+	err := errNotPooled
+	if len(modules) == 1 && !hinted("mod tidy") {
+		dirs, err = f.pooledDirs(ctx, modules[0], slices.Concat(list, []string{imports}))
+	}
+	if err != nil {
+		if modules, dirs, err = f.downloadModules(ctx, modules, download); err != nil {
 			return err
 		}
 	}
 	// The go command runs no code of the packages that it compiles.
 	f.setenv(append(f.pooledModules(), "GOCACHE="+f.inside("gocache"))...)
-	if err := seedCache(f.store, f.path("gocache"), recentEntries(f.store)); err != nil {
+	if err := errors.Join(f.work.Mkdir("gocache", 0o755), seedCache(f.store, f.path("gocache"), recentEntries(f.store))); err != nil {
 		return err
 	}
-	if err := f.inModules(ctx, f.offline, slices.Concat(list, []string{"-export", "./" + importsPackage})); err != nil {
-		return err
-	}
-	entries, err := harvestCache(f.store, f.path("gocache"))
-	return errors.Join(err, writeFile(f.work, path.Join(outDir, entriesFile), entries))
-}
-
-// inModules runs go commands in every module. A submission may contain an abandoned module beside its real
-// one, so only the outermost must succeed.
-func (f *fetcher) inModules(ctx context.Context, run func(context.Context, ...string) error, commands ...[]string) error {
-	modules := f.declared.find("go.mod")
-	for _, file := range modules {
-		for _, args := range commands {
-			if err := run(ctx, append([]string{"go", "-C", path.Join(projectDir, path.Dir(file))}, args...)...); err != nil &&
-				(ctx.Err() != nil || slices.Contains(outermost(modules), file)) {
-				return err
-			}
+	for _, module := range modules {
+		if err := f.offline(ctx, goIn(module, slices.Concat(list, []string{"-e", "-export", imports})...)...); err != nil {
+			f.skip(module, err)
 		}
 	}
-	return nil
+	entries, err := harvestCache(f.store, f.path("gocache"))
+	return errors.Join(err, writeFile(f.work, path.Join(outDir, entriesFile), entries), writeFile(f.work, path.Join(outDir, modulesFile), strings.Join(dirs, "\n")))
+}
+
+// goIn returns a go command for the module of a go.mod.
+func goIn(module string, args ...string) []string {
+	return append([]string{"go", "-C", path.Join(projectDir, path.Dir(module))}, args...)
+}
+
+var errNotPooled = errors.New("the pool may lack a module")
+
+// pooledDirs returns the directories of a module's dependencies, if the pool has them all.
+func (f *fetcher) pooledDirs(ctx context.Context, module string, list []string) (dirs []string, err error) {
+	f.setenv(append(f.pooledModules(), "GOPROXY=off")...)
+	if _, err := f.output(ctx, goIn(module, list...)...); err != nil {
+		return nil, err
+	}
+	text, err := f.output(ctx, goIn(module, "mod", "download", "-json")...)
+	_, objects, _ := strings.Cut(text, "{") // after a remark, if there is one
+	for d := json.NewDecoder(strings.NewReader("{" + objects)); err == nil && objects != "" && d.More(); {
+		var m struct{ Dir string }
+		if err = d.Decode(&m); err == nil {
+			m.Dir, err = filepath.Rel(filepath.Join(f.store, goModules), m.Dir)
+			dirs = append(dirs, filepath.ToSlash(m.Dir))
+		}
+	}
+	return dirs, err
 }
 
 // downloadModules fills a module cache of its own, where the sandbox limits its size, and adds it to the pool.
-func (f *fetcher) downloadModules(ctx context.Context, commands [][]string) error {
+// It returns the modules for which that worked, and the directories of their dependencies.
+func (f *fetcher) downloadModules(ctx context.Context, modules []string, commands [][]string) (fetched, dirs []string, err error) {
 	pool := filepath.Join(f.store, goModules)
 	// With "direct", the go command would contact any host that a module path names.
-	proxies := slices.DeleteFunc(strings.FieldsFunc(setting(ctx, "go", "env", "GOPROXY"), func(r rune) bool { return r == ',' || r == '|' }),
+	configured := setting(ctx, "go", "env", "GOPROXY")
+	proxies := slices.DeleteFunc(strings.FieldsFunc(configured, func(r rune) bool { return r == ',' || r == '|' }),
 		func(proxy string) bool { return proxy == "direct" })
+	var noProxy error
+	if len(proxies) == 0 && configured != "" {
+		noProxy = errors.New("GOPROXY names no proxy besides direct, which is not used: set GOPROXY to the URL of a module proxy, such as Go's default")
+		f.logf("%v", noProxy)
+	}
 	f.setenv("GOMODCACHE="+f.inside("modules"), "GOVCS=*:off",
 		"GOPROXY="+strings.Join(append([]string{fileURL(filepath.Join(pool, "cache/download"))}, proxies...), ","),
 		"GOSUMDB="+setting(ctx, "go", "env", "GOSUMDB"), "GONOSUMDB="+setting(ctx, "go", "env", "GONOSUMDB"))
-	if err := errors.Join(f.work.MkdirAll("modules/cache/download", 0o755), f.inModules(ctx, f.online, commands...), seal(f.path("modules")), f.prepareForPool("modules/cache/download")); err != nil {
-		return err
+	if err := f.work.MkdirAll("modules/cache/download", 0o755); err != nil {
+		return nil, nil, err
 	}
-	return moveMissing(f.path("modules"), pool)
+	for _, module := range modules {
+		var err error
+		for _, args := range commands {
+			if err == nil {
+				err = f.online(ctx, goIn(module, args...)...)
+			}
+		}
+		if err != nil {
+			f.skip(module, cmp.Or(noProxy, err))
+			continue
+		}
+		fetched = append(fetched, module)
+	}
+	if err := errors.Join(ctx.Err(), seal(f.path("modules")), f.prepareForPool("modules/cache/download")); err != nil {
+		return nil, nil, err
+	}
+	err = fs.WalkDir(os.DirFS(f.path("modules")), ".", func(dir string, d fs.DirEntry, err error) error {
+		switch {
+		case err != nil || !d.IsDir():
+			return err
+		case dir == "cache":
+			return fs.SkipDir
+		case strings.Contains(dir, "@"):
+			dirs = append(dirs, dir)
+			return fs.SkipDir
+		}
+		return nil
+	})
+	return fetched, dirs, errors.Join(err, moveMissing(f.path("modules"), pool))
 }
 
 // prepareForPool moves the lists of versions to the layer: they decide what "latest" means, which must not depend
@@ -189,11 +250,28 @@ func moveMissing(from, to string) error {
 	return nil
 }
 
+// ownModules returns what a build may see of the pool. It must not succeed with a module that only a
+// classmate has declared.
+func (l *layer) ownModules() []string {
+	list, err := os.ReadFile(filepath.Join(l.dir, modulesFile))
+	if err != nil { // a layer of the release a4a8ead
+		return []string{filepath.Join(l.store, goPool)}
+	}
+	paths := []string{filepath.Join(l.store, goObjects), filepath.Join(l.store, goModules, "cache")}
+	for dir := range strings.FieldsSeq(string(list)) {
+		paths = append(paths, filepath.Join(l.store, goModules, dir))
+	}
+	return paths
+}
+
 func useGo(l *layer, src *source, env *Environment) error {
-	env.visible = append(env.visible, l.dir, filepath.Join(l.store, goPool))
+	env.visible = append(env.visible, append(l.ownModules(), l.dir)...)
 	env.env = append(env.env, l.pooledModules()...)
 	env.writableEnv = append(env.writableEnv, "GOCACHE="+privatePath+"/gocache")
-	if len(l.declared.find("go.sum"))+len(l.declared.find("go.work")) == 0 { // go.sum is often in .gitignore
+	// go.sum is often in .gitignore.
+	withoutSums := slices.ContainsFunc(l.declared.find("go.mod"), func(file string) bool { return !src.has(path.Join(path.Dir(file), "go.sum")) })
+	vendors := len(src.find("go.mod")) > len(l.declared.find("go.mod"))
+	if withoutSums && !vendors && len(l.declared.find("go.work")) == 0 {
 		env.writableEnv = append(env.writableEnv, "GOFLAGS=-mod=mod")
 	}
 	entries, err := os.ReadFile(filepath.Join(l.dir, entriesFile))

@@ -1,161 +1,234 @@
 package deps
 
 import (
+	"archive/zip"
 	"cmp"
 	"context"
-	"encoding/xml"
 	"errors"
 	"fmt"
-	"io"
 	"io/fs"
 	"os"
+	"os/exec"
 	"path"
 	"path/filepath"
-	"runtime"
+	"regexp"
 	"slices"
 	"strings"
 )
 
-// pom has the parts of a pom.xml that say what to download. Encoding it drops all others, such as
-// repositories and the executions of plugins.
-type pom struct {
-	XMLName xml.Name `xml:"project"`
-	Model   string   `xml:"modelVersion"`
-	artifact
-	Parent     *artifact `xml:"parent"`
-	Packaging  string    `xml:"packaging,omitempty"`
-	Modules    []string  `xml:"modules>module"`
-	Properties struct {
-		All []property `xml:",any"`
-	} `xml:"properties"`
-	Managed        []dependency `xml:"dependencyManagement>dependencies>dependency"`
-	Dependencies   []dependency `xml:"dependencies>dependency"`
-	Extensions     []artifact   `xml:"build>extensions>extension"`
-	Plugins        []plugin     `xml:"build>plugins>plugin"`
-	ManagedPlugins []artifact   `xml:"build>pluginManagement>plugins>plugin"`
+// The registries of Maven and of Gradle's plugins, where no mirror is set up.
+const (
+	centralURL      = "https://repo.maven.apache.org/maven2"
+	pluginPortalURL = "https://plugins.gradle.org/m2"
+)
+
+// The groups in which Maven looks for the plugin of a goal such as exec:java.
+const (
+	apacheGroup = "org.apache.maven.plugins"
+	mojoGroup   = "org.codehaus.mojo"
+)
+
+// mavenHome is the directory of a Maven installation, or "".
+type mavenHome string
+
+func installedMaven() mavenHome {
+	program, _ := exec.LookPath("mvn")
+	if program, err := filepath.EvalSymlinks(program); err == nil && filepath.IsAbs(program) {
+		return mavenHome(filepath.Dir(filepath.Dir(program)))
+	}
+	return ""
 }
 
-type property struct {
-	XMLName xml.Name
-	Value   string `xml:",chardata"`
-}
-
-type artifact struct {
-	Group   string `xml:"groupId,omitempty"`
-	Name    string `xml:"artifactId"`
-	Version string `xml:"version,omitempty"`
-}
-
-type dependency struct {
-	artifact
-	Type       string     `xml:"type,omitempty"`
-	Classifier string     `xml:"classifier,omitempty"`
-	Scope      string     `xml:"scope,omitempty"`
-	Exclusions []artifact `xml:"exclusions>exclusion"`
-}
-
-type plugin struct {
-	artifact
-	// The protobuf plugin downloads these programs when it runs.
-	Protoc    string `xml:"configuration>protocArtifact,omitempty"`
-	Generator string `xml:"configuration>pluginArtifact,omitempty"`
-}
-
-func decodeXML(text string, to any) error {
-	d := xml.NewDecoder(strings.NewReader(strings.ToValidUTF8(text, "?")))
-	d.CharsetReader = func(_ string, r io.Reader) (io.Reader, error) { return r, nil } // coordinates are ASCII
-	return d.Decode(to)
-}
-
-func declareMaven(src *source) (declaration, error) {
-	d := declaration{}
-	for _, file := range src.find("pom.xml") {
-		var p, above pom
-		if err := decodeXML(src.read(file), &p); err != nil {
-			return nil, fmt.Errorf("%s: %w", file, err)
+// registries returns the mirror of Maven's settings, or else the default registries. No project can add one.
+func (home mavenHome) registries() ([]*registry, error) {
+	user, _ := os.UserHomeDir() // without one there are no settings
+	for _, file := range []string{filepath.Join(user, ".m2/settings.xml"), filepath.Join(string(home), "conf/settings.xml")} {
+		text, err := os.ReadFile(file)
+		if err != nil || !filepath.IsAbs(file) {
+			continue
 		}
-		// Maven runs the extensions of a parent, so one from the registry must be a known one.
-		_ = decodeXML(src.read(path.Join(path.Dir(file), "../pom.xml")), &above) // there may be none
-		if p.Parent != nil && *p.Parent != above.artifact && (p.Parent.Group != "org.springframework.boot" || p.Parent.Name != "spring-boot-starter-parent") {
-			return nil, fmt.Errorf("%s has a parent that is not in the directory above it", file)
-		}
-		p.keepDownloadsOnly()
-		text, err := xml.Marshal(p)
+		settings, err := parseXML(string(text))
 		if err != nil {
 			return nil, fmt.Errorf("%s: %w", file, err)
 		}
-		d[file] = string(text)
-	}
-	return d, nil
-}
-
-// keepDownloadsOnly turns what Maven would run into what it only downloads.
-func (p *pom) keepDownloadsOnly() {
-	p.Modules = slices.DeleteFunc(p.Modules, func(dir string) bool { return !filepath.IsLocal(dir) })
-	p.Dependencies = slices.DeleteFunc(p.Dependencies, func(d dependency) bool { return d.Scope == "system" })
-	for i, plug := range p.Plugins {
-		for _, program := range []string{plug.Protoc, plug.Generator} {
-			if f := strings.Split(strings.TrimSpace(program), ":"); len(f) == 5 {
-				p.Dependencies = append(p.Dependencies, dependency{artifact: artifact{f[0], f[1], f[2]}, Type: f[3], Classifier: f[4]})
+		for _, name := range []string{"central", "*", "external:*"} {
+			for _, mirror := range settings.all("mirrors/mirror") {
+				of := strings.Split(strings.ReplaceAll(mirror.text("mirrorOf"), " ", ""), ",")
+				if slices.Contains(of, name) && !slices.Contains(of, "!central") {
+					return []*registry{{url: mirror.text("url")}}, nil
+				}
 			}
 		}
-		p.Plugins[i] = plugin{artifact: plug.artifact}
 	}
-	for _, extension := range p.Extensions {
-		if !slices.ContainsFunc(p.Plugins, func(plug plugin) bool { return plug.Name == extension.Name }) {
-			p.Plugins = append(p.Plugins, plugin{artifact: extension})
+	return []*registry{{url: centralURL}, {url: pluginPortalURL, pluginsOnly: true}}, nil
+}
+
+var defaultPlugin = regexp.MustCompile(`(maven-[a-z]+-plugin)(?::|</artifactId>\s*<version>)(\d[\w.-]*)`)
+
+// defaultPlugins returns the versions that this Maven gives to plugins, by name. What cannot be read here
+// costs a failed build, which names it.
+func (home mavenHome) defaultPlugins() map[string]string {
+	versions := map[string]string{}
+	jars, _ := filepath.Glob(filepath.Join(string(home), "lib/maven-[cm]o*.jar")) // core and model-builder
+	for _, name := range jars {
+		jar, err := zip.OpenReader(name)
+		if err != nil {
+			continue
+		}
+		for _, file := range []string{"META-INF/plexus/default-bindings.xml", "META-INF/plexus/components.xml", "org/apache/maven/model/pom-4.0.0.xml"} {
+			text, _ := fs.ReadFile(jar, file)
+			for _, m := range defaultPlugin.FindAllStringSubmatch(string(text), -1) {
+				versions[m[1]] = m[2]
+			}
+		}
+		jar.Close()
+	}
+	return versions
+}
+
+var (
+	mavenCommand = regexp.MustCompile(`\bmvnw?\b[^\n;&|]*`)
+	mavenGoal    = regexp.MustCompile(`^([a-z][\w-]*|[\w.-]+:[\w.-]+(:[\w.-]+)?):[a-z][\w-]*(@[\w-]+)?$`)
+)
+
+// mavenGoals returns the plugins that commands name, by a prefix or in full. A node's command is never built,
+// so it cannot say what it misses.
+func mavenGoals(commands string) (plugins []coordinate) {
+	for _, command := range mavenCommand.FindAllString(commands, maxDeclared) {
+		for argument := range strings.FieldsSeq(command) {
+			m := mavenGoal.FindStringSubmatch(strings.Trim(argument, `"'`))
+			if m == nil {
+				continue
+			}
+			if c, inFull := parseCoordinate(m[1]); inFull {
+				plugins = append(plugins, c)
+			} else {
+				plugins = append(plugins, pluginsOfPrefix(m[1], "")...)
+			}
 		}
 	}
-	p.Extensions = nil
+	return plugins
 }
 
-type mavenSettings struct {
-	XMLName xml.Name      `xml:"settings"`
-	Mirrors []mavenMirror `xml:"mirrors>mirror"`
+func pluginsOfPrefix(prefix, version string) []coordinate {
+	return []coordinate{{group: apacheGroup, name: "maven-" + prefix + "-plugin", version: version}, {group: mojoGroup, name: prefix + "-maven-plugin", version: version}}
 }
 
-type mavenMirror struct {
-	ID  string `xml:"id"`
-	Of  string `xml:"mirrorOf"`
-	URL string `xml:"url"`
-}
-
-// dependencyPlugin has a fixed version, so that the project cannot choose the code that runs.
-const dependencyPlugin = "org.apache.maven.plugins:maven-dependency-plugin:3.5.0"
-
-func fetchMaven(ctx context.Context, f *fetcher) error {
-	var settings mavenSettings
-	home, _ := os.UserHomeDir() // without one there are no settings
-	if text, err := os.ReadFile(filepath.Join(home, ".m2/settings.xml")); err == nil {
-		if err := decodeXML(string(text), &settings); err != nil {
-			return fmt.Errorf("the settings of Maven: %w", err)
+// pluginPrefix is the reverse of pluginsOfPrefix, or "".
+func (c coordinate) pluginPrefix() string {
+	for _, prefix := range []string{strings.TrimSuffix(strings.TrimPrefix(c.name, "maven-"), "-plugin"), strings.TrimSuffix(c.name, "-maven-plugin")} {
+		if slices.Contains(pluginsOfPrefix(prefix, c.version), c) {
+			return prefix
 		}
 	}
-	// Repositories that dependencies name are not asked.
-	settings.Mirrors = append(settings.Mirrors, mavenMirror{"none", "*,!central", fileURL(f.inside("none"))})
-	text, err := xml.Marshal(settings)
-	if err = errors.Join(err, writeFile(f.work, "settings.xml", string(text))); err != nil {
-		return err
+	return ""
+}
+
+// isPrefixGuess reports whether the coordinate is one of two of which at most one exists.
+func (c coordinate) isPrefixGuess() bool { return c.version == latest && c.pluginPrefix() != "" }
+
+// lifecycle are the prefixes of the plugins that `mvn clean install` runs.
+var lifecycle = []string{"clean", "resources", "compiler", "surefire", "jar", "install"}
+
+// needProject adds what a POM of the submission needs. goals are the plugins that its commands name.
+func (r *resolver) needProject(ctx context.Context, pom *element, defaults map[string]string, goals []coordinate) {
+	m := r.inherit(ctx, pom, true, origin{}, nil)
+	r.constrainAll(ctx, m)
+	for _, d := range m.dependencies() {
+		if d.scope != "system" {
+			r.need(ctx, visit{coordinate: d.coordinate})
+		}
 	}
-	// What the extension os-maven-plugin would have set.
-	system := strings.Replace(runtime.GOOS, "darwin", "osx", 1) + "-" + cmp.Or(map[string]string{"amd64": "x86_64", "arm64": "aarch_64"}[runtime.GOARCH], runtime.GOARCH)
-	for _, file := range outermost(f.declared.find("pom.xml")) {
-		if err := f.online(ctx, "mvn", "--batch-mode", "--quiet", "--settings", "settings.xml", "--file", path.Join(projectDir, file),
-			"-Dmaven.repo.local="+f.inside(outDir+"/repository"), "-Dos.detected.classifier="+system, dependencyPlugin+":go-offline"); err != nil {
+	pluginOf := func(e *element) coordinate {
+		return coordinate{group: cmp.Or(m.expand(e.text("groupId")), apacheGroup), name: m.expand(e.text("artifactId")), version: m.expand(e.text("version"))}
+	}
+	used := slices.Concat(m.all("build/plugins/plugin"), m.all("build/extensions/extension"))
+	plugins, mentions := slices.Clone(goals), map[string][]*element{}
+	for _, e := range used {
+		plugins = append(plugins, pluginOf(e))
+	}
+	for _, e := range append(used, m.all("build/pluginManagement/plugins/plugin")...) {
+		mentions[pluginOf(e).artifact()] = append(mentions[pluginOf(e).artifact()], e)
+	}
+	for _, prefix := range lifecycle {
+		if c := pluginsOfPrefix(prefix, "")[0]; defaults[c.name] != "" || mentions[c.artifact()] != nil {
+			plugins = append(plugins, c)
+		}
+	}
+	for _, c := range plugins {
+		for _, e := range mentions[c.artifact()] {
+			c.version = cmp.Or(c.version, pluginOf(e).version)
+			r.needConfigured(ctx, m, e)
+		}
+		if c.group == apacheGroup {
+			c.version = cmp.Or(c.version, defaults[c.name])
+		}
+		c.version = cmp.Or(c.version, latest)
+		r.need(ctx, visit{coordinate: c, root: true})
+	}
+	// Maven before 3.9 gives it to every plugin that does not have it.
+	r.need(ctx, visit{coordinate: coordinate{group: "org.codehaus.plexus", name: "plexus-utils", version: "1.1"}})
+}
+
+// needConfigured adds the artifacts that the settings of a plugin name, such as protoc or an annotation processor.
+func (r *resolver) needConfigured(ctx context.Context, m *model, settings *element) {
+	for _, e := range settings.Children {
+		text := m.expand(strings.TrimSpace(e.Text))
+		c, isCoordinate := parseCoordinate(text)
+		switch {
+		case e.XMLName.Local == "protocVersion":
+			r.need(ctx, visit{coordinate: coordinate{group: protobufGroup, name: "protoc", version: text}})
+		case isCoordinate && c.version != "":
+			r.need(ctx, visit{coordinate: c})
+		case e.text("artifactId") != "" && e.XMLName.Local != "exclusion":
+			r.need(ctx, visit{coordinate: m.dependency(e).coordinate})
+		default:
+			r.needConfigured(ctx, m, e)
+		}
+	}
+}
+
+const protobufGroup = "com.google.protobuf"
+
+// useMaven gives the build a local repository of its own, with links to the files of others.
+func useMaven(repositories []string, src *source, env *Environment) error {
+	const local, temp = privateDir + "/.m2/repository", privateDir + "/tmp"
+	options := "MAVEN_OPTS="
+	for _, v := range src.request.Policy.Env {
+		if strings.HasPrefix(v, "MAVEN_OPTS=") {
+			options = v + " "
+		}
+	}
+	options += "-Duser.home=" + privatePath
+	env.visible, env.env = append(env.visible, repositories...), append(env.env, options)
+	env.writableEnv = append(env.writableEnv, options+" -Djava.io.tmpdir="+privatePath+"/tmp")
+	err := errors.Join(src.root.MkdirAll(temp, 0o755), writeFile(src.root, privateDir+"/.m2/settings.xml", "<settings><offline>true</offline></settings>\n"))
+	link := func(target, name string) error {
+		if err := errors.Join(src.root.MkdirAll(path.Dir(name), 0o755), src.root.Symlink(target, name)); !errors.Is(err, fs.ErrExist) {
 			return err
 		}
+		return nil
 	}
-	// Offline, Maven rejects files that these attribute to a mirror which it does not know.
-	return fs.WalkDir(f.work.FS(), outDir, func(name string, _ fs.DirEntry, err error) error {
-		if base := path.Base(name); base == "_remote.repositories" || base == "resolver-status.properties" || path.Ext(base) == ".lastUpdated" {
-			return f.work.Remove(name)
-		}
-		return err
-	})
-}
-
-func useMaven(l *layer, src *source, env *Environment) error {
-	env.env = append(env.env, "MAVEN_OPTS=-Duser.home="+privatePath)
-	return errors.Join(l.copyTo(src, "repository", privateDir+"/.m2/repository"),
-		writeFile(src.root, privateDir+"/.m2/settings.xml", "<settings><offline>true</offline></settings>\n"))
+	for _, repository := range repositories {
+		err = errors.Join(err, fs.WalkDir(os.DirFS(repository), ".", func(file string, d fs.DirEntry, err error) error {
+			if err != nil || d.IsDir() {
+				return err
+			}
+			target := filepath.Join(repository, file)
+			// The plugin protoc-jar downloads by itself, unless its cache has the file and a recent list of versions.
+			if within(file, coordinate{group: protobufGroup, name: "protoc"}.dir()) {
+				if cached := path.Join(temp, "protocjar.webcache", file); d.Name() == metadataFile {
+					err = writeFile(src.root, cached, "<metadata/>\n")
+				} else {
+					err = link(target, cached)
+				}
+			}
+			if d.Name() == metadataFile { // the one that Maven reads whatever its registries are called, and may rewrite
+				text, readErr := os.ReadFile(target)
+				return errors.Join(err, readErr, writeFile(src.root, path.Join(local, path.Dir(file), "maven-metadata-local.xml"), string(text)))
+			}
+			return errors.Join(err, link(target, path.Join(local, file)))
+		}))
+	}
+	return err
 }

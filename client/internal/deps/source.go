@@ -5,6 +5,7 @@ import (
 	"io/fs"
 	"os"
 	"path"
+	"regexp"
 	"slices"
 	"strings"
 
@@ -19,12 +20,19 @@ const maxFile = 8 << 20
 type source struct {
 	root  *os.Root
 	files []string
-	// commands is the text of its commands and makefile, in which build flags are looked for.
+	// commands is the text of its commands and of the scripts that they lead to.
 	commands string
+	request  *Request
+	gaps     []gap // of the ecosystem that is being declared
 }
 
-func newSource(root *os.Root, commands string) *source {
-	s := &source{root: root}
+// skip notes that a project file cannot be used. The others still are.
+func (s *source) skip(file string, why error) {
+	s.gaps = append(s.gaps, gap{Dir: path.Dir(file), Why: file + ": " + why.Error()})
+}
+
+func newSource(root *os.Root, r *Request) *source {
+	s := &source{root: root, request: r}
 	_ = fs.WalkDir(root.FS(), ".", func(name string, d fs.DirEntry, err error) error {
 		switch {
 		case err != nil || name == ".": // what cannot be read declares nothing
@@ -35,8 +43,55 @@ func newSource(root *os.Root, commands string) *source {
 		}
 		return nil
 	})
-	s.commands = commands + "\n" + s.read("Makefile")
+	s.commands = s.withScripts(r.Commands)
 	return s
+}
+
+const (
+	// maxScripts and maxScript bound the scripts that are searched, in number and in bytes of each.
+	maxScripts = 50
+	maxScript  = 256 << 10
+)
+
+var (
+	word             = regexp.MustCompile(`[\w.+-]+`)
+	scriptExtensions = []string{"", ".sh", ".bash", ".mk", ".py"}
+	// scriptsOf are the files that a program runs without being told their names.
+	scriptsOf = map[string][]string{"make": {"Makefile", "makefile", "GNUmakefile"}, "npm": {"package.json"}, "just": {"justfile"}}
+)
+
+// withScripts returns commands together with the scripts that they name, and those that these name.
+func (s *source) withScripts(commands string) string {
+	scripts := map[string][]string{} // by a word that leads to them
+	for _, file := range s.files {
+		name := path.Base(file)
+		if slices.Contains(scriptExtensions, path.Ext(name)) && wrappers[name] == "" {
+			scripts[name] = append(scripts[name], file)
+		}
+		for program, names := range scriptsOf {
+			if slices.Contains(names, name) {
+				scripts[program] = append(scripts[program], file)
+			}
+		}
+	}
+	texts := []string{commands}
+	for i := 0; i < len(texts); i++ {
+		for _, name := range word.FindAllString(texts[i], -1) {
+			for _, file := range scripts[name] {
+				if info, err := s.root.Stat(file); err == nil && info.Size() <= maxScript && len(texts) <= maxScripts {
+					texts = append(texts, s.read(file))
+				}
+			}
+			delete(scripts, name)
+		}
+	}
+	return strings.Join(texts, "\n")
+}
+
+// mentions reports whether the commands have a word or path, and not just a longer one.
+func (s *source) mentions(name string) bool {
+	found, _ := regexp.MatchString(`(^|[^\w./-]|\./)`+regexp.QuoteMeta(name)+`($|[^\w.-])`, s.commands) // a name that is not UTF-8 is in no command
+	return found
 }
 
 // find returns the files whose base name matches a pattern.
@@ -56,6 +111,9 @@ func (s *source) has(name string) bool {
 
 // read returns the text of a file, or "". PowerShell writes UTF-16 for `pip freeze >requirements.txt`.
 func (s *source) read(name string) string {
+	if info, err := s.root.Stat(name); err != nil || !info.Mode().IsRegular() {
+		return ""
+	}
 	f, err := s.root.Open(name)
 	if err != nil {
 		return ""
@@ -68,9 +126,10 @@ func (s *source) read(name string) string {
 // within reports whether a path is dir or lies below it.
 func within(name, dir string) bool { return dir == "." || strings.HasPrefix(name+"/", dir+"/") }
 
-// outermost returns those files that have none of the others in a directory above them.
-func outermost(files []string) []string {
-	return slices.DeleteFunc(slices.Clone(files), func(file string) bool {
-		return slices.ContainsFunc(files, func(other string) bool { return other != file && within(file, path.Dir(other)) })
-	})
+// depth is the number of directories in a path, and 0 for ".".
+func depth(dir string) int {
+	if dir == "." {
+		return 0
+	}
+	return strings.Count(dir, "/") + 1
 }

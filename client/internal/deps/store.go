@@ -3,6 +3,7 @@ package deps
 import (
 	"context"
 	"crypto/sha256"
+	"encoding/json"
 	"errors"
 	"fmt"
 	"io/fs"
@@ -27,19 +28,39 @@ func (d declaration) find(pattern string) []string {
 // ecosystem is a language's way of declaring and installing dependencies.
 type ecosystem struct {
 	name string
-	// declare returns an empty declaration if the submission needs nothing from this ecosystem.
-	declare func(*source) (declaration, error)
+	// declare returns nothing if the submission does not use this ecosystem. An empty declaration gets no layer.
+	declare func(*source) []declaration
 	// fetch leaves the content of the layer in the directory outDir.
 	fetch func(context.Context, *fetcher) error
-	use   func(*layer, *source, *Environment) error
+	// use gets the layers that exist, in the order of the declarations.
+	use func([]*layer, *source, *Environment) error
+	// sources are the extensions of the files that are compiled against these dependencies.
+	sources []string
 }
 
 var ecosystems = []ecosystem{
-	{"go", declareGo, fetchGo, useGo},
-	{"npm", declareNpm, fetchNpm, useNpm},
-	{"pip", declarePython, fetchPython, usePython},
-	{"maven", declareMaven, fetchMaven, useMaven},
-	{"cargo", declareCargo, fetchCargo, useCargo},
+	{"go", declareGo, fetchGo, each(useGo), []string{".go"}},
+	{"npm", declareNpm, fetchNpm, each(useNpm), []string{".js", ".mjs", ".cjs", ".ts", ".mts", ".cts", ".tsx"}},
+	{"pip", declarePython, fetchPython, usePython, []string{".py"}},
+	{"java", declareJava, fetchJava, useJava, []string{".java", ".kt"}},
+	{"cargo", declareCargo, fetchCargo, each(useCargo), []string{".rs"}},
+}
+
+func each(use func(*layer, *source, *Environment) error) func([]*layer, *source, *Environment) error {
+	return func(layers []*layer, src *source, env *Environment) (err error) {
+		for _, l := range layers {
+			err = errors.Join(err, use(l, src, env))
+		}
+		return err
+	}
+}
+
+// only returns the declarations of an ecosystem that has one for the whole submission.
+func only(d declaration) []declaration {
+	if len(d) == 0 {
+		return nil
+	}
+	return []declaration{d}
 }
 
 const (
@@ -57,6 +78,10 @@ type Request struct {
 	Store    string
 	Work     string // copy of the submission
 	Commands string // that build and start it
+	// PythonPackages are requirements for a Python project that declares none.
+	PythonPackages []string
+	// Missed is what Environment.Missed has returned for earlier builds of this submission.
+	Missed []string
 	// Fetch permits downloads, which use the fields below. Without it, only existing layers are used.
 	Fetch    bool
 	Policy   sandbox.Policy
@@ -71,6 +96,22 @@ type Environment struct {
 	pythonPath                string
 	// Problems say which dependencies are not available. The build may do without them.
 	Problems []string
+	// Notes say what was changed in the copy.
+	Notes []string
+	gaps  []gap
+	// repository is the directory of the Java layer, or "".
+	repository string
+}
+
+// gap is a part of a submission whose dependencies are not all there.
+type gap struct {
+	Dir, Why string
+	sources  []string
+}
+
+// Lacks reports whether dependencies are missing against which a source file of the submission is compiled.
+func (e *Environment) Lacks(file string) bool {
+	return slices.ContainsFunc(e.gaps, func(g gap) bool { return within(file, g.Dir) && slices.Contains(g.sources, path.Ext(file)) })
 }
 
 // Apply adds the environment to the policy of a build or a run.
@@ -96,12 +137,16 @@ type layer struct {
 	declared   declaration
 }
 
+// A layer with gaps has this after the name of the complete one, and lists them in gapsFile. The next
+// fetch tries again, since the cause may have been a registry that was down.
+const (
+	partialMark = "-partial-"
+	gapsFile    = "gaps.json"
+)
+
 // Provide prepares the copy of a submission for its build. An error is a fault of this machine.
 func Provide(ctx context.Context, r Request) (Environment, error) {
 	var env Environment
-	if _, err := os.Stat(r.Store); err != nil && !r.Fetch {
-		return env, nil
-	}
 	root, err := os.OpenRoot(r.Work)
 	if err != nil {
 		return env, err
@@ -110,42 +155,85 @@ func Provide(ctx context.Context, r Request) (Environment, error) {
 	if err := root.RemoveAll(privateDir); err != nil {
 		return env, err
 	}
-	src := newSource(root, r.Commands)
+	src := newSource(root, &r)
 	for _, eco := range ecosystems {
-		l, err := r.layer(ctx, eco, src)
-		switch {
-		case ctx.Err() != nil:
-			return env, ctx.Err()
-		case err != nil && r.Fetch:
-			env.Problems = append(env.Problems, fmt.Sprintf("%s dependencies were not fetched: %v", eco.name, err))
-		case l != nil:
-			if err := eco.use(l, src, &env); err != nil {
-				return env, fmt.Errorf("providing %s dependencies: %w", eco.name, err)
+		src.gaps = nil
+		declarations := eco.declare(src)
+		var layers []*layer
+		for _, declared := range declarations {
+			l, err := r.layer(ctx, eco, declared)
+			switch {
+			case ctx.Err() != nil:
+				return env, ctx.Err()
+			case err != nil:
+				src.gaps = append(src.gaps, gap{Dir: ".", Why: err.Error()})
+			case l != nil:
+				layers, src.gaps = append(layers, l), append(src.gaps, l.gaps()...)
 			}
+		}
+		if r.Fetch || layers != nil { // else nobody has asked for dependencies
+			for _, g := range src.gaps {
+				g.sources = eco.sources
+				env.gaps, env.Problems = append(env.gaps, g), append(env.Problems, eco.name+" dependencies were not fetched: "+g.Why)
+			}
+		}
+		if declarations == nil {
+			continue
+		}
+		if err := eco.use(layers, src, &env); err != nil {
+			return env, fmt.Errorf("providing %s dependencies: %w", eco.name, err)
 		}
 	}
 	return env, nil
 }
 
-// layer returns nil without an error if nothing is declared.
-func (r *Request) layer(ctx context.Context, eco ecosystem, src *source) (*layer, error) {
-	declared, err := eco.declare(src)
-	if err != nil || len(declared) == 0 {
-		return nil, err
+// layer returns nil without an error if nothing is declared, or nothing was fetched and nothing may be.
+func (r *Request) layer(ctx context.Context, eco ecosystem, declared declaration) (*layer, error) {
+	if len(declared) == 0 {
+		return nil, nil
 	}
 	if len(declared) > maxDeclared {
 		return nil, fmt.Errorf("there are more than %d project files", maxDeclared)
 	}
-	hash := sha256.Sum256(fmt.Appendf(nil, "%q", declared)) // fmt sorts the keys
-	l := &layer{r.Store, filepath.Join(r.Store, fmt.Sprintf("%s-%x", eco.name, hash[:16])), declared}
-	if _, err = os.Stat(l.dir); errors.Is(err, fs.ErrNotExist) && r.Fetch {
+	l := &layer{r.Store, filepath.Join(r.Store, eco.name+"-"+digest(declared)), declared}
+	switch _, err := os.Stat(l.dir); {
+	case err == nil:
+		return l, nil
+	case r.Fetch:
 		r.Progress("fetching " + eco.name + " dependencies")
-		err = r.fetch(ctx, eco, l)
+		return l, r.fetch(ctx, eco, l)
 	}
-	if err != nil {
-		return nil, err
+	partial := newestFirst(r.Store, filepath.Base(l.dir)+partialMark+"*")
+	if partial == nil {
+		return nil, nil
 	}
+	l.dir = partial[0]
 	return l, nil
+}
+
+func digest(value any) string {
+	hash := sha256.Sum256(fmt.Appendf(nil, "%q", value)) // fmt sorts the keys of a map
+	return fmt.Sprintf("%x", hash[:16])
+}
+
+// newestFirst returns the paths in the store that match a pattern.
+func newestFirst(store, pattern string) (paths []string) {
+	names, _ := fs.Glob(os.DirFS(store), pattern) // the patterns are well-formed
+	written := map[string]time.Time{}
+	for _, name := range names {
+		file := filepath.Join(store, name)
+		if info, err := os.Stat(file); err == nil {
+			paths, written[file] = append(paths, file), info.ModTime()
+		}
+	}
+	slices.SortStableFunc(paths, func(a, b string) int { return written[b].Compare(written[a]) })
+	return paths
+}
+
+func (l *layer) gaps() (gaps []gap) {
+	text, _ := os.ReadFile(filepath.Join(l.dir, gapsFile))
+	_ = json.Unmarshal(text, &gaps) // a complete layer has no such file
+	return gaps
 }
 
 // copyTo copies a directory of the layer, if it has it, into the submission.
