@@ -138,7 +138,7 @@ func (s *Options) read(path string, parse func(testset.Layout, string, []byte) (
 		return nil, err
 	}
 	read, expected := sheets{}, s.ExpectedFile
-	data, own, err := read.testSet(path, data, cmp.Or(s.Sheet, c.course.Sheet))
+	data, own, err := read.testSet(path, data, cmp.Or(s.Sheet, c.course.Sheet), c.course.Layout())
 	if err != nil {
 		return nil, err
 	}
@@ -176,6 +176,8 @@ func (s *Options) read(path string, parse func(testset.Layout, string, []byte) (
 	if len(errs) > 0 {
 		return nil, errors.Join(errs...)
 	}
+	ofSheets := read.warnings()
+	p.Warnings, p.Warned = append(ofSheets, p.Warnings...), p.Warned+len(ofSheets)
 	if more := p.Warned - testset.MaxWarnings; more > 0 {
 		p.Warnings = append(p.Warnings[:testset.MaxWarnings], fmt.Sprintf("%s: warning: and %d more", filepath.Base(path), more))
 	}

@@ -3,12 +3,14 @@ package plan
 import (
 	"cmp"
 	"fmt"
+	"maps"
 	"path/filepath"
 	"regexp"
 	"slices"
 	"strconv"
 	"strings"
 
+	"paxbank/client/escape"
 	"paxbank/client/internal/workbook"
 	"paxbank/client/testset"
 )
@@ -51,7 +53,7 @@ type sheets map[string]*workbook.Sheet
 
 // testSet returns the text of a test set, which may be a sheet of a workbook, and the sheet of that workbook
 // with its expected results, or "".
-func (read sheets) testSet(path string, data []byte, name string) (text []byte, expected string, err error) {
+func (read sheets) testSet(path string, data []byte, name string, layout testset.Layout) (text []byte, expected string, err error) {
 	if !workbook.Is(data) {
 		return data, "", nil
 	}
@@ -59,23 +61,63 @@ func (read sheets) testSet(path string, data []byte, name string) (text []byte, 
 	if err != nil {
 		return nil, "", fmt.Errorf("%s: %w", path, err)
 	}
-	all := book.Sheets()
-	tests := slices.DeleteFunc(slices.Clone(all), isExpectedSheet)
+	visible, hidden := book.Sheets()
+	tests := slices.DeleteFunc(slices.Clone(visible), isExpectedSheet)
 	if name == "" && len(tests) > 1 {
 		tests = slices.DeleteFunc(tests, func(name string) bool { return !mayBeUsed(book, name) })
 	}
 	switch {
 	case name != "":
 	case len(tests) == 0:
-		return nil, "", fmt.Errorf("%s has no sheet with a test set", path)
+		return nil, "", fmt.Errorf("%s has no visible sheet with a test set", path)
 	case len(tests) > 1:
 		return nil, "", fmt.Errorf("%s has the sheets %s: choose one with --sheet NAME, or with `sheet` in the course (expected results belong on a sheet named %s)", path, strings.Join(tests, ", "), expectedSheet)
 	default:
 		name = tests[0]
 	}
-	text, err = read.sheet(book, path, name, true)
-	return text, expectedOf(name, all), err
+	sheet, err := read.sheet(book, path, name, true)
+	if err == nil && sheet.HasMerged() {
+		err = sheet.Spread(beginsSet(layout, sheet), false)
+	}
+	if err != nil {
+		return nil, "", err
+	}
+	all := slices.Concat(visible, hidden)
+	expected = expectedOf(name, all)
+	for _, other := range all {
+		if other != expected && !strings.EqualFold(other, name) && isStray(book, other, all) {
+			sheet.Warnings = append(sheet.Warnings, fmt.Sprintf("the sheet %q seems to have expected results, but is not read (those of %q belong on a sheet named %q)", other, name, name+" expected"))
+		}
+	}
+	return sheet.CSV, expected, nil
 }
+
+// beginsSet returns whether a set begins in a line. A merged cell holds for every set beside it, but once in each.
+func beginsSet(layout testset.Layout, sheet *workbook.Sheet) func(line int) bool {
+	lines := map[int]bool{}
+	if file, _ := layout.Parse(sheet.Name, sheet.CSV); file != nil { // reading it again reports the errors
+		for i := range file.Sets {
+			lines[file.Sets[i].Line] = true
+		}
+	}
+	return func(line int) bool { return lines[line] }
+}
+
+// isStray reports whether a sheet has expected results, by its name or its content, that belong to no sheet.
+func isStray(book *workbook.Book, name string, all []string) bool {
+	if isExpectedSheet(name) {
+		return !slices.ContainsFunc(all, func(tests string) bool { return !isExpectedSheet(tests) && expectedOf(tests, all) == name })
+	}
+	sheet, err := book.Sheet(name, false)
+	if err != nil {
+		return false
+	}
+	rows, _ := testset.ParseExpected(name, sheet.CSV)
+	return rows != nil || someCheck.Match(sheet.CSV)
+}
+
+// someCheck matches the header of expected results, whose rows may have errors.
+var someCheck = regexp.MustCompile(`(?im)(^|,)check,(.*,)?expected(,|$)`)
 
 // expected returns the text of an expected file, which may be a workbook, and its name for messages. name is
 // its sheet, if that is known.
@@ -87,23 +129,41 @@ func (read sheets) expected(path string, data []byte, name string) (text []byte,
 	if err != nil {
 		return nil, "", fmt.Errorf("%s: %w", path, err)
 	}
-	if all := book.Sheets(); name == "" && len(all) == 1 {
-		name = all[0]
-	} else {
-		name = cmp.Or(name, expectedOf("", all), expectedSheet)
+	visible, hidden := book.Sheets()
+	if name = cmp.Or(name, expectedOf("", slices.Concat(visible, hidden))); name == "" && len(visible) == 1 {
+		name = visible[0]
 	}
 	label = path + " (expected)" // it may be the file of the test set
-	text, err = read.sheet(book, label, name, false)
-	return text, label, err
+	sheet, err := read.sheet(book, label, cmp.Or(name, expectedSheet), false)
+	if err == nil && sheet.HasMerged() {
+		err = sheet.Spread(func(int) bool { return true }, true)
+	}
+	if err != nil {
+		return nil, "", err
+	}
+	if slices.Contains(hidden, name) {
+		sheet.Warnings = append(sheet.Warnings, fmt.Sprintf("the expected results are read from the hidden sheet %q", name))
+	}
+	return sheet.CSV, label, nil
 }
 
-func (read sheets) sheet(book *workbook.Book, label, name string, reads bool) ([]byte, error) {
+func (read sheets) sheet(book *workbook.Book, label, name string, reads bool) (*workbook.Sheet, error) {
 	sheet, err := book.Sheet(name, reads)
 	if err != nil {
 		return nil, fmt.Errorf("%s: %w", label, err)
 	}
 	read[filepath.Base(label)] = sheet
-	return sheet.CSV, nil
+	return sheet, nil
+}
+
+// warnings returns what may differ between the sheets as they look and as they are read.
+func (read sheets) warnings() (all []string) {
+	for _, label := range slices.Sorted(maps.Keys(read)) {
+		for _, text := range read[label].Warnings {
+			all = append(all, label+": warning: "+escape.Text(text))
+		}
+	}
+	return all
 }
 
 var position = regexp.MustCompile(`(?m)^(.+?):([0-9]+):([0-9]+):`)

@@ -4,6 +4,7 @@ package workbook
 
 import (
 	"bytes"
+	"cmp"
 	"fmt"
 	"regexp"
 	"slices"
@@ -17,47 +18,58 @@ import (
 // maxUnpacked limits the unpacked size of a workbook, and the text of a sheet, in bytes.
 const maxUnpacked = 64 << 20
 
+// maxCells bounds the cells of a sheet in memory. Empty ones before the last of a row count.
+const maxCells = 16 << 20
+
 // Is reports whether data begins like a workbook, which is a zip archive.
 func Is(data []byte) bool { return bytes.HasPrefix(data, []byte("PK\x03\x04")) }
 
 // Book is an open workbook.
 type Book struct {
-	file     *excelize.File
-	formulas bool // some cell has one; looking them up is slow
+	file *excelize.File
+	// parts and surveys are by the name of the sheet, in lower case.
+	parts        map[string]string
+	surveys      map[string]*survey
+	uncalculated bool
 }
 
 // Open reads a workbook. All of it is in memory, so there is nothing to close.
 func Open(data []byte) (*Book, error) {
 	f, err := excelize.OpenReader(bytes.NewReader(data), excelize.Options{RawCellValue: true, UnzipSizeLimit: maxUnpacked, UnzipXMLSizeLimit: maxUnpacked})
+	b := &Book{file: f, parts: map[string]string{}, surveys: map[string]*survey{}}
+	if err == nil {
+		err = b.findSheets()
+	}
 	if err != nil {
 		return nil, fmt.Errorf("not an .xlsx workbook of at most %d MiB unpacked (save it as CSV): %w", maxUnpacked>>20, err)
 	}
-	b := &Book{file: f}
-	f.Pkg.Range(func(_, part any) bool {
-		xml, _ := part.([]byte)
-		b.formulas = bytes.Contains(xml, []byte("</f>"))
-		return !b.formulas
-	})
 	return b, nil
 }
 
-// Sheets returns the names of the visible sheets that have rows.
-func (b *Book) Sheets() []string {
-	return slices.DeleteFunc(b.file.GetSheetList(), func(name string) bool {
-		visible, _ := b.file.GetSheetVisible(name)
-		rows, err := b.file.Rows(name)
-		if err != nil {
-			return true // a chart
+// Sheets returns the names of the sheets that have rows or are damaged.
+func (b *Book) Sheets() (visible, hidden []string) {
+	for _, name := range b.file.GetSheetList() {
+		if s := b.survey(name); s == nil || !s.hasRows && s.err == nil {
+			continue
 		}
-		defer rows.Close()
-		return !visible || !rows.Next()
-	})
+		if shown, _ := b.file.GetSheetVisible(name); shown {
+			visible = append(visible, name)
+		} else {
+			hidden = append(hidden, name)
+		}
+	}
+	return visible, hidden
 }
 
 // Sheet is a sheet as CSV, with one line for each row.
 type Sheet struct {
-	Name   string
-	CSV    []byte
+	Name     string
+	CSV      []byte
+	Warnings []string
+
+	cells  [][]string // kept only if some are merged
+	merged []area
+	reads  bool
 	starts [][]int32 // by row: the column of the text at which each cell begins
 }
 
@@ -66,44 +78,69 @@ var (
 	computed = regexp.MustCompile(`^-?[0-9]+\.[0-9]{12,}$|^-?[0-9](?:\.[0-9]+)?E[+-]?[0-9]{1,2}$`)
 	wrapped  = regexp.MustCompile(`([,;(\[])\s*\n\s*`)
 	breaks   = regexp.MustCompile(`\s*\n\s*`)
+
+	commentLine = regexp.MustCompile(`^\s*(#\s*[^\s\p{Lu}]|#\s+\S|#\p{Lu}\p{Ll}|//|#\p{Lu}+[ (:])`) // not # alone, nor #REF!
+	endComment  = regexp.MustCompile(`([)\]}\d][,;]?)\s*(?:#|//).*$`)
+	dataLine    = regexp.MustCompile(`^\s*(\d+\s*$|\w*[(\[])`)
 )
 
 // Sheet converts a sheet. With reads, -1002 becomes the (1002) that was typed.
 func (b *Book) Sheet(name string, reads bool) (*Sheet, error) {
+	found := b.survey(name)
+	if found != nil && found.err != nil {
+		return nil, fmt.Errorf("sheet %s: %w", name, found.err)
+	}
 	rows, err := b.file.Rows(name)
-	if err != nil {
+	if found == nil || err != nil {
 		return nil, fmt.Errorf("there is no sheet %q (sheets are %s)", name, strings.Join(b.file.GetSheetList(), ", "))
 	}
 	defer rows.Close()
-	s, width := &Sheet{Name: name}, 0
+	s, size := &Sheet{Name: name, merged: found.merged, reads: reads}, 0
 	for rows.Next() {
 		cells, err := rows.Columns(excelize.Options{RawCellValue: true})
-		if err == nil {
-			err = b.calculated(name, len(s.starts)+1, cells)
-		}
 		if err != nil {
 			return nil, fmt.Errorf("sheet %s: %w", name, err)
 		}
-		width = max(width, len(cells)) // programs that read the text themselves expect all columns
-		if !s.add(append(cells, make([]string, width-len(cells))...), reads) || len(s.starts) > excelize.TotalRows {
-			return nil, fmt.Errorf("sheet %s has more than %d MiB of text or %d rows", name, maxUnpacked>>20, excelize.TotalRows)
+		if s.cells, size = append(s.cells, cells), size+len(cells); size > maxCells || len(s.cells) > excelize.TotalRows {
+			return nil, fmt.Errorf("sheet %s has more than %d cells or %d rows", name, maxCells, excelize.TotalRows)
 		}
 	}
-	return s, rows.Error()
+	if err := cmp.Or(rows.Error(), s.render()); err != nil {
+		return nil, err
+	}
+	if !s.HasMerged() {
+		s.cells = nil
+	}
+	return s, nil
 }
 
-// calculated reports a formula that was saved without its result, and would pass for an empty cell.
-func (b *Book) calculated(sheet string, row int, cells []string) error {
-	for i, text := range cells {
-		if text != "" || !b.formulas {
-			continue
-		}
-		at, _ := excelize.CoordinatesToCellName(i+1, row)
-		if formula, _ := b.file.GetCellFormula(sheet, at); formula != "" && !strings.Contains(formula, `""`) {
-			return fmt.Errorf("the formula in %s has no saved result (open and save the file in a spreadsheet)", at)
+// render writes the cells as CSV.
+func (s *Sheet) render() error {
+	s.CSV, s.starts = nil, nil
+	width := 0
+	for _, cells := range s.cells {
+		width = max(width, len(cells)) // programs that read the text themselves expect all columns
+		if !s.add(slices.Concat(cells, make([]string, width-len(cells))), s.reads) {
+			return fmt.Errorf("sheet %s has more than %d MiB of text", s.Name, maxUnpacked>>20)
 		}
 	}
 	return nil
+}
+
+func isComment(text string) bool { return commentLine.MatchString(text) }
+
+// oneLine joins the lines of a cell. It leaves out comments, which would take in the lines that follow. A comment
+// that begins a row stays one, unless data follows in its cell.
+func oneLine(text string, beginsRow bool) string {
+	lines := strings.Split(strings.TrimSpace(text), "\n")
+	kept := slices.DeleteFunc(slices.Clone(lines), isComment)
+	if len(kept) == 0 || beginsRow && isComment(lines[0]) && !slices.ContainsFunc(kept, dataLine.MatchString) {
+		kept = lines
+	}
+	for i := range len(kept) - 1 {
+		kept[i] = endComment.ReplaceAllString(kept[i], "$1")
+	}
+	return breaks.ReplaceAllString(wrapped.ReplaceAllString(strings.TrimSpace(strings.Join(kept, "\n")), "$1 "), "; ")
 }
 
 // add appends a row, and reports whether the text is within its limit.
@@ -111,7 +148,7 @@ func (s *Sheet) add(cells []string, reads bool) bool {
 	starts, column := make([]int32, len(cells)), 1
 	for i, text := range cells {
 		if strings.Contains(text, "\n") {
-			text = breaks.ReplaceAllString(wrapped.ReplaceAllString(strings.TrimSpace(text), "$1 "), "; ")
+			text = oneLine(text, i == 0)
 		}
 		if strings.ContainsAny(text, ".E") && computed.MatchString(text) {
 			text = displayed(text)
