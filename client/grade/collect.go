@@ -1,32 +1,62 @@
 package grade
 
 import (
+	"cmp"
 	"errors"
+	"os"
+	"slices"
 
 	"paxbank/client/escape"
 	"paxbank/client/internal/intake"
 )
 
 // Collect sets Submissions to those among paths: directories, archives, and the bulk downloads of course
-// sites. bulk says whether archives are such downloads: auto, yes or no.
+// sites. bulk says whether archives are such downloads: auto, yes or no. A submission that the class in Dir
+// has keeps its name and identity, so set Dir and Suite first.
 func (o *Options) Collect(paths []string, bulk string) error {
-	found, notes, err := intake.Collect(paths, intake.Bulk(bulk))
+	o.Submissions, o.collected = nil, map[string]intake.Submission{}
+	if len(paths) == 0 {
+		return nil
+	}
+	class := newRegister(o.Dir, storedGrades(o.Dir), o.contentOf)
+	found, notes, err := intake.Collect(paths, intake.Bulk(bulk), class.known())
 	if err != nil {
 		return err
 	}
-	for _, note := range notes {
+	found, more := class.name(found)
+	for _, note := range append(notes, more...) {
 		if o.Note != nil {
 			o.Note("%s", escape.Text(note))
 		}
 	}
-	if len(found) == 0 && len(paths) > 0 {
+	if len(found) == 0 {
 		return errors.New("there is no submission among these files")
 	}
-	o.Submissions, o.collected = nil, map[string]intake.Submission{}
 	for _, s := range found {
+		s.Commands = o.suiteOrDefault().mentions()
 		o.Submissions, o.collected[s.Name] = append(o.Submissions, s.Name), s
 	}
+	slices.Sort(o.Submissions)
 	return nil
+}
+
+func (o *Options) suiteOrDefault() *Suite {
+	return cmp.Or(o.Suite, &Suite{Manifest: ManifestAllowed, Limits: Limits{Bytes: defaultBytes, Files: defaultFiles}})
+}
+
+// contentOf returns the hash that a grade of the submission would store, or "" if it has none.
+func (o *Options) contentOf(handedIn intake.Submission) string {
+	g := newGrader(Options{Suite: o.suiteOrDefault(), collected: map[string]intake.Submission{handedIn.Name: handedIn}})
+	var err error
+	if g.scratch, err = os.MkdirTemp("", scratchPrefix); err != nil {
+		return ""
+	}
+	defer removeAll(g.scratch)
+	s := &submission{grader: g, dir: handedIn.Name, grade: &Grade{Submission: handedIn.Name}}
+	if files, _, _ := s.read(); files != nil { // grading reports the error
+		return files.hash
+	}
+	return ""
 }
 
 // handedIn returns the files of an entry of Submissions.
@@ -35,4 +65,11 @@ func (o *Options) handedIn(entry string) intake.Submission {
 		return s
 	}
 	return intake.Submission{Parts: []intake.Part{{Path: abs(entry), Folder: true}}}
+}
+
+// release frees what the downloads have kept open.
+func (o *Options) release() {
+	for _, s := range o.collected {
+		s.Release()
+	}
 }

@@ -36,6 +36,7 @@
 //	grader.go, submission.go, section.go           grading a class, a submission, a section
 //	run.go, worker.go, memory.go                   worker processes: both sides, and their memory
 //	randomise.go                                   randomised variants of a test set
+//	collect.go, register.go, sources.go            which submission of the class a file is
 //	prepare.go                                     unpacking, repairs and dependencies
 //	consoles.go, override.go                       descriptions and scores that staff supply
 //	review.go, overview.go                         what needs a look; the class page and workbook
@@ -45,6 +46,8 @@
 //	score.go, board.go, secret.go                  scores, the leaderboard, pseudonyms
 //	shard.go, merge.go                             a class on several machines
 //	gradebook.go, print.go, render.go, gradescope.go   output formats
+//	roster.go, roster_*.go, attempts.go            the roster of a course site
+//	refresh.go                                     when the files of the class are written
 //	reproduce.go                                   commands that repeat a failure
 //	speed.go, estimate.go, machine.go              speed and resources of this machine
 package grade

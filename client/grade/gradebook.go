@@ -33,8 +33,8 @@ func (c *Class) write() error {
 	if err := replace(filepath.Join(c.Dir, ClassPageFile), 0o600, c.overview().WritePage); err != nil {
 		return err
 	}
-	if c.Board == nil {
-		return nil
+	if err := c.writeRoster(); err != nil || c.Board == nil {
+		return err
 	}
 	return replace(filepath.Join(c.Dir, LeaderboardFile), 0o644, c.Board.csv)
 }
@@ -56,7 +56,7 @@ func (c *Class) gradebook(w io.Writer) error {
 	for i, head := range heads {
 		fields[i] = reflect.StructField{Name: "Column" + strconv.Itoa(i), Type: text, Tag: reflect.StructTag("csv:" + strconv.Quote(head))}
 	}
-	all := c.All()
+	all, handIns := c.All(), c.handIns()
 	rows := reflect.MakeSlice(reflect.SliceOf(reflect.StructOf(fields)), len(all), len(all))
 	for i, g := range all {
 		cells := []string{cell(g.Submission), g.Pseudonym, string(g.Status), scoreText(g.Score), number(g.Max)}
@@ -66,7 +66,7 @@ func (c *Class) gradebook(w io.Writer) error {
 		if several {
 			cells = append(cells, cell(strings.Join(g.machines(), "; ")))
 		}
-		cells = append(cells, strconv.FormatFloat(g.Seconds, 'f', 1, 64), cell("submissions/"+g.Submission), cell(g.note()))
+		cells = append(cells, strconv.FormatFloat(g.Seconds, 'f', 1, 64), cell("submissions/"+g.Submission), cell(joined(g.note(), handIns[g.Submission])))
 		for j, text := range cells {
 			rows.Index(i).Field(j).SetString(text)
 		}
@@ -105,10 +105,7 @@ func (g *Grade) machines() (list []string) {
 }
 
 // note returns the most important remark about a grade, and which sets were run again, on one line.
-func (g *Grade) note() string {
-	parts := []string{g.remark(), g.runAgain()}
-	return strings.Join(slices.DeleteFunc(parts, func(p string) bool { return p == "" }), "; ")
-}
+func (g *Grade) note() string { return joined(g.remark(), g.runAgain()) }
 
 // runAgain names the first set that did not pass at its first try, and counts the others.
 func (g *Grade) runAgain() string {

@@ -15,6 +15,7 @@ import (
 
 	"paxbank/client/check"
 	"paxbank/client/escape"
+	"paxbank/client/internal/identity"
 	"paxbank/client/internal/intake"
 	"paxbank/client/launch"
 	"paxbank/client/procgroup"
@@ -60,6 +61,7 @@ type Options struct {
 	// classDir is the directory of the class, and shard the share; see Take.
 	classDir string
 	shard    *shardRecord
+	roster   *rosterState // see UseRoster
 	// memory is the limit of a worker, for tests. 0 means that it depends on the
 	// section.
 	memory int64
@@ -80,6 +82,10 @@ type Class struct {
 	Board       *Board   // nil if the suite has no leaderboard
 	Interrupted bool
 	Spent       bool // the budget is used up
+
+	roster *rosterState // nil if the class has none
+	// elsewhere are the identities of the whole class, if this is a shard.
+	elsewhere map[string]identity.Identity
 }
 
 // All returns the grades of the whole class by name.
@@ -155,6 +161,7 @@ func Run(ctx context.Context, o Options) (_ *Class, err error) {
 		return nil, err
 	}
 	defer unlock(lockFile)
+	defer o.release()
 	if o.shard != nil {
 		if err := o.shard.write(o.Dir); err != nil {
 			return nil, err
@@ -236,12 +243,18 @@ func (g *grader) open() (lockFile *os.File, err error) {
 	return lockFile, nil
 }
 
-// class grades all submissions. It updates the files of the class after each of them.
+// class grades all submissions. It keeps the files of the class up to date meanwhile.
 func (g *grader) class(ctx context.Context) (*Class, error) {
 	c := &Class{Suite: g.Suite, Dir: g.Dir, Grades: make([]*Grade, len(g.Submissions))}
+	if g.shard != nil {
+		c.elsewhere = g.shard.Identities
+	}
+	var err error
+	if c.roster, err = g.openRoster(); err != nil {
+		return nil, err
+	}
 	last := make([]*Grade, len(g.Submissions)) // nil if there is no earlier grade
 	for i, dir := range g.Submissions {
-		var err error
 		if last[i], err = readGrade(filepath.Join(g.resultDir(dir), GradeFile)); err != nil {
 			return nil, err
 		}
@@ -252,7 +265,6 @@ func (g *grader) class(ctx context.Context) (*Class, error) {
 			}
 		}
 	}
-	var err error
 	if c.Others, err = g.others(ctx); err != nil {
 		return nil, err
 	}
@@ -263,6 +275,11 @@ func (g *grader) class(ctx context.Context) (*Class, error) {
 	var wg sync.WaitGroup
 	var mu sync.Mutex // guards c and failure
 	var failure error
+	files := newRefresher(func() error {
+		mu.Lock()
+		defer mu.Unlock()
+		return c.write()
+	})
 	for range max(g.Jobs, 1) {
 		wg.Go(func() {
 			for i := range work {
@@ -271,8 +288,9 @@ func (g *grader) class(ctx context.Context) (*Class, error) {
 				mu.Lock()
 				c.Grades[i] = s.grade
 				g.finished(s)
-				failure = errors.Join(failure, err, c.write())
+				failure = errors.Join(failure, err)
 				mu.Unlock()
+				files.request()
 			}
 		})
 	}
@@ -281,10 +299,11 @@ func (g *grader) class(ctx context.Context) (*Class, error) {
 	}
 	close(work)
 	wg.Wait()
+	failure = errors.Join(failure, files.close())
 	g.Progress("")
 	c.Interrupted, c.Spent = ctx.Err() != nil, g.spent
 	g.noteUnusedOverrides(c)
-	return c, errors.Join(failure, c.write(), c.writeWorkbook())
+	return c, errors.Join(failure, c.write(), c.writeWorkbook(), c.propose())
 }
 
 // overloaded returns an error if other programs use so much of this machine that a timeout

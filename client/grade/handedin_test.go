@@ -116,7 +116,7 @@ func TestNoZeroForAnotherMachine(t *testing.T) {
 		}),
 	})
 	c := k.collect()
-	expectGrade(t, c, "loose_11", 1, "paxbank-1.yaml is read as")
+	expectGrade(t, c, "loose_11", 1, "paxbank-1.yaml is read as paxbank.yaml")
 	expectGrade(t, c, "bare_12", 1, "unpacked: lab")
 	expectGrade(t, c, "twice_13", -1, "beside lab, lab-1")
 	expectGrade(t, c, "link_14", -1, elsewhere.Cause)

@@ -56,7 +56,7 @@ func Merge(ctx context.Context, o Options, dirs []string) (*Class, []Missing, er
 		if record.Of > 0 {
 			shards = append(shards, record)
 		}
-		if err := g.take(ctx, dir); err != nil {
+		if err := g.take(ctx, dir, record.Of > 0); err != nil {
 			return nil, nil, err
 		}
 	}
@@ -73,8 +73,8 @@ func Merge(ctx context.Context, o Options, dirs []string) (*Class, []Missing, er
 // globEscape makes the characters of a path ordinary ones for filepath.Glob.
 var globEscape = strings.NewReplacer(`\`, `\\`, `*`, `\*`, `?`, `\?`, `[`, `\[`)
 
-// take copies what a shard has graded.
-func (g *grader) take(ctx context.Context, dir string) error {
+// take copies what a shard, or another directory of the class, has graded. Only shards have agreed on their names.
+func (g *grader) take(ctx context.Context, dir string, isShard bool) error {
 	entries, err := os.ReadDir(filepath.Join(dir, "submissions"))
 	if err != nil {
 		return fmt.Errorf("%s is no directory of a class or a shard: %w", dir, reason(err))
@@ -90,6 +90,13 @@ func (g *grader) take(ctx context.Context, dir string) error {
 			return err
 		}
 		ours, err := readGrade(filepath.Join(to, GradeFile))
+		for n := 2; err == nil && !isShard && theirs.isAnother(ours); n++ {
+			theirs.Submission = fmt.Sprintf("%s (%d)", e.Name(), n)
+			to = g.resultDir(theirs.Submission)
+			if ours, err = readGrade(filepath.Join(to, GradeFile)); ours == nil {
+				g.Note("%s of %s is merged as %q, because its name is taken", escape.Text(e.Name()), dir, escape.Text(theirs.Submission))
+			}
+		}
 		if err != nil {
 			return err
 		}
@@ -102,6 +109,16 @@ func (g *grader) take(ctx context.Context, dir string) error {
 	}
 	g.Progress("")
 	return nil
+}
+
+// isAnother reports whether two grades have nothing in common but a name that no site has given.
+func (g *Grade) isAnother(ours *Grade) bool {
+	if g == nil || ours == nil || g.identity().Site != "" || g.Content == ours.Content || g.Sources == nil || ours.Sources == nil {
+		return false
+	}
+	return !slices.ContainsFunc(g.Sources, func(a Source) bool {
+		return slices.ContainsFunc(ours.Sources, func(b Source) bool { return a.Path == b.Path && a.Member == b.Member })
+	})
 }
 
 // replaces reports whether a grade is more complete, or newer, than the one that the class has.
@@ -200,7 +217,11 @@ func (g *grader) announce(shards []shardRecord) error {
 			if old != nil {
 				continue
 			}
-			if err := errors.Join(os.MkdirAll(dir, 0o755), g.newGrade(name, nil).write(dir)); err != nil {
+			grade := g.newGrade(name, nil)
+			if id, ok := shards[i].Identities[name]; ok {
+				grade.Identity = &id
+			}
+			if err := errors.Join(os.MkdirAll(dir, 0o755), grade.write(dir)); err != nil {
 				return err
 			}
 		}

@@ -37,10 +37,7 @@ func (r *suiteReader) overrides(f yamlfile.Fields, s *Suite) {
 
 func parseOverrides(name string, data []byte, maxScore float64) (map[string]Override, error) {
 	r, all := reader{yamlfile.Reader{Name: name}}, map[string]Override{}
-	if !slices.ContainsFunc(strings.Split(string(data), "\n"), func(line string) bool {
-		content, _, _ := strings.Cut(line, "#")
-		return strings.TrimSpace(content) != ""
-	}) {
+	if onlyComments(data) {
 		return all, nil // none so far
 	}
 	if root := r.Document(data); root != nil {

@@ -26,10 +26,14 @@ func (c *Class) overview() *overview.Class {
 		}
 		o.Sections = append(o.Sections, column)
 	}
+	handIns := c.handIns()
 	for _, g := range c.All() {
 		row := overview.Submission{
 			Name: escape.Text(g.Submission), Pseudonym: g.Pseudonym, Status: string(g.Status), Score: g.Score, Note: g.note(),
-			Notices: slices.Concat(g.Notices, g.Repairs), Obstacle: g.obstacle(),
+			Notices: slices.Concat(g.Notices, g.Repairs), Obstacle: g.obstacle(), HandIn: handIns[g.Submission],
+		}
+		if g.Identity != nil {
+			row.Who = escape.Text(g.Identity.String())
 		}
 		if g.Status != Open || g.Note != "" || g.review() != nil { // else it has no report yet
 			row.Report = "submissions/" + url.PathEscape(g.Submission) + "/" + StaffFile

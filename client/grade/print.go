@@ -105,15 +105,15 @@ const (
 
 // printNotes prints the note of each submission that has one.
 func (c *Class) printNotes(w io.Writer) error {
-	widest := 0
+	widest, handIns := 0, c.handIns()
 	for _, g := range c.shown() {
-		if g.note() != "" {
+		if g.note() != "" || handIns[g.Submission] != "" {
 			widest = max(widest, len([]rune(escape.Text(g.Submission))))
 		}
 	}
 	first := true
 	for _, g := range c.shown() {
-		note := g.note()
+		note := joined(handIns[g.Submission], g.note())
 		if note == "" {
 			continue
 		}

@@ -120,11 +120,14 @@ const shardsDir = "shards"
 // Take limits the options to a share of the class. The shard has a directory of its own in
 // that of the class, so shards can be graded at the same time on a shared disk.
 func (o *Options) Take(s Shard) {
-	record := &shardRecord{Shard: s}
+	record := &shardRecord{Shard: s, Identities: map[string]Identity{}}
 	var own []string
 	for _, dir := range o.Submissions {
 		name := filepath.Base(dir)
 		record.Class = append(record.Class, name)
+		if id := o.collected[name].Identity; id.Key != "" {
+			record.Identities[name] = id
+		}
 		if s.Has(name) {
 			own = append(own, dir)
 		}
@@ -140,6 +143,8 @@ const shardFile = "shard.json"
 type shardRecord struct {
 	Shard
 	Class []string `json:"class"` // the names of all submissions, also of other shards
+	// Identities are theirs, by name. The roster needs those of submissions that no shard has reached.
+	Identities map[string]Identity `json:"identities,omitempty"`
 }
 
 func (r *shardRecord) write(dir string) error {

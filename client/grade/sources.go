@@ -4,7 +4,12 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
+
+	"paxbank/client/internal/identity"
 )
+
+// Identity is what a course site's download says about a submission: its site, ids, names, attempt and lateness.
+type Identity = identity.Identity
 
 // Source is a file or folder that a submission was read from.
 type Source struct {
@@ -25,10 +30,12 @@ func (s Source) paths(classDir string) []string {
 // identify gives a grade what is known of its origin, from the last grading and from this one.
 func (g *grader) identify(grade, old *Grade) {
 	if old != nil {
-		grade.Sources = slices.Clone(old.Sources)
+		grade.Identity, grade.Sources = old.Identity, slices.Clone(old.Sources)
 	}
 	entry := grade.Submission
-	if _, collected := g.collected[entry]; !collected {
+	if handedIn, collected := g.collected[entry]; collected && handedIn.Identity.Key != "" {
+		grade.Identity = &handedIn.Identity
+	} else if !collected {
 		at := slices.IndexFunc(g.Submissions, func(dir string) bool { return filepath.Base(dir) == entry })
 		if at < 0 {
 			return

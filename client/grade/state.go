@@ -71,6 +71,8 @@ type Grade struct {
 	Repairs []string `json:"repairs,omitempty"`
 	// Override is set if Score is that of the staff.
 	Override *Override `json:"override,omitempty"`
+	// Identity is whose the submission is. Grades of release a4a8ead and before have none.
+	Identity *Identity `json:"identity,omitempty"`
 	// Sources are all places that the submission was read from, the most recent last.
 	Sources []Source `json:"sources,omitempty"`
 

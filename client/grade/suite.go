@@ -38,6 +38,8 @@ type Suite struct {
 	// Overrides are the scores that staff have set, by submission; OverridesPath is their file, or "".
 	Overrides     map[string]Override
 	OverridesPath string
+	// Attempts says which of a student's attempts counts for the roster: latest (or ""), first or best.
+	Attempts string
 	// Manifest determines how paxbank.yaml in a submission is used: allowed, ignored or
 	// required.
 	Manifest string
@@ -226,12 +228,13 @@ func (r *suiteReader) suite(data []byte) *Suite {
 	if root == nil {
 		return nil
 	}
-	f := r.Mapping(root, "the suite", "name", "build", "node", "console", "consoles", "own_console", "overrides", "manifest", "provide", "env", "tools", "limits", "course", "semantics", "sections", "leaderboard")
+	f := r.Mapping(root, "the suite", "name", "build", "node", "console", "consoles", "own_console", "overrides", "attempts", "manifest", "provide", "env", "tools", "limits", "course", "semantics", "sections", "leaderboard")
 	s := &Suite{
 		Name: strings.TrimSuffix(filepath.Base(r.Name), filepath.Ext(r.Name)), Manifest: ManifestAllowed,
 		Limits: Limits{Build: defaultBuildLimit, Submission: defaultTotalLimit, Bytes: defaultBytes, Files: defaultFiles},
 	}
 	r.Text(f, "name", &s.Name)
+	r.Choice(f, "attempts", &s.Attempts, AttemptsLatest, AttemptsFirst, AttemptsBest)
 	r.Choice(f, "manifest", &s.Manifest, ManifestAllowed, ManifestIgnored, ManifestRequired)
 	r.Choice(f, "semantics", &s.Semantics, record.SemanticsStrict, record.SemanticsCourse)
 	project.Commands(&r.Reader, f, &s.Build, &s.Node)

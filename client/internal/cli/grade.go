@@ -21,7 +21,7 @@ type gradeCommand struct {
 	Submissions   []string          `arg:"" optional:"" name:"submission" placeholder:"DIR" help:"Submissions: directories, zip or tar archives, or the bulk download of a course site. Without any, the stored runs of the class are checked and scored by the current suite, and nothing is run. After the word merge: directories of shards whose grades are put together."`
 	Suite         string            `required:"" placeholder:"SUITE.yaml" help:"Suite file (docs/suites.md)."`
 	Check         bool              `help:"Only check the suite, and whether this machine has enough memory and is fast enough."`
-	Bulk          string            `enum:"auto,yes,no" default:"auto" help:"Whether an archive holds a whole class: yes, no, or auto (decide by its content, if it is the only archive)."`
+	Bulk          string            `enum:"auto,yes,no" default:"auto" help:"Whether an archive holds a whole class: yes, no, or auto (decide by its content)."`
 	Fetch         bool              `help:"Download the dependencies that Go, npm, Python, Maven and Cargo projects declare. Builds and runs stay offline (docs/dependencies.md)."`
 	FetchOnly     bool              `help:"Download the dependencies and grade nothing, for machines that grade without a network."`
 	Dependencies  string            `placeholder:"DIR" help:"Directory of the downloaded dependencies (default: .dependencies in the results)."`
@@ -50,14 +50,12 @@ func (c *gradeCommand) run(d *cli) (int, error) {
 		Dir: filepath.Join(c.Results, "class", harness.Stem(c.Suite)), Progress: progressTo(d.stderr, false), Note: d.note,
 		Fetch: c.Fetch || c.FetchOnly, FetchOnly: c.FetchOnly, Dependencies: cmp.Or(c.Dependencies, filepath.Join(c.Results, ".dependencies")),
 	}
-	if err := o.Collect(c.Submissions, c.Bulk); err != nil {
+	// Mistakes in the suite and among the submissions are reported together.
+	suiteErr := c.readSuite(&o)
+	if err := errors.Join(o.Collect(c.Submissions, c.Bulk), suiteErr); err != nil {
 		return check.ExitUsage, &exitError{check.ExitUsage, err}
 	}
-	submissions := o.Submissions
-	suite, err := c.suite()
-	if err != nil {
-		return check.ExitUsage, err
-	}
+	submissions, suite := o.Submissions, o.Suite
 	jobs, why := c.jobs()
 	switch {
 	case jobs < 1:
@@ -82,7 +80,7 @@ func (c *gradeCommand) run(d *cli) (int, error) {
 	}
 	ctx, stop := d.interruptible()
 	defer stop()
-	o.Suite, o.Jobs, o.Worker, o.Machine = suite, jobs, []string{self, grade.WorkerCommand}, grade.ReadMachine()
+	o.Jobs, o.Worker, o.Machine = jobs, []string{self, grade.WorkerCommand}, grade.ReadMachine()
 	if len(submissions) == 0 && !c.Check {
 		return c.update(ctx, d, o)
 	}
@@ -154,15 +152,12 @@ func (c *gradeCommand) merge(d *cli, dirs []string) (int, error) {
 	if c.Shard != "" || c.Check || c.Again || c.Gradescope != "" {
 		return check.ExitUsage, usage("grade merge takes only --suite, --results and --roster")
 	}
-	suite, err := c.suite()
-	if err != nil {
+	o := grade.Options{Dir: filepath.Join(c.Results, "class", harness.Stem(c.Suite)), Progress: progressTo(d.stderr, false), Note: d.note}
+	if err := c.readSuite(&o); err != nil {
 		return check.ExitUsage, err
 	}
 	ctx, stop := d.interruptible()
 	defer stop()
-	o := grade.Options{
-		Suite: suite, Dir: filepath.Join(c.Results, "class", harness.Stem(c.Suite)), Progress: progressTo(d.stderr, false), Note: d.note,
-	}
 	class, missing, err := grade.Merge(ctx, o, dirs)
 	if class == nil {
 		return check.ExitUsage, &exitError{check.ExitUsage, err}
@@ -196,7 +191,7 @@ func nothingGraded(dir string) error {
 
 // print prints the class. err is the error of grading it.
 func (c *gradeCommand) print(d *cli, class *grade.Class, err error) (int, error) {
-	err = errors.Join(err, class.Print(d.stdout), c.fillRoster(d, class))
+	err = errors.Join(err, class.Print(d.stdout), class.PrintRoster(d.stdout))
 	if class.Spent {
 		d.note("the budget of %s is used up: run the same command again to continue", c.Budget)
 	}
@@ -205,16 +200,17 @@ func (c *gradeCommand) print(d *cli, class *grade.Class, err error) (int, error)
 	return class.ExitCode(), err
 }
 
-// suite reads the suite and adds the files and variables of the command line. It also reads the roster.
-func (c *gradeCommand) suite() (*grade.Suite, error) {
+// readSuite reads the suite and adds the files and variables of the command line. It also reads the roster.
+func (c *gradeCommand) readSuite(o *grade.Options) error {
 	suite, err := grade.ReadSuite(c.Suite)
 	if err != nil {
-		return nil, &exitError{check.ExitUsage, err}
+		return &exitError{check.ExitUsage, err}
 	}
 	if err := suite.Add(c.Provide, c.Env); err != nil {
-		return nil, &exitError{check.ExitUsage, err}
+		return &exitError{check.ExitUsage, err}
 	}
-	return suite, c.readRoster(suite)
+	o.Suite = suite
+	return c.useRoster(o)
 }
 
 // notGraded introduces the reason that Gradescope shows if nothing was graded.
@@ -259,7 +255,8 @@ func (c *gradeCommand) checkMachine(ctx context.Context, d *cli, o *grade.Option
 func startError(err error) error {
 	var busy *grade.BusyError
 	var foreign *grade.ForeignError
-	if errors.As(err, &busy) || errors.As(err, &foreign) {
+	var confirmation *grade.ConfirmationError
+	if errors.As(err, &busy) || errors.As(err, &foreign) || errors.As(err, &confirmation) {
 		return &exitError{check.ExitUsage, err}
 	}
 	return &exitError{check.ExitNodes, err}

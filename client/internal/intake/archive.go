@@ -5,9 +5,11 @@ import (
 	"archive/zip"
 	"bufio"
 	"bytes"
+	"cmp"
 	"compress/bzip2"
 	"compress/gzip"
 	"errors"
+	"fmt"
 	"io"
 	"io/fs"
 	"os"
@@ -23,7 +25,10 @@ type member struct {
 	mode     fs.FileMode
 	size     int64
 	hardLink bool
-	open     func() (io.ReadCloser, error)
+	seekable bool // open works after the walk
+	// unreadable is set if the content cannot be read, which is known before it is opened.
+	unreadable error
+	open       func() (io.ReadCloser, error)
 }
 
 var (
@@ -38,7 +43,13 @@ func walkArchive(file string, each func(member) error) error {
 		return err
 	}
 	defer f.Close()
-	in := bufio.NewReader(f)
+	return walkOpen(f, each)
+}
+
+// walkOpen is walkArchive for an open file. The members of a zip can be opened until the file is closed, those of
+// a tar only during the call.
+func walkOpen(f *os.File, each func(member) error) error {
+	in := bufio.NewReaderSize(f, 1<<16)
 	head, _ := in.Peek(512) // a shorter file matches less
 	switch {
 	case bytes.HasPrefix(head, []byte("\x1f\x8b")):
@@ -67,18 +78,33 @@ func walkZip(f *os.File, each func(member) error) error {
 	for _, file := range archive.File {
 		// Names without UTF-8 are in code page 437 (APPNOTE, appendix D). PowerShell 5 writes backslashes.
 		name := strings.ReplaceAll(toUTF8(file.Name, charmap.CodePage437), `\`, "/")
-		m := member{name: path.Clean(name), mode: file.Mode(), size: int64(min(file.UncompressedSize64, 1<<60)), open: file.Open}
+		m := member{name: path.Clean(name), mode: file.Mode(), size: int64(min(file.UncompressedSize64, 1<<60)), open: file.Open, seekable: true}
 		if strings.HasSuffix(name, "/") {
 			m.mode = fs.ModeDir
 		}
-		if file.Flags&1 != 0 {
-			m.open = func() (io.ReadCloser, error) { return nil, errEncrypted }
+		if m.unreadable = unreadable(file); m.unreadable != nil {
+			m.open = func() (io.ReadCloser, error) { return nil, m.unreadable }
 		}
 		if err := each(m); err != nil {
 			return err
 		}
 	}
 	return nil
+}
+
+// methods are the names of the compression methods that are not read (APPNOTE 4.4.5). Windows Explorer uses
+// Deflate64 for large archives.
+var methods = map[uint16]string{9: "Deflate64", 12: "bzip2", 14: "LZMA", 93: "Zstandard", 95: "xz", 98: "PPMd"}
+
+func unreadable(file *zip.File) error {
+	switch {
+	case file.Flags&1 != 0:
+		return errEncrypted
+	case file.Method == zip.Store || file.Method == zip.Deflate:
+		return nil
+	}
+	method := cmp.Or(methods[file.Method], fmt.Sprint("method ", file.Method))
+	return fmt.Errorf("it is compressed with %s, which paxbank cannot read", method)
 }
 
 func walkTar(r io.Reader, each func(member) error) error {
@@ -93,7 +119,7 @@ func walkTar(r io.Reader, each func(member) error) error {
 		case err != nil && !errors.Is(err, tar.ErrInsecurePath):
 			return errFormat
 		case h.Size > left-overhead:
-			return ErrTooLarge
+			return fmt.Errorf("%w: the limit is %d GiB", ErrTooLarge, maxDownloadBytes>>30)
 		}
 		left -= max(h.Size, 0) + overhead
 		if h.Typeflag == tar.TypeXGlobalHeader { // git archive stores the commit there

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
+	"io"
 	"maps"
 	"os"
 	"path"
@@ -13,20 +14,17 @@ import (
 
 	"golang.org/x/text/encoding/charmap"
 
-	"paxbank/client/project"
+	"paxbank/client/internal/identity"
 )
 
-// Limits of a bulk download, far above a class of a thousand.
-const (
-	maxDownloadBytes   = 64 << 30
-	maxDownloadMembers = 2_000_000
-	maxSubmissions     = 10_000
-)
-
-// Submission is what one student has handed in.
+// Submission is what one student or team has handed in.
 type Submission struct {
-	Name  string // unique in the class, and fit for a directory
-	Parts []Part // several, if a course site lists a student's files separately
+	// Name is fit for a directory. Several submissions may have the same.
+	Name     string
+	Identity identity.Identity
+	Parts    []Part // several, if a course site lists a student's files separately
+	// Commands are the texts in which staff may refer to its files.
+	Commands string
 }
 
 // Part is a file or folder of a submission.
@@ -34,13 +32,28 @@ type Part struct {
 	Path   string // absolute
 	Member string // in the bulk download at Path; "" if Path itself is meant
 	Folder bool
+
+	download *download
+	reading  identity.Reading
 }
 
-func (p Part) base() string {
+// Base returns the name of the file or folder.
+func (p Part) Base() string {
 	if p.Member != "" {
 		return path.Base(p.Member)
 	}
 	return toUTF8(filepath.Base(p.Path), charmap.Windows1252)
+}
+
+// Loose reports whether the part is a folder on the disk.
+func (p Part) Loose() bool { return p.Folder && p.Member == "" }
+
+// FormerName returns the name that a class without identities has for the submission with this part.
+func (p Part) FormerName() string {
+	if p.Loose() {
+		return p.Base()
+	}
+	return DirectoryName(identity.FormerName(p.Base()))
 }
 
 // Bulk says whether the archives given to Collect contain whole classes.
@@ -48,20 +61,35 @@ type Bulk string
 
 // The values of Bulk.
 const (
-	// BulkAuto decides by the content, if there is only one archive. Among several, a student's archive
-	// is never taken for a class.
+	// BulkAuto decides by the content. Among several archives, only the download of a course site is a class.
 	BulkAuto Bulk = "auto"
 	BulkYes  Bulk = "yes"
 	BulkNo   Bulk = "no"
 )
 
-// Collect returns the submissions among paths, sorted by name, and notes on what it left out or renamed.
-// Nothing is unpacked, and a damaged archive is a submission like any other.
-func Collect(paths []string, bulk Bulk) (submissions []Submission, notes []string, err error) {
-	given, err := stat(paths)
+// Known is what the class has decided before.
+type Known struct {
+	Identities []identity.Identity
+	// Paths are the files and folders that it has read, each with whether it was a whole class.
+	Paths map[string]bool
+}
+
+// collector is the state of Collect.
+type collector struct {
+	Known
+	bulk    Bulk
+	folders map[string]*folder
+	notes   []string
+}
+
+// Collect returns the submissions among paths, and notes on what it left out. Nothing is unpacked, and a
+// student's damaged archive is a submission like any other. A download that cannot be read whole is an error.
+func Collect(paths []string, bulk Bulk, known Known) (submissions []Submission, notes []string, err error) {
+	given, err := known.stat(paths)
 	if err != nil {
 		return nil, nil, err
 	}
+	c := &collector{Known: known, bulk: bulk, folders: map[string]*folder{}}
 	archives := 0
 	for _, p := range given {
 		if !p.Folder && isArchive(p.Path) {
@@ -70,33 +98,139 @@ func Collect(paths []string, bulk Bulk) (submissions []Submission, notes []strin
 	}
 	var parts, members []Part
 	for _, p := range given {
-		if p.Folder || !isArchive(p.Path) || bulk == BulkNo || bulk == BulkAuto && (archives > 1 || siteName(p.base()) != "") {
-			parts = append(parts, p)
-			continue
-		}
-		inside, isClass, err := listDownload(p.Path)
+		beside := c.folder(filepath.Dir(p.Path))
+		p.reading = beside.found[p.Base()]
+		inside, isClass, err := c.asClass(p, archives == 1, len(given) == 1)
 		switch {
-		case err != nil && bulk == BulkYes:
-			return nil, nil, fmt.Errorf("%s cannot be read: %w", p.Path, err)
-		case isClass || bulk == BulkYes:
+		case err != nil:
+			return nil, nil, err
+		case isClass:
 			members = append(members, inside...)
-			notes = append(notes, p.base()+" is read as a whole class (--bulk no: as one submission)")
+			c.notes = append(c.notes, p.Base()+" is read as a whole class (--bulk no: as one submission)")
+		case p.reading.Site != "": // its other files belong to it, whichever were named
+			parts = append(parts, beside.byKey[p.reading.Key]...)
 		default:
 			parts = append(parts, p)
-			notes = append(notes, p.base()+" is read as one submission (--bulk yes: as a whole class)")
 		}
 	}
-	submissions, more := group(append(parts, members...))
-	if len(submissions) > maxSubmissions {
+	if submissions = c.group(append(parts, members...)); len(submissions) > maxSubmissions {
 		return nil, nil, fmt.Errorf("there are %d submissions; the limit is %d", len(submissions), maxSubmissions)
 	}
-	return submissions, append(notes, more...), nil
+	return submissions, c.notes, nil
 }
 
-// stat checks the paths. Two folders of one name are the user's mistake, and an error.
-func stat(paths []string) (parts []Part, err error) {
+// asClass returns the parts of p if it is a whole class.
+func (c *collector) asClass(p Part, onlyArchive, onlyPath bool) (parts []Part, isClass bool, err error) {
+	wasClass, seen := c.Paths[p.Path]
+	isStudents := p.reading.Site != "" && !p.reading.Unconfirmed
+	switch {
+	case c.bulk == BulkNo, c.bulk == BulkAuto && isStudents && !wasClass:
+		return nil, false, nil
+	case p.Folder && onlyPath:
+		parts = c.unpackedDownload(p.Path)
+		return parts, parts != nil, nil
+	case p.Folder || !isArchive(p.Path):
+		return nil, false, nil
+	}
+	told := c.bulk == BulkYes || wasClass
+	onlySite := !told && (!onlyArchive || seen || p.reading.Site != "")
+	d, err := list(p.Path, onlySite)
+	found, notes := identity.Recognise(d.place(c.Identities))
+	isClass, owners := looksLikeClass(d.entries, found)
+	if onlySite {
+		isClass = !errors.Is(err, errNoSite) && (owners > 1 || owners == 1 && onlyArchive)
+	}
+	overLimit := errors.Is(err, ErrTooLarge) || errors.Is(err, ErrTooManyFiles)
+	switch isClass = isClass || told; {
+	case err != nil && (isClass || overLimit && !onlySite):
+		return nil, false, fmt.Errorf("the download %s is refused, because %w. Unpack it and name the submissions in it, or use --bulk no if it is one submission", p.Base(), err)
+	case isClass && d.unreadable != nil:
+		return nil, false, fmt.Errorf("the download %s is refused, because %w. Unpack it with another program, such as 7z, and name the submissions in it", p.Base(), d.unreadable)
+	case !isClass && !onlySite:
+		c.notes = append(c.notes, p.Base()+" is read as one submission (--bulk yes: as a whole class)")
+		fallthrough
+	case !isClass:
+		return nil, false, nil
+	}
+	c.notes = append(c.notes, notes...)
+	for _, name := range slices.Sorted(maps.Keys(d.entries)) {
+		parts = append(parts, Part{Path: p.Path, Member: d.prefix + name, Folder: d.entries[name].folder, download: d, reading: found[name]})
+	}
+	return parts, true, nil
+}
+
+// unpackedDownload returns the parts in a folder that has several submissions with a site's names, or nil.
+func (c *collector) unpackedDownload(dir string) []Part {
+	f, entries := c.folder(dir), map[string]entry{}
+	for _, p := range f.parts {
+		entries[p.Base()] = entry{folder: p.Folder}
+	}
+	if _, owners := looksLikeClass(entries, f.found); owners < 2 || 2*len(f.found) <= len(f.parts) {
+		return nil
+	}
+	return f.parts
+}
+
+// folder is a directory in which submissions lie.
+type folder struct {
+	parts []Part
+	found map[string]identity.Reading
+	byKey map[string][]Part
+}
+
+// folder reads a directory once. The site is recognised from all that is in it, so that the meaning of a name does
+// not depend on which others a command names.
+func (c *collector) folder(dir string) *folder {
+	if f := c.folders[dir]; f != nil {
+		return f
+	}
+	f := &folder{byKey: map[string][]Part{}}
+	c.folders[dir] = f
+	place := identity.Place{Known: c.Identities, Read: func(name string) ([]byte, error) { return readMetadata(dir, name) }}
+	entries, _ := os.ReadDir(dir) // in one that cannot be listed, no name is a site's
+	for _, e := range entries {
+		p := Part{Path: filepath.Join(dir, e.Name())}
+		if info, err := os.Stat(p.Path); err == nil && !isJunk(e.Name()) && (info.IsDir() || info.Mode().IsRegular()) {
+			p.Folder = info.IsDir()
+			f.parts, place.Names = append(f.parts, p), append(place.Names, p.Base())
+		}
+	}
+	var notes []string
+	if f.found, notes = identity.Recognise(place); len(f.found) > 0 {
+		c.notes = append(c.notes, notes...)
+	}
+	for i := range f.parts {
+		if p := &f.parts[i]; f.found[p.Base()].Site != "" {
+			p.reading = f.found[p.Base()]
+			f.byKey[p.reading.Key] = append(f.byKey[p.reading.Key], *p)
+		}
+	}
+	return f
+}
+
+func readMetadata(dir, name string) ([]byte, error) {
+	f, err := os.Open(filepath.Join(dir, name))
+	if err != nil {
+		return nil, err
+	}
+	defer f.Close()
+	limit := identity.MetadataLimit(name)
+	data, err := io.ReadAll(io.LimitReader(f, limit+1))
+	if int64(len(data)) > limit {
+		return nil, fmt.Errorf("it is larger than %d MiB", limit>>20)
+	}
+	return data, err
+}
+
+// stat checks the paths, and returns each once. Two folders of one name, as from */project, are the user's mistake,
+// unless the class has both already.
+func (k Known) stat(paths []string) (parts []Part, err error) {
+	type folder struct {
+		given, path string
+		known       bool
+	}
 	var errs []error
-	folders := map[string]string{}
+	folders := map[string]folder{}
 	for _, given := range paths {
 		abs, err := filepath.Abs(given)
 		if err != nil {
@@ -108,126 +242,68 @@ func stat(paths []string) (parts []Part, err error) {
 			continue
 		}
 		p := Part{Path: abs, Folder: info.IsDir()}
-		key := strings.ToLower(p.base()) // many file systems ignore case
-		switch other, twice := folders[key]; {
-		case isJunk(p.base()) || !p.Folder && !info.Mode().IsRegular():
+		_, known := k.Paths[abs]
+		key := strings.ToLower(p.Base()) // many file systems ignore case
+		other, twice := folders[key]
+		twice = twice && other.path != abs && !(known && other.known)
+		switch {
+		case isJunk(p.Base()) || !p.Folder && !info.Mode().IsRegular():
 			continue
-		case !filepath.IsLocal(p.base()):
+		case !filepath.IsLocal(p.Base()):
 			errs = append(errs, fmt.Errorf("submission %s has no name: copy it into a directory", given))
 		case twice && p.Folder:
-			errs = append(errs, fmt.Errorf("submissions %s and %s have the same name; rename one of the directories", other, given))
+			errs = append(errs, fmt.Errorf("submissions %s and %s have the same name; rename one of the directories", other.given, given))
 		case p.Folder:
-			folders[key] = given
+			folders[key] = folder{given, abs, known}
 		}
 		parts = append(parts, p)
 	}
 	slices.SortFunc(parts, func(a, b Part) int { return cmp.Compare(a.Path, b.Path) })
-	return parts, errors.Join(errs...)
+	return slices.CompactFunc(parts, func(a, b Part) bool { return a.Path == b.Path }), errors.Join(errs...)
 }
 
-// group names the parts, and joins those that a course site has named after one student.
-func group(parts []Part) (submissions []Submission, notes []string) {
-	bySite, taken := map[string]int{}, map[string]bool{}
+// group joins the parts that a course site has named after one student.
+func (c *collector) group(parts []Part) (submissions []Submission) {
+	byKey, seen := map[[3]string]int{}, map[[2]string]bool{}
 	for _, p := range parts {
-		name, site := p.base(), siteName(p.base())
-		switch at, known := bySite[site]; {
-		case p.Folder && p.Member == "": // stored grades have the folder's name
+		id, name := p.reading.Identity, p.Base()
+		key := [3]string{string(id.Site), id.Key}
+		if id.Unconfirmed {
+			key[2] = filepath.Dir(p.Path)
+		}
+		if seen[[2]string{p.Path, p.Member}] {
+			continue
+		}
+		seen[[2]string{p.Path, p.Member}] = true
+		switch at, known := byKey[key]; {
 		case known:
-			submissions[at].Parts = append(submissions[at].Parts, p)
+			submissions[at].add(p)
 			continue
-		case site != "":
-			name, bySite[site] = directoryName(site), len(submissions)
+		case id.Site != "":
+			byKey[key], name = len(submissions), id.ShortName()
+		case p.Loose():
+			id.Key = name
 		case p.Folder || isArchive(name):
-			name = directoryName(archiveSuffix.ReplaceAllString(name, ""))
+			name = archiveSuffix.ReplaceAllString(name, "")
+			id.Key = name
 		default:
-			notes = append(notes, name+" is left out: it is not a directory or an archive")
-			continue
-		}
-		unique := name
-		for n := 2; taken[strings.ToLower(unique)]; n++ {
-			unique = fmt.Sprintf("%s (%d)", name, n)
-		}
-		if unique != name {
-			notes = append(notes, fmt.Sprintf("%s is graded as %q, because its name is taken", p.base(), unique))
-		}
-		taken[strings.ToLower(unique)] = true
-		submissions = append(submissions, Submission{unique, []Part{p}})
-	}
-	slices.SortFunc(submissions, func(a, b Submission) int { return cmp.Compare(a.Name, b.Name) })
-	return submissions, notes
-}
-
-// listDownload returns the entries of an archive below its top folders, and whether they look like a class.
-func listDownload(file string) (parts []Part, isClass bool, err error) {
-	var names []string // folders end with a slash
-	err = walkArchive(file, func(m member) error {
-		switch {
-		case len(names) == maxDownloadMembers:
-			return ErrTooManyFiles
-		case isJunk(m.name) || !filepath.IsLocal(m.name) || m.name == ".":
-		case m.mode.IsDir():
-			names = append(names, m.name+"/")
-		default:
-			names = append(names, m.name)
-		}
-		return nil
-	})
-	if err != nil {
-		return nil, false, err
-	}
-	for prefix, depth := "", 0; ; depth++ {
-		entries := entriesBelow(names, prefix)
-		var content []string
-		for name, e := range entries {
-			if e.folder || !document.MatchString(name) {
-				content = append(content, name)
+			if identity.MetadataLimit(name) == 0 {
+				c.notes = append(c.notes, name+" is left out: it is not a directory or an archive")
 			}
-		}
-		if len(content) == 1 && entries[content[0]].folder && siteName(content[0]) == "" && depth < maxWrappers {
-			prefix += content[0] + "/"
 			continue
 		}
-		for _, name := range slices.Sorted(maps.Keys(entries)) {
-			parts = append(parts, Part{Path: file, Member: prefix + name, Folder: entries[name].folder})
+		if name = DirectoryName(name); p.Loose() { // overrides and scripts know a folder by its name
+			name = p.Base()
 		}
-		return parts, looksLikeClass(entries), nil
+		submissions = append(submissions, Submission{Name: name, Identity: id, Parts: []Part{p}})
 	}
+	return submissions
 }
 
-// entry summarizes a file or folder at one level of an archive.
-type entry struct {
-	folder      bool
-	hasProject  bool // source files or an archive
-	hasManifest bool
-}
-
-func entriesBelow(names []string, prefix string) map[string]entry {
-	entries := map[string]entry{}
-	for _, name := range names {
-		if rest, ok := strings.CutPrefix(name, prefix); ok && rest != "" && rest[0] != '.' {
-			top, _, folder := strings.Cut(rest, "/")
-			e, file := entries[top], path.Base(rest)
-			entries[top] = entry{folder, e.hasProject || isArchive(file) || isProjectFile(file), e.hasManifest || project.IsManifest(file)}
-		}
+// add adds a part. The latest upload says whether the submission is late.
+func (s *Submission) add(p Part) {
+	s.Parts = append(s.Parts, p)
+	if p.reading.Upload > s.Identity.Upload {
+		s.Identity = s.Identity.Updated(p.reading.Identity)
 	}
-	return entries
-}
-
-func looksLikeClass(entries map[string]entry) bool {
-	var fromSite, whole, projects, ofOneProject int
-	for name, e := range entries {
-		switch stem := archiveSuffix.ReplaceAllString(name, ""); {
-		case siteName(name) != "":
-			fromSite++
-		case project.IsManifest(name):
-			return false
-		case !e.folder && isProjectFile(name) || projectPart.MatchString(stem) || attachment.MatchString(stem):
-			ofOneProject++
-		case e.hasManifest || isArchive(name):
-			whole++
-		case e.hasProject:
-			projects++
-		}
-	}
-	return fromSite > ofOneProject || whole > 1+ofOneProject || whole+projects > 1 && ofOneProject == 0
 }

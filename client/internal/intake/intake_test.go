@@ -19,7 +19,7 @@ func collect(t *testing.T, handedIn files, bulk Bulk) []Submission {
 	dir := t.TempDir()
 	testenv.WriteFiles(t, dir, handedIn)
 	paths, _ := filepath.Glob(filepath.Join(dir, "*"))
-	submissions, _, err := Collect(paths, bulk)
+	submissions, _, err := Collect(paths, bulk, Known{})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -50,7 +50,7 @@ func TestLayouts(t *testing.T) {
 		want     string
 	}{
 		{files{"ann.zip": zip, "bob.tar.gz": tar, "cy/main.go": "", "di/x.zip": tar, "__MACOSX/._a": "", "index.html": ""}, "ann|bob|cy|di"},
-		{files{"ann/main.go": "", "ann.zip": zip}, "ann|ann (2)"},
+		{files{"ann/main.go": "", "ann.zip": zip}, "ann|ann"},
 		{files{"ann.zip": testenv.Zip(t, files{"main.go": "", "a/a.go": "", "b/b.go": ""})}, "ann"},
 		{files{"ann.zip": testenv.Zip(t, files{"code.zip": zip, "report.zip": testenv.Zip(t, files{"r.pdf": ""})})}, "ann"},
 		{files{"all.tgz": testenv.TarGz(t, files{"class/ann/main.go": "", "class/bob.zip": zip})}, "ann|bob"},

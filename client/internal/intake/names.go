@@ -9,12 +9,12 @@ import (
 
 	"golang.org/x/text/encoding/charmap"
 
+	"paxbank/client/internal/identity"
 	"paxbank/client/project"
 )
 
 var (
-	// archiveSuffix includes formats that cannot be unpacked, so that their owners get a row and a reason.
-	archiveSuffix = regexp.MustCompile(`(?i)(\.(zip|tar|tgz|tar(-\d+)?\.(gz|bz2|xz|zst)|rar|7z))+$`)
+	archiveSuffix = identity.ArchiveSuffix
 	sourceFile    = regexp.MustCompile(`(?i)\.(go|py|java|kt|scala|[cm]?js|ts|rs|c|cc|cpp|cs|rb|exs?|erl|hs|ml|sh|jar)$|` + buildFile.String())
 	buildFile     = regexp.MustCompile(`(?i)^(makefile|go\.(mod|work)|package\.json|pom\.xml|cargo\.toml|cmakelists\.txt|build\.gradle(\.kts)?)$`)
 	document      = regexp.MustCompile(`(?i)\.(pdf|docx?|odt|pptx?|xlsx?|rtf|md|txt|html?|csv|png|jpe?g|mp4|mov)$|^(readme|license|\..*)$`)
@@ -24,32 +24,8 @@ var (
 	attachment = regexp.MustCompile(`(?i)^(code|source|report|logs?|data|outputs?|results?)$`)
 )
 
-// siteNames match the names in the bulk downloads of course sites. The groups name the submission.
-var siteNames = []*regexp.Regexp{
-	regexp.MustCompile(`^(.+_\d+)_assignsubmission_`),                           // Moodle
-	regexp.MustCompile(`^.+_([^_]+)_attempt_(\d{4}(?:-\d\d){5})`),               // Blackboard
-	regexp.MustCompile(`^([^_]+)_(?:(?i:late)_)?(\d{2,})_\d{3,}_.+`),            // Canvas
-	regexp.MustCompile(`^([^_]+)_(?:(?i:late)_)?(\d{2,})_(?:link|text)\.html$`), // Canvas, without a file
-	regexp.MustCompile(`^(\d+-\d+ - .+? - .+?\d{4} \d{3,4}(?: [AP]M)?)`),        // Brightspace
-	regexp.MustCompile(`^(submission_\d+)$`),                                    // Gradescope
-}
-
-// siteName returns the name of the submission that a course site's file belongs to, or "".
-func siteName(file string) string {
-	for _, pattern := range siteNames {
-		if m := pattern.FindStringSubmatch(file); m != nil {
-			return strings.Join(m[1:], "_")
-		}
-	}
-	return ""
-}
-
-var (
-	// sitePrefix is what Canvas and Blackboard put before the name of a student's file.
-	sitePrefix = regexp.MustCompile(`^(?:.+_attempt_\d{4}(?:-\d\d){5}|[^_]+_(?:(?i:late)_)?\d{2,}_\d{3,})_`)
-	// linkFile matches what is handed in for a project that is kept elsewhere.
-	linkFile = regexp.MustCompile(`(?i)(_link|_text|^onlinetext)\.html$|\.(url|webloc)$`)
-)
+// linkFile matches what is handed in for a project that is kept elsewhere.
+var linkFile = regexp.MustCompile(`(?i)(_link|_text|^onlinetext)\.html$|\.(url|webloc)$`)
 
 func isArchive(name string) bool { return archiveSuffix.MatchString(name) }
 
@@ -73,8 +49,8 @@ func toUTF8(name string, otherwise *charmap.Charmap) string {
 // maxName leaves room for a suffix within the 255 bytes of a file name.
 const maxName = 240
 
-// directoryName makes a name from an archive fit for a directory of the results.
-func directoryName(name string) string {
+// DirectoryName makes a name from an archive fit for a directory of the results.
+func DirectoryName(name string) string {
 	name = strings.Map(func(r rune) rune {
 		if unicode.IsControl(r) || r == '/' || r == '\\' {
 			return '_'

@@ -29,7 +29,7 @@ var (
 // Unpack returns a directory with the submission's files: its own folder, or one below scratch. Archives in a
 // submission are unpacked as long as it has no source files beside them. notes say what was done.
 func (s Submission) Unpack(scratch string, limits Limits) (dir string, notes []string, err error) {
-	if first := s.Parts[0]; first.Folder && first.Member == "" {
+	if first := s.Parts[0]; first.Folder && first.Member == "" && len(s.Parts) == 1 {
 		dir, err = filepath.EvalSymlinks(first.Path)
 	} else {
 		// An archive may be larger than what counts of it, such as by its .git.
@@ -49,37 +49,6 @@ func (s Submission) Unpack(scratch string, limits Limits) (dir string, notes []s
 		notes = append(notes, more...)
 	}
 	return dir, notes, err
-}
-
-func (s Submission) copyParts(x *extractor) error {
-	taken := map[string]bool{}
-	for _, p := range s.Parts {
-		// Commands and imports know a file by the name that the student gave it.
-		name := sitePrefix.ReplaceAllString(p.base(), "")
-		if taken[name] || !filepath.IsLocal(name) || name == "." {
-			name = p.base()
-		}
-		if taken[name] = true; p.Member == "" {
-			if err := x.add(member{name: name, open: func() (io.ReadCloser, error) { return os.Open(p.Path) }}, ""); err != nil {
-				return err
-			}
-			continue
-		}
-		err := walkArchive(p.Path, func(m member) error {
-			if rest, inside := strings.CutPrefix(m.name, p.Member+"/"); inside {
-				m.name = rest
-			} else if m.name == p.Member && !p.Folder {
-				m.name = name
-			} else {
-				return nil
-			}
-			return x.add(m, "")
-		})
-		if err != nil {
-			return err
-		}
-	}
-	return nil
 }
 
 // extractor writes members below a root, which no name or link can leave.

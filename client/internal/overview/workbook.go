@@ -22,7 +22,7 @@ func (c *Class) WriteWorkbook(w io.Writer) error {
 			sets[0] = append(sets[0], fmt.Sprintf("%s %d", section.Name, set))
 		}
 	}
-	grades[0] = append(grades[0], "Note", "Files and repairs")
+	grades[0] = append(grades[0], "Note", "Files and repairs", "Handed in by", "Attempt")
 	for _, s := range c.Submissions {
 		scores, verdicts := []any{s.Name, s.Pseudonym, s.Status, scoreCell(s.Score)}, []any{s.Name}
 		for _, result := range s.Sections {
@@ -31,7 +31,7 @@ func (c *Class) WriteWorkbook(w io.Writer) error {
 				verdicts = append(verdicts, set.Verdict)
 			}
 		}
-		grades, sets = append(grades, append(scores, s.Note, strings.Join(s.Notices, "; "))), append(sets, verdicts)
+		grades, sets = append(grades, append(scores, s.Note, strings.Join(s.Notices, "; "), s.Who, s.HandIn)), append(sets, verdicts)
 		if s.Attention != "" {
 			attention = append(attention, []any{s.Name, s.Attention, s.Next, s.Note})
 		}

@@ -1,0 +1,57 @@
+package grade
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"paxbank/client/internal/identity"
+	"paxbank/client/internal/roster"
+)
+
+// The values of Suite.Attempts.
+const (
+	AttemptsLatest = string(roster.Latest)
+	AttemptsFirst  = string(roster.First)
+	AttemptsBest   = string(roster.Best)
+)
+
+// handIns says of each submission whether it is late, and which of its student's attempts it is.
+func (c *Class) handIns() map[string]string {
+	type attempt struct {
+		name string
+		id   *identity.Identity
+	}
+	byOwner, texts := map[string][]attempt{}, map[string]string{}
+	for _, g := range c.All() {
+		id := g.identity()
+		if owner := id.Owner(); owner != "" {
+			byOwner[owner] = append(byOwner[owner], attempt{g.Submission, &id})
+		}
+		if id.Late {
+			texts[g.Submission] = "handed in late"
+		}
+	}
+	for _, all := range byOwner {
+		slices.SortStableFunc(all, func(a, b attempt) int { return identity.Order(a.id, b.id) })
+		ordered := true
+		for i := range len(all) - 1 {
+			ordered = ordered && identity.Order(all[i].id, all[i+1].id) < 0
+		}
+		for i, a := range all {
+			text := fmt.Sprintf("attempt %d of %d", i+1, len(all))
+			if !ordered {
+				text = fmt.Sprintf("one of %d attempts", len(all))
+			}
+			if len(all) > 1 {
+				texts[a.name] = joined(text, texts[a.name])
+			}
+		}
+	}
+	return texts
+}
+
+// joined joins those remarks that are not empty.
+func joined(remarks ...string) string {
+	return strings.Join(slices.DeleteFunc(remarks, func(r string) bool { return r == "" }), "; ")
+}
