@@ -12,7 +12,7 @@ import (
 )
 
 // Argv returns the program and arguments that run a command line. A line that needs a shell, such as
-// `a && b` or `X=1 cmd`, is run by sh -c. Any other is split by Split, and nothing in it is expanded.
+// `a && b` or `X=1 cmd`, is run by sh -c, or by bash -c if it calls `source`. Any other is split by Split, and nothing in it is expanded.
 func Argv(line string) ([]string, error) {
 	if needsBash(line) {
 		return []string{"bash", "-c", strings.TrimSpace(line)}, nil

@@ -27,7 +27,7 @@ const defaultCargoSource = "registry+https://github.com/rust-lang/crates.io-inde
 
 func declareCargo(src *source) []declaration {
 	d := declaration{}
-	for _, file := range src.find("Cargo.toml") {
+	for _, file := range src.projectFiles("Cargo.toml") {
 		dir := path.Dir(file)
 		lock := src.read(path.Join(dir, "Cargo.lock"))
 		manifest, err := cargoManifest(src.read(file), lock)

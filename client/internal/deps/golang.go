@@ -37,7 +37,7 @@ const (
 var moduleLine = regexp.MustCompile(`(?m)^\s*module\s+"?([^\s"]+)`)
 
 func declareGo(src *source) []declaration {
-	d, modules := declaration{}, src.find("go.mod")
+	d, modules := declaration{}, src.projectFiles("go.mod")
 	var own []string
 	for _, file := range modules {
 		if m := moduleLine.FindStringSubmatch(src.read(file)); m != nil {
@@ -45,14 +45,14 @@ func declareGo(src *source) []declaration {
 		}
 	}
 	for _, file := range modules {
-		if dir := path.Dir(file); !src.has(path.Join(dir, "vendor/modules.txt")) && len(d) <= maxDeclared {
+		if dir := path.Dir(file); !src.has(path.Join(dir, "vendor/modules.txt")) {
 			d[file], d[path.Join(dir, importsPackage, "imports.go")] = src.read(file), importsOf(src, dir, modules, own)
 		}
 	}
 	if len(d) == 0 {
 		return nil
 	}
-	for _, file := range slices.Concat(src.find("go.sum"), src.find("go.work"), src.find("go.work.sum")) {
+	for _, file := range src.projectFiles("go.sum", "go.work", "go.work.sum") {
 		d[file] = src.read(file)
 	}
 	for _, hint := range []string{"-trimpath", "-race", "CGO_ENABLED=0"} {
@@ -70,8 +70,8 @@ func declareGo(src *source) []declaration {
 func importsOf(src *source, dir string, modules, own []string) string {
 	imports := map[string]bool{"runtime": true}
 	for _, file := range src.find("*.go") {
-		inInnerModule := slices.ContainsFunc(modules, func(module string) bool { return within(file, path.Dir(module)) && !within(dir, path.Dir(module)) })
-		if !within(file, dir) || inInnerModule {
+		ownsFile := func(inner string) bool { return within(file, path.Dir(inner)) && !within(dir, path.Dir(inner)) }
+		if !within(file, dir) || slices.ContainsFunc(modules, ownsFile) {
 			continue
 		}
 		parsed, err := parser.ParseFile(token.NewFileSet(), file, src.read(file), parser.ImportsOnly)

@@ -21,12 +21,6 @@ var (
 	gradleID       = regexp.MustCompile(`\b(id|kotlin)[\s(]*["']([\w.-]+)["'][\s).]*version[\s(]*(["']?[\w.+-]+)`)
 )
 
-// gradleFiles returns the build files of a submission.
-func gradleFiles(src *source) []string {
-	files := slices.Concat(src.find("*.gradle"), src.find("*.gradle.kts"))
-	return files[:min(len(files), maxDeclared)]
-}
-
 // gradlePlugin returns the marker of a plugin, which depends on its code.
 func gradlePlugin(id, version string) coordinate {
 	return coordinate{group: id, name: id + ".gradle.plugin", version: version}
@@ -43,7 +37,7 @@ func declaredByGradle(src *source, files []string) (list []coordinate) {
 		return variables
 	}
 	shared := map[string]string{}
-	for _, file := range src.find("gradle.properties") {
+	for _, file := range src.projectFiles("gradle.properties") {
 		maps.Copy(shared, variablesOf(gradleProperty, src.read(file)))
 	}
 	for _, file := range files {
@@ -80,7 +74,7 @@ func declaredByGradle(src *source, files []string) (list []coordinate) {
 			}
 		}
 	}
-	for _, file := range src.find("*.versions.toml") {
+	for _, file := range src.projectFiles("*.versions.toml") {
 		list = append(list, declaredByCatalog(src.read(file))...)
 	}
 	return list

@@ -31,7 +31,7 @@ const (
 
 func declareJava(src *source) []declaration {
 	d := declaration{}
-	for _, file := range src.find("pom.xml") {
+	for _, file := range src.projectFiles("pom.xml") {
 		text := src.read(file)
 		if _, err := parseXML(text); err != nil {
 			src.skip(file, err)
@@ -42,7 +42,7 @@ func declareJava(src *source) []declaration {
 	if len(d) > 0 {
 		d[goalsFile] = listOf(mavenGoals(src.commands))
 	}
-	if files := gradleFiles(src); len(files) > 0 {
+	if files := src.projectFiles("*.gradle", "*.gradle.kts"); len(files) > 0 {
 		d[gradleFile] = listOf(declaredByGradle(src, files))
 	}
 	if len(d) > 0 {

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"io/fs"
 	"os"
+	"os/exec"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -225,4 +226,18 @@ func BenchmarkSecondJavaFetch(b *testing.B) {
 	}
 	b.ReportMetric(float64(asked[0])/float64(b.N), "requests/first")
 	b.ReportMetric(float64(asked[1])/float64(b.N), "requests/second")
+}
+
+// Gradle is optional even where all other programs are required.
+func TestGradle(t *testing.T) {
+	if _, err := exec.LookPath("gradle"); err != nil {
+		t.Skip(err)
+	}
+	c := newClass(t)
+	c.mirror(published(t, files{"x:answer:1": needs("x:inner:[1,2)"), "x:inner:1.5": "", "x:computed:1": ""}), "")
+	c.expect(files{"gradlew": "exit 1", "build.gradle": `plugins { id 'java' }
+		repositories { mavenCentral() }
+		dependencies { implementation 'x:answer:1', ['x', 'computed', '1'].join(':') }
+		tasks.register('libraries', Copy) { from configurations.runtimeClasspath; into 'lib' }`,
+	}, "./gradlew -q libraries; ls lib", "answer-1.jar\ncomputed-1.jar\ninner-1.5.jar", "")
 }

@@ -94,7 +94,7 @@ var (
 // mavenGoals returns the plugins that commands name, by a prefix or in full. A node's command is never built,
 // so it cannot say what it misses.
 func mavenGoals(commands string) (plugins []coordinate) {
-	for _, command := range mavenCommand.FindAllString(commands, maxDeclared) {
+	for _, command := range mavenCommand.FindAllString(commands, maxProjects) {
 		for argument := range strings.FieldsSeq(command) {
 			m := mavenGoal.FindStringSubmatch(strings.Trim(argument, `"'`))
 			if m == nil {

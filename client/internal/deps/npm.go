@@ -29,7 +29,7 @@ type npmPackage = map[string]any
 
 func declareNpm(src *source) []declaration {
 	packages := map[string]npmPackage{} // by directory
-	for _, file := range src.find("package.json") {
+	for _, file := range src.projectFiles("package.json") {
 		var p npmPackage
 		if err := json.Unmarshal([]byte(src.read(file)), &p); err != nil {
 			src.skip(file, err)
@@ -88,9 +88,7 @@ func workspacesOf(dir string, packages map[string]npmPackage) (members []string)
 		field = object["packages"]
 	}
 	patterns, _ := field.([]any)
-	if patterns == nil {
-		return nil
-	}
+	patterns = patterns[:min(len(patterns), maxProjects)]
 	for _, other := range slices.Sorted(maps.Keys(packages)) {
 		member := strings.TrimPrefix(other, dir+"/")
 		if other != dir && within(other, dir) && plainPath.MatchString(member) && slices.ContainsFunc(patterns, func(value any) bool {

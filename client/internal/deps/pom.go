@@ -105,13 +105,17 @@ func expand(text string, use *regexp.Regexp, variables map[string]string) string
 		if len(text) > maxExpanded || !strings.Contains(text, "$") {
 			break
 		}
-		text = use.ReplaceAllStringFunc(text, func(match string) string {
+		expanded := use.ReplaceAllStringFunc(text, func(match string) string {
 			value, ok := variables[cmp.Or(use.FindStringSubmatch(match)[1:]...)]
 			if !ok || len(value) > maxExpanded {
 				return match
 			}
 			return value
 		})
+		if expanded == text || len(expanded) > maxExpanded {
+			break
+		}
+		text = expanded
 	}
 	return text
 }

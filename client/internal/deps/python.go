@@ -65,20 +65,21 @@ func (s *source) relevanceOf(file string) relevance {
 // declarePython declares every file by itself, so that one which the build never reads cannot spoil another.
 // Where two have the same package, programs import that of the first.
 func declarePython(src *source) (list []declaration) {
-	files := slices.Concat(src.find("[Rr]equirement*.txt"), src.find("pyproject.toml"))
-	var direct []string
-	for _, m := range pipInstall.FindAllStringSubmatch(src.commands, maxDeclared) {
+	var direct, patterns []string
+	for _, m := range pipInstall.FindAllStringSubmatch(src.commands, maxProjects) {
 		direct = append(direct, namedPackages(m[1])...)
-		for _, option := range included.FindAllStringSubmatch(m[1], maxDeclared) {
-			files = append(files, src.find(path.Base(option[1]))...)
+		for _, option := range included.FindAllStringSubmatch(m[1], maxProjects) {
+			patterns = append(patterns, path.Base(option[1]))
 		}
 	}
+	slices.Sort(patterns)
+	patterns = slices.Compact(patterns)
+	files := src.projectFiles(append(patterns[:min(len(patterns), maxRequirementFiles)], "[Rr]equirement*.txt", "pyproject.toml")...)
 	if len(files) == 0 && direct == nil && (src.request.PythonPackages == nil || len(src.find("*.py")) == 0) {
 		return nil
 	}
 	slices.SortFunc(files, func(a, b string) int { return cmp.Or(depth(a)-depth(b), cmp.Compare(a, b)) })
 	files = slices.Compact(files)
-	files = files[:min(len(files), maxDeclared)]
 	rank := map[string]relevance{}
 	for _, file := range files {
 		rank[file] = src.relevanceOf(file)
@@ -137,7 +138,7 @@ func namedPackages(arguments string) (packages []string) {
 
 // requirements returns the packages that a file and those that it includes ask of the registry.
 func (s *source) requirements(file string, read map[string]bool) (required []string) {
-	if read[file] || len(read) > maxDeclared {
+	if read[file] || len(read) > maxRequirementFiles {
 		return nil
 	}
 	read[file] = true

@@ -1,6 +1,7 @@
 package deps
 
 import (
+	"errors"
 	"io"
 	"io/fs"
 	"os"
@@ -50,7 +51,7 @@ func newSource(root *os.Root, r *Request) *source {
 const (
 	// maxScripts and maxScript bound the scripts that are searched, in number and in bytes of each.
 	maxScripts = 50
-	maxScript  = 256 << 10
+	maxScript  = 64 << 10
 )
 
 var (
@@ -90,8 +91,46 @@ func (s *source) withScripts(commands string) string {
 
 // mentions reports whether the commands have a word or path, and not just a longer one.
 func (s *source) mentions(name string) bool {
-	found, _ := regexp.MatchString(`(^|[^\w./-]|\./)`+regexp.QuoteMeta(name)+`($|[^\w.-])`, s.commands) // a name that is not UTF-8 is in no command
-	return found
+	inName := func(c byte) bool {
+		return c == '.' || c == '-' || c == '_' || 'a' <= c|0x20 && c|0x20 <= 'z' || '0' <= c && c <= '9'
+	}
+	for from := 0; ; {
+		at := strings.Index(s.commands[from:], name)
+		if at < 0 {
+			return false
+		}
+		from += at + len(name)
+		before, after := strings.TrimSuffix(s.commands[:from-len(name)], "./"), s.commands[from:]
+		begins := before == "" || !inName(before[len(before)-1]) && !strings.HasSuffix(before, "/")
+		if begins && (after == "" || !inName(after[0])) {
+			return true
+		}
+	}
+}
+
+// Limits of the project files of one kind. They are read outside of a sandbox.
+const (
+	maxProjects     = 100
+	maxProjectBytes = 4 << 20
+)
+
+// projectFiles returns the files whose base name matches a pattern, the outermost first and within the limits.
+func (s *source) projectFiles(patterns ...string) (files []string) {
+	for _, pattern := range patterns {
+		files = append(files, s.find(pattern)...)
+	}
+	slices.SortStableFunc(files, func(a, b string) int { return depth(a) - depth(b) })
+	size := int64(0)
+	for i, file := range files {
+		if info, err := s.root.Stat(file); err == nil {
+			size += info.Size()
+		}
+		if size > maxProjectBytes || i == maxProjects {
+			s.skip(file, errors.New("there are too many project files, or they are too large"))
+			return files[:i]
+		}
+	}
+	return files
 }
 
 // find returns the files whose base name matches a pattern.

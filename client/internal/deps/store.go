@@ -68,8 +68,6 @@ const (
 	privateDir = ".paxbank"
 	// privatePath is that directory in the value of a variable.
 	privatePath = sandbox.WorkPlace + "/" + privateDir
-	// maxDeclared limits the project files of one ecosystem in a submission.
-	maxDeclared = 200
 )
 
 // Request asks for the dependencies of one submission.
@@ -191,9 +189,6 @@ func Provide(ctx context.Context, r Request) (Environment, error) {
 func (r *Request) layer(ctx context.Context, eco ecosystem, declared declaration) (*layer, error) {
 	if len(declared) == 0 {
 		return nil, nil
-	}
-	if len(declared) > maxDeclared {
-		return nil, fmt.Errorf("there are more than %d project files", maxDeclared)
 	}
 	l := &layer{r.Store, filepath.Join(r.Store, eco.name+"-"+digest(declared)), declared}
 	switch _, err := os.Stat(l.dir); {
