@@ -27,9 +27,7 @@ func (g *grader) withhold() error {
 		{"the reference server", servers},
 	} {
 		for _, why := range policy.Withhold(private.paths...) {
-			if problem := fmt.Sprintf("submissions could read %s: %s", private.what, why); !strings.Contains(strings.Join(problems, "\n"), why) {
-				problems = append(problems, problem)
-			}
+			problems = append(problems, fmt.Sprintf("submissions could read %s: %s", private.what, why))
 		}
 	}
 	g.withheld = policy.Withheld

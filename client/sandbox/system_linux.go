@@ -136,20 +136,19 @@ func readableToAll(paths []string) string {
 	return ""
 }
 
-// Withhold adds paths to Withheld. It leaves out those that cannot be kept from programs, and says why.
+// Withhold adds paths to Withheld, and says which of them cannot be kept from programs.
 func (p *Policy) Withhold(paths ...string) (problems []string) {
 	if p.Mode == None {
 		return nil
 	}
-	p.Withheld = resolved(slices.Concat(p.Withheld, paths))
-	slices.Sort(p.Withheld)
-	p.Withheld = slices.Compact(p.Withheld)
+	paths = slices.Compact(slices.Sorted(slices.Values(resolved(paths))))
+	p.Withheld = slices.Concat(p.Withheld, paths)
 	for dir := p.needed(); dir != ""; dir = p.needed() {
 		p.Withheld = slices.DeleteFunc(p.Withheld, func(path string) bool { return path == dir })
 		problems = append(problems, "programs need "+dir+", as a directory of the system, of PATH or of `tools`")
 	}
 	if p.kind() == ownUser && !landlocked() {
-		if why := readableToAll(p.Withheld); why != "" {
+		if why := readableToAll(paths); why != "" {
 			problems = append(problems, why)
 		}
 	}
