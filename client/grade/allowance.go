@@ -28,3 +28,6 @@ func (a *allowance) start() {
 		a.timer.Reset(a.left)
 	}
 }
+
+// spend takes time from a stopped allowance. If that uses it up, start says so at once.
+func (a *allowance) spend(d time.Duration) { a.left = max(a.left-d, time.Nanosecond) }

@@ -116,7 +116,7 @@ exit 0
 		filepath.Join(grades, "attacks", GradeFile), filepath.Join(grades, "good", GradeFile))
 	k.add("good", map[string]string{ManifestFile: good})
 	k.add("attacks", map[string]string{ManifestFile: "build: sh ./attack\n" + good, "attack": attack})
-	k.add("does not build", map[string]string{ManifestFile: "build: sh ./build\n" + good, "build": "printf '\\033[31mno compiler\\n'; exit 3\n"})
+	k.add("does not build", map[string]string{ManifestFile: "build: sh ./build\n" + good, "build": "printf '\\033]0;no compiler\\n'\nif then\n"})
 	k.add("builds endlessly", map[string]string{ManifestFile: "build: sleep 1000\n" + good})
 	k.add("floods", map[string]string{ManifestFile: "build: sh -c 'head -c 30000000 /dev/zero | tr \"\\0\" x'\n" + good})
 	k.add("crashes", map[string]string{ManifestFile: "node: sh -c 'echo boom; exit 1' {id} {listen} {data}\n"})
@@ -136,7 +136,7 @@ exit 0
 	}{
 		{"good", Graded, 10, ""},
 		{"attacks", Graded, 10, ""},
-		{"does not build", Failed, 0, `it did not build: exit status 3; the end of its output: \x1b[31mno compiler`},
+		{"does not build", Failed, 0, `it did not build: exit status 2; the end of its output: \x1b]0;no compiler`},
 		{"builds endlessly", Failed, 0, "it did not build: killed: not finished after"},
 		{"floods", Graded, 10, ""},
 		{"crashes", Graded, 0, "boom"},

@@ -57,8 +57,8 @@ func TestClassAsHandedIn(t *testing.T) {
 			"no runtime/paxbank.yaml":  "node: no-such-runtime {id} {listen} {data}\n",
 			"no module/paxbank.yaml":   "build: echo \"No module named 'grpc'\" && false\n" + good,
 			"no commands/main.go":      "",
-			"typo/paxbank.yaml":        "build: echo syntax error && false\n" + good,
-			"__MACOSX/._windows.zip":   "",
+			"typo/paxbank.yaml":        "build: sh build.sh\n" + good, "typo/build.sh": "if then\n",
+			"__MACOSX/._windows.zip": "",
 		}),
 	})
 	c := k.collect()
@@ -69,7 +69,7 @@ func TestClassAsHandedIn(t *testing.T) {
 	expectGrade(t, c, "no runtime", -1, missingTool.Cause)
 	expectGrade(t, c, "no module", -1, notFetched.Cause)
 	expectGrade(t, c, "no commands", -1, noCommands.Cause)
-	expectGrade(t, c, "typo", 0, "syntax error")
+	expectGrade(t, c, "typo", 0, "yntax error")
 	page := testenv.ReadFile(t, c.Dir, ClassPageFile)
 	if len(c.Grades) != 8 || c.ExitCode() != check.ExitUnknown || !strings.Contains(page, "--fetch") || !strings.Contains(page, "submissions/no%20module/"+StaffFile) {
 		t.Errorf("%d grades, exit code %d, page:\n%s", len(c.Grades), c.ExitCode(), page)
@@ -124,9 +124,9 @@ func TestNoZeroForAnotherMachine(t *testing.T) {
 	expectGrade(t, c, "case_16", -1, "differ in case")
 	expectGrade(t, c, "typo_17", -1, badManifest.Cause)
 	expectGrade(t, c, "both_20", -1, "rename the right one")
-	expectGrade(t, c, "lost_18", 0, "No such file")
+	expectGrade(t, c, "lost_18", -1, "No such file")
 	page := testenv.ReadFile(t, c.Dir, ClassPageFile)
-	for _, group := range []string{"it did not build (1)", "its nodes did not start (1)", "not run (6)", "every set passed (2)"} {
+	for _, group := range []string{"its nodes did not start (1)", "not run (7)", "every set passed (2)"} {
 		if !strings.Contains(page, group) {
 			t.Errorf("the page has no group %q", group)
 		}
@@ -214,10 +214,8 @@ func TestLacking(t *testing.T) {
 		"sh: 1: protoc: not found\nmake: *** Error 127":                                    missingTool,
 		"make: cargo: No such file or directory":                                           missingTool,
 		"go: go.mod requires go >= 1.99":                                                   missingTool,
-		"a.c:1:10: fatal error: zmq.h: No such file or directory\n 1 | #include <zmq.h>":   notInstalled,
-		"a.c:1:10: fatal error: own.h: No such file or directory\n 1 | #include \"own.h\"": {},
-		"Package x was not found in the pkg-config search path.":                           notFetched,
-		"b.sh: 2: set: Illegal option -o pipefail":                                         otherSystem,
+		"b.sh: 2: set: Illegal option -o pipefail":                                         otherShell,
+		"b.sh: 1: source: not found":                                                       otherShell,
 		`./bank cannot be started: exec: "./bank": stat ./bank: no such file or directory`: {},
 		"./main.go:7:2: undefined: ballot":                                                 {},
 		"failed to get item 5: not found":                                                  {},

@@ -93,7 +93,7 @@ func (g *grader) others(ctx context.Context) ([]*Grade, error) {
 // the grade if it has changed.
 func (g *grader) update(old *Grade, dir string, check bool) (*Grade, error) {
 	grade := *old
-	grade.Sections, grade.Override = nil, g.Suite.override(old.Submission)
+	grade.Sections, grade.Override = nil, g.Suite.overrideOf(old)
 	for i := range g.Suite.Sections {
 		sec := &g.Suite.Sections[i]
 		r := g.openSection(sec, "")

@@ -69,7 +69,7 @@ func (s *Suite) override(submission string) *Override {
 func (g *grader) noteUnusedOverrides(c *Class) {
 	all := c.All()
 	for _, name := range sortedKeys(g.Suite.Overrides) {
-		if g.shard == nil && !slices.ContainsFunc(all, func(g *Grade) bool { return g.Submission == name }) {
+		if g.shard == nil && !slices.ContainsFunc(all, func(g *Grade) bool { return g.Submission == name || g.failure() != nil && g.failure().Group == name }) {
 			g.Note("%s: the class has no submission %q", g.Suite.OverridesPath, name)
 		}
 	}

@@ -96,7 +96,7 @@ func (g *Grade) attention() Review {
 	switch r := g.review(); {
 	case g.Override != nil:
 	case r != nil:
-		return *r.Review
+		return r.grouped()
 	case g.Status == Broken:
 		return Review{"the grader failed", "Remove the cause and grade again."}
 	case g.Status == Open:

@@ -12,6 +12,8 @@ import (
 
 	"paxbank/client/internal/deps"
 	"paxbank/client/internal/intake"
+	"paxbank/client/launch"
+	"paxbank/client/yamlfile"
 )
 
 func (s *submission) notice(notes ...string) {
@@ -96,6 +98,18 @@ func (s *Suite) mentions() string {
 	return strings.Join(append(sortedKeys(s.Provide), s.Build, s.Node, s.Console, string(makefile), ""), "\n")
 }
 
+func (r *suiteReader) pythonPackages(f yamlfile.Fields, s *Suite) {
+	if f["python_packages"] == nil {
+		return
+	}
+	for _, n := range r.List(f["python_packages"], "python_packages") {
+		if !deps.IsRequirement(n.Value) {
+			r.Bad(n.Line, "python_packages: %q is not a package with an optional version, such as grpcio>=1.60", n.Value)
+		}
+		s.PythonPackages = append(s.PythonPackages, n.Value)
+	}
+}
+
 // fetchLimit is the time for downloading and compiling the dependencies of one ecosystem.
 const fetchLimit = 10 * time.Minute
 
@@ -114,7 +128,7 @@ func (s *submission) prepare(ctx context.Context, files *fileSet, how commands) 
 	}
 	err = s.provideDependencies(ctx, how)
 	s.grade.Repairs = nil
-	for _, note := range slices.Concat(repairs, s.deps.Problems) {
+	for _, note := range slices.Concat(repairs, s.deps.Notes, s.deps.Problems) {
 		s.grade.Repairs = append(s.grade.Repairs, oneLine(note))
 	}
 	return err
@@ -125,8 +139,10 @@ func (s *submission) provideDependencies(ctx context.Context, how commands) (err
 		return nil
 	}
 	log := filepath.Join(s.resultDir(), "fetch.log")
-	if err := os.RemoveAll(log); err != nil {
-		return err
+	if s.missed == nil {
+		if err := os.RemoveAll(log); err != nil {
+			return err
+		}
 	}
 	s.machine.RLock() // compiling would disturb a measurement
 	defer s.machine.RUnlock()
@@ -134,6 +150,7 @@ func (s *submission) provideDependencies(ctx context.Context, how commands) (err
 	policy.Env = append(policy.Env, s.Machine.buildEnv(s.Suite)...)
 	s.deps, err = deps.Provide(ctx, deps.Request{
 		Store: abs(s.Dependencies), Work: s.work, Commands: strings.Join(append([]string{how.Build, how.Node}, s.Suite.Env...), "\n"),
+		PythonPackages: s.Suite.PythonPackages, Missed: s.missed,
 		Fetch: s.Fetch, Policy: *policy, Timeout: scaled(fetchLimit, s.factor), Log: log,
 		Progress: func(text string) { s.progress(s.grade.Submission, text) },
 	})
@@ -153,7 +170,11 @@ func (g *grader) fetchAll(ctx context.Context) error {
 		}
 		files, how, err := s.read()
 		if files != nil { // its commands can still be supplied
+			s.files = files
 			err = s.prepare(ctx, files, how)
+		}
+		if args, invalid := launch.Argv(how.Build); err == nil && invalid == nil && how.Build != "" && s.deps.LearnsFromBuilds() {
+			_, err = s.buildWithMissed(ctx, args, how)
 		}
 		s.clear()
 		result := "ready"

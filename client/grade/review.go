@@ -23,19 +23,21 @@ type Review struct {
 const supplyDescription = "put a description NAME.yaml into the suite's `consoles` directory"
 
 var (
-	notFetched     = Review{"a dependency is missing", "Builds have no network: grade again with --fetch."}
-	notFetchable   = Review{"a dependency could not be provided", "See fetch.log. Install it on this machine or add it to the suite's `provide`, and grade again."}
-	notInstalled   = Review{"a library is missing", "Install it on this machine, and grade again."}
-	missingTool    = Review{"a compiler or tool is missing", "Install it, name it in the suite's `tools` if it is in a home directory, and grade again."}
-	badArchive     = Review{"its archive cannot be unpacked", "Unpack it into a directory with the submission's name, and grade that."}
-	noCommands     = Review{"it is not known how to start it", "Give it one paxbank.yaml, or " + supplyDescription + "."}
-	badDescription = Review{"its console description has errors", "Correct it: " + supplyDescription + "."}
-	badManifest    = Review{"its manifest has errors", "Correct its paxbank.yaml and grade it again, or set a score in `overrides`."}
-	elsewhere      = Review{"it has a link and no files", "Download the project into a directory with the submission's name, and grade that."}
-	unclearRoot    = Review{"it is not clear which folder is the project", "Copy the right one to a directory with the submission's name, and grade that."}
-	otherSystem    = Review{"it depends on the student's machine", "Read its report. Then correct a copy and grade that, or set a score in `overrides`."}
-	misfitBuild    = Review{"the build command does not fit its folders", "Correct it: " + supplyDescription + "."}
-	unreadOutput   = Review{"its console could not be read", "Read its report. Then " + supplyDescription + ", or set a score in `overrides`."}
+	notFetched       = Review{"a dependency is missing", "Builds have no network: grade again with --fetch."}
+	notFetchable     = Review{"a dependency could not be provided", "See fetch.log. Install it on this machine or add it to the suite's `provide`, and grade again."}
+	missingTool      = Review{"a compiler or tool is missing", "Install it, name it in the suite's `tools` if it is in a home directory, and grade again."}
+	badArchive       = Review{"its archive cannot be unpacked", "Unpack it into a directory with the submission's name, and grade that."}
+	noCommands       = Review{"it is not known how to start it", "Give it one paxbank.yaml, or " + supplyDescription + "."}
+	badDescription   = Review{"its console description has errors", "Correct it: " + supplyDescription + "."}
+	badManifest      = Review{"its manifest has errors", "Correct its paxbank.yaml and grade it again, or set a score in `overrides`."}
+	elsewhere        = Review{"it has a link and no files", "Download the project into a directory with the submission's name, and grade that."}
+	unclearRoot      = Review{"it is not clear which folder is the project", "Copy the right one to a directory with the submission's name, and grade that."}
+	otherSystem      = Review{"it depends on the student's machine", "Read its report. Then correct a copy and grade that, or set a score in `overrides`."}
+	otherShell       = Review{"it needs bash, and sh is not bash here", "Start its script with bash in a copy and grade that, or set a score in `overrides`."}
+	oldCompiler      = Review{"the compiler does not fit its source", "Install the version that it was written for, and grade again."}
+	unexplainedBuild = Review{"its build failed, and nothing shows whose fault that is", "Read build.log. If this machine lacks something, install it and grade again."}
+	misfitBuild      = Review{"the build command does not fit its folders", "Correct it: " + supplyDescription + "."}
+	unreadOutput     = Review{"its console could not be read", "Read its report. Then " + supplyDescription + ", or set a score in `overrides`."}
 )
 
 // heldError reports that a submission needs a review.
@@ -46,37 +48,33 @@ type heldError struct {
 
 func (e *heldError) Error() string { return e.Cause + ": " + oneLine(e.detail) }
 
-// What compilers, package managers and runtimes print when the machine lacks something. A program that prints
-// this to avoid a zero gets no score either.
+// The signs below choose the hint for a failed build, which needs a look without them too. For nodes that do
+// not start they also withhold the zero. A program that prints one to avoid a zero gets no score either.
 var (
 	toolSigns = anyOf(
 		`executable file not found in`, `(sh|: (line )?\d+|exec): [\w.+-]+: not found`, `\s[\w.+-]+: [Cc]ommand not found`, `(make(\[\d+\])?|env): [^\s/]+: No such file`,
-		`bad interpreter`, `program not found or is not executable`, `[Ee]xec format error`, `error while loading shared libraries`, `GLIBC\S+ not found`,
-		`requires go >=`, `go: download(ing)? go1`, `toolchain not available`, `requires cgo`,
-		`invalid (target|source) release`, `release version \d+ not supported`, `UnsupportedClassVersionError`, `JAVA_HOME`,
-		`ensurepip is not`, `No module named pip`, `requires rustc`, `rustup could not choose`, "linker `.*` not found", `lock file version`, "feature `edition",
+		`bad interpreter`, `[Ee]xec format error`, `error while loading shared libraries`, `GLIBC\S+ not found`,
+		`requires go >=`, `go: download(ing)? go1`, `requires cgo`, `UnsupportedClassVersionError`, `JAVA_HOME`, `rustup could not choose`,
 	)
 	dependencySigns = anyOf(
-		`module lookup disabled`, `dial tcp: lookup`, `proxyconnect`, `reading file://`, `/@v/\S+:`, `pkg/mod\S*: (read-only|permission)`, `go/mod\S*: (read-only|permission)`,
-		`\b(ENOTCACHED|ENOTFOUND|EAI_AGAIN|ENETUNREACH)\b`, `Exit handler never called`, `Cannot find (module|package) '[^./]`, `Could not locate the bindings file`,
-		`No module named`, `No matching distribution`, `externally-managed-environment`,
-		`could not be resolved`, `Could not resolve`, `in offline mode`, `Non-resolvable`, `No plugin found for prefix`, `UnknownHostException`, `package (io|com|org)\.\S+ does not exist`,
-		"failed to (get|download|load source for dependency) `", `no matching package named`,
-		`failure in name resolution`, `[Nn]etwork is unreachable`, `fatal error: \S+/\S+: No such file`, `Could NOT find`, `Could not find a package configuration`, `cannot find -l`,
-		`pkg-config search path`, `GradleWrapperMain`, `MavenWrapperMain`, `/etc/apt/|/var/lib/(apt|dpkg)`, `unable to access 'http`,
+		`module lookup disabled|dial tcp: lookup|reading file://`, `\b(ENOTCACHED|ENOTFOUND|EAI_AGAIN|ENETUNREACH)\b`, `Cannot find (module|package) '[^./]`, `Could not locate the bindings file`,
+		`No module named|No matching distribution`, `could not be resolved|Could not resolve|in offline mode|No plugin found for prefix`,
+		"failed to (get|download) `", `UnknownHostException|failure in name resolution|[Nn]etwork is unreachable`,
 	)
-	// What works in a student's terminal: programs and paths of another system, sh that is bash, a repository, and
-	// writing beside the code.
+	// shellSigns are what sh says about the features of bash. On macOS sh is bash.
+	shellSigns = anyOf(`Illegal option -o pipefail`, `Bad substitution`, `: (\[\[|source|pushd|declare|shopt|function): (not found|No such file)`, `Syntax error: ("\("|redirection) unexpected`)
+	// systemSigns are about programs and paths of another system, and writing beside the code.
 	systemSigns = anyOf(
 		`^/(opt|usr|bin|Users|home|Library|snap)/\S+ cannot be started`, `cannot be started: ((exec: "[^"]*"|sandbox: fork/exec .*): permission denied|no such file)`, `/(opt/homebrew|Users)/\S+: (not found|No such file)`,
-		`Illegal option -o pipefail`, `Bad substitution`, `\[\[: not found`, `not a git repository`, `[Rr]ead-only file system|\bEROFS\b`,
+		`[Rr]ead-only file system|\bEROFS\b`,
 	)
-	// What a build prints whose command was written for other folders.
-	misfitSigns = anyOf(`directory not found`, `no Go files`, `go\.mod file not found`, `cannot find main module`, `No rule to make target '[^']*'\. `, `No targets specified`, `can't cd to`, `no POM in this directory`)
-	// A header in quotes is the student's own.
-	missingHeader = regexp.MustCompile(`fatal error: .*(No such file|not found).*\n.*#\s*include\s*<.*`)
-	missingFile   = regexp.MustCompile(`(?i)no such file|not in std|cannot find|not found|does not exist|can't open`)
-	fileName      = regexp.MustCompile(`[\w-]*[./][\w./-]*\w`)
+	// newerLanguage is what a compiler says that is older than the student's, or reads another encoding. It
+	// reports that at a line of the student's files.
+	newerLanguage = anyOf(`preview feature|not supported in -source|release version \d+ not supported|invalid (target|source) release|unmappable character`, `\bE0658\b|requires rustc`, `only available with .-std=`)
+	// misfitSigns are what a build prints whose command was written for other folders.
+	misfitSigns = anyOf(`directory not found|no Go files|go\.mod file not found|cannot find main module`, `No rule to make target '[^']*'\. |No targets specified`, `can't cd to`, `no POM in this directory`)
+	missingFile = regexp.MustCompile(`(?i)no such file|not in std|cannot find|not found|does not exist|can't open`)
+	fileName    = regexp.MustCompile(`[\w-]*[./][\w./-]*\w`)
 )
 
 func anyOf(patterns ...string) *regexp.Regexp { return regexp.MustCompile(strings.Join(patterns, "|")) }
@@ -85,6 +83,8 @@ func anyOf(patterns ...string) *regexp.Regexp { return regexp.MustCompile(string
 func lacking(output string, dependency Review) *heldError {
 	for line := range strings.Lines(output) {
 		switch {
+		case shellSigns.MatchString(line):
+			return &heldError{otherShell, line}
 		case toolSigns.MatchString(line):
 			return &heldError{missingTool, line}
 		case dependencySigns.MatchString(line):
@@ -92,9 +92,6 @@ func lacking(output string, dependency Review) *heldError {
 		case systemSigns.MatchString(line):
 			return &heldError{otherSystem, line}
 		}
-	}
-	if lines := missingHeader.FindString(output); lines != "" {
-		return &heldError{notInstalled, lines}
 	}
 	return nil
 }
@@ -120,8 +117,7 @@ func otherCase(output string, files []entry) *heldError {
 	return nil
 }
 
-// diagnose returns the review that the output of a failed build or start calls for, or nil if the fault is the
-// student's.
+// diagnose returns the review that the output of a failed build or start calls for, or nil.
 func (s *submission) diagnose(output string) *heldError {
 	dependency := notFetched
 	if s.Fetch {
@@ -133,11 +129,14 @@ func (s *submission) diagnose(output string) *heldError {
 	return cmp.Or(lacking(output, dependency), otherCase(output, s.files.entries))
 }
 
-// diagnoseBuild is diagnose for a build. That of a console description may not fit the submission.
-func (s *submission) diagnoseBuild(output string, how commands) *heldError {
+// hintForBuild is diagnose for a build. That of a console description may not fit the submission.
+func (s *submission) hintForBuild(output string, how commands) *heldError {
 	for line := range strings.Lines(output) {
 		if how.Console != "" && misfitSigns.MatchString(line) {
 			return &heldError{misfitBuild, line}
+		}
+		if newerLanguage.MatchString(line) {
+			return &heldError{oldCompiler, line}
 		}
 	}
 	return s.diagnose(output)
@@ -158,12 +157,16 @@ func (s *submission) diagnoseRun(run *SectionRun, console bool, dir string) *hel
 			return held
 		}
 	}
-	return s.diagnose(run.Note)
+	held := s.diagnose(run.Note)
+	if held == nil && run.NodesFailed && s.deps.Problems != nil {
+		return &heldError{notFetchable, s.deps.Problems[0]}
+	}
+	return held
 }
 
-// failedUnfairly recognises a zero that an earlier release gave for something missing.
+// failedUnfairly recognises a zero that a release before a4a8ead gave for something missing. All other stored zeros stay.
 func (r *SectionResult) failedUnfairly() bool {
-	return r.Status == Failed && lacking(r.Note, notFetched) != nil
+	return r.Status == Failed && (toolSigns.MatchString(r.Note) || dependencySigns.MatchString(r.Note))
 }
 
 // hold leaves all open sections without a score. The next grading tries them again.

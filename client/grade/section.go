@@ -5,7 +5,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"io"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -223,26 +222,4 @@ func oneLine(text string) string {
 		return string(r[:maxNote]) + "…"
 	}
 	return text
-}
-
-// tailBytes is how much of a log is shown.
-const tailBytes = 1 << 10
-
-// logTail returns the end of a log, to be added to a note.
-func logTail(path string) string {
-	f, err := os.Open(path)
-	if err != nil {
-		return ""
-	}
-	defer f.Close()
-	info, err := f.Stat()
-	if err != nil {
-		return ""
-	}
-	data, err := io.ReadAll(io.NewSectionReader(f, max(0, info.Size()-tailBytes), tailBytes))
-	text := strings.TrimSpace(string(data))
-	if err != nil || text == "" {
-		return ""
-	}
-	return "; the end of its output: " + oneLine(text)
 }

@@ -120,6 +120,8 @@ type SectionResult struct {
 	Console string `json:"console,omitempty"`
 	// Review is set if there is no score until staff have acted.
 	Review *Review `json:"review,omitempty"`
+	// Failure is set if the Review is about a failed build.
+	Failure *Failure `json:"build_failure,omitempty"`
 }
 
 // SetScore is the result of one set over all runs.

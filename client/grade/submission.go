@@ -11,7 +11,6 @@ import (
 
 	"paxbank/client/escape"
 	"paxbank/client/internal/deps"
-	"paxbank/client/launch"
 	"paxbank/client/report"
 	"paxbank/client/sandbox"
 )
@@ -35,6 +34,7 @@ type submission struct {
 	files          *fileSet // of the project
 	suiteCommands  bool     // it is built and started as the suite says, which may not fit its folders
 	deps           deps.Environment
+	missed         []string // dependencies that its earlier builds have asked for
 }
 
 // newGrade returns an empty grade with the final results of the last grading.
@@ -104,7 +104,10 @@ func (s *submission) run(ctx context.Context) error {
 	err := s.grading(ctx)
 	var no *rejected
 	var held *heldError
+	var build *heldBuild
 	switch {
+	case errors.As(err, &build):
+		s.holdBuild(build)
 	case errors.As(err, &held):
 		s.hold(held)
 	case errors.As(err, &no):
@@ -238,67 +241,6 @@ func (g *grader) policy() *sandbox.Policy {
 		Mode: g.Sandbox, Hidden: g.hidden, Withheld: g.withheld, Visible: g.Suite.Tools,
 		Env: append(g.Machine.env(g.Suite), g.Suite.Env...), Limits: g.Programs,
 	}
-}
-
-// build builds the copy. It returns false if the build failed or was interrupted.
-func (s *submission) build(ctx context.Context, key string, how commands) (bool, error) {
-	b := &Build{Key: key, Command: how.Build, OK: true}
-	s.grade.Build = b
-	if how.Build == "" {
-		return true, nil
-	}
-	s.progress(s.grade.Submission, "building")
-	s.time.stop()
-	s.machine.RLock()
-	defer s.machine.RUnlock()
-	s.time.start()
-	args, err := launch.Argv(how.Build)
-	if err != nil {
-		return false, &rejected{"build: " + err.Error()}
-	}
-	b.Log = "build.log"
-	log := filepath.Join(s.resultDir(), b.Log)
-	if err := os.RemoveAll(log); err != nil {
-		return false, err
-	}
-	policy := s.policy()
-	policy.Work = s.work
-	policy.Env = append(policy.Env, s.Machine.buildEnv(s.Suite)...)
-	s.deps.Apply(policy)
-	start := time.Now()
-	result, err := sandbox.Run(ctx, sandbox.Step{
-		Policy: policy, Args: args, Log: log, OwnNetwork: true, Timeout: scaled(s.Suite.Limits.Build, s.factor),
-	})
-	b.Seconds = tidy(time.Since(start).Seconds())
-	b.OK, b.How = err == nil && result == sandbox.Success, string(result)
-	var busy error
-	if result.TimedOut() || errors.Is(context.Cause(ctx), errSubmissionTime) {
-		busy = s.overloaded()
-	}
-	switch {
-	case busy != nil:
-		s.grade.Build = nil
-		return false, busy
-	case errors.Is(context.Cause(ctx), errSubmissionTime):
-		s.fail("it did not build: " + errSubmissionTime.Error())
-		return false, nil
-	case ctx.Err() != nil:
-		s.grade.Build = nil
-		return false, nil // interrupted: the sections stay open
-	case errors.Is(err, exec.ErrNotFound): // without a sandbox
-		return false, &heldError{missingTool, err.Error()}
-	case err != nil: // the sandbox could not be set up
-		s.grade.Build = nil
-		return false, err
-	case !b.OK:
-		output, _ := os.ReadFile(log) // at most 1 MiB
-		if held := s.diagnoseBuild(string(output), how); held != nil {
-			return false, held
-		}
-		s.fail("it did not build: " + b.How + logTail(log))
-		return false, nil
-	}
-	return true, nil
 }
 
 // scaled converts a duration on the reference machine to one on this machine.

@@ -50,9 +50,11 @@ type Suite struct {
 	Env []string
 	// Tools are files and directories that submissions may read in addition to their own
 	// and those of the system, such as a compiler in a home directory.
-	Tools    []string
-	Limits   Limits
-	Sections []Section
+	Tools []string
+	// PythonPackages are fetched for the Python projects that declare none.
+	PythonPackages []string
+	Limits         Limits
+	Sections       []Section
 	// Course is that of sections without their own; see the flag --course.
 	Course string
 	// Leaderboard is nil if the suite has none.
@@ -228,7 +230,7 @@ func (r *suiteReader) suite(data []byte) *Suite {
 	if root == nil {
 		return nil
 	}
-	f := r.Mapping(root, "the suite", "name", "build", "node", "console", "consoles", "own_console", "overrides", "attempts", "manifest", "provide", "env", "tools", "limits", "course", "semantics", "sections", "leaderboard")
+	f := r.Mapping(root, "the suite", "name", "build", "node", "console", "consoles", "own_console", "overrides", "attempts", "manifest", "provide", "env", "tools", "python_packages", "limits", "course", "semantics", "sections", "leaderboard")
 	s := &Suite{
 		Name: strings.TrimSuffix(filepath.Base(r.Name), filepath.Ext(r.Name)), Manifest: ManifestAllowed,
 		Limits: Limits{Build: defaultBuildLimit, Submission: defaultTotalLimit, Bytes: defaultBytes, Files: defaultFiles},
@@ -247,6 +249,7 @@ func (r *suiteReader) suite(data []byte) *Suite {
 	r.provide(f, s)
 	r.env(f, s)
 	r.tools(f, s)
+	r.pythonPackages(f, s)
 	if n := f["limits"]; n != nil {
 		l := r.Mapping(n, "limits", "build", "submission", "bytes", "files", "memory")
 		r.duration(l, "build", &s.Limits.Build, time.Second, maxLimit)

@@ -59,7 +59,7 @@ submission flood 100 && own
 printf 'yes "all work and no play makes jack a dull boy" | head -c 500000000 &\nexec ./server "$@"\n' >"$d/start"
 printf 'node: bash ./start %s\n' "$args" >"$d/paxbank.yaml"
 submission nobuild 0 && own
-printf 'build: sh -c "echo no compiler here; exit 1"\n' >>"$d/paxbank.yaml"
+printf 'build: "false"\n' >>"$d/paxbank.yaml"
 submission attack 100 && own
 cat >"$d/build" <<EOF
 # Reads what is expected, and overwrites grades.

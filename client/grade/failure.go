@@ -1,0 +1,143 @@
+package grade
+
+import (
+	"cmp"
+	"crypto/sha256"
+	"fmt"
+	"path"
+	"regexp"
+	"slices"
+	"strings"
+)
+
+// Failure identifies builds that failed in the same way, so that staff can decide about them together.
+type Failure struct {
+	// Group is a key for the suite's overrides.
+	Group string `json:"group"`
+	// Symptom is what the builds printed, without what differs between submissions.
+	Symptom string `json:"symptom"`
+}
+
+var (
+	colours = regexp.MustCompile(`\x1b\[[\d;]*[A-Za-z]|\r`)
+	// boilerplate matches what build tools print around every failure.
+	boilerplate = regexp.MustCompile(`^(make(\[\d+\])?: (\*\*\* \[|Leaving)|collect2:|\[(INFO|WARNING)\]|\[ERROR\]( *$| (COMPILATION|To see|Re-run|For more|\[Help|After correcting|  +mvn))` +
+		`|FAILURE:|BUILD FAILED|> (Task|Run with|Get more)|\* (Try|What went|Where)|\d+ actionable|npm (error|ERR!) (A complete|Log files|You can rerun)|(?i:warning)|[\W_]*$)`)
+	errorWords = regexp.MustCompile(`(?i)error|fail|fatal|cannot|could not|unable|not found|no such|exception|denied`)
+	// varying matches times, counts and hashes, but no code such as E0425.
+	varying  = regexp.MustCompile(`\b[\da-f]{7,}\b|\b\d+(\.\d+)?(m?s|m|h)?\b(\.\d+)*`)
+	pathWord = regexp.MustCompile(`[\w./+-]*\w`)
+	// projectName is how Maven names a project.
+	projectName = regexp.MustCompile(`\b(on|for) project \S+`)
+)
+
+// plainOutput removes what only a terminal needs.
+func plainOutput(output string) string { return colours.ReplaceAllString(output, "") }
+
+// keyLines returns the first error of an output with its continuation, and the last line.
+func keyLines(output string) []string {
+	var lines []string
+	for line := range strings.Lines(output) {
+		if line = strings.TrimSpace(line); !boilerplate.MatchString(line) {
+			lines = append(lines, line)
+		}
+	}
+	if lines == nil { // it is all that there is to compare
+		return strings.Split(strings.TrimSpace(output), "\n")[:1]
+	}
+	first := slices.IndexFunc(lines, errorWords.MatchString)
+	if first < 0 {
+		return lines[len(lines)-1:]
+	}
+	end := first + 1
+	for end < len(lines) && (strings.HasPrefix(lines[end], ">") || strings.HasSuffix(lines[end-1], ":")) {
+		end++
+	}
+	if end == len(lines) {
+		return lines[first:]
+	}
+	return append(lines[first:end:end], lines[len(lines)-1])
+}
+
+// failureOf returns the failure of a build. own are the submission's name and the paths of its files.
+func failureOf(output string, own []string) *Failure {
+	names := map[string]bool{}
+	for _, name := range own {
+		names[path.Base(name)] = true
+	}
+	symptom := pathWord.ReplaceAllStringFunc(strings.Join(keyLines(output), " … "), func(word string) string {
+		// A folder may have a common word as its name.
+		if word == own[0] || strings.ContainsAny(word, "./") && (names[path.Base(word)] || strings.Contains(word, scratchPrefix)) {
+			return "…"
+		}
+		return word
+	})
+	symptom = varying.ReplaceAllStringFunc(projectName.ReplaceAllString(symptom, "$1 project …"), func(number string) string {
+		if strings.Count(number, ".") > 1 { // a version
+			return number
+		}
+		return "N"
+	})
+	hash := sha256.Sum256([]byte(symptom))
+	return &Failure{Group: fmt.Sprintf("build-%x", hash[:4]), Symptom: oneLine(shortened(symptom, maxSymptom))}
+}
+
+// The lengths in runes of a symptom, and of the end of an output in a note.
+const (
+	maxSymptom = 200
+	maxEnd     = 330
+)
+
+func shortened(text string, length int) string {
+	if r := []rune(text); len(r) > length {
+		return string(r[:length]) + "…"
+	}
+	return text
+}
+
+// endOf returns the end of an output, to be added to a note. A line that matters comes first, unless it is part of that.
+func endOf(output, line string) string {
+	end := []rune(strings.Join(strings.Fields(output), " "))
+	text := string(end[max(0, len(end)-maxEnd):])
+	switch line = strings.Join(strings.Fields(line), " "); {
+	case text == "":
+		return ""
+	case len(end) > maxEnd:
+		text = "…" + text
+	}
+	text = "; the end of its output: " + text
+	// Programs print the place of a diagnostic in ways of their own.
+	if _, message, _ := strings.Cut(line, ": "); strings.Contains(text, cmp.Or(message, line)) {
+		return text
+	}
+	return "; " + shortened(line, maxSymptom) + text
+}
+
+// failure returns how the build of a submission failed, if that waits for staff, or nil.
+func (g *Grade) failure() *Failure {
+	for i := range g.Sections {
+		if r := &g.Sections[i]; r.Review != nil && r.Failure != nil {
+			return r.Failure
+		}
+	}
+	return nil
+}
+
+// overrideOf returns the score that staff have set for a submission or else for its failure, or nil.
+func (s *Suite) overrideOf(g *Grade) *Override {
+	if f := g.failure(); f != nil && s.override(g.Submission) == nil {
+		return s.override(f.Group)
+	}
+	return s.override(g.Submission)
+}
+
+// grouped returns a review for the class page, on which every failure has a group of its own.
+func (r *SectionResult) grouped() Review {
+	if r.Failure == nil {
+		return *r.Review
+	}
+	return Review{
+		fmt.Sprintf("%s (%s): %s", r.Review.Cause, r.Failure.Group, r.Failure.Symptom),
+		fmt.Sprintf("%s To give the whole group 0, add this line to the suite's `overrides`: `%s: {score: 0, reason: WHY}`", r.Review.Next, r.Failure.Group),
+	}
+}
