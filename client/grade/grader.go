@@ -196,7 +196,7 @@ func Run(ctx context.Context, o Options) (_ *Class, err error) {
 			return nil, err
 		}
 		defer reserved.Close()
-		g.Note("bubblewrap cannot be used here (%s), so submissions get a weaker sandbox: %s", oneLine(policy.Fallback()), policy.Describe(true))
+		g.Note("%s", policy.Fallback())
 		if g.Jobs > 1 {
 			g.Jobs = 1
 			g.Note("grading one submission at a time: without namespaces, submissions could reach each other's nodes")

@@ -153,12 +153,12 @@ func (p *Policy) Check(ownNetwork bool) error {
 	return fmt.Errorf("programs cannot be contained here, so none was started: %s. To run them without a sandbox, with all your rights and access to all your files, add --sandbox none", why)
 }
 
-// Fallback says why programs get a weaker sandbox than bubblewrap, or is "".
+// Fallback is a notice that programs get a weaker sandbox than bubblewrap, and why. It is "" if they do not.
 func (p *Policy) Fallback() string {
-	if p.kind() != ownUser {
+	if p.kind() != ownUser || p.Mode == Required {
 		return ""
 	}
-	return system().why
+	return "programs get a weaker sandbox, without namespaces, because bubblewrap cannot be used: " + strings.Join(strings.Fields(system().why), " ")
 }
 
 // Describe says in one line what contains the programs.

@@ -50,7 +50,7 @@ func (c *runCommand) console(d *cli, plans []*plan.Plan) (harness.Implementation
 		return impl, usage("%s: it lacks %s", c.Console, missing)
 	}
 	impl.Name = impl.Console.Start
-	if impl.Sandbox, err = c.policy(plans, c.Results); err != nil {
+	if impl.Sandbox, err = c.policy(d, plans, c.Results); err != nil {
 		return impl, err
 	}
 	if impl.Sandbox != nil {

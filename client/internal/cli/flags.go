@@ -193,7 +193,7 @@ func (f *harnessFlags) implementation(d *cli, plans []*plan.Plan) (harness.Imple
 		return impl, err
 	}
 	impl.Listen = f.Listen
-	if impl.Sandbox, err = f.policy(plans, f.Results); err != nil || impl.Sandbox == nil {
+	if impl.Sandbox, err = f.policy(d, plans, f.Results); err != nil || impl.Sandbox == nil {
 		return impl, err
 	}
 	launch.ShowProgram(impl.Sandbox, impl.Command)

@@ -43,7 +43,7 @@ func (f *sandboxFlags) args() (args []string) {
 // policy returns the sandbox of the nodes, or nil without one. The nodes can read the
 // working directory, except for the results and the input files, including the copies
 // that editors and git keep of them.
-func (f *sandboxFlags) policy(plans []*plan.Plan, results string) (*sandbox.Policy, error) {
+func (f *sandboxFlags) policy(d *cli, plans []*plan.Plan, results string) (*sandbox.Policy, error) {
 	if !f.contained() {
 		return nil, nil
 	}
@@ -76,6 +76,9 @@ func (f *sandboxFlags) policy(plans []*plan.Plan, results string) (*sandbox.Poli
 		if _, err := p.Reserve(); err != nil { // until this process exits
 			return nil, err
 		}
+	}
+	if notice := p.Fallback(); notice != "" {
+		d.note("%s", notice)
 	}
 	return p, nil
 }
