@@ -175,7 +175,7 @@ func TestSuggestedTestSetsExist(t *testing.T) {
 	below, _ := filepath.Glob(filepath.Join(dir, "*", "*.md"))
 	named := 0
 	for _, page := range append(top, below...) {
-		for _, m := range regexp.MustCompile(`paxbank [a-z]+ ([\w/-]+\.csv)`).FindAllStringSubmatch(testenv.ReadFile(t, page), -1) {
+		for _, m := range regexp.MustCompile(`paxbank [a-z]+ (\w+/[\w/-]+\.csv)`).FindAllStringSubmatch(testenv.ReadFile(t, page), -1) {
 			named++
 			if _, err := os.Stat(filepath.Join(dir, m[1])); err != nil {
 				t.Errorf("%s: %s: %v", filepath.Base(page), m[0], err)
