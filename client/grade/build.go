@@ -19,7 +19,7 @@ import (
 
 const buildLog = "build.log"
 
-// maxBuilds is how often a submission is built at most. Each failed build must have led to more dependencies.
+// maxBuilds is how often a submission is built at most. Each failed build must have led to more dependencies, or to bash.
 const maxBuilds = 8
 
 // build builds the copy. It returns false if the build failed or was interrupted.
@@ -35,7 +35,7 @@ func (s *submission) build(ctx context.Context, key string, how commands) (bool,
 	}
 	// A build has a limit of its own, and those that only find dependencies are part of fetching.
 	s.time.stop()
-	last, err := s.buildWithMissed(ctx, args, how)
+	last, err := s.buildRepeatedly(ctx, args, how)
 	s.time.spend(last.took)
 	s.time.start()
 	b.Log, b.Seconds, b.How, b.OK = buildLog, tidy(last.took.Seconds()), string(last.result), err == nil && last.result == sandbox.Success
@@ -64,21 +64,21 @@ type buildRun struct {
 	took   time.Duration
 }
 
-// buildWithMissed builds until the build misses nothing that can be provided, and returns the last run.
-func (s *submission) buildWithMissed(ctx context.Context, args []string, how commands) (buildRun, error) {
+// buildRepeatedly builds until the build lacks nothing that can be provided, and returns the last run.
+func (s *submission) buildRepeatedly(ctx context.Context, args []string, how commands) (buildRun, error) {
 	start := time.Now()
 	for n := 1; ; n++ {
 		last, err := s.buildOnce(ctx, args)
 		if err != nil || last.result == sandbox.Success || n == maxBuilds || time.Since(start) > scaled(fetchLimit, s.factor) {
 			return last, err
 		}
-		missed := s.deps.Missed(last.output)
-		if !slices.ContainsFunc(missed, func(c string) bool { return !slices.Contains(s.missed, c) }) {
+		missed, toBash := s.deps.Missed(last.output), s.wantsBash(last.output)
+		if !toBash && !slices.ContainsFunc(missed, func(c string) bool { return !slices.Contains(s.missed, c) }) {
 			return last, nil
 		}
 		// In a new copy, since a build need not work a second time.
-		s.missed = append(s.missed, missed...)
-		if err := errors.Join(removeAll(s.work), s.prepare(ctx, s.files, how)); err != nil || !s.deps.Has(missed) {
+		s.missed, s.withBash = append(s.missed, missed...), s.withBash || toBash
+		if err := errors.Join(removeAll(s.work), s.prepare(ctx, s.files, how)); err != nil || !toBash && !s.deps.Has(missed) {
 			return last, err
 		}
 	}
@@ -99,6 +99,11 @@ func (s *submission) buildOnce(ctx context.Context, args []string) (buildRun, er
 	policy.Work = s.work
 	policy.Env = append(policy.Env, s.Machine.buildEnv(s.Suite)...)
 	s.deps.Apply(policy)
+	if s.withBash {
+		if policy.Env = append(policy.Env, bashEnv()...); args[0] == "sh" {
+			args = append([]string{"bash"}, args[1:]...)
+		}
+	}
 	start := time.Now()
 	result, err := sandbox.Run(ctx, sandbox.Step{
 		Policy: policy, Args: args, Log: log, OwnNetwork: true, Timeout: scaled(min(s.Suite.Limits.Build, s.Suite.Limits.Submission), s.factor),
@@ -167,9 +172,13 @@ const (
 // rewritten it, or it is a copy of a library.
 func (s *submission) ownFiles() func(string) []ownFile {
 	known := map[string][]ownFile{}
-	// Scripts are repaired in the copy.
+	// Scripts are repaired in the copy, and may get another first line.
 	plain := func(text []byte) []byte {
-		return bytes.ReplaceAll(bytes.TrimPrefix(text, []byte("\ufeff")), []byte("\r"), nil)
+		text = bytes.ReplaceAll(bytes.TrimPrefix(text, []byte("\ufeff")), []byte("\r"), nil)
+		if bytes.HasPrefix(text, []byte("#!")) {
+			_, text, _ = bytes.Cut(text, []byte("\n"))
+		}
+		return text
 	}
 	return func(file string) []ownFile {
 		if _, ok := known[file]; ok || len(known) == maxFilesRead {

@@ -114,7 +114,14 @@ func TestFailedBuildsNeedALook(t *testing.T) {
 	builds("provided", "sh staff.sh")
 	builds("generated", "echo 'if then' >b.sh; exec sh b.sh")
 	k.add("sources", texts{ManifestFile: "build: source env.sh && test $READY\n" + good, "env.sh": "READY=1"})
+	k.add("sources in scripts", texts{
+		ManifestFile: "build: sh b.sh\n" + good, "b.sh": "set -e; source env.sh; ./c.sh; sh c.sh; make", "c.sh": "#!/bin/sh -e\nlist=(a b)",
+		"Makefile": "all:\n\tsource env.sh && true", "env.sh": "READY=1",
+	})
+	builds("unbalanced", "#!/bin/sh\necho a(\n")
 	c := k.grade(t.Context(), k.options())
+	expectGrade(t, c, "sources in scripts", 1, "")
+	expectGrade(t, c, "unbalanced", 0, "yntax error")
 	expectGrade(t, c, "ann", -1, "1000 no licence after 3s")
 	expectGrade(t, c, "silent", 0, "did not build")
 	expectGrade(t, c, "provided", -1, "yntax error")

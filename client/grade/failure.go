@@ -138,6 +138,6 @@ func (r *SectionResult) grouped() Review {
 	}
 	return Review{
 		fmt.Sprintf("%s (%s): %s", r.Review.Cause, r.Failure.Group, r.Failure.Symptom),
-		fmt.Sprintf("%s To give the whole group 0, add this line to the suite's `overrides`: `%s: {score: 0, reason: WHY}`", r.Review.Next, r.Failure.Group),
+		fmt.Sprintf("%s To give the whole group 0, add this line to the suite's `overrides`: `%s: {score: 0, reason: WHY}`", strings.TrimSuffix(r.Review.Next, seeGroups), r.Failure.Group),
 	}
 }

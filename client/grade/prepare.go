@@ -126,6 +126,12 @@ func (s *submission) prepare(ctx context.Context, files *fileSet, how commands) 
 	if err = errors.Join(err, provide(s.Suite.Provide, s.work)); err != nil {
 		return err
 	}
+	if s.withBash {
+		if err := s.useBash(); err != nil {
+			return err
+		}
+		repairs = append(repairs, "built with bash in the place of sh")
+	}
 	err = s.provideDependencies(ctx, how)
 	s.grade.Repairs = nil
 	for _, note := range slices.Concat(repairs, s.deps.Notes, s.deps.Problems) {
@@ -174,7 +180,7 @@ func (g *grader) fetchAll(ctx context.Context) error {
 			err = s.prepare(ctx, files, how)
 		}
 		if args, invalid := launch.Argv(how.Build); err == nil && invalid == nil && how.Build != "" && s.deps.LearnsFromBuilds() {
-			_, err = s.buildWithMissed(ctx, args, how)
+			_, err = s.buildRepeatedly(ctx, args, how)
 		}
 		s.clear()
 		result := "ready"

@@ -35,6 +35,7 @@ type submission struct {
 	suiteCommands  bool     // it is built and started as the suite says, which may not fit its folders
 	deps           deps.Environment
 	missed         []string // dependencies that its earlier builds have asked for
+	withBash       bool     // an earlier build has failed because sh is not bash
 }
 
 // newGrade returns an empty grade with the final results of the last grading.

@@ -22,7 +22,7 @@ type gradeCommand struct {
 	Suite         string            `required:"" placeholder:"SUITE.yaml" help:"Suite file (docs/suites.md)."`
 	Check         bool              `help:"Only check the suite, and whether this machine has enough memory and is fast enough."`
 	Bulk          string            `enum:"auto,yes,no" default:"auto" help:"Whether an archive holds a whole class: yes, no, or auto (decide by its content)."`
-	Fetch         bool              `help:"Download the dependencies that Go, npm, Python, Maven and Cargo projects declare. Builds and runs stay offline (docs/dependencies.md)."`
+	Fetch         bool              `help:"Download the dependencies that Go, npm, Python, Maven, Gradle and Cargo projects declare. Builds and runs stay offline (docs/dependencies.md)."`
 	FetchOnly     bool              `help:"Download the dependencies and grade nothing, for machines that grade without a network."`
 	Dependencies  string            `placeholder:"DIR" help:"Directory of the downloaded dependencies (default: .dependencies in the results)."`
 	Jobs          *int              `placeholder:"N" help:"Number of submissions to grade in parallel. Default: one for every four CPUs, at least one."`
