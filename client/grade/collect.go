@@ -18,12 +18,19 @@ func (o *Options) Collect(paths []string, bulk string) error {
 	if len(paths) == 0 {
 		return nil
 	}
+	if o.Progress != nil {
+		o.Progress("finding the submissions")
+		defer o.Progress("")
+	}
 	class := newRegister(o.Dir, storedGrades(o.Dir), o.contentOf)
 	found, notes, err := intake.Collect(paths, intake.Bulk(bulk), class.known())
 	if err != nil {
 		return err
 	}
 	found, more := class.name(found)
+	if o.Progress != nil {
+		o.Progress("")
+	}
 	for _, note := range append(notes, more...) {
 		if o.Note != nil {
 			o.Note("%s", escape.Text(note))
@@ -32,8 +39,9 @@ func (o *Options) Collect(paths []string, bulk string) error {
 	if len(found) == 0 {
 		return errors.New("there is no submission among these files")
 	}
+	commands := o.suiteOrDefault().mentions()
 	for _, s := range found {
-		s.Commands = o.suiteOrDefault().mentions()
+		s.Commands = commands
 		o.Submissions, o.collected[s.Name] = append(o.Submissions, s.Name), s
 	}
 	slices.Sort(o.Submissions)
@@ -46,7 +54,8 @@ func (o *Options) suiteOrDefault() *Suite {
 
 // contentOf returns the hash that a grade of the submission would store, or "" if it has none.
 func (o *Options) contentOf(handedIn intake.Submission) string {
-	g := newGrader(Options{Suite: o.suiteOrDefault(), collected: map[string]intake.Submission{handedIn.Name: handedIn}})
+	handedIn.Commands = o.suiteOrDefault().mentions()
+	g := newGrader(Options{Progress: o.Progress, Suite: o.suiteOrDefault(), collected: map[string]intake.Submission{handedIn.Name: handedIn}})
 	var err error
 	if g.scratch, err = os.MkdirTemp("", scratchPrefix); err != nil {
 		return ""

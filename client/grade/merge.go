@@ -113,7 +113,8 @@ func (g *grader) take(ctx context.Context, dir string, isShard bool) error {
 
 // isAnother reports whether two grades have nothing in common but a name that no site has given.
 func (g *Grade) isAnother(ours *Grade) bool {
-	if g == nil || ours == nil || g.identity().Site != "" || g.Content == ours.Content || g.Sources == nil || ours.Sources == nil {
+	wasRead := func(g *Grade) bool { return g != nil && g.Sources != nil && (g.Content != "" || g.Status.final()) }
+	if !wasRead(g) || !wasRead(ours) || g.identity().Site != "" || g.Content == ours.Content {
 		return false
 	}
 	return !slices.ContainsFunc(g.Sources, func(a Source) bool {

@@ -111,6 +111,9 @@ func (r *register) name(found []intake.Submission) (named []intake.Submission, n
 			continue
 		case c.is == nil:
 			r.giveFreeName(c, taken)
+		case c.isOlderUpload():
+			r.notes = append(r.notes, fmt.Sprintf("%s is left out: the class has a later upload, from %s", c.Parts[0].Base(), shown(c.is.place())))
+			continue
 		case c.is.Identity != nil:
 			c.Name, c.Identity = c.is.Submission, c.is.Identity.Updated(c.Identity)
 		default:
@@ -155,6 +158,12 @@ func (r *register) claim(c *candidate, g *Grade) {
 
 func (c *candidate) isCopy() bool { return c.Identity.Site == "" && c.Parts[0].Loose() }
 
+// isOlderUpload reports whether the class has a later version of a submission from Canvas, which keeps only one.
+func (c *candidate) isOlderUpload() bool {
+	stored := c.is.identity()
+	return stored.Site == identity.Canvas && stored.Key == c.Identity.Key && identity.Order(&c.Identity, &stored) < 0
+}
+
 // correction finds the submission of which staff have made a copy under its name. That name has a site's id in it,
 // or the grader has asked for the copy.
 func (r *register) correction(c *candidate) *Grade {
@@ -183,7 +192,7 @@ func (g *Grade) waitsForCopy() bool {
 	packed := slices.ContainsFunc(g.Sources, func(s Source) bool { return s.Member != "" || identity.ArchiveSuffix.MatchString(s.Path) })
 	cause := r.Review.Cause
 	cannotBeEdited := packed && (cause == noCommands.Cause || cause == badManifest.Cause)
-	return cannotBeEdited || slices.Contains([]string{badArchive.Cause, elsewhere.Cause, unclearRoot.Cause, otherSystem.Cause}, cause)
+	return cannotBeEdited || slices.Contains([]string{badArchive.Cause, elsewhere.Cause, unclearRoot.Cause, otherSystem.Cause, otherShell.Cause}, cause)
 }
 
 func (r *register) sameAtSite(c *candidate) *Grade {
@@ -235,9 +244,7 @@ func (s Source) place() string {
 	return filepath.Dir(s.Path)
 }
 
-func (c *candidate) place() string {
-	return Source{Path: c.Parts[0].Path, Member: c.Parts[0].Member}.place()
-}
+func (c *candidate) place() string { return c.Parts[0].Place() }
 
 // place returns where the submission last came from, or "".
 func (g *Grade) place() string {

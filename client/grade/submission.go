@@ -154,11 +154,13 @@ func (s *submission) broken(err error) {
 func (s *submission) grading(ctx context.Context) error {
 	defer s.clear()
 	files, how, err := s.read()
+	if files != nil { // also without commands, its content tells it from a namesake
+		s.grade.Content, s.files = files.hash, files
+	}
 	if err != nil {
 		s.reopen(nil)
 		return err
 	}
-	s.grade.Content, s.files = files.hash, files
 	s.suiteCommands = how == commands{s.Suite.Build, s.Suite.Node, s.Suite.Console}
 	build := s.Suite.buildKey(files.hash, s.provided, how)
 	keys := make([]string, len(s.Suite.Sections))

@@ -45,6 +45,14 @@ func (p Part) Base() string {
 	return toUTF8(filepath.Base(p.Path), charmap.Windows1252)
 }
 
+// Place returns the folder or download in which the part lies.
+func (p Part) Place() string {
+	if p.Member != "" {
+		return p.Path
+	}
+	return filepath.Dir(p.Path)
+}
+
 // Loose reports whether the part is a folder on the disk.
 func (p Part) Loose() bool { return p.Folder && p.Member == "" }
 
@@ -277,7 +285,7 @@ func (c *collector) group(parts []Part) (submissions []Submission) {
 		seen[[2]string{p.Path, p.Member}] = true
 		switch at, known := byKey[key]; {
 		case known:
-			submissions[at].add(p)
+			submissions[at].Parts = append(submissions[at].Parts, p)
 			continue
 		case id.Site != "":
 			byKey[key], name = len(submissions), id.ShortName()
@@ -297,13 +305,8 @@ func (c *collector) group(parts []Part) (submissions []Submission) {
 		}
 		submissions = append(submissions, Submission{Name: name, Identity: id, Parts: []Part{p}})
 	}
-	return submissions
-}
-
-// add adds a part. The latest upload says whether the submission is late.
-func (s *Submission) add(p Part) {
-	s.Parts = append(s.Parts, p)
-	if p.reading.Upload > s.Identity.Upload {
-		s.Identity = s.Identity.Updated(p.reading.Identity)
+	for i := range submissions {
+		c.notes = append(c.notes, submissions[i].keepLatest()...)
 	}
+	return submissions
 }

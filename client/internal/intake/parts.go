@@ -15,6 +15,43 @@ import (
 	"paxbank/client/internal/identity"
 )
 
+// keepLatest drops what an earlier download has of the same submission. Canvas numbers its uploads, and says of all
+// files of an attempt that they are late. For the other sites, the newer download counts.
+func (s *Submission) keepLatest() (notes []string) {
+	if len(s.Parts) == 1 {
+		return nil
+	}
+	changed := func(p Part) int64 {
+		info, err := os.Stat(p.Path)
+		if err != nil { // unpacking reports it
+			return 0
+		}
+		return info.ModTime().UnixNano()
+	}
+	latest := slices.MaxFunc(s.Parts, func(a, b Part) int {
+		if a.Place() == b.Place() || a.reading.Upload != b.reading.Upload {
+			return cmp.Compare(a.reading.Upload, b.reading.Upload)
+		}
+		return cmp.Compare(changed(a), changed(b))
+	})
+	s.Identity = s.Identity.Updated(latest.reading.Identity)
+	isCurrent := func(p Part) bool { return p.Place() == latest.Place() && p.reading.Late == latest.reading.Late }
+	current := map[string]bool{}
+	for _, p := range s.Parts {
+		if isCurrent(p) {
+			current[identity.Unnumbered(p.reading.File)] = true
+		}
+	}
+	s.Parts = slices.DeleteFunc(s.Parts, func(p Part) bool {
+		isReplaced := !isCurrent(p) && (s.Identity.Site != identity.Canvas || current[identity.Unnumbered(p.reading.File)])
+		if isReplaced && (s.Identity.Site == identity.Moodle || p.reading.Upload != 0 && p.Base() != latest.Base()) {
+			notes = append(notes, fmt.Sprintf("%s of %s is left out: %s has a later version", p.Base(), filepath.Base(p.Place()), filepath.Base(latest.Place())))
+		}
+		return isReplaced
+	})
+	return notes
+}
+
 // walk calls each for the file of a part, or for all that is in its folder, with names relative to that.
 func (p Part) walk(limit int64, each func(member) error) error {
 	switch {

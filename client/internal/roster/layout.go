@@ -67,10 +67,11 @@ func (r *Roster) recognise() {
 	}
 	last := len(header) - 1
 	id := slices.IndexFunc(header, func(text string) bool { return heading(text) == "id" })
-	worksheet := slices.IndexFunc([]int{0, max(r.key, 0)}, r.hasParticipants)
+	places := []int{0, max(r.key, 0), max(slices.Index(header, "Identifier"), 0)}
+	worksheet := slices.IndexFunc(places, r.hasParticipants)
 	switch {
 	case worksheet >= 0:
-		at := []int{0, r.key}[worksheet]
+		at := places[worksheet]
 		r.site, r.roles[at] = identity.Moodle, participant
 		// The name follows, unless marking is anonymous. Then the status does, which fits no name in the download.
 		if at < last && heading(header[at+1]) != "status" {
@@ -154,7 +155,7 @@ func (r *Roster) variety(column int) int {
 // and numbers such as UB0012 have no such word.
 func (r *Roster) hasParticipants(column int) bool {
 	word := ""
-	return r.all(column, func(text string) bool {
+	hasForm := r.all(column, func(text string) bool {
 		m := participantCell.FindStringSubmatch(text)
 		if m == nil || word != "" && word != m[1] {
 			return false
@@ -163,7 +164,9 @@ func (r *Roster) hasParticipants(column int) bool {
 		isForeign := strings.ContainsFunc(word, func(c rune) bool { return c > unicode.MaxASCII })
 		isCapitalised := len(word) > 3 && word != strings.ToLower(word) && word != strings.ToUpper(word)
 		return isForeign || isCapitalised || strings.EqualFold(word, "participant")
-	}) && r.roles[column] == unknown && !strings.EqualFold(word, "student")
+	})
+	isDistinct := r.variety(column) == len(where(r.body(), func(row []string) bool { return row[column] != "" })) // unlike Team 1
+	return hasForm && isDistinct && r.roles[column] == unknown && !strings.EqualFold(word, "student")
 }
 
 // isCanvas recognises Canvas's export by its own columns, or by the row of possible points below the header.
@@ -172,9 +175,26 @@ func (r *Roster) isCanvas(id int) bool {
 	hasSIS := slices.ContainsFunc(header, func(text string) bool { return strings.HasPrefix(heading(text), "sis ") })
 	hasAssignment := slices.ContainsFunc(header, canvasColumn.MatchString)
 	if id >= 0 {
-		return hasSIS || hasAssignment
+		return hasSIS || hasAssignment && (r.variety(id) == 0 || r.all(id, isNumber))
 	}
 	return hasAssignment && len(header) > 2 && len(r.body()) > 0 && r.body()[0][1] == "" && r.all(1, isNumber)
+}
+
+// trustKey takes back the roles that were assumed for Blackboard's layout, if the download's accounts are in the key
+// column and not where the layout has them.
+func (r *Roster) trustKey(accounts map[string]bool) {
+	at := slices.Index(r.roles, account)
+	count := func(column int) int {
+		return len(where(r.body(), func(row []string) bool { return accounts[idOf(row[column])] }))
+	}
+	if !r.keyNamed || at < 0 || roleOf(r.rows[r.header][at]) == account || 2*count(at) >= count(r.key) {
+		return
+	}
+	for i, text := range r.rows[r.header] {
+		if r.roles[i] != email {
+			r.roles[i] = roleOf(text)
+		}
+	}
 }
 
 // findStudents leaves out rows such as Canvas's possible points, and reads the column's maximum from there.

@@ -57,14 +57,17 @@ type matcher struct {
 
 func newMatcher(r *Roster, class []*Submission) *matcher {
 	var labels []string
+	accounts := map[string]bool{}
 	for _, s := range class {
 		s.inferSite(r)
+		accounts[idOf(s.Identity.Account)] = s.Identity.Account != ""
 		labels = append(labels, s.label())
 		for _, member := range s.Identity.Members {
 			labels = append(labels, member.Name)
 		}
 	}
 	labels = slices.Compact(slices.Sorted(slices.Values(labels)))
+	r.trustKey(accounts)
 	m := &matcher{people: newPeople(r, labels), class: class, sharesKey: map[identity.Site]bool{}}
 	m.findTeams(labels)
 	var unsplit []string
@@ -136,6 +139,12 @@ func (m *matcher) findTeams(labels []string) {
 	}
 	fromSite := slices.ContainsFunc(m.class, func(s *Submission) bool { return s.Identity.Name != "" })
 	hasNames := len(m.byName) > 0 || m.has(participant)
+	labelOf := map[string]string{}
+	for _, s := range m.class {
+		for _, name := range s.teamNames() {
+			labelOf[squashed(name)] = s.label()
+		}
+	}
 	for column, is := range m.roles {
 		mayBeGroups := is == unknown && fromSite && hasNames && column != m.score && !m.all(column, isPoints)
 		if is != group && !mayBeGroups {
@@ -145,9 +154,9 @@ func (m *matcher) findTeams(labels []string) {
 		for _, row := range m.students {
 			teams.add(squashed(m.rows[row][column]), row)
 		}
-		for _, s := range m.class {
-			if slices.ContainsFunc(s.teamNames(), func(name string) bool { return teams[squashed(name)] != nil }) {
-				found[s.label()] = true
+		for name := range teams {
+			if label, ok := labelOf[name]; ok {
+				found[label] = true
 			}
 		}
 		// An account's column in another language has each value once.
@@ -231,6 +240,12 @@ func (m *matcher) byNumber(s *Submission) []link {
 	if column < 0 {
 		if found := m.byWholeName(s, id.Name); found != nil {
 			return found
+		}
+		// Canvas's leeann is made from the name, and may be the account of another student.
+		if rows, whole := m.withAccount(m.accountColumns(), id.Name); len(rows) == 1 && whole && id.Site != identity.Canvas {
+			return links(s, rows, byName, "account "+id.Name)
+		} else if rows != nil {
+			return links(s, rows, proposed, "the name is like the account")
 		}
 		return links(s, m.withID(m.key, id.ID.Value), proposed, "the numbers are equal, but may be ids of different things")
 	}

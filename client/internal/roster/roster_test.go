@@ -99,6 +99,8 @@ func TestMatches(t *testing.T) {
 		"attempts in an unknown order":  {export: brightspace, files: []string{"7-1 - Ann Lee - 1 xyz 2026 1602", "7-1 - Ann Lee - 2 zyx 2026 1602"}, want: "? - -"},
 
 		"Blackboard without receipts":   {export: okafors, files: []string{"L_r_okafor" + first, "L_vance" + first}, want: "- 1 2"},
+		"accounts where the key says":   {export: "Konto,Nachname,Vorname,Lab 3 [Punkte: 9] |1\nvance,Vance,Tom,\n", key: "Konto", files: []string{"L_vance" + first}, want: "1"},
+		"a surname is no account":       {export: "Nachname,Vorname,Konto,Lab 3 [Punkte: 9] |1\nVance,Al,av,\nLee,Tom,vance,\n", key: "Nachname", files: []string{"L_vance" + first}, want: "- 1"},
 		"the column shows the account":  {export: okafors, files: []string{"Lab_3_r_okafor" + first}, want: "- 1 -"},
 		"the class shows the account":   {export: okafors, files: []string{"Hw_3_r_okafor" + first, "Hw_3_vance" + first}, want: "- 1 2"},
 		"nothing shows the account":     {export: okafors, files: []string{"Hw_r_okafor" + first}, want: "? ? -"},
@@ -160,7 +162,7 @@ func TestColumns(t *testing.T) {
 
 func TestCells(t *testing.T) {
 	for in, want := range map[string]string{
-		"ID,Lab 3,x\r\na,,\"\"\"Al\"\"\"\r\nb,EX,\r\nc,3,\r\nd,4,\r\n":        "ID,Lab 3,x\r\na,7.5,\"\"\"Al\"\"\"\r\nb,EX,\r\nc,3,\r\nd,4,\r\n" + "[filled left as it was no score yet no submission]",
+		"ID,Lab 3,x\r\na,,\"\"\"Al\"\"\"\r\nb,EX,\r\nc,3,\r\nd,4,\r\n":            "ID,Lab 3,x\r\na,7.5,\"\"\"Al\"\"\"\r\nb,EX,\r\nc,3,\r\nd,4,\r\n" + "[filled left as it was no score yet no submission]",
 		"Title\nid;x\nA;M\xfcller\n":                                              "\ufeffTitle\nid;x;Lab 3\nA;Müller;7,5\n[filled]",
 		"ID,Lab 3\na,\"9,50\"\nb,-\n":                                             "ID,Lab 3\na,\"7,5\"\nb,0\n[replaced filled]",
 		"ID;Lab 3\na;7.50\nb;Needs Grading(85.00)\n":                              "ID;Lab 3\na;7.5\nb;0\n[filled replaced]",
