@@ -70,7 +70,7 @@ var examples = map[string][]example{
 		{"transcript testsets/course.csv submissions/*/output.txt --console console.yaml", "the outputs of a class, read by a description"},
 	},
 	"console": {
-		{"console lab3.csv --learn --start './client {testset}' -o lab3.console.yaml", "operate the program, and get its description"},
+		{"console lab3.csv --learn --start './bank-client {testset}' -o lab3.console.yaml", "operate the program, and get its description"},
 		{"console lab3.csv --learn --from typescript", "learn from a saved session"},
 	},
 	"check": {

@@ -22,8 +22,8 @@ var openEnded = regexp.MustCompile(`^(adapter|bench|diff|explore|shrink)\b|^view
 var usersFiles = map[string]string{
 	"lab3.csv":          "1,\"(1, 2, 3)\",\n",
 	"lab3.yaml":         "clusters: [{id: c1, nodes: [n1], first_item: 1, last_item: 9}]\n",
-	"lab3.console.yaml": "start: ./client {testset}\nprompt: 'bank> '\nnext: go\nask: ['show {item}']\n",
-	"client": `#!/bin/sh
+	"lab3.console.yaml": "start: ./bank-client {testset}\nprompt: 'bank> '\nnext: go\nask: ['show {item}']\n",
+	"bank-client": `#!/bin/sh
 while printf 'bank> ' && read word item; do
 	[ -z "$item" ] || awk -F '[(), "]+' -v item="$item" '$2 == item { b -= $4 } $3 == item { b += $4 } END { print "n1: " 10 + b }' "$1"
 done`,
@@ -55,7 +55,7 @@ func TestExamplesRun(t *testing.T) {
 	for _, program := range []string{"client", "server"} {
 		testenv.Install(t, program, filepath.Join(dir, "bin", program))
 	}
-	testenv.Run(t, dir, "sh", "-c", "chmod +x client bin/*")
+	testenv.Run(t, dir, "sh", "-c", "chmod +x bank-client bin/*")
 	for _, group := range commandGroups {
 		for _, command := range group.commands {
 			for _, e := range examples[command] {

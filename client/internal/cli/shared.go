@@ -141,7 +141,7 @@ func readPlans(read func(string) (*plan.Plan, error), paths []string) ([]*plan.P
 		}
 		p, err := read(path)
 		if err != nil {
-			errs = append(errs, err)
+			errs = append(errs, errors.Join(err, shippedHint(path)))
 			continue
 		}
 		list = append(list, p)

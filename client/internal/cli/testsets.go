@@ -61,3 +61,18 @@ func (c *testsetsCommand) write(d *cli, name, source string) error {
 	}
 	return err
 }
+
+// shippedHint says where to get a missing file that has the name of a shipped test set, or returns
+// nil. Examples name these files, and a user may try one anywhere.
+func shippedHint(path string) error {
+	name := filepath.Base(path)
+	if _, err := fs.Stat(testsets.Files, name); err != nil || exists(path) {
+		return nil
+	}
+	for step, source := range testsets.LastSteps() {
+		if source == name && exists(step) {
+			return fmt.Errorf("this project has %s as %s", name, step)
+		}
+	}
+	return fmt.Errorf("to get the shipped test sets, type: %s testsets", invoked.Command())
+}
