@@ -9,7 +9,6 @@ import (
 
 	"paxbank/client/check"
 	"paxbank/client/escape"
-	"paxbank/client/internal/invoked"
 	"paxbank/client/plan"
 	"paxbank/client/record"
 	"paxbank/client/runner"
@@ -18,6 +17,10 @@ import (
 
 // maxPasted is the number of commands up to which a set is part of the text that repeats it.
 const maxPasted = 100
+
+// studentsProgram is the name in the commands that a student types. How staff or an autograder
+// started this program says nothing about the machine of the student.
+const studentsProgram = "paxbank"
 
 // flakyRuns is how often a set is repeated that passed in some runs.
 const flakyRuns = 10
@@ -30,7 +33,7 @@ func (s *Suite) again(sec *Section, set *plan.Set, score *SetScore, runs int, ch
 	stem := strings.TrimSuffix(filepath.Base(sec.TestSet), filepath.Ext(sec.TestSet))
 	name := fmt.Sprintf("%s-%d", strings.TrimLeft(stem, "-"), set.Number)
 	var b strings.Builder
-	args := []string{invoked.Name(), "run", name + ".csv"}
+	args := []string{studentsProgram, "run", name + ".csv"}
 	if earlier || !s.paste(&b, sec, set, checks, name) {
 		b.Reset()
 		var sets []string
@@ -43,7 +46,7 @@ func (s *Suite) again(sec *Section, set *plan.Set, score *SetScore, runs int, ch
 				break
 			}
 		}
-		args = []string{invoked.Name(), "run", filepath.Base(sec.TestSet), "--sets", strings.Join(sets, ",")}
+		args = []string{studentsProgram, "run", filepath.Base(sec.TestSet), "--sets", strings.Join(sets, ",")}
 	}
 	if order := sec.order(s.Console != ""); order != s.defaultOrder() {
 		args = append(args, "--order", order)

@@ -63,7 +63,7 @@ func suiteGrade(t *testing.T) *Grade {
 			Evidence: "aborted, but item 3 stayed 1 lower on n1 n2", Rule: "an aborted transfer changes nothing", Checks: []int{1, 0}},
 		{Name: "stale-read", Title: "a read returns an old balance", Evidence: "item 1", Checks: []int{0}},
 	}
-	failed.Again = "client run transfers-1.csv --fault kill"
+	failed.Again = "paxbank run transfers-1.csv --fault kill"
 	first, second := set(check.Pass, good), set(check.Fail, good, bad)
 	first.Repeat, second.Repeat = 1, 2
 	g := &Grade{
