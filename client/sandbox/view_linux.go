@@ -170,7 +170,7 @@ func (p *Policy) view() view {
 }
 
 // installation returns what belongs to a directory of PATH or to a program: for /opt/go/bin, that
-// is /opt/go. A directory that also holds private files is somebody's workplace, and only its
+// is /opt/go. A directory that also holds private files is a person's workplace, and only its
 // conventional parts belong to the programs.
 func installation(path string, private []string) []string {
 	bin := path
