@@ -20,6 +20,8 @@ type (
 	SetVerdict = judge.SetVerdict
 	// Cause is one mistake that explains checks of a set.
 	Cause = judge.Cause
+	// Gap is something that a verdict does not cover.
+	Gap = judge.Gap
 	// RunVerdict is the verdict of a run.
 	RunVerdict = judge.RunVerdict
 	// Carry follows a console's bank whose balances are kept from set to set.
@@ -88,6 +90,9 @@ func Quick(set *record.Set, expected []testset.Expectation) SetVerdict {
 
 // Combine combines the verdicts of sets into that of the run. A run without sets is unknown.
 func Combine(sets []SetVerdict) RunVerdict { return judge.Combine(sets) }
+
+// Total is Combine for a run, with the sets that it did not get to.
+func Total(run *record.Run, sets []SetVerdict) RunVerdict { return judge.Total(run, sets) }
 
 // Predict returns the prediction that Set compares a set with, or nil if there is none.
 func Predict(set *record.Set) *oracle.Expectation { return judge.Predict(set) }

@@ -43,13 +43,29 @@ func (c *Class) overview() *overview.Class {
 			for _, number := range o.Sections[i].Sets {
 				result.Sets = append(result.Sets, g.Sections[i].setOverview(number))
 			}
-			row.Sections = append(row.Sections, result)
+			row.Sections, row.NotJudged = append(row.Sections, result), append(row.NotJudged, g.Sections[i].notJudged()...)
 		}
 		attention := g.attention()
 		row.Attention, row.Next = attention.Cause, attention.Next
 		o.Submissions = append(o.Submissions, row)
 	}
 	return o
+}
+
+// notJudged says what the runs that count do not cover.
+func (r *SectionResult) notJudged() (list []string) {
+	var sets []check.SetVerdict
+	for _, score := range r.Sets {
+		for _, set := range r.Runs[score.Run].Sets {
+			if set.Set == score.Set {
+				sets = append(sets, check.SetVerdict{Set: set.Set, NotJudged: set.NotJudged})
+			}
+		}
+	}
+	for _, gap := range check.Combine(sets).NotJudged {
+		list = append(list, r.Name+": "+gap.String())
+	}
+	return list
 }
 
 func (r *SectionResult) setOverview(number int) overview.Set {

@@ -182,7 +182,7 @@ func (r *SectionResult) soFar() []report.GradedSet {
 	var list []report.GradedSet
 	for i := range r.Runs {
 		for _, set := range r.Runs[i].Sets {
-			m := report.GradedSet{SetVerdict: check.SetVerdict{Set: set.Set, Verdict: set.Verdict, Checks: set.Checks}, Findings: set.Causes, Earlier: set.Earlier}
+			m := report.GradedSet{SetVerdict: check.SetVerdict{Set: set.Set, Verdict: set.Verdict, Checks: set.Checks, NotJudged: set.NotJudged}, Findings: set.Causes, Earlier: set.Earlier}
 			if len(r.Runs) > 1 {
 				m.Repeat = i + 1
 			}
@@ -224,6 +224,7 @@ func (r *SectionResult) sets(s *Suite, sec *Section, dir string) []report.Graded
 			continue
 		}
 		m.Findings, m.Checks, m.Earlier = run.Sets[at].Causes, slices.Clone(run.Sets[at].Checks), run.Sets[at].Earlier
+		m.NotJudged = run.Sets[at].NotJudged
 		for j := range m.Checks {
 			m.Checks[j].Points = hundredth(m.Checks[j].Points * unit)
 		}

@@ -175,6 +175,8 @@ type SetRun struct {
 	Note    string        `json:"note,omitempty"` // the first mistake
 	// Causes are the mistakes, the most important first.
 	Causes []report.Finding `json:"causes,omitempty"`
+	// NotJudged is what the verdict does not cover.
+	NotJudged []check.Gap `json:"not_judged,omitempty"`
 	// Earlier are the tries that do not count, since a busy machine explains them.
 	Earlier []record.Try `json:"earlier_tries,omitempty"`
 	// Checks, failed ones first. Their number is limited; see maxChecks.

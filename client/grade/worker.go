@@ -219,7 +219,7 @@ var exhausted = []error{syscall.ENOSPC, syscall.EDQUOT, syscall.EMFILE, syscall.
 // setRunOf returns the result of a set for the grade. Text from nodes is escaped, and on
 // one line.
 func setRunOf(set *record.Set, v *check.SetVerdict) *SetRun {
-	r := &SetRun{Set: v.Set, Verdict: v.Verdict, Score: v.Score, Max: v.MaxScore, Checks: checks(v)}
+	r := &SetRun{Set: v.Set, Verdict: v.Verdict, Score: v.Score, Max: v.MaxScore, Checks: checks(v), NotJudged: v.NotJudged}
 	for _, t := range set.Earlier {
 		t.Set, t.Found = nil, slices.Clone(t.Found)
 		for i := range t.Found {

@@ -164,14 +164,15 @@ func (c *consoleRun) execute(ctx context.Context, i int) (record.Set, error) {
 	r := &s.record
 	r.Started, r.Ended = started, time.Since(c.res.Run.Started)
 	// A failure stands only if the description is known to work.
-	verdict := check.Set(r, c.plan.Expected).Verdict
+	judged := c.verdict(r)
+	verdict := judged.Verdict
 	fails := ctx.Err() == nil && verdict == check.Fail
 	if verdict == check.Pass && transcript.ShowsItRan(r) && !c.bank.Unchanged(r) {
 		c.reads, c.advances = true, c.advances || i > c.first
 	}
 	proven := c.reads && (c.advances || c.Console.Announces(s.log, r.Set.Number))
 	// The first set after a start may also have come too early.
-	early := ctx.Err() == nil && verdict != check.Pass && i == c.first && !c.reads && check.MayStillPass(r)
+	early := ctx.Err() == nil && i == c.first && !c.reads && judged.Mendable
 	c.doubted = c.doubted || fails && !proven && r.Console.Crashed == "" && !transcript.ShowsItRan(r)
 	if (early && r.Console.Crashed == "" || c.doubted) && !c.calibrated && c.Console.TakesTestSet() {
 		failed = errors.Join(failed, c.stop())

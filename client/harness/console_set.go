@@ -8,10 +8,12 @@ import (
 	"maps"
 	"slices"
 	"strings"
+	"sync"
 	"time"
 
 	"paxbank/client/check"
 	"paxbank/client/console"
+	"paxbank/client/internal/judge"
 	"paxbank/client/plan"
 	"paxbank/client/record"
 	"paxbank/client/sandbox"
@@ -36,11 +38,12 @@ const (
 // consoleSet runs one set and reads its balances until they can be judged.
 type consoleSet struct {
 	*consoleRun
-	set     *plan.Set
-	log     []transcript.Part // what was printed besides the latest answers
-	answers []transcript.Part
-	record  record.Set
-	hung    bool // the client has not ended the set by the deadline
+	set      *plan.Set
+	log      []transcript.Part // what was printed besides the latest answers
+	answers  []transcript.Part
+	record   record.Set
+	assessed func() judge.Reading // what the loop makes of record
+	hung     bool                 // the client has not ended the set by the deadline
 }
 
 // observe fills in the record. The error says why the program cannot go on.
@@ -53,7 +56,7 @@ func (s *consoleSet) observe(ctx context.Context, i int) (err error) {
 		err = s.settle(ctx)
 	} else if _, s.hung = errors.AsType[*console.TimeoutError](err); s.hung && !s.Console.AsksClient() && !s.plan.KeepState {
 		// A client may wait without limit for a cluster that has no majority. The nodes can still be asked.
-		if s.settle(ctx) == nil && (check.Set(&s.record, nil).Verdict == check.Pass || !check.MayStillPass(&s.record)) {
+		if s.settle(ctx) == nil && !s.assessed().Mendable {
 			return s.stop()
 		}
 	}
@@ -69,7 +72,11 @@ func (s *consoleSet) observe(ctx context.Context, i int) (err error) {
 }
 
 func (s *consoleSet) read() {
-	s.record = s.bank.Record(s.Console, &s.set.Set, s.set.Topology, slices.Concat(s.log, s.answers))
+	s.keep(s.bank.Record(s.Console, &s.set.Set, s.set.Topology, slices.Concat(s.log, s.answers)))
+}
+
+func (s *consoleSet) keep(r record.Set) {
+	s.record, s.assessed = r, sync.OnceValue(func() judge.Reading { return s.assess(&r) })
 }
 
 // settle asks until two readings agree, and beyond that while pending transfers can still make a wrong
@@ -85,7 +92,7 @@ func (s *consoleSet) settle(ctx context.Context) error {
 		}
 		now, late := balancesOf(s.record.Console), readings >= minReadings && time.Since(began) > s.Console.Deadline
 		if passed != nil && onlyLacks(now, before) && s.crashOnScreen() == "" { // more questions must not cost a pass
-			s.record = *passed
+			s.keep(*passed)
 			return nil
 		}
 		if same++; before == nil || !maps.Equal(before, now) {
@@ -95,7 +102,7 @@ func (s *consoleSet) settle(ctx context.Context) error {
 			if done, err := s.decide(same, same >= minReadings && time.Since(changed) >= leftOutSettles*settle, late); done {
 				return err
 			}
-			if passed == nil && check.Set(&s.record, nil).Verdict == check.Pass {
+			if passed == nil && s.assessed().Verdict == check.Pass {
 				passed = new(s.record)
 			}
 			s.Progress(fmt.Sprintf("set %d: waiting for pending transfers, %s of %s", s.set.Number, time.Since(began).Round(time.Second), s.Console.Deadline))
@@ -112,7 +119,7 @@ func (s *consoleSet) settle(ctx context.Context) error {
 // decide reports whether a reading is final that has been repeated so many times. lasting: it has
 // stayed the same for leftOutSettles.
 func (s *consoleSet) decide(same int, lasting, late bool) (bool, error) {
-	verdict := check.Set(&s.record, nil).Verdict
+	verdict := s.assessed().Verdict
 	if reason := s.crashOnScreen(); reason != "" {
 		return true, &console.CrashError{Process: "a server", How: "it no longer shows balances", End: reason}
 	}
@@ -123,7 +130,7 @@ func (s *consoleSet) decide(same int, lasting, late bool) (bool, error) {
 		return lasting || late || s.concluded(), nil
 	case verdict == check.Unknown: // an answer may have been late, or a table lists an item only once it has changed
 		return late || same >= maxUnknown, nil
-	case !check.MayStillPass(&s.record) || s.idle != 0 && s.bank.Unchanged(&s.record):
+	case !s.assessed().Mendable || s.idle != 0 && s.bank.Unchanged(&s.record):
 		return true, nil
 	case s.session.CutShort():
 		s.record.Console.Doubt = fmt.Sprintf("the set was still running when `on_timeout` was typed after %s; raise `deadline`", s.Console.Deadline)
@@ -134,7 +141,7 @@ func (s *consoleSet) decide(same int, lasting, late bool) (bool, error) {
 
 // concluded reports whether every transfer of a set that passes has committed or is known to be over.
 func (s *consoleSet) concluded() bool {
-	return s.session.Concluded() || !slices.ContainsFunc(check.LeftOut(&s.record), func(i int) bool { return !transcript.Refused(s.record.Console, i) })
+	return s.session.Concluded() || !slices.ContainsFunc(s.assessed().LeftOut, func(i int) bool { return !transcript.Refused(s.record.Console, i) })
 }
 
 // ask replaces the answers by new ones, unless the program can no longer be asked.
@@ -172,7 +179,7 @@ func (s *consoleSet) crashOnScreen() string {
 		_, cluster, _ := t.Lookup(id)
 		return used[cluster] && !shown[id]
 	})
-	if !missing || s.Console.OneReplica || check.Set(r, nil).Verdict == check.Pass {
+	if !missing || s.Console.OneReplica || s.assessed().Verdict == check.Pass {
 		return ""
 	}
 	var text strings.Builder

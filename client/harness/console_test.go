@@ -11,6 +11,7 @@ import (
 	"paxbank/client/plan"
 	"paxbank/client/sandbox"
 	"paxbank/client/transcript"
+	"paxbank/internal/testenv"
 )
 
 func TestMain(m *testing.M) {
@@ -52,5 +53,34 @@ func TestConsole(t *testing.T) {
 		if text, err := os.ReadFile(filepath.Join(run, ConsoleFile)); err != nil || !strings.Contains(string(text), want) {
 			t.Errorf("%s has %q: %v", ConsoleFile, text, err)
 		}
+	}
+}
+
+// Set 2 loses its transfer on a busy machine, so that try does not count. The replay of set 1 then crashes.
+func TestVoidTryNeverCounts(t *testing.T) {
+	dir := t.TempDir()
+	files := map[string]string{
+		"t.csv": "1,\"(5, 6, 1)\",\n2,\"(7, 8, 2)\",\n",
+		"bank.sh": `printf "> "; while read a item; do case $a$item in
+			go) test -e "$1" && test -z "$ran" && exit 1; test -n "$ran" && touch "$1"; ran=1;;
+			b5) echo "n1: 9, n2: 9, n3: 9";; b6) echo "n1: 11, n2: 11, n3: 11";; *) echo "n1: 10, n2: 10, n3: 10";;
+			esac; printf "> "; done`,
+	}
+	testenv.WriteFiles(t, dir, files)
+	p, err := (&plan.Options{}).Read(filepath.Join(dir, "t.csv"))
+	if err != nil {
+		t.Fatal(err)
+	}
+	c, err := transcript.ParseConsole("c", []byte("start: sh "+dir+"/bank.sh "+dir+"/tried\nprompt: '> '\nnext: go\nsettle: 100ms\ndeadline: 2s\nask: ['b {item}']\n"))
+	if err != nil {
+		t.Fatal(err)
+	}
+	p.KeepState = true
+	res, err := Run(t.Context(), p, Options{Implementation: Implementation{Console: c, Name: c.Start}, Dir: t.TempDir(), contention: func() float64 { return 4 }})
+	if err != nil || len(res.Verdicts) != 2 {
+		t.Fatal(err, res.Verdicts)
+	}
+	if v, earlier := res.Verdicts[1], res.Run.Sets[1].Earlier; v.Verdict != check.Unknown || len(earlier) != 1 || earlier[0].Verdict != string(check.Fail) || res.ExitCode() != check.ExitUnknown {
+		t.Errorf("exit code %d after the tries %+v: %+v", res.ExitCode(), earlier, v.Checks)
 	}
 }

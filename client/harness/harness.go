@@ -127,7 +127,7 @@ type Result struct {
 func (r *Result) Grade() *report.Grade { return report.FromRun(&r.Run, r.Verdicts, r.planned...) }
 
 // Verdict returns the verdict of the whole run.
-func (r *Result) Verdict() check.RunVerdict { return check.Combine(r.Verdicts) }
+func (r *Result) Verdict() check.RunVerdict { return check.Total(&r.Run, r.Verdicts) }
 
 // ExitCode returns the exit code of the process for this run.
 func (r *Result) ExitCode() int { return check.ExitCode(&r.Run, r.Verdict()) }
@@ -209,6 +209,9 @@ func Run(ctx context.Context, p *plan.Plan, o Options) (res *Result, err error) 
 	}
 	if err == nil {
 		err = x.sets(ctx)
+	}
+	for _, s := range x.res.planned[min(len(x.res.Run.Sets), len(x.res.planned)):] {
+		x.res.Run.NotRun = append(x.res.Run.NotRun, record.NotRun{Set: s.Set, MaxScore: s.Max})
 	}
 	x.res.Run.Interrupted = ctx.Err() != nil
 	var nodes *NodesError

@@ -2,8 +2,10 @@ package harness
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"slices"
+	"strings"
 
 	"paxbank/client/cause"
 	"paxbank/client/check"
@@ -30,12 +32,15 @@ func (x *run) retry(ctx context.Context, i int, t *try) (*try, error) {
 		earlier := append(slices.Clip(t.set.Earlier), cause.TryOf(&tried, &t.verdict, busy))
 		earlier[len(earlier)-1].Overlapped = t.overlapped
 		x.notice(fmt.Sprintf("set %d %s", tried.Set.Number, report.Tried(&earlier[len(earlier)-1], "runs again")))
-		if err := x.rewind(ctx, i); err != nil {
-			return t, err
-		}
 		if err := x.recorder.Try(&x.res.Run, len(earlier), &tried, &t.verdict); err != nil {
 			x.unwritten = true
-			return t, fmt.Errorf("writing results: %w", err)
+			return x.void(i, earlier, err), fmt.Errorf("writing results: %w", err)
+		}
+		if err := x.rewind(ctx, i); err != nil {
+			if _, bank := errors.AsType[*NodesError](err); bank && i == len(x.plan.Sets)-1 { // no other set needs the bank
+				return x.void(i, earlier, err), nil
+			}
+			return x.void(i, earlier, err), err
 		}
 		t = x.try(ctx, i)
 		t.set.Earlier = earlier
@@ -44,6 +49,14 @@ func (x *run) retry(ctx context.Context, i int, t *try) (*try, error) {
 		}
 	}
 	return t, nil
+}
+
+// void returns the result of a set whose last try does not count, and which cannot be tried again.
+func (x *run) void(i int, earlier []record.Try, err error) *try {
+	r := x.notRun(&x.plan.Sets[i])
+	reason, _, _ := strings.Cut(err.Error(), "\n")
+	r.Skipped, r.Earlier, r.Unfinished = false, earlier, "its last try does not count, and it could not be run again: "+reason
+	return &try{set: *r, verdict: cause.Judge(r, x.plan.Expected)}
 }
 
 // disturbed reports whether the sets beside a try may be why it did not pass: the bank is not known

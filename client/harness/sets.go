@@ -8,6 +8,7 @@ import (
 
 	"paxbank/client/cause"
 	"paxbank/client/check"
+	"paxbank/client/internal/judge"
 	"paxbank/client/plan"
 	"paxbank/client/record"
 	"paxbank/client/runner"
@@ -172,6 +173,12 @@ func (x *run) tryOn(ctx context.Context, s source, i int) *try {
 	}
 	return t
 }
+
+// assess tells a source whether more time can change the verdict of what it has read so far.
+func (x *run) assess(reading *record.Set) judge.Reading { return judge.Read(reading, nil) }
+
+// verdict tells a source what the record of a set will be judged.
+func (x *run) verdict(set *record.Set) judge.Reading { return judge.Read(set, x.plan.Expected) }
 
 // add appends the try that counts to the result.
 func (x *run) add(t *try) {

@@ -27,6 +27,9 @@ type replicaState struct {
 	late bool
 	// returned is the batch since which a late node is back, with a quorum.
 	returned int
+	// waited: the node had everything when its cluster lost the quorum, and has been live since. It has
+	// missed nothing when the quorum is back.
+	waited bool
 }
 
 // nodeState is a possible state of a node of a cluster, by its position; -1: of any node.
@@ -192,14 +195,15 @@ func (l *liveness) batch(k int, used bool) {
 			case !w.live[i]:
 				continue
 			case view.Roles[i] == partition.Apart:
+				w.state[i].wait(k, q == noQuorum && l.cuts.None())
 			case q == hasQuorum && view.Roles[i] == partition.Member:
 				before := w.state[i]
 				w.state[i] = replicaState{lo: k, hi: k}
-				if l.opt.Semantics == Course && (before.late || before.lo < k-1) {
+				if l.opt.Semantics == Course && (before.late || before.lo < k-1 && !before.waited) {
 					l.comeBack(w, i, k, before)
 				}
 			default:
-				w.state[i].hi, w.state[i].returned = k, 0
+				w.state[i].hi, w.state[i].returned, w.state[i].waited = k, 0, false
 			}
 			if reach, s := &l.liveStates[w.quorums], (nodeState{i, w.state[i]}); !slices.Contains(*reach, s) {
 				*reach = append(*reach, s)
@@ -209,6 +213,11 @@ func (l *liveness) batch(k int, used bool) {
 	if _, may := l.commits[k]; may {
 		l.changed = k
 	}
+}
+
+// wait notes a batch in which a live node has no majority. idle: no other node of its cluster has one either.
+func (s *replicaState) wait(k int, idle bool) {
+	s.waited = idle && (s.waited || s.lo == k-1 && !s.late && !s.any)
 }
 
 // comeBack handles a node that has a quorum again in the k-th batch, and had the state before.
@@ -347,7 +356,7 @@ func (w *scenario) clone() *scenario {
 
 func (l *liveness) fail(w *scenario, node, line int) *scenario {
 	w = w.clone()
-	w.live[node], w.since[node], w.state[node].returned = false, line, 0
+	w.live[node], w.since[node], w.state[node].returned, w.state[node].waited = false, line, 0, false
 	if l.opt.DiskLags || l.opt.Unsupervised && l.opt.Semantics == Course && slices.Contains(w.live, true) {
 		w.state[node].lo, w.state[node].any = 0, w.state[node].any || l.opt.Kept
 	}

@@ -14,5 +14,6 @@
 //	choices.go   the bank of every set, and who chose it
 //	misfit.go    what to say about a test set for another bank
 //	bank.go      Bank: the flags of commands that need a topology and no test set
+//	recorded.go  the inputs that a run directory has kept
 //	files.go     reading a file up to a limit
 package plan

@@ -205,30 +205,27 @@ func (s *Options) check(p *Plan, c *choices) *checked {
 		k.others = []error{err}
 		return k
 	}
+	on := func(set int) *topology.Topology {
+		if wanted != nil && !wanted(set) {
+			return nil
+		}
+		return c.of(set)
+	}
+	var warnings []testset.Error
+	k.rows, warnings = p.File.CheckSets(on)
+	for _, e := range warnings {
+		if k.warned += max(e.More, 1); e.More == 0 && len(k.warnings) < testset.MaxWarnings {
+			k.warnings = append(k.warnings, e.Error())
+		}
+	}
 	known := map[int]bool{}
 	for i := range p.File.Sets {
 		set := &p.File.Sets[i]
 		known[set.Number] = true
-		if wanted != nil && !wanted(set.Number) {
-			continue
+		if t := on(set.Number); t != nil {
+			set.SafetyOnly = c.course.Progress == "optional"
+			k.sets = append(k.sets, Set{Set: *set, Topology: t})
 		}
-		t := c.of(set.Number)
-		var wrong testset.Errors
-		for _, e := range p.File.Check(set, t) {
-			switch {
-			case !e.Warning:
-				wrong = append(wrong, e)
-				continue
-			case e.More == 0 && len(k.warnings) < testset.MaxWarnings:
-				k.warnings = append(k.warnings, e.Error())
-			}
-			k.warned += max(e.More, 1)
-		}
-		if len(wrong) > 0 {
-			k.rows = testset.Join(testset.MaxErrors, k.rows, wrong)
-		}
-		set.SafetyOnly = c.course.Progress == "optional"
-		k.sets = append(k.sets, Set{Set: *set, Topology: t})
 	}
 	for number := range c.files {
 		if !known[number] {

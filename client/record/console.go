@@ -22,6 +22,8 @@ type Console struct {
 	// Stale has, with kept balances, the nodes that may begin the set with other balances than their
 	// cluster: by item, the lowest and the highest. It is nil if that was not recorded.
 	Stale map[string]map[int64][2]int64 `json:"stale,omitzero"`
+	// NeverHad are the nodes of Stale whose balances, as this set shows them, are no state of an earlier set.
+	NeverHad []string `json:"never_had,omitzero"`
 	// Pending are the transfers of earlier sets that lacked a majority and may still commit.
 	Pending []testset.Command `json:"pending,omitzero"`
 	// OneReplica: the console shows an item on one node of its cluster.
@@ -30,6 +32,10 @@ type Console struct {
 	Said []Said `json:"said,omitzero"`
 	// Answers are the outcomes of transfers and the values of reads that the program printed.
 	Answers []Answer `json:"answers,omitzero"`
+	// ReadPattern: the program was given the reads, and the description says how to find their answers.
+	ReadPattern bool `json:"read_pattern,omitzero"`
+	// Unattributed are the answers that may belong to any of several equal reads. Command is the first of these.
+	Unattributed []Answer `json:"unattributed,omitzero"`
 	// Missed are the nodes that were down in an earlier set, by its number, and have not been live in a
 	// set with a transfer of their cluster since.
 	Missed map[string]int `json:"missed,omitzero"`

@@ -59,3 +59,14 @@ func (s *Set) Undisputed(expected []testset.Expectation) *Set {
 	}
 	return &out
 }
+
+// Deviate adds to Deviations.
+func (s *Set) Deviate(node string, item, balance int64) {
+	if s.Deviations == nil {
+		s.Deviations = map[string]map[int64]int64{}
+	}
+	if s.Deviations[node] == nil {
+		s.Deviations[node] = map[int64]int64{}
+	}
+	s.Deviations[node][item] = balance
+}

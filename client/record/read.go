@@ -169,6 +169,6 @@ func (h *historyReader) endRun(data []byte) error {
 	if err := json.Unmarshal(data, &l); err != nil {
 		return err
 	}
-	h.run.Interrupted, h.run.NodesFailed, h.over = l.Interrupted, l.NodesFailed, true
+	h.run.Interrupted, h.run.NodesFailed, h.run.NotRun, h.over = l.Interrupted, l.NodesFailed, l.NotRun, true
 	return nil
 }

@@ -46,10 +46,18 @@ type Run struct {
 	// is not known.
 	Containment string
 	Sets        []Set
+	// NotRun are the planned sets that the run did not get to.
+	NotRun []NotRun
 	// Interrupted: by the user.
 	Interrupted bool
 	// NodesFailed is the reason when nodes could not be started or reached.
 	NodesFailed string
+}
+
+// NotRun is a set that was planned and not run.
+type NotRun struct {
+	Set      int     `json:"set"`
+	MaxScore float64 `json:"max_score"`
 }
 
 // Set is one executed set. Times are offsets from the start of the run.
@@ -77,6 +85,8 @@ type Set struct {
 	// Disputed are, with StartBalances, the items on which live replicas disagreed after an earlier set,
 	// ascending.
 	Disputed []int64
+	// Deviations are the balances of Disputed items on the replicas that had them wrong, by node and item.
+	Deviations map[string]map[int64]int64
 	// StartOwners are the items that were not in their first cluster when the set began
 	// (--keep-state), with the id of the cluster that had them.
 	StartOwners map[int64]string

@@ -27,7 +27,6 @@ import (
 
 	"paxbank/client/cause"
 	"paxbank/client/check"
-	"paxbank/client/course"
 	"paxbank/client/internal/invoked"
 	"paxbank/client/plan"
 	"paxbank/client/record"
@@ -64,7 +63,7 @@ func Open(dir, expected string) (*Regrade, error) {
 	if err != nil {
 		return nil, err
 	}
-	r.Verdicts = cause.JudgeRun(r.Run.Sets, rows)
+	r.judge(rows)
 	return r, nil
 }
 
@@ -84,8 +83,20 @@ func Against(dir string, p *plan.Plan) (*Regrade, error) {
 			r.expected = in.Data
 		}
 	}
-	r.Verdicts = cause.JudgeRun(r.Run.Sets, p.Expected)
+	r.judge(p.Expected)
 	return r, nil
+}
+
+// judge makes the new verdicts. What the sets that did not run are worth depends on the rows too.
+func (r *Regrade) judge(rows []testset.Expectation) {
+	r.Verdicts = cause.JudgeRun(r.Run.Sets, rows)
+	for i := range r.Run.NotRun {
+		if len(r.Run.Sets) > 0 {
+			like := &r.Run.Sets[0]
+			skipped := record.Set{Set: testset.Set{Number: r.Run.NotRun[i].Set}, Skipped: true, Console: like.Console, NoViews: like.NoViews}
+			r.Run.NotRun[i].MaxScore = check.Set(&skipped, rows).MaxScore
+		}
+	}
 }
 
 // Load reads the history and the traces of the run in dir, without judging it.
@@ -111,7 +122,7 @@ func loadJudged(dir string) (*Regrade, error) {
 }
 
 // Verdict returns the new verdict of the run.
-func (r *Regrade) Verdict() check.RunVerdict { return check.Combine(r.Verdicts) }
+func (r *Regrade) Verdict() check.RunVerdict { return check.Total(r.Run, r.Verdicts) }
 
 // ExitCode returns 0, 1 or 2 by the new verdict. A run that may lack sets does not pass.
 func (r *Regrade) ExitCode() int {
@@ -245,52 +256,18 @@ func (r *Regrade) readExpected(path string) ([]testset.Expectation, error) {
 	if err != nil {
 		return nil, fmt.Errorf("expected file %s cannot be read: %w", path, plain(err))
 	}
-	if data, err = plan.ExpectedText(path, data); err != nil {
-		return nil, err
+	var ran []testset.Set
+	for i := range r.Run.Sets {
+		ran = append(ran, r.Run.Sets[i].Set)
 	}
-	rows, err := testset.ParseExpected(path, data)
+	rows, data, err := plan.RecordedExpected(r.Dir, path, data, ran, r.topology)
 	if err != nil {
 		return nil, err
-	}
-	file, err := r.testSet()
-	if err != nil {
-		return nil, err
-	}
-	if errs := file.CheckExpected(path, rows, r.topology); len(errs) > 0 {
-		return nil, testset.Errors(errs)
 	}
 	if named {
 		r.expected = data
 	}
 	return rows, nil
-}
-
-// testSet parses the recorded test set, because expected rows may name sets that did not
-// run. For sets that ran it uses the recorded commands.
-func (r *Regrade) testSet() (*testset.File, error) {
-	path := filepath.Join(r.Dir, plan.TestSetInput)
-	data, err := plan.ReadFile(path, plan.MaxTestSet)
-	if err != nil {
-		return nil, fmt.Errorf("%s: %w", path, err)
-	}
-	rules := &course.Course{}
-	if data, err := plan.ReadFile(filepath.Join(r.Dir, plan.CourseInput), plan.MaxCourse); err == nil {
-		if rules, err = course.Parse(plan.CourseInput, data); err != nil {
-			return nil, fmt.Errorf("the recorded course cannot be read any more: %w", err)
-		}
-	}
-	file, err := rules.Layout().Parse(path, data)
-	if err != nil {
-		return nil, fmt.Errorf("the recorded test set cannot be parsed any more: %w", err)
-	}
-	for i := range file.Sets {
-		for j := range r.Run.Sets {
-			if file.Sets[i].Number == r.Run.Sets[j].Set.Number {
-				file.Sets[i] = r.Run.Sets[j].Set
-			}
-		}
-	}
-	return file, nil
 }
 
 // topology returns the topology of a set that ran, and nil for others.

@@ -2,27 +2,27 @@ package regrade
 
 import (
 	"cmp"
-	"path/filepath"
 	"slices"
 
 	"paxbank/client/check"
-	"paxbank/client/course"
 	"paxbank/client/outcome"
 	"paxbank/client/plan"
 	"paxbank/client/record"
 )
 
-// upgrade completes records that were written without the rules of their course, or without the balances
+// upgrade completes records that were written without the rules of their course, or without all that is known
 // of lagging nodes. Both follow from what the run directory has.
 func (r *Regrade) upgrade() {
 	var rules outcome.Rules
-	if data, err := plan.ReadFile(filepath.Join(r.Dir, plan.CourseInput), plan.MaxCourse); err == nil {
-		if c, err := course.Parse(plan.CourseInput, course.Upgrade(data)); err == nil {
-			rules = c.Rules
-		}
+	if c, err := plan.RecordedCourse(r.Dir); err == nil {
+		rules = c.Rules
 	}
 	sets := r.Run.Sets
-	untracked := slices.ContainsFunc(sets, func(s record.Set) bool { return s.Console != nil && s.StartBalances != nil && s.Console.Stale == nil })
+	// After another try, a set began from a replay of those before it, which is not in the record.
+	replayed := slices.ContainsFunc(sets, func(s record.Set) bool { return len(s.Earlier) > 0 })
+	untracked := slices.ContainsFunc(sets, func(s record.Set) bool {
+		return s.Console != nil && s.StartBalances != nil && (s.Console.Stale == nil || !replayed && lagsUnchecked(&s))
+	})
 	var carry check.Carry
 	for i := range sets {
 		set := &sets[i]
@@ -35,4 +35,10 @@ func (r *Regrade) upgrade() {
 		carry.Begin(set)
 		carry.End(set)
 	}
+}
+
+// lagsUnchecked reports whether nodes begin a set with other balances than their cluster, and the record does
+// not say what follows from that.
+func lagsUnchecked(s *record.Set) bool {
+	return len(s.Console.Stale) > 0 && s.Console.NeverHad == nil && s.Deviations == nil
 }

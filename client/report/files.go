@@ -105,7 +105,7 @@ func text(w io.Writer, run *record.Run, verdicts []check.SetVerdict) error {
 			return PrintSet(w, &run.Sets[i], &v, Options{Log: !large(&run.Sets[i]), Status: !large(&run.Sets[i]), Locks: true, AllItems: true})
 		})
 	}
-	rv := check.Combine(verdicts)
+	rv := check.Total(run, verdicts)
 	p.call(func() error { return PrintRun(w, run, &rv, Options{}) })
 	return p.err
 }

@@ -162,3 +162,27 @@ func distinct(list []mistake, known string) (out []mistake) {
 	}
 	return out
 }
+
+// notJudged returns a sentence for each kind of thing that the grade does not cover.
+func (g *Grade) notJudged() (list []string) {
+	var ofRun []check.SetVerdict
+	add := func(prefix string, sets []check.SetVerdict) {
+		for _, gap := range check.Combine(sets).NotJudged {
+			list = append(list, prefix+gap.String())
+		}
+	}
+	for i := range g.Sections {
+		s := &g.Sections[i]
+		var sets []check.SetVerdict
+		for j := range s.Sets {
+			sets = append(sets, s.Sets[j].SetVerdict)
+		}
+		if len(sets) == 1 && s.isSet(&s.Sets[0]) {
+			ofRun = append(ofRun, sets...)
+		} else {
+			add(oneLine(s.Name, maxName)+": ", sets)
+		}
+	}
+	add("", ofRun)
+	return list
+}

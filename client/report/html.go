@@ -27,6 +27,7 @@ type (
 		Note                string
 		Mistakes            []mistake
 		More                int // mistakes that are not listed
+		NotJudged           []string
 		Facts               [][2]string
 		Sections            []htmlSection // those that did not pass come first
 	}
@@ -98,7 +99,7 @@ func (c *counter) Write(p []byte) (int, error) {
 }
 
 func htmlPageOf(g *Grade) *htmlPage {
-	page := &htmlPage{Title: g.title(), Note: lines(strings.TrimSpace(g.Note), maxOutput)}
+	page := &htmlPage{Title: g.title(), NotJudged: g.notJudged(), Note: lines(strings.TrimSpace(g.Note), maxOutput)}
 	page.Score, page.Tally = g.heading()
 	// A single mistake needs no index: it is the first thing below.
 	if list, more := g.mistakes(); len(list) > 1 {

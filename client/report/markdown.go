@@ -81,6 +81,9 @@ func (m *markdown) head(g *Grade) {
 			m.printf("- %d more, see below\n", more)
 		}
 	}
+	for _, text := range g.notJudged() {
+		m.paragraph(inline(text))
+	}
 	t := newTable(">#", "Section", "Verdict", ">Points", "Test set", "Note")
 	for i := range g.Sections {
 		s := &g.Sections[i]

@@ -357,6 +357,10 @@ func printChecks(w io.Writer, set int, v *check.SetVerdict, opts Options) error 
 		p.message(c.Message)
 	}
 	printRemarks(p, v)
+	if len(v.NotJudged) > 0 {
+		p.title("Not judged")
+		p.notJudged(v.NotJudged)
+	}
 	for i := range v.Checks {
 		if c := &v.Checks[i]; c.Check == check.CheckWitness && c.Verdict == check.Pass {
 			p.title("Witness")
@@ -367,6 +371,13 @@ func printChecks(w io.Writer, set int, v *check.SetVerdict, opts Options) error 
 	p.printf("\nSet %d: %s, %s of %s points, %d of %d checks passed\n", set, opts.paint(v.Verdict),
 		points(v.Score), points(v.MaxScore), len(v.Checks)-bad, len(v.Checks))
 	return p.err
+}
+
+// notJudged prints what a verdict does not cover.
+func (p *printer) notJudged(gaps []check.Gap) {
+	for _, g := range gaps {
+		p.text("", 0, 2, g.String())
+	}
 }
 
 // printRemarks prints the remarks of checks that passed.
@@ -461,6 +472,7 @@ func PrintRun(w io.Writer, run *record.Run, rv *check.RunVerdict, opts Options) 
 		return p.err
 	}
 	p.printf("\n%s: %s, %s of %s points\n", run.TestSet, opts.paint(rv.Verdict), points(rv.Score), points(rv.MaxScore))
+	p.notJudged(rv.NotJudged)
 	return p.err
 }
 

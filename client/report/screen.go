@@ -353,9 +353,7 @@ func (s *Screen) closing(run *record.Run, rv *check.RunVerdict) {
 		return
 	}
 	s.text(head, used, 2, fmt.Sprintf("%s of %s points, %d of %s passed, %.1f s", points(rv.Score), points(rv.MaxScore), passed, count(all, "set", "sets"), took.Seconds()))
-	if ran < all {
-		s.printf("%s not run\n", count(all-ran, "set was", "sets were"))
-	}
+	s.notJudged(rv.NotJudged)
 }
 
 // PrintContinued prints what happened between two states of a set: the outcome of each further

@@ -51,7 +51,9 @@ type Summary struct {
 	Topology    record.Topology `json:"topology"`
 	// Causes are the mistakes that explain why sets did not pass.
 	Causes []cause.RunCause `json:"causes,omitempty"`
-	Sets   []Set            `json:"sets"`
+	// NotJudged is what the verdicts do not cover.
+	NotJudged []check.Gap `json:"not_judged,omitempty"`
+	Sets      []Set       `json:"sets"`
 }
 
 // Set is one set.
@@ -85,7 +87,8 @@ type Set struct {
 	DurationMicros  int64         `json:"duration_us"`
 	Checks          []check.Check `json:"checks"`
 	// Causes refer to Checks by position.
-	Causes []check.Cause `json:"causes,omitempty"`
+	Causes    []check.Cause `json:"causes,omitempty"`
+	NotJudged []check.Gap   `json:"not_judged,omitempty"`
 }
 
 // Transaction is one transfer, read or move.
@@ -190,12 +193,12 @@ var kinds = []string{"intra", "cross", "read", "move"}
 
 // Summarize returns the summary of a run. verdicts[i] is the verdict of run.Sets[i].
 func Summarize(run *record.Run, verdicts []check.SetVerdict) *Summary {
-	rv := check.Combine(verdicts)
+	rv := check.Total(run, verdicts)
 	s := &Summary{
 		Schema: Schema, TestSet: run.TestSet, Verdict: rv.Verdict, Score: rv.Score, MaxScore: rv.MaxScore,
 		Started: run.Started.UTC().Format("2006-01-02T15:04:05.000Z07:00"), Order: run.Order, Fault: run.Fault,
 		NodeCmd: run.NodeCmd, Args: run.Args, Host: run.Host, Commit: run.Commit, Containment: run.Containment,
-		Interrupted: run.Interrupted, NodesFailed: run.NodesFailed, Causes: cause.OfRun(verdicts), Sets: []Set{},
+		Interrupted: run.Interrupted, NodesFailed: run.NodesFailed, Causes: cause.OfRun(verdicts), NotJudged: rv.NotJudged, Sets: []Set{},
 	}
 	if run.Topology != nil {
 		s.Topology = record.TopologyOf(run.Topology)
@@ -244,7 +247,7 @@ func summarizeSet(r *record.Set, v *check.SetVerdict) Set {
 		Verdict: v.Verdict, Score: v.Score, MaxScore: v.MaxScore, Skipped: r.Skipped, Problems: problemsOf(r), EarlierTries: r.Earlier,
 		Transactions: []Transaction{}, Balances: map[string]map[string]int64{}, Logs: map[string][]LogEntry{},
 		Views: []View{}, Nodes: []Node{}, Performance: performanceOf(r),
-		DurationMicros: (r.Ended - r.Started).Microseconds(), Checks: v.Checks, Causes: v.Causes,
+		DurationMicros: (r.Ended - r.Started).Microseconds(), Checks: v.Checks, Causes: v.Causes, NotJudged: v.NotJudged,
 	}
 	s.Reshards = reshardsOf(r)
 	if s.Checks == nil {

@@ -49,6 +49,20 @@ func (s *setRun) outdated() map[string]map[int64]int64 {
 	return nodes
 }
 
+// noteDeviations records the wrong balances that replicas begin the set with, other than by lagging.
+func (s *setRun) noteDeviations() {
+	for id, balances := range s.differing {
+		if _, lags := s.res.Outdated[id]; lags {
+			continue
+		}
+		for _, item := range s.res.Disputed {
+			if balance, wrong := balances[item]; wrong {
+				s.res.Deviate(id, item, balance)
+			}
+		}
+	}
+}
+
 // collected returns the balance that a node had after the previous set, unless it may have changed since.
 func (s *setRun) collected(node string, item int64) (balance int64, known bool) {
 	own, differs := s.differing[node]

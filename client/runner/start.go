@@ -32,6 +32,7 @@ func (s *setRun) start(ctx context.Context) error {
 			}
 		}
 		s.res.Outdated, s.res.Down = s.outdated(), record.DownBalances(&s.res.Set, s.topology, s.collected)
+		s.noteDeviations()
 		if err := s.setLive(ctx); err != nil {
 			return &NodesError{err}
 		}

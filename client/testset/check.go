@@ -151,3 +151,30 @@ func itemList(t *topology.Topology) string {
 	}
 	return strings.Join(parts, ", ")
 }
+
+// CheckSets is Check for every set that has a topology, as on gives it. Every reader of a whole file goes
+// through it. Errors are limited to MaxErrors.
+func (f *File) CheckSets(on func(set int) *topology.Topology) (errs Errors, warnings []Error) {
+	for i := range f.Sets {
+		t := on(f.Sets[i].Number)
+		if t == nil {
+			continue
+		}
+		var wrong Errors
+		for _, e := range f.Check(&f.Sets[i], t) {
+			switch {
+			case !e.Warning:
+				wrong = append(wrong, e)
+			case len(warnings) <= MaxWarnings:
+				warnings = append(warnings, e)
+			default: // the last one counts the rest
+				last := &warnings[len(warnings)-1]
+				last.More = max(last.More, 1) + max(e.More, 1)
+			}
+		}
+		if len(wrong) > 0 {
+			errs = Join(MaxErrors, errs, wrong)
+		}
+	}
+	return errs, warnings
+}

@@ -75,10 +75,10 @@ func groups(patterns []*regexp.Regexp, line string) map[string]string {
 
 // answers returns the reads and outcomes that the description's patterns find. The last line about a
 // command counts, since programs retry. Equal commands cannot be told apart, so they get answers only
-// if there is one for each and all agree.
-func (c *Console) answers(parts []Part, set *testset.Set, t *topology.Topology) (all []record.Answer) {
+// if there is one for each and all agree; otherwise the answers to reads are unattributed.
+func (c *Console) answers(parts []Part, set *testset.Set, t *topology.Topology) (all, unattributed []record.Answer) {
 	if c.reads == nil && c.outcomes == nil {
-		return nil
+		return nil, nil
 	}
 	type key struct{ from, to, amount int64 } // a read has only from; amount is 0 if it is not printed
 	commands, found, r := map[key][]int{}, map[key][]record.Answer{}, c.newReading(t)
@@ -112,6 +112,11 @@ func (c *Console) answers(parts []Part, set *testset.Set, t *topology.Topology) 
 			lines = lines[len(lines)-1:]
 		}
 		if len(lines) != len(commands[k]) || slices.ContainsFunc(lines, func(a record.Answer) bool { return a.Outcome != lines[0].Outcome || a.Value != lines[0].Value }) {
+			for _, a := range lines {
+				if a.Command = commands[k][0]; set.Commands[a.Command].Kind == testset.Read {
+					unattributed = append(unattributed, a)
+				}
+			}
 			continue
 		}
 		for i, a := range lines {
@@ -120,7 +125,8 @@ func (c *Console) answers(parts []Part, set *testset.Set, t *topology.Topology) 
 		}
 	}
 	slices.SortFunc(all, func(a, b record.Answer) int { return cmp.Or(a.Command-b.Command, b.Line-a.Line) })
-	return slices.CompactFunc(all, func(a, b record.Answer) bool { return a.Command == b.Command })
+	slices.SortFunc(unattributed, func(a, b record.Answer) int { return cmp.Or(a.Command-b.Command, a.Line-b.Line) })
+	return slices.CompactFunc(all, func(a, b record.Answer) bool { return a.Command == b.Command }), unattributed
 }
 
 // selfReported returns what a program says of its own speed: the last match of each pattern.

@@ -33,16 +33,17 @@ func (b *Bank) Record(c *Console, set *testset.Set, t *topology.Topology, parts 
 	shown := c.readSet(parts, set, t, b.carry.Balances())
 	r := record.Set{
 		Set: *set, Topology: t, Order: b.Order, Semantics: b.Semantics, Rules: b.Rules, Views: shown.Views, NoViews: !c.ShowsViews(),
-		Console: &record.Console{OneReplica: c.OneReplica, End: shown.End, Said: said(parts, set, t), Answers: c.answers(parts, set, t), Performance: c.selfReported(parts)},
+		Console: &record.Console{OneReplica: c.OneReplica, End: shown.End, Said: said(parts, set, t), Performance: c.selfReported(parts)},
 	}
-	b.carry.Begin(&r)
+	r.Console.Answers, r.Console.Unattributed = c.answers(parts, set, t)
+	r.Console.ReadPattern = c.reads != nil && (c.Type == nil || c.Type[testset.Read] != nil)
 	named := map[int64]bool{}
 	for _, cmd := range slices.Concat(set.Commands, b.Pending()) {
 		named[cmd.From], named[cmd.To], named[cmd.Item] = true, true, true
 	}
 	for _, p := range shown.Balances {
 		// Some consoles print all items of the bank.
-		if _, changed := r.StartBalances[p.Item]; changed || slices.Contains(r.Console.Open, p.Item) || named[p.Item] || p.Balance != t.Balance(p.Item) {
+		if b.carry.Follows(p.Item) || named[p.Item] || p.Balance != t.Balance(p.Item) {
 			r.Console.Balances = append(r.Console.Balances, p)
 		}
 	}
@@ -51,6 +52,7 @@ func (b *Bank) Record(c *Console, set *testset.Set, t *topology.Topology, parts 
 			r.Console.Unread = append(r.Console.Unread, p)
 		}
 	}
+	b.carry.Begin(&r)
 	r.Console.Read = len(shown.Balances)
 	if len(b.missed) > 0 {
 		r.Console.Missed = maps.Clone(b.missed)
@@ -132,22 +134,46 @@ type Run struct {
 	Order, Semantics string               // as in a record.Set
 	Keep             bool                 // balances are kept from set to set
 	Rules            outcome.Rules
+	// Only are the numbers of the sets that are wanted; nil: all. An output may have just these, or all Sets.
+	Only []int
 }
 
-// Read returns the records of all sets, from a saved output.
-func (r *Run) Read(c *Console, text string) []record.Set {
+// Read returns the records of the wanted sets, from a saved output.
+func (r *Run) Read(c *Console, text string) (records []record.Set) {
 	if len(r.Sets) == 0 {
 		return nil
 	}
-	numbers := make([]int, len(r.Sets))
+	ran := make([]int, len(r.Sets))
 	for i, set := range r.Sets {
-		numbers[i] = set.Number
+		ran[i] = set.Number
 	}
-	parts, bank := c.Split(text, numbers, r.On[0]), Bank{Order: r.Order, Semantics: r.Semantics, Keep: r.Keep, Rules: r.Rules}
-	records := make([]record.Set, len(r.Sets))
+	parts := c.Split(text, ran, r.On[0])
+	if r.Only != nil && r.hasOnlyWanted(parts, c.typedSets(text, ran, r.On[0])) {
+		ran, parts = r.Only, c.Split(text, r.Only, r.On[0])
+	}
+	bank := Bank{Order: r.Order, Semantics: r.Semantics, Keep: r.Keep, Rules: r.Rules}
 	for i, set := range r.Sets {
-		records[i] = bank.Record(c, set, r.On[i], parts[set.Number])
-		bank.Ended(&records[i])
+		if !slices.Contains(ran, set.Number) {
+			continue
+		}
+		shown := bank.Record(c, set, r.On[i], parts[set.Number])
+		if bank.Ended(&shown); r.Only == nil || slices.Contains(r.Only, set.Number) {
+			records = append(records, shown)
+		}
 	}
 	return records
+}
+
+// hasOnlyWanted reports whether an output is that of a program that was given just the wanted sets. typed:
+// its parts were counted, and not named by the program.
+func (r *Run) hasOnlyWanted(parts map[int][]Part, typed bool) bool {
+	if typed {
+		return len(parts) <= len(r.Only)
+	}
+	for number := range parts {
+		if !slices.Contains(r.Only, number) {
+			return false
+		}
+	}
+	return true
 }

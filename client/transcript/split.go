@@ -17,12 +17,12 @@ import (
 // there is only one set, everything belongs to it.
 func (c *Console) Split(text string, sets []int, t *topology.Topology) map[int][]Part {
 	text = decoded(text)
-	if c.Prompt != nil && c.setPart == nil {
-		if s := c.split(text, sets, t, true); s.found {
-			return s.parts
-		}
-	}
-	return c.split(text, sets, t, false).parts // what was typed may be missing in the output
+	return c.split(text, sets, t, c.typedSets(text, sets, t)).parts
+}
+
+// typedSets reports whether the sets of an output begin where `next` was typed. That may be missing in it.
+func (c *Console) typedSets(text string, sets []int, t *topology.Topology) bool {
+	return c.Prompt != nil && c.setPart == nil && c.split(decoded(text), sets, t, true).found
 }
 
 // split divides at what was typed, or else at the lines that name sets.

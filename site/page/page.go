@@ -105,9 +105,8 @@ func Answer(q *Request) *Reply {
 		return r
 	}
 	if file != nil {
-		for i := range file.Sets {
-			rows = testset.Join(testset.MaxErrors, rows, file.Check(&file.Sets[i], top))
-		}
+		wrong, warnings := file.CheckSets(func(int) *topology.Topology { return top })
+		rows = append(testset.Join(testset.MaxErrors, rows, wrong), warnings...)
 	}
 	for _, e := range rows {
 		p := Problem{Line: e.Line, Column: e.Column, Text: e.Text}
@@ -164,20 +163,17 @@ func judge(set *record.Set, faults []world.Fault, shown *viewer.Set) {
 		set = withFaults(set, faults)
 	}
 	v := cause.Judge(set, nil)
-	// What cannot be known because of the faults is no finding.
-	finding := func(i int) bool {
-		return v.Checks[i].Verdict == check.Fail || v.Checks[i].Verdict == check.Unknown && len(faults) == 0
-	}
-	v.Causes = slices.DeleteFunc(v.Causes, func(c check.Cause) bool { return !slices.ContainsFunc(c.Checks, finding) })
-	if len(faults) > 0 && v.Verdict == check.Unknown {
-		v.Verdict = check.Pass
+	if len(faults) > 0 { // what they leave unknown is not the bank's doing
+		v.Causes = slices.DeleteFunc(v.Causes, func(c check.Cause) bool {
+			return !slices.ContainsFunc(c.Checks, func(i int) bool { return v.Checks[i].Verdict == check.Fail })
+		})
 	}
 	shown.Verdict = string(v.Verdict)
 	for _, c := range v.Causes {
 		shown.Causes = append(shown.Causes, viewer.Cause{Name: c.Name, Title: c.Title, Line: c.Line, Command: c.Command, Evidence: c.Evidence, Rule: c.Rule, Nodes: c.Nodes, Items: c.Items})
 	}
-	for i, c := range v.Checks {
-		if !finding(i) {
+	for _, c := range v.Checks {
+		if c.Verdict == check.Pass {
 			continue
 		}
 		shown.Failed++
@@ -186,6 +182,9 @@ func judge(set *record.Set, faults []world.Fault, shown *viewer.Set) {
 	if len(shown.Causes) == 0 && shown.Failed > 0 {
 		c := shown.Checks[0]
 		shown.Causes = []viewer.Cause{{Title: cmp.Or(c.Message, fmt.Sprintf("%s %s: want %s, got %s", c.Check, c.Target, c.Expected, c.Actual)), Nodes: c.Nodes}}
+		if len(faults) > 0 && v.Verdict == check.Unknown {
+			shown.Causes[0].Title, shown.Causes[0].Evidence = "nothing wrong was seen, but after your faults not all could be checked", c.Message
+		}
 	}
 }
 
@@ -194,6 +193,7 @@ func judge(set *record.Set, faults []world.Fault, shown *viewer.Set) {
 // after a timeout, and what nodes had applied at that moment is not known.
 func withFaults(set *record.Set, faults []world.Fault) *record.Set {
 	out := *set
+	out.Fault, out.IdleReported = record.FaultKill, false // so a failed node may have any earlier state
 	out.Calls, out.Set.Commands = slices.Clone(set.Calls), nil
 	out.Events, out.Problems = slices.Clone(set.Events), slices.Clone(set.Problems)
 	for i := range out.Calls {

@@ -8,6 +8,7 @@ import (
 
 	"paxbank/client/check"
 	"paxbank/internal/trace"
+	"paxbank/internal/viewer"
 )
 
 func text(t testing.TB, name string) string {
@@ -17,6 +18,24 @@ func text(t testing.TB, name string) string {
 		t.Fatal(err)
 	}
 	return string(data)
+}
+
+// blamed reports whether a set fails or has a mistake named. Clicked faults may leave it unknown.
+func blamed(r *Reply) bool {
+	return r.Played.Verdict == string(check.Fail) || slices.ContainsFunc(r.Played.Causes, func(c viewer.Cause) bool { return c.Name != "" })
+}
+
+// While the sender's cluster has no majority, a transfer reaches its deadline. What depends on it is not known.
+func TestUnknownIsNoPass(t *testing.T) {
+	q := Request{Topology: text(t, "walkthrough.yaml"), Set: 1, TestSet: "1,\"(1001, 3001, 10)\",\n,\"(3001, 1001, 55)\",\n,(1001),\n"}
+	q.Faults = []Fault{{Time: 600, Node: "n2"}, {Time: 900, Node: "n1"}, {Time: 1_500_600, Node: "n2", On: true}, {Time: 1_500_900, Node: "n1", On: true}}
+	if r := Answer(&q); r.Played.Verdict != string(check.Unknown) || r.Played.Failed == 0 || blamed(r) {
+		t.Errorf("%+v", r.Played)
+	}
+	q.Faults = []Fault{{Time: 600, Node: "n2"}}
+	if r := Answer(&q); r.Played.Verdict != string(check.Pass) {
+		t.Errorf("with one follower failed: %+v", r.Played)
+	}
 }
 
 // A correct bank is never blamed, whatever the user fails and recovers at any moment, also while
@@ -43,7 +62,7 @@ func TestCorrectBankIsNotBlamed(t *testing.T) {
 						q.Faults = append(q.Faults, Fault{Time: end*part/4 + 700_000, Node: node, On: true})
 					}
 					r := Answer(&q)
-					if r.Played.Verdict != string(check.Pass) {
+					if blamed(r) {
 						t.Errorf("%s, set %d with %+v: %s %+v", name, i+1, q.Faults, r.Played.Verdict, r.Played.Causes)
 					}
 					named := slices.ContainsFunc(whole.Trace.Commands, func(c trace.Command) bool { return slices.Contains(c.Nodes, node) })
@@ -68,7 +87,7 @@ func TestTogether(t *testing.T) {
 		waited = waited || slices.ContainsFunc(whole.Trace.Events, func(e trace.Event) bool { return e.Text == "waiting" })
 		for _, at := range []int64{1500, 4000} {
 			q.Faults = []Fault{{Time: at, Node: "n1"}, {Time: at + 900_000, Node: "n1", On: true}}
-			if r := Answer(&q); r.Played.Verdict != string(check.Pass) {
+			if r := Answer(&q); blamed(r) {
 				t.Errorf("set %d with %+v: %+v", i+1, q.Faults, r.Played.Causes)
 			}
 		}
@@ -84,7 +103,7 @@ func TestLateOutcomeIsNoMistake(t *testing.T) {
 		TestSet: "Set Number,Transactions,Live Nodes\n1,\"(1001, 3001, 10)\",\n,\"(3001, 1001, 55)\",\n,(1001),\n,(3001),\n"}
 	for at := int64(600); at < 9000; at += 300 {
 		q.Faults = []Fault{{Time: at, Node: "n2"}, {Time: at + 300, Node: "n1"}, {Time: at + 1_500_000, Node: "n2", On: true}, {Time: at + 1_500_300, Node: "n1", On: true}}
-		if r := Answer(&q); r.Played.Verdict != string(check.Pass) {
+		if r := Answer(&q); blamed(r) {
 			t.Errorf("from %d µs on: %+v", at, r.Played.Causes)
 		}
 	}

@@ -34,18 +34,20 @@ const maxTranscript = 64 << 20
 
 // judged is the verdict on an output.
 type judged struct {
-	Output  string        `json:"output"`
-	Verdict check.Verdict `json:"verdict"`
-	Passed  int           `json:"passed"`
-	Sets    []judgedSet   `json:"sets"`
+	Output    string        `json:"output"`
+	Verdict   check.Verdict `json:"verdict"`
+	Passed    int           `json:"passed"`
+	NotJudged []check.Gap   `json:"not_judged,omitempty"`
+	Sets      []judgedSet   `json:"sets"`
 }
 
 type judgedSet struct {
-	Set     int           `json:"set"`
-	Verdict check.Verdict `json:"verdict"`
-	Checks  []check.Check `json:"checks"`
-	Causes  []check.Cause `json:"causes,omitempty"`
-	record  record.Set
+	Set       int           `json:"set"`
+	Verdict   check.Verdict `json:"verdict"`
+	Checks    []check.Check `json:"checks"`
+	Causes    []check.Cause `json:"causes,omitempty"`
+	NotJudged []check.Gap   `json:"not_judged,omitempty"`
+	record    record.Set
 }
 
 func (c *transcriptCommand) run(d *cli) (int, error) {
@@ -60,6 +62,15 @@ func (c *transcriptCommand) run(d *cli) (int, error) {
 		}
 	}
 	run := printedRun(p, c.Order, c.Semantics)
+	// The output may also have the sets that --sets leaves out.
+	whole := c.Options
+	whole.Sets = ""
+	if all, err := whole.Read(c.TestSet); err == nil && len(all.Sets) > len(p.Sets) {
+		run = printedRun(all, c.Order, c.Semantics)
+		for i := range p.Sets {
+			run.Only = append(run.Only, p.Sets[i].Number)
+		}
+	}
 	var results []judged
 	for _, path := range c.Outputs {
 		data, err := plan.ReadFile(path, maxTranscript)
@@ -108,9 +119,10 @@ func judge(path string, sets []record.Set) judged {
 		if v.Verdict == check.Pass {
 			r.Passed++
 		}
-		r.Sets = append(r.Sets, judgedSet{v.Set, v.Verdict, v.Checks, v.Causes, sets[i]})
+		r.Sets = append(r.Sets, judgedSet{v.Set, v.Verdict, v.Checks, v.Causes, v.NotJudged, sets[i]})
 	}
-	r.Verdict = check.Combine(verdicts).Verdict
+	all := check.Combine(verdicts)
+	r.Verdict, r.NotJudged = all.Verdict, all.NotJudged
 	return r
 }
 
@@ -137,6 +149,9 @@ func (r *judged) print(w io.Writer) error {
 		}
 		for _, c := range v.Causes {
 			fmt.Fprintf(&b, "%s: set %d fails: %s\n", r.Output, v.Set, c.Title)
+			if c.Suspects != nil {
+				fmt.Fprintf(&b, "    %s\n", escape.Text(c.Evidence))
+			}
 		}
 		shown := 0
 		for k := range v.Checks {
@@ -158,6 +173,9 @@ func (r *judged) print(w io.Writer) error {
 				fmt.Fprintf(&b, "    %s\n", escape.Text(line))
 			}
 		}
+	}
+	for _, gap := range r.NotJudged {
+		fmt.Fprintf(&b, "%s: %s\n", r.Output, gap)
 	}
 	fmt.Fprintf(&b, "%s: %s, %d of %d sets passed\n", r.Output, r.Verdict, r.Passed, len(r.Sets))
 	_, err := io.WriteString(w, b.String())

@@ -16,7 +16,11 @@ type Carry struct {
 	start          map[int64]int64 // nil for a new bank
 	open, disputed map[int64]bool
 	stale          map[string]map[int64][2]int64 // as in record.Console
+	deviated       map[string]map[int64]bool     // by node: the items that it had wrong while it was current
 	pending        []testset.Command
+	// past are the sets since a node began to lag. pastUnknown: they are too many, or one has no witness.
+	past        []*record.Set
+	pastUnknown bool
 }
 
 // Pending returns the transfers of earlier sets that may still commit.
@@ -25,7 +29,13 @@ func (k *Carry) Pending() []testset.Command { return k.pending }
 // Balances returns those that the next set starts from, as in record.Set.StartBalances.
 func (k *Carry) Balances() map[int64]int64 { return maps.Clone(k.start) }
 
-// Begin writes into the record of a set what it starts from.
+// Follows reports whether earlier sets may have changed an item.
+func (k *Carry) Follows(item int64) bool {
+	_, changed := k.start[item]
+	return changed || k.open[item]
+}
+
+// Begin writes into the record of a set what it starts from. The record has its balances already.
 func (k *Carry) Begin(set *record.Set) {
 	if k.start == nil {
 		return
@@ -45,6 +55,14 @@ func (k *Carry) Begin(set *record.Set) {
 			}
 		}
 	}
+	set.Deviations, set.Console.NeverHad = nil, k.neverHad(set)
+	for node, spans := range k.stale {
+		for item, span := range spans {
+			if k.disputed[item] && span[0] == span[1] && k.deviated[node][item] {
+				set.Deviate(node, item, span[0])
+			}
+		}
+	}
 	set.Down = record.DownBalances(&set.Set, set.Topology, func(node string, item int64) (int64, bool) {
 		if span, lags := k.stale[node][item]; lags {
 			return span[0], span[0] == span[1]
@@ -55,19 +73,18 @@ func (k *Carry) Begin(set *record.Set) {
 
 // End takes over what a set has left.
 func (k *Carry) End(set *record.Set) {
-	e := Predict(set)
-	if e == nil {
+	judged, err := searchPrinted(asJudged(set, nil), (*evidence).plainest)
+	if err != nil {
 		return
 	}
 	if k.start == nil {
-		*k = Carry{start: map[int64]int64{}, open: map[int64]bool{}, disputed: map[int64]bool{}, stale: map[string]map[int64][2]int64{}}
+		*k = Carry{start: map[int64]int64{}, open: map[int64]bool{}, disputed: map[int64]bool{}, stale: map[string]map[int64][2]int64{}, deviated: map[string]map[int64]bool{}}
 		for _, n := range set.Topology.Nodes() {
-			k.stale[n.ID] = map[int64][2]int64{}
+			k.stale[n.ID], k.deviated[n.ID] = map[int64][2]int64{}, map[int64]bool{}
 		}
 	}
-	x := newIndex(set)
-	judged, all := newEvidence(x, e, set.Undisputed(nil).Console), newEvidence(x, e, set.Console)
-	s := judged.plainest()
+	e, s := judged.e, judged.best
+	all, explained := newEvidence(judged.index, e, set.Console), s.distance == 0
 	if len(s.refuted) > 0 {
 		s = cmp.Or(judged.withoutStale(), s)
 	}
@@ -75,7 +92,7 @@ func (k *Carry) End(set *record.Set) {
 		k.pending = judged.stillPending(s)
 	}
 	p, predicted := all.problem(s.hypothesis), e.After()
-	reach := reachable(p)
+	reach, ambiguous := reachable(p), judged.ambiguous(s)
 	for _, r := range s.replicas {
 		if all.current(r.Replica) {
 			maps.DeleteFunc(k.stale[r.ID], func(item int64, _ [2]int64) bool { return !k.disputed[item] })
@@ -95,6 +112,7 @@ func (k *Carry) End(set *record.Set) {
 			balance, known = span[0], true
 		case s.distance == 0 && s.compared > 0:
 			balance, known = s.result[item]
+			known = known && !ambiguous[item]
 		default:
 			balance, known = predicted.Start[item]
 		}
@@ -106,6 +124,7 @@ func (k *Carry) End(set *record.Set) {
 		}
 		k.lag(all, s.hypothesis, item, span)
 	}
+	k.remember(asJudged(set, nil), explained)
 }
 
 // plainest returns a solution without late commits if one passes, and else the best.
@@ -126,6 +145,43 @@ func (v *evidence) plainest() *solution {
 		return s
 	}
 	return best
+}
+
+// ambiguous returns the items that end with another balance in another witness, because their cluster has no
+// node that must show the final one.
+func (v *evidence) ambiguous(s *solution) map[int64]bool {
+	unseen := func(item int64) bool {
+		home, _ := v.e.Cluster(item)
+		return !slices.ContainsFunc(s.scenarios[home].Replicas, v.current)
+	}
+	items, budget, committed := map[int64]bool{}, refuteSteps, map[int]bool{}
+	for _, step := range s.steps {
+		committed[step.ID] = step.Fate == witness.Committed
+	}
+	for _, g := range v.problem(s.hypothesis).Groups() {
+		if s.distance > 0 || !slices.ContainsFunc(g.Items(), unseen) {
+			continue
+		}
+		for i, t := range g.Transfers {
+			// A transfer that may still commit in a later set is Carry.pending, and leaves the start certain.
+			pending := v.set.Rules.LateCommits && v.retried(s.hypothesis, t.ID)
+			if t.Known != witness.Undecided || pending || budget <= 0 {
+				continue
+			}
+			other := g.Clone()
+			if other.Transfers[i].Known = witness.Commit; committed[t.ID] {
+				other.Transfers[i].Known = witness.Omit
+			}
+			budget -= 100 * len(g.Transfers)
+			if verdict, steps := witness.Solve(other, &budget); verdict == witness.Found {
+				change := v.replay(steps)
+				for _, item := range g.Items() {
+					items[item] = items[item] || unseen(item) && v.start(item)+change[item] != s.result[item]
+				}
+			}
+		}
+	}
+	return items
 }
 
 // withoutStale returns a solution for a failed set that explains all nodes but one, or else one live node of a
@@ -158,10 +214,14 @@ func (v *evidence) withoutStale() *solution {
 // vote returns the balance of an item on the nodes with the final state: that of the witness if one shows
 // it, else that of most.
 func (k *Carry) vote(v *evidence, h *solution, item int64) (balance int64, known bool) {
-	votes, most := map[int64]int{}, 0
+	votes, most, differs := map[int64]int{}, 0, false
 	for _, r := range h.replicas {
 		b := v.by[item][r.ID]
 		if b == nil || !v.current(r.Replica) || !v.e.Holds(r.cluster, r.Replica, item) {
+			continue
+		}
+		if _, deviated := v.set.Deviations[r.ID][item]; deviated && b.Balance != v.judgedBalance(r.ID, item) {
+			differs = true // by its old error, so it has no say
 			continue
 		}
 		// In a tie, the node that has not changed is the one that lags.
@@ -172,13 +232,21 @@ func (k *Carry) vote(v *evidence, h *solution, item int64) (balance int64, known
 			delete(k.disputed, item)
 		}
 	}
-	if len(votes) > 1 {
+	if len(votes) > 1 || differs {
 		k.disputed[item] = true
 	}
 	if result, witnessed := h.result[item]; witnessed && votes[result] > 0 {
 		return result, true
 	}
 	return balance, most > 0
+}
+
+// judgedBalance returns the balance of an item on a node after its old error was forgiven.
+func (v *evidence) judgedBalance(node string, item int64) int64 {
+	if k := slices.IndexFunc(v.set.Console.Balances, func(b record.Printed) bool { return b.Node == node && b.Item == item }); k >= 0 {
+		return v.set.Console.Balances[k].Balance
+	}
+	return v.by[item][node].Balance
 }
 
 // lag notes which nodes may have another balance of an item than their cluster. span has all that the item
@@ -200,6 +268,7 @@ func (k *Carry) lag(v *evidence, h *hypothesis, item int64, span [2]int64) {
 		switch b := v.by[item][r.ID]; {
 		case b != nil:
 			has = [2]int64{b.Balance, b.Balance}
+			k.deviated[r.ID][item] = b.Balance != k.start[item] && (v.current(r) || k.deviated[r.ID][item])
 		case v.current(r):
 			continue
 		case lagged:
@@ -258,52 +327,4 @@ func (v *evidence) stillPending(s *solution) (pending []testset.Command) {
 		spared[kind], pending = without.withheld, append(pending, *c)
 	}
 	return pending
-}
-
-// MayStillPass reports whether transfers and messages that are under way could still make the balances of a
-// console's set right: each is one that its item can have on the way.
-func MayStillPass(set *record.Set) bool {
-	set = set.Undisputed(nil)
-	e := Predict(set)
-	if e == nil {
-		return false
-	}
-	v, tried := newEvidence(newIndex(set), e, &record.Console{Balances: set.Console.Balances, Open: set.Console.Open, Pending: set.Console.Pending}), 0
-	for h := range v.hypotheses {
-		if tried++; tried > maxListed || v.underWay(h) {
-			return true
-		}
-	}
-	return false
-}
-
-// LeftOut returns the positions of the transfers that the witness of a console's set does not commit. That the
-// set passes rests on something that has not happened yet.
-func LeftOut(set *record.Set) (commands []int) {
-	set = set.Undisputed(nil)
-	e := Predict(set)
-	if e == nil {
-		return nil
-	}
-	for _, step := range newEvidence(newIndex(set), e, set.Console).solve(witnessSteps).steps {
-		if step.Fate != witness.Committed && step.ID < len(set.Set.Commands) {
-			commands = append(commands, step.ID)
-		}
-	}
-	return commands
-}
-
-func (v *evidence) underWay(h *hypothesis) bool {
-	p := v.problem(h)
-	spans := reachable(p)
-	for _, o := range p.Observations {
-		for _, b := range o.Balances {
-			span, named := spans[b.Item]
-			moving := named && o.Until > 0 && span[0] <= b.Value && b.Value <= span[1]
-			if !moving && b.Value != v.start(b.Item) && !v.stale(h.replica(&o).ID, b.Item, b.Value) {
-				return false
-			}
-		}
-	}
-	return true
 }

@@ -59,7 +59,26 @@ func (j *judgement) causes(refuted map[*mistake]bool) []Cause {
 			break
 		}
 	}
-	return s.complete(causes, left)
+	return j.withoutGuesses(s.complete(causes, left))
+}
+
+// withoutGuesses withdraws the causes that explain no failed finding, unless they only say what was seen: that the
+// bank did not answer. A slow machine explains the others as well as the mistake does.
+func (j *judgement) withoutGuesses(causes []Cause) (shown []Cause) {
+	seen := slices.Concat(unresponsive, []*mistake{lateLeader, keepsLeading, nothing, unread, noShards})
+	var rest []int
+	for _, c := range causes {
+		failed := slices.ContainsFunc(c.Checks, func(i int) bool { return fails(j.findings[i]) })
+		if failed || slices.ContainsFunc(seen, func(m *mistake) bool { return m.name == c.Name }) {
+			shown = append(shown, c)
+		} else {
+			rest = append(rest, c.Checks...)
+		}
+	}
+	if len(shown) > 0 || len(rest) == 0 {
+		return shown
+	}
+	return []Cause{{Name: notSettled.name, Title: notSettled.title, Evidence: clip(j.findings[rest[0]].message.String()), Checks: rest}}
 }
 
 func (j *judgement) newCauseSearch(open []int) *causeSearch {
@@ -109,19 +128,21 @@ type diagnosis struct {
 	*mistake
 	// title and rule are used instead of the mistake's, if they are set.
 	title, rule string
-	calls       []int // ascending
-	nodes       []string
-	items       []int64                    // ascending
-	lag         map[string]map[int64]int64 // by node and item: differences from its cluster
-	differ      map[string][]int           // by node: transfers that made the differences
-	left        []string                   // nodes on which locks or records remain
-	violations  []int
-	problems    []int
-	audits      []int
-	headless    []headless
-	checks      []int // that say themselves which rule is broken
-	line        int   // where it shows if no call does
-	evidence    string
+	// suspects are the mistakes that explain the balances equally well, if there are several.
+	suspects   []*mistake
+	calls      []int // ascending
+	nodes      []string
+	items      []int64                    // ascending
+	lag        map[string]map[int64]int64 // by node and item: differences from its cluster
+	differ     map[string][]int           // by node: transfers that made the differences
+	left       []string                   // nodes on which locks or records remain
+	violations []int
+	problems   []int
+	audits     []int
+	headless   []headless
+	checks     []int // that say themselves which rule is broken
+	line       int   // where it shows if no call does
+	evidence   string
 }
 
 // prepare returns false if the record is too incomplete to replay it.
@@ -299,13 +320,18 @@ func (s *causeSearch) complete(causes []Cause, open []int) []Cause {
 			causes = append(causes, rest)
 		}
 	}
-	if len(causes) > MaxCauses {
-		rest := &causes[MaxCauses-1]
-		for _, c := range causes[MaxCauses:] {
-			rest.Checks = append(rest.Checks, c.Checks...)
-		}
-		rest.Name, rest.Title, rest.Rule = "other", "other checks do not pass either", ""
-		causes = causes[:MaxCauses]
+	return atMost(causes, MaxCauses)
+}
+
+// atMost joins the causes from the n-th on into one.
+func atMost(causes []Cause, n int) []Cause {
+	if len(causes) <= n {
+		return causes
 	}
-	return causes
+	rest := &causes[n-1]
+	for _, c := range causes[n:] {
+		rest.Checks = append(rest.Checks, c.Checks...)
+	}
+	rest.Name, rest.Title, rest.Rule = "other", "other checks do not pass either", ""
+	return causes[:n]
 }

@@ -23,6 +23,11 @@ func (s *causeSearch) cause(f *diagnosis, checks []int) Cause {
 	call, evidence := s.prove(f)
 	title, rule := s.titleOf(f, call)
 	out := Cause{Name: f.name, Title: title, Rule: rule, Evidence: evidence, Nodes: f.nodes, Items: f.items, Checks: checks}
+	if len(f.suspects) > 0 {
+		first := &s.findings[checks[0]]
+		out.Name, out.Title, out.Rule, out.Evidence = wrongBalance.name, wrongBalance.title, wrongBalance.rule, first.evidence()
+		out.suspect(f.suspects)
+	}
 	if call < 0 {
 		s.whereMoved(&out, f)
 		return out

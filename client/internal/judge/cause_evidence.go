@@ -38,7 +38,7 @@ func (s *causeSearch) difference(f *diagnosis) (call int, text string) {
 	const partly, exactly = 1, 2
 	rank, node, item := 0, "", int64(0)
 	call = -1
-	missing := f.mistake == noCatchUp || f.mistake == memoryLost || f.mistake == leftOut
+	missing := f.mistake == noCatchUp || f.mistake == memoryLost || f.mistake == leftOut || f.mistake == skipsCrossShard
 	for _, id := range f.nodes {
 		for _, i := range f.differ[id] {
 			c := &s.set.Calls[i].Command
@@ -323,6 +323,12 @@ func (s *causeSearch) moved(f *diagnosis, p *pattern, i int) string {
 			}
 		}
 		return fmt.Sprintf("committed, but item %d did not get %d on %s", to, amount, s.showing(to))
+	case f.mistake == noMajority:
+		lacking := from
+		if s.parties(i).own {
+			lacking = to
+		}
+		return fmt.Sprintf("%s, but %d moved from item %d to %d, although %s", answer, amount, from, to, s.minority(lacking, i))
 	case p.sender < 0 && p.receiver == 0 && !p.committed:
 		return fmt.Sprintf("%s, but item %d stayed %d lower on %s", answer, from, amount, s.showing(from))
 	case p.sender == 0 && !p.committed:

@@ -16,6 +16,9 @@ import (
 var (
 	earlyVote = &mistake{"vote-before-majority", "a participant votes before a majority has its prepare",
 		"a participant votes yes only when its prepare is chosen"}
+	missingVote = &mistake{"commit-without-vote", "a coordinator commits without the participant's yes",
+		"a coordinator commits only after the participant has voted yes; no answer is a no"}
+	notUndone   = &mistake{"abort-not-undone", "an abort does not undo the prepare", undoRule}
 	earlyAnswer = &mistake{"answer-before-majority", "a transfer is answered before a majority has its commit",
 		"the client is told committed only when the commit is chosen"}
 	earlyCommit = &mistake{"commit-before-decision", "the participant commits what the coordinator's cluster has not decided",
@@ -139,17 +142,15 @@ func (f *flight) nameEffect(c *record.Call, paid, received int64, resent bool) *
 	coordinator, participant := f.killedMute(c.Command.From, c), f.killedMute(c.Command.To, c)
 	switch {
 	case max(paid, received) > 1:
-		m := twice
-		if resent || c.Attempts > 1 {
-			m = twiceResent
-		}
-		return blame(m, c, "item %s paid %d for it, and item %s received %d", from, paid*c.Command.Amount, to, received*c.Command.Amount)
+		return blame(repeated(paid, received, resent || c.Attempts > 1), c, "item %s paid %d for it, and item %s received %d", from, paid*c.Command.Amount, to, received*c.Command.Amount)
 	case paid == received && (paid == 1 && !c.Outcome.WithoutEffect() || paid == 0 && c.Outcome != outcome.Committed):
 		return nil // it did what its answer says
 	case paid == received && paid == 1:
 		return blame(doneAnyway, c, "%s answered %s, and the transfer took effect all the same%s", c.Node, c.Outcome, f.faults())
-	case paid == received && (c.Kind == "cross" && coordinator == c.Node || f.mute(c.Node, c.Start, c.End)) && f.deposed(c):
+	case paid == received && f.mute(c.Node, c.Start, c.End) && f.deposed(c):
 		return blame(earlyAnswer, c, "%s answered committed while its messages to its cluster were held; under the next leader the transfer was gone", c.Node)
+	case paid == received && c.Kind == "cross" && coordinator == c.Node:
+		return suspecting(blame(lost, c, "%s answered committed, and under the next leader the transfer was gone%s", c.Node, f.faults()), earlyAnswer, lostByLeader)
 	case paid == received && f.deposed(c):
 		return blame(lostByLeader, c, "%s answered committed, and under the next leader the transfer was gone%s", c.Node, f.faults())
 	case paid == received:
@@ -158,14 +159,50 @@ func (f *flight) nameEffect(c *record.Call, paid, received int64, resent bool) *
 		return nil
 	case paid == 1 && c.Outcome.WithoutEffect():
 		return blame(notPaidBack, c, "answered %s, but item %s paid, and item %s received nothing%s", c.Outcome, from, to, f.faults())
+	case paid == 1 && c.Outcome != outcome.Committed && !f.logsCommit(c, c.Command.From):
+		return suspecting(blame(wrongBalance, c, "item %s paid, and item %s received nothing%s", from, to, f.faults()), halfDone, notUndone)
 	case paid == 1 && participant != "" && f.muteAtPrepare(participant, c):
-		return blame(earlyVote, c, "%s voted yes before a majority had its prepare; after its failure the credit to item %s was gone", participant, to)
+		// No vote is in the record.
+		return suspecting(blame(halfDone, c, "item %s paid, and item %s received nothing; no majority had the prepare of %s when it failed", from, to, participant), earlyVote, missingVote)
 	case paid == 1:
 		return blame(halfDone, c, "item %s paid, and item %s received nothing%s", from, to, f.faults())
+	case c.Outcome == outcome.Committed:
+		return blame(notDebited, c, "%s answered committed, and item %s has the credit, but item %s paid nothing%s", c.Node, to, from, f.faults())
+	case !f.logsCommit(c, c.Command.To):
+		return suspecting(blame(creditedAnyway, c, "item %s kept the credit, but item %s paid nothing%s", to, from, f.faults()), earlyCommit, notUndone)
 	case coordinator != "":
 		return blame(earlyCommit, c, "item %s kept the credit, although %s failed before a majority had its decision, and item %s paid nothing", to, coordinator, from)
 	}
 	return blame(earlyCommit, c, "item %s kept the credit, but item %s paid nothing%s", to, from, f.faults())
+}
+
+// logsCommit reports whether a log of an item's cluster shows that it committed its side of a transfer.
+func (f *flight) logsCommit(c *record.Call, item int64) bool {
+	home, ok := f.cluster(item)
+	return ok && slices.ContainsFunc(f.nodes[home], func(n *record.Node) bool {
+		t := tracesOf(n, item)[requestOf(c)]
+		return t != nil && t.row.Phase == "P" && !t.prepared
+	})
+}
+
+// repeated names the mistake behind a transfer of which a side was applied more than once.
+func repeated(paid, received int64, resent bool) *mistake {
+	switch {
+	case paid == received && resent:
+		return twiceResent
+	case paid == received:
+		return twice
+	case paid == 1:
+		return creditedTwice
+	case received == 1:
+		return debitedTwice
+	}
+	return wrongBalance
+}
+
+func suspecting(c *Cause, suspects ...*mistake) *Cause {
+	c.suspect(suspects)
+	return c
 }
 
 // deposed reports whether the node that answered a call lost its leadership afterwards.
@@ -230,8 +267,13 @@ func (f *flight) killedMute(item int64, c *record.Call) string {
 func (f *flight) faults() string {
 	var failures, hold []string
 	for _, e := range f.set.Events {
-		_, what, _ := strings.Cut(e.Text, ": ")
-		what = fmt.Sprintf("line %d: %s", e.Line, what)
+		what := fmt.Sprintf("line %d", e.Line)
+		if i := f.commandOnLine(e.Line); i >= 0 {
+			what += ": " + f.set.Set.Commands[i].Text
+		}
+		if e.Kind != record.EventOf(testset.Hold) && e.Kind != record.EventOf(testset.Drop) && e.Nodes != nil {
+			what += " on " + strings.Join(e.Nodes, " ")
+		}
 		switch e.Kind {
 		case record.EventOf(testset.Kill), record.EventOf(testset.Freeze), record.EventOf(testset.Restart), record.EventOf(testset.Drop):
 			if e.Nodes != nil || f.set.Reached() {
@@ -239,7 +281,7 @@ func (f *flight) faults() string {
 			}
 		case record.EventOf(testset.Hold):
 			if e.Nodes != nil {
-				hold = []string{strings.Replace(what, " are held", " were held", 1)}
+				hold = []string{what}
 			}
 		}
 	}

@@ -64,25 +64,28 @@ func TestMidflight(t *testing.T) {
 		{"n1", outcome.Aborted, 10, 10, nil, "pass"},
 		{"n1", outcome.Unknown, 10, 10, nil, "pass"},
 		{"n1", outcome.Unknown, 9, 11, reads(10), "pass"},
-		{"n4", outcome.Committed, 9, 10, nil, earlyVote.name},
+		{"n4", outcome.Committed, 9, 10, nil, halfDone.name + " or " + earlyVote.name + " or " + missingVote.name},
 		{"n4", outcome.Committed, 9, 10, heldLater, halfDone.name},
 		{"n4", outcome.Committed, 9, 10, func(s *record.Set) {
 			heldLater(s)
 			s.Midflight.Holds = append(s.Midflight.Holds, record.Hold{From: "n1", To: "n4", Start: 1, End: 3})
-		}, earlyVote.name},
+		}, halfDone.name + " or " + earlyVote.name + " or " + missingVote.name},
 		{"n1", outcome.Committed, 9, 10, nil, halfDone.name},
 		{"n1", outcome.Committed, 10, 10, nil, earlyAnswer.name},
 		{"n1", outcome.Committed, 10, 10, func(s *record.Set) { s.Midflight.Holds = nil }, lostByLeader.name},
 		{"n7", outcome.Committed, 10, 10, nil, lost.name},
 		{"n7", outcome.Committed, 10, 10, func(s *record.Set) { s.Nodes[1].Leader = "n2" }, lostByLeader.name},
-		{"n1", outcome.Unknown, 10, 11, nil, earlyCommit.name},
+		{"n1", outcome.Unknown, 10, 11, nil, creditedAnyway.name + " or " + earlyCommit.name + " or " + notUndone.name},
 		{"n1", outcome.Unavailable, 9, 11, nil, doneAnyway.name},
 		{"n1", outcome.Committed, 8, 12, func(s *record.Set) { s.Midflight.Resent = []int{0} }, twiceResent.name},
+		{"n1", outcome.Committed, 9, 12, func(s *record.Set) { s.Midflight.Resent = []int{0} }, creditedTwice.name},
+		{"n1", outcome.Committed, 8, 11, nil, debitedTwice.name},
+		{"n1", outcome.Committed, 10, 11, nil, notDebited.name},
 		{"n1", outcome.Unknown, 10, 10, reads(11), dirtyRead.name},
 		{"n1", outcome.Committed, 9, 11, reads(10), staleRead.name},
 		{"n1", outcome.Aborted, 10, 10, locked, blocked.name},
 		{"n1", outcome.Aborted, 10, 10, func(s *record.Set) { locked(s); s.Set.SafetyOnly = true }, "pass"},
-		{"n4", outcome.Committed, 9, 10, func(s *record.Set) { s.Set.SafetyOnly = true }, earlyVote.name},
+		{"n4", outcome.Committed, 9, 10, func(s *record.Set) { s.Set.SafetyOnly = true }, halfDone.name + " or " + earlyVote.name + " or " + missingVote.name},
 		{"n1", outcome.Aborted, 10, 10, func(s *record.Set) { s.Midflight.Due = []int{1} }, unavailable.name},
 		{"n1", outcome.Committed, 9, 11, behind, replicasPart.name},
 		{"n1", outcome.Committed, 9, 11, func(s *record.Set) { behind(s); s.Semantics = record.SemanticsCourse }, "pass"},
@@ -96,7 +99,7 @@ func TestMidflight(t *testing.T) {
 		v := Judge(set, nil)
 		got := string(v.Verdict)
 		if v.Verdict == Fail {
-			got = v.Causes[0].Name
+			got = strings.Join(append([]string{v.Causes[0].Name}, v.Causes[0].Suspects...), " or ")
 		}
 		if got != c.want {
 			t.Errorf("case %d: %s, want %s: %+v", i, got, c.want, v.Checks[0])

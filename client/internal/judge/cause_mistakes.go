@@ -19,6 +19,17 @@ const (
 	workRule    = "a cluster with a majority of live nodes executes valid transfers"
 )
 
+// suspect adds the mistakes that would explain a cause.
+func (c *Cause) suspect(list []*mistake) {
+	for i, m := range list {
+		joint := "; or "
+		if i == 0 {
+			joint = ". Each of these would explain it: "
+		}
+		c.Suspects, c.Evidence = append(c.Suspects, m.name), c.Evidence+joint+m.title
+	}
+}
+
 // Mistakes of single nodes.
 var (
 	crashed = &mistake{"node-exits", "the process of a node ends by itself", "a node runs until it is stopped"}
@@ -34,26 +45,30 @@ var (
 
 // What a submission's own console shows.
 var (
-	exits        = &mistake{"program-ends", "the program ends by itself", "a program runs until the last set was run"}
-	wrongPrinted = &mistake{"wrong-balance", "balances are not what the test set gives", bothRule}
-	dropped      = &mistake{"left-out-without-reason", "transfers are left out although nothing prevents them", "a transfer is left out only for a reason that the course allows: no money, no majority, or a lock held by another transfer"}
-	contradicted = &mistake{"answer-against-balances", "an answer contradicts the balances", "one execution explains all answers, reads and balances"}
-	partsPrinted = &mistake{"replicas-differ", "a replica has other balances than the rest of its cluster", replicaRule}
+	exits           = &mistake{"program-ends", "the program ends by itself", "a program runs until the last set was run"}
+	wrongPrinted    = &mistake{"wrong-balance", "balances are not what the test set gives", bothRule}
+	dropped         = &mistake{"left-out-without-reason", "transfers are left out although nothing prevents them", "a transfer is left out only for a reason that the course allows: no money, no majority, or a lock held by another transfer"}
+	contradicted    = &mistake{"answer-against-balances", "an answer contradicts the balances", "one execution explains all answers, reads and balances"}
+	impossibleState = &mistake{"impossible-state", "a node shows balances that it cannot have had", "a node that lags or has failed keeps a state that its cluster had"}
+	moneyCreated    = &mistake{"money-created", "the accounts add up to more than the bank has", bothRule}
+	readRefused     = &mistake{"read-refused", "a read is refused although its cluster has a majority", "a cluster with a majority of live nodes answers reads"}
 )
 
 // Mistakes of consensus.
 var (
-	noLeader      = &mistake{"no-leader", "a cluster has no leader", "a cluster with a majority of live nodes elects a leader"}
-	lateLeader    = &mistake{"no-leader-in-time", "a cluster had no leader in time", "a cluster with a majority of live nodes elects a leader"}
-	noNewLeader   = &mistake{"no-new-leader", "after its leader failed, a cluster elects no new one", "a cluster with a majority of live nodes elects a leader"}
-	notReplicated = &mistake{"not-replicated", "transfers are answered before any majority can know of them", "a transfer is on the disks of a majority of its cluster before it is answered"}
-	noMajority    = &mistake{"commit-without-majority", "transfers are committed without a majority", quorumRule}
-	keepsLeading  = &mistake{"keeps-leading", "a leader does not notice that its majority is gone", "a leader that hears from no majority steps down"}
-	readAlone     = &mistake{"read-without-majority", "reads are answered without a majority", "a read is answered only by a leader that is in contact with a majority"}
-	leftOut       = &mistake{"replica-left-out", "a replica does not apply all transfers of its cluster", replicaRule}
-	noCatchUp     = &mistake{"no-catch-up", "a recovered node does not get the transfers that it missed", replicaRule}
-	memoryLost    = &mistake{"state-lost", "a recovered node has lost the transfers that it had applied", "what a node has acknowledged is on its disk and survives a failure"}
-	replicasPart  = &mistake{"replicas-differ", "a replica has other balances than the rest of its cluster", replicaRule}
+	noLeader          = &mistake{"no-leader", "a cluster has no leader", "a cluster with a majority of live nodes elects a leader"}
+	lateLeader        = &mistake{"no-leader-in-time", "a cluster had no leader in time", "a cluster with a majority of live nodes elects a leader"}
+	noNewLeader       = &mistake{"no-new-leader", "after its leader failed, a cluster elects no new one", "a cluster with a majority of live nodes elects a leader"}
+	notReplicated     = &mistake{"not-replicated", "transfers are answered before any majority can know of them", "a transfer is on the disks of a majority of its cluster before it is answered"}
+	noMajority        = &mistake{"commit-without-majority", "a transfer is executed without a majority", quorumRule}
+	keepsLeading      = &mistake{"keeps-leading", "a leader does not notice that its majority is gone", "a leader that hears from no majority steps down"}
+	readAlone         = &mistake{"read-without-majority", "reads are answered without a majority", "a read is answered only by a leader that is in contact with a majority"}
+	leftOut           = &mistake{"replica-left-out", "a replica does not apply all transfers of its cluster", replicaRule}
+	noCatchUp         = &mistake{"no-catch-up", "a recovered node does not get the transfers that it missed", replicaRule}
+	memoryLost        = &mistake{"state-lost", "a recovered node has lost the transfers that it had applied", "what a node has acknowledged is on its disk and survives a failure"}
+	skipsCrossShard   = &mistake{"replica-skips-cross-shard", "some replicas do not apply transfers between clusters", replicaRule}
+	keepsAbortedDebit = &mistake{"replica-keeps-aborted-debit", "some replicas keep the debit of an aborted transfer", undoRule}
+	replicasPart      = &mistake{"replicas-differ", "a replica has other balances than the rest of its cluster", replicaRule}
 )
 
 // Mistakes with money.
@@ -113,5 +128,6 @@ var (
 	wrongWord     = &mistake{"wrong-outcome", "a transfer that fails is answered with another reason", "the outcome names the reason why a transfer did not happen"}
 	expectedFile  = &mistake{"expected-file", "the expected file wants other results than the test set gives", "a row of an expected file agrees with what the command expect prints"}
 	tooSlow       = &mistake{"too-slow", "the bank is slower than the expected file demands", ""}
+	notSettled    = &mistake{"not-settled", "the record does not show whether the set was right", ""}
 	noOrder       = &mistake{"no-serial-order", "the answers contradict each other", "one serial order that respects real time explains all answers"}
 )

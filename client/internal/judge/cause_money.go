@@ -5,6 +5,7 @@ import (
 	"maps"
 	"slices"
 
+	"paxbank/client/internal/witness"
 	"paxbank/client/outcome"
 	"paxbank/client/record"
 )
@@ -55,10 +56,21 @@ type effect struct {
 	sender, receiver int64
 }
 
-// solve finds transfers that explain differences if they follow a pattern. known reports
+// solve is pattern.explain for some calls of the set.
+func (s *causeSearch) solve(p *pattern, off map[int64]int64, known func(item int64) bool, among func(call int) bool) (calls []int, explained int) {
+	var transfers []witness.Transfer
+	for i := range s.set.Calls {
+		if c := &s.set.Calls[i]; p.fits(c) && among(i) {
+			transfers = append(transfers, witness.Transfer{ID: i, From: c.Command.From, To: c.Command.To, Amount: c.Command.Amount})
+		}
+	}
+	return p.explain(transfers, off, known)
+}
+
+// explain finds the IDs of transfers that explain differences if they follow the pattern. known reports
 // whether the balance of an item is known: then a transfer must explain it too. Items that
 // transfers connect are solved together, so some items may remain unexplained.
-func (s *causeSearch) solve(p *pattern, off map[int64]int64, known func(item int64) bool, among func(call int) bool) (calls []int, explained int) {
+func (p *pattern) explain(transfers []witness.Transfer, off map[int64]int64, known func(item int64) bool) (calls []int, explained int) {
 	group := map[int64]int64{} // union-find
 	var root func(item int64) int64
 	root = func(item int64) int64 {
@@ -73,13 +85,9 @@ func (s *causeSearch) solve(p *pattern, off map[int64]int64, known func(item int
 		effects []map[int64]int64
 	}
 	var candidates part
-	for i := range s.set.Calls {
-		c := &s.set.Calls[i]
-		if !p.fits(c) || !among(i) {
-			continue
-		}
+	for _, t := range transfers {
 		effects, fits := map[int64]int64{}, true
-		for _, side := range [...]struct{ item, by int64 }{{c.Command.From, p.sender * c.Command.Amount}, {c.Command.To, p.receiver * c.Command.Amount}} {
+		for _, side := range [...]struct{ item, by int64 }{{t.From, p.sender * t.Amount}, {t.To, p.receiver * t.Amount}} {
 			if side.by != 0 && known(side.item) {
 				effects[side.item] = side.by
 				fits = fits && off[side.item] != 0
@@ -88,9 +96,9 @@ func (s *causeSearch) solve(p *pattern, off map[int64]int64, known func(item int
 		if !fits || len(effects) == 0 {
 			continue
 		}
-		candidates.calls, candidates.effects = append(candidates.calls, i), append(candidates.effects, effects)
+		candidates.calls, candidates.effects = append(candidates.calls, t.ID), append(candidates.effects, effects)
 		if len(effects) == 2 {
-			group[root(c.Command.From)] = root(c.Command.To)
+			group[root(t.From)] = root(t.To)
 		}
 	}
 	parts := map[int64]*part{}
@@ -168,6 +176,7 @@ func (s *causeSearch) money() {
 			continue
 		}
 		var best *trial
+		var equal []*mistake // that explain as much as the best
 		score := len(off) + len(w.odd)
 		var trials []trial
 		for k := range patterns {
@@ -186,13 +195,20 @@ func (s *causeSearch) money() {
 			left, _ := s.off(after)
 			s.withdraw(f)
 			if n := len(left) + len(after.odd); n < score {
-				best, score = &trials[k], n
+				best, score, equal = &trials[k], n, []*mistake{t.p.mistake}
+			} else if n == score && best != nil && t.explained == best.explained && sameItems(s.set, t, *best) {
+				equal = append(equal, t.p.mistake)
 			}
 		}
 		if best == nil {
 			return
 		}
-		f := s.of(s.refined(w, best.p, best.calls))
+		m := s.refined(w, best.p, best.calls)
+		shown := s.known(m) != nil // by other items
+		f := s.of(m)
+		if len(equal) > 1 && !shown {
+			f.suspects = equal
+		}
 		s.apply(f, best.p, best.calls)
 		if best.p.mistake == doneAnyway {
 			for _, i := range best.calls {
@@ -204,6 +220,22 @@ func (s *causeSearch) money() {
 			return
 		}
 	}
+}
+
+// sameItems reports whether two trials explain the same balances, and not each some of its own.
+func sameItems(set *record.Set, a, b trial) bool {
+	changed := func(t trial) (items []int64) {
+		for _, i := range t.calls {
+			if t.p.sender != 0 {
+				items = append(items, set.Calls[i].Command.From)
+			}
+			if t.p.receiver != 0 {
+				items = append(items, set.Calls[i].Command.To)
+			}
+		}
+		return merged(nil, items)
+	}
+	return slices.Equal(changed(a), changed(b))
 }
 
 // likeliest returns the trial that explains most. If no money appeared or vanished, it is one
@@ -262,6 +294,9 @@ func (s *causeSearch) refined(w *world, p *pattern, calls []int) *mistake {
 			return foreignItem
 		}
 	case doneAnyway:
+		if all(func(i int, _ *record.Call) bool { return s.neverHadMajority(i) }) {
+			return noMajority
+		}
 		// The answer is that of a second execution, which had no money any more.
 		if all(func(i int, c *record.Call) bool {
 			had := w.balanceAfter(c.Command.From, i)
@@ -349,8 +384,20 @@ func (s *causeSearch) settleUnknown() {
 	}
 	chosen, ok := Choose(effects, lack, maxSteps)
 	for k, i := range calls {
-		s.happened[i] = ok && chosen[k]
+		if happened := ok && chosen[k]; happened && s.neverHadMajority(i) {
+			s.apply(s.of(noMajority), &pattern{noMajority, -1, 1, false}, []int{i})
+		} else {
+			s.happened[i] = happened
+		}
 	}
+}
+
+// neverHadMajority reports whether a cluster of a transfer lacked one from its batch to the end of the set.
+func (s *causeSearch) neverHadMajority(call int) bool {
+	return slices.ContainsFunc(itemsOf(&s.set.Calls[call].Command), func(item int64) bool {
+		c, ok := s.clusterAt(item, call)
+		return ok && !slices.ContainsFunc(s.time.quorum[s.batchOf(call):], func(quorum []bool) bool { return quorum[c] })
+	})
 }
 
 // misdirected reports whether the named items lack what committed transfers should have

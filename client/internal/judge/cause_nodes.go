@@ -107,7 +107,7 @@ func (s *causeSearch) leftovers() {
 		}
 		f := s.of(m)
 		for _, other := range s.found {
-			if other.mistake == notPaidBack && slices.Contains(other.nodes, n.ID) {
+			if other.mistake == keepsAbortedDebit && slices.Contains(other.nodes, n.ID) {
 				f = other // the same transfer was never undone
 			}
 		}
@@ -170,8 +170,8 @@ func (s *causeSearch) problems() {
 		case record.NotCaughtUp:
 			m = noCatchUp
 		case record.NotIdle, record.NotIdleAtEnd:
-			if m = s.either(leftOut, noCatchUp, memoryLost, replicasPart); p.Reason == outcome.OpenTransactions {
-				m = s.either(locked, notPaidBack)
+			if m = s.either(leftOut, skipsCrossShard, noCatchUp, memoryLost, replicasPart); p.Reason == outcome.OpenTransactions {
+				m = s.either(locked, notPaidBack, keepsAbortedDebit)
 			}
 		}
 		m = s.either(m, ignored, nothing, noCall, crashed, hangs)

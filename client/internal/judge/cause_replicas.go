@@ -295,7 +295,8 @@ func (s *causeSearch) lagging(w *world, c int, n *record.Node, diff map[int64]in
 	for item := range diff {
 		untouched = untouched && s.held(n, item) == w.set.StartBalance(item)
 	}
-	if untouched && len(gaps) == 0 {
+	applied := slices.ContainsFunc(s.named[c], func(item int64) bool { return s.held(n, item) != w.set.StartBalance(item) })
+	if untouched && !applied && len(gaps) == 0 {
 		calls := s.callsOn(slices.Sorted(maps.Keys(diff)), 0)
 		return leftOut, slices.DeleteFunc(calls, func(i int) bool { return s.set.Calls[i].Outcome != outcome.Committed })
 	}
@@ -317,19 +318,34 @@ func (s *causeSearch) lagging(w *world, c int, n *record.Node, diff map[int64]in
 		{memoryLost, func(i int) bool { return before(i) && !down(i) }, true, [][2]int64{{1, -1}}},
 		{memoryLost, before, true, [][2]int64{{1, -1}}},
 		{twiceReplayed, before, true, [][2]int64{{-1, 1}}},
-		{notPaidBack, anyCall, false, [][2]int64{{-1, 0}}},
+		{keepsAbortedDebit, anyCall, false, [][2]int64{{-1, 0}}},
 		{creditedAnyway, anyCall, false, [][2]int64{{0, 1}}},
 		{leftOut, anyCall, true, [][2]int64{{1, -1}, {0, -1}, {1, 0}}},
 		{twice, anyCall, true, [][2]int64{{-1, 1}}},
+		{debitedTwice, anyCall, true, [][2]int64{{-1, 0}}},
+		{creditedTwice, anyCall, true, [][2]int64{{0, 1}}},
 	} {
 		for _, side := range try.sides {
 			p := &pattern{try.mistake, side[0], side[1], try.committed}
 			if calls, explained := s.solve(p, diff, known, try.among); explained == len(diff) {
+				if try.mistake == leftOut && slices.Equal(calls, s.committedAcross(c)) {
+					return skipsCrossShard, calls
+				}
 				return try.mistake, calls
 			}
 		}
 	}
 	return replicasPart, s.callsOn(slices.Sorted(maps.Keys(diff)), 0)
+}
+
+// committedAcross returns the committed transfers between a cluster and another.
+func (s *causeSearch) committedAcross(cluster int) (calls []int) {
+	for _, i := range s.callsOn(s.named[cluster], 0) {
+		if c := &s.set.Calls[i]; c.Kind == "cross" && c.Outcome == outcome.Committed {
+			calls = append(calls, i)
+		}
+	}
+	return calls
 }
 
 // isLive reports whether a node must have all that its cluster has committed.

@@ -177,6 +177,9 @@ func (s *causeSearch) minority(item int64, i int) string {
 			down = append(down, n.ID)
 		}
 	}
+	if len(down) == 1 {
+		return fmt.Sprintf("%s of %s is down", down[0], s.top.Clusters[c].ID)
+	}
 	return fmt.Sprintf("%s of %s are down", strings.Join(down, " "), s.top.Clusters[c].ID)
 }
 

@@ -2,24 +2,15 @@ package judge
 
 import (
 	"maps"
-	"math"
 	"slices"
 	"strconv"
 	"strings"
 
 	"paxbank/client/internal/witness"
 	"paxbank/client/oracle"
-	"paxbank/client/outcome"
 	"paxbank/client/record"
 	"paxbank/client/testset"
 )
-
-// printed is what a console showed of a set, with what is possible.
-type printed struct {
-	*record.Console
-	*evidence
-	best *solution
-}
 
 // The rules that wrong balances break.
 const (
@@ -27,10 +18,8 @@ const (
 	ruleReplicas = "a live replica has applied everything that its cluster committed, and a failed node keeps its state"
 )
 
-// examineConsole makes the findings of a set that was run with the submission's own console: that a witness
+// consoleFindings makes the findings of a set that was run with the submission's own console: that a witness
 // explains all that it showed, and the rows of the expected file for balances and views.
-func (j *judgement) examineConsole() { j.findings = j.consoleFindings() }
-
 func (j *judgement) consoleFindings() []finding {
 	set, rows := j.set, j.rows
 	out := problemsOf(set)
@@ -41,13 +30,13 @@ func (j *judgement) consoleFindings() []finding {
 	if stopped {
 		out[0].endWithOutput(set.Console)
 	}
-	e, err := expectPrinted(set)
+	p, err := searchPrinted(set, wholeBudget)
 	if err != nil {
 		return append(out, *notComparable("the oracle cannot evaluate the set: %v", err))
 	}
-	p := printedBy(set, e)
-	p.best = p.solve(witnessSteps)
-	out = slices.Concat(out, p.verdict(stopped), p.unanswered())
+	j.printed = p
+	j.coverBalances(p)
+	out = slices.Concat(out, p.verdict(stopped), j.answerFindings(p))
 	for i := range rows {
 		if rows[i].Check == testset.CheckBalance {
 			out = append(out, p.row(&rows[i]))
@@ -60,6 +49,7 @@ func (j *judgement) consoleFindings() []finding {
 		out = append(out, c)
 	}
 	if p.Unheard() && slices.ContainsFunc(out, fails) {
+		j.printed = nil
 		return []finding{unheard(set)}
 	}
 	return out
@@ -83,29 +73,6 @@ func unheard(set *record.Set) finding {
 	return c
 }
 
-func printedBy(set *record.Set, e *oracle.Expectation) *printed {
-	return &printed{Console: set.Console, evidence: newEvidence(newIndex(set), e, set.Console)}
-}
-
-// Printed returns how many of the balances that a console showed of a set are what the test set gives, and
-// how many are not.
-func Printed(set *record.Set) (right, wrong int) {
-	e := Predict(set)
-	if e == nil {
-		return 0, 0
-	}
-	p := printedBy(set, e)
-	for i := range p.Balances {
-		b := &p.Balances[i]
-		if allowed, known := p.possible(b.Node, b.Item); known && allowed.Contains(b.Balance) {
-			right++
-		} else if known {
-			wrong++
-		}
-	}
-	return right, wrong
-}
-
 // agree reports whether all live nodes of an item's cluster show the same balance.
 func (p *printed) agree(item int64) bool {
 	var one *record.Printed
@@ -122,17 +89,6 @@ func (p *printed) agree(item int64) bool {
 	return true
 }
 
-// expectPrinted predicts a set that was run with a console. Which leaders failed is not known.
-func expectPrinted(set *record.Set) (*oracle.Expectation, error) {
-	may := map[int64]oracle.Values{}
-	for _, item := range set.Console.Open {
-		may[item] = oracle.Values{Hi: math.MaxInt64}
-	}
-	opt := oracle.Options{Order: set.Order, Semantics: set.Semantics, Start: set.StartBalances, May: may, Kept: set.StartBalances != nil, Outdated: set.Outdated, Down: set.Down}
-	opt.Unsupervised, opt.NoLockAborts = true, set.Rules.NoLockAborts
-	return oracle.Expect(&set.Set, set.Topology, opt)
-}
-
 // shownByConsole reports whether the console of a set can show what a row wants.
 func shownByConsole(set *record.Set, row *testset.Expectation) bool {
 	return row.Check == testset.CheckBalance || row.Check == testset.CheckViews && !set.NoViews
@@ -146,7 +102,7 @@ func (p *printed) verdict(explained bool) []finding {
 		return found(kindWitness, Unknown, words(oneExecution), words("%s", actual), format, args...)
 	}
 	if s.incomplete {
-		return []finding{unknown(Unsettled, "no witness was found, and there are too many ways in which LF can have failed nodes to try them all")}
+		return p.unsettled(s)
 	}
 	var wrong, open []finding
 	for _, g := range slices.Concat(s.refuted, s.unsettled) {
@@ -164,8 +120,7 @@ func (p *printed) verdict(explained bool) []finding {
 	case len(wrong)+len(open) > 0:
 		return append(wrong, open...)
 	case len(s.unsettled) > 0:
-		g := s.unsettled[0]
-		return []finding{unknown(Unsettled, "the search for an execution of the %d transfers of item %s reached its limit of steps", len(g.Transfers), firstFew(g.Items(), maxNamed, p.top.ItemName))}
+		return p.unsettled(s)
 	case len(unread) > 0:
 		return []finding{unknown("no known start", "the set before left open what item %s began with", firstFew(unread, maxNamed, p.top.ItemName))}
 	case s.compared > 0:
@@ -203,31 +158,6 @@ func (p *printed) wrongAlone(g *witness.Problem) (list []finding) {
 		}
 	}
 	return list
-}
-
-// unanswered checks the answers that balances say nothing about: reads that were refused, and invalid
-// transfers.
-func (p *printed) unanswered() (list []finding) {
-	for i := range p.set.Set.Commands {
-		command, a := &p.set.Set.Commands[i], p.answers[i]
-		want, certain := p.e.Commands[i].Must()
-		locks := func(k int) bool {
-			return lockAborts(p.set) && p.sent(k) == p.sent(i) && (p.commands[k].From == command.Item || p.commands[k].To == command.Item)
-		}
-		wrong := certain && want == outcome.Value && a.Outcome != "" && a.Outcome != want
-		for k := 0; wrong && k < len(p.commands); k++ {
-			wrong = !locks(k)
-		}
-		if !wrong && (want != outcome.Invalid || a.Outcome != outcome.Committed) {
-			continue
-		}
-		c := found(kindOutcome, Fail, answered(want), answered(a.Outcome), "%s: want %s (%s); the program printed: %s", command.Text, want, p.e.Why(i), a.Text).onCommand(command)
-		if !a.Outcome.Definite() {
-			c.verdict = Unknown
-		}
-		list = append(list, c)
-	}
-	return limited(list, "commands with a wrong outcome")
 }
 
 // possible returns the balances that an item may have on a node, or on any live node if the console

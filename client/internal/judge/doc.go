@@ -57,6 +57,7 @@
 //	judge.go         the entry points, and the points of a set
 //	index*.go        the record, indexed; who was live when
 //	finding.go       the type of a finding, and their order
+//	coverage.go      what a verdict does not cover
 //	verdict.go       the results, as other packages see them
 //	text.go          from findings to checks with text
 //	facts.go         what the checks of a set on nodes share

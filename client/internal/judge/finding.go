@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"slices"
 
+	"paxbank/client/internal/witness"
 	"paxbank/client/outcome"
 	"paxbank/client/record"
 	"paxbank/client/testset"
@@ -26,10 +27,11 @@ type finding struct {
 	leftover  leftover
 
 	wanted, seen value
-	items        []int64       // of a group without a witness
-	nodes        []string      // that differ from what is wanted, or from each other
-	balances     []NodeBalance // the wrong ones of item
-	lines        []int         // of the test set, the most likely cause first
+	items        []int64            // of a group without a witness
+	nodes        []string           // that differ from what is wanted, or from each other
+	balances     []NodeBalance      // the wrong ones of item
+	transfers    []witness.Transfer // that are blamed for a group without a witness
+	lines        []int              // of the test set, the most likely cause first
 	// omitted is the number of findings that this one stands for, at the end of a long list.
 	omitted int
 	// remark: it passed, and is still worth reading.

@@ -81,11 +81,13 @@ type judgement struct {
 	rows     []testset.Expectation
 	findings []finding
 	verdict  Verdict
+	gaps     []omission
+	printed  *printed // nil unless the balances of a console were judged
 }
 
 // examine makes the findings of a set. history limits the search for a serial order; 0 leaves it out.
 func examine(set *record.Set, expected []testset.Expectation, history int) *judgement {
-	j := &judgement{set: set.Undisputed(expected)}
+	j := &judgement{set: asJudged(set, expected)}
 	for i := range expected {
 		if expected[i].Applies(set.Set.Number) && (set.Console == nil || shownByConsole(set, &expected[i])) {
 			j.rows = append(j.rows, expected[i])
@@ -97,6 +99,7 @@ func examine(set *record.Set, expected []testset.Expectation, history int) *judg
 	switch {
 	case set.Skipped:
 		j.findings = []finding{found(kindNotRun, Unknown, words("run"), words("skipped"), "the set was skipped, so there is nothing to check")}
+		j.skip(gapNotRun, 1)
 	case set.Unfinished != "":
 		// The missing part may be the reason for any difference, so nothing fails.
 		j.findings = whole(kindUnfinished, Unknown, "complete", "incomplete", set.Unfinished)
@@ -107,13 +110,17 @@ func examine(set *record.Set, expected []testset.Expectation, history int) *judg
 	case set.Console != nil && set.Console.Doubt != "":
 		j.findings = whole(kindDescription, Unknown, "balances that can be judged", "none", set.Console.Doubt)
 	case set.Console != nil:
-		j.examineConsole()
+		j.findings = j.consoleFindings()
+		j.coverRows(expected)
 	default:
 		j.examineNodes(history)
 	}
 	ran := !set.Skipped && set.Unfinished == ""
 	if ran && set.Rules.LocalExecution && set.Semantics == record.SemanticsCourse {
-		j.findings = localExecution(j.set, j.findings)
+		j.applyLocalExecution()
+	}
+	if ran && set.Semantics == record.SemanticsCourse {
+		j.skip(gapDisputed, len(set.Disputed))
 	}
 	arrange(j.findings)
 	j.verdict = verdictOf(j.findings)
@@ -131,11 +138,12 @@ func (j *judgement) examineNodes(history int) {
 		j.findings = slices.Concat(f.invariants(), predicted)
 	}
 	if verdictOf(j.findings) == Pass {
-		j.findings = append(j.findings, limited(f.reasons(), "groups of items without a witness")...)
+		j.findings = append(j.findings, limited(j.reasons(f), "groups of items without a witness")...)
 	}
 	for i := range j.rows {
 		j.findings = append(j.findings, f.expectation(&j.rows[i]))
 	}
+	j.coverNodes()
 }
 
 // report returns the judgement with its text, without causes.
@@ -145,6 +153,9 @@ func (j *judgement) report() SetVerdict {
 	v.Score, v.MaxScore = roundPoints(score), roundPoints(most)
 	for i := range j.findings {
 		v.Checks = append(v.Checks, j.findings[i].check())
+	}
+	for _, g := range j.gaps {
+		v.NotJudged = append(v.NotJudged, newGap(g.kind, g.count))
 	}
 	return v
 }
@@ -177,7 +188,7 @@ func roundPoints(points float64) float64 { return math.Round(points*1e6) / 1e6 }
 // Combine combines the verdicts of sets into that of the run. A run without sets is
 // unknown.
 func Combine(sets []SetVerdict) RunVerdict {
-	rv := RunVerdict{Verdict: Pass, Sets: sets}
+	rv := RunVerdict{Verdict: Pass, Sets: sets, NotJudged: Gaps(sets)}
 	if len(sets) == 0 {
 		rv.Verdict = Unknown
 	}
@@ -187,5 +198,16 @@ func Combine(sets []SetVerdict) RunVerdict {
 		rv.MaxScore += sets[i].MaxScore
 	}
 	rv.Score, rv.MaxScore = roundPoints(rv.Score), roundPoints(rv.MaxScore)
+	return rv
+}
+
+// Total is Combine for a run, with the sets that it did not get to. They count in the maximum, and are unknown.
+func Total(run *record.Run, sets []SetVerdict) RunVerdict {
+	all := slices.Clip(sets)
+	for _, s := range run.NotRun {
+		all = append(all, SetVerdict{Set: s.Set, Verdict: Unknown, MaxScore: s.MaxScore, NotJudged: []Gap{newGap(gapNotRun, 1)}})
+	}
+	rv := Combine(all)
+	rv.Sets = sets
 	return rv
 }

@@ -29,7 +29,7 @@ type accounts struct {
 	got  map[int64]int64 // the actual ones, on clusters that answered
 	off  []int64         // items for which they differ
 	// explained is the search for unknown transfers that explain the differences.
-	explained explanation
+	explained reconciliation
 }
 
 func (f *facts) reckon() accounts {
@@ -65,7 +65,7 @@ func (f *facts) addEffect(sum map[int64]int64, c *record.Call) {
 }
 
 // explanation is the result of the search for a choice of unknown transfers.
-type explanation struct {
+type reconciliation struct {
 	verdict Verdict // Pass: some choice explains every item; Fail: none does
 	// applied are the unknown transfers that the choice takes as committed.
 	applied []choice
@@ -82,8 +82,8 @@ type choice struct {
 
 // explain searches for a choice of unknown transfers that accounts for the wrong items.
 // Each unknown transfer touches two items, so the search is small.
-func (f *facts) explain(want, got map[int64]int64, off []int64) explanation {
-	e := explanation{verdict: Pass, open: map[int64]bool{}}
+func (f *facts) explain(want, got map[int64]int64, off []int64) reconciliation {
+	e := reconciliation{verdict: Pass, open: map[int64]bool{}}
 	incomplete := false
 	for c := range f.doubt {
 		if f.best[c] == nil || f.doubt[c].complete {
@@ -169,7 +169,7 @@ func (f *facts) explain(want, got map[int64]int64, off []int64) explanation {
 }
 
 // itemChecks reports every wrong item, or a single pass for all.
-func (f *facts) itemChecks(want map[int64]int64, off []int64, e explanation) []finding {
+func (f *facts) itemChecks(want map[int64]int64, off []int64, e reconciliation) []finding {
 	items := len(f.items())
 	if e.verdict == Pass {
 		c := found(kindBalance, Pass, words("what committed transfers give"), words("the same"), "").titled("every item")
@@ -276,7 +276,7 @@ func texts(list []choice) string {
 
 // sums compares the total balance of every cluster, and of all together, with the
 // committed transfers.
-func (f *facts) sums(want, got map[int64]int64, e explanation) []finding {
+func (f *facts) sums(want, got map[int64]int64, e reconciliation) []finding {
 	for _, p := range e.applied {
 		for item, d := range p.effect {
 			want[item] += d
@@ -312,7 +312,7 @@ func (f *facts) sums(want, got map[int64]int64, e explanation) []finding {
 }
 
 // total compares what some balances add up to with what the committed transfers give.
-func total(want, got int64, e explanation, what, where string) finding {
+func total(want, got int64, e reconciliation, what, where string) finding {
 	c := found(kindTotal, Pass, number(want), number(got), "")
 	switch {
 	case want != got:

@@ -62,6 +62,8 @@ type SetVerdict struct {
 	Checks          []Check
 	// Causes explain the checks that did not pass, the most important first.
 	Causes []Cause
+	// NotJudged is what the verdict does not cover.
+	NotJudged []Gap
 }
 
 // Cause is one mistake that explains checks of a set. The JSON names are those of
@@ -78,6 +80,9 @@ type Cause struct {
 	// Evidence is what was seen there, in one line: "aborted, but item 1001 stayed 4 lower
 	// on n1 n2 n3".
 	Evidence string `json:"evidence"`
+	// Suspects are the names of the mistakes that would explain it, if the record does not show which one was
+	// made. Title then only says what was seen, and Evidence ends with their sentences.
+	Suspects []string `json:"suspects,omitempty"`
 	// Rule is what the protocol demands.
 	Rule  string   `json:"rule,omitempty"`
 	Nodes []string `json:"nodes,omitempty"`
@@ -93,6 +98,7 @@ type RunVerdict struct {
 	Verdict         Verdict
 	Score, MaxScore float64
 	Sets            []SetVerdict
+	NotJudged       []Gap // of all sets
 }
 
 // moreSevere returns the more severe of two verdicts: fail > unknown > pass.

@@ -1,6 +1,7 @@
 package judge
 
 import (
+	"cmp"
 	"slices"
 	"strconv"
 	"strings"
@@ -25,7 +26,8 @@ const Unsettled = "not settled"
 type solution struct {
 	*hypothesis
 	steps              []witness.Step
-	refuted, unsettled []*witness.Problem // groups
+	refuted, unsettled []*witness.Problem            // groups
+	reasons            map[*witness.Problem]*finding // by refuted group, once refutations has found them
 	// incomplete: the budget ended before all hypotheses were tried.
 	incomplete bool
 	// result has the final balances of the groups with a witness.
@@ -200,27 +202,47 @@ const oneExecution = "one execution that explains all"
 // reasons checks that the refused transfers of a set with answers have their reasons in one execution. The
 // prediction allows each of them alone to lose a lock or to lack the money. The other invariants are the rest
 // of the witness there, and they also respect real time.
-func (f *facts) reasons() []finding {
-	if f.predicted == nil || f.set.Order != record.OrderFree || !f.course() || len(f.set.Carried)+len(f.set.Problems) > 0 {
+func (j *judgement) reasons(f *facts) []finding {
+	if f.predicted == nil || f.set.Order != record.OrderFree || !f.course() {
 		return nil
 	}
-	seen, refused := &record.Console{}, false
+	seen, refused, disturbed := &record.Console{}, 0, len(f.set.Carried)+len(f.set.Problems) > 0
 	for i, call := range f.call {
 		if call == nil || call.Command.Kind != testset.Transfer {
 			continue
 		}
-		if f.timedOut(call) && !f.strict.LacksQuorum(i) {
-			return nil
-		}
+		disturbed = disturbed || f.timedOut(call) && !f.strict.LacksQuorum(i)
 		seen.Answers = append(seen.Answers, record.Answer{Command: i, Outcome: call.Outcome})
-		refused = refused || call.Outcome == outcome.Aborted || call.Outcome == outcome.Failed
+		if call.Outcome == outcome.Aborted || call.Outcome == outcome.Failed {
+			refused++
+		}
 	}
-	if !refused {
+	if refused == 0 || disturbed {
+		j.skip(gapReasons, refused)
 		return nil
 	}
-	v := newEvidence(f.index, f.predicted.e, seen)
-	if s := v.solve(witnessSteps / 10); !s.incomplete {
-		return v.refutations(s)
+	slices.SortStableFunc(seen.Answers, func(a, b record.Answer) int { return cmp.Compare(f.call[a.Command].End, f.call[b.Command].End) })
+	for k := range seen.Answers {
+		seen.Answers[k].Line = k + 1 // as if a console had printed them
 	}
-	return nil
+	v := newEvidence(f.index, f.predicted.e, seen)
+	s := v.solve(witnessSteps)
+	if open := v.unsettled(s); open != nil && (s.incomplete || len(s.refuted) == 0) {
+		return open
+	}
+	return v.refutations(s)
+}
+
+// unsettled returns the finding of a search that reached its limit, or nil.
+func (v *evidence) unsettled(s *solution) []finding {
+	f := found(kindWitness, Unknown, words(oneExecution), words(Unsettled), "no witness was found, and there are too many ways in which LF can have failed nodes to try them all")
+	switch {
+	case s.incomplete:
+	case len(s.unsettled) > 0:
+		g := s.unsettled[0]
+		f.message = say("the search for an execution of the %d transfers of item %s reached its limit of steps", len(g.Transfers), firstFew(g.Items(), maxNamed, v.top.ItemName))
+	default:
+		return nil
+	}
+	return []finding{f}
 }

@@ -123,7 +123,7 @@ func (s *smallSet) states(path []smallState, node int) (list [][2]int64) {
 	})
 	moments, batches := path[:1], 0 // batches: those whose transfers it may have prepared
 	switch {
-	case member(1) && (member(0) || since):
+	case member(1) && (s.live[0][node] || since): // a node that never failed has missed nothing
 		moments = path[end:]
 	case member(1):
 		moments, batches = path, 2

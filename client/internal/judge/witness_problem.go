@@ -1,6 +1,7 @@
 package judge
 
 import (
+	"cmp"
 	"slices"
 
 	"paxbank/client/internal/witness"
@@ -25,6 +26,8 @@ type evidence struct {
 	ends     []int // the last phase of each batch, from batch 0
 	open     map[int64]bool
 	moved    map[int64]bool
+	// sometime are further balances that the items must have had at some moment.
+	sometime []witness.Balance
 	withheld map[int]bool // commands that are taken not to have committed
 }
 
@@ -118,7 +121,19 @@ func (v *evidence) problem(h *hypothesis) *witness.Problem {
 	for k := range h.replicas {
 		p.Observations = append(p.Observations, v.observe(h, k)...)
 	}
+	p.Observations = append(p.Observations, v.together(witness.Observation{Balances: v.sometime, Until: v.lastPhase(), InDoubt: true}, true)...)
+	v.inOrderOfAnswers(p.Transfers)
 	return p
+}
+
+// inOrderOfAnswers sorts transfers as they were answered, if all were. The search tries this order first, and it
+// is close to the one in which they took effect.
+func (v *evidence) inOrderOfAnswers(list []witness.Transfer) {
+	if v.anyOrder() && !slices.ContainsFunc(list, func(t witness.Transfer) bool { return v.answers[t.ID].Outcome == "" }) {
+		slices.SortStableFunc(list, func(a, b witness.Transfer) int {
+			return cmp.Or(a.Phase-b.Phase, v.answers[a.ID].Line-v.answers[b.ID].Line)
+		})
+	}
 }
 
 // transfer returns command i with what the majorities and its answer say. possible is false if these
@@ -191,7 +206,7 @@ func (v *evidence) read(h *hypothesis, i int) []witness.Observation {
 }
 
 // observe returns the observations that the balances of a replica make.
-func (v *evidence) observe(h *hypothesis, k int) (list []witness.Observation) {
+func (v *evidence) observe(h *hypothesis, k int) []witness.Observation {
 	r := &h.replicas[k]
 	o := witness.Observation{ID: -1 - k, After: v.ends[r.After], Until: v.ends[r.Until], InDoubt: !v.current(r.Replica)}
 	for _, b := range v.byNode[r.ID] {
@@ -199,7 +214,12 @@ func (v *evidence) observe(h *hypothesis, k int) (list []witness.Observation) {
 			o.Balances = append(o.Balances, witness.Balance{Item: b.Item, Value: b.Balance})
 		}
 	}
-	if !o.InDoubt || v.set.Order == record.OrderSerial || v.anyOrder() && r.ID != "" {
+	return v.together(o, r.ID != "")
+}
+
+// together returns an observation of one node, divided into the balances that it had at the same moment.
+func (v *evidence) together(o witness.Observation, named bool) (list []witness.Observation) {
+	if !o.InDoubt || v.set.Order == record.OrderSerial || v.anyOrder() && named {
 		return []witness.Observation{o}
 	}
 	// Commands without a common item overtake each other, and unnamed nodes differ from item to item.
@@ -218,7 +238,7 @@ func (v *evidence) inherited(r *replica, b *record.Printed) bool {
 	switch stale := v.set.Console.Stale; {
 	case stale == nil: // a record that does not say what nodes had
 		return r.Inherited
-	case r.After > 0:
+	case r.After > 0 || slices.Contains(v.set.Console.NeverHad, r.ID):
 		return false
 	case r.Live || r.Until > 0: // it may have learned what another node has
 		_, lags := stale[r.ID]

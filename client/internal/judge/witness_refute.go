@@ -41,9 +41,11 @@ type refutation struct {
 // refutations returns a check for each of the smallest groups without a witness.
 func (v *evidence) refutations(s *solution) (list []finding) {
 	budget := refuteSteps
+	s.reasons = map[*witness.Problem]*finding{}
 	for _, g := range s.refuted {
 		r := &refutation{evidence: v, hypothesis: s.hypothesis, group: g, final: map[int64]int64{}, budget: &budget}
-		list = append(list, r.check())
+		reason := r.check()
+		list, s.reasons[g] = append(list, reason), &reason
 	}
 	return list
 }
@@ -161,7 +163,7 @@ func (r *refutation) blame(p *witness.Problem, reason kind, format string, wrong
 		blamed.Transfers, lines = append(blamed.Transfers, s.Transfer), append(lines, r.commands[s.ID].Line)
 	}
 	c := r.fail(reason, blamed.Items(), format, firstFew(steps, maxNamed, func(s witness.Step) string { return r.commands[s.ID].Text }))
-	c.lines = lines
+	c.lines, c.transfers = lines, blamed.Transfers
 	return c, true
 }
 
@@ -220,7 +222,7 @@ func (r *refutation) wrongObservation(p *witness.Problem) finding {
 		if command.Kind == testset.Transfer {
 			c = r.fail(kindWithoutMajority, items, "%s is reported as committed, but had no majority", command.Text)
 		}
-		if c.lines = []int{command.Line}; a.Text != "" {
+		if c = c.onCommand(command); a.Text != "" {
 			c.add("; the program printed: %s", a.Text)
 		}
 		return c

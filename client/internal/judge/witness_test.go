@@ -8,7 +8,9 @@ import (
 	"strconv"
 	"strings"
 	"testing"
+	"time"
 
+	"paxbank/client/internal/witness"
 	"paxbank/client/outcome"
 	"paxbank/client/record"
 	"paxbank/client/testset"
@@ -92,6 +94,15 @@ func TestWitness(t *testing.T) {
 		{locks, "(1,2,1) (1,3,2) || 1=9 2=11 3=10 #1=committed", Fail, "contradict the answer to (1, 3, 2)"},
 		{locks, "(1,2,1) | n1 | 1=10 2=10 #0=committed", Fail, "reported as committed"},
 		{locks, "(1,2,1) F(n1) (2) || 1=9 2=11 #2=failed", Fail, "want value"},
+		{locks, "(1,2,1) (1) || 1=9 2=11 #1=failed", Fail, "want value"},
+		{locks, "F(n5) F(n6) (1,3001,4) R(n5) R(n6) F(n2) F(n3) R(n2) R(n3) || 1=6 3001=10", Fail, "the total is 16"},
+		{locks, "F(n5) F(n6) (1,3001,4) R(n5) R(n6) F(n2) F(n3) R(n2) R(n3) || 1=10 3001=10", Pass, ""},
+		{locks, "(1,2,6) F(n3) || 1=4/4/- 2=16/16/-; (2,1,3) | n1 n2 | 1=7 2=13", Fail, WrongLag},
+		{locks, "(1,2,6) F(n3) || 1=4/4/- 2=16/16/-; (2,1,3) | n1 n2 | 1=7/7/10 2=13/13/16", Fail, WrongLag},
+		{locks, "(1,2,6) F(n3) || 1=4/4/- 2=16/16/-; (2,1,3) | n1 n2 | 1=7/7/10 2=13/13/10", Pass, ""},
+		{locks, "(1,2,6) F(n3) || 1=4/4/- 2=16/16/-; (2,1,3) | n1 n2 | 1=7/7/4 2=13/13/16", Pass, ""},
+		{oneLog, "(1,2,1) LF (1,2,1) || 1=8 2=12", Pass, ""},
+		{oneLog, "(1,2,1) F(n1) (1,2,1) || 1=8 2=12", Fail, WrongLag},
 		{local, "(1,2,1) || 1=9 2=10", Unknown, "sender's server alone"},
 		{local, "(1,2,11) || 1=-1 2=10", Fail, "item 1 is -1"},
 	} {
@@ -235,6 +246,134 @@ func TestKeptSetsOfARightBankPass(t *testing.T) {
 				t.Errorf("seed %d: %s with a balance of 700\n%s", seed, v.Verdict, story)
 			}
 		}
+	}
+}
+
+// faultyBank is a right bank of one cluster that nodes leave and join at any time.
+type faultyBank struct {
+	oneLogBank
+	stopped []int // by LF
+}
+
+func (b *faultyBank) transfer(set *record.Set) {
+	from := b.r.Int64N(3)
+	c := transferCommand(from+1, (from+1+b.r.Int64N(2))%3+1, 1+b.r.Int64N(6))
+	set.Set.Commands = append(set.Set.Commands, c)
+	b.batch([]testset.Command{c})
+	b.waiting = nil
+}
+
+func (b *faultyBank) fault(set *record.Set) {
+	n := b.r.IntN(3)
+	c, at := testset.Command{Kind: testset.Fail, Node: nodeName(n)}, slices.Index(b.live, n)
+	switch {
+	case slices.Contains(b.stopped, n):
+		return
+	case at < 0:
+		c.Kind, b.live = testset.Recover, append(b.live, n)
+	case len(b.live) > 1 && b.r.IntN(4) == 0:
+		c, b.stopped = testset.Command{Kind: testset.LeaderFail}, append(b.stopped, n)
+		fallthrough
+	default:
+		b.live = slices.Delete(b.live, at, at+1)
+	}
+	set.Set.Commands = append(set.Set.Commands, c)
+}
+
+func (b *faultyBank) set() *record.Set {
+	set := printedSet(outcome.Rules{NoLockAborts: true})
+	b.live, b.stopped, set.Set.Live = b.r.Perm(3)[:min(1+b.r.IntN(5), 3)], nil, []string{}
+	for n := range b.nodes {
+		if slices.Contains(b.live, n) {
+			set.Set.Live = append(set.Set.Live, nodeName(n))
+		}
+	}
+	for range 1 + b.r.IntN(6) {
+		if b.r.IntN(2) == 0 {
+			b.fault(set)
+		} else {
+			b.transfer(set)
+		}
+	}
+	b.transfer(set)
+	if b.r.IntN(2) == 0 && len(b.live) > 1 {
+		for _, n := range b.stopped {
+			b.nodes[n] = b.balances
+		}
+	}
+	for n := range b.nodes {
+		for item, silent := int64(1), !slices.Contains(b.live, n) && b.r.IntN(2) == 0; item <= 3 && !silent; item++ {
+			set.Console.Balances = append(set.Console.Balances, record.Printed{Node: nodeName(n), Item: item, Balance: b.nodes[n][item]})
+		}
+	}
+	return set
+}
+
+// Majorities are lost and regained, leaders stop and return, and nodes are silent for some sets. The bank passes.
+// It fails if any one node has lost money, which no state of its cluster has.
+func TestFaultsAcrossKeptSets(t *testing.T) {
+	verdicts := map[Verdict]int{}
+	for seed := range uint64(250) {
+		start := [4]int64{0, 10, 10, 10}
+		b := &faultyBank{oneLogBank: oneLogBank{r: rand.New(rand.NewPCG(seed, 4)), balances: start, nodes: [3][4]int64{start, start, start}}}
+		var carry Carry
+		story, undecidable := "", false
+		for range 4 {
+			set := b.set()
+			story += fmt.Sprintln(set.Set.Live, firstFew(set.Set.Commands, 9, func(c testset.Command) string { return c.Kind.String() + c.Node + c.Text }), b.nodes, len(set.Console.Balances))
+			damaged, console := *set, *set.Console
+			console.Balances, damaged.Console = slices.Clone(console.Balances), &console
+			carry.Begin(set)
+			// Silent nodes can leave open what a set began with.
+			undecidable = undecidable || len(console.Balances) == 0 || len(set.Console.Open) > 0
+			v := Set(set, nil)
+			if verdicts[v.Verdict]++; v.Verdict == Fail || v.Verdict == Unknown && !undecidable {
+				t.Errorf("seed %d: %s: %s\n%s", seed, v.Verdict, v.Checks[0].Message, story)
+				break
+			}
+			if !undecidable {
+				lost := &console.Balances[b.r.IntN(len(console.Balances))]
+				lost.Balance -= 1 + b.r.Int64N(3)
+				if carry.Begin(&damaged); Set(&damaged, nil).Verdict == Pass {
+					t.Errorf("seed %d: pass with %+v\n%s", seed, *lost, story)
+				}
+			}
+			carry.End(set)
+		}
+	}
+	if verdicts[Unknown]*20 > verdicts[Pass] {
+		t.Errorf("too many sets are unknown: %v", verdicts)
+	}
+}
+
+// The answers are in the order in which the transfers took effect, which is far from that of the file.
+func TestAnswersGuideTheSearch(t *testing.T) {
+	r, set := rand.New(rand.NewPCG(1, 5)), printedSet(outcome.Rules{NoLockAborts: true})
+	set.Console, set.QuorumAtEnd = nil, []string{"c1", "c2", "c3"}
+	const transfers, items = 2000, 12
+	set.Set.Commands, set.Calls = make([]testset.Command, transfers), make([]record.Call, transfers)
+	balances := map[int64]int64{}
+	for at, i := range r.Perm(transfers) {
+		from := r.Int64N(items)
+		c, o := transferCommand(from+1, (from+1+r.Int64N(items-1))%items+1, 1+r.Int64N(9)), outcome.Failed
+		if 10+balances[c.From] >= c.Amount {
+			o, balances[c.From], balances[c.To] = outcome.Committed, balances[c.From]-c.Amount, balances[c.To]+c.Amount
+		}
+		set.Set.Commands[i], set.Calls[i] = c, record.Call{Command: c, Kind: "intra", Batch: 1, Start: time.Duration(2 * at), End: time.Duration(2*at + 1), Reply: outcome.Reply{Outcome: o}}
+	}
+	for n := range 9 {
+		node := record.Node{ID: nodeName(n), Cluster: set.QuorumAtEnd[n/3], Live: true, Reachable: true, Balances: map[int64]int64{}}
+		for item := int64(1); item <= items && n < 3; item++ {
+			node.Balances[item] = 10 + balances[item]
+		}
+		set.Nodes, set.LiveAtEnd = append(set.Nodes, node), append(set.LiveAtEnd, node.ID)
+	}
+	if v := Set(set, nil); v.Verdict != Pass {
+		t.Errorf("%s: %+v", v.Verdict, v.Checks[0])
+	}
+	v := &evidence{index: newIndex(set)}
+	if open := v.unsettled(&solution{unsettled: []*witness.Problem{{}}}); len(open) != 1 || open[0].verdict != Unknown {
+		t.Errorf("a search that ran out gives %+v", open)
 	}
 }
 

@@ -26,6 +26,7 @@ type Submission struct {
 	Notices                       []string // how its files were read and repaired
 	// Who is what the course site says about its students. HandIn says which attempt it is, and whether it is late.
 	Who, HandIn string
+	NotJudged   []string // what its score does not cover
 	// Obstacle is why no set was run, if the submission itself is the reason.
 	Obstacle string
 	// Attention is why it needs a look, or "". Next is what to do then.

@@ -1,0 +1,189 @@
+package judge
+
+import (
+	"math"
+	"slices"
+
+	"paxbank/client/internal/witness"
+	"paxbank/client/oracle"
+	"paxbank/client/record"
+	"paxbank/client/testset"
+)
+
+// printed is what a console showed of a set, with what is possible.
+type printed struct {
+	*record.Console
+	*evidence
+	best *solution
+	// leadersBack: the set is taken to end with the return of the nodes that LF stopped.
+	leadersBack bool
+}
+
+// expectPrinted predicts a set that was run with a console. Which leaders failed is not known.
+func expectPrinted(set *record.Set) (*oracle.Expectation, error) {
+	may := map[int64]oracle.Values{}
+	for _, item := range set.Console.Open {
+		may[item] = oracle.Values{Hi: math.MaxInt64}
+	}
+	opt := oracle.Options{Order: set.Order, Semantics: set.Semantics, Start: set.StartBalances, May: may, Kept: set.StartBalances != nil, Outdated: set.Outdated, Down: set.Down}
+	opt.Unsupervised, opt.NoLockAborts = true, set.Rules.NoLockAborts
+	return oracle.Expect(&set.Set, set.Topology, opt)
+}
+
+// printedBy indexes what a console showed, without a search.
+func printedBy(set *record.Set) (*printed, error) {
+	e, err := expectPrinted(set)
+	if err != nil {
+		return nil, err
+	}
+	return &printed{Console: set.Console, evidence: newEvidence(newIndex(set), e, set.Console)}, nil
+}
+
+// searchPrinted searches for the witness of a console's set. A leader that LF stopped may be back when the
+// set has ended, so that is tried if nothing else explains the balances.
+func searchPrinted(set *record.Set, solve func(*evidence) *solution) (*printed, error) {
+	p, err := printedBy(set)
+	if err != nil {
+		return nil, err
+	}
+	if p.best = solve(p.evidence); p.best.distance == 0 || !p.course() || leaderFailures(set) == 0 {
+		return p, nil
+	}
+	back, err := printedBy(withLeadersBack(set))
+	if err != nil {
+		return nil, err
+	}
+	back.best, back.leadersBack = solve(back.evidence), true
+	if back.best.distance < p.best.distance || back.best.distance == p.best.distance && p.allEqual() {
+		return back, nil
+	}
+	return p, nil
+}
+
+func wholeBudget(v *evidence) *solution { return v.solve(witnessSteps) }
+
+// withLeadersBack returns the set with an R at its end for each node that only an LF can have stopped.
+func withLeadersBack(set *record.Set) *record.Set {
+	out, last := *set, set.Set.Commands[len(set.Set.Commands)-1].Line
+	out.Set.Commands = slices.Clone(set.Set.Commands)
+	for _, n := range set.Topology.Nodes() {
+		live := set.Set.Live == nil || slices.Contains(set.Set.Live, n.ID)
+		for i := range set.Set.Commands {
+			if c := &set.Set.Commands[i]; c.Node == n.ID && (c.Kind == testset.Fail || c.Kind == testset.Recover) {
+				live = c.Kind == testset.Recover
+			}
+		}
+		if live {
+			out.Set.Commands = append(out.Set.Commands, testset.Command{Kind: testset.Recover, Node: n.ID, Line: last, Text: "R(" + n.ID + ")"})
+		}
+	}
+	return &out
+}
+
+// allEqual reports whether every node that was live at the start shows the same balances.
+func (p *printed) allEqual() bool {
+	shown := map[int64]int64{}
+	for _, b := range p.balances {
+		if p.set.Set.Live != nil && !slices.Contains(p.set.Set.Live, b.Node) {
+			continue
+		}
+		if other, seen := shown[b.Item]; seen && other != b.Balance {
+			return false
+		}
+		shown[b.Item] = b.Balance
+	}
+	return true
+}
+
+// Printed returns how many of the balances that a console showed of a set are what the test set gives, and
+// how many are not.
+func Printed(set *record.Set) (right, wrong int) {
+	p, err := printedBy(set)
+	if err != nil {
+		return 0, 0
+	}
+	for i := range p.Balances {
+		b := &p.Balances[i]
+		if allowed, known := p.possible(b.Node, b.Item); known && allowed.Contains(b.Balance) {
+			right++
+		} else if known {
+			wrong++
+		}
+	}
+	return right, wrong
+}
+
+// Reading says whether more time can change the verdict of what a console has shown so far.
+type Reading struct {
+	Verdict Verdict
+	// Mendable: it does not pass, and transfers or messages that are under way could still make it right.
+	Mendable bool
+	// LeftOut are the transfers that a pass takes as not committed. It rests on their never taking effect.
+	LeftOut []int
+}
+
+// Read judges a reading of a console's set, for the loop that waits until it is settled.
+func Read(set *record.Set, expected []testset.Expectation) Reading {
+	j := examine(set, expected, historySteps)
+	if j.verdict != Pass {
+		return Reading{Verdict: j.verdict, Mendable: MayStillPass(set)}
+	}
+	return Reading{Verdict: Pass, LeftOut: j.printed.leftOut()}
+}
+
+// LeftOut returns the positions of the transfers that the witness of a console's set does not commit.
+func LeftOut(set *record.Set) (commands []int) {
+	p, _ := searchPrinted(asJudged(set, nil), wholeBudget) // nil with an error
+	return p.leftOut()
+}
+
+func (p *printed) leftOut() (commands []int) {
+	if p == nil {
+		return nil
+	}
+	for _, step := range p.best.steps {
+		if step.Fate != witness.Committed && step.ID < len(p.set.Set.Commands) {
+			commands = append(commands, step.ID)
+		}
+	}
+	return commands
+}
+
+// MayStillPass reports whether transfers and messages that are under way could still make the balances of a
+// console's set right: each is one that its item can have on the way.
+func MayStillPass(set *record.Set) bool {
+	set = asJudged(set, nil)
+	if set.Semantics == record.SemanticsCourse && leaderFailures(set) > 0 {
+		return mayStillPass(set) || mayStillPass(withLeadersBack(set))
+	}
+	return mayStillPass(set)
+}
+
+func mayStillPass(set *record.Set) bool {
+	e := Predict(set)
+	if e == nil {
+		return false
+	}
+	v, tried := newEvidence(newIndex(set), e, &record.Console{Balances: set.Console.Balances, Open: set.Console.Open, Pending: set.Console.Pending}), 0
+	for h := range v.hypotheses {
+		if tried++; tried > maxListed || v.underWay(h) {
+			return true
+		}
+	}
+	return false
+}
+
+func (v *evidence) underWay(h *hypothesis) bool {
+	p := v.problem(h)
+	spans := reachable(p)
+	for _, o := range p.Observations {
+		for _, b := range o.Balances {
+			span, named := spans[b.Item]
+			moving := named && o.Until > 0 && span[0] <= b.Value && b.Value <= span[1]
+			if !moving && b.Value != v.start(b.Item) && !v.stale(h.replica(&o).ID, b.Item, b.Value) {
+				return false
+			}
+		}
+	}
+	return true
+}

@@ -1,0 +1,184 @@
+package judge
+
+import (
+	"fmt"
+	"slices"
+	"strconv"
+
+	"paxbank/client/record"
+	"paxbank/client/testset"
+)
+
+// Gap is something that was not judged, so that a pass does not cover it. The JSON names are those of
+// summary.json.
+type Gap struct {
+	// Kind identifies it for programs, such as "reads-without-pattern".
+	Kind  string `json:"kind"`
+	Count int    `json:"count"`
+	// What was not judged, with its number: "2 reads".
+	What string `json:"what"`
+	// Remedy says how to get it judged.
+	Remedy string `json:"remedy"`
+	// Sets are those that have the gap, where the gaps of several are combined.
+	Sets []int `json:"sets,omitempty"`
+}
+
+// String returns the gap as a sentence.
+func (g Gap) String() string {
+	where := ""
+	if len(g.Sets) == 1 {
+		where = fmt.Sprintf(" (set %d)", g.Sets[0])
+	} else if len(g.Sets) > 1 {
+		where = fmt.Sprintf(" (sets %s)", firstFew(g.Sets, maxNamed, strconv.Itoa))
+	}
+	return fmt.Sprintf("%s not judged%s: %s", g.What, where, g.Remedy)
+}
+
+type gapKind string
+
+const (
+	gapNotRun            gapKind = "sets-not-run"
+	gapReadPattern       gapKind = "reads-without-pattern"
+	gapReadsUnanswered   gapKind = "reads-without-answer"
+	gapReadsUnattributed gapKind = "reads-not-attributed"
+	gapReplicas          gapKind = "replicas-not-shown"
+	gapViews             gapKind = "views-not-shown"
+	gapRows              gapKind = "rows-not-shown"
+	gapLeaderStop        gapKind = "leader-stop-not-shown"
+	gapMoved             gapKind = "moved-items"
+	gapLocalCredits      gapKind = "local-credits"
+	gapSituation         gapKind = "situation-not-reached"
+	gapReplication       gapKind = "replication-not-seen"
+	gapReasons           gapKind = "reasons-of-refusals"
+	gapDisputed          gapKind = "disputed-items"
+)
+
+var gapWords = map[gapKind]struct{ one, many, remedy string }{
+	gapNotRun:            {"set", "sets", "not run, but counted in the maximum; --sets selects what to run"},
+	gapReadPattern:       {"read", "reads", "add `read` to the description of the console, and to its `type` if it has one"},
+	gapReadsUnanswered:   {"read without an answer", "reads without an answer", "let `read` also match what the program prints when it has no balance"},
+	gapReadsUnattributed: {"read", "reads", "the answers to equal reads cannot be told apart; read an item once in a set"},
+	gapReplicas:          {"replica", "replicas", "the console did not show their balances; let `ask` show each node by name"},
+	gapViews:             {"check of views", "checks of views", "nobody asked for them; a console needs `view` and a command in `ask`, and nodes need Inspect.Views"},
+	gapRows:              {"row of the expected file", "rows of the expected file", "a console shows only balances and views; the others need the contract or an adapter"},
+	gapLeaderStop:        {"LF", "LFs", "every node has the final balances, so none shows that it was stopped; ask before the leader returns"},
+	gapMoved:             {"balance", "balances", "the console may have moved its item to another cluster; moves need the contract or an adapter"},
+	gapLocalCredits:      {"credit", "credits", "a receiver learns of it at the next consensus; add a set in which it has to spend that money"},
+	gapSituation:         {"situation", "situations", "the bank did not reach it; the set's remark names the line, and `explore` derives faults from this bank's messages"},
+	gapReplication:       {"check of replication", "checks of replication", "not all messages between the nodes could be seen; let the nodes use the addresses of Configure"},
+	gapReasons:           {"refusal", "refusals", "after a timeout, their reasons are checked only one by one; repeat the set on an idle machine"},
+	gapDisputed:          {"item", "items", "its replicas differed after an earlier set, which has paid for that; mend that set first"},
+}
+
+func newGap(kind gapKind, count int) Gap {
+	w := gapWords[kind]
+	if count != 1 {
+		w.one = w.many
+	}
+	return Gap{Kind: string(kind), Count: count, What: fmt.Sprintf("%d %s", count, w.one), Remedy: w.remedy}
+}
+
+// omission is a Gap without its text.
+type omission struct {
+	kind  gapKind
+	count int
+}
+
+// skip notes that some things of a kind were not judged.
+func (j *judgement) skip(kind gapKind, count int) {
+	if count > 0 {
+		j.gaps = append(j.gaps, omission{kind, count})
+	}
+}
+
+// Gaps combines the gaps of sets by kind, in the order in which they first show.
+func Gaps(sets []SetVerdict) (all []Gap) {
+	for i := range sets {
+		for _, g := range sets[i].NotJudged {
+			k := slices.IndexFunc(all, func(o Gap) bool { return o.Kind == g.Kind })
+			if k < 0 {
+				k, all = len(all), append(all, Gap{})
+			}
+			sum := newGap(gapKind(g.Kind), all[k].Count+g.Count)
+			sum.Sets = merged(all[k].Sets, []int{sets[i].Set})
+			all[k] = sum
+		}
+	}
+	return all
+}
+
+// coverNodes notes what the findings of a set on nodes leave out.
+func (j *judgement) coverNodes() {
+	views := 0
+	for i := range j.findings {
+		switch f := &j.findings[i]; {
+		case f.kind == kindSituation && f.remark:
+			j.skip(gapSituation, 1)
+		case f.kind == kindReplication && f.remark:
+			j.skip(gapReplication, 1)
+		case f.row != nil && f.row.Check == testset.CheckViews && j.set.NoViews:
+			views++
+		}
+	}
+	j.skip(gapViews, views)
+}
+
+// coverRows notes the rows of the expected file that a console cannot show. Without rows, an LF is what
+// views would have been asked for.
+func (j *judgement) coverRows(expected []testset.Expectation) {
+	views, others := 0, 0
+	for i := range expected {
+		switch e := &expected[i]; {
+		case !e.Applies(j.set.Set.Number) || shownByConsole(j.set, e):
+		case e.Check == testset.CheckViews:
+			views++
+		default:
+			others++
+		}
+	}
+	if j.set.NoViews && leaderFailures(j.set) > 0 {
+		views = max(views, 1)
+	}
+	j.skip(gapViews, views)
+	j.skip(gapRows, others)
+}
+
+// coverBalances notes the replicas and balances that the witness of a console's set did not have to explain.
+func (j *judgement) coverBalances(p *printed) {
+	used := map[int]bool{}
+	for _, item := range p.e.Items() {
+		c, _ := p.e.Cluster(item)
+		used[c] = true
+	}
+	silent, moved := 0, 0
+	for _, r := range p.best.replicas {
+		if r.ID != "" && used[r.cluster] && len(p.byNode[r.ID]) == 0 {
+			silent++
+		}
+	}
+	for i := range p.balances {
+		b := &p.balances[i]
+		held := func(r replica) bool { return r.ID == b.Node && p.e.Holds(r.cluster, r.Replica, b.Item) }
+		if p.movesItems() && !slices.ContainsFunc(p.best.replicas, held) {
+			moved++
+		}
+	}
+	j.skip(gapReplicas, silent)
+	j.skip(gapMoved, moved)
+	if p.leadersBack {
+		j.skip(gapLeaderStop, leaderFailures(j.set))
+	}
+}
+
+func (v *evidence) movesItems() bool {
+	return slices.ContainsFunc(v.commands, func(c testset.Command) bool { return c.Kind == testset.Move || c.Kind == testset.Reshard })
+}
+
+func leaderFailures(set *record.Set) (n int) {
+	for i := range set.Set.Commands {
+		if set.Set.Commands[i].Kind == testset.LeaderFail {
+			n++
+		}
+	}
+	return n
+}
