@@ -98,25 +98,21 @@ func Collect(paths []string, bulk Bulk, known Known) (submissions []Submission, 
 		return nil, nil, err
 	}
 	c := &collector{Known: known, bulk: bulk, folders: map[string]*folder{}}
-	archives := 0
-	for _, p := range given {
-		if !p.Folder && isArchive(p.Path) {
-			archives++
-		}
+	for i, p := range given {
+		given[i].reading = c.folder(filepath.Dir(p.Path)).found[p.Base()]
+	}
+	classes, err := c.classes(given)
+	if err != nil {
+		return nil, nil, err
 	}
 	var parts, members []Part
 	for _, p := range given {
-		beside := c.folder(filepath.Dir(p.Path))
-		p.reading = beside.found[p.Base()]
-		inside, isClass, err := c.asClass(p, archives == 1, len(given) == 1)
-		switch {
-		case err != nil:
-			return nil, nil, err
+		switch inside, isClass := classes[p.Path]; {
 		case isClass:
 			members = append(members, inside...)
 			c.notes = append(c.notes, p.Base()+" is read as a whole class (--bulk no: as one submission)")
 		case p.reading.Site != "": // its other files belong to it, whichever were named
-			parts = append(parts, beside.byKey[p.reading.Key]...)
+			parts = append(parts, c.folder(filepath.Dir(p.Path)).byKey[p.reading.Key]...)
 		default:
 			parts = append(parts, p)
 		}
@@ -125,6 +121,38 @@ func Collect(paths []string, bulk Bulk, known Known) (submissions []Submission, 
 		return nil, nil, fmt.Errorf("there are %d submissions; the limit is %d", len(submissions), maxSubmissions)
 	}
 	return submissions, c.notes, nil
+}
+
+// classes returns the parts of those among the given paths that are whole classes. An archive among mostly those of
+// students is a student's too, whatever it contains: else a student could hand in files under the ids of others.
+func (c *collector) classes(given []Part) (map[string][]Part, error) {
+	classes, archives, students := map[string][]Part{}, 0, 0
+	for _, p := range given {
+		if !p.Folder && isArchive(p.Path) {
+			archives++
+		}
+	}
+	for _, p := range given {
+		inside, isClass, err := c.asClass(p, archives == 1, len(given) == 1)
+		switch {
+		case err != nil:
+			return nil, err
+		case isClass:
+			classes[p.Path] = inside
+		case !p.Folder && isArchive(p.Path) && p.reading.Site == "":
+			students++
+		}
+	}
+	if students <= len(classes) || c.bulk == BulkYes {
+		return classes, nil
+	}
+	for _, p := range given {
+		if _, isClass := classes[p.Path]; isClass && !c.Paths[p.Path] {
+			delete(classes, p.Path)
+			c.notes = append(c.notes, p.Base()+" is read as one submission, like the others (name it alone if it is a download)")
+		}
+	}
+	return classes, nil
 }
 
 // asClass returns the parts of p if it is a whole class.
@@ -169,6 +197,11 @@ func (c *collector) asClass(p Part, onlyArchive, onlyPath bool) (parts []Part, i
 
 // unpackedDownload returns the parts in a folder that has several submissions with a site's names, or nil.
 func (c *collector) unpackedDownload(dir string) []Part {
+	for known, wasClass := range c.Paths {
+		if !wasClass && filepath.Dir(known) == filepath.Dir(dir) { // it lies among submissions
+			return nil
+		}
+	}
 	f, entries := c.folder(dir), map[string]entry{}
 	for _, p := range f.parts {
 		entries[p.Base()] = entry{folder: p.Folder}

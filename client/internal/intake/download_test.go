@@ -38,6 +38,24 @@ func TestDownloadThatCannotBeReadWhole(t *testing.T) {
 	}
 }
 
+func TestStudentCannotHandInAClass(t *testing.T) {
+	project := testenv.Zip(t, files{"main.go": ""})
+	class := testenv.Zip(t, files{"leeann_11_101_a.zip": project, "wubo_12_102_a.zip": project})
+	for want, handedIn := range map[string]files{
+		"ann|bob|eve":            {"ann.zip": project, "bob.zip": project, "eve.zip": class},
+		"eve_13|ngcy_14":         {"eve_13_103_a.zip": class, "ngcy_14_104_a.zip": project},
+		"late|leeann_11|wubo_12": {"all.zip": class, "late.zip": project},
+	} {
+		var names []string
+		for _, s := range collect(t, handedIn, BulkAuto) {
+			names = append(names, s.Name)
+		}
+		if got := strings.Join(names, "|"); got != want {
+			t.Errorf("%s, want %s", got, want)
+		}
+	}
+}
+
 func TestOneSubmissionOverItsLimit(t *testing.T) {
 	class := testenv.TarGz(t, files{"ann/main.go": strings.Repeat("0", 1<<20), "bob/main.go": "b", "bob/same": "-> main.go"})
 	found := collect(t, files{"all.tgz": class}, BulkAuto)
