@@ -142,6 +142,7 @@ var arrows = []arrow{
 	{from: "client/internal/invoked", only: []string{}, why: "every package that writes a message may import it"},
 	{from: "client/internal/markup", only: []string{}, why: "a message is marked up without knowing whose it is"},
 	{from: "client/internal/dialogue", never: []string{"client/check", "client/cause", "client/internal/judge"}, direct: true, why: "what the user types changes no verdict"},
+	{from: "client/internal/printout", never: []string{"client/harness", "client/launch"}, why: "a saved output is judged without running anything"},
 	{from: "client/outcome", only: []string{}, why: "the words for outcomes depend on nothing"},
 	{from: "client/testset", only: []string{"client/internal/table", "client/outcome", "internal/topology"},
 		why: "a test set is read before anything else is known"},

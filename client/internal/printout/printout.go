@@ -1,0 +1,121 @@
+// Package printout has the verdict on an output that a program printed earlier, and writes it for
+// the command transcript.
+package printout
+
+import (
+	"fmt"
+	"io"
+	"slices"
+	"strconv"
+	"strings"
+
+	"paxbank/client/cause"
+	"paxbank/client/check"
+	"paxbank/client/escape"
+	"paxbank/client/record"
+)
+
+// Verdict is the verdict on an output.
+type Verdict struct {
+	Output    string        `json:"output"`
+	Verdict   check.Verdict `json:"verdict"`
+	Passed    int           `json:"passed"`
+	NotJudged []check.Gap   `json:"not_judged,omitempty"`
+	Sets      []judgedSet   `json:"sets"`
+}
+
+type judgedSet struct {
+	Set       int           `json:"set"`
+	Verdict   check.Verdict `json:"verdict"`
+	Checks    []check.Check `json:"checks"`
+	Causes    []check.Cause `json:"causes,omitempty"`
+	NotJudged []check.Gap   `json:"not_judged,omitempty"`
+	record    record.Set
+}
+
+// Judge checks the balances of an output.
+func Judge(path string, sets []record.Set) Verdict {
+	r, verdicts := Verdict{Output: path}, cause.JudgeRun(sets, nil)
+	for i, v := range verdicts {
+		if v.Verdict == check.Pass {
+			r.Passed++
+		}
+		r.Sets = append(r.Sets, judgedSet{v.Set, v.Verdict, v.Checks, v.Causes, v.NotJudged, sets[i]})
+	}
+	all := check.Combine(verdicts)
+	r.Verdict, r.NotJudged = all.Verdict, all.NotJudged
+	return r
+}
+
+// Silent returns the numbers of the sets without balances.
+func (r *Verdict) Silent() (sets []string) {
+	for i := range r.Sets {
+		if r.Sets[i].record.Console.Read == 0 {
+			sets = append(sets, strconv.Itoa(r.Sets[i].Set))
+		}
+	}
+	return sets
+}
+
+// maxMistakes is the number of wrong or missing balances that are printed for a set.
+const maxMistakes = 5
+
+// Print prints what is wrong or missing, and the verdict.
+func (r *Verdict) Print(w io.Writer) error {
+	var b strings.Builder
+	for i := range r.Sets {
+		v := &r.Sets[i]
+		if v.record.Console.Read == 0 {
+			continue
+		}
+		for _, c := range v.Causes {
+			fmt.Fprintf(&b, "%s: set %d fails: %s\n", r.Output, v.Set, c.Title)
+			if c.Suspects != nil {
+				fmt.Fprintf(&b, "    %s\n", escape.Text(c.Evidence))
+			}
+		}
+		shown := 0
+		for k := range v.Checks {
+			if c := &v.Checks[k]; c.Verdict != check.Pass {
+				if shown++; shown <= maxMistakes {
+					r.mistake(&b, &v.record, c)
+				}
+			}
+		}
+		if shown > maxMistakes {
+			fmt.Fprintf(&b, "%s: set %d: %d more items are wrong or missing\n", r.Output, v.Set, shown-maxMistakes)
+		}
+	}
+	if silent := r.Silent(); silent != nil {
+		fmt.Fprintf(&b, "%s: no balances were found of set %s\n", r.Output, strings.Join(silent, ", "))
+		if i := slices.IndexFunc(r.Sets, func(s judgedSet) bool { return s.record.Console.Read == 0 && s.record.Console.End != "" }); i >= 0 {
+			fmt.Fprintf(&b, "%s: set %d: this was not understood:\n", r.Output, r.Sets[i].Set)
+			for line := range strings.SplitSeq(r.Sets[i].record.Console.End, "\n") {
+				fmt.Fprintf(&b, "    %s\n", escape.Text(line))
+			}
+		}
+	}
+	for _, gap := range r.NotJudged {
+		fmt.Fprintf(&b, "%s: %s\n", r.Output, gap)
+	}
+	fmt.Fprintf(&b, "%s: %s, %d of %d sets passed\n", r.Output, r.Verdict, r.Passed, len(r.Sets))
+	_, err := io.WriteString(w, b.String())
+	return err
+}
+
+// mistake prints a check that did not pass: with the line of the output, if a balance is wrong.
+func (r *Verdict) mistake(b *strings.Builder, set *record.Set, c *check.Check) {
+	text, _, _ := strings.Cut(c.Message, "\n")
+	for _, p := range set.Console.Balances {
+		if len(c.Balances) > 0 && p.Item == c.Item && p.Node == c.Balances[0].Node {
+			text = "item " + set.Topology.ItemName(c.Item) + " is " + c.Actual
+			if len(c.Nodes) > 0 {
+				text += " on " + strings.Join(c.Nodes, " ")
+			}
+			text += ", want " + c.Expected
+			fmt.Fprintf(b, "%s:%d: set %d: %s\n    %s\n", r.Output, p.Line, set.Set.Number, escape.Text(text), escape.Text(p.Text))
+			return
+		}
+	}
+	fmt.Fprintf(b, "%s: set %d: %s\n", r.Output, set.Set.Number, escape.Text(text))
+}
