@@ -1,7 +1,6 @@
 package grade
 
 import (
-	"cmp"
 	"crypto/sha256"
 	"fmt"
 	"path"
@@ -95,22 +94,21 @@ func shortened(text string, length int) string {
 	return text
 }
 
-// endOf returns the end of an output, to be added to a note. A line that matters comes first, unless it is part of that.
+// endOf returns the end of an output, to be added to a note. Tables cut a note short, so the line that
+// matters comes first, unless the output is as short as a line.
 func endOf(output, line string) string {
 	end := []rune(strings.Join(strings.Fields(output), " "))
-	text := string(end[max(0, len(end)-maxEnd):])
-	switch line = strings.Join(strings.Fields(line), " "); {
-	case text == "":
+	if len(end) == 0 {
 		return ""
-	case len(end) > maxEnd:
-		text = "…" + text
 	}
-	text = "; the end of its output: " + text
-	// Programs print the place of a diagnostic in ways of their own.
-	if _, message, _ := strings.Cut(line, ": "); strings.Contains(text, cmp.Or(message, line)) {
+	text := "; the end of its output: " + string(end)
+	if len(end) > maxEnd {
+		text = "; the end of its output: …" + string(end[len(end)-maxEnd:])
+	}
+	if line == "" || len(end) <= columns {
 		return text
 	}
-	return "; " + shortened(line, maxSymptom) + text
+	return "; " + shortened(strings.TrimSpace(line), maxSymptom) + text
 }
 
 // failure returns how the build of a submission failed, if that waits for staff, or nil.

@@ -37,7 +37,7 @@ var (
 	otherSystem      = Review{"it depends on the student's machine", "Read its report. Then correct a copy and grade that, or set a score in `overrides`."}
 	otherShell       = Review{"it needs bash, and sh is not bash here", "Start its script with bash in a copy and grade that, or set a score in `overrides`."}
 	oldCompiler      = Review{"the compiler does not fit its source", "Install the version that it was written for, and grade again."}
-	unexplainedBuild = Review{"its build failed, and nothing shows whose fault that is", "Read build.log. If this machine lacks something, install it and grade again." + seeGroups}
+	unexplainedBuild = Review{"its build failed for an unknown reason", "Read build.log. If this machine lacks something, install it and grade again." + seeGroups}
 	misfitBuild      = Review{"the build command does not fit its folders", "Correct it: " + supplyDescription + "."}
 	unreadOutput     = Review{"its console could not be read", "Read its report. Then " + supplyDescription + ", or set a score in `overrides`."}
 )
