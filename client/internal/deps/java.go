@@ -77,6 +77,7 @@ func fetchJava(ctx context.Context, f *fetcher) error {
 	}
 	r := newResolver(newRepository(f, registries))
 	defer r.client.CloseIdleConnections()
+	r.maven = maven.defaults()
 	_, r.gradle = f.declared[gradleFile]
 	var poms []*element
 	for _, file := range f.declared.find("pom.xml") {
@@ -84,7 +85,7 @@ func fetchJava(ctx context.Context, f *fetcher) error {
 		poms, r.local[pom.identity().artifact()] = append(poms, pom), pom
 	}
 	for _, pom := range poms {
-		r.needProject(ctx, pom, maven.defaultPlugins(), coordinatesIn(f.declared[goalsFile]))
+		r.needProject(ctx, pom, coordinatesIn(f.declared[goalsFile]))
 	}
 	for _, c := range coordinatesIn(f.declared[gradleFile]) {
 		r.need(ctx, visit{coordinate: c, origin: origin{plugin: c.isGradlePlugin()}})

@@ -60,7 +60,12 @@ func (c *class) mirror(served files, dir string) {
 
 // resolving returns a class whose Java files are fetched, and never built.
 func resolving(t testing.TB, served files) *class {
-	t.Setenv("PATH", "") // without the default plugins of an installed Maven
+	maven := t.TempDir()
+	testenv.WriteFiles(t, maven, files{"lib/maven-core-3.x.jar": testenv.Zip(t, files{"org/apache/maven/messages/build.properties": "version=3.8.7\n"}), "bin/mvn": ""})
+	if err := os.Chmod(filepath.Join(maven, "bin/mvn"), 0o755); err != nil {
+		t.Fatal(err)
+	}
+	t.Setenv("PATH", filepath.Join(maven, "bin"))
 	c := &class{TB: t, store: filepath.Join(t.TempDir(), "store"), policy: sandbox.Policy{Mode: sandbox.Auto}}
 	c.mirror(served, "")
 	return c
@@ -90,12 +95,13 @@ func (c *class) provide(project files, missed ...string) (env Environment, names
 
 func TestWhatAPOMNeeds(t *testing.T) {
 	served := published(t, files{
-		"x:parent:1":  "<properties><v>2</v></properties><dependencyManagement>" + needs("x:bom:1 <type>pom</type><scope>import</scope>") + "</dependencyManagement>",
-		"x:bom:1":     "<dependencyManagement>" + needs("x:managed:3", "x:deep:5", "x:unused:1") + "</dependencyManagement>",
-		"x:lib:2":     needs("x:deep:4", "x:ranged:[1,2)", "x:unused:1 <scope>test</scope>", "x:unused:1 <optional>true</optional>", "x:lib:2"),
-		"x:managed:3": "<distributionManagement><relocation><artifactId>moved</artifactId></relocation></distributionManagement>",
-		"x:protoc:7":  "<packaging>pom</packaging>",
-		"x:moved:3":   "", "x:deep:4": "", "x:deep:5": "", "x:unused:1": "", "x:ranged:1.9": "", "x:ranged:1.10": "", "x:ranged:2": "",
+		"x:parent:1":      "<properties><v>2</v></properties><dependencyManagement>" + needs("x:bom:1 <type>pom</type><scope>import</scope>") + "</dependencyManagement>",
+		"x:bom:1":         "<dependencyManagement>" + needs("x:managed:3", "x:deep:5", "x:unused:1") + "</dependencyManagement>",
+		"x:lib:2":         needs("x:deep:4", "x:ranged:[1,2)", "x:unused:1 <scope>test</scope>", "x:unused:1 <optional>true</optional>", "x:lib:2"),
+		"x:managed:3":     "<distributionManagement><relocation><artifactId>moved</artifactId></relocation></distributionManagement>",
+		"x:generator:1.5": "<prerequisites><maven>3.9.0</maven></prerequisites>",
+		"x:protoc:7":      "<packaging>pom</packaging>",
+		"x:moved:3":       "", "x:deep:4": "", "x:deep:5": "", "x:unused:1": "", "x:ranged:1.9": "", "x:ranged:1.10": "", "x:ranged:2": "",
 		"x:generator:1": "", "x:generator:2-beta": "", "x:processor:1": "", "x:profiled:1": "",
 	})
 	served["/x/protoc/7/protoc-7-"+platform+".exe"] = "program"
@@ -188,13 +194,7 @@ func TestMaven(t *testing.T) {
 		"mvnw":    "exit 1",
 	}
 	// Only the running plugin asks for x:late, as Surefire does for its provider.
-	const script = "./mvnw -q dependency:copy-dependencies dependency:copy -Dartifact=x:late:1; ls target/dependency"
-	for _, fetch := range []bool{true, false} {
-		c.requests.Store(0)
-		if out := c.build(project, fetch, script); !strings.Contains(out, "answer-1.jar\nlate-1.jar") || !fetch && c.requests.Load() > 0 {
-			t.Errorf("%d requests, and it printed:\n%s", c.requests.Load(), out)
-		}
-	}
+	c.expect(project, "./mvnw -q dependency:copy-dependencies dependency:copy -Dartifact=x:late:1; ls target/dependency", "answer-1.jar\nlate-1.jar", "")
 }
 
 func TestStoreOfTheLastRelease(t *testing.T) {

@@ -63,12 +63,19 @@ func (home mavenHome) registries() ([]*registry, error) {
 	return []*registry{{url: centralURL}, {url: pluginPortalURL, pluginsOnly: true}}, nil
 }
 
-var defaultPlugin = regexp.MustCompile(`(maven-[a-z]+-plugin)(?::|</artifactId>\s*<version>)(\d[\w.-]*)`)
+// mavenDefaults is what depends on the installed Maven. What cannot be read of it costs a failed build.
+type mavenDefaults struct {
+	version string            // or ""
+	plugins map[string]string // the versions that it gives to plugins, by name
+}
 
-// defaultPlugins returns the versions that this Maven gives to plugins, by name. What cannot be read here
-// costs a failed build, which names it.
-func (home mavenHome) defaultPlugins() map[string]string {
-	versions := map[string]string{}
+var (
+	defaultPlugin = regexp.MustCompile(`(maven-[a-z]+-plugin)(?::|</artifactId>\s*<version>)(\d[\w.-]*)`)
+	mavenVersion  = regexp.MustCompile(`(?m)^version=(\d\S*)`)
+)
+
+func (home mavenHome) defaults() mavenDefaults {
+	d := mavenDefaults{plugins: map[string]string{}}
 	jars, _ := filepath.Glob(filepath.Join(string(home), "lib/maven-[cm]o*.jar")) // core and model-builder
 	for _, name := range jars {
 		jar, err := zip.OpenReader(name)
@@ -78,12 +85,16 @@ func (home mavenHome) defaultPlugins() map[string]string {
 		for _, file := range []string{"META-INF/plexus/default-bindings.xml", "META-INF/plexus/components.xml", "org/apache/maven/model/pom-4.0.0.xml"} {
 			text, _ := fs.ReadFile(jar, file)
 			for _, m := range defaultPlugin.FindAllStringSubmatch(string(text), -1) {
-				versions[m[1]] = m[2]
+				d.plugins[m[1]] = m[2]
 			}
+		}
+		text, _ := fs.ReadFile(jar, "org/apache/maven/messages/build.properties")
+		if m := mavenVersion.FindSubmatch(text); m != nil {
+			d.version = string(m[1])
 		}
 		jar.Close()
 	}
-	return versions
+	return d
 }
 
 var (
@@ -131,7 +142,7 @@ func (c coordinate) isPrefixGuess() bool { return c.version == latest && c.plugi
 var lifecycle = []string{"clean", "resources", "compiler", "surefire", "jar", "install"}
 
 // needProject adds what a POM of the submission needs. goals are the plugins that its commands name.
-func (r *resolver) needProject(ctx context.Context, pom *element, defaults map[string]string, goals []coordinate) {
+func (r *resolver) needProject(ctx context.Context, pom *element, goals []coordinate) {
 	m := r.inherit(ctx, pom, true, origin{}, nil)
 	r.constrainAll(ctx, m)
 	for _, d := range m.dependencies() {
@@ -151,7 +162,7 @@ func (r *resolver) needProject(ctx context.Context, pom *element, defaults map[s
 		mentions[pluginOf(e).artifact()] = append(mentions[pluginOf(e).artifact()], e)
 	}
 	for _, prefix := range lifecycle {
-		if c := pluginsOfPrefix(prefix, "")[0]; defaults[c.name] != "" || mentions[c.artifact()] != nil {
+		if c := pluginsOfPrefix(prefix, "")[0]; r.maven.plugins[c.name] != "" || mentions[c.artifact()] != nil {
 			plugins = append(plugins, c)
 		}
 	}
@@ -161,7 +172,7 @@ func (r *resolver) needProject(ctx context.Context, pom *element, defaults map[s
 			r.needConfigured(ctx, m, e)
 		}
 		if c.group == apacheGroup {
-			c.version = cmp.Or(c.version, defaults[c.name])
+			c.version = cmp.Or(c.version, r.maven.plugins[c.name])
 		}
 		c.version = cmp.Or(c.version, latest)
 		r.need(ctx, visit{coordinate: c, root: true})

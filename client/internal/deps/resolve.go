@@ -15,6 +15,7 @@ import (
 // the choice to the build.
 type resolver struct {
 	*repository
+	maven  mavenDefaults
 	gradle bool                // its metadata is needed too
 	local  map[string]*element // the POMs of the submission, by artifact
 	wg     sync.WaitGroup
@@ -150,8 +151,22 @@ func (r *resolver) choose(ctx context.Context, v visit) string {
 	for _, e := range metadata.all("versioning/versions/version") {
 		versions = append(versions, strings.TrimSpace(e.Text))
 	}
-	return newest(v.version, versions)
+	// Maven passes over the versions of a plugin that need a newer Maven.
+	for range maxPassedOver {
+		c := coordinate{v.group, v.name, newest(v.version, versions), "pom", ""}
+		if !v.root || r.maven.version == "" || !c.wellFormed() {
+			return c.version
+		}
+		pom, _ := parseXML(r.read(ctx, c.file(), v.origin)) // without one nothing is required
+		if required := pom.text("prerequisites/maven"); isDynamic(required) || compareVersions(required, r.maven.version) <= 0 {
+			return c.version
+		}
+		versions = slices.DeleteFunc(versions, func(version string) bool { return version == c.version })
+	}
+	return ""
 }
+
+const maxPassedOver = 30
 
 // maxInheritance bounds the chain of parents, and that of imported POMs.
 const maxInheritance = 16
