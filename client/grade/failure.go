@@ -83,8 +83,8 @@ func failureOf(output string, own []string) *Failure {
 
 // The lengths in runes of a symptom, and of the end of an output in a note.
 const (
-	maxSymptom = 200
-	maxEnd     = 330
+	maxSymptom = 170
+	maxEnd     = 290
 )
 
 func shortened(text string, length int) string {

@@ -219,6 +219,7 @@ func TestPythonFilesByRelevance(t *testing.T) {
 		{files{"deps.txt": "own", "go.sh": "pip3 install -q --target lib 'direct>=1' -r deps.txt >log"}, "sh go.sh", "own direct>=1"},
 		{files{"main.py": "", "requirements.txt": "\n"}, "", "class"},
 		{files{"main.py": "", "third_party/lib/requirements.txt": "stray"}, "", "stray class"},
+		{files{"Requirements.TXT": "# old line ends\rown\r"}, "", "own"},
 		{files{"main.go": ""}, "", ""},
 	} {
 		var got []string

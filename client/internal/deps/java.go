@@ -171,13 +171,13 @@ func useJava(layers []*layer, src *source, env *Environment) error {
 		if old == nil || src.request.Fetch || len(src.find("pom.xml")) == 0 {
 			return nil
 		}
-		return useMaven(old, src, env)
+		return useMaven(old, true, src, env)
 	}
 	l := layers[0]
 	env.repository = filepath.Join(l.dir, repositoryDir)
 	var err error
 	if _, ok := l.declared[goalsFile]; ok {
-		err = useMaven([]string{env.repository}, src, env)
+		err = useMaven([]string{env.repository}, false, src, env)
 	}
 	if _, ok := l.declared[gradleFile]; ok {
 		err = errors.Join(err, useGradle(env.repository, src, env))

@@ -199,10 +199,14 @@ func TestMaven(t *testing.T) {
 
 func TestStoreOfTheLastRelease(t *testing.T) {
 	store, work := t.TempDir(), t.TempDir()
-	testenv.WriteFiles(t, store, files{"maven-0123/repository/x/lib/1/lib-1.jar": "library"})
+	testenv.WriteFiles(t, store, files{"maven-0123/repository/x/lib/1/lib-1.jar": "library", "maven-4567/repository/x/tool/1/tool-1.exe": ""})
 	testenv.WriteFiles(t, work, files{"pom.xml": pomOf("bank:ann:1", needs("x:lib:1"))})
 	if _, err := Provide(t.Context(), Request{Store: store, Work: work}); err != nil || testenv.ReadFile(t, work, privateDir, ".m2/repository/x/lib/1/lib-1.jar") != "library" {
 		t.Error(err)
+	}
+	// The protobuf plugin copies it and makes the copy executable, which fails for a link.
+	if info, err := os.Lstat(filepath.Join(work, privateDir, ".m2/repository/x/tool/1/tool-1.exe")); err != nil || !info.Mode().IsRegular() {
+		t.Errorf("%v, %v", info, err)
 	}
 }
 

@@ -201,8 +201,9 @@ func (r *resolver) needConfigured(ctx context.Context, m *model, settings *eleme
 
 const protobufGroup = "com.google.protobuf"
 
-// useMaven gives the build a local repository of its own, with links to the files of others.
-func useMaven(repositories []string, src *source, env *Environment) error {
+// useMaven gives the build a local repository of its own. Plugins copy a link in it as a link, so it has
+// copies. With linkJars it saves the room of the jars all the same.
+func useMaven(repositories []string, linkJars bool, src *source, env *Environment) error {
 	const local, temp = privateDir + "/.m2/repository", privateDir + "/tmp"
 	options := "MAVEN_OPTS="
 	for _, v := range src.request.Policy.Env {
@@ -211,34 +212,37 @@ func useMaven(repositories []string, src *source, env *Environment) error {
 		}
 	}
 	options += "-Duser.home=" + privatePath
-	env.visible, env.env = append(env.visible, repositories...), append(env.env, options)
+	if env.env = append(env.env, options); linkJars {
+		env.visible = append(env.visible, repositories...)
+	}
 	env.writableEnv = append(env.writableEnv, options+" -Djava.io.tmpdir="+privatePath+"/tmp")
 	err := errors.Join(src.root.MkdirAll(temp, 0o755), writeFile(src.root, privateDir+"/.m2/settings.xml", "<settings><offline>true</offline></settings>\n"))
-	link := func(target, name string) error {
-		if err := errors.Join(src.root.MkdirAll(path.Dir(name), 0o755), src.root.Symlink(target, name)); !errors.Is(err, fs.ErrExist) {
+	put := func(from, name string) error {
+		if src.has(name) {
+			return nil
+		}
+		if err := src.root.MkdirAll(path.Dir(name), 0o755); err != nil {
 			return err
 		}
-		return nil
+		if linkJars && path.Ext(name) == ".jar" {
+			return src.root.Symlink(from, name)
+		}
+		return copyFile(from, filepath.Join(src.root.Name(), name))
 	}
 	for _, repository := range repositories {
 		err = errors.Join(err, fs.WalkDir(os.DirFS(repository), ".", func(file string, d fs.DirEntry, err error) error {
 			if err != nil || d.IsDir() {
 				return err
 			}
-			target := filepath.Join(repository, file)
+			from, name := filepath.Join(repository, file), path.Join(local, file)
+			if d.Name() == metadataFile { // Maven reads this one whatever its registries are called
+				name = path.Join(path.Dir(name), "maven-metadata-local.xml")
+			}
 			// The plugin protoc-jar downloads by itself, unless its cache has the file and a recent list of versions.
 			if within(file, coordinate{group: protobufGroup, name: "protoc"}.dir()) {
-				if cached := path.Join(temp, "protocjar.webcache", file); d.Name() == metadataFile {
-					err = writeFile(src.root, cached, "<metadata/>\n")
-				} else {
-					err = link(target, cached)
-				}
+				err = put(from, path.Join(temp, "protocjar.webcache", file))
 			}
-			if d.Name() == metadataFile { // the one that Maven reads whatever its registries are called, and may rewrite
-				text, readErr := os.ReadFile(target)
-				return errors.Join(err, readErr, writeFile(src.root, path.Join(local, path.Dir(file), "maven-metadata-local.xml"), string(text)))
-			}
-			return errors.Join(err, link(target, path.Join(local, file)))
+			return errors.Join(err, put(from, name))
 		}))
 	}
 	return err

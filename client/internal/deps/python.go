@@ -74,7 +74,7 @@ func declarePython(src *source) (list []declaration) {
 	}
 	slices.Sort(patterns)
 	patterns = slices.Compact(patterns)
-	files := src.projectFiles(append(patterns[:min(len(patterns), maxRequirementFiles)], "[Rr]equirement*.txt", "pyproject.toml")...)
+	files := src.projectFiles(append(patterns[:min(len(patterns), maxRequirementFiles)], "[Rr]equirement*.[Tt][Xx][Tt]", "pyproject.toml")...)
 	if len(files) == 0 && direct == nil && (src.request.PythonPackages == nil || len(src.find("*.py")) == 0) {
 		return nil
 	}
@@ -143,7 +143,7 @@ func (s *source) requirements(file string, read map[string]bool) (required []str
 	}
 	read[file] = true
 	text := s.read(file)
-	lines := strings.Split(text, "\n")
+	lines := strings.FieldsFunc(text, func(r rune) bool { return r == '\n' || r == '\r' })
 	if path.Ext(file) == ".toml" {
 		var p struct {
 			Project     struct{ Dependencies []string }

@@ -22,8 +22,8 @@ const (
 	javaPool = "java"
 	// absentMark, after the name of a file in the pool, says that the registry did not have it.
 	absentMark = ".absent~"
-	// Limits of one layer. Spring Boot with gRPC takes about a tenth of each.
-	maxJavaBytes = 2 << 30
+	// Limits of one layer. Spring Boot with gRPC takes 300 MB in 1,400 files. A copy must fit into a sandbox.
+	maxJavaBytes = 1 << 30
 	maxJavaFiles = 20_000
 	// parallelDownloads is close to what Maven and Gradle do.
 	parallelDownloads = 8
@@ -153,12 +153,16 @@ func (r *repository) obtain(ctx context.Context, w wanted) error {
 	if err := os.Link(pooled, to); err == nil || errors.Is(err, fs.ErrExist) {
 		return nil
 	}
-	from, err := os.Open(pooled) // a file system without links
+	return copyFile(pooled, to) // a file system without links
+}
+
+func copyFile(from, to string) error {
+	f, err := os.Open(from)
 	if err != nil {
 		return err
 	}
-	defer from.Close()
-	return save(to, from)
+	defer f.Close()
+	return save(to, f)
 }
 
 func (r *repository) download(ctx context.Context, w wanted, pooled string) error {
