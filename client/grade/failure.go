@@ -1,6 +1,7 @@
 package grade
 
 import (
+	"cmp"
 	"crypto/sha256"
 	"fmt"
 	"path"
@@ -95,7 +96,7 @@ func shortened(text string, length int) string {
 }
 
 // endOf returns the end of an output, to be added to a note. Tables cut a note short, so the line that
-// matters comes first, unless the output is as short as a line.
+// matters comes first, unless a short output has it anyway.
 func endOf(output, line string) string {
 	end := []rune(strings.Join(strings.Fields(output), " "))
 	if len(end) == 0 {
@@ -105,7 +106,9 @@ func endOf(output, line string) string {
 	if len(end) > maxEnd {
 		text = "; the end of its output: …" + string(end[len(end)-maxEnd:])
 	}
-	if line == "" || len(end) <= columns {
+	// Programs print the place of a diagnostic in ways of their own.
+	_, message, _ := strings.Cut(line, ": ")
+	if line == "" || len(end) <= columns && strings.Contains(output, cmp.Or(message, line)) {
 		return text
 	}
 	return "; " + shortened(strings.TrimSpace(line), maxSymptom) + text

@@ -56,19 +56,19 @@ var (
 	toolSigns = anyOf(
 		`executable file not found in`, `(sh|: (line )?\d+|exec): [\w.+-]+: not found`, `\s[\w.+-]+: [Cc]ommand not found`, `(make(\[\d+\])?|env): [^\s/]+: No such file`,
 		`bad interpreter`, `[Ee]xec format error`, `error while loading shared libraries`, `GLIBC\S+ not found`,
-		`requires go >=`, `go: download(ing)? go1`, `requires cgo`, `UnsupportedClassVersionError`, `JAVA_HOME`, `rustup could not choose`,
+		`requires go >=`, `go: download(ing)? go1`, `requires cgo`, `UnsupportedClassVersionError`, `JAVA_HOME`, `rustup could not choose`, `ensurepip is not`,
 	)
 	dependencySigns = anyOf(
-		`module lookup disabled|dial tcp: lookup|reading file://`, `\b(ENOTCACHED|ENOTFOUND|EAI_AGAIN|ENETUNREACH)\b`, `Cannot find (module|package) '[^./]`, `Could not locate the bindings file`,
-		`No module named|No matching distribution`, `could not be resolved|Could not resolve|in offline mode|No plugin found for prefix`,
-		"failed to (get|download) `", `UnknownHostException|failure in name resolution|[Nn]etwork is unreachable`,
+		`module lookup disabled|dial tcp: lookup|proxyconnect|reading file://`, `\b(ENOTCACHED|ENOTFOUND|EAI_AGAIN|ENETUNREACH)\b`, `Cannot find (module|package) '[^./]`, `Could not locate the bindings file`,
+		`No module named|No matching distribution|externally-managed-environment`, `could not be resolved|Could not resolve|in offline mode|No plugin found for prefix|(Gradle|Maven)WrapperMain`,
+		"failed to (get|download) `|no matching package named", `UnknownHostException|failure in name resolution|[Nn]etwork is unreachable`,
 	)
 	// shellSigns are what sh says about the features of bash. On macOS sh is bash.
 	shellSigns = anyOf(`Illegal option -o pipefail`, `Bad substitution`, `: (\[\[|source|pushd|declare|shopt|function): (not found|No such file)`, `Syntax error: ("\("|redirection) unexpected`)
 	// systemSigns are about programs and paths of another system, and writing beside the code.
 	systemSigns = anyOf(
 		`^/(opt|usr|bin|Users|home|Library|snap)/\S+ cannot be started`, `cannot be started: ((exec: "[^"]*"|sandbox: fork/exec .*): permission denied|no such file)`, `/(opt/homebrew|Users)/\S+: (not found|No such file)`,
-		`[Rr]ead-only file system|\bEROFS\b`,
+		`[Rr]ead-only file system|\bEROFS\b`, `not a git repository`,
 	)
 	// newerLanguage is what a compiler says that is older than the student's, or reads another encoding. It
 	// reports that at a line of the student's files.
@@ -89,6 +89,8 @@ func lacking(output string, dependency Review) *heldError {
 			return &heldError{otherShell, line}
 		case toolSigns.MatchString(line):
 			return &heldError{missingTool, line}
+		case newerLanguage.MatchString(line):
+			return &heldError{oldCompiler, line}
 		case dependencySigns.MatchString(line):
 			return &heldError{dependency, line}
 		case systemSigns.MatchString(line):
@@ -136,9 +138,6 @@ func (s *submission) hintForBuild(output string, how commands) *heldError {
 	for line := range strings.Lines(output) {
 		if how.Console != "" && misfitSigns.MatchString(line) {
 			return &heldError{misfitBuild, line}
-		}
-		if newerLanguage.MatchString(line) {
-			return &heldError{oldCompiler, line}
 		}
 	}
 	return s.diagnose(output)

@@ -66,7 +66,7 @@ func resolving(t testing.TB, served files) *class {
 		t.Fatal(err)
 	}
 	t.Setenv("PATH", filepath.Join(maven, "bin"))
-	c := &class{TB: t, store: filepath.Join(t.TempDir(), "store"), policy: sandbox.Policy{Mode: sandbox.Auto}}
+	c := &class{TB: t, store: filepath.Join(t.TempDir(), "store"), policy: sandbox.Policy{Mode: sandbox.None}}
 	c.mirror(served, "")
 	return c
 }
