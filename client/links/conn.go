@@ -24,6 +24,7 @@ type conn struct {
 	resets    bool // see Options.Reset
 	out, back *outlet
 	tap       *tap
+	shield    shield
 
 	mu     sync.Mutex
 	far    net.Conn // to the other node; nil before it is reached
@@ -115,7 +116,7 @@ func (c *conn) pump(from net.Conn, o *outlet, direction int) {
 		}
 		lost := c.severed.Load()
 		if whole > 0 {
-			c.tap.see(direction, frames, time.Duration(o.delay.Load()), lost)
+			c.tap.see(direction, frames, time.Duration(o.delay.Load()), lost || c.shield.up.Load() && s.framing == framed)
 			seen += len(frames)
 		}
 		switch {
@@ -128,7 +129,7 @@ func (c *conn) pump(from net.Conn, o *outlet, direction int) {
 					return
 				}
 			}
-		case whole > 0 && o.send(buf[:whole], frames) != nil:
+		case whole > 0 && c.forward(direction, buf[:whole], frames) != nil:
 			c.close()
 			return
 		}

@@ -21,6 +21,7 @@
 // # Files
 //
 //	links.go    listeners, faults and their reasons
+//	failed.go   putting a failed node out of reach
 //	hold.go     holding one direction until it is released
 //	conn.go     a connection and its two directions
 //	outlet.go   one direction: what is held, and what overtakes it

@@ -10,6 +10,7 @@ import (
 	"slices"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"paxbank/client/ports"
@@ -57,12 +58,14 @@ type Links struct {
 	cancel   context.CancelFunc
 	wg       sync.WaitGroup
 	recorder recorder
+	leaked   atomic.Bool
 
 	mu     sync.Mutex
 	nodes  map[string]string // id → address
 	links  map[pair]*link
 	faults []Fault
 	gates  map[pair]*gate // by direction
+	failed map[string]bool
 	// offsets of the further ports that are linked too; see MirrorPorts.
 	offsets []int
 }
@@ -111,7 +114,7 @@ func New(t *topology.Topology, o Options) (*Links, error) {
 	if o.Listen == nil {
 		o.Listen = func(string, string) (net.Listener, error) { return net.Listen("tcp", "127.0.0.1:0") }
 	}
-	l := &Links{topology: t, options: o, nodes: map[string]string{}, links: map[pair]*link{}, gates: map[pair]*gate{}}
+	l := &Links{topology: t, options: o, nodes: map[string]string{}, links: map[pair]*link{}, gates: map[pair]*gate{}, failed: map[string]bool{}}
 	l.recorder.messages = o.Messages
 	l.done, l.cancel = context.WithCancel(context.Background())
 	nodes := t.Nodes()
@@ -300,7 +303,8 @@ func (l *Links) accept(k *link, listener net.Listener, offset int) {
 		c := newConn(near, newTap(&l.recorder, k.pair), k.out, k.back)
 		c.out.gate.Store(l.gates[k.pair])
 		c.back.gate.Store(l.gates[pair{k.to, k.from}])
-		c.resets = l.options.Reset
+		c.resets, c.shield.leaked, c.shield.streams = l.options.Reset, &l.leaked, map[uint32]*stream{}
+		c.shield.up.Store(l.failed[k.from] || l.failed[k.to])
 		full := len(k.conns) == maxConnections
 		if !full {
 			k.conns[c] = true

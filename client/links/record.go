@@ -246,13 +246,12 @@ func (t *tap) readHeaders(direction int, f *frame, c *call) {
 
 // data adds the bytes of a DATA frame to the messages of a stream.
 func (t *tap) data(direction int, p []byte, c *call, s trace.Sent, delay time.Duration) {
-	const head = 5 // compressed, and the length
 	m := &c.partial[direction]
 	for {
-		if n := min(head-len(m.head), len(p)); n > 0 {
+		if n := min(messageHead-len(m.head), len(p)); n > 0 {
 			m.head, p = append(m.head, p[:n]...), p[n:]
 		}
-		if len(m.head) < head {
+		if len(m.head) < messageHead {
 			return
 		}
 		m.size = int(binary.BigEndian.Uint32(m.head[1:]))

@@ -77,50 +77,51 @@ const skippedText = "skipped"
 
 // setLine begins a set.
 type setLine struct {
-	Type       string                     `json:"type"`
-	Set        int                        `json:"set"`
-	Line       int                        `json:"line,omitzero"`
-	Start      Duration                   `json:"start_us"`
-	End        Duration                   `json:"end_us,omitzero"`
-	Busy       Duration                   `json:"busy_us,omitzero"`
-	Text       string                     `json:"text,omitzero"`
-	Unfinished string                     `json:"unfinished,omitzero"`
-	Obstacle   string                     `json:"obstacle,omitzero"`
-	Order      string                     `json:"order,omitzero"`
-	Fault      string                     `json:"fault,omitzero"`
-	Deadline   Duration                   `json:"deadline_us,omitzero"`
-	Quiet      bool                       `json:"quiet_offered,omitzero"`
-	Listed     []string                   `json:"live_listed,omitzero"`
-	ListedLine int                        `json:"live_line,omitzero"`
-	ListedCol  int                        `json:"live_column,omitzero"`
-	Contacts   []string                   `json:"contacts,omitzero"`
-	Live       []string                   `json:"live,omitzero"`
-	Leaders    []string                   `json:"leaders,omitzero"` // at the start
-	LiveAtEnd  []string                   `json:"live_at_end,omitzero"`
-	Quorum     []string                   `json:"quorum,omitzero"` // clusters with one at the end
-	LockHold   Histogram                  `json:"lock_hold,omitzero"`
-	Topology   *storedTopology            `json:"topology,omitzero"`
-	Balances   map[int64]int64            `json:"balances,omitzero"` // at the start
-	Outdated   nodeBalances               `json:"outdated,omitzero"` // at the start
-	Down       nodeBalances               `json:"down,omitzero"`     // at the start
-	Disputed   []int64                    `json:"disputed,omitzero"` // at the start
-	Deviations map[string]map[int64]int64 `json:"deviations,omitzero"`
-	Carried    []callLine                 `json:"carried,omitzero"` // from earlier sets
-	Owners     map[int64]string           `json:"owners,omitzero"`  // at the start
-	Reshards   []reshardLine              `json:"reshards,omitzero"`
-	Semantics  string                     `json:"semantics,omitzero"`
-	Rules      outcome.Rules              `json:"rules,omitzero"`
-	Prints     []testset.Print            `json:"prints,omitzero"`
-	Tables     []string                   `json:"tables,omitzero"`
-	Crashed    map[string]string          `json:"crashed,omitzero"`
-	Violations []outcome.Violation        `json:"violations,omitzero"`
-	NoViews    bool                       `json:"no_views,omitzero"`
-	Unseen     string                     `json:"unseen,omitzero"`
-	Console    *Console                   `json:"console,omitzero"`
-	Earlier    []Try                      `json:"earlier_tries,omitzero"`
-	Title      string                     `json:"title,omitzero"`
-	SafetyOnly bool                       `json:"safety_only,omitzero"`
-	Midflight  *Midflight                 `json:"midflight,omitzero"`
+	Type        string                     `json:"type"`
+	Set         int                        `json:"set"`
+	Line        int                        `json:"line,omitzero"`
+	Start       Duration                   `json:"start_us"`
+	End         Duration                   `json:"end_us,omitzero"`
+	Busy        Duration                   `json:"busy_us,omitzero"`
+	Text        string                     `json:"text,omitzero"`
+	Unfinished  string                     `json:"unfinished,omitzero"`
+	Obstacle    string                     `json:"obstacle,omitzero"`
+	Order       string                     `json:"order,omitzero"`
+	Fault       string                     `json:"fault,omitzero"`
+	Deadline    Duration                   `json:"deadline_us,omitzero"`
+	Quiet       bool                       `json:"quiet_offered,omitzero"`
+	Listed      []string                   `json:"live_listed,omitzero"`
+	ListedLine  int                        `json:"live_line,omitzero"`
+	ListedCol   int                        `json:"live_column,omitzero"`
+	Contacts    []string                   `json:"contacts,omitzero"`
+	Live        []string                   `json:"live,omitzero"`
+	Leaders     []string                   `json:"leaders,omitzero"` // at the start
+	LiveAtEnd   []string                   `json:"live_at_end,omitzero"`
+	Quorum      []string                   `json:"quorum,omitzero"` // clusters with one at the end
+	LockHold    Histogram                  `json:"lock_hold,omitzero"`
+	Topology    *storedTopology            `json:"topology,omitzero"`
+	Balances    map[int64]int64            `json:"balances,omitzero"` // at the start
+	Outdated    nodeBalances               `json:"outdated,omitzero"` // at the start
+	Down        nodeBalances               `json:"down,omitzero"`     // at the start
+	Disputed    []int64                    `json:"disputed,omitzero"` // at the start
+	Deviations  map[string]map[int64]int64 `json:"deviations,omitzero"`
+	Carried     []callLine                 `json:"carried,omitzero"` // from earlier sets
+	Owners      map[int64]string           `json:"owners,omitzero"`  // at the start
+	Reshards    []reshardLine              `json:"reshards,omitzero"`
+	Semantics   string                     `json:"semantics,omitzero"`
+	Rules       outcome.Rules              `json:"rules,omitzero"`
+	Prints      []testset.Print            `json:"prints,omitzero"`
+	Tables      []string                   `json:"tables,omitzero"`
+	Crashed     map[string]string          `json:"crashed,omitzero"`
+	Violations  []outcome.Violation        `json:"violations,omitzero"`
+	NoViews     bool                       `json:"no_views,omitzero"`
+	Unseen      string                     `json:"unseen,omitzero"`
+	Enforcement *Enforcement               `json:"enforcement,omitzero"`
+	Console     *Console                   `json:"console,omitzero"`
+	Earlier     []Try                      `json:"earlier_tries,omitzero"`
+	Title       string                     `json:"title,omitzero"`
+	SafetyOnly  bool                       `json:"safety_only,omitzero"`
+	Midflight   *Midflight                 `json:"midflight,omitzero"`
 }
 
 // nodeBalances are balances by node and item.
@@ -130,7 +131,7 @@ func setLineOf(s *Set) *setLine {
 	l := &setLine{Type: typeSet, Set: s.Set.Number, Line: s.Set.Line, Start: Duration(s.Started), End: Duration(s.Ended), Busy: Duration(s.Busy),
 		Unfinished: s.Unfinished, Obstacle: s.Obstacle, Order: s.Order, Fault: s.Fault, Deadline: Duration(s.Deadline), Quiet: s.IdleReported, Listed: s.Set.Live, ListedLine: s.Set.LiveLine, ListedCol: s.Set.LiveColumn, Contacts: s.Set.Contacts,
 		Live: s.Live, Leaders: s.Leaders, LiveAtEnd: s.LiveAtEnd, Quorum: s.QuorumAtEnd, LockHold: s.LockHold,
-		Topology: storedTopologyOf(s.Topology), Balances: s.StartBalances, Outdated: s.Outdated, Down: s.Down, Disputed: s.Disputed, Deviations: s.Deviations, Semantics: s.Semantics, Rules: s.Rules, Prints: s.Set.Prints, Tables: s.Tables, Crashed: s.Crashed, Violations: s.Violations, NoViews: s.NoViews, Unseen: s.Unseen, Console: s.Console, Earlier: s.Earlier}
+		Topology: storedTopologyOf(s.Topology), Balances: s.StartBalances, Outdated: s.Outdated, Down: s.Down, Disputed: s.Disputed, Deviations: s.Deviations, Semantics: s.Semantics, Rules: s.Rules, Prints: s.Set.Prints, Tables: s.Tables, Crashed: s.Crashed, Violations: s.Violations, NoViews: s.NoViews, Unseen: s.Unseen, Enforcement: s.Enforcement, Console: s.Console, Earlier: s.Earlier}
 	l.Title, l.SafetyOnly, l.Midflight = s.Set.Title, s.Set.SafetyOnly, s.Midflight
 	l.Carried, l.Owners = callLines(s.Set.Number, s.Carried), s.StartOwners
 	for i := range s.Reshards {
@@ -160,7 +161,7 @@ func (l *setLine) set() (Set, error) {
 		Skipped: l.Text == skippedText, Unfinished: l.Unfinished, Obstacle: l.Obstacle, Live: l.Live, Leaders: l.Leaders, LiveAtEnd: l.LiveAtEnd, QuorumAtEnd: l.Quorum,
 		Order: l.Order, Fault: l.Fault, Deadline: time.Duration(l.Deadline), IdleReported: l.Quiet,
 		LockHold: l.LockHold, Topology: t, StartBalances: l.Balances, Outdated: l.Outdated, Down: l.Down, Disputed: l.Disputed, Deviations: l.Deviations, Carried: carried, StartOwners: l.Owners, Reshards: reshards,
-		Semantics: l.Semantics, Rules: l.Rules, Tables: l.Tables, Crashed: l.Crashed, Violations: l.Violations, NoViews: l.NoViews, Unseen: l.Unseen, Console: l.Console, Earlier: l.Earlier,
+		Semantics: l.Semantics, Rules: l.Rules, Tables: l.Tables, Crashed: l.Crashed, Violations: l.Violations, NoViews: l.NoViews, Unseen: l.Unseen, Enforcement: l.Enforcement, Console: l.Console, Earlier: l.Earlier,
 	}, err
 }
 

@@ -127,6 +127,8 @@ type Set struct {
 	// IdleReported: a node reported Status.quiet, so everything that was waited for
 	// before each fault command was on disk.
 	IdleReported bool
+	// Enforcement says whether failed nodes were really out of reach; nil if none failed.
+	Enforcement *Enforcement
 	// Unseen is why nodes may have told each other something that Call.Reached does not count.
 	Unseen string
 	// Audit are the items that were read back at the end, ascending.
@@ -164,6 +166,12 @@ func (s *Set) StartBalance(item int64) int64 {
 		return b
 	}
 	return s.Topology.Balance(item)
+}
+
+// Enforcement says whether the failure of nodes was enforced, or only requested from them.
+type Enforcement struct {
+	Enforced bool   `json:"enforced"`
+	Why      string `json:"why,omitzero"` // it was not
 }
 
 // Try is one execution of a set that was executed again: it did not pass while the processors were

@@ -332,6 +332,7 @@ func (g *Grade) facts() [][2]string {
 		add("Took", span(g.Duration))
 	}
 	add("Containment", g.Containment)
+	add("Faults", g.faults())
 	if g.MachineFactor > 0 {
 		add("Machine", fmt.Sprintf("%.2f times the time of the reference", g.MachineFactor))
 	}

@@ -472,6 +472,7 @@ func PrintRun(w io.Writer, run *record.Run, rv *check.RunVerdict, opts Options) 
 		return p.err
 	}
 	p.printf("\n%s: %s, %s of %s points\n", run.TestSet, opts.paint(rv.Verdict), points(rv.Score), points(rv.MaxScore))
+	p.faults(run)
 	p.notJudged(rv.NotJudged)
 	return p.err
 }

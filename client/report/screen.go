@@ -353,6 +353,7 @@ func (s *Screen) closing(run *record.Run, rv *check.RunVerdict) {
 		return
 	}
 	s.text(head, used, 2, fmt.Sprintf("%s of %s points, %d of %s passed, %.1f s", points(rv.Score), points(rv.MaxScore), passed, count(all, "set", "sets"), took.Seconds()))
+	s.faults(run)
 	s.notJudged(rv.NotJudged)
 }
 

@@ -67,6 +67,8 @@ type Set struct {
 	MaxScore  float64       `json:"max_score"`
 	Skipped   bool          `json:"skipped,omitempty"`
 	Problems  []string      `json:"problems,omitempty"`
+	// Enforcement says whether failed nodes were really out of reach.
+	Enforcement *record.Enforcement `json:"enforcement,omitempty"`
 	// EarlierTries do not count: a busy machine may be the only reason that they did not pass.
 	EarlierTries []record.Try `json:"earlier_tries,omitempty"`
 	// Topology of the set, if it differs from that of the run.
@@ -244,7 +246,7 @@ func problemsOf(set *record.Set) (texts []string) {
 func summarizeSet(r *record.Set, v *check.SetVerdict) Set {
 	s := Set{
 		Set: r.Set.Number, Line: r.Set.Line, Live: list(r.Live), LiveAtEnd: list(r.LiveAtEnd),
-		Verdict: v.Verdict, Score: v.Score, MaxScore: v.MaxScore, Skipped: r.Skipped, Problems: problemsOf(r), EarlierTries: r.Earlier,
+		Verdict: v.Verdict, Score: v.Score, MaxScore: v.MaxScore, Skipped: r.Skipped, Problems: problemsOf(r), EarlierTries: r.Earlier, Enforcement: enforcementOf(r),
 		Transactions: []Transaction{}, Balances: map[string]map[string]int64{}, Logs: map[string][]LogEntry{},
 		Views: []View{}, Nodes: []Node{}, Performance: performanceOf(r),
 		DurationMicros: (r.Ended - r.Started).Microseconds(), Checks: v.Checks, Causes: v.Causes, NotJudged: v.NotJudged,

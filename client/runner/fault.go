@@ -77,6 +77,7 @@ func (s *setRun) leaders(ctx context.Context, cmd testset.Command) []string {
 // fail disconnects, kills or cuts off nodes, all at the same time.
 func (s *setRun) fail(ctx context.Context, c testset.Command, ids []string) {
 	if s.opt.Fault == record.FaultPartition {
+		s.failedSome = true
 		s.isolate(ctx, c, ids)
 		return
 	}
@@ -94,6 +95,7 @@ func (s *setRun) fail(ctx context.Context, c testset.Command, ids []string) {
 		})
 		s.executed(c, ids, names+" disconnected")
 	}
+	s.enforce(ids)
 	done := err == nil
 	if err != nil {
 		s.notExecuted(c, ids, err)

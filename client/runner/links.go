@@ -67,6 +67,7 @@ func (s *setRun) watch() {
 // seen ends that, and finds out which transfers other nodes can have known of when they were
 // answered.
 func (s *setRun) seen() {
+	s.res.Enforcement = s.enforcement()
 	if !s.linked {
 		return
 	}

@@ -328,7 +328,8 @@ func (s *setRun) recordLive() {
 // setRun is the execution of one set.
 type setRun struct {
 	*Runner
-	res *record.Set
+	failedSome bool // a node was failed, or not live from the start
+	res        *record.Set
 	// unresponsive are live nodes that did not answer until a timeout. They are not waited for
 	// again, since every further wait would time out too.
 	unresponsive map[string]bool

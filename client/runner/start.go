@@ -111,6 +111,7 @@ func (s *setRun) setLive(ctx context.Context) error {
 	for _, id := range change {
 		s.setServing(id, want[id])
 	}
+	s.enforce(slices.DeleteFunc(slices.Clone(s.nodes), func(id string) bool { return want[id] }))
 	s.opt.Nodes.CloseStreams()
 	for c, cl := range s.topology.Clusters {
 		if live := s.liveIn(c); len(live) > 0 {
@@ -134,6 +135,9 @@ func (r *Runner) setServing(id string, live bool) {
 
 // setNodeLive connects or disconnects a node.
 func (r *Runner) setNodeLive(ctx context.Context, id string, live bool) error {
+	if live && r.opt.Links != nil {
+		r.opt.Links.Recover(id)
+	}
 	reply, err := r.opt.Nodes.Control(id).SetLive(ctx, &pb.SetLiveRequest{Live: live})
 	if err != nil {
 		return fmt.Errorf("node %s: SetLive(%t): %w", id, live, err)

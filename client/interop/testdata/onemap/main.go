@@ -206,6 +206,7 @@ func (n *node) configure(request []byte) error {
 		if n.bank, err = fakebank.Start(t); err != nil {
 			return err
 		}
+		n.bank.Keep = true // so that failed nodes look as if they had missed transfers
 		for _, v := range n.bank.Topology().Nodes() {
 			if n.inner[v.ID], err = dial(v.Address); err != nil {
 				return err

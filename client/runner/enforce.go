@@ -1,0 +1,36 @@
+package runner
+
+import "paxbank/client/record"
+
+// SetLive only asks a node to play dead. Where the nodes use links, these also put it out of reach.
+
+// enforce puts nodes that SetLive has disconnected out of reach. setNodeLive ends that.
+func (s *setRun) enforce(ids []string) {
+	for _, id := range ids {
+		if s.failedSome = true; s.linked {
+			s.opt.Links.Fail(id)
+		}
+	}
+}
+
+// enforcement says whether the failed nodes of the set were really out of reach, or returns nil if none failed.
+func (s *setRun) enforcement() *record.Enforcement {
+	leaked := s.linked && s.opt.Links.Leaked()
+	switch {
+	case !s.failedSome:
+		return nil
+	case !s.linked && s.opt.Links != nil:
+		return &record.Enforcement{Why: "the set is so long that its nodes connect directly"}
+	case !s.linked:
+		return &record.Enforcement{Why: "the nodes connect directly"}
+	case leaked:
+		return &record.Enforcement{Why: "the nodes use TLS or another protocol than gRPC, whose messages cannot be taken out one by one"}
+	case len(s.nodes) > 1 && !s.usesLinks():
+		return &record.Enforcement{Why: "the nodes do not use the addresses that Configure gave them"}
+	case s.opt.Elsewhere != nil:
+		if why := s.opt.Elsewhere(); why != "" {
+			return &record.Enforcement{Why: clipText(why)}
+		}
+	}
+	return &record.Enforcement{Enforced: true}
+}
