@@ -23,13 +23,49 @@ func TestProtoIsCompatible(t *testing.T) {
 	testenv.Run(t, testenv.ModuleRoot(t), tool(t, "buf"), "breaking", "--against", old)
 }
 
+// The types of these packages are aliases of types in judgePackage. That
+// breaks no program, but apidiff follows no alias into another package: it
+// calls every use of such a type a change, and does not compare its fields.
+var aliasPackages = []string{"paxbank/client/check", "paxbank/client/cause"}
+
+const judgePackage = "paxbank/client/internal/judge"
+
+var changedType = regexp.MustCompile(`: changed from (.*) to (.*)$`)
+
+// onlyMoved reports whether a complaint of apidiff is about a type that is
+// the same but for the package that declares it.
+func onlyMoved(complaint string) bool {
+	for _, pkg := range append([]string{judgePackage}, aliasPackages...) {
+		complaint = strings.ReplaceAll(complaint, pkg+".", "")
+	}
+	m := changedType.FindStringSubmatch(complaint)
+	return m != nil && m[1] == m[2]
+}
+
 func TestGoAPIIsCompatible(t *testing.T) {
-	old := testenv.ReleasedSource(t)
-	apidiff, api := tool(t, "apidiff"), filepath.Join(t.TempDir(), "api")
-	testenv.Run(t, old, apidiff, "-m", "-w", api, "paxbank")
-	for line := range strings.Lines(testenv.Run(t, testenv.ModuleRoot(t), apidiff, "-m", "-incompatible", api, "paxbank")) {
-		if strings.HasPrefix(line, "- ") {
-			t.Error(strings.TrimSpace(line))
+	old, apidiff := testenv.ReleasedSource(t), tool(t, "apidiff")
+	compare := func(before, now string, flags ...string) (complaints []string) {
+		api := filepath.Join(t.TempDir(), "api")
+		testenv.Run(t, old, slices.Concat([]string{apidiff}, flags, []string{"-w", api, before})...)
+		out := testenv.Run(t, testenv.ModuleRoot(t), slices.Concat([]string{apidiff}, flags, []string{"-incompatible", api, now})...)
+		for line := range strings.Lines(out) {
+			if line = strings.TrimSpace(line); strings.HasPrefix(line, "- ") && !onlyMoved(line) {
+				complaints = append(complaints, line)
+			}
+		}
+		return complaints
+	}
+	for _, complaint := range compare("paxbank", "paxbank", "-m") {
+		t.Error(complaint)
+	}
+	// The run above has compared the packages' own names, which the judge
+	// need not have. This one looks into the types that moved.
+	ownName := regexp.MustCompile(`^- \w+: (removed|changed from func)`)
+	for _, pkg := range aliasPackages {
+		for _, complaint := range compare(pkg, judgePackage) {
+			if !ownName.MatchString(complaint) {
+				t.Errorf("%s %s", pkg, complaint)
+			}
 		}
 	}
 }
