@@ -282,19 +282,6 @@ func (g *Grade) notGradedPoints() (open float64) {
 	return open
 }
 
-// summary returns the verdict and the points: "fail, 12 of 40 points".
-func (g *Grade) summary() (verdict, earned string) {
-	open := g.notGradedPoints()
-	verdict, earned = string(g.Verdict), points(g.Score)+" of "+points(g.Max)+" points"
-	switch {
-	case open > 0 && g.Max == 0:
-		return notGraded, "sections with " + points(open) + " points"
-	case open > 0:
-		earned += "; sections with " + points(open) + " more are not graded"
-	}
-	return verdict, earned
-}
-
 // notGraded takes the place of the verdict of a section without a result.
 const notGraded = "not graded"
 
