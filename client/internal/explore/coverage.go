@@ -2,8 +2,10 @@ package explore
 
 import (
 	"fmt"
+	"maps"
 	"os"
 	"path/filepath"
+	"slices"
 	"strconv"
 	"time"
 
@@ -34,6 +36,7 @@ type row struct {
 	Verdict   string `csv:"verdict"`
 	Reached   bool   `csv:"reached"`
 	Note      string `csv:"note"`
+	Kind      string `csv:"kind"`
 }
 
 func newCoverage(points []schedule.Point) coverage {
@@ -41,7 +44,7 @@ func newCoverage(points []schedule.Point) coverage {
 }
 
 func (c *coverage) add(s schedule.Schedule, set *record.Set, v *check.SetVerdict) {
-	r := row{Situation: s.Situation, Faults: s.Faults, Verdict: string(v.Verdict), Reached: set.Reached()}
+	r := row{Situation: s.Situation, Faults: s.Faults, Kind: s.Kind, Verdict: string(v.Verdict), Reached: set.Reached()}
 	switch {
 	case v.Verdict == check.Unknown:
 		c.unknown++
@@ -88,6 +91,20 @@ func (c *coverage) verdict() string {
 	return "no failure found"
 }
 
+// byKind returns how many situations of each kind were covered, and how many there are.
+func (x *exploration) byKind() (table [][]string) {
+	kinds, covered := x.generator.Kinds(), map[string]int{}
+	for _, s := range x.covered {
+		if s.Faults == 1 {
+			covered[s.Kind]++
+		}
+	}
+	for _, kind := range slices.Sorted(maps.Keys(kinds)) {
+		table = append(table, []string{kind, strconv.Itoa(covered[kind]), strconv.Itoa(kinds[kind])})
+	}
+	return table
+}
+
 // print prints what was covered, and writes schedules.csv.
 func (x *exploration) print() error {
 	if x.generator == nil {
@@ -115,6 +132,9 @@ func (x *exploration) print() error {
 	out := x.Reduce.Stdout
 	if !x.confirmed { // the finding stays on the screen
 		if err := report.PrintTable(out, []string{"Situations covered at", ">1 fault", ">2 faults"}, table); err != nil {
+			return err
+		}
+		if err := report.PrintTable(out, []string{"Kind, with 1 fault", ">Covered", ">Of"}, x.byKind()); err != nil {
 			return err
 		}
 	}

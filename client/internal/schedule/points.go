@@ -21,6 +21,7 @@ type side struct {
 	cluster     string
 	nodes       int
 	item, other string // the item of the transfer, and another one of the cluster
+	balance     int64  // of item, at the start
 }
 
 func (s side) leader() string    { return s.cluster + ".leader" }
@@ -29,7 +30,10 @@ func (s side) proposals() string { return s.leader() + " > " + s.followers() }
 func (s side) replies() string   { return s.followers() + " > " + s.leader() }
 
 // Transfer is a transfer that schedules interrupt.
-type Transfer struct{ from, to side }
+type Transfer struct {
+	from, to side
+	third    side // a cluster that takes no part, if there is one
+}
 
 func (t Transfer) String() string { return fmt.Sprintf("(%s, %s, 1)", t.from.item, t.to.item) }
 
@@ -44,22 +48,23 @@ func (t Transfer) sides() []side {
 func Transfers(t *topology.Topology) (all []Transfer) {
 	var sides []side
 	for c, cl := range t.Clusters {
-		var items []string
+		var items []int64
 		for _, r := range t.Items.Ranges {
 			for item := r.First; r.Cluster == c && item <= r.Last && len(items) < 2; item++ {
-				items = append(items, t.ItemName(item))
+				items = append(items, item)
 			}
 		}
 		if len(items) == 2 {
-			sides = append(sides, side{cl.ID, len(cl.Nodes), items[0], items[1]})
+			sides = append(sides, side{cl.ID, len(cl.Nodes), t.ItemName(items[0]), t.ItemName(items[1]), t.Balance(items[0])})
 		}
 	}
-	if len(sides) > 0 {
-		a := sides[0]
-		all = append(all, Transfer{a, side{a.cluster, a.nodes, a.other, a.item}})
+	known := len(sides)
+	sides = append(sides, side{}, side{}, side{}) // for clusters that the bank lacks
+	if a := sides[0]; known > 0 {
+		all = append(all, Transfer{a, side{a.cluster, a.nodes, a.other, a.item, a.balance}, sides[1]})
 	}
-	if len(sides) > 1 {
-		all = append(all, Transfer{sides[0], sides[1]})
+	if known > 1 {
+		all = append(all, Transfer{sides[0], sides[1], sides[2]})
 	}
 	return all
 }

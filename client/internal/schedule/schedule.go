@@ -12,17 +12,20 @@ type Schedule struct {
 	// Situation names the point and the faults. Schedules of one situation differ in their other
 	// requests.
 	Situation string
-	Faults    int // 1 or 2
-	Commands  []string
+	// Kind is what the situation has in common with others, such as "a killed leader".
+	Kind     string
+	Faults   int // 1 or 2
+	Commands []string
 }
 
 type situation struct {
 	Point
 	fault
+	turn int // among those of its kind
 }
 
-// Generator yields schedules without end: every point with every single fault first, then pairs of
-// faults and single ones in turns. The seed decides their order and the other requests.
+// Generator yields schedules without end: every point with every single fault first, different
+// kinds before equal ones; then pairs of faults and single ones in turns. The seed decides their order and the other requests.
 type Generator struct {
 	rng        *rand.Rand
 	situations [2][]situation // with one fault, and with two
@@ -34,28 +37,51 @@ func NewGenerator(points []Point, seed uint64, restarts bool) *Generator {
 	g := &Generator{rng: rand.New(rand.NewPCG(seed, 0))}
 	for _, p := range points {
 		for rounds := 1; rounds <= maxElectionRounds && p.at.nodes >= 3; rounds++ {
-			g.situations[1] = append(g.situations[1], situation{p, stoppedElection(p.at, rounds)})
+			g.situations[1] = append(g.situations[1], situation{Point: p, fault: stoppedElection(p.at, rounds)})
+		}
+		if p.link == p.at.proposals() && len(p.hops) <= 1 && p.at.nodes >= 3 {
+			g.situations[0] = append(g.situations[0], situation{Point: p, fault: oldLog(p.at, 2)}, situation{Point: p, fault: oldLog(p.at, 7)})
 		}
 		for _, first := range firstFaults(p, restarts) {
-			g.situations[0] = append(g.situations[0], situation{p, first})
+			g.situations[0] = append(g.situations[0], situation{Point: p, fault: first})
 			if first.begin == nil { // any second fault includes a delay
 				continue
 			}
 			for _, second := range secondFaults(p, first, restarts) {
-				g.situations[1] = append(g.situations[1], situation{p, first.then(second)})
+				g.situations[1] = append(g.situations[1], situation{Point: p, fault: first.then(second)})
 			}
 			if first.target == p.transfer.from && p.at.cluster != first.target.cluster {
-				g.situations[1] = append(g.situations[1], situation{p, unreplicatedAbort(p.transfer).then(first)})
+				g.situations[1] = append(g.situations[1], situation{Point: p, fault: unreplicatedAbort(p.transfer).then(first)})
 			}
 			if len(p.transfer.sides()) == 2 && first.target != (side{}) {
-				g.situations[1] = append(g.situations[1], situation{p, apart(p.transfer).then(first)})
+				g.situations[1] = append(g.situations[1], situation{Point: p, fault: apart(p.transfer).then(first)})
 			}
 		}
 	}
 	for _, list := range g.situations {
 		g.rng.Shuffle(len(list), func(i, j int) { list[i], list[j] = list[j], list[i] })
+		byKind(list)
 	}
 	return g
+}
+
+// byKind orders situations so that every kind comes once before any comes again.
+func byKind(list []situation) {
+	seen := map[string]int{}
+	for i := range list {
+		list[i].turn = seen[list[i].kind]
+		seen[list[i].kind]++
+	}
+	slices.SortStableFunc(list, func(a, b situation) int { return a.turn - b.turn })
+}
+
+// Kinds returns the number of situations of each kind with one fault.
+func (g *Generator) Kinds() map[string]int {
+	kinds := map[string]int{}
+	for i := range g.situations[0] {
+		kinds[g.situations[0][i].kind]++
+	}
+	return kinds
 }
 
 // Situations returns how many there are with one or two faults.
@@ -72,37 +98,32 @@ func (g *Generator) Next() Schedule {
 	g.taken[k]++
 
 	t := s.transfer
-	start, end := "Start"+t.String(), []string{"Wait(idle)", t.String()}
+	first, end := "Start"+t.String(), []string{"Wait(idle)", t.String()}
 	// A client that retries can repair what a fault has left, so half of them do not.
 	if s.expires || g.rng.IntN(2) == 0 {
-		start += " at " + t.from.leader()
+		first += " at " + t.from.leader()
 	}
 	if s.expires {
-		start += fmt.Sprintf(" within %dms", 450+100*g.rng.IntN(4))
+		first += fmt.Sprintf(" within %dms", 450+100*g.rng.IntN(4))
 	}
 	if g.rng.IntN(3) == 0 {
 		end = slices.Insert(end, 0, "Drop")
 	}
 	before, after := g.requests(t, 4), g.requests(t, 2)
+	if s.own {
+		before, after = nil, nil
+	}
 	if s.expires { // Wait(deadline) refers to the latest request
 		before, after, end = nil, nil, slices.Concat(after, end)
 	}
-	return Schedule{Point: s.Point.String(), Situation: s.Point.String() + ": " + s.name, Faults: k + 1,
-		Commands: slices.Concat(s.reach(start), before, s.begin, after, s.end, end)}
+	return Schedule{Point: s.Point.String(), Situation: s.Point.String() + ": " + s.name, Kind: s.kind, Faults: k + 1,
+		Commands: slices.Concat(s.reach(first), before, s.begin, after, s.end, end)}
 }
 
-// requests returns requests that conflict with a transfer, each with a chance of one in odds.
+// requests returns those of a workload, with a chance of one in odds.
 func (g *Generator) requests(t Transfer, odds int) []string {
-	all := []string{
-		"Resend",
-		fmt.Sprintf("Start(%s)", t.from.item),
-		fmt.Sprintf("Start(%s)", t.to.item),
-		fmt.Sprintf("Start(%s, %s, 2)", t.from.item, t.from.other),
-		fmt.Sprintf("Start(%s, %s, 3)", t.to.other, t.to.item),
-		fmt.Sprintf("Start(%s, %s, 5)", t.to.item, t.from.item),
-	}
-	if all = slices.DeleteFunc(all, func(string) bool { return g.rng.IntN(odds) != 0 }); len(all) == 0 {
+	if g.rng.IntN(odds) != 0 {
 		return nil
 	}
-	return append(all, quiet)
+	return workloads[g.rng.IntN(len(workloads))].commands(t)
 }

@@ -57,3 +57,16 @@ func TestSchedulesAreValidSeededAndComplete(t *testing.T) {
 		t.Errorf("%d of %d situations; another seed differs: %t", len(seen), want, differ)
 	}
 }
+
+func TestEveryKindComesBeforeAnyRepeats(t *testing.T) {
+	g, seen := NewGenerator(pointsOf("12 14 21 45 54 41 12 21 14 45 54 41"), 1, true), map[string]bool{}
+	for range g.Kinds() {
+		seen[g.Next().Kind] = true
+	}
+	for _, kind := range []string{"amounts that together overdraw", "equal transfers as separate requests", "several coordinators at one participant",
+		"logs of different length and age", "a restart", "a very late prepare"} {
+		if !seen[kind] {
+			t.Errorf("the first %d schedules lack %s: %v", len(g.Kinds()), kind, seen)
+		}
+	}
+}
