@@ -18,6 +18,7 @@ sets: kept
 columns: [note, set, commands, live, contacts, note]
 order: free
 semantics: strict
+min_committed: 40%
 `))
 	if err != nil {
 		t.Fatal(err)
@@ -29,7 +30,7 @@ semantics: strict
 			t.Errorf("got %v, %v, want %s", top, err, want)
 		}
 	}
-	if c.Sets != Kept || c.Order != "free" || c.Semantics != "strict" || len(c.Layout().Columns) != 6 || c.Layout().One {
+	if c.Rules.MinCommitted != 40 || c.Sets != Kept || c.Order != "free" || c.Semantics != "strict" || len(c.Layout().Columns) != 6 || c.Layout().One {
 		t.Errorf("got %+v", c)
 	}
 }
@@ -51,6 +52,8 @@ func TestParseErrors(t *testing.T) {
 		"item_names: [ann, 7]":              `f:1: item_names: "7" cannot be the name of an item`,
 		"item_names: [ann, ann, b]":         "f:1: item_names: ann is listed twice",
 		"item_names: A-J\nbank: {items: 3}": "f:1: 3 items cannot have 10 names",
+		"min_committed: 0.5":                `f:1: min_committed: "0.5" is not a share from 0% to 100%`,
+		"min_committed: 101%":               `f:1: min_committed: "101%" is not a share`,
 		"order: any":                        "f:1: order must be one of conflict, free, serial",
 		"sets: one\nsets: kept":             "f:2: the course has sets twice",
 	} {

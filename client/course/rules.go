@@ -2,6 +2,8 @@ package course
 
 import (
 	"bytes"
+	"strconv"
+	"strings"
 
 	"paxbank/client/outcome"
 	"paxbank/client/yamlfile"
@@ -12,7 +14,15 @@ func readRules(r *yamlfile.Reader, f yamlfile.Fields) outcome.Rules {
 	r.Choice(f, "lock_aborts", &lockAborts, "true", "false")
 	r.Choice(f, "late_commits", &lateCommits, "true", "false")
 	r.Choice(f, "execution", &execution, "replicated", "local")
-	return outcome.Rules{NoLockAborts: lockAborts == "false", LateCommits: lateCommits == "true", LocalExecution: execution == "local"}
+	percent := 0
+	if n := f["min_committed"]; n != nil {
+		text, marked := strings.CutSuffix(n.Value, "%")
+		var err error
+		if percent, err = strconv.Atoi(strings.TrimSpace(text)); err != nil || !marked || percent < 0 || percent > 100 {
+			r.Bad(n.Line, "min_committed: %q is not a share from 0%% to 100%%, such as 50%%", n.Value)
+		}
+	}
+	return outcome.Rules{MinCommitted: percent, NoLockAborts: lockAborts == "false", LateCommits: lateCommits == "true", LocalExecution: execution == "local"}
 }
 
 // inlineRules adds the fields of the rules that are not the default.
@@ -22,6 +32,9 @@ func inlineRules(rules outcome.Rules, add func(name, value string)) {
 	}
 	if rules.LateCommits {
 		add("late_commits", "true")
+	}
+	if rules.MinCommitted > 0 {
+		add("min_committed", strconv.Itoa(rules.MinCommitted)+"%")
 	}
 	if rules.LocalExecution {
 		add("execution", "local")

@@ -10,4 +10,7 @@ type Rules struct {
 	// LocalExecution: a covered transfer executes on the sender's server alone, and the others learn of it
 	// at the next consensus.
 	LocalExecution bool `json:"local_execution,omitzero"`
+	// MinCommitted is the percentage that must commit of a set's transfers that have money and a majority,
+	// however many of them meet a lock.
+	MinCommitted int `json:"min_committed,omitzero"`
 }

@@ -32,6 +32,8 @@ func (c *checkCommand) run(d *cli) (int, error) {
 		return check.ExitUsage, err
 	}
 	for _, p := range plans {
+		weak := weaknesses(p)
+		p.Warnings, p.Warned = append(p.Warnings, weak...), p.Warned+len(weak)
 		d.notes(p)
 		commands := 0
 		for _, s := range p.Sets {

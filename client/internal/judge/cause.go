@@ -25,6 +25,8 @@ func (j *judgement) causes(refuted map[*mistake]bool) []Cause {
 	switch {
 	case len(open) == 0, j.findings[open[0]].kind == kindRules, set.Skipped, set.Unfinished == record.Interrupted:
 		return nil
+	case j.findings[open[0]].kind == kindFewCommitted && fails(j.findings[open[0]]):
+		return []Cause{{Name: fewCommitted.name, Title: fewCommitted.title, Rule: fewCommitted.rule, Evidence: j.findings[open[0]].evidence(), Checks: open}}
 	case set.Set.Midflight():
 		return j.midflightCauses(open)
 	case set.Console != nil:

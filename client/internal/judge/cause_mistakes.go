@@ -129,5 +129,6 @@ var (
 	expectedFile  = &mistake{"expected-file", "the expected file wants other results than the test set gives", "a row of an expected file agrees with what the command expect prints"}
 	tooSlow       = &mistake{"too-slow", "the bank is slower than the expected file demands", ""}
 	notSettled    = &mistake{"not-settled", "the record does not show whether the set was right", ""}
+	fewCommitted  = &mistake{"too-few-committed", "too few transfers commit under contention", "a transfer that meets a lock waits or is tried again"}
 	noOrder       = &mistake{"no-serial-order", "the answers contradict each other", "one serial order that respects real time explains all answers"}
 )

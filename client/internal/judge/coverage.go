@@ -15,6 +15,8 @@ type Gap struct {
 	// Kind identifies it for programs, such as "reads-without-pattern".
 	Kind  string `json:"kind"`
 	Count int    `json:"count"`
+	// Of is the number of all, for transfers that locks excuse.
+	Of int `json:"of,omitempty"`
 	// What was not judged, with its number: "2 reads".
 	What string `json:"what"`
 	// Remedy says how to get it judged.
@@ -50,6 +52,7 @@ const (
 	gapSituation         gapKind = "situation-not-reached"
 	gapReplication       gapKind = "replication-not-seen"
 	gapReasons           gapKind = "reasons-of-refusals"
+	gapLocked            gapKind = "excused-by-locks"
 	gapDisputed          gapKind = "disputed-items"
 )
 
@@ -67,11 +70,17 @@ var gapWords = map[gapKind]struct{ one, many, remedy string }{
 	gapSituation:         {"situation", "situations", "the bank did not reach it; the set's remark names the line, and `explore` derives faults from this bank's messages"},
 	gapReplication:       {"check of replication", "checks of replication", "not all messages between the nodes could be seen; let the nodes use the addresses of Configure"},
 	gapReasons:           {"refusal", "refusals", "after a timeout, their reasons are checked only one by one; repeat the set on an idle machine"},
+	gapLocked:            {"transfer", "transfers", "`min_committed` in a course file requires a share"},
 	gapDisputed:          {"item", "items", "its replicas differed after an earlier set, which has paid for that; mend that set first"},
 }
 
-func newGap(kind gapKind, count int) Gap {
+func newGap(o omission) Gap {
+	kind, count := o.kind, o.count
 	w := gapWords[kind]
+	if o.of > 0 {
+		return Gap{Kind: string(kind), Count: count, Of: o.of, What: fmt.Sprintf("%d of %d %s", count, o.of, w.many),
+			Remedy: fmt.Sprintf("only %d committed, and locks excuse the others; %s", o.of-count, w.remedy)}
+	}
 	if count != 1 {
 		w.one = w.many
 	}
@@ -80,14 +89,14 @@ func newGap(kind gapKind, count int) Gap {
 
 // omission is a Gap without its text.
 type omission struct {
-	kind  gapKind
-	count int
+	kind      gapKind
+	count, of int
 }
 
 // skip notes that some things of a kind were not judged.
 func (j *judgement) skip(kind gapKind, count int) {
 	if count > 0 {
-		j.gaps = append(j.gaps, omission{kind, count})
+		j.gaps = append(j.gaps, omission{kind: kind, count: count})
 	}
 }
 
@@ -99,7 +108,7 @@ func Gaps(sets []SetVerdict) (all []Gap) {
 			if k < 0 {
 				k, all = len(all), append(all, Gap{})
 			}
-			sum := newGap(gapKind(g.Kind), all[k].Count+g.Count)
+			sum := newGap(omission{gapKind(g.Kind), all[k].Count + g.Count, all[k].Of + g.Of})
 			sum.Sets = merged(all[k].Sets, []int{sets[i].Set})
 			all[k] = sum
 		}

@@ -68,5 +68,7 @@
 //	witness*.go      the search for one execution, and why there is none
 //	carry*.go        what a console's set leaves to the next
 //	cause*.go        the mistakes that explain findings; cause_mistakes.go lists them
+//	contention.go    how few transfers may commit when locks excuse the others
+//	weakness.go      wrong banks that a set lets pass
 //	tries.go         whether a busy machine explains a failure
 package judge

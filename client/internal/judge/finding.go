@@ -84,6 +84,7 @@ const (
 	kindValue
 	kindNodeBalance
 	kindLevels
+	kindFewCommitted
 	kindRow
 
 	// The search for a witness, and the reasons why a group of items has none.

@@ -112,6 +112,9 @@ func examine(set *record.Set, expected []testset.Expectation, history int) *judg
 	case set.Console != nil:
 		j.findings = j.consoleFindings()
 		j.coverRows(expected)
+		if j.printed != nil && lockAborts(set) && verdictOf(j.findings) == Pass {
+			j.judgeContention(j.printed.contention())
+		}
 	default:
 		j.examineNodes(history)
 	}
@@ -140,6 +143,9 @@ func (j *judgement) examineNodes(history int) {
 	if verdictOf(j.findings) == Pass {
 		j.findings = append(j.findings, limited(j.reasons(f), "groups of items without a witness")...)
 	}
+	if lockAborts(j.set) && verdictOf(j.findings) == Pass {
+		j.judgeContention(f.contention())
+	}
 	for i := range j.rows {
 		j.findings = append(j.findings, f.expectation(&j.rows[i]))
 	}
@@ -155,7 +161,7 @@ func (j *judgement) report() SetVerdict {
 		v.Checks = append(v.Checks, j.findings[i].check())
 	}
 	for _, g := range j.gaps {
-		v.NotJudged = append(v.NotJudged, newGap(g.kind, g.count))
+		v.NotJudged = append(v.NotJudged, newGap(g))
 	}
 	return v
 }
@@ -165,6 +171,9 @@ func (j *judgement) report() SetVerdict {
 func (j *judgement) points() (score, most float64) {
 	for i := range j.rows {
 		most += j.rows[i].Points
+	}
+	if slices.ContainsFunc(j.findings, func(f finding) bool { return f.kind == kindFewCommitted && fails(f) }) && len(j.rows) > 0 {
+		return 0, most // its rows have passed because locks excuse them
 	}
 	for i := range j.findings {
 		if f := &j.findings[i]; f.row != nil && f.verdict == Pass {
@@ -205,7 +214,7 @@ func Combine(sets []SetVerdict) RunVerdict {
 func Total(run *record.Run, sets []SetVerdict) RunVerdict {
 	all := slices.Clip(sets)
 	for _, s := range run.NotRun {
-		all = append(all, SetVerdict{Set: s.Set, Verdict: Unknown, MaxScore: s.MaxScore, NotJudged: []Gap{newGap(gapNotRun, 1)}})
+		all = append(all, SetVerdict{Set: s.Set, Verdict: Unknown, MaxScore: s.MaxScore, NotJudged: []Gap{newGap(omission{kind: gapNotRun, count: 1})}})
 	}
 	rv := Combine(all)
 	rv.Sets = sets

@@ -88,11 +88,12 @@ var kinds = [...]struct{ source, name, rule string }{
 	kindMoveRefused: {SourceInvariant, "moves", RuleMoves},
 	kindNoShards:    {SourceInvariant, "moves", RuleShards},
 
-	kindOutcome:     {source: SourceOracle, name: testset.CheckOutcome},
-	kindValue:       {source: SourceOracle, name: testset.CheckValue},
-	kindNodeBalance: {source: SourceOracle, name: testset.CheckBalance},
-	kindLevels:      {source: SourceOracle, name: "levels"},
-	kindRow:         {source: SourceExpected},
+	kindOutcome:      {source: SourceOracle, name: testset.CheckOutcome},
+	kindValue:        {source: SourceOracle, name: testset.CheckValue},
+	kindNodeBalance:  {source: SourceOracle, name: testset.CheckBalance},
+	kindLevels:       {source: SourceOracle, name: "levels"},
+	kindFewCommitted: {source: SourceOracle, name: "committed"},
+	kindRow:          {source: SourceExpected},
 
 	kindWitness:         {source: SourceOracle, name: CheckWitness},
 	kindReplicasDiffer:  {source: SourceInvariant, name: CheckWitness},

@@ -38,7 +38,7 @@ func Known(v *SetVerdict, earlier []SetVerdict) bool {
 
 // slowness are the mistakes that a right bank seems to make when it gets too little of the
 // processors: its timeouts expire.
-var slowness = []*mistake{noReason, dropped, unavailable, readRefused, nothing, tooSlow}
+var slowness = []*mistake{noReason, dropped, unavailable, readRefused, fewCommitted, nothing, tooSlow}
 
 // Slowness reports whether a right bank could have the same verdict if it got too little of the
 // processors. Its transfers may then be aborted, refused or late, and commands may have no answer,

@@ -1,0 +1,45 @@
+package cli
+
+import (
+	"cmp"
+	"fmt"
+	"path/filepath"
+
+	"paxbank/client/internal/judge"
+	"paxbank/client/plan"
+	"paxbank/client/record"
+	"paxbank/client/testset"
+)
+
+// Sets are tested up to these numbers of commands, for one set and for the file, so that check stays quick.
+const (
+	maxTestedSet  = 1000
+	maxTestedFile = 20_000
+)
+
+// weaknesses returns a warning for each set of a skimmed plan that a wrong bank passes.
+func weaknesses(p *plan.Plan) (warnings []string) {
+	var kept map[int64]int64
+	left := maxTestedFile
+	for i := range p.Sets {
+		s := &p.Sets[i]
+		if left -= min(s.Len(), maxTestedSet); left < 0 || s.Len() > maxTestedSet && p.KeepState {
+			break
+		}
+		if s.Len() > maxTestedSet {
+			continue
+		}
+		blank := record.Set{Set: s.Set, Topology: s.Topology, Rules: p.Rules, StartBalances: kept,
+			Order: cmp.Or(p.Order, record.OrderFree), Semantics: cmp.Or(p.Semantics, record.SemanticsCourse)}
+		blank.Set.Commands = nil
+		p.File.Each(&s.Set, func(c *testset.Command) { blank.Set.Commands = append(blank.Set.Commands, *c) })
+		found, after := judge.Weaknesses(&blank)
+		if p.KeepState {
+			kept = after
+		}
+		for _, w := range found {
+			warnings = append(warnings, fmt.Sprintf("%s:%d: warning: a console that %s passes set %d, since its final balances are allowed; add a transfer on items of its own", filepath.Base(p.Path), s.Line, w, s.Number))
+		}
+	}
+	return warnings[:min(len(warnings), testset.MaxWarnings)]
+}
