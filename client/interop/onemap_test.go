@@ -16,8 +16,8 @@ import (
 )
 
 // A bank whose nodes share one map gets every balance and outcome right. It fails, because its
-// transfers reach no other node before they are answered. The same bank passes when it sends what
-// banks send that replicate, in whatever way.
+// transfers reach no other node before they are answered. When it sends what banks send that
+// replicate, in whatever way, it passes until the node with the map fails.
 func TestOneMap(t *testing.T) {
 	testenv.Long(t)
 	root, err := filepath.Abs("../..")
@@ -25,11 +25,11 @@ func TestOneMap(t *testing.T) {
 		t.Fatal(err)
 	}
 	client, node := testenv.Program(t, "client"), testenv.Program(t, "client/interop/testdata/onemap")
-	for _, style := range []string{"alone", "pull", "batch"} {
+	run := func(t *testing.T, style string, args ...string) (report.Summary, string) {
 		ctx, cancel := context.WithTimeout(t.Context(), runTimeout)
 		defer cancel()
-		cmd := exec.CommandContext(ctx, client, "run", "testsets/course.csv", "--sets", "1-3", "--json", "--results", t.TempDir(),
-			"--node-cmd", node+" "+style+" {id} {listen} {data}")
+		cmd := exec.CommandContext(ctx, client, append([]string{"run", "--json", "--results", t.TempDir(),
+			"--node-cmd", node + " " + style + " {id} {listen} {data}"}, args...)...)
 		cmd.Dir = root
 		cmd.Cancel = func() error { return cmd.Process.Signal(syscall.SIGTERM) }
 		cmd.WaitDelay = 20 * time.Second
@@ -40,20 +40,36 @@ func TestOneMap(t *testing.T) {
 		if err := json.Unmarshal(out, &s); err != nil {
 			t.Fatalf("%s: %v\n%s", style, err, stderr.String())
 		}
-		_, messages := messagesOf(&s)
-		if style != "alone" {
-			if s.Verdict != check.Pass || s.Score != s.MaxScore {
-				t.Errorf("%s: %s, %g of %g points\n%s\n%s", style, s.Verdict, s.Score, s.MaxScore, strings.Join(messages, "\n"), stderr.String())
-			}
-			continue
-		}
-		if s.Verdict != check.Fail || s.Score != 0 {
-			t.Errorf("%s: %s, %g points\n%s", style, s.Verdict, s.Score, stderr.String())
-		}
-		for i := range s.Sets {
-			if c := s.Sets[i].Causes; len(c) != 1 || c[0].Name != "not-replicated" {
-				t.Errorf("%s: set %d has the causes %+v", style, s.Sets[i].Set, c)
-			}
-		}
+		return s, stderr.String()
 	}
+	failure := t.TempDir()
+	testenv.WriteFiles(t, failure, map[string]string{"f.csv": "1,\"(1, 2, 1)\",\n,F(n1),\n,\"(1, 2, 1)\",\n"})
+	t.Run("the node with the map fails", func(t *testing.T) {
+		t.Parallel()
+		s, stderr := run(t, "batch", filepath.Join(failure, "f.csv"), "--clusters", "1", "--deadline", "500ms")
+		if e := s.Sets[0].Enforcement; s.Verdict == check.Pass || s.Score != 0 || e == nil || !e.Enforced {
+			t.Errorf("%s, %g points, %+v\n%s", s.Verdict, s.Score, e, stderr)
+		}
+	})
+	t.Run("no node fails", func(t *testing.T) {
+		t.Parallel()
+		for _, style := range []string{"alone", "pull", "batch"} {
+			s, stderr := run(t, style, "testsets/course.csv", "--sets", "1-3")
+			_, messages := messagesOf(&s)
+			if style != "alone" {
+				if s.Verdict != check.Pass || s.Score != s.MaxScore {
+					t.Errorf("%s: %s, %g of %g points\n%s\n%s", style, s.Verdict, s.Score, s.MaxScore, strings.Join(messages, "\n"), stderr)
+				}
+				continue
+			}
+			if s.Verdict != check.Fail || s.Score != 0 {
+				t.Errorf("%s: %s, %g points\n%s", style, s.Verdict, s.Score, stderr)
+			}
+			for i := range s.Sets {
+				if c := s.Sets[i].Causes; len(c) != 1 || c[0].Name != "not-replicated" {
+					t.Errorf("%s: set %d has the causes %+v", style, s.Sets[i].Set, c)
+				}
+			}
+		}
+	})
 }
