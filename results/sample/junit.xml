@@ -1,6 +1,6 @@
 <?xml version="1.0" encoding="UTF-8"?>
-<testsuites name="testsets/walkthrough.csv" time="2.783" tests="107" failures="0" errors="0">
- <testsuite name="Set 1" tests="33" failures="0" errors="0" skipped="0" time="0.316" timestamp="2026-12-17T12:08:04">
+<testsuites name="testsets/walkthrough.csv" time="1.694" tests="109" failures="0" errors="0">
+ <testsuite name="Set 1" tests="33" failures="0" errors="0" skipped="0" time="0.288" timestamp="2026-12-26T05:13:45">
   <properties>
    <property name="testset" value="testsets/walkthrough.csv"></property>
    <property name="verdict" value="pass"></property>
@@ -42,7 +42,7 @@
   <testcase name="expected views c2" classname="Set 1" time="0.000"></testcase>
   <testcase name="expected views c3" classname="Set 1" time="0.000"></testcase>
  </testsuite>
- <testsuite name="Set 2" tests="35" failures="0" errors="0" skipped="0" time="0.596" timestamp="2026-12-17T12:08:04">
+ <testsuite name="Set 2" tests="36" failures="0" errors="0" skipped="0" time="0.781" timestamp="2026-12-26T05:13:45">
   <properties>
    <property name="testset" value="testsets/walkthrough.csv"></property>
    <property name="verdict" value="pass"></property>
@@ -72,6 +72,7 @@
   <testcase name="oracle outcome line:3" classname="Set 2" time="0.000"></testcase>
   <testcase name="oracle value line:4" classname="Set 2" time="0.000"></testcase>
   <testcase name="oracle value line:6" classname="Set 2" time="0.000"></testcase>
+  <testcase name="oracle outcome line:7" classname="Set 2" time="0.000"></testcase>
   <testcase name="oracle balance c1" classname="Set 2" time="0.000"></testcase>
   <testcase name="oracle balance c2" classname="Set 2" time="0.000"></testcase>
   <testcase name="expected outcome (1001, 3001, 10)" classname="Set 2" time="0.000"></testcase>
@@ -86,7 +87,7 @@
   <testcase name="expected views c1" classname="Set 2" time="0.000"></testcase>
   <testcase name="expected views c3" classname="Set 2" time="0.000"></testcase>
  </testsuite>
- <testsuite name="Set 3" tests="39" failures="0" errors="0" skipped="0" time="0.284" timestamp="2026-12-17T12:08:04">
+ <testsuite name="Set 3" tests="40" failures="0" errors="0" skipped="0" time="0.276" timestamp="2026-12-26T05:13:45">
   <properties>
    <property name="testset" value="testsets/walkthrough.csv"></property>
    <property name="verdict" value="pass"></property>
@@ -114,11 +115,12 @@
   <testcase name="invariant clean end n9" classname="Set 3" time="0.000"></testcase>
   <testcase name="invariant claims nodes" classname="Set 3" time="0.000"></testcase>
   <testcase name="invariant serialisable history" classname="Set 3" time="0.000"></testcase>
-  <testcase name="oracle outcome line:7" classname="Set 3" time="0.000"></testcase>
   <testcase name="oracle outcome line:8" classname="Set 3" time="0.000"></testcase>
   <testcase name="oracle outcome line:9" classname="Set 3" time="0.000"></testcase>
-  <testcase name="oracle value line:10" classname="Set 3" time="0.000"></testcase>
+  <testcase name="oracle outcome line:10" classname="Set 3" time="0.000"></testcase>
   <testcase name="oracle value line:11" classname="Set 3" time="0.000"></testcase>
+  <testcase name="oracle value line:12" classname="Set 3" time="0.000"></testcase>
+  <testcase name="oracle outcome line:13" classname="Set 3" time="0.000"></testcase>
   <testcase name="oracle balance c1" classname="Set 3" time="0.000"></testcase>
   <testcase name="oracle balance c2" classname="Set 3" time="0.000"></testcase>
   <testcase name="oracle balance c3" classname="Set 3" time="0.000"></testcase>
