@@ -8,6 +8,7 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
+	"strings"
 	"time"
 
 	"paxbank/client/plan"
@@ -22,6 +23,7 @@ func (r *suiteReader) consoles(f yamlfile.Fields, s *Suite) {
 	// A console shows less than the gRPC contract, so a submission cannot choose it where the suite asks for the contract.
 	s.OwnConsole = s.Console != "" || s.Node == "" && !needsContract
 	r.boolean(f, "own_console", &s.OwnConsole)
+	s.ownConsoleGiven = f["own_console"] != nil
 	if r.Text(f, "consoles", &s.Consoles); s.Consoles != "" {
 		s.Consoles = r.path(s.Consoles)
 		if _, err := os.ReadDir(s.Consoles); err != nil {
@@ -81,6 +83,20 @@ func (s *Suite) ownConsole(dir, name string) (text []byte, overruled []string, e
 		return nil, nil, &heldError{badDescription, err.Error()}
 	}
 	return text, overruled, nil
+}
+
+// ownConsoleNotice begins the notice of a submission that ran by its own description.
+const ownConsoleNotice = "run by its own console description, "
+
+var readsHiddenSets = Review{"it brings its own console to hidden test sets", "A program that only reads the file and prints balances can pass. Read its source, then set `own_console` in the suite."}
+
+// unaskedConsole reports whether a submission brings its own console to hidden test sets, although staff never chose to accept one.
+func (s *Suite) unaskedConsole(g *Grade) bool {
+	hidden := slices.ContainsFunc(s.Sections, func(sec Section) bool {
+		return sec.generated == nil && (sec.Visibility != "visible" || sec.Commands == CommandsHidden)
+	})
+	own := slices.ContainsFunc(g.Notices, func(notice string) bool { return strings.HasPrefix(notice, ownConsoleNotice) })
+	return hidden && own && !s.ownConsoleGiven
 }
 
 // withConsole returns the suite as it applied to a submission that ran by this description.

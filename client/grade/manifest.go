@@ -41,7 +41,7 @@ func (s *Suite) commandsOf(dir, supplied string) (c commands, notes []string, er
 		if err == nil {
 			err = c.useConsole(own.Console, text)
 		}
-		return c, append(append(notes, "run by its own console description, "+own.Console), overruled...), err
+		return c, append(append(notes, ownConsoleNotice+own.Console), overruled...), err
 	case own.Console != "":
 		notes = append(notes, "its console description is ignored: the suite does not accept one")
 	}

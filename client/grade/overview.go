@@ -46,6 +46,9 @@ func (c *Class) overview() *overview.Class {
 			row.Sections, row.NotJudged = append(row.Sections, result), append(row.NotJudged, g.Sections[i].notJudged()...)
 		}
 		attention := g.attention()
+		if c.Suite.unaskedConsole(g) {
+			attention, row.Notices = cmp.Or(attention, readsHiddenSets), append(row.Notices, readsHiddenSets.Cause)
+		}
 		row.Attention, row.Next = attention.Cause, attention.Next
 		o.Submissions = append(o.Submissions, row)
 	}

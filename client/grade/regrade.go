@@ -28,6 +28,9 @@ func (r *SectionResult) recheck(sec *Section, dir string) error {
 		for j := range stored.Verdicts {
 			run.Sets = append(run.Sets, *setRunOf(&stored.Run.Sets[j], &stored.Verdicts[j]))
 		}
+		if sec.generated != nil {
+			run.settle()
+		}
 		if _, err := stored.Write(); err != nil {
 			return err
 		}

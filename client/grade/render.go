@@ -216,6 +216,9 @@ func (r *SectionResult) sets(s *Suite, sec *Section, dir string) []report.Graded
 		if len(r.Runs) > 1 {
 			m.Note = fmt.Sprintf("passed in %d of %d runs; this is run %d", score.Passed, len(r.Runs), score.Run+1)
 		}
+		if sec.generated != nil && score.Verdict == check.Pass {
+			m.Note = score.Note // why it proves nothing
+		}
 		run := &r.Runs[score.Run]
 		at := slices.IndexFunc(run.Sets, func(set SetRun) bool { return set.Set == score.Set })
 		if at < 0 {
@@ -237,7 +240,8 @@ func (r *SectionResult) sets(s *Suite, sec *Section, dir string) []report.Graded
 		if set := sec.set(score.Set); run.Sets[at].Verdict != check.Pass && m.Result != nil {
 			m.Line = set.Line
 			earlier := slices.ContainsFunc(m.Findings, func(f report.Finding) bool { return f.Name == cause.NotReset }) || sec.plan.KeepState
-			m.Again = s.withConsole(r.Console).again(sec, set, score, len(r.Runs), m.Checks, recorded[score.Run].NodeCmd, earlier)
+			earlier = earlier && sec.generated == nil // a schedule is confirmed alone
+			m.Again = s.withConsole(r.Console).again(sec, run.toRepeat(set), score, len(r.Runs), m.Checks, recorded[score.Run].NodeCmd, earlier)
 		}
 		list = append(list, m)
 	}

@@ -31,7 +31,7 @@ const flakyRuns = 10
 // earlier: the set fails only after those before it, so the command names all of them.
 func (s *Suite) again(sec *Section, set *plan.Set, score *SetScore, runs int, checks []check.Check, node string, earlier bool) string {
 	stem := strings.TrimSuffix(filepath.Base(sec.TestSet), filepath.Ext(sec.TestSet))
-	name := fmt.Sprintf("%s-%d", strings.TrimLeft(stem, "-"), set.Number)
+	name := fmt.Sprintf("%s-%d", strings.TrimLeft(stem, "-"), score.Set)
 	var b strings.Builder
 	args := []string{studentsProgram, "run", name + ".csv"}
 	if earlier || !s.paste(&b, sec, set, checks, name) {

@@ -62,6 +62,9 @@ func (s *Section) score(r *SectionResult) {
 	}
 	r.Score = scored(score)
 	r.holdUnread()
+	if s.generated != nil {
+		r.holdUndecided()
+	}
 }
 
 // setMax returns the points of a set within the test set: the sum of its expected rows,

@@ -44,8 +44,9 @@ func (s *submission) sections(ctx context.Context, how commands) error {
 		case s.stopped(ctx):
 			return nil
 		}
-		r.Console = how.Console
-		if err := s.section(ctx, i, r, how.Node, node); err != nil {
+		if r.Console = how.Console; r.Console != "" && s.Suite.Sections[i].generated != nil {
+			r.hold(&heldError{noSchedules, "the messages of a program that runs by its console cannot be held"})
+		} else if err := s.section(ctx, i, r, how.Node, node); err != nil {
 			return err
 		}
 		s.Suite.Sections[i].score(r)
@@ -104,7 +105,7 @@ func (s *submission) runOnce(ctx context.Context, i, k int, r *SectionResult, na
 	j := &job{
 		TestSet: abs(sec.TestSet), Sets: sec.Sets, Inputs: sec.inputs + sec.expected, Command: node, Name: name, Work: s.work,
 		Dir: abs(filepath.Join(s.resultDir(), dir)), Order: sec.order(r.Console != ""), Fault: sec.Fault, Semantics: sec.Semantics, Deadline: scaled(sec.Deadline, s.factor),
-		Randomise: sec.Randomise, Policy: s.policy(), Memory: cmp.Or(s.memory, memoryFor(sec.plan)),
+		Generated: sec.generated, Randomise: sec.Randomise, Policy: s.policy(), Memory: cmp.Or(s.memory, memoryFor(sec.plan)),
 	}
 	if !s.Suite.measures(sec) { // recording takes time
 		j.TraceLimit = record.TraceLimit
@@ -150,9 +151,21 @@ func (s *submission) runOnce(ctx context.Context, i, k int, r *SectionResult, na
 	s.progress(s.grade.Submission, label)
 	start := time.Now()
 	var failed error
+	confirming := false
 	limit := scaled(sec.limit(r.Console != ""), s.factor)
 	e, err := runWorker(ctx, s.Worker, j, limit, func(e *event) {
-		if e.Set == nil {
+		switch {
+		case e.Confirming != 0:
+			if !confirming { // reducing must not use up the time of the later sections
+				s.time.stop()
+			}
+			confirming = true
+			s.progress(s.grade.Submission, fmt.Sprintf("%s confirming set %d", label, e.Confirming))
+			return
+		case e.Confirmation != nil:
+			run.Confirmations = append(run.Confirmations, *e.Confirmation)
+			return
+		case e.Set == nil:
 			s.progress(s.grade.Submission, strings.TrimSpace(label+" "+escape.Text(e.Progress)))
 			return
 		}
@@ -166,6 +179,12 @@ func (s *submission) runOnce(ctx context.Context, i, k int, r *SectionResult, na
 		failed = errors.Join(failed, s.write())
 	})
 	run.Seconds = tidy(time.Since(start).Seconds())
+	if confirming {
+		s.time.start()
+	}
+	if sec.generated != nil {
+		run.settle()
+	}
 	switch {
 	case err != nil || failed != nil:
 		return nil, errors.Join(err, failed)

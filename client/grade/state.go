@@ -164,6 +164,8 @@ type SectionRun struct {
 	Reference bool     `json:"reference_server,omitempty"`
 	Sets      []SetRun `json:"sets"`
 	Measured  Measured `json:"measured"`
+	// Confirmations are those of the generated tests that failed.
+	Confirmations []Confirmation `json:"confirmations,omitempty"`
 }
 
 // SetRun is the result of one set in one run.
@@ -173,6 +175,8 @@ type SetRun struct {
 	Score   float64       `json:"score"` // points of the expected file, or at most 1 without one
 	Max     float64       `json:"max_score"`
 	Note    string        `json:"note,omitempty"` // the first mistake
+	// Reached: a set with mid-flight commands came to its situation.
+	Reached bool `json:"reached,omitempty"`
 	// Causes are the mistakes, the most important first.
 	Causes []report.Finding `json:"causes,omitempty"`
 	// NotJudged is what the verdict does not cover.

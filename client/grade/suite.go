@@ -61,6 +61,8 @@ type Suite struct {
 	Leaderboard *Leaderboard
 	// Semantics are those of sections without their own; see the flag --semantics.
 	Semantics string
+
+	ownConsoleGiven bool // OwnConsole is no default
 }
 
 // Limits apply to one submission. Times refer to the reference machine.
@@ -100,6 +102,8 @@ type Section struct {
 
 	plan *plan.Plan
 	line int
+	// generated is nil unless the section has schedules. TestSet is then only a name.
+	generated *generated
 	// orderGiven and limitGiven: the values are no defaults, which differ for a console.
 	orderGiven, limitGiven bool
 	// inputs and expected are hashes of the test set with its topologies, and of the
@@ -193,8 +197,9 @@ func (s *Suite) Files() []string {
 	}
 	for i := range s.Sections {
 		sec := &s.Sections[i]
-		stem := strings.TrimSuffix(sec.TestSet, filepath.Ext(sec.TestSet))
-		files = append(files, sec.TestSet, stem+".expected.csv", stem+".expected.xlsx", stem+".yaml", stem+".topology.yaml", stem+".course.yaml")
+		if stem := strings.TrimSuffix(sec.TestSet, filepath.Ext(sec.TestSet)); sec.generated == nil {
+			files = append(files, sec.TestSet, stem+".expected.csv", stem+".expected.xlsx", stem+".yaml", stem+".topology.yaml", stem+".course.yaml")
+		}
 		if course.IsFile(sec.Course) {
 			files = append(files, sec.Course)
 		}
@@ -274,6 +279,9 @@ func (r *suiteReader) suite(data []byte) *Suite {
 		where[sec.Name] = n.Line
 		if s.Console != "" && (sec.Randomise || sec.Performance != nil) {
 			r.Bad(n.Line, "section %s: with a console nothing can be randomised or measured, since the programs read the test set themselves", sec.Name)
+		}
+		if s.Console != "" && sec.generated != nil {
+			r.Bad(n.Line, "section %s: `explore` holds the messages between nodes, which it cannot do with a console", sec.Name)
 		}
 		sec.Semantics = cmp.Or(sec.Semantics, s.Semantics, sec.plan.Semantics, record.SemanticsCourse)
 		s.Sections = append(s.Sections, sec)
@@ -383,14 +391,15 @@ func (s *Suite) setEnv(name, value string) error {
 
 func (r *suiteReader) section(n *yaml.Node, number int) (Section, bool) {
 	before := r.Errors()
-	f := r.Mapping(n, fmt.Sprintf("section %d", number), "name", "testset", "sets", "course", "topology", "points", "visibility", "commands",
+	f := r.Mapping(n, fmt.Sprintf("section %d", number), "name", "testset", "explore", "sets", "course", "topology", "points", "visibility", "commands",
 		"deadline", "limit", "repeats", "passes", "order", "fault", "semantics", "randomise", "performance")
 	s := Section{
 		Points: 1, Visibility: "visible", Commands: CommandsShown, Deadline: runner.DefaultDeadline, Limit: defaultRunLimit, Repeats: 1, Passes: PassesAll,
 		Fault: record.FaultPause, Course: r.course, line: n.Line,
 	}
 	r.Text(f, "testset", &s.TestSet)
-	if f["testset"] == nil && n.Kind == yaml.MappingNode {
+	r.generated(f, &s)
+	if f["testset"] == nil && s.generated == nil && n.Kind == yaml.MappingNode {
 		r.Bad(n.Line, "section %d has no `testset`", number)
 	}
 	s.Name = strings.TrimSuffix(filepath.Base(s.TestSet), filepath.Ext(s.TestSet))
@@ -455,7 +464,7 @@ func count(t *topology.Topology) int64 {
 // plan reads the test set of the section.
 func (r *suiteReader) plan(s *Section) *plan.Plan {
 	options := plan.Options{Topology: s.Topology, Sets: s.Sets, Course: s.Course, Unattended: true, Suggest: inSuite}
-	p, err := options.Read(s.TestSet)
+	p, err := readPlan(s.TestSet, s.generated, options)
 	if err != nil {
 		r.Bad(s.line, "section %s: the test set has errors:\n%v", s.Name, err)
 		return nil

@@ -287,7 +287,7 @@ func TestExample(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if s.Leaderboard == nil || len(s.Sections) != 3 {
+	if s.Leaderboard == nil || len(s.Sections) != 5 {
 		t.Errorf("%+v", s)
 	}
 }

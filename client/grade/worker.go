@@ -52,6 +52,7 @@ type job struct {
 	Semantics     string
 	TraceLimit    int // as in package runner
 	Deadline      time.Duration
+	Generated     *generated // or nil, for the file TestSet
 	Randomise     bool
 	Seed          uint64
 	Policy        *sandbox.Policy
@@ -63,6 +64,9 @@ type event struct {
 	Progress string
 	Set      *SetRun
 	End      *end
+	// Confirming is the set that is being repeated because it failed, after all have run.
+	Confirming   int
+	Confirmation *Confirmation
 }
 
 // end is the result of a run.
@@ -137,7 +141,7 @@ func (w *worker) run(ctx context.Context) *end {
 		return e
 	}
 	options := plan.Options{Topology: w.Topology, Sets: w.Sets, Course: w.Course}
-	p, err := options.Read(w.TestSet)
+	p, err := readPlan(w.TestSet, w.Generated, options)
 	if err != nil {
 		return failed(err)
 	}
@@ -175,6 +179,11 @@ func (w *worker) run(ctx context.Context) *end {
 	}
 	if err = errors.Join(err, w.keepLogs()); err != nil {
 		return failed(err)
+	}
+	if w.Generated != nil {
+		if err := w.confirm(ctx, res.Verdicts, options); err != nil {
+			return failed(err)
+		}
 	}
 	return e
 }
@@ -219,7 +228,7 @@ var exhausted = []error{syscall.ENOSPC, syscall.EDQUOT, syscall.EMFILE, syscall.
 // setRunOf returns the result of a set for the grade. Text from nodes is escaped, and on
 // one line.
 func setRunOf(set *record.Set, v *check.SetVerdict) *SetRun {
-	r := &SetRun{Set: v.Set, Verdict: v.Verdict, Score: v.Score, Max: v.MaxScore, Checks: checks(v), NotJudged: v.NotJudged}
+	r := &SetRun{Set: v.Set, Verdict: v.Verdict, Score: v.Score, Max: v.MaxScore, Checks: checks(v), NotJudged: v.NotJudged, Reached: set.Reached()}
 	for _, t := range set.Earlier {
 		t.Set, t.Found = nil, slices.Clone(t.Found)
 		for i := range t.Found {

@@ -16,16 +16,27 @@ limits:
 sections:
   - name: Basics
     testset: tests/basics.csv
-    points: 40
+    points: 30
     randomise: true
 
   - name: Failures
     testset: tests/failures.csv
-    points: 40
+    points: 30
     visibility: after_due_date
     repeats: 3
     passes: majority
     randomise: true
+
+  # A short selection. For real grades, leave out `sets` and ask for 50 schedules.
+  - name: Midflight
+    testset: ../../testsets/midflight.csv
+    sets: 7-10
+    points: 10
+
+  # Choose your own seed: students who know it can generate the same list.
+  - name: Generated
+    explore: {schedules: 5, seed: 2718}
+    points: 10
 
   - name: Speed
     testset: tests/speed.csv

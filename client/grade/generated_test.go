@@ -1,0 +1,182 @@
+package grade
+
+import (
+	"fmt"
+	"os/exec"
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"paxbank/client/check"
+	"paxbank/client/report"
+	"paxbank/internal/testenv"
+)
+
+func suiteFrom(t *testing.T, text string) (*Suite, error) {
+	t.Helper()
+	dir := t.TempDir()
+	write(t, dir, basics)
+	write(t, dir, texts{"suite.yaml": text, "c.yaml": "start: x {testset}\nprompt: '> '\nnext: go\nask: [show]\n"})
+	return ReadSuite(filepath.Join(dir, "suite.yaml"))
+}
+
+func TestGeneratedSectionErrors(t *testing.T) {
+	for text, want := range map[string]string{
+		"sections: [{explore: 5}]":                                   "explore",
+		"sections: [{explore: {seed: 5}}]":                           "needs the number of `schedules`",
+		"sections: [{explore: {schedules: 0}}]":                      "schedules",
+		"sections: [{explore: {schedules: 1001}}]":                   "1000",
+		"sections: [{explore: {schedules: 1, seed: -1}}]":            "seed",
+		"sections: [{explore: {schedules: 1}, testset: basics.csv}]": "`testset` does not apply",
+		"sections: [{explore: {schedules: 1}, repeats: 3}]":          "`repeats` does not apply",
+		"sections: [{explore: {schedules: 1}}]\nconsole: c.yaml":     "cannot do with a console",
+		"sections: [{explore: {schedules: 1}}]\n" + oneNode:          "nothing to hold",
+	} {
+		if _, err := suiteFrom(t, text); err == nil || !strings.Contains(err.Error(), want) {
+			t.Errorf("%s: %v; want %s", text, err, want)
+		}
+	}
+}
+
+// A report cannot paste a longer set, and students have no file with the schedules.
+func TestSchedulesCanBePasted(t *testing.T) {
+	s, err := suiteFrom(t, fmt.Sprintf("sections: [{explore: {schedules: %d, restarts: true}}]", maxSchedules))
+	if err != nil {
+		t.Fatal(err)
+	}
+	for _, set := range s.Sections[0].plan.Sets {
+		if len(set.Commands) > maxPasted {
+			t.Fatalf("set %d has %d commands", set.Number, len(set.Commands))
+		}
+	}
+}
+
+func TestGeneratedScores(t *testing.T) {
+	s, err := suiteFrom(t, "sections: [{explore: {schedules: 2}, points: 10}]")
+	if err != nil {
+		t.Fatal(err)
+	}
+	passed, missed := SetRun{Verdict: check.Pass, Score: 1, Reached: true}, SetRun{Verdict: check.Pass, Score: 1}
+	failed, unknown := SetRun{Verdict: check.Fail, Score: 0.5, Reached: true}, SetRun{Verdict: check.Unknown}
+	for name, c := range map[string]struct {
+		run   SectionRun
+		score float64
+		note  string
+	}{
+		"passed":        {SectionRun{Sets: []SetRun{passed, passed}}, 10, ""},
+		"one missed":    {SectionRun{Sets: []SetRun{passed, missed}}, 10, "not reached"},
+		"all missed":    {SectionRun{Sets: []SetRun{missed, missed}}, -1, noSchedules.Cause},
+		"confirmed":     {SectionRun{Sets: []SetRun{missed, failed}, Confirmations: []Confirmation{{2, "1,Wait(idle),"}}}, 5, ""},
+		"not again":     {SectionRun{Sets: []SetRun{passed, failed}, Confirmations: []Confirmation{{2, ""}}}, 10, "failed once and not again"},
+		"not confirmed": {SectionRun{Sets: []SetRun{passed, failed}}, -1, "set 2; 5 of 10 points are certain"},
+		"unknown":       {SectionRun{Sets: []SetRun{passed, unknown}}, -1, undecidedSchedule.Cause},
+		"cut short":     {SectionRun{Sets: []SetRun{passed}, NodesFailed: true}, -1, undecidedSchedule.Cause},
+		"nothing ran":   {SectionRun{}, -1, noSchedules.Cause},
+		"no nodes":      {SectionRun{NodesFailed: true}, 0, ""},
+	} {
+		for i := range c.run.Sets {
+			c.run.Sets[i].Set, c.run.Sets[i].Max = i+1, 1
+		}
+		c.run.settle()
+		r := SectionResult{Status: Graded, Runs: []SectionRun{c.run}}
+		s.Sections[0].score(&r)
+		if notes := r.Note + r.Sets[1].Note; points(r.Score) != c.score || (r.Review != nil) != (c.score < 0) || !strings.Contains(notes, c.note) {
+			t.Errorf("%s: %v, %v, %s; want %v, %s", name, points(r.Score), r.Review, notes, c.score, c.note)
+		}
+	}
+}
+
+func TestGeneratedSection(t *testing.T) {
+	testenv.Long(t)
+	testenv.NeedNodeModules(t, "examples/node-bank")
+	t.Parallel()
+	k := newClass(t, "")
+	root := testenv.ModuleRoot(t)
+	bank := filepath.Join(root, "examples", "node-bank")
+	node, err := exec.LookPath("node")
+	if err != nil {
+		t.Fatal(err)
+	}
+	modules, err := filepath.EvalSymlinks(filepath.Join(bank, "node_modules"))
+	if err != nil {
+		t.Fatal(err)
+	}
+	suite := func(more string) {
+		write(t, k.dir, texts{"suite.yaml": fmt.Sprintf("provide: {server: %q}\ntools: [%q, %q, %q, %q]\ncourse: {bank: {clusters: 2, nodes_per_cluster: 1}}\n"+
+			"sections: [{name: Generated, explore: {schedules: 1, seed: 3, shrink_budget: 1s}, points: 10%s}]\n", k.server, node, bank, modules, filepath.Join(root, "proto"), more)})
+	}
+	buggy := fmt.Sprintf("node '%s' --id {id} --listen {listen} --data {data} --bug forgets-receiver", filepath.Join(bank, "node.js"))
+	suite("")
+	k.add("right", texts{ManifestFile: good})
+	k.add("wrong", texts{ManifestFile: "node: " + buggy + "\n"})
+	k.add("console", texts{ManifestFile: "console: own.yaml\n", "own.yaml": "start: sh bank.sh {testset}\nprompt: '> '\nnext: go\nask: [show]\n", "bank.sh": ""})
+	expect := func(c *Class) {
+		t.Helper()
+		expectGrade(t, c, "right", 10, "")
+		expectGrade(t, c, "wrong", 0, "")
+		expectGrade(t, c, "console", -1, noSchedules.Cause)
+	}
+	c := k.grade(t.Context(), k.options())
+	expect(c)
+
+	// The student's report has a set that fails on this bank, and passes on a correct one.
+	results, client, student := filepath.Join(c.Dir, "submissions", "wrong"), testenv.Program(t, "client"), t.TempDir()
+	again := find(t, c, "wrong").model(c.Suite, results).Sections[0].Sets[0].Again
+	files, _, _ := strings.Cut(again, studentsProgram+" run explore-1.csv")
+	testenv.Run(t, student, "sh", "-c", files)
+	reduced := testenv.ReadFile(t, student, "explore-1.csv")
+	if _, commands, _ := strings.Cut(reduced, "\n"); !strings.HasSuffix(testenv.ReadFile(t, results, "01-Generated", "run-1", "explore-1.csv"), commands) {
+		t.Errorf("the report does not have the reduced set:\n%s", again)
+	}
+	if out, code := testenv.Try(t, student, client, "run", "explore-1.csv", "--node-cmd", buggy); code != check.ExitFail {
+		t.Errorf("exit code %d:\n%s", code, out)
+	}
+	testenv.Run(t, student, client, "run", "explore-1.csv", "--node-cmd", "'"+k.server+"' --id {id} --listen {listen} --data {data}")
+	if !strings.Contains(testenv.ReadFile(t, results, report.MarkdownFile), reduced) {
+		t.Error("the student does not get the set")
+	}
+	if out, code := testenv.Try(t, student, client, "regrade", filepath.Join(results, "01-Generated", "run-1")); code != check.ExitFail {
+		t.Errorf("regrade: exit code %d:\n%s", code, out)
+	}
+
+	// Checking the stored runs again keeps the scores, and a hidden section shows no command.
+	for _, hidden := range []string{", commands: hidden", ", visibility: hidden"} {
+		suite(hidden)
+		o := k.options()
+		o.Submissions, o.Again = nil, true
+		expect(k.grade(t.Context(), o))
+		for _, file := range []string{report.HTMLFile, report.MarkdownFile, report.JUnitFile} {
+			if text := testenv.ReadFile(t, results, file); strings.Contains(text, "explore-1.csv") || strings.Contains(text, "Hold(") || strings.Contains(text, "(1, ") {
+				t.Errorf("with%s, %s shows commands", hidden, file)
+			}
+		}
+	}
+}
+
+func TestOwnConsoleInHiddenSections(t *testing.T) {
+	for text, want := range map[string]bool{
+		"sections: [{testset: basics.csv, visibility: hidden}]":                    true,
+		"sections: [{testset: basics.csv, visibility: after_due_date}]":            true,
+		"sections: [{testset: basics.csv, commands: hidden}]":                      true,
+		"sections: [{testset: basics.csv, visibility: hidden}]\nown_console: true": false,
+		"sections: [{testset: basics.csv}]":                                        false,
+	} {
+		s, err := suiteFrom(t, text)
+		if err != nil {
+			t.Fatal(err)
+		}
+		dir := filepath.Dir(s.Path)
+		write(t, dir, texts{ManifestFile: "console: c.yaml"})
+		_, notices, err := s.commandsOf(dir, "")
+		if err != nil {
+			t.Fatal(err)
+		}
+		c := &Class{Suite: s, Grades: []*Grade{
+			{Submission: "console", Status: Graded, Score: scored(1), Notices: notices}, {Submission: "contract", Status: Graded, Score: scored(1)},
+		}}
+		rows := c.overview().Submissions
+		if (rows[0].Attention == readsHiddenSets.Cause) != want || rows[1].Attention != "" || points(rows[0].Score) != 1 || c.ExitCode() != check.ExitPass {
+			t.Errorf("%s: %+v", text, rows)
+		}
+	}
+}
