@@ -90,7 +90,7 @@ leaderboard: {section: Fast, measure: p50}
 		},
 		Leaderboard: &Leaderboard{Section: "Fast", Measure: "p50"}, Semantics: "strict",
 	}
-	if diff := cmp.Diff(want, s, cmp.AllowUnexported(Section{})); diff != "" {
+	if diff := cmp.Diff(want, s, cmp.AllowUnexported(Suite{}, Section{})); diff != "" {
 		t.Errorf("-want +got:\n%s", diff)
 	}
 	if max := s.Sections[1].Max(); max != 6.5 {
