@@ -85,7 +85,7 @@ func TestEqualFailures(t *testing.T) {
 		{"tool: error E42", "tool: error E42"},
 		{"[ERROR] Failed to execute goal x:y:1.0.1 on project ann: no disk\n[ERROR] [Help 1] see", "[INFO] two\n[ERROR] Failed to execute goal x:y:1.0.1 on project bank: no disk"},
 		{"[ERROR] Failed to execute goal x:y:1.0.1 on project ann: no key\n[ERROR] [Help 1] see", "[ERROR] Failed to execute goal x:y:1.0.1 on project b: no key"},
-		{"FAILURE: Build failed\n* What went wrong:\nExecution failed for task ':a'.\n> no key\n\nBUILD FAILED in 3s", "Execution failed for task ':a'.\n> no key\nBUILD FAILED in 1m 2s"},
+		{"New: better errors\nFAILURE: Build failed\n* What went wrong:\nExecution failed for task ':a'.\n> no key\n\nBUILD FAILED in 3s", "Execution failed for task ':a'.\n> no key\nBUILD FAILED in 1m 2s"},
 	}
 	seen := map[string]bool{}
 	for _, outputs := range groups {

@@ -36,6 +36,9 @@ func plainOutput(output string) string { return colours.ReplaceAllString(output,
 
 // keyLines returns the first error of an output with its continuation, and the last line.
 func keyLines(output string) []string {
+	if _, failure, isGradle := strings.Cut(output, "* What went wrong:\n"); isGradle && strings.TrimSpace(failure) != "" {
+		output = failure // its greeting may speak of errors too
+	}
 	var lines []string
 	for line := range strings.Lines(output) {
 		if line = strings.TrimSpace(line); !boilerplate.MatchString(line) {

@@ -123,5 +123,5 @@ func useGradle(repository string, src *source, env *Environment) error {
 	env.visible = append(env.visible, repository)
 	env.env = append(env.env, home+privatePath+"/gradle", "PAXBANK_REPOSITORY="+fileURL(repository))
 	return errors.Join(writeFile(src.root, privateDir+"/gradle/init.d/offline.gradle", gradleInit),
-		writeFile(src.root, privateDir+"/gradle/gradle.properties", "org.gradle.daemon=false\norg.gradle.java.installations.auto-download=false\n"))
+		writeFile(src.root, privateDir+"/gradle/gradle.properties", "org.gradle.daemon=false\norg.gradle.welcome=never\norg.gradle.java.installations.auto-download=false\n"))
 }

@@ -190,10 +190,12 @@ var (
 	missSign = regexp.MustCompile(`(?i)offline|could not (be )?(find|resolve)|is missing|non-resolvable|^\s*(\[ERROR\] )?\d+\) `)
 	// printedCoordinate is GROUP:NAME:VERSION or GROUP:NAME:EXTENSION[:CLASSIFIER]:VERSION.
 	printedCoordinate = regexp.MustCompile(`(project:? |^|[\s'"(])(\w[\w.-]*):(\w[\w.-]*):(?:([a-z][\w-]*):(?:(\w[\w.-]*):)??)?(\d[\w.+-]*|[\[(][\w., -]+[\])]|\+|latest\.release|RELEASE|LATEST)(?:[\s'"),:]|$)`)
-	missedArtifact    = regexp.MustCompile(`Could not find (\S+)\.(\w+) \((\S+:\S+:\S+)\)`)
-	missedPlugin      = regexp.MustCompile(`Plugin \[id: '([\w.-]+)', version: '([\w.+-]+)'`)
-	missedPrefix      = regexp.MustCompile(`No plugin found for prefix '([\w-]+)'`)
-	missedVersion     = regexp.MustCompile(`Error resolving version for plugin '(\S+:\S+)'`)
+	// namedVersion is the same with a version that begins with a letter, which is harder to tell from a goal.
+	namedVersion   = regexp.MustCompile(`(project:? |^|\s)(\w[\w.-]*):(\w[\w.-]*):(?:(jar|pom):)?()([A-Za-z][\w.+-]*)[:,]?(?:\s|$)`)
+	missedArtifact = regexp.MustCompile(`Could not find (\S+)\.(\w+) \((\S+:\S+:\S+)\)`)
+	missedPlugin   = regexp.MustCompile(`Plugin \[id: '([\w.-]+)', version: '([\w.+-]+)'`)
+	missedPrefix   = regexp.MustCompile(`No plugin found for prefix '([\w-]+)'`)
+	missedVersion  = regexp.MustCompile(`Error resolving version for plugin '(\S+:\S+)'`)
 	// colour matches the sequences with which programs colour their output.
 	colour = regexp.MustCompile(`\x1b\[[\d;]*[mK]`)
 )
@@ -235,7 +237,8 @@ func missedIn(output string) (missed []coordinate) {
 			continue
 		}
 		// Doubled, because one blank would end a coordinate and begin the next.
-		for _, m := range printedCoordinate.FindAllStringSubmatch(strings.ReplaceAll(line, ", ", ",  "), maxMissed) {
+		line = strings.ReplaceAll(line, ", ", ",  ")
+		for _, m := range append(printedCoordinate.FindAllStringSubmatch(line, maxMissed), namedVersion.FindAllStringSubmatch(line, maxMissed)...) {
 			c := coordinate{m[2], m[3], strings.TrimRight(m[6], "."), m[4], m[5]}
 			if c.extension == "maven-plugin" || c.extension == "bundle" {
 				c.extension = "jar"

@@ -105,6 +105,7 @@ func TestWhatAPOMNeeds(t *testing.T) {
 		"x:generator:1": "", "x:generator:2-beta": "", "x:processor:1": "", "x:profiled:1": "",
 	})
 	served["/x/protoc/7/protoc-7-"+platform+".exe"] = "program"
+	delete(served, "/x/processor/1/processor-1.pom")
 	c := resolving(t, served)
 	project := func(name string) files {
 		return files{"lab1/pom.xml": "<project>", "pom.xml": pomOf("bank:"+name+":1", "<parent>"+xmlOf("x:parent:1")+"</parent>"+needs("x:lib:${v}", "x:managed", "x:withdrawn:1", "x:../../etc:1")+
@@ -174,6 +175,7 @@ func TestMissed(t *testing.T) {
 		"> Could not find tool-3-linux.exe (x:tool:3).":                                        "x:tool:3 x:tool:3:exe:linux",
 		"Plugin [id: 'x.y', version: '0.9'] was not found":                                     "x.y:x.y.gradle.plugin:0.9",
 		"Could not find x:..:1. Could not find ../x:a:1 or x:a:1/../b or x:a:1-SNAPSHOT":       "",
+		"[ERROR] 1) x:a:jar:debian\n> Could not find x:b:v3-rev1.":                             "x:a:debian:jar x:b:v3-rev1",
 		"listening on x:a:1": "",
 	}) {
 		if got := strings.Join(env.Missed(output), " "); got != want {

@@ -98,6 +98,9 @@ func (r *resolver) visit(ctx context.Context, v visit) {
 	}
 	m := r.model(ctx, v.coordinate, v.origin, nil)
 	if m == nil {
+		if v.wellFormed() && (!r.gradle || v.extension != "") { // Maven does without a POM
+			r.add(ctx, v.as(cmp.Or(v.extension, "jar"), v.classifier).file(), v.origin)
+		}
 		return
 	}
 	next := origin{plugin: v.plugin}
