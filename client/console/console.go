@@ -22,6 +22,7 @@
 //	sets.go       running a set
 //	ask.go        asking for balances
 //	calibrate.go  Calibrate and Confirm: trying descriptions on a small test set
+//	majority.go   TryMajority: a transfer after most processes of a cluster were killed
 //	record.go     Record: a session that a person has with the program
 package console
 
@@ -65,6 +66,8 @@ type Options struct {
 	Progress func(string)
 
 	inCopy bool // also if the description does not ask for it
+	// beforeClient is called when all other processes are ready. It may be nil.
+	beforeClient func(*Session) error
 }
 
 // Session is a running program.

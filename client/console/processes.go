@@ -79,6 +79,11 @@ func (s *Session) startProcesses(ctx context.Context) error {
 			return err
 		}
 	}
+	if s.beforeClient != nil {
+		if err := s.beforeClient(s); err != nil {
+			return err
+		}
+	}
 	return s.startClient()
 }
 

@@ -39,6 +39,7 @@
 //	collect.go, register.go, sources.go            which submission of the class a file is
 //	prepare.go                                     unpacking, repairs and dependencies
 //	consoles.go, override.go                       descriptions and scores that staff supply
+//	majority.go                                    whether a console's bank needs its majority
 //	review.go, overview.go                         what needs a look; the class page and workbook
 //	files.go                                       reading and copying submitted files
 //	cachekey.go, state.go, regrade.go, others.go   grade.json, and when a result is still valid

@@ -30,7 +30,7 @@ func (c *Class) overview() *overview.Class {
 	for _, g := range c.All() {
 		row := overview.Submission{
 			Name: escape.Text(g.Submission), Pseudonym: g.Pseudonym, Status: string(g.Status), Score: g.Score, Note: g.note(),
-			Notices: slices.Concat(g.Notices, g.Repairs), Obstacle: g.obstacle(), HandIn: handIns[g.Submission],
+			Notices: slices.Concat(g.Notices, g.Repairs), Obstacle: g.obstacle(), HandIn: handIns[g.Submission], Majority: g.majorityOverview(),
 		}
 		if g.Identity != nil {
 			row.Who = escape.Text(g.Identity.String())

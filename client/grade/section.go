@@ -98,13 +98,11 @@ func (s *Suite) measures(sec *Section) bool {
 	return len(sec.Performance) > 0 || s.Leaderboard != nil && s.Leaderboard.Section == sec.Name
 }
 
-// runOnce runs a section once. It returns nil if the run was interrupted.
-func (s *submission) runOnce(ctx context.Context, i, k int, r *SectionResult, name string, node []string) (*SectionRun, error) {
-	sec := &s.Suite.Sections[i]
-	dir := filepath.Join(sec.directory(i), fmt.Sprintf("run-%0*d", len(strconv.Itoa(sec.Repeats)), k))
+// job returns a job with the inputs of a section, whose results go to dir.
+func (s *submission) job(sec *Section, dir, console, name string, node []string) *job {
 	j := &job{
 		TestSet: abs(sec.TestSet), Sets: sec.Sets, Inputs: sec.inputs + sec.expected, Command: node, Name: name, Work: s.work,
-		Dir: abs(filepath.Join(s.resultDir(), dir)), Order: sec.order(r.Console != ""), Fault: sec.Fault, Semantics: sec.Semantics, Deadline: scaled(sec.Deadline, s.factor),
+		Dir: dir, Order: sec.order(console != ""), Fault: sec.Fault, Semantics: sec.Semantics, Deadline: scaled(sec.Deadline, s.factor),
 		Generated: sec.generated, Randomise: sec.Randomise, Policy: s.policy(), Memory: cmp.Or(s.memory, memoryFor(sec.plan)),
 	}
 	if !s.Suite.measures(sec) { // recording takes time
@@ -117,11 +115,19 @@ func (s *submission) runOnce(ctx context.Context, i, k int, r *SectionResult, na
 		j.Topology = append(j.Topology, abs(t))
 	}
 	j.Policy.Work, j.Policy.WorkReadOnly = s.work, true
-	if j.Console = r.Console; name == s.Suite.Node {
+	if j.Console = console; name == s.Suite.Node {
 		launch.ShowProgram(j.Policy, node)
 	}
 	j.Policy.Env = append(j.Policy.Env, s.Suite.nodeEnv()...)
 	j.Policy.Limits.Memory = cmp.Or(s.Suite.Limits.Memory, j.Policy.Limits.Memory)
+	return j
+}
+
+// runOnce runs a section once. It returns nil if the run was interrupted.
+func (s *submission) runOnce(ctx context.Context, i, k int, r *SectionResult, name string, node []string) (*SectionRun, error) {
+	sec := &s.Suite.Sections[i]
+	dir := filepath.Join(sec.directory(i), fmt.Sprintf("run-%0*d", len(strconv.Itoa(sec.Repeats)), k))
+	j := s.job(sec, abs(filepath.Join(s.resultDir(), dir)), r.Console, name, node)
 	run := SectionRun{Dir: filepath.ToSlash(dir)}
 	if sec.Randomise {
 		j.Seed = seedOf(s.secret, s.grade.Submission, sec.Name, k)

@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"paxbank/client/check"
+	"paxbank/client/console"
 	"paxbank/client/record"
 	"paxbank/client/report"
 	"paxbank/internal/atomicfile"
@@ -75,6 +76,8 @@ type Grade struct {
 	Identity *Identity `json:"identity,omitempty"`
 	// Sources are all places that the submission was read from, the most recent last.
 	Sources []Source `json:"sources,omitempty"`
+	// Majority says whether a bank that ran by a console needs a majority of its processes. No score depends on it.
+	Majority *console.Majority `json:"majority,omitempty"`
 
 	// outdated are the sections whose test set has changed since they were graded.
 	outdated []string

@@ -56,7 +56,7 @@ func (g *grader) newGrade(name string, old *Grade) *Grade {
 	}
 	if old != nil {
 		grade.Build, grade.Notices, grade.Content, grade.Note = old.Build, old.Notices, old.Content, old.Note
-		grade.Repairs = old.Repairs
+		grade.Repairs, grade.Majority = old.Repairs, old.Majority
 		grade.Started, grade.Seconds, grade.Factor, grade.Containment = old.Started, old.Seconds, old.Factor, old.Containment
 	}
 	g.identify(grade, old)
@@ -196,7 +196,11 @@ func (s *submission) grading(ctx context.Context) error {
 	if out, err := exec.Command("chmod", "-R", "a+rX", s.work).CombinedOutput(); err != nil {
 		return fmt.Errorf("letting nodes read the copy: %w: %s", err, out)
 	}
-	return s.sections(ctx, how)
+	if err := s.sections(ctx, how); err != nil {
+		return err
+	}
+	s.tryMajority(ctx, how)
+	return nil
 }
 
 func (h *fileSet) noticesOrNone() []string {
@@ -233,7 +237,7 @@ func (s *submission) reopen(keys []string) bool {
 			r.Key = keys[i]
 		}
 		sec.score(r)
-		open = true
+		open, s.grade.Majority = true, nil
 	}
 	return open
 }

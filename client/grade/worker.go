@@ -20,6 +20,7 @@ import (
 	"github.com/gocarina/gocsv"
 
 	"paxbank/client/check"
+	"paxbank/client/console"
 	"paxbank/client/harness"
 	"paxbank/client/internal/invoked"
 	"paxbank/client/launch"
@@ -57,6 +58,7 @@ type job struct {
 	Seed          uint64
 	Policy        *sandbox.Policy
 	Memory        int64 // memory limit of the worker, without its nodes
+	Majority      bool  // try a transfer without a majority, and run no set
 }
 
 // event is a message from the worker to the grader. One of its fields is set.
@@ -80,6 +82,7 @@ type end struct {
 	Reference bool
 	// Containment describes the sandbox of the nodes.
 	Containment string
+	Majority    *console.Majority // if the job asks for it
 }
 
 // Worker runs the job on stdin, writes events to stdout and returns the exit code. It
@@ -155,6 +158,9 @@ func (w *worker) run(ctx context.Context) *end {
 	// Without a sandbox, nodes inherit the working directory of this process.
 	if err := os.Chdir(w.Work); err != nil {
 		return failed(err)
+	}
+	if w.Majority {
+		return w.tryMajority(ctx)
 	}
 	seen := *w.variant.plan
 	seen.Path = filepath.Base(w.TestSet)

@@ -1,0 +1,250 @@
+package console
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"strconv"
+	"strings"
+	"time"
+
+	"paxbank/client/outcome"
+	"paxbank/client/record"
+	"paxbank/client/sandbox"
+	"paxbank/client/testset"
+	"paxbank/client/transcript"
+)
+
+// The results of TryMajority.
+const (
+	// MajorityShown: a transfer that commits with all processes had no effect without a majority.
+	MajorityShown = "shown"
+	// MajorityNotShown: there is no evidence either way.
+	MajorityNotShown = "not shown"
+	// MajorityNotNeeded: a transfer was shown as committed without a majority.
+	MajorityNotNeeded = "committed"
+)
+
+// Majority says whether a bank needs a majority of a cluster's processes.
+type Majority struct {
+	Result string `json:"result"`
+	Reason string `json:"reason"`
+	// Evidence has the printed lines that the result rests on.
+	Evidence []string `json:"evidence,omitempty"`
+}
+
+// NotShown returns the result of a try that gave no evidence, or was not made.
+func NotShown(reason string) *Majority { return &Majority{Result: MajorityNotShown, Reason: reason} }
+
+// minWatch is how long a transfer without a majority is watched at least.
+const minWatch = 3 * time.Second
+
+// CannotTryMajority says why a description does not allow TryMajority, or returns "".
+func CannotTryMajority(c *transcript.Console) string {
+	switch fault := Uncalibrated(c); {
+	case c.Servers == nil:
+		return "the description has no `servers`, so one process may run all nodes"
+	case fault != nil:
+		return fault.Reason
+	case runsAtStart(c) && c.Servers.AfterClient:
+		return "the program runs its first set as soon as its servers are there"
+	}
+	return ""
+}
+
+// runsAtStart reports whether the first set may run before anything can be done between it and the start.
+func runsAtStart(c *transcript.Console) bool { return c.RunsFirst && c.Type == nil }
+
+// TryMajority gives the program the first transfer of a calibration in two new copies of the project: with
+// all processes, and after a majority of the transfer's cluster was killed. The program is not told of that.
+func TryMajority(ctx context.Context, o Options, calibration *transcript.Calibration) *Majority {
+	if why := CannotTryMajority(o.Console); why != "" {
+		return NotShown(why)
+	}
+	c := *calibration
+	c.Sets = slices.Clone(c.Sets)
+	c.Sets[0].Commands = c.Sets[0].Commands[:1]
+	o.TestSet, o.Topology, o.inCopy = c.File(o.Console), c.Topology, true
+	transfer := c.Sets[0].Commands[0]
+
+	patience := min(commitTimeout, o.Console.Deadline)
+	whole := watchTransfer(ctx, o, &c, nil, patience)
+	if whole.moved == nil && ctx.Err() == nil {
+		o = warmedUp(o)
+		whole = watchTransfer(ctx, o, &c, nil, patience)
+	}
+	if whole.moved == nil {
+		return NotShown(fmt.Sprintf("with all processes alive, %s was not seen to move its balances: %s", transfer.Text, whole.obstacle()))
+	}
+
+	// The first node stays if it can: clients turn to it, and it may commit alone.
+	owner, _ := c.Topology.Items.Cluster(transfer.From)
+	var victims []string
+	nodes := c.Topology.Clusters[owner].Nodes
+	for _, n := range nodes[(len(nodes)-1)/2:] {
+		victims = append(victims, n.ID)
+	}
+	watch := min(max(minWatch, 2*whole.took), patience)
+	part := watchTransfer(ctx, o, &c, victims, watch)
+	without := "with " + strings.Join(victims, ", ") + " killed, "
+	switch {
+	case part.committed != nil || part.moved != nil:
+		return &Majority{MajorityNotNeeded, without + transfer.Text + " was shown as committed", slices.Concat(part.committed, part.moved)}
+	case part.err == nil && part.unmoved != nil:
+		reason := fmt.Sprintf("%s%s had moved no balance after %s; with all processes alive it commits", without, transfer.Text, watch.Round(time.Second))
+		return &Majority{MajorityShown, reason, part.unmoved}
+	case !part.given:
+		return NotShown("the transfer could not be given without a majority: " + part.obstacle())
+	}
+	return NotShown(without + part.obstacle())
+}
+
+// sighting is what a program showed of a transfer. Each list has the lines that show it, or is nil.
+type sighting struct {
+	committed      []string // by the description's `outcome`
+	moved, unmoved []string // both balances, in the last reading
+	given          bool
+	took           time.Duration
+	err            error
+}
+
+// obstacle says why the balances were not seen to move.
+func (v *sighting) obstacle() string {
+	if late, is := errors.AsType[*TimeoutError](v.err); is {
+		return "the program printed nothing more that was understood (" + late.Reason() + ")"
+	}
+	switch {
+	case v.err != nil:
+		return v.err.Error()
+	case v.unmoved != nil:
+		return "they stayed as they were"
+	}
+	return "the answers had neither the old nor the new balances"
+}
+
+// watchTransfer starts the program, kills some nodes, runs the first set, and asks for its balances until they
+// have moved or the time is over.
+func watchTransfer(ctx context.Context, o Options, c *transcript.Calibration, victims []string, watch time.Duration) (v sighting) {
+	description := *o.Console // its waits are shortened after the start
+	o.Console, o.Note = &description, "paxbank: all processes stay alive"
+	if victims != nil {
+		o.Note = "paxbank: before the transfer, these are killed: " + strings.Join(victims, ", ")
+	}
+	kill := func(s *Session) error { return s.killUntold(ctx, victims) }
+	if runsAtStart(o.Console) {
+		o.beforeClient = kill
+	}
+	s, err := Start(ctx, o)
+	if s != nil {
+		defer s.Close() // what was seen holds also if a file stays behind
+	}
+	if err == nil && o.beforeClient == nil {
+		err = kill(s)
+	}
+	if err != nil {
+		return sighting{err: err}
+	}
+	// Many right programs wait until they have a majority.
+	description.Deadline = min(description.Deadline, 2*watch+description.Silence)
+	description.Timeout = min(cmp.Or(description.Timeout, watch), watch)
+
+	set, began := &c.Sets[0], time.Now()
+	printed, err := s.RunSet(ctx, set, true, len(c.Sets) == 1 || description.RunsWholeFile())
+	if _, late := errors.AsType[*TimeoutError](err); late && !description.AsksClient() {
+		err = nil // the nodes can still be asked
+	}
+	v = s.sight(set, printed, victims)
+	if err != nil { // what a set prints on its way is no reading
+		return sighting{committed: v.committed, given: true, err: err}
+	}
+	for {
+		last := time.Since(began) >= watch
+		answers, err := s.Ask(ctx, c.Topology, transcript.Items(set, c.Topology))
+		v = s.sight(set, slices.Concat(printed, answers), victims)
+		printed = append(printed, slices.DeleteFunc(answers, func(p transcript.Part) bool { return p.Asked })...)
+		if v.given, v.took, v.err = true, time.Since(began), err; err != nil || v.moved != nil || last {
+			return v
+		}
+		if v.err = Sleep(ctx, min(cmp.Or(description.Settle, transcript.DefaultSettle), watch)); v.err != nil {
+			return v
+		}
+	}
+}
+
+// sight reads what an output shows of the only transfer of a set.
+func (s *Session) sight(set *testset.Set, parts []transcript.Part, victims []string) (v sighting) {
+	transfer, shown := set.Commands[0], new(transcript.Bank).Record(s.Console, set, s.Topology, parts).Console
+	for _, a := range shown.Answers {
+		if a.Outcome == outcome.Committed {
+			v.committed = append(v.committed, a.Text)
+		}
+	}
+	// One balance alone could be some other number, such as that of a node in an error message.
+	showing := func(balances []record.Printed, amount int64) []string {
+		var lines []string
+		for _, want := range [][2]int64{{transfer.From, -amount}, {transfer.To, amount}} {
+			at := slices.IndexFunc(balances, func(b record.Printed) bool {
+				return b.Item == want[0] && b.Balance == s.Topology.Balance(b.Item)+want[1]
+			})
+			if at < 0 {
+				return nil
+			}
+			lines = append(lines, fmt.Sprintf("item %s: %s", s.Topology.ItemName(want[0]), balances[at].Text))
+		}
+		return lines
+	}
+	v.moved = showing(shown.Balances, transfer.Amount)
+	// For a node that it cannot reach, a client may print anything.
+	living := slices.DeleteFunc(slices.Clone(shown.Balances), func(b record.Printed) bool { return slices.Contains(victims, b.Node) })
+	asked := slices.ContainsFunc(parts, func(p transcript.Part) bool { return p.Asked })
+	if asked && !slices.ContainsFunc(living, func(b record.Printed) bool { return b.Balance != s.Topology.Balance(b.Item) }) {
+		v.unmoved = showing(living, 0)
+	}
+	return v
+}
+
+// killUntold kills the processes of nodes, which the session goes on to treat as live. It fails unless they
+// are known to be gone: a node that survives would make a right bank look wrong.
+func (s *Session) killUntold(ctx context.Context, nodes []string) error {
+	if err := s.Crashed(); err != nil {
+		return err
+	}
+	for _, id := range nodes {
+		t := s.terminal(id)
+		if t.exit != "" {
+			return fmt.Errorf("the command of %s has ended by itself, so it is not known which process is the node", id)
+		}
+		if err := s.supervisor.Kill(t.pid); err != nil {
+			return err
+		}
+		t.exit = sandbox.Success // no crash
+	}
+	for _, id := range nodes {
+		for began := time.Now(); s.survives(id); {
+			if time.Since(began) > minWatch {
+				return fmt.Errorf("%s was killed, but another process still has its terminal or port", id)
+			}
+			if err := Sleep(ctx, tick); err != nil {
+				return err
+			}
+		}
+	}
+	return nil
+}
+
+// survives reports whether some process has the terminal or the port of a node.
+func (s *Session) survives(node string) bool {
+	select {
+	case <-s.terminal(node).closed:
+	default:
+		return true
+	}
+	port, _ := strconv.Atoi(s.Console.OfNode(s.Topology, node)["port"])
+	if port == 0 {
+		return false
+	}
+	bound, err := s.supervisor.Bound(port)
+	return bound || err != nil
+}

@@ -1,0 +1,112 @@
+package grade
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"os"
+	"path/filepath"
+	"slices"
+	"time"
+
+	"paxbank/client/console"
+	"paxbank/client/harness"
+	"paxbank/client/internal/overview"
+	"paxbank/client/launch"
+	"paxbank/client/transcript"
+)
+
+const (
+	// majorityLimit is the time for the whole try on the reference machine.
+	majorityLimit = 90 * time.Second
+	// majorityDir has the logs of the try, in the results of a submission.
+	majorityDir = "majority"
+)
+
+// tryMajority finds out whether a submission that ran by a console needs a majority of its processes. It comes
+// after the sections and returns no error, so it cannot change a score.
+func (s *submission) tryMajority(ctx context.Context, how commands) {
+	ran := slices.ContainsFunc(s.grade.Sections, func(r SectionResult) bool { return r.Status == Graded })
+	if how.Console == "" || !ran {
+		return
+	}
+	s.time.stop()
+	m, err := s.majority(ctx, how)
+	if err != nil {
+		m = console.NotShown("the try failed: " + err.Error())
+	}
+	m.Reason = oneLine(m.Reason)
+	for i, line := range m.Evidence {
+		m.Evidence[i] = oneLine(line)
+	}
+	s.grade.Majority = m
+}
+
+func (s *submission) majority(ctx context.Context, how commands) (*console.Majority, error) {
+	dir := abs(filepath.Join(s.resultDir(), majorityDir))
+	description, err := transcript.ParseConsole("console", []byte(how.Console))
+	if err = errors.Join(err, os.RemoveAll(dir)); err != nil {
+		return nil, err
+	}
+	replicated := slices.IndexFunc(s.Suite.Sections, func(sec Section) bool {
+		return !sec.plan.Rules.LocalExecution && s.grade.section(sec.Name).Status == Graded
+	})
+	switch why := console.CannotTryMajority(description); {
+	case replicated < 0:
+		return console.NotShown("not tried, since the course has `execution: local`"), nil
+	case why != "":
+		return console.NotShown(why), nil
+	case s.Budget > 0 && time.Since(s.started) >= s.Budget:
+		return console.NotShown("not tried, since the time budget was used up"), nil
+	}
+	node, err := launch.Argv(how.Node)
+	if err != nil {
+		return nil, err
+	}
+	j := s.job(&s.Suite.Sections[replicated], dir, how.Console, how.Node, node)
+	j.Majority = true
+	s.deps.Apply(j.Policy)
+	if j.Scratch, err = os.MkdirTemp(s.scratch, "majority-"); err != nil {
+		return nil, err
+	}
+	defer removeAll(j.Scratch) // if this fails, the scratch directory is removed later
+	if err := os.Chmod(j.Scratch, 0o711); err != nil {
+		return nil, err
+	}
+	s.machine.RLock()
+	defer s.machine.RUnlock()
+	s.progress(s.grade.Submission, "a transfer without a majority")
+	limit := scaled(majorityLimit, s.factor)
+	switch e, err := runWorker(ctx, s.Worker, j, limit, func(*event) {}); {
+	case err != nil:
+		return nil, err
+	case e != nil:
+		return cmp.Or(e.Majority, console.NotShown("the try gave no result")), nil
+	case ctx.Err() != nil:
+		return console.NotShown("the try was stopped: " + context.Cause(ctx).Error()), nil
+	}
+	return console.NotShown(fmt.Sprintf("the try was not finished after %s", limit.Round(time.Second))), nil
+}
+
+// tryMajority is the worker's side of the try.
+func (w *worker) tryMajority(ctx context.Context) *end {
+	o := harness.ConsoleOptions(w.plan, w.console, w.Scratch)
+	o.Sandbox = w.Policy
+	calibration, err := transcript.NewCalibration(w.plan.File, o.TestSet, o.Topology, false)
+	if err != nil {
+		return &end{Majority: console.NotShown(err.Error())}
+	}
+	e := &end{Majority: console.TryMajority(ctx, o, calibration)}
+	_ = w.keepLogs() // the result quotes its evidence
+	return e
+}
+
+// majorityOverview converts the result of the try for the class page.
+func (g *Grade) majorityOverview() *overview.Majority {
+	m := g.Majority
+	if m == nil {
+		return nil
+	}
+	return &overview.Majority{Result: m.Result, Reason: m.Reason, Evidence: m.Evidence, NotNeeded: m.Result == console.MajorityNotNeeded}
+}

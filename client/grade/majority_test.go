@@ -1,0 +1,68 @@
+package grade
+
+import (
+	"fmt"
+	"strings"
+	"testing"
+
+	"paxbank/client/check"
+	"paxbank/client/console"
+	"paxbank/internal/testenv"
+)
+
+// votingClass has banks that need that many of their three nodes for a transfer.
+func votingClass(t *testing.T, rules string, votes map[string]int) *class {
+	testenv.Long(t)
+	testenv.NeedLinux(t)
+	t.Parallel()
+	k := newClass(t, "")
+	write(t, k.dir, texts{
+		"suite.yaml": "course: {bank: {clusters: 1, items: 9}" + rules + "}\nconsole: c.yaml\nsections: [{testset: a.csv}]\n",
+		"a.csv":      "1,\"(5, 6, 2)\",\"[n1, n2, n3]\"\n",
+		"c.yaml":     "servers: sh votes.sh node {number}\nstart: sh client.sh {testset}\nprompt: 'bank> '\nnext: go\nask: ['show {item}']\nsettle: 200ms\n",
+	})
+	for name, n := range votes {
+		k.add(name, texts{"votes.sh": testenv.ReadFile(t, "../console/testdata", "votes.sh"), "client.sh": fmt.Sprintf("exec sh votes.sh client \"$1\" %d\n", n)})
+	}
+	return k
+}
+
+func TestMajorityOnTheClassPage(t *testing.T) {
+	k := votingClass(t, "", map[string]int{"replicated": 2, "script": 0})
+	for _, grading := range []string{"first", "stored"} {
+		c := k.collect()
+		for name, want := range map[string]string{"replicated": console.MajorityShown, "script": console.MajorityNotNeeded} {
+			expectGrade(t, c, name, 1, "")
+			if m := find(t, c, name).Majority; m == nil || m.Result != want {
+				t.Errorf("%s grading of %s: got %+v, want %s", grading, name, m, want)
+			}
+		}
+		top, table, _ := strings.Cut(testenv.ReadFile(t, c.Dir, ClassPageFile), `<section id="sets">`)
+		pointedOut := strings.Contains(top, ">script</a>") && strings.Contains(top, "item 1: n1: 7, n2: 7, n3: 7")
+		if !pointedOut || strings.Contains(top, ">replicated</a>") || !strings.Contains(table, "needs its majority: shown") {
+			t.Errorf("%s grading: the page is\n%s%s", grading, top, table)
+		}
+		if c.ExitCode() != check.ExitPass {
+			t.Errorf("%s grading: exit code %d", grading, c.ExitCode())
+		}
+	}
+}
+
+func TestMajorityIsNotTriedWithLocalExecution(t *testing.T) {
+	c := votingClass(t, ", execution: local", map[string]int{"script": 0}).collect()
+	if m := find(t, c, "script").Majority; m == nil || m.Result != console.MajorityNotShown || !strings.Contains(m.Reason, "`execution: local`") {
+		t.Errorf("got %+v", m)
+	}
+}
+
+func TestBrokenMajorityTryCostsNothing(t *testing.T) {
+	k := votingClass(t, "", map[string]int{"script": 0})
+	// The worker fails from its second start on, which is the try.
+	o := k.options()
+	o.Worker = append([]string{"sh", "-c", `mkdir "$0" && exec "$@"`, t.TempDir() + "/once"}, o.Worker...)
+	c := k.grade(t.Context(), o)
+	expectGrade(t, c, "script", 1, "")
+	if m := find(t, c, "script").Majority; m == nil || m.Result != console.MajorityNotShown || !strings.Contains(m.Reason, "the try failed") || c.ExitCode() != check.ExitPass {
+		t.Errorf("got %+v and exit code %d", m, c.ExitCode())
+	}
+}
