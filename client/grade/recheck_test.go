@@ -105,7 +105,7 @@ func TestAgain(t *testing.T) {
 	sec := &s.Sections[0]
 	sec.Order = "free"
 	failed := []check.Check{{Source: check.SourceExpected, Verdict: check.Fail}}
-	text := s.again(sec, sec.set(1), &SetScore{Passed: 2}, 3, failed, "./bank", false)
+	text := s.again(sec, sec.set(1), &SetScore{Set: 1, Passed: 2}, 3, failed, "./bank", false)
 	files := strings.Split(text, "\nEND\n")
 	if len(files) != 4 || files[3] != "paxbank run basics-1.csv --order free --fault kill --repeat 10" {
 		t.Fatalf("got\n%s", text)
@@ -122,12 +122,12 @@ func TestAgain(t *testing.T) {
 	// be named, since the submission has none.
 	s.Node, s.Build = "./bank {id} {listen} {data}", "make"
 	failed[0].Source = check.SourceInvariant
-	text = s.again(sec, sec.set(1), &SetScore{}, 3, failed, s.Node, false)
+	text = s.again(sec, sec.set(1), &SetScore{Set: 1}, 3, failed, s.Node, false)
 	if strings.Contains(text, "expected") || !strings.HasSuffix(text, "\nmake &&\npaxbank run basics-1.csv --order free --fault kill --node-cmd './bank {id} {listen} {data}'") {
 		t.Errorf("got\n%s", text)
 	}
 	// A set that fails because of an earlier one is run after it.
-	text = s.again(sec, sec.set(2), &SetScore{}, 1, failed, "./bank", true)
+	text = s.again(sec, sec.set(2), &SetScore{Set: 1}, 1, failed, "./bank", true)
 	if text != "paxbank run basics.csv --sets 1,2 --order free --fault kill" {
 		t.Errorf("got\n%s", text)
 	}
