@@ -95,7 +95,10 @@ func fetchJava(ctx context.Context, f *fetcher) error {
 		r.need(ctx, visit{coordinate: c, origin: origin{plugin: c.isGradlePlugin(), missed: true}, root: !r.gradle})
 	}
 	r.wg.Wait()
-	if err := r.writeMetadata(f.work); err != nil {
+	if poms != nil {
+		err = maven.supplyUtils(r.out)
+	}
+	if err := errors.Join(err, r.writeMetadata(f.work)); err != nil {
 		return err
 	}
 	problems := slices.Sorted(maps.Keys(r.failures))

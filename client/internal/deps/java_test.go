@@ -247,3 +247,11 @@ func TestGradle(t *testing.T) {
 		tasks.register('libraries', Copy) { from configurations.runtimeClasspath; into 'lib' }`,
 	}, "./gradlew -q libraries; ls lib", "answer-1.jar\ncomputed-1.jar\ninner-1.5.jar", "")
 }
+
+func TestRegistryWithoutMavensOldLibrary(t *testing.T) {
+	c := resolving(t, nil)
+	testenv.WriteFiles(t, string(installedMaven()), files{"lib/plexus-utils.jar": ""})
+	if _, got := c.provide(files{"pom.xml": pomOf("bank:ann:1", "")}); got != "plexus-utils-1.1" {
+		t.Errorf("the build gets %q", got)
+	}
+}

@@ -177,8 +177,20 @@ func (r *resolver) needProject(ctx context.Context, pom *element, goals []coordi
 		c.version = cmp.Or(c.version, latest)
 		r.need(ctx, visit{coordinate: c, root: true})
 	}
-	// Maven before 3.9 gives it to every plugin that does not have it.
-	r.need(ctx, visit{coordinate: coordinate{group: "org.codehaus.plexus", name: "plexus-utils", version: "1.1"}})
+	r.need(ctx, visit{coordinate: injectedUtils})
+}
+
+// injectedUtils is a library that Maven before 3.9 gives to every plugin that does not have it.
+var injectedUtils = coordinate{"org.codehaus.plexus", "plexus-utils", "1.1", "jar", ""}
+
+// supplyUtils lets Maven's own, newer copy of that library stand in where the registry lacks the old one, as
+// Debian's repository does.
+func (home mavenHome) supplyUtils(repository string) error {
+	own, _ := filepath.Glob(filepath.Join(string(home), "lib/plexus-utils*.jar"))
+	if home == "" || own == nil || holds(repository, injectedUtils) {
+		return nil
+	}
+	return copyFile(own[0], filepath.Join(repository, injectedUtils.file()))
 }
 
 // needConfigured adds the artifacts that the settings of a plugin name, such as protoc or an annotation processor.
