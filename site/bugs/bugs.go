@@ -51,7 +51,7 @@ var All = []page.Bug{
 	{Name: "intra-ignores-locks", Title: "A transfer ignores a lock", Link: "file=course&order=together&set=4&line=48",
 		Text: "All commands are sent at once. A transfer to another cluster holds a part of the balance, for now, and will be aborted. This build does not let the next transfer wait for that: it refuses it for lack of money that is there."},
 	{Name: "locks-not-rebuilt", Title: "A new leader knows no locks",
-		Link: own(header+"1,\"(1001, 3001, 10)\",\n,\"(3001, 3002, 55)\",\n,(3001),\n", walkthrough) + "&set=1&line=3&fail=n1@3700,n2@3700,n4@3800",
+		Link: own(header+"1,\"(1001, 3001, 10)\",\n,\"(3001, 3002, 55)\",\n,(3001),\n", walkthrough) + "&set=1&line=3&fail=n1@3700,n2@3700,n4@3800&recover=n2@2000000",
 		Text: "The receiver's cluster is prepared, and then its leader fails. In this build the successor does not lock the item again, and lets another transfer spend money that is not there yet. The nodes notice that their state is wrong, and stop."},
 	{Name: "quorum-is-half", Title: "Half of the nodes is enough",
 		Link: own(header+"1,\"(1, 2, 3)\",\n,F(n3),\n,F(n4),\n,\"(1, 2, 4)\",\n", fourNodes) + "&set=1&line=5",
