@@ -91,6 +91,31 @@ export const bugs = {
     about: 'a node votes for a candidate whose log lacks entries',
     plant: () => override(Raft, 'receive', (receive, message) => receive(message.type === 'vote' ? { ...message, lastTerm: Infinity } : message)),
   },
+  'elects-longest-log': {
+    about: 'a vote compares only the length of the logs, not their age',
+    plant: () =>
+      override(Raft, 'receive', function (receive, message) {
+        return receive(message.type === 'vote' ? { ...message, lastTerm: this.log.at(-1).term } : message);
+      }),
+  },
+  'takes-equal-for-resend': {
+    about: 'a request is recognised by its items and its amount',
+    plant: () =>
+      override(Bank, 'known', function (known, request, transfer) {
+        const equal = (other) => ['from', 'to', 'amount'].every((key) => transfer?.[key] === other.transfer?.[key]);
+        return known(request, transfer) ?? (transfer ? [...this.outcomes.values()].find(equal) : undefined);
+      }),
+  },
+  'checks-money-on-arrival': {
+    about: 'the leader checks the money when a transfer arrives, and nobody when it is applied',
+    plant: () => {
+      override(Bank, 'canPay', () => true);
+      override(Transactions, 'submit', function (submit, request, transfer, ...rest) {
+        const lacks = !this.bank.known(request, transfer) && this.bank.balance(transfer.from) < BigInt(transfer.amount);
+        return lacks ? { result: 'RESULT_INSUFFICIENT_FUNDS', final: true } : submit(request, transfer, ...rest);
+      });
+    },
+  },
   'loses-money-on-abort': {
     about: 'the sender pays for transfers that were aborted',
     plant: () =>
