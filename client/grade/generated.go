@@ -27,7 +27,7 @@ const (
 	generatedFile       = "explore.csv"
 	maxSchedules        = 1000
 	maxSeed             = 1<<31 - 1
-	defaultShrinkBudget = 10 * time.Second
+	defaultShrinkBudget = time.Minute
 	// scheduleLimit covers a schedule that fails, with the runs that confirm it.
 	scheduleLimit = 90 * time.Second
 )

@@ -127,7 +127,7 @@ func TestAgain(t *testing.T) {
 		t.Errorf("got\n%s", text)
 	}
 	// A set that fails because of an earlier one is run after it.
-	text = s.again(sec, sec.set(2), &SetScore{Set: 1}, 1, failed, "./bank", true)
+	text = s.again(sec, sec.set(2), &SetScore{Set: 2}, 1, failed, "./bank", true)
 	if text != "paxbank run basics.csv --sets 1,2 --order free --fault kill" {
 		t.Errorf("got\n%s", text)
 	}

@@ -35,7 +35,7 @@ sections:
 
   # Choose your own seed: students who know it can generate the same list.
   - name: Generated
-    explore: {schedules: 5, seed: 2718}
+    explore: {schedules: 5, seed: 2718, shrink_budget: 10s}
     points: 10
 
   - name: Speed
