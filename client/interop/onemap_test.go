@@ -43,11 +43,11 @@ func TestOneMap(t *testing.T) {
 		return s, stderr.String()
 	}
 	failure := t.TempDir()
-	testenv.WriteFiles(t, failure, map[string]string{"f.csv": "1,\"(1, 2, 1)\",\n,F(n1),\n,\"(1, 2, 1)\",\n"})
+	testenv.WriteFiles(t, failure, map[string]string{"f.csv": "1,\"(1, 2, 1)\",\n,F(n1),\n,\"(1, 2, 1)\",\n2,\"(1, 2, 1)\",\n"})
 	t.Run("the node with the map fails", func(t *testing.T) {
 		t.Parallel()
-		s, stderr := run(t, "batch", filepath.Join(failure, "f.csv"), "--clusters", "1", "--deadline", "500ms")
-		if e := s.Sets[0].Enforcement; s.Verdict == check.Pass || s.Score != 0 || e == nil || !e.Enforced {
+		s, stderr := run(t, "batch", filepath.Join(failure, "f.csv"), "--clusters", "1", "--deadline", "1s", "--no-overlap")
+		if e := s.Sets[0].Enforcement; s.Sets[0].Score != 0 || e == nil || !e.Enforced || s.Sets[1].Verdict != check.Pass {
 			t.Errorf("%s, %g points, %+v\n%s", s.Verdict, s.Score, e, stderr)
 		}
 	})

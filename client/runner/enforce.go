@@ -13,6 +13,16 @@ func (s *setRun) enforce(ids []string) {
 	}
 }
 
+// endEnforcement brings all nodes within reach again, so that a failure in one set costs nothing in a fresh one.
+func (s *setRun) endEnforcement() {
+	if s.opt.Links == nil {
+		return
+	}
+	for _, id := range s.nodes {
+		s.opt.Links.Recover(id)
+	}
+}
+
 // enforcement says whether the failed nodes of the set were really out of reach, or returns nil if none failed.
 func (s *setRun) enforcement() *record.Enforcement {
 	leaked := s.linked && s.opt.Links.Leaked()

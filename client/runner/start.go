@@ -41,6 +41,7 @@ func (s *setRun) start(ctx context.Context) error {
 		s.awaitStepDown(ctx)
 		return nil
 	}
+	s.endEnforcement()
 	s.chooseLinks()
 	s.watch()
 	problems := len(s.res.Problems)
