@@ -69,11 +69,11 @@ func TryMajority(ctx context.Context, o Options, calibration *transcript.Calibra
 	o.TestSet, o.Topology, o.inCopy = c.File(o.Console), c.Topology, true
 	transfer := c.Sets[0].Commands[0]
 
-	patience := min(commitTimeout, o.Console.Deadline)
-	whole := watchTransfer(ctx, o, &c, nil, patience)
+	limit := min(commitTimeout, o.Console.Deadline)
+	whole := watchTransfer(ctx, o, &c, nil, limit)
 	if whole.moved == nil && ctx.Err() == nil {
 		o = warmedUp(o)
-		whole = watchTransfer(ctx, o, &c, nil, patience)
+		whole = watchTransfer(ctx, o, &c, nil, limit)
 	}
 	if whole.moved == nil {
 		return NotShown(fmt.Sprintf("with all processes alive, %s was not seen to move its balances: %s", transfer.Text, whole.obstacle()))
@@ -86,7 +86,7 @@ func TryMajority(ctx context.Context, o Options, calibration *transcript.Calibra
 	for _, n := range nodes[(len(nodes)-1)/2:] {
 		victims = append(victims, n.ID)
 	}
-	watch := min(max(minWatch, 2*whole.took), patience)
+	watch := min(max(minWatch, 2*whole.took), limit)
 	part := watchTransfer(ctx, o, &c, victims, watch)
 	without := "with " + strings.Join(victims, ", ") + " killed, "
 	switch {
