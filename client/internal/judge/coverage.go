@@ -159,7 +159,7 @@ func (j *judgement) coverBalances(p *printed) {
 		c, _ := p.e.Cluster(item)
 		used[c] = true
 	}
-	silent, moved := 0, 0
+	silent, moved, movesItems := 0, 0, p.movesItems()
 	for _, r := range p.best.replicas {
 		if r.ID != "" && used[r.cluster] && len(p.byNode[r.ID]) == 0 {
 			silent++
@@ -168,7 +168,7 @@ func (j *judgement) coverBalances(p *printed) {
 	for i := range p.balances {
 		b := &p.balances[i]
 		held := func(r replica) bool { return r.ID == b.Node && p.e.Holds(r.cluster, r.Replica, b.Item) }
-		if p.movesItems() && !slices.ContainsFunc(p.best.replicas, held) {
+		if movesItems && !slices.ContainsFunc(p.best.replicas, held) {
 			moved++
 		}
 	}
