@@ -33,7 +33,7 @@ func (s *Session) Ask(ctx context.Context, t *topology.Topology, items []int64) 
 	if s.set.barren == nil {
 		s.set.barren, s.set.mute = map[string]bool{}, map[string]bool{}
 	}
-	for _, command := range s.Console.Ask {
+	for position, command := range s.Console.Ask {
 		all := s.questionsOf(command, t, items)
 		for i := range all {
 			if i%50 == 49 {
@@ -44,6 +44,9 @@ func (s *Session) Ask(ctx context.Context, t *topology.Topology, items []int64) 
 			}
 			parts = append(parts, s.rest()...)
 			answer, err := s.ask(ctx, &all[i], t)
+			for k := range answer {
+				answer[k].Command = position
+			}
 			if parts = append(parts, answer...); err != nil {
 				return parts, inField("ask", err)
 			}

@@ -17,6 +17,7 @@
 //	console.go    Session: start and end
 //	workdir.go    the copy of the project in which it runs
 //	processes.go  starting processes, readiness and crashes
+//	startup.go    pauses and questions at the start
 //	terminal.go   the output of one process
 //	wait.go       waiting for a prompt
 //	sets.go       running a set
@@ -62,6 +63,8 @@ type Options struct {
 	Silent bool
 	// WarmUp is a pause between the start of the servers and the first set.
 	WarmUp time.Duration
+	// BeforeClient: that pause comes before the client is started, and not at its first prompt.
+	BeforeClient bool
 	// Progress is told what is being waited for. It may be nil.
 	Progress func(string)
 
@@ -104,7 +107,8 @@ func Start(ctx context.Context, o Options) (*Session, error) {
 		err = s.await(ctx, last, wait{what: "the prompt after `load`"})
 	}
 	if err == nil && !o.Console.RunsFirst { // the client may have started or connected the servers
-		err = Sleep(ctx, o.WarmUp)
+		_, atPrompt := s.pauses()
+		err = Sleep(ctx, atPrompt)
 	}
 	return s, inField("load", err)
 }

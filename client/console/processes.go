@@ -74,8 +74,8 @@ func (s *Session) startProcesses(ctx context.Context) error {
 	if err := s.startOthers(ctx, true); err != nil || clientFirst {
 		return err
 	}
-	if c.RunsFirst && c.HasProcesses() {
-		if err := Sleep(ctx, s.WarmUp); err != nil {
+	if pause, _ := s.pauses(); pause > 0 {
+		if err := Sleep(ctx, pause); err != nil {
 			return err
 		}
 	}
@@ -234,6 +234,9 @@ func (s *Session) awaitReady(ctx context.Context, p *transcript.Process, all ...
 		s.Progress("waiting for " + what)
 		shown := pattern == nil
 		err := s.until(ctx, t, what, func() (bool, error) {
+			if _, err := s.answerQuestions(all); err != nil {
+				return false, err
+			}
 			shown = shown || pattern.MatchString(transcript.Plain(t.part(false).Text))
 			if !shown || port == 0 {
 				return shown, nil
@@ -244,7 +247,7 @@ func (s *Session) awaitReady(ctx context.Context, p *transcript.Process, all ...
 			return err
 		}
 	}
-	return cmp.Or(s.awaitIdle(ctx), Sleep(ctx, min(p.Delay, s.Console.Deadline)), s.Crashed())
+	return cmp.Or(s.awaitIdle(ctx), s.awaitAnswered(ctx, all), Sleep(ctx, min(p.Delay, s.Console.Deadline)), s.Crashed())
 }
 
 // awaitIdle waits until no process has needed a processor for a moment. Some always do.

@@ -53,19 +53,48 @@ func numbered(parts []Part) iter.Seq2[Part, string] {
 	}
 }
 
-// groups returns the named groups of the first pattern that matches, or nil.
-func groups(patterns []*regexp.Regexp, line string) map[string]string {
+// maxSpan is the number of lines that a pattern with a line break is given.
+const maxSpan = 5
+
+// passage is a line with those that follow it in the same terminal.
+type passage struct {
+	at    Part
+	lines []string
+}
+
+func passages(parts []Part) []passage {
+	var all []passage
+	var lines []string
+	for at, line := range numbered(parts) {
+		all, lines = append(all, passage{at: at}), append(lines, line)
+	}
+	for i := range all {
+		end := i + 1
+		for end < min(i+maxSpan, len(all)) && all[end].at.File == all[i].at.File {
+			end++
+		}
+		all[i].lines = lines[i:end]
+	}
+	return all
+}
+
+// groups returns the named groups of the first pattern whose match begins in the first line, or nil.
+func (s passage) groups(patterns []*regexp.Regexp) map[string]string {
 	for _, p := range patterns {
-		at := p.FindStringSubmatchIndex(line)
-		if at == nil {
+		text := s.lines[0]
+		if strings.Contains(p.String(), `\n`) {
+			text = strings.Join(s.lines, "\n")
+		}
+		at := p.FindStringSubmatchIndex(text)
+		if at == nil || at[0] > len(s.lines[0]) {
 			continue
 		}
 		named := map[string]string{}
 		for i, name := range p.SubexpNames() {
 			if begin, end := at[2*i], at[2*i+1]; begin < end && (name == "balance" || name == "amount") {
-				named[name] = numberAround(line, begin, end)
+				named[name] = numberAround(text, begin, end)
 			} else if begin < end {
-				named[name] = line[begin:end]
+				named[name] = text[begin:end]
 			}
 		}
 		return named
@@ -87,16 +116,16 @@ func (c *Console) answers(parts []Part, set *testset.Set, t *topology.Topology) 
 			commands[k] = append(commands[k], i)
 		}
 	}
-	for at, line := range numbered(parts) {
+	for _, s := range passages(parts) {
 		var k key
-		r.text = line
-		a := record.Answer{Line: at.Line, Text: r.here("").Text}
-		if m := groups(c.outcomes, line); m != nil {
+		r.text = s.lines[0]
+		a := record.Answer{Line: s.at.Line, Text: r.here("").Text}
+		if m := s.groups(c.outcomes); m != nil {
 			k.from, _ = r.itemOf(m["from"])
 			k.to, _ = r.itemOf(m["to"])
 			k.amount, _ = whole(m["amount"])
 			a.Outcome = outcomeOf(m["outcome"])
-		} else if m := groups(c.reads, line); m != nil && at.Item == "" {
+		} else if m := s.groups(c.reads); m != nil && s.at.Item == "" {
 			k.from, _ = r.itemOf(m["item"])
 			a.Outcome = outcome.Failed
 			if value, ok := whole(m["balance"]); ok {

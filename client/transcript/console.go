@@ -57,6 +57,8 @@ type Console struct {
 	// RestartEachSet: with fresh sets, every set gets new processes.
 	RestartEachSet bool
 
+	// Ready is a pause between the start of the client and the first set.
+	Ready time.Duration
 	// Load is typed once after the start, and BeforeNext before every Next.
 	Load, BeforeNext Command
 	// Type has what is typed for each kind of command, if the program reads no test set. SkipNext
@@ -114,7 +116,7 @@ func ParseConsole(name string, data []byte) (*Console, error) {
 		return nil, r.Err()
 	}
 	r.f = r.Mapping(root, "the console", "build", "start", "prompt", "next", "first_set", "ask", "answers", "deadline", "replicas", "set", "item", "node", "balance", "view",
-		"dir", "env", "setup", "processes", "servers", "port", "open_ports", "testset", "restart", "load", "type", "read_from",
+		"dir", "env", "setup", "processes", "servers", "port", "open_ports", "testset", "restart", "ready", "load", "type", "read_from",
 		"done", "silence", "on_timeout", "timeout", "settle", "tables", "read", "outcome", "performance")
 	r.Text(r.f, "build", &c.Build)
 	r.Text(r.f, "start", &c.Start)
@@ -131,6 +133,7 @@ func ParseConsole(name string, data []byte) (*Console, error) {
 	r.answers(c)
 	r.restart(c)
 	r.duration(r.f, "deadline", &c.Deadline)
+	r.duration(r.f, "ready", &c.Ready)
 	r.duration(r.f, "silence", &c.Silence)
 	r.duration(r.f, "timeout", &c.Timeout)
 	r.duration(r.f, "settle", &c.Settle)

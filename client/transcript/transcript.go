@@ -51,6 +51,8 @@ type Part struct {
 	Item, Node string
 	// Asked: it followed a command that prints tables.
 	Asked bool
+	// Command is the position of that command in `ask`.
+	Command int
 	// File is the log that Line counts in; "" for the client's. Process is the node whose process
 	// printed the text, or "".
 	File, Process string
