@@ -5,6 +5,8 @@
 
 import grpc from '@grpc/grpc-js';
 import { Bank } from './bank.js';
+import { commitBugs } from './bugs-commit.js';
+import { consensusBugs } from './bugs-consensus.js';
 import { levels, LocalReads } from './levels.js';
 import { override } from './override.js';
 import { Raft } from './raft.js';
@@ -52,6 +54,8 @@ function everyNth(n) {
 }
 
 export const bugs = {
+  ...consensusBugs,
+  ...commitBugs,
   'votes-before-majority': {
     about: 'a participant votes yes as soon as it has proposed its prepare',
     plant: () =>
