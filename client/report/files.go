@@ -1,12 +1,15 @@
 package report
 
 import (
+	"cmp"
 	"encoding/csv"
 	"encoding/json"
 	"fmt"
 	"io"
 	"path/filepath"
+	"runtime/debug"
 	"slices"
+	"sync"
 	"time"
 
 	"github.com/gocarina/gocsv"
@@ -47,13 +50,32 @@ func gradeFiles(g *Grade) []file {
 // which must exist. Each file is replaced atomically.
 func WriteGrade(dir string, g *Grade) error { return writeFiles(dir, gradeFiles(g)) }
 
+// writeFiles renders and syncs the files at the same time, since the next set waits for them. The summary
+// comes after the others, which it names.
 func writeFiles(dir string, list []file) error {
-	for _, f := range list {
-		if err := writeAtomically(filepath.Join(dir, f.name), f.write, nil); err != nil {
-			return err
+	errs, panics := make([]error, len(list)), make([]any, len(list))
+	var wg sync.WaitGroup
+	for i, f := range list {
+		if f.name != SummaryFile {
+			wg.Go(func() {
+				defer func() { // for the caller, which has nodes to stop
+					if v := recover(); v != nil {
+						panics[i] = fmt.Sprintf("%v\n%s", v, debug.Stack())
+					}
+				}()
+				errs[i] = writeAtomically(filepath.Join(dir, f.name), f.write, nil)
+			})
 		}
 	}
-	return nil
+	wg.Wait()
+	if v := cmp.Or(panics...); v != nil {
+		panic(v)
+	}
+	i := slices.IndexFunc(list, func(f file) bool { return f.name == SummaryFile })
+	if err := cmp.Or(errs...); err != nil || i < 0 {
+		return err
+	}
+	return writeAtomically(filepath.Join(dir, SummaryFile), list[i].write, nil)
 }
 
 // files returns all files of a results directory except the history. The summary is the last
@@ -63,7 +85,7 @@ func files(dir string, run *record.Run, verdicts []check.SetVerdict, planned []P
 		file{name: "performance.csv", write: func(w io.Writer) error { return PerformanceCSV(w, run) }},
 		file{name: "summary.txt", write: func(w io.Writer) error { return text(w, run, verdicts) }},
 	)
-	if anyLarge(run) {
+	if anyLarge(run.Sets) {
 		list = append(list,
 			file{name: TransactionsFile, write: func(w io.Writer) error { return sideTransactions(w, run) }},
 			file{name: LogFile, write: func(w io.Writer) error { return sideLog(w, run) }},
@@ -72,9 +94,9 @@ func files(dir string, run *record.Run, verdicts []check.SetVerdict, planned []P
 	return append(list, file{name: SummaryFile, write: func(w io.Writer) error { return JSON(w, run, verdicts) }})
 }
 
-func anyLarge(run *record.Run) bool {
-	for i := range run.Sets {
-		if large(&run.Sets[i]) {
+func anyLarge(sets []record.Set) bool {
+	for i := range sets {
+		if large(&sets[i]) {
 			return true
 		}
 	}

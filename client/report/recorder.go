@@ -36,6 +36,7 @@ type Recorder struct {
 	planned []Planned
 	// paged is the time of the run up to which summary.txt and report.html show it.
 	paged time.Duration
+	sided int // number of sets that the side files are up to date with
 	tries []*tries // by number of the try, from 1
 }
 
@@ -59,7 +60,19 @@ func (r *Recorder) Write(run *record.Run, verdicts []check.SetVerdict) error {
 	if !r.pagesDue(run, verdicts) {
 		list = slices.DeleteFunc(list, func(f file) bool { return f.name == "summary.txt" || f.name == HTMLFile })
 	}
-	return writeFiles(r.dir, list)
+	return r.replace(run, list)
+}
+
+// replace writes files, but the side files only if a large set has been added.
+func (r *Recorder) replace(run *record.Run, list []file) error {
+	if !anyLarge(run.Sets[r.sided:]) {
+		list = slices.DeleteFunc(list, func(f file) bool { return f.name == TransactionsFile || f.name == LogFile })
+	}
+	err := writeFiles(r.dir, list)
+	if err == nil {
+		r.sided = len(run.Sets)
+	}
+	return err
 }
 
 // pagesEvery is how far summary.txt and report.html may lag while sets pass. Rendering them after
@@ -69,6 +82,9 @@ const pagesEvery = 10 * time.Second
 // pagesDue reports whether these two files have to be written now.
 func (r *Recorder) pagesDue(run *record.Run, verdicts []check.SetVerdict) bool {
 	last := min(len(run.Sets), len(verdicts)) - 1
+	if len(r.planned) > 0 && len(run.Sets) == len(r.planned) {
+		return false // Finish comes next
+	}
 	if last < 1 {
 		return true
 	}
@@ -89,7 +105,7 @@ func (r *Recorder) Finish(run *record.Run, verdicts []check.SetVerdict) error {
 			return err
 		}
 	}
-	return r.otherFiles(run, verdicts)
+	return r.replace(run, files(r.dir, run, verdicts, r.planned))
 }
 
 // history appends to history.jsonl. It first removes an incomplete line that a failed attempt
@@ -176,10 +192,6 @@ func (r *Recorder) append(name string, size *int64, write func(io.Writer) error)
 	}
 	*size = end
 	return nil
-}
-
-func (r *Recorder) otherFiles(run *record.Run, verdicts []check.SetVerdict) error {
-	return writeFiles(r.dir, files(r.dir, run, verdicts, r.planned))
 }
 
 // Write writes all files of a run that has ended into dir, which must exist.

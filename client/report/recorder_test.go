@@ -155,3 +155,26 @@ func BenchmarkRecorder(b *testing.B) {
 		}
 	}
 }
+
+func TestSideFilesAreWrittenOnceForEachLargeSet(t *testing.T) {
+	run, verdicts := sampleRun(t)
+	small, big := run.Sets[0], run.Sets[0]
+	big.Calls = slices.Repeat(small.Calls[:1], SideFileThreshold+1)
+	dir := t.TempDir()
+	r, path := NewRecorder(dir), filepath.Join(dir, TransactionsFile)
+	run.Sets = nil
+	for i, c := range []struct {
+		set  record.Set
+		rows int // 0: not written
+	}{{big, len(big.Calls)}, {small, 0}, {big, 2 * len(big.Calls)}} {
+		run.Sets = append(run.Sets, c.set)
+		if err := r.Write(run, slices.Repeat(verdicts[:1], i+1)); err != nil {
+			t.Fatal(err)
+		}
+		data, _ := os.ReadFile(path)
+		if rows := max(bytes.Count(data, []byte("\n"))-1, 0); rows != c.rows {
+			t.Errorf("after set %d: %d rows were written, want %d", i+1, rows, c.rows)
+		}
+		os.Remove(path)
+	}
+}

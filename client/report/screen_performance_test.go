@@ -38,3 +38,10 @@ func TestPagesLagOnlyWhileSetsPass(t *testing.T) {
 		}
 	}
 }
+
+func TestPagesOfTheLastSetAreLeftToFinish(t *testing.T) {
+	r := &Recorder{planned: []Planned{{Set: 1}}}
+	if r.pagesDue(&record.Run{Sets: make([]record.Set, 1)}, []check.SetVerdict{{Verdict: check.Fail}}) {
+		t.Error("the pages are written twice")
+	}
+}
