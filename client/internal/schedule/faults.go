@@ -22,7 +22,11 @@ type fault struct {
 // firstFaults returns the faults that are tried at a point.
 func firstFaults(p Point, restarts bool) []fault {
 	if p.lacking > 0 { // it matters only to the next leader
-		return leaderFaults(p.at, restarts)
+		all := leaderFaults(p.at, restarts)
+		if restarts {
+			all = append(all, onlyOnDisk(p.at))
+		}
+		return all
 	}
 	all := []fault{
 		{name: "messages are late", kind: "late messages"},
@@ -64,7 +68,25 @@ func leaderFaults(s side, restarts bool) (all []fault) {
 		fault{name: leader + " is killed", kind: "a killed leader", target: s, begin: []string{"Kill(" + leader + ")", elected}},
 		fault{name: leader + " is cut off", kind: "a deposed leader", target: s, deposes: true, begin: []string{isolate, elected}, end: []string{ask, quiet}},
 		fault{name: leader + " freezes", kind: "a frozen leader", target: s, deposes: true, begin: []string{"Freeze(" + leader + ")", isolate, elected},
-			end: []string{ask, "Wait(300ms)", "Thaw(" + leader + ")", quiet}})
+			end: []string{ask, "Wait(300ms)", "Thaw(" + leader + ")", quiet}},
+		twoLeaders(s))
+}
+
+// twoLeaders lets a deposed leader reach the voters of its successor again, and asks both. A leader that hears of
+// nobody soon resigns, so one follower is cut off earlier, and is ready to campaign when the others are.
+func twoLeaders(s side) fault {
+	leader := s.leader()
+	return fault{name: leader + " is cut off from its successor only", kind: "two leaders", target: s, own: true,
+		begin: []string{hold(leader + " | " + s.cluster + ".follower2"), "Wait(1s)", hold(leader + " | " + s.followers()),
+			"Wait(leader " + s.followers() + ")", release(leader + " | " + s.cluster + ".others")},
+		end: []string{start(s.other, s.item, 2) + " at " + leader + " within 1s", start(s.other, s.item, 3) + " at " + s.cluster + ".successor within 1s",
+			quiet, read(s.other) + " at " + leader + " within 1s", quiet}}
+}
+
+// onlyOnDisk leaves of a chosen entry only what the followers wrote before they acknowledged it.
+func onlyOnDisk(s side) fault {
+	return fault{name: s.leader() + " is killed while its followers restart", kind: "an entry only on disk", target: s,
+		begin: []string{"Kill(" + s.leader() + ")", "Restart(" + s.followers() + ")", "Wait(leader " + s.followers() + ")"}}
 }
 
 // secondFaults returns the faults that can follow one. No cluster loses its majority for good.
