@@ -19,6 +19,7 @@ columns: [note, set, commands, live, contacts, note]
 order: free
 semantics: strict
 min_committed: 40%
+lock_aborts: False
 `))
 	if err != nil {
 		t.Fatal(err)
@@ -30,7 +31,7 @@ min_committed: 40%
 			t.Errorf("got %v, %v, want %s", top, err, want)
 		}
 	}
-	if c.Rules.MinCommitted != 40 || c.Sets != Kept || c.Order != "free" || c.Semantics != "strict" || len(c.Layout().Columns) != 6 || c.Layout().One {
+	if c.Rules.MinCommitted != 40 || !c.Rules.NoLockAborts || c.Sets != Kept || c.Order != "free" || c.Semantics != "strict" || len(c.Layout().Columns) != 6 || c.Layout().One {
 		t.Errorf("got %+v", c)
 	}
 }

@@ -197,6 +197,9 @@ func (r *Reader) Choice(f Fields, key string, to *string, words ...string) {
 	}
 	before := r.Errors()
 	r.Text(f, key, to)
+	if f[key].Tag == "!!bool" { // YAML also spells them True and TRUE
+		*to = strings.ToLower(*to)
+	}
 	if r.Errors() == before && !slices.Contains(words, *to) {
 		r.Bad(f[key].Line, "%s must be one of %s, got %q", key, strings.Join(words, ", "), *to)
 	}
