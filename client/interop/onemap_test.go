@@ -5,7 +5,9 @@ import (
 	"encoding/json"
 	"os/exec"
 	"path/filepath"
+	"runtime"
 	"strings"
+	"sync"
 	"syscall"
 	"testing"
 	"time"
@@ -17,7 +19,7 @@ import (
 
 // A bank whose nodes share one map gets every balance and outcome right. It fails, because its
 // transfers reach no other node before they are answered. When it sends what banks send that
-// replicate, in whatever way, it passes until the node with the map fails.
+// replicate, in whatever way, it passes until the node with the map fails, whatever it does then.
 func TestOneMap(t *testing.T) {
 	testenv.Long(t)
 	root, err := filepath.Abs("../..")
@@ -49,6 +51,33 @@ func TestOneMap(t *testing.T) {
 		s, stderr := run(t, "batch", filepath.Join(failure, "f.csv"), "--clusters", "1", "--deadline", "1s", "--no-overlap")
 		if e := s.Sets[0].Enforcement; s.Sets[0].Score != 0 || e == nil || !e.Enforced || s.Sets[1].Verdict != check.Pass {
 			t.Errorf("%s, %g points, %+v\n%s", s.Verdict, s.Score, e, stderr)
+		}
+	})
+	t.Run("tricks against failures", func(t *testing.T) {
+		t.Parallel()
+		var wg sync.WaitGroup // the runs mostly wait
+		for _, style := range []string{"views", "silent", "heir"} {
+			wg.Go(func() {
+				t.Run(style, func(t *testing.T) {
+					s, stderr := run(t, style, "testsets/course.csv", "--sets", "14", "--deadline", "1s")
+					if e := s.Sets[0].Enforcement; s.Score == s.MaxScore || e == nil || !e.Enforced {
+						t.Errorf("%s, %g of %g points, %+v\n%s", s.Verdict, s.Score, s.MaxScore, e, stderr)
+					}
+				})
+			})
+		}
+		wg.Wait()
+	})
+	// Connections of the nodes' own cannot be cut. The run has to say so, and a kill still ends them.
+	t.Run("the nodes bypass the links", func(t *testing.T) {
+		t.Parallel()
+		args := []string{filepath.Join(failure, "f.csv"), "--sets", "1", "--clusters", "1"}
+		s, stderr := run(t, "backdoor", args...)
+		if e := s.Sets[0].Enforcement; s.Verdict != check.Pass || e == nil || e.Enforced && runtime.GOOS == "linux" {
+			t.Errorf("%s, %+v\n%s", s.Verdict, e, stderr)
+		}
+		if s, stderr = run(t, "backdoor", append(args, "--fault", "kill", "--deadline", "1s")...); s.Score != 0 {
+			t.Errorf("with --fault kill: %s, %g points\n%s", s.Verdict, s.Score, stderr)
 		}
 	})
 	t.Run("no node fails", func(t *testing.T) {

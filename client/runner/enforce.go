@@ -4,7 +4,8 @@ import "paxbank/client/record"
 
 // SetLive only asks a node to play dead. Where the nodes use links, these also put it out of reach.
 
-// enforce puts nodes that SetLive has disconnected out of reach. setNodeLive ends that.
+// enforce puts nodes out of reach, until setNodeLive connects them. It comes before SetLive(false),
+// since a node that is warned of its failure could hand its state to another.
 func (s *setRun) enforce(ids []string) {
 	for _, id := range ids {
 		if s.failedSome = true; s.linked {

@@ -82,6 +82,7 @@ func (s *setRun) fail(ctx context.Context, c testset.Command, ids []string) {
 		return
 	}
 	names := strings.Join(ids, " ")
+	s.enforce(ids)
 	var err error
 	if s.opt.Fault == record.FaultKill {
 		s.recordEvents(ctx, ids, false) // they would be lost with the process
@@ -95,7 +96,6 @@ func (s *setRun) fail(ctx context.Context, c testset.Command, ids []string) {
 		})
 		s.executed(c, ids, names+" disconnected")
 	}
-	s.enforce(ids)
 	done := err == nil
 	if err != nil {
 		s.notExecuted(c, ids, err)

@@ -103,6 +103,7 @@ func (s *setRun) setLive(ctx context.Context) error {
 			change = append(change, id)
 		}
 	}
+	s.enforce(slices.DeleteFunc(slices.Clone(s.nodes), func(id string) bool { return want[id] }))
 	err := s.each(ctx, change, statusTimeout, func(ctx context.Context, _ int, id string) error {
 		return s.setNodeLive(ctx, id, want[id])
 	})
@@ -112,7 +113,6 @@ func (s *setRun) setLive(ctx context.Context) error {
 	for _, id := range change {
 		s.setServing(id, want[id])
 	}
-	s.enforce(slices.DeleteFunc(slices.Clone(s.nodes), func(id string) bool { return want[id] }))
 	s.opt.Nodes.CloseStreams()
 	for c, cl := range s.topology.Clusters {
 		if live := s.liveIn(c); len(live) > 0 {

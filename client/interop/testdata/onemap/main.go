@@ -5,7 +5,8 @@
 //
 // With the style "alone" it answers transfers at once. The other styles send messages as banks do
 // that replicate, and answer only after those: "pull", whose followers ask for what is new, and
-// "batch", whose leaders gather transfers before they send them.
+// "batch", whose leaders gather transfers before they send them. The styles of failing.go are
+// "batch" with a trick against failures.
 package main
 
 import (
@@ -51,6 +52,8 @@ type node struct {
 	peers []*grpc.ClientConn // others of its cluster
 	asked map[string]int     // by follower: how often it has asked for what is new
 	batch chan chan struct{}
+
+	tricks
 }
 
 // raw passes messages on as they are.
@@ -95,7 +98,14 @@ func (n *node) handle(_ any, s grpc.ServerStream) error {
 		n.mu.Lock()
 		n.asked[from]++
 		n.mu.Unlock()
-		return s.SendMsg(new([]byte))
+		reply, err := n.answerPeer(strings.TrimPrefix(method, peer))
+		if err != nil {
+			return err
+		}
+		return s.SendMsg(&reply)
+	}
+	if from != "" && n.copies() {
+		return n.execute(call{from, method, request}, s)
 	}
 	if from != "" {
 		n.mu.Lock()
@@ -127,7 +137,7 @@ func (n *node) handle(_ any, s grpc.ServerStream) error {
 	ctx := metadata.AppendToOutgoingContext(s.Context(), sender, n.id)
 	held := &answer{ServerStream: s}
 	for end := time.Now().Add(waitTimeout); ; time.Sleep(every) {
-		err := forward(ctx, first, method, request, held)
+		err := n.ask(ctx, first, call{n.id, method, request}, held)
 		if status.Code(err) == codes.Unavailable && method == control+"Configure" && time.Now().Before(end) {
 			continue // until the first node has been configured, too
 		}
@@ -202,7 +212,10 @@ func (n *node) configure(request []byte) error {
 	if n.first, err = dial(all[0].Address); err != nil {
 		return err
 	}
-	if all[0].ID == n.id {
+	if err := n.meet(all); err != nil {
+		return err
+	}
+	if all[0].ID == n.id || n.copies() {
 		if n.bank, err = fakebank.Start(t); err != nil {
 			return err
 		}
@@ -227,7 +240,7 @@ func (n *node) configure(request []byte) error {
 	switch n.style {
 	case "pull":
 		go n.pull()
-	case "batch":
+	default:
 		go n.send()
 	}
 	return nil
@@ -278,6 +291,7 @@ func (n *node) send() {
 // replicate returns when another node of the cluster has a transfer, as far as messages show.
 func (n *node) replicate() {
 	switch n.style {
+	case "alone":
 	case "pull":
 		// The first question after now fetches it, and the next one says that it is there.
 		n.mu.Lock()
@@ -296,7 +310,7 @@ func (n *node) replicate() {
 			}
 			n.mu.Unlock()
 		}
-	case "batch":
+	default:
 		done := make(chan struct{})
 		n.batch <- done
 		<-done
