@@ -40,6 +40,7 @@
 //	engine.go                         running a load: start, warm-up, window, drain
 //	client.go, arrivals.go            logical clients; the schedule of an open loop
 //	workload.go, zipf.go, layout.go   drawing operations
+//	shares.go                         the same workloads, for consoles
 //	groups.go, reshard.go             --groups: hidden groups of items; --reshard: moving them
 //	worker.go, worker_replies.go, worker_timeouts.go, ring.go   transfers on a stream
 //	read_worker.go, levels.go         reads on a stream; consistency levels

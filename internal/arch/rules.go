@@ -42,6 +42,7 @@ var pure = map[string]purity{
 	"server/tracing":           {},
 	"internal/planner":         {},
 	"client/internal/schedule": {},
+	"client/internal/pace":     {durations: true, distant: true},
 	// Faults have offsets in a set.
 	"site/world": {durations: true, distant: true},
 }

@@ -1,0 +1,45 @@
+package bench
+
+import (
+	"errors"
+	"math/rand/v2"
+
+	"paxbank/internal/topology"
+)
+
+// Shares is a workload for banks that this package does not drive, such as consoles. Shares are fractions of 1.
+type Shares struct {
+	Reads float64 `json:"reads"` // of all operations
+	Cross float64 `json:"cross"` // of the transfers
+	Skew  float64 `json:"skew"`  // zipf exponent
+	// The share HotAccess of all accesses goes to the share HotItems of the items.
+	HotAccess float64 `json:"hot_access,omitzero"`
+	HotItems  float64 `json:"hot_items,omitzero"`
+}
+
+// Shares returns the workload that the preset and the flags describe, after checking it against a bank.
+func (c *Command) Shares(t *topology.Topology) (Shares, error) {
+	p, err := c.plan(&Env{Topology: t})
+	if err != nil {
+		return Shares{}, err
+	}
+	m := p.load.mix
+	if m.SmallBank || m.Groups > 0 {
+		return Shares{}, errors.New("smallbank and --groups need more money than a console's bank has: use --read, --cross and --skew")
+	}
+	return Shares{m.Reads, m.Cross, m.Theta, m.HotAccess, m.HotItems}, nil
+}
+
+// Drawer returns a function that draws operations on a bank. A read has the receiver 0.
+func (s Shares) Drawer(t *topology.Topology) (func(*rand.Rand) (from, to int64), error) {
+	m, items := mix{Reads: s.Reads, Cross: s.Cross, Theta: s.Skew, HotAccess: s.HotAccess, HotItems: s.HotItems}, newLayout(t)
+	if err := m.check(items); err != nil {
+		return nil, err
+	}
+	w := newWorkload(m, items, 0)
+	return func(random *rand.Rand) (from, to int64) {
+		var o op
+		w.draw(random, &o)
+		return o.from, o.to
+	}, nil
+}
