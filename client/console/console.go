@@ -22,6 +22,7 @@
 //	wait.go       waiting for a prompt
 //	sets.go       running a set
 //	ask.go        asking for balances
+//	times.go      when lines were printed and typed, for measuring
 //	calibrate.go  Calibrate and Confirm: trying descriptions on a small test set
 //	majority.go   TryMajority: a transfer after most processes of a cluster were killed
 //	record.go     Record: a session that a person has with the program
@@ -65,6 +66,8 @@ type Options struct {
 	WarmUp time.Duration
 	// BeforeClient: that pause comes before the client is started, and not at its first prompt.
 	BeforeClient bool
+	// Timed: the session notes its Times, and does not wait for silence after a prompt if it has its answer.
+	Timed bool
 	// Progress is told what is being waited for. It may be nil.
 	Progress func(string)
 
@@ -90,6 +93,8 @@ type Session struct {
 
 	down map[string]bool // nodes that were told to fail
 	set  setState
+
+	typedAt map[int]time.Time // see Times
 }
 
 // Start starts the processes, and waits for the first prompt if that comes before the first set.

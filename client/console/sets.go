@@ -152,10 +152,10 @@ func (s *Session) typeCommand(ctx context.Context, set *testset.Set, cmd *testse
 		s.down[cmd.Node] = cmd.Kind == testset.Fail
 	}
 	t, err := s.typeLines(ctx, s.Console.Type[cmd.Kind], places)
-	if err != nil || t == nil {
+	if s.typing(cmd.Line); err != nil || t == nil {
 		return err
 	}
-	return s.awaitEnd(ctx, t, wait{what: "the prompt after " + cmd.Text})
+	return s.awaitEnd(ctx, t, wait{what: "the prompt after " + cmd.Text, early: func() bool { return s.Timed }})
 }
 
 // contact returns the node that a client would send a command to.

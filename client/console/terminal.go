@@ -56,11 +56,14 @@ type terminal struct {
 	log     *os.File
 	logged  int
 	logErr  error
+
+	timed    bool
+	arrivals []time.Time // of its lines, if it is timed
 }
 
 // newTerminal adds a terminal without a process.
 func (s *Session) newTerminal(name, node string) (*terminal, error) {
-	t := &terminal{name: name, node: node, line: 1, notify: s.changed, printed: time.Now()}
+	t := &terminal{name: name, node: node, line: 1, notify: s.changed, printed: time.Now(), timed: s.Timed && name == clientName}
 	s.terminals = append(s.terminals, t)
 	if s.Logs == "" {
 		return t, nil
@@ -116,6 +119,7 @@ func (t *terminal) add(more []byte) {
 		return
 	}
 	t.text, t.printed = append(t.text, more...), time.Now()
+	t.stamp(more)
 	if t.log != nil && t.logged <= maxText {
 		if t.logged += len(more); t.logged > maxText {
 			more = fmt.Appendf(bytes.Clone(more), "\n[the log ends at %d MiB]\n", maxText>>20)

@@ -85,7 +85,7 @@ func (s *Session) until(ctx context.Context, t *terminal, what string, done func
 			return &TimeoutError{what, s.Console.Deadline, t.end()}
 		}
 		// A flood of output must leave the processor to the bank.
-		if err := Sleep(ctx, min(4*time.Since(checked), pause)); err != nil {
+		if err := Sleep(ctx, s.pauseAfter(time.Since(checked))); err != nil {
 			return err
 		}
 		select {
@@ -131,7 +131,7 @@ func (s *Session) await(ctx context.Context, t *terminal, w wait) error {
 			which, began = -1, time.Now()
 			return false, t.enter(s.fill(answer, nil))
 		case !done || which > 0:
-		case shown, (t.prompt == nil || last) && w.early != nil && w.early():
+		case shown, (t.prompt == nil || last || s.Timed && which == 0) && w.early != nil && w.early():
 			return true, nil
 		case t.prompt == nil:
 			return w.done != nil || quiet >= pause && !s.supervisor.Busy() || time.Since(began) > min(maxNoise, s.Console.Deadline/2), nil

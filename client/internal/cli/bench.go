@@ -1,6 +1,7 @@
 package cli
 
 import (
+	"cmp"
 	"os"
 	"path/filepath"
 	"time"
@@ -16,9 +17,10 @@ import (
 // benchCommand is `client bench`.
 type benchCommand struct {
 	bench.Command
-	plan.Bank `group:"Bank:"`
-	nodeFlags `group:"Nodes:"`
-	Results   string `default:"results" env:"PAXBANK_RESULTS" placeholder:"DIR" help:"Directory for the results (default: results)."`
+	plan.Bank         `group:"Bank:"`
+	nodeFlags         `group:"Nodes:"`
+	benchConsoleFlags `group:"Consoles:"`
+	Results           string `default:"results" env:"PAXBANK_RESULTS" placeholder:"DIR" help:"Directory for the results (default: results)."`
 }
 
 func (c *benchCommand) run(d *cli) (int, error) {
@@ -27,6 +29,15 @@ func (c *benchCommand) run(d *cli) (int, error) {
 	defer stop()
 	if c.EchoServer { // a child process of client bench, which needs no topology
 		return c.Command.Run(ctx, env)
+	}
+	if len(c.Compare) < 2 {
+		c.Console = cmp.Or(c.Console, c.ownConsole())
+	}
+	if c.Console != "" {
+		return c.measureConsole(ctx, d)
+	}
+	if c.TestSet != "" || c.Course != "" {
+		return check.ExitUsage, usage("--testset and --course are for a console: add --console FILE")
 	}
 	earlier, err := c.Earlier()
 	if err != nil {

@@ -87,6 +87,7 @@ var examples = map[string][]example{
 		{"bench smallbank --rate 2000", "a known workload at a given load"},
 		{"bench --reshard 10s", "throughput before, while and after items move"},
 		{"bench --repeat 6 --compare results/bench/latest", "compare with the last benchmark"},
+		{"bench --console lab3.console.yaml --testset lab3.csv", "a course project, by its own console"},
 	},
 }
 

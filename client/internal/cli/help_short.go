@@ -45,7 +45,8 @@ var usualFlags = map[string][]usualFlag{
 		{"--servers CMD", "Start this for each node first."}, {"--output FILE", "Write the description to this file."}, courseFlag},
 	"check": {{"--quiet", "Print only errors and warnings."}, courseFlag},
 	"bench": {{"--duration 10s", "How long to measure."}, {"--rate N", "Start N operations a second (default: all it can take)."},
-		{"--cross PERCENT", "Share of the transfers that are cross-shard."}, {"--read PERCENT", "Share of reads."}, {"--repeat N", "Measure N times, and print the median."}, nodeFlag},
+		{"--cross PERCENT", "Share of the transfers that are cross-shard."}, {"--read PERCENT", "Share of reads."}, {"--repeat N", "Measure N times, and print the median."}, nodeFlag,
+		{"--console FILE", "Measure a project by its own console."}},
 }
 
 // maxShortExamples keeps -h on one screen.

@@ -1,0 +1,162 @@
+package cli
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"time"
+
+	"paxbank/client/check"
+	"paxbank/client/harness"
+	"paxbank/client/internal/format"
+	"paxbank/client/internal/pace"
+	"paxbank/client/internal/stopwatch"
+	"paxbank/client/plan"
+	"paxbank/client/report"
+	"paxbank/client/testset"
+	"paxbank/client/transcript"
+	"paxbank/internal/atomicfile"
+	"paxbank/internal/topology"
+)
+
+// benchConsoleFlags are those of `client bench --console`.
+type benchConsoleFlags struct {
+	Console string `placeholder:"FILE" help:"Measure the project's own client program, operated as FILE describes (docs/console-speed.md). Sets of two sizes are timed until their balances are right. --repeat is then the number of runs of each size (default: 3 to 6)."`
+	TestSet string `name:"testset" placeholder:"FILE" help:"With --console: a test set of the course. The generated sets get its format and its bank."`
+	Course  string `placeholder:"NAME|FILE" help:"With --console: the bank and rules of a course (docs/courses.md)."`
+}
+
+// notForConsoles are the flags of bench that need nodes which paxbank drives itself.
+var notForConsoles = []string{
+	"--transactions", "--duration", "--warmup", "--clients", "--inflight", "--rate", "--arrivals", "--unary", "--read-level", "--groups", "--reshard",
+	"--fail", "--recover", "--fault", "--deadline", "--compare", "--floor", "--cpuprofile", "--profile",
+	"--node-cmd", "--server", "--attach", "--early-release", "--fault-cmd", "--tls",
+}
+
+// consoleResultFile has the result of a console's measurement, in the run directory.
+const consoleResultFile = "console.json"
+
+// measureConsole is `client bench --console`.
+func (c *benchCommand) measureConsole(ctx context.Context, d *cli) (int, error) {
+	o, err := c.consoleOptions(d)
+	if err != nil {
+		return check.ExitUsage, err
+	}
+	if err := c.buildConsole(d, c.Console, o.Session.Console.Build); err != nil {
+		return codeOf(err), err
+	}
+	dir, err := harness.RunDir(c.Results, "bench", time.Now())
+	if err != nil {
+		return check.ExitUsage, usage("%w", err)
+	}
+	defer d.note("results in %s", harness.Shown(dir))
+	columns, _ := report.Size(d.stdout)
+	out, progress := report.Fit(d.stdout, columns), progressTo(d.stderr, false)
+	if c.JSON {
+		out = io.Discard
+	}
+	o.Session.Dir, o.Session.Logs, o.Session.Progress = filepath.Join(dir, "data"), dir, progress
+	o.Ran = func(number int, r pace.Run) {
+		if progress(""); number == 1 {
+			fmt.Fprintln(out, stopwatch.Header)
+		}
+		fmt.Fprintln(out, stopwatch.Row(number, r))
+	}
+	result, err := stopwatch.Measure(ctx, *o)
+	switch progress(""); {
+	case ctx.Err() != nil:
+		return check.ExitInterrupted, nil
+	case err != nil:
+		return check.ExitNodes, &exitError{check.ExitNodes, err}
+	}
+	err = atomicfile.Write(filepath.Join(dir, consoleResultFile), 0o644, func(w io.Writer) error { return format.JSON(w, result) })
+	if c.JSON {
+		err = errors.Join(err, format.JSON(d.stdout, result))
+	} else if result.Runs != nil {
+		fmt.Fprintln(out)
+	}
+	_, printing := io.WriteString(out, result.Summary())
+	code := check.ExitPass
+	if result.Failed() {
+		code = check.ExitFail
+	} else if result.Throughput == nil {
+		code = check.ExitUnknown
+	}
+	return code, errors.Join(err, printing)
+}
+
+// consoleOptions checks the flags and reads the files that they name.
+func (c *benchCommand) consoleOptions(d *cli) (*stopwatch.Options, error) {
+	o := &stopwatch.Options{Seed: c.Seed}
+	for _, word := range d.args {
+		switch flag, _, _ := strings.Cut(word, "="); {
+		case slices.Contains(notForConsoles, flag):
+			return nil, usage("--console and %s exclude each other: the program runs its sets and its nodes itself, and its speed decides their sizes", flag)
+		case flag == "--repeat" && c.Repeat < 1:
+			return nil, usage("--repeat must be at least 1")
+		case flag == "--repeat":
+			o.Pairs = c.Repeat
+		}
+	}
+	description, err := readConsole(c.Console)
+	if err != nil {
+		return nil, err
+	}
+	if missing := description.Missing(); missing != "" {
+		return nil, usage("%s: it lacks %s", c.Console, missing)
+	}
+	if c.TestSet == "" && filepath.Ext(c.Preset) != "" { // as in run and doctor
+		c.TestSet, c.Preset = c.Preset, ""
+	}
+	if o.Plan, err = c.consolePlan(d, description); err != nil {
+		return nil, err
+	}
+	o.Session = harness.ConsoleOptions(o.Plan, description, "")
+	if o.Shares, err = c.Shares(o.Session.Topology); err != nil {
+		return nil, usage("%w", err)
+	}
+	if err := o.Check(); err != nil {
+		return nil, usage("%w", err)
+	}
+	if o.Shares.Reads > 0 && o.Session.TestSet != nil && stopwatch.SharesOf(o.Plan).Reads == 0 {
+		d.note("%s has no reads. If the program does not know them, add --read 0.", o.Plan.Path)
+	}
+	return o, nil
+}
+
+// consolePlan returns the test set whose format and bank the generated sets get: the given one, the program's
+// own, or an empty one on the chosen bank.
+func (c *benchCommand) consolePlan(d *cli, description *transcript.Console) (*plan.Plan, error) {
+	o := plan.Options{Course: c.Course}
+	o.Clusters, o.NodesPerCluster, o.Items, o.InitialBalance = c.Clusters, c.NodesPerCluster, c.Items, c.InitialBalance
+	if c.Topology != "" {
+		o.Topology = []string{c.Topology}
+	}
+	path := cmp.Or(c.TestSet, os.Getenv("PAXBANK_TESTSET"))
+	if _, err := os.Stat(description.TestSet); path == "" && err == nil {
+		path = description.TestSet
+	}
+	if path != "" {
+		plans, err := d.plans(&o, []string{path})
+		if err != nil {
+			return nil, err
+		}
+		d.note("%s", plans[0].Bank)
+		return plans[0], nil
+	}
+	if c.Course != "" {
+		return nil, usage("--course needs a test set of that course, whose format the generated sets get: add --testset FILE")
+	}
+	t, err := c.Bank.Choose(topology.Default().InitialBalance)
+	if err != nil {
+		return nil, usage("%w", err)
+	}
+	d.note("Without --testset, the generated sets have the usual three columns.")
+	return &plan.Plan{Path: "sets.csv", File: &testset.File{}, Sets: []plan.Set{{Topology: cmp.Or(t, topology.Default())}}}, nil
+}
