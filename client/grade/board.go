@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"paxbank/client/check"
+	"paxbank/client/internal/pace"
 )
 
 // Board is the leaderboard of a class. It has the submissions that passed every section,
@@ -95,41 +96,18 @@ func better(measure string, x, y *BoardRow) bool {
 	return x.High < y.Low
 }
 
-// t975 has the 0.975 quantiles of Student's t distribution with 1, 2, … degrees of
-// freedom. For more of them the quantile of the normal distribution differs by less than
-// 4 %.
-var t975 = []float64{
-	12.706, 4.303, 3.182, 2.776, 2.571, 2.447, 2.365, 2.306, 2.262, 2.228,
-	2.201, 2.179, 2.160, 2.145, 2.131, 2.120, 2.110, 2.101, 2.093, 2.086,
-	2.080, 2.074, 2.069, 2.064, 2.060, 2.056, 2.052, 2.048, 2.045, 2.042,
-}
-
-const z975 = 1.960
-
-// geometricMean is used for times and rates, because their deviations are factors.
 func geometricMean(values []float64) float64 {
-	sum := 0.0
-	for _, v := range values {
-		sum += math.Log(v)
-	}
-	return math.Exp(sum / float64(len(values)))
+	mean, _, _ := meanInterval(values)
+	return mean
 }
 
-// meanInterval returns the geometric mean of at least two positive values and its 95 %
-// confidence interval, by Student's t distribution of their logarithms (W. S. Gosset,
-// The probable error of a mean, 1908).
+// meanInterval returns the geometric mean of positive values and, from two on, its 95 % confidence interval.
+// The mean is geometric because the deviations of times and rates are factors.
 func meanInterval(values []float64) (mean, low, high float64) {
-	n := float64(len(values))
-	mean = geometricMean(values)
-	squares := 0.0
+	var logarithms []float64
 	for _, v := range values {
-		d := math.Log(v / mean)
-		squares += d * d
+		logarithms = append(logarithms, math.Log(v))
 	}
-	t := z975
-	if freedom := len(values) - 1; freedom <= len(t975) {
-		t = t975[freedom-1]
-	}
-	half := t * math.Sqrt(squares/(n-1)/n)
-	return mean, mean / math.Exp(half), mean * math.Exp(half)
+	middle, half := pace.MeanInterval(logarithms)
+	return math.Exp(middle), math.Exp(middle - half), math.Exp(middle + half)
 }

@@ -69,6 +69,9 @@ func (s *Suite) buildKey(content, provided string, c commands) string {
 // key returns a hash of everything that the runs of the section depend on. Points and the
 // expected file are not included: stored runs are scored and checked again.
 func (s *Section) key(build string, c commands, console string) string {
+	if console != "" && s.measured { // nodes are measured in every run, a console only where that counts
+		console += "\x00measured"
+	}
 	return key(build, c.Node+console, s.inputs, s.Deadline, s.Limit, s.Repeats, s.Order, s.Fault, s.Randomise, s.Semantics)
 }
 

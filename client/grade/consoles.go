@@ -30,8 +30,15 @@ func (r *suiteReader) consoles(f yamlfile.Fields, s *Suite) {
 			r.Bad(f["consoles"].Line, "consoles: the directory %s cannot be read: %v", s.Consoles, reason(err))
 		}
 	}
-	if n := cmp.Or(f["consoles"], f["own_console"]); n != nil && needsContract && (s.OwnConsole || s.Consoles != "") {
-		r.Bad(n.Line, "with a console nothing can be randomised or measured, since the programs read the test set themselves")
+	for i := range s.Sections {
+		sec := &s.Sections[i]
+		sec.measured = s.measures(sec)
+		if !sec.Randomise || s.Console == "" && !s.OwnConsole && s.Consoles == "" {
+			continue
+		}
+		if _, err := newConsoleVariant(sec.plan, 0); err != nil {
+			r.Bad(sec.line, "section %s cannot be randomised for a console: %v", sec.Name, err)
+		}
 	}
 }
 
@@ -122,8 +129,24 @@ const consoleSetLimit = 90 * time.Second
 
 // limit returns the time limit of one run.
 func (s *Section) limit(console bool) time.Duration {
-	if console && !s.limitGiven {
-		return s.Limit + time.Duration(len(s.plan.Sets))*consoleSetLimit
+	if !console || s.limitGiven {
+		return s.Limit
 	}
-	return s.Limit
+	limit := s.Limit + time.Duration(len(s.plan.Sets))*consoleSetLimit
+	if s.measured {
+		limit += timingLimit
+	}
+	return limit
+}
+
+// needsTestSet holds a randomised section if the description gives the program no test set: it would run its own
+// file, with other items.
+func (s *Section) needsTestSet(description string) *heldError {
+	if description == "" || !s.Randomise {
+		return nil
+	}
+	if c, err := transcript.ParseConsole("console", []byte(description)); err == nil && !c.TakesTestSet() {
+		return &heldError{badDescription, "the section is randomised, and the description gives the program no test set"}
+	}
+	return nil
 }

@@ -35,7 +35,8 @@
 //	suite.go, threshold.go, manifest.go, read.go   reading suites and manifests
 //	grader.go, submission.go, section.go           grading a class, a submission, a section
 //	run.go, worker.go, memory.go                   worker processes: both sides, and their memory
-//	randomise.go                                   randomised variants of a test set
+//	randomise.go, randomise_console.go             randomised variants of a test set
+//	timing.go                                      measuring a console
 //	collect.go, register.go, sources.go            which submission of the class a file is
 //	prepare.go                                     unpacking, repairs and dependencies
 //	consoles.go, override.go                       descriptions and scores that staff supply

@@ -151,6 +151,9 @@ func (d *variant) restore(r *record.Set) record.Set {
 	}
 	perm.calls(&out, set)
 	out.StartBalances, out.StartOwners = renameKeys(r.StartBalances, perm.inverse), renameKeys(r.StartOwners, perm.inverse)
+	if r.Console != nil {
+		out.Console = perm.console(r.Console)
+	}
 	out.Reshards = slices.Clone(r.Reshards)
 	for i := range out.Reshards {
 		perm.reshard(&out.Reshards[i], set.Topology)

@@ -62,6 +62,7 @@ func (s *Section) score(r *SectionResult) {
 	}
 	r.Score = scored(score)
 	r.holdUnread()
+	s.holdUnmeasured(r)
 	if s.generated != nil {
 		r.holdUndecided()
 	}

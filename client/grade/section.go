@@ -46,6 +46,8 @@ func (s *submission) sections(ctx context.Context, how commands) error {
 		}
 		if r.Console = how.Console; r.Console != "" && s.Suite.Sections[i].generated != nil {
 			r.hold(&heldError{noSchedules, "the messages of a program that runs by its console cannot be held"})
+		} else if held := s.Suite.Sections[i].needsTestSet(r.Console); held != nil {
+			r.hold(held)
 		} else if err := s.section(ctx, i, r, how.Node, node); err != nil {
 			return err
 		}
@@ -132,6 +134,9 @@ func (s *submission) runOnce(ctx context.Context, i, k int, r *SectionResult, na
 	if sec.Randomise {
 		j.Seed = seedOf(s.secret, s.grade.Submission, sec.Name, k)
 		run.Seed = fmt.Sprintf("%016x", j.Seed)
+	}
+	if sec.measured && j.Console != "" {
+		j.Timing = sec.timing(seedOf(s.secret, s.grade.Submission, sec.Name+"\x00timing", k), r.Runs[:k-1])
 	}
 	if err := errors.Join(os.RemoveAll(j.Dir), os.MkdirAll(j.Dir, 0o755)); err != nil {
 		return nil, err

@@ -104,6 +104,8 @@ type Section struct {
 	line int
 	// generated is nil unless the section has schedules. TestSet is then only a name.
 	generated *generated
+	// measured: its speed counts, for points or for the leaderboard.
+	measured bool
 	// orderGiven and limitGiven: the values are no defaults, which differ for a console.
 	orderGiven, limitGiven bool
 	// inputs and expected are hashes of the test set with its topologies, and of the
@@ -277,9 +279,6 @@ func (r *suiteReader) suite(data []byte) *Suite {
 			r.Bad(n.Line, "section %s: line %d has a section with the same name", sec.Name, first)
 		}
 		where[sec.Name] = n.Line
-		if s.Console != "" && (sec.Randomise || sec.Performance != nil) {
-			r.Bad(n.Line, "section %s: with a console nothing can be randomised or measured, since the programs read the test set themselves", sec.Name)
-		}
 		if s.Console != "" && sec.generated != nil {
 			r.Bad(n.Line, "section %s: `explore` holds the messages between nodes, which it cannot do with a console", sec.Name)
 		}

@@ -104,15 +104,14 @@ func TestConsoleOfSuite(t *testing.T) {
 	write(t, dir, basics)
 	write(t, dir, map[string]string{
 		"console.yaml": "build: make\nstart: ./client {testset}\nprompt: '> '\nask: [PrintDB]\n", "half.yaml": "start: ./client\n",
-		"suite.yaml":      "console: console.yaml\nsections: [{testset: basics.csv}]\n",
-		"bad suite.yaml":  "node: ./bank {id} {listen} {data}\nconsole: half.yaml\nsections: [{testset: basics.csv}]\n",
-		"bad suite2.yaml": "console: console.yaml\nsections: [{testset: basics.csv, randomise: true}]\n",
+		"suite.yaml":     "console: console.yaml\nsections: [{testset: basics.csv}]\n",
+		"bad suite.yaml": "node: ./bank {id} {listen} {data}\nconsole: half.yaml\nsections: [{testset: basics.csv}]\n",
 	})
 	s, err := ReadSuite(filepath.Join(dir, "suite.yaml"))
 	if err != nil || s.Build != "make" || s.Node != "./client {testset}" || !strings.Contains(s.Console, "ask:") || s.Sections[0].Order != "free" {
 		t.Errorf("%v: %+v", err, s)
 	}
-	for name, wants := range map[string][]string{"bad suite.yaml": {":2: the suite has `node` and `console`", "half.yaml: it lacks `ask`"}, "bad suite2.yaml": {"nothing can be randomised"}} {
+	for name, wants := range map[string][]string{"bad suite.yaml": {":2: the suite has `node` and `console`", "half.yaml: it lacks `ask`"}} {
 		_, err := ReadSuite(filepath.Join(dir, name))
 		for _, want := range wants {
 			if err == nil || !strings.Contains(err.Error(), want) {

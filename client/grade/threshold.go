@@ -12,6 +12,7 @@ import (
 	"go.yaml.in/yaml/v4"
 
 	"paxbank/client/check"
+	"paxbank/client/internal/stopwatch"
 	"paxbank/client/record"
 	"paxbank/client/testset"
 	"paxbank/client/yamlfile"
@@ -137,6 +138,8 @@ type Measured struct {
 	// commands were in flight. Latency is in microseconds, by kind; "" is all kinds.
 	Throughput float64                  `json:"throughput_tps"`
 	Latency    map[string]check.Latency `json:"latency_us"`
+	// Console is the measurement that these come from, if the submission ran by its console.
+	Console *stopwatch.Result `json:"console,omitempty"`
 }
 
 // measure combines all sets of a run.

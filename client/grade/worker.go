@@ -57,8 +57,9 @@ type job struct {
 	Randomise     bool
 	Seed          uint64
 	Policy        *sandbox.Policy
-	Memory        int64 // memory limit of the worker, without its nodes
-	Majority      bool  // try a transfer without a majority, and run no set
+	Memory        int64   // memory limit of the worker, without its nodes
+	Majority      bool    // try a transfer without a majority, and run no set
+	Timing        *timing // or nil, unless a console is measured after the sets
 }
 
 // event is a message from the worker to the grader. One of its fields is set.
@@ -152,6 +153,11 @@ func (w *worker) run(ctx context.Context) *end {
 		return failed(fmt.Errorf("%s or one of its files was changed during grading", w.TestSet))
 	}
 	w.plan, w.variant = p, newVariant(p, w.Randomise, w.Seed)
+	if w.Randomise && w.console != nil {
+		if w.variant, err = newConsoleVariant(p, w.Seed); err != nil {
+			return failed(err)
+		}
+	}
 	if err := w.keepPermutation(); err != nil {
 		return failed(err)
 	}
@@ -185,6 +191,11 @@ func (w *worker) run(ctx context.Context) *end {
 	}
 	if err = errors.Join(err, w.keepLogs()); err != nil {
 		return failed(err)
+	}
+	if w.Timing != nil && res.Verdict().Verdict == check.Pass {
+		if e.Measured, err = w.measureConsole(ctx); err != nil {
+			return failed(err)
+		}
 	}
 	if w.Generated != nil {
 		if err := w.confirm(ctx, res.Verdicts, options); err != nil {

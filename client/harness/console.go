@@ -21,6 +21,9 @@ import (
 // ConsoleFile is what the submission's own console printed, in the run directory.
 const ConsoleFile = "nodes/console.log"
 
+// GivenInput names the input of a plan that a console gets in place of the test set, if its items were renamed.
+const GivenInput = "given.csv"
+
 // consoleRun runs the sets with the submission's own console.
 type consoleRun struct {
 	*run
@@ -129,7 +132,7 @@ func ConsoleOptions(p *plan.Plan, c *transcript.Console, dir string) console.Opt
 		o.Name = stem + ".csv"
 	}
 	for _, in := range p.Inputs {
-		if in.Name == plan.TestSetInput {
+		if in.Name == plan.TestSetInput && o.TestSet == nil || in.Name == GivenInput {
 			o.TestSet = in.Data
 		}
 	}

@@ -178,7 +178,9 @@ func (x *run) tryOn(ctx context.Context, s source, i int) *try {
 func (x *run) assess(reading *record.Set) judge.Reading { return judge.Read(reading, nil) }
 
 // verdict tells a source what the record of a set will be judged.
-func (x *run) verdict(set *record.Set) judge.Reading { return judge.Read(set, x.plan.Expected) }
+func (x *run) verdict(set *record.Set) judge.Reading {
+	return judge.Read(new(x.Restore(set)), x.plan.Expected)
+}
 
 // add appends the try that counts to the result.
 func (x *run) add(t *try) {

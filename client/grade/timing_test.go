@@ -1,0 +1,112 @@
+package grade
+
+import (
+	"fmt"
+	"path/filepath"
+	"slices"
+	"strings"
+	"testing"
+
+	"paxbank/client/check"
+	"paxbank/client/harness"
+	"paxbank/client/internal/pace"
+	"paxbank/client/internal/stopwatch"
+	"paxbank/client/plan"
+	"paxbank/client/testset"
+	"paxbank/internal/testenv"
+)
+
+func TestConsolesAreRandomisedAndMeasured(t *testing.T) {
+	testenv.Long(t)
+	testenv.NeedLinux(t)
+	t.Parallel()
+	k := newClass(t, "")
+	write(t, k.dir, texts{
+		"suite.yaml": "provide: {paced: " + testenv.Program(t, "client/internal/stopwatch/testdata/paced") + "}\nconsole: c.yaml\nleaderboard: {section: a}\n" +
+			"sections: [{testset: a.csv, randomise: true, repeats: 3, performance: [{measure: throughput, want: '>=1'}, {measure: throughput, want: '>=100000', points: 4}]}]\n",
+		"a.csv":          "Set,Transactions,Live\n1,\"(5, 6, 2)\",\"[n1, n2, n3, n4, n5, n6, n7, n8, n9]\"\n,\"(7, 3001, 1)\",\n",
+		"a.expected.csv": "1,balance,6,12\n",
+		"c.yaml":         "start: ./paced -rate 90 {testset}\nprompt: 'bank> '\nnext: next\nask: ['show {item}', speed]\nsettle: 100ms\nperformance: 'throughput: .*'\n",
+	})
+	k.add("boasts", texts{"README": "a million a second"})
+	c := k.collect()
+	expectGrade(t, c, "boasts", 2, "")
+	runs := find(t, c, "boasts").Sections[0].Runs
+	if m := runs[2].Measured.Console; m == nil || !strings.Contains(m.SelfReported, "1000000") || len(c.Board.Rows) != 1 {
+		t.Errorf("measured %+v; the leaderboard is %+v", m, c.Board)
+	}
+	given := testenv.ReadFile(t, filepath.Join(c.Dir, "submissions", "boasts", runs[0].Dir), harness.GivenInput)
+	if strings.Contains(given, "(5, 6, 2)") || !strings.Contains(given, ", 2)\",\"[n1, n2,") {
+		t.Errorf("the program got\n%s", given)
+	}
+}
+
+func TestConsoleVariantIsTheSameFileWithOtherItems(t *testing.T) {
+	for name, c := range map[string]struct{ course, file string }{
+		"usual":           {"", "\ufeffSet,Transactions,Live\r\n1,\"(1, 3, 1)\",\"[n1, n2, n3]\"\r\n,F(n3),\r\n,(3),\r\n2,\"(2,3001,2); (3001, 1, 3); M(2, c3)\",\"[n1]\"\r\n"},
+		"no set numbers":  {"ucsb-271-2025", "(1, 2, 3)\n(2, 1001, 1)\n"},
+		"items with name": {"{bank: {clusters: 1, nodes_per_cluster: 5}, item_names: A-J}", "1,\"(A, J, 3)\",\"[n1, n2]\"\n,\"(B, A, 1)\",\n"},
+	} {
+		dir := t.TempDir()
+		read := func(file, text string) *plan.Plan {
+			write(t, dir, texts{file: text})
+			p, err := (&plan.Options{Course: c.course}).Read(filepath.Join(dir, file))
+			if err != nil {
+				t.Fatalf("%s: %v", name, err)
+			}
+			return p
+		}
+		commands := func(p *plan.Plan) (all []string) {
+			for _, set := range p.Sets {
+				for _, c := range set.Commands {
+					all = append(all, fmt.Sprint(set.Number, set.Live, c.Line, c.Text, c.From, c.To, c.Item))
+				}
+			}
+			return all
+		}
+		original := read("a.csv", c.file)
+		v, err := newConsoleVariant(original, 3)
+		if err != nil {
+			t.Fatalf("%s: %v", name, err)
+		}
+		given := commands(read("given.csv", string(harness.ConsoleOptions(v.plan, nil, "").TestSet)))
+		if !slices.Equal(given, commands(v.plan)) || slices.Equal(given, commands(original)) {
+			t.Errorf("%s: the program gets\n%q, and is judged by\n%q", name, given, commands(v.plan))
+		}
+	}
+}
+
+func TestItemsThatOnlyTheExpectedFileNamesStay(t *testing.T) {
+	dir := t.TempDir()
+	write(t, dir, texts{"a.csv": "1,\"(5, 6, 2)\",\n2,\"(7, 8, 1)\",\n", "a.expected.csv": "1,balance,6,12\n2,balance,5,10\n"})
+	p, err := new(plan.Options).Read(filepath.Join(dir, "a.csv"))
+	if err != nil {
+		t.Fatal(err)
+	}
+	v, err := newConsoleVariant(p, 3)
+	if err != nil {
+		t.Fatal(err)
+	}
+	if c := v.plan.Sets[0].Commands[0]; c.From != 5 || c.To == 6 {
+		t.Errorf("(5, 6, 2) became %s", c.Text)
+	}
+}
+
+func TestConsoleThatCouldNotBeMeasured(t *testing.T) {
+	failed := []pace.Run{{Verdict: check.Fail}}
+	for name, c := range map[string]struct {
+		measure  string
+		measured Measured
+		score    float64
+	}{
+		"fixed waits": {testset.CheckThroughput, Measured{Console: &stopwatch.Result{NoThroughput: "fixed waits"}}, -1},
+		"lost money":  {testset.CheckThroughput, Measured{Console: &stopwatch.Result{NoThroughput: "lost money", Runs: failed}}, 1},
+		"in bulk":     {testset.CheckP50, Measured{Throughput: 5, Console: &stopwatch.Result{Throughput: &pace.Throughput{}, NoLatency: "in bulk"}}, -1},
+	} {
+		s := &Section{Points: 1, Passes: PassesAll, Performance: []Threshold{{Measure: c.measure, Want: 1, Points: 2}}, plan: &plan.Plan{Sets: make([]plan.Set, 1)}}
+		r := &SectionResult{Status: Graded, Console: "start: x", Factor: 1, Runs: []SectionRun{{Sets: []SetRun{{Verdict: check.Pass, Score: 1, Max: 1}}, Measured: c.measured}}}
+		if s.score(r); points(r.Score) != c.score || (r.Review != nil) != (c.score < 0) || !strings.HasSuffix(r.Thresholds[0].Note, name) {
+			t.Errorf("%s: score %g, %+v", name, points(r.Score), r)
+		}
+	}
+}
