@@ -58,6 +58,7 @@ type terminal struct {
 	logErr  error
 
 	timed    bool
+	scanned  int         // see scrolledOut
 	arrivals []time.Time // of its lines, if it is timed
 }
 

@@ -4,6 +4,8 @@ import (
 	"bytes"
 	"maps"
 	"time"
+
+	"paxbank/client/transcript"
 )
 
 // stamp notes when lines have arrived. REQUIRES: mu is held.
@@ -42,4 +44,18 @@ func (s *Session) pauseAfter(check time.Duration) time.Duration {
 		return 0
 	}
 	return min(4*check, pause)
+}
+
+// scrolledOut returns the text that has left the window of since, and that no earlier call has returned. A large set
+// can print more than that between a prompt and the next check.
+func (t *terminal) scrolledOut() string {
+	const overlap = 1 << 10 // for a prompt on the edge
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	from, to := max(t.typed, t.scanned), len(t.text)-window
+	if to <= from {
+		return ""
+	}
+	t.scanned = to
+	return transcript.Plain(string(t.text[from : to+overlap]))
 }

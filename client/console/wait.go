@@ -115,6 +115,9 @@ func (s *Session) await(ctx context.Context, t *terminal, w wait) error {
 		text, quiet := t.since()
 		done = done || w.done.MatchString(transcript.Plain(t.part(false).Text))
 		now, last := s.prompted(t, text)
+		if now < 0 && which < 0 && t.timed {
+			now, _ = s.prompted(t, t.scrolledOut())
+		}
 		if now >= 0 && now != which {
 			which, seen = now, time.Now()
 		}

@@ -83,7 +83,7 @@ leaderboard: {section: Fast, measure: p50}
 		Sections: []Section{
 			{Name: "basics", TestSet: testset, Points: 1, Visibility: "visible", Commands: CommandsHidden, Deadline: 5 * time.Second, Limit: defaultRunLimit,
 				Repeats: 1, Passes: PassesAll, Order: "conflict", Fault: "pause", Semantics: "strict"},
-			{orderGiven: true, limitGiven: true,
+			{measured: true, orderGiven: true, limitGiven: true,
 				Name: "Fast", TestSet: testset, Sets: "2", Points: 2.5, Visibility: "after_due_date", Commands: CommandsShown, Deadline: 2 * time.Second, Limit: 40 * time.Second,
 				Repeats: 3, Passes: PassesMajority, Order: "serial", Fault: "kill", Semantics: "course", Randomise: true,
 				Performance: []Threshold{{Measure: "throughput", Want: 500, Points: 3}, {Measure: "p99", Kind: "intra", Want: 20_000, Points: 1}}},

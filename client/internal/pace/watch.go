@@ -39,6 +39,7 @@ type Watch struct {
 	before, after time.Duration
 	changed       time.Duration // when a change was seen last
 	news          []Look        // probes that showed something new, without their balances
+	readAll       bool
 }
 
 // sighting is the last look at an item.
@@ -94,7 +95,8 @@ func (w *Watch) See(l Look) {
 		}
 		w.items[item] = sighting{left, l.Asked, l.Answered + Pause(l)}
 	}
-	if news && l.Probe {
+	// After a reading of all items, a probe finds changes that are long past.
+	if w.readAll = w.readAll || !l.Probe; news && !w.readAll {
 		w.news = append(w.news, Look{Asked: l.Asked, Answered: l.Answered})
 	}
 }
