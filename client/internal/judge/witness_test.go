@@ -161,9 +161,29 @@ func TestMayStillPass(t *testing.T) {
 	for text, want := range map[string]bool{
 		"(1,3001,3) || 1=10 3001=10": true, "(1,3001,3) || 1=7/7/10 3001=10": true,
 		"(1,3001,3) || 1=4 3001=13": false, "(1,2,30) || 1=-20 2=40": false, "(1,2,3) | n1 n2 | 1=7 2=13": false,
+		"(1,2,1) (1,3,5) || 1=4/9/5 2=11/11/10 3=15/10/15":  true,  // followers that lack one transfer each
+		"(1,2,1) (1,3,5) || 1=8 2=12 3=10":                  false, // applied twice
+		"(1,2,1) F(n3) (1,2,2) || 1=7/7/10 2=13/11/10":      true,
+		"(1,2,1) F(n3) (1,2,2) || 1=7 2=13":                 false, // the failed node has gone on
+		"(1,2,1) F(n3) (1,2,2) R(n3) || 1=7/7/9 2=13/13/11": true,
 	} {
 		if got := MayStillPass(shownSet(t, outcome.Rules{}, text)); got != want {
 			t.Errorf("%s: %t", text, got)
+		}
+	}
+}
+
+func TestWrongReadCannotBeMended(t *testing.T) {
+	for _, c := range []struct {
+		values []int64
+		want   bool
+	}{{[]int64{7, 10}, true}, {[]int64{10, 13}, true}, {[]int64{5, 10}, false}, {[]int64{5}, true}} {
+		set := shownSet(t, outcome.Rules{}, "(1,2,3) (1) (2) || 1=7/7/10 2=13")
+		for i, value := range c.values {
+			set.Console.Answers = append(set.Console.Answers, record.Answer{Command: 1 + i, Outcome: outcome.Value, Value: value})
+		}
+		if got := MayStillPass(set); got != c.want {
+			t.Errorf("the reads have %v: %t", c.values, got)
 		}
 	}
 }

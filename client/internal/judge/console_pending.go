@@ -1,0 +1,106 @@
+package judge
+
+import (
+	"slices"
+
+	"paxbank/client/internal/witness"
+	"paxbank/client/outcome"
+	"paxbank/client/record"
+	"paxbank/client/testset"
+)
+
+// MayStillPass reports whether transfers and messages that are under way could still make a console's set right:
+// each balance is one that its item can have on the way, and no read has returned a wrong value for good.
+func MayStillPass(set *record.Set) bool {
+	set = asJudged(set, nil)
+	if readsRefuted(set) {
+		return false
+	}
+	if set.Semantics == record.SemanticsCourse && leaderFailures(set) > 0 {
+		return mayStillPass(set) || mayStillPass(withLeadersBack(set))
+	}
+	return mayStillPass(set)
+}
+
+// readsRefuted reports whether every read has its value, and no execution explains these values, whatever the
+// balances and the outcomes of transfers will be. A read without a value may get a line that belongs to another one.
+func readsRefuted(set *record.Set) bool {
+	reads := 0
+	for i := range set.Set.Commands {
+		if set.Set.Commands[i].Kind == testset.Read {
+			reads++
+		}
+	}
+	values := slices.DeleteFunc(slices.Clone(set.Console.Answers), func(a record.Answer) bool { return a.Outcome != outcome.Value })
+	if reads == 0 || len(values) < reads {
+		return false
+	}
+	only, console := *set, *set.Console
+	only.Console, console.Answers, console.Balances, console.Unread = &console, values, nil, nil
+	p, err := searchPrinted(&only, wholeBudget)
+	return err == nil && len(p.best.refuted) > 0 && len(p.best.unsettled) == 0 && !p.best.incomplete
+}
+
+func mayStillPass(set *record.Set) bool {
+	e := Predict(set)
+	if e == nil {
+		return false
+	}
+	v, tried := newEvidence(newIndex(set), e, &record.Console{Balances: set.Console.Balances, Open: set.Console.Open, Pending: set.Console.Pending}), 0
+	for h := range v.hypotheses {
+		if tried++; tried > maxListed || v.underWay(h) {
+			return true
+		}
+	}
+	return false
+}
+
+// underWay reports whether every balance is one that a right bank can show before it has come to rest.
+func (v *evidence) underWay(h *hypothesis) bool {
+	p := v.problem(h)
+	spans, touching := reachable(p), map[int64][]*witness.Transfer{}
+	for i := range p.Transfers {
+		t := &p.Transfers[i]
+		touching[t.From], touching[t.To] = append(touching[t.From], t), append(touching[t.To], t)
+	}
+	for _, o := range p.Observations {
+		for _, b := range o.Balances {
+			// A node that catches up with earlier sets also shows the sums of their transfers.
+			node, stale := h.replica(&o).ID, v.set.Console.Stale
+			lags := len(stale[node]) > 0 || node == "" && len(stale) > 0
+			span, named := spans[b.Item]
+			moving := named && o.Until > 0 && span[0] <= b.Value && b.Value <= span[1] &&
+				(lags || addsUp(touching[b.Item], b.Item, b.Value-v.start(b.Item), o.Until))
+			if !moving && b.Value != v.start(b.Item) && !v.stale(node, b.Item, b.Value) {
+				return false
+			}
+		}
+	}
+	return true
+}
+
+// maxSums bounds the search of addsUp. An item with more possible balances can have nearly any in its span.
+const maxSums = 256
+
+// addsUp reports whether some of an item's transfers, each at most once, change it by so much on a node that was
+// live until a phase. A later transfer across clusters counts too: a node that has prepared it may yet undo that.
+func addsUp(transfers []*witness.Transfer, item, change int64, until int) bool {
+	sums := []int64{0}
+	for _, t := range transfers {
+		side, amount := 1, min(t.Amount, plenty)
+		if t.From == item {
+			side, amount = 0, -amount
+		}
+		if t.Known == witness.Omit && !t.Prepares[side] || t.Phase > until && !t.Cross {
+			continue
+		}
+		for _, sum := range sums {
+			sums = append(sums, sum+amount)
+		}
+		slices.Sort(sums)
+		if sums = slices.Compact(sums); len(sums) > maxSums {
+			return true
+		}
+	}
+	return slices.Contains(sums, change)
+}
