@@ -5,11 +5,12 @@ import (
 	"io/fs"
 	"math"
 	"os"
-	"path"
 	"runtime"
 	"slices"
 	"strconv"
 	"strings"
+
+	"paxbank/client/internal/load"
 )
 
 // Machine has the resources that are available to this process.
@@ -31,81 +32,16 @@ func ReadMachine() Machine { return readMachine(os.DirFS("/"), runtime.NumCPU())
 // readMachine reads /proc and /sys below root. processors is the number of usable
 // processors.
 func readMachine(root fs.FS, processors int) Machine {
-	m := Machine{CPUs: float64(processors)}
-	var memory []int64
-	for line := range strings.Lines(readText(root, "proc/meminfo")) {
-		if f := strings.Fields(line); len(f) >= 2 && f[0] == "MemAvailable:" {
-			if kib, err := strconv.ParseInt(f[1], 10, 64); err == nil {
-				memory = append(memory, kib<<10)
-			}
-		}
-	}
-	for line := range strings.Lines(readText(root, "proc/cpuinfo")) {
+	r := load.ReadResources(root, processors)
+	m := Machine{CPUs: r.CPUs, Memory: r.Memory, Quota: r.Quota}
+	info, _ := fs.ReadFile(root, "proc/cpuinfo") // other systems have none
+	for line := range strings.Lines(string(info)) {
 		if name, value, found := strings.Cut(line, ":"); found && strings.TrimSpace(name) == "model name" {
 			m.Model = strings.Join(strings.Fields(value), " ")
 			break
 		}
 	}
-	quota := func(share, period string) {
-		s, err1 := strconv.ParseFloat(share, 64)
-		p, err2 := strconv.ParseFloat(period, 64)
-		if err1 == nil && err2 == nil && s > 0 && p > 0 && s/p < m.CPUs {
-			m.CPUs, m.Quota = s/p, true
-		}
-	}
-	for _, g := range cgroups(root) {
-		if f := strings.Fields(readText(root, path.Join(g, "cpu.max"))); len(f) == 2 {
-			quota(f[0], f[1])
-		}
-		quota(strings.TrimSpace(readText(root, path.Join(g, "cpu.cfs_quota_us"))), strings.TrimSpace(readText(root, path.Join(g, "cpu.cfs_period_us"))))
-		for _, name := range []string{"memory.max", "memory.limit_in_bytes"} {
-			if n, err := strconv.ParseInt(strings.TrimSpace(readText(root, path.Join(g, name))), 10, 64); err == nil && n > 0 {
-				memory = append(memory, n)
-			}
-		}
-	}
-	if len(memory) > 0 {
-		m.Memory = slices.Min(memory)
-	}
 	return m
-}
-
-// cgroups returns the directories of this process's cgroups and of their parents. In a
-// container the mounted paths may differ from those in /proc/self/cgroup, but the root
-// of the mount is always included.
-func cgroups(root fs.FS) (dirs []string) {
-	const mounts = "sys/fs/cgroup"
-	for line := range strings.Lines(readText(root, "proc/self/cgroup")) {
-		f := strings.SplitN(strings.TrimSpace(line), ":", 3)
-		if len(f) != 3 {
-			continue
-		}
-		tops := []string{mounts, path.Join(mounts, "unified")}
-		if f[1] != "" {
-			tops = []string{path.Join(mounts, f[1])}
-			for _, controller := range strings.Split(f[1], ",") {
-				tops = append(tops, path.Join(mounts, controller))
-			}
-		}
-		for _, top := range tops {
-			for below := path.Clean("/" + f[2]); ; below = path.Dir(below) {
-				dirs = append(dirs, path.Join(top, below))
-				if below == "/" {
-					break
-				}
-			}
-		}
-	}
-	return dirs
-}
-
-// readText returns the content of a file, or "" if it cannot be read.
-func readText(root fs.FS, name string) string {
-	text, err := fs.ReadFile(root, name)
-	if err != nil {
-		return ""
-	}
-	return string(text)
 }
 
 // graderMemory is the memory of the grader and one worker, without the nodes. They used

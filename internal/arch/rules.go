@@ -154,6 +154,7 @@ var arrows = []arrow{
 		why: "what a run is made of is read before anything runs"},
 	{from: "client/escape", only: []string{}, why: "text is made safe to show without knowing whose it is"},
 	{from: "client/procgroup", only: []string{}, why: "processes have limits without knowing what they do"},
+	{from: "client/internal/load", only: []string{}, why: "load is measured without knowing whose it is"},
 	{from: "client/netns", only: []string{}, why: "a network is private without knowing what for"},
 	{from: "client/sandbox", only: []string{"client/netns", "client/procgroup"},
 		why: "programs are contained without knowing what they do"},

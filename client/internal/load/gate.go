@@ -1,0 +1,65 @@
+package load
+
+import (
+	"context"
+	"time"
+)
+
+const (
+	// gateWindow is how long the processors are observed before a bank may start.
+	gateWindow = 300 * time.Millisecond
+	// freeBelow is the share of the processors that may be in use then. The rest is for the start, and for
+	// the moments at which the banks that wait have work.
+	freeBelow = 0.6
+	// memoryShare: banks start while they have taken less than one part in so many of the memory. The last one
+	// may be as large as all before it.
+	memoryShare = 3
+)
+
+// Gate lets further banks start while the machine has room. They pass one at a time, so that each decision sees
+// the load of the last one.
+type Gate struct {
+	Resources
+	turn chan struct{}
+	free int64 // memory before the first bank
+}
+
+// NewGate returns a gate of this machine. Memory that is taken from now on counts as that of the banks.
+func NewGate() *Gate { return newGate(machine()) }
+
+func newGate(r Resources) *Gate {
+	return &Gate{Resources: r, turn: make(chan struct{}, 1), free: r.freeMemory()}
+}
+
+// Measurable reports whether the system tells what a Gate and a Watch need.
+func Measurable() bool {
+	r := machine()
+	return r.used() > 0 && readText(r.root, "proc/self/schedstat") != ""
+}
+
+// Admit waits until the machine has room, or returns the error of ctx.
+func (g *Gate) Admit(ctx context.Context) error {
+	select {
+	case g.turn <- struct{}{}:
+		defer func() { <-g.turn }()
+	case <-ctx.Done():
+		return ctx.Err()
+	}
+	for {
+		began, before := time.Now(), g.used()
+		select {
+		case <-time.After(gateWindow):
+		case <-ctx.Done():
+			return ctx.Err()
+		}
+		if g.hasRoom(before, time.Since(began)) {
+			return nil
+		}
+	}
+}
+
+// hasRoom decides by the processor time that was used so long ago.
+func (g *Gate) hasRoom(before, ago time.Duration) bool {
+	busy := float64(g.used()-before) / float64(ago)
+	return before > 0 && busy < freeBelow*g.CPUs && g.free-g.freeMemory() < g.Memory/memoryShare
+}

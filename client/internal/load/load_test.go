@@ -1,0 +1,112 @@
+package load
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"testing"
+	"testing/fstest"
+	"testing/synctest"
+	"time"
+)
+
+const ms = time.Millisecond
+
+type system struct{ fstest.MapFS }
+
+func (s system) write(name, format string, args ...any) {
+	s.MapFS[name] = &fstest.MapFile{Data: fmt.Appendf(nil, format, args...)}
+}
+
+// use sets the time that the two allowed processors have worked. A third one is always busy.
+func (s system) use(total time.Duration) {
+	half := total / 2 / clockTick
+	s.write("proc/stat", "cpu  9 9 9 9 9 9 9 9\ncpu0 %d 0 0 777 777 0 0 0\ncpu1 0 0 %d 777 0 0 0 0\ncpu2 %d 0 0 0 0 0 0 0\n", half, half, 50*half)
+}
+
+func newSystem() system {
+	s := system{fstest.MapFS{}}
+	s.write("proc/self/status", "Name:\tx\nCpus_allowed_list:\t0-1\n")
+	s.write("proc/meminfo", "MemAvailable: 900 kB\n")
+	s.use(time.Second)
+	return s
+}
+
+func TestRoom(t *testing.T) {
+	for name, c := range map[string]struct {
+		used   time.Duration // in one second
+		freeKB int
+		want   bool
+	}{
+		"idle":                  {0, 900, true},
+		"one processor is free": {1000 * ms, 700, true},
+		"busy":                  {1400 * ms, 900, false},
+		"memory is taken":       {0, 500, false},
+	} {
+		s := newSystem()
+		g := newGate(ReadResources(s, 2))
+		before := g.used()
+		s.use(time.Second + c.used)
+		s.write("proc/meminfo", "MemAvailable: %d kB\n", c.freeKB)
+		if got := g.hasRoom(before, time.Second); got != c.want {
+			t.Errorf("%s: %t", name, got)
+		}
+	}
+}
+
+func TestQuotaIsFullOnAnIdleHost(t *testing.T) {
+	s := newSystem()
+	s.write("proc/self/cgroup", "0::/\n")
+	s.write("sys/fs/cgroup/cpu.max", "50000 100000\n")
+	s.write("sys/fs/cgroup/cpu.stat", "usage_usec 1000000\n")
+	g := newGate(ReadResources(s, 2))
+	before := g.used()
+	for usec, want := range map[int]bool{1_100_000: true, 1_450_000: false} {
+		if s.write("sys/fs/cgroup/cpu.stat", "usage_usec %d\n", usec); g.hasRoom(before, time.Second) != want {
+			t.Errorf("after %d µs: want %t", usec, want)
+		}
+	}
+}
+
+func TestBanksPassOneAtATime(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		g, began, passed := newGate(ReadResources(newSystem(), 2)), time.Now(), make(chan error)
+		for range 3 {
+			go func() { passed <- g.Admit(t.Context()) }()
+		}
+		if err := errors.Join(<-passed, <-passed, <-passed); err != nil || time.Since(began) != 3*gateWindow {
+			t.Errorf("after %s: %v", time.Since(began), err)
+		}
+		ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
+		defer cancel()
+		if newGate(ReadResources(fstest.MapFS{}, 2)).Admit(ctx) == nil {
+			t.Error("a system that tells nothing has room")
+		}
+	})
+}
+
+func TestHeldUp(t *testing.T) {
+	for name, c := range map[string]struct {
+		ran, waited time.Duration // each of a process and its child
+		others      time.Duration
+		want        bool
+	}{
+		"sleeps on a busy machine":       {ms, 20 * ms, 1000 * ms, false},
+		"waits for others":               {50 * ms, 300 * ms, 900 * ms, true},
+		"waits for itself":               {480 * ms, 400 * ms, 40 * ms, false},
+		"has most of the machine":        {350 * ms, 200 * ms, 300 * ms, false},
+		"waits briefly for much of load": {10 * ms, 100 * ms, 980 * ms, false},
+	} {
+		s := newSystem()
+		r := ReadResources(s, 2)
+		s.write("proc/7/task/7/schedstat", "%d %d 1\n", time.Second, time.Second)
+		before := r.sample(7)
+		s.write("proc/7/task/7/schedstat", "%d %d 1\n", time.Second+c.ran, time.Second+c.waited)
+		s.write("proc/7/task/7/children", "8 ")
+		s.write("proc/8/task/8/schedstat", "%d %d 1\n", c.ran, c.waited)
+		s.use(time.Second + 2*c.ran + c.others)
+		if now := r.sample(7); now.heldUp(&before) != c.want || len(now.threads) != 2 {
+			t.Errorf("%s: want %t of %+v", name, c.want, now)
+		}
+	}
+}
