@@ -43,7 +43,8 @@ const noFollow = syscall.O_NOFOLLOW
 
 // begin starts the program. In a group of its own, it does not get a Ctrl-C in the terminal.
 func (p *Process) begin() error {
-	p.cmd.SysProcAttr = &syscall.SysProcAttr{Setpgid: true, Pdeathsig: unix.SIGKILL}
+	p.cmd.SysProcAttr = cmp.Or(p.cmd.SysProcAttr, &syscall.SysProcAttr{})
+	p.cmd.SysProcAttr.Setpgid, p.cmd.SysProcAttr.Pdeathsig = true, unix.SIGKILL
 	if p.terminal != nil { // a session of its own is a group of its own, too
 		p.cmd.SysProcAttr.Setpgid, p.cmd.SysProcAttr.Setsid, p.cmd.SysProcAttr.Setctty = false, true, true
 	}

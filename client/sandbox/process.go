@@ -50,6 +50,8 @@ type Step struct {
 	Internet bool
 	// Timeout of Run; 0 means none but the context's.
 	Timeout time.Duration
+	// Prepare, when set, may change the command of a program without a sandbox before it starts.
+	Prepare func(*exec.Cmd)
 }
 
 // Result says in a few words how a program ended: "exit status 1", "signal: killed" or
@@ -166,10 +168,13 @@ func (p *Process) prepare(s *Step) (err error) {
 	}
 	p.cmd = exec.Command(s.Args[0], s.Args[1:]...)
 	p.cmd.Env, p.cmd.Dir = env, work
-	if p.kind == none {
-		return nil
+	if p.kind != none {
+		return p.contain(s)
 	}
-	return p.contain(s)
+	if s.Prepare != nil {
+		s.Prepare(p.cmd)
+	}
+	return nil
 }
 
 // remove removes what the sandbox had to itself.

@@ -23,6 +23,10 @@ func init() {
 		return
 	}
 	os.Unsetenv(variable)
+	if err := enterSeparation(); err != nil {
+		fmt.Fprintln(os.Stderr, err)
+		syscall.Exit(1)
+	}
 	adoptOrphans()
 	s := &server{started: map[int]bool{}, exits: map[int]sandbox.Result{}}
 	err := s.serve()

@@ -14,6 +14,7 @@ import (
 	"io"
 	"net"
 	"os"
+	"path/filepath"
 	"slices"
 	"time"
 
@@ -90,6 +91,16 @@ func Start(step sandbox.Step) (*Supervisor, error) {
 	}
 	return &Supervisor{process, conn}, nil
 }
+
+// Separated returns a step without a sandbox whose programs share no port, process or file with those of another.
+// The directory above its Data must be its own.
+func Separated(step sandbox.Step) sandbox.Step {
+	step.Prepare = separate(step.Policy.Work, filepath.Dir(step.Data)) // which has the temporary files too
+	return step
+}
+
+// PID is a process of this machine whose descendants all programs are.
+func (s *Supervisor) PID() int { return s.process.PID() }
 
 // Spawn starts a program in a terminal and returns its process id in the sandbox.
 func (s *Supervisor) Spawn(p Program, terminal *os.File) (int, error) {

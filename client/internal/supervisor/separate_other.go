@@ -1,0 +1,14 @@
+//go:build !linux
+
+package supervisor
+
+import (
+	"errors"
+	"os/exec"
+)
+
+func separate(_, _ string) func(*exec.Cmd) {
+	return func(cmd *exec.Cmd) { cmd.Err = errors.New("copies can be kept apart only on Linux") }
+}
+
+func enterSeparation() error { return nil }
