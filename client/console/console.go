@@ -19,6 +19,7 @@
 //	processes.go  starting processes, readiness and crashes
 //	startup.go    pauses and questions at the start
 //	terminal.go   the output of one process
+//	logs.go       joining the logs of sessions that ran side by side
 //	wait.go       waiting for a prompt
 //	sets.go       running a set
 //	ask.go        asking for balances
@@ -36,6 +37,7 @@ import (
 	"os/exec"
 	"path/filepath"
 	"slices"
+	"sync"
 	"time"
 
 	"paxbank/client/internal/supervisor"
@@ -60,6 +62,11 @@ type Options struct {
 	Note string
 	// Sandbox contains the program; nil runs it with the rights of this process.
 	Sandbox *sandbox.Policy
+	// Separate: without a sandbox, the program still shares no port, process or file with another session. It must
+	// run in a copy. See CanSeparate.
+	Separate bool
+	// Follow is given the process below which all others run. It may be nil. stop is called before they end.
+	Follow func(pid int) (stop func())
 	// Silent: the terminal does not repeat what is typed.
 	Silent bool
 	// WarmUp is a pause between the start of the servers and the first set.
@@ -80,6 +87,7 @@ type Options struct {
 type Session struct {
 	Options
 	supervisor *supervisor.Supervisor
+	unfollow   func() // or nil
 	policy     *sandbox.Policy
 	testset    string // its path, as the program knows it
 	copied     string // directory with the copy of the project, or ""
@@ -164,11 +172,33 @@ func (s *Session) openSandbox() error {
 	if ports == nil {
 		ports = s.namedPorts()
 	}
-	s.supervisor, err = supervisor.Start(sandbox.Step{
+	step := sandbox.Step{
 		Policy: s.policy, Log: filepath.Join(s.Dir, "sandbox.log"), Data: data, OwnNetwork: true, Ports: ports, Env: []string{"TERM=xterm"},
-	})
+	}
+	if s.Separate {
+		step = supervisor.Separated(step)
+	}
+	if s.supervisor, err = supervisor.Start(step); err == nil && s.Follow != nil {
+		s.unfollow = s.Follow(s.supervisor.PID())
+	}
 	return err
 }
+
+// CanSeparate says why this system does not allow Options.Separate, or returns nil.
+func CanSeparate() error { return canSeparate() }
+
+var canSeparate = sync.OnceValue(func() error {
+	dir, err := os.MkdirTemp("", "paxbank-try-")
+	if err != nil {
+		return err
+	}
+	policy := &sandbox.Policy{Mode: sandbox.None, Work: dir}
+	s := &Session{Options: Options{Console: &transcript.Console{OpenPorts: []int{}}, Name: "none", Dir: dir, Sandbox: policy, Separate: true}}
+	if err = s.openSandbox(); err == nil {
+		_, err = s.supervisor.Exits()
+	}
+	return errors.Join(err, s.Close())
+})
 
 // Ended reports whether the client has ended.
 func (s *Session) Ended() bool {
@@ -185,6 +215,10 @@ func (s *Session) Text() []byte {
 
 // Close ends all processes and removes their files.
 func (s *Session) Close() (err error) {
+	if s.unfollow != nil {
+		s.unfollow()
+		s.unfollow = nil
+	}
 	if s.supervisor != nil {
 		s.supervisor.Close()
 	}

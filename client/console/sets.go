@@ -120,11 +120,11 @@ func (s *Session) typeSet(ctx context.Context, set *testset.Set) error {
 	}
 	for _, cmd := range commands {
 		if s.Console.Type[cmd.Kind] == nil {
-			return &UntypedError{cmd.Text}
+			return &UntypedError{Command: cmd.Text, Field: transcript.TypeField(cmd.Kind)}
 		}
 	}
 	for i, cmd := range commands {
-		s.Progress(fmt.Sprintf("set %d: typing command %d of %d", set.Number, i+1, len(commands)))
+		s.Progress(fmt.Sprintf("typing command %d of %d", i+1, len(commands)))
 		if i > 0 && cmd.Marker() != commands[i-1].Marker() { // faults are barriers
 			if err := s.awaitSilence(ctx, cmp.Or(s.Console.Silence, s.Console.Settle, transcript.DefaultSettle)); err != nil {
 				return err
@@ -138,10 +138,18 @@ func (s *Session) typeSet(ctx context.Context, set *testset.Set) error {
 }
 
 // UntypedError reports a set that was not run, since the description cannot type one of its commands.
-type UntypedError struct{ Command string }
+// The program can go on with the next set.
+type UntypedError struct {
+	Command string
+	Field   string // that `type` lacks; "" if it has none for such commands
+}
 
 func (e *UntypedError) Error() string {
-	return "the set was not run: `type` does not say what to type for " + e.Command
+	text := "the set was not run: `type` does not say what to type for " + e.Command
+	if e.Field != "" {
+		text += "; add `" + e.Field + "` to it"
+	}
+	return text
 }
 
 func (s *Session) typeCommand(ctx context.Context, set *testset.Set, cmd *testset.Command) error {

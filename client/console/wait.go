@@ -71,10 +71,14 @@ func Sleep(ctx context.Context, d time.Duration) error {
 	return ctx.Err()
 }
 
-// until waits for a condition, up to the deadline or a crash.
+// until waits for a condition, up to the deadline or a crash. A long wait shows progress.
 func (s *Session) until(ctx context.Context, t *terminal, what string, done func() (bool, error)) error {
-	for began := time.Now(); ; {
+	for began, shown := time.Now(), time.Second; ; {
 		checked := time.Now()
+		if waited := checked.Sub(began).Truncate(time.Second); waited > shown {
+			shown = waited
+			s.Progress(fmt.Sprintf("waiting for %s, %s of %s", what, waited, s.Console.Deadline))
+		}
 		if err := s.Crashed(); err != nil {
 			return err
 		}

@@ -42,12 +42,41 @@ type consoleSet struct {
 	log      []transcript.Part // what was printed besides the latest answers
 	answers  []transcript.Part
 	record   record.Set
+	parts    []transcript.Part    // that record was read from
 	assessed func() judge.Reading // what the loop makes of record
 	hung     bool                 // the client has not ended the set by the deadline
+	replays  *ending              // how the set ended before, if it is replayed and did not pass
+	moved    time.Duration        // from the first reading until the last change
+	sharing  sharing
+	failed   error // why the program cannot go on
 }
 
-// observe fills in the record. The error says why the program cannot go on.
-func (s *consoleSet) observe(ctx context.Context, i int) (err error) {
+// ending is what the wait for a set that did not pass has come to.
+type ending struct {
+	balances map[record.Printed]bool
+	moved    time.Duration
+}
+
+// observe runs the set at position i in the present session.
+func (c *consoleRun) observe(ctx context.Context, i int) *consoleSet {
+	s := &consoleSet{consoleRun: c, set: &c.plan.Sets[i]}
+	if c.plan.KeepState && i < len(c.res.Verdicts) {
+		c.do("replaying set %d", s.set.Number)
+		if e, failed := c.endings[i]; failed {
+			s.replays = &e
+		}
+	} else {
+		c.do("set %d", s.set.Number)
+	}
+	started := time.Since(c.res.Run.Started)
+	s.failed = s.fill(ctx, i)
+	s.record.Started, s.record.Ended = started, time.Since(c.res.Run.Started)
+	s.sharing, c.since = c.sharing(c.since), time.Now()
+	return s
+}
+
+// fill fills in the record. The error says why the program cannot go on.
+func (s *consoleSet) fill(ctx context.Context, i int) (err error) {
 	given := s.set.Set
 	if s.renumbers() {
 		given.Number = i - s.first + 1 // as in the file that the program has
@@ -57,7 +86,7 @@ func (s *consoleSet) observe(ctx context.Context, i int) (err error) {
 	} else if _, s.hung = errors.AsType[*console.TimeoutError](err); s.hung && !s.Console.AsksClient() && !s.plan.KeepState {
 		// A client may wait without limit for a cluster that has no majority. The nodes can still be asked.
 		if s.settle(ctx) == nil && !s.assessed().Mendable {
-			return s.stop()
+			return s.closeSession()
 		}
 	}
 	if err != nil {
@@ -72,11 +101,22 @@ func (s *consoleSet) observe(ctx context.Context, i int) (err error) {
 }
 
 func (s *consoleSet) read() {
-	s.keep(s.bank.Record(s.Console, &s.set.Set, s.set.Topology, slices.Concat(s.log, s.answers)))
+	s.keep(slices.Concat(s.log, s.answers))
 }
 
-func (s *consoleSet) keep(r record.Set) {
-	s.record, s.assessed = r, sync.OnceValue(func() judge.Reading { return s.assess(&r) })
+// keep makes the record of an output.
+func (s *consoleSet) keep(parts []transcript.Part) {
+	r := s.bank.Record(s.Console, &s.set.Set, s.set.Topology, parts)
+	s.record, s.parts, s.assessed = r, parts, sync.OnceValue(func() judge.Reading { return s.assess(&r) })
+}
+
+// reread makes the record again after the lines of its output were renumbered.
+func (s *consoleSet) reread() {
+	old := s.record
+	s.keep(s.parts)
+	r, c := &s.record, s.record.Console
+	r.Started, r.Ended, r.Problems = old.Started, old.Ended, old.Problems
+	c.End, c.Exit, c.Crashed, c.Doubt = old.Console.End, old.Console.Exit, old.Console.Crashed, old.Console.Doubt
 }
 
 // settle asks until two readings agree, and beyond that while pending transfers can still make a wrong
@@ -85,32 +125,46 @@ func (s *consoleSet) settle(ctx context.Context) error {
 	settle, began := cmp.Or(s.Console.Settle, transcript.DefaultSettle), time.Now()
 	var before map[record.Printed]bool
 	var changed time.Time
-	var passed *record.Set // a stable reading that is only being watched
+	var passed []transcript.Part // a stable reading that is only being watched
 	for readings, same := 1, 0; ; readings++ {
 		if err := s.ask(ctx); err != nil {
 			return err
 		}
 		now, late := balancesOf(s.record.Console), readings >= minReadings && time.Since(began) > s.Console.Deadline
 		if passed != nil && onlyLacks(now, before) && s.crashOnScreen() == "" { // more questions must not cost a pass
-			s.keep(*passed)
+			s.keep(passed)
 			return nil
 		}
 		if same++; before == nil || !maps.Equal(before, now) {
 			before, same, changed, passed = now, 0, time.Now(), nil
+			s.moved = changed.Sub(began)
 		}
 		if same > 0 {
-			if done, err := s.decide(same, same >= minReadings && time.Since(changed) >= leftOutSettles*settle, late); done {
+			lasting := same >= minReadings && time.Since(changed) >= leftOutSettles*settle
+			if done, err := s.decide(same, lasting, late); done {
 				return err
 			}
-			if passed == nil && s.assessed().Verdict == check.Pass {
-				passed = new(s.record)
+			// The verdict of a replayed set stands, so it only has to get as far as it did.
+			if e := s.replays; e != nil && (maps.Equal(now, e.balances) || lasting && time.Since(began) >= 2*e.moved) {
+				return nil
 			}
-			s.Progress(fmt.Sprintf("set %d: waiting for pending transfers, %s of %s", s.set.Number, time.Since(began).Round(time.Second), s.Console.Deadline))
+			if passed == nil && s.assessed().Verdict == check.Pass {
+				passed = s.parts
+			}
+			if passed != nil {
+				s.detail(fmt.Sprintf("the balances must stay right, %s of %s", time.Since(changed).Round(time.Second), leftOutSettles*settle))
+			} else {
+				s.detail(fmt.Sprintf("waiting for pending transfers, %s of %s", time.Since(began).Round(time.Second), s.Console.Deadline))
+			}
 		} else if late && time.Since(began) > s.Console.Deadline+2*max(settle, maxBackoff) {
 			s.record.Console.Doubt = fmt.Sprintf("the balances were still changing after %s; if the set needs more time, raise `deadline`", s.Console.Deadline)
 			return nil
 		}
-		if err := console.Sleep(ctx, max(settle, min(time.Duration(same)*settle/2, maxBackoff))); err != nil {
+		pause := min(time.Duration(same)*settle/2, maxBackoff)
+		if passed != nil {
+			pause = min(pause, leftOutSettles*settle-time.Since(changed))
+		}
+		if err := console.Sleep(ctx, max(settle, pause)); err != nil {
 			return err
 		}
 	}

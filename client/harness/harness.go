@@ -22,6 +22,10 @@
 //	group.go, voice.go  the further nodes that they run on; what these tell the user
 //	nodes.go            the source of records for nodes and adapters
 //	console.go          the source of records for the submission's own console
+//	console_set.go      reading the balances of one set until they can be judged
+//	console_overlap.go  when a console's sets run side by side, and what that may have done to them
+//	console_ahead.go    starting them
+//	machine.go          what a run needs to know of other runs
 //	implementation.go   which nodes are tested, and how they are sandboxed
 //	rundir.go           run directories; removing absolute paths from results
 //	commandline.go      the name of this program, for command lines
@@ -41,6 +45,7 @@ import (
 	"time"
 
 	"paxbank/client/check"
+	"paxbank/client/internal/load"
 	"paxbank/client/launch"
 	"paxbank/client/plan"
 	"paxbank/client/record"
@@ -82,10 +87,12 @@ type Options struct {
 	TraceLimit   int           // as in package runner
 	// Once: a set is never executed again because the machine is busy.
 	Once bool
-	// Overlap: while a set waits, later ones may run on further nodes, where that is safe. They are
-	// still reported in order. The hook After gets no runner then, and Processes and Restore are
-	// called concurrently.
+	// Overlap: while a set waits, later ones may run on further nodes or copies of a console's
+	// project, where that is safe. They are still reported in order. The hook After gets no runner
+	// then, and Processes and Restore are called concurrently.
 	Overlap bool
+	// Machine is needed if a console's run shares the machine with other runs.
+	Machine Machine
 	// ShortWaits: once the bank has failed a set without coming to rest, sets that are stuck too do
 	// not repeat their waits; see runner.Options.StaysStuck.
 	ShortWaits bool
@@ -107,8 +114,9 @@ type Options struct {
 	Progress func(string)
 	Hooks
 
-	contention func() float64              // replaces launch.Contention, for tests
-	copies     func(*launch.Processes) int // replaces their Copies, for tests
+	contention func() float64                    // replaces launch.Contention, for tests
+	copies     func(*launch.Processes) int       // replaces their Copies, for tests
+	heldUp     func(*load.Watch, time.Time) bool // replaces its HeldUp, for tests
 }
 
 // Result is the outcome of a run.
@@ -149,8 +157,9 @@ type run struct {
 	res        *Result
 	source     source
 	ahead      *overlap
-	told       sync.Map // the notices that the user has got
-	failedSets int      // consecutive sets that could not be run
+	told       sync.Map     // the notices that the user has got
+	twins      atomic.Int64 // counts the tries of a console that have run ahead
+	failedSets int          // consecutive sets that could not be run
 	// stuck: with ShortWaits, the bank has failed a set without coming to rest.
 	stuck atomic.Bool
 	// recorder writes the run directory.
@@ -171,6 +180,12 @@ func Run(ctx context.Context, p *plan.Plan, o Options) (res *Result, err error) 
 	}
 	if o.copies == nil {
 		o.copies = (*launch.Processes).Copies
+	}
+	if o.heldUp == nil {
+		o.heldUp = (*load.Watch).HeldUp
+	}
+	if o.Machine == nil && o.Console != nil {
+		o.Machine = onlyRun{load.NewGate()}
 	}
 	if o.Hooks.Processes == nil {
 		o.Hooks.Processes = func(*launch.Processes) {}

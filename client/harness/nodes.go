@@ -43,6 +43,10 @@ func (x *nodeSource) execute(ctx context.Context, i int) (record.Set, error) {
 	return set, failed
 }
 
+func (x *nodeSource) shared() sharing { return unshared }
+
+func (x *nodeSource) repeat(context.Context, bool) func() { return func() {} }
+
 func (x *nodeSource) discard() error {
 	if x.plan.KeepState { // otherwise every set begins with a reset
 		x.stop()

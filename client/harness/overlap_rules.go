@@ -17,7 +17,7 @@ const smallSet = 100
 // timedChecks are the rows of an expected file that measure the bank.
 var timedChecks = []string{testset.CheckThroughput, testset.CheckMean, testset.CheckP50, testset.CheckP95, testset.CheckP99, testset.CheckMax}
 
-// overlaps reports whether a run may execute several sets at a time.
+// overlaps reports whether a run may execute several sets at a time on further nodes. Consoles have planOverlap.
 func (o *Options) overlaps(p *plan.Plan) bool {
 	// The first two sets always follow each other on the same nodes, which tests the reset.
 	return o.Overlap && len(p.Sets) > 2 && !p.KeepState && o.Before == nil && !o.Once &&
@@ -31,10 +31,14 @@ func runsAlone(p *plan.Plan, i int, stalled bool) bool {
 	if stalled {
 		limit = record.TraceLimit
 	}
-	return i == 0 || len(set.Commands) > limit || set.Topology != p.Sets[0].Topology || set.Midflight() ||
-		slices.ContainsFunc(p.Expected, func(e testset.Expectation) bool {
-			return e.Applies(set.Number) && slices.Contains(timedChecks, e.Check)
-		})
+	return i == 0 || len(set.Commands) > limit || set.Topology != p.Sets[0].Topology || set.Midflight() || timed(p, i)
+}
+
+// timed reports whether the expected file measures the set at position i.
+func timed(p *plan.Plan, i int) bool {
+	return slices.ContainsFunc(p.Expected, func(e testset.Expectation) bool {
+		return e.Applies(p.Sets[i].Number) && slices.Contains(timedChecks, e.Check)
+	})
 }
 
 // endsOverlap reports whether a try shows that sets are not independent on this bank: what a set

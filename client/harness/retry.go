@@ -18,10 +18,12 @@ import (
 // retry runs the set at position i again while it does not pass and a busy machine, or the sets
 // beside it, can be the reason. It returns the try that counts, also with an error.
 func (x *run) retry(ctx context.Context, i int, t *try) (*try, error) {
-	for ctx.Err() == nil && x.repeatable(t) && !cause.Counts(&t.verdict, t.set.Earlier) {
+	for held := 0; ctx.Err() == nil && x.mayNotCount(t); {
 		busy := x.contention()
 		disturbed := x.disturbed(t)
-		if busy < launch.BusyMachine && !disturbed {
+		if t.sharing == heldUp {
+			held++
+		} else if busy < launch.BusyMachine && !disturbed {
 			break
 		}
 		if x.ahead.clear(); ctx.Err() != nil {
@@ -30,25 +32,53 @@ func (x *run) retry(ctx context.Context, i int, t *try) (*try, error) {
 		tried := t.set
 		tried.Earlier = nil
 		earlier := append(slices.Clip(t.set.Earlier), cause.TryOf(&tried, &t.verdict, busy))
-		earlier[len(earlier)-1].Overlapped = t.overlapped
+		earlier[len(earlier)-1].Overlapped = t.overlapped || t.sharing == heldUp
 		x.notice(fmt.Sprintf("set %d %s", tried.Set.Number, report.Tried(&earlier[len(earlier)-1], "runs again")))
 		if err := x.recorder.Try(&x.res.Run, len(earlier), &tried, &t.verdict); err != nil {
 			x.unwritten = true
 			return x.void(i, earlier, err), fmt.Errorf("writing results: %w", err)
 		}
-		if err := x.rewind(ctx, i); err != nil {
+		again, err := x.again(ctx, i, held)
+		if err != nil {
 			if _, bank := errors.AsType[*NodesError](err); bank && i == len(x.plan.Sets)-1 { // no other set needs the bank
 				return x.void(i, earlier, err), nil
 			}
 			return x.void(i, earlier, err), err
 		}
-		t = x.try(ctx, i)
+		t = again
 		t.set.Earlier = earlier
 		if disturbed && t.verdict.Verdict == check.Pass { // this bank needs the machine to itself
 			x.ahead.ended = true
 		}
 	}
 	return t, nil
+}
+
+// maxHeldUp is the number of tries that others may hold up before a set runs alone. That idles the machine for
+// long, and the load has mostly passed by the second try.
+const maxHeldUp = 2
+
+// again runs a set once more on a new bank. held is the number of its tries that others have held up.
+func (x *run) again(ctx context.Context, i, held int) (*try, error) {
+	if err := x.source.discard(); err != nil {
+		return nil, err
+	}
+	if held > 0 {
+		defer x.source.repeat(ctx, held >= maxHeldUp)()
+	}
+	if err := x.rewind(ctx, i); err != nil {
+		return nil, err
+	}
+	return x.try(ctx, i), nil
+}
+
+// mayNotCount reports whether the machine's load could be a reason to repeat a try. Load of our own making
+// excuses any mistake, since the bank need not have shown it alone.
+func (x *run) mayNotCount(t *try) bool {
+	if t.sharing == unshared {
+		return x.repeatable(t) && !cause.Counts(&t.verdict, t.set.Earlier)
+	}
+	return t.sharing == heldUp && t.verdict.Verdict != check.Pass && !x.Once && x.Before == nil
 }
 
 // void returns the result of a set whose last try does not count, and which cannot be tried again.
@@ -76,16 +106,16 @@ func (x *run) repeatable(t *try) bool {
 }
 
 // rewind brings a new bank to the start of the set at position i. Kept balances are rebuilt by
-// replaying the earlier sets of that bank, whose verdicts stand.
+// replaying the earlier sets of that bank, whose verdicts stand. REQUIRES: the old bank was discarded.
 func (x *run) rewind(ctx context.Context, i int) error {
-	if err := x.source.discard(); err != nil {
-		return err
-	}
 	sets, first := x.plan.Sets, i
 	for x.plan.KeepState && first > 0 && sets[first-1].Topology == sets[i].Topology {
 		first--
 	}
 	for k := first; k < i; k++ {
+		if x.Console != nil && sets[k].Midflight() { // it was not run
+			continue
+		}
 		if err := x.source.open(ctx, k); err != nil {
 			return err
 		}

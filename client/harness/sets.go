@@ -20,6 +20,10 @@ type source interface {
 	open(ctx context.Context, i int) error
 	// execute runs the set once. The error says why the bank cannot take the next set as it is.
 	execute(ctx context.Context, i int) (record.Set, error)
+	// shared says what other sets and runs have done to the last set that was executed, where that is measured.
+	shared() sharing
+	// repeat is called before a set runs again that was held up, and done after it.
+	repeat(ctx context.Context, alone bool) (done func())
 	// discard forgets all executed sets, so that the next one runs on a new bank.
 	discard() error
 	// recover prepares for the next set after execute has failed, or says why the run must end.
@@ -36,6 +40,7 @@ type try struct {
 	failed  error // of source.execute
 	// overlapped: the nodes of other sets ran at the same time.
 	overlapped bool
+	sharing    sharing
 	notices    []string // that were held back until its turn
 }
 
@@ -166,7 +171,7 @@ func (x *run) tryOn(ctx context.Context, s source, i int) *try {
 		set.Unfinished = record.Interrupted
 	}
 	set.Semantics, set.Rules = x.Semantics, x.plan.Rules
-	t := &try{set: x.Restore(&set), failed: failed}
+	t := &try{set: x.Restore(&set), failed: failed, sharing: s.shared()}
 	t.verdict = cause.Judge(&t.set, x.plan.Expected)
 	if x.ShortWaits && cause.StayedStuck(&t.set, &t.verdict) {
 		x.stuck.Store(true)

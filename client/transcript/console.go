@@ -165,6 +165,9 @@ func (c *Console) Missing() string {
 // ShowsViews reports whether new-view messages are read.
 func (c *Console) ShowsViews() bool { return c.view != nil }
 
+// ShowsSpeed reports whether what the program says of its speed is read.
+func (c *Console) ShowsSpeed() bool { return c.performance != nil }
+
 type consoleReader struct {
 	yamlfile.Reader
 	f yamlfile.Fields
@@ -245,6 +248,16 @@ func (r *consoleReader) oneOrMore(n *yaml.Node, what string) []*yaml.Node {
 // typedKinds are the fields of `type`.
 var typedKinds = map[string]testset.Kind{
 	"transfer": testset.Transfer, "read": testset.Read, "fail": testset.Fail, "recover": testset.Recover, "fail_leader": testset.LeaderFail,
+}
+
+// TypeField returns the field of `type` for a kind of command, or "".
+func TypeField(kind testset.Kind) string {
+	for _, name := range slices.Sorted(maps.Keys(typedKinds)) {
+		if typedKinds[name] == kind {
+			return name
+		}
+	}
+	return ""
 }
 
 // commands reads what is typed to run sets.

@@ -38,7 +38,7 @@ type runCommand struct {
 	JSON    bool     `name:"json" help:"Print only the summary, as JSON."`
 	Trace   int      `default:"1000" placeholder:"N" help:"Record the messages of sets with up to N commands, for the diagrams (default: 1000). With 0 nothing is recorded, and nodes call each other directly unless the test set cuts or holds links."`
 
-	NoOverlap bool `group:"How sets are run:" help:"Run one set after the other, as grade does. By default, while a set waits, later sets may run on additional nodes (docs/protocol-run.md)."`
+	NoOverlap bool `group:"How sets are run:" help:"Run one set after the other. By default, while a set waits, later sets may run on additional nodes (docs/protocol-run.md) or copies of a console (docs/consoles.md)."`
 	FullWaits bool `group:"How sets are run:" help:"Never shorten a wait, as in grade. By default, waits get shorter once the bank has failed a set and did not become idle."`
 }
 

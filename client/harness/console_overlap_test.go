@@ -1,0 +1,236 @@
+package harness
+
+import (
+	"context"
+	"fmt"
+	"net"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"sync"
+	"sync/atomic"
+	"testing"
+	"time"
+
+	"paxbank/client/check"
+	"paxbank/client/console"
+	"paxbank/client/internal/load"
+	"paxbank/client/plan"
+	"paxbank/client/sandbox"
+	"paxbank/client/transcript"
+	"paxbank/internal/testenv"
+)
+
+// shellBank keeps its balances in files below $DB. A transfer is left to the function `pay`, which may call `move`.
+const shellBank = `get() { cat $DB/item$1 2>/dev/null || echo 10; }
+move() { echo $(($(get $1)-$3)) >$DB/item$1; echo $(($(get $2)+$3)) >$DB/item$2; }
+pay() { move $*; }
+%s
+while printf '> '; read a b; do case $a in pay) pay $b;; *) v=$(get $a); echo "n1: $v, n2: $v, n3: $v";; esac; done`
+
+// roomyMachine always has room, and counts the repetitions.
+type roomyMachine struct {
+	shared  bool
+	mu      sync.Mutex
+	repeats []bool
+}
+
+func (m *roomyMachine) Admit(ctx context.Context) error { return ctx.Err() }
+func (m *roomyMachine) Shared(time.Time) bool           { return m.shared }
+func (m *roomyMachine) Repeat(_ context.Context, alone bool) func() {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	m.repeats = append(m.repeats, alone)
+	return func() {}
+}
+
+// shellRun is a run of shellBank.
+type shellRun struct {
+	Options
+	t    *testing.T
+	plan *plan.Plan
+	work string
+}
+
+// newShellRun prepares a run of sets, each of which is a row. functions replace those of the bank.
+func newShellRun(t *testing.T, functions, fields string, sets ...string) *shellRun {
+	testenv.NeedLinux(t)
+	r, rows := &shellRun{t: t, work: t.TempDir()}, ""
+	for i, set := range sets {
+		rows += fmt.Sprintf("%d,%q,\"[n1, n2, n3]\"\n", i+1, set)
+	}
+	testenv.WriteFiles(t, r.work, map[string]string{"t.csv": rows, "bank.sh": "DB=.\n" + fmt.Sprintf(shellBank, functions)})
+	var err error
+	if r.plan, err = (&plan.Options{Default: "{bank: {clusters: 1, items: 100}}"}).Read(filepath.Join(r.work, "t.csv")); err != nil {
+		t.Fatal(err)
+	}
+	r.Console, err = transcript.ParseConsole("c", []byte("start: sh bank.sh\nprompt: '> '\ntype: {transfer: 'pay {from} {to} {amount}'}\nask: ['{item}']\nsettle: 100ms\n"+fields))
+	if err != nil {
+		t.Fatal(err)
+	}
+	r.Sandbox, r.Dir, r.Machine = &sandbox.Policy{Mode: sandbox.None, Work: r.work}, t.TempDir(), &roomyMachine{}
+	r.contention, r.heldUp = func() float64 { return 1 }, func(*load.Watch, time.Time) bool { return false }
+	return r
+}
+
+func (r *shellRun) overlap() {
+	if err := console.CanSeparate(); err != nil || !load.Measurable() {
+		r.t.Skip("this system cannot run sets side by side: ", err)
+	}
+	r.Overlap = true
+}
+
+func (r *shellRun) expect(verdicts string) *Result {
+	r.t.Helper()
+	res, err := Run(r.t.Context(), r.plan, r.Options)
+	var got []string
+	for _, v := range res.Verdicts {
+		got = append(got, string(v.Verdict))
+	}
+	if strings.Join(got, " ") != verdicts || err != nil {
+		r.t.Fatalf("got %s, want %s: %v\n%+v", got, verdicts, err, res.Verdicts)
+	}
+	return res
+}
+
+func overlapped(res *Result, i int) bool { return res.Run.Sets[i].Started < res.Run.Sets[i-1].Ended }
+
+func TestConsoleSetsOverlapAndShareNothing(t *testing.T) {
+	t.Parallel()
+	outside, port := t.TempDir(), listening(t)
+	toy := testenv.Program(t, "client/console/testdata/toy")
+	// All copies use one port and one directory. The third set applies its transfer twice. The first one
+	// stays until another copy has printed its last balance.
+	r := newShellRun(t, "DB="+outside+"\npay() { move $*; case $1$3 in 17) move $*;; 11) until grep -qs 'n1: 12' $LOGS/*/console.log; do sleep .1; done;; esac; }",
+		fmt.Sprintf("processes: {store: {start: '%s server 9 %d', ready: %d}}", toy, port, port), "(1, 2, 1)", "(1, 2, 2)", "(1, 2, 7)")
+	r.overlap()
+	r.Console.Env = []string{"LOGS=" + filepath.Join(r.Dir, "nodes")}
+	res := r.expect("pass pass fail")
+	if left, _ := os.ReadDir(outside); len(left) > 0 || !overlapped(res, 1) {
+		t.Errorf("written outside the copies: %v; sets: %+v", left, res.Run.Sets)
+	}
+	log := strings.Split(testenv.ReadFile(t, filepath.Join(r.Dir, ConsoleFile)), "\n")
+	for _, set := range res.Run.Sets {
+		for _, b := range set.Console.Balances {
+			if line := log[b.Line-1]; !strings.Contains(line, fmt.Sprintf("%s: %d", b.Node, b.Balance)) {
+				t.Errorf("set %d: %+v is not in that line: %q", set.Set.Number, b, line)
+			}
+		}
+	}
+	if left, _ := filepath.Glob(filepath.Join(r.Dir, "*", "ahead-*")); len(left) > 0 {
+		t.Errorf("left: %s", left)
+	}
+}
+
+// listening returns a port that is taken on this machine.
+func listening(t *testing.T) int {
+	l, err := net.Listen("tcp", "127.0.0.1:0")
+	if err != nil {
+		t.Fatal(err)
+	}
+	t.Cleanup(func() { l.Close() })
+	return l.Addr().(*net.TCPAddr).Port
+}
+
+func TestConsoleThatNeedsTheMachineRunsInTurn(t *testing.T) {
+	t.Parallel()
+	testenv.NeedLinux(t)
+	ours := fmt.Sprintf(`grep -q ':%04X ' /proc/net/tcp`, listening(t)) // stands for its database
+	for name, functions := range map[string]string{"to start": ours + " || exit 1", "to commit": "pay() { " + ours + " || exit 1; move $*; }"} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			r := newShellRun(t, functions, "", "(1, 2, 1)", "(1, 2, 2)")
+			if r.overlap(); overlapped(r.expect("pass pass"), 1) {
+				t.Error("the sets overlap")
+			}
+		})
+	}
+}
+
+func TestHeldUpSetIsRepeated(t *testing.T) {
+	t.Parallel()
+	for name, c := range map[string]struct {
+		shared, held bool
+		wrongTries   int
+		want         string
+		repeats      []bool // whether each was alone
+	}{
+		"not held up":           {true, false, 1, "fail", nil},
+		"nothing of ours ran":   {false, true, 1, "fail", nil},
+		"passes":                {true, true, 0, "pass", nil},
+		"passes the next time":  {true, true, 1, "pass", []bool{false}},
+		"passes alone":          {true, true, 2, "pass", []bool{false, true}},
+		"fails also when alone": {true, true, 9, "fail", []bool{false, true}},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			tries := filepath.Join(t.TempDir(), "tries")
+			r := newShellRun(t, fmt.Sprintf("pay() { move $*; [ $1$3 = 17 ] && echo >>%s && [ $(wc -l <%[1]s) -le %d ] && move $*; }", tries, c.wrongTries), "", "(1, 2, 7)")
+			machine := &roomyMachine{shared: c.shared}
+			r.Machine, r.heldUp = machine, func(*load.Watch, time.Time) bool { return c.held }
+			if earlier := r.expect(c.want).Run.Sets[0].Earlier; len(earlier) != len(c.repeats) || !slices.Equal(machine.repeats, c.repeats) {
+				t.Errorf("repeated as %v after %+v", machine.repeats, earlier)
+			}
+		})
+	}
+}
+
+func TestHeldUpSetAheadEndsAlone(t *testing.T) {
+	t.Parallel()
+	r := newShellRun(t, "pay() { move $*; [ $1$3 = 17 ] && move $*; }", "", "(1, 2, 1)", "(1, 2, 7)", "(1, 2, 2)")
+	r.overlap()
+	r.Machine, r.heldUp = &roomyMachine{shared: true}, func(*load.Watch, time.Time) bool { return true }
+	sets := r.expect("pass fail pass").Run.Sets
+	if beside := sets[2].Started < sets[1].Ended && sets[1].Started < sets[2].Ended; len(sets[1].Earlier) != maxHeldUp || beside {
+		t.Errorf("%+v", sets)
+	}
+}
+
+// Set 1 loses its transfer, and is awaited until the deadline. Set 2 is wrong once, and so runs again.
+func TestReplaySkipsTheWaitOfAFailedSet(t *testing.T) {
+	t.Parallel()
+	tried := filepath.Join(t.TempDir(), "tried")
+	r := newShellRun(t, fmt.Sprintf("pay() { case $1$3 in 56) ;; 17) move $*; [ -e %s ] || move $*; touch %[1]s;; *) move $*;; esac; }", tried), "deadline: 4s", "(5, 6, 6)", "(1, 2, 7)")
+	var waits [2]atomic.Int32
+	r.Progress = func(text string) {
+		for i, step := range []string{"set 1: waiting for pending", "replaying set 1: waiting for pending"} {
+			if strings.HasPrefix(text, step) {
+				waits[i].Add(1)
+			}
+		}
+	}
+	r.plan.KeepState, r.Machine = true, &roomyMachine{shared: true}
+	r.heldUp = func(*load.Watch, time.Time) bool { _, err := os.Stat(tried); return err == nil }
+	if res := r.expect("fail pass"); len(res.Run.Sets[1].Earlier) != 1 || waits[0].Load() == 0 || waits[1].Load() > 0 {
+		t.Errorf("%d waits, and %d in the replay: %+v", waits[0].Load(), waits[1].Load(), res.Run.Sets)
+	}
+}
+
+func TestSetThatCannotBeTypedCostsNoOther(t *testing.T) {
+	t.Parallel()
+	for _, keep := range []bool{false, true} {
+		r := newShellRun(t, "", "", "(1, 2, 1)", "LF", "LF", "LF", "(2, 3, 2)")
+		r.plan.KeepState = keep
+		res := r.expect("pass unknown unknown unknown pass")
+		if text := res.Verdicts[1].Checks[0].Message; !strings.Contains(text, "`fail_leader`") || res.ExitCode() != check.ExitUnknown {
+			t.Errorf("exit code %d: %s", res.ExitCode(), text)
+		}
+	}
+}
+
+func TestExpectedBalanceAfterASetThatCannotBeTyped(t *testing.T) {
+	t.Parallel()
+	r := newShellRun(t, "", "", "(1, 2, 1)")
+	testenv.WriteFiles(t, r.work, map[string]string{
+		"t.csv":          "1,\"(1, 2, 1)\",\n,LF,\n2,\"(1, 2, 2)\",\n",
+		"t.expected.csv": "set,check,target,expected\n2,balance,1,7\n",
+	})
+	var err error
+	if r.plan, err = (&plan.Options{Default: "{bank: {clusters: 1, items: 100}, sets: kept}"}).Read(filepath.Join(r.work, "t.csv")); err != nil {
+		t.Fatal(err)
+	}
+	if text := fmt.Sprint(r.expect("unknown unknown").Verdicts[1].Checks); !strings.Contains(text, "counts on set 1") {
+		t.Error(text)
+	}
+}
