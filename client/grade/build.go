@@ -68,7 +68,12 @@ type buildRun struct {
 func (s *submission) buildRepeatedly(ctx context.Context, args []string, how commands) (buildRun, error) {
 	start := time.Now()
 	for n := 1; ; n++ {
-		last, err := s.buildOnce(ctx, args)
+		last, err := s.buildOnce(ctx, args, tolerant)
+		if err == nil && last.result.TimedOut() && s.machine.sharedSince(time.Now().Add(-last.took)) { // other submissions may be why
+			if err = errors.Join(removeAll(s.work), s.prepare(ctx, s.files, how)); err == nil {
+				last, err = s.buildOnce(ctx, args, exclusive)
+			}
+		}
 		if err != nil || last.result == sandbox.Success || n == maxBuilds || time.Since(start) > scaled(fetchLimit, s.factor) {
 			return last, err
 		}
@@ -84,10 +89,9 @@ func (s *submission) buildRepeatedly(ctx context.Context, args []string, how com
 	}
 }
 
-func (s *submission) buildOnce(ctx context.Context, args []string) (buildRun, error) {
+func (s *submission) buildOnce(ctx context.Context, args []string, turn use) (buildRun, error) {
 	s.progress(s.grade.Submission, "building")
-	s.machine.RLock()
-	defer s.machine.RUnlock()
+	defer s.machine.hold(turn)()
 	log := filepath.Join(s.resultDir(), buildLog)
 	if s.FetchOnly { // the other belongs to the grade
 		log = filepath.Join(s.resultDir(), "fetch-"+buildLog)

@@ -37,6 +37,7 @@
 //	run.go, worker.go, memory.go                   worker processes: both sides, and their memory
 //	randomise.go, randomise_console.go             randomised variants of a test set
 //	timing.go                                      measuring a console
+//	turns.go, questions.go                         sharing the machine; what workers ask about that
 //	collect.go, register.go, sources.go            which submission of the class a file is
 //	prepare.go                                     unpacking, repairs and dependencies
 //	consoles.go, override.go                       descriptions and scores that staff supply

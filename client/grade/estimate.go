@@ -52,6 +52,11 @@ func (o *Options) Estimate() (Estimate, error) {
 	}
 	rounds := (e.Left + o.Jobs - 1) / o.Jobs
 	e.Likely, e.Most = one*time.Duration(rounds), most*time.Duration(rounds)
+	if o.AddsJobs() { // half of the bound, since starts and builds need the processors
+		jobs := max(o.Jobs, o.mostJobs()/2)
+		e.Likely = one * time.Duration((e.Left+jobs-1)/jobs)
+		e.Likely = max(e.Likely, min(one, scaled(o.Suite.buildEstimate(o.Fetch), factor))*time.Duration(rounds))
+	}
 	if o.Fetch && e.Left > 0 {
 		e.Likely += scaled(buildEstimate, factor)
 		e.Most += scaled(fetchLimit, factor) * time.Duration(rounds)
@@ -67,11 +72,8 @@ func (o *Options) Estimate() (Estimate, error) {
 // estimate returns the expected and the maximum time for one submission on the reference
 // machine.
 func (s *Suite) estimate(fetch bool) (likely, most time.Duration) {
-	if s.Build != "" || s.Manifest != ManifestIgnored {
-		likely, most = buildEstimate, s.Limits.Build
-		if fetch {
-			likely = fetchedBuildEstimate
-		}
+	if likely = s.buildEstimate(fetch); likely > 0 {
+		most = s.Limits.Build
 	}
 	console := s.Console != "" || s.Consoles != ""
 	for i := range s.Sections {
@@ -96,9 +98,20 @@ func (s *Suite) estimate(fetch bool) (likely, most time.Duration) {
 	return min(likely, s.Limits.Submission), min(most, s.Limits.Submission+stopGrace)
 }
 
+// buildEstimate returns the expected time for one build on the reference machine.
+func (s *Suite) buildEstimate(fetch bool) time.Duration {
+	switch {
+	case s.Build == "" && s.Manifest == ManifestIgnored:
+		return 0
+	case fetch:
+		return fetchedBuildEstimate
+	}
+	return buildEstimate
+}
+
 // timeLeft extrapolates from the submissions that this grading has run. The caller holds g.mu.
 func (g *grader) timeLeft() time.Duration {
-	return time.Since(g.started) / time.Duration(max(g.ran, g.Jobs, 1)) * time.Duration(len(g.Submissions)-g.handled)
+	return time.Since(g.started) / time.Duration(max(g.ran, g.Jobs, len(g.state)+1)) * time.Duration(len(g.Submissions)-g.handled)
 }
 
 // String returns the estimate as text.

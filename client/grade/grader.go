@@ -17,6 +17,7 @@ import (
 	"paxbank/client/escape"
 	"paxbank/client/internal/identity"
 	"paxbank/client/internal/intake"
+	"paxbank/client/internal/load"
 	"paxbank/client/launch"
 	"paxbank/client/procgroup"
 	"paxbank/client/sandbox"
@@ -40,6 +41,11 @@ type Options struct {
 	Dir string
 	// Jobs is the number of submissions that are graded in parallel.
 	Jobs int
+	// MoreJobs: while submissions that run by a console leave the processors free, further ones begin. That needs
+	// a sandbox in which each has its own network.
+	MoreJobs bool
+	// Overlap: fresh sets of a console may run side by side, unless their speed is measured.
+	Overlap bool
 	// Budget is the time after which nothing new is started; 0 means no limit.
 	Budget time.Duration
 	// Again grades everything again, also what has a final grade. Without submissions it
@@ -67,6 +73,8 @@ type Options struct {
 	memory int64
 	// contention replaces launch.Contention, for tests.
 	contention func() float64
+	// admit replaces that of a load.Gate, for tests.
+	admit func(context.Context) error
 	// Progress is called with short progress messages, Note with messages worth a line.
 	// Both are optional.
 	Progress func(string)
@@ -133,9 +141,7 @@ type grader struct {
 	// provided is a hash of the files that the suite provides.
 	provided string
 	started  time.Time
-	// machine is locked exclusively by sections whose speed is measured, and shared by
-	// all others.
-	machine sync.RWMutex
+	machine  turns
 
 	mu    sync.Mutex
 	spent bool
@@ -216,6 +222,9 @@ func newGrader(o Options) *grader {
 	if g.contention == nil {
 		g.contention = launch.Contention
 	}
+	if g.admit == nil {
+		g.admit = load.NewGate().Admit
+	}
 	if g.Note == nil {
 		g.Note = func(string, ...any) {}
 	}
@@ -271,7 +280,6 @@ func (g *grader) class(ctx context.Context) (*Class, error) {
 	if err := c.write(); err != nil {
 		return nil, err
 	}
-	work := make(chan int)
 	var wg sync.WaitGroup
 	var mu sync.Mutex // guards c and failure
 	var failure error
@@ -280,30 +288,48 @@ func (g *grader) class(ctx context.Context) (*Class, error) {
 		defer mu.Unlock()
 		return c.write()
 	})
-	for range max(g.Jobs, 1) {
+	g.machine.jobs = g.Jobs
+	most := g.mostJobs()
+	for i := range g.Submissions {
+		g.machine.begin(ctx, most, g.admit)
 		wg.Go(func() {
-			for i := range work {
-				s := &submission{grader: g, dir: g.Submissions[i], last: last[i], grade: g.newGrade(filepath.Base(g.Submissions[i]), last[i])}
-				err := s.run(ctx)
-				mu.Lock()
-				c.Grades[i] = s.grade
-				g.finished(s)
-				failure = errors.Join(failure, err)
-				mu.Unlock()
-				files.request()
-			}
+			defer g.machine.end()
+			s := &submission{grader: g, dir: g.Submissions[i], last: last[i], grade: g.newGrade(filepath.Base(g.Submissions[i]), last[i])}
+			err := s.run(ctx)
+			mu.Lock()
+			c.Grades[i] = s.grade
+			g.finished(s)
+			failure = errors.Join(failure, err)
+			mu.Unlock()
+			files.request()
 		})
 	}
-	for i := range g.Submissions {
-		work <- i
-	}
-	close(work)
 	wg.Wait()
 	failure = errors.Join(failure, files.close())
 	g.Progress("")
 	c.Interrupted, c.Spent = ctx.Err() != nil, g.spent
 	g.noteUnusedOverrides(c)
 	return c, errors.Join(failure, c.write(), c.writeWorkbook(), c.propose())
+}
+
+// consolesPerCPU bounds the submissions that run at a time. A console uses about a tenth of a processor.
+const consolesPerCPU = 8
+
+// mostJobs returns how many submissions may be graded at a time if the processors stay free.
+func (o *Options) mostJobs() int {
+	most, consoles := max(o.Jobs, 1), o.Suite.Console != "" || o.Suite.Consoles != "" || o.Suite.OwnConsole
+	if !o.MoreJobs || !consoles || !load.Measurable() || !(&sandbox.Policy{Mode: o.Sandbox}).HasOwnFiles() {
+		return most
+	}
+	for float64(most) < consolesPerCPU*o.Machine.CPUs && o.Machine.Shortage(o.Suite, most+1) == "" {
+		most++
+	}
+	return most
+}
+
+// AddsJobs reports whether MoreJobs takes effect, for a suite that is made for consoles.
+func (o *Options) AddsJobs() bool {
+	return (o.Suite.Console != "" || o.Suite.Consoles != "") && o.mostJobs() > o.Jobs
 }
 
 // overloaded returns an error if other programs use so much of this machine that a timeout

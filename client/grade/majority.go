@@ -24,15 +24,40 @@ const (
 	majorityDir = "majority"
 )
 
-// tryMajority finds out whether a submission that ran by a console needs a majority of its processes. It comes
-// after the sections and returns no error, so it cannot change a score.
-func (s *submission) tryMajority(ctx context.Context, how commands) {
-	ran := slices.ContainsFunc(s.grade.Sections, func(r SectionResult) bool { return r.Status == Graded })
-	if how.Console == "" || !ran {
-		return
+// tryMajority finds out whether a submission that runs by a console needs a majority of its processes. The try begins
+// beside the sections if the machine has room, and otherwise in finish, which is called after them. That returns no
+// error, so the try cannot change a score.
+func (s *submission) tryMajority(ctx context.Context, how commands) (finish func(wanted bool)) {
+	if how.Console == "" {
+		return func(bool) {}
 	}
-	s.time.stop()
-	m, err := s.majority(ctx, how)
+	ctx, cancel := context.WithCancel(ctx)
+	waiting, begin := context.WithCancel(ctx)
+	result := make(chan *console.Majority)
+	go func() {
+		if !s.Overlap || !s.policy().HasOwnFiles() || s.machine.admit(waiting, s.admit) != nil {
+			<-waiting.Done()
+		}
+		result <- majorityOf(s.majority(ctx, how))
+	}()
+	return func(wanted bool) {
+		defer cancel()
+		defer begin()
+		if !wanted || !slices.ContainsFunc(s.grade.Sections, func(r SectionResult) bool { return r.Status == Graded }) {
+			cancel()
+			<-result
+			_ = os.RemoveAll(filepath.Join(s.resultDir(), majorityDir)) // only logs
+			return
+		}
+		s.time.stop()
+		s.progress(s.grade.Submission, "a transfer without a majority")
+		begin()
+		s.grade.Majority = <-result
+	}
+}
+
+// majorityOf returns the result of a try as the grade has it.
+func majorityOf(m *console.Majority, err error) *console.Majority {
 	if err != nil {
 		m = console.NotShown("the try failed: " + err.Error())
 	}
@@ -40,7 +65,7 @@ func (s *submission) tryMajority(ctx context.Context, how commands) {
 	for i, line := range m.Evidence {
 		m.Evidence[i] = oneLine(line)
 	}
-	s.grade.Majority = m
+	return m
 }
 
 func (s *submission) majority(ctx context.Context, how commands) (*console.Majority, error) {
@@ -49,9 +74,7 @@ func (s *submission) majority(ctx context.Context, how commands) (*console.Major
 	if err = errors.Join(err, os.RemoveAll(dir)); err != nil {
 		return nil, err
 	}
-	replicated := slices.IndexFunc(s.Suite.Sections, func(sec Section) bool {
-		return !sec.plan.Rules.LocalExecution && s.grade.section(sec.Name).Status == Graded
-	})
+	replicated := slices.IndexFunc(s.Suite.Sections, func(sec Section) bool { return !sec.plan.Rules.LocalExecution && sec.generated == nil })
 	switch why := console.CannotTryMajority(description); {
 	case replicated < 0:
 		return console.NotShown("not tried, since the course has `execution: local`"), nil
@@ -74,9 +97,7 @@ func (s *submission) majority(ctx context.Context, how commands) (*console.Major
 	if err := os.Chmod(j.Scratch, 0o711); err != nil {
 		return nil, err
 	}
-	s.machine.RLock()
-	defer s.machine.RUnlock()
-	s.progress(s.grade.Submission, "a transfer without a majority")
+	defer s.machine.hold(tolerant)()
 	limit := scaled(majorityLimit, s.factor)
 	switch e, err := runWorker(ctx, s.Worker, j, limit, func(*event) {}); {
 	case err != nil:

@@ -16,6 +16,8 @@ import (
 const (
 	workerMemory     = 384 << 20
 	memoryPerCommand = 16 << 10
+	// overlapMemory multiplies the limit for a console whose sets overlap: the worker keeps the output of each copy.
+	overlapMemory = 8
 	// memoryPollInterval is the time between two checks of the worker's memory.
 	memoryPollInterval = 10 * time.Millisecond
 	// exitMemory is the exit code of a worker that exceeded its memory limit.

@@ -150,8 +150,7 @@ func (s *submission) provideDependencies(ctx context.Context, how commands) (err
 			return err
 		}
 	}
-	s.machine.RLock() // compiling would disturb a measurement
-	defer s.machine.RUnlock()
+	defer s.machine.hold(tolerant)() // compiling would disturb a measurement
 	policy := s.policy()
 	policy.Env = append(policy.Env, s.Machine.buildEnv(s.Suite)...)
 	s.deps, err = deps.Provide(ctx, deps.Request{

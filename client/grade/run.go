@@ -30,8 +30,10 @@ var errTimeUp = errors.New("the run exceeded its time limit")
 // last one, which it returns. The result is nil if the worker was stopped by ctx or by
 // the time limit. An error is a fault of the grader, not of the submission.
 func runWorker(ctx context.Context, command []string, j *job, limit time.Duration, each func(*event)) (*end, error) {
-	ctx, cancel := context.WithTimeoutCause(ctx, limit, errTimeUp)
-	defer cancel()
+	ctx, cancel := context.WithCancelCause(ctx)
+	clock := newAllowance(limit, func() { cancel(errTimeUp) })
+	defer clock.stop()
+	defer cancel(nil)
 	cmd := exec.CommandContext(ctx, command[0], command[1:]...)
 	worker := child.New(cmd) // so that it is the grader who stops it, and not a Ctrl-C
 	cmd.Cancel, cmd.WaitDelay = worker.Terminate, stopGrace
@@ -45,6 +47,12 @@ func runWorker(ctx context.Context, command []string, j *job, limit time.Duratio
 		return nil, err
 	}
 	events := &eventWriter{each: each}
+	if r := j.responder; r != nil {
+		r.out, r.clocks = stdin, append(r.clocks, clock)
+		events.question = func(q *question) { r.receive(ctx, q) }
+		defer r.close()
+		defer cancel(nil)
+	}
 	stderr := &head{limit: maxErrors}
 	cmd.Stdout, cmd.Stderr = events, stderr
 	switch err := worker.Start(); {
@@ -71,9 +79,10 @@ func runWorker(ctx context.Context, command []string, j *job, limit time.Duratio
 
 // eventWriter parses the output of a worker.
 type eventWriter struct {
-	rest []byte // an incomplete line
-	each func(*event)
-	end  *end
+	rest     []byte // an incomplete line
+	each     func(*event)
+	question func(*question) // or nil
+	end      *end
 }
 
 // maxEvent is the maximum size of an event in bytes.
@@ -94,11 +103,14 @@ func (w *eventWriter) Write(p []byte) (int, error) {
 		if err := json.Unmarshal(line, &e); err != nil {
 			return 0, fmt.Errorf("the worker sent an invalid event %q: %w", line, err)
 		}
-		if e.End != nil {
+		switch {
+		case e.End != nil:
 			w.end = e.End
-			continue
+		case e.Question != nil && w.question != nil:
+			w.question(e.Question)
+		default:
+			w.each(&e)
 		}
-		w.each(&e)
 	}
 }
 

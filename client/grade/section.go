@@ -64,13 +64,7 @@ func (s *submission) sections(ctx context.Context, how commands) error {
 func (s *submission) section(ctx context.Context, i int, r *SectionResult, name string, node []string) error {
 	sec := &s.Suite.Sections[i]
 	s.time.stop() // waiting for other submissions costs no time of this one
-	if s.Suite.measures(sec) {
-		s.machine.Lock()
-		defer s.machine.Unlock()
-	} else {
-		s.machine.RLock()
-		defer s.machine.RUnlock()
-	}
+	defer s.machine.hold(s.Suite.use(sec, r.Console != ""))()
 	s.time.start()
 	for k := 1; k <= sec.Repeats; k++ {
 		if s.stopped(ctx) && context.Cause(ctx) != errSubmissionTime {
@@ -98,6 +92,17 @@ func (s *submission) section(ctx context.Context, i int, r *SectionResult, name 
 // measures reports whether the speed of a section counts.
 func (s *Suite) measures(sec *Section) bool {
 	return len(sec.Performance) > 0 || s.Leaderboard != nil && s.Leaderboard.Section == sec.Name
+}
+
+// use says how the runs of a section use the machine.
+func (s *Suite) use(sec *Section, console bool) use {
+	switch {
+	case s.measures(sec):
+		return exclusive
+	case console:
+		return tolerant
+	}
+	return timely
 }
 
 // job returns a job with the inputs of a section, whose results go to dir.
@@ -155,6 +160,12 @@ func (s *submission) runOnce(ctx context.Context, i, k int, r *SectionResult, na
 			return nil, fmt.Errorf("copying the submission: %w: %s", err, out)
 		}
 		j.Policy.Work, j.Policy.WorkReadOnly = j.Work, false
+	}
+	if s.Suite.use(sec, j.Console != "") == tolerant {
+		j.Asks, j.responder = true, &responder{turns: &s.machine, admit: s.admit, clocks: []*allowance{s.time}}
+		if j.Overlap = s.Overlap; j.Overlap {
+			j.Memory *= overlapMemory
+		}
 	}
 	s.deps.Apply(j.Policy)
 	r.Runs = append(r.Runs[:k-1], run)

@@ -196,11 +196,13 @@ func (s *submission) grading(ctx context.Context) error {
 	if out, err := exec.Command("chmod", "-R", "a+rX", s.work).CombinedOutput(); err != nil {
 		return fmt.Errorf("letting nodes read the copy: %w: %s", err, out)
 	}
-	if err := s.sections(ctx, how); err != nil {
-		return err
+	if how.Console != "" {
+		defer s.machine.asConsole()()
 	}
-	s.tryMajority(ctx, how)
-	return nil
+	finishTry := s.tryMajority(ctx, how)
+	err = s.sections(ctx, how)
+	finishTry(err == nil)
+	return err
 }
 
 func (h *fileSet) noticesOrNone() []string {

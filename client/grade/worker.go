@@ -14,6 +14,7 @@ import (
 	"path/filepath"
 	"reflect"
 	"slices"
+	"sync"
 	"syscall"
 	"time"
 
@@ -60,6 +61,10 @@ type job struct {
 	Memory        int64   // memory limit of the worker, without its nodes
 	Majority      bool    // try a transfer without a majority, and run no set
 	Timing        *timing // or nil, unless a console is measured after the sets
+	Overlap       bool    // as in package harness
+	// Asks: the worker asks the grader about the other runs, and responder replies.
+	Asks      bool
+	responder *responder
 }
 
 // event is a message from the worker to the grader. One of its fields is set.
@@ -67,6 +72,7 @@ type event struct {
 	Progress string
 	Set      *SetRun
 	End      *end
+	Question *question
 	// Confirming is the set that is being repeated because it failed, after all have run.
 	Confirming   int
 	Confirmation *Confirmation
@@ -101,13 +107,12 @@ func Worker(stdin io.Reader, stdout io.Writer) int {
 		return check.ExitUsage
 	}
 	limitMemory(j.Memory)
+	w := &worker{job: &j, out: json.NewEncoder(stdout)}
+	w.machine = &remoteMachine{send: w.send, ended: ctx.Done(), replies: map[int]chan bool{}}
 	go func() {
-		// The grader keeps the pipe open until it exits.
-		_, _ = io.Copy(io.Discard, in.Buffered())
-		_, _ = io.Copy(io.Discard, stdin)
+		w.machine.listen(in) // the grader keeps the pipe open until it exits
 		cancel()
 	}()
-	w := &worker{job: &j, out: json.NewEncoder(stdout)}
 	e := w.run(ctx)
 	w.send(event{End: e})
 	if e.Error != "" {
@@ -118,7 +123,9 @@ func Worker(stdin io.Reader, stdout io.Writer) int {
 
 type worker struct {
 	*job
+	sending sync.Mutex
 	out     *json.Encoder
+	machine *remoteMachine
 	variant *variant
 	sent    [][]check.Cause     // by set, as the grader knows them
 	plan    *plan.Plan          // as in the file
@@ -129,7 +136,11 @@ type worker struct {
 
 // send sends an event to the grader. Errors are ignored: if the grader has exited, the
 // worker exits too.
-func (w *worker) send(e event) { _ = w.out.Encode(e) }
+func (w *worker) send(e event) {
+	w.sending.Lock()
+	defer w.sending.Unlock()
+	_ = w.out.Encode(e)
+}
 
 func (w *worker) run(ctx context.Context) *end {
 	if w.Console != "" {
@@ -210,9 +221,13 @@ func (w *worker) implementation() harness.Implementation {
 }
 
 func (w *worker) options() harness.Options {
+	var machine harness.Machine
+	if w.Asks {
+		machine = w.machine
+	}
 	return harness.Options{
-		Implementation: w.implementation(),
-		Order:          w.Order, Fault: w.Fault, Semantics: w.Semantics, Deadline: w.Deadline, TraceLimit: w.TraceLimit, KeepGoing: true,
+		Implementation: w.implementation(), Overlap: w.Overlap, Machine: machine,
+		Order: w.Order, Fault: w.Fault, Semantics: w.Semantics, Deadline: w.Deadline, TraceLimit: w.TraceLimit, KeepGoing: true,
 		Dir: w.Dir, Scratch: w.Scratch, Restore: w.variant.restore,
 		Progress: func(text string) { w.send(event{Progress: text}) },
 		Hooks: harness.Hooks{

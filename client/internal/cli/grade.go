@@ -25,7 +25,8 @@ type gradeCommand struct {
 	Fetch         bool              `help:"Download the dependencies that Go, npm, Python, Maven, Gradle and Cargo projects declare. Builds and runs stay offline (docs/dependencies.md)."`
 	FetchOnly     bool              `help:"Download the dependencies and grade nothing, for machines that grade without a network."`
 	Dependencies  string            `placeholder:"DIR" help:"Directory of the downloaded dependencies (default: .dependencies in the results)."`
-	Jobs          *int              `placeholder:"N" help:"Number of submissions to grade in parallel. Default: one for every four CPUs, at least one."`
+	Jobs          *int              `placeholder:"N" help:"Number of submissions to grade in parallel. Default: one for every four CPUs, at least one, and more while submissions with a console leave the processors free."`
+	NoOverlap     bool              `help:"Run the sets of a console one after the other, and start no more submissions than --jobs (docs/consoles.md)."`
 	Budget        time.Duration     `placeholder:"2h" help:"Start no further runs after this time. The remaining submissions are not graded."`
 	Shard         string            `placeholder:"3/16" help:"Grade only the third of 16 shares of the class, for a job array: auto/16 takes the number from the job's environment (Slurm, Kubernetes, GitLab), auto also how many there are. See grade merge."`
 	Again         bool              `help:"Grade everything again, also what was graded before. Without submissions: check all stored runs again."`
@@ -81,6 +82,7 @@ func (c *gradeCommand) run(d *cli) (int, error) {
 	ctx, stop := d.interruptible()
 	defer stop()
 	o.Jobs, o.Worker, o.Machine = jobs, []string{self, grade.WorkerCommand}, grade.ReadMachine()
+	o.Overlap, o.MoreJobs = !c.NoOverlap, !c.NoOverlap && c.Jobs == nil
 	if len(submissions) == 0 && !c.Check {
 		return c.update(ctx, d, o)
 	}
@@ -115,6 +117,9 @@ func (c *gradeCommand) run(d *cli) (int, error) {
 		return check.ExitPass, nil
 	}
 	d.note("%d in parallel, %s", jobs, why)
+	if o.AddsJobs() {
+		d.note("more start while those with a console leave the processors free")
+	}
 	class, err := grade.Run(ctx, o)
 	if class == nil {
 		return check.ExitUsage, errors.Join(startError(err), c.pending(suite, notGraded+"the grader cannot start"))
