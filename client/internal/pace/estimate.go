@@ -60,7 +60,7 @@ func estimate(smalls, larges []Run) (Throughput, error) {
 	}
 	cost, half := MeanInterval(costs)
 	if n == 0 || cost-half <= 0 {
-		return Throughput{}, fmt.Errorf("the times of %d pairs of runs vary more than the two sizes differ", n)
+		return Throughput{}, errors.New("the times vary more from run to run than between the two sizes")
 	}
 	t := Throughput{PerSecond: 1 / cost, Pairs: n, Small: smalls[0].Size, Large: larges[0].Size}
 	t.Fixed = time.Duration(max(smallTime-cost*smallCommits, 0) / float64(n) * float64(time.Second))

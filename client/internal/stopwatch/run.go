@@ -28,6 +28,8 @@ const (
 	chunk = 25
 	// idleLooks is how often a question is timed after the set.
 	idleLooks = 3
+	// maxNote is the number of characters of a reason, which may quote a whole table.
+	maxNote = 150
 	// maxOldAnswer is the size up to which an outdated answer is kept for the messages between its lines.
 	maxOldAnswer = 16 << 10
 )
@@ -87,6 +89,9 @@ func firstProblem(r *record.Set) string {
 	for _, c := range v.Checks {
 		if c.Verdict == v.Verdict {
 			note, _, _ := strings.Cut(c.Message, "\n")
+			if r := []rune(note); len(r) > maxNote {
+				note = string(r[:maxNote]) + "…"
+			}
 			return note
 		}
 	}
