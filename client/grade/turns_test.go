@@ -4,10 +4,15 @@ import (
 	"context"
 	"encoding/json"
 	"io"
+	"strings"
 	"sync/atomic"
 	"testing"
 	"testing/synctest"
 	"time"
+
+	"paxbank/client/console"
+	"paxbank/client/internal/load"
+	"paxbank/client/sandbox"
 )
 
 // proceeds starts a call, and returns a function that reports whether it has returned by the time that all else waits.
@@ -132,5 +137,31 @@ func TestRepetitionAloneWaitsForOthersAndCostsNoTime(t *testing.T) {
 				t.Errorf("afterwards, the next run: %t, time spent: %t", next(), spent.Load())
 			}
 		})
+	}
+}
+
+func TestConsolesAreGradedSideBySide(t *testing.T) {
+	k := votingClass(t, "", map[string]int{"right": 2, "other": 2})
+	write(t, k.dir, texts{"a.csv": "1,\"(5, 6, 2)\",\"[n1, n2, n3]\"\n2,\"(7, 8, 3)\",\"[n1, n2, n3]\"\n"})
+	o := k.options()
+	if o.Sandbox == sandbox.None || !load.Measurable() {
+		t.Skip("submissions cannot run side by side here")
+	}
+	var together atomic.Bool
+	o.Jobs, o.MoreJobs, o.Overlap, o.Machine.CPUs = 1, true, true, 1
+	o.admit = func(ctx context.Context) error { return ctx.Err() }
+	o.Progress = func(text string) {
+		if strings.Contains(text, "right: ") && strings.Contains(text, "other: ") {
+			together.Store(true)
+		}
+	}
+	c := k.grade(t.Context(), o)
+	for _, name := range []string{"right", "other"} {
+		if expectGrade(t, c, name, 1, ""); find(t, c, name).Majority.Result != console.MajorityShown {
+			t.Errorf("%s: %+v", name, find(t, c, name).Majority)
+		}
+	}
+	if !together.Load() {
+		t.Error("one was graded after the other")
 	}
 }

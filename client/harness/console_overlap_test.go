@@ -102,10 +102,18 @@ func TestConsoleSetsOverlapAndShareNothing(t *testing.T) {
 	toy := testenv.Program(t, "client/console/testdata/toy")
 	// All copies use one port and one directory. The third set applies its transfer twice. The first one
 	// stays until another copy has printed its last balance.
-	r := newShellRun(t, "DB="+outside+"\npay() { move $*; case $1$3 in 17) move $*;; 11) until grep -qs 'n1: 12' $LOGS/*/console.log; do sleep .1; done;; esac; }",
+	r := newShellRun(t, "DB="+outside+"\npay() { move $*; case $1$3 in 17) move $*;; 11) until [ -e $TESTSET.go ]; do sleep .1; done;; esac; }",
 		fmt.Sprintf("processes: {store: {start: '%s server 9 %d', ready: %d}}", toy, port, port), "(1, 2, 1)", "(1, 2, 2)", "(1, 2, 7)")
 	r.overlap()
-	r.Console.Env = []string{"LOGS=" + filepath.Join(r.Dir, "nodes")}
+	r.Console.Env = []string{"TESTSET={testset}"}
+	go func() {
+		for ; t.Context().Err() == nil; time.Sleep(lookEvery) {
+			log, _ := os.ReadFile(filepath.Join(r.Dir, "nodes", "ahead-1", "console.log"))
+			if strings.Contains(string(log), "n1: 12") && os.WriteFile(filepath.Join(r.Dir, "data", "files", "t.csv.go"), nil, 0o644) == nil {
+				return
+			}
+		}
+	}()
 	res := r.expect("pass pass fail")
 	if left, _ := os.ReadDir(outside); len(left) > 0 || !overlapped(res, 1) {
 		t.Errorf("written outside the copies: %v; sets: %+v", left, res.Run.Sets)

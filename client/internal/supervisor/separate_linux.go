@@ -1,6 +1,7 @@
 package supervisor
 
 import (
+	"cmp"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -31,7 +32,10 @@ type separation struct {
 func separate(work, data string) func(*exec.Cmd) {
 	home, _ := os.UserHomeDir() // there may be none
 	here, _ := os.Getwd()
-	s := separation{Own: resolved(work, data), Layered: resolved("/tmp", "/var/tmp", "/dev/shm", os.TempDir(), home, filepath.Dir(here), here)}
+	// Go's cache is made for concurrent use. Without it, `go run` would compile the project for every set.
+	caches, _ := os.UserCacheDir()
+	goCache := cmp.Or(os.Getenv("GOCACHE"), filepath.Join(caches, "go-build"))
+	s := separation{Own: resolved(work, data, goCache), Layered: resolved("/tmp", "/var/tmp", "/dev/shm", os.TempDir(), home, filepath.Dir(here), here)}
 	sockets, _ := os.ReadFile("/proc/net/unix")
 	for line := range strings.Lines(string(sockets)) {
 		if at := strings.Index(line, " /"); at >= 0 {
