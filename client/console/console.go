@@ -24,7 +24,9 @@
 //	sets.go       running a set
 //	ask.go        asking for balances
 //	times.go      when lines were printed and typed, for measuring
-//	calibrate.go  Calibrate and Confirm: trying descriptions on a small test set
+//	calibrate.go  Calibrate: trying a description on a small test set
+//	diagnose.go   Diagnose: finding the field that makes it fail
+//	confirm.go    Confirm: replaying what was learned from a session
 //	majority.go   TryMajority: a transfer after most processes of a cluster were killed
 //	record.go     Record: a session that a person has with the program
 package console

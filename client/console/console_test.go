@@ -50,11 +50,17 @@ type project struct {
 func newProject(t *testing.T, sets string) *project {
 	testenv.NeedLinux(t)
 	p := &project{T: t, policy: &sandbox.Policy{Mode: sandbox.None, Work: t.TempDir()}}
-	var err error
-	if p.plan, err = (&plan.Options{Default: "{bank: {clusters: 2, items: 2000}}"}).Read(p.write("t.csv", sets)); err != nil {
-		t.Fatal(err)
-	}
+	p.write("t.csv", sets)
+	p.read()
 	return p
+}
+
+// read reads the test set and the files beside it.
+func (p *project) read() {
+	var err error
+	if p.plan, err = (&plan.Options{Default: "{bank: {clusters: 2, items: 2000}}"}).Read(filepath.Join(p.policy.Work, "t.csv")); err != nil {
+		p.Fatal(err)
+	}
 }
 
 func (p *project) write(name, text string) string {
@@ -332,7 +338,7 @@ func TestCalibrationNamesTheField(t *testing.T) {
 		t.Run(field, func(t *testing.T) {
 			t.Parallel()
 			p, description := newProject(t, oneSet), strings.Replace(habits{}.description(""), change[0], change[1], 1)+"deadline: 5s\n"
-			trial, err := console.Calibrate(t.Context(), p.options(description), p.calibration())
+			trial, err := console.Diagnose(t.Context(), p.options(description), p.calibration())
 			if err != nil || trial.Fault == nil || trial.Fault.Field != field {
 				t.Fatalf("%+v, %v", trial, err)
 			}

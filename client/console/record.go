@@ -9,6 +9,7 @@ import (
 	"strings"
 	"time"
 
+	"paxbank/client/sandbox"
 	"paxbank/client/transcript"
 )
 
@@ -19,8 +20,27 @@ const promptTimeout = 20 * time.Second
 // Record starts a program, types the lines of in and copies what is printed to out, until either
 // ends. A line such as "@n1 PrintDB" goes to another process. If in is not typed by a person, each line
 // waits until the program is ready for it.
-func Record(ctx context.Context, o Options, in io.Reader, person bool, out io.Writer) (_ *transcript.Recording, err error) {
+func Record(ctx context.Context, o Options, in io.Reader, person bool, out io.Writer) (*transcript.Recording, error) {
 	o.Silent = true // the person's own terminal repeats what is typed
+	ctx, cancel := context.WithCancel(ctx)
+	defer cancel()
+	lines := linesOf(ctx, in)
+	r, err := recordOnce(ctx, o, lines, person, out)
+	if _, crashed := errors.AsType[*CrashError](err); crashed && r != nil && r.Typed == nil || errors.Is(err, errEndedAtOnce) {
+		// No person would start the client so soon after the servers.
+		o = warmedUp(o)
+		fmt.Fprintf(out, "\n%v\nStarting again, with a pause of %s before the client.\n", err, o.WarmUp)
+		o.BeforeClient = true
+		if r, err = recordOnce(ctx, o, lines, person, out); r != nil {
+			r.Pause = o.WarmUp
+		}
+	}
+	return r, err
+}
+
+var errEndedAtOnce = errors.New("the client ended with an error before anything was typed")
+
+func recordOnce(ctx context.Context, o Options, lines <-chan string, person bool, out io.Writer) (_ *transcript.Recording, err error) {
 	o.inCopy = true // a database that the session leaves would spoil the replay and every run
 	s, err := start(ctx, o)
 	if o.inCopy = false; errors.Is(err, errTooLarge) && !o.Console.RunsInCopy() {
@@ -33,12 +53,22 @@ func Record(ctx context.Context, o Options, in io.Reader, person bool, out io.Wr
 		return nil, err
 	}
 	s.Progress("")
-	ctx, cancel := context.WithCancel(ctx)
-	defer cancel()
+	showWaiting(out, s.waiting())
 	r := &recorder{Session: s, out: out, at: s.client, typedAt: time.Now(), shown: map[*terminal]int{}, prompts: map[*terminal][]string{}}
-	err = r.run(ctx, linesOf(ctx, in), person)
+	err = r.run(ctx, lines, person)
 	r.After, r.LeftFiles = r.take(), s.copied != "" && s.leftFiles()
 	return &r.Recording, err
+}
+
+// showWaiting prints the menu or the question of other processes, once for those that show the same.
+func showWaiting(out io.Writer, waiting []*terminal) {
+	shown := map[string]bool{}
+	for _, t := range waiting {
+		if line := unfinished(t.end()); !shown[line] {
+			shown[line] = true
+			fmt.Fprintf(out, "[%s waits; a line that begins with @%[1]s is typed there]\n%s\n[the client]\n", t.name, t.end())
+		}
+	}
 }
 
 func linesOf(ctx context.Context, in io.Reader) <-chan string {
@@ -71,7 +101,12 @@ func (r *recorder) run(ctx context.Context, lines <-chan string, person bool) er
 		if err := errors.Join(r.Crashed(), r.readFiles()); err != nil {
 			return err
 		}
+		if r.Typed == nil && r.Ended() && r.client.exit != sandbox.Success {
+			r.show()
+			return errEndedAtOnce
+		}
 		r.show()
+		r.time()
 		next := lines
 		if !person && !r.ready() {
 			next = nil
@@ -90,6 +125,16 @@ func (r *recorder) run(ctx context.Context, lines <-chan string, person bool) er
 		}
 	}
 	return nil
+}
+
+// time notes how long the output of the last line has taken so far.
+func (r *recorder) time() {
+	if len(r.Timings) == 0 {
+		return
+	}
+	_, quiet := r.at.since()
+	t, output := &r.Timings[len(r.Timings)-1], time.Since(r.typedAt)-quiet
+	t.Output, t.Silence = max(t.Output, output), max(t.Silence, output-t.Output)
 }
 
 // ready reports whether the process that got the last line waits for another.
@@ -120,6 +165,7 @@ func (r *recorder) enter(line string, person bool) error {
 		r.prompts[t] = append(r.prompts[t], unfinished(text))
 	}
 	r.Typed = append(r.Typed, transcript.Typed{Before: r.take(), Line: line})
+	r.Timings = append(r.Timings, transcript.Timing{Before: time.Since(r.typedAt)})
 	if r.at, r.typedAt = t, time.Now(); !person {
 		fmt.Fprintln(r.out, line)
 	}

@@ -48,3 +48,19 @@ func (s *Session) awaitAnswered(ctx context.Context, all []*terminal) error {
 		return !waiting, err
 	})
 }
+
+// waiting returns the processes beside the client that stand at an unfinished line which is not their prompt, and
+// were never typed to.
+func (s *Session) waiting() (all []*terminal) {
+	for _, t := range s.terminals {
+		text, _ := t.since()
+		t.mu.Lock()
+		untyped := t.typed == 0
+		t.mu.Unlock()
+		prompted := t.prompt != nil && t.prompt.MatchString(text)
+		if t != s.client && t.pid != 0 && !t.ended() && untyped && !prompted && unfinished(text) != "" {
+			all = append(all, t)
+		}
+	}
+	return all
+}

@@ -112,6 +112,8 @@ func (c *consoleRun) open(ctx context.Context, i int) error {
 		return err == nil
 	})
 	switch {
+	case err != nil && c.needsPause(ctx, err):
+		return c.open(ctx, i)
 	case err != nil && c.unproven && ctx.Err() == nil:
 		return c.reopen(ctx, i)
 	case err != nil:
@@ -119,6 +121,17 @@ func (c *consoleRun) open(ctx context.Context, i int) error {
 	}
 	c.started = true
 	return nil
+}
+
+// needsPause reports whether a first start has failed only because the client came too soon after the servers.
+func (c *consoleRun) needsPause(ctx context.Context, failed error) bool {
+	_, crashed := errors.AsType[*console.CrashError](failed)
+	_, ended := errors.AsType[*console.EndedError](failed)
+	if !crashed && !ended || c.started || c.calibrated || !c.Console.HasProcesses() || c.stop() != nil {
+		return false
+	}
+	c.calibrate(ctx)
+	return c.trial != nil && c.trial.WarmUp > 0
 }
 
 // place chooses the sets that the program is given when it is started for the one at position i.
@@ -176,7 +189,7 @@ func (c *consoleRun) options(logs string) console.Options {
 	o.Logs, o.Dir, o.Progress = filepath.Join(c.Scratch, logs), filepath.Join(c.Scratch, c.data), c.detail
 	o.Sandbox, o.Separate, o.Follow = c.Sandbox, c.separate, c.watch.Follow
 	if c.trial != nil {
-		o.WarmUp = c.trial.WarmUp
+		o.WarmUp, o.BeforeClient = c.trial.WarmUp, c.trial.BeforeClient
 	}
 	return o
 }
@@ -256,9 +269,9 @@ func (c *consoleRun) execute(ctx context.Context, i int) (record.Set, error) {
 	}
 	proven := c.reads && (c.advances || c.Console.Announces(s.log, r.Set.Number))
 	// The first set after a start may also have come too early.
-	early := ctx.Err() == nil && i == c.first && !c.reads && judged.Mendable
+	early := ctx.Err() == nil && i == c.first && !c.reads && (judged.Mendable || r.Console.Crashed != "")
 	c.doubted = c.doubted || fails && !proven && r.Console.Crashed == "" && !transcript.ShowsItRan(r)
-	if (early && r.Console.Crashed == "" || c.doubted) && !c.calibrated && c.Console.TakesTestSet() {
+	if (early || c.doubted) && !c.calibrated && c.Console.TakesTestSet() {
 		failed = errors.Join(failed, c.stop())
 		if c.calibrate(ctx); early && c.trial != nil && c.trial.WarmUp > 0 && c.open(ctx, i) == nil {
 			return c.execute(ctx, i)

@@ -106,6 +106,7 @@ func (s *consoleSet) read() {
 
 // keep makes the record of an output.
 func (s *consoleSet) keep(parts []transcript.Part) {
+	s.bank.Wanted = s.items()
 	r := s.bank.Record(s.Console, &s.set.Set, s.set.Topology, parts)
 	s.record, s.parts, s.assessed = r, parts, sync.OnceValue(func() judge.Reading { return s.assess(&r) })
 }

@@ -40,8 +40,7 @@ func NewCalibration(file *testset.File, data []byte, t *topology.Topology, keep 
 		}
 		for i := range c.Sets {
 			if amount := min(amounts[2*k+i], t.Balance(from)); from < r.Last && amount > 0 {
-				text := fmt.Sprintf("(%s, %s, %d)", t.ItemName(from), t.ItemName(from+1), amount)
-				c.Sets[i].Commands = append(c.Sets[i].Commands, testset.Command{Kind: testset.Transfer, From: from, To: from + 1, Amount: amount, Text: text})
+				c.Sets[i].Commands = append(c.Sets[i].Commands, transferOf(t, from, from+1, amount))
 			}
 			from += 2
 		}
@@ -55,6 +54,16 @@ func NewCalibration(file *testset.File, data []byte, t *topology.Topology, keep 
 	return c, nil
 }
 
+func transferOf(t *topology.Topology, from, to, amount int64) testset.Command {
+	text := fmt.Sprintf("(%s, %s, %d)", t.ItemName(from), t.ItemName(to), amount)
+	return testset.Command{Kind: testset.Transfer, From: from, To: to, Amount: amount, Text: text}
+}
+
+// Asked returns the items to ask for after set i. Two of the first set show whether the program resets its bank.
+func (c *Calibration) Asked(i int) []int64 {
+	return Items(&testset.Set{Commands: slices.Concat(c.Sets[i].Commands, c.Sets[0].Commands[:1])}, c.Topology)
+}
+
 // File returns the calibration in the dialect of the course, as a run would give it to the program.
 func (c *Calibration) File(d *Console) []byte {
 	if d.RunsWholeFile() && !c.Keep {
@@ -65,6 +74,13 @@ func (c *Calibration) File(d *Console) []byte {
 		return c.dialect.pad(file, len(c.Sets)+1, c.Topology)
 	}
 	return file
+}
+
+// FileOf is File with another set in place of the calibration's.
+func (c *Calibration) FileOf(d *Console, set *testset.Set) []byte {
+	other := *c
+	other.Sets = []testset.Set{{Number: 1, Commands: set.Commands}}
+	return other.File(d)
 }
 
 // Needed returns how many sets confirm a description. A program that is restarted for each set never
@@ -91,18 +107,31 @@ func serialBalances(set *testset.Set, t *topology.Topology) map[int64]int64 {
 	return balances
 }
 
-// Fault says why a description does not work, and which of its fields is most likely wrong.
+// Fault says why a description does not work, and which of its fields is wrong.
 type Fault struct {
+	// Field is "" if that is not known. From Compare it is only a suspicion.
 	Field  string `json:"field"`
 	Reason string `json:"reason"`
+	// Works is the field with a value that makes the calibration pass, in YAML, or "".
+	Works string `json:"works,omitzero"`
 }
 
-func (f *Fault) String() string { return fmt.Sprintf("check `%s`: %s", f.Field, f.Reason) }
+func (f *Fault) String() string {
+	switch {
+	case f.Field == "":
+		return "no field is known to be at fault: " + f.Reason
+	case f.Works != "":
+		return fmt.Sprintf("check `%s`: it works with `%s`. As it is: %s", f.Field, f.Works, f.Reason)
+	}
+	return fmt.Sprintf("check `%s`: %s", f.Field, f.Reason)
+}
 
 // Comparison is what was read of a set of the calibration.
 type Comparison struct {
-	Read, Right int
+	Read, Right int    // balances on live nodes
 	Fault       *Fault // nil if the description works, even if the bank has some balances wrong
+	// Mistake is what the bank does with each transfer, if that explains all its wrong balances.
+	Mistake string
 }
 
 // Compare compares what a description reads of set i with its balances.
@@ -122,6 +151,9 @@ func (c *Calibration) Compare(d *Console, i int, parts []Part) (result Compariso
 			}
 			continue
 		}
+		if b.Node != "" && !isLive(set, b.Node) {
+			continue
+		}
 		result.Read, nodes[b.Item] = result.Read+1, append(nodes[b.Item], b.Node)
 		if b.Balance == balance {
 			result.Right, right[b.Item] = result.Right+1, true
@@ -129,54 +161,45 @@ func (c *Calibration) Compare(d *Console, i int, parts []Part) (result Compariso
 			wrong = cmp.Or(wrong, &b)
 		}
 	}
+	if stray == nil && c.incomplete(d, want, nodes) == nil {
+		result.Mistake = mistakeOf(set, t, shown.Balances)
+	}
 	switch {
+	case result.Mistake != "":
 	case result.Read == 0:
-		result.Fault = c.nothingRead(d, want, parts, shown.End)
+		result.Fault = &Fault{Field: "ask", Reason: fmt.Sprintf("no balance of the set is in the answer %q", shown.End)}
 	case 2*len(right) < len(want) && wrong != nil:
-		result.Fault = &Fault{"balance", fmt.Sprintf("item %s must be %d, and %d was read from %q", t.ItemName(wrong.Item), want[wrong.Item], wrong.Balance, wrong.Text)}
+		result.Fault = &Fault{Field: "balance", Reason: fmt.Sprintf("item %s must be %d, and %d was read from %q", t.ItemName(wrong.Item), want[wrong.Item], wrong.Balance, wrong.Text)}
 	case len(right) == 0:
-		result.Fault = c.nothingChanged(d, i, parts)
+		result.Fault = c.nothingChanged(i, parts)
+		if answer := d.Answer(parts); answer != "" && result.Fault.Field == "next" {
+			result.Fault.Reason += fmt.Sprintf("; the program answered %q", answer)
+		}
 	case stray != nil && named(c.Sets, stray.Item):
-		result.Fault = &Fault{"first_set", fmt.Sprintf("item %s of the next set has changed too: the program runs a set by itself, or `next` runs several", t.ItemName(stray.Item))}
+		result.Fault = &Fault{Field: "first_set", Reason: fmt.Sprintf("item %s of the next set has changed too", t.ItemName(stray.Item))}
 	case stray != nil:
-		result.Fault = &Fault{"balance", fmt.Sprintf("no transfer names item %s, and %d was read for it from %q; if an old database has that, remove it in `setup`", t.ItemName(stray.Item), stray.Balance, stray.Text)}
+		result.Fault = &Fault{Field: "balance", Reason: fmt.Sprintf("no transfer names item %s, and %d was read for it from %q", t.ItemName(stray.Item), stray.Balance, stray.Text)}
 	default:
 		result.Fault = c.incomplete(d, want, nodes)
 	}
 	return result
 }
 
-func (c *Calibration) nothingRead(d *Console, want map[int64]int64, parts []Part, end string) *Fault {
-	one := *d
-	if one.OneReplica = true; !d.OneReplica && slices.ContainsFunc(one.Read(parts, c.Topology).Balances, func(b record.Printed) bool { return b.Balance == want[b.Item] }) {
-		return &Fault{"replicas", fmt.Sprintf("no node was recognised in %q; a console that shows an item once needs `replicas: one`, another a pattern `balance`", end)}
+// Shows reports whether the answers have a new balance of set i, in a form that is understood or not. The set has
+// run then, and it is the reading that may be at fault.
+func (c *Calibration) Shows(d *Console, i int, parts []Part) bool {
+	want, one := serialBalances(&c.Sets[i], c.Topology), *d
+	one.OneReplica = true
+	isNew := func(b record.Printed) bool {
+		return b.Balance == want[b.Item] && b.Balance != c.Topology.Balance(b.Item) && b.Balance != 0
 	}
-	switch {
-	case len(derivePatterns(d, c.Topology, parts, want)) > 0:
-		return &Fault{"balance", fmt.Sprintf("the answers have the balances in a form that was not understood: %q", end)}
-	case end == "" && d.ReadFrom != "":
-		return &Fault{"read_from", "nothing appeared there after `ask`"}
-	case d.Servers != nil && d.ReadFrom == "":
-		return &Fault{"ask", fmt.Sprintf("no balance of the set is in the answer %q; if the servers print it, add `read_from: servers`", end)}
-	}
-	return &Fault{"ask", fmt.Sprintf("no balance of the set is in the answer %q", end)}
+	return slices.ContainsFunc(one.Read(parts, c.Topology).Balances, isNew) || derivePatterns(d, c.Topology, parts, want) != nil
 }
 
-func (c *Calibration) nothingChanged(d *Console, i int, parts []Part) *Fault {
-	f := &Fault{"next", fmt.Sprintf("%s changed no balance", c.Sets[i].Commands[0].Text)}
-	switch lines := said(parts, &c.Sets[i], c.Topology); {
-	case d.Type != nil:
-		f.Field = "type"
-	case lines != nil:
-		f.Field, f.Reason = "servers", f.Reason+fmt.Sprintf(", so the servers are not ready or the bank is broken; the program printed %q", lines[0].Text)
-		return f
-	case i == 0 && d.TestSet != "":
-		f.Field, f.Reason = "testset", f.Reason+": the program reads another file, or `next` or `first_set` is wrong"
-	case i == 0 && (d.RunsFirst || len(c.Sets) > 1 && said(parts, &c.Sets[1], c.Topology) != nil):
-		f.Field = "first_set"
-	}
-	if answer := d.Answer(parts); answer != "" {
-		f.Reason += fmt.Sprintf("; the program answered %q", answer)
+func (c *Calibration) nothingChanged(i int, parts []Part) *Fault {
+	f := &Fault{Field: "next", Reason: fmt.Sprintf("%s changed no balance", c.Sets[i].Commands[0].Text)}
+	if lines := said(parts, &c.Sets[i], c.Topology); lines != nil {
+		f.Field, f.Reason = "servers", f.Reason+fmt.Sprintf("; the program printed %q", lines[0].Text)
 	}
 	return f
 }
@@ -188,9 +211,9 @@ func (c *Calibration) incomplete(d *Console, want map[int64]int64, nodes map[int
 		owner, _ := c.Topology.Items.Cluster(item)
 		switch name := c.Topology.ItemName(item); {
 		case nodes[item] == nil:
-			return &Fault{"ask", "no answer has item " + name}
+			return &Fault{Field: "ask", Reason: "no answer has item " + name}
 		case !d.OneReplica && 2*len(nodes[item]) <= len(c.Topology.Clusters[owner].Nodes):
-			return &Fault{"replicas", fmt.Sprintf("item %s was read only on %s: ask for each {node}, or add `replicas: one`", name, strings.Join(nodes[item], " "))}
+			return &Fault{Field: "replicas", Reason: fmt.Sprintf("item %s was read only on %s", name, strings.Join(nodes[item], " "))}
 		}
 	}
 	return nil

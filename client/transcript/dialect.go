@@ -17,6 +17,7 @@ import (
 type dialect struct {
 	header         string
 	first, further string // rows with a transfer: one that begins a set, and one that continues it
+	read           string // a row that continues a set with a read, with ItemPlace; or ""
 	newline        string
 	numbered       bool
 	own            bool // the rows are from the file
@@ -25,6 +26,7 @@ type dialect struct {
 var (
 	tuple     = regexp.MustCompile(`(\(\s*)\w+(\s*,\s*)\w+(\s*,\s*)\d+(\s*\))`)
 	triple    = regexp.MustCompile(`^(\W*)\w+(\W+)\w+(\W+)\d+(\W*)$`)
+	single    = regexp.MustCompile(`(\(\s*)\w+(\s*\))`)
 	setNumber = regexp.MustCompile(`^([^\d,;\t(]*)\d+`)
 	nodeList  = regexp.MustCompile(`\[\s*(\pL*)\d+(?:([,; ]+)[^\]]*)?\]`)
 	listCell  = regexp.MustCompile(`"?\[[^\]]*\]"?`)
@@ -39,6 +41,9 @@ func dialectOf(file *testset.File, data []byte) dialect {
 	lines := strings.Split(strings.ReplaceAll(text, "\r\n", "\n"), "\n")
 	for _, set := range file.Sets {
 		for _, c := range set.Commands {
+			if c.Kind == testset.Read && d.read == "" && c.Line > set.Line && c.Line <= len(lines) {
+				d.read = readRow(lines[c.Line-1])
+			}
 			if c.Kind != testset.Transfer || c.Line < 1 || c.Line > len(lines) || d.first != "" && d.further != "" {
 				continue
 			}
@@ -52,7 +57,7 @@ func dialectOf(file *testset.File, data []byte) dialect {
 		}
 	}
 	if d.first == "" {
-		return dialect{"Set Number,Transactions,Live Nodes\n", `1,"(1, 2, 3)","[n1, n2]"`, `,"(1, 2, 3)",`, "\n", true, false}
+		return dialect{header: "Set Number,Transactions,Live Nodes\n", first: `1,"(1, 2, 3)","[n1, n2]"`, further: `,"(1, 2, 3)",`, newline: "\n", numbered: true}
 	}
 	for _, line := range lines[:max(0, file.Sets[0].Line-1)] {
 		d.header += line + d.newline
@@ -66,25 +71,34 @@ func dialectOf(file *testset.File, data []byte) dialect {
 	return d
 }
 
-// write returns a file with sets of transfers. The first list of a row gets all nodes, and the second
-// the first node of each cluster.
-func (d dialect) write(sets []testset.Set, t *topology.Topology) []byte {
-	var all, contacts []string
-	for _, c := range t.Clusters {
-		contacts = append(contacts, strconv.Itoa(len(all)+1))
-		for range c.Nodes {
-			all = append(all, strconv.Itoa(len(all)+1))
-		}
+// readRow returns a row that has just one read as a template, or "".
+func readRow(row string) string {
+	if strings.Count(row, "(") != 1 || !single.MatchString(row) {
+		return ""
 	}
+	return single.ReplaceAllString(row, "${1}"+ItemPlace+"${2}")
+}
+
+// write returns a file with sets of transfers and reads. The first list
+// of a row gets the live nodes, and the second the first live node of each cluster.
+func (d dialect) write(sets []testset.Set, t *topology.Topology) []byte {
 	out := []byte(d.header)
 	for _, set := range sets {
+		all, contacts := liveNumbers(&set, t)
 		row := d.first
 		for _, c := range set.Commands {
 			transfer, nodes := triple, all
 			if tuple.MatchString(row) {
 				transfer = tuple
 			}
-			row = transfer.ReplaceAllString(row, fmt.Sprintf("${1}%s${2}%s${3}%d${4}", t.ItemName(c.From), t.ItemName(c.To), c.Amount))
+			switch {
+			case c.Kind == testset.Read && d.read != "" && row == d.further:
+				row = strings.Replace(d.read, ItemPlace, t.ItemName(c.Item), 1)
+			case c.Kind == testset.Read: // the row of a transfer, with the item alone
+				row = transfer.ReplaceAllString(row, "${1}"+t.ItemName(c.Item)+"${4}")
+			default:
+				row = transfer.ReplaceAllString(row, fmt.Sprintf("${1}%s${2}%s${3}%d${4}", t.ItemName(c.From), t.ItemName(c.To), c.Amount))
+			}
 			row = nodeList.ReplaceAllStringFunc(row, func(list string) string {
 				m := nodeList.FindStringSubmatch(list)
 				list, nodes = "["+m[1]+strings.Join(nodes, cmp.Or(m[2], ", ")+m[1])+"]", contacts
@@ -97,6 +111,25 @@ func (d dialect) write(sets []testset.Set, t *topology.Topology) []byte {
 		}
 	}
 	return out
+}
+
+// liveNumbers returns the numbers of a set's live nodes, and of the first of them in each cluster.
+func liveNumbers(set *testset.Set, t *topology.Topology) (all, contacts []string) {
+	number := 0
+	for _, c := range t.Clusters {
+		before := len(all)
+		for _, n := range c.Nodes {
+			if number++; isLive(set, n.ID) {
+				all = append(all, strconv.Itoa(number))
+			}
+		}
+		contacts = append(contacts, all[before:min(before+1, len(all))]...)
+	}
+	return all, contacts
+}
+
+func isLive(set *testset.Set, node string) bool {
+	return set.Live == nil || slices.Contains(set.Live, node)
 }
 
 func withSetNumber(row string, number int) string {

@@ -19,7 +19,10 @@ func Learn(r *Recording, run *Run) *Proposal { return Proposals(r, run, "")[0] }
 func Proposals(r *Recording, run *Run, base string) []*Proposal {
 	given := (&Proposal{base: base}).with()
 	l := &learner{run: run, base: given.Console, names: given.Console.newReading(run.On[0])}
-	steps := stepsOf(r, l.base, l.names)
+	steps := l.withoutStartup(stepsOf(r, l.base, l.names))
+	if r.Pause > 0 {
+		given = cmp.Or(given.pausedBeforeClient(r.Pause), given)
+	}
 	l.commands = l.commandsOf(steps)
 	all := l.proposals(r, given)
 	if trips := l.roundTrips(steps); len(trips) < len(l.commands) {
@@ -50,16 +53,19 @@ func merged(a, b []*Proposal) []*Proposal {
 // proposals returns those that follow from the learner's commands.
 func (l *learner) proposals(r *Recording, given *Proposal) []*Proposal {
 	var rounds [][]*Proposal
-	for _, ask := range l.asks() {
+	asks := l.asks()
+	for _, ask := range asks {
 		var all []*Proposal
 		for _, way := range l.waysToRun(ask) {
-			if p := given.with(slices.Concat(way.fields, l.askFields(ask), l.extras(r))...); p != nil {
-				if r.LeftFiles && p.Console.TakesTestSet() && !p.Console.RunsInCopy() {
-					p = p.with(guess("restart", "each_set", "the program leaves files, so it runs in a copy"))
-				}
-				p.plausible = way.plausible
-				all = append(all, l.bestReading(p, l.partsBySet(way, ask)))
+			p := given.with(way.fields...)
+			if p = p.withScript(l.scriptOf(way, ask, asks)).with(slices.Concat(l.timingFields(way), l.sessionPatterns(r))...); p == nil {
+				continue
 			}
+			if r.LeftFiles && p.Console.TakesTestSet() && !p.Console.RunsInCopy() {
+				p = p.with(guess("restart", "each_set", "the program leaves files, so it runs in a copy"))
+			}
+			p.plausible, p.times = way.plausible, l.timesOf(way)
+			all = append(all, l.bestReading(p, l.partsBySet(way, ask)))
 		}
 		slices.SortStableFunc(all, (*Proposal).compare)
 		rounds = append(rounds, all)
@@ -78,6 +84,7 @@ type learner struct {
 	base     *Console
 	names    *reading
 	commands []step
+	startup  []string // entries of `answers` for what other processes asked at their start
 }
 
 // distinct returns the first use of each command.
@@ -151,27 +158,20 @@ func (l *learner) namesTransfers(s *step) bool {
 	return slices.ContainsFunc(l.run.Sets, func(set *testset.Set) bool { return said(s.output, set, l.names.t) != nil })
 }
 
-func (l *learner) askFields(ask *step) []Field {
-	fields := []Field{guess("ask", "["+ask.lines.yaml()+"]", "balances followed it")}
-	if l.readsServers(ask) {
-		fields = append(fields, guess("read_from", FromServers, "the nodes printed the balances"))
-	}
-	return fields
-}
-
 // way is a way to run sets.
 type way struct {
 	fields    []Field
 	next      *step // nil if nothing was typed for it
+	typed     bool  // next is a transfer
 	runsFirst bool
+	commands  []*step // all that were typed at a prompt
 	plausible int
 }
 
+// These words only order the proposals, and name the commands of `type`. A replay decides.
 var (
 	nextWords    = regexp.MustCompile(`(?i)next|run|process|proceed|continue|start|send|\bgo\b`)
 	printWords   = regexp.MustCompile(`(?i)print|show|view|log|perf|status|help|skip`)
-	quitWords    = regexp.MustCompile(`(?i)\b(?:q|quit|exit|bye)\b`)
-	stopWords    = regexp.MustCompile(`(?i)stop|halt|reset|flush`)
 	failWords    = regexp.MustCompile(`(?i)fail|crash|kill|down|disconnect|deactivate`)
 	recoverWords = regexp.MustCompile(`(?i)recover|revive|restore|\bup\b|\b(?:re)?(?:connect|activate)`)
 )
@@ -205,15 +205,19 @@ func (l *learner) dialogue(ask *step) (fields []Field, commands []*step) {
 	if prompt != "" {
 		fields = append(fields, guess("prompt", scalar(prompt), "shown before commands"))
 	}
-	var answers []string
+	answers := slices.Clone(l.startup)
 	for _, s := range l.distinct() {
+		if s.question == "" && s.process == "" && s.typed[0] == "" && prompt != "" { // it waited for Enter, whatever it called that
+			s = new(*s)
+			s.question = question(s.before)
+		}
 		elsewhere := slices.ContainsFunc(l.commands, func(o step) bool { return o.question == prompt && slices.Equal(o.lines, s.lines) })
 		switch {
-		case s.same(ask) || quitWords.MatchString(s.label()):
+		case s.same(ask) || s.last && !l.reports(s):
 		case s.process != "" || s.question == prompt || prompt == "" && !s.lines.Has(TestSetPlace):
 			commands = append(commands, s)
-		case s.question == "" && !elsewhere && s.typed[0] != "":
-			fields = append(fields, guess("on_timeout", s.typed.yaml(), "typed without a prompt"), guess("timeout", "20s", "longer than usual retries"))
+		case s.question == "" && !elsewhere && s.typed[0] != "" && !s.names() && !s.typedAhead():
+			fields = append(fields, guess("on_timeout", s.typed.yaml(), "typed without a prompt"), l.timeout())
 		case s.question != "" && !answered[s.question]:
 			answered[s.question] = true
 			typed := s.typed[0]
@@ -226,7 +230,7 @@ func (l *learner) dialogue(ask *step) (fields []Field, commands []*step) {
 			}
 		}
 	}
-	if answers != nil {
+	if len(answers) > 0 {
 		fields = append(fields, guess("answers", "{"+strings.Join(answers, ", ")+"}", "these were asked besides"))
 	}
 	return fields, commands
@@ -238,54 +242,32 @@ func quoted(s string) string { return "'" + strings.ReplaceAll(s, "'", "''") + "
 func (l *learner) waysToRun(ask *step) (ways []way) {
 	common, commands := l.dialogue(ask)
 	if typed := typedFields(commands); typed != nil {
-		return []way{{fields: append(common, typed...), runsFirst: true}}
+		transfer := slices.IndexFunc(commands, func(s *step) bool { return s.lines.Has("{from}") })
+		return []way{{fields: append(common, typed...), next: commands[transfer], typed: true, runsFirst: true, commands: commands}}
 	}
 	runsFirst := guess("first_set", "runs", "it ran before the first prompt")
-	firstAsk := slices.IndexFunc(l.commands, func(s step) bool { return s.same(ask) })
-	for i, next := range commands {
+	for _, next := range commands {
 		if next.process != "" || (next.item != "" || next.node != "") && l.nodesShown(next, true) > 0 {
 			continue
 		}
-		w := way{next: next, plausible: points(l.namesTransfers(next), 2) + points(nextWords.MatchString(next.label()) || next.typed[0] == "", 3)}
+		w := way{next: next, fields: common, commands: commands}
+		w.plausible = points(l.namesTransfers(next), 2) + points(nextWords.MatchString(next.label()) || next.typed[0] == "", 3)
 		w.plausible -= points(printWords.MatchString(next.label()), 4) + points(l.nodesShown(next, true) > 0, 2)
-		early := slices.ContainsFunc(l.commands[:firstAsk], func(s step) bool { return s.same(next) })
-		w.fields = slices.Concat(common, l.nextFields(next, commands[:i], commands, early))
 		other := w
 		other.runsFirst, other.fields = true, append(slices.Clone(w.fields), runsFirst)
-		w.plausible, other.plausible = w.plausible+points(early, 2), w.plausible+1
+		w.plausible, other.plausible = w.plausible+points(l.position(next) < l.position(ask), 2), w.plausible+1
 		ways = append(ways, w, other)
 	}
-	if ways == nil && !l.run.Keep {
-		runsFirst = guess("next", none, "nothing was typed to run a set")
+	noNext := way{fields: append(slices.Clone(common), runsFirst), runsFirst: true, commands: commands}
+	if !l.run.Keep && !slices.ContainsFunc(ways, func(w way) bool { return !l.reports(w.next) }) {
+		noNext.fields[len(common)] = guess("next", none, "nothing was typed to run a set")
 	}
-	return append(ways, way{fields: append(common, runsFirst), runsFirst: true})
+	return append(ways, noNext)
 }
 
-// nextFields returns `next` with the commands that prepare it. early: it was typed before balances
-// were asked for.
-func (l *learner) nextFields(next *step, before, all []*step, early bool) (fields []Field) {
-	var load, lines Command
-	for _, s := range all {
-		uses := 0
-		for i := range l.commands {
-			uses += points(l.commands[i].same(s), 1)
-		}
-		prepares := early && slices.Contains(before, s) && !printWords.MatchString(s.label()) && l.nodesShown(s, true) == 0
-		switch {
-		case s == next || s.process != "":
-		case uses == 1 && (prepares || s.lines.Has(TestSetPlace)):
-			load = append(load, s.typed...)
-		case prepares, stopWords.MatchString(s.label()) && !l.run.Keep && s.node == "":
-			lines = append(lines, s.typed...)
-		}
-	}
-	if load != nil {
-		fields = append(fields, guess("load", load.yaml(), "typed once, at the start"))
-	}
-	for _, line := range next.lines {
-		lines = append(lines, strings.NewReplacer(ItemPlace, setPlace, NumberPlace, setPlace).Replace(line))
-	}
-	return append(fields, guess("next", lines.yaml(), "explains most balances"))
+// position returns where a command was typed first.
+func (l *learner) position(s *step) int {
+	return slices.IndexFunc(l.commands, func(o step) bool { return o.same(s) })
 }
 
 // typedFields returns `type` if transfers were typed.
@@ -308,25 +290,11 @@ func typedFields(commands []*step) []Field {
 	return []Field{guess("type", "{"+kinds["transfer"]+kinds["fail"]+kinds["recover"]+"}", "transfers were typed")}
 }
 
-var throughputLine = regexp.MustCompile(`(?i)throughput\W+\d.*`)
-
-// extras returns the fields that no replay can confirm.
-func (l *learner) extras(r *Recording) (fields []Field) {
-	text := strings.ToValidUTF8(Plain(r.Text()), "")
-	if line := newView.FindString(text); line != "" {
-		fields = append(fields, guess("view", scalar(newViewPattern(l.names, visible(line))), "looks like a new-view message"))
-	}
-	if throughputLine.MatchString(text) {
-		fields = append(fields, guess("performance", scalar(throughputLine.String()), "the program reports its speed"))
-	}
-	return fields
-}
-
 // partsBySet returns the answers to ask, by the position of the set that a way puts them in.
 func (l *learner) partsBySet(w way, ask *step) [][]Part {
 	parts, at, servers := make([][]Part, len(l.run.Sets)), points(w.runsFirst, 1)-1, l.readsServers(ask)
 	for i := range l.commands {
-		if s := &l.commands[i]; w.next != nil && s.same(w.next) {
+		if s := &l.commands[i]; w.next != nil && !w.typed && s.same(w.next) {
 			at++
 		} else if s.same(ask) && at >= 0 && at < len(parts) {
 			parts[at] = append(parts[at], s.answer(servers)...)

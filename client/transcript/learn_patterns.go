@@ -112,19 +112,5 @@ func spanPattern(line string, spans map[string][]int) string {
 	return pattern
 }
 
-// newView finds lines about new-view messages.
-var newView = regexp.MustCompile(`(?im)new[ _-]?view.*[0-9].*$`)
-
-// newViewPattern returns a pattern for lines such as this one. The first node that it names is taken
-// for the leader.
-func newViewPattern(r *reading, line string) string {
-	for _, at := range word.FindAllStringIndex(line, -1) {
-		if _, ok := r.nodeOf(line[at[0]:at[1]]); ok && !isNumber(line[at[0]:at[1]]) {
-			return "(?P<ballot>" + general(line[:at[0]]) + `(?P<leader>\w+).*)`
-		}
-	}
-	return "(?P<ballot>" + general(line) + ")"
-}
-
 // namesNode reports whether a line such as "Server 1: " has a node.
 func (r *reading) namesNode(line string) bool { return len(r.nodeAtoms(strings.TrimSpace(line))) > 0 }

@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"time"
 
 	"paxbank/client/testset"
 )
@@ -20,6 +21,17 @@ type Recording struct {
 	Others [][]Part
 	// LeftFiles: the program has written to its directory.
 	LeftFiles bool
+	// Timings has an entry for each typed line. It may be nil.
+	Timings []Timing
+	// Pause is what the client needed after the start of the other processes, or 0.
+	Pause time.Duration
+}
+
+// Timing says how long things took around a typed line.
+type Timing struct {
+	Before  time.Duration // from the line before, or from the start
+	Output  time.Duration // from the line to the last text that followed it in its terminal
+	Silence time.Duration // the longest one within Output
 }
 
 // Typed is a line that was typed, and what the program had printed since the one before.
@@ -99,6 +111,9 @@ type step struct {
 	typed    Command
 	asked    []string // the question of each further line
 	output   []Part   // of all processes, until the next step
+	timing   Timing
+	waited   time.Duration // until the next step
+	last     bool          // it ended the session, and the program did not ask again
 
 	lines      Command // with placeholders
 	item, node string  // that these stand for
@@ -130,10 +145,30 @@ func stepsOf(r *Recording, base *Console, names *reading) (steps []step) {
 		node, _ := names.nodeOf(process)
 		s := step{process: cmp.Or(node, process), typed: Command{fileName.ReplaceAllString(line, TestSetPlace)}}
 		s.before, screens[s.file()] = screens[s.file()], ""
+		if i < len(r.Timings) {
+			if s.timing = r.Timings[i]; i > 0 {
+				steps[i-1].waited = s.timing.Before
+			}
+		}
 		steps = append(steps, s)
 	}
 	findQuestions(steps)
-	return steps[:len(steps)-1]
+	if steps = steps[:len(steps)-1]; len(steps) > 0 {
+		s := &steps[len(steps)-1]
+		s.last = s.question != "" && !s.asksAgain(steps)
+	}
+	return steps
+}
+
+// asksAgain reports whether the step's terminal shows a question of these steps after it.
+func (s *step) asksAgain(steps []step) bool {
+	text := ""
+	for _, p := range s.answer(false) {
+		text += Plain(p.Text)
+	}
+	return slices.ContainsFunc(steps, func(o step) bool {
+		return o.process == s.process && o.question != "" && regexp.MustCompile("(?m)"+o.question).MatchString(text)
+	})
 }
 
 // findQuestions finds what each line has answered. Late messages may have followed a prompt, so the
@@ -189,6 +224,7 @@ func (l *learner) commandsOf(steps []step) (commands []step) {
 
 func (s *step) extend(next *step) {
 	s.typed, s.asked, s.output = slices.Concat(s.typed, next.typed), append(s.asked, lastLine(next.before)), slices.Concat(s.output, next.output)
+	s.timing.Output, s.timing.Silence, s.waited, s.last = next.timing.Output, next.timing.Silence, next.waited, next.last
 }
 
 // roundTrips joins the steps from the first prompt back to it, through submenus and loops. What is typed
@@ -249,7 +285,8 @@ func (l *learner) isArgument(steps []step, i int) bool {
 	}
 	item, _ := l.names.itemOf(s.typed[0])
 	short := strings.Count(strings.TrimSpace(s.before), "\n") < 3 && (s.question != "" || strings.HasSuffix(strings.TrimSpace(shown), ":"))
-	return short && (argumentWords.MatchString(shown) || l.run.names(item) && (item > 9 || !isNumber(s.typed[0])))
+	asksForOne, isItem := argumentWords.MatchString(shown), l.run.names(item) && (item > 9 || !isNumber(s.typed[0]))
+	return short && (asksForOne || isItem) || asksForOne && isItem
 }
 
 // generalise replaces the transfer, or the item and the node, of a command by placeholders.

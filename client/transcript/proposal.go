@@ -8,7 +8,6 @@ import (
 	"strings"
 
 	"paxbank/client/check"
-	"paxbank/client/record"
 	"paxbank/internal/topology"
 )
 
@@ -23,6 +22,10 @@ type Proposal struct {
 
 	base      string // the fields that the user gave
 	plausible int    // what speaks for it besides the balances
+	script    script
+	times     sessionTimes
+	leftOut   []string // what was typed in the session and is not in the description, with the reason
+	replay    *replay  // that has confirmed it, or nil
 }
 
 // Field is a field of a description, with what speaks for it.
@@ -45,6 +48,9 @@ func (p *Proposal) YAML(start string) string {
 			word = "sure"
 		}
 		fmt.Fprintf(&b, "%-36s # %s: %s\n", f.Text, word, f.Why)
+	}
+	for _, text := range p.leftOut {
+		fmt.Fprintf(&b, "# left out: %s\n", text)
 	}
 	return b.String()
 }
@@ -112,21 +118,39 @@ func (f Field) key() string {
 	return key
 }
 
-// with returns the proposal with further fields, except those that the user gave. It returns nil if
-// they do not make a valid description.
-func (p *Proposal) with(fields ...Field) *Proposal {
+// given reports whether the user gave a field.
+func (p *Proposal) given(key string) bool { return strings.Contains("\n"+p.base, "\n"+key+":") }
+
+// fieldOrder is that of a learned description.
+var fieldOrder = strings.Fields(`testset restart prompt answers ready load next first_set type on_timeout timeout silence deadline
+	ask read_from balance node replicas tables read outcome view performance`)
+
+// without returns the proposal without some of the learned fields. Its Console is outdated until with is called.
+func (p *Proposal) without(keys ...string) *Proposal {
 	next := *p
-	next.Fields = slices.Clone(p.Fields)
+	next.Fields = slices.DeleteFunc(slices.Clone(p.Fields), func(f Field) bool { return slices.Contains(keys, f.key()) })
+	return &next
+}
+
+// with returns the proposal with further fields, except those that the user gave. It returns nil if
+// they do not make a valid description, or if p is nil.
+func (p *Proposal) with(fields ...Field) *Proposal {
+	if p == nil {
+		return nil
+	}
+	next := p.without()
 	for _, f := range fields {
-		if !strings.Contains("\n"+p.base, "\n"+f.key()+":") {
-			next.Fields = append(slices.DeleteFunc(next.Fields, func(o Field) bool { return o.key() == f.key() }), f)
+		if !p.given(f.key()) {
+			next = next.without(f.key())
+			next.Fields = append(next.Fields, f)
 		}
 	}
+	slices.SortStableFunc(next.Fields, func(a, b Field) int { return slices.Index(fieldOrder, a.key()) - slices.Index(fieldOrder, b.key()) })
 	var err error
 	if next.Console, err = ParseConsole("the description", []byte(cmp.Or(next.YAML(""), "{}"))); err != nil {
 		return nil
 	}
-	return &next
+	return next
 }
 
 // WithTestSet returns the proposal for a program that reads its test set from a path, or nil.
@@ -137,8 +161,7 @@ func (p *Proposal) WithTestSet(path string) *Proposal {
 // readings returns the proposal with each way to read answers that have the wanted balances. Those
 // that check all replicas come first.
 func (p *Proposal) readings(t *topology.Topology, parts []Part, want map[int64]int64) []*Proposal {
-	plain := *p
-	plain.Fields = slices.DeleteFunc(slices.Clone(p.Fields), func(f Field) bool { return slices.Contains([]string{"balance", "node", "replicas"}, f.key()) })
+	plain := p.without("balance", "node", "replicas", "tables")
 	all := []*Proposal{plain.with()}
 	for _, found := range derivePatterns(p.Console, t, parts, want) {
 		fields := []Field{guess("balance", scalar(found.balance), "where the known balances appear")}
@@ -153,57 +176,6 @@ func (p *Proposal) readings(t *topology.Topology, parts []Part, want map[int64]i
 		all = append(all, each.with(guess("replicas", "one", "no item was shown on several nodes")))
 	}
 	return all
-}
-
-// Confirmed returns the proposal as a replay of the calibration confirms it, or nil. parts has what
-// was printed for each set. The patterns for balances are derived again from it.
-func (p *Proposal) Confirmed(c *Calibration, parts [][]Part) *Proposal {
-	if len(parts) == 0 {
-		return nil
-	}
-	var best *Proposal
-	most, sets := 0, 0
-	for _, reading := range p.readings(c.Topology, parts[0], serialBalances(&c.Sets[0], c.Topology)) {
-		right, n := 0, 0
-		for ; n < len(parts); n++ {
-			result := c.Compare(reading.Console, n, parts[n])
-			if result.Fault != nil {
-				break
-			}
-			right += result.Right
-		}
-		if n >= c.Needed(reading.Console) && right > most {
-			best, most, sets = reading, right, n
-		}
-	}
-	if best == nil {
-		return nil
-	}
-	byItem := slices.ContainsFunc(best.Console.Ask, func(c Command) bool { return c.Has(ItemPlace) })
-	if !byItem && c.spare != 0 && !slices.ContainsFunc(best.Console.Read(parts[0], c.Topology).Balances, func(b record.Printed) bool { return b.Item == c.spare }) {
-		best = best.with(guess("tables", "changed", "they lack an item that no transfer names"))
-	}
-	for i := range best.Fields {
-		if f := &best.Fields[i]; best.replayed(f.key(), sets, slices.Concat(parts...)) {
-			f.Sure, f.Why = true, fmt.Sprintf("%d balances right in a replay", most)
-		}
-	}
-	return best
-}
-
-// replayed reports whether a replay of so many sets has depended on a field.
-func (p *Proposal) replayed(key string, sets int, parts []Part) bool {
-	switch c := p.Console; key {
-	case "next":
-		return sets > 1 || !c.RunsFirst || c.SkipNext
-	case "type":
-		return len(c.Type) == 1
-	case "answers":
-		return !slices.ContainsFunc(c.Answers, func(a Answer) bool {
-			return a.Type != TestSetPlace && !slices.ContainsFunc(parts, func(p Part) bool { return a.Question.MatchString(Plain(p.Text)) })
-		})
-	}
-	return slices.Contains([]string{"testset", "prompt", "first_set", "load", "ask", "read_from", "balance", "node"}, key)
 }
 
 // yaml returns a command as one line, or as a list.

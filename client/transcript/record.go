@@ -17,6 +17,8 @@ type Bank struct {
 	// Keep: balances are kept from set to set.
 	Keep  bool
 	Rules outcome.Rules
+	// Wanted are further items whose balances a record keeps also if they have not changed.
+	Wanted []int64
 
 	last *topology.Topology
 	// changed: a balance has differed from the initial one.
@@ -40,6 +42,9 @@ func (b *Bank) Record(c *Console, set *testset.Set, t *topology.Topology, parts 
 	named := map[int64]bool{}
 	for _, cmd := range slices.Concat(set.Commands, b.Pending()) {
 		named[cmd.From], named[cmd.To], named[cmd.Item] = true, true, true
+	}
+	for _, item := range b.Wanted {
+		named[item] = true
 	}
 	for _, p := range shown.Balances {
 		// Some consoles print all items of the bank.

@@ -22,11 +22,13 @@
 //	changed.go     tables of changed items only
 //	zeros.go       zeros that are not printed, and zeros that are no balances
 //	answers.go     reads, outcomes, speed and crashes
-//	calibration.go a small test set that shows whether a description is right
+//	calibration*.go small test sets that show whether a description is right, and how a console reports
+//	changes.go     Changes: what is worth trying on a description that fails them
 //	table.go       balances in tables
 //	said.go        what a program printed about transfers and in answer to a command
 //	learn*.go      Learn: a description from a session, with patterns for unusual output
-//	proposal.go    Proposal: a learned description, and what a replay confirms of it
+//	proposal.go    Proposal: a learned description
+//	replay*.go     what replays confirm of a proposal, and add to it
 //	dialect.go     writing test sets in the form of the course
 //	record.go      Bank: the record of a set
 package transcript

@@ -39,6 +39,8 @@ func (c *doctorCommand) examineConsole(d *cli) (int, error) {
 	code, text := check.ExitPass, fmt.Sprintf("works: %d of %d balances of the calibration set are right", trial.Right, trial.Read)
 	if trial.Fault != nil {
 		code, text = check.ExitFail, "does not work; "+trial.Fault.String()
+	} else if trial.Mistake != "" {
+		code, text = check.ExitFail, "works, and the bank is at fault: it "+trial.Mistake
 	}
 	if trial.WarmUp > 0 {
 		d.note("%s", trial.WarmUpNote())
@@ -87,14 +89,14 @@ func (c *doctorCommand) calibrate(d *cli, p *plan.Plan, description *transcript.
 		return nil, &exitError{check.ExitUsage, err}
 	}
 	o := harness.ConsoleOptions(p, description, dir)
-	o.Progress = progressTo(d.stderr, false)
+	o.Progress = stepsTo(d)
 	calibration, err := transcript.NewCalibration(p.File, o.TestSet, o.Topology, p.KeepState)
 	if err != nil {
 		return nil, &exitError{check.ExitUsage, err}
 	}
 	ctx, stop := d.interruptible()
 	defer stop()
-	trial, err := console.Calibrate(ctx, o, calibration)
+	trial, err := console.Diagnose(ctx, o, calibration)
 	o.Progress("")
 	d.note("logs in %s", filepath.Join(harness.Shown(dir), "nodes"))
 	switch {

@@ -1,0 +1,149 @@
+package console_test
+
+import (
+	"io"
+	"strings"
+	"testing"
+
+	"paxbank/client/console"
+	"paxbank/client/record"
+	"paxbank/client/transcript"
+	"paxbank/internal/testenv"
+)
+
+const chattySets = header + `1,"(31, 32, 4)","[n1, n2, n3, n4, n5, n6]"
+,(32),
+2,"(21, 22, 3)","[n1, n2, n3, n4, n5, n6]"
+,"(21, 23, 50)",
+,(24),
+`
+
+// chatty returns the fields that start the console with many commands.
+func chatty(t *testing.T, habits string) string {
+	program := testenv.Program(t, "client/console/testdata/chatty")
+	base := "env: {HABITS: '" + habits + "'}\nsettle: 100ms\nstart: " + program + " {testset}\n"
+	if strings.Contains(habits, "store") {
+		base += "processes: {store: " + program + " store}\n"
+	}
+	return base
+}
+
+// learn returns the description that is learned from some typed lines, which a replay must confirm.
+func (p *project) learn(base, typed string) string {
+	p.Helper()
+	o := p.options(base)
+	recording, err := console.Record(p.Context(), o, strings.NewReader(strings.ReplaceAll(typed, ",", "\n")+"\n"), false, io.Discard)
+	if err != nil {
+		p.Fatal(err)
+	}
+	run := &transcript.Run{Order: record.OrderFree, Semantics: record.SemanticsCourse}
+	for _, set := range p.plan.Sets {
+		run.Sets, run.On = append(run.Sets, &set.Set), append(run.On, set.Topology)
+	}
+	learned, fault, err := console.Confirm(p.Context(), o, p.calibration(), transcript.Proposals(recording, run, base))
+	if err != nil || fault != nil {
+		p.Fatalf("%v, %v:\n%s\n%s", err, fault, learned.YAML(""), recording.Text())
+	}
+	return learned.YAML("")
+}
+
+func TestLearningKeepsWhatThePersonDid(t *testing.T) {
+	testenv.Long(t)
+	t.Parallel()
+	for name, c := range map[string]struct {
+		habits, typed string
+		want          []string
+		bugs          []string // habits that must fail the second set
+	}{
+		"each replica's table, views, speed, reads and outcomes": {
+			typed: "help,exit,show 31,tables,views,speed,exit,show 21",
+			want: []string{
+				"\nnext: exit ", "\nask: [views, speed, tables] ", "\ntables: changed", "\nread: ", "\noutcome: ", "\nperformance: ",
+				"\nview: '(?P<ballot>NEW-VIEW ballot", "# left out: help", "# left out: 'show {item}'",
+			},
+			bugs: []string{"stale", "lies", "misreads"},
+		},
+		"an outcome on the next line": {
+			habits: "two-lines", typed: "exit,tables,exit,tables", want: []string{`\n +reply +from`}, bugs: []string{"lies"},
+		},
+		"only the leader's balances": {
+			typed: "exit,show 31,exit,show 21", want: []string{"only the leader is asked"},
+		},
+		"a command that resets the bank": {
+			habits: "keeps", typed: "help,exit,tables,wipe,exit,tables", want: []string{"\nnext: [wipe, exit] ", "# left out: help"},
+		},
+		"no command that resets the bank": {
+			habits: "keeps", typed: "exit,show 31,exit,show 21", want: []string{"\nrestart: each_set"},
+		},
+		"a question at the start": {
+			habits: "store", typed: "@store 2,exit,tables,exit,tables", want: []string{`answers: {'Shards to serve\? ': 2}`},
+		},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			p, base := newProject(t, chattySets), chatty(t, c.habits)
+			learned := p.learn(base, c.typed)
+			for _, want := range c.want {
+				if !strings.Contains(learned, want) {
+					t.Errorf("no %q in\n%s", want, learned)
+				}
+			}
+			p.expect(learned, "pass pass")
+			for _, bug := range c.bugs {
+				p.expect(strings.Replace(learned, "HABITS: '", "HABITS: '"+bug+" ", 1)+"deadline: 5s\n", "pass fail")
+			}
+		})
+	}
+}
+
+func TestDiagnosisBlamesOnlyWhatItHasShown(t *testing.T) {
+	testenv.Long(t)
+	t.Parallel()
+	const right = "prompt: 'bank> '\nnext: exit\nask: ['show {item}']\ndeadline: 4s\n"
+	for name, c := range map[string]struct {
+		habits, more          string
+		field, works, mistake string
+	}{
+		"a bank that does nothing":       {habits: "idle"},
+		"a bank that applies all twice":  {habits: "twice", mistake: "applies every transfer twice"},
+		"a question that nobody answers": {habits: "store", field: "answers", works: `answers: {'Shards to serve\? ': 2}`},
+		"two wrong fields":               {more: "done: finished\nbalance: '(?P<balance>none)'\n", field: "done"},
+		"a first set that is never run":  {more: "first_set: runs\n", field: "first_set", works: "first_set: typed"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			p := newProject(t, oneSet)
+			trial, err := console.Diagnose(t.Context(), p.options(chatty(t, c.habits)+right+c.more), p.calibration())
+			if err != nil || trial.Mistake != c.mistake || (trial.Fault == nil) != (c.mistake != "") {
+				t.Fatalf("%+v, %v", trial, err)
+			}
+			if f := trial.Fault; f != nil && (f.Field != c.field || f.Works != c.works) {
+				t.Errorf("%+v", f)
+			}
+			if c.mistake != "" {
+				p.expect(chatty(t, c.habits)+right, "fail")
+			}
+		})
+	}
+}
+
+// The node dies if the client greets it in its first seconds, which no person would do.
+func TestClientIsStartedAfterAPause(t *testing.T) {
+	testenv.Long(t)
+	t.Parallel()
+	p := newProject(t, oneSet)
+	p.write("node.sh", "sleep 3; [ -e greeted ] && exit 1; exec sleep 600")
+	base := strings.Replace(chatty(t, ""), "start: ", "start: sh client.sh ", 1) + "processes: {node: sh node.sh}\ndeadline: 18s\n"
+	p.write("client.sh", `touch greeted; sleep 4; exec "$@"`)
+	p.expect(base+"prompt: 'bank> '\nnext: exit\nask: ['show {item}']\n", "pass")
+}
+
+func TestExpectedRowOfAnItemThatNoTransferNames(t *testing.T) {
+	t.Parallel()
+	for balance, verdict := range map[string]string{"10": "pass", "11": "fail"} {
+		p := newProject(t, oneSet)
+		p.write("t.expected.csv", "Set,Check,Item,Expected\n1,balance,77,"+balance+"\n")
+		p.read()
+		p.expect(chatty(t, "")+"prompt: 'bank> '\nnext: exit\nask: ['show {item}']\ndeadline: 5s\n", verdict)
+	}
+}

@@ -1,0 +1,151 @@
+package transcript
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"paxbank/client/record"
+	"paxbank/client/testset"
+	"paxbank/internal/topology"
+)
+
+func twoSetRun(t *testing.T) *Run {
+	top, file := topology.Default(), parseSets(t, "1,\"(21, 22, 2)\",\n2,\"(31, 32, 3)\",\n")
+	return &Run{Sets: []*testset.Set{&file.Sets[0], &file.Sets[1]}, On: []*topology.Topology{top, top}}
+}
+
+// session has what is printed and typed, in turn.
+func session(text string) *Recording {
+	turns := strings.Split(strings.NewReplacer("A!", "n1: 8, n2: 8, n3: 8\n", "B!", "n1: 7, n2: 7, n3: 7\n").Replace(text), "|")
+	r := &Recording{After: turns[len(turns)-1]}
+	for pair := range slices.Chunk(turns[:len(turns)-1], 2) {
+		r.Typed = append(r.Typed, Typed{pair[0], pair[1]})
+	}
+	return r
+}
+
+func TestWithoutAReplayNothingIsLeftOut(t *testing.T) {
+	r := session("> |connect|> |go|> |sync|> |b 21|A!> |clear|> |go|> |sync|> |b 31|B!> |leave|")
+	c := Learn(r, twoSetRun(t)).Console
+	if got, want := fmt.Sprint(c.Load, c.NextLines(), c.Ask), "[connect] [clear go] [[sync] [b {item}]]"; got != want {
+		t.Errorf("got %s, want %s", got, want)
+	}
+}
+
+func TestWaitsAreLearned(t *testing.T) {
+	for name, c := range map[string]struct {
+		prompt            string
+		second            Timing
+		deadline, silence time.Duration
+	}{
+		"quick sets":                    {"> ", Timing{Output: time.Second, Silence: time.Second}, DefaultDeadline, 0},
+		"a slow set":                    {"> ", Timing{Output: 70 * time.Second, Silence: 10 * time.Second}, 140 * time.Second, 0},
+		"a silent set without a prompt": {"", Timing{Output: 5 * time.Second, Silence: 4 * time.Second}, DefaultDeadline, 6 * time.Second},
+	} {
+		r := session(strings.ReplaceAll("P|go|P|b 21|A!P|go|P|b 31|B!P", "P", c.prompt))
+		r.Timings = []Timing{{}, {}, c.second, {Before: c.second.Output}}
+		if p := Learn(r, twoSetRun(t)); p.Console.Deadline != c.deadline || p.Console.Silence != c.silence {
+			t.Errorf("%s:\n%s", name, p.YAML(""))
+		}
+	}
+}
+
+func TestPauseBeforeTheClientIsKept(t *testing.T) {
+	for _, servers := range []string{"./node {number}", "{start: './node {number}', ready: listening}"} {
+		r := session("> |go|> |b 21|A!> ")
+		r.Pause = 4 * time.Second
+		p := Proposals(r, twoSetRun(t), "servers: "+servers+"\nstart: ./client {testset}\n")[0]
+		if s := parse(t, p.YAML("")).Servers; s.Delay != r.Pause || s.Start != "./node {number}" || (s.Ready != nil) != strings.Contains(servers, "ready") {
+			t.Errorf("%s:\n%s", servers, p.YAML(""))
+		}
+	}
+}
+
+func TestEachServerIsAnsweredWithItsOwnNumber(t *testing.T) {
+	r := session("> |@n1 0||@n2 1||go|> |b 21|A!> ")
+	r.Others = [][]Part{{{File: "n1.log", Process: "n1", Text: "Index: "}, {File: "n2.log", Process: "n2", Text: "Index: "}}}
+	p := Proposals(r, twoSetRun(t), "servers: ./node\nstart: ./client {testset}\n")[0]
+	if a := p.Console.Answers; len(a) != 1 || a[0].Type != "{number-1}" || p.Console.Next != "go" {
+		t.Error(p.YAML(""))
+	}
+}
+
+func TestViewLines(t *testing.T) {
+	for line, is := range map[string]bool{
+		"10:15:01 NEW-VIEW <3, n2>": true, "new view, ballot 4": true,
+		"no new view so far in cluster 1": false, "Node 2: no NEW-VIEW messages on n2, 0 in all": false, "NewViews: 2": false,
+	} {
+		if got := viewLine(line); (got != "") != is {
+			t.Errorf("%q: %q", line, got)
+		}
+	}
+}
+
+func TestKnownMistakesOfTheBank(t *testing.T) {
+	top, set := topology.Default(), &parseSets(t, "1,\"(1, 2, 3)\"\n,\"(3, 4, 6)\"\n").Sets[0]
+	for balances, want := range map[[4]int64]string{
+		{7, 13, 4, 16}:   "",
+		{4, 16, -2, 22}:  "applies every transfer twice",
+		{4, 16, 4, 16}:   "applies every transfer twice", // the second time the money is missing
+		{7, 10, 4, 10}:   "credits no receiver",
+		{13, 7, 16, 4}:   "moves every amount the wrong way",
+		{10, 10, 10, 10}: "",
+		{1, 1, 1, 1}:     "", // the number of the node was read
+		{4, 16, 5, 16}:   "",
+	} {
+		var printed []record.Printed
+		for i, balance := range balances {
+			printed = append(printed, record.Printed{Node: "n1", Item: int64(i + 1), Balance: balance})
+		}
+		if got := mistakeOf(set, top, printed); got != want {
+			t.Errorf("%v: got %q, want %q", balances, got, want)
+		}
+	}
+}
+
+func TestProbeHasTheFormOfTheCourse(t *testing.T) {
+	top, err := topology.Uniform(1, 3, 10, 10)
+	if err != nil {
+		t.Fatal(err)
+	}
+	const given = "1,\"(5,6,1)\",\"[S1,S2]\",\"[S1]\"\n,( 7 ),,\n"
+	c, err := NewCalibration(parseSets(t, given), []byte(given), top, false)
+	if err != nil {
+		t.Fatal(err)
+	}
+	const want = `1,"(1,2,3)","[S1,S2,S3]","[S1]"
+,"(8,9,2)",,
+,( 2 ),,
+,( 8 ),,
+,( 9 ),,
+,"(6,7,23)",,
+,"(7,6,27)",,
+2,"(3,4,7)","[S2,S3]","[S2]"
+`
+	if got := string(c.Probe(&Console{}).File(&Console{})); got != want {
+		t.Errorf("got\n%s", got)
+	}
+}
+
+// Lines of concurrent requests may follow each other by chance.
+func TestNoOutcomeIsLearnedFromAnotherRequestsLine(t *testing.T) {
+	c, err := NewCalibration(&testset.File{}, nil, topology.Default(), false)
+	if err != nil {
+		t.Fatal(err)
+	}
+	probe, p := c.Probe(&Console{}), &Proposal{Console: &Console{}}
+	var sent, replies, inTurn string
+	for i, cmd := range probe.Sets[0].Commands {
+		reply := map[bool]string{true: "reply: success\n", false: "reply: aborted\n"}[i < 3]
+		sent, replies, inTurn = sent+"sent "+cmd.Text+"\n", replies+reply, inTurn+"sent "+cmd.Text+"\n"+reply
+	}
+	if fields := p.outcomeField(probe, []Part{{Text: sent + replies}}); fields != nil {
+		t.Error(fields)
+	}
+	if fields := p.outcomeField(probe, []Part{{Text: inTurn}}); len(fields) != 1 || !strings.HasPrefix(fields[0].Why, "5 outcomes") {
+		t.Error(fields)
+	}
+}

@@ -1,0 +1,131 @@
+package transcript
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"go.yaml.in/yaml/v4"
+
+	"paxbank/client/yamlfile"
+)
+
+// sessionTimes is what the replays of a proposal need to know of its session.
+type sessionTimes struct {
+	beforeFirst time.Duration // from the start to the first set
+	quickest    time.Duration // of the sets; 0 if none was timed
+}
+
+func (l *learner) timesOf(w way) (t sessionTimes) {
+	begun := false
+	for i := range l.commands {
+		s := &l.commands[i]
+		if !begun {
+			t.beforeFirst += s.timing.Before
+		}
+		if w.next != nil && s.same(w.next) && (!begun || s.timing.Output < t.quickest) {
+			t.quickest = s.timing.Output
+		}
+		begun = begun || w.next == nil || s.same(w.next)
+	}
+	return t
+}
+
+// roundUp returns a time in whole seconds, as a description can have it.
+func roundUp(d time.Duration) string {
+	return fmt.Sprintf("%ds", (min(d, time.Hour)+time.Second-1)/time.Second)
+}
+
+// timingFields returns the waits that the session has shown to be needed. The calibration is too easy to show that
+// a program can do without them.
+func (l *learner) timingFields(w way) (fields []Field) {
+	var slowest, silence time.Duration
+	prompted := slices.ContainsFunc(w.fields, func(f Field) bool { return f.key() == "prompt" }) || l.base.Prompt != nil
+	for i := range l.commands {
+		s := &l.commands[i]
+		if slowest = max(slowest, s.timing.Output); i == 0 && w.runsFirst {
+			slowest = max(slowest, s.timing.Before)
+		}
+		if w.next != nil && s.same(w.next) { // a program may work on in silence, and only the person knew
+			slowest, silence = max(slowest, s.waited), max(silence, s.timing.Silence)
+		}
+	}
+	if 2*slowest > DefaultDeadline {
+		fields = append(fields, guess("deadline", roundUp(2*slowest), "twice the longest wait of the session"))
+	}
+	if !prompted && !w.typed && silence > DefaultSettle/4 {
+		fields = append(fields, guess("silence", roundUp(silence*3/2), "there is no prompt, and a set was silent for "+roundUp(silence)))
+	}
+	return fields
+}
+
+// typedAhead reports whether a line came too soon for the person to have given up on the program.
+func (s *step) typedAhead() bool { return s.timing.Before > 0 && s.timing.Before < 5*time.Second }
+
+// timeout returns the field that says when `on_timeout` is typed.
+func (l *learner) timeout() Field {
+	silence := 20 * time.Second // longer than usual retries
+	for i := range l.commands {
+		silence = max(silence, l.commands[i].timing.Silence*3/2)
+	}
+	return guess("timeout", roundUp(silence), "longer than the program was silent while it worked")
+}
+
+// ReplayDeadline returns the deadline for a replay of the calibration: the usual one, unless the user gave another or
+// the session was slow from its start.
+func (p *Proposal) ReplayDeadline(usual time.Duration) time.Duration {
+	if p.given("deadline") {
+		return p.Console.Deadline
+	}
+	return min(p.Console.Deadline, max(usual, 2*p.times.quickest, 2*p.times.beforeFirst))
+}
+
+// Paused returns the proposal with the pause that the person made before the first set, but at least this one. It
+// returns nil if no pause can be made there.
+func (p *Proposal) Paused(least time.Duration) *Proposal {
+	if c := p.Console; p.given("ready") || c.RunsFirst && !c.HasProcesses() {
+		return nil
+	}
+	return p.with(guess("ready", roundUp(min(max(least, p.times.beforeFirst), 3*least)), "a replay without this pause loses transfers"))
+}
+
+// pausedBeforeClient returns the proposal with a time in the `ready` of what starts last before the client, or nil.
+func (p *Proposal) pausedBeforeClient(pause time.Duration) *Proposal {
+	root := (&yamlfile.Reader{}).Document([]byte(p.base))
+	if root == nil {
+		return nil
+	}
+	var process *yaml.Node
+	for pair := range slices.Chunk(root.Content, 2) {
+		if value := pair[1]; pair[0].Value == FromServers {
+			process = value
+		} else if pair[0].Value == "processes" && len(value.Content) > 0 {
+			process = value.Content[len(value.Content)-1]
+		}
+	}
+	if process == nil {
+		return nil
+	}
+	text := func(s string) *yaml.Node { return &yaml.Node{Kind: yaml.ScalarNode, Value: s} }
+	if start := *process; start.Kind == yaml.ScalarNode {
+		*process = yaml.Node{Kind: yaml.MappingNode, Style: yaml.FlowStyle, Content: []*yaml.Node{text("start"), &start}}
+	}
+	ready := text(roundUp(pause))
+	at := slices.IndexFunc(process.Content, func(n *yaml.Node) bool { return n.Value == "ready" })
+	switch {
+	case at < 0 || at%2 == 1:
+		process.Content = append(process.Content, text("ready"), ready)
+	case process.Content[at+1].Kind == yaml.SequenceNode:
+		process.Content[at+1].Content = append(process.Content[at+1].Content, ready)
+	default:
+		process.Content[at+1] = &yaml.Node{Kind: yaml.SequenceNode, Style: yaml.FlowStyle, Content: []*yaml.Node{process.Content[at+1], ready}}
+	}
+	base, err := yaml.Marshal(root)
+	if err != nil {
+		return nil
+	}
+	next := *p
+	next.base = strings.TrimSpace(string(base)) + "\n"
+	return next.with()
+}

@@ -1,0 +1,210 @@
+package transcript
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"paxbank/client/record"
+	"paxbank/client/testset"
+)
+
+// replay is a run of the calibration by a proposal.
+type replay struct {
+	*Calibration
+	of    *Proposal
+	parts [][]Part // by set
+}
+
+// Confirmed returns the proposal as a replay of the calibration confirms it, or nil. parts has what
+// was printed for each set. The patterns for balances are derived again from it, and `ask` keeps the
+// commands whose answers are read rightly.
+func (p *Proposal) Confirmed(c *Calibration, parts [][]Part) *Proposal {
+	if len(parts) == 0 {
+		return nil
+	}
+	return (&replay{c, p, parts}).confirm(nil)
+}
+
+// source is a command of `ask` that shows the balances of the calibration.
+type source struct {
+	command int       // its position in `ask`
+	reading *Proposal // with the patterns for its answers
+	table   bool      // it names no item
+	changed bool      // the table lists only what has changed
+	state   ownState
+}
+
+// rank prefers what shows each replica's own state.
+func (s *source) rank(keep bool) int {
+	c := s.reading.Console
+	byState := map[ownState]int{ownReplicas: 8, unproven: 4}[s.state]
+	return points(!c.OneReplica, 16) + byState + points(s.wholeTable(keep), 2) + points(c.balance == nil, 1)
+}
+
+// wholeTable reports whether the command shows every item that a set can ask for.
+func (s *source) wholeTable(keep bool) bool { return s.table && !(s.changed && keep) }
+
+// confirm chooses the commands and patterns. state tells what a probe has shown of a command; it may be nil.
+func (r *replay) confirm(state func(d *Console, command int) ownState) *Proposal {
+	sources := r.sources(state)
+	if sources == nil {
+		return nil
+	}
+	slices.SortStableFunc(sources, func(a, b *source) int { return a.rank(r.Keep) - b.rank(r.Keep) })
+	main := sources[len(sources)-1]
+	p, kept := main.reading, []int{main.command}
+	if !r.of.given("ask") {
+		kept = r.companions(main, sources)
+		p = r.asking(p, kept)
+	}
+	if main.changed && !slices.ContainsFunc(sources, func(s *source) bool { return !s.table && slices.Contains(kept, s.command) }) {
+		p = p.with(guess("tables", "changed", "they lack an item that no transfer names"))
+	}
+	if p = p.with(); p == nil {
+		return nil
+	}
+	right, sets := r.rightBalances(p.Console, kept)
+	for i := range p.Fields {
+		if f := &p.Fields[i]; f.key() == "ask" && main.state == sameForAll {
+			f.Why = "a node that was down shows a transfer too: it caught up, or only the leader is asked"
+		} else if p.replayed(f.key(), sets, slices.Concat(r.parts...)) {
+			f.Sure, f.Why = true, fmt.Sprintf("%d balances right in a replay", right)
+		}
+	}
+	p.replay = r
+	return p
+}
+
+// sources returns the commands whose answers alone pass the calibration, each with its best reading.
+func (r *replay) sources(state func(*Console, int) ownState) (all []*source) {
+	for k, command := range r.of.Console.Ask {
+		own := r.of.given("ask")
+		if own && k > 0 || !own && r.of.script.ask[k].purpose != showsBalances && r.of.script.ask[k].purpose != alsoBalances {
+			continue
+		}
+		s, most, answers := &source{command: k, table: !command.Has(ItemPlace)}, 0, r.answers(r.parts[0], k)
+		if own {
+			s.table = !slices.ContainsFunc(r.of.Console.Ask, func(c Command) bool { return c.Has(ItemPlace) })
+		}
+		for _, reading := range r.of.readings(r.Topology, answers, serialBalances(&r.Sets[0], r.Topology)) {
+			if right, sets := r.rightBalances(reading.Console, []int{k}); sets >= r.Needed(reading.Console) && right > most {
+				s.reading, most = reading, right
+			}
+		}
+		if s.reading == nil {
+			continue
+		}
+		shown := s.reading.Console.Read(answers, r.Topology).Balances
+		s.changed = s.table && r.spare != 0 && !slices.ContainsFunc(shown, func(b record.Printed) bool { return b.Item == r.spare })
+		if state != nil {
+			s.state = state(s.reading.Console, k)
+		}
+		all = append(all, s)
+	}
+	return all
+}
+
+// answers returns the parts without the answers to all but some commands of `ask`, in the order of these. An
+// `ask` that the user gave is taken as a whole.
+func (r *replay) answers(parts []Part, commands ...int) []Part {
+	if r.of.given("ask") {
+		return parts
+	}
+	kept := slices.DeleteFunc(slices.Clone(parts), func(p Part) bool { return p.Asked })
+	servers := r.of.given("read_from") || slices.ContainsFunc(commands, func(k int) bool { return r.of.script.ask[k].servers })
+	for _, k := range commands {
+		process, _ := r.of.Console.Target(r.of.script.ask[k].lines[0])
+		for _, p := range parts {
+			if p.Asked && p.Command == k && (servers || p.File == "" || process != "") {
+				kept = append(kept, p)
+			}
+		}
+	}
+	return append(kept, Part{Asked: true}) // without any answer, balances would be read from all the output
+}
+
+// rightBalances returns how many balances some commands show rightly, in how many sets from the first on.
+func (r *replay) rightBalances(d *Console, commands []int) (right, sets int) {
+	for ; sets < len(r.parts); sets++ {
+		result := r.Compare(d, sets, r.answers(r.parts[sets], commands...))
+		if result.Fault != nil {
+			break
+		}
+		right += result.Right + points(result.Mistake != "" && d.balance == nil, 1)
+	}
+	return right, sets
+}
+
+// companions returns the positions of the commands that stay in `ask`. The main one is last, so its answers count.
+func (r *replay) companions(main *source, sources []*source) (kept []int) {
+	d := main.reading.Console
+	right, sets := r.rightBalances(d, []int{main.command})
+	for k, e := range r.of.script.ask {
+		at := slices.IndexFunc(sources, func(s *source) bool { return s.command == k })
+		// Where a table of changes lacks an item, the leader's answer must not stand in for the replica's.
+		masks := at >= 0 && !sources[at].table && sources[at].state == sameForAll && main.wholeTable(r.Keep)
+		shows := len(d.Read(r.answers(r.parts[0], k), r.Topology).Balances) > 0
+		with, passed := r.rightBalances(d, []int{main.command, k})
+		misleads := with < right || passed < sets
+		if balances := e.purpose == showsBalances || e.purpose == alsoBalances; k != main.command && !masks && !misleads && (shows == balances || e.purpose == unexplained) {
+			kept = append(kept, k)
+		}
+	}
+	return append(kept, main.command)
+}
+
+// asking returns the proposal with some commands of `ask`, in this order.
+func (r *replay) asking(p *Proposal, kept []int) *Proposal {
+	next, s := *p, p.script
+	next.leftOut, s.ask = slices.Clone(p.leftOut), nil
+	for _, k := range kept {
+		s.ask = append(s.ask, r.of.script.ask[k])
+	}
+	for k, e := range r.of.script.ask {
+		if !slices.Contains(kept, k) {
+			next.leftOut = append(next.leftOut, e.lines.yaml()+", since a replay reads no more with it, or reads it wrongly")
+		}
+	}
+	return next.withScript(s)
+}
+
+// replayed reports whether a replay of so many sets has depended on a field.
+func (p *Proposal) replayed(key string, sets int, parts []Part) bool {
+	switch c := p.Console; key {
+	case "next":
+		return sets > 1 || !c.RunsFirst || c.SkipNext
+	case "type":
+		return len(c.Type) == 1
+	case "answers":
+		return !slices.ContainsFunc(c.Answers, func(a Answer) bool {
+			return a.Type != TestSetPlace && !slices.ContainsFunc(parts, func(p Part) bool { return a.Question.MatchString(Plain(p.Text)) })
+		})
+	}
+	return slices.Contains(strings.Fields("testset prompt first_set load ask read_from balance node"), key)
+}
+
+// Resets reports whether the bank of a confirmed proposal was new for each set of the replay, where it has to be.
+func (p *Proposal) Resets() bool {
+	r := p.replay
+	if r == nil || r.Keep || p.Console.RestartEachSet || len(r.parts) < 2 {
+		return true
+	}
+	earlier := Items(&testset.Set{Commands: r.Sets[0].Commands}, r.Topology)
+	return !slices.ContainsFunc(p.Console.Read(r.parts[1], r.Topology).Balances, func(b record.Printed) bool {
+		return slices.Contains(earlier, b.Item) && b.Balance != r.Topology.Balance(b.Item)
+	})
+}
+
+// Restarted returns a confirmed proposal with new processes for each set.
+func (p *Proposal) Restarted() *Proposal {
+	if p.replay == nil {
+		return p
+	}
+	r := *p.replay
+	r.of = r.of.with(guess("restart", "each_set", "in a replay the program kept its balances from set to set"))
+	if restarted := r.confirm(nil); restarted != nil {
+		return restarted
+	}
+	return p
+}
