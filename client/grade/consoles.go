@@ -6,7 +6,6 @@ import (
 	"fmt"
 	"io/fs"
 	"os"
-	"path/filepath"
 	"slices"
 	"strings"
 	"time"
@@ -29,6 +28,8 @@ func (r *suiteReader) consoles(f yamlfile.Fields, s *Suite) {
 		if _, err := os.ReadDir(s.Consoles); err != nil {
 			r.Bad(f["consoles"].Line, "consoles: the directory %s cannot be read: %v", s.Consoles, reason(err))
 		}
+	} else if info, err := os.Stat(defaultConsoles(r.Name)); err == nil && info.IsDir() {
+		s.Consoles = defaultConsoles(r.Name)
 	}
 	for i := range s.Sections {
 		sec := &s.Sections[i]
@@ -65,12 +66,11 @@ func (s *Suite) suppliedConsole(submission string) (string, error) {
 	if s.Consoles == "" {
 		return "", nil
 	}
-	for _, extension := range []string{".yaml", ".yml", ".console.yaml"} {
-		if text, err := plan.ReadFile(filepath.Join(s.Consoles, submission+extension), plan.MaxCourse); !errors.Is(err, fs.ErrNotExist) {
-			return string(text), err
-		}
+	text, err := plan.ReadFile(s.descriptionOf(submission), plan.MaxCourse)
+	if errors.Is(err, fs.ErrNotExist) {
+		return "", nil
 	}
-	return "", nil
+	return string(text), err
 }
 
 // ownConsole returns a submission's description within the suite's rules, and what these overruled.

@@ -49,7 +49,7 @@ func (c *Class) overview() *overview.Class {
 		if c.Suite.unaskedConsole(g) {
 			attention, row.Notices = cmp.Or(attention, readsHiddenSets), append(row.Notices, readsHiddenSets.Cause)
 		}
-		row.Attention, row.Next = attention.Cause, attention.Next
+		row.Attention, row.Next, row.Command = attention.Cause, attention.Next, c.describeCommand(g)
 		o.Submissions = append(o.Submissions, row)
 	}
 	return o

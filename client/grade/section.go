@@ -110,7 +110,7 @@ func (s *submission) job(sec *Section, dir, console, name string, node []string)
 	j := &job{
 		TestSet: abs(sec.TestSet), Sets: sec.Sets, Inputs: sec.inputs + sec.expected, Command: node, Name: name, Work: s.work,
 		Dir: dir, Order: sec.order(console != ""), Fault: sec.Fault, Semantics: sec.Semantics, Deadline: scaled(sec.Deadline, s.factor),
-		Generated: sec.generated, Randomise: sec.Randomise, Policy: s.policy(), Memory: cmp.Or(s.memory, memoryFor(sec.plan)),
+		Generated: sec.generated, Randomise: sec.Randomise, Policy: s.nodePolicy(), Memory: cmp.Or(s.memory, memoryFor(sec.plan)),
 	}
 	if !s.Suite.measures(sec) { // recording takes time
 		j.TraceLimit = record.TraceLimit
@@ -121,12 +121,9 @@ func (s *submission) job(sec *Section, dir, console, name string, node []string)
 	for _, t := range sec.Topology {
 		j.Topology = append(j.Topology, abs(t))
 	}
-	j.Policy.Work, j.Policy.WorkReadOnly = s.work, true
 	if j.Console = console; name == s.Suite.Node {
 		launch.ShowProgram(j.Policy, node)
 	}
-	j.Policy.Env = append(j.Policy.Env, s.Suite.nodeEnv()...)
-	j.Policy.Limits.Memory = cmp.Or(s.Suite.Limits.Memory, j.Policy.Limits.Memory)
 	return j
 }
 

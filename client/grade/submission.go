@@ -1,11 +1,11 @@
 package grade
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
 	"os"
-	"os/exec"
 	"path/filepath"
 	"time"
 
@@ -192,9 +192,8 @@ func (s *submission) grading(ctx context.Context) error {
 	if built, err := s.build(ctx, build, how); err != nil || !built {
 		return err
 	}
-	// Nodes may run as another user than the build.
-	if out, err := exec.Command("chmod", "-R", "a+rX", s.work).CombinedOutput(); err != nil {
-		return fmt.Errorf("letting nodes read the copy: %w: %s", err, out)
+	if err := s.shareCopy(); err != nil {
+		return err
 	}
 	if how.Console != "" {
 		defer s.machine.asConsole()()
@@ -250,6 +249,15 @@ func (g *grader) policy() *sandbox.Policy {
 		Mode: g.Sandbox, Hidden: g.hidden, Withheld: g.withheld, Visible: g.Suite.Tools,
 		Env: append(g.Machine.env(g.Suite), g.Suite.Env...), Limits: g.Programs,
 	}
+}
+
+// nodePolicy returns the sandbox of the programs of the built copy.
+func (s *submission) nodePolicy() *sandbox.Policy {
+	p := s.policy()
+	p.Work, p.WorkReadOnly = s.work, true
+	p.Env = append(p.Env, s.Suite.nodeEnv()...)
+	p.Limits.Memory = cmp.Or(s.Suite.Limits.Memory, p.Limits.Memory)
+	return p
 }
 
 // scaled converts a duration on the reference machine to one on this machine.

@@ -73,6 +73,10 @@ var examples = map[string][]example{
 		{"console lab3.csv --learn --start './bank-client {testset}' -o lab3.console.yaml", "operate the program, and get its description"},
 		{"console lab3.csv --learn --from typescript", "learn from a saved session"},
 	},
+	"describe": {
+		{"describe ann --suite lab3.suite.yaml", "asks how to start it, then watches you operate it"},
+		{"describe late/ed --suite lab3.suite.yaml --start './bank-client {testset}'", "one that is not graded yet"},
+	},
 	"check": {
 		{"check testsets/course.csv", "print the test set as it is understood"},
 		{"check testsets/course.csv testsets/walkthrough.csv --quiet", "only errors and warnings"},

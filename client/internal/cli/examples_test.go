@@ -28,6 +28,7 @@ while printf 'bank> ' && read word item; do
 	[ -z "$item" ] || awk -F '[(), "]+' -v item="$item" '$2 == item { b -= $4 } $3 == item { b += $4 } END { print "n1: " 10 + b }' "$1"
 done`,
 	"typescript":                 "bank> go\nbank> show 1\nn1: 7\nbank> show 2\nn1: 13\nbank> ",
+	"lab3.suite.yaml":            "sections: [{name: lab, testset: lab3.csv}]\n",
 	"console.yaml":               "replicas: all\n",
 	"submissions/ann/output.txt": "Set 1\n",
 	"submissions/bob/output.txt": "Set 1\n",
@@ -81,6 +82,11 @@ func runExample(t *testing.T, dir, args string) {
 		testenv.Try(t, dir, "bin/client", "run", "testsets/course.csv", "--sets", "1")
 	case strings.Contains(args, "--compare"):
 		testenv.Run(t, dir, "bin/client", "bench", "--duration", "1s", "--warmup", "0s")
+	case strings.HasPrefix(args, "describe"):
+		testenv.Run(t, dir, "sh", "-c", "mkdir -p ann late/ed && cp bank-client ann && cp bank-client late/ed")
+		if typed = "go\nshow 1\nshow 2\n"; !strings.Contains(args, "--start") {
+			typed = "\n\n./bank-client {testset}\n" + typed
+		}
 	case strings.Contains(args, "--learn"):
 		testenv.Run(t, dir, "rm", "-f", "lab3.console.yaml")
 		typed = "go\nshow 1\nshow 2\n"

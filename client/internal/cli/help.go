@@ -32,7 +32,7 @@ var commandGroups = []struct {
 	commands []string
 }{
 	{"Test your bank", []string{"init", "testsets", "run", "doctor", "shrink", "explore", "view", "expect", "diff", "adapter", "completion"}},
-	{"Grade a class", []string{"grade", "regrade", "transcript", "console", "check"}},
+	{"Grade a class", []string{"grade", "regrade", "transcript", "console", "describe", "check"}},
 	{"Measure", []string{"bench"}},
 }
 

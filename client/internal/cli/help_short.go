@@ -43,6 +43,8 @@ var usualFlags = map[string][]usualFlag{
 	"transcript": {setsFlag, courseFlag, {"--console FILE", "Read the output by this description."}},
 	"console": {{"--learn", "Watch a session, and propose a description."}, {"--start CMD", "The command that starts the program."},
 		{"--servers CMD", "Start this for each node first."}, {"--output FILE", "Write the description to this file."}, courseFlag},
+	"describe": {{"--suite FILE", "The suite that the class is graded by."}, {"--build CMD", "The command that builds the submission."},
+		{"--servers CMD", "Start this for each node first."}, {"--start CMD", "Start the client with this (default: ask)."}},
 	"check": {{"--quiet", "Print only errors and warnings."}, courseFlag},
 	"bench": {{"--duration 10s", "How long to measure."}, {"--rate N", "Start N operations a second (default: all it can take)."},
 		{"--cross PERCENT", "Share of the transfers that are cross-shard."}, {"--read PERCENT", "Share of reads."}, {"--repeat N", "Measure N times, and print the median."}, nodeFlag,

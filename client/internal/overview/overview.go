@@ -31,6 +31,7 @@ type Submission struct {
 	Obstacle string
 	// Attention is why it needs a look, or "". Next is what to do then.
 	Attention, Next string
+	Command         string    // that takes the next step, or ""
 	Majority        *Majority // nil unless it ran by a console
 }
 
