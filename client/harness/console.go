@@ -55,11 +55,12 @@ type consoleRun struct {
 	release     func()    // ends the hold on ahead for a set that is measured, or is nil
 	dropped     time.Time // when sets that ran ahead were stopped
 
-	watch    *load.Watch
-	since    time.Time // when the program was started, or its last set ended
-	beside   bool      // this is a twin, which always shares the machine
-	alone    bool      // nothing else may run now
-	executed sharing   // of the last set
+	watch     *load.Watch
+	since     time.Time // when the program was started, or its last set ended
+	beside    bool      // this is a twin, which always shares the machine
+	repeating bool      // a try that was held up
+	alone     bool      // nothing else may run now
+	executed  sharing   // of the last set
 }
 
 func newConsoleSource(x *run) *consoleRun {

@@ -89,6 +89,7 @@ func (a *consoleAhead) startNext(ctx context.Context) {
 		defer a.mu.Unlock()
 		t.doing = text
 	})
+	c.repeating = a.repeats[i]
 	a.jobs.Go(func() {
 		again := false
 		defer func() {
@@ -107,7 +108,7 @@ func (a *consoleAhead) startNext(ctx context.Context) {
 func (a *consoleAhead) finish(i int, t *aheadTry, again bool) {
 	a.mu.Lock()
 	defer a.mu.Unlock()
-	if t.set != nil && t.set.sharing == heldUp { // the processors were free only when the sets were started
+	if again { // the processors were free only when the sets were started
 		a.limit = max(1, min(a.limit, a.running)-1)
 	}
 	t.ended, a.running, a.lastRan = true, a.running-1, time.Now()

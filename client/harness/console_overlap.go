@@ -81,13 +81,22 @@ func (c *consoleRun) adopt(t *aheadTry) *consoleSet {
 	return s
 }
 
-// sharing says whether other sets or runs have held up the program since a moment.
-func (c *consoleRun) sharing(since time.Time) sharing {
+// excuse returns the delay from which a try that does not pass is repeated. A mistake that shows a second time
+// needs a better excuse.
+func (c *consoleRun) excuse() load.Delay {
+	if c.repeating {
+		return load.LongDelay
+	}
+	return load.ShortDelay
+}
+
+// sharing says whether other sets or runs have caused the program at least some delay since a moment.
+func (c *consoleRun) sharing(since time.Time, least load.Delay) sharing {
 	shared := c.beside || c.ahead.ranSince(since) || c.dropped.After(since) || c.Machine.Shared(since)
 	switch {
 	case !shared || c.alone || !load.Measurable():
 		return unshared
-	case c.heldUp(c.watch, since):
+	case c.delay(c.watch, since) >= least:
 		return heldUp
 	}
 	return unhindered
@@ -95,15 +104,16 @@ func (c *consoleRun) sharing(since time.Time) sharing {
 
 // repeat is called before work is repeated that others have held up, and done after it.
 func (c *consoleRun) repeat(ctx context.Context, alone bool) (done func()) {
-	if !alone || c.alone {
-		return c.Machine.Repeat(ctx, false)
+	c.idle = 0 // that nothing has happened so far must not shorten the next wait
+	wasRepeating, wasAlone, release := c.repeating, c.alone, func() {}
+	if alone = alone && !wasAlone; alone {
+		c.Progress("waiting until nothing else runs")
+		release = c.ahead.hold(ctx)
 	}
-	c.Progress("waiting until nothing else runs")
-	release := c.ahead.hold(ctx)
-	resume := c.Machine.Repeat(ctx, true)
-	c.alone = true
+	resume := c.Machine.Repeat(ctx, alone)
+	c.repeating, c.alone = true, alone || wasAlone
 	return func() {
-		c.alone = false
+		c.repeating, c.alone = wasRepeating, wasAlone
 		resume()
 		release()
 	}
@@ -111,7 +121,7 @@ func (c *consoleRun) repeat(ctx context.Context, alone bool) (done func()) {
 
 // confirm runs a step, and once more alone if it fails while others hold it up.
 func (c *consoleRun) confirm(ctx context.Context, step func() (ok bool)) {
-	if began := time.Now(); !step() && ctx.Err() == nil && c.sharing(began) == heldUp {
+	if began := time.Now(); !step() && ctx.Err() == nil && c.sharing(began, load.LongDelay) == heldUp {
 		defer c.repeat(ctx, true)()
 		step()
 	}

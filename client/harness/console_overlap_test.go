@@ -70,7 +70,7 @@ func newShellRun(t *testing.T, functions, fields string, sets ...string) *shellR
 		t.Fatal(err)
 	}
 	r.Sandbox, r.Dir, r.Machine = &sandbox.Policy{Mode: sandbox.None, Work: r.work}, t.TempDir(), &roomyMachine{}
-	r.contention, r.heldUp = func() float64 { return 1 }, func(*load.Watch, time.Time) bool { return false }
+	r.contention, r.delay = func() float64 { return 1 }, func(*load.Watch, time.Time) load.Delay { return load.NoDelay }
 	return r
 }
 
@@ -159,24 +159,27 @@ func TestConsoleThatNeedsTheMachineRunsInTurn(t *testing.T) {
 func TestHeldUpSetIsRepeated(t *testing.T) {
 	t.Parallel()
 	for name, c := range map[string]struct {
-		shared, held bool
-		wrongTries   int
-		want         string
-		repeats      []bool // whether each was alone
+		shared     bool
+		held       load.Delay
+		wrongTries int
+		want       string
+		repeats    []bool // whether each was alone
 	}{
-		"not held up":           {true, false, 1, "fail", nil},
-		"nothing of ours ran":   {false, true, 1, "fail", nil},
-		"passes":                {true, true, 0, "pass", nil},
-		"passes the next time":  {true, true, 1, "pass", []bool{false}},
-		"passes alone":          {true, true, 2, "pass", []bool{false, true}},
-		"fails also when alone": {true, true, 9, "fail", []bool{false, true}},
+		"not held up":              {true, load.NoDelay, 1, "fail", nil},
+		"briefly, and passes then": {true, load.ShortDelay, 1, "pass", []bool{false}},
+		"briefly, and fails again": {true, load.ShortDelay, 2, "fail", []bool{false}},
+		"nothing of ours ran":      {false, load.LongDelay, 1, "fail", nil},
+		"passes":                   {true, load.LongDelay, 0, "pass", nil},
+		"passes the next time":     {true, load.LongDelay, 1, "pass", []bool{false}},
+		"passes alone":             {true, load.LongDelay, 2, "pass", []bool{false, true}},
+		"fails also when alone":    {true, load.LongDelay, 9, "fail", []bool{false, true}},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			tries := filepath.Join(t.TempDir(), "tries")
 			r := newShellRun(t, fmt.Sprintf("pay() { move $*; [ $1$3 = 17 ] && echo >>%s && [ $(wc -l <%[1]s) -le %d ] && move $*; }", tries, c.wrongTries), "", "(1, 2, 7)")
 			machine := &roomyMachine{shared: c.shared}
-			r.Machine, r.heldUp = machine, func(*load.Watch, time.Time) bool { return c.held }
+			r.Machine, r.delay = machine, func(*load.Watch, time.Time) load.Delay { return c.held }
 			if earlier := r.expect(c.want).Run.Sets[0].Earlier; len(earlier) != len(c.repeats) || !slices.Equal(machine.repeats, c.repeats) {
 				t.Errorf("repeated as %v after %+v", machine.repeats, earlier)
 			}
@@ -184,11 +187,22 @@ func TestHeldUpSetIsRepeated(t *testing.T) {
 	}
 }
 
+// The transfer commits only in the second try, and later than the first one was awaited.
+func TestHeldUpTryIsNotAwaitedAndTheNextOneIs(t *testing.T) {
+	t.Parallel()
+	tried := filepath.Join(t.TempDir(), "tried")
+	r := newShellRun(t, fmt.Sprintf("pay() { [ $1$3 = 17 ] || { move $*; return; }; mkdir %s 2>/dev/null || { (sleep 3; move $*) & }; }", tried), "deadline: 1h", "(1, 2, 7)")
+	r.Machine, r.delay = &roomyMachine{shared: true}, func(*load.Watch, time.Time) load.Delay { return load.LongDelay }
+	if earlier := r.expect("pass").Run.Sets[0].Earlier; len(earlier) != 1 || earlier[0].Verdict != string(check.Unknown) {
+		t.Errorf("earlier tries: %+v", earlier)
+	}
+}
+
 func TestHeldUpSetAheadEndsAlone(t *testing.T) {
 	t.Parallel()
 	r := newShellRun(t, "pay() { move $*; [ $1$3 = 17 ] && move $*; }", "", "(1, 2, 1)", "(1, 2, 7)", "(1, 2, 2)")
 	r.overlap()
-	r.Machine, r.heldUp = &roomyMachine{shared: true}, func(*load.Watch, time.Time) bool { return true }
+	r.Machine, r.delay = &roomyMachine{shared: true}, func(*load.Watch, time.Time) load.Delay { return load.LongDelay }
 	sets := r.expect("pass fail pass").Run.Sets
 	if beside := sets[2].Started < sets[1].Ended && sets[1].Started < sets[2].Ended; len(sets[1].Earlier) != maxHeldUp || beside {
 		t.Errorf("%+v", sets)
@@ -209,7 +223,12 @@ func TestReplaySkipsTheWaitOfAFailedSet(t *testing.T) {
 		}
 	}
 	r.plan.KeepState, r.Machine = true, &roomyMachine{shared: true}
-	r.heldUp = func(*load.Watch, time.Time) bool { _, err := os.Stat(tried); return err == nil }
+	r.delay = func(*load.Watch, time.Time) load.Delay {
+		if _, err := os.Stat(tried); err != nil {
+			return load.NoDelay
+		}
+		return load.LongDelay
+	}
 	if res := r.expect("fail pass"); len(res.Run.Sets[1].Earlier) != 1 || waits[0].Load() == 0 || waits[1].Load() > 0 {
 		t.Errorf("%d waits, and %d in the replay: %+v", waits[0].Load(), waits[1].Load(), res.Run.Sets)
 	}

@@ -45,6 +45,7 @@ type consoleSet struct {
 	parts    []transcript.Part    // that record was read from
 	assessed func() judge.Reading // what the loop makes of record
 	hung     bool                 // the client has not ended the set by the deadline
+	replay   bool                 // to rebuild kept balances
 	replays  *ending              // how the set ended before, if it is replayed and did not pass
 	moved    time.Duration        // from the first reading until the last change
 	sharing  sharing
@@ -59,8 +60,8 @@ type ending struct {
 
 // observe runs the set at position i in the present session.
 func (c *consoleRun) observe(ctx context.Context, i int) *consoleSet {
-	s := &consoleSet{consoleRun: c, set: &c.plan.Sets[i]}
-	if c.plan.KeepState && i < len(c.res.Verdicts) {
+	s := &consoleSet{consoleRun: c, set: &c.plan.Sets[i], replay: c.plan.KeepState && i < len(c.res.Verdicts)}
+	if s.replay {
 		c.do("replaying set %d", s.set.Number)
 		if e, failed := c.endings[i]; failed {
 			s.replays = &e
@@ -71,7 +72,7 @@ func (c *consoleRun) observe(ctx context.Context, i int) *consoleSet {
 	started := time.Since(c.res.Run.Started)
 	s.failed = s.fill(ctx, i)
 	s.record.Started, s.record.Ended = started, time.Since(c.res.Run.Started)
-	s.sharing, c.since = c.sharing(c.since), time.Now()
+	s.sharing, c.since = c.sharing(c.since, c.excuse()), time.Now()
 	return s
 }
 
@@ -145,6 +146,10 @@ func (s *consoleSet) settle(ctx context.Context) error {
 			if done, err := s.decide(same, lasting, late); done {
 				return err
 			}
+			if lasting && s.willBeRepeated() {
+				s.record.Console.Doubt = "the balances were not right yet, and other programs had held up the bank"
+				return nil
+			}
 			// The verdict of a replayed set stands, so it only has to get as far as it did.
 			if e := s.replays; e != nil && (maps.Equal(now, e.balances) || lasting && time.Since(began) >= 2*e.moved) {
 				return nil
@@ -192,6 +197,12 @@ func (s *consoleSet) decide(same int, lasting, late bool) (bool, error) {
 		return true, nil
 	}
 	return late, nil
+}
+
+// willBeRepeated reports whether a first try cannot count as it is. The next one has the whole deadline.
+func (s *consoleSet) willBeRepeated() bool {
+	first := !s.repeating && !s.replay && !s.Once && s.Before == nil
+	return first && s.assessed().Verdict != check.Pass && s.consoleRun.sharing(s.since, s.excuse()) == heldUp
 }
 
 // concluded reports whether every transfer of a set that passes has committed or is known to be over.

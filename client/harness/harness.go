@@ -114,9 +114,9 @@ type Options struct {
 	Progress func(string)
 	Hooks
 
-	contention func() float64                    // replaces launch.Contention, for tests
-	copies     func(*launch.Processes) int       // replaces their Copies, for tests
-	heldUp     func(*load.Watch, time.Time) bool // replaces its HeldUp, for tests
+	contention func() float64                          // replaces launch.Contention, for tests
+	copies     func(*launch.Processes) int             // replaces their Copies, for tests
+	delay      func(*load.Watch, time.Time) load.Delay // replaces its Delay, for tests
 }
 
 // Result is the outcome of a run.
@@ -181,8 +181,8 @@ func Run(ctx context.Context, p *plan.Plan, o Options) (res *Result, err error) 
 	if o.copies == nil {
 		o.copies = (*launch.Processes).Copies
 	}
-	if o.heldUp == nil {
-		o.heldUp = (*load.Watch).HeldUp
+	if o.delay == nil {
+		o.delay = (*load.Watch).Delay
 	}
 	if o.Machine == nil && o.Console != nil {
 		o.Machine = onlyRun{load.NewGate()}

@@ -10,7 +10,7 @@ const (
 	gateWindow = 300 * time.Millisecond
 	// freeBelow is the share of the processors that may be in use then. The rest is for the start, and for
 	// the moments at which the banks that wait have work.
-	freeBelow = 0.6
+	freeBelow = 0.5
 	// memoryShare: banks start while they have taken less than one part in so many of the memory. The last one
 	// may be as large as all before it.
 	memoryShare = 3

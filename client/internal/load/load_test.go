@@ -38,10 +38,10 @@ func TestRoom(t *testing.T) {
 		freeKB int
 		want   bool
 	}{
-		"idle":                  {0, 900, true},
-		"one processor is free": {1000 * ms, 700, true},
-		"busy":                  {1400 * ms, 900, false},
-		"memory is taken":       {0, 500, false},
+		"idle":            {0, 900, true},
+		"most are free":   {800 * ms, 700, true},
+		"busy":            {1400 * ms, 900, false},
+		"memory is taken": {0, 500, false},
 	} {
 		s := newSystem()
 		g := newGate(ReadResources(s, 2))
@@ -89,13 +89,13 @@ func TestHeldUp(t *testing.T) {
 	for name, c := range map[string]struct {
 		ran, waited time.Duration // each of a process and its child
 		others      time.Duration
-		want        bool
+		want        Delay
 	}{
-		"sleeps on a busy machine":       {ms, 20 * ms, 1000 * ms, false},
-		"waits for others":               {50 * ms, 300 * ms, 900 * ms, true},
-		"waits for itself":               {480 * ms, 400 * ms, 40 * ms, false},
-		"has most of the machine":        {350 * ms, 200 * ms, 300 * ms, false},
-		"waits briefly for much of load": {10 * ms, 100 * ms, 980 * ms, false},
+		"sleeps on a busy machine":       {ms, 20 * ms, 1000 * ms, NoDelay},
+		"waits for others":               {50 * ms, 300 * ms, 900 * ms, LongDelay},
+		"waits for itself":               {480 * ms, 400 * ms, 40 * ms, NoDelay},
+		"has most of the machine":        {350 * ms, 200 * ms, 300 * ms, NoDelay},
+		"waits briefly for much of load": {10 * ms, 100 * ms, 980 * ms, ShortDelay},
 	} {
 		s := newSystem()
 		r := ReadResources(s, 2)
@@ -105,8 +105,8 @@ func TestHeldUp(t *testing.T) {
 		s.write("proc/7/task/7/children", "8 ")
 		s.write("proc/8/task/8/schedstat", "%d %d 1\n", c.ran, c.waited)
 		s.use(time.Second + 2*c.ran + c.others)
-		if now := r.sample(7); now.heldUp(&before) != c.want || len(now.threads) != 2 {
-			t.Errorf("%s: want %t of %+v", name, c.want, now)
+		if now := r.sample(7); now.delay(&before) != c.want || len(now.threads) != 2 {
+			t.Errorf("%s: want %d of %+v", name, c.want, now)
 		}
 	}
 }

@@ -12,20 +12,30 @@ import (
 const (
 	// watchWindow is the time between two looks at the processes.
 	watchWindow = 500 * time.Millisecond
-	// longWait is the time that a thread must have waited within a window. It is the shortest election timeout
-	// that the Raft paper recommends (section 5.2).
-	longWait = 150 * time.Millisecond
+	// shortWait and longWait are the times that a thread has waited within a window. The first can decide a race,
+	// and the second is a usual election timeout.
+	shortWait, longWait = 50 * time.Millisecond, 150 * time.Millisecond
 	// slowed is how many times faster the processes must have been able to run alone.
 	slowed = 2
+)
+
+// Delay says how badly processes were held up.
+type Delay int
+
+// The delays.
+const (
+	NoDelay Delay = iota
+	ShortDelay
+	LongDelay
 )
 
 // Watch notices when other programs hold up a tree of processes. The kernel counts how long each thread has
 // waited for a processor, so that costs no test computation, and covers all of a run. Waiting that the processes
 // cause each other does not count: they would have it alone too. The zero value is ready, and nil does nothing.
 type Watch struct {
-	mu     sync.Mutex
-	look   func() // takes a sample now, or is nil
-	heldAt time.Time
+	mu   sync.Mutex
+	look func()                   // takes a sample now, or is nil
+	seen [LongDelay + 1]time.Time // when each delay was seen last
 }
 
 // Follow watches a process and its descendants until stop is called. One is followed at a time.
@@ -40,15 +50,12 @@ func (w *Watch) Follow(pid int) (stop func()) {
 	var timer *time.Timer
 	w.look = func() {
 		now := r.sample(pid)
-		if now.heldUp(&last) {
-			w.heldAt = time.Now()
-		}
-		last = now
+		w.seen[now.delay(&last)], last = time.Now(), now
 		timer.Reset(watchWindow)
 	}
-	timer = time.AfterFunc(watchWindow, func() { w.HeldUp(time.Time{}) })
+	timer = time.AfterFunc(watchWindow, func() { w.Delay(time.Time{}) })
 	return func() {
-		w.HeldUp(time.Time{})
+		w.Delay(time.Time{})
 		w.mu.Lock()
 		defer w.mu.Unlock()
 		w.look = nil
@@ -56,14 +63,18 @@ func (w *Watch) Follow(pid int) (stop func()) {
 	}
 }
 
-// HeldUp reports whether the processes were held up between a moment and now.
-func (w *Watch) HeldUp(since time.Time) bool {
+// Delay returns the worst one between a moment and now.
+func (w *Watch) Delay(since time.Time) Delay {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	if w.look != nil {
 		w.look()
 	}
-	return w.heldAt.After(since)
+	d := LongDelay
+	for d > NoDelay && !w.seen[d].After(since) {
+		d--
+	}
+	return d
 }
 
 // times are those that a thread has had a processor, and has waited for one.
@@ -90,8 +101,8 @@ func (r *Resources) sample(pid int) sample {
 	return s
 }
 
-// heldUp reports whether a thread has waited long since an earlier sample, and other programs are the reason.
-func (s *sample) heldUp(before *sample) bool {
+// delay says how long a thread has waited since an earlier sample, if other programs are the reason.
+func (s *sample) delay(before *sample) Delay {
 	var ran, waited, longest time.Duration
 	for id, now := range s.threads {
 		then := before.threads[id]
@@ -99,5 +110,11 @@ func (s *sample) heldUp(before *sample) bool {
 	}
 	// Alone, they would have had what they waited for, as far as others have used it.
 	lost := min(waited, s.used-before.used-ran)
-	return min(longest, lost) >= longWait && ran+lost >= slowed*ran
+	switch wait := min(longest, lost); {
+	case wait < shortWait || ran+lost < slowed*ran:
+		return NoDelay
+	case wait < longWait:
+		return ShortDelay
+	}
+	return LongDelay
 }
