@@ -149,8 +149,10 @@ func (f *flight) nameEffect(c *record.Call, paid, received int64, resent bool) *
 		return blame(doneAnyway, c, "%s answered %s, and the transfer took effect all the same%s", c.Node, c.Outcome, f.faults())
 	case paid == received && f.mute(c.Node, c.Start, c.End) && f.deposed(c):
 		return blame(earlyAnswer, c, "%s answered committed while its messages to its cluster were held; under the next leader the transfer was gone", c.Node)
-	case paid == received && c.Kind == "cross" && coordinator == c.Node:
+	case paid == received && (c.Kind == "cross" && coordinator == c.Node || f.rivalled(c)):
 		return suspecting(blame(lost, c, "%s answered committed, and under the next leader the transfer was gone%s", c.Node, f.faults()), earlyAnswer, lostByLeader)
+	case paid == received && f.restartedAfter(c):
+		return suspecting(blame(lost, c, "%s answered committed, and after a restart the transfer was gone%s", c.Node, f.faults()), memoryLost, lostByLeader)
 	case paid == received && f.deposed(c):
 		return blame(lostByLeader, c, "%s answered committed, and under the next leader the transfer was gone%s", c.Node, f.faults())
 	case paid == received:
@@ -212,6 +214,28 @@ func (f *flight) deposed(c *record.Call) bool {
 		return (e.Kind == record.EventOf(testset.Kill) || e.Kind == record.EventOf(testset.Restart)) && e.At >= c.Start && slices.Contains(e.Nodes, c.Node)
 	}) || known && slices.ContainsFunc(f.set.Nodes, func(n record.Node) bool {
 		return n.Live && n.Cluster == f.set.Topology.Clusters[cluster].ID && n.Leader != "" && n.Leader != c.Node
+	})
+}
+
+// restartedAfter reports whether a node of the answering cluster was restarted after the start of a call.
+func (f *flight) restartedAfter(c *record.Call) bool {
+	_, cluster, _ := f.set.Topology.Lookup(c.Node)
+	return slices.ContainsFunc(f.set.Events, func(e record.Event) bool {
+		return e.Kind == record.EventOf(testset.Restart) && e.At >= c.Start && slices.ContainsFunc(e.Nodes, func(id string) bool {
+			_, at, _ := f.set.Topology.Lookup(id)
+			return at == cluster
+		})
+	})
+}
+
+// rivalled reports whether another node of the cluster committed a transfer while a call was under way.
+// The call's node may then have answered without a majority.
+func (f *flight) rivalled(c *record.Call) bool {
+	_, cluster, _ := f.set.Topology.Lookup(c.Node)
+	return slices.ContainsFunc(f.set.Calls, func(other record.Call) bool {
+		_, at, known := f.set.Topology.Lookup(other.Node)
+		overlaps := other.Start < c.End && c.Start < other.End
+		return known && at == cluster && other.Node != c.Node && other.Outcome == outcome.Committed && overlaps
 	})
 }
 
@@ -335,10 +359,14 @@ var leftovers = map[leftover]string{leftPrepared: "prepared transfers without a 
 // unfinished finds a bank that does not go on after the faults.
 func (f *flight) unfinished() *Cause {
 	left, refused := f.failed(kindCleanEnd), f.failed(kindProgress)
+	m := locked // a lock alone does not show that a transfer is still open
+	if slices.ContainsFunc(f.findings, func(c finding) bool { return c.kind == kindCleanEnd && fails(c) && c.leftover != leftLocks }) {
+		m = blocked
+	}
 	for i := range f.set.Calls {
 		switch c := &f.set.Calls[i]; {
 		case left != nil && c.Kind == "cross" && !slices.Contains(f.set.Midflight.Due, i):
-			return blame(blocked, c, "after the faults had ended, %s still had %s: %s%s", left.node, cmp.Or(leftovers[left.leftover], left.leftover.String()), left.seen, f.faults())
+			return blame(m, c, "after the faults had ended, %s still had %s: %s%s", left.node, cmp.Or(leftovers[left.leftover], left.leftover.String()), left.seen, f.faults())
 		case refused != nil && c.Command.Line == refused.lines[0]:
 			return blame(unavailable, c, "%s, although nothing was held any more%s", c.Outcome, f.faults())
 		}
