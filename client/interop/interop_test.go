@@ -113,11 +113,12 @@ func TestVariants(t *testing.T) {
 			t.Parallel()
 			slots <- struct{}{}
 			defer func() { <-slots }()
-			// Repeat a run only if its verdict is unknown or the nodes did not start. A busy
-			// machine can cause both, but not a wrong result.
+			// Repeat a run only if its verdict is unknown, the nodes did not start, or a mid-flight
+			// fault has missed its moment. A busy machine can cause these, but not a wrong result.
 			for again := 2; ; again-- {
 				code, wrong, messageText := v.try(t, root, client)
-				if (code == check.ExitUnknown || code == check.ExitNodes) && v.exit != code && again > 0 {
+				missed := code == check.ExitPass && slices.Contains([]string{"midflight.csv", "restarts.csv"}, filepath.Base(v.testset))
+				if (code == check.ExitUnknown || code == check.ExitNodes || missed) && v.exit != code && again > 0 {
 					t.Logf("exit code %d, repeated:\n%s", code, messageText)
 					continue
 				}

@@ -41,6 +41,9 @@ func firstFaults(p Point, restarts bool) []fault {
 		all = append(all, fault{name: "the followers of " + p.at.cluster + " restart", kind: "a restart", target: p.at,
 			begin: []string{"Restart(" + p.at.followers() + ")", "Wait(leader " + p.at.cluster + ")"}})
 	}
+	if p.link == p.at.replies() && p.at.nodes >= 3 {
+		all = append(all, twoCandidates(p.at))
+	}
 	if t := p.transfer; len(p.hops) == 0 && p.link == t.from.cluster+" > "+t.to.cluster {
 		all = append(all, latePrepares(t)...)
 	}
@@ -81,6 +84,16 @@ func twoLeaders(s side) fault {
 			"Wait(leader " + s.followers() + ")", release(leader + " | " + s.cluster + ".others")},
 		end: []string{start(s.other, s.item, 2) + " at " + leader + " within 1s", start(s.other, s.item, 3) + " at " + s.cluster + ".successor within 1s",
 			quiet, read(s.other) + " at " + leader + " within 1s", quiet}}
+}
+
+// twoCandidates lets two followers campaign without hearing of each other. The old leader, which has
+// heard no reply for long enough to resign, gets both requests before either candidate gets its answer.
+func twoCandidates(s side) fault {
+	a, b := s.cluster+".follower1", s.cluster+".follower2"
+	return fault{name: "two followers of " + s.cluster + " campaign at once", kind: "two candidates", own: true, end: []string{
+		hold(a + " | " + b), "Wait(2s)", hold(s.proposals()), "Drop(" + s.replies() + ")",
+		awaitHeld(a + " > " + b), awaitHeld(b + " > " + a), release(s.proposals()), quiet,
+		start(s.other, s.item, 2) + " at " + a + " within 1s", start(s.other, s.item, 3) + " at " + b + " within 1s", quiet}}
 }
 
 // onlyOnDisk leaves of a chosen entry only what the followers wrote before they acknowledged it.

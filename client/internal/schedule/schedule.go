@@ -37,7 +37,11 @@ func NewGenerator(points []Point, seed uint64, restarts bool) *Generator {
 	g := &Generator{rng: rand.New(rand.NewPCG(seed, 0))}
 	for _, p := range points {
 		for rounds := 1; rounds <= maxElectionRounds && p.at.nodes >= 3; rounds++ {
-			g.situations[1] = append(g.situations[1], situation{Point: p, fault: stoppedElection(p.at, rounds)})
+			k := 1
+			if p.lacking > 0 { // such a point is about the next leader, so a short search has to get there
+				k = 0
+			}
+			g.situations[k] = append(g.situations[k], situation{Point: p, fault: stoppedElection(p.at, rounds)})
 		}
 		if p.link == p.at.proposals() && len(p.hops) <= 1 && p.at.nodes >= 3 {
 			g.situations[0] = append(g.situations[0], situation{Point: p, fault: oldLog(p.at, 2)}, situation{Point: p, fault: oldLog(p.at, 7)})

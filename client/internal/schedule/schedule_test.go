@@ -64,7 +64,8 @@ func TestEveryKindComesBeforeAnyRepeats(t *testing.T) {
 		seen[g.Next().Kind] = true
 	}
 	for _, kind := range []string{"amounts that together overdraw", "equal transfers as separate requests", "several coordinators at one participant",
-		"logs of different length and age", "a restart", "a very late prepare"} {
+		"logs of different length and age", "a restart", "a very late prepare",
+		"two leaders", "two candidates", "an entry only on disk", "a stopped election"} {
 		if !seen[kind] {
 			t.Errorf("the first %d schedules lack %s: %v", len(g.Kinds()), kind, seen)
 		}
