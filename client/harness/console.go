@@ -253,6 +253,7 @@ func (c *consoleRun) execute(ctx context.Context, i int) (record.Set, error) {
 		}
 		return *r, nil
 	}
+	calibratedBefore := c.calibrated
 	if ctx.Err() == nil && !c.worksSeparate(ctx, s) && ctx.Err() == nil {
 		if err := c.reopen(ctx, i); err != nil {
 			r.Console.Doubt = err.Error()
@@ -272,7 +273,7 @@ func (c *consoleRun) execute(ctx context.Context, i int) (record.Set, error) {
 	// The first set after a start may also have come too early.
 	early := ctx.Err() == nil && i == c.first && !c.reads && (judged.Mendable || r.Console.Crashed != "")
 	c.doubted = c.doubted || fails && !proven && r.Console.Crashed == "" && !transcript.ShowsItRan(r)
-	if (early || c.doubted) && !c.calibrated && c.Console.TakesTestSet() {
+	if (early || c.doubted) && !calibratedBefore && c.Console.TakesTestSet() {
 		failed = errors.Join(failed, c.stop())
 		if c.calibrate(ctx); early && c.trial != nil && c.trial.WarmUp > 0 && c.open(ctx, i) == nil {
 			return c.execute(ctx, i)

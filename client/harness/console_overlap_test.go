@@ -156,6 +156,15 @@ func TestConsoleThatNeedsTheMachineRunsInTurn(t *testing.T) {
 	}
 }
 
+// The bank loses what is sent before its first election. The sets that ran ahead without a pause must not count.
+func TestSetsAheadGetThePauseThatTheCalibrationFinds(t *testing.T) {
+	testenv.Long(t)
+	t.Parallel()
+	r := newShellRun(t, "(sleep 1; touch leader) &\npay() { [ -e leader ] && move $*; }", "deadline: 9s", "(1, 2, 1)", "(1, 2, 2)")
+	r.overlap()
+	r.expect("pass pass")
+}
+
 func TestHeldUpSetIsRepeated(t *testing.T) {
 	t.Parallel()
 	for name, c := range map[string]struct {
