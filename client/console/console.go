@@ -28,7 +28,7 @@
 //	diagnose.go   Diagnose: finding the field that makes it fail
 //	confirm.go    Confirm: replaying what was learned from a session
 //	majority.go   TryMajority: a transfer after most processes of a cluster were killed
-//	record.go     Record: a session that a person has with the program
+//	record*.go    Record: a session that a person has with the program
 package console
 
 import (

@@ -104,7 +104,7 @@ func TestLearnedDescriptionJudgesRightly(t *testing.T) {
 		}
 		p := newProject(t, twoSets)
 		p.write("in/tests.csv", twoSets)
-		base := strings.Replace(h.start(""), "testset: in/tests.csv\n", "", 1) // which is to be found
+		base := strings.NewReplacer("testset: in/tests.csv\n", "", "read_from: node{number}.log\n", "").Replace(h.start("")) // which are to be found
 		o := p.options(base)
 		recording, err := console.Record(t.Context(), o, strings.NewReader(typed), false, io.Discard)
 		if err != nil {

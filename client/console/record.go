@@ -55,6 +55,9 @@ func recordOnce(ctx context.Context, o Options, lines <-chan string, person bool
 	s.Progress("")
 	showWaiting(out, s.waiting())
 	r := &recorder{Session: s, out: out, at: s.client, typedAt: time.Now(), shown: map[*terminal]int{}, prompts: map[*terminal][]string{}}
+	if s.copied != "" {
+		r.files = watchFiles(s.policy.Work)
+	}
 	err = r.run(ctx, lines, person)
 	r.After, r.LeftFiles = r.take(), s.copied != "" && s.leftFiles()
 	return &r.Recording, err
@@ -92,6 +95,7 @@ type recorder struct {
 	out     io.Writer
 	at      *terminal // where the last line was typed
 	typedAt time.Time
+	files   *fileWatch             // nil if the project was not copied
 	shown   map[*terminal]int      // bytes since the last line that were copied to out
 	prompts map[*terminal][]string // unfinished lines at which something was typed
 }
@@ -192,6 +196,8 @@ func (r *recorder) take() string {
 			others = append(others, t.part(true))
 		}
 	}
-	r.Others = append(r.Others, others)
+	if r.Others = append(r.Others, others); r.files != nil {
+		r.Files = append(r.Files, r.files.growth())
+	}
 	return r.client.part(true).Text
 }

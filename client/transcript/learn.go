@@ -32,6 +32,9 @@ func Proposals(r *Recording, run *Run, base string) []*Proposal {
 	if all == nil {
 		all = append(all, l.bestReading(given, l.partsByHeading(r.Text())))
 	}
+	if right, _, _ := all[0].agreed(); right == 0 && !given.given("read_from") {
+		return append(l.fromFiles(r, base), all...)
+	}
 	return all
 }
 
@@ -98,7 +101,8 @@ func (l *learner) distinct() (all []*step) {
 }
 
 func (s *step) same(o *step) bool {
-	return slices.Equal(s.lines, o.lines) && (s.question == o.question || s.process != "")
+	ahead := (s.question == "" || o.question == "") && s.typed[0] != "" // of a prompt that had not come yet
+	return slices.Equal(s.lines, o.lines) && (s.question == o.question || s.process != "" || ahead)
 }
 
 // answer returns the output of a command in its own terminal, and if wanted in those of the nodes.
@@ -189,7 +193,7 @@ func (s *step) label() string {
 func (l *learner) promptOf(ask *step) (prompt string) {
 	count := map[string]int{}
 	for _, s := range l.commands {
-		if s.process == "" && (ask.process != "" || slices.Equal(s.lines, ask.lines)) {
+		if s.process == "" && s.question != "" && (ask.process != "" || slices.Equal(s.lines, ask.lines)) {
 			if count[s.question]++; count[s.question] >= count[prompt] {
 				prompt = s.question
 			}

@@ -19,6 +19,8 @@ type Recording struct {
 	// Others has what the other processes printed before each typed line, and after the last. It may
 	// be nil. A line that was typed to one of them begins with its name, as in "@n1 PrintDB".
 	Others [][]Part
+	// Files has, in the same way, what the files of the project gained. Part.File is the path. It may be nil.
+	Files [][]Part
 	// LeftFiles: the program has written to its directory.
 	LeftFiles bool
 	// Timings has an entry for each typed line. It may be nil.

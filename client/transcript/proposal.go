@@ -35,6 +35,15 @@ type Field struct {
 	Why  string
 }
 
+// line returns the field with its comment.
+func (f Field) line() string {
+	word := "guess"
+	if f.Sure {
+		word = "sure"
+	}
+	return fmt.Sprintf("%-36s # %s: %s\n", f.Text, word, f.Why)
+}
+
 // YAML returns the description.
 func (p *Proposal) YAML(start string) string {
 	var b strings.Builder
@@ -43,11 +52,7 @@ func (p *Proposal) YAML(start string) string {
 	}
 	b.WriteString(p.base)
 	for _, f := range p.Fields {
-		word := "guess"
-		if f.Sure {
-			word = "sure"
-		}
-		fmt.Fprintf(&b, "%-36s # %s: %s\n", f.Text, word, f.Why)
+		b.WriteString(f.line())
 	}
 	for _, text := range p.leftOut {
 		fmt.Fprintf(&b, "# left out: %s\n", text)
