@@ -45,7 +45,7 @@ type ownState int
 
 const (
 	unproven ownState = iota
-	// ownReplicas: the node that was down lacks a transfer that the others show.
+	// ownReplicas: the node that was down shows the balance from before a transfer that the others have.
 	ownReplicas
 	// sameForAll: it shows the transfer too. It has caught up, or the answer is the leader's.
 	sameForAll
@@ -56,17 +56,22 @@ func (c *Calibration) ownState(d *Console, answers []Part) ownState {
 	if len(c.Sets) < 2 || c.Sets[1].Live == nil || d.OneReplica {
 		return unproven
 	}
-	set, state := &c.Sets[1], unproven
+	set, moved, behind := &c.Sets[1], false, false
 	item := set.Commands[0].To
 	want := serialBalances(set, c.Topology)[item]
 	for _, b := range d.ReadSet(answers, set, c.Topology).Balances {
-		switch {
-		case b.Item != item || b.Balance != want:
-		case !isLive(set, b.Node):
+		switch live := isLive(set, b.Node); {
+		case b.Item != item:
+		case !live && b.Balance == want:
 			return sameForAll
+		case live:
+			moved = moved || b.Balance == want
 		default:
-			state = ownReplicas
+			behind = b.Balance == c.Topology.Balance(item)
 		}
 	}
-	return state
+	if moved && behind {
+		return ownReplicas
+	}
+	return unproven
 }

@@ -12,6 +12,7 @@ type listings struct {
 	listed      map[string]record.Printed // a line of each node's table
 	headings    []record.Printed          // of tables that may have no rows
 	saysChanged bool                      // the output says that its tables are of this kind
+	tableLast   bool                      // the last balances came from a table, and not from the answer about an item
 	stray       bool                      // a row stood below the heading of another cluster's node
 }
 
@@ -59,6 +60,18 @@ func (r *reading) addUnchanged(items []int64, start map[int64]int64) {
 			}
 		}
 	}
+	rows := map[string]int{}
+	for at := range r.balances {
+		rows[at.node] += points(!r.answered[at], 1)
+	}
+	var omitted []place
+	for node := range r.listed {
+		for _, item := range items {
+			if before, changed := start[item]; (!changed || before == r.t.Balance(item)) && r.omits(place{node, item}, rows) {
+				omitted = append(omitted, place{node, item})
+			}
+		}
+	}
 	for node, line := range r.listed {
 		line.Text = "not among the changed items: " + line.Text
 		for _, item := range items {
@@ -69,4 +82,25 @@ func (r *reading) addUnchanged(items []int64, start map[int64]int64) {
 			}
 		}
 	}
+	for _, at := range omitted {
+		b := r.balances[at]
+		b.Text += ", but the node's table of changed items lacks the item"
+		r.unreadAt[at] = b
+		delete(r.balances, at)
+	}
+}
+
+// omits reports whether a node's table lacks an item that an earlier answer has shown as changed there. That answer may
+// be the leader's. A longer table of another node must have the item, since tables may be cut to a length.
+func (r *reading) omits(at place, rows map[string]int) bool {
+	if !r.tableLast || !r.answered[at] || r.balances[at].Balance == r.t.Balance(at.item) {
+		return false
+	}
+	for node := range r.listed {
+		other := place{node, at.item}
+		if _, shown := r.balances[other]; shown && !r.answered[other] && rows[node] > rows[at.node] {
+			return true
+		}
+	}
+	return false
 }

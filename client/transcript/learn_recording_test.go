@@ -149,3 +149,43 @@ func TestNoOutcomeIsLearnedFromAnotherRequestsLine(t *testing.T) {
 		t.Error(fields)
 	}
 }
+
+func TestPausesAndLinesTypedAhead(t *testing.T) {
+	for text, want := range map[string]string{
+		"> |go|> |b 21|A!> |go|working\n|b 31|B!> ":                    "^> ; []",
+		"> |go|Hit a key\n||> |b 21|A!> |go|Hit a key\n||> |b 31|B!> ": "^> ; [Hit a key]",
+	} {
+		c := Learn(session(text), twoSetRun(t)).Console
+		var questions []string
+		for _, a := range c.Answers {
+			questions = append(questions, a.Question.String())
+		}
+		got := strings.ReplaceAll(fmt.Sprint(c.Prompt, "; ", questions), "(?m)", "")
+		if got != want || fmt.Sprint(c.Next, c.Ask) != "go[[b {item}]]" {
+			t.Errorf("%q: got %s, next %q, ask %q", text, got, c.Next, c.Ask)
+		}
+	}
+}
+
+// The command for one item may ask the leader, so it must not hide that a replica's own table lacks the item.
+func TestTableThatContradictsAnAnswerByOmission(t *testing.T) {
+	top, set := topology.Default(), &parseSets(t, "1,\"(21, 22, 2)\"\n").Sets[0]
+	answer := Part{Text: "n1: 8, n2: 8, n3: 8\n", Item: "21", Asked: true}
+	for name, c := range map[string]struct {
+		table      string
+		tableFirst bool
+		unread     int
+	}{
+		"a shorter table":                 {table: "n1: {21: 8, 22: 12}\nn2: {21: 8, 22: 12}\nn3: {22: 12}\n", unread: 1},
+		"tables that are cut to a length": {table: "n1: {21: 8}\nn2: {21: 8}\nn3: {22: 12}\n"},
+		"the answer is the last word":     {table: "n1: {21: 8, 22: 12}\nn2: {21: 8, 22: 12}\nn3: {22: 12}\n", tableFirst: true},
+	} {
+		parts := []Part{answer, {Text: c.table, Asked: true}}
+		if c.tableFirst {
+			slices.Reverse(parts)
+		}
+		if shown := (&Console{ChangedOnly: true}).ReadSet(parts, set, top); len(shown.Unread) != c.unread {
+			t.Errorf("%s: %+v", name, shown)
+		}
+	}
+}

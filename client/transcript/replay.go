@@ -58,7 +58,7 @@ func (r *replay) confirm(state func(d *Console, command int) ownState) *Proposal
 		kept = r.companions(main, sources)
 		p = r.asking(p, kept)
 	}
-	if main.changed && !slices.ContainsFunc(sources, func(s *source) bool { return !s.table && slices.Contains(kept, s.command) }) {
+	if main.changed {
 		p = p.with(guess("tables", "changed", "they lack an item that no transfer names"))
 	}
 	if p = p.with(); p == nil {

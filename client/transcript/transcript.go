@@ -282,7 +282,7 @@ func (r *reading) keepFound() {
 		case b.valid:
 			r.balances[at], r.answered[at] = b.Printed, b.Item == r.asked
 			delete(r.unreadAt, at)
-			if r.asked == 0 {
+			if r.tableLast = r.asked == 0; r.tableLast {
 				r.listed[b.Node] = b.Printed
 			}
 		default:
