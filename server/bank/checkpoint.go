@@ -38,6 +38,10 @@ const (
 	maxTake = 9 * pageItems
 	// outcomeSize: timestamp, outcome and transfer.
 	outcomeSize = 8 + 1 + 24
+	// preparedSize, at most: index, origin, the two balances of the undo record, and P.
+	preparedSize = 8 + 10 + 16 + Size
+	// decisionSize: transaction, participant and its seq.
+	decisionSize = txnSize + 2 + 8
 )
 
 // snapshot is a checkpoint that is being encoded.
@@ -201,15 +205,15 @@ func (s *State) appendBalances(b []byte, page int) []byte {
 
 // appendTransactions appends what is prepared and decided, and the number of sessions.
 func (s *State) appendTransactions(b []byte) []byte {
+	b = slices.Grow(b, 12+s.prepared.Len()*preparedSize+s.decided.Len()*decisionSize)
 	b = order.AppendUint32(b, uint32(s.prepared.Len()))
 	for _, seq := range s.PreparedSeqs() {
 		p := s.prepared.Get(seq)
-		u := s.undo.Get(seq)
 		b = order.AppendUint64(b, p.Index)
 		b = order.AppendUint64(b, p.Origin.Counter)
 		b = order.AppendUint16(b, uint16(p.Origin.Node))
-		b = order.AppendUint64(b, uint64(u.Before))
-		b = order.AppendUint64(b, uint64(u.After))
+		b = order.AppendUint64(b, uint64(p.undo.Before))
+		b = order.AppendUint64(b, uint64(p.undo.After))
 		if b = p.Append(b); s.version() > version1 && p.Since == 0 {
 			b = order.AppendUint64(b, 0) // all have the same size
 		}
@@ -410,15 +414,12 @@ func (s *State) readTransactions(r *reader, entry int) error {
 			return err
 		}
 		u.Item = p.Item()
-		if p.Role == RoleParticipant {
-			s.participated.Set(p.Txn, p.Seq)
-		} else {
+		if p.Role != RoleParticipant {
 			s.coordinated.Set(p.Txn.Request, p.Seq)
 		}
-		s.prepared.Set(p.Seq, p)
-		s.undo.Set(p.Seq, u)
+		s.keepPrepared(p, u)
 	}
-	for range r.count(uint64(r.u32()), txnSize+10) {
+	for range r.count(uint64(r.u32()), decisionSize) {
 		d := Decision{Txn: decodeTxn(r.take(txnSize))}
 		d.Peer, d.PeerSeq = ids.Cluster(r.u16()), r.u64()
 		s.decided.Set(d.Txn, delivery{d.Peer, d.PeerSeq})
@@ -440,7 +441,7 @@ func (s *State) readSessions(r *reader) {
 			ts := r.u64()
 			o := cached{outcome: Outcome(r.u8())}
 			o.transfer = ids.Transfer{From: int64(r.u64()), To: int64(r.u64()), Amount: int64(r.u64())}
-			ses.outcomes.Set(ts, o)
+			ses.setOutcome(ts, o)
 		}
 		if c.get(ses.client) != nil {
 			r.err = cmp.Or(r.err, fmt.Errorf("checkpoint has client %d twice", ses.client))

@@ -145,10 +145,10 @@ func (s *State) present(e *Entry) bool {
 
 // applyArrival applies the participant's P of a move.
 func (s *State) applyArrival(e *Entry) Effect {
-	if _, again := s.participated.Lookup(e.Txn); again {
+	item := e.Transfer.From
+	if s.participates(e.Txn, s.moved.arriving[item]) {
 		return EffectDuplicate
 	}
-	item := e.Transfer.From
 	if s.Knows(item, uint32(e.Transfer.To)) {
 		return EffectMoved
 	}
@@ -156,9 +156,7 @@ func (s *State) applyArrival(e *Entry) Effect {
 		panic(ids.Violated("isolation", e.Index, "item %d is arriving (%s) when %s is applied", item, s.prepared.Get(seq).Txn, e))
 	}
 	s.moved.used = true
-	s.keepPrepared(e)
-	s.undo.Set(e.Seq, Undo{Item: item, After: e.Transfer.Amount})
-	s.participated.Set(e.Txn, e.Seq)
+	s.keepPrepared(e, Undo{Item: item, After: e.Transfer.Amount})
 	s.arrive(item, e.Seq)
 	return EffectPrepared
 }

@@ -37,6 +37,7 @@ type session struct {
 	client       uint64
 	lowWaterMark uint64
 	outcomes     ringmap.Map[uint64, cached] // by timestamp
+	latest       uint64                      // no outcome has a higher timestamp
 	prepared     int                         // prepared transactions of which this cluster is coordinator
 
 	// With bounds only:
@@ -46,6 +47,20 @@ type session struct {
 }
 
 func newOutcomes() ringmap.Map[uint64, cached] { return ringmap.New[uint64, cached](ringmap.Identity) }
+
+// outcome returns the cached outcome of a request. Most requests are new, and looking for
+// them would miss the processor's cache.
+func (ses *session) outcome(timestamp uint64) (c cached, known bool) {
+	if timestamp > ses.latest {
+		return cached{}, false
+	}
+	return ses.outcomes.Lookup(timestamp)
+}
+
+func (ses *session) setOutcome(timestamp uint64, c cached) {
+	ses.outcomes.Set(timestamp, c)
+	ses.latest = max(ses.latest, timestamp)
+}
 
 func (ses *session) discardBelow(timestamp uint64) {
 	for ts := range ses.outcomes.Keys() {
@@ -219,7 +234,7 @@ func (s *State) forget(ses *session) {
 // which are zero for a tombstone.
 func (s *State) Outcome(req ids.Request) (Outcome, ids.Transfer, bool) {
 	if ses := s.clients.get(req.Client); ses != nil {
-		if c, ok := ses.outcomes.Lookup(req.Timestamp); ok {
+		if c, ok := ses.outcome(req.Timestamp); ok {
 			return c.outcome, c.transfer, true
 		}
 	}
@@ -260,6 +275,6 @@ func (s *State) remember(ses *session, e *Entry, o Outcome) {
 	if e.Txn.Timestamp < ses.lowWaterMark {
 		return
 	}
-	ses.outcomes.Set(e.Txn.Timestamp, cached{outcome: o, transfer: e.contents()})
+	ses.setOutcome(e.Txn.Timestamp, cached{outcome: o, transfer: e.contents()})
 	s.clients.outcomes++
 }

@@ -115,9 +115,9 @@ func TestCheckpointInPieces(t *testing.T) {
 		if err := before.Restore(inParts(rng, want)...); err != nil {
 			t.Fatalf("seed %d: %v", seed, err)
 		}
-		if diff := cmp.Diff(s, before, cmp.AllowUnexported(State{}, span{}, movedItems{}, movedItem{}, delivery{}), cmpopts.EquateEmpty(),
-			cmpopts.IgnoreFields(State{}, "entries"), byContents[uint64, Undo](), byContents[uint64, *Entry](),
-			byContents[ids.Request, uint64](), byContents[ids.Txn, uint64](), byContents[ids.Txn, delivery](),
+		if diff := cmp.Diff(s, before, cmp.AllowUnexported(State{}, span{}, movedItems{}, movedItem{}, transaction{}, delivery{}), cmpopts.EquateEmpty(),
+			cmpopts.IgnoreFields(State{}, "unused"), byContents[uint64, *transaction](),
+			byContents[ids.Request, uint64](), byContents[ids.Txn, delivery](),
 			cmp.Transformer("order", func(c sessions) string { return fmt.Sprint(orderOf(&c)) })); diff != "" {
 			t.Fatalf("seed %d: restored state: -saved +restored\n%s", seed, diff)
 		}

@@ -16,6 +16,12 @@ type Undo struct {
 	Item, Before, After int64
 }
 
+// transaction is what every replica keeps of a transaction from its P to its decision.
+type transaction struct {
+	undo Undo
+	Entry
+}
+
 // Decision is a transaction that this cluster has committed as coordinator and that
 // its participant has not acknowledged yet.
 type Decision struct {
@@ -45,21 +51,19 @@ func newSpan(first int64, size int) span {
 
 // State is the replicated state of one cluster.
 type State struct {
-	applied      uint64
-	view         ids.Ballot                  // highest VIEW applied; earlier origins are fenced
-	spans        []span                      // ascending
-	undo         ringmap.Map[uint64, Undo]   // by seq
-	prepared     ringmap.Map[uint64, *Entry] // by seq
-	coordinated  ringmap.Map[ids.Request, uint64]
-	participated ringmap.Map[ids.Txn, uint64] // participant's P: txn → seq
-	decided      ringmap.Map[ids.Txn, delivery]
-	clients      sessions
-	moved        movedItems
-	checksum     uint64 // over all effects
+	applied     uint64
+	view        ids.Ballot                        // highest VIEW applied; earlier origins are fenced
+	spans       []span                            // ascending
+	prepared    ringmap.Map[uint64, *transaction] // by seq
+	coordinated ringmap.Map[ids.Request, uint64]
+	decided     ringmap.Map[ids.Txn, delivery]
+	clients     sessions
+	moved       movedItems
+	checksum    uint64 // over all effects
 
-	entries      freelist.List[Entry] // for prepared
-	balancePages int                  // pages of balances in a checkpoint
-	snapshot     *snapshot            // the checkpoint that is being encoded; nil: none
+	unused       freelist.List[transaction] // for prepared
+	balancePages int                        // pages of balances in a checkpoint
+	snapshot     *snapshot                  // the checkpoint that is being encoded; nil: none
 }
 
 // Range is a range of items, including both ends.
@@ -69,11 +73,9 @@ type Range struct{ First, Last int64 }
 // and initial returns the initial balance of an item.
 func New(ranges []Range, initial func(item int64) int64) *State {
 	s := &State{
-		undo:         ringmap.New[uint64, Undo](ringmap.Identity),
-		prepared:     ringmap.New[uint64, *Entry](ringmap.Identity),
-		coordinated:  ringmap.ByRequest[uint64](),
-		participated: ringmap.ByTxn[uint64](),
-		decided:      ringmap.ByTxn[delivery](),
+		prepared:    ringmap.New[uint64, *transaction](ringmap.Identity),
+		coordinated: ringmap.ByRequest[uint64](),
+		decided:     ringmap.ByTxn[delivery](),
 	}
 	for _, r := range ranges {
 		sp := newSpan(r.First, int(r.Last-r.First+1))
@@ -124,7 +126,7 @@ func (s *State) Balance(item int64) (balance int64, ok bool) {
 // also while it is arriving.
 func (s *State) Decided(item int64) (balance int64, undecided uint64, here bool) {
 	if seq := s.undecided(item); seq != 0 {
-		return s.undo.Get(seq).Before, seq, true
+		return s.prepared.Get(seq).undo.Before, seq, true
 	}
 	balance, here = s.Balance(item)
 	return balance, s.moved.arriving[item], here
@@ -204,19 +206,30 @@ func (s *State) Checksum() uint64 { return s.checksum }
 // Counts returns the number of undo records, of prepared transactions and of
 // decisions to be delivered.
 func (s *State) Counts() (undo, prepared, decided int) {
-	return s.undo.Len(), s.prepared.Len(), s.decided.Len()
+	return s.prepared.Len(), s.prepared.Len(), s.decided.Len()
 }
 
 // Undo returns the undo record of the transaction prepared at seq.
 func (s *State) Undo(seq uint64) (Undo, bool) {
-	u, ok := s.undo.Lookup(seq)
-	return u, ok
+	if p := s.prepared.Get(seq); p != nil {
+		return p.undo, true
+	}
+	return Undo{}, false
+}
+
+// participates reports whether this cluster has txn prepared at seq, as participant.
+func (s *State) participates(txn ids.Txn, seq uint64) bool {
+	if seq == 0 {
+		return false
+	}
+	p := s.prepared.Get(seq)
+	return p != nil && p.Txn == txn && p.Role == RoleParticipant
 }
 
 // Prepared returns a copy of the P at seq if it is undecided, or nil.
 func (s *State) Prepared(seq uint64) *Entry {
 	if p := s.prepared.Get(seq); p != nil {
-		return new(*p)
+		return new(p.Entry)
 	}
 	return nil
 }
@@ -235,10 +248,12 @@ func (s *State) CoordinatorPrepared(req ids.Request) *Entry {
 }
 
 // ParticipantPrepared returns the P that this cluster has prepared as participant
-// of txn, or nil.
+// of txn, or nil. It looks at all prepared transactions.
 func (s *State) ParticipantPrepared(txn ids.Txn) *Entry {
-	if seq, ok := s.participated.Lookup(txn); ok {
-		return s.Prepared(seq)
+	for _, seq := range s.PreparedSeqs() {
+		if s.participates(txn, seq) {
+			return s.Prepared(seq)
+		}
 	}
 	return nil
 }
@@ -332,7 +347,7 @@ func (s *State) applyFirst(e *Entry) Effect {
 	if e.Txn.Timestamp < ses.lowWaterMark {
 		return EffectTooOld
 	}
-	if _, known := ses.outcomes.Lookup(e.Txn.Timestamp); known {
+	if _, known := ses.outcome(e.Txn.Timestamp); known {
 		return EffectDuplicate
 	}
 	if ses.prepared > 0 {
@@ -389,7 +404,7 @@ func (s *State) execute(e *Entry, ses *session) Effect {
 }
 
 func (s *State) applyParticipantPrepare(e *Entry) Effect {
-	if _, again := s.participated.Lookup(e.Txn); again {
+	if s.participates(e.Txn, s.undecided(e.Transfer.To)) {
 		return EffectDuplicate
 	}
 	to, here := s.Balance(e.Transfer.To)
@@ -400,7 +415,6 @@ func (s *State) applyParticipantPrepare(e *Entry) Effect {
 		return EffectOverflow
 	}
 	s.prepare(e, e.Transfer.To, to, to+e.Transfer.Amount)
-	s.participated.Set(e.Txn, e.Seq)
 	return EffectPrepared
 }
 
@@ -437,18 +451,17 @@ func (s *State) setUndecided(item int64, seq uint64) {
 // prepare writes the undo record of P and changes the balance. A move only freezes it.
 func (s *State) prepare(e *Entry, item, before, after int64) {
 	s.checkIsolation(e, item)
-	s.undo.Set(e.Seq, Undo{Item: item, Before: before, After: after})
+	s.keepPrepared(e, Undo{Item: item, Before: before, After: after})
 	s.setUndecided(item, e.Seq)
-	s.keepPrepared(e)
 	if after != before {
 		s.set(e.Index, item, after)
 	}
 }
 
-// keepPrepared stores a copy of a P until its decision.
-func (s *State) keepPrepared(e *Entry) {
-	p := s.entries.Get()
-	*p = *e
+// keepPrepared stores a copy of a P and its undo record until its decision.
+func (s *State) keepPrepared(e *Entry, u Undo) {
+	p := s.unused.Get()
+	p.Entry, p.undo = *e, u
 	p.Ended = nil
 	s.prepared.Set(e.Seq, p)
 }
@@ -458,26 +471,20 @@ func (s *State) applyDecision(e *Entry) Effect {
 	if p == nil || p.Txn != e.Txn || p.Role != e.Role {
 		return EffectUnmatched
 	}
-	u, ok := s.undo.Lookup(e.Seq)
-	if !ok {
-		panic(ids.Violated("clean end", e.Index, "no undo record of prepared %s", p))
-	}
 	if p.Kind == KindMove && p.Role == RoleParticipant {
-		s.endArrival(e, p)
+		s.endArrival(e, &p.Entry)
 	} else {
 		if e.Phase == PhaseAbort {
-			s.rollBack(e, p, u)
+			s.rollBack(e, &p.Entry, p.undo)
 		}
-		s.setUndecided(u.Item, 0)
+		s.setUndecided(p.undo.Item, 0)
 		if p.Kind == KindMove && e.Phase == PhaseCommit {
-			s.depart(p)
+			s.depart(&p.Entry)
 		}
 	}
-	s.undo.Delete(e.Seq)
 	s.prepared.Delete(e.Seq)
-	defer s.entries.Put(p)
+	defer s.unused.Put(p)
 	if p.Role == RoleParticipant {
-		s.participated.Delete(p.Txn)
 		return EffectApplied
 	}
 	s.coordinated.Delete(p.Txn.Request)
@@ -485,7 +492,7 @@ func (s *State) applyDecision(e *Entry) Effect {
 	ses.prepared--
 	if e.Phase == PhaseCommit {
 		s.decided.Set(p.Txn, delivery{p.Peer, e.PeerSeq})
-		s.remember(ses, p, OutcomeCommitted)
+		s.remember(ses, &p.Entry, OutcomeCommitted)
 	}
 	s.forgetOldest(ses)
 	return EffectApplied

@@ -195,7 +195,7 @@ func TestRandomLog(t *testing.T) {
 		initial := func(int64) int64 { return 10 }
 		a, b := New(ranges, initial), New(ranges, initial)
 		var view uint64 = 1
-		for range rapid.IntRange(1, 60).Draw(rt, "entries") {
+		for range rapid.IntRange(1, 60).Draw(rt, "unused") {
 			item := rapid.Int64Range(1, 3)
 			e := Entry{Kind: KindTransfer, Origin: ids.Ballot{Counter: rapid.Uint64Range(1, view).Draw(rt, "origin"), Node: 1}}
 			e.Txn = txn(rapid.Uint64Range(1, 6).Draw(rt, "timestamp"), rapid.Uint32Range(1, 2).Draw(rt, "attempt"))

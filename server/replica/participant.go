@@ -225,9 +225,8 @@ func (r *Replica) onCommit(from ids.Node, m *twopc.TwoPCCommitRequest) {
 		r.send(from, &twopc.TwoPCCommitReply{Txn: m.Txn, Seq: m.Seq, Leader: leader})
 		return
 	}
-	switch e := r.bank.Prepared(m.Seq); {
-	case e != nil && e.Txn == m.Txn && e.Role == bank.RoleParticipant:
-		p := r.lead.participations.Get(m.Txn)
+	switch p := r.lead.participations.Get(m.Txn); {
+	case p != nil && p.Stage == twopc.PrepareApplied && p.Seq == m.Seq:
 		if r.clusterOfNode[from] != p.Coordinator {
 			return
 		}
