@@ -24,7 +24,7 @@ const (
 	stateProposed
 	// stateAttempt: a cross-shard attempt is in progress.
 	stateAttempt
-	// stateOver: answered. Only stale pointers refer to it.
+	// stateOver: answered. Its memory is reused after this event.
 	stateOver
 )
 
@@ -141,11 +141,9 @@ func (r *Replica) submit(e *Event) {
 		r.answerSubmit(c, bank.OutcomeAborted, false, fmt.Sprintf("%d requests are under way already", r.lim.MaxRequests))
 		return
 	}
-	req := &request{
-		id: e.Request, transfer: e.Transfer, move: move, item: e.Transfer.From, version: version,
-		doneBelow: e.DoneBelow, since: e.Since,
-		age: r.newAge(),
-	}
+	req := r.lead.unusedRequests.Get()
+	req.id, req.transfer, req.move, req.item, req.version = e.Request, e.Transfer, move, e.Transfer.From, version
+	req.doneBelow, req.since, req.age = e.DoneBelow, e.Since, r.newAge()
 	req.calls = append(req.firstCall[:0], c)
 	r.lead.requests.Set(e.Request, req)
 	r.addDeadline(req, c)
@@ -432,7 +430,9 @@ func (r *Replica) answerAll(req *request, o bank.Outcome, final bool, message st
 func (r *Replica) endRequest(req *request) {
 	req.state, req.calls, req.resolvers = stateOver, nil, nil
 	req.watch.stop()
+	req.backoff.stop()
 	r.lead.requests.Delete(req.id)
+	r.lead.unusedRequests.Retire(req)
 }
 
 // resolve answers with the final outcome of a request: the cached one, that of the

@@ -7,25 +7,37 @@ import (
 )
 
 // attempt is the coordinator's side of one attempt: the state machine of package
-// twopc with its timers, request and timeline.
+// twopc with its timers, request and timeline. A committed one lasts until the participant
+// has acknowledged it, which may be after its client is answered.
 type attempt struct {
 	twopc.Attempt
-	kind     bank.Kind // KindTransfer, or KindMove with Transfer as in its entries
-	request  *request
-	started  ids.Time
-	deadline ids.Time // for the vote
-	retry    retransmission
+	request  *request    // nil: answered, and only the commit is still to be delivered
+	kind     bank.Kind   // KindTransfer, or KindMove with Transfer as in its entries
 	effect   bank.Effect // of P, if it was void
 	noQuorum bool        // the participant's last answer was that it has no quorum
-	ack      timer       // bounds the wait for the acknowledgement
-	timeline *Timeline
+	blocked  bool        // it has waited for a lock at the participant
+	started  ids.Time
+	deadline ids.Time       // for the vote
+	retry    retransmission // of TwoPCPrepare
+	commit   retransmission // of TwoPCCommit
+	ack      timer          // bounds the wait for the acknowledgement
+	timeline Timeline
+}
+
+// lockHolder returns the attempt of a transaction, or nil once it has released its lock.
+func (r *Replica) lockHolder(txn ids.Txn) *attempt {
+	if a := r.lead.attempts.Get(txn); a != nil && a.request != nil {
+		return a
+	}
+	return nil
 }
 
 // newAttempt starts an attempt of a request that holds the lock on its sender and
 // the reservation of its receiver.
 func (r *Replica) newAttempt(req *request) {
 	r.lead.attemptNo++
-	a := &attempt{request: req, started: r.now, kind: bank.KindTransfer}
+	a := r.lead.unusedAttempts.Get()
+	a.request, a.started, a.kind = req, r.now, bank.KindTransfer
 	a.Attempt = twopc.Attempt{
 		Txn:      ids.Txn{Request: req.id, Ballot: r.lead.ballot, Number: r.lead.attemptNo},
 		Transfer: req.transfer, Age: req.age,
@@ -49,7 +61,7 @@ func (r *Replica) newAttempt(req *request) {
 		// trip.
 		a.Start = twopc.StartPeerFirst
 	}
-	a.timeline = r.newTimeline(a.Txn, bank.RoleCoordinator, req.item, a.Transfer)
+	r.startTimeline(&a.timeline, a.Txn, bank.RoleCoordinator, req.item, a.Transfer)
 	a.deadline = min(r.now+ids.Time(r.lim.PrepareTimeout), max(req.deadline, r.now+ids.Time(Millisecond)))
 	req.waiter = nil
 	r.addAttempt(a)
@@ -74,7 +86,7 @@ func (r *Replica) adoptAttempt(p *bank.Entry) {
 	a.Attempt = twopc.Attempt{Txn: p.Txn, Transfer: p.Transfer, Age: p.Age, Peer: p.Peer,
 		Stage: twopc.PrepareApplied, Seq: p.Seq}
 	r.relock(p.Transfer.From, p)
-	a.timeline = r.newTimeline(a.Txn, bank.RoleCoordinator, p.Transfer.From, p.Transfer)
+	r.startTimeline(&a.timeline, a.Txn, bank.RoleCoordinator, p.Transfer.From, p.Transfer)
 	a.timeline.Seq, a.timeline.PrepareChosen = p.Seq, r.now
 	if u, ok := r.bank.Undo(p.Seq); ok {
 		a.timeline.BalanceBefore, a.timeline.BalancePrepared = u.Before, u.After
@@ -84,7 +96,7 @@ func (r *Replica) adoptAttempt(p *bank.Entry) {
 }
 
 func (r *Replica) addAttempt(a *attempt) {
-	a.retry.peer = a.Peer
+	a.retry.peer, a.commit.peer = a.Peer, a.Peer
 	a.request.state, a.request.attempt = stateAttempt, a
 	r.lead.attempts.Set(a.Txn, a)
 }
@@ -112,8 +124,7 @@ func (r *Replica) advanceAttempt(a *attempt) {
 			r.endAttempt(a)
 			return
 		case twopc.ActDeliver:
-			d, _ := r.bank.Decision(a.Txn)
-			r.deliver(d, a.timeline)
+			r.sendCommit(a)
 			r.awaitAck(a)
 			return
 		}
@@ -153,7 +164,7 @@ func (a *attempt) onTimeout(r *Replica) {
 }
 
 func (r *Replica) onPrepareReply(from ids.Node, m *twopc.TwoPCPrepareReply) {
-	a := r.lead.attempts.Get(m.Txn)
+	a := r.lockHolder(m.Txn)
 	if a == nil || a.Voted && m.Success && m.Seq != a.PeerSeq {
 		// This vote belongs to an attempt unknown here, or names another P than the
 		// first vote did. The participant must not stay prepared, so it receives the
@@ -173,7 +184,9 @@ func (r *Replica) onPrepareReply(from ids.Node, m *twopc.TwoPCPrepareReply) {
 			a.timeline.ParticipantPrepared, a.timeline.PeerSeq = r.now, m.Seq
 		}
 		a.Vote(true, m.Seq, twopc.ReasonNone)
-		r.lead.locks.Unblock(a.Transfer.From)
+		if a.blocked {
+			r.lead.locks.Unblock(a.Transfer.From)
+		}
 		a.retry.timer.stop()
 	case m.Reason == twopc.ReasonWaiting:
 		// The participant is alive and has queued the request, so the attempt may
@@ -206,7 +219,7 @@ func (r *Replica) onPrepareReply(from ids.Node, m *twopc.TwoPCPrepareReply) {
 }
 
 func (r *Replica) coordinatorApplied(e *bank.Entry, effect bank.Effect) {
-	a := r.lead.attempts.Get(e.Txn)
+	a := r.lockHolder(e.Txn)
 	if a == nil || effect == bank.EffectUnmatched {
 		return
 	}
@@ -254,8 +267,12 @@ func (req *request) awaitsAck() bool {
 // acknowledgement: the receiver is locked until the participant knows the decision.
 func (r *Replica) committed(a *attempt) {
 	a.timeline.Outcome = bank.OutcomeCommitted.String()
-	r.dropAttempt(a)
+	r.releaseAttempt(a)
 	r.complete(a.request, bank.EffectApplied)
+	a.request = nil
+	if !a.delivering() {
+		r.dropAttempt(a)
+	}
 }
 
 // peerOf returns the participant's entry of a committed attempt.
@@ -267,14 +284,21 @@ func (r *Replica) peerOf(a *attempt) peerEntry {
 	return p
 }
 
-func (r *Replica) dropAttempt(a *attempt) {
+// releaseAttempt releases the lock and the reservation of an attempt.
+func (r *Replica) releaseAttempt(a *attempt) {
 	a.retry.timer.stop()
 	a.ack.stop()
-	r.lead.attempts.Delete(a.Txn)
-	r.unlock(a.Transfer.From, a.Txn, a.timeline)
+	r.unlock(a.Transfer.From, a.Txn, &a.timeline)
 	if a.kind != bank.KindMove {
 		r.endReservation(a.Transfer.To)
 	}
+}
+
+// dropAttempt removes an attempt that has no lock and no timer any more.
+func (r *Replica) dropAttempt(a *attempt) {
+	r.keepTimeline(&a.timeline)
+	r.lead.attempts.Delete(a.Txn)
+	r.lead.unusedAttempts.Retire(a)
 }
 
 // endAttempt ends an attempt that had no effect: A is applied, P had no effect, or
@@ -285,6 +309,7 @@ func (r *Replica) endAttempt(a *attempt) {
 	if a.Reason == twopc.ReasonInsufficientFunds {
 		a.timeline.Outcome = bank.OutcomeInsufficientFunds.String()
 	}
+	r.releaseAttempt(a)
 	r.dropAttempt(a)
 	if a.Asked {
 		r.sendAbortUntilAcked(a.Txn, a.Peer, a.Reason)

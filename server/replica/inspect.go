@@ -1,6 +1,9 @@
 package replica
 
 import (
+	"cmp"
+	"slices"
+
 	"paxbank/server/bank"
 	"paxbank/server/ids"
 	"paxbank/server/paxos"
@@ -113,11 +116,15 @@ func (r *Replica) Locks() []LockRow {
 // Timelines returns the recorded timelines of a request's attempts, oldest first.
 func (r *Replica) Timelines(req ids.Request) []Timeline {
 	var found []Timeline
-	for _, t := range r.timelines {
-		if t.Txn.Request == req {
+	for i := range r.timelines.ring {
+		if t := &r.timelines.ring[(r.timelines.oldest+i)%len(r.timelines.ring)]; t.Txn.Request == req {
 			found = append(found, *t)
 		}
 	}
+	for _, t := range r.openTimelines(func(txn ids.Txn) bool { return txn.Request == req }) {
+		found = append(found, *t)
+	}
+	slices.SortStableFunc(found, func(a, b Timeline) int { return cmp.Compare(a.Locked, b.Locked) })
 	return found
 }
 

@@ -7,6 +7,7 @@ import (
 
 	"paxbank/server/bank"
 	"paxbank/server/ids"
+	"paxbank/server/internal/freelist"
 	"paxbank/server/internal/ringmap"
 	"paxbank/server/twopc"
 )
@@ -26,7 +27,6 @@ type leadership struct {
 	isFreed        map[int64]struct{}
 	attempts       ringmap.Map[ids.Txn, *attempt]
 	participations ringmap.Map[ids.Txn, *participation]
-	deliveries     ringmap.Map[ids.Txn, *delivery]
 	pendingAborts  map[ids.Txn]*pendingAbort
 	acknowledged   []ids.Txn // decisions acknowledged whose END is not proposed yet
 	endTimer       timer
@@ -38,6 +38,18 @@ type leadership struct {
 	ages           uint64
 	ageClock       ids.Time // highest clock in any age assigned or received
 	attemptNo      uint32
+
+	// Records of finished transfers are reused while they are in the processor's cache.
+	unusedRequests       freelist.List[request]
+	unusedAttempts       freelist.List[attempt]
+	unusedParticipations freelist.List[participation]
+}
+
+// recycle makes the records that were retired available. It is called between events.
+func (l *leadership) recycle() {
+	l.unusedRequests.Recycle()
+	l.unusedAttempts.Recycle()
+	l.unusedParticipations.Recycle()
 }
 
 func (l *leadership) reset(lim Limits) {
@@ -50,7 +62,6 @@ func (l *leadership) reset(lim Limits) {
 		isFreed:        map[int64]struct{}{},
 		attempts:       ringmap.ByTxn[*attempt](),
 		participations: ringmap.ByTxn[*participation](),
-		deliveries:     ringmap.ByTxn[*delivery](),
 		pendingAborts:  map[ids.Txn]*pendingAbort{},
 		ages:           l.ages,
 		ageClock:       l.ageClock,
@@ -79,7 +90,7 @@ func (r *Replica) becomeReady() {
 	r.observeLeading(true)
 	// Decisions go first, because they release locks that attempts need.
 	for _, d := range r.bank.Decisions() {
-		r.deliver(d, nil)
+		r.adoptDecision(d)
 	}
 	for _, seq := range r.bank.PreparedSeqs() {
 		p := r.bank.Prepared(seq)
@@ -130,5 +141,6 @@ func (r *Replica) stepDown() {
 	for _, rd := range reads {
 		r.redirect(rd.call)
 	}
+	r.keepOpenTimelines()
 	r.lead.reset(r.lim)
 }

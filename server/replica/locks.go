@@ -116,6 +116,7 @@ func (r *Replica) block(a *attempt) {
 	if a.Voted || a.Decision != twopc.Undecided {
 		return // a late message
 	}
+	a.blocked = true
 	for _, w := range r.lead.locks.Block(a.Transfer.From, r.now) {
 		r.refuse(w.Owner.(*participation), twopc.ReasonConflict)
 	}

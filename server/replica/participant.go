@@ -18,7 +18,7 @@ type participation struct {
 	deadline  timer          // of waitUntil
 	retry     retransmission // of inquiries
 	inquire   timer
-	timeline  *Timeline
+	timeline  Timeline
 }
 
 func (r *Replica) onPrepare(from ids.Node, m *twopc.TwoPCPrepareRequest) {
@@ -35,7 +35,7 @@ func (r *Replica) onMove(from ids.Node, m *twopc.TwoPCMoveRequest) {
 	r.prepare(from, p, m.Remaining, m.Version > 1 && m.Balance >= 0)
 }
 
-// prepare answers a request to prepare m, which becomes the participation if there is none
+// prepare answers a request to prepare m. A copy becomes the participation if there is none
 // of its attempt. remaining is how long the coordinator waits.
 func (r *Replica) prepare(from ids.Node, m *participation, remaining ids.Duration, valid bool) {
 	no := func(reason twopc.Reason, leader ids.Node) {
@@ -68,7 +68,7 @@ func (r *Replica) prepare(from ids.Node, m *participation, remaining ids.Duratio
 		return
 	}
 	if reason := r.misplaced(m); reason != twopc.ReasonNone {
-		r.refuse(m, reason)
+		r.voteNo(m, reason)
 		return
 	}
 	item := m.item
@@ -79,7 +79,8 @@ func (r *Replica) prepare(from ids.Node, m *participation, remaining ids.Duratio
 			r.inquire(other)
 		}
 	}
-	p := m
+	p := r.lead.unusedParticipations.Get()
+	*p = *m
 	p.retry.peer = p.Coordinator
 	if r.lead.locks.TryLock(item, m.Txn, m.Age, r.now) {
 		r.lead.participations.Set(m.Txn, p)
@@ -89,9 +90,9 @@ func (r *Replica) prepare(from ids.Node, m *participation, remaining ids.Duratio
 	p.waiter = &twopc.Waiter{Kind: twopc.WaitPrepare, Items: []int64{item}, Age: m.Age, Txn: m.Txn, Owner: p}
 	switch r.lead.locks.Wait(p.waiter, r.now) {
 	case twopc.Die:
-		no(twopc.ReasonConflict, 0)
+		r.refuse(p, twopc.ReasonConflict)
 	case twopc.QueueFull:
-		no(twopc.ReasonQueueFull, 0)
+		r.refuse(p, twopc.ReasonQueueFull)
 	case twopc.Waiting:
 		r.lead.participations.Set(m.Txn, p)
 		p.waitUntil = r.waitDeadline(remaining)
@@ -126,9 +127,11 @@ func (w *lockWait) onTimeout(r *Replica) {
 
 // refuse votes no for an attempt that holds no lock here, and removes it.
 func (r *Replica) refuse(p *participation, reason twopc.Reason) {
-	p.deadline.stop()
-	p.waiter = nil
-	r.lead.participations.Delete(p.Txn)
+	r.voteNo(p, reason)
+	r.dropParticipation(p)
+}
+
+func (r *Replica) voteNo(p *participation, reason twopc.Reason) {
 	m := &twopc.TwoPCPrepareReply{Txn: p.Txn, Reason: reason}
 	if reason == twopc.ReasonMoved {
 		m.Place = r.place(p.item)
@@ -146,7 +149,7 @@ func (r *Replica) participantLocked(p *participation) {
 		return
 	}
 	p.Stage = twopc.PrepareProposed
-	p.timeline = r.newTimeline(p.Txn, bank.RoleParticipant, p.item, p.Transfer)
+	r.startTimeline(&p.timeline, p.Txn, bank.RoleParticipant, p.item, p.Transfer)
 	r.propose(&bank.Entry{Kind: p.kind, Phase: bank.PhasePrepare, Role: bank.RoleParticipant,
 		Txn: p.Txn, Peer: p.Coordinator, Transfer: p.Transfer, Age: p.Age})
 }
@@ -160,7 +163,7 @@ func (r *Replica) adoptParticipation(e *bank.Entry) {
 	p.retry.peer = e.Peer
 	r.lead.participations.Set(e.Txn, p)
 	r.relock(p.item, e)
-	p.timeline = r.newTimeline(e.Txn, bank.RoleParticipant, p.item, e.Transfer)
+	r.startTimeline(&p.timeline, e.Txn, bank.RoleParticipant, p.item, e.Transfer)
 	p.timeline.Seq, p.timeline.PrepareChosen = e.Seq, r.now
 	if u, ok := r.bank.Undo(e.Seq); ok {
 		p.timeline.BalanceBefore, p.timeline.BalancePrepared = u.Before, u.After
@@ -250,8 +253,7 @@ func (r *Replica) onAbort(from ids.Node, m *twopc.TwoPCAbortRequest) {
 	if p := r.lead.participations.Get(m.Txn); p != nil && r.clusterOfNode[from] == p.Coordinator {
 		if p.waiter != nil {
 			r.cancelWait(p.waiter)
-			p.deadline.stop()
-			r.lead.participations.Delete(p.Txn)
+			r.dropParticipation(p)
 		} else {
 			p.SetDecision(twopc.Abort)
 			r.advanceParticipation(p)
@@ -301,7 +303,7 @@ func (r *Replica) participantApplied(e *bank.Entry, effect bank.Effect) {
 			reason = twopc.ReasonOverflow
 		}
 		p.timeline.Reason = reasonText(reason)
-		r.unlock(p.item, p.Txn, p.timeline)
+		r.unlock(p.item, p.Txn, &p.timeline)
 		r.refuse(p, reason)
 		return
 	}
@@ -313,6 +315,16 @@ func (r *Replica) participantApplied(e *bank.Entry, effect bank.Effect) {
 			r.send(p.replyTo, &twopc.TwoPCCommitReply{Txn: p.Txn, Success: true, Seq: p.Seq})
 		}
 	}
-	r.unlock(p.item, p.Txn, p.timeline)
+	r.unlock(p.item, p.Txn, &p.timeline)
+	r.dropParticipation(p)
+}
+
+// dropParticipation removes a participation that neither holds its lock nor waits for it.
+func (r *Replica) dropParticipation(p *participation) {
+	p.deadline.stop()
+	p.inquire.stop()
+	p.retry.timer.stop()
+	r.keepTimeline(&p.timeline)
 	r.lead.participations.Delete(p.Txn)
+	r.lead.unusedParticipations.Retire(p)
 }

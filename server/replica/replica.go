@@ -43,7 +43,7 @@ type Replica struct {
 	local localReads
 
 	directory *twopc.Directory
-	timelines []*Timeline
+	timelines timelines
 	counters  Counters
 }
 
@@ -128,6 +128,7 @@ func (r *Replica) Step(now ids.Time, events []Event) {
 	r.px.ClearOutput()
 	for i := range events {
 		r.event(&events[i])
+		r.lead.recycle()
 	}
 	if r.live {
 		r.px.Tick(r.now)
@@ -145,6 +146,7 @@ func (r *Replica) Step(now ids.Time, events []Event) {
 	r.serveReads()
 	r.serveLocalReads()
 	r.collect()
+	r.lead.recycle()
 }
 
 // collect adds the output of paxos to the effects.
@@ -226,6 +228,7 @@ func (r *Replica) setLive(live bool) {
 	if !live {
 		// The calls of a disconnected node have been broken already.
 		r.observeLeading(false)
+		r.keepOpenTimelines()
 		r.lead.reset(r.lim)
 		r.out.Answers = r.out.Answers[:0]
 		r.out.Sends = r.out.Sends[:0]

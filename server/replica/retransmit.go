@@ -67,9 +67,9 @@ func (r *Replica) resendTo(c ids.Cluster) {
 		p.every, p.hops = 0, 0
 		return true
 	}
-	for _, txn := range slices.SortedFunc(r.lead.deliveries.Keys(), ids.Txn.Compare) {
-		if dl := r.lead.deliveries.Get(txn); restart(&dl.retry) {
-			r.sendCommit(dl)
+	for _, txn := range slices.SortedFunc(r.lead.attempts.Keys(), ids.Txn.Compare) {
+		if a := r.lead.attempts.Get(txn); restart(&a.commit) {
+			r.sendCommit(a)
 		}
 	}
 	for _, txn := range slices.SortedFunc(maps.Keys(r.lead.pendingAborts), ids.Txn.Compare) {
@@ -89,48 +89,48 @@ func (r *Replica) resendTo(c ids.Cluster) {
 	}
 }
 
-// delivery is the delivery of a commit decision to the participant.
-type delivery struct {
-	bank.Decision
-	retry    retransmission
-	timeline *Timeline // nil after a change of leader
+// adoptDecision delivers a commit that an earlier leader has decided.
+func (r *Replica) adoptDecision(d bank.Decision) {
+	a := &attempt{commit: retransmission{peer: d.Peer}}
+	a.Attempt = twopc.Attempt{Txn: d.Txn, Peer: d.Peer, PeerSeq: d.PeerSeq, Decision: twopc.Commit, Decided: true}
+	r.lead.attempts.Set(a.Txn, a)
+	r.sendCommit(a)
 }
 
-func (r *Replica) deliver(d bank.Decision, tl *Timeline) {
-	dl := &delivery{Decision: d, timeline: tl, retry: retransmission{peer: d.Peer}}
-	r.lead.deliveries.Set(d.Txn, dl)
-	r.sendCommit(dl)
+func (r *Replica) sendCommit(a *attempt) {
+	r.send(r.scheduleRetry(&a.commit, (*delivery)(a)), &twopc.TwoPCCommitRequest{Txn: a.Txn, Seq: a.PeerSeq})
 }
 
-func (r *Replica) sendCommit(dl *delivery) {
-	r.send(r.scheduleRetry(&dl.retry, dl), &twopc.TwoPCCommitRequest{Txn: dl.Txn, Seq: dl.PeerSeq})
-}
+// delivering reports whether the commit was sent and is not acknowledged yet.
+func (a *attempt) delivering() bool { return a.commit.timer.armed() }
+
+// delivery is a committed attempt that repeats its decision.
+type delivery attempt
 
 // onTimeout: the participant has not acknowledged the commit.
-func (dl *delivery) onTimeout(r *Replica) {
-	r.noAnswer(&dl.retry, r.lim.MaxRetryInterval)
-	r.sendCommit(dl)
+func (d *delivery) onTimeout(r *Replica) {
+	r.noAnswer(&d.commit, r.lim.MaxRetryInterval)
+	r.sendCommit((*attempt)(d))
 }
 
 func (r *Replica) onCommitReply(from ids.Node, m *twopc.TwoPCCommitReply) {
-	dl := r.lead.deliveries.Get(m.Txn)
+	a := r.lead.attempts.Get(m.Txn)
 	switch {
-	case dl == nil || r.clusterOfNode[from] != dl.Peer:
+	case a == nil || !a.delivering() || r.clusterOfNode[from] != a.Peer:
 	case !m.Success:
-		r.followRedirect(&dl.retry, from, m.Leader, func() { r.sendCommit(dl) })
-	case m.Seq == dl.PeerSeq:
-		r.directory.Heard(dl.Peer, from, r.now)
-		dl.retry.timer.stop()
-		r.lead.deliveries.Delete(m.Txn)
+		r.followRedirect(&a.commit, from, m.Leader, func() { r.sendCommit(a) })
+	case m.Seq == a.PeerSeq:
+		r.directory.Heard(a.Peer, from, r.now)
+		a.commit.timer.stop()
 		r.lead.acknowledged = append(r.lead.acknowledged, m.Txn)
 		if !r.lead.endTimer.armed() {
 			r.lead.timers.set(&r.lead.endTimer, r.now+ids.Time(r.lim.EndDelay), timeoutFunc(func(r *Replica) { r.proposeEnds(true) }))
 		}
-		if dl.timeline != nil {
-			dl.timeline.Acknowledged = r.now
-		}
-		if a := r.lead.attempts.Get(m.Txn); a != nil {
+		a.timeline.Acknowledged = r.now
+		if a.request != nil {
 			r.committed(a)
+		} else {
+			r.dropAttempt(a)
 		}
 	}
 }
@@ -189,13 +189,11 @@ func (r *Replica) proposeEnds(forced bool) {
 	if len(r.lead.acknowledged) == 0 || !forced && len(r.lead.acknowledged) < maxEnds {
 		return
 	}
-	for len(r.lead.acknowledged) > 0 {
-		n := min(len(r.lead.acknowledged), maxEnds)
-		r.propose(&bank.Entry{Kind: bank.KindEnd, Ended: r.lead.acknowledged[:n]})
-		r.lead.acknowledged = r.lead.acknowledged[n:]
+	for ended := range slices.Chunk(r.lead.acknowledged, maxEnds) {
+		r.propose(&bank.Entry{Kind: bank.KindEnd, Ended: ended})
 		r.lead.endsInFlight++
 	}
-	r.lead.acknowledged = nil
+	r.lead.acknowledged = r.lead.acknowledged[:0]
 	r.lead.endTimer.stop()
 }
 

@@ -6,7 +6,7 @@ package freelist
 const maxFree = 4096
 
 // List contains unused objects. The zero value is empty.
-type List[T any] struct{ free []*T }
+type List[T any] struct{ free, retired []*T }
 
 // Get returns an object with the zero value.
 func (l *List[T]) Get() *T {
@@ -26,4 +26,17 @@ func (l *List[T]) Put(p *T) {
 		*p = zero
 		l.free = append(l.free, p)
 	}
+}
+
+// Retire takes an object that only running functions still refer to. It stays as it is
+// until Recycle.
+func (l *List[T]) Retire(p *T) { l.retired = append(l.retired, p) }
+
+// Recycle puts the retired objects, once those functions have returned.
+func (l *List[T]) Recycle() {
+	for i, p := range l.retired {
+		l.Put(p)
+		l.retired[i] = nil
+	}
+	l.retired = l.retired[:0]
 }

@@ -21,3 +21,18 @@ func TestIsBounded(t *testing.T) {
 		t.Errorf("%d objects are kept", len(l.free))
 	}
 }
+
+func TestRetiredObjectStaysUntilRecycle(t *testing.T) {
+	var l List[int]
+	p := l.Get()
+	*p = 7
+	l.Retire(p)
+	if l.Get() == p || *p != 7 {
+		t.Fatal("a retired object was reused before Recycle")
+	}
+	l.Recycle()
+	l.Recycle()
+	if l.Get() != p || *p != 0 || l.Get() == p {
+		t.Fatal("want the recycled object once, with the zero value")
+	}
+}
