@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"math"
+	"math/bits"
 
 	"paxbank/server/ids"
 )
@@ -32,6 +33,21 @@ var (
 
 // entrySize is an upper bound of an entry's encoded size.
 func entrySize(e *Entry) int { return 1 + 10 + 3 + 5 + len(e.Data) }
+
+// encodedSize returns the length of what AppendEntries appends.
+func encodedSize(entries []Entry) int {
+	size := uvarintSize(uint64(len(entries)))
+	for i := range entries {
+		e := &entries[i]
+		if i == 0 || e.Origin != entries[i-1].Origin {
+			size += uvarintSize(e.Origin.Counter) + uvarintSize(uint64(e.Origin.Node))
+		}
+		size += 1 + uvarintSize(uint64(len(e.Data))) + len(e.Data)
+	}
+	return size
+}
+
+func uvarintSize(v uint64) int { return (bits.Len64(v|1) + 6) / 7 }
 
 // AppendEntries appends the encoding of consecutive entries. Their indexes and
 // ballots are not part of it: the message or record that contains them has both.

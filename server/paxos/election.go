@@ -444,6 +444,7 @@ func (n *Node) becomeFollower(now ids.Time) {
 	if n.role == roleLeader {
 		n.log.truncate(max(n.framed, n.commit))
 		n.requestedRound, n.notifyAt = n.round, 0
+		clear(n.recent[:])
 	}
 	n.role = roleFollower
 	n.leader = 0

@@ -112,6 +112,7 @@ func (n *Node) frame(now ids.Time) {
 			n.addView(n.ballot, n.accepted.first, n.log.slice(first, last))
 		}
 		n.framed = last
+		n.keepFrame(first, last, m.Entries)
 		n.extendAcceptedTo(last)
 		for _, p := range n.peers {
 			if p.next == first && n.maySend(now, p) && (!p.deferred || m.NewView) {
@@ -138,6 +139,11 @@ func (n *Node) makeAccept(first, last uint64) (*Accept, uint64) {
 // encode encodes the entries from first to last, or as many as a frame may have.
 // REQUIRES: all of them are stored.
 func (n *Node) encode(first, last uint64) ([]byte, uint64) {
+	for _, f := range n.recent {
+		if f.first == first && f.last <= last {
+			return f.entries, f.last
+		}
+	}
 	last = min(last, first+n.cfg.MaxFrameEntries-1)
 	list := n.log.slice(first, last)
 	size := 10
@@ -148,7 +154,7 @@ func (n *Node) encode(first, last uint64) ([]byte, uint64) {
 			break
 		}
 	}
-	return AppendEntries(make([]byte, 0, size), list), last
+	return AppendEntries(make([]byte, 0, encodedSize(list)), list), last
 }
 
 func (n *Node) sendAccept(now ids.Time, p *peer, m *Accept, last uint64) {

@@ -26,6 +26,10 @@ const (
 	// minLogCapacity is the capacity that an emptied log keeps after a checkpoint. A
 	// log that has grown beyond it releases the memory.
 	minLogCapacity = 1 << 17
+	// A leader keeps its last keptFrames frames of at least minKeptFrame bytes. From that
+	// size on, encoding one again costs more than a message and a record of its own.
+	keptFrames   = 4
+	minKeptFrame = 4 << 10
 	// maxTail bounds the entries above the commit index that a PROMISE may name.
 	maxTail = 1 << 21
 	// maxBallotJump is how far a ballot's counter may lie above all ballots that

@@ -75,6 +75,10 @@ func (l *entryLog) put(e Entry) {
 		l.slot = append(l.slot, Entry{})
 	}
 	if e.Index == l.end()+1 {
+		if n := len(l.slot); n == cap(l.slot) && n <= minLogCapacity/4 {
+			// Growing by a quarter, as append does, would copy every entry four times.
+			l.slot = append(make([]Entry, 0, max(2*n, 16)), l.slot...)
+		}
 		l.slot = append(l.slot, e)
 		if e.Kind == KindJoin {
 			l.scanJoins()

@@ -127,6 +127,8 @@ type Node struct {
 	graceEnd       ids.Time
 	notifyAt       ids.Time // when followers are notified of the commit index; 0: all are
 
+	recent [keptFrames]encodedFrame // of this leadership, the latest first
+
 	scratch []Entry  // reused by onAccept
 	ranks   []uint64 // reused by quorumOf
 }

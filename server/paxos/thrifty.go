@@ -8,6 +8,21 @@ import "paxbank/server/ids"
 // later, many entries in one message, which saves a third of the work in a cluster of
 // three. An active follower that fails or is slow is replaced by a deferred one.
 
+// encodedFrame is the AppendEntries of the entries from first to last.
+type encodedFrame struct {
+	first, last uint64
+	entries     []byte
+}
+
+// keepFrame keeps a new frame for the deferred followers, so that it is encoded once. Small
+// frames are better joined.
+func (n *Node) keepFrame(first, last uint64, entries []byte) {
+	if len(entries) >= minKeptFrame {
+		copy(n.recent[1:], n.recent[:])
+		n.recent[0] = encodedFrame{first, last, entries}
+	}
+}
+
 // postpone reports whether a deferred follower is sent nothing yet. Once it has
 // lacked something for ThriftyDelay, postpone sends it all of that in one message.
 // So an active follower that does not answer delays a round by at most

@@ -343,3 +343,28 @@ func TestNodesThatPromisedBecomeActive(t *testing.T) {
 		t.Errorf("%v are active and %v deferred at n%d, which only n4 and n5 have promised", active, deferred, c.leader())
 	}
 }
+
+// A large frame is encoded once, and not used again by a later leadership.
+func TestDeferredFollowerGetsTheSameLargeFrame(t *testing.T) {
+	c, _ := newThriftyCluster(t, 3)
+	var frames [][]byte
+	c.trace = func(_, _ ids.Node, m Message) {
+		if a, ok := m.(*Accept); ok {
+			frames = append(frames, a.Entries)
+		}
+	}
+	l := c.px(c.leader())
+	l.Propose(make([]byte, minKeptFrame))
+	c.choose()
+	c.run(thriftyDelay + 5*ms)
+	large := slices.DeleteFunc(frames, func(f []byte) bool { return len(f) < minKeptFrame })
+	if len(large) != 2 || &large[0][0] != &large[1][0] {
+		t.Errorf("%d large frames, want the same bytes for both followers", len(large))
+	} else if len(large[0]) != cap(large[0]) {
+		t.Errorf("a frame of %d bytes has room for %d", len(large[0]), cap(large[0]))
+	}
+	l.becomeFollower(c.now)
+	if l.recent[0].entries != nil {
+		t.Error("a follower keeps a frame of its leadership")
+	}
+}
