@@ -38,13 +38,29 @@ func entrySize(e *Entry) int { return 1 + 10 + 3 + 5 + len(e.Data) }
 func encodedSize(entries []Entry) int {
 	size := uvarintSize(uint64(len(entries)))
 	for i := range entries {
-		e := &entries[i]
-		if i == 0 || e.Origin != entries[i-1].Origin {
-			size += uvarintSize(e.Origin.Counter) + uvarintSize(uint64(e.Origin.Node))
-		}
-		size += 1 + uvarintSize(uint64(len(e.Data))) + len(e.Data)
+		size += headSize(entries, i) + len(entries[i].Data)
 	}
 	return size
+}
+
+// headSize returns the length of what AppendEntries puts before the data of entry i.
+func headSize(entries []Entry, i int) int {
+	e := &entries[i]
+	size := 1 + uvarintSize(uint64(len(e.Data)))
+	if i == 0 || e.Origin != entries[i-1].Origin {
+		size += uvarintSize(e.Origin.Counter) + uvarintSize(uint64(e.Origin.Node))
+	}
+	return size
+}
+
+// aliasData makes the data of entries alias b, which is their AppendEntries.
+func aliasData(entries []Entry, b []byte) {
+	b = b[uvarintSize(uint64(len(entries))):]
+	for i := range entries {
+		b = b[headSize(entries, i):]
+		n := len(entries[i].Data)
+		entries[i].Data, b = b[:n:n], b[n:]
+	}
 }
 
 func uvarintSize(v uint64) int { return (bits.Len64(v|1) + 6) / 7 }

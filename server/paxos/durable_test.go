@@ -451,3 +451,23 @@ func TestMalformedMessagesAreIgnored(t *testing.T) {
 		t.Errorf("a stranger is answered: %+v", out)
 	}
 }
+
+// Neither the caller's buffer nor the one in which proposals wait is part of the log.
+func TestProposalsOutlastTheirBuffers(t *testing.T) {
+	n, now, _ := newLeader(t)
+	var buffer []byte
+	var early []Entry // as they were returned before they were framed
+	for i := range 300 {
+		buffer = fmt.Appendf(buffer[:0], "%*d", i, i)
+		index := n.Propose(buffer)
+		early = append(early, n.Entries(index)...)
+		if i%7 == 0 {
+			take(n, now)
+		}
+	}
+	for i, e := range early {
+		if want := fmt.Sprintf("%*d", i, i); string(e.Data) != want || string(n.Data(e.Index)) != want {
+			t.Fatalf("entry %d was %q and is %q, want %q", e.Index, e.Data, n.Data(e.Index), want)
+		}
+	}
+}

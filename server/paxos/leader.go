@@ -7,12 +7,17 @@ import (
 )
 
 // Propose appends an entry to the log and returns its index. A Flush sends it together
-// with all other new proposals, see Config.BatchDelay. It takes ownership of data.
+// with all other new proposals, see Config.BatchDelay. It copies data.
 // REQUIRES: IsLeader.
 func (n *Node) Propose(data []byte) uint64 {
 	if n.role != roleLeader {
 		panic(ids.Violated("only a leader proposes", n.LastIndex()+1, "n%d does not lead", n.self))
 	}
+	if cap(n.staged)-len(n.staged) < len(data) {
+		n.staged = make([]byte, 0, len(data)+min(2*cap(n.staged), n.cfg.MaxFrameBytes))
+	}
+	n.staged = append(n.staged, data...)
+	data = n.staged[len(n.staged)-len(data):]
 	index := n.log.end() + 1
 	n.log.put(Entry{Index: index, Ballot: n.ballot, Origin: n.ballot, Kind: KindApp, Data: data})
 	return index
@@ -108,6 +113,7 @@ func (n *Node) frame(now ids.Time) {
 			Kind: RecordFrame, Ballot: n.ballot, First: first, Last: last,
 			ViewFirst: n.accepted.first, NewView: m.NewView, Data: m.Entries,
 		})
+		aliasData(n.log.slice(first, last), m.Entries)
 		if m.NewView {
 			n.addView(n.ballot, n.accepted.first, n.log.slice(first, last))
 		}
@@ -119,6 +125,9 @@ func (n *Node) frame(now ids.Time) {
 				n.sendAccept(now, p, m, last)
 			}
 		}
+	}
+	if n.framed == n.log.end() {
+		n.staged = n.staged[:0]
 	}
 }
 

@@ -127,6 +127,7 @@ type Node struct {
 	graceEnd       ids.Time
 	notifyAt       ids.Time // when followers are notified of the commit index; 0: all are
 
+	staged []byte                   // data of proposals, until they are in a frame; then it is reused
 	recent [keptFrames]encodedFrame // of this leadership, the latest first
 
 	scratch []Entry  // reused by onAccept

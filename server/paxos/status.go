@@ -1,6 +1,10 @@
 package paxos
 
-import "paxbank/server/ids"
+import (
+	"bytes"
+
+	"paxbank/server/ids"
+)
 
 // IsLeader reports whether the node has won phase 1. Its VIEW may not be chosen
 // yet.
@@ -52,7 +56,21 @@ func (n *Node) Checkpointed() (index uint64) { return n.checkpoint.index }
 
 // Entries returns copies of the stored entries from an index on, ascending. Gaps
 // are left out.
-func (n *Node) Entries(from uint64) []Entry { return n.log.stored(from) }
+func (n *Node) Entries(from uint64) []Entry {
+	list := n.log.stored(from)
+	for i := range list {
+		list[i].Data = n.lastingData(&list[i])
+	}
+	return list
+}
+
+// lastingData returns the data of an entry in memory that is not reused.
+func (n *Node) lastingData(e *Entry) []byte {
+	if n.role == roleLeader && e.Index > n.framed {
+		return bytes.Clone(e.Data)
+	}
+	return e.Data
+}
 
 // Views returns the NEW-VIEW messages sent or received, oldest first. The caller
 // must not change them.
@@ -103,7 +121,7 @@ func (n *Node) HeardAll() bool {
 // Data returns the data of the caller's entry at an index, or nil if the log has none there.
 func (n *Node) Data(index uint64) []byte {
 	if e := n.log.at(index); e != nil && e.Kind == KindApp {
-		return e.Data
+		return n.lastingData(e)
 	}
 	return nil
 }

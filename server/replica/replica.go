@@ -34,7 +34,7 @@ type Replica struct {
 	effectsFrom uint64
 	snapshot    snapshot
 	entry       bank.Entry // reused by apply
-	entryBuffer []byte     // encodings of the next proposals
+	entryBuffer []byte     // reused by propose
 
 	// State that only a leader has. It is dropped when the leader steps down.
 	lead leadership
@@ -290,12 +290,8 @@ func (r *Replica) propose(e *bank.Entry) {
 	if !r.px.IsLeader() || r.px.Ballot() != r.lead.ballot {
 		return
 	}
-	if cap(r.entryBuffer)-len(r.entryBuffer) < bank.Size {
-		r.entryBuffer = make([]byte, 0, 64*bank.Size) // one allocation for many entries
-	}
-	begin := len(r.entryBuffer)
-	r.entryBuffer = e.Append(r.entryBuffer)
-	r.px.Propose(r.entryBuffer[begin:len(r.entryBuffer):len(r.entryBuffer)])
+	r.entryBuffer = e.Append(r.entryBuffer[:0])
+	r.px.Propose(r.entryBuffer)
 }
 
 // advance applies the results of the last call to paxos: a lost leadership, chosen
