@@ -31,6 +31,9 @@ func (r *Replica) keepTimeline(tl *Timeline) {
 	switch t := &r.timelines; {
 	case !tl.started():
 	case len(t.ring) < r.lim.MaxTimelines:
+		if n := len(t.ring); n == cap(t.ring) { // in few steps, and not beyond the limit
+			t.ring = slices.Grow(t.ring, min(3*n, r.lim.MaxTimelines-n))
+		}
 		t.ring = append(t.ring, *tl)
 	case len(t.ring) > 0:
 		t.ring[t.oldest] = *tl

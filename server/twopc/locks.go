@@ -54,20 +54,22 @@ type Lock struct {
 	Decided bool
 }
 
+// slot is the state of one item. What every transfer reads comes first, in one cache line.
 type slot struct {
 	held bool
 	// credited: the lock was last granted to a prepare.
 	credited bool
 	// blocked: the holder is a coordinator whose own TwoPCPrepare waits for a lock.
 	blocked bool
-	lock    Lock
 	// released: the lock was released, and Grant has not chosen the next holder yet.
 	released     bool
-	reservations int   // attempts in progress that credit this item of another cluster
+	reservations int32 // attempts in progress that credit this item of another cluster
+	waiters      int32 // in all queues
+	intras       int32 // number of waiting WaitIntra
+	lock         Lock
 	shared       queue // WaitRead and WaitIntra, in order of arrival
 	prepares     queue // WaitPrepare, in order of arrival
 	starts       queue // WaitStart, oldest first; a hot item has thousands
-	intras       int   // number of waiting WaitIntra
 }
 
 // queue contains waiters. Those that no longer wait are removed lazily.
@@ -75,8 +77,6 @@ type queue struct {
 	list     []*Waiter
 	departed int // number of elements that no longer wait
 }
-
-func (q *queue) waiting() int { return len(q.list) - q.departed }
 
 // leave records that one element no longer waits. Its amortised cost is constant,
 // because thousands of waiters can leave at one deadline or when one lock is
@@ -106,10 +106,11 @@ func (s *slot) of(kind WaitKind) *queue {
 }
 
 // waiting returns the number of waiters.
-func (s *slot) waiting() int { return s.shared.waiting() + s.prepares.waiting() + s.starts.waiting() }
+func (s *slot) waiting() int { return int(s.waiters) }
 
 func (s *slot) add(w *Waiter) {
 	q := s.of(w.Kind)
+	s.waiters++
 	if w.Kind == WaitIntra {
 		s.intras++
 	}
@@ -350,6 +351,7 @@ func (l *Locks) Cancel(w *Waiter) {
 		if w.Kind == WaitIntra {
 			s.intras--
 		}
+		s.waiters--
 		s.of(w.Kind).leave()
 		l.dropIfUnused(item, s)
 	}
