@@ -36,7 +36,7 @@ type Recorder struct {
 	planned []Planned
 	// paged is the time of the run up to which summary.txt and report.html show it.
 	paged time.Duration
-	sided int // number of sets that the side files are up to date with
+	sided int      // number of sets that the side files are up to date with
 	tries []*tries // by number of the try, from 1
 }
 
