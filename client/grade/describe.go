@@ -42,6 +42,12 @@ func OpenSubmission(o Options, name string) (_ *Opened, err error) {
 	if name, err = o.collectOne(name); err != nil {
 		return nil, err
 	}
+	if progress := o.Progress; progress != nil {
+		o.Progress = func(text string) {
+			_, step, _ := strings.Cut(text, "; ") // without the count of graded submissions
+			progress(step)
+		}
+	}
 	g := newGrader(o)
 	opened := &Opened{Name: name, Description: o.Suite.descriptionOf(name), s: &submission{grader: g, dir: name, grade: &Grade{Submission: name}}}
 	defer func() {

@@ -22,7 +22,7 @@ type Review struct {
 
 const seeGroups = " The class page groups equal failures."
 
-const supplyDescription = "describe its console with `paxbank describe`, as the class page says"
+const supplyDescription = "describe its console with `paxbank describe NAME --suite SUITE`"
 
 var (
 	notFetched       = Review{"a dependency is missing", "Builds have no network: grade again with --fetch."}

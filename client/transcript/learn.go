@@ -215,7 +215,7 @@ func (l *learner) dialogue(ask *step) (fields []Field, commands []*step) {
 			s = new(*s)
 			s.question = question(s.before)
 		}
-		elsewhere := slices.ContainsFunc(l.commands, func(o step) bool { return o.question == prompt && slices.Equal(o.lines, s.lines) })
+		elsewhere := slices.ContainsFunc(l.commands, func(o step) bool { return o.question == prompt && o.lines[0] == s.lines[0] })
 		switch {
 		case s.same(ask) || s.last && !l.reports(s):
 		case s.process != "" || s.question == prompt || prompt == "" && !s.lines.Has(TestSetPlace):

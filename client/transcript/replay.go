@@ -142,12 +142,13 @@ func (r *replay) companions(main *source, sources []*source) (kept []int) {
 	right, sets := r.rightBalances(d, []int{main.command})
 	for k, e := range r.of.script.ask {
 		at := slices.IndexFunc(sources, func(s *source) bool { return s.command == k })
-		// Where a table of changes lacks an item, the leader's answer must not stand in for the replica's.
-		masks := at >= 0 && !sources[at].table && sources[at].state == sameForAll && main.wholeTable(r.Keep)
+		// Asking for each item takes long, and adds nothing to a table that has them all.
+		redundant := at >= 0 && !sources[at].table && main.wholeTable(r.Keep) && (!main.changed || sources[at].state == sameForAll)
 		shows := len(d.Read(r.answers(r.parts[0], k), r.Topology).Balances) > 0
 		with, passed := r.rightBalances(d, []int{main.command, k})
 		misleads := with < right || passed < sets
-		if balances := e.purpose == showsBalances || e.purpose == alsoBalances; k != main.command && !masks && !misleads && (shows == balances || e.purpose == unexplained) {
+		asExpected := e.purpose == unexplained || shows == (e.purpose == showsBalances || e.purpose == alsoBalances)
+		if k != main.command && !redundant && !misleads && asExpected {
 			kept = append(kept, k)
 		}
 	}
