@@ -420,7 +420,8 @@ func (s *State) readTransactions(r *reader, entry int) error {
 		s.keepPrepared(p, u)
 	}
 	for range r.count(uint64(r.u32()), decisionSize) {
-		d := Decision{Txn: decodeTxn(r.take(txnSize))}
+		var d Decision
+		decodeTxn(&d.Txn, r.take(txnSize))
 		d.Peer, d.PeerSeq = ids.Cluster(r.u16()), r.u64()
 		s.decided.Set(d.Txn, delivery{d.Peer, d.PeerSeq})
 	}

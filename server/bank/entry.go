@@ -176,12 +176,11 @@ func appendTxn(b []byte, t ids.Txn) []byte {
 	return order.AppendUint32(b, t.Number)
 }
 
-func decodeTxn(b []byte) ids.Txn {
-	return ids.Txn{
-		Request: ids.Request{Client: order.Uint64(b), Timestamp: order.Uint64(b[8:])},
-		Ballot:  ids.Ballot{Counter: order.Uint64(b[16:]), Node: ids.Node(order.Uint16(b[24:]))},
-		Number:  order.Uint32(b[26:]),
-	}
+func decodeTxn(t *ids.Txn, b []byte) {
+	f := (*[txnSize]byte)(b)
+	t.Client, t.Timestamp = order.Uint64(f[:]), order.Uint64(f[8:])
+	t.Ballot.Counter, t.Ballot.Node = order.Uint64(f[16:]), ids.Node(order.Uint16(f[24:]))
+	t.Number = order.Uint32(f[26:])
 }
 
 // Size is the highest length of the encoding of an entry other than END: that of a first
@@ -229,56 +228,62 @@ func (e *Entry) Decode(index uint64, origin ids.Ballot, b []byte) error {
 	if len(b) < 3 {
 		return fmt.Errorf("entry %d: %d bytes are too short", index, len(b))
 	}
-	*e = Entry{Index: index, Origin: origin, Kind: Kind(b[0]), Phase: Phase(b[1]), Role: Role(b[2]), Ended: e.Ended[:0]}
+	e.Index, e.Origin, e.Kind, e.Phase, e.Role, e.Ended = index, origin, Kind(b[0]), Phase(b[1]), Role(b[2]), e.Ended[:0]
 	if e.Kind < KindTransfer || e.Kind > KindMove || e.Phase > PhaseAbort || e.Role > RoleParticipant {
 		return fmt.Errorf("entry %d: unknown kind %d, phase %d or role %d", index, b[0], b[1], b[2])
 	}
-	b = b[3:]
+	if e.Kind == KindEnd || e.Kind == KindBounds {
+		return e.decodeHousekeeping(b[3:])
+	}
+	if len(b) != entrySize && len(b) != Size {
+		return fmt.Errorf("entry %d: %d bytes, want %d", index, len(b), entrySize)
+	}
+	// Every replica decodes every entry, so each field is written once and in place.
+	f := (*[entrySize - 3]byte)(b[3:])
+	if e.Seq = order.Uint64(f[:]); e.Seq == 0 {
+		e.Seq = index
+	}
+	decodeTxn(&e.Txn, f[8:])
+	e.PeerSeq = order.Uint64(f[38:])
+	e.Peer = ids.Cluster(order.Uint16(f[46:]))
+	e.DoneBelow = order.Uint64(f[48:])
+	e.Transfer.From = int64(order.Uint64(f[56:]))
+	e.Transfer.To = int64(order.Uint64(f[64:]))
+	e.Transfer.Amount = int64(order.Uint64(f[72:]))
+	e.Age.Clock = ids.Time(order.Uint64(f[80:]))
+	e.Age.Cluster = ids.Cluster(order.Uint16(f[88:]))
+	e.Age.Number = order.Uint64(f[90:])
+	e.Since, e.Bounds, e.FilterPages = 0, Bounds{}, 0
+	if len(b) == Size {
+		e.Since = order.Uint64(b[entrySize:])
+	}
+	return nil
+}
+
+// decodeHousekeeping decodes the rest of an END or BOUNDS entry.
+func (e *Entry) decodeHousekeeping(b []byte) error {
+	index := e.Index
+	*e = Entry{Index: index, Origin: e.Origin, Kind: e.Kind, Phase: e.Phase, Role: e.Role, Seq: index, Ended: e.Ended}
 	if e.Kind == KindEnd {
 		if len(b) < 4 || len(b)-4 != int(order.Uint32(b))*txnSize {
 			return fmt.Errorf("entry %d: END has %d bytes", index, len(b))
 		}
 		for b = b[4:]; len(b) > 0; b = b[txnSize:] {
-			e.Ended = append(e.Ended, decodeTxn(b))
+			e.Ended = append(e.Ended, ids.Txn{})
+			decodeTxn(&e.Ended[len(e.Ended)-1], b)
 		}
-		e.Seq = index
 		return nil
 	}
-	if e.Kind == KindBounds {
-		if len(b) == 16 {
-			if e.FilterPages = order.Uint32(b[12:]); e.FilterPages == 0 || e.FilterPages > MaxFilterPages {
-				return fmt.Errorf("entry %d: a filter of %d pages", index, e.FilterPages)
-			}
-		} else if len(b) != 12 {
-			return fmt.Errorf("entry %d: BOUNDS has %d bytes", index, len(b))
+	if len(b) == 16 {
+		if e.FilterPages = order.Uint32(b[12:]); e.FilterPages == 0 || e.FilterPages > MaxFilterPages {
+			return fmt.Errorf("entry %d: a filter of %d pages", index, e.FilterPages)
 		}
-		e.Bounds = Bounds{Sessions: order.Uint32(b), Outcomes: order.Uint32(b[4:]), PerClient: order.Uint32(b[8:])}
-		if e.Bounds.Sessions == 0 || e.Bounds.Outcomes == 0 || e.Bounds.PerClient == 0 {
-			return fmt.Errorf("entry %d: bounds of 0: %+v", index, e.Bounds)
-		}
-		e.Seq = index
-		return nil
+	} else if len(b) != 12 {
+		return fmt.Errorf("entry %d: BOUNDS has %d bytes", index, len(b))
 	}
-	if len(b) != entrySize-3 && len(b) != Size-3 {
-		return fmt.Errorf("entry %d: %d bytes, want %d", index, len(b)+3, entrySize)
-	}
-	if e.Seq = order.Uint64(b); e.Seq == 0 {
-		e.Seq = index
-	}
-	b = b[8:]
-	e.Txn = decodeTxn(b)
-	b = b[txnSize:]
-	e.PeerSeq = order.Uint64(b)
-	e.Peer = ids.Cluster(order.Uint16(b[8:]))
-	e.DoneBelow = order.Uint64(b[10:])
-	e.Transfer.From = int64(order.Uint64(b[18:]))
-	e.Transfer.To = int64(order.Uint64(b[26:]))
-	e.Transfer.Amount = int64(order.Uint64(b[34:]))
-	e.Age.Clock = ids.Time(order.Uint64(b[42:]))
-	e.Age.Cluster = ids.Cluster(order.Uint16(b[50:]))
-	e.Age.Number = order.Uint64(b[52:])
-	if len(b) > 60 {
-		e.Since = order.Uint64(b[60:])
+	e.Bounds = Bounds{Sessions: order.Uint32(b), Outcomes: order.Uint32(b[4:]), PerClient: order.Uint32(b[8:])}
+	if e.Bounds.Sessions == 0 || e.Bounds.Outcomes == 0 || e.Bounds.PerClient == 0 {
+		return fmt.Errorf("entry %d: bounds of 0: %+v", index, e.Bounds)
 	}
 	return nil
 }

@@ -3,7 +3,6 @@ package bank
 import (
 	"math"
 	"slices"
-	"sort"
 
 	"paxbank/server/ids"
 	"paxbank/server/internal/freelist"
@@ -95,18 +94,18 @@ func (s *State) addSpan(sp span) {
 
 // locate returns the span and position of an item, or a nil span.
 func (s *State) locate(item int64) (sp *span, i int64) {
-	n := len(s.spans)
-	if n > 1 { // most clusters have one span
-		n = sort.Search(n, func(i int) bool { return s.spans[i].first > item })
+	spans := s.spans
+	for len(spans) > 1 { // most clusters have one span
+		if half := len(spans) / 2; item < spans[half].first {
+			spans = spans[:half]
+		} else {
+			spans = spans[half:]
+		}
 	}
-	if n == 0 {
+	if len(spans) == 0 || uint64(item-spans[0].first) >= uint64(len(spans[0].balances)) {
 		return nil, 0
 	}
-	sp = &s.spans[n-1]
-	if i = item - sp.first; i < 0 || i >= int64(len(sp.balances)) {
-		return nil, 0
-	}
-	return sp, i
+	return &spans[0], item - spans[0].first
 }
 
 // Balance returns the current balance of an item, including undecided changes.
