@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"io"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -33,7 +34,8 @@ type Opened struct {
 	// Sources are the files and folders that were handed in.
 	Sources []string
 
-	s *submission
+	s        *submission
+	reserved io.Closer // the sandbox, if only one may use it at a time
 }
 
 // OpenSubmission unpacks a submission of the class by its name, or one that is not graded yet by its path. It changes nothing in
@@ -64,6 +66,12 @@ func OpenSubmission(o Options, name string) (_ *Opened, err error) {
 	g.Dir = filepath.Join(g.scratch, "class") // for the logs of the build
 	if err := cmp.Or(os.Chmod(g.scratch, 0o711), os.MkdirAll(opened.s.resultDir(), 0o755), g.policy().Check(true), g.withhold()); err != nil {
 		return nil, err
+	}
+	if policy := g.policy(); policy.Alone() {
+		if opened.reserved, err = policy.Reserve(); err != nil {
+			return nil, err
+		}
+		g.Note("%s", policy.Fallback())
 	}
 	files, how, err := opened.s.read()
 	if files == nil { // other errors are about its commands, which are what is to be supplied
@@ -159,7 +167,9 @@ func (o *Opened) Built(ctx context.Context, command, start string) (*sandbox.Pol
 
 // Close removes the copy.
 func (o *Opened) Close() error {
-	o.s.release()
+	if o.s.release(); o.reserved != nil {
+		defer o.reserved.Close()
+	}
 	return removeAll(o.s.scratch)
 }
 
