@@ -10,8 +10,9 @@ import (
 // twopc with its timers, request and timeline. A committed one lasts until the participant
 // has acknowledged it, which may be after its client is answered.
 type attempt struct {
+	next    *attempt // in txnTable
+	request *request // nil: answered, and only the commit is still to be delivered
 	twopc.Attempt
-	request  *request    // nil: answered, and only the commit is still to be delivered
 	kind     bank.Kind   // KindTransfer, or KindMove with Transfer as in its entries
 	effect   bank.Effect // of P, if it was void
 	noQuorum bool        // the participant's last answer was that it has no quorum
@@ -98,7 +99,7 @@ func (r *Replica) adoptAttempt(p *bank.Entry) {
 func (r *Replica) addAttempt(a *attempt) {
 	a.retry.peer, a.commit.peer = a.Peer, a.Peer
 	a.request.state, a.request.attempt = stateAttempt, a
-	r.lead.attempts.Set(a.Txn, a)
+	r.lead.attempts.Add(a)
 }
 
 // advanceAttempt executes the next actions of an attempt.

@@ -28,6 +28,7 @@
 //	refusal.go      the reasons why a transfer was refused, as text
 //	leader.go       becoming ready after an election, and stepping down
 //	timer.go        timers
+//	txntable.go     finding the record of a transfer in progress
 //	observer.go     reporting what happens inside a Step
 //	message.go      the names of messages
 //	timeouts.go     the election timeout and all others, with their reasons

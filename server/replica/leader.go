@@ -25,8 +25,8 @@ type leadership struct {
 	locks          *twopc.Locks
 	freed          []int64 // items whose waiters have to be checked, each once
 	isFreed        map[int64]struct{}
-	attempts       ringmap.Map[ids.Txn, *attempt]
-	participations ringmap.Map[ids.Txn, *participation]
+	attempts       txnTable[attempt, *attempt]
+	participations txnTable[participation, *participation]
 	pendingAborts  map[ids.Txn]*pendingAbort
 	acknowledged   []ids.Txn // decisions acknowledged whose END is not proposed yet
 	endTimer       timer
@@ -56,16 +56,14 @@ func (l *leadership) reset(lim Limits) {
 	// Numbers continue, so that a process never assigns an age or an attempt number
 	// twice.
 	*l = leadership{
-		requests:       ringmap.ByRequest[*request](),
-		reads:          map[*readCall]struct{}{},
-		locks:          twopc.NewLocks(lim.StarvationDelay, lim.MaxWaiters),
-		isFreed:        map[int64]struct{}{},
-		attempts:       ringmap.ByTxn[*attempt](),
-		participations: ringmap.ByTxn[*participation](),
-		pendingAborts:  map[ids.Txn]*pendingAbort{},
-		ages:           l.ages,
-		ageClock:       l.ageClock,
-		attemptNo:      l.attemptNo,
+		requests:      ringmap.ByRequest[*request](),
+		reads:         map[*readCall]struct{}{},
+		locks:         twopc.NewLocks(lim.StarvationDelay, lim.MaxWaiters),
+		isFreed:       map[int64]struct{}{},
+		pendingAborts: map[ids.Txn]*pendingAbort{},
+		ages:          l.ages,
+		ageClock:      l.ageClock,
+		attemptNo:     l.attemptNo,
 	}
 }
 

@@ -9,6 +9,7 @@ import (
 // participation is the participant's side of one attempt: the state machine of
 // package twopc with its timers.
 type participation struct {
+	next *participation // in txnTable
 	twopc.Participation
 	kind      bank.Kind // KindTransfer, or KindMove with Transfer as in its entries
 	item      int64     // the receiver, or the item that arrives
@@ -83,7 +84,7 @@ func (r *Replica) prepare(from ids.Node, m *participation, remaining ids.Duratio
 	*p = *m
 	p.retry.peer = p.Coordinator
 	if r.lead.locks.TryLock(item, m.Txn, m.Age, r.now) {
-		r.lead.participations.Set(m.Txn, p)
+		r.lead.participations.Add(p)
 		r.participantLocked(p)
 		return
 	}
@@ -94,7 +95,7 @@ func (r *Replica) prepare(from ids.Node, m *participation, remaining ids.Duratio
 	case twopc.QueueFull:
 		r.refuse(p, twopc.ReasonQueueFull)
 	case twopc.Waiting:
-		r.lead.participations.Set(m.Txn, p)
+		r.lead.participations.Add(p)
 		p.waitUntil = r.waitDeadline(remaining)
 		r.watchLockWait(p)
 		no(twopc.ReasonWaiting, 0)
@@ -161,7 +162,7 @@ func (r *Replica) adoptParticipation(e *bank.Entry) {
 	p.Participation = twopc.Participation{Txn: e.Txn, Transfer: e.Transfer, Age: e.Age, Coordinator: e.Peer,
 		Stage: twopc.PrepareApplied, Seq: e.Seq}
 	p.retry.peer = e.Peer
-	r.lead.participations.Set(e.Txn, p)
+	r.lead.participations.Add(p)
 	r.relock(p.item, e)
 	r.startTimeline(&p.timeline, e.Txn, bank.RoleParticipant, p.item, e.Transfer)
 	p.timeline.Seq, p.timeline.PrepareChosen = e.Seq, r.now

@@ -93,7 +93,7 @@ func (r *Replica) resendTo(c ids.Cluster) {
 func (r *Replica) adoptDecision(d bank.Decision) {
 	a := &attempt{commit: retransmission{peer: d.Peer}}
 	a.Attempt = twopc.Attempt{Txn: d.Txn, Peer: d.Peer, PeerSeq: d.PeerSeq, Decision: twopc.Commit, Decided: true}
-	r.lead.attempts.Set(a.Txn, a)
+	r.lead.attempts.Add(a)
 	r.sendCommit(a)
 }
 
