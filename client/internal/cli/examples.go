@@ -75,7 +75,7 @@ var examples = map[string][]example{
 	},
 	"describe": {
 		{"describe ann --suite lab3.suite.yaml", "asks how to start it, then watches you operate it"},
-		{"describe late/ed --suite lab3.suite.yaml --start './bank-client {testset}'", "one that is not graded yet"},
+		{"describe late-ed --suite lab3.suite.yaml --start './bank-client {testset}'", "one that is not graded yet"},
 	},
 	"check": {
 		{"check testsets/course.csv", "print the test set as it is understood"},

@@ -83,11 +83,11 @@ func runExample(t *testing.T, dir, args string) {
 	case strings.Contains(args, "--compare"):
 		testenv.Run(t, dir, "bin/client", "bench", "--duration", "1s", "--warmup", "0s")
 	case strings.HasPrefix(args, "describe"):
-		testenv.Run(t, dir, "sh", "-c", "mkdir -p ann late/ed && cp bank-client ann && cp bank-client late/ed")
+		testenv.Run(t, dir, "sh", "-c", "mkdir -p ann late-ed && cp bank-client ann && cp bank-client late-ed")
 		if typed = "go\nshow 1\nshow 2\n"; !strings.Contains(args, "--start") {
 			typed = "\n\n./bank-client {testset}\n" + typed
 		}
-	case strings.Contains(args, "--learn"):
+	case strings.Contains(args, "--learn --start"):
 		testenv.Run(t, dir, "rm", "-f", "lab3.console.yaml")
 		typed = "go\nshow 1\nshow 2\n"
 	}
