@@ -146,7 +146,7 @@ export const commitBugs = {
       override(State, 'load', async function (load) {
         await load();
         const bank = this.replica?.bank;
-        for (const [transaction, { to }] of [...(bank?.undecided() ?? [])]) {
+        for (const [transaction, { to }] of bank?.undecided() ?? []) {
           bank.participated.delete(transaction);
           bank.locks.delete(to);
         }
