@@ -471,3 +471,28 @@ func TestProposalsOutlastTheirBuffers(t *testing.T) {
 		}
 	}
 }
+
+// If old replies could ask for a repair again, each repair would cause several more.
+func TestOvertakenGapReportsRepairNothing(t *testing.T) {
+	n, now, b := newLeader(t)
+	for range 4 {
+		n.Propose([]byte("x"))
+	}
+	now += ids.Time(10 * ms)
+	take(n, now)
+	repairs := func(upTo uint64) bool {
+		before := n.peers[1].gapAt
+		now++
+		n.Step(now, n.peers[1].id, &Accepted{Ballot: b, UpTo: upTo, Gap: true})
+		return n.peers[1].gapAt != before
+	}
+	if !repairs(2) || !repairs(3) {
+		t.Fatal("a new gap is not repaired")
+	}
+	if repairs(2) || repairs(3) {
+		t.Error("an old report is repaired again at once")
+	}
+	if now += ids.Time(gapRetry); !repairs(3) {
+		t.Error("a lost repair is not repeated")
+	}
+}

@@ -224,7 +224,8 @@ func (n *Node) onReply(now ids.Time, p *peer, r reply) {
 		n.maybeCommit(now)
 	}
 	p.next = max(p.next, upTo+1)
-	due := p.gapAt == 0 || p.gapEnd != upTo || now >= p.gapAt+ids.Time(gapRetry)
+	// A report of an earlier gap has been overtaken. Repairing that again would cause more such reports.
+	due := p.gapAt == 0 || upTo > p.gapEnd || now >= p.gapAt+ids.Time(gapRetry)
 	rewound := p.reset || r.gap && due
 	if p.timedIndex != 0 && upTo >= p.timedIndex {
 		p.recordLatency(now)
