@@ -9,49 +9,71 @@ import (
 
 	"paxbank/client/cause"
 	"paxbank/client/check"
+	"paxbank/client/internal/judge"
 	"paxbank/client/launch"
 	"paxbank/client/outcome"
 	"paxbank/client/record"
 	"paxbank/client/report"
 )
 
-// retry runs the set at position i again while it does not pass and a busy machine, or the sets
-// beside it, can be the reason. It returns the try that counts, also with an error.
+// retry runs the set at position i again while judge.Void says that its try does not count. It returns
+// the try that counts, also with an error.
 func (x *run) retry(ctx context.Context, i int, t *try) (*try, error) {
-	for held := 0; ctx.Err() == nil && x.mayNotCount(t); {
-		busy := x.contention()
+	held := 0
+	for ctx.Err() == nil && x.repeatable(t) && judge.Void(&t.set, &t.verdict, judge.OwnLoad) {
+		busy := x.contention() // measured only now, since that takes time
 		disturbed := x.disturbed(t)
+		if !judge.Void(&t.set, &t.verdict, hindrance(t.sharing, disturbed, busy)) {
+			break
+		}
 		if t.sharing == heldUp {
 			held++
-		} else if busy < launch.BusyMachine && !disturbed {
+		}
+		x.ahead.clear()
+		if ctx.Err() != nil {
 			break
 		}
-		if x.ahead.clear(); ctx.Err() != nil {
-			break
-		}
-		tried := t.set
-		tried.Earlier = nil
-		earlier := append(slices.Clip(t.set.Earlier), cause.TryOf(&tried, &t.verdict, busy))
-		earlier[len(earlier)-1].Overlapped = t.overlapped || t.sharing == heldUp
-		x.notice(fmt.Sprintf("set %d %s", tried.Set.Number, report.Tried(&earlier[len(earlier)-1], "runs again")))
-		if err := x.recorder.Try(&x.res.Run, len(earlier), &tried, &t.verdict); err != nil {
-			x.unwritten = true
+		earlier, err := x.setAside(t, busy)
+		if err != nil {
 			return x.void(i, earlier, err), fmt.Errorf("writing results: %w", err)
 		}
-		again, err := x.again(ctx, i, held)
+		t, err = x.again(ctx, i, held)
+		if _, ofBank := errors.AsType[*NodesError](err); ofBank && i == len(x.plan.Sets)-1 {
+			return x.void(i, earlier, err), nil // no other set needs the bank
+		}
 		if err != nil {
-			if _, bank := errors.AsType[*NodesError](err); bank && i == len(x.plan.Sets)-1 { // no other set needs the bank
-				return x.void(i, earlier, err), nil
-			}
 			return x.void(i, earlier, err), err
 		}
-		t = again
 		t.set.Earlier = earlier
 		if disturbed && t.verdict.Verdict == check.Pass { // this bank needs the machine to itself
 			x.ahead.ended = true
 		}
 	}
 	return t, nil
+}
+
+// hindrance says what has held up a try. busy is the contention right after it.
+func hindrance(s sharing, disturbed bool, busy float64) judge.Hindrance {
+	switch {
+	case s == heldUp || disturbed:
+		return judge.OwnLoad
+	case s == unshared && busy >= launch.BusyMachine:
+		return judge.BusyMachine
+	}
+	return judge.Unhindered
+}
+
+// setAside stores a void try and tells the user. It returns all void tries of the set, also with an error.
+func (x *run) setAside(t *try, busy float64) ([]record.Try, error) {
+	tried := t.set
+	tried.Earlier = nil
+	void := cause.TryOf(&tried, &t.verdict, busy)
+	void.Overlapped = t.overlapped || t.sharing == heldUp
+	earlier := append(slices.Clip(t.set.Earlier), void)
+	x.notice(fmt.Sprintf("set %d %s", tried.Set.Number, report.Tried(&void, "runs again")))
+	err := x.recorder.Try(&x.res.Run, len(earlier), &tried, &t.verdict)
+	x.unwritten = x.unwritten || err != nil
+	return earlier, err
 }
 
 // maxHeldUp is the number of tries that others may hold up before a set runs alone. That idles the machine for
@@ -70,15 +92,6 @@ func (x *run) again(ctx context.Context, i, held int) (*try, error) {
 		return nil, err
 	}
 	return x.try(ctx, i), nil
-}
-
-// mayNotCount reports whether the machine's load could be a reason to repeat a try. Load of our own making
-// excuses any mistake, since the bank need not have shown it alone.
-func (x *run) mayNotCount(t *try) bool {
-	if t.sharing == unshared {
-		return x.repeatable(t) && !cause.Counts(&t.verdict, t.set.Earlier)
-	}
-	return t.sharing == heldUp && t.verdict.Verdict != check.Pass && !x.Once && x.Before == nil
 }
 
 // void returns the result of a set whose last try does not count, and which cannot be tried again.
@@ -102,7 +115,8 @@ func (x *run) repeatable(t *try) bool {
 	interactive := x.Before != nil && x.plan.KeepState
 	late := slices.ContainsFunc(t.set.Problems, func(p record.Problem) bool { return p.Kind == record.NoPrompt })
 	bypassed := slices.ContainsFunc(t.set.Problems, func(p record.Problem) bool { return p.Reason == outcome.LinksBypassed })
-	return !x.Once && !interactive && !(bypassed && t.verdict.Verdict == check.Unknown) && (t.failed == nil || late)
+	ran := t.failed == nil || late || t.sharing == heldUp
+	return ran && !x.Once && !interactive && !(bypassed && t.verdict.Verdict == check.Unknown)
 }
 
 // rewind brings a new bank to the start of the set at position i. Kept balances are rebuilt by

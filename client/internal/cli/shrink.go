@@ -72,9 +72,10 @@ func (c *shrinkCommand) shrink(ctx context.Context, d *cli, p *plan.Plan, impl h
 	o := c.harnessFlags.options(impl, d)
 	o.Notice = onceEach(o.Notice)
 	o.Dir, o.Progress = dir, progressTo(d.stderr, false)
-	return reduce.Run(ctx, p, reduce.Options{
+	res, err := reduce.Run(ctx, p, reduce.Options{
 		Harness: o, Bank: c.Options, Check: c.Check, Attempts: c.Attempts, Budget: c.Budget, Output: c.Output,
 		Stdout: d.stdout, Stderr: d.stderr, Note: d.note,
 		Command: func(path string, bank *plan.Options) []string { return runArgs(path, "", bank, &c.harnessFlags) },
 	})
+	return res.ExitCode, err
 }

@@ -1,31 +1,49 @@
 package explore
 
 import (
+	"cmp"
 	"context"
+	"errors"
 	"io"
 	"os"
 
 	"paxbank/client/check"
+	"paxbank/client/internal/judge"
 	"paxbank/client/internal/reduce"
 	"paxbank/client/plan"
+	"paxbank/client/record"
 )
 
-// Confirm runs a schedule of a List again on new processes, and reduces it. It returns the text of
-// o.Output, a test set that fails in the same way. That is nil, and the file does not exist, if the
-// failure did not happen again.
-func Confirm(ctx context.Context, list *plan.Plan, set plan.Set, o reduce.Options) ([]byte, error) {
-	alone := *list
+// Failure is a schedule of a List that has failed.
+type Failure struct {
+	Set     plan.Set
+	Record  *record.Set
+	Verdict *check.SetVerdict
+}
+
+// Rerun runs a schedule that has failed again on new processes, and reduces it. The verdict is that of
+// judge.AfterReruns, whatever becomes of the reduction; it is valid also with an error. reduced is the
+// text of o.Output, a test set that fails in the same way. If there is none, the file does not exist.
+func Rerun(ctx context.Context, list *plan.Plan, f Failure, o reduce.Options) (verdict check.Verdict, reduced []byte, err error) {
+	alone, set := *list, f.Set
 	set.Number = 1 // a course may give other banks to other numbers
 	alone.Path, alone.Sets = o.Output, []plan.Set{set}
 	o.Bank, o.Stdout, o.Stderr, o.Note = fresh(o.Bank), io.Discard, io.Discard, func(string, ...any) {}
-	code, err := reduce.Run(ctx, &alone, o)
-	switch {
-	case ctx.Err() != nil:
-		return nil, ctx.Err()
-	case err != nil:
-		return nil, err
-	case code != check.ExitPass:
-		return nil, os.RemoveAll(o.Output)
+	res, err := reduce.Run(ctx, &alone, o)
+	err = cmp.Or(ctx.Err(), err)
+	if err != nil { // the reruns may be incomplete
+		res.Original = append(res.Original, check.Unknown)
 	}
-	return os.ReadFile(o.Output)
+	verdict = judge.AfterReruns(f.Record, f.Verdict, res.Original)
+	if err != nil || res.ExitCode != check.ExitPass {
+		return verdict, nil, errors.Join(err, os.RemoveAll(o.Output))
+	}
+	reduced, err = os.ReadFile(o.Output)
+	return verdict, reduced, err
+}
+
+// Confirm is Rerun for callers that want only the reduced set.
+func Confirm(ctx context.Context, list *plan.Plan, set plan.Set, o reduce.Options) ([]byte, error) {
+	_, reduced, err := Rerun(ctx, list, Failure{set, &record.Set{}, &check.SetVerdict{}}, o)
+	return reduced, err
 }

@@ -229,7 +229,7 @@ func (x *exploration) confirm(ctx context.Context, f *finding) error {
 	if _, err := fmt.Fprintf(o.Stdout, "FAIL %s\n  %s\n  schedule: %s\n", f.Situation, f.why, harness.Shown(p.Path)); err != nil {
 		return err
 	}
-	code, err := reduce.Run(ctx, p, o)
-	x.confirmed = code == check.ExitPass
+	res, err := reduce.Run(ctx, p, o)
+	x.confirmed = res.ExitCode == check.ExitPass
 	return err
 }

@@ -11,15 +11,18 @@ import (
 
 // MayStillPass reports whether transfers and messages that are under way could still make a console's set right:
 // each balance is one that its item can have on the way, and no read has returned a wrong value for good.
-func MayStillPass(set *record.Set) bool {
+func MayStillPass(set *record.Set) bool { return onTheWay(set, (*evidence).underWay) }
+
+// onTheWay reports whether a test holds for the balances of a set under some hypothesis, and no read is wrong.
+func onTheWay(set *record.Set, holds func(*evidence, *hypothesis) bool) bool {
 	set = asJudged(set, nil)
 	if readsRefuted(set) {
 		return false
 	}
-	if set.Semantics == record.SemanticsCourse && leaderFailures(set) > 0 {
-		return mayStillPass(set) || mayStillPass(withLeadersBack(set))
+	if anyHypothesis(set, holds) {
+		return true
 	}
-	return mayStillPass(set)
+	return set.Semantics == record.SemanticsCourse && leaderFailures(set) > 0 && anyHypothesis(withLeadersBack(set), holds)
 }
 
 // readsRefuted reports whether every read has its value, and no execution explains these values, whatever the
@@ -41,14 +44,14 @@ func readsRefuted(set *record.Set) bool {
 	return err == nil && len(p.best.refuted) > 0 && len(p.best.unsettled) == 0 && !p.best.incomplete
 }
 
-func mayStillPass(set *record.Set) bool {
+func anyHypothesis(set *record.Set, holds func(*evidence, *hypothesis) bool) bool {
 	e := Predict(set)
 	if e == nil {
 		return false
 	}
 	v, tried := newEvidence(newIndex(set), e, &record.Console{Balances: set.Console.Balances, Open: set.Console.Open, Pending: set.Console.Pending}), 0
 	for h := range v.hypotheses {
-		if tried++; tried > maxListed || v.underWay(h) {
+		if tried++; tried > maxListed || holds(v, h) {
 			return true
 		}
 	}

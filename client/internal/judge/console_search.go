@@ -118,6 +118,8 @@ type Reading struct {
 	Verdict Verdict
 	// Mendable: it does not pass, and transfers or messages that are under way could still make it right.
 	Mendable bool
+	// Void: it does not pass, and the try would not count if other sets have held it up.
+	Void bool
 	// LeftOut are the transfers that a pass takes as not committed. It rests on their never taking effect.
 	LeftOut []int
 }
@@ -126,7 +128,8 @@ type Reading struct {
 func Read(set *record.Set, expected []testset.Expectation) Reading {
 	j := examine(set, expected, historySteps)
 	if j.verdict != Pass {
-		return Reading{Verdict: j.verdict, Mendable: MayStillPass(set)}
+		void := Void(set, &SetVerdict{Verdict: j.verdict}, OwnLoad)
+		return Reading{Verdict: j.verdict, Mendable: MayStillPass(set), Void: void}
 	}
 	return Reading{Verdict: Pass, LeftOut: j.printed.leftOut()}
 }

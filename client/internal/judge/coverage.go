@@ -44,6 +44,9 @@ const (
 	gapReadsUnanswered   gapKind = "reads-without-answer"
 	gapReadsUnattributed gapKind = "reads-not-attributed"
 	gapReplicas          gapKind = "replicas-not-shown"
+	gapReplicasDown      gapKind = "down-replicas-not-shown"
+	gapCancelling        gapKind = "transfers-that-cancel"
+	gapNotConfirmed      gapKind = "failure-not-confirmed"
 	gapViews             gapKind = "views-not-shown"
 	gapRows              gapKind = "rows-not-shown"
 	gapLeaderStop        gapKind = "leader-stop-not-shown"
@@ -56,36 +59,90 @@ const (
 	gapDisputed          gapKind = "disputed-items"
 )
 
-var gapWords = map[gapKind]struct{ one, many, remedy string }{
-	gapNotRun:            {"set", "sets", "not run, but counted in the maximum; --sets selects what to run"},
-	gapReadPattern:       {"read", "reads", "add `read` to the description of the console, and to its `type` if it has one"},
-	gapReadsUnanswered:   {"read without an answer", "reads without an answer", "let `read` also match what the program prints when it has no balance"},
-	gapReadsUnattributed: {"read", "reads", "the answers to equal reads cannot be told apart; read an item once in a set"},
-	gapReplicas:          {"replica", "replicas", "the console did not show their balances; let `ask` show each node by name"},
-	gapViews:             {"check of views", "checks of views", "nobody asked for them; a console needs `view` and a command in `ask`, and nodes need Inspect.Views"},
-	gapRows:              {"row of the expected file", "rows of the expected file", "a console shows only balances and views; the others need the contract or an adapter"},
-	gapLeaderStop:        {"LF", "LFs", "every node has the final balances, so none shows that it was stopped; ask before the leader returns"},
-	gapMoved:             {"balance", "balances", "the console may have moved its item to another cluster; moves need the contract or an adapter"},
-	gapLocalCredits:      {"credit", "credits", "a receiver learns of it at the next consensus; add a set in which it has to spend that money"},
-	gapSituation:         {"situation", "situations", "the bank did not reach it; the set's remark names the line, and `explore` derives faults from this bank's messages"},
-	gapReplication:       {"check of replication", "checks of replication", "not all messages between the nodes could be seen; let the nodes use the addresses of Configure"},
-	gapReasons:           {"refusal", "refusals", "after a timeout, their reasons are checked only one by one; repeat the set on an idle machine"},
-	gapLocked:            {"transfer", "transfers", "`min_committed` in a course file requires a share"},
-	gapDisputed:          {"item", "items", "its replicas differed after an earlier set, which has paid for that; mend that set first"},
+// gapText is how a kind of gap is told. It holds nothing of a test set or of a program's output.
+type gapText struct {
+	one, many string
+	reason    string // for all readers
+	staff     string // advice for those who write the description, the course or the test set
+}
+
+var gapTexts = map[gapKind]gapText{
+	gapNotRun: {"set", "sets",
+		"not run, but counted in the maximum", "--sets selects what to run"},
+	gapReadPattern: {"read", "reads",
+		"the answers were not looked for", "add `read` to the description of the console, and to its `type` if it has one"},
+	gapReadsUnanswered: {"read without an answer", "reads without an answer",
+		"there was no majority", "let `read` also match what the program prints when it has no balance"},
+	gapReadsUnattributed: {"read", "reads",
+		"the answers to equal reads cannot be told apart", "read an item once in a set"},
+	gapReplicas: {"replica", "replicas",
+		"the console did not show their balances", "let `ask` show each node by name"},
+	gapReplicasDown: {"replica", "replicas",
+		"the console showed no balances of a node that was down", ""},
+	gapViews: {"check of views", "checks of views",
+		"nobody asked for them", "a console needs `view` and a command in `ask`, and nodes need Inspect.Views"},
+	gapRows: {"row of the expected file", "rows of the expected file",
+		"a console shows only balances and views", "the others need the contract or an adapter"},
+	gapLeaderStop: {"LF", "LFs",
+		"nothing shows that it stopped a leader", "`leader_stops: shown` in a course file makes such a set unknown"},
+	gapCancelling: {"transfer", "transfers",
+		"they cancel each other, so the balances cannot show that they ran", "change one amount, or add `outcome` to the description"},
+	gapMoved: {"balance", "balances",
+		"the console may have moved its item to another cluster", "moves need the contract or an adapter"},
+	gapLocalCredits: {"credit", "credits",
+		"a receiver learns of it at the next consensus", "add a set in which it has to spend that money"},
+	gapSituation: {"situation", "situations",
+		"the bank did not reach it", "the set's remark names the line, and `explore` derives faults from this bank's messages"},
+	gapReplication: {"check of replication", "checks of replication",
+		"not all messages between the nodes could be seen; let the nodes use the addresses of Configure", ""},
+	gapReasons: {"refusal", "refusals",
+		"after a timeout, their reasons are checked only one by one", "repeat the set on an idle machine"},
+	gapLocked: {"transfer", "transfers",
+		"locks excuse the others", "`min_committed` in a course file requires a share"},
+	gapDisputed: {"item", "items",
+		"its replicas differed after an earlier set, which has paid for that; mend that set first", ""},
+	gapNotConfirmed: {"failure", "failures",
+		"it did not happen again; `explore` searches for longer", ""},
 }
 
 func newGap(o omission) Gap {
-	kind, count := o.kind, o.count
-	w := gapWords[kind]
-	if o.of > 0 {
-		return Gap{Kind: string(kind), Count: count, Of: o.of, What: fmt.Sprintf("%d of %d %s", count, o.of, w.many),
-			Remedy: fmt.Sprintf("only %d committed, and locks excuse the others; %s", o.of-count, w.remedy)}
+	text := gapTexts[o.kind]
+	g := Gap{Kind: string(o.kind), Count: o.count, Of: o.of, What: fmt.Sprintf("%d %s", o.count, text.many)}
+	switch {
+	case o.of > 0:
+		g.What = fmt.Sprintf("%d of %d %s", o.count, o.of, text.many)
+	case o.count == 1:
+		g.What = "1 " + text.one
 	}
-	if count != 1 {
-		w.one = w.many
+	g.Remedy = g.reason()
+	if text.staff != "" {
+		g.Remedy += "; " + text.staff
 	}
-	return Gap{Kind: string(kind), Count: count, What: fmt.Sprintf("%d %s", count, w.one), Remedy: w.remedy}
+	return g
 }
+
+func (g Gap) reason() string {
+	reason := gapTexts[gapKind(g.Kind)].reason
+	if g.Of > 0 {
+		return fmt.Sprintf("only %d committed, and %s", g.Of-g.Count, reason)
+	}
+	return reason
+}
+
+// ForStudents returns the gap without advice that only staff can follow.
+func (g Gap) ForStudents() Gap {
+	g.Remedy = g.reason()
+	return g
+}
+
+// Doubtful reports whether a bank that ignores the commands in question would have passed too. Staff should
+// look at such a pass.
+func (g Gap) Doubtful() bool {
+	return gapKind(g.Kind) == gapLeaderStop || gapKind(g.Kind) == gapCancelling
+}
+
+// NotConfirmed is the gap of a generated test whose failure is void.
+func NotConfirmed() Gap { return newGap(omission{kind: gapNotConfirmed, count: 1}) }
 
 // omission is a Gap without its text.
 type omission struct {

@@ -70,5 +70,5 @@
 //	cause*.go        the mistakes that explain findings; cause_mistakes.go lists them
 //	contention.go    how few transfers may commit when locks excuse the others
 //	weakness.go      wrong banks that a set lets pass
-//	tries.go         whether a busy machine explains a failure
+//	tries.go         the rule for tries that do not count
 package judge

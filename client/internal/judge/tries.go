@@ -7,18 +7,76 @@ import (
 	"paxbank/client/record"
 )
 
-// MaxTries is how often a set is executed at most. A machine that is busy three times in a row
-// stays busy.
+// This file has the one rule for tries: a try is void only if it was held up, and a delay could explain
+// all that went wrong. docs/judging.md explains it to users.
+
+// MaxTries is how often a set is executed at most on a busy machine. A machine that is busy three times
+// in a row stays busy.
 const MaxTries = 3
 
-// Counts reports whether a try of a set counts, however busy the machine was. earlier are the
-// tries before. A try does not count if it did not pass and Slowness explains that, except for the
-// second one that failed, and the last one. A try beside other sets uses up none of these.
+// Hindrance is what has held up a try.
+type Hindrance int
+
+// The hindrances.
+const (
+	Unhindered Hindrance = iota
+	// BusyMachine: programs that paxbank does not control. They may stay, so the tries are limited.
+	BusyMachine
+	// OwnLoad: other sets, other submissions, or the faults of a generated test. Such a try uses up none
+	// of MaxTries, so the caller must end with a try that runs alone.
+	OwnLoad
+)
+
+// Void reports whether a try does not count. set.Earlier are the void tries before it.
+func Void(set *record.Set, v *SetVerdict, by Hindrance) bool {
+	if v.Verdict == Pass || by == Unhindered {
+		return false
+	}
+	if by == BusyMachine && isLastTry(v, set.Earlier) {
+		return false
+	}
+	return delayExplains(set, v)
+}
+
+// isLastTry reports whether a try on a busy machine is the last one, or the second one that failed.
+// Further tries would hide mistakes that show only in some runs.
+func isLastTry(v *SetVerdict, earlier []record.Try) bool {
+	tries, failedBefore := 1, false
+	for _, t := range earlier {
+		if !t.Overlapped {
+			tries++
+			failedBefore = failedBefore || t.Verdict == string(Fail)
+		}
+	}
+	return tries >= MaxTries || failedBefore && v.Verdict == Fail
+}
+
+// Counts reports whether a try on nodes counts, however busy the machine was.
 func Counts(v *SetVerdict, earlier []record.Try) bool {
-	earlier = slices.DeleteFunc(slices.Clone(earlier), func(t record.Try) bool { return t.Overlapped })
-	failed := func(t record.Try) bool { return t.Verdict == string(Fail) }
-	return v.Verdict == Pass || !Slowness(v) || len(earlier)+1 >= MaxTries ||
-		v.Verdict == Fail && slices.ContainsFunc(earlier, failed)
+	return !Void(&record.Set{Earlier: earlier}, v, BusyMachine)
+}
+
+// AfterReruns returns the verdict of a generated test that has failed and was run again. Its own faults
+// hold up the bank, so the failure is void if a delay explains it and all reruns pass.
+func AfterReruns(set *record.Set, failed *SetVerdict, reruns []Verdict) Verdict {
+	switch {
+	case !Void(set, failed, OwnLoad) || slices.Contains(reruns, Fail):
+		return Fail
+	case len(reruns) == 0 || slices.Contains(reruns, Unknown):
+		return Unknown
+	}
+	return Pass
+}
+
+// delayExplains reports whether a right bank can give this record if it is held up.
+func delayExplains(set *record.Set, v *SetVerdict) bool {
+	if set.Console == nil {
+		return Slowness(v)
+	}
+	if set.Console.Exit != "" {
+		return false
+	}
+	return v.Verdict == Unknown || delayExplainsReading(set)
 }
 
 // Known reports whether a set shows only mistakes that the bank has shown in earlier sets that count,
@@ -40,8 +98,8 @@ func Known(v *SetVerdict, earlier []SetVerdict) bool {
 // processors: its timeouts expire.
 var slowness = []*mistake{noReason, dropped, unavailable, readRefused, fewCommitted, nothing, tooSlow}
 
-// Slowness reports whether a right bank could have the same verdict if it got too little of the
-// processors. Its transfers may then be aborted, refused or late, and commands may have no answer,
+// Slowness reports whether right nodes could have the same verdict if they got too little of the
+// processors. Their transfers may then be aborted, refused or late, and commands may have no answer,
 // which is unknown and not a failure. But nothing commits without a majority, and no invariant ever
 // fails: money is not created, replicas are equal, and one serial order explains the answers.
 func Slowness(v *SetVerdict) bool {
@@ -57,7 +115,9 @@ func Slowness(v *SetVerdict) bool {
 		}
 	}
 	for i := range v.Checks {
-		if c := &v.Checks[i]; c.Check == CheckRules || c.Verdict == Fail && (c.Source == SourceInvariant || !explained[i]) {
+		c := &v.Checks[i]
+		timedOut := c.Check == CheckProgress || explained[i] && c.Source != SourceInvariant
+		if c.Check == CheckRules || c.Verdict == Fail && !timedOut {
 			return false
 		}
 	}

@@ -153,3 +153,63 @@ func TestAnOverlappedTryUsesUpNone(t *testing.T) {
 		}
 	}
 }
+
+func TestWhichReadingsADelayExplains(t *testing.T) {
+	for name, c := range map[string]struct {
+		set  string
+		void bool
+	}{
+		"a pending transfer":             {"(1,2,3) (4,5,1) || 1=7 2=13 4=10 5=10", true},
+		"a pending credit":               {"(1,2,3) || 1=7 2=10", true},
+		"a pending debit across":         {"(1,3001,3) || 1=10 3001=13", true},
+		"a replica catches up":           {"(1,2,3) || 1=7/7/10 2=13/13/10", true},
+		"a missing balance":              {"(1,2,3) || 1=7", true},
+		"a refused read":                 {"(1,2,1) (1) || 1=9 2=11 #1=failed", true},
+		"a pass":                         {"(1,2,3) || 1=7 2=13", false},
+		"applied twice":                  {"(1,2,3) || 1=4 2=16", false},
+		"twice on one replica":           {"(1,2,3) || 1=7/7/4 2=13/13/16", false},
+		"twice, and each item plausible": {"(1,2,1) (3,1,1) (2,4,1) || 1=9 2=11 3=9 4=11", false},
+		"a credit from nowhere":          {"(1,2,3) || 1=10 2=13", false},
+		"one too many":                   {"(1,2,3) || 1=7 2=14", false},
+		"without a majority":             {"(1,2,3) | n1 | 1=7/10/10 2=13/10/10", false},
+		"a wrong read":                   {"(1,2,1) (1) || 1=9 2=11 #1=5", false},
+		"an invalid transfer commits":    {"(1,1,1) (2,3,1) || 1=10 2=9 3=11 #0=committed", false},
+	} {
+		set := shownSet(t, outcome.Rules{}, c.set)
+		v := Judge(set, nil)
+		for _, by := range []Hindrance{BusyMachine, OwnLoad} {
+			if Void(set, &v, by) != c.void || Read(set, nil).Void != c.void {
+				t.Errorf("%s: %s, want void to be %t", name, v.Verdict, c.void)
+			}
+		}
+		if Void(set, &v, Unhindered) {
+			t.Errorf("%s: void although nothing held it up", name)
+		}
+		set.Console.Exit = "exit status 2"
+		if v = Judge(set, nil); Void(set, &v, OwnLoad) {
+			t.Errorf("%s: void although the program crashed", name)
+		}
+	}
+}
+
+func TestAfterReruns(t *testing.T) {
+	late := &SetVerdict{Verdict: Fail, Checks: []Check{{Source: SourceInvariant, Check: CheckProgress, Verdict: Fail}}}
+	wrong := &SetVerdict{Verdict: Fail, Checks: []Check{{Source: SourceInvariant, Check: "money", Verdict: Fail}}}
+	for _, c := range []struct {
+		first  *SetVerdict
+		reruns []Verdict
+		want   Verdict
+	}{
+		{late, []Verdict{Pass, Pass, Pass}, Pass},
+		{late, []Verdict{Pass, Fail}, Fail},
+		{late, []Verdict{Unknown, Fail, Unknown}, Fail},
+		{late, []Verdict{Pass, Unknown, Pass}, Unknown},
+		{late, nil, Unknown},
+		{wrong, []Verdict{Pass, Pass, Pass}, Fail},
+		{wrong, nil, Fail},
+	} {
+		if got := AfterReruns(&record.Set{}, c.first, c.reruns); got != c.want {
+			t.Errorf("%s, then %v: %s, want %s", c.first.Checks[0].Check, c.reruns, got, c.want)
+		}
+	}
+}

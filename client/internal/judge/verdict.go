@@ -72,7 +72,7 @@ type Cause struct {
 	// Name identifies a known mistake, such as "not-paid-back", for programs and links.
 	Name string `json:"name"`
 	// Title names the mistake in one sentence for a student, without items or lines:
-	// "after an abort the sender does not get its money back".
+	// "after an abort the sender does not get its money back". It never quotes a program or a test set.
 	Title string `json:"title"`
 	// Line and Command are where it shows first; Line is 0 if it belongs to no command.
 	Line    int    `json:"line,omitempty"`

@@ -49,11 +49,27 @@ type shrinking struct {
 	runs    int         // number of candidate runs
 	best    testset.Set
 	started time.Time // start of the search
+	// original are the verdicts of the runs of the plan as it was given.
+	original []check.Verdict
 }
 
-// Run finds a failing set, reduces it and measures how often the result fails. It returns an exit code.
-func Run(ctx context.Context, p *plan.Plan, o Options) (int, error) {
+// Result is what a search has found out.
+type Result struct {
+	// ExitCode is check.ExitPass if a set was written that fails.
+	ExitCode int
+	// Original are the verdicts of the runs of the plan as it was given.
+	Original []check.Verdict
+}
+
+// Run finds a failing set, reduces it and measures how often the result fails. The result is valid also
+// with an error.
+func Run(ctx context.Context, p *plan.Plan, o Options) (Result, error) {
 	s := &shrinking{Options: o, plan: p, dir: o.Harness.Dir}
+	code, err := s.run(ctx)
+	return Result{ExitCode: code, Original: s.original}, err
+}
+
+func (s *shrinking) run(ctx context.Context) (exitCode int, err error) {
 	found, err := s.find(ctx)
 	switch {
 	case ctx.Err() != nil:
@@ -95,10 +111,11 @@ func (s *shrinking) find(ctx context.Context) (bool, error) {
 		if err != nil {
 			return false, err
 		}
+		last = res.Verdict().Verdict
+		s.original = append(s.original, last)
 		if res.Stopped {
 			return false, nil // the reason was printed; a smaller set would not help
 		}
-		last = res.Verdict().Verdict
 		for at := range res.Verdicts {
 			failure, seen, ok := shrink.FailureOf(&res.Verdicts[at], s.Check)
 			if !ok {
