@@ -36,6 +36,7 @@ type containment struct {
 	claim  net.Listener // of the group's user
 	guard  *exec.Cmd    // kills what the user runs when this process is killed
 	report *os.File     // from enter
+	port   net.Listener // of the outlet, in the network that bwrap has made
 	init   int          // first process of the pid namespace that bwrap has made
 }
 
@@ -90,6 +91,13 @@ func (p *Process) contain(s *Step) error {
 		e.Write, e.Ports = p.written, slices.Concat(ports(), unused(s.Ports))
 		v := s.view()
 		e.Read, e.Masked = slices.Concat(resolved(v.granted), proc, []string{e.Dir}), slices.Collect(maps.Values(v.masked))
+	}
+	switch {
+	case s.Outlet == nil:
+	case p.kind == bubblewrap:
+		e.Outlet = s.Outlet.port
+	default:
+		e.Ports = append(e.Ports, uint16(s.Outlet.port))
 	}
 	p.cmd, err = become(&e, `for f in $0; do echo 0 >"$f" || exit; done; exec "$@"`, files, args...)
 	return err
@@ -274,16 +282,30 @@ func (p *Process) await() {
 	if p.kind == none {
 		return
 	}
-	space := make([]byte, unix.CmsgSpace(4))
+	space := make([]byte, unix.CmsgSpace(2*4))
 	if _, n, _, _, err := unix.Recvmsg(int(p.report.Fd()), make([]byte, 1), space, unix.MSG_CMSG_CLOEXEC); err == nil && n > 0 {
 		messages, _ := unix.ParseSocketControlMessage(space[:n]) // what enter sends
 		sent, _ := unix.ParseUnixRights(&messages[0])
 		p.group.Network = sent[0]
+		if len(sent) > 1 {
+			p.serveOutlet(os.NewFile(uintptr(sent[1]), "outlet"))
+		}
 	}
 	if children := procgroup.Descendants(p.PID()); p.kind == bubblewrap && len(children) > 0 {
 		p.init = children[0]
 	}
 	p.group.Member = cmp.Or(p.init, p.PID())
+}
+
+// serveOutlet passes the connections of a listening socket to the outlet. If this process has run out of
+// files, the program finds the port closed.
+func (p *Process) serveOutlet(socket *os.File) {
+	defer socket.Close()
+	listener, err := net.FileListener(socket)
+	if err == nil {
+		p.port = listener
+		go p.outlet.serve(listener)
+	}
 }
 
 // watch ends the sandbox when it exceeds a limit, and returns which.
@@ -307,6 +329,9 @@ func (p *Process) release() {
 	}
 	if p.claim != nil {
 		p.claim.Close()
+	}
+	if p.port != nil {
+		p.port.Close()
 	}
 	p.report.Close()
 }

@@ -25,5 +25,5 @@
 // when it exceeds a limit that no cgroup keeps.
 //
 // Nodes share a private network (package netns) with the test driver that starts them. A
-// step with OwnNetwork has one for itself.
+// step with OwnNetwork has one for itself, in which an Outlet can lead back to this process.
 package sandbox

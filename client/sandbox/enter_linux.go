@@ -29,6 +29,7 @@ type entry struct {
 	Read, Write []string // all files that Landlock leaves; without Write it is not used
 	Masked      []string // in Read, and left out
 	Ports       []uint16 // the same of TCP, to connect to
+	Outlet      int      // a port to listen on for the test driver, or 0
 	Internet    bool     // all ports, and UDP for name servers
 	Dir         string
 	Env, Args   []string
@@ -60,9 +61,8 @@ func enter(text string) error {
 		}
 	}
 	if len(e.Args) > 0 {
-		diag, err := unix.Socket(unix.AF_NETLINK, unix.SOCK_RAW|unix.SOCK_CLOEXEC, unix.NETLINK_SOCK_DIAG)
-		if err = errors.Join(err, unix.Sendmsg(reportFile, []byte{0}, unix.UnixRights(diag), nil, 0)); err != nil {
-			return fmt.Errorf("this kernel does not tell what sockets hold: %w", err)
+		if err := e.report(); err != nil {
+			return err
 		}
 	}
 	// The watcher or a cgroup keeps the limits of the sandbox; these hold until then.
@@ -110,6 +110,35 @@ func enter(text string) error {
 		err = syscall.Exec(path, e.Args, os.Environ())
 	}
 	return fmt.Errorf("%s cannot be started: %w", e.Args[0], err)
+}
+
+// report hands the test driver its sockets in the network of the sandbox. The program inherits neither.
+func (e *entry) report() error {
+	diag, err := unix.Socket(unix.AF_NETLINK, unix.SOCK_RAW|unix.SOCK_CLOEXEC, unix.NETLINK_SOCK_DIAG)
+	if err != nil {
+		return fmt.Errorf("this kernel does not tell what sockets hold: %w", err)
+	}
+	sockets := []int{diag}
+	if e.Outlet != 0 {
+		listener, err := listen(e.Outlet)
+		if err != nil {
+			return fmt.Errorf("listening on port %d: %w", e.Outlet, err)
+		}
+		sockets = append(sockets, listener)
+	}
+	return unix.Sendmsg(reportFile, []byte{0}, unix.UnixRights(sockets...), nil, 0)
+}
+
+// listen returns a socket that listens on the loopback.
+func listen(port int) (int, error) {
+	socket, err := unix.Socket(unix.AF_INET, unix.SOCK_STREAM|unix.SOCK_CLOEXEC, 0)
+	if err != nil {
+		return 0, err
+	}
+	if err := unix.Bind(socket, &unix.SockaddrInet4{Addr: [4]byte{127, 0, 0, 1}, Port: port}); err != nil {
+		return 0, err
+	}
+	return socket, unix.Listen(socket, unix.SOMAXCONN)
 }
 
 // noLandlock makes sandboxes do without; tests set it.

@@ -45,51 +45,66 @@ type Step struct {
 	// OwnNetwork: the program has no network but a loopback of its own. Otherwise it
 	// shares that of this process, which must be a private one (see Worker).
 	OwnNetwork bool
-	// Internet gives the program the network of this machine. It is for package managers, and never
-	// for a program of a submission.
+	// Outlet, when set, is a port at which the program reaches this process. It needs OwnNetwork.
+	Outlet *Outlet
+	// Internet gives the program the network of this machine. It is never for a program of a submission.
 	Internet bool
 	// Timeout of Run; 0 means none but the context's.
 	Timeout time.Duration
+	// Excused, when set, is a clock whose progress does not count towards Timeout.
+	Excused func() time.Duration
 	// Prepare, when set, may change the command of a program without a sandbox before it starts.
 	Prepare func(*exec.Cmd)
 }
 
-// Result says in a few words how a program ended: "exit status 1", "signal: killed" or
-// "killed: used more than 512 MiB of memory". One that cannot be started has printed why
-// and ended with status 127.
-type Result string
-
-// Success is the result of a program that ended by itself, with status 0.
-const Success Result = "exit status 0"
-
-// TimedOut reports whether the program did not end in time.
-func (r Result) TimedOut() bool { return strings.HasPrefix(string(r), "killed: not finished") }
-
-// Exceeded reports whether the program was ended for exceeding a limit, that of time included.
-func (r Result) Exceeded() bool {
-	return strings.HasPrefix(string(r), "killed: ") || r == "signal: file size limit exceeded"
+// Run is Execute for a caller that only reports how the program ended.
+func Run(ctx context.Context, s Step) (Result, error) {
+	end, err := Execute(ctx, s)
+	return end.Result, err
 }
 
-// Run runs a step to its end. When its time is up, or ctx ends, everything in its
+// Execute runs a step to its end. When its time is up, or ctx ends, everything in its
 // sandbox is killed; the end of ctx is an error, returned with the result so far.
-func Run(ctx context.Context, s Step) (Result, error) {
+func Execute(ctx context.Context, s Step) (End, error) {
 	p, err := Start(s)
 	if err != nil {
-		return "", err
+		return End{}, err
 	}
-	limited, cancel := ctx, context.CancelFunc(func() {})
-	if s.Timeout > 0 {
-		limited, cancel = context.WithTimeout(ctx, s.Timeout)
-	}
-	defer cancel()
 	select {
 	case <-p.Done():
-	case <-limited.Done():
+		return p.End(), p.err
+	case <-s.timeUp(p.Done()):
 		p.late.Store(ctx.Err() == nil)
-		p.Kill()
-		return p.Result(), ctx.Err()
+	case <-ctx.Done():
 	}
-	return p.Result(), p.err
+	p.Kill()
+	return p.End(), ctx.Err()
+}
+
+// excuseInterval is the shortest wait between two calls of Step.Excused.
+const excuseInterval = 20 * time.Millisecond
+
+// timeUp returns a channel that is closed when the step has used up its time, unless it has ended before.
+func (s *Step) timeUp(ended <-chan struct{}) <-chan struct{} {
+	if s.Timeout <= 0 {
+		return nil
+	}
+	excused := s.Excused
+	if excused == nil {
+		excused = func() time.Duration { return 0 }
+	}
+	up, deadline := make(chan struct{}), time.Now().Add(s.Timeout-excused())
+	go func() {
+		for left := s.Timeout; left > 0; left = time.Until(deadline.Add(excused())) {
+			select {
+			case <-ended:
+				return
+			case <-time.After(max(left, excuseInterval)):
+			}
+		}
+		close(up)
+	}()
+	return up
 }
 
 // Process is a program that runs in a sandbox.
@@ -98,14 +113,15 @@ type Process struct {
 	cmd         *exec.Cmd
 	log         *os.File
 	terminal    *os.File // or nil
+	outlet      *Outlet  // or nil
 	temp        string   // directory of its temporary files
 	written     []string // directories that it may write, temp first
 	containment          // what a sandbox has besides
 
-	late   atomic.Bool // Run's time was up
-	done   chan struct{}
-	result Result // valid once done is closed
-	err    error  // of this package; valid once done is closed
+	late atomic.Bool // Run's time was up
+	done chan struct{}
+	end  End   // valid once done is closed
+	err  error // of this package; valid once done is closed
 }
 
 // Start starts a step.
@@ -128,7 +144,7 @@ func start(k kind, s *Step) (*Process, error) {
 	if err != nil {
 		return nil, err
 	}
-	p := &Process{kind: k, log: log, terminal: s.Terminal, done: make(chan struct{})}
+	p := &Process{kind: k, log: log, terminal: s.Terminal, outlet: s.Outlet, done: make(chan struct{})}
 	if err = p.prepare(s); err == nil {
 		if s.Stdin != nil {
 			p.cmd.Stdin = s.Stdin
@@ -218,15 +234,15 @@ func (p *Process) attend(started chan<- error) {
 	p.clear()
 	switch status := p.cmd.ProcessState.Sys().(syscall.WaitStatus); {
 	case why != "":
-		p.result = Result("killed: " + why)
+		p.end = End{OverLimit, Result("killed: " + why)}
 	case p.late.Load():
-		p.result = Result(fmt.Sprintf("killed: not finished after %s", time.Since(first).Round(time.Millisecond)))
+		p.end = End{OutOfTime, Result(fmt.Sprintf("killed: not finished after %s", time.Since(first).Round(time.Millisecond)))}
 	case status.Signaled():
-		p.result = Result("signal: " + status.Signal().String())
+		p.end = endBy(status.Signal())
 	case p.kind == bubblewrap && status.ExitStatus() > 128: // like a shell, bwrap reports a signal as 128 and its number
-		p.result = Result("signal: " + syscall.Signal(status.ExitStatus()-128).String())
+		p.end = endBy(syscall.Signal(status.ExitStatus() - 128))
 	default:
-		p.result = Result(fmt.Sprintf("exit status %d", status.ExitStatus()))
+		p.end = endWith(status.ExitStatus())
 	}
 	p.err = errors.Join(p.log.Chmod(0o644), shorten(p.log), p.log.Close(), p.remove())
 }
@@ -254,9 +270,12 @@ func shorten(log *os.File) error {
 func (p *Process) Done() <-chan struct{} { return p.done }
 
 // Result waits until the program has ended and returns what became of it.
-func (p *Process) Result() Result {
+func (p *Process) Result() Result { return p.End().Result }
+
+// End is Result with the cause.
+func (p *Process) End() End {
 	<-p.done
-	return p.result
+	return p.end
 }
 
 // PID is a process whose descendants the program and all that it started are.
