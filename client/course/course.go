@@ -68,7 +68,8 @@ func Parse(name string, data []byte) (*Course, error) {
 	if root == nil {
 		return nil, r.Err()
 	}
-	f := r.Mapping(root, "the course", "bank", "topologies", "item_names", "sets", "columns", "order", "semantics", "lock_aborts", "late_commits", "min_committed", "execution", "progress", "sheet")
+	f := r.Mapping(root, "the course", "bank", "topologies", "item_names", "sets", "columns", "order", "semantics",
+		"lock_aborts", "late_commits", "min_committed", "leader_stops", "execution", "progress", "sheet")
 	if n := f["bank"]; n != nil {
 		c.Bank = readBank(r, n, "bank")
 	}

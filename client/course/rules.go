@@ -10,10 +10,11 @@ import (
 )
 
 func readRules(r *yamlfile.Reader, f yamlfile.Fields) outcome.Rules {
-	var lockAborts, lateCommits, execution string
+	var lockAborts, lateCommits, execution, leaderStops string
 	r.Choice(f, "lock_aborts", &lockAborts, "true", "false")
 	r.Choice(f, "late_commits", &lateCommits, "true", "false")
 	r.Choice(f, "execution", &execution, "replicated", "local")
+	r.Choice(f, "leader_stops", &leaderStops, "assumed", "shown")
 	percent := 0
 	if n := f["min_committed"]; n != nil {
 		text, marked := strings.CutSuffix(n.Value, "%")
@@ -22,7 +23,10 @@ func readRules(r *yamlfile.Reader, f yamlfile.Fields) outcome.Rules {
 			r.Bad(n.Line, "min_committed: %q is not a share from 0%% to 100%%, such as 50%%", n.Value)
 		}
 	}
-	return outcome.Rules{MinCommitted: percent, NoLockAborts: lockAborts == "false", LateCommits: lateCommits == "true", LocalExecution: execution == "local"}
+	return outcome.Rules{
+		MinCommitted: percent, NoLockAborts: lockAborts == "false", LateCommits: lateCommits == "true",
+		LocalExecution: execution == "local", LeaderStopsShown: leaderStops == "shown",
+	}
 }
 
 // inlineRules adds the fields of the rules that are not the default.
@@ -38,6 +42,9 @@ func inlineRules(rules outcome.Rules, add func(name, value string)) {
 	}
 	if rules.LocalExecution {
 		add("execution", "local")
+	}
+	if rules.LeaderStopsShown {
+		add("leader_stops", "shown")
 	}
 }
 

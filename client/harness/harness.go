@@ -85,6 +85,9 @@ type Options struct {
 	KeepGoing    bool          // also when no set can pass on these nodes; see runner.ObstacleError
 	Semantics    string        // what the nodes may do; "" means that of the plan, then the default of SemanticsFor
 	TraceLimit   int           // as in package runner
+	// Limit is the time after which the caller ends the run, or 0. With kept balances, a console's slow
+	// set is awaited within it.
+	Limit time.Duration
 	// Once: a set is never executed again because the machine is busy.
 	Once bool
 	// Overlap: while a set waits, later ones may run on further nodes or copies of a console's

@@ -13,4 +13,6 @@ type Rules struct {
 	// MinCommitted is the percentage that must commit of a set's transfers that have money and a majority,
 	// however many of them meet a lock.
 	MinCommitted int `json:"min_committed,omitzero"`
+	// LeaderStopsShown: a console's set is unknown if nothing shows that one of its LFs has stopped a leader.
+	LeaderStopsShown bool `json:"leader_stops_shown,omitzero"`
 }

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"strings"
+	"time"
 
 	"paxbank/client/outcome"
 	"paxbank/client/testset"
@@ -51,6 +52,29 @@ type Console struct {
 	Doubt string `json:"doubt,omitzero"`
 	// Performance is what the program says of its own speed.
 	Performance string `json:"performance,omitzero"`
+	// Unproven are wrong balances in a form that is not known to show balances. Doubt quotes the first.
+	Unproven []Printed `json:"unproven,omitzero"`
+	// Outlasted is the description's `deadline`, if the set took longer. With kept balances it may still
+	// have ended and be judged.
+	Outlasted time.Duration `json:"outlasted_ns,omitzero"`
+	// SaidOfEqual is Said for the transfers that the set has several times. Command is the first of them.
+	SaidOfEqual []Said `json:"said_of_equal,omitzero"`
+	// Passed has, with Stale, the lowest and the highest balance that items can have had since a node began to lag.
+	Passed map[int64][2]int64 `json:"passed,omitzero"`
+	// Before is what the program has shown in the sets before.
+	Before *Conduct `json:"before,omitzero"`
+}
+
+// Conduct is what a console has shown up to the end of a set, as far as later sets are judged by it. It has
+// hashes in place of the program's text.
+type Conduct struct {
+	// Idle: in the last set in which it had to execute a transfer, it executed none.
+	Idle bool `json:"idle,omitzero"`
+	// CommitLines are the wordings of its last lines about transfers that committed, ascending.
+	CommitLines []uint32 `json:"commit_lines,omitzero"`
+	// Views are the views that it has printed, ascending, and Leaders those that the latest of them name.
+	Views   []uint32 `json:"views,omitzero"`
+	Leaders []string `json:"leaders,omitzero"`
 }
 
 // Answer is how a program says that a command ended.
@@ -113,6 +137,8 @@ type Printed struct {
 	Text    string `json:"text"` // of this line
 	// File is the log in nodes/ that has the line; "" for the client's output.
 	File string `json:"file,omitzero"`
+	// Form is the way in which the balance was printed. Only Console.Unproven has it.
+	Form string `json:"form,omitzero"`
 }
 
 // Where returns the place of the line, such as "line 7 of nodes/n3.log".

@@ -168,6 +168,9 @@ func (g *Grade) notJudged() (list []string) {
 	var ofRun []check.SetVerdict
 	add := func(prefix string, sets []check.SetVerdict) {
 		for _, gap := range check.Combine(sets).NotJudged {
+			if g.ForStudents {
+				gap = gap.ForStudents()
+			}
 			list = append(list, prefix+gap.String())
 		}
 	}

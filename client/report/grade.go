@@ -34,6 +34,8 @@ type Grade struct {
 	MachineFactor float64
 	// Note is the reason why the grading is incomplete (interrupted, budget spent).
 	Note string
+	// ForStudents leaves out advice that only staff can follow.
+	ForStudents bool
 }
 
 // Visibility specifies when students can see a section, as defined by Gradescope.
