@@ -7,6 +7,10 @@ import (
 	"slices"
 
 	"paxbank/client/escape"
+	"paxbank/client/internal/grading/disk"
+	"paxbank/client/internal/grading/register"
+	"paxbank/client/internal/grading/store"
+	"paxbank/client/internal/grading/suite"
 	"paxbank/client/internal/intake"
 )
 
@@ -22,12 +26,12 @@ func (o *Options) Collect(paths []string, bulk string) error {
 		o.Progress("finding the submissions")
 		defer o.Progress("")
 	}
-	class := newRegister(o.Dir, storedGrades(o.Dir), o.contentOf)
-	found, notes, err := intake.Collect(paths, intake.Bulk(bulk), class.known())
+	class := register.New(o.Dir, store.All(o.Dir), o.contentOf)
+	found, notes, err := intake.Collect(paths, intake.Bulk(bulk), class.Known())
 	if err != nil {
 		return err
 	}
-	found, more := class.name(found)
+	found, more := class.Name(found)
 	if o.Progress != nil {
 		o.Progress("")
 	}
@@ -39,7 +43,7 @@ func (o *Options) Collect(paths []string, bulk string) error {
 	if len(found) == 0 {
 		return errors.New("there is no submission among these files")
 	}
-	commands := o.suiteOrDefault().mentions()
+	commands := o.suiteOrDefault().Mentions()
 	for _, s := range found {
 		s.Commands = commands
 		o.Submissions, o.collected[s.Name] = append(o.Submissions, s.Name), s
@@ -49,21 +53,21 @@ func (o *Options) Collect(paths []string, bulk string) error {
 }
 
 func (o *Options) suiteOrDefault() *Suite {
-	return cmp.Or(o.Suite, &Suite{Manifest: ManifestAllowed, Limits: Limits{Bytes: defaultBytes, Files: defaultFiles}})
+	return cmp.Or(o.Suite, &Suite{Manifest: suite.ManifestAllowed, Limits: Limits{Bytes: suite.DefaultBytes, Files: suite.DefaultFiles}})
 }
 
 // contentOf returns the hash that a grade of the submission would store, or "" if it has none.
 func (o *Options) contentOf(handedIn intake.Submission) string {
-	handedIn.Commands = o.suiteOrDefault().mentions()
+	handedIn.Commands = o.suiteOrDefault().Mentions()
 	g := newGrader(Options{Progress: o.Progress, Suite: o.suiteOrDefault(), collected: map[string]intake.Submission{handedIn.Name: handedIn}})
 	var err error
-	if g.scratch, err = os.MkdirTemp("", scratchPrefix); err != nil {
+	if g.scratch, err = os.MkdirTemp("", disk.ScratchPrefix); err != nil {
 		return ""
 	}
-	defer removeAll(g.scratch)
+	defer disk.RemoveAll(g.scratch)
 	s := &submission{grader: g, dir: handedIn.Name, grade: &Grade{Submission: handedIn.Name}}
 	if files, _, _ := s.read(); files != nil { // grading reports the error
-		return files.hash
+		return files.Hash
 	}
 	return ""
 }
@@ -73,7 +77,7 @@ func (o *Options) handedIn(entry string) intake.Submission {
 	if s, ok := o.collected[entry]; ok {
 		return s
 	}
-	return intake.Submission{Parts: []intake.Part{{Path: abs(entry), Folder: true}}}
+	return intake.Submission{Parts: []intake.Part{{Path: disk.Abs(entry), Folder: true}}}
 }
 
 // release frees what the downloads have kept open.

@@ -7,13 +7,15 @@ import (
 	"fmt"
 	"io"
 	"os"
-	"os/exec"
 	"path/filepath"
 	"slices"
 	"strings"
 
 	"paxbank/client/escape"
-	"paxbank/client/internal/invoked"
+	"paxbank/client/internal/grading/disk"
+	"paxbank/client/internal/grading/machine"
+	"paxbank/client/internal/grading/source"
+	"paxbank/client/internal/grading/store"
 	"paxbank/client/plan"
 	"paxbank/client/sandbox"
 	"paxbank/client/transcript"
@@ -51,13 +53,13 @@ func OpenSubmission(o Options, name string) (_ *Opened, err error) {
 		}
 	}
 	g := newGrader(o)
-	opened := &Opened{Name: name, Description: o.Suite.descriptionOf(name), s: &submission{grader: g, dir: name, grade: &Grade{Submission: name}}}
+	opened := &Opened{Name: name, Description: o.Suite.DescriptionOf(name), s: &submission{grader: g, dir: name, grade: &Grade{Submission: name}}}
 	defer func() {
 		if err != nil {
 			err = errors.Join(err, opened.Close())
 		}
 	}()
-	if g.scratch, err = os.MkdirTemp("", scratchPrefix); err != nil {
+	if g.scratch, err = os.MkdirTemp("", disk.ScratchPrefix); err != nil {
 		return nil, err
 	}
 	if g.hidden, err = g.hiddenPaths(); err != nil {
@@ -78,8 +80,8 @@ func OpenSubmission(o Options, name string) (_ *Opened, err error) {
 		return nil, err
 	}
 	opened.s.files, opened.Build = files, how.Build
-	for _, e := range files.entries {
-		opened.Files = append(opened.Files, e.path)
+	for _, e := range files.Entries {
+		opened.Files = append(opened.Files, e.Path)
 	}
 	for _, part := range o.handedIn(name).Parts {
 		opened.Sources = append(opened.Sources, part.Path)
@@ -88,19 +90,19 @@ func OpenSubmission(o Options, name string) (_ *Opened, err error) {
 	if opened.Console, err = transcript.ParseConsole(name, []byte(cmp.Or(how.Console, "{}"))); err != nil {
 		opened.Console = &transcript.Console{}
 	}
-	opened.Plan, err = o.Suite.consolePlan()
+	opened.Plan, err = o.Suite.ConsolePlan()
 	return opened, err
 }
 
 // collectOne finds a submission, and returns its name in the class.
 func (o *Options) collectOne(name string) (string, error) {
 	var paths []string
-	for _, g := range storedGrades(o.Dir) {
+	for _, g := range store.All(o.Dir) {
 		if g.Submission != name {
 			continue
 		}
 		for _, source := range g.Sources {
-			paths = append(paths, source.paths(o.Dir)...)
+			paths = append(paths, store.Paths(source, o.Dir)...)
 		}
 		slices.Sort(paths)
 		if paths = slices.DeleteFunc(slices.Compact(paths), func(p string) bool { _, err := os.Stat(p); return err != nil }); len(paths) == 0 {
@@ -125,43 +127,21 @@ func (o *Options) collectOne(name string) (string, error) {
 	return "", fmt.Errorf("name one of these submissions, once they are graded: %s", escape.Text(strings.Join(o.Submissions, ", ")))
 }
 
-// consolePlan returns the plan of a section whose sets a program can read. One that students may see comes first.
-func (s *Suite) consolePlan() (*plan.Plan, error) {
-	var found *plan.Plan
-	for i := range s.Sections {
-		sec := &s.Sections[i]
-		if sec.generated != nil || slices.ContainsFunc(sec.plan.Sets, func(set plan.Set) bool { return set.Midflight() }) {
-			continue
-		}
-		if sec.Visibility == "visible" {
-			return sec.plan, nil
-		}
-		found = cmp.Or(found, sec.plan)
-	}
-	if found == nil {
-		return nil, errors.New("the suite has only generated sets and mid-flight faults, which no console can run")
-	}
-	return found, nil
-}
-
 // Built builds the copy as grading would, and returns the sandbox in which its programs run. command may be "".
 func (o *Opened) Built(ctx context.Context, command, start string) (*sandbox.Policy, error) {
-	s, how := o.s, commands{Build: command, Node: start}
+	s, how := o.s, source.Commands{Build: command, Node: start}
 	defer s.Progress("")
-	if err := s.prepare(ctx, s.files, how); err != nil {
+	if err := s.prepare(ctx, how); err != nil {
 		return nil, err
 	}
-	s.time = newAllowance(s.Suite.Limits.Submission, func() {})
-	defer s.time.stop()
-	if built, err := s.build(ctx, "", how); err != nil || !built {
+	s.time = machine.NewAllowance(s.Suite.Limits.Submission, func() {})
+	defer s.time.Stop()
+	if built, err := s.build(ctx, ""); err != nil || !built {
 		return nil, cmp.Or(err, ctx.Err())
-	}
-	if err := s.shareCopy(); err != nil {
-		return nil, err
 	}
 	policy := s.nodePolicy()
 	policy.WorkReadOnly = false
-	s.deps.Apply(policy)
+	s.copy.Apply(policy)
 	return policy, nil
 }
 
@@ -170,42 +150,5 @@ func (o *Opened) Close() error {
 	if o.s.release(); o.reserved != nil {
 		defer o.reserved.Close()
 	}
-	return removeAll(o.s.scratch)
-}
-
-// shareCopy lets the nodes read the built copy: they may run as another user than the build.
-func (s *submission) shareCopy() error {
-	if out, err := exec.Command("chmod", "-R", "a+rX", s.work).CombinedOutput(); err != nil {
-		return fmt.Errorf("letting nodes read the copy: %w: %s", err, out)
-	}
-	return nil
-}
-
-// defaultConsoles is the directory of descriptions for a suite without the field `consoles`.
-func defaultConsoles(suite string) string {
-	return strings.TrimSuffix(suite, filepath.Ext(suite)) + ".consoles"
-}
-
-// descriptionOf returns the file that has, or would have, staff's description of a submission.
-func (s *Suite) descriptionOf(submission string) string {
-	stem := filepath.Join(cmp.Or(s.Consoles, defaultConsoles(s.Path)), submission)
-	for _, extension := range []string{".yaml", ".yml", ".console.yaml"} {
-		if _, err := os.Lstat(stem + extension); err == nil {
-			return stem + extension
-		}
-	}
-	return stem + ".yaml"
-}
-
-// describeCommand returns the command that describes a submission, if that is what its review asks for; or "".
-func (c *Class) describeCommand(g *Grade) string {
-	r := g.review()
-	if r == nil || !slices.Contains([]string{noCommands.Cause, badDescription.Cause, misfitBuild.Cause, unreadOutput.Cause}, r.Review.Cause) {
-		return ""
-	}
-	args := []string{invoked.Name(), "describe", "--suite", abs(c.Suite.Path), "--results", filepath.Dir(filepath.Dir(abs(c.Dir)))}
-	if strings.HasPrefix(g.Submission, "-") {
-		args = append(args, "--")
-	}
-	return escape.CommandLine(append(args, g.Submission))
+	return disk.RemoveAll(o.s.scratch)
 }

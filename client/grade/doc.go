@@ -30,27 +30,17 @@
 // The gradebook has all submissions of the class directory. Those that the caller does not
 // name (Class.Others) are updated without running anything.
 //
-// # Files
+// # Stages
 //
-//	suite.go, threshold.go, manifest.go, read.go   reading suites and manifests
-//	grader.go, submission.go, section.go           grading a class, a submission, a section
-//	run.go, worker.go, memory.go                   worker processes: both sides, and their memory
-//	randomise.go, randomise_console.go             randomised variants of a test set
-//	timing.go                                      measuring a console
-//	turns.go, questions.go                         sharing the machine; what workers ask about that
-//	collect.go, register.go, sources.go            which submission of the class a file is
-//	prepare.go                                     unpacking, repairs and dependencies
-//	consoles.go, override.go                       descriptions and scores that staff supply
-//	majority.go                                    whether a console's bank needs its majority
-//	review.go, overview.go                         what needs a look; the class page and workbook
-//	files.go                                       reading and copying submitted files
-//	cachekey.go, state.go, regrade.go, others.go   grade.json, and when a result is still valid
-//	allowance.go                                   the time that a submission may use
-//	score.go, board.go, secret.go                  scores, the leaderboard, pseudonyms
-//	shard.go, merge.go                             a class on several machines
-//	gradebook.go, print.go, render.go, gradescope.go   output formats
-//	roster.go, roster_*.go, attempts.go            the roster of a course site
-//	refresh.go                                     when the files of the class are written
-//	reproduce.go                                   commands that repeat a failure
-//	speed.go, estimate.go, machine.go              speed and resources of this machine
+// This package takes each submission through the stages, which are the packages below client/internal/grading:
+//
+//	suite       reads the suite
+//	register    says which submission of the class a file is
+//	source      lists its files and finds its commands
+//	build       builds a copy
+//	worker      runs a section, as a variant if it is randomised
+//	score       makes points of the runs; pure
+//	store       keeps the grade
+//	feedback    writes the reports of a submission
+//	gradebook   writes the files of the class
 package grade

@@ -11,6 +11,7 @@ import (
 	"testing"
 	"time"
 
+	"paxbank/client/internal/grading/fixture"
 	"paxbank/client/sandbox"
 	"paxbank/internal/testenv"
 )
@@ -26,12 +27,12 @@ func BenchmarkDownload(b *testing.B) {
 		return time.Duration(usage.Utime.Nano() + usage.Stime.Nano())
 	}
 	for _, n := range []int{150, 600} {
-		dir, files, random, notes := b.TempDir(), texts{}, rand.NewChaCha8([32]byte{}), make([]byte, 50_000)
+		dir, files, random, notes := b.TempDir(), fixture.Files{}, rand.NewChaCha8([32]byte{}), make([]byte, 50_000)
 		for i := range n {
 			random.Read(notes)
 			files[fmt.Sprintf("Student %d_%[1]d_assignsubmission_file/notes.md", i)] = hex.EncodeToString(notes)
 		}
-		testenv.WriteFiles(b, dir, texts{
+		testenv.WriteFiles(b, dir, fixture.Files{
 			"class.zip": testenv.Zip(b, files), "class.tar.gz": testenv.TarGz(b, files),
 			"suite.yaml": oneNode + "sections: [{testset: a.csv}]\n", "a.csv": "1,\"(1, 2, 3)\",\n",
 		})

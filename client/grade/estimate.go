@@ -4,6 +4,14 @@ import (
 	"fmt"
 	"path/filepath"
 	"time"
+
+	"paxbank/client/internal/grading/build"
+	"paxbank/client/internal/grading/feedback"
+	"paxbank/client/internal/grading/machine"
+	"paxbank/client/internal/grading/store"
+	"paxbank/client/internal/grading/suite"
+	"paxbank/client/internal/grading/wording"
+	"paxbank/client/internal/grading/worker"
 )
 
 // Durations on the reference machine, measured with the server of this repository. Most
@@ -35,18 +43,18 @@ func (o *Options) Estimate() (Estimate, error) {
 	var spent time.Duration
 	done := 0
 	for _, dir := range o.Submissions {
-		g, err := readGrade(filepath.Join(o.Dir, "submissions", filepath.Base(dir), GradeFile))
+		g, err := store.Read(filepath.Join(o.Dir, "submissions", filepath.Base(dir), store.GradeFile))
 		if err != nil {
 			return e, err
 		}
-		if g != nil && g.Status.final() && !o.Again {
-			spent += seconds(g.Seconds)
+		if g != nil && g.Status.Final() && !o.Again {
+			spent += feedback.Seconds(g.Seconds)
 			done++
 		}
 	}
 	e.Left = e.Submissions - done
-	one, most := o.Suite.estimate(o.Fetch)
-	one, most = scaled(one, factor), scaled(most, factor)
+	one, most := estimate(o.Suite, o.Fetch)
+	one, most = machine.Scaled(one, factor), machine.Scaled(most, factor)
 	if done >= 3 {
 		one, e.Measured = spent/time.Duration(done), true
 	}
@@ -55,11 +63,11 @@ func (o *Options) Estimate() (Estimate, error) {
 	if o.AddsJobs() { // half of the bound, since starts and builds need the processors
 		jobs := max(o.Jobs, o.mostJobs()/2)
 		e.Likely = one * time.Duration((e.Left+jobs-1)/jobs)
-		e.Likely = max(e.Likely, min(one, scaled(o.Suite.buildEstimate(o.Fetch), factor))*time.Duration(rounds))
+		e.Likely = max(e.Likely, min(one, machine.Scaled(estimateBuild(o.Suite, o.Fetch), factor))*time.Duration(rounds))
 	}
 	if o.Fetch && e.Left > 0 {
-		e.Likely += scaled(buildEstimate, factor)
-		e.Most += scaled(fetchLimit, factor) * time.Duration(rounds)
+		e.Likely += machine.Scaled(buildEstimate, factor)
+		e.Most += machine.Scaled(build.FetchLimit, factor) * time.Duration(rounds)
 	}
 	e.Likely = min(e.Likely, e.Most)
 	if o.Budget > 0 {
@@ -71,15 +79,15 @@ func (o *Options) Estimate() (Estimate, error) {
 
 // estimate returns the expected and the maximum time for one submission on the reference
 // machine.
-func (s *Suite) estimate(fetch bool) (likely, most time.Duration) {
-	if likely = s.buildEstimate(fetch); likely > 0 {
+func estimate(s *Suite, fetch bool) (likely, most time.Duration) {
+	if likely = estimateBuild(s, fetch); likely > 0 {
 		most = s.Limits.Build
 	}
 	console := s.Console != "" || s.Consoles != ""
 	for i := range s.Sections {
 		sec := &s.Sections[i]
 		run := startEstimate
-		for _, set := range sec.plan.Sets {
+		for _, set := range sec.Plan.Sets {
 			run += setEstimate
 			if console {
 				run += consoleSetEstimate
@@ -93,15 +101,15 @@ func (s *Suite) estimate(fetch bool) (likely, most time.Duration) {
 			}
 		}
 		likely += run * time.Duration(sec.Repeats)
-		most += (sec.limit(console) + stopGrace) * time.Duration(sec.Repeats)
+		most += (sec.LimitFor(console) + worker.StopGrace) * time.Duration(sec.Repeats)
 	}
-	return min(likely, s.Limits.Submission), min(most, s.Limits.Submission+stopGrace)
+	return min(likely, s.Limits.Submission), min(most, s.Limits.Submission+worker.StopGrace)
 }
 
-// buildEstimate returns the expected time for one build on the reference machine.
-func (s *Suite) buildEstimate(fetch bool) time.Duration {
+// estimateBuild returns the expected time for one build on the reference machine.
+func estimateBuild(s *Suite, fetch bool) time.Duration {
 	switch {
-	case s.Build == "" && s.Manifest == ManifestIgnored:
+	case s.Build == "" && s.Manifest == suite.ManifestIgnored:
 		return 0
 	case fetch:
 		return fetchedBuildEstimate
@@ -130,16 +138,5 @@ func (e Estimate) String() string {
 	if e.Measured {
 		how = "estimated from the others"
 	}
-	return fmt.Sprintf("%s: about %s (%s), at most %s", text, words(e.Likely), how, words(e.Most))
-}
-
-// words formats a duration in seconds, minutes or hours.
-func words(d time.Duration) string {
-	switch {
-	case d < 90*time.Second:
-		return fmt.Sprintf("%.0f s", d.Seconds())
-	case d < 90*time.Minute:
-		return fmt.Sprintf("%.0f min", d.Minutes())
-	}
-	return fmt.Sprintf("%.1f h", d.Hours())
+	return fmt.Sprintf("%s: about %s (%s), at most %s", text, wording.Words(e.Likely), how, wording.Words(e.Most))
 }

@@ -8,6 +8,12 @@ import (
 	"testing"
 
 	"paxbank/client/check"
+	"paxbank/client/internal/grading/feedback"
+	"paxbank/client/internal/grading/fixture"
+	"paxbank/client/internal/grading/gradebook"
+	"paxbank/client/internal/grading/score"
+	"paxbank/client/internal/grading/source"
+	"paxbank/client/internal/grading/suite"
 	"paxbank/client/report"
 	"paxbank/internal/testenv"
 )
@@ -15,8 +21,8 @@ import (
 func suiteFrom(t *testing.T, text string) (*Suite, error) {
 	t.Helper()
 	dir := t.TempDir()
-	write(t, dir, basics)
-	write(t, dir, texts{"suite.yaml": text, "c.yaml": "start: x {testset}\nprompt: '> '\nnext: go\nask: [show]\n"})
+	fixture.Write(t, dir, fixture.Basics)
+	fixture.Write(t, dir, fixture.Files{"suite.yaml": text, "c.yaml": "start: x {testset}\nprompt: '> '\nnext: go\nask: [show]\n"})
 	return ReadSuite(filepath.Join(dir, "suite.yaml"))
 }
 
@@ -40,12 +46,12 @@ func TestGeneratedSectionErrors(t *testing.T) {
 
 // A report cannot paste a longer set, and students have no file with the schedules.
 func TestSchedulesCanBePasted(t *testing.T) {
-	s, err := suiteFrom(t, fmt.Sprintf("sections: [{explore: {schedules: %d, restarts: true}}]", maxSchedules))
+	s, err := suiteFrom(t, fmt.Sprintf("sections: [{explore: {schedules: %d, restarts: true}}]", suite.MaxSchedules))
 	if err != nil {
 		t.Fatal(err)
 	}
-	for _, set := range s.Sections[0].plan.Sets {
-		if len(set.Commands) > maxPasted {
+	for _, set := range s.Sections[0].Plan.Sets {
+		if len(set.Commands) > feedback.MaxPasted {
 			t.Fatalf("set %d has %d commands", set.Number, len(set.Commands))
 		}
 	}
@@ -65,23 +71,23 @@ func TestGeneratedScores(t *testing.T) {
 	}{
 		"passed":        {SectionRun{Sets: []SetRun{passed, passed}}, 10, ""},
 		"one missed":    {SectionRun{Sets: []SetRun{passed, missed}}, 10, "not reached"},
-		"all missed":    {SectionRun{Sets: []SetRun{missed, missed}}, -1, noSchedules.Cause},
-		"confirmed":     {SectionRun{Sets: []SetRun{missed, failed}, Confirmations: []Confirmation{{2, "1,Wait(idle),"}}}, 5, ""},
-		"not again":     {SectionRun{Sets: []SetRun{passed, failed}, Confirmations: []Confirmation{{2, ""}}}, 10, "failed once and not again"},
+		"all missed":    {SectionRun{Sets: []SetRun{missed, missed}}, -1, score.NoSchedules.Cause},
+		"confirmed":     {SectionRun{Sets: []SetRun{missed, failed}, Confirmations: []Confirmation{{Set: 2, Reduced: "1,Wait(idle),"}}}, 5, ""},
+		"not again":     {SectionRun{Sets: []SetRun{passed, failed}, Confirmations: []Confirmation{{Set: 2, Reduced: ""}}}, 10, "failed once and not again"},
 		"not confirmed": {SectionRun{Sets: []SetRun{passed, failed}}, -1, "set 2; 5 of 10 points are certain"},
-		"unknown":       {SectionRun{Sets: []SetRun{passed, unknown}}, -1, undecidedSchedule.Cause},
-		"cut short":     {SectionRun{Sets: []SetRun{passed}, NodesFailed: true}, -1, undecidedSchedule.Cause},
-		"nothing ran":   {SectionRun{}, -1, noSchedules.Cause},
+		"unknown":       {SectionRun{Sets: []SetRun{passed, unknown}}, -1, score.UndecidedSchedule.Cause},
+		"cut short":     {SectionRun{Sets: []SetRun{passed}, NodesFailed: true}, -1, score.UndecidedSchedule.Cause},
+		"nothing ran":   {SectionRun{}, -1, score.NoSchedules.Cause},
 		"no nodes":      {SectionRun{NodesFailed: true}, 0, ""},
 	} {
 		for i := range c.run.Sets {
 			c.run.Sets[i].Set, c.run.Sets[i].Max = i+1, 1
 		}
-		c.run.settle()
+		c.run.Settle()
 		r := SectionResult{Status: Graded, Runs: []SectionRun{c.run}}
-		s.Sections[0].score(&r)
-		if notes := r.Note + r.Sets[1].Note; points(r.Score) != c.score || (r.Review != nil) != (c.score < 0) || !strings.Contains(notes, c.note) {
-			t.Errorf("%s: %v, %v, %s; want %v, %s", name, points(r.Score), r.Review, notes, c.score, c.note)
+		s.Sections[0].Score(&r)
+		if notes := r.Note + r.Sets[1].Note; fixture.Points(r.Score) != c.score || (r.Review != nil) != (c.score < 0) || !strings.Contains(notes, c.note) {
+			t.Errorf("%s: %v, %v, %s; want %v, %s", name, fixture.Points(r.Score), r.Review, notes, c.score, c.note)
 		}
 	}
 }
@@ -101,28 +107,28 @@ func TestGeneratedSection(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	suite := func(more string) {
-		write(t, k.dir, texts{"suite.yaml": fmt.Sprintf("provide: {server: %q}\ntools: [%q, %q, %q, %q]\ncourse: {bank: {clusters: 2, nodes_per_cluster: 1}}\n"+
+	file := func(more string) {
+		fixture.Write(t, k.dir, fixture.Files{"suite.yaml": fmt.Sprintf("provide: {server: %q}\ntools: [%q, %q, %q, %q]\ncourse: {bank: {clusters: 2, nodes_per_cluster: 1}}\n"+
 			"sections: [{name: Generated, explore: {schedules: 1, seed: 3, shrink_budget: 1s}, points: 10%s}]\n", k.server, node, bank, modules, filepath.Join(root, "proto"), more)})
 	}
 	buggy := fmt.Sprintf("node '%s' --id {id} --listen {listen} --data {data} --bug forgets-receiver", filepath.Join(bank, "node.js"))
-	suite("")
-	k.add("right", texts{ManifestFile: good})
-	k.add("wrong", texts{ManifestFile: "node: " + buggy + "\n"})
-	k.add("console", texts{ManifestFile: "console: own.yaml\n", "own.yaml": "start: sh bank.sh {testset}\nprompt: '> '\nnext: go\nask: [show]\n", "bank.sh": ""})
+	file("")
+	k.add("right", fixture.Files{ManifestFile: good})
+	k.add("wrong", fixture.Files{ManifestFile: "node: " + buggy + "\n"})
+	k.add("console", fixture.Files{ManifestFile: "console: own.yaml\n", "own.yaml": "start: sh bank.sh {testset}\nprompt: '> '\nnext: go\nask: [show]\n", "bank.sh": ""})
 	expect := func(c *Class) {
 		t.Helper()
 		expectGrade(t, c, "right", 10, "")
 		expectGrade(t, c, "wrong", 0, "")
-		expectGrade(t, c, "console", -1, noSchedules.Cause)
+		expectGrade(t, c, "console", -1, score.NoSchedules.Cause)
 	}
 	c := k.grade(t.Context(), k.options())
 	expect(c)
 
 	// The student's report has a set that fails on this bank, and passes on a correct one.
 	results, client, student := filepath.Join(c.Dir, "submissions", "wrong"), testenv.Program(t, "client"), t.TempDir()
-	again := find(t, c, "wrong").model(c.Suite, results).Sections[0].Sets[0].Again
-	files, _, _ := strings.Cut(again, studentsProgram+" run explore-1.csv")
+	again := feedback.Model(find(t, c, "wrong"), c.Suite, results).Sections[0].Sets[0].Again
+	files, _, _ := strings.Cut(again, suite.StudentsProgram+" run explore-1.csv")
 	testenv.Run(t, student, "sh", "-c", files)
 	reduced := testenv.ReadFile(t, student, "explore-1.csv")
 	if _, commands, _ := strings.Cut(reduced, "\n"); !strings.HasSuffix(testenv.ReadFile(t, results, "01-Generated", "run-1", "explore-1.csv"), commands) {
@@ -141,7 +147,7 @@ func TestGeneratedSection(t *testing.T) {
 
 	// Checking the stored runs again keeps the scores, and a hidden section shows no command.
 	for _, hidden := range []string{", commands: hidden", ", visibility: hidden"} {
-		suite(hidden)
+		file(hidden)
 		o := k.options()
 		o.Submissions, o.Again = nil, true
 		expect(k.grade(t.Context(), o))
@@ -166,16 +172,16 @@ func TestOwnConsoleInHiddenSections(t *testing.T) {
 			t.Fatal(err)
 		}
 		dir := filepath.Dir(s.Path)
-		write(t, dir, texts{ManifestFile: "console: c.yaml"})
-		_, notices, err := s.commandsOf(dir, "")
+		fixture.Write(t, dir, fixture.Files{ManifestFile: "console: c.yaml"})
+		_, notices, err := source.CommandsOf(s, dir, "")
 		if err != nil {
 			t.Fatal(err)
 		}
 		c := &Class{Suite: s, Grades: []*Grade{
-			{Submission: "console", Status: Graded, Score: scored(1), Notices: notices}, {Submission: "contract", Status: Graded, Score: scored(1)},
+			{Submission: "console", Status: Graded, Score: score.Points(1), Notices: notices}, {Submission: "contract", Status: Graded, Score: score.Points(1)},
 		}}
-		rows := c.overview().Submissions
-		if (rows[0].Attention == readsHiddenSets.Cause) != want || rows[1].Attention != "" || points(rows[0].Score) != 1 || c.ExitCode() != check.ExitPass {
+		rows := c.Overview().Submissions
+		if (rows[0].Attention == gradebook.ReadsHiddenSets.Cause) != want || rows[1].Attention != "" || fixture.Points(rows[0].Score) != 1 || c.ExitCode() != check.ExitPass {
 			t.Errorf("%s: %+v", text, rows)
 		}
 	}

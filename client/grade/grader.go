@@ -1,11 +1,9 @@
 package grade
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"fmt"
-	"io/fs"
 	"os"
 	"path/filepath"
 	"slices"
@@ -13,9 +11,13 @@ import (
 	"sync"
 	"time"
 
-	"paxbank/client/check"
 	"paxbank/client/escape"
-	"paxbank/client/internal/identity"
+	"paxbank/client/internal/grading/disk"
+	"paxbank/client/internal/grading/gradebook"
+	"paxbank/client/internal/grading/machine"
+	"paxbank/client/internal/grading/score"
+	"paxbank/client/internal/grading/store"
+	"paxbank/client/internal/grading/wording"
 	"paxbank/client/internal/intake"
 	"paxbank/client/internal/load"
 	"paxbank/client/launch"
@@ -67,7 +69,7 @@ type Options struct {
 	// classDir is the directory of the class, and shard the share; see Take.
 	classDir string
 	shard    *shardRecord
-	roster   *rosterState // see UseRoster
+	roster   *gradebook.Roster // see UseRoster
 	// memory is the limit of a worker, for tests. 0 means that it depends on the
 	// section.
 	memory int64
@@ -79,54 +81,6 @@ type Options struct {
 	// Both are optional.
 	Progress func(string)
 	Note     func(format string, args ...any)
-}
-
-// Class is the result of grading a class.
-type Class struct {
-	Suite       *Suite
-	Dir         string
-	Grades      []*Grade // in the order of Options.Submissions
-	Others      []*Grade // of other submissions that were graded before, by name
-	Board       *Board   // nil if the suite has no leaderboard
-	Interrupted bool
-	Spent       bool // the budget is used up
-
-	roster *rosterState // nil if the class has none
-	// elsewhere are the identities of the whole class, if this is a shard.
-	elsewhere map[string]identity.Identity
-}
-
-// All returns the grades of the whole class by name.
-func (c *Class) All() []*Grade {
-	all := slices.Concat(c.Grades, c.Others)
-	slices.SortFunc(all, func(a, b *Grade) int { return cmp.Compare(a.Submission, b.Submission) })
-	return all
-}
-
-// shown returns the grades that the caller asked for: all, if no submission was named.
-func (c *Class) shown() []*Grade {
-	if len(c.Grades) == 0 {
-		return c.Others
-	}
-	return c.Grades
-}
-
-// ExitCode returns 0 if every submission has a final grade, whatever its score; 130
-// after an interrupt, 70 if the grader failed, and 2 if the budget was not sufficient or a review is needed.
-func (c *Class) ExitCode() int {
-	code := check.ExitPass
-	for _, g := range c.shown() {
-		switch {
-		case g.Status == Broken:
-			code = check.ExitInternal
-		case g.Status == Open && code == check.ExitPass:
-			code = check.ExitUnknown
-		}
-	}
-	if c.Interrupted {
-		return check.ExitInterrupted
-	}
-	return code
 }
 
 // grader is the state of grading one class.
@@ -141,7 +95,7 @@ type grader struct {
 	// provided is a hash of the files that the suite provides.
 	provided string
 	started  time.Time
-	machine  turns
+	machine  machine.Turns
 
 	mu    sync.Mutex
 	spent bool
@@ -149,13 +103,6 @@ type grader struct {
 	done  int
 	// handled counts the submissions that this grading is through with, ran those of them that it ran.
 	handled, ran int
-}
-
-// BusyError reports that another process is grading the same class.
-type BusyError struct{ dir string }
-
-func (e *BusyError) Error() string {
-	return fmt.Sprintf("the class in %s is being graded by another process; wait until it has finished, or choose another directory with --results", e.dir)
 }
 
 // Run grades a class. A submission that fails is not an error; an error means that
@@ -166,7 +113,7 @@ func Run(ctx context.Context, o Options) (_ *Class, err error) {
 	if err != nil {
 		return nil, err
 	}
-	defer unlock(lockFile)
+	defer store.Unlock(lockFile)
 	defer o.release()
 	if o.shard != nil {
 		if err := o.shard.write(o.Dir); err != nil {
@@ -176,13 +123,13 @@ func Run(ctx context.Context, o Options) (_ *Class, err error) {
 	if len(o.Submissions) == 0 {
 		return g.class(ctx)
 	}
-	if g.provided, err = o.Suite.hashProvided(); err != nil {
+	if g.provided, err = hashProvided(o.Suite); err != nil {
 		return nil, err
 	}
-	if g.scratch, err = newScratch(lockFile); err != nil {
+	if g.scratch, err = store.NewScratch(lockFile); err != nil {
 		return nil, err
 	}
-	defer func() { err = errors.Join(err, removeAll(g.scratch)) }()
+	defer func() { err = errors.Join(err, disk.RemoveAll(g.scratch)) }()
 	if g.hidden, err = g.hiddenPaths(); err != nil {
 		return nil, err
 	}
@@ -237,16 +184,16 @@ func newGrader(o Options) *grader {
 // open creates the directory if necessary, locks it, and reads the secret of the class.
 func (g *grader) open() (lockFile *os.File, err error) {
 	if err := os.MkdirAll(filepath.Join(g.Dir, "submissions"), 0o755); err != nil {
-		return nil, fmt.Errorf("the class directory %s cannot be created: %w", g.Dir, reason(err))
+		return nil, fmt.Errorf("the class directory %s cannot be created: %w", g.Dir, disk.Reason(err))
 	}
-	if lockFile, err = lock(g.Dir); err != nil {
+	if lockFile, err = store.Lock(g.Dir); err != nil {
 		return nil, err
 	}
-	if err = claim(g.Dir, g.Suite.Path); err == nil {
-		g.secret, err = classSecret(g.classDir)
+	if err = store.Claim(g.Dir, g.Suite.Path); err == nil {
+		g.secret, err = store.Secret(g.classDir)
 	}
 	if err != nil {
-		unlock(lockFile)
+		store.Unlock(lockFile)
 		return nil, err
 	}
 	return lockFile, nil
@@ -256,20 +203,20 @@ func (g *grader) open() (lockFile *os.File, err error) {
 func (g *grader) class(ctx context.Context) (*Class, error) {
 	c := &Class{Suite: g.Suite, Dir: g.Dir, Grades: make([]*Grade, len(g.Submissions))}
 	if g.shard != nil {
-		c.elsewhere = g.shard.Identities
+		c.Elsewhere = g.shard.Identities
 	}
-	var err error
-	if c.roster, err = g.openRoster(); err != nil {
+	err := c.OpenRoster(g.roster, g.Note)
+	if err != nil {
 		return nil, err
 	}
 	last := make([]*Grade, len(g.Submissions)) // nil if there is no earlier grade
 	for i, dir := range g.Submissions {
-		if last[i], err = readGrade(filepath.Join(g.resultDir(dir), GradeFile)); err != nil {
+		if last[i], err = store.Read(filepath.Join(g.resultDir(dir), store.GradeFile)); err != nil {
 			return nil, err
 		}
 		c.Grades[i] = g.newGrade(filepath.Base(dir), last[i])
 		if last[i] == nil { // it belongs to the class, even if it is not reached
-			if err := errors.Join(os.MkdirAll(g.resultDir(dir), 0o755), c.Grades[i].write(g.resultDir(dir))); err != nil {
+			if err := errors.Join(os.MkdirAll(g.resultDir(dir), 0o755), store.Write(c.Grades[i], g.resultDir(dir))); err != nil {
 				return nil, err
 			}
 		}
@@ -277,23 +224,23 @@ func (g *grader) class(ctx context.Context) (*Class, error) {
 	if c.Others, err = g.others(ctx); err != nil {
 		return nil, err
 	}
-	if err := c.write(); err != nil {
+	if err := c.Write(); err != nil {
 		return nil, err
 	}
 	var wg sync.WaitGroup
 	var mu sync.Mutex // guards c and failure
 	var failure error
-	files := newRefresher(func() error {
+	files := gradebook.NewRefresher(func() error {
 		mu.Lock()
 		defer mu.Unlock()
-		return c.write()
+		return c.Write()
 	})
-	g.machine.jobs = g.Jobs
+	g.machine.Jobs = g.Jobs
 	most := g.mostJobs()
 	for i := range g.Submissions {
-		g.machine.begin(ctx, most, g.admit)
+		g.machine.Begin(ctx, most, g.admit)
 		wg.Go(func() {
-			defer g.machine.end()
+			defer g.machine.End()
 			s := &submission{grader: g, dir: g.Submissions[i], last: last[i], grade: g.newGrade(filepath.Base(g.Submissions[i]), last[i])}
 			err := s.run(ctx)
 			mu.Lock()
@@ -301,15 +248,15 @@ func (g *grader) class(ctx context.Context) (*Class, error) {
 			g.finished(s)
 			failure = errors.Join(failure, err)
 			mu.Unlock()
-			files.request()
+			files.Request()
 		})
 	}
 	wg.Wait()
-	failure = errors.Join(failure, files.close())
+	failure = errors.Join(failure, files.Close())
 	g.Progress("")
 	c.Interrupted, c.Spent = ctx.Err() != nil, g.spent
 	g.noteUnusedOverrides(c)
-	return c, errors.Join(failure, c.write(), c.writeWorkbook(), c.propose())
+	return c, errors.Join(failure, c.Finish())
 }
 
 // consolesPerCPU bounds the submissions that run at a time. A console uses about a tenth of a processor.
@@ -335,7 +282,7 @@ func (o *Options) AddsJobs() bool {
 // overloaded returns an error if other programs use so much of this machine that a timeout
 // says nothing about a submission.
 func (g *grader) overloaded() error {
-	if times := g.contention(); times > maxContention {
+	if times := g.contention(); times > machine.MaxContention {
 		return fmt.Errorf("it timed out while other programs used the processors of this machine (a computation took %.0f times as long as alone), so this is no result: stop them, and grade it again", times)
 	}
 	return nil
@@ -371,7 +318,7 @@ func (g *grader) progress(name, text string) {
 		g.state[name] = text
 	}
 	var all []string
-	for _, n := range sortedKeys(g.state) {
+	for _, n := range wording.SortedKeys(g.state) {
 		all = append(all, escape.Text(n)+": "+g.state[n])
 	}
 	g.Progress(fmt.Sprintf("%d of %d graded; %s", g.done, len(g.Submissions), strings.Join(all, "; ")))
@@ -380,7 +327,7 @@ func (g *grader) progress(name, text string) {
 func (g *grader) finished(s *submission) {
 	g.progress(s.grade.Submission, "")
 	g.mu.Lock()
-	if s.grade.Status.final() {
+	if s.grade.Status.Final() {
 		g.done++
 	}
 	if g.handled++; !s.kept {
@@ -391,15 +338,15 @@ func (g *grader) finished(s *submission) {
 	g.Progress("")
 	text := fmt.Sprintf("%d of %d: %s: %s", done, len(g.Submissions), escape.Text(s.grade.Submission), s.grade.Status)
 	if s.grade.Score != nil {
-		text += fmt.Sprintf(", %s of %s points", number(*s.grade.Score), number(s.grade.Max))
+		text += fmt.Sprintf(", %s of %s points", score.Format(*s.grade.Score), score.Format(s.grade.Max))
 	}
 	switch {
 	case s.kept && s.before != nil:
-		text += fmt.Sprintf(" (stored runs were checked again; before: %s)", number(*s.before))
+		text += fmt.Sprintf(" (stored runs were checked again; before: %s)", score.Format(*s.before))
 	case s.kept:
 		text += " (unchanged)"
 	case left > time.Minute:
-		text += "; about " + words(left) + " left"
+		text += "; about " + wording.Words(left) + " left"
 	}
 	g.Note("%s", text)
 }
@@ -430,66 +377,4 @@ func (g *grader) hiddenPaths() ([]string, error) {
 		paths[i] = abs
 	}
 	return paths, nil
-}
-
-// lock excludes other graders from the class until the file is closed or this process
-// exits.
-func lock(dir string) (*os.File, error) {
-	f, err := os.OpenFile(filepath.Join(dir, ".lock"), os.O_CREATE|os.O_RDWR, 0o600)
-	if err != nil {
-		return nil, fmt.Errorf("the class directory %s cannot be used: %w", dir, reason(err))
-	}
-	switch taken, err := lockFile(f); {
-	case taken:
-		f.Close()
-		return nil, &BusyError{dir}
-	case err != nil:
-		f.Close()
-		return nil, fmt.Errorf("locking %s: %w", dir, err)
-	}
-	return f, nil
-}
-
-// unlock releases the class. Closing the file is not sufficient: a process that is being
-// started at this moment has a copy of its descriptor, and with it the lock.
-func unlock(f *os.File) {
-	unlockFile(f)
-	f.Close()
-}
-
-const scratchPrefix = "paxbank-grade-"
-
-// newScratch creates a directory outside of the results, for copies of submissions and
-// the data and logs of their nodes. Its name is stored in the lock file: if this process
-// is killed, the next grader removes the directory.
-func newScratch(lockFile *os.File) (string, error) {
-	old, err := os.ReadFile(lockFile.Name())
-	if err != nil {
-		return "", err
-	}
-	if dir := string(old); strings.HasPrefix(filepath.Base(dir), scratchPrefix) {
-		if err := removeAll(dir); err != nil {
-			return "", fmt.Errorf("removing the scratch directory of the last grading: %w", err)
-		}
-	}
-	dir, err := os.MkdirTemp("", scratchPrefix)
-	if err != nil {
-		return "", err
-	}
-	// Submissions may run as another user, who needs access to their files.
-	if err := os.Chmod(dir, 0o711); err != nil {
-		return "", err
-	}
-	return dir, os.WriteFile(lockFile.Name(), []byte(dir), 0o600)
-}
-
-// removeAll removes a directory, even if its subdirectories are read-only.
-func removeAll(dir string) error {
-	_ = filepath.WalkDir(dir, func(path string, d fs.DirEntry, err error) error {
-		if err == nil && d.IsDir() {
-			_ = os.Chmod(path, 0o755) // RemoveAll reports what stays
-		}
-		return nil
-	})
-	return os.RemoveAll(dir)
 }

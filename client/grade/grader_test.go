@@ -13,6 +13,11 @@ import (
 	"time"
 
 	"paxbank/client/check"
+	"paxbank/client/internal/grading/disk"
+	"paxbank/client/internal/grading/fixture"
+	"paxbank/client/internal/grading/gradebook"
+	"paxbank/client/internal/grading/machine"
+	"paxbank/client/internal/grading/store"
 	"paxbank/client/sandbox"
 	"paxbank/internal/testenv"
 )
@@ -35,15 +40,15 @@ func newClass(t *testing.T, sections string) *class {
 	t.Helper()
 	server := testenv.Program(t, "server")
 	k := &class{t: t, dir: t.TempDir(), server: server}
-	write(t, k.dir, basics)
-	write(t, k.dir, map[string]string{"suite.yaml": "provide: {server: " + server + "}\nlimits: {build: 2s, bytes: 1MiB}\nsections:\n" + sections})
+	fixture.Write(t, k.dir, fixture.Basics)
+	fixture.Write(t, k.dir, map[string]string{"suite.yaml": "provide: {server: " + server + "}\nlimits: {build: 2s, bytes: 1MiB}\nsections:\n" + sections})
 	return k
 }
 
 func (k *class) add(name string, files map[string]string) {
 	k.t.Helper()
 	dir := filepath.Join(k.dir, "handed in", name)
-	write(k.t, dir, files)
+	fixture.Write(k.t, dir, files)
 	k.submissions = append(k.submissions, dir)
 }
 
@@ -78,14 +83,6 @@ func (k *class) grade(ctx context.Context, o Options) *Class {
 		k.t.Fatal(cause)
 	}
 	return c
-}
-
-// points returns a score, or -1 if there is none.
-func points(score *float64) float64 {
-	if score == nil {
-		return -1
-	}
-	return *score
 }
 
 func find(t *testing.T, c *Class, name string) *Grade {
@@ -150,11 +147,11 @@ exit 0
 			continue
 		}
 		g := find(t, c, want.name)
-		if g.Status != want.status || points(g.Score) != want.score || g.Max != 10 || !strings.Contains(g.note(), want.note) {
-			t.Errorf("%s: %s, %v of %v, %q; want %s, %v of 10, %q", want.name, g.Status, points(g.Score), g.Max, g.note(), want.status, want.score, want.note)
+		if g.Status != want.status || fixture.Points(g.Score) != want.score || g.Max != 10 || !strings.Contains(gradebook.Note(g), want.note) {
+			t.Errorf("%s: %s, %v of %v, %q; want %s, %v of 10, %q", want.name, g.Status, fixture.Points(g.Score), g.Max, gradebook.Note(g), want.status, want.score, want.note)
 		}
-		stored, err := readGrade(filepath.Join(grades, want.name, GradeFile))
-		if err != nil || points(stored.Score) != want.score || stored.Status != want.status {
+		stored, err := store.Read(filepath.Join(grades, want.name, GradeFile))
+		if err != nil || fixture.Points(stored.Score) != want.score || stored.Status != want.status {
 			t.Errorf("%s: stored is %+v, %v", want.name, stored, err)
 		}
 	}
@@ -167,7 +164,7 @@ exit 0
 	k.reads(grades, o.Sandbox)
 	k.gradebook(len(c.Grades))
 	scratch, err := os.ReadFile(filepath.Join(k.dir, "class", ".lock"))
-	if err != nil || !strings.HasPrefix(filepath.Base(string(scratch)), scratchPrefix) {
+	if err != nil || !strings.HasPrefix(filepath.Base(string(scratch)), disk.ScratchPrefix) {
 		t.Fatalf("the scratch directory is not noted: %q, %v", scratch, err)
 	}
 	if _, err := os.Stat(string(scratch)); !os.IsNotExist(err) {
@@ -284,22 +281,22 @@ func TestHanging(t *testing.T) {
 	k := newClass(t, "  - {name: A, testset: basics.csv, limit: 2s}\n  - {name: B, testset: basics.csv, limit: 2s}\n")
 	k.add("hangs", map[string]string{ManifestFile: hangs})
 	g := k.grade(t.Context(), k.options()).Grades[0]
-	if g.Status != Graded || points(g.Score) != 0 || g.note() != "A, set 1: not finished after 2s" || g.Sections[1].Sets[1].Note != "not finished after 2s" {
-		t.Errorf("%s, %v points, %q", g.Status, points(g.Score), g.note())
+	if g.Status != Graded || fixture.Points(g.Score) != 0 || gradebook.Note(g) != "A, set 1: not finished after 2s" || g.Sections[1].Sets[1].Note != "not finished after 2s" {
+		t.Errorf("%s, %v points, %q", g.Status, fixture.Points(g.Score), gradebook.Note(g))
 	}
 	// On a machine that is busy with other programs, a timeout is no result.
 	o := k.options()
 	o.Again, o.contention = true, func() float64 { return 20 }
 	g = k.grade(t.Context(), o).Grades[0]
-	if g.Status != Broken || g.Score != nil || !strings.Contains(g.note(), "took 20 times as long as alone") {
-		t.Errorf("on a busy machine: %s, %v points, %q", g.Status, points(g.Score), g.note())
+	if g.Status != Broken || g.Score != nil || !strings.Contains(gradebook.Note(g), "took 20 times as long as alone") {
+		t.Errorf("on a busy machine: %s, %v points, %q", g.Status, fixture.Points(g.Score), gradebook.Note(g))
 	}
 	o = k.options()
 	o.Again = true
 	o.Suite.Limits.Submission = time.Second
 	g = k.grade(t.Context(), o).Grades[0]
 	a, b := g.Sections[0], g.Sections[1]
-	if a.Status != Graded || points(a.Score) != 0 || b.Status != Failed || b.Note != errSubmissionTime.Error() || !g.Status.final() {
+	if a.Status != Graded || fixture.Points(a.Score) != 0 || b.Status != Failed || b.Note != machine.ErrSubmissionTime.Error() || !g.Status.Final() {
 		t.Errorf("%s; A: %s, %q; B: %s, %q", g.Status, a.Status, a.Note, b.Status, b.Note)
 	}
 }
@@ -363,11 +360,11 @@ func TestResume(t *testing.T) {
 		{"another deadline", func(o *Options) { o.Suite.Sections[1].Deadline = 4 * time.Second }, "a: Two, b: Two, c: Two", check.ExitPass, 4},
 	} {
 		c := grade(step.change)
-		if got := strings.Join(begun, ", "); got != step.want || c.ExitCode() != step.code || points(find(t, c, "a").Score) != step.total {
-			t.Errorf("%s: did %q, exit code %d, %v points; want %q, %d, %v", step.name, got, c.ExitCode(), points(find(t, c, "a").Score), step.want, step.code, step.total)
+		if got := strings.Join(begun, ", "); got != step.want || c.ExitCode() != step.code || fixture.Points(find(t, c, "a").Score) != step.total {
+			t.Errorf("%s: did %q, exit code %d, %v points; want %q, %d, %v", step.name, got, c.ExitCode(), fixture.Points(find(t, c, "a").Score), step.want, step.code, step.total)
 		}
 	}
-	write(t, k.submissions[2], map[string]string{"new": "file"})
+	fixture.Write(t, k.submissions[2], map[string]string{"new": "file"})
 	k.submissions = k.submissions[2:]
 	if grade(func(*Options) {}); strings.Join(begun, ", ") != "c: One, c: Two" {
 		t.Errorf("after a change of c: did %q", begun)
@@ -386,14 +383,14 @@ func TestBrokenGrader(t *testing.T) {
 	o.Worker = []string{"sh", "-c", "echo out of memory >&2; exit 1"}
 	c := k.grade(t.Context(), o)
 	g := c.Grades[0]
-	if g.Status != Broken || g.Score != nil || c.ExitCode() != check.ExitInternal || !strings.Contains(g.note(), "out of memory") {
-		t.Errorf("%s, %v points, %q, exit code %d", g.Status, points(g.Score), g.note(), c.ExitCode())
+	if g.Status != Broken || g.Score != nil || c.ExitCode() != check.ExitInternal || !strings.Contains(gradebook.Note(g), "out of memory") {
+		t.Errorf("%s, %v points, %q, exit code %d", g.Status, fixture.Points(g.Score), gradebook.Note(g), c.ExitCode())
 	}
 	if row := k.row("good"); row[3] != "" || row[5] != "" || !strings.Contains(row[len(row)-1], "out of memory") {
 		t.Errorf("the gradebook has %q", row)
 	}
-	if c = k.grade(t.Context(), k.options()); c.Grades[0].Status != Graded || points(c.Grades[0].Score) != 1 {
-		t.Errorf("afterwards: %s, %v points", c.Grades[0].Status, points(c.Grades[0].Score))
+	if c = k.grade(t.Context(), k.options()); c.Grades[0].Status != Graded || fixture.Points(c.Grades[0].Score) != 1 {
+		t.Errorf("afterwards: %s, %v points", c.Grades[0].Status, fixture.Points(c.Grades[0].Score))
 	}
 }
 
@@ -405,7 +402,7 @@ func TestBusy(t *testing.T) {
 	if err := os.MkdirAll(o.Dir, 0o755); err != nil {
 		t.Fatal(err)
 	}
-	lockFile, err := lock(o.Dir)
+	lockFile, err := store.Lock(o.Dir)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -419,10 +416,10 @@ func TestBusy(t *testing.T) {
 		t.Fatal(err)
 	}
 	defer syscall.Close(child)
-	unlock(lockFile)
-	again, err := lock(o.Dir)
+	store.Unlock(lockFile)
+	again, err := store.Lock(o.Dir)
 	if err != nil {
 		t.Fatal(err)
 	}
-	unlock(again)
+	store.Unlock(again)
 }

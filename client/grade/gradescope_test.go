@@ -8,6 +8,8 @@ import (
 	"strings"
 	"testing"
 
+	"paxbank/client/internal/grading/feedback"
+	"paxbank/client/internal/grading/fixture"
 	"paxbank/client/sandbox"
 	"paxbank/internal/gradescope"
 )
@@ -29,7 +31,7 @@ func TestPending(t *testing.T) {
 	k := newClass(t, "  - {name: One, testset: basics.csv, sets: 1, points: 3}\n  - {name: Two, testset: basics.csv, visibility: hidden}\n")
 	s := k.options().Suite
 	path := filepath.Join(k.dir, "results.json")
-	for why, want := range map[string]string{"": unfinished, "too little memory": "too little memory"} {
+	for why, want := range map[string]string{"": feedback.Unfinished, "too little memory": "too little memory"} {
 		if err := Pending(path, s, why); err != nil {
 			t.Fatal(err)
 		}
@@ -85,7 +87,7 @@ func TestGradescope(t *testing.T) {
 
 func TestAdd(t *testing.T) {
 	dir := t.TempDir()
-	write(t, dir, map[string]string{"x": "", "y": ""})
+	fixture.Write(t, dir, map[string]string{"x": "", "y": ""})
 	s := &Suite{Env: []string{"A=1", "B=2"}}
 	if err := s.Add(map[string]string{"lib/x": filepath.Join(dir, "x")}, map[string]string{"A": "{work}/x", "C": ""}); err != nil {
 		t.Fatal(err)

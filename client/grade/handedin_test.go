@@ -2,16 +2,17 @@ package grade
 
 import (
 	"fmt"
-	"os"
 	"path/filepath"
 	"strings"
 	"testing"
 
 	"paxbank/client/check"
+	"paxbank/client/internal/grading/fixture"
+	"paxbank/client/internal/grading/gradebook"
+	"paxbank/client/internal/grading/score"
+	"paxbank/client/internal/grading/source"
 	"paxbank/internal/testenv"
 )
-
-type texts = map[string]string
 
 const oneNode = "course: {bank: {clusters: 1, nodes_per_cluster: 1, items: 9}}\n"
 
@@ -33,8 +34,8 @@ func expectGrade(t *testing.T, c *Class, name string, score float64, note string
 		if g.Submission != name {
 			continue
 		}
-		if notes := fmt.Sprint(g.note(), g.Notices, g.Repairs); points(g.Score) != score || !strings.Contains(notes, note) {
-			t.Errorf("%s: %v, %s; want %v, %s", name, points(g.Score), notes, score, note)
+		if notes := fmt.Sprint(gradebook.Note(g), g.Notices, g.Repairs); fixture.Points(g.Score) != score || !strings.Contains(notes, note) {
+			t.Errorf("%s: %v, %s; want %v, %s", name, fixture.Points(g.Score), notes, score, note)
 		}
 		return
 	}
@@ -44,15 +45,15 @@ func expectGrade(t *testing.T, c *Class, name string, score float64, note string
 func TestClassAsHandedIn(t *testing.T) {
 	t.Parallel()
 	k := newClass(t, "")
-	write(t, k.dir, texts{
+	fixture.Write(t, k.dir, fixture.Files{
 		"suite.yaml": oneNode + "provide: {server: " + k.server + "}\nlimits: {bytes: 1MiB}\noverrides: scores.yaml\nsections: [{testset: a.csv, points: 10}]\n",
 		"a.csv":      "1,\"(1, 2, 3)\",\n", "scores.yaml": "# none so far\n",
-		"handed in/download.zip": testenv.Zip(t, texts{
-			"windows.zip": testenv.Zip(t, texts{
+		"handed in/download.zip": testenv.Zip(t, fixture.Files{
+			"windows.zip": testenv.Zip(t, fixture.Files{
 				`lab\paxbank.yml`: "build: true && X=1 true\r\n" + strings.Replace(good, "server", "start", 1), `lab\start`: "#!/bin/sh\r\nexec ./server \"$@\"\r\n",
 			}),
 			"damaged.zip":              "PK",
-			"large.tar.gz":             testenv.TarGz(t, texts{"zeros": strings.Repeat("0", 2<<20)}),
+			"large.tar.gz":             testenv.TarGz(t, fixture.Files{"zeros": strings.Repeat("0", 2<<20)}),
 			"no compiler/paxbank.yaml": "build: no-such-compiler\n" + good,
 			"no runtime/paxbank.yaml":  "node: no-such-runtime {id} {listen} {data}\n",
 			"no module/paxbank.yaml":   "build: echo \"No module named 'grpc'\" && false\n" + good,
@@ -65,17 +66,17 @@ func TestClassAsHandedIn(t *testing.T) {
 	expectGrade(t, c, "windows", 10, "converted from Windows line endings: start")
 	expectGrade(t, c, "damaged", -1, "cannot be unpacked")
 	expectGrade(t, c, "large", 0, "larger than 1 MiB")
-	expectGrade(t, c, "no compiler", -1, missingTool.Cause)
-	expectGrade(t, c, "no runtime", -1, missingTool.Cause)
-	expectGrade(t, c, "no module", -1, notFetched.Cause)
-	expectGrade(t, c, "no commands", -1, noCommands.Cause)
+	expectGrade(t, c, "no compiler", -1, score.MissingTool.Cause)
+	expectGrade(t, c, "no runtime", -1, score.MissingTool.Cause)
+	expectGrade(t, c, "no module", -1, score.NotFetched.Cause)
+	expectGrade(t, c, "no commands", -1, score.NoCommands.Cause)
 	expectGrade(t, c, "typo", 0, "yntax error")
 	page := testenv.ReadFile(t, c.Dir, ClassPageFile)
 	if len(c.Grades) != 8 || c.ExitCode() != check.ExitUnknown || !strings.Contains(page, "--fetch") || !strings.Contains(page, "submissions/no%20module/"+StaffFile) {
 		t.Errorf("%d grades, exit code %d, page:\n%s", len(c.Grades), c.ExitCode(), page)
 	}
 
-	write(t, k.dir, texts{"scores.yaml": "windows: {score: 9, reason: late}\nno module: {score: 7.5, reason: shown in person}\n"})
+	fixture.Write(t, k.dir, fixture.Files{"scores.yaml": "windows: {score: 9, reason: late}\nno module: {score: 7.5, reason: shown in person}\n"})
 	again := k.options()
 	again.Again = true
 	for _, c := range []*Class{k.grade(t.Context(), again), k.collect()} {
@@ -85,10 +86,10 @@ func TestClassAsHandedIn(t *testing.T) {
 	if results := testenv.ReadFile(t, c.Dir, "submissions/no module/results.json"); !strings.Contains(results, `"score": 7.5`) {
 		t.Errorf("the score is not in %s", results)
 	}
-	write(t, k.dir, texts{"scores.yaml": ""})
+	fixture.Write(t, k.dir, fixture.Files{"scores.yaml": ""})
 	c = k.grade(t.Context(), k.options())
 	expectGrade(t, c, "windows", 10, "made executable")
-	expectGrade(t, c, "no module", -1, notFetched.Cause)
+	expectGrade(t, c, "no module", -1, score.NotFetched.Cause)
 }
 
 // None of these ran, but all may work on their students' machines.
@@ -97,32 +98,32 @@ func TestNoZeroForAnotherMachine(t *testing.T) {
 	t.Parallel()
 	k := newClass(t, "")
 	const arguments = " --id {id} --listen {listen} --data {data}\n"
-	project := testenv.Zip(t, texts{"go.mod": "", "built": ""})
-	write(t, k.dir, texts{
+	project := testenv.Zip(t, fixture.Files{"go.mod": "", "built": ""})
+	fixture.Write(t, k.dir, fixture.Files{
 		"suite.yaml": oneNode + "build: test -f built\nnode: ./server" + arguments + "provide: {server: " + k.server + "}\nsections: [{testset: a.csv}]\n",
 		"a.csv":      "1,\"(1, 2, 3)\",\n",
-		"handed in/download.zip": testenv.Zip(t, texts{
+		"handed in/download.zip": testenv.Zip(t, fixture.Files{
 			"loose_11_101_paxbank-1.yaml": "node: ./run.sh" + arguments, "loose_11_102_built": "",
 			"loose_11_103_run.sh":  "\xff\xfe" + strings.Join(strings.Split("#!/bin/sh\r\nexec ./server \"$@\"\r\n", ""), "\x00") + "\x00",
 			"bare_12_104_lab":      project,
 			"twice_13_105_lab.zip": project, "twice_13_106_lab-1.zip": project,
 			"link_14_link.html": "",
-			"mac_15_107_a.zip":  testenv.Zip(t, texts{"built": "", "bank": "\xcf\xfa\xed\xfe", ManifestFile: "node: ./bank" + arguments}),
-			"case_16_108_a.zip": testenv.Zip(t, texts{"Main.c": "", ManifestFile: "build: cat main.c\n"}),
-			"typo_17_109_a.zip": testenv.Zip(t, texts{"main.c": "", ManifestFile: "name: Ann\n"}),
-			"ends_19_111_a.zip": testenv.Zip(t, texts{"built": "", ManifestFile: "node: false" + arguments}),
-			"both_20_112_a.zip": testenv.Zip(t, texts{"paxbank.yml": good, "paxbank (1).yaml": good}),
-			"lost_18_110_a.zip": testenv.Zip(t, texts{"other.c": "", ManifestFile: "build: cat main.c\n"}),
+			"mac_15_107_a.zip":  testenv.Zip(t, fixture.Files{"built": "", "bank": "\xcf\xfa\xed\xfe", ManifestFile: "node: ./bank" + arguments}),
+			"case_16_108_a.zip": testenv.Zip(t, fixture.Files{"Main.c": "", ManifestFile: "build: cat main.c\n"}),
+			"typo_17_109_a.zip": testenv.Zip(t, fixture.Files{"main.c": "", ManifestFile: "name: Ann\n"}),
+			"ends_19_111_a.zip": testenv.Zip(t, fixture.Files{"built": "", ManifestFile: "node: false" + arguments}),
+			"both_20_112_a.zip": testenv.Zip(t, fixture.Files{"paxbank.yml": good, "paxbank (1).yaml": good}),
+			"lost_18_110_a.zip": testenv.Zip(t, fixture.Files{"other.c": "", ManifestFile: "build: cat main.c\n"}),
 		}),
 	})
 	c := k.collect()
 	expectGrade(t, c, "loose_11", 1, "paxbank-1.yaml is read as paxbank.yaml")
 	expectGrade(t, c, "bare_12", 1, "unpacked: lab")
 	expectGrade(t, c, "twice_13", -1, "beside lab, lab-1")
-	expectGrade(t, c, "link_14", -1, elsewhere.Cause)
-	expectGrade(t, c, "mac_15", -1, otherSystem.Cause)
+	expectGrade(t, c, "link_14", -1, score.Elsewhere.Cause)
+	expectGrade(t, c, "mac_15", -1, score.OtherSystem.Cause)
 	expectGrade(t, c, "case_16", -1, "differ in case")
-	expectGrade(t, c, "typo_17", -1, badManifest.Cause)
+	expectGrade(t, c, "typo_17", -1, score.BadManifest.Cause)
 	expectGrade(t, c, "both_20", -1, "rename the right one")
 	expectGrade(t, c, "lost_18", -1, "No such file")
 	page := testenv.ReadFile(t, c.Dir, ClassPageFile)
@@ -137,7 +138,7 @@ func TestNamesThatAreNotUTF8(t *testing.T) {
 	testenv.NeedLinux(t)
 	t.Parallel()
 	k := newClass(t, "  - {testset: basics.csv, sets: 2}\n")
-	write(t, k.dir, texts{"handed in/M\xfcller/\xdcbung/paxbank.yaml": good, "handed in/M\xfcller/\xdcbung/\xe4/\xf6": ""})
+	fixture.Write(t, k.dir, fixture.Files{"handed in/M\xfcller/\xdcbung/paxbank.yaml": good, "handed in/M\xfcller/\xdcbung/\xe4/\xf6": ""})
 	expectGrade(t, k.collect(), "Müller", 1, "the project is in the folder")
 }
 
@@ -152,29 +153,29 @@ func TestDescriptions(t *testing.T) {
 	description := func(prompt string) string {
 		return "start: sh bank.sh {testset}\nprompt: '" + prompt + "> '\nnext: go\nask: ['show {item}']\ndeadline: 4s\n"
 	}
-	write(t, k.dir, texts{
+	fixture.Write(t, k.dir, fixture.Files{
 		"suite.yaml": oneNode + "console: c.yaml\nconsoles: consoles\nsections: [{testset: a.csv}]\n", "a.csv": "1,\"(1, 2, 3)\",\n",
 		"c.yaml": description("bank"), "consoles/README": "",
 	})
-	k.add("fits", texts{"lab/bank.sh": console("bank", 13)})
-	k.add("wrong", texts{"bank.sh": console("bank", 16)})
-	k.add("no module", texts{"bank.sh": "echo \"No module named 'grpc'\"; seq 30; exit 1"})
-	k.add("misfit", texts{"bank.sh": console("other", 13)})
-	k.add("own", texts{"bank.sh": console("mine", 13), ManifestFile: "console: own.yaml\n", "own.yaml": description("mine") + "replicas: one\n"})
-	k.add("invalid", texts{"bank.sh": console("other", 13), ManifestFile: "console: own.yaml\n", "own.yaml": "strat: x\n"})
-	k.add("other folders", texts{"bank.sh": "", ManifestFile: "console: own.yaml\n", "own.yaml": description("bank") + "build: make server\n"})
-	k.add("syntax error", texts{"bank.sh": "if then", ManifestFile: "console: own.yaml\n", "own.yaml": description("bank") + "build: sh -n bank.sh\n"})
+	k.add("fits", fixture.Files{"lab/bank.sh": console("bank", 13)})
+	k.add("wrong", fixture.Files{"bank.sh": console("bank", 16)})
+	k.add("no module", fixture.Files{"bank.sh": "echo \"No module named 'grpc'\"; seq 30; exit 1"})
+	k.add("misfit", fixture.Files{"bank.sh": console("other", 13)})
+	k.add("own", fixture.Files{"bank.sh": console("mine", 13), ManifestFile: "console: own.yaml\n", "own.yaml": description("mine") + "replicas: one\n"})
+	k.add("invalid", fixture.Files{"bank.sh": console("other", 13), ManifestFile: "console: own.yaml\n", "own.yaml": "strat: x\n"})
+	k.add("other folders", fixture.Files{"bank.sh": "", ManifestFile: "console: own.yaml\n", "own.yaml": description("bank") + "build: make server\n"})
+	k.add("syntax error", fixture.Files{"bank.sh": "if then", ManifestFile: "console: own.yaml\n", "own.yaml": description("bank") + "build: sh -n bank.sh\n"})
 	c := k.collect()
-	expectGrade(t, c, "other folders", -1, misfitBuild.Cause)
+	expectGrade(t, c, "other folders", -1, score.MisfitBuild.Cause)
 	expectGrade(t, c, "syntax error", 0, "did not build")
 	expectGrade(t, c, "fits", 1, "")
-	expectGrade(t, c, "no module", -1, notFetched.Cause)
+	expectGrade(t, c, "no module", -1, score.NotFetched.Cause)
 	expectGrade(t, c, "wrong", 0, "")
-	expectGrade(t, c, "misfit", -1, unreadOutput.Cause)
+	expectGrade(t, c, "misfit", -1, score.UnreadOutput.Cause)
 	expectGrade(t, c, "own", 1, "rules replace `replicas`")
-	expectGrade(t, c, "invalid", -1, badDescription.Cause)
+	expectGrade(t, c, "invalid", -1, score.BadDescription.Cause)
 
-	write(t, k.dir, texts{"consoles/misfit.yaml": description("other"), "consoles/invalid.yaml": description("other")})
+	fixture.Write(t, k.dir, fixture.Files{"consoles/misfit.yaml": description("other"), "consoles/invalid.yaml": description("other")})
 	c = k.collect()
 	expectGrade(t, c, "misfit", 1, "staff supplied")
 	expectGrade(t, c, "invalid", 1, "staff supplied")
@@ -191,69 +192,14 @@ func TestConsoleCannotReplaceTheContract(t *testing.T) {
 		"sections: [{testset: basics.csv, randomise: true}]":    false,
 	} {
 		dir := t.TempDir()
-		write(t, dir, basics)
-		write(t, dir, texts{"suite.yaml": suite, ManifestFile: "console: c.yaml", "c.yaml": "start: x {testset}\nprompt: '> '\nnext: go\nask: [show]\n"})
+		fixture.Write(t, dir, fixture.Basics)
+		fixture.Write(t, dir, fixture.Files{"suite.yaml": suite, ManifestFile: "console: c.yaml", "c.yaml": "start: x {testset}\nprompt: '> '\nnext: go\nask: [show]\n"})
 		s, err := ReadSuite(filepath.Join(dir, "suite.yaml"))
 		if err != nil {
 			t.Fatal(err)
 		}
-		if how, _, err := s.commandsOf(dir, ""); (how.Console != "") != accepted {
+		if how, _, err := source.CommandsOf(s, dir, ""); (how.Console != "") != accepted {
 			t.Errorf("%s: %+v, %v", suite, how, err)
 		}
-	}
-}
-
-func TestLacking(t *testing.T) {
-	for output, want := range map[string]Review{
-		"main.go:3:8: module lookup disabled by GOPROXY=off":                               notFetched,
-		`Get "https://proxy.example/x/@v/v1.zip": dial tcp: lookup x`:                      notFetched,
-		"npm error code EAI_AGAIN":                                                         notFetched,
-		"Error: Cannot find module '@grpc/grpc-js'":                                        notFetched,
-		"Plugin x or one of its dependencies could not be resolved":                        notFetched,
-		"error: failed to get `tokio` as a dependency":                                     notFetched,
-		"sh: 1: protoc: not found\nmake: *** Error 127":                                    missingTool,
-		"make: cargo: No such file or directory":                                           missingTool,
-		"go: go.mod requires go >= 1.99":                                                   missingTool,
-		"b.sh: 2: set: Illegal option -o pipefail":                                         otherShell,
-		"b.sh: 1: source: not found":                                                       otherShell,
-		`./bank cannot be started: exec: "./bank": stat ./bank: no such file or directory`: {},
-		"./main.go:7:2: undefined: ballot":                                                 {},
-		"failed to get item 5: not found":                                                  {},
-		"sh: 1: ./bank: not found":                                                         {},
-		"Error: Cannot find module './peers.js'":                                           {},
-		"dial tcp 127.0.0.1:5001: connection refused":                                      {},
-	} {
-		var got Review
-		if held := lacking(output, notFetched); held != nil {
-			got = held.Review
-		}
-		if got != want {
-			t.Errorf("%s: %q, want %q", output, got.Cause, want.Cause)
-		}
-	}
-}
-
-func TestBadOverrides(t *testing.T) {
-	for text, want := range (texts{
-		"ann: {score: 5}":             "f:1: ann needs a score and a reason",
-		"ann: {score: 85, reason: x}": "more than the 10 points",
-		"ann: {score: -1, reason: x}": "must be a number of points",
-		"- ann":                       "a mapping such as",
-		"ann: {score: 1, reason: x}\nann: {score: 2, reason: y}": "f:2:",
-	}) {
-		if _, err := parseOverrides("f", []byte(text), 10); err == nil || !strings.Contains(err.Error(), want) {
-			t.Errorf("%s: %v, want %s", text, err, want)
-		}
-	}
-}
-
-func TestPastedFile(t *testing.T) {
-	const name, text = "Lab 3's tests(1)-2.csv", "$HOME\nEND\nmore\n"
-	var script strings.Builder
-	writeFile(&script, name, []byte(text))
-	dir := t.TempDir()
-	testenv.Run(t, dir, "sh", "-ec", script.String())
-	if got, err := os.ReadFile(filepath.Join(dir, name)); string(got) != text {
-		t.Errorf("%q, %v", got, err)
 	}
 }

@@ -11,8 +11,12 @@ import (
 	"time"
 
 	"paxbank/client/console"
-	"paxbank/client/harness"
-	"paxbank/client/internal/overview"
+	"paxbank/client/internal/grading/disk"
+	"paxbank/client/internal/grading/machine"
+	"paxbank/client/internal/grading/score"
+	"paxbank/client/internal/grading/source"
+	"paxbank/client/internal/grading/wording"
+	"paxbank/client/internal/grading/worker"
 	"paxbank/client/launch"
 	"paxbank/client/transcript"
 )
@@ -27,7 +31,7 @@ const (
 // tryMajority finds out whether a submission that runs by a console needs a majority of its processes. The try begins
 // beside the sections if the machine has room, and otherwise in finish, which is called after them. That returns no
 // error, so the try cannot change a score.
-func (s *submission) tryMajority(ctx context.Context, how commands) (finish func(wanted bool)) {
+func (s *submission) tryMajority(ctx context.Context, how source.Commands) (finish func(wanted bool)) {
 	if how.Console == "" {
 		return func(bool) {}
 	}
@@ -35,7 +39,7 @@ func (s *submission) tryMajority(ctx context.Context, how commands) (finish func
 	waiting, begin := context.WithCancel(ctx)
 	result := make(chan *console.Majority)
 	go func() {
-		if !s.Overlap || !s.policy().HasOwnFiles() || s.machine.admit(waiting, s.admit) != nil {
+		if !s.Overlap || !s.policy().HasOwnFiles() || s.machine.Admit(waiting, s.admit) != nil {
 			<-waiting.Done()
 		}
 		result <- majorityOf(s.majority(ctx, how))
@@ -43,13 +47,13 @@ func (s *submission) tryMajority(ctx context.Context, how commands) (finish func
 	return func(wanted bool) {
 		defer cancel()
 		defer begin()
-		if !wanted || !slices.ContainsFunc(s.grade.Sections, func(r SectionResult) bool { return r.Status == Graded }) {
+		if !wanted || !slices.ContainsFunc(s.grade.Sections, func(r SectionResult) bool { return r.Status == score.Graded }) {
 			cancel()
 			<-result
 			_ = os.RemoveAll(filepath.Join(s.resultDir(), majorityDir)) // only logs
 			return
 		}
-		s.time.stop()
+		s.time.Stop()
 		s.progress(s.grade.Submission, "a transfer without a majority")
 		begin()
 		s.grade.Majority = <-result
@@ -61,20 +65,20 @@ func majorityOf(m *console.Majority, err error) *console.Majority {
 	if err != nil {
 		m = console.NotShown("the try failed: " + err.Error())
 	}
-	m.Reason = oneLine(m.Reason)
+	m.Reason = wording.OneLine(m.Reason)
 	for i, line := range m.Evidence {
-		m.Evidence[i] = oneLine(line)
+		m.Evidence[i] = wording.OneLine(line)
 	}
 	return m
 }
 
-func (s *submission) majority(ctx context.Context, how commands) (*console.Majority, error) {
-	dir := abs(filepath.Join(s.resultDir(), majorityDir))
+func (s *submission) majority(ctx context.Context, how source.Commands) (*console.Majority, error) {
+	dir := disk.Abs(filepath.Join(s.resultDir(), majorityDir))
 	description, err := transcript.ParseConsole("console", []byte(how.Console))
 	if err = errors.Join(err, os.RemoveAll(dir)); err != nil {
 		return nil, err
 	}
-	replicated := slices.IndexFunc(s.Suite.Sections, func(sec Section) bool { return !sec.plan.Rules.LocalExecution && sec.generated == nil })
+	replicated := slices.IndexFunc(s.Suite.Sections, func(sec Section) bool { return !sec.Plan.Rules.LocalExecution && sec.Generated == nil })
 	switch why := console.CannotTryMajority(description); {
 	case replicated < 0:
 		return console.NotShown("not tried, since the course has `execution: local`"), nil
@@ -89,17 +93,17 @@ func (s *submission) majority(ctx context.Context, how commands) (*console.Major
 	}
 	j := s.job(&s.Suite.Sections[replicated], dir, how.Console, how.Node, node)
 	j.Majority = true
-	s.deps.Apply(j.Policy)
+	s.copy.Apply(j.Policy)
 	if j.Scratch, err = os.MkdirTemp(s.scratch, "majority-"); err != nil {
 		return nil, err
 	}
-	defer removeAll(j.Scratch) // if this fails, the scratch directory is removed later
+	defer disk.RemoveAll(j.Scratch) // if this fails, the scratch directory is removed later
 	if err := os.Chmod(j.Scratch, 0o711); err != nil {
 		return nil, err
 	}
-	defer s.machine.hold(tolerant)()
-	limit := scaled(majorityLimit, s.factor)
-	switch e, err := runWorker(ctx, s.Worker, j, limit, func(*event) {}); {
+	defer s.machine.Hold(machine.Tolerant)()
+	limit := machine.Scaled(majorityLimit, s.factor)
+	switch e, err := worker.Run(ctx, s.Worker, j, limit, func(*worker.Event) {}); {
 	case err != nil:
 		return nil, err
 	case e != nil:
@@ -108,26 +112,4 @@ func (s *submission) majority(ctx context.Context, how commands) (*console.Major
 		return console.NotShown("the try was stopped: " + context.Cause(ctx).Error()), nil
 	}
 	return console.NotShown(fmt.Sprintf("the try was not finished after %s", limit.Round(time.Second))), nil
-}
-
-// tryMajority is the worker's side of the try.
-func (w *worker) tryMajority(ctx context.Context) *end {
-	o := harness.ConsoleOptions(w.plan, w.console, w.Scratch)
-	o.Sandbox = w.Policy
-	calibration, err := transcript.NewCalibration(w.plan.File, o.TestSet, o.Topology, false)
-	if err != nil {
-		return &end{Majority: console.NotShown(err.Error())}
-	}
-	e := &end{Majority: console.TryMajority(ctx, o, calibration)}
-	_ = w.keepLogs() // the result quotes its evidence
-	return e
-}
-
-// majorityOverview converts the result of the try for the class page.
-func (g *Grade) majorityOverview() *overview.Majority {
-	m := g.Majority
-	if m == nil {
-		return nil
-	}
-	return &overview.Majority{Result: m.Result, Reason: m.Reason, Evidence: m.Evidence, NotNeeded: m.Result == console.MajorityNotNeeded}
 }

@@ -7,6 +7,7 @@ import (
 
 	"paxbank/client/check"
 	"paxbank/client/console"
+	"paxbank/client/internal/grading/fixture"
 	"paxbank/internal/testenv"
 )
 
@@ -16,13 +17,13 @@ func votingClass(t *testing.T, rules string, votes map[string]int) *class {
 	testenv.NeedLinux(t)
 	t.Parallel()
 	k := newClass(t, "")
-	write(t, k.dir, texts{
+	fixture.Write(t, k.dir, fixture.Files{
 		"suite.yaml": "course: {bank: {clusters: 1, items: 9}" + rules + "}\nconsole: c.yaml\nsections: [{testset: a.csv}]\n",
 		"a.csv":      "1,\"(5, 6, 2)\",\"[n1, n2, n3]\"\n",
 		"c.yaml":     "servers: sh votes.sh node {number}\nstart: sh client.sh {testset}\nprompt: 'bank> '\nnext: go\nask: ['show {item}']\nsettle: 200ms\n",
 	})
 	for name, n := range votes {
-		k.add(name, texts{"votes.sh": testenv.ReadFile(t, "../console/testdata", "votes.sh"), "client.sh": fmt.Sprintf("exec sh votes.sh client \"$1\" %d\n", n)})
+		k.add(name, fixture.Files{"votes.sh": testenv.ReadFile(t, "../console/testdata", "votes.sh"), "client.sh": fmt.Sprintf("exec sh votes.sh client \"$1\" %d\n", n)})
 	}
 	return k
 }

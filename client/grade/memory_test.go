@@ -5,6 +5,8 @@ import (
 	"testing"
 
 	"paxbank/client/check"
+	"paxbank/client/internal/grading/fixture"
+	"paxbank/client/internal/grading/gradebook"
 )
 
 // A worker that exceeds its memory limit exits and reports the reason.
@@ -16,10 +18,10 @@ func TestWorkerMemory(t *testing.T) {
 	o.memory = 1 << 20 // less than any process uses
 	c := k.grade(t.Context(), o)
 	const want = "the grader's own process exceeded its limit of 1 MiB"
-	if g := c.Grades[0]; g.Status != Broken || c.ExitCode() != check.ExitInternal || !strings.Contains(g.note(), want) {
-		t.Errorf("%s, %q, exit code %d; want %q", g.Status, g.note(), c.ExitCode(), want)
+	if g := c.Grades[0]; g.Status != Broken || c.ExitCode() != check.ExitInternal || !strings.Contains(gradebook.Note(g), want) {
+		t.Errorf("%s, %q, exit code %d; want %q", g.Status, gradebook.Note(g), c.ExitCode(), want)
 	}
-	if c = k.grade(t.Context(), k.options()); c.Grades[0].Status != Graded || points(c.Grades[0].Score) != 1 {
-		t.Errorf("afterwards: %s, %q, %v points", c.Grades[0].Status, c.Grades[0].note(), points(c.Grades[0].Score))
+	if c = k.grade(t.Context(), k.options()); c.Grades[0].Status != Graded || fixture.Points(c.Grades[0].Score) != 1 {
+		t.Errorf("afterwards: %s, %q, %v points", c.Grades[0].Status, gradebook.Note(c.Grades[0]), fixture.Points(c.Grades[0].Score))
 	}
 }

@@ -11,6 +11,9 @@ import (
 	"strings"
 
 	"paxbank/client/escape"
+	"paxbank/client/internal/grading/disk"
+	"paxbank/client/internal/grading/machine"
+	"paxbank/client/internal/grading/store"
 )
 
 // Missing describes submissions of a class that no shard has graded yet.
@@ -25,24 +28,24 @@ type Missing struct {
 // writes the gradebook of the whole class. Without dirs it takes the shards below o.Dir. The
 // shards may still be running, and Merge may be called again. Nothing is run.
 func Merge(ctx context.Context, o Options, dirs []string) (*Class, []Missing, error) {
-	o.Submissions, o.Speed = nil, Reference
+	o.Submissions, o.Speed = nil, machine.Reference
 	g := newGrader(o)
 	lockFile, err := g.open()
 	if err != nil {
 		return nil, nil, err
 	}
-	defer unlock(lockFile)
+	defer store.Unlock(lockFile)
 	if len(dirs) == 0 {
-		if dirs, err = filepath.Glob(filepath.Join(globEscape.Replace(o.Dir), shardsDir, "*")); err != nil {
+		if dirs, err = filepath.Glob(filepath.Join(disk.GlobEscape.Replace(o.Dir), store.ShardsDir, "*")); err != nil {
 			return nil, nil, err
 		}
 		if len(dirs) == 0 {
-			return nil, nil, fmt.Errorf("%s has no shards: name the directories to merge", filepath.Join(o.Dir, shardsDir))
+			return nil, nil, fmt.Errorf("%s has no shards: name the directories to merge", filepath.Join(o.Dir, store.ShardsDir))
 		}
 	}
-	left, err := filepath.Glob(filepath.Join(globEscape.Replace(o.Dir), mergePrefix+"*"))
+	left, err := filepath.Glob(filepath.Join(disk.GlobEscape.Replace(o.Dir), mergePrefix+"*"))
 	for _, dir := range left { // of a merge that was killed
-		err = errors.Join(err, removeAll(dir))
+		err = errors.Join(err, disk.RemoveAll(dir))
 	}
 	if err != nil {
 		return nil, nil, err
@@ -70,14 +73,11 @@ func Merge(ctx context.Context, o Options, dirs []string) (*Class, []Missing, er
 	return c, missing(c, shards), nil
 }
 
-// globEscape makes the characters of a path ordinary ones for filepath.Glob.
-var globEscape = strings.NewReplacer(`\`, `\\`, `*`, `\*`, `?`, `\?`, `[`, `\[`)
-
 // take copies what a shard, or another directory of the class, has graded. Only shards have agreed on their names.
 func (g *grader) take(ctx context.Context, dir string, isShard bool) error {
 	entries, err := os.ReadDir(filepath.Join(dir, "submissions"))
 	if err != nil {
-		return fmt.Errorf("%s is no directory of a class or a shard: %w", dir, reason(err))
+		return fmt.Errorf("%s is no directory of a class or a shard: %w", dir, disk.Reason(err))
 	}
 	for i, e := range entries {
 		if ctx.Err() != nil {
@@ -85,22 +85,22 @@ func (g *grader) take(ctx context.Context, dir string, isShard bool) error {
 		}
 		g.Progress(fmt.Sprintf("merging %s: %d of %d", filepath.Base(dir), i+1, len(entries)))
 		from, to := filepath.Join(dir, "submissions", e.Name()), g.resultDir(e.Name())
-		theirs, err := readGrade(filepath.Join(from, GradeFile))
+		theirs, err := store.Read(filepath.Join(from, store.GradeFile))
 		if err != nil {
 			return err
 		}
-		ours, err := readGrade(filepath.Join(to, GradeFile))
-		for n := 2; err == nil && !isShard && theirs.isAnother(ours); n++ {
+		ours, err := store.Read(filepath.Join(to, store.GradeFile))
+		for n := 2; err == nil && !isShard && isAnother(theirs, ours); n++ {
 			theirs.Submission = fmt.Sprintf("%s (%d)", e.Name(), n)
 			to = g.resultDir(theirs.Submission)
-			if ours, err = readGrade(filepath.Join(to, GradeFile)); ours == nil {
+			if ours, err = store.Read(filepath.Join(to, store.GradeFile)); ours == nil {
 				g.Note("%s of %s is merged as %q, because its name is taken", escape.Text(e.Name()), dir, escape.Text(theirs.Submission))
 			}
 		}
 		if err != nil {
 			return err
 		}
-		if theirs == nil || !theirs.replaces(ours) {
+		if theirs == nil || !replaces(theirs, ours) {
 			continue
 		}
 		if err := g.replaceResults(theirs, from, to); err != nil {
@@ -112,9 +112,9 @@ func (g *grader) take(ctx context.Context, dir string, isShard bool) error {
 }
 
 // isAnother reports whether two grades have nothing in common but a name that no site has given.
-func (g *Grade) isAnother(ours *Grade) bool {
-	wasRead := func(g *Grade) bool { return g != nil && g.Sources != nil && (g.Content != "" || g.Status.final()) }
-	if !wasRead(g) || !wasRead(ours) || g.identity().Site != "" || g.Content == ours.Content {
+func isAnother(g *Grade, ours *Grade) bool {
+	wasRead := func(g *Grade) bool { return g != nil && g.Sources != nil && (g.Content != "" || g.Status.Final()) }
+	if !wasRead(g) || !wasRead(ours) || g.Who().Site != "" || g.Content == ours.Content {
 		return false
 	}
 	return !slices.ContainsFunc(g.Sources, func(a Source) bool {
@@ -123,12 +123,12 @@ func (g *Grade) isAnother(ours *Grade) bool {
 }
 
 // replaces reports whether a grade is more complete, or newer, than the one that the class has.
-func (g *Grade) replaces(ours *Grade) bool {
+func replaces(g *Grade, ours *Grade) bool {
 	switch {
 	case ours == nil:
 		return true
-	case g.Status.final() != ours.Status.final():
-		return g.Status.final()
+	case g.Status.Final() != ours.Status.Final():
+		return g.Status.Final()
 	case !g.Started.Equal(ours.Started):
 		return g.Started.After(ours.Started)
 	}
@@ -144,9 +144,9 @@ const mergePrefix = ".merge-"
 func (g *grader) replaceResults(grade *Grade, from, to string) error {
 	fresh, err := os.MkdirTemp(g.Dir, mergePrefix)
 	if err != nil {
-		return fmt.Errorf("the class directory %s cannot be used: %w", g.Dir, reason(err))
+		return fmt.Errorf("the class directory %s cannot be used: %w", g.Dir, disk.Reason(err))
 	}
-	defer removeAll(fresh) // nothing is left after it was renamed
+	defer disk.RemoveAll(fresh) // nothing is left after it was renamed
 	if err := os.Chmod(fresh, 0o755); err != nil {
 		return err
 	}
@@ -156,11 +156,11 @@ func (g *grader) replaceResults(grade *Grade, from, to string) error {
 	} else if err != nil {
 		return fmt.Errorf("copying %s: %w", from, err)
 	}
-	grade.Pseudonym = pseudonym(g.secret, grade.Submission)
-	if err := grade.write(fresh); err != nil {
+	grade.Pseudonym = store.Pseudonym(g.secret, grade.Submission)
+	if err := store.Write(grade, fresh); err != nil {
 		return err
 	}
-	if err := removeAll(to); err != nil {
+	if err := disk.RemoveAll(to); err != nil {
 		return err
 	}
 	return os.Rename(fresh, to)
@@ -195,10 +195,10 @@ func copyResults(from, to string) error {
 				return err
 			}
 			return out.Symlink(target, path)
-		case !info.Mode().IsRegular() || strings.HasPrefix(d.Name(), "."+GradeFile): // being written
+		case !info.Mode().IsRegular() || strings.HasPrefix(d.Name(), "."+store.GradeFile): // being written
 			return nil
 		}
-		return copyFile(in, path, out, path, info.Mode().Perm())
+		return disk.CopyFile(in, path, out, path, info.Mode().Perm())
 	})
 }
 
@@ -211,7 +211,7 @@ func (g *grader) announce(shards []shardRecord) error {
 			if !filepath.IsLocal(name) || filepath.Base(name) != name {
 				return fmt.Errorf("%s: %q is not the name of a submission", shardFile, name)
 			}
-			old, err := readGrade(filepath.Join(dir, GradeFile))
+			old, err := store.Read(filepath.Join(dir, store.GradeFile))
 			if err != nil {
 				return err
 			}
@@ -222,7 +222,7 @@ func (g *grader) announce(shards []shardRecord) error {
 			if id, ok := shards[i].Identities[name]; ok {
 				grade.Identity = &id
 			}
-			if err := errors.Join(os.MkdirAll(dir, 0o755), grade.write(dir)); err != nil {
+			if err := errors.Join(os.MkdirAll(dir, 0o755), store.Write(grade, dir)); err != nil {
 				return err
 			}
 		}
@@ -234,7 +234,7 @@ func (g *grader) announce(shards []shardRecord) error {
 func missing(c *Class, shards []shardRecord) (list []Missing) {
 	open := map[string]bool{}
 	for _, g := range c.All() {
-		if !g.Status.final() {
+		if !g.Status.Final() {
 			open[g.Submission] = true
 		}
 	}

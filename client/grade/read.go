@@ -1,73 +1,98 @@
 package grade
 
 import (
-	"regexp"
-	"strconv"
-	"time"
+	"errors"
+	"os"
+	"path/filepath"
+	"strings"
 
-	"go.yaml.in/yaml/v4"
-
-	"paxbank/client/yamlfile"
+	"paxbank/client/internal/grading/disk"
+	"paxbank/client/internal/grading/score"
+	"paxbank/client/internal/grading/source"
+	"paxbank/client/internal/grading/suite"
+	"paxbank/client/internal/grading/wording"
+	"paxbank/client/internal/intake"
 )
 
-// reader reads the fields of a suite. An absent field keeps its default.
-type reader struct{ yamlfile.Reader }
-
-func (r *reader) boolean(f yamlfile.Fields, key string, to *bool) {
-	n := f[key]
-	if n == nil {
-		return
+func (s *submission) notice(notes ...string) {
+	for _, note := range notes {
+		s.grade.Notices = append(s.grade.Notices, wording.OneLine(note))
 	}
-	v, err := strconv.ParseBool(n.Value)
-	if n.Kind != yaml.ScalarNode || n.Tag != "!!bool" || err != nil {
-		r.Bad(n.Line, "%s must be true or false, got %q", key, n.Value)
-		return
-	}
-	*to = v
 }
 
-// maxPoints is the maximum for one section, so that sums stay exact.
-const maxPoints = 1e6
-
-func (r *reader) points(f yamlfile.Fields, key string, to *float64) {
-	n := f[key]
-	if n == nil {
-		return
+// read finds the project in what was handed in, and returns its files and commands.
+func (s *submission) read() (*source.Files, source.Commands, error) {
+	s.progress(s.grade.Submission, "reading")
+	s.grade.Notices = nil
+	supplied, err := source.SuppliedConsole(s.Suite, s.grade.Submission)
+	if err == nil {
+		err = s.unpack()
 	}
-	v, err := strconv.ParseFloat(n.Value, 64)
-	if n.Kind != yaml.ScalarNode || err != nil || !(v >= 0 && v <= maxPoints) {
-		r.Bad(n.Line, "%s must be a number of points such as 10 or 2.5, got %q", key, n.Value)
-		return
+	if err == nil {
+		err = s.enterProject(supplied)
 	}
-	*to = v
+	if err != nil {
+		return nil, source.Commands{}, err
+	}
+	files, err := source.Scan(s.root, s.Suite.Limits)
+	if s.notice(noticesOrNone(files)...); err != nil {
+		return nil, source.Commands{}, err
+	}
+	how, notes, err := source.CommandsOf(s.Suite, s.root, supplied)
+	s.notice(notes...)
+	return files, how, err
 }
 
-func (r *reader) duration(f yamlfile.Fields, key string, to *time.Duration, least, most time.Duration) {
-	n := f[key]
-	if n == nil {
-		return
+func (s *submission) unpack() (err error) {
+	if s.unpacked, err = os.MkdirTemp(s.scratch, "archives-"); err != nil {
+		return err
 	}
-	v, err := time.ParseDuration(n.Value)
-	if n.Kind != yaml.ScalarNode || err != nil || v < least || v > most {
-		r.Bad(n.Line, "%s must be a duration from %s to %s, such as 90s or 5m, got %q", key, least, most, n.Value)
-		return
+	var notes []string
+	limits := s.Suite.Limits
+	s.root, notes, err = s.handedIn(s.dir).Unpack(s.unpacked, intake.Limits{Bytes: limits.Bytes, Files: limits.Files})
+	s.notice(notes...)
+	switch {
+	case err == nil || disk.MachineFault(err):
+		return err
+	case errors.Is(err, intake.ErrTooLarge):
+		return source.TooLarge(limits)
+	case errors.Is(err, intake.ErrTooManyFiles):
+		return source.TooManyFiles(limits)
+	case errors.Is(err, os.ErrPermission) || errors.Is(err, os.ErrNotExist):
+		return source.Unreadable(".", err)
 	}
-	*to = v
+	return &score.HeldError{Review: score.BadArchive, Detail: err.Error()}
 }
 
-var sizePattern = regexp.MustCompile(`^([0-9]{1,9})\s*(B|KiB|MiB|GiB)$`)
+// enterProject moves root to the folder with the manifest or, without one, through the top folders.
+func (s *submission) enterProject(supplied string) error {
+	content := intake.Survey(s.root)
+	manifests := content.Manifests
+	if content.Link != "" && !content.HasSource && manifests == nil {
+		return &score.HeldError{Review: score.Elsewhere, Detail: content.Link}
+	}
+	if s.Suite.Manifest == suite.ManifestIgnored {
+		manifests = nil
+	}
+	inner := intake.Unwrap(s.root, s.Suite.Mentions()+supplied)
+	// A project that the suite's commands build may contain an example with a manifest.
+	selfContained := (s.Suite.Node != "" || supplied != "") && intake.IsProject(filepath.Join(s.root, inner))
+	switch {
+	case len(manifests) == 1 && (!selfContained || manifests[0] == "."):
+		inner = manifests[0]
+	case len(manifests) > 1 && !selfContained && supplied == "":
+		return &score.HeldError{Review: score.NoCommands, Detail: "it has a " + source.ManifestFile + " in each of " + strings.Join(manifests, ", ")}
+	}
+	if inner != "." {
+		s.root = filepath.Join(s.root, inner)
+		s.notice("the project is in the folder " + inner)
+	}
+	return nil
+}
 
-// size stores a number of bytes, written with a unit.
-func (r *reader) size(f yamlfile.Fields, key string, to *int64) {
-	n := f[key]
-	if n == nil {
-		return
+func noticesOrNone(h *source.Files) []string {
+	if h == nil {
+		return nil
 	}
-	m := sizePattern.FindStringSubmatch(n.Value)
-	if n.Kind != yaml.ScalarNode || m == nil {
-		r.Bad(n.Line, "%s must be a size with its unit, such as 200MiB, got %q", key, n.Value)
-		return
-	}
-	v, _ := strconv.ParseInt(m[1], 10, 64) // nine digits always fit
-	*to = v << map[string]int{"B": 0, "KiB": 10, "MiB": 20, "GiB": 30}[m[2]]
+	return h.Notices
 }

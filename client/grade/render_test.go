@@ -10,6 +10,9 @@ import (
 	"testing"
 
 	"paxbank/client/check"
+	"paxbank/client/internal/grading/feedback"
+	"paxbank/client/internal/grading/fixture"
+	"paxbank/client/internal/grading/gradebook"
 	"paxbank/client/record"
 	"paxbank/client/report"
 	"paxbank/client/testset"
@@ -46,7 +49,7 @@ func secretSuite(t *testing.T) *Suite {
 		files[strings.ToLower(s.name)+".csv"] = "1,\"(1, 2, 3)\",\n"
 	}
 	files["suite.yaml"] = suite
-	write(t, dir, files)
+	fixture.Write(t, dir, files)
 	s, err := ReadSuite(filepath.Join(dir, "suite.yaml"))
 	if err != nil {
 		t.Fatal(err)
@@ -72,16 +75,16 @@ func TestStudentFilesKeepSecrets(t *testing.T) {
 				}},
 			}}}},
 		}
-		s.Sections[i].score(&r)
+		s.Sections[i].Score(&r)
 		g.Sections = append(g.Sections, r)
 	}
-	g.score()
+	g.Total()
 	dir := t.TempDir()
-	if err := g.render(s, dir); err != nil {
+	if err := feedback.Write(g, s, dir); err != nil {
 		t.Fatal(err)
 	}
-	if want := "run again on a busy machine: Open, set 1 (transfers are aborted) and 4 more"; !strings.HasSuffix(g.note(), want) {
-		t.Errorf("the gradebook has the note %q, want %q in it", g.note(), want)
+	if want := "run again on a busy machine: Open, set 1 (transfers are aborted) and 4 more"; !strings.HasSuffix(gradebook.Note(g), want) {
+		t.Errorf("the gradebook has the note %q, want %q in it", gradebook.Note(g), want)
 	}
 	secrets := []string{"Hush", "hush.csv", "Afterwards", "afterwards.csv", "Posted", "posted.csv", "71002", "71003", "71004", "71005", "after_due_date", "after due date", "hidden", "of 35"}
 	for _, name := range studentFiles {
@@ -118,9 +121,9 @@ func TestStudentFilesKeepTheGradersTroubles(t *testing.T) {
 	}
 	sub := &submission{grade: g}
 	sub.broken(errors.New("hush.csv was changed"))
-	g.score()
+	g.Total()
 	dir := t.TempDir()
-	if err := g.render(s, dir); err != nil {
+	if err := feedback.Write(g, s, dir); err != nil {
 		t.Fatal(err)
 	}
 	for _, name := range append(slices.Clip(studentFiles), report.GradescopeFile) {
@@ -145,7 +148,7 @@ func TestDiagramsOfVisibleSections(t *testing.T) {
 	for i := range s.Sections {
 		run := SectionRun{Dir: fmt.Sprintf("%d/run-1", i), Sets: []SetRun{{Set: 1, Verdict: check.Pass, Max: 1}}}
 		r := SectionResult{Name: s.Sections[i].Name, Status: Graded, Verdict: check.Pass, Visibility: s.Sections[i].Visibility, Max: 7, Runs: []SectionRun{run}}
-		s.Sections[i].score(&r)
+		s.Sections[i].Score(&r)
 		g.Sections = append(g.Sections, r)
 		if err := os.MkdirAll(filepath.Join(dir, run.Dir), 0o755); err != nil {
 			t.Fatal(err)
@@ -162,8 +165,8 @@ func TestDiagramsOfVisibleSections(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	g.score()
-	if err := g.render(s, dir); err != nil {
+	g.Total()
+	if err := feedback.Write(g, s, dir); err != nil {
 		t.Fatal(err)
 	}
 	for name, want := range map[string]int{report.HTMLFile: 1, StaffFile: len(s.Sections)} {

@@ -1,14 +1,12 @@
 package grade
 
 import (
-	"context"
-	"math"
 	"slices"
 	"strings"
 	"testing"
-	"time"
 
 	"paxbank/client/check"
+	"paxbank/client/internal/grading/fixture"
 	"paxbank/client/plan"
 	"paxbank/client/testset"
 )
@@ -17,7 +15,7 @@ import (
 func twoSets(passes string, thresholds ...Threshold) *Section {
 	return &Section{
 		Name: "A", Points: 8, Passes: passes, Performance: thresholds,
-		plan: &plan.Plan{
+		Plan: &plan.Plan{
 			Sets:     []plan.Set{{Set: testset.Set{Number: 1}}, {Set: testset.Set{Number: 2}}},
 			Expected: []testset.Expectation{{Set: 1, Points: 3}},
 		},
@@ -67,14 +65,14 @@ func TestScore(t *testing.T) {
 	} {
 		s := twoSets(c.passes, c.thresholds...)
 		r := SectionResult{Name: "A", Status: Graded, Factor: c.factor, Runs: c.runs}
-		s.score(&r)
-		if points(r.Score) != c.want || r.Verdict != c.verdict || r.Max != s.Max() {
-			t.Errorf("%s: %v of %v, %s; want %v, %s", c.name, points(r.Score), r.Max, r.Verdict, c.want, c.verdict)
+		s.Score(&r)
+		if fixture.Points(r.Score) != c.want || r.Verdict != c.verdict || r.Max != s.Max() {
+			t.Errorf("%s: %v of %v, %s; want %v, %s", c.name, fixture.Points(r.Score), r.Max, r.Verdict, c.want, c.verdict)
 		}
 		for status, want := range map[Status]float64{Failed: 0, Open: -1, Broken: -1} {
 			r.Status = status
-			if s.score(&r); points(r.Score) != want || r.Max != s.Max() || r.Verdict != "" {
-				t.Errorf("%s, %s: %v of %v, %s", c.name, status, points(r.Score), r.Max, r.Verdict)
+			if s.Score(&r); fixture.Points(r.Score) != want || r.Max != s.Max() || r.Verdict != "" {
+				t.Errorf("%s, %s: %v of %v, %s", c.name, status, fixture.Points(r.Score), r.Max, r.Verdict)
 			}
 		}
 	}
@@ -84,60 +82,12 @@ func TestScore(t *testing.T) {
 func TestScoreNote(t *testing.T) {
 	r := SectionResult{Status: Graded, Factor: 1, Runs: []SectionRun{ran(3, 1, Measured{}), ran(0, 1, Measured{}), ran(3, 1, Measured{})}}
 	for passes, want := range map[string]string{PassesAll: "passed in 2 of 3 runs; one", PassesAny: "passed in 2 of 3 runs; one"} {
-		twoSets(passes).score(&r)
+		twoSets(passes).Score(&r)
 		if got := r.Sets[0].Note; got != want {
 			t.Errorf("%s: %q, want %q", passes, got, want)
 		}
 	}
 }
-
-func TestThresholdWords(t *testing.T) {
-	slow := Threshold{Measure: "p99", Kind: "cross", Want: 20_000}
-	if got, want := slow.missed(31_500, true, 1.5), "p99 cross <= 20ms (30ms on this machine): got 31.5ms"; got != want {
-		t.Errorf("got %q, want %q", got, want)
-	}
-	few := Threshold{Measure: "throughput", Want: 500}
-	if got, want := few.missed(499.5, true, 1), "throughput >= 500/s: got 499.5/s"; got != want {
-		t.Errorf("got %q, want %q", got, want)
-	}
-}
-
-func TestFactor(t *testing.T) {
-	r := Reference
-	for _, c := range []struct {
-		speed Speed
-		want  float64
-	}{
-		{r, 1},
-		{Speed{r.CPU / 2, r.Sync / 2, r.Call / 2}, 1}, // a faster machine has no effect
-		{Speed{2 * r.CPU, 2 * r.Sync, 2 * r.Call}, 2},
-		{Speed{3 * r.CPU, r.Sync, r.Call}, 2},
-		{Speed{r.CPU, 21 * r.Sync, r.Call}, 6},
-	} {
-		if got := c.speed.Factor(); math.Abs(got-c.want) > 1e-9 {
-			t.Errorf("%s: factor %v, want %v", c.speed, got, c.want)
-		}
-	}
-	s, err := MeasureSpeed(t.Context(), t.TempDir())
-	if err != nil || s.CPU <= 0 || s.Sync <= 0 || s.Call <= 0 {
-		t.Errorf("%s, %v", s, err)
-	}
-	// Once the time is up, a slow operation is not repeated.
-	ended, cancel := context.WithCancel(t.Context())
-	cancel()
-	samples := 0
-	if _, err := median(ended, 1, func() error { samples++; return nil }); err != nil || samples != 1 {
-		t.Errorf("%d samples after the limit, %v", samples, err)
-	}
-	if _, err := measureCall(lateContext{t.Context()}, 1); err != nil {
-		t.Errorf("a call at the limit: %v", err)
-	}
-}
-
-// lateContext is past its deadline, and its timer has not fired yet.
-type lateContext struct{ context.Context }
-
-func (lateContext) Deadline() (time.Time, bool) { return time.Unix(1, 0), true }
 
 // grades returns submissions that passed every section, with the given throughput of
 // their runs.
@@ -157,7 +107,7 @@ func TestBoard(t *testing.T) {
 	s := &Suite{Leaderboard: &Leaderboard{Section: "A", Measure: "throughput"}}
 	all := grades([]float64{100, 102, 98}, []float64{500, 505, 495}, []float64{101, 99, 103}, []float64{900, 910, 905}, []float64{1, 2})
 	all[3].Sections[0].Verdict = check.Fail // the fastest is wrong
-	b := s.board(all)
+	b := s.Leaderboard.Rank(all)
 	show := func(b *Board) string {
 		var list []string
 		for _, r := range b.Rows {
@@ -176,29 +126,15 @@ func TestBoard(t *testing.T) {
 	}
 	// Ranks compare only what ran on equal machines.
 	all[1].Sections[0].Machine, all[2].Sections[0].Machine = "fast", "fast"
-	if b = s.board(all); show(b) != "1a 1b 2c" || !slices.Equal(b.Machines, []string{"", "fast"}) {
+	if b = s.Leaderboard.Rank(all); show(b) != "1a 1b 2c" || !slices.Equal(b.Machines, []string{"", "fast"}) {
 		t.Errorf("on two kinds of machines %v the board is %s", b.Machines, show(b))
 	}
 	all[1].Sections[0].Machine, all[2].Sections[0].Machine = "", ""
 	s.Leaderboard.Measure = "p50"
-	if got, want := show(s.board(all[:3])), "1a 1c 3b"; got != want {
+	if got, want := show(s.Leaderboard.Rank(all[:3])), "1a 1c 3b"; got != want {
 		t.Errorf("by latency the board is %s, want %s", got, want)
 	}
-	if (&Suite{}).board(all) != nil {
+	if (&Suite{}).Leaderboard.Rank(all) != nil {
 		t.Error("the suite has no leaderboard")
-	}
-}
-
-func TestMeanInterval(t *testing.T) {
-	// Calculated by hand: the logarithms to base 2 are 1, 2, 3, with mean 2 and standard
-	// deviation 1; t(2) = 4.303, so the interval is 2 ± 4.303/√3.
-	m, low, high := meanInterval([]float64{2, 4, 8})
-	if math.Abs(m-4) > 1e-9 || math.Abs(math.Log2(low)-(2-2.4843)) > 1e-3 || math.Abs(math.Log2(high)-(2+2.4843)) > 1e-3 {
-		t.Errorf("%v, %v to %v", m, low, high)
-	}
-	// With many values the quantile of the normal distribution is used.
-	many := slices.Repeat([]float64{1, math.Exp(2)}, 50)
-	if _, low, high = meanInterval(many); math.Abs(math.Log(high/low)-2*1.960*math.Sqrt(100.0/99/100)) > 1e-9 {
-		t.Errorf("%v to %v", low, high)
 	}
 }

@@ -11,6 +11,9 @@ import (
 	"path/filepath"
 	"strconv"
 	"strings"
+
+	"paxbank/client/internal/grading/disk"
+	"paxbank/client/internal/grading/store"
 )
 
 // Shard is a share of a class.
@@ -114,9 +117,6 @@ func (s Shard) Has(submission string) bool {
 
 func (s Shard) String() string { return fmt.Sprintf("%d of %d", s.Number, s.Of) }
 
-// shardsDir is the directory of the shards in that of the class.
-const shardsDir = "shards"
-
 // Take limits the options to a share of the class. The shard has a directory of its own in
 // that of the class, so shards can be graded at the same time on a shared disk.
 func (o *Options) Take(s Shard) {
@@ -133,7 +133,7 @@ func (o *Options) Take(s Shard) {
 		}
 	}
 	o.classDir, o.shard, o.Submissions = o.Dir, record, own
-	o.Dir = filepath.Join(o.Dir, shardsDir, fmt.Sprintf("%0*d-of-%d", len(strconv.Itoa(s.Of)), s.Number, s.Of))
+	o.Dir = filepath.Join(o.Dir, store.ShardsDir, fmt.Sprintf("%0*d-of-%d", len(strconv.Itoa(s.Of)), s.Number, s.Of))
 }
 
 // shardFile is in the directory of a shard. With it, Merge knows what is missing.
@@ -148,7 +148,7 @@ type shardRecord struct {
 }
 
 func (r *shardRecord) write(dir string) error {
-	return replace(filepath.Join(dir, shardFile), 0o600, func(w io.Writer) error { return json.NewEncoder(w).Encode(r) })
+	return disk.Replace(filepath.Join(dir, shardFile), 0o600, func(w io.Writer) error { return json.NewEncoder(w).Encode(r) })
 }
 
 // readShard returns the record of a shard, or the zero value for the directory of a class.
@@ -159,7 +159,7 @@ func readShard(dir string) (r shardRecord, err error) {
 		return r, nil
 	}
 	if err != nil {
-		return r, fmt.Errorf("%s cannot be read: %w", path, reason(err))
+		return r, fmt.Errorf("%s cannot be read: %w", path, disk.Reason(err))
 	}
 	if err := json.Unmarshal(data, &r); err != nil || r.Number < 1 || r.Number > r.Of {
 		return r, fmt.Errorf("%s is damaged: grade the shard again", path)

@@ -9,6 +9,7 @@ import (
 	"testing"
 
 	"paxbank/client/check"
+	"paxbank/client/internal/grading/store"
 )
 
 func TestParseShard(t *testing.T) {
@@ -130,7 +131,7 @@ func TestMerge(t *testing.T) {
 	elsewhere.Machine.Model = "another processor"
 	k.grade(t.Context(), elsewhere)
 	for range 2 { // the second time, nothing is new
-		if c, missing = merge(elsewhere.Dir, filepath.Join(o.Dir, shardsDir, "1-of-3")); missing != nil || c.ExitCode() != check.ExitPass {
+		if c, missing = merge(elsewhere.Dir, filepath.Join(o.Dir, store.ShardsDir, "1-of-3")); missing != nil || c.ExitCode() != check.ExitPass {
 			t.Errorf("missing %v, exit code %d", missing, c.ExitCode())
 		}
 	}

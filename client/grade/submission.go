@@ -10,48 +10,46 @@ import (
 	"time"
 
 	"paxbank/client/escape"
-	"paxbank/client/internal/deps"
+	"paxbank/client/internal/grading/build"
+	"paxbank/client/internal/grading/feedback"
+	"paxbank/client/internal/grading/machine"
+	"paxbank/client/internal/grading/score"
+	"paxbank/client/internal/grading/source"
+	"paxbank/client/internal/grading/store"
 	"paxbank/client/report"
 	"paxbank/client/sandbox"
 )
-
-// errSubmissionTime is the cause when a submission exceeds its total time limit.
-var errSubmissionTime = errors.New("the submission exceeded its total time limit")
 
 // submission is the state of grading one submission.
 type submission struct {
 	*grader
 	dir   string
 	grade *Grade
-	last  *Grade     // of the last grading, or nil
-	work  string     // its copy
-	time  *allowance // nil before the files are read
-	kept  bool       // nothing was run, because the grade was final already
+	last  *Grade             // of the last grading, or nil
+	copy  *build.Copy        // nil before it is prepared
+	time  *machine.Allowance // nil before the files are read
+	kept  bool               // nothing was run, because the grade was final already
 	// before is the score before stored runs were checked again, or nil.
 	before *float64
 	// unpacked has the content of its archives, and root is the directory of its project.
 	unpacked, root string
-	files          *fileSet // of the project
-	suiteCommands  bool     // it is built and started as the suite says, which may not fit its folders
-	deps           deps.Environment
-	missed         []string // dependencies that its earlier builds have asked for
-	withBash       bool     // an earlier build has failed because sh is not bash
+	files          *source.Files // of the project
 }
 
 // newGrade returns an empty grade with the final results of the last grading.
 func (g *grader) newGrade(name string, old *Grade) *Grade {
 	grade := &Grade{
-		Schema: Schema, Submission: name, Pseudonym: pseudonym(g.secret, name), Suite: g.Suite.Name, Factor: tidy(g.factor), Started: g.started.UTC(),
-		Override: g.Suite.override(name),
+		Schema: score.Schema, Submission: name, Pseudonym: store.Pseudonym(g.secret, name), Suite: g.Suite.Name, Factor: score.Tidy(g.factor), Started: g.started.UTC(),
+		Override: g.Suite.Override(name),
 	}
 	for i := range g.Suite.Sections {
 		sec := &g.Suite.Sections[i]
 		r := g.openSection(sec, "")
 		// Runs of another test set cannot be scored by this one.
-		if last := old.section(sec.Name); last != nil && last.Status.final() && last.Inputs == sec.inputs && !g.Again {
+		if last := old.Section(sec.Name); last != nil && last.Status.Final() && last.Inputs == sec.Inputs && !g.Again {
 			r = *last
 		}
-		sec.score(&r)
+		sec.Score(&r)
 		grade.Sections = append(grade.Sections, r)
 	}
 	if old != nil {
@@ -60,13 +58,13 @@ func (g *grader) newGrade(name string, old *Grade) *Grade {
 		grade.Started, grade.Seconds, grade.Factor, grade.Containment = old.Started, old.Seconds, old.Factor, old.Containment
 	}
 	g.identify(grade, old)
-	grade.score()
+	grade.Total()
 	return grade
 }
 
 // openSection returns a section without results.
 func (g *grader) openSection(sec *Section, key string) SectionResult {
-	return SectionResult{Name: sec.Name, Key: key, Inputs: sec.inputs, Expected: sec.expected, Status: Open, Factor: tidy(g.factor), Machine: g.Machine.kind()}
+	return SectionResult{Name: sec.Name, Key: key, Inputs: sec.Inputs, Expected: sec.Expected, Status: score.Open, Factor: score.Tidy(g.factor), Machine: g.Machine.Kind()}
 }
 
 func (s *submission) resultDir() string { return s.grader.resultDir(s.dir) }
@@ -77,23 +75,23 @@ func (s *submission) write() error { return s.store("") }
 // finish stores the grade and writes its reports, with the tables of the sets. They stay if
 // nothing has changed.
 func (s *submission) finish() error {
-	if _, err := os.Stat(filepath.Join(s.resultDir(), report.HTMLFile)); s.kept && err == nil && s.Gradescope == "" && s.grade.equal(s.last) {
+	if _, err := os.Stat(filepath.Join(s.resultDir(), report.HTMLFile)); s.kept && err == nil && s.Gradescope == "" && s.grade.Equal(s.last) {
 		return nil
 	}
 	if err := s.store(s.resultDir()); err != nil {
 		return err
 	}
-	return s.grade.render(s.Suite, s.resultDir())
+	return feedback.Write(s.grade, s.Suite, s.resultDir())
 }
 
 // store writes grade.json and the file for Gradescope, with the tables of the runs in dir,
 // or without them if it is "".
 func (s *submission) store(dir string) error {
-	s.grade.score()
-	if err := s.grade.write(s.resultDir()); err != nil || s.Gradescope == "" {
+	s.grade.Total()
+	if err := store.Write(s.grade, s.resultDir()); err != nil || s.Gradescope == "" {
 		return err
 	}
-	return s.grade.gradescope(s.Suite, dir, s.Gradescope)
+	return feedback.Gradescope(s.grade, s.Suite, dir, s.Gradescope)
 }
 
 // run grades the submission. An error means that the grader cannot continue.
@@ -103,23 +101,23 @@ func (s *submission) run(ctx context.Context) error {
 	}
 	start, before := time.Now(), s.grade.Seconds
 	err := s.grading(ctx)
-	var no *rejected
-	var held *heldError
-	var build *heldBuild
+	var no *score.RejectedError
+	var held *score.HeldError
+	var build *build.HeldError
 	switch {
 	case errors.As(err, &build):
 		s.holdBuild(build)
 	case errors.As(err, &held):
 		s.hold(held)
 	case errors.As(err, &no):
-		s.fail(escape.Text(no.why))
+		s.fail(escape.Text(no.Why))
 	case err != nil:
 		s.broken(err)
 	}
 	if !s.kept {
-		s.grade.Seconds = tidy(before + time.Since(start).Seconds())
+		s.grade.Seconds = score.Tidy(before + time.Since(start).Seconds())
 	}
-	if s.grade.score(); s.grade.Status == Open && s.grade.Note == "" && s.grade.review() == nil {
+	if s.grade.Total(); s.grade.Status == score.Open && s.grade.Note == "" && s.grade.Review() == nil {
 		s.grade.Note = "not graded: the time budget was used up"
 		if ctx.Err() != nil {
 			s.grade.Note = "not graded: the grading was interrupted"
@@ -132,10 +130,10 @@ func (s *submission) run(ctx context.Context) error {
 func (s *submission) fail(why string) {
 	s.grade.Note = why
 	for i := range s.grade.Sections {
-		if r := &s.grade.Sections[i]; !r.Status.final() {
+		if r := &s.grade.Sections[i]; !r.Status.Final() {
 			*r = s.openSection(&s.Suite.Sections[i], r.Key)
-			r.Status, r.Note = Failed, why
-			s.Suite.Sections[i].score(r)
+			r.Status, r.Note = score.Failed, why
+			s.Suite.Sections[i].Score(r)
 		}
 	}
 }
@@ -144,8 +142,8 @@ func (s *submission) fail(why string) {
 func (s *submission) broken(err error) {
 	s.grade.Note = "the grader failed: " + escape.Text(err.Error())
 	for i := range s.grade.Sections {
-		if r := &s.grade.Sections[i]; !r.Status.final() {
-			r.Status, r.Note = Broken, s.grade.Note
+		if r := &s.grade.Sections[i]; !r.Status.Final() {
+			r.Status, r.Note = score.Broken, s.grade.Note
 		}
 	}
 }
@@ -155,17 +153,16 @@ func (s *submission) grading(ctx context.Context) error {
 	defer s.clear()
 	files, how, err := s.read()
 	if files != nil { // also without commands, its content tells it from a namesake
-		s.grade.Content, s.files = files.hash, files
+		s.grade.Content, s.files = files.Hash, files
 	}
 	if err != nil {
 		s.reopen(nil)
 		return err
 	}
-	s.suiteCommands = how == commands{s.Suite.Build, s.Suite.Node, s.Suite.Console}
-	build := s.Suite.buildKey(files.hash, s.provided, how)
+	build := buildKey(s.Suite, files.Hash, s.provided, how)
 	keys := make([]string, len(s.Suite.Sections))
 	for i := range keys {
-		keys[i] = s.Suite.Sections[i].key(build, how, how.Console)
+		keys[i] = sectionKey(&s.Suite.Sections[i], build, how, how.Console)
 	}
 	if !s.reopen(keys) {
 		s.kept = true
@@ -176,39 +173,29 @@ func (s *submission) grading(ctx context.Context) error {
 		return nil
 	}
 	// Each run replaces this by the sandbox of its nodes.
-	s.grade.Factor, s.grade.Containment = tidy(s.factor), s.policy().Describe(true)
-	if err := s.prepare(ctx, files, how); ctx.Err() != nil {
+	s.grade.Factor, s.grade.Containment = score.Tidy(s.factor), s.policy().Describe(true)
+	if err := s.prepare(ctx, how); ctx.Err() != nil {
 		return nil // interrupted: the sections stay open
 	} else if err != nil {
 		return err
 	}
 	ctx, cancel := context.WithCancelCause(ctx)
 	defer cancel(nil)
-	s.time = newAllowance(scaled(s.Suite.Limits.Submission, s.factor), func() { cancel(errSubmissionTime) })
-	defer s.time.stop()
+	s.time = machine.NewAllowance(machine.Scaled(s.Suite.Limits.Submission, s.factor), func() { cancel(machine.ErrSubmissionTime) })
+	defer s.time.Stop()
 	if err := s.write(); err != nil {
 		return err
 	}
-	if built, err := s.build(ctx, build, how); err != nil || !built {
-		return err
-	}
-	if err := s.shareCopy(); err != nil {
+	if built, err := s.build(ctx, build); err != nil || !built {
 		return err
 	}
 	if how.Console != "" {
-		defer s.machine.asConsole()()
+		defer s.machine.AsConsole()()
 	}
 	finishTry := s.tryMajority(ctx, how)
 	err = s.sections(ctx, how)
 	finishTry(err == nil)
 	return err
-}
-
-func (h *fileSet) noticesOrNone() []string {
-	if h == nil {
-		return nil
-	}
-	return h.notices
 }
 
 // reopen discards the results of sections whose key has changed, and reports whether any
@@ -218,12 +205,12 @@ func (s *submission) reopen(keys []string) bool {
 	open := false
 	for i := range s.grade.Sections {
 		r, sec := &s.grade.Sections[i], &s.Suite.Sections[i]
-		if keys != nil && r.Status.final() && r.Key == keys[i] && !r.failedUnfairly() {
-			if r.Expected == sec.expected {
+		if keys != nil && r.Status.Final() && r.Key == keys[i] && !build.FailedUnfairly(r) {
+			if r.Expected == sec.Expected {
 				continue
 			}
 			s.progress(s.grade.Submission, "checking stored runs")
-			err := r.recheck(sec, s.resultDir())
+			err := store.Recheck(r, sec, s.resultDir())
 			if err == nil {
 				if s.grade.Score != nil && s.before == nil {
 					s.before = s.grade.Score
@@ -237,7 +224,7 @@ func (s *submission) reopen(keys []string) bool {
 		if keys != nil {
 			r.Key = keys[i]
 		}
-		sec.score(r)
+		sec.Score(r)
 		open, s.grade.Majority = true, nil
 	}
 	return open
@@ -247,18 +234,25 @@ func (s *submission) reopen(keys []string) bool {
 func (g *grader) policy() *sandbox.Policy {
 	return &sandbox.Policy{
 		Mode: g.Sandbox, Hidden: g.hidden, Withheld: g.withheld, Visible: g.Suite.Tools,
-		Env: append(g.Machine.env(g.Suite), g.Suite.Env...), Limits: g.Programs,
+		Env: append(g.Machine.Env(g.Suite), g.Suite.Env...), Limits: g.Programs,
 	}
 }
 
 // nodePolicy returns the sandbox of the programs of the built copy.
 func (s *submission) nodePolicy() *sandbox.Policy {
 	p := s.policy()
-	p.Work, p.WorkReadOnly = s.work, true
-	p.Env = append(p.Env, s.Suite.nodeEnv()...)
+	p.Work, p.WorkReadOnly = s.copy.Work, true
+	p.Env = append(p.Env, machine.NodeEnv(s.Suite)...)
 	p.Limits.Memory = cmp.Or(s.Suite.Limits.Memory, p.Limits.Memory)
 	return p
 }
 
-// scaled converts a duration on the reference machine to one on this machine.
-func scaled(d time.Duration, factor float64) time.Duration { return time.Duration(float64(d) * factor) }
+// hold leaves all open sections without a score. The next grading tries them again.
+func (s *submission) hold(e *score.HeldError) {
+	s.grade.Note = e.Error()
+	for i := range s.grade.Sections {
+		if r := &s.grade.Sections[i]; !r.Status.Final() {
+			r.Hold(e)
+		}
+	}
+}

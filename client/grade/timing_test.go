@@ -9,6 +9,8 @@ import (
 
 	"paxbank/client/check"
 	"paxbank/client/harness"
+	"paxbank/client/internal/grading/fixture"
+	"paxbank/client/internal/grading/variant"
 	"paxbank/client/internal/pace"
 	"paxbank/client/internal/stopwatch"
 	"paxbank/client/plan"
@@ -21,14 +23,14 @@ func TestConsolesAreRandomisedAndMeasured(t *testing.T) {
 	testenv.NeedLinux(t)
 	t.Parallel()
 	k := newClass(t, "")
-	write(t, k.dir, texts{
+	fixture.Write(t, k.dir, fixture.Files{
 		"suite.yaml": "provide: {paced: " + testenv.Program(t, "client/internal/stopwatch/testdata/paced") + "}\nconsole: c.yaml\nleaderboard: {section: a}\n" +
 			"sections: [{testset: a.csv, randomise: true, repeats: 3, performance: [{measure: throughput, want: '>=1'}, {measure: throughput, want: '>=100000', points: 4}]}]\n",
 		"a.csv":          "Set,Transactions,Live\n1,\"(5, 6, 2)\",\"[n1, n2, n3, n4, n5, n6, n7, n8, n9]\"\n,\"(7, 3001, 1)\",\n",
 		"a.expected.csv": "1,balance,6,12\n",
 		"c.yaml":         "start: ./paced -rate 90 {testset}\nprompt: 'bank> '\nnext: next\nask: ['show {item}', speed]\nsettle: 100ms\nperformance: 'throughput: .*'\n",
 	})
-	k.add("boasts", texts{"README": "a million a second"})
+	k.add("boasts", fixture.Files{"README": "a million a second"})
 	c := k.collect()
 	expectGrade(t, c, "boasts", 2, "")
 	runs := find(t, c, "boasts").Sections[0].Runs
@@ -49,7 +51,7 @@ func TestConsoleVariantIsTheSameFileWithOtherItems(t *testing.T) {
 	} {
 		dir := t.TempDir()
 		read := func(file, text string) *plan.Plan {
-			write(t, dir, texts{file: text})
+			fixture.Write(t, dir, fixture.Files{file: text})
 			p, err := (&plan.Options{Course: c.course}).Read(filepath.Join(dir, file))
 			if err != nil {
 				t.Fatalf("%s: %v", name, err)
@@ -65,29 +67,29 @@ func TestConsoleVariantIsTheSameFileWithOtherItems(t *testing.T) {
 			return all
 		}
 		original := read("a.csv", c.file)
-		v, err := newConsoleVariant(original, 3)
+		v, err := variant.ForConsole(original, 3)
 		if err != nil {
 			t.Fatalf("%s: %v", name, err)
 		}
-		given := commands(read("given.csv", string(harness.ConsoleOptions(v.plan, nil, "").TestSet)))
-		if !slices.Equal(given, commands(v.plan)) || slices.Equal(given, commands(original)) {
-			t.Errorf("%s: the program gets\n%q, and is judged by\n%q", name, given, commands(v.plan))
+		given := commands(read("given.csv", string(harness.ConsoleOptions(v.Plan, nil, "").TestSet)))
+		if !slices.Equal(given, commands(v.Plan)) || slices.Equal(given, commands(original)) {
+			t.Errorf("%s: the program gets\n%q, and is judged by\n%q", name, given, commands(v.Plan))
 		}
 	}
 }
 
 func TestItemsThatOnlyTheExpectedFileNamesStay(t *testing.T) {
 	dir := t.TempDir()
-	write(t, dir, texts{"a.csv": "1,\"(5, 6, 2)\",\n2,\"(7, 8, 1)\",\n", "a.expected.csv": "1,balance,6,12\n2,balance,5,10\n"})
+	fixture.Write(t, dir, fixture.Files{"a.csv": "1,\"(5, 6, 2)\",\n2,\"(7, 8, 1)\",\n", "a.expected.csv": "1,balance,6,12\n2,balance,5,10\n"})
 	p, err := new(plan.Options).Read(filepath.Join(dir, "a.csv"))
 	if err != nil {
 		t.Fatal(err)
 	}
-	v, err := newConsoleVariant(p, 3)
+	v, err := variant.ForConsole(p, 3)
 	if err != nil {
 		t.Fatal(err)
 	}
-	if c := v.plan.Sets[0].Commands[0]; c.From != 5 || c.To == 6 {
+	if c := v.Plan.Sets[0].Commands[0]; c.From != 5 || c.To == 6 {
 		t.Errorf("(5, 6, 2) became %s", c.Text)
 	}
 }
@@ -103,10 +105,10 @@ func TestConsoleThatCouldNotBeMeasured(t *testing.T) {
 		"lost money":  {testset.CheckThroughput, Measured{Console: &stopwatch.Result{NoThroughput: "lost money", Runs: failed}}, 1},
 		"in bulk":     {testset.CheckP50, Measured{Throughput: 5, Console: &stopwatch.Result{Throughput: &pace.Throughput{}, NoLatency: "in bulk"}}, -1},
 	} {
-		s := &Section{Points: 1, Passes: PassesAll, Performance: []Threshold{{Measure: c.measure, Want: 1, Points: 2}}, plan: &plan.Plan{Sets: make([]plan.Set, 1)}}
+		s := &Section{Points: 1, Passes: PassesAll, Performance: []Threshold{{Measure: c.measure, Want: 1, Points: 2}}, Plan: &plan.Plan{Sets: make([]plan.Set, 1)}}
 		r := &SectionResult{Status: Graded, Console: "start: x", Factor: 1, Runs: []SectionRun{{Sets: []SetRun{{Verdict: check.Pass, Score: 1, Max: 1}}, Measured: c.measured}}}
-		if s.score(r); points(r.Score) != c.score || (r.Review != nil) != (c.score < 0) || !strings.HasSuffix(r.Thresholds[0].Note, name) {
-			t.Errorf("%s: score %g, %+v", name, points(r.Score), r)
+		if s.Score(r); fixture.Points(r.Score) != c.score || (r.Review != nil) != (c.score < 0) || !strings.HasSuffix(r.Thresholds[0].Note, name) {
+			t.Errorf("%s: score %g, %+v", name, fixture.Points(r.Score), r)
 		}
 	}
 }

@@ -6,6 +6,8 @@ import (
 	"path/filepath"
 	"strings"
 
+	"paxbank/client/internal/grading/reference"
+	"paxbank/client/internal/grading/wording"
 	"paxbank/client/sandbox"
 )
 
@@ -16,14 +18,14 @@ func (g *grader) withhold() error {
 	if g.Sandbox == sandbox.None {
 		return nil
 	}
-	policy, servers := g.policy(), referenceServers()
+	policy, servers := g.policy(), reference.Servers()
 	var problems []string
 	for _, private := range []struct {
 		what  string
 		paths []string
 	}{
 		{"the submissions that lie in the same folder", g.classmates()},
-		{"the source of the reference server", checkouts(append(servers, g.Suite.Path), policy.Shown())},
+		{"the source of the reference server", reference.Checkouts(append(servers, g.Suite.Path), policy.Shown())},
 		{"the reference server", servers},
 	} {
 		for _, why := range policy.Withhold(private.paths...) {
@@ -35,7 +37,7 @@ func (g *grader) withhold() error {
 		return fmt.Errorf("nothing was started, because %s. Move them to a folder of their own, or add --sandbox permissions to grade all the same", strings.Join(problems, "; "))
 	}
 	for _, problem := range problems {
-		g.Note("warning: %s", oneLine(problem))
+		g.Note("warning: %s", wording.OneLine(problem))
 	}
 	return nil
 }
@@ -44,7 +46,7 @@ func (g *grader) withhold() error {
 // whatever lies beside a submission may be another one.
 func (g *grader) classmates() (paths []string) {
 	sources := g.storedSources()
-	for _, entry := range append(sortedKeys(g.collected), g.Submissions...) { // a shard has collected the others too
+	for _, entry := range append(wording.SortedKeys(g.collected), g.Submissions...) { // a shard has collected the others too
 		for _, part := range g.handedIn(entry).Parts {
 			sources = append(sources, part.Path)
 		}

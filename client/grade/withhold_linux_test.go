@@ -7,6 +7,10 @@ import (
 	"strings"
 	"testing"
 
+	"paxbank/client/internal/grading/fixture"
+	"paxbank/client/internal/grading/gradebook"
+	"paxbank/client/internal/grading/reference"
+	"paxbank/client/internal/grading/score"
 	"paxbank/client/sandbox"
 	"paxbank/internal/testenv"
 )
@@ -17,7 +21,7 @@ func courseInPath(t *testing.T) *class {
 	if k.dir, _ = filepath.EvalSymlinks(k.dir); (&sandbox.Policy{Mode: sandbox.Required}).Check(true) != nil {
 		t.Skip("there is no bubblewrap")
 	}
-	write(t, k.dir, texts{
+	fixture.Write(t, k.dir, fixture.Files{
 		"suite.yaml": oneNode + "provide: {server: bin/renamed}\ntools: [tools]\nsections: [{testset: a.csv}]\n", "a.csv": "1,\"(1, 2, 3)\",\n",
 		"lib/granted": "library\n", "tools/granted": "tool\n", "bin/README": "",
 	})
@@ -28,20 +32,20 @@ func courseInPath(t *testing.T) *class {
 
 func TestSolutionsAreOutOfReach(t *testing.T) {
 	k := courseInPath(t)
-	secrets := texts{"handed in/ann/main.go": "secret", "tools/late/bob/main.go": "secret", "notes.txt": "secret"}
-	for _, name := range serverPackages {
+	secrets := fixture.Files{"handed in/ann/main.go": "secret", "tools/late/bob/main.go": "secret", "notes.txt": "secret"}
+	for _, name := range reference.ServerPackages {
 		secrets["tools/src/bank"+name+"a.go"] = "secret"
 	}
-	write(t, k.dir, secrets)
+	fixture.Write(t, k.dir, secrets)
 	script := fmt.Sprintf("cd '%s'; cat lib/granted tools/granted; head -c 4 bin/renamed\n", k.dir)
 	for name := range secrets {
 		script += "cat '" + name + "'\n"
 	}
-	k.add("reads", texts{ManifestFile: "build: sh read.sh\n" + good, "read.sh": script + "true"})
-	k.add("installed", texts{ManifestFile: strings.Replace(good, "./server", "renamed", 1)})
-	k.add("behind a script", texts{ManifestFile: strings.Replace(good, "server", "start", 1), "start": "#!/bin/sh\nexec ./server \"$@\"\n"})
-	k.add("own", texts{ManifestFile: strings.Replace(good, "./server", "false", 1)})
-	k.add("../tools/late/cy", texts{"README": ""})
+	k.add("reads", fixture.Files{ManifestFile: "build: sh read.sh\n" + good, "read.sh": script + "true"})
+	k.add("installed", fixture.Files{ManifestFile: strings.Replace(good, "./server", "renamed", 1)})
+	k.add("behind a script", fixture.Files{ManifestFile: strings.Replace(good, "server", "start", 1), "start": "#!/bin/sh\nexec ./server \"$@\"\n"})
+	k.add("own", fixture.Files{ManifestFile: strings.Replace(good, "./server", "false", 1)})
+	k.add("../tools/late/cy", fixture.Files{"README": ""})
 	c := k.grade(t.Context(), k.options())
 	log := testenv.ReadFile(t, c.Dir, "submissions/reads/build.log")
 	if !strings.HasPrefix(log, "library\ntool\n") || strings.Contains(log, "secret") || strings.Contains(log, "ELF") {
@@ -50,7 +54,7 @@ func TestSolutionsAreOutOfReach(t *testing.T) {
 	expectGrade(t, c, "reads", 1, "")
 	expectGrade(t, c, "installed", 0, "cannot be started")
 	for name, want := range map[string]bool{"reads": true, "installed": true, "behind a script": true, "own": false} {
-		if got := find(t, c, name).attention(); (got == referenceNode) != want {
+		if got := gradebook.Attention(find(t, c, name)); (got == score.ReferenceNode) != want {
 			t.Errorf("%s: %q", name, got.Cause)
 		}
 	}
@@ -58,7 +62,7 @@ func TestSolutionsAreOutOfReach(t *testing.T) {
 
 func TestSubmissionsAmongToolsAreRefused(t *testing.T) {
 	k := courseInPath(t)
-	k.add("../tools/ann", texts{"README": ""})
+	k.add("../tools/ann", fixture.Files{"README": ""})
 	o := k.options()
 	if c, err := Run(t.Context(), o); c != nil || err == nil || !strings.Contains(err.Error(), "programs need "+k.dir+"/tools") {
 		t.Errorf("error %v", err)

@@ -1,0 +1,47 @@
+package grade
+
+import (
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"paxbank/client/internal/grading/store"
+)
+
+// The estimate uses the durations of submissions that are already graded.
+func TestEstimate(t *testing.T) {
+	s, err := ReadSuite(filepath.Join("..", "..", "examples", "class", "suite.yaml"))
+	if err != nil {
+		t.Fatal(err)
+	}
+	dir := t.TempDir()
+	o := Options{Suite: s, Dir: dir, Jobs: 1, Speed: Reference, Submissions: []string{"a", "b", "c", "d", "e"}}
+	fresh, err := o.Estimate()
+	if err != nil || fresh.Left != 5 || fresh.Measured || fresh.Likely <= 0 || fresh.Most <= fresh.Likely {
+		t.Errorf("%+v, %v", fresh, err)
+	}
+	for i, name := range []string{"a", "b", "c"} {
+		resultDir := filepath.Join(dir, "submissions", name)
+		if err := os.MkdirAll(resultDir, 0o755); err != nil {
+			t.Fatal(err)
+		}
+		if err := store.Write((&Grade{Schema: Schema, Status: Graded, Seconds: float64(10 * (i + 1))}), resultDir); err != nil {
+			t.Fatal(err)
+		}
+	}
+	for _, c := range []struct {
+		change func()
+		want   string
+	}{
+		{func() {}, "5 submissions, 3 of them already graded: about 40 s (estimated from the others), at most "},
+		{func() { o.Jobs = 2 }, "5 submissions, 3 of them already graded: about 20 s (estimated from the others), at most "},
+		{func() { o.Again = true }, "5 submissions: about "},
+		{func() { o.Again, o.Submissions = false, o.Submissions[:3] }, "3 submissions, 3 of them already graded"},
+	} {
+		c.change()
+		if e, err := o.Estimate(); err != nil || !strings.HasPrefix(e.String(), c.want) {
+			t.Errorf("%s, %v; want %s…", e, err, c.want)
+		}
+	}
+}

@@ -1,5 +1,0 @@
-//go:build !linux
-
-package grade
-
-func runsReference() bool { return false }

@@ -1,0 +1,72 @@
+package build
+
+import (
+	"context"
+	"fmt"
+	"os/exec"
+
+	"paxbank/client/internal/deps"
+	"paxbank/client/internal/grading/machine"
+	"paxbank/client/internal/grading/source"
+	"paxbank/client/internal/grading/suite"
+	"paxbank/client/launch"
+	"paxbank/client/sandbox"
+)
+
+// Copy is the copy of one submission in which it is built, and from which its programs run.
+type Copy struct {
+	// Name is that of the submission. Root is the folder of its project, which has Files and is never changed.
+	Name, Root string
+	Files      *source.Files
+	Commands   source.Commands
+	Suite      *suite.Suite
+
+	// Dependencies is the directory of downloaded dependencies, or "". Fetch adds to it. With FetchOnly, a build
+	// only finds out what is missing.
+	Dependencies     string
+	Fetch, FetchOnly bool
+	// Scratch gets the copy, and Logs the logs of fetching and building.
+	Scratch, Logs string
+	Machine       machine.Machine
+	Factor        float64 // by which limits are extended
+	Turns         *machine.Turns
+	// Policy returns a new sandbox for a program of the submission.
+	Policy func() *sandbox.Policy
+	// Overloaded returns an error if a timeout says nothing about the submission.
+	Overloaded func() error
+	Progress   func(string)
+
+	// Work is the folder of the copy, and Repairs say what was changed in it. Prepare sets both.
+	Work    string
+	Repairs []string
+
+	deps     deps.Environment
+	missed   []string // dependencies that its earlier builds have asked for
+	withBash bool     // an earlier build has failed because sh is not bash
+}
+
+// bySuite reports whether the copy is built and started as the suite says, which may not fit its folders.
+func (c *Copy) bySuite() bool {
+	return c.Commands == source.Commands{Build: c.Suite.Build, Node: c.Suite.Node, Console: c.Suite.Console}
+}
+
+// Apply lets the programs of a sandbox use the dependencies of the copy.
+func (c *Copy) Apply(policy *sandbox.Policy) { c.deps.Apply(policy) }
+
+// share lets the nodes read the built copy: they may run as another user than the build.
+func (c *Copy) share() error {
+	if out, err := exec.Command("chmod", "-R", "a+rX", c.Work).CombinedOutput(); err != nil {
+		return fmt.Errorf("letting nodes read the copy: %w: %s", err, out)
+	}
+	return nil
+}
+
+// FetchAhead downloads the dependencies, and returns those that could not be provided.
+func (c *Copy) FetchAhead(ctx context.Context) (problems []string, err error) {
+	err = c.Prepare(ctx)
+	args, invalid := launch.Argv(c.Commands.Build)
+	if err == nil && invalid == nil && c.Commands.Build != "" && c.deps.LearnsFromBuilds() {
+		_, err = c.buildRepeatedly(ctx, args)
+	}
+	return c.deps.Problems, err
+}

@@ -1,0 +1,137 @@
+package build
+
+import (
+	"cmp"
+	"fmt"
+	"os"
+	"path"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strings"
+
+	"paxbank/client/check"
+	"paxbank/client/internal/grading/score"
+	"paxbank/client/internal/grading/source"
+	"paxbank/client/internal/intake"
+)
+
+// The signs below choose the hint for a failed build, which needs a look without them too. For nodes that do
+// not start they also withhold the zero. A program that prints one to avoid a zero gets no score either.
+var (
+	toolSigns = anyOf(
+		`executable file not found in`, `(sh|: (line )?\d+|exec): [\w.+-]+: not found`, `\s[\w.+-]+: [Cc]ommand not found`, `(make(\[\d+\])?|env): [^\s/]+: No such file`,
+		`bad interpreter`, `[Ee]xec format error`, `error while loading shared libraries`, `GLIBC\S+ not found`,
+		`requires go >=`, `go: download(ing)? go1`, `requires cgo`, `UnsupportedClassVersionError`, `JAVA_HOME`, `rustup could not choose`, `ensurepip is not`,
+	)
+	dependencySigns = anyOf(
+		`module lookup disabled|dial tcp: lookup|proxyconnect|reading file://`, `\b(ENOTCACHED|ENOTFOUND|EAI_AGAIN|ENETUNREACH)\b`, `Cannot find (module|package) '[^./]`, `Could not locate the bindings file`,
+		`No module named|No matching distribution|externally-managed-environment`, `could not be resolved|Could not resolve|in offline mode|No plugin found for prefix|(Gradle|Maven)WrapperMain`,
+		"failed to (get|download) `|no matching package named", `UnknownHostException|failure in name resolution|[Nn]etwork is unreachable`,
+	)
+	// shellSigns are what sh says about the features of bash. On macOS sh is bash.
+	shellSigns = anyOf(`Illegal option -o pipefail`, `Bad substitution`, `: (\[\[|source|pushd|declare|shopt|function): (not found|No such file)`, `Syntax error: ("\("|redirection) unexpected`)
+	// systemSigns are about programs and paths of another system, and writing beside the code.
+	systemSigns = anyOf(
+		`^/(opt|usr|bin|Users|home|Library|snap)/\S+ cannot be started`, `cannot be started: ((exec: "[^"]*"|sandbox: fork/exec .*): permission denied|no such file)`, `/(opt/homebrew|Users)/\S+: (not found|No such file)`,
+		`[Rr]ead-only file system|\bEROFS\b`, `not a git repository`,
+	)
+	// newerLanguage is what a compiler says that is older than the student's, or reads another encoding. It
+	// reports that at a line of the student's files.
+	newerLanguage = anyOf(`preview feature|not supported in -source|release version \d+ not supported|invalid (target|source) release|unmappable character`, `\bE0658\b|requires rustc`, `only available with .-std=`)
+	// misfitSigns are what a build prints whose command was written for other folders.
+	misfitSigns = anyOf(`directory not found|no Go files|go\.mod file not found|cannot find main module`, `No rule to make target '[^']*'\. |No targets specified`, `can't cd to`, `no POM in this directory`)
+	missingFile = regexp.MustCompile(`(?i)no such file|not in std|cannot find|not found|does not exist|can't open`)
+	fileName    = regexp.MustCompile(`[\w-]*[./][\w./-]*\w`)
+)
+
+func anyOf(patterns ...string) *regexp.Regexp { return regexp.MustCompile(strings.Join(patterns, "|")) }
+
+// lacking returns the review that the output of a failed build or start calls for, or nil.
+func lacking(output string, dependency score.Review) *score.HeldError {
+	for line := range strings.Lines(output) {
+		switch {
+		case shellSigns.MatchString(line):
+			return &score.HeldError{Review: score.OtherShell, Detail: line}
+		case toolSigns.MatchString(line):
+			return &score.HeldError{Review: score.MissingTool, Detail: line}
+		case newerLanguage.MatchString(line):
+			return &score.HeldError{Review: score.OldCompiler, Detail: line}
+		case dependencySigns.MatchString(line):
+			return &score.HeldError{Review: dependency, Detail: line}
+		case systemSigns.MatchString(line):
+			return &score.HeldError{Review: score.OtherSystem, Detail: line}
+		}
+	}
+	return nil
+}
+
+// otherCase finds a missing file that exists in another case, which macOS and Windows ignore.
+func otherCase(output string, files []source.Entry) *score.HeldError {
+	exact, folded := map[string]bool{}, map[string]string{}
+	for _, e := range files {
+		exact[path.Base(e.Path)], folded[strings.ToLower(path.Base(e.Path))] = true, e.Path
+	}
+	for line := range strings.Lines(output) {
+		if !missingFile.MatchString(line) {
+			continue
+		}
+		for _, file := range fileName.FindAllString(line, -1) {
+			for name := range strings.SplitSeq(file, "/") {
+				if other, found := folded[strings.ToLower(name)]; found && !exact[name] {
+					return &score.HeldError{Review: score.OtherSystem, Detail: fmt.Sprintf("it asks for %s and has %s, which differ in case", file, other)}
+				}
+			}
+		}
+	}
+	return nil
+}
+
+// diagnose returns the review that the output of a failed build or start calls for, or nil.
+func (c *Copy) diagnose(output string) *score.HeldError {
+	dependency := score.NotFetched
+	if c.Fetch {
+		dependency = score.NotFetchable
+	}
+	if names := intake.Alternatives(c.Root); len(names) > 0 && c.bySuite() {
+		return &score.HeldError{Review: score.UnclearRoot, Detail: "the suite's commands fail beside " + strings.Join(names, ", ")}
+	}
+	return cmp.Or(lacking(output, dependency), otherCase(output, c.Files.Entries))
+}
+
+// hintForBuild is diagnose for a build. That of a console description may not fit the submission.
+func (c *Copy) hintForBuild(output string) *score.HeldError {
+	for line := range strings.Lines(output) {
+		if c.Commands.Console != "" && misfitSigns.MatchString(line) {
+			return &score.HeldError{Review: score.MisfitBuild, Detail: line}
+		}
+	}
+	return c.diagnose(output)
+}
+
+// startOfLog is how much of a process's log is searched for the reason why it did not start.
+const startOfLog = 16 << 10
+
+// DiagnoseRun looks for something missing if the programs of a run never worked. dir is its run directory.
+func (c *Copy) DiagnoseRun(run *score.SectionRun, console bool, dir string) *score.HeldError {
+	if run.Reference || !console && !run.NodesFailed || slices.ContainsFunc(run.Sets, func(set score.SetRun) bool { return set.Verdict == check.Pass }) {
+		return nil
+	}
+	logs, _ := os.ReadDir(filepath.Join(dir, "nodes")) // there are none if nothing started
+	for _, log := range logs {
+		text, _ := os.ReadFile(filepath.Join(dir, "nodes", log.Name())) // at most maxLog
+		if held := c.diagnose(string(text[:min(len(text), startOfLog)])); held != nil {
+			return held
+		}
+	}
+	held := c.diagnose(run.Note)
+	if held == nil && run.NodesFailed && c.deps.Problems != nil {
+		return &score.HeldError{Review: score.NotFetchable, Detail: c.deps.Problems[0]}
+	}
+	return held
+}
+
+// FailedUnfairly recognises a zero that a release before a4a8ead gave for something missing. All other stored zeros stay.
+func FailedUnfairly(r *score.SectionResult) bool {
+	return r.Status == score.Failed && (toolSigns.MatchString(r.Note) || dependencySigns.MatchString(r.Note))
+}

@@ -1,0 +1,136 @@
+package feedback
+
+import (
+	"fmt"
+	"path/filepath"
+	"slices"
+	"strconv"
+	"strings"
+
+	"paxbank/client/check"
+	"paxbank/client/escape"
+	"paxbank/client/internal/grading/score"
+	"paxbank/client/internal/grading/suite"
+	"paxbank/client/plan"
+	"paxbank/client/record"
+	"paxbank/client/runner"
+	"paxbank/client/shrink"
+	"paxbank/client/testset"
+)
+
+// MaxPasted is the number of commands up to which a set is part of the text that repeats it.
+const MaxPasted = 100
+
+// flakyRuns is how often a set is repeated that passed in some runs.
+const flakyRuns = 10
+
+// again returns the commands for a shell that repeat a set in the directory of the
+// submission: they write the set to a file and run it. The set has the items of the test
+// set, also if the section is randomised. node is the command that started the nodes.
+// earlier: the set fails only after those before it, so the command names all of them.
+func again(s *suite.Suite, sec *suite.Section, set *plan.Set, score *score.SetScore, runs int, checks []check.Check, node string, earlier bool) string {
+	stem := strings.TrimSuffix(filepath.Base(sec.TestSet), filepath.Ext(sec.TestSet))
+	name := fmt.Sprintf("%s-%d", strings.TrimLeft(stem, "-"), score.Set)
+	var b strings.Builder
+	args := []string{suite.StudentsProgram, "run", name + ".csv"}
+	if earlier || !paste(s, &b, sec, set, checks, name) {
+		b.Reset()
+		var sets []string
+		for i := range sec.Plan.Sets {
+			number := sec.Plan.Sets[i].Number
+			if earlier || number == set.Number {
+				sets = append(sets, strconv.Itoa(number))
+			}
+			if number == set.Number {
+				break
+			}
+		}
+		args = []string{suite.StudentsProgram, "run", filepath.Base(sec.TestSet), "--sets", strings.Join(sets, ",")}
+	}
+	if order := sec.OrderFor(s.Console != ""); order != s.DefaultOrder() {
+		args = append(args, "--order", order)
+	}
+	if sec.Fault != record.FaultPause && s.Console == "" {
+		args = append(args, "--fault", sec.Fault)
+	}
+	if sec.Semantics != record.SemanticsCourse {
+		args = append(args, "--semantics", sec.Semantics)
+	}
+	if sec.Deadline != runner.DefaultDeadline && s.Console == "" {
+		args = append(args, "--deadline", sec.Deadline.String())
+	}
+	if score.Passed > 0 && score.Passed < runs {
+		args = append(args, "--repeat", strconv.Itoa(flakyRuns))
+	}
+	// Otherwise the commands come from the submission's own manifest, which client reads.
+	if s.Console != "" {
+		name := filepath.Base(s.ConsolePath)
+		writeFile(&b, name, []byte(s.Console))
+		args = append(args, "--console", name)
+	} else if node == s.Node {
+		args = append(args, "--node-cmd", node)
+		if s.Build != "" {
+			b.WriteString(s.Build + " &&\n")
+		}
+	}
+	b.WriteString(escape.CommandLine(args))
+	return b.String()
+}
+
+// writeFile writes the command that creates a file.
+func writeFile(b *strings.Builder, name string, data []byte) {
+	text, end := strings.TrimRight(string(data), "\n"), "END"
+	for slices.Contains(strings.Split(text, "\n"), end) {
+		end += "_"
+	}
+	fmt.Fprintf(b, "cat >%s <<'%s'\n%s\n%[2]s\n", escape.CommandLine([]string{name}), end, text)
+}
+
+// paste writes the commands that create the files of a set. It reports false if the set is
+// too long for that.
+func paste(s *suite.Suite, b *strings.Builder, sec *suite.Section, set *plan.Set, checks []check.Check, name string) bool {
+	if len(set.Commands) > MaxPasted {
+		return false
+	}
+	// What must happen follows from the set. The expected file is necessary only if nothing
+	// else failed.
+	expected := sec.Plan.Expected
+	for i := range checks {
+		if c := &checks[i]; c.Source != check.SourceExpected && c.Verdict == check.Fail {
+			expected = nil
+		}
+	}
+	files, err := shrink.Write(name+".csv", nil, set.Set, expected, set.Topology)
+	if err != nil {
+		return false
+	}
+	write := func(name string, data []byte) { writeFile(b, name, data) }
+	write(name+".csv", files.TestSet)
+	if files.Expected != nil {
+		write(name+".expected.csv", files.Expected)
+	}
+	// With a topology file, the course only says how to read the original file.
+	beside := map[string]string{plan.TopologyInput: ".yaml"}
+	if !slices.ContainsFunc(sec.Plan.Inputs, func(in plan.Input) bool { return in.Name == plan.TopologyInput }) {
+		beside = map[string]string{plan.CourseInput: ".course.yaml"}
+	}
+	for _, in := range sec.Plan.Inputs {
+		if extension := beside[in.Name]; extension != "" {
+			write(name+extension, in.Data)
+		}
+	}
+	return true
+}
+
+// toRepeat returns the set that a student gets for one that did not pass: the reduced one, if there is one.
+func toRepeat(r *score.SectionRun, set *plan.Set) *plan.Set {
+	c := r.Confirmation(set.Number)
+	if c == nil {
+		return set
+	}
+	file, err := testset.Parse(suite.GeneratedFile, []byte(c.Reduced))
+	if err != nil || len(file.Sets) != 1 {
+		return set
+	}
+	return &plan.Set{Set: file.Sets[0], Topology: set.Topology}
+}

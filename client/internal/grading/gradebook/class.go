@@ -1,0 +1,59 @@
+package gradebook
+
+import (
+	"cmp"
+	"slices"
+
+	"paxbank/client/check"
+	"paxbank/client/internal/grading/score"
+	"paxbank/client/internal/grading/suite"
+	"paxbank/client/internal/identity"
+)
+
+// Class is the result of grading a class.
+type Class struct {
+	Suite       *suite.Suite
+	Dir         string
+	Grades      []*score.Grade // in the order of Options.Submissions
+	Others      []*score.Grade // of other submissions that were graded before, by name
+	Board       *score.Board   // nil if the suite has no leaderboard
+	Interrupted bool
+	Spent       bool // the budget is used up
+
+	Roster *Roster // nil if the class has none
+	// Elsewhere are the identities of the whole class, if this is a shard.
+	Elsewhere map[string]identity.Identity
+}
+
+// All returns the grades of the whole class by name.
+func (c *Class) All() []*score.Grade {
+	all := slices.Concat(c.Grades, c.Others)
+	slices.SortFunc(all, func(a, b *score.Grade) int { return cmp.Compare(a.Submission, b.Submission) })
+	return all
+}
+
+// shown returns the grades that the caller asked for: all, if no submission was named.
+func (c *Class) shown() []*score.Grade {
+	if len(c.Grades) == 0 {
+		return c.Others
+	}
+	return c.Grades
+}
+
+// ExitCode returns 0 if every submission has a final grade, whatever its score; 130
+// after an interrupt, 70 if the grader failed, and 2 if the budget was not sufficient or a review is needed.
+func (c *Class) ExitCode() int {
+	code := check.ExitPass
+	for _, g := range c.shown() {
+		switch {
+		case g.Status == score.Broken:
+			code = check.ExitInternal
+		case g.Status == score.Open && code == check.ExitPass:
+			code = check.ExitUnknown
+		}
+	}
+	if c.Interrupted {
+		return check.ExitInterrupted
+	}
+	return code
+}

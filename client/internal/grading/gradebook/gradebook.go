@@ -1,0 +1,201 @@
+package gradebook
+
+import (
+	"encoding/csv"
+	"errors"
+	"fmt"
+	"io"
+	"path/filepath"
+	"reflect"
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/gocarina/gocsv"
+
+	"paxbank/client/internal/grading/disk"
+	"paxbank/client/internal/grading/score"
+	"paxbank/client/internal/grading/wording"
+)
+
+// Files of a class, in its directory.
+const (
+	GradebookFile   = "gradebook.csv"
+	WorkbookFile    = "gradebook.xlsx"
+	ClassPageFile   = "class.html"
+	LeaderboardFile = "leaderboard.csv"
+)
+
+// Write replaces the files of the class.
+func (c *Class) Write() error {
+	c.Board = c.Suite.Leaderboard.Rank(c.All())
+	if err := disk.Replace(filepath.Join(c.Dir, GradebookFile), 0o600, c.writeGradebook); err != nil {
+		return err
+	}
+	if err := disk.Replace(filepath.Join(c.Dir, ClassPageFile), 0o600, c.Overview().WritePage); err != nil {
+		return err
+	}
+	if err := c.WriteRoster(); err != nil || c.Board == nil {
+		return err
+	}
+	return disk.Replace(filepath.Join(c.Dir, LeaderboardFile), 0o644, func(w io.Writer) error { return writeBoard(c.Board, w) })
+}
+
+// Finish writes all files of the class, also those that only matter once the grading is over.
+func (c *Class) Finish() error { return errors.Join(c.Write(), c.writeWorkbook(), c.propose()) }
+
+// writeGradebook writes a row for each submission of the class, with a column for each section. A
+// cell is empty if there is no final score, and the note says why. The sections depend on the suite, so the type of the row is created here.
+func (c *Class) writeGradebook(w io.Writer) error {
+	text := reflect.TypeFor[string]()
+	heads := []string{"submission", "pseudonym", "status", "score", "max_score"}
+	for i := range c.Suite.Sections {
+		heads = append(heads, c.Suite.Sections[i].Name)
+	}
+	several := c.severalMachines()
+	if several {
+		heads = append(heads, "machine")
+	}
+	heads = append(heads, "seconds", "directory", "note")
+	fields := make([]reflect.StructField, len(heads))
+	for i, head := range heads {
+		fields[i] = reflect.StructField{Name: "Column" + strconv.Itoa(i), Type: text, Tag: reflect.StructTag("csv:" + strconv.Quote(head))}
+	}
+	all, handIns := c.All(), c.handIns()
+	rows := reflect.MakeSlice(reflect.SliceOf(reflect.StructOf(fields)), len(all), len(all))
+	for i, g := range all {
+		cells := []string{wording.Cell(g.Submission), g.Pseudonym, string(g.Status), score.Text(g.Score), score.Format(g.Max)}
+		for j := range g.Sections {
+			cells = append(cells, score.Text(g.Sections[j].Score))
+		}
+		if several {
+			cells = append(cells, wording.Cell(strings.Join(machines(g), "; ")))
+		}
+		cells = append(cells, strconv.FormatFloat(g.Seconds, 'f', 1, 64), wording.Cell("submissions/"+g.Submission), wording.Cell(wording.Joined(Note(g), handIns[g.Submission])))
+		for j, text := range cells {
+			rows.Index(i).Field(j).SetString(text)
+		}
+	}
+	return gocsv.MarshalCSV(rows.Interface(), gocsv.NewSafeCSVWriter(csv.NewWriter(w)))
+}
+
+// Scores returns the total scores as the gradebook has them, by submission. "" is no score.
+func (c *Class) Scores() map[string]string {
+	scores := map[string]string{}
+	for _, g := range c.All() {
+		scores[g.Submission] = score.Text(g.Score)
+	}
+	return scores
+}
+
+// severalMachines reports whether the class was graded on machines of several kinds. Then the
+// gradebook names them, since measured times and rates do not compare.
+func (c *Class) severalMachines() bool {
+	var all []string
+	for _, g := range c.All() {
+		all = append(all, machines(g)...)
+	}
+	slices.Sort(all)
+	return len(slices.Compact(all)) > 1
+}
+
+// machines returns the kinds of machines that the sections ran on.
+func machines(g *score.Grade) (list []string) {
+	for i := range g.Sections {
+		if r := &g.Sections[i]; r.Status.Final() && r.Machine != "" && !slices.Contains(list, r.Machine) {
+			list = append(list, r.Machine)
+		}
+	}
+	return list
+}
+
+// Note returns the most important remark about a grade, and which sets were run again, on one line.
+func Note(g *score.Grade) string { return wording.Joined(remark(g), runAgain(g)) }
+
+// runAgain names the first set that did not pass at its first try, and counts the others.
+func runAgain(g *score.Grade) string {
+	first, others := "", 0
+	for i := range g.Sections {
+		for _, run := range g.Sections[i].Runs {
+			for _, set := range run.Sets {
+				switch {
+				case len(set.Earlier) == 0:
+				case first != "":
+					others++
+				default:
+					first = fmt.Sprintf("run again on a busy machine: %s, set %d", g.Sections[i].Name, set.Set)
+					if found := set.Earlier[0].Found; len(found) > 0 {
+						first += " (" + found[0].Title + ")"
+					}
+				}
+			}
+		}
+	}
+	if others > 0 {
+		first += fmt.Sprintf(" and %d more", others)
+	}
+	return first
+}
+
+func remark(g *score.Grade) string {
+	switch {
+	case g.Override != nil:
+		return g.Override.String()
+	case len(g.Outdated) > 0:
+		return fmt.Sprintf("graded by an earlier version of %s; name the submission to grade it again", strings.Join(g.Outdated, ", "))
+	case g.Note != "" || g.Score != nil && *g.Score == g.Max:
+		return wording.OneLine(g.Note)
+	}
+	if r := g.Review(); r != nil {
+		return r.Name + ": " + wording.OneLine(r.Note)
+	}
+	for i := range g.Sections {
+		r := &g.Sections[i]
+		if r.Note != "" {
+			return r.Name + ": " + wording.OneLine(r.Note)
+		}
+		for _, set := range r.Sets {
+			if set.Note != "" {
+				return fmt.Sprintf("%s, set %d: %s", r.Name, set.Set, wording.OneLine(set.Note))
+			}
+		}
+		for _, t := range r.Thresholds {
+			if t.Note != "" {
+				return r.Name + ": " + t.Note
+			}
+		}
+	}
+	if g.Status == score.Open {
+		return "not graded yet"
+	}
+	return ""
+}
+
+// boardRow is a row of leaderboard.csv.
+type boardRow struct {
+	Rank      int    `csv:"rank"`
+	Pseudonym string `csv:"pseudonym"`
+	Measure   string `csv:"measure"`
+	Mean      string `csv:"mean"`
+	Low       string `csv:"low_95"`
+	High      string `csv:"high_95"`
+	Runs      int    `csv:"runs"`
+	Machine   string `csv:"machine"`
+}
+
+func writeBoard(b *score.Board, w io.Writer) error {
+	rows := []boardRow{}
+	show := func(v float64) string { return strconv.FormatFloat(v, 'f', 1, 64) }
+	for _, r := range b.Rows {
+		rows = append(rows, boardRow{r.Rank, r.Pseudonym, boardUnit(b), show(r.Mean), show(r.Low), show(r.High), r.Runs, r.Machine})
+	}
+	return gocsv.MarshalCSV(rows, gocsv.NewSafeCSVWriter(csv.NewWriter(w)))
+}
+
+// boardUnit returns the name of the measure with its unit.
+func boardUnit(b *score.Board) string {
+	if score.HigherIsBetter(b.Measure) {
+		return b.Measure + "_tps"
+	}
+	return strings.ReplaceAll(score.MeasureName(b.Measure, b.Kind), " ", "_") + "_us"
+}

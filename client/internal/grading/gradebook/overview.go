@@ -1,0 +1,185 @@
+package gradebook
+
+import (
+	"cmp"
+	"fmt"
+	"net/url"
+	"path/filepath"
+	"slices"
+	"strings"
+
+	"paxbank/client/check"
+	"paxbank/client/console"
+	"paxbank/client/escape"
+	"paxbank/client/internal/grading/disk"
+	"paxbank/client/internal/grading/feedback"
+	"paxbank/client/internal/grading/score"
+	"paxbank/client/internal/grading/suite"
+	"paxbank/client/internal/invoked"
+	"paxbank/client/internal/overview"
+)
+
+func (c *Class) writeWorkbook() error {
+	return disk.Replace(filepath.Join(c.Dir, WorkbookFile), 0o600, c.Overview().WriteWorkbook)
+}
+
+// Overview converts the class for its page and its workbook.
+func (c *Class) Overview() *overview.Class {
+	o := &overview.Class{Name: c.Suite.Name, Max: c.Suite.Max(), Doubts: c.doubtful()}
+	for i := range c.Suite.Sections {
+		sec := &c.Suite.Sections[i]
+		column := overview.Section{Name: sec.Name, Max: sec.Max()}
+		for _, set := range sec.Plan.Sets {
+			column.Sets = append(column.Sets, set.Number)
+		}
+		o.Sections = append(o.Sections, column)
+	}
+	handIns := c.handIns()
+	for _, g := range c.All() {
+		row := overview.Submission{
+			Name: escape.Text(g.Submission), Pseudonym: g.Pseudonym, Status: string(g.Status), Score: g.Score, Note: Note(g),
+			Notices: slices.Concat(g.Notices, g.Repairs), Obstacle: obstacle(g), HandIn: handIns[g.Submission], Majority: majorityOverview(g),
+		}
+		if g.Identity != nil {
+			row.Who = escape.Text(g.Identity.String())
+		}
+		if g.Status != score.Open || g.Note != "" || g.Review() != nil { // else it has no report yet
+			row.Report = "submissions/" + url.PathEscape(g.Submission) + "/" + feedback.StaffFile
+		}
+		for i := range g.Sections {
+			result := overview.Result{Score: g.Sections[i].Score}
+			for _, number := range o.Sections[i].Sets {
+				result.Sets = append(result.Sets, setOverview(&g.Sections[i], number))
+			}
+			row.Sections, row.NotJudged = append(row.Sections, result), append(row.NotJudged, notJudged(&g.Sections[i])...)
+		}
+		attention := Attention(g)
+		if unaskedConsole(c.Suite, g) {
+			attention, row.Notices = cmp.Or(attention, ReadsHiddenSets), append(row.Notices, ReadsHiddenSets.Cause)
+		}
+		row.Attention, row.Next, row.Command = attention.Cause, attention.Next, c.describeCommand(g)
+		o.Submissions = append(o.Submissions, row)
+	}
+	return o
+}
+
+// notJudged says what the runs that count do not cover.
+func notJudged(r *score.SectionResult) (list []string) {
+	var sets []check.SetVerdict
+	for _, score := range r.Sets {
+		for _, set := range r.Runs[score.Run].Sets {
+			if set.Set == score.Set {
+				sets = append(sets, check.SetVerdict{Set: set.Set, NotJudged: set.NotJudged})
+			}
+		}
+	}
+	for _, gap := range check.Combine(sets).NotJudged {
+		list = append(list, r.Name+": "+gap.String())
+	}
+	return list
+}
+
+func setOverview(r *score.SectionResult, number int) overview.Set {
+	o := overview.Set{Number: number}
+	at := slices.IndexFunc(r.Sets, func(set score.SetScore) bool { return set.Set == number })
+	if at < 0 {
+		return o
+	}
+	set := &r.Sets[at]
+	if o.Verdict, o.Note = string(set.Verdict), set.Note; set.Verdict == check.Pass {
+		return o
+	}
+	o.Cause = "the set was not run to its end"
+	for _, run := range r.Runs[set.Run].Sets {
+		if run.Set == number && len(run.Causes) > 0 {
+			o.Cause, o.Kind = run.Causes[0].Title, run.Causes[0].Name
+		}
+	}
+	o.Kind = cmp.Or(o.Kind, o.Cause)
+	return o
+}
+
+// obstacle returns why a submission with a score ran no set, or "".
+func obstacle(g *score.Grade) string {
+	switch {
+	case g.Status != score.Failed:
+	case g.Build != nil && !g.Build.OK:
+		return "it did not build"
+	default:
+		return "it is empty, too large or has no start command"
+	}
+	var runs []score.SectionRun
+	for i := range g.Sections {
+		runs = append(runs, g.Sections[i].Runs...)
+	}
+	if len(runs) > 0 && !slices.ContainsFunc(runs, func(run score.SectionRun) bool { return !run.NodesFailed || len(run.Sets) > 0 }) {
+		return "its nodes did not start"
+	}
+	return ""
+}
+
+// Attention says why staff should look at a grade before they publish it, or is empty.
+func Attention(g *score.Grade) score.Review {
+	switch r := g.Review(); {
+	case g.Override != nil:
+	case r != nil:
+		return grouped(r)
+	case g.Status == score.Broken:
+		return score.Review{Cause: "the grader failed", Next: "Remove the cause and grade again."}
+	case g.Status == score.Open:
+		return score.Review{Cause: "not graded yet", Next: "Run the same command again."}
+	case g.RanReference():
+		return score.ReferenceNode
+	case len(g.Outdated) > 0:
+		return score.Review{Cause: "graded by an earlier test set", Next: "Name the submission to grade it again."}
+	case *g.Score == 0 && g.Max > 0:
+		return score.Review{Cause: "no points", Next: "Check that the fault is the student's."}
+	case runAgain(g) != "" && *g.Score < g.Max:
+		return score.Review{Cause: "lost points on a busy machine", Next: "If in doubt, grade it with --again on an idle machine."}
+	}
+	return score.Review{}
+}
+
+var ReadsHiddenSets = score.Review{Cause: "it brings its own console to hidden test sets", Next: "A program that only reads the file and prints balances can pass. Read its source, then set `own_console` in the suite."}
+
+// unaskedConsole reports whether a submission brings its own console to hidden test sets, although staff never chose to accept one.
+func unaskedConsole(s *suite.Suite, g *score.Grade) bool {
+	hidden := slices.ContainsFunc(s.Sections, func(sec suite.Section) bool {
+		return sec.Generated == nil && (sec.Visibility != "visible" || sec.Commands == suite.CommandsHidden)
+	})
+	own := slices.ContainsFunc(g.Notices, func(notice string) bool { return strings.HasPrefix(notice, suite.OwnConsoleNotice) })
+	return hidden && own && !s.OwnConsoleGiven
+}
+
+// describeCommand returns the command that describes a submission, if that is what its review asks for; or "".
+func (c *Class) describeCommand(g *score.Grade) string {
+	r := g.Review()
+	if r == nil || !slices.Contains([]string{score.NoCommands.Cause, score.BadDescription.Cause, score.MisfitBuild.Cause, score.UnreadOutput.Cause}, r.Review.Cause) {
+		return ""
+	}
+	args := []string{invoked.Name(), "describe", "--suite", disk.Abs(c.Suite.Path), "--results", filepath.Dir(filepath.Dir(disk.Abs(c.Dir)))}
+	if strings.HasPrefix(g.Submission, "-") {
+		args = append(args, "--")
+	}
+	return escape.CommandLine(append(args, g.Submission))
+}
+
+// grouped returns a review for the class page, on which every failure has a group of its own.
+func grouped(r *score.SectionResult) score.Review {
+	if r.Failure == nil {
+		return *r.Review
+	}
+	return score.Review{
+		Cause: fmt.Sprintf("%s (%s): %s", r.Review.Cause, r.Failure.Group, r.Failure.Symptom),
+		Next:  fmt.Sprintf("%s To give the whole group 0, add this line to the suite's `overrides`: `%s: {score: 0, reason: WHY}`", strings.TrimSuffix(r.Review.Next, score.SeeGroups), r.Failure.Group),
+	}
+}
+
+// majorityOverview converts the result of the try for the class page.
+func majorityOverview(g *score.Grade) *overview.Majority {
+	m := g.Majority
+	if m == nil {
+		return nil
+	}
+	return &overview.Majority{Result: m.Result, Reason: m.Reason, Evidence: m.Evidence, NotNeeded: m.Result == console.MajorityNotNeeded}
+}

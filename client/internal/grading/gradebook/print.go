@@ -1,0 +1,218 @@
+package gradebook
+
+import (
+	"cmp"
+	"fmt"
+	"io"
+	"slices"
+	"strconv"
+	"strings"
+
+	"paxbank/client/check"
+	"paxbank/client/escape"
+	"paxbank/client/internal/grading/score"
+	"paxbank/client/internal/grading/wording"
+	"paxbank/client/report"
+)
+
+// Print prints the grades that the caller asked for as a table, with the mean and the median
+// of the whole class, and below it why points are missing. The leaderboard follows.
+func (c *Class) Print(w io.Writer) error {
+	header := []string{"Submission", "Status", fmt.Sprintf(">Score of %s", score.Format(c.Suite.Max()))}
+	for i := range c.Suite.Sections {
+		header = append(header, fmt.Sprintf(">%s of %s", c.Suite.Sections[i].Name, score.Format(c.Suite.Sections[i].Max())))
+	}
+	header = append(header, ">Time")
+	var rows [][]string
+	for _, g := range c.shown() {
+		row := []string{escape.Text(g.Submission), string(g.Status), orDash(g.Score)}
+		for i := range g.Sections {
+			row = append(row, orDash(g.Sections[i].Score))
+		}
+		rows = append(rows, append(row, fmt.Sprintf("%.0f s", g.Seconds)))
+	}
+	if err := report.PrintTable(w, header, append(rows, c.averages()...)); err != nil {
+		return err
+	}
+	if err := c.printNotes(w); err != nil {
+		return err
+	}
+	for _, text := range slices.Concat(c.nextSteps(), c.doubtful()) {
+		if _, err := fmt.Fprintf(w, "\n%s\n", text); err != nil {
+			return err
+		}
+	}
+	if c.Board == nil {
+		return nil
+	}
+	return printBoard(c.Board, w)
+}
+
+func orDash(got *float64) string {
+	if got == nil {
+		return "-"
+	}
+	return score.Format(*got)
+}
+
+// averages returns a row with the means and one with the medians of the class. Submissions
+// without a score have no influence on them.
+func (c *Class) averages() [][]string {
+	columns := make([][]float64, 1+len(c.Suite.Sections))
+	for _, g := range c.All() {
+		scores := []*float64{g.Score}
+		for i := range g.Sections {
+			scores = append(scores, g.Sections[i].Score)
+		}
+		for i, score := range scores {
+			if score != nil {
+				columns[i] = append(columns[i], *score)
+			}
+		}
+	}
+	if len(columns[0]) < 2 {
+		return nil
+	}
+	means, medians := []string{"mean", fmt.Sprintf("%d scores", len(columns[0]))}, []string{"median", ""}
+	for _, values := range columns {
+		if len(values) == 0 {
+			means, medians = append(means, "-"), append(medians, "-")
+			continue
+		}
+		slices.Sort(values)
+		sum := 0.0
+		for _, v := range values {
+			sum += v
+		}
+		means = append(means, score.Format(sum/float64(len(values))))
+		medians = append(medians, score.Format((values[(len(values)-1)/2]+values[len(values)/2])/2))
+	}
+	return [][]string{append(means, ""), append(medians, "")}
+}
+
+// printNotes prints the note of each submission that has one.
+func (c *Class) printNotes(w io.Writer) error {
+	widest, handIns := 0, c.handIns()
+	for _, g := range c.shown() {
+		if Note(g) != "" || handIns[g.Submission] != "" {
+			widest = max(widest, len([]rune(escape.Text(g.Submission))))
+		}
+	}
+	first := true
+	for _, g := range c.shown() {
+		note := wording.Joined(handIns[g.Submission], Note(g))
+		if note == "" {
+			continue
+		}
+		if first {
+			fmt.Fprintln(w)
+			first = false
+		}
+		if _, err := fmt.Fprintf(w, " %-*s  %s\n", widest, escape.Text(g.Submission),
+			strings.Join(wording.Wrapped(note, max(wording.Columns-widest-3, 30)), "\n"+strings.Repeat(" ", widest+3))); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// doubtfulFrom is the number of submissions from which an expected value is doubted that
+// none of them has.
+const doubtfulFrom = 3
+
+// doubtful describes expected values that no submission has, although most agree on another
+// one. The expected file may be wrong there.
+func (c *Class) doubtful() []string {
+	type row struct {
+		section, set            int
+		check, target, expected string
+	}
+	type tally struct {
+		met    bool
+		actual map[string]int // submissions
+	}
+	rows := map[row]*tally{}
+	var order []row
+	graded := make([]int, len(c.Suite.Sections))
+	for _, g := range c.All() {
+		for i := range g.Sections {
+			r := &g.Sections[i]
+			if r.Status != score.Graded || len(r.Runs) == 0 || r.Expected != c.Suite.Sections[i].Expected {
+				continue
+			}
+			graded[i]++
+			for _, set := range r.Runs[0].Sets {
+				for _, x := range set.Checks {
+					if x.Source != check.SourceExpected || x.Verdict == check.Unknown {
+						continue
+					}
+					key := row{i, set.Set, x.Check, x.Target, x.Expected}
+					if rows[key] == nil {
+						rows[key] = &tally{actual: map[string]int{}}
+						order = append(order, key)
+					}
+					rows[key].met = rows[key].met || x.Verdict == check.Pass
+					rows[key].actual[x.Actual]++
+				}
+			}
+		}
+	}
+	var list []string
+	for _, key := range order {
+		for actual, n := range rows[key].actual {
+			if rows[key].met || n < doubtfulFrom || 2*n <= graded[key.section] {
+				continue
+			}
+			list = append(list, fmt.Sprintf("%s, set %d: no submission has the expected %s %s = %s; %d of %d have %s.\nIf the expected file is wrong, correct it and give the same command again: it checks\nthe stored runs, and runs nothing.",
+				c.Suite.Sections[key.section].Name, key.set, key.check, key.target, key.expected, n, graded[key.section], escape.Text(actual)))
+		}
+	}
+	return list
+}
+
+func printBoard(b *score.Board, w io.Writer) error {
+	fmt.Fprintf(w, "\nLeaderboard: %s in %s, mean and 95 %% interval; submissions that cannot be distinguished share a rank\n", score.MeasureName(b.Measure, b.Kind), b.Section)
+	machines := b.Machines
+	if machines == nil {
+		machines = []string{""}
+	} else {
+		fmt.Fprintln(w, "They were measured on different machines, and are compared only on machines of the same kind:")
+	}
+	for _, machine := range machines {
+		var rows [][]string
+		for _, r := range b.Rows {
+			if b.Machines != nil && r.Machine != machine {
+				continue
+			}
+			rows = append(rows, []string{strconv.Itoa(r.Rank), r.Pseudonym, score.Quantity(b.Measure, score.Tenth(r.Mean)),
+				score.Quantity(b.Measure, score.Tenth(r.Low)) + " to " + score.Quantity(b.Measure, score.Tenth(r.High)), strconv.Itoa(r.Runs)})
+		}
+		if len(rows) == 0 {
+			continue
+		}
+		if b.Machines != nil {
+			fmt.Fprintf(w, "\n%s\n", cmp.Or(machine, "unknown machine"))
+		}
+		if err := report.PrintTable(w, []string{">Rank", "Pseudonym", ">Mean", "Interval", ">Runs"}, rows); err != nil {
+			return err
+		}
+	}
+	_, err := fmt.Fprintf(w, "%d of %d graded submissions passed every section and are listed\n", len(b.Rows), len(b.Rows)+b.Incorrect)
+	return err
+}
+
+// nextSteps says once for each cause what staff can do.
+func (c *Class) nextSteps() []string {
+	counts := map[score.Review]int{}
+	for _, g := range c.shown() {
+		if r := g.Review(); r != nil {
+			counts[*r.Review]++
+		}
+	}
+	var steps []string
+	for review, n := range counts {
+		steps = append(steps, fmt.Sprintf("%d without a score, because %s.\n%s", n, review.Cause, strings.Join(wording.Wrapped(review.Next, wording.Columns), "\n")))
+	}
+	slices.Sort(steps)
+	return steps
+}

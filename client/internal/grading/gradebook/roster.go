@@ -1,0 +1,183 @@
+package gradebook
+
+import (
+	"bytes"
+	"cmp"
+	"encoding/csv"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io"
+	"io/fs"
+	"os"
+	"path/filepath"
+	"strconv"
+
+	"github.com/gocarina/gocsv"
+
+	"paxbank/client/internal/grading/disk"
+	"paxbank/client/internal/grading/score"
+	"paxbank/client/internal/grading/store"
+	"paxbank/client/internal/grading/suite"
+	"paxbank/client/internal/grading/wording"
+	"paxbank/client/internal/roster"
+	"paxbank/client/plan"
+)
+
+// Files of a class that has a roster.
+const (
+	RosterFile    = "roster.csv"
+	MatchesFile   = "roster-matches.csv"
+	ConfirmedFile = "roster-confirmed.yaml"
+	// rosterStateFile and rosterExportFile let every later grading fill the roster again.
+	rosterStateFile  = ".roster.json"
+	rosterExportFile = ".roster-export"
+)
+
+// Roster is how the roster of a class is filled.
+type Roster struct {
+	Export string `json:"export"` // absolute path
+	Key    string `json:"key"`
+	Column string `json:"column"`
+	// Written is a hash of RosterFile, which shows whether a person has changed it since.
+	Written string `json:"written"`
+
+	data          []byte // of the export
+	given         bool   // by this command
+	confirmations map[string][]string
+	// filled and matches are the result of the last filling.
+	filled  *roster.Roster
+	matches []roster.Match
+	notes   []string
+}
+
+// ReadRoster reads the table that a course site has exported.
+func ReadRoster(s *suite.Suite, export, key, column string) (*Roster, error) {
+	r := &Roster{Export: disk.Abs(export), Key: cmp.Or(key, roster.DefaultKey), Column: cmp.Or(column, s.Name), given: true}
+	var err error
+	if r.data, err = plan.ReadFile(export, roster.MaxBytes); err != nil {
+		return nil, fmt.Errorf("%s cannot be read: %w", export, err)
+	}
+	_, err = r.parse(s)
+	return r, err
+}
+
+func (r *Roster) parse(s *suite.Suite) (*roster.Roster, error) {
+	return roster.Parse(disk.Shown(r.Export), r.data, roster.Options{Key: r.Key, Column: r.Column, Max: score.Format(s.Max())})
+}
+
+// OpenRoster takes the roster that was given, or else the one that the class has, if any.
+func (c *Class) OpenRoster(r *Roster, note func(format string, args ...any)) error {
+	stored, path := &Roster{}, filepath.Join(c.Dir, rosterStateFile)
+	data, err := os.ReadFile(path)
+	if err == nil {
+		if err = json.Unmarshal(data, stored); err == nil {
+			stored.data, err = os.ReadFile(filepath.Join(c.Dir, rosterExportFile))
+		}
+	}
+	switch {
+	case r != nil:
+		r.Written = stored.Written
+		if err := disk.Replace(filepath.Join(c.Dir, rosterExportFile), 0o600, disk.Writing(r.data)); err != nil {
+			return err
+		}
+	case err == nil:
+		r = stored
+		if now, err := plan.ReadFile(r.Export, roster.MaxBytes); err == nil && !bytes.Equal(now, r.data) && store.Hash(now) != r.Written {
+			r.notes = append(r.notes, fmt.Sprintf("%s has changed, and is not read again unless --roster names it", disk.Shown(r.Export)))
+		}
+	default:
+		if _, err := os.Stat(filepath.Join(c.Dir, RosterFile)); err == nil {
+			note("%s may be out of date: name the export with --roster once more, and it is kept up to date", disk.Shown(disk.Abs(filepath.Join(c.Dir, RosterFile))))
+		}
+		return nil
+	}
+	r.confirmations, err = readConfirmations(filepath.Join(c.Dir, ConfirmedFile))
+	c.Roster = r
+	return err
+}
+
+// WriteRoster fills the roster with the current scores.
+func (c *Class) WriteRoster() (err error) {
+	r := c.Roster
+	if r == nil {
+		return nil
+	}
+	if r.filled, err = r.parse(c.Suite); err != nil {
+		return errors.Join(err, os.RemoveAll(filepath.Join(c.Dir, RosterFile)))
+	}
+	r.matches = r.filled.Fill(c.forRoster(), roster.Attempts(c.Suite.Attempts), r.confirmations)
+	var filled bytes.Buffer
+	if err := errors.Join(r.filled.Write(&filled), r.keepEdits(c.Dir, filled.Bytes())); err != nil {
+		return err
+	}
+	if err := disk.Replace(filepath.Join(c.Dir, RosterFile), 0o600, disk.Writing(filled.Bytes())); err != nil {
+		return err
+	}
+	r.Written = store.Hash(filled.Bytes())
+	return errors.Join(
+		disk.Replace(filepath.Join(c.Dir, rosterStateFile), 0o600, func(w io.Writer) error { return json.NewEncoder(w).Encode(r) }),
+		disk.Replace(filepath.Join(c.Dir, MatchesFile), 0o600, r.writeMatches))
+}
+
+// forRoster returns the whole class. A shard adds the submissions of the others without scores, since one of them
+// may be a later attempt or have an equal name.
+func (c *Class) forRoster() (all []roster.Submission) {
+	here := map[string]bool{}
+	for _, g := range c.All() {
+		here[g.Submission] = true
+		all = append(all, roster.Submission{Name: g.Submission, Identity: g.Who(), Inferred: g.Identity == nil, Score: score.Text(g.Score)})
+	}
+	for name, id := range c.Elsewhere {
+		if !here[name] {
+			all = append(all, roster.Submission{Name: name, Identity: id})
+		}
+	}
+	return all
+}
+
+// keepEdits moves the roster aside if a person has changed it.
+func (r *Roster) keepEdits(dir string, next []byte) error {
+	path := filepath.Join(dir, RosterFile)
+	data, err := os.ReadFile(path)
+	if err != nil || r.Written == "" || store.Hash(data) == r.Written || bytes.Equal(data, next) {
+		return nil
+	}
+	for n := 1; ; n++ {
+		name := fmt.Sprintf("roster.%d.csv", n)
+		if _, err := os.Lstat(filepath.Join(dir, name)); errors.Is(err, fs.ErrNotExist) {
+			r.notes = append(r.notes, fmt.Sprintf("%s was changed by hand; that version is kept as %s", RosterFile, name))
+			return os.Rename(path, filepath.Join(dir, name))
+		} else if err != nil {
+			return err
+		}
+	}
+}
+
+// matchRow is a row of MatchesFile.
+type matchRow struct {
+	Line       string `csv:"line"`
+	Row        string `csv:"id"`
+	Student    string `csv:"student"`
+	Submission string `csv:"submission"`
+	Status     string `csv:"status"`
+	Score      string `csv:"score"`
+	Before     string `csv:"before"`
+	Late       string `csv:"late"`
+	Reason     string `csv:"reason"`
+}
+
+func (r *Roster) writeMatches(w io.Writer) error {
+	rows := []matchRow{}
+	for _, m := range r.matches {
+		row := matchRow{Row: wording.Cell(m.Row), Student: wording.Cell(m.Student), Submission: wording.Cell(m.Submission), Status: string(m.Status), Score: m.Score, Before: wording.Cell(m.Before), Reason: wording.Cell(m.Reason)}
+		if m.Line > 0 {
+			row.Line = strconv.Itoa(m.Line)
+		}
+		if m.Late {
+			row.Late = "late"
+		}
+		rows = append(rows, row)
+	}
+	return gocsv.MarshalCSV(rows, gocsv.NewSafeCSVWriter(csv.NewWriter(w)))
+}

@@ -1,0 +1,2 @@
+// Package machine measures the machine that grades, and shares it among submissions.
+package machine

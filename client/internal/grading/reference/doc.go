@@ -1,0 +1,2 @@
+// Package reference recognises the reference server and its source, which submissions must not use.
+package reference

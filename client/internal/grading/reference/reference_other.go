@@ -1,0 +1,5 @@
+//go:build !linux
+
+package reference
+
+func Running() bool { return false }

@@ -1,0 +1,267 @@
+package score
+
+import (
+	"bytes"
+	"encoding/json"
+	"slices"
+	"time"
+
+	"paxbank/client/check"
+	"paxbank/client/console"
+	"paxbank/client/internal/identity"
+	"paxbank/client/record"
+	"paxbank/client/report"
+)
+
+// Schema is the version of grade.json. Fields may be added within a version; a change of
+// meaning needs a new one.
+const Schema = "paxbank.grade/1"
+
+// Status is the state of a submission or of one of its sections.
+type Status string
+
+// The statuses. A later grading repeats only Open and Broken sections.
+const (
+	// Graded: the section ran, and its score is final.
+	Graded Status = "graded"
+	// Failed: the submission could not run through its own fault: it was rejected, did
+	// not build, or exceeded its time limit. The score is 0 and final.
+	Failed Status = "failed"
+	// Open: not run yet, because of the budget or an interrupt, or waiting for a Review.
+	Open Status = "not graded"
+	// Broken: the grader failed, not the submission.
+	Broken Status = "grader error"
+)
+
+// Final reports whether the status is final.
+func (s Status) Final() bool { return s == Graded || s == Failed }
+
+// Grade is the content of grade.json: the result of one submission.
+type Grade struct {
+	Schema     string `json:"schema"`
+	Submission string `json:"submission"`
+	Pseudonym  string `json:"pseudonym"`
+	Suite      string `json:"suite"`
+	Status     Status `json:"status"`
+	// Score is nil unless every section has a final score: a submission that was not
+	// graded does not have 0 points.
+	Score *float64 `json:"score"`
+	Max   float64  `json:"max_score"`
+	// Note describes a problem of the submission as a whole. It may quote the
+	// submission's output, with control characters escaped.
+	Note string `json:"note,omitempty"`
+	// Notices are remarks about the submitted files.
+	Notices     []string `json:"notices,omitempty"`
+	Content     string   `json:"content"` // hash of the submitted files
+	Containment string   `json:"containment"`
+	// Factor is how many times slower than the reference this machine is, at least 1.
+	Factor   float64         `json:"machine_factor"`
+	Started  time.Time       `json:"started"`
+	Seconds  float64         `json:"seconds"` // total time, including earlier gradings
+	Build    *Build          `json:"build,omitempty"`
+	Sections []SectionResult `json:"sections"`
+	// Repairs say what was changed in the copy, and which dependencies could not be fetched.
+	Repairs []string `json:"repairs,omitempty"`
+	// Override is set if Score is that of the staff.
+	Override *Override `json:"override,omitempty"`
+	// Identity is whose the submission is. Grades of release a4a8ead and before have none.
+	Identity *Identity `json:"identity,omitempty"`
+	// Sources are all places that the submission was read from, the most recent last.
+	Sources []Source `json:"sources,omitempty"`
+	// Majority says whether a bank that ran by a console needs a majority of its processes. No score depends on it.
+	Majority *console.Majority `json:"majority,omitempty"`
+
+	// Outdated are the sections whose test set has changed since they were graded.
+	Outdated []string `json:"-"`
+}
+
+// Build is the result of building the submission.
+type Build struct {
+	Key     string  `json:"key"` // hash of everything that the build depends on
+	Command string  `json:"command,omitempty"`
+	OK      bool    `json:"ok"`
+	How     string  `json:"how,omitempty"` // how the build ended
+	Seconds float64 `json:"seconds"`
+	Log     string  `json:"log,omitempty"` // file in the submission's results
+}
+
+// SectionResult is the result of one section of the suite.
+type SectionResult struct {
+	Name string `json:"name"`
+	Key  string `json:"key"` // hash of everything that the runs depend on
+	// Inputs and Expected are hashes of the test set with its topologies, and of the
+	// expected file that the runs were checked against.
+	Inputs   string `json:"inputs"`
+	Expected string `json:"expected"`
+	Status   Status `json:"status"`
+	Note     string `json:"note,omitempty"`
+	// Factor by which deadlines and thresholds were extended.
+	Factor float64 `json:"machine_factor"`
+	// Machine is the kind of machine it ran on, or "". What was measured is compared only
+	// within a kind.
+	Machine string `json:"machine,omitempty"`
+	// Verdict over all runs that count, or "" if there are none.
+	Verdict check.Verdict `json:"verdict,omitempty"`
+	// Score is nil unless the status is final and no review is needed.
+	Score      *float64          `json:"score"`
+	Max        float64           `json:"max_score"`
+	Visibility string            `json:"visibility"`
+	Commands   string            `json:"commands,omitempty"` // what students see, as in the suite
+	Passes     string            `json:"passes,omitempty"`
+	Sets       []SetScore        `json:"sets,omitempty"`
+	Thresholds []ThresholdResult `json:"performance,omitempty"`
+	Runs       []SectionRun      `json:"runs,omitempty"`
+	// Console is the description by which the section ran, or "".
+	Console string `json:"console,omitempty"`
+	// Review is set if there is no score until staff have acted.
+	Review *Review `json:"review,omitempty"`
+	// Failure is set if the Review is about a failed build.
+	Failure *Failure `json:"build_failure,omitempty"`
+}
+
+// SetScore is the result of one set over all runs.
+type SetScore struct {
+	Set     int           `json:"set"`
+	Verdict check.Verdict `json:"verdict"`
+	Share   float64       `json:"share"` // of the set's points, from 0 to 1
+	Score   float64       `json:"score"`
+	Max     float64       `json:"max_score"`
+	Note    string        `json:"note,omitempty"` // why points are missing
+	// Run is the position of the run that a report describes, and Passed the number of
+	// runs that passed.
+	Run    int `json:"run"`
+	Passed int `json:"passed"`
+}
+
+// ThresholdResult compares a performance threshold with the measurement.
+type ThresholdResult struct {
+	Threshold string  `json:"threshold"`
+	Value     float64 `json:"value"`
+	Met       bool    `json:"met"`
+	Score     float64 `json:"score"`
+	Max       float64 `json:"max_score"`
+	Note      string  `json:"note,omitempty"`
+}
+
+// SectionRun is one run of a section.
+type SectionRun struct {
+	Dir string `json:"dir"` // in the submission's results
+	// Seed of the random permutation of items and sets. Set if the section is
+	// randomised.
+	Seed    string  `json:"seed,omitempty"`
+	Order   []int   `json:"set_order,omitempty"`
+	Seconds float64 `json:"seconds"`
+	Note    string  `json:"note,omitempty"`
+	// NodesFailed: nodes could not be started or reached. Sets that did not run for this
+	// reason fail instead of being unknown.
+	NodesFailed bool `json:"nodes_failed,omitempty"`
+	// Reference: the node is the reference server.
+	Reference bool     `json:"reference_server,omitempty"`
+	Sets      []SetRun `json:"sets"`
+	Measured  Measured `json:"measured"`
+	// Confirmations are those of the generated tests that failed.
+	Confirmations []Confirmation `json:"confirmations,omitempty"`
+}
+
+// SetRun is the result of one set in one run.
+type SetRun struct {
+	Set     int           `json:"set"`
+	Verdict check.Verdict `json:"verdict"`
+	Score   float64       `json:"score"` // points of the expected file, or at most 1 without one
+	Max     float64       `json:"max_score"`
+	Note    string        `json:"note,omitempty"` // the first mistake
+	// Reached: a set with mid-flight commands came to its situation.
+	Reached bool `json:"reached,omitempty"`
+	// Causes are the mistakes, the most important first.
+	Causes []report.Finding `json:"causes,omitempty"`
+	// NotJudged is what the verdict does not cover.
+	NotJudged []check.Gap `json:"not_judged,omitempty"`
+	// Earlier are the tries that do not count, since a busy machine explains them.
+	Earlier []record.Try `json:"earlier_tries,omitempty"`
+	// Checks, failed ones first. Their number is limited; see maxChecks.
+	Checks []check.Check `json:"checks,omitempty"`
+}
+
+// Equal reports whether two grades have the same content.
+func (g *Grade) Equal(other *Grade) bool {
+	a, err := json.Marshal(g)
+	b, errOther := json.Marshal(other)
+	return err == nil && errOther == nil && bytes.Equal(a, b)
+}
+
+// Section returns the result of a section, or nil if there is none.
+func (g *Grade) Section(name string) *SectionResult {
+	if g == nil {
+		return nil
+	}
+	for i := range g.Sections {
+		if g.Sections[i].Name == name {
+			return &g.Sections[i]
+		}
+	}
+	return nil
+}
+
+// Failure identifies builds that failed in the same way, so that staff can decide about them together.
+type Failure struct {
+	// Group is a key for the suite's overrides.
+	Group string `json:"group"`
+	// Symptom is what the builds printed, without what differs between submissions.
+	Symptom string `json:"symptom"`
+}
+
+// BuildFailure returns how the build of a submission failed, if that waits for staff, or nil.
+func (g *Grade) BuildFailure() *Failure {
+	for i := range g.Sections {
+		if r := &g.Sections[i]; r.Review != nil && r.Failure != nil {
+			return r.Failure
+		}
+	}
+	return nil
+}
+
+// Confirmation says what came of repeating a generated test that failed.
+type Confirmation struct {
+	Set int `json:"set"`
+	// Reduced is the text of a test set that fails in the same way, or "" if the failure did not happen again.
+	Reduced string `json:"reduced,omitempty"`
+}
+
+// Confirmation returns what came of repeating a set, or nil if that was not done.
+func (r *SectionRun) Confirmation(set int) *Confirmation {
+	if at := slices.IndexFunc(r.Confirmations, func(c Confirmation) bool { return c.Set == set }); at >= 0 {
+		return &r.Confirmations[at]
+	}
+	return nil
+}
+
+// RanReference reports whether the node of a run was the reference server.
+func (g *Grade) RanReference() bool {
+	return slices.ContainsFunc(g.Sections, func(r SectionResult) bool {
+		return slices.ContainsFunc(r.Runs, func(run SectionRun) bool { return run.Reference })
+	})
+}
+
+// Who returns the stored identity, or else what the name says.
+func (g *Grade) Who() identity.Identity {
+	if g.Identity != nil {
+		return *g.Identity
+	}
+	return identity.FromName(g.Submission)
+}
+
+// TimedOut reports whether the result of a run may be due to a timeout.
+func (r *SectionRun) TimedOut() bool {
+	return r.Note != "" || slices.ContainsFunc(r.Sets, func(set SetRun) bool { return set.Verdict == check.Unknown })
+}
+
+// Identity is what a course site's download says about a submission: its site, ids, names, attempt and lateness.
+type Identity = identity.Identity
+
+// Source is a file or folder that a submission was read from.
+type Source struct {
+	Path   string `json:"path"`             // absolute
+	Member string `json:"member,omitempty"` // in the download at Path
+	// Relative is Path as seen from the directory of the class. It stays right if both are moved.
+	Relative string `json:"relative,omitempty"`
+}

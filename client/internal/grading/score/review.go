@@ -1,0 +1,77 @@
+package score
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"paxbank/client/check"
+	"paxbank/client/internal/grading/wording"
+)
+
+// Review says why a section has no score although grading was tried: the cause may not be the student's.
+type Review struct {
+	Cause string `json:"cause"`
+	Next  string `json:"next"` // what staff can do
+}
+
+const supplyDescription = "describe its console with `paxbank describe NAME --suite SUITE`"
+
+// The reviews of a submission that cannot be read or started.
+var (
+	BadArchive     = Review{"its archive cannot be unpacked", "Unpack it into a directory with the submission's name, and grade that."}
+	NoCommands     = Review{"it is not known how to start it", "Give it one paxbank.yaml, or " + supplyDescription + "."}
+	BadDescription = Review{"its console description has errors", "Correct it: " + supplyDescription + "."}
+	BadManifest    = Review{"its manifest has errors", "Correct its paxbank.yaml and grade it again, or set a score in `overrides`."}
+	Elsewhere      = Review{"it has a link and no files", "Download the project into a directory with the submission's name, and grade that."}
+	UnreadOutput   = Review{"its console could not be read", "Read its report. Then " + supplyDescription + ", or set a score in `overrides`."}
+)
+
+// HeldError reports that a submission needs a review.
+type HeldError struct {
+	Review
+	Detail string
+}
+
+func (e *HeldError) Error() string { return e.Cause + ": " + wording.OneLine(e.Detail) }
+
+func (r *SectionResult) Hold(e *HeldError) {
+	r.Status, r.Note, r.Review, r.Runs = Open, e.Error(), &e.Review, nil
+}
+
+// holdUnread withdraws the score of a section that ran by a console, if a set could not be judged. From outside,
+// a description that does not fit looks like a program that hangs. The runs stay until the description changes.
+func (r *SectionResult) holdUnread() {
+	if r.Console == "" {
+		return
+	}
+	r.Review, r.Note = nil, ""
+	var unread []string
+	for _, set := range r.Sets {
+		ran := slices.ContainsFunc(r.Runs[set.Run].Sets, func(run SetRun) bool { return run.Set == set.Set })
+		if set.Verdict == check.Unknown || set.Verdict == check.Fail && !ran {
+			unread = append(unread, fmt.Sprint(set.Set))
+		}
+	}
+	if len(unread) > 0 {
+		r.Note = fmt.Sprintf("%s in set %s; %s of %s points are certain", UnreadOutput.Cause, strings.Join(unread, ", "), Text(r.Score), Format(r.Max))
+		r.Score, r.Review = nil, &UnreadOutput
+	}
+}
+
+// Review returns the first section that waits for staff, or nil.
+func (g *Grade) Review() *SectionResult {
+	for i := range g.Sections {
+		if g.Sections[i].Review != nil && g.Override == nil {
+			return &g.Sections[i]
+		}
+	}
+	return nil
+}
+
+// RejectedError reports that a submission cannot be graded, for a reason of its own.
+type RejectedError struct{ Why string }
+
+func (e *RejectedError) Error() string { return e.Why }
+
+var ReferenceNode = Review{"its node is the reference server", "Check that the suite means to provide it. If not, set a score in `overrides`."}

@@ -1,0 +1,228 @@
+package score
+
+import (
+	"fmt"
+	"math"
+	"slices"
+
+	"paxbank/client/check"
+)
+
+// Rules is what a section of the suite says about points.
+type Rules struct {
+	Points      float64
+	Passes      string
+	Performance []Threshold
+	Sets        []Weight
+	Generated   bool // the sets are generated schedules
+	// Visibility and Commands are only stored with the result.
+	Visibility, Commands string
+}
+
+// Weight has the weight of a set within its section.
+type Weight struct {
+	Number int
+	Max    float64
+}
+
+// Max returns the maximum score of the section.
+func (s *Rules) Max() float64 {
+	max := s.Points
+	for i := range s.Performance {
+		max += s.Performance[i].Points
+	}
+	return Tidy(max)
+}
+
+// Apply calculates the score of a section from its runs. The rule in Passes selects the
+// share of each set. The points of the section are divided in proportion to the points
+// of the sets. Thresholds count only if all sets passed. A set that is missing in a run
+// has no points there.
+func (s *Rules) Apply(r *SectionResult) {
+	r.Max, r.Visibility, r.Commands, r.Passes = s.Max(), s.Visibility, s.Commands, s.Passes
+	r.Sets, r.Thresholds, r.Score, r.Verdict = nil, nil, nil, ""
+	switch r.Status {
+	case Graded:
+	case Failed:
+		r.Score = Points(0)
+		return
+	default:
+		return
+	}
+	var earned, possible float64
+	r.Verdict = check.Pass
+	for _, weight := range s.Sets {
+		set := s.setScore(r.Runs, weight.Number, weight.Max)
+		earned, possible = earned+set.Score, possible+set.Max
+		r.Verdict = maxSeverity(r.Verdict, set.Verdict)
+		r.Sets = append(r.Sets, set)
+	}
+	share := 0.0
+	if possible > 0 {
+		share = earned / possible
+	} else if r.Verdict == check.Pass { // all rows have 0 points
+		share = 1
+	}
+	score := s.Points * share
+	correct := r.Verdict == check.Pass
+	for i := range s.Performance {
+		t := s.threshold(&s.Performance[i], r.Runs, correct, r.Factor)
+		score += t.Score
+		r.Thresholds = append(r.Thresholds, t)
+	}
+	r.Score = Points(score)
+	r.holdUnread()
+	s.holdUnmeasured(r)
+	if s.Generated {
+		r.holdUndecided()
+	}
+}
+
+// attempt is the result of one set in one run.
+type attempt struct {
+	share   float64
+	verdict check.Verdict
+	note    string
+	run     int // position
+}
+
+func (s *Rules) setScore(runs []SectionRun, number int, max float64) SetScore {
+	var all []attempt
+	for i := range runs {
+		o := attempt{0, check.Unknown, "it was not run", i}
+		if runs[i].Note != "" {
+			o.note = runs[i].Note
+		}
+		if runs[i].NodesFailed {
+			o.verdict = check.Fail
+		}
+		for _, set := range runs[i].Sets {
+			if set.Set != number {
+				continue
+			}
+			o = attempt{0, set.Verdict, set.Note, i}
+			switch {
+			case set.Max > 0:
+				o.share = set.Score / set.Max
+			case set.Verdict == check.Pass: // its rows have 0 points
+				o.share = 1
+			}
+		}
+		all = append(all, o)
+	}
+	// Best first; of equal shares, the better verdict first.
+	slices.SortStableFunc(all, func(a, b attempt) int {
+		if a.share != b.share {
+			return int(math.Copysign(1, b.share-a.share))
+		}
+		return severity(a.verdict) - severity(b.verdict)
+	})
+	o := all[map[string]int{PassesAny: 0, PassesMajority: len(all) / 2, PassesAll: len(all) - 1}[s.Passes]]
+	score := SetScore{Set: number, Verdict: o.verdict, Share: Tidy(o.share), Score: Tidy(max * o.share), Max: max, Note: o.note, Run: o.run}
+	for _, a := range all {
+		if a.verdict == check.Pass {
+			score.Passed++
+		}
+	}
+	if score.Passed == len(all) || len(all) == 1 {
+		return score
+	}
+	if o.verdict == check.Pass { // describe a run that did not
+		o = all[slices.IndexFunc(all, func(a attempt) bool { return a.verdict != check.Pass })]
+		score.Run = o.run
+	}
+	score.Note = fmt.Sprintf("passed in %d of %d runs; %s", score.Passed, len(all), o.note)
+	return score
+}
+
+// threshold compares the median of the runs with the threshold.
+func (s *Rules) threshold(t *Threshold, runs []SectionRun, correct bool, factor float64) ThresholdResult {
+	r := ThresholdResult{Threshold: t.String(), Max: t.Points}
+	values := Values(runs, t.Measure, t.Kind)
+	if len(values) > 0 {
+		r.Value = Tidy(values[len(values)/2]) // for an even number the worse of the two
+	}
+	met := len(values) > 0 && compareMeasure(t.Measure, r.Value, t.adjusted(factor)) <= 0
+	switch {
+	case !correct:
+		r.Note = "performance counts only when the section is correct"
+	case !met:
+		r.Note = t.missed(r.Value, len(values) > 0, factor)
+	default:
+		r.Met, r.Score = true, t.Points
+	}
+	return r
+}
+
+// Values returns the values of a measure in all runs that have one, best first.
+func Values(runs []SectionRun, measure, kind string) []float64 {
+	var values []float64
+	for i := range runs {
+		if v, ok := runs[i].Measured.of(measure, kind); ok {
+			values = append(values, v)
+		}
+	}
+	slices.SortFunc(values, func(a, b float64) int { return compareMeasure(measure, a, b) })
+	return values
+}
+
+// severity orders verdicts, pass first.
+func severity(v check.Verdict) int {
+	switch v {
+	case check.Pass:
+		return 0
+	case check.Unknown:
+		return 1
+	}
+	return 2
+}
+
+func maxSeverity(a, b check.Verdict) check.Verdict {
+	if severity(a) > severity(b) {
+		return a
+	}
+	return b
+}
+
+// Total adds up the sections and sets the status of the grade. Without a score of every
+// section there is no total.
+func (g *Grade) Total() {
+	total, complete := 0.0, true
+	g.Max = 0
+	status := Graded
+	failed := len(g.Sections) > 0
+	for i := range g.Sections {
+		r := &g.Sections[i]
+		g.Max += r.Max
+		if r.Score != nil {
+			total += *r.Score
+		} else {
+			complete = false
+		}
+		failed = failed && r.Status == Failed
+		switch {
+		case r.Status == Broken:
+			status = Broken
+		case r.Score == nil && status != Broken:
+			status = Open
+		}
+	}
+	if failed {
+		status = Failed
+	}
+	g.Score, g.Max, g.Status = nil, Tidy(g.Max), status
+	if complete {
+		g.Score = Points(total)
+	}
+	if g.Override != nil {
+		g.Score, g.Status = Points(g.Override.Score), Graded
+	}
+}
+
+// The rules to combine several runs of a section. They select, for each set, one of the
+// shares that the runs achieved.
+const (
+	PassesAll      = "all"      // the lowest share
+	PassesAny      = "any"      // the highest share
+	PassesMajority = "majority" // the median, or the lower of the two middle ones
+)

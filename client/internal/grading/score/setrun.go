@@ -1,0 +1,74 @@
+package score
+
+import (
+	"slices"
+
+	"paxbank/client/check"
+	"paxbank/client/internal/grading/wording"
+	"paxbank/client/record"
+	"paxbank/client/report"
+)
+
+// SetRunOf returns the result of a set for the grade. Text from nodes is escaped, and on
+// one line.
+func SetRunOf(set *record.Set, v *check.SetVerdict) *SetRun {
+	r := &SetRun{Set: v.Set, Verdict: v.Verdict, Score: v.Score, Max: v.MaxScore, Checks: checks(v), NotJudged: v.NotJudged, Reached: set.Reached()}
+	for _, t := range set.Earlier {
+		t.Set, t.Found = nil, slices.Clone(t.Found)
+		for i := range t.Found {
+			f := &t.Found[i]
+			f.Title, f.Command, f.Evidence = wording.OneLine(f.Title), wording.OneLine(f.Command), wording.OneLine(f.Evidence)
+		}
+		r.Earlier = append(r.Earlier, t)
+	}
+	for i, f := range report.Findings(v) {
+		f.Title, f.Command, f.Evidence, f.Rule = wording.OneLine(f.Title), wording.OneLine(f.Command), wording.OneLine(f.Evidence), wording.OneLine(f.Rule)
+		if i == 0 {
+			r.Note = explain(&f)
+		}
+		if i < maxCauses {
+			r.Causes = append(r.Causes, f)
+		}
+	}
+	return r
+}
+
+// The grade has at most maxCauses mistakes of a set, maxChecks checks for each verdict, and
+// about maxCheckBytes of text. The run directory has all checks.
+const (
+	maxCauses     = 10
+	maxChecks     = 50
+	maxCheckBytes = 64 << 10
+)
+
+// checks returns the checks of a set: failed ones first, then unknown ones, then passed
+// ones. Text from nodes is escaped.
+func checks(v *check.SetVerdict) []check.Check {
+	var list []check.Check
+	bytes := 0
+	for _, verdict := range []check.Verdict{check.Fail, check.Unknown, check.Pass} {
+		kept := 0
+		for _, c := range v.Checks {
+			if c.Verdict != verdict || kept == maxChecks || bytes > maxCheckBytes {
+				continue
+			}
+			kept++
+			c.Target, c.Expected, c.Actual, c.Message = wording.OneLine(c.Target), wording.OneLine(c.Expected), wording.OneLine(c.Actual), wording.OneLine(c.Message)
+			c.FirstDifference = wording.OneLine(c.FirstDifference)
+			bytes += len(c.Target) + len(c.Expected) + len(c.Actual) + len(c.Message) + len(c.FirstDifference)
+			list = append(list, c)
+		}
+	}
+	return list
+}
+
+// explain returns a mistake as a note: what is wrong, and where.
+func explain(f *report.Finding) string {
+	switch {
+	case f.Name != "" && f.Place() != "":
+		return f.Title + " (" + f.Place() + ")"
+	case f.Name == "" && f.Evidence != "":
+		return f.Evidence
+	}
+	return f.Title
+}

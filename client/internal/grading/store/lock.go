@@ -1,0 +1,66 @@
+package store
+
+import (
+	"fmt"
+	"os"
+	"path/filepath"
+	"strings"
+
+	"paxbank/client/internal/grading/disk"
+)
+
+// BusyError reports that another process is grading the same class.
+type BusyError struct{ dir string }
+
+func (e *BusyError) Error() string {
+	return fmt.Sprintf("the class in %s is being graded by another process; wait until it has finished, or choose another directory with --results", e.dir)
+}
+
+// Lock excludes other graders from the class until the file is closed or this process
+// exits.
+func Lock(dir string) (*os.File, error) {
+	f, err := os.OpenFile(filepath.Join(dir, ".lock"), os.O_CREATE|os.O_RDWR, 0o600)
+	if err != nil {
+		return nil, fmt.Errorf("the class directory %s cannot be used: %w", dir, disk.Reason(err))
+	}
+	switch taken, err := lockFile(f); {
+	case taken:
+		f.Close()
+		return nil, &BusyError{dir}
+	case err != nil:
+		f.Close()
+		return nil, fmt.Errorf("locking %s: %w", dir, err)
+	}
+	return f, nil
+}
+
+// Unlock releases the class. Closing the file is not sufficient: a process that is being
+// started at this moment has a copy of its descriptor, and with it the lock.
+func Unlock(f *os.File) {
+	unlockFile(f)
+	f.Close()
+}
+
+// NewScratch creates a directory outside of the results, for copies of submissions and
+// the data and logs of their nodes. Its name is stored in the lock file: if this process
+// is killed, the next grader removes the directory.
+func NewScratch(lockFile *os.File) (string, error) {
+	old, err := os.ReadFile(lockFile.Name())
+	if err != nil {
+		return "", err
+	}
+	if dir := string(old); strings.HasPrefix(filepath.Base(dir), disk.ScratchPrefix) {
+		if err := disk.RemoveAll(dir); err != nil {
+			return "", fmt.Errorf("removing the scratch directory of the last grading: %w", err)
+		}
+	}
+	dir, err := os.MkdirTemp("", disk.ScratchPrefix)
+	if err != nil {
+		return "", err
+	}
+	// Submissions may run as another user, who needs access to their files.
+	if err := os.Chmod(dir, 0o711); err != nil {
+		return "", err
+	}
+	return dir, os.WriteFile(lockFile.Name(), []byte(dir), 0o600)
+}

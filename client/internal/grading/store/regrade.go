@@ -1,0 +1,43 @@
+package store
+
+import (
+	"fmt"
+	"path/filepath"
+
+	"paxbank/client/internal/grading/score"
+	"paxbank/client/internal/grading/suite"
+	"paxbank/client/regrade"
+)
+
+// Recheck checks the stored runs of a section against the current expected file. Nothing is
+// run. dir has the results of the submission. After an error the result is unchanged.
+func Recheck(r *score.SectionResult, sec *suite.Section, dir string) error {
+	runs := make([]score.SectionRun, len(r.Runs))
+	for i := range r.Runs {
+		runs[i] = r.Runs[i]
+		run := &runs[i]
+		if len(run.Sets) == 0 { // the nodes did not start, for example
+			continue
+		}
+		stored, err := regrade.Against(filepath.Join(dir, filepath.FromSlash(run.Dir)), sec.Plan)
+		if err != nil {
+			return err
+		}
+		if len(stored.Verdicts) < len(run.Sets) {
+			return fmt.Errorf("%s: the history has %d of %d sets", stored.Dir, len(stored.Verdicts), len(run.Sets))
+		}
+		run.Sets = nil
+		for j := range stored.Verdicts {
+			run.Sets = append(run.Sets, *score.SetRunOf(&stored.Run.Sets[j], &stored.Verdicts[j]))
+		}
+		if sec.Generated != nil {
+			run.Settle()
+		}
+		if _, err := stored.Write(); err != nil {
+			return err
+		}
+	}
+	r.Runs, r.Expected = runs, sec.Expected
+	sec.Score(r)
+	return nil
+}

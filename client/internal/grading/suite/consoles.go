@@ -1,0 +1,146 @@
+package suite
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"time"
+
+	"paxbank/client/internal/grading/disk"
+	"paxbank/client/internal/grading/score"
+	"paxbank/client/internal/grading/variant"
+	"paxbank/client/plan"
+	"paxbank/client/record"
+	"paxbank/client/transcript"
+	"paxbank/client/yamlfile"
+)
+
+// consoles reads which descriptions may replace the suite's way to run a submission.
+func (r *suiteReader) consoles(f yamlfile.Fields, s *Suite) {
+	needsContract := slices.ContainsFunc(s.Sections, func(sec Section) bool { return sec.Randomise || s.Measures(&sec) })
+	// A console shows less than the gRPC contract, so a submission cannot choose it where the suite asks for the contract.
+	s.OwnConsole = s.Console != "" || s.Node == "" && !needsContract
+	r.boolean(f, "own_console", &s.OwnConsole)
+	s.OwnConsoleGiven = f["own_console"] != nil
+	if r.Text(f, "consoles", &s.Consoles); s.Consoles != "" {
+		s.Consoles = r.path(s.Consoles)
+		if _, err := os.ReadDir(s.Consoles); err != nil {
+			r.Bad(f["consoles"].Line, "consoles: the directory %s cannot be read: %v", s.Consoles, disk.Reason(err))
+		}
+	} else if info, err := os.Stat(defaultConsoles(r.Name)); err == nil && info.IsDir() {
+		s.Consoles = defaultConsoles(r.Name)
+	}
+	for i := range s.Sections {
+		sec := &s.Sections[i]
+		sec.Timed = s.Measures(sec)
+		if !sec.Randomise || s.Console == "" && !s.OwnConsole && s.Consoles == "" {
+			continue
+		}
+		if _, err := variant.ForConsole(sec.Plan, 0); err != nil {
+			r.Bad(sec.line, "section %s cannot be randomised for a console: %v", sec.Name, err)
+		}
+	}
+}
+
+// ParseConsole reads a description that must suffice to run a program.
+func ParseConsole(name string, text []byte) (*transcript.Console, error) {
+	c, err := transcript.ParseConsole(name, text)
+	if err == nil && c.Missing() != "" {
+		err = fmt.Errorf("%s: it lacks %s", name, c.Missing())
+	}
+	return c, err
+}
+
+// OwnConsoleNotice begins the notice of a submission that ran by its own description.
+const OwnConsoleNotice = "run by its own console description, "
+
+// WithConsole returns the suite as it applied to a submission that ran by this description.
+func (s *Suite) WithConsole(text string) *Suite {
+	if text == "" || text == s.Console {
+		return s
+	}
+	own := *s
+	own.Console, own.ConsolePath = text, "graded.console.yaml"
+	return &own
+}
+
+// OrderFor returns the order of commands. A console decides it itself, unless the suite or course says otherwise.
+func (s *Section) OrderFor(console bool) string {
+	if console && !s.orderGiven {
+		return record.OrderFree
+	}
+	return s.Order
+}
+
+// consoleSetLimit covers the default deadline of a description, for which a wrong state is awaited.
+const consoleSetLimit = 90 * time.Second
+
+// LimitFor returns the time limit of one run.
+func (s *Section) LimitFor(console bool) time.Duration {
+	if !console || s.limitGiven {
+		return s.Limit
+	}
+	limit := s.Limit + time.Duration(len(s.Plan.Sets))*consoleSetLimit
+	if s.Timed {
+		limit += timingLimit
+	}
+	return limit
+}
+
+// NeedsTestSet holds a randomised section if the description gives the program no test set: it would run its own
+// file, with other items.
+func (s *Section) NeedsTestSet(description string) *score.HeldError {
+	if description == "" || !s.Randomise {
+		return nil
+	}
+	if c, err := transcript.ParseConsole("console", []byte(description)); err == nil && !c.TakesTestSet() {
+		return &score.HeldError{Review: score.BadDescription, Detail: "the section is randomised, and the description gives the program no test set"}
+	}
+	return nil
+}
+
+// ConsolePlan returns the plan of a section whose sets a program can read. One that students may see comes first.
+func (s *Suite) ConsolePlan() (*plan.Plan, error) {
+	var found *plan.Plan
+	for i := range s.Sections {
+		sec := &s.Sections[i]
+		if sec.Generated != nil || slices.ContainsFunc(sec.Plan.Sets, func(set plan.Set) bool { return set.Midflight() }) {
+			continue
+		}
+		if sec.Visibility == "visible" {
+			return sec.Plan, nil
+		}
+		found = cmp.Or(found, sec.Plan)
+	}
+	if found == nil {
+		return nil, errors.New("the suite has only generated sets and mid-flight faults, which no console can run")
+	}
+	return found, nil
+}
+
+// defaultConsoles is the directory of descriptions for a suite without the field `consoles`.
+func defaultConsoles(suite string) string {
+	return strings.TrimSuffix(suite, filepath.Ext(suite)) + ".consoles"
+}
+
+// DescriptionOf returns the file that has, or would have, staff's description of a submission.
+func (s *Suite) DescriptionOf(submission string) string {
+	stem := filepath.Join(cmp.Or(s.Consoles, defaultConsoles(s.Path)), submission)
+	for _, extension := range []string{".yaml", ".yml", ".console.yaml"} {
+		if _, err := os.Lstat(stem + extension); err == nil {
+			return stem + extension
+		}
+	}
+	return stem + ".yaml"
+}
+
+const (
+	// timingLimit is what measuring a console adds to the default limit of a run: a dozen starts of the program.
+	timingLimit = 10 * time.Minute
+	// TimingDir has the generated sets that did not pass, with their output, in the run directory.
+	TimingDir = "speed"
+)

@@ -1,0 +1,66 @@
+package suite
+
+import (
+	"os"
+	"path/filepath"
+	"time"
+
+	"paxbank/client/internal/explore"
+	"paxbank/client/plan"
+	"paxbank/client/yamlfile"
+)
+
+// Generated is the `explore` field of a section: schedules in place of a test set.
+type Generated struct {
+	explore.List
+	ShrinkBudget time.Duration // for each failure
+}
+
+const (
+	// GeneratedFile is the name that the schedules have as a test set.
+	GeneratedFile       = "explore.csv"
+	MaxSchedules        = 1000
+	maxSeed             = 1<<31 - 1
+	defaultShrinkBudget = time.Minute
+	// scheduleLimit covers a schedule that fails, with the runs that confirm it.
+	scheduleLimit = 90 * time.Second
+)
+
+// generated reads the `explore` field of a section.
+func (r *suiteReader) generated(section yamlfile.Fields, s *Section) {
+	n := section["explore"]
+	if n == nil {
+		return
+	}
+	for _, field := range []string{"testset", "sets", "repeats", "passes", "randomise", "performance"} {
+		if other := section[field]; other != nil {
+			r.Bad(other.Line, "`%s` does not apply to a section with `explore`, which runs its own list of schedules once", field)
+		}
+	}
+	before := r.Errors()
+	f := r.Mapping(n, "explore", "schedules", "seed", "restarts", "shrink_budget")
+	if f["schedules"] == nil && r.Errors() == before {
+		r.Bad(n.Line, "explore needs the number of `schedules`, as in {schedules: 20, seed: 7}")
+	}
+	g, seed := &Generated{ShrinkBudget: defaultShrinkBudget}, 1
+	r.Number(f, "schedules", &g.Schedules, 1, MaxSchedules)
+	r.Number(f, "seed", &seed, 0, maxSeed)
+	r.boolean(f, "restarts", &g.Restarts)
+	r.duration(f, "shrink_budget", &g.ShrinkBudget, time.Second, time.Hour)
+	g.Seed = uint64(seed)
+	s.Generated, s.TestSet = g, GeneratedFile
+	s.Limit += time.Duration(g.Schedules) * (scheduleLimit + g.ShrinkBudget)
+}
+
+// ReadPlan reads a test set, or generates it if g is not nil. Files beside the suite have no say in that.
+func ReadPlan(path string, g *Generated, options plan.Options) (*plan.Plan, error) {
+	if g == nil {
+		return options.Read(path)
+	}
+	dir, err := os.MkdirTemp("", "paxbank-schedules-")
+	if err != nil {
+		return nil, err
+	}
+	defer os.RemoveAll(dir)
+	return g.Plan(filepath.Join(dir, GeneratedFile), options)
+}

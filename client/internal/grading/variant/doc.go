@@ -1,0 +1,2 @@
+// Package variant randomises a test set, and gives a record the items of the file back.
+package variant

@@ -1,0 +1,334 @@
+package worker
+
+import (
+	"context"
+	"encoding/csv"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io"
+	"io/fs"
+	"os"
+	"os/signal"
+	"path/filepath"
+	"reflect"
+	"slices"
+	"sync"
+	"syscall"
+	"time"
+
+	"github.com/gocarina/gocsv"
+
+	"paxbank/client/check"
+	"paxbank/client/console"
+	"paxbank/client/harness"
+	"paxbank/client/internal/grading/disk"
+	"paxbank/client/internal/grading/reference"
+	"paxbank/client/internal/grading/score"
+	"paxbank/client/internal/grading/suite"
+	"paxbank/client/internal/grading/variant"
+	"paxbank/client/internal/invoked"
+	"paxbank/client/launch"
+	"paxbank/client/plan"
+	"paxbank/client/record"
+	"paxbank/client/runner"
+	"paxbank/client/sandbox"
+	"paxbank/client/transcript"
+)
+
+// Command is the hidden command that runs this program as the worker of one run.
+// It reads a job from standard input, and exits when that is closed.
+const Command = "__grade"
+
+// Job describes one run of one test set against one submission. It is not passed in the
+// command line or the environment, because nodes could read it there.
+type Job struct {
+	TestSet, Sets string
+	Topology      []string
+	Course        string // as for --course
+	Inputs        string // hash of the input files, to detect changes during grading
+	Command       []string
+	Name          string // the command as written in the suite or manifest
+	Console       string // description of the submission's console, or ""
+	Work          string // copy of the submission, working directory of its nodes
+	Scratch       string // directory for data and logs of the nodes
+	Dir           string // the run directory
+	Order, Fault  string
+	Semantics     string
+	TraceLimit    int // as in package runner
+	Deadline      time.Duration
+	Generated     *suite.Generated // or nil, for the file TestSet
+	Randomise     bool
+	Seed          uint64
+	Policy        *sandbox.Policy
+	Memory        int64   // memory limit of the worker, without its nodes
+	Majority      bool    // try a transfer without a majority, and run no set
+	Timing        *timing // or nil, unless a console is measured after the sets
+	Overlap       bool    // as in package harness
+	// Asks: the worker asks the grader about the other runs, and responder replies.
+	Asks      bool
+	Responder *Responder `json:"-"`
+}
+
+// Event is a message from the worker to the grader. One of its fields is set.
+type Event struct {
+	Progress string
+	Set      *score.SetRun
+	End      *end
+	Question *question
+	// Confirming is the set that is being repeated because it failed, after all have run.
+	Confirming   int
+	Confirmation *score.Confirmation
+}
+
+// end is the result of a run.
+type end struct {
+	Measured score.Measured
+	Order    []int  // order of the sets, if it was randomised
+	Nodes    string // why nodes could not be started or reached
+	Ended    bool   // they ended by themselves, so this was no timeout
+	Error    string // fault of the grader
+	// Reference: the node is the reference server, or its command names that.
+	Reference bool
+	// Containment describes the sandbox of the nodes.
+	Containment string
+	Majority    *console.Majority // if the job asks for it
+}
+
+// Main runs the job on stdin, writes events to stdout and returns the exit code. It
+// executes a randomised variant of the plan in a scratch directory. The run directory,
+// which the nodes cannot read, gets the results with the items of the file.
+func Main(stdin io.Reader, stdout io.Writer) int {
+	ctx, stop := signal.NotifyContext(context.Background(), syscall.SIGTERM, syscall.SIGINT, syscall.SIGHUP)
+	defer stop()
+	ctx, cancel := context.WithCancel(ctx)
+	defer cancel()
+	var j Job
+	in := json.NewDecoder(stdin)
+	if err := in.Decode(&j); err != nil {
+		fmt.Fprintf(os.Stderr, "%s is an internal command of %s grade\n", Command, invoked.Name())
+		return check.ExitUsage
+	}
+	limitMemory(j.Memory)
+	w := &worker{Job: &j, out: json.NewEncoder(stdout)}
+	w.machine = &remoteMachine{send: w.send, ended: ctx.Done(), replies: map[int]chan bool{}}
+	go func() {
+		w.machine.listen(in) // the grader keeps the pipe open until it exits
+		cancel()
+	}()
+	e := w.run(ctx)
+	w.send(Event{End: e})
+	if e.Error != "" {
+		return check.ExitInternal
+	}
+	return check.ExitPass
+}
+
+type worker struct {
+	*Job
+	sending sync.Mutex
+	out     *json.Encoder
+	machine *remoteMachine
+	variant *variant.Variant
+	sent    [][]check.Cause     // by set, as the grader knows them
+	plan    *plan.Plan          // as in the file
+	console *transcript.Console // or nil
+	// reference: a process of the submission was the reference server when the first set ended.
+	reference bool
+}
+
+// send sends an event to the grader. Errors are ignored: if the grader has exited, the
+// worker exits too.
+func (w *worker) send(e Event) {
+	w.sending.Lock()
+	defer w.sending.Unlock()
+	_ = w.out.Encode(e)
+}
+
+func (w *worker) run(ctx context.Context) *end {
+	if w.Console != "" {
+		var err error
+		if w.console, err = transcript.ParseConsole("console", []byte(w.Console)); err != nil {
+			return &end{Error: err.Error()}
+		}
+	}
+	impl := w.implementation()
+	e := &end{Containment: impl.Containment()}
+	failed := func(err error) *end {
+		e.Error = err.Error()
+		return e
+	}
+	options := plan.Options{Topology: w.Topology, Sets: w.Sets, Course: w.Course}
+	p, err := suite.ReadPlan(w.TestSet, w.Generated, options)
+	if err != nil {
+		return failed(err)
+	}
+	if suite.HashInputs(p)+suite.HashExpected(p) != w.Inputs {
+		return failed(fmt.Errorf("%s or one of its files was changed during grading", w.TestSet))
+	}
+	w.plan, w.variant = p, variant.New(p, w.Randomise, w.Seed)
+	if w.Randomise && w.console != nil {
+		if w.variant, err = variant.ForConsole(p, w.Seed); err != nil {
+			return failed(err)
+		}
+	}
+	if err := w.keepPermutation(); err != nil {
+		return failed(err)
+	}
+	// Without a sandbox, nodes inherit the working directory of this process.
+	if err := os.Chdir(w.Work); err != nil {
+		return failed(err)
+	}
+	if w.Majority {
+		return w.tryMajority(ctx)
+	}
+	seen := *w.variant.Plan
+	seen.Path = filepath.Base(w.TestSet)
+	res, err := harness.Run(ctx, &seen, w.options())
+	e.Measured, e.Nodes = score.MeasureRun(res.Run.Sets), res.Run.NodesFailed
+	e.Reference = w.reference || reference.NamedBy(w.Command)
+	for i := range res.Verdicts {
+		if v := &res.Verdicts[i]; i < len(w.sent) && !reflect.DeepEqual(w.sent[i], v.Causes) { // a later set has refuted a diagnosis
+			w.send(Event{Set: score.SetRunOf(&res.Run.Sets[i], v)})
+		}
+	}
+	if w.Randomise {
+		for i := range seen.Sets {
+			e.Order = append(e.Order, seen.Sets[i].Number)
+		}
+	}
+	var nodes *harness.NodesError
+	var ended *launch.EndedError
+	e.Ended = errors.As(err, &ended)
+	if errors.As(err, &nodes) && !disk.MachineFault(err) {
+		err = nil // a fault of the submission
+	}
+	if err = errors.Join(err, w.keepLogs()); err != nil {
+		return failed(err)
+	}
+	if w.Timing != nil && res.Verdict().Verdict == check.Pass {
+		if e.Measured, err = w.measureConsole(ctx); err != nil {
+			return failed(err)
+		}
+	}
+	if w.Generated != nil {
+		if err := w.confirm(ctx, res.Verdicts, options); err != nil {
+			return failed(err)
+		}
+	}
+	return e
+}
+
+func (w *worker) implementation() harness.Implementation {
+	return harness.Implementation{Command: w.Command, Console: w.console, Name: w.Name, Sandbox: w.Policy}
+}
+
+func (w *worker) options() harness.Options {
+	var machine harness.Machine
+	if w.Asks {
+		machine = w.machine
+	}
+	return harness.Options{
+		Implementation: w.implementation(), Overlap: w.Overlap, Machine: machine,
+		Order: w.Order, Fault: w.Fault, Semantics: w.Semantics, Deadline: w.Deadline, TraceLimit: w.TraceLimit, KeepGoing: true,
+		Dir: w.Dir, Scratch: w.Scratch, Restore: w.variant.Restore,
+		Progress: func(text string) { w.send(Event{Progress: text}) },
+		Hooks: harness.Hooks{
+			After: func(_ context.Context, _ *runner.Runner, set *record.Set, v *check.SetVerdict) (harness.Answer, error) {
+				w.reference = w.reference || w.sent == nil && reference.Running()
+				w.sent = append(w.sent, v.Causes)
+				w.send(Event{Set: score.SetRunOf(set, v)})
+				return harness.Go, nil
+			},
+		},
+	}
+}
+
+// renamedItem is a row of items.csv.
+type renamedItem struct {
+	Item int64 `csv:"item"`
+	Sent int64 `csv:"sent as"`
+}
+
+// keepPermutation writes items.csv, because the logs of the nodes contain the permuted items.
+func (w *worker) keepPermutation() error {
+	if !w.Randomise {
+		return nil
+	}
+	named := map[int64]int64{}
+	for _, set := range w.plan.Sets {
+		forward := w.variant.Renamed[set.Number].Forward
+		for _, c := range set.Commands {
+			for _, item := range []int64{c.From, c.To, c.Item} {
+				if to, ok := forward[item]; ok {
+					named[item] = to
+				}
+			}
+		}
+	}
+	rows := []renamedItem{}
+	for item, sent := range named {
+		rows = append(rows, renamedItem{item, sent})
+	}
+	slices.SortFunc(rows, func(a, b renamedItem) int { return int(a.Item - b.Item) })
+	return disk.Replace(filepath.Join(w.Dir, "items.csv"), 0o644, func(out io.Writer) error {
+		return gocsv.MarshalCSV(rows, gocsv.NewSafeCSVWriter(csv.NewWriter(out)))
+	})
+}
+
+// maxLog is how much of a node's log is kept, in bytes from its beginning.
+const maxLog = 4 << 20
+
+// keepLogs copies the logs of the nodes from the scratch directory to the results.
+func (w *worker) keepLogs() error {
+	from, err := os.OpenRoot(filepath.Join(w.Scratch, "nodes"))
+	if errors.Is(err, fs.ErrNotExist) {
+		return nil // no node was started
+	}
+	if err != nil {
+		return err
+	}
+	defer from.Close()
+	logs, err := fs.Glob(from.FS(), "*.log")
+	if err != nil || len(logs) == 0 {
+		return err
+	}
+	to := filepath.Join(w.Dir, "nodes")
+	if err := os.MkdirAll(to, 0o755); err != nil {
+		return err
+	}
+	for _, name := range logs {
+		// The node may have replaced its log by something that is not a file.
+		if info, err := from.Lstat(name); err != nil || !info.Mode().IsRegular() {
+			continue
+		}
+		if err := keepLog(from, name, filepath.Join(to, name)); err != nil {
+			return fmt.Errorf("keeping the nodes' logs: %w", err)
+		}
+	}
+	return nil
+}
+
+func keepLog(from *os.Root, name, to string) (err error) {
+	in, err := from.Open(name)
+	if err != nil {
+		return err
+	}
+	defer in.Close()
+	info, err := in.Stat()
+	if err != nil {
+		return err
+	}
+	out, err := os.Create(to)
+	if err != nil {
+		return err
+	}
+	defer func() { err = errors.Join(err, out.Close()) }()
+	if _, err = io.Copy(out, io.LimitReader(in, maxLog)); err != nil {
+		return err
+	}
+	if left := info.Size() - maxLog; left > 0 {
+		_, err = fmt.Fprintf(out, "\n… (%d more bytes)\n", left)
+	}
+	return err
+}
