@@ -2,6 +2,7 @@ package compat
 
 import (
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 
@@ -11,7 +12,7 @@ import (
 func TestStoredResultsOpen(t *testing.T) {
 	testenv.Need(t, "tar", "gzip")
 	client := filepath.Join(testenv.Programs(t, "client", "server"), "client")
-	for _, release := range []string{"987f075", "b363519", "a4a8ead"} {
+	for _, release := range []string{"987f075", "b363519", "a4a8ead", "043662d0"} {
 		t.Run(release, func(t *testing.T) {
 			t.Parallel()
 			dir := t.TempDir()
@@ -51,6 +52,16 @@ func TestStoredResultsOpen(t *testing.T) {
 			expect(0, "regrade results/a/latest --expected a.expected.csv", "4 of 4")
 			expect(0, "grade --suite suite.yaml")
 			scores("8")
+
+			if slices.Contains([]string{"987f075", "b363519", "a4a8ead"}, release) { // which stored no roster
+				return
+			}
+			for _, line := range []string{"grade --suite lab.yaml", "grade c_young --suite lab.yaml --sandbox none --slow-machine-ok --again"} {
+				expect(0, line)
+				if roster := testenv.ReadFile(t, dir, "results/class/lab/roster.csv"); !strings.Contains(roster, "Cy,young,5") {
+					t.Errorf("%s: the confirmed match has no score:\n%s", line, roster)
+				}
+			}
 		})
 	}
 }

@@ -21,5 +21,16 @@ echo 'build: "false"' >>bob/paxbank.yaml
 ./client run a.csv || [ $? -eq 1 ]
 ./client bench --clusters 1 --nodes-per-cluster 1 --duration 1s --warmup 0s --rate 50
 ./client grade ann bob --suite suite.yaml --sandbox none --slow-machine-ok
+
+# A second class has a roster with a confirmed match, and a console with a saved description.
+echo '1,"(1, 2, 3)",' >c.csv
+printf '%s\n' 'name: Lab' 'course: {bank: {clusters: 1, nodes_per_cluster: 1, items: 9}}' 'sections: [{name: Basics, testset: c.csv, points: 5}]' >lab.yaml
+mkdir c_young lab.consoles
+echo "while printf '> '; read -r line; do echo 'n1: {1: 7, 2: 13}'; done" >c_young/bank.sh
+printf '%s\n' 'start: sh bank.sh {testset}' "prompt: '> '" 'ask: [db]' 'settle: 100ms' >lab.consoles/c_young.yaml
+printf '%s\n' Student,Login,Lab Cy,young, >export.csv
+./client grade c_young --suite lab.yaml --sandbox none --slow-machine-ok --roster export.csv --roster-key Login
+echo 'c_young: young' >>results/class/lab/roster-confirmed.yaml
+./client grade --suite lab.yaml
 # No command reads the pages, and they are large.
-tar -czf "$archive" --owner 0 --group 0 --exclude '*.html' --exclude .lock a.* suite.yaml bob results
+tar -czf "$archive" --owner 0 --group 0 --exclude '*.html' --exclude .lock a.* suite.yaml bob c.csv lab.* c_young export.csv results
