@@ -165,6 +165,8 @@ type run struct {
 	failedSets int          // consecutive sets that could not be run
 	// stuck: with ShortWaits, the bank has failed a set without coming to rest.
 	stuck atomic.Bool
+	// conduct is that of the last verdict that has one. Sets that run ahead read it.
+	conduct atomic.Pointer[record.Conduct]
 	// recorder writes the run directory.
 	recorder *report.Recorder
 	// unwritten: the results of a set could not be written, and the error says so.

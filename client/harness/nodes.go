@@ -40,7 +40,14 @@ func (x *nodeSource) execute(ctx context.Context, i int) (record.Set, error) {
 	if failed != nil && (!stop || obstacle.Cut && set.Obstacle == "") {
 		set.Unfinished = failed.Error()
 	}
+	x.bank.damaged = x.bank.processes != nil && (len(x.bank.processes.Ended()) > 0 || restartFailed(&set))
 	return set, failed
+}
+
+// restartFailed reports whether a node that was killed in a set may not have come back from its disk.
+func restartFailed(set *record.Set) bool {
+	kills := set.Fault == record.FaultKill || set.Set.Midflight()
+	return kills && slices.ContainsFunc(set.Problems, func(p record.Problem) bool { return p.Kind == record.NotExecuted })
 }
 
 func (x *nodeSource) shared() sharing { return unshared }
@@ -82,6 +89,8 @@ type bank struct {
 	nodes     *session.Nodes
 	runner    *runner.Runner
 	startup   time.Duration // how long the processes took to start
+	// damaged: the last set has left a node that does not run, perhaps because of what is on its disk.
+	damaged bool
 }
 
 // open starts or connects to nodes with the topology of a set, unless they are running
@@ -152,12 +161,11 @@ func (x *nodeSource) cuts() bool {
 	})
 }
 
-// mustRestart reports whether the processes have to be replaced because the last set
-// could not be run on them. (The runner itself restarts processes that exited.) Nodes
-// that were not started here are not replaced, and neither are nodes whose state has to
-// be kept.
+// mustRestart reports whether the processes have to be replaced, because the last set could not be run on
+// them or has damaged one. A fresh set must not pay for that. Nodes that were not started here are not
+// replaced, and neither are nodes whose state has to be kept.
 func (x *nodeSource) mustRestart() bool {
-	return x.bank.processes != nil && x.failedSets > 0 && !x.plan.KeepState
+	return x.bank.processes != nil && (x.failedSets > 0 || x.bank.damaged) && !x.plan.KeepState
 }
 
 func (x *nodeSource) stop() {

@@ -130,7 +130,7 @@ func (o *overlap) execute(ctx context.Context, g *group, i int) {
 				o.tries[i] = t
 			}
 			o.ended = o.ended || endsOverlap(t)
-			if t.failed != nil {
+			if t.failed != nil || g.bank.damaged {
 				g.stop()
 			}
 		}

@@ -171,7 +171,7 @@ func (x *run) tryOn(ctx context.Context, s source, i int) *try {
 		set.Unfinished = record.Interrupted
 	}
 	set.Semantics, set.Rules = x.Semantics, x.plan.Rules
-	t := &try{set: x.Restore(&set), failed: failed, sharing: s.shared()}
+	t := &try{set: *x.withConduct(new(x.Restore(&set))), failed: failed, sharing: s.shared()}
 	t.verdict = cause.Judge(&t.set, x.plan.Expected)
 	if x.ShortWaits && cause.StayedStuck(&t.set, &t.verdict) {
 		x.stuck.Store(true)
@@ -180,16 +180,24 @@ func (x *run) tryOn(ctx context.Context, s source, i int) *try {
 }
 
 // assess tells a source whether more time can change the verdict of what it has read so far.
-func (x *run) assess(reading *record.Set) judge.Reading { return judge.Read(reading, nil) }
+func (x *run) assess(reading *record.Set) judge.Reading {
+	return judge.Read(x.withConduct(reading), nil)
+}
 
 // verdict tells a source what the record of a set will be judged.
 func (x *run) verdict(set *record.Set) judge.Reading {
-	return judge.Read(new(x.Restore(set)), x.plan.Expected)
+	return judge.Read(x.withConduct(new(x.Restore(set))), x.plan.Expected)
 }
+
+// withConduct returns a record with what the console has shown in the sets that count so far.
+func (x *run) withConduct(set *record.Set) *record.Set { return judge.With(x.conduct.Load(), set) }
 
 // add appends the try that counts to the result.
 func (x *run) add(t *try) {
 	x.res.Run.Sets, x.res.Verdicts = append(x.res.Run.Sets, t.set), append(x.res.Verdicts, t.verdict)
+	if t.verdict.Conduct != nil {
+		x.conduct.Store(t.verdict.Conduct)
+	}
 	cause.Weigh(x.res.Run.Sets, x.plan.Expected, x.res.Verdicts)
 }
 

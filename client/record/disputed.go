@@ -7,9 +7,11 @@ import (
 	"paxbank/client/testset"
 )
 
-// Undisputed returns the set as it is to be judged. A mistake counts once: items on which replicas
-// disagreed after an earlier set are left out, unless this set or its expected rows name them.
-func (s *Set) Undisputed(expected []testset.Expectation) *Set {
+// Unjudged returns the Disputed items that neither the set nor its expected rows name.
+func (s *Set) Unjudged(expected []testset.Expectation) map[int64]bool {
+	if len(s.Disputed) == 0 {
+		return nil
+	}
 	old := map[int64]bool{}
 	for _, item := range s.Disputed {
 		old[item] = true
@@ -31,6 +33,12 @@ func (s *Set) Undisputed(expected []testset.Expectation) *Set {
 			delete(old, expected[i].Item)
 		}
 	}
+	return old
+}
+
+// Undisputed returns the set as it is to be judged. A mistake counts once, so the Unjudged items are left out.
+func (s *Set) Undisputed(expected []testset.Expectation) *Set {
+	old := s.Unjudged(expected)
 	if len(old) == 0 || s.Semantics != SemanticsCourse {
 		return s
 	}

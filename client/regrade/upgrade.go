@@ -40,5 +40,5 @@ func (r *Regrade) upgrade() {
 // lagsUnchecked reports whether nodes begin a set with other balances than their cluster, and the record does
 // not say what follows from that.
 func lagsUnchecked(s *record.Set) bool {
-	return len(s.Console.Stale) > 0 && s.Console.NeverHad == nil && s.Deviations == nil
+	return len(s.Console.Stale) > 0 && (s.Console.Passed == nil || s.Console.NeverHad == nil && s.Deviations == nil)
 }

@@ -21,6 +21,7 @@ type Carry struct {
 	// past are the sets since a node began to lag. pastUnknown: they are too many, or one has no witness.
 	past        []*record.Set
 	pastUnknown bool
+	passed      map[int64][2]int64 // as in record.Console
 }
 
 // Pending returns the transfers of earlier sets that may still commit.
@@ -55,7 +56,7 @@ func (k *Carry) Begin(set *record.Set) {
 			}
 		}
 	}
-	set.Deviations, set.Console.NeverHad = nil, k.neverHad(set)
+	set.Deviations, set.Console.NeverHad, set.Console.Passed = nil, k.neverHad(set), maps.Clone(k.passed)
 	for node, spans := range k.stale {
 		for item, span := range spans {
 			if k.disputed[item] && span[0] == span[1] && k.deviated[node][item] {
@@ -124,7 +125,7 @@ func (k *Carry) End(set *record.Set) {
 		}
 		k.lag(all, s.hypothesis, item, span)
 	}
-	k.remember(asJudged(set, nil), explained)
+	k.remember(asJudged(set, nil), explained, reach)
 }
 
 // plainest returns a solution without late commits if one passes, and else the best.

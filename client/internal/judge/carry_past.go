@@ -17,11 +17,20 @@ import (
 const maxPast = 12
 
 // remember keeps a set for as long as a node may still show a state from it. explained: it has a witness.
-func (k *Carry) remember(set *record.Set, explained bool) {
+// reach has the lowest and the highest balance that its items can have had.
+func (k *Carry) remember(set *record.Set, explained bool, reach map[int64][2]int64) {
 	if !slices.ContainsFunc(slices.Collect(maps.Values(k.stale)), func(spans map[int64][2]int64) bool { return len(spans) > 0 }) {
-		k.past, k.pastUnknown = nil, false
+		k.past, k.pastUnknown, k.passed = nil, false, nil
 		return
 	}
+	for item, before := range k.passed {
+		now, named := reach[item]
+		if !named {
+			now = before
+		}
+		reach[item] = [2]int64{min(before[0], now[0]), max(before[1], now[1])}
+	}
+	k.passed = reach
 	kept, console := *set, *set.Console
 	console.Balances, kept.Console = slices.Clone(console.Balances), &console
 	if k.past = append(slices.Clip(k.past), &kept); !explained || len(k.past) > maxPast {

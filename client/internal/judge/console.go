@@ -35,6 +35,9 @@ func (j *judgement) consoleFindings() []finding {
 		return append(out, *notComparable("the oracle cannot evaluate the set: %v", err))
 	}
 	j.printed = p
+	if p.best.distance == 0 {
+		p.best.cancelled = p.cancelling(p.best)
+	}
 	j.coverBalances(p)
 	out = slices.Concat(out, p.verdict(stopped), j.answerFindings(p))
 	for i := range rows {

@@ -74,7 +74,8 @@ func (v *evidence) underWay(h *hypothesis) bool {
 			span, named := spans[b.Item]
 			moving := named && o.Until > 0 && span[0] <= b.Value && b.Value <= span[1] &&
 				(lags || addsUp(touching[b.Item], b.Item, b.Value-v.start(b.Item), o.Until))
-			if !moving && b.Value != v.start(b.Item) && !v.stale(node, b.Item, b.Value) {
+			catchingUp := lags && v.passed(b.Item, b.Value)
+			if !moving && !catchingUp && b.Value != v.start(b.Item) && !v.stale(node, b.Item, b.Value) {
 				return false
 			}
 		}

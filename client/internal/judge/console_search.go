@@ -15,8 +15,6 @@ type printed struct {
 	*record.Console
 	*evidence
 	best *solution
-	// leadersBack: the set is taken to end with the return of the nodes that LF stopped.
-	leadersBack bool
 }
 
 // expectPrinted predicts a set that was run with a console. Which leaders failed is not known.
@@ -53,7 +51,8 @@ func searchPrinted(set *record.Set, solve func(*evidence) *solution) (*printed, 
 	if err != nil {
 		return nil, err
 	}
-	back.best, back.leadersBack = solve(back.evidence), true
+	back.leadersBackAfter = p.e.Batches()
+	back.best = solve(back.evidence)
 	if back.best.distance < p.best.distance || back.best.distance == p.best.distance && p.allEqual() {
 		return back, nil
 	}

@@ -5,7 +5,6 @@ import (
 	"slices"
 	"strconv"
 
-	"paxbank/client/record"
 	"paxbank/client/testset"
 )
 
@@ -72,7 +71,7 @@ var gapTexts = map[gapKind]gapText{
 	gapReadPattern: {"read", "reads",
 		"the answers were not looked for", "add `read` to the description of the console, and to its `type` if it has one"},
 	gapReadsUnanswered: {"read without an answer", "reads without an answer",
-		"there was no majority", "let `read` also match what the program prints when it has no balance"},
+		"none was required", "let `read` also match what the program prints when it has no balance"},
 	gapReadsUnattributed: {"read", "reads",
 		"the answers to equal reads cannot be told apart", "read an item once in a set"},
 	gapReplicas: {"replica", "replicas",
@@ -80,7 +79,7 @@ var gapTexts = map[gapKind]gapText{
 	gapReplicasDown: {"replica", "replicas",
 		"the console showed no balances of a node that was down", ""},
 	gapViews: {"check of views", "checks of views",
-		"nobody asked for them", "a console needs `view` and a command in `ask`, and nodes need Inspect.Views"},
+		"the program was not asked for them, or does not offer them", "a console needs `view` and a command in `ask`, and nodes need Inspect.Views"},
 	gapRows: {"row of the expected file", "rows of the expected file",
 		"a console shows only balances and views", "the others need the contract or an adapter"},
 	gapLeaderStop: {"LF", "LFs",
@@ -96,7 +95,7 @@ var gapTexts = map[gapKind]gapText{
 	gapReplication: {"check of replication", "checks of replication",
 		"not all messages between the nodes could be seen; let the nodes use the addresses of Configure", ""},
 	gapReasons: {"refusal", "refusals",
-		"after a timeout, their reasons are checked only one by one", "repeat the set on an idle machine"},
+		"after a timeout or another problem of the run, their reasons are checked only one by one", "repeat the set on an idle machine"},
 	gapLocked: {"transfer", "transfers",
 		"locks excuse the others", "`min_committed` in a course file requires a share"},
 	gapDisputed: {"item", "items",
@@ -135,11 +134,9 @@ func (g Gap) ForStudents() Gap {
 	return g
 }
 
-// Doubtful reports whether a bank that ignores the commands in question would have passed too. Staff should
-// look at such a pass.
-func (g Gap) Doubtful() bool {
-	return gapKind(g.Kind) == gapLeaderStop || gapKind(g.Kind) == gapCancelling
-}
+// Doubtful reports whether the bank may have ignored a command that other banks show. Staff should look at
+// such a pass.
+func (g Gap) Doubtful() bool { return gapKind(g.Kind) == gapLeaderStop }
 
 // NotConfirmed is the gap of a generated test whose failure is void.
 func NotConfirmed() Gap { return newGap(omission{kind: gapNotConfirmed, count: 1}) }
@@ -171,6 +168,11 @@ func Gaps(sets []SetVerdict) (all []Gap) {
 		}
 	}
 	return all
+}
+
+// coverDisputed notes the items that are left out because an earlier set has paid for them.
+func (j *judgement) coverDisputed(expected []testset.Expectation) {
+	j.skip(gapDisputed, len(j.set.Unjudged(expected)))
 }
 
 // coverNodes notes what the findings of a set on nodes leave out.
@@ -216,10 +218,14 @@ func (j *judgement) coverBalances(p *printed) {
 		c, _ := p.e.Cluster(item)
 		used[c] = true
 	}
-	silent, moved, movesItems := 0, 0, p.movesItems()
+	silent, down, moved, movesItems := 0, 0, 0, p.movesItems()
 	for _, r := range p.best.replicas {
-		if r.ID != "" && used[r.cluster] && len(p.byNode[r.ID]) == 0 {
+		switch {
+		case r.ID == "" || !used[r.cluster] || len(p.byNode[r.ID]) > 0:
+		case r.Live:
 			silent++
+		default:
+			down++
 		}
 	}
 	for i := range p.balances {
@@ -230,21 +236,10 @@ func (j *judgement) coverBalances(p *printed) {
 		}
 	}
 	j.skip(gapReplicas, silent)
+	j.skip(gapReplicasDown, down)
 	j.skip(gapMoved, moved)
-	if p.leadersBack {
-		j.skip(gapLeaderStop, leaderFailures(j.set))
-	}
 }
 
 func (v *evidence) movesItems() bool {
 	return slices.ContainsFunc(v.commands, func(c testset.Command) bool { return c.Kind == testset.Move || c.Kind == testset.Reshard })
-}
-
-func leaderFailures(set *record.Set) (n int) {
-	for i := range set.Set.Commands {
-		if set.Set.Commands[i].Kind == testset.LeaderFail {
-			n++
-		}
-	}
-	return n
 }

@@ -32,8 +32,9 @@ func TestAVerdictSaysWhatItLeavesOut(t *testing.T) {
 		"equal reads":            {"(1) (1,2,1) (1) || 1=9 2=11", pattern(outcome.Value, outcome.Value), "pass 2 reads-not-attributed"},
 		"one of two answers":     {"(1) (1,2,1) (1) || 1=9 2=11", pattern(outcome.Value), "unknown"},
 		"only refusals":          {"(1) (1) || 1=10", pattern(outcome.Failed, outcome.Failed, outcome.Failed), "fail"},
-		"a silent node":          {"F(n3) (1,2,1) || 1=9/9/- 2=11/11/-", nil, "pass 1 replicas-not-shown"},
-		"the leader is back":     {"(3,4,1) LF (1,2,1) || 1=9 2=11 3=9 4=11", func(s *record.Set) { s.NoViews = true }, "pass 1 leader-stop-not-shown 1 views-not-shown"},
+		"a silent node":          {"F(n3) (1,2,1) || 1=9/9/- 2=11/11/-", nil, "pass 1 down-replicas-not-shown"},
+		"one node is shown":      {"(1,2,1) || 1=9/-/- 2=11/-/-", func(s *record.Set) { s.Console.OneReplica = true }, "pass 2 replicas-not-shown"},
+		"the leader is back":     {"(3,4,1) LF (1,2,1) || 1=9 2=11 3=9 4=11", func(s *record.Set) { s.NoViews = true }, "pass 1 views-not-shown 1 leader-stop-not-shown"},
 		"a set that did not run": {"(1,2,1) ||", func(s *record.Set) { s.Skipped = true }, "unknown 1 sets-not-run"},
 	} {
 		set := shownSet(t, outcome.Rules{}, c.set)

@@ -65,6 +65,7 @@
 //	prediction*.go   outcomes and balances compared with the oracle's
 //	expected.go      rows of the expected file
 //	console*.go      sets that were run with the submission's own console
+//	                 console_cancel.go and console_leader.go: what their balances cannot show
 //	witness*.go      the search for one execution, and why there is none
 //	carry*.go        what a console's set leaves to the next
 //	cause*.go        the mistakes that explain findings; cause_mistakes.go lists them

@@ -22,7 +22,7 @@ func Judge(set *record.Set, expected []testset.Expectation) SetVerdict {
 func Run(sets []record.Set, expected []testset.Expectation) []SetVerdict {
 	var verdicts []SetVerdict
 	for i := range sets {
-		verdicts = append(verdicts, Judge(&sets[i], expected))
+		verdicts = append(verdicts, Judge(After(verdicts, &sets[i]), expected))
 		Weigh(sets[:i+1], expected, verdicts)
 	}
 	return verdicts
@@ -110,11 +110,7 @@ func examine(set *record.Set, expected []testset.Expectation, history int) *judg
 	case set.Console != nil && set.Console.Doubt != "":
 		j.findings = whole(kindDescription, Unknown, "balances that can be judged", "none", set.Console.Doubt)
 	case set.Console != nil:
-		j.findings = j.consoleFindings()
-		j.coverRows(expected)
-		if j.printed != nil && lockAborts(set) && verdictOf(j.findings) == Pass {
-			j.judgeContention(j.printed.contention())
-		}
+		j.examineConsole(expected)
 	default:
 		j.examineNodes(history)
 	}
@@ -123,11 +119,43 @@ func examine(set *record.Set, expected []testset.Expectation, history int) *judg
 		j.applyLocalExecution()
 	}
 	if ran && set.Semantics == record.SemanticsCourse {
-		j.skip(gapDisputed, len(set.Disputed))
+		j.coverDisputed(expected)
 	}
 	arrange(j.findings)
 	j.verdict = verdictOf(j.findings)
 	return j
+}
+
+// examineConsole makes the findings of a set that ran with the submission's own console.
+func (j *judgement) examineConsole(expected []testset.Expectation) {
+	j.findings = j.consoleFindings()
+	j.coverRows(expected)
+	passes := func() bool { return j.printed != nil && verdictOf(j.findings) == Pass }
+	if passes() && lockAborts(j.set) {
+		j.judgeContention(j.printed.contention())
+	}
+	if passes() {
+		j.judgeCancelling()
+	}
+	if passes() {
+		j.judgeLeaderStops()
+	}
+	if deadline := j.set.Console.Outlasted; deadline > 0 && passes() {
+		late := found(kindProblem, Pass, words("within %s", deadline), words("later"), "the set took longer than its `deadline` of %s", deadline)
+		late.remark = true
+		j.findings = append(j.findings, late.titled("set %d", j.set.Set.Number))
+	}
+}
+
+// withdraw makes a pass unknown. The rows of the expected file rest on the same evidence, so they earn nothing.
+func (j *judgement) withdraw(reason finding) {
+	j.findings = slices.DeleteFunc(j.findings, func(f finding) bool { return f.kind == kindWitness })
+	j.findings = slices.Insert(j.findings, 0, reason)
+	for i := range j.findings {
+		if f := &j.findings[i]; f.row != nil {
+			f.unknown("the balances do not show that the set was run as written")
+		}
+	}
 }
 
 // examineNodes makes the findings of a set that ran on nodes which serve the contract.
@@ -154,7 +182,7 @@ func (j *judgement) examineNodes(history int) {
 
 // report returns the judgement with its text, without causes.
 func (j *judgement) report() SetVerdict {
-	v := SetVerdict{Set: j.set.Set.Number, Skipped: j.set.Skipped, Verdict: j.verdict}
+	v := SetVerdict{Set: j.set.Set.Number, Skipped: j.set.Skipped, Verdict: j.verdict, Conduct: j.conduct()}
 	score, most := j.points()
 	v.Score, v.MaxScore = roundPoints(score), roundPoints(most)
 	for i := range j.findings {

@@ -36,6 +36,9 @@ type wording struct {
 	rule       string // of the protocol, which was broken
 }
 
+// quoted returns a line of a program's output, as the quote of a wording.
+func quoted(text string) phrase { return say("; the program printed: %s", text) }
+
 // add continues the message.
 func (w *wording) add(format string, args ...any) {
 	w.message = say("%s%s", w.message, say(format, args...))

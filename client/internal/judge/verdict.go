@@ -1,5 +1,7 @@
 package judge
 
+import "paxbank/client/record"
+
 // Verdict of a check, a set or a run.
 type Verdict string
 
@@ -64,6 +66,8 @@ type SetVerdict struct {
 	Causes []Cause
 	// NotJudged is what the verdict does not cover.
 	NotJudged []Gap
+	// Conduct is what a console has shown up to the end of this set, or nil.
+	Conduct *record.Conduct `json:"-"`
 }
 
 // Cause is one mistake that explains checks of a set. The JSON names are those of

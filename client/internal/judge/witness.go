@@ -35,6 +35,8 @@ type solution struct {
 	// missing has the items that the witness changes, with the nodes that would have to show that and do not.
 	missing  map[int64][]string
 	compared int // balances
+	// cancelled are the committed transfers that nothing shows to have run. Only a console's pass has them.
+	cancelled map[int]bool
 	// distance orders solutions, the one that explains most first. It is 0 for a pass.
 	distance int
 }
@@ -176,11 +178,17 @@ const maxWitnessed = 400
 
 // witnessCheck shows the witness of a set that passed.
 func (v *evidence) witnessCheck(s *solution) finding {
-	const noMajority = witness.Locked + 1
-	labels := [...]string{witness.Committed: "committed, in this order", witness.NoMoney: "no money", witness.Locked: "locked by another transfer", noMajority: "no majority"}
+	const noMajority, cancels = witness.Locked + 1, witness.Locked + 2
+	labels := [...]string{
+		witness.Committed: "committed, in this order", witness.NoMoney: "no money", witness.Locked: "locked by another transfer",
+		noMajority: "no majority", cancels: "cancel each other",
+	}
 	var lines [len(labels)][]int
 	for _, step := range s.steps {
 		fate := step.Fate
+		if s.cancelled[step.ID] {
+			fate = cancels
+		}
 		if fate == witness.Excused {
 			if fate = witness.Locked; v.retried(s.hypothesis, step.ID) {
 				fate = noMajority
@@ -194,7 +202,11 @@ func (v *evidence) witnessCheck(s *solution) finding {
 			parts = append(parts, labels[fate]+": line "+firstFew(list, maxWitnessed, strconv.Itoa))
 		}
 	}
-	return found(kindWitness, Pass, words(oneExecution), words("%d of %d transfers committed", len(lines[witness.Committed]), len(s.steps)), "%s", strings.Join(parts, "; "))
+	seen := words("%d of %d transfers committed", len(lines[witness.Committed]), len(s.steps))
+	if n := len(lines[cancels]); n > 0 {
+		seen = words("%s, and %d cancel each other", seen, n)
+	}
+	return found(kindWitness, Pass, words(oneExecution), seen, "%s", strings.Join(parts, "; "))
 }
 
 const oneExecution = "one execution that explains all"

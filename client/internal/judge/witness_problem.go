@@ -29,6 +29,8 @@ type evidence struct {
 	// sometime are further balances that the items must have had at some moment.
 	sometime []witness.Balance
 	withheld map[int]bool // commands that are taken not to have committed
+	// leadersBackAfter is the set's own last batch, if the nodes that LF stopped are taken to return after it.
+	leadersBackAfter int
 }
 
 // plenty stands for a balance that is not known.
@@ -242,9 +244,23 @@ func (v *evidence) inherited(r *replica, b *record.Printed) bool {
 		return false
 	case r.Live || r.Until > 0: // it may have learned what another node has
 		_, lags := stale[r.ID]
+		if lags && v.stopped(r) && v.passed(b.Item, b.Balance) { // while it caught up
+			return true
+		}
 		return (lags || r.ID == "") && v.staleIn(r.cluster, b.Item, b.Balance)
 	}
 	return v.stale(r.ID, b.Item, b.Balance)
+}
+
+// stopped reports whether a node is down after the last command of the set.
+func (v *evidence) stopped(r *replica) bool {
+	return !r.Live || v.leadersBackAfter > 0 && r.Returned > v.leadersBackAfter
+}
+
+// passed reports whether an item can have had a balance in the sets that a node has missed.
+func (v *evidence) passed(item, balance int64) bool {
+	span, changed := v.set.Console.Passed[item]
+	return changed && span[0] <= balance && balance <= span[1]
 }
 
 func (v *evidence) stale(node string, item, balance int64) bool {
