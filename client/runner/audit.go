@@ -44,6 +44,9 @@ func (s *setRun) audit(ctx context.Context) {
 	// Those that are not answered in time are read once more.
 	for range 2 {
 		s.readItems(ctx, bound)
+		if s.anyStalled(ctx) {
+			break
+		}
 	}
 	// A bank may write reads to its log, so wait until it is idle again, unless the wait
 	// before already timed out.

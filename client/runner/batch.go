@@ -129,11 +129,16 @@ func (s *setRun) call(ctx context.Context, c *record.Call, keep func(session.Req
 		return
 	}
 	c.Kind = s.kindOf(&c.Command) // items may have moved since the batch began
+	if s.futile(ctx, c) {
+		c.End, c.Outcome, c.Message = c.Start, outcome.Unknown, "not sent: its cluster still has no leader"
+		return
+	}
 	defer s.noteAnswer(c)
 	attempts := 0
 	for try := 1; ; try++ {
 		began := s.now()
 		s.send(ctx, c, keep)
+		s.noteLife(c)
 		attempts += c.Attempts
 		c.Attempts = attempts
 		if try > 1 {
@@ -146,7 +151,7 @@ func (s *setRun) call(ctx context.Context, c *record.Call, keep func(session.Req
 		if try == maxTries {
 			s.hopeless.Store(true)
 		}
-		if s.hopeless.Load() || s.lost() {
+		if s.hopeless.Load() || s.lost() || s.futile(ctx, c) {
 			return
 		}
 		c.Resolved, c.ResolvedAt = false, 0

@@ -159,6 +159,7 @@ func (s *setRun) recover(ctx context.Context, c testset.Command) {
 	s.executed(c, []string{c.Node}, c.Node+" connected")
 	s.setServing(c.Node, true)
 	s.updateRoster(ctx, c.Line) // the cluster may have its majority again
+	s.pardon(ctx)
 	s.returned(ctx, c.Node)
 	s.resolveOpen(ctx)
 	s.awaitIdle(ctx, stallBetween)

@@ -86,6 +86,7 @@ func (s *setRun) awaitElections(ctx context.Context) {
 	}
 	for c, leader := range s.findLeaders(ctx, wanted, startTimeout, "") {
 		s.leaderless[c] = leader == "" && ctx.Err() == nil
+		s.unled[c].Store(s.leaderless[c])
 	}
 }
 
@@ -142,7 +143,11 @@ func (s *setRun) awaitStepDown(ctx context.Context) {
 	if len(nodes) == 0 {
 		return
 	}
-	timedOut := s.await(ctx, stepDownTimeout, func(ctx context.Context) (bool, string) {
+	timeout := stepDownTimeout
+	if s.keepsLeading && s.mayHurry() {
+		timeout = stalledGrace
+	}
+	timedOut := s.await(ctx, timeout, func(ctx context.Context) (bool, string) {
 		for i, st := range s.statuses(ctx, nodes) {
 			if st == nil {
 				return false, statusOf + nodes[i]
@@ -158,6 +163,7 @@ func (s *setRun) awaitStepDown(ctx context.Context) {
 		}
 		return true, ""
 	})
+	s.keepsLeading = timedOut != ""
 	if timedOut != "" {
 		s.problem(record.Problem{Kind: record.NoStepDown, Nodes: nodes}, "%s", timedOut)
 		for _, id := range nodes {

@@ -14,6 +14,9 @@ import (
 // resolve determines the outcome of an unknown command and reports whether it succeeded. c is its
 // call, or nil.
 func (s *setRun) resolve(ctx context.Context, cmd *testset.Command, c *record.Call, q session.Request, timeout time.Duration) bool {
+	if cluster, known := s.topology.Items.Cluster(q.From); known && s.stalled(ctx, cluster) {
+		timeout = min(timeout, s.shortWait())
+	}
 	began := time.Now()
 	r := s.session.Resolve(ctx, q, timeout)
 	if r.Outcome == outcome.Unknown {

@@ -109,6 +109,9 @@ type Options struct {
 	// StaysStuck, when set, reports whether the bank has failed another set without coming to rest.
 	// A set that is stuck too does not repeat its waits then. It is called concurrently.
 	StaysStuck func() bool
+	// KnownWrong, when set, reports whether the bank has failed another set in a way that no delay explains.
+	// A cluster that finds no leader is then waited for only once. It is called concurrently.
+	KnownWrong func() bool
 	// TraceLimit: nodes that can record what they do are asked to in sets of up to this many
 	// commands. Such a set has a trace, also without these nodes. 0: no set.
 	TraceLimit int
@@ -165,6 +168,8 @@ type Runner struct {
 	wantsRoster atomic.Bool
 	// electsLazily: a cluster has needed a stand-in for its leader.
 	electsLazily bool
+	// keepsLeading: the last wait for nodes to notice that their majority is gone has timed out.
+	keepsLeading bool
 	// disputed are the items on which live replicas have disagreed at the end of a set.
 	disputed []int64
 	// killed and frozen are the nodes that mid-flight commands have stopped. Killed ones are in
@@ -344,6 +349,10 @@ type setRun struct {
 	// command. They are not waited for again either.
 	leading    map[string]bool
 	leaderless map[int]bool
+	// unled is set for the leaderless clusters until they execute a command. unanswered: a command to one
+	// of them had no answer.
+	unled      []atomic.Bool
+	unanswered atomic.Bool
 	// restless: a wait until the nodes are idle has timed out in this set, and none has succeeded since.
 	restless bool
 	// unresolved: the same of an attempt to resolve an outcome.
@@ -360,7 +369,10 @@ type setRun struct {
 }
 
 func (r *Runner) newSetRun(res *record.Set) *setRun {
-	return &setRun{Runner: r, res: res, unresponsive: map[string]bool{}, leading: map[string]bool{}, leaderless: map[int]bool{}}
+	return &setRun{
+		Runner: r, res: res, unresponsive: map[string]bool{}, leading: map[string]bool{}, leaderless: map[int]bool{},
+		unled: make([]atomic.Bool, len(r.cluster)), // there are no more clusters than nodes
+	}
 }
 
 func (r *Runner) now() time.Duration { return time.Since(r.opt.Started) }

@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"maps"
 	"slices"
 	"strings"
 	"sync"
@@ -368,5 +369,18 @@ func (s *setRun) awaitRecovered(ctx context.Context, id string) {
 		s.problem(record.Problem{Kind: record.NotCaughtUp, Clusters: []string{s.topology.Clusters[c].ID}, Nodes: []string{id}}, "%s", timedOut)
 	} else {
 		s.note(0, "node %s caught up after %s", id, time.Since(began).Round(time.Millisecond))
+	}
+}
+
+// pardon waits again for the unresponsive nodes that answer now. One of them may be the leader, without
+// which every wait for its cluster would time out.
+func (s *setRun) pardon(ctx context.Context) {
+	ids := slices.Sorted(maps.Keys(s.unresponsive))
+	ctx, cancel := context.WithTimeout(ctx, stallBetween)
+	defer cancel()
+	for i, st := range s.statuses(ctx, ids) {
+		if st != nil {
+			delete(s.unresponsive, ids[i])
+		}
 	}
 }

@@ -1,0 +1,49 @@
+package runner
+
+import (
+	"context"
+	"testing"
+	"time"
+
+	"paxbank/client/outcome"
+	"paxbank/client/record"
+	"paxbank/client/testset"
+)
+
+// The first cluster has found no leader in a whole wait.
+func TestWhenWaitsForAClusterAreShort(t *testing.T) {
+	works := record.Call{Command: transfer(1, 1, 2, 1), Reply: outcome.Reply{Outcome: outcome.Committed}}
+	for name, c := range map[string]struct {
+		electing bool
+		change   func(*setRun)
+		want     bool
+	}{
+		"still no leader":         {true, func(*setRun) {}, true},
+		"it has one now":          {false, func(*setRun) {}, false},
+		"it works without one":    {true, func(s *setRun) { s.noteLife(&works) }, false},
+		"no wait has timed out":   {true, func(s *setRun) { s.unled[0].Store(false) }, false},
+		"the bank may be right":   {true, func(s *setRun) { s.opt.KnownWrong = func() bool { return false } }, false},
+		"all waits are asked for": {true, func(s *setRun) { s.opt.KnownWrong = nil }, false},
+		"later sets depend on it": {true, func(s *setRun) { s.opt.KeepState = true }, false},
+	} {
+		t.Run(name, func(t *testing.T) {
+			b, r := bank(t, Options{KnownWrong: func() bool { return true }})
+			res := run(t, r, testset.Set{Number: 1})
+			b.SetElecting(c.electing, "n1", "n2", "n3")
+			s := r.newSetRun(&res)
+			s.unled[0].Store(true)
+			c.change(s)
+			if s.futile(t.Context(), &works) {
+				t.Error("the first command does not get its deadline")
+			}
+			s.noteLife(&record.Call{Command: works.Command, Reply: outcome.Reply{Outcome: outcome.Unknown}})
+			if s.anyStalled(t.Context()) != c.want || s.futile(t.Context(), &works) != c.want {
+				t.Fatalf("want stalled to be %t", c.want)
+			}
+			never := func(context.Context) (bool, string) { return false, "nothing" }
+			if c.want && s.await(t.Context(), time.Hour, never) == "" {
+				t.Error("a short wait does not say that it timed out")
+			}
+		})
+	}
+}
