@@ -30,7 +30,7 @@ func newGroup(x *run, number int) *group {
 
 // serves reports whether the nodes are running, with the topology of the set at position i.
 func (g *group) serves(i int) bool {
-	return g.bank != nil && !g.bank.damaged && g.bank.planned == g.plan.Sets[i].Topology
+	return g.bank != nil && g.bank.planned == g.plan.Sets[i].Topology
 }
 
 // abandon removes a group that did not start. Its complaints would mislead the reader of the logs.

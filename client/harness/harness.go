@@ -96,8 +96,8 @@ type Options struct {
 	Overlap bool
 	// Machine is needed if a console's run shares the machine with other runs.
 	Machine Machine
-	// ShortWaits: once the bank has failed a set without coming to rest, sets that are stuck too do
-	// not repeat their waits; see runner.Options.StaysStuck.
+	// ShortWaits: once the bank has failed a set in a way that no delay explains, sets that are stuck do
+	// not repeat their waits; see runner.Options.StaysStuck and KnownWrong.
 	ShortWaits bool
 	// Links: the nodes of this repository, too, reach each other through this program, which can
 	// then disturb what they say. All others always do, unless they may be on other machines or
@@ -165,6 +165,8 @@ type run struct {
 	failedSets int          // consecutive sets that could not be run
 	// stuck: with ShortWaits, the bank has failed a set without coming to rest.
 	stuck atomic.Bool
+	// wrong: with ShortWaits, the bank has failed a set in a way that no delay explains.
+	wrong atomic.Bool
 	// conduct is that of the last verdict that has one. Sets that run ahead read it.
 	conduct atomic.Pointer[record.Conduct]
 	// recorder writes the run directory.

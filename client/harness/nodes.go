@@ -40,8 +40,22 @@ func (x *nodeSource) execute(ctx context.Context, i int) (record.Set, error) {
 	if failed != nil && (!stop || obstacle.Cut && set.Obstacle == "") {
 		set.Unfinished = failed.Error()
 	}
+	if _, unusable := errors.AsType[*runner.NodesError](failed); unusable && x.bank.damaged && !x.plan.KeepState {
+		return set, &leftoverError{failed}
+	}
 	x.bank.damaged = x.bank.processes != nil && (len(x.bank.processes.Ended()) > 0 || restartFailed(&set))
 	return set, failed
+}
+
+// leftoverError reports that a fresh set could not begin on what the set before has left, such as a disk from
+// which a node cannot start. The set has not run, and gets new processes.
+type leftoverError struct{ error }
+
+func (e *leftoverError) Unwrap() error { return e.error }
+
+func metLeftovers(t *try) bool {
+	_, met := errors.AsType[*leftoverError](t.failed)
+	return met
 }
 
 // restartFailed reports whether a node that was killed in a set may not have come back from its disk.
@@ -89,7 +103,7 @@ type bank struct {
 	nodes     *session.Nodes
 	runner    *runner.Runner
 	startup   time.Duration // how long the processes took to start
-	// damaged: the last set has left a node that does not run, perhaps because of what is on its disk.
+	// damaged: the last set has left a node that has to be started from its disk, or has failed to.
 	damaged bool
 }
 
@@ -148,8 +162,8 @@ func (x *nodeSource) start(ctx context.Context, t *topology.Topology) error {
 	b.runner, err = runner.New(runner.Options{
 		Render: func(now *record.Set, p testset.Print) string { return report.Table(new(x.Restore(now)), p) },
 		Nodes:  b.nodes, Processes: processes, Links: b.links, Cuts: x.cuts(), Elsewhere: b.elsewhere(), Order: x.Order, Fault: x.Fault, Deadline: x.Deadline,
-		StaysStuck: x.stuck.Load,
-		KeepState:  x.plan.KeepState, KeepGoing: x.KeepGoing, Notice: x.voice.notice, Nudge: x.Semantics == oracle.Course, TraceLimit: x.TraceLimit, Schema: x.Schema.Clone(), Started: x.res.Run.Started, Progress: x.voice.progress,
+		StaysStuck: x.stuck.Load, KnownWrong: x.wrong.Load,
+		KeepState: x.plan.KeepState, KeepGoing: x.KeepGoing, Notice: x.voice.notice, Nudge: x.Semantics == oracle.Course, TraceLimit: x.TraceLimit, Schema: x.Schema.Clone(), Started: x.res.Run.Started, Progress: x.voice.progress,
 	})
 	return err
 }
@@ -161,11 +175,12 @@ func (x *nodeSource) cuts() bool {
 	})
 }
 
-// mustRestart reports whether the processes have to be replaced, because the last set could not be run on
-// them or has damaged one. A fresh set must not pay for that. Nodes that were not started here are not
-// replaced, and neither are nodes whose state has to be kept.
+// mustRestart reports whether the processes have to be replaced because the last set
+// could not be run on them. (The runner itself restarts processes that exited.) Nodes
+// that were not started here are not replaced, and neither are nodes whose state has to
+// be kept.
 func (x *nodeSource) mustRestart() bool {
-	return x.bank.processes != nil && (x.failedSets > 0 || x.bank.damaged) && !x.plan.KeepState
+	return x.bank.processes != nil && x.failedSets > 0 && !x.plan.KeepState
 }
 
 func (x *nodeSource) stop() {

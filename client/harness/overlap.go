@@ -17,6 +17,9 @@ const (
 	// maxAhead bounds how far sets run ahead of the one that is reported next, and so the number
 	// of groups.
 	maxAhead = 16
+	// maxMidflight bounds the sets that run at a time when one with mid-flight commands starts. Its faults
+	// miss their moment on a loaded machine.
+	maxMidflight = 3
 	// spareMachine is the contention below which the machine has room for another group.
 	spareMachine = 1.5
 	// lookEvery is the interval at which progress is shown and another group is considered.
@@ -105,6 +108,9 @@ func (o *overlap) dispatch(ctx context.Context, next int) {
 			}
 			continue
 		}
+		if o.x.plan.Sets[i].Midflight() && o.running() >= maxMidflight {
+			return
+		}
 		free := slices.IndexFunc(o.groups, func(g *group) bool { return !g.busy })
 		if free < 0 {
 			o.grow(ctx)
@@ -117,6 +123,16 @@ func (o *overlap) dispatch(ctx context.Context, next int) {
 	}
 }
 
+// running returns the number of sets that are being executed.
+func (o *overlap) running() (n int) {
+	for _, g := range o.groups {
+		if g.busy {
+			n++
+		}
+	}
+	return n
+}
+
 // execute starts a set on a free group.
 func (o *overlap) execute(ctx context.Context, g *group, i int) {
 	newNodes := g.since.IsZero()
@@ -126,11 +142,15 @@ func (o *overlap) execute(ctx context.Context, g *group, i int) {
 		t := o.x.tryOn(ctx, g.nodeSource, i)
 		return func() {
 			g.busy, t.overlapped, t.notices = false, g.shared, g.voice.release()
+			if metLeftovers(t) {
+				g.stop()
+				return
+			}
 			if g == o.groups[0] || !void(t, newNodes) {
 				o.tries[i] = t
 			}
 			o.ended = o.ended || endsOverlap(t)
-			if t.failed != nil || g.bank.damaged {
+			if t.failed != nil {
 				g.stop()
 			}
 		}

@@ -31,7 +31,7 @@ func runsAlone(p *plan.Plan, i int, stalled bool) bool {
 	if stalled {
 		limit = record.TraceLimit
 	}
-	return i == 0 || len(set.Commands) > limit || set.Topology != p.Sets[0].Topology || set.Midflight() || timed(p, i)
+	return i == 0 || len(set.Commands) > limit || set.Topology != p.Sets[0].Topology || timed(p, i)
 }
 
 // timed reports whether the expected file measures the set at position i.

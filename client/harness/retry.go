@@ -91,7 +91,7 @@ func (x *run) again(ctx context.Context, i, held int) (*try, error) {
 	if err := x.rewind(ctx, i); err != nil {
 		return nil, err
 	}
-	return x.try(ctx, i), nil
+	return x.try(ctx, i)
 }
 
 // void returns the result of a set whose last try does not count, and which cannot be tried again.

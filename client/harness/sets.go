@@ -155,13 +155,23 @@ func (x *run) firstTry(ctx context.Context, i int) (*try, error) {
 	if err := x.source.open(ctx, i); err != nil {
 		return nil, err
 	}
-	return x.try(ctx, i), nil
+	return x.try(ctx, i)
 }
 
-// try executes a set once, in its turn, and judges it.
-func (x *run) try(ctx context.Context, i int) *try {
+// try executes a set once, in its turn, and judges it. REQUIRES: the source is open.
+func (x *run) try(ctx context.Context, i int) (*try, error) {
 	defer x.Progress("")
-	return x.tryOn(ctx, x.source, i)
+	t := x.tryOn(ctx, x.source, i)
+	if !metLeftovers(t) || ctx.Err() != nil {
+		return t, nil
+	}
+	if err := x.source.close(); err != nil {
+		return nil, err
+	}
+	if err := x.source.open(ctx, i); err != nil {
+		return nil, err
+	}
+	return x.tryOn(ctx, x.source, i), nil
 }
 
 // tryOn is try on any source. Several may run at a time.
@@ -175,6 +185,9 @@ func (x *run) tryOn(ctx context.Context, s source, i int) *try {
 	t.verdict = cause.Judge(&t.set, x.plan.Expected)
 	if x.ShortWaits && cause.StayedStuck(&t.set, &t.verdict) {
 		x.stuck.Store(true)
+	}
+	if x.ShortWaits && t.verdict.Verdict == check.Fail && !cause.Slowness(&t.verdict) {
+		x.wrong.Store(true)
 	}
 	return t
 }

@@ -1,0 +1,28 @@
+package harness
+
+import (
+	"path/filepath"
+	"testing"
+
+	"paxbank/client/check"
+	"paxbank/client/plan"
+	"paxbank/client/record"
+	"paxbank/internal/testenv"
+)
+
+func TestNodeThatCannotRestartCostsOneSet(t *testing.T) {
+	t.Parallel()
+	dir := t.TempDir()
+	testenv.WriteFiles(t, dir, map[string]string{"t.csv": "1,\"(1, 2, 3)\"\n,F(n3)\n2,\"(5, 6, 3)\"\n"})
+	p, err := (&plan.Options{Default: "{bank: {clusters: 1, items: 10}}"}).Read(filepath.Join(dir, "t.csv"))
+	if err != nil {
+		t.Fatal(err)
+	}
+	o := Options{Dir: t.TempDir(), Fault: record.FaultKill, Once: true}
+	const onlyOnAnEmptyDisk = `test -z "$(ls "$7" 2>/dev/null)" && exec "$@"`
+	o.Command = []string{"sh", "-c", onlyOnAnEmptyDisk, "sh", testenv.Program(t, "server"), "--id", "{id}", "--listen", "{listen}", "--data", "{data}"}
+	res, err := Run(t.Context(), p, o)
+	if err != nil || len(res.Verdicts) != 2 || res.Verdicts[0].Verdict == check.Pass || res.Verdicts[1].Verdict != check.Pass {
+		t.Errorf("%v: %+v", err, res.Verdicts)
+	}
+}
