@@ -31,6 +31,8 @@ func (c *runCommand) checkRepeat() (check.Budget, error) {
 		return budget, nil
 	case c.Step:
 		return budget, usage("--step and --repeat exclude each other: repeated runs are not interactive")
+	case c.FailFast:
+		return budget, usage("--fail-fast and --repeat exclude each other: a pass rate needs all runs of all sets")
 	case len(c.Print) > 0:
 		return budget, usage("--print and --repeat exclude each other: the tables of every run are in its summary.txt")
 	}

@@ -38,8 +38,9 @@ type runCommand struct {
 	JSON    bool     `name:"json" help:"Print only the summary, as JSON."`
 	Trace   int      `default:"1000" placeholder:"N" help:"Record the messages of sets with up to N commands, for the diagrams (default: 1000). With 0 nothing is recorded, and nodes call each other directly unless the test set cuts or holds links."`
 
+	FailFast  bool `group:"How sets are run:" help:"Stop after the first set that does not pass. The sets that are left earn no points."`
 	NoOverlap bool `group:"How sets are run:" help:"Run one set after the other. By default, while a set waits, later sets may run on additional nodes (docs/protocol-run.md) or copies of a console (docs/consoles.md)."`
-	FullWaits bool `group:"How sets are run:" help:"Never shorten a wait, as in grade. By default, waits get shorter once the bank has failed a set and did not become idle."`
+	FullWaits bool `group:"How sets are run:" help:"Never shorten a wait, as in grade. By default, waits get shorter once the bank has failed a set and is stuck."`
 }
 
 // execution is a run of one test set.
@@ -244,10 +245,10 @@ func (x *execution) after(ctx context.Context, r *runner.Runner, set *record.Set
 	if x.prints("timeline") && r != nil {
 		x.printTimelines(ctx, r, set)
 	}
-	if x.Step && ctx.Err() == nil {
-		return x.dialogue().After(ctx, r, set), nil
+	if x.Step && ctx.Err() == nil && x.dialogue().After(ctx, r, set) == harness.Quit {
+		return harness.Quit, nil
 	}
-	if x.Watch && v.Verdict != check.Pass {
+	if (x.Watch || x.FailFast) && v.Verdict != check.Pass {
 		return harness.Quit, nil
 	}
 	return harness.Go, nil
