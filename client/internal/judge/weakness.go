@@ -42,6 +42,11 @@ func Weaknesses(blank *record.Set) (list []Weakness, after map[int64]int64) {
 		for _, item := range p.e.Items() {
 			set.Console.Balances = append(set.Console.Balances, record.Printed{Item: item, Balance: balances[item]})
 		}
+		// Mostly there is no witness. To say why, or to try every way in which LF can fail nodes, takes seconds.
+		found, err := searchPrinted(&set, func(v *evidence) *solution { return v.solve(probeSteps) })
+		if !set.Rules.LocalExecution && (err != nil || found.best.distance > 0) {
+			return false
+		}
 		return examine(&set, nil, 0).verdict == Pass
 	}
 	transfers := 0
