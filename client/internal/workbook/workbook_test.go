@@ -1,0 +1,64 @@
+package workbook
+
+import (
+	"errors"
+	"slices"
+	"testing"
+
+	"github.com/xuri/excelize/v2"
+)
+
+// sample has a sheet of tests whose set number is a merged cell, a hidden sheet and an empty one.
+func sample(t *testing.T) *Book {
+	t.Helper()
+	f := excelize.NewFile()
+	_, errHidden := f.NewSheet("Notes")
+	_, errEmpty := f.NewSheet("Empty")
+	err := errors.Join(errHidden, errEmpty,
+		f.SetSheetRow("Sheet1", "A1", &[]any{1, "(1, 2, 3)", "[n1,\nn2]"}),
+		f.SetSheetRow("Sheet1", "B2", &[]any{-1002}),
+		f.MergeCell("Sheet1", "A1", "A2"),
+		f.SetCellValue("Notes", "A1", "draft"),
+		f.SetSheetVisible("Notes", false),
+	)
+	data, errWrite := f.WriteToBuffer()
+	if err != nil || errWrite != nil || !Is(data.Bytes()) {
+		t.Fatal(err, errWrite)
+	}
+	book, err := Open(data.Bytes())
+	if err != nil {
+		t.Fatal(err)
+	}
+	return book
+}
+
+func TestSheetBecomesCSV(t *testing.T) {
+	book := sample(t)
+	if visible, hidden := book.Sheets(); !slices.Equal(visible, []string{"Sheet1"}) || !slices.Equal(hidden, []string{"Notes"}) {
+		t.Errorf("visible %q, hidden %q", visible, hidden)
+	}
+	s, err := book.Sheet("Sheet1", true)
+	if err != nil {
+		t.Fatal(err)
+	}
+	const first = "1,\"(1, 2, 3)\",\"[n1, n2]\"\n"
+	if got := string(s.CSV); got != first+",(1002),\n" {
+		t.Errorf("got %q", got)
+	}
+	if got := s.Address(1, 16); got != "Sheet1!C1" {
+		t.Errorf("the live nodes are in %s", got)
+	}
+	err = s.Spread(func(int) bool { return true }, false)
+	if got := string(s.CSV); err != nil || got != first+"1,(1002),\n" {
+		t.Errorf("with merged cells: %q, %v", got, err)
+	}
+}
+
+func TestWhatIsNoSheet(t *testing.T) {
+	if _, err := sample(t).Sheet("Tests", false); err == nil {
+		t.Error("a sheet that does not exist was read")
+	}
+	if _, err := Open([]byte("PK\x03\x04 and no more")); err == nil {
+		t.Error("a damaged file was opened")
+	}
+}
