@@ -1,7 +1,7 @@
 # make            build bin/paxbank and bin/paxbank-server, also named bin/client and bin/server
 # make install    install paxbank and paxbank-server; PREFIX=~/.local, DESTDIR=
-# make test       the tests to run before a commit; TESTFLAGS=-count=1 ignores the test cache
-# make test-all   also the long tests (TIMEOUT=15m for a package)
+# make test       the tests to run before a commit; RACE=1 with the race detector, TESTFLAGS=-count=1 without the cache
+# make test-all   also the long tests, with the race detector (TIMEOUT=15m for a package)
 # make race       all tests afresh, every package with the race detector
 # make sim        the simulator: SEEDS=n FIRST=n FOR=10m, or SEED=n V=1 to repeat one; SHAPE=3x3 FAULTS=rift,crash
 # make mutants    planted bugs, each hunted by the simulator: FIRST=n, SEEDS=n at most, MUTANTS='undo|fence'
@@ -73,14 +73,17 @@ export GORACE ?= atexit_sleep_ms=10
 # Property tests draw the same cases every time; RAPID_SEED=0 draws new ones.
 export RAPID_SEED ?= 1
 
-# SLOWEST=20 lists the slowest tests. With STRICT=1 a skip for a missing program is a failure.
-RUN_TESTS = $(GO) run ./internal/testenv/suite $(if $(STRICT),-strict) $(if $(SLOWEST),-slowest $(SLOWEST)) -- -timeout $(TIMEOUT)
+# SLOWEST=20 lists the slowest tests. With STRICT=1 a skip is a failure, unless package testenv allows it.
+SUITE_RUNNER = $(GO) run ./internal/testenv/suite $(if $(STRICT),-strict) $(if $(SLOWEST),-slowest $(SLOWEST))
+# Many tests wait for other processes. Go's default of one for each processor would leave two cores idle.
+OVERLAP = $(shell n=$$(getconf _NPROCESSORS_ONLN 2>/dev/null); [ "$${n:-2}" -gt 3 ] || echo -p=3 -parallel=4)
 
+# The race detector compiles everything a second time, and makes most tests three times slower.
 test:
-	@PAXBANK_SKIP_LONG=1 $(RUN_TESTS) $(TESTFLAGS)
+	@PAXBANK_SKIP_LONG=1 $(SUITE_RUNNER) $(if $(RACE),-race) -- -timeout $(TIMEOUT) $(if $(RACE),,$(OVERLAP)) $(TESTFLAGS)
 
 test-all:
-	@$(RUN_TESTS) $(TESTFLAGS)
+	@$(SUITE_RUNNER) -race -- -timeout $(TIMEOUT) $(TESTFLAGS)
 
 # client/flood measures memory, which the race detector multiplies.
 race:
@@ -90,13 +93,16 @@ sim:
 	$(GO) run ./server/sim/cmd/sim $(if $(SEED),-seed $(SEED),-seeds $(SEEDS) -first $(FIRST)) \
 		$(if $(SHAPE),-shape $(SHAPE)) $(if $(FAULTS),-faults $(FAULTS)) $(if $(FOR),-for $(FOR)) $(if $(V),-v)
 
+# ROTATE=KEY hunts only the two textbook bugs that KEY selects. CI gives its commit.
+HUNT = $(if $(FOR),-for $(FOR)) $(if $(MUTANTS),-run '$(MUTANTS)') $(if $(ROTATE),-rotate '$(ROTATE)')
+
 # A planted bug may live twice as long as a campaign of CI, not just as a short make sim.
 mutants:
 	$(GO) run ./server/sim/cmd/mutants -first $(FIRST) -seeds $(if $(filter file,$(origin SEEDS)),4000,$(SEEDS)) \
-		$(if $(FOR),-for $(FOR)) $(if $(MUTANTS),-run '$(MUTANTS)')
+		$(HUNT)
 
 outside:
-	$(GO) run ./server/internal/outside $(if $(FOR),-for $(FOR)) $(if $(MUTANTS),-run '$(MUTANTS)')
+	$(GO) run ./server/internal/outside $(HUNT)
 
 # go test -fuzz takes one target of one package at a time.
 fuzz:

@@ -56,7 +56,7 @@ func nested(n protowire.Number, body []byte) []byte {
 func TestManyLargeCalls(t *testing.T) {
 	testenv.Long(t)
 	if _, err := os.Stat("/proc/self/status"); err != nil {
-		t.Skip("the peak of a process's memory is read from /proc, which this system does not have")
+		testenv.Unsupported(t, "the peak of a process's memory is read from /proc, which this system does not have")
 	}
 	const (
 		callers = 33

@@ -10,6 +10,8 @@ import (
 	"testing"
 
 	"golang.org/x/sys/unix"
+
+	"paxbank/internal/testenv"
 )
 
 // TestRunInBackground executes the test program again, as a server does, and checks its
@@ -17,7 +19,7 @@ import (
 func TestRunInBackground(t *testing.T) {
 	const role = "SCHEDULE_TEST_PID"
 	if attr, err := unix.SchedGetAttr(0, 0); os.Getenv(role) == "" && (err != nil || attr.Policy != unix.SCHED_NORMAL) {
-		t.Skip("the test runs with another scheduling policy")
+		testenv.Unsupported(t, "the test runs with another scheduling policy")
 	}
 	for _, c := range []struct {
 		processors, slack string

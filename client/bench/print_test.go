@@ -13,6 +13,8 @@ import (
 
 	"github.com/HdrHistogram/hdrhistogram-go"
 	"github.com/google/go-cmp/cmp"
+
+	"paxbank/internal/testenv"
 )
 
 var update = flag.Bool("update", false, "rewrite the golden files")
@@ -150,7 +152,7 @@ func TestConcludeChoosesTheMedian(t *testing.T) {
 func TestProcessCPU(t *testing.T) {
 	self, ok := processCPU(0)
 	if !ok {
-		t.Skip("CPU times are not known on this system")
+		testenv.Unsupported(t, "CPU times are not known on this system")
 	}
 	// Counted by the system in hundredths of a second.
 	for until := self + 20*time.Millisecond; self < until; self, _ = processCPU(0) {

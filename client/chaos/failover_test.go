@@ -20,6 +20,8 @@ const (
 	recoveredLimit = time.Second
 	failoverRounds = 6
 	recoveryRounds = 5
+	// maxStretch bounds how much a busy machine extends a limit. Without it no result would fail there.
+	maxStretch = 3
 	// missed is the number of transfers while a node is down.
 	missed = 200
 )
@@ -30,7 +32,7 @@ func checkMedian(t *testing.T, what string, limit time.Duration, took []time.Dur
 	t.Helper()
 	if busy := launch.Contention(); busy > 1.5 {
 		t.Logf("other programs make this one take %.1f times as long", busy)
-		limit = time.Duration(float64(limit) * busy)
+		limit = time.Duration(float64(limit) * min(busy, maxStretch))
 	}
 	slices.Sort(took)
 	median := took[len(took)/2]

@@ -41,7 +41,7 @@ func TestFullDisk(t *testing.T) {
 	testenv.Long(t)
 	command := ownMounts(t.TempDir())
 	if command == nil {
-		t.Skip("this machine does not allow mount namespaces, so there is no small disk (server/storage tests a simulated one)")
+		testenv.Unsupported(t, "this machine does not allow mount namespaces, so there is no small disk (server/storage tests a simulated one)")
 	}
 	topo, err := topology.Uniform(1, 3, 100, 1000)
 	if err != nil {
@@ -49,9 +49,16 @@ func TestFullDisk(t *testing.T) {
 	}
 	b := startAs(t, topo, nil, append(command, fmt.Sprintf(
 		"if [ {id} = n1 ]; then mount -t tmpfs -o size=%s tmpfs {data}; fi; exec %s --id {id} --listen {listen} --data {data}", smallDisk, server(t))))
-	if leader := b.leaders()[0]; leader != "n1" {
-		t.Skipf("%s leads, not n1, because the machine is too busy", leader)
-	}
+	// On a busy machine another node may have won the first election.
+	b.until("n1 to lead", idleTimeout, func() (bool, string) {
+		leader := b.leaders()[0]
+		if leader != "n1" {
+			b.live(false, leader)
+			b.leaders()
+			b.live(true, leader)
+		}
+		return leader == "n1", leader + " leads"
+	})
 	s := b.session(b.connect())
 	var next atomic.Int64
 	var mu sync.Mutex

@@ -12,6 +12,8 @@ import (
 	"time"
 
 	"github.com/creack/pty"
+
+	"paxbank/internal/testenv"
 )
 
 // A process that is killed takes with it what it has bound, and their children.
@@ -54,7 +56,7 @@ func TestStartBound(t *testing.T) {
 func TestStartInTerminal(t *testing.T) {
 	terminal, tty, err := pty.Open()
 	if err != nil {
-		t.Skipf("no pseudo-terminal: %v", err)
+		testenv.Unsupported(t, fmt.Sprintf("no pseudo-terminal: %v", err))
 	}
 	defer terminal.Close()
 	cmd := exec.Command("sh", "-c", "echo here >/dev/tty && sleep 60")

@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"context"
 	"errors"
+	"fmt"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -28,7 +29,7 @@ func TestWindows(t *testing.T) {
 		}
 	}
 	if wine == "" {
-		t.Skip("needs a Wine that runs programs in Go, which CI does not have")
+		testenv.Optional(t, "needs a Wine that runs programs in Go, which CI does not have")
 	}
 	dir := filepath.Join(t.TempDir(), "a b")
 	client, bank := filepath.Join(dir, "client.exe"), filepath.Join(dir, "bank", "node.exe")
@@ -63,7 +64,7 @@ func TestWindows(t *testing.T) {
 		t.Fatal(out)
 	}
 	if out, code := run(dir, wine, client, "--version"); code != 0 {
-		t.Skipf("this Wine cannot start programs in Go, a newer one can: %s", out)
+		testenv.Unsupported(t, fmt.Sprintf("this Wine cannot start programs in Go, a newer one can: %s", out))
 	}
 	if out, code := run(dir, wine, client, "init", "bank", "--lang", "go"); code != 0 || !strings.Contains(out, "\n    ..\\client.exe run steps/1-one-node.csv\n") {
 		t.Fatalf("exit code %d: %s", code, out)

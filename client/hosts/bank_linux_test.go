@@ -83,7 +83,7 @@ func start(t *testing.T, o options) *bank {
 	names := []string{"n1", "n2", "n3", "n4", "n5", "n6", "n7", "n8", "n9", "driver"}
 	network, err := New(names, func(i int) int { return []int{0, 1, 2, -1}[i/3] })
 	if err != nil {
-		t.Skipf("no machines can be made here: %v", err)
+		testenv.Unsupported(t, fmt.Sprintf("no machines can be made here: %v", err))
 	}
 	t.Cleanup(network.Close)
 	b := &bank{T: t, network: network, dir: t.TempDir(), nodes: map[string]*node{}}

@@ -17,7 +17,7 @@ func TestLoad(t *testing.T) {
 	testenv.Long(t)
 	path := os.Getenv("HOSTS_CSV")
 	if path == "" {
-		t.Skip("takes ten minutes: set HOSTS_CSV to a file for the figures")
+		testenv.Optional(t, "takes ten minutes: set HOSTS_CSV to a file for the figures")
 	}
 	// With so many items, transfers seldom wait for each other's locks.
 	b := start(t, options{balance: rich, items: 100_000})

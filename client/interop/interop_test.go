@@ -105,30 +105,62 @@ func TestVariants(t *testing.T) {
 		}
 		t.Run(name, func(t *testing.T) {
 			if mode == "none" {
-				t.Skip("not with INTEROP=none")
+				testenv.Optional(t, "not with INTEROP=none")
 			}
 			if v.when != "usual" && v.when != cmp.Or(mode, "usual") && mode != "all" && !inRotation(i, os.Getenv("INTEROP_ROTATE")) {
-				t.Skip("only with INTEROP=all")
+				testenv.Optional(t, "only with INTEROP=all")
 			}
 			t.Parallel()
 			slots <- struct{}{}
 			defer func() { <-slots }()
-			// Repeat a run only if its verdict is unknown, the nodes did not start, or a mid-flight
-			// fault has missed its moment. A busy machine can cause these, but not a wrong result.
-			for again := 2; ; again-- {
-				code, wrong, messageText := v.try(t, root, client)
-				missed := code == check.ExitPass && slices.Contains([]string{"midflight.csv", "restarts.csv"}, filepath.Base(v.testset))
-				if (code == check.ExitUnknown || code == check.ExitNodes || missed) && v.exit != code && again > 0 {
-					t.Logf("exit code %d, repeated:\n%s", code, messageText)
-					continue
-				}
-				if len(wrong) > 0 {
-					t.Errorf("%s; checks that did not pass:\n%s", strings.Join(wrong, "; "), messageText)
-				}
-				return
-			}
+			v.test(t, root, client)
 		})
 	}
+}
+
+// A mid-flight fault can miss its moment, because paxbank cannot tell a heartbeat from the message that it waits
+// for. docs/midflight.md states the rate: a set finds its planted bug in at least minFound of rateRuns runs.
+const minFound, rateRuns = 4, 5
+
+// test compares a run with the row of variants.csv. After a miss it measures the rate, in runs of its own.
+func (v *variant) test(t *testing.T, root, client string) {
+	midflight := slices.Contains([]string{"midflight.csv", "restarts.csv"}, filepath.Base(v.testset))
+	missed := func() bool {
+		code, wrong, messageText := v.decided(t, root, client)
+		if midflight && code == check.ExitPass && v.exit != code {
+			return true
+		}
+		if len(wrong) > 0 {
+			t.Fatalf("%s; checks that did not pass:\n%s", strings.Join(wrong, "; "), messageText)
+		}
+		return false
+	}
+	if !missed() {
+		return
+	}
+	found := 0
+	for range rateRuns {
+		if !missed() {
+			found++
+		}
+	}
+	t.Logf("the first run missed the bug, and %d of %d further runs found it", found, rateRuns)
+	if found < minFound {
+		t.Errorf("want at least %d", minFound)
+	}
+}
+
+// decided is try, repeated if the verdict is unknown or the nodes did not start. A busy machine can cause
+// these, but not a wrong result.
+func (v *variant) decided(t *testing.T, root, client string) (code int, wrong []string, messageText string) {
+	for range cause.MaxTries {
+		code, wrong, messageText = v.try(t, root, client)
+		if code == v.exit || code != check.ExitUnknown && code != check.ExitNodes {
+			break
+		}
+		t.Logf("exit code %d:\n%s", code, messageText)
+	}
+	return code, wrong, messageText
 }
 
 // try runs the client with the variant. It returns the exit code, the differences from the row

@@ -1,6 +1,7 @@
 package launch
 
 import (
+	"fmt"
 	"io"
 	"net"
 	"os"
@@ -15,6 +16,7 @@ import (
 	"paxbank/client/links"
 	"paxbank/client/quota"
 	"paxbank/client/rpc"
+	"paxbank/internal/testenv"
 	pb "paxbank/proto/paxbank/v1"
 )
 
@@ -56,7 +58,7 @@ func TestSocketsOf(t *testing.T) {
 	defer c.Close()
 	own, all, err := socketsOf([]int{os.Getpid()})
 	if err != nil {
-		t.Skipf("this system does not tell which sockets are open: %v", err)
+		testenv.Unsupported(t, fmt.Sprintf("this system does not tell which sockets are open: %v", err))
 	}
 	port := l.Addr().(*net.TCPAddr).Port
 	found := 0
@@ -77,14 +79,14 @@ func TestSocketsOf(t *testing.T) {
 // a bypass only if neither a link nor a call of the client made them.
 func TestElsewhereAfterKill(t *testing.T) {
 	if runtime.GOOS != "linux" {
-		t.Skip(unknownSockets)
+		testenv.Unsupported(t, unknownSockets)
 	}
 	f, _, err := start(t, "serve")
 	if err != nil {
 		t.Fatal(err)
 	}
 	if why := f.Elsewhere(); why != "" {
-		t.Skipf("connections of an earlier program linger on the port: %s", why)
+		testenv.Unsupported(t, fmt.Sprintf("connections of an earlier program linger on the port: %s", why))
 	}
 	l, err := links.New(f.Topology(), links.Options{})
 	if err != nil {

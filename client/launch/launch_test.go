@@ -418,7 +418,7 @@ func TestProgramIsMissing(t *testing.T) {
 // TestDriverIsKilled: nodes end with a client that was killed before it stopped them.
 func TestDriverIsKilled(t *testing.T) {
 	if runtime.GOOS != "linux" {
-		t.Skip("only Linux signals children when their parent ends")
+		testenv.Unsupported(t, "only Linux signals children when their parent ends")
 	}
 	dir := t.TempDir()
 	self, err := os.Executable()
@@ -562,7 +562,7 @@ func TestMemory(t *testing.T) {
 	}
 	server := filepath.Join(filepath.Dir(self), "server")
 	if err := os.Symlink("/bin/sh", server); err != nil {
-		t.Skip(err)
+		testenv.Unsupported(t, err)
 	}
 	defer os.Remove(server)
 	if got, want := memoryLimit([]string{"sh", "-c", "true"}, large), int64(ownServerMemory+10_000_000*ownServerItemMemory); got != want {

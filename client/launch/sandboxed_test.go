@@ -42,12 +42,12 @@ func startIn(t *testing.T, role string, policy *sandbox.Policy, listen string) (
 	if policy != nil {
 		if policy.Alone() { // no Unix sockets, and only one client at a time
 			testenv.Need(t, "bwrap")
-			t.Skip("needs namespaces")
+			testenv.Unsupported(t, "needs namespaces")
 		}
 		if err := policy.Check(listen == ListenUnix); err != nil {
 			testenv.NeedLinux(t)
 			testenv.Need(t, "bwrap")
-			t.Skip(err)
+			testenv.Unsupported(t, err)
 		}
 	}
 	f, err := Start(t.Context(), cfg)

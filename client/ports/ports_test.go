@@ -4,12 +4,14 @@ import (
 	"net"
 	"runtime"
 	"testing"
+
+	"paxbank/internal/testenv"
 )
 
 // A reserved port is given to nobody else, and the program that it is for can listen on it.
 func TestReservation(t *testing.T) {
 	if runtime.GOOS != "linux" {
-		t.Skip("only Linux has abstract sockets")
+		testenv.Unsupported(t, "only Linux has abstract sockets")
 	}
 	p, err := (Range{20_000, 30_000, 1}).Reserve()
 	if err != nil {

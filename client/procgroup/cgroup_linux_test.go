@@ -7,6 +7,8 @@ import (
 	"strconv"
 	"strings"
 	"testing"
+
+	"paxbank/internal/testenv"
 )
 
 // A test driver that is killed leaves empty cgroups; the next one removes them.
@@ -17,7 +19,7 @@ func TestOldCgroupsAreRemoved(t *testing.T) {
 	}
 	g := newCgroup(Limits{}.OrDefaults())
 	if g == nil {
-		t.Skip("this user cannot make cgroups with limits for memory and tasks")
+		testenv.Unsupported(t, "this user cannot make cgroups with limits for memory and tasks")
 	}
 	defer removeCgroup(g)
 	for _, dir := range g {

@@ -230,7 +230,7 @@ var unreachable = map[string]string{"node": "npm err", "python": "-m pip install
 func debianJava(t *testing.T, dir string) {
 	t.Helper()
 	if os.Getenv("INTEROP") != "all" {
-		t.Skip("only with INTEROP=all")
+		testenv.Optional(t, "only with INTEROP=all")
 	}
 	const libraries = "/usr/share/java/*"
 	for _, name := range []string{"/usr/bin/protoc", "/usr/bin/grpc_java_plugin", "/usr/share/java/grpc-netty.jar", "/usr/share/java/netty-all.jar", "/usr/share/java/perfmark-api.jar"} {

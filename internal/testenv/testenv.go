@@ -1,7 +1,7 @@
 // Package testenv builds the programs that tests run, and states what a test requires.
 //
 // A test that cannot run is skipped with a reason that `make test` lists at its end. CI installs
-// the optional programs and fails if a test is still skipped for one of them.
+// the optional programs, and fails on every skip that does not come from Long, Unsupported or Optional.
 package testenv
 
 import (
@@ -15,8 +15,10 @@ import (
 
 // The reasons for a skip start with these words, by which the test runner groups them.
 const (
-	LongPrefix    = "long test"
-	MissingPrefix = "not installed: "
+	LongPrefix        = "long test"
+	MissingPrefix     = "not installed: "
+	UnsupportedPrefix = "not on this system: "
+	OptionalPrefix    = "optional: "
 )
 
 // debianPackages names the Debian package of a program, where the two names differ.
@@ -71,11 +73,23 @@ func Missing(t testing.TB, what, install string) {
 	t.Skipf("%s%s (%s)", MissingPrefix, what, install)
 }
 
+// Unsupported skips the test because the system lacks a feature or a privilege that cannot be installed.
+func Unsupported(t testing.TB, why any) {
+	t.Helper()
+	t.Skipf("%s%v", UnsupportedPrefix, why)
+}
+
+// Optional skips a test that CI leaves out on purpose. how says what makes it run.
+func Optional(t testing.TB, how string) {
+	t.Helper()
+	t.Skip(OptionalPrefix + how)
+}
+
 // NeedLinux skips the test on other systems.
 func NeedLinux(t testing.TB) {
 	t.Helper()
 	if runtime.GOOS != "linux" {
-		t.Skip("needs Linux")
+		Unsupported(t, "needs Linux")
 	}
 }
 
@@ -83,7 +97,7 @@ func NeedLinux(t testing.TB) {
 func NeedRoot(t testing.TB) {
 	t.Helper()
 	if os.Geteuid() != 0 {
-		t.Skip("needs root")
+		Unsupported(t, "needs root")
 	}
 }
 

@@ -1,7 +1,7 @@
-// Command suite is `make test` and `make test-all`. It runs go test on every package, with the race
-// detector where the machine has it, and ends with what was skipped and what to install for it.
+// Command suite is `make test` and `make test-all`. It runs go test on every package, and ends with what
+// was skipped and what to install for it.
 //
-//	go run ./internal/testenv/suite [-strict] [-slowest N] -- [flags of go test]
+//	go run ./internal/testenv/suite [-race] [-strict] [-slowest N] -- [flags of go test]
 package main
 
 import (
@@ -22,19 +22,33 @@ var withoutRace = []string{
 }
 
 func main() {
-	strict := flag.Bool("strict", false, "fail if a test is skipped for a missing program")
+	race := flag.Bool("race", false, "use the race detector, if this machine has it")
+	strict := flag.Bool("strict", false, "fail on every skip that package testenv does not allow")
 	slowest := flag.Int("slowest", 0, "list this many of the slowest tests")
 	flag.Parse()
 	r := newResults(os.Stdout)
+	r.noRace = whyNoRace(*race)
 	err := run(r, flag.Args())
 	r.summarize(*slowest)
-	if *strict && r.missesPrograms() {
-		err = errors.Join(err, errors.New("tests were skipped for missing programs"))
+	if skipped := r.unplannedSkips(); *strict && len(skipped) > 0 {
+		err = errors.Join(err, fmt.Errorf("these tests must not be skipped: %s", strings.Join(skipped, ", ")))
 	}
 	if err != nil {
 		fmt.Fprintln(os.Stderr, "FAIL:", err)
 		os.Exit(1)
 	}
+}
+
+// whyNoRace returns why the race detector is not used, or "".
+func whyNoRace(wanted bool) string {
+	if !wanted {
+		return "RACE=1 and make test-all use it"
+	}
+	err := exec.Command("go", "build", "-race", "runtime/race").Run()
+	if err != nil {
+		return "it needs a C compiler (apt-get install gcc)"
+	}
+	return ""
 }
 
 func run(r *results, flags []string) error {
@@ -44,11 +58,9 @@ func run(r *results, flags []string) error {
 	if err != nil {
 		return fmt.Errorf("go list: %w", err)
 	}
-	// This fails without a C compiler and on systems that the detector does not support.
-	r.race = exec.Command("go", "build", "-race", "runtime/race").Run() == nil
 	var plain, raced []string
 	for pkg := range strings.FieldsSeq(string(listed)) {
-		if r.race && !slices.Contains(withoutRace, shortName(pkg)) {
+		if r.noRace == "" && !slices.Contains(withoutRace, shortName(pkg)) {
 			raced = append(raced, pkg)
 		} else {
 			plain = append(plain, pkg)

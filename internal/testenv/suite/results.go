@@ -26,7 +26,7 @@ func (e event) name() string { return shortName(e.Package) + " " + e.Test }
 // results prints what go test would print without -v, and collects the summary.
 type results struct {
 	out     io.Writer
-	race    bool
+	noRace  string              // why the race detector was not used
 	output  map[string][]string // of running tests and packages
 	skipped map[string][]string // tests by reason
 	failed  []string
@@ -98,7 +98,7 @@ func skipReason(output []string) string {
 			return strings.TrimRight(why, "'\n")
 		}
 		if m := logLine.FindStringSubmatch(line); m != nil {
-			if reason = m[1]; reason == testenv.LongPrefix || strings.HasPrefix(reason, testenv.MissingPrefix) {
+			if reason = m[1]; isPlanned(reason) || strings.HasPrefix(reason, testenv.MissingPrefix) {
 				break
 			}
 		}
@@ -106,13 +106,21 @@ func skipReason(output []string) string {
 	return reason
 }
 
-func (r *results) missesPrograms() bool {
-	for reason := range r.skipped {
-		if strings.HasPrefix(reason, testenv.MissingPrefix) {
-			return true
+// isPlanned reports whether a test has declared that it may be skipped for this reason, also in CI.
+func isPlanned(reason string) bool {
+	return reason == testenv.LongPrefix || strings.HasPrefix(reason, testenv.UnsupportedPrefix) ||
+		strings.HasPrefix(reason, testenv.OptionalPrefix)
+}
+
+// unplannedSkips returns the tests that were skipped for any other reason.
+func (r *results) unplannedSkips() (tests []string) {
+	for reason, skipped := range r.skipped {
+		if !isPlanned(reason) {
+			tests = append(tests, skipped...)
 		}
 	}
-	return false
+	slices.Sort(tests)
+	return tests
 }
 
 // namesShown limits the tests that are named for one reason.
@@ -124,8 +132,8 @@ func (r *results) summarize(slowest int) {
 		fmt.Fprintf(r.out, "%6.1f s  %s\n", e.Elapsed, e.name())
 	}
 	fmt.Fprintf(r.out, "\n%d tests passed.\n", len(r.passed))
-	if !r.race {
-		fmt.Fprintln(r.out, "The race detector was not used: it needs a C compiler (apt-get install gcc).")
+	if r.noRace != "" {
+		fmt.Fprintf(r.out, "The race detector was not used: %s.\n", r.noRace)
 	}
 	for _, reason := range slices.Sorted(maps.Keys(r.skipped)) {
 		tests := r.skipped[reason]

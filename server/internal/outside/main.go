@@ -1,7 +1,7 @@
 // Command outside measures how many planted bugs the client finds from outside. It builds them
 // into the real server, and runs test sets and client explore on each.
 //
-//	make outside [MUTANTS='regexp'] [FOR=5m]
+//	make outside [MUTANTS='regexp'] [FOR=5m] [ROTATE=key]
 //
 // The exit code is 1 if a bug survives, and 70 if the measurement failed.
 package main
@@ -26,16 +26,6 @@ import (
 	"paxbank/server/sim/mutants"
 )
 
-// textbook are the planted bugs that any implementation of Paxos and two-phase commit can have.
-var textbook = strings.Fields(`
-	abort-does-not-undo before-image-at-propose candidate-does-not-catch-up candidate-ignores-its-own-log
-	catch-up-keeps-own-entry commit-over-other-ballots commit-sent-before-chosen commit-without-own-prepare
-	committed-answered-before-applied decision-sent-once duplicate-applied-again duplicate-starts-again
-	follower-skips-undo inquiry-never-sent intra-checks-sender-only intra-ignores-locks locks-not-rebuilt
-	merge-takes-lowest-ballot new-leader-drops-tail noop-hides-a-value prepare-without-lock promise-not-kept
-	proposed-answered-unavailable read-by-deposed-leader read-of-undecided-balance static-leader-lookup
-	timeout-after-commit undo-applied-twice unlock-before-decision vote-before-applied`)
-
 // finding is how a bug showed. Higher is better.
 type finding int
 
@@ -50,11 +40,19 @@ const (
 func (f finding) String() string { return [...]string{"**survived**", "assertion", "results"}[f] }
 
 func main() {
-	only := flag.String("run", "^("+strings.Join(textbook, "|")+")$", "the planted bugs whose names match")
+	only := flag.String("run", mutants.Textbook(), "the planted bugs whose names match")
 	budget := flag.Duration("for", 5*time.Minute, "time of client explore for a bug that the test sets miss; 0: none")
+	rotate := flag.String("rotate", "", "only the two textbook bugs that this `key` selects, which midflight.csv has to find")
 	flag.Parse()
+	searches := [][]string{{"run", "testsets/midflight.csv"}, {"run", "testsets/course.csv"}}
+	if *budget > 0 {
+		searches = append(searches, []string{"explore", "--budget", budget.String()})
+	}
+	if *rotate != "" {
+		*only, searches = mutants.Rotation(*rotate), searches[:1]
+	}
 	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM)
-	counts, err := measure(ctx, *only, *budget)
+	counts, err := measure(ctx, *only, searches)
 	stop()
 	if err != nil {
 		fmt.Fprintln(os.Stderr, "outside:", err)
@@ -64,7 +62,8 @@ func main() {
 	os.Exit(min(counts[survived], 1))
 }
 
-func measure(ctx context.Context, only string, budget time.Duration) (map[finding]int, error) {
+// measure runs the searches, which are arguments of the client, on each bug until one finds it.
+func measure(ctx context.Context, only string, searches [][]string) (map[finding]int, error) {
 	pattern, err := regexp.Compile(only)
 	if err != nil {
 		return nil, err
@@ -92,8 +91,8 @@ func measure(ctx context.Context, only string, budget time.Duration) (map[findin
 	counts := map[finding]int{}
 	for _, m := range all {
 		best, where := survived, ""
-		for _, args := range [][]string{{"run", "testsets/midflight.csv"}, {"run", "testsets/course.csv"}, {"explore", "--budget", budget.String()}} {
-			if best == byResults || args[0] == "explore" && (best != survived || budget == 0) {
+		for _, args := range searches {
+			if best == byResults || args[0] == "explore" && best != survived {
 				break
 			}
 			found, set, err := try(ctx, dir, m.Name, args)

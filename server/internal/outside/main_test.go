@@ -1,6 +1,7 @@
 package main
 
 import (
+	"regexp"
 	"slices"
 	"testing"
 
@@ -8,8 +9,9 @@ import (
 )
 
 func TestTextbookBugsExist(t *testing.T) {
+	textbook := regexp.MustCompile(mutants.Textbook())
 	all, err := mutants.All()
-	all = slices.DeleteFunc(all, func(m mutants.Mutant) bool { return !slices.Contains(textbook, m.Name) })
+	all = slices.DeleteFunc(all, func(m mutants.Mutant) bool { return !textbook.MatchString(m.Name) })
 	if err != nil || len(all) != 30 {
 		t.Errorf("%d of the 30 exist (%v)", len(all), err)
 	}

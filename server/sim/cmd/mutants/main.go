@@ -50,7 +50,11 @@ func run() int {
 	flag.Uint64Var(&h.seeds, "seeds", 4000, "seeds for a mutant to survive")
 	flag.DurationVar(&h.budget, "for", 6*time.Minute, "time for a mutant to survive")
 	flag.IntVar(&h.parallel, "parallel", 1, "seeds simulated at the same time; with 1, the number of seeds needed is exact")
+	rotate := flag.String("rotate", "", "hunt only the two textbook bugs that this `key` selects")
 	flag.Parse()
+	if *rotate != "" {
+		only = mutants.Rotation(*rotate)
+	}
 	match, err := regexp.Compile(only)
 	if flag.NArg() > 0 || err != nil || h.parallel < 1 || h.seeds < 1 {
 		fmt.Fprintf(os.Stderr, "mutants: bad usage (%v); see mutants -help\n", err)
