@@ -45,6 +45,7 @@ const SlowestFactor = machine.SlowestFactor
 
 // Grades, as grade.json has them, and the rules for points.
 type (
+	Adjustment      = score.Adjustment
 	Board           = score.Board
 	BoardRow        = score.BoardRow
 	Build           = score.Build

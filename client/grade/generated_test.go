@@ -69,16 +69,19 @@ func TestGeneratedScores(t *testing.T) {
 		score float64
 		note  string
 	}{
-		"passed":        {SectionRun{Sets: []SetRun{passed, passed}}, 10, ""},
-		"one missed":    {SectionRun{Sets: []SetRun{passed, missed}}, 10, "not reached"},
-		"all missed":    {SectionRun{Sets: []SetRun{missed, missed}}, -1, score.NoSchedules.Cause},
-		"confirmed":     {SectionRun{Sets: []SetRun{missed, failed}, Confirmations: []Confirmation{{Set: 2, Reduced: "1,Wait(idle),"}}}, 5, ""},
-		"not again":     {SectionRun{Sets: []SetRun{passed, failed}, Confirmations: []Confirmation{{Set: 2, Reduced: ""}}}, 10, "failed once and not again"},
-		"not confirmed": {SectionRun{Sets: []SetRun{passed, failed}}, -1, "set 2; 5 of 10 points are certain"},
-		"unknown":       {SectionRun{Sets: []SetRun{passed, unknown}}, -1, score.UndecidedSchedule.Cause},
-		"cut short":     {SectionRun{Sets: []SetRun{passed}, NodesFailed: true}, -1, score.UndecidedSchedule.Cause},
-		"nothing ran":   {SectionRun{}, -1, score.NoSchedules.Cause},
-		"no nodes":      {SectionRun{NodesFailed: true}, 0, ""},
+		"passed":         {SectionRun{Sets: []SetRun{passed, passed}}, 10, ""},
+		"one missed":     {SectionRun{Sets: []SetRun{passed, missed}}, 10, "not reached"},
+		"all missed":     {SectionRun{Sets: []SetRun{missed, missed}}, -1, score.NoSchedules.Cause},
+		"confirmed":      {SectionRun{Sets: []SetRun{missed, failed}, Confirmations: []Confirmation{{Set: 2, Reduced: "1,Wait(idle),"}}}, 5, ""},
+		"not again":      {SectionRun{Sets: []SetRun{passed, failed}, Confirmations: []Confirmation{{Set: 2, Reduced: ""}}}, 10, "failed once and not again"},
+		"not reduced":    {SectionRun{Sets: []SetRun{passed, failed}, Confirmations: []Confirmation{{Set: 2, Verdict: check.Fail}}}, 5, ""},
+		"void":           {SectionRun{Sets: []SetRun{passed, failed}, Confirmations: []Confirmation{{Set: 2, Verdict: check.Pass}}}, 10, "failed once"},
+		"unknown reruns": {SectionRun{Sets: []SetRun{passed, failed}, Confirmations: []Confirmation{{Set: 2, Verdict: check.Unknown}}}, -1, "set 2;"},
+		"not confirmed":  {SectionRun{Sets: []SetRun{passed, failed}}, -1, "set 2; 5 of 10 points are certain"},
+		"unknown":        {SectionRun{Sets: []SetRun{passed, unknown}}, -1, score.UndecidedSchedule.Cause},
+		"cut short":      {SectionRun{Sets: []SetRun{passed}, NodesFailed: true}, -1, score.UndecidedSchedule.Cause},
+		"nothing ran":    {SectionRun{}, -1, score.NoSchedules.Cause},
+		"no nodes":       {SectionRun{NodesFailed: true}, 0, ""},
 	} {
 		for i := range c.run.Sets {
 			c.run.Sets[i].Set, c.run.Sets[i].Max = i+1, 1

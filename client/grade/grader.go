@@ -13,6 +13,7 @@ import (
 
 	"paxbank/client/escape"
 	"paxbank/client/internal/grading/disk"
+	"paxbank/client/internal/grading/fingerprint"
 	"paxbank/client/internal/grading/gradebook"
 	"paxbank/client/internal/grading/machine"
 	"paxbank/client/internal/grading/score"
@@ -92,10 +93,10 @@ type grader struct {
 	hidden  []string
 	// withheld are the reference server, its source, and the submissions that were not named.
 	withheld []string
-	// provided is a hash of the files that the suite provides.
-	provided string
-	started  time.Time
-	machine  machine.Turns
+	// rules make the fingerprints of sections.
+	rules   fingerprint.Suite
+	started time.Time
+	machine machine.Turns
 
 	mu    sync.Mutex
 	spent bool
@@ -122,9 +123,6 @@ func Run(ctx context.Context, o Options) (_ *Class, err error) {
 	}
 	if len(o.Submissions) == 0 {
 		return g.class(ctx)
-	}
-	if g.provided, err = hashProvided(o.Suite); err != nil {
-		return nil, err
 	}
 	if g.scratch, err = store.NewScratch(lockFile); err != nil {
 		return nil, err
@@ -186,6 +184,9 @@ func (g *grader) open() (lockFile *os.File, err error) {
 	if err := os.MkdirAll(filepath.Join(g.Dir, "submissions"), 0o755); err != nil {
 		return nil, fmt.Errorf("the class directory %s cannot be created: %w", g.Dir, disk.Reason(err))
 	}
+	if g.rules, err = fingerprint.Read(g.Suite); err != nil {
+		return nil, err
+	}
 	if lockFile, err = store.Lock(g.Dir); err != nil {
 		return nil, err
 	}
@@ -214,7 +215,7 @@ func (g *grader) class(ctx context.Context) (*Class, error) {
 		if last[i], err = store.Read(filepath.Join(g.resultDir(dir), store.GradeFile)); err != nil {
 			return nil, err
 		}
-		c.Grades[i] = g.newGrade(filepath.Base(dir), last[i])
+		c.Grades[i] = g.untilItsTurn(filepath.Base(dir), last[i])
 		if last[i] == nil { // it belongs to the class, even if it is not reached
 			if err := errors.Join(os.MkdirAll(g.resultDir(dir), 0o755), store.Write(c.Grades[i], g.resultDir(dir))); err != nil {
 				return nil, err
@@ -339,6 +340,9 @@ func (g *grader) finished(s *submission) {
 	text := fmt.Sprintf("%d of %d: %s: %s", done, len(g.Submissions), escape.Text(s.grade.Submission), s.grade.Status)
 	if s.grade.Score != nil {
 		text += fmt.Sprintf(", %s of %s points", score.Format(*s.grade.Score), score.Format(s.grade.Max))
+	}
+	if s.grade.OverrideOutlived() {
+		text += "; " + s.grade.Stale()
 	}
 	switch {
 	case s.kept && s.before != nil:

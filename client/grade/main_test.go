@@ -13,5 +13,8 @@ func TestMain(m *testing.M) {
 	if len(os.Args) == 2 && os.Args[1] == WorkerCommand {
 		os.Exit(Worker(os.Stdin, os.Stdout))
 	}
+	if len(os.Args) > 2 && os.Args[1] == telltaleCommand {
+		panic(telltaleNode(os.Args[2]))
+	}
 	os.Exit(m.Run())
 }

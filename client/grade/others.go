@@ -10,7 +10,9 @@ import (
 
 	"paxbank/client/escape"
 	"paxbank/client/internal/grading/feedback"
+	"paxbank/client/internal/grading/fingerprint"
 	"paxbank/client/internal/grading/score"
+	"paxbank/client/internal/grading/source"
 	"paxbank/client/internal/grading/store"
 	"paxbank/client/internal/grading/wording"
 )
@@ -55,35 +57,23 @@ func (g *grader) others(ctx context.Context) ([]*Grade, error) {
 // the grade if it has changed.
 func (g *grader) update(old *Grade, dir string, check bool) (*Grade, error) {
 	grade := *old
-	grade.Sections, grade.Override = nil, g.Suite.OverrideOf(old)
+	grade.Sections, grade.Override, grade.Adjustments = nil, g.Suite.OverrideOf(old), g.Suite.Adjustments[old.Submission]
 	for i := range g.Suite.Sections {
 		sec := &g.Suite.Sections[i]
-		r := g.openSection(sec, "")
-		last := old.Section(sec.Name)
-		store.AdoptInputs(last, sec, dir)
-		switch {
-		case last == nil:
-			r.Note = "the suite did not have this section when the submission was graded"
-		case last.Status.Final() && last.Inputs != sec.Inputs:
-			// The runs say nothing about another test set. The old score stays.
+		r := g.openSection(sec)
+		r.Note = "the suite did not have this section when the submission was graded"
+		if last := old.Section(sec.Name); last != nil {
 			r = *last
-			grade.Outdated = append(grade.Outdated, sec.Name)
-			grade.Sections = append(grade.Sections, r)
-			continue
-		default:
-			r = *last
-			again := r.Expected != sec.Expected || g.Again && len(g.Submissions) == 0
-			if !r.Status.Final() || !again || !check {
-				break
-			}
-			if err := store.Recheck(&r, sec, dir); err != nil {
-				g.Note("%s, %s: the stored runs cannot be checked again: %s", escape.Text(old.Submission), sec.Name, escape.Text(err.Error()))
-				grade.Outdated = append(grade.Outdated, sec.Name)
-			}
+			store.AdoptInputs(&r, sec, dir)
 		}
-		sec.Score(&r)
+		scored := g.rescore(old, &r, sec)
+		again := r.Expected != sec.Expected || g.Again && len(g.Submissions) == 0
+		if scored && r.Status.Final() && again && check {
+			g.recheck(old.Submission, &r, sec, dir)
+		}
 		grade.Sections = append(grade.Sections, r)
 	}
+	grade.BindOverride(old)
 	grade.Total()
 	if grade.Equal(old) {
 		return &grade, nil
@@ -97,14 +87,51 @@ func (g *grader) update(old *Grade, dir string, check bool) (*Grade, error) {
 	return &grade, feedback.Write(&grade, g.Suite, dir)
 }
 
+// rescore marks a stored result if the suite has changed in what its runs depend on, and scores it by the current
+// suite. It returns false if the runs say nothing about that suite: then the old score stays.
+func (g *grader) rescore(grade *Grade, r *SectionResult, sec *Section) bool {
+	r.Outdated, r.Visibility, r.Commands = nil, sec.Visibility, sec.Commands
+	if r.Status.Final() {
+		supplied, _ := source.SuppliedConsole(g.Suite, grade.Submission) // grading it reports the error
+		r.Outdated = g.rules.Changes(grade, r, sec, supplied, g.resultDir(grade.Submission))
+	}
+	if slices.Contains(r.Outdated, fingerprint.TestSetPart) || slices.Contains(r.Outdated, fingerprint.TimedPart) {
+		return false
+	}
+	sec.Score(r)
+	return true
+}
+
+// recheck judges the stored runs of a section again, or marks their score if that fails.
+func (g *grader) recheck(name string, r *SectionResult, sec *Section, dir string) {
+	if err := store.Recheck(r, sec, dir); err != nil {
+		g.Note("%s, %s: the stored runs cannot be checked again: %s", escape.Text(name), sec.Name, escape.Text(err.Error()))
+		if r.Expected != sec.Expected {
+			r.Outdated = append(r.Outdated, "the expected file")
+		}
+	}
+}
+
 // noteUnusedOverrides points out misspelled names. A shard leaves that to the merge.
 func (g *grader) noteUnusedOverrides(c *Class) {
-	all := c.All()
+	if g.shard != nil {
+		return
+	}
+	names, groups := map[string]bool{}, map[string]bool{}
+	for _, grade := range c.All() {
+		names[grade.Submission] = true
+		if failure := grade.BuildFailure(); failure != nil {
+			groups[failure.Group] = true
+		}
+	}
 	for _, name := range wording.SortedKeys(g.Suite.Overrides) {
-		if g.shard == nil && !slices.ContainsFunc(all, func(g *Grade) bool {
-			return g.Submission == name || g.BuildFailure() != nil && g.BuildFailure().Group == name
-		}) {
+		if !names[name] && !groups[name] {
 			g.Note("%s: the class has no submission %q", g.Suite.OverridesPath, name)
+		}
+	}
+	for _, name := range wording.SortedKeys(g.Suite.Adjustments) {
+		if !names[name] {
+			g.Note("%s: the class has no submission %q, whose points could be changed", g.Suite.OverridesPath, name)
 		}
 	}
 }

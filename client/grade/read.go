@@ -25,6 +25,7 @@ func (s *submission) read() (*source.Files, source.Commands, error) {
 	s.progress(s.grade.Submission, "reading")
 	s.grade.Notices = nil
 	supplied, err := source.SuppliedConsole(s.Suite, s.grade.Submission)
+	s.supplied = supplied
 	if err == nil {
 		err = s.unpack()
 	}

@@ -81,7 +81,7 @@ func TestCorrectedExpectedFile(t *testing.T) {
 	// Runs of another test set say nothing about this one: the old score stays, with a note.
 	fixture.Write(t, k.dir, map[string]string{"basics.csv": fixture.Basics["basics.csv"] + "3,(1),\n"})
 	regrade(nil, true)
-	if row := k.row("b"); row[3] != "2" || !strings.Contains(row[len(row)-1], "graded by an earlier version of Basics") {
+	if row := k.row("b"); row[3] != "2" || !strings.Contains(row[len(row)-1], "graded before a change of the test set") {
 		t.Errorf("after a change of the test set: %q", row)
 	}
 }

@@ -8,14 +8,13 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
-	"slices"
 	"strconv"
-	"strings"
 	"time"
 
 	"paxbank/client/course"
 	"paxbank/client/escape"
 	"paxbank/client/internal/grading/disk"
+	"paxbank/client/internal/grading/fingerprint"
 	"paxbank/client/internal/grading/machine"
 	"paxbank/client/internal/grading/score"
 	"paxbank/client/internal/grading/source"
@@ -23,7 +22,6 @@ import (
 	"paxbank/client/internal/grading/wording"
 	"paxbank/client/internal/grading/worker"
 	"paxbank/client/launch"
-	"paxbank/client/record"
 )
 
 // sections runs the sections that are not graded yet, in the order of the suite.
@@ -42,18 +40,18 @@ func (s *submission) sections(ctx context.Context, how source.Commands) error {
 				return err
 			}
 			if how.Console != "" { // a description that does not fit waits for every deadline
-				return &score.HeldError{Review: score.UnreadOutput, Detail: machine.ErrSubmissionTime.Error()}
+				return &score.HeldError{Review: score.SlowRun, Detail: machine.ErrSubmissionTime.Error()}
 			}
 			s.fail(machine.ErrSubmissionTime.Error())
 			return nil
 		case s.stopped(ctx):
 			return nil
 		}
-		if r.Console = how.Console; r.Console != "" && s.Suite.Sections[i].Generated != nil {
+		if r.Console != "" && s.Suite.Sections[i].Generated != nil {
 			r.Hold(&score.HeldError{Review: score.NoSchedules, Detail: "the messages of a program that runs by its console cannot be held"})
 		} else if held := s.Suite.Sections[i].NeedsTestSet(r.Console); held != nil {
 			r.Hold(held)
-		} else if err := s.section(ctx, i, r, how.Node, node); err != nil {
+		} else if err := s.section(ctx, i, s.fingerprint(&s.Suite.Sections[i], how), node); err != nil {
 			return err
 		}
 		s.Suite.Sections[i].Score(r)
@@ -66,16 +64,16 @@ func (s *submission) sections(ctx context.Context, how source.Commands) error {
 
 // section runs one section as often as the suite specifies. If it is interrupted, its
 // runs are discarded and it is repeated later.
-func (s *submission) section(ctx context.Context, i int, r *SectionResult, name string, node []string) error {
-	sec := &s.Suite.Sections[i]
+func (s *submission) section(ctx context.Context, i int, f *fingerprint.Fingerprint, node []string) error {
+	r := &s.grade.Sections[i]
 	s.time.Stop() // waiting for other submissions costs no time of this one
-	defer s.machine.Hold(use(s.Suite, sec, r.Console != ""))()
+	defer s.machine.Hold(use(f))()
 	s.time.Start()
-	for k := 1; k <= sec.Repeats; k++ {
+	for k := 1; k <= f.Repeats; k++ {
 		if s.stopped(ctx) && context.Cause(ctx) != machine.ErrSubmissionTime {
 			return nil
 		}
-		run, err := s.runOnce(ctx, i, k, r, name, node)
+		run, err := s.runOnce(ctx, i, k, f, node)
 		var held *score.HeldError
 		switch {
 		case errors.As(err, &held):
@@ -88,18 +86,17 @@ func (s *submission) section(ctx context.Context, i int, r *SectionResult, name 
 			r.Runs = nil
 			return nil
 		}
-		r.Runs[k-1] = *run
 	}
 	r.Status = score.Graded
 	return nil
 }
 
 // use says how the runs of a section use the machine.
-func use(s *Suite, sec *Section, console bool) machine.Use {
+func use(f *fingerprint.Fingerprint) machine.Use {
 	switch {
-	case s.Measures(sec):
+	case f.Timed:
 		return machine.Exclusive
-	case console:
+	case f.Commands.Console != "":
 		return machine.Tolerant
 	}
 	return machine.Timely
@@ -107,112 +104,65 @@ func use(s *Suite, sec *Section, console bool) machine.Use {
 
 // job returns a job with the inputs of a section, whose results go to dir.
 func (s *submission) job(sec *Section, dir, console, name string, node []string) *worker.Job {
+	f := s.fingerprint(sec, source.Commands{Build: s.copy.Commands.Build, Node: name, Console: console})
 	j := &worker.Job{
-		TestSet: disk.Abs(sec.TestSet), Sets: sec.Sets, Inputs: sec.Inputs + sec.Expected, Command: node, Name: name, Work: s.copy.Work,
-		Dir: dir, Order: sec.OrderFor(console != ""), Fault: sec.Fault, Semantics: sec.Semantics, Deadline: machine.Scaled(sec.Deadline, s.factor),
-		Generated: sec.Generated, Randomise: sec.Randomise, Policy: s.nodePolicy(), Memory: cmp.Or(s.memory, worker.MemoryFor(sec.Plan)),
+		Fingerprint: *f, TestSet: disk.Abs(sec.TestSet), Sets: sec.Sets, Course: sec.Course, Expected: sec.Expected,
+		Command: node, Work: s.copy.Work, Dir: dir, Factor: s.factor,
+		Policy: s.nodePolicy(), Memory: cmp.Or(s.memory, worker.MemoryFor(sec.Plan)),
 	}
-	if !s.Suite.Measures(sec) { // recording takes time
-		j.TraceLimit = record.TraceLimit
-	}
-	if j.Course = sec.Course; course.IsFile(sec.Course) {
+	if course.IsFile(sec.Course) {
 		j.Course = disk.Abs(sec.Course)
 	}
 	for _, t := range sec.Topology {
 		j.Topology = append(j.Topology, disk.Abs(t))
 	}
-	if j.Console = console; name == s.Suite.Node {
+	if name == s.Suite.Node {
 		launch.ShowProgram(j.Policy, node)
 	}
 	return j
 }
 
-// runOnce runs a section once. It returns nil if the run was interrupted.
-func (s *submission) runOnce(ctx context.Context, i, k int, r *SectionResult, name string, node []string) (*SectionRun, error) {
-	sec := &s.Suite.Sections[i]
-	dir := filepath.Join(sec.Directory(i), fmt.Sprintf("run-%0*d", len(strconv.Itoa(sec.Repeats)), k))
-	j := s.job(sec, disk.Abs(filepath.Join(s.resultDir(), dir)), r.Console, name, node)
-	run := SectionRun{Dir: filepath.ToSlash(dir)}
-	if sec.Randomise {
+// runOnce runs the i-th section for the k-th time. It returns nil if the run was interrupted.
+func (s *submission) runOnce(ctx context.Context, i, k int, f *fingerprint.Fingerprint, node []string) (*SectionRun, error) {
+	sec, r := &s.Suite.Sections[i], &s.grade.Sections[i]
+	dir := filepath.Join(sec.Directory(i), fmt.Sprintf("run-%0*d", len(strconv.Itoa(f.Repeats)), k))
+	j := s.job(sec, disk.Abs(filepath.Join(s.resultDir(), dir)), f.Commands.Console, f.Commands.Node, node)
+	r.Runs = append(r.Runs[:k-1], SectionRun{Dir: filepath.ToSlash(dir)})
+	run := &r.Runs[k-1]
+	if f.Randomise {
 		j.Seed = store.SeedOf(s.secret, s.grade.Submission, sec.Name, k)
 		run.Seed = fmt.Sprintf("%016x", j.Seed)
 	}
-	if sec.Timed && j.Console != "" {
+	if f.Timed && f.Commands.Console != "" {
 		j.Timing = worker.NextTiming(sec, store.SeedOf(s.secret, s.grade.Submission, sec.Name+"\x00timing", k), r.Runs[:k-1])
 	}
-	if err := errors.Join(os.RemoveAll(j.Dir), os.MkdirAll(j.Dir, 0o755)); err != nil {
-		return nil, err
-	}
-	var err error
-	if j.Scratch, err = os.MkdirTemp(s.scratch, "run-"); err != nil {
-		return nil, err
-	}
+	err := s.makeRoom(j)
 	defer disk.RemoveAll(j.Scratch) // if this fails, the scratch directory is removed later
-	if err := os.Chmod(j.Scratch, 0o711); err != nil {
+	if err != nil {
 		return nil, err
 	}
-	if j.Console != "" { // such programs write files beside their own
-		j.Work = filepath.Join(j.Scratch, "work")
-		if out, err := exec.Command("cp", "-a", s.copy.Work, j.Work).CombinedOutput(); err != nil {
-			return nil, fmt.Errorf("copying the submission: %w: %s", err, out)
-		}
-		j.Policy.Work, j.Policy.WorkReadOnly = j.Work, false
+	events := &runEvents{s: s, run: run, label: sec.Name, sets: len(sec.Plan.Sets)}
+	if f.Repeats > 1 {
+		events.label = fmt.Sprintf("%s, run %d of %d", sec.Name, k, f.Repeats)
 	}
-	if use(s.Suite, sec, j.Console != "") == machine.Tolerant {
-		j.Asks, j.Responder = true, &worker.Responder{Turns: &s.machine, Admit: s.admit, Clocks: []*machine.Allowance{s.time}}
-		if j.Overlap = s.Overlap; j.Overlap {
-			j.Memory *= worker.OverlapMemory
-		}
-	}
-	s.copy.Apply(j.Policy)
-	r.Runs = append(r.Runs[:k-1], run)
-	label := fmt.Sprintf("%s %d/%d", sec.Name, k, sec.Repeats)
-	s.progress(s.grade.Submission, label)
-	start := time.Now()
-	var failed error
-	confirming := false
-	limit := machine.Scaled(sec.LimitFor(r.Console != ""), s.factor)
-	e, err := worker.Run(ctx, s.Worker, j, limit, func(e *worker.Event) {
-		switch {
-		case e.Confirming != 0:
-			if !confirming { // reducing must not use up the time of the later sections
-				s.time.Stop()
-			}
-			confirming = true
-			s.progress(s.grade.Submission, fmt.Sprintf("%s confirming set %d", label, e.Confirming))
-			return
-		case e.Confirmation != nil:
-			run.Confirmations = append(run.Confirmations, *e.Confirmation)
-			return
-		case e.Set == nil:
-			s.progress(s.grade.Submission, strings.TrimSpace(label+" "+escape.Text(e.Progress)))
-			return
-		}
-		e.Set.Note = wording.OneLine(e.Set.Note)
-		if at := slices.IndexFunc(run.Sets, func(set SetRun) bool { return set.Set == e.Set.Set }); at >= 0 {
-			run.Sets[at] = *e.Set
-		} else {
-			run.Sets = append(run.Sets, *e.Set)
-		}
-		r.Runs[k-1] = run
-		failed = errors.Join(failed, s.write())
-	})
+	events.show("")
+	start, limit := time.Now(), machine.Scaled(f.Limit, s.factor)
+	end, err := worker.Run(ctx, s.Worker, j, limit, events.receive)
 	run.Seconds = score.Tidy(time.Since(start).Seconds())
-	if confirming {
+	if events.confirming {
 		s.time.Start()
 	}
-	if sec.Generated != nil {
+	if f.Generated != nil {
 		run.Settle()
 	}
 	switch {
-	case err != nil || failed != nil:
-		return nil, errors.Join(err, failed)
-	case e != nil:
-		run.Measured, run.Order, run.Note, run.NodesFailed = e.Measured, e.Order, wording.OneLine(e.Nodes), e.Nodes != ""
-		s.grade.Containment, run.Reference = e.Containment, e.Reference
-		if held := s.copy.DiagnoseRun(&run, r.Console != "", j.Dir); held != nil {
-			return nil, held
-		}
+	case err != nil || events.failed != nil:
+		return nil, errors.Join(err, events.failed)
+	case end != nil:
+		run.Measured, run.Order, run.Reference = end.Measured, end.Order, end.Reference
+		run.Note, run.NodesFailed = wording.OneLine(end.Nodes), end.Nodes != ""
+		s.grade.Containment = end.Containment
+		return run, s.whyNoResult(run, j, end.Ended)
 	case errors.Is(context.Cause(ctx), machine.ErrSubmissionTime):
 		run.Note = machine.ErrSubmissionTime.Error()
 	case ctx.Err() != nil:
@@ -220,11 +170,98 @@ func (s *submission) runOnce(ctx context.Context, i, k int, r *SectionResult, na
 	default:
 		run.Note = fmt.Sprintf("not finished after %s", limit.Round(time.Second))
 	}
-	// A console that timed out gets no score in any case.
-	if r.Console == "" && run.TimedOut() && (e == nil || !e.Ended) {
-		if err := s.overloaded(); err != nil {
-			return nil, err
-		}
+	run.OutOfTime = true
+	if f.Commands.Console != "" { // which gets no score in any case
+		return run, nil
 	}
-	return &run, nil
+	return run, s.overloaded()
+}
+
+// makeRoom creates the directories of a job, and gives it its share of the machine.
+func (s *submission) makeRoom(j *worker.Job) (err error) {
+	if err := errors.Join(os.RemoveAll(j.Dir), os.MkdirAll(j.Dir, 0o755)); err != nil {
+		return err
+	}
+	if j.Scratch, err = os.MkdirTemp(s.scratch, "run-"); err != nil {
+		return err
+	}
+	if err := os.Chmod(j.Scratch, 0o711); err != nil {
+		return err
+	}
+	if j.Commands.Console != "" { // such programs write files beside their own
+		j.Work = filepath.Join(j.Scratch, "work")
+		if out, err := exec.Command("cp", "-a", s.copy.Work, j.Work).CombinedOutput(); err != nil {
+			return fmt.Errorf("copying the submission: %w: %s", err, out)
+		}
+		j.Policy.Work, j.Policy.WorkReadOnly = j.Work, false
+	}
+	if use(&j.Fingerprint) == machine.Tolerant {
+		j.Asks, j.Overlap = true, s.Overlap
+		j.Responder = &worker.Responder{Turns: &s.machine, Admit: s.admit, Clocks: []*machine.Allowance{s.time}}
+	}
+	if j.Overlap {
+		j.Memory *= worker.OverlapMemory
+	}
+	s.copy.Apply(j.Policy)
+	return nil
+}
+
+// whyNoResult returns an error if a finished run says nothing about the submission. exited: its nodes ended by
+// themselves, so they did not time out.
+func (s *submission) whyNoResult(run *SectionRun, j *worker.Job, exited bool) error {
+	console := j.Commands.Console != ""
+	if held := s.copy.DiagnoseRun(run, console, j.Dir); held != nil {
+		return held
+	}
+	if !console && run.TimedOut() && !exited {
+		return s.overloaded()
+	}
+	return nil
+}
+
+// runEvents keeps a run up to date with what its worker reports.
+type runEvents struct {
+	s          *submission
+	run        *SectionRun
+	label      string
+	sets       int // of the section
+	confirming bool
+	failed     error // of storing the grade
+}
+
+func (r *runEvents) receive(e *worker.Event) {
+	switch {
+	case e.Confirming != 0:
+		if !r.confirming { // reducing must not use up the time of the later sections
+			r.s.time.Stop()
+		}
+		r.confirming = true
+		r.show(fmt.Sprintf("confirming set %d", e.Confirming))
+	case e.Confirmation != nil:
+		r.run.Confirm(*e.Confirmation)
+	case e.Set == nil:
+		r.show(escape.Text(e.Progress))
+	default:
+		r.add(e.Set)
+	}
+}
+
+func (r *runEvents) add(set *SetRun) {
+	set.Note = wording.OneLine(set.Note)
+	if known := r.run.Set(set.Set); known != nil {
+		*known = *set
+	} else {
+		r.run.Sets = append(r.run.Sets, *set)
+	}
+	r.show("")
+	r.failed = errors.Join(r.failed, r.s.write())
+}
+
+// show says how far the run is, and what it is doing.
+func (r *runEvents) show(step string) {
+	text := fmt.Sprintf("%s, %d of %d sets done", r.label, len(r.run.Sets), r.sets)
+	if step != "" {
+		text += ", " + step
+	}
+	r.s.progress(r.s.grade.Submission, text)
 }

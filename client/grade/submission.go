@@ -12,6 +12,7 @@ import (
 	"paxbank/client/escape"
 	"paxbank/client/internal/grading/build"
 	"paxbank/client/internal/grading/feedback"
+	"paxbank/client/internal/grading/fingerprint"
 	"paxbank/client/internal/grading/machine"
 	"paxbank/client/internal/grading/score"
 	"paxbank/client/internal/grading/source"
@@ -34,37 +35,50 @@ type submission struct {
 	// unpacked has the content of its archives, and root is the directory of its project.
 	unpacked, root string
 	files          *source.Files // of the project
+	supplied       string        // the description that staff have written for it, or ""
 }
 
 // newGrade returns an empty grade with the final results of the last grading.
 func (g *grader) newGrade(name string, old *Grade) *Grade {
 	grade := &Grade{
 		Schema: score.Schema, Submission: name, Pseudonym: store.Pseudonym(g.secret, name), Suite: g.Suite.Name, Factor: score.Tidy(g.factor), Started: g.started.UTC(),
-		Override: g.Suite.Override(name),
+		Override: g.Suite.Override(name), Adjustments: g.Suite.Adjustments[name], Fetched: g.Fetch,
 	}
 	for i := range g.Suite.Sections {
 		sec := &g.Suite.Sections[i]
-		r := g.openSection(sec, "")
+		r := g.openSection(sec)
 		// Runs of another test set cannot be scored by this one.
 		if last := old.Section(sec.Name); last != nil && last.Status.Final() && last.Inputs == sec.Inputs && !g.Again {
-			r = *last
+			r = *last // scored once it is known to be current
+		} else {
+			sec.Score(&r)
 		}
-		sec.Score(&r)
 		grade.Sections = append(grade.Sections, r)
 	}
 	if old != nil {
 		grade.Build, grade.Notices, grade.Content, grade.Note = old.Build, old.Notices, old.Content, old.Note
-		grade.Repairs, grade.Majority = old.Repairs, old.Majority
+		grade.Repairs, grade.Majority, grade.Fetched = old.Repairs, old.Majority, old.Fetched || g.Fetch
 		grade.Started, grade.Seconds, grade.Factor, grade.Containment = old.Started, old.Seconds, old.Factor, old.Containment
 	}
 	g.identify(grade, old)
+	grade.BindOverride(old)
+	grade.Total()
+	return grade
+}
+
+// untilItsTurn returns the grade that the files of the class show for a submission that this grading has not reached.
+func (g *grader) untilItsTurn(name string, old *Grade) *Grade {
+	grade := g.newGrade(name, old)
+	for i := range grade.Sections {
+		g.rescore(grade, &grade.Sections[i], &g.Suite.Sections[i])
+	}
 	grade.Total()
 	return grade
 }
 
 // openSection returns a section without results.
-func (g *grader) openSection(sec *Section, key string) SectionResult {
-	return SectionResult{Name: sec.Name, Key: key, Inputs: sec.Inputs, Expected: sec.Expected, Status: score.Open, Factor: score.Tidy(g.factor), Machine: g.Machine.Kind()}
+func (g *grader) openSection(sec *Section) SectionResult {
+	return SectionResult{Name: sec.Name, Inputs: sec.Inputs, Expected: sec.Expected, Status: score.Open, Factor: score.Tidy(g.factor), Machine: g.Machine.Kind()}
 }
 
 func (s *submission) resultDir() string { return s.grader.resultDir(s.dir) }
@@ -87,6 +101,7 @@ func (s *submission) finish() error {
 // store writes grade.json and the file for Gradescope, with the tables of the runs in dir,
 // or without them if it is "".
 func (s *submission) store(dir string) error {
+	s.grade.BindOverride(s.last)
 	s.grade.Total()
 	if err := store.Write(s.grade, s.resultDir()); err != nil || s.Gradescope == "" {
 		return err
@@ -99,7 +114,7 @@ func (s *submission) run(ctx context.Context) error {
 	if err := os.MkdirAll(s.resultDir(), 0o755); err != nil {
 		return fmt.Errorf("results: %w", err)
 	}
-	start, before := time.Now(), s.grade.Seconds
+	start := time.Now()
 	err := s.grading(ctx)
 	var no *score.RejectedError
 	var held *score.HeldError
@@ -115,8 +130,9 @@ func (s *submission) run(ctx context.Context) error {
 		s.broken(err)
 	}
 	if !s.kept {
-		s.grade.Seconds = score.Tidy(before + time.Since(start).Seconds())
+		s.grade.Started, s.grade.Seconds = start.UTC(), score.Tidy(time.Since(start).Seconds())
 	}
+	s.grade.BindOverride(s.last)
 	if s.grade.Total(); s.grade.Status == score.Open && s.grade.Note == "" && s.grade.Review() == nil {
 		s.grade.Note = "not graded: the time budget was used up"
 		if ctx.Err() != nil {
@@ -131,8 +147,7 @@ func (s *submission) fail(why string) {
 	s.grade.Note = why
 	for i := range s.grade.Sections {
 		if r := &s.grade.Sections[i]; !r.Status.Final() {
-			*r = s.openSection(&s.Suite.Sections[i], r.Key)
-			r.Status, r.Note = score.Failed, why
+			r.Status, r.Note, r.Review, r.Runs = score.Failed, why, nil, nil
 			s.Suite.Sections[i].Score(r)
 		}
 	}
@@ -152,19 +167,17 @@ func (s *submission) broken(err error) {
 func (s *submission) grading(ctx context.Context) error {
 	defer s.clear()
 	files, how, err := s.read()
+	s.files, s.grade.Content = files, ""
 	if files != nil { // also without commands, its content tells it from a namesake
-		s.grade.Content, s.files = files.Hash, files
+		s.grade.Content = files.Hash
 	}
 	if err != nil {
-		s.reopen(nil)
+		for i := range s.grade.Sections {
+			s.reopen(i, how)
+		}
 		return err
 	}
-	build := buildKey(s.Suite, files.Hash, s.provided, how)
-	keys := make([]string, len(s.Suite.Sections))
-	for i := range keys {
-		keys[i] = sectionKey(&s.Suite.Sections[i], build, how, how.Console)
-	}
-	if !s.reopen(keys) {
+	if !s.reopenChanged(how) {
 		s.kept = true
 		return nil
 	}
@@ -172,6 +185,7 @@ func (s *submission) grading(ctx context.Context) error {
 	if s.stopped(ctx) {
 		return nil
 	}
+	s.grade.Started, s.grade.Seconds = time.Now().UTC(), 0
 	// Each run replaces this by the sandbox of its nodes.
 	s.grade.Factor, s.grade.Containment = score.Tidy(s.factor), s.policy().Describe(true)
 	if err := s.prepare(ctx, how); ctx.Err() != nil {
@@ -186,7 +200,8 @@ func (s *submission) grading(ctx context.Context) error {
 	if err := s.write(); err != nil {
 		return err
 	}
-	if built, err := s.build(ctx, build); err != nil || !built {
+	first := s.fingerprint(&s.Suite.Sections[0], how)
+	if built, err := s.build(ctx, first.BuildKey()); err != nil || !built {
 		return err
 	}
 	if how.Console != "" {
@@ -198,36 +213,53 @@ func (s *submission) grading(ctx context.Context) error {
 	return err
 }
 
-// reopen discards the results of sections whose key has changed, and reports whether any
-// section is open. If only the expected file has changed, it checks the stored runs again.
-// Without keys it discards all results.
-func (s *submission) reopen(keys []string) bool {
-	open := false
+// fingerprint returns all that the runs of a section depend on.
+func (s *submission) fingerprint(sec *Section, how source.Commands) *fingerprint.Fingerprint {
+	return new(s.rules.Of(sec, s.grade.Content, how))
+}
+
+// reopenChanged discards the results that have another fingerprint, and reports whether any section is open.
+func (s *submission) reopenChanged(how source.Commands) (open bool) {
 	for i := range s.grade.Sections {
-		r, sec := &s.grade.Sections[i], &s.Suite.Sections[i]
-		if keys != nil && r.Status.Final() && r.Key == keys[i] && !build.FailedUnfairly(r) {
-			if r.Expected == sec.Expected {
-				continue
-			}
-			s.progress(s.grade.Submission, "checking stored runs")
-			err := store.Recheck(r, sec, s.resultDir())
-			if err == nil {
-				if s.grade.Score != nil && s.before == nil {
-					s.before = s.grade.Score
-				}
-				continue
-			}
-			s.Note("%s, %s: the stored runs cannot be checked again, so the section is run again: %s",
-				escape.Text(s.grade.Submission), sec.Name, escape.Text(err.Error()))
+		if !s.keep(i, how) {
+			s.reopen(i, how)
+			open = true
 		}
-		*r = s.openSection(sec, "")
-		if keys != nil {
-			r.Key = keys[i]
-		}
-		sec.Score(r)
-		open, s.grade.Majority = true, nil
 	}
 	return open
+}
+
+// keep reports whether the result of a section stands. If only the expected file has changed, it judges the stored
+// runs again.
+func (s *submission) keep(i int, how source.Commands) bool {
+	r, sec := &s.grade.Sections[i], &s.Suite.Sections[i]
+	f := s.fingerprint(sec, how)
+	if !r.Status.Final() || !s.rules.Current(r, sec, f) || build.FailedUnfairly(r) {
+		return false
+	}
+	s.rules.Stamp(r, f, s.supplied)
+	sec.Score(r)
+	if r.Expected == sec.Expected {
+		return true
+	}
+	s.progress(s.grade.Submission, "checking stored runs")
+	if err := store.Recheck(r, sec, s.resultDir()); err != nil {
+		s.Note("%s, %s: the stored runs cannot be checked again, so the section is run again: %s",
+			escape.Text(s.grade.Submission), sec.Name, escape.Text(err.Error()))
+		return false
+	}
+	s.before = s.last.Score
+	return true
+}
+
+// reopen discards the result of a section.
+func (s *submission) reopen(i int, how source.Commands) {
+	r, sec := &s.grade.Sections[i], &s.Suite.Sections[i]
+	*r = s.openSection(sec)
+	r.Console = how.Console
+	s.rules.Stamp(r, s.fingerprint(sec, how), s.supplied)
+	sec.Score(r)
+	s.grade.Majority = nil
 }
 
 // policy returns the sandbox of the submission's programs.

@@ -10,7 +10,10 @@ import (
 	"strconv"
 	"strings"
 
+	"go.yaml.in/yaml/v4"
+
 	"paxbank/client/course"
+	"paxbank/client/yamlfile"
 	"paxbank/internal/topology"
 )
 
@@ -135,11 +138,24 @@ func ReadCourse(name, from string) (*course.Course, []byte, error) {
 // topologiesBeside returns the topology files beside a test set.
 func topologiesBeside(p *Plan) (files []string) {
 	for _, path := range []string{stem(p.Path) + ".yaml", stem(p.Path) + ".topology.yaml"} {
-		if _, err := os.Stat(path); err == nil {
+		if _, err := os.Stat(path); err == nil && !isSuite(path) {
 			files = append(files, path)
 		}
 	}
 	return files
+}
+
+// isSuite reports whether a file is the suite of a class, which often has the name of its test set.
+func isSuite(path string) bool {
+	data, err := ReadFile(path, MaxSuite)
+	if err != nil {
+		return false
+	}
+	r, found := yamlfile.Reader{Name: path}, false
+	if root := r.Document(data); root != nil {
+		r.Pairs(root, "the file", "a mapping", func(key, _ *yaml.Node) { found = found || key.Value == "sections" })
+	}
+	return found
 }
 
 // topologyFiles reads the topology files of single sets, and finds the one of all others.

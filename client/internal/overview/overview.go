@@ -33,6 +33,15 @@ type Submission struct {
 	Attention, Next string
 	Command         string    // that takes the next step, or ""
 	Majority        *Majority // nil unless it ran by a console
+	// Stale: the score is from other files or rules than today's. Note says which.
+	Stale  bool
+	Doubts []Doubt
+}
+
+// Doubt names the sets of a submission that passed in a way that staff should know of.
+type Doubt struct {
+	Title, Next string // equal for all doubts of a kind
+	Where       string
 }
 
 // Result is a submission's result in a section.
@@ -47,4 +56,5 @@ type Set struct {
 	Verdict string // pass, fail, unknown, or "" if it did not run
 	// Kind identifies the first mistake across submissions, Cause describes it, and Note adds its place.
 	Kind, Cause, Note string
+	Doubt             string // about a pass, or ""
 }

@@ -26,12 +26,13 @@ var pageTemplate = sync.OnceValue(func() *template.Template {
 			if score == nil {
 				return "–"
 			}
-			return strconv.FormatFloat(round(*score), 'f', -1, 64)
+			return strconv.FormatFloat(*score, 'f', -1, 64)
 		},
 	}).Parse(pageText))
 })
 
-func round(points float64) float64 { return math.Round(points*100) / 100 }
+// statistic rounds a mean or a median. Scores come rounded.
+func statistic(points float64) *float64 { return new(math.Round(points*100) / 100) }
 
 // group has the submissions with one cause.
 type group struct {
@@ -67,6 +68,30 @@ func byAttention(s *Submission) group {
 	return g
 }
 
+// doubtGroup has the submissions with one kind of doubt.
+type doubtGroup struct {
+	Title, Next string
+	Members     []doubted
+}
+
+type doubted struct {
+	*Submission
+	Where string
+}
+
+func (c *Class) byDoubt() (groups []doubtGroup) {
+	for i := range c.Submissions {
+		for _, d := range c.Submissions[i].Doubts {
+			at := slices.IndexFunc(groups, func(g doubtGroup) bool { return g.Title == d.Title })
+			if at < 0 {
+				at, groups = len(groups), append(groups, doubtGroup{Title: d.Title, Next: d.Next})
+			}
+			groups[at].Members = append(groups[at].Members, doubted{&c.Submissions[i], d.Where})
+		}
+	}
+	return groups
+}
+
 func byFirstMistake(s *Submission) group {
 	if s.Obstacle != "" {
 		return group{Title: s.Obstacle, key: "obstacle " + s.Obstacle}
@@ -93,10 +118,11 @@ func (c *Class) WritePage(w io.Writer) error {
 	page := struct {
 		*Class
 		Attention, Mistakes []*group
+		Doubted             []doubtGroup
 		Passed              []int // by column of sets
 		Scored, Columns     int
 		Mean, Median        *float64
-	}{Class: c, Attention: c.groupBy(byAttention), Mistakes: c.groupBy(byFirstMistake)}
+	}{Class: c, Attention: c.groupBy(byAttention), Mistakes: c.groupBy(byFirstMistake), Doubted: c.byDoubt()}
 	for i, section := range c.Sections {
 		passed := make([]int, len(section.Sets))
 		for _, s := range c.Submissions {
@@ -118,7 +144,7 @@ func (c *Class) WritePage(w io.Writer) error {
 	}
 	if n := len(scores); n > 0 {
 		slices.Sort(scores)
-		page.Scored, page.Mean, page.Median = n, new(sum/float64(n)), new((scores[(n-1)/2]+scores[n/2])/2)
+		page.Scored, page.Mean, page.Median = n, statistic(sum/float64(n)), statistic((scores[(n-1)/2]+scores[n/2])/2)
 	}
 	return pageTemplate().Execute(w, page)
 }

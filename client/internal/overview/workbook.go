@@ -35,6 +35,9 @@ func (c *Class) WriteWorkbook(w io.Writer) error {
 		if s.Attention != "" {
 			attention = append(attention, []any{s.Name, s.Attention, s.Next, s.Note})
 		}
+		for _, d := range s.Doubts {
+			attention = append(attention, []any{s.Name, d.Title, d.Next, d.Where})
+		}
 	}
 	book := excelize.NewFile()
 	defer book.Close()
@@ -48,7 +51,7 @@ func scoreCell(score *float64) any {
 	if score == nil {
 		return nil
 	}
-	return round(*score)
+	return *score
 }
 
 // Widths of columns, in characters.

@@ -1,7 +1,6 @@
 package feedback
 
 import (
-	"cmp"
 	"fmt"
 	"io"
 	"io/fs"
@@ -29,7 +28,7 @@ const StaffFile = "staff.html"
 func Write(g *score.Grade, s *suite.Suite, dir string) error {
 	all := Model(g, s, dir)
 	shown := forStudents(g, s, all)
-	public := shown.Public()
+	public := visibleOnly(g, s, shown)
 	for _, f := range []struct {
 		name  string
 		mode  fs.FileMode
@@ -46,90 +45,24 @@ func Write(g *score.Grade, s *suite.Suite, dir string) error {
 	return nil
 }
 
-// forStudents removes the reason of a grader error, which may contain names of files of the
-// suite, and the commands that students must not see.
-func forStudents(g *score.Grade, s *suite.Suite, all *report.Grade) *report.Grade {
-	m := *all
-	m.Sections = slices.Clone(all.Sections)
-	if g.Override != nil {
-		m.Note = g.Override.String()
-	} else if g.Status == score.Broken {
-		m.Note = "the grader failed; this grade is not final"
-	}
-	for i := range m.Sections {
-		if g.Sections[i].Status == score.Broken {
-			m.Sections[i].Note, m.Sections[i].Output = "the grader failed", ""
-		}
-		if s.Sections[i].Commands == suite.CommandsHidden {
-			if review := g.Sections[i].Review; review != nil {
-				m.Sections[i].Note = review.Cause // the rest quotes the program
-			}
-			conceal(&m.Sections[i])
-		}
-	}
-	return &m
-}
-
-// conceal removes what would reveal the commands of a section. Verdicts, points and the
-// kinds of mistakes stay.
-func conceal(s *report.Section) {
-	output := []string{"The commands of this section are not shown."}
-	for line := range strings.Lines(s.Output) {
-		// Nodes may print the commands that they receive.
-		line, _, _ = strings.Cut(strings.TrimSpace(line), "; the end of its")
-		output = append(output, line)
-	}
-	s.Output = strings.Join(output, "\n")
-	s.Note, _, _ = strings.Cut(s.Note, "; the end of its")
-	s.Sets = slices.Clone(s.Sets)
-	for i := range s.Sets {
-		set := &s.Sets[i]
-		kept := report.GradedSet{SetVerdict: set.SetVerdict, Note: set.Note, Findings: []report.Finding{}}
-		kept.Checks, kept.Causes = nil, nil
-		for _, t := range set.Earlier {
-			found := t.Found
-			t.Found = nil
-			for _, f := range found {
-				t.Found = append(t.Found, record.Found{Title: f.Title})
-			}
-			kept.Earlier = append(kept.Earlier, t)
-		}
-		for _, f := range set.Findings {
-			if f.Name != "" {
-				kept.Findings = append(kept.Findings, report.Finding{Name: f.Name, Title: f.Title, More: f.More})
-			}
-		}
-		if len(kept.Findings) == 0 && set.Verdict != check.Pass {
-			var kinds []string
-			for _, c := range set.Checks {
-				if c.Verdict != check.Pass && !slices.Contains(kinds, c.Check) {
-					kinds = append(kinds, c.Check)
-				}
-			}
-			if len(kinds) > 0 {
-				kept.Findings = append(kept.Findings, report.Finding{Title: "checks that did not pass: " + strings.Join(kinds, ", ")})
-			}
-		}
-		s.Sets[i] = kept
-	}
-}
-
 // Model converts the grade for package report. Sections that have not run yet have no
 // points. dir has the results of the submission, with the tables of its runs; if it is "",
 // there are no tables.
 func Model(g *score.Grade, s *suite.Suite, dir string) *report.Grade {
 	m := &report.Grade{
 		Submission: g.Submission, Suite: g.Suite, Started: g.Started, Duration: Seconds(g.Seconds),
-		Containment: g.Containment, MachineFactor: g.Factor, Note: strings.Join(slices.Concat(g.Notices, g.Repairs, []string{g.Note}), "\n"),
+		Containment: g.Containment, MachineFactor: g.Factor,
+		Note: strings.Join(slices.Concat(g.Marks(), g.Notices, g.Repairs, []string{g.Note}), "\n"),
 	}
 	for i := range g.Sections {
 		m.Sections = append(m.Sections, sectionModel(&g.Sections[i], s, &s.Sections[i], dir))
 	}
 	m.Total()
-	if g.Override != nil {
-		m.Score, m.Override, m.Note = g.Override.Score, &g.Override.Score, g.Override.String()+"\n"+m.Note
+	if total := g.Score; total != nil && (*total != m.Score || g.Override != nil) {
+		// Staff have changed it, or the rounded sections add up to a hundredth more or less.
+		m.Score, m.Override = *total, total
 	}
-	if b := s.Leaderboard; b != nil && g.Correct() {
+	if b := s.Leaderboard; b != nil && g.Correct() && g.Changes() == nil {
 		if values := score.Values(g.Section(b.Section).Runs, b.Measure, b.Kind); len(values) > 0 {
 			m.Leaderboard = []report.Metric{{Name: b.Column(), Value: b.Shown(score.GeometricMean(values)), Ascending: !score.HigherIsBetter(b.Measure)}}
 		}
@@ -137,116 +70,79 @@ func Model(g *score.Grade, s *suite.Suite, dir string) *report.Grade {
 	return m
 }
 
+// Seconds converts a time of grade.json.
 func Seconds(s float64) time.Duration { return time.Duration(s * float64(time.Second)) }
 
+// sectionModel returns all that is known of a section.
 func sectionModel(r *score.SectionResult, s *suite.Suite, sec *suite.Section, dir string) report.Section {
-	m := report.Section{
-		Name: r.Name, TestSet: filepath.Base(sec.TestSet), Visibility: report.Visibility(r.Visibility), Verdict: r.Verdict,
-		Max: r.Max, Note: r.Note, NotGraded: r.Score == nil,
-	}
-	if r.Score != nil {
-		m.Score = score.Hundredth(*r.Score)
-	}
-	switch {
-	case r.Status == score.Failed:
-		m.Verdict = check.Fail
-	case r.Status == score.Broken || m.Verdict == "":
-		m.Verdict = check.Unknown
-	}
+	m := sectionOutline(r, sec)
+	m.Note = r.Note
 	if r.Status == score.Open && m.Note == "" {
 		m.Note = report.NotRun
 	}
 	var output []string
-	thresholds := slices.Clone(r.Thresholds)
-	slices.SortStableFunc(thresholds, func(a, b score.ThresholdResult) int { return cmp.Compare(a.Score-a.Max, b.Score-b.Max) }) // lost points first
-	for _, t := range thresholds {
-		text := fmt.Sprintf("%s: met", t.Threshold)
-		if t.Note != "" {
-			text = t.Note
-		}
-		output = append(output, fmt.Sprintf("%s of %s points for %s", score.Format(t.Score), score.Format(t.Max), text))
+	for _, t := range lostFirst(r.Thresholds) {
+		output = append(output, thresholdLine(&t, t.Note))
 	}
 	for i := range r.Runs {
-		run := &r.Runs[i]
-		m.Duration += Seconds(run.Seconds)
-		if run.Note != "" {
-			output = append(output, fmt.Sprintf("Run %d: %s", i+1, run.Note))
+		if note := r.Runs[i].Note; note != "" {
+			output = append(output, fmt.Sprintf("Run %d: %s", i+1, note))
 		}
 	}
 	m.Output = strings.Join(output, "\n")
-	m.Sets = gradedSets(r, s, sec, dir)
+	details := setDetails{r: r, suite: s.WithConsole(r.Console), sec: sec, dir: dir, recorded: map[int]*record.Run{}}
+	for _, set := range reportedSets(r, sec) {
+		m.Sets = append(m.Sets, details.of(&set))
+	}
 	return m
 }
 
-// soFar returns the sets of a section that is not finished. They have no points yet.
-func soFar(r *score.SectionResult) []report.GradedSet {
-	var list []report.GradedSet
-	for i := range r.Runs {
-		for _, set := range r.Runs[i].Sets {
-			m := report.GradedSet{SetVerdict: check.SetVerdict{Set: set.Set, Verdict: set.Verdict, Checks: set.Checks, NotJudged: set.NotJudged}, Findings: set.Causes, Earlier: set.Earlier}
-			if len(r.Runs) > 1 {
-				m.Repeat = i + 1
-			}
-			list = append(list, m)
-		}
-	}
-	return list
+// setDetails adds to the sets of a section their checks, their tables and the commands that repeat them.
+type setDetails struct {
+	r        *score.SectionResult
+	suite    *suite.Suite
+	sec      *suite.Section
+	dir      string
+	recorded map[int]*record.Run // by position
 }
 
-// gradedSets returns the sets of a section, each with the run that explains its score. Their
-// points add up to those of the section.
-func gradedSets(r *score.SectionResult, s *suite.Suite, sec *suite.Section, dir string) []report.GradedSet {
-	if r.Status != score.Graded {
-		return soFar(r)
+func (d *setDetails) of(set *reportedSet) report.GradedSet {
+	m, result := set.outline, set.result
+	if result == nil {
+		m.Findings = []report.Finding{{Title: set.score.Note}}
+		return m
 	}
-	possible := 0.0
-	for i := range r.Sets {
-		possible += r.Sets[i].Max
+	m.Findings, m.Checks, m.Earlier, m.NotJudged = result.Causes, slices.Clone(result.Checks), result.Earlier, result.NotJudged
+	if set.score == nil {
+		return m
 	}
-	unit := 0.0 // points of the section for one of the test set
-	if possible > 0 {
-		unit = sec.Points / possible
+	unit := pointsPerWeight(d.r, d.sec)
+	for i := range m.Checks {
+		m.Checks[i].Points = score.Round(m.Checks[i].Points * unit)
 	}
-	recorded := map[int]*record.Run{}
-	var list []report.GradedSet
-	for i := range r.Sets {
-		got := &r.Sets[i]
-		m := report.GradedSet{SetVerdict: check.SetVerdict{
-			Set: got.Set, Verdict: got.Verdict, Score: score.Hundredth(got.Score * unit), MaxScore: score.Hundredth(got.Max * unit),
-		}}
-		if len(r.Runs) > 1 {
-			m.Note = fmt.Sprintf("passed in %d of %d runs; this is run %d", got.Passed, len(r.Runs), got.Run+1)
-		}
-		if sec.Generated != nil && got.Verdict == check.Pass {
-			m.Note = got.Note // why it proves nothing
-		}
-		run := &r.Runs[got.Run]
-		at := slices.IndexFunc(run.Sets, func(set score.SetRun) bool { return set.Set == got.Set })
-		if at < 0 {
-			m.Findings = []report.Finding{{Title: got.Note}}
-			list = append(list, m)
-			continue
-		}
-		m.Findings, m.Checks, m.Earlier = run.Sets[at].Causes, slices.Clone(run.Sets[at].Checks), run.Sets[at].Earlier
-		m.NotJudged = run.Sets[at].NotJudged
-		for j := range m.Checks {
-			m.Checks[j].Points = score.Hundredth(m.Checks[j].Points * unit)
-		}
-		if dir != "" {
-			if recorded[got.Run] == nil {
-				recorded[got.Run] = readRun(filepath.Join(dir, filepath.FromSlash(run.Dir)))
-			}
-			m.Result, m.Dir = setOf(recorded[got.Run], got.Set), filepath.Join(dir, filepath.FromSlash(run.Dir))
-		}
-		if set := sec.Set(got.Set); run.Sets[at].Verdict != check.Pass && m.Result != nil {
-			m.Line = set.Line
-			earlier := slices.ContainsFunc(m.Findings, func(f report.Finding) bool { return f.Name == cause.NotReset }) || sec.Plan.KeepState
-			earlier = earlier && sec.Generated == nil // a schedule is confirmed alone
-			m.Again = again(s.WithConsole(r.Console), sec, toRepeat(run, set), got, len(r.Runs), m.Checks, recorded[got.Run].NodeCmd, earlier)
-		}
-		list = append(list, m)
+	if d.dir != "" {
+		d.addRecord(&m, set)
 	}
-	return list
+	return m
+}
+
+func (d *setDetails) addRecord(m *report.GradedSet, set *reportedSet) {
+	at := set.score.Run
+	run := &d.r.Runs[at]
+	m.Dir = filepath.Join(d.dir, filepath.FromSlash(run.Dir))
+	if d.recorded[at] == nil {
+		d.recorded[at] = readRun(m.Dir)
+	}
+	m.Result = setOf(d.recorded[at], m.Set)
+	// The set of today's file is not the one that failed.
+	if set.result.Verdict == check.Pass || m.Result == nil || d.r.Inputs != d.sec.Inputs {
+		return
+	}
+	planned := d.sec.Set(m.Set)
+	notReset := slices.ContainsFunc(m.Findings, func(f report.Finding) bool { return f.Name == cause.NotReset })
+	earlier := (notReset || d.sec.Plan.KeepState) && d.sec.Generated == nil // a schedule is confirmed alone
+	m.Line = planned.Line
+	m.Again = again(d.suite, d.sec, toRepeat(run, planned), set.score, len(d.r.Runs), m.Checks, d.recorded[at].NodeCmd, earlier)
 }
 
 // readRun reads the history of a run and its traces. Without them, a report has no tables, and its

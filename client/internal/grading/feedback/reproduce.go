@@ -125,7 +125,7 @@ func paste(s *suite.Suite, b *strings.Builder, sec *suite.Section, set *plan.Set
 // toRepeat returns the set that a student gets for one that did not pass: the reduced one, if there is one.
 func toRepeat(r *score.SectionRun, set *plan.Set) *plan.Set {
 	c := r.Confirmation(set.Number)
-	if c == nil {
+	if c == nil || c.Reduced == "" {
 		return set
 	}
 	file, err := testset.Parse(suite.GeneratedFile, []byte(c.Reduced))

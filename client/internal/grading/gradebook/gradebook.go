@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"iter"
 	"path/filepath"
 	"reflect"
 	"slices"
@@ -13,6 +14,7 @@ import (
 
 	"github.com/gocarina/gocsv"
 
+	"paxbank/client/check"
 	"paxbank/client/internal/grading/disk"
 	"paxbank/client/internal/grading/score"
 	"paxbank/client/internal/grading/wording"
@@ -110,24 +112,51 @@ func machines(g *score.Grade) (list []string) {
 }
 
 // Note returns the most important remark about a grade, and which sets were run again, on one line.
-func Note(g *score.Grade) string { return wording.Joined(remark(g), runAgain(g)) }
+func Note(g *score.Grade) string {
+	marks := g.Marks()
+	if g.Override == nil && g.Changes() != nil {
+		marks = append(marks, "name the submission to grade it again")
+	}
+	return wording.Joined(append(marks, remark(g), outlasted(g), runAgain(g))...)
+}
+
+// outlasted names the first set that has a verdict although it took longer than the deadline of its description.
+func outlasted(g *score.Grade) string {
+	for section, set := range setsOf(g) {
+		if set.Outlasted > 0 && set.Verdict != check.Unknown {
+			return fmt.Sprintf("%s, set %d outlasted `deadline` (%s): raise it in the console description", section, set.Set, set.Outlasted)
+		}
+	}
+	return ""
+}
+
+// setsOf yields the sets of all runs of a grade, with the names of their sections.
+func setsOf(g *score.Grade) iter.Seq2[string, *score.SetRun] {
+	return func(yield func(string, *score.SetRun) bool) {
+		for i := range g.Sections {
+			for _, run := range g.Sections[i].Runs {
+				for j := range run.Sets {
+					if !yield(g.Sections[i].Name, &run.Sets[j]) {
+						return
+					}
+				}
+			}
+		}
+	}
+}
 
 // runAgain names the first set that did not pass at its first try, and counts the others.
 func runAgain(g *score.Grade) string {
 	first, others := "", 0
-	for i := range g.Sections {
-		for _, run := range g.Sections[i].Runs {
-			for _, set := range run.Sets {
-				switch {
-				case len(set.Earlier) == 0:
-				case first != "":
-					others++
-				default:
-					first = fmt.Sprintf("run again on a busy machine: %s, set %d", g.Sections[i].Name, set.Set)
-					if found := set.Earlier[0].Found; len(found) > 0 {
-						first += " (" + found[0].Title + ")"
-					}
-				}
+	for section, set := range setsOf(g) {
+		switch {
+		case len(set.Earlier) == 0:
+		case first != "":
+			others++
+		default:
+			first = fmt.Sprintf("run again on a busy machine: %s, set %d", section, set.Set)
+			if found := set.Earlier[0].Found; len(found) > 0 {
+				first += " (" + found[0].Title + ")"
 			}
 		}
 	}
@@ -137,13 +166,17 @@ func runAgain(g *score.Grade) string {
 	return first
 }
 
+// lostNothing reports whether every section has all its points.
+func lostNothing(g *score.Grade) bool {
+	return !slices.ContainsFunc(g.Sections, func(r score.SectionResult) bool { return r.Score == nil || *r.Score != r.Max })
+}
+
+// remark says why points are missing.
 func remark(g *score.Grade) string {
 	switch {
 	case g.Override != nil:
-		return g.Override.String()
-	case len(g.Outdated) > 0:
-		return fmt.Sprintf("graded by an earlier version of %s; name the submission to grade it again", strings.Join(g.Outdated, ", "))
-	case g.Note != "" || g.Score != nil && *g.Score == g.Max:
+		return ""
+	case g.Note != "" || lostNothing(g):
 		return wording.OneLine(g.Note)
 	}
 	if r := g.Review(); r != nil {

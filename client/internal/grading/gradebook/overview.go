@@ -15,6 +15,7 @@ import (
 	"paxbank/client/internal/grading/feedback"
 	"paxbank/client/internal/grading/score"
 	"paxbank/client/internal/grading/suite"
+	"paxbank/client/internal/grading/wording"
 	"paxbank/client/internal/invoked"
 	"paxbank/client/internal/overview"
 )
@@ -35,6 +36,7 @@ func (c *Class) Overview() *overview.Class {
 		o.Sections = append(o.Sections, column)
 	}
 	handIns := c.handIns()
+	fetched := slices.ContainsFunc(c.All(), func(g *score.Grade) bool { return g.Fetched })
 	for _, g := range c.All() {
 		row := overview.Submission{
 			Name: escape.Text(g.Submission), Pseudonym: g.Pseudonym, Status: string(g.Status), Score: g.Score, Note: Note(g),
@@ -47,20 +49,73 @@ func (c *Class) Overview() *overview.Class {
 			row.Report = "submissions/" + url.PathEscape(g.Submission) + "/" + feedback.StaffFile
 		}
 		for i := range g.Sections {
-			result := overview.Result{Score: g.Sections[i].Score}
+			result := overview.Result{Score: rounded(g.Sections[i].Score)}
 			for _, number := range o.Sections[i].Sets {
 				result.Sets = append(result.Sets, setOverview(&g.Sections[i], number))
 			}
 			row.Sections, row.NotJudged = append(row.Sections, result), append(row.NotJudged, notJudged(&g.Sections[i])...)
 		}
+		row.Stale, row.Doubts = g.Stale() != "", doubts(g)
 		attention := Attention(g)
 		if unaskedConsole(c.Suite, g) {
 			attention, row.Notices = cmp.Or(attention, ReadsHiddenSets), append(row.Notices, ReadsHiddenSets.Cause)
 		}
-		row.Attention, row.Next, row.Command = attention.Cause, attention.Next, c.describeCommand(g)
+		row.Attention, row.Next, row.Command = attention.Cause, attention.Next, c.describeCommand(g, fetched)
 		o.Submissions = append(o.Submissions, row)
 	}
 	return o
+}
+
+func rounded(points *float64) *float64 {
+	if points == nil {
+		return nil
+	}
+	return new(score.Round(*points))
+}
+
+// doubtfulPass is a kind of pass that staff should know of, although it keeps its points.
+type doubtfulPass struct {
+	score.Review
+	is func(*score.SetRun) bool
+}
+
+var doubtfulPasses = []doubtfulPass{
+	{
+		score.Review{Cause: "passed only at a later try", Next: "The first try was held up, and its report shows what went wrong then. If in doubt, grade it with --again on an idle machine."},
+		(*score.SetRun).PassedLater,
+	},
+	{
+		score.Review{Cause: "passed, but nothing shows that `LF` stopped a leader", Next: "A bank that ignores `LF` would pass too. Read its code, or set `leader_stops: shown` in the course."},
+		func(set *score.SetRun) bool {
+			return set.Verdict == check.Pass && slices.ContainsFunc(set.NotJudged, check.Gap.Doubtful)
+		},
+	},
+}
+
+// appliesTo reports whether a set has passed, and in some run in this doubtful way.
+func (d *doubtfulPass) appliesTo(r *score.SectionResult, set *score.SetScore) bool {
+	return set.Verdict == check.Pass && slices.ContainsFunc(r.Runs, func(run score.SectionRun) bool {
+		result := run.Set(set.Set)
+		return result != nil && d.is(result)
+	})
+}
+
+// doubts lists the doubtful passes of a grade by their kind.
+func doubts(g *score.Grade) (list []overview.Doubt) {
+	for _, d := range doubtfulPasses {
+		var places []string
+		for _, r := range g.Sections {
+			for _, set := range r.Sets {
+				if d.appliesTo(&r, &set) {
+					places = append(places, fmt.Sprintf("%s, set %d", r.Name, set.Set))
+				}
+			}
+		}
+		if places != nil {
+			list = append(list, overview.Doubt{Title: d.Cause, Next: d.Next, Where: strings.Join(places, "; ")})
+		}
+	}
+	return list
 }
 
 // notJudged says what the runs that count do not cover.
@@ -86,14 +141,24 @@ func setOverview(r *score.SectionResult, number int) overview.Set {
 		return o
 	}
 	set := &r.Sets[at]
-	if o.Verdict, o.Note = string(set.Verdict), set.Note; set.Verdict == check.Pass {
+	result := r.Runs[set.Run].Set(number)
+	if result == nil { // it did not run, whatever that costs
 		return o
 	}
-	o.Cause = "the set was not run to its end"
-	for _, run := range r.Runs[set.Run].Sets {
-		if run.Set == number && len(run.Causes) > 0 {
-			o.Cause, o.Kind = run.Causes[0].Title, run.Causes[0].Name
+	o.Verdict, o.Note = string(set.Verdict), set.Note
+	for _, d := range doubtfulPasses {
+		if d.appliesTo(r, set) {
+			o.Doubt = wording.Joined(o.Doubt, d.Cause)
 		}
+	}
+	switch {
+	case set.Verdict == check.Pass:
+	case set.Verdict == check.Unknown && result.Outlasted > 0:
+		o.Cause = score.SlowSet.Cause
+	case len(result.Causes) > 0:
+		o.Cause, o.Kind = result.Causes[0].Title, result.Causes[0].Name
+	default:
+		o.Cause = "the set was not run to its end"
 	}
 	o.Kind = cmp.Or(o.Kind, o.Cause)
 	return o
@@ -121,6 +186,8 @@ func obstacle(g *score.Grade) string {
 // Attention says why staff should look at a grade before they publish it, or is empty.
 func Attention(g *score.Grade) score.Review {
 	switch r := g.Review(); {
+	case g.OverrideOutlived():
+		return score.Review{Cause: g.Stale(), Next: "Read its new report. Then remove its line from `overrides`, or keep the score and change the reason."}
 	case g.Override != nil:
 	case r != nil:
 		return grouped(r)
@@ -130,34 +197,37 @@ func Attention(g *score.Grade) score.Review {
 		return score.Review{Cause: "not graded yet", Next: "Run the same command again."}
 	case g.RanReference():
 		return score.ReferenceNode
-	case len(g.Outdated) > 0:
-		return score.Review{Cause: "graded by an earlier test set", Next: "Name the submission to grade it again."}
-	case *g.Score == 0 && g.Max > 0:
+	case g.Changes() != nil:
+		return score.Review{Cause: g.Stale(), Next: "Name the submission to grade it again."}
+	case *g.Score == 0 && g.Max > 0 && g.Adjustments == nil:
 		return score.Review{Cause: "no points", Next: "Check that the fault is the student's."}
-	case runAgain(g) != "" && *g.Score < g.Max:
+	case runAgain(g) != "" && !lostNothing(g):
 		return score.Review{Cause: "lost points on a busy machine", Next: "If in doubt, grade it with --again on an idle machine."}
 	}
 	return score.Review{}
 }
 
+// ReadsHiddenSets asks staff whether submissions may bring their own console.
 var ReadsHiddenSets = score.Review{Cause: "it brings its own console to hidden test sets", Next: "A program that only reads the file and prints balances can pass. Read its source, then set `own_console` in the suite."}
 
 // unaskedConsole reports whether a submission brings its own console to hidden test sets, although staff never chose to accept one.
 func unaskedConsole(s *suite.Suite, g *score.Grade) bool {
 	hidden := slices.ContainsFunc(s.Sections, func(sec suite.Section) bool {
-		return sec.Generated == nil && (sec.Visibility != "visible" || sec.Commands == suite.CommandsHidden)
+		return sec.Generated == nil && (!sec.Visible() || sec.Commands == suite.CommandsHidden)
 	})
-	own := slices.ContainsFunc(g.Notices, func(notice string) bool { return strings.HasPrefix(notice, suite.OwnConsoleNotice) })
-	return hidden && own && !s.OwnConsoleGiven
+	return hidden && suite.RanByOwnConsole(g) && !s.OwnConsoleGiven
 }
 
 // describeCommand returns the command that describes a submission, if that is what its review asks for; or "".
-func (c *Class) describeCommand(g *score.Grade) string {
+func (c *Class) describeCommand(g *score.Grade, fetched bool) string {
 	r := g.Review()
-	if r == nil || !slices.Contains([]string{score.NoCommands.Cause, score.BadDescription.Cause, score.MisfitBuild.Cause, score.UnreadOutput.Cause}, r.Review.Cause) {
+	if r == nil || !r.Review.NeedsDescription() {
 		return ""
 	}
 	args := []string{invoked.Name(), "describe", "--suite", disk.Abs(c.Suite.Path), "--results", filepath.Dir(filepath.Dir(disk.Abs(c.Dir)))}
+	if fetched {
+		args = append(args, "--fetch")
+	}
 	if strings.HasPrefix(g.Submission, "-") {
 		args = append(args, "--")
 	}

@@ -26,6 +26,9 @@ func (c *Class) Print(w io.Writer) error {
 	var rows [][]string
 	for _, g := range c.shown() {
 		row := []string{escape.Text(g.Submission), string(g.Status), orDash(g.Score)}
+		if g.Stale() != "" {
+			row[1] = "outdated"
+		}
 		for i := range g.Sections {
 			row = append(row, orDash(g.Sections[i].Score))
 		}

@@ -40,7 +40,7 @@ func (l *Leaderboard) Rank(grades []*Grade) *Board {
 	}
 	b := &Board{Section: l.Section, Measure: l.Measure, Kind: l.Kind}
 	for _, g := range grades {
-		if !g.Status.Final() || len(g.Outdated) > 0 {
+		if !g.Status.Final() || g.Changes() != nil {
 			continue
 		}
 		values := []float64(nil)

@@ -8,6 +8,7 @@ import (
 
 	"paxbank/client/check"
 	"paxbank/client/internal/grading/wording"
+	"paxbank/client/internal/judge"
 )
 
 var (
@@ -23,16 +24,61 @@ func (r *SectionRun) Settle() {
 		if set.Verdict != check.Fail {
 			continue
 		}
-		switch c := r.Confirmation(set.Set); {
-		case c == nil:
-			set.Verdict, set.Score, set.Note = check.Unknown, 0, "it failed, and could not be repeated to confirm that: "+set.Note
-		case c.Reduced == "":
-			*set = SetRun{Set: set.Set, Verdict: check.Pass, Score: set.Max, Max: set.Max, Reached: set.Reached, Note: "it failed once and not again, which costs nothing",
-				NotJudged: []check.Gap{{Kind: "failure-not-confirmed", Count: 1, What: "1 failure", Remedy: "it did not happen again; `explore` searches for longer"}}}
+		switch r.Confirmation(set.Set).verdict() {
+		case check.Unknown:
+			set.Verdict, set.Score = check.Unknown, 0
+			set.Note = "it failed, and could not be repeated to confirm that: " + set.Note
+		case check.Pass:
+			*set = SetRun{
+				Set: set.Set, Verdict: check.Pass, Score: set.Max, Max: set.Max, Reached: set.Reached,
+				NotJudged: []check.Gap{judge.NotConfirmed()},
+			}
+			set.Note = set.WhyNoProof()
 		default:
 			set.Score = 0
 		}
 	}
+}
+
+// verdict returns the verdict of a test that has failed. c is nil if nothing is known of its reruns.
+func (c *Confirmation) verdict() check.Verdict {
+	switch {
+	case c == nil:
+		return check.Unknown
+	case c.Verdict != "":
+		return c.Verdict
+	case c.Reduced == "":
+		return check.Pass
+	}
+	return check.Fail
+}
+
+// Confirm records what is known of a generated test's reruns, in place of what was known before.
+func (r *SectionRun) Confirm(c Confirmation) {
+	others := slices.DeleteFunc(slices.Clone(r.Confirmations), func(old Confirmation) bool { return old.Set == c.Set })
+	r.Confirmations = append(others, c)
+}
+
+// WhyNoProof says why the pass of a generated test proves nothing, or returns "".
+func (r *SetRun) WhyNoProof() string {
+	switch {
+	case r.Verdict != check.Pass:
+		return ""
+	case r.failedOnce():
+		return "it failed once and not again, which costs nothing"
+	case !r.Reached:
+		return "its situation was not reached, which costs nothing"
+	}
+	return ""
+}
+
+func (r *SetRun) failedOnce() bool {
+	return slices.ContainsFunc(r.NotJudged, func(gap check.Gap) bool { return gap.Kind == judge.NotConfirmed().Kind })
+}
+
+// PassedLater reports whether a set passed, but not at its first try.
+func (r *SetRun) PassedLater() bool {
+	return r.Verdict == check.Pass && (len(r.Earlier) > 0 || r.failedOnce())
 }
 
 // holdUndecided withdraws the score of generated tests that would rest on a guess.
@@ -51,7 +97,7 @@ func (r *SectionResult) holdUndecided() {
 		case score.Verdict == check.Fail || run.Sets[at].Reached:
 			tested = true
 		default:
-			score.Note = "its situation was not reached, which costs nothing"
+			score.Note = run.Sets[at].WhyNoProof()
 		}
 	}
 	switch {

@@ -57,7 +57,7 @@ type Grade struct {
 	// Factor is how many times slower than the reference this machine is, at least 1.
 	Factor   float64         `json:"machine_factor"`
 	Started  time.Time       `json:"started"`
-	Seconds  float64         `json:"seconds"` // total time, including earlier gradings
+	Seconds  float64         `json:"seconds"` // of the last grading that ran anything
 	Build    *Build          `json:"build,omitempty"`
 	Sections []SectionResult `json:"sections"`
 	// Repairs say what was changed in the copy, and which dependencies could not be fetched.
@@ -70,9 +70,12 @@ type Grade struct {
 	Sources []Source `json:"sources,omitempty"`
 	// Majority says whether a bank that ran by a console needs a majority of its processes. No score depends on it.
 	Majority *console.Majority `json:"majority,omitempty"`
-
-	// Outdated are the sections whose test set has changed since they were graded.
-	Outdated []string `json:"-"`
+	// OverrideFor is the Content for which staff set Override.
+	OverrideFor *string `json:"override_content,omitempty"`
+	// Adjustments are the points that staff have added or taken. Score includes them.
+	Adjustments []Adjustment `json:"adjustments,omitempty"`
+	// Fetched: it was graded with --fetch.
+	Fetched bool `json:"fetched,omitempty"`
 }
 
 // Build is the result of building the submission.
@@ -89,6 +92,12 @@ type Build struct {
 type SectionResult struct {
 	Name string `json:"name"`
 	Key  string `json:"key"` // hash of everything that the runs depend on
+	// Fingerprint has a hash for each of these things, by name. Offered is a hash of the commands that the suite had
+	// for the submission. Releases up to 043662d0 stored neither.
+	Fingerprint map[string]string `json:"fingerprint,omitempty"`
+	Offered     string            `json:"offered,omitempty"`
+	// Outdated names what has changed in the suite since the runs. The score stays until the section runs again.
+	Outdated []string `json:"outdated,omitempty"`
 	// Inputs and Expected are hashes of the test set with its topologies, and of the
 	// expected file that the runs were checked against.
 	Inputs   string `json:"inputs"`
@@ -155,6 +164,8 @@ type SectionRun struct {
 	// NodesFailed: nodes could not be started or reached. Sets that did not run for this
 	// reason fail instead of being unknown.
 	NodesFailed bool `json:"nodes_failed,omitempty"`
+	// OutOfTime: the run was stopped at the time limit of the section or of the submission.
+	OutOfTime bool `json:"out_of_time,omitempty"`
 	// Reference: the node is the reference server.
 	Reference bool     `json:"reference_server,omitempty"`
 	Sets      []SetRun `json:"sets"`
@@ -172,6 +183,10 @@ type SetRun struct {
 	Note    string        `json:"note,omitempty"` // the first mistake
 	// Reached: a set with mid-flight commands came to its situation.
 	Reached bool `json:"reached,omitempty"`
+	// Outlasted is the `deadline` of the console's description, if the set took longer.
+	Outlasted time.Duration `json:"outlasted_ns,omitempty"`
+	// Unproven: a console printed a wrong balance in a form that is not known to show balances.
+	Unproven bool `json:"unproven,omitempty"`
 	// Causes are the mistakes, the most important first.
 	Causes []report.Finding `json:"causes,omitempty"`
 	// NotJudged is what the verdict does not cover.
@@ -223,7 +238,9 @@ func (g *Grade) BuildFailure() *Failure {
 // Confirmation says what came of repeating a generated test that failed.
 type Confirmation struct {
 	Set int `json:"set"`
-	// Reduced is the text of a test set that fails in the same way, or "" if the failure did not happen again.
+	// Verdict is that of the test with its reruns. Releases up to 043662d0 stored none.
+	Verdict check.Verdict `json:"verdict,omitempty"`
+	// Reduced is the text of a smaller test set that fails in the same way, or "".
 	Reduced string `json:"reduced,omitempty"`
 }
 
@@ -264,4 +281,12 @@ type Source struct {
 	Member string `json:"member,omitempty"` // in the download at Path
 	// Relative is Path as seen from the directory of the class. It stays right if both are moved.
 	Relative string `json:"relative,omitempty"`
+}
+
+// Set returns the result of a set by its number, or nil if the run has none.
+func (r *SectionRun) Set(number int) *SetRun {
+	if at := slices.IndexFunc(r.Sets, func(set SetRun) bool { return set.Set == number }); at >= 0 {
+		return &r.Sets[at]
+	}
+	return nil
 }

@@ -2,6 +2,9 @@ package score
 
 import (
 	"fmt"
+	"math"
+	"slices"
+	"strings"
 
 	"paxbank/client/internal/grading/wording"
 )
@@ -15,4 +18,88 @@ type Override struct {
 // String returns the override as a note.
 func (o Override) String() string {
 	return fmt.Sprintf("score set to %s by staff: %s", Format(o.Score), wording.OneLine(o.Reason))
+}
+
+// Adjustment is a number of points that staff have added to a total, or taken from it if it is negative.
+type Adjustment struct {
+	Points float64 `json:"add"`
+	Reason string  `json:"reason"`
+}
+
+// String returns the adjustment as a note.
+func (a Adjustment) String() string {
+	points, verb := Format(math.Abs(a.Points)), "added"
+	if a.Points < 0 {
+		verb = "taken"
+	}
+	unit := "points"
+	if points == "1" {
+		unit = "point"
+	}
+	return fmt.Sprintf("%s %s %s by staff: %s", points, unit, verb, wording.OneLine(a.Reason))
+}
+
+// BindOverride records for which files staff have set the score. Those are the files of the last grading before the
+// line appeared, since staff have read its report. old is that grading, or nil.
+func (g *Grade) BindOverride(old *Grade) {
+	switch {
+	case g.Override == nil:
+		g.OverrideFor = nil
+	case old == nil || !old.wasRead():
+		g.OverrideFor = nil
+		if g.wasRead() {
+			g.OverrideFor = new(g.Content)
+		}
+	case old.Override != nil && *old.Override == *g.Override && old.OverrideFor != nil:
+		g.OverrideFor = old.OverrideFor
+	default:
+		g.OverrideFor = new(old.Content)
+	}
+}
+
+// wasRead reports whether a grading has looked at the submission's files, even if it could not unpack them.
+func (g *Grade) wasRead() bool {
+	decided := func(r SectionResult) bool { return r.Status.Final() || r.Review != nil }
+	return g.Content != "" || slices.ContainsFunc(g.Sections, decided)
+}
+
+// OverrideOutlived reports whether the submission has changed since staff set its score.
+func (g *Grade) OverrideOutlived() bool {
+	return g.Override != nil && g.OverrideFor != nil && *g.OverrideFor != g.Content
+}
+
+// Marks returns what has to stand beside the total wherever it shows: what staff have decided, and whether it is
+// from other files or rules than today's. They name no section, since a section may be hidden.
+func (g *Grade) Marks() (marks []string) {
+	if g.Override != nil {
+		marks = append(marks, g.Override.String())
+	}
+	for _, a := range g.Adjustments {
+		marks = append(marks, a.String())
+	}
+	if doubt := g.Stale(); doubt != "" {
+		marks = append(marks, doubt)
+	}
+	return marks
+}
+
+// Stale says why the total may not be what a new grading would give, or returns "".
+func (g *Grade) Stale() string {
+	if g.OverrideOutlived() {
+		return "the submission has changed since staff set its score"
+	}
+	changes := g.Changes()
+	if g.Override != nil || changes == nil {
+		return ""
+	}
+	return "graded before a change of " + strings.Join(changes, ", ")
+}
+
+// Changes names what has changed in the suite since sections of the grade ran.
+func (g *Grade) Changes() (names []string) {
+	for i := range g.Sections {
+		names = append(names, g.Sections[i].Outdated...)
+	}
+	slices.Sort(names)
+	return slices.Compact(names)
 }

@@ -14,9 +14,10 @@ func Text(score *float64) string {
 }
 
 // Format formats points with up to two decimals.
-func Format(v float64) string { return strconv.FormatFloat(math.Round(v*100)/100, 'f', -1, 64) }
+func Format(v float64) string { return strconv.FormatFloat(Round(v), 'f', -1, 64) }
 
-func Hundredth(v float64) float64 { return math.Round(v*100) / 100 }
+// Round rounds points to hundredths. Sections are added up as they are, and only the total is rounded.
+func Round(v float64) float64 { return math.Round(v*100) / 100 }
 
 // Tidy removes rounding errors from sums of fractions such as 0.1.
 func Tidy(points float64) float64 { return math.Round(points*1e6) / 1e6 }

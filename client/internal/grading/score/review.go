@@ -27,6 +27,13 @@ var (
 	UnreadOutput   = Review{"its console could not be read", "Read its report. Then " + supplyDescription + ", or set a score in `overrides`."}
 )
 
+// The reviews of a console that ran, and has sets without a verdict.
+var (
+	SlowSet      = Review{"it outlasted `deadline`", "It may only be slow. Raise `deadline` in its console description, and grade again."}
+	SlowRun      = Review{"it reached the time limit", "Raise the section's `limit` or the suite's `limits.submission`, and grade again. If it only waits, " + supplyDescription + "."}
+	UnprovenForm = Review{"it printed a line that may be a wrong balance", "Run `paxbank describe NAME --suite SUITE`: it asks whether that line shows a balance."}
+)
+
 // HeldError reports that a submission needs a review.
 type HeldError struct {
 	Review
@@ -35,6 +42,7 @@ type HeldError struct {
 
 func (e *HeldError) Error() string { return e.Cause + ": " + wording.OneLine(e.Detail) }
 
+// Hold leaves a section without a score. The next grading tries it again.
 func (r *SectionResult) Hold(e *HeldError) {
 	r.Status, r.Note, r.Review, r.Runs = Open, e.Error(), &e.Review, nil
 }
@@ -46,17 +54,41 @@ func (r *SectionResult) holdUnread() {
 		return
 	}
 	r.Review, r.Note = nil, ""
-	var unread []string
+	var review *Review
+	var open []string
 	for _, set := range r.Sets {
-		ran := slices.ContainsFunc(r.Runs[set.Run].Sets, func(run SetRun) bool { return run.Set == set.Set })
-		if set.Verdict == check.Unknown || set.Verdict == check.Fail && !ran {
-			unread = append(unread, fmt.Sprint(set.Set))
+		if set.Verdict != check.Unknown {
+			continue
+		}
+		open = append(open, fmt.Sprint(set.Set))
+		if review == nil { // later sets may only follow from the first
+			review = whyUnjudged(&r.Runs[set.Run], set.Set)
 		}
 	}
-	if len(unread) > 0 {
-		r.Note = fmt.Sprintf("%s in set %s; %s of %s points are certain", UnreadOutput.Cause, strings.Join(unread, ", "), Text(r.Score), Format(r.Max))
-		r.Score, r.Review = nil, &UnreadOutput
+	if review != nil {
+		r.Note = fmt.Sprintf("%s in set %s; %s of %s points are certain", review.Cause, strings.Join(open, ", "), Text(r.Score), Format(r.Max))
+		r.Score, r.Review = nil, review
 	}
+}
+
+// whyUnjudged returns the review for a set of a console that has no verdict.
+func whyUnjudged(run *SectionRun, number int) *Review {
+	set := run.Set(number)
+	switch {
+	case set != nil && set.Outlasted > 0:
+		return &SlowSet
+	case set != nil && set.Unproven:
+		return &UnprovenForm
+	case run.OutOfTime && (set == nil || set == &run.Sets[len(run.Sets)-1]):
+		return &SlowRun
+	}
+	return &UnreadOutput
+}
+
+// NeedsDescription reports whether the next step is to describe the submission's console.
+func (r *Review) NeedsDescription() bool {
+	reviews := []Review{NoCommands, BadDescription, MisfitBuild, UnreadOutput, UnprovenForm}
+	return slices.ContainsFunc(reviews, func(other Review) bool { return other.Cause == r.Cause })
 }
 
 // Review returns the first section that waits for staff, or nil.
@@ -74,4 +106,5 @@ type RejectedError struct{ Why string }
 
 func (e *RejectedError) Error() string { return e.Why }
 
+// ReferenceNode is the review of a submission that has a score, and ran the reference server.
 var ReferenceNode = Review{"its node is the reference server", "Check that the suite means to provide it. If not, set a score in `overrides`."}

@@ -52,7 +52,7 @@ func (s *Rules) Apply(r *SectionResult) {
 	var earned, possible float64
 	r.Verdict = check.Pass
 	for _, weight := range s.Sets {
-		set := s.setScore(r.Runs, weight.Number, weight.Max)
+		set := s.setScore(r, weight.Number, weight.Max)
 		earned, possible = earned+set.Score, possible+set.Max
 		r.Verdict = maxSeverity(r.Verdict, set.Verdict)
 		r.Sets = append(r.Sets, set)
@@ -78,6 +78,12 @@ func (s *Rules) Apply(r *SectionResult) {
 	}
 }
 
+// The notes of a set that a run lacks, and of a threshold in a section with mistakes.
+const (
+	NotRun        = "it was not run"
+	OnlyIfCorrect = "performance counts only when the section is correct"
+)
+
 // attempt is the result of one set in one run.
 type attempt struct {
 	share   float64
@@ -86,14 +92,15 @@ type attempt struct {
 	run     int // position
 }
 
-func (s *Rules) setScore(runs []SectionRun, number int, max float64) SetScore {
+func (s *Rules) setScore(r *SectionResult, number int, max float64) SetScore {
+	runs := r.Runs
 	var all []attempt
 	for i := range runs {
-		o := attempt{0, check.Unknown, "it was not run", i}
+		o := attempt{0, check.Unknown, NotRun, i}
 		if runs[i].Note != "" {
 			o.note = runs[i].Note
 		}
-		if runs[i].NodesFailed {
+		if runs[i].NodesFailed && r.Console == "" { // for a console, the description may be why
 			o.verdict = check.Fail
 		}
 		for _, set := range runs[i].Sets {
@@ -145,7 +152,7 @@ func (s *Rules) threshold(t *Threshold, runs []SectionRun, correct bool, factor 
 	met := len(values) > 0 && compareMeasure(t.Measure, r.Value, t.adjusted(factor)) <= 0
 	switch {
 	case !correct:
-		r.Note = "performance counts only when the section is correct"
+		r.Note = OnlyIfCorrect
 	case !met:
 		r.Note = t.missed(r.Value, len(values) > 0, factor)
 	default:
@@ -211,12 +218,16 @@ func (g *Grade) Total() {
 		status = Failed
 	}
 	g.Score, g.Max, g.Status = nil, Tidy(g.Max), status
-	if complete {
-		g.Score = Points(total)
-	}
 	if g.Override != nil {
-		g.Score, g.Status = Points(g.Override.Score), Graded
+		total, complete, g.Status = g.Override.Score, true, Graded
 	}
+	if !complete {
+		return
+	}
+	for _, a := range g.Adjustments {
+		total += a.Points
+	}
+	g.Score = new(Round(Tidy(max(total, 0))))
 }
 
 // The rules to combine several runs of a section. They select, for each set, one of the

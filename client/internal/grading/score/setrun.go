@@ -13,6 +13,9 @@ import (
 // one line.
 func SetRunOf(set *record.Set, v *check.SetVerdict) *SetRun {
 	r := &SetRun{Set: v.Set, Verdict: v.Verdict, Score: v.Score, Max: v.MaxScore, Checks: checks(v), NotJudged: v.NotJudged, Reached: set.Reached()}
+	if c := set.Console; c != nil {
+		r.Outlasted, r.Unproven = c.Outlasted, len(c.Unproven) > 0
+	}
 	for _, t := range set.Earlier {
 		t.Set, t.Found = nil, slices.Clone(t.Found)
 		for i := range t.Found {

@@ -32,5 +32,5 @@ func AdoptInputs(r *score.SectionResult, sec *suite.Section, dir string) {
 			return
 		}
 	}
-	r.Inputs = sec.Inputs
+	r.Inputs, r.Key = sec.Inputs, "" // its key has another form, and says nothing
 }

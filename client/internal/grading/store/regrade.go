@@ -4,8 +4,10 @@ import (
 	"fmt"
 	"path/filepath"
 
+	"paxbank/client/check"
 	"paxbank/client/internal/grading/score"
 	"paxbank/client/internal/grading/suite"
+	"paxbank/client/internal/judge"
 	"paxbank/client/regrade"
 )
 
@@ -31,6 +33,7 @@ func Recheck(r *score.SectionResult, sec *suite.Section, dir string) error {
 			run.Sets = append(run.Sets, *score.SetRunOf(&stored.Run.Sets[j], &stored.Verdicts[j]))
 		}
 		if sec.Generated != nil {
+			countAtOnce(run, stored)
 			run.Settle()
 		}
 		if _, err := stored.Write(); err != nil {
@@ -40,4 +43,19 @@ func Recheck(r *score.SectionResult, sec *suite.Section, dir string) error {
 	r.Runs, r.Expected = runs, sec.Expected
 	sec.Score(r)
 	return nil
+}
+
+// countAtOnce confirms the failures of generated tests that no delay explains, whatever their reruns gave.
+func countAtOnce(run *score.SectionRun, stored *regrade.Regrade) {
+	for i := range stored.Verdicts {
+		v := &stored.Verdicts[i]
+		if v.Verdict != check.Fail || judge.AfterReruns(&stored.Run.Sets[i], v, nil) != check.Fail {
+			continue
+		}
+		c := score.Confirmation{Set: v.Set, Verdict: check.Fail}
+		if old := run.Confirmation(v.Set); old != nil {
+			c.Reduced = old.Reduced
+		}
+		run.Confirm(c)
+	}
 }

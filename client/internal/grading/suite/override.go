@@ -1,6 +1,8 @@
 package suite
 
 import (
+	"math"
+	"strconv"
 	"strings"
 
 	"go.yaml.in/yaml/v4"
@@ -19,34 +21,80 @@ func (r *suiteReader) overrides(f yamlfile.Fields, s *Suite) {
 	data, err := plan.ReadFile(s.OverridesPath, plan.MaxSuite)
 	if err != nil {
 		r.Bad(f["overrides"].Line, "overrides: %s cannot be read: %v", s.OverridesPath, disk.Reason(err))
-	} else if s.Overrides, err = parseOverrides(s.OverridesPath, data, s.Max()); err != nil {
+		return
+	}
+	if s.Overrides, s.Adjustments, err = parseOverrides(s.OverridesPath, data, s.Max()); err != nil {
 		r.Bad(f["overrides"].Line, "overrides:\n%v", err)
 	}
 }
 
-func parseOverrides(name string, data []byte, maxScore float64) (map[string]score.Override, error) {
-	r, all := reader{yamlfile.Reader{Name: name}}, map[string]score.Override{}
-	if OnlyComments(data) {
-		return all, nil // none so far
-	}
-	if root := r.Document(data); root != nil {
-		r.Pairs(root, "the file", "a mapping such as `ann: {score: 8, reason: why}`", func(key, value *yaml.Node) {
-			var o score.Override
-			f := r.Mapping(value, key.Value, "score", "reason")
-			r.points(f, "score", &o.Score)
-			r.Text(f, "reason", &o.Reason)
-			switch {
-			case f["score"] == nil || strings.TrimSpace(o.Reason) == "":
-				r.Bad(key.Line, "%s needs a score and a reason", key.Value)
-			case o.Score > maxScore:
-				r.Bad(key.Line, "%s: %s is more than the %s points of the suite", key.Value, score.Format(o.Score), score.Format(maxScore))
-			}
-			all[key.Value] = o
-		})
-	}
-	return all, r.Err()
+// overridesReader reads the file in which staff set scores, and add or take points.
+type overridesReader struct {
+	reader
+	maxScore    float64
+	scores      map[string]score.Override
+	adjustments map[string][]score.Adjustment
 }
 
+func parseOverrides(name string, data []byte, maxScore float64) (map[string]score.Override, map[string][]score.Adjustment, error) {
+	r := overridesReader{
+		reader: reader{yamlfile.Reader{Name: name}}, maxScore: maxScore,
+		scores: map[string]score.Override{}, adjustments: map[string][]score.Adjustment{},
+	}
+	if OnlyComments(data) {
+		return r.scores, r.adjustments, nil // none so far
+	}
+	if root := r.Document(data); root != nil {
+		r.Pairs(root, "the file", "a mapping such as `ann: {score: 8, reason: why}`", r.submission)
+	}
+	return r.scores, r.adjustments, r.Err()
+}
+
+// submission reads the line of a submission, which has one decision or a list of them.
+func (r *overridesReader) submission(key, value *yaml.Node) {
+	decisions := []*yaml.Node{value}
+	if value.Kind == yaml.SequenceNode && len(value.Content) > 0 {
+		decisions = value.Content
+	}
+	for _, n := range decisions {
+		r.decision(key.Value, yamlfile.ResolveAlias(n))
+	}
+}
+
+func (r *overridesReader) decision(name string, n *yaml.Node) {
+	f := r.Mapping(n, name, "score", "add", "reason")
+	var total float64
+	var reason string
+	r.points(f, "score", &total)
+	r.Text(f, "reason", &reason)
+	_, hasScore := r.scores[name]
+	switch {
+	case f["score"] != nil && f["add"] != nil:
+		r.Bad(n.Line, "%s has `score` and `add`: give each its reason, as in [{score: 8, reason: why}, {add: -1, reason: late}]", name)
+	case f["score"] == nil && f["add"] == nil || strings.TrimSpace(reason) == "":
+		r.Bad(n.Line, "%s needs a score and a reason, or `add` and a reason", name)
+	case f["add"] != nil:
+		r.adjustments[name] = append(r.adjustments[name], score.Adjustment{Points: r.added(f["add"]), Reason: reason})
+	case hasScore:
+		r.Bad(n.Line, "%s has two scores", name)
+	case total > r.maxScore:
+		r.Bad(n.Line, "%s: %s is more than the %s points of the suite; `add` gives extra credit", name, score.Format(total), score.Format(r.maxScore))
+	default:
+		r.scores[name] = score.Override{Score: total, Reason: reason}
+	}
+}
+
+// added reads a number of points that may be negative.
+func (r *overridesReader) added(n *yaml.Node) float64 {
+	points, err := strconv.ParseFloat(n.Value, 64)
+	inRange := math.Abs(points) <= maxPoints // false for NaN
+	if n.Kind != yaml.ScalarNode || err != nil || !inRange {
+		r.Bad(n.Line, "add must be a number of points such as 2 or -1.5, got %q", n.Value)
+	}
+	return points
+}
+
+// Override returns the score that staff have set for a name, or nil.
 func (s *Suite) Override(submission string) *score.Override {
 	if o, ok := s.Overrides[submission]; ok {
 		return &o

@@ -3,6 +3,7 @@ package suite
 import (
 	"fmt"
 	"regexp"
+	"slices"
 	"strings"
 
 	"paxbank/client/internal/grading/score"
@@ -78,4 +79,12 @@ func (s *Section) setMax(number int) float64 {
 		return 1
 	}
 	return score.Tidy(max)
+}
+
+// Visible reports whether students see the section at once.
+func (s *Section) Visible() bool { return s.Visibility == "visible" || s.Visibility == "" }
+
+// RanByOwnConsole reports whether a submission ran by a description that it brought itself.
+func RanByOwnConsole(g *score.Grade) bool {
+	return slices.ContainsFunc(g.Notices, func(notice string) bool { return strings.HasPrefix(notice, OwnConsoleNotice) })
 }

@@ -43,6 +43,8 @@ type Suite struct {
 	// Overrides are the scores that staff have set, by submission; OverridesPath is their file, or "".
 	Overrides     map[string]score.Override
 	OverridesPath string
+	// Adjustments are the points that staff add or take in that file, by submission.
+	Adjustments map[string][]score.Adjustment
 	// Attempts says which of a student's attempts counts for the roster: latest (or ""), first or best.
 	Attempts string
 	// Manifest determines how paxbank.yaml in a submission is used: allowed, ignored or
@@ -211,13 +213,13 @@ func (r *suiteReader) path(p string) string {
 	return filepath.Join(filepath.Dir(r.Name), p)
 }
 
-// suiteFields are the fields of a suite's file, and sectionFields those of a section.
+// Fields are the fields of a suite's file, and SectionFields those of a section.
 var (
-	suiteFields = slices.Concat(
+	Fields = slices.Concat(
 		[]string{"name", "build", "node", "console", "consoles", "own_console", "overrides", "attempts", "manifest"},
 		[]string{"provide", "env", "tools"}, buildingFields,
 		[]string{"limits", "course", "semantics", "sections", "leaderboard"})
-	sectionFields = []string{
+	SectionFields = []string{
 		"name", "testset", "explore", "sets", "course", "topology", "points", "visibility", "commands",
 		"deadline", "limit", "repeats", "passes", "order", "fault", "semantics", "randomise", "performance",
 	}
@@ -228,7 +230,7 @@ func (r *suiteReader) suite(data []byte) *Suite {
 	if root == nil {
 		return nil
 	}
-	f := r.Mapping(root, "the suite", suiteFields...)
+	f := r.Mapping(root, "the suite", Fields...)
 	s := &Suite{
 		Name: strings.TrimSuffix(filepath.Base(r.Name), filepath.Ext(r.Name)), Manifest: ManifestAllowed,
 		Limits: Limits{Build: defaultBuildLimit, Submission: defaultTotalLimit, Bytes: DefaultBytes, Files: DefaultFiles},
@@ -381,7 +383,7 @@ func (s *Suite) setEnv(name, value string) error {
 
 func (r *suiteReader) section(n *yaml.Node, number int) (Section, bool) {
 	before := r.Errors()
-	f := r.Mapping(n, fmt.Sprintf("section %d", number), sectionFields...)
+	f := r.Mapping(n, fmt.Sprintf("section %d", number), SectionFields...)
 	s := Section{
 		Points: 1, Visibility: "visible", Commands: CommandsShown, Deadline: runner.DefaultDeadline, Limit: defaultRunLimit, Repeats: 1, Passes: score.PassesAll,
 		Fault: record.FaultPause, Course: r.course, line: n.Line,

@@ -241,7 +241,7 @@ func TestBadOverrides(t *testing.T) {
 		"- ann":                       "a mapping such as",
 		"ann: {score: 1, reason: x}\nann: {score: 2, reason: y}": "f:2:",
 	}) {
-		if _, err := parseOverrides("f", []byte(text), 10); err == nil || !strings.Contains(err.Error(), want) {
+		if _, _, err := parseOverrides("f", []byte(text), 10); err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("%s: %v, want %s", text, err, want)
 		}
 	}

@@ -114,7 +114,8 @@ func (p *permutation) rewrite(lines []string, c *testset.Command) bool {
 func (p *permutation) console(c *record.Console) *record.Console {
 	out := *c
 	out.Balances, out.Unread = slices.Clone(c.Balances), slices.Clone(c.Unread)
-	for _, list := range [][]record.Printed{out.Balances, out.Unread} {
+	out.Unproven = slices.Clone(c.Unproven)
+	for _, list := range [][]record.Printed{out.Balances, out.Unread, out.Unproven} {
 		for i := range list {
 			list[i].Item = rename(p.inverse, list[i].Item)
 		}

@@ -13,44 +13,57 @@ import (
 	"paxbank/client/internal/grading/disk"
 	"paxbank/client/internal/grading/score"
 	"paxbank/client/internal/grading/suite"
+	"paxbank/client/internal/judge"
 	"paxbank/client/internal/reduce"
 	"paxbank/client/plan"
+	"paxbank/client/record"
 )
 
 // confirmAttempts is how often a set may pass before its failure counts as not repeated.
 const confirmAttempts = 3
 
-// confirm repeats and reduces each generated test that failed, and tells the grader what came of it.
-func (w *worker) confirm(ctx context.Context, verdicts []check.SetVerdict, bank plan.Options) error {
+// confirm runs each generated test that failed again and reduces it, and tells the grader what came of it.
+func (w *worker) confirm(ctx context.Context, sets []record.Set, verdicts []check.SetVerdict, bank plan.Options) error {
+	var failures []explore.Failure
 	for i := range verdicts {
 		if verdicts[i].Verdict != check.Fail {
 			continue
 		}
-		set := w.plan.Sets[i]
-		w.send(Event{Confirming: set.Number})
-		name := fmt.Sprintf("explore-%d", set.Number)
-		o := w.options()
-		// Each of the many runs needs its own data directory, and only their result is kept.
-		o.Dir, o.Scratch, o.Restore, o.Hooks, o.TraceLimit = filepath.Join(w.Scratch, name), "", nil, harness.Hooks{}, 0
-		o.Progress = func(string) {}
-		if err := os.Mkdir(o.Dir, 0o711); err != nil {
-			return err
-		}
-		reduced, err := explore.Confirm(ctx, w.plan, set, reduce.Options{
-			Harness: o, Bank: bank, Attempts: confirmAttempts, Budget: w.Generated.ShrinkBudget, Output: filepath.Join(w.Dir, name+".csv"),
-			Command: func(path string, bank *plan.Options) []string {
-				return append([]string{suite.StudentsProgram, "run", filepath.Base(path)}, bank.Args()...)
-			},
-		})
+		failures = append(failures, explore.Failure{Set: w.plan.Sets[i], Record: &sets[i], Verdict: &verdicts[i]})
+		// This stands if the time ends before the reruns do.
+		unrepeated := judge.AfterReruns(&sets[i], &verdicts[i], nil)
+		w.send(Event{Confirmation: &score.Confirmation{Set: verdicts[i].Set, Verdict: unrepeated}})
+	}
+	for _, f := range failures {
+		err := w.rerun(ctx, f, bank)
 		_, ofNodes := errors.AsType[*harness.NodesError](err)
 		switch {
 		case ctx.Err() != nil:
 			return nil
-		case err == nil:
-			w.send(Event{Confirmation: &score.Confirmation{Set: set.Number, Reduced: string(reduced)}})
-		case !ofNodes || disk.MachineFault(err): // otherwise the set stays without a verdict
+		case err != nil && (!ofNodes || disk.MachineFault(err)):
 			return err
 		}
 	}
 	return nil
+}
+
+func (w *worker) rerun(ctx context.Context, f explore.Failure, bank plan.Options) error {
+	w.send(Event{Confirming: f.Set.Number})
+	name := fmt.Sprintf("explore-%d", f.Set.Number)
+	o := w.options()
+	// Each of the many runs needs its own data directory, and only their result is kept.
+	o.Dir, o.Scratch, o.Restore, o.Hooks, o.TraceLimit = filepath.Join(w.Scratch, name), "", nil, harness.Hooks{}, 0
+	o.Progress = func(string) {}
+	if err := os.Mkdir(o.Dir, 0o711); err != nil {
+		return err
+	}
+	verdict, reduced, err := explore.Rerun(ctx, w.plan, f, reduce.Options{
+		Harness: o, Bank: bank, Attempts: confirmAttempts, Budget: w.Generated.ShrinkBudget,
+		Output: filepath.Join(w.Dir, name+".csv"),
+		Command: func(path string, bank *plan.Options) []string {
+			return append([]string{suite.StudentsProgram, "run", filepath.Base(path)}, bank.Args()...)
+		},
+	})
+	w.send(Event{Confirmation: &score.Confirmation{Set: f.Set.Number, Verdict: verdict, Reduced: string(reduced)}})
+	return err
 }

@@ -15,7 +15,6 @@ import (
 	"slices"
 	"sync"
 	"syscall"
-	"time"
 
 	"github.com/gocarina/gocsv"
 
@@ -23,6 +22,8 @@ import (
 	"paxbank/client/console"
 	"paxbank/client/harness"
 	"paxbank/client/internal/grading/disk"
+	"paxbank/client/internal/grading/fingerprint"
+	"paxbank/client/internal/grading/machine"
 	"paxbank/client/internal/grading/reference"
 	"paxbank/client/internal/grading/score"
 	"paxbank/client/internal/grading/suite"
@@ -43,22 +44,18 @@ const Command = "__grade"
 // Job describes one run of one test set against one submission. It is not passed in the
 // command line or the environment, because nodes could read it there.
 type Job struct {
+	// The fingerprint has all that may change a result. The other fields say where things are, and how fast this
+	// machine is.
+	fingerprint.Fingerprint
 	TestSet, Sets string
 	Topology      []string
-	Course        string // as for --course
-	Inputs        string // hash of the input files, to detect changes during grading
-	Command       []string
-	Name          string // the command as written in the suite or manifest
-	Console       string // description of the submission's console, or ""
-	Work          string // copy of the submission, working directory of its nodes
-	Scratch       string // directory for data and logs of the nodes
-	Dir           string // the run directory
-	Order, Fault  string
-	Semantics     string
-	TraceLimit    int // as in package runner
-	Deadline      time.Duration
-	Generated     *suite.Generated // or nil, for the file TestSet
-	Randomise     bool
+	Course        string   // as for --course
+	Expected      string   // hash of the expected file; with Inputs, it detects changes during grading
+	Command       []string // the words of Commands.Node
+	Work          string   // copy of the submission, working directory of its nodes
+	Scratch       string   // directory for data and logs of the nodes
+	Dir           string   // the run directory
+	Factor        float64  // by which this machine extends deadlines and limits
 	Seed          uint64
 	Policy        *sandbox.Policy
 	Memory        int64   // memory limit of the worker, without its nodes
@@ -146,9 +143,9 @@ func (w *worker) send(e Event) {
 }
 
 func (w *worker) run(ctx context.Context) *end {
-	if w.Console != "" {
+	if w.Commands.Console != "" {
 		var err error
-		if w.console, err = transcript.ParseConsole("console", []byte(w.Console)); err != nil {
+		if w.console, err = transcript.ParseConsole("console", []byte(w.Commands.Console)); err != nil {
 			return &end{Error: err.Error()}
 		}
 	}
@@ -163,7 +160,7 @@ func (w *worker) run(ctx context.Context) *end {
 	if err != nil {
 		return failed(err)
 	}
-	if suite.HashInputs(p)+suite.HashExpected(p) != w.Inputs {
+	if suite.HashInputs(p)+suite.HashExpected(p) != w.Inputs+w.Expected {
 		return failed(fmt.Errorf("%s or one of its files was changed during grading", w.TestSet))
 	}
 	w.plan, w.variant = p, variant.New(p, w.Randomise, w.Seed)
@@ -212,7 +209,7 @@ func (w *worker) run(ctx context.Context) *end {
 		}
 	}
 	if w.Generated != nil {
-		if err := w.confirm(ctx, res.Verdicts, options); err != nil {
+		if err := w.confirm(ctx, res.Run.Sets, res.Verdicts, options); err != nil {
 			return failed(err)
 		}
 	}
@@ -220,17 +217,22 @@ func (w *worker) run(ctx context.Context) *end {
 }
 
 func (w *worker) implementation() harness.Implementation {
-	return harness.Implementation{Command: w.Command, Console: w.console, Name: w.Name, Sandbox: w.Policy}
+	return harness.Implementation{Command: w.Command, Console: w.console, Name: w.Commands.Node, Sandbox: w.Policy}
 }
 
 func (w *worker) options() harness.Options {
-	var machine harness.Machine
+	var shared harness.Machine
 	if w.Asks {
-		machine = w.machine
+		shared = w.machine
+	}
+	traceLimit := record.TraceLimit
+	if w.Timed { // recording takes time
+		traceLimit = 0
 	}
 	return harness.Options{
-		Implementation: w.implementation(), Overlap: w.Overlap, Machine: machine,
-		Order: w.Order, Fault: w.Fault, Semantics: w.Semantics, Deadline: w.Deadline, TraceLimit: w.TraceLimit, KeepGoing: true,
+		Implementation: w.implementation(), Overlap: w.Overlap, Machine: shared,
+		Order: w.Order, Fault: w.Fault, Semantics: w.Semantics, TraceLimit: traceLimit, KeepGoing: true,
+		Deadline: machine.Scaled(w.Deadline, w.Factor), Limit: machine.Scaled(w.Limit, w.Factor),
 		Dir: w.Dir, Scratch: w.Scratch, Restore: w.variant.Restore,
 		Progress: func(text string) { w.send(Event{Progress: text}) },
 		Hooks: harness.Hooks{

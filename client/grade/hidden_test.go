@@ -1,0 +1,226 @@
+package grade
+
+import (
+	"errors"
+	"fmt"
+	"io"
+	"math/rand/v2"
+	"net"
+	"os"
+	"path/filepath"
+	"reflect"
+	"regexp"
+	"slices"
+	"strconv"
+	"testing"
+
+	"google.golang.org/grpc/codes"
+	"google.golang.org/grpc/status"
+
+	"paxbank/client/check"
+	"paxbank/client/internal/grading/feedback"
+	"paxbank/client/internal/grading/fixture"
+	"paxbank/client/internal/grading/gradebook"
+	"paxbank/client/report"
+	"paxbank/internal/fakebank"
+	"paxbank/internal/testenv"
+	"paxbank/internal/topology"
+	pb "paxbank/proto/paxbank/v1"
+)
+
+// telltaleCommand makes the test binary a node that tells the file "told" at the stage that the file "stage" names.
+const telltaleCommand = "__telltale"
+
+var nodeStages = []string{"start", "crash", "hang", "leader", "Configure", "Submit", "SubmitStream", "Balances", "Log"}
+
+func telltaleNode(listen string) error {
+	stageFile, _ := os.ReadFile("stage")
+	toldFile, _ := os.ReadFile("told")
+	stage, told := string(stageFile), string(toldFile)
+	fmt.Println(told)
+	if stage == "start" {
+		return errors.New(told)
+	}
+	one, err := topology.ParseYAML("bank", []byte(hiddenBank))
+	if err != nil {
+		return err
+	}
+	bank, err := fakebank.Start(one)
+	if err != nil {
+		return err
+	}
+	bank.Reject = func(_, method string) error {
+		if method == stage {
+			return status.Error(codes.Internal, told)
+		}
+		return nil
+	}
+	bank.OnTransfer = func(*pb.TransactionRequest) func() {
+		if stage == "crash" {
+			panic(told)
+		}
+		return func() {}
+	}
+	switch stage {
+	case "hang":
+		bank.Decide = func(string, *pb.TransactionRequest) fakebank.Fate { return fakebank.Swallow }
+	case "leader":
+		bank.SetDeluded("n1", told)
+	}
+	return forward(listen, bank.Topology().Clusters[0].Nodes[0].Address)
+}
+
+func forward(listen, to string) error {
+	listener, err := net.Listen("tcp", listen)
+	for err == nil {
+		var in, out net.Conn
+		if in, err = listener.Accept(); err != nil {
+			break
+		}
+		if out, err = net.Dial("tcp", to); err == nil {
+			go io.Copy(in, out)
+			go io.Copy(out, in)
+		}
+	}
+	return err
+}
+
+const hiddenBank = "clusters: [{id: c1, nodes: [n1], first_item: 1, last_item: 900000}]\n"
+
+// consoleStages are consoles, in which `tell` prints the test set.
+var consoleStages = map[string]string{
+	"exit 0":       "tell",
+	"exit 1":       "tell; exit 1",
+	"no prompt":    "tell; sleep 100",
+	"missing tool": `echo "No module named '$(tell)'"; exit 1`,
+	"crash in set": "printf 'bank> '; read line; tell; exit 3",
+	"hang in set":  "printf 'bank> '; read line; tell; sleep 100",
+	"no balance":   "while printf 'bank> ' && read line; do tell; done",
+	"as a node":    `while printf 'bank> ' && read line; do echo "$(tell): 5"; done`,
+	"with a wrong": `while printf 'bank> ' && read line; do echo "n1: 77 $(tell)"; done`,
+}
+
+// hiddenSet returns a test set, and the numbers that only it has.
+func hiddenSet(r *rand.Rand) (text string, items []string) {
+	for set := 1; set <= 2; set++ {
+		from, to := strconv.Itoa(700_000+r.IntN(99_999)), strconv.Itoa(800_000+r.IntN(99_999))
+		text += fmt.Sprintf("%d,\"(%s, %s, %d)\",\n", set, from, to, 1+r.IntN(5))
+		items = append(items, from, to)
+	}
+	return text, items
+}
+
+func expectHidden(t *testing.T, dir string, secrets []string) {
+	t.Helper()
+	for _, name := range append(slices.Clip(studentFiles), report.GradescopeFile) {
+		text := testenv.ReadFile(t, dir, name)
+		for _, secret := range secrets {
+			if regexp.MustCompile(`(^|[^\d.])` + secret + `\b`).MatchString(text) {
+				t.Errorf("%s of %s shows %s", name, filepath.Base(dir), secret)
+			}
+		}
+	}
+}
+
+func TestProgramsCannotTellHiddenCommands(t *testing.T) {
+	testenv.Long(t)
+	t.Parallel()
+	set, items := hiddenSet(rand.New(rand.NewPCG(50, 1)))
+	self, err := os.Executable()
+	if err != nil {
+		t.Fatal(err)
+	}
+	k := &class{t: t, dir: t.TempDir()}
+	fixture.Write(t, k.dir, fixture.Files{
+		"t.csv": set, "t.yaml": hiddenBank,
+		"suite.yaml": fmt.Sprintf("node: '%s %s {listen} {id} {data}'\n", self, telltaleCommand) +
+			"sections: [{testset: t.csv, commands: hidden, deadline: 200ms}]\n",
+	})
+	for _, stage := range nodeStages {
+		k.add(stage, fixture.Files{"stage": stage, "told": set})
+	}
+	for stage, script := range consoleStages {
+		k.add(stage, fixture.Files{"bank.sh": "file=$1; tell() { tr '\\n' ' ' <\"$file\"; echo; }; " + script})
+		fixture.Write(t, k.dir, fixture.Files{
+			"suite.consoles/" + stage + ".yaml": "start: sh bank.sh {testset}\nprompt: 'bank> '\nnext: go\nask: ['show {item}']\ndeadline: 1s\nsettle: 100ms\n",
+		})
+	}
+	o := k.options()
+	o.Jobs = 8
+	c := k.grade(t.Context(), o)
+	for _, g := range c.Grades {
+		expectHidden(t, filepath.Join(c.Dir, "submissions", g.Submission), items)
+	}
+	for _, stage := range []string{"start", "Configure", "Submit", "leader", "exit 1", "crash in set"} {
+		if shows(t, filepath.Join(c.Dir, "submissions", stage, StaffFile), items) == nil {
+			t.Errorf("%s has not told the commands even to staff: %s", stage, gradebook.Note(find(t, c, stage)))
+		}
+	}
+}
+
+// fixedTexts are the texts of a run that paxbank takes from its own lists.
+var fixedTexts = []string{
+	"Finding.Name", "Found.Title", "Check.Check", "Try.Verdict", "SetRun.Verdict", "Gap.Kind", "Gap.What", "Gap.Remedy",
+}
+
+// tell fills a value at random, with the secret in every text that is not fixed. So it covers new fields too.
+func tell(v reflect.Value, field, secret string, r *rand.Rand) {
+	switch v.Kind() {
+	case reflect.String:
+		if !slices.Contains(fixedTexts, field) && r.IntN(4) > 0 {
+			v.SetString("text with " + secret)
+		}
+	case reflect.Bool:
+		v.SetBool(r.IntN(2) == 0)
+	case reflect.Pointer:
+		if field != "Try.Set" && r.IntN(2) == 0 {
+			v.Set(reflect.New(v.Type().Elem()))
+			tell(v.Elem(), field, secret, r)
+		}
+	case reflect.Slice:
+		n := r.IntN(3)
+		v.Set(reflect.MakeSlice(v.Type(), n, n))
+		for i := range n {
+			tell(v.Index(i), field, secret, r)
+		}
+	case reflect.Struct:
+		for f, value := range v.Fields() {
+			if f.IsExported() {
+				tell(value, v.Type().Name()+"."+f.Name, secret, r)
+			}
+		}
+	}
+}
+
+func TestNoTextOfARunReachesAHiddenSection(t *testing.T) {
+	s, err := suiteFrom(t, "sections: [{testset: basics.csv, commands: hidden, performance: [{measure: throughput, want: '>=5'}]}]")
+	if err != nil {
+		t.Fatal(err)
+	}
+	const secret = "424242"
+	verdicts, dir := []check.Verdict{check.Pass, check.Pass, check.Fail, check.Unknown}, t.TempDir()
+	for seed := range uint64(60) {
+		r := rand.New(rand.NewPCG(seed, 0))
+		result := SectionResult{Name: "basics", Status: []Status{Graded, Graded, Open, Broken}[r.IntN(4)], Note: secret}
+		result.Console, result.Runs = []string{"", "start: x"}[r.IntN(2)], make([]SectionRun, 1+r.IntN(2))
+		for i := range result.Runs {
+			run := &result.Runs[i]
+			tell(reflect.ValueOf(run).Elem(), "", secret, r)
+			for j := range run.Sets {
+				set := &run.Sets[j]
+				set.Set, set.Verdict = j+1, verdicts[r.IntN(len(verdicts))]
+				set.Causes = append(set.Causes, report.Finding{Name: "known", Title: "a known mistake", Command: secret, Evidence: secret})
+			}
+		}
+		s.Sections[0].Score(&result)
+		g := &Grade{Submission: "ann", Sections: []SectionResult{result}}
+		g.Total()
+		if err := feedback.Write(g, s, dir); err != nil {
+			t.Fatal(err)
+		}
+		expectHidden(t, dir, []string{secret})
+		if t.Failed() {
+			t.Fatalf("seed %d", seed)
+		}
+	}
+}

@@ -1,0 +1,57 @@
+package cli
+
+import (
+	"maps"
+	"path/filepath"
+	"reflect"
+	"slices"
+	"testing"
+
+	"paxbank/client/grade"
+	"paxbank/client/internal/grading/fingerprint"
+	"paxbank/client/internal/grading/fixture"
+	"paxbank/client/internal/grading/source"
+)
+
+// Every flag of grade either changes the fingerprint of a section, or is listed with the reason why scores stand.
+func TestFlagsOfGradeAndTheFingerprint(t *testing.T) {
+	dir := t.TempDir()
+	fixture.Write(t, dir, fixture.Files{"suite.yaml": "sections: [{testset: t.csv}]\n", "t.csv": "1,\"(1, 2, 3)\",\n"})
+	suite := filepath.Join(dir, "suite.yaml")
+	runsAgain := map[string]gradeCommand{
+		"Provide": {Provide: map[string]string{"t.csv": filepath.Join(dir, "t.csv")}},
+		"Env":     {Env: map[string]string{"LEVEL": "3"}},
+	}
+	independent := map[string][]string{
+		"its content is in the fingerprint":              {"Submissions", "Bulk", "Suite"},
+		"it chooses what is graded now":                  {"Check", "FetchOnly", "Budget", "Shard", "Again"},
+		"a build that lacks a dependency has no score":   {"Fetch", "Dependencies"},
+		"what others hold up is tried again":             {"Jobs", "NoOverlap"},
+		"it is about the machine, which a grade records": {"Sandbox", "SlowMachineOK"},
+		"it says where scores go":                        {"Gradescope", "Results", "Roster", "RosterKey", "RosterColumn"},
+	}
+	key := func(c gradeCommand) string {
+		c.Suite = suite
+		var o grade.Options
+		if err := c.readSuite(&o); err != nil {
+			t.Fatal(err)
+		}
+		rules, err := fingerprint.Read(o.Suite)
+		if err != nil {
+			t.Fatal(err)
+		}
+		f := rules.Of(&o.Suite.Sections[0], "content", source.Commands{})
+		return f.Key()
+	}
+	listed := slices.Concat(slices.Collect(maps.Values(independent))...)
+	for _, field := range reflect.VisibleFields(reflect.TypeFor[gradeCommand]()) {
+		changed, matters := runsAgain[field.Name]
+		switch {
+		case field.Anonymous || slices.Contains(listed, field.Name):
+		case !matters:
+			t.Errorf("do runs depend on the flag %s? Add it to one of the lists", field.Name)
+		case key(changed) == key(gradeCommand{}):
+			t.Errorf("%s leaves the fingerprint as it is", field.Name)
+		}
+	}
+}

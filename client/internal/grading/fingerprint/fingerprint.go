@@ -1,0 +1,164 @@
+// Package fingerprint has all that the runs of a section depend on, as one value. A run gets that value and a result
+// keeps its hashes, so a score is current exactly as long as a new run would get the same.
+package fingerprint
+
+import (
+	"crypto/sha256"
+	"encoding/hex"
+	"fmt"
+	"maps"
+	"path/filepath"
+	"reflect"
+	"time"
+
+	"paxbank/client/internal/grading/disk"
+	"paxbank/client/internal/grading/score"
+	"paxbank/client/internal/grading/source"
+	"paxbank/client/internal/grading/store"
+	"paxbank/client/internal/grading/suite"
+	"paxbank/client/internal/grading/wording"
+)
+
+// Fingerprint is all that the runs of one section of one submission depend on. Points and the expected file are no
+// part of it: stored runs are scored and judged again.
+//
+// The tag of a field is its name in grade.json and in notes. Empty fields are not hashed, so a new field leaves
+// stored results current as long as a suite does not use it.
+type Fingerprint struct {
+	Content  string          `part:"the submission"` // hash of its files
+	Commands source.Commands `part:"the commands"`
+
+	Provided       string         `part:"provide"` // hash of the files
+	Env            []string       `part:"env"`
+	Tools          []string       `part:"tools"` // their names only, since machines keep them in different places
+	PythonPackages []string       `part:"python_packages"`
+	Building       suite.Building `part:"the rules for builds"`
+	Limits         suite.Limits   `part:"limits"`
+
+	Inputs    string           `part:"the test set"` // hash of the selected sets, their course and their topologies
+	Generated *suite.Generated `part:"explore"`
+	Deadline  time.Duration    `part:"deadline"`
+	Limit     time.Duration    `part:"limit"`
+	Repeats   int              `part:"repeats"`
+	Order     string           `part:"order"`
+	Fault     string           `part:"fault"`
+	Semantics string           `part:"semantics"`
+	Randomise bool             `part:"randomise"`
+	// Timed runs have the machine to themselves, and record no messages.
+	Timed bool `part:"whether speed counts"`
+}
+
+// The parts that callers tell apart.
+const (
+	commandsPart = "the commands"
+	// TestSetPart is the part without which stored runs cannot even be judged again.
+	TestSetPart = "the test set"
+	// TimedPart is the part without which the speed of stored runs means nothing.
+	TimedPart = "whether speed counts"
+)
+
+// Suite is a suite with the files that it provides, as they were when the grading began.
+type Suite struct {
+	suite    *suite.Suite
+	provided string
+}
+
+// Read hashes the files that a suite provides.
+func Read(s *suite.Suite) (Suite, error) {
+	sum := sha256.New()
+	for _, name := range wording.SortedKeys(s.Provide) {
+		fmt.Fprintf(sum, "%q\n", name)
+		if err := disk.HashPath(sum, s.Provide[name]); err != nil {
+			return Suite{}, fmt.Errorf("provide: %w", err)
+		}
+	}
+	return Suite{s, hex.EncodeToString(sum.Sum(nil))}, nil
+}
+
+// Of returns the fingerprint of a section, for a submission with this content and these commands.
+func (s Suite) Of(sec *suite.Section, content string, how source.Commands) Fingerprint {
+	console := how.Console != ""
+	f := Fingerprint{
+		Content: content, Commands: how,
+		Provided: s.provided, Env: s.suite.Env, PythonPackages: s.suite.PythonPackages,
+		Building: s.suite.Building, Limits: s.suite.Limits,
+		Inputs: sec.Inputs, Generated: sec.Generated, Deadline: sec.Deadline, Limit: sec.LimitFor(console),
+		Repeats: sec.Repeats, Order: sec.OrderFor(console), Fault: sec.Fault, Semantics: sec.Semantics,
+		Randomise: sec.Randomise, Timed: s.suite.Measures(sec),
+	}
+	for _, tool := range s.suite.Tools {
+		f.Tools = append(f.Tools, filepath.Base(tool))
+	}
+	return f
+}
+
+// hashDigits is the length of a part's hash: 96 bits.
+const hashDigits = 24
+
+// parts returns a hash of each field that is not empty.
+func (f *Fingerprint) parts() map[string]string {
+	parts := map[string]string{}
+	for field, value := range reflect.ValueOf(*f).Fields() {
+		hash := store.Hash(value.Interface())
+		if hash != store.Hash(reflect.Zero(field.Type).Interface()) {
+			parts[field.Tag.Get("part")] = hash[:hashDigits]
+		}
+	}
+	return parts
+}
+
+// differing returns the names of the parts that differ.
+func differing(stored, current map[string]string) (names []string) {
+	both := maps.Clone(stored)
+	maps.Copy(both, current)
+	for _, name := range wording.SortedKeys(both) {
+		if stored[name] != current[name] {
+			names = append(names, name)
+		}
+	}
+	return names
+}
+
+// Key returns a hash of the whole fingerprint.
+func (f *Fingerprint) Key() string { return store.Hash(f.parts()) }
+
+// BuildKey returns a hash of what a build depends on.
+func (f *Fingerprint) BuildKey() string {
+	return store.Hash(f.Content, f.Commands.Build, f.Env, f.Provided, f.Limits)
+}
+
+// Stamp records that a result belongs to a fingerprint. supplied is staff's description of the submission, or "".
+func (s Suite) Stamp(r *score.SectionResult, f *Fingerprint, supplied string) {
+	r.Key, r.Fingerprint, r.Offered, r.Outdated = f.Key(), f.parts(), s.offered(supplied), nil
+}
+
+// offered returns a hash of the suite's side of a submission's commands. The other side is in its files.
+func (s Suite) offered(supplied string) string {
+	if supplied != "" {
+		return store.Hash(s.suite.Build, s.suite.Manifest, supplied)[:hashDigits]
+	}
+	return store.Hash(s.suite.Build, s.suite.Manifest, s.suite.Node, s.suite.Console, s.suite.OwnConsole)[:hashDigits]
+}
+
+// Current reports whether a result is what a run with this fingerprint would give.
+func (s Suite) Current(r *score.SectionResult, sec *suite.Section, f *Fingerprint) bool {
+	if r.Fingerprint == nil {
+		return r.Key == formerKey(sec, f) && !s.timedSince(r, sec)
+	}
+	return r.Key == f.Key()
+}
+
+// Changes names what has changed in the suite since a result was graded, without a look at the submission's files.
+// dir has the results of the submission.
+func (s Suite) Changes(g *score.Grade, r *score.SectionResult, sec *suite.Section, supplied, dir string) []string {
+	if r.Fingerprint == nil {
+		return s.formerChanges(g, r, sec, supplied, dir)
+	}
+	f := s.Of(sec, g.Content, source.Commands{Console: r.Console})
+	current := f.parts()
+	current[commandsPart] = r.Fingerprint[commandsPart]
+	if r.Offered != s.offered(supplied) {
+		current[commandsPart] = "other"
+	}
+	return differing(r.Fingerprint, current)
+}

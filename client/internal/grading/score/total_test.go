@@ -1,0 +1,90 @@
+package score
+
+import (
+	"testing"
+	"time"
+
+	"paxbank/client/check"
+)
+
+func withSections(points ...*float64) *Grade {
+	g := &Grade{Content: "first"}
+	for _, p := range points {
+		g.Sections = append(g.Sections, SectionResult{Status: Graded, Score: p, Max: 10})
+	}
+	return g
+}
+
+func TestTotal(t *testing.T) {
+	twoThirds := Points(20.0 / 3)
+	for name, c := range map[string]struct {
+		grade    *Grade
+		override *Override
+		added    []float64
+		want     string
+	}{
+		"rounded once":          {withSections(twoThirds, twoThirds, twoThirds), nil, nil, "20"},
+		"taken":                 {withSections(Points(8)), nil, []float64{-1.5}, "6.5"},
+		"above the maximum":     {withSections(Points(10)), nil, []float64{2}, "12"},
+		"never below 0":         {withSections(Points(1)), nil, []float64{-3}, "0"},
+		"in any order":          {withSections(Points(1)), nil, []float64{-3, 4}, "2"},
+		"on top of a set score": {withSections(nil), &Override{Score: 5}, []float64{-1}, "4"},
+		"no score of its own":   {withSections(nil), nil, []float64{2}, ""},
+	} {
+		c.grade.Override = c.override
+		for _, points := range c.added {
+			c.grade.Adjustments = append(c.grade.Adjustments, Adjustment{Points: points})
+		}
+		c.grade.Total()
+		if got := Text(c.grade.Score); got != c.want || c.grade.Score != nil && *c.grade.Score != Round(*c.grade.Score) {
+			t.Errorf("%s: %q, want %q", name, got, c.want)
+		}
+	}
+}
+
+func TestAScoreOfStaffBelongsToTheFilesThatTheySaw(t *testing.T) {
+	var last *Grade
+	for i, step := range []struct {
+		content, reason string
+		outlived        bool
+	}{
+		{"first", "read it", false},
+		{"first", "read it", false},
+		{"second", "read it", true},
+		{"second", "read it", true},
+		{"second", "read it again", false},
+		{"second", "", false},
+		{"third", "read the second", true},
+		{"", "cannot be unpacked", true},
+		{"", "still cannot", false},
+		{"fourth", "still cannot", true},
+	} {
+		g := withSections(Points(1))
+		g.Content = step.content
+		if step.reason != "" {
+			g.Override = &Override{Score: 6, Reason: step.reason}
+		}
+		g.BindOverride(last)
+		if g.OverrideOutlived() != step.outlived {
+			t.Errorf("step %d: marked with %q", i, g.Stale())
+		}
+		last = g
+	}
+}
+
+func TestWhyAConsoleHasNoScore(t *testing.T) {
+	passed := SetRun{Set: 1, Verdict: check.Pass, Score: 1, Max: 1}
+	for want, run := range map[*Review]SectionRun{
+		&SlowSet:      {Sets: []SetRun{passed, {Set: 2, Verdict: check.Unknown, Outlasted: time.Second}}, NodesFailed: true},
+		&UnprovenForm: {Sets: []SetRun{passed, {Set: 2, Verdict: check.Unknown, Unproven: true}}},
+		&SlowRun:      {Sets: []SetRun{passed}, OutOfTime: true},
+		&UnreadOutput: {Sets: []SetRun{passed}, NodesFailed: true},
+	} {
+		r := SectionResult{Status: Graded, Console: "start: x", Runs: []SectionRun{run}}
+		rules := Rules{Points: 3, Passes: PassesAll, Sets: []Weight{{1, 1}, {2, 1}, {3, 1}}}
+		rules.Apply(&r)
+		if r.Review != want || r.Score != nil || r.Sets[2].Verdict != check.Unknown {
+			t.Errorf("want %q and no failed set, got %q and %+v", want.Cause, r.Note, r.Sets)
+		}
+	}
+}
