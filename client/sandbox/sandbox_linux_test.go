@@ -28,7 +28,7 @@ func contained(t *testing.T) {
 	t.Helper()
 	if err := (&Policy{Mode: Auto}).Check(true); err != nil {
 		testenv.Need(t, "bwrap")
-		t.Skip(err)
+		testenv.Unsupported(t, err)
 	}
 }
 
@@ -135,7 +135,7 @@ func TestSignalsReachTheProgram(t *testing.T) {
 // Programs may read the directories of PATH, but not the test sets and submissions in them.
 func TestHiddenInPath(t *testing.T) {
 	if k := system().kind; k != bubblewrap && (k != ownUser || !landlocked()) {
-		t.Skip("this system has neither namespaces nor Landlock")
+		testenv.Unsupported(t, "this system has neither namespaces nor Landlock")
 	}
 	s := newScene(t, Auto)
 	t.Setenv("PATH", os.Getenv("PATH")+":"+s.dir)

@@ -28,7 +28,7 @@ const nobody = 65534
 func TestSettings(t *testing.T) {
 	testenv.Long(t)
 	if os.Getenv("SETTING") != "" || os.Geteuid() != 0 {
-		t.Skip("only root can become the others")
+		testenv.Unsupported(t, "only root can become the others")
 	}
 	hasBubblewrap := system().kind == bubblewrap
 	if !hasBubblewrap {
@@ -111,7 +111,7 @@ func TestSettings(t *testing.T) {
 // other programs are missing.
 func TestRootWithoutBubblewrap(t *testing.T) {
 	if !manyUsers() || system().kind == ownUser {
-		t.Skip("needs root, with namespaces")
+		testenv.Unsupported(t, "needs root, with namespaces")
 	}
 	dir := t.TempDir()
 	for _, name := range []string{"chmod", "chown", "true"} { // what the weaker sandbox needs
@@ -132,7 +132,7 @@ func TestRootWithoutBubblewrap(t *testing.T) {
 func TestSystem(t *testing.T) {
 	setting := os.Getenv("SETTING")
 	if setting == "" {
-		t.Skip("this is one of TestSettings")
+		testenv.Unsupported(t, "this is one of TestSettings")
 	}
 	if got := system(); got.kind != kind(setting[0]-'0') {
 		t.Errorf("kind %d (%s), want %s", got.kind, got.why, setting)
@@ -175,7 +175,7 @@ true`)
 // that every user can read is a reason to start nothing.
 func TestPermissionsAlone(t *testing.T) {
 	if system().kind != ownUser {
-		t.Skip("this system has more than permissions, or less")
+		testenv.Unsupported(t, "this system has more than permissions, or less")
 	}
 	defer func(h func() []string) { noLandlock, homes = false, h }(homes)
 	noLandlock = true
@@ -250,7 +250,7 @@ func TestProgramGainsNothingFromBubblewrap(t *testing.T) {
 	contained(t)
 	s := newScene(t, Auto)
 	if !s.policy.HasOwnFiles() {
-		t.Skip("this needs bubblewrap")
+		testenv.Unsupported(t, "this needs bubblewrap")
 	}
 	if _, text := s.shell(t, program(t)+" play death; grep Seccomp: /proc/1/status"); text != "no error, no effect\nSeccomp:\t2\n" {
 		t.Errorf("it printed %q", text)
@@ -468,7 +468,7 @@ func TestTestDriverIsKilled(t *testing.T) {
 func TestWorker(t *testing.T) {
 	cmd := exec.Command("/proc/self/exe", "play", "where")
 	if !Worker(cmd) {
-		t.Skip("there are no namespaces")
+		testenv.Unsupported(t, "there are no namespaces")
 	}
 	if out, err := cmd.CombinedOutput(); err != nil || string(out) != "lo true\n" {
 		t.Errorf("in a private network: %q, %v", out, err)

@@ -12,7 +12,7 @@ import (
 // prefixScene returns a scene and a directory with files that every user may read.
 func prefixScene(t *testing.T, files map[string]string) (*scene, string) {
 	if k := system().kind; k != bubblewrap && (k != ownUser || !landlocked()) {
-		t.Skip("this system has neither namespaces nor Landlock")
+		testenv.Unsupported(t, "this system has neither namespaces nor Landlock")
 	}
 	old := homes
 	t.Cleanup(func() { homes = old })

@@ -35,7 +35,7 @@ func TestManifests(t *testing.T) {
 	}
 	const module = "../../internal/tools/manifests"
 	if out, err := exec.Command("go", "-C", module, "list", "-deps", ".").CombinedOutput(); err != nil {
-		t.Skipf("the types of the API server cannot be loaded: %s", out)
+		testenv.Unsupported(t, fmt.Sprintf("the types of the API server cannot be loaded: %s", out))
 	}
 	if out, err := exec.Command("go", append([]string{"run", "-C", module, "."}, files...)...).CombinedOutput(); err != nil {
 		t.Errorf("%v\n%s", err, out)
