@@ -1,0 +1,13 @@
+// Package gate is the one way out of a build's sandbox: an HTTP proxy that passes downloads from package
+// registries and stores them. docs/dependencies.md describes it for users.
+//
+// A build asks for the public URL of a registry, and trusts the gate's own certificate authority. The gate
+// takes only the URL from a request. It asks the machine's mirror of that registry with a request of its own,
+// stores the whole answer, and serves it from the store.
+//
+// The store has each file once, by its hash, and three lists of answers that name files:
+//
+//   - A record has all that one submission got. It is asked first, so a regrading gets the same answers.
+//   - The shared answers save downloads. They serve only a gate that may fetch, and never change.
+//   - The imported answers come from a store of an earlier release, and serve everyone.
+package gate

@@ -1,0 +1,423 @@
+package gate
+
+import (
+	"crypto/tls"
+	"crypto/x509"
+	"fmt"
+	"io"
+	"io/fs"
+	"net"
+	"net/http"
+	"net/http/httptest"
+	"net/netip"
+	"net/url"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"sync"
+	"testing"
+	"time"
+)
+
+func TestMain(m *testing.M) {
+	retryPause = 0
+	os.Exit(m.Run())
+}
+
+// standIn is a server on the loopback that remembers its requests.
+type standIn struct {
+	*httptest.Server
+	mu       sync.Mutex
+	answers  map[string]http.HandlerFunc // by path
+	requests []string                    // whole
+}
+
+func newStandIn(t *testing.T) *standIn {
+	s := &standIn{answers: map[string]http.HandlerFunc{}}
+	s.Server = httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		body, _ := io.ReadAll(r.Body)
+		s.mu.Lock()
+		s.requests = append(s.requests, fmt.Sprintf("%s %s %v %s", r.Method, r.RequestURI, r.Header, body))
+		answer := s.answers[r.URL.Path]
+		s.mu.Unlock()
+		if answer == nil {
+			answer = http.NotFound
+		}
+		answer(w, r)
+	}))
+	t.Cleanup(s.Close)
+	return s
+}
+
+func (s *standIn) handle(path string, answer http.HandlerFunc) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.answers[path] = answer
+}
+
+func (s *standIn) serve(path, text string) {
+	s.handle(path, func(w http.ResponseWriter, _ *http.Request) { io.WriteString(w, text) })
+}
+
+func (s *standIn) redirect(path, to string) {
+	s.handle(path, func(w http.ResponseWriter, r *http.Request) { http.Redirect(w, r, to, http.StatusFound) })
+}
+
+// take returns the requests since the last call.
+func (s *standIn) take() []string {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	requests := s.requests
+	s.requests = nil
+	return requests
+}
+
+// public is the name by which builds know the registry of these tests. No request ever goes there.
+const public = "https://registry.test/repo"
+
+// class has a store, and one registry whose mirror is a stand-in with a login.
+type class struct {
+	*testing.T
+	mirror *standIn
+	config Config
+}
+
+func newClass(t *testing.T, protocol Protocol) *class {
+	c := &class{T: t, mirror: newStandIn(t)}
+	source, err := ParseSource(strings.Replace(c.mirror.URL, "//", "//staff:hunter2@", 1) + "/mirror/repo/")
+	if err != nil {
+		t.Fatal(err)
+	}
+	c.config = Config{
+		Store: t.TempDir(), Limits: Limits{Bytes: 1 << 20, Requests: 1000, Time: time.Minute},
+		Registries: []Registry{{protocol, []string{public}, func() ([]Source, error) { return []Source{source}, nil }}},
+	}
+	return c
+}
+
+// build talks to a gate as a package manager does.
+type build struct {
+	*testing.T
+	*Gate
+	client *http.Client
+	log    *strings.Builder
+	end    func()
+}
+
+func (c *class) build(owner string, fetch bool) *build {
+	b := &build{T: c.T, log: &strings.Builder{}}
+	config := c.config
+	config.Owners, config.Fetch, config.Log = []string{owner}, fetch, b.log
+	listener, err := net.Listen("tcp", "127.0.0.1:0")
+	b.must(err)
+	b.Gate, err = Open(c.Context(), config)
+	b.must(err)
+	certificate, err := b.Serve(listener)
+	b.must(err)
+	roots := x509.NewCertPool()
+	roots.AddCert(certificate)
+	b.client = &http.Client{Transport: &http.Transport{
+		Proxy: http.ProxyURL(&url.URL{Scheme: "http", Host: listener.Addr().String()}), TLSClientConfig: &tls.Config{RootCAs: roots},
+	}}
+	b.end = sync.OnceFunc(func() {
+		b.client.CloseIdleConnections()
+		b.must(b.Close())
+	})
+	c.Cleanup(b.end)
+	return b
+}
+
+func (b *build) must(err error) {
+	b.Helper()
+	if err != nil {
+		b.Fatal(err)
+	}
+}
+
+// send returns the content of an answer, or "" if it has none.
+func (b *build) send(method, url, body string, headers ...string) string {
+	b.Helper()
+	request, err := http.NewRequest(method, url, strings.NewReader(body))
+	b.must(err)
+	for i := 0; i < len(headers); i += 2 {
+		request.Header.Set(headers[i], headers[i+1])
+	}
+	response, err := b.client.Do(request)
+	b.must(err)
+	defer response.Body.Close()
+	text, err := io.ReadAll(response.Body)
+	if b.must(err); response.StatusCode != http.StatusOK {
+		return ""
+	}
+	return string(text)
+}
+
+func (b *build) gets(url, want string) {
+	b.Helper()
+	if got := b.send(http.MethodGet, url, ""); got != want {
+		b.Errorf("%s gives %q, want %q; misses: %v", url, got, want, b.TakeMisses())
+	}
+}
+
+func (b *build) misses(url string, want Reason) {
+	b.Helper()
+	b.TakeMisses()
+	got := b.send(http.MethodGet, url, "")
+	if misses := b.TakeMisses(); got != "" || len(misses) != 1 || misses[0].Reason != want {
+		b.Errorf("%s gives %q and the misses %v, want one for reason %d", url, got, misses, want)
+	}
+}
+
+func TestOnlyTheURLGoesOut(t *testing.T) {
+	c := newClass(t, Maven)
+	c.mirror.serve("/mirror/repo/a.jar", "jar")
+	b := c.build("ann", true)
+	got := b.send(http.MethodGet, "https://secret:secret@registry.test/repo/a.jar", "secret",
+		"X-Note", "secret", "Cookie", "secret", "User-Agent", "secret", "Accept", "application/vnd.npm.install-v1+json; secret")
+	requests := c.mirror.take()
+	if got != "jar" || len(requests) != 1 || strings.Contains(requests[0], "secret") || !strings.Contains(requests[0], Basic("staff", "hunter2")) {
+		t.Errorf("the build got %q, and the mirror %q", got, requests)
+	}
+	for _, method := range []string{http.MethodPost, http.MethodPut, http.MethodDelete, http.MethodOptions} {
+		if got := b.send(method, public+"/a.jar", "secret"); got != "" {
+			t.Errorf("%s gives %q", method, got)
+		}
+	}
+	if requests, misses := c.mirror.take(), b.TakeMisses(); requests != nil || len(misses) != 4 || misses[0].Reason != NoDownload {
+		t.Errorf("requests %q, misses %v", requests, misses)
+	}
+}
+
+func TestOtherPlacesAreRefused(t *testing.T) {
+	c, other := newClass(t, Maven), newStandIn(t)
+	b := c.build("ann", true)
+	for _, url := range []string{
+		other.URL + "/mirror/repo/a.jar", c.mirror.URL + "/admin", c.mirror.URL + "/mirror/repo-private/a.jar",
+		"https://registry.test/admin", "https://registry.test:8443/repo/a.jar", "https://registry.test.other.test/repo/a.jar",
+		public + "/a.jar?secret", public + "/../admin", public + "/%2e%2e/admin", public + "/a%2f..%2f..%2fadmin",
+		public + "/%252e%252e/admin", public + "/..;/admin", public + `/..%5cadmin`, public + "//admin", public + "/a%0d%0ab",
+		public + "/" + strings.Repeat("a", maxURL),
+	} {
+		b.misses(url, Refused)
+	}
+	if requests := append(c.mirror.take(), other.take()...); requests != nil {
+		t.Errorf("requests went out: %q", requests)
+	}
+	if !strings.Contains(b.log.String(), "registry.test/admin") {
+		t.Errorf("the log does not name what was refused:\n%s", b.log)
+	}
+	c.mirror.serve("/mirror/repo/a.jar", "jar")
+	b.gets(c.mirror.URL+"/mirror/repo/a.jar", "jar")
+	b.gets("http://registry.test/repo/a.jar", "jar")
+}
+
+func TestRedirects(t *testing.T) {
+	c, other := newClass(t, Maven), newStandIn(t)
+	c.mirror.serve("/blobs/1", "jar")
+	c.mirror.redirect("/mirror/repo/moved.jar", "/blobs/1")
+	c.mirror.redirect("/mirror/repo/private.jar", other.URL+"/a.jar")
+	c.mirror.redirect("/mirror/repo/circle.jar", "circle.jar")
+	local := filepath.Join(t.TempDir(), "local")
+	c.mirror.redirect("/mirror/repo/local.jar", "file://"+local)
+	b := c.build("ann", true)
+	b.must(os.WriteFile(local, []byte("local"), 0o644))
+	b.gets(public+"/moved.jar", "jar")
+	for _, name := range []string{"private", "circle", "local"} {
+		b.misses(public+"/"+name+".jar", Failed)
+	}
+	if requests := other.take(); requests != nil {
+		t.Errorf("a private address was asked: %q", requests)
+	}
+	// A stand-in for a public host, which must not get the mirror's login.
+	b.downloader.public = &http.Transport{DisableKeepAlives: true}
+	other.serve("/a.jar", "elsewhere")
+	b.gets(public+"/private.jar", "elsewhere")
+	if requests := other.take(); len(requests) != 1 || strings.Contains(requests[0], "Authorization") {
+		t.Errorf("the other host got %q", requests)
+	}
+}
+
+func TestPublicAddresses(t *testing.T) {
+	for address, want := range map[string]bool{
+		"192.0.2.1": true, "2001:db8::1": true, "127.0.0.1": false, "10.1.2.3": false, "169.254.1.1": false, "100.100.1.1": false,
+		"0.0.0.1": false, "::1": false, "::ffff:192.168.0.1": false, "fd00::1": false, "fe80::1": false, "64:ff9b::a00:1": false,
+	} {
+		if isPublic(netip.MustParseAddr(address)) != want {
+			t.Errorf("%s: want public %t", address, want)
+		}
+	}
+}
+
+func TestFilesThatAnIndexNames(t *testing.T) {
+	for name, c := range map[string]struct {
+		protocol         Protocol
+		path, index, url string
+	}{
+		"page":     {PyPI, "/a/", `<a href="{mirror}/files/a#sha256=1">a</a> <img src="{mirror}/other">`, "{mirror}/files/a"},
+		"relative": {PyPI, "/a/", `<a href="../../../files/a">a</a>`, "https://registry.test/files/a"},
+		"login":    {PyPI, "/a/", `<a href="{login}/files/a">a</a>`, "{mirror}/files/a"},
+		"json":     {PyPI, "/a/", `{"versions": ["1"], "files": [{"url": "{mirror}/files/a"}], "home": "{mirror}/other"}`, "{mirror}/files/a"},
+		"npm":      {Npm, "/a", `{"versions": {"1": {"homepage": "{mirror}/other", "dist": {"tarball": "{mirror}/files/a"}}}}`, "{mirror}/files/a"},
+		"cargo":    {Cargo, "/config.json", `{"dl": "{mirror}/files/{crate}", "api": "{mirror}", "auth-required": true}`, "{mirror}/files/a"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			k := newClass(t, c.protocol)
+			fill := strings.NewReplacer("{mirror}", k.mirror.URL, "{login}", strings.Replace(k.mirror.URL, "//", "//staff:hunter2@", 1)).Replace
+			k.mirror.serve("/mirror/repo"+c.path, fill(c.index))
+			k.mirror.serve("/files/a", "package")
+			k.mirror.serve("/other", "other")
+			b := k.build("ann", true)
+			b.misses(fill(c.url), Refused)
+			if index := b.send(http.MethodGet, public+c.path, ""); index == "" || strings.Contains(index, "auth-required") {
+				t.Errorf("the index is %q", index)
+			}
+			b.gets(fill(c.url), "package")
+			b.misses(k.mirror.URL+"/other", Refused)
+			b.end()
+			k.build("ann", false).gets(fill(c.url), "package")
+			k.build("bob", true).misses(fill(c.url), Refused)
+			b.must(filepath.WalkDir(k.config.Store, func(file string, _ fs.DirEntry, err error) error {
+				text, _ := os.ReadFile(file)
+				if all := string(text) + b.log.String(); strings.Contains(all, "hunter2") || strings.Contains(all, Basic("staff", "hunter2")) {
+					t.Errorf("%s or the log has the login", file)
+				}
+				return err
+			}))
+		})
+	}
+}
+
+func TestAClassSharesDownloadsAndNothingElse(t *testing.T) {
+	c := newClass(t, Maven)
+	const index, jar = public + "/a/maven-metadata.xml", public + "/a/1/a.jar"
+	c.mirror.serve("/mirror/repo/a/maven-metadata.xml", "1")
+	c.mirror.serve("/mirror/repo/a/1/a.jar", "jar")
+	var wg sync.WaitGroup
+	for _, b := range []*build{c.build("ann", true), c.build("bob", true)} {
+		wg.Go(func() {
+			b.gets(index, "1")
+			b.gets(jar, "jar")
+			b.end()
+		})
+	}
+	wg.Wait()
+	if requests := c.mirror.take(); len(requests) != 2 {
+		t.Errorf("want one download of each file: %q", requests)
+	}
+	c.build("ann", false).gets(jar, "jar")
+	stranger := c.build("cy", false)
+	if stranger.misses(jar, NotStored); stranger.Claim(jar) || stranger.Renew() {
+		t.Error("a submission got what only classmates have fetched")
+	}
+
+	// Bob's build fails, and gets a fresh index. Ann keeps hers, and so does one who comes later.
+	c.mirror.serve("/mirror/repo/a/maven-metadata.xml", "1 2")
+	bob := c.build("bob", true)
+	bob.gets(index, "1")
+	bob.gets(jar, "jar")
+	if !bob.Renew() || bob.Renew() {
+		t.Error("want a change at the first renewal, and none at the second")
+	}
+	bob.gets(index, "1 2")
+	bob.end()
+	c.build("bob", false).gets(index, "1 2")
+	c.build("ann", true).gets(index, "1")
+	c.build("dee", true).gets(index, "1")
+	if requests := c.mirror.take(); len(requests) != 1 {
+		t.Errorf("want only the index to be downloaded again: %q", requests)
+	}
+}
+
+func TestOnlyWholeFilesAreShared(t *testing.T) {
+	for name, c := range map[string]struct {
+		answer http.HandlerFunc
+		want   Reason
+	}{
+		"absent":    {http.NotFound, Absent},
+		"broken":    {func(w http.ResponseWriter, _ *http.Request) { w.WriteHeader(http.StatusBadGateway) }, Failed},
+		"forbidden": {func(w http.ResponseWriter, _ *http.Request) { w.WriteHeader(http.StatusForbidden) }, Failed},
+		"a part":    {func(w http.ResponseWriter, _ *http.Request) { w.WriteHeader(http.StatusPartialContent) }, Failed},
+		"a page":    {func(w http.ResponseWriter, _ *http.Request) { io.WriteString(w, "<html>Please log in") }, Failed},
+		"too large": {func(w http.ResponseWriter, _ *http.Request) { w.Write(make([]byte, 2<<20)) }, Failed},
+		"cut off": {func(w http.ResponseWriter, _ *http.Request) {
+			w.Header().Set("Content-Length", "3")
+			io.WriteString(w, "j")
+		}, Failed},
+	} {
+		t.Run(name, func(t *testing.T) {
+			k := newClass(t, Maven)
+			k.mirror.handle("/mirror/repo/a.jar", c.answer)
+			ann := k.build("ann", true)
+			ann.misses(public+"/a.jar", c.want)
+			ann.end()
+			k.mirror.serve("/mirror/repo/a.jar", "jar")
+			bob := k.build("bob", true)
+			bob.send(http.MethodGet, public+"/a.jar", "", "Range", "bytes=0-0")
+			bob.send(http.MethodHead, public+"/a.jar", "")
+			k.build("cy", true).gets(public+"/a.jar", "jar")
+			ann = k.build("ann", true)
+			if c.want == Absent {
+				ann.misses(public+"/a.jar", Absent)
+				ann.Renew()
+			}
+			ann.gets(public+"/a.jar", "jar")
+		})
+	}
+}
+
+func TestLimitsOfRequestsAndTime(t *testing.T) {
+	c := newClass(t, Maven)
+	c.mirror.serve("/mirror/repo/a.jar", "jar")
+	c.mirror.handle("/mirror/repo/slow.jar", func(_ http.ResponseWriter, r *http.Request) { <-r.Context().Done() })
+	c.config.Limits.Requests = 2 // the tunnel counts
+	b := c.build("ann", true)
+	b.gets(public+"/a.jar", "jar")
+	b.misses(public+"/a.jar", Refused)
+
+	c.config.Limits.Requests, c.config.Limits.Time = 100, 20*time.Millisecond
+	b = c.build("bob", true)
+	b.gets(public+"/a.jar", "jar")
+	if b.Waited() != 0 {
+		t.Errorf("a stored file counts as %s of downloads", b.Waited())
+	}
+	if b.misses(public+"/slow.jar", Failed); b.Waited() < c.config.Limits.Time/2 {
+		t.Errorf("a download counts as %s", b.Waited())
+	}
+}
+
+func TestImportedFilesServeEveryone(t *testing.T) {
+	c := newClass(t, Maven)
+	c.mirror.serve("/mirror/repo/maven-metadata.xml", "1 2")
+	b := c.build("ann", false)
+	b.must(Import(c.config.Store, public+"/a.jar", "", []byte("jar")))
+	b.must(Import(c.config.Store, public+"/maven-metadata.xml", "", []byte("1")))
+	b.gets(public+"/a.jar", "jar")
+	b.gets(public+"/maven-metadata.xml", "1")
+	b = c.build("bob", true)
+	b.gets(public+"/a.jar", "jar")
+	b.gets(public+"/maven-metadata.xml", "1 2")
+	if requests := c.mirror.take(); len(requests) != 1 {
+		t.Errorf("want only the index to be downloaded: %q", requests)
+	}
+}
+
+// FuzzNormal checks that a URL has one spelling, and that no server can read it as one above its start.
+func FuzzNormal(f *testing.F) {
+	for _, seed := range []string{public + "/@a%2fb", public + "/%21a/v1+x.zip?q", "HTTP://A:80", public + "/a/%2e./b"} {
+		f.Add(seed)
+	}
+	f.Fuzz(func(t *testing.T, text string) {
+		normal, err := Normal(text)
+		if err != nil {
+			return
+		}
+		u, err := url.Parse(normal)
+		if err != nil {
+			return // no request can be made for it
+		}
+		if again, err := Normal(normal); err == nil && again != normal || slices.Contains(strings.Split(u.Path, "/"), "..") {
+			t.Errorf("%q becomes %q, and then %q", text, normal, again)
+		}
+	})
+}

@@ -1,0 +1,168 @@
+package gate
+
+import (
+	"cmp"
+	"context"
+	"crypto/tls"
+	"crypto/x509"
+	"io"
+	"log"
+	"net"
+	"net/http"
+	"os"
+	"strings"
+	"time"
+
+	"golang.org/x/net/netutil"
+)
+
+// maxConnections is above what the package managers open at once.
+const maxConnections = 512
+
+// formats are the values of Accept that the gate sends, by what a build's own must contain. Without the second,
+// npm's indexes are many times larger.
+var formats = [][2]string{
+	{"application/vnd.pypi.simple.v1+json", "application/vnd.pypi.simple.v1+json, text/html;q=0.1"},
+	{"application/vnd.npm.install-v1+json", "application/vnd.npm.install-v1+json, application/json;q=0.8"},
+}
+
+// proxy is the side of a gate that a build talks to.
+type proxy struct {
+	gate      *Gate
+	authority *authority
+	server    *http.Server
+}
+
+// Serve answers the connections of a listener as an HTTP proxy, until the gate is closed. It closes the listener
+// then. Programs have to trust the certificate that it returns.
+func (g *Gate) Serve(l net.Listener) (*x509.Certificate, error) {
+	a, err := newAuthority()
+	if err != nil {
+		return nil, err
+	}
+	p := &proxy{gate: g, authority: a}
+	p.server = &http.Server{
+		Handler: p, MaxHeaderBytes: 64 << 10, ErrorLog: log.New(io.Discard, "", 0),
+		ConnContext: func(ctx context.Context, c net.Conn) context.Context { return context.WithValue(ctx, connKey{}, c) },
+	}
+	go p.serve(netutil.LimitListener(l, maxConnections))
+	context.AfterFunc(g.ctx, func() { p.server.Close() })
+	return a.certificate, nil
+}
+
+func (p *proxy) serve(l net.Listener) { _ = p.server.Serve(l) } // it ends with the listener
+
+type connKey struct{}
+
+// tunnel is a connection after CONNECT. It ends at the gate, which reads the requests in it.
+type tunnel struct {
+	net.Conn
+	origin string
+}
+
+func (p *proxy) ServeHTTP(w http.ResponseWriter, r *http.Request) {
+	address := r.RequestURI
+	t, inTunnel := r.Context().Value(connKey{}).(*tunnel)
+	if inTunnel {
+		address = t.origin + r.URL.RequestURI()
+	}
+	normal, err := Normal(address)
+	normal = cmp.Or(normal, address[:min(len(address), maxURL)])
+	switch {
+	case !p.gate.admit():
+		p.refuse(w, &Miss{normal, Refused, "this submission has made too many requests"})
+	case r.Method == http.MethodConnect && !inTunnel:
+		p.connect(w, r)
+	case r.Method != http.MethodGet && r.Method != http.MethodHead:
+		p.refuse(w, &Miss{normal, NoDownload, "only GET and HEAD are passed"})
+	case err != nil:
+		p.refuse(w, &Miss{normal, Refused, err.Error()})
+	default:
+		p.serveFile(w, r, request{normal, formatOf(r)})
+	}
+}
+
+func formatOf(r *http.Request) string {
+	for _, format := range formats {
+		if strings.Contains(r.Header.Get("Accept"), format[0]) {
+			return format[1]
+		}
+	}
+	return ""
+}
+
+// refuse always says "not found". A package manager then goes on to its next repository, where any other status
+// makes it give up, or try again for minutes.
+func (p *proxy) refuse(w http.ResponseWriter, m *Miss) {
+	p.gate.note(m)
+	http.Error(w, "paxbank: "+m.Why, http.StatusNotFound)
+}
+
+func (p *proxy) serveFile(w http.ResponseWriter, r *http.Request, asked request) {
+	a, miss := p.gate.answer(asked)
+	if miss != nil {
+		p.refuse(w, miss)
+		return
+	}
+	f, err := os.Open(p.gate.store.file(a))
+	if err != nil {
+		p.refuse(w, &Miss{asked.url, Failed, "its file in the store cannot be read"})
+		return
+	}
+	defer f.Close()
+	w.Header().Set("Content-Type", cmp.Or(a.Type, "application/octet-stream"))
+	http.ServeContent(w, r, "", time.Time{}, f)
+}
+
+// connect accepts a tunnel to any host, so that the log can name the whole URL that is refused.
+func (p *proxy) connect(w http.ResponseWriter, r *http.Request) {
+	config, err := p.authority.configFor(r.URL.Hostname())
+	if err != nil {
+		p.refuse(w, &Miss{r.URL.Host[:min(len(r.URL.Host), maxURL)], Refused, "it is no host name"})
+		return
+	}
+	conn, _, err := http.NewResponseController(w).Hijack()
+	if err != nil {
+		return
+	}
+	_, _ = io.WriteString(conn, "HTTP/1.1 200 OK\r\n\r\n") // the next read fails too
+	go p.serve(&single{next: newTunnel(conn, r.URL.Host, config), addr: conn.LocalAddr()})
+}
+
+// newTunnel waits for the first byte, because some programs also send plain HTTP through CONNECT.
+func newTunnel(conn net.Conn, host string, config *tls.Config) *tunnel {
+	const tlsHandshake = 0x16
+	first := make([]byte, 1)
+	n, _ := conn.Read(first) // after an error, the next read fails too
+	whole := &reread{conn, io.MultiReader(strings.NewReader(string(first[:n])), conn)}
+	if first[0] == tlsHandshake {
+		return &tunnel{tls.Server(whole, config), "https://" + host}
+	}
+	return &tunnel{whole, "http://" + host}
+}
+
+// reread is a connection of which something was read ahead.
+type reread struct {
+	net.Conn
+	from io.Reader
+}
+
+func (r *reread) Read(p []byte) (int, error) { return r.from.Read(p) }
+
+// single is a listener with one connection.
+type single struct {
+	next net.Conn
+	addr net.Addr
+}
+
+func (s *single) Accept() (net.Conn, error) {
+	conn := s.next
+	if conn == nil {
+		return nil, net.ErrClosed
+	}
+	s.next = nil
+	return conn, nil
+}
+
+func (s *single) Close() error   { return nil }
+func (s *single) Addr() net.Addr { return s.addr }
