@@ -1,17 +1,18 @@
 package grade
 
 import (
-	"io"
+	"fmt"
 	"net/http"
 	"net/http/httptest"
 	"os"
+	"path"
 	"path/filepath"
 	"strings"
 	"sync/atomic"
 	"testing"
 
-	"paxbank/client/internal/grading/build"
 	"paxbank/client/internal/grading/fixture"
+	"paxbank/client/internal/grading/score"
 	"paxbank/internal/testenv"
 )
 
@@ -67,57 +68,94 @@ func TestFailedBuildsNeedALook(t *testing.T) {
 	expectGrade(t, k.grade(t.Context(), k.options()), "bob", 1, "")
 }
 
-func TestPythonPackagesOfASuite(t *testing.T) {
-	for list, valid := range map[string]bool{"[grpcio, 'numpy>=2']": true, "['-i https://example.com']": false, "[./lib]": false, "[{a: b}]": false} {
+func TestFieldsAboutBuilds(t *testing.T) {
+	for field, valid := range map[string]bool{
+		"python_packages: [grpcio, 'numpy>=2']": true, "python_packages: ['-i https://example.com']": false,
+		"python_packages: [./lib]": false, "python_packages: [{a: b}]": false,
+		"downloads: [https://example.com/tools/]": true, "downloads: [example.com]": false,
+		"downloads: ['https://example.com/a?b']": false, "downloads: [file:///etc]": false,
+		"versions: {python: 3.10, java: 17}": true, "versions: {python: 3}": false, "versions: {cobol: 85}": false,
+		"versions: {java: new}": false, "versions: [17]": false, "failed_builds: zero": true, "failed_builds: 0": false,
+	} {
 		dir := t.TempDir()
-		fixture.Write(t, dir, fixture.Basics)
-		fixture.Write(t, dir, fixture.Files{"suite.yaml": "python_packages: " + list + "\nsections: [{testset: basics.csv}]"})
-		if s, err := ReadSuite(dir + "/suite.yaml"); (err == nil) != valid || valid && len(s.PythonPackages) != 2 {
-			t.Errorf("%s: %v", list, err)
+		fixture.Write(t, dir, fixture.Files{"suite.yaml": field + "\nsections: [{testset: a.csv}]", "a.csv": "1,\"(1, 2, 3)\",\n"})
+		if _, err := ReadSuite(dir + "/suite.yaml"); (err == nil) != valid {
+			t.Errorf("%s: %v", field, err)
 		}
 	}
 }
 
-// A build that names what it misses gets that and is built again, a bounded number of times.
-func TestBuildsNameWhatTheyMiss(t *testing.T) {
+// The interpreter here is a script, which knows no syntax at all.
+func TestSyntaxErrorsNeedASettledVersion(t *testing.T) {
 	testenv.NeedLinux(t)
+	tools := t.TempDir()
+	fixture.Write(t, tools, fixture.Files{"python3": `#!/bin/sh
+test "$1" = --version && exec echo Python 3.10.4
+printf '  File "node.py", line 1\nSyntaxError: invalid syntax\n'; exit 1`})
+	testenv.Run(t, tools, "chmod", "a+rx", "python3", ".", "..")
+	t.Setenv("PATH", tools+":"+os.Getenv("PATH"))
+	for field, want := range map[string]float64{"": -1, "versions: {python: 3.1}": -1, "versions: {python: 3.10}": 0, "failed_builds: zero": 0} {
+		k := newClass(t, "")
+		fixture.Write(t, k.dir, fixture.Files{"suite.yaml": oneNode + field + "\nsections: [{testset: a.csv}]\n", "a.csv": "1,\"(1, 2, 3)\",\n"})
+		k.add("build", fixture.Files{ManifestFile: "build: python3 -m py_compile node.py\n" + good, "node.py": "type X = int\n"})
+		k.add("start", fixture.Files{ManifestFile: "node: python3 node.py {id} {listen} {data}\n", "node.py": "type X = int\n"})
+		c := k.grade(t.Context(), k.options())
+		note := ""
+		if want < 0 {
+			note = "Python 3.10.4"
+		}
+		expectGrade(t, c, "build", want, note)
+		expectGrade(t, c, "start", want, note)
+	}
+}
+
+func TestBuildsDownloadThroughTheGate(t *testing.T) {
+	testenv.NeedLinux(t)
+	testenv.Need(t, "curl")
+	t.Parallel()
 	k := newClass(t, "")
-	var requests atomic.Int64
+	var requests, newest atomic.Int64
 	registry := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		if requests.Add(1); strings.Contains(r.URL.Path, "absent") {
+		if requests.Add(1); path.Base(r.URL.Path) == "absent" {
 			http.NotFound(w, r)
 			return
 		}
-		io.WriteString(w, "<project/>")
+		fmt.Fprint(w, newest.Load())
 	}))
 	defer registry.Close()
-	home, tools := t.TempDir(), t.TempDir()
-	fixture.Write(t, home, fixture.Files{".m2/settings.xml": "<settings><mirrors><mirror><mirrorOf>*</mirrorOf><url>" + registry.URL + "</url></mirror></mirrors></settings>"})
-	// As Gradle does, it stops at the first file that it lacks. It does not work twice in one directory.
-	fixture.Write(t, tools, fixture.Files{"gradle": `#!/bin/sh
-mkdir build || exit
-for name in $(cat build.gradle); do
-	test -f "${PAXBANK_REPOSITORY#file://}/x/$name/1/$name-1.jar" || { echo "> Could not find x:$name:1."; exit 1; }
-done`})
-	testenv.Run(t, tools, "chmod", "a+rx", "gradle", ".", "..")
-	t.Setenv("HOME", home)
-	t.Setenv("PATH", tools+":"+os.Getenv("PATH"))
-	fixture.Write(t, k.dir, fixture.Files{"suite.yaml": oneNode + "provide: {server: " + k.server + "}\nsections: [{testset: a.csv}]\n", "a.csv": "1,\"(1, 2, 3)\",\n"})
-	for name, needs := range (fixture.Files{"ann": "a b", "endless": "c d e f g h i j k l m", "unknown": "absent"}) {
-		k.add(name, fixture.Files{ManifestFile: "build: ./gradlew build\n" + good, "gradlew": "exit 1", "build.gradle": needs})
+	fixture.Write(t, k.dir, fixture.Files{
+		"suite.yaml": oneNode + "provide: {server: " + k.server + "}\ndownloads: [" + registry.URL + "/files/]\nfailed_builds: zero\nsections: [{testset: a.csv}]\n",
+		"a.csv":      "1,\"(1, 2, 3)\",\n",
+	})
+	// None says why it fails, and none works twice in one directory.
+	builds := func(name, url, want string) {
+		k.add(name, fixture.Files{ManifestFile: "build: sh b.sh\n" + good, "b.sh": "mkdir out && test x$(curl -fs " + registry.URL + url + ") = x" + want})
 	}
+	builds("ann", "/files/", "0")
+	builds("elsewhere", "/private", "0")
+	builds("unknown", "/files/absent", "0")
+	builds("wrong", "/files/", "7")
 	o := k.options()
 	o.Dependencies, o.Fetch, o.FetchOnly = filepath.Join(k.dir, "store"), true, true
 	k.grade(t.Context(), o)
-	if want := int64(2*(2+build.MaxBuilds-1) + 1); requests.Swap(0) != want {
-		t.Errorf("want %d requests: a POM and a jar for each name", want)
-	}
-	o.Fetch, o.FetchOnly = false, false
-	c := k.grade(t.Context(), o)
-	expectGrade(t, c, "ann", 1, "the installed gradle stands in for gradlew")
-	expectGrade(t, c, "endless", -1, "Could not find x:j:1")
-	expectGrade(t, c, "unknown", -1, "the registry does not have x:absent:1")
+
+	builds("late", "/files/", "1")
+	newest.Store(1)
+	requests.Store(0)
+	offline := k.options()
+	offline.Dependencies = o.Dependencies
+	c := k.grade(t.Context(), offline)
+	expectGrade(t, c, "ann", 1, "")
+	expectGrade(t, c, "wrong", 0, "did not build")
+	expectGrade(t, c, "late", -1, score.NotFetched.Cause)
 	if requests.Load() > 0 {
 		t.Errorf("%d requests without Fetch", requests.Load())
 	}
+
+	offline.Fetch, offline.Again = true, true
+	c = k.grade(t.Context(), offline)
+	expectGrade(t, c, "ann", 1, "")
+	expectGrade(t, c, "late", 1, "")
+	expectGrade(t, c, "elsewhere", -1, "/private: it belongs to no registry")
+	expectGrade(t, c, "unknown", -1, "/files/absent: the registry does not have it")
 }

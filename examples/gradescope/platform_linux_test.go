@@ -56,7 +56,7 @@ func TestOldKernel(t *testing.T) {
 	testenv.NeedRoot(t)
 	c := newContainer(t, "exit 0\n")
 	if exec.Command("unshare", "--mount", "true").Run() != nil {
-		t.Skip("needs mount namespaces")
+		testenv.Unsupported(t, "needs mount namespaces")
 	}
 	if out, err := c.onOldKernel("source/setup.sh"); err == nil || !strings.Contains(string(out), "SANDBOX=permissions") {
 		t.Errorf("without the teacher's choice: %v\n%s", err, out)
@@ -71,7 +71,7 @@ func TestOldKernel(t *testing.T) {
 			t.Fatalf("%s: %v", script, err)
 		}
 	}
-	if layers, _ := filepath.Glob(filepath.Join(c.root, "dependencies/go-*")); len(layers) != 2 {
+	if layers, _ := filepath.Glob(filepath.Join(c.root, "dependencies/go/layers/*")); len(layers) != 2 {
 		t.Errorf("want dependencies from the setup and from the submission: %q", layers)
 	}
 	if text, r := c.results(); *r.Tests[1].Score != 6 || r.Output != "" || !strings.Contains(fmt.Sprint(r.ExtraData["containment"]), "permissions alone") {

@@ -6,16 +6,18 @@ import (
 	"encoding/base64"
 	"fmt"
 	"io"
+	"maps"
 	"net/http"
 	"net/http/httptest"
 	"os"
+	"os/exec"
 	"path/filepath"
-	"slices"
 	"strings"
 	"sync/atomic"
 	"testing"
 	"time"
 
+	"paxbank/client/internal/gate"
 	"paxbank/client/sandbox"
 	"paxbank/internal/testenv"
 )
@@ -30,284 +32,384 @@ func TestMain(m *testing.M) {
 // class builds submissions with one store.
 type class struct {
 	testing.TB
-	store    string
-	policy   sandbox.Policy
-	requests atomic.Int64
-	packages []string // of Python, for the whole class
-	// problems are those of the last build. Unless lenient is set, there must be none.
-	problems []string
-	lenient  bool
+	Request
+	home      string
+	downloads atomic.Int64
 }
 
+func (c *class) Log(args ...any) { c.TB.Log(args...) } // Request has a field of that name
+
 func newClass(t testing.TB, programs ...string) *class {
-	testenv.Long(t)
 	testenv.NeedLinux(t)
 	testenv.Need(t, append(programs, "bwrap")...)
-	c := &class{TB: t, store: filepath.Join(t.TempDir(), "my store, 1"), policy: sandbox.Policy{Mode: sandbox.Required}}
-	if err := c.policy.Check(true); err != nil {
-		t.Skip(err)
+	c := &class{TB: t, Request: Request{
+		Store: filepath.Join(t.TempDir(), "my store, 1"), Policy: sandbox.Policy{Mode: sandbox.Required},
+		Timeout: 10 * time.Minute, Progress: func(string) {},
+	}}
+	if err := c.Policy.Check(true); err != nil {
+		testenv.Unsupported(t, err.Error())
 	}
 	return c
 }
 
-// registry serves files, with its own address in place of {url}, and those of dir.
-func (c *class) registry(served files, dir string) string {
+// registry serves files, with its own address in place of {url}.
+func (c *class) registry(served files) string {
 	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		c.requests.Add(1)
-		if text, ok := served[r.URL.Path]; ok {
-			io.WriteString(w, strings.ReplaceAll(text, "{url}", "http://"+r.Host))
-		} else if dir != "" {
-			http.FileServer(http.Dir(dir)).ServeHTTP(w, r)
-		} else {
+		text, ok := served[r.URL.Path]
+		if !ok {
 			http.NotFound(w, r)
+			return
 		}
+		c.downloads.Add(1)
+		io.WriteString(w, strings.ReplaceAll(text, "{url}", "http://"+r.Host))
 	}))
 	c.Cleanup(server.Close)
 	return server.URL
 }
 
-// build provides the dependencies of a project and runs a script in it, offline, until it misses nothing.
-func (c *class) build(project files, fetch bool, script string) string {
+// result is what became of a submission.
+type result struct {
+	Outcome
+	problems []string
+	output   string // of the build, and then of the start command
+}
+
+// try builds a project, and then runs start as a console would be run.
+func (c *class) try(owner string, project files, fetch bool, build, start string) (r result) {
 	c.Helper()
-	var missed []string
-	for {
-		dir := c.TempDir()
-		work, log := filepath.Join(dir, "work"), filepath.Join(dir, "build.log")
-		testenv.WriteFiles(c, work, project)
-		env, err := Provide(c.Context(), Request{
-			Store: c.store, Work: work, Commands: script, PythonPackages: c.packages, Missed: missed,
-			Fetch: fetch, Policy: c.policy, Timeout: 10 * time.Minute, Log: filepath.Join(dir, "fetch.log"), Progress: func(string) {},
-		})
-		if c.problems = env.Problems; err != nil || env.Problems != nil && !c.lenient {
-			c.Fatalf("%v %s\n%s", err, env.Problems, testenv.ReadFile(c, dir, "fetch.log"))
+	must := func(err error) {
+		c.Helper()
+		if err != nil {
+			c.Fatal(err)
 		}
-		policy := c.policy
+	}
+	dir := c.TempDir()
+	work, log := filepath.Join(dir, "work"), filepath.Join(dir, "build.log")
+	testenv.WriteFiles(c, work, project)
+	request := c.Request
+	request.Owners, request.Fetch, request.Build, request.Start, request.Log = []string{owner}, fetch, build, start, filepath.Join(dir, "fetch.log")
+	s, err := Open(c.Context(), request)
+	must(err)
+	must(s.Prepare(c.Context(), work))
+	r.Outcome, err = s.Run(c.Context(), sandbox.Step{Args: []string{"sh", "-ec", build}, Log: log})
+	must(err)
+	must(s.Complete(c.Context()))
+	must(s.Close())
+	if r.Cause == sandbox.Succeeded && start != "" {
+		policy := c.Policy
 		policy.Work = work
-		env.Apply(&policy)
-		result, err := sandbox.Run(c.Context(), sandbox.Step{Policy: &policy, Args: []string{"sh", "-ec", script}, Log: log, OwnNetwork: true})
-		output := testenv.ReadFile(c, log)
-		if err == nil && result == sandbox.Success {
-			return output
-		}
-		more := env.Missed(output)
-		if err != nil || len(more) == 0 || slices.Contains(missed, more[0]) {
-			c.Fatalf("%s: %s, %v\n%s", script, result, err, output)
-		}
-		missed = append(missed, more...)
+		s.Environment.Apply(&policy)
+		r.End, err = sandbox.Execute(c.Context(), sandbox.Step{Policy: &policy, Args: []string{"sh", "-ec", start}, Log: log, OwnNetwork: true})
+		must(err)
+	}
+	r.problems, r.output = s.Environment.Problems, testenv.ReadFile(c, log)
+	if text, _ := os.ReadFile(request.Log); r.Cause != sandbox.Succeeded {
+		c.Logf("%s: %s", owner, text)
+	}
+	return r
+}
+
+// expect checks that a project works, and a part of its output and of its problems. It has none if problem is "".
+func (c *class) expect(r result, output, problem string) {
+	c.Helper()
+	problemsFit := strings.Contains(fmt.Sprint(r.problems), problem) && (problem != "" || r.problems == nil)
+	if r.Cause != sandbox.Succeeded || !strings.Contains(r.output, output) || !problemsFit {
+		c.Errorf("%s, problems %q, output:\n%s\nwant %q and %q", r.Result, r.problems, r.output, problem, output)
 	}
 }
 
-// expect builds a project with --fetch, and checks a part of the output and of the problems.
-func (c *class) expect(project files, script, output, problem string) {
+// works builds a project for a class. Ann then overwrites what she can of the dependency. She and Bob must get the
+// original without a download, and Cy, who has never fetched, must not.
+func (c *class) works(project files, build, start, dependencyFile string) {
 	c.Helper()
-	c.lenient = problem != ""
-	if got := c.build(project, true, script); !strings.Contains(got, output) || !strings.Contains(fmt.Sprint(c.problems), problem) {
-		c.Errorf("%s: problems %q, output:\n%s\nwant %q and %q", script, c.problems, got, problem, output)
+	spoil := fmt.Sprintf("\nfind -L . '%s' -name '%s' -exec sh -c 'echo changed >\"$0\"' {} ';' || true", c.Store, dependencyFile)
+	c.expect(c.try("ann", project, true, build, start+spoil), "answer 42", "")
+	c.downloads.Store(0)
+	c.expect(c.try("ann", project, false, build, start), "answer 42", "")
+	c.expect(c.try("bob", project, true, build, start), "answer 42", "")
+	if n := c.downloads.Load(); n > 0 {
+		c.Errorf("%d more downloads", n)
+	}
+	if cy := c.try("cy", project, false, build, start); cy.Cause == sandbox.Succeeded || Lacked(cy.Misses) == nil {
+		c.Errorf("without fetching: %s, misses %v\n%s", cy.Result, cy.Misses, cy.output)
 	}
 }
 
-// works builds a project twice. The first build then overwrites what it can of the dependency, and the second
-// must get the original without a download.
-func (c *class) works(project files, script, dependencyFile string) {
-	c.Helper()
-	first := c.build(project, true, script+fmt.Sprintf("\nfind . '%s' -name '%s' -exec sh -c 'echo changed >\"$0\"' {} ';' || true", c.store, dependencyFile))
-	c.requests.Store(0)
-	second := c.build(project, false, script)
-	if !strings.Contains(first, "answer 42") || !strings.Contains(second, "answer 42") || c.requests.Load() > 0 {
-		c.Errorf("%d more requests; the builds printed:\n%s\n%s", c.requests.Load(), first, second)
+// setHome gives this process a home directory with settings.
+func (c *class) setHome(settings files) {
+	if c.home == "" {
+		c.home = c.TempDir()
+		c.Setenv("HOME", c.home)
 	}
+	testenv.WriteFiles(c, c.home, settings)
+}
+
+// The stand-ins below set this machine up for a registry that has the package answer, and return a project that uses it.
+
+func (c *class) goProxy() files {
+	c.Policy.Visible = append(c.Policy.Visible, setting(c.Context(), "go", "env", "GOROOT")) // it may be in a home directory
+	served := files{"/example.com/answer/@v/list": "v1.0.0\nv1.1.0\n"}
+	for version, is := range (files{"v1.0.0": "42", "v1.1.0": "43"}) {
+		at, dir := "/example.com/answer/@v/"+version, "example.com/answer@"+version
+		served[at+".info"], served[at+".mod"] = `{"Version": "`+version+`"}`, "module example.com/answer\n"
+		served[at+".zip"] = testenv.Zip(c, files{
+			dir + "/answer.go": "package answer\nconst Is = " + is + "\n", dir + "/tool/main.go": "package main\nfunc main() { println(\"tool\") }\n",
+		})
+	}
+	c.Setenv("GOSUMDB", "off")
+	c.Setenv("GOPROXY", c.registry(served)+",direct")
+	return files{
+		"go.mod":  "module bank\ngo 1.21\nrequire example.com/answer v1.0.0\n",
+		"main.go": "package main\nimport \"example.com/answer\"\nfunc main() { println(\"answer\", answer.Is) }\n",
+	}
+}
+
+const showNpm = `node -p '"answer " + require("answer")'`
+
+func (c *class) npmRegistry() files {
+	const manifest = `"name": "answer", "version": "1.0.0", "scripts": {"install": "touch installed"}`
+	tarball := testenv.TarGz(c, files{"package/package.json": "{" + manifest + "}", "package/index.js": "module.exports = 42"})
+	hash := sha512.Sum512([]byte(tarball))
+	integrity := `"integrity": "sha512-` + base64.StdEncoding.EncodeToString(hash[:]) + `"`
+	c.Setenv("npm_config_registry", c.registry(files{
+		"/npm/answer":       `{"name": "answer", "versions": {"1.0.0": {` + manifest + `, "dist": {"tarball": "{url}/files/answer.tgz", ` + integrity + `}}}}`,
+		"/files/answer.tgz": tarball,
+	})+"/npm/")
+	return files{"package.json": `{"dependencies": {"answer": "^1"}}`}
+}
+
+const showPython = `python3 -c 'import answer; print("answer", answer.IS)'`
+
+func (c *class) pythonIndex() files {
+	served := files{"/simple/answer/": "<!DOCTYPE html>"}
+	for version, is := range (files{"0.9": "41", "1.0": "42"}) {
+		wheel, info := "/files/answer-"+version+"-py3-none-any.whl", "answer-"+version+".dist-info/"
+		served["/simple/answer/"] += `<a href="../..` + wheel + `">w</a>`
+		served[wheel] = testenv.Zip(c, files{
+			"answer.py":       "IS = " + is + "\ndef main(): print('program', IS)",
+			info + "METADATA": "Metadata-Version: 2.1\nName: answer\nVersion: " + version + "\n",
+			info + "WHEEL":    "Wheel-Version: 1.0\nRoot-Is-Purelib: true\nTag: py3-none-any\n",
+			info + "RECORD":   "answer.py,,\n", info + "entry_points.txt": "[console_scripts]\nanswer = answer:main\n",
+		})
+	}
+	c.Setenv("PIP_INDEX_URL", c.registry(served)+"/simple")
+	c.Setenv("PIP_EXTRA_INDEX_URL", " ")
+	return files{"requirements.txt": "answer>=1 # why\r\n", "main.py": ""}
+}
+
+// showMaven needs no plugin: Maven prints the name of a project, which has a property of its parent.
+const showMaven = "mvn --batch-mode validate"
+
+func (c *class) mavenMirror() files {
+	const parent = "<groupId>x</groupId><artifactId>answer</artifactId><version>1</version>"
+	const start = "<project><modelVersion>4.0.0</modelVersion>"
+	mirror := c.registry(files{"/x/answer/1/answer-1.pom": start + parent + "<packaging>pom</packaging><properties><is>42</is></properties></project>"})
+	c.setHome(files{".m2/settings.xml": "<settings><mirrors><mirror><mirrorOf>*,gradle-plugins</mirrorOf><url>" + mirror + "</url></mirror></mirrors></settings>"})
+	return files{"pom.xml": start + "<parent>" + parent + "</parent><artifactId>bank</artifactId><name>answer ${is}</name></project>"}
+}
+
+func (c *class) cargoIndex() files {
+	toolchain := setting(c.Context(), "rustc", "--print", "sysroot")
+	if strings.Contains(toolchain, "rustup") { // it lies in a home directory
+		c.Policy.Visible = append(c.Policy.Visible, toolchain)
+		c.Setenv("PATH", filepath.Join(toolchain, "bin")+":"+os.Getenv("PATH"))
+	}
+	var minor int
+	if fmt.Sscanf(setting(c.Context(), "cargo", "--version"), "cargo 1.%d", &minor); minor < 68 {
+		testenv.Unsupported(c, "Cargo reads an index by HTTP only from 1.68 on")
+	}
+	crate := testenv.TarGz(c, files{"answer-1.0.0/Cargo.toml": "[package]\nname = 'answer'\nversion = '1.0.0'\n", "answer-1.0.0/src/lib.rs": "pub const IS: u8 = 42;"})
+	mirror := c.registry(files{
+		"/index/config.json": `{"dl": "{url}/crates"}`, "/crates/answer/1.0.0/download": crate,
+		"/index/an/sw/answer": fmt.Sprintf(`{"name": "answer", "vers": "1.0.0", "deps": [], "features": {}, "cksum": "%x"}`, sha256.Sum256([]byte(crate))),
+	})
+	home := c.TempDir()
+	testenv.WriteFiles(c, home, files{"config.toml": "[source]\ncrates-io.replace-with = 'local'\nlocal.registry = 'sparse+" + mirror + "/index/'\n"})
+	c.Setenv("CARGO_HOME", home)
+	return files{
+		"Cargo.toml":  "[package]\nname = 'bank'\nversion = '0.1.0'\n[dependencies]\nanswer = '1'\n",
+		"src/main.rs": `extern crate answer; fn main() { println!("answer {}", answer::IS) }`,
+	}
+}
+
+func with(project, more files) files {
+	project = maps.Clone(project)
+	maps.Copy(project, more)
+	return project
 }
 
 func TestGo(t *testing.T) {
+	testenv.Long(t)
 	c := newClass(t)
-	c.policy.Visible = []string{setting(t.Context(), "go", "env", "GOROOT")} // it may be in a home directory
-	const at, newer = "/example.com/answer/@v/v1.0.0", "/example.com/answer/@v/v1.1.0"
-	t.Setenv("GOSUMDB", "off")
-	t.Setenv("GOPROXY", c.registry(files{
-		at + ".info": `{"Version": "v1.0.0"}`, at + ".mod": "module example.com/answer\n",
-		at + ".zip":                   testenv.Zip(t, files{"example.com/answer@v1.0.0/answer.go": "package answer\nconst Is = 42\n"}),
-		"/example.com/answer/@v/list": "v1.0.0\nv1.1.0\n",
-		newer + ".info":               `{"Version": "v1.1.0"}`, newer + ".mod": "module example.com/answer\n",
-		newer + ".zip": testenv.Zip(t, files{"example.com/answer@v1.1.0/answer.go": "package answer\nconst Is = 43\n"}),
-	}, "")+",direct")
-	project := func(name string) files {
-		return files{
-			"go.mod":  "module " + name + "\ngo 1.21\nrequire example.com/answer v1.0.0\n",
-			"main.go": "package main\nimport \"example.com/answer\"\nfunc main() { println(\"answer\", answer.Is) }\n",
-		}
-	}
-	c.works(project("ann"), "go mod tidy; go run .", "answer.go")
+	project := c.goProxy()
+	c.works(project, "go build -o /dev/null", "go run .", "answer.go")
 	// -v lists what is compiled.
-	if out := c.build(project("bob"), true, "go build -v"); out != "bob\n" || c.requests.Load() > 0 {
-		t.Errorf("another module with the same dependencies made %d requests and compiled:\n%s", c.requests.Load(), out)
+	other := with(project, files{"go.mod": strings.Replace(project["go.mod"], "bank", "other", 1)})
+	if r := c.try("dee", other, true, "go build -v", ""); r.output != "other\n" || c.downloads.Load() > 0 {
+		t.Errorf("another module with the same dependencies made %d downloads and compiled:\n%s", c.downloads.Load(), r.output)
 	}
-	unpinned := project("cy")
-	unpinned["go.mod"] = "module cy\ngo 1.21\n"
-	if out := c.build(unpinned, true, "go mod tidy; go run ."); !strings.Contains(out, "answer 43") {
-		t.Errorf("the latest version is the one that others have asked for:\n%s", out)
-	}
-	// Only cy has declared the newer version.
-	c.expect(project("dee"), "(go get example.com/answer@v1.1.0 && go build) || echo refused", "refused", "")
-
-	several := files{"lab1/go.mod": "module old\ngo 1.99\n", "lab1/go.sum": "", "scripts/all.sh": "cd lab3 && go mod tidy && go run ."}
-	for name, text := range unpinned {
-		several["lab3/"+name] = text
-	}
-	c.expect(several, "sh scripts/all.sh", "answer 43", "lab1/go.mod")
+	c.expect(c.try("dee", other, true, "go install example.com/answer/tool@latest; tool", ""), "tool", "")
+	// Ann's store now has the newer version, but only for Dee.
+	c.expect(c.try("ann", project, false, "go get example.com/answer@v1.1.0 || echo refused", ""), "refused", "")
+	labs := files{"lab1/go.mod": "module old\ngo 1.99\n", "lab3/go.mod": "module new\ngo 1.21\n", "lab3/main.go": project["main.go"]}
+	c.expect(c.try("eve", labs, true, "true", "cd lab3 && go mod tidy && go run ."), "answer 43", "lab1/go.mod")
 
 	t.Setenv("GOPROXY", "direct")
-	c.expect(files{"go.mod": "module eve\ngo 1.21\nrequire example.com/other v1.0.0\n"}, "true", "", "GOPROXY names no proxy besides direct")
+	c.expect(c.try("fay", files{"go.mod": "module m\ngo 1.21\n", "a.go": "package a\nimport _ \"example.com/other\""}, true, "true", ""), "", "GOPROXY names no proxy")
 }
 
 func TestNpm(t *testing.T) {
+	testenv.Long(t)
 	c := newClass(t, "npm")
-	const manifest = `"name": "answer", "version": "1.0.0", "scripts": {"install": "exit 1"}`
-	tarball := testenv.TarGz(t, files{"package/package.json": "{" + manifest + "}", "package/index.js": "module.exports = 42"})
-	hash := sha512.Sum512([]byte(tarball))
-	integrity := `"integrity": "sha512-` + base64.StdEncoding.EncodeToString(hash[:]) + `"`
-	registry := c.registry(files{
-		"/answer":     `{"name": "answer", "versions": {"1.0.0": {` + manifest + `, "dist": {"tarball": "{url}/answer.tgz", ` + integrity + `}}}}`,
-		"/answer.tgz": tarball,
-	}, "")
-	t.Setenv("npm_config_registry", registry)
-	const needs, show = `"dependencies": {"answer": "^1"}`, `node -p '"answer " + require("answer")'`
-	c.works(files{
-		"package.json": `{"scripts": {"preinstall": "exit 1"}, ` + needs + `}`,
-		"package-lock.json": `{"lockfileVersion": 3, "packages": {"": {` + needs + `},
-			"node_modules/answer": {"version": "1.0.0", "hasInstallScript": true, "resolved": "` + registry + `/elsewhere.tgz", ` + integrity + `}}}`,
-	}, show+"; npm ci --ignore-scripts; "+show, "index.js")
-	// The registry has no package bank-common.
-	c.expect(files{
-		"package.json":                 `{"workspaces": ["packages/*"]}`,
-		"packages/common/package.json": `{"name": "bank-common", "version": "1.0.0", ` + needs + `}`, "packages/common/index.js": `module.exports = require("answer")`,
-		"packages/node/package.json": `{"name": "bank-node", "dependencies": {"bank-common": "*"}}`,
-		"lab1/package.json":          `{"dependencies": {"withdrawn": "1"}}`, "lab2/package.json": "{,",
-	}, `npm install --ignore-scripts; cd packages/node; node -p '"answer " + require("bank-common")'`, "answer 42", "lab1/package.json")
+	project := c.npmRegistry()
+	c.works(project, "npm install; test -f node_modules/answer/installed", showNpm, "index.js")
+	labs := with(project, files{"lab1/package.json": `{"dependencies": {"withdrawn": "1"}}`})
+	c.expect(c.try("dee", labs, true, showNpm, ""), "answer 42", "lab1/package.json")
 }
 
 func TestPython(t *testing.T) {
+	testenv.Long(t)
 	c := newClass(t, "python3")
-	// The newest source package would have to be run, and is not served.
-	served := files{"/answer/": `<!DOCTYPE html><a href="/answer-2.0.tar.gz">s</a>`}
-	for version, is := range (files{"0.9": "41", "1.0": "42"}) {
-		wheel, info := "/answer-"+version+"-py3-none-any.whl", "answer-"+version+".dist-info/"
-		served["/answer/"] += `<a href="` + wheel + `">w</a>`
-		served[wheel] = testenv.Zip(t, files{
-			"answer.py": "IS = " + is, info + "METADATA": "Metadata-Version: 2.1\nName: answer\nVersion: " + version + "\n",
-			info + "WHEEL": "Wheel-Version: 1.0\nRoot-Is-Purelib: true\nTag: py3-none-any\n", info + "RECORD": "",
-		})
-	}
-	t.Setenv("PIP_INDEX_URL", c.registry(served, ""))
-	const install, show = "python3 -m pip install -r requirements.txt; ", `python3 -c 'import answer; print("answer", answer.IS)'`
-	c.works(files{"requirements.txt": "answer>=1 # why\r\n"}, install+show, "answer.py")
-	c.expect(files{"requirements.txt": "answer>=1", "lab1/requirements.txt": "answer==0.9\nonly-for-windows"}, show, "answer 42", "only-for-windows")
-	c.expect(files{"requirements.txt": "# the standard library is enough"}, install+"echo done", "done", "")
-	c.packages = []string{"answer>=1"}
-	c.expect(files{"main.py": ""}, show, "answer 42", "")
+	project := c.pythonIndex()
+	c.works(project, "python3 -m pip install -r requirements.txt", showPython, "answer.py")
+	c.expect(c.try("dee", project, true, "answer", "answer"), "program 42\nprogram 42", "")
+	labs := with(project, files{"lab1/requirements.txt": "\xff\xfe" + strings.Join(strings.Split("answer==0.9\nonly-for-windows\n", ""), "\x00") + "\x00"})
+	c.expect(c.try("eve", labs, true, "true", showPython), "answer 42", "only-for-windows")
+	c.expect(c.try("eve", labs, true, "true", "cd lab1; "+showPython), "answer 41", "only-for-windows")
+	c.expect(c.try("fay", files{"pyproject.toml": "[project]\ndependencies = ['answer<1']", "a.py": ""}, true, "true", showPython), "answer 41", "")
+	c.PythonPackages = []string{"answer>=1"}
+	c.expect(c.try("gil", files{"main.py": ""}, true, "true", showPython), "answer 42", "")
+
+	t.Setenv("PIP_EXTRA_INDEX_URL", os.Getenv("PIP_INDEX_URL"))
+	t.Setenv("PIP_INDEX_URL", c.registry(nil))
+	c.Store = filepath.Join(t.TempDir(), "store")
+	const inVenv = "python3 -m venv venv; venv/bin/pip install -r requirements.txt"
+	c.expect(c.try("hal", project, true, inVenv, "venv/bin/answer"), "program 42", "")
+	c.expect(c.try("hal", project, false, "true", showPython), "answer 42", "")
 }
 
-func TestPythonFilesByRelevance(t *testing.T) {
-	labs := files{"requirements.txt": "top", "lab1/requirements.txt": "one", "lab3/requirements.txt": "-r more.txt", "lab3/more.txt": "three"}
-	for _, c := range []struct {
-		project        files
-		commands, want string
-	}{
-		{labs, "python3 main.py", "top one three"},
-		{labs, "cd lab3 && pip install -r requirements.txt", "three top one"},
-		{labs, "pip install -r lab3/requirements.txt", "three top one"},
-		{labs, "python3 lab3/main.py", "top three one"},
-		{files{"deps.txt": "own", "go.sh": "pip3 install -q --target lib 'direct>=1' -r deps.txt >log"}, "sh go.sh", "own direct>=1"},
-		{files{"main.py": "", "requirements.txt": "\n"}, "", "class"},
-		{files{"main.py": "", "third_party/lib/requirements.txt": "stray"}, "", "stray class"},
-		{files{"Requirements.TXT": "# old line ends\rown\r"}, "", "own"},
-		{files{"main.go": ""}, "", ""},
-	} {
-		var got []string
-		for _, d := range declarePython(sourceOf(t, c.project, &Request{Commands: c.commands, PythonPackages: []string{"class"}})) {
-			got = append(got, d[requirementsFile])
-		}
-		if strings.Join(got, " ") != c.want {
-			t.Errorf("%s: %q, want %s", c.commands, got, c.want)
-		}
-	}
-}
-
-func sourceOf(t *testing.T, project files, r *Request) *source {
-	dir := t.TempDir()
-	testenv.WriteFiles(t, dir, project)
-	root, err := os.OpenRoot(dir)
-	if err != nil {
-		t.Fatal(err)
-	}
-	t.Cleanup(func() { root.Close() })
-	return newSource(root, r)
+func TestMaven(t *testing.T) {
+	testenv.Long(t)
+	c := newClass(t, "mvn")
+	project := with(c.mavenMirror(), files{"mvnw": "exit 1"})
+	c.works(project, "sh mvnw --batch-mode validate", "true", "answer-1.pom")
+	c.expect(c.try("dee", project, true, "true", showMaven), "answer 42", "")
 }
 
 func TestCargo(t *testing.T) {
-	c := newClass(t, "cargo", "git")
-	crate := testenv.TarGz(t, files{"answer-1.0.0/Cargo.toml": "[package]\nname = 'answer'\nversion = '1.0.0'\n", "answer-1.0.0/src/lib.rs": "pub const IS: u8 = 42;"})
-	// The index is a git repository, since cargo reads one by HTTP only from 1.68 on.
-	home, index := t.TempDir(), t.TempDir()
-	testenv.WriteFiles(t, index, files{
-		"config.json":  `{"dl": "` + c.registry(files{"/answer/1.0.0/download": crate}, "") + `"}`,
-		"git/config":   "[safe]\ndirectory = " + index + "\ndirectory = " + index + "/.git\n", // cargo may run as another user
-		"an/sw/answer": fmt.Sprintf(`{"name": "answer", "vers": "1.0.0", "deps": [], "features": {}, "cksum": "%x"}`, sha256.Sum256([]byte(crate))),
+	testenv.Long(t)
+	c := newClass(t, "cargo")
+	project := c.cargoIndex()
+	c.works(project, "cargo build", "target/debug/bank", "lib.rs")
+	c.expect(c.try("dee", project, true, "true", "cargo run"), "answer 42", "")
+}
+
+func TestDownloadsOfTheSuite(t *testing.T) {
+	c := newClass(t, "curl")
+	server := c.registry(files{"/tools/answer": "answer 42", "/private": "private"})
+	c.Downloads = []string{server + "/tools/"}
+	c.works(files{"a": ""}, "curl -fsS "+server+"/tools/answer -o answer", "cat answer", "answer")
+	for _, script := range []string{"curl -f " + server + "/private", "curl -f --noproxy '*' " + server + "/tools/answer"} {
+		if r := c.try("dee", files{"a": ""}, true, script, ""); r.Cause != sandbox.Failed {
+			t.Errorf("%s: %s", script, r.output)
+		}
+	}
+	if r := c.try("eve", files{"a": ""}, true, "true", "curl -f "+server+"/tools/answer"); r.Cause != sandbox.Failed || c.downloads.Load() > 0 {
+		t.Errorf("a console got a download: %s", r.output)
+	}
+}
+
+func TestStoreOfTheRelease(t *testing.T) {
+	released := filepath.Join(testenv.ReleasedPrograms(t, "client"), "client")
+	c := newClass(t, "npm", "python3", "mvn")
+	projects := map[string]files{
+		"go run .": c.goProxy(), "npm install; " + showNpm: c.npmRegistry(),
+		"python3 -m pip install -r requirements.txt; " + showPython: c.pythonIndex(),
+	}
+	if _, err := exec.LookPath("cargo"); err == nil {
+		projects["cargo run"] = c.cargoIndex()
+	}
+	projects[showMaven] = c.mavenMirror()
+	dir, command := t.TempDir(), []string{released, "grade", "--suite", "suite.yaml", "--fetch-only", "--dependencies", c.Store, "--slow-machine-ok"}
+	for _, project := range projects {
+		name := fmt.Sprint("student", len(command))
+		testenv.WriteFiles(t, filepath.Join(dir, name), with(project, files{"paxbank.yaml": "node: ./bank {id} {listen} {data}\n"}))
+		command = append(command, name)
+	}
+	testenv.WriteFiles(t, dir, files{
+		"suite.yaml": "tools: [" + strings.Join(c.Policy.Visible, ", ") + "]\nsections: [{testset: a.csv}]\n", "a.csv": "1,\"(1, 2, 3)\",\n",
 	})
-	testenv.Run(t, index, "sh", "-c", "git init -q && git add . && git -c user.name=test -c user.email=test@example.com commit -qm index")
-	testenv.WriteFiles(t, home, files{"config.toml": "[source]\ncrates-io.replace-with = 'local'\nlocal.registry = '" + fileURL(index) + "'\n"})
-	t.Setenv("CARGO_HOME", home)
-	c.policy.Visible, c.policy.Env = []string{index}, []string{"XDG_CONFIG_HOME=" + index}
-	c.works(files{
-		"Cargo.toml":      "[package]\nname = 'bank'\nversion = '0.1.0'\n[[bin]]\nname = 'node'\n[dependencies]\nanswer = '1'\n",
-		"src/bin/node.rs": `extern crate answer; fn main() { println!("answer {}", answer::IS) }`,
-	}, "cargo run", "lib.rs")
-	c.expect(files{
-		"Cargo.toml": "[package]\nname = 'bank'\nversion = '0.1.0'\n[dependencies]\nanswer = '1'\n", "src/lib.rs": "extern crate answer;",
-		"lab1/Cargo.toml": "[package]\nname = 'old'\nversion = '0.1.0'\n[dependencies]\nwithdrawn = '1'\n",
-	}, "cargo check", "Finished", "lab1/Cargo.toml")
+	t.Log(testenv.Run(t, dir, command...))
+	c.downloads.Store(0)
+	imports := 0
+	c.Progress = func(text string) {
+		if strings.HasPrefix(text, "importing") {
+			imports++
+		}
+	}
+	for build, project := range projects {
+		c.expect(c.try("a classmate", project, false, build, ""), "answer 42", "")
+	}
+	if c.downloads.Load() > 0 || imports != 1 {
+		t.Errorf("%d downloads and %d imports", c.downloads.Load(), imports)
+	}
 }
 
-// Nothing that is marked "foreign" may reach a package manager.
-func TestDeclarations(t *testing.T) {
-	for _, c := range []struct {
-		declare func(*source) []declaration
-		project files
-		want    string // in the declaration or the error
-	}{
-		{declareGo, files{"go.mod": "module m", "a.go": "package a // foreign\nimport (\"m/foreign\"; \"x.example/y\")"}, `import _ "x.example/y"`},
-		{declareNpm, files{".npmrc": "foreign", "package.json": `{"scripts": {"a": "foreign"}, "dependencies":
-			{"a": "^1 || 2", "b": "foreign/b", "c": "git+ssh://foreign", "integrity": "https://foreign", "d": "../foreign"}}`}, `{"a":"^1 || 2"}`},
-		{declarePython, files{"requirements.txt": "-i https://foreign\n-e foreign\nb @ https://foreign\n./foreign\na[x]==1 \\\n --hash=foreign\n"}, "a[x]==1"},
-		{declarePython, files{"requirements.txt": "\xff\xfea\x00>\x001\x00\r\x00\n\x00", "pyproject.toml": "[project]\ndependencies = ['b']"}, "b] map[requirements.txt:a>1"},
-		{declareCargo, files{"Cargo.toml": "[dependencies]\na = {git = 'https://foreign'}"}, "from git"},
-		{declareCargo, files{"Cargo.toml": "a = " + strings.Repeat("[", 1<<20)}, "too large"},
-		{declareNpm, files{"package.json": `{"workspaces": ["a", "../foreign", "https://foreign"]}`, "a/package.json": `{"name": "a", "version": "foreign/a", "bin": "foreign"}`}, `{"name":"a"}`},
+func TestMirrorsOfTheMachine(t *testing.T) {
+	c := &class{TB: t}
+	for _, name := range []string{"CARGO_HOME", "NETRC", "npm_config_registry", "NPM_CONFIG_REGISTRY", "npm_config_userconfig", "NPM_CONFIG_USERCONFIG"} {
+		t.Setenv(name, "")
+	}
+	t.Setenv("PATH", "")
+	t.Setenv("WORD", "b")
+	c.setHome(files{
+		".m2/settings.xml": `<?xml version="1.0" encoding="ISO-8859-1"?><settings>
+			<servers><server><id>m</id><username>a</username><password>${env.WORD}</password></server></servers>
+			<mirrors><mirror><id>x</id><mirrorOf>*, !central</mirrorOf><url>https://x.test</url></mirror>
+			<mirror><id>m</id><mirrorOf>external:*</mirrorOf><url>https://maven.test/m</url></mirror></mirrors></settings>`,
+		".cargo/config.toml":      "[source.crates-io]\nreplace-with = 'own'\n[registries.own]\nindex = 'sparse+https://cargo.test/i/'",
+		".cargo/credentials.toml": "[registries.own]\ntoken = 'Bearer c'",
+		".npmrc":                  "registry = https://npm.test/n/\n//npm.test/n/:_authToken=${WORD}\n",
+		".netrc":                  "machine other.test login x password y\nmachine go.test\n login a\n password b\n",
+	})
+	for want, read := range map[string]sources{
+		"https://maven.test/m Basic YTpi;":                     mavenCentral,
+		"https://maven.test/m Basic YTpi;" + pluginsURL + " ;": gradlePlugins,
+		"https://cargo.test/i/ Bearer c;":                      cargoIndex,
+		"https://npm.test/n/ Bearer b;":                        func() ([]gate.Source, error) { return npmRegistry(t.Context()) },
+		"https://go.test Basic YTpi;":                          func() ([]gate.Source, error) { return parseSources("https://go.test") },
 	} {
-		src := sourceOf(t, c.project, &Request{})
-		if got := fmt.Sprint(c.declare(src), src.gaps); !strings.Contains(got, c.want) || strings.Contains(got, "foreign") {
-			t.Errorf("%s\nwant %s", got, c.want)
+		list, err := read()
+		got := ""
+		for _, s := range list {
+			got += s.URL.String() + " " + s.Authorization + ";"
+		}
+		if got != want {
+			t.Errorf("%q, %v; want %q", got, err, want)
 		}
 	}
 }
 
-// BenchmarkSecondGoBuild fetches and builds the Go starter, and then a variant of it that needs a layer of its own.
-// It uses the module proxy of this machine. The speedup should be at least 4.
-func BenchmarkSecondGoBuild(b *testing.B) {
-	starter, project := filepath.Join(testenv.ModuleRoot(b), "examples/starter-go"), files{}
-	for name := range strings.FieldsSeq(testenv.Run(b, starter, "git", "ls-files")) {
-		project[name] = testenv.ReadFile(b, starter, name)
+// BenchmarkSecondBuild builds a starter, and then the same for a classmate. It uses the registries of this machine.
+func BenchmarkSecondBuild(b *testing.B) {
+	for language, build := range (files{"go": "go build -o bin/ .", "java": "mvn --quiet --batch-mode compile"}) {
+		b.Run(language, func(b *testing.B) {
+			dir, project := b.TempDir(), files{}
+			testenv.Run(b, dir, testenv.Program(b, "client"), "init", "--lang", language)
+			for name := range strings.FieldsSeq(testenv.Run(b, dir, "find", ".", "-type", "f")) {
+				project[name] = testenv.ReadFile(b, dir, name)
+			}
+			var took [2]time.Duration
+			for b.Loop() {
+				c := newClass(b)
+				for i, owner := range []string{"ann", "bob"} {
+					start := time.Now()
+					c.expect(c.try(owner, project, true, build, ""), "", "")
+					took[i] += time.Since(start)
+				}
+			}
+			b.ReportMetric(took[0].Seconds()/float64(b.N), "s/first")
+			b.ReportMetric(took[1].Seconds()/float64(b.N), "s/second")
+		})
 	}
-	var took [2]time.Duration
-	for b.Loop() {
-		c := newClass(b)
-		for i := range took {
-			project["go.mod"] += "// another student\n"
-			start := time.Now()
-			c.build(project, true, "go build -o bin/ .")
-			took[i] += time.Since(start)
-		}
-	}
-	b.ReportMetric(took[0].Seconds()/float64(b.N), "s/first")
-	b.ReportMetric(took[1].Seconds()/float64(b.N), "s/second")
-	b.ReportMetric(float64(took[0])/float64(took[1]), "speedup")
 }

@@ -1,20 +1,13 @@
-// Package deps downloads the dependencies that a submission declares, and makes them available to its
-// offline build. docs/dependencies.md describes it for users.
+// Package deps lets the package managers of a build download through a gate, and provides what a project
+// declares but its build does not install. docs/dependencies.md describes it for users.
 //
-// A package manager has a network, so it never sees the submission. It gets a declaration: the project
-// files, rewritten without scripts, plugins, registries and URLs. Maven and Gradle cannot resolve a project
-// without running code that it names, so they get no network at all: this package reads their repositories
-// itself, and learns the rest from what an offline build says it misses.
+//	s, err := deps.Open(ctx, request)
+//	defer s.Close()
+//	err = s.Prepare(ctx, work) // a fresh copy
+//	outcome, err := s.Run(ctx, step)
+//	err = s.Complete(ctx)      // if it has built
+//	s.Environment.Apply(policy) // of nodes and consoles, which get no gate
 //
-// What is downloaded becomes a layer of the store, named by the hash of the declaration and never changed
-// afterwards. Builds read a layer, or write to a copy of it. Go modules, compiled Go packages and Java's
-// files are also pooled between layers, since they are addressed by version and by content. A build
-// sees only its own part of a pool.
-//
-//	store.go, fetch.go   layers; running a package manager in a sandbox
-//	source.go            reading a submission
-//	golang.go, gocache.go, npm.go, python.go, cargo.go
-//	java.go              the layer of Maven and Gradle, and what their builds miss
-//	maven.go, gradle.go  what each declares, and how it is pointed at the layer
-//	coordinate.go, pom.go, resolve.go, repository.go   reading Maven repositories
+// All that a package manager writes lies in the copy, and none of it returns to the store. The one exception is
+// Go, whose modules are unpacked and compiled once for a class, by a step that sees no code of a student.
 package deps

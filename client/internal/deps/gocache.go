@@ -28,6 +28,9 @@ const (
 
 // seedCache creates a build cache in dir with the given entries.
 func seedCache(store, dir string, entries []string) error {
+	if err := os.MkdirAll(dir, 0o755); err != nil {
+		return err
+	}
 	old := time.Now().Add(-seededAge)
 	for _, line := range entries {
 		m := cacheEntry.FindStringSubmatch(line)
@@ -47,9 +50,6 @@ func seedCache(store, dir string, entries []string) error {
 
 // harvestCache moves the new objects of a cache to the pool, and returns the entries that were used or added.
 func harvestCache(store, dir string) (string, error) {
-	if err := seal(dir); err != nil {
-		return "", err
-	}
 	var used strings.Builder
 	err := filepath.WalkDir(dir, func(file string, d fs.DirEntry, err error) error {
 		if err != nil || !strings.HasSuffix(file, "-a") {
@@ -64,7 +64,7 @@ func harvestCache(store, dir string) (string, error) {
 			return err
 		}
 		used.Write(line)
-		return moveMissing(filepath.Join(dir, m[2][:2], m[2]+"-d"), filepath.Join(store, goObjects, m[2]))
+		return moveWhole(filepath.Join(dir, m[2][:2], m[2]+"-d"), filepath.Join(store, goObjects, m[2]))
 	})
 	return used.String(), err
 }
@@ -72,7 +72,7 @@ func harvestCache(store, dir string) (string, error) {
 // recentEntries returns the entries of the newest layers.
 func recentEntries(store string) []string {
 	entries := map[string]bool{}
-	for _, file := range newestFirst(store, "go-*/"+entriesFile) {
+	for _, file := range newestFirst(store, goLayers+"/*/"+entriesFile) {
 		if len(entries) >= maxSeeded {
 			break
 		}
@@ -82,4 +82,18 @@ func recentEntries(store string) []string {
 		}
 	}
 	return slices.Sorted(maps.Keys(entries))
+}
+
+// newestFirst returns the paths in the store that match a pattern.
+func newestFirst(store, pattern string) (paths []string) {
+	names, _ := fs.Glob(os.DirFS(store), pattern) // the patterns are well-formed
+	written := map[string]time.Time{}
+	for _, name := range names {
+		file := filepath.Join(store, name)
+		if info, err := os.Stat(file); err == nil {
+			paths, written[file] = append(paths, file), info.ModTime()
+		}
+	}
+	slices.SortStableFunc(paths, func(a, b string) int { return written[b].Compare(written[a]) })
+	return paths
 }

@@ -1,69 +1,74 @@
 package deps
 
 import (
-	"cmp"
 	"context"
-	"encoding/json"
+	"crypto/sha256"
 	"errors"
 	"fmt"
 	"go/parser"
 	"go/token"
-	"io/fs"
 	"maps"
+	"net/url"
 	"os"
+	"os/exec"
 	"path"
 	"path/filepath"
-	"regexp"
 	"slices"
 	"strconv"
 	"strings"
+
+	"golang.org/x/mod/modfile"
+
+	"paxbank/client/sandbox"
 )
+
+// Compiling gRPC takes a minute, so a class shares that. A build cannot be trusted to do it. The go command runs
+// no code of what it compiles, so a step before the build does, on the project's go.mod and a list of its imports.
 
 const (
 	// importsPackage stands in for the source of a module. It imports what the module imports from others.
 	importsPackage = "paxbankimports"
-	// hintsFile lists what the build's commands say about how it runs the go command.
-	hintsFile = "hints"
-	// versionsDir, in a layer, is a module proxy that only lists versions.
-	versionsDir = "versions"
-	// modulesFile, in a layer, lists the directories of its modules in the pool.
-	modulesFile = "modules"
-	// The pool of all layers, in the store.
-	goPool    = "go"
-	goModules = goPool + "/mod"
-	goObjects = goPool + "/objects"
+	// The caches of the go command, in a copy.
+	moduleCache = privateDir + "/go/mod"
+	buildCache  = privateDir + "/go/cache"
 )
 
-var moduleLine = regexp.MustCompile(`(?m)^\s*module\s+"?([^\s"]+)`)
+// goProject is all that the step gets of a submission.
+type goProject struct {
+	files   map[string]string
+	modules []string // its go.mod files
+	// env and flags change what is compiled, as the submission's commands seem to do.
+	env, flags []string
+	tidy       bool // a start command runs `go mod tidy`
+}
 
-func declareGo(src *source) []declaration {
-	d, modules := declaration{}, src.projectFiles("go.mod")
+func (s *source) goProject() goProject {
+	p, all := goProject{files: map[string]string{}, tidy: strings.Contains(s.start, "mod tidy")}, s.projects("go.mod")
 	var own []string
-	for _, file := range modules {
-		if m := moduleLine.FindStringSubmatch(src.read(file)); m != nil {
-			own = append(own, m[1])
+	for _, file := range all {
+		own = append(own, modfile.ModulePath([]byte(s.read(file))))
+	}
+	for _, file := range all {
+		if dir := path.Dir(file); !s.has(path.Join(dir, "vendor/modules.txt")) {
+			p.modules = append(p.modules, file)
+			p.files[path.Join(dir, importsPackage, "imports.go")] = importsOf(s, dir, all, own)
 		}
 	}
-	for _, file := range modules {
-		if dir := path.Dir(file); !src.has(path.Join(dir, "vendor/modules.txt")) {
-			d[file], d[path.Join(dir, importsPackage, "imports.go")] = src.read(file), importsOf(src, dir, modules, own)
+	for _, file := range slices.Concat(p.modules, s.projects("go.sum"), s.projects("go.work", "go.work.sum")) {
+		p.files[file] = s.read(file)
+	}
+	for _, flag := range []string{"-trimpath", "-race"} {
+		if strings.Contains(s.build+s.start, flag) {
+			p.flags = append(p.flags, flag)
 		}
 	}
-	if len(d) == 0 {
-		return nil
+	if strings.Contains(s.build+s.start, "CGO_ENABLED=0") {
+		p.env = []string{"CGO_ENABLED=0"}
 	}
-	for _, file := range src.projectFiles("go.sum", "go.work", "go.work.sum") {
-		d[file] = src.read(file)
+	if len(s.find("go.work")) == 0 {
+		p.flags = append(p.flags, "-mod=mod")
 	}
-	for _, hint := range []string{"-trimpath", "-race", "CGO_ENABLED=0"} {
-		if strings.Contains(src.commands, hint) {
-			d[hintsFile] += hint + "\n"
-		}
-	}
-	if src.mentions("tidy") {
-		d[hintsFile] += "mod tidy\n"
-	}
-	return only(d)
+	return p
 }
 
 // importsOf returns a source file with the imports of the module in dir. own are the names of all modules.
@@ -93,190 +98,141 @@ func importsOf(src *source, dir string, modules, own []string) string {
 	return text.String()
 }
 
-// pooledModules are the variables with which the go command reads the pool and nothing else.
-func (l *layer) pooledModules() []string {
-	modules := filepath.Join(l.store, goModules)
-	proxies := fileURL(filepath.Join(l.dir, versionsDir)) + "," + fileURL(filepath.Join(modules, "cache/download"))
-	return []string{"GOMODCACHE=" + modules, "GOPROXY=" + proxies, "GOSUMDB=off", "GOTOOLCHAIN=local"}
+// tolerateMissingSums lets the go command write a go.sum, which is often in .gitignore.
+func (s *Supplier) tolerateMissingSums() {
+	modules := s.copy.projects("go.mod")
+	has := func(name string) func(string) bool {
+		return func(module string) bool { return s.copy.has(path.Join(path.Dir(module), name)) }
+	}
+	lacksSums := len(slices.DeleteFunc(slices.Clone(modules), has("go.sum"))) > 0
+	forbidsFlag := slices.ContainsFunc(modules, has("vendor/modules.txt")) || len(s.copy.find("go.work")) > 0
+	if lacksSums && !forbidsFlag {
+		s.Environment.writableEnv = append(s.Environment.writableEnv, list("GOFLAGS", " ", "-mod=mod", s.suiteValue("GOFLAGS")))
+	}
 }
 
-func fetchGo(ctx context.Context, f *fetcher) error {
-	if err := errors.Join(os.MkdirAll(filepath.Join(f.store, goModules, "cache/download"), 0o755), os.MkdirAll(filepath.Join(f.store, goObjects), 0o755)); err != nil {
+// provideGo gives the copy the modules that it imports, and their compiled packages.
+func (s *Supplier) provideGo(ctx context.Context) error {
+	p := s.copy.goProject()
+	program, err := exec.LookPath("go")
+	if err != nil || p.modules == nil {
+		return nil
+	}
+	env := &s.Environment
+	modules, cache := s.goCaches()
+	env.env = append(env.env, "GOMODCACHE="+modules, "GOPROXY="+fileURL(modules+"/cache/download"), "GOSUMDB=off", "GOTOOLCHAIN=local")
+	env.writableEnv = append(env.writableEnv, "GOCACHE="+cache)
+	// Another go compiles everything anew.
+	installed, err := os.Stat(program)
+	if err != nil {
 		return err
 	}
-	hinted := func(hint string) bool { return strings.Contains(f.declared[hintsFile], hint) }
-	f.policy.Visible = append(f.policy.Visible, filepath.Join(f.store, goPool))
-	if hinted("CGO_ENABLED=0") {
-		f.setenv("CGO_ENABLED=0")
+	hash := sha256.Sum256(fmt.Appendf(nil, "%#v %q %q %d", p, modules, s.Policy.Env, installed.ModTime().Unix()))
+	layer := filepath.Join(s.Store, goLayers, fmt.Sprintf("%x", hash[:16]))
+	if s.claimLayer(layer) {
+		return s.useLayer(layer)
 	}
-	list := []string{"list", "-deps", "-f={{with .Error}}{{.}}{{end}}", "-trimpath=" + strconv.FormatBool(hinted("-trimpath")), "-race=" + strconv.FormatBool(hinted("-race"))}
-	if len(f.declared.find("go.work")) == 0 {
-		list = append(list, "-mod=mod")
-	}
-	const imports = "./" + importsPackage
-	download := [][]string{{"mod", "download"}, slices.Concat(list, []string{"-e", imports})}
-	if hinted("mod tidy") {
-		download = append(download, []string{"mod", "tidy", "-e"})
-	}
-	modules := f.declared.find("go.mod")
-	var dirs []string
-	err := errNotPooled
-	if len(modules) == 1 && !hinted("mod tidy") {
-		dirs, err = f.pooledDirs(ctx, modules[0], slices.Concat(list, []string{imports}))
+	scratch, err := os.MkdirTemp(s.Store, "compiling-")
+	if err != nil && !s.Fetch { // the store may be read-only, and the build can do it all
+		return nil
 	}
 	if err != nil {
-		if modules, dirs, err = f.downloadModules(ctx, modules, download); err != nil {
-			return err
-		}
-	}
-	// The go command runs no code of the packages that it compiles.
-	f.setenv(append(f.pooledModules(), "GOCACHE="+f.inside("gocache"))...)
-	if err := errors.Join(f.work.Mkdir("gocache", 0o755), seedCache(f.store, f.path("gocache"), recentEntries(f.store))); err != nil {
 		return err
 	}
-	for _, module := range modules {
-		if err := f.offline(ctx, goIn(module, slices.Concat(list, []string{"-e", "-export", imports})...)...); err != nil {
-			f.skip(module, err)
-		}
-	}
-	entries, err := harvestCache(f.store, f.path("gocache"))
-	return errors.Join(err, writeFile(f.work, path.Join(outDir, entriesFile), entries), writeFile(f.work, path.Join(outDir, modulesFile), strings.Join(dirs, "\n")))
+	s.Progress("compiling Go's dependencies")
+	err = s.makeLayer(ctx, p, scratch, layer)
+	return errors.Join(err, seal(scratch), os.RemoveAll(scratch))
 }
 
-// goIn returns a go command for the module of a go.mod.
-func goIn(module string, args ...string) []string {
-	return append([]string{"go", "-C", path.Join(projectDir, path.Dir(module))}, args...)
+// goCaches returns GOMODCACHE and GOCACHE. Go compiles a package again if its path differs, so the first is
+// the same for all submissions.
+func (s *Supplier) goCaches() (modules, cache string) {
+	cache = sandbox.WorkPlace + "/" + buildCache
+	switch {
+	case s.Policy.HasOwnFiles():
+		return sandbox.WorkDir + "/" + moduleCache, cache
+	case s.Policy.Alone():
+		return modulesLink(), cache
+	}
+	// Without a sandbox there is nothing to keep apart.
+	return filepath.Join(s.Store, goPool, "open/mod"), filepath.Join(s.Store, goPool, "open/cache")
 }
 
-var errNotPooled = errors.New("the pool may lack a module")
+// modulesLink leads to the module cache of the one submission that is being graded without namespaces.
+func modulesLink() string { return filepath.Join(os.TempDir(), "paxbank-go-modules") }
 
-// pooledDirs returns the directories of a module's dependencies, if the pool has them all.
-func (f *fetcher) pooledDirs(ctx context.Context, module string, list []string) (dirs []string, err error) {
-	f.setenv(append(f.pooledModules(), "GOPROXY=off")...)
-	if _, err := f.output(ctx, goIn(module, list...)...); err != nil {
-		return nil, err
+// pointAt makes GOMODCACHE lead into a work directory.
+func (s *Supplier) pointAt(work string) error {
+	if !s.Policy.Alone() {
+		return nil
 	}
-	text, err := f.output(ctx, goIn(module, "mod", "download", "-json")...)
-	_, objects, _ := strings.Cut(text, "{") // after a remark, if there is one
-	for d := json.NewDecoder(strings.NewReader("{" + objects)); err == nil && objects != "" && d.More(); {
-		var m struct{ Dir string }
-		if err = d.Decode(&m); err == nil {
-			m.Dir, err = filepath.Rel(filepath.Join(f.store, goModules), m.Dir)
-			dirs = append(dirs, filepath.ToSlash(m.Dir))
-		}
-	}
-	return dirs, err
+	return errors.Join(os.RemoveAll(modulesLink()), os.Symlink(filepath.Join(work, moduleCache), modulesLink()))
 }
 
-// downloadModules fills a module cache of its own, where the sandbox limits its size, and adds it to the pool.
-// It returns the modules for which that worked, and the directories of their dependencies.
-func (f *fetcher) downloadModules(ctx context.Context, modules []string, commands [][]string) (fetched, dirs []string, err error) {
-	pool := filepath.Join(f.store, goModules)
-	// With "direct", the go command would contact any host that a module path names.
-	configured := setting(ctx, "go", "env", "GOPROXY")
-	proxies := slices.DeleteFunc(strings.FieldsFunc(configured, func(r rune) bool { return r == ',' || r == '|' }),
-		func(proxy string) bool { return proxy == "direct" })
-	var noProxy error
-	if len(proxies) == 0 && configured != "" {
-		noProxy = errors.New("GOPROXY names no proxy besides direct, which is not used: set GOPROXY to the URL of a module proxy, such as Go's default")
-		f.logf("%v", noProxy)
+// makeLayer compiles the dependencies in scratch and gives them to the copy. If nothing was missing, it keeps
+// them as a layer for the next submission with the same project files.
+func (s *Supplier) makeLayer(ctx context.Context, p goProject, scratch, layer string) error {
+	root, err := os.OpenRoot(scratch)
+	if err != nil {
+		return err
 	}
-	f.setenv("GOMODCACHE="+f.inside("modules"), "GOVCS=*:off",
-		"GOPROXY="+strings.Join(append([]string{fileURL(filepath.Join(pool, "cache/download"))}, proxies...), ","),
-		"GOSUMDB="+setting(ctx, "go", "env", "GOSUMDB"), "GONOSUMDB="+setting(ctx, "go", "env", "GONOSUMDB"))
-	if err := f.work.MkdirAll("modules/cache/download", 0o755); err != nil {
-		return nil, nil, err
+	defer root.Close()
+	for name, text := range p.files {
+		err = errors.Join(err, writeFile(root, name, text))
 	}
-	for _, module := range modules {
-		var err error
-		for _, args := range commands {
-			if err == nil {
-				err = f.online(ctx, goIn(module, args...)...)
+	policy := s.Policy
+	policy.Work = scratch
+	err = errors.Join(err, s.writeSettings(root), s.pointAt(scratch), os.MkdirAll(filepath.Join(s.Store, goObjects), 0o755))
+	if policy.Mode != sandbox.None {
+		known, linkErr := s.linkRequired(p, scratch)
+		policy.Visible = slices.Concat(policy.Visible, known, []string{filepath.Join(s.Store, goObjects)})
+		err = errors.Join(err, linkErr, seedCache(s.Store, filepath.Join(scratch, buildCache), recentEntries(s.Store)))
+	}
+	if err != nil {
+		return err
+	}
+	problems := len(s.Environment.Problems)
+	sound, err := s.compile(ctx, p, &policy)
+	if err != nil || !sound || policy.Mode == sandbox.None {
+		return errors.Join(err, s.pointAt(s.copy.root.Name()), s.copy.root.MkdirAll(moduleCache, 0o755))
+	}
+	made := filepath.Join(scratch, privateDir, "layer")
+	if err := errors.Join(seal(scratch), harvest(s.Store, scratch, made)); err != nil {
+		return err
+	}
+	if err := s.useLayer(made); err != nil || len(s.Environment.Problems) > problems {
+		return err
+	}
+	return errors.Join(os.MkdirAll(filepath.Dir(layer), 0o755), moveWhole(made, layer))
+}
+
+// compile runs the go command on each module. sound is false if one was killed, and may have left half a module.
+func (s *Supplier) compile(ctx context.Context, p goProject, policy *sandbox.Policy) (sound bool, err error) {
+	modules, cache := s.goCaches()
+	env := slices.Concat(s.proxySettings(), p.env, []string{"GOMODCACHE=" + modules, "GOCACHE=" + cache})
+	commands := [][]string{slices.Concat([]string{"list", "-e", "-deps", "-export", "-f={{with .Error}}{{.}}{{end}}"}, p.flags, []string{"./" + importsPackage})}
+	if p.tidy {
+		commands = append(commands, []string{"mod", "tidy", "-e"})
+	}
+	for _, module := range p.modules {
+		for _, command := range commands {
+			args := append([]string{"go", "-C", "./" + path.Dir(module)}, command...)
+			o, err := s.execute(ctx, sandbox.Step{Policy: policy, Args: args, Env: env, Log: s.Log, Timeout: s.Timeout})
+			if miss := Lacked(o.Misses); miss != nil {
+				s.problem(module, miss.Error())
+			} else if o.Cause != sandbox.Succeeded {
+				s.problem(module, s.seeLog(o))
+			}
+			if err != nil || o.Exceeded() {
+				return false, err
 			}
 		}
-		if err != nil {
-			f.skip(module, cmp.Or(noProxy, err))
-			continue
-		}
-		fetched = append(fetched, module)
 	}
-	if err := errors.Join(ctx.Err(), seal(f.path("modules")), f.prepareForPool("modules/cache/download")); err != nil {
-		return nil, nil, err
-	}
-	err = fs.WalkDir(os.DirFS(f.path("modules")), ".", func(dir string, d fs.DirEntry, err error) error {
-		switch {
-		case err != nil || !d.IsDir():
-			return err
-		case dir == "cache":
-			return fs.SkipDir
-		case strings.Contains(dir, "@"):
-			dirs = append(dirs, dir)
-			return fs.SkipDir
-		}
-		return nil
-	})
-	return fetched, dirs, errors.Join(err, moveMissing(f.path("modules"), pool))
+	return true, nil
 }
 
-// prepareForPool moves the lists of versions to the layer: they decide what "latest" means, which must not depend
-// on other submissions. It refuses a module whose extraction was interrupted, as by a limit of the sandbox.
-func (f *fetcher) prepareForPool(downloads string) error {
-	return fs.WalkDir(f.work.FS(), downloads, func(file string, _ fs.DirEntry, err error) error {
-		switch {
-		case path.Base(path.Dir(file)) != "@v":
-		case path.Ext(file) == ".partial":
-			return errors.New("a module was not unpacked completely")
-		case path.Base(file) == "list":
-			to := path.Join(outDir, versionsDir, strings.TrimPrefix(file, downloads))
-			return errors.Join(f.work.MkdirAll(path.Dir(to), 0o755), f.work.Rename(file, to))
-		}
-		return err
-	})
-}
-
-// moveMissing moves into a tree what it does not have yet.
-func moveMissing(from, to string) error {
-	if _, err := os.Lstat(to); err != nil {
-		if err := os.Rename(from, to); !errors.Is(err, os.ErrExist) {
-			return err
-		}
-	}
-	entries, _ := os.ReadDir(from) // a file has none
-	for _, e := range entries {
-		if err := moveMissing(filepath.Join(from, e.Name()), filepath.Join(to, e.Name())); err != nil {
-			return err
-		}
-	}
-	return nil
-}
-
-// ownModules returns what a build may see of the pool. It must not succeed with a module that only a
-// classmate has declared.
-func (l *layer) ownModules() []string {
-	list, err := os.ReadFile(filepath.Join(l.dir, modulesFile))
-	if err != nil { // a layer of the release a4a8ead
-		return []string{filepath.Join(l.store, goPool)}
-	}
-	paths := []string{filepath.Join(l.store, goObjects), filepath.Join(l.store, goModules, "cache")}
-	for dir := range strings.FieldsSeq(string(list)) {
-		paths = append(paths, filepath.Join(l.store, goModules, dir))
-	}
-	return paths
-}
-
-func useGo(l *layer, src *source, env *Environment) error {
-	env.visible = append(env.visible, append(l.ownModules(), l.dir)...)
-	env.env = append(env.env, l.pooledModules()...)
-	env.writableEnv = append(env.writableEnv, "GOCACHE="+privatePath+"/gocache")
-	// go.sum is often in .gitignore.
-	withoutSums := slices.ContainsFunc(l.declared.find("go.mod"), func(file string) bool { return !src.has(path.Join(path.Dir(file), "go.sum")) })
-	vendors := len(src.find("go.mod")) > len(l.declared.find("go.mod"))
-	if withoutSums && !vendors && len(l.declared.find("go.work")) == 0 {
-		env.writableEnv = append(env.writableEnv, "GOFLAGS=-mod=mod")
-	}
-	entries, err := os.ReadFile(filepath.Join(l.dir, entriesFile))
-	if err != nil {
-		return err
-	}
-	return seedCache(l.store, filepath.Join(src.root.Name(), privateDir, "gocache"), slices.Collect(strings.Lines(string(entries))))
+// fileURL returns a URL without blanks or commas, which separate the entries of lists.
+func fileURL(file string) string {
+	u := url.URL{Scheme: "file", Path: "/" + strings.TrimPrefix(filepath.ToSlash(file), "/")}
+	return strings.ReplaceAll(u.String(), ",", "%2C")
 }

@@ -1,7 +1,6 @@
 package deps
 
 import (
-	"errors"
 	"io"
 	"io/fs"
 	"os"
@@ -14,38 +13,40 @@ import (
 	"golang.org/x/text/transform"
 )
 
-// maxFile is the size from which a project or source file is not read further. Large lock files have 2 MiB.
-const maxFile = 8 << 20
+// maxFile is the size from which a file is not read further.
+const maxFile = 1 << 20
 
-// source is the copy of a submission, before its build.
+// source is the copy of a submission.
 type source struct {
 	root  *os.Root
-	files []string
-	// commands is the text of its commands and of the scripts that they lead to.
-	commands string
-	request  *Request
-	gaps     []gap // of the ecosystem that is being declared
+	files []string // before its build
+	// build and start are its commands, with the scripts that they lead to.
+	build, start string
 }
 
-// skip notes that a project file cannot be used. The others still are.
-func (s *source) skip(file string, why error) {
-	s.gaps = append(s.gaps, gap{Dir: path.Dir(file), Why: file + ": " + why.Error()})
-}
+// foreignDirs have no project of the student's.
+var foreignDirs = []string{"node_modules", "vendor", "target", "testdata", "site-packages"}
 
-func newSource(root *os.Root, r *Request) *source {
-	s := &source{root: root, request: r}
+func newSource(root *os.Root, build, start string) *source {
+	s := &source{root: root}
 	_ = fs.WalkDir(root.FS(), ".", func(name string, d fs.DirEntry, err error) error {
 		switch {
 		case err != nil || name == ".": // what cannot be read declares nothing
-		case d.IsDir() && (d.Name()[0] == '.' || slices.Contains([]string{"node_modules", "vendor", "target", "testdata", "site-packages"}, d.Name())):
+		case d.IsDir() && (d.Name()[0] == '.' || slices.Contains(foreignDirs, d.Name())):
 			return fs.SkipDir
 		case d.Type().IsRegular():
 			s.files = append(s.files, name)
 		}
 		return nil
 	})
-	s.commands = s.withScripts(r.Commands)
+	s.build, s.start = s.withScripts(build), s.withScripts(start)
 	return s
+}
+
+func (s *source) close() {
+	if s != nil {
+		s.root.Close()
+	}
 }
 
 const (
@@ -57,8 +58,8 @@ const (
 var (
 	word             = regexp.MustCompile(`[\w.+-]+`)
 	scriptExtensions = []string{"", ".sh", ".bash", ".mk", ".py"}
-	// scriptsOf are the files that a program runs without being told their names.
-	scriptsOf = map[string][]string{"make": {"Makefile", "makefile", "GNUmakefile"}, "npm": {"package.json"}, "just": {"justfile"}}
+	// readers are the programs that run a file without being told its name.
+	readers = map[string]string{"Makefile": "make", "makefile": "make", "GNUmakefile": "make", "justfile": "just"}
 )
 
 // withScripts returns commands together with the scripts that they name, and those that these name.
@@ -69,10 +70,8 @@ func (s *source) withScripts(commands string) string {
 		if slices.Contains(scriptExtensions, path.Ext(name)) && wrappers[name] == "" {
 			scripts[name] = append(scripts[name], file)
 		}
-		for program, names := range scriptsOf {
-			if slices.Contains(names, name) {
-				scripts[program] = append(scripts[program], file)
-			}
+		if program := readers[name]; program != "" {
+			scripts[program] = append(scripts[program], file)
 		}
 	}
 	texts := []string{commands}
@@ -89,55 +88,33 @@ func (s *source) withScripts(commands string) string {
 	return strings.Join(texts, "\n")
 }
 
-// mentions reports whether the commands have a word or path, and not just a longer one.
-func (s *source) mentions(name string) bool {
-	inName := func(c byte) bool {
-		return c == '.' || c == '-' || c == '_' || 'a' <= c|0x20 && c|0x20 <= 'z' || '0' <= c && c <= '9'
-	}
-	for from := 0; ; {
-		at := strings.Index(s.commands[from:], name)
-		if at < 0 {
-			return false
-		}
-		from += at + len(name)
-		before, after := strings.TrimSuffix(s.commands[:from-len(name)], "./"), s.commands[from:]
-		begins := before == "" || !inName(before[len(before)-1]) && !strings.HasSuffix(before, "/")
-		if begins && (after == "" || !inName(after[0])) {
-			return true
-		}
-	}
-}
+// maxProjects is how many project files of one kind are provided for.
+const maxProjects = 10
 
-// Limits of the project files of one kind. They are read outside of a sandbox.
-const (
-	maxProjects     = 100
-	maxProjectBytes = 4 << 20
-)
-
-// projectFiles returns the files whose base name matches a pattern, the outermost first and within the limits.
-func (s *source) projectFiles(patterns ...string) (files []string) {
+// projects returns the files whose base name matches a pattern, those that the commands most likely mean first:
+// the files in a directory that they name, and then the outermost.
+func (s *source) projects(patterns ...string) []string {
+	named := map[string]bool{}
+	for _, name := range word.FindAllString(s.build+"\n"+s.start, -1) {
+		named[name] = true
+	}
+	rank := func(file string) int {
+		if dir := path.Dir(file); dir != "." && named[path.Base(dir)] {
+			return -strings.Count(file, "/")
+		}
+		return strings.Count(file, "/")
+	}
+	var files []string
 	for _, pattern := range patterns {
 		files = append(files, s.find(pattern)...)
 	}
-	slices.SortStableFunc(files, func(a, b string) int { return depth(a) - depth(b) })
-	size := int64(0)
-	for i, file := range files {
-		if info, err := s.root.Stat(file); err == nil {
-			size += info.Size()
-		}
-		if size > maxProjectBytes || i == maxProjects {
-			s.skip(file, errors.New("there are too many project files, or they are too large"))
-			return files[:i]
-		}
-	}
-	return files
+	slices.SortStableFunc(files, func(a, b string) int { return rank(a) - rank(b) })
+	return files[:min(len(files), maxProjects)]
 }
 
 // find returns the files whose base name matches a pattern.
-func (s *source) find(pattern string) []string { return matching(s.files, pattern) }
-
-func matching(names []string, pattern string) []string {
-	return slices.DeleteFunc(slices.Clone(names), func(name string) bool {
+func (s *source) find(pattern string) []string {
+	return slices.DeleteFunc(slices.Clone(s.files), func(name string) bool {
 		matched, _ := path.Match(pattern, path.Base(name)) // the patterns are constants
 		return !matched
 	})
@@ -164,11 +141,3 @@ func (s *source) read(name string) string {
 
 // within reports whether a path is dir or lies below it.
 func within(name, dir string) bool { return dir == "." || strings.HasPrefix(name+"/", dir+"/") }
-
-// depth is the number of directories in a path, and 0 for ".".
-func depth(dir string) int {
-	if dir == "." {
-		return 0
-	}
-	return strings.Count(dir, "/") + 1
-}

@@ -8,6 +8,7 @@ import (
 	"path/filepath"
 	"regexp"
 
+	"paxbank/client/internal/deps"
 	"paxbank/client/sandbox"
 )
 
@@ -42,7 +43,11 @@ func (c *Copy) useBash() error {
 	return err
 }
 
-// bashEnv makes a build find that sh. make does not look for its shell in PATH.
-func bashEnv() []string {
-	return []string{"PATH=" + sandbox.WorkPlace + "/" + bashDir + ":" + os.Getenv("PATH"), "GNUMAKEFLAGS=SHELL=bash"}
+// inBash makes a build find that sh. make does not look for its shell in PATH.
+func inBash(step sandbox.Step, supplier *deps.Supplier) sandbox.Step {
+	step.Env = []string{supplier.Path(sandbox.WorkPlace + "/" + bashDir), "GNUMAKEFLAGS=SHELL=bash"}
+	if step.Args[0] == "sh" {
+		step.Args = append([]string{"bash"}, step.Args[1:]...)
+	}
+	return step
 }

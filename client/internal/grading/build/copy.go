@@ -1,7 +1,6 @@
 package build
 
 import (
-	"context"
 	"fmt"
 	"os/exec"
 
@@ -9,7 +8,6 @@ import (
 	"paxbank/client/internal/grading/machine"
 	"paxbank/client/internal/grading/source"
 	"paxbank/client/internal/grading/suite"
-	"paxbank/client/launch"
 	"paxbank/client/sandbox"
 )
 
@@ -22,7 +20,7 @@ type Copy struct {
 	Suite      *suite.Suite
 
 	// Dependencies is the directory of downloaded dependencies, or "". Fetch adds to it. With FetchOnly, a build
-	// only finds out what is missing.
+	// leaves the log of the grade alone.
 	Dependencies     string
 	Fetch, FetchOnly bool
 	// Scratch gets the copy, and Logs the logs of fetching and building.
@@ -36,13 +34,14 @@ type Copy struct {
 	Overloaded func() error
 	Progress   func(string)
 
-	// Work is the folder of the copy, and Repairs say what was changed in it. Prepare sets both.
+	// Work is the folder of the copy, and Repairs say what was changed in it. Prepare sets both, and Build may change them.
 	Work    string
 	Repairs []string
+	// Printed has the lines that matter in the output of a failed build, whole.
+	Printed []string
 
 	deps     deps.Environment
-	missed   []string // dependencies that its earlier builds have asked for
-	withBash bool     // an earlier build has failed because sh is not bash
+	withBash bool // an earlier build has failed because sh is not bash
 }
 
 // bySuite reports whether the copy is built and started as the suite says, which may not fit its folders.
@@ -59,14 +58,4 @@ func (c *Copy) share() error {
 		return fmt.Errorf("letting nodes read the copy: %w: %s", err, out)
 	}
 	return nil
-}
-
-// FetchAhead downloads the dependencies, and returns those that could not be provided.
-func (c *Copy) FetchAhead(ctx context.Context) (problems []string, err error) {
-	err = c.Prepare(ctx)
-	args, invalid := launch.Argv(c.Commands.Build)
-	if err == nil && invalid == nil && c.Commands.Build != "" && c.deps.LearnsFromBuilds() {
-		_, err = c.buildRepeatedly(ctx, args)
-	}
-	return c.deps.Problems, err
 }

@@ -2,6 +2,7 @@ package build
 
 import (
 	"cmp"
+	"context"
 	"fmt"
 	"os"
 	"path"
@@ -13,6 +14,7 @@ import (
 	"paxbank/client/check"
 	"paxbank/client/internal/grading/score"
 	"paxbank/client/internal/grading/source"
+	"paxbank/client/internal/grading/suite"
 	"paxbank/client/internal/intake"
 )
 
@@ -24,10 +26,16 @@ var (
 		`bad interpreter`, `[Ee]xec format error`, `error while loading shared libraries`, `GLIBC\S+ not found`,
 		`requires go >=`, `go: download(ing)? go1`, `requires cgo`, `UnsupportedClassVersionError`, `JAVA_HOME`, `rustup could not choose`, `ensurepip is not`,
 	)
+	// dependencySigns are about a module that no download was tried for, and a download that went past the gate.
 	dependencySigns = anyOf(
-		`module lookup disabled|dial tcp: lookup|proxyconnect|reading file://`, `\b(ENOTCACHED|ENOTFOUND|EAI_AGAIN|ENETUNREACH)\b`, `Cannot find (module|package) '[^./]`, `Could not locate the bindings file`,
-		`No module named|No matching distribution|externally-managed-environment`, `could not be resolved|Could not resolve|in offline mode|No plugin found for prefix|(Gradle|Maven)WrapperMain`,
-		"failed to (get|download) `|no matching package named", `UnknownHostException|failure in name resolution|[Nn]etwork is unreachable`,
+		`No module named|externally-managed-environment`, `Cannot find (module|package) '[^./]`, `Could not locate the bindings file`,
+		`module lookup disabled|dial tcp: lookup|reading file://`, `\b(ENOTFOUND|EAI_AGAIN|ENETUNREACH)\b`,
+		`UnknownHostException|failure in name resolution|Could not resolve host|[Nn]etwork is unreachable`,
+	)
+	// managerSigns are what package managers say about a download. They count where there is no gate to ask.
+	managerSigns = anyOf(
+		`proxyconnect|\b(ENOTCACHED|E404)\b|404 Not Found|No matching distribution`, `(Gradle|Maven)WrapperMain`,
+		`could not be resolved|Could not resolve|in offline mode|No plugin found for prefix`, "failed to (get|download) `|no matching package named",
 	)
 	// shellSigns are what sh says about the features of bash. On macOS sh is bash.
 	shellSigns = anyOf(`Illegal option -o pipefail`, `Bad substitution`, `: (\[\[|source|pushd|declare|shopt|function): (not found|No such file)`, `Syntax error: ("\("|redirection) unexpected`)
@@ -89,14 +97,10 @@ func otherCase(output string, files []source.Entry) *score.HeldError {
 
 // diagnose returns the review that the output of a failed build or start calls for, or nil.
 func (c *Copy) diagnose(output string) *score.HeldError {
-	dependency := score.NotFetched
-	if c.Fetch {
-		dependency = score.NotFetchable
-	}
 	if names := intake.Alternatives(c.Root); len(names) > 0 && c.bySuite() {
 		return &score.HeldError{Review: score.UnclearRoot, Detail: "the suite's commands fail beside " + strings.Join(names, ", ")}
 	}
-	return cmp.Or(lacking(output, dependency), otherCase(output, c.Files.Entries))
+	return cmp.Or(lacking(output, dependencyReview(c.Fetch)), otherCase(output, c.Files.Entries))
 }
 
 // hintForBuild is diagnose for a build. That of a console description may not fit the submission.
@@ -120,18 +124,39 @@ func (c *Copy) DiagnoseRun(run *score.SectionRun, console bool, dir string) *sco
 	logs, _ := os.ReadDir(filepath.Join(dir, "nodes")) // there are none if nothing started
 	for _, log := range logs {
 		text, _ := os.ReadFile(filepath.Join(dir, "nodes", log.Name())) // at most maxLog
-		if held := c.diagnose(string(text[:min(len(text), startOfLog)])); held != nil {
+		if held := c.diagnoseStart(c.plain(string(text[:min(len(text), startOfLog)]))); held != nil {
 			return held
 		}
 	}
-	held := c.diagnose(run.Note)
+	held := c.diagnoseStart(run.Note)
 	if held == nil && run.NodesFailed && c.deps.Problems != nil {
-		return &score.HeldError{Review: score.NotFetchable, Detail: c.deps.Problems[0]}
+		return &score.HeldError{Review: dependencyReview(c.Fetch), Detail: c.deps.Problems[0]}
 	}
 	return held
 }
 
+// diagnoseStart returns the review that the output of a program calls for that has not started, or nil.
+func (c *Copy) diagnoseStart(output string) *score.HeldError {
+	if held := c.diagnose(output); held != nil {
+		return held
+	}
+	for line := range strings.Lines(output) {
+		if managerSigns.MatchString(line) {
+			return &score.HeldError{Review: dependencyReview(c.Fetch), Detail: line}
+		}
+	}
+	e := firstError(output, c.ownFiles())
+	if e == nil || !e.isSyntax() || c.Suite.FailedBuilds == suite.FailedBuildsZero {
+		return nil
+	}
+	compiler, settled := c.compilerOf(context.Background(), e) // it has a timeout
+	if settled && e.isOwn {
+		return nil
+	}
+	return &score.HeldError{Review: score.CompileError, Detail: cmp.Or(compiler, "its interpreter") + " refuses " + e.String()}
+}
+
 // FailedUnfairly recognises a zero that a release before a4a8ead gave for something missing. All other stored zeros stay.
 func FailedUnfairly(r *score.SectionResult) bool {
-	return r.Status == score.Failed && (toolSigns.MatchString(r.Note) || dependencySigns.MatchString(r.Note))
+	return r.Status == score.Failed && (toolSigns.MatchString(r.Note) || dependencySigns.MatchString(r.Note) || managerSigns.MatchString(r.Note))
 }

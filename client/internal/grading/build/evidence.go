@@ -93,13 +93,8 @@ func (f ownFile) line(number int) (text []byte, exists bool) {
 	return nil, number > n && number <= n+2
 }
 
-// buildFacts is what is known about a failed build besides its output.
-type buildFacts struct {
-	// own returns the submitted files that a program may mean by a name.
-	own func(file string) []ownFile
-	// incomplete reports whether something is missing that the file is compiled against.
-	incomplete func(name string) bool
-}
+// ownFiles returns the submitted files that a program may mean by a name.
+type ownFiles func(name string) []ownFile
 
 var (
 	sourceExtensions = strings.Fields(".go .java .kt .rs .py .c .cc .cpp .cxx .h .hh .hpp .ts .tsx .mts .cts .js .jsx .mjs .cjs")
@@ -109,29 +104,35 @@ var (
 	aboutAbsence = regexp.MustCompile(`^package \S+ does not exist|cannot access|No such file|not found|\binstall\b|undeclared crate|unlinked crate`)
 )
 
-// ownFault returns the diagnostic that shows a build to have failed through the submission's fault, or "".
-//
-// The first error of a compiler decides, since later ones may follow from it. It must be at a line of a
-// submitted file. Unless it is a syntax error, nothing may suggest that the compiler lacked something: then
-// "undefined: Ballot" can mean that protoc did not run.
-func ownFault(output string, facts buildFacts) string {
+// compileError is the first error of a compiler. Later ones may follow from it.
+type compileError struct {
+	diagnostic
+	// isOwn: it is at a line of a submitted file, and file is the path of that.
+	isOwn bool
+	// lacksModule: it may follow from something that the compiler could not import.
+	lacksModule bool
+}
+
+func (d diagnostic) isSyntax() bool { return d.format.syntax.MatchString(d.message) }
+
+func (d diagnostic) String() string { return fmt.Sprintf("%s:%d: %s", d.file, d.line, d.message) }
+
+// firstError returns nil if no compiler has reported an error.
+func firstError(output string, own ownFiles) *compileError {
 	all := diagnosticsIn(output)
-	first := slices.IndexFunc(all, func(d diagnostic) bool { return !d.format.shell || d.format.syntax.MatchString(d.message) })
-	if first < 0 || newerLanguage.MatchString(output) {
-		return ""
+	first := slices.IndexFunc(all, func(d diagnostic) bool { return !d.format.shell || d.isSyntax() })
+	if first < 0 {
+		return nil
 	}
-	d := all[first]
-	isSyntax := d.format.syntax.MatchString(d.message)
-	lacks := func(f ownFile) bool { return facts.incomplete(f.name) }
-	if !isSyntax && (first > 0 || slices.ContainsFunc(facts.own(d.file), lacks) || slices.ContainsFunc(all, facts.isAboutDependency)) {
-		return ""
-	}
-	for _, f := range facts.own(d.file) {
-		if _, exists := f.line(d.line); exists && d.fits(f) {
-			return fmt.Sprintf("%s:%d: %s", f.name, d.line, d.message)
+	e := &compileError{diagnostic: all[first]}
+	e.lacksModule = !e.isSyntax() && slices.ContainsFunc(all, own.isAboutDependency)
+	for _, f := range own(e.file) {
+		if _, exists := f.line(e.line); exists && e.fits(f) {
+			e.file, e.isOwn = f.name, true
+			break
 		}
 	}
-	return ""
+	return e
 }
 
 // fits reports whether the file is of the kind that the diagnostic's program reads.
@@ -142,8 +143,8 @@ func (d diagnostic) fits(f ownFile) bool {
 	return d.format == makeFormat || slices.Contains(sourceExtensions, path.Ext(f.name))
 }
 
-func (facts buildFacts) isAboutDependency(d diagnostic) bool {
-	return !d.format.syntax.MatchString(d.message) && (aboutAbsence.MatchString(d.message) || slices.ContainsFunc(facts.own(d.file), func(f ownFile) bool {
+func (own ownFiles) isAboutDependency(d diagnostic) bool {
+	return !d.isSyntax() && (aboutAbsence.MatchString(d.message) || slices.ContainsFunc(own(d.file), func(f ownFile) bool {
 		line, _ := f.line(d.line)
 		return importLine.Match(line)
 	}))

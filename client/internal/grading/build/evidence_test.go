@@ -12,32 +12,37 @@ import (
 	"paxbank/internal/testenv"
 )
 
-func TestOwnFault(t *testing.T) {
+// syntaxErrorIn returns the error for which a build gets 0 once the version of its language is settled, or "".
+func syntaxErrorIn(output string, files ownFiles) string {
+	f := facts{first: firstError(output, files), settled: true, hint: lacking(output, score.NotFetched)}
+	if f.review() != nil {
+		return ""
+	}
+	return f.first.String()
+}
+
+func TestSyntaxErrors(t *testing.T) {
 	own := fixture.Files{
 		"main.go": "package main\nimport \"x.example/y\"\nfunc main() {\n", "A.java": "import io.grpc.Server;\nclass A {\n", "a.cpp": "#include <zmq.h>\nint x\n",
 		"a.ts": "import a from 'a'\nlet x = \n", "main.rs": "use tonic::Status;\nfn main() {\n", "a.py": "import grpc\ndef f(:\n", "a.js": "import {a} from 'a'\nlet = (\n",
-		"broken.sh": "if then\n", "bash.sh": "list=(a b)\n", "bank": "\xcf\xfa\xed\xfe(", "Makefile": "all:\n  go build\n", "notes.txt": "a\nb\n", "gaps.go": "a\nb\n",
+		"broken.sh": "if then\n", "bash.sh": "list=(a b)\n", "bank": "\xcf\xfa\xed\xfe(", "Makefile": "all:\n  go build\n", "notes.txt": "a\nb\n",
 	}
-	facts := buildFacts{
-		own: func(file string) []ownFile {
-			if name := strings.TrimPrefix(path.Clean(file), "/tmp/work/"); own[name] != "" {
-				return []ownFile{{name, []byte(own[name])}}
-			}
-			return nil
-		},
-		incomplete: func(name string) bool { return name == "gaps.go" },
+	files := func(file string) []ownFile {
+		if name := strings.TrimPrefix(path.Clean(file), "/tmp/work/"); own[name] != "" {
+			return []ownFile{{name, []byte(own[name])}}
+		}
+		return nil
 	}
 	for output, want := range (fixture.Files{
 		"# bank\n./main.go:3:14: syntax error: unexpected EOF, expected }":                     "main.go:3",
-		"./main.go:3:2: undefined: ballot":                                                     "main.go:3",
+		"./main.go:3:2: undefined: ballot":                                                     "",
 		`./main.go:2:8: "os" imported and not used`:                                            "main.go:2",
-		"./gaps.go:2:1: syntax error: unexpected name":                                         "gaps.go:2",
 		"broken.sh: 1: pkill: not found\nA.java:2: error: reached end of file while parsing":   "A.java:2",
 		"A.java:1: error: ';' expected":                                                        "A.java:1",
-		"[ERROR] COMPILATION ERROR : \n[ERROR] /tmp/work/A.java:[2,9] cannot find symbol":      "A.java:2",
+		"[ERROR] COMPILATION ERROR : \n[ERROR] /tmp/work/A.java:[2,9] cannot find symbol":      "",
 		"a.cpp:1:1: warning: unused\na.cpp:2:6: error: expected initializer at end of input":   "a.cpp:2",
 		"a.ts(2,8): error TS1109: Expression expected.":                                        "a.ts:2",
-		"a.ts:2:5 - error TS2322: Type 'string' is not assignable to type 'number'.":           "a.ts:2",
+		"a.ts:2:5 - error TS2322: Type 'string' is not assignable to type 'number'.":           "",
 		"error: this file contains an unclosed delimiter\n --> main.rs:2:12":                   "main.rs:2",
 		"  File \"./a.py\", line 2\n    def f(:\n          ^\nSyntaxError: invalid syntax":     "a.py:2",
 		"Sorry: IndentationError: unexpected indent (a.py, line 2)":                            "a.py:2",
@@ -49,7 +54,6 @@ func TestOwnFault(t *testing.T) {
 		"syntax error":                                                                         "",
 		"main.go:2:8: no required module provides package x.example/y":                         "",
 		"./main.go:99:1: syntax error: unexpected name":                                        "",
-		"./gaps.go:2:1: undefined: Client":                                                     "",
 		"bank.pb.go:9:1: undefined: grpc.Version9\n./main.go:3:2: undefined: pb.Bank":          "",
 		"broken.sh: 1: protoc: not found\n./main.go:3:2: undefined: Ballot":                    "",
 		"--- FAIL: TestVote\n    main.go:3: no quorum":                                         "",
@@ -68,7 +72,7 @@ func TestOwnFault(t *testing.T) {
 		"Makefile:2: *** protoc is needed.  Stop.\nmake: *** [Makefile:2: all] Error 1":        "",
 		"notes.txt:1: error: expected a licence":                                               "",
 	}) {
-		if got := ownFault(output, facts); !strings.HasPrefix(got, want) || (got == "") != (want == "") {
+		if got := syntaxErrorIn(output, files); !strings.HasPrefix(got, want) || (got == "") != (want == "") {
 			t.Errorf("%s\ngives %q, want %q", output, got, want)
 		}
 	}
@@ -93,7 +97,7 @@ func TestEqualFailures(t *testing.T) {
 	}
 }
 
-// The compilers of this machine print what ownFault reads.
+// The compilers of this machine print what firstError reads.
 func TestRealSyntaxErrors(t *testing.T) {
 	testenv.Long(t)
 	t.Parallel()
@@ -109,11 +113,8 @@ func TestRealSyntaxErrors(t *testing.T) {
 		dir := t.TempDir()
 		fixture.Write(t, dir, fixture.Files{file[0]: file[1]})
 		output, _ := testenv.Try(t, dir, args...)
-		facts := buildFacts{
-			own:        func(name string) []ownFile { return []ownFile{{path.Base(name), []byte(file[1])}} },
-			incomplete: func(string) bool { return true },
-		}
-		if got := ownFault(plainOutput(output), facts); !strings.HasPrefix(got, file[0]+":") {
+		files := func(name string) []ownFile { return []ownFile{{path.Base(name), []byte(file[1])}} }
+		if got := syntaxErrorIn(plainOutput(output), files); !strings.HasPrefix(got, file[0]+":") {
 			t.Errorf("%s gives %q for:\n%s", command, got, output)
 		}
 	}
@@ -125,8 +126,8 @@ func TestLacking(t *testing.T) {
 		`Get "https://proxy.example/x/@v/v1.zip": dial tcp: lookup x`:                      score.NotFetched,
 		"npm error code EAI_AGAIN":                                                         score.NotFetched,
 		"Error: Cannot find module '@grpc/grpc-js'":                                        score.NotFetched,
-		"Plugin x or one of its dependencies could not be resolved":                        score.NotFetched,
-		"error: failed to get `tokio` as a dependency":                                     score.NotFetched,
+		"Plugin x or one of its dependencies could not be resolved":                        {},
+		"error: failed to get `tokio` as a dependency":                                     {},
 		"sh: 1: protoc: not found\nmake: *** Error 127":                                    score.MissingTool,
 		"make: cargo: No such file or directory":                                           score.MissingTool,
 		"go: go.mod requires go >= 1.99":                                                   score.MissingTool,

@@ -30,8 +30,8 @@ var (
 // plainOutput removes what only a terminal needs.
 func plainOutput(output string) string { return colours.ReplaceAllString(output, "") }
 
-// keyLines returns the first error of an output with its continuation, and the last line.
-func keyLines(output string) []string {
+// KeyLines returns the first error of an output with its continuation, and the last line. It is never empty.
+func KeyLines(output string) []string {
 	if _, failure, isGradle := strings.Cut(output, "* What went wrong:\n"); isGradle && strings.TrimSpace(failure) != "" {
 		output = failure // its greeting may speak of errors too
 	}
@@ -64,7 +64,7 @@ func failureOf(output string, own []string) *score.Failure {
 	for _, name := range own {
 		names[path.Base(name)] = true
 	}
-	symptom := pathWord.ReplaceAllStringFunc(strings.Join(keyLines(output), " … "), func(word string) string {
+	symptom := pathWord.ReplaceAllStringFunc(strings.Join(KeyLines(output), " … "), func(word string) string {
 		// A folder may have a common word as its name.
 		if word == own[0] || strings.ContainsAny(word, "./") && (names[path.Base(word)] || strings.Contains(word, disk.ScratchPrefix)) {
 			return "…"
@@ -78,23 +78,33 @@ func failureOf(output string, own []string) *score.Failure {
 		return "N"
 	})
 	hash := sha256.Sum256([]byte(symptom))
-	return &score.Failure{Group: fmt.Sprintf("build-%x", hash[:4]), Symptom: wording.OneLine(wording.Shortened(symptom, maxSymptom))}
+	return &score.Failure{Group: fmt.Sprintf("build-%x", hash[:4]), Symptom: wording.OneLine(withoutMiddle(symptom, maxSymptom))}
 }
 
-// The lengths in runes of a symptom, and of the end of an output in a note.
+// The lengths in runes of a symptom, and of a line and the end of an output in a note.
 const (
 	maxSymptom = 170
-	maxEnd     = 290
+	maxLine    = 240
+	maxEnd     = 240
 )
+
+// withoutMiddle shortens a line. Tools begin with what has failed, and end with why.
+func withoutMiddle(line string, length int) string {
+	r := []rune(strings.TrimSpace(line))
+	if len(r) <= length {
+		return string(r)
+	}
+	return string(r[:length/3]) + "…" + string(r[len(r)-length*2/3:])
+}
 
 // endOf returns the end of an output, to be added to a note. Tables cut a note short, so the line that
 // matters comes first, unless a short output has it anyway.
 func endOf(output, line string) string {
 	end := []rune(strings.Join(strings.Fields(output), " "))
-	if len(end) == 0 {
-		return ""
-	}
 	text := "; the end of its output: " + string(end)
+	if len(end) == 0 {
+		text = ""
+	}
 	if len(end) > maxEnd {
 		text = "; the end of its output: …" + string(end[len(end)-maxEnd:])
 	}
@@ -103,5 +113,5 @@ func endOf(output, line string) string {
 	if line == "" || len(end) <= wording.Columns && strings.Contains(output, cmp.Or(message, line)) {
 		return text
 	}
-	return "; " + wording.Shortened(strings.TrimSpace(line), maxSymptom) + text
+	return "; " + withoutMiddle(line, maxLine) + text
 }

@@ -16,11 +16,11 @@ import (
 	"paxbank/client/internal/intake"
 )
 
-// FetchLimit is the time for downloading and compiling the dependencies of one ecosystem.
+// FetchLimit is the time for all downloads of a submission, and for each step that provides dependencies.
 const FetchLimit = 10 * time.Minute
 
-// Prepare makes the copy that is built: repaired, with the suite's files and its dependencies.
-func (c *Copy) Prepare(ctx context.Context) (err error) {
+// Prepare makes the copy that is built: repaired, and with the suite's files.
+func (c *Copy) Prepare(context.Context) (err error) {
 	c.Progress("copying")
 	if c.Work, err = os.MkdirTemp(c.Scratch, "work-"); err != nil {
 		return err
@@ -38,32 +38,38 @@ func (c *Copy) Prepare(ctx context.Context) (err error) {
 		}
 		repairs = append(repairs, "built with bash in the place of sh")
 	}
-	err = c.provideDependencies(ctx)
 	c.Repairs = nil
-	for _, note := range slices.Concat(repairs, c.deps.Notes, c.deps.Problems) {
-		c.Repairs = append(c.Repairs, wording.OneLine(note))
-	}
-	return err
+	c.note(repairs)
+	return nil
 }
 
-func (c *Copy) provideDependencies(ctx context.Context) (err error) {
-	if c.Dependencies == "" {
-		return nil
+func (c *Copy) note(repairs []string) {
+	for _, repair := range repairs {
+		c.Repairs = append(c.Repairs, wording.OneLine(repair))
 	}
-	log := filepath.Join(c.Logs, "fetch.log")
-	if c.missed == nil {
-		if err := os.RemoveAll(log); err != nil {
-			return err
-		}
-	}
-	defer c.Turns.Hold(machine.Tolerant)() // compiling would disturb a measurement
+}
+
+// adopt keeps what the programs of the copy need of its dependencies.
+func (c *Copy) adopt(env deps.Environment) {
+	c.deps = env
+	c.note(slices.Concat(env.Notes, env.Problems))
+}
+
+func (c *Copy) openSupplier(ctx context.Context) (*deps.Supplier, error) {
 	policy := c.Policy()
 	policy.Env = append(policy.Env, c.Machine.BuildEnv(c.Suite)...)
-	c.deps, err = deps.Provide(ctx, deps.Request{
-		Store: disk.Abs(c.Dependencies), Work: c.Work, Commands: strings.Join(append([]string{c.Commands.Build, c.Commands.Node}, c.Suite.Env...), "\n"),
-		PythonPackages: c.Suite.PythonPackages, Missed: c.missed,
-		Fetch: c.Fetch, Policy: *policy, Timeout: machine.Scaled(FetchLimit, c.Factor), Log: log,
-		Progress: func(text string) { c.Progress(text) },
-	})
-	return err
+	r := deps.Request{
+		// By its content, a submission keeps its downloads under another name.
+		Owners: []string{"name " + c.Name, "content " + c.Files.Hash},
+		Build:  c.Commands.Build, Start: c.Commands.Node + "\n" + strings.Replace(c.Commands.Console, c.Commands.Build, "", 1),
+		PythonPackages: c.Suite.PythonPackages, Downloads: c.Suite.Downloads, Fetch: c.Fetch, Policy: *policy,
+		Timeout: machine.Scaled(FetchLimit, c.Factor), Log: filepath.Join(c.Logs, "fetch.log"), Progress: c.Progress,
+	}
+	if c.Dependencies != "" {
+		r.Store = disk.Abs(c.Dependencies)
+	}
+	if err := os.RemoveAll(r.Log); err != nil {
+		return nil, err
+	}
+	return deps.Open(ctx, r)
 }

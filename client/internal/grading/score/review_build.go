@@ -4,13 +4,15 @@ const SeeGroups = " The class page groups equal failures."
 
 // The reviews of a build or start that lacks something.
 var (
-	NotFetched       = Review{"a dependency is missing", "Builds have no network: grade again with --fetch."}
-	NotFetchable     = Review{"a dependency could not be provided", "See fetch.log. Install it on this machine or add it to the suite's `provide`, and grade again."}
+	NotFetched       = Review{"a dependency is missing", "Grade again with --fetch, which lets builds download."}
+	NotFetchable     = Review{"a dependency could not be provided", "See fetch.log. Name its URL in the suite's `downloads` or add it to `provide`, and grade again."}
 	MissingTool      = Review{"a compiler or tool is missing", "Install it, name it in the suite's `tools` if it is in a home directory, and grade again."}
 	UnclearRoot      = Review{"it is not clear which folder is the project", "Copy the right one to a directory with the submission's name, and grade that."}
 	OtherSystem      = Review{"it depends on the student's machine", "Read its report. Then correct a copy and grade that, or set a score in `overrides`."}
 	OtherShell       = Review{"it needs bash, and sh is not bash here", "Start its script with bash in a copy and grade that, or set a score in `overrides`."}
 	OldCompiler      = Review{"the compiler does not fit its source", "Install the version that it was written for, and grade again."}
+	CompileError     = Review{"its source does not compile on this machine", "If it was written for another version or system, install that and grade again. Otherwise set a score, or the suite's `failed_builds`." + SeeGroups}
+	MissingModule    = Review{"it imports something that this machine lacks", "Read build.log. Install the library or add it to the suite's `provide` and grade again, or set a score." + SeeGroups}
 	UnexplainedBuild = Review{"its build failed for an unknown reason", "Read build.log. If this machine lacks something, install it and grade again." + SeeGroups}
 	MisfitBuild      = Review{"the build command does not fit its folders", "Correct it: " + supplyDescription + "."}
 )

@@ -1,0 +1,99 @@
+package deps
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"os/exec"
+	"path"
+	"regexp"
+	"slices"
+	"strings"
+)
+
+// installsForNode matches a build that fills node_modules. If that were done before it, the install scripts of the
+// packages would never run.
+var installsForNode = regexp.MustCompile(`\bnpm\b.* (install|i|ci)\b|\b(yarn|pnpm|bun)\b`)
+
+// provideNpm fills each node_modules that is missing.
+func (s *Supplier) provideNpm(ctx context.Context) {
+	for _, file := range s.copy.projects("package.json") {
+		dir := path.Dir(file)
+		if s.copy.has(path.Join(dir, "node_modules")) || !strings.Contains(s.copy.read(file), "ependencies") {
+			continue
+		}
+		s.Progress("installing npm packages")
+		s.problem(file, s.installIn(ctx, dir, "npm", "install", "--ignore-scripts", "--no-save"))
+	}
+}
+
+func (s *Supplier) installIn(ctx context.Context, dir string, args ...string) (why string) {
+	return s.install(ctx, append([]string{"sh", "-c", `cd "./$0" && exec "$@"`, dir}, args...)...)
+}
+
+var (
+	mavenCommand = regexp.MustCompile(`\bmvnw?\b[^\n;&|]*`)
+	// mavenGoal matches PLUGIN:GOAL, and the phases whose plugins `package` does not run.
+	mavenGoal     = regexp.MustCompile(`\s["']?(?:([a-z][\w.:-]*):[a-z][\w-]*|(clean|install)\b)`)
+	gradleCommand = regexp.MustCompile(`\bgradlew?\s`)
+	cargoCommand  = regexp.MustCompile(`\bcargo\s`)
+)
+
+// provideForStart serves projects that are started by their build tool, such as with `mvn exec:java`. That has no
+// gate, and needs more than the build did.
+func (s *Supplier) provideForStart(ctx context.Context) {
+	run := func(files []string, args ...string) {
+		if len(files) == 0 {
+			return
+		}
+		// The outermost project around the likeliest one has the others as its modules.
+		file := files[0]
+		for _, other := range files {
+			if within(path.Dir(file), path.Dir(other)) {
+				file = other
+			}
+		}
+		s.Progress("fetching what " + args[0] + " needs to start it")
+		s.problem(file, s.installIn(ctx, path.Dir(file), args...))
+	}
+	if commands := mavenCommand.FindAllString(s.copy.start, maxProjects); commands != nil {
+		// Every plugin has the goal help, which runs nothing.
+		args := []string{"mvn", "--batch-mode", "--fail-never", "-DskipTests", "package"}
+		for _, goal := range mavenGoal.FindAllStringSubmatch(strings.Join(commands, " "), maxProjects) {
+			args = append(args, goal[1]+goal[2]+":help")
+		}
+		run(s.copy.projects("pom.xml"), args...)
+	}
+	if gradleCommand.MatchString(s.copy.start) {
+		run(s.copy.projects("settings.gradle*", "build.gradle*"), "gradle", "--continue", "assemble")
+	}
+	if cargoCommand.MatchString(s.copy.start) {
+		run(s.copy.projects("Cargo.toml"), "cargo", "fetch")
+	}
+}
+
+// wrappers are scripts that download a build tool, with the name of the tool.
+var wrappers = map[string]string{"mvnw": "mvn", "gradlew": "gradle"}
+
+// replaceWrappers lets the installed tools stand in. Gradle's own versions are in no registry, so gradlew stays
+// only if the suite permits them.
+func (s *Supplier) replaceWrappers() error {
+	ownGradle := slices.ContainsFunc(s.Downloads, func(url string) bool { return strings.Contains(url, "//services.gradle.org") })
+	for _, file := range s.copy.files {
+		name := path.Base(file)
+		tool := wrappers[name]
+		if tool == "" || !strings.Contains(s.copy.build+s.copy.start, name) || tool == "gradle" && ownGradle {
+			continue
+		}
+		if _, err := exec.LookPath(tool); err != nil {
+			s.Environment.Notes = append(s.Environment.Notes, fmt.Sprintf("%s is not installed, so %s has to download it", tool, file))
+			continue
+		}
+		script := "#!/bin/sh\nexec " + tool + " \"$@\"\n"
+		if err := errors.Join(s.copy.root.Remove(file), s.copy.root.WriteFile(file, []byte(script), 0o755)); err != nil {
+			return err
+		}
+		s.Environment.Notes = append(s.Environment.Notes, fmt.Sprintf("the installed %s stands in for %s", tool, file))
+	}
+	return nil
+}

@@ -1,0 +1,149 @@
+package build
+
+import (
+	"cmp"
+	"context"
+	"strings"
+
+	"paxbank/client/internal/deps"
+	"paxbank/client/internal/gate"
+	"paxbank/client/internal/grading/score"
+	"paxbank/client/internal/grading/suite"
+)
+
+// facts are all that decides about a failed build. docs/dependencies.md has the rule.
+type facts struct {
+	exceeded, silent bool
+	misses           []gate.Miss
+	problems         []string         // of the steps before the build
+	hint             *score.HeldError // what the output says about this machine, or nil
+	saysNotFound     bool             // a package manager has said that it lacks something
+	first            *compileError    // or nil
+	settled          bool             // the version of first's language
+	zeroBySuite      bool
+	fetch            bool
+}
+
+// isOwnSyntaxError reports whether the student's own compiler has refused the same line.
+func (f facts) isOwnSyntaxError() bool {
+	return f.first != nil && f.first.isOwn && f.first.isSyntax() && f.settled
+}
+
+// review returns why a failed build needs a look, or nil if it gets 0.
+func (f facts) review() *score.HeldError {
+	hinted := func(r score.Review) bool { return f.hint != nil && f.hint.Review == r }
+	if hinted(score.UnclearRoot) {
+		return f.hint
+	}
+	if f.isOwnSyntaxError() && !hinted(score.OldCompiler) {
+		return nil
+	}
+	if missing := f.missing(); missing != nil {
+		return missing
+	}
+	switch {
+	case hinted(score.MisfitBuild): // staff may have written the command
+		return f.hint
+	case f.zeroBySuite:
+		return nil
+	case f.hint != nil:
+		return f.hint
+	case f.exceeded || f.silent:
+		return nil
+	case f.first != nil && !f.first.format.shell:
+		return &score.HeldError{Review: score.CompileError, Detail: f.first.String()}
+	}
+	return &score.HeldError{Review: score.UnexplainedBuild}
+}
+
+// missing returns the review for a download, tool or module that the build may have lacked, or nil.
+func (f facts) missing() *score.HeldError {
+	dependency := dependencyReview(f.fetch)
+	if miss := deps.Lacked(f.misses); miss != nil {
+		return &score.HeldError{Review: dependency, Detail: miss.Error()}
+	}
+	if f.hint != nil && (f.hint.Review == score.MissingTool || f.hint.Review == dependency) {
+		return f.hint
+	}
+	if f.problems != nil {
+		return &score.HeldError{Review: dependency, Detail: f.problems[0]}
+	}
+	if f.first != nil && f.first.lacksModule && f.hint == nil {
+		return &score.HeldError{Review: score.MissingModule, Detail: f.first.String()}
+	}
+	// Package managers also ask for files that need not exist. A build that has reached its compiler did without them.
+	if len(f.misses) == 0 || f.first != nil && !f.exceeded {
+		return nil
+	}
+	last := f.misses[len(f.misses)-1]
+	if f.saysNotFound || f.silent {
+		return &score.HeldError{Review: dependency, Detail: last.Error()}
+	}
+	return cmp.Or(f.hint, &score.HeldError{Review: score.UnexplainedBuild})
+}
+
+func dependencyReview(fetch bool) score.Review {
+	if fetch {
+		return score.NotFetchable
+	}
+	return score.NotFetched
+}
+
+// HeldError is the score.HeldError of a failed build. Its Review is score.NotFetched if the build needs --fetch.
+type HeldError struct {
+	score.HeldError
+	Failure *score.Failure
+}
+
+// judgeBuild returns a *score.RejectedError if a failed build gets 0, and otherwise a *HeldError.
+func (c *Copy) judgeBuild(ctx context.Context, run buildRun) error {
+	f := facts{
+		exceeded: run.Exceeded(), silent: strings.TrimSpace(run.output) == "", misses: run.Misses, problems: c.deps.Problems,
+		hint: c.hintForBuild(run.output), saysNotFound: managerSigns.MatchString(run.output),
+		first: firstError(run.output, c.ownFiles()), zeroBySuite: c.Suite.FailedBuilds == suite.FailedBuildsZero, fetch: c.Fetch,
+	}
+	var compiler string
+	compiler, f.settled = c.compilerOf(ctx, f.first)
+	c.Printed = KeyLines(run.output)
+	held := f.review()
+	if held == nil {
+		evidence := c.Printed[0]
+		if f.first != nil {
+			evidence = f.first.String()
+		}
+		return &score.RejectedError{Why: "it did not build: " + string(run.Result) + endOf(run.output, evidence)}
+	}
+	line := cmp.Or(held.Detail, c.Printed[0])
+	how := string(run.Result)
+	if compiler != "" && held.Review != dependencyReview(c.Fetch) {
+		how += " with " + compiler
+	}
+	own := []string{c.Name}
+	for _, e := range c.Files.Entries {
+		own = append(own, e.Path)
+	}
+	return &HeldError{
+		score.HeldError{Review: held.Review, Detail: how + endOf(run.output, line)},
+		failureOf(cmp.Or(strings.TrimSpace(run.output), line, how), own),
+	}
+}
+
+// compilerOf names the compiler that has reported an error, or without one that of most files. settled reports
+// whether the student had the same version of the language.
+func (c *Copy) compilerOf(ctx context.Context, e *compileError) (compiler string, settled bool) {
+	if e != nil && (e.format.shell || e.format == makeFormat) {
+		return "", true
+	}
+	l := mainLanguage(c.Files)
+	if e != nil {
+		l, settled = languageOf(e.file), e.isOwn && c.enforcesVersion(e.file)
+	}
+	if l == nil {
+		return "", settled
+	}
+	version := c.version(ctx, l)
+	if version == "" {
+		return "", settled
+	}
+	return l.title + " " + version, settled || isVersion(version, c.Suite.Versions[l.name])
+}
