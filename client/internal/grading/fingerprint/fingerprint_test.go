@@ -127,6 +127,10 @@ var changes = []struct {
 	{"env", setup{}, top("env", "{LEVEL: 3}"), runsAgain},
 	{"tools", setup{}, top("tools", "[tool]"), runsAgain},
 	{"python_packages", setup{}, top("python_packages", "[grpcio]"), runsAgain},
+	{"downloads", setup{}, top("downloads", "[https://example.org/x]"), runsAgain},
+	// These two decide only about builds that have no score, which every grading tries again.
+	{"versions", setup{}, top("versions", "{java: 17}"), independent},
+	{"failed_builds", setup{}, top("failed_builds", "zero"), independent},
 	{"limits", setup{}, top("limits", "{memory: 64MiB}"), runsAgain},
 	{"course", setup{}, top("course", "course.yaml"), runsAgain},
 	{"semantics", setup{}, top("semantics", "strict"), runsAgain},
