@@ -30,6 +30,8 @@ const (
 	GradebookFile   = gradebook.GradebookFile
 	LeaderboardFile = gradebook.LeaderboardFile
 	MatchesFile     = gradebook.MatchesFile
+	ReportsFile     = gradebook.ReportsFile
+	UploadFile      = gradebook.UploadFile
 	RosterFile      = gradebook.RosterFile
 	WorkbookFile    = gradebook.WorkbookFile
 )

@@ -35,8 +35,8 @@ type Options struct {
 	Submissions []string
 	// collected has what Collect has found, by its entry in Submissions.
 	collected map[string]intake.Submission
-	// Dependencies is the directory of downloaded dependencies, or "". Fetch adds to it what
-	// submissions declare. With FetchOnly, nothing is built or run after that.
+	// Dependencies is the directory of downloaded dependencies, or "". Fetch lets builds
+	// add to it. With FetchOnly, submissions are only built, and no grade changes.
 	Dependencies     string
 	Fetch, FetchOnly bool
 	// Dir is the directory of the class. It is created if necessary. Final grades that

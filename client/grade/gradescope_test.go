@@ -12,6 +12,7 @@ import (
 	"paxbank/client/internal/grading/fixture"
 	"paxbank/client/sandbox"
 	"paxbank/internal/gradescope"
+	"paxbank/internal/testenv"
 )
 
 func parse(t *testing.T, path string) *gradescope.Results {
@@ -63,7 +64,7 @@ func TestGradescope(t *testing.T) {
 		t.Fatal(err)
 	}
 	if !(&sandbox.Policy{Mode: o.Sandbox}).HasOwnFiles() {
-		t.Skip("programs have no files of their own here: what an attack can reach is not tried")
+		testenv.Unsupported(t, "programs have no files of their own here: what an attack can reach is not tried")
 	}
 	var seen []float64 // points at each progress message
 	o.Progress = func(string) {

@@ -31,7 +31,7 @@ import (
 // telltaleCommand makes the test binary a node that tells the file "told" at the stage that the file "stage" names.
 const telltaleCommand = "__telltale"
 
-var nodeStages = []string{"start", "crash", "hang", "leader", "Configure", "Submit", "SubmitStream", "Balances", "Log"}
+var nodeStages = []string{"start", "crash", "hang", "leader", "Configure", "Reset", "SubmitStream", "Database"}
 
 func telltaleNode(listen string) error {
 	stageFile, _ := os.ReadFile("stage")
@@ -151,7 +151,7 @@ func TestProgramsCannotTellHiddenCommands(t *testing.T) {
 	for _, g := range c.Grades {
 		expectHidden(t, filepath.Join(c.Dir, "submissions", g.Submission), items)
 	}
-	for _, stage := range []string{"start", "Configure", "Submit", "leader", "exit 1", "crash in set"} {
+	for _, stage := range []string{"start", "Configure", "SubmitStream", "leader", "exit 1", "crash in set"} {
 		if shows(t, filepath.Join(c.Dir, "submissions", stage, StaffFile), items) == nil {
 			t.Errorf("%s has not told the commands even to staff: %s", stage, gradebook.Note(find(t, c, stage)))
 		}

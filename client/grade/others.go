@@ -15,6 +15,7 @@ import (
 	"paxbank/client/internal/grading/source"
 	"paxbank/client/internal/grading/store"
 	"paxbank/client/internal/grading/wording"
+	"paxbank/client/report"
 )
 
 // others returns the grades of the submissions in the class directory that the caller did
@@ -75,16 +76,19 @@ func (g *grader) update(old *Grade, dir string, check bool) (*Grade, error) {
 	}
 	grade.BindOverride(old)
 	grade.Total()
-	if grade.Equal(old) {
+	grade.Reports = feedback.Version
+	_, noReport := os.Stat(filepath.Join(dir, report.HTMLFile))
+	if grade.Equal(old) && (noReport == nil || grade.Score == nil) {
 		return &grade, nil
 	}
 	if was, is := score.Text(old.Score), score.Text(grade.Score); was != is {
 		g.Note("%s: %s of %s points by the current suite (before: %s); nothing was run", escape.Text(old.Submission), wording.OrNone(is), score.Format(grade.Max), wording.OrNone(was))
 	}
-	if err := store.Write(&grade, dir); err != nil {
+	// The reports come first: once the grade is stored, they count as current.
+	if err := feedback.Write(&grade, g.Suite, dir); err != nil {
 		return nil, err
 	}
-	return &grade, feedback.Write(&grade, g.Suite, dir)
+	return &grade, store.Write(&grade, dir)
 }
 
 // rescore marks a stored result if the suite has changed in what its runs depend on, and scores it by the current

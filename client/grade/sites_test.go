@@ -236,7 +236,7 @@ func bareSuite() *Suite {
 }
 
 // No score lands in the row of a student whom the files tell apart, and every row that shares an id with the
-// download is filled, in whatever parts the class is graded.
+// download is filled, in whatever parts the class is graded. The reports go the same way.
 func TestScoresReachTheirStudents(t *testing.T) {
 	seeds := uint64(8)
 	if n, err := strconv.ParseUint(os.Getenv("SITE_SEEDS"), 10, 64); err == nil {
@@ -309,16 +309,18 @@ func (site site) check(t *testing.T, r *rand.Rand, language int) {
 	if err != nil || !slices.Equal(got[0], header) || len(c.Others) != submissions {
 		t.Fatalf("%d submissions, want %d; header %q; %v", len(c.Others), submissions, got[0], err)
 	}
+	scores := map[*student]int{}
 	for i, s := range enrolled {
 		at := len(got) - len(enrolled) + i
 		want := slices.Clone(export[at])
-		if score := site.scoreOf(s, enrolled, teams); score > 0 {
-			want[column] = strconv.Itoa(score)
+		if scores[s] = site.scoreOf(s, enrolled, teams); scores[s] > 0 {
+			want[column] = strconv.Itoa(scores[s])
 		}
 		if !slices.Equal(got[at], want) {
 			t.Errorf("%q, want %q", got[at], want)
 		}
 	}
+	site.checkReports(t, c, files, students, scores)
 	if t.Failed() {
 		t.Logf("%q\n%s", slices.Sorted(maps.Keys(files)), testenv.ReadFile(t, o.Dir, MatchesFile))
 	}

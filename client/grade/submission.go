@@ -43,6 +43,7 @@ func (g *grader) newGrade(name string, old *Grade) *Grade {
 	grade := &Grade{
 		Schema: score.Schema, Submission: name, Pseudonym: store.Pseudonym(g.secret, name), Suite: g.Suite.Name, Factor: score.Tidy(g.factor), Started: g.started.UTC(),
 		Override: g.Suite.Override(name), Adjustments: g.Suite.Adjustments[name], Fetched: g.Fetch,
+		Reports: feedback.Version,
 	}
 	for i := range g.Suite.Sections {
 		sec := &g.Suite.Sections[i]

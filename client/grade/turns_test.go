@@ -10,6 +10,7 @@ import (
 	"paxbank/client/internal/grading/fixture"
 	"paxbank/client/internal/load"
 	"paxbank/client/sandbox"
+	"paxbank/internal/testenv"
 )
 
 func TestConsolesAreGradedSideBySide(t *testing.T) {
@@ -17,7 +18,7 @@ func TestConsolesAreGradedSideBySide(t *testing.T) {
 	fixture.Write(t, k.dir, fixture.Files{"a.csv": "1,\"(5, 6, 2)\",\"[n1, n2, n3]\"\n2,\"(7, 8, 3)\",\"[n1, n2, n3]\"\n"})
 	o := k.options()
 	if o.Sandbox == sandbox.None || !load.Measurable() {
-		t.Skip("submissions cannot run side by side here")
+		testenv.Unsupported(t, "submissions cannot run side by side here")
 	}
 	var together atomic.Bool
 	o.Jobs, o.MoreJobs, o.Overlap, o.Machine.CPUs = 1, true, true, 1

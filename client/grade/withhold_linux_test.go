@@ -19,7 +19,7 @@ import (
 func courseInPath(t *testing.T) *class {
 	k := newClass(t, "")
 	if k.dir, _ = filepath.EvalSymlinks(k.dir); (&sandbox.Policy{Mode: sandbox.Required}).Check(true) != nil {
-		t.Skip("there is no bubblewrap")
+		testenv.Unsupported(t, "bubblewrap cannot make a sandbox here")
 	}
 	fixture.Write(t, k.dir, fixture.Files{
 		"suite.yaml": oneNode + "provide: {server: bin/renamed}\ntools: [tools]\nsections: [{testset: a.csv}]\n", "a.csv": "1,\"(1, 2, 3)\",\n",

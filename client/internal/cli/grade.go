@@ -25,8 +25,8 @@ type gradeCommand struct {
 	Suite         string            `required:"" placeholder:"SUITE.yaml" help:"Suite file (docs/suites.md)."`
 	Check         bool              `help:"Only check the suite, and whether this machine has enough memory and is fast enough."`
 	Bulk          string            `enum:"auto,yes,no" default:"auto" help:"Whether an archive holds a whole class: yes, no, or auto (decide by its content)."`
-	Fetch         bool              `help:"Download the dependencies that Go, npm, Python, Maven, Gradle and Cargo projects declare. Builds and runs stay offline (docs/dependencies.md)."`
-	FetchOnly     bool              `help:"Download the dependencies and grade nothing, for machines that grade without a network."`
+	Fetch         bool              `help:"Let builds download from this machine's package registries. Nodes and consoles stay offline (docs/dependencies.md)."`
+	FetchOnly     bool              `help:"Build for the sake of the downloads and grade nothing, for machines that grade without a network."`
 	Dependencies  string            `placeholder:"DIR" help:"Directory of the downloaded dependencies (default: .dependencies in the results)."`
 	Jobs          *int              `placeholder:"N" help:"Number of submissions to grade in parallel. Default: one for every four CPUs, at least one, and more while submissions with a console leave the processors free."`
 	NoOverlap     bool              `help:"Run the sets of a console one after the other, and start no more submissions than --jobs (docs/consoles.md)."`
@@ -219,7 +219,7 @@ func nothingGraded(dir string) error {
 
 // print prints the class. err is the error of grading it.
 func (c *gradeCommand) print(d *cli, class *grade.Class, err error) (int, error) {
-	err = errors.Join(err, class.Print(d.stdout), class.PrintRoster(d.stdout))
+	err = errors.Join(err, class.Print(d.stdout), class.PrintRoster(d.stdout), class.PrintReports(d.stdout))
 	if class.Spent {
 		d.note("the budget of %s is used up: run the same command again to continue", c.Budget)
 	}

@@ -1,7 +1,6 @@
 package identity
 
 import (
-	"path"
 	"regexp"
 	"strconv"
 	"strings"
@@ -121,16 +120,43 @@ func serial(digits string) int64 {
 	return n
 }
 
-var repetition = regexp.MustCompile(`^(.+)-[1-9]\d?$`)
+// Canvas renames a file if the student has ever uploaded one of that name. It adds a number or, from the ninth time on,
+// a UUID. That stands before all extensions, or in its older versions before the last.
+const uuid = `[0-9a-f]{8}(?:-[0-9a-f]{4}){3}-[0-9a-f]{12}`
 
-// Unnumbered returns start.sh for start-1.sh, and any other name unchanged. Canvas adds such a number if the
-// student has ever uploaded a file of that name.
+var (
+	repetition = regexp.MustCompile(`^(.+?)-(` + uuid + `|[1-9]\d?)((?:\.[A-Za-z][A-Za-z0-9]*)*\.[A-Za-z0-9]*)?$`)
+	hasUUID    = regexp.MustCompile(`-` + uuid)
+)
+
+// Renamed returns the parts of a name around what Canvas has added: start and .sh for start-1.sh. ok is false for
+// any other name.
+func Renamed(file string) (stem, extension string, ok bool) {
+	m := repetition.FindStringSubmatch(file)
+	switch {
+	case m == nil:
+		return "", "", false
+	case m[1] == m[3]: // a name such as .env is its own extension
+		return m[1], "", true
+	}
+	return m[1], m[3], true
+}
+
+// Unnumbered returns start.sh for start-1.sh, and any name that Canvas has not changed as it is.
 func Unnumbered(file string) string {
-	extension := path.Ext(file)
-	if m := repetition.FindStringSubmatch(strings.TrimSuffix(file, extension)); m != nil {
-		return m[1] + extension
+	if stem, extension, ok := Renamed(file); ok {
+		return stem + extension
 	}
 	return file
+}
+
+// HasUUID reports whether a name has what no student would write.
+func HasUUID(file string) bool { return hasUUID.MatchString(file) }
+
+// CanvasUpload returns the key of the submission that a name of Canvas's form belongs to, and the id of that file.
+func CanvasUpload(name string) (key string, upload int64) {
+	r, _ := canvas(name)
+	return r.Key, r.Upload
 }
 
 // SameUpload reports whether two names of Canvas's form are versions of one file.

@@ -155,7 +155,7 @@ func (s Submission) restoreNumbered(names []string, limit int64) (notes []string
 	}
 	for original, all := range versions {
 		slices.SortStableFunc(all, func(a, b int) int { return cmp.Compare(s.Parts[b].reading.Upload, s.Parts[a].reading.Upload) })
-		if usesNumber(text, original, names, all) || isSeries(text, original, names, all) {
+		if usesNumber(text, names, all) || isSeries(text, original, names, all) {
 			continue
 		}
 		latest := names[all[0]]
@@ -164,7 +164,7 @@ func (s Submission) restoreNumbered(names []string, limit int64) (notes []string
 			names[i] = ""
 		}
 		if names[all[0]] = original; latest != original {
-			notes = append(notes, fmt.Sprintf("%s is read as %s, since Canvas numbers a file that is uploaded again", latest, original))
+			notes = append(notes, fmt.Sprintf("%s is read as %s, since Canvas renames a file that is uploaded again", latest, original))
 		}
 	}
 	slices.Sort(notes)
@@ -172,17 +172,21 @@ func (s Submission) restoreNumbered(names []string, limit int64) (notes []string
 }
 
 // usesNumber reports whether a text has one of the numbered names, or makes such a name, as in node-$i.conf.
-func usesNumber(text, original string, names []string, versions []int) bool {
-	extension := path.Ext(original)
-	stem := regexp.QuoteMeta(strings.ToValidUTF8(strings.TrimSuffix(original, extension), "?"))
-	isNamed := func(i int) bool { return names[i] != original && strings.Contains(text, names[i]) }
-	return slices.ContainsFunc(versions, isNamed) || regexp.MustCompile(`(^|[^\w-])`+stem+`-[%${*?\["'`+"`]").MatchString(text)
+func usesNumber(text string, names []string, versions []int) bool {
+	return slices.ContainsFunc(versions, func(i int) bool {
+		stem, _, renamed := identity.Renamed(names[i])
+		if !renamed || identity.HasUUID(names[i]) {
+			return false
+		}
+		made := regexp.MustCompile(`(^|[^\w-])` + regexp.QuoteMeta(strings.ToValidUTF8(stem, "?")) + `-[%${*?\["'` + "`]")
+		return strings.Contains(text, names[i]) || made.MatchString(text)
+	})
 }
 
 // isSeries reports whether several files such as part-1.py and part-2.py exist, and nothing knows a part.py.
 func isSeries(text, original string, names []string, versions []int) bool {
-	hasOriginal := slices.ContainsFunc(versions, func(i int) bool { return names[i] == original })
-	return len(versions) > 1 && !hasOriginal && !strings.Contains(text, original)
+	repeated := slices.ContainsFunc(versions, func(i int) bool { return names[i] == original || identity.HasUUID(names[i]) })
+	return len(versions) > 1 && !repeated && !strings.Contains(text, original)
 }
 
 // text returns the beginnings of the submission's files, without documents.

@@ -33,6 +33,9 @@ func (r *Roster) findColumn(o Options) error {
 	if found == nil {
 		found = r.translatedPointsGrade(name)
 	}
+	if found == nil && o.Default && r.has(participant) {
+		found = r.worksheetGrade()
+	}
 	switch {
 	case len(found) > 1:
 		return fmt.Errorf("has several columns named %q: give the whole heading, such as %q", o.Column, r.rows[r.header][found[0]])
@@ -47,6 +50,25 @@ func (r *Roster) findColumn(o Options) error {
 	r.Column = r.rows[r.header][r.score]
 	return nil
 }
+
+// worksheetGrade finds the only column from which Moodle reads the scores of its worksheet. In another language, it
+// is the one that has nothing but scores and stands before the maximum.
+func (r *Roster) worksheetGrade() []int {
+	if found := r.columns(func(text string) bool { return heading(text) == "grade" }); found != nil {
+		return found
+	}
+	isPoints := func(text string) bool { _, ok := points(text); return ok }
+	for column := len(r.roles) - 2; column > 0; column-- {
+		hasScores := r.roles[column] == unknown && (r.variety(column) == 0 || r.all(column, isPoints))
+		if hasScores && r.variety(column+1) == 1 && r.all(column+1, isPoints) {
+			return []int{column}
+		}
+	}
+	return nil
+}
+
+// Unread reports that the scores are in a column that the site will not read.
+func (r *Roster) Unread() bool { return r.Added && r.has(participant) }
 
 // extends reports whether a heading is a name with what a site adds to it.
 func (r *Roster) extends(text, name string) bool {
@@ -132,15 +154,30 @@ func (r *Roster) MaxDiffers(suite float64) bool {
 	return ok && stated != suite
 }
 
-// decimalComma reports whether the export writes 7,5. Without such numbers, a semicolon as delimiter says so.
+// thousands matches a number whose separator may as well group its digits.
+var thousands = regexp.MustCompile(`[.,]\d{3}$`)
+
+// decimalComma reports whether the export writes 7,5: in the column of the scores, or else in those of other
+// assignments. Without such numbers, a semicolon as delimiter says so.
 func (r *Roster) decimalComma() bool {
-	cells := []string{r.Max}
+	own, others := []string{r.Max}, []string(nil)
 	for _, row := range r.body() {
-		cells = append(cells, row[r.score])
+		own = append(own, r.scoreIn(row[r.score]))
+		for column, text := range row {
+			if r.roles[column] == unknown && column != r.key && !thousands.MatchString(text) {
+				others = append(others, text)
+			}
+		}
 	}
-	for _, text := range cells {
-		if _, ok := points(text); ok && strings.ContainsAny(text, ".,") {
-			return strings.Contains(text, ",")
+	for _, cells := range [][]string{own, others} {
+		commas, dots := 0, 0
+		for _, text := range cells {
+			if _, ok := points(text); ok {
+				commas, dots = commas+strings.Count(text, ","), dots+strings.Count(text, ".")
+			}
+		}
+		if commas != dots {
+			return commas > dots
 		}
 	}
 	return r.delimiter == ';'

@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"fmt"
 	"maps"
-	"regexp"
 	"slices"
 	"strings"
 
@@ -19,7 +18,8 @@ type Submission struct {
 	Inferred bool
 	Score    string // "" if it has none
 
-	absent []string // members without a row
+	absent    []string // members without a row
+	automatic []link   // what its files say, before staff have decided
 }
 
 // Attempts says which of a student's attempts counts.
@@ -61,6 +61,55 @@ type Match struct {
 	Late         bool
 	// Doubt: the row is filled, but a person should read the reason.
 	Doubt bool
+
+	// Account is what a file for the student is named after. Participant is their number in Moodle's worksheet, if
+	// the assignment is not one for groups.
+	Account, Participant string
+	// Reachable: a site that gets a file with the ids of the submission gives it to this student, and to nobody for
+	// whom another score counts.
+	Reachable bool
+}
+
+// Scored reports whether the row has got the score of the submission.
+func (m *Match) Scored() bool { return m.Status == Filled || m.Status == Replaced }
+
+// reaches reports whether the ids in the download lead to the row of a link that counts, and to no other.
+func (m *matcher) reaches(l *link, counted map[int]*link) bool {
+	if l.automatic == nil { // only staff know whose it is
+		idsAreRows := l.Identity.Site == identity.Canvas && m.has(canvasUser) || l.Identity.Site == identity.Moodle && m.individual
+		return !idsAreRows
+	}
+	leadsHere := false
+	for _, own := range l.automatic {
+		getsIt := counted[own.row] != nil && counted[own.row].Submission == l.Submission
+		if own.strength > proposed && !getsIt {
+			return false
+		}
+		leadsHere = leadsHere || own.row == l.row
+	}
+	return leadsHere
+}
+
+// accountOf returns the account of a row, or else the next best text that names it.
+func (m *matcher) accountOf(row int) string {
+	for _, is := range []role{account, email, studentID} {
+		if column := slices.Index(m.roles, is); column >= 0 && m.rows[row][column] != "" {
+			return strings.TrimPrefix(m.rows[row][column], "#")
+		}
+	}
+	return m.designation(row)
+}
+
+// participantOf returns the number by which Moodle takes feedback for a row, or "". For groups it takes theirs.
+func (m *matcher) participantOf(row int) string {
+	column := slices.Index(m.roles, participant)
+	if column < 0 || !m.individual || m.has(group) {
+		return ""
+	}
+	if parts := participantCell.FindStringSubmatch(m.rows[row][column]); parts != nil {
+		return parts[2]
+	}
+	return ""
 }
 
 // Fill writes the scores, and returns a match for every row and every submission. confirmations are the rows that
@@ -89,6 +138,7 @@ func (r *Roster) Fill(submissions []Submission, attempts Attempts, confirmations
 		}
 		if l := counted[row]; l != nil {
 			match := of(l, r.write(row, l.Score, comma, status))
+			match.Account, match.Participant, match.Reachable = m.accountOf(row), m.participantOf(row), m.reaches(l, counted)
 			match.Doubt = strings.HasSuffix(l.reason, otherName)
 			matches = append(matches, match)
 		} else if byRow[row] == nil {
@@ -112,11 +162,11 @@ func (m *matcher) linkAll(confirmations map[string][]string) (byRow map[int][]li
 	found, byOwner := map[string][]link{}, map[string][]link{}
 	for _, s := range m.class {
 		found[s.Name] = m.match(s)
+		s.automatic = found[s.Name]
 		texts, decided := confirmations[s.Name]
 		if !decided {
 			continue
 		}
-		automatic := found[s.Name]
 		found[s.Name], s.absent = nil, nil
 		for _, text := range texts {
 			rows := m.named(text)
@@ -125,7 +175,7 @@ func (m *matcher) linkAll(confirmations map[string][]string) (byRow map[int][]li
 				continue
 			}
 			how := confirmed
-			if slices.ContainsFunc(automatic, func(l link) bool { return l.row == rows[0] && l.strength > proposed }) {
+			if slices.ContainsFunc(s.automatic, func(l link) bool { return l.row == rows[0] && l.strength > proposed }) {
 				how = chosen
 			}
 			found[s.Name] = append(found[s.Name], links(s, rows, how, "confirmed by staff")...)
@@ -240,50 +290,4 @@ func chooseAttempt(all []link, rivals []int, attempts Attempts) (winner int, why
 		}
 	}
 	return -1, "the student has several attempts, and their order is not known"
-}
-
-// noGrade matches what sites write into a cell that waits for its score.
-var noGrade = regexp.MustCompile(`(?i)^(-?|needs (grading|marking)|in progress)$`)
-
-// statusText returns Blackboard's "Needs Grading" in another language: a text that it has for most students who have
-// handed in. Otherwise it returns "".
-func (r *Roster) statusText(counted map[int]*link) string {
-	if r.site != identity.Blackboard || strings.Contains(r.Column, "[Total Pts") {
-		return ""
-	}
-	counts := map[string]int{}
-	for _, row := range r.students {
-		if text := r.rows[row][r.score]; counted[row] != nil {
-			counts[text]++
-		}
-	}
-	for text, n := range counts {
-		_, isScore := points(text)
-		isCommon := n > 1 && 2*n > len(counted)
-		if isCommon && !isScore && len(text) > len("N/A") {
-			return text
-		}
-	}
-	return ""
-}
-
-// write fills a cell, unless it has a mark such as EX.
-func (r *Roster) write(row int, score string, comma bool, status string) Status {
-	before := r.rows[row][r.score]
-	old, hadScore := points(before)
-	words, _, _ := strings.Cut(before, "(") // Blackboard adds the score of an earlier attempt
-	isEmpty := noGrade.MatchString(strings.TrimSpace(words)) && (words != "" || before == "")
-	switch {
-	case !hadScore && !isEmpty && before != status:
-		return Marked
-	case score == "":
-		return NoScore
-	}
-	if r.rows[row][r.score] = score; comma {
-		r.rows[row][r.score] = strings.Replace(score, ".", ",", 1)
-	}
-	if fresh, _ := points(score); hadScore && old == fresh || isEmpty && words == before {
-		return Filled
-	}
-	return Replaced
 }

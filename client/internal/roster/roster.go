@@ -1,7 +1,8 @@
 // Package roster fills scores into a table that a course site has exported, so that it can be uploaded again.
 // It fills a row only where the match is certain, and proposes the rest to staff. The package does no I/O.
 //
-//	roster.go    reading and writing the table
+//	roster.go    reading the table
+//	write.go     writing it again, whole or for the upload
 //	layout.go    which site it is from, and what its columns are
 //	column.go    the column of the scores, and its maximum
 //	text.go      when two ids or names are the same
@@ -9,13 +10,13 @@
 //	match.go     the rows of a course site's submission
 //	plain.go     the rows of a submission that has only a name
 //	fill.go      choosing among attempts, filling cells, and the reasons
+//	cell.go      what a cell of the scores says
+//	unlisted.go  whose scores they are in a class without a roster
 package roster
 
 import (
 	"bytes"
-	"encoding/csv"
 	"fmt"
-	"io"
 	"slices"
 	"strings"
 	"unicode/utf8"
@@ -38,6 +39,8 @@ type Options struct {
 	Key    string // has what the submissions are named after
 	Column string // for the scores; it is added if it does not exist
 	Max    string // points of the suite
+	// Default: nobody has chosen Column, so the only column that a site reads comes first.
+	Default bool
 }
 
 // Roster is a table with a row for each student.
@@ -51,9 +54,10 @@ type Roster struct {
 	Max string
 
 	rows     [][]string
-	lines    []int // of the rows, in the file
-	header   int   // row; those above are titles
-	students []int // rows
+	lines    []int            // of the rows, in the file
+	blanks   map[int][]string // the empty rows of the file, by the row that follows them
+	header   int              // row; those above are titles
+	students []int            // rows
 	site     identity.Site
 	roles    []role // by column
 	// key is -1 if the roster has no key column. keyNamed: the user has chosen it.
@@ -115,7 +119,8 @@ func read(name string, data []byte, key string) (*Roster, error) {
 		}
 		r.rows, r.lines, width = append(r.rows, texts), append(r.lines, row[0].Line), max(width, len(row))
 	}
-	if width*len(r.rows) > maxCells {
+	r.blanks = r.blankRows(data)
+	if width*(len(r.rows)+countAll(r.blanks)) > maxCells {
 		return nil, fmt.Errorf("%s has more than %d cells", name, maxCells)
 	}
 	isTable := func(row []table.Cell) bool { return len(row) == width && (width == 1 || row[1].Text != "") }
@@ -159,16 +164,4 @@ func (r *Roster) all(column int, is func(string) bool) bool {
 		some = some || row[column] != ""
 	}
 	return some
-}
-
-// Write writes the roster in UTF-8, with the delimiter and line endings that it had.
-func (r *Roster) Write(w io.Writer) error {
-	if r.bom {
-		if _, err := io.WriteString(w, "\ufeff"); err != nil {
-			return err
-		}
-	}
-	out := csv.NewWriter(w)
-	out.Comma, out.UseCRLF = rune(r.delimiter), r.crlf
-	return out.WriteAll(r.rows)
 }

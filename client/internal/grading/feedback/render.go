@@ -22,6 +22,9 @@ import (
 // StaffFile is the full report, including hidden sections.
 const StaffFile = "staff.html"
 
+// Version changes when reports that were written before must not reach students any more.
+const Version = 1
+
 // Write writes the grade in the other formats, next to grade.json, with the tables of the
 // stored runs. report.html, report.md and junit.xml may be given to students, so they contain
 // only visible sections. Gradescope handles visibility itself and gets all sections.

@@ -44,7 +44,7 @@ func (s Suite) formerChanges(g *score.Grade, r *score.SectionResult, sec *suite.
 	}
 	f := s.Of(sec, g.Content, source.Commands{Build: g.Build.Command, Node: s.suite.Node, Console: r.Console})
 	if f.BuildKey() != g.Build.Key {
-		return []string{"provide, env or limits"}
+		return []string{"`provide`, `env` or `limits`"}
 	}
 	if len(r.Runs) == 0 || r.Key == formerKey(sec, &f) {
 		return nil

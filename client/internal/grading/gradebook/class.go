@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"paxbank/client/check"
+	"paxbank/client/internal/grading/delivery"
 	"paxbank/client/internal/grading/score"
 	"paxbank/client/internal/grading/suite"
 	"paxbank/client/internal/identity"
@@ -23,6 +24,8 @@ type Class struct {
 	Roster *Roster // nil if the class has none
 	// Elsewhere are the identities of the whole class, if this is a shard.
 	Elsewhere map[string]identity.Identity
+
+	reports *delivery.Plan // nil until the archive is written
 }
 
 // All returns the grades of the whole class by name.
@@ -30,6 +33,14 @@ func (c *Class) All() []*score.Grade {
 	all := slices.Concat(c.Grades, c.Others)
 	slices.SortFunc(all, func(a, b *score.Grade) int { return cmp.Compare(a.Submission, b.Submission) })
 	return all
+}
+
+func (c *Class) byName() map[string]*score.Grade {
+	grades := map[string]*score.Grade{}
+	for _, g := range c.All() {
+		grades[g.Submission] = g
+	}
+	return grades
 }
 
 // shown returns the grades that the caller asked for: all, if no submission was named.

@@ -26,6 +26,7 @@ const (
 	WorkbookFile    = "gradebook.xlsx"
 	ClassPageFile   = "class.html"
 	LeaderboardFile = "leaderboard.csv"
+	ReportsFile     = "reports.zip"
 )
 
 // Write replaces the files of the class.
@@ -44,7 +45,9 @@ func (c *Class) Write() error {
 }
 
 // Finish writes all files of the class, also those that only matter once the grading is over.
-func (c *Class) Finish() error { return errors.Join(c.Write(), c.writeWorkbook(), c.propose()) }
+func (c *Class) Finish() error {
+	return errors.Join(c.Write(), c.writeWorkbook(), c.propose(), c.WriteReports())
+}
 
 // writeGradebook writes a row for each submission of the class, with a column for each section. A
 // cell is empty if there is no final score, and the note says why. The sections depend on the suite, so the type of the row is created here.
@@ -115,7 +118,7 @@ func machines(g *score.Grade) (list []string) {
 func Note(g *score.Grade) string {
 	marks := g.Marks()
 	if g.Override == nil && g.Changes() != nil {
-		marks = append(marks, "name the submission to grade it again")
+		marks[0] += ": name the submission to grade it again"
 	}
 	return wording.Joined(append(marks, remark(g), outlasted(g), runAgain(g))...)
 }

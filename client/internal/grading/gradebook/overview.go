@@ -55,7 +55,7 @@ func (c *Class) Overview() *overview.Class {
 			}
 			row.Sections, row.NotJudged = append(row.Sections, result), append(row.NotJudged, notJudged(&g.Sections[i])...)
 		}
-		row.Stale, row.Doubts = g.Stale() != "", doubts(g)
+		row.Stale, row.Doubts = g.Score != nil && g.Stale() != "", doubts(g)
 		attention := Attention(g)
 		if unaskedConsole(c.Suite, g) {
 			attention, row.Notices = cmp.Or(attention, ReadsHiddenSets), append(row.Notices, ReadsHiddenSets.Cause)

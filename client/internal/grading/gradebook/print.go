@@ -26,7 +26,7 @@ func (c *Class) Print(w io.Writer) error {
 	var rows [][]string
 	for _, g := range c.shown() {
 		row := []string{escape.Text(g.Submission), string(g.Status), orDash(g.Score)}
-		if g.Stale() != "" {
+		if g.Score != nil && g.Stale() != "" {
 			row[1] = "outdated"
 		}
 		for i := range g.Sections {

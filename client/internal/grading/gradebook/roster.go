@@ -12,6 +12,7 @@ import (
 	"os"
 	"path/filepath"
 	"strconv"
+	"strings"
 
 	"github.com/gocarina/gocsv"
 
@@ -27,6 +28,7 @@ import (
 // Files of a class that has a roster.
 const (
 	RosterFile    = "roster.csv"
+	UploadFile    = "upload.csv"
 	MatchesFile   = "roster-matches.csv"
 	ConfirmedFile = "roster-confirmed.yaml"
 	// rosterStateFile and rosterExportFile let every later grading fill the roster again.
@@ -39,8 +41,9 @@ type Roster struct {
 	Export string `json:"export"` // absolute path
 	Key    string `json:"key"`
 	Column string `json:"column"`
-	// Written is a hash of RosterFile, which shows whether a person has changed it since.
-	Written string `json:"written"`
+	// Written and Uploaded are hashes of RosterFile and UploadFile, which show whether a person has changed them since.
+	Written  string `json:"written"`
+	Uploaded string `json:"upload_written,omitempty"`
 
 	data          []byte // of the export
 	given         bool   // by this command
@@ -63,7 +66,7 @@ func ReadRoster(s *suite.Suite, export, key, column string) (*Roster, error) {
 }
 
 func (r *Roster) parse(s *suite.Suite) (*roster.Roster, error) {
-	return roster.Parse(disk.Shown(r.Export), r.data, roster.Options{Key: r.Key, Column: r.Column, Max: score.Format(s.Max())})
+	return roster.Parse(disk.Shown(r.Export), r.data, roster.Options{Key: r.Key, Column: r.Column, Max: score.Format(s.Max()), Default: r.Column == s.Name})
 }
 
 // OpenRoster takes the roster that was given, or else the one that the class has, if any.
@@ -77,7 +80,7 @@ func (c *Class) OpenRoster(r *Roster, note func(format string, args ...any)) err
 	}
 	switch {
 	case r != nil:
-		r.Written = stored.Written
+		r.Written, r.Uploaded = stored.Written, stored.Uploaded
 		if err := disk.Replace(filepath.Join(c.Dir, rosterExportFile), 0o600, disk.Writing(r.data)); err != nil {
 			return err
 		}
@@ -104,20 +107,26 @@ func (c *Class) WriteRoster() (err error) {
 		return nil
 	}
 	if r.filled, err = r.parse(c.Suite); err != nil {
-		return errors.Join(err, os.RemoveAll(filepath.Join(c.Dir, RosterFile)))
+		return errors.Join(err, os.RemoveAll(filepath.Join(c.Dir, RosterFile)), os.RemoveAll(filepath.Join(c.Dir, UploadFile)))
 	}
 	r.matches = r.filled.Fill(c.forRoster(), roster.Attempts(c.Suite.Attempts), r.confirmations)
-	var filled bytes.Buffer
-	if err := errors.Join(r.filled.Write(&filled), r.keepEdits(c.Dir, filled.Bytes())); err != nil {
-		return err
-	}
-	if err := disk.Replace(filepath.Join(c.Dir, RosterFile), 0o600, disk.Writing(filled.Bytes())); err != nil {
-		return err
-	}
-	r.Written = store.Hash(filled.Bytes())
-	return errors.Join(
+	c.markStale(r.matches)
+	err = errors.Join(
+		r.replace(filepath.Join(c.Dir, RosterFile), &r.Written, r.filled.Write),
+		r.replace(filepath.Join(c.Dir, UploadFile), &r.Uploaded, r.filled.WriteUpload))
+	return errors.Join(err,
 		disk.Replace(filepath.Join(c.Dir, rosterStateFile), 0o600, func(w io.Writer) error { return json.NewEncoder(w).Encode(r) }),
 		disk.Replace(filepath.Join(c.Dir, MatchesFile), 0o600, r.writeMatches))
+}
+
+// markStale adds to the reason of each match why its score may be out of date.
+func (c *Class) markStale(matches []roster.Match) {
+	grades := c.byName()
+	for i := range matches {
+		if g := grades[matches[i].Submission]; g != nil {
+			matches[i].Reason = wording.Joined(matches[i].Reason, g.Stale())
+		}
+	}
 }
 
 // forRoster returns the whole class. A shard adds the submissions of the others without scores, since one of them
@@ -136,19 +145,35 @@ func (c *Class) forRoster() (all []roster.Submission) {
 	return all
 }
 
-// keepEdits moves the roster aside if a person has changed it.
-func (r *Roster) keepEdits(dir string, next []byte) error {
-	path := filepath.Join(dir, RosterFile)
-	data, err := os.ReadFile(path)
-	if err != nil || r.Written == "" || store.Hash(data) == r.Written || bytes.Equal(data, next) {
-		return nil
+// replace writes a table, and its hash to written. A version that a person has changed is moved aside first.
+func (r *Roster) replace(path string, written *string, write func(io.Writer) error) error {
+	var next bytes.Buffer
+	if err := write(&next); err != nil {
+		return err
 	}
+	old, err := os.ReadFile(path)
+	edited := err == nil && *written != "" && store.Hash(old) != *written && !bytes.Equal(old, next.Bytes())
+	if edited {
+		if err := r.moveAside(path); err != nil {
+			return err
+		}
+	}
+	if err := disk.Replace(path, 0o600, disk.Writing(next.Bytes())); err != nil {
+		return err
+	}
+	*written = store.Hash(next.Bytes())
+	return nil
+}
+
+func (r *Roster) moveAside(path string) error {
 	for n := 1; ; n++ {
-		name := fmt.Sprintf("roster.%d.csv", n)
-		if _, err := os.Lstat(filepath.Join(dir, name)); errors.Is(err, fs.ErrNotExist) {
-			r.notes = append(r.notes, fmt.Sprintf("%s was changed by hand; that version is kept as %s", RosterFile, name))
-			return os.Rename(path, filepath.Join(dir, name))
-		} else if err != nil {
+		aside := fmt.Sprintf("%s.%d.csv", strings.TrimSuffix(path, ".csv"), n)
+		_, err := os.Lstat(aside)
+		if errors.Is(err, fs.ErrNotExist) {
+			r.notes = append(r.notes, fmt.Sprintf("%s was changed by hand; that version is kept as %s", filepath.Base(path), filepath.Base(aside)))
+			return os.Rename(path, aside)
+		}
+		if err != nil {
 			return err
 		}
 	}

@@ -22,12 +22,12 @@ func (c *Class) PrintRoster(w io.Writer) error {
 	}
 	filled := map[string]bool{}
 	for _, m := range r.matches {
-		if m.Status == roster.Filled || m.Status == roster.Replaced {
+		if m.Scored() {
 			filled[m.Submission] = true
 		}
 	}
 	text := fmt.Sprintf("\nRoster with %d of %d submissions: %s\n", len(filled), len(c.All()), disk.Shown(disk.Abs(filepath.Join(c.Dir, RosterFile))))
-	for _, line := range slices.Concat(c.aboutColumn(), r.notes, r.findings()) {
+	for _, line := range slices.Concat(c.aboutColumn(), r.notes, c.outdated(filled), r.findings()) {
 		text += "  " + wording.OneLine(line) + "\n"
 	}
 	text += "Beside it, " + MatchesFile + " has every row with its submission and the reason.\n"
@@ -36,8 +36,19 @@ func (c *Class) PrintRoster(w io.Writer) error {
 	}) {
 		text += "Confirm or correct matches in " + ConfirmedFile + ", and grade again.\n"
 	}
+	text += "Upload this file, which changes no other column:\n  " + disk.Shown(disk.Abs(filepath.Join(c.Dir, UploadFile))) + "\n"
 	_, err := io.WriteString(w, text)
 	return err
+}
+
+// outdated names the scores in the roster that a new grading may change.
+func (c *Class) outdated(filled map[string]bool) (lines []string) {
+	for _, g := range c.All() {
+		if filled[g.Submission] && g.Stale() != "" {
+			lines = append(lines, fmt.Sprintf("outdated: %s (%s)", g.Submission, g.Stale()))
+		}
+	}
+	return lines
 }
 
 func (c *Class) aboutColumn() []string {
@@ -45,6 +56,9 @@ func (c *Class) aboutColumn() []string {
 	lines := []string{fmt.Sprintf("the scores are in the column %q", table.Column)}
 	if table.Added {
 		lines[0] = fmt.Sprintf("added the column %q (--roster-column names an existing one)", table.Column)
+	}
+	if table.Unread() {
+		lines = append(lines, "warning: Moodle reads no added column; give the heading of its grades with --roster-column")
 	}
 	for _, similar := range table.Similar {
 		lines = append(lines, fmt.Sprintf("the column %q is left as it was", similar))

@@ -74,6 +74,8 @@ type Grade struct {
 	OverrideFor *string `json:"override_content,omitempty"`
 	// Adjustments are the points that staff have added or taken. Score includes them.
 	Adjustments []Adjustment `json:"adjustments,omitempty"`
+	// Reports is the version of the reports beside this file. Older ones are written again.
+	Reports int `json:"reports,omitempty"`
 	// Fetched: it was graded with --fetch.
 	Fetched bool `json:"fetched,omitempty"`
 }

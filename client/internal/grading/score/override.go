@@ -68,17 +68,17 @@ func (g *Grade) OverrideOutlived() bool {
 	return g.Override != nil && g.OverrideFor != nil && *g.OverrideFor != g.Content
 }
 
-// Marks returns what has to stand beside the total wherever it shows: what staff have decided, and whether it is
-// from other files or rules than today's. They name no section, since a section may be hidden.
+// Marks returns what has to stand beside the total wherever it shows: whether it is from other files or rules than
+// today's, and what staff have decided. They name no section, since a section may be hidden.
 func (g *Grade) Marks() (marks []string) {
+	if doubt := g.Stale(); doubt != "" {
+		marks = append(marks, doubt)
+	}
 	if g.Override != nil {
 		marks = append(marks, g.Override.String())
 	}
 	for _, a := range g.Adjustments {
 		marks = append(marks, a.String())
-	}
-	if doubt := g.Stale(); doubt != "" {
-		marks = append(marks, doubt)
 	}
 	return marks
 }
@@ -91,6 +91,11 @@ func (g *Grade) Stale() string {
 	changes := g.Changes()
 	if g.Override != nil || changes == nil {
 		return ""
+	}
+	for i, name := range changes {
+		if isField := !strings.Contains(name, " "); isField {
+			changes[i] = "`" + name + "`"
+		}
 	}
 	return "graded before a change of " + strings.Join(changes, ", ")
 }

@@ -3,6 +3,7 @@ package suite
 import (
 	"fmt"
 	"path/filepath"
+	"reflect"
 	"strings"
 	"testing"
 	"time"
@@ -235,14 +236,28 @@ func TestExample(t *testing.T) {
 
 func TestBadOverrides(t *testing.T) {
 	for text, want := range (fixture.Files{
-		"ann: {score: 5}":             "f:1: ann needs a score and a reason",
-		"ann: {score: 85, reason: x}": "more than the 10 points",
-		"ann: {score: -1, reason: x}": "must be a number of points",
-		"- ann":                       "a mapping such as",
+		"ann: {score: 5}":                                     "f:1: ann needs a score and a reason",
+		"ann: {score: 85, reason: x}":                         "more than the 10 points",
+		"ann: {score: -1, reason: x}":                         "must be a number of points",
+		"ann: {add: -2}":                                      "and a reason",
+		"ann: {add: 10%, reason: x}":                          "such as 2 or -1.5",
+		"ann: {add: NaN, reason: x}":                          "such as 2 or -1.5",
+		"ann: {add: 1, score: 2, reason: x}":                  "give each its reason",
+		"ann: []":                                             "must be",
+		"ann: [{score: 1, reason: x}, {score: 2, reason: y}]": "two scores",
+		"- ann": "a mapping such as",
 		"ann: {score: 1, reason: x}\nann: {score: 2, reason: y}": "f:2:",
 	}) {
 		if _, _, err := parseOverrides("f", []byte(text), 10); err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("%s: %v, want %s", text, err, want)
 		}
+	}
+}
+
+func TestPointsAddedAndTaken(t *testing.T) {
+	scores, added, err := parseOverrides("f", []byte("ann: {add: +12, reason: extra}\nbob: [{score: 8, reason: read}, {add: -1.5, reason: late}]"), 10)
+	want := map[string][]score.Adjustment{"ann": {{Points: 12, Reason: "extra"}}, "bob": {{Points: -1.5, Reason: "late"}}}
+	if err != nil || !reflect.DeepEqual(added, want) || len(scores) != 1 || scores["bob"].Score != 8 {
+		t.Errorf("%v, %v, %v", scores, added, err)
 	}
 }

@@ -1,0 +1,58 @@
+package roster
+
+import (
+	"cmp"
+	"errors"
+	"strings"
+	"testing"
+)
+
+func TestWhatIsWritten(t *testing.T) {
+	for name, c := range map[string]struct{ export, column, whole, upload string }{
+		"Canvas keeps its columns up to Section": {
+			export: "Student,ID,SIS Login ID,Section,Notes,Lab 2 (7),Lab 3 (8),Final Score\nPoints Possible,,,,,5,10,(read only)\nAnn,41,alee,A,x,\"4,50\",,90\n",
+			upload: "Student,ID,SIS Login ID,Section,Lab 3 (8)\nPoints Possible,,,,10\nAnn,41,alee,A,\"7,5\"\n",
+		},
+		"a semicolon with decimal points": {
+			export: "Login;Lab 2\nalee;4.5\n", whole: "Login;Lab 2;Lab 3\nalee;4.5;7.5\n", upload: "Login;Lab 3\nalee;7.5\n",
+		},
+		"empty rows stay": {
+			export: "Lab 3,TYPE\r\n\"\"\r\nDisplay ID,ID,Last Name,grade,late\r\n,,,,\r\nalee,alee,\"Lee\r\n\r\nx\",,no\r\n\r\n", column: "grade",
+			whole:  "Lab 3,TYPE\r\n\"\"\r\nDisplay ID,ID,Last Name,grade,late\r\n,,,,\r\nalee,alee,\"Lee\r\n\r\nx\",7.5,no\r\n\r\n",
+			upload: "Lab 3,TYPE\r\n\"\"\r\nDisplay ID,ID,Last Name,grade\r\n,,,\r\nalee,alee,\"Lee\r\n\r\nx\",7.5\r\n\r\n",
+		},
+		"Brightspace keeps its last column": {
+			export: "Username,Lab 2 Points Grade <Numeric MaxPoints:5>,Lab 3 Points Grade <Numeric MaxPoints:9>,End-of-Line Indicator\n#alee,4,,#\n",
+			upload: "Username,Lab 3 Points Grade <Numeric MaxPoints:9>,End-of-Line Indicator\n#alee,7.5,#\n",
+		},
+		"Moodle's worksheet stays whole": {
+			export: "Identifier,Email address,Grade,Last modified (grade)\nParticipant 41,alee@example.edu,,-\n",
+			upload: "Identifier,Email address,Grade,Last modified (grade)\nParticipant 41,alee@example.edu,7.5,-\n",
+		},
+		"the worksheet in another language": {
+			export: "ID,E-Mail,Bewertung,Bestwertung,Zuletzt\nTeilnehmer/in41,alee@example.edu,,\"10,00\",-\n",
+			upload: "ID,E-Mail,Bewertung,Bestwertung,Zuletzt\nTeilnehmer/in41,alee@example.edu,\"7,5\",\"10,00\",-\n",
+		},
+		"a score that is not posted": {
+			export: "Last Name,First Name,Username,Lab 3 [Total Pts: 10 Score] |5\nLee,Ann,alee,\"Bereit(4,00)\"\n",
+			upload: "Last Name,First Name,Username,Lab 3 [Total Pts: 10 Score] |5\nLee,Ann,alee,\"7,5\"\n",
+		},
+		"an exemption with a score": {
+			export: "Last Name,First Name,Username,Lab 3 [Total Pts: 10 Score] |5\nLee,Ann,alee,Exempt(4.00)\n",
+			upload: "Last Name,First Name,Username,Lab 3 [Total Pts: 10 Score] |5\nLee,Ann,alee,Exempt(4.00)\n",
+		},
+	} {
+		r, err := Parse("export.csv", []byte(c.export), Options{Key: DefaultKey, Column: cmp.Or(c.column, "Lab 3"), Default: c.column == ""})
+		if err != nil {
+			t.Fatalf("%s: %v", name, err)
+		}
+		r.Fill([]Submission{{Name: "alee", Score: "7.5"}}, Latest, nil)
+		var whole, upload strings.Builder
+		if err := errors.Join(r.Write(&whole), r.WriteUpload(&upload)); err != nil {
+			t.Fatal(err)
+		}
+		if upload.String() != c.upload || c.whole != "" && whole.String() != c.whole {
+			t.Errorf("%s:\n%q\n%q", name, &whole, &upload)
+		}
+	}
+}
