@@ -124,7 +124,7 @@ func (c *Console) answers(parts []Part, set *testset.Set, t *topology.Topology) 
 			k.from, _ = r.itemOf(m["from"])
 			k.to, _ = r.itemOf(m["to"])
 			k.amount, _ = whole(m["amount"])
-			a.Outcome = outcomeOf(m["outcome"])
+			a.Outcome = taughtOutcome(m)
 		} else if m := s.groups(c.reads); m != nil && s.at.Item == "" {
 			k.from, _ = r.itemOf(m["item"])
 			a.Outcome = outcome.Failed

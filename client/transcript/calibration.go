@@ -132,6 +132,8 @@ type Comparison struct {
 	Fault       *Fault // nil if the description works, even if the bank has some balances wrong
 	// Mistake is what the bank does with each transfer, if that explains all its wrong balances.
 	Mistake string
+	// Unexplained: a balance is neither the initial nor the right one.
+	Unexplained bool
 }
 
 // Compare compares what a description reads of set i with its balances.
@@ -161,6 +163,7 @@ func (c *Calibration) Compare(d *Console, i int, parts []Part) (result Compariso
 			wrong = cmp.Or(wrong, &b)
 		}
 	}
+	result.Unexplained = wrong != nil || stray != nil
 	if stray == nil && c.incomplete(d, want, nodes) == nil {
 		result.Mistake = mistakeOf(set, t, shown.Balances)
 	}

@@ -31,8 +31,7 @@ func (c *Calibration) Probe(d *Console) *Calibration {
 	if a, b := c.spare+1, c.spare+2; free(b) { // the amounts are no other number of the set
 		first.Commands = append(first.Commands, transferOf(t, a, b, t.Balance(a)+13), transferOf(t, b, a, t.Balance(b)+17))
 	}
-	canFail := d.Type == nil && nodeList.MatchString(c.dialect.first) || d.Type[testset.Fail] != nil
-	if len(c.Sets) > 1 && len(t.Clusters[0].Nodes) > 2 && canFail {
+	if len(c.Sets) > 1 && len(t.Clusters[0].Nodes) > 2 && c.canFail(d) {
 		for _, n := range t.Nodes()[1:] {
 			probe.Sets[1].Live = append(probe.Sets[1].Live, n.ID)
 		}

@@ -14,6 +14,10 @@ type listings struct {
 	saysChanged bool                      // the output says that its tables are of this kind
 	tableLast   bool                      // the last balances came from a table, and not from the answer about an item
 	stray       bool                      // a row stood below the heading of another cluster's node
+
+	tableLines map[string][]tableLine // by node
+	rowNodes   []string               // that had balances in the line before
+	lineNode   string                 // the present node after that line
 }
 
 var (
@@ -74,11 +78,17 @@ func (r *reading) addUnchanged(items []int64, start map[int64]int64) {
 	}
 	for node, line := range r.listed {
 		line.Text = "not among the changed items: " + line.Text
+		named, omission := r.leftovers(node, rows[node])
+		form := func() string { return omission }
+		if r.Forms.refutes(form) {
+			continue
+		}
+		r.shown.omissions = append(r.shown.omissions, omission)
 		for _, item := range items {
 			_, shown := r.balances[place{node, item}]
-			if before, changed := start[item]; !shown && r.holds(node, item) && (!changed || before == r.t.Balance(item)) {
+			if before, changed := start[item]; !shown && !named[item] && r.holds(node, item) && (!changed || before == r.t.Balance(item)) {
 				line.Item, line.Balance = item, r.t.Balance(item)
-				r.balances[place{node, item}] = line
+				r.balances[place{node, item}], r.shown.forms[place{node, item}] = line, form
 			}
 		}
 	}

@@ -51,29 +51,49 @@ func (c *Calibration) Rereading(d *Console, parts [][]Part) *Change {
 	if d.nodePart != nil {
 		changes.add("node", "no node", func(d *Console) { d.nodePart = nil })
 	}
-	for _, found := range derivePatterns(d, c.Topology, parts[0], serialBalances(&c.Sets[0], c.Topology)) {
-		balance, err := regexp.Compile("(?m)" + found.balance)
-		node, errNode := regexp.Compile("(?m)" + found.node)
-		switch text := "balance: " + scalar(found.balance); {
-		case err != nil || errNode != nil:
-		case found.node == "":
-			changes.add("balance", text, func(d *Console) { d.balance = balance })
-		default:
-			changes.add("balance", text+", node: "+scalar(found.node), func(d *Console) { d.balance, d.nodePart = balance, node })
+	c.addDerived(changes, parts[0])
+	changes.add("replicas", "replicas: one", func(d *Console) { d.OneReplica = true })
+	return c.bestThatPasses(changes.all, parts)
+}
+
+// Derived returns patterns that follow from where the known balances appear, and under which the output passes the
+// calibration. It returns nil if there are none, or if the description has its own.
+func (c *Calibration) Derived(d *Console, parts [][]Part) *Change {
+	if len(parts) == 0 || d.balance != nil {
+		return nil
+	}
+	changes := &changer{of: d}
+	c.addDerived(changes, parts[0])
+	return c.bestThatPasses(changes.all, parts)
+}
+
+func (c *Calibration) addDerived(changes *changer, parts []Part) {
+	for _, found := range derivePatterns(changes.of, c.Topology, parts, serialBalances(&c.Sets[0], c.Topology)) {
+		var texts []string
+		for _, f := range found.fields("") {
+			texts = append(texts, f.Text)
+		}
+		if reading := found.reading(changes.of); reading != nil {
+			changes.add("balance", strings.Join(texts, ", "), func(d *Console) { *d = *reading })
 		}
 	}
-	changes.add("replicas", "replicas: one", func(d *Console) { d.OneReplica = true })
-	for _, change := range changes.all {
-		passes := true
+}
+
+// bestThatPasses returns the first change that reads the most balances rightly.
+func (c *Calibration) bestThatPasses(changes []Change, parts [][]Part) (best *Change) {
+	most := 0
+	for _, change := range changes {
+		right, passes := 0, true
 		for i := range parts {
 			result := c.Compare(change.Console, i, parts[i])
+			right += result.Right
 			passes = passes && result.Fault == nil && result.Mistake == ""
 		}
-		if passes {
-			return &change
+		if passes && right > most {
+			best, most = &change, right
 		}
 	}
-	return nil
+	return best
 }
 
 // menuEntry matches a choice of a menu.

@@ -78,6 +78,13 @@ type Console struct {
 	// Settle is how long balances must stay the same; 0 is DefaultSettle.
 	Settle time.Duration
 
+	// Listening has the ports that are waited for before the steps of a start.
+	Listening Listening
+	// Forms are those that are known to show balances, or not to.
+	Forms Forms
+	// Unconfirmed: no replay has tested the description, so a run calibrates it before its first set.
+	Unconfirmed bool
+
 	setPart, itemPart, nodePart  *regexp.Regexp // nil: the built-in pattern
 	balance, view                *regexp.Regexp
 	reads, outcomes, performance []*regexp.Regexp
@@ -117,7 +124,7 @@ func ParseConsole(name string, data []byte) (*Console, error) {
 	}
 	r.f = r.Mapping(root, "the console", "build", "start", "prompt", "next", "first_set", "ask", "answers", "deadline", "replicas", "set", "item", "node", "balance", "view",
 		"dir", "env", "setup", "processes", "servers", "port", "open_ports", "testset", "restart", "ready", "load", "type", "read_from",
-		"done", "silence", "on_timeout", "timeout", "settle", "tables", "read", "outcome", "performance")
+		"done", "silence", "on_timeout", "timeout", "settle", "tables", "read", "outcome", "performance", "listening", "forms", "confirmed")
 	r.Text(r.f, "build", &c.Build)
 	r.Text(r.f, "start", &c.Start)
 	c.Prompt = r.pattern("prompt", false)
@@ -132,6 +139,11 @@ func ParseConsole(name string, data []byte) (*Console, error) {
 	r.ask(c)
 	r.answers(c)
 	r.restart(c)
+	r.listening(c)
+	r.forms(c)
+	confirmed := "yes"
+	r.Choice(r.f, "confirmed", &confirmed, "yes", "no")
+	c.Unconfirmed = confirmed == "no"
 	r.duration(r.f, "deadline", &c.Deadline)
 	r.duration(r.f, "ready", &c.Ready)
 	r.duration(r.f, "silence", &c.Silence)
@@ -334,6 +346,20 @@ func (r *consoleReader) answers(c *Console) {
 		if p := r.compile(key.Line, "answers", key.Value, false); p != nil {
 			c.Answers = append(c.Answers, Answer{p, r.typed(value, "answers")})
 		}
+	})
+}
+
+func (r *consoleReader) forms(c *Console) {
+	n := r.f["forms"]
+	if n == nil {
+		return
+	}
+	c.Forms = Forms{}
+	r.Pairs(n, "forms", "a mapping of forms to yes or no", func(key, value *yaml.Node) {
+		if value.Value != "yes" && value.Value != "no" {
+			r.Bad(key.Line, "forms: say yes if %q shows a balance, and no if it does not", key.Value)
+		}
+		c.Forms[key.Value] = value.Value == "yes"
 	})
 }
 

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"regexp"
 	"slices"
+	"strconv"
 	"strings"
 
 	"paxbank/client/check"
@@ -17,8 +18,7 @@ func Learn(r *Recording, run *Run) *Proposal { return Proposals(r, run, "")[0] }
 // Proposals returns the descriptions that can explain a session, at least one, the most likely first.
 // base is a valid description with the fields that the user gave, or "".
 func Proposals(r *Recording, run *Run, base string) []*Proposal {
-	given := (&Proposal{base: base}).with()
-	l := &learner{run: run, base: given.Console, names: given.Console.newReading(run.On[0])}
+	given, l := (&Proposal{base: base}).with(), newLearner(run, base)
 	steps := l.withoutStartup(stepsOf(r, l.base, l.names))
 	if r.Pause > 0 {
 		given = cmp.Or(given.pausedBeforeClient(r.Pause), given)
@@ -61,14 +61,16 @@ func (l *learner) proposals(r *Recording, given *Proposal) []*Proposal {
 		var all []*Proposal
 		for _, way := range l.waysToRun(ask) {
 			p := given.with(way.fields...)
-			if p = p.withScript(l.scriptOf(way, ask, asks)).with(slices.Concat(l.timingFields(way), l.sessionPatterns(r))...); p == nil {
+			if p = p.withScript(l.scriptOf(way, ask, asks)).with(slices.Concat(l.timingFields(way, ask), l.sessionPatterns(r))...); p == nil {
 				continue
 			}
 			if r.LeftFiles && p.Console.TakesTestSet() && !p.Console.RunsInCopy() {
 				p = p.with(guess("restart", "each_set", "the program leaves files, so it runs in a copy"))
 			}
-			p.plausible, p.times = way.plausible, l.timesOf(way)
-			all = append(all, l.bestReading(p, l.partsBySet(way, ask)))
+			p.plausible, p.times = way.plausible, l.timesOf(r, way)
+			parts, end := l.partsBySet(way, ask)
+			p.session = end
+			all = append(all, l.bestReading(p, parts))
 		}
 		slices.SortStableFunc(all, (*Proposal).compare)
 		rounds = append(rounds, all)
@@ -88,6 +90,11 @@ type learner struct {
 	names    *reading
 	commands []step
 	startup  []string // entries of `answers` for what other processes asked at their start
+}
+
+func newLearner(run *Run, base string) *learner {
+	c := (&Proposal{base: base}).with().Console
+	return &learner{run: run, base: c, names: c.newReading(run.On[0])}
 }
 
 // distinct returns the first use of each command.
@@ -228,7 +235,9 @@ func (l *learner) dialogue(ask *step) (fields []Field, commands []*step) {
 			if s.lines[0] == setPlace {
 				typed = setPlace
 			}
-			answers = append(answers, quoted(s.question)+": "+listed(typed))
+			if answer := quoted(s.question) + ": " + listed(typed); !slices.Contains(answers, answer) { // another process may ask the same
+				answers = append(answers, answer)
+			}
 			for i, q := range s.asked {
 				answers = append(answers, quoted(question(q))+": "+listed(s.typed[i+1]))
 			}
@@ -295,16 +304,44 @@ func typedFields(commands []*step) []Field {
 }
 
 // partsBySet returns the answers to ask, by the position of the set that a way puts them in.
-func (l *learner) partsBySet(w way, ask *step) [][]Part {
+func (l *learner) partsBySet(w way, ask *step) ([][]Part, *sessionEnd) {
 	parts, at, servers := make([][]Part, len(l.run.Sets)), points(w.runsFirst, 1)-1, l.readsServers(ask)
-	for i := range l.commands {
-		if s := &l.commands[i]; w.next != nil && !w.typed && s.same(w.next) {
+	var last step
+	var typed []string // the transfers of the present set so far
+	for _, s := range l.commands {
+		s.runsSet = w.next != nil && s.same(w.next)
+		switch {
+		case s.runsSet && w.typed:
+			at, typed = l.setOfTyped(&s, at, typed)
+		case s.runsSet:
 			at++
-		} else if s.same(ask) && at >= 0 && at < len(parts) {
+		case s.same(ask) && at >= 0 && at < len(parts):
 			parts[at] = append(parts[at], s.answer(servers)...)
 		}
+		last = s
 	}
-	return parts
+	return parts, &sessionEnd{run: l.run, last: last, set: min(at, len(parts)-1)}
+}
+
+// setOfTyped returns the position of the set that a typed transfer belongs to: the present one, unless the transfer
+// is not left in that and is in the next one.
+func (l *learner) setOfTyped(s *step, at int, typed []string) (int, []string) {
+	text := strings.Join(s.typed, "\n")
+	count := func(at int) (n int) {
+		for _, c := range l.run.Sets[at].Commands {
+			places := Placeholders{"from": l.names.t.ItemName(c.From), "to": l.names.t.ItemName(c.To), "amount": strconv.FormatInt(c.Amount, 10)}
+			n += points(c.Kind == testset.Transfer && strings.HasSuffix(places.Fill(strings.Join(s.lines, "\n")), text), 1)
+		}
+		return n
+	}
+	before := 0
+	for _, earlier := range typed {
+		before += points(earlier == text, 1)
+	}
+	if before >= count(at) && at+1 < len(l.run.Sets) && count(at+1) > 0 {
+		return at + 1, []string{text}
+	}
+	return at, append(typed, text)
 }
 
 // partsByHeading divides an output in which nothing was typed.
@@ -342,10 +379,15 @@ func (l *learner) score(p *Proposal, parts [][]Part) {
 	n, bank := len(parts), Bank{Order: l.run.Order, Semantics: l.run.Semantics, Keep: l.run.Keep, Rules: l.run.Rules}
 	p.Read, p.Right, p.Wrong, p.Verdicts = make([]int, n), make([]int, n), make([]int, n), make([]check.SetVerdict, n)
 	for i, set := range l.run.Sets {
-		if p.Verdicts[i] = (check.SetVerdict{Set: set.Number, Verdict: check.Unknown}); len(slices.Concat(parts[i:]...)) == 0 {
+		if p.Verdicts[i] = (check.SetVerdict{Set: set.Number, Verdict: check.Unknown}); len(slices.Concat(parts[i:]...)) == 0 && (p.session == nil || i > p.session.set) {
 			continue // the session has ended
 		}
-		r := bank.Record(p.Console, set, l.run.On[i], parts[i])
+		reading := bank.Read(p.Console, set, l.run.On[i], parts[i])
+		if p.session != nil && i == p.session.set {
+			end := *p.session
+			end.predicted, p.session = reading.predicted, &end
+		}
+		r := reading.Record
 		p.Right[i], p.Wrong[i] = check.Printed(&r)
 		p.Read[i], p.Verdicts[i] = r.Console.Read, check.Set(&r, nil)
 		bank.Ended(&r)

@@ -19,7 +19,7 @@ func (l *learner) fromFiles(r *Recording, base string) (best []*Proposal) {
 		for i, parts := range r.Files[:min(len(r.Files), len(r.Others))] {
 			followed.Others[i] = slices.Concat(r.Others[i], l.following(path, parts))
 		}
-		all := Proposals(&followed, l.run, base+guess("read_from", scalar(path), "the answers appeared there").line())
+		all := Proposals(&followed, l.run, base+guess("read_from", scalar(path), "the answers appeared there").Line())
 		if right, _, _ := all[0].agreed(); right > 0 && (best == nil || all[0].compare(best[0]) < 0) {
 			best = all
 		}

@@ -1,6 +1,7 @@
 package transcript
 
 import (
+	"cmp"
 	"maps"
 	"regexp"
 	"slices"
@@ -20,6 +21,10 @@ const (
 	// maxPatterns is the number of patterns that are tried, and maxAtoms the length of their lines.
 	maxPatterns = 60
 	maxAtoms    = 200
+	// maxHeadings is the number of differing lines above a balance that may name its node.
+	maxHeadings = 4
+	// maxApart is the number of lines between a balance and its names in one record, such as an indented object.
+	maxApart = maxRecord/2 - 1
 )
 
 // general returns a pattern for a text whose numbers may change.
@@ -27,27 +32,65 @@ func general(text string) string {
 	return blanks.ReplaceAllString(digits.ReplaceAllString(regexp.QuoteMeta(text), `\d+`), `\s+`)
 }
 
-// patterns are the fields `balance` and `node`; the latter may be "".
-type patterns struct{ balance, node string }
+// patterns are the fields `balance`, `node` and `item`. The latter two may be "".
+type patterns struct{ balance, node, item string }
+
+// fields returns the patterns as those of a description.
+func (p patterns) fields(why string) []Field {
+	fields := []Field{guess("balance", scalar(p.balance), why)}
+	if p.node != "" {
+		fields = append(fields, guess("node", scalar(p.node), "the node of the balances after it"))
+	}
+	if p.item != "" {
+		fields = append(fields, guess("item", scalar(p.item), "the item of the balances after it"))
+	}
+	return fields
+}
+
+// reading returns the description with these patterns, or nil if they are not valid.
+func (p patterns) reading(c *Console) *Console {
+	own := (&Proposal{}).with(p.fields("")...)
+	if own == nil {
+		return nil
+	}
+	d := *c
+	d.balance = own.Console.balance
+	d.nodePart, d.itemPart = either(own.Console.nodePart, c.nodePart), either(own.Console.itemPart, c.itemPart)
+	return &d
+}
 
 // derivePatterns proposes patterns from the places where the answers have a wanted balance. It looks
 // for those of receivers, which are larger than the amounts and most numbers of nodes.
 func derivePatterns(c *Console, t *topology.Topology, parts []Part, want map[int64]int64) (all []patterns) {
 	r := c.newReading(t)
 	for _, item := range slices.Sorted(maps.Keys(want)) {
-		for _, p := range parts {
-			if !p.Asked || want[item] <= t.Balance(item) || p.Item != "" && p.Item != t.ItemName(item) {
-				continue
-			}
-			var above []string
-			for _, line := range numbered([]Part{p}) {
-				if len(above) == 0 || general(above[len(above)-1]) != general(line) {
-					above = append(above[max(0, len(above)-4):], line)
+		if want[item] > t.Balance(item) && len(all) < maxPatterns {
+			all = r.appendPatterns(all, parts, t.ItemName(item), want[item])
+		}
+	}
+	return all
+}
+
+// spot is a word or a number in a list of lines.
+type spot struct{ line, begin, end int }
+
+// appendPatterns adds a pattern for each way in which the answers can state the balance of an item.
+func (r *reading) appendPatterns(all []patterns, parts []Part, item string, balance int64) []patterns {
+	for _, p := range parts {
+		if !p.Asked || p.Item != "" && p.Item != item {
+			continue
+		}
+		var lines []string
+		for _, row := range unwrapped(rowsOf(&p)) {
+			lines = append(lines, strings.ToValidUTF8(row.text, "?"))
+		}
+		for _, value := range spotsOf(lines, balance) {
+			for _, found := range r.patternsAt(lines, value, item, p.Item != "") {
+				if len(all) == maxPatterns {
+					return all
 				}
-				for _, found := range r.patternsOf(line, above, t.ItemName(item), want[item], p.Item != "") {
-					if len(all) < maxPatterns && !slices.Contains(all, found) {
-						all = append(all, found)
-					}
+				if found.balance != "" && !slices.Contains(all, found) {
+					all = append(all, found)
 				}
 			}
 		}
@@ -55,62 +98,164 @@ func derivePatterns(c *Console, t *topology.Topology, parts []Part, want map[int
 	return all
 }
 
-// patternsOf returns a pattern for each way in which a line can state a balance. asked: the line need
-// not name the item. above are lines that may name the node.
-func (r *reading) patternsOf(line string, above []string, item string, balance int64, asked bool) (all []patterns) {
-	atoms := atom.FindAllStringIndex(line, maxAtoms)
-	for _, value := range atoms {
-		if n, ok := whole(line[value[0]:value[1]]); !ok || n != balance {
-			continue
-		}
-		spans := map[string][]int{"balance": value}
-		if at := regexp.MustCompile(`\b` + regexp.QuoteMeta(item) + `\b`).FindStringIndex(line); at != nil && !asked {
-			spans["item"] = at
-		} else if !asked {
-			continue
-		}
-		plain := spanPattern(line, spans)
-		for _, at := range r.nodeAtoms(line) {
-			spans["node"] = at
-			all = append(all, patterns{balance: spanPattern(line, spans)})
-		}
-		for _, heading := range slices.Backward(above) {
-			for _, at := range r.nodeAtoms(heading) {
-				all = append(all, patterns{plain, spanPattern(heading, map[string][]int{"node": at})})
+// spotsOf returns where some lines have a number.
+func spotsOf(lines []string, number int64) (spots []spot) {
+	number = max(number, -number)
+	for i, line := range lines {
+		for _, at := range atom.FindAllStringIndex(line, maxAtoms) {
+			if n, ok := whole(line[at[0]:at[1]]); ok && n == number {
+				spots = append(spots, spot{i, at[0], at[1]})
 			}
 		}
-		all = append(all, patterns{balance: plain})
 	}
-	return slices.DeleteFunc(all, func(p patterns) bool { return p.balance == "" })
+	return spots
 }
 
-func (r *reading) nodeAtoms(line string) [][]int {
-	return slices.DeleteFunc(atom.FindAllStringIndex(line, maxAtoms), func(at []int) bool {
-		_, ok := r.nodeOrPort(line[at[0]:at[1]])
-		return !ok
-	})
-}
-
-// leadIn is the word before the first group of a pattern.
-var leadIn = regexp.MustCompile(`\pL+[ #:=_-]{0,3}$`)
-
-// spanPattern returns a pattern with a named group for each span of a line, or "" if they overlap.
-func spanPattern(line string, spans map[string][]int) string {
-	names := slices.SortedFunc(maps.Keys(spans), func(a, b string) int { return spans[a][0] - spans[b][0] })
-	end := spans[names[0]][0]
-	pattern := general(leadIn.FindString(line[:end]))
-	if pattern == "" && len(names) == 1 {
-		pattern = "^" + general(line[:end])
+// patternsAt returns the ways in which a number can be the balance of an item. asked: the lines need not name that.
+func (r *reading) patternsAt(lines []string, value spot, item string, asked bool) (all []patterns) {
+	if asked {
+		return r.withNodes(lines, map[string]spot{"balance": value}, "")
 	}
-	for _, name := range names {
-		if spans[name][0] < end {
-			return ""
+	named := regexp.MustCompile(`\b` + regexp.QuoteMeta(item) + `\b`)
+	for _, i := range nearby(value.line, len(lines)) {
+		at := named.FindStringIndex(lines[i])
+		if at == nil {
+			continue
 		}
-		pattern += general(line[end:spans[name][0]]) + map[string]string{"item": `(?P<item>\w+)`, "node": `(?P<node>\d+)`, "balance": `(?P<balance>-?\d+(?:\.\d+)?)`}[name]
-		end = spans[name][1]
+		name := spot{i, at[0], at[1]}
+		if i < value.line {
+			all = append(all, r.withNodes(lines, map[string]spot{"balance": value}, headingPattern(lines, "item", name))...)
+		} else {
+			all = append(all, r.withNodes(lines, map[string]spot{"balance": value, "item": name}, "")...)
+		}
+		if i == value.line {
+			break
+		}
+	}
+	return all
+}
+
+// nearby returns the lines of a record around one, the nearest first.
+func nearby(line, count int) []int {
+	all := []int{line}
+	for distance := 1; distance <= maxApart; distance++ {
+		all = append(all, line-distance, line+distance)
+	}
+	return slices.DeleteFunc(all, func(i int) bool { return i < 0 || i >= count })
+}
+
+// withNodes returns the patterns for some spots with each place that can name their node, and with none.
+func (r *reading) withNodes(lines []string, spots map[string]spot, itemHeading string) (all []patterns) {
+	line := spots["balance"].line
+	add := func(spots map[string]spot, nodeHeading string) {
+		for _, pattern := range spanPatterns(lines, spots) {
+			all = append(all, patterns{pattern, nodeHeading, itemHeading})
+		}
+	}
+	addOwn := func(i int) {
+		for _, node := range r.nodeSpots(lines, i) {
+			with := maps.Clone(spots)
+			with["node"] = node
+			add(with, "")
+		}
+	}
+	addOwn(line)
+	for _, node := range r.headingsAbove(lines, line) {
+		add(spots, headingPattern(lines, "node", node))
+	}
+	for i := line + 1; i < min(line+1+maxApart, len(lines)) && general(lines[i]) != general(lines[line]); i++ {
+		addOwn(i)
+	}
+	add(spots, "")
+	return all
+}
+
+// headingsAbove returns the names of nodes in the nearest line of each shape. Lines that occur once come first: the
+// heading of a table is followed by many rows whose small numbers can be those of nodes.
+func (r *reading) headingsAbove(lines []string, line int) (spots []spot) {
+	count := map[string]int{general(lines[line]): 1}
+	var headings []int
+	for i := line - 1; i >= 0; i-- {
+		shape := general(lines[i])
+		count[shape]++
+		if count[shape] == 1 && r.namesNode(lines[i]) {
+			headings = append(headings, i)
+		}
+	}
+	labelled := func(i int) int {
+		return points(slices.ContainsFunc(tokens(lines[i]), func(t token) bool { return nodeLabels[t.key] || r.isName(t.text) }), 1)
+	}
+	slices.SortStableFunc(headings, func(a, b int) int { return labelled(b) - labelled(a) })
+	for _, i := range headings[:min(len(headings), maxHeadings)] {
+		spots = append(spots, r.nodeSpots(lines, i)...)
+	}
+	return spots
+}
+
+func (r *reading) nodeSpots(lines []string, i int) (spots []spot) {
+	for _, at := range atom.FindAllStringIndex(lines[i], maxAtoms) {
+		if _, ok := r.nodeOrPort(lines[i][at[0]:at[1]]); ok {
+			spots = append(spots, spot{i, at[0], at[1]})
+		}
+	}
+	return spots
+}
+
+// namesNode reports whether a line such as "Server 1: " has a node.
+func (r *reading) namesNode(line string) bool { return r.nodeSpots([]string{line}, 0) != nil }
+
+var (
+	// leadIn is the word before the first group of a pattern, and leadOut the signs after a heading's name.
+	leadIn  = regexp.MustCompile(`\pL+[^\pL\pN]{0,6}$`)
+	leadOut = regexp.MustCompile(`^[^\pL\pN]{0,6}`)
+	groups  = map[string]string{"item": `(?P<item>\w+)`, "node": `(?P<node>\d+)`, "balance": `(?P<balance>-?\d+(?:\.\d+)?)`}
+)
+
+// lineStart returns a pattern for the text before a group: its last word, or all of it if it has none.
+func lineStart(text string) string {
+	text = strings.TrimSuffix(text, "-") // the sign of a balance
+	if lead := leadIn.FindString(text); lead != "" {
+		return general(lead)
+	}
+	return "^" + general(text)
+}
+
+func headingPattern(lines []string, name string, at spot) string {
+	line := lines[at.line]
+	pattern := lineStart(line[:at.begin]) + groups[name]
+	if strings.HasPrefix(pattern, "^") {
+		pattern += general(leadOut.FindString(line[at.end:]))
 	}
 	return pattern
 }
 
-// namesNode reports whether a line such as "Server 1: " has a node.
-func (r *reading) namesNode(line string) bool { return len(r.nodeAtoms(strings.TrimSpace(line))) > 0 }
+// spanPatterns returns patterns with a named group for each spot, or none if these overlap. The word before the first
+// group makes a pattern safer, but the further entries of a list lack it.
+func spanPatterns(lines []string, spots map[string]spot) []string {
+	names := slices.SortedFunc(maps.Keys(spots), func(a, b string) int {
+		return cmp.Or(spots[a].line-spots[b].line, spots[a].begin-spots[b].begin, cmp.Compare(a, b))
+	})
+	last := spots[names[0]]
+	start, pattern := lineStart(lines[last.line][:last.begin]), groups[names[0]]
+	for _, name := range names[1:] {
+		at := spots[name]
+		switch {
+		case at.line > last.line:
+			pattern += strings.Repeat(`.*\n`, at.line-last.line) + `.*?` + strings.TrimPrefix(lineStart(lines[at.line][:at.begin]), "^")
+		case at.begin < last.end:
+			return nil
+		default:
+			pattern += general(strings.TrimSuffix(lines[at.line][last.end:at.begin], "-"))
+		}
+		pattern, last = pattern+groups[name], at
+	}
+	switch {
+	case len(names) == 1:
+		return []string{start + pattern}
+	case strings.HasPrefix(start, "^"):
+		return []string{pattern}
+	case last.line != spots[names[0]].line:
+		return []string{start + pattern}
+	}
+	return []string{start + pattern, pattern}
+}

@@ -27,6 +27,10 @@ type Recording struct {
 	Timings []Timing
 	// Pause is what the client needed after the start of the other processes, or 0.
 	Pause time.Duration
+	// Listened has the ports that listened before the steps of the start, and Listening those before each typed line.
+	// Both may be nil.
+	Listened  Listening
+	Listening [][]int
 }
 
 // Timing says how long things took around a typed line.
@@ -34,6 +38,8 @@ type Timing struct {
 	Before  time.Duration // from the line before, or from the start
 	Output  time.Duration // from the line to the last text that followed it in its terminal
 	Silence time.Duration // the longest one within Output
+	// Blocked: the program read its terminal again only after that silence, so the system can tell when it is done.
+	Blocked bool
 }
 
 // Typed is a line that was typed, and what the program had printed since the one before.
@@ -107,18 +113,20 @@ func question(printed string) string {
 
 // step is a line that was typed, or a command of several.
 type step struct {
-	process  string // where; "" for the client
-	before   string // what that had printed since its last line
-	question string // the pattern of its prompt or question there, or ""
-	typed    Command
-	asked    []string // the question of each further line
-	output   []Part   // of all processes, until the next step
-	timing   Timing
-	waited   time.Duration // until the next step
-	last     bool          // it ended the session, and the program did not ask again
+	process   string // where; "" for the client
+	before    string // what that had printed since its last line
+	question  string // the pattern of its prompt or question there, or ""
+	typed     Command
+	asked     []string // the question of each further line
+	output    []Part   // of all processes, until the next step
+	timing    Timing
+	waited    time.Duration // until the next step
+	last      bool          // it ended the session, and the program did not ask again
+	listening []int         // ports, when it was typed
 
 	lines      Command // with placeholders
 	item, node string  // that these stand for
+	runsSet    bool    // by one proposal
 }
 
 // file returns the Part.File of the step's terminal.
@@ -144,6 +152,9 @@ func stepsOf(r *Recording, base *Console, names *reading) (steps []step) {
 			steps[i-1].output = parts
 		}
 		process, line := base.Target(t.Line)
+		if process == "client" {
+			process = ""
+		}
 		node, _ := names.nodeOf(process)
 		s := step{process: cmp.Or(node, process), typed: Command{fileName.ReplaceAllString(line, TestSetPlace)}}
 		s.before, screens[s.file()] = screens[s.file()], ""
@@ -151,6 +162,9 @@ func stepsOf(r *Recording, base *Console, names *reading) (steps []step) {
 			if s.timing = r.Timings[i]; i > 0 {
 				steps[i-1].waited = s.timing.Before
 			}
+		}
+		if i < len(r.Listening) {
+			s.listening = r.Listening[i]
 		}
 		steps = append(steps, s)
 	}
@@ -184,8 +198,14 @@ func findQuestions(steps []step) {
 			if line = line[strings.LastIndexAny(line, "\r\n")+1:]; !strings.HasSuffix(line, ":") {
 				line = lastLine(line) // a long message may have any word
 			}
-			if s.question == "" && strings.HasSuffix(s.before, "\n") == finished && (!finished || invitation.MatchString(line)) {
-				if s.question = question(s.before); s.question != "" {
+			recurs := finished && endsEveryAnswer(steps, s)
+			opens := strings.HasSuffix(line, ":") && !slices.ContainsFunc(steps[:i], func(o step) bool { return o.process == s.process })
+			invites := !finished || recurs || opens || invitation.MatchString(line)
+			if s.question == "" && strings.HasSuffix(s.before, "\n") == finished && invites {
+				if s.question = question(s.before); recurs && !word.MatchString(line) {
+					s.question = ruledPrompt(s.before)
+				}
+				if s.question != "" {
 					known = append(known, regexp.MustCompile("(?m)"+s.question))
 				}
 			}
@@ -212,6 +232,36 @@ func findQuestions(steps []step) {
 	}
 }
 
+// endsEveryAnswer reports whether the line before a step is also the last one before most other steps in that
+// terminal, whatever was typed. It is a prompt then, although it is a whole line.
+func endsEveryAnswer(steps []step, s *step) bool {
+	line, all, same := general(lastLine(s.before)), 0, 0
+	after := map[string]bool{} // the commands whose answers end with it
+	previous := "the start"
+	for _, o := range steps {
+		if o.process != s.process {
+			continue
+		}
+		all++
+		if general(lastLine(o.before)) == line {
+			same++
+			after[previous] = true
+		}
+		previous = general(o.typed[0])
+	}
+	return line != "" && len(after) > 1 && 4*same >= 3*all
+}
+
+// ruledPrompt returns a pattern for a rule of dashes with the line above it, since tables have such rules too.
+func ruledPrompt(printed string) string {
+	text := strings.TrimRight(printed, " \r\n")
+	above := lastLine(text[:strings.LastIndexByte(text, '\n')+1])
+	if !word.MatchString(above) || strings.ContainsAny(above, "0123456789") && !menuLine.MatchString(above) {
+		return question(printed)
+	}
+	return general(above) + `\s+` + strings.TrimPrefix(question(printed), "^")
+}
+
 // commandsOf joins each step with the arguments that the program asked for after it.
 func (l *learner) commandsOf(steps []step) (commands []step) {
 	for i, s := range steps {
@@ -226,6 +276,7 @@ func (l *learner) commandsOf(steps []step) (commands []step) {
 
 func (s *step) extend(next *step) {
 	s.typed, s.asked, s.output = slices.Concat(s.typed, next.typed), append(s.asked, lastLine(next.before)), slices.Concat(s.output, next.output)
+	s.timing.Blocked = next.timing.Blocked
 	s.timing.Output, s.timing.Silence, s.waited, s.last = next.timing.Output, next.timing.Silence, next.waited, next.last
 }
 

@@ -15,9 +15,11 @@ import (
 type sessionTimes struct {
 	beforeFirst time.Duration // from the start to the first set
 	quickest    time.Duration // of the sets; 0 if none was timed
+	listened    Listening
 }
 
-func (l *learner) timesOf(w way) (t sessionTimes) {
+func (l *learner) timesOf(r *Recording, w way) (t sessionTimes) {
+	t.listened = l.listenedOf(r, w)
 	begun := false
 	for i := range l.commands {
 		s := &l.commands[i]
@@ -39,16 +41,19 @@ func roundUp(d time.Duration) string {
 
 // timingFields returns the waits that the session has shown to be needed. The calibration is too easy to show that
 // a program can do without them.
-func (l *learner) timingFields(w way) (fields []Field) {
+func (l *learner) timingFields(w way, ask *step) (fields []Field) {
 	var slowest, silence time.Duration
-	prompted := slices.ContainsFunc(w.fields, func(f Field) bool { return f.key() == "prompt" }) || l.base.Prompt != nil
+	prompted := slices.ContainsFunc(w.fields, func(f Field) bool { return f.Key() == "prompt" }) || l.base.Prompt != nil
 	for i := range l.commands {
 		s := &l.commands[i]
 		if slowest = max(slowest, s.timing.Output); i == 0 && w.runsFirst {
 			slowest = max(slowest, s.timing.Before)
 		}
 		if w.next != nil && s.same(w.next) { // a program may work on in silence, and only the person knew
-			slowest, silence = max(slowest, s.waited), max(silence, s.timing.Silence)
+			slowest = max(slowest, s.waited)
+			if kernelKnows := s.timing.Blocked && ask.process == ""; !kernelKnows {
+				silence = max(silence, s.timing.Silence)
+			}
 		}
 	}
 	if 2*slowest > DefaultDeadline {

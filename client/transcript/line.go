@@ -23,6 +23,7 @@ type term struct {
 	node  string
 	item  int64
 	value string
+	at    int // the position of the value among the tokens
 }
 
 var (
@@ -87,7 +88,7 @@ func (r *reading) byLine() {
 	p, below := &lineParser{reading: r, tokens: tokens(r.withZeros(r.text))}, r.headed
 	r.headed = false
 	if text := strings.TrimSpace(r.text); below && r.asked != 0 && wholeNumber.MatchString(text) {
-		r.add(r.node, r.item, text)
+		r.add(r.node, r.item, text, plainForm("line", text))
 		return
 	}
 	if p.addSigns(); p.byList() || !p.parse() {
@@ -126,7 +127,7 @@ func (p *lineParser) byList() bool {
 		return false
 	}
 	for i, n := range nodes {
-		p.add(n.ID, p.asked, values[i])
+		p.add(n.ID, p.asked, values[i], plainForm("list", values[i]))
 	}
 	return true
 }
@@ -158,9 +159,9 @@ func (p *lineParser) addSigns() {
 }
 
 // isName reports whether a word that is no number names a node or an item.
-func (p *lineParser) isName(text string) bool {
-	_, item := p.itemOf(text)
-	_, node := p.nodeOf(text)
+func (r *reading) isName(text string) bool {
+	_, item := r.itemOf(text)
+	_, node := r.nodeOf(text)
 	return (item || node) && !isNumber(text)
 }
 
@@ -356,8 +357,15 @@ func (p *lineParser) value(i int) int {
 	if continuation(t.rest) == "" && word.MatchString(next.text) && !node && !label && !pairSigns[p.at(i+2).key] && !afterValue[next.key] {
 		return 0
 	}
-	p.emit(term{role: isValue, value: t.text + continuation(t.rest)})
+	p.emit(term{role: isValue, value: t.text + continuation(t.rest), at: i})
 	return i + 1
+}
+
+// formOfValue returns the form of a value. first is the position of the line's first one.
+func (p *lineParser) formOfValue(value term, first int) lazyForm {
+	return func() string {
+		return p.formOf(p.tokens[:first], p.tokens[:value.at], value.value, p.tokens[value.at+1:])
+	}
 }
 
 // assign gives each value the node and the item before it. If the line names these after their
@@ -365,8 +373,9 @@ func (p *lineParser) value(i int) int {
 func (p *lineParser) assign() {
 	first := func(r role) int { return slices.IndexFunc(p.terms, func(t term) bool { return t.role == r }) }
 	var follows [isValue]bool
+	firstValue := first(isValue)
 	for _, r := range []role{isNode, isItem} {
-		follows[r] = first(r) > first(isValue)
+		follows[r] = first(r) > firstValue
 	}
 	node, item, fresh := p.node, p.item, true
 	for i, t := range p.terms {
@@ -386,7 +395,7 @@ func (p *lineParser) assign() {
 				}
 			}
 			if fresh {
-				p.add(node, item, t.value)
+				p.add(node, item, t.value, p.formOfValue(t, p.terms[firstValue].at))
 			}
 			fresh = false
 		}

@@ -137,7 +137,7 @@ func (c *Console) OfNode(t *topology.Topology, id string) Placeholders {
 // processes reads what is started, and where its files are.
 func (r *consoleReader) processes(c *Console) {
 	c.Dir, c.TestSet, c.ReadFrom = r.localPath(r.f["dir"], "dir"), r.localPath(r.f["testset"], "testset"), r.localPath(r.f["read_from"], "read_from")
-	c.Ports, c.OpenPorts = r.ports("port"), r.ports("open_ports")
+	c.Ports, c.OpenPorts = r.ports(r.f["port"], "port"), r.ports(r.f["open_ports"], "open_ports")
 	for _, n := range r.oneOrMore(r.f["setup"], "setup") {
 		c.Setup = append(c.Setup, r.commandLine(n, "setup"))
 	}
@@ -238,9 +238,9 @@ func (r *consoleReader) localPath(n *yaml.Node, what string) string {
 }
 
 // ports reads ports and ranges such as 5001-5009, or none.
-func (r *consoleReader) ports(key string) (all []int) {
-	for _, n := range r.oneOrMore(r.f[key], key) {
-		if n == r.f[key] && n.Value == "none" {
+func (r *consoleReader) ports(field *yaml.Node, key string) (all []int) {
+	for _, n := range r.oneOrMore(field, key) {
+		if n == field && n.Value == "none" {
 			return []int{}
 		}
 		from, to, isRange := strings.Cut(n.Value, "-")

@@ -24,8 +24,9 @@ type Proposal struct {
 	plausible int    // what speaks for it besides the balances
 	script    script
 	times     sessionTimes
-	leftOut   []string // what was typed in the session and is not in the description, with the reason
-	replay    *replay  // that has confirmed it, or nil
+	leftOut   []string    // what was typed in the session and is not in the description, with the reason
+	replay    *replay     // that has confirmed it, or nil
+	session   *sessionEnd // or nil
 }
 
 // Field is a field of a description, with what speaks for it.
@@ -35,8 +36,8 @@ type Field struct {
 	Why  string
 }
 
-// line returns the field with its comment.
-func (f Field) line() string {
+// Line returns the field with its comment, as a line of a description.
+func (f Field) Line() string {
 	word := "guess"
 	if f.Sure {
 		word = "sure"
@@ -52,7 +53,7 @@ func (p *Proposal) YAML(start string) string {
 	}
 	b.WriteString(p.base)
 	for _, f := range p.Fields {
-		b.WriteString(f.line())
+		b.WriteString(f.Line())
 	}
 	for _, text := range p.leftOut {
 		fmt.Fprintf(&b, "# left out: %s\n", text)
@@ -118,7 +119,8 @@ func (p *Proposal) compare(o *Proposal) int {
 
 func guess(key, value, why string) Field { return Field{Text: key + ": " + value, Why: why} }
 
-func (f Field) key() string {
+// Key returns the name of the field.
+func (f Field) Key() string {
 	key, _, _ := strings.Cut(f.Text, ":")
 	return key
 }
@@ -127,13 +129,13 @@ func (f Field) key() string {
 func (p *Proposal) given(key string) bool { return strings.Contains("\n"+p.base, "\n"+key+":") }
 
 // fieldOrder is that of a learned description.
-var fieldOrder = strings.Fields(`testset restart prompt answers ready load next first_set type on_timeout timeout silence deadline
-	ask read_from balance node replicas tables read outcome view performance`)
+var fieldOrder = strings.Fields(`confirmed testset restart prompt answers listening ready load next first_set type on_timeout timeout silence deadline
+	ask read_from balance node item forms replicas tables read outcome view performance`)
 
 // without returns the proposal without some of the learned fields. Its Console is outdated until with is called.
 func (p *Proposal) without(keys ...string) *Proposal {
 	next := *p
-	next.Fields = slices.DeleteFunc(slices.Clone(p.Fields), func(f Field) bool { return slices.Contains(keys, f.key()) })
+	next.Fields = slices.DeleteFunc(slices.Clone(p.Fields), func(f Field) bool { return slices.Contains(keys, f.Key()) })
 	return &next
 }
 
@@ -145,12 +147,12 @@ func (p *Proposal) with(fields ...Field) *Proposal {
 	}
 	next := p.without()
 	for _, f := range fields {
-		if !p.given(f.key()) {
-			next = next.without(f.key())
+		if !p.given(f.Key()) {
+			next = next.without(f.Key())
 			next.Fields = append(next.Fields, f)
 		}
 	}
-	slices.SortStableFunc(next.Fields, func(a, b Field) int { return slices.Index(fieldOrder, a.key()) - slices.Index(fieldOrder, b.key()) })
+	slices.SortStableFunc(next.Fields, func(a, b Field) int { return slices.Index(fieldOrder, a.Key()) - slices.Index(fieldOrder, b.Key()) })
 	var err error
 	if next.Console, err = ParseConsole("the description", []byte(cmp.Or(next.YAML(""), "{}"))); err != nil {
 		return nil
@@ -166,14 +168,13 @@ func (p *Proposal) WithTestSet(path string) *Proposal {
 // readings returns the proposal with each way to read answers that have the wanted balances. Those
 // that check all replicas come first.
 func (p *Proposal) readings(t *topology.Topology, parts []Part, want map[int64]int64) []*Proposal {
-	plain := p.without("balance", "node", "replicas", "tables")
+	plain := p.without("balance", "node", "item", "replicas", "tables")
 	all := []*Proposal{plain.with()}
+	if p.given("balance") {
+		want = nil
+	}
 	for _, found := range derivePatterns(p.Console, t, parts, want) {
-		fields := []Field{guess("balance", scalar(found.balance), "where the known balances appear")}
-		if found.node != "" {
-			fields = append(fields, guess("node", scalar(found.node), "the node of the balances after it"))
-		}
-		if next := plain.with(fields...); next != nil {
+		if next := plain.with(found.fields("where the known balances appear")...); next != nil {
 			all = append(all, next)
 		}
 	}

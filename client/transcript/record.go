@@ -29,6 +29,11 @@ type Bank struct {
 
 // Record returns the record of a set from what was printed. It can be called again when there is more.
 func (b *Bank) Record(c *Console, set *testset.Set, t *topology.Topology, parts []Part) record.Set {
+	return b.Read(c, set, t, parts).Record
+}
+
+// Read is Record with the forms of the balances. The result is valid until Ended is called.
+func (b *Bank) Read(c *Console, set *testset.Set, t *topology.Topology, parts []Part) *Reading {
 	if !b.Keep || b.last != t { // another topology is another bank
 		b.carry, b.last, b.missed = check.Carry{}, t, map[string]int{}
 	}
@@ -37,6 +42,7 @@ func (b *Bank) Record(c *Console, set *testset.Set, t *topology.Topology, parts 
 		Set: *set, Topology: t, Order: b.Order, Semantics: b.Semantics, Rules: b.Rules, Views: shown.Views, NoViews: !c.ShowsViews(),
 		Console: &record.Console{OneReplica: c.OneReplica, End: shown.End, Said: said(parts, set, t), Performance: c.selfReported(parts)},
 	}
+	r.Console.SaidOfEqual = saidOfEqual(parts, set, t)
 	r.Console.Answers, r.Console.Unattributed = c.answers(parts, set, t)
 	r.Console.ReadPattern = c.reads != nil && (c.Type == nil || c.Type[testset.Read] != nil)
 	named := map[int64]bool{}
@@ -86,7 +92,8 @@ func (b *Bank) Record(c *Console, set *testset.Set, t *topology.Topology, parts 
 			r.Nodes = append(r.Nodes, record.Node{ID: n.ID, Cluster: cl.ID, Live: live, Reachable: len(balances) > 0, Err: onlyPrinted, Balances: balances})
 		}
 	}
-	return r
+	again := func(d *Console) *Reading { return b.Read(d, set, t, parts) }
+	return &Reading{Record: r, console: c, shown: shown, predicted: e, again: again}
 }
 
 // Pending returns the transfers of earlier sets that may still commit. Their items are to be asked for too.
@@ -156,13 +163,29 @@ func (r *Run) Read(c *Console, text string) (records []record.Set) {
 	if r.Only != nil && r.hasOnlyWanted(parts, c.typedSets(text, ran, r.On[0])) {
 		ran, parts = r.Only, c.Split(text, r.Only, r.On[0])
 	}
+	var proven provenPlaces
+	suspected := false
+	records = r.records(c, ran, parts, func(reading *Reading) record.Set {
+		proven.add(reading)
+		suspected = suspected || reading.Suspects() != nil
+		return reading.Record
+	})
+	if !suspected {
+		return records
+	}
+	return r.records(c.WithForms(proven.forms), ran, parts, proven.doubt)
+}
+
+// records reads the sets that ran, and returns what accept makes of the wanted ones.
+func (r *Run) records(c *Console, ran []int, parts map[int][]Part, accept func(*Reading) record.Set) (records []record.Set) {
 	bank := Bank{Order: r.Order, Semantics: r.Semantics, Keep: r.Keep, Rules: r.Rules}
 	for i, set := range r.Sets {
 		if !slices.Contains(ran, set.Number) {
 			continue
 		}
-		shown := bank.Record(c, set, r.On[i], parts[set.Number])
-		if bank.Ended(&shown); r.Only == nil || slices.Contains(r.Only, set.Number) {
+		shown := accept(bank.Read(c, set, r.On[i], parts[set.Number]))
+		bank.Ended(&shown)
+		if r.Only == nil || slices.Contains(r.Only, set.Number) {
 			records = append(records, shown)
 		}
 	}

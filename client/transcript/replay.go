@@ -66,9 +66,9 @@ func (r *replay) confirm(state func(d *Console, command int) ownState) *Proposal
 	}
 	right, sets := r.rightBalances(p.Console, kept)
 	for i := range p.Fields {
-		if f := &p.Fields[i]; f.key() == "ask" && main.state == sameForAll {
+		if f := &p.Fields[i]; f.Key() == "ask" && main.state == sameForAll {
 			f.Why = "a node that was down shows a transfer too: it caught up, or only the leader is asked"
-		} else if p.replayed(f.key(), sets, slices.Concat(r.parts...)) {
+		} else if p.replayed(f.Key(), sets, slices.Concat(r.parts...)) {
 			f.Sure, f.Why = true, fmt.Sprintf("%d balances right in a replay", right)
 		}
 	}
@@ -182,7 +182,7 @@ func (p *Proposal) replayed(key string, sets int, parts []Part) bool {
 			return a.Type != TestSetPlace && !slices.ContainsFunc(parts, func(p Part) bool { return a.Question.MatchString(Plain(p.Text)) })
 		})
 	}
-	return slices.Contains(strings.Fields("testset prompt first_set load ask read_from balance node"), key)
+	return slices.Contains(strings.Fields("testset prompt first_set load ask read_from balance node item"), key)
 }
 
 // Resets reports whether the bank of a confirmed proposal was new for each set of the replay, where it has to be.

@@ -12,6 +12,7 @@ import (
 
 	"paxbank/client/outcome"
 	"paxbank/client/testset"
+	"paxbank/internal/topology"
 )
 
 // learnedSpan is the number of lines that a learned pattern may span. Further ones are too likely another request's.
@@ -101,12 +102,8 @@ func (p *Proposal) readField(probe *Calibration, parts []Part) []Field {
 	var patterns []string
 	for _, text := range clientTexts(parts) {
 		for _, item := range slices.Sorted(maps.Keys(possible)) {
-			for _, named := range capturesOf(text, 0, item, `(?P<item>\w+)`) {
-				for _, balance := range possible[item] {
-					for _, shown := range capturesOf(text, 0, balance, `(?P<balance>-?\d+(?:\.\d+)?)`) {
-						patterns = append(patterns, patternOf(text, []capture{named, shown}))
-					}
-				}
+			for _, balance := range possible[item] {
+				patterns = append(patterns, readPatterns([]string{text}, item, balance)...)
 			}
 		}
 	}
@@ -117,6 +114,18 @@ func (p *Proposal) readField(probe *Calibration, parts []Part) []Field {
 		}
 	}
 	return nil
+}
+
+// readPatterns returns a pattern for each place where some texts have an item and a balance.
+func readPatterns(texts []string, item, balance string) (patterns []string) {
+	for _, text := range texts {
+		for _, named := range capturesOf(text, 0, item, groups["item"]) {
+			for _, shown := range capturesOf(text, 0, balance, groups["balance"]) {
+				patterns = append(patterns, patternOf(text, []capture{named, shown}))
+			}
+		}
+	}
+	return patterns
 }
 
 func answersReads(pattern *regexp.Regexp, parts []Part, possible map[string][]string) bool {
@@ -203,18 +212,26 @@ func (p *Proposal) outcomeField(probe *Calibration, parts []Part) []Field {
 	return []Field{{Text: "outcome: [" + strings.Join(found, ", ") + "]", Sure: true, Why: fmt.Sprintf("%d outcomes right in a replay", answered)}}
 }
 
+// transferCaptures returns each place where a text names a transfer.
+func transferCaptures(text string, transfer testset.Command, t *topology.Topology) (all [][]capture) {
+	for _, from := range capturesOf(text, 0, t.ItemName(transfer.From), `(?P<from>\w+)`) {
+		to := capturesOf(text, from.to, t.ItemName(transfer.To), `(?P<to>\w+)`)
+		if to == nil {
+			continue
+		}
+		captures := []capture{from, to[0]}
+		if amounts := capturesOf(text, to[0].to, strconv.FormatInt(transfer.Amount, 10), `(?P<amount>\d+(?:\.\d+)?)`); amounts != nil {
+			captures = append(captures, amounts[0])
+		}
+		all = append(all, captures)
+	}
+	return all
+}
+
 // outcomePatterns returns a pattern for each place where a transfer is named beside words for a wanted outcome.
 func (c *Calibration) outcomePatterns(parts []Part, transfer testset.Command, wanted func(outcome.Outcome) bool) (patterns []string) {
 	for _, text := range clientTexts(parts) {
-		for _, from := range capturesOf(text, 0, c.Topology.ItemName(transfer.From), `(?P<from>\w+)`) {
-			to := capturesOf(text, from.to, c.Topology.ItemName(transfer.To), `(?P<to>\w+)`)
-			if to == nil {
-				continue
-			}
-			captures := []capture{from, to[0]}
-			if amounts := capturesOf(text, to[0].to, strconv.FormatInt(transfer.Amount, 10), `(?P<amount>\d+(?:\.\d+)?)`); amounts != nil {
-				captures = append(captures, amounts[0])
-			}
+		for _, captures := range transferCaptures(text, transfer, c.Topology) {
 			masked := variable.ReplaceAllFunc([]byte(text), func(word []byte) []byte { return bytes.Repeat([]byte("0"), len(word)) })
 			for _, at := range phrase.FindAllIndex(masked, maxAtoms) {
 				if words := text[at[0]:at[1]]; wanted(outcomeOf(words)) {

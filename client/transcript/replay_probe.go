@@ -60,7 +60,7 @@ func (p *Proposal) withoutIdleReports() *Proposal {
 		return p
 	}
 	for i := range lean.Fields { // the fields that were written anew are as sure as before
-		if at := slices.IndexFunc(p.Fields, func(f Field) bool { return f.key() == lean.Fields[i].key() }); at >= 0 {
+		if at := slices.IndexFunc(p.Fields, func(f Field) bool { return f.Key() == lean.Fields[i].Key() }); at >= 0 {
 			lean.Fields[i].Sure, lean.Fields[i].Why = p.Fields[at].Sure, p.Fields[at].Why
 		}
 	}

@@ -93,7 +93,7 @@ func (r *reading) byTable() bool {
 			if col.node != "" {
 				clear(r.block)
 			}
-			r.add(cmp.Or(col.node, node), cmp.Or(col.item, item), text)
+			r.add(cmp.Or(col.node, node), cmp.Or(col.item, item), text, plainForm("cell", strings.ToLower(c.text)))
 			isRow = true
 		}
 	}

@@ -7,7 +7,7 @@
 //	set := bank.Record(console, &sets[0], topology, parts[1])     // bank is a *transcript.Bank
 //	verdict := check.Set(&set, nil)
 //
-// It does no I/O. Package console runs such a program.
+// It does no I/O. Package operator runs such a program.
 //
 // # Files
 //
@@ -19,7 +19,11 @@
 //	restrict.go    Restrict: a submission's description within the rules of a suite
 //	tokens.go      the words and numbers of a line
 //	line.go        balances in lines
+//	wrapped.go     lists that were broken into lines
+//	form.go        the form in which a balance was printed
+//	proof.go       Reading: which forms are proven, and which balances may be misread
 //	changed.go     tables of changed items only
+//	leftovers.go   what was not understood of such a table
 //	zeros.go       zeros that are not printed, and zeros that are no balances
 //	answers.go     reads, outcomes, speed and crashes
 //	calibration*.go small test sets that show whether a description is right, and how a console reports
@@ -27,6 +31,9 @@
 //	table.go       balances in tables
 //	said.go        what a program printed about transfers and in answer to a command
 //	learn*.go      Learn: a description from a session, with patterns for unusual output
+//	teach.go       Teach: patterns from a person's example
+//	glance.go      Glance: the balances of the last answer, beside those of the set
+//	listening.go   the ports that a start waits for
 //	proposal.go    Proposal: a learned description
 //	replay*.go     what replays confirm of a proposal, and add to it
 //	dialect.go     writing test sets in the form of the course
@@ -68,7 +75,12 @@ type Shown struct {
 	Views  []record.View
 	// End is the end of the text that was not understood, or else of all.
 	End string
+
+	forms     map[place]lazyForm
+	omissions []string // the forms of items that the tables lack, or would lack
 }
+
+func (s *Shown) formOf(b *record.Printed) string { return s.forms[place{b.Node, b.Item}]() }
 
 type place struct {
 	node string
@@ -108,13 +120,14 @@ type reading struct {
 type foundBalance struct {
 	record.Printed
 	valid bool
+	form  lazyForm
 }
 
 func (c *Console) newReading(t *topology.Topology) *reading {
 	return &reading{
 		Console: c, t: t, items: t.ItemsByName(), nodes: map[string]string{}, balances: map[place]record.Printed{},
-		listings: listings{listed: map[string]record.Printed{}}, block: map[place]int64{}, part: &Part{},
-		unreadAt: map[place]record.Printed{}, answered: map[place]bool{},
+		listings: listings{listed: map[string]record.Printed{}, tableLines: map[string][]tableLine{}}, block: map[place]int64{}, part: &Part{},
+		unreadAt: map[place]record.Printed{}, answered: map[place]bool{}, shown: Shown{forms: map[place]lazyForm{}},
 	}
 }
 
@@ -245,14 +258,22 @@ func (r *reading) readPart(p *Part, balances bool) {
 	r.item = r.asked
 	clear(r.block)
 	bare, bareLine := "", 0
-	for line := range strings.Lines(Plain(p.Text)) {
-		r.line++
-		r.text = visible(line)
+	r.rowNodes, r.lineNode = nil, r.node
+	rows := rowsOf(p)
+	if balances {
+		rows = unwrapped(rows)
+	}
+	for i := range rows {
+		r.text, r.line = rows[i].text, rows[i].line
 		r.readViews()
+		before := len(r.found)
 		if r.balance != nil {
-			r.byPattern()
+			r.byPattern(rows[i:])
 		} else if !r.byTable() {
 			r.byLine()
+		}
+		if balances && r.asked == 0 {
+			r.noteTableLine(r.found[before:])
 		}
 		if text := strings.TrimSpace(r.text); r.asked != 0 && wholeNumber.MatchString(text) {
 			bare, bareLine = text, r.line
@@ -260,7 +281,7 @@ func (r *reading) readPart(p *Part, balances bool) {
 	}
 	if len(r.found) == 0 && bare != "" && r.balance == nil && (r.OneReplica || p.Node != "") { // the answer is just a number
 		r.text, r.line = bare, bareLine
-		r.add(r.node, r.asked, bare)
+		r.add(r.node, r.asked, bare, plainForm("line", bare))
 	}
 	if balances {
 		r.keepFound()
@@ -280,7 +301,7 @@ func (r *reading) keepFound() {
 			r.stray = true
 		case r.asked != 0 && b.Item != r.asked && r.answered[at]: // a late message, such as the result of a read
 		case b.valid:
-			r.balances[at], r.answered[at] = b.Printed, b.Item == r.asked
+			r.balances[at], r.answered[at], r.shown.forms[at] = b.Printed, b.Item == r.asked, b.form
 			delete(r.unreadAt, at)
 			if r.tableLast = r.asked == 0; r.tableLast {
 				r.listed[b.Node] = b.Printed
@@ -322,11 +343,23 @@ func (r *reading) byHeadings() {
 	}
 }
 
-// byPattern reads a line with the patterns of the console alone.
-func (r *reading) byPattern() {
+// maxRecord is the number of lines that a pattern for balances with a line break is given.
+const maxRecord = 12
+
+// byPattern reads what begins in the first of some rows, with the patterns of the console alone.
+func (r *reading) byPattern(rows []row) {
 	r.byHeadings()
-	for _, at := range r.balance.FindAllStringSubmatchIndex(r.text, -1) {
-		m := submatches(r.text, at)
+	text, first := r.text, -1
+	if strings.Contains(r.balance.String(), `\n`) {
+		for _, next := range rows[1:min(len(rows), maxRecord)] {
+			text += "\n" + next.text
+		}
+	}
+	for _, at := range r.balance.FindAllStringSubmatchIndex(text, -1) {
+		if at[0] > len(rows[0].text) {
+			break
+		}
+		m := submatches(text, at)
 		node, item, known := r.node, r.item, true
 		if i := r.balance.SubexpIndex("node"); i > 0 && m[i] != "" {
 			node, known = r.nodeOrPort(m[i])
@@ -336,15 +369,22 @@ func (r *reading) byPattern() {
 		}
 		if i := r.balance.SubexpIndex("balance"); known && strings.ContainsAny(m[i], "0123456789") {
 			clear(r.block)
-			r.add(node, item, numberAround(r.text, at[2*i], at[2*i+1]))
+			begin, end := at[2*i], at[2*i+1]
+			if first < 0 {
+				first = begin
+			}
+			own := rows[strings.Count(text[:begin], "\n")]
+			r.text, r.line = own.text, own.line
+			number := numberAround(text, begin, end)
+			r.add(node, item, number, r.formAt(text, first, begin, end, number))
 		}
 	}
 }
 
 // add notes a balance. Two different ones under one heading mean that the output of several nodes
 // is interleaved, so neither counts.
-func (r *reading) add(node string, item int64, number string) {
-	if item == 0 || node == "" && !r.OneReplica {
+func (r *reading) add(node string, item int64, number string, form lazyForm) {
+	if item == 0 || node == "" && !r.OneReplica || r.Forms.refutes(form) {
 		return
 	}
 	is, valid := whole(number)
@@ -355,7 +395,7 @@ func (r *reading) add(node string, item int64, number string) {
 	}
 	b := r.here(node)
 	b.Item, b.Balance = item, is
-	r.found = append(r.found, foundBalance{b, valid})
+	r.found = append(r.found, foundBalance{b, valid, form})
 }
 
 // maxQuoted is the number of bytes that are kept of a line, which may list a whole database.

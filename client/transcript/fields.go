@@ -1,0 +1,37 @@
+package transcript
+
+import (
+	"slices"
+	"strings"
+)
+
+// TextField returns a field whose value is a text. WithFields removes one with an empty text.
+func TextField(key, text string) Field {
+	if text == "" {
+		return Field{Text: key + ":"}
+	}
+	return Field{Text: key + ": " + quoted(text)}
+}
+
+// WithFields returns the text of a description with some fields replaced, added or removed. The others keep their
+// order and their comments.
+func WithFields(description string, fields ...Field) string {
+	lines := slices.Collect(strings.Lines(strings.TrimSpace(description) + "\n"))
+	for _, f := range fields {
+		var replacement []string
+		if f.Text != f.Key()+":" {
+			replacement = []string{f.Text + "\n"}
+		}
+		from := slices.IndexFunc(lines, func(line string) bool { return strings.HasPrefix(line, f.Key()+":") })
+		if from < 0 {
+			lines = append(lines, replacement...)
+			continue
+		}
+		to := from + 1
+		for to < len(lines) && strings.ContainsAny(lines[to][:1], " \t-]}") { // the rest of its value
+			to++
+		}
+		lines = slices.Replace(lines, from, to, replacement...)
+	}
+	return strings.TrimLeft(strings.Join(lines, ""), "\n")
+}

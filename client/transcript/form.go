@@ -1,0 +1,113 @@
+package transcript
+
+import (
+	"regexp"
+	"slices"
+	"strings"
+	"unicode"
+)
+
+// A form is the way in which a balance was printed: the words around it, and the separators in the number. Names,
+// times, the sign and the count of digits are no part of it. It is written with _ for the last name and # for digits:
+//
+//	Server 1: {21: 8, 22: 12}                 server _ : #
+//	n3: 14 UNAVAILABLE: nobody listens there  _ : # unavailable nobody listens there
+//
+// All entries of a list have the same form, so that one of them can prove the others.
+
+// lazyForm computes a form. Few are needed of a table that has all items of the bank.
+type lazyForm func() string
+
+// digitGroups are the digits of a number, with any number of groups of thousands.
+var digitGroups = regexp.MustCompile(`\d+(?:([,\p{Zs}'’])\d{3}\b)*`)
+
+func numberForm(number string) string {
+	number = strings.TrimLeftFunc(number, func(r rune) bool { return !unicode.IsDigit(r) && r != '.' })
+	return digitGroups.ReplaceAllStringFunc(number, func(digits string) string {
+		if separator := digitGroups.FindStringSubmatch(digits)[1]; separator != "" {
+			return "#" + separator + "#"
+		}
+		return "#"
+	})
+}
+
+// varies reports whether a token is a name or a number.
+func (r *reading) varies(t token) bool {
+	return strings.ContainsAny(t.text, "0123456789") || r.isName(t.text)
+}
+
+func (r *reading) wordsOf(tokens []token) (words []string) {
+	for _, t := range tokens {
+		if !r.varies(t) && word.MatchString(t.text) {
+			words = append(words, t.key)
+		}
+	}
+	return words
+}
+
+// formOf returns the form of a number between some tokens. lead are those before the first balance of its line.
+func (r *reading) formOf(lead, before []token, number string, after []token) string {
+	link := len(before)
+	for link > 0 && !r.varies(before[link-1]) {
+		link--
+	}
+	for len(lead) > 0 && !r.varies(lead[len(lead)-1]) {
+		lead = lead[:len(lead)-1]
+	}
+	opening := r.wordsOf(r.withoutSilentNodes(lead))
+	form := append(slices.Clone(opening), "_")
+	for _, t := range before[link:] {
+		if !isBracket(t.key) {
+			form = append(form, t.key)
+		}
+	}
+	form = append(form, numberForm(number))
+	next := slices.IndexFunc(after, r.varies)
+	if next < 0 {
+		return strings.Join(append(form, r.wordsOf(after)...), " ")
+	}
+	// The words that introduce the next entry are not about this one.
+	following := slices.DeleteFunc(r.wordsOf(after[:next]), func(w string) bool { return slices.Contains(opening, w) })
+	return strings.Join(append(form, following...), " ")
+}
+
+func isBracket(key string) bool { return opening[key] || closing[key] }
+
+// withoutSilentNodes drops the entries of nodes that have no balance, as in "n1: down, n2: 8".
+func (r *reading) withoutSilentNodes(lead []token) []token {
+	first, last := -1, -1
+	for i, t := range lead {
+		_, isNode := r.nodeOf(t.text)
+		labelled := i > 0 && nodeLabels[lead[i-1].key]
+		if !isNode || isNumber(t.text) && !labelled {
+			continue
+		}
+		if first < 0 {
+			first = i
+		}
+		last = i
+	}
+	if first < 0 {
+		return lead
+	}
+	return slices.Concat(lead[:first], lead[last:])
+}
+
+// formContext is how much text on each side of a number is looked at, where it is not split into tokens anyway.
+const formContext = 120
+
+// formAt returns the form of the number between two offsets of a text. first is where its first balance begins.
+func (r *reading) formAt(text string, first, begin, end int, number string) lazyForm {
+	return func() string {
+		lead, before := text[:min(first, formContext)], text[max(0, begin-formContext):begin]
+		after, _, _ := strings.Cut(text[end:min(end+formContext, len(text))], "\n")
+		after = after[len(numberTail.FindString(after)):]
+		after = after[len(continuation(after)):]
+		return r.formOf(tokens(lead), tokens(strings.TrimRight(before, "-−")), number, tokens(after))
+	}
+}
+
+// plainForm is the form of a number that stands alone, in a line, a list or the cell of a table.
+func plainForm(where, number string) lazyForm {
+	return func() string { return where + " " + numberForm(number) }
+}

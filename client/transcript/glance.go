@@ -1,0 +1,94 @@
+package transcript
+
+import (
+	"cmp"
+	"slices"
+
+	"paxbank/client/oracle"
+	"paxbank/client/record"
+	"paxbank/client/testset"
+	"paxbank/internal/topology"
+)
+
+// Glance is what a proposal reads in the last answer of its session.
+type Glance struct {
+	// Set is the number of the set that has run last, or 0 before the first.
+	Set      int
+	Balances []Compared
+}
+
+// Compared is a balance beside those that the set gives.
+type Compared struct {
+	record.Printed
+	// Want is "" if the set leaves it open.
+	Want  string
+	Right bool
+	// Untouched: no set so far names the item.
+	Untouched bool
+}
+
+// Glance returns the balances of the session's last answer.
+func (p *Proposal) Glance() (g Glance) {
+	if p.session == nil {
+		return g
+	}
+	run, last, at := p.session.run, p.session.last, p.session.set
+	t := run.On[max(at, 0)]
+	parts := last.answer(true)
+	if last.runsSet {
+		return g
+	}
+	ran := &Run{Sets: run.Sets[:at+1]}
+	if at >= 0 {
+		g.Set = run.Sets[at].Number
+	}
+	for _, b := range p.Console.ReadSet(parts, &testset.Set{}, t).Balances {
+		c := Compared{Printed: b, Untouched: !ran.names(b.Item)}
+		initial := t.Balance(b.Item)
+		want, known := oracle.Values{List: []int64{initial}, Lo: initial, Hi: initial}, true
+		if !c.Untouched {
+			want, known = p.session.wanted(b)
+		}
+		if c.Right = !known || want.Contains(b.Balance); known {
+			c.Want = want.String()
+		}
+		g.Balances = append(g.Balances, c)
+	}
+	return g
+}
+
+// sessionEnd is where a session stands, by one proposal.
+type sessionEnd struct {
+	run       *Run
+	last      step
+	set       int // the position of the set that has run last, or -1
+	predicted *oracle.Expectation
+}
+
+func (s *sessionEnd) wanted(b record.Printed) (oracle.Values, bool) {
+	if s.predicted == nil {
+		return oracle.Values{}, false
+	}
+	node := b.Node
+	if t := s.run.On[s.set]; node == "" {
+		owner, _ := t.Items.Cluster(b.Item)
+		at := slices.IndexFunc(t.Clusters[owner].Nodes, func(n topology.Node) bool { return isLive(s.run.Sets[s.set], n.ID) })
+		node = t.Clusters[owner].Nodes[max(at, 0)].ID
+	}
+	return s.predicted.Balance(node, b.Item)
+}
+
+// Draft returns the proposal as it can be used before any replay. Every fresh set gets a new start, since it is not
+// known whether the program resets its bank. Only ports that the system cannot have chosen are waited for.
+func (p *Proposal) Draft() *Proposal {
+	const firstEphemeralPort = 32768
+	fields := []Field{{Text: "confirmed: no", Sure: true, Why: "no replay has tested it, so a run calibrates it first"}}
+	if c := p.Console; c.TakesTestSet() && !c.RestartEachSet && p.session != nil && !p.session.run.Keep {
+		fields = append(fields, guess("restart", "each_set", "until a replay shows that the program resets its bank"))
+	}
+	fixed := Listening{}
+	for step, ports := range p.Listened() {
+		fixed[step] = slices.DeleteFunc(slices.Clone(ports), func(port int) bool { return port >= firstEphemeralPort })
+	}
+	return cmp.Or(p.with(fields...).WithListening(fixed, "these listened in the session"), p)
+}

@@ -1,0 +1,111 @@
+package transcript
+
+import (
+	"cmp"
+	"slices"
+	"strconv"
+	"strings"
+)
+
+// An item that a table of changed items lacks is unchanged only if all of the table was understood. What is left
+// over of its lines is part of the form of that conclusion. So a calibration can show that it is harmless.
+
+// understood is the form of an item that is missing from a table without leftovers.
+const understood = "missing"
+
+// IsOmission reports whether a form is that of an item which a table lacks.
+func IsOmission(form string) bool {
+	return form == understood || strings.HasPrefix(form, understood+" beside ")
+}
+
+// tableLine is a line that has rows of a node's table, or follows one.
+type tableLine struct {
+	text  string
+	found []foundBalance
+}
+
+// noteTableLine keeps the present line if it belongs to a table. found are its balances.
+func (r *reading) noteTableLine(found []foundBalance) {
+	nodes := r.rowNodes
+	r.rowNodes = nil
+	for _, b := range found {
+		if !slices.Contains(r.rowNodes, b.Node) {
+			r.rowNodes = append(r.rowNodes, b.Node)
+		}
+	}
+	if len(found) > 0 {
+		nodes = r.rowNodes
+	} else if r.node != "" && r.lineNode == r.node && r.namesItemWithSign(tokens(r.text), 0) {
+		nodes = []string{r.node} // also as the first row
+	} else if r.lineNode != r.node {
+		nodes = nil // the heading of the next table
+	}
+	r.lineNode = r.node
+	for _, node := range nodes {
+		node = cmp.Or(r.part.Process, node)
+		r.tableLines[node] = append(r.tableLines[node], tableLine{r.text, found})
+	}
+}
+
+// namesItemWithSign reports whether an entry of a table begins at a position, as in "21: ".
+func (r *reading) namesItemWithSign(all []token, i int) bool {
+	if i+1 >= len(all) || !pairSigns[all[i+1].key] || i > 0 && word.MatchString(all[i-1].text) {
+		return false
+	}
+	_, isItem := r.itemOf(all[i].text)
+	return isItem
+}
+
+// leftovers returns the items that a node's table names without a balance, and the form of those that it lacks.
+func (r *reading) leftovers(node string, rows int) (named map[int64]bool, form string) {
+	named = map[int64]bool{}
+	var left []string
+	for _, line := range r.tableLines[node] {
+		isRow := len(line.found) > 0
+		if !isRow && r.isDialogue(line.text) {
+			continue
+		}
+		read := map[string]int{}
+		for _, b := range line.found {
+			read[r.t.ItemName(b.Item)]++
+			read[strconv.FormatInt(b.Balance, 10)]++
+		}
+		all, begun := tokens(line.text), !isRow
+		for i, t := range all {
+			value, isWhole := whole(t.text)
+			text := t.text
+			if isWhole {
+				text = strconv.FormatInt(value, 10)
+			}
+			_, isNode := r.nodeOf(t.text)
+			switch {
+			case read[text] > 0:
+				read[text]--
+				begun = true
+			case r.namesItemWithSign(all, i):
+				item, _ := r.itemOf(t.text)
+				named[item] = true
+			case !begun, isNode && (!isWhole || i > 0 && nodeLabels[all[i-1].key]), isWhole && value == int64(rows):
+			case isWhole, r.isName(t.text):
+				left = append(left, "#")
+			}
+		}
+		if strings.Contains(line.text, "...") && !dots.MatchString(line.text) || strings.Contains(line.text, "…") || strings.Contains(line.text, ", ...") {
+			left = append(left, "...")
+		}
+		if !isRow && left != nil {
+			left = append(left, r.wordsOf(all)...)
+		}
+	}
+	if left == nil {
+		return named, understood
+	}
+	slices.Sort(left)
+	return named, understood + " beside " + strings.Join(slices.Compact(left), " ")
+}
+
+// isDialogue reports whether a line is the prompt or a part of the menu.
+func (r *reading) isDialogue(line string) bool {
+	isEllipsis := strings.TrimSpace(line) == "..." || strings.TrimSpace(line) == "…"
+	return !isEllipsis && r.withoutPrompt(line+" ") == ""
+}
