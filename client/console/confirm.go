@@ -5,15 +5,14 @@ import (
 	"context"
 	"fmt"
 	"slices"
-	"time"
 
+	"paxbank/client/internal/operator"
 	"paxbank/client/transcript"
 )
 
 const (
-	// maxProposals is the number of proposals that are tried, and replayDeadline limits their waits.
-	maxProposals   = 6
-	replayDeadline = 30 * time.Second
+	// maxProposals is the number of proposals that are tried.
+	maxProposals = 6
 	// maxPaused is the number of failed replays that are repeated with a pause after the start.
 	maxPaused = 3
 	// maxOneByOne is the number of commands that are left out one at a time, if they cannot all be.
@@ -24,15 +23,19 @@ const (
 // does not need, and with what a probe adds. If none works, it returns the first one with its fault.
 func Confirm(ctx context.Context, o Options, c *transcript.Calibration, proposals []*transcript.Proposal) (*transcript.Proposal, *transcript.Fault, error) {
 	r := &replayer{Options: o, calibration: c}
+	if listened := proposals[0].Listened(); len(listened) > 0 {
+		r.Ports = r.Ports.Worked(listened)
+	}
 	tried := proposals
 	if best := proposals[0].Console; best.Start != "" && !best.TakesTestSet() {
-		r.fault, tried = Uncalibrated(best), withTestSets(proposals, copiesOf(o))
+		r.fault, tried = Uncalibrated(best), withTestSets(proposals, operator.CopiesOfTestSet(o))
 	}
 	for _, p := range tried[:min(len(tried), maxProposals)] {
 		if fault := Uncalibrated(p.Console); fault != nil {
 			r.fault = cmp.Or(r.fault, fault)
 		} else if confirmed := r.confirm(ctx, p); confirmed != nil {
-			return r.probe(ctx, confirmed), nil, r.err
+			probed := r.probe(ctx, confirmed)
+			return cmp.Or(probed.WithListening(r.Ports.Stable(), "these listened in every start that worked"), probed), nil, r.err
 		}
 	}
 	if r.err != nil {
@@ -55,7 +58,7 @@ type replayer struct {
 func (r *replayer) confirm(ctx context.Context, whole *transcript.Proposal) *transcript.Proposal {
 	lean := cmp.Or(whole.Lean(), whole)
 	best := r.replay(ctx, lean, "what was typed to run sets and print them")
-	if bare := lean.Bare(); best == nil && bare != nil && r.err == nil && r.last.seen.Suspect == "ask" && r.last.seen.Parts == nil {
+	if bare := lean.Bare(); best == nil && bare != nil && r.err == nil && r.last.Seen.Suspect == "ask" && r.last.Seen.Parts == nil {
 		best = r.replay(ctx, bare, "only one command for balances")
 	}
 	if lean != whole && (best == nil || !best.Resets()) {
@@ -89,19 +92,19 @@ func (r *replayer) replay(ctx context.Context, p *transcript.Proposal, what stri
 	if !r.run(ctx, p, p.Console, r.calibration, what) {
 		return nil
 	}
-	confirmed := p.Confirmed(r.calibration, r.last.seen.Parts)
+	confirmed := p.Confirmed(r.calibration, r.last.Seen.Parts)
 	if confirmed == nil {
 		r.fault = cmp.Or(r.fault, r.last.Fault, &transcript.Fault{Reason: "no pattern reads the balances"})
 	}
 	unread := confirmed != nil && r.last.Fault != nil // the replay has found its patterns
-	paused := p.Paused(maxWarmUp)
-	if !r.last.tooEarly() || unread || paused == nil || r.paused == maxPaused {
+	paused := p.Paused(operator.MaxWarmUp)
+	if !r.last.TooEarly() || unread || paused == nil || r.paused == maxPaused {
 		return confirmed
 	}
-	if r.paused++; !r.run(ctx, paused, paused.Console, r.calibration, what+", after a pause") || confirmed != nil && !r.last.flawless() {
+	if r.paused++; !r.run(ctx, paused, paused.Console, r.calibration, what+", after a pause") || confirmed != nil && !r.last.Flawless() {
 		return confirmed
 	}
-	return paused.Confirmed(r.calibration, r.last.seen.Parts)
+	return paused.Confirmed(r.calibration, r.last.Seen.Parts)
 }
 
 // probe adds what a console shows only of reads, refusals and a node that is down.
@@ -110,7 +113,7 @@ func (r *replayer) probe(ctx context.Context, p *transcript.Proposal) *transcrip
 	if !r.run(ctx, p, p.ForProbe(), probe, "with reads, a refused transfer and a node down") {
 		return p
 	}
-	return p.Probed(probe, r.last.seen.Parts)
+	return p.Probed(probe, r.last.Seen.Parts)
 }
 
 // run reports whether the replay took place.
@@ -120,12 +123,15 @@ func (r *replayer) run(ctx context.Context, p *transcript.Proposal, d *transcrip
 	}
 	r.replays++
 	o, description := r.Options, *d
-	description.Deadline = p.ReplayDeadline(replayDeadline)
+	description.Deadline = p.ReplayDeadline(operator.ReplayDeadline)
 	o.Console, o.Note, o.Progress = &description, fmt.Sprintf("paxbank: replay %d: %s", r.replays, what), nil
 	if r.Progress != nil {
 		r.Progress(fmt.Sprintf("replay %d: %s", r.replays, what))
 	}
-	r.last, r.err = calibrate(ctx, o, c, len(c.Sets), false)
+	r.last, r.err = operator.Replay(ctx, o, c, len(c.Sets))
+	if r.err == nil && r.last.Right > 0 {
+		r.Ports = r.Ports.Worked(r.last.Listened)
+	}
 	return r.err == nil
 }
 

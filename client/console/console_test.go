@@ -162,7 +162,7 @@ func TestFixedPort(t *testing.T) {
 		testenv.Need(t, "bwrap")
 		p := newProject(t, oneSet)
 		if p.policy.Mode = sandbox.Required; p.policy.Check(true) != nil {
-			t.Skip(p.policy.Check(true))
+			testenv.Unsupported(t, p.policy.Check(true))
 		}
 		testenv.Install(t, toy, filepath.Join(p.policy.Work, "toy"))
 		p.expect(strings.ReplaceAll(description, "TOY", "./toy"), "pass")

@@ -6,13 +6,13 @@ import (
 	"errors"
 	"fmt"
 	"slices"
-	"strconv"
 	"strings"
 	"time"
 
+	"paxbank/client/internal/operator"
+	"paxbank/client/internal/operator/rest"
 	"paxbank/client/outcome"
 	"paxbank/client/record"
-	"paxbank/client/sandbox"
 	"paxbank/client/testset"
 	"paxbank/client/transcript"
 )
@@ -66,18 +66,20 @@ func TryMajority(ctx context.Context, o Options, calibration *transcript.Calibra
 	c := *calibration
 	c.Sets = slices.Clone(c.Sets)
 	c.Sets[0].Commands = c.Sets[0].Commands[:1]
-	o.TestSet, o.Topology, o.inCopy = c.File(o.Console), c.Topology, true
+	o = operator.Calibrating(o, &c)
 	transfer := c.Sets[0].Commands[0]
 
-	limit := min(commitTimeout, o.Console.Deadline)
+	limit := min(operator.CommitTimeout, o.Console.Deadline)
 	whole := watchTransfer(ctx, o, &c, nil, limit)
 	if whole.moved == nil && ctx.Err() == nil {
-		o = warmedUp(o)
+		o = operator.WarmedUp(o)
 		whole = watchTransfer(ctx, o, &c, nil, limit)
 	}
 	if whole.moved == nil {
 		return NotShown(fmt.Sprintf("with all processes alive, %s was not seen to move its balances: %s", transfer.Text, whole.obstacle()))
 	}
+
+	o.Ports = o.Ports.Worked(whole.listened)
 
 	// The first node stays if it can: clients turn to it, and it may commit alone.
 	owner, _ := c.Topology.Items.Cluster(transfer.From)
@@ -107,6 +109,7 @@ type sighting struct {
 	moved, unmoved []string // both balances, in the last reading
 	given          bool
 	took           time.Duration
+	listened       transcript.Listening
 	err            error
 }
 
@@ -132,15 +135,15 @@ func watchTransfer(ctx context.Context, o Options, c *transcript.Calibration, vi
 	if victims != nil {
 		o.Note = "paxbank: before the transfer, these are killed: " + strings.Join(victims, ", ")
 	}
-	kill := func(s *Session) error { return s.killUntold(ctx, victims) }
+	kill := func(s *Session) error { return s.KillUntold(ctx, victims) }
 	if runsAtStart(o.Console) {
-		o.beforeClient = kill
+		o.WhenReady = kill
 	}
 	s, err := Start(ctx, o)
 	if s != nil {
 		defer s.Close() // what was seen holds also if a file stays behind
 	}
-	if err == nil && o.beforeClient == nil {
+	if err == nil && o.WhenReady == nil {
 		err = kill(s)
 	}
 	if err != nil {
@@ -151,30 +154,25 @@ func watchTransfer(ctx context.Context, o Options, c *transcript.Calibration, vi
 	description.Timeout = min(cmp.Or(description.Timeout, watch), watch)
 
 	set, began := &c.Sets[0], time.Now()
-	printed, err := s.RunSet(ctx, set, true, len(c.Sets) == 1 || description.RunsWholeFile())
+	run, err := s.Give(ctx, set, c.Topology, operator.Position{First: true, Last: len(c.Sets) == 1 || description.RunsWholeFile()})
 	if _, late := errors.AsType[*TimeoutError](err); late && !description.AsksClient() {
 		err = nil // the nodes can still be asked
 	}
-	v = s.sight(set, printed, victims)
 	if err != nil { // what a set prints on its way is no reading
-		return sighting{committed: v.committed, given: true, err: err}
+		return sighting{committed: sight(s, set, run.Log, victims).committed, given: true, err: err}
 	}
-	for {
+	_, err = run.Rest(ctx, watch, func(time.Duration) (rest.Reading, error) {
 		last := time.Since(began) >= watch
-		answers, err := s.Ask(ctx, c.Topology, transcript.Items(set, c.Topology))
-		v = s.sight(set, slices.Concat(printed, answers), victims)
-		printed = append(printed, slices.DeleteFunc(answers, func(p transcript.Part) bool { return p.Asked })...)
-		if v.given, v.took, v.err = true, time.Since(began), err; err != nil || v.moved != nil || last {
-			return v
-		}
-		if v.err = Sleep(ctx, min(cmp.Or(description.Settle, transcript.DefaultSettle), watch)); v.err != nil {
-			return v
-		}
-	}
+		err := run.Ask(ctx, transcript.Items(set, c.Topology))
+		v = sight(s, set, run.AskedOnce(), victims)
+		return rest.Reading{Conclusive: v.moved != nil || last, Outlook: func() rest.Outlook { return rest.Pending }}, err
+	})
+	v.given, v.took, v.listened, v.err = true, time.Since(began), s.Listened(), err
+	return v
 }
 
 // sight reads what an output shows of the only transfer of a set.
-func (s *Session) sight(set *testset.Set, parts []transcript.Part, victims []string) (v sighting) {
+func sight(s *Session, set *testset.Set, parts []transcript.Part, victims []string) (v sighting) {
 	transfer, shown := set.Commands[0], new(transcript.Bank).Record(s.Console, set, s.Topology, parts).Console
 	for _, a := range shown.Answers {
 		if a.Outcome == outcome.Committed {
@@ -203,48 +201,4 @@ func (s *Session) sight(set *testset.Set, parts []transcript.Part, victims []str
 		v.unmoved = showing(living, 0)
 	}
 	return v
-}
-
-// killUntold kills the processes of nodes, which the session goes on to treat as live. It fails unless they
-// are known to be gone: a node that survives would make a right bank look wrong.
-func (s *Session) killUntold(ctx context.Context, nodes []string) error {
-	if err := s.Crashed(); err != nil {
-		return err
-	}
-	for _, id := range nodes {
-		t := s.terminal(id)
-		if t.exit != "" {
-			return fmt.Errorf("the command of %s has ended by itself, so it is not known which process is the node", id)
-		}
-		if err := s.supervisor.Kill(t.pid); err != nil {
-			return err
-		}
-		t.exit = sandbox.Success // no crash
-	}
-	for _, id := range nodes {
-		for began := time.Now(); s.survives(id); {
-			if time.Since(began) > minWatch {
-				return fmt.Errorf("%s was killed, but another process still has its terminal or port", id)
-			}
-			if err := Sleep(ctx, tick); err != nil {
-				return err
-			}
-		}
-	}
-	return nil
-}
-
-// survives reports whether some process has the terminal or the port of a node.
-func (s *Session) survives(node string) bool {
-	select {
-	case <-s.terminal(node).closed:
-	default:
-		return true
-	}
-	port, _ := strconv.Atoi(s.Console.OfNode(s.Topology, node)["port"])
-	if port == 0 {
-		return false
-	}
-	bound, err := s.supervisor.Bound(port)
-	return bound || err != nil
 }

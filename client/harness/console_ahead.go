@@ -9,8 +9,6 @@ import (
 	"slices"
 	"sync"
 	"time"
-
-	"paxbank/client/check"
 )
 
 // maxCopies bounds the copies of a project that run ahead at a time.
@@ -47,6 +45,7 @@ type aheadTry struct {
 // newConsoleAhead begins to start the sets at these positions, as far as the machine has room.
 func newConsoleAhead(ctx context.Context, c *consoleRun, sets []int) *consoleAhead {
 	a := &consoleAhead{model: *c, waiting: sets, tries: map[int][]*aheadTry{}, repeats: map[int]bool{}, limit: maxCopies}
+	a.model.operator = c.operator.Twin()
 	ctx, a.cancel = context.WithCancel(ctx)
 	a.jobs.Go(func() {
 		for a.await(ctx, a.wants) && a.model.Machine.Admit(ctx) == nil {
@@ -89,7 +88,9 @@ func (a *consoleAhead) startNext(ctx context.Context) {
 		defer a.mu.Unlock()
 		t.doing = text
 	})
-	c.repeating = a.repeats[i]
+	if a.repeats[i] {
+		c.try = repeatedTry
+	}
 	a.jobs.Go(func() {
 		again := false
 		defer func() {
@@ -99,7 +100,7 @@ func (a *consoleAhead) startNext(ctx context.Context) {
 			a.finish(i, t, again)
 		}()
 		if t.set = c.observeOnce(ctx, i); t.set != nil {
-			again = t.set.sharing == heldUp && c.verdict(&t.set.record).Verdict != check.Pass
+			again = t.set.sharing == heldUp && c.verdict(&t.set.record).Void
 		}
 	})
 }

@@ -6,27 +6,42 @@ import (
 	"path/filepath"
 	"time"
 
-	"paxbank/client/check"
-	"paxbank/client/console"
 	"paxbank/client/internal/load"
+	"paxbank/client/internal/operator"
+	"paxbank/client/internal/operator/trust"
 	"paxbank/client/sandbox"
 )
 
-// planOverlap decides whether sets may run side by side, and how their copies are kept apart.
-func (c *consoleRun) planOverlap() {
+// tryKind says why the program is running.
+type tryKind int
+
+const (
+	firstTry    tryKind = iota
+	repeatedTry         // others have held up the one before
+	tryAlone            // the same, and nothing else may run now
+)
+
+// copiesApart decides whether sets may run side by side, and how their copies are kept apart.
+func (c *consoleRun) copiesApart() trust.Copies {
 	independent := c.Console.RestartEachSet && c.Console.TakesTestSet() && !c.plan.KeepState
+	sandboxed := c.Sandbox != nil && c.Sandbox.Mode != sandbox.None
 	switch {
 	case !c.Overlap || !independent || len(c.plan.Sets) < 2 || c.Before != nil || c.Once || !load.Measurable():
-	case c.Sandbox != nil && c.Sandbox.Mode != sandbox.None:
-		c.overlapping = c.Sandbox.HasOwnFiles()
-	case console.CanSeparate() == nil:
-		c.overlapping, c.separate, c.unproven = true, true, true
+	case sandboxed && c.Sandbox.HasOwnFiles():
+		return trust.Sandboxed
+	case !sandboxed && operator.CanSeparate() == nil:
+		return trust.TryingSeparate
 	}
+	return trust.InTurn
 }
 
-// runAhead lets the sets after position i run ahead, unless they do so already.
+// runAhead lets the sets after position i run ahead, unless they do so already with all that is known.
 func (c *consoleRun) runAhead(ctx context.Context, i int) {
-	if !c.overlapping || c.ahead != nil || c.alone {
+	known := c.operator.Known()
+	if c.ahead != nil && c.ahead.model.operator.Known().Version != known.Version {
+		c.dropAhead()
+	}
+	if known.Copies == trust.InTurn || c.ahead != nil || c.try == tryAlone {
 		return
 	}
 	var sets []int
@@ -54,7 +69,7 @@ func (c *consoleRun) dropAhead() {
 func (c *consoleRun) twin(name string, progress func(string)) *consoleRun {
 	return &consoleRun{
 		run: c.run, Progress: progress, bank: c.consoleBank(), logs: filepath.Join("nodes", name), data: "data-" + name,
-		separate: c.separate, doubted: c.doubted, trial: c.trial, watch: &load.Watch{}, beside: true,
+		operator: c.operator.Twin(), watch: &load.Watch{}, beside: true,
 	}
 }
 
@@ -65,7 +80,9 @@ func (c *consoleRun) observeOnce(ctx context.Context, i int) (s *consoleSet) {
 			s.failed = errors.Join(s.failed, err)
 		}
 	}()
-	if c.place(i); c.start(ctx) != nil {
+	c.place(i)
+	var err error
+	if c.session, err = c.operator.StartOnce(ctx, c.adjust); err != nil {
 		return nil
 	}
 	return c.observe(ctx, i)
@@ -74,17 +91,18 @@ func (c *consoleRun) observeOnce(ctx context.Context, i int) (s *consoleSet) {
 // adopt makes a try that has run ahead the present one: its output becomes part of the run's logs.
 func (c *consoleRun) adopt(t *aheadTry) *consoleSet {
 	s := t.set
-	renumber, err := console.MoveLogs(t.logs, filepath.Join(c.Scratch, c.logs))
-	renumber(s.parts)
+	renumber, err := operator.MoveLogs(t.logs, filepath.Join(c.Scratch, c.logs))
+	renumber(s.Log)
+	renumber(s.Answers)
+	s.c = c
 	s.reread()
 	s.failed = errors.Join(s.failed, err)
 	return s
 }
 
-// excuse returns the delay from which a try that does not pass is repeated. A mistake that shows a second time
-// needs a better excuse.
+// excuse returns the delay from which a try counts as held up. A second try needs a longer one.
 func (c *consoleRun) excuse() load.Delay {
-	if c.repeating {
+	if c.try != firstTry {
 		return load.LongDelay
 	}
 	return load.ShortDelay
@@ -94,7 +112,7 @@ func (c *consoleRun) excuse() load.Delay {
 func (c *consoleRun) sharing(since time.Time, least load.Delay) sharing {
 	shared := c.beside || c.ahead.ranSince(since) || c.dropped.After(since) || c.Machine.Shared(since)
 	switch {
-	case !shared || c.alone || !load.Measurable():
+	case !shared || c.try == tryAlone || !load.Measurable():
 		return unshared
 	case c.delay(c.watch, since) >= least:
 		return heldUp
@@ -105,49 +123,18 @@ func (c *consoleRun) sharing(since time.Time, least load.Delay) sharing {
 // repeat is called before work is repeated that others have held up, and done after it.
 func (c *consoleRun) repeat(ctx context.Context, alone bool) (done func()) {
 	c.idle = 0 // that nothing has happened so far must not shorten the next wait
-	wasRepeating, wasAlone, release := c.repeating, c.alone, func() {}
-	if alone = alone && !wasAlone; alone {
+	before, release := c.try, func() {}
+	alone = alone && before != tryAlone
+	c.try = max(before, repeatedTry)
+	if alone {
+		c.try = tryAlone
 		c.Progress("waiting until nothing else runs")
 		release = c.ahead.hold(ctx)
 	}
 	resume := c.Machine.Repeat(ctx, alone)
-	c.repeating, c.alone = true, alone || wasAlone
 	return func() {
-		c.repeating, c.alone = wasRepeating, wasAlone
+		c.try = before
 		resume()
 		release()
 	}
-}
-
-// confirm runs a step, and once more alone if it fails while others hold it up.
-func (c *consoleRun) confirm(ctx context.Context, step func() (ok bool)) {
-	if began := time.Now(); !step() && ctx.Err() == nil && c.sharing(began, load.LongDelay) == heldUp {
-		defer c.repeat(ctx, true)()
-		step()
-	}
-}
-
-// worksSeparate reports whether the project is known to work without the machine's network and files: a set has
-// passed with other balances than the initial ones, or else the calibration has. s is the present set.
-func (c *consoleRun) worksSeparate(ctx context.Context, s *consoleSet) bool {
-	if r := &s.record; c.unproven && c.verdict(r).Verdict == check.Pass && r.Console.Read > 0 && !c.bank.Unchanged(r) {
-		c.unproven = false
-	}
-	if c.unproven && !c.calibrated {
-		s.failed = errors.Join(s.failed, c.stop())
-		c.calibrate(ctx)
-	}
-	return !c.unproven
-}
-
-// reopen is open without the separation, which may be why the project does not work: it may need a database of
-// this machine. The calibration is forgotten, and the rest of the run is one set after the other.
-func (c *consoleRun) reopen(ctx context.Context, i int) error {
-	c.dropAhead()
-	c.overlapping, c.separate, c.unproven = false, false, false
-	c.started, c.calibrated, c.trial = false, false, nil
-	if err := c.stop(); err != nil {
-		return err
-	}
-	return c.open(ctx, i)
 }

@@ -76,7 +76,7 @@ func newShellRun(t *testing.T, functions, fields string, sets ...string) *shellR
 
 func (r *shellRun) overlap() {
 	if err := console.CanSeparate(); err != nil || !load.Measurable() {
-		r.t.Skip("this system cannot run sets side by side: ", err)
+		testenv.Unsupported(r.t, fmt.Sprint("sets cannot run side by side: ", err))
 	}
 	r.Overlap = true
 }
@@ -186,13 +186,22 @@ func TestHeldUpSetIsRepeated(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			tries := filepath.Join(t.TempDir(), "tries")
-			r := newShellRun(t, fmt.Sprintf("pay() { move $*; [ $1$3 = 17 ] && echo >>%s && [ $(wc -l <%[1]s) -le %d ] && move $*; }", tries, c.wrongTries), "", "(1, 2, 7)")
+			r := newShellRun(t, fmt.Sprintf("pay() { [ $1$3 = 17 ] && echo >>%s && [ $(wc -l <%[1]s) -le %d ] || move $*; }", tries, c.wrongTries), "deadline: 1s", "(1, 2, 7)")
 			machine := &roomyMachine{shared: c.shared}
 			r.Machine, r.delay = machine, func(*load.Watch, time.Time) load.Delay { return c.held }
 			if earlier := r.expect(c.want).Run.Sets[0].Earlier; len(earlier) != len(c.repeats) || !slices.Equal(machine.repeats, c.repeats) {
 				t.Errorf("repeated as %v after %+v", machine.repeats, earlier)
 			}
 		})
+	}
+}
+
+func TestHeldUpTryCountsIfNoDelayExplainsIt(t *testing.T) {
+	t.Parallel()
+	r := newShellRun(t, "pay() { move $*; [ $1$3 = 17 ] && move $*; }", "", "(1, 2, 7)")
+	r.Machine, r.delay = &roomyMachine{shared: true}, func(*load.Watch, time.Time) load.Delay { return load.LongDelay }
+	if earlier := r.expect("fail").Run.Sets[0].Earlier; len(earlier) > 0 {
+		t.Errorf("earlier tries: %+v", earlier)
 	}
 }
 
@@ -209,7 +218,7 @@ func TestHeldUpTryIsNotAwaitedAndTheNextOneIs(t *testing.T) {
 
 func TestHeldUpSetAheadEndsAlone(t *testing.T) {
 	t.Parallel()
-	r := newShellRun(t, "pay() { move $*; [ $1$3 = 17 ] && move $*; }", "", "(1, 2, 1)", "(1, 2, 7)", "(1, 2, 2)")
+	r := newShellRun(t, "pay() { [ $1$3 = 17 ] || move $*; }", "deadline: 2s", "(1, 2, 1)", "(1, 2, 7)", "(1, 2, 2)")
 	r.overlap()
 	r.Machine, r.delay = &roomyMachine{shared: true}, func(*load.Watch, time.Time) load.Delay { return load.LongDelay }
 	sets := r.expect("pass fail pass").Run.Sets
@@ -218,11 +227,11 @@ func TestHeldUpSetAheadEndsAlone(t *testing.T) {
 	}
 }
 
-// Set 1 loses its transfer, and is awaited until the deadline. Set 2 is wrong once, and so runs again.
+// Set 1 loses its transfer, and is awaited until the deadline. Set 2 loses it once, and so runs again.
 func TestReplaySkipsTheWaitOfAFailedSet(t *testing.T) {
 	t.Parallel()
 	tried := filepath.Join(t.TempDir(), "tried")
-	r := newShellRun(t, fmt.Sprintf("pay() { case $1$3 in 56) ;; 17) move $*; [ -e %s ] || move $*; touch %[1]s;; *) move $*;; esac; }", tried), "deadline: 4s", "(5, 6, 6)", "(1, 2, 7)")
+	r := newShellRun(t, fmt.Sprintf("pay() { case $1$3 in 56) ;; 17) [ -e %s ] && move $*; touch %[1]s;; *) move $*;; esac; }", tried), "deadline: 4s", "(5, 6, 6)", "(1, 2, 7)")
 	var waits [2]atomic.Int32
 	r.Progress = func(text string) {
 		for i, step := range []string{"set 1: waiting for pending", "replaying set 1: waiting for pending"} {

@@ -12,8 +12,10 @@ import (
 	"time"
 
 	"paxbank/client/check"
-	"paxbank/client/console"
 	"paxbank/client/internal/judge"
+	"paxbank/client/internal/operator"
+	"paxbank/client/internal/operator/rest"
+	"paxbank/client/internal/operator/trust"
 	"paxbank/client/plan"
 	"paxbank/client/record"
 	"paxbank/client/sandbox"
@@ -21,215 +23,240 @@ import (
 	"paxbank/client/transcript"
 )
 
-const (
-	// minReadings are made also after the deadline: asking for many items can take that long.
-	minReadings = 3
-	// maxUnknown is how often a reading is repeated that lacks balances: for about ten times `settle`.
-	maxUnknown = 6
-	// leftOutSettles is how many times `settle` a transfer must stay without effect, unless the program says
-	// that it is done with it. That covers usual retries, and a timeout after which a bank commits wrongly.
-	leftOutSettles = 8
-	// maxBackoff bounds the pause between readings that stay the same, which load the bank.
-	maxBackoff = 5 * time.Second
-	// maxOldAnswer is the size up to which an outdated answer is kept for the messages between its lines.
-	maxOldAnswer = 4 << 10
-)
-
-// consoleSet runs one set and reads its balances until they can be judged.
+// consoleSet is one set of a console: it says what its readings mean, and makes its record.
 type consoleSet struct {
-	*consoleRun
-	set      *plan.Set
-	log      []transcript.Part // what was printed besides the latest answers
-	answers  []transcript.Part
+	*operator.Run
+	c   *consoleRun
+	set *plan.Set
+
+	reading  *transcript.Reading
 	record   record.Set
-	parts    []transcript.Part    // that record was read from
-	assessed func() judge.Reading // what the loop makes of record
-	hung     bool                 // the client has not ended the set by the deadline
-	replay   bool                 // to rebuild kept balances
-	replays  *ending              // how the set ended before, if it is replayed and did not pass
-	moved    time.Duration        // from the first reading until the last change
-	sharing  sharing
-	failed   error // why the program cannot go on
+	assessed func() judge.Reading // what the wait makes of record
+
+	hung    bool    // the client has not ended the set by the deadline
+	replay  bool    // to rebuild kept balances
+	before  *ending // how the set ended before, if it is replayed and did not pass
+	sharing sharing
+	failed  error // why the program cannot go on
 }
 
 // ending is what the wait for a set that did not pass has come to.
 type ending struct {
-	balances map[record.Printed]bool
-	moved    time.Duration
+	balances map[rest.Balance]bool
+	changed  time.Duration
 }
 
 // observe runs the set at position i in the present session.
 func (c *consoleRun) observe(ctx context.Context, i int) *consoleSet {
-	s := &consoleSet{consoleRun: c, set: &c.plan.Sets[i], replay: c.plan.KeepState && i < len(c.res.Verdicts)}
+	s := &consoleSet{c: c, set: &c.plan.Sets[i], replay: c.plan.KeepState && i < len(c.res.Verdicts)}
 	if s.replay {
 		c.do("replaying set %d", s.set.Number)
-		if e, failed := c.endings[i]; failed {
-			s.replays = &e
-		}
 	} else {
 		c.do("set %d", s.set.Number)
+	}
+	if e, failed := c.endings[i]; failed && s.replay {
+		s.before = &e
 	}
 	started := time.Since(c.res.Run.Started)
 	s.failed = s.fill(ctx, i)
 	s.record.Started, s.record.Ended = started, time.Since(c.res.Run.Started)
+	if s.Outlasted() {
+		s.record.Console.Outlasted = c.Console.Deadline
+	}
 	s.sharing, c.since = c.sharing(c.since, c.excuse()), time.Now()
 	return s
 }
 
+// graceDeadlines bounds the wait for a slow set in a run without a limit.
+const graceDeadlines = 9
+
+// grace returns how long a set is awaited beyond the deadline. With kept balances, the later sets depend on it. A
+// part of the run's limit is left, so that a program that hangs still gets its results.
+func (c *consoleRun) grace() time.Duration {
+	switch {
+	case !c.plan.KeepState || c.unfit():
+		return 0
+	case c.Limit == 0:
+		return graceDeadlines * c.Console.Deadline
+	}
+	left := c.Limit*4/5 - time.Since(c.res.Run.Started) - c.Console.Deadline
+	return max(left, 0).Round(time.Second)
+}
+
 // fill fills in the record. The error says why the program cannot go on.
 func (s *consoleSet) fill(ctx context.Context, i int) (err error) {
-	given := s.set.Set
-	if s.renumbers() {
-		given.Number = i - s.first + 1 // as in the file that the program has
+	c, given := s.c, s.set.Set
+	if c.renumbers() {
+		given.Number = i - c.first + 1 // as in the file that the program has
 	}
-	if s.log, err = s.session.RunSet(ctx, &given, i == s.first, i == s.last); err == nil {
+	c.session.Grace = c.grace()
+	s.Run, err = c.session.Give(ctx, &given, s.set.Topology, operator.Position{First: i == c.first, Last: i == c.last})
+	_, s.hung = errors.AsType[*operator.TimeoutError](err)
+	switch {
+	case err == nil:
 		err = s.settle(ctx)
-	} else if _, s.hung = errors.AsType[*console.TimeoutError](err); s.hung && !s.Console.AsksClient() && !s.plan.KeepState {
+	case s.hung && !c.Console.AsksClient() && !c.plan.KeepState:
 		// A client may wait without limit for a cluster that has no majority. The nodes can still be asked.
 		if s.settle(ctx) == nil && !s.assessed().Mendable {
-			return s.closeSession()
+			return c.stop()
 		}
 	}
-	if err != nil {
-		s.answers = []transcript.Part{{Asked: true}} // balances that have not settled prove nothing
-		s.read()
-		s.record.Console.End = transcript.End(string(s.session.Text()))
+	if err == nil {
+		return nil
 	}
-	if err != nil && ctx.Err() == nil {
+	s.Answers = []transcript.Part{{Asked: true}} // balances that have not settled prove nothing
+	s.read()
+	s.record.Console.End = s.LastLines()
+	if ctx.Err() == nil {
 		s.explain(err)
 	}
 	return err
 }
 
+// read makes the record of the output so far.
 func (s *consoleSet) read() {
-	s.keep(slices.Concat(s.log, s.answers))
+	s.c.bank.Wanted = s.items()
+	s.reading = s.c.bank.Read(s.c.operator.Console, &s.set.Set, s.set.Topology, s.Parts())
+	s.keep(s.reading.Record)
 }
 
-// keep makes the record of an output.
-func (s *consoleSet) keep(parts []transcript.Part) {
-	s.bank.Wanted = s.items()
-	r := s.bank.Record(s.Console, &s.set.Set, s.set.Topology, parts)
-	s.record, s.parts, s.assessed = r, parts, sync.OnceValue(func() judge.Reading { return s.assess(&r) })
+func (s *consoleSet) keep(r record.Set) {
+	s.record, s.assessed = r, sync.OnceValue(func() judge.Reading { return s.c.assess(&r) })
 }
 
-// reread makes the record again after the lines of its output were renumbered.
+// reread makes the record again, with all that is known by now.
 func (s *consoleSet) reread() {
 	old := s.record
-	s.keep(s.parts)
-	r, c := &s.record, s.record.Console
+	s.read()
+	s.restore(&old)
+}
+
+// restore gives the record what an earlier one had besides the output.
+func (s *consoleSet) restore(old *record.Set) {
+	r, c, was := &s.record, s.record.Console, old.Console
 	r.Started, r.Ended, r.Problems = old.Started, old.Ended, old.Problems
-	c.End, c.Exit, c.Crashed, c.Doubt = old.Console.End, old.Console.Exit, old.Console.Crashed, old.Console.Doubt
+	c.End, c.Exit, c.Crashed, c.Outlasted = was.End, was.Exit, was.Crashed, was.Outlasted
+	c.Doubt, c.NoEffect = cmp.Or(was.Doubt, c.Doubt), was.NoEffect
 }
 
-// settle asks until two readings agree, and beyond that while pending transfers can still make a wrong
-// state right: many consoles prompt before their transfers are done.
+// settle asks until the balances rest.
 func (s *consoleSet) settle(ctx context.Context) error {
-	settle, began := cmp.Or(s.Console.Settle, transcript.DefaultSettle), time.Now()
-	var before map[record.Printed]bool
-	var changed time.Time
-	var passed []transcript.Part // a stable reading that is only being watched
-	for readings, same := 1, 0; ; readings++ {
-		if err := s.ask(ctx); err != nil {
-			return err
-		}
-		now, late := balancesOf(s.record.Console), readings >= minReadings && time.Since(began) > s.Console.Deadline
-		if passed != nil && onlyLacks(now, before) && s.crashOnScreen() == "" { // more questions must not cost a pass
-			s.keep(passed)
-			return nil
-		}
-		if same++; before == nil || !maps.Equal(before, now) {
-			before, same, changed, passed = now, 0, time.Now(), nil
-			s.moved = changed.Sub(began)
-		}
-		if same > 0 {
-			lasting := same >= minReadings && time.Since(changed) >= leftOutSettles*settle
-			if done, err := s.decide(same, lasting, late); done {
-				return err
+	deadline, crash := s.c.Console.Deadline, ""
+	end, err := s.Rest(ctx, deadline, func(waited time.Duration) (rest.Reading, error) {
+		err := s.Ask(ctx, s.items())
+		s.read()
+		balances := operator.Balances(s.record.Console.Balances)
+		return rest.Reading{Balances: balances, Outlook: func() rest.Outlook {
+			if crash = s.crashOnScreen(); crash != "" {
+				return rest.Final
 			}
-			if lasting && s.willBeRepeated() {
-				s.record.Console.Doubt = "the balances were not right yet, and other programs had held up the bank"
-				return nil
-			}
-			// The verdict of a replayed set stands, so it only has to get as far as it did.
-			if e := s.replays; e != nil && (maps.Equal(now, e.balances) || lasting && time.Since(began) >= 2*e.moved) {
-				return nil
-			}
-			if passed == nil && s.assessed().Verdict == check.Pass {
-				passed = s.parts
-			}
-			if passed != nil {
-				s.detail(fmt.Sprintf("the balances must stay right, %s of %s", time.Since(changed).Round(time.Second), leftOutSettles*settle))
-			} else {
-				s.detail(fmt.Sprintf("waiting for pending transfers, %s of %s", time.Since(began).Round(time.Second), s.Console.Deadline))
-			}
-		} else if late && time.Since(began) > s.Console.Deadline+2*max(settle, maxBackoff) {
-			s.record.Console.Doubt = fmt.Sprintf("the balances were still changing after %s; if the set needs more time, raise `deadline`", s.Console.Deadline)
-			return nil
-		}
-		pause := min(time.Duration(same)*settle/2, maxBackoff)
-		if passed != nil {
-			pause = min(pause, leftOutSettles*settle-time.Since(changed))
-		}
-		if err := console.Sleep(ctx, max(settle, pause)); err != nil {
-			return err
-		}
-	}
-}
-
-// decide reports whether a reading is final that has been repeated so many times. lasting: it has
-// stayed the same for leftOutSettles.
-func (s *consoleSet) decide(same int, lasting, late bool) (bool, error) {
-	verdict := s.assessed().Verdict
-	if reason := s.crashOnScreen(); reason != "" {
-		return true, &console.CrashError{Process: "a server", How: "it no longer shows balances", End: reason}
+			return s.outlook(balances, waited)
+		}}, err
+	})
+	if end == rest.Earlier {
+		crash = s.crashOnScreen()
+		s.read()
 	}
 	switch {
-	case s.unfit() || s.hung || s.session.Ended() && !s.Console.HasProcesses():
-		return true, nil
-	case verdict == check.Pass:
-		return lasting || late || s.concluded(), nil
-	case verdict == check.Unknown: // an answer may have been late, or a table lists an item only once it has changed
-		return late || same >= maxUnknown, nil
-	case !s.assessed().Mendable || s.idle != 0 && s.bank.Unchanged(&s.record):
-		return true, nil
-	case s.session.CutShort():
-		s.record.Console.Doubt = fmt.Sprintf("the set was still running when `on_timeout` was typed after %s; raise `deadline`", s.Console.Deadline)
-		return true, nil
+	case err != nil:
+		return err
+	case crash != "":
+		return &operator.CrashError{Process: "a server", How: "it no longer shows balances", End: crash}
+	case end == rest.Restless:
+		s.record.Console.Doubt = fmt.Sprintf("the balances were still changing after %s; if the set needs more time, raise `deadline`", deadline)
+	case end == rest.Abandoned && !s.replay:
+		s.record.Console.Doubt = "the balances were not right yet, and other programs had held up the bank"
+	case s.CutShort() && s.assessed().Verdict == check.Fail && s.assessed().Mendable:
+		s.record.Console.Doubt = fmt.Sprintf("the set was still running when `on_timeout` was typed after %s; raise `deadline`", deadline)
 	}
-	return late, nil
+	return nil
+}
+
+// outlook says what more time can do to a reading that has come twice.
+func (s *consoleSet) outlook(balances map[rest.Balance]bool, waited time.Duration) rest.Outlook {
+	c, judged := s.c, s.assessed()
+	if judged.Verdict == check.Fail && !judged.Mendable {
+		// A number that is no balance must not end the wait for those that are.
+		if suspects := s.reading.Suspects(); suspects != nil {
+			judged = c.assess(&s.reading.Without(suspects).Record)
+		}
+	}
+	cannotChange := c.unfit() || s.hung || s.Ended() && !c.Console.HasProcesses()
+	// The verdict of a replayed set stands, so it only has to get as far as it did.
+	asBefore := s.before != nil && maps.Equal(balances, s.before.balances)
+	switch {
+	case cannotChange, asBefore, judged.Verdict == check.Pass && s.concluded(&judged):
+		return rest.Final
+	case judged.Verdict == check.Pass:
+		return rest.Provisional
+	case judged.Verdict == check.Unknown: // an answer may have been late, or a table lists an item only once it has changed
+		return rest.Incomplete
+	case !judged.Mendable, s.CutShort(), c.idle != 0 && c.bank.Unchanged(&s.record):
+		return rest.Final
+	case s.willBeRepeated(), s.before != nil && waited >= 2*s.before.changed:
+		return rest.Doomed
+	}
+	return rest.Pending
 }
 
 // willBeRepeated reports whether a first try cannot count as it is. The next one has the whole deadline.
 func (s *consoleSet) willBeRepeated() bool {
-	first := !s.repeating && !s.replay && !s.Once && s.Before == nil
-	return first && s.assessed().Verdict != check.Pass && s.consoleRun.sharing(s.since, s.excuse()) == heldUp
+	c := s.c
+	first := c.try == firstTry && !s.replay && !c.Once && c.Before == nil
+	return first && s.assessed().Void && c.sharing(c.since, c.excuse()) == heldUp
 }
 
 // concluded reports whether every transfer of a set that passes has committed or is known to be over.
-func (s *consoleSet) concluded() bool {
-	return s.session.Concluded() || !slices.ContainsFunc(s.assessed().LeftOut, func(i int) bool { return !transcript.Refused(s.record.Console, i) })
+func (s *consoleSet) concluded(judged *judge.Reading) bool {
+	mayStillCommit := func(i int) bool { return !transcript.Refused(s.record.Console, i) }
+	return s.Concluded() || !slices.ContainsFunc(judged.LeftOut, mayStillCommit)
 }
 
-// ask replaces the answers by new ones, unless the program can no longer be asked.
-func (s *consoleSet) ask(ctx context.Context) error {
-	parts, err := s.session.Ask(ctx, s.set.Topology, s.items())
-	if slices.ContainsFunc(parts, func(p transcript.Part) bool { return p.Asked }) {
-		for _, p := range s.answers {
-			if p.Asked = false; p.File == "" && len(p.Text) < maxOldAnswer {
-				s.log = append(s.log, p)
-			}
-		}
-		s.answers = nil
+// facts returns what the operator needs to know of the set at position i.
+func (s *consoleSet) facts(i int) trust.Set {
+	c, r := s.c, &s.record
+	c.operator.Prove(s.reading.Proves())
+	judged := c.verdict(r)
+	return trust.Set{
+		Passed: judged.Verdict == check.Pass, Failed: judged.Verdict == check.Fail, Mendable: judged.Mendable,
+		Crashed: r.Console.Crashed != "", ShowsItRan: transcript.ShowsItRan(r), Read: r.Console.Read > 0, Unchanged: c.bank.Unchanged(r),
+		First: i == c.first, Announced: c.Console.Announces(s.Log, r.Set.Number), Suspects: s.suspects() != nil,
 	}
-	for _, p := range parts {
-		if p.Asked {
-			s.answers = append(s.answers, p)
-		} else {
-			s.log = append(s.log, p)
+}
+
+// suspects returns the balances that may have been misread, if the verdict rests on them.
+func (s *consoleSet) suspects() []record.Printed {
+	c := s.c
+	suspects := s.reading.WithForms(c.operator.Console.Forms).Suspects()
+	if suspects == nil || s.failed != nil {
+		return nil
+	}
+	with, without := c.verdict(&s.record).Verdict, c.verdict(&s.reading.Without(suspects).Record).Verdict
+	if with == without || with == check.Unknown {
+		return nil
+	}
+	return suspects
+}
+
+// testSuspects lets only proven forms decide the set.
+func (s *consoleSet) testSuspects(ctx context.Context) {
+	suspects := s.suspects()
+	if suspects == nil {
+		return
+	}
+	var down []string
+	for _, n := range s.record.Nodes {
+		if !n.Live {
+			down = append(down, n.ID)
 		}
 	}
-	s.read()
-	return cmp.Or(err, s.session.Crashed())
+	s.c.operator.TestForms(ctx, suspects, down)
+	s.reread()
+	if suspects = s.suspects(); suspects != nil {
+		old := s.record
+		s.keep(s.reading.Doubted(suspects))
+		s.restore(&old)
+	}
 }
 
 // crashOnScreen returns why a server died that shares the client's terminal, or "". Programs survive
@@ -249,18 +276,18 @@ func (s *consoleSet) crashOnScreen() string {
 		return ""
 	}
 	var text strings.Builder
-	for _, p := range s.log {
+	for _, p := range s.Log {
 		text.WriteString(p.Text)
 	}
-	return cmp.Or(transcript.Crash(text.String()), s.session.PrintedCrash())
+	return cmp.Or(transcript.Crash(text.String()), s.PrintedCrash())
 }
 
 // explain records why the set could not be finished.
 func (s *consoleSet) explain(err error) {
 	c := s.record.Console
 	var reason interface{ Reason() string }
-	crash, crashed := errors.AsType[*console.CrashError](err)
-	ended, exited := errors.AsType[*console.EndedError](err)
+	crash, crashed := errors.AsType[*operator.CrashError](err)
+	ended, exited := errors.AsType[*operator.EndedError](err)
 	switch {
 	case crashed:
 		c.Crashed, c.Exit, c.End = crash.Process, string(crash.How), crash.End
@@ -276,30 +303,11 @@ func (s *consoleSet) explain(err error) {
 // items returns the items that the set and its expected rows name, and those of earlier transfers
 // that may commit now.
 func (s *consoleSet) items() []int64 {
-	all := testset.Set{Commands: slices.Concat(s.set.Commands, s.bank.Pending())}
-	for i := range s.plan.Expected {
-		if e := &s.plan.Expected[i]; e.Check == testset.CheckBalance && e.Applies(s.set.Number) {
+	all := testset.Set{Commands: slices.Concat(s.set.Commands, s.c.bank.Pending())}
+	for i := range s.c.plan.Expected {
+		if e := &s.c.plan.Expected[i]; e.Check == testset.CheckBalance && e.Applies(s.set.Number) {
 			all.Commands = append(all.Commands, testset.Command{Kind: testset.Read, Item: e.Item})
 		}
 	}
 	return transcript.Items(&all, s.set.Topology)
-}
-
-// onlyLacks reports whether a reading has fewer balances than an earlier one, and no others.
-func onlyLacks(now, before map[record.Printed]bool) bool {
-	for b := range now {
-		if !before[b] {
-			return false
-		}
-	}
-	return len(now) < len(before)
-}
-
-// balancesOf returns the balances without the lines that showed them.
-func balancesOf(c *record.Console) map[record.Printed]bool {
-	all := map[record.Printed]bool{}
-	for _, p := range c.Balances {
-		all[record.Printed{Node: p.Node, Item: p.Item, Balance: p.Balance}] = true
-	}
-	return all
 }

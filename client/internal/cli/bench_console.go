@@ -27,9 +27,10 @@ import (
 
 // benchConsoleFlags are those of `client bench --console`.
 type benchConsoleFlags struct {
-	Console string `placeholder:"FILE" help:"Measure the project's own client program, operated as FILE describes (docs/console-speed.md). Sets of two sizes are timed until their balances are right. --repeat is then the number of runs of each size (default: 3 to 6)."`
-	TestSet string `name:"testset" placeholder:"FILE" help:"With --console: a test set of the course. The generated sets get its format and its bank."`
-	Course  string `placeholder:"NAME|FILE" help:"With --console: the bank and rules of a course (docs/courses.md)."`
+	Console string        `placeholder:"FILE" help:"Measure the project's own client program, operated as FILE describes (docs/console-speed.md). Sets of two sizes are timed until their balances are right. --repeat is then the number of runs of each size (default: 3 to 6)."`
+	TestSet string        `name:"testset" placeholder:"FILE" help:"With --console: a test set of the course. The generated sets get its format and its bank."`
+	Budget  time.Duration `placeholder:"TIME" help:"With --console: end after this time with the best estimate (default: 2m45s, or no limit with --repeat)."`
+	Course  string        `placeholder:"NAME|FILE" help:"With --console: the bank and rules of a course (docs/courses.md)."`
 }
 
 // notForConsoles are the flags of bench that need nodes which paxbank drives itself.
@@ -38,6 +39,9 @@ var notForConsoles = []string{
 	"--fail", "--recover", "--fault", "--deadline", "--compare", "--floor", "--cpuprofile", "--profile",
 	"--node-cmd", "--server", "--attach", "--early-release", "--fault-cmd", "--tls",
 }
+
+// defaultConsoleBudget leaves the time to end the program within three minutes.
+const defaultConsoleBudget = 165 * time.Second
 
 // consoleResultFile has the result of a console's measurement, in the run directory.
 const consoleResultFile = "console.json"
@@ -69,10 +73,8 @@ func (c *benchCommand) measureConsole(ctx context.Context, d *cli) (int, error) 
 		fmt.Fprintln(out, stopwatch.Row(number, r))
 	}
 	result, err := stopwatch.Measure(ctx, *o)
-	switch progress(""); {
-	case ctx.Err() != nil:
-		return check.ExitInterrupted, nil
-	case err != nil:
+	progress("")
+	if err != nil {
 		return check.ExitNodes, &exitError{check.ExitNodes, err}
 	}
 	err = atomicfile.Write(filepath.Join(dir, consoleResultFile), 0o644, func(w io.Writer) error { return format.JSON(w, result) })
@@ -83,9 +85,12 @@ func (c *benchCommand) measureConsole(ctx context.Context, d *cli) (int, error) 
 	}
 	_, printing := io.WriteString(out, result.Summary())
 	code := check.ExitPass
-	if result.Failed() {
+	switch {
+	case ctx.Err() != nil:
+		code = check.ExitInterrupted
+	case result.Failed():
 		code = check.ExitFail
-	} else if result.Throughput == nil {
+	case result.Throughput == nil && (result.Estimate == nil || result.Estimate.AtLeast || result.Estimate.Mistakes > 0):
 		code = check.ExitUnknown
 	}
 	return code, errors.Join(err, printing)
@@ -93,7 +98,10 @@ func (c *benchCommand) measureConsole(ctx context.Context, d *cli) (int, error) 
 
 // consoleOptions checks the flags and reads the files that they name.
 func (c *benchCommand) consoleOptions(d *cli) (*stopwatch.Options, error) {
-	o := &stopwatch.Options{Seed: c.Seed}
+	o := &stopwatch.Options{Seed: c.Seed, Budget: cmp.Or(c.Budget, defaultConsoleBudget), BestEffort: true}
+	if c.Budget < 0 {
+		return nil, usage("--budget must be a positive time, such as 3m")
+	}
 	for _, word := range d.args {
 		switch flag, _, _ := strings.Cut(word, "="); {
 		case slices.Contains(notForConsoles, flag):
@@ -101,7 +109,7 @@ func (c *benchCommand) consoleOptions(d *cli) (*stopwatch.Options, error) {
 		case flag == "--repeat" && c.Repeat < 1:
 			return nil, usage("--repeat must be at least 1")
 		case flag == "--repeat":
-			o.Pairs = c.Repeat
+			o.Pairs, o.Budget = c.Repeat, c.Budget
 		}
 	}
 	description, err := readConsole(c.Console)

@@ -42,8 +42,8 @@ func (c *doctorCommand) examineConsole(d *cli) (int, error) {
 	} else if trial.Mistake != "" {
 		code, text = check.ExitFail, "works, and the bank is at fault: it "+trial.Mistake
 	}
-	if trial.WarmUp > 0 {
-		d.note("%s", trial.WarmUpNote())
+	for _, note := range trial.Notes() {
+		d.note("%s", note)
 	}
 	if c.JSON {
 		return code, format.JSON(d.stdout, trial)

@@ -10,5 +10,6 @@
 //	watch.go     when the balances of a set stopped changing
 //	sizes.go     which size runs next
 //	estimate.go  the throughput and its interval
+//	rough.go     the best estimate where the runs do not give that
 //	latency.go   the times at which outcomes were printed
 package pace

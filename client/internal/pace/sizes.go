@@ -31,6 +31,8 @@ type Run struct {
 	// Took is the time of the set, and Asking that of reading all its balances afterwards.
 	Took   time.Duration `json:"took_ns"`
 	Asking time.Duration `json:"asking_ns"`
+	// HeldUp: other programs have taken the processors that it needed.
+	HeldUp bool `json:"held_up,omitzero"`
 }
 
 func (r *Run) counts() bool { return r.Verdict == check.Pass }
@@ -61,6 +63,8 @@ type Plan struct {
 	Capacity int
 	// Pairs is how often the small and the large set run. 0 leaves that to the noise.
 	Pairs int
+	// Budget is the time for all runs, or 0. Sets are kept small enough for several to fit.
+	Budget time.Duration
 }
 
 // Next returns the step and size of the next run, or false if the measurement is over.
@@ -77,8 +81,9 @@ func (p Plan) Next(runs []Run) (Run, bool) {
 		return Run{Step: Trial, Size: s.small}, err == nil
 	}
 	smalls, larges := counted(runs, s.small, Small), counted(runs, s.large, Large)
-	if len(larges) < len(smalls) {
-		return Run{Step: Large, Size: s.large}, true
+	// The large set comes first: with the trial, it gives an estimate if the time ends there.
+	if len(smalls) < len(larges) {
+		return Run{Step: Small, Size: s.small}, true
 	}
 	more := len(smalls) < p.Pairs
 	if p.Pairs == 0 {
@@ -86,7 +91,7 @@ func (p Plan) Next(runs []Run) (Run, bool) {
 		precise := err == nil && t.High <= (1+precision)*t.PerSecond
 		more = len(smalls) < minPairs || len(smalls) < maxPairs && !precise
 	}
-	return Run{Step: Small, Size: s.small}, more
+	return Run{Step: Large, Size: s.large}, more
 }
 
 // counted returns the runs that count: of a size, unless that is 0, and of some steps, if any are named.
@@ -109,54 +114,73 @@ func took(runs []Run) time.Duration {
 // choice has the two sizes. Without large, small is the next trial.
 type choice struct{ small, large int }
 
+// search is what the trials so far have shown.
+type search struct {
+	last     int           // the size of the largest
+	rise     time.Duration // how much longer it took than the quickest run
+	uneven   bool          // its large set has added too little
+	fallback choice        // if no larger trial is possible
+}
+
 // sizes returns the smallest trial that is long enough, and the large size for it. REQUIRES: a first run counts.
 func (p Plan) sizes(runs []Run) (choice, error) {
 	first := counted(runs, 0, First)[0]
 	limit, why := p.limit(runs)
-	wanted := max(minRise, first.Took/4)
-	last, rise, uneven := first.Size, time.Duration(0), false
-	var fallback choice
+	s, fixed := search{last: first.Size}, first.Took
 	for _, trial := range counted(runs, 0, Trial) {
-		if trial.Size > limit/2 || trial.Size <= last {
+		if trial.Size > limit/2 || trial.Size <= s.last {
 			continue
 		}
 		small := took(counted(runs, trial.Size, Trial, Small))
-		last, rise = trial.Size, small-first.Took
-		factor := min(max(1+float64(maxExtra)/float64(max(trial.Took-first.Took, 1)), 2), 4)
+		fixed = min(fixed, small) // one run may have waited for an election
+		factor := min(max(1+float64(p.maxExtra())/float64(max(trial.Took-fixed, 1)), 2), 4)
 		c := choice{trial.Size, min(int(factor*float64(trial.Size)), limit)}
 		// If the large set adds little, the rise came from something else than the number of transfers.
 		larges := counted(runs, c.large, Large)
-		uneven = len(larges) > 0 && took(larges)-small < rise/2
+		s = search{last: trial.Size, rise: small - fixed}
+		s.uneven = len(larges) > 0 && took(larges)-small < max(s.rise/2, leastRise)
 		switch {
-		case uneven:
-			fallback = choice{}
-		case trial.Took-first.Took >= wanted && rise >= wanted/2:
+		case s.uneven:
+		case trial.Took-fixed >= wantedRise(fixed) && s.rise >= wantedRise(fixed)/2:
 			return c, nil
-		case rise >= max(leastRise, first.Took/100):
-			fallback = c
 		default:
-			fallback = choice{}
+			s.fallback = c
 		}
 	}
 	growth := float64(maxGrowth)
-	if rise > 0 && !uneven {
-		growth = min(max(1.3*float64(wanted)/float64(rise), 1.5), growth)
+	if s.rise > 0 && !s.uneven {
+		growth = min(max(1.3*float64(wantedRise(fixed))/float64(s.rise), 1.5), growth)
 	}
-	next := min(int(growth*float64(last))+1, limit/3)
+	next := min(int(growth*float64(s.last))+1, limit/3)
 	switch {
-	case next > last+last/4:
+	case next > s.last+s.last/4:
 		return choice{small: next}, nil
-	case fallback.large > 0:
-		return fallback, nil
+	case s.fallback.large > 0: // the largest set may show what the trials have not
+		return s.fallback, nil
 	case slices.ContainsFunc(runs, func(r Run) bool { return !r.counts() && r.Size/2 == limit }):
 		return choice{}, errors.New(why)
-	case last == first.Size:
+	case s.last == first.Size:
 		return choice{}, errors.New("there are no two sizes to compare, since " + why)
-	case uneven:
+	case s.rise >= leastRise:
 		return choice{}, fmt.Errorf("the time of a set does not grow evenly with its size, and %s", why)
 	}
 	return choice{}, fmt.Errorf("a set of %d transfers takes %s and one of %d takes %s, so fixed waits hide the work, and %s",
-		first.Size, Round(first.Took), last, Round(first.Took+rise), why)
+		first.Size, Round(first.Took), s.last, Round(fixed+s.rise), why)
+}
+
+func wantedRise(fixed time.Duration) time.Duration { return max(minRise, fixed/4) }
+
+// budgetShare is the part of a budget that the transfers of one set may take, and so may asking for its balances.
+const budgetShare = 12
+
+func (p Plan) maxExtra() time.Duration  { return p.within(maxExtra) }
+func (p Plan) maxAsking() time.Duration { return p.within(maxAsking) }
+
+func (p Plan) within(d time.Duration) time.Duration {
+	if p.Budget == 0 {
+		return d
+	}
+	return min(d, p.Budget/budgetShare)
 }
 
 // limit returns the largest size that is worth running, and why it is no larger.
@@ -166,7 +190,7 @@ func (p Plan) limit(runs []Run) (size int, why string) {
 		why = fmt.Sprintf("a set has at most %d transfers", size)
 	}
 	known := slices.MaxFunc(counted(runs, 0, First, Trial), func(a, b Run) int { return a.Size - b.Size })
-	if affordable := max(float64(known.Size)*float64(maxAsking)/float64(max(known.Asking, 1)), 8*firstSize); affordable < float64(size) {
+	if affordable := max(float64(known.Size)*float64(p.maxAsking())/float64(max(known.Asking, 1)), 8*firstSize); affordable < float64(size) {
 		// Never below the trials that have run, or the choice would go back and forth.
 		size, why = min(size, max(int(affordable), 3*known.Size)), "asking for the balances of a larger set would take too long"
 	}

@@ -22,8 +22,8 @@ func crosses(c *testset.Command, t *topology.Topology) bool {
 
 // printedOutcomes returns the commits that the pattern `outcome` has found in the client's terminal, with their times.
 func (t *timed) printedOutcomes() (all []pace.Outcome) {
-	own := slices.DeleteFunc(slices.Concat(t.log, t.answers), func(p transcript.Part) bool { return p.File != "" })
-	lines, typed := t.session.Times()
+	own := slices.DeleteFunc(t.output.Parts(), func(p transcript.Part) bool { return p.File != "" })
+	lines, typed := t.output.Times()
 	at := func(line int) time.Duration { return lines[min(max(line, 1), len(lines))-1].Sub(t.began) }
 	answers, answering := t.recordOf(own).Console.Answers, map[int]bool{}
 	if len(answers) == 0 || len(lines) == 0 {
@@ -41,7 +41,7 @@ func (t *timed) printedOutcomes() (all []pace.Outcome) {
 			continue
 		}
 		c := &t.set.Commands[a.Command]
-		o := pace.Outcome{Cross: crosses(c, t.session.Topology), Printed: at(a.Line)}
+		o := pace.Outcome{Cross: crosses(c, t.output.Topology), Printed: at(a.Line)}
 		if given, is := typed[c.Line]; is {
 			o.Given = given.Sub(t.began)
 		}

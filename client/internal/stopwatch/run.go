@@ -1,17 +1,19 @@
 package stopwatch
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"fmt"
+	"io/fs"
 	"slices"
 	"strings"
 	"time"
 
 	"paxbank/client/check"
-	"paxbank/client/console"
 	"paxbank/client/internal/judge"
+	"paxbank/client/internal/operator"
+	"paxbank/client/internal/operator/rest"
+	"paxbank/client/internal/operator/trust"
 	"paxbank/client/internal/pace"
 	"paxbank/client/record"
 	"paxbank/client/sandbox"
@@ -20,18 +22,12 @@ import (
 )
 
 const (
-	// quietSettles is how many times `settle` the probes must stay the same if transfers are missing, as in a run.
-	quietSettles = 8
-	// minReadings are made of balances that do not pass, since an answer may have been late.
-	minReadings = 3
 	// chunk is the number of items that are asked for between two readings of the clock.
 	chunk = 25
 	// idleLooks is how often a question is timed after the set.
 	idleLooks = 3
 	// maxNote is the number of characters of a reason, which may quote a whole table.
 	maxNote = 150
-	// maxOldAnswer is the size up to which an outdated answer is kept for the messages between its lines.
-	maxOldAnswer = 16 << 10
 )
 
 // timed is one set on a newly started program.
@@ -40,48 +36,74 @@ type timed struct {
 	set  *pace.Set
 	bank transcript.Bank
 
-	session *console.Session
+	// forgiving: a run with mistakes gets its time too, and its missing transfers are not awaited until the deadline.
+	forgiving bool
+
+	output *operator.Run
 	// The commands of `ask` that name an item, and the others.
 	byItem, tables []transcript.Command
 	began          time.Time
 	watch          *pace.Watch
-	log, answers   []transcript.Part // what was printed besides the last reading of all items, and that reading
 	record         record.Set
+	judged         judge.Reading
 	outcomes       []pace.Outcome
 }
 
-// run fills in the verdict and the times. The error is none of the program.
-func (t *timed) run(ctx context.Context, o console.Options) (err error) {
-	o.Progress("starting")
-	var stopped error
-	if t.session, stopped = console.Start(ctx, o); t.session == nil {
-		return stopped
-	}
-	defer func() { err = errors.Join(err, t.session.Close(), ctx.Err()) }()
+// run fills in the verdict and the times. again: the operator has found out that the run cannot count. The error is
+// none of the program.
+func (t *timed) run(ctx context.Context, op *operator.Operator, adjust operator.Adjust) (again bool, err error) {
+	op.Prepare(ctx)
+	session, stopped := op.Start(ctx, adjust)
 	if stopped == nil {
-		stopped = t.observe(ctx)
+		stopped = t.observe(ctx, session)
+		err = session.Close()
 	}
-	if _, machine := errors.AsType[*sandbox.Error](stopped); machine {
-		return stopped
+	_, machine := errors.AsType[*sandbox.Error](stopped)
+	_, files := errors.AsType[*fs.PathError](stopped)
+	if machine || files {
+		return false, stopped
 	}
-	if stopped != nil {
-		t.Verdict = check.Unknown
-		if _, crashed := errors.AsType[*console.CrashError](stopped); crashed {
-			t.Verdict = check.Fail
+	if err = errors.Join(err, ctx.Err()); err != nil {
+		return false, err
+	}
+	t.conclude(stopped)
+	if session == nil {
+		return false, nil
+	}
+	again = op.Weigh(ctx, session, t.facts(stopped)) == trust.RunAgain
+	t.output = nil
+	return again, ctx.Err()
+}
+
+func (t *timed) conclude(stopped error) {
+	if stopped == nil {
+		t.Committed = t.set.Committed(t.record.Console.Balances)
+		if t.Verdict == check.Pass {
+			t.outcomes = t.printedOutcomes()
+		} else {
+			t.Note = firstProblem(&t.record)
 		}
-		t.Note, _, _ = strings.Cut(stopped.Error(), "\n")
-		if late, is := errors.AsType[*console.TimeoutError](stopped); is {
-			t.Note = late.Reason()
-		}
-		return nil
+		return
 	}
-	if t.Committed = t.set.Committed(t.record.Console.Balances); t.Verdict == check.Pass {
-		t.outcomes = t.printedOutcomes()
-	} else {
-		t.Note = firstProblem(&t.record)
+	t.Verdict = check.Unknown
+	if _, crashed := errors.AsType[*operator.CrashError](stopped); crashed {
+		t.Verdict = check.Fail
 	}
-	t.log, t.answers = nil, nil
-	return nil
+	t.Note, _, _ = strings.Cut(stopped.Error(), "\n")
+	if late, is := errors.AsType[*operator.TimeoutError](stopped); is {
+		t.Note = late.Reason()
+	}
+}
+
+// facts returns what the operator needs to know. Any first run that does not pass is a reason to test the description.
+func (t *timed) facts(stopped error) trust.Set {
+	passed := t.Verdict == check.Pass
+	read := stopped == nil && t.record.Console.Read > 0
+	return trust.Set{
+		Passed: passed, Failed: t.Verdict == check.Fail, Mendable: t.judged.Mendable, Crashed: stopped != nil, First: true,
+		Read: read, Unchanged: read && t.bank.Unchanged(&t.record), ShowsItRan: read && transcript.ShowsItRan(&t.record),
+		Suspects: !passed && t.Step == pace.First,
+	}
 }
 
 func firstProblem(r *record.Set) string {
@@ -100,65 +122,65 @@ func firstProblem(r *record.Set) string {
 
 func (t *timed) now() time.Duration { return time.Since(t.began) }
 
-// observe runs the set and watches a few items until they are done or stay the same. Only then it reads all
-// items, which takes long and is not part of the time.
-func (t *timed) observe(ctx context.Context) (err error) {
-	c := t.session.Console
-	for _, command := range c.Ask {
+// observe runs the set, and times it until its balances rest.
+func (t *timed) observe(ctx context.Context, s *operator.Session) (err error) {
+	for _, command := range s.Console.Ask {
 		if byItem, _ := command.Each(); byItem {
 			t.byItem = append(t.byItem, command)
 		} else {
 			t.tables = append(t.tables, command)
 		}
 	}
-	t.session.Progress("running")
+	s.Progress("running")
 	t.began = time.Now()
-	if t.log, err = t.session.RunSet(ctx, &t.set.Set, true, true); err != nil {
+	if t.output, err = s.Give(ctx, &t.set.Set, s.Topology, operator.Position{First: true, Last: true}); err != nil {
 		return err
 	}
 	t.watch = pace.NewWatch(t.set, t.now())
-	settle, deadline := cmp.Or(c.Settle, transcript.DefaultSettle), t.now()+c.Deadline
-	quiet := quietSettles * settle
-	if t.session.Concluded() {
-		quiet = settle
-	}
-	var read, before time.Duration // when the last reading of all items began, and when the one before it ended
-	for readings := 1; ; readings++ {
-		if err := t.follow(ctx, quiet, deadline); err != nil {
-			return err
-		}
-		if t.Verdict == check.Pass && t.watch.Changed() <= read { // the missing transfers have stayed out
-			break
-		}
-		if t.Verdict == check.Pass && t.now() > deadline && readings > minReadings {
-			return t.stillChanging()
-		}
-		read, before = t.now(), read+t.Asking
-		reading, err := t.readAll(ctx)
-		if err != nil {
-			return err
-		}
-		t.Verdict, t.Asking = reading.Verdict, t.now()-read
-		if t.Verdict == check.Pass && t.set.Committed(t.record.Console.Balances) == t.Size {
-			break
-		}
-		t.watch.AddStragglers()
-		if t.Verdict == check.Pass {
-			continue
-		}
-		if readings >= minReadings && (t.now() > deadline || !reading.Mendable) {
-			if reading.Mendable && t.watch.Changed() > before {
-				return t.stillChanging()
-			}
-			return nil
-		}
-		if err := console.Sleep(ctx, settle); err != nil {
-			return err
-		}
+	deadline := t.now() + s.Console.Deadline
+	end, err := t.output.Rest(ctx, s.Console.Deadline, func(time.Duration) (rest.Reading, error) { return t.look(ctx, deadline) })
+	switch {
+	case err != nil:
+		return err
+	case end == rest.Restless:
+		return t.stillChanging()
+	case t.Verdict != check.Pass && !t.forgiving:
+		return nil
 	}
 	idle, err := t.idleLook(ctx)
 	t.Took = t.watch.End(idle)
 	return err
+}
+
+// look watches a few items until they are done or stay the same. Only then it reads all items, which takes long and
+// is not part of the time.
+func (t *timed) look(ctx context.Context, deadline time.Duration) (r rest.Reading, err error) {
+	if err := t.follow(ctx, deadline); err != nil {
+		return r, err
+	}
+	read := t.now()
+	if err := t.readAll(ctx); err != nil {
+		return r, err
+	}
+	t.Verdict, t.Asking = t.judged.Verdict, t.now()-read
+	r.Balances, r.Outlook = operator.Balances(t.record.Console.Balances), t.outlook
+	if t.Verdict == check.Pass && t.set.Committed(t.record.Console.Balances) == t.Size {
+		r.Conclusive = true
+		return r, nil
+	}
+	t.watch.AddStragglers()
+	if t.Verdict == check.Pass { // it is if the missing transfers stay out
+		err = t.follow(ctx, deadline)
+		r.Conclusive = t.watch.Changed() <= read
+	}
+	return r, err
+}
+
+func (t *timed) outlook() rest.Outlook {
+	if t.judged.Mendable && !t.forgiving {
+		return rest.Pending
+	}
+	return rest.Final
 }
 
 func (t *timed) stillChanging() error {
@@ -166,16 +188,20 @@ func (t *timed) stillChanging() error {
 }
 
 // follow asks for the open probes in turn, until there are none or they have stayed the same for some time.
-func (t *timed) follow(ctx context.Context, quiet, deadline time.Duration) error {
+func (t *timed) follow(ctx context.Context, deadline time.Duration) error {
+	quiet := rest.LastingSettles * t.output.Settle()
+	if t.output.Concluded() {
+		quiet = t.output.Settle()
+	}
 	for open := t.watch.Open(); len(open) > 0; open = t.watch.Open() {
-		t.session.Progress(fmt.Sprintf("waiting for the balances, %s", t.now().Round(time.Second)))
+		t.output.Progress(fmt.Sprintf("waiting for the balances, %s", t.now().Round(time.Second)))
 		if t.byItem == nil { // one answer has all of them
 			open = open[:1]
 		}
 		for _, item := range open {
 			look, err := t.probe(ctx, item)
 			if t.watch.See(look); err == nil && slices.Contains(t.watch.Open(), item) {
-				err = console.Sleep(ctx, pace.Pause(look))
+				err = operator.Sleep(ctx, pace.Pause(look))
 			}
 			if err != nil {
 				return err
@@ -199,62 +225,46 @@ func (t *timed) probe(ctx context.Context, item int64) (pace.Look, error) {
 	for i := range answers {
 		answers[i].Item = "" // no command reads a sender, so a line that answers a read is no balance
 	}
-	t.outdate(answers)
+	t.output.Outdate(answers)
 	return look, err
-}
-
-// outdate keeps answers for the outcomes between their lines.
-func (t *timed) outdate(answers []transcript.Part) {
-	for _, p := range answers {
-		if p.Asked = false; p.File == "" && len(p.Text) < maxOldAnswer {
-			t.log = append(t.log, p)
-		}
-	}
 }
 
 // ask types some commands of `ask`.
 func (t *timed) ask(ctx context.Context, commands []transcript.Command, items []int64) (look pace.Look, answers []transcript.Part, err error) {
-	c := t.session.Console // this run's copy
-	c.Ask, look.Asked = commands, t.now()
-	parts, err := t.session.Ask(ctx, t.session.Topology, items)
+	look.Asked = t.now()
+	answers, err = t.output.Query(ctx, commands, items)
 	look.Answered = t.now()
-	for _, p := range parts {
-		if p.Asked {
-			answers = append(answers, p)
-		} else {
-			t.log = append(t.log, p)
-		}
-	}
-	look.Balances = c.ReadSet(answers, readsOf(items), t.session.Topology).Balances
-	return look, answers, cmp.Or(err, t.session.Crashed())
+	look.Balances = t.output.Console.ReadSet(answers, readsOf(items), t.output.Topology).Balances
+	return look, answers, err
 }
 
 // readAll asks for all items of the set, and judges them.
-func (t *timed) readAll(ctx context.Context) (judge.Reading, error) {
-	t.outdate(t.answers)
-	t.answers = nil
-	items := transcript.Items(&t.set.Set, t.session.Topology)
+func (t *timed) readAll(ctx context.Context) error {
+	t.output.Outdate(t.output.Answers)
+	t.output.Answers = nil
+	items := transcript.Items(&t.set.Set, t.output.Topology)
 	read := func(commands []transcript.Command, items []int64) error {
 		look, answers, err := t.ask(ctx, commands, items)
 		t.watch.See(look)
-		t.answers = append(t.answers, answers...)
+		t.output.Answers = append(t.output.Answers, answers...)
 		return err
 	}
 	for i := 0; i < len(items) && t.byItem != nil; i += chunk {
-		t.session.Progress(fmt.Sprintf("asking for balances: %d of %d", i, len(items)))
+		t.output.Progress(fmt.Sprintf("asking for balances: %d of %d", i, len(items)))
 		if err := read(t.byItem, items[i:min(i+chunk, len(items))]); err != nil {
-			return judge.Reading{}, err
+			return err
 		}
 	}
 	if err := read(t.tables, items); err != nil {
-		return judge.Reading{}, err
+		return err
 	}
-	t.record = t.recordOf(slices.Concat(t.log, t.answers))
-	return judge.Read(&t.record, nil), nil
+	t.record = t.recordOf(t.output.Parts())
+	t.judged = judge.Read(&t.record, nil)
+	return nil
 }
 
 func (t *timed) recordOf(parts []transcript.Part) record.Set {
-	return t.bank.Record(t.session.Console, &t.set.Set, t.session.Topology, parts)
+	return t.bank.Record(t.output.Console, &t.set.Set, t.output.Topology, parts)
 }
 
 // idleLook returns how long the question for a probe takes now that the set is over.

@@ -23,7 +23,9 @@ import (
 
 	"paxbank/client/bench"
 	"paxbank/client/check"
-	"paxbank/client/console"
+	"paxbank/client/internal/load"
+	"paxbank/client/internal/operator"
+	"paxbank/client/internal/operator/trust"
 	"paxbank/client/internal/pace"
 	"paxbank/client/plan"
 	"paxbank/client/record"
@@ -35,13 +37,17 @@ import (
 type Options struct {
 	// Session starts the program. Its TestSet is the course's, whose format the generated sets get. Each run has
 	// a directory below Logs, with its set and the output.
-	Session console.Options
+	Session operator.Options
 	// Plan has that test set, and the rules of its course.
 	Plan      *plan.Plan
 	Semantics string // "" means that of the plan, then course
 	Shares    bench.Shares
 	Seed      uint64
 	Pairs     int // as in pace.Plan
+	// Budget ends the measurement, if it is not 0.
+	Budget time.Duration
+	// BestEffort: runs with mistakes are timed too, and a measurement that is cancelled has a result.
+	BestEffort bool
 	// Trials are those of an earlier measurement of this program. They are not repeated.
 	Trials []pace.Run
 	// OnlyLostLogs removes the directories of the runs that count.
@@ -57,6 +63,10 @@ type Result struct {
 	// Throughput is nil if there is none, and NoThroughput says why.
 	Throughput   *pace.Throughput `json:"throughput,omitempty"`
 	NoThroughput string           `json:"no_throughput,omitempty"`
+	// Estimate is the best that the runs say if there is no Throughput. Only BestEffort gives one.
+	Estimate *pace.Rough `json:"estimate,omitempty"`
+	// Stopped says what has ended the measurement before its plan did.
+	Stopped string `json:"stopped,omitempty"`
 	// Latency is in microseconds, by kind of transfer; "" is both kinds. It is that of the first set, from when the
 	// program got a transfer until it printed the commit. NoLatency says why there is none.
 	Latency   map[string]check.Latency `json:"latency_us,omitempty"`
@@ -72,6 +82,11 @@ type Result struct {
 // Failed reports whether the judge found a mistake in a run.
 func (r *Result) Failed() bool {
 	return slices.ContainsFunc(r.Runs, func(run pace.Run) bool { return run.Verdict == check.Fail })
+}
+
+// Busy reports whether other programs have held up a run.
+func (r *Result) Busy() bool {
+	return slices.ContainsFunc(r.Runs, func(run pace.Run) bool { return run.HeldUp })
 }
 
 // Trials returns the runs that a later measurement need not repeat.
@@ -107,10 +122,10 @@ func (o *Options) Check() error {
 
 // unfit says why a description allows no measurement, or returns nil.
 func unfit(c *transcript.Console) error {
-	switch fault := console.Uncalibrated(c); {
+	switch fault := operator.Uncalibrated(c); {
 	case fault != nil:
 		return errors.New(fault.String())
-	case c.Type != nil && c.Prompt == nil:
+	case c.Type != nil && c.Prompt == nil && !operator.SeesInput:
 		return errors.New("without `prompt`, paxbank pauses after each transfer that it types, and would measure these pauses")
 	}
 	return nil
@@ -121,44 +136,75 @@ type measurement struct {
 	Options
 	Result
 	dialect     *transcript.Calibration
-	calibrated  bool
+	operator    *operator.Operator
+	watch       load.Watch
 	first, last *timed // the first run that counts, and the largest
 }
+
+var errBudget = errors.New("the time budget")
 
 // Measure runs the program until its throughput is known, or cannot be. The error is a fault of this machine, or
 // that of the context.
 func Measure(ctx context.Context, o Options) (*Result, error) {
-	if o.Session.Progress == nil {
-		o.Session.Progress = func(string) {}
+	m, obstacle := newMeasurement(o)
+	runs := ctx
+	if o.Budget > 0 {
+		var cancel func()
+		runs, cancel = context.WithTimeoutCause(ctx, o.Budget, errBudget)
+		defer cancel()
 	}
-	m := &measurement{Options: o, Result: Result{Shares: o.Shares, Typed: o.Session.Console.Type != nil}}
-	obstacle := cmp.Or(unfit(o.Session.Console), o.Check())
-	if obstacle == nil {
-		m.dialect, obstacle = transcript.NewCalibration(o.Plan.File, o.Session.TestSet, o.Session.Topology, false)
-	}
-	p, known := pace.Plan{Capacity: pace.Capacity(o.Session.Topology), Pairs: o.Pairs}, slices.Clone(o.Trials)
+	p, known := pace.Plan{Capacity: pace.Capacity(o.Session.Topology), Pairs: o.Pairs, Budget: o.Budget}, slices.Clone(o.Trials)
 	for obstacle == nil {
-		next, more := p.Next(known)
+		next, more := p.Next(m.planned(known))
 		if !more {
 			break
 		}
-		t, err := m.run(ctx, next, known)
+		t, err := m.run(runs, next, known)
+		if runs.Err() != nil && (o.BestEffort || ctx.Err() == nil) {
+			m.Stopped = "an interrupt"
+			if ctx.Err() == nil {
+				m.Stopped = fmt.Sprintf("%v of %s", errBudget, o.Budget)
+			}
+			break
+		}
 		if err != nil {
 			return nil, err
 		}
-		if t.Step == pace.First && t.Verdict != check.Pass && !m.calibrated {
-			if obstacle, err = m.calibrate(ctx); err != nil {
-				return nil, err
-			}
-			if obstacle != nil || m.Session.WarmUp != o.Session.WarmUp {
-				t.Verdict = check.Unknown // the bank is not at fault
-			}
+		if m.operator.Known().Calibration() == trust.Fails && t.Verdict != check.Pass {
+			obstacle = fmt.Errorf("the description fails its calibration; %s", m.operator.Fault())
+			t.Verdict, t.Took = check.Unknown, 0 // the bank is not at fault
 		}
 		known = append(known, t.Run)
 		m.add(t)
 	}
 	m.conclude(p, known, obstacle)
 	return &m.Result, nil
+}
+
+// newMeasurement also says why nothing can be measured, if that is so.
+func newMeasurement(o Options) (m *measurement, obstacle error) {
+	if o.Session.Progress == nil {
+		o.Session.Progress = func(string) {}
+	}
+	m = &measurement{Options: o, Result: Result{Shares: o.Shares, Typed: o.Session.Console.Type != nil}}
+	if obstacle = cmp.Or(unfit(o.Session.Console), o.Check()); obstacle != nil {
+		return m, obstacle
+	}
+	m.dialect, obstacle = transcript.NewCalibration(o.Plan.File, o.Session.TestSet, o.Session.Topology, false)
+	session, description := o.Session, *o.Session.Console
+	description.RestartEachSet = true // in a copy of the project, so that nothing is left of the run before
+	session.Console, session.Follow = &description, m.watch.Follow
+	calibration := func() (*transcript.Calibration, error) { return m.dialect, nil }
+	m.operator = operator.New(session, operator.Setting{Calibration: calibration, Step: o.Session.Progress, OnlyOnDemand: true})
+	return m, obstacle
+}
+
+// planned returns the runs as the plan is to see them.
+func (m *measurement) planned(runs []pace.Run) []pace.Run {
+	if m.BestEffort {
+		return pace.Forgiven(runs)
+	}
+	return runs
 }
 
 func (m *measurement) add(t *timed) {
@@ -173,23 +219,6 @@ func (m *measurement) add(t *timed) {
 	}
 }
 
-// calibrate finds out whether the description is at fault, or the program needs a pause after its start.
-func (m *measurement) calibrate(ctx context.Context) (obstacle, err error) {
-	m.calibrated = true
-	o := m.Session
-	o.Logs = filepath.Join(o.Logs, "calibration")
-	o.Progress("calibrating the description")
-	trial, err := console.Calibrate(ctx, o, m.dialect)
-	switch {
-	case err != nil:
-		return nil, err
-	case trial.Fault != nil:
-		return fmt.Errorf("the description fails its calibration; %s", trial.Fault), nil
-	}
-	m.Session.WarmUp = max(m.Session.WarmUp, trial.WarmUp)
-	return nil, nil
-}
-
 // run generates a set and times it.
 func (m *measurement) run(ctx context.Context, r pace.Run, known []pace.Run) (*timed, error) {
 	number := len(m.Runs) + 1
@@ -197,24 +226,30 @@ func (m *measurement) run(ctx context.Context, r pace.Run, known []pace.Run) (*t
 	if err != nil {
 		return nil, err
 	}
-	o, description := m.Session, *m.Session.Console
-	description.RestartEachSet = true // in a copy of the project, so that nothing is left of the run before
-	description.Deadline += (2 * expected(known, r.Size)).Round(time.Second)
-	o.Console, o.TestSet, o.Timed = &description, m.dialect.FileOf(&description, &set.Set), true
-	o.Logs = filepath.Join(o.Logs, fmt.Sprintf("run-%02d", number))
-	o.Progress = func(text string) { m.Session.Progress(fmt.Sprintf("run %d, %d transfers: %s", number, r.Size, text)) }
-	if err := errors.Join(os.MkdirAll(o.Logs, 0o755), os.WriteFile(filepath.Join(o.Logs, plan.TestSetInput), o.TestSet, 0o644)); err != nil {
-		return nil, err
+	logs := filepath.Join(m.Session.Logs, fmt.Sprintf("run-%02d", number))
+	adjust := func(o *operator.Options) error {
+		description := *o.Console
+		description.Deadline += (2 * expected(m.planned(known), r.Size)).Round(time.Second)
+		o.Console, o.TestSet, o.Timed, o.Logs = &description, m.dialect.FileOf(&description, &set.Set), true, logs
+		o.Progress = func(text string) { m.Session.Progress(fmt.Sprintf("run %d, %d transfers: %s", number, r.Size, text)) }
+		o.Progress("starting")
+		return errors.Join(os.MkdirAll(logs, 0o755), os.WriteFile(filepath.Join(logs, plan.TestSetInput), o.TestSet, 0o644))
 	}
 	bank := transcript.Bank{Order: record.OrderFree, Semantics: cmp.Or(m.Semantics, m.Plan.Semantics, record.SemanticsCourse), Rules: m.Plan.Rules}
-	t := &timed{Run: r, set: set, bank: bank}
-	if err := t.run(ctx, o); err != nil {
-		return nil, err
+	for {
+		t := &timed{Run: r, set: set, bank: bank, forgiving: m.BestEffort}
+		again, err := t.run(ctx, m.operator, adjust)
+		t.HeldUp = !t.began.IsZero() && m.watch.Delay(t.began) == load.LongDelay
+		switch {
+		case err != nil:
+			return nil, err
+		case again:
+		case m.OnlyLostLogs && t.Verdict == check.Pass:
+			return t, os.RemoveAll(logs)
+		default:
+			return t, nil
+		}
 	}
-	if m.OnlyLostLogs && t.Verdict == check.Pass {
-		return t, os.RemoveAll(o.Logs)
-	}
-	return t, nil
 }
 
 // expected returns how long a set may take if all the time of the largest so far went into its transfers.
@@ -228,6 +263,15 @@ func expected(runs []pace.Run, size int) (d time.Duration) {
 	return d
 }
 
+// estimate returns the usual figure. One that a stop has left without an interval gives way to the rough one, which has.
+func (m *measurement) estimate(p pace.Plan, runs []pace.Run) (pace.Throughput, error) {
+	t, err := p.Estimate(runs)
+	if m.Stopped != "" && (err != nil || t.High == 0) {
+		return t, fmt.Errorf("%s has ended the measurement after %d runs", m.Stopped, len(runs))
+	}
+	return t, err
+}
+
 // conclude fills in the figures, or why there are none.
 func (m *measurement) conclude(p pace.Plan, runs []pace.Run, obstacle error) {
 	if m.last != nil {
@@ -235,7 +279,10 @@ func (m *measurement) conclude(p pace.Plan, runs []pace.Run, obstacle error) {
 	}
 	var t pace.Throughput
 	if obstacle == nil {
-		t, obstacle = p.Estimate(runs)
+		t, obstacle = m.estimate(p, runs)
+	}
+	if obstacle != nil && m.BestEffort {
+		m.Estimate = p.Roughly(runs)
 	}
 	if obstacle != nil {
 		m.NoThroughput, m.NoLatency = obstacle.Error(), "without a throughput, it is not known whether outcomes are printed as they happen"

@@ -37,7 +37,7 @@ const (
 // paced returns the options that measure the toy.
 func paced(t testing.TB, flags, fields string) Options {
 	if runtime.GOOS == "windows" {
-		t.Skip("consoles need pseudo-terminals")
+		testenv.Unsupported(t, "consoles need pseudo-terminals")
 	}
 	text := fmt.Sprintf("start: %s %s {testset}\nprompt: 'bank> '\nsettle: 100ms\nperformance: 'throughput: .*'\n", testenv.Program(t, "client/internal/stopwatch/testdata/paced"), flags) +
 		`outcome: '\((?P<from>\d+), (?P<to>\d+), (?P<amount>\d+)\) (?P<outcome>committed|aborted)'` + "\n" + cmp.Or(fields, byItem)
@@ -76,8 +76,7 @@ func TestOneSet(t *testing.T) {
 			if t.Parallel(); c.verdict != check.Pass {
 				testenv.Long(t)
 			}
-			m := &measurement{Options: paced(t, "-rate 50 "+c.flags, c.fields)}
-			m.dialect, _ = transcript.NewCalibration(m.Plan.File, nil, m.Session.Topology, false)
+			m, _ := newMeasurement(paced(t, "-rate 50 "+c.flags, c.fields))
 			r, err := m.run(t.Context(), pace.Run{Size: 48}, nil)
 			if err != nil || r.Verdict != c.verdict {
 				t.Fatalf("got %+v, %v", r, err)
@@ -93,7 +92,7 @@ func TestOneSet(t *testing.T) {
 func TestDescriptionsThatAllowNoMeasurement(t *testing.T) {
 	for want, change := range map[string]func(*transcript.Console){
 		"not given a test set": func(c *transcript.Console) { c.Start = "./client" },
-		"without `prompt`":     func(c *transcript.Console) { c.Prompt, c.Type = nil, map[testset.Kind]transcript.Command{} },
+		"prints balances":      func(c *transcript.Console) { c.Ask = nil },
 	} {
 		o := paced(t, "", "")
 		change(o.Session.Console)

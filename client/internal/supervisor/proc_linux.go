@@ -6,6 +6,7 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
+	"strconv"
 	"strings"
 
 	"golang.org/x/sys/unix"
@@ -44,27 +45,41 @@ const local, state, inode = 1, 3, 9
 
 var socketTables = []string{"tcp", "tcp6", "udp", "udp6"}
 
-func listeners() (count int64) {
+// listeners returns how many programs wait for connections or datagrams, and on which ports.
+func listeners() (count int64, ports []int) {
 	const listen, unconnected = "0A", "07"
-	waiting := map[string]bool{}
+	// A datagram socket that only sends has a port too, which the system chose from here on.
+	const firstEphemeral = 32768
+	waiting := map[string]int{}
 	for _, table := range socketTables {
 		text, _ := os.ReadFile("/proc/net/" + table) // there may be no IPv6
 		for line := range strings.Lines(string(text)) {
-			if f := strings.Fields(line); len(f) > inode && (f[state] == listen || f[state] == unconnected) {
-				waiting["socket:["+f[inode]+"]"] = true
+			f := strings.Fields(line)
+			if len(f) <= inode || f[state] != listen && f[state] != unconnected {
+				continue
 			}
+			port, _ := strconv.ParseUint(f[local][strings.IndexByte(f[local], ':')+1:], 16, 16)
+			if f[state] == unconnected && port >= firstEphemeral {
+				port = 0
+			}
+			waiting["socket:["+f[inode]+"]"] = int(port)
 		}
 	}
 	for _, pid := range descendants() {
+		before := len(ports)
 		files, _ := filepath.Glob(fmt.Sprintf("/proc/%d/fd/*", pid))
-		if slices.ContainsFunc(files, func(path string) bool {
+		for _, path := range files {
 			target, _ := os.Readlink(path) // it may have been closed
-			return waiting[target]
-		}) {
+			if port, waits := waiting[target]; waits {
+				ports = append(ports, port)
+			}
+		}
+		if len(ports) > before {
 			count++
 		}
 	}
-	return count
+	slices.Sort(ports)
+	return count, slices.DeleteFunc(slices.Compact(ports), func(port int) bool { return port == 0 })
 }
 
 // portState asks the kernel. A trial connection would confuse servers that take each one for a peer.

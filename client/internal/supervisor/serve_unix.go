@@ -28,7 +28,7 @@ func init() {
 		syscall.Exit(1)
 	}
 	adoptOrphans()
-	s := &server{started: map[int]bool{}, exits: map[int]sandbox.Result{}}
+	s := &server{started: map[int]bool{}, exits: map[int]sandbox.Result{}, terminals: map[int]uint64{}}
 	err := s.serve()
 	s.killAll()
 	if !errors.Is(err, io.EOF) {
@@ -40,8 +40,9 @@ func init() {
 
 // server is the side in the sandbox.
 type server struct {
-	started map[int]bool // process groups that still have members
-	exits   map[int]sandbox.Result
+	started   map[int]bool // process groups that still have members
+	exits     map[int]sandbox.Result
+	terminals map[int]uint64 // their devices, by the process that was started there
 }
 
 // serve answers requests until the other side closes the connection or dies.
@@ -77,7 +78,11 @@ func (s *server) handle(q *request, file *os.File) (r reply) {
 	case "lingers":
 		_, r.Yes = portState(int(q.Number))
 	case "listeners":
-		r.Number = listeners()
+		r.Number, _ = listeners()
+	case "listening":
+		_, r.Ports = listeners()
+	case "input":
+		r.Number = int64(inputOf(s.terminals[int(q.Number)]))
 	case "busy":
 		r.Yes = busy()
 	case "read":
@@ -102,7 +107,7 @@ func (s *server) spawn(p *Program, terminal *os.File) (int64, error) {
 		return 0, fmt.Errorf("%s cannot be started: %w", p.Args[0], errors.Unwrap(err))
 	}
 	pid := cmd.Process.Pid
-	s.started[pid] = true
+	s.started[pid], s.terminals[pid] = true, deviceOf(terminal)
 	return int64(pid), cmd.Process.Release() // reap waits for it
 }
 

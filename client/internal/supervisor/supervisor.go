@@ -15,6 +15,7 @@ import (
 	"net"
 	"os"
 	"path/filepath"
+	"runtime"
 	"slices"
 	"time"
 
@@ -54,6 +55,7 @@ type reply struct {
 	Yes    bool
 	Data   []byte
 	Exits  map[int]sandbox.Result
+	Ports  []int
 }
 
 // Supervisor is a running sandbox. Its methods must not be called concurrently.
@@ -137,6 +139,34 @@ func (s *Supervisor) Lingers(port int) bool {
 func (s *Supervisor) Listeners() int {
 	r, _ := s.call(request{Call: "listeners"}, nil) // none if the sandbox has ended
 	return int(r.Number)
+}
+
+// KnowsPorts: this system tells on which ports programs listen.
+const KnowsPorts = runtime.GOOS == "linux"
+
+// Listening returns the ports on which programs wait for connections or datagrams, in ascending order. There are
+// none where the system does not tell.
+func (s *Supervisor) Listening() []int {
+	r, _ := s.call(request{Call: "listening"}, nil) // none if the sandbox has ended
+	return r.Ports
+}
+
+// Input says what programs do about their terminal.
+type Input int
+
+// The states of a terminal.
+const (
+	InputUnknown Input = iota // the system does not tell
+	// InputAwaited: a thread waits for a line or a key. In some programs one always does, also while others work.
+	InputAwaited
+	// InputIgnored: no thread waits for it. Some programs never do, and look for input from time to time.
+	InputIgnored
+)
+
+// Input returns the state of the terminal in which a program was started.
+func (s *Supervisor) Input(pid int) Input {
+	r, _ := s.call(request{Call: "input", Number: int64(pid)}, nil) // unknown if the sandbox has ended
+	return Input(r.Number)
 }
 
 // Busy reports whether a program is computing, or waiting for a processor or a disk. On a loaded

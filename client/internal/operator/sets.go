@@ -1,4 +1,4 @@
-package console
+package operator
 
 import (
 	"cmp"
@@ -17,10 +17,11 @@ import (
 
 // setState is what a session knows about the present set.
 type setState struct {
-	places   transcript.Placeholders
-	moved    bool // items may be in any cluster
-	timedOut bool // `on_timeout` was typed
-	cutShort bool
+	places    transcript.Placeholders
+	moved     bool // items may be in any cluster
+	timedOut  bool // `on_timeout` was typed
+	cutShort  bool
+	outlasted bool // the deadline
 	// barren has the questions for which waiting for more of an answer has brought nothing.
 	barren map[string]bool
 	// mute has the failed nodes that do not answer in their terminal.
@@ -47,11 +48,14 @@ func (s *Session) RunSet(ctx context.Context, set *testset.Set, first, last bool
 	if err == nil && s.Console.Silence > 0 {
 		err = s.awaitSilence(ctx, s.Console.Silence)
 	}
-	return s.rest(), err
+	return s.unread(), err
 }
 
 // CutShort reports whether `on_timeout` ended the last set while it was still making progress.
 func (s *Session) CutShort() bool { return s.set.cutShort }
+
+// Outlasted reports whether the last set has taken longer than the deadline.
+func (s *Session) Outlasted() bool { return s.set.outlasted }
 
 // Concluded reports whether more than a prompt has marked the end of the last set: `done` or `on_timeout`.
 func (s *Session) Concluded() bool {
@@ -61,7 +65,7 @@ func (s *Session) Concluded() bool {
 func (s *Session) runSet(ctx context.Context, set *testset.Set, first, last bool) (err error) {
 	c, t := s.Console, s.client
 	if !first || !c.RunsFirst {
-		s.rest()
+		s.unread()
 		if t, err = s.typeLines(ctx, c.NextLines(), nil); err != nil {
 			return inField("next", err)
 		}
@@ -84,7 +88,11 @@ func (s *Session) awaitEnd(ctx context.Context, t *terminal, w wait) error {
 		w.what, field = "the pattern `done` and "+w.what, "done"
 	}
 	if c.OnTimeout == nil {
-		return inField(field, s.await(ctx, t, w))
+		w.grace = s.Grace
+		began := time.Now()
+		err := s.await(ctx, t, w)
+		s.set.outlasted = s.set.outlasted || time.Since(began) > c.Deadline
+		return inField(field, err)
 	}
 	w.check = func(text string) error {
 		if news.age(text) >= cmp.Or(c.Timeout, c.Deadline) {
@@ -126,7 +134,7 @@ func (s *Session) typeSet(ctx context.Context, set *testset.Set) error {
 	for i, cmd := range commands {
 		s.Progress(fmt.Sprintf("typing command %d of %d", i+1, len(commands)))
 		if i > 0 && cmd.Marker() != commands[i-1].Marker() { // faults are barriers
-			if err := s.awaitSilence(ctx, cmp.Or(s.Console.Silence, s.Console.Settle, transcript.DefaultSettle)); err != nil {
+			if err := s.awaitSilence(ctx, cmp.Or(s.Console.Silence, s.Settle())); err != nil {
 				return err
 			}
 		}
@@ -163,7 +171,7 @@ func (s *Session) typeCommand(ctx context.Context, set *testset.Set, cmd *testse
 	if s.typing(cmd.Line); err != nil || t == nil {
 		return err
 	}
-	return s.awaitEnd(ctx, t, wait{what: "the prompt after " + cmd.Text, early: func() bool { return s.Timed }})
+	return s.awaitEnd(ctx, t, wait{what: "the prompt after " + cmd.Text, eager: true, early: func() bool { return s.Timed }})
 }
 
 // contact returns the node that a client would send a command to.
@@ -249,8 +257,8 @@ func (s *Session) switchServer(ctx context.Context, t *terminal, on bool) error 
 	return s.until(ctx, t, "the end of "+t.name, func() (bool, error) { return t.ended(), nil })
 }
 
-// rest returns what was printed since the last call. Of the other processes only views are wanted.
-func (s *Session) rest() (parts []transcript.Part) {
+// unread returns what was printed since the last call. Of the other processes only views are wanted.
+func (s *Session) unread() (parts []transcript.Part) {
 	for _, t := range slices.Backward(s.terminals) {
 		if p := t.part(true); p.Text != "" && (t == s.client || s.Console.ShowsViews()) {
 			parts = append(parts, p)

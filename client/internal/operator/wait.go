@@ -1,12 +1,14 @@
-package console
+package operator
 
 import (
 	"context"
 	"fmt"
 	"regexp"
+	"runtime"
 	"strings"
 	"time"
 
+	"paxbank/client/internal/supervisor"
 	"paxbank/client/record"
 	"paxbank/client/sandbox"
 	"paxbank/client/transcript"
@@ -37,7 +39,7 @@ type TimeoutError struct {
 }
 
 func (e *TimeoutError) Error() string {
-	return e.Reason() + screen(e.End)
+	return e.Reason() + lastWords(e.End)
 }
 
 // Reason is the error without the text on the screen.
@@ -51,7 +53,7 @@ type EndedError struct {
 }
 
 func (e *EndedError) Error() string {
-	return e.Reason() + screen(e.End)
+	return e.Reason() + lastWords(e.End)
 }
 
 // Reason is the error without the text on the screen.
@@ -59,8 +61,8 @@ func (e *EndedError) Reason() string {
 	return fmt.Sprintf("the program ended (%s) before %s", e.How, e.For)
 }
 
-// screen says what was on the screen.
-func screen(end string) string { return (&record.Console{End: end}).LastWords() }
+// lastWords says what was on the screen.
+func lastWords(end string) string { return (&record.Console{End: end}).LastWords() }
 
 // Sleep waits for a time, or until the context ends.
 func Sleep(ctx context.Context, d time.Duration) error {
@@ -73,11 +75,15 @@ func Sleep(ctx context.Context, d time.Duration) error {
 
 // until waits for a condition, up to the deadline or a crash. A long wait shows progress.
 func (s *Session) until(ctx context.Context, t *terminal, what string, done func() (bool, error)) error {
+	return s.untilLimit(ctx, t, what, s.Console.Deadline, done)
+}
+
+func (s *Session) untilLimit(ctx context.Context, t *terminal, what string, limit time.Duration, done func() (bool, error)) error {
 	for began, shown := time.Now(), time.Second; ; {
 		checked := time.Now()
 		if waited := checked.Sub(began).Truncate(time.Second); waited > shown {
 			shown = waited
-			s.Progress(fmt.Sprintf("waiting for %s, %s of %s", what, waited, s.Console.Deadline))
+			s.Progress(fmt.Sprintf("waiting for %s, %s of %s", what, waited, limit))
 		}
 		if err := s.Crashed(); err != nil {
 			return err
@@ -85,8 +91,8 @@ func (s *Session) until(ctx context.Context, t *terminal, what string, done func
 		if ok, err := done(); ok || err != nil {
 			return err
 		}
-		if time.Since(began) > s.Console.Deadline {
-			return &TimeoutError{what, s.Console.Deadline, t.end()}
+		if time.Since(began) > limit {
+			return &TimeoutError{what, limit, t.end()}
 		}
 		// A flood of output must leave the processor to the bank.
 		if err := Sleep(ctx, s.pauseAfter(time.Since(checked))); err != nil {
@@ -99,55 +105,154 @@ func (s *Session) until(ctx context.Context, t *terminal, what string, done func
 	}
 }
 
+// SeesInput: this system can tell whether a program waits for its terminal.
+const SeesInput = runtime.GOOS == "linux"
+
+// input is what the system says about a process and its terminal.
+type input int
+
+const (
+	unknown input = iota
+	// awaited: it has taken all that was typed, and waits for more. Like a prompt, that does not show that its
+	// transfers are done.
+	awaited
+	// working: it has not taken what was typed, or has not come back for more.
+	working
+)
+
+func (s *Session) input(t *terminal) input {
+	if t.pty == nil || t.exit != "" {
+		return unknown
+	}
+	if hasUnreadInput(t.pty) { // first, or a reader that is about to wake up would seem to wait again
+		return working
+	}
+	switch s.supervisor.Input(t.pid) {
+	case supervisor.InputAwaited:
+		t.blocks = true
+		return awaited
+	case supervisor.InputIgnored:
+		if t.blocks {
+			return working
+		}
+	}
+	return unknown
+}
+
 // wait says what is waited for in a terminal.
 type wait struct {
 	what   string
 	mayEnd bool           // the program may end instead
 	done   *regexp.Regexp // must be printed as well
+	eager  bool           // the next line is typed as soon as the program can take it
+	grace  time.Duration  // beyond the deadline
 	// early reports whether the prompt counts at once. It may be nil.
 	early func() bool
 	// check can end the wait with an error. It may be nil.
 	check func(text string) error
 }
 
-// await waits for the prompt, or for silence if there is none, and answers questions.
+// await waits for the prompt, and answers questions. Without a prompt it waits until the program reads again.
 func (s *Session) await(ctx context.Context, t *terminal, w wait) error {
-	began, done, which := time.Now(), w.done == nil, -1
-	var seen time.Time // when the prompt or question was seen first
-	return s.until(ctx, t, w.what, func() (bool, error) {
-		ended := t.ended()
-		text, quiet := t.since()
-		done = done || w.done.MatchString(transcript.Plain(t.part(false).Text))
-		now, last := s.prompted(t, text)
-		if now < 0 && which < 0 && t.timed {
-			now, _ = s.prompted(t, t.scrolledOut())
-		}
-		if now >= 0 && now != which {
-			which, seen = now, time.Now()
-		}
-		shown := which >= 0 && (last && quiet >= settled || time.Since(seen) >= noisy)
-		switch {
-		case ended && (t != s.client || w.mayEnd && t.exit == sandbox.Success || which == 0 && last):
-			return true, nil
-		case ended && addressInUse.MatchString(text):
-			return false, fmt.Errorf("%w%s", errAddressInUse, screen(t.end()))
-		case ended:
-			return false, &EndedError{w.what, t.exit, t.end()}
-		case shown && which > 0:
-			answer := s.Console.Answers[which-1].Type
-			which, began = -1, time.Now()
-			return false, t.enter(s.fill(answer, nil))
-		case !done || which > 0:
-		case shown, (t.prompt == nil || last || s.Timed && which == 0) && w.early != nil && w.early():
-			return true, nil
-		case t.prompt == nil:
-			return w.done != nil || quiet >= pause && !s.supervisor.Busy() || time.Since(began) > min(maxNoise, s.Console.Deadline/2), nil
-		}
-		if w.check != nil && (which < 0 || !done) {
-			return false, w.check(text)
-		}
-		return false, nil
-	})
+	p := &promptWait{Session: s, wait: w, at: t, began: time.Now(), which: nothing, finished: w.done == nil}
+	return s.untilLimit(ctx, t, w.what, s.Console.Deadline+w.grace, p.over)
+}
+
+// What a terminal shows, besides the questions of `answers`, which count from 1.
+const (
+	nothing   = -1
+	itsPrompt = 0
+)
+
+// promptWait is the state of await.
+type promptWait struct {
+	*Session
+	wait
+	at       *terminal
+	began    time.Time
+	finished bool      // the pattern done was printed, or is not needed
+	which    int       // of the prompt and the questions was shown last
+	seen     time.Time // when that was seen first
+}
+
+func (p *promptWait) over() (bool, error) {
+	t := p.at
+	ended := t.ended()
+	text, quiet := t.since()
+	last := p.look(text)
+	if ended {
+		return p.afterEnd(text, last)
+	}
+	shown := p.shown(last, quiet)
+	switch {
+	case shown && p.which > itsPrompt:
+		answer := p.Console.Answers[p.which-1].Type
+		p.which, p.began = nothing, time.Now()
+		return false, t.enter(p.fill(answer, nil))
+	case !p.finished || p.which > itsPrompt:
+	case shown, t.prompt == nil && p.readsAgain(quiet), t.prompt != nil && p.countsAtOnce(last):
+		return true, nil
+	}
+	if p.check != nil && (p.which == nothing || !p.finished) {
+		return false, p.check(text)
+	}
+	return false, nil
+}
+
+// look notes what the text shows, and reports whether nothing follows that.
+func (p *promptWait) look(text string) (last bool) {
+	t := p.at
+	p.finished = p.finished || p.done.MatchString(t.part(false).Text)
+	now, last := p.prompted(t, text)
+	if now == nothing && p.which == nothing && t.timed {
+		now, _ = p.prompted(t, t.scrolledOut())
+	}
+	if now != nothing && now != p.which {
+		p.which, p.seen = now, time.Now()
+	}
+	return last
+}
+
+func (p *promptWait) afterEnd(text string, last bool) (bool, error) {
+	t := p.at
+	switch {
+	case t != p.client, p.mayEnd && t.exit == sandbox.Success, p.which == itsPrompt && last:
+		return true, nil
+	case addressInUse.MatchString(text):
+		return false, fmt.Errorf("%w%s", errAddressInUse, lastWords(t.end()))
+	}
+	return false, &EndedError{p.what, t.exit, t.end()}
+}
+
+// shown reports whether what looks like a prompt or a question is one. With other text after it, that takes longer
+// unless the program reads its terminal.
+func (p *promptWait) shown(last bool, quiet time.Duration) bool {
+	age := time.Since(p.seen)
+	switch {
+	case p.which == nothing:
+		return false
+	case last && quiet >= settled, age >= noisy:
+		return true
+	}
+	return !last && age >= pause && p.input(p.at) == awaited
+}
+
+func (p *promptWait) countsAtOnce(last bool) bool {
+	return (last || p.Timed && p.which == itsPrompt) && p.early != nil && !p.at.asksTerminal() && p.early()
+}
+
+// readsAgain stands for the prompt of a program that has none.
+func (p *promptWait) readsAgain(quiet time.Duration) bool {
+	if p.done != nil {
+		return true
+	}
+	if p.early != nil && p.early() {
+		return !p.eager || p.input(p.at) != working
+	}
+	silent := quiet >= pause && !p.supervisor.Busy() || time.Since(p.began) > min(maxNoise, p.Console.Deadline/2)
+	// A client that is not asked for balances may wait without limit for a majority.
+	mustReturn := p.at != p.client || p.Console.AsksClient()
+	return silent && (p.input(p.at) != working || !mustReturn)
 }
 
 // prompted returns which pattern matches: 0 for the prompt, 1 for the first question, and so on, or

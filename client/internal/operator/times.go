@@ -1,16 +1,13 @@
-package console
+package operator
 
 import (
-	"bytes"
 	"maps"
 	"time"
-
-	"paxbank/client/transcript"
 )
 
 // stamp notes when lines have arrived. REQUIRES: mu is held.
-func (t *terminal) stamp(more []byte) {
-	for n := bytes.Count(more, []byte("\n")); n > 0 && t.timed && len(t.arrivals) < maxStamps; n-- {
+func (t *terminal) stamp() {
+	for t.timed && len(t.arrivals) < min(t.screen.Lines(), maxStamps) {
 		t.arrivals = append(t.arrivals, t.printed)
 	}
 }
@@ -52,10 +49,11 @@ func (t *terminal) scrolledOut() string {
 	const overlap = 1 << 10 // for a prompt on the edge
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	from, to := max(t.typed, t.scanned), len(t.text)-window
+	text := t.screen.Text()
+	from, to := max(t.typed.in(text), t.scanned), len(text)-window
 	if to <= from {
 		return ""
 	}
 	t.scanned = to
-	return transcript.Plain(string(t.text[from : to+overlap]))
+	return string(text[from : to+overlap])
 }

@@ -1,8 +1,7 @@
-package console
+package operator
 
 import (
 	"bytes"
-	"cmp"
 	"errors"
 	"fmt"
 	"io"
@@ -49,7 +48,7 @@ func (s *Session) prepareWork() error {
 	if s.Sandbox != nil {
 		*s.policy = *s.Sandbox
 	}
-	if !s.inCopy && !s.Console.RunsInCopy() {
+	if !s.InCopy && !s.Console.RunsInCopy() {
 		return nil
 	}
 	if err := s.copyWork(); err != nil {
@@ -98,7 +97,7 @@ func (s *Session) copyWork() error {
 
 // leftFiles reports whether the copy of the project has a file that the original lacks, or has with another time.
 func (s *Session) leftFiles() (left bool) {
-	original := cmp.Or(s.Sandbox, &sandbox.Policy{Work: "."}).Work
+	original := s.project()
 	_ = fs.WalkDir(os.DirFS(s.policy.Work), ".", func(path string, e fs.DirEntry, err error) error { // what cannot be read does not count
 		if err != nil || e.Name() == "__pycache__" {
 			return fs.SkipDir
@@ -173,9 +172,9 @@ func copyFile(from, to string, info fs.FileInfo) error {
 	return errors.Join(err, out.Close(), os.Chtimes(to, info.ModTime(), info.ModTime()))
 }
 
-// copiesOf returns the files near the top of the project that have the words of the test set.
-func copiesOf(o Options) (paths []string) {
-	project := os.DirFS(cmp.Or(o.Sandbox, &sandbox.Policy{Work: "."}).Work)
+// CopiesOfTestSet returns the files near the top of the project that have the words of the test set.
+func CopiesOfTestSet(o Options) (paths []string) {
+	project := os.DirFS(o.project())
 	for depth := range 5 { // as deep as src/main/resources
 		found, _ := fs.Glob(project, strings.Repeat("*/", depth)+"*"+filepath.Ext(o.Name))
 		for _, path := range found {

@@ -1,10 +1,11 @@
-package console
+package operator
 
 import (
 	"bytes"
 	"io"
 	"io/fs"
 	"os"
+	"slices"
 	"syscall"
 
 	"paxbank/client/transcript"
@@ -56,6 +57,19 @@ func (w *fileWatch) growth() (parts []transcript.Part) {
 	})
 	w.sizes = sizes
 	return parts
+}
+
+// appendGrowth adds what files have gained to what they had gained before.
+func appendGrowth(before, more []transcript.Part) []transcript.Part {
+	all := slices.Clone(before)
+	for _, p := range more {
+		if at := slices.IndexFunc(all, func(o transcript.Part) bool { return o.File == p.File }); at < 0 {
+			all = append(all, p)
+		} else if len(all[at].Text) < maxGrowth {
+			all[at].Text += p.Text
+		}
+	}
+	return all
 }
 
 // readText returns a file from an offset on, or "" if that is no text.

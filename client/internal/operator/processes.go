@@ -1,4 +1,4 @@
-package console
+package operator
 
 import (
 	"cmp"
@@ -13,21 +13,9 @@ import (
 
 	"paxbank/client/internal/supervisor"
 	"paxbank/client/launch"
-	"paxbank/client/sandbox"
 	"paxbank/client/testset"
 	"paxbank/client/transcript"
 )
-
-// CrashError reports that a server or another process beside the client has died.
-type CrashError struct {
-	Process string // a node, or a name from the description
-	How     sandbox.Result
-	End     string // its last lines, and below them the one with the reason
-}
-
-func (e *CrashError) Error() string {
-	return fmt.Sprintf("%s ended (%s)%s", e.Process, e.How, screen(e.End))
-}
 
 var (
 	errAddressInUse = errors.New("a port of the program is taken")
@@ -64,7 +52,10 @@ func (s *Session) startProcesses(ctx context.Context) error {
 	}
 	clientFirst := c.Servers != nil && c.Servers.AfterClient
 	if clientFirst {
-		if err := cmp.Or(s.startClient(), s.awaitIdle(ctx)); err != nil {
+		if err := s.startClient(ctx, 0); err != nil {
+			return err
+		}
+		if err := s.awaitIdle(ctx); err != nil {
 			return err
 		}
 	}
@@ -74,21 +65,20 @@ func (s *Session) startProcesses(ctx context.Context) error {
 	if err := s.startOthers(ctx, true); err != nil || clientFirst {
 		return err
 	}
-	if pause, _ := s.pauses(); pause > 0 {
-		if err := Sleep(ctx, pause); err != nil {
-			return err
-		}
-	}
-	if s.beforeClient != nil {
-		if err := s.beforeClient(s); err != nil {
-			return err
-		}
-	}
-	return s.startClient()
+	pause, _ := s.pauses()
+	return s.startClient(ctx, pause)
 }
 
-func (s *Session) startClient() (err error) {
+func (s *Session) startClient(ctx context.Context, pause time.Duration) (err error) {
 	c := s.Console
+	if err := s.before(ctx, transcript.BeforeClient, pause); err != nil {
+		return err
+	}
+	if s.WhenReady != nil {
+		if err := s.WhenReady(s); err != nil {
+			return err
+		}
+	}
 	if s.client, err = s.newTerminal(clientName, ""); err != nil {
 		return err
 	}
@@ -116,6 +106,9 @@ func (s *Session) startOthers(ctx context.Context, afterServers bool) error {
 		if p.AfterServers != afterServers {
 			continue
 		}
+		if err := s.before(ctx, p.Name, 0); err != nil {
+			return err
+		}
 		t, err := s.newTerminal(p.Name, "")
 		if err == nil {
 			err = s.spawn(t, &p)
@@ -134,6 +127,9 @@ func (s *Session) startOthers(ctx context.Context, afterServers bool) error {
 func (s *Session) startServers(ctx context.Context) error {
 	if s.Console.Servers == nil {
 		return nil
+	}
+	if err := s.before(ctx, transcript.BeforeServers, 0); err != nil {
+		return err
 	}
 	var all []*terminal
 	others := s.supervisor.Listeners()
@@ -237,7 +233,7 @@ func (s *Session) awaitReady(ctx context.Context, p *transcript.Process, all ...
 			if _, err := s.answerQuestions(all); err != nil {
 				return false, err
 			}
-			shown = shown || pattern.MatchString(transcript.Plain(t.part(false).Text))
+			shown = shown || pattern.MatchString(t.part(false).Text)
 			if !shown || port == 0 {
 				return shown, nil
 			}
@@ -299,7 +295,7 @@ func (s *Session) readFiles() error {
 			if t.offset, total = offset, total+len(more); len(more) == 0 {
 				break
 			}
-			t.add(more)
+			t.add(more, nil)
 		}
 	}
 	return nil
@@ -317,64 +313,4 @@ func (s *Session) terminal(name string) *terminal {
 		}
 	}
 	return nil
-}
-
-// poll finds out which processes have ended.
-func (s *Session) poll() error {
-	if time.Since(s.polled) < tick {
-		return nil
-	}
-	exits, err := s.supervisor.Exits()
-	s.polled = time.Now()
-	var all sandbox.Result
-	if ended, is := errors.AsType[*supervisor.EndedError](err); is {
-		all, err = ended.How, nil
-	} else if s.client.overflowed() {
-		s.supervisor.Close()
-		all = sandbox.Result(fmt.Sprintf("killed: printed more than %d MiB", maxText>>20))
-	}
-	for _, t := range s.terminals {
-		if t.exit == "" && t.pid != 0 {
-			t.exit, t.exitAt = cmp.Or(all, exits[t.pid]), s.polled
-		}
-	}
-	return err
-}
-
-// Crashed returns a *CrashError if a process beside the client has died. Status 0 is no crash, since
-// launch scripts end so. Neither is the quiet end of a node that the test set has failed.
-func (s *Session) Crashed() error {
-	if err := s.poll(); err != nil {
-		return err
-	}
-	for _, t := range s.terminals {
-		if t == s.client || !t.ended() || t.exit == sandbox.Success {
-			continue
-		}
-		end, reason := t.end(), transcript.Crash(t.tail(maxKept))
-		if s.down[t.node] && (reason == "" || strings.HasPrefix(string(t.exit), "signal: killed")) {
-			t.exit = sandbox.Success
-			continue
-		}
-		if !strings.HasSuffix(end, reason) {
-			end += "\n" + reason
-		}
-		err := &CrashError{t.name, t.exit, end}
-		if addressInUse.MatchString(end) {
-			return fmt.Errorf("%w: %s", errAddressInUse, err.Error()) // not a fault of the bank
-		}
-		return err
-	}
-	return nil
-}
-
-// PrintedCrash returns the reason of a crash that the terminal of a launch script shows, or "". The
-// script may outlive the servers that it has started.
-func (s *Session) PrintedCrash() (reason string) {
-	for _, t := range s.terminals {
-		if t != s.client && t.node == "" {
-			reason = cmp.Or(reason, transcript.Crash(t.tail(maxKept)))
-		}
-	}
-	return reason
 }

@@ -1,4 +1,4 @@
-package console
+package operator
 
 import (
 	"context"
@@ -29,11 +29,15 @@ type question struct {
 
 // Ask asks for the tables of a bank, for these items, and returns what was printed. The answers are
 // marked as asked.
-func (s *Session) Ask(ctx context.Context, t *topology.Topology, items []int64) (parts []transcript.Part, err error) {
+func (s *Session) Ask(ctx context.Context, t *topology.Topology, items []int64) ([]transcript.Part, error) {
+	return s.ask(ctx, s.Console.Ask, t, items)
+}
+
+func (s *Session) ask(ctx context.Context, commands []transcript.Command, t *topology.Topology, items []int64) (parts []transcript.Part, err error) {
 	if s.set.barren == nil {
 		s.set.barren, s.set.mute = map[string]bool{}, map[string]bool{}
 	}
-	for position, command := range s.Console.Ask {
+	for position, command := range commands {
 		all := s.questionsOf(command, t, items)
 		for i := range all {
 			if i%50 == 49 {
@@ -42,8 +46,8 @@ func (s *Session) Ask(ctx context.Context, t *topology.Topology, items []int64) 
 			if err := s.readFiles(); err != nil {
 				return parts, err
 			}
-			parts = append(parts, s.rest()...)
-			answer, err := s.ask(ctx, &all[i], t)
+			parts = append(parts, s.unread()...)
+			answer, err := s.askOnce(ctx, &all[i], t)
 			for k := range answer {
 				answer[k].Command = position
 			}
@@ -98,8 +102,8 @@ func eachOrAll[T any](list []T, each bool) [][]T {
 	return [][]T{list}
 }
 
-// ask types a question and returns its answer. A process that has ended is not asked.
-func (s *Session) ask(ctx context.Context, q *question, bank *topology.Topology) (parts []transcript.Part, err error) {
+// askOnce types a question and returns its answer. A process that has ended is not asked.
+func (s *Session) askOnce(ctx context.Context, q *question, bank *topology.Topology) (parts []transcript.Part, err error) {
 	a := &answer{Session: s, question: q, bank: bank, grown: time.Now(), size: -1}
 	for i, line := range q.command {
 		if i > 0 {
@@ -220,10 +224,17 @@ func (a *answer) awaitRest(ctx context.Context) error {
 			return a.item != "" || prompted || waited >= settled, nil
 		case prompted && (a.balances > 0 || a.set.barren[key]):
 			return true, nil
+		case waited >= limit && a.stillAnswers(waited):
+			return false, nil
 		case waited >= limit:
 			a.set.barren[key] = true
 			return true, nil
 		}
 		return a.set.barren[key] && a.item != "" && waited >= pause && !a.supervisor.Busy(), nil
 	})
+}
+
+// stillAnswers reports whether a program without a prompt has not come back from the question. A failed node need not.
+func (a *answer) stillAnswers(waited time.Duration) bool {
+	return a.at.prompt == nil && !a.down[a.at.node] && waited < a.Console.Deadline/2 && a.input(a.at) == working
 }

@@ -1,0 +1,270 @@
+package operator
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"slices"
+	"strings"
+	"time"
+
+	"paxbank/client/sandbox"
+	"paxbank/client/transcript"
+)
+
+// promptTimeout is the silence after which the next line of a file is typed although the program has
+// not shown a prompt again.
+const promptTimeout = 20 * time.Second
+
+// Desk is where a session is typed and shown.
+type Desk struct {
+	// Lines are typed until the channel is closed. One such as "@n1 PrintDB" goes to another process.
+	Lines <-chan string
+	// Person: they come from one. Otherwise each line waits until the program is ready for it.
+	Person bool
+	Out    io.Writer
+	// Earlier are typed first, each when the program is ready for it.
+	Earlier []string
+	// Guide may be nil.
+	Guide Guide
+}
+
+// Guide accompanies a session.
+type Guide interface {
+	// Answered is called when the program has answered a line. files returns those of the project that it has opened.
+	Answered(out io.Writer, r *transcript.Recording, files func() []string)
+	// Handles reports whether a line is meant for the guide.
+	Handles(line string) bool
+	// Handle takes such a line. An error ends the session, and is returned by Record.
+	Handle(out io.Writer, line string, r *transcript.Recording) error
+}
+
+// Record starts a program, types lines and shows what is printed, until the program or the lines end.
+func Record(ctx context.Context, o Options, d Desk) (*transcript.Recording, error) {
+	o.Silent = true // the person's own terminal repeats what is typed
+	r, err := recordOnce(ctx, o, d)
+	_, crashed := errors.AsType[*CrashError](err)
+	mayBeTooEarly := crashed && r != nil && r.Typed == nil || errors.Is(err, ErrEndedAtOnce) && o.Console.HasProcesses()
+	if !mayBeTooEarly {
+		return r, err
+	}
+	// No person would start the client so soon after the servers.
+	o = WarmedUp(o)
+	fmt.Fprintf(d.Out, "\n%v\nStarting again, with a pause of %s before the client.\n", err, o.WarmUp)
+	o.BeforeClient = true
+	if r, err = recordOnce(ctx, o, d); r != nil {
+		r.Pause = o.WarmUp
+	}
+	return r, err
+}
+
+// ErrEndedAtOnce reports a client that could not be used at all.
+var ErrEndedAtOnce = errors.New("the client ended with an error before anything was typed")
+
+func recordOnce(ctx context.Context, o Options, d Desk) (_ *transcript.Recording, err error) {
+	o.InCopy = true // a database that the session leaves would spoil the replay and every run
+	s, err := start(ctx, o)
+	if errors.Is(err, errTooLarge) && !o.Console.RunsInCopy() {
+		o.InCopy = false
+		s, err = start(ctx, o)
+	}
+	if s == nil {
+		return nil, err
+	}
+	defer func() { err = errors.Join(err, s.Close()) }()
+	s.Progress("")
+	r := &recorder{Session: s, Desk: d, at: s.client, typedAt: time.Now(), prompts: map[*terminal][]string{}}
+	r.display = display{out: d.Out, shown: map[*terminal]string{}, told: map[*terminal]string{}}
+	if err != nil {
+		r.showOthers()
+		return nil, err
+	}
+	if s.copied != "" {
+		r.files = watchFiles(s.policy.Work)
+	}
+	err = r.run(ctx)
+	r.show()
+	return r.snapshot(), err
+}
+
+type recorder struct {
+	*Session
+	Desk
+	display
+	recording transcript.Recording
+	files     *fileWatch             // nil if the project was not copied
+	grown     []transcript.Part      // of the files since the last line
+	prompts   map[*terminal][]string // unfinished lines at which something was typed
+
+	// Of the last line:
+	at       *terminal
+	typedAt  time.Time
+	worked   bool // the program was seen to work on it
+	answered int  // the length of its answer when the guide was told, plus 1
+}
+
+func (r *recorder) run(ctx context.Context) error {
+	for !r.Ended() || r.Console.HasProcesses() {
+		if err := r.look(); err != nil {
+			return err
+		}
+		ready, next := r.ready(), r.Lines
+		if ready {
+			r.tellGuide()
+		}
+		if ready && len(r.Earlier) > 0 {
+			line := r.Earlier[0]
+			r.Earlier = r.Earlier[1:]
+			if err := r.enter(line, false); err != nil {
+				return err
+			}
+			continue
+		}
+		if len(r.Earlier) > 0 || !r.Person && !ready {
+			next = nil
+		}
+		select {
+		case line, more := <-next:
+			if !more {
+				return nil
+			}
+			if err := r.handle(line); err != nil {
+				return err
+			}
+		case <-time.After(tick):
+		case <-ctx.Done():
+			return nil
+		}
+	}
+	return r.look()
+}
+
+// look shows what is new, and returns an error if the session cannot go on.
+func (r *recorder) look() error {
+	err := errors.Join(r.Crashed(), r.readFiles())
+	r.show()
+	r.showOthers()
+	r.time()
+	if err == nil && r.recording.Typed == nil && r.Ended() && r.client.exit != sandbox.Success {
+		return ErrEndedAtOnce
+	}
+	return err
+}
+
+// time notes how long the output of the last line has taken so far.
+func (r *recorder) time() {
+	timings := r.recording.Timings
+	if len(timings) == 0 {
+		return
+	}
+	_, quiet := r.at.since()
+	t, output := &timings[len(timings)-1], time.Since(r.typedAt)-quiet
+	t.Output, t.Silence = max(t.Output, output), max(t.Silence, output-t.Output)
+	t.Blocked = r.worked
+}
+
+// ready reports whether the process that got the last line waits for another.
+func (r *recorder) ready() bool {
+	text, quiet := r.at.since()
+	prompted, waited := unfinished(text) != "", time.Since(r.typedAt)
+	for _, prompt := range r.prompts[r.at] {
+		prompted = prompted || strings.Contains(text, prompt)
+	}
+	if quiet < settled && waited < maxNoise {
+		return false
+	}
+	state := r.input(r.at)
+	r.worked = r.worked || state == working && quiet >= pause
+	// A program that always listens is at its first prompt or has answered at once, or else its state says nothing.
+	returned := state == awaited && (r.worked || prompted || r.prompts[r.at] == nil && text != "")
+	switch {
+	case state == working && !prompted:
+		return waited > r.Console.Deadline
+	case returned || prompted || r.at.ended():
+		return quiet >= pause && !r.supervisor.Busy() || waited > maxNoise
+	case r.prompts[r.at] != nil && !strings.HasSuffix(strings.TrimSpace(text), ":"):
+		return quiet >= promptTimeout || waited > r.Console.Deadline
+	case len(r.recording.Typed) == 0: // it may be waiting for its servers
+		return quiet >= maxNoise && !r.supervisor.Busy() || waited > promptTimeout
+	}
+	return quiet >= 2*noisy || waited > 2*maxNoise
+}
+
+// tellGuide tells the guide of an answer, and again if that has grown by much, as after an early prompt.
+func (r *recorder) tellGuide() {
+	if r.Guide == nil || r.recording.Typed == nil {
+		return
+	}
+	size := len(r.at.part(false).Text) + 1
+	if r.answered > 0 && size < 2*r.answered {
+		return
+	}
+	r.answered = size
+	r.interrupt(r.at, func(out io.Writer) { r.Guide.Answered(out, r.snapshot(), r.openedFiles) })
+}
+
+func (r *recorder) handle(line string) (err error) {
+	if r.Guide == nil || !r.Guide.Handles(line) {
+		return r.enter(line, r.Person)
+	}
+	if !r.Person {
+		fmt.Fprintln(r.Out, line)
+	}
+	r.atLineStart = true
+	r.interrupt(r.at, func(out io.Writer) { err = r.Guide.Handle(out, line, r.snapshot()) })
+	return err
+}
+
+// enter types a line. echoed: the person's terminal has shown it.
+func (r *recorder) enter(line string, echoed bool) error {
+	t, typed, err := r.address(nil, line, nil)
+	if err != nil {
+		fmt.Fprintln(r.Out, err)
+		return nil
+	}
+	if text, _ := t.since(); unfinished(text) != "" {
+		r.prompts[t] = append(r.prompts[t], unfinished(text))
+	}
+	r.show()
+	r.recording = *r.upToNow(true)
+	rec := &r.recording
+	rec.Typed = append(rec.Typed, transcript.Typed{Before: rec.After, Line: line})
+	rec.Timings = append(rec.Timings, transcript.Timing{Before: time.Since(r.typedAt)})
+	rec.Listening = append(rec.Listening, r.supervisor.Listening())
+	r.at, r.typedAt, r.worked, r.answered = t, time.Now(), false, 0
+	clear(r.shown)
+	if !echoed {
+		fmt.Fprintln(r.Out, line)
+	}
+	r.atLineStart = true
+	return t.enter(typed)
+}
+
+// snapshot returns the recording as if the session ended now.
+func (r *recorder) snapshot() *transcript.Recording {
+	rec := r.upToNow(false)
+	rec.Timings = slices.Clone(rec.Timings)
+	rec.Listened, rec.LeftFiles = r.listened, r.copied != "" && r.leftFiles()
+	return rec
+}
+
+// upToNow returns the recording with what was printed since the last line. take: a new line follows.
+func (r *recorder) upToNow(take bool) *transcript.Recording {
+	rec := r.recording
+	var others []transcript.Part
+	for _, t := range r.terminals {
+		if t != r.client {
+			others = append(others, t.part(take))
+		}
+	}
+	rec.Others, rec.After = append(slices.Clip(rec.Others), others), r.client.part(take).Text
+	if r.files != nil {
+		r.grown = appendGrowth(r.grown, r.files.growth())
+		rec.Files = append(slices.Clip(rec.Files), r.grown)
+	}
+	if take {
+		r.grown = nil
+	}
+	return &rec
+}

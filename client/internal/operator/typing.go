@@ -1,0 +1,77 @@
+package operator
+
+import (
+	"fmt"
+	"os"
+	"strings"
+	"time"
+)
+
+const (
+	// typeTimeout limits the writing of a line, which blocks if a program never reads its input.
+	typeTimeout = 10 * time.Second
+	// maxTyped is what every system's terminal takes of a line that it edits. It drops the rest without a word.
+	maxTyped = 1000
+	// enterKey is what that key sends. The terminal makes it a line feed, unless the program reads single keys.
+	enterKey = "\r"
+)
+
+// enter types a line. A program that has ended shows in the wait that follows.
+func (t *terminal) enter(line string) error {
+	keys, err := keysOf(t.pty, line)
+	if err != nil {
+		return err
+	}
+	t.mark(line)
+	written, timeout := make(chan struct{}), time.After(typeTimeout)
+	for queue := t.keys; ; queue = nil {
+		select {
+		case queue <- keystrokes{[]byte(keys), written}:
+			continue
+		case <-written:
+		case <-t.closed:
+		case <-timeout:
+			return &TimeoutError{"the program to read its input", typeTimeout, t.end()}
+		}
+		return nil
+	}
+}
+
+// keystrokes are a typed line, or the terminal's answer to a query. One queue keeps their order: a program that has
+// asked for the cursor takes all input up to the answer for a part of it.
+type keystrokes struct {
+	keys    []byte
+	written chan<- struct{} // is closed then; it may be nil
+}
+
+// keysOf returns what is pressed to type a line. The end-of-file key hands over the part of a long line that was
+// typed so far, without ending it.
+func keysOf(pty *os.File, line string) (string, error) {
+	if len(line) <= maxTyped {
+		return line + enterKey, nil
+	}
+	handOver, known := handOverKey(pty)
+	if !known {
+		return "", fmt.Errorf("a line of %d characters is too long for a terminal of this system: give it to the program as an argument", len(line))
+	}
+	var keys strings.Builder
+	for ; len(line) > maxTyped; line = line[maxTyped:] {
+		keys.WriteString(line[:maxTyped] + handOver)
+	}
+	return keys.String() + line + enterKey, nil
+}
+
+// press writes keystrokes to a terminal until no process has that any more.
+func press(to *os.File, queue <-chan keystrokes, closed <-chan struct{}) {
+	for {
+		select {
+		case k := <-queue:
+			_, _ = to.Write(k.keys) // the program may have ended
+			if k.written != nil {
+				close(k.written)
+			}
+		case <-closed:
+			return
+		}
+	}
+}
