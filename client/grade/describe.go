@@ -12,11 +12,14 @@ import (
 	"strings"
 
 	"paxbank/client/escape"
+	"paxbank/client/internal/grading/build"
 	"paxbank/client/internal/grading/disk"
 	"paxbank/client/internal/grading/machine"
+	"paxbank/client/internal/grading/score"
 	"paxbank/client/internal/grading/source"
 	"paxbank/client/internal/grading/store"
 	"paxbank/client/plan"
+	"paxbank/client/record"
 	"paxbank/client/sandbox"
 	"paxbank/client/transcript"
 )
@@ -29,8 +32,13 @@ type Opened struct {
 	// Files are the paths of its files. Build is the command that would build it, or "".
 	Files []string
 	Build string
-	// Console is the description that it would run by, or an empty one.
-	Console *transcript.Console
+	// Readme is the beginning of its README files.
+	Readme string
+	// Console is the description that it would run by, or an empty one. ConsoleText is its YAML.
+	Console     *transcript.Console
+	ConsoleText string
+	// Unproven are the lines of its stored runs of which it is not known whether they show a balance.
+	Unproven []record.Printed
 	// Description is the file from which the suite takes the description of this submission.
 	Description string
 	// Sources are the files and folders that were handed in.
@@ -79,10 +87,11 @@ func OpenSubmission(o Options, name string) (_ *Opened, err error) {
 	if files == nil { // other errors are about its commands, which are what is to be supplied
 		return nil, err
 	}
-	opened.s.files, opened.Build = files, how.Build
+	opened.s.files, opened.Build, opened.ConsoleText = files, how.Build, how.Console
 	for _, e := range files.Entries {
 		opened.Files = append(opened.Files, e.Path)
 	}
+	opened.Readme = readmeOf(opened.s.root, opened.Files)
 	for _, part := range o.handedIn(name).Parts {
 		opened.Sources = append(opened.Sources, part.Path)
 	}
@@ -90,8 +99,82 @@ func OpenSubmission(o Options, name string) (_ *Opened, err error) {
 	if opened.Console, err = transcript.ParseConsole(name, []byte(cmp.Or(how.Console, "{}"))); err != nil {
 		opened.Console = &transcript.Console{}
 	}
+	opened.Unproven = unprovenLines(o.Dir, name, opened.Console.Forms)
 	opened.Plan, err = o.Suite.ConsolePlan()
 	return opened, err
+}
+
+// maxReadme is how much is read of the README files of a submission.
+const maxReadme = 64 << 10
+
+// readmeOf returns the README files among some files, those near the top first.
+func readmeOf(dir string, files []string) string {
+	root, err := os.OpenRoot(dir) // no link may lead out of the submission
+	if err != nil {
+		return ""
+	}
+	defer root.Close()
+	files = slices.DeleteFunc(slices.Clone(files), func(name string) bool {
+		return !strings.HasPrefix(strings.ToLower(filepath.Base(name)), "readme")
+	})
+	slices.SortStableFunc(files, func(a, b string) int { return strings.Count(a, "/") - strings.Count(b, "/") })
+	var text strings.Builder
+	for _, name := range files {
+		if f, err := root.Open(name); err == nil {
+			_, _ = io.CopyN(&text, f, int64(maxReadme-text.Len())) // what cannot be read offers nothing
+			f.Close()
+		}
+	}
+	return text.String()
+}
+
+// unprovenLines returns a line of a submission's stored runs for each form that nobody has decided yet.
+func unprovenLines(class, name string, known transcript.Forms) (lines []record.Printed) {
+	dir := filepath.Join(class, "submissions", name)
+	g, err := store.Read(filepath.Join(dir, GradeFile))
+	if err != nil || g == nil {
+		return nil
+	}
+	for _, section := range g.Sections {
+		for _, run := range section.Runs {
+			for _, b := range unprovenIn(filepath.Join(dir, run.Dir, record.HistoryFile)) {
+				if _, decided := known[b.Form]; !decided {
+					lines, known = append(lines, b), known.With(transcript.Forms{b.Form: false})
+				}
+			}
+		}
+	}
+	return lines
+}
+
+func unprovenIn(history string) (lines []record.Printed) {
+	f, err := os.Open(history)
+	if err != nil {
+		return nil
+	}
+	defer f.Close()
+	run, err := record.Read(f)
+	if err != nil {
+		return nil
+	}
+	for i := range run.Sets {
+		if c := run.Sets[i].Console; c != nil {
+			lines = append(lines, c.Unproven...)
+		}
+	}
+	return lines
+}
+
+// Undescribed returns the submissions of a class that wait for a description, and have not got one since they were graded.
+func Undescribed(o Options) (names []string) {
+	for _, g := range store.All(o.Dir) {
+		info, err := os.Stat(o.Suite.DescriptionOf(g.Submission))
+		described := err == nil && info.ModTime().After(g.Started)
+		if r := g.Review(); r != nil && r.Review.NeedsDescription() && !described {
+			names = append(names, g.Submission)
+		}
+	}
+	return names
 }
 
 // collectOne finds a submission, and returns its name in the class.
@@ -137,13 +220,31 @@ func (o *Opened) Built(ctx context.Context, command, start string) (*sandbox.Pol
 	s.time = machine.NewAllowance(s.Suite.Limits.Submission, func() {})
 	defer s.time.Stop()
 	if built, err := s.build(ctx, ""); err != nil || !built {
-		return nil, cmp.Or(err, ctx.Err())
+		return nil, cmp.Or(ctx.Err(), s.explainBuild(err))
 	}
 	policy := s.nodePolicy()
 	policy.WorkReadOnly = false
 	s.copy.Apply(policy)
 	return policy, nil
 }
+
+// explainBuild returns the error of a build for the person who can correct its command.
+func (s *submission) explainBuild(err error) error {
+	if err == nil {
+		return nil
+	}
+	if held, is := errors.AsType[*build.HeldError](err); is && held.Review == score.NotFetched {
+		err = fmt.Errorf("%w\nAdd --fetch, which lets the build download", err)
+	}
+	isCut := func(line string) bool { return !strings.Contains(err.Error(), line) }
+	if slices.ContainsFunc(s.copy.Printed, isCut) {
+		return fmt.Errorf("%w\n    %s", err, escape.Text(strings.Join(s.copy.Printed, "\n    ")))
+	}
+	return err
+}
+
+// SharesMachine reports whether other submissions can be built and run while this one is open.
+func (o *Opened) SharesMachine() bool { return o.s.policy().HasOwnFiles() }
 
 // Close removes the copy.
 func (o *Opened) Close() error {

@@ -2,19 +2,17 @@ package cli
 
 import (
 	"cmp"
+	"context"
 	"errors"
 	"fmt"
-	"io"
 	"os"
+	"path/filepath"
 	"strings"
 
-	"github.com/mattn/go-isatty"
-
 	"paxbank/client/check"
-	"paxbank/client/console"
-	"paxbank/client/harness"
-	"paxbank/client/internal/invoked"
+	"paxbank/client/internal/sitting"
 	"paxbank/client/plan"
+	"paxbank/client/project"
 	"paxbank/client/sandbox"
 	"paxbank/client/transcript"
 )
@@ -23,7 +21,7 @@ import (
 type consoleCommand struct {
 	TestSet      string `arg:"" name:"testset" placeholder:"TESTSET.csv" help:"Test set (CSV) that the program runs."`
 	plan.Options `group:"Test set and bank:"`
-	Learn        bool `required:"" help:"Propose a description of a console from a session with it, and confirm it by a replay: run two sets, and print a few balances after each."`
+	Learn        bool `required:"" help:"Learn the description of a console while you operate it: run two sets, and print a few balances after each."`
 	startFlags
 	From   string `placeholder:"FILE" help:"Read a session that was saved, such as by script(1)."`
 	Output string `short:"o" placeholder:"FILE" help:"Write the description to a file, and not to standard output."`
@@ -41,28 +39,106 @@ func (c *consoleCommand) run(d *cli) (int, error) {
 	if err != nil {
 		return check.ExitUsage, &exitError{check.ExitUsage, err}
 	}
-	if given.Start == "" && c.From == "" {
+	keyboard := d.keyboard()
+	defer keyboard.Close()
+	if given.Start == "" && c.From == "" && !keyboard.Person {
 		return check.ExitUsage, usage("say where the session comes from: --start 'CMD {testset}' starts the program, --from FILE reads a saved session")
 	}
 	plans, err := d.plans(&c.Options, []string{c.TestSet})
 	if err != nil {
 		return check.ExitUsage, err
 	}
-	if given.Build != "" {
-		if err := d.build(c.Console, given.Build); err != nil {
-			return codeOf(err), err
+	live := keyboard.Person && c.From == ""
+	path := ""
+	if live {
+		path = c.Output
+	}
+	s, err := d.newSitting(plans[0], c.project(d), keyboard, path, base)
+	if err != nil {
+		return check.ExitUsage, &exitError{check.ExitUsage, err}
+	}
+	defer s.close(d)
+	ctx, stop := d.interruptible()
+	defer stop()
+	if err := c.hold(ctx, s); err != nil {
+		return s.failure(ctx, d, err)
+	}
+	if live {
+		return c.finishLive(ctx, d, s)
+	}
+	p, confirmed := s.confirm(ctx, d)
+	if ctx.Err() != nil {
+		return check.ExitInterrupted, c.write(d, p)
+	}
+	if err := c.write(d, p); err != nil {
+		return check.ExitUsage, err
+	}
+	return reportSession(d, p, confirmed)
+}
+
+// project returns the one in the working directory.
+func (c *consoleCommand) project(d *cli) sitting.Project {
+	p := sitting.Project{Build: func(ctx context.Context, command, _ string) (*sandbox.Policy, error) {
+		if command == "" {
+			return nil, nil
+		}
+		d.note("building: %s", command)
+		return nil, project.Build(ctx, cmp.Or(c.Console, "console.yaml"), command, ".")
+	}}
+	readmes, _ := filepath.Glob("[Rr][Ee][Aa][Dd][Mm][Ee]*") // the pattern is valid
+	for _, name := range readmes {
+		text, _ := plan.ReadFile(name, plan.MaxCourse) // what cannot be read offers nothing
+		p.Readme += string(text)
+	}
+	return p
+}
+
+// hold lets the user type, or reads a saved session.
+func (c *consoleCommand) hold(ctx context.Context, s *learning) error {
+	if c.From == "" {
+		_, err := s.Hold(ctx)
+		return err
+	}
+	data, err := plan.ReadFile(c.From, maxTranscript)
+	if err != nil {
+		return usage("--from %s: %w", c.From, err)
+	}
+	s.Draft.Recording = transcript.SavedSession(string(data), s.Run)
+	return s.Build(ctx)
+}
+
+// finishLive writes the description at once. A run calibrates it, so the person need not wait for replays.
+func (c *consoleCommand) finishLive(ctx context.Context, d *cli, s *learning) (int, error) {
+	p := s.Unconfirmed()
+	if code, err := reportSession(d, p, false); err != nil {
+		s.noteDraft(d)
+		return code, err
+	}
+	if c.Output != "" {
+		if err := errors.Join(c.write(d, p), sitting.RemoveDraft(c.Output, sitting.DraftEnding, sitting.SessionEnding)); err != nil {
+			return check.ExitUsage, err
+		}
+		d.note("Saved as %s. A run tests it before any set can fail.", c.Output)
+	}
+	replay, _ := s.Keyboard.Agrees(ctx, d.stderr, "Also replay it now, to learn how it prints reads and outcomes?") // the end of the input says no
+	if replay {
+		if best, confirmed := s.confirm(ctx, d); confirmed {
+			p = best
 		}
 	}
-	p, confirmed, err := (&learning{plan: plans[0], base: base, given: given, from: c.From, in: d.stdin}).run(d)
-	if err != nil {
-		return codeOf(err), err
+	if err := c.write(d, p); err != nil {
+		return check.ExitUsage, err
 	}
+	return check.ExitPass, nil
+}
+
+func (c *consoleCommand) write(d *cli, p *transcript.Proposal) error {
 	if c.Output == "" {
 		fmt.Fprint(d.stdout, p.YAML(""))
 	} else if err := os.WriteFile(c.Output, []byte(p.YAML("")), 0o644); err != nil {
-		return check.ExitUsage, usage("--output: %w", err)
+		return usage("--output: %w", err)
 	}
-	return reportSession(d, p, confirmed)
+	return nil
 }
 
 // base returns the fields that the user gave. more are further keys with their values.
@@ -81,115 +157,4 @@ func (c *startFlags) base(more ...[2]string) (text string, given *transcript.Con
 	}
 	given, err = transcript.ParseConsole(cmp.Or(c.Console, "the flags"), []byte(cmp.Or(text, "{}")))
 	return text, given, err
-}
-
-// learning is one session from which a description is learned.
-type learning struct {
-	plan    *plan.Plan
-	base    string // the fields that the user gave
-	given   *transcript.Console
-	sandbox *sandbox.Policy // or nil
-	from    string          // the file of a saved session, or ""
-	in      io.Reader       // what the user types
-}
-
-func (l *learning) run(d *cli) (best *transcript.Proposal, confirmed bool, err error) {
-	dir, err := os.MkdirTemp("", "paxbank-console-")
-	if err != nil {
-		return nil, false, err
-	}
-	keep := false
-	defer func() {
-		if !keep {
-			os.RemoveAll(dir)
-		}
-	}()
-	if err := os.Chmod(dir, 0o711); err != nil { // a sandbox may run the program as another user
-		return nil, false, err
-	}
-	o, run := harness.ConsoleOptions(l.plan, l.given, dir), printedRun(l.plan, "", "")
-	o.Progress, o.Sandbox = progressTo(d.stderr, false), l.sandbox
-	recording, err := l.record(d, o, run)
-	if err != nil {
-		return nil, false, err
-	}
-	best, confirmed = confirm(d, o, l.plan, transcript.Proposals(recording, run, l.base))
-	if _, err := os.Stat(o.Logs); err == nil && !confirmed {
-		keep = true
-		d.note("The output of the session and of the replays is in %s.", o.Logs)
-	}
-	return best, confirmed, nil
-}
-
-// record reads a saved session, or lets the user type.
-func (l *learning) record(d *cli, o console.Options, run *transcript.Run) (*transcript.Recording, error) {
-	if l.from != "" {
-		data, err := plan.ReadFile(l.from, maxTranscript)
-		if err != nil {
-			return nil, usage("--from %s: %w", l.from, err)
-		}
-		return transcript.SavedSession(string(data), run), nil
-	}
-	ctx, stop := d.interruptible()
-	defer stop()
-	person := isatty.IsTerminal(d.stdin.Fd())
-	if person {
-		d.note("Run two sets with the program. After each, print the balances of a few items, the whole\ndatabase, the views and the speed, as far as it can. Ctrl-D ends the recording.\n")
-	}
-	r, err := console.Record(ctx, o, l.in, person, d.stderr)
-	if fmt.Fprintln(d.stderr); err != nil {
-		return nil, &exitError{check.ExitNodes, err}
-	}
-	return r, nil
-}
-
-// confirm returns the proposal that a replay confirms, or else the first one.
-func confirm(d *cli, o console.Options, p *plan.Plan, proposals []*transcript.Proposal) (best *transcript.Proposal, confirmed bool) {
-	ctx, stop := d.interruptible()
-	defer stop()
-	o.Progress = stepsTo(d)
-	var fault *transcript.Fault
-	calibration, err := transcript.NewCalibration(p.File, o.TestSet, o.Topology, p.KeepState)
-	if best = proposals[0]; err == nil {
-		best, fault, err = console.Confirm(ctx, o, calibration, proposals)
-	}
-	switch o.Progress(""); {
-	case err != nil:
-		d.note("Not confirmed by a replay: %v", err)
-	case fault != nil:
-		d.note("Not confirmed by a replay; %s", fault)
-	default:
-		d.note("Confirmed by a replay on a calibration set.")
-	}
-	return best, err == nil && fault == nil
-}
-
-// stepsTo returns a progress function for steps that take many seconds each. Without a terminal, each gets a line.
-func stepsTo(d *cli) func(string) {
-	if isatty.IsTerminal(d.stderr.Fd()) {
-		return progressTo(d.stderr, false)
-	}
-	return func(step string) {
-		if step != "" {
-			d.note("%s", step)
-		}
-	}
-}
-
-// reportSession says what the session shows when it is read by the description.
-func reportSession(d *cli, p *transcript.Proposal, confirmed bool) (int, error) {
-	balances, sets := 0, 0
-	for _, n := range p.Read {
-		balances, sets = balances+n, sets+min(n, 1)
-	}
-	if balances > 0 {
-		d.note("Read back: %d balances in %d of %d sets, %s.", balances, sets, len(p.Read), p.Agreement())
-	}
-	if missing := p.Console.Missing(); missing != "" {
-		d.note("For %s run --console it still lacks %s.", invoked.Name(), missing)
-	}
-	if balances == 0 && !confirmed {
-		return check.ExitUnknown, &exitError{check.ExitUnknown, errors.New("no balance was recognised: name the patterns item, node and balance yourself (docs/console-output.md)")}
-	}
-	return check.ExitPass, nil
 }

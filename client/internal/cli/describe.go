@@ -1,33 +1,32 @@
 package cli
 
 import (
-	"bufio"
 	"cmp"
+	"context"
 	"errors"
 	"fmt"
-	"io"
 	"io/fs"
 	"os"
 	"path/filepath"
 	"slices"
-	"strings"
 
 	"paxbank/client/check"
 	"paxbank/client/escape"
 	"paxbank/client/grade"
 	"paxbank/client/harness"
 	"paxbank/client/internal/invoked"
+	"paxbank/client/internal/operator"
+	"paxbank/client/internal/sitting"
 	"paxbank/client/sandbox"
-	"paxbank/client/transcript"
 )
 
 // describeCommand is `client describe`.
 type describeCommand struct {
-	Submission string `arg:"" placeholder:"NAME" help:"A submission of the class by its name, or the path of one that is not graded yet."`
+	Submission string `arg:"" optional:"" placeholder:"NAME" help:"A submission of the class by its name, or the path of one that is not graded yet. Default: all that need a description, one after the other."`
 	Suite      string `required:"" placeholder:"SUITE.yaml" help:"Suite file (docs/suites.md)."`
 	Build      string `placeholder:"CMD" help:"Build the submission with this. Default: the command of its manifest or of the suite."`
 	startFlags
-	Fetch        bool              `help:"Download the dependencies that the submission declares."`
+	Fetch        bool              `help:"Let the build download from this machine's package registries."`
 	Dependencies string            `placeholder:"DIR" help:"Directory of the downloaded dependencies (default: .dependencies in the results)."`
 	Sandbox      string            `enum:"auto,none,permissions,required" default:"auto" help:"The sandbox, as for grade: auto, permissions, required or none."`
 	Provide      map[string]string `mapsep:"none" placeholder:"NAME=PATH" help:"Copy this file or directory into the submission, as for grade. May be repeated."`
@@ -35,131 +34,201 @@ type describeCommand struct {
 	Results      string            `default:"results" env:"PAXBANK_RESULTS" placeholder:"DIR" help:"Directory of the results, with the class in DIR/class/SUITE (default: results)."`
 }
 
+// describing is one call of the command.
+type describing struct {
+	*cli
+	options  grade.Options
+	flags    string // the fields that they give
+	keyboard *operator.Keyboard
+	// unattended has the work that goes on while the person describes.
+	unattended *unattended
+	sources    []string // of the submissions that were described
+}
+
 func (c *describeCommand) run(d *cli) (int, error) {
-	opened, err := c.open(d)
-	if err != nil {
-		return check.ExitUsage, &exitError{check.ExitUsage, err}
-	}
-	defer opened.Close() // only a temporary copy would stay
-	in := bufio.NewReader(d.stdin)
-	base, given, err := c.commands(d, in, opened)
+	x := &describing{cli: d, keyboard: d.keyboard()}
+	defer x.keyboard.Close()
+	names, err := c.prepare(x)
 	if err != nil {
 		return check.ExitUsage, &exitError{check.ExitUsage, err}
 	}
 	ctx, stop := d.interruptible()
-	policy, err := opened.Built(ctx, cmp.Or(given.Build, opened.Build), base)
-	if stop(); err != nil {
-		return check.ExitNodes, &exitError{check.ExitNodes, err}
+	defer stop()
+	x.unattended = newUnattended(ctx, d, x.options)
+	code, err := x.all(ctx, names)
+	x.unattended.end()
+	if x.sources != nil {
+		again := []string{invoked.Name(), "grade", "--suite", c.Suite}
+		if c.Results != "results" {
+			again = append(again, "--results", c.Results)
+		}
+		if c.Fetch {
+			again = append(again, "--fetch")
+		}
+		d.note("Grade with:")
+		fmt.Fprintln(d.stderr, escape.CommandLine(append(again, x.sources...)))
 	}
-	d.note("The program gets %s.", filepath.Base(opened.Plan.Path))
-	p, confirmed, err := (&learning{plan: opened.Plan, base: base, given: given, sandbox: policy, in: in}).run(d)
-	if err != nil {
-		return codeOf(err), err
-	}
-	if _, err := reportSession(d, p, confirmed); err != nil {
-		d.note("%v", err)
-	}
-	fmt.Fprint(d.stdout, p.YAML(""))
-	return c.save(d, opened, p.YAML(""), confirmed)
+	return code, err
 }
 
-func (c *describeCommand) open(d *cli) (*grade.Opened, error) {
+// prepare reads the flags and the suite, and returns the submissions.
+func (c *describeCommand) prepare(x *describing) (names []string, err error) {
 	suite, err := grade.ReadSuite(c.Suite)
 	if err == nil {
 		err = suite.Add(c.Provide, c.Env)
+	}
+	if err == nil {
+		x.flags, _, err = c.base([2]string{"build", c.Build})
 	}
 	if err != nil {
 		return nil, err
 	}
 	if sandbox.Mode(c.Sandbox) == sandbox.None {
-		d.note("without a sandbox: the submission runs with all your permissions, and can read and change all your files")
+		x.note("without a sandbox: the submission runs with all your permissions, and can read and change all your files")
 	}
-	return grade.OpenSubmission(grade.Options{
-		Suite: suite, Dir: filepath.Join(c.Results, "class", harness.Stem(c.Suite)), Sandbox: sandbox.Mode(c.Sandbox), Note: d.note,
+	x.options = grade.Options{
+		Suite: suite, Dir: filepath.Join(c.Results, "class", harness.Stem(c.Suite)), Sandbox: sandbox.Mode(c.Sandbox), Note: x.note,
 		Fetch: c.Fetch, Dependencies: cmp.Or(c.Dependencies, filepath.Join(c.Results, ".dependencies")),
-		Speed: grade.Reference, Machine: grade.ReadMachine(), Progress: progressTo(d.stderr, false),
-	}, c.Submission)
+		Speed: grade.Reference, Machine: grade.ReadMachine(), Progress: progressTo(x.stderr, false),
+	}
+	if c.Submission != "" {
+		return []string{c.Submission}, nil
+	}
+	if _, err := os.Stat(x.options.Dir); err != nil {
+		return nil, fmt.Errorf("%s has no grades: grade the class first, or name a submission", harness.Shown(x.options.Dir))
+	}
+	if names = grade.Undescribed(x.options); names == nil {
+		x.note("No submission of the class waits for a description.")
+	}
+	return names, nil
 }
 
-// maxListedFiles fit on a screen together with the questions.
-const maxListedFiles = 40
+// all describes the submissions in turn. One that fails does not keep a person from the next.
+func (x *describing) all(ctx context.Context, names []string) (code int, err error) {
+	for i, name := range names {
+		if len(names) > 1 {
+			x.note("\n== %s, %d of %d. Ctrl-D at a question skips it.", escape.Text(name), i+1, len(names))
+		}
+		own, err := x.one(ctx, name, names[i+1:])
+		if ctx.Err() != nil || len(names) == 1 {
+			return own, err
+		}
+		if err != nil && !errors.Is(err, sitting.ErrNoCommands) {
+			x.note("%s has no description yet: %v", escape.Text(name), err)
+		}
+		if own != check.ExitPass {
+			code = check.ExitUnknown
+		}
+	}
+	return code, nil
+}
 
-// commands returns the fields that build and start the submission. It asks for them unless the flags give `start`.
-func (c *describeCommand) commands(d *cli, in *bufio.Reader, opened *grade.Opened) (string, *transcript.Console, error) {
-	base, given, err := c.base([2]string{"build", c.Build})
-	if err != nil || given.Start != "" {
-		return base, given, err
-	}
-	files := slices.Clone(opened.Files)
-	slices.SortStableFunc(files, func(a, b string) int { return strings.Count(a, "/") - strings.Count(b, "/") })
-	if len(files) > maxListedFiles {
-		files = append(files[:maxListedFiles], fmt.Sprintf("and %d more", len(files)-maxListedFiles))
-	}
-	d.note("%s has: %s", escape.Text(opened.Name), escape.Text(strings.Join(files, ", ")))
-	d.note("Enter takes what is in brackets, and - takes nothing.")
-	var fields [][2]string
-	ask := func(key, question, usual string) string {
-		if fmt.Fprintf(d.stderr, "%s [%s]: ", question, escape.Text(usual)); err != nil {
-			return ""
-		}
-		var line string
-		if line, err = in.ReadString('\n'); errors.Is(err, io.EOF) {
-			err = errors.New("the input ended: give the commands with --build, --servers and --start")
-		}
-		if line = cmp.Or(strings.TrimSpace(line), usual); line == "-" {
-			line = ""
-		}
-		fields = append(fields, [2]string{key, line})
-		return line
-	}
-	known := opened.Console
-	if given.Build == "" {
-		ask("build", "Command that builds it", opened.Build)
-	}
-	if given.Servers == nil {
-		ask("servers", "Command that starts node {number}, unless the client does", cmp.Or(known.Servers, &transcript.Process{}).Start)
-	}
-	if start := ask("start", "Command that starts the client, with {testset} for the file", known.Start); !strings.Contains(start, transcript.TestSetPlace) && given.TestSet == "" {
-		ask("testset", "Path of its test set, if that is fixed", known.TestSet)
-	}
+func (x *describing) one(ctx context.Context, name string, later []string) (int, error) {
+	w, err := x.unattended.take(name)
 	if err != nil {
-		return "", nil, err
-	}
-	if base, given, err = c.base(append([][2]string{{"build", c.Build}}, fields...)...); err == nil && given.Start == "" {
-		err = errors.New("a command must start the client")
-	}
-	return base, given, err
-}
-
-// save writes a confirmed description where the suite finds it, and any other beside that.
-func (c *describeCommand) save(d *cli, opened *grade.Opened, text string, confirmed bool) (int, error) {
-	path := opened.Description
-	if !confirmed {
-		path += ".draft"
-	}
-	if err := os.MkdirAll(filepath.Dir(path), 0o755); err != nil {
 		return check.ExitUsage, &exitError{check.ExitUsage, err}
 	}
+	defer func() { w.close() }()
+	if len(later) > 0 && w.opened.SharesMachine() {
+		x.unattended.prepare(later[0])
+	}
+	path := w.opened.Description
+	if w.opened.Unproven != nil && x.flags == "" {
+		return x.askForms(ctx, w.opened)
+	}
+	s, err := x.newSitting(w.opened.Plan, w.project(), x.keyboard, path, x.flags)
+	if err != nil {
+		return check.ExitUsage, &exitError{check.ExitUsage, err}
+	}
+	defer s.close(x.cli)
+	s.Draft.Source = name
+	if _, err := os.Stat(name); err == nil { // a path, which must hold in another directory too
+		s.Draft.Source, _ = filepath.Abs(name)
+	}
+	if _, err := s.Hold(ctx); err != nil {
+		code, err := s.failure(ctx, x.cli, err)
+		if ctx.Err() == nil && !x.keyboard.Person { // its next input begins at the questions
+			err = errors.Join(err, sitting.RemoveDraft(path, sitting.SessionEnding))
+		}
+		return code, err
+	}
+	if !x.keyboard.Person {
+		return x.saveConfirmed(ctx, s, w.opened)
+	}
+	code, err := x.saveAtOnce(s, w.opened)
+	if code == check.ExitPass && len(later) > 0 && w.opened.SharesMachine() {
+		x.unattended.confirm(w)
+		w = nil
+	}
+	return code, err
+}
+
+// saveConfirmed saves what a replay confirms where the suite finds it. Anything else stays a draft.
+func (x *describing) saveConfirmed(ctx context.Context, s *learning, opened *grade.Opened) (int, error) {
+	p, confirmed := s.confirm(ctx, x.cli)
+	if ctx.Err() != nil {
+		return s.failure(ctx, x.cli, ctx.Err())
+	}
+	if _, err := reportSession(x.cli, p, confirmed); err != nil {
+		x.note("%v", err)
+	}
+	fmt.Fprint(x.stdout, p.YAML(""))
+	if confirmed {
+		return x.save(opened, p.YAML(""), sitting.DraftEnding, sitting.SessionEnding)
+	}
+	draft := s.Path + sitting.DraftEnding
+	if err := errors.Join(sitting.WriteFile(draft, p.YAML("")), sitting.RemoveDraft(s.Path, sitting.SessionEnding)); err != nil {
+		return check.ExitUsage, &exitError{check.ExitUsage, err}
+	}
+	x.note("Saved as %s, which the suite does not use. Try again, or correct it and remove .draft from its name.", harness.Shown(draft))
+	return check.ExitUnknown, nil
+}
+
+// saveAtOnce saves a person's description, and leaves its replays for later.
+func (x *describing) saveAtOnce(s *learning, opened *grade.Opened) (int, error) {
+	p := s.Unconfirmed()
+	code, err := reportSession(x.cli, p, false)
+	if err != nil || p.Console.Missing() != "" {
+		s.noteDraft(x.cli)
+		return cmp.Or(code, check.ExitUnknown), err
+	}
+	s.Draft.Saved = p.YAML("")
+	fmt.Fprint(x.stdout, s.Draft.Saved)
+	if err := s.Draft.Write(s.Path); err != nil {
+		return check.ExitUsage, &exitError{check.ExitUsage, err}
+	}
+	defer x.note("Replays confirm it before it can cost points. You need not wait for them.")
+	return x.save(opened, s.Draft.Saved, sitting.DraftEnding)
+}
+
+// askForms asks only about the lines that have left sets unknown.
+func (x *describing) askForms(ctx context.Context, opened *grade.Opened) (int, error) {
+	text, err := sitting.AskForms(ctx, x.keyboard, x.stderr, opened.ConsoleText, opened.Unproven)
+	switch {
+	case ctx.Err() != nil:
+		return check.ExitInterrupted, nil
+	case err != nil:
+		return check.ExitUsage, &exitError{check.ExitUsage, err}
+	}
+	return x.save(opened, text)
+}
+
+// save writes a description where the suite finds it, and removes the files of the sitting with these endings.
+func (x *describing) save(opened *grade.Opened, text string, done ...string) (int, error) {
+	path := opened.Description
 	if err := os.Rename(path, path+".old"); err == nil {
-		d.note("The earlier one is now %s.", harness.Shown(path+".old"))
+		x.note("The earlier one is now %s.", harness.Shown(path+".old"))
 	} else if !errors.Is(err, fs.ErrNotExist) {
 		return check.ExitUsage, &exitError{check.ExitUsage, err}
 	}
-	if err := os.WriteFile(path, []byte(text), 0o644); err != nil {
+	if err := errors.Join(sitting.WriteFile(path, text), sitting.RemoveDraft(path, done...)); err != nil {
 		return check.ExitUsage, &exitError{check.ExitUsage, err}
 	}
-	if !confirmed {
-		d.note("Saved as %s, which the suite does not use. Try again, or correct it and remove .draft from its name.", harness.Shown(path))
-		return check.ExitUnknown, nil
-	}
-	again := []string{invoked.Name(), "grade", "--suite", c.Suite}
-	if c.Results != "results" {
-		again = append(again, "--results", c.Results)
-	}
+	x.note("Saved as %s.", harness.Shown(path))
 	for _, source := range opened.Sources {
-		again = append(again, harness.Shown(source))
+		if shown := harness.Shown(source); !slices.Contains(x.sources, shown) {
+			x.sources = append(x.sources, shown)
+		}
 	}
-	d.note("Saved as %s. Grade it with:", harness.Shown(path))
-	fmt.Fprintln(d.stderr, escape.CommandLine(again))
 	return check.ExitPass, nil
 }

@@ -1,0 +1,146 @@
+package cli
+
+import (
+	"context"
+	"errors"
+	"os"
+
+	"github.com/mattn/go-isatty"
+
+	"paxbank/client/check"
+	"paxbank/client/harness"
+	"paxbank/client/internal/invoked"
+	"paxbank/client/internal/operator"
+	"paxbank/client/internal/sitting"
+	"paxbank/client/plan"
+	"paxbank/client/report"
+	"paxbank/client/transcript"
+)
+
+// learning is a sitting of `console --learn` or `describe`, with its temporary files.
+type learning struct {
+	*sitting.Sitting
+	dir      string
+	keepLogs bool
+}
+
+func (d *cli) keyboard() *operator.Keyboard {
+	return operator.NewKeyboard(d.stdin, isatty.IsTerminal(d.stdin.Fd()))
+}
+
+// newSitting goes on from the draft beside path, unless the flags give other fields than they did then.
+func (d *cli) newSitting(p *plan.Plan, project sitting.Project, keyboard *operator.Keyboard, path, flags string) (*learning, error) {
+	draft := &sitting.Draft{Flags: flags, Base: flags}
+	if path != "" {
+		earlier, err := sitting.ReadDraft(path)
+		if err != nil {
+			return nil, err
+		}
+		if earlier != nil && earlier.Saved == "" && (flags == "" || flags == earlier.Flags) {
+			draft = earlier
+			d.note("Going on from %s. `@ restart` forgets what was typed.", harness.Shown(path+sitting.DraftEnding))
+		}
+	}
+	return d.sittingOf(p, project, keyboard, path, draft)
+}
+
+func (d *cli) sittingOf(p *plan.Plan, project sitting.Project, keyboard *operator.Keyboard, path string, draft *sitting.Draft) (*learning, error) {
+	dir, err := os.MkdirTemp("", "paxbank-console-")
+	if err != nil {
+		return nil, err
+	}
+	if err := os.Chmod(dir, 0o711); err != nil { // a sandbox may run the program as another user
+		return nil, errors.Join(err, os.Remove(dir))
+	}
+	session := harness.ConsoleOptions(p, nil, dir)
+	session.Progress = progressTo(d.stderr, false)
+	wrap := func(text string) string { return text }
+	if isatty.IsTerminal(d.stderr.Fd()) {
+		columns, _ := report.Size(d.stderr)
+		wrap = func(text string) string { return report.Wrap(text, columns) }
+	}
+	s := &sitting.Sitting{
+		Project: project, Draft: draft, Path: path, Session: session, Plan: p, Run: printedRun(p, "", ""),
+		Keyboard: keyboard, Out: d.stderr, Wrap: wrap,
+	}
+	return &learning{Sitting: s, dir: dir}, nil
+}
+
+func (l *learning) close(d *cli) {
+	if _, err := os.Stat(l.Session.Logs); err == nil && l.keepLogs {
+		d.note("The output of the session and of the replays is in %s.", l.Session.Logs)
+		return
+	}
+	os.RemoveAll(l.dir)
+}
+
+// failure returns the exit code for a sitting that has ended early.
+func (l *learning) failure(ctx context.Context, d *cli, err error) (int, error) {
+	_, hasCode := errors.AsType[*exitError](err)
+	switch {
+	case ctx.Err() != nil:
+		l.noteDraft(d)
+		return check.ExitInterrupted, nil
+	case hasCode:
+		return codeOf(err), err
+	case errors.Is(err, sitting.ErrNoCommands) || errors.Is(err, sitting.ErrCommand):
+		return check.ExitUsage, &exitError{check.ExitUsage, err}
+	}
+	return check.ExitNodes, &exitError{check.ExitNodes, err}
+}
+
+func (l *learning) noteDraft(d *cli) {
+	if _, err := os.Stat(l.Path + sitting.SessionEnding); err == nil && l.Path != "" {
+		d.note("The same command goes on from %s.", harness.Shown(l.Path+sitting.DraftEnding))
+	}
+}
+
+// confirm returns the proposal that a replay confirms, or else the most likely one.
+func (l *learning) confirm(ctx context.Context, d *cli) (best *transcript.Proposal, confirmed bool) {
+	progress := stepsTo(d)
+	best, fault, err := l.Replay(ctx, progress)
+	progress("")
+	switch {
+	case ctx.Err() != nil:
+		return best, false
+	case err != nil:
+		d.note("Not confirmed by a replay: %v", err)
+	case fault != nil:
+		d.note("Not confirmed by a replay; %s", fault)
+	default:
+		d.note("Confirmed by a replay on a calibration set.")
+		return best, true
+	}
+	l.keepLogs = true
+	return best, false
+}
+
+// stepsTo returns a progress function for steps that take many seconds each. Without a terminal, each gets a line.
+func stepsTo(d *cli) func(string) {
+	if isatty.IsTerminal(d.stderr.Fd()) {
+		return progressTo(d.stderr, false)
+	}
+	return func(step string) {
+		if step != "" {
+			d.note("%s", step)
+		}
+	}
+}
+
+// reportSession says what the session shows when it is read by the description.
+func reportSession(d *cli, p *transcript.Proposal, confirmed bool) (int, error) {
+	balances, sets := 0, 0
+	for _, n := range p.Read {
+		balances, sets = balances+n, sets+min(n, 1)
+	}
+	if balances > 0 {
+		d.note("Read back: %d balances in %d of %d sets, %s.", balances, sets, len(p.Read), p.Agreement())
+	}
+	if missing := p.Console.Missing(); missing != "" {
+		d.note("For %s run --console it still lacks %s.", invoked.Name(), missing)
+	}
+	if balances == 0 && !confirmed {
+		return check.ExitUnknown, &exitError{check.ExitUnknown, errors.New("no balance was recognised: after an answer that has one, type an example such as `@ A is 9 on n1`")}
+	}
+	return check.ExitPass, nil
+}

@@ -1,0 +1,135 @@
+package sitting
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"strconv"
+	"strings"
+
+	"paxbank/client/escape"
+	"paxbank/client/internal/operator"
+	"paxbank/client/transcript"
+)
+
+// maxListedFiles fit on a screen together with the questions.
+const maxListedFiles = 40
+
+// ErrNoCommands reports that it is not known how the program starts.
+var ErrNoCommands = errors.New("the input ended: give the commands with --build, --servers and --start")
+
+// ErrCommand reports an answer that makes no valid description.
+var ErrCommand = errors.New("that command cannot be used")
+
+// askCommands shows the project, and asks for the commands that the draft lacks.
+func (s *Sitting) askCommands(ctx context.Context) error {
+	files := slices.DeleteFunc(slices.Clone(s.Files), func(name string) bool { return strings.HasPrefix(name, ".") })
+	slices.SortStableFunc(files, func(a, b string) int { return strings.Count(a, "/") - strings.Count(b, "/") })
+	if len(files) > maxListedFiles {
+		files = append(files[:maxListedFiles], fmt.Sprintf("and %d more", len(files)-maxListedFiles))
+	}
+	if files != nil {
+		s.say(s.Out, "%s has: %s", escape.Text(s.Name), escape.Text(strings.Join(files, ", ")))
+	}
+	if offered := commandLines(s.Readme); offered != nil {
+		s.say(s.Out, "Its README has these commands. A number stands for one, as in `1 {testset}`.")
+		for i, line := range offered {
+			fmt.Fprintf(s.Out, "%3d  %s\n", i+1, escape.Text(line))
+		}
+	}
+	s.say(s.Out, "Enter takes what is in brackets, and - takes nothing.")
+	if s.Keyboard.Person {
+		s.UsualBuild = cmp.Or(s.UsualBuild, LikelyBuild(s.Files))
+	}
+	given := s.Draft.given()
+	return s.ask(ctx, given.Build == "", given.Servers == nil, cmp.Or(s.Known, &transcript.Console{}))
+}
+
+// usualBuilds are offered to a person, by the file in the top directory that such a project has.
+var usualBuilds = [][2]string{
+	{"go.mod", "go build -o bin/ ./..."},
+	{"pom.xml", "mvn -q package -DskipTests"},
+	{"gradlew", "./gradlew build -x test"},
+	{"Cargo.toml", "cargo build --release"},
+}
+
+// LikelyBuild returns the command that a person is offered for a project with these files, or "".
+func LikelyBuild(files []string) string {
+	for _, usual := range usualBuilds {
+		if slices.Contains(files, usual[0]) {
+			return usual[1]
+		}
+	}
+	return ""
+}
+
+// correctCommands asks for all commands again.
+func (s *Sitting) correctCommands(ctx context.Context) error {
+	return s.ask(ctx, true, true, s.Draft.given())
+}
+
+// ask asks until the answers make a valid description. usual has what Enter takes.
+func (s *Sitting) ask(ctx context.Context, build, servers bool, usual *transcript.Console) error {
+	var err error
+	one := func(key, question, usual string) (answer string) {
+		for again := err == nil; again; {
+			if answer, err = s.answer(ctx, question, usual); err != nil {
+				return ""
+			}
+			err = s.setCommand(key, answer)
+			if err != nil {
+				err = fmt.Errorf("%w: %w", ErrCommand, err)
+			}
+			if again = err != nil && s.Keyboard.Person; again {
+				s.say(s.Out, "%s", escape.Text(err.Error()))
+			}
+		}
+		return answer
+	}
+	if build {
+		s.UsualBuild = one("build", "Command that builds it", cmp.Or(s.Draft.given().Build, s.UsualBuild))
+	}
+	if servers {
+		one("servers", "Command that starts node {number}, unless the client does", cmp.Or(usual.Servers, &transcript.Process{}).Start)
+	}
+	start := one("start", "Command that starts the client, with {testset} for the file", usual.Start)
+	if !strings.Contains(start, transcript.TestSetPlace) && (s.Draft.given().TestSet == "" || s.built != nil) {
+		one("testset", "Path of its test set, if that is fixed", usual.TestSet)
+	}
+	if errors.Is(err, operator.ErrInputEnded) {
+		return ErrNoCommands
+	}
+	return err
+}
+
+func (s *Sitting) answer(ctx context.Context, question, usual string) (string, error) {
+	prompt := fmt.Sprintf("%s [%s]: ", question, escape.Text(usual))
+	if s.Keyboard.Person { // a command needs the width of the screen
+		prompt = fmt.Sprintf("%s:\n[%s] ", question, escape.Text(usual))
+	}
+	line, err := s.Keyboard.Ask(ctx, s.Out, prompt)
+	first, rest, _ := strings.Cut(line, " ")
+	offered := commandLines(s.Readme)
+	switch number, _ := strconv.Atoi(first); {
+	case line == "-":
+		return "", err
+	case 1 <= number && number <= len(offered):
+		return strings.TrimSpace(offered[number-1] + " " + rest), err
+	}
+	return cmp.Or(line, usual), err
+}
+
+// setCommand leaves a field as it is if it has this command, since it may say more, such as when servers are ready.
+func (s *Sitting) setCommand(key, command string) error {
+	switch servers := s.Draft.given().Servers; {
+	case key == "start" && command == "":
+		return errors.New("a command must start the client")
+	case key == "servers" && servers != nil && servers.Start == command:
+		return nil
+	case key == "servers" && strings.Contains(command, "{port") && s.Draft.given().Ports == nil:
+		return errors.New("for {port}, write {number+5000} if the first node has port 5001")
+	}
+	return s.Draft.set(transcript.TextField(key, command))
+}

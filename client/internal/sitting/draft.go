@@ -1,0 +1,125 @@
+package sitting
+
+import (
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io"
+	"io/fs"
+	"os"
+	"path/filepath"
+
+	"paxbank/client/transcript"
+	"paxbank/internal/atomicfile"
+)
+
+// The files of a sitting have the path of its description, with these endings.
+const (
+	// DraftEnding has the description so far, for people.
+	DraftEnding = ".draft"
+	// SessionEnding has a Draft.
+	SessionEnding = ".session"
+)
+
+const schema = "paxbank.sitting/1"
+
+// Draft is what a sitting has come to.
+type Draft struct {
+	Schema string `json:"schema"`
+	// Flags are the fields that the command line gave, and Base those together with what the person said. Both are YAML.
+	Flags string `json:"flags"`
+	Base  string `json:"base"`
+	// Taught are the patterns of the fields that take a list.
+	Taught    map[string][]string   `json:"taught,omitzero"`
+	Recording *transcript.Recording `json:"recording,omitzero"`
+	// Saved is the description that was saved when the person was done. It waits for replays then.
+	Saved string `json:"saved,omitzero"`
+	// Source finds the submission again.
+	Source string `json:"source,omitzero"`
+}
+
+// ReadDraft returns the draft of the description at a path, or nil if there is none.
+func ReadDraft(description string) (*Draft, error) {
+	path := description + SessionEnding
+	data, err := os.ReadFile(path)
+	if errors.Is(err, fs.ErrNotExist) {
+		return nil, nil
+	}
+	d := &Draft{}
+	if err == nil {
+		err = json.Unmarshal(data, d)
+	}
+	if err == nil && d.Schema != schema {
+		err = fmt.Errorf("its format is %q, and not %s", d.Schema, schema)
+	}
+	if err == nil {
+		_, err = parse(d.Base)
+	}
+	if err != nil {
+		return nil, fmt.Errorf("the draft %s cannot be read: %w; remove it to begin anew", path, err)
+	}
+	return d, nil
+}
+
+// Write saves the draft beside the description at a path.
+func (d *Draft) Write(description string) error {
+	d.Schema = schema
+	data, err := json.Marshal(d)
+	if err != nil {
+		return err
+	}
+	return WriteFile(description+SessionEnding, string(data))
+}
+
+// RemoveDraft removes the files of a sitting that have these endings.
+func RemoveDraft(description string, endings ...string) (err error) {
+	for _, ending := range endings {
+		if removing := os.Remove(description + ending); !errors.Is(removing, fs.ErrNotExist) {
+			err = errors.Join(err, removing)
+		}
+	}
+	return err
+}
+
+// WriteFile replaces a file as a whole, so that Ctrl-C leaves no half of one.
+func WriteFile(path, text string) error {
+	if err := os.MkdirAll(filepath.Dir(path), 0o755); err != nil {
+		return err
+	}
+	return atomicfile.Write(path, 0o644, func(w io.Writer) error {
+		_, err := io.WriteString(w, text)
+		return err
+	})
+}
+
+// set replaces fields of Base, unless the result is no valid description.
+func (d *Draft) set(fields ...transcript.Field) error {
+	base := transcript.WithFields(d.Base, fields...)
+	if _, err := parse(base); err != nil {
+		return err
+	}
+	d.Base = base
+	return nil
+}
+
+// given returns Base, which is always valid.
+func (d *Draft) given() *transcript.Console {
+	c, _ := parse(d.Base)
+	return c
+}
+
+func (d *Draft) typed() (lines []string) {
+	if d.Recording != nil {
+		for _, t := range d.Recording.Typed {
+			lines = append(lines, t.Line)
+		}
+	}
+	return lines
+}
+
+func parse(text string) (*transcript.Console, error) {
+	if text == "" {
+		text = "{}"
+	}
+	return transcript.ParseConsole("the description", []byte(text))
+}

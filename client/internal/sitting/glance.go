@@ -1,0 +1,139 @@
+package sitting
+
+import (
+	"cmp"
+	"fmt"
+	"io"
+	"slices"
+	"strings"
+
+	"paxbank/client/escape"
+	"paxbank/client/internal/operator"
+	"paxbank/client/transcript"
+)
+
+// maxRows is the number of lines of balances that are shown of an answer.
+const maxRows = 6
+
+// Answered shows what the most likely description reads of the last answer, and saves the draft.
+func (g *guide) Answered(out io.Writer, r *transcript.Recording, files func() []string) {
+	g.keep(r, true)
+	g.proposal = transcript.Proposals(r, g.Run, g.Draft.Base)[0]
+	glance := g.proposal.Glance()
+	if glance.Balances != nil {
+		g.tell(out, &glance, files)
+	} else if command := transcript.NewTeacher(r, g.Run, g.Draft.Base).Unread(); command != "" && g.once(command) {
+		g.say(out, "[paxbank] No balance was read. If that shows one, say which: `@ %s is 9 on %s`, or `@ pick`.", g.someItem(), g.Run.On[0].Nodes()[0].ID)
+	}
+	if err := g.save(); err != nil && g.once("saving") {
+		g.say(out, "[paxbank] %v", err)
+	}
+}
+
+// once reports whether something is to be said, which is only the first time.
+func (g *guide) once(what string) bool {
+	if g.hinted == nil {
+		g.hinted = map[string]bool{}
+	}
+	said := g.hinted[what]
+	g.hinted[what] = true
+	return !said
+}
+
+func (g *guide) someItem() string {
+	bank := g.Run.On[0]
+	return bank.ItemName(bank.Items.Ranges[0].First)
+}
+
+// row is one balance of an item, with all nodes that show it.
+type row struct {
+	transcript.Compared
+	nodes []string
+}
+
+// rank puts what is wrong first, and the items that no set names last.
+func (r *row) rank() int {
+	switch {
+	case !r.Right:
+		return 0
+	case !r.Untouched:
+		return 1
+	}
+	return 2
+}
+
+func rowsOf(balances []transcript.Compared) (rows []*row) {
+	type key struct {
+		item, balance int64
+		want          string
+	}
+	byKey := map[key]*row{}
+	for _, b := range balances {
+		k := key{b.Item, b.Balance, b.Want}
+		if byKey[k] == nil {
+			byKey[k] = &row{Compared: b}
+			rows = append(rows, byKey[k])
+		}
+		if b.Node != "" {
+			byKey[k].nodes = append(byKey[k].nodes, b.Node)
+		}
+	}
+	slices.SortStableFunc(rows, func(a, b *row) int { return cmp.Or(a.rank()-b.rank(), cmp.Compare(a.Item, b.Item)) })
+	return rows
+}
+
+// tell prints the balances of an answer beside those that the set gives.
+func (g *guide) tell(out io.Writer, glance *transcript.Glance, files func() []string) {
+	wrong, foreign := 0, false
+	for _, b := range glance.Balances {
+		if !b.Right {
+			wrong++
+			foreign = foreign || b.Untouched
+		}
+	}
+	when, agreement := fmt.Sprintf("set %d gives", glance.Set), "all as"
+	if glance.Set == 0 {
+		when = "the bank begins"
+	}
+	if wrong > 0 {
+		agreement = fmt.Sprintf("%d of them not as", wrong)
+	}
+	g.say(out, "[paxbank] Read %d balances, %s %s:", len(glance.Balances), agreement, when)
+	rows := rowsOf(glance.Balances)
+	for _, r := range rows[:min(len(rows), maxRows)] {
+		fmt.Fprintln(out, g.line(r))
+	}
+	if len(rows) > maxRows {
+		fmt.Fprintf(out, "    and %d more\n", len(rows)-maxRows)
+	}
+	if wrong > 0 && g.once("wrong") {
+		g.say(out, "[paxbank] If the program has printed these, go on. If they are misread, give an example: `@ ITEM is BALANCE on NODE`.")
+	}
+	if foreign && g.once("saved state") {
+		g.tellSavedState(out, files())
+	}
+}
+
+func (g *guide) line(r *row) string {
+	text := fmt.Sprintf("%s is %d", g.Run.On[0].ItemName(r.Item), r.Balance)
+	if r.nodes != nil {
+		text += " on " + strings.Join(r.nodes, " ")
+	}
+	switch {
+	case !r.Right:
+		return fmt.Sprintf("  ! %-44s want %s", text, r.Want)
+	case r.Want == "":
+		return fmt.Sprintf("    %-44s left open", text)
+	}
+	return fmt.Sprintf("    %-44s want %s", text, r.Want)
+}
+
+func (g *guide) tellSavedState(out io.Writer, opened []string) {
+	groups := operator.SimilarFiles(opened)
+	if groups == nil {
+		return
+	}
+	g.say(out, "[paxbank] Items that no set names have other balances than the initial ones. The bank may start from saved state: "+
+		"it has opened %s, which came with it. To start without that:", escape.Text(operator.Listed(groups[0])))
+	fmt.Fprintf(out, "@ setup: %s\n", escape.Text(operator.RemoveCommand(groups[0])))
+}
