@@ -104,7 +104,7 @@ func checkArrows(pkgs []*pkg, rules []arrow) (findings []string) {
 			continue
 		}
 		for _, r := range rules {
-			if !matches(r.from, p.local()) {
+			if !r.appliesTo(p.local()) {
 				continue
 			}
 			seen := p.Deps

@@ -18,31 +18,37 @@ type purity struct {
 var pure = map[string]purity{
 	"internal/topology": {},
 	// Calls have offsets on the run's clock, and the search has a budget.
-	"internal/history":         {durations: true},
-	"internal/trace":           {},
-	"client/internal/witness":  {},
-	"client/outcome":           {},
-	"client/owners":            {},
-	"client/partition":         {distant: true},
-	"client/oracle":            {distant: true},
-	"client/course":            {distant: true},
-	"client/transcript":        {durations: true, distant: true},
-	"client/record":            {durations: true, distant: true},
-	"client/internal/judge":    {durations: true, distant: true},
-	"client/check":             {durations: true, distant: true},
-	"client/cause":             {durations: true, distant: true},
-	"client/diff":              {durations: true, distant: true},
-	"server/ids":               {},
-	"server/bank":              {},
-	"server/internal/ringmap":  {},
-	"server/internal/freelist": {},
-	"server/paxos":             {},
-	"server/twopc":             {},
-	"server/replica":           {},
-	"server/tracing":           {},
-	"internal/planner":         {},
-	"client/internal/schedule": {},
-	"client/internal/pace":     {durations: true, distant: true},
+	"internal/history":                 {durations: true},
+	"internal/trace":                   {},
+	"client/internal/witness":          {},
+	"client/outcome":                   {},
+	"client/owners":                    {},
+	"client/partition":                 {distant: true},
+	"client/oracle":                    {distant: true},
+	"client/course":                    {distant: true},
+	"client/transcript":                {durations: true, distant: true},
+	"client/record":                    {durations: true, distant: true},
+	"client/internal/judge":            {durations: true, distant: true},
+	"client/check":                     {durations: true, distant: true},
+	"client/cause":                     {durations: true, distant: true},
+	"client/diff":                      {durations: true, distant: true},
+	"server/ids":                       {},
+	"server/bank":                      {},
+	"server/internal/ringmap":          {},
+	"server/internal/freelist":         {},
+	"server/paxos":                     {},
+	"server/twopc":                     {},
+	"server/replica":                   {},
+	"server/tracing":                   {},
+	"internal/planner":                 {},
+	"client/internal/schedule":         {},
+	"client/internal/pace":             {durations: true, distant: true},
+	"client/internal/screen":           {distant: true},
+	"client/internal/operator/rest":    {durations: true},
+	"client/internal/operator/trust":   {durations: true},
+	"client/internal/grading/score":    {durations: true, distant: true},
+	"client/internal/grading/delivery": {durations: true, distant: true},
+	"client/internal/grading/wording":  {durations: true, distant: true},
 	// Faults have offsets in a set.
 	"site/world": {durations: true, distant: true},
 }
@@ -66,9 +72,13 @@ var offline = []string{
 	"client/regrade", "client/diff", "client/shrink",
 }
 
+// testHelpers are the packages of the client that only tests import.
+var testHelpers = []string{"client/internal/plantest", "client/internal/grading/fixture"}
+
 // arrow is a rule about imports inside the module. Paths are below Module.
 type arrow struct {
-	from string // the packages that it applies to, "x/..." for a subtree
+	from   string   // the packages that it applies to, "x/..." for a subtree
+	except []string // packages below from to which it does not apply
 	// only: the only packages of the module that they may import; never: those that
 	// they may not.
 	only  []string
@@ -80,6 +90,10 @@ type arrow struct {
 	why   string
 }
 
+func (a *arrow) appliesTo(path string) bool {
+	return matches(a.from, path) && !matchesAny(a.except, path)
+}
+
 // arrows are the allowed imports, as drawn in ARCHITECTURE.md.
 var arrows = []arrow{
 	{from: "client/...", never: []string{"server/..."}, tests: true,
@@ -88,8 +102,9 @@ var arrows = []arrow{
 		why: "a node does not depend on the client"},
 	{from: "internal/...", never: []string{"client/...", "server/..."}, tests: true,
 		why: "internal is shared by client and server"},
-	{from: "client/...", never: []string{"internal/fakebank", "internal/arch", "internal/gen/...", "internal/testenv/..."},
+	{from: "client/...", except: testHelpers, never: []string{"internal/fakebank", "internal/arch", "internal/gen/...", "internal/testenv/..."},
 		why: "fakes and tools are for tests and developers"},
+	{from: "client/...", never: testHelpers, why: "these are for tests"},
 	{from: "server/...", never: []string{"internal/fakebank", "internal/arch", "internal/gen/...", "internal/testenv/..."},
 		why: "fakes and tools are for tests and developers"},
 	{from: "client/...", never: []string{"proto/peerpb"},
@@ -171,7 +186,24 @@ var arrows = []arrow{
 		why: "processes are started without knowing what for"},
 	{from: "client/internal/intake", only: []string{"client/project", "client/internal/identity"}, direct: true, why: "submissions are unpacked without knowing the suite"},
 	{from: "client/internal/identity", only: []string{}, why: "whose a submission is follows from names and metadata alone"},
-	{from: "client/internal/deps", only: []string{"client/sandbox"}, direct: true, why: "what has a network knows no test set"},
+	{from: "client/internal/deps", only: []string{"client/sandbox", "client/internal/gate"}, direct: true, why: "package managers are set up without knowing a test set"},
+	{from: "client/internal/gate", only: []string{}, why: "what has a network knows no submission and no test set"},
+	{from: "client/internal/screen", only: []string{}, why: "text is shown without knowing whose it is"},
+	{from: "client/internal/operator/rest", only: []string{}, why: "how long to ask follows from the readings alone"},
+	{from: "client/internal/operator/trust", only: []string{}, why: "what a description may decide follows from observations alone"},
+	{from: "client/internal/operator", never: []string{"client/console", "client/internal/judge", "client/check", "client/report", "client/harness"}, direct: true,
+		why: "its callers say what a reading is worth"},
+	{from: "client/internal/sitting", never: []string{"client/grade", "client/harness"}, direct: true, why: "a console is described in the same way with and without a class"},
+	{from: "client/internal/grading/...", never: []string{"client/grade", "client/session", "client/oracle", "client/bench", "client/doctor"}, direct: true,
+		why: "the stages of grading do not depend on what takes a submission through them"},
+	{from: "client/internal/grading/score", direct: true, why: "points follow from results, and not from how these came about",
+		never: []string{"client/internal/grading/suite", "client/internal/grading/store", "client/internal/grading/disk", "client/internal/grading/build", "client/internal/grading/worker", "client/harness", "client/sandbox"}},
+	{from: "client/internal/grading/feedback", never: []string{"client/internal/grading/build", "client/internal/grading/worker", "client/harness"}, direct: true,
+		why: "reports are made from stored results"},
+	{from: "client/internal/grading/gradebook", never: []string{"client/internal/grading/build", "client/internal/grading/worker", "client/harness"}, direct: true,
+		why: "the files of a class are made from stored results"},
+	{from: "client/internal/grading/build", never: []string{"client/internal/grading/worker", "client/internal/grading/store", "client/internal/grading/gradebook"}, direct: true,
+		why: "a build knows no run"},
 	{from: "client/internal/roster", only: []string{"client/internal/table", "client/internal/identity"}, why: "scores are filled in without knowing how they came about"},
 	{from: "client/internal/overview", only: []string{"client/internal/markup"}, why: "a class is rendered without knowing how it was graded"},
 	{from: "client/starter", only: []string{"docs"}, why: "a new project is files, which nothing here runs"},
@@ -196,7 +228,7 @@ var arrows = []arrow{
 		why: "shrinking chooses candidates; the caller runs them"},
 	{from: "client/diff", never: []string{"client/harness", "client/report"},
 		why: "comparing is a function of two recorded runs"},
-	{from: "client/harness", never: []string{"client/grade", "client/regrade", "client/diff", "client/shrink", "client/bench", "client/doctor"},
+	{from: "client/harness", never: []string{"client/grade", "client/internal/grading/...", "client/regrade", "client/diff", "client/shrink", "client/bench", "client/doctor"},
 		why: "a run does not depend on what it is for"},
 	{from: "client/regrade", never: []string{"client/harness", "client/launch", "client/sandbox"},
 		why: "an old run is checked from its files; nothing is started for it"},

@@ -1,6 +1,7 @@
 package compat
 
 import (
+	"os"
 	"path/filepath"
 	"regexp"
 	"slices"
@@ -23,22 +24,25 @@ func TestProtoIsCompatible(t *testing.T) {
 	testenv.Run(t, testenv.ModuleRoot(t), tool(t, "buf"), "breaking", "--against", old)
 }
 
-// The types of these packages are aliases of types in judgePackage. That
-// breaks no program, but apidiff follows no alias into another package: it
-// calls every use of such a type a change, and does not compare its fields.
-var aliasPackages = []string{"paxbank/client/check", "paxbank/client/cause"}
+// The types of these packages are aliases of types in internal ones. That breaks no program, but apidiff follows no
+// alias into another package: it calls every use of such a type a change, and does not compare its fields.
+var aliasPackages = map[string][]string{
+	"client/check":   {"judge"},
+	"client/cause":   {"judge"},
+	"client/console": {"operator"},
+	"client/grade":   {"grading/gradebook", "grading/machine", "grading/score", "grading/store", "grading/suite"},
+}
 
-const judgePackage = "paxbank/client/internal/judge"
-
-var changedType = regexp.MustCompile(`: changed from (.*) to (.*)$`)
+var (
+	changedType = regexp.MustCompile(`: changed from (.*) to (.*)$`)
+	// qualifier names a package that declares or exports such types.
+	qualifier = regexp.MustCompile(`paxbank/client/(?:check|cause|console|grade|internal/(?:judge|operator|grading/\w+))\.`)
+)
 
 // onlyMoved reports whether a complaint of apidiff is about a type that is
 // the same but for the package that declares it.
 func onlyMoved(complaint string) bool {
-	for _, pkg := range append([]string{judgePackage}, aliasPackages...) {
-		complaint = strings.ReplaceAll(complaint, pkg+".", "")
-	}
-	m := changedType.FindStringSubmatch(complaint)
+	m := changedType.FindStringSubmatch(qualifier.ReplaceAllString(complaint, ""))
 	return m != nil && m[1] == m[2]
 }
 
@@ -58,16 +62,40 @@ func TestGoAPIIsCompatible(t *testing.T) {
 	for _, complaint := range compare("paxbank", "paxbank", "-m") {
 		t.Error(complaint)
 	}
-	// The run above has compared the packages' own names, which the judge
-	// need not have. This one looks into the types that moved.
+	// The run above has compared the packages' own names, which an internal one
+	// need not have. These look into the types that are declared there.
 	ownName := regexp.MustCompile(`^- \w+: (removed|changed from func)`)
-	for _, pkg := range aliasPackages {
-		for _, complaint := range compare(pkg, judgePackage) {
-			if !ownName.MatchString(complaint) {
-				t.Errorf("%s %s", pkg, complaint)
+	for pkg, targets := range aliasPackages {
+		aliased := aliasesIn(t, pkg)
+		for _, target := range targets {
+			before, now := "paxbank/"+pkg, "paxbank/client/internal/"+target
+			if _, err := os.Stat(filepath.Join(old, "client/internal", target)); err == nil {
+				before = now // the release has the aliases too
+			}
+			for _, complaint := range compare(before, now) {
+				if !ownName.MatchString(complaint) && aliased[firstName.FindString(complaint)] {
+					t.Errorf("%s %s", pkg, complaint)
+				}
 			}
 		}
 	}
+}
+
+var (
+	firstName = regexp.MustCompile(`\w+`)
+	alias     = regexp.MustCompile(`(?m)^(?:type |\t)(\w+) += \w+\.\w+`)
+)
+
+// aliasesIn returns the names that a package takes from others.
+func aliasesIn(t *testing.T, pkg string) map[string]bool {
+	names := map[string]bool{}
+	files, _ := filepath.Glob(filepath.Join(testenv.ModuleRoot(t), pkg, "*.go")) // the pattern is valid
+	for _, file := range files {
+		for _, m := range alias.FindAllStringSubmatch(testenv.ReadFile(t, file), -1) {
+			names[m[1]] = true
+		}
+	}
+	return names
 }
 
 var (
