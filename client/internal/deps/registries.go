@@ -28,7 +28,6 @@ const (
 	npmURL       = "https://registry.npmjs.org"
 	pypiURL      = "https://pypi.org/simple"
 	pypiFilesURL = "https://files.pythonhosted.org/packages"
-	pypiJSONURL  = "https://pypi.org/pypi" // for Poetry
 	mavenURL     = "https://repo.maven.apache.org/maven2"
 	pluginsURL   = "https://plugins.gradle.org/m2"
 	cratesURL    = "https://index.crates.io"
@@ -50,21 +49,17 @@ func registries(ctx context.Context, downloads []string) []gate.Registry {
 			return parseSources(indexes()[min(i, len(indexes())):min(i+1, len(indexes()))]...)
 		}
 	}
-	// A mirror names its own files.
-	partOfPyPI := func(url string) sources {
-		return func() ([]gate.Source, error) {
-			if !slices.ContainsFunc(indexes(), func(index string) bool { return strings.TrimSuffix(index, "/") == pypiURL }) {
-				return nil, nil
-			}
-			return parseSources(url)
+	pypiFiles := func() ([]gate.Source, error) {
+		if !slices.ContainsFunc(indexes(), func(index string) bool { return strings.TrimSuffix(index, "/") == pypiURL }) {
+			return nil, nil // a mirror names its own files
 		}
+		return parseSources(pypiFilesURL)
 	}
 	all := []gate.Registry{
 		{Protocol: gate.Go, URLs: []string{goURL}, Sources: func() ([]gate.Source, error) { return goProxies(ctx) }},
 		{Protocol: gate.Npm, URLs: []string{npmURL, "https://registry.yarnpkg.com"}, Sources: func() ([]gate.Source, error) { return npmRegistry(ctx) }},
 		{Protocol: gate.PyPI, URLs: []string{pypiURL}, Sources: index(0)},
-		{Protocol: gate.PyPI, URLs: []string{pypiJSONURL}, Sources: partOfPyPI(pypiJSONURL)},
-		{Protocol: gate.Files, URLs: []string{pypiFilesURL}, Sources: partOfPyPI(pypiFilesURL)},
+		{Protocol: gate.Files, URLs: []string{pypiFilesURL}, Sources: pypiFiles},
 		{Protocol: gate.Maven, URLs: []string{mavenURL, "https://repo1.maven.org/maven2"}, Sources: mavenCentral},
 		{Protocol: gate.Maven, URLs: []string{pluginsURL}, Sources: gradlePlugins},
 		{Protocol: gate.Cargo, URLs: []string{cratesURL}, Sources: cargoIndex},

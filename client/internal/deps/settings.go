@@ -98,7 +98,8 @@ func (s *Supplier) proxySettings() []string {
 	} {
 		env = append(env, name+"="+privatePath+"/gate.pem")
 	}
-	return append(env, "GOPROXY="+goURL, "GOSUMDB=off", "GOTOOLCHAIN=local")
+	// A build may run tests, whose gRPC would ask the proxy even for the loopback.
+	return append(env, "no_grpc_proxy=localhost,127.0.0.1,::1", "GOPROXY="+goURL, "GOSUMDB=off", "GOTOOLCHAIN=local")
 }
 
 // settings returns the variables of a build.
@@ -106,7 +107,7 @@ func (s *Supplier) settings() []string {
 	// The gate answers only when it has the whole file.
 	seconds := int(s.Timeout.Seconds())
 	host, port, _ := net.SplitHostPort(s.outlet.Addr().String()) // it has both
-	java := fmt.Sprintf("-Dhttp.proxyHost=%[1]s -Dhttp.proxyPort=%[2]s -Dhttps.proxyHost=%[1]s -Dhttps.proxyPort=%[2]s"+
+	java := fmt.Sprintf("-Dhttp.proxyHost=%[1]s -Dhttp.proxyPort=%[2]s -Dhttps.proxyHost=%[1]s -Dhttps.proxyPort=%[2]s -Dhttp.nonProxyHosts="+
 		" -Djavax.net.ssl.trustStore=%[3]s/gate.p12 -Djavax.net.ssl.trustStorePassword=%[4]s -Djava.io.tmpdir=%[3]s/tmp",
 		host, port, privatePath, trustPassword)
 	gradle := fmt.Sprintf("%s -Dorg.gradle.internal.http.socketTimeout=%d000", java, seconds)
@@ -160,12 +161,22 @@ func (s *Supplier) offlineSettings() []string {
 	})
 }
 
-// mavenSettings has a mirror so that one in the installation's settings does not take its place.
+// mavenSettings has a mirror, so that one in the installation's settings does not take its place. Maven asks for
+// hundreds of files one by one, so it talks to the gate without TLS, and without checksums that would only warn.
 const mavenSettings = `<settings>
   %s
-  <mirrors><mirror><id>central</id><mirrorOf>central</mirrorOf><url>` + mavenURL + `</url></mirror></mirrors>
+  <mirrors><mirror><id>central</id><mirrorOf>central</mirrorOf><url>http://repo.maven.apache.org/maven2</url></mirror></mirrors>
+  <profiles><profile>
+    <id>paxbank</id>
+    <repositories><repository>` + mavenCentralSettings + `</repository></repositories>
+    <pluginRepositories><pluginRepository>` + mavenCentralSettings + `</pluginRepository></pluginRepositories>
+  </profile></profiles>
+  <activeProfiles><activeProfile>paxbank</activeProfile></activeProfiles>
 </settings>
 `
+
+const mavenCentralSettings = "<id>central</id><url>" + mavenURL + "</url>" +
+	"<releases><checksumPolicy>ignore</checksumPolicy></releases><snapshots><enabled>false</enabled></snapshots>"
 
 // writeSettings writes the files that the variables name.
 func (s *Supplier) writeSettings(root *os.Root) error {

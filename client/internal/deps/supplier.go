@@ -199,7 +199,7 @@ func (s *Supplier) install(ctx context.Context, args ...string) (why string) {
 		return err.Error()
 	case o.Cause == sandbox.Succeeded:
 		return ""
-	case s.Renew():
+	case !s.gate.Repeats() && s.Renew(): // a project may do without, and then has to keep its versions
 		return s.install(ctx, args...) // once: Renew finds nothing old the second time
 	}
 	if miss := Lacked(o.Misses); miss != nil {

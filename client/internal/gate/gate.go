@@ -72,6 +72,7 @@ type Gate struct {
 	ctx        context.Context // of downloads, which outlast a request that has timed out
 	cancel     context.CancelFunc
 	waiting    stopwatch
+	isNew      bool // one of the owners has no record
 
 	mu       sync.Mutex
 	record   map[string]answer  // of the owners, by request.key
@@ -112,6 +113,7 @@ func Open(ctx context.Context, c Config) (*Gate, error) {
 			return nil, err
 		}
 		maps.Copy(g.record, answers)
+		g.isNew = g.isNew || len(answers) == 0
 	}
 	g.ctx, g.cancel = context.WithCancel(ctx)
 	return g, nil
@@ -150,6 +152,9 @@ func (g *Gate) TakeMisses() []Miss {
 	g.misses, g.missed = nil, map[Reason]int{}
 	return misses
 }
+
+// Repeats reports whether the submission has fetched before, under each of its names.
+func (g *Gate) Repeats() bool { return !g.isNew }
 
 // Recorded reports whether earlier builds of the submission have asked for a URL with a prefix.
 func (g *Gate) Recorded(prefix string) bool {

@@ -288,6 +288,26 @@ func TestFilesThatAnIndexNames(t *testing.T) {
 	}
 }
 
+func TestReleasesComeFromTheIndex(t *testing.T) {
+	c := newClass(t, PyPI)
+	c.config.Registries[0].URLs = []string{"https://registry.test/simple"}
+	c.mirror.serve("/mirror/repo/a-b/", `{"files": [
+		{"filename": "a_b-1.0-py3-none-any.whl", "url": "../../files/wheel", "hashes": {"sha256": "1"}, "yanked": "why"},
+		{"filename": "a-b-1.0.tar.gz", "url": "../../files/source", "hashes": {"sha256": "2"}},
+		{"filename": "a-b-1.0.1.tar.gz", "url": "../../files/newer", "hashes": {"sha256": "3"}}]}`)
+	c.mirror.serve("/mirror/files/wheel", "wheel")
+	for _, fetch := range []bool{true, false} {
+		b := c.build("ann", fetch)
+		b.gets("https://registry.test/pypi/a-b/1.0/json",
+			`{"info":{"name":"a-b","requires_dist":null,"requires_python":null,"summary":"","version":"1.0","yanked":false},"urls":[`+
+				`{"digests":{"sha256":"1"},"filename":"a_b-1.0-py3-none-any.whl","packagetype":"bdist_wheel","url":"https://registry.test/files/wheel","yanked":true},`+
+				`{"digests":{"sha256":"2"},"filename":"a-b-1.0.tar.gz","packagetype":"sdist","url":"https://registry.test/files/source","yanked":false}]}`)
+		b.gets("https://registry.test/files/wheel", "wheel")
+		b.misses("https://registry.test/pypi/a-b/2/json", Absent)
+		b.end()
+	}
+}
+
 func TestAClassSharesDownloadsAndNothingElse(t *testing.T) {
 	c := newClass(t, Maven)
 	const index, jar = public + "/a/maven-metadata.xml", public + "/a/1/a.jar"

@@ -1,6 +1,7 @@
 package gate
 
 import (
+	"bytes"
 	"cmp"
 	"context"
 	"crypto/tls"
@@ -22,9 +23,11 @@ const maxConnections = 512
 // formats are the values of Accept that the gate sends, by what a build's own must contain. Without the second,
 // npm's indexes are many times larger.
 var formats = [][2]string{
-	{"application/vnd.pypi.simple.v1+json", "application/vnd.pypi.simple.v1+json, text/html;q=0.1"},
+	{"application/vnd.pypi.simple.v1+json", pypiJSON},
 	{"application/vnd.npm.install-v1+json", "application/vnd.npm.install-v1+json, application/json;q=0.8"},
 }
+
+const pypiJSON = "application/vnd.pypi.simple.v1+json, text/html;q=0.1"
 
 // proxy is the side of a gate that a build talks to.
 type proxy struct {
@@ -99,9 +102,17 @@ func (p *proxy) refuse(w http.ResponseWriter, m *Miss) {
 }
 
 func (p *proxy) serveFile(w http.ResponseWriter, r *http.Request, asked request) {
-	a, miss := p.gate.answer(asked)
+	var a answer
+	release, miss, isRelease := p.gate.release(asked.url)
+	if !isRelease {
+		a, miss = p.gate.answer(asked)
+	}
 	if miss != nil {
 		p.refuse(w, miss)
+		return
+	}
+	if isRelease {
+		http.ServeContent(w, r, "release.json", time.Time{}, bytes.NewReader(release))
 		return
 	}
 	f, err := os.Open(p.gate.store.file(a))
