@@ -7,6 +7,8 @@ import io
 import json
 import math
 import os
+import re
+import shutil
 import subprocess
 import sys
 import tarfile
@@ -20,6 +22,8 @@ from typing import Any
 # which is less than the program takes.
 ARCHIVE = "https://github.com/YOUR-COURSE/paxbank/releases/download/v1.0.0/paxbank-client_1.0.0_linux_amd64.tar.gz"
 SHA256 = "CHECKSUM"
+# The Go that the starter needs. An older one on the runner is replaced by it.
+GO = "1.26.0"
 # Classroom 50 ends a job after 15 minutes, and then publishes nothing.
 SECONDS = 13 * 60
 
@@ -37,6 +41,22 @@ def prepare_sandbox() -> None:
         "sysctl -w kernel.apparmor_restrict_unprivileged_userns=0",
     ):
         subprocess.run(["sudo", *command.split()], check=True)
+
+
+def set_up_go() -> None:
+    """Puts a Go that is new enough into PATH. Builds do not download one by themselves."""
+
+    def ask(variable: str, toolchain: str) -> str:
+        # The sandbox does not show the home directory, where Go would keep a toolchain.
+        cache = Path(tempfile.gettempdir()) / "paxbank-go"
+        env = os.environ | {"GOTOOLCHAIN": toolchain, "GOMODCACHE": str(cache)}
+        return subprocess.check_output(["go", "env", variable], env=env, cwd="/", text=True).strip()
+
+    def numbers(version: str) -> list[int]:
+        return [int(number) for number in re.findall(r"\d+", version)[:3]]
+
+    if shutil.which("go") and numbers(ask("GOVERSION", "local")) < numbers(GO):
+        os.environ["PATH"] = f"{ask('GOROOT', 'go' + GO)}/bin{os.pathsep}{os.environ['PATH']}"
 
 
 def install(directory: Path) -> Path:
@@ -62,6 +82,8 @@ def grade() -> list[dict[str, Any]]:
     """Grades the working directory and returns its sections."""
     with tempfile.TemporaryDirectory() as results:
         program = install(Path(results))
+        if any(Path().rglob("go.mod")):
+            set_up_go()
         with subprocess.Popen([program, "grade", ".", "--suite", HERE / "suite.yaml", "--fetch", "--results", results, *FLAGS]) as grader:
             try:
                 grader.wait(SECONDS - (time.monotonic() - STARTED))

@@ -31,6 +31,13 @@ jobs:
           echo "$SHA256  client.tar.gz" | sha256sum --check --quiet
           mkdir -p client && tar -xzf client.tar.gz -C client --strip-components=1
 
+      # The runner's own Go may be older than the starter needs. Add the other languages of your class here.
+      - name: Set up Go
+        uses: actions/setup-go@v6
+        with:
+          go-version: "1.26"
+          cache: false
+
       - name: Prepare the sandbox
         if: ${{ runner.environment == 'github-hosted' }}
         run: |

@@ -5,6 +5,9 @@ name: Bank project
 # Submissions say in a paxbank.yaml of their own how they are built and started.
 manifest: required
 
+# Students know this image and can submit again, so a build that fails in it gets 0.
+failed_builds: zero
+
 # The contract, put beside the submission's own files before it is built.
 provide:
   proto/paxbank: ../../proto/paxbank
