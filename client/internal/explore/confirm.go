@@ -41,9 +41,3 @@ func Rerun(ctx context.Context, list *plan.Plan, f Failure, o reduce.Options) (v
 	reduced, err = os.ReadFile(o.Output)
 	return verdict, reduced, err
 }
-
-// Confirm is Rerun for callers that want only the reduced set.
-func Confirm(ctx context.Context, list *plan.Plan, set plan.Set, o reduce.Options) ([]byte, error) {
-	_, reduced, err := Rerun(ctx, list, Failure{set, &record.Set{}, &check.SetVerdict{}}, o)
-	return reduced, err
-}
