@@ -80,7 +80,7 @@ func (j *judgement) withoutGuesses(causes []Cause) (shown []Cause) {
 	if len(shown) > 0 || len(rest) == 0 {
 		return shown
 	}
-	return []Cause{{Name: notSettled.name, Title: notSettled.title, Evidence: clip(j.findings[rest[0]].message.String()), Checks: rest}}
+	return []Cause{{Name: notSettled.name, Title: notSettled.title, Evidence: clip(j.findings[rest[0]].message.String() + j.findings[rest[0]].quote.String()), Checks: rest}}
 }
 
 func (j *judgement) newCauseSearch(open []int) *causeSearch {

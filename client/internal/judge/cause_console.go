@@ -141,7 +141,7 @@ func (x *explanation) transferOf(item int64) int {
 func (p *printed) quoting(transfer int, f *finding) string {
 	evidence := f.evidence()
 	if k := slices.IndexFunc(p.Said, func(s record.Said) bool { return s.Command == transfer }); k >= 0 {
-		evidence = fmt.Sprintf("%s; the program printed: %s", clip(f.message.String()), p.Said[k].Text)
+		evidence = clip(f.message.String()) + quoted(p.Said[k].Text).String()
 	}
 	owner, _ := p.top.Items.Cluster(p.commands[transfer].From)
 	for _, n := range p.top.Clusters[owner].Nodes {

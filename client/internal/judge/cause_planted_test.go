@@ -66,7 +66,7 @@ func TestFirstCauseIsTrueOfPlantedBugs(t *testing.T) {
 	})
 	for prefix, list := range map[string]struct{ file, names string }{
 		"node-bank.": {"../../../examples/node-bank/variants.csv", `(?m)^bug,([\w-]+),`},
-		"server.":    {"../../../server/internal/outside/main.go", "(?s)textbook = strings.Fields\\(`(.*?)`"},
+		"server.":    {"../../../server/sim/mutants/textbook.go", "(?s)textbook = strings.Fields\\(`(.*?)`"},
 	} {
 		data, err := os.ReadFile(list.file)
 		matches := regexp.MustCompile(list.names).FindAllStringSubmatch(string(data), -1)

@@ -232,7 +232,7 @@ func (p *printed) item(item int64, nodes []string) (off *finding) {
 		off.add(" on %s", strings.Join(off.nodes, " "))
 	}
 	off.add(", want %s", off.wanted)
-	off.quote, off.detail = say("; %s: %s", first.Where(), first.Text), say("%s", touched(lines))
+	off.quote, off.detail = quotedLine(first), say("%s", touched(lines))
 	if whys = slices.Compact(whys); len(whys) > 0 {
 		off.detail = say("\n%s%s", strings.Join(whys, "; "), off.detail)
 	}
@@ -278,7 +278,7 @@ func (p *printed) row(e *testset.Expectation) finding {
 			continue
 		}
 		c.verdict = Fail
-		c.message = say("item %s is %d, want %s; %s: %s", p.top.ItemName(e.Item), b.Balance, e.Expected, b.Where(), b.Text)
+		c.message, c.quote = say("item %s is %d, want %s", p.top.ItemName(e.Item), b.Balance, e.Expected), quotedLine(b)
 	}
 	switch c.seen = words("%s", strings.Join(values, ", ")); {
 	case c.verdict == Fail:

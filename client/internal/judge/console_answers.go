@@ -17,7 +17,9 @@ func (j *judgement) answerFindings(p *printed) (list []finding) {
 		command, a := &p.set.Set.Commands[i], p.answers[i]
 		want, _ := p.e.Commands[i].Must()
 		wrong := func(a record.Answer) finding {
-			return found(kindOutcome, Fail, answered(want), answered(a.Outcome), "%s: want %s (%s); the program printed: %s", command.Text, want, p.e.Why(i), a.Text).onCommand(command)
+			f := found(kindOutcome, Fail, answered(want), answered(a.Outcome), "%s: want %s (%s)", command.Text, want, p.e.Why(i))
+			f.quote = quoted(a.Text)
+			return f.onCommand(command)
 		}
 		switch {
 		case command.Kind != testset.Read:

@@ -9,7 +9,7 @@ import (
 )
 
 // delayExplainsReading reports whether a right bank that is held up can show what a console has shown. It asks
-// more than MayStillPass, which looks at each item alone: waiting in vain costs only time, but a try that is
+// more than MayStillPass, which looks at each item alone: a needless wait costs only time, but a try that is
 // void for no reason hides a mistake.
 func delayExplainsReading(set *record.Set) bool {
 	return !committedInvalid(set) && onTheWay(set, func(v *evidence, h *hypothesis) bool {

@@ -162,3 +162,27 @@ func TestStudentsGetNoAdviceForStaff(t *testing.T) {
 		}
 	}
 }
+
+func TestProgramTextIsAValueOfItsOwn(t *testing.T) {
+	const printed = "SECRET"
+	for _, text := range []string{"(1,2,1) || 1=5 2=11", "(1,2,1) (1) || 1=9 2=11 #1=failed", "(1,2,1) (1) || 1=9 2=11 #1=5", "(1,2,1) || 1=9"} {
+		set := shownSet(t, outcome.Rules{}, text)
+		set.Set.Number, set.Console.End = 1, printed
+		for i := range set.Console.Balances {
+			set.Console.Balances[i].Text = printed
+		}
+		for i := range set.Console.Answers {
+			set.Console.Answers[i].Text = printed
+		}
+		quotes := 0
+		for _, f := range examine(set, rowsOf(t, "1,balance,1,9\n"), 0).findings {
+			if strings.Contains(f.message.String(), printed) {
+				t.Errorf("%s: the sentence %q has the program's text", text, f.message)
+			}
+			quotes += strings.Count(f.check().Printed, printed)
+		}
+		if quotes == 0 {
+			t.Errorf("%s: nothing quotes the program", text)
+		}
+	}
+}

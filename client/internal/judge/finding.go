@@ -143,7 +143,7 @@ func (f finding) onCommand(c *testset.Command) finding {
 
 // unknown withdraws the verdict, and says why.
 func (f *finding) unknown(format string, args ...any) {
-	f.verdict, f.message = Unknown, say(format, args...)
+	f.verdict, f.message, f.quote = Unknown, say(format, args...), quote{}
 }
 
 // excuse makes a failure unknown, because a problem of the run may be its reason.

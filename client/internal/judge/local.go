@@ -58,7 +58,8 @@ func (p *printed) had(node string, item int64) int64 {
 func (p *printed) overdrawn() []finding {
 	for _, b := range p.balances {
 		if b.Balance < min(p.had(b.Node, b.Item), 0) {
-			f := found(kindOverdraft, Fail, words("at least 0"), number(b.Balance), "item %s is %d: %s", p.top.ItemName(b.Item), b.Balance, b.Text)
+			f := found(kindOverdraft, Fail, words("at least 0"), number(b.Balance), "item %s is %d", p.top.ItemName(b.Item), b.Balance)
+			f.quote = quote{say(": "), b.Text}
 			return []finding{f.onItem(b.Item)}
 		}
 	}

@@ -28,16 +28,27 @@ func (p phrase) String() string {
 type wording struct {
 	// title replaces the target that follows from the fields of the finding.
 	title phrase
-	// message says what was seen. place goes before it. quote continues it with a console's line, and
-	// detail with what a short form leaves out.
-	place, message, quote, detail phrase
+	// message says what was seen. place goes before it. quote continues it, and so does detail with what
+	// a short form leaves out.
+	place, message, detail phrase
+	quote                  quote
 	// difference is "want X, got Y" at the first point of difference.
 	difference phrase
 	rule       string // of the protocol, which was broken
 }
 
-// quoted returns a line of a program's output, as the quote of a wording.
-func quoted(text string) phrase { return say("; the program printed: %s", text) }
+// quote is what a console has printed. It stays a value of its own until a report needs a sentence.
+type quote struct {
+	lead phrase // says where it is from
+	text string
+}
+
+func quoted(text string) quote { return quote{say("; the program printed: "), text} }
+
+// quotedLine returns the line that shows a balance.
+func quotedLine(b *record.Printed) quote { return quote{say("; %s: ", b.Where()), b.Text} }
+
+func (q quote) String() string { return q.lead.String() + q.text }
 
 // add continues the message.
 func (w *wording) add(format string, args ...any) {
@@ -46,10 +57,13 @@ func (w *wording) add(format string, args ...any) {
 
 // endWithOutput continues the message with the end of what a console printed.
 func (w *wording) endWithOutput(c *record.Console) {
-	last, rest, found := strings.Cut(c.LastWords(), "\n")
-	if w.add("%s", last); found {
-		w.detail = say("\n%s", rest)
+	if c.End == "" {
+		w.add("; nothing was printed")
+		return
 	}
+	last := c.End[strings.LastIndexByte(c.End, '\n')+1:]
+	w.quote = quote{say("; the output ends with "), strconv.Quote(last)}
+	w.detail = say("\n    %s", strings.ReplaceAll(c.End, "\n", "\n    "))
 }
 
 func (f finding) titled(format string, args ...any) finding {
@@ -133,7 +147,7 @@ func (f *finding) check() Check {
 	k := &kinds[f.kind]
 	c := Check{Source: k.source, Check: k.name, Target: f.target(), Expected: f.wanted.String(), Actual: f.seen.String(), Verdict: f.verdict,
 		Message: f.place.String() + f.message.String() + f.quote.String() + f.detail.String(), Rule: f.rule, FirstDifference: f.difference.String(),
-		Lines: f.lines, Nodes: f.nodes, Item: f.item, Items: f.items, Balances: f.balances, Remark: f.remark}
+		Lines: f.lines, Nodes: f.nodes, Item: f.item, Items: f.items, Balances: f.balances, Remark: f.remark, Printed: f.quote.text}
 	if f.verdict != Pass || f.remark {
 		c.Rule = cmp.Or(f.rule, k.rule)
 	}

@@ -44,6 +44,8 @@ type Check struct {
 	// FirstDifference is "want X, got Y" at the first point of difference: an outcome,
 	// the first divergent replica and log index, or the first item.
 	FirstDifference string `json:"first_difference,omitempty"`
+	// Printed is the line of a console's output that Message quotes.
+	Printed string `json:"printed,omitempty"`
 	// Remark marks a check that passed and whose Message is still worth reading.
 	Remark bool `json:"remark,omitempty"`
 }

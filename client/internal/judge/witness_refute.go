@@ -223,7 +223,7 @@ func (r *refutation) wrongObservation(p *witness.Problem) finding {
 			c = r.fail(kindWithoutMajority, items, "%s is reported as committed, but had no majority", command.Text)
 		}
 		if c = c.onCommand(command); a.Text != "" {
-			c.add("; the program printed: %s", a.Text)
+			c.quote = quoted(a.Text)
 		}
 		return c
 	}
