@@ -48,6 +48,8 @@ type overlap struct {
 	growFrom time.Time // no group is added before
 	stalled  bool      // see runsAlone
 	ended    bool      // no further set starts ahead
+	// missesAlone: a mid-flight set has not reached its situation although it ran alone.
+	missesAlone bool
 	// logs are the directories of all further groups that were started.
 	logs []string
 }
@@ -70,6 +72,10 @@ func (o *overlap) take(ctx context.Context, i int) *try {
 		if t := o.tries[i]; t != nil {
 			delete(o.tries, i)
 			o.x.Progress("")
+			if t.overlapped && missedSituation(t) && !o.missesAlone { // it has tested nothing, perhaps for the load
+				o.clear()
+				return nil
+			}
 			return t
 		}
 		if o.jobs == 0 {
@@ -113,7 +119,7 @@ func (o *overlap) dispatch(ctx context.Context, next int) {
 		}
 		free := slices.IndexFunc(o.groups, func(g *group) bool { return !g.busy })
 		if free < 0 {
-			o.grow(ctx)
+			o.grow(ctx, i)
 			return
 		}
 		if !o.groups[free].serves(i) {
@@ -158,10 +164,11 @@ func (o *overlap) execute(ctx context.Context, g *group, i int) {
 }
 
 // grow adds a group if the running sets leave the processors idle. Groups start one after the
-// other, so that each decision sees the load of the last one. REQUIRES: all groups are busy.
-func (o *overlap) grow(ctx context.Context) {
-	// New nodes are worth their start only if a set takes longer than that.
-	worth := slices.ContainsFunc(o.groups, func(g *group) bool { return time.Since(g.since) > g.bank.startup })
+// other, so that each decision sees the load of the last one. REQUIRES: all groups are busy, and the set
+// at position i waits.
+func (o *overlap) grow(ctx context.Context, i int) {
+	// New nodes are worth their start only if a set takes longer than that, or many will wait for elections.
+	worth := manyMidflight(o.x.plan.Sets[i:]) || slices.ContainsFunc(o.groups, func(g *group) bool { return time.Since(g.since) > g.bank.startup })
 	if !worth || o.growing || len(o.groups) > o.room || time.Now().Before(o.growFrom) {
 		return
 	}

@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"paxbank/client/cause"
+	"paxbank/client/check"
 	"paxbank/client/plan"
 	"paxbank/client/record"
 	"paxbank/client/runner"
@@ -34,6 +35,17 @@ func runsAlone(p *plan.Plan, i int, stalled bool) bool {
 	return i == 0 || len(set.Commands) > limit || set.Topology != p.Sets[0].Topology || timed(p, i)
 }
 
+// manyMidflight reports whether more sets have mid-flight commands than run at a time.
+func manyMidflight(sets []plan.Set) bool {
+	n := 0
+	for i := 0; i < len(sets) && n <= maxMidflight; i++ {
+		if sets[i].Midflight() {
+			n++
+		}
+	}
+	return n > maxMidflight
+}
+
 // timed reports whether the expected file measures the set at position i.
 func timed(p *plan.Plan, i int) bool {
 	return slices.ContainsFunc(p.Expected, func(e testset.Expectation) bool {
@@ -44,6 +56,11 @@ func timed(p *plan.Plan, i int) bool {
 // endsOverlap reports whether a try shows that sets are not independent on this bank: what a set
 // comes to depends on the nodes that it gets.
 func endsOverlap(t *try) bool { return t.failed != nil || cause.NeedsSetsBefore(&t.verdict) }
+
+// missedSituation reports whether a mid-flight set has passed without the fault that it was written for.
+func missedSituation(t *try) bool {
+	return t.verdict.Verdict == check.Pass && t.set.Midflight != nil && t.set.Midflight.Missed != ""
+}
 
 // void reports whether a try on further nodes says nothing about its set. New nodes may have failed
 // because others run, and only the first nodes have seen enough to tell that no set can pass.

@@ -56,6 +56,7 @@ func TestWhichSetsRunAlone(t *testing.T) {
 		"long":                 {commands(record.TraceLimit + 1), true, true},
 		"measured":             {func(p *plan.Plan) { p.Expected = throughputOf(t, 3) }, true, true},
 		"another one measured": {func(p *plan.Plan) { p.Expected = throughputOf(t, 4) }, false, false},
+		"mid-flight":           {func(p *plan.Plan) { p.Sets[2].Commands[0] = testset.Command{Kind: testset.Hold, Step: &testset.Step{}} }, false, false},
 		"another topology":     {func(p *plan.Plan) { p.Sets[2].Topology = topology.Default() }, true, true},
 	} {
 		p := fourSets(t)

@@ -199,6 +199,18 @@ func TestLateSetRunsAgainAlone(t *testing.T) {
 	}
 }
 
+func TestMissedSituationRunsAgainAlone(t *testing.T) {
+	r := newOverlapRun(t)
+	r.spoil = func(set *record.Set, n int) {
+		if set.Set.Number == 3 && n == 1 {
+			set.Midflight = &record.Midflight{Missed: "nothing was sent"}
+		}
+	}
+	if res := r.want(t.Context(), allPass, 1, 1, 2, 1); res.Run.Sets[2].Midflight != nil {
+		t.Error("the try that missed its situation counts")
+	}
+}
+
 func TestMeasuredSetRunsAlone(t *testing.T) {
 	r := newOverlapRun(t)
 	r.plan.Expected = throughputOf(t, 3)

@@ -123,6 +123,7 @@ func (x *run) runSet(ctx context.Context, i int) (quit bool, err error) {
 	if endsOverlap(t) {
 		x.ahead.end()
 	}
+	x.ahead.missesAlone = x.ahead.missesAlone || missedSituation(t) && !t.overlapped
 	x.add(t)
 	if quit, err = x.report(ctx); err != nil || retryErr != nil {
 		return false, cmp.Or(err, retryErr)

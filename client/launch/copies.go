@@ -22,14 +22,18 @@ const (
 // system does not tell.
 func (f *Processes) Copies() int {
 	children, err := childrenOf()
-	own := isOwn(f.cfg.Command)
-	if err != nil || f.cfg.Sandbox != nil || len(f.Ended()) > 0 || !own && f.Elsewhere() != "" {
+	own, ended := isOwn(f.cfg.Command), f.Ended()
+	if err != nil || f.cfg.Sandbox != nil || !own && f.Elsewhere() != "" {
 		return 0
 	}
 	f.mu.Lock()
 	defer f.mu.Unlock()
-	var used int64
+	var used, running int64
 	for id, n := range f.nodes {
+		if _, gone := ended[id]; gone { // a mid-flight set leaves nodes killed; the others stand for them
+			continue
+		}
+		running++
 		pids := family(children, n.process.pid())
 		if !own && (listensElsewhere(pids, n.address) || storesElsewhere(pids, filepath.Join(f.cfg.DataDir, id), n.log)) {
 			return 0
@@ -41,7 +45,8 @@ func (f *Processes) Copies() int {
 	if used == 0 {
 		return 0
 	}
-	return int(min(maxCopyMemory, freeMemory()/copyShare) / used)
+	perBank := used * int64(len(f.nodes)) / running
+	return int(min(maxCopyMemory, freeMemory()/copyShare) / perBank)
 }
 
 // listensElsewhere reports whether processes may listen on a port that was not reserved for them.

@@ -48,11 +48,12 @@ func main() {
 	if *budget > 0 {
 		searches = append(searches, []string{"explore", "--budget", budget.String()})
 	}
+	enough := byResults
 	if *rotate != "" {
-		*only, searches = mutants.Rotation(*rotate), searches[:1]
+		*only, searches, enough = mutants.Rotation(*rotate), searches[:1], byAssertion
 	}
 	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM)
-	counts, err := measure(ctx, *only, searches)
+	counts, err := measure(ctx, *only, searches, enough)
 	stop()
 	if err != nil {
 		fmt.Fprintln(os.Stderr, "outside:", err)
@@ -62,8 +63,8 @@ func main() {
 	os.Exit(min(counts[survived], 1))
 }
 
-// measure runs the searches, which are arguments of the client, on each bug until one finds it.
-func measure(ctx context.Context, only string, searches [][]string) (map[finding]int, error) {
+// measure runs the searches, which are arguments of the client, on each bug until a finding is good enough.
+func measure(ctx context.Context, only string, searches [][]string, enough finding) (map[finding]int, error) {
 	pattern, err := regexp.Compile(only)
 	if err != nil {
 		return nil, err
@@ -92,10 +93,10 @@ func measure(ctx context.Context, only string, searches [][]string) (map[finding
 	for _, m := range all {
 		best, where := survived, ""
 		for _, args := range searches {
-			if best == byResults || args[0] == "explore" && best != survived {
+			if best >= enough || args[0] == "explore" && best != survived {
 				break
 			}
-			found, set, err := try(ctx, dir, m.Name, args)
+			found, set, err := try(ctx, dir, m.Name, args, enough)
 			if err != nil {
 				return nil, fmt.Errorf("%s: %w", m.Name, err)
 			}
@@ -113,15 +114,15 @@ func measure(ctx context.Context, only string, searches [][]string) (map[finding
 const lookEvery = 250 * time.Millisecond
 
 // try runs the client on the server with one bug, as it would on a submission.
-func try(ctx context.Context, dir, bug string, args []string) (best finding, where string, err error) {
+func try(ctx context.Context, dir, bug string, args []string, enough finding) (best finding, where string, err error) {
 	results := filepath.Join(dir, "results")
 	defer os.RemoveAll(results)
 	node := fmt.Sprintf("%q --id {id} --listen {listen} --data {data}", filepath.Join(dir, "server"))
 	running, stop := context.WithCancel(ctx)
 	defer stop()
-	go func() { // later sets cannot improve on a finding by results
+	go func() { // later sets are not needed then
 		for ; running.Err() == nil; time.Sleep(lookEvery) {
-			if found, _, _ := bestIn(results, args[0]); found == byResults {
+			if found, _, _ := bestIn(results, args[0]); found >= enough {
 				stop()
 			}
 		}
