@@ -11,9 +11,16 @@ import (
 // Transfers that cancel each other leave the balances as they were. A witness may commit them, but a bank that
 // executed none would show the same. So a pass claims no commit for them, and other evidence is weighed.
 
+// maxSearched is the number of transfers up to which a set is searched for some that cancel. In a larger one
+// that would take as long as the witness, so it is only tested whether all do.
+const maxSearched = 500
+
 // cancelling returns the transfers that a witness commits although nothing shows that they ran.
 func (v *evidence) cancelling(s *solution) map[int]bool {
-	var unanswered []witness.Transfer
+	if len(s.steps) > maxSearched && v.changesBalance(s) {
+		return nil
+	}
+	unanswered := make([]witness.Transfer, 0, len(s.steps))
 	for i := range s.steps {
 		if step := &s.steps[i]; step.Fate == witness.Committed && step.Known != witness.Commit {
 			unanswered = append(unanswered, step.Transfer)
@@ -46,6 +53,16 @@ func (v *evidence) cancelling(s *solution) map[int]bool {
 		budget += steps
 	}
 	return ids
+}
+
+// changesBalance reports whether an item ends with another balance than it began with.
+func (v *evidence) changesBalance(s *solution) bool {
+	for item, balance := range s.result {
+		if balance != v.start(item) {
+			return true
+		}
+	}
+	return false
 }
 
 // committed returns the transfers that the witness commits.
@@ -82,7 +99,7 @@ func zeroSum(list []witness.Transfer) map[int]bool {
 	ids := map[int]bool{}
 	for _, group := range (&witness.Problem{Transfers: list}).Groups() {
 		cancel := group.Transfers
-		if changesBalances(cancel) {
+		if !cancelOut(cancel) {
 			cancel = rings(cancel)
 		}
 		for i := range cancel {
@@ -92,13 +109,13 @@ func zeroSum(list []witness.Transfer) map[int]bool {
 	return ids
 }
 
-func changesBalances(list []witness.Transfer) bool {
+func cancelOut(list []witness.Transfer) bool {
 	change := map[int64]int64{}
 	for i := range list {
 		change[list[i].From] -= list[i].Amount
 		change[list[i].To] += list[i].Amount
 	}
-	return slices.ContainsFunc(slices.Collect(maps.Values(change)), func(by int64) bool { return by != 0 })
+	return !slices.ContainsFunc(slices.Collect(maps.Values(change)), func(by int64) bool { return by != 0 })
 }
 
 // rings returns transfers that pass an amount around a circle. It follows each amount from item to item, and

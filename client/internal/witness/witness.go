@@ -21,6 +21,7 @@ package witness
 
 import (
 	"cmp"
+	"maps"
 	"slices"
 )
 
@@ -101,17 +102,16 @@ type Step struct {
 
 // Items returns the items of a problem, ascending.
 func (p *Problem) Items() []int64 {
-	var items []int64
+	named := map[int64]bool{} // far fewer than the transfers, so sorting them all would take longer
 	for i := range p.Transfers {
-		items = append(items, p.Transfers[i].From, p.Transfers[i].To)
+		named[p.Transfers[i].From], named[p.Transfers[i].To] = true, true
 	}
 	for i := range p.Observations {
 		for _, b := range p.Observations[i].Balances {
-			items = append(items, b.Item)
+			named[b.Item] = true
 		}
 	}
-	slices.Sort(items)
-	return slices.Compact(items)
+	return slices.Sorted(maps.Keys(named))
 }
 
 // Groups splits a problem into those of the items that transfers connect, the smallest first. A lagging
