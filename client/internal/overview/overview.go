@@ -8,6 +8,7 @@ type Class struct {
 	Sections    []Section
 	Submissions []Submission
 	Doubts      []string // about the suite's expected values
+	DescribeAll string   // the command that describes all submissions that need it, if there are several
 }
 
 // Section is a section of the suite.

@@ -36,7 +36,7 @@ func (c *Class) Overview() *overview.Class {
 		o.Sections = append(o.Sections, column)
 	}
 	handIns := c.handIns()
-	fetched := slices.ContainsFunc(c.All(), func(g *score.Grade) bool { return g.Fetched })
+	describe, toDescribe := c.describeArgs(), 0
 	for _, g := range c.All() {
 		row := overview.Submission{
 			Name: escape.Text(g.Submission), Pseudonym: g.Pseudonym, Status: string(g.Status), Score: g.Score, Note: Note(g),
@@ -60,8 +60,14 @@ func (c *Class) Overview() *overview.Class {
 		if unaskedConsole(c.Suite, g) {
 			attention, row.Notices = cmp.Or(attention, ReadsHiddenSets), append(row.Notices, ReadsHiddenSets.Cause)
 		}
-		row.Attention, row.Next, row.Command = attention.Cause, attention.Next, c.describeCommand(g, fetched)
+		row.Attention, row.Next, row.Command = attention.Cause, attention.Next, describeCommand(g, describe)
 		o.Submissions = append(o.Submissions, row)
+		if row.Command != "" {
+			toDescribe++
+		}
+	}
+	if toDescribe > 1 {
+		o.DescribeAll = escape.CommandLine(describe)
 	}
 	return o
 }
@@ -218,15 +224,21 @@ func unaskedConsole(s *suite.Suite, g *score.Grade) bool {
 	return hidden && suite.RanByOwnConsole(g) && !s.OwnConsoleGiven
 }
 
+// describeArgs returns the command that describes the submissions of the class, built as they were graded.
+func (c *Class) describeArgs() []string {
+	results := filepath.Dir(filepath.Dir(disk.Abs(c.Dir)))
+	args := []string{invoked.Name(), "describe", "--suite", disk.Abs(c.Suite.Path), "--results", results}
+	if slices.ContainsFunc(c.All(), func(g *score.Grade) bool { return g.Fetched }) {
+		args = append(args, "--fetch")
+	}
+	return slices.Clip(args)
+}
+
 // describeCommand returns the command that describes a submission, if that is what its review asks for; or "".
-func (c *Class) describeCommand(g *score.Grade, fetched bool) string {
+func describeCommand(g *score.Grade, args []string) string {
 	r := g.Review()
 	if r == nil || !r.Review.NeedsDescription() {
 		return ""
-	}
-	args := []string{invoked.Name(), "describe", "--suite", disk.Abs(c.Suite.Path), "--results", filepath.Dir(filepath.Dir(disk.Abs(c.Dir)))}
-	if fetched {
-		args = append(args, "--fetch")
 	}
 	if strings.HasPrefix(g.Submission, "-") {
 		args = append(args, "--")
