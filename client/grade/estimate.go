@@ -7,6 +7,7 @@ import (
 
 	"paxbank/client/internal/grading/build"
 	"paxbank/client/internal/grading/feedback"
+	"paxbank/client/internal/grading/fingerprint"
 	"paxbank/client/internal/grading/machine"
 	"paxbank/client/internal/grading/store"
 	"paxbank/client/internal/grading/suite"
@@ -40,6 +41,12 @@ type Estimate struct {
 func (o *Options) Estimate() (Estimate, error) {
 	factor := o.Speed.Factor()
 	e := Estimate{Submissions: len(o.Submissions)}
+	rules, err := fingerprint.Read(o.Suite)
+	if err != nil {
+		return e, err
+	}
+	grader := newGrader(*o)
+	grader.rules = rules
 	var spent time.Duration
 	done := 0
 	for _, dir := range o.Submissions {
@@ -47,7 +54,7 @@ func (o *Options) Estimate() (Estimate, error) {
 		if err != nil {
 			return e, err
 		}
-		if g != nil && g.Status.Final() && !o.Again {
+		if g != nil && g.Status.Final() && !o.Again && !grader.suiteChanged(g) {
 			spent += feedback.Seconds(g.Seconds)
 			done++
 		}
@@ -75,6 +82,17 @@ func (o *Options) Estimate() (Estimate, error) {
 		e.Likely = min(e.Likely, o.Budget+one)
 	}
 	return e, nil
+}
+
+// suiteChanged reports whether a section of a stored grade will run again, whatever the submission's files are.
+func (g *grader) suiteChanged(stored *Grade) bool {
+	for i := range g.Suite.Sections {
+		sec := &g.Suite.Sections[i]
+		if r := stored.Section(sec.Name); r != nil && g.changes(stored, r, sec) != nil {
+			return true
+		}
+	}
+	return false
 }
 
 // estimate returns the expected and the maximum time for one submission on the reference

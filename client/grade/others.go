@@ -94,16 +94,21 @@ func (g *grader) update(old *Grade, dir string, check bool) (*Grade, error) {
 // rescore marks a stored result if the suite has changed in what its runs depend on, and scores it by the current
 // suite. It returns false if the runs say nothing about that suite: then the old score stays.
 func (g *grader) rescore(grade *Grade, r *SectionResult, sec *Section) bool {
-	r.Outdated, r.Visibility, r.Commands = nil, sec.Visibility, sec.Commands
-	if r.Status.Final() {
-		supplied, _ := source.SuppliedConsole(g.Suite, grade.Submission) // grading it reports the error
-		r.Outdated = g.rules.Changes(grade, r, sec, supplied, g.resultDir(grade.Submission))
-	}
+	r.Outdated, r.Visibility, r.Commands = g.changes(grade, r, sec), sec.Visibility, sec.Commands
 	if slices.Contains(r.Outdated, fingerprint.TestSetPart) || slices.Contains(r.Outdated, fingerprint.TimedPart) {
 		return false
 	}
 	sec.Score(r)
 	return true
+}
+
+// changes names what has changed in the suite since a section of a stored grade ran.
+func (g *grader) changes(grade *Grade, r *SectionResult, sec *Section) []string {
+	if !r.Status.Final() {
+		return nil
+	}
+	supplied, _ := source.SuppliedConsole(g.Suite, grade.Submission) // grading it reports the error
+	return g.rules.Changes(grade, r, sec, supplied, g.resultDir(grade.Submission))
 }
 
 // recheck judges the stored runs of a section again, or marks their score if that fails.

@@ -13,6 +13,7 @@ import (
 	"paxbank/internal/atomicfile"
 )
 
+// CopyFile copies a file to a new one, without leaving either root.
 func CopyFile(from *os.Root, path string, to *os.Root, name string, mode fs.FileMode) (err error) {
 	in, err := from.Open(path)
 	if err != nil {
@@ -45,6 +46,7 @@ func HashPath(sum hash.Hash, path string) error {
 	})
 }
 
+// ScratchPrefix begins the names of the temporary directories of gradings.
 const ScratchPrefix = "paxbank-grade-"
 
 // RemoveAll removes a directory, even if its subdirectories are read-only.
@@ -69,6 +71,7 @@ func Shown(file string) string {
 	return file
 }
 
+// Writing returns the argument of Replace for a content that is known.
 func Writing(data []byte) func(io.Writer) error {
 	return func(w io.Writer) error {
 		_, err := w.Write(data)

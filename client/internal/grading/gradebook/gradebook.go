@@ -169,6 +169,19 @@ func runAgain(g *score.Grade) string {
 	return first
 }
 
+// firstDoubt says why the first set of a console has no verdict, or returns "".
+func firstDoubt(r *score.SectionResult) string {
+	at := slices.IndexFunc(r.Sets, func(set score.SetScore) bool { return set.Verdict == check.Unknown })
+	if at < 0 || r.Console == "" {
+		return ""
+	}
+	run := &r.Runs[r.Sets[at].Run]
+	if set := run.Set(r.Sets[at].Set); set != nil {
+		return set.Doubt
+	}
+	return run.Note
+}
+
 // lostNothing reports whether every section has all its points.
 func lostNothing(g *score.Grade) bool {
 	return !slices.ContainsFunc(g.Sections, func(r score.SectionResult) bool { return r.Score == nil || *r.Score != r.Max })
@@ -183,7 +196,7 @@ func remark(g *score.Grade) string {
 		return wording.OneLine(g.Note)
 	}
 	if r := g.Review(); r != nil {
-		return r.Name + ": " + wording.OneLine(r.Note)
+		return wording.Joined(r.Name+": "+wording.OneLine(r.Note), firstDoubt(r))
 	}
 	for i := range g.Sections {
 		r := &g.Sections[i]

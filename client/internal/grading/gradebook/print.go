@@ -93,6 +93,19 @@ func (c *Class) averages() [][]string {
 	return [][]string{append(means, ""), append(medians, "")}
 }
 
+// A note has up to noteLines lines, or reviewLines if staff have to act on it. The gradebook has all of its text.
+const (
+	noteLines   = 2
+	reviewLines = 6
+)
+
+func linesFor(g *score.Grade) int {
+	if g.Review() != nil || g.Marks() != nil {
+		return reviewLines
+	}
+	return noteLines
+}
+
 // printNotes prints the note of each submission that has one.
 func (c *Class) printNotes(w io.Writer) error {
 	widest, handIns := 0, c.handIns()
@@ -112,7 +125,7 @@ func (c *Class) printNotes(w io.Writer) error {
 			first = false
 		}
 		if _, err := fmt.Fprintf(w, " %-*s  %s\n", widest, escape.Text(g.Submission),
-			strings.Join(wording.Wrapped(note, max(wording.Columns-widest-3, 30)), "\n"+strings.Repeat(" ", widest+3))); err != nil {
+			strings.Join(wording.Wrapped(note, max(wording.Columns-widest-3, 30), linesFor(g)), "\n"+strings.Repeat(" ", widest+3))); err != nil {
 			return err
 		}
 	}
@@ -214,7 +227,7 @@ func (c *Class) nextSteps() []string {
 	}
 	var steps []string
 	for review, n := range counts {
-		steps = append(steps, fmt.Sprintf("%d without a score, because %s.\n%s", n, review.Cause, strings.Join(wording.Wrapped(review.Next, wording.Columns), "\n")))
+		steps = append(steps, fmt.Sprintf("%d without a score, because %s.\n%s", n, review.Cause, strings.Join(wording.Wrapped(review.Next, wording.Columns, reviewLines), "\n")))
 	}
 	slices.Sort(steps)
 	return steps

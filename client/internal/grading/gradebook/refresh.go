@@ -16,6 +16,7 @@ type refresher struct {
 	err           error
 }
 
+// NewRefresher starts a refresher. The caller must close it.
 func NewRefresher(write func() error) *refresher {
 	r := &refresher{changed: make(chan struct{}, 1), stop: make(chan struct{})}
 	r.done.Go(func() {

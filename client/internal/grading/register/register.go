@@ -44,6 +44,7 @@ var duplicateNumber = regexp.MustCompile(` \(\d+\)$`)
 
 func family(name string) string { return strings.ToLower(duplicateNumber.ReplaceAllString(name, "")) }
 
+// New returns the register of the class in dir. content returns the hash of a submission's files.
 func New(dir string, stored []*score.Grade, content func(intake.Submission) string) *Register {
 	r := &Register{
 		dir: dir, content: content, claims: map[*score.Grade]*candidate{},
@@ -80,6 +81,7 @@ func siteKeys(id identity.Identity) []string {
 	return []string{string(id.Site) + " " + id.Key}
 }
 
+// Known returns what the class knows of the places and owners of its submissions.
 func (r *Register) Known() intake.Known {
 	known := intake.Known{Paths: map[string]bool{}}
 	for _, g := range r.stored {

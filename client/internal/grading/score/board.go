@@ -96,6 +96,7 @@ func better(measure string, x, y *BoardRow) bool {
 	return x.High < y.Low
 }
 
+// GeometricMean returns that of positive values.
 func GeometricMean(values []float64) float64 {
 	mean, _, _ := meanInterval(values)
 	return mean

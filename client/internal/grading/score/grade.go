@@ -187,6 +187,8 @@ type SetRun struct {
 	Reached bool `json:"reached,omitempty"`
 	// Outlasted is the `deadline` of the console's description, if the set took longer.
 	Outlasted time.Duration `json:"outlasted_ns,omitempty"`
+	// Doubt says why what a console printed cannot be judged. It may quote the program.
+	Doubt string `json:"doubt,omitempty"`
 	// Unproven: a console printed a wrong balance in a form that is not known to show balances.
 	Unproven bool `json:"unproven,omitempty"`
 	// Causes are the mistakes, the most important first.

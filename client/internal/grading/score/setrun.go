@@ -15,6 +15,7 @@ func SetRunOf(set *record.Set, v *check.SetVerdict) *SetRun {
 	r := &SetRun{Set: v.Set, Verdict: v.Verdict, Score: v.Score, Max: v.MaxScore, Checks: checks(v), NotJudged: v.NotJudged, Reached: set.Reached()}
 	if c := set.Console; c != nil {
 		r.Outlasted, r.Unproven = c.Outlasted, len(c.Unproven) > 0
+		r.Doubt = wording.OneLine(c.Doubt)
 	}
 	for _, t := range set.Earlier {
 		t.Set, t.Found = nil, slices.Clone(t.Found)

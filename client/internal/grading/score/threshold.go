@@ -17,6 +17,7 @@ import (
 // Measures are listed in this order in messages.
 var Measures = []string{testset.CheckThroughput, testset.CheckMean, testset.CheckP50, testset.CheckP95, testset.CheckP99, testset.CheckMax}
 
+// Kinds are the kinds of calls that a latency can be about.
 var Kinds = []string{"intra", "cross", "read"}
 
 // Column returns the heading of the leaderboard on Gradescope. Its values come from
@@ -28,6 +29,7 @@ func (b *Leaderboard) Column() string {
 	return MeasureName(b.Measure, b.Kind) + " (ms)"
 }
 
+// Shown converts a measurement to the unit of Column.
 func (b *Leaderboard) Shown(v float64) float64 {
 	if HigherIsBetter(b.Measure) {
 		return Tenth(v)
@@ -59,6 +61,7 @@ func (t *Threshold) String() string {
 	return MeasureName(t.Measure, t.Kind) + op + Quantity(t.Measure, t.Want)
 }
 
+// MeasureName returns a text such as "p99 cross".
 func MeasureName(measure, kind string) string { return strings.TrimSpace(measure + " " + kind) }
 
 // Quantity formats a value with its unit.

@@ -31,10 +31,12 @@ type Entry struct {
 	target string // of a link
 }
 
+// TooManyFiles rejects a submission for the number of its files.
 func TooManyFiles(l suite.Limits) error {
 	return &score.RejectedError{Why: fmt.Sprintf("it has more than %d files", l.Files)}
 }
 
+// TooLarge rejects a submission for the size of its files.
 func TooLarge(l suite.Limits) error {
 	return &score.RejectedError{Why: "its files are larger than " + wording.BytesText(l.Bytes)}
 }

@@ -26,6 +26,7 @@ func Words(d time.Duration) string {
 	return fmt.Sprintf("%.1f h", d.Hours())
 }
 
+// Shortened cuts a text to so many runes, and marks the cut.
 func Shortened(text string, length int) string {
 	if r := []rune(text); len(r) > length {
 		return string(r[:length]) + "…"
@@ -56,6 +57,7 @@ func Cell(text string) string {
 	return text
 }
 
+// OrNone puts words in the place of an empty score.
 func OrNone(score string) string {
 	if score == "" {
 		return "no score"
@@ -63,18 +65,15 @@ func OrNone(score string) string {
 	return score
 }
 
-// Notes have up to noteLines lines of columns characters. The gradebook has all of their text.
-const (
-	Columns   = 80
-	noteLines = 2
-)
+// Columns is the width of what is printed.
+const Columns = 80
 
-// Wrapped breaks a text at blanks into at most noteLines lines. What is left out is replaced
+// Wrapped breaks a text at blanks into at most so many lines. What is left out is replaced
 // by "…".
-func Wrapped(text string, width int) (lines []string) {
+func Wrapped(text string, width, most int) (lines []string) {
 	r := []rune(text)
 	for len(r) > width {
-		if len(lines) == noteLines-1 {
+		if len(lines) == most-1 {
 			return append(lines, string(r[:width-1])+"…")
 		}
 		at := width
@@ -90,6 +89,7 @@ func Wrapped(text string, width int) (lines []string) {
 	return append(lines, string(r))
 }
 
+// SortedKeys returns the keys of a map in the order in which they are listed.
 func SortedKeys[V any](m map[string]V) []string { return slices.Sorted(maps.Keys(m)) }
 
 // maxNote is the maximum length of a note in runes.
