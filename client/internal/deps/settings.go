@@ -114,7 +114,7 @@ func (s *Supplier) settings() []string {
 	env := []string{
 		s.Path(""),
 		// JAVA_TOOL_OPTIONS would reach every JVM, but each then says so in the first line of `java -version`.
-		list("MAVEN_OPTS", " ", java, "-Duser.home="+privatePath, s.suiteValue("MAVEN_OPTS")),
+		list("MAVEN_OPTS", " ", java, quickJVM, "-Duser.home="+privatePath, s.suiteValue("MAVEN_OPTS")),
 		list("GRADLE_OPTS", " ", gradle, s.suiteValue("GRADLE_OPTS")),
 		list("JAVA_OPTS", " ", java, s.suiteValue("JAVA_OPTS")),
 		list("PYTHONPATH", string(os.PathListSeparator), s.suiteValue("PYTHONPATH"), privatePath+"/"+targetSite),
@@ -135,6 +135,9 @@ func (s *Supplier) settings() []string {
 	}
 	return slices.Concat(env, proxy, s.homes(), quiet, []string{"PIP_NO_CACHE_DIR=1", "CARGO_REGISTRIES_CRATES_IO_PROTOCOL=sparse"})
 }
+
+// quickJVM turns off the optimising compiler, which takes more time in a build than it saves.
+const quickJVM = "-XX:TieredStopAtLevel=1"
 
 // breakPackages lets Debian's pip run outside of a virtual environment, where it installs for the user.
 const breakPackages = "PIP_BREAK_SYSTEM_PACKAGES=1"
