@@ -58,8 +58,8 @@ func checks(v *check.SetVerdict) []check.Check {
 			}
 			kept++
 			c.Target, c.Expected, c.Actual, c.Message = wording.OneLine(c.Target), wording.OneLine(c.Expected), wording.OneLine(c.Actual), wording.OneLine(c.Message)
-			c.FirstDifference = wording.OneLine(c.FirstDifference)
-			bytes += len(c.Target) + len(c.Expected) + len(c.Actual) + len(c.Message) + len(c.FirstDifference)
+			c.FirstDifference, c.Printed = wording.OneLine(c.FirstDifference), wording.OneLine(c.Printed)
+			bytes += len(c.Target) + len(c.Expected) + len(c.Actual) + len(c.Message) + len(c.FirstDifference) + len(c.Printed)
 			list = append(list, c)
 		}
 	}
