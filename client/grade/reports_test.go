@@ -23,22 +23,32 @@ import (
 
 const hiddenCommand = "(71002, 71003, 4)"
 
-// writeReports gives stored grades the reports of a suite with hidden sections. Each names its score.
-func writeReports(t *testing.T, c *Class) {
+// samplePages returns the pages of a submission, for a suite with hidden sections. They say "report of SCORE.".
+func samplePages(t *testing.T) fixture.Files {
 	t.Helper()
-	s := secretSuite(t)
-	for _, stored := range c.All() {
-		g := &Grade{Submission: stored.Submission, Note: "report of " + score.Text(stored.Score) + "."}
-		for i := range s.Sections {
-			r := SectionResult{Name: s.Sections[i].Name, Status: Graded, Runs: []SectionRun{{NodesFailed: true, Note: hiddenCommand}}}
-			if r.Name == "Open" {
-				r.Runs[0].Note = "visible"
-			}
-			s.Sections[i].Score(&r)
-			g.Sections = append(g.Sections, r)
+	s, dir := secretSuite(t), t.TempDir()
+	g := &Grade{Submission: "sample", Note: "report of SCORE."}
+	for i := range s.Sections {
+		r := SectionResult{Name: s.Sections[i].Name, Status: Graded, Runs: []SectionRun{{NodesFailed: true, Note: hiddenCommand}}}
+		if r.Name == "Open" {
+			r.Runs[0].Note = "visible"
 		}
-		if err := feedback.Write(g, s, filepath.Join(c.Dir, "submissions", g.Submission)); err != nil {
-			t.Fatal(err)
+		s.Sections[i].Score(&r)
+		g.Sections = append(g.Sections, r)
+	}
+	if err := feedback.Write(g, s, dir); err != nil {
+		t.Fatal(err)
+	}
+	return fixture.Files{report.HTMLFile: testenv.ReadFile(t, dir, report.HTMLFile), StaffFile: testenv.ReadFile(t, dir, StaffFile)}
+}
+
+// writeReports gives each stored grade the pages, with its score.
+func writeReports(t *testing.T, c *Class, pages fixture.Files) {
+	t.Helper()
+	for _, g := range c.All() {
+		for name, page := range pages {
+			own := strings.ReplaceAll(page, "SCORE", score.Text(g.Score))
+			fixture.Write(t, filepath.Join(c.Dir, "submissions", g.Submission), fixture.Files{name: own})
 		}
 	}
 }
@@ -85,7 +95,6 @@ var reportOf = regexp.MustCompile(`report of (\d+)\.`)
 // checkReports checks that every student with a score gets its report, that nobody gets another's, and that the
 // output names the rest.
 func (site site) checkReports(t *testing.T, c *Class, download fixture.Files, students []*student, scores map[*student]int) {
-	writeReports(t, c)
 	var output strings.Builder
 	if err := errors.Join(c.WriteReports(), c.PrintReports(&output)); err != nil {
 		t.Fatal(err)

@@ -242,17 +242,18 @@ func TestScoresReachTheirStudents(t *testing.T) {
 	if n, err := strconv.ParseUint(os.Getenv("SITE_SEEDS"), 10, 64); err == nil {
 		seeds = n
 	}
+	pages := samplePages(t)
 	for i, site := range sites {
 		t.Run(site.name, func(t *testing.T) {
 			t.Parallel()
 			for seed := range seeds {
-				t.Run(fmt.Sprint(seed), func(t *testing.T) { site.check(t, rand.New(rand.NewPCG(seed, uint64(i))), int(seed%2)) })
+				t.Run(fmt.Sprint(seed), func(t *testing.T) { site.check(t, rand.New(rand.NewPCG(seed, uint64(i))), int(seed%2), pages) })
 			}
 		})
 	}
 }
 
-func (site site) check(t *testing.T, r *rand.Rand, language int) {
+func (site site) check(t *testing.T, r *rand.Rand, language int, pages fixture.Files) {
 	students, teams := newCourse(r, site.teams, site.resubmits)
 	dir, files, submissions := t.TempDir(), fixture.Files{}, 0
 	for _, team := range teams {
@@ -320,6 +321,7 @@ func (site site) check(t *testing.T, r *rand.Rand, language int) {
 			t.Errorf("%q, want %q", got[at], want)
 		}
 	}
+	writeReports(t, c, pages)
 	site.checkReports(t, c, files, students, scores)
 	if t.Failed() {
 		t.Logf("%q\n%s", slices.Sorted(maps.Keys(files)), testenv.ReadFile(t, o.Dir, MatchesFile))
