@@ -134,6 +134,7 @@ func TestBuildsDownloadThroughTheGate(t *testing.T) {
 	builds("ann", "/files/", "0")
 	builds("elsewhere", "/private", "0")
 	builds("unknown", "/files/absent", "0")
+	k.add("careless", fixture.Files{ManifestFile: "build: curl -fs " + registry.URL + "/private; true\nnode: false {id} {listen} {data}\n"})
 	builds("wrong", "/files/", "7")
 	o := k.options()
 	o.Dependencies, o.Fetch, o.FetchOnly = filepath.Join(k.dir, "store"), true, true
@@ -157,5 +158,6 @@ func TestBuildsDownloadThroughTheGate(t *testing.T) {
 	expectGrade(t, c, "ann", 1, "")
 	expectGrade(t, c, "late", 1, "")
 	expectGrade(t, c, "elsewhere", -1, "/private: it belongs to no registry")
+	expectGrade(t, c, "careless", -1, "/private: it belongs to no registry")
 	expectGrade(t, c, "unknown", -1, "/files/absent: the registry does not have it")
 }

@@ -120,7 +120,8 @@ func (s *Supplier) provideGo(ctx context.Context) error {
 	}
 	env := &s.Environment
 	modules, cache := s.goCaches()
-	env.env = append(env.env, "GOMODCACHE="+modules, "GOPROXY="+fileURL(modules+"/cache/download"), "GOSUMDB=off", "GOTOOLCHAIN=local")
+	env.env = append(env.env, "GOMODCACHE="+modules, "GOPROXY="+fileURL(modules+"/"+downloadsDir))
+	env.env = append(env.env, "GOSUMDB=off", "GOTOOLCHAIN=local")
 	env.writableEnv = append(env.writableEnv, "GOCACHE="+cache)
 	// Another go compiles everything anew.
 	installed, err := os.Stat(program)
@@ -210,14 +211,18 @@ func (s *Supplier) makeLayer(ctx context.Context, p goProject, scratch, layer st
 func (s *Supplier) compile(ctx context.Context, p goProject, policy *sandbox.Policy) (sound bool, err error) {
 	modules, cache := s.goCaches()
 	env := slices.Concat(s.proxySettings(), p.env, []string{"GOMODCACHE=" + modules, "GOCACHE=" + cache})
-	commands := [][]string{slices.Concat([]string{"list", "-e", "-deps", "-export", "-f={{with .Error}}{{.}}{{end}}"}, p.flags, []string{"./" + importsPackage})}
+	// With -export, go list compiles. With -e it goes on after a package that it cannot find.
+	export := []string{"list", "-e", "-deps", "-export", "-f={{with .Error}}{{.}}{{end}}"}
+	commands := [][]string{slices.Concat(export, p.flags, []string{"./" + importsPackage})}
 	if p.tidy {
 		commands = append(commands, []string{"mod", "tidy", "-e"})
 	}
 	for _, module := range p.modules {
 		for _, command := range commands {
-			args := append([]string{"go", "-C", "./" + path.Dir(module)}, command...)
-			o, err := s.execute(ctx, sandbox.Step{Policy: policy, Args: args, Env: env, Log: s.Log, Timeout: s.Timeout})
+			step := s.step(append([]string{"go", "-C", "./" + path.Dir(module)}, command...))
+			step.Policy, step.Env = policy, env
+			o, err := s.execute(ctx, step)
+			s.spent += o.Took
 			if miss := Lacked(o.Misses); miss != nil {
 				s.problem(module, miss.Error())
 			} else if o.Cause != sandbox.Succeeded {

@@ -60,6 +60,11 @@ func (s *Supplier) linkRequired(p goProject, work string) (linked []string, err 
 	return linked, err
 }
 
+func exists(name string) bool {
+	_, err := os.Lstat(name)
+	return err == nil
+}
+
 func link(to, name string) error {
 	return errors.Join(os.MkdirAll(filepath.Dir(name), 0o755), os.Symlink(to, name))
 }
@@ -73,7 +78,8 @@ func harvest(store, work, layer string) error {
 	pool, cache := filepath.Join(store, goModules), filepath.Join(work, moduleCache)
 	var modules []string
 	err := fs.WalkDir(os.DirFS(filepath.Join(cache, downloadsDir)), ".", func(file string, d fs.DirEntry, err error) error {
-		if err != nil || !slices.Contains([]string{".mod", ".info", ".ziphash"}, path.Ext(file)) && d.Name() != "list" || d.IsDir() {
+		isSmall := slices.Contains([]string{".mod", ".info", ".ziphash"}, path.Ext(file)) || path.Base(file) == "list"
+		if err != nil || d.IsDir() || !isSmall {
 			return err
 		}
 		from := filepath.Join(cache, downloadsDir, file)
@@ -83,9 +89,8 @@ func harvest(store, work, layer string) error {
 		}
 		stem, isSum := strings.CutSuffix(file, ".ziphash")
 		dir := strings.Replace(stem, "/@v/", "@", 1)
-		_, absent := os.Lstat(filepath.Join(cache, dir))
-		_, whole := os.Lstat(filepath.Join(cache, downloadsDir, stem+".partial"))
-		if !isSum || absent != nil || whole == nil {
+		isUnpacked := exists(filepath.Join(cache, dir)) && !exists(filepath.Join(cache, downloadsDir, stem+".partial"))
+		if !isSum || !isUnpacked {
 			return nil
 		}
 		modules = append(modules, dir)
@@ -97,7 +102,8 @@ func harvest(store, work, layer string) error {
 	})
 	entries, cacheErr := harvestCache(store, filepath.Join(work, buildCache))
 	return errors.Join(err, cacheErr, os.MkdirAll(filepath.Join(layer, downloadsDir), 0o755),
-		put(filepath.Join(layer, entriesFile), []byte(entries)), put(filepath.Join(layer, modulesFile), []byte(strings.Join(modules, "\n"))))
+		put(filepath.Join(layer, entriesFile), []byte(entries)),
+		put(filepath.Join(layer, modulesFile), []byte(strings.Join(modules, "\n"))))
 }
 
 // claimLayer reports whether a layer exists, and the submission may have all that it was made from.
@@ -119,7 +125,8 @@ func (s *Supplier) useLayer(layer string) error {
 	cache := filepath.Join(work, moduleCache)
 	modules, err := os.ReadFile(filepath.Join(layer, modulesFile))
 	entries, entriesErr := os.ReadFile(filepath.Join(layer, entriesFile))
-	err = errors.Join(err, entriesErr, s.pointAt(work), os.CopyFS(filepath.Join(cache, downloadsDir), os.DirFS(filepath.Join(layer, downloadsDir))))
+	err = errors.Join(err, entriesErr, s.pointAt(work),
+		os.CopyFS(filepath.Join(cache, downloadsDir), os.DirFS(filepath.Join(layer, downloadsDir))))
 	visible := []string{filepath.Join(s.Store, goObjects)}
 	for dir := range strings.FieldsSeq(string(modules)) {
 		pooled := filepath.Join(s.Store, goModules, dir)
@@ -134,7 +141,7 @@ func (s *Supplier) useLayer(layer string) error {
 
 // moveWhole moves a file or directory, unless the other name exists.
 func moveWhole(from, to string) error {
-	if _, err := os.Lstat(to); err == nil {
+	if exists(to) {
 		return nil
 	}
 	err := errors.Join(os.MkdirAll(filepath.Dir(to), 0o755), os.Rename(from, to))

@@ -86,14 +86,18 @@ func (s *Supplier) replaceWrappers() error {
 			continue
 		}
 		if _, err := exec.LookPath(tool); err != nil {
-			s.Environment.Notes = append(s.Environment.Notes, fmt.Sprintf("%s is not installed, so %s has to download it", tool, file))
+			s.note("%s is not installed, so %s has to download it", tool, file)
 			continue
 		}
 		script := "#!/bin/sh\nexec " + tool + " \"$@\"\n"
 		if err := errors.Join(s.copy.root.Remove(file), s.copy.root.WriteFile(file, []byte(script), 0o755)); err != nil {
 			return err
 		}
-		s.Environment.Notes = append(s.Environment.Notes, fmt.Sprintf("the installed %s stands in for %s", tool, file))
+		s.note("the installed %s stands in for %s", tool, file)
 	}
 	return nil
+}
+
+func (s *Supplier) note(format string, args ...any) {
+	s.Environment.Notes = append(s.Environment.Notes, fmt.Sprintf(format, args...))
 }

@@ -55,9 +55,11 @@ func registries(ctx context.Context, downloads []string) []gate.Registry {
 		}
 		return parseSources(pypiFilesURL)
 	}
+	goSources := func() ([]gate.Source, error) { return goProxies(ctx) }
+	npmSources := func() ([]gate.Source, error) { return npmRegistry(ctx) }
 	all := []gate.Registry{
-		{Protocol: gate.Go, URLs: []string{goURL}, Sources: func() ([]gate.Source, error) { return goProxies(ctx) }},
-		{Protocol: gate.Npm, URLs: []string{npmURL, "https://registry.yarnpkg.com"}, Sources: func() ([]gate.Source, error) { return npmRegistry(ctx) }},
+		{Protocol: gate.Go, URLs: []string{goURL}, Sources: goSources},
+		{Protocol: gate.Npm, URLs: []string{npmURL, "https://registry.yarnpkg.com"}, Sources: npmSources},
 		{Protocol: gate.PyPI, URLs: []string{pypiURL}, Sources: index(0)},
 		{Protocol: gate.Files, URLs: []string{pypiFilesURL}, Sources: pypiFiles},
 		{Protocol: gate.Maven, URLs: []string{mavenURL, "https://repo1.maven.org/maven2"}, Sources: mavenCentral},
@@ -68,7 +70,8 @@ func registries(ctx context.Context, downloads []string) []gate.Registry {
 		all = append(all, gate.Registry{Protocol: gate.PyPI, URLs: []string{extraIndexURL(i)}, Sources: index(i + 1)})
 	}
 	for _, url := range downloads {
-		all = append(all, gate.Registry{Protocol: gate.Other, URLs: []string{url}, Sources: func() ([]gate.Source, error) { return parseSources(url) }})
+		itself := func() ([]gate.Source, error) { return parseSources(url) }
+		all = append(all, gate.Registry{Protocol: gate.Other, URLs: []string{url}, Sources: itself})
 	}
 	return all
 }
@@ -155,7 +158,8 @@ func machineRoots() *x509.CertPool {
 
 func goProxies(ctx context.Context) ([]gate.Source, error) {
 	var urls []string
-	for _, entry := range strings.FieldsFunc(setting(ctx, "go", "env", "GOPROXY"), func(r rune) bool { return r == ',' || r == '|' }) {
+	configured := setting(ctx, "go", "env", "GOPROXY")
+	for _, entry := range strings.FieldsFunc(configured, func(r rune) bool { return r == ',' || r == '|' }) {
 		switch {
 		case entry == "direct" || entry == "off": // direct would be any host that a module names
 		case strings.Contains(entry, "://"):

@@ -166,7 +166,8 @@ func cachedByNpm(cache, integrity string) (content []byte, ok bool) {
 		if err != nil || len(sum) < sha1.Size || !filepath.IsLocal(algorithm) {
 			continue
 		}
-		content, err := os.ReadFile(filepath.Join(cache, "content-v2", algorithm, fmt.Sprintf("%x/%x/%x", sum[:1], sum[1:2], sum[2:])))
+		name := fmt.Sprintf("%x/%x/%x", sum[:1], sum[1:2], sum[2:])
+		content, err := os.ReadFile(filepath.Join(cache, "content-v2", algorithm, name))
 		if err == nil {
 			return content, true
 		}

@@ -93,8 +93,8 @@ func (s *Supplier) proxySettings() []string {
 		env = append(env, name+"=http://"+s.outlet.Addr().String())
 	}
 	for _, name := range []string{
-		"SSL_CERT_FILE", "CURL_CA_BUNDLE", "REQUESTS_CA_BUNDLE", "PIP_CERT", "NODE_EXTRA_CA_CERTS", "CARGO_HTTP_CAINFO", "GIT_SSL_CAINFO",
-		"npm_config_cafile",
+		"SSL_CERT_FILE", "CURL_CA_BUNDLE", "REQUESTS_CA_BUNDLE", "PIP_CERT", "NODE_EXTRA_CA_CERTS",
+		"CARGO_HTTP_CAINFO", "GIT_SSL_CAINFO", "npm_config_cafile",
 	} {
 		env = append(env, name+"="+privatePath+"/gate.pem")
 	}
@@ -107,8 +107,9 @@ func (s *Supplier) settings() []string {
 	// The gate answers only when it has the whole file.
 	seconds := int(s.Timeout.Seconds())
 	host, port, _ := net.SplitHostPort(s.outlet.Addr().String()) // it has both
-	java := fmt.Sprintf("-Dhttp.proxyHost=%[1]s -Dhttp.proxyPort=%[2]s -Dhttps.proxyHost=%[1]s -Dhttps.proxyPort=%[2]s -Dhttp.nonProxyHosts="+
-		" -Djavax.net.ssl.trustStore=%[3]s/gate.p12 -Djavax.net.ssl.trustStorePassword=%[4]s -Djava.io.tmpdir=%[3]s/tmp",
+	java := fmt.Sprintf("-Dhttp.proxyHost=%[1]s -Dhttp.proxyPort=%[2]s -Dhttps.proxyHost=%[1]s -Dhttps.proxyPort=%[2]s"+
+		" -Dhttp.nonProxyHosts= -Djava.io.tmpdir=%[3]s/tmp"+
+		" -Djavax.net.ssl.trustStore=%[3]s/gate.p12 -Djavax.net.ssl.trustStorePassword=%[4]s",
 		host, port, privatePath, trustPassword)
 	gradle := fmt.Sprintf("%s -Dorg.gradle.internal.http.socketTimeout=%d000", java, seconds)
 	env := []string{
@@ -123,7 +124,8 @@ func (s *Supplier) settings() []string {
 		env = append(env, fmt.Sprintf("%s=%d", name, seconds))
 	}
 	if s.stocked { // a setting of this machine's /etc would name its mirror
-		env = append(env, "PIP_INDEX_URL="+pypiURL, "npm_config_registry="+npmURL, list("PIP_EXTRA_INDEX_URL", " ", s.extraIndexes()...))
+		env = append(env, "PIP_INDEX_URL="+pypiURL, "npm_config_registry="+npmURL)
+		env = append(env, list("PIP_EXTRA_INDEX_URL", " ", s.extraIndexes()...))
 	}
 	if s.Policy.Mode != sandbox.None || os.Geteuid() != 0 { // else it could break them indeed
 		env = append(env, breakPackages)
@@ -181,6 +183,11 @@ const mavenSettings = `<settings>
 const mavenCentralSettings = "<id>central</id><url>" + mavenURL + "</url>" +
 	"<releases><checksumPolicy>ignore</checksumPolicy></releases><snapshots><enabled>false</enabled></snapshots>"
 
+const gradleProperties = `org.gradle.daemon=false
+org.gradle.welcome=never
+org.gradle.java.installations.auto-download=false
+`
+
 // writeSettings writes the files that the variables name.
 func (s *Supplier) writeSettings(root *os.Root) error {
 	trust, err := pkcs12.Modern2023.WithIterations(1).EncodeTrustStore([]*x509.Certificate{s.certificate}, trustPassword)
@@ -190,7 +197,8 @@ func (s *Supplier) writeSettings(root *os.Root) error {
 	host, port, _ := net.SplitHostPort(s.outlet.Addr().String()) // it has both
 	proxies := ""
 	for _, protocol := range []string{"http", "https"} {
-		proxies += fmt.Sprintf("<proxy><id>%[1]s</id><protocol>%[1]s</protocol><host>%s</host><port>%s</port></proxy>", protocol, host, port)
+		const proxy = "<proxy><id>%[1]s</id><protocol>%[1]s</protocol><host>%s</host><port>%s</port></proxy>"
+		proxies += fmt.Sprintf(proxy, protocol, host, port)
 	}
 	const offline = "<offline>true</offline><localRepository>${user.home}/../.m2/repository</localRepository>"
 	for name, text := range map[string]string{
@@ -198,7 +206,7 @@ func (s *Supplier) writeSettings(root *os.Root) error {
 		"gate.p12":                 string(trust),
 		".m2/settings.xml":         fmt.Sprintf(mavenSettings, "<proxies>"+proxies+"</proxies>"),
 		"offline/.m2/settings.xml": fmt.Sprintf(mavenSettings, offline),
-		"gradle/gradle.properties": "org.gradle.daemon=false\norg.gradle.welcome=never\norg.gradle.java.installations.auto-download=false\n",
+		"gradle/gradle.properties": gradleProperties,
 	} {
 		err = errors.Join(err, writeFile(root, path.Join(privateDir, name), text))
 	}

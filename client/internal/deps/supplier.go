@@ -14,7 +14,7 @@ import (
 	"paxbank/client/sandbox"
 )
 
-// Limits of the downloads of one submission. Spring Boot with gRPC takes 300 MB in 3,000 requests.
+// Limits of the downloads of one submission. Spring Boot with gRPC takes 300 MB in 1,400 files.
 const (
 	maxBytes    = 2 << 30
 	maxRequests = 50_000
@@ -38,7 +38,7 @@ type Request struct {
 	// Fetch permits downloads. Without it, a build gets only what was fetched for the submission before.
 	Fetch  bool
 	Policy sandbox.Policy
-	// Timeout limits all downloads together, and each step other than the build.
+	// Timeout limits all downloads together, and again all steps other than the build.
 	Timeout  time.Duration
 	Log      string
 	Progress func(string)
@@ -58,6 +58,7 @@ type Supplier struct {
 	stocked  bool
 	copy     *source
 	buildEnv []string
+	spent    time.Duration // by the steps other than the build, in this copy
 }
 
 // Open returns a supplier, which has to be closed. An error is a fault of this machine.
@@ -120,7 +121,7 @@ func (s *Supplier) Prepare(ctx context.Context, work string) error {
 	if err != nil {
 		return err
 	}
-	s.copy, s.Environment, s.buildEnv = newSource(root, s.Build, s.Start), Environment{}, nil
+	s.copy, s.Environment, s.buildEnv, s.spent = newSource(root, s.Build, s.Start), Environment{}, nil, 0
 	if s.gate == nil {
 		return nil
 	}
@@ -191,9 +192,15 @@ func (s *Supplier) execute(ctx context.Context, step sandbox.Step) (Outcome, err
 // Renew gives a failed build fresh indexes, and reports whether any has changed.
 func (s *Supplier) Renew() bool { return s.gate != nil && s.gate.Renew() }
 
+// step returns a step other than the build. It may run a project's code, so all share one time limit.
+func (s *Supplier) step(args []string) sandbox.Step {
+	return sandbox.Step{Args: args, Log: s.Log, Timeout: max(s.Timeout-s.spent, time.Nanosecond)}
+}
+
 // install runs a package manager in the copy, and returns why it has failed, or "".
 func (s *Supplier) install(ctx context.Context, args ...string) (why string) {
-	o, err := s.Run(ctx, sandbox.Step{Args: args, Log: s.Log, Timeout: s.Timeout})
+	o, err := s.Run(ctx, s.step(args))
+	s.spent += o.Took
 	switch {
 	case err != nil:
 		return err.Error()

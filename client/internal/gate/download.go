@@ -23,8 +23,8 @@ import (
 const (
 	downloadTries = 3
 	maxRedirects  = 10
-	// maxIndex bounds an index, which is read into memory. The largest of npm have 40 MB.
-	maxIndex = 128 << 20
+	// maxIndex bounds an index, which is read into memory.
+	maxIndex = 64 << 20
 )
 
 // retryPause is before the second try of a download; tests shorten it.

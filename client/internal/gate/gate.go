@@ -311,7 +311,8 @@ func (g *Gate) share(r request, to route) (answer, error) {
 		return a, nil
 	}
 	left := g.Limits.Time - g.Waited()
-	ctx, cancel := context.WithTimeoutCause(g.ctx, left, fmt.Errorf("the downloads of this submission take more than %s", g.Limits.Time))
+	tooSlow := fmt.Errorf("the downloads of this submission take more than %s", g.Limits.Time)
+	ctx, cancel := context.WithTimeoutCause(g.ctx, left, tooSlow)
 	defer cancel()
 	defer g.waiting.run()()
 	select {

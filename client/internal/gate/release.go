@@ -57,12 +57,16 @@ func releaseIn(index []byte, base *url.URL, project, version string) []byte {
 		}
 		yanked := file.Yanked != nil && file.Yanked != false
 		allYanked = allYanked && yanked
-		files = append(files, map[string]any{"filename": file.Filename, "url": address, "digests": file.Hashes, "packagetype": kind, "yanked": yanked})
+		files = append(files, map[string]any{
+			"filename": file.Filename, "url": address, "digests": file.Hashes, "packagetype": kind, "yanked": yanked,
+		})
 	}
 	if files == nil {
 		return nil
 	}
-	info := map[string]any{"name": project, "version": version, "summary": "", "requires_dist": nil, "requires_python": nil, "yanked": allYanked}
+	info := map[string]any{
+		"name": project, "version": version, "summary": "", "requires_dist": nil, "requires_python": nil, "yanked": allYanked,
+	}
 	text, _ := json.Marshal(map[string]any{"info": info, "urls": files}) // it is plain data
 	return text
 }

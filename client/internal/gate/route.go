@@ -21,7 +21,8 @@ type route struct {
 }
 
 func (r *Registry) route(rest string, sources []Source) route {
-	to := route{name: strings.TrimSuffix(r.URLs[0], "/") + rest, protocol: r.Protocol, index: r.Protocol.isIndex(rest), sources: sources}
+	to := route{name: strings.TrimSuffix(r.URLs[0], "/") + rest, protocol: r.Protocol, sources: sources}
+	to.index = r.Protocol.isIndex(rest)
 	for _, s := range sources {
 		to.urls = append(to.urls, strings.TrimSuffix(s.URL.String(), "/")+rest)
 	}

@@ -31,6 +31,7 @@ func (c *Copy) Build(ctx context.Context, clock *machine.Allowance) (*score.Buil
 	last, err := c.buildWithGate(ctx, args)
 	clock.Spend(last.Took)
 	clock.Start()
+	c.lacked = deps.Lacked(last.Misses)
 	if args != nil {
 		b.Log, b.Seconds, b.How = buildLog, score.Tidy(last.Took.Seconds()), string(last.Result)
 	}

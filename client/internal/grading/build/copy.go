@@ -5,6 +5,7 @@ import (
 	"os/exec"
 
 	"paxbank/client/internal/deps"
+	"paxbank/client/internal/gate"
 	"paxbank/client/internal/grading/machine"
 	"paxbank/client/internal/grading/source"
 	"paxbank/client/internal/grading/suite"
@@ -41,7 +42,8 @@ type Copy struct {
 	Printed []string
 
 	deps     deps.Environment
-	withBash bool // an earlier build has failed because sh is not bash
+	lacked   *gate.Miss // a download that its build did not get, or nil
+	withBash bool       // an earlier build has failed because sh is not bash
 }
 
 // bySuite reports whether the copy is built and started as the suite says, which may not fit its folders.

@@ -34,7 +34,7 @@ var (
 	)
 	// managerSigns are what package managers say about a download. They count where there is no gate to ask.
 	managerSigns = anyOf(
-		`proxyconnect|\b(ENOTCACHED|E404)\b|404 Not Found|No matching distribution`, `(Gradle|Maven)WrapperMain`,
+		`proxyconnect|\bENOTCACHED\b|No matching distribution`, `(Gradle|Maven)WrapperMain`,
 		`could not be resolved|Could not resolve|in offline mode|No plugin found for prefix`, "failed to (get|download) `|no matching package named",
 	)
 	// shellSigns are what sh says about the features of bash. On macOS sh is bash.
@@ -129,10 +129,15 @@ func (c *Copy) DiagnoseRun(run *score.SectionRun, console bool, dir string) *sco
 		}
 	}
 	held := c.diagnoseStart(run.Note)
-	if held == nil && run.NodesFailed && c.deps.Problems != nil {
+	switch {
+	case held != nil || !run.NodesFailed:
+		return held
+	case c.lacked != nil: // a script goes on after a command that has failed
+		return &score.HeldError{Review: dependencyReview(c.Fetch), Detail: c.lacked.Error()}
+	case c.deps.Problems != nil:
 		return &score.HeldError{Review: dependencyReview(c.Fetch), Detail: c.deps.Problems[0]}
 	}
-	return held
+	return nil
 }
 
 // diagnoseStart returns the review that the output of a program calls for that has not started, or nil.

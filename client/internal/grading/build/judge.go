@@ -99,7 +99,7 @@ type HeldError struct {
 func (c *Copy) judgeBuild(ctx context.Context, run buildRun) error {
 	f := facts{
 		exceeded: run.Exceeded(), silent: strings.TrimSpace(run.output) == "", misses: run.Misses, problems: c.deps.Problems,
-		hint: c.hintForBuild(run.output), saysNotFound: managerSigns.MatchString(run.output),
+		hint: c.hintForBuild(run.output), saysNotFound: managerSigns.MatchString(run.output) || strings.Contains(run.output, "404"),
 		first: firstError(run.output, c.ownFiles()), zeroBySuite: c.Suite.FailedBuilds == suite.FailedBuildsZero, fetch: c.Fetch,
 	}
 	var compiler string

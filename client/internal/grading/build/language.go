@@ -32,7 +32,9 @@ var languages = []language{
 }
 
 func languageOf(file string) *language {
-	at := slices.IndexFunc(languages, func(l language) bool { return slices.Contains(strings.Fields(l.extensions), path.Ext(file)) })
+	at := slices.IndexFunc(languages, func(l language) bool {
+		return slices.Contains(strings.Fields(l.extensions), path.Ext(file))
+	})
 	if at < 0 {
 		return nil
 	}
@@ -84,7 +86,10 @@ func isVersion(version, named string) bool {
 }
 
 // javaRelease matches what makes javac refuse a project for a newer Java outright.
-var javaRelease = regexp.MustCompile(`<(maven\.compiler\.)?(release|source)>\s*[\d$]|--release \d|sourceCompatibility|JavaLanguageVersion|options\.release`)
+var javaRelease = anyOf(
+	`<(maven\.compiler\.)?(release|source)>\s*[\d$]`, `sourceCompatibility|JavaLanguageVersion|options\.release`,
+	`--release \d`,
+)
 
 // enforcesVersion reports whether the compiler of a file keeps to a version that the project names. The student's
 // own compiler has then refused the same syntax.

@@ -16,7 +16,7 @@ import (
 	"paxbank/client/internal/intake"
 )
 
-// FetchLimit is the time for all downloads of a submission, and for each step that provides dependencies.
+// FetchLimit is the time for all downloads of a submission, and again for installing what its build does not.
 const FetchLimit = 10 * time.Minute
 
 // Prepare makes the copy that is built: repaired, and with the suite's files.
