@@ -265,6 +265,7 @@ func TestNpm(t *testing.T) {
 	c.works(project, "npm install; test -f node_modules/answer/installed", showNpm, "index.js")
 	labs := with(project, files{"lab1/package.json": `{"dependencies": {"withdrawn": "1"}}`})
 	c.expect(c.try("dee", labs, true, showNpm, ""), "answer 42", "lab1/package.json")
+	c.expect(c.try("eve", project, true, "rm -r node_modules; npm install --offline", showNpm), "answer 42", "")
 }
 
 func TestPython(t *testing.T) {
@@ -294,6 +295,7 @@ func TestMaven(t *testing.T) {
 	project := with(c.mavenMirror(), files{"mvnw": "exit 1"})
 	c.works(project, "sh mvnw --batch-mode validate", "true", "answer-1.pom")
 	c.expect(c.try("dee", project, true, "true", showMaven), "answer 42", "")
+	c.expect(c.try("eve", project, true, showMaven+" -o", ""), "answer 42", "")
 }
 
 func TestCargo(t *testing.T) {
@@ -302,6 +304,7 @@ func TestCargo(t *testing.T) {
 	project := c.cargoIndex()
 	c.works(project, "cargo build", "target/debug/bank", "lib.rs")
 	c.expect(c.try("dee", project, true, "true", "cargo run"), "answer 42", "")
+	c.expect(c.try("eve", project, true, "cargo run --offline", ""), "answer 42", "")
 }
 
 func TestDownloadsOfTheSuite(t *testing.T) {

@@ -39,9 +39,12 @@ var (
 	cargoCommand  = regexp.MustCompile(`\bcargo\s`)
 )
 
-// provideForStart serves projects that are started by their build tool, such as with `mvn exec:java`. That has no
-// gate, and needs more than the build did.
-func (s *Supplier) provideForStart(ctx context.Context) {
+// offlineCommand matches a command of a build that tells its tool to download nothing.
+var offlineCommand = regexp.MustCompile(`\b(mvnw?|gradlew?|cargo|npm)\b[^\n;&|]*\s(-o|--offline|--frozen)\b[^\n;&|]*`)
+
+// provideFor fills the caches of the build tools in commands that cannot download: those that are told not to, and
+// those that start a project, such as `mvn exec:java`.
+func (s *Supplier) provideFor(ctx context.Context, commands string) {
 	run := func(files []string, args ...string) {
 		if len(files) == 0 {
 			return
@@ -53,21 +56,21 @@ func (s *Supplier) provideForStart(ctx context.Context) {
 				file = other
 			}
 		}
-		s.Progress("fetching what " + args[0] + " needs to start it")
+		s.Progress("fetching what " + args[0] + " needs")
 		s.problem(file, s.installIn(ctx, path.Dir(file), args...))
 	}
-	if commands := mavenCommand.FindAllString(s.copy.start, maxProjects); commands != nil {
+	if maven := mavenCommand.FindAllString(commands, maxProjects); maven != nil {
 		// Every plugin has the goal help, which runs nothing.
 		args := []string{"mvn", "--batch-mode", "--fail-never", "-DskipTests", "package"}
-		for _, goal := range mavenGoal.FindAllStringSubmatch(strings.Join(commands, " "), maxProjects) {
+		for _, goal := range mavenGoal.FindAllStringSubmatch(strings.Join(maven, " "), maxProjects) {
 			args = append(args, goal[1]+goal[2]+":help")
 		}
 		run(s.copy.projects("pom.xml"), args...)
 	}
-	if gradleCommand.MatchString(s.copy.start) {
+	if gradleCommand.MatchString(commands) {
 		run(s.copy.projects("settings.gradle*", "build.gradle*"), "gradle", "--continue", "assemble")
 	}
-	if cargoCommand.MatchString(s.copy.start) {
+	if cargoCommand.MatchString(commands) {
 		run(s.copy.projects("Cargo.toml"), "cargo", "fetch")
 	}
 }

@@ -8,6 +8,7 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
+	"strings"
 	"time"
 
 	"paxbank/client/internal/gate"
@@ -137,9 +138,11 @@ func (s *Supplier) Prepare(ctx context.Context, work string) error {
 		return err
 	}
 	s.providePython(ctx)
-	if !installsForNode.MatchString(s.copy.build) {
+	offline := strings.Join(offlineCommand.FindAllString(s.copy.build, maxProjects), "\n")
+	if !installsForNode.MatchString(s.copy.build) || installsForNode.MatchString(offline) {
 		s.provideNpm(ctx)
 	}
+	s.provideFor(ctx, offline)
 	return ctx.Err()
 }
 
@@ -151,7 +154,7 @@ func (s *Supplier) Complete(ctx context.Context) error {
 	if installsForNode.MatchString(s.copy.build) {
 		s.provideNpm(ctx)
 	}
-	s.provideForStart(ctx)
+	s.provideFor(ctx, s.copy.start)
 	s.Environment.env = append(s.Environment.env, s.offlineSettings()...)
 	return ctx.Err()
 }
