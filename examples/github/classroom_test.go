@@ -82,12 +82,36 @@ func TestUpdateBeforeInstall(t *testing.T) {
 
 // Earlier versions of these actions are written for Node 20, which the runners no longer have.
 func TestActionsRunOnNode24(t *testing.T) {
-	first := map[string]int{"checkout": 5, "upload-artifact": 6, "download-artifact": 7}
+	first := map[string]int{"checkout": 5, "setup-go": 6, "upload-artifact": 6, "download-artifact": 7}
 	for _, file := range []string{"action.yml", "bank.yml", "class.yml"} {
 		for _, m := range regexp.MustCompile(`uses: actions/(\S+)@v(\d+)`).FindAllStringSubmatch(testenv.ReadFile(t, file), -1) {
 			if version, _ := strconv.Atoi(m[2]); first[m[1]] == 0 || version < first[m[1]] {
 				t.Errorf("%s: %s", file, m[0])
 			}
+		}
+	}
+}
+
+func TestRecipesHaveTheGoOfTheStarter(t *testing.T) {
+	needed := regexp.MustCompile(`(?m)^go ((\d+\.\d+)\S*)`).FindStringSubmatch(testenv.ReadFile(t, "../starter-go/go.mod"))
+	for file, want := range map[string]string{
+		"bank.yml": `go-version: "` + needed[2] + `"`, "class.yml": `go-version: "` + needed[2] + `"`, "autograder.py": `GO = "` + needed[1] + `"`,
+	} {
+		if !strings.Contains(testenv.ReadFile(t, file), want) {
+			t.Errorf("%s lacks %s", file, want)
+		}
+	}
+	testenv.NeedLinux(t)
+	testenv.Need(t, "python3")
+	tools := t.TempDir()
+	testenv.WriteFiles(t, tools, map[string]string{"go": "#!/bin/sh\ntest $2 = GOVERSION && echo $INSTALLED || echo /$GOTOOLCHAIN\n"})
+	testenv.Run(t, tools, "chmod", "+x", "go")
+	t.Setenv("PATH", tools+":"+os.Getenv("PATH"))
+	for installed, replaced := range map[string]bool{"go1.9.7": true, "go" + needed[1]: false, "go1.100.0": false} {
+		t.Setenv("INSTALLED", installed)
+		path := testenv.Run(t, ".", "python3", "-B", "-c", "import autograder, os; autograder.set_up_go(); print(os.environ['PATH'])")
+		if strings.HasPrefix(path, "/go"+needed[1]+"/bin:") != replaced {
+			t.Errorf("with %s, PATH is %s", installed, path)
 		}
 	}
 }
