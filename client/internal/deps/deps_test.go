@@ -298,6 +298,22 @@ func TestMaven(t *testing.T) {
 	c.expect(c.try("eve", project, true, showMaven+" -o", ""), "answer 42", "")
 }
 
+func TestGradle(t *testing.T) {
+	testenv.Long(t)
+	if _, err := exec.LookPath("gradle"); err != nil {
+		testenv.Optional(t, "put Gradle 7.3 or later into PATH")
+	}
+	c := newClass(t)
+	c.mavenMirror()
+	for _, repository := range []string{"mavenCentral", "gradlePluginPortal"} {
+		project := files{"gradlew": "exit 1", "settings.gradle": "", "build.gradle": "repositories { " + repository + `() }
+			configurations { used }
+			dependencies { used 'x:answer:1@pom' }
+			println 'answer ' + (configurations.used.singleFile.text =~ /<is>(.*)<.is>/)[0][1]`}
+		c.expect(c.try(repository, project, true, "sh gradlew help", ""), "answer 42", "")
+	}
+}
+
 func TestCargo(t *testing.T) {
 	testenv.Long(t)
 	c := newClass(t, "cargo")
