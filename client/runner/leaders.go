@@ -163,7 +163,7 @@ func (s *setRun) awaitStepDown(ctx context.Context) {
 		}
 		return true, ""
 	})
-	s.keepsLeading = timedOut != ""
+	s.keepsLeading = s.keepsLeading || timedOut != ""
 	if timedOut != "" {
 		s.problem(record.Problem{Kind: record.NoStepDown, Nodes: nodes}, "%s", timedOut)
 		for _, id := range nodes {

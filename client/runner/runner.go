@@ -168,7 +168,7 @@ type Runner struct {
 	wantsRoster atomic.Bool
 	// electsLazily: a cluster has needed a stand-in for its leader.
 	electsLazily bool
-	// keepsLeading: the last wait for nodes to notice that their majority is gone has timed out.
+	// keepsLeading: a wait for nodes to notice that their majority is gone has timed out.
 	keepsLeading bool
 	// disputed are the items on which live replicas have disagreed at the end of a set.
 	disputed []int64
