@@ -249,7 +249,8 @@ func TestGo(t *testing.T) {
 		t.Errorf("another module with the same dependencies made %d downloads and compiled:\n%s", c.downloads.Load(), r.output)
 	}
 	c.expect(c.try("dee", other, true, "go install example.com/answer/tool@latest; tool", ""), "tool", "")
-	// Ann's store now has the newer version, but only for Dee.
+	c.expect(c.try("dee", other, true, "go mod tidy; go mod verify", ""), "all modules verified", "")
+	// The store now has the newer version, but only for Dee.
 	c.expect(c.try("ann", project, false, "go get example.com/answer@v1.1.0 || echo refused", ""), "refused", "")
 	labs := files{"lab1/go.mod": "module old\ngo 1.99\n", "lab3/go.mod": "module new\ngo 1.21\n", "lab3/main.go": project["main.go"]}
 	c.expect(c.try("eve", labs, true, "true", "cd lab3 && go mod tidy && go run ."), "answer 43", "lab1/go.mod")

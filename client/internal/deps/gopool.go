@@ -128,9 +128,13 @@ func (s *Supplier) useLayer(layer string) error {
 	err = errors.Join(err, entriesErr, s.pointAt(work),
 		os.CopyFS(filepath.Join(cache, downloadsDir), os.DirFS(filepath.Join(layer, downloadsDir))))
 	visible := []string{filepath.Join(s.Store, goObjects)}
+	provide := link
+	if strings.Contains(s.copy.build+s.copy.start, "mod verify") { // the one go command that follows no link
+		provide = func(pooled, name string) error { return os.CopyFS(name, os.DirFS(pooled)) }
+	}
 	for dir := range strings.FieldsSeq(string(modules)) {
 		pooled := filepath.Join(s.Store, goModules, dir)
-		visible, err = append(visible, pooled), errors.Join(err, link(pooled, filepath.Join(cache, dir)))
+		visible, err = append(visible, pooled), errors.Join(err, provide(pooled, filepath.Join(cache, dir)))
 	}
 	if s.Policy.Alone() { // a console runs in a copy of the copy
 		visible = append(visible, cache)
