@@ -67,7 +67,7 @@ func Uncalibrated(c *transcript.Console) *transcript.Fault { return operator.Unc
 func Record(ctx context.Context, o Options, in io.Reader, person bool, out io.Writer) (*transcript.Recording, error) {
 	keyboard := operator.NewKeyboard(in, person)
 	defer keyboard.Close()
-	return operator.Record(ctx, o, operator.Desk{Lines: keyboard.Lines(), Person: person, Out: out})
+	return operator.Record(ctx, o, operator.Desk{Keyboard: keyboard, Out: out})
 }
 
 // MoveLogs appends the logs of a closed session to those in another directory. The result changes the line

@@ -239,6 +239,9 @@ func (c *consoleRun) conclude(ctx context.Context, s *consoleSet, i int, action 
 	if ctx.Err() == nil {
 		s.testSuspects(ctx)
 	}
+	if r.Console.Outlasted > 0 && !s.replay {
+		c.notice(fmt.Sprintf("set %d took longer than `deadline` (%s): if it is only slow, raise that field of the description", r.Set.Number, r.Console.Outlasted))
+	}
 	c.bank.Ended(r)
 	if c.plan.KeepState && !s.replay {
 		delete(c.endings, i)

@@ -293,6 +293,8 @@ func (s *consoleSet) explain(err error) {
 		c.Crashed, c.Exit, c.End = crash.Process, string(crash.How), crash.End
 	case exited && ended.How != sandbox.Success:
 		c.Exit = string(ended.How)
+	case errors.As(err, &reason) && s.Outlasted():
+		s.record.Problems = []record.Problem{{Kind: record.NoPrompt, Text: "it outlasted `deadline`: " + reason.Reason()}}
 	case errors.As(err, &reason):
 		s.record.Problems = []record.Problem{{Kind: record.NoPrompt, Text: reason.Reason()}}
 	default:

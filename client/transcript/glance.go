@@ -82,7 +82,8 @@ func (s *sessionEnd) wanted(b record.Printed) (oracle.Values, bool) {
 // known whether the program resets its bank. Only ports that the system cannot have chosen are waited for.
 func (p *Proposal) Draft() *Proposal {
 	const firstEphemeralPort = 32768
-	fields := []Field{{Text: "confirmed: no", Sure: true, Why: "no replay has tested it, so a run calibrates it first"}}
+	p = cmp.Or(p.withoutUnexplainedAsks(), p)
+	fields := []Field{{Text: "confirmed: no", Sure: true, Why: "a run calibrates it first"}}
 	if c := p.Console; c.TakesTestSet() && !c.RestartEachSet && p.session != nil && !p.session.run.Keep {
 		fields = append(fields, guess("restart", "each_set", "until a replay shows that the program resets its bank"))
 	}
@@ -90,5 +91,13 @@ func (p *Proposal) Draft() *Proposal {
 	for step, ports := range p.Listened() {
 		fixed[step] = slices.DeleteFunc(slices.Clone(ports), func(port int) bool { return port >= firstEphemeralPort })
 	}
-	return cmp.Or(p.with(fields...).WithListening(fixed, "these listened in the session"), p)
+	return cmp.Or(p.with(fields...).WithListening(fixed, "seen in the session"), p)
+}
+
+// withoutUnexplainedAsks leaves out what was typed after the sets and showed nothing: it may change the bank.
+func (p *Proposal) withoutUnexplainedAsks() *Proposal {
+	return p.leaving("since it showed no balance", func(e entry) bool {
+		inAsk := slices.ContainsFunc(p.script.ask, func(o entry) bool { return slices.Equal(o.lines, e.lines) })
+		return e.purpose == unexplained && inAsk
+	})
 }

@@ -97,11 +97,14 @@ func newLearner(run *Run, base string) *learner {
 	return &learner{run: run, base: c, names: c.newReading(run.On[0])}
 }
 
-// distinct returns the first use of each command.
+// distinct returns the first use of each command, or the first at a prompt if that was typed ahead.
 func (l *learner) distinct() (all []*step) {
 	for i := range l.commands {
-		if !slices.ContainsFunc(all, l.commands[i].same) {
-			all = append(all, &l.commands[i])
+		s := &l.commands[i]
+		if at := slices.IndexFunc(all, s.same); at < 0 {
+			all = append(all, s)
+		} else if all[at].question == "" && s.question != "" {
+			all[at] = s
 		}
 	}
 	return all

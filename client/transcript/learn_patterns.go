@@ -98,11 +98,17 @@ func (r *reading) appendPatterns(all []patterns, parts []Part, item string, bala
 	return all
 }
 
+// outsideTimes returns the matches of a pattern that are no part of a date or a time.
+func outsideTimes(pattern *regexp.Regexp, line string) [][]int {
+	masked := times.ReplaceAllStringFunc(line, func(time string) string { return strings.Repeat(" ", len(time)) })
+	return pattern.FindAllStringIndex(masked, maxAtoms)
+}
+
 // spotsOf returns where some lines have a number.
 func spotsOf(lines []string, number int64) (spots []spot) {
 	number = max(number, -number)
 	for i, line := range lines {
-		for _, at := range atom.FindAllStringIndex(line, maxAtoms) {
+		for _, at := range outsideTimes(atom, line) {
 			if n, ok := whole(line[at[0]:at[1]]); ok && n == number {
 				spots = append(spots, spot{i, at[0], at[1]})
 			}
@@ -118,11 +124,11 @@ func (r *reading) patternsAt(lines []string, value spot, item string, asked bool
 	}
 	named := regexp.MustCompile(`\b` + regexp.QuoteMeta(item) + `\b`)
 	for _, i := range nearby(value.line, len(lines)) {
-		at := named.FindStringIndex(lines[i])
-		if at == nil {
+		places := slices.DeleteFunc(outsideTimes(named, lines[i]), func(at []int) bool { return value == spot{i, at[0], at[1]} })
+		if len(places) == 0 {
 			continue
 		}
-		name := spot{i, at[0], at[1]}
+		name := spot{i, places[0][0], places[0][1]}
 		if i < value.line {
 			all = append(all, r.withNodes(lines, map[string]spot{"balance": value}, headingPattern(lines, "item", name))...)
 		} else {
@@ -193,7 +199,7 @@ func (r *reading) headingsAbove(lines []string, line int) (spots []spot) {
 }
 
 func (r *reading) nodeSpots(lines []string, i int) (spots []spot) {
-	for _, at := range atom.FindAllStringIndex(lines[i], maxAtoms) {
+	for _, at := range outsideTimes(atom, lines[i]) {
 		if _, ok := r.nodeOrPort(lines[i][at[0]:at[1]]); ok {
 			spots = append(spots, spot{i, at[0], at[1]})
 		}

@@ -40,6 +40,8 @@ type Timing struct {
 	Silence time.Duration // the longest one within Output
 	// Blocked: the program read its terminal again only after that silence, so the system can tell when it is done.
 	Blocked bool
+	// Idle is the end of Before in which the terminal printed nothing.
+	Idle time.Duration
 }
 
 // Typed is a line that was typed, and what the program had printed since the one before.
@@ -96,7 +98,7 @@ var (
 // question returns a pattern for what a program has written last. A prompt that names the next set has
 // other words after the last one, so only its marker is kept.
 func question(printed string) string {
-	line := strings.ToValidUTF8(lastLine(printed), "")
+	line := once(strings.ToValidUTF8(lastLine(printed), ""))
 	if end := marker.FindString(line); end != "" && setPattern.MatchString(printed[strings.LastIndexByte(printed, '\n')+1:]) {
 		return regexp.QuoteMeta(end)
 	}
@@ -109,6 +111,16 @@ func question(printed string) string {
 		return regexp.QuoteMeta(line)
 	}
 	return general(line)
+}
+
+// once returns a single prompt of a line that has several, because commands were typed ahead.
+func once(line string) string {
+	for size := 2; 2*size <= len(line); size++ {
+		if prompt := line[:size]; strings.HasSuffix(prompt, " ") && strings.Repeat(prompt, len(line)/size) == line {
+			return prompt
+		}
+	}
+	return line
 }
 
 // step is a line that was typed, or a command of several.

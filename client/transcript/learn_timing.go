@@ -39,6 +39,9 @@ func roundUp(d time.Duration) string {
 	return fmt.Sprintf("%ds", (min(d, time.Hour)+time.Second-1)/time.Second)
 }
 
+// maxSilentWork bounds how much of a person's wait is taken for the program's. They may have gone away.
+const maxSilentWork = 90 * time.Second
+
 // timingFields returns the waits that the session has shown to be needed. The calibration is too easy to show that
 // a program can do without them.
 func (l *learner) timingFields(w way, ask *step) (fields []Field) {
@@ -47,10 +50,12 @@ func (l *learner) timingFields(w way, ask *step) (fields []Field) {
 	for i := range l.commands {
 		s := &l.commands[i]
 		if slowest = max(slowest, s.timing.Output); i == 0 && w.runsFirst {
-			slowest = max(slowest, s.timing.Before)
+			slowest = max(slowest, s.timing.Before-s.timing.Idle)
 		}
 		if w.next != nil && s.same(w.next) { // a program may work on in silence, and only the person knew
-			slowest = max(slowest, s.waited)
+			if !s.timing.Blocked {
+				slowest = max(slowest, min(s.waited, maxSilentWork))
+			}
 			if kernelKnows := s.timing.Blocked && ask.process == ""; !kernelKnows {
 				silence = max(silence, s.timing.Silence)
 			}

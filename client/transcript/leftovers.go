@@ -2,6 +2,7 @@ package transcript
 
 import (
 	"cmp"
+	"regexp"
 	"slices"
 	"strconv"
 	"strings"
@@ -24,23 +25,26 @@ type tableLine struct {
 	found []foundBalance
 }
 
+// ellipsis marks rows that were left out. Unlike that of "Loading...", it follows no word.
+var ellipsis = regexp.MustCompile(`(?:^|\PL)(?:\.\.\.|…)`)
+
 // noteTableLine keeps the present line if it belongs to a table. found are its balances.
 func (r *reading) noteTableLine(found []foundBalance) {
-	nodes := r.rowNodes
-	r.rowNodes = nil
+	after, sameNode := r.rowNodes, r.lineNode == r.node
+	r.rowNodes, r.lineNode = nil, r.node
 	for _, b := range found {
 		if !slices.Contains(r.rowNodes, b.Node) {
 			r.rowNodes = append(r.rowNodes, b.Node)
 		}
 	}
-	if len(found) > 0 {
-		nodes = r.rowNodes
-	} else if r.node != "" && r.lineNode == r.node && r.namesItemWithSign(tokens(r.text), 0) {
-		nodes = []string{r.node} // also as the first row
-	} else if r.lineNode != r.node {
-		nodes = nil // the heading of the next table
+	nodes := r.rowNodes
+	switch {
+	case len(found) > 0:
+	case r.node != "" && (ellipsis.MatchString(r.text) || r.namesItemWithSign(tokens(r.text), 0)):
+		nodes = []string{r.node}
+	case sameNode: // otherwise it is the heading of the next table
+		nodes = after
 	}
-	r.lineNode = r.node
 	for _, node := range nodes {
 		node = cmp.Or(r.part.Process, node)
 		r.tableLines[node] = append(r.tableLines[node], tableLine{r.text, found})
@@ -90,7 +94,8 @@ func (r *reading) leftovers(node string, rows int) (named map[int64]bool, form s
 				left = append(left, "#")
 			}
 		}
-		if strings.Contains(line.text, "...") && !dots.MatchString(line.text) || strings.Contains(line.text, "…") || strings.Contains(line.text, ", ...") {
+		leadsToBalance := len(line.found) == 1 && dots.MatchString(line.text)
+		if ellipsis.MatchString(line.text) && !leadsToBalance {
 			left = append(left, "...")
 		}
 		if !isRow && left != nil {
@@ -106,6 +111,5 @@ func (r *reading) leftovers(node string, rows int) (named map[int64]bool, form s
 
 // isDialogue reports whether a line is the prompt or a part of the menu.
 func (r *reading) isDialogue(line string) bool {
-	isEllipsis := strings.TrimSpace(line) == "..." || strings.TrimSpace(line) == "…"
-	return !isEllipsis && r.withoutPrompt(line+" ") == ""
+	return !ellipsis.MatchString(line) && r.withoutPrompt(line+" ") == ""
 }

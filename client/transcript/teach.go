@@ -185,7 +185,8 @@ var number = regexp.MustCompile(`\b[0-9]+(?:\.0+)?\b`)
 func (o *Offer) labelled(i int) string {
 	const mostInLine = 12
 	line, text, end := o.plain[i], "", 0
-	for _, at := range number.FindAllStringIndex(line, mostInLine) {
+	numbers := outsideTimes(number, line)
+	for _, at := range numbers[:min(len(numbers), mostInLine)] {
 		o.spots = append(o.spots, spot{i, at[0], at[1]})
 		text, end = fmt.Sprintf("%s%s‹%d›", text, line[end:at[1]], len(o.spots)), at[1]
 	}
@@ -218,7 +219,7 @@ func (t *Teacher) itemsNear(o *Offer, at spot) (items []string) {
 		return []string{o.part.Item}
 	}
 	for _, i := range nearby(at.line, len(o.plain)) {
-		for _, name := range word.FindAllString(o.plain[i], maxAtoms) {
+		for _, name := range word.FindAllString(withoutTimes(o.plain[i]), maxAtoms) {
 			if _, isItem := t.l.names.itemOf(name); isItem && !slices.Contains(items, name) {
 				items = append(items, name)
 			}

@@ -20,7 +20,7 @@ func rowsOf(p *Part) (rows []row) {
 
 var (
 	// listEntry shows that a line is a list of pairs, and not one pair of an indented object.
-	listEntry = regexp.MustCompile(`[:=>] ?-?[\d.]+, ?\S`)
+	listEntry = regexp.MustCompile(`[:=>] ?-?\p{Sc}?[\d.]+, ?\S`)
 	// endsWithSign is a line that was broken between a name and its value.
 	endsWithSign = regexp.MustCompile(`[:=>]$`)
 )

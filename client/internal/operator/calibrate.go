@@ -210,7 +210,7 @@ func replay(ctx context.Context, o Options, c *transcript.Calibration, sets int,
 	if examine && trial.Right < trial.Read || examine && fault != nil {
 		trial.opened = s.openedFiles()
 	}
-	if examine && fault != nil && err == nil {
+	if examine && fault != nil && err == nil && c.Derived(o.Console, trial.Seen.Parts) == nil {
 		s.examine(ctx, c, trial, greeting)
 	}
 	return trial, errors.Join(s.Close(), ctx.Err())

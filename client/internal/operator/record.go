@@ -19,11 +19,10 @@ const promptTimeout = 20 * time.Second
 
 // Desk is where a session is typed and shown.
 type Desk struct {
-	// Lines are typed until the channel is closed. One such as "@n1 PrintDB" goes to another process.
-	Lines <-chan string
-	// Person: they come from one. Otherwise each line waits until the program is ready for it.
-	Person bool
-	Out    io.Writer
+	// Keyboard has the lines. One such as "@n1 PrintDB" goes to another process. Unless they come from a person, each
+	// waits until the program is ready for it.
+	*Keyboard
+	Out io.Writer
 	// Earlier are typed first, each when the program is ready for it.
 	Earlier []string
 	// Guide may be nil.
@@ -34,6 +33,8 @@ type Desk struct {
 type Guide interface {
 	// Answered is called when the program has answered a line. files returns those of the project that it has opened.
 	Answered(out io.Writer, r *transcript.Recording, files func() []string)
+	// MayEnd is called at a person's Ctrl-D. It must agree at the second time.
+	MayEnd(out io.Writer, r *transcript.Recording) bool
 	// Handles reports whether a line is meant for the guide.
 	Handles(line string) bool
 	// Handle takes such a line. An error ends the session, and is returned by Record.
@@ -77,7 +78,9 @@ func recordOnce(ctx context.Context, o Options, d Desk) (_ *transcript.Recording
 	r := &recorder{Session: s, Desk: d, at: s.client, typedAt: time.Now(), prompts: map[*terminal][]string{}}
 	r.display = display{out: d.Out, shown: map[*terminal]string{}, told: map[*terminal]string{}}
 	if err != nil {
-		r.showOthers()
+		if !Exited(err) { // the error has the last lines of a process that has ended
+			r.showOthers()
+		}
 		return nil, err
 	}
 	if s.copied != "" {
@@ -105,11 +108,11 @@ type recorder struct {
 }
 
 func (r *recorder) run(ctx context.Context) error {
-	for !r.Ended() || r.Console.HasProcesses() {
+	for lines := r.Lines(); !r.Ended() || r.Console.HasProcesses(); {
 		if err := r.look(); err != nil {
 			return err
 		}
-		ready, next := r.ready(), r.Lines
+		ready, next := r.ready(), lines
 		if ready {
 			r.tellGuide()
 		}
@@ -126,8 +129,12 @@ func (r *recorder) run(ctx context.Context) error {
 		}
 		select {
 		case line, more := <-next:
-			if !more {
+			if !more && r.mayEnd() {
 				return nil
+			}
+			if !more {
+				lines = r.Lines()
+				continue
 			}
 			if err := r.handle(line); err != nil {
 				return err
@@ -204,6 +211,14 @@ func (r *recorder) tellGuide() {
 	r.interrupt(r.at, func(out io.Writer) { r.Guide.Answered(out, r.snapshot(), r.openedFiles) })
 }
 
+func (r *recorder) mayEnd() bool {
+	agreed := true
+	if r.Person && r.Guide != nil && r.recording.Typed != nil {
+		r.interrupt(r.at, func(out io.Writer) { agreed = r.Guide.MayEnd(out, r.snapshot()) })
+	}
+	return agreed
+}
+
 func (r *recorder) handle(line string) (err error) {
 	if r.Guide == nil || !r.Guide.Handles(line) {
 		return r.enter(line, r.Person)
@@ -223,14 +238,15 @@ func (r *recorder) enter(line string, echoed bool) error {
 		fmt.Fprintln(r.Out, err)
 		return nil
 	}
-	if text, _ := t.since(); unfinished(text) != "" {
+	text, idle := t.since()
+	if unfinished(text) != "" {
 		r.prompts[t] = append(r.prompts[t], unfinished(text))
 	}
 	r.show()
 	r.recording = *r.upToNow(true)
 	rec := &r.recording
 	rec.Typed = append(rec.Typed, transcript.Typed{Before: rec.After, Line: line})
-	rec.Timings = append(rec.Timings, transcript.Timing{Before: time.Since(r.typedAt)})
+	rec.Timings = append(rec.Timings, transcript.Timing{Before: time.Since(r.typedAt), Idle: min(idle, time.Since(r.typedAt))})
 	rec.Listening = append(rec.Listening, r.supervisor.Listening())
 	r.at, r.typedAt, r.worked, r.answered = t, time.Now(), false, 0
 	clear(r.shown)

@@ -58,7 +58,7 @@ func estimate(smalls, larges []Run) (Throughput, error) {
 		costs = append(costs, (large.Took-small.Took).Seconds()/float64(large.Committed-small.Committed))
 		smallTime, smallCommits = smallTime+small.Took.Seconds(), smallCommits+float64(small.Committed)
 	}
-	cost, half := MeanInterval(costs)
+	cost, half := MeanInterval(withoutOutlier(costs))
 	if n == 0 || cost-half <= 0 {
 		return Throughput{}, errors.New("the times vary more from run to run than between the two sizes")
 	}
@@ -68,6 +68,23 @@ func estimate(smalls, larges []Run) (Throughput, error) {
 		t.Low, t.High = 1/(cost+half), 1/(cost-half)
 	}
 	return t, nil
+}
+
+// withoutOutlier drops the one value of four or more that is far from all others, as when a run has waited for an election.
+func withoutOutlier(values []float64) []float64 {
+	const least, far = 4, 10 // times the range of the others
+	n := len(values)
+	if n < least {
+		return values
+	}
+	v := slices.Sorted(slices.Values(values))
+	switch {
+	case v[n-1]-v[n-2] > far*(v[n-2]-v[0]):
+		return v[:n-1]
+	case v[1]-v[0] > far*(v[n-1]-v[1]):
+		return v[1:]
+	}
+	return values
 }
 
 // MeanInterval returns the mean of some values and half the width of its 95 % confidence interval, by Student's t

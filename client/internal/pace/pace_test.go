@@ -106,6 +106,53 @@ func TestNothingIsMeasured(t *testing.T) {
 	}
 }
 
+func TestOneSlowRunEndsNothing(t *testing.T) {
+	for slow := range 6 {
+		n := 0
+		bank := func(size int) (float64, int) {
+			n++
+			if n == slow+1 {
+				return 3 + float64(size)/40, size // an election
+			}
+			return float64(size) / 40, size
+		}
+		p := Plan{Capacity: 80}
+		runs, got, err := measure(p, bank, 0.01, 1)
+		rate := got.PerSecond
+		if err != nil {
+			rate = p.Roughly(runs).PerSecond
+		}
+		if math.Abs(rate/40-1) > 0.1 {
+			t.Errorf("run %d is slow: %.1f a second (%v); runs: %+v", slow+1, rate, err, runs)
+		}
+	}
+}
+
+func TestRoughEstimates(t *testing.T) {
+	run := func(size int, seconds float64, verdict check.Verdict) Run {
+		return Run{Step: Trial, Size: size, Committed: size, Took: duration(seconds), Verdict: verdict}
+	}
+	const pass, fail = check.Pass, check.Fail
+	for name, c := range map[string]struct {
+		runs []Run
+		want Rough
+	}{
+		"one run":          {[]Run{run(20, 2, pass)}, Rough{PerSecond: 10, Low: 10, AtLeast: true, Runs: 1}},
+		"too little money": {[]Run{run(10, 4, pass), run(80, 4.01, pass)}, Rough{PerSecond: 20, Low: 20, AtLeast: true, Runs: 2}},
+		"two sizes":        {[]Run{run(100, 3, pass), run(400, 6, pass)}, Rough{PerSecond: 100, Low: 67, Runs: 2}},
+		"with mistakes":    {[]Run{run(20, 2.21, pass), run(100, 2.98, fail), run(400, 6, fail), run(1000, 12, fail), {Size: 50}}, Rough{PerSecond: 100, Low: 99, High: 101, Runs: 4, Mistakes: 3}},
+	} {
+		got := *Plan{}.Roughly(c.runs)
+		got.PerSecond, got.Low, got.High = math.Round(got.PerSecond), math.Round(got.Low), math.Round(got.High)
+		if got != c.want {
+			t.Errorf("%s: got %+v, want %+v", name, got, c.want)
+		}
+	}
+	if got := (Plan{}).Roughly([]Run{{Size: 20, Verdict: fail}}); got != nil {
+		t.Errorf("without a time: %+v", got)
+	}
+}
+
 func TestSlowQuestionsLimitTheSize(t *testing.T) {
 	runs := []Run{
 		{Step: First, Size: 20, Committed: 20, Verdict: check.Pass, Took: time.Second, Asking: 2 * time.Second},

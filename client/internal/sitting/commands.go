@@ -104,12 +104,21 @@ func (s *Sitting) ask(ctx context.Context, build, servers bool, usual *transcrip
 	return err
 }
 
+// answer asks one question. A line such as `@ setup: mkdir data` sets that field, and the question comes again.
 func (s *Sitting) answer(ctx context.Context, question, usual string) (string, error) {
 	prompt := fmt.Sprintf("%s [%s]: ", question, escape.Text(usual))
 	if s.Keyboard.Person { // a command needs the width of the screen
 		prompt = fmt.Sprintf("%s:\n[%s] ", question, escape.Text(usual))
 	}
 	line, err := s.Keyboard.Ask(ctx, s.Out, prompt)
+	for err == nil && isForPaxbank(line) {
+		if m := fieldChange.FindStringSubmatch(strings.TrimSpace(line[1:])); m == nil {
+			s.say(s.Out, "Here you can set a field, such as `@ setup: mkdir -p data` or `@ port: 5001`.")
+		} else if err := s.Draft.set(typedField(m[1], m[2])); err != nil {
+			s.say(s.Out, "%s", escape.Text(err.Error()))
+		}
+		line, err = s.Keyboard.Ask(ctx, s.Out, prompt)
+	}
 	first, rest, _ := strings.Cut(line, " ")
 	offered := commandLines(s.Readme)
 	switch number, _ := strconv.Atoi(first); {
@@ -129,7 +138,7 @@ func (s *Sitting) setCommand(key, command string) error {
 	case key == "servers" && servers != nil && servers.Start == command:
 		return nil
 	case key == "servers" && strings.Contains(command, "{port") && s.Draft.given().Ports == nil:
-		return errors.New("for {port}, write {number+5000} if the first node has port 5001")
+		return errors.New("for {port}, first type the port of the first node, as in `@ port: 5001`")
 	}
 	return s.Draft.set(transcript.TextField(key, command))
 }

@@ -30,6 +30,24 @@ func (g *guide) Answered(out io.Writer, r *transcript.Recording, files func() []
 	}
 }
 
+// MayEnd tells the person once if the session does not show how the program goes on to the next set.
+func (g *guide) MayEnd(out io.Writer, r *transcript.Recording) bool {
+	p, sets := transcript.Proposals(r, g.Run, g.Draft.Base)[0], 0
+	for _, right := range p.Right {
+		sets += min(right, 1)
+	}
+	needed := min(2, len(g.Run.Sets))
+	if p.Console.SkipNext { // no set is begun by a command
+		needed = 1
+	}
+	if sets >= needed || !g.once("ending") {
+		return true
+	}
+	g.say(out, "[paxbank] Balances were read after %d of the %d sets that a description needs. "+
+		"Print some once the next set has ended, or press Ctrl-D again.", sets, needed)
+	return false
+}
+
 // once reports whether something is to be said, which is only the first time.
 func (g *guide) once(what string) bool {
 	if g.hinted == nil {
@@ -77,6 +95,9 @@ func rowsOf(balances []transcript.Compared) (rows []*row) {
 		if b.Node != "" {
 			byKey[k].nodes = append(byKey[k].nodes, b.Node)
 		}
+	}
+	for _, r := range rows {
+		slices.SortFunc(r.nodes, func(a, b string) int { return cmp.Or(len(a)-len(b), cmp.Compare(a, b)) })
 	}
 	slices.SortStableFunc(rows, func(a, b *row) int { return cmp.Or(a.rank()-b.rank(), cmp.Compare(a.Item, b.Item)) })
 	return rows

@@ -33,7 +33,9 @@ type guide struct {
 	hinted map[string]bool   // what was said once
 }
 
-func (g *guide) Handles(line string) bool { return line == "@" || strings.HasPrefix(line, "@ ") }
+func (g *guide) Handles(line string) bool { return isForPaxbank(line) }
+
+func isForPaxbank(line string) bool { return line == "@" || strings.HasPrefix(line, "@ ") }
 
 var (
 	balanceExample = regexp.MustCompile(`(?i)^(read )?(?:item )?(\w+) (?:is|has|=) (-?\d+)(?: (?:on|at) (?:node |server )?(\S+))?$`)
@@ -114,17 +116,21 @@ func (g *guide) field(out io.Writer, teacher *transcript.Teacher, key, value str
 		}
 		return g.learn(out, f)
 	}
-	f := transcript.TextField(key, value)
-	if structured := strings.HasPrefix(value, "[") || strings.HasPrefix(value, "{") && strings.Contains(value, ": "); structured {
-		f.Text = key + ": " + value
-	}
-	if err := g.Draft.set(f); err != nil {
+	if err := g.Draft.set(typedField(key, value)); err != nil {
 		return err
 	}
 	if key == "build" {
 		g.built, g.UsualBuild = nil, value
 	}
 	return errRestart
+}
+
+// typedField takes a value as YAML if it is a list or a mapping, and otherwise as it is, so that commands need no quotes.
+func typedField(key, value string) transcript.Field {
+	if strings.HasPrefix(value, "[") || strings.HasPrefix(value, "{") && strings.Contains(value, ": ") {
+		return transcript.Field{Text: key + ": " + value}
+	}
+	return transcript.TextField(key, value)
 }
 
 func (g *guide) learnPattern(out io.Writer, key, pattern string, err error) error {

@@ -76,7 +76,7 @@ func (s *Sitting) Hold(ctx context.Context) (*transcript.Proposal, error) {
 		case !s.Keyboard.Person:
 			return nil, err
 		}
-		s.say(s.Out, "\n%s\n\nCorrect a command, or take them as they are to start again.", escape.Text(err.Error()))
+		s.say(s.Out, "\n%s\n\nCorrect a command, or take them as they are to start again. `@ setup: COMMAND` adds one that runs before every start.", escape.Text(err.Error()))
 		if err := s.correctCommands(ctx); err != nil {
 			return nil, err
 		}
@@ -111,7 +111,7 @@ func (s *Sitting) record(ctx context.Context) error {
 		s.say(s.Out, "\nThe program gets %s. Run two sets. After each, print a few balances and the whole database. Then press Ctrl-D. "+
 			"`@ help` shows what you can tell paxbank.\n", escape.Text(o.Name))
 	}
-	desk := operator.Desk{Lines: s.Keyboard.Lines(), Person: s.Keyboard.Person, Out: s.Out, Earlier: s.Draft.typed(), Guide: &guide{Sitting: s}}
+	desk := operator.Desk{Keyboard: s.Keyboard, Out: s.Out, Earlier: s.Draft.typed(), Guide: &guide{Sitting: s}}
 	r, err := operator.Record(ctx, o, desk)
 	fmt.Fprintln(s.Out)
 	if err == nil {

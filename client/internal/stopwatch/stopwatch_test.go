@@ -2,6 +2,7 @@ package stopwatch
 
 import (
 	"cmp"
+	"context"
 	"fmt"
 	"math"
 	"os"
@@ -100,6 +101,31 @@ func TestDescriptionsThatAllowNoMeasurement(t *testing.T) {
 		if err != nil || r.Throughput != nil || r.Failed() || !strings.Contains(r.Summary(), want) {
 			t.Errorf("got %+v (%v), want %q", r, err, want)
 		}
+	}
+}
+
+func TestInterruptedMeasurementHasAnEstimate(t *testing.T) {
+	for flags, want := range map[string]string{"": "an interrupt has ended", "-lose": "WITH MISTAKES"} {
+		t.Run(flags, func(t *testing.T) {
+			t.Parallel()
+			ctx, interrupt := context.WithCancel(t.Context())
+			defer interrupt()
+			o := paced(t, "-rate 100 "+flags, byItem+"deadline: 3s\n")
+			o.BestEffort, o.Ran = true, func(int, pace.Run) { interrupt() }
+			r, err := Measure(ctx, o)
+			if err != nil || r.Throughput != nil || r.Estimate == nil || r.Estimate.PerSecond > 110 || !strings.Contains(r.Summary(), want) {
+				t.Errorf("got %+v (%v), want %q", r, err, want)
+			}
+		})
+	}
+}
+
+func TestBudgetEndsAMeasurement(t *testing.T) {
+	t.Parallel()
+	o := paced(t, "-before 1h", "")
+	o.Budget = 200 * time.Millisecond
+	if r, err := Measure(t.Context(), o); err != nil || !strings.Contains(r.Summary(), "the time budget of 200ms has ended") {
+		t.Errorf("got %+v, %v", r, err)
 	}
 }
 

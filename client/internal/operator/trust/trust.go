@@ -311,7 +311,7 @@ func (m *Machine) judge(outdated bool) Action {
 		return RunAgain
 	}
 	m.tries = 0
-	if m.Standing() == Unfit && (s.Failed || !s.ShowsItRan && s.Unchanged) {
+	if m.Standing() == Unfit && (s.Failed || !s.Read || !s.ShowsItRan && s.Unchanged) {
 		return Withhold
 	}
 	return Accept

@@ -1,0 +1,173 @@
+package console_test
+
+import (
+	"errors"
+	"fmt"
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"paxbank/client/console"
+	"paxbank/client/transcript"
+	"paxbank/internal/testenv"
+)
+
+// fileBank is a right bank for the first cluster that runs the first row of its file, and keeps balances in files.
+// Its functions can be replaced: prompt, work (before the transfer) and show NODE ITEM.
+const fileBank = `get() { cat item$1 2>/dev/null || echo 10; }
+prompt() { printf '> '; }
+work() { :; }
+show() { echo "n$1: $(get $2)"; }
+%s
+row=1
+while prompt; read word item; do case $word in
+go) row=$((row+1)); set -- $(sed -n ${row}p "$FILE" | cut -d'"' -f2 | tr -c 0-9 ' '); live=$(sed -n ${row}p "$FILE" | cut -d'"' -f4)
+	work $*; echo $(($(get $1)-$3)) >item$1; echo $(($(get $2)+$3)) >item$2;;
+*) for n in 1 2 3; do show $n $item; done;;
+esac; done`
+
+// newFileBank returns a project with one cluster, and the fields of its description but for the prompt.
+func newFileBank(t *testing.T, sets, functions string) (*project, string) {
+	p := newProject(t, oneSet)
+	p.write("t.csv", header+sets)
+	p.write("t.course.yaml", "bank: {clusters: 1, items: 100}")
+	p.read()
+	p.write("bank.sh", fmt.Sprintf(fileBank, functions))
+	return p, "start: bash bank.sh\nenv: {FILE: '{testset}'}\nrestart: each_set\nnext: go\nask: ['show {item}']\nsettle: 100ms\n"
+}
+
+const (
+	allLive   = `1,"(21, 22, 3)","[n1, n2, n3]"` + "\n"
+	thirdDown = `1,"(21, 22, 3)","[n1, n2]"` + "\n"
+	prompted  = "prompt: '> '\n"
+)
+
+// The set takes longer than pending transfers are awaited, and only the kernel says that the program is still at it.
+func TestProgramWithoutAPromptIsAwaited(t *testing.T) {
+	t.Parallel()
+	p, description := newFileBank(t, allLive, "prompt() { :; }\nwork() { sleep 1; echo ended; }")
+	s, err := console.Start(t.Context(), p.options(description))
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer s.Close()
+	if parts, err := s.Run(t.Context(), true, true); err != nil || !strings.Contains(fmt.Sprint(parts), "ended") {
+		t.Errorf("got %v, %v", parts, err)
+	}
+}
+
+func TestTerminalBehavesLikeOne(t *testing.T) {
+	for name, functions := range map[string]string{
+		"a query for the cursor": `prompt() { stty -echo -icanon; printf '> \033[6n'; read -d R position; stty echo icanon; }`,
+		"a spinner":              `show() { printf "n$1: 0\b/\b\033[K%s\n" $(get $2); }`,
+		"a line drawn again":     `show() { printf "n$1: 99\n\033[A\033[2Kn$1: %s\n" $(get $2); }`,
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			p, description := newFileBank(t, allLive, functions)
+			p.expect(description+prompted, "pass")
+			if log := testenv.ReadFile(t, p.results, "nodes", "console.log"); strings.ContainsAny(log, "\x1b\b") || strings.Contains(log, "99") {
+				t.Errorf("the log is not what the screen showed: %q", log)
+			}
+		})
+	}
+}
+
+func TestLongLineArrivesWhole(t *testing.T) {
+	t.Parallel()
+	line := strings.Repeat("0123456789", 1500)
+	o := newProject(t, oneSet).options("start: printf '> '; read line; echo length ${#line}; printf '> '; read line\n" + prompted + "load: x" + line)
+	s, err := console.Start(t.Context(), o)
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer s.Close()
+	if !strings.Contains(string(s.Text()), "length 15001") {
+		t.Error(s.LastLines())
+	}
+}
+
+// The store listens at once in the calibration, and late in the run. The client ends if it is not there.
+func TestPortsOfAStartThatWorkedAreAwaited(t *testing.T) {
+	t.Parallel()
+	mark := filepath.Join(t.TempDir(), "started")
+	p, description := newFileBank(t, allLive, "[ -e listens ] || exit 1")
+	p.write("store.sh", fmt.Sprintf("mkdir %s 2>/dev/null || sleep 1; touch listens; exec $1 server 9 0", mark))
+	p.expect(description+prompted+"confirmed: no\nprocesses: {store: sh store.sh TOY}", "pass")
+	if starts := strings.Count(testenv.ReadFile(t, p.results, "nodes", "store.log"), "node>"); starts != 1 {
+		t.Errorf("the store was started %d times for the set", starts)
+	}
+}
+
+func TestSlowSetCostsNoOther(t *testing.T) {
+	const sets = allLive + `2,"(23, 24, 7)","[n1, n2, n3]"` + "\n" + `3,"(25, 26, 1)","[n1, n2, n3]"` + "\n"
+	for keep, want := range map[bool]string{true: "pass pass pass", false: "pass unknown pass"} {
+		t.Run(want, func(t *testing.T) {
+			testenv.Long(t)
+			t.Parallel()
+			p, description := newFileBank(t, sets, `work() { [ $1 != 23 ] || sleep 6; }`)
+			p.plan.KeepState = keep
+			p.expect(description+prompted+"deadline: 4s", want)
+			if summary := testenv.ReadFile(t, p.results, "summary.txt"); !strings.Contains(summary, "`deadline`") {
+				t.Errorf("the field is not named:\n%s", summary)
+			}
+		})
+	}
+}
+
+func TestNumberOfAFailedNodeIsTested(t *testing.T) {
+	for name, c := range map[string]struct{ down, more, want, text string }{
+		"a status code":               {down: "14 UNAVAILABLE: gone", want: "pass"},
+		"a wrong balance":             {down: "14", want: "fail"},
+		"a number that varies":        {down: "$(($2+30)) UNAVAILABLE: gone", want: "unknown", text: "whether 51 is a balance in line"},
+		"a person has refuted it":     {down: "$(($2+30)) UNAVAILABLE: gone", more: "forms: {'_ : # unavailable gone': no}", want: "pass"},
+		"a person has confirmed it":   {down: "14 UNAVAILABLE: gone", more: "forms: {'_ : # unavailable gone': yes}", want: "fail"},
+		"the node goes on committing": {down: "$(get $2) (down)", want: "fail"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			p, description := newFileBank(t, thirdDown, `show() { case $live in *n$1*) echo "n$1: $(get $2)";; *) echo "n$1: `+c.down+`";; esac; }`)
+			p.expect(description+prompted+c.more, c.want, c.text)
+		})
+	}
+}
+
+func TestCalibrationDerivesAForm(t *testing.T) {
+	const show = `show() { printf '{\n  "round": 3,\n  "cash": %s,\n  "copy": "R%s"\n}\n' $(get $2) $1; }`
+	for want, work := range map[string]string{"pass": "", "fail": `work() { [ $1 != 21 ] || echo 15 >item22; }`} {
+		t.Run(want, func(t *testing.T) {
+			t.Parallel()
+			p, description := newFileBank(t, allLive, show+"\n"+work)
+			p.expect(description+prompted+"confirmed: no", want)
+		})
+	}
+}
+
+func TestSavedStateIsNamed(t *testing.T) {
+	t.Parallel()
+	p, description := newFileBank(t, allLive, "")
+	p.write("item1", "4")
+	trial, err := console.Calibrate(t.Context(), p.options(description+prompted), p.calibration())
+	if err != nil || trial.Fault == nil || trial.Fault.Works != "setup: rm -f -- item1" || !strings.Contains(trial.Fault.Reason, "saved state") {
+		t.Fatalf("%+v, %v", trial, err)
+	}
+	if _, err := os.Stat(filepath.Join(p.policy.Work, "item1")); err != nil {
+		t.Errorf("the project has lost its file: %v", err)
+	}
+}
+
+// BenchmarkLoudConsole reads a set during which the program prints 50 MB of log lines.
+func BenchmarkLoudConsole(b *testing.B) {
+	const line = "12:00:01 [n1] accepted entry 4711 of ballot (3, 1) from the leader"
+	description, _ := transcript.ParseConsole("c", []byte("start: while printf '> '; read line; do yes '"+line+"' | head -c 50000000; done\n"+prompted))
+	for b.Loop() {
+		s, err := console.Start(b.Context(), console.Options{Console: description, Name: "t.csv", Dir: b.TempDir(), Logs: b.TempDir()})
+		if err == nil {
+			_, err = s.Run(b.Context(), true, true)
+		}
+		if err := errors.Join(err, s.Close()); err != nil {
+			b.Fatal(err)
+		}
+	}
+}
