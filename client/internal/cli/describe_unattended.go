@@ -29,8 +29,8 @@ type workshop struct {
 	policy  *sandbox.Policy
 }
 
-func openWorkshop(o grade.Options, name string, attended bool) (w *workshop, err error) {
-	w = &workshop{options: o, name: name}
+func openWorkshop(o grade.Options, name string, attended bool) (*workshop, error) {
+	w := &workshop{options: o, name: name}
 	w.attended.Store(attended)
 	w.options.Note = func(format string, args ...any) {
 		if w.attended.Load() {
@@ -43,10 +43,11 @@ func openWorkshop(o grade.Options, name string, attended bool) (w *workshop, err
 		}
 	}
 	defer w.options.Progress("")
-	w.opened, err = grade.OpenSubmission(w.options, name)
+	opened, err := grade.OpenSubmission(w.options, name)
 	if err != nil {
 		return nil, err
 	}
+	w.opened = opened
 	return w, nil
 }
 
