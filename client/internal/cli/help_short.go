@@ -38,7 +38,7 @@ var usualFlags = map[string][]usualFlag{
 	"expect":  {setsFlag, {"--why", "Give the reason for each result."}, courseFlag},
 	"diff":    {{"--a CMD", "Node of the first bank (default: the reference server)."}, {"--b CMD", "Node of the second bank (default: paxbank.yaml)."}, setsFlag},
 	"adapter": {{"--id ID", "Which node of the bank this is."}, {"--listen ADDRESS", "Address to serve on."}, {"--data DIR", "Directory for the node's files."}},
-	"grade": {{"--suite FILE", "The test sets and their points."}, {"--fetch", "Download the dependencies that submissions declare."},
+	"grade": {{"--suite FILE", "The test sets and their points."}, {"--fetch", "Let builds download their dependencies."},
 		{"--roster FILE", "Fill the scores into a table from your course site."}, {"--jobs N", "Grade N submissions at a time."}, {"--check", "Only check the suite and this machine."}},
 	"regrade":    {{"--expected FILE", "Judge by this expected file."}, {"--write", "Store the new verdict."}},
 	"transcript": {setsFlag, courseFlag, {"--console FILE", "Read the output by this description."}},
