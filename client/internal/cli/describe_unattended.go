@@ -14,6 +14,7 @@ import (
 	"paxbank/client/grade"
 	"paxbank/client/internal/sitting"
 	"paxbank/client/sandbox"
+	"paxbank/client/transcript"
 )
 
 // workshop is a submission that is open, with its latest build.
@@ -85,7 +86,7 @@ func (w *workshop) build(ctx context.Context, command, description string) (*san
 func (w *workshop) buildAhead(ctx context.Context) {
 	o := w.opened
 	if command := cmp.Or(o.Build, sitting.LikelyBuild(o.Files)); command != "" {
-		_, _ = w.build(ctx, command, o.ConsoleText+o.Readme)
+		_, _ = w.build(ctx, command, transcript.WithFields(o.ConsoleText, transcript.TextField("build", "")))
 	}
 }
 

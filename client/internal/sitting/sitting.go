@@ -90,7 +90,9 @@ func (s *Sitting) Build(ctx context.Context) (err error) {
 		return nil
 	}
 	s.built = nil
-	if s.Session.Sandbox, err = s.Project.Build(ctx, command, s.Draft.Base); err == nil {
+	starts := transcript.WithFields(s.Draft.Base, transcript.TextField("build", ""))
+	s.Session.Sandbox, err = s.Project.Build(ctx, command, starts)
+	if err == nil {
 		s.built = &command
 	}
 	return err

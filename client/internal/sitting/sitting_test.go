@@ -99,7 +99,10 @@ func (f *fixture) hold(draft *Draft, script ...[2]string) (*Sitting, string, err
 		Session: operator.Options{Topology: top, Name: "t.csv", Dir: f.TempDir()},
 		Run:     &transcript.Run{Sets: []*testset.Set{set}, On: []*topology.Topology{top}, Order: record.OrderFree, Semantics: record.SemanticsCourse},
 	}
-	s.Project = Project{Readme: "Run it:\n\n    sh bank.sh\n", Build: func(_ context.Context, command, _ string) (*sandbox.Policy, error) {
+	s.Project = Project{Readme: "Run it:\n\n    sh bank.sh\n", Build: func(_ context.Context, command, starts string) (*sandbox.Policy, error) {
+		if strings.Contains(starts, "build:") { // its tool would be provided for a second time
+			f.Errorf("the build is among the commands that start it:\n%s", starts)
+		}
 		f.builds = append(f.builds, command)
 		if command == "wrong" {
 			return nil, errors.New("no such target")
