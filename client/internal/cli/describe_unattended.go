@@ -165,11 +165,12 @@ func confirmDescriptions(ctx context.Context, d *cli, class *grade.Options) {
 			continue
 		}
 		d.note("%s: replaying its new description", escape.Text(name))
-		w, err := openWorkshop(o, draft.Source, true)
+		w, err := openWorkshop(o, draft.Source, false)
 		if err != nil {
 			d.note("%s: its description cannot be replayed, so each run calibrates it: %v", escape.Text(name), err)
 			continue
 		}
+		w.attended.Store(true)
 		result := w.confirm(ctx, d, o.Progress)
 		w.close()
 		o.Progress("")
