@@ -27,6 +27,8 @@ func Proposals(r *Recording, run *Run, base string) []*Proposal {
 	all := l.proposals(r, given)
 	if trips := l.roundTrips(steps); len(trips) < len(l.commands) {
 		l.commands = trips
+		clear(l.shown)
+		clear(l.own)
 		all = merged(all, l.proposals(r, given))
 	}
 	if all == nil {
@@ -75,6 +77,15 @@ func (l *learner) proposals(r *Recording, given *Proposal) []*Proposal {
 		slices.SortStableFunc(all, (*Proposal).compare)
 		rounds = append(rounds, all)
 	}
+	// A command can seem to show balances only because the nodes log numbers meanwhile.
+	refuted := func(list []*Proposal) int {
+		if len(list) == 0 {
+			return 1
+		}
+		right, wrong, _ := list[0].agreed()
+		return points(right <= wrong, 1)
+	}
+	slices.SortStableFunc(rounds, func(a, b []*Proposal) int { return refuted(a) - refuted(b) })
 	var all []*Proposal
 	for i := 0; slices.ContainsFunc(rounds, func(list []*Proposal) bool { return i < len(list) }); i += 2 {
 		for _, list := range rounds { // each way to ask gets its turn early
@@ -89,12 +100,14 @@ type learner struct {
 	base     *Console
 	names    *reading
 	commands []step
-	startup  []string // entries of `answers` for what other processes asked at their start
+	shown    map[answerKey]int  // cache of nodesShown
+	own      map[answerKey]bool // cache of answersItself
+	startup  []string           // entries of `answers` for what other processes asked at their start
 }
 
 func newLearner(run *Run, base string) *learner {
 	c := (&Proposal{base: base}).with().Console
-	return &learner{run: run, base: c, names: c.newReading(run.On[0])}
+	return &learner{run: run, base: c, names: c.newReading(run.On[0]), shown: map[answerKey]int{}, own: map[answerKey]bool{}}
 }
 
 // distinct returns the first use of each command, or the first at a prompt if that was typed ahead.
@@ -128,6 +141,10 @@ func (s *step) answer(servers bool) (parts []Part) {
 
 // nodesShown returns for how many nodes the answers to a command have balances in a usual form.
 func (l *learner) nodesShown(ask *step, servers bool) int {
+	key := answerKey{ask.lines.yaml(), ask.question, servers}
+	if n, known := l.shown[key]; known {
+		return n
+	}
 	c, nodes := *l.base, map[string]bool{}
 	c.OneReplica = true
 	for i := range l.commands {
@@ -137,11 +154,42 @@ func (l *learner) nodesShown(ask *step, servers bool) int {
 			}
 		}
 	}
+	l.shown[key] = len(nodes)
 	return len(nodes)
 }
 
+// answerKey names the answers to a command.
+type answerKey struct {
+	lines, question string
+	servers         bool
+}
+
 func (l *learner) readsServers(ask *step) bool {
-	return l.base.ReadFrom != "" || l.nodesShown(ask, false) < min(2, l.nodesShown(ask, true))
+	return l.base.ReadFrom != "" || l.nodesShown(ask, false) < min(2, l.nodesShown(ask, true)) && !l.answersItself(ask)
+}
+
+// answersItself reports whether a command's own terminal has the first set's balances for several nodes, in a form
+// that a pattern can read. The logs of the nodes then only mention balances.
+func (l *learner) answersItself(ask *step) bool {
+	key := answerKey{ask.lines.yaml(), ask.question, false}
+	if own, known := l.own[key]; known {
+		return own
+	}
+	t, parts := l.names.t, ask.answer(false)
+	want := serialBalances(l.run.Sets[0], t)
+	l.own[key] = slices.ContainsFunc(derivePatterns(l.base, t, parts, want), func(found patterns) bool {
+		d, nodes := found.reading(l.base), map[string]bool{}
+		if d == nil {
+			return false
+		}
+		for _, b := range d.Read(parts, t).Balances {
+			if b.Balance == want[b.Item] && b.Balance != t.Balance(b.Item) {
+				nodes[b.Node] = true
+			}
+		}
+		return len(nodes) > 1
+	})
+	return l.own[key]
 }
 
 // asks returns the commands that may print balances, the best first: one that shows several nodes, in
@@ -363,9 +411,19 @@ func (l *learner) partsByHeading(text string) (parts [][]Part) {
 	return parts
 }
 
+// maxScored is the number of bytes that are read to choose among patterns, while a person waits. The likeliest come first.
+const maxScored = 2 << 20
+
 // bestReading returns the proposal with the patterns that explain most of the session.
 func (l *learner) bestReading(p *Proposal, parts [][]Part) (best *Proposal) {
-	for _, reading := range p.readings(l.names.t, parts[0], serialBalances(l.run.Sets[0], l.names.t)) {
+	size := 0
+	for _, part := range slices.Concat(parts...) {
+		size += len(part.Text)
+	}
+	for i, reading := range p.readings(l.names.t, parts[0], serialBalances(l.run.Sets[0], l.names.t)) {
+		if reading.Console.balance != nil && i > 2 && i*size > maxScored {
+			continue
+		}
 		l.score(reading, parts)
 		if best == nil || reading.compare(best) < 0 {
 			best = reading

@@ -5,6 +5,7 @@ import (
 	"maps"
 	"regexp"
 	"slices"
+	"strconv"
 	"strings"
 
 	"paxbank/internal/topology"
@@ -107,7 +108,11 @@ func outsideTimes(pattern *regexp.Regexp, line string) [][]int {
 // spotsOf returns where some lines have a number.
 func spotsOf(lines []string, number int64) (spots []spot) {
 	number = max(number, -number)
+	text := strconv.FormatInt(number, 10)
 	for i, line := range lines {
+		if !strings.Contains(line, text) {
+			continue
+		}
 		for _, at := range outsideTimes(atom, line) {
 			if n, ok := whole(line[at[0]:at[1]]); ok && n == number {
 				spots = append(spots, spot{i, at[0], at[1]})
@@ -176,22 +181,41 @@ func (r *reading) withNodes(lines []string, spots map[string]spot, itemHeading s
 	return all
 }
 
-// headingsAbove returns the names of nodes in the nearest line of each shape. Lines that occur once come first: the
+// outline is what a line is to the search for headings.
+type outline struct {
+	shape string
+	// rank is 0 if it names no node, 2 if it does so by a label or a name, and otherwise 1.
+	rank int
+}
+
+func (r *reading) outlineOf(line string) outline {
+	o, known := r.outlines[line]
+	if known {
+		return o
+	}
+	o.shape = general(line)
+	if r.namesNode(line) {
+		o.rank = 1 + points(slices.ContainsFunc(tokens(line), func(t token) bool { return nodeLabels[t.key] || r.isName(t.text) }), 1)
+	}
+	r.outlines[line] = o
+	return o
+}
+
+// headingsAbove returns the names of nodes in the nearest line of each shape. Labelled ones come first: the
 // heading of a table is followed by many rows whose small numbers can be those of nodes.
 func (r *reading) headingsAbove(lines []string, line int) (spots []spot) {
-	count := map[string]int{general(lines[line]): 1}
-	var headings []int
-	for i := line - 1; i >= 0; i-- {
-		shape := general(lines[i])
-		count[shape]++
-		if count[shape] == 1 && r.namesNode(lines[i]) {
-			headings = append(headings, i)
+	seen := map[string]bool{r.outlineOf(lines[line]).shape: true}
+	var labelled, others []int
+	for i := line - 1; i >= 0 && len(labelled) < maxHeadings; i-- {
+		switch o := r.outlineOf(lines[i]); {
+		case seen[o.shape]:
+		case o.rank == 2:
+			labelled, seen[o.shape] = append(labelled, i), true
+		case o.rank == 1:
+			others, seen[o.shape] = append(others, i), true
 		}
 	}
-	labelled := func(i int) int {
-		return points(slices.ContainsFunc(tokens(lines[i]), func(t token) bool { return nodeLabels[t.key] || r.isName(t.text) }), 1)
-	}
-	slices.SortStableFunc(headings, func(a, b int) int { return labelled(b) - labelled(a) })
+	headings := append(labelled, others...)
 	for _, i := range headings[:min(len(headings), maxHeadings)] {
 		spots = append(spots, r.nodeSpots(lines, i)...)
 	}

@@ -19,10 +19,12 @@ func IsOmission(form string) bool {
 	return form == understood || strings.HasPrefix(form, understood+" beside ")
 }
 
-// tableLine is a line that has rows of a node's table, or follows one.
+// tableLine is a line below the heading of a node's table.
 type tableLine struct {
 	text  string
 	found []foundBalance
+	// apart: it follows no row, so it counts only if it looks like one or like a mark for missing ones.
+	apart bool
 }
 
 // ellipsis marks rows that were left out. Unlike that of "Loading...", it follows no word.
@@ -37,17 +39,21 @@ func (r *reading) noteTableLine(found []foundBalance) {
 			r.rowNodes = append(r.rowNodes, b.Node)
 		}
 	}
-	nodes := r.rowNodes
+	add := func(node string, line tableLine) {
+		node = cmp.Or(r.part.Process, node)
+		r.tableLines[node] = append(r.tableLines[node], line)
+	}
 	switch {
 	case len(found) > 0:
-	case r.node != "" && (ellipsis.MatchString(r.text) || r.namesItemWithSign(tokens(r.text), 0)):
-		nodes = []string{r.node}
-	case sameNode: // otherwise it is the heading of the next table
-		nodes = after
-	}
-	for _, node := range nodes {
-		node = cmp.Or(r.part.Process, node)
-		r.tableLines[node] = append(r.tableLines[node], tableLine{r.text, found})
+		for _, node := range r.rowNodes {
+			add(node, tableLine{text: r.text, found: found})
+		}
+	case sameNode && after != nil: // with another node it is the heading of the next table
+		for _, node := range after {
+			add(node, tableLine{text: r.text})
+		}
+	case r.node != "":
+		add(r.node, tableLine{text: r.text, apart: true})
 	}
 }
 
@@ -66,7 +72,8 @@ func (r *reading) leftovers(node string, rows int) (named map[int64]bool, form s
 	var left []string
 	for _, line := range r.tableLines[node] {
 		isRow := len(line.found) > 0
-		if !isRow && r.isDialogue(line.text) {
+		unrelated := line.apart && !ellipsis.MatchString(line.text) && !r.namesItemWithSign(tokens(line.text), 0)
+		if unrelated || !isRow && r.isDialogue(line.text) {
 			continue
 		}
 		read := map[string]int{}

@@ -118,3 +118,16 @@ func TestCommandThatWasFirstTypedAheadOfThePrompt(t *testing.T) {
 		t.Errorf("transfers are not typed:\n%s", p.YAML(""))
 	}
 }
+
+func TestLogsOfNodesDoNotHideAnUnusualAnswer(t *testing.T) {
+	r, run := taughtSession("", "R1 {21~7; 22~13}\nR2 {21~7; 22~13}\n")
+	var logs []Part
+	for _, id := range []string{"n1", "n2"} {
+		logs = append(logs, Part{Text: "account 21: 3\n", File: id + ".log", Process: id, Line: 1})
+	}
+	r.Others = [][]Part{nil, logs, logs}
+	p := Proposals(r, run, "servers: ./node\n")[0]
+	if c := p.Console; c.Next != "go" || c.ReadFrom != "" || p.Right[0] < 2 || p.Wrong[0] > 0 {
+		t.Errorf("right %v, wrong %v:\n%s", p.Right, p.Wrong, p.YAML(""))
+	}
+}

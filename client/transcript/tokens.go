@@ -125,10 +125,10 @@ func wordSet(words string) map[string]bool {
 }
 
 // notePorts finds out whether the ports in an output count from 0, as in 7000 for n1.
-func (r *reading) notePorts(parts []Part) {
-	if r.Ports != nil {
-		return
-	}
+// It is searched only when a port first names a node, since that is slow on long logs.
+func (r *reading) notePorts() {
+	parts := r.unsearched
+	r.unsearched = nil
 	seen := map[int]bool{}
 	for _, p := range parts {
 		for _, m := range address.FindAllStringSubmatch(p.Text, -1) {
@@ -155,6 +155,9 @@ func (r *reading) nodeOrPort(name string) (string, bool) {
 	number := port % 50
 	if len(nodes) < 10 {
 		number = port % 10
+	}
+	if r.Ports == nil {
+		r.notePorts()
 	}
 	if r.portsFromZero {
 		number++

@@ -101,7 +101,9 @@ type reading struct {
 	answered map[place]bool // the balance is from the answer about its item
 	listings
 	portsFromZero bool
-	fields        map[string][]int // see noteFields
+	unsearched    []Part             // see notePorts
+	outlines      map[string]outline // cache of outlineOf
+	fields        map[string][]int   // see noteFields
 
 	part  *Part
 	asked int64           // the item that the part answers, or 0
@@ -125,7 +127,7 @@ type foundBalance struct {
 
 func (c *Console) newReading(t *topology.Topology) *reading {
 	return &reading{
-		Console: c, t: t, items: t.ItemsByName(), nodes: map[string]string{}, balances: map[place]record.Printed{},
+		Console: c, t: t, items: t.ItemsByName(), nodes: map[string]string{}, outlines: map[string]outline{}, balances: map[place]record.Printed{},
 		listings: listings{listed: map[string]record.Printed{}, tableLines: map[string][]tableLine{}}, block: map[place]int64{}, part: &Part{},
 		unreadAt: map[place]record.Printed{}, answered: map[place]bool{}, shown: Shown{forms: map[place]lazyForm{}},
 	}
@@ -181,7 +183,7 @@ func (c *Console) ReadSet(parts []Part, set *testset.Set, t *topology.Topology) 
 func (c *Console) readSet(parts []Part, set *testset.Set, t *topology.Topology, start map[int64]int64) Shown {
 	r := c.newReading(t)
 	r.moved = MovesItems(set)
-	r.notePorts(parts)
+	r.unsearched = parts
 	r.noteFields(parts)
 	anyAsked := slices.ContainsFunc(parts, func(p Part) bool { return p.Asked })
 	var last, barren string

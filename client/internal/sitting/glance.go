@@ -18,7 +18,11 @@ const maxRows = 6
 // Answered shows what the most likely description reads of the last answer, and saves the draft.
 func (g *guide) Answered(out io.Writer, r *transcript.Recording, files func() []string) {
 	g.keep(r, true)
-	g.proposal = transcript.Proposals(r, g.Run, g.Draft.Base)[0]
+	p := g.likeliest(r)
+	if p == nil {
+		return
+	}
+	g.proposal = p
 	glance := g.proposal.Glance()
 	if glance.Balances != nil {
 		g.tell(out, &glance, files)
@@ -30,9 +34,25 @@ func (g *guide) Answered(out io.Writer, r *transcript.Recording, files func() []
 	}
 }
 
+// likeliest returns the best description of a recording, or nil after Ctrl-C, which must not wait for a long output to
+// be read.
+func (g *guide) likeliest(r *transcript.Recording) *transcript.Proposal {
+	found, run, base := make(chan *transcript.Proposal, 1), g.Run, g.Draft.Base
+	go func() { found <- transcript.Proposals(r, run, base)[0] }()
+	select {
+	case p := <-found:
+		return p
+	case <-g.interrupted:
+		return nil
+	}
+}
+
 // MayEnd tells the person once if the session does not show how the program goes on to the next set.
 func (g *guide) MayEnd(out io.Writer, r *transcript.Recording) bool {
-	p, sets := transcript.Proposals(r, g.Run, g.Draft.Base)[0], 0
+	p, sets := g.likeliest(r), 0
+	if p == nil {
+		return true
+	}
 	for _, right := range p.Right {
 		sets += min(right, 1)
 	}

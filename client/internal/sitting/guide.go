@@ -29,8 +29,9 @@ const help = `Lines that begin with @ and a blank are for paxbank:
 // guide shows what is read of a session, and takes the person's corrections.
 type guide struct {
 	*Sitting
-	offer  *transcript.Offer // or nil
-	hinted map[string]bool   // what was said once
+	interrupted <-chan struct{}
+	offer       *transcript.Offer // or nil
+	hinted      map[string]bool   // what was said once
 }
 
 func (g *guide) Handles(line string) bool { return isForPaxbank(line) }

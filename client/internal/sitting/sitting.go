@@ -113,7 +113,7 @@ func (s *Sitting) record(ctx context.Context) error {
 		s.say(s.Out, "\nThe program gets %s. Run two sets. After each, print a few balances and the whole database. Then press Ctrl-D. "+
 			"`@ help` shows what you can tell paxbank.\n", escape.Text(o.Name))
 	}
-	desk := operator.Desk{Keyboard: s.Keyboard, Out: s.Out, Earlier: s.Draft.typed(), Guide: &guide{Sitting: s}}
+	desk := operator.Desk{Keyboard: s.Keyboard, Out: s.Out, Earlier: s.Draft.typed(), Guide: &guide{Sitting: s, interrupted: ctx.Done()}}
 	r, err := operator.Record(ctx, o, desk)
 	fmt.Fprintln(s.Out)
 	if err == nil {
