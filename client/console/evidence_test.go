@@ -144,6 +144,16 @@ func TestCalibrationDerivesAForm(t *testing.T) {
 	}
 }
 
+// The refusal comes within an answer, and the retry's commit between that reading and the next.
+func TestLastLineAboutATransferCounts(t *testing.T) {
+	t.Parallel()
+	const functions = `show() { echo "n$1: $(get $2)"; [ $1$2 != 322 ] || [ -e said ] || { touch said late; echo '21 to 22: refused'; }; }
+prompt() { printf '> '; [ ! -e late ] || { rm late; sleep .3; printf '\n21 to 22: committed\n> '; }; }`
+	p, description := newFileBank(t, allLive, functions)
+	description = strings.Replace(description, "settle: 100ms", "settle: 1s", 1)
+	p.expect(description+prompted+`outcome: '(?P<from>\d+) to (?P<to>\d+): (?P<outcome>\w+)'`, "pass")
+}
+
 func TestSavedStateIsNamed(t *testing.T) {
 	t.Parallel()
 	p, description := newFileBank(t, allLive, "")

@@ -228,9 +228,10 @@ func transferCaptures(text string, transfer testset.Command, t *topology.Topolog
 	return all
 }
 
-// outcomePatterns returns a pattern for each place where a transfer is named beside words for a wanted outcome.
+// outcomePatterns returns a pattern for each place where a transfer is named beside words for a wanted outcome. The
+// last lines come first: an earlier one, such as "not the leader", may only precede the outcome.
 func (c *Calibration) outcomePatterns(parts []Part, transfer testset.Command, wanted func(outcome.Outcome) bool) (patterns []string) {
-	for _, text := range clientTexts(parts) {
+	for _, text := range slices.Backward(clientTexts(parts)) {
 		for _, captures := range transferCaptures(text, transfer, c.Topology) {
 			masked := variable.ReplaceAllFunc([]byte(text), func(word []byte) []byte { return bytes.Repeat([]byte("0"), len(word)) })
 			for _, at := range phrase.FindAllIndex(masked, maxAtoms) {

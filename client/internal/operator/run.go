@@ -49,9 +49,10 @@ func (r *Run) AskedOnce() []transcript.Part { return slices.Concat(r.unasked, r.
 
 // Ask asks for some items. The answers replace the earlier ones, unless the program can no longer be asked.
 func (r *Run) Ask(ctx context.Context, items []int64) error {
+	logged := len(r.Log)
 	answers, err := r.Query(ctx, r.Console.Ask, items)
-	if answers != nil {
-		r.Outdate(r.Answers)
+	if answers != nil { // the log keeps its order, since the last line about a transfer counts
+		r.Log = slices.Concat(r.Log[:logged], outdated(r.Answers), r.Log[logged:])
 		r.Answers = answers
 	}
 	return err
@@ -71,13 +72,16 @@ func (r *Run) Query(ctx context.Context, commands []transcript.Command, items []
 }
 
 // Outdate keeps answers in the log, for the outcomes between their lines.
-func (r *Run) Outdate(answers []transcript.Part) {
+func (r *Run) Outdate(answers []transcript.Part) { r.Log = append(r.Log, outdated(answers)...) }
+
+func outdated(answers []transcript.Part) (kept []transcript.Part) {
 	for _, p := range answers {
 		if p.File == "" && len(p.Text) < maxOldAnswer {
 			p.Asked = false
-			r.Log = append(r.Log, p)
+			kept = append(kept, p)
 		}
 	}
+	return kept
 }
 
 // Look asks for the balances, and says what the answers mean. waited is the time since the first look began.
