@@ -205,6 +205,11 @@ func (l *learner) asks() []*step {
 		rank[s] += points(!l.readsServers(s), 1) - points(l.namesTransfers(s), 6)
 		return s.lines.Has("{from}")
 	})
+	// While a set runs, the nodes log many numbers. They are no answers if another command prints its own.
+	onlyLogged := func(s *step) bool { return l.readsServers(s) && l.namesTransfers(s) }
+	if slices.ContainsFunc(all, func(s *step) bool { return !l.readsServers(s) && !l.namesTransfers(s) }) {
+		all = slices.DeleteFunc(all, onlyLogged)
+	}
 	slices.SortStableFunc(all, func(a, b *step) int { return rank[b] - rank[a] })
 	return all[:min(most, len(all))]
 }

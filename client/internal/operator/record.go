@@ -104,7 +104,10 @@ type recorder struct {
 	at       *terminal
 	typedAt  time.Time
 	worked   bool // the program was seen to work on it
-	answered int  // the length of its answer when the guide was told, plus 1
+	wasReady bool // at checked; it is not asked again for rest
+	checked  time.Time
+	rest     time.Duration
+	answered int // the length of its answer when the guide was told, plus 1
 }
 
 func (r *recorder) run(ctx context.Context) error {
@@ -174,12 +177,26 @@ func (r *recorder) time() {
 // ready reports whether the process that got the last line waits for another.
 func (r *recorder) ready() bool {
 	text, quiet := r.at.since()
+	if quiet < settled && time.Since(r.typedAt) < maxNoise {
+		return false
+	}
+	if r.Person && time.Since(r.checked) < r.rest {
+		return r.wasReady
+	}
+	began := time.Now()
+	r.wasReady = r.readyNow(text, quiet)
+	r.checked, r.rest = time.Now(), idleFactor*time.Since(began)
+	return r.wasReady
+}
+
+// idleFactor is how many times as long as a look at the processes the pause after it is. With hundreds of threads a
+// look is slow, and a person may think for minutes.
+const idleFactor = 20
+
+func (r *recorder) readyNow(text string, quiet time.Duration) bool {
 	prompted, waited := unfinished(text) != "", time.Since(r.typedAt)
 	for _, prompt := range r.prompts[r.at] {
 		prompted = prompted || strings.Contains(text, prompt)
-	}
-	if quiet < settled && waited < maxNoise {
-		return false
 	}
 	state := r.input(r.at)
 	r.worked = r.worked || state == working && quiet >= pause
@@ -249,6 +266,7 @@ func (r *recorder) enter(line string, echoed bool) error {
 	rec.Timings = append(rec.Timings, transcript.Timing{Before: time.Since(r.typedAt), Idle: min(idle, time.Since(r.typedAt))})
 	rec.Listening = append(rec.Listening, r.supervisor.Listening())
 	r.at, r.typedAt, r.worked, r.answered = t, time.Now(), false, 0
+	r.wasReady, r.rest = false, 0
 	clear(r.shown)
 	if !echoed {
 		fmt.Fprintln(r.Out, line)

@@ -15,7 +15,7 @@ type display struct {
 	shown       map[*terminal]string // since the last typed line
 	told        map[*terminal]string // the last lines of the processes that were shown as waiting or ended
 	atLineStart bool
-	looked      time.Time // at the other processes
+	nextLook    time.Time // at the other processes
 }
 
 func (d *display) print(text string) {
@@ -65,10 +65,11 @@ func (r *recorder) interrupt(t *terminal, print func(io.Writer)) {
 // showOthers shows the last lines of the other processes that have begun to wait for input or have ended. Those that
 // do so alike are shown once.
 func (r *recorder) showOthers() {
-	if time.Since(r.looked) < pause { // there may be dozens
+	began := time.Now()
+	if began.Before(r.nextLook) {
 		return
 	}
-	defer func() { r.looked = time.Now() }()
+	defer func() { r.nextLook = time.Now().Add(max(pause, idleFactor*time.Since(began))) }()
 	type look struct{ state, line string }
 	var looks []look
 	alike := map[look][]*terminal{}
