@@ -111,7 +111,13 @@ func TestInterruptedMeasurementHasAnEstimate(t *testing.T) {
 			ctx, interrupt := context.WithCancel(t.Context())
 			defer interrupt()
 			o := paced(t, "-rate 100 "+flags, byItem+"deadline: 3s\n")
-			o.BestEffort, o.Ran = true, func(int, pace.Run) { interrupt() }
+			o.BestEffort = true
+			o.Ran = func(_ int, r pace.Run) {
+				// The toy loses its 30th transfer, and the first set is shorter than that.
+				if flags == "" || r.Verdict != check.Pass {
+					interrupt()
+				}
+			}
 			r, err := Measure(ctx, o)
 			if err != nil || r.Throughput != nil || r.Estimate == nil || r.Estimate.PerSecond > 110 || !strings.Contains(r.Summary(), want) {
 				t.Errorf("got %+v (%v), want %q", r, err, want)
