@@ -22,7 +22,7 @@ func TestOutletLeadsToThisProcess(t *testing.T) {
 				conn, _ := outlet.Accept()
 				accepted <- conn
 			}()
-			_, text := s.run(t, func(s *Step) { s.Outlet = outlet }, program(t), "play", "download", outlet.Addr().String())
+			_, text := s.run(t, func(s *Step) { s.Outlet = outlet }, program(t), "play", "connect", outlet.Addr().String())
 			if text != "<nil>\n" {
 				t.Fatalf("connecting to the outlet: %s", text)
 			}

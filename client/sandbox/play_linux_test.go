@@ -53,6 +53,9 @@ func play(role string, args []string) {
 		_, udp := net.Dial("udp", args[0])
 		_, tcp := net.Dial("tcp", args[0])
 		fmt.Println(errors.Join(udp, tcp))
+	case "connect": // by TCP alone, which is all that an outlet and the weaker sandbox have
+		_, err := net.Dial("tcp", args[0])
+		fmt.Println(err)
 	case "hog": // memory, until it is stopped
 		var all [][]byte
 		for {
