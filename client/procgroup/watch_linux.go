@@ -145,6 +145,10 @@ func (l Limits) compare(pids []int) string {
 		kernel += field(status, "VmPTE:")<<10 + field(status, "FDSize:")*descriptorMemory
 		tasks += field(status, "Threads:")
 	}
+	// Tasks come first: so many may have started since the last look that they exceed the memory too.
+	if tasks > int64(l.Tasks) {
+		return l.tasksExceeded()
+	}
 	if pages+kernel > l.Memory { // shared pages were counted more than once
 		for _, pid := range pids {
 			own := read(pid, "smaps_rollup") // a process can keep this from being read
@@ -154,11 +158,8 @@ func (l Limits) compare(pids []int) string {
 	}
 	// Shared memory that is in use and not resident.
 	shared, mappings := deleted(pids, 0, map[file]bool{})
-	switch {
-	case pages+kernel+shared+mappings*mappingMemory > l.Memory:
+	if pages+kernel+shared+mappings*mappingMemory > l.Memory {
 		return l.memoryExceeded()
-	case tasks > int64(l.Tasks):
-		return l.tasksExceeded()
 	}
 	return ""
 }
