@@ -116,7 +116,10 @@ const (
 const WorkerCommand = worker.Command
 
 // Reference is a virtual machine with two cores and a local disk. Deadlines and thresholds of suites refer to it.
-var Reference = machine.Reference
+var Reference = *machine.Reference
+
+// Programs may assign to Reference, and Speed.Factor has to follow. Go has no alias for a variable.
+func init() { machine.Reference = &Reference }
 
 // ReadSuite reads a suite and the test sets, topologies and expected files that it names. The error lists everything
 // that is wrong, with positions.

@@ -45,3 +45,12 @@ func TestEstimate(t *testing.T) {
 		}
 	}
 }
+
+func TestFactorFollowsAnAssignedReference(t *testing.T) {
+	usual := Reference
+	defer func() { Reference = usual }()
+	Reference = Speed{CPU: usual.CPU / 2, Sync: usual.Sync / 2, Call: usual.Call / 2}
+	if got := usual.Factor(); got != 2 {
+		t.Errorf("beside a reference that is twice as fast, the factor is %v", got)
+	}
+}

@@ -12,7 +12,6 @@ import (
 
 	"paxbank/client/escape"
 	"paxbank/client/internal/grading/disk"
-	"paxbank/client/internal/grading/machine"
 	"paxbank/client/internal/grading/store"
 )
 
@@ -28,7 +27,7 @@ type Missing struct {
 // writes the gradebook of the whole class. Without dirs it takes the shards below o.Dir. The
 // shards may still be running, and Merge may be called again. Nothing is run.
 func Merge(ctx context.Context, o Options, dirs []string) (*Class, []Missing, error) {
-	o.Submissions, o.Speed = nil, machine.Reference
+	o.Submissions, o.Speed = nil, Reference
 	g := newGrader(o)
 	lockFile, err := g.open()
 	if err != nil {
