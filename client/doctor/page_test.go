@@ -12,7 +12,7 @@ import (
 	"paxbank/internal/testenv"
 )
 
-// The headings and the table of docs/protocol.md match the probes and calls.
+// Every probe refers to a place in the contract, and the table of docs/protocol.md matches the calls.
 func TestPageAndReportAgree(t *testing.T) {
 	data, err := os.ReadFile(filepath.Join("..", "..", "docs", "protocol.md"))
 	if err != nil {
@@ -20,9 +20,12 @@ func TestPageAndReportAgree(t *testing.T) {
 	}
 	page := string(data)
 	for _, p := range probes {
+		if protoWith(p.page) != "" {
+			continue
+		}
 		headings := regexp.MustCompile("(?m)^#+ (.+)$").FindAllStringSubmatch(testenv.ReadFile(t, "..", "..", "docs", pageWith(p.page)), -1)
 		if !slices.ContainsFunc(headings, func(m []string) bool { return m[1] == p.page }) {
-			t.Errorf("%s, %s: docs/protocol.md has no heading %q", p.call, p.what, p.page)
+			t.Errorf("%s, %s: the contract has neither a name nor a heading %q", p.call, p.what, p.page)
 		}
 	}
 	_, table, _ := strings.Cut(page, "\n| call | level | without it |\n|---|---|---|\n")

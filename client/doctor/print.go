@@ -4,12 +4,14 @@ import (
 	"encoding/json"
 	"fmt"
 	"io"
-	"io/fs"
 	"regexp"
 	"slices"
 	"strings"
 	"unicode"
 	"unicode/utf8"
+
+	"google.golang.org/protobuf/reflect/protoreflect"
+	"google.golang.org/protobuf/reflect/protoregistry"
 
 	"paxbank/docs"
 )
@@ -154,16 +156,28 @@ func (r *Report) JSON(w io.Writer) error {
 	return enc.Encode(r)
 }
 
-// Reference returns the section of the contract that specifies the behaviour.
-func (f *Finding) Reference() string { return "docs/" + pageWith(f.Page) + "#" + anchor(f.Page) }
+// Reference returns the place in the contract that specifies the behaviour.
+func (f *Finding) Reference() string {
+	if file := protoWith(f.Page); file != "" {
+		return f.Page + " in " + file
+	}
+	return "docs/" + pageWith(f.Page) + "#" + anchor(f.Page)
+}
+
+// protoWith returns the .proto file of the contract that declares a name, or "".
+func protoWith(name string) string {
+	d, err := protoregistry.GlobalFiles.FindDescriptorByName(protoreflect.FullName("paxbank.v1." + name))
+	if err != nil {
+		return ""
+	}
+	return "proto/" + d.ParentFile().Path()
+}
 
 // pageWith returns the page of the contract that has a heading, or else the first page.
 func pageWith(heading string) string {
-	names, _ := fs.Glob(docs.Pages, "protocol-*.md") // the pattern is valid
-	for _, name := range names {
-		if text, err := docs.Pages.ReadFile(name); err == nil && strings.Contains(string(text), "# "+heading+"\n") {
-			return name
-		}
+	const run = "protocol-run.md"
+	if text, err := docs.Pages.ReadFile(run); err == nil && strings.Contains(string(text), "# "+heading+"\n") {
+		return run
 	}
 	return "protocol.md"
 }

@@ -29,7 +29,8 @@ type Finding struct {
 	Result Result `json:"result"`
 	Want   string `json:"want"`
 	Got    string `json:"got,omitempty"` // unless OK: the actual behaviour, or why it was not tried
-	// Page is the heading in docs/protocol.md that specifies the behaviour.
+	// Page is what specifies the behaviour: a name in the .proto files, such as Bank.Submit, or a
+	// heading in docs/protocol.md or docs/protocol-run.md.
 	Page string `json:"page"`
 	// Whose says whose mistake it is, if the nodes are served by an adapter.
 	Whose string `json:"whose,omitempty"`

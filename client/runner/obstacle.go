@@ -48,7 +48,7 @@ func (s *setRun) cut() bool { return s.obstacle != "" && !s.transfers }
 
 // needed are the calls without which no set can pass, in the order in which to build them.
 // The runner always calls Database; the others only if the set has such a command.
-var needed = []struct{ service, call, page string }{
+var needed = []struct{ service, call, file string }{
 	{"Bank", "Submit", "bank"},
 	{"Bank", "Read", "bank"},
 	{"Inspect", "Database", "inspect"},
@@ -72,7 +72,7 @@ func (s *setRun) checkSupport(ctx context.Context) {
 			s.transfers = s.transfers || n.call == "Submit"
 			continue
 		}
-		name, next := n.service+"."+n.call, "so no set can pass. Build it next: docs/protocol-"+n.page+".md."
+		name, next := n.service+"."+n.call, "so no set can pass. Build it next: proto/paxbank/v1/"+n.file+".proto."
 		switch missing, refused := len(found.Unimplemented), len(found.Refused); {
 		case missing+refused == 0:
 			continue // the set has not called it yet
@@ -172,7 +172,7 @@ func (s *setRun) checkLeaders(ctx context.Context) {
 			return
 		}
 	}
-	s.obstruct("No leader in %s: Control.Status of %s never reported ready within %s, so no set can pass. Build the election next: docs/protocol-control.md#statusreply.",
+	s.obstruct("No leader in %s: Control.Status of %s never reported ready within %s, so no set can pass. Build the election next: StatusReply in proto/paxbank/v1/control.proto.",
 		strings.Join(names, ", "), s.subject("all", live), startTimeout)
 }
 

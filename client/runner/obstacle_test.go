@@ -32,7 +32,7 @@ func TestObstacles(t *testing.T) {
 		want    string // "" if nothing is in the way
 		calls   int
 	}{
-		"no transfers": {absent, []string{"Submit", "SubmitStream"}, "", "Bank.Submit is not implemented by n1, so no set can pass. Build it next: docs/protocol-bank.md.", 2},
+		"no transfers": {absent, []string{"Submit", "SubmitStream"}, "", "Bank.Submit is not implemented by n1, so no set can pass. Build it next: proto/paxbank/v1/bank.proto.", 2},
 		"refused":      {refusal, []string{"Submit", "SubmitStream", "Read"}, "", `n3 refuse Bank.Submit ("not built yet") although they are live`, 2},
 		// The outcomes of transfers are worth knowing, so the set goes on.
 		"no reads":    {absent, []string{"Read"}, "", "Bank.Read is not implemented by n1, ", 3},

@@ -36,7 +36,7 @@ type answer struct {
 	leader  string
 	epoch   uint64
 	message string
-	// With RESULT_COMMITTED: places in the logs, see docs/protocol.md.
+	// With RESULT_COMMITTED: places in the logs, see TransactionReply in bank.proto.
 	index, peerIndex uint64
 	moved
 }

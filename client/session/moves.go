@@ -10,7 +10,7 @@ import (
 	pb "paxbank/proto/paxbank/v1"
 )
 
-// Items can move to other clusters. A session follows them, by the rules of docs/protocol.md:
+// Items can move to other clusters. A session follows them, by the rules of shards.proto:
 // only an answer to a request at its present version changes that version, and what is
 // learned otherwise counts for new requests.
 

@@ -70,7 +70,7 @@ func packed(t *testing.T) map[string]string {
 	const peer = "proto/peer/peer.proto"
 	files[common+"/"+peer] = files["go/"+peer]
 	delete(files, "go/"+peer)
-	for _, name := range []string{"bank", "control", "inspect"} {
+	for _, name := range []string{"bank", "control", "inspect", "shards"} {
 		add(path.Join(common, contract, name+".proto"), path.Join(contract, name+".proto"))
 	}
 	tree(common+"/steps", "testsets/steps")
@@ -201,6 +201,11 @@ func TestCreate(t *testing.T) {
 		page, err := os.ReadFile(filepath.Join(dir, "docs/protocol.md"))
 		if err != nil {
 			t.Fatal(err)
+		}
+		for _, name := range []string{"bank", "control", "inspect", "shards"} {
+			if target := "(../" + contract + "/" + name + ".proto)"; !strings.Contains(string(page), target) {
+				t.Errorf("docs/protocol.md of a project has no link to %s", target)
+			}
 		}
 		for _, m := range link.FindAllStringSubmatch(string(page), -1) {
 			if _, err := os.Stat(filepath.Join(dir, "docs", m[2])); err != nil {

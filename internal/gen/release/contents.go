@@ -15,7 +15,7 @@ import (
 // contents are the files and directories of the repository that every archive has.
 var contents = []string{
 	"LICENSE", "SECURITY.md", "results/README.md",
-	"docs/protocol-run.md", "docs/protocol-bank.md", "docs/protocol-control.md", "docs/protocol-inspect.md", "docs/protocol-shards.md",
+	"docs/protocol-run.md",
 	"docs/midflight.md", "docs/explore.md", "docs/files.md", "docs/judging.md", "docs/run-formats.md",
 	"docs/consoles.md", "docs/console-reference.md", "docs/console-output.md",
 	"docs/cli-test.md", "docs/cli-grade.md", "docs/cli-measure.md", "docs/guide-test.md", "docs/guide-measure.md",

@@ -1,9 +1,10 @@
-// Package paxbankv1 is the generated code of the gRPC contract.
+// Package paxbankv1 is the generated code of the public gRPC contract.
 //
-//	bank.proto     submit a transfer, read a balance, resolve    public
-//	control.proto  configure, reset, fail, recover, status       public
-//	inspect.proto  what the Print tables show                    public
+//	bank.proto     submit a transfer, read a balance, resolve
+//	control.proto  configure, reset, fail, recover, status
+//	inspect.proto  what the Print tables show
+//	shards.proto   move items to other clusters
 //
-// docs/protocol.md explains the public part to those who implement it. make proto
-// generates the code again; this file and the test are written by hand.
+// The comments in these files are the reference of every call and field. docs/protocol.md has the
+// rules that span several calls. make proto generates the code again, but not this file and the tests.
 package paxbankv1

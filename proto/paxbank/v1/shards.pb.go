@@ -23,13 +23,16 @@ const (
 	_ = protoimpl.EnforceVersion(protoimpl.MaxVersion - 20)
 )
 
+// PlanRequest has what a plan is made from. `epoch` and `topology` are as in
+// TransactionRequest.
 type PlanRequest struct {
 	state    protoimpl.MessageState `protogen:"open.v1"`
 	Epoch    uint64                 `protobuf:"varint,1,opt,name=epoch,proto3" json:"epoch,omitempty"`
 	Topology uint64                 `protobuf:"fixed64,2,opt,name=topology,proto3" json:"topology,omitempty"`
-	// What clients have transferred, oldest first.
+	// The valid transfers since the last PrintReshard, oldest first. paxbank sends at most
+	// the latest 250,000.
 	Transfers []*Transfer `protobuf:"bytes,3,rep,name=transfers,proto3" json:"transfers,omitempty"`
-	// Where the items are that have moved, with the versions that the client knows.
+	// The items that have moved, with the clusters and versions that the client knows.
 	Owners        []*ItemOwner `protobuf:"bytes,4,rep,name=owners,proto3" json:"owners,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -93,15 +96,17 @@ func (x *PlanRequest) GetOwners() []*ItemOwner {
 	return nil
 }
 
+// PlanReply is a plan.
 type PlanReply struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
-	// RESULT_COMMITTED, RESULT_INVALID or RESULT_WRONG_EPOCH.
+	// RESULT_COMMITTED if `moves` is valid. Otherwise RESULT_INVALID or RESULT_WRONG_EPOCH.
 	Result Result `protobuf:"varint,1,opt,name=result,proto3,enum=paxbank.v1.Result" json:"result,omitempty"`
-	// Why nothing or so much is to move, for people.
+	// A remark on the plan for people to read, such as why nothing moves.
 	Message string `protobuf:"bytes,2,opt,name=message,proto3" json:"message,omitempty"`
-	// Ascending by item, each item once.
-	Moves         []*PlannedMove `protobuf:"bytes,3,rep,name=moves,proto3" json:"moves,omitempty"`
-	Epoch         uint64         `protobuf:"varint,4,opt,name=epoch,proto3" json:"epoch,omitempty"`
+	// Ascending by item, with each item at most once.
+	Moves []*PlannedMove `protobuf:"bytes,3,rep,name=moves,proto3" json:"moves,omitempty"`
+	// The node's current epoch.
+	Epoch         uint64 `protobuf:"varint,4,opt,name=epoch,proto3" json:"epoch,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -164,6 +169,7 @@ func (x *PlanReply) GetEpoch() uint64 {
 	return 0
 }
 
+// PlannedMove says that `item` should move from the cluster `from` to the cluster `to`.
 type PlannedMove struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	Item          int64                  `protobuf:"varint,1,opt,name=item,proto3" json:"item,omitempty"`
@@ -224,19 +230,21 @@ func (x *PlannedMove) GetTo() string {
 	return ""
 }
 
+// MoveRequest asks to move `item`. Fields without a comment are as in TransactionRequest,
+// with `item` in the place of the sender.
 type MoveRequest struct {
-	state protoimpl.MessageState `protogen:"open.v1"`
-	// As in TransactionRequest; `item` takes the place of the transfer's sender.
-	Epoch       uint64 `protobuf:"varint,1,opt,name=epoch,proto3" json:"epoch,omitempty"`
-	Topology    uint64 `protobuf:"fixed64,2,opt,name=topology,proto3" json:"topology,omitempty"`
-	ClientId    uint64 `protobuf:"fixed64,3,opt,name=client_id,json=clientId,proto3" json:"client_id,omitempty"`
-	Timestamp   uint64 `protobuf:"varint,4,opt,name=timestamp,proto3" json:"timestamp,omitempty"`
-	DoneBelow   uint64 `protobuf:"varint,5,opt,name=done_below,json=doneBelow,proto3" json:"done_below,omitempty"`
-	Item        int64  `protobuf:"varint,6,opt,name=item,proto3" json:"item,omitempty"`
-	DeadlineMs  uint32 `protobuf:"varint,7,opt,name=deadline_ms,json=deadlineMs,proto3" json:"deadline_ms,omitempty"`
-	Since       uint64 `protobuf:"varint,8,opt,name=since,proto3" json:"since,omitempty"`
-	ItemVersion uint32 `protobuf:"varint,9,opt,name=item_version,json=itemVersion,proto3" json:"item_version,omitempty"`
-	// Id of the cluster that gets the item. The one that has it already is allowed.
+	state       protoimpl.MessageState `protogen:"open.v1"`
+	Epoch       uint64                 `protobuf:"varint,1,opt,name=epoch,proto3" json:"epoch,omitempty"`
+	Topology    uint64                 `protobuf:"fixed64,2,opt,name=topology,proto3" json:"topology,omitempty"`
+	ClientId    uint64                 `protobuf:"fixed64,3,opt,name=client_id,json=clientId,proto3" json:"client_id,omitempty"`
+	Timestamp   uint64                 `protobuf:"varint,4,opt,name=timestamp,proto3" json:"timestamp,omitempty"`
+	DoneBelow   uint64                 `protobuf:"varint,5,opt,name=done_below,json=doneBelow,proto3" json:"done_below,omitempty"`
+	Item        int64                  `protobuf:"varint,6,opt,name=item,proto3" json:"item,omitempty"`
+	DeadlineMs  uint32                 `protobuf:"varint,7,opt,name=deadline_ms,json=deadlineMs,proto3" json:"deadline_ms,omitempty"`
+	Since       uint64                 `protobuf:"varint,8,opt,name=since,proto3" json:"since,omitempty"`
+	ItemVersion uint32                 `protobuf:"varint,9,opt,name=item_version,json=itemVersion,proto3" json:"item_version,omitempty"`
+	// The id of the cluster that gets the item. If that cluster has the item already, the
+	// answer is RESULT_COMMITTED.
 	To            string `protobuf:"bytes,10,opt,name=to,proto3" json:"to,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -342,6 +350,7 @@ func (x *MoveRequest) GetTo() string {
 	return ""
 }
 
+// OwnersRequest is empty.
 type OwnersRequest struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	unknownFields protoimpl.UnknownFields
@@ -378,6 +387,7 @@ func (*OwnersRequest) Descriptor() ([]byte, []int) {
 	return file_paxbank_v1_shards_proto_rawDescGZIP(), []int{4}
 }
 
+// OwnersReply has the items that have moved.
 type OwnersReply struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	// Ascending by item.
@@ -423,6 +433,8 @@ func (x *OwnersReply) GetOwners() []*ItemOwner {
 	return nil
 }
 
+// ItemOwner says that the cluster with the id `cluster` has `item`, at the version
+// `item_version`.
 type ItemOwner struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	Item          int64                  `protobuf:"varint,1,opt,name=item,proto3" json:"item,omitempty"`

@@ -30,18 +30,38 @@ const (
 //
 // For semantics around ctx use and closing/ending streaming RPCs, please refer to https://pkg.go.dev/google.golang.org/grpc/?tab=doc#ClientConn.NewStream.
 //
-// Shards is optional. Every node serves it. A disconnected node fails its calls as those
-// of Bank.
+// Shards is optional: a bank whose items never move needs none of it. A disconnected node
+// refuses these calls as it refuses those of Bank. Once an item has moved, Inspect.Database
+// and Inspect.Balance list it only in its new cluster. Control.Reset undoes all moves.
+//
+// An item has version 1 in its first cluster, and each move adds one. A request names a
+// version, and takes effect only if the cluster has the item at that version. A cluster
+// that has given the item away answers RESULT_MOVED, which redirects the client.
+//
+// Each cluster remembers only its own requests. A request is still executed at most once,
+// because clients keep three rules:
+//
+//   - A client changes the version of a request only when RESULT_MOVED answers that very
+//     request, and `asked_version` is the request's present version. It then sends the
+//     request to the new cluster with the same timestamp.
+//   - What a client learns from other answers, it uses only for new requests, and only if the
+//     version is higher than the one it knows.
+//   - After RESULT_UNKNOWN, a client sends Bank.Resolve to the same cluster and with the same
+//     version as the request. RESULT_MOVED then means that the request was not executed.
 type ShardsClient interface {
-	// Plan says which items should move so that fewer transfers are cross-shard. It
-	// changes nothing, and any node answers.
+	// Plan says which items should move, so that fewer transfers are cross-shard. It changes
+	// nothing, and any node answers.
+	//
+	// For PrintReshard in a test set, paxbank calls Plan on a live node and waits up to 20 s.
+	// It then calls Move for the items of the plan, up to 64 at a time. docs/testsets.md has
+	// the rules that a plan must keep.
 	Plan(ctx context.Context, in *PlanRequest, opts ...grpc.CallOption) (*PlanReply, error)
-	// Move moves one item to another cluster and answers when its outcome is known. It
-	// is a request like a transfer, with the same results, and goes to the leader of the
-	// cluster that has the item.
+	// Move moves one item to another cluster, and answers when the outcome is known. It is a
+	// request like a transfer, with the same results. It goes to the leader of the cluster
+	// that has the item. paxbank calls it for a command such as M(2007, c2).
 	Move(ctx context.Context, in *MoveRequest, opts ...grpc.CallOption) (*TransactionReply, error)
-	// Owners returns the items that are not in their first cluster any more, or were
-	// away, as far as this node knows.
+	// Owners returns the items that have moved, as far as this node knows. An item that has
+	// moved back to its first cluster is among them.
 	Owners(ctx context.Context, in *OwnersRequest, opts ...grpc.CallOption) (*OwnersReply, error)
 }
 
@@ -87,18 +107,38 @@ func (c *shardsClient) Owners(ctx context.Context, in *OwnersRequest, opts ...gr
 // All implementations must embed UnimplementedShardsServer
 // for forward compatibility.
 //
-// Shards is optional. Every node serves it. A disconnected node fails its calls as those
-// of Bank.
+// Shards is optional: a bank whose items never move needs none of it. A disconnected node
+// refuses these calls as it refuses those of Bank. Once an item has moved, Inspect.Database
+// and Inspect.Balance list it only in its new cluster. Control.Reset undoes all moves.
+//
+// An item has version 1 in its first cluster, and each move adds one. A request names a
+// version, and takes effect only if the cluster has the item at that version. A cluster
+// that has given the item away answers RESULT_MOVED, which redirects the client.
+//
+// Each cluster remembers only its own requests. A request is still executed at most once,
+// because clients keep three rules:
+//
+//   - A client changes the version of a request only when RESULT_MOVED answers that very
+//     request, and `asked_version` is the request's present version. It then sends the
+//     request to the new cluster with the same timestamp.
+//   - What a client learns from other answers, it uses only for new requests, and only if the
+//     version is higher than the one it knows.
+//   - After RESULT_UNKNOWN, a client sends Bank.Resolve to the same cluster and with the same
+//     version as the request. RESULT_MOVED then means that the request was not executed.
 type ShardsServer interface {
-	// Plan says which items should move so that fewer transfers are cross-shard. It
-	// changes nothing, and any node answers.
+	// Plan says which items should move, so that fewer transfers are cross-shard. It changes
+	// nothing, and any node answers.
+	//
+	// For PrintReshard in a test set, paxbank calls Plan on a live node and waits up to 20 s.
+	// It then calls Move for the items of the plan, up to 64 at a time. docs/testsets.md has
+	// the rules that a plan must keep.
 	Plan(context.Context, *PlanRequest) (*PlanReply, error)
-	// Move moves one item to another cluster and answers when its outcome is known. It
-	// is a request like a transfer, with the same results, and goes to the leader of the
-	// cluster that has the item.
+	// Move moves one item to another cluster, and answers when the outcome is known. It is a
+	// request like a transfer, with the same results. It goes to the leader of the cluster
+	// that has the item. paxbank calls it for a command such as M(2007, c2).
 	Move(context.Context, *MoveRequest) (*TransactionReply, error)
-	// Owners returns the items that are not in their first cluster any more, or were
-	// away, as far as this node knows.
+	// Owners returns the items that have moved, as far as this node knows. An item that has
+	// moved back to its first cluster is among them.
 	Owners(context.Context, *OwnersRequest) (*OwnersReply, error)
 	mustEmbedUnimplementedShardsServer()
 }
