@@ -8,7 +8,7 @@
 // entries, package twopc contains the volatile state of two-phase commit, and package
 // replica connects the three.
 //
-// Three rules are essential for correctness, and explained in ARCHITECTURE.md:
+// Three rules are essential for correctness:
 //
 //   - An undo record is written when P is applied, not when it is proposed. Entries
 //     between the two can change the balance.
@@ -17,6 +17,7 @@
 //   - A C or A is void unless its (seq, txn) is prepared, and a first entry is void if
 //     its request has an outcome.
 //
-// Files: state.go the state and Apply; sessions.go what is remembered of clients; entry.go
-// the entries, effects and outcomes; checkpoint.go the encoding of the complete state.
+// Files: state.go the state and Apply; sessions.go and filter.go what is remembered of clients;
+// moves.go items that change clusters; entry.go the entries, effects and outcomes; checkpoint.go
+// the encoding of the complete state.
 package bank

@@ -67,7 +67,7 @@ const (
 
 func (r Role) String() string { return [...]string{"", "coordinator", "participant"}[r] }
 
-// Entry is one entry of a cluster's log. ARCHITECTURE.md describes its fields.
+// Entry is one entry of a cluster's log.
 // Index and Origin are assigned by the log and are not part of the encoding.
 type Entry struct {
 	Index  uint64

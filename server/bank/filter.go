@@ -21,7 +21,8 @@ type filter struct {
 
 const (
 	// MaxFilterPages makes a filter of 16 MiB. With n clients in it, a new one is refused with
-	// a probability of about (1 - e^(-16n/2^27))^16; docs/transactions.md has values.
+	// a probability of about (1 - e^(-16n/2^27))^16: below 1e-14 at one million, 2e-7 at four
+	// million, 0.3 % at ten and 21 % at twenty.
 	MaxFilterPages  = 8192
 	filterPageBytes = 2048
 	filterHashes    = 16

@@ -51,6 +51,11 @@
 // many active followers as a quorum needs, and to the deferred ones a little later, the
 // entries of several milliseconds in one message (Config.ThriftyDelay).
 //
+// Single links may fail, also in one direction. A cluster gets a leader and keeps it if one live
+// node has two-way links to enough others for a quorum. A candidate that cannot win sends only
+// PREVOTE, and a leader that hears no quorum steps down, which frees that node from following
+// it. The scenario partial_connectivity shows the cases.
+//
 // A node whose disk the others do not know has no vote until a majority of them has
 // accepted a JOIN entry (lostdisk.go).
 //

@@ -13,6 +13,10 @@
 //		// at the latest.
 //	}
 //
+// A request is checked for a duplicate three times: when it is admitted, when it has waited for
+// a lock, and when its entry is applied. The last check needs only replicated state, so it also
+// holds across leaders.
+//
 // # Files
 //
 //	api.go          events, effects and the other types of the interface
@@ -20,6 +24,8 @@
 //	checkpoint.go   when checkpoints are taken
 //	client.go       client requests: admission, deadlines, answers, resolving
 //	read.go         linearisable reads
+//	localread.go    session and eventual reads
+//	moves.go        requests whose items move between clusters
 //	coordinator.go  the coordinator's side of a cross-shard transfer
 //	participant.go  the participant's side
 //	locks.go        releasing locks and granting them to waiting requests
