@@ -56,7 +56,7 @@
 //	expect.go     Expect: simulating the set
 //	outcomes.go   the outcomes that each command may have
 //	liveness.go   live nodes, leaders and quorums, and what each node has applied
-//	scenarios.go  the same for package check, which searches for a witness
+//	scenarios.go  the same for package judge, which searches for a witness
 //	bank.go       possible balances
 //	moves.go      commands that move items, and what follows for others
 //	ordered.go    commands that take effect in the order of the file

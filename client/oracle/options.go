@@ -22,7 +22,7 @@ const (
 	// without a quorum may have either outcome; a node may answer a read from its own
 	// state without asking a quorum; a cluster that no command has used yet may have no
 	// leader; and a node that came back may catch up only with the next transfer that its
-	// cluster commits. Package check also takes aborted for any outcome without effect, and
+	// cluster commits. Package judge also takes aborted for any outcome without effect, and
 	// leaves open whether the first election of a cluster counts as a view.
 	Course = "course"
 )

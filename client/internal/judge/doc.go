@@ -17,7 +17,7 @@
 //
 //   - Invariants, which every bank must satisfy: balances that match the committed
 //     transfers, equal replicas, no overdraft, no leftover locks, strict
-//     serialisability, reads that agree with the reported state (claims), processes
+//     serialisability, reads that agree with the reported state (claims),
 //     items that are in one cluster only and plans that are worth it (moves), processes
 //     that keep running (process), answers that follow docs/protocol.md (contract), and
 //     transfers that other nodes can know of before they are answered (replication).
