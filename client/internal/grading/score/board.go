@@ -22,8 +22,8 @@ type Board struct {
 // BoardRow is a submission on the leaderboard.
 type BoardRow struct {
 	// Rank is 1 plus the number of submissions that are significantly better on such a
-	// machine: their intervals are better and do not overlap. Submissions that cannot be
-	// distinguished share a rank.
+	// machine: their intervals are better and do not overlap. Two submissions whose intervals overlap
+	// can still differ in rank, if a third is significantly better than only one of them.
 	Rank      int
 	Machine   string
 	Pseudonym string
