@@ -9,6 +9,7 @@ import (
 	"sync"
 	"time"
 
+	"paxbank/client/rpc"
 	"paxbank/client/testset"
 )
 
@@ -80,9 +81,11 @@ func (f *flight) awaitHeld(ctx context.Context, from, to []string, both bool) (w
 		return "", missedError("no link " + where + " is held")
 	}
 	timeout := max(heldTimeout, f.opt.Deadline/2)
-	if f.await(ctx, timeout, func(context.Context) (bool, string) {
+	// No node is called, so this wait need not back off, and the next step follows the message at once.
+	err = rpc.Await(ctx, timeout, pollEvery, func(context.Context) (bool, string) {
 		return slices.ContainsFunc(named, func(d direction) bool { return f.opt.Links.Queued(d.from, d.to) }), "a message"
-	}) != "" {
+	})
+	if err != nil && ctx.Err() == nil {
 		f.unused = !slices.ContainsFunc(named, func(d direction) bool { return f.opt.Links.Connected(d.from, d.to) })
 		return "", missedError(fmt.Sprintf("nothing was sent %s within %s", where, timeout))
 	}

@@ -25,10 +25,10 @@ import (
 
 // Timeouts and intervals.
 const (
-	// pollEvery is the interval between two status requests to a node.
+	// pollEvery is the interval between two status requests to a node when a wait begins.
 	pollEvery = 5 * time.Millisecond
-	// pollStuck is what that grows to while the nodes are not idle and nothing changes.
-	pollStuck = 100 * time.Millisecond
+	// pollSlowest is what that grows to in a long wait. It is well below any election timeout.
+	pollSlowest = 50 * time.Millisecond
 	// statusTimeout bounds a call that does little work.
 	statusTimeout = 3 * time.Second
 	// resetTimeout bounds Configure and Reset, which replace the data on disk.

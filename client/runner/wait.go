@@ -122,7 +122,9 @@ const statusOf = "the status of node "
 // condition before that, which is more informative. await returns "" if ctx ends.
 func (r *Runner) await(ctx context.Context, timeout time.Duration, done func(context.Context) (ok bool, waiting string)) string {
 	before := ""
+	began := time.Now()
 	err := rpc.Await(ctx, timeout, pollEvery, func(ctx context.Context) (bool, string) {
+		backOff(ctx, time.Since(began))
 		ok, waiting := done(ctx)
 		if !strings.HasPrefix(waiting, statusOf) && !rpc.CutShort(ctx) {
 			before = waiting
@@ -137,6 +139,17 @@ func (r *Runner) await(ctx context.Context, timeout time.Duration, done func(con
 		return late.Error() + ", and before that for " + before
 	}
 	return late.Error()
+}
+
+// backOff pauses before a poll for a tenth of the time that the wait has lasted. Polling a node in a slow
+// language through a whole election would otherwise take more processor time than all its other work, and
+// leave none for other sets. The end of a wait is polled at the full rate, so no bank loses time.
+func backOff(ctx context.Context, waited time.Duration) {
+	end, _ := ctx.Deadline() // rpc.Await sets it
+	interval := min(waited/10, pollSlowest)
+	if interval > pollEvery && time.Until(end) > 2*pollSlowest {
+		pause(ctx, interval)
+	}
 }
 
 // awaitIdle waits until, in every cluster with a quorum, all live nodes are idle, have
@@ -160,7 +173,6 @@ func (s *setRun) awaitIdle(ctx context.Context, stallLimit time.Duration) {
 	stuck := ""    // why the wait was given up early
 	var reason outcome.Reason
 	timedOut := s.await(ctx, idleTimeout, func(ctx context.Context) (bool, string) {
-		w.relax(ctx)
 		late = late[:0]
 		waiting := ""
 		w.progress.Reset()
@@ -239,18 +251,6 @@ type idleWait struct {
 // this one either. An election shows no progress, so it is waited for.
 func (w *idleWait) stillStuck() bool {
 	return (w.restless && !w.atEnd || w.lost()) && !w.electing && w.noAnswer == "" && w.standstill.idle() && time.Since(w.standstill.since) >= stallRestless
-}
-
-// relax pauses before a poll while nothing changes, so that a bank that is stuck leaves the processors
-// to other sets. The end of the wait is polled at the full rate, so no bank loses time.
-func (w *idleWait) relax(ctx context.Context) {
-	end, _ := ctx.Deadline() // await sets it
-	if w.standstill.polls > idlePolls && time.Until(end) > 2*pollStuck {
-		select {
-		case <-time.After(min(pollStuck, time.Since(w.standstill.since)/10)):
-		case <-ctx.Done():
-		}
-	}
 }
 
 // waive stops waiting for the nodes that came back and have not caught up.
