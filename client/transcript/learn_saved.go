@@ -11,13 +11,17 @@ import (
 // maxPrompts is the number of lines in a saved output that are tried as prompts.
 const maxPrompts = 12
 
+// nextStart begins the note in the log of a run where paxbank has started the program again. A session is one
+// start: nothing was typed at the prompt before the note, and a set that follows may be a repetition.
+const nextStart = "\n[paxbank: "
+
 // LearnText learns from a saved output, such as one of script(1). What was typed is found by lines
 // that begin alike.
 func LearnText(text string, run *Run) *Proposal { return Learn(SavedSession(text, run), run) }
 
 // SavedSession returns the reading of a saved output that explains most of its balances.
 func SavedSession(text string, run *Run) *Recording {
-	text = decoded(text)
+	text, _, _ = strings.Cut(decoded(text), nextStart)
 	count := map[string]int{}
 	names := (&Console{}).newReading(run.On[0])
 	lines := slices.Collect(strings.Lines(Plain(text)))
