@@ -185,6 +185,8 @@ type SetRun struct {
 	Note    string        `json:"note,omitempty"` // the first mistake
 	// Reached: a set with mid-flight commands came to its situation.
 	Reached bool `json:"reached,omitempty"`
+	// Midflight: the set has mid-flight commands.
+	Midflight bool `json:"midflight,omitempty"`
 	// Outlasted is the `deadline` of the console's description, if the set took longer.
 	Outlasted time.Duration `json:"outlasted_ns,omitempty"`
 	// Doubt says why what a console printed cannot be judged. It may quote the program.

@@ -31,6 +31,7 @@ var (
 var (
 	SlowSet      = Review{"it outlasted `deadline`", "It may only be slow. Raise `deadline` in its console description, and grade again."}
 	SlowRun      = Review{"it reached the time limit", "Raise the section's `limit` or the suite's `limits.submission`, and grade again. If it only waits, " + supplyDescription + "."}
+	NoMidflight  = Review{"a console cannot run mid-flight faults", "Take these sets out of the section, or set a score in `overrides`."}
 	UnprovenForm = Review{"it printed a line that may be a wrong balance", "Run `paxbank describe NAME --suite SUITE`: it asks whether that line shows a balance."}
 )
 
@@ -75,6 +76,8 @@ func (r *SectionResult) holdUnread() {
 func whyUnjudged(run *SectionRun, number int) *Review {
 	set := run.Set(number)
 	switch {
+	case set != nil && set.Midflight:
+		return &NoMidflight
 	case set != nil && set.Outlasted > 0:
 		return &SlowSet
 	case set != nil && set.Unproven:

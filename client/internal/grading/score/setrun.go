@@ -13,6 +13,7 @@ import (
 // one line.
 func SetRunOf(set *record.Set, v *check.SetVerdict) *SetRun {
 	r := &SetRun{Set: v.Set, Verdict: v.Verdict, Score: v.Score, Max: v.MaxScore, Checks: checks(v), NotJudged: v.NotJudged, Reached: set.Reached()}
+	r.Midflight = set.Set.Midflight()
 	if c := set.Console; c != nil {
 		r.Outlasted, r.Unproven = c.Outlasted, len(c.Unproven) > 0
 		r.Doubt = wording.OneLine(c.Doubt)

@@ -77,6 +77,7 @@ func TestWhyAConsoleHasNoScore(t *testing.T) {
 	for want, run := range map[*Review]SectionRun{
 		&SlowSet:      {Sets: []SetRun{passed, {Set: 2, Verdict: check.Unknown, Outlasted: time.Second}}, NodesFailed: true},
 		&UnprovenForm: {Sets: []SetRun{passed, {Set: 2, Verdict: check.Unknown, Unproven: true}}},
+		&NoMidflight:  {Sets: []SetRun{passed, {Set: 2, Verdict: check.Unknown, Midflight: true}}},
 		&SlowRun:      {Sets: []SetRun{passed}, OutOfTime: true},
 		&UnreadOutput: {Sets: []SetRun{passed}, NodesFailed: true},
 	} {
