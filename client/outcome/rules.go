@@ -1,7 +1,7 @@
 package outcome
 
-// Rules are what a course allows beside, or instead of, the usual course semantics. They have no effect with
-// strict semantics.
+// Rules are what a course allows beside, or instead of, the usual course semantics. With strict semantics only
+// LeaderStopsShown has an effect.
 type Rules struct {
 	// NoLockAborts: the bank has one log and no locks, so a conflict is no reason to give up a transfer.
 	NoLockAborts bool `json:"no_lock_aborts,omitzero"`

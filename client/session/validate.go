@@ -81,7 +81,7 @@ func (nc *nodeConn) checkAnswer(call string, a *answer, client, timestamp uint64
 	case !known:
 		note("result", fmt.Sprint(int32(a.result)), "an answer contains one of the results that the protocol defines")
 	case slices.Contains(invalidResults[call], a.result):
-		note("result", a.result.String(), "the result of a read is RESULT_COMMITTED, RESULT_UNAVAILABLE, RESULT_FAILED, RESULT_INVALID, RESULT_NOT_LEADER or RESULT_WRONG_EPOCH")
+		note("result", a.result.String(), "the result of a read is RESULT_COMMITTED, RESULT_UNAVAILABLE, RESULT_FAILED, RESULT_INVALID, RESULT_NOT_LEADER, RESULT_WRONG_EPOCH or RESULT_MOVED")
 	}
 	if a.success && a.result != pb.Result_RESULT_COMMITTED {
 		note("success", fmt.Sprintf("true with %s", a.result), "success is true exactly when result is RESULT_COMMITTED")

@@ -187,7 +187,7 @@ func (c *Class) doubtful() []string {
 }
 
 func printBoard(b *score.Board, w io.Writer) error {
-	fmt.Fprintf(w, "\nLeaderboard: %s in %s, mean and 95 %% interval; submissions that cannot be distinguished share a rank\n", score.MeasureName(b.Measure, b.Kind), b.Section)
+	fmt.Fprintf(w, "\nLeaderboard: %s in %s, mean and 95 %% interval; ranked by interval\n", score.MeasureName(b.Measure, b.Kind), b.Section)
 	machines := b.Machines
 	if machines == nil {
 		machines = []string{""}
