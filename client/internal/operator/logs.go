@@ -71,6 +71,9 @@ func openLog(dir, name, note string) (l *logFile, line int, err error) {
 		return nil, 0, err
 	}
 	l, line = &logFile{file: file, size: len(earlier)}, 1+bytes.Count(earlier, []byte("\n"))
+	if len(earlier) > 0 { // a reader has to see that nothing was typed at the last prompt
+		note = cmp.Or(note, "paxbank: started again")
+	}
 	if note != "" {
 		l.write([]byte("[" + note + "]\n"))
 		line++
