@@ -1,0 +1,43 @@
+package interop
+
+import (
+	"encoding/json"
+	"os/exec"
+	"slices"
+	"testing"
+
+	"paxbank/client/check"
+	"paxbank/client/report"
+	"paxbank/internal/testenv"
+)
+
+// BenchmarkWrongBank times course.csv on a bank that gets stuck in most sets with a fault.
+func BenchmarkWrongBank(b *testing.B) {
+	node := testenv.Program(b, "client/interop/testdata/onemap") + " batch {id} {listen} {data}"
+	benchmarkRun(b, check.Fail, "testsets/course.csv", "--no-overlap", "--node-cmd", node)
+}
+
+// BenchmarkMidflight times midflight.csv on a right bank whose elections take seconds.
+func BenchmarkMidflight(b *testing.B) {
+	testenv.NeedNodeModules(b, "examples/node-bank")
+	const node = "node examples/node-bank/node.js --id {id} --listen {listen} --data {data}"
+	benchmarkRun(b, check.Pass, "testsets/midflight.csv", "--node-cmd", node)
+}
+
+// benchmarkRun times paxbank run. It also reports the points, which a faster run must not change.
+func benchmarkRun(b *testing.B, want check.Verdict, args ...string) {
+	client := testenv.Program(b, "client")
+	for b.Loop() {
+		cmd := exec.CommandContext(b.Context(), client, slices.Concat([]string{"run", "--json", "--results", b.TempDir()}, args)...)
+		cmd.Dir = testenv.ModuleRoot(b)
+		out, _ := cmd.Output() // the exit code is that of the verdict
+		var summary report.Summary
+		if err := json.Unmarshal(out, &summary); err != nil {
+			b.Fatal(err)
+		}
+		if summary.Verdict != want {
+			b.Fatalf("the verdict is %s, want %s", summary.Verdict, want)
+		}
+		b.ReportMetric(summary.Score, "points")
+	}
+}
