@@ -6,9 +6,19 @@
 #     export SLURM_CONF=DIR/slurm.conf
 #
 # It needs the packages slurmctld, slurmd and slurm-client. Whoever reaches its ports may start
-# jobs on it: it listens on the loopback interface only, and is not for machines of several users.
+# jobs on it: it starts only if it can keep to loopback, and is not for machines of several users.
 set -euo pipefail
 [ $# -eq 1 ] || { echo "usage: $0 DIR" >&2; exit 64; }
+# Slurm listens on the IPv4 address of the host's name, whatever address its configuration has.
+address=$(getent ahostsv4 "$(hostname)" | cut -d' ' -f1 | sort -u | paste -sd' ') || address=
+if [[ ! $address =~ ^127\.[0-9.]+$ ]]; then
+	cat >&2 <<-END
+		$0: not started. This cluster has no authentication,
+		and would listen on the address of the name $(hostname): ${address:-unknown}.
+		Give that name one loopback address, and no other, in /etc/hosts.
+	END
+	exit 78
+fi
 for program in slurmctld slurmd; do
 	command -v "$program" >/dev/null || { echo "$0: $program is not installed" >&2; exit 69; }
 done
@@ -20,11 +30,11 @@ host=$(hostname -s)
 ports=()
 while [ ${#ports[@]} -lt 2 ]; do
 	port=$((20000 + RANDOM % 10000))
-	(exec 3<>"/dev/tcp/127.0.0.1/$port") 2>/dev/null || ports+=("$port")
+	(exec 3<>"/dev/tcp/$address/$port") 2>/dev/null || ports+=("$port")
 done
 cat >"$dir/slurm.conf.new" <<END
 ClusterName=paxbank
-SlurmctldHost=$host(127.0.0.1)
+SlurmctldHost=$host($address)
 SlurmUser=$(id -un)
 SlurmdUser=$(id -un)
 AuthType=auth/none
@@ -43,7 +53,7 @@ SlurmdPidFile=$dir/slurmd.pid
 SlurmctldPort=${ports[0]}
 SlurmdPort=${ports[1]}
 ReturnToService=2
-NodeName=$host NodeAddr=127.0.0.1 CPUs=${CPUS:-4} State=UNKNOWN
+NodeName=$host NodeAddr=$address CPUs=${CPUS:-4} State=UNKNOWN
 PartitionName=main Nodes=ALL Default=YES State=UP
 END
 mv "$dir/slurm.conf.new" "$dir/slurm.conf"

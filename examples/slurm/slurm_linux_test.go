@@ -33,3 +33,31 @@ func TestArray(t *testing.T) {
 		}
 	}
 }
+
+// The cluster has no authentication. The resolver and the daemons are stand-ins here, so nothing listens.
+func TestClusterKeepsToLoopback(t *testing.T) {
+	testenv.Need(t, "bash")
+	for addresses, starts := range map[string]bool{
+		"127.0.0.1": true, "127.0.1.1": true,
+		"192.0.2.5": false, "127.0.0.1 192.0.2.5": false, "0.0.0.0": false, "": false,
+	} {
+		dir := t.TempDir()
+		for name, script := range map[string]string{
+			"getent":   "for a in " + addresses + "; do echo $a STREAM lab; echo $a DGRAM; done",
+			"hostname": "echo lab", "slurmctld": "", "slurmd": "",
+		} {
+			if err := os.WriteFile(filepath.Join(dir, name), []byte("#!/bin/sh\n"+script), 0o755); err != nil {
+				t.Fatal(err)
+			}
+		}
+		cluster := exec.Command("./cluster.sh", dir)
+		cluster.Env = append(os.Environ(), "PATH="+dir+":"+os.Getenv("PATH"))
+		out, _ := cluster.CombinedOutput() // the daemons end at once, which is an error too
+		conf, _ := os.ReadFile(filepath.Join(dir, "slurm.conf"))
+		started := strings.Contains(string(conf), "NodeAddr="+addresses+" ")
+		refused := conf == nil && strings.Contains(string(out), "not started")
+		if started != starts || refused == starts {
+			t.Errorf("addresses %q:\n%s%s", addresses, out, conf)
+		}
+	}
+}
