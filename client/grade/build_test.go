@@ -110,7 +110,7 @@ printf '  File "node.py", line 1\nSyntaxError: invalid syntax\n'; exit 1`})
 }
 
 func TestBuildsDownloadThroughTheGate(t *testing.T) {
-	testenv.NeedLinux(t)
+	needSandbox(t)
 	testenv.Need(t, "curl")
 	t.Parallel()
 	k := newClass(t, "")

@@ -52,6 +52,17 @@ func (k *class) add(name string, files map[string]string) {
 	k.submissions = append(k.submissions, dir)
 }
 
+// needSandbox skips a test whose result depends on the sandbox, where there is none.
+func needSandbox(t *testing.T) {
+	t.Helper()
+	testenv.NeedLinux(t)
+	testenv.Need(t, "bwrap")
+	if err := (&sandbox.Policy{Mode: sandbox.Required}).Check(true); err != nil {
+		testenv.Unsupported(t, err)
+	}
+}
+
+// options returns those for the class. They have a sandbox if there is one: a test that relies on it calls needSandbox.
 func (k *class) options() Options {
 	k.t.Helper()
 	s, err := ReadSuite(filepath.Join(k.dir, "suite.yaml"))
@@ -124,7 +135,6 @@ exit 0
 	k.add("=cmd()", map[string]string{ManifestFile: "build: [1]\n"})
 	o := k.options()
 	c := k.grade(t.Context(), o)
-	contained := o.Sandbox != sandbox.None && (&sandbox.Policy{Mode: o.Sandbox}).HasOwnFiles()
 	for _, want := range []struct {
 		name   string
 		status Status
@@ -142,18 +152,19 @@ exit 0
 		{"has no commands", Failed, 0, "neither its paxbank.yaml nor the suite has the command that starts a node"},
 		{"=cmd()", Failed, 0, "paxbank.yaml:1: build must be a string"},
 	} {
-		if (want.name == "attacks" || want.name == "starts another's program") && !contained {
-			t.Log("programs have no files of their own here: what an attack can reach is not tried")
-			continue
-		}
-		g := find(t, c, want.name)
-		if g.Status != want.status || fixture.Points(g.Score) != want.score || g.Max != 10 || !strings.Contains(gradebook.Note(g), want.note) {
-			t.Errorf("%s: %s, %v of %v, %q; want %s, %v of 10, %q", want.name, g.Status, fixture.Points(g.Score), g.Max, gradebook.Note(g), want.status, want.score, want.note)
-		}
-		stored, err := store.Read(filepath.Join(grades, want.name, GradeFile))
-		if err != nil || fixture.Points(stored.Score) != want.score || stored.Status != want.status {
-			t.Errorf("%s: stored is %+v, %v", want.name, stored, err)
-		}
+		t.Run(want.name, func(t *testing.T) {
+			if want.name == "attacks" || want.name == "starts another's program" {
+				needSandbox(t)
+			}
+			g := find(t, c, want.name)
+			if g.Status != want.status || fixture.Points(g.Score) != want.score || g.Max != 10 || !strings.Contains(gradebook.Note(g), want.note) {
+				t.Errorf("%s: %s, %v of %v, %q; want %s, %v of 10, %q", want.name, g.Status, fixture.Points(g.Score), g.Max, gradebook.Note(g), want.status, want.score, want.note)
+			}
+			stored, err := store.Read(filepath.Join(grades, want.name, GradeFile))
+			if err != nil || fixture.Points(stored.Score) != want.score || stored.Status != want.status {
+				t.Errorf("%s: stored is %+v, %v", want.name, stored, err)
+			}
+		})
 	}
 	if code := c.ExitCode(); code != check.ExitPass {
 		t.Errorf("exit code %d although every submission has its grade", code)

@@ -9,15 +9,15 @@ import (
 	"paxbank/client/console"
 	"paxbank/client/internal/grading/fixture"
 	"paxbank/client/internal/load"
-	"paxbank/client/sandbox"
 	"paxbank/internal/testenv"
 )
 
 func TestConsolesAreGradedSideBySide(t *testing.T) {
+	needSandbox(t)
 	k := votingClass(t, "", map[string]int{"right": 2, "other": 2})
 	fixture.Write(t, k.dir, fixture.Files{"a.csv": "1,\"(5, 6, 2)\",\"[n1, n2, n3]\"\n2,\"(7, 8, 3)\",\"[n1, n2, n3]\"\n"})
 	o := k.options()
-	if o.Sandbox == sandbox.None || !load.Measurable() {
+	if !load.Measurable() {
 		testenv.Unsupported(t, "submissions cannot run side by side here")
 	}
 	var together atomic.Bool

@@ -17,10 +17,9 @@ import (
 
 // courseInPath returns a class whose directory has a bin in PATH, with the reference server in it.
 func courseInPath(t *testing.T) *class {
+	needSandbox(t)
 	k := newClass(t, "")
-	if k.dir, _ = filepath.EvalSymlinks(k.dir); (&sandbox.Policy{Mode: sandbox.Required}).Check(true) != nil {
-		testenv.Unsupported(t, "bubblewrap cannot make a sandbox here")
-	}
+	k.dir, _ = filepath.EvalSymlinks(k.dir)
 	fixture.Write(t, k.dir, fixture.Files{
 		"suite.yaml": oneNode + "provide: {server: bin/renamed}\ntools: [tools]\nsections: [{testset: a.csv}]\n", "a.csv": "1,\"(1, 2, 3)\",\n",
 		"lib/granted": "library\n", "tools/granted": "tool\n", "bin/README": "",
