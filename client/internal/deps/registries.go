@@ -70,7 +70,10 @@ func registries(ctx context.Context, downloads []string) []gate.Registry {
 		all = append(all, gate.Registry{Protocol: gate.PyPI, URLs: []string{extraIndexURL(i)}, Sources: index(i + 1)})
 	}
 	for _, url := range downloads {
-		itself := func() ([]gate.Source, error) { return parseSources(url) }
+		itself := func() ([]gate.Source, error) {
+			source, err := gate.ParseSource(url) // without ~/.netrc, which has a person's own logins
+			return []gate.Source{source}, err
+		}
 		all = append(all, gate.Registry{Protocol: gate.Other, URLs: []string{url}, Sources: itself})
 	}
 	return all

@@ -126,6 +126,7 @@ func (s *Supplier) Prepare(ctx context.Context, work string) error {
 	if s.gate == nil {
 		return nil
 	}
+	s.gate.ForgetMisses()
 	if err := errors.Join(root.RemoveAll(privateDir), s.writeSettings(root), s.replaceWrappers()); err != nil {
 		return err
 	}
@@ -164,7 +165,7 @@ type Outcome struct {
 	sandbox.End
 	// Took is its time without that of downloads.
 	Took time.Duration
-	// Misses are the requests that got no file.
+	// Misses are the URLs that it finally did not get, also if it has succeeded.
 	Misses []gate.Miss
 }
 
@@ -190,6 +191,14 @@ func (s *Supplier) execute(ctx context.Context, step sandbox.Step) (Outcome, err
 		o.Misses = s.gate.TakeMisses()
 	}
 	return o, err
+}
+
+// Misses returns the URLs that the steps of the last copy finally did not get: Prepare, Run and Complete together.
+func (s *Supplier) Misses() []gate.Miss {
+	if s.gate == nil {
+		return nil
+	}
+	return s.gate.Misses()
 }
 
 // Renew gives a failed build fresh indexes, and reports whether any has changed.
@@ -224,7 +233,7 @@ func (s *Supplier) seeLog(o Outcome) string {
 
 // Lacked returns the miss that best explains a failure, or nil if the build may have got all that there is.
 func Lacked(misses []gate.Miss) *gate.Miss {
-	for _, reason := range []gate.Reason{gate.NotStored, gate.Failed, gate.Refused} {
+	for _, reason := range []gate.Reason{gate.NotStored, gate.Failed, gate.OverLimit, gate.Refused} {
 		at := slices.IndexFunc(misses, func(m gate.Miss) bool { return m.Reason == reason })
 		if at >= 0 {
 			return &misses[at]

@@ -131,7 +131,7 @@ func (d *downloader) downloadOnce(ctx context.Context, to route, address, accept
 	}
 	var content io.Reader = &counted{response.Body, &d.bytesLeft}
 	if to.index {
-		a.From = response.Request.URL.String()
+		a.From = secretsOf(to.sources).hide(response.Request.URL.String())
 		if content, err = withoutLogins(content, to); err != nil {
 			return answer{}, err
 		}
@@ -149,11 +149,7 @@ func withoutLogins(index io.Reader, to route) (io.Reader, error) {
 	if len(text) > maxIndex {
 		return nil, errTooLarge
 	}
-	for _, s := range to.sources {
-		if s.userinfo != "" {
-			text = bytes.ReplaceAll(text, []byte("//"+s.userinfo+"@"), []byte("//"))
-		}
-	}
+	text = []byte(secretsOf(to.sources).hide(string(text)))
 	var config struct {
 		DL string `json:"dl"`
 	}

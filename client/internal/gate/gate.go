@@ -36,32 +36,7 @@ type Limits struct {
 	Time     time.Duration // during which a download is in progress
 }
 
-// Reason says why a build did not get a URL.
-type Reason int
-
-// The reasons.
-const (
-	Absent     Reason = iota // the registry does not have it. Package managers ask for many such files.
-	NoDownload               // the request was no GET or HEAD
-	NotStored                // it takes --fetch
-	Refused                  // it is not permitted, or over a limit
-	Failed                   // the download failed
-)
-
-// Miss is a request that was not answered with a file.
-type Miss struct {
-	URL    string
-	Reason Reason
-	Why    string
-}
-
-func (m *Miss) Error() string { return m.URL + ": " + m.Why }
-
-const (
-	parallelDownloads = 16
-	// maxMisses is how many misses of one reason are kept and logged.
-	maxMisses = 1000
-)
+const parallelDownloads = 16
 
 // Gate answers the requests of one submission's build.
 type Gate struct {
@@ -80,8 +55,8 @@ type Gate struct {
 	fresh    map[request]bool   // asked of the registry since Open
 	renewing bool               // stored indexes are no longer good enough
 	requests int
-	misses   []Miss
-	missed   map[Reason]int
+	misses   missList
+	logged   map[Reason]int
 	// What indexes have named: files by the URL for which the build asks, and whole directories.
 	unread      []servedIndex
 	links       map[string]link
@@ -101,7 +76,7 @@ func Open(ctx context.Context, c Config) (*Gate, error) {
 	g := &Gate{
 		Config: c, store: store(c.Store), downloader: newDownloader(&c), slots: make(chan struct{}, parallelDownloads),
 		record: map[string]answer{}, used: map[request]answer{}, fresh: map[request]bool{},
-		missed: map[Reason]int{}, links: map[string]link{},
+		logged: map[Reason]int{}, links: map[string]link{},
 	}
 	g.Registries = slices.Clone(c.Registries)
 	for i := range g.Registries {
@@ -143,15 +118,6 @@ func (g *Gate) Close() (err error) {
 
 // Waited returns for how long downloads have been in progress.
 func (g *Gate) Waited() time.Duration { return g.waiting.read() }
-
-// TakeMisses returns the misses since the last call.
-func (g *Gate) TakeMisses() []Miss {
-	g.mu.Lock()
-	defer g.mu.Unlock()
-	misses := g.misses
-	g.misses, g.missed = nil, map[Reason]int{}
-	return misses
-}
 
 // Repeats reports whether the submission has fetched before, under each of its names.
 func (g *Gate) Repeats() bool { return !g.isNew }
@@ -299,7 +265,7 @@ func (g *Gate) fetch(r request) (answer, *Miss) {
 		a, err = g.share(r, to)
 	}
 	if err != nil {
-		return answer{}, &Miss{r.url, Failed, strings.ReplaceAll(err.Error(), "\n", "; ")}
+		return answer{}, &Miss{r.url, Failed, strings.ReplaceAll(secretsOf(to.sources).hide(err.Error()), "\n", "; ")}
 	}
 	return a, nil
 }
@@ -351,14 +317,4 @@ func (g *Gate) admit() bool {
 	defer g.mu.Unlock()
 	g.requests++
 	return g.requests <= g.Limits.Requests
-}
-
-func (g *Gate) note(m *Miss) {
-	g.mu.Lock()
-	defer g.mu.Unlock()
-	g.missed[m.Reason]++
-	if g.missed[m.Reason] <= maxMisses {
-		g.misses = append(g.misses, *m)
-		fmt.Fprintf(g.Log, "missed %+q: %s\n", m.URL, m.Why)
-	}
 }

@@ -184,7 +184,7 @@ func TestOnlyTheURLGoesOut(t *testing.T) {
 			t.Errorf("%s gives %q", method, got)
 		}
 	}
-	if requests, misses := c.mirror.take(), b.TakeMisses(); requests != nil || len(misses) != 4 || misses[0].Reason != NoDownload {
+	if requests, misses := c.mirror.take(), b.TakeMisses(); requests != nil || len(misses) != 1 || misses[0].Reason != NoDownload {
 		t.Errorf("requests %q, misses %v", requests, misses)
 	}
 }
@@ -393,7 +393,7 @@ func TestLimitsOfRequestsAndTime(t *testing.T) {
 	c.config.Limits.Requests = 2 // the tunnel counts
 	b := c.build("ann", true)
 	b.gets(public+"/a.jar", "jar")
-	b.misses(public+"/a.jar", Refused)
+	b.misses(public+"/a.jar", OverLimit)
 
 	c.config.Limits.Requests, c.config.Limits.Time = 100, 20*time.Millisecond
 	b = c.build("bob", true)

@@ -73,7 +73,7 @@ func (p *proxy) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	normal = cmp.Or(normal, address[:min(len(address), maxURL)])
 	switch {
 	case !p.gate.admit():
-		p.refuse(w, &Miss{normal, Refused, "this submission has made too many requests"})
+		p.refuse(w, &Miss{normal, OverLimit, "this submission has made too many requests"})
 	case r.Method == http.MethodConnect && !inTunnel:
 		p.connect(w, r)
 	case r.Method != http.MethodGet && r.Method != http.MethodHead:
@@ -97,7 +97,7 @@ func formatOf(r *http.Request) string {
 // refuse always says "not found". A package manager then goes on to its next repository, where any other status
 // makes it give up, or try again for minutes.
 func (p *proxy) refuse(w http.ResponseWriter, m *Miss) {
-	p.gate.note(m)
+	p.gate.note(*m)
 	http.Error(w, "paxbank: "+m.Why, http.StatusNotFound)
 }
 
@@ -111,6 +111,7 @@ func (p *proxy) serveFile(w http.ResponseWriter, r *http.Request, asked request)
 		p.refuse(w, miss)
 		return
 	}
+	p.gate.misses.remove(asked.url)
 	if isRelease {
 		http.ServeContent(w, r, "release.json", time.Time{}, bytes.NewReader(release))
 		return

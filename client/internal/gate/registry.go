@@ -51,7 +51,6 @@ type Source struct {
 	URL *url.URL
 	// Authorization is the value of that header, or "". It goes only to the scheme, host and port of URL.
 	Authorization string
-	userinfo      string // as it stood in the URL
 }
 
 // ParseSource reads the URL of a server, which may contain a login. The error does not repeat it.
@@ -63,7 +62,7 @@ func ParseSource(text string) (Source, error) {
 	s := Source{URL: u}
 	if u.User != nil {
 		password, _ := u.User.Password()
-		s.Authorization, s.userinfo = Basic(u.User.Username(), password), u.User.String()
+		s.Authorization = Basic(u.User.Username(), password)
 		u.User = nil
 	}
 	return s, nil

@@ -102,7 +102,7 @@ func (g *Gate) named(normal string) (route, bool) {
 		return route{}, false
 	}
 	sources, _ := to.registry.Sources() // without them, no login is sent
-	return route{name: to.url, urls: []string{to.url}, sources: sources}, true
+	return route{name: to.url, urls: []string{withSecrets(to.url, sources)}, sources: sources}, true
 }
 
 // readLinks notes the files that an index names. REQUIRES: mu is held.
@@ -189,4 +189,12 @@ func crateDirectory(config []byte) string {
 // namesFiles reports whether the answer for a path below a registry has links that a build will follow.
 func (p Protocol) namesFiles(file string) bool {
 	return p == PyPI || p == Npm && p.isIndex(file) || p == Cargo && file == cargoConfig
+}
+
+// withSecrets returns a link as its index had it, if it leads to the server that knows the secrets.
+func withSecrets(link string, sources []Source) string {
+	if u, err := url.Parse(link); err != nil || sourceOf(u, sources) == nil {
+		return link
+	}
+	return secretsOf(sources).restore(link)
 }

@@ -1,0 +1,129 @@
+package gate
+
+import (
+	"fmt"
+	"maps"
+	"slices"
+	"sync"
+)
+
+// Reason says why a build did not get a URL.
+type Reason int
+
+// The reasons.
+const (
+	Absent     Reason = iota // the registry does not have it. Package managers ask for many such files.
+	NoDownload               // the request was no GET or HEAD
+	NotStored                // it takes --fetch
+	Refused                  // it is not permitted
+	Failed                   // the registry, the network or this machine has failed, and another try may help
+	OverLimit                // the submission has used up its bytes or its requests
+)
+
+// Miss is a request that was not answered with a file.
+type Miss struct {
+	URL    string
+	Reason Reason
+	// Why names the cause, and what mends it.
+	Why string
+}
+
+func (m *Miss) Error() string { return m.URL + ": " + m.Why }
+
+// maxMisses is how many misses of one reason are kept and logged.
+const maxMisses = 1000
+
+// missList has the URLs whose last request got no file.
+type missList struct {
+	mu      sync.Mutex
+	entries map[missKey]missEntry
+	counts  map[Reason]int
+	serial  int // of the last entry
+	taken   int // the serial at the last take
+}
+
+// missKey keeps a refused upload apart from the download of the same URL.
+type missKey struct {
+	url      string
+	isUpload bool
+}
+
+type missEntry struct {
+	Miss
+	serial int
+}
+
+func (l *missList) add(m Miss) {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	key := missKey{m.URL, m.Reason == NoDownload}
+	l.drop(key)
+	if l.entries == nil {
+		l.entries, l.counts = map[missKey]missEntry{}, map[Reason]int{}
+	}
+	if l.counts[m.Reason] < maxMisses {
+		l.serial++
+		l.counts[m.Reason]++
+		l.entries[key] = missEntry{m, l.serial}
+	}
+}
+
+// remove notes that a URL was delivered.
+func (l *missList) remove(url string) {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	l.drop(missKey{url: url})
+}
+
+// drop deletes an entry. REQUIRES: mu is held.
+func (l *missList) drop(key missKey) {
+	if old, ok := l.entries[key]; ok {
+		l.counts[old.Reason]--
+		delete(l.entries, key)
+	}
+}
+
+// since returns the misses after a serial, oldest first. REQUIRES: mu is held.
+func (l *missList) since(serial int) (misses []Miss) {
+	byAge := func(a, b missEntry) int { return a.serial - b.serial }
+	for _, e := range slices.SortedFunc(maps.Values(l.entries), byAge) {
+		if e.serial > serial {
+			misses = append(misses, e.Miss)
+		}
+	}
+	return misses
+}
+
+func (l *missList) take() []Miss {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	misses := l.since(l.taken)
+	l.taken = l.serial
+	return misses
+}
+
+// TakeMisses returns the misses since the last call, without the URLs that a later request has got.
+func (g *Gate) TakeMisses() []Miss { return g.misses.take() }
+
+// Misses returns the misses since ForgetMisses, without the URLs that a later request has got.
+func (g *Gate) Misses() []Miss {
+	g.misses.mu.Lock()
+	defer g.misses.mu.Unlock()
+	return g.misses.since(0)
+}
+
+// ForgetMisses begins another try of a build.
+func (g *Gate) ForgetMisses() {
+	g.misses.mu.Lock()
+	defer g.misses.mu.Unlock()
+	g.misses.entries = nil
+}
+
+func (g *Gate) note(m Miss) {
+	g.misses.add(m)
+	g.mu.Lock()
+	defer g.mu.Unlock()
+	if g.logged[m.Reason]++; g.logged[m.Reason] <= maxMisses {
+		fmt.Fprintf(g.Log, "missed %+q: %s\n", m.URL, m.Why)
+	}
+}
