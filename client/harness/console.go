@@ -276,9 +276,16 @@ func (c *consoleRun) recover(i int, failed error) error {
 
 func (c *consoleRun) inspector() *runner.Runner { return nil }
 
+// close keeps the output of the sets that were running ahead of a run that ends early.
 func (c *consoleRun) close() error {
+	ahead := c.ahead.end()
+	err := c.stop()
+	for _, logs := range ahead {
+		_, moving := operator.MoveLogs(logs, filepath.Join(c.Scratch, c.logs))
+		err = errors.Join(err, moving)
+	}
 	c.dropAhead()
-	return c.stop()
+	return err
 }
 
 // stop ends the program, and lets other sets start if it was measured.

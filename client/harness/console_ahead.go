@@ -3,6 +3,7 @@ package harness
 import (
 	"context"
 	"fmt"
+	"maps"
 	"os"
 	"path/filepath"
 	"runtime/debug"
@@ -183,16 +184,17 @@ func (a *consoleAhead) hold(ctx context.Context) (release func()) {
 	return func() { add(-1) }
 }
 
-// end stops all sets, and forgets those that were not taken.
-func (a *consoleAhead) end() {
+// end stops all sets. It returns the directories with the logs of those that were not taken, in the plan's order.
+func (a *consoleAhead) end() (logs []string) {
 	if a == nil {
-		return
+		return nil
 	}
 	a.cancel()
 	a.jobs.Wait()
-	for _, tries := range a.tries {
-		for _, t := range tries {
-			_ = os.RemoveAll(t.logs) // what is left belongs to no set
+	for _, i := range slices.Sorted(maps.Keys(a.tries)) {
+		for _, t := range a.tries[i] {
+			logs = append(logs, t.logs)
 		}
 	}
+	return logs
 }

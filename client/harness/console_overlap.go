@@ -3,6 +3,7 @@ package harness
 import (
 	"context"
 	"errors"
+	"os"
 	"path/filepath"
 	"time"
 
@@ -60,7 +61,10 @@ func (c *consoleRun) measures(i int) bool {
 
 // dropAhead forgets the sets that have run ahead. The next start of the program lets them run anew.
 func (c *consoleRun) dropAhead() {
-	if c.ahead.end(); c.ahead != nil {
+	for _, logs := range c.ahead.end() {
+		_ = os.RemoveAll(logs) // what is left belongs to no set
+	}
+	if c.ahead != nil {
 		c.ahead, c.dropped = nil, time.Now()
 	}
 }

@@ -1,6 +1,7 @@
 package harness
 
 import (
+	"bytes"
 	"context"
 	"fmt"
 	"net"
@@ -128,6 +129,23 @@ func TestConsoleSetsOverlapAndShareNothing(t *testing.T) {
 	}
 	if left, _ := filepath.Glob(filepath.Join(r.Dir, "*", "ahead-*")); len(left) > 0 {
 		t.Errorf("left: %s", left)
+	}
+}
+
+func TestLogsOfOverlappingSetsSurviveAnInterruption(t *testing.T) {
+	t.Parallel()
+	r := newShellRun(t, "pay() { echo paying $3; sleep 100; }", "", "(1, 2, 1)", "(1, 2, 2)")
+	r.overlap()
+	ctx, interrupt := context.WithCancel(t.Context())
+	go func() {
+		defer interrupt()
+		for log := []byte{}; ctx.Err() == nil && !bytes.Contains(log, []byte("paying 2")); time.Sleep(lookEvery) {
+			log, _ = os.ReadFile(filepath.Join(r.Dir, "nodes", "ahead-1", "console.log"))
+		}
+	}()
+	_, err := Run(ctx, r.plan, r.Options)
+	if log := testenv.ReadFile(t, filepath.Join(r.Dir, ConsoleFile)); err != nil || !strings.Contains(log, "paying 2") {
+		t.Errorf("%v; the log has:\n%s", err, log)
 	}
 }
 

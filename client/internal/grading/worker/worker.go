@@ -238,6 +238,11 @@ func (w *worker) options() harness.Options {
 		Hooks: harness.Hooks{
 			After: func(_ context.Context, _ *runner.Runner, set *record.Set, v *check.SetVerdict) (harness.Answer, error) {
 				w.reference = w.reference || w.sent == nil && reference.Running()
+				if w.console != nil { // the result cites lines of its logs, and this process may be killed
+					if err := w.keepLogs(); err != nil {
+						return harness.Quit, err
+					}
+				}
 				w.sent = append(w.sent, v.Causes)
 				w.send(Event{Set: score.SetRunOf(set, v)})
 				return harness.Go, nil
