@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"maps"
 	"os"
 	"path/filepath"
 	"slices"
@@ -18,6 +19,7 @@ import (
 	"paxbank/client/internal/grading/score"
 	"paxbank/client/internal/grading/source"
 	"paxbank/client/internal/grading/store"
+	"paxbank/client/internal/grading/suite"
 	"paxbank/client/plan"
 	"paxbank/client/record"
 	"paxbank/client/sandbox"
@@ -27,7 +29,7 @@ import (
 // Opened is the unpacked copy of one submission, for a person who describes its console.
 type Opened struct {
 	Name string
-	// Plan is a test set of the suite that a console can run.
+	// Plan is a test set of the suite that a console can run. It has nothing that is hidden from students.
 	Plan *plan.Plan
 	// Files are the paths of its files. Build is the command that would build it, or "".
 	Files []string
@@ -37,7 +39,7 @@ type Opened struct {
 	// Console is the description that it would run by, or an empty one. ConsoleText is its YAML.
 	Console     *transcript.Console
 	ConsoleText string
-	// Unproven are the lines of its stored runs of which it is not known whether they show a balance.
+	// Unproven are the lines of its public sections of which it is not known whether they show a balance.
 	Unproven []record.Printed
 	// Description is the file from which the suite takes the description of this submission.
 	Description string
@@ -99,7 +101,7 @@ func OpenSubmission(o Options, name string) (_ *Opened, err error) {
 	if opened.Console, err = transcript.ParseConsole(name, []byte(cmp.Or(how.Console, "{}"))); err != nil {
 		opened.Console = &transcript.Console{}
 	}
-	opened.Unproven = unprovenLines(o.Dir, name, opened.Console.Forms)
+	opened.Unproven = g.unprovenLines(o.Dir, name, opened.Console.Forms)
 	opened.Plan, err = o.Suite.ConsolePlan()
 	return opened, err
 }
@@ -128,21 +130,36 @@ func readmeOf(dir string, files []string) string {
 	return text.String()
 }
 
-// unprovenLines returns a line of a submission's stored runs for each form that nobody has decided yet.
-func unprovenLines(class, name string, known transcript.Forms) (lines []record.Printed) {
+// unprovenLines returns a line of a submission's stored runs for each form that nobody has decided yet. What a
+// program has printed in a hidden section may quote its commands, so only the place of such lines is told.
+func (g *grader) unprovenLines(class, name string, known transcript.Forms) (lines []record.Printed) {
 	dir := filepath.Join(class, "submissions", name)
-	g, err := store.Read(filepath.Join(dir, GradeFile))
-	if err != nil || g == nil {
+	stored, err := store.Read(filepath.Join(dir, GradeFile))
+	if err != nil || stored == nil {
 		return nil
 	}
-	for _, section := range g.Sections {
+	hidden := map[string]string{} // the history that has a form
+	for _, section := range stored.Sections {
+		public := slices.ContainsFunc(g.Suite.Sections, func(s Section) bool {
+			return suite.Public(&s) && s.Inputs == section.Inputs
+		})
 		for _, run := range section.Runs {
-			for _, b := range unprovenIn(filepath.Join(dir, run.Dir, record.HistoryFile)) {
-				if _, decided := known[b.Form]; !decided {
+			history := filepath.Join(dir, run.Dir, record.HistoryFile)
+			for _, b := range unprovenIn(history) {
+				switch _, decided := known[b.Form]; {
+				case decided:
+				case public:
 					lines, known = append(lines, b), known.With(transcript.Forms{b.Form: false})
+					delete(hidden, b.Form)
+				default:
+					hidden[b.Form] = history
 				}
 			}
 		}
+	}
+	for _, history := range slices.Compact(slices.Sorted(maps.Values(hidden))) {
+		g.Note("Lines of a hidden section may be no balances, and are not shown here. "+
+			"Staff find them as `unproven` in %s, and decide them with `forms` in the description.", history)
 	}
 	return lines
 }

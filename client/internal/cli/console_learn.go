@@ -5,7 +5,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"os"
 	"path/filepath"
 	"strings"
 
@@ -58,6 +57,9 @@ func (c *consoleCommand) run(d *cli) (int, error) {
 		return check.ExitUsage, &exitError{check.ExitUsage, err}
 	}
 	defer s.close(d)
+	if err := s.Resume(false); err != nil {
+		return check.ExitUsage, &exitError{check.ExitUsage, err}
+	}
 	ctx, stop := d.interruptible()
 	defer stop()
 	if err := c.hold(ctx, s); err != nil {
@@ -135,7 +137,7 @@ func (c *consoleCommand) finishLive(ctx context.Context, d *cli, s *learning) (i
 func (c *consoleCommand) write(d *cli, p *transcript.Proposal) error {
 	if c.Output == "" {
 		fmt.Fprint(d.stdout, p.YAML(""))
-	} else if err := os.WriteFile(c.Output, []byte(p.YAML("")), 0o644); err != nil {
+	} else if err := replaceDescription(d, c.Output, p.YAML("")); err != nil {
 		return usage("--output: %w", err)
 	}
 	return nil

@@ -28,20 +28,18 @@ func (d *cli) keyboard() *operator.Keyboard {
 	return operator.NewKeyboard(d.stdin, isatty.IsTerminal(d.stdin.Fd()))
 }
 
-// newSitting goes on from the draft beside path, unless the flags give other fields than they did then.
+// newSitting returns one that begins with the fields of the flags, unless it goes on from a draft beside path.
 func (d *cli) newSitting(p *plan.Plan, project sitting.Project, keyboard *operator.Keyboard, path, flags string) (*learning, error) {
-	draft := &sitting.Draft{Flags: flags, Base: flags}
-	if path != "" {
-		earlier, err := sitting.ReadDraft(path)
-		if err != nil {
-			return nil, err
-		}
-		if earlier != nil && earlier.Saved == "" && (flags == "" || flags == earlier.Flags) {
-			draft = earlier
-			d.note("Going on from %s. `@ restart` forgets what was typed.", harness.Shown(path+sitting.DraftEnding))
-		}
+	return d.sittingOf(p, project, keyboard, path, &sitting.Draft{Flags: flags, Base: flags})
+}
+
+// replaceDescription writes a description, and says where the earlier one is.
+func replaceDescription(d *cli, path, text string) error {
+	earlier, err := sitting.Replace(path, text)
+	if earlier != "" {
+		d.note("The earlier one is now %s.", harness.Shown(earlier))
 	}
-	return d.sittingOf(p, project, keyboard, path, draft)
+	return err
 }
 
 func (d *cli) sittingOf(p *plan.Plan, project sitting.Project, keyboard *operator.Keyboard, path string, draft *sitting.Draft) (*learning, error) {

@@ -5,7 +5,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"io/fs"
 	"os"
 	"path/filepath"
 	"slices"
@@ -14,6 +13,7 @@ import (
 	"paxbank/client/escape"
 	"paxbank/client/grade"
 	"paxbank/client/harness"
+	"paxbank/client/internal/grading/suite"
 	"paxbank/client/internal/invoked"
 	"paxbank/client/internal/operator"
 	"paxbank/client/internal/sitting"
@@ -141,6 +141,9 @@ func (x *describing) one(ctx context.Context, name string, later []string) (int,
 		return check.ExitUsage, &exitError{check.ExitUsage, err}
 	}
 	defer s.close(x.cli)
+	if err := s.Resume(suite.HidesSets(x.options.Suite)); err != nil {
+		return check.ExitUsage, &exitError{check.ExitUsage, err}
+	}
 	s.Draft.Source = name
 	if _, err := os.Stat(name); err == nil { // a path, which must hold in another directory too
 		s.Draft.Source, _ = filepath.Abs(name)
@@ -148,7 +151,7 @@ func (x *describing) one(ctx context.Context, name string, later []string) (int,
 	if _, err := s.Hold(ctx); err != nil {
 		code, err := s.failure(ctx, x.cli, err)
 		if ctx.Err() == nil && !x.keyboard.Person { // its next input begins at the questions
-			err = errors.Join(err, sitting.RemoveDraft(path, sitting.SessionEnding))
+			err = errors.Join(err, sitting.SetAside(path))
 		}
 		return code, err
 	}
@@ -177,7 +180,7 @@ func (x *describing) saveConfirmed(ctx context.Context, s *learning, opened *gra
 		return x.save(opened, p.YAML(""), sitting.DraftEnding, sitting.SessionEnding)
 	}
 	draft := s.Path + sitting.DraftEnding
-	if err := errors.Join(sitting.WriteFile(draft, p.YAML("")), sitting.RemoveDraft(s.Path, sitting.SessionEnding)); err != nil {
+	if err := errors.Join(s.SaveDraft(p.YAML("")), sitting.SetAside(s.Path)); err != nil {
 		return check.ExitUsage, &exitError{check.ExitUsage, err}
 	}
 	x.note("Saved as %s, which the suite does not use. Try again, or correct it and remove .draft from its name.", harness.Shown(draft))
@@ -216,12 +219,10 @@ func (x *describing) askForms(ctx context.Context, opened *grade.Opened) (int, e
 // save writes a description where the suite finds it, and removes the files of the sitting with these endings.
 func (x *describing) save(opened *grade.Opened, text string, done ...string) (int, error) {
 	path := opened.Description
-	if err := os.Rename(path, path+".old"); err == nil {
-		x.note("The earlier one is now %s.", harness.Shown(path+".old"))
-	} else if !errors.Is(err, fs.ErrNotExist) {
+	if err := replaceDescription(x.cli, path, text); err != nil {
 		return check.ExitUsage, &exitError{check.ExitUsage, err}
 	}
-	if err := errors.Join(sitting.WriteFile(path, text), sitting.RemoveDraft(path, done...)); err != nil {
+	if err := sitting.RemoveDraft(path, done...); err != nil {
 		return check.ExitUsage, &exitError{check.ExitUsage, err}
 	}
 	x.note("Saved as %s.", harness.Shown(path))

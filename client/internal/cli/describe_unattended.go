@@ -111,7 +111,6 @@ func (w *workshop) confirm(ctx context.Context, d *cli, progress func(string)) s
 	case ctx.Err() != nil:
 		return name + ": the next grading replays its description."
 	case err != nil:
-		_ = sitting.RemoveDraft(path, sitting.SessionEnding) // at worst the replays are repeated
 		return fmt.Sprintf("%s: no replay has confirmed its description, so each run calibrates it; %s", name, escape.Text(err.Error()))
 	}
 	return name + ": replays have confirmed its description."

@@ -172,14 +172,21 @@ func copyFile(from, to string, info fs.FileInfo) error {
 	return errors.Join(err, out.Close(), os.Chtimes(to, info.ModTime(), info.ModTime()))
 }
 
-// CopiesOfTestSet returns the files near the top of the project that have the words of the test set.
+// CopiesOfTestSet returns the files near the top of the project that have the name or the words of the test set.
 func CopiesOfTestSet(o Options) (paths []string) {
 	project := os.DirFS(o.project())
 	for depth := range 5 { // as deep as src/main/resources
 		found, _ := fs.Glob(project, strings.Repeat("*/", depth)+"*"+filepath.Ext(o.Name))
 		for _, path := range found {
 			info, err := fs.Stat(project, path)
-			if err != nil || !info.Mode().IsRegular() || info.Size() > 2*int64(len(o.TestSet)) || strings.HasPrefix(path, "results/") {
+			if err != nil || !info.Mode().IsRegular() || strings.HasPrefix(path, "results/") {
+				continue
+			}
+			if info.Name() == o.Name { // a sitting may have only some of its sets
+				paths = append(paths, path)
+				continue
+			}
+			if info.Size() > 2*int64(len(o.TestSet)) {
 				continue
 			}
 			if data, _ := fs.ReadFile(project, path); slices.EqualFunc(bytes.Fields(data), bytes.Fields(o.TestSet), bytes.Equal) {

@@ -16,6 +16,7 @@
 //	guide.go     the lines that are meant for paxbank
 //	glance.go    what was read of an answer, as text
 //	draft.go     Draft: what is saved
+//	keep.go      going on from a draft, and keeping a person's earlier work
 //	replay.go    confirming the description
 //	forms.go     asking whether a line shows a balance
 package sitting

@@ -34,6 +34,10 @@ type Draft struct {
 	Recording *transcript.Recording `json:"recording,omitzero"`
 	// Saved is the description that was saved when the person was done. It waits for replays then.
 	Saved string `json:"saved,omitzero"`
+	// Written is what the sitting has last put into the file with DraftEnding. Anything else there is a person's.
+	Written string `json:"written,omitzero"`
+	// TestSet is a hash of the test set that the recording was made with.
+	TestSet string `json:"testset,omitzero"`
 	// Source finds the submission again.
 	Source string `json:"source,omitzero"`
 }

@@ -148,15 +148,8 @@ func (s *Sitting) Unconfirmed() *transcript.Proposal {
 }
 
 func (s *Sitting) save() error {
-	if s.Path == "" {
-		return nil
+	if s.proposal == nil {
+		return s.SaveDraft(s.Draft.Base)
 	}
-	text := s.Draft.Base
-	if s.proposal != nil {
-		text = s.proposal.YAML("")
-	}
-	if err := errors.Join(s.Draft.Write(s.Path), WriteFile(s.Path+DraftEnding, text)); err != nil {
-		return fmt.Errorf("the draft cannot be saved: %w", err)
-	}
-	return nil
+	return s.SaveDraft(s.proposal.YAML(""))
 }

@@ -2,7 +2,6 @@ package suite
 
 import (
 	"cmp"
-	"errors"
 	"fmt"
 	"os"
 	"path/filepath"
@@ -13,7 +12,6 @@ import (
 	"paxbank/client/internal/grading/disk"
 	"paxbank/client/internal/grading/score"
 	"paxbank/client/internal/grading/variant"
-	"paxbank/client/plan"
 	"paxbank/client/record"
 	"paxbank/client/transcript"
 	"paxbank/client/yamlfile"
@@ -101,25 +99,6 @@ func (s *Section) NeedsTestSet(description string) *score.HeldError {
 		return &score.HeldError{Review: score.BadDescription, Detail: "the section is randomised, and the description gives the program no test set"}
 	}
 	return nil
-}
-
-// ConsolePlan returns the plan of a section whose sets a program can read. One that students may see comes first.
-func (s *Suite) ConsolePlan() (*plan.Plan, error) {
-	var found *plan.Plan
-	for i := range s.Sections {
-		sec := &s.Sections[i]
-		if sec.Generated != nil || slices.ContainsFunc(sec.Plan.Sets, func(set plan.Set) bool { return set.Midflight() }) {
-			continue
-		}
-		if sec.Visibility == "visible" {
-			return sec.Plan, nil
-		}
-		found = cmp.Or(found, sec.Plan)
-	}
-	if found == nil {
-		return nil, errors.New("the suite has only generated sets and mid-flight faults, which no console can run")
-	}
-	return found, nil
 }
 
 // defaultConsoles is the directory of descriptions for a suite without the field `consoles`.

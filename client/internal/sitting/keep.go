@@ -1,0 +1,102 @@
+package sitting
+
+import (
+	"bytes"
+	"crypto/sha256"
+	"errors"
+	"fmt"
+	"io/fs"
+	"os"
+
+	"paxbank/client/escape"
+)
+
+// A person's work is never overwritten: a description, a draft that was edited and a recording get a copy first.
+
+// Replace writes a description. It returns the path that has the earlier one, or "".
+func Replace(path, text string) (earlier string, err error) {
+	if info, err := os.Stat(path); err == nil && !info.Mode().IsRegular() { // such as /dev/stdout
+		return "", os.WriteFile(path, []byte(text), 0o644)
+	}
+	if earlier, err = keepCopy(path, text); err != nil {
+		return "", err
+	}
+	return earlier, WriteFile(path, text)
+}
+
+// keepCopy copies a file to the first of PATH.old, PATH.old.2, … that is free or has the same text. It returns that
+// path, or "" if the file is missing or has the expendable text.
+func keepCopy(path, expendable string) (string, error) {
+	text, err := os.ReadFile(path)
+	if errors.Is(err, fs.ErrNotExist) || err == nil && string(text) == expendable {
+		return "", nil
+	}
+	if err != nil {
+		return "", err
+	}
+	for n, to := 2, path+".old"; ; n, to = n+1, fmt.Sprintf("%s.old.%d", path, n) {
+		other, err := os.ReadFile(to)
+		if errors.Is(err, fs.ErrNotExist) {
+			return to, WriteFile(to, string(text))
+		}
+		if err != nil || bytes.Equal(other, text) {
+			return to, err
+		}
+	}
+}
+
+// SetAside makes the next sitting of a description begin anew. A recording stays, in a copy.
+func SetAside(description string) error {
+	if d, _ := ReadDraft(description); d == nil || d.typed() != nil { // also one that cannot be read
+		if _, err := keepCopy(description+SessionEnding, ""); err != nil {
+			return err
+		}
+	}
+	return RemoveDraft(description, SessionEnding)
+}
+
+// Resume goes on from the draft beside the description, unless the flags give other fields than they did then.
+// hidesSets: what was typed for another test set may have hidden commands, and is not typed again.
+func (s *Sitting) Resume(hidesSets bool) error {
+	testSet := fmt.Sprintf("%x", sha256.Sum256(s.Session.TestSet))
+	s.Draft.TestSet = testSet
+	if s.Path == "" {
+		return nil
+	}
+	earlier, err := ReadDraft(s.Path)
+	if earlier == nil {
+		return err
+	}
+	s.Draft.Written = earlier.Written
+	description, _ := os.ReadFile(s.Path) // it need not exist
+	outdated := earlier.Saved != "" && (earlier.Saved != string(description) || !s.Keyboard.Person)
+	if outdated || s.Draft.Flags != "" && s.Draft.Flags != earlier.Flags {
+		return SetAside(s.Path)
+	}
+	if hidesSets && earlier.TestSet != testSet {
+		earlier.Recording, earlier.Saved = nil, ""
+		err = SetAside(s.Path)
+	}
+	s.Draft, earlier.TestSet = earlier, testSet
+	s.say(s.Out, "Going on from the last sitting. `@ restart` forgets what was typed.")
+	return err
+}
+
+// SaveDraft saves the draft, and a text as the description so far.
+func (s *Sitting) SaveDraft(text string) error {
+	if s.Path == "" {
+		return nil
+	}
+	edited, err := keepCopy(s.Path+DraftEnding, s.Draft.Written)
+	if err == nil {
+		s.Draft.Written = text
+		err = errors.Join(s.Draft.Write(s.Path), WriteFile(s.Path+DraftEnding, text))
+	}
+	if err != nil {
+		return fmt.Errorf("the draft cannot be saved: %w", err)
+	}
+	if edited != "" {
+		s.say(s.Out, "The earlier draft is now %s.", escape.Text(edited))
+	}
+	return nil
+}

@@ -1,0 +1,51 @@
+package sitting
+
+import (
+	"errors"
+	"io"
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"paxbank/client/transcript"
+	"paxbank/internal/testenv"
+)
+
+func TestEveryEarlierDescriptionStays(t *testing.T) {
+	path := filepath.Join(t.TempDir(), "ann.yaml")
+	for _, text := range []string{"one", "two", "two", "three", "four"} {
+		if _, err := Replace(path, text); err != nil {
+			t.Fatal(err)
+		}
+	}
+	for ending, want := range map[string]string{"": "four", ".old": "one", ".old.2": "two", ".old.3": "three"} {
+		if got := testenv.ReadFile(t, path+ending); got != want {
+			t.Errorf("ann.yaml%s has %q, want %q", ending, got, want)
+		}
+	}
+}
+
+func TestNewSittingKeepsEarlierWork(t *testing.T) {
+	for name, c := range map[string]struct {
+		flags              string
+		hidesSets, resumes bool
+	}{
+		"the same command":                   {resumes: true},
+		"other flags":                        {flags: "start: other\n"},
+		"it may have been given hidden sets": {hidesSets: true},
+	} {
+		path := filepath.Join(t.TempDir(), "ann.yaml")
+		earlier := &Draft{Recording: &transcript.Recording{Typed: []transcript.Typed{{Line: "show 1717"}}}}
+		s := &Sitting{Draft: &Draft{Flags: c.flags}, Path: path, Out: io.Discard, Wrap: strings.Clone}
+		err := errors.Join(earlier.Write(path), WriteFile(path+DraftEnding, "edited"), s.Resume(c.hidesSets), s.save())
+		if resumes := s.Draft.typed() != nil; err != nil || resumes != c.resumes {
+			t.Errorf("%s: types %q again: %v", name, s.Draft.typed(), err)
+		}
+		if !c.resumes && !strings.Contains(testenv.ReadFile(t, path+SessionEnding+".old"), "show 1717") {
+			t.Errorf("%s: the recording is lost", name)
+		}
+		if testenv.ReadFile(t, path+DraftEnding+".old") != "edited" {
+			t.Errorf("%s: the edited draft is lost", name)
+		}
+	}
+}
