@@ -86,6 +86,15 @@ func (id *Identity) Owner() string {
 	return string(id.Site) + " " + strings.ToLower(who)
 }
 
+// LastingID returns the id that a submission keeps when its Key changes, or "". Moodle's keys change when anonymous
+// marking ends, or when a student or group is renamed.
+func LastingID(id Identity) string {
+	if id.ID.Of == MoodleEntry {
+		return id.ID.Value
+	}
+	return ""
+}
+
 // Order is negative if a was handed in before b, positive if after it, and 0 if that is not known.
 func Order(a, b *Identity) int {
 	switch {

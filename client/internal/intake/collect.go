@@ -303,12 +303,29 @@ func (k Known) stat(paths []string) (parts []Part, err error) {
 	return slices.CompactFunc(parts, func(a, b Part) bool { return a.Path == b.Path }), errors.Join(errs...)
 }
 
+// firstKeys has the first part of each lasting id.
+type firstKeys map[string]Part
+
+// of returns the key of a part, or the one that its submission has in another download.
+func (k firstKeys) of(p Part) string {
+	id := identity.LastingID(p.reading.Identity)
+	first, known := k[id]
+	if known && first.Place() != p.Place() {
+		return first.reading.Key
+	}
+	if !known && id != "" {
+		k[id] = p
+	}
+	return p.reading.Key
+}
+
 // group joins the parts that a course site has named after one student.
 func (c *collector) group(parts []Part) (submissions []Submission) {
 	byKey, seen := map[[3]string]int{}, map[[2]string]bool{}
+	keys := firstKeys{}
 	for _, p := range parts {
 		id, name := p.reading.Identity, p.Base()
-		key := [3]string{string(id.Site), id.Key}
+		key := [3]string{string(id.Site), keys.of(p)}
 		if id.Unconfirmed {
 			key[2] = filepath.Dir(p.Path)
 		}

@@ -23,11 +23,12 @@ type Register struct {
 	dir    string
 	stored []*score.Grade
 	// byName and families have the stored grades by their names in lower case, with and without " (2)".
-	byName   map[string]*score.Grade
-	families map[string][]*score.Grade
-	bySource map[score.Source]*score.Grade
-	bySite   map[string]*score.Grade
-	content  func(intake.Submission) string
+	byName      map[string]*score.Grade
+	families    map[string][]*score.Grade
+	bySource    map[score.Source]*score.Grade
+	bySite      map[string]*score.Grade
+	byLastingID map[string]*score.Grade
+	content     func(intake.Submission) string
 
 	claims map[*score.Grade]*candidate
 	notes  []string
@@ -47,7 +48,7 @@ func family(name string) string { return strings.ToLower(duplicateNumber.Replace
 // New returns the register of the class in dir. content returns the hash of a submission's files.
 func New(dir string, stored []*score.Grade, content func(intake.Submission) string) *Register {
 	r := &Register{
-		dir: dir, content: content, claims: map[*score.Grade]*candidate{},
+		dir: dir, content: content, claims: map[*score.Grade]*candidate{}, byLastingID: map[string]*score.Grade{},
 		byName: map[string]*score.Grade{}, families: map[string][]*score.Grade{}, bySource: map[score.Source]*score.Grade{}, bySite: map[string]*score.Grade{},
 	}
 	for _, g := range stored {
@@ -62,6 +63,9 @@ func New(dir string, stored []*score.Grade, content func(intake.Submission) stri
 			for _, p := range store.Paths(s, dir) {
 				r.bySource[score.Source{Path: p, Member: s.Member}] = first
 			}
+		}
+		if id := identity.LastingID(g.Who()); id != "" {
+			r.byLastingID[id] = cmp.Or(r.byLastingID[id], first)
 		}
 		for _, key := range siteKeys(g.Who()) {
 			r.bySite[key] = cmp.Or(r.bySite[key], first)
@@ -101,7 +105,8 @@ func (r *Register) Name(found []intake.Submission) (named []intake.Submission, n
 	for _, s := range found {
 		all = append(all, r.separate(s)...)
 	}
-	for _, evidence := range []func(*candidate) *score.Grade{r.correction, r.sameAtSite, r.sameSource, r.formerName} {
+	kinds := []func(*candidate) *score.Grade{r.correction, r.sameAtSite, r.sameSource, r.formerName, r.renamedAtSite}
+	for _, evidence := range kinds {
 		for _, c := range all {
 			if c.is == nil && !c.superseded {
 				r.claim(c, evidence(c))
@@ -120,6 +125,9 @@ func (r *Register) Name(found []intake.Submission) (named []intake.Submission, n
 			r.notes = append(r.notes, fmt.Sprintf("%s is left out: the class has a later upload, from %s", c.Parts[0].Base(), disk.Shown(lastPlace(c.is))))
 			continue
 		case c.is.Identity != nil:
+			if c.Identity.Site == identity.Moodle && c.Identity.Key != c.is.Identity.Key {
+				r.notes = append(r.notes, fmt.Sprintf("%s replaces %s, and keeps that name", c.Name, c.is.Submission))
+			}
 			c.Name, c.Identity = c.is.Submission, c.is.Identity.Updated(c.Identity)
 		default:
 			if c.Name = c.is.Submission; c.Identity.Site == "" && c.isCopy() { // it says no more than the stored name
@@ -155,7 +163,7 @@ func (r *Register) claim(c *candidate, g *score.Grade) {
 	case g == nil:
 	case other == nil:
 		c.is, r.claims[g] = g, c
-	case other.isCopy() && (r.sameSource(c) == g || r.sameAtSite(c) == g):
+	case other.isCopy() && (r.sameSource(c) == g || r.sameAtSite(c) == g || r.renamedAtSite(c) == g):
 		c.superseded = true
 		r.notes = append(r.notes, fmt.Sprintf("%s is left out: %s takes its place", c.Parts[0].Base(), other.Parts[0].Path))
 	}
@@ -217,6 +225,10 @@ func (r *Register) sameAtSite(c *candidate) *score.Grade {
 		return g
 	}
 	return nil
+}
+
+func (r *Register) renamedAtSite(c *candidate) *score.Grade {
+	return r.byLastingID[identity.LastingID(c.Identity)]
 }
 
 func (r *Register) sameSource(c *candidate) *score.Grade {
