@@ -148,11 +148,8 @@ func points(text string) (float64, bool) {
 	return v, err == nil && decimal.MatchString(text)
 }
 
-// MaxDiffers reports whether the export states another maximum for the column.
-func (r *Roster) MaxDiffers(suite float64) bool {
-	stated, ok := points(r.Max)
-	return ok && stated != suite
-}
+// Maximum returns Max as a number, if the export states it.
+func (r *Roster) Maximum() (float64, bool) { return points(r.Max) }
 
 // thousands matches a number whose separator may as well group its digits.
 var thousands = regexp.MustCompile(`[.,]\d{3}$`)

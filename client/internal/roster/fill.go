@@ -61,6 +61,10 @@ type Match struct {
 	Late         bool
 	// Doubt: the row is filled, but a person should read the reason.
 	Doubt bool
+	// SiteStatus is the row's status in the site's words, if the download does not show it, as for a draft.
+	SiteStatus string
+	// Locked: the row has got a score, but the site will not change its grade.
+	Locked bool
 
 	// Account is what a file for the student is named after. Participant is their number in Moodle's worksheet, if
 	// the assignment is not one for groups.
@@ -129,6 +133,8 @@ func (r *Roster) Fill(submissions []Submission, attempts Attempts, confirmations
 		}
 	}
 	comma, status := r.decimalComma(), r.statusText(counted)
+	submittedState := r.submittedState(counted)
+	r.unscored = map[int]bool{}
 	for _, row := range r.students {
 		about := Match{Line: r.lines[row], Row: m.designation(row), Student: m.shownName(row), Status: NoSubmission, Before: r.rows[row][r.score]}
 		of := func(l *link, is Status) Match {
@@ -136,12 +142,16 @@ func (r *Roster) Fill(submissions []Submission, attempts Attempts, confirmations
 			match.Submission, match.Status, match.Reason, match.Score, match.Late = l.Name, is, l.reason, l.Score, l.Identity.Late
 			return match
 		}
+		r.unscored[row] = true
 		if l := counted[row]; l != nil {
 			match := of(l, r.write(row, l.Score, comma, status))
 			match.Account, match.Participant, match.Reachable = m.accountOf(row), m.participantOf(row), m.reaches(l, counted)
 			match.Doubt = strings.HasSuffix(l.reason, otherName)
+			r.addStatus(&match, row, submittedState)
+			r.unscored[row] = !match.Scored()
 			matches = append(matches, match)
 		} else if byRow[row] == nil {
+			r.addStatus(&about, row, submittedState)
 			matches = append(matches, about)
 		}
 		for i := range byRow[row] {

@@ -127,8 +127,11 @@ func (s *Submission) label() string {
 // teamNames returns what the submission's group may be called. Brightspace may add who has uploaded it.
 func (s *Submission) teamNames() []string {
 	before, _, _ := strings.Cut(s.label(), " - ")
-	return []string{s.label(), s.Identity.Account, before}
+	return []string{s.label(), moodleEscapes.Replace(s.label()), s.Identity.Account, before}
 }
+
+// moodleEscapes undoes what Moodle does to a group's name in a download: it escapes it for HTML, and then drops the &.
+var moodleEscapes = strings.NewReplacer("amp;", "&", "lt;", "<", "gt;", ">", "quot;", `"`, "#039;", "'", "#39;", "'")
 
 // findTeams finds a column of groups that has more of the download's names than the students' names have. In another
 // language than English, only a site's download is trusted to show which column that is.
@@ -281,14 +284,6 @@ func (m *matcher) byWholeName(s *Submission, name string) []link {
 		return links(s, rows, proposed, "several rows have this name")
 	}
 	return links(s, rows, byName, "the name, which is unique on both sides")
-}
-
-func (m *matcher) accountColumns() []int {
-	columns := m.columnsOf(account, email)
-	if key := m.openKey(); key >= 0 && !m.has(account) {
-		columns = append(columns, key)
-	}
-	return columns
 }
 
 // byAccount matches Blackboard's account.

@@ -190,6 +190,14 @@ func (p *people) openKey() int {
 	return -1
 }
 
+func (p *people) accountColumns() []int {
+	columns := p.columnsOf(account, email)
+	if key := p.openKey(); key >= 0 && !p.has(account) {
+		columns = append(columns, key)
+	}
+	return columns
+}
+
 // withAccount returns the rows that have an account or address in one of the columns. If only one side has a
 // domain, the rest is compared, and whole is false. Two domains that differ are two people.
 func (p *people) withAccount(columns []int, text string) (rows []int, whole bool) {
@@ -283,6 +291,9 @@ func (p *people) named(text string) (rows []int) {
 	}
 	if rows == nil {
 		rows = where(p.byLetters[letters(text)], func(row int) bool { return p.name[row] == nameOf(text) || p.reversed[row] == nameOf(text) })
+	}
+	if rows == nil {
+		rows, _ = p.withAccount(p.accountColumns(), text)
 	}
 	return rows
 }

@@ -4,6 +4,8 @@
 //	roster.go    reading the table
 //	write.go     writing it again, whole or for the upload
 //	layout.go    which site it is from, and what its columns are
+//	worksheet.go what else Moodle's worksheet says
+//	importer.go  how each site takes the upload
 //	column.go    the column of the scores, and its maximum
 //	text.go      when two ids or names are the same
 //	people.go    finding rows by id, account and name
@@ -65,6 +67,8 @@ type Roster struct {
 	keyNamed   bool
 	delimiter  byte
 	crlf, bom  bool
+	worksheet  worksheet
+	unscored   map[int]bool // the students whom Fill has given no score, by row
 }
 
 // Parse reads a roster.
@@ -89,6 +93,7 @@ func Parse(name string, data []byte, o Options) (*Roster, error) {
 		return nil, fmt.Errorf("%s %w", name, err)
 	}
 	r.findStudents()
+	r.worksheet = r.findWorksheet()
 	return r, nil
 }
 

@@ -116,6 +116,7 @@ func TestMatches(t *testing.T) {
 		"stored names of Blackboard":    {export: okafors, files: []string{"old:okafor_2026-03-01-10-00-00", "old:vance_2026-03-01-10-00-00"}, want: "? ? 2"},
 		"stored names, a key of names":  {export: "ID\n\"Lee, Ann\"\n\"Wu, Bo\"\n", files: []string{"old:leeann_123", "old:Bo Wu_12"}, want: "1 2"},
 
+		"staff name an account":   {export: "Email\na@x.edu\nb@x.edu\nb@y.edu\n", files: []string{"red"}, confirmed: rows{"red": {"a", "b"}}, want: "1 - -"},
 		"staff name a team":       {export: canvas, files: []string{"red"}, confirmed: rows{"red": {"alee", "Bo Wu"}}, want: "1 1"},
 		"staff correct a match":   {export: canvas, files: []string{"alee"}, confirmed: rows{"alee": {"bwu"}}, want: "- 1"},
 		"staff leave one out":     {export: "ID\nann\n", files: []string{"ann", "ann (2)"}, confirmed: rows{"ann": nil}, want: "2"},

@@ -44,28 +44,39 @@ func countAll(blanks map[int][]string) (n int) {
 }
 
 // Write writes the whole roster in UTF-8, with the delimiter, line endings and empty rows that it had.
-func (r *Roster) Write(w io.Writer) error { return r.writeColumns(w, func(int) bool { return true }) }
+func (r *Roster) Write(w io.Writer) error {
+	return r.writeTable(w, func(int) bool { return true }, nil)
+}
 
-// WriteUpload is Write with only the scores and what the site needs to find their rows. So an upload changes no
-// other assignment, however old the export is.
+// WriteUpload is Write with only the scores of Fill, and what the site needs to take them. Any other cell would bring
+// back the state of the export, and an empty one may erase a grade.
 func (r *Roster) WriteUpload(w io.Writer) error {
-	leading, last := r.leadingColumns(), len(r.roles)-1
-	return r.writeColumns(w, func(column int) bool {
-		names := r.roles[column] != unknown && r.roles[column] != group
-		endsLine := r.site == identity.Brightspace && column == last
-		return column < leading || column == r.score || column == r.key || names || endsLine
-	})
+	leading := r.leadingColumns()
+	return r.writeTable(w, func(column int) bool { return r.isUploaded(column, leading) }, r.unscored)
+}
+
+// isUploaded reports whether the upload needs a column.
+func (r *Roster) isUploaded(column, leading int) bool {
+	is := r.roles[column]
+	switch {
+	case column == r.score:
+		return true
+	case r.has(participant):
+		return is == participant || column == r.worksheet.gradedAt
+	case r.site == identity.Brightspace: // its manual forbids names and addresses
+		return column < leading || is == studentID || is == account || column == r.key || column == len(r.roles)-1
+	}
+	names := is != unknown && is != group
+	return column < leading || column == r.key || names
 }
 
 // leadingColumns returns how many of the first columns a site expects in their places.
 func (r *Roster) leadingColumns() int {
 	header := r.rows[r.header]
-	switch {
-	case r.has(participant): // Moodle's worksheet is about one assignment, and is refused without its dates
-		return len(header)
-	case r.site == identity.Brightspace:
+	switch r.site {
+	case identity.Brightspace:
 		return r.afterKeys()
-	case r.site == identity.Canvas: // it refuses a file without Section
+	case identity.Canvas: // it refuses a file without Section
 		section := slices.IndexFunc(header, func(text string) bool { return heading(text) == "section" })
 		if section >= 0 {
 			return section + 1
@@ -80,7 +91,7 @@ func (r *Roster) leadingColumns() int {
 	return 0
 }
 
-func (r *Roster) writeColumns(w io.Writer, keep func(column int) bool) error {
+func (r *Roster) writeTable(w io.Writer, keep func(column int) bool, leftOutRows map[int]bool) error {
 	var columns []int
 	for column := range r.roles {
 		if keep(column) {
@@ -95,6 +106,9 @@ func (r *Roster) writeColumns(w io.Writer, keep func(column int) bool) error {
 	out.Comma, out.UseCRLF = rune(r.delimiter), r.crlf
 	for i, row := range r.rows {
 		r.writeBlanks(&text, i, len(columns))
+		if leftOutRows[i] {
+			continue
+		}
 		if i >= r.header {
 			row = pick(row, columns)
 		}

@@ -10,7 +10,7 @@ import (
 func TestWhatIsWritten(t *testing.T) {
 	for name, c := range map[string]struct{ export, column, whole, upload string }{
 		"Canvas keeps its columns up to Section": {
-			export: "Student,ID,SIS Login ID,Section,Notes,Lab 2 (7),Lab 3 (8),Final Score\nPoints Possible,,,,,5,10,(read only)\nAnn,41,alee,A,x,\"4,50\",,90\n",
+			export: "Student,ID,SIS Login ID,Section,Notes,Lab 2 (7),Lab 3 (8),Final Score\nPoints Possible,,,,,5,10,(read only)\nAnn,41,alee,A,x,\"4,50\",,90\nBo,42,bwu,A,,,3,9\n",
 			upload: "Student,ID,SIS Login ID,Section,Lab 3 (8)\nPoints Possible,,,,10\nAnn,41,alee,A,\"7,5\"\n",
 		},
 		"a semicolon with decimal points": {
@@ -22,16 +22,16 @@ func TestWhatIsWritten(t *testing.T) {
 			upload: "Lab 3,TYPE\r\n\"\"\r\nDisplay ID,ID,Last Name,grade\r\n,,,\r\nalee,alee,\"Lee\r\n\r\nx\",7.5\r\n\r\n",
 		},
 		"Brightspace keeps its last column": {
-			export: "Username,Lab 2 Points Grade <Numeric MaxPoints:5>,Lab 3 Points Grade <Numeric MaxPoints:9>,End-of-Line Indicator\n#alee,4,,#\n",
+			export: "Username,Email,Lab 2 Points Grade <Numeric MaxPoints:5>,Lab 3 Points Grade <Numeric MaxPoints:9>,End-of-Line Indicator\n#alee,a@example.edu,4,,#\n#bwu,,,,#\n",
 			upload: "Username,Lab 3 Points Grade <Numeric MaxPoints:9>,End-of-Line Indicator\n#alee,7.5,#\n",
 		},
-		"Moodle's worksheet stays whole": {
+		"Moodle's worksheet keeps three columns": {
 			export: "Identifier,Email address,Grade,Last modified (grade)\nParticipant 41,alee@example.edu,,-\n",
-			upload: "Identifier,Email address,Grade,Last modified (grade)\nParticipant 41,alee@example.edu,7.5,-\n",
+			upload: "Identifier,Grade,Last modified (grade)\nParticipant 41,7.5,-\n",
 		},
 		"the worksheet in another language": {
 			export: "ID,E-Mail,Bewertung,Bestwertung,Zuletzt\nTeilnehmer/in41,alee@example.edu,,\"10,00\",-\n",
-			upload: "ID,E-Mail,Bewertung,Bestwertung,Zuletzt\nTeilnehmer/in41,alee@example.edu,\"7,5\",\"10,00\",-\n",
+			upload: "ID,Bewertung,Zuletzt\nTeilnehmer/in41,\"7,5\",-\n",
 		},
 		"a score that is not posted": {
 			export: "Last Name,First Name,Username,Lab 3 [Total Pts: 10 Score] |5\nLee,Ann,alee,\"Bereit(4,00)\"\n",
@@ -39,7 +39,7 @@ func TestWhatIsWritten(t *testing.T) {
 		},
 		"an exemption with a score": {
 			export: "Last Name,First Name,Username,Lab 3 [Total Pts: 10 Score] |5\nLee,Ann,alee,Exempt(4.00)\n",
-			upload: "Last Name,First Name,Username,Lab 3 [Total Pts: 10 Score] |5\nLee,Ann,alee,Exempt(4.00)\n",
+			upload: "Last Name,First Name,Username,Lab 3 [Total Pts: 10 Score] |5\n",
 		},
 	} {
 		r, err := Parse("export.csv", []byte(c.export), Options{Key: DefaultKey, Column: cmp.Or(c.column, "Lab 3"), Default: c.column == ""})

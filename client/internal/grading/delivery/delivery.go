@@ -41,6 +41,7 @@ func (p *Plan) Use() string {
 // The reasons of Plan.Without.
 const (
 	noSubmission = "no report, since they have no submission"
+	notInClass   = "no report, since they are not in the download"
 	noScore      = "no report, since they have no score yet"
 	unconfirmed  = "no report until their submission is confirmed"
 	marked       = "no report, since their cell has a mark"
@@ -66,6 +67,10 @@ func New(grades map[string]*score.Grade, matches []roster.Match) Plan {
 	owners := map[string]string{} // of the names so far, in lower case
 	for _, m := range matches {
 		who := cmp.Or(m.Row, m.Submission)
+		if m.Status == roster.NoSubmission && m.SiteStatus != "" {
+			p.leaveOut(who, notInClass)
+			continue
+		}
 		if !m.Scored() {
 			if why := reasons[m.Status]; why != "" && !served[m.Line] {
 				p.leaveOut(who, why)

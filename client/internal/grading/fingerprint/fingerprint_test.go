@@ -122,6 +122,7 @@ var changes = []struct {
 	{"own_console", ownConsole, top("own_console", "true"), runsAgain},
 	{"manifest", ownNode, top("manifest", "ignored"), runsAgain},
 	{"overrides", setup{}, top("overrides", ""), independent},
+	{"scale_to", setup{}, top("scale_to", "50"), independent},
 	{"attempts", setup{}, top("attempts", "best"), independent},
 	{"provide", setup{}, top("provide", "{other: lib}"), runsAgain},
 	{"env", setup{}, top("env", "{LEVEL: 3}"), runsAgain},

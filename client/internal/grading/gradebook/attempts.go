@@ -24,6 +24,13 @@ func (c *Class) handIns() map[string]string {
 			texts[g.Submission] = "handed in late"
 		}
 	}
+	if c.Roster != nil { // Moodle says it only in its worksheet
+		for _, m := range c.Roster.matches {
+			if m.Late {
+				texts[m.Submission] = "handed in late"
+			}
+		}
+	}
 	for _, all := range byOwner {
 		slices.SortStableFunc(all, func(a, b attempt) int { return identity.Order(a.id, b.id) })
 		ordered := true

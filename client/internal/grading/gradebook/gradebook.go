@@ -32,14 +32,15 @@ const (
 // Write replaces the files of the class.
 func (c *Class) Write() error {
 	c.Board = c.Suite.Leaderboard.Rank(c.All())
+	rosterErr := c.WriteRoster() // first, because it may tell who is late
 	if err := disk.Replace(filepath.Join(c.Dir, GradebookFile), 0o600, c.writeGradebook); err != nil {
 		return err
 	}
 	if err := disk.Replace(filepath.Join(c.Dir, ClassPageFile), 0o600, c.Overview().WritePage); err != nil {
 		return err
 	}
-	if err := c.WriteRoster(); err != nil || c.Board == nil {
-		return err
+	if rosterErr != nil || c.Board == nil {
+		return rosterErr
 	}
 	return disk.Replace(filepath.Join(c.Dir, LeaderboardFile), 0o644, func(w io.Writer) error { return writeBoard(c.Board, w) })
 }

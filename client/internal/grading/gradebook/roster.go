@@ -66,7 +66,7 @@ func ReadRoster(s *suite.Suite, export, key, column string) (*Roster, error) {
 }
 
 func (r *Roster) parse(s *suite.Suite) (*roster.Roster, error) {
-	return roster.Parse(disk.Shown(r.Export), r.data, roster.Options{Key: r.Key, Column: r.Column, Max: score.Format(s.Max()), Default: r.Column == s.Name})
+	return roster.Parse(disk.Shown(r.Export), r.data, roster.Options{Key: r.Key, Column: r.Column, Max: score.Format(suite.RosterMax(s)), Default: r.Column == s.Name})
 }
 
 // OpenRoster takes the roster that was given, or else the one that the class has, if any.
@@ -135,7 +135,7 @@ func (c *Class) forRoster() (all []roster.Submission) {
 	here := map[string]bool{}
 	for _, g := range c.All() {
 		here[g.Submission] = true
-		all = append(all, roster.Submission{Name: g.Submission, Identity: g.Who(), Inferred: g.Identity == nil, Score: score.Text(g.Score)})
+		all = append(all, roster.Submission{Name: g.Submission, Identity: g.Who(), Inferred: g.Identity == nil, Score: c.rosterScore(g)})
 	}
 	for name, id := range c.Elsewhere {
 		if !here[name] {
@@ -195,6 +195,7 @@ type matchRow struct {
 func (r *Roster) writeMatches(w io.Writer) error {
 	rows := []matchRow{}
 	for _, m := range r.matches {
+		m.Reason = wording.Joined(m.Reason, m.SiteStatus)
 		row := matchRow{Row: wording.Cell(m.Row), Student: wording.Cell(m.Student), Submission: wording.Cell(m.Submission), Status: string(m.Status), Score: m.Score, Before: wording.Cell(m.Before), Reason: wording.Cell(m.Reason)}
 		if m.Line > 0 {
 			row.Line = strconv.Itoa(m.Line)

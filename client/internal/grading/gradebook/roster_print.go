@@ -8,7 +8,6 @@ import (
 	"strings"
 
 	"paxbank/client/internal/grading/disk"
-	"paxbank/client/internal/grading/score"
 	"paxbank/client/internal/grading/wording"
 	"paxbank/client/internal/roster"
 )
@@ -27,7 +26,8 @@ func (c *Class) PrintRoster(w io.Writer) error {
 		}
 	}
 	text := fmt.Sprintf("\nRoster with %d of %d submissions: %s\n", len(filled), len(c.All()), disk.Shown(disk.Abs(filepath.Join(c.Dir, RosterFile))))
-	for _, line := range slices.Concat(c.aboutColumn(), r.notes, c.outdated(filled), r.findings()) {
+	lines := slices.Concat(c.aboutColumn(), c.aboutMaximum(), c.notTaken(), r.notes, c.outdated(filled), r.findings())
+	for _, line := range lines {
 		text += "  " + wording.OneLine(line) + "\n"
 	}
 	text += "Beside it, " + MatchesFile + " has every row with its submission and the reason.\n"
@@ -36,7 +36,7 @@ func (c *Class) PrintRoster(w io.Writer) error {
 	}) {
 		text += "Confirm or correct matches in " + ConfirmedFile + ", and grade again.\n"
 	}
-	text += "Upload this file, which changes no other column:\n  " + disk.Shown(disk.Abs(filepath.Join(c.Dir, UploadFile))) + "\n"
+	text += c.uploadSteps()
 	_, err := io.WriteString(w, text)
 	return err
 }
@@ -63,8 +63,8 @@ func (c *Class) aboutColumn() []string {
 	for _, similar := range table.Similar {
 		lines = append(lines, fmt.Sprintf("the column %q is left as it was", similar))
 	}
-	if table.MaxDiffers(c.Suite.Max()) {
-		lines = append(lines, fmt.Sprintf("warning: its maximum is %s, but the suite has %s points; scores are not scaled", table.Max, score.Format(c.Suite.Max())))
+	if table.LacksGradingTime() {
+		lines = append(lines, `warning: Moodle needs the column "Last modified (grade)"; export again`)
 	}
 	return lines
 }
@@ -96,12 +96,19 @@ func (r *Roster) findings() (lines []string) {
 		if m.Doubt {
 			lines = append(lines, fmt.Sprintf("check: %s is entered for %s only, whose name differs", m.Submission, m.Row))
 		}
+		if m.SiteStatus != "" && m.Status == roster.NoSubmission {
+			lines = append(lines, fmt.Sprintf("not in the download: %s is %q", m.Row, m.SiteStatus))
+		} else if m.SiteStatus != "" {
+			lines = append(lines, fmt.Sprintf("check: %s counts, but is %q", m.Submission, m.SiteStatus))
+		}
 		if m.Late && m.Status != roster.Proposed {
 			lines = append(lines, "handed in late: "+m.Submission)
 		}
 	}
-	if r.given {
-		list(roster.NoSubmission, func(m roster.Match) string { return "no submission: " + m.Row })
+	for _, m := range r.matches {
+		if r.given && m.Status == roster.NoSubmission && m.SiteStatus == "" {
+			lines = append(lines, "no submission: "+m.Row)
+		}
 	}
 	seen := map[string]bool{} // a team has several rows
 	return slices.DeleteFunc(lines, func(line string) bool {

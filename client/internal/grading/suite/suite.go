@@ -71,6 +71,8 @@ type Suite struct {
 	Semantics string
 
 	OwnConsoleGiven bool // OwnConsole is no default
+
+	scaleTo float64 // see RosterMax
 }
 
 // Limits apply to one submission. Times refer to the reference machine.
@@ -217,7 +219,7 @@ func (r *suiteReader) path(p string) string {
 var (
 	Fields = slices.Concat(
 		[]string{"name", "build", "node", "console", "consoles", "own_console", "overrides", "attempts", "manifest"},
-		[]string{"provide", "env", "tools"}, buildingFields,
+		[]string{"scale_to", "provide", "env", "tools"}, buildingFields,
 		[]string{"limits", "course", "semantics", "sections", "leaderboard"})
 	SectionFields = []string{
 		"name", "testset", "explore", "sets", "course", "topology", "points", "visibility", "commands",
@@ -237,6 +239,7 @@ func (r *suiteReader) suite(data []byte) *Suite {
 	}
 	r.Text(f, "name", &s.Name)
 	r.Choice(f, "attempts", &s.Attempts, AttemptsLatest, AttemptsFirst, AttemptsBest)
+	r.scale(f, s)
 	r.Choice(f, "manifest", &s.Manifest, ManifestAllowed, ManifestIgnored, ManifestRequired)
 	r.Choice(f, "semantics", &s.Semantics, record.SemanticsStrict, record.SemanticsCourse)
 	project.Commands(&r.Reader, f, &s.Build, &s.Node)
