@@ -2,7 +2,7 @@
 apiVersion: v1
 kind: PersistentVolumeClaim
 metadata:
-  name: paxbank-class # submissions/NAME/…, and the results
+  name: paxbank-class # suite/, submissions/ and results/
 spec:
   # Volumes for many machines are usually NFS, which a pod with hostUsers: false cannot mount.
   accessModes: [ReadWriteOnce]
@@ -10,25 +10,12 @@ spec:
     requests:
       storage: 20Gi
 ---
-apiVersion: v1
-kind: ConfigMap
-metadata:
-  name: paxbank-suite
-data:
-  suite.yaml: |
-    sections:
-      - {name: Basics, testset: basics.csv, points: 100}
-  basics.csv: |
-    Set Number,Transactions,Live Nodes
-    1,"(1, 2, 3)","[n1, n2, n3, n4, n5, n6, n7, n8, n9]"
-    ,"(1, 3001, 3)",
----
 apiVersion: batch/v1
 kind: Job
 metadata:
   name: paxbank-grade
 spec:
-  suspend: true # until the submissions are in the volume
+  suspend: true # until the suite and the submissions are in the volume
   completionMode: Indexed
   completions: 16 # the number in --shard, too
   parallelism: 4
@@ -54,7 +41,7 @@ spec:
         - name: grade
           image: paxbank-grader
           # Exit code 2: some submissions need a look, which another try would not change.
-          command: [sh, -c, "client grade /class/submissions/* --suite /suite/suite.yaml --results /class/results --fetch --shard auto/16 || [ $? -eq 2 ]"]
+          command: [sh, -c, "client grade /class/submissions/* --suite /class/suite/suite.yaml --results /class/results --fetch --shard auto/16 || [ $? -eq 2 ]"]
           securityContext:
             allowPrivilegeEscalation: false
             readOnlyRootFilesystem: true
@@ -66,14 +53,12 @@ spec:
             limits: {cpu: "2", memory: 4Gi}
           volumeMounts:
             - {name: class, mountPath: /class}
-            - {name: suite, mountPath: /suite, readOnly: true}
             - {name: temporary, mountPath: /tmp}
       volumes:
         - {name: class, persistentVolumeClaim: {claimName: paxbank-class}}
-        - {name: suite, configMap: {name: paxbank-suite, defaultMode: 0400}}
         - {name: temporary, emptyDir: {sizeLimit: 8Gi}}
 ---
-# Holds the volume open, to copy submissions in and results out.
+# Holds the volume open, to copy files in and out and to merge the shards.
 apiVersion: batch/v1
 kind: Job
 metadata:
@@ -93,15 +78,19 @@ spec:
       securityContext:
         runAsUser: 0
         seccompProfile: {type: RuntimeDefault}
+      terminationGracePeriodSeconds: 1 # as the first process, sleep ignores SIGTERM
       containers:
         - name: files
           image: paxbank-grader
           command: [sleep, infinity]
+          workingDir: /class
           securityContext:
             allowPrivilegeEscalation: false
             readOnlyRootFilesystem: true
-            capabilities: {drop: [ALL]}
+            capabilities: {drop: [ALL], add: [DAC_OVERRIDE]} # to remove read-only folders of submissions
           volumeMounts:
             - {name: class, mountPath: /class}
+            - {name: temporary, mountPath: /tmp}
       volumes:
         - {name: class, persistentVolumeClaim: {claimName: paxbank-class}}
+        - {name: temporary, emptyDir: {}}

@@ -12,6 +12,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"regexp"
 	"slices"
 	"strings"
 	"testing"
@@ -25,7 +26,7 @@ import (
 func TestManifests(t *testing.T) {
 	testenv.Long(t)
 	files, err := filepath.Glob("*.yaml")
-	if err != nil || len(files) != 3 {
+	if err != nil || len(files) != 2 {
 		t.Fatalf("%v, %v", files, err)
 	}
 	for i := range files {
@@ -120,26 +121,50 @@ func TestClassCanStart(t *testing.T) {
 	}
 }
 
-// All shards of a small class are graded, and the gradebook has every submission.
+// fakeKubectl stands in for a cluster, in which a Job runs only once unless it is deleted.
+const fakeKubectl = `set -euo pipefail
+kubectl() {
+	case $* in
+	delete*paxbank-grade*) rm -f ran ;;
+	patch*)
+		[ ! -e ran ] || return 0
+		touch ran
+		for ((i = 0; i < SHARDS; i++)); do JOB_COMPLETION_INDEX=$i sh -c "$SHARD"; done ;;
+	exec*)
+		while [ "$1" != -- ]; do shift; done
+		(cd "$VOLUME" && "${@:2}") ;;
+	esac
+}
+`
+
+// The README's commands give the present gradebook, also the second time.
 func TestClass(t *testing.T) {
 	testenv.Long(t)
 	testenv.NeedLinux(t)
-	testenv.Need(t, "bwrap")
+	testenv.Need(t, "bwrap", "tar")
 	programs(t)
-	dir := t.TempDir()
-	write(t, filepath.Join(dir, "suite"), read(t, "class.yaml", "ConfigMap").Data)
-	write(t, filepath.Join(dir, "class/submissions"), map[string]string{"ann/README": "nothing yet", "bob/README": "nothing yet", "cid/README": "nothing yet"})
-	paths := strings.NewReplacer("/class/", dir+"/class/", "/suite/", dir+"/suite/", "--shard", "--slow-machine-ok --shard")
-	grade := read(t, "class.yaml", "Job").Spec
-	for index := range grade.Completions {
-		cmd := command(t.Context(), grade.Template.Spec.Containers[0], paths, fmt.Sprintf("JOB_COMPLETION_INDEX=%d", index))
-		if out, err := cmd.CombinedOutput(); err != nil {
-			t.Fatalf("shard %d: %v\n%s", index, err, out)
+	dir, volume := t.TempDir(), t.TempDir()
+	job := read(t, "class.yaml", "Job").Spec
+	paths := strings.NewReplacer("/class/", volume+"/", "--shard", "--slow-machine-ok --shard")
+	t.Setenv("SHARD", paths.Replace(job.Template.Spec.Containers[0].Command[2]))
+	t.Setenv("SHARDS", fmt.Sprint(job.Completions))
+	t.Setenv("VOLUME", volume)
+	commands := regexp.MustCompile(`(?m)(^    .*\n)+`).FindString(testenv.ReadFile(t, "README.md"))
+	write(t, dir, map[string]string{
+		"suite/suite.yaml":      "sections: [{testset: sets/basics.csv, points: 100}]",
+		"suite/sets/basics.csv": "Set Number,Transactions,Live Nodes\n1,\"(1, 2, 3)\",\"[n1, n2, n3]\"\n",
+	})
+	for i, student := range []string{"ann", "bob"} {
+		write(t, dir, map[string]string{"submissions/" + student + "/README": "nothing yet"})
+		recipe := exec.CommandContext(t.Context(), "bash", "-c", fakeKubectl+commands)
+		recipe.Dir = dir
+		if out, err := recipe.CombinedOutput(); err != nil {
+			t.Fatalf("%v\n%s", err, out)
 		}
-	}
-	out, err := command(t.Context(), read(t, "merge.yaml", "Job").Spec.Template.Spec.Containers[0], paths).CombinedOutput()
-	if err != nil || !strings.Contains(string(out), "gradebook of 3 submissions") {
-		t.Errorf("merge: %v\n%s", err, out)
+		gradebook := testenv.ReadFile(t, dir, "results/class/suite/gradebook.csv")
+		if strings.Count(gradebook, ",failed,0,") != i+1 {
+			t.Errorf("after %s has handed in:\n%s", student, gradebook)
+		}
 	}
 }
 
@@ -216,7 +241,7 @@ func probe(ctx context.Context, url string) string {
 
 // With an older runtime the pods get no user namespace, and with an older kernel nothing is graded.
 func TestRequirementsAreNamed(t *testing.T) {
-	for _, version := range []string{"1.33", "containerd 2.0", "runc 1.2", "Linux 6.7"} {
+	for _, version := range []string{"1.33", "containerd 2.0", "runc 1.2", "Linux 6.7", "baseline"} {
 		if !strings.Contains(testenv.ReadFile(t, "README.md"), version) {
 			t.Errorf("README.md does not name %s", version)
 		}
