@@ -281,7 +281,10 @@ func (m *Machine) SetEnded(s Set) Action {
 		}
 	}
 	proven := m.evidence == setsAdvance || m.evidence == balancesRead && s.Announced
-	if s.Failed && !proven && !s.Crashed && !s.ShowsItRan {
+	unread := !proven && !s.Crashed && !s.ShowsItRan
+	// A wrong folder or port in the description crashes a right server.
+	neverWorked := s.Crashed && m.evidence == noEvidence
+	if s.Failed && (unread || neverWorked) {
 		m.doubted = true
 	}
 	needed := m.doubted || m.tooEarly() || s.Suspects || m.Copies == TryingSeparate
