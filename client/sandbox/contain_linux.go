@@ -276,15 +276,15 @@ func (m *mounts) show(v view) {
 	}
 }
 
-// await waits until enter has told of the network, and thereby bwrap has made its
-// namespaces. When one of them failed, it has printed why and ends.
-func (p *Process) await() {
+// await reports whether the sandbox has come up and reached its command. enter tells first of the network, when
+// bwrap has made its namespaces, and then that only the command is left. When one of them failed, it has printed why
+// and ends.
+func (p *Process) await() (reached bool) {
 	if p.kind == none {
-		return
+		return true
 	}
-	space := make([]byte, unix.CmsgSpace(2*4))
-	if _, n, _, _, err := unix.Recvmsg(int(p.report.Fd()), make([]byte, 1), space, unix.MSG_CMSG_CLOEXEC); err == nil && n > 0 {
-		messages, _ := unix.ParseSocketControlMessage(space[:n]) // what enter sends
+	if rights, _ := p.receive(); len(rights) > 0 {
+		messages, _ := unix.ParseSocketControlMessage(rights) // what enter sends
 		sent, _ := unix.ParseUnixRights(&messages[0])
 		p.group.Network = sent[0]
 		if len(sent) > 1 {
@@ -295,6 +295,19 @@ func (p *Process) await() {
 		p.init = children[0]
 	}
 	p.group.Member = cmp.Or(p.init, p.PID())
+	_, reached = p.receive()
+	return reached
+}
+
+// receive waits for the next message of enter, and returns the files that came with it.
+func (p *Process) receive() (rights []byte, ok bool) {
+	rights = make([]byte, unix.CmsgSpace(2*4))
+	for {
+		n, length, _, _, err := unix.Recvmsg(int(p.report.Fd()), make([]byte, 1), rights, unix.MSG_CMSG_CLOEXEC)
+		if err != unix.EINTR {
+			return rights[:length], err == nil && n > 0
+		}
+	}
 }
 
 // serveOutlet passes the connections of a listening socket to the outlet. If this process has run out of

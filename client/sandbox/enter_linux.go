@@ -105,6 +105,10 @@ func enter(text string) error {
 	if err := os.Chdir(e.Dir); err != nil {
 		return err
 	}
+	// The sandbox is complete. The program cannot forge this message, since it does not inherit the socket.
+	if _, err := unix.Write(reportFile, []byte{0}); err != nil {
+		return err
+	}
 	path, err := exec.LookPath(e.Args[0])
 	if err == nil {
 		err = syscall.Exec(path, e.Args, os.Environ())

@@ -7,6 +7,8 @@ import (
 	"runtime"
 	"unsafe"
 
+	"paxbank/client/internal/denied"
+
 	"golang.org/x/net/bpf"
 	"golang.org/x/sys/unix"
 )
@@ -56,20 +58,10 @@ func newFilter(sharedNetwork bool) ([]bpf.RawInstruction, error) {
 		bpf.LoadAbsolute{Off: 4, Size: 4}, bpf.JumpIf{Cond: is, Val: architecture[runtime.GOARCH], SkipTrue: 1}, deny,
 		bpf.LoadAbsolute{Off: 0, Size: 4}, bpf.JumpIf{Cond: bpf.JumpLessThan, Val: x32, SkipTrue: 1}, deny,
 	}
-	for _, call := range []uint32{
-		unix.SYS_MEMFD_CREATE, unix.SYS_MEMFD_SECRET, unix.SYS_SHMGET, unix.SYS_MSGGET, unix.SYS_SEMGET, unix.SYS_MQ_OPEN,
-		unix.SYS_UNSHARE, unix.SYS_SETNS, unix.SYS_CLONE3, unix.SYS_MOUNT, unix.SYS_FSOPEN, unix.SYS_OPEN_TREE,
-		unix.SYS_ADD_KEY, unix.SYS_REQUEST_KEY, unix.SYS_KEYCTL, unix.SYS_LANDLOCK_CREATE_RULESET,
-		unix.SYS_BPF, unix.SYS_PERF_EVENT_OPEN, unix.SYS_USERFAULTFD, unix.SYS_IO_URING_SETUP,
-	} {
-		f.deny(unix.ENOSYS, call)
+	for _, call := range denied.Calls {
+		f.deny(call.Errno, call.Number)
 	}
 	f.deny(unix.ENOSYS, unix.SYS_CLONE, test{0, newNamespace, not, 0})
-	// These put pages into pipes and sockets, where they outlive the process or file that
-	// accounts for them.
-	for _, call := range []uint32{unix.SYS_SPLICE, unix.SYS_TEE, unix.SYS_VMSPLICE, unix.SYS_SENDFILE} {
-		f.deny(unix.EINVAL, call)
-	}
 	// The kernel does not tell which process holds these locks, so they could not be counted.
 	for _, command := range []uint32{unix.F_OFD_SETLK, unix.F_OFD_SETLKW} {
 		f.deny(unix.EINVAL, unix.SYS_FCNTL, test{1, all, is, command})

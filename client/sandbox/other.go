@@ -26,7 +26,7 @@ func Early()                                  {}
 func Private() bool                           { return false }
 func Worker(*exec.Cmd) bool                   { return false }
 func (p *Process) contain(*Step) error        { return errNotLinux }
-func (p *Process) await()                     {}
+func (p *Process) await() bool                { return true }
 func (*Process) watch(<-chan struct{}) string { return "" }
 func (p *Process) Signal(sig syscall.Signal)  { _ = p.all.Signal(sig) } // it may have ended
 func (p *Process) kill()                      { p.all.Kill() }

@@ -150,7 +150,7 @@ func (p *Policy) Check(ownNetwork bool) error {
 	if kind == none || why == "" {
 		return nil
 	}
-	return fmt.Errorf("programs cannot be contained here, so none was started: %s. To run them without a sandbox, with all your rights and access to all your files, add --sandbox none", why)
+	return &Error{fmt.Errorf("programs cannot be contained here, so none was started: %s. To run them without a sandbox, with all your rights and access to all your files, add --sandbox none", why)}
 }
 
 // Fallback is a notice that programs get a weaker sandbox than bubblewrap, and why. It is "" if they do not.

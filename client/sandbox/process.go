@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"io"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -14,6 +15,8 @@ import (
 	"sync/atomic"
 	"syscall"
 	"time"
+
+	"paxbank/client/internal/incident"
 )
 
 // Step is one program that runs in a sandbox. Its temporary files are in a directory
@@ -114,22 +117,27 @@ type Process struct {
 	log         *os.File
 	terminal    *os.File // or nil
 	outlet      *Outlet  // or nil
+	work        string   // of its policy
 	temp        string   // directory of its temporary files
 	written     []string // directories that it may write, temp first
 	containment          // what a sandbox has besides
 
-	late atomic.Bool // Run's time was up
-	done chan struct{}
-	end  End   // valid once done is closed
-	err  error // of this package; valid once done is closed
+	killed atomic.Bool // by this process
+	late   atomic.Bool // Run's time was up
+	done   chan struct{}
+	end    End   // valid once done is closed
+	err    error // of this package; valid once done is closed
 }
 
-// Start starts a step.
-func Start(s Step) (*Process, error) {
-	if err := s.Policy.Check(s.OwnNetwork || s.Internet); err != nil {
-		return nil, err
+// Start starts a step. It succeeds only once the sandbox has come up and reached the command.
+func Start(s Step) (p *Process, err error) {
+	if err = s.Policy.Check(s.OwnNetwork || s.Internet); err == nil {
+		p, err = start(s.Policy.kind(), &s)
 	}
-	return start(s.Policy.kind(), &s)
+	if err != nil && s.Policy.Mode != None { // without a sandbox, the program itself may be missing
+		incident.Report(s.Policy.Work, err)
+	}
+	return p, err
 }
 
 // Error reports that a sandbox could not be set up. The program is not at fault: what it does
@@ -144,7 +152,7 @@ func start(k kind, s *Step) (*Process, error) {
 	if err != nil {
 		return nil, err
 	}
-	p := &Process{kind: k, log: log, terminal: s.Terminal, outlet: s.Outlet, done: make(chan struct{})}
+	p := &Process{kind: k, log: log, work: s.Policy.Work, terminal: s.Terminal, outlet: s.Outlet, done: make(chan struct{})}
 	if err = p.prepare(s); err == nil {
 		if s.Stdin != nil {
 			p.cmd.Stdin = s.Stdin
@@ -213,11 +221,15 @@ func (p *Process) attend(started chan<- error) {
 	if p.terminal != nil {
 		p.cmd.Stdin, p.cmd.Stdout, p.cmd.Stderr = p.terminal, p.terminal, p.terminal
 	}
+	logged, _ := p.log.Seek(0, io.SeekEnd) // at worst, an error quotes too much
 	if err := p.begin(); err != nil {
 		started <- err
 		return
 	}
-	p.await()
+	if !p.await() {
+		started <- p.notReached(logged)
+		return
+	}
 	started <- nil
 	defer close(p.done)
 	ended, exceeded := make(chan struct{}), make(chan string)
@@ -239,12 +251,28 @@ func (p *Process) attend(started chan<- error) {
 		p.end = End{OutOfTime, Result(fmt.Sprintf("killed: not finished after %s", time.Since(first).Round(time.Millisecond)))}
 	case status.Signaled():
 		p.end = endBy(status.Signal())
+		if p.kind == bubblewrap && !p.killed.Load() { // the program cannot send a signal to bwrap
+			incident.Report(p.work, fmt.Errorf("sandbox: it was ended from outside (%s)", p.end.Result))
+		}
 	case p.kind == bubblewrap && status.ExitStatus() > 128: // like a shell, bwrap reports a signal as 128 and its number
 		p.end = endBy(syscall.Signal(status.ExitStatus() - 128))
 	default:
 		p.end = endWith(status.ExitStatus())
 	}
 	p.err = errors.Join(p.log.Chmod(0o644), shorten(p.log), p.log.Close(), p.remove())
+}
+
+// maxComplaint is how many bytes are quoted of what a failed sandbox has printed.
+const maxComplaint = 400
+
+// notReached returns the error of a sandbox that ends before its command. logged is where its output begins.
+func (p *Process) notReached(logged int64) error {
+	_ = p.cmd.Wait() // the state says more
+	p.clear()
+	complaint := make([]byte, maxComplaint)
+	n, _ := p.log.ReadAt(complaint, logged) // it is usually shorter
+	why := cmp.Or(strings.TrimSpace(string(complaint[:n])), p.cmd.ProcessState.String())
+	return fmt.Errorf("it did not come up: %s", why)
 }
 
 // keep bytes of a log are kept: the first three quarters and the last quarter.
@@ -283,6 +311,7 @@ func (p *Process) PID() int { return p.cmd.Process.Pid }
 
 // Kill kills everything in the sandbox, and returns when nothing is left.
 func (p *Process) Kill() {
+	p.killed.Store(true)
 	for {
 		p.kill()
 		select {

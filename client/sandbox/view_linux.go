@@ -148,7 +148,9 @@ func (p *Policy) view() view {
 		}
 		v.granted = append(v.granted, installation(r.to, private)...)
 	}
-	v.granted = append(v.granted, p.Visible...)
+	for _, path := range p.Visible {
+		v.grant(path, private)
+	}
 	maps.DeleteFunc(v.links, func(link, _ string) bool {
 		return withinAny(link, v.granted) || slices.ContainsFunc(v.granted, func(path string) bool { return within(path, link) })
 	})
@@ -167,6 +169,18 @@ func (p *Policy) view() view {
 		}
 	}
 	return v
+}
+
+// grant adds a path that the user has named. Nothing can be mounted on a symbolic link, so the view gets the links on
+// the way, and what they lead to. Only where a mask would cover a link does the target take its place.
+func (v *view) grant(path string, private []string) {
+	r, exists := follow(path)
+	isMasked := func(link string) bool { return withinAny(link, private) && withinAny(link, v.granted) }
+	if exists && filepath.IsAbs(path) && !slices.ContainsFunc(slices.Collect(maps.Keys(r.links)), isMasked) {
+		maps.Copy(v.links, r.links)
+		path = r.to
+	}
+	v.granted = append(v.granted, path)
 }
 
 // installation returns what belongs to a directory of PATH or to a program: for /opt/go/bin, that
