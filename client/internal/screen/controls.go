@@ -43,7 +43,7 @@ func (s *Screen) escapeSequence(cmd ansi.Cmd) {
 }
 
 func (s *Screen) controlSequence(cmd ansi.Cmd, params ansi.Params) {
-	const alternateScreen = 1049
+	const applicationKeys, alternateScreen = 1, 1049
 	first, _, _ := params.Param(0, 0)
 	second, _, _ := params.Param(1, 0)
 	switch final := cmd.Final(); {
@@ -53,13 +53,28 @@ func (s *Screen) controlSequence(cmd ansi.Cmd, params ansi.Params) {
 	case cmd.Prefix() == '?' && first == alternateScreen:
 		s.clear()
 		s.moveTo(position{})
+	case cmd.Prefix() == '?' && first == applicationKeys:
+		s.applicationKeys = final == 'h'
 	case cmd.Prefix() != 0:
+	case final == 'b':
+		s.repeat(count(first))
 	case final == 'J':
 		s.eraseScreen(first)
 	case final == 'K':
 		s.eraseRow(first)
 	default:
 		s.move(final, count(first), count(second))
+	}
+}
+
+// repeat prints the character before the cursor n more times.
+func (s *Screen) repeat(n int) {
+	g := s.edit()
+	if g.row >= len(g.rows) || g.column == 0 || g.column > len(g.rows[g.row]) {
+		return
+	}
+	for range n {
+		g.put(g.rows[g.row][g.column-1])
 	}
 }
 

@@ -39,6 +39,8 @@ type Screen struct {
 	editing *grid // nil while the cursor is at the end of the text
 	saved   position
 
+	applicationKeys bool
+
 	parser  *ansi.Parser
 	partial []byte // of a character that the next write completes
 	change  Change
@@ -70,6 +72,9 @@ func (s *Screen) Text() []byte { return s.text }
 
 // Lines returns the number of rows before the last one, including those that were discarded.
 func (s *Screen) Lines() int { return s.lines }
+
+// ApplicationKeys reports whether the program wants ESC O A for an arrow key, and not ESC [ A.
+func (s *Screen) ApplicationKeys() bool { return s.applicationKeys }
 
 // Discard forgets up to n bytes at the beginning of the text, and returns how many.
 func (s *Screen) Discard(n int) int {

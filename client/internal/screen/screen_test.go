@@ -21,6 +21,7 @@ var shown = []struct{ name, output, text, reply string }{
 	{"erased below", "a\r\nb\r\nc\x1b[F\x1b[Jd", "a\nd", ""},
 	{"a cleared screen stays", "n1: 7\r\n\x1b[H\x1b[2Jmenu\r\n> \x1b[H\x1b[Jnext", "n1: 7\nmenu\n> \nnext", ""},
 	{"inserted and deleted", "n1:70\x1b[2D\x1b[@\x1b[2C\x1b[P", "n1: 7", ""},
+	{"a repeated character", "10\x1b[7b!\r\n\x1b[3b", "100000000!\n", ""},
 	{"wide characters", "口座 ?\x1b[6G7 é\r\n", "口座 7 é\n", ""},
 	{"a long row is whole", long + "\r\nnext", long + "\nnext", ""},
 	{"a title without an end", "\x1b]0;title\r\nn1: 7", "\nn1: 7", ""},
