@@ -261,13 +261,26 @@ func printViews(w io.Writer, set *record.Set, limit int) error {
 			head = []string{"", "", "", "", "", "", ""}
 		}
 	}
-	short, more := shortViews(set), len(t.rows)-limit
+	short := shortViews(set)
+	if set.Console != nil {
+		t, short = printedViews(set), printedViews(set)
+	}
+	more := len(t.rows) - limit
 	t.rows, short.rows = t.rows[:min(len(t.rows), limit)], short.rows[:min(len(short.rows), limit)]
 	p.oneOf(t, short, "First index, Seq, Origin")
 	if more > 0 {
 		p.printf("%s in summary.txt\n", count(more, "more row is", "more rows are"))
 	}
 	return p.err
+}
+
+// printedViews returns what is read of the NEW-VIEW messages of a console. Their entries and indexes are not.
+func printedViews(set *record.Set) *table {
+	t := newTable("Cluster", "Ballot", "Leader", "Seen by")
+	for _, v := range set.Views {
+		t.add(v.Cluster, v.Ballot, v.Leader, strings.Join(v.SeenBy, " "))
+	}
+	return t
 }
 
 // shortViews returns the NEW-VIEW messages with fewer columns. An entry is its index, phase and
