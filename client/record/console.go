@@ -25,7 +25,8 @@ type Console struct {
 	Stale map[string]map[int64][2]int64 `json:"stale,omitzero"`
 	// NeverHad are the nodes of Stale whose balances, as this set shows them, are no state of an earlier set.
 	NeverHad []string `json:"never_had,omitzero"`
-	// Pending are the transfers of earlier sets that lacked a majority and may still commit.
+	// Pending are the transfers of earlier sets that may still commit: they lacked a majority, or their set has
+	// failed for leaving them out.
 	Pending []testset.Command `json:"pending,omitzero"`
 	// OneReplica: the console shows an item on one node of its cluster.
 	OneReplica bool `json:"one_replica,omitzero"`

@@ -2,8 +2,10 @@ package judge
 
 import (
 	"cmp"
+	"fmt"
 	"maps"
 	"slices"
+	"strings"
 
 	"paxbank/client/internal/witness"
 	"paxbank/client/record"
@@ -89,8 +91,12 @@ func (k *Carry) End(set *record.Set) {
 	if len(s.refuted) > 0 {
 		s = cmp.Or(judged.withoutStale(), s)
 	}
-	if set.Semantics == record.SemanticsCourse && set.Rules.LateCommits {
+	if set.Semantics == record.SemanticsCourse {
 		k.pending = judged.stillPending(s)
+		overdue := judged.overdue(s)
+		if len(k.pending)+len(overdue) <= maxOverdue {
+			k.pending = append(k.pending, overdue...)
+		}
 	}
 	p, predicted := all.problem(s.hypothesis), e.After()
 	reach, ambiguous := reachable(p), judged.ambiguous(s)
@@ -314,7 +320,8 @@ func (v *evidence) stillPending(s *solution) (pending []testset.Command) {
 	budget := refuteSteps
 	for i := range v.commands {
 		c := &v.commands[i]
-		if !v.valid(c) || !v.retried(s.hypothesis, i) {
+		inherited := i >= len(v.set.Set.Commands)
+		if !v.valid(c) || !v.retried(s.hypothesis, i) || !inherited && !v.set.Rules.LateCommits {
 			continue
 		}
 		kind, without := [3]int64{c.From, c.To, c.Amount}, *v
@@ -328,4 +335,41 @@ func (v *evidence) stillPending(s *solution) (pending []testset.Command) {
 		spared[kind], pending = without.withheld, append(pending, *c)
 	}
 	return pending
+}
+
+// maxOverdue bounds the search of later sets. A bank that leaves out more transfers has stopped executing them.
+const maxOverdue = 24
+
+// overdue returns the transfers that a set has failed by leaving out, unless the program has refused them. The set has
+// paid for them, so they may commit in a later one.
+func (v *evidence) overdue(s *solution) (transfers []testset.Command) {
+	budget := refuteSteps
+	for _, g := range s.refuted {
+		_, steps := witness.Solve(relaxed(g, func(t *witness.Transfer) { t.Excused = true }), &budget)
+		for _, step := range steps {
+			refused := v.answers[step.ID].Outcome.WithoutEffect()
+			if step.Fate != witness.Committed && !refused && !v.retried(s.hypothesis, step.ID) {
+				transfers = append(transfers, v.commands[step.ID])
+			}
+		}
+	}
+	return transfers
+}
+
+// noteLateCommits adds a remark to a pass that needs transfers of earlier sets.
+func (j *judgement) noteLateCommits() {
+	p := j.printed
+	var late []string
+	for _, step := range p.best.steps {
+		if c := &p.commands[step.ID]; step.ID >= len(p.set.Set.Commands) && step.Fate == witness.Committed {
+			late = append(late, fmt.Sprintf("%s of line %d", c.Text, c.Line))
+		}
+	}
+	if late == nil {
+		return
+	}
+	f := found(kindProblem, Pass, words("in its own set"), words("later"),
+		"committed late, from an earlier set: %s", firstFew(late, maxNamed, strings.Clone))
+	f.remark = true
+	j.findings = append(j.findings, f.titled("late commit"))
 }

@@ -40,6 +40,7 @@ func TestConsoleCauses(t *testing.T) {
 		"(1,2,3) | n1 | 1=7/10/10 2=13/10/10":                                  "commit-without-majority",
 		"(1,3001,3) | n1 n2 n3 n4 | 1=7 3001=13/10/10":                         "commit-without-majority",
 		"F(n3) (1,2,3) || 1=7 2=13":                                            "failure-ignored",
+		"(1,2,3) F(n2) F(n3) || 1=10 2=10":                                     "not-executed-before-failure",
 		"F(n3) (1,2,3) || 1=7/7/700 2=13":                                      "impossible-state",
 		"(1,2,30) || 1=-20 2=40":                                               "overdraft",
 		"(1,2,3) || 1=10 2=10":                                                 "left-out-without-reason",

@@ -322,6 +322,9 @@ func (r *refutation) backIn(node string) (batch int, away bool) {
 
 // laggingMistake explains a node that need not be current, and shows a state that it cannot have had.
 func (r *refutation) laggingMistake(reason *finding, views [][]view) *explanation {
+	if reason.behind {
+		return &explanation{mistake: failedEarly, nodes: reason.nodes}
+	}
 	k := slices.IndexFunc(r.replicas, func(n replica) bool { return slices.Contains(reason.nodes, n.ID) })
 	if k < 0 {
 		return &explanation{mistake: impossibleState}

@@ -52,6 +52,9 @@ var (
 	impossibleState = &mistake{"impossible-state", "a node shows balances that it cannot have had", "a node that lags or has failed keeps a state that its cluster had"}
 	moneyCreated    = &mistake{"money-created", "the accounts add up to more than the bank has", bothRule}
 	readRefused     = &mistake{"read-refused", "a read is refused although its cluster has a majority", "a cluster with a majority of live nodes answers reads"}
+
+	failedEarly = &mistake{"not-executed-before-failure", "transfers before a failure were not executed",
+		"F and LF take effect when every live node has executed the transfers before them"}
 )
 
 // Mistakes of consensus.

@@ -187,3 +187,46 @@ func TestProgramTextIsAValueOfItsOwn(t *testing.T) {
 		}
 	}
 }
+
+func TestLateCommitCostsOneSet(t *testing.T) {
+	const missing, late = "(5,6,2) || 5=10 6=10", ";(5,7,1) || 5=7 6=12 7=11"
+	for sets, want := range map[string]string{
+		missing + " #0=unknown" + late:                    "fail pass",
+		missing + late:                                    "fail pass",
+		missing + ";(1,2,1) || 1=9 2=11 5=10 6=10" + late: "fail pass pass",
+		missing + " #0=failed" + late:                     "fail fail",
+		missing + ";(5,7,1) || 5=5 6=14 7=11":             "fail fail",
+		missing + ";(5,7,1) || 5=8 6=12 7=10":             "fail fail",
+		missing + late + ";(7,8,1) || 5=5 6=14 7=10 8=11": "fail pass fail",
+	} {
+		for _, lateCommits := range []bool{false, true} {
+			var got []string
+			for _, v := range judgedRun(t, outcome.Rules{LateCommits: lateCommits, NoLockAborts: true}, sets) {
+				got = append(got, string(v.Verdict))
+			}
+			if strings.Join(got, " ") != want {
+				t.Errorf("%s, late commits %v: got %s, want %s", sets, lateCommits, got, want)
+			}
+		}
+	}
+}
+
+func TestPassWithoutCrossShardCommit(t *testing.T) {
+	for set, want := range map[string]string{
+		"(1,2,1) (1,3001,2) || 1=9 2=11 3001=10":                        "pass 1 no-cross-shard-commit",
+		"(1,2,1) (1,3001,2) || 1=7 2=11 3001=12":                        "pass",
+		"(1,2,1) (1,3001,99) || 1=9 2=11 3001=10":                       "pass",
+		"(1,2,1) (1,3001,2) (5,3005,1) || 1=9 2=11 3001=10 5=9 3005=11": "pass",
+	} {
+		if got := brief(&judgedRun(t, outcome.Rules{}, set)[0]); got != want {
+			t.Errorf("%s: got %s, want %s", set, got, want)
+		}
+	}
+}
+
+func TestDisputedItemCountsOnce(t *testing.T) {
+	gaps := Gaps(judgedRun(t, outcome.Rules{}, "(1,2,1) || 1=9 2=11/12/11;(3,4,1) || 3=9 4=11;(5,6,1) || 5=9 6=11"))
+	if len(gaps) != 1 || gaps[0].What != "1 item" {
+		t.Errorf("got %v", gaps)
+	}
+}

@@ -83,3 +83,17 @@ func (p *printed) contention() (c contention) {
 	}
 	return c
 }
+
+// lockedCrossShard returns how many cross-shard transfers only a lock excuses, or 0 if one has committed.
+func (p *printed) lockedCrossShard() (locked int) {
+	for _, step := range p.best.steps {
+		switch {
+		case !step.Cross:
+		case step.Fate == witness.Committed && !p.best.cancelled[step.ID]:
+			return 0
+		case step.Fate == witness.Locked, step.Fate == witness.Excused && !p.retried(p.best.hypothesis, step.ID):
+			locked++
+		}
+	}
+	return locked
+}

@@ -55,6 +55,7 @@ const (
 	gapReplication       gapKind = "replication-not-seen"
 	gapReasons           gapKind = "reasons-of-refusals"
 	gapLocked            gapKind = "excused-by-locks"
+	gapCrossShard        gapKind = "no-cross-shard-commit"
 	gapDisputed          gapKind = "disputed-items"
 )
 
@@ -98,6 +99,8 @@ var gapTexts = map[gapKind]gapText{
 		"after a timeout or another problem of the run, their reasons are checked only one by one", "repeat the set on an idle machine"},
 	gapLocked: {"transfer", "transfers",
 		"locks excuse the others", "`min_committed` in a course file requires a share"},
+	gapCrossShard: {"cross-shard transfer", "cross-shard transfers",
+		"none committed, and only locks excuse that", "add one that shares no item with another transfer"},
 	gapDisputed: {"item", "items",
 		"its replicas differed after an earlier set, which has paid for that; mend that set first", ""},
 	gapNotConfirmed: {"failure", "failures",
@@ -138,6 +141,9 @@ func (g Gap) ForStudents() Gap {
 // such a pass.
 func (g Gap) Doubtful() bool { return gapKind(g.Kind) == gapLeaderStop }
 
+// NoCrossShardCommit reports whether a gap is that of a pass which a bank without two-phase commit gets too.
+func NoCrossShardCommit(g Gap) bool { return gapKind(g.Kind) == gapCrossShard }
+
 // NotConfirmed is the gap of a generated test whose failure is void.
 func NotConfirmed() Gap { return newGap(omission{kind: gapNotConfirmed, count: 1}) }
 
@@ -162,7 +168,11 @@ func Gaps(sets []SetVerdict) (all []Gap) {
 			if k < 0 {
 				k, all = len(all), append(all, Gap{})
 			}
-			sum := newGap(omission{gapKind(g.Kind), all[k].Count + g.Count, all[k].Of + g.Of})
+			count := all[k].Count + g.Count
+			if gapKind(g.Kind) == gapDisputed { // the same items stay disputed from set to set
+				count = max(all[k].Count, g.Count)
+			}
+			sum := newGap(omission{gapKind(g.Kind), count, all[k].Of + g.Of})
 			sum.Sets = merged(all[k].Sets, []int{sets[i].Set})
 			all[k] = sum
 		}

@@ -34,6 +34,8 @@ type finding struct {
 	lines        []int              // of the test set, the most likely cause first
 	// omitted is the number of findings that this one stands for, at the end of a long list.
 	omitted int
+	// behind: a node shows a state that its cluster had, but an earlier one than it must have.
+	behind bool
 	// remark: it passed, and is still worth reading.
 	remark bool
 

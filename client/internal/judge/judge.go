@@ -133,12 +133,14 @@ func (j *judgement) examineConsole(expected []testset.Expectation) {
 	passes := func() bool { return j.printed != nil && verdictOf(j.findings) == Pass }
 	if passes() && lockAborts(j.set) {
 		j.judgeContention(j.printed.contention())
+		j.skip(gapCrossShard, j.printed.lockedCrossShard())
 	}
 	if passes() {
 		j.judgeCancelling()
 	}
 	if passes() {
 		j.judgeLeaderStops()
+		j.noteLateCommits()
 	}
 	if deadline := j.set.Console.Outlasted; deadline > 0 && passes() {
 		late := found(kindProblem, Pass, words("within %s", deadline), words("later"), "the set took longer than its `deadline` of %s", deadline)

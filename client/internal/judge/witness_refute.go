@@ -229,7 +229,12 @@ func (r *refutation) wrongObservation(p *witness.Problem) finding {
 	}
 	node := r.replica(o)
 	c := r.fail(kindWrongLag, items, "%s shows %s, a state that it cannot have had", cmp.Or(node.ID, "a node"), r.state(balances))
-	if node.Live {
+	earlier := p.Clone()
+	earlier.Observations[last].After = 0
+	if c.behind = o.After > 0 && r.solvable(earlier); c.behind {
+		c.message = say("%s shows %s: it has not executed all transfers before the failure",
+			cmp.Or(node.ID, "a node"), r.state(balances))
+	} else if node.Live {
 		alone := &witness.Problem{Start: p.Start, Transfers: p.Transfers, Observations: []witness.Observation{{Balances: o.Balances, After: r.lastPhase(), Until: r.lastPhase()}}}
 		if executed, ok := r.withoutMajority(alone); ok && node.Until < r.e.Batches() {
 			executed.add(": %s", c.message)

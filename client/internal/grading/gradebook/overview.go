@@ -17,6 +17,7 @@ import (
 	"paxbank/client/internal/grading/suite"
 	"paxbank/client/internal/grading/wording"
 	"paxbank/client/internal/invoked"
+	"paxbank/client/internal/judge"
 	"paxbank/client/internal/overview"
 )
 
@@ -94,6 +95,15 @@ var doubtfulPasses = []doubtfulPass{
 		score.Review{Cause: "passed, but nothing shows that `LF` stopped a leader", Next: "A bank that ignores `LF` would pass too. Read its code, or set `leader_stops: shown` in the course."},
 		func(set *score.SetRun) bool {
 			return set.Verdict == check.Pass && slices.ContainsFunc(set.NotJudged, check.Gap.Doubtful)
+		},
+	},
+	{
+		score.Review{
+			Cause: "passed, but no cross-shard transfer committed",
+			Next:  "Locks excuse them all, so a bank without two-phase commit would pass too. Read its other sets or its code.",
+		},
+		func(set *score.SetRun) bool {
+			return set.Verdict == check.Pass && slices.ContainsFunc(set.NotJudged, judge.NoCrossShardCommit)
 		},
 	},
 }
