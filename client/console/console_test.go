@@ -175,7 +175,7 @@ func TestFaultsByKillingServers(t *testing.T) {
 	description := habits{input: "typed", where: "menu"}.description("")
 	p.expect(description, "unknown", "what to type for R(n3)")
 	p.expect(strings.Replace(description, "'fail {number}'", "Kill, recover: Start", 1), "pass")
-	if log := testenv.ReadFile(t, filepath.Join(p.results, "nodes", "n3.log")); !strings.HasPrefix(log, "node> node> ") {
+	if log := testenv.ReadFile(t, filepath.Join(p.results, "nodes", "n3.log")); !strings.Contains(log, "node> node> ") {
 		t.Errorf("n3 was not started twice: %q", log)
 	}
 }

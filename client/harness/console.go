@@ -65,13 +65,14 @@ func newConsoleSource(x *run) *consoleRun {
 		Calibration: func() (*transcript.Calibration, error) {
 			return transcript.NewCalibration(x.plan.File, o.TestSet, o.Topology, x.plan.KeepState)
 		},
-		Kept:   x.plan.KeepState && len(x.plan.Sets) > 1,
-		Copies: c.copiesApart(),
-		Stop:   func() { c.closeErr = errors.Join(c.closeErr, c.stop()) },
-		Step:   func(text string) { c.do("%s", text) },
-		Notice: x.notice,
-		HeldUp: func(since time.Time) bool { return c.sharing(since, load.LongDelay) == heldUp },
-		Alone:  func(ctx context.Context) func() { return c.repeat(ctx, true) },
+		Kept:       x.plan.KeepState && len(x.plan.Sets) > 1,
+		Copies:     c.copiesApart(),
+		CrossShard: operator.HasCrossShard(x.plan),
+		Stop:       func() { c.closeErr = errors.Join(c.closeErr, c.stop()) },
+		Step:       func(text string) { c.do("%s", text) },
+		Notice:     x.notice,
+		HeldUp:     func(since time.Time) bool { return c.sharing(since, load.LongDelay) == heldUp },
+		Alone:      func(ctx context.Context) func() { return c.repeat(ctx, true) },
 	})
 	return c
 }

@@ -33,11 +33,12 @@ type consoleSet struct {
 	record   record.Set
 	assessed func() judge.Reading // what the wait makes of record
 
-	hung    bool    // the client has not ended the set by the deadline
-	replay  bool    // to rebuild kept balances
-	before  *ending // how the set ended before, if it is replayed and did not pass
-	sharing sharing
-	failed  error // why the program cannot go on
+	hung     bool    // the client has not ended the set by the deadline
+	lockFree bool    // its transfers were typed so that none can have met a lock
+	replay   bool    // to rebuild kept balances
+	before   *ending // how the set ended before, if it is replayed and did not pass
+	sharing  sharing
+	failed   error // why the program cannot go on
 }
 
 // ending is what the wait for a set that did not pass has come to.
@@ -83,6 +84,12 @@ func (c *consoleRun) grace() time.Duration {
 	return max(left, 0).Round(time.Second)
 }
 
+// typesInTurn reports whether a transfer of the set at position i waits for the earlier ones with its items. With
+// local execution, the balances do not show when one has ended.
+func (c *consoleRun) typesInTurn(i int) bool {
+	return c.Console.Type != nil && !c.atOnce && !timed(c.plan, i) && !c.plan.Rules.LocalExecution
+}
+
 // fill fills in the record. The error says why the program cannot go on.
 func (s *consoleSet) fill(ctx context.Context, i int) (err error) {
 	c, given := s.c, s.set.Set
@@ -90,7 +97,13 @@ func (s *consoleSet) fill(ctx context.Context, i int) (err error) {
 		given.Number = i - c.first + 1 // as in the file that the program has
 	}
 	c.session.Grace = c.grace()
-	s.Run, err = c.session.Give(ctx, &given, s.set.Topology, operator.Position{First: i == c.first, Last: i == c.last})
+	bank, at := s.set.Topology, operator.Position{First: i == c.first, Last: i == c.last}
+	if c.typesInTurn(i) {
+		kept := c.bank.Record(c.Console, &testset.Set{}, bank, nil).StartBalances
+		s.Run, s.lockFree, err = operator.GiveInTurn(ctx, c.session, &given, bank, at, kept)
+	} else {
+		s.Run, err = c.session.Give(ctx, &given, bank, at)
+	}
 	_, s.hung = errors.AsType[*operator.TimeoutError](err)
 	switch {
 	case err == nil:
@@ -116,6 +129,7 @@ func (s *consoleSet) fill(ctx context.Context, i int) (err error) {
 // read makes the record of the output so far.
 func (s *consoleSet) read() {
 	s.c.bank.Wanted = s.items()
+	s.c.bank.Rules.NoLockAborts = s.c.plan.Rules.NoLockAborts || s.lockFree
 	s.reading = s.c.bank.Read(s.c.operator.Console, &s.set.Set, s.set.Topology, s.Parts())
 	s.keep(s.reading.Record)
 }

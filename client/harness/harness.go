@@ -156,6 +156,9 @@ const maxFailedSets = 2
 // run is the state of a run in progress.
 type run struct {
 	Options
+	// atOnce: the free order was asked for, so typed transfers do not wait for each other.
+	atOnce bool
+
 	plan       *plan.Plan
 	res        *Result
 	source     source
@@ -197,6 +200,7 @@ func Run(ctx context.Context, p *plan.Plan, o Options) (res *Result, err error) 
 	if o.Hooks.Processes == nil {
 		o.Hooks.Processes = func(*launch.Processes) {}
 	}
+	atOnce := cmp.Or(o.Order, p.Order) == record.OrderFree
 	order := record.OrderConflict
 	if o.Console != nil {
 		order = record.OrderFree // the program decides it
@@ -206,7 +210,7 @@ func Run(ctx context.Context, p *plan.Plan, o Options) (res *Result, err error) 
 	if o.Restore == nil {
 		o.Restore = func(set *record.Set) record.Set { return *set }
 	}
-	x := &run{Options: o, plan: p, res: &Result{Dir: o.Dir}, recorder: report.NewRecorder(o.Dir)}
+	x := &run{Options: o, plan: p, atOnce: atOnce, res: &Result{Dir: o.Dir}, recorder: report.NewRecorder(o.Dir)}
 	first := newNodeSource(x)
 	x.source, x.ahead = first, newOverlap(x, first)
 	if o.Console != nil {

@@ -181,7 +181,7 @@ func (x *run) tryOn(ctx context.Context, s source, i int) *try {
 	if ctx.Err() != nil {
 		set.Unfinished = record.Interrupted
 	}
-	set.Semantics, set.Rules = x.Semantics, x.plan.Rules
+	set.Semantics, set.Rules = x.Semantics, cmp.Or(set.Rules, x.plan.Rules)
 	t := &try{set: *x.withConduct(new(x.Restore(&set))), failed: failed, sharing: s.shared()}
 	t.verdict = cause.Judge(&t.set, x.plan.Expected)
 	if x.ShortWaits && cause.StayedStuck(&t.set, &t.verdict) {

@@ -20,6 +20,7 @@
 //	operator.go   Operator: does what package trust decides
 //	suspects.go   testing balances whose form is not proven
 //	calibrate.go  trying a description on a small test set
+//	readiness.go  whether cross-shard transfers need a pause after the start
 //	examine.go    whether the program knows a typed command
 //	saved.go      whether its bank starts from files that were handed in
 //	session.go    Session: start and end
@@ -31,6 +32,7 @@
 //	typing.go     typing to it
 //	wait.go       waiting for a prompt, or until the program reads its terminal
 //	sets.go       typing a set
+//	turns.go      waiting for a typed transfer before the next one with its items
 //	ask.go        asking for balances once
 //	run.go        Run: the output of a set, until its balances rest
 //	times.go      when lines were printed and typed, for measuring

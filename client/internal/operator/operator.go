@@ -19,6 +19,8 @@ type Setting struct {
 	// Kept: the bank keeps its balances over several sets, so the program cannot be stopped between them.
 	Kept   bool
 	Copies trust.Copies
+	// CrossShard: the sets have such transfers, so the bank must be ready for them.
+	CrossShard bool
 	// OnlyOnDemand: the description is not calibrated before a set has given a reason to.
 	OnlyOnDemand bool
 
@@ -161,6 +163,7 @@ func (op *Operator) Weigh(ctx context.Context, s *Session, set trust.Set) trust.
 	if set.Passed && set.First && set.ShowsItRan {
 		op.ports.worked(s.listened)
 	}
+	set.Early = s.set.sinceStart < MaxWarmUp
 	set.Unready = s.lacked(op.ports.get())
 	return op.calibrateWhileAsked(ctx, op.known.SetEnded(set), s)
 }
@@ -208,6 +211,13 @@ func (op *Operator) calibrate(ctx context.Context) (trust.Calibration, error) {
 	}
 	op.Console = op.Console.WithForms(t.Forms)
 	op.ports.worked(t.Listened)
+	if op.setting.CrossShard && t.WarmUp == 0 {
+		op.setting.Step("testing when the bank is ready for cross-shard transfers")
+		o.Console, o.Ports = op.Console, op.ports.get()
+		if t.WarmUp, err = crossShardPause(ctx, o, c); err != nil {
+			return trust.Calibration{Result: trust.Impossible}, err
+		}
+	}
 	return trust.Calibration{Result: trust.Works, Pause: trust.Pause{For: t.WarmUp, BeforeClient: t.BeforeClient}, Patterns: t.Derived != nil}, nil
 }
 

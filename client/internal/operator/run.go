@@ -65,10 +65,15 @@ func (r *Run) Query(ctx context.Context, commands []transcript.Command, items []
 		if p.Asked {
 			answers = append(answers, p)
 		} else {
-			r.Log, r.unasked = append(r.Log, p), append(r.unasked, p)
+			r.note(p)
 		}
 	}
 	return answers, cmp.Or(err, r.Crashed())
+}
+
+// note logs output that answers no question.
+func (r *Run) note(parts ...transcript.Part) {
+	r.Log, r.unasked = append(r.Log, parts...), append(r.unasked, parts...)
 }
 
 // Outdate keeps answers in the log, for the outcomes between their lines.
@@ -110,7 +115,7 @@ func (r *Run) Rest(ctx context.Context, limit time.Duration, look Look) (rest.En
 		} else if step.Stable {
 			r.Progress(fmt.Sprintf("waiting for pending transfers, %s of %s", step.Waited.Round(time.Second), step.Needed))
 		}
-		if err := Sleep(ctx, step.Pause); err != nil {
+		if err := r.sleep(ctx, step.Pause); err != nil {
 			return rest.NotYet, err
 		}
 	}

@@ -81,10 +81,14 @@ type Session struct {
 	polled    time.Time
 	questions map[string]bool // unfinished lines at which a program has waited for input
 
+	started  time.Time            // when all processes were
 	listened transcript.Listening // before the steps of its start
 
 	down map[string]bool // nodes that were told to fail
-	set  setState
+	// blocked has the items of typed transfers without a majority, which may stay locked.
+	blocked map[int64]bool
+	set     setState
+	turns   *turns // or nil
 
 	typedAt map[int]time.Time // see Times
 }
@@ -133,11 +137,13 @@ func start(ctx context.Context, o Options) (*Session, error) {
 	}
 	for began := time.Now(); ; {
 		s := &Session{Options: o, changed: make(chan struct{}, 1), down: map[string]bool{}, questions: map[string]bool{}}
+		s.blocked = map[int64]bool{}
 		s.client, s.listened = &terminal{screen: screen.New()}, transcript.Listening{}
 		if err := s.openSandbox(); err != nil {
 			return nil, errors.Join(err, s.Close())
 		}
 		err := s.startProcesses(ctx)
+		s.started = time.Now()
 		if !errors.Is(err, errAddressInUse) || s.policy.HasOwnFiles() || time.Since(began) > lingerTimeout || !slices.ContainsFunc(s.namedPorts(), s.supervisor.Lingers) {
 			return s, err
 		}

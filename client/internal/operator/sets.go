@@ -17,11 +17,12 @@ import (
 
 // setState is what a session knows about the present set.
 type setState struct {
-	places    transcript.Placeholders
-	moved     bool // items may be in any cluster
-	timedOut  bool // `on_timeout` was typed
-	cutShort  bool
-	outlasted bool // the deadline
+	places     transcript.Placeholders
+	moved      bool // items may be in any cluster
+	timedOut   bool // `on_timeout` was typed
+	cutShort   bool
+	outlasted  bool          // the deadline
+	sinceStart time.Duration // of the program, when the set began
 	// barren has the questions for which waiting for more of an answer has brought nothing.
 	barren map[string]bool
 	// mute has the failed nodes that do not answer in their terminal.
@@ -37,6 +38,7 @@ func (s *Session) Run(ctx context.Context, first, last bool) ([]transcript.Part,
 // session, and last: it is the last one, after which the program may end.
 func (s *Session) RunSet(ctx context.Context, set *testset.Set, first, last bool) ([]transcript.Part, error) {
 	s.set = setState{moved: transcript.MovesItems(set), places: transcript.Placeholders{"set": strconv.Itoa(set.Number)}}
+	s.set.sinceStart = time.Since(s.started)
 	if s.Console.Type == nil {
 		for _, id := range nodeIDs(s.Topology) {
 			s.down[id] = !isLive(set, id) || slices.ContainsFunc(set.Commands, func(c testset.Command) bool {
@@ -133,6 +135,9 @@ func (s *Session) typeSet(ctx context.Context, set *testset.Set) error {
 	}
 	for i, cmd := range commands {
 		s.Progress(fmt.Sprintf("typing command %d of %d", i+1, len(commands)))
+		if err := s.turns.await(ctx, &cmd); err != nil {
+			return err
+		}
 		if i > 0 && cmd.Marker() != commands[i-1].Marker() { // faults are barriers
 			if err := s.awaitSilence(ctx, cmp.Or(s.Console.Silence, s.Settle())); err != nil {
 				return err

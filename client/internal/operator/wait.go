@@ -327,3 +327,5 @@ func (n *news) age(text string) time.Duration {
 	n.text = text
 	return time.Since(n.last)
 }
+
+func (s *Session) sleep(ctx context.Context, d time.Duration) error { return Sleep(ctx, d) }

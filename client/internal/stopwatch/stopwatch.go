@@ -195,7 +195,9 @@ func newMeasurement(o Options) (m *measurement, obstacle error) {
 	description.RestartEachSet = true // in a copy of the project, so that nothing is left of the run before
 	session.Console, session.Follow = &description, m.watch.Follow
 	calibration := func() (*transcript.Calibration, error) { return m.dialect, nil }
-	m.operator = operator.New(session, operator.Setting{Calibration: calibration, Step: o.Session.Progress, OnlyOnDemand: true})
+	m.operator = operator.New(session, operator.Setting{
+		Calibration: calibration, Step: o.Session.Progress, OnlyOnDemand: true, CrossShard: operator.HasCrossShard(o.Plan),
+	})
 	return m, obstacle
 }
 

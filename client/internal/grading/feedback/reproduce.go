@@ -47,7 +47,7 @@ func again(s *suite.Suite, sec *suite.Section, set *plan.Set, score *score.SetSc
 		}
 		args = []string{suite.StudentsProgram, "run", filepath.Base(sec.TestSet), "--sets", strings.Join(sets, ",")}
 	}
-	if order := sec.OrderFor(s.Console != ""); order != s.DefaultOrder() {
+	if order := sec.OrderFor(s.Console != ""); order != s.DefaultOrder() || suite.TypesAtOnce(sec, s.Console) {
 		args = append(args, "--order", order)
 	}
 	if sec.Fault != record.FaultPause && s.Console == "" {

@@ -44,6 +44,7 @@ type Fingerprint struct {
 	Fault     string           `part:"fault"`
 	Semantics string           `part:"semantics"`
 	Randomise bool             `part:"randomise"`
+	AtOnce    bool             `part:"whether transfers are typed at once"`
 	// Timed runs have the machine to themselves, and record no messages.
 	Timed bool `part:"whether speed counts"`
 }
@@ -84,7 +85,7 @@ func (s Suite) Of(sec *suite.Section, content string, how source.Commands) Finge
 		Building: s.suite.Building, Limits: s.suite.Limits,
 		Inputs: sec.Inputs, Generated: sec.Generated, Deadline: sec.Deadline, Limit: sec.LimitFor(console),
 		Repeats: sec.Repeats, Order: sec.OrderFor(console), Fault: sec.Fault, Semantics: sec.Semantics,
-		Randomise: sec.Randomise, Timed: s.suite.Measures(sec),
+		Randomise: sec.Randomise, Timed: s.suite.Measures(sec), AtOnce: suite.TypesAtOnce(sec, how.Console),
 	}
 	for _, tool := range s.suite.Tools {
 		f.Tools = append(f.Tools, filepath.Base(tool))

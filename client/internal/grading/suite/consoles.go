@@ -74,6 +74,16 @@ func (s *Section) OrderFor(console bool) string {
 	return s.Order
 }
 
+// TypesAtOnce reports whether staff have asked for the free order, and a description types the transfers. They do
+// not wait for each other then.
+func TypesAtOnce(s *Section, description string) bool {
+	if !s.orderGiven || s.Order != record.OrderFree || description == "" {
+		return false
+	}
+	c, err := transcript.ParseConsole("console", []byte(description))
+	return err == nil && c.Type != nil
+}
+
 // consoleSetLimit covers the default deadline of a description, for which a wrong state is awaited.
 const consoleSetLimit = 90 * time.Second
 

@@ -229,9 +229,13 @@ func (w *worker) options() harness.Options {
 	if w.Timed { // recording takes time
 		traceLimit = 0
 	}
+	order := w.Order
+	if w.console != nil && w.console.Type != nil && order == record.OrderFree && !w.AtOnce {
+		order = "" // it is only the default
+	}
 	return harness.Options{
 		Implementation: w.implementation(), Overlap: w.Overlap, Machine: shared,
-		Order: w.Order, Fault: w.Fault, Semantics: w.Semantics, TraceLimit: traceLimit, KeepGoing: true,
+		Order: order, Fault: w.Fault, Semantics: w.Semantics, TraceLimit: traceLimit, KeepGoing: true,
 		Deadline: machine.Scaled(w.Deadline, w.Factor), Limit: machine.Scaled(w.Limit, w.Factor),
 		Dir: w.Dir, Scratch: w.Scratch, Restore: w.variant.Restore,
 		Progress: func(text string) { w.send(Event{Progress: text}) },

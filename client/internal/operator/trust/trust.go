@@ -115,6 +115,8 @@ type Set struct {
 	Read, Unchanged bool
 	// First: it was the first set after the start. Announced: the program printed its number.
 	First, Announced bool
+	// Early: it began so soon after the start that a first election may not have ended.
+	Early bool
 	// Suspects: its verdict rests on balances in a form that is not proven.
 	Suspects bool
 	// Unready: it began before a port listened that had listened whenever the program worked.
@@ -297,7 +299,10 @@ func (m *Machine) SetEnded(s Set) Action {
 // tooEarly reports whether the set may have come before the bank was ready, or was not read at all.
 func (m *Machine) tooEarly() bool {
 	s := &m.set
-	return s.First && m.evidence == noEvidence && (s.Mendable || s.Crashed || !s.Passed && !s.Read)
+	if s.Mendable && (s.First || s.Early) { // sets that have passed may have needed other clusters
+		return true
+	}
+	return s.First && m.evidence == noEvidence && (s.Crashed || !s.Passed && !s.Read)
 }
 
 // Unready notes that the set which waits for a calibration lacked a port which that has shown to be needed.

@@ -1,0 +1,62 @@
+package harness
+
+import (
+	"path/filepath"
+	"slices"
+	"strings"
+	"testing"
+
+	"paxbank/client/internal/judge"
+	"paxbank/client/plan"
+	"paxbank/client/record"
+	"paxbank/internal/testenv"
+)
+
+// oneSet replaces the plan by one set on two clusters of one node, and lets the bank show that node.
+func (r *shellRun) oneSet(transfers ...string) {
+	script := testenv.ReadFile(r.t, filepath.Join(r.work, "bank.sh"))
+	script = strings.Replace(script, "n1: $v, n2: $v, n3: $v", "n$((1 + a / 51)): $v", 1)
+	testenv.WriteFiles(r.t, r.work, map[string]string{"t.csv": strings.Join(transfers, "\n"), "bank.sh": script})
+	o := plan.Options{Default: "{bank: {clusters: 2, nodes_per_cluster: 1, items: 100}, sets: one}"}
+	r.Semantics = record.SemanticsCourse
+	var err error
+	if r.plan, err = o.Read(filepath.Join(r.work, "t.csv")); err != nil {
+		r.t.Fatal(err)
+	}
+}
+
+func TestTypedTransfersTakeTurns(t *testing.T) {
+	t.Parallel()
+	const (
+		// locks gives up a transfer while another one is under way.
+		locks   = `pay() { [ $3 -lt 50 ] && mkdir lock$1 && (sleep .4; rmdir lock$1; move $*) & }`
+		oneSide = `pay() { [ $3 -lt 50 -a $(($1 / 51)) = $(($2 / 51)) ] && move $*; }`
+	)
+	for name, c := range map[string]struct{ bank, order, deadline, want string }{
+		"a right bank meets no lock":     {locks, "", "1m", "pass"},
+		"no lock excuses a transfer":     {oneSide, "", "2s", "fail"},
+		"staff ask for them all at once": {oneSide, record.OrderFree, "1m", "pass"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			r := newShellRun(t, c.bank, "deadline: "+c.deadline, "(1, 2, 1)")
+			r.oneSet("21,22,1", "21,23,99", "21,61,2", "21,22,3")
+			r.Order = c.order
+			res := r.expect(c.want)
+			doubtful := slices.ContainsFunc(res.Verdicts[0].NotJudged, judge.NoCrossShardCommit)
+			if atOnce := c.order != ""; doubtful != atOnce || res.Run.Sets[0].Rules.NoLockAborts == atOnce {
+				t.Errorf("rules %+v, not judged: %v", res.Run.Sets[0].Rules, res.Verdicts[0].NotJudged)
+			}
+		})
+	}
+}
+
+func TestCrossShardTransfersWaitForTheFirstElection(t *testing.T) {
+	t.Parallel()
+	// Its election takes 2 s, and fails if anything is typed before.
+	const bank = `(sleep 2; [ -e typed ] || : >elected) &
+pay() { : >typed; [ -e elected -o $(($1 / 51)) = $(($2 / 51)) ] && move $*; }`
+	r := newShellRun(t, bank, "deadline: 4s", "(1, 2, 1)")
+	r.oneSet("21,61,2")
+	r.expect("pass")
+}
