@@ -59,7 +59,8 @@ var system = sync.OnceValue(func() finding {
 		if !deniedNamespace.MatchString(err.Error()) {
 			return finding{impossible, "bubblewrap does not work: " + err.Error()}
 		}
-		return finding{impossible, "this system does not let ordinary users make user namespaces: " + err.Error() + ". Allow it (sysctl user.max_user_namespaces, kernel.unprivileged_userns_clone or kernel.apparmor_restrict_unprivileged_userns), or run this as root"}
+		const denied = "this system does not let ordinary users make user namespaces: %v. %s"
+		return finding{impossible, fmt.Sprintf(denied, err, namespaceAdvice(appArmorSwitch))}
 	}
 	if _, alone := try(ownUser, "true"); alone != nil {
 		return finding{impossible, fmt.Sprintf("%v; nor as users of their own, who must be able to enter %s: %v", err, os.TempDir(), alone)}
