@@ -1,11 +1,11 @@
 package deps
 
 import (
+	"crypto/sha1"
 	"crypto/sha256"
 	"crypto/sha512"
 	"encoding/base64"
 	"fmt"
-	"io"
 	"maps"
 	"net/http"
 	"net/http/httptest"
@@ -35,6 +35,8 @@ type class struct {
 	Request
 	home      string
 	downloads atomic.Int64
+	fault     atomic.Pointer[fault] // of all registries, or nil
+	newest    string                // the URL of the last registry
 }
 
 func (c *class) Log(args ...any) { c.TB.Log(args...) } // Request has a field of that name
@@ -61,17 +63,28 @@ func (c *class) registry(served files) string {
 			return
 		}
 		c.downloads.Add(1)
-		io.WriteString(w, strings.ReplaceAll(text, "{url}", "http://"+r.Host))
+		c.fault.Load().answer(w, r, strings.ReplaceAll(text, "{url}", "http://"+r.Host))
 	}))
 	c.Cleanup(server.Close)
+	c.newest = server.URL
 	return server.URL
+}
+
+func (c *class) ask(command ...string) string {
+	text, err := ask(c.Context(), command...)
+	if err != nil {
+		c.Fatal(command, err)
+	}
+	return text
 }
 
 // result is what became of a submission.
 type result struct {
 	Outcome
 	problems []string
-	output   string // of the build, and then of the start command
+	fetchLog string
+	missed   []gate.Miss // by all steps
+	output   string      // of the build, and then of the start command
 }
 
 // try builds a project, and then runs start as a console would be run.
@@ -102,8 +115,10 @@ func (c *class) try(owner string, project files, fetch bool, build, start string
 		r.End, err = sandbox.Execute(c.Context(), sandbox.Step{Policy: &policy, Args: []string{"sh", "-ec", start}, Log: log, OwnNetwork: true})
 		must(err)
 	}
+	r.missed = s.Misses()
 	r.problems, r.output = s.Environment.Problems, testenv.ReadFile(c, log)
-	if text, _ := os.ReadFile(request.Log); r.Cause != sandbox.Succeeded {
+	text, _ := os.ReadFile(request.Log)
+	if r.fetchLog = string(text); r.Cause != sandbox.Succeeded {
 		c.Logf("%s: %s", owner, text)
 	}
 	return r
@@ -147,7 +162,7 @@ func (c *class) setHome(settings files) {
 // The stand-ins below set this machine up for a registry that has the package answer, and return a project that uses it.
 
 func (c *class) goProxy() files {
-	c.Policy.Visible = append(c.Policy.Visible, setting(c.Context(), "go", "env", "GOROOT")) // it may be in a home directory
+	c.Policy.Visible = append(c.Policy.Visible, c.ask("go", "env", "GOROOT")) // it may be in a home directory
 	served := files{"/example.com/answer/@v/list": "v1.0.0\nv1.1.0\n"}
 	for version, is := range (files{"v1.0.0": "42", "v1.1.0": "43"}) {
 		at, dir := "/example.com/answer/@v/"+version, "example.com/answer@"+version
@@ -184,13 +199,13 @@ func (c *class) pythonIndex() files {
 	served := files{"/simple/answer/": "<!DOCTYPE html>"}
 	for version, is := range (files{"0.9": "41", "1.0": "42"}) {
 		wheel, info := "/files/answer-"+version+"-py3-none-any.whl", "answer-"+version+".dist-info/"
-		served["/simple/answer/"] += `<a href="../..` + wheel + `">w</a>`
 		served[wheel] = testenv.Zip(c, files{
 			"answer.py":       "IS = " + is + "\ndef main(): print('program', IS)",
 			info + "METADATA": "Metadata-Version: 2.1\nName: answer\nVersion: " + version + "\n",
 			info + "WHEEL":    "Wheel-Version: 1.0\nRoot-Is-Purelib: true\nTag: py3-none-any\n",
 			info + "RECORD":   "answer.py,,\n", info + "entry_points.txt": "[console_scripts]\nanswer = answer:main\n",
 		})
+		served["/simple/answer/"] += fmt.Sprintf(`<a href="../..%s#sha256=%x">w</a>`, wheel, sha256.Sum256([]byte(served[wheel])))
 	}
 	c.Setenv("PIP_INDEX_URL", c.registry(served)+"/simple")
 	c.Setenv("PIP_EXTRA_INDEX_URL", " ")
@@ -203,19 +218,21 @@ const showMaven = "mvn --batch-mode validate"
 func (c *class) mavenMirror() files {
 	const parent = "<groupId>x</groupId><artifactId>answer</artifactId><version>1</version>"
 	const start = "<project><modelVersion>4.0.0</modelVersion>"
-	mirror := c.registry(files{"/x/answer/1/answer-1.pom": start + parent + "<packaging>pom</packaging><properties><is>42</is></properties></project>"})
+	const file = "/x/answer/1/answer-1.pom"
+	const pom = start + parent + "<packaging>pom</packaging><properties><is>42</is></properties></project>"
+	mirror := c.registry(files{file: pom, file + ".sha1": fmt.Sprintf("%x", sha1.Sum([]byte(pom)))})
 	c.setHome(files{".m2/settings.xml": "<settings><mirrors><mirror><mirrorOf>*,gradle-plugins</mirrorOf><url>" + mirror + "</url></mirror></mirrors></settings>"})
 	return files{"pom.xml": start + "<parent>" + parent + "</parent><artifactId>bank</artifactId><name>answer ${is}</name></project>"}
 }
 
 func (c *class) cargoIndex() files {
-	toolchain := setting(c.Context(), "rustc", "--print", "sysroot")
+	toolchain := c.ask("rustc", "--print", "sysroot")
 	if strings.Contains(toolchain, "rustup") { // it lies in a home directory
 		c.Policy.Visible = append(c.Policy.Visible, toolchain)
 		c.Setenv("PATH", filepath.Join(toolchain, "bin")+":"+os.Getenv("PATH"))
 	}
 	var minor int
-	if fmt.Sscanf(setting(c.Context(), "cargo", "--version"), "cargo 1.%d", &minor); minor < 68 {
+	if fmt.Sscanf(c.ask("cargo", "--version"), "cargo 1.%d", &minor); minor < 68 {
 		testenv.Unsupported(c, "Cargo reads an index by HTTP only from 1.68 on")
 	}
 	crate := testenv.TarGz(c, files{"answer-1.0.0/Cargo.toml": "[package]\nname = 'answer'\nversion = '1.0.0'\n", "answer-1.0.0/src/lib.rs": "pub const IS: u8 = 42;"})
@@ -306,13 +323,16 @@ func TestGradle(t *testing.T) {
 	}
 	c := newClass(t)
 	c.mavenMirror()
-	for _, repository := range []string{"mavenCentral", "gradlePluginPortal"} {
-		project := files{"gradlew": "exit 1", "settings.gradle": "", "build.gradle": "repositories { " + repository + `() }
-			configurations { used }
-			dependencies { used 'x:answer:1@pom' }
-			println 'answer ' + (configurations.used.singleFile.text =~ /<is>(.*)<.is>/)[0][1]`}
-		c.expect(c.try(repository, project, true, "sh gradlew help", ""), "answer 42", "")
+	for _, repository := range []string{"mavenCentral()", "gradlePluginPortal()"} {
+		c.expect(c.try(repository, gradleProject(repository), true, "sh gradlew help", ""), "answer 42", "")
 	}
+}
+
+func gradleProject(repository string) files {
+	return files{"gradlew": "exit 1", "settings.gradle": "", "build.gradle": "repositories { " + repository + ` }
+		configurations { used }
+		dependencies { used 'x:answer:1@pom' }
+		println 'answer ' + (configurations.used.singleFile.text =~ /<is>(.*)<.is>/)[0][1]`}
 }
 
 func TestCargo(t *testing.T) {
@@ -375,39 +395,24 @@ func TestStoreOfTheRelease(t *testing.T) {
 	}
 }
 
-func TestMirrorsOfTheMachine(t *testing.T) {
-	c := &class{TB: t}
-	for _, name := range []string{"CARGO_HOME", "NETRC", "npm_config_registry", "NPM_CONFIG_REGISTRY", "npm_config_userconfig", "NPM_CONFIG_USERCONFIG"} {
-		t.Setenv(name, "")
-	}
-	t.Setenv("PATH", "")
-	t.Setenv("WORD", "b")
-	c.setHome(files{
-		".m2/settings.xml": `<?xml version="1.0" encoding="ISO-8859-1"?><settings>
-			<servers><server><id>m</id><username>a</username><password>${env.WORD}</password></server></servers>
-			<mirrors><mirror><id>x</id><mirrorOf>*, !central</mirrorOf><url>https://x.test</url></mirror>
-			<mirror><id>m</id><mirrorOf>external:*</mirrorOf><url>https://maven.test/m</url></mirror></mirrors></settings>`,
-		".cargo/config.toml":      "[source.crates-io]\nreplace-with = 'own'\n[registries.own]\nindex = 'sparse+https://cargo.test/i/'",
-		".cargo/credentials.toml": "[registries.own]\ntoken = 'Bearer c'",
-		".npmrc":                  "registry = https://npm.test/n/\n//npm.test/n/:_authToken=${WORD}\n",
-		".netrc":                  "machine other.test login x password y\nmachine go.test\n login a\n password b\n",
-	})
-	for want, read := range map[string]sources{
-		"https://maven.test/m Basic YTpi;":                     mavenCentral,
-		"https://maven.test/m Basic YTpi;" + pluginsURL + " ;": gradlePlugins,
-		"https://cargo.test/i/ Bearer c;":                      cargoIndex,
-		"https://npm.test/n/ Bearer b;":                        func() ([]gate.Source, error) { return npmRegistry(t.Context()) },
-		"https://go.test Basic YTpi;":                          func() ([]gate.Source, error) { return parseSources("https://go.test") },
-	} {
-		list, err := read()
-		got := ""
-		for _, s := range list {
-			got += s.URL.String() + " " + s.Authorization + ";"
-		}
-		if got != want {
-			t.Errorf("%q, %v; want %q", got, err, want)
-		}
-	}
+func TestABuildReachesItsOwnServer(t *testing.T) {
+	testenv.Long(t)
+	c := newClass(t, "python3")
+	project := with(c.pythonIndex(), files{"check.py": `import http.server as h, sys, threading, urllib.request
+server = h.HTTPServer(("127.0.0.1", 8123), h.SimpleHTTPRequestHandler)
+threading.Thread(target=server.serve_forever, daemon=True).start()
+print("status", urllib.request.urlopen(f"http://{sys.argv[1]}:8123/").status)`})
+	c.expect(c.try("ann", project, true, "python3 check.py 127.0.0.1; python3 check.py localhost", ""), "status 200", "")
+}
+
+func TestAGoModuleThatWasNotFoundIsAskedForAgain(t *testing.T) {
+	testenv.Long(t)
+	c := newClass(t)
+	project := c.goProxy()
+	c.fault.Store(&fault{kind: "absent", files: ".zip", isLasting: true})
+	c.try("ann", project, true, "true", "")
+	c.fault.Store(nil)
+	c.expect(c.try("bob", project, true, "true", "go run ."), "answer 42", "")
 }
 
 // BenchmarkSecondBuild builds a starter, and then the same for a classmate. It uses the registries of this machine.
@@ -424,8 +429,12 @@ func BenchmarkSecondBuild(b *testing.B) {
 				c := newClass(b)
 				for i, owner := range []string{"ann", "bob"} {
 					start := time.Now()
-					c.expect(c.try(owner, project, true, build, ""), "", "")
+					r := c.try(owner, project, true, build, "")
 					took[i] += time.Since(start)
+					c.expect(r, "", "")
+					if owner == "bob" && strings.Contains(r.fetchLog, "downloaded http") {
+						b.Errorf("the second build has downloaded:\n%s", r.fetchLog)
+					}
 				}
 			}
 			b.ReportMetric(took[0].Seconds()/float64(b.N), "s/first")

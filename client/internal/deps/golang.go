@@ -28,6 +28,8 @@ import (
 const (
 	// importsPackage stands in for the source of a module. It imports what the module imports from others.
 	importsPackage = "paxbankimports"
+	// layerFormat 1 also kept layers for which the registry had said "not found".
+	layerFormat = 2
 	// The caches of the go command, in a copy.
 	moduleCache = privateDir + "/go/mod"
 	buildCache  = privateDir + "/go/cache"
@@ -128,7 +130,7 @@ func (s *Supplier) provideGo(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	hash := sha256.Sum256(fmt.Appendf(nil, "%#v %q %q %d", p, modules, s.Policy.Env, installed.ModTime().Unix()))
+	hash := sha256.Sum256(fmt.Appendf(nil, "%d %#v %q %q %d", layerFormat, p, modules, s.Policy.Env, installed.ModTime().Unix()))
 	layer := filepath.Join(s.Store, goLayers, fmt.Sprintf("%x", hash[:16]))
 	if s.claimLayer(layer) {
 		return s.useLayer(layer)
@@ -204,6 +206,9 @@ func (s *Supplier) makeLayer(ctx context.Context, p goProject, scratch, layer st
 	if err := s.useLayer(made); err != nil || len(s.Environment.Problems) > problems {
 		return err
 	}
+	if s.Misses() != nil { // the registry may have more next time, so this layer only saves compiling
+		layer += "-incomplete"
+	}
 	return errors.Join(os.MkdirAll(filepath.Dir(layer), 0o755), moveWhole(made, layer))
 }
 
@@ -223,6 +228,10 @@ func (s *Supplier) compile(ctx context.Context, p goProject, policy *sandbox.Pol
 			step.Policy, step.Env = policy, env
 			o, err := s.execute(ctx, step)
 			s.spent += o.Took
+			if err == nil && o.Cause == sandbox.Failed && s.renewForInstalling() {
+				o, err = s.execute(ctx, step)
+				s.spent += o.Took
+			}
 			if miss := Lacked(o.Misses); miss != nil {
 				s.problem(module, miss.Error())
 			} else if o.Cause != sandbox.Succeeded {

@@ -50,7 +50,7 @@ func (s *Supplier) linkRequired(p goProject, work string) (linked []string, err 
 			}
 			sum := filepath.Join(downloadsDir, downloadOf(dir, ".ziphash"))
 			text, absent := os.ReadFile(filepath.Join(pool, sum))
-			if absent != nil || !s.gate.Claim(goURL+"/"+downloadOf(dir, ".zip")) {
+			if absent != nil || !s.gate.Claim(goURL+"/"+downloadOf(dir, ".zip"), nil) {
 				continue
 			}
 			linked = append(linked, filepath.Join(pool, dir))
@@ -111,7 +111,14 @@ func (s *Supplier) claimLayer(layer string) bool {
 	err := fs.WalkDir(os.DirFS(filepath.Join(layer, downloadsDir)), ".", func(file string, d fs.DirEntry, err error) error {
 		file = strings.TrimSuffix(file, "hash") // of a .zip
 		isSource := path.Ext(file) == ".mod" || path.Ext(file) == ".zip"
-		if err == nil && !d.IsDir() && isSource && !s.gate.Claim(goURL+"/"+file) {
+		if err != nil || d.IsDir() || !isSource {
+			return err
+		}
+		var content []byte
+		if path.Ext(file) == ".mod" { // the gate may have replaced a bad one since
+			content, err = os.ReadFile(filepath.Join(layer, downloadsDir, file))
+		}
+		if !s.gate.Claim(goURL+"/"+file, content) {
 			return fs.ErrPermission
 		}
 		return err

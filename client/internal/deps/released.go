@@ -175,14 +175,10 @@ func cachedByNpm(cache, integrity string) (content []byte, ok bool) {
 	return nil, false
 }
 
-// separators are equal in the name of a Python package (PEP 503).
-var separators = regexp.MustCompile(`[-_.]+`)
-
 func (im *importer) wheels() {
 	pages := map[string]map[string]bool{}
 	im.each("pip-*/wheels", func(_, name string, content []byte) {
-		project, _, _ := strings.Cut(name, "-")
-		project = separators.ReplaceAllString(strings.ToLower(project), "-")
+		project, _ := gate.Distribution(name)
 		if pages[project] == nil {
 			pages[project] = map[string]bool{}
 		}

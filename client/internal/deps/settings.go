@@ -86,34 +86,41 @@ func (s *Supplier) Path(first string) string {
 // trustPassword protects nothing, but Java reads no certificates from a store without one.
 const trustPassword = "changeit"
 
+// certificateVariables name a file with the certificates that the usual programs trust.
+var certificateVariables = []string{
+	"SSL_CERT_FILE", "CURL_CA_BUNDLE", "REQUESTS_CA_BUNDLE", "PIP_CERT", "NODE_EXTRA_CA_CERTS",
+	"CARGO_HTTP_CAINFO", "GIT_SSL_CAINFO", "npm_config_cafile",
+}
+
 // proxySettings lead the usual programs to the gate.
 func (s *Supplier) proxySettings() []string {
 	var env []string
 	for _, name := range []string{"HTTP_PROXY", "HTTPS_PROXY", "http_proxy", "https_proxy", "YARN_HTTP_PROXY", "YARN_HTTPS_PROXY"} {
 		env = append(env, name+"=http://"+s.outlet.Addr().String())
 	}
-	for _, name := range []string{
-		"SSL_CERT_FILE", "CURL_CA_BUNDLE", "REQUESTS_CA_BUNDLE", "PIP_CERT", "NODE_EXTRA_CA_CERTS",
-		"CARGO_HTTP_CAINFO", "GIT_SSL_CAINFO", "npm_config_cafile",
-	} {
+	for _, name := range certificateVariables {
 		env = append(env, name+"="+privatePath+"/gate.pem")
 	}
 	// A build may run tests, whose gRPC would ask the proxy even for the loopback.
 	return append(env, "no_grpc_proxy=localhost,127.0.0.1,::1", "GOPROXY="+goURL, "GOSUMDB=off", "GOTOOLCHAIN=local")
 }
 
-// settings returns the variables of a build.
-func (s *Supplier) settings() []string {
-	// The gate answers only when it has the whole file.
+// settings returns the variables of a step, which asks ownHosts without the gate.
+func (s *Supplier) settings(ownHosts []string) []string {
+	// The gate itself waits for a busy registry, and tries a stalled download again.
 	seconds := int(s.Timeout.Seconds())
 	host, port, _ := net.SplitHostPort(s.outlet.Addr().String()) // it has both
 	java := fmt.Sprintf("-Dhttp.proxyHost=%[1]s -Dhttp.proxyPort=%[2]s -Dhttps.proxyHost=%[1]s -Dhttps.proxyPort=%[2]s"+
-		" -Dhttp.nonProxyHosts= -Djava.io.tmpdir=%[3]s/tmp"+
+		" -Djava.io.tmpdir=%[3]s/tmp"+
 		" -Djavax.net.ssl.trustStore=%[3]s/gate.p12 -Djavax.net.ssl.trustStorePassword=%[4]s",
 		host, port, privatePath, trustPassword)
+	// Java exempts the loopback by itself. A list of hosts would have a |, which some start scripts take for a pipe.
+	if len(ownHosts) < len(loopbackNames) {
+		java += " -Dhttp.nonProxyHosts="
+	}
 	gradle := fmt.Sprintf("%s -Dorg.gradle.internal.http.socketTimeout=%d000", java, seconds)
 	env := []string{
-		s.Path(""),
+		s.Path(""), list("NO_PROXY", ",", ownHosts...), list("no_proxy", ",", ownHosts...),
 		// JAVA_TOOL_OPTIONS would reach every JVM, but each then says so in the first line of `java -version`.
 		list("MAVEN_OPTS", " ", java, quickJVM, "-Duser.home="+privatePath, s.suiteValue("MAVEN_OPTS")),
 		list("GRADLE_OPTS", " ", gradle, s.suiteValue("GRADLE_OPTS")),
@@ -167,7 +174,7 @@ func (s *Supplier) offlineSettings() []string {
 }
 
 // mavenSettings has a mirror, so that one in the installation's settings does not take its place. Maven asks for
-// hundreds of files one by one, so it talks to the gate without TLS, and without checksums that would only warn.
+// hundreds of files one by one, so it talks to the gate without TLS, and leaves the checksums to it.
 const mavenSettings = `<settings>
   %s
   <mirrors><mirror><id>central</id><mirrorOf>central</mirrorOf><url>http://repo.maven.apache.org/maven2</url></mirror></mirrors>

@@ -57,9 +57,11 @@ type Supplier struct {
 	log         *lazyFile
 	// stocked: the gate may have something for the submission. Otherwise it only notes what builds ask for.
 	stocked  bool
+	imported bool // the store has files of an earlier release
 	copy     *source
-	buildEnv []string
-	spent    time.Duration // by the steps other than the build, in this copy
+	// buildEnv has the variables of the build, and installEnv those of the other steps.
+	buildEnv, installEnv []string
+	spent                time.Duration // by the steps other than the build, in this copy
 }
 
 // Open returns a supplier, which has to be closed. An error is a fault of this machine.
@@ -71,7 +73,6 @@ func Open(ctx context.Context, r Request) (*Supplier, error) {
 		Limits: gate.Limits{Bytes: maxBytes, Requests: maxRequests, Time: r.Timeout},
 	}
 	if r.Fetch {
-		config.Roots = machineRoots()
 		// Programs may run as other users, who must reach their Go modules without listing the others.
 		if err := errors.Join(os.MkdirAll(filepath.Dir(r.Store), 0o755), os.MkdirAll(r.Store, 0o711)); err != nil {
 			return nil, err
@@ -88,7 +89,7 @@ func Open(ctx context.Context, r Request) (*Supplier, error) {
 	if err != nil {
 		return nil, err
 	}
-	s.stocked = r.Fetch || imported || g.Recorded("")
+	s.imported, s.stocked = imported, r.Fetch || imported || g.Recorded("")
 	if r.Policy.Mode == sandbox.None && !s.stocked {
 		return s, g.Close()
 	}
@@ -130,7 +131,7 @@ func (s *Supplier) Prepare(ctx context.Context, work string) error {
 	if err := errors.Join(root.RemoveAll(privateDir), s.writeSettings(root), s.replaceWrappers()); err != nil {
 		return err
 	}
-	s.buildEnv = s.settings()
+	s.buildEnv, s.installEnv = s.settings(s.ownHosts()), s.settings(nil)
 	s.tolerateMissingSums()
 	if !s.stocked {
 		return nil
@@ -171,10 +172,14 @@ type Outcome struct {
 
 // Run runs the build in the copy. The step needs only Args, Log and Timeout, and may have Env.
 func (s *Supplier) Run(ctx context.Context, step sandbox.Step) (Outcome, error) {
+	return s.inCopy(ctx, step, s.buildEnv)
+}
+
+func (s *Supplier) inCopy(ctx context.Context, step sandbox.Step, env []string) (Outcome, error) {
 	policy := s.Policy
 	policy.Work = s.copy.root.Name()
 	s.Environment.Apply(&policy)
-	step.Policy, step.Env = &policy, slices.Concat(s.buildEnv, step.Env)
+	step.Policy, step.Env = &policy, slices.Concat(env, step.Env)
 	return s.execute(ctx, step)
 }
 
@@ -188,7 +193,7 @@ func (s *Supplier) execute(ctx context.Context, step sandbox.Step) (Outcome, err
 	end, err := sandbox.Execute(ctx, step)
 	o := Outcome{End: end, Took: max(time.Since(start)-(step.Excused()-excused), 0)}
 	if s.gate != nil {
-		o.Misses = s.gate.TakeMisses()
+		o.Misses = s.gate.TakeMisses(end.Cause != sandbox.Succeeded)
 	}
 	return o, err
 }
@@ -211,20 +216,29 @@ func (s *Supplier) step(args []string) sandbox.Step {
 
 // install runs a package manager in the copy, and returns why it has failed, or "".
 func (s *Supplier) install(ctx context.Context, args ...string) (why string) {
-	o, err := s.Run(ctx, s.step(args))
+	o, err := s.inCopy(ctx, s.step(args), s.installEnv)
 	s.spent += o.Took
 	switch {
 	case err != nil:
 		return err.Error()
 	case o.Cause == sandbox.Succeeded:
 		return ""
-	case !s.gate.Repeats() && s.Renew(): // a project may do without, and then has to keep its versions
+	case s.renewForInstalling():
 		return s.install(ctx, args...) // once: Renew finds nothing old the second time
 	}
 	if miss := Lacked(o.Misses); miss != nil {
 		return miss.Error()
 	}
 	return s.seeLog(o)
+}
+
+// renewForInstalling is Renew after a failed installation. A project may do without that, and then has to keep its
+// versions when it is graded again.
+func (s *Supplier) renewForInstalling() bool {
+	if s.gate.Repeats() {
+		return s.gate.RenewUnused()
+	}
+	return s.gate.Renew()
 }
 
 func (s *Supplier) seeLog(o Outcome) string {

@@ -2,12 +2,17 @@
 // registries and stores them. docs/dependencies.md describes it for users.
 //
 // A build asks for the public URL of a registry, and trusts the gate's own certificate authority. The gate
-// takes only the URL from a request. It asks the machine's mirror of that registry with a request of its own,
-// stores the whole answer, and serves it from the store.
+// takes only the URL from a request, and asks the machine's mirror of that registry with a request of its own.
+// It keeps three rules:
+//
+//   - What builds without the gate builds with it. A slow download streams (stream.go), and a failure keeps its
+//     status (failure.go).
+//   - Only a file that was checked serves other submissions (check.go). What may be bad is asked for again (renew.go).
+//   - No login reaches a build, a log or the store (login.go).
 //
 // The store has each file once, by its hash, and three lists of answers that name files:
 //
 //   - A record has all that one submission got. It is asked first, so a regrading gets the same answers.
-//   - The shared answers save downloads. They serve only a gate that may fetch, and never change.
+//   - The shared answers save downloads. They serve only a gate that may fetch.
 //   - The imported answers come from a store of an earlier release, and serve everyone.
 package gate

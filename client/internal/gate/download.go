@@ -1,236 +1,216 @@
 package gate
 
 import (
-	"bytes"
+	"cmp"
+	"compress/gzip"
 	"context"
-	"crypto/tls"
-	"encoding/json"
-	"errors"
 	"fmt"
 	"io"
-	"net"
 	"net/http"
-	"net/netip"
-	"net/url"
-	"path"
+	"os"
 	"slices"
 	"strings"
-	"sync/atomic"
-	"syscall"
 	"time"
 )
 
 const (
 	downloadTries = 3
-	maxRedirects  = 10
-	// maxIndex bounds an index, which is read into memory.
-	maxIndex = 64 << 20
+	// maxRetryAfter is how long the gate itself waits for a busy registry. Not all package managers would.
+	maxRetryAfter = time.Minute
 )
 
-// retryPause is before the second try of a download; tests shorten it.
-var retryPause = time.Second
-
-// downloader makes the gate's own requests.
-type downloader struct {
-	store store
-	// trusted connects to the sources, which may be on a private network. public connects to all other hosts.
-	trusted, public *http.Transport
-	bytesLeft       atomic.Int64
+// pace has the times of downloads; tests shorten them.
+type pace struct {
+	// pause is before the second try.
+	pause time.Duration
+	// stall is the silence that ends a first try. A mirror may need minutes to get a file, so it grows with the tries.
+	stall time.Duration
+	// hold is how long a file may take before it streams. Until then, a build sees nothing of a failed try.
+	hold time.Duration
+	// linger is how long a closed gate finishes downloads. A build may have read only their start, and needs that again.
+	linger time.Duration
 }
 
-func newDownloader(c *Config) *downloader {
-	d := &downloader{store: store(c.Store), trusted: http.DefaultTransport.(*http.Transport).Clone()}
-	d.bytesLeft.Store(c.Limits.Bytes)
-	d.trusted.TLSClientConfig = &tls.Config{RootCAs: c.Roots}
-	d.trusted.MaxIdleConnsPerHost, d.trusted.ResponseHeaderTimeout = parallelDownloads, 3*time.Minute
-	d.public = d.trusted.Clone()
-	d.public.Proxy = nil
-	// The check is on the address that is connected to, since a name may resolve differently each time.
-	d.public.DialContext = (&net.Dialer{Timeout: 30 * time.Second, Control: func(_, address string, _ syscall.RawConn) error {
-		to, err := netip.ParseAddrPort(address)
-		if err != nil || !isPublic(to.Addr()) {
-			return errPrivate
-		}
-		return nil
-	}}).DialContext
-	d.trusted.RegisterProtocol("file", http.NewFileTransport(http.Dir("/")))
-	return d
+var usualPace = pace{pause: time.Second, stall: 20 * time.Second, hold: 500 * time.Millisecond, linger: 5 * time.Second}
+
+// download gets one file into the store.
+type download struct {
+	gate     *Gate
+	request  request
+	to       route
+	transfer *transfer
+	received int64 // bytes, in this try
 }
 
-func (d *downloader) close() {
-	d.trusted.CloseIdleConnections()
-	d.public.CloseIdleConnections()
-}
-
-// internalRanges are not covered by IsPrivate: "this network", carrier-grade NAT, which clouds also use, and NAT64.
-var internalRanges = []netip.Prefix{
-	netip.MustParsePrefix("0.0.0.0/8"), netip.MustParsePrefix("100.64.0.0/10"), netip.MustParsePrefix("64:ff9b::/32"),
-}
-
-func isPublic(a netip.Addr) bool {
-	a = a.Unmap()
-	internal := slices.ContainsFunc(internalRanges, func(p netip.Prefix) bool { return p.Contains(a) })
-	return a.IsGlobalUnicast() && !a.IsPrivate() && !internal
-}
-
-// final is an error that another try cannot mend.
-type final struct{ error }
-
-var (
-	errPrivate  = final{errors.New("it leads to a private address")}
-	errTooLarge = final{errors.New("the downloads of this submission are too large")}
-)
-
-// download asks the sources of a route until one has the file. That none has it is an answer, too.
-func (d *downloader) download(ctx context.Context, to route, accept string) (answer, error) {
-	var failure error
-	for _, address := range to.urls {
-		a, err := d.downloadWithRetries(ctx, to, address, accept)
-		if err == nil && a.Hash != "" {
+// run asks the locations of the route until one has the file.
+func (d *download) run(ctx context.Context) (answer, *failure) {
+	failed := errAbsent
+	for _, at := range d.to.locations {
+		a, f := d.withRetries(ctx, at)
+		if f == nil {
 			return a, nil
 		}
-		failure = errors.Join(failure, err)
+		if f == errAbsent {
+			continue
+		}
+		failed = new(*f)
+		failed.why = d.to.secrets.hide(strings.ReplaceAll(f.why, "\n", "; "))
+		if !at.source.Optional {
+			break
+		}
 	}
-	return answer{}, failure
+	return answer{}, failed
 }
 
-func (d *downloader) downloadWithRetries(ctx context.Context, to route, address, accept string) (answer, error) {
+func (d *download) withRetries(ctx context.Context, at location) (answer, *failure) {
+	start := time.Now()
 	for try := 1; ; try++ {
-		a, err := d.downloadOnce(ctx, to, address, accept)
-		_, isFinal := errors.AsType[final](err)
-		if err == nil || isFinal || try == downloadTries {
-			return a, err
+		a, err := d.try(ctx, at, time.Duration(try*try)*d.gate.pace.stall)
+		if a.Check == doubtful && d.to.protocol == Maven && try == 1 { // as Maven does after a wrong checksum
+			continue
+		}
+		if err == nil {
+			return a, nil
+		}
+		f := failureOf(err, at.source)
+		pause := max(time.Duration(try)*d.gate.pace.pause, f.retryAfter)
+		goesOn := try < downloadTries && d.mayRetry(ctx, f, pause)
+		if f.status == http.StatusTooManyRequests && d.isForMaven() {
+			f.status, goesOn = http.StatusServiceUnavailable, time.Since(start)+pause < mavenBackoff
+		}
+		if !goesOn {
+			return answer{}, f
 		}
 		select {
 		case <-ctx.Done():
-			return a, context.Cause(ctx)
-		case <-time.After(time.Duration(try) * retryPause):
+			return answer{}, f
+		case <-time.After(pause):
 		}
 	}
 }
 
-func (d *downloader) downloadOnce(ctx context.Context, to route, address, accept string) (answer, error) {
-	response, err := d.follow(ctx, to, address, accept)
-	if err != nil {
-		return answer{}, err
+// mavenBackoff is how long Maven itself keeps asking after a 429. The gate does that for it, and never passes it that
+// status: Maven 3.8 then saves a bad file, and would notice only by the checksums that builds leave to the gate.
+const mavenBackoff = 3 * time.Minute
+
+// isForMaven reports whether Maven asks for Central. Unlike Gradle, it is set up to do so without TLS.
+func (d *download) isForMaven() bool {
+	return d.to.protocol == Maven && strings.HasPrefix(d.request.url, "http://")
+}
+
+// mayRetry reports whether the gate tries again after a pause, and does not leave that to the build.
+func (d *download) mayRetry(ctx context.Context, f *failure, pause time.Duration) bool {
+	longest := maxRetryAfter
+	if d.to.protocol == Other { // an unknown program asks, whose timeout may be short
+		longest = downloadTries * d.gate.pace.pause
 	}
-	defer response.Body.Close()
-	a := answer{Type: response.Header.Get("Content-Type")}
-	// A page in the place of a package is the excuse of some proxy, and must not get into the store.
-	isPage := strings.HasPrefix(a.Type, "text/html") && !to.index && path.Ext(address) != ".pom"
-	status := fmt.Errorf("the registry answers with status %d", response.StatusCode)
-	switch code := response.StatusCode; {
-	case code == http.StatusNotFound || code == http.StatusGone:
-		return answer{}, nil
-	case code >= http.StatusInternalServerError || code == http.StatusTooManyRequests:
-		return answer{}, status
-	case code != http.StatusOK:
-		return answer{}, final{status}
-	case isPage:
-		return answer{}, final{errors.New("the registry answers with a page and not with the file")}
+	if deadline, ok := ctx.Deadline(); ok {
+		longest = min(longest, time.Until(deadline))
 	}
-	var content io.Reader = &counted{response.Body, &d.bytesLeft}
-	if to.index {
-		a.From = secretsOf(to.sources).hide(response.Request.URL.String())
-		if content, err = withoutLogins(content, to); err != nil {
-			return answer{}, err
+	buildRetries := d.gate.hasFailed(d.request) && f.retryAfter == 0 && f.status != http.StatusGatewayTimeout
+	return f.temporary && pause <= longest && !buildRetries
+}
+
+// try makes one attempt, which ends when the server has been silent for some time.
+func (d *download) try(ctx context.Context, at location, silence time.Duration) (a answer, err error) {
+	d.received = 0
+	b := &body{download: d, ctx: ctx, at: at, silence: silence}
+	defer func() {
+		b.close()
+		d.transfer.part.Store(nil)
+		if err != nil && failureOf(err, at.source).temporary { // not the submission's fault
+			d.gate.bytesLeft.Add(d.received)
 		}
+	}()
+	response, err := b.open(d.header())
+	if err != nil {
+		return a, err
 	}
-	a.Hash, err = d.store.add(content)
+	if response.StatusCode != http.StatusOK {
+		return a, statusFailure(response, at.source)
+	}
+	a.Type = d.to.secrets.hide(response.Header.Get("Content-Type"))
+	if d.to.index {
+		a.From, _, _ = strings.Cut(d.to.secrets.hide(response.Request.URL.String()), "?")
+	}
+	a.Hash, err = d.gate.store.add(func(f *os.File) error {
+		if err := d.receive(f, response, b, a.Type); err != nil {
+			return err
+		}
+		known := evidence{digest: d.to.digest, hasEnd: hasEnd(response), contentType: a.Type}
+		known.checksum = d.checksum(ctx, at, response)
+		a.Check, err = d.to.check(f, known)
+		a.Size = sizeOf(f)
+		return err
+	})
 	return a, err
 }
 
-// withoutLogins reads an index. A mirror may repeat its login in links, or tell Cargo to ask for one.
-func withoutLogins(index io.Reader, to route) (io.Reader, error) {
-	text, err := io.ReadAll(io.LimitReader(index, maxIndex+1))
+func (d *download) header() http.Header {
+	h := http.Header{"Accept": {cmp.Or(d.request.accept, "*/*")}, "Accept-Encoding": {"identity"}}
+	if d.to.isEditable() {
+		h.Set("Accept-Encoding", "gzip")
+	}
+	return h
+}
+
+// receive writes the content of a response to a file, from which builds may read meanwhile.
+func (d *download) receive(f *os.File, response *http.Response, content io.Reader, contentType string) (err error) {
+	p := &part{file: f.Name(), contentType: contentType, began: time.Now()}
+	// Some servers call the compression of a .tar.gz an encoding.
+	isArchive := d.to.kind == gzipFile || strings.Contains(contentType, "tar") || strings.Contains(contentType, "gzip")
+	if response.Header.Get("Content-Encoding") == "gzip" && !isArchive {
+		if content, err = gzip.NewReader(content); err != nil {
+			return err
+		}
+	} else if !d.to.isEditable() {
+		p.length = response.ContentLength
+	}
+	if d.to.kind == cargoSettings {
+		content = onlyDownloadSetting(content)
+	}
+	d.transfer.part.Store(p)
+	return d.to.copyWithoutLogins(f, counted{content, d})
+}
+
+// hasEnd reports whether a response that is cut off gives an error. Without a length, HTTP/1 just ends.
+func hasEnd(r *http.Response) bool {
+	isChunked := slices.Contains(r.TransferEncoding, "chunked")
+	return r.ContentLength >= 0 || isChunked || r.ProtoMajor > 1 || r.Request.URL.Scheme == "file"
+}
+
+// checksum returns the hash that a Maven repository gives for a file, or none.
+func (d *download) checksum(ctx context.Context, at location, response *http.Response) digest {
+	if d.to.protocol != Maven || d.to.index || d.to.kind == checksumFile {
+		return digest{}
+	}
+	if sum := response.Header.Get("X-Checksum-Sha1"); sum != "" {
+		return hexDigest("sha1", sum)
+	}
+	ctx, cancel := context.WithTimeout(ctx, d.gate.pace.stall)
+	defer cancel()
+	beside, err := d.gate.follow(ctx, location{at.url + ".sha1", at.source}, http.Header{})
 	if err != nil {
-		return nil, err
+		return digest{}
 	}
-	if len(text) > maxIndex {
-		return nil, errTooLarge
-	}
-	text = []byte(secretsOf(to.sources).hide(string(text)))
-	var config struct {
-		DL string `json:"dl"`
-	}
-	if to.protocol == Cargo && strings.HasSuffix(to.name, cargoConfig) && json.Unmarshal(text, &config) == nil {
-		text, err = json.Marshal(config)
-	}
-	return bytes.NewReader(text), err
+	defer beside.Body.Close()
+	var sum string
+	_, _ = fmt.Fscan(io.LimitReader(beside.Body, headSize), &sum) // an excuse is no hash
+	return hexDigest("sha1", sum)
 }
 
-// follow requests a URL and the redirects from it. Each request is built anew, so that no header travels along.
-func (d *downloader) follow(ctx context.Context, to route, address, accept string) (*http.Response, error) {
-	for range maxRedirects {
-		request, err := http.NewRequestWithContext(ctx, http.MethodGet, address, nil)
-		if err != nil {
-			return nil, final{err}
-		}
-		request.Header.Set("User-Agent", "paxbank")
-		if accept != "" {
-			request.Header.Set("Accept", accept)
-		}
-		response, err := d.send(request, to.sources)
-		if err != nil {
-			return nil, err
-		}
-		response.Request = request
-		next, err := response.Location()
-		if err != nil || response.StatusCode/100 != 3 {
-			return response, nil
-		}
-		response.Body.Close()
-		if !isHTTP(next) {
-			return nil, final{errors.New("it is redirected to something else than http or https")}
-		}
-		next.User = nil
-		address = next.String()
-	}
-	return nil, final{errors.New("it is redirected too often")}
-}
-
-func (d *downloader) send(request *http.Request, sources []Source) (*http.Response, error) {
-	if source := sourceOf(request.URL, sources); source != nil {
-		if source.Authorization != "" {
-			request.Header.Set("Authorization", source.Authorization)
-		}
-		return d.trusted.RoundTrip(request)
-	}
-	proxy, err := d.trusted.Proxy(request)
-	if err != nil {
-		return nil, final{errors.New("the proxy variables of this machine are malformed")} // they may have a password
-	}
-	if proxy == nil {
-		return d.public.RoundTrip(request)
-	}
-	// Behind the machine's proxy, names often do not resolve here. The proxy then decides.
-	addresses, _ := net.DefaultResolver.LookupNetIP(request.Context(), "ip", request.URL.Hostname())
-	if slices.ContainsFunc(addresses, func(a netip.Addr) bool { return !isPublic(a) }) {
-		return nil, errPrivate
-	}
-	return d.trusted.RoundTrip(request)
-}
-
-// sourceOf returns the source on the server of a URL, or nil. Of several there, it prefers one that has the URL.
-func sourceOf(u *url.URL, sources []Source) (found *Source) {
-	for i, s := range sources {
-		if origin(s.URL) == origin(u) && (found == nil || strings.HasPrefix(u.Path, s.URL.Path)) {
-			found = &sources[i]
-		}
-	}
-	return found
-}
-
-// counted takes what is read from the bytes that are left.
+// counted takes what is read from the bytes that the submission has left.
 type counted struct {
 	io.Reader
-	left *atomic.Int64
+	*download
 }
 
-func (c *counted) Read(p []byte) (int, error) {
+func (c counted) Read(p []byte) (int, error) {
 	n, err := c.Reader.Read(p)
-	if c.left.Add(-int64(n)) < 0 {
-		return n, errTooLarge
+	c.received += int64(n)
+	if c.gate.bytesLeft.Add(-int64(n)) < 0 {
+		const why = "the downloads of this submission exceed the limit of %d MiB; put large files into the suite's `provide`"
+		return 0, refusal(OverLimit, why, c.gate.Limits.Bytes>>20)
 	}
 	return n, err
 }

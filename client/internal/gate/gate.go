@@ -1,15 +1,16 @@
 package gate
 
 import (
+	"cmp"
 	"context"
-	"crypto/x509"
-	"errors"
-	"fmt"
 	"io"
 	"maps"
+	"net/http"
+	"net/url"
 	"slices"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"time"
 )
 
@@ -22,9 +23,7 @@ type Config struct {
 	// Fetch permits downloads and shared answers.
 	Fetch      bool
 	Registries []Registry
-	// Roots verify the sources; nil means those of the system.
-	Roots  *x509.CertPool
-	Limits Limits
+	Limits     Limits
 	// Log gets a line for each download and each miss.
 	Log io.Writer
 }
@@ -42,25 +41,29 @@ const parallelDownloads = 16
 type Gate struct {
 	Config
 	store      store
-	downloader *downloader
+	transports transports
+	pace       pace
 	slots      chan struct{}
+	bytesLeft  atomic.Int64
 	ctx        context.Context // of downloads, which outlast a request that has timed out
 	cancel     context.CancelFunc
+	running    sync.WaitGroup // of the goroutines that answer requests
 	waiting    stopwatch
 	isNew      bool // one of the owners has no record
+	misses     missList
+	doubts     missList // the doubtful files that the build has got
+	links      linkTable
 
 	mu       sync.Mutex
 	record   map[string]answer  // of the owners, by request.key
 	used     map[request]answer // since Open
-	fresh    map[request]bool   // asked of the registry since Open
+	fresh    map[request]bool   // answered by the registry since Open
+	failed   map[request]bool   // since Open
 	renewing bool               // stored indexes are no longer good enough
 	requests int
-	misses   missList
 	logged   map[Reason]int
-	// What indexes have named: files by the URL for which the build asks, and whole directories.
-	unread      []servedIndex
-	links       map[string]link
-	directories []link
+	storeErr error // the first
+	closed   bool
 }
 
 // request is all that the gate takes from a build.
@@ -74,10 +77,12 @@ func (r request) key() string { return strings.TrimSpace(r.url + " " + r.accept)
 // Open returns a gate, which has to be closed.
 func Open(ctx context.Context, c Config) (*Gate, error) {
 	g := &Gate{
-		Config: c, store: store(c.Store), downloader: newDownloader(&c), slots: make(chan struct{}, parallelDownloads),
-		record: map[string]answer{}, used: map[request]answer{}, fresh: map[request]bool{},
-		logged: map[Reason]int{}, links: map[string]link{},
+		Config: c, store: store(c.Store), pace: usualPace, slots: make(chan struct{}, parallelDownloads),
+		record: map[string]answer{}, used: map[request]answer{}, fresh: map[request]bool{}, failed: map[request]bool{},
+		logged: map[Reason]int{}, links: linkTable{store: store(c.Store), files: map[string]link{}},
+		transports: transports{isPublic: isPublic, all: map[transportKey]*http.Transport{}},
 	}
+	g.bytesLeft.Store(c.Limits.Bytes)
 	g.Registries = slices.Clone(c.Registries)
 	for i := range g.Registries {
 		g.Registries[i].Sources = sync.OnceValues(c.Registries[i].Sources)
@@ -94,26 +99,47 @@ func Open(ctx context.Context, c Config) (*Gate, error) {
 	return g, nil
 }
 
-// Close ends the downloads, and records the answers that the submission has got.
-func (g *Gate) Close() (err error) {
+// Close ends the downloads, and records the answers that the submission has got. It fails if the store has.
+func (g *Gate) Close() error {
+	g.mu.Lock()
+	g.closed = true
+	g.mu.Unlock()
+	defer time.AfterFunc(g.pace.linger, g.cancel).Stop()
+	g.running.Wait()
 	g.cancel()
-	for range parallelDownloads {
-		g.slots <- struct{}{}
-	}
-	g.downloader.close()
+	g.transports.close()
 	g.mu.Lock()
 	defer g.mu.Unlock()
 	if !g.Fetch || len(g.used) == 0 {
-		return nil
+		return g.storeErr
 	}
 	answers := map[string]answer{}
 	for r, a := range g.used {
 		answers[r.key()] = a
 	}
 	for _, owner := range g.Owners {
-		err = errors.Join(err, g.store.addToRecord(owner, answers))
+		if err := g.store.addToRecord(owner, answers); err != nil {
+			return cmp.Or(g.storeErr, storeFailure(err).ofStore)
+		}
 	}
-	return err
+	return g.storeErr
+}
+
+// start runs a function for which Close waits. It reports false if the gate is closed.
+func (g *Gate) start(work func()) bool {
+	g.mu.Lock()
+	defer g.mu.Unlock()
+	if !g.closed {
+		g.running.Go(work)
+	}
+	return !g.closed
+}
+
+// excuse counts the time for which a registry tells the build to wait as time of downloads.
+func (g *Gate) excuse(wait time.Duration) {
+	if wait <= g.Limits.Time-g.Waited() {
+		time.AfterFunc(wait, g.waiting.run())
+	}
 }
 
 // Waited returns for how long downloads have been in progress.
@@ -144,171 +170,25 @@ func (g *Gate) Offers(url string) bool {
 	return err == nil && len(sources) > 0
 }
 
-// Claim reports whether the build would get a file from the store, and then records it as got. It is for a file
-// that reaches the build in another way.
-func (g *Gate) Claim(url string) bool {
-	normal, err := Normal(url)
-	if err != nil {
-		return false
-	}
-	r := request{url: normal}
-	a, ok := g.stored(r)
-	if !ok && g.Fetch {
-		a, ok = g.store.lookUp(sharedDir, r.key())
-	}
-	if ok {
-		g.use(r, a)
-	}
-	return ok && a.Hash != ""
-}
-
-// Renew asks the registries again for the stored indexes that the build has used, and for what they did not have.
-// It reports whether an answer has changed. From then on this gate uses no stored index. Other submissions keep theirs.
-func (g *Gate) Renew() (changed bool) {
-	g.mu.Lock()
-	g.renewing = g.Fetch
-	before := maps.Clone(g.used)
-	g.mu.Unlock()
-	var wg sync.WaitGroup
-	for r, old := range before {
-		if g.isStale(r, old) {
-			wg.Go(func() { _, _ = g.obtain(r) }) // if it fails, the old answer stays
+// Servers returns the URLs of the sources from which the gate would fetch for a protocol, and those of the servers
+// that the submission has asked before.
+func (g *Gate) Servers(p Protocol) (servers []*url.URL) {
+	for _, registry := range g.Registries {
+		if registry.Protocol == p && g.Fetch {
+			sources, _ := registry.Sources() // an error matters only to a request for that registry
+			for _, s := range sources {
+				servers = append(servers, s.URL)
+			}
 		}
 	}
-	wg.Wait()
 	g.mu.Lock()
 	defer g.mu.Unlock()
-	for r, old := range before {
-		changed = changed || g.used[r].Hash != old.Hash
-	}
-	return changed
-}
-
-// isStale reports whether a stored answer has to be asked for again.
-func (g *Gate) isStale(r request, a answer) bool {
-	g.mu.Lock()
-	defer g.mu.Unlock()
-	canChange := a.Hash == "" || a.From != ""
-	return g.renewing && canChange && !g.fresh[r]
-}
-
-// answer returns the file for a request.
-func (g *Gate) answer(r request) (answer, *Miss) {
-	a, miss := g.obtain(r)
-	if miss == nil && a.Hash == "" {
-		miss = &Miss{r.url, Absent, "the registry does not have it"}
-	}
-	return a, miss
-}
-
-func (g *Gate) obtain(r request) (answer, *Miss) {
-	a, isStored := g.stored(r)
-	if !isStored && !g.Fetch {
-		return a, &Miss{r.url, NotStored, "it has not been fetched for this submission"}
-	}
-	if !isStored || g.isStale(r, a) {
-		fetched, miss := g.fetch(r)
-		if miss != nil && !isStored {
-			return a, miss
-		}
-		if miss == nil {
-			a = fetched
+	for key := range g.record {
+		if u, err := url.Parse(key); err == nil {
+			servers = append(servers, u)
 		}
 	}
-	g.use(r, a)
-	return a, nil
-}
-
-// stored returns an answer that the submission gets also without Fetch.
-func (g *Gate) stored(r request) (answer, bool) {
-	g.mu.Lock()
-	a, ok := g.record[r.key()]
-	g.mu.Unlock()
-	if ok && g.store.has(a) {
-		return a, true
-	}
-	name, isIndex := r.url, false
-	if registry, rest := g.registryOf(r.url); registry != nil {
-		to := registry.route(rest, nil)
-		name, isIndex = to.name, to.index
-	}
-	if isIndex && g.Fetch { // an imported index lists only what was imported
-		return answer{}, false
-	}
-	a, ok = g.store.lookUp(importedDir, name)
-	if !isIndex {
-		a.From = ""
-	}
-	return a, ok
-}
-
-// use makes an answer the submission's own.
-func (g *Gate) use(r request, a answer) {
-	registry, rest := g.registryOf(r.url)
-	g.mu.Lock()
-	defer g.mu.Unlock()
-	isNew := g.used[r] != a
-	if isNew && a.Hash != "" && registry != nil && registry.Protocol.namesFiles(rest) {
-		g.unread = append(g.unread, servedIndex{r.url, a, registry})
-	}
-	g.record[r.key()], g.used[r] = a, a
-}
-
-// fetch returns the shared answer, or else the registry's.
-func (g *Gate) fetch(r request) (answer, *Miss) {
-	to, err := g.route(r.url)
-	if errors.Is(err, errNoRegistry) {
-		return answer{}, &Miss{r.url, Refused, err.Error()}
-	}
-	var a answer
-	if err == nil {
-		a, err = g.share(r, to)
-	}
-	if err != nil {
-		return answer{}, &Miss{r.url, Failed, strings.ReplaceAll(secretsOf(to.sources).hide(err.Error()), "\n", "; ")}
-	}
-	return a, nil
-}
-
-// share downloads a file unless the class has it. The gates of a process take turns, so that only one does.
-func (g *Gate) share(r request, to route) (answer, error) {
-	name := request{to.name, r.accept}.key()
-	if a, ok := g.store.lookUp(sharedDir, name); ok && !g.isStale(r, a) {
-		return a, nil
-	}
-	left := g.Limits.Time - g.Waited()
-	tooSlow := fmt.Errorf("the downloads of this submission take more than %s", g.Limits.Time)
-	ctx, cancel := context.WithTimeoutCause(g.ctx, left, tooSlow)
-	defer cancel()
-	defer g.waiting.run()()
-	select {
-	case g.slots <- struct{}{}:
-		defer func() { <-g.slots }()
-	case <-ctx.Done():
-		return answer{}, context.Cause(ctx)
-	}
-	unlock, err := lock(ctx, g.store.path(sharedDir, name))
-	if err != nil {
-		return answer{}, err
-	}
-	defer unlock()
-	if a, ok := g.store.lookUp(sharedDir, name); ok && !g.isStale(r, a) {
-		return a, nil
-	}
-	a, err := g.downloader.download(ctx, to, r.accept)
-	if err != nil {
-		return a, err
-	}
-	g.mu.Lock()
-	g.fresh[r] = true
-	if a.Hash != "" {
-		fmt.Fprintln(g.Log, "downloaded", r.url)
-	}
-	g.mu.Unlock()
-	if a.Hash == "" {
-		return a, nil
-	}
-	return a, g.store.keep(sharedDir, name, a)
+	return servers
 }
 
 // admit counts a request, and reports whether it is within the limit.

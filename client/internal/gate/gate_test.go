@@ -1,6 +1,7 @@
 package gate
 
 import (
+	"crypto/sha1"
 	"crypto/tls"
 	"crypto/x509"
 	"fmt"
@@ -18,10 +19,12 @@ import (
 	"sync"
 	"testing"
 	"time"
+
+	"paxbank/internal/testenv"
 )
 
 func TestMain(m *testing.M) {
-	retryPause = 0
+	usualPace = pace{stall: time.Minute, hold: time.Minute}
 	os.Exit(m.Run())
 }
 
@@ -33,7 +36,7 @@ type standIn struct {
 	requests []string                    // whole
 }
 
-func newStandIn(t *testing.T) *standIn {
+func newStandIn(t testing.TB) *standIn {
 	s := &standIn{answers: map[string]http.HandlerFunc{}}
 	s.Server = httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		body, _ := io.ReadAll(r.Body)
@@ -57,7 +60,10 @@ func (s *standIn) handle(path string, answer http.HandlerFunc) {
 }
 
 func (s *standIn) serve(path, text string) {
-	s.handle(path, func(w http.ResponseWriter, _ *http.Request) { io.WriteString(w, text) })
+	s.handle(path, func(w http.ResponseWriter, _ *http.Request) {
+		w.Header().Set("X-Checksum-Sha1", fmt.Sprintf("%x", sha1.Sum([]byte(text))))
+		io.WriteString(w, text)
+	})
 }
 
 func (s *standIn) redirect(path, to string) {
@@ -78,27 +84,32 @@ const public = "https://registry.test/repo"
 
 // class has a store, and one registry whose mirror is a stand-in with a login.
 type class struct {
-	*testing.T
+	testing.TB
 	mirror *standIn
 	config Config
+	pace   pace
 }
 
-func newClass(t *testing.T, protocol Protocol) *class {
-	c := &class{T: t, mirror: newStandIn(t)}
+func newClass(t testing.TB, protocol Protocol) *class {
+	c := &class{TB: t, mirror: newStandIn(t), pace: usualPace}
 	source, err := ParseSource(strings.Replace(c.mirror.URL, "//", "//staff:hunter2@", 1) + "/mirror/repo/")
 	if err != nil {
 		t.Fatal(err)
 	}
 	c.config = Config{
 		Store: t.TempDir(), Limits: Limits{Bytes: 1 << 20, Requests: 1000, Time: time.Minute},
-		Registries: []Registry{{protocol, []string{public}, func() ([]Source, error) { return []Source{source}, nil }}},
+		Registries: []Registry{{Protocol: protocol, URLs: []string{public}, Sources: only(source)}},
 	}
 	return c
 }
 
+func only(sources ...Source) func() ([]Source, error) {
+	return func() ([]Source, error) { return sources, nil }
+}
+
 // build talks to a gate as a package manager does.
 type build struct {
-	*testing.T
+	testing.TB
 	*Gate
 	client *http.Client
 	log    *strings.Builder
@@ -106,13 +117,14 @@ type build struct {
 }
 
 func (c *class) build(owner string, fetch bool) *build {
-	b := &build{T: c.T, log: &strings.Builder{}}
+	b := &build{TB: c.TB, log: &strings.Builder{}}
 	config := c.config
 	config.Owners, config.Fetch, config.Log = []string{owner}, fetch, b.log
 	listener, err := net.Listen("tcp", "127.0.0.1:0")
 	b.must(err)
 	b.Gate, err = Open(c.Context(), config)
 	b.must(err)
+	b.pace = c.pace
 	certificate, err := b.Serve(listener)
 	b.must(err)
 	roots := x509.NewCertPool()
@@ -156,35 +168,48 @@ func (b *build) send(method, url, body string, headers ...string) string {
 func (b *build) gets(url, want string) {
 	b.Helper()
 	if got := b.send(http.MethodGet, url, ""); got != want {
-		b.Errorf("%s gives %q, want %q; misses: %v", url, got, want, b.TakeMisses())
+		b.Errorf("%s gives %q, want %q; misses: %v", url, got, want, b.TakeMisses(false))
 	}
 }
 
 func (b *build) misses(url string, want Reason) {
 	b.Helper()
-	b.TakeMisses()
+	b.TakeMisses(false)
 	got := b.send(http.MethodGet, url, "")
-	if misses := b.TakeMisses(); got != "" || len(misses) != 1 || misses[0].Reason != want {
+	if misses := b.TakeMisses(false); got != "" || len(misses) != 1 || misses[0].Reason != want {
 		b.Errorf("%s gives %q and the misses %v, want one for reason %d", url, got, misses, want)
 	}
 }
 
+// hasNoLogin searches the store and the log.
+func (b *build) hasNoLogin() {
+	b.Helper()
+	b.must(filepath.WalkDir(b.Store, func(file string, _ fs.DirEntry, err error) error {
+		text, _ := os.ReadFile(file)
+		all := string(text) + b.log.String()
+		if strings.Contains(all, "hunter2") || strings.Contains(all, Basic("staff", "hunter2")) {
+			b.Errorf("%s or the log has the login", file)
+		}
+		return err
+	}))
+}
+
 func TestOnlyTheURLGoesOut(t *testing.T) {
-	c := newClass(t, Maven)
-	c.mirror.serve("/mirror/repo/a.jar", "jar")
+	c := newClass(t, Files)
+	c.mirror.serve("/mirror/repo/a.bin", "jar")
 	b := c.build("ann", true)
-	got := b.send(http.MethodGet, "https://secret:secret@registry.test/repo/a.jar", "secret",
+	got := b.send(http.MethodGet, "https://secret:secret@registry.test/repo/a.bin", "secret",
 		"X-Note", "secret", "Cookie", "secret", "User-Agent", "secret", "Accept", "application/vnd.npm.install-v1+json; secret")
 	requests := c.mirror.take()
 	if got != "jar" || len(requests) != 1 || strings.Contains(requests[0], "secret") || !strings.Contains(requests[0], Basic("staff", "hunter2")) {
 		t.Errorf("the build got %q, and the mirror %q", got, requests)
 	}
 	for _, method := range []string{http.MethodPost, http.MethodPut, http.MethodDelete, http.MethodOptions} {
-		if got := b.send(method, public+"/a.jar", "secret"); got != "" {
+		if got := b.send(method, public+"/a.bin", "secret"); got != "" {
 			t.Errorf("%s gives %q", method, got)
 		}
 	}
-	if requests, misses := c.mirror.take(), b.TakeMisses(); requests != nil || len(misses) != 1 || misses[0].Reason != NoDownload {
+	if requests, misses := c.mirror.take(), b.TakeMisses(false); requests != nil || len(misses) != 1 || misses[0].Reason != NoDownload {
 		t.Errorf("requests %q, misses %v", requests, misses)
 	}
 }
@@ -193,9 +218,9 @@ func TestOtherPlacesAreRefused(t *testing.T) {
 	c, other := newClass(t, Maven), newStandIn(t)
 	b := c.build("ann", true)
 	for _, url := range []string{
-		other.URL + "/mirror/repo/a.jar", c.mirror.URL + "/admin", c.mirror.URL + "/mirror/repo-private/a.jar",
-		"https://registry.test/admin", "https://registry.test:8443/repo/a.jar", "https://registry.test.other.test/repo/a.jar",
-		public + "/a.jar?secret", public + "/../admin", public + "/%2e%2e/admin", public + "/a%2f..%2f..%2fadmin",
+		other.URL + "/mirror/repo/a.bin", c.mirror.URL + "/admin", c.mirror.URL + "/mirror/repo-private/a.bin",
+		"https://registry.test/admin", "https://registry.test:8443/repo/a.bin", "https://registry.test.other.test/repo/a.bin",
+		public + "/a.bin?secret", public + "/../admin", public + "/%2e%2e/admin", public + "/a%2f..%2f..%2fadmin",
 		public + "/%252e%252e/admin", public + "/..;/admin", public + `/..%5cadmin`, public + "//admin", public + "/a%0d%0ab",
 		public + "/" + strings.Repeat("a", maxURL),
 	} {
@@ -207,32 +232,32 @@ func TestOtherPlacesAreRefused(t *testing.T) {
 	if !strings.Contains(b.log.String(), "registry.test/admin") {
 		t.Errorf("the log does not name what was refused:\n%s", b.log)
 	}
-	c.mirror.serve("/mirror/repo/a.jar", "jar")
-	b.gets(c.mirror.URL+"/mirror/repo/a.jar", "jar")
-	b.gets("http://registry.test/repo/a.jar", "jar")
+	c.mirror.serve("/mirror/repo/a.bin", "jar")
+	b.gets(c.mirror.URL+"/mirror/repo/a.bin", "jar")
+	b.gets("http://registry.test/repo/a.bin", "jar")
 }
 
 func TestRedirects(t *testing.T) {
 	c, other := newClass(t, Maven), newStandIn(t)
 	c.mirror.serve("/blobs/1", "jar")
-	c.mirror.redirect("/mirror/repo/moved.jar", "/blobs/1")
-	c.mirror.redirect("/mirror/repo/private.jar", other.URL+"/a.jar")
-	c.mirror.redirect("/mirror/repo/circle.jar", "circle.jar")
+	c.mirror.redirect("/mirror/repo/moved.bin", "/blobs/1")
+	c.mirror.redirect("/mirror/repo/private.bin", other.URL+"/a.bin")
+	c.mirror.redirect("/mirror/repo/circle.bin", "circle.bin")
 	local := filepath.Join(t.TempDir(), "local")
-	c.mirror.redirect("/mirror/repo/local.jar", "file://"+local)
+	c.mirror.redirect("/mirror/repo/local.bin", "file://"+local)
 	b := c.build("ann", true)
 	b.must(os.WriteFile(local, []byte("local"), 0o644))
-	b.gets(public+"/moved.jar", "jar")
+	b.gets(public+"/moved.bin", "jar")
 	for _, name := range []string{"private", "circle", "local"} {
-		b.misses(public+"/"+name+".jar", Failed)
+		b.misses(public+"/"+name+".bin", Failed)
 	}
 	if requests := other.take(); requests != nil {
 		t.Errorf("a private address was asked: %q", requests)
 	}
 	// A stand-in for a public host, which must not get the mirror's login.
-	b.downloader.public = &http.Transport{DisableKeepAlives: true}
-	other.serve("/a.jar", "elsewhere")
-	b.gets(public+"/private.jar", "elsewhere")
+	b.transports.isPublic = netip.Addr.IsLoopback
+	other.serve("/a.bin", "elsewhere")
+	b.gets(public+"/private.bin", "elsewhere")
 	if requests := other.take(); len(requests) != 1 || strings.Contains(requests[0], "Authorization") {
 		t.Errorf("the other host got %q", requests)
 	}
@@ -255,35 +280,29 @@ func TestFilesThatAnIndexNames(t *testing.T) {
 		path, index, url string
 	}{
 		"page":     {PyPI, "/a/", `<a href="{mirror}/files/a#sha256=1">a</a> <img src="{mirror}/other">`, "{mirror}/files/a"},
-		"relative": {PyPI, "/a/", `<a href="../../../files/a">a</a>`, "https://registry.test/files/a"},
-		"login":    {PyPI, "/a/", `<a href="{login}/files/a">a</a>`, "{mirror}/files/a"},
+		"relative": {PyPI, "/a/", `Links for a <a href="../../../files/a">a</a>`, "https://registry.test/files/a"},
+		"login":    {PyPI, "/a/", `<a href="{login}/files/a#md5=1">a</a>`, "{mirror}/files/a"},
 		"json":     {PyPI, "/a/", `{"versions": ["1"], "files": [{"url": "{mirror}/files/a"}], "home": "{mirror}/other"}`, "{mirror}/files/a"},
 		"npm":      {Npm, "/a", `{"versions": {"1": {"homepage": "{mirror}/other", "dist": {"tarball": "{mirror}/files/a"}}}}`, "{mirror}/files/a"},
 		"cargo":    {Cargo, "/config.json", `{"dl": "{mirror}/files/{crate}", "api": "{mirror}", "auth-required": true}`, "{mirror}/files/a"},
 	} {
 		t.Run(name, func(t *testing.T) {
-			k := newClass(t, c.protocol)
+			k, archive := newClass(t, c.protocol), testenv.TarGz(t, nil)
 			fill := strings.NewReplacer("{mirror}", k.mirror.URL, "{login}", strings.Replace(k.mirror.URL, "//", "//staff:hunter2@", 1)).Replace
 			k.mirror.serve("/mirror/repo"+c.path, fill(c.index))
-			k.mirror.serve("/files/a", "package")
+			k.mirror.serve("/files/a", archive)
 			k.mirror.serve("/other", "other")
 			b := k.build("ann", true)
 			b.misses(fill(c.url), Refused)
 			if index := b.send(http.MethodGet, public+c.path, ""); index == "" || strings.Contains(index, "auth-required") {
 				t.Errorf("the index is %q", index)
 			}
-			b.gets(fill(c.url), "package")
+			b.gets(fill(c.url), archive)
 			b.misses(k.mirror.URL+"/other", Refused)
 			b.end()
-			k.build("ann", false).gets(fill(c.url), "package")
+			k.build("ann", false).gets(fill(c.url), archive)
 			k.build("bob", true).misses(fill(c.url), Refused)
-			b.must(filepath.WalkDir(k.config.Store, func(file string, _ fs.DirEntry, err error) error {
-				text, _ := os.ReadFile(file)
-				if all := string(text) + b.log.String(); strings.Contains(all, "hunter2") || strings.Contains(all, Basic("staff", "hunter2")) {
-					t.Errorf("%s or the log has the login", file)
-				}
-				return err
-			}))
+			b.hasNoLogin()
 		})
 	}
 }
@@ -310,13 +329,13 @@ func TestReleasesComeFromTheIndex(t *testing.T) {
 
 func TestAClassSharesDownloadsAndNothingElse(t *testing.T) {
 	c := newClass(t, Maven)
-	const index, jar = public + "/a/maven-metadata.xml", public + "/a/1/a.jar"
-	c.mirror.serve("/mirror/repo/a/maven-metadata.xml", "1")
-	c.mirror.serve("/mirror/repo/a/1/a.jar", "jar")
+	const index, jar = public + "/a/maven-metadata.xml", public + "/a/1/a.bin"
+	c.mirror.serve("/mirror/repo/a/maven-metadata.xml", "<metadata>1</metadata>")
+	c.mirror.serve("/mirror/repo/a/1/a.bin", "jar")
 	var wg sync.WaitGroup
 	for _, b := range []*build{c.build("ann", true), c.build("bob", true)} {
 		wg.Go(func() {
-			b.gets(index, "1")
+			b.gets(index, "<metadata>1</metadata>")
 			b.gets(jar, "jar")
 			b.end()
 		})
@@ -325,98 +344,64 @@ func TestAClassSharesDownloadsAndNothingElse(t *testing.T) {
 	if requests := c.mirror.take(); len(requests) != 2 {
 		t.Errorf("want one download of each file: %q", requests)
 	}
-	c.build("ann", false).gets(jar, "jar")
+	ann := c.build("ann", false)
+	if ann.gets(jar, "jar"); !ann.Claim(jar, []byte("jar")) || ann.Claim(jar, []byte("ja")) {
+		t.Error("want a claim to hold for the file's content only")
+	}
 	stranger := c.build("cy", false)
-	if stranger.misses(jar, NotStored); stranger.Claim(jar) || stranger.Renew() {
+	if stranger.misses(jar, NotStored); stranger.Claim(jar, nil) || stranger.Renew() {
 		t.Error("a submission got what only classmates have fetched")
 	}
 
 	// Bob's build fails, and gets a fresh index. Ann keeps hers, and so does one who comes later.
-	c.mirror.serve("/mirror/repo/a/maven-metadata.xml", "1 2")
+	c.mirror.serve("/mirror/repo/a/maven-metadata.xml", "<metadata>1 2</metadata>")
 	bob := c.build("bob", true)
-	bob.gets(index, "1")
+	bob.gets(index, "<metadata>1</metadata>")
 	bob.gets(jar, "jar")
 	if !bob.Renew() || bob.Renew() {
 		t.Error("want a change at the first renewal, and none at the second")
 	}
-	bob.gets(index, "1 2")
+	bob.gets(index, "<metadata>1 2</metadata>")
 	bob.end()
-	c.build("bob", false).gets(index, "1 2")
-	c.build("ann", true).gets(index, "1")
-	c.build("dee", true).gets(index, "1")
+	c.build("bob", false).gets(index, "<metadata>1 2</metadata>")
+	c.build("ann", true).gets(index, "<metadata>1</metadata>")
+	c.build("dee", true).gets(index, "<metadata>1</metadata>")
 	if requests := c.mirror.take(); len(requests) != 1 {
 		t.Errorf("want only the index to be downloaded again: %q", requests)
 	}
 }
 
-func TestOnlyWholeFilesAreShared(t *testing.T) {
-	for name, c := range map[string]struct {
-		answer http.HandlerFunc
-		want   Reason
-	}{
-		"absent":    {http.NotFound, Absent},
-		"broken":    {func(w http.ResponseWriter, _ *http.Request) { w.WriteHeader(http.StatusBadGateway) }, Failed},
-		"forbidden": {func(w http.ResponseWriter, _ *http.Request) { w.WriteHeader(http.StatusForbidden) }, Failed},
-		"a part":    {func(w http.ResponseWriter, _ *http.Request) { w.WriteHeader(http.StatusPartialContent) }, Failed},
-		"a page":    {func(w http.ResponseWriter, _ *http.Request) { io.WriteString(w, "<html>Please log in") }, Failed},
-		"too large": {func(w http.ResponseWriter, _ *http.Request) { w.Write(make([]byte, 2<<20)) }, Failed},
-		"cut off": {func(w http.ResponseWriter, _ *http.Request) {
-			w.Header().Set("Content-Length", "3")
-			io.WriteString(w, "j")
-		}, Failed},
-	} {
-		t.Run(name, func(t *testing.T) {
-			k := newClass(t, Maven)
-			k.mirror.handle("/mirror/repo/a.jar", c.answer)
-			ann := k.build("ann", true)
-			ann.misses(public+"/a.jar", c.want)
-			ann.end()
-			k.mirror.serve("/mirror/repo/a.jar", "jar")
-			bob := k.build("bob", true)
-			bob.send(http.MethodGet, public+"/a.jar", "", "Range", "bytes=0-0")
-			bob.send(http.MethodHead, public+"/a.jar", "")
-			k.build("cy", true).gets(public+"/a.jar", "jar")
-			ann = k.build("ann", true)
-			if c.want == Absent {
-				ann.misses(public+"/a.jar", Absent)
-				ann.Renew()
-			}
-			ann.gets(public+"/a.jar", "jar")
-		})
-	}
-}
-
 func TestLimitsOfRequestsAndTime(t *testing.T) {
 	c := newClass(t, Maven)
-	c.mirror.serve("/mirror/repo/a.jar", "jar")
-	c.mirror.handle("/mirror/repo/slow.jar", func(_ http.ResponseWriter, r *http.Request) { <-r.Context().Done() })
+	c.mirror.serve("/mirror/repo/a.bin", "jar")
+	c.mirror.handle("/mirror/repo/slow.bin", func(_ http.ResponseWriter, r *http.Request) { <-r.Context().Done() })
 	c.config.Limits.Requests = 2 // the tunnel counts
 	b := c.build("ann", true)
-	b.gets(public+"/a.jar", "jar")
-	b.misses(public+"/a.jar", OverLimit)
+	b.gets(public+"/a.bin", "jar")
+	b.misses(public+"/a.bin", OverLimit)
 
 	c.config.Limits.Requests, c.config.Limits.Time = 100, 20*time.Millisecond
 	b = c.build("bob", true)
-	b.gets(public+"/a.jar", "jar")
+	b.gets(public+"/a.bin", "jar")
 	if b.Waited() != 0 {
 		t.Errorf("a stored file counts as %s of downloads", b.Waited())
 	}
-	if b.misses(public+"/slow.jar", Failed); b.Waited() < c.config.Limits.Time/2 {
+	if b.misses(public+"/slow.bin", Failed); b.Waited() < c.config.Limits.Time/2 {
 		t.Errorf("a download counts as %s", b.Waited())
 	}
 }
 
 func TestImportedFilesServeEveryone(t *testing.T) {
 	c := newClass(t, Maven)
-	c.mirror.serve("/mirror/repo/maven-metadata.xml", "1 2")
+	c.mirror.serve("/mirror/repo/maven-metadata.xml", "<metadata>1 2</metadata>")
 	b := c.build("ann", false)
-	b.must(Import(c.config.Store, public+"/a.jar", "", []byte("jar")))
-	b.must(Import(c.config.Store, public+"/maven-metadata.xml", "", []byte("1")))
-	b.gets(public+"/a.jar", "jar")
-	b.gets(public+"/maven-metadata.xml", "1")
+	b.must(Import(c.config.Store, public+"/a.bin", "", []byte("jar")))
+	b.must(Import(c.config.Store, public+"/maven-metadata.xml", "", []byte("<metadata>1</metadata>")))
+	b.gets(public+"/a.bin", "jar")
+	b.gets(public+"/maven-metadata.xml", "<metadata>1</metadata>")
 	b = c.build("bob", true)
-	b.gets(public+"/a.jar", "jar")
-	b.gets(public+"/maven-metadata.xml", "1 2")
+	b.gets(public+"/a.bin", "jar")
+	b.gets(public+"/maven-metadata.xml", "<metadata>1 2</metadata>")
 	if requests := c.mirror.take(); len(requests) != 1 {
 		t.Errorf("want only the index to be downloaded: %q", requests)
 	}

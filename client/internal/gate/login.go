@@ -3,7 +3,6 @@ package gate
 import (
 	"bytes"
 	"encoding/base64"
-	"errors"
 	"fmt"
 	"html"
 	"io"
@@ -69,7 +68,7 @@ func (s secrets) restore(link string) string {
 	return link
 }
 
-var errHasLogin = errors.New("the file contains the login of its server: give the gate a login that no file repeats")
+var errHasLogin = refusal(Failed, "the file contains the login of its server; use a login that no file repeats")
 
 // loginFilter passes a stream on without logins. It holds back only what may be the beginning of one.
 type loginFilter struct {

@@ -1,6 +1,7 @@
 package gate
 
 import (
+	"cmp"
 	"fmt"
 	"maps"
 	"slices"
@@ -102,8 +103,16 @@ func (l *missList) take() []Miss {
 	return misses
 }
 
-// TakeMisses returns the misses since the last call, without the URLs that a later request has got.
-func (g *Gate) TakeMisses() []Miss { return g.misses.take() }
+// TakeMisses returns the misses of a step that has ended, without the URLs that a later request has got. If the step
+// has failed, a file that may be bad counts as a miss too.
+func (g *Gate) TakeMisses(stepFailed bool) []Miss {
+	for _, m := range g.doubts.take() {
+		if stepFailed {
+			g.note(m.URL, badAnswer("the file may be cut off or wrong"))
+		}
+	}
+	return g.misses.take()
+}
 
 // Misses returns the misses since ForgetMisses, without the URLs that a later request has got.
 func (g *Gate) Misses() []Miss {
@@ -119,10 +128,12 @@ func (g *Gate) ForgetMisses() {
 	g.misses.entries = nil
 }
 
-func (g *Gate) note(m Miss) {
+func (g *Gate) note(url string, f *failure) {
+	m := Miss{url, f.reason, f.why}
 	g.misses.add(m)
 	g.mu.Lock()
 	defer g.mu.Unlock()
+	g.storeErr = cmp.Or(g.storeErr, f.ofStore)
 	if g.logged[m.Reason]++; g.logged[m.Reason] <= maxMisses {
 		fmt.Fprintf(g.Log, "missed %+q: %s\n", m.URL, m.Why)
 	}

@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"cmp"
 	"context"
+	"crypto/sha256"
 	"crypto/tls"
 	"crypto/x509"
 	"io"
@@ -11,6 +12,7 @@ import (
 	"net"
 	"net/http"
 	"os"
+	"strconv"
 	"strings"
 	"time"
 
@@ -23,11 +25,15 @@ const maxConnections = 512
 // formats are the values of Accept that the gate sends, by what a build's own must contain. Without the second,
 // npm's indexes are many times larger.
 var formats = [][2]string{
-	{"application/vnd.pypi.simple.v1+json", pypiJSON},
+	{pypiJSONType, pypiJSON},
 	{"application/vnd.npm.install-v1+json", "application/vnd.npm.install-v1+json, application/json;q=0.8"},
 }
 
-const pypiJSON = "application/vnd.pypi.simple.v1+json, text/html;q=0.1"
+const (
+	pypiJSONType = "application/vnd.pypi.simple.v1+json"
+	pypiJSON     = pypiJSONType + ", text/html;q=0.1"
+	unknownType  = "application/octet-stream"
+)
 
 // proxy is the side of a gate that a build talks to.
 type proxy struct {
@@ -73,15 +79,15 @@ func (p *proxy) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	normal = cmp.Or(normal, address[:min(len(address), maxURL)])
 	switch {
 	case !p.gate.admit():
-		p.refuse(w, &Miss{normal, OverLimit, "this submission has made too many requests"})
+		p.refuse(w, normal, refusal(OverLimit, "this submission exceeds the limit of %d requests", p.gate.Limits.Requests))
 	case r.Method == http.MethodConnect && !inTunnel:
 		p.connect(w, r)
 	case r.Method != http.MethodGet && r.Method != http.MethodHead:
-		p.refuse(w, &Miss{normal, NoDownload, "only GET and HEAD are passed"})
+		p.refuse(w, normal, refusal(NoDownload, "only GET and HEAD are passed"))
 	case err != nil:
-		p.refuse(w, &Miss{normal, Refused, err.Error()})
+		p.refuse(w, normal, refusal(Refused, "%v", err))
 	default:
-		p.serveFile(w, r, request{normal, formatOf(r)})
+		p.serveDownload(w, r, request{normal, formatOf(r)})
 	}
 }
 
@@ -94,35 +100,51 @@ func formatOf(r *http.Request) string {
 	return ""
 }
 
-// refuse always says "not found". A package manager then goes on to its next repository, where any other status
-// makes it give up, or try again for minutes.
-func (p *proxy) refuse(w http.ResponseWriter, m *Miss) {
-	p.gate.note(*m)
-	http.Error(w, "paxbank: "+m.Why, http.StatusNotFound)
+// refuse answers a request that gets no file.
+func (p *proxy) refuse(w http.ResponseWriter, url string, f *failure) {
+	p.gate.note(url, f)
+	if f.retryAfter > 0 {
+		w.Header().Set("Retry-After", strconv.Itoa(int(f.retryAfter.Seconds())))
+		p.gate.excuse(f.retryAfter)
+	}
+	http.Error(w, "paxbank: "+f.why, f.status)
 }
 
-func (p *proxy) serveFile(w http.ResponseWriter, r *http.Request, asked request) {
-	var a answer
-	release, miss, isRelease := p.gate.release(asked.url)
-	if !isRelease {
-		a, miss = p.gate.answer(asked)
+func (p *proxy) serveDownload(w http.ResponseWriter, r *http.Request, asked request) {
+	s := &stream{gate: p.gate, w: w, r: r, url: asked.url, sum: sha256.New()}
+	get := func() (answer, *failure) { return p.gate.answer(asked, &s.watch) }
+	var converted []byte
+	if convert := p.gate.conversion(asked, r.Header.Get("Accept")); convert != nil {
+		get = func() (a answer, f *failure) {
+			converted, f = convert()
+			return a, f
+		}
 	}
-	if miss != nil {
-		p.refuse(w, miss)
-		return
+	got, ok := s.await(get)
+	switch {
+	case !ok:
+	case s.began:
+		s.finish(got)
+	case got.failure != nil:
+		p.refuse(w, asked.url, got.failure)
+	case converted != nil:
+		p.gate.misses.remove(asked.url)
+		w.Header().Set("Content-Type", pypiJSONType)
+		http.ServeContent(w, r, "", time.Time{}, bytes.NewReader(converted))
+	default:
+		p.serveFile(w, r, asked.url, got.answer)
 	}
-	p.gate.misses.remove(asked.url)
-	if isRelease {
-		http.ServeContent(w, r, "release.json", time.Time{}, bytes.NewReader(release))
-		return
-	}
+}
+
+func (p *proxy) serveFile(w http.ResponseWriter, r *http.Request, url string, a answer) {
 	f, err := os.Open(p.gate.store.file(a))
 	if err != nil {
-		p.refuse(w, &Miss{asked.url, Failed, "its file in the store cannot be read"})
+		p.refuse(w, url, storeFailure(err))
 		return
 	}
 	defer f.Close()
-	w.Header().Set("Content-Type", cmp.Or(a.Type, "application/octet-stream"))
+	p.gate.misses.remove(url)
+	w.Header().Set("Content-Type", cmp.Or(a.Type, unknownType))
 	http.ServeContent(w, r, "", time.Time{}, f)
 }
 
@@ -130,7 +152,7 @@ func (p *proxy) serveFile(w http.ResponseWriter, r *http.Request, asked request)
 func (p *proxy) connect(w http.ResponseWriter, r *http.Request) {
 	config, err := p.authority.configFor(r.URL.Hostname())
 	if err != nil {
-		p.refuse(w, &Miss{r.URL.Host[:min(len(r.URL.Host), maxURL)], Refused, "it is no host name"})
+		p.refuse(w, r.URL.Host[:min(len(r.URL.Host), maxURL)], refusal(Refused, "it is no host name"))
 		return
 	}
 	conn, _, err := http.NewResponseController(w).Hijack()

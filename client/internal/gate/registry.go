@@ -1,8 +1,10 @@
 package gate
 
 import (
+	"crypto/tls"
 	"encoding/base64"
 	"errors"
+	"net/http"
 	"net/url"
 	"path"
 	"strings"
@@ -32,6 +34,8 @@ func (p Protocol) isIndex(file string) bool {
 		return strings.Contains(file, "maven-metadata") || strings.Contains(file, "-SNAPSHOT") || strings.HasSuffix(file, "/")
 	case Npm:
 		return path.Ext(file) != ".tgz"
+	case PyPI: // a mirror may keep the files of a project below its page
+		return !strings.Contains(strings.Trim(file, "/"), "/")
 	}
 	return p != Files
 }
@@ -41,16 +45,40 @@ type Registry struct {
 	Protocol Protocol
 	// URLs are the names by which builds know it. The store uses the first. All that lies below one is permitted.
 	URLs []string
-	// Sources returns the servers that are asked for it, in order. It is called once, and only to fetch.
+	// Sources returns the servers that are asked for it, in order. It is called at most once.
 	Sources func() ([]Source, error)
+	// Indexes are the URLs of PyPI registries. Without sources, a file of this one is looked up there by its name.
+	Indexes []string
 }
 
 // Source is a server that has the files of a registry.
 type Source struct {
 	// URL has no login.
 	URL *url.URL
-	// Authorization is the value of that header, or "". It goes only to the scheme, host and port of URL.
+	// Authorization is the value of that header, or "". It goes only to the server of URL.
 	Authorization string
+	// Optional lets the next source be asked after any failure, and not only after "not found".
+	Optional bool
+	// Scope is "", or a scope of npm such as @course. Its packages come from this source alone.
+	Scope string
+	// TLS and Proxy are nil for the settings of the system.
+	TLS   *tls.Config
+	Proxy func(*url.URL) (*url.URL, error)
+	// LoginSetting and CertificateSetting say where staff set these, as advice after a failure.
+	LoginSetting, CertificateSetting string
+}
+
+// serves reports whether a URL is on the server of the source. That may send from http to https.
+func (s Source) serves(u *url.URL) bool {
+	own := origin(s.URL)
+	return origin(u) == own || origin(u) == strings.Replace(own, "http://", "https://", 1)
+}
+
+func (s Source) proxyFor(r *http.Request) (*url.URL, error) {
+	if s.Proxy != nil {
+		return s.Proxy(r.URL)
+	}
+	return http.ProxyFromEnvironment(r)
 }
 
 // ParseSource reads the URL of a server, which may contain a login. The error does not repeat it.
@@ -59,7 +87,7 @@ func ParseSource(text string) (Source, error) {
 	if err != nil || !isHTTP(u) && u.Scheme != "file" {
 		return Source{}, errors.New("the URL of a registry must begin with https://, http:// or file://")
 	}
-	s := Source{URL: u}
+	s := Source{URL: u, LoginSetting: "its URL", CertificateSetting: "SSL_CERT_FILE"}
 	if u.User != nil {
 		password, _ := u.User.Password()
 		s.Authorization = Basic(u.User.Username(), password)

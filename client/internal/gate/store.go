@@ -1,7 +1,6 @@
 package gate
 
 import (
-	"bytes"
 	"crypto/sha256"
 	"encoding/json"
 	"errors"
@@ -20,6 +19,9 @@ type answer struct {
 	Type string `json:"type,omitempty"`
 	// From is the URL that gave an index, after redirects. Its links are relative to that.
 	From string `json:"from,omitempty"`
+	// Check and Size are missing in the answers of releases up to fc0fe7e8.
+	Check check `json:"check,omitempty"`
+	Size  int64 `json:"size,omitempty"`
 }
 
 // store is the directory of a store. Processes may share it, since every file appears by renaming.
@@ -41,10 +43,10 @@ func (s store) path(dir, name string) string {
 	return filepath.Join(string(s), dir, fmt.Sprintf("%x.json", sha256.Sum256([]byte(name))))
 }
 
-// has reports whether the content of an answer is still there.
+// has reports whether the content of an answer is still there, and whole.
 func (s store) has(a answer) bool {
-	_, err := os.Stat(s.file(a))
-	return a.Hash == "" || err == nil
+	info, err := os.Stat(s.file(a))
+	return a.Hash == "" || err == nil && (a.Size == 0 || a.Size == info.Size())
 }
 
 // lookUp returns a shared or imported answer. A damaged one counts as none.
@@ -56,13 +58,8 @@ func (s store) lookUp(dir, name string) (a answer, ok bool) {
 	return a, err == nil && json.Unmarshal(text, &a) == nil && a.Hash != "" && s.has(a)
 }
 
-// keep adds a shared or imported answer, unless there is one.
-func (s store) keep(dir, name string, a answer) error {
-	if _, ok := s.lookUp(dir, name); ok {
-		return nil
-	}
-	return s.writeJSON(s.path(dir, name), a)
-}
+// share sets the shared answer for a name.
+func (s store) share(name string, a answer) error { return s.writeJSON(s.path(sharedDir, name), a) }
 
 // record returns the answers of an owner, by request.
 func (s store) record(owner string) (map[string]answer, error) {
@@ -97,22 +94,36 @@ func (s store) addToRecord(owner string, answers map[string]answer) error {
 }
 
 func (s store) writeJSON(file string, value any) error {
-	return s.write(func(w io.Writer) (string, error) { return file, json.NewEncoder(w).Encode(value) })
+	return s.write(func(f *os.File) (string, error) { return file, json.NewEncoder(f).Encode(value) })
 }
 
-// add stores a content, whole or not at all, and returns its hash.
-func (s store) add(content io.Reader) (hash string, err error) {
-	err = s.write(func(w io.Writer) (string, error) {
+// add stores the content that fill writes, whole or not at all, and returns its hash.
+func (s store) add(fill func(*os.File) error) (hash string, err error) {
+	err = s.write(func(f *os.File) (string, error) {
+		if err := fill(f); err != nil {
+			return "", err
+		}
 		sum := sha256.New()
-		_, err := io.Copy(io.MultiWriter(w, sum), content)
+		_, err := io.Copy(sum, contentOf(f))
 		hash = fmt.Sprintf("%x", sum.Sum(nil))
 		return s.file(answer{Hash: hash}), err
 	})
 	return hash, err
 }
 
+// contentOf reads an open file from its start.
+func contentOf(f *os.File) *io.SectionReader { return io.NewSectionReader(f, 0, sizeOf(f)) }
+
+func sizeOf(f *os.File) int64 {
+	info, err := f.Stat()
+	if err != nil {
+		return 0
+	}
+	return info.Size()
+}
+
 // write makes a file appear at once. fill returns its name, which may depend on the content.
-func (s store) write(fill func(io.Writer) (string, error)) error {
+func (s store) write(fill func(*os.File) (string, error)) error {
 	if err := os.MkdirAll(string(s), 0o755); err != nil {
 		return err
 	}
@@ -137,9 +148,16 @@ func Import(dir, url, contentType string, content []byte) error {
 	if err != nil {
 		return nil // no build can ask for it
 	}
-	hash, err := store(dir).add(bytes.NewReader(content))
+	s := store(dir)
+	if _, ok := s.lookUp(importedDir, name); ok {
+		return nil
+	}
+	hash, err := s.add(func(f *os.File) error {
+		_, err := f.Write(content)
+		return err
+	})
 	if err != nil {
 		return err
 	}
-	return store(dir).keep(importedDir, name, answer{Hash: hash, Type: contentType, From: name})
+	return s.writeJSON(s.path(importedDir, name), answer{Hash: hash, Type: contentType, From: name})
 }

@@ -3,6 +3,7 @@ package gate
 import (
 	"context"
 	"sync"
+	"sync/atomic"
 	"time"
 )
 
@@ -22,6 +23,12 @@ func (s *stopwatch) run() (end func()) {
 
 func (s *stopwatch) read() time.Duration { return s.change(0) }
 
+func (s *stopwatch) isRunning() bool {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	return s.running > 0
+}
+
 func (s *stopwatch) change(activities int) time.Duration {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -33,23 +40,43 @@ func (s *stopwatch) change(activities int) time.Duration {
 	return s.total
 }
 
-// locks has a channel for each name that is locked in this process. It is closed at the unlock.
-var locks sync.Map
+// transfer is a download in progress. The gates of a process share it, so that only one of them asks the registry.
+type transfer struct {
+	gate  *Gate
+	done  chan struct{}
+	part  atomic.Pointer[part]      // nil between tries
+	heard atomic.Pointer[time.Time] // when the last byte came
+}
 
-func lock(ctx context.Context, name string) (unlock func(), err error) {
-	mine := make(chan struct{})
+func (t *transfer) hear() { t.heard.Store(new(time.Now())) }
+
+// watch shows a request the transfer for which it waits.
+type watch = atomic.Pointer[transfer]
+
+// transfers has the *transfer for each name that is being downloaded.
+var transfers sync.Map
+
+// beginTransfer waits for the end of other transfers of a name.
+func (g *Gate) beginTransfer(ctx context.Context, name string, w *watch) (mine *transfer, end func(), err error) {
+	mine = &transfer{gate: g, done: make(chan struct{})}
 	for ctx.Err() == nil {
-		other, taken := locks.LoadOrStore(name, mine)
-		if !taken {
-			return func() {
-				locks.Delete(name)
-				close(mine)
+		mine.hear()
+		value, _ := transfers.LoadOrStore(name, mine)
+		current := value.(*transfer)
+		// A build that asks again after a silence has timed out, and expects a new connection.
+		isRetry := current.gate == g && time.Since(*current.heard.Load()) > g.pace.hold
+		if current == mine || isRetry && transfers.CompareAndSwap(name, current, mine) {
+			w.Store(mine)
+			return mine, func() {
+				transfers.CompareAndDelete(name, mine)
+				close(mine.done)
 			}, nil
 		}
+		w.Store(current)
 		select {
-		case <-other.(chan struct{}):
+		case <-current.done:
 		case <-ctx.Done():
 		}
 	}
-	return nil, context.Cause(ctx)
+	return nil, nil, context.Cause(ctx)
 }

@@ -5,7 +5,7 @@ const SeeGroups = " The class page groups equal failures."
 // The reviews of a build or start that lacks something.
 var (
 	NotFetched       = Review{"a dependency is missing", "Grade again with --fetch, which lets builds download."}
-	NotFetchable     = Review{"a dependency could not be provided", "See fetch.log. Name its URL in the suite's `downloads` or add it to `provide`, and grade again."}
+	NotFetchable     = Review{"a dependency could not be provided", "fetch.log names the cause for each file, and what mends it. Then grade again with --fetch."}
 	MissingTool      = Review{"a compiler or tool is missing", "Install it, name it in the suite's `tools` if it is in a home directory, and grade again."}
 	UnclearRoot      = Review{"it is not clear which folder is the project", "Copy the right one to a directory with the submission's name, and grade that."}
 	OtherSystem      = Review{"it depends on the student's machine", "Read its report. Then correct a copy and grade that, or set a score in `overrides`."}
