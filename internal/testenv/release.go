@@ -8,7 +8,7 @@ import (
 )
 
 // Release is the commit of the last release, which compatibility is checked against.
-const Release = "043662d0"
+const Release = "fc0fe7e8"
 
 // ReleasedSource returns a directory with the source of the last release. The test is long.
 func ReleasedSource(t testing.TB) string {

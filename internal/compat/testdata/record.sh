@@ -32,5 +32,12 @@ printf '%s\n' Student,Login,Lab Cy,young, >export.csv
 ./client grade c_young --suite lab.yaml --sandbox none --slow-machine-ok --roster export.csv --roster-key Login
 echo 'c_young: young' >>results/class/lab/roster-confirmed.yaml
 ./client grade --suite lab.yaml
+
+# A third has a score that staff have set, for files that were replaced afterwards.
+printf '%s\n' 'overrides: staff.scores.yaml' 'sections: [{name: Basics, testset: a.csv, points: 8}]' >staff.yaml
+echo 'bob: {score: 3, reason: shown in person}' >staff.scores.yaml
+./client grade bob --suite staff.yaml --sandbox none --slow-machine-ok
+touch bob/late
+./client grade bob --suite staff.yaml --sandbox none --slow-machine-ok
 # No command reads the pages, and they are large.
-tar -czf "$archive" --owner 0 --group 0 --exclude '*.html' --exclude .lock a.* suite.yaml bob c.csv lab.* c_young export.csv results
+tar -czf "$archive" --owner 0 --group 0 --exclude '*.html' --exclude .lock a.* suite.yaml bob c.csv lab.* staff.* c_young export.csv results
