@@ -46,6 +46,7 @@ func again(s *suite.Suite, sec *suite.Section, set *plan.Set, score *score.SetSc
 			}
 		}
 		args = []string{suite.StudentsProgram, "run", filepath.Base(sec.TestSet), "--sets", strings.Join(sets, ",")}
+		args = append(args, pasteBank(&b, sec, name)...)
 	}
 	if order := sec.OrderFor(s.Console != ""); order != s.DefaultOrder() || suite.TypesAtOnce(sec, s.Console) {
 		args = append(args, "--order", order)
@@ -75,6 +76,22 @@ func again(s *suite.Suite, sec *suite.Section, set *plan.Set, score *score.SetSc
 	}
 	b.WriteString(escape.CommandLine(args))
 	return b.String()
+}
+
+// pasteBank writes the commands that create the course and the topology of a section, and returns the flags that
+// name them. The student may have only the test set.
+func pasteBank(b *strings.Builder, sec *suite.Section, name string) (flags []string) {
+	for _, in := range sec.Plan.Inputs {
+		switch in.Name {
+		case plan.CourseInput:
+			writeFile(b, name+".course.yaml", in.Data)
+			flags = append(flags, "--course", name+".course.yaml")
+		case plan.TopologyInput:
+			writeFile(b, name+".yaml", in.Data)
+			flags = append(flags, "--topology", name+".yaml")
+		}
+	}
+	return flags
 }
 
 // writeFile writes the command that creates a file.

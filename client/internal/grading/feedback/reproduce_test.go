@@ -60,7 +60,8 @@ func TestAgain(t *testing.T) {
 	}
 	// A set that fails because of an earlier one is run after it.
 	text = again(s, sec, sec.Set(2), &score.SetScore{Set: 2}, 1, failed, "./bank", true)
-	if text != "paxbank run basics.csv --sets 1,2 --order free --fault kill" {
+	if text != "cat >basics-2.yaml <<'END'\n"+fixture.Basics["basics.yaml"]+"END\n"+
+"paxbank run basics.csv --sets 1,2 --topology basics-2.yaml --order free --fault kill" {
 		t.Errorf("got\n%s", text)
 	}
 }
