@@ -64,9 +64,16 @@ func (m Machine) Shortage(s *suite.Suite, jobs int) string {
 		banks = fmt.Sprintf(", for %d submissions in parallel", jobs)
 	}
 	nodes := mostNodes(s)
+	programs := fmt.Sprintf("%d nodes with %d MiB each", nodes, node>>20)
+	// All processes of a console share one limit.
+	described := s.Consoles != "" || s.OwnConsoleGiven && s.OwnConsole
+	forConsoles := s.Console != "" || s.Node == "" && described
+	if forConsoles && s.Limits.Memory > 0 {
+		nodes, programs = 1, fmt.Sprintf("%d MiB for a console with its servers", node>>20)
+	}
 	if need := int64(jobs) * (int64(nodes)*node + graderMemory); m.Memory > 0 && m.Memory < need {
-		return fmt.Sprintf("not enough memory: %d MiB are available, and grading needs %d MiB: %d nodes with %d MiB each (%s), and %d MiB for the grader%s",
-			m.Memory>>20, need>>20, nodes, node>>20, whose, graderMemory>>20, banks)
+		return fmt.Sprintf("not enough memory: %d MiB are available, and grading needs %d MiB: %s (%s), and %d MiB for the grader%s",
+			m.Memory>>20, need>>20, programs, whose, graderMemory>>20, banks)
 	}
 	return ""
 }
