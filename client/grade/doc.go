@@ -18,14 +18,15 @@
 // permuted items and shuffled sets. It restores the original items before it checks the
 // results, so reports match the test set, while the nodes never see the original items.
 //
-// # Resuming
+// # Grading again
 //
-// grade.json is updated after every set. A later grading skips a section if its key is
-// unchanged, a hash of everything that the runs depend on. Points, thresholds and visibility
-// are not part of the key: scores are calculated again from the stored runs. Neither is the
-// expected file: if it has changed, the histories of the runs are checked again. Sections that
-// were not reached (Open) or in which the grader failed (Broken) have no score and are run
-// again.
+// A result is found by its fingerprint, a hash of everything that its runs depend on. Points, thresholds and visibility
+// are not part of it: scores are calculated again from the stored runs. Neither is the expected file: if it has
+// changed, the histories of the runs are checked again.
+//
+// A section that has to run gets an attempt (attempts.go). The stages report the faults of others, and score.Decide
+// says what the attempt is worth then. retain.Offer says whether it takes the place of the earlier result. grade.json
+// is stored after every set, and the reports at the end (stored.go). sim_test.go tests all this with generated histories.
 //
 // The gradebook has all submissions of the class directory. Those that the caller does not
 // name (Class.Others) are updated without running anything.
@@ -37,10 +38,15 @@
 //	suite       reads the suite
 //	register    says which submission of the class a file is
 //	source      lists its files and finds its commands
+//	fingerprint has all that the runs of a section depend on
 //	build       builds a copy
 //	worker      runs a section, as a variant if it is randomised
 //	score       makes points of the runs; pure
+//	retain      says which results stay; pure
 //	store       keeps the grade
 //	feedback    writes the reports of a submission
 //	gradebook   writes the files of the class
+//	delivery    says who gets which report; pure
+//
+// Beside them, machine has the speed, space and sharing of the machine, and reference recognises the reference server.
 package grade

@@ -3,6 +3,7 @@ package grade
 import (
 	"fmt"
 	"path/filepath"
+	"slices"
 	"time"
 
 	"paxbank/client/internal/grading/build"
@@ -86,13 +87,9 @@ func (o *Options) Estimate() (Estimate, error) {
 
 // suiteChanged reports whether a section of a stored grade will run again, whatever the submission's files are.
 func (g *grader) suiteChanged(stored *Grade) bool {
-	for i := range g.Suite.Sections {
-		sec := &g.Suite.Sections[i]
-		if r := stored.Section(sec.Name); r != nil && g.changes(stored, r, sec) != nil {
-			return true
-		}
-	}
-	return false
+	return slices.ContainsFunc(g.newGrade(stored.Submission, stored).Sections, func(r SectionResult) bool {
+		return r.Again || r.Outdated != nil && !slices.Equal(r.Outdated, []string{expectedPart})
+	})
 }
 
 // estimate returns the expected and the maximum time for one submission on the reference

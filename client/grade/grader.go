@@ -12,13 +12,17 @@ import (
 	"time"
 
 	"paxbank/client/escape"
+	"paxbank/client/internal/deps"
+	"paxbank/client/internal/grading/build"
 	"paxbank/client/internal/grading/disk"
 	"paxbank/client/internal/grading/fingerprint"
 	"paxbank/client/internal/grading/gradebook"
 	"paxbank/client/internal/grading/machine"
+	"paxbank/client/internal/grading/retain"
 	"paxbank/client/internal/grading/score"
 	"paxbank/client/internal/grading/store"
 	"paxbank/client/internal/grading/wording"
+	"paxbank/client/internal/grading/worker"
 	"paxbank/client/internal/intake"
 	"paxbank/client/internal/load"
 	"paxbank/client/launch"
@@ -78,6 +82,10 @@ type Options struct {
 	contention func() float64
 	// admit replaces that of a load.Gate, for tests.
 	admit func(context.Context) error
+	// The simulator replaces the build command, worker.Run and machine.ReadSpace.
+	standInBuild func(context.Context, *build.Copy) (deps.Outcome, string, error)
+	runWorker    func(context.Context, []string, *worker.Job, time.Duration, func(*worker.Event)) (*worker.End, error)
+	readSpace    func(dir string) machine.Space
 	// Progress is called with short progress messages, Note with messages worth a line.
 	// Both are optional.
 	Progress func(string)
@@ -170,6 +178,12 @@ func newGrader(o Options) *grader {
 	if g.admit == nil {
 		g.admit = load.NewGate().Admit
 	}
+	if g.runWorker == nil {
+		g.runWorker = worker.Run
+	}
+	if g.readSpace == nil {
+		g.readSpace = machine.ReadSpace
+	}
 	if g.Note == nil {
 		g.Note = func(string, ...any) {}
 	}
@@ -181,7 +195,7 @@ func newGrader(o Options) *grader {
 
 // open creates the directory if necessary, locks it, and reads the secret of the class.
 func (g *grader) open() (lockFile *os.File, err error) {
-	if err := os.MkdirAll(filepath.Join(g.Dir, "submissions"), 0o755); err != nil {
+	if err := disk.MakeDir(filepath.Join(g.Dir, "submissions")); err != nil {
 		return nil, fmt.Errorf("the class directory %s cannot be created: %w", g.Dir, disk.Reason(err))
 	}
 	if g.rules, err = fingerprint.Read(g.Suite); err != nil {
@@ -210,17 +224,16 @@ func (g *grader) class(ctx context.Context) (*Class, error) {
 	if err != nil {
 		return nil, err
 	}
-	last := make([]*Grade, len(g.Submissions)) // nil if there is no earlier grade
+	named := make([]*submission, len(g.Submissions))
 	for i, dir := range g.Submissions {
-		if last[i], err = store.Read(filepath.Join(g.resultDir(dir), store.GradeFile)); err != nil {
+		s, err := g.load(dir)
+		if err == nil && s.last == nil { // it belongs to the class, even if it is not reached
+			err = s.save()
+		}
+		if err != nil {
 			return nil, err
 		}
-		c.Grades[i] = g.untilItsTurn(filepath.Base(dir), last[i])
-		if last[i] == nil { // it belongs to the class, even if it is not reached
-			if err := errors.Join(os.MkdirAll(g.resultDir(dir), 0o755), store.Write(c.Grades[i], g.resultDir(dir))); err != nil {
-				return nil, err
-			}
-		}
+		named[i], c.Grades[i] = s, retain.Clone(s.grade)
 	}
 	if c.Others, err = g.others(ctx); err != nil {
 		return nil, err
@@ -238,11 +251,11 @@ func (g *grader) class(ctx context.Context) (*Class, error) {
 	})
 	g.machine.Jobs = g.Jobs
 	most := g.mostJobs()
-	for i := range g.Submissions {
+	for i, s := range named {
+		named[i] = nil // its lists of files need not outlive it
 		g.machine.Begin(ctx, most, g.admit)
 		wg.Go(func() {
 			defer g.machine.End()
-			s := &submission{grader: g, dir: g.Submissions[i], last: last[i], grade: g.newGrade(filepath.Base(g.Submissions[i]), last[i])}
 			err := s.run(ctx)
 			mu.Lock()
 			c.Grades[i] = s.grade
@@ -253,7 +266,7 @@ func (g *grader) class(ctx context.Context) (*Class, error) {
 		})
 	}
 	wg.Wait()
-	failure = errors.Join(failure, files.Close())
+	files.Close()
 	g.Progress("")
 	c.Interrupted, c.Spent = ctx.Err() != nil, g.spent
 	g.noteUnusedOverrides(c)
@@ -345,6 +358,8 @@ func (g *grader) finished(s *submission) {
 		text += "; " + s.grade.Stale()
 	}
 	switch {
+	case gradebook.Unreplaced(s.grade) != nil:
+		text += " (the earlier result stays)"
 	case s.kept && s.before != nil:
 		text += fmt.Sprintf(" (stored runs were checked again; before: %s)", score.Format(*s.before))
 	case s.kept:

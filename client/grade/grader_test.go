@@ -297,7 +297,7 @@ func TestHanging(t *testing.T) {
 	}
 	// On a machine that is busy with other programs, a timeout is no result.
 	o := k.options()
-	o.Again, o.contention = true, func() float64 { return 20 }
+	o.Dir, o.contention = o.Dir+"-busy", func() float64 { return 20 }
 	g = k.grade(t.Context(), o).Grades[0]
 	if g.Status != Broken || g.Score != nil || !strings.Contains(gradebook.Note(g), "took 20 times as long as alone") {
 		t.Errorf("on a busy machine: %s, %v points, %q", g.Status, fixture.Points(g.Score), gradebook.Note(g))

@@ -37,12 +37,13 @@ func (s *submission) tryMajority(ctx context.Context, how source.Commands) (fini
 	}
 	ctx, cancel := context.WithCancel(ctx)
 	waiting, begin := context.WithCancel(ctx)
+	logs := s.folder.Path(s.folder.Aside()) // those of the last try stay until this one has ended
 	result := make(chan *console.Majority)
 	go func() {
 		if !s.Overlap || !s.policy().HasOwnFiles() || s.machine.Admit(waiting, s.admit) != nil {
 			<-waiting.Done()
 		}
-		result <- majorityOf(s.majority(ctx, how))
+		result <- majorityOf(s.majority(ctx, how, logs))
 	}()
 	return func(wanted bool) {
 		defer cancel()
@@ -50,13 +51,15 @@ func (s *submission) tryMajority(ctx context.Context, how source.Commands) (fini
 		if !wanted || !slices.ContainsFunc(s.grade.Sections, func(r SectionResult) bool { return r.Status == score.Graded }) {
 			cancel()
 			<-result
-			_ = os.RemoveAll(filepath.Join(s.resultDir(), majorityDir)) // only logs
 			return
 		}
 		s.time.Stop()
 		s.progress(s.grade.Submission, "a transfer without a majority")
 		begin()
-		s.grade.Majority = <-result
+		if m := <-result; ctx.Err() == nil || s.grade.Majority == nil {
+			s.grade.Majority = m
+			_ = s.folder.TakeLogs(logs, majorityDir) // the result quotes its evidence
+		}
 	}
 }
 
@@ -72,10 +75,10 @@ func majorityOf(m *console.Majority, err error) *console.Majority {
 	return m
 }
 
-func (s *submission) majority(ctx context.Context, how source.Commands) (*console.Majority, error) {
-	dir := disk.Abs(filepath.Join(s.resultDir(), majorityDir))
+func (s *submission) majority(ctx context.Context, how source.Commands, logs string) (*console.Majority, error) {
+	dir := disk.Abs(filepath.Join(logs, majorityDir))
 	description, err := transcript.ParseConsole("console", []byte(how.Console))
-	if err = errors.Join(err, os.RemoveAll(dir)); err != nil {
+	if err = errors.Join(err, disk.RemoveAll(dir)); err != nil {
 		return nil, err
 	}
 	replicated := slices.IndexFunc(s.Suite.Sections, func(sec Section) bool { return !sec.Plan.Rules.LocalExecution && sec.Generated == nil })
@@ -94,7 +97,7 @@ func (s *submission) majority(ctx context.Context, how source.Commands) (*consol
 	j := s.job(&s.Suite.Sections[replicated], dir, how.Console, how.Node, node)
 	j.Majority = true
 	s.copy.Apply(j.Policy)
-	if j.Scratch, err = os.MkdirTemp(s.scratch, "majority-"); err != nil {
+	if j.Scratch, err = os.MkdirTemp(s.temp, "majority-"); err != nil {
 		return nil, err
 	}
 	defer disk.RemoveAll(j.Scratch) // if this fails, the scratch directory is removed later
@@ -103,10 +106,10 @@ func (s *submission) majority(ctx context.Context, how source.Commands) (*consol
 	}
 	defer s.machine.Hold(machine.Tolerant)()
 	limit := machine.Scaled(majorityLimit, s.factor)
-	switch e, err := worker.Run(ctx, s.Worker, j, limit, func(*worker.Event) {}); {
+	switch e, err := s.runWorker(ctx, s.Worker, j, limit, func(*worker.Event) {}); {
 	case err != nil:
 		return nil, err
-	case e != nil:
+	case !e.Stopped:
 		return cmp.Or(e.Majority, console.NotShown("the try gave no result")), nil
 	case ctx.Err() != nil:
 		return console.NotShown("the try was stopped: " + context.Cause(ctx).Error()), nil

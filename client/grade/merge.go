@@ -11,7 +11,10 @@ import (
 	"strings"
 
 	"paxbank/client/escape"
+	"paxbank/client/internal/grading/build"
 	"paxbank/client/internal/grading/disk"
+	"paxbank/client/internal/grading/retain"
+	"paxbank/client/internal/grading/score"
 	"paxbank/client/internal/grading/store"
 )
 
@@ -41,13 +44,6 @@ func Merge(ctx context.Context, o Options, dirs []string) (*Class, []Missing, er
 		if len(dirs) == 0 {
 			return nil, nil, fmt.Errorf("%s has no shards: name the directories to merge", filepath.Join(o.Dir, store.ShardsDir))
 		}
-	}
-	left, err := filepath.Glob(filepath.Join(disk.GlobEscape.Replace(o.Dir), mergePrefix+"*"))
-	for _, dir := range left { // of a merge that was killed
-		err = errors.Join(err, disk.RemoveAll(dir))
-	}
-	if err != nil {
-		return nil, nil, err
 	}
 	var shards []shardRecord
 	for _, dir := range dirs {
@@ -90,19 +86,18 @@ func (g *grader) take(ctx context.Context, dir string, isShard bool) error {
 		}
 		ours, err := store.Read(filepath.Join(to, store.GradeFile))
 		for n := 2; err == nil && !isShard && isAnother(theirs, ours); n++ {
-			theirs.Submission = fmt.Sprintf("%s (%d)", e.Name(), n)
-			to = g.resultDir(theirs.Submission)
+			to = g.resultDir(fmt.Sprintf("%s (%d)", e.Name(), n))
 			if ours, err = store.Read(filepath.Join(to, store.GradeFile)); ours == nil {
-				g.Note("%s of %s is merged as %q, because its name is taken", escape.Text(e.Name()), dir, escape.Text(theirs.Submission))
+				g.Note("%s of %s is merged as %q, because its name is taken", escape.Text(e.Name()), dir, escape.Text(filepath.Base(to)))
 			}
 		}
 		if err != nil {
 			return err
 		}
-		if theirs == nil || !replaces(theirs, ours) {
+		if theirs == nil {
 			continue
 		}
-		if err := g.replaceResults(theirs, from, to); err != nil {
+		if err := g.combine(theirs, from, filepath.Base(to)); err != nil {
 			return err
 		}
 	}
@@ -121,84 +116,71 @@ func isAnother(g *Grade, ours *Grade) bool {
 	})
 }
 
-// replaces reports whether a grade is more complete, or newer, than the one that the class has.
-func replaces(g *Grade, ours *Grade) bool {
+// isNewer reports whether a grading has read the submission later than the one that the class has.
+func isNewer(g, ours *Grade) bool {
 	switch {
 	case ours == nil:
 		return true
-	case g.Status.Final() != ours.Status.Final():
-		return g.Status.Final()
+	case score.WasRead(g) != score.WasRead(ours):
+		return score.WasRead(g)
 	case !g.Started.Equal(ours.Started):
 		return g.Started.After(ours.Started)
 	}
 	return g.Seconds > ours.Seconds // the same grading, further on
 }
 
-// mergePrefix begins the name of a copy that is not complete.
-const mergePrefix = ".merge-"
-
-// replaceResults copies the results of a submission, with the pseudonym that it has in this
-// class. A shard that grades the submission at this moment may remove files meanwhile. Then
-// the class keeps what it has.
-func (g *grader) replaceResults(grade *Grade, from, to string) error {
-	fresh, err := os.MkdirTemp(g.Dir, mergePrefix)
+// combine adds a grade from another directory to what the class has under a name. The newer grading counts, and the
+// older one gives it the results that it lacks.
+func (g *grader) combine(theirs *Grade, from, name string) error {
+	s, err := g.load(name)
 	if err != nil {
-		return fmt.Errorf("the class directory %s cannot be used: %w", g.Dir, disk.Reason(err))
-	}
-	defer disk.RemoveAll(fresh) // nothing is left after it was renamed
-	if err := os.Chmod(fresh, 0o755); err != nil {
 		return err
 	}
-	if err := copyResults(from, fresh); errors.Is(err, fs.ErrNotExist) {
-		g.Note("%s is being graded at this moment: merge again later", escape.Text(grade.Submission))
+	incoming := g.newGrade(name, theirs)
+	origins := map[string]string{} // of their runs, by the directory that they get here
+	for r := range retain.All(incoming) {
+		if dir := store.DirOf(r); dir != "" {
+			aside := s.folder.Aside()
+			origins[aside] = filepath.Join(from, dir)
+			store.Relocate(r, aside)
+		}
+	}
+	before, older, takeOver := retain.Clone(s.grade), incoming, isNewer(theirs, s.last)
+	if takeOver {
+		s.grade, older = incoming, s.grade
+	}
+	older.Content = s.grade.Content
+	g.arrange(older, g.changesOfSuite(older))
+	retain.Adopt(s.grade, older)
+	g.arrange(s.grade, g.changesOfSuite(s.grade))
+	if !takeOver && s.grade.Equal(before) {
 		return nil
-	} else if err != nil {
+	}
+	for r := range retain.All(s.grade) {
+		if origin := origins[store.DirOf(r)]; origin != "" && err == nil {
+			err = disk.Duplicate(origin, s.folder.Path(store.DirOf(r)))
+		}
+	}
+	if errors.Is(err, fs.ErrNotExist) || hasMovedOn(theirs, from) {
+		g.Note("%s is being graded at this moment: merge again later", escape.Text(name))
+		return nil
+	}
+	if err == nil && takeOver {
+		err = s.folder.TakeLogs(from, append([]string{majorityDir}, build.LogFiles...)...)
+	}
+	if err != nil {
 		return fmt.Errorf("copying %s: %w", from, err)
 	}
-	grade.Pseudonym = store.Pseudonym(g.secret, grade.Submission)
-	if err := store.Write(grade, fresh); err != nil {
-		return err
+	if s.last == nil || !score.WasRead(s.last) {
+		s.last = theirs // it knows for which files staff have set a score
 	}
-	if err := disk.RemoveAll(to); err != nil {
-		return err
-	}
-	return os.Rename(fresh, to)
+	return s.save()
 }
 
-// copyResults copies a directory with the permissions of its files: reports for staff are
-// readable to their owner alone.
-func copyResults(from, to string) error {
-	in, err := os.OpenRoot(from)
-	if err != nil {
-		return err
-	}
-	defer in.Close()
-	out, err := os.OpenRoot(to)
-	if err != nil {
-		return err
-	}
-	defer out.Close()
-	return fs.WalkDir(in.FS(), ".", func(path string, d fs.DirEntry, err error) error {
-		if err != nil || path == "." {
-			return err
-		}
-		info, err := d.Info()
-		switch {
-		case err != nil:
-			return err
-		case d.IsDir():
-			return out.Mkdir(path, 0o755)
-		case d.Type()&fs.ModeSymlink != 0:
-			target, err := in.Readlink(path)
-			if err != nil {
-				return err
-			}
-			return out.Symlink(target, path)
-		case !info.Mode().IsRegular() || strings.HasPrefix(d.Name(), "."+store.GradeFile): // being written
-			return nil
-		}
-		return disk.CopyFile(in, path, out, path, info.Mode().Perm())
-	})
+// hasMovedOn reports whether a grade has changed in its directory. Its runs may then have been replaced too.
+func hasMovedOn(read *Grade, dir string) bool {
+	now, _ := store.Read(filepath.Join(dir, store.GradeFile)) // the next merge reports the error
+	return !read.Equal(now)
 }
 
 // announce gives submissions that no shard has reached an open grade, so that the gradebook has
@@ -221,7 +203,7 @@ func (g *grader) announce(shards []shardRecord) error {
 			if id, ok := shards[i].Identities[name]; ok {
 				grade.Identity = &id
 			}
-			if err := errors.Join(os.MkdirAll(dir, 0o755), store.Write(grade, dir)); err != nil {
+			if err := errors.Join(disk.MakeDir(dir), store.Write(grade, dir)); err != nil {
 				return err
 			}
 		}

@@ -9,13 +9,8 @@ import (
 	"strings"
 
 	"paxbank/client/escape"
-	"paxbank/client/internal/grading/feedback"
-	"paxbank/client/internal/grading/fingerprint"
 	"paxbank/client/internal/grading/score"
-	"paxbank/client/internal/grading/source"
-	"paxbank/client/internal/grading/store"
 	"paxbank/client/internal/grading/wording"
-	"paxbank/client/report"
 )
 
 // others returns the grades of the submissions in the class directory that the caller did
@@ -35,90 +30,44 @@ func (g *grader) others(ctx context.Context) ([]*Grade, error) {
 		if named[strings.ToLower(e.Name())] || e.Type().IsRegular() {
 			continue
 		}
-		dir := g.resultDir(e.Name())
-		old, err := store.Read(filepath.Join(dir, store.GradeFile))
+		s, err := g.load(e.Name())
 		if err != nil {
 			return nil, err
 		}
-		if old == nil {
+		if s.last == nil {
 			continue
 		}
 		g.Progress(fmt.Sprintf("reading earlier grades: %d of %d", i+1, len(entries)))
-		grade, err := g.update(old, dir, ctx.Err() == nil)
-		if err != nil {
+		if err := s.update(ctx); err != nil {
 			return nil, err
 		}
-		list = append(list, grade)
+		list = append(list, s.grade)
 	}
 	g.Progress("")
 	return list, nil
 }
 
-// update returns an earlier grade by the current suite, without running anything. It writes
-// the grade if it has changed.
-func (g *grader) update(old *Grade, dir string, check bool) (*Grade, error) {
-	grade := *old
-	grade.Sections, grade.Override, grade.Adjustments = nil, g.Suite.OverrideOf(old), g.Suite.Adjustments[old.Submission]
-	for i := range g.Suite.Sections {
-		sec := &g.Suite.Sections[i]
-		r := g.openSection(sec)
-		r.Note = "the suite did not have this section when the submission was graded"
-		if last := old.Section(sec.Name); last != nil {
-			r = *last
-			store.AdoptInputs(&r, sec, dir)
+// update stores an earlier grade as the current suite sees it, without running anything.
+func (s *submission) update(ctx context.Context) error {
+	all := s.Again && len(s.Submissions) == 0
+	for i := range s.grade.Sections {
+		r := &s.grade.Sections[i]
+		due := slices.Contains(r.Outdated, expectedPart) || all && r.Status.Final() && canScore(r)
+		if !due || ctx.Err() != nil {
+			continue
 		}
-		scored := g.rescore(old, &r, sec)
-		again := r.Expected != sec.Expected || g.Again && len(g.Submissions) == 0
-		if scored && r.Status.Final() && again && check {
-			g.recheck(old.Submission, &r, sec, dir)
-		}
-		grade.Sections = append(grade.Sections, r)
-	}
-	grade.BindOverride(old)
-	grade.Total()
-	grade.Reports = feedback.Version
-	_, noReport := os.Stat(filepath.Join(dir, report.HTMLFile))
-	if grade.Equal(old) && (noReport == nil || grade.Score == nil) {
-		return &grade, nil
-	}
-	if was, is := score.Text(old.Score), score.Text(grade.Score); was != is {
-		g.Note("%s: %s of %s points by the current suite (before: %s); nothing was run", escape.Text(old.Submission), wording.OrNone(is), score.Format(grade.Max), wording.OrNone(was))
-	}
-	// The reports come first: once the grade is stored, they count as current.
-	if err := feedback.Write(&grade, g.Suite, dir); err != nil {
-		return nil, err
-	}
-	return &grade, store.Write(&grade, dir)
-}
-
-// rescore marks a stored result if the suite has changed in what its runs depend on, and scores it by the current
-// suite. It returns false if the runs say nothing about that suite: then the old score stays.
-func (g *grader) rescore(grade *Grade, r *SectionResult, sec *Section) bool {
-	r.Outdated, r.Visibility, r.Commands = g.changes(grade, r, sec), sec.Visibility, sec.Commands
-	if slices.Contains(r.Outdated, fingerprint.TestSetPart) || slices.Contains(r.Outdated, fingerprint.TimedPart) {
-		return false
-	}
-	sec.Score(r)
-	return true
-}
-
-// changes names what has changed in the suite since a section of a stored grade ran.
-func (g *grader) changes(grade *Grade, r *SectionResult, sec *Section) []string {
-	if !r.Status.Final() {
-		return nil
-	}
-	supplied, _ := source.SuppliedConsole(g.Suite, grade.Submission) // grading it reports the error
-	return g.rules.Changes(grade, r, sec, supplied, g.resultDir(grade.Submission))
-}
-
-// recheck judges the stored runs of a section again, or marks their score if that fails.
-func (g *grader) recheck(name string, r *SectionResult, sec *Section, dir string) {
-	if err := store.Recheck(r, sec, dir); err != nil {
-		g.Note("%s, %s: the stored runs cannot be checked again: %s", escape.Text(name), sec.Name, escape.Text(err.Error()))
-		if r.Expected != sec.Expected {
-			r.Outdated = append(r.Outdated, "the expected file")
+		if err := s.recheck(i); err != nil {
+			return err
 		}
 	}
+	if err := s.publish(); err != nil {
+		return err
+	}
+	if was, is := score.Text(s.last.Score), score.Text(s.grade.Score); was != is {
+		s.Note("%s: %s of %s points by the current suite (before: %s); nothing was run",
+			escape.Text(s.grade.Submission), wording.OrNone(is), score.Format(s.grade.Max), wording.OrNone(was))
+	}
+	return nil
 }
 
 // noteUnusedOverrides points out misspelled names. A shard leaves that to the merge.

@@ -69,12 +69,13 @@ func TestCorrectedExpectedFile(t *testing.T) {
 		t.Errorf("the run keeps the expected file %q, %v", stored, err)
 	}
 
-	// Without its history a run has to be repeated. Here that fails, which is no score of 0.
+	// Without its history a run has to be repeated. Here that fails, so the old score stays, as outdated.
 	fixture.Write(t, k.dir, map[string]string{"basics.expected.csv": wrong})
 	if err := os.Remove(filepath.Join(k.dir, "class", "submissions", "a", "01-Basics", "run-1", "history.jsonl")); err != nil {
 		t.Fatal(err)
 	}
-	if c := regrade(all[:1], false); c.Grades[0].Status != Broken || k.row("a")[3] != "" || k.row("b")[3] != "2" {
+	c = regrade(all[:1], false)
+	if c.ExitCode() != check.ExitInternal || c.Grades[0].Stale() == "" || k.row("a")[3] != "8" || k.row("b")[3] != "2" {
 		t.Errorf("without a history: %s, rows %q and %q", c.Grades[0].Status, k.row("a"), k.row("b"))
 	}
 

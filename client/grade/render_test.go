@@ -119,8 +119,11 @@ func TestStudentFilesKeepTheGradersTroubles(t *testing.T) {
 	for i := range s.Sections {
 		g.Sections = append(g.Sections, SectionResult{Name: s.Sections[i].Name, Status: Open, Visibility: s.Sections[i].Visibility, Max: 7})
 	}
-	sub := &submission{grade: g}
-	sub.broken(errors.New("hush.csv was changed"))
+	sub := &submission{grader: newGrader(Options{Suite: s}), grade: g}
+	for _, r := range g.Sections {
+		sub.attempts = append(sub.attempts, &r)
+	}
+	sub.endAll(errors.New("hush.csv was changed"))
 	g.Total()
 	dir := t.TempDir()
 	if err := feedback.Write(g, s, dir); err != nil {

@@ -13,6 +13,7 @@ import (
 	"strings"
 	"testing"
 
+	"paxbank/client/internal/grading/fingerprint"
 	"paxbank/client/internal/grading/fixture"
 	"paxbank/client/internal/grading/store"
 	"paxbank/client/internal/intake"
@@ -213,6 +214,7 @@ func storeScores(t *testing.T, o Options, paths ...string) {
 	}
 	defer o.release()
 	g, scratch := newGrader(o), t.TempDir()
+	g.rules, _ = fingerprint.Read(o.Suite) // it provides no files
 	for _, name := range o.Submissions {
 		dir, _, err := o.handedIn(name).Unpack(scratch, intake.Limits{Bytes: 1 << 20, Files: 99})
 		old, _ := store.Read(filepath.Join(g.resultDir(name), GradeFile))

@@ -1,6 +1,7 @@
 package grade
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -10,8 +11,11 @@ import (
 
 	"paxbank/client/internal/grading/build"
 	"paxbank/client/internal/grading/disk"
+	"paxbank/client/internal/grading/machine"
+	"paxbank/client/internal/grading/score"
 	"paxbank/client/internal/grading/source"
 	"paxbank/client/internal/grading/wording"
+	"paxbank/client/internal/incident"
 )
 
 // newCopy returns the copy of a submission that has been read. Nothing is copied yet.
@@ -19,40 +23,61 @@ func (s *submission) newCopy(how source.Commands) *build.Copy {
 	return &build.Copy{
 		Name: s.grade.Submission, Root: s.root, Files: s.files, Commands: how, Suite: s.Suite,
 		Dependencies: s.Dependencies, Fetch: s.Fetch, FetchOnly: s.FetchOnly,
-		Scratch: s.scratch, Logs: s.resultDir(), Machine: s.Machine, Factor: s.factor, Turns: &s.machine,
-		Policy: s.policy, Overloaded: s.overloaded,
+		Scratch: cmp.Or(s.temp, s.scratch), Logs: s.resultDir(), Machine: s.Machine, Factor: s.factor, Turns: &s.machine,
+		Policy: s.policy, Overloaded: s.overloaded, StandIn: s.standInBuild,
 		Progress: func(text string) { s.progress(s.grade.Submission, text) },
 	}
 }
 
 // prepare makes the copy that is built.
-func (s *submission) prepare(ctx context.Context, how source.Commands) error {
+func (s *submission) prepare(ctx context.Context, how source.Commands) (err error) {
+	if s.temp, err = os.MkdirTemp(s.scratch, "s"); err != nil {
+		return err
+	}
 	s.copy = s.newCopy(how)
-	err := s.copy.Prepare(ctx)
-	s.grade.Repairs = s.copy.Repairs
-	return err
+	return errors.Join(os.Chmod(s.temp, 0o711), s.copy.Prepare(ctx)) // its programs may run as another user
 }
 
 // build builds the copy. It returns false if the build failed or was interrupted.
 func (s *submission) build(ctx context.Context, key string) (bool, error) {
 	result, err := s.copy.Build(ctx, s.time)
-	s.grade.Build, s.grade.Repairs = result, s.copy.Repairs
 	if result == nil {
 		return false, err
 	}
 	result.Key = key
+	s.grade.Build, s.conditions.Repairs = result, s.copy.Repairs
 	return err == nil, err
 }
 
-// holdBuild puts a submission whose build waits for staff into the group of its failure.
-func (s *submission) holdBuild(e *build.HeldError) {
-	s.hold(&e.HeldError)
-	for i := range s.grade.Sections {
-		if r := &s.grade.Sections[i]; !r.Status.Final() {
-			r.Failure = e.Failure
-		}
+// buildAside is build for a grading. The logs of the last build stay until this one has ended.
+func (s *submission) buildAside(ctx context.Context, key string) (bool, error) {
+	s.copy.Logs = s.folder.Path(s.folder.Aside())
+	if err := errors.Join(disk.RemoveAll(s.copy.Logs), disk.MakeDir(s.copy.Logs)); err != nil {
+		return false, err
 	}
-	s.grade.Override = s.Suite.OverrideOf(s.grade)
+	stop := s.watch()
+	built, err := s.build(ctx, key)
+	s.faults = append(stop(), s.copy.Faults()...)
+	if interrupted := !built && err == nil; interrupted {
+		return false, nil
+	}
+	if err := s.folder.TakeLogs(s.copy.Logs, build.LogFiles...); err != nil {
+		return false, err
+	}
+	return built, err
+}
+
+// watch looks for faults of this machine while programs of the submission run. stop returns them.
+func (s *submission) watch() (stop func() []score.Fault) {
+	sandboxes := incident.Watch(s.temp)
+	space := machine.WatchDisk(s.readSpace, s.temp, s.Programs.OrDefaults().Disk)
+	return func() []score.Fault {
+		faults := space()
+		if err := sandboxes(); err != nil {
+			faults = append(faults, breakdown(err))
+		}
+		return faults
+	}
 }
 
 // clear removes the copies. If that fails, the scratch directory is removed later, and
@@ -61,6 +86,7 @@ func (s *submission) clear() {
 	if s.copy != nil {
 		_ = disk.RemoveAll(s.copy.Work)
 	}
+	_ = disk.RemoveAll(s.temp)
 	_ = disk.RemoveAll(s.unpacked)
 }
 
@@ -68,7 +94,7 @@ func (s *submission) clear() {
 func (g *grader) fetchAll(ctx context.Context) error {
 	for _, dir := range g.Submissions {
 		s := &submission{grader: g, dir: dir, grade: g.newGrade(filepath.Base(dir), nil)}
-		if err := errors.Join(ctx.Err(), os.MkdirAll(s.resultDir(), 0o755)); err != nil {
+		if err := errors.Join(ctx.Err(), disk.MakeDir(s.resultDir())); err != nil {
 			return err
 		}
 		files, how, err := s.read()

@@ -2,21 +2,17 @@ package harness
 
 import (
 	"errors"
-	"slices"
 
 	"paxbank/client/cause"
 	"paxbank/client/check"
+	"paxbank/client/internal/pace"
 	"paxbank/client/plan"
 	"paxbank/client/record"
 	"paxbank/client/runner"
-	"paxbank/client/testset"
 )
 
 // smallSet is the number of commands up to which the throughput of a set says nothing about a bank.
 const smallSet = 100
-
-// timedChecks are the rows of an expected file that measure the bank.
-var timedChecks = []string{testset.CheckThroughput, testset.CheckMean, testset.CheckP50, testset.CheckP95, testset.CheckP99, testset.CheckMax}
 
 // overlaps reports whether a run may execute several sets at a time on further nodes. Consoles have planOverlap.
 func (o *Options) overlaps(p *plan.Plan) bool {
@@ -48,9 +44,7 @@ func manyMidflight(sets []plan.Set) bool {
 
 // timed reports whether the expected file measures the set at position i.
 func timed(p *plan.Plan, i int) bool {
-	return slices.ContainsFunc(p.Expected, func(e testset.Expectation) bool {
-		return e.Applies(p.Sets[i].Number) && slices.Contains(timedChecks, e.Check)
-	})
+	return pace.Expected(p.Expected, p.Sets[i].Number)
 }
 
 // endsOverlap reports whether a try shows that sets are not independent on this bank: what a set

@@ -47,6 +47,7 @@ var pure = map[string]purity{
 	"client/internal/operator/rest":    {durations: true},
 	"client/internal/operator/trust":   {durations: true},
 	"client/internal/grading/score":    {durations: true, distant: true},
+	"client/internal/grading/retain":   {durations: true, distant: true},
 	"client/internal/grading/delivery": {durations: true, distant: true},
 	"client/internal/grading/wording":  {durations: true, distant: true},
 	// Faults have offsets in a set.

@@ -12,7 +12,7 @@ import (
 func TestStoredResultsOpen(t *testing.T) {
 	testenv.Need(t, "tar", "gzip")
 	client := filepath.Join(testenv.Programs(t, "client", "server"), "client")
-	for _, release := range []string{"987f075", "b363519", "a4a8ead", "043662d0"} {
+	for _, release := range []string{"987f075", "b363519", "a4a8ead", "043662d0", "fc0fe7e8"} {
 		t.Run(release, func(t *testing.T) {
 			t.Parallel()
 			dir := t.TempDir()
@@ -53,8 +53,18 @@ func TestStoredResultsOpen(t *testing.T) {
 			expect(0, "grade --suite suite.yaml")
 			scores("8")
 
+			// Stored results are found without their section's name.
+			renamed := strings.Replace(testenv.ReadFile(t, dir, "suite.yaml"), "Basics", "Part 1", 1)
+			testenv.WriteFiles(t, dir, map[string]string{"suite.yaml": renamed})
+			expect(0, "grade --suite suite.yaml --again")
+			scores("8")
+
 			if slices.Contains([]string{"987f075", "b363519", "a4a8ead"}, release) { // which stored no roster
 				return
+			}
+			expect(0, "grade c_young --suite lab.yaml --sandbox none --slow-machine-ok", "(unchanged)")
+			if release != "043662d0" {
+				expect(0, "grade --suite staff.yaml", "has changed since staff set its score", "score set to 3")
 			}
 			for _, line := range []string{"grade --suite lab.yaml", "grade c_young --suite lab.yaml --sandbox none --slow-machine-ok --again"} {
 				expect(0, line)

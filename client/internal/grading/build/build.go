@@ -19,19 +19,21 @@ import (
 
 const buildLog = "build.log"
 
+// LogFiles are the files that a build may write to its Logs.
+var LogFiles = []string{buildLog, "fetch.log"}
+
 // Build provides the dependencies of the copy and builds it. It returns no result if the build was interrupted or
 // could not be tried. clock is the time of the submission, which passes only during the build that counts.
 func (c *Copy) Build(ctx context.Context, clock *machine.Allowance) (*score.Build, error) {
 	b := &score.Build{Command: c.Commands.Build}
 	args, err := c.args()
 	if err != nil {
-		return b, &score.RejectedError{Why: "build: " + err.Error()}
+		return b, &score.HeldError{Review: score.BadCommand, Detail: "build: " + err.Error()}
 	}
 	clock.Stop()
 	last, err := c.buildWithGate(ctx, args)
 	clock.Spend(last.Took)
 	clock.Start()
-	c.lacked = deps.Lacked(last.Misses)
 	if args != nil {
 		b.Log, b.Seconds, b.How = buildLog, score.Tidy(last.Took.Seconds()), string(last.Result)
 	}
@@ -86,6 +88,11 @@ type buildRun struct {
 
 // buildWithGate returns the last run of the build. Its gate ends with it.
 func (c *Copy) buildWithGate(ctx context.Context, args []string) (last buildRun, err error) {
+	if c.StandIn != nil {
+		last.Outcome, last.output, err = c.StandIn(ctx, c)
+		c.misses = last.Misses
+		return last, err
+	}
 	supplier, err := c.openSupplier(ctx)
 	if err != nil {
 		return last, err
@@ -93,6 +100,7 @@ func (c *Copy) buildWithGate(ctx context.Context, args []string) (last buildRun,
 	defer func() {
 		c.adopt(supplier.Environment)
 		err = errors.Join(err, supplier.Close())
+		c.misses = supplier.Misses()
 	}()
 	// Each of the three reasons for another run holds at most once.
 	for turn := machine.Tolerant; ; {

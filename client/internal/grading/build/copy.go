@@ -1,6 +1,7 @@
 package build
 
 import (
+	"context"
 	"fmt"
 	"os/exec"
 
@@ -34,6 +35,8 @@ type Copy struct {
 	// Overloaded returns an error if a timeout says nothing about the submission.
 	Overloaded func() error
 	Progress   func(string)
+	// StandIn, if set, takes the place of the gate and the build command, for the simulator.
+	StandIn func(context.Context, *Copy) (outcome deps.Outcome, output string, err error)
 
 	// Work is the folder of the copy, and Repairs say what was changed in it. Prepare sets both, and Build may change them.
 	Work    string
@@ -42,8 +45,8 @@ type Copy struct {
 	Printed []string
 
 	deps     deps.Environment
-	lacked   *gate.Miss // a download that its build did not get, or nil
-	withBash bool       // an earlier build has failed because sh is not bash
+	misses   []gate.Miss // of all steps of its build
+	withBash bool        // an earlier build has failed because sh is not bash
 }
 
 // bySuite reports whether the copy is built and started as the suite says, which may not fit its folders.
@@ -56,6 +59,9 @@ func (c *Copy) Apply(policy *sandbox.Policy) { c.deps.Apply(policy) }
 
 // share lets the nodes read the built copy: they may run as another user than the build.
 func (c *Copy) share() error {
+	if c.Policy().Mode == sandbox.None {
+		return nil
+	}
 	if out, err := exec.Command("chmod", "-R", "a+rX", c.Work).CombinedOutput(); err != nil {
 		return fmt.Errorf("letting nodes read the copy: %w: %s", err, out)
 	}

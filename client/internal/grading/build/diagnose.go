@@ -12,10 +12,12 @@ import (
 	"strings"
 
 	"paxbank/client/check"
+	"paxbank/client/internal/denied"
 	"paxbank/client/internal/grading/score"
 	"paxbank/client/internal/grading/source"
 	"paxbank/client/internal/grading/suite"
 	"paxbank/client/internal/intake"
+	"paxbank/client/sandbox"
 )
 
 // The signs below choose the hint for a failed build, which needs a look without them too. For nodes that do
@@ -25,6 +27,13 @@ var (
 		`executable file not found in`, `(sh|: (line )?\d+|exec): [\w.+-]+: not found`, `\s[\w.+-]+: [Cc]ommand not found`, `(make(\[\d+\])?|env): [^\s/]+: No such file`,
 		`bad interpreter`, `[Ee]xec format error`, `error while loading shared libraries`, `GLIBC\S+ not found`,
 		`requires go >=`, `go: download(ing)? go1`, `requires cgo`, `UnsupportedClassVersionError`, `JAVA_HOME`, `rustup could not choose`, `ensurepip is not`,
+	)
+	// compilerSigns are what a build system says that looks for a compiler itself. The name may be on a later line.
+	compilerSigns = anyOf(
+		`(?i)(could not|cannot|unable to|failed to) find (\S+ )?(compiler|tool\b|build program)[^\n:]*(:\s+\S+)?`,
+		`(?i)\bno (acceptable \S+ |\S+_)?compiler (could be found|found|is provided)|unknown compiler.*`,
+		`(?i)(compiler|linker):?\s+\S+\s+(not found|is not a full path)`,
+		`make(\[\d+\])?: /(usr|bin)/\S+: No such file`,
 	)
 	// dependencySigns are about a module that no download was tried for, and a download that went past the gate.
 	dependencySigns = anyOf(
@@ -100,44 +109,84 @@ func (c *Copy) diagnose(output string) *score.HeldError {
 	if names := intake.Alternatives(c.Root); len(names) > 0 && c.bySuite() {
 		return &score.HeldError{Review: score.UnclearRoot, Detail: "the suite's commands fail beside " + strings.Join(names, ", ")}
 	}
+	if sign := compilerSigns.FindString(output); sign != "" {
+		return &score.HeldError{Review: score.MissingTool, Detail: strings.Join(strings.Fields(sign), " ")}
+	}
 	return cmp.Or(lacking(output, dependencyReview(c.Fetch)), otherCase(output, c.Files.Entries))
 }
 
 // hintForBuild is diagnose for a build. That of a console description may not fit the submission.
 func (c *Copy) hintForBuild(output string) *score.HeldError {
+	if held := c.unparsed(c.Commands.Build); held != nil {
+		return held
+	}
 	for line := range strings.Lines(output) {
 		if c.Commands.Console != "" && misfitSigns.MatchString(line) {
 			return &score.HeldError{Review: score.MisfitBuild, Detail: line}
 		}
 	}
-	return c.diagnose(output)
+	return cmp.Or(c.diagnose(output), c.deniedCall(output))
+}
+
+// deniedCall returns the review for a program that has failed at a system call that its sandbox denies, or nil.
+func (c *Copy) deniedCall(output string) *score.HeldError {
+	name := denied.NamedIn(output)
+	if name == "" || c.Policy().Mode == sandbox.None {
+		return nil
+	}
+	return &score.HeldError{Review: score.DeniedCall, Detail: name}
 }
 
 // startOfLog is how much of a process's log is searched for the reason why it did not start.
 const startOfLog = 16 << 10
 
-// DiagnoseRun looks for something missing if the programs of a run never worked. dir is its run directory.
-func (c *Copy) DiagnoseRun(run *score.SectionRun, console bool, dir string) *score.HeldError {
-	if run.Reference || !console && !run.NodesFailed || slices.ContainsFunc(run.Sets, func(set score.SetRun) bool { return set.Verdict == check.Pass }) {
+// DiagnoseRun returns what the programs of a run have lacked, by their output. dir is its run directory.
+func (c *Copy) DiagnoseRun(run *score.SectionRun, console bool, dir string) []score.Fault {
+	has := func(v check.Verdict) bool {
+		return slices.ContainsFunc(run.Sets, func(set score.SetRun) bool { return set.Verdict == v })
+	}
+	if run.Reference || !has(check.Fail) && !run.TimedOut() {
 		return nil
 	}
+	outputs := append(logsOf(dir), run.Note)
+	if worked := has(check.Pass) || !console && !run.NodesFailed; worked {
+		return c.lackedLater(outputs)
+	}
+	var held *score.HeldError
+	for _, output := range outputs {
+		if held == nil {
+			held = c.diagnoseStart(c.plain(output[:min(len(output), startOfLog)]))
+		}
+	}
+	if neverStarted := run.NodesFailed || !has(check.Fail); neverStarted {
+		held = cmp.Or(c.unparsed(c.Commands.Node), held, c.deniedCall(strings.Join(outputs, "\n")))
+	}
+	if held == nil {
+		return nil
+	}
+	return []score.Fault{score.NewFault(score.Obstacle, held.Review, held.Detail)}
+}
+
+// logsOf returns the beginning and the end of what each program of a run has printed.
+func logsOf(dir string) (outputs []string) {
 	logs, _ := os.ReadDir(filepath.Join(dir, "nodes")) // there are none if nothing started
 	for _, log := range logs {
 		text, _ := os.ReadFile(filepath.Join(dir, "nodes", log.Name())) // at most maxLog
-		if held := c.diagnoseStart(c.plain(string(text[:min(len(text), startOfLog)]))); held != nil {
-			return held
+		if len(text) > 2*startOfLog {
+			text = slices.Concat(text[:startOfLog], text[len(text)-startOfLog:])
 		}
+		outputs = append(outputs, string(text))
 	}
-	held := c.diagnoseStart(run.Note)
-	switch {
-	case held != nil || !run.NodesFailed:
-		return held
-	case c.lacked != nil: // a script goes on after a command that has failed
-		return &score.HeldError{Review: dependencyReview(c.Fetch), Detail: c.lacked.Error()}
-	case c.deps.Problems != nil:
-		return &score.HeldError{Review: dependencyReview(c.Fetch), Detail: c.deps.Problems[0]}
+	return outputs
+}
+
+// lackedLater looks for a module or tool that a program has missed after it had worked.
+func (c *Copy) lackedLater(outputs []string) []score.Fault {
+	held := lacking(c.plain(strings.Join(outputs, "\n")), dependencyReview(c.Fetch))
+	if held == nil {
+		return nil
 	}
-	return nil
+	return []score.Fault{score.NewFault(score.Remark, held.Review, held.Detail)}
 }
 
 // diagnoseStart returns the review that the output of a program calls for that has not started, or nil.
@@ -163,5 +212,5 @@ func (c *Copy) diagnoseStart(output string) *score.HeldError {
 
 // FailedUnfairly recognises a zero that a release before a4a8ead gave for something missing. All other stored zeros stay.
 func FailedUnfairly(r *score.SectionResult) bool {
-	return r.Status == score.Failed && (toolSigns.MatchString(r.Note) || dependencySigns.MatchString(r.Note) || managerSigns.MatchString(r.Note))
+	return r.Status == score.Failed && r.Fingerprint == nil && (toolSigns.MatchString(r.Note) || dependencySigns.MatchString(r.Note) || managerSigns.MatchString(r.Note))
 }

@@ -3,17 +3,20 @@ package build
 import (
 	"cmp"
 	"context"
+	"slices"
 	"strings"
 
 	"paxbank/client/internal/deps"
 	"paxbank/client/internal/gate"
 	"paxbank/client/internal/grading/score"
 	"paxbank/client/internal/grading/suite"
+	"paxbank/client/sandbox"
 )
 
 // facts are all that decides about a failed build. docs/dependencies.md has the rule.
 type facts struct {
 	exceeded, silent bool
+	outOfTime        bool
 	misses           []gate.Miss
 	problems         []string         // of the steps before the build
 	hint             *score.HeldError // what the output says about this machine, or nil
@@ -32,7 +35,7 @@ func (f facts) isOwnSyntaxError() bool {
 // review returns why a failed build needs a look, or nil if it gets 0.
 func (f facts) review() *score.HeldError {
 	hinted := func(r score.Review) bool { return f.hint != nil && f.hint.Review == r }
-	if hinted(score.UnclearRoot) {
+	if hinted(score.UnclearRoot) || hinted(score.BadCommand) {
 		return f.hint
 	}
 	if f.isOwnSyntaxError() && !hinted(score.OldCompiler) {
@@ -42,7 +45,7 @@ func (f facts) review() *score.HeldError {
 		return missing
 	}
 	switch {
-	case hinted(score.MisfitBuild): // staff may have written the command
+	case hinted(score.MisfitBuild), hinted(score.DeniedCall): // staff have chosen the command and the sandbox
 		return f.hint
 	case f.zeroBySuite:
 		return nil
@@ -79,6 +82,9 @@ func (f facts) missing() *score.HeldError {
 	if f.saysNotFound || f.silent {
 		return &score.HeldError{Review: dependency, Detail: last.Error()}
 	}
+	if f.outOfTime {
+		return &score.HeldError{Review: score.SlowBuild}
+	}
 	return cmp.Or(f.hint, &score.HeldError{Review: score.UnexplainedBuild})
 }
 
@@ -95,12 +101,18 @@ type HeldError struct {
 	Failure *score.Failure
 }
 
-// judgeBuild returns a *score.RejectedError if a failed build gets 0, and otherwise a *HeldError.
+func (e *HeldError) Unwrap() error { return &e.HeldError }
+
+// judgeBuild returns a *HeldError if a failed build shows an obstacle, and otherwise a *score.RejectedError.
 func (c *Copy) judgeBuild(ctx context.Context, run buildRun) error {
 	f := facts{
 		exceeded: run.Exceeded(), silent: strings.TrimSpace(run.output) == "", misses: run.Misses, problems: c.deps.Problems,
 		hint: c.hintForBuild(run.output), saysNotFound: managerSigns.MatchString(run.output) || strings.Contains(run.output, "404"),
 		first: firstError(run.output, c.ownFiles()), zeroBySuite: c.Suite.FailedBuilds == suite.FailedBuildsZero, fetch: c.Fetch,
+	}
+	how := string(run.Result)
+	if f.outOfTime = run.Cause == sandbox.OutOfTime; f.outOfTime {
+		how += " (out of time: `limits.build`)"
 	}
 	var compiler string
 	compiler, f.settled = c.compilerOf(ctx, f.first)
@@ -111,11 +123,13 @@ func (c *Copy) judgeBuild(ctx context.Context, run buildRun) error {
 		if f.first != nil {
 			evidence = f.first.String()
 		}
-		return &score.RejectedError{Why: "it did not build: " + string(run.Result) + endOf(run.output, evidence)}
+		certain := f.isOwnSyntaxError() || run.Cause == sandbox.OverLimit
+		return &score.RejectedError{Why: "it did not build: " + how + endOf(run.output, evidence), Certain: certain}
 	}
 	line := cmp.Or(held.Detail, c.Printed[0])
-	how := string(run.Result)
-	if compiler != "" && held.Review != dependencyReview(c.Fetch) {
+	otherCause := []score.Review{dependencyReview(c.Fetch), score.SlowBuild, score.BadCommand}
+	lacksOtherTool := compilerSigns.MatchString(held.Detail)
+	if compiler != "" && !slices.Contains(otherCause, held.Review) && !lacksOtherTool {
 		how += " with " + compiler
 	}
 	own := []string{c.Name}

@@ -9,8 +9,6 @@ import (
 	"os"
 	"path/filepath"
 	"strings"
-
-	"paxbank/internal/atomicfile"
 )
 
 // CopyFile copies a file to a new one, without leaving either root.
@@ -49,17 +47,6 @@ func HashPath(sum hash.Hash, path string) error {
 // ScratchPrefix begins the names of the temporary directories of gradings.
 const ScratchPrefix = "paxbank-grade-"
 
-// RemoveAll removes a directory, even if its subdirectories are read-only.
-func RemoveAll(dir string) error {
-	_ = filepath.WalkDir(dir, func(path string, d fs.DirEntry, err error) error {
-		if err == nil && d.IsDir() {
-			_ = os.Chmod(path, 0o755) // RemoveAll reports what stays
-		}
-		return nil
-	})
-	return os.RemoveAll(dir)
-}
-
 // GlobEscape makes the characters of a path ordinary ones for filepath.Glob.
 var GlobEscape = strings.NewReplacer(`\`, `\\`, `*`, `\*`, `?`, `\?`, `[`, `\[`)
 
@@ -86,14 +73,6 @@ func Abs(path string) string {
 		return a
 	}
 	return path
-}
-
-// Replace writes a file atomically, and names it in an error.
-func Replace(path string, mode fs.FileMode, write func(io.Writer) error) error {
-	if err := atomicfile.Write(path, mode, write); err != nil {
-		return fmt.Errorf("cannot write %s: %w", path, Reason(err))
-	}
-	return nil
 }
 
 // Reason returns the cause of a file error, without the path.

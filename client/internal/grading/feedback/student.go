@@ -27,7 +27,8 @@ func forStudents(g *score.Grade, s *suite.Suite, all *report.Grade) *report.Grad
 	}
 	for i := range g.Sections {
 		r, sec, view := &g.Sections[i], &s.Sections[i], all.Sections[i]
-		if sec.Commands == suite.CommandsHidden {
+		otherTestSet := r.Runs != nil && r.Inputs != "" && r.Inputs != sec.Inputs // which may have been a hidden one
+		if sec.Commands == suite.CommandsHidden || otherTestSet {
 			view = hiddenSection(r, sec)
 		}
 		if r.Status == score.Broken {

@@ -47,6 +47,8 @@ type Fingerprint struct {
 	AtOnce    bool             `part:"whether transfers are typed at once"`
 	// Timed runs have the machine to themselves, and record no messages.
 	Timed bool `part:"whether speed counts"`
+	// Alone: they are not Timed, but rows of the expected file are about speed.
+	Alone bool `part:"whether the expected file checks speed"`
 }
 
 // The parts that callers tell apart.
@@ -87,6 +89,7 @@ func (s Suite) Of(sec *suite.Section, content string, how source.Commands) Finge
 		Repeats: sec.Repeats, Order: sec.OrderFor(console), Fault: sec.Fault, Semantics: sec.Semantics,
 		Randomise: sec.Randomise, Timed: s.suite.Measures(sec), AtOnce: suite.TypesAtOnce(sec, how.Console),
 	}
+	f.Alone = !f.Timed && suite.ExpectsSpeed(sec)
 	for _, tool := range s.suite.Tools {
 		f.Tools = append(f.Tools, filepath.Base(tool))
 	}
@@ -100,6 +103,9 @@ const hashDigits = 24
 func (f *Fingerprint) parts() map[string]string {
 	parts := map[string]string{}
 	for field, value := range reflect.ValueOf(*f).Fields() {
+		if value.IsZero() {
+			continue
+		}
 		hash := store.Hash(value.Interface())
 		if hash != store.Hash(reflect.Zero(field.Type).Interface()) {
 			parts[field.Tag.Get("part")] = hash[:hashDigits]
@@ -143,10 +149,34 @@ func (s Suite) offered(supplied string) string {
 
 // Current reports whether a result is what a run with this fingerprint would give.
 func (s Suite) Current(r *score.SectionResult, sec *suite.Section, f *Fingerprint) bool {
-	if r.Fingerprint == nil {
-		return r.Key == formerKey(sec, f) && !s.timedSince(r, sec)
+	return r.Key == f.Key() || r.Key == formerKey(sec, f) && !s.timedSince(r, sec)
+}
+
+// Differences names the parts in which a result differs from a fingerprint, or returns nil if it is current.
+func (s Suite) Differences(r *score.SectionResult, sec *suite.Section, f *Fingerprint) []string {
+	switch {
+	case s.Current(r, sec, f):
+		return nil
+	case r.Fingerprint != nil && !maps.Equal(r.Fingerprint, f.parts()):
+		return differing(r.Fingerprint, f.parts())
+	case r.Inputs != sec.Inputs:
+		return []string{TestSetPart}
+	case s.timedSince(r, sec):
+		return []string{TimedPart}
 	}
-	return r.Key == f.Key()
+	return []string{"the submission or the suite"}
+}
+
+// Restamp records how a stored result compares with a fingerprint, so that Changes later says the same.
+func (s Suite) Restamp(r *score.SectionResult, sec *suite.Section, f *Fingerprint, supplied string) {
+	differences := s.Differences(r, sec, f)
+	switch {
+	case differences == nil:
+		r.Key, r.Fingerprint, r.Offered = f.Key(), f.parts(), s.offered(supplied)
+	case r.Fingerprint == nil:
+		r.Fingerprint, r.Offered = f.parts(), s.offered(supplied)
+		r.Fingerprint[differences[0]] = "other"
+	}
 }
 
 // Changes names what has changed in the suite since a result was graded, without a look at the submission's files.

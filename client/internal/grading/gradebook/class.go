@@ -56,10 +56,17 @@ func (c *Class) shown() []*score.Grade {
 func (c *Class) ExitCode() int {
 	code := check.ExitPass
 	for _, g := range c.shown() {
+		status := g.Status
+		if next := Unreplaced(g); next != nil && len(c.Grades) > 0 && status != score.Broken {
+			status = score.Open
+			if next.Status == score.Broken {
+				status = score.Broken
+			}
+		}
 		switch {
-		case g.Status == score.Broken:
+		case status == score.Broken:
 			code = check.ExitInternal
-		case g.Status == score.Open && code == check.ExitPass:
+		case status == score.Open && code == check.ExitPass:
 			code = check.ExitUnknown
 		}
 	}
@@ -67,4 +74,14 @@ func (c *Class) ExitCode() int {
 		return check.ExitInterrupted
 	}
 	return code
+}
+
+// Unreplaced returns an attempt that has not taken the place of a section's earlier result, or nil.
+func Unreplaced(g *score.Grade) *score.SectionResult {
+	for i := range g.Sections {
+		if next := g.Sections[i].Replacement; next != nil && g.Override == nil {
+			return next
+		}
+	}
+	return nil
 }

@@ -121,6 +121,9 @@ func Note(g *score.Grade) string {
 	if g.Override == nil && g.Changes() != nil {
 		marks[0] += ": name the submission to grade it again"
 	}
+	if next := Unreplaced(g); next != nil {
+		marks = append(marks, "the earlier result stays", wording.OneLine(next.Note))
+	}
 	return wording.Joined(append(marks, remark(g), outlasted(g), runAgain(g))...)
 }
 

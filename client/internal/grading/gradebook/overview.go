@@ -56,7 +56,7 @@ func (c *Class) Overview() *overview.Class {
 			}
 			row.Sections, row.NotJudged = append(row.Sections, result), append(row.NotJudged, notJudged(&g.Sections[i])...)
 		}
-		row.Stale, row.Doubts = g.Score != nil && g.Stale() != "", doubts(g)
+		row.Stale, row.Doubts = g.Score != nil && g.Stale() != "", append(doubts(g), doubtfulLosses(g)...)
 		attention := Attention(g)
 		if unaskedConsole(c.Suite, g) {
 			attention, row.Notices = cmp.Or(attention, ReadsHiddenSets), append(row.Notices, ReadsHiddenSets.Cause)
@@ -129,6 +129,21 @@ func doubts(g *score.Grade) (list []overview.Doubt) {
 		}
 		if places != nil {
 			list = append(list, overview.Doubt{Title: d.Cause, Next: d.Next, Where: strings.Join(places, "; ")})
+		}
+	}
+	return list
+}
+
+// doubtfulLosses lists the faults of others beside which a grade has lost points for good.
+func doubtfulLosses(g *score.Grade) (list []overview.Doubt) {
+	for i := range g.Sections {
+		r := &g.Sections[i]
+		ruling, fault := score.RulingOn(r)
+		title := "lost points, and " + fault.Cause
+		listed := slices.ContainsFunc(list, func(d overview.Doubt) bool { return d.Title == title })
+		if ruling == score.StandsOut && r.Score != nil && !listed {
+			next := "The score stands. If this is why it lost them, mend it and grade the submission with --again."
+			list = append(list, overview.Doubt{Title: title, Next: next, Where: r.Name + ": " + fault.Detail})
 		}
 	}
 	return list
@@ -208,9 +223,11 @@ func Attention(g *score.Grade) score.Review {
 	case r != nil:
 		return grouped(r)
 	case g.Status == score.Broken:
-		return score.Review{Cause: "the grader failed", Next: "Remove the cause and grade again."}
+		return score.GraderFailed
 	case g.Status == score.Open:
 		return score.Review{Cause: "not graded yet", Next: "Run the same command again."}
+	case Unreplaced(g) != nil:
+		return score.Review{Cause: "its last grading was not completed", Next: "It keeps its earlier score. Name the submission to grade it again."}
 	case g.RanReference():
 		return score.ReferenceNode
 	case g.Changes() != nil:

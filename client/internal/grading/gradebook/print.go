@@ -100,36 +100,60 @@ const (
 )
 
 func linesFor(g *score.Grade) int {
-	if g.Review() != nil || g.Marks() != nil {
+	if g.Review() != nil || g.Marks() != nil || Unreplaced(g) != nil {
 		return reviewLines
 	}
 	return noteLines
 }
 
-// printNotes prints the note of each submission that has one.
+// sharedFrom is the number of submissions from which their common note is printed once.
+const sharedFrom = 3
+
+// printedNote is a note with whom it is about.
+type printedNote struct {
+	who, text string
+	lines     int
+}
+
+// notes returns the notes of the submissions that have one.
+func (c *Class) notes() (list []printedNote) {
+	shown, handIns := c.shown(), c.handIns()
+	texts, counts := make([]string, len(shown)), map[string]int{}
+	for i, g := range shown {
+		texts[i] = Note(g)
+		counts[texts[i]]++
+	}
+	printed := map[string]bool{"": true}
+	for i, g := range shown {
+		text := texts[i]
+		if counts[text] >= sharedFrom {
+			if !printed[text] {
+				list = append(list, printedNote{fmt.Sprintf("%d submissions", counts[text]), text, reviewLines})
+			}
+			printed[text], text = true, ""
+		}
+		if own := wording.Joined(handIns[g.Submission], text); own != "" {
+			list = append(list, printedNote{escape.Text(g.Submission), own, linesFor(g)})
+		}
+	}
+	return list
+}
+
 func (c *Class) printNotes(w io.Writer) error {
-	widest, handIns := 0, c.handIns()
-	for _, g := range c.shown() {
-		if Note(g) != "" || handIns[g.Submission] != "" {
-			widest = max(widest, len([]rune(escape.Text(g.Submission))))
-		}
+	notes, widest := c.notes(), 0
+	for _, note := range notes {
+		widest = max(widest, len([]rune(note.who)))
 	}
-	first := true
-	for _, g := range c.shown() {
-		note := wording.Joined(handIns[g.Submission], Note(g))
-		if note == "" {
-			continue
-		}
-		if first {
-			fmt.Fprintln(w)
-			first = false
-		}
-		if _, err := fmt.Fprintf(w, " %-*s  %s\n", widest, escape.Text(g.Submission),
-			strings.Join(wording.Wrapped(note, max(wording.Columns-widest-3, 30), linesFor(g)), "\n"+strings.Repeat(" ", widest+3))); err != nil {
-			return err
-		}
+	var text strings.Builder
+	if notes != nil {
+		text.WriteString("\n")
 	}
-	return nil
+	for _, note := range notes {
+		lines := wording.Wrapped(note.text, max(wording.Columns-widest-3, 30), note.lines)
+		fmt.Fprintf(&text, " %-*s  %s\n", widest, note.who, strings.Join(lines, "\n"+strings.Repeat(" ", widest+3)))
+	}
+	_, err := io.WriteString(w, text.String())
+	return err
 }
 
 // doubtfulFrom is the number of submissions from which an expected value is doubted that

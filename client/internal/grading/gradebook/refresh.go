@@ -11,44 +11,39 @@ const refreshShare = 20
 
 // refresher writes the files of a class soon after they have changed.
 type refresher struct {
-	changed, stop chan struct{}
-	done          sync.WaitGroup
-	err           error
+	write func() error
+
+	mu     sync.Mutex
+	next   time.Time   // before which nothing is written
+	timer  *time.Timer // of a write that waits for next, or nil
+	closed bool
 }
 
-// NewRefresher starts a refresher. The caller must close it.
-func NewRefresher(write func() error) *refresher {
-	r := &refresher{changed: make(chan struct{}, 1), stop: make(chan struct{})}
-	r.done.Go(func() {
-		for r.err == nil {
-			select {
-			case <-r.stop:
-				return
-			case <-r.changed:
-			}
-			start := time.Now()
-			r.err = write()
-			select {
-			case <-r.stop:
-				return
-			case <-time.After(refreshShare * time.Since(start)):
-			}
-		}
-	})
-	return r
-}
+// NewRefresher returns a refresher. The caller must close it.
+func NewRefresher(write func() error) *refresher { return &refresher{write: write} }
 
-// Request asks for another write.
+// Request writes the files, at once unless that was done a moment ago.
 func (r *refresher) Request() {
-	select {
-	case r.changed <- struct{}{}:
-	default: // one is waiting already
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	if r.closed {
+		return
 	}
+	if r.timer != nil {
+		r.timer.Stop()
+	}
+	start := time.Now()
+	if start.Before(r.next) {
+		r.timer = time.AfterFunc(r.next.Sub(start), r.Request)
+		return
+	}
+	_ = r.write() // the caller's last write reports an error that lasts
+	r.next = time.Now().Add(refreshShare * time.Since(start))
 }
 
-// Close waits for a write in progress, and returns the first error. The caller writes the last state.
-func (r *refresher) Close() error {
-	close(r.stop)
-	r.done.Wait()
-	return r.err
+// Close waits for a write in progress. The caller writes the last state.
+func (r *refresher) Close() {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	r.closed = true
 }

@@ -34,7 +34,7 @@ func (c *Class) WriteReports() error {
 	}
 	c.reports = new(delivery.New(c.byName(), matches))
 	if len(c.reports.Files) == 0 {
-		return os.RemoveAll(file)
+		return disk.RemoveAll(file)
 	}
 	return disk.Replace(file, 0o600, func(w io.Writer) error {
 		archive := zip.NewWriter(w)

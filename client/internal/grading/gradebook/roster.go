@@ -107,7 +107,7 @@ func (c *Class) WriteRoster() (err error) {
 		return nil
 	}
 	if r.filled, err = r.parse(c.Suite); err != nil {
-		return errors.Join(err, os.RemoveAll(filepath.Join(c.Dir, RosterFile)), os.RemoveAll(filepath.Join(c.Dir, UploadFile)))
+		return errors.Join(err, disk.RemoveAll(filepath.Join(c.Dir, RosterFile)), disk.RemoveAll(filepath.Join(c.Dir, UploadFile)))
 	}
 	r.matches = r.filled.Fill(c.forRoster(), roster.Attempts(c.Suite.Attempts), r.confirmations)
 	c.markStale(r.matches)
@@ -171,7 +171,7 @@ func (r *Roster) moveAside(path string) error {
 		_, err := os.Lstat(aside)
 		if errors.Is(err, fs.ErrNotExist) {
 			r.notes = append(r.notes, fmt.Sprintf("%s was changed by hand; that version is kept as %s", filepath.Base(path), filepath.Base(aside)))
-			return os.Rename(path, aside)
+			return disk.Rename(path, aside)
 		}
 		if err != nil {
 			return err

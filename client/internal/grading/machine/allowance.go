@@ -35,5 +35,12 @@ func (a *Allowance) Start() {
 // Spend takes time from a stopped allowance. If that uses it up, start says so at once.
 func (a *Allowance) Spend(d time.Duration) { a.left = max(a.left-d, time.Nanosecond) }
 
+// Refund gives time back to a running allowance.
+func (a *Allowance) Refund(d time.Duration) {
+	a.Stop()
+	a.left += d
+	a.Start()
+}
+
 // ErrSubmissionTime is the cause when a submission exceeds its total time limit.
 var ErrSubmissionTime = errors.New("the submission exceeded its total time limit")

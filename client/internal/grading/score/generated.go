@@ -83,7 +83,6 @@ func (r *SetRun) PassedLater() bool {
 
 // holdUndecided withdraws the score of generated tests that would rest on a guess.
 func (r *SectionResult) holdUndecided() {
-	r.Review, r.Note = nil, ""
 	run := &r.Runs[0]
 	var undecided []string
 	tested := run.NodesFailed && len(run.Sets) == 0 // nodes that do not start fail every test

@@ -20,9 +20,9 @@ const Schema = "paxbank.grade/1"
 // Status is the state of a submission or of one of its sections.
 type Status string
 
-// The statuses. A later grading repeats only Open and Broken sections.
+// The statuses.
 const (
-	// Graded: the section ran, and its score is final.
+	// Graded: the section ran. Its score is final, if it has one.
 	Graded Status = "graded"
 	// Failed: the submission could not run through its own fault: it was rejected, did
 	// not build, or exceeded its time limit. The score is 0 and final.
@@ -78,6 +78,8 @@ type Grade struct {
 	Reports int `json:"reports,omitempty"`
 	// Fetched: it was graded with --fetch.
 	Fetched bool `json:"fetched,omitempty"`
+	// Kept are the results that no section shows at present. They come back if an edit is undone.
+	Kept []SectionResult `json:"kept,omitempty"`
 }
 
 // Build is the result of building the submission.
@@ -128,6 +130,20 @@ type SectionResult struct {
 	Review *Review `json:"review,omitempty"`
 	// Failure is set if the Review is about a failed build.
 	Failure *Failure `json:"build_failure,omitempty"`
+	// Faults are what went wrong on the side of others, in the build and in the runs.
+	Faults []Fault `json:"faults,omitempty"`
+	// Conditions are those of the grading that made this result. Releases up to fc0fe7e8 stored them only for the grade.
+	Conditions *Conditions `json:"conditions,omitempty"`
+	// Again: staff have asked for new runs, and these are not complete.
+	Again bool `json:"again,omitempty"`
+	// Replacement is a later attempt that has not come to a result, or nil.
+	Replacement *SectionResult `json:"replacement,omitempty"`
+}
+
+// Conditions are the fields of a grade that hold for one grading. A result may outlive the next one.
+type Conditions struct {
+	Repairs     []string `json:"repairs,omitempty"`
+	Containment string   `json:"containment,omitempty"`
 }
 
 // SetScore is the result of one set over all runs.
@@ -174,6 +190,8 @@ type SectionRun struct {
 	Measured  Measured `json:"measured"`
 	// Confirmations are those of the generated tests that failed.
 	Confirmations []Confirmation `json:"confirmations,omitempty"`
+	// Complete: the run has ended, and no retry would change it. A section that was cut short goes on after it.
+	Complete bool `json:"complete,omitempty"`
 }
 
 // SetRun is the result of one set in one run.

@@ -45,9 +45,9 @@ func (g *Grade) BindOverride(old *Grade) {
 	switch {
 	case g.Override == nil:
 		g.OverrideFor = nil
-	case old == nil || !old.wasRead():
+	case old == nil || !WasRead(old):
 		g.OverrideFor = nil
-		if g.wasRead() {
+		if WasRead(g) {
 			g.OverrideFor = new(g.Content)
 		}
 	case old.Override != nil && *old.Override == *g.Override && old.OverrideFor != nil:
@@ -57,8 +57,8 @@ func (g *Grade) BindOverride(old *Grade) {
 	}
 }
 
-// wasRead reports whether a grading has looked at the submission's files, even if it could not unpack them.
-func (g *Grade) wasRead() bool {
+// WasRead reports whether a grading has looked at the submission's files, even if it could not unpack them.
+func WasRead(g *Grade) bool {
 	decided := func(r SectionResult) bool { return r.Status.Final() || r.Review != nil }
 	return g.Content != "" || slices.ContainsFunc(g.Sections, decided)
 }

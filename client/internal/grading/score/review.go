@@ -35,6 +35,16 @@ var (
 	UnprovenForm = Review{"it printed a line that may be a wrong balance", "Run `paxbank describe NAME --suite SUITE`: it asks whether that line shows a balance."}
 )
 
+// The reviews of faults that paxbank has seen on its own side.
+var (
+	GraderFailed = Review{"the grader failed", "Remove the cause and grade again."}
+	FullDisk     = Review{"the disk was full", "Make room in the directory for temporary files, or set TMPDIR. Then grade again."}
+	FilledDisk   = Review{"it filled the disk", "If the disk is too small for a right solution, set TMPDIR and grade it with --again."}
+	DeniedCall   = Review{"the sandbox does not allow a system call", "Read its source. If you trust it, grade it with --sandbox none; or set a score in `overrides`."}
+	BadCommand   = Review{"its command is not valid in a shell", "Correct the command in the suite or in its console description, and grade again."}
+	SlowBuild    = Review{"its build ran out of time", "Raise the suite's `limits.build`, and grade again." + SeeGroups}
+)
+
 // HeldError reports that a submission needs a review.
 type HeldError struct {
 	Review
@@ -54,7 +64,6 @@ func (r *SectionResult) holdUnread() {
 	if r.Console == "" {
 		return
 	}
-	r.Review, r.Note = nil, ""
 	var review *Review
 	var open []string
 	for _, set := range r.Sets {
@@ -105,7 +114,11 @@ func (g *Grade) Review() *SectionResult {
 }
 
 // RejectedError reports that a submission cannot be graded, for a reason of its own.
-type RejectedError struct{ Why string }
+type RejectedError struct {
+	Why string
+	// Certain: no fault of others could explain it.
+	Certain bool
+}
 
 func (e *RejectedError) Error() string { return e.Why }
 

@@ -37,7 +37,7 @@ func (s *Rules) Max() float64 {
 // Apply calculates the score of a section from its runs. The rule in Passes selects the
 // share of each set. The points of the section are divided in proportion to the points
 // of the sets. Thresholds count only if all sets passed. A set that is missing in a run
-// has no points there.
+// has no points there: only runs that the submission itself has cut short get here.
 func (s *Rules) Apply(r *SectionResult) {
 	r.Max, r.Visibility, r.Commands, r.Passes = s.Max(), s.Visibility, s.Commands, s.Passes
 	r.Sets, r.Thresholds, r.Score, r.Verdict = nil, nil, nil, ""
@@ -70,12 +70,13 @@ func (s *Rules) Apply(r *SectionResult) {
 		score += t.Score
 		r.Thresholds = append(r.Thresholds, t)
 	}
-	r.Score = Points(score)
+	r.Score, r.Review, r.Note = Points(score), nil, ""
 	r.holdUnread()
 	s.holdUnmeasured(r)
 	if s.Generated {
 		r.holdUndecided()
 	}
+	r.holdExcused(score)
 }
 
 // The notes of a set that a run lacks, and of a threshold in a section with mistakes.

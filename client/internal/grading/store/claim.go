@@ -42,7 +42,7 @@ func Claim(dir, suite string) error {
 		}
 	}
 	relative, err := filepath.Rel(disk.Abs(dir), disk.Abs(suite))
-	if err != nil {
+	if err != nil || relative == string(data) {
 		return err
 	}
 	return disk.Replace(path, 0o644, func(w io.Writer) error {

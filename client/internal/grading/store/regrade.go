@@ -5,6 +5,7 @@ import (
 	"path/filepath"
 
 	"paxbank/client/check"
+	"paxbank/client/internal/grading/disk"
 	"paxbank/client/internal/grading/score"
 	"paxbank/client/internal/grading/suite"
 	"paxbank/client/internal/judge"
@@ -36,7 +37,11 @@ func Recheck(r *score.SectionResult, sec *suite.Section, dir string) error {
 			countAtOnce(run, stored)
 			run.Settle()
 		}
-		if _, err := stored.Write(); err != nil {
+		err = disk.Change(stored.Dir, func() error {
+			_, err := stored.Write()
+			return err
+		})
+		if err != nil {
 			return err
 		}
 	}

@@ -47,11 +47,11 @@ func Secret(dir string) ([]byte, error) {
 	if err = errors.Join(err, f.Sync(), f.Close()); err != nil {
 		return nil, fmt.Errorf("the secret of the class cannot be written: %w", disk.Reason(err))
 	}
-	switch err := os.Link(f.Name(), path); {
+	switch err := disk.Change(path, func() error { return os.Link(f.Name(), path) }); {
 	case errors.Is(err, fs.ErrExist):
 		return Secret(dir)
 	case err != nil: // a file system without links
-		return secret, os.Rename(f.Name(), path)
+		return secret, disk.Rename(f.Name(), path)
 	}
 	return secret, nil
 }

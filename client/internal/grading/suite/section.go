@@ -7,12 +7,18 @@ import (
 	"strings"
 
 	"paxbank/client/internal/grading/score"
+	"paxbank/client/internal/pace"
 	"paxbank/client/plan"
 )
 
 // Measures reports whether the speed of a section counts.
 func (s *Suite) Measures(sec *Section) bool {
 	return len(sec.Performance) > 0 || s.Leaderboard != nil && s.Leaderboard.Section == sec.Name
+}
+
+// ExpectsSpeed reports whether the expected file of a section has a row about the speed of one of its sets.
+func ExpectsSpeed(sec *Section) bool {
+	return slices.ContainsFunc(sec.Plan.Sets, func(set plan.Set) bool { return pace.Expected(sec.Plan.Expected, set.Number) })
 }
 
 var notInDirectories = regexp.MustCompile(`[^\p{L}\p{N}._-]+`)

@@ -2,6 +2,7 @@ package worker
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
@@ -27,10 +28,13 @@ const maxErrors = 16 << 10
 // errTimeUp is the cause when a run exceeds its time limit.
 var errTimeUp = errors.New("the run exceeded its time limit")
 
+// ErrCutShort says that someone else than the grader has ended a worker.
+var ErrCutShort = errors.New("the run was ended from outside")
+
 // Run runs a job in a worker process. It calls each for every event except the
-// last one, which it returns. The result is nil if the worker was stopped by ctx or by
-// the time limit. An error is a fault of the grader, not of the submission.
-func Run(ctx context.Context, command []string, j *Job, limit time.Duration, each func(*Event)) (*end, error) {
+// last one, which it returns. The result is Stopped if ctx or the time limit has ended
+// the worker. An error is a fault of the grader, not of the submission.
+func Run(ctx context.Context, command []string, j *Job, limit time.Duration, each func(*Event)) (*End, error) {
 	ctx, cancel := context.WithCancelCause(ctx)
 	clock := machine.NewAllowance(limit, func() { cancel(errTimeUp) })
 	defer clock.Stop()
@@ -58,7 +62,7 @@ func Run(ctx context.Context, command []string, j *Job, limit time.Duration, eac
 	cmd.Stdout, cmd.Stderr = events, stderr
 	switch err := worker.Start(); {
 	case ctx.Err() != nil && err != nil:
-		return nil, nil
+		return &End{Stopped: true}, nil
 	case err != nil:
 		return nil, fmt.Errorf("the worker cannot be started: %w", err)
 	}
@@ -67,11 +71,15 @@ func Run(ctx context.Context, command []string, j *Job, limit time.Duration, eac
 	err = cmd.Wait()
 	switch {
 	case ctx.Err() != nil:
-		return nil, nil
+		return &End{Stopped: true, Incident: cmp.Or(events.end, &End{}).Incident}, nil
+	case events.end != nil && events.end.Stopped:
+		return nil, ErrCutShort
+	case events.end == nil && cmd.ProcessState != nil && !cmd.ProcessState.Exited():
+		return nil, fmt.Errorf("%w (%s)", ErrCutShort, cmd.ProcessState)
 	case cmd.ProcessState != nil && cmd.ProcessState.ExitCode() == exitMemory:
 		return nil, memoryError(j.Memory)
 	case events.end != nil && events.end.Error != "":
-		return nil, errors.New(events.end.Error)
+		return events.end, errors.New(events.end.Error)
 	case events.end != nil:
 		return events.end, nil
 	}
@@ -83,7 +91,7 @@ type eventWriter struct {
 	rest     []byte // an incomplete line
 	each     func(*Event)
 	question func(*question) // or nil
-	end      *end
+	end      *End
 }
 
 // maxEvent is the maximum size of an event in bytes.

@@ -28,6 +28,7 @@ import (
 	"paxbank/client/internal/grading/score"
 	"paxbank/client/internal/grading/suite"
 	"paxbank/client/internal/grading/variant"
+	"paxbank/client/internal/incident"
 	"paxbank/client/internal/invoked"
 	"paxbank/client/launch"
 	"paxbank/client/plan"
@@ -71,20 +72,25 @@ type Job struct {
 type Event struct {
 	Progress string
 	Set      *score.SetRun
-	End      *end
+	End      *End
 	Question *question
 	// Confirming is the set that is being repeated because it failed, after all have run.
 	Confirming   int
 	Confirmation *score.Confirmation
 }
 
-// end is the result of a run.
-type end struct {
+// End is the result of a run.
+type End struct {
 	Measured score.Measured
 	Order    []int  // order of the sets, if it was randomised
 	Nodes    string // why nodes could not be started or reached
 	Ended    bool   // they ended by themselves, so this was no timeout
 	Error    string // fault of the grader
+	NoSpace  bool   // that fault is a full disk
+	// Incident is the first failure of a sandbox, or "". The run may have gone on without it.
+	Incident string
+	// Stopped: the worker was told to stop before the run had ended.
+	Stopped bool
 	// Reference: the node is the reference server, or its command names that.
 	Reference bool
 	// Containment describes the sandbox of the nodes.
@@ -113,7 +119,12 @@ func Main(stdin io.Reader, stdout io.Writer) int {
 		w.machine.listen(in) // the grader keeps the pipe open until it exits
 		cancel()
 	}()
+	incidents := incident.Watch(incident.Anywhere)
 	e := w.run(ctx)
+	if err := incidents(); err != nil {
+		e.Incident = err.Error()
+	}
+	e.Stopped = ctx.Err() != nil
 	w.send(Event{End: e})
 	if e.Error != "" {
 		return check.ExitInternal
@@ -142,17 +153,17 @@ func (w *worker) send(e Event) {
 	_ = w.out.Encode(e)
 }
 
-func (w *worker) run(ctx context.Context) *end {
+func (w *worker) run(ctx context.Context) *End {
 	if w.Commands.Console != "" {
 		var err error
 		if w.console, err = transcript.ParseConsole("console", []byte(w.Commands.Console)); err != nil {
-			return &end{Error: err.Error()}
+			return &End{Error: err.Error()}
 		}
 	}
 	impl := w.implementation()
-	e := &end{Containment: impl.Containment()}
-	failed := func(err error) *end {
-		e.Error = err.Error()
+	e := &End{Containment: impl.Containment()}
+	failed := func(err error) *End {
+		e.Error, e.NoSpace = err.Error(), errors.Is(err, syscall.ENOSPC)
 		return e
 	}
 	options := plan.Options{Topology: w.Topology, Sets: w.Sets, Course: w.Course}

@@ -1,0 +1,156 @@
+package grade
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"time"
+
+	"paxbank/client/check"
+	"paxbank/client/escape"
+	"paxbank/client/internal/grading/disk"
+	"paxbank/client/internal/grading/fingerprint"
+	"paxbank/client/internal/grading/machine"
+	"paxbank/client/internal/grading/score"
+	"paxbank/client/internal/grading/store"
+	"paxbank/client/internal/grading/wording"
+	"paxbank/client/internal/grading/worker"
+)
+
+// errInterrupted says that staff have stopped the grading during a run.
+var errInterrupted = errors.New("the grading was interrupted")
+
+// runOnce performs the last run of the i-th section's attempt. Its error is also among the faults of the outcome.
+func (s *submission) runOnce(ctx context.Context, i int, f *fingerprint.Fingerprint, node []string) (score.Outcome, error) {
+	sec, runs := &s.Suite.Sections[i], s.attempts[i].Runs
+	k := len(runs)
+	run := &runs[k-1]
+	j := s.job(sec, disk.Abs(s.folder.Path(run.Dir)), f.Commands.Console, f.Commands.Node, node)
+	if f.Randomise {
+		j.Seed = store.SeedOf(s.secret, s.grade.Submission, sec.Name, k)
+		run.Seed = fmt.Sprintf("%016x", j.Seed)
+	}
+	console := f.Commands.Console != ""
+	if f.Timed && console {
+		j.Timing = worker.NextTiming(sec, store.SeedOf(s.secret, s.grade.Submission, sec.Name+"\x00timing", k), runs[:k-1])
+	}
+	events := &runEvents{s: s, section: i, run: run, label: sec.Name, sets: len(sec.Plan.Sets)}
+	if f.Repeats > 1 {
+		events.label = fmt.Sprintf("%s, run %d of %d", sec.Name, k, f.Repeats)
+	}
+	err := s.makeRoom(j)
+	defer disk.RemoveAll(j.Scratch) // if this fails, the scratch directory is removed later
+	if err != nil {
+		return s.outcomeOf(err), err
+	}
+	stop := s.watch()
+	end, err := s.execute(ctx, j, events)
+	faults := stop()
+	if end != nil && end.NoSpace && slices.ContainsFunc(faults, func(f score.Fault) bool { return f.Review == score.FilledDisk }) {
+		run.Note, err = score.FilledDisk.Cause, nil
+	}
+	if err != nil {
+		return s.outcomeOf(err), err
+	}
+	passed := 0
+	for _, set := range run.Sets {
+		if set.Verdict == check.Pass {
+			passed++
+		}
+	}
+	faults = slices.Concat(s.copy.DiagnoseRun(run, console, j.Dir), faults, s.faults)
+	if end.Incident != "" {
+		faults = append(faults, breakdown(errors.New(end.Incident)))
+	}
+	// A console that times out gets no score in any case.
+	if !console && run.TimedOut() && !end.Ended {
+		if busy := s.overloaded(); busy != nil {
+			faults = append(faults, breakdown(busy))
+		}
+	}
+	ran := !run.NodesFailed || passed > 0 || run.Reference
+	return score.Outcome{FullPoints: passed == len(sec.Plan.Sets), Ran: ran, Faults: faults}, nil
+}
+
+// execute gives a job to a worker, and notes in its run how that has ended.
+func (s *submission) execute(ctx context.Context, j *worker.Job, events *runEvents) (*worker.End, error) {
+	events.show("")
+	run, start, limit := events.run, time.Now(), machine.Scaled(j.Limit, s.factor)
+	end, err := s.runWorker(ctx, s.Worker, j, limit, events.receive)
+	run.Seconds = score.Tidy(time.Since(start).Seconds())
+	if events.confirming {
+		s.time.Start()
+	}
+	if j.Generated != nil {
+		run.Settle()
+	}
+	switch {
+	case err != nil:
+		return end, err
+	case !end.Stopped:
+		run.Measured, run.Order, run.Reference = end.Measured, end.Order, end.Reference
+		run.Note, run.NodesFailed = wording.OneLine(end.Nodes), end.Nodes != ""
+		s.conditions.Containment = end.Containment
+	case outOfTime(ctx):
+		run.Note, run.OutOfTime = machine.ErrSubmissionTime.Error(), true
+	case ctx.Err() != nil:
+		return end, errInterrupted
+	default:
+		run.Note, run.OutOfTime = fmt.Sprintf("not finished after %s", limit.Round(time.Second)), true
+	}
+	return end, nil
+}
+
+// outOfTime reports whether a submission has used up its own time.
+func outOfTime(ctx context.Context) bool {
+	return errors.Is(context.Cause(ctx), machine.ErrSubmissionTime)
+}
+
+// runEvents keeps a run up to date with what its worker reports.
+type runEvents struct {
+	s          *submission
+	section    int
+	run        *SectionRun
+	label      string
+	sets       int // of the section
+	confirming bool
+}
+
+func (r *runEvents) receive(e *worker.Event) {
+	switch {
+	case e.Confirming != 0:
+		if !r.confirming { // reducing must not use up the time of the later sections
+			r.s.time.Stop()
+		}
+		r.confirming = true
+		r.show(fmt.Sprintf("confirming set %d", e.Confirming))
+	case e.Confirmation != nil:
+		r.run.Confirm(*e.Confirmation)
+	case e.Set == nil:
+		r.show(escape.Text(e.Progress))
+	default:
+		r.add(e.Set)
+	}
+}
+
+func (r *runEvents) add(set *SetRun) {
+	set.Note = wording.OneLine(set.Note)
+	if known := r.run.Set(set.Set); known != nil {
+		*known = *set
+	} else {
+		r.run.Sets = append(r.run.Sets, *set)
+	}
+	r.show("")
+	r.s.offer(r.section)
+	_ = r.s.checkpoint() // the end of the run reports an error that lasts
+}
+
+// show says how far the run is, and what it is doing.
+func (r *runEvents) show(step string) {
+	text := fmt.Sprintf("%s, %d of %d sets done", r.label, len(r.run.Sets), r.sets)
+	if step != "" {
+		text += ", " + step
+	}
+	r.s.progress(r.s.grade.Submission, text)
+}
