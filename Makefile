@@ -4,6 +4,7 @@
 # make test-all   also the long tests, with the race detector (TIMEOUT=15m for a package)
 # make race       all tests afresh, every package with the race detector
 # make sim        the simulator: SEEDS=n FIRST=n FOR=10m, or SEED=n V=1 to repeat one; SHAPE=3x3 FAULTS=rift,crash
+# make sim-grade  the simulator of grading: SEEDS=n FIRST=n, or SEED=n to repeat one
 # make mutants    planted bugs, each hunted by the simulator: FIRST=n, SEEDS=n at most, MUTANTS='undo|fence'
 # make outside    planted bugs in real nodes, hunted by paxbank: MUTANTS='undo|fence', FOR=5m of explore
 # make lint       gofmt, vet, staticcheck, buf lint, generated code up to date
@@ -49,7 +50,7 @@ SANDBOX    =
 export GOFLAGS := -tags=pebblegozstd $(shell $(GO) env GOFLAGS)
 
 .DEFAULT_GOAL := build
-.PHONY: build install test test-all race sim mutants outside fuzz bench profile release gradescope lint audit notice proto proto-check viewer viewer-check site e2e clean help
+.PHONY: build install test test-all race sim sim-grade mutants outside fuzz bench profile release gradescope lint audit notice proto proto-check viewer viewer-check site e2e clean help
 
 # Built aside and renamed into place, like run.sh does: a run that uses the old
 # programs, or builds at the same time, is not disturbed. The copies let go build
@@ -92,6 +93,10 @@ race:
 sim:
 	$(GO) run ./server/sim/cmd/sim $(if $(SEED),-seed $(SEED),-seeds $(SEEDS) -first $(FIRST)) \
 		$(if $(SHAPE),-shape $(SHAPE)) $(if $(FAULTS),-faults $(FAULTS)) $(if $(FOR),-for $(FOR)) $(if $(V),-v)
+
+sim-grade:
+	$(GO) test -vet=off -count=1 -timeout 0 -v -run '^TestHistories$$' ./client/grade \
+		$(if $(SEED),-first $(SEED) -histories 1,-first $(FIRST) -histories $(SEEDS))
 
 # ROTATE=KEY hunts only the two textbook bugs that KEY selects. CI gives its commit.
 HUNT = $(if $(FOR),-for $(FOR)) $(if $(MUTANTS),-run '$(MUTANTS)') $(if $(ROTATE),-rotate '$(ROTATE)')

@@ -16,5 +16,12 @@ func TestMain(m *testing.M) {
 	if len(os.Args) > 2 && os.Args[1] == telltaleCommand {
 		panic(telltaleNode(os.Args[2]))
 	}
+	if len(os.Args) == 4 && os.Args[1] == graderCommand {
+		code, err := realGrader(os.Args[2], os.Args[3])
+		if err != nil {
+			panic(err)
+		}
+		os.Exit(code)
+	}
 	os.Exit(m.Run())
 }

@@ -1,0 +1,219 @@
+package grade
+
+import (
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+
+	"paxbank/client/internal/grading/fixture"
+)
+
+// The model of a course: what staff and students have written, and the scores that follow from it. It shares no
+// code with the grader.
+
+// simFiles are the test sets, with the receivers of their two sets. These numbers give a set away.
+var simFiles = map[string][2]int{"a": {7171, 7272}, "b": {8181, 8282}, "c": {9191, 9292}}
+
+var simStudents = []string{"annika", "bogdan", "cyprian"}
+
+type simSection struct {
+	name, file                string
+	points, repeats, deadline int
+	invisible, commandsHidden bool
+}
+
+// description is what staff have written about a submission's console.
+type description string
+
+const (
+	undescribed  description = ""
+	described    description = "right"
+	notYAML      description = "not YAML"
+	openQuote    description = "an open quote in build"
+	wrongServers description = "a wrong servers line"
+)
+
+// simSuite is all that staff write.
+type simSuite struct {
+	sections      []simSection
+	env           int
+	needsManifest bool            // which no submission has
+	zeroGroup     bool            // builds that lack their compiler get 0
+	wrongExpected map[string]bool // for set 2, by file
+	setScores     map[string]int
+	added         map[string]int
+	descriptions  map[string]description
+}
+
+func (s simSuite) clone() simSuite {
+	s.sections, s.wrongExpected = slices.Clone(s.sections), maps.Clone(s.wrongExpected)
+	s.setScores, s.added, s.descriptions = maps.Clone(s.setScores), maps.Clone(s.added), maps.Clone(s.descriptions)
+	return s
+}
+
+// files returns the suite as files. An empty text stands for a file that does not exist.
+func (s simSuite) files(provide, group string) fixture.Files {
+	text := "name: Lab\ncourse: {bank: {clusters: 1, nodes_per_cluster: 1, items: 9999}}\noverrides: scores.yaml\n" +
+		"build: sh build.sh\nnode: sh node.sh --id {id} --listen {listen} --data {data}\nlimits: {bytes: 1KiB, submission: 9h}\n" +
+		fmt.Sprintf("env: {ROUND: '%d'}\n", s.env) + provide
+	if s.needsManifest {
+		text += "manifest: required\n"
+	}
+	text += "sections:\n"
+	for _, sec := range s.sections {
+		text += fmt.Sprintf("- {name: %s, testset: %s.csv, points: %d, repeats: %d, deadline: %ds",
+			sec.name, sec.file, sec.points, sec.repeats, sec.deadline)
+		if sec.invisible {
+			text += ", visibility: hidden"
+		}
+		if sec.commandsHidden {
+			text += ", commands: hidden"
+		}
+		text += "}\n"
+	}
+	files := fixture.Files{"suite.yaml": text, "scores.yaml": "# decisions\n", "export.csv": "Student,Login,Lab\n"}
+	for file, to := range simFiles {
+		second := map[bool]int{false: 13, true: 99}[s.wrongExpected[file]]
+		files[file+".csv"] = fmt.Sprintf("1,\"(1, %d, 3)\",\n2,\"(1, %d, 3)\",\n", to[0], to[1])
+		files[file+".expected.csv"] = "Set Number,Check,Target,Expected,Points\n" +
+			fmt.Sprintf("1,balance,%d,13,1\n2,balance,%d,%d,1\n", to[0], to[1], second)
+	}
+	for _, who := range simStudents {
+		files["export.csv"] += fmt.Sprintf("%s,%s,\n", strings.ToUpper(who), who)
+		files["suite.consoles/"+who+".yaml"] = s.descriptions[who].text()
+		if points, set := s.setScores[who]; set {
+			files["scores.yaml"] += fmt.Sprintf("%s: {score: %d, reason: shown}\n", who, points)
+		} else if s.added[who] != 0 {
+			files["scores.yaml"] += fmt.Sprintf("%s: {add: %d, reason: extra}\n", who, s.added[who])
+		}
+	}
+	if s.zeroGroup {
+		files["scores.yaml"] += group + ": {score: 0, reason: not allowed}\n"
+	}
+	return files
+}
+
+func (d description) text() string {
+	const right = "start: ./client {testset}\nprompt: '> '\nask: [db]\n"
+	return map[description]string{
+		described: right, notYAML: right + "next: [\n", openQuote: right + "build: make 'all\n",
+		wrongServers: right + "# " + string(wrongServers) + "\n",
+	}[d]
+}
+
+// flaw is what is wrong with a submission itself.
+type flaw string
+
+const (
+	flawless     flaw = "is right"
+	failsSet2    flaw = "fails set 2"
+	hangsInSet2  flaw = "hangs in set 2"
+	fillsDisk    flaw = "fills the disk in set 2"
+	crashes      flaw = "crashes at its start"
+	doesNotBuild flaw = "does not build"
+	badSyntax    flaw = "has a syntax error"
+	tooLarge     flaw = "is too large"
+	noCompiler   flaw = "needs a compiler that is missing"
+)
+
+// download is what the build of a submission asks a registry for.
+type download string
+
+const (
+	noDownload    download = "nothing"
+	unused        download = "a package that it does not use"
+	forBuild      download = "a package for its build"
+	forStart      download = "a package for its start"
+	forSet2       download = "a package for set 2"
+	refusedURL    download = "a URL that is refused"
+	absentPackage download = "a file that does not exist"
+)
+
+func (d download) fromRegistry() bool { return strings.HasPrefix(string(d), "a package") }
+
+// handIn is one version of a student's submission.
+type handIn struct {
+	who     string
+	version int
+	flaw
+	download
+}
+
+// files returns the submission. Its scripts are for histories with real processes.
+func (h handIn) files() fixture.Files {
+	files := fixture.Files{"main.py": fmt.Sprintf("# %v\n", h), "build.sh": "true\n", "node.sh": "exec ./server \"$@\"\n"}
+	switch h.flaw {
+	case tooLarge:
+		files["main.py"] += strings.Repeat("#", 2000)
+	case doesNotBuild:
+		files["build.sh"] = "false\n"
+	case badSyntax:
+		files["build.sh"] = "if then\n"
+	case crashes:
+		files["node.sh"] = "false\n"
+	}
+	return files
+}
+
+// noScore is the right score of a submission that needs a look.
+const noScore = -1.0
+
+// sectionScore returns the right score in a section, when nothing is disturbed.
+func (s simSuite) sectionScore(h handIn, sec simSection) float64 {
+	d := s.descriptions[h.who]
+	console := d != undescribed
+	switch {
+	case h.flaw == tooLarge, s.needsManifest && !console:
+		return 0
+	case d == notYAML, d == openQuote, h.flaw == noCompiler:
+		return noScore
+	case h.flaw == badSyntax:
+		return 0
+	case h.flaw == doesNotBuild && (h.download == refusedURL || h.download == absentPackage):
+		return noScore
+	case h.flaw == doesNotBuild:
+		return 0
+	case d == wrongServers, console && (h.flaw == crashes || h.flaw == hangsInSet2):
+		return noScore
+	case h.flaw == crashes && h.download == refusedURL:
+		return noScore
+	case h.flaw == crashes:
+		return 0
+	case h.flaw != flawless || s.wrongExpected[sec.file]:
+		return float64(sec.points) / 2
+	}
+	return float64(sec.points)
+}
+
+// score returns the right total.
+func (s simSuite) score(h handIn) float64 {
+	if points, set := s.setScores[h.who]; set {
+		return float64(points)
+	}
+	total := float64(s.added[h.who])
+	d := s.descriptions[h.who]
+	if s.zeroGroup && h.flaw == noCompiler && d != notYAML && d != openQuote {
+		return total
+	}
+	for _, sec := range s.sections {
+		points := s.sectionScore(h, sec)
+		if points == noScore {
+			return noScore
+		}
+		total += points
+	}
+	return total
+}
+
+// runKey names all that the runs of a section depend on.
+func (s simSuite) runKey(h handIn, sec simSection) string {
+	return fmt.Sprint(h, sec.file, sec.repeats, sec.deadline, s.env, s.descriptions[h.who])
+}
+
+// shows reports whether students may see the commands of a test set. Gradescope hides invisible sections itself.
+func (s simSuite) shows(file string, gradescope bool) bool {
+	return slices.ContainsFunc(s.sections, func(sec simSection) bool {
+		return sec.file == file && !sec.commandsHidden && (gradescope || !sec.invisible)
+	})
+}

@@ -1,0 +1,262 @@
+package grade
+
+import (
+	"maps"
+	"os"
+	"path/filepath"
+	"slices"
+
+	"paxbank/client/check"
+	"paxbank/client/internal/grading/fixture"
+	"paxbank/client/internal/grading/store"
+	"paxbank/client/record"
+)
+
+// What must hold for scores and results after every command of a history.
+
+func (w *world) readGrades(shard int) map[string]*Grade {
+	grades := map[string]*Grade{}
+	for _, who := range simStudents {
+		g, err := store.Read(filepath.Join(w.results(shard), "submissions", who, GradeFile))
+		if w.must(err); g != nil {
+			grades[who] = g
+		}
+	}
+	return grades
+}
+
+// inOrder returns the grades by name, so that a seed always finds the same violation first.
+func inOrder(grades map[string]*Grade) (list []*Grade) {
+	for _, who := range slices.Sorted(maps.Keys(grades)) {
+		list = append(list, grades[who])
+	}
+	return list
+}
+
+func finishedResults(g *Grade) []SectionResult {
+	if g == nil {
+		return nil
+	}
+	return slices.DeleteFunc(slices.Concat(g.Sections, g.Kept), func(r SectionResult) bool { return !r.Status.Final() })
+}
+
+// checkScores: each score is the right one, or is missing or marked as outdated. It is missing only for a reason.
+func (w *world) checkScores(c command, before map[string]*Grade) {
+	for _, g := range inOrder(w.stored[c.Shard]) {
+		who, work := g.Submission, w.graded(g)
+		got, want := fixture.Points(g.Score), w.suite.score(work)
+		named := slices.Contains(c.share(), who)
+		if named && work != w.handedIn[who] && w.handedIn[who].flaw != tooLarge {
+			w.fail("the grade of %s is for files that were replaced", who)
+		}
+		if got != want && got != noScore && g.Stale() == "" {
+			w.fail("%s has %v points, want %v", who, got, want)
+		}
+		for i, sec := range w.suite.sections {
+			w.checkSection(work, sec, &g.Sections[i])
+		}
+		complete := named && c.Stop == "" && c.Budget == 0 && w.isHarmless(c.Trouble, work)
+		known := c.Stop == "" && w.hasAllRuns(before[who], work)
+		if (complete || known) && (got != want || g.Changes() != nil) {
+			w.fail("%s has %v points and is outdated by %q, although all is there for %v", who, got, g.Changes(), want)
+		}
+		onlyCutShort := c.Trouble == "" || c.Trouble == noBuildSandbox || c.Trouble == workersEnded
+		if got == noScore && want != noScore && onlyCutShort && !c.Merge && w.hadAllSections(before[who]) {
+			w.fail("the score of %s has gone before its replacement is complete", who)
+		}
+		if c.Merge {
+			w.checkMerged(c, g, before[who])
+		}
+	}
+	for _, who := range c.share() {
+		if w.stored[c.Shard][who] == nil {
+			w.fail("%s has no grade", who)
+		}
+	}
+}
+
+func (w *world) checkSection(work handIn, sec simSection, r *SectionResult) {
+	if r.Score == nil || r.Outdated != nil {
+		return
+	}
+	if want := w.suite.sectionScore(work, sec); *r.Score != want {
+		w.fail("%s has %v points in %s, want %v", work.who, *r.Score, sec.name, want)
+	}
+	if key, ran := w.runKeys[r.Key]; ran && r.Status == Graded && key != w.suite.runKey(work, sec) {
+		w.fail("%s, %s: the runs are for %s, and not marked as outdated", work.who, sec.name, key)
+	}
+	if r.Status == Graded && len(r.Runs) != sec.repeats {
+		w.fail("%s, %s: %d of %d runs count", work.who, sec.name, len(r.Runs), sec.repeats)
+	}
+}
+
+// isHarmless reports whether a submission has to get its score in spite of a trouble.
+func (w *world) isHarmless(t trouble, work handIn) bool {
+	if t != registryDown {
+		return t == "" || t == workerEndedOnce
+	}
+	losesPoints := func(sec simSection) bool { return w.suite.sectionScore(work, sec) != float64(sec.points) }
+	fullPoints := work.download == unused && !slices.ContainsFunc(w.suite.sections, losesPoints)
+	return !work.fromRegistry() || work.flaw == badSyntax || fullPoints
+}
+
+// checkMerged: a merge takes the later files, and all that the shards have finished for them.
+func (w *world) checkMerged(c command, g, before *Grade) {
+	work := w.graded(g)
+	for _, other := range []*Grade{before, w.stored[1][g.Submission], w.stored[2][g.Submission]} {
+		if other != nil && g.Content != "" && w.graded(other).version > work.version {
+			w.fail("the merge has given %s the grade of earlier files", work.who)
+		}
+		if c.Stop == "" && w.hasAllRuns(other, work) && (g.Score == nil || g.Changes() != nil) {
+			w.fail("the merge has not taken the results of %s", work.who)
+		}
+	}
+}
+
+// needs returns how many sections have runs with a key, and how many runs these are.
+func (w *world) needs(work handIn, key string) (sections, runs int) {
+	for _, sec := range w.suite.sections {
+		if w.suite.runKey(work, sec) == key {
+			sections, runs = sections+1, runs+sec.repeats
+		}
+	}
+	return sections, runs
+}
+
+// hasRuns reports whether a grade has a result for every section with a key. With settled, only those count that no
+// retry could change.
+func (w *world) hasRuns(g *Grade, work handIn, key string, settled bool) bool {
+	missing, _ := w.needs(work, key)
+	for _, r := range finishedResults(g) {
+		clean := r.Score != nil && (r.Faults == nil || *r.Score < r.Max)
+		if r.Status == Graded && w.runKeys[r.Key] == key && (clean || !settled) {
+			missing--
+		}
+	}
+	return missing <= 0
+}
+
+func (w *world) hasAllRuns(g *Grade, work handIn) bool {
+	lacks := func(sec simSection) bool { return !w.hasRuns(g, work, w.suite.runKey(work, sec), true) }
+	// A change of `manifest` marks a score as outdated, until the files show that it makes no difference.
+	return !w.manifestWasNeeded && !slices.ContainsFunc(w.suite.sections, lacks)
+}
+
+// hadAllSections reports whether a grade has a settled score for each section, under its name and for its test set.
+func (w *world) hadAllSections(g *Grade) bool {
+	if g == nil || w.read == nil || g.Kept != nil {
+		return false
+	}
+	return !slices.ContainsFunc(w.read.Sections, func(sec Section) bool {
+		r := g.Section(sec.Name)
+		return r == nil || r.Score == nil || r.Faults != nil || r.Inputs != sec.Inputs
+	})
+}
+
+// noteReasons notes what a command allows to run again.
+func (w *world) noteReasons(c command) {
+	if c.Again || c.Merge {
+		clear(w.finishedRuns)
+	}
+	for _, who := range c.share() {
+		if c.Again {
+			w.askedAgain[who] = true
+		}
+	}
+}
+
+// mayRunAgain reports whether --again holds for a student. One that was not completed waits in the grade.
+func (w *world) mayRunAgain(c command, who string) bool {
+	waits := slices.ContainsFunc(finishedResults(w.stored[c.Shard][who]), func(r SectionResult) bool { return r.Again })
+	return c.Again || w.askedAgain[who] && waits
+}
+
+func (w *world) checkBuildIsDue(c command, work handIn) {
+	if !w.mayRunAgain(c, work.who) && w.hasAllRuns(w.stored[c.Shard][work.who], work) {
+		w.fail("%s is built again without a reason", work.who)
+	}
+}
+
+// checkRunIsDue: nothing runs again without a reason. faultStays: the build has shown that a retry cannot help yet.
+func (w *world) checkRunIsDue(c command, key string, work handIn, faultStays bool) {
+	g := w.stored[c.Shard][work.who]
+	_, runs := w.needs(work, key)
+	switch {
+	case w.finishedRuns[runAt{c.Shard, key}] >= runs:
+		w.fail("a run that was finished is repeated: %s", key)
+	case faultStays && !c.Again && w.hasRuns(g, work, key, false):
+		w.fail("the sets run again although the failure has not gone: %s", key)
+	case !w.mayRunAgain(c, work.who) && w.hasRuns(g, work, key, true):
+		w.fail("a finished section runs again without a reason: %s", key)
+	}
+}
+
+// checkNothingIsLost: no finished result has gone without its replacement, and each has its runs and logs.
+func (w *world) checkNothingIsLost(c command, before map[string]*Grade) {
+	for _, who := range simStudents {
+		g, dir := w.stored[c.Shard][who], filepath.Join(w.results(c.Shard), "submissions", who)
+		now := finishedResults(g)
+		for _, old := range finishedResults(before[who]) {
+			mayReplace := c.Merge || slices.Contains(c.share(), who)
+			stays := slices.ContainsFunc(now, func(r SectionResult) bool {
+				sameSection := r.Name == old.Name || r.Inputs == old.Inputs
+				return r.Key == old.Key || mayReplace && sameSection && (r.Score != nil || old.Score == nil)
+			})
+			if !stays {
+				w.fail("%s: the result of %s has gone without a replacement", who, old.Name)
+			}
+		}
+		for _, r := range now {
+			w.checkRunsExist(dir, &r)
+		}
+		if g != nil && g.Build != nil && g.Build.Log != "" && len(w.runKeys) > 0 && w.text(dir, g.Build.Log) != who {
+			w.fail("%s: the log of the build is not whole", who)
+		}
+	}
+}
+
+func (w *world) checkRunsExist(dir string, r *SectionResult) {
+	for _, run := range r.Runs {
+		if log, key := w.text(dir, run.Dir, runLog), w.runKeys[r.Key]; key != "" && log != key {
+			w.fail("%s has the log of %q, want that of %q", run.Dir, log, key)
+		}
+		if _, err := os.Stat(filepath.Join(dir, run.Dir, record.HistoryFile)); run.Sets != nil {
+			w.must(err)
+		}
+	}
+}
+
+// checkExitCode: 0 says that all has been done, and nothing else does.
+func (w *world) checkExitCode(c command, code int) {
+	done := true
+	for _, who := range c.share() {
+		g := w.stored[c.Shard][who]
+		if g == nil || g.Override != nil {
+			continue
+		}
+		again := slices.ContainsFunc(g.Sections, func(r SectionResult) bool { return r.Again })
+		done = done && g.Score != nil && g.Changes() == nil && !again
+		if again && !c.disturbed() && g.Score != nil {
+			w.fail("%s is still to run again", who)
+		}
+	}
+	if c.Names != nil && len(c.share()) > 0 && code != check.ExitInterrupted && done != (code == check.ExitPass) {
+		w.fail("exit code %d, and all is done: %t", code, done)
+	}
+}
+
+// checkClassPage: a score that may have suffered stands out, and a grade without one says what to do.
+func (w *world) checkClassPage(class *Class) {
+	rows := class.Overview().Submissions
+	for i, g := range class.All() {
+		lost := slices.ContainsFunc(g.Sections, func(r SectionResult) bool {
+			return r.Status == Graded && r.Outdated == nil && r.Score != nil && *r.Score < r.Max
+		})
+		if lost && w.graded(g).download == refusedURL && rows[i].Doubts == nil {
+			w.fail("%s has lost points beside a refused URL, and does not stand out", g.Submission)
+		}
+		if g.Score == nil && (rows[i].Next == "" || rows[i].Note == "") {
+			w.fail("%s has no score, and the class page does not say why", g.Submission)
+		}
+	}
+}

@@ -1,0 +1,228 @@
+package grade
+
+import (
+	"bytes"
+	"context"
+	"errors"
+	"fmt"
+	"maps"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"sync/atomic"
+	"syscall"
+	"time"
+
+	"paxbank/client/cause"
+	"paxbank/client/internal/deps"
+	"paxbank/client/internal/gate"
+	"paxbank/client/internal/grading/build"
+	"paxbank/client/internal/grading/disk"
+	"paxbank/client/internal/grading/machine"
+	"paxbank/client/internal/grading/score"
+	"paxbank/client/internal/grading/worker"
+	"paxbank/client/internal/incident"
+	"paxbank/client/record"
+	"paxbank/client/sandbox"
+)
+
+// stageTime is how long a build or a run takes, on the simulator's clock.
+const stageTime = 10 * time.Millisecond
+
+const (
+	simDisk = 1 << 30
+	// runLog is the file in which a stand-in says what its run was for.
+	runLog = "nodes/n1.log"
+)
+
+var errSandbox = errors.New("sandbox: it did not come up")
+
+// standIns play the builds, the runs and the disks during one command. They report what the real ones would.
+type standIns struct {
+	w *world
+	command
+	suite  *Suite
+	cancel func()
+
+	writes, stages int
+	stopped        bool // the command has got as far as its Stop
+	// The submission that was built last, and what its build got.
+	work           handIn
+	lacksPackage   bool
+	diskFull, busy atomic.Bool
+}
+
+// write stands before every change to the directory of the class.
+func (s *standIns) write(path string, apply func() error) error {
+	s.writes++
+	s.stopped = s.Stop != "" && s.writes >= s.StopAt
+	switch {
+	case !s.stopped:
+	case s.Stop == ctrlC:
+		s.cancel()
+	case s.Stop == killed: // what a dead process goes on to do has no effect
+		s.cancel()
+		return errors.New("killed")
+	case s.Stop == resultsFull || s.writes == s.StopAt:
+		return syscall.ENOSPC
+	}
+	return s.w.write(path, apply)
+}
+
+func (s *standIns) space(string) machine.Space {
+	if s.diskFull.Load() || s.Trouble == tempFull {
+		return machine.Space{Size: simDisk}
+	}
+	return machine.Space{Size: simDisk, Free: simDisk}
+}
+
+func (s *standIns) contention() float64 { return map[bool]float64{false: 1, true: 20}[s.busy.Load()] }
+
+// begin returns the trouble of the next build or run.
+func (s *standIns) begin() trouble {
+	time.Sleep(stageTime)
+	s.stages++
+	now := s.Trouble
+	if s.stages <= s.TroubleAfter && now != tempFull {
+		now = ""
+	}
+	s.diskFull.Store(now == tempFills)
+	s.busy.Store(now == machineBusy)
+	return now
+}
+
+func (s *standIns) build(ctx context.Context, c *build.Copy) (o deps.Outcome, output string, err error) {
+	now, work := s.begin(), s.w.handedIn[c.Name]
+	s.work, s.lacksPackage = work, work.fromRegistry() && (now == registryDown || now == noPipSandbox)
+	s.w.checkBuildIsDue(s.command, work)
+	log := filepath.Join(c.Logs, "build.log")
+	if err := errors.Join(s.writeFile(log, nil), ctx.Err(), s.writeFile(log, []byte(work.who))); err != nil {
+		return o, "", err
+	}
+	miss := func(why gate.Reason) { o.Misses = []gate.Miss{{URL: "https://registry.test/p", Reason: why}} }
+	switch {
+	case now == noBuildSandbox:
+		return o, "", errSandbox
+	case s.lacksPackage && now == noPipSandbox:
+		incident.Report(c.Work, errSandbox)
+	case s.lacksPackage:
+		miss(gate.Failed)
+	case work.download == refusedURL:
+		miss(gate.Refused)
+	case work.download == absentPackage:
+		miss(gate.Absent)
+	}
+	o.End = sandbox.End{Cause: sandbox.Failed, Result: "exit status 1"}
+	switch {
+	case work.flaw == badSyntax:
+		output = "build.sh: 1: Syntax error: \"then\" unexpected\n"
+	case work.flaw == noCompiler:
+		output = "build.sh: 1: rustc: not found\n"
+	case work.flaw == doesNotBuild:
+	case work.download == forBuild && (s.lacksPackage || now == tempFull || now == tempFills):
+	case work.download == forBuild && now == machineBusy:
+		o.Cause = sandbox.OutOfTime
+	default:
+		o.End = sandbox.End{Cause: sandbox.Succeeded, Result: sandbox.Success}
+	}
+	return o, output, nil
+}
+
+func (s *standIns) writeFile(path string, data []byte) error {
+	return disk.Change(path, func() error {
+		return errors.Join(os.MkdirAll(filepath.Dir(path), 0o755), os.WriteFile(path, data, 0o644))
+	})
+}
+
+func (s *standIns) run(ctx context.Context, _ []string, j *worker.Job, _ time.Duration, each func(*worker.Event)) (*worker.End, error) {
+	now := s.begin()
+	sec := simSection{
+		file: strings.TrimSuffix(filepath.Base(j.TestSet), ".csv"), repeats: j.Repeats, deadline: int(j.Deadline.Seconds()),
+	}
+	key := s.w.suite.runKey(s.work, sec)
+	s.w.checkRunIsDue(s.command, key, s.work, s.lacksPackage || now == tempFull)
+	s.w.runKeys[j.Key()] = key
+	if err := s.writeFile(filepath.Join(j.Dir, runLog), []byte(key)); err != nil {
+		return nil, err
+	}
+	end, err := s.play(ctx, now, j, sec.file, each)
+	if end != nil {
+		end.Containment = j.Policy.Describe(true)
+	}
+	if err == nil && ctx.Err() == nil && s.Trouble == "" && s.w.suite.sectionScore(s.work, sec) != noScore {
+		s.w.finishedRuns[runAt{s.Shard, key}]++
+	}
+	return end, err
+}
+
+func (s *standIns) play(ctx context.Context, now trouble, j *worker.Job, file string, each func(*worker.Event)) (*worker.End, error) {
+	lacks := func(d download) bool { return s.lacksPackage && s.work.download == d }
+	switch {
+	case now == noNodeSandbox:
+		return &worker.End{Nodes: "n1 did not start", Ended: true, Incident: errSandbox.Error()}, nil
+	case s.work.flaw == crashes, lacks(forStart), strings.Contains(j.Commands.Console, string(wrongServers)):
+		return &worker.End{Nodes: fmt.Sprintf("the bank of %s printed (1, %d, 3)", s.work.who, simFiles[file][0]), Ended: true}, nil
+	}
+	if err := s.endSet(j, file, 1, false, each); err != nil {
+		return nil, err
+	}
+	end := &worker.End{}
+	switch {
+	case now == workerEndedOnce:
+		s.Trouble = ""
+		return nil, worker.ErrCutShort
+	case now == workersEnded:
+		return nil, worker.ErrCutShort
+	case ctx.Err() != nil, s.work.flaw == hangsInSet2, now == machineBusy:
+		return &worker.End{Stopped: true}, nil
+	case now == noSecondSandbox:
+		end.Incident = errSandbox.Error()
+	case s.work.flaw == fillsDisk:
+		s.fill(j.Scratch)
+	}
+	hindered := lacks(forSet2) || now == tempFull || now == tempFills || now == noSecondSandbox
+	return end, s.endSet(j, file, 2, hindered || s.work.flaw != flawless, each)
+}
+
+// fill fills the disk for a while, with a file that takes no real space.
+func (s *standIns) fill(dir string) {
+	path := filepath.Join(dir, "large")
+	s.w.must(errors.Join(os.WriteFile(path, nil, 0o644), os.Truncate(path, simDisk)))
+	before := s.diskFull.Swap(true)
+	time.Sleep(time.Second)
+	s.diskFull.Store(before)
+}
+
+// endSet stores the reference server's record up to a set, with a wrong balance if that set fails, and reports what the
+// real judge makes of it.
+func (s *standIns) endSet(j *worker.Job, file string, number int, fails bool, each func(*worker.Event)) error {
+	name := fmt.Sprint(file, number, fails, j.Expected)
+	judged, known := s.w.judged[name]
+	if !known {
+		run := *s.w.records[file]
+		run.Sets = slices.Clone(run.Sets[:number])
+		set := &run.Sets[number-1]
+		if fails {
+			set.Nodes = slices.Clone(set.Nodes)
+			set.Nodes[0].Balances = maps.Clone(set.Nodes[0].Balances)
+			set.Nodes[0].Balances[int64(simFiles[file][number-1])]++
+		}
+		at := slices.IndexFunc(s.suite.Sections, func(sec Section) bool { return sec.Inputs == j.Inputs })
+		verdicts := cause.JudgeRun(run.Sets, s.suite.Sections[at].Plan.Expected)
+		var history bytes.Buffer
+		s.w.must(record.Write(&history, &run))
+		judged = judgedSet{history.Bytes(), *score.SetRunOf(set, &verdicts[number-1])}
+		s.w.judged[name] = judged
+	}
+	if err := s.writeFile(filepath.Join(j.Dir, record.HistoryFile), judged.history); err != nil {
+		return err
+	}
+	each(&worker.Event{Set: &judged.result})
+	return nil
+}
+
+type judgedSet struct {
+	history []byte
+	result  SetRun
+}
