@@ -29,10 +29,13 @@ type flight struct {
 	disturbed bool
 	// abandoned: the situation cannot be reached any more, so further faults are left out.
 	abandoned bool
+	// improvising: since the last barrier there was a wait with a limit of its own. What is not reached
+	// after it is skipped, and the set goes on.
+	improvising bool
 	// unused: a wait for a message timed out between nodes that have never used their links.
 	unused bool
 
-	requests []*request // since the last barrier
+	requests []*request
 	latest   *sending
 }
 
@@ -46,6 +49,7 @@ func (e missedError) Error() string { return string(e) }
 func (s *setRun) midflight(ctx context.Context) {
 	f := &flight{setRun: s, rec: &record.Midflight{}, holds: map[direction]int{}, batch: 1}
 	s.res.Midflight = f.rec
+	defer f.keepOutcomes()()
 	for at, c := range s.res.Set.Commands {
 		if s.recordExits(); s.cut() {
 			break
@@ -90,12 +94,15 @@ func (f *flight) barrier(ctx context.Context, c testset.Command, at int) {
 func (f *flight) endFaults(ctx context.Context) {
 	f.endHolds(false, func(direction) bool { return true })
 	for _, q := range f.requests {
-		f.conclude(q)
+		if !q.concluded {
+			f.conclude(q)
+		}
+		f.checkFinal(q)
 	}
 	if f.disturbed && f.opt.Nudge && ctx.Err() == nil {
 		f.awaitElections(ctx)
 	}
-	f.roles, f.requests, f.latest, f.disturbed = nil, nil, nil, false
+	f.roles, f.latest, f.disturbed, f.improvising = nil, nil, false, false
 }
 
 // step executes a mid-flight command other than Start.
@@ -104,6 +111,9 @@ func (f *flight) step(ctx context.Context, c testset.Command) {
 		f.executed(c, nil, "left out")
 		return
 	}
+	if c.Step.Until != testset.UntilElapsed && c.Step.Millis != 0 {
+		f.improvising = true
+	}
 	nodes, to, err := f.selected(ctx, c.Step)
 	what, holds := "", len(f.rec.Holds)
 	switch {
@@ -111,6 +121,8 @@ func (f *flight) step(ctx context.Context, c testset.Command) {
 	case c.Kind == testset.Wait:
 		what, err = f.wait(ctx, c.Step, nodes, to)
 		nodes = nil
+	case c.Kind == testset.Resend && to != nil:
+		what, err = f.resendAll(ctx, c.Step, nodes, to)
 	case c.Kind == testset.Resend:
 		what, err = f.resend(ctx, c.Step, nodes)
 	case c.Kind == testset.Hold || c.Kind == testset.Release || c.Kind == testset.Drop:
@@ -118,7 +130,9 @@ func (f *flight) step(ctx context.Context, c testset.Command) {
 	default:
 		what, err = f.nodeFault(ctx, c, nodes)
 	}
-	if err != nil {
+	if f.skips(err) {
+		nodes, what = nil, "skipped: "+err.Error()
+	} else if err != nil {
 		f.abandon(c, err)
 		nodes, what = nil, err.Error()
 	}
@@ -129,6 +143,12 @@ func (f *flight) step(ctx context.Context, c testset.Command) {
 	if err == nil && (c.Kind == testset.Kill || c.Kind == testset.Restart) {
 		f.updateRoster(ctx, c.Line)
 	}
+}
+
+// skips reports whether an error costs only its own command.
+func (f *flight) skips(err error) bool {
+	_, missed := errors.AsType[missedError](err)
+	return missed && f.improvising
 }
 
 // abandon gives up the situation, and records why.

@@ -15,9 +15,10 @@ import (
 
 // request is a transfer or read of a flight, with all its sends.
 type request struct {
-	call     int                 // position in Calls
-	transfer *session.Repeatable // nil for a read
-	sends    []*sending
+	call      int                 // position in Calls
+	transfer  *session.Repeatable // nil for a read
+	sends     []*sending          // since the last barrier
+	concluded bool                // its outcome is in the record
 	// unjudged: a read that an adapter answers during a fault. It takes the balance that the node has
 	// stored, which a correct bank may still undo, so the answer says nothing about the bank.
 	unjudged bool
@@ -41,7 +42,7 @@ func (f *flight) request(ctx context.Context, c testset.Command) {
 		if at, _, err = f.selected(ctx, c.Step); err == nil {
 			err = f.checkReceiver(&c, at)
 		}
-		if err != nil {
+		if err != nil && !f.skips(err) {
 			f.abandon(c, err)
 		}
 	}
@@ -114,24 +115,6 @@ func (f *flight) send(ctx context.Context, q *request, step *testset.Step, at []
 	return s
 }
 
-// resend sends the latest transfer again, under the same name.
-func (f *flight) resend(ctx context.Context, step *testset.Step, at []string) (what string, err error) {
-	for _, q := range slices.Backward(f.requests) {
-		if q.transfer == nil {
-			continue
-		}
-		c := &f.res.Calls[q.call].Command
-		if err := f.checkReceiver(c, at); err != nil {
-			return "", err
-		}
-		f.disturbed = true
-		f.rec.Resent = append(f.rec.Resent, q.call)
-		f.send(ctx, q, step, at)
-		return fmt.Sprintf("the transfer of line %d is sent again", c.Line), nil
-	}
-	return "", missedError("no transfer was sent")
-}
-
 // weight orders the outcomes of the sends of one request. A final outcome holds for all of them,
 // and the request is without effect only if each of them was.
 func weight(o outcome.Outcome) int {
@@ -154,12 +137,7 @@ func (f *flight) conclude(q *request) {
 		c.Message = fmt.Sprintf("not judged: the adapter answered %d from the stored balances during a fault", c.Value)
 		c.Outcome, c.Value = outcome.Unavailable, 0
 	}
-	for _, s := range q.sends {
-		if best.Outcome == outcome.Committed && s.Outcome == outcome.InsufficientFunds {
-			f.addViolation(s.Node, "Submit", "result", fmt.Sprintf("insufficient_funds for line %d, which %s answered with committed", c.Command.Line, best.Node),
-				"all sends of a request have the same final outcome")
-		}
-	}
+	q.concluded = true
 	switch {
 	case q.transfer == nil:
 	case c.Outcome == outcome.Unknown:

@@ -45,9 +45,9 @@ func (f *flight) calibrate(ctx context.Context) {
 func (f *flight) wait(ctx context.Context, step *testset.Step, nodes, to []string) (what string, err error) {
 	switch step.Until {
 	case testset.UntilHeld:
-		return f.awaitHeld(ctx, nodes, to, step.Both)
+		return f.awaitHeld(ctx, nodes, to, step)
 	case testset.UntilLeader:
-		return f.awaitSuccessor(ctx, nodes)
+		return f.awaitSuccessor(ctx, nodes, cmp.Or(step.Duration(), max(startTimeout, f.opt.Deadline)))
 	case testset.UntilQuiet:
 		f.awaitQuiet(ctx)
 		return "the logs stand still", nil
@@ -75,18 +75,19 @@ func pause(ctx context.Context, d time.Duration) {
 
 // awaitHeld waits until a message is held. It may be a heartbeat, with the message that matters
 // still to come, so the bank has to be quiet as well.
-func (f *flight) awaitHeld(ctx context.Context, from, to []string, both bool) (what string, err error) {
-	named, where := directions(from, to, both), linkText(from, to, both)
+func (f *flight) awaitHeld(ctx context.Context, from, to []string, step *testset.Step) (what string, err error) {
+	named, where := directions(from, to, step.Both), linkText(from, to, step.Both)
 	if !slices.ContainsFunc(named, func(d direction) bool { _, held := f.holds[d]; return held }) {
 		return "", missedError("no link " + where + " is held")
 	}
-	timeout := max(heldTimeout, f.opt.Deadline/2)
+	timeout := cmp.Or(step.Duration(), max(heldTimeout, f.opt.Deadline/2))
 	// No node is called, so this wait need not back off, and the next step follows the message at once.
 	err = rpc.Await(ctx, timeout, pollEvery, func(context.Context) (bool, string) {
 		return slices.ContainsFunc(named, func(d direction) bool { return f.opt.Links.Queued(d.from, d.to) }), "a message"
 	})
 	if err != nil && ctx.Err() == nil {
-		f.unused = !slices.ContainsFunc(named, func(d direction) bool { return f.opt.Links.Connected(d.from, d.to) })
+		connected := func(d direction) bool { return f.opt.Links.Connected(d.from, d.to) }
+		f.unused = !f.improvising && !slices.ContainsFunc(named, connected)
 		return "", missedError(fmt.Sprintf("nothing was sent %s within %s", where, timeout))
 	}
 	f.awaitQuiet(ctx)
@@ -111,7 +112,7 @@ func (f *flight) awaitQuiet(ctx context.Context) {
 
 // awaitSuccessor waits until one of the nodes leads, in each of their clusters. Requests go there
 // from then on.
-func (f *flight) awaitSuccessor(ctx context.Context, ids []string) (what string, err error) {
+func (f *flight) awaitSuccessor(ctx context.Context, ids []string, limit time.Duration) (what string, err error) {
 	var waiting []int
 	for _, id := range ids {
 		if !slices.Contains(waiting, f.cluster[id]) {
@@ -122,7 +123,7 @@ func (f *flight) awaitSuccessor(ctx context.Context, ids []string) (what string,
 	var found []string
 	nudges := newNudges()
 	nudges.next = time.Now().Add(nudgeTimeout) // most banks elect by themselves, and a nudge can take long
-	timedOut := f.await(ctx, max(startTimeout, f.opt.Deadline), func(ctx context.Context) (bool, string) {
+	timedOut := f.await(ctx, limit, func(ctx context.Context) (bool, string) {
 		f.recordExits()
 		able := slices.DeleteFunc(f.running(), func(id string) bool { return !slices.Contains(ids, id) })
 		for i, st := range f.statuses(ctx, able) {

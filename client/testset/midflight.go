@@ -22,11 +22,12 @@ type Step struct {
 	// Nodes are those that the command is about, the senders of a link, or the only node that a
 	// request is sent to.
 	Nodes []string `json:"nodes,omitzero"`
-	// To are the receivers of a link. Both: the opposite direction is meant too.
+	// To are the receivers of a link, or the clusters whose transfers a Resend repeats. Both: the
+	// opposite direction of the link is meant too.
 	To    []string `json:"to,omitzero"`
 	Both  bool     `json:"both,omitzero"`
 	Until Until    `json:"until,omitzero"` // of a Wait
-	// Millis is the length of a pause, or the deadline of a request.
+	// Millis is the length of a pause, the deadline of a request, or the limit of a wait.
 	Millis int64 `json:"ms,omitzero"`
 }
 
@@ -66,7 +67,7 @@ var (
 	stepTips = map[Kind]string{
 		titleKind: "write Title(the coordinator fails)",
 		Transfer:  "write Start(1, 3001, 2) or Start(1), and if needed: at c1.leader within 500ms",
-		Resend:    "write Resend, or Resend at c1.leader",
+		Resend:    "write Resend, Resend(c1) or Resend(*), and if needed: at c1.leader",
 		Hold:      "write Hold(c1.leader > c1.followers), or | for both directions",
 		Release:   "write Release for all links, or Release(c1 > c2)",
 		Drop:      "write Drop for all links, or Drop(c1 > c2)",
@@ -80,7 +81,7 @@ var (
 )
 
 // stepStart matches the beginning of a cell with a mid-flight command.
-const stepStart = `^(?i:title|start|hold|release|drop|kill|restart|freeze|thaw|wait)\(`
+const stepStart = `^(?i:title|start|resend|hold|release|drop|kill|restart|freeze|thaw|wait)\(`
 
 // firstWord splits p after its leading letters, which it returns in lower case.
 func (p piece) firstWord() (word string, rest piece) {
@@ -132,17 +133,19 @@ func (r *commandReader) step(kind Kind, p, rest piece) []Command {
 		s.Step = &Step{}
 		s.options(rest)
 	case kind == Resend && arg.text != "":
-		s.fail(arg, "Resend takes no argument: it sends the latest transfer again")
+		s.options(rest)
+		s.Step.To = s.selectors(arg)
 	case kind == Resend:
 		s.options(rest)
+	case kind == Wait:
+		s.condition(arg)
+		s.limit(rest)
 	case rest.text != "":
 		s.fail(rest, "%q after a command", rest.text)
 	case kind == titleKind && len(arg.text) > maxTitle:
 		s.fail(arg, "the title is longer than %d bytes", maxTitle)
 	case kind == titleKind:
 		return []Command{{Kind: titleKind, Text: strings.Join(strings.Fields(arg.text), " ")}}
-	case kind == Wait:
-		s.condition(arg)
 	case kind != Hold && kind != Release && kind != Drop:
 		s.Step.Nodes = s.selectors(arg)
 	case arg.text != "":
@@ -169,6 +172,19 @@ func (r *stepReader) options(p piece) {
 	}
 	if m[4] >= 0 {
 		r.duration(p.sub(m[4], m[5]))
+	}
+}
+
+// limit parses "within DURATION" after a Wait.
+func (r *stepReader) limit(p piece) {
+	switch word, rest := p.firstWord(); {
+	case p.text == "":
+	case word != "within":
+		r.fail(p, "%q after a command", p.text)
+	case r.Step.Until != UntilHeld && r.Step.Until != UntilLeader:
+		r.fail(p, "only a wait for a held message or a leader takes within")
+	default:
+		r.duration(rest)
 	}
 }
 
@@ -229,28 +245,31 @@ func (c *Command) stepText() string {
 	s, name := c.Step, c.Kind.String()
 	name = strings.ToUpper(name[:1]) + name[1:]
 	arg := strings.Join(s.Nodes, ", ")
+	within := ""
+	if s.Millis != 0 {
+		within = " within " + s.Duration().String()
+	}
 	if !c.Marker() || c.Kind == Resend {
 		if c.Kind != Resend {
 			name = "Start" + c.Text
+		} else if s.To != nil {
+			name += "(" + strings.Join(s.To, ", ") + ")"
 		}
 		if arg != "" {
 			name += " at " + arg
 		}
-		if s.Millis != 0 {
-			name += " within " + s.Duration().String()
-		}
-		return name
+		return name + within
 	}
 	switch {
 	case s.Both:
 		arg += " | " + strings.Join(s.To, ", ")
 	case s.To != nil:
 		arg += " > " + strings.Join(s.To, ", ")
-	case s.Millis != 0:
-		arg = s.Duration().String()
+	case s.Millis != 0 && s.Until == UntilElapsed:
+		arg, within = s.Duration().String(), ""
 	}
 	if arg = strings.TrimSpace(string(s.Until) + " " + arg); arg == "" {
 		return name
 	}
-	return fmt.Sprintf("%s(%s)", name, arg)
+	return fmt.Sprintf("%s(%s)%s", name, arg, within)
 }

@@ -4,11 +4,15 @@ import "slices"
 
 // step checks the selectors of a mid-flight command.
 func (k *commandChecker) step(c *Command) {
-	for _, p := range slices.Concat(c.members...) {
+	for i, p := range slices.Concat(c.members...) {
 		s, err := ParseSelector(p.name, k.t)
 		switch {
 		case err != nil:
 			k.diag.add(p.place, "%s", c.Text+": "+err.Error())
+		case c.Kind == Resend && i >= len(c.Step.Nodes):
+			if _, isNode := nodeName(p.name, k.t); isNode || s.role != "" {
+				k.diag.add(p.place, "%s: %s is not a cluster (write Resend(c1) or Resend(*))", c.Text, p.name)
+			}
 		case (!c.Marker() || c.Kind == Resend) && (!s.single() || len(c.Step.Nodes) > 1):
 			k.diag.add(p.place, "%s: a request is sent to one node (write at n1, or at c1.leader)", c.Text)
 		}
@@ -21,6 +25,7 @@ type sequence struct {
 	commands int
 	stepped  bool // there was a mid-flight command
 	tooLong  bool
+	moved    bool // an item may have changed its cluster
 	// seen has the kinds of commands since the last barrier.
 	seen      [lastKind + 1]bool
 	started   bool // by Start or Resend
@@ -35,9 +40,12 @@ func (q *sequence) check(c *Command) {
 		q.diag.add(at, "a set with mid-flight commands has at most %d commands (split it)", MaxMidflight)
 	}
 	if s := c.Step; s != nil {
+		if c.Kind == Resend && s.To != nil && q.moved {
+			q.diag.add(at, "%s cannot follow a move: the outcomes of a moved item stay in its old cluster", c.Text)
+		}
 		lacks := ""
 		switch {
-		case c.Kind == Resend && !q.seen[Transfer]:
+		case c.Kind == Resend && s.To == nil && !q.seen[Transfer]:
 			lacks = "a transfer"
 		case (s.Until == UntilAnswer || s.Until == UntilDeadline) && !q.started:
 			lacks = "Start"
@@ -54,6 +62,7 @@ func (q *sequence) check(c *Command) {
 		q.started = q.started || !c.Marker() || c.Kind == Resend
 		q.successor = q.successor || s.Until == UntilLeader
 	}
+	q.moved = q.moved || c.Kind == Move || c.Kind == Reshard
 	if c.EndsFaults() {
 		q.seen, q.started, q.successor = [lastKind + 1]bool{}, false, false
 	} else if c.Kind >= Transfer && c.Kind <= lastKind {

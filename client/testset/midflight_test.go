@@ -23,9 +23,12 @@ func readSteps(commands string) (*File, error) {
 
 func TestMidflightCanonicalForm(t *testing.T) {
 	f, err := readSteps(`title(late (very), really); hold (N1 -> C2, n3); START(1,2,3) AT c1.leader within 0.5 s; start(1); resend at n2;` +
-		`wait(HELD c1|*); Wait(leader c1.followers); freeze(c1.successor); thaw(c1); kill(n1, c2.follower2); restart(n1); release(); drop(c1>c2); wait(1500ms); wait(idle)`)
+		`wait(HELD c1|*); Wait(leader c1.followers); freeze(c1.successor); thaw(c1); kill(n1, c2.follower2); restart(n1); release(); drop(c1>c2); wait(1500ms); wait(idle);` +
+		`resend(*); resend(C1) at n2 within 1s; hold(c1>c2); wait(held c1>c2) WITHIN 0.3s; wait(leader c1) within 2s`)
 	want := []string{"Hold(n1 > c2, n3)", "Start(1, 2, 3) at c1.leader within 500ms", "Start(1)", "Resend at n2", "Wait(held c1 | *)", "Wait(leader c1.followers)",
-		"Freeze(c1.successor)", "Thaw(c1)", "Kill(n1, c2.follower2)", "Restart(n1)", "Release", "Drop(c1 > c2)", "Wait(1.5s)", "Wait(idle)"}
+		"Freeze(c1.successor)", "Thaw(c1)", "Kill(n1, c2.follower2)", "Restart(n1)", "Release", "Drop(c1 > c2)", "Wait(1.5s)", "Wait(idle)",
+		"Resend(*)", "Resend(c1) at n2 within 1s", "Hold(c1 > c2)", "Wait(held c1 > c2) within 300ms",
+		"Wait(leader c1) within 2s"}
 	for range 2 { // also after Format
 		if err != nil {
 			t.Fatal(err)
@@ -54,6 +57,11 @@ func TestMidflightErrors(t *testing.T) {
 		"(1); Kill":                          "1:9: \"Kill\" needs an argument",
 		"Kill(n1) now":                       `1:13: "now" after a command`,
 		"Wait(soon)":                         "1:9: unknown condition",
+		"Wait(idle) within 1s":               "only a wait for a held message",
+		"Wait(leader c1) at n1":              "after a command",
+		"Resend(n1)":                         "n1 is not a cluster",
+		"Resend(c1) at c1":                   "sent to one node",
+		"M(1, c2); Resend(*)":                "cannot follow a move",
 		"Wait(2h)":                           "not a time from 1ms to 60s",
 		"Start(1) at c1":                     "1:16: Start(1) at c1: a request is sent to one node",
 		"Start(1, 99999, 1)":                 "1:13:",

@@ -16,10 +16,11 @@ import (
 // exploreCommand is `client explore`.
 type exploreCommand struct {
 	Budget       time.Duration `default:"5m" help:"Time limit of the search."`
-	Seed         uint64        `default:"1" placeholder:"N" help:"Seed for the order of the schedules and their other requests (default 1)."`
-	Schedules    int           `placeholder:"N" help:"End after N schedules, also if time is left."`
+	Seed         uint64        `default:"1" placeholder:"N" help:"Seed for the histories and the order of the schedules (default 1)."`
+	Schedules    int           `placeholder:"N" help:"End after N schedules, also if time is left. Histories then run only with --histories."`
+	Histories    int           `placeholder:"N" help:"End after N random histories, also if time is left. Schedules then run only with --schedules."`
 	Jobs         *int          `placeholder:"N" help:"Run N banks at a time. Default: 3, or 1 if two banks might share a file or a port."`
-	Restarts     bool          `help:"Also restart whole clusters. The bank needs a disk for that."`
+	Restarts     bool          `help:"Also restart nodes and whole clusters. The bank needs a disk for that."`
 	ShrinkBudget time.Duration `default:"1m" help:"Time limit for reducing a schedule that fails."`
 	Output       string        `short:"o" placeholder:"FILE" help:"File for the reduced test set. Default: finding-N/shrunk.csv in the results."`
 	plan.Options `group:"Test set and bank:"`
@@ -39,6 +40,8 @@ func (c *exploreCommand) check() error {
 		return usage("--budget and --shrink-budget must be positive")
 	case c.Schedules < 0:
 		return usage("--schedules %d: must be at least 1", c.Schedules)
+	case c.Histories < 0:
+		return usage("--histories %d: must be at least 1", c.Histories)
 	case c.Jobs != nil && (*c.Jobs < 1 || *c.Jobs > maxExploreJobs):
 		return usage("--jobs %d: must be from 1 to %d", *c.Jobs, maxExploreJobs)
 	case c.Output == "-":
@@ -78,7 +81,8 @@ func (c *exploreCommand) run(d *cli) (int, error) {
 	o.Notice = onceEach(o.Notice)
 	o.Dir, o.Progress = dir, progressTo(d.stderr, false)
 	return explore.Run(ctx, bank.Sets[0].Topology, explore.Options{
-		Seed: c.Seed, Budget: c.Budget, Schedules: c.Schedules, Jobs: *cmp.Or(c.Jobs, new(int)), Restarts: c.Restarts,
+		Seed: c.Seed, Budget: c.Budget, Schedules: c.Schedules, Histories: c.Histories,
+		Jobs: *cmp.Or(c.Jobs, new(int)), Restarts: c.Restarts,
 		Reduce: reduce.Options{
 			Harness: o, Bank: c.Options, Attempts: 3, Budget: c.ShrinkBudget, Output: c.Output, Stdout: d.stdout, Stderr: d.stderr, Note: d.note,
 			Command: func(path string, bank *plan.Options) []string { return runArgs(path, "", bank, &c.harnessFlags) },

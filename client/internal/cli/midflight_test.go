@@ -63,6 +63,6 @@ func TestExploreFindsABug(t *testing.T) {
 	dir := t.TempDir()
 	bank := []string{"--clusters", "2", "--node-cmd",
 		"node '" + filepath.Join(testenv.ModuleRoot(t), "examples/node-bank/node.js") + "' --id {id} --listen {listen} --data {data} --bug gives-up-alone"}
-	clientSays(t, dir, 1, append(strings.Fields("explore --jobs 2 --shrink-budget 1s -o found.csv"), bank...), "FAIL", "fails in")
+	clientSays(t, dir, 1, append(strings.Fields("explore --schedules 1000 --jobs 2 --shrink-budget 1s -o found.csv"), bank...), "FAIL", "fails in")
 	clientSays(t, dir, 0, strings.Fields("run found.csv --clusters 2"))
 }

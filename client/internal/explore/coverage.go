@@ -25,6 +25,7 @@ type coverage struct {
 	// covered has the situations that a schedule reached with a definite verdict.
 	covered map[string]schedule.Schedule
 
+	histories                 int // among the rows
 	missed, unknown, findings int
 	confirmed, interrupted    bool
 }
@@ -57,7 +58,22 @@ func (c *coverage) add(s schedule.Schedule, set *record.Set, v *check.SetVerdict
 	if v.Verdict != check.Pass {
 		r.Note = reason(v)
 	}
+	if s.Kind == schedule.HistoryKind {
+		c.histories++
+	}
 	c.rows = append(c.rows, r)
+}
+
+// tried says how many sets have run.
+func (c *coverage) tried() string {
+	schedules := format.Count(len(c.rows)-c.histories, "schedule")
+	switch c.histories {
+	case 0:
+		return schedules
+	case 1:
+		return "1 history and " + schedules
+	}
+	return fmt.Sprintf("%d histories and %s", c.histories, schedules)
 }
 
 func (c *coverage) exitCode() int {
@@ -130,7 +146,7 @@ func (x *exploration) print() error {
 		table = append(table, []string{p.String(), strconv.Itoa(n[0]), strconv.Itoa(n[1])})
 	}
 	out := x.Reduce.Stdout
-	if !x.confirmed { // the finding stays on the screen
+	if !x.confirmed && x.listed > 0 { // the finding stays on the screen
 		if err := report.PrintTable(out, []string{"Situations covered at", ">1 fault", ">2 faults"}, table); err != nil {
 			return err
 		}
@@ -138,8 +154,8 @@ func (x *exploration) print() error {
 			return err
 		}
 	}
-	_, err = fmt.Fprintf(out, "\n%s in %s with seed %d: %d missed their situation, %d unknown\ncovered %d of %d situations with one fault, %d of %d with two\n%s\n",
-		format.Count(len(x.rows), "schedule"), x.spent.Round(time.Second), x.Seed, x.missed, x.unknown,
+	_, err = fmt.Fprintf(out, "\n%s in %s with seed %d\n%d missed their situation, %d unknown\ncovered %d of %d situations with one fault, %d of %d with two\n%s\n",
+		x.tried(), x.spent.Round(time.Second), x.Seed, x.missed, x.unknown,
 		total[0], x.generator.Situations(1), total[1], x.generator.Situations(2), x.verdict())
 	return err
 }

@@ -26,14 +26,17 @@ type Options struct {
 	Reduce reduce.Options
 	Seed   uint64
 	Budget time.Duration
-	// Schedules ends the search after so many; 0: only the budget does.
-	Schedules int
-	Jobs      int // banks that run at a time; 0: defaultJobs, as far as they cannot disturb each other
-	Restarts  bool
+	// Schedules and Histories end the search after so many of each. If both are 0, only the budget does.
+	Schedules, Histories int
+	Jobs                 int // banks that run at a time; 0: defaultJobs, as far as they cannot disturb each other
+	Restarts             bool
 }
 
 // batchSize is the number of schedules that share the start of a bank's processes.
-const batchSize = 20
+const batchSize = 12
+
+// schedulesPerHistory gives histories most of the time, since one takes as long as several schedules.
+const schedulesPerHistory = 2
 
 // defaultJobs keeps two processors busy: a schedule mostly waits.
 const defaultJobs = 3
@@ -41,14 +44,15 @@ const defaultJobs = 3
 // exploration is the state of a search.
 type exploration struct {
 	Options
+	bank  *topology.Topology
 	spent time.Duration // searching, before began
 	began time.Time
 
-	mu        sync.Mutex
-	generator *schedule.Generator
-	returned  []schedule.Schedule // taken, and not run
-	taken     int
-	batches   int
+	mu            sync.Mutex
+	generator     *schedule.Generator
+	returned      []schedule.Schedule // taken, and not run
+	listed, drawn int                 // schedules of the list and histories that were taken
+	batches       int
 	coverage
 }
 
@@ -74,7 +78,7 @@ func (e unfitError) Error() string { return string(e) }
 
 // Run explores a bank and returns an exit code.
 func Run(ctx context.Context, bank *topology.Topology, o Options) (int, error) {
-	x := &exploration{Options: o}
+	x := &exploration{Options: o, bank: bank}
 	err := x.probe(ctx, bank)
 	for {
 		if err == nil {
@@ -191,11 +195,31 @@ func (x *exploration) take() (name string, batch []schedule.Schedule) {
 	x.mu.Lock()
 	defer x.mu.Unlock()
 	batch, x.returned = x.returned, nil
-	for ; len(batch) < batchSize && (x.Schedules == 0 || x.taken < x.Schedules); x.taken++ {
-		batch = append(batch, x.generator.Next())
+	for len(batch) < batchSize {
+		s, ok := x.next()
+		if !ok {
+			break
+		}
+		batch = append(batch, s)
 	}
 	x.batches++
 	return fmt.Sprintf("batch-%d", x.batches), batch
+}
+
+// next returns schedules of the list and histories in turns, as long as any are left.
+func (x *exploration) next() (s schedule.Schedule, ok bool) {
+	endless := x.Schedules == 0 && x.Histories == 0
+	mayList, mayDraw := endless || x.listed < x.Schedules, endless || x.drawn < x.Histories
+	historyDue := x.listed >= schedulesPerHistory*(x.drawn+1)
+	switch {
+	case mayDraw && (historyDue || !mayList):
+		x.drawn++
+		return schedule.History(x.bank, x.Seed, x.drawn, x.Restarts), true
+	case mayList:
+		x.listed++
+		return x.generator.Next(), true
+	}
+	return s, false
 }
 
 // count records the result of a schedule. An error ends the search.
@@ -203,7 +227,8 @@ func (x *exploration) count(s schedule.Schedule, set *record.Set, v *check.SetVe
 	x.mu.Lock()
 	defer x.mu.Unlock()
 	x.add(s, set, v)
-	x.Reduce.Harness.Progress(fmt.Sprintf("%s of %s: %d schedules, %d situations covered", (x.spent + time.Since(x.began)).Round(time.Second), x.Budget, len(x.rows), len(x.covered)))
+	spent := (x.spent + time.Since(x.began)).Round(time.Second)
+	x.Reduce.Harness.Progress(fmt.Sprintf("%s of %s: %s", spent, x.Budget, x.tried()))
 	if v.Verdict == check.Fail {
 		return newFinding(s, v)
 	}

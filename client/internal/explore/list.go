@@ -17,6 +17,8 @@ type List struct {
 	Schedules int
 	Seed      uint64
 	Restarts  bool
+	// Histories follow the schedules. The tag keeps the fingerprints of suites without any.
+	Histories int `json:",omitzero"`
 }
 
 // referencePasses has, for each of schedule.Transfers, who sends to whom in the reference server. A
@@ -79,6 +81,9 @@ func (l List) Plan(path string, flags plan.Options) (*plan.Plan, error) {
 	schedules := make([]schedule.Schedule, l.Schedules)
 	for i := range schedules {
 		schedules[i] = generator.Next()
+	}
+	for i := range l.Histories {
+		schedules = append(schedules, schedule.History(bank.Sets[0].Topology, l.Seed, i+1, l.Restarts))
 	}
 	return writePlan(path, &flags, schedules...)
 }

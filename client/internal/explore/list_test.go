@@ -13,6 +13,7 @@ import (
 	"paxbank/client/harness"
 	"paxbank/client/internal/schedule"
 	"paxbank/client/plan"
+	"paxbank/client/testset"
 	"paxbank/internal/testenv"
 )
 
@@ -22,7 +23,7 @@ func listed(t *testing.T, l List, flags plan.Options) *plan.Plan {
 	if err != nil {
 		t.Fatalf("%v: %v", flags.Args(), err)
 	}
-	if len(p.Sets) != l.Schedules || p.KeepState {
+	if len(p.Sets) != l.Schedules+l.Histories || p.KeepState {
 		t.Fatalf("%v: %d sets, balances kept: %v", flags.Args(), len(p.Sets), p.KeepState)
 	}
 	return p
@@ -39,8 +40,39 @@ func TestSeedDecidesTheList(t *testing.T) {
 	}
 }
 
+func TestHistories(t *testing.T) {
+	text := func(l List) string { return string(listed(t, l, plan.Options{}).Inputs[0].Data) }
+	l := List{Histories: 200, Seed: 7}
+	first := text(l)
+	if first != text(l) || first == text(List{Histories: 200, Seed: 8}) {
+		t.Error("the histories do not depend on the seed alone")
+	}
+	if !strings.HasPrefix(text(List{Schedules: 5, Histories: 5}), text(List{Schedules: 5})) {
+		t.Error("histories change the schedules")
+	}
+	if strings.Contains(first, "Restart") || strings.Contains(first, "Kill") {
+		t.Error("a history needs a disk without restarts")
+	}
+	l.Restarts = true
+	for _, set := range listed(t, l, plan.Options{}).Sets {
+		down := map[string]bool{}
+		for _, c := range set.Commands {
+			switch {
+			case c.Kind == testset.Kill:
+				down[c.Step.Nodes[0]] = true
+			case c.Kind == testset.Restart:
+				delete(down, c.Step.Nodes[0])
+			case c.EndsFaults() && len(down) > 0:
+				t.Fatalf("line %d: %v have not come back", c.Line, down)
+			case c.Kind == testset.Wait && c.Step.Nodes != nil && c.Step.Millis == 0:
+				t.Fatalf("line %d: %s can end the history", c.Line, c.Text)
+			}
+		}
+	}
+}
+
 func TestListFitsTheBank(t *testing.T) {
-	l := List{Schedules: 100, Seed: 1, Restarts: true}
+	l := List{Schedules: 100, Histories: 100, Seed: 1, Restarts: true}
 	for _, bank := range []string{"clusters: 1", "clusters: 2, nodes_per_cluster: 1", "nodes_per_cluster: 2", "clusters: 4, nodes_per_cluster: 5"} {
 		listed(t, l, plan.Options{Course: "{bank: {" + bank + "}}"})
 	}

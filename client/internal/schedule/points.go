@@ -3,6 +3,8 @@
 //
 // Only who sent something to whom is used, never what it was. The idea of choosing faults from a
 // good run is that of lineage-driven fault injection (Alvaro, Rosen, Hellerstein, SIGMOD 2015).
+//
+// That list of situations is frozen, since suites depend on it. A history is drawn at random, from no list.
 package schedule
 
 import (
@@ -47,15 +49,9 @@ func (t Transfer) sides() []side {
 // Transfers returns a local and a cross-shard transfer, as far as the bank has items for them.
 func Transfers(t *topology.Topology) (all []Transfer) {
 	var sides []side
-	for c, cl := range t.Clusters {
-		var items []int64
-		for _, r := range t.Items.Ranges {
-			for item := r.First; r.Cluster == c && item <= r.Last && len(items) < 2; item++ {
-				items = append(items, item)
-			}
-		}
-		if len(items) == 2 {
-			sides = append(sides, side{cl.ID, len(cl.Nodes), t.ItemName(items[0]), t.ItemName(items[1]), t.Balance(items[0])})
+	for c := range t.Clusters {
+		if items := firstItems(t, c, 2); len(items) == 2 {
+			sides = append(sides, sideOf(t, c, items))
 		}
 	}
 	known := len(sides)
@@ -67,6 +63,22 @@ func Transfers(t *topology.Topology) (all []Transfer) {
 		all = append(all, Transfer{sides[0], sides[1], sides[2]})
 	}
 	return all
+}
+
+// firstItems returns up to n items of a cluster.
+func firstItems(t *topology.Topology, cluster, n int) (items []int64) {
+	for _, r := range t.Items.Ranges {
+		for item := r.First; r.Cluster == cluster && item <= r.Last && len(items) < n; item++ {
+			items = append(items, item)
+		}
+	}
+	return items
+}
+
+// sideOf describes a cluster by at least two of its items.
+func sideOf(t *topology.Topology, cluster int, items []int64) side {
+	c := &t.Clusters[cluster]
+	return side{c.ID, len(c.Nodes), t.ItemName(items[0]), t.ItemName(items[1]), t.Balance(items[0])}
 }
 
 // Probe returns the commands of a run without faults.

@@ -14,7 +14,7 @@ type Schedule struct {
 	Situation string
 	// Kind is what the situation has in common with others, such as "a killed leader".
 	Kind     string
-	Faults   int // 1 or 2
+	Faults   int // 1 or 2; 0 for a history
 	Commands []string
 }
 

@@ -24,6 +24,8 @@ const (
 	defaultShrinkBudget = time.Minute
 	// scheduleLimit covers a schedule that fails, with the runs that confirm it.
 	scheduleLimit = 90 * time.Second
+	// historyLimit is the same for a history, which has several faults in a row.
+	historyLimit = 5 * time.Minute
 )
 
 // generated reads the `explore` field of a section.
@@ -38,18 +40,20 @@ func (r *suiteReader) generated(section yamlfile.Fields, s *Section) {
 		}
 	}
 	before := r.Errors()
-	f := r.Mapping(n, "explore", "schedules", "seed", "restarts", "shrink_budget")
-	if f["schedules"] == nil && r.Errors() == before {
-		r.Bad(n.Line, "explore needs the number of `schedules`, as in {schedules: 20, seed: 7}")
+	f := r.Mapping(n, "explore", "schedules", "histories", "seed", "restarts", "shrink_budget")
+	if f["schedules"] == nil && f["histories"] == nil && r.Errors() == before {
+		r.Bad(n.Line, "explore needs the number of `schedules` or `histories`, as in {histories: 20, seed: 7}")
 	}
 	g, seed := &Generated{ShrinkBudget: defaultShrinkBudget}, 1
 	r.Number(f, "schedules", &g.Schedules, 1, MaxSchedules)
+	r.Number(f, "histories", &g.Histories, 1, MaxSchedules)
 	r.Number(f, "seed", &seed, 0, maxSeed)
 	r.boolean(f, "restarts", &g.Restarts)
 	r.duration(f, "shrink_budget", &g.ShrinkBudget, time.Second, time.Hour)
 	g.Seed = uint64(seed)
 	s.Generated, s.TestSet = g, GeneratedFile
 	s.Limit += time.Duration(g.Schedules) * (scheduleLimit + g.ShrinkBudget)
+	s.Limit += time.Duration(g.Histories) * (historyLimit + g.ShrinkBudget)
 }
 
 // ReadPlan reads a test set, or generates it if g is not nil. Files beside the suite have no say in that.

@@ -1,0 +1,81 @@
+package runner
+
+import (
+	"context"
+	"fmt"
+	"slices"
+
+	"paxbank/client/outcome"
+	"paxbank/client/testset"
+)
+
+// resend sends the latest transfer again, under the same name.
+func (f *flight) resend(ctx context.Context, step *testset.Step, at []string) (what string, err error) {
+	for _, q := range slices.Backward(f.requests) {
+		if q.transfer != nil && !q.concluded {
+			line := f.res.Calls[q.call].Command.Line
+			return fmt.Sprintf("the transfer of line %d is sent again", line), f.sendAgain(ctx, q, step, at)
+		}
+	}
+	return "", missedError("no transfer was sent")
+}
+
+// resendAll sends the transfers again whose senders are in the clusters of some nodes. One from before the
+// last barrier is sent only if its outcome is final, since that is in the record already.
+func (f *flight) resendAll(ctx context.Context, step *testset.Step, at, of []string) (what string, err error) {
+	count := 0
+	for _, q := range f.requests {
+		c := &f.res.Calls[q.call]
+		final := c.Resolved || c.Outcome == outcome.Committed || c.Outcome == outcome.InsufficientFunds
+		if q.transfer == nil || q.concluded && !final {
+			continue
+		}
+		home, _ := f.clusterOf(c.Command.From)
+		named := slices.ContainsFunc(of, func(id string) bool { return f.cluster[id] == home })
+		if !named {
+			continue
+		}
+		if err := f.sendAgain(ctx, q, step, at); err != nil {
+			return "", err
+		}
+		count++
+	}
+	return fmt.Sprintf("transfers that are sent again: %d", count), nil
+}
+
+func (f *flight) sendAgain(ctx context.Context, q *request, step *testset.Step, at []string) error {
+	if err := f.checkReceiver(&f.res.Calls[q.call].Command, at); err != nil {
+		return err
+	}
+	f.disturbed = true
+	if !slices.Contains(f.rec.Resent, q.call) {
+		f.rec.Resent = append(f.rec.Resent, q.call)
+	}
+	f.send(ctx, q, step, at)
+	return nil
+}
+
+// keepOutcomes obliges the bank to remember all outcomes until release, if the set sends old transfers again.
+// A timestamp that stays open keeps done_below from passing theirs.
+func (f *flight) keepOutcomes() (release func()) {
+	resendsOld := func(c testset.Command) bool { return c.Kind == testset.Resend && c.Step.To != nil }
+	if !slices.ContainsFunc(f.res.Set.Commands, resendsOld) {
+		return func() {}
+	}
+	return f.session.NewTransfer(0, 0, 0).Close
+}
+
+// checkFinal waits for the sends of a request, and reports those that contradict its recorded outcome.
+func (f *flight) checkFinal(q *request) {
+	c := &f.res.Calls[q.call]
+	for _, s := range q.sends {
+		<-s.done
+		refused := c.Outcome == outcome.Committed && s.Outcome == outcome.InsufficientFunds
+		executed := c.Outcome != outcome.Committed && s.Outcome == outcome.Committed
+		if refused || executed {
+			seen := fmt.Sprintf("%s for line %d, which %s answered with %s", s.Outcome, c.Command.Line, c.Node, c.Outcome)
+			f.addViolation(s.Node, "Submit", "result", seen, "all sends of a request have the same final outcome")
+		}
+	}
+	q.sends = nil
+}
