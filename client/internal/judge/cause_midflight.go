@@ -37,12 +37,13 @@ var (
 // balances and answers that are wrong, and from the faults at that time.
 type flight struct {
 	*causeSearch
+	facts *facts
 }
 
-// midflightCauses returns the one cause of such a set: it has one situation.
+// midflightCauses returns the one cause of such a set.
 func (j *judgement) midflightCauses(open []int) []Cause {
 	set, s := j.set, j.newCauseSearch(open)
-	f := &flight{s}
+	f := &flight{s, gather(set)}
 	if exit := s.exits(); exit != nil {
 		return []Cause{s.cause(exit, open)}
 	}
@@ -71,30 +72,6 @@ func (f *flight) failed(k kind) *finding {
 
 func blame(m *mistake, c *record.Call, format string, args ...any) *Cause {
 	return &Cause{Name: m.name, Title: m.title, Rule: m.rule, Line: c.Command.Line, Command: c.Command.Text, Items: itemsOf(&c.Command), Evidence: fmt.Sprintf(format, args...)}
-}
-
-// diverged finds replicas that differ. There is no one final balance to explain then.
-func (f *flight) diverged() *Cause {
-	c := f.failed(kindAgreement)
-	if c == nil {
-		return nil
-	}
-	return &Cause{Name: replicasPart.name, Title: replicasPart.title, Rule: c.rule, Nodes: c.nodes, Evidence: c.evidence() + f.faults()}
-}
-
-// wrongEffect finds the transfer whose wrong effect explains the final balances.
-func (f *flight) wrongEffect() *Cause {
-	if f.failed(kindBalance) == nil {
-		return nil
-	}
-	for i := range f.set.Calls {
-		if c := &f.set.Calls[i]; c.Command.Kind == testset.Transfer {
-			if paid, received, ok := f.timesApplied(c); ok {
-				return f.nameEffect(c, paid, received, slices.Contains(f.set.Midflight.Resent, i))
-			}
-		}
-	}
-	return nil
 }
 
 // timesApplied returns how often each side of a transfer was applied, if all others did what
@@ -142,7 +119,8 @@ func (f *flight) nameEffect(c *record.Call, paid, received int64, resent bool) *
 	coordinator, participant := f.killedMute(c.Command.From, c), f.killedMute(c.Command.To, c)
 	switch {
 	case max(paid, received) > 1:
-		return blame(repeated(paid, received, resent || c.Attempts > 1), c, "item %s paid %d for it, and item %s received %d", from, paid*c.Command.Amount, to, received*c.Command.Amount)
+		return blame(repeated(paid, received, (resent || c.Attempts > 1) && !f.restartedAfter(c)), c,
+			"item %s paid %d for it, and item %s received %d", from, paid*c.Command.Amount, to, received*c.Command.Amount)
 	case paid == received && (paid == 1 && !c.Outcome.WithoutEffect() || paid == 0 && c.Outcome != outcome.Committed):
 		return nil // it did what its answer says
 	case paid == received && paid == 1:
@@ -312,45 +290,11 @@ func (f *flight) faults() string {
 	if failures == nil {
 		failures = hold
 	}
-	if failures == nil {
+	const most = 3 // a choice among more would be a guess
+	if failures == nil || len(failures) > most || !f.oneSituation() {
 		return ""
 	}
-	return " (" + strings.Join(failures[:min(len(failures), 3)], "; ") + ")"
-}
-
-// wrongRead finds a read that has a transfer too many or too few.
-func (f *flight) wrongRead() *Cause {
-	serial := f.failed(kindSerialisable)
-	for i := range f.set.Calls {
-		read := &f.set.Calls[i]
-		if serial == nil || read.Outcome != outcome.Value || !slices.Contains(serial.lines, read.Command.Line) {
-			continue
-		}
-		effect := func(t *record.Call) int64 {
-			return map[int64]int64{t.Command.From: -t.Command.Amount, t.Command.To: t.Command.Amount}[read.Command.Item]
-		}
-		precedes := func(t *record.Call) bool { return t.Outcome == outcome.Committed && !t.Resolved && t.End <= read.Start }
-		excess := read.Value - f.set.StartBalance(read.Command.Item)
-		for k := range f.set.Calls {
-			if precedes(&f.set.Calls[k]) {
-				excess -= effect(&f.set.Calls[k])
-			}
-		}
-		for k := range f.set.Calls {
-			switch t := &f.set.Calls[k]; {
-			case excess == 0 || t.Start > read.End:
-			case t.Outcome != outcome.Committed && excess == effect(t):
-				return blame(dirtyRead, read, "%s answered %d, which includes the transfer of line %d; that was only prepared, and did not commit%s", read.Node, read.Value, t.Command.Line, f.faults())
-			case precedes(t) && excess == -effect(t):
-				m := staleRead
-				if f.mute(read.Node, read.Start, read.End) {
-					m = deposedRead
-				}
-				return blame(m, read, "%s answered %d after %s had committed the transfer of line %d%s", read.Node, read.Value, t.Node, t.Command.Line, f.faults())
-			}
-		}
-	}
-	return nil
+	return " (" + strings.Join(failures, "; ") + ")"
 }
 
 // leftovers has the protocol's terms for the counters of Status whose names say too little.
@@ -363,11 +307,23 @@ func (f *flight) unfinished() *Cause {
 	if slices.ContainsFunc(f.findings, func(c finding) bool { return c.kind == kindCleanEnd && fails(c) && c.leftover != leftLocks }) {
 		m = blocked
 	}
+	var interrupted []*record.Call
 	for i := range f.set.Calls {
-		switch c := &f.set.Calls[i]; {
-		case left != nil && c.Kind == "cross" && !slices.Contains(f.set.Midflight.Due, i):
-			return blame(m, c, "after the faults had ended, %s still had %s: %s%s", left.node, cmp.Or(leftovers[left.leftover], left.leftover.String()), left.seen, f.faults())
-		case refused != nil && c.Command.Line == refused.lines[0]:
+		if c := &f.set.Calls[i]; c.Kind == "cross" && !slices.Contains(f.set.Midflight.Due, i) {
+			interrupted = append(interrupted, c)
+		}
+	}
+	if left != nil && interrupted != nil {
+		what := cmp.Or(leftovers[left.leftover], left.leftover.String())
+		c := blame(m, interrupted[0], "after the faults had ended, %s still had %s: %s%s",
+			left.node, what, left.seen, f.faults())
+		if len(interrupted) > 1 { // it may belong to any of them
+			c.Line, c.Command, c.Items = 0, "", nil
+		}
+		return c
+	}
+	for i := range f.set.Calls {
+		if c := &f.set.Calls[i]; refused != nil && c.Command.Line == refused.lines[0] {
 			return blame(unavailable, c, "%s, although nothing was held any more%s", c.Outcome, f.faults())
 		}
 	}

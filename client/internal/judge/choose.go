@@ -3,6 +3,12 @@ package judge
 // Choose finds a subset of effects, each a change by item, that adds up to lack for every
 // item. It gives up after most steps.
 func Choose(effects []map[int64]int64, lack map[int64]int64, most int) (chosen []bool, ok bool) {
+	chosen, ok, _ = chooseAny(effects, lack, most)
+	return chosen, ok
+}
+
+// chooseAny is Choose, and also says whether it gave up.
+func chooseAny(effects []map[int64]int64, lack map[int64]int64, most int) (chosen []bool, ok, exhausted bool) {
 	last := map[int64]int{}
 	for i := range effects {
 		for item := range effects[i] {
@@ -11,11 +17,10 @@ func Choose(effects []map[int64]int64, lack map[int64]int64, most int) (chosen [
 	}
 	for item, d := range lack {
 		if _, touched := last[item]; !touched && d != 0 {
-			return nil, false
+			return nil, false, false
 		}
 	}
-	chosen, ok, _ = choose(effects, lack, last, most)
-	return chosen, ok
+	return choose(effects, lack, last, most)
 }
 
 // choose finds a subset of effects that adds up to lack for every item. last is, by

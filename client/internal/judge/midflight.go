@@ -101,7 +101,7 @@ func (f *facts) needsProgress(c *finding) bool {
 }
 
 // lagging is cameBack for a set with mid-flight commands: the nodes that missed messages, are
-// behind, and may catch up with the next transfer.
+// in an earlier state of their cluster, and may catch up with the next transfer.
 func (f *facts) lagging() (ids []string) {
 	if !f.course() || f.set.Midflight == nil {
 		return nil
@@ -109,7 +109,7 @@ func (f *facts) lagging() (ids []string) {
 	for i := range f.set.Nodes {
 		n := &f.set.Nodes[i]
 		ahead := func(o record.Node) bool { return o.Cluster == n.Cluster && o.Live && o.AppliedIndex > n.AppliedIndex }
-		if slices.Contains(f.set.Midflight.Lagging, n.ID) && slices.ContainsFunc(f.set.Nodes, ahead) {
+		if slices.Contains(f.set.Midflight.Lagging, n.ID) && slices.ContainsFunc(f.set.Nodes, ahead) && f.hasPastState(n) {
 			ids = append(ids, n.ID)
 		}
 	}
