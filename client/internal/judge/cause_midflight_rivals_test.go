@@ -92,3 +92,15 @@ func TestRightReplicaIsNotBlamed(t *testing.T) {
 		t.Errorf("%+v", c)
 	}
 }
+
+func TestLockDuringAnElectionIsUnknown(t *testing.T) {
+	for led, want := range map[bool]Verdict{true: Fail, false: Unknown} {
+		set := interrupted(t, "n7", outcome.Aborted, 10, 10)
+		set.Problems = []record.Problem{{Kind: record.NotIdleAtEnd}}
+		set.Nodes[3].Locks = 1
+		set.Nodes[0].Ready, set.Nodes[3].Ready, set.Nodes[6].Ready = led, true, true
+		if v := Judge(set, nil); v.Verdict != want {
+			t.Errorf("the coordinator has a leader: %v: %s, want %s", led, v.Verdict, want)
+		}
+	}
+}

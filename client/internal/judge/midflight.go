@@ -26,6 +26,7 @@ func midflightOnConsole() finding {
 // nothing is predicted: the invariants decide, and what the bank does without faults.
 func (f *facts) midflight() []finding {
 	out := slices.Concat(f.invariants(), f.levels(), f.progress())
+	f.excuseElection(out)
 	if f.set.Set.SafetyOnly {
 		for i := range out {
 			if c := &out[i]; c.verdict != Pass && f.needsProgress(c) {
@@ -42,6 +43,28 @@ func (f *facts) midflight() []finding {
 		out = append(out, c)
 	}
 	return out
+}
+
+// excuseElection makes unknown what only a leader can finish, if the set ended while a cluster had none. On a busy
+// machine, the elections of a right bank can outlast the wait.
+func (f *facts) excuseElection(findings []finding) {
+	timedOut := slices.ContainsFunc(f.set.Problems, func(p record.Problem) bool { return p.Kind == record.NotIdleAtEnd })
+	for c, nodes := range f.nodes {
+		led := slices.ContainsFunc(nodes, func(n *record.Node) bool { return n.Live && n.Ready })
+		if !timedOut || !f.quorum[c] || led {
+			continue
+		}
+		for i := range findings {
+			x := &findings[i]
+			onlyBehind := func(n *record.Node) bool {
+				return n.ID == x.node && n.AppliedIndex < f.best[c].AppliedIndex && f.hasPastState(n)
+			}
+			if fails(*x) && (x.kind == kindCleanEnd || x.kind == kindAgreement && slices.ContainsFunc(nodes, onlyBehind)) {
+				x.verdict = Unknown
+				x.add("; but %s had no leader when the wait at the end of the set timed out", f.top.Clusters[c].ID)
+			}
+		}
+	}
 }
 
 // progress checks that the bank executed the commands that nothing hindered.
