@@ -8,6 +8,7 @@ import (
 	"slices"
 	"strings"
 
+	"paxbank/client/internal/dialect"
 	"paxbank/client/record"
 	"paxbank/client/testset"
 	"paxbank/internal/topology"
@@ -20,7 +21,7 @@ type Calibration struct {
 	Topology *topology.Topology
 	Sets     []testset.Set
 	Keep     bool // balances are kept from set to set
-	dialect  dialect
+	dialect  dialect.Dialect
 	spare    int64 // an item that no transfer names, or 0
 }
 
@@ -29,7 +30,7 @@ func NewCalibration(file *testset.File, data []byte, t *topology.Topology, keep 
 	const clusters = 3 // enough to tell the numbers of nodes from their positions
 	d := dialectOf(file, data)
 	c := &Calibration{Topology: t, Keep: keep, dialect: d, Sets: []testset.Set{{Number: 1}, {Number: 2}}}
-	if !d.numbered {
+	if !d.Numbered {
 		c.Sets = c.Sets[:1]
 	}
 	amounts := []int64{3, 7, 4, 8, 6, 9}
@@ -40,7 +41,7 @@ func NewCalibration(file *testset.File, data []byte, t *topology.Topology, keep 
 		}
 		for i := range c.Sets {
 			if amount := min(amounts[2*k+i], t.Balance(from)); from < r.Last && amount > 0 {
-				c.Sets[i].Commands = append(c.Sets[i].Commands, transferOf(t, from, from+1, amount))
+				c.Sets[i].Commands = append(c.Sets[i].Commands, dialect.Transfer(t, from, from+1, amount))
 			}
 			from += 2
 		}
@@ -54,11 +55,6 @@ func NewCalibration(file *testset.File, data []byte, t *topology.Topology, keep 
 	return c, nil
 }
 
-func transferOf(t *topology.Topology, from, to, amount int64) testset.Command {
-	text := fmt.Sprintf("(%s, %s, %d)", t.ItemName(from), t.ItemName(to), amount)
-	return testset.Command{Kind: testset.Transfer, From: from, To: to, Amount: amount, Text: text}
-}
-
 // Asked returns the items to ask for after set i. Two of the first set show whether the program resets its bank.
 func (c *Calibration) Asked(i int) []int64 {
 	return Items(&testset.Set{Commands: slices.Concat(c.Sets[i].Commands, c.Sets[0].Commands[:1])}, c.Topology)
@@ -67,11 +63,11 @@ func (c *Calibration) Asked(i int) []int64 {
 // File returns the calibration in the dialect of the course, as a run would give it to the program.
 func (c *Calibration) File(d *Console) []byte {
 	if d.RunsWholeFile() && !c.Keep {
-		return c.dialect.write(c.Sets[:1], c.Topology)
+		return c.dialect.Write(c.Sets[:1], c.Topology)
 	}
-	file := c.dialect.write(c.Sets, c.Topology)
+	file := c.dialect.Write(c.Sets, c.Topology)
 	if d.RunsInCopy() {
-		return c.dialect.pad(file, len(c.Sets)+1, c.Topology)
+		return c.dialect.Pad(file, len(c.Sets)+1, c.Topology)
 	}
 	return file
 }

@@ -3,6 +3,7 @@ package transcript
 import (
 	"slices"
 
+	"paxbank/client/internal/dialect"
 	"paxbank/client/testset"
 )
 
@@ -21,15 +22,15 @@ func (c *Calibration) Probe(d *Console) *Calibration {
 	}
 	// There are two of each kind, so that no pattern fits by chance.
 	if from := c.spare + 3; len(first.Commands) == 1 && free(from+1) && t.Balance(from) > 1 {
-		first.Commands = append(first.Commands, transferOf(t, from, from+1, 2))
+		first.Commands = append(first.Commands, dialect.Transfer(t, from, from+1, 2))
 	}
-	if transfers := first.Commands; c.dialect.read != "" {
+	if transfers := first.Commands; c.dialect.HasReads() {
 		for _, item := range slices.Compact([]int64{transfers[0].To, transfers[len(transfers)-1].From, transfers[len(transfers)-1].To}) {
 			first.Commands = append(first.Commands, testset.Command{Kind: testset.Read, Item: item, Text: "(" + t.ItemName(item) + ")"})
 		}
 	}
 	if a, b := c.spare+1, c.spare+2; free(b) { // the amounts are no other number of the set
-		first.Commands = append(first.Commands, transferOf(t, a, b, t.Balance(a)+13), transferOf(t, b, a, t.Balance(b)+17))
+		first.Commands = append(first.Commands, dialect.Transfer(t, a, b, t.Balance(a)+13), dialect.Transfer(t, b, a, t.Balance(b)+17))
 	}
 	if len(c.Sets) > 1 && len(t.Clusters[0].Nodes) > 2 && c.canFail(d) {
 		for _, n := range t.Nodes()[1:] {

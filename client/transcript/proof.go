@@ -239,7 +239,7 @@ func (c *Calibration) WithNodesDown(d *Console, nodes []string) *Calibration {
 }
 
 func (c *Calibration) canFail(d *Console) bool {
-	return d.Type == nil && nodeList.MatchString(c.dialect.first) || d.Type[testset.Fail] != nil
+	return d.Type == nil && c.dialect.ListsNodes() || d.Type[testset.Fail] != nil
 }
 
 // Refutes returns the forms in which failed nodes show one number for different items, which is the balance of at

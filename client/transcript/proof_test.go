@@ -8,6 +8,7 @@ import (
 	"testing"
 
 	"paxbank/client/check"
+	"paxbank/client/internal/dialect"
 	"paxbank/client/record"
 	"paxbank/client/testset"
 	"paxbank/internal/topology"
@@ -148,9 +149,9 @@ func TestOnlyProvenFormsCostPoints(t *testing.T) {
 			items = append(items, int64(i+1))
 		}
 		for pair := range slices.Chunk(items[:12], 2) { // the last transfer lacks the money
-			set.Commands = append(set.Commands, transferOf(bank, pair[0], pair[1], 1+r.Int64N(9)))
+			set.Commands = append(set.Commands, dialect.Transfer(bank, pair[0], pair[1], 1+r.Int64N(9)))
 		}
-		set.Commands = append(set.Commands, transferOf(bank, items[12], items[13], 11))
+		set.Commands = append(set.Commands, dialect.Transfer(bank, items[12], items[13], 11))
 		wrong := map[int64]int64{items[r.IntN(len(items))]: []int64{21, 35, -40}[r.IntN(3)]}
 		slices.Sort(items)
 
@@ -195,7 +196,7 @@ func TestForms(t *testing.T) {
 // A saved output cannot be calibrated, so only its own sets can put a form in doubt.
 func TestFormsOfASavedOutput(t *testing.T) {
 	bank, _ := topology.Uniform(1, 3, 30, 10)
-	set := &testset.Set{Number: 1, Live: []string{"n1", "n2"}, Commands: []testset.Command{transferOf(bank, 21, 22, 3)}}
+	set := &testset.Set{Number: 1, Live: []string{"n1", "n2"}, Commands: []testset.Command{dialect.Transfer(bank, 21, 22, 3)}}
 	run := &Run{Sets: []*testset.Set{set}, On: []*topology.Topology{bank}, Order: record.OrderFree, Semantics: record.SemanticsCourse}
 	for _, c := range []struct {
 		live, down string

@@ -5,6 +5,7 @@ import (
 	"strings"
 	"testing"
 
+	"paxbank/client/internal/dialect"
 	"paxbank/client/record"
 	"paxbank/client/testset"
 	"paxbank/internal/topology"
@@ -13,7 +14,7 @@ import (
 // taughtSession has one set with a commit, a refusal and a read, and then an answer to `db`.
 func taughtSession(set, answer string) (*Recording, *Run) {
 	bank, _ := topology.Uniform(1, 2, 30, 10)
-	commands := []testset.Command{transferOf(bank, 21, 22, 3), transferOf(bank, 23, 24, 50), {Kind: testset.Read, Item: 25}}
+	commands := []testset.Command{dialect.Transfer(bank, 21, 22, 3), dialect.Transfer(bank, 23, 24, 50), {Kind: testset.Read, Item: 25}}
 	run := &Run{Sets: []*testset.Set{{Number: 1, Commands: commands}}, On: []*topology.Topology{bank}, Order: record.OrderFree, Semantics: record.SemanticsCourse}
 	return &Recording{Typed: []Typed{{"> ", "go"}, {set + "> ", "db"}}, After: answer + "> "}, run
 }
@@ -100,7 +101,7 @@ func TestPromptThatIsAWholeLine(t *testing.T) {
 func TestTypedTransfersAreReadBackInTheirSets(t *testing.T) {
 	r, run := taughtSession("", "")
 	bank := run.On[0]
-	run.Sets = []*testset.Set{{Number: 1, Commands: []testset.Command{transferOf(bank, 21, 22, 3)}}, {Number: 2, Commands: []testset.Command{transferOf(bank, 21, 22, 4)}}}
+	run.Sets = []*testset.Set{{Number: 1, Commands: []testset.Command{dialect.Transfer(bank, 21, 22, 3)}}, {Number: 2, Commands: []testset.Command{dialect.Transfer(bank, 21, 22, 4)}}}
 	run.On, run.Keep = append(run.On, bank), true
 	tables := func(a, b int) string {
 		return fmt.Sprintf("n1: {21: %d, 22: %d}\nn2: {21: %[1]d, 22: %[2]d}\n> ", a, b)

@@ -36,7 +36,7 @@
 //	listening.go   the ports that a start waits for
 //	proposal.go    Proposal: a learned description
 //	replay*.go     what replays confirm of a proposal, and add to it
-//	dialect.go     writing test sets in the form of the course
+//	dialect.go     renumbering and padding the file of the course
 //	record.go      Bank: the record of a set
 package transcript
 

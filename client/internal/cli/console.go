@@ -24,15 +24,15 @@ func readConsole(path string) (*transcript.Console, error) {
 }
 
 // checkConsole reports flags that have no meaning for a submission's own console.
-func (c *runCommand) checkConsole() error {
+func (f *harnessFlags) checkConsole(file string, step bool) error {
 	for _, other := range []struct {
 		flag string
 		set  bool
 	}{
-		{"--attach", c.Attach}, {"--node-cmd", c.NodeCmd != ""}, {"--server", c.Server}, {"--tls", c.TLS != ""}, {"--step", c.Step},
-		{"--listen", c.Listen == launch.ListenUnix}, {"--fault", c.Fault != record.FaultPause}, {"--deadline", c.Deadline != runner.DefaultDeadline},
+		{"--attach", f.Attach}, {"--node-cmd", f.NodeCmd != ""}, {"--server", f.Server}, {"--tls", f.TLS != ""}, {"--step", step},
+		{"--listen", f.Listen == launch.ListenUnix}, {"--fault", f.Fault != record.FaultPause}, {"--deadline", f.Deadline != runner.DefaultDeadline},
 	} {
-		if c.Console != "" && other.set {
+		if file != "" && other.set {
 			return usage("--console and %s exclude each other: the program runs the test set and its nodes itself", other.flag)
 		}
 	}
@@ -40,17 +40,17 @@ func (c *runCommand) checkConsole() error {
 }
 
 // console returns the implementation that runs with its own console. It builds the program.
-func (c *runCommand) console(d *cli, plans []*plan.Plan) (harness.Implementation, error) {
-	impl := harness.Implementation{Source: c.Console}
+func (f *harnessFlags) console(d *cli, file string, plans []*plan.Plan) (harness.Implementation, error) {
+	impl := harness.Implementation{Source: file}
 	var err error
-	if impl.Console, err = readConsole(c.Console); err != nil {
+	if impl.Console, err = readConsole(file); err != nil {
 		return impl, err
 	}
 	if missing := impl.Console.Missing(); missing != "" {
-		return impl, usage("%s: it lacks %s", c.Console, missing)
+		return impl, usage("%s: it lacks %s", file, missing)
 	}
 	impl.Name = impl.Console.Start
-	if impl.Sandbox, err = c.policy(d, plans, c.Results); err != nil {
+	if impl.Sandbox, err = f.policy(d, plans, f.Results); err != nil {
 		return impl, err
 	}
 	if impl.Sandbox != nil {
@@ -58,10 +58,20 @@ func (c *runCommand) console(d *cli, plans []*plan.Plan) (harness.Implementation
 			return impl, &exitError{check.ExitNodes, err}
 		}
 	}
-	return impl, c.buildConsole(d, c.Console, impl.Console.Build)
+	return impl, f.buildConsole(d, file, impl.Console.Build)
 }
 
-// needsPrivateNetwork: a program with its own console has a network for itself.
-func (c *runCommand) needsPrivateNetwork() bool {
-	return c.Console == "" && c.ownConsole() == "" && c.harnessFlags.needsPrivateNetwork()
+// nodesOrConsole returns the implementation with a console's description, or without one that of the flags.
+func (f *harnessFlags) nodesOrConsole(d *cli, file string, plans []*plan.Plan) (harness.Implementation, error) {
+	if file != "" {
+		return f.console(d, file, plans)
+	}
+	return f.implementation(d, plans)
 }
+
+// nodesNeedNetwork is needsPrivateNetwork for commands with --console: such a program has a network for itself.
+func (f *harnessFlags) nodesNeedNetwork(file string) bool {
+	return file == "" && f.ownConsole() == "" && f.needsPrivateNetwork()
+}
+
+func (c *runCommand) needsPrivateNetwork() bool { return c.nodesNeedNetwork(c.Console) }

@@ -9,6 +9,9 @@ import (
 	"paxbank/client/check"
 	"paxbank/client/harness"
 	"paxbank/client/internal/explore"
+	"paxbank/client/internal/form"
+	"paxbank/client/internal/format"
+	"paxbank/client/internal/grading/suite"
 	"paxbank/client/internal/reduce"
 	"paxbank/client/plan"
 )
@@ -23,8 +26,10 @@ type exploreCommand struct {
 	Restarts     bool          `help:"Also restart nodes and whole clusters. The bank needs a disk for that."`
 	ShrinkBudget time.Duration `default:"1m" help:"Time limit for reducing a schedule that fails."`
 	Output       string        `short:"o" placeholder:"FILE" help:"File for the reduced test set. Default: finding-N/shrunk.csv in the results."`
+	Like         string        `placeholder:"TESTSET.csv" help:"Generate only histories in the form of this test file, with its kinds of step and failure. A console needs it."`
+	Write        string        `placeholder:"FILE" help:"Write the sets of --histories and --schedules to a new file, and run nothing."`
 	plan.Options `group:"Test set and bank:"`
-	harnessFlags
+	searchFlags
 }
 
 // maxExploreJobs bounds the processes and ports that a mistyped number can take.
@@ -32,7 +37,13 @@ const maxExploreJobs = 32
 
 func (c *exploreCommand) check() error {
 	switch {
-	case c.Sets != "" || c.KeepState != nil && *c.KeepState:
+	case c.Console != "" && c.Like == "":
+		return usage("a console runs only sets in the form of its course: name the course's test file with --like")
+	case c.Like != "" && (c.Schedules > 0 || c.Restarts || c.Jobs != nil):
+		return usage("--schedules, --restarts and --jobs do not apply with --like: its sets run as the course's do")
+	case c.Write != "" && (c.Schedules+c.Histories == 0 || max(c.Schedules, c.Histories) > suite.MaxSchedules):
+		return usage("--write needs a number of sets up to %d, as in --histories 20", suite.MaxSchedules)
+	case c.Like == "" && (c.Sets != "" || c.KeepState != nil && *c.KeepState):
 		return usage("--sets and --keep-state do not apply: explore makes its own sets, each on a new bank")
 	case c.Attach:
 		return usage("--attach: explore kills and freezes nodes, so it has to start them")
@@ -50,22 +61,65 @@ func (c *exploreCommand) check() error {
 	if _, err := os.Stat(filepath.Dir(c.Output)); err != nil {
 		return usage("--output: %w", err)
 	}
-	return c.harnessFlags.check()
+	return c.searchFlags.check()
 }
 
-func (c *exploreCommand) run(d *cli) (int, error) {
-	if err := c.check(); err != nil {
-		return check.ExitUsage, err
+// course reads the file of --like, and leaves flags that give its bank to the generated files.
+func (c *exploreCommand) course(d *cli) (*plan.Plan, *form.Form, error) {
+	if c.Like == "" {
+		c.KeepState = nil
+		if c.Course != "" || c.Default != "" { // it may keep balances
+			c.KeepState = new(bool)
+		}
+		return nil, nil, nil
 	}
-	c.KeepState = nil
-	if c.Course != "" { // it may keep balances
-		c.KeepState = new(bool)
+	plans, err := d.plans(&c.Options, []string{c.Like})
+	if err != nil {
+		return nil, nil, err
 	}
-	dir, err := harness.RunDir(c.Results, "explore", time.Now())
+	p := plans[0]
+	c.Options = *reduce.BankOf(c.Options, p.Path, p.Sets[0].Number)
+	like, err := form.Of(p, c.Options)
+	if err != nil {
+		return nil, nil, usage("--like %w", err)
+	}
+	return p, like, nil
+}
+
+// write writes the sets that a suite gets for the same numbers.
+func (c *exploreCommand) write(d *cli) (int, error) {
+	if _, err := os.Lstat(c.Write); err == nil {
+		return check.ExitUsage, usage("--write %s: the file exists; remove it, or choose another name", c.Write)
+	}
+	list := explore.List{Schedules: c.Schedules, Histories: c.Histories, Seed: c.Seed, Restarts: c.Restarts}
+	p, err := suite.ReadPlan(c.Like, &suite.Generated{List: list, Like: c.Like != ""}, c.Options)
+	if err == nil {
+		err = os.WriteFile(c.Write, form.Text(p), 0o644)
+	}
 	if err != nil {
 		return check.ExitUsage, usage("%w", err)
 	}
-	bank, err := explore.Bank(dir, &c.Options)
+	d.note("%s", p.Bank)
+	d.note("%s written to %s", format.Count(len(p.Sets), "set"), c.Write)
+	return check.ExitPass, nil
+}
+
+func (c *exploreCommand) run(d *cli) (int, error) {
+	c.Console = cmp.Or(c.Console, c.ownConsole())
+	if err := cmp.Or(c.check(), ownCourse(&c.Options)); err != nil {
+		return check.ExitUsage, err
+	}
+	if c.Write != "" {
+		return c.write(d)
+	}
+	bank, like, err := c.course(d)
+	if err != nil {
+		return check.ExitUsage, err
+	}
+	dir, err := harness.RunDir(c.Results, "explore", time.Now())
+	if err == nil && bank == nil {
+		bank, err = explore.Bank(dir, &c.Options)
+	}
 	if err != nil {
 		return check.ExitUsage, usage("%w", err)
 	}
@@ -85,7 +139,7 @@ func (c *exploreCommand) run(d *cli) (int, error) {
 		Jobs: *cmp.Or(c.Jobs, new(int)), Restarts: c.Restarts,
 		Reduce: reduce.Options{
 			Harness: o, Bank: c.Options, Attempts: 3, Budget: c.ShrinkBudget, Output: c.Output, Stdout: d.stdout, Stderr: d.stderr, Note: d.note,
-			Command: func(path string, bank *plan.Options) []string { return runArgs(path, "", bank, &c.harnessFlags) },
+			Form: like, Command: c.runArgs,
 		},
 	})
 }

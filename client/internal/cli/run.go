@@ -74,7 +74,7 @@ func (c *runCommand) run(d *cli) (int, error) {
 		return check.ExitUsage, err
 	}
 	c.Console = cmp.Or(c.Console, c.ownConsole())
-	if err := c.checkConsole(); err != nil {
+	if err := c.checkConsole(c.Console, c.Step); err != nil {
 		return check.ExitUsage, err
 	}
 	budget, err := c.checkRepeat()
@@ -95,11 +95,7 @@ func (c *runCommand) run(d *cli) (int, error) {
 			return check.ExitUsage, usage("--repeat-failed: the balances of %s are kept from set to set, and a set that depends on an earlier one cannot be repeated alone", p.Path)
 		}
 	}
-	which := c.implementation
-	if c.Console != "" {
-		which = c.console
-	}
-	impl, err := which(d, plans)
+	impl, err := c.nodesOrConsole(d, c.Console, plans)
 	if err != nil {
 		return check.ExitUsage, err
 	}

@@ -1,6 +1,7 @@
 package cli
 
 import (
+	"cmp"
 	"context"
 	"os"
 	"path/filepath"
@@ -8,16 +9,46 @@ import (
 
 	"paxbank/client/check"
 	"paxbank/client/harness"
+	"paxbank/client/internal/form"
 	"paxbank/client/internal/reduce"
 	"paxbank/client/plan"
 )
+
+// searchFlags select a bank that runs sets which paxbank writes.
+type searchFlags struct {
+	harnessFlags
+	Console string `group:"Nodes:" placeholder:"FILE" help:"Operate the project's own client program as FILE describes (docs/consoles.md). It gets only sets in the form of the course's test file."`
+}
+
+func (f *searchFlags) check() error {
+	return cmp.Or(f.harnessFlags.check(), f.checkConsole(f.Console, false))
+}
+
+func (f *searchFlags) needsPrivateNetwork() bool { return f.nodesNeedNetwork(f.Console) }
+
+func (f *searchFlags) implementation(d *cli, plans []*plan.Plan) (harness.Implementation, error) {
+	impl, err := f.nodesOrConsole(d, f.Console, plans)
+	if err == nil && impl.Console != nil && !impl.Console.TakesTestSet() {
+		err = usage("%s gives the program no test set, so it would run its own file (docs/consoles.md)", f.Console)
+	}
+	return impl, err
+}
+
+// runArgs returns the command that runs a test set on the same bank.
+func (f *searchFlags) runArgs(path string, bank *plan.Options) []string {
+	args := runArgs(path, "", bank, &f.harnessFlags)
+	if f.Console != "" {
+		args = append(args, "--console", f.Console)
+	}
+	return args
+}
 
 // shrinkCommand is `client shrink`.
 type shrinkCommand struct {
 	TestSet      string `arg:"" name:"testset" placeholder:"TESTSET.csv" help:"Test set (CSV) in which a set fails. The first failing set is reduced; --sets restricts the choice."`
 	plan.Options `group:"Test set and bank:"`
 	expectedFlag `group:"Test set and bank:"`
-	harnessFlags
+	searchFlags
 	Check    string        `placeholder:"'TEXT'" help:"Keep the failure of a check whose line contains this text. Default: the first failed check."`
 	Attempts int           `default:"3" placeholder:"N" help:"Run each candidate up to N times until it fails (default 3)."`
 	Budget   time.Duration `default:"5m" help:"Time limit of the search; the result is the smallest set found so far."`
@@ -25,8 +56,11 @@ type shrinkCommand struct {
 }
 
 func (c *shrinkCommand) run(d *cli) (int, error) {
+	c.Console = cmp.Or(c.Console, c.ownConsole())
 	switch {
-	case c.KeepState != nil && *c.KeepState:
+	case c.Console != "" && c.Expected != "":
+		return check.ExitUsage, usage("--expected does not apply to a console: its rows describe the whole set")
+	case c.KeepState != nil && *c.KeepState && c.Console == "":
 		return check.ExitUsage, usage("--keep-state: a reduced set runs alone, with the initial balances; remove the flag")
 	case c.Attempts < 1:
 		return check.ExitUsage, usage("--attempts %d: must be at least 1", c.Attempts)
@@ -38,7 +72,7 @@ func (c *shrinkCommand) run(d *cli) (int, error) {
 			return check.ExitUsage, usage("--output: %w", err)
 		}
 	}
-	if err := c.harnessFlags.check(); err != nil {
+	if err := c.searchFlags.check(); err != nil {
 		return check.ExitUsage, err
 	}
 	topologyFlags, err := c.expectedFlag.addTo(c.Options, []string{c.TestSet})
@@ -49,7 +83,14 @@ func (c *shrinkCommand) run(d *cli) (int, error) {
 	if err != nil {
 		return check.ExitUsage, err
 	}
-	if plans[0].KeepState { // as the course says
+	c.Default, c.DefaultFrom = topologyFlags.Default, topologyFlags.DefaultFrom
+	var like *form.Form
+	if c.Console != "" {
+		plans[0].Expected = nil
+		if like, err = reduce.FormOf(plans[0], c.Options); err != nil {
+			return check.ExitUsage, usage("%w", err)
+		}
+	} else if plans[0].KeepState { // as the course says
 		plans[0].KeepState, c.KeepState = false, new(bool)
 	}
 	impl, err := c.implementation(d, plans)
@@ -58,11 +99,12 @@ func (c *shrinkCommand) run(d *cli) (int, error) {
 	}
 	ctx, stop := d.interruptible()
 	defer stop()
-	return c.shrink(ctx, d, plans[0], impl)
+	return c.shrink(ctx, d, plans[0], like, impl)
 }
 
 // shrink finds a failing set, reduces it and measures how often the result fails.
-func (c *shrinkCommand) shrink(ctx context.Context, d *cli, p *plan.Plan, impl harness.Implementation) (int, error) {
+func (c *shrinkCommand) shrink(ctx context.Context, d *cli, p *plan.Plan, like *form.Form,
+	impl harness.Implementation) (int, error) {
 	dir, err := harness.RunDir(c.Results, p.Path, time.Now())
 	if err != nil {
 		return check.ExitUsage, &exitError{check.ExitUsage, err}
@@ -75,7 +117,7 @@ func (c *shrinkCommand) shrink(ctx context.Context, d *cli, p *plan.Plan, impl h
 	res, err := reduce.Run(ctx, p, reduce.Options{
 		Harness: o, Bank: c.Options, Check: c.Check, Attempts: c.Attempts, Budget: c.Budget, Output: c.Output,
 		Stdout: d.stdout, Stderr: d.stderr, Note: d.note,
-		Command: func(path string, bank *plan.Options) []string { return runArgs(path, "", bank, &c.harnessFlags) },
+		Form: like, Command: c.runArgs,
 	})
 	return res.ExitCode, err
 }

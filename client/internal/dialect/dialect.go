@@ -1,4 +1,5 @@
-package transcript
+// Package dialect writes test sets as a course writes its own. It is pure.
+package dialect
 
 import (
 	"cmp"
@@ -12,35 +13,43 @@ import (
 	"paxbank/internal/topology"
 )
 
-// dialect has rows of a course's test set as templates. The parsers of submissions accept little else:
+// Dialect has rows of a course's test set as templates. The parsers of submissions accept little else:
 // they rely on its header, quotes, blanks and names of nodes.
-type dialect struct {
+type Dialect struct {
 	header         string
-	first, further string // rows with a transfer: one that begins a set, and one that continues it
-	read           string // a row that continues a set with a read, with ItemPlace; or ""
+	first, further string                  // rows with a transfer: one that begins a set, and one that continues it
+	read           string                  // a row that continues a set with a read, with place; or ""
+	faults         map[testset.Kind]string // rows that continue a set with F, R or LF
 	newline        string
-	numbered       bool
-	own            bool // the rows are from the file
+	Numbered       bool
+	Own            bool // the rows are from the file
 }
 
 var (
 	tuple     = regexp.MustCompile(`(\(\s*)\w+(\s*,\s*)\w+(\s*,\s*)\d+(\s*\))`)
 	triple    = regexp.MustCompile(`^(\W*)\w+(\W+)\w+(\W+)\d+(\W*)$`)
 	single    = regexp.MustCompile(`(\(\s*)\w+(\s*\))`)
+	lastNode  = regexp.MustCompile(`\d+(\s*\))`)
 	setNumber = regexp.MustCompile(`^([^\d,;\t(]*)\d+`)
 	nodeList  = regexp.MustCompile(`\[\s*(\pL*)\d+(?:([,; ]+)[^\]]*)?\]`)
 	listCell  = regexp.MustCompile(`"?\[[^\]]*\]"?`)
 )
 
-func dialectOf(file *testset.File, data []byte) dialect {
-	text := decoded(string(data))
-	d := dialect{newline: "\n", own: true}
+// place stands for the item or the number of the node in a template.
+const place = "{}"
+
+// Of returns the dialect of a file, which was parsed from text.
+func Of(file *testset.File, text string) Dialect {
+	d := Dialect{newline: "\n", Own: true, faults: map[testset.Kind]string{}}
 	if strings.Contains(text, "\r\n") {
 		d.newline = "\r\n"
 	}
 	lines := strings.Split(strings.ReplaceAll(text, "\r\n", "\n"), "\n")
 	for _, set := range file.Sets {
-		for _, c := range set.Commands {
+		for i, c := range set.Commands {
+			if c.Marker() && d.faults[c.Kind] == "" && c.Line <= len(lines) && hasOwnRow(set.Commands, i) {
+				d.faults[c.Kind] = faultRow(&c, lines[c.Line-1])
+			}
 			if c.Kind == testset.Read && d.read == "" && c.Line > set.Line && c.Line <= len(lines) {
 				d.read = readRow(lines[c.Line-1])
 			}
@@ -57,14 +66,14 @@ func dialectOf(file *testset.File, data []byte) dialect {
 		}
 	}
 	if d.first == "" {
-		return dialect{header: "Set Number,Transactions,Live Nodes\n", first: `1,"(1, 2, 3)","[n1, n2]"`, further: `,"(1, 2, 3)",`, newline: "\n", numbered: true}
+		return Dialect{header: "Set Number,Transactions,Live Nodes\n", first: `1,"(1, 2, 3)","[n1, n2]"`, further: `,"(1, 2, 3)",`, newline: "\n", Numbered: true}
 	}
 	for _, line := range lines[:max(0, file.Sets[0].Line-1)] {
 		d.header += line + d.newline
 	}
-	d.numbered = !triple.MatchString(d.first) && setNumber.MatchString(d.first)
+	d.Numbered = !triple.MatchString(d.first) && setNumber.MatchString(d.first)
 	if d.further == "" {
-		if d.further = listCell.ReplaceAllString(d.first, ""); d.numbered {
+		if d.further = listCell.ReplaceAllString(d.first, ""); d.Numbered {
 			d.further = d.further[max(0, strings.IndexAny(d.further, ",;\t")):]
 		}
 	}
@@ -76,12 +85,44 @@ func readRow(row string) string {
 	if strings.Count(row, "(") != 1 || !single.MatchString(row) {
 		return ""
 	}
-	return single.ReplaceAllString(row, "${1}"+ItemPlace+"${2}")
+	return single.ReplaceAllString(row, "${1}"+place+"${2}")
 }
 
-// write returns a file with sets of transfers and reads. The first list
-// of a row gets the live nodes, and the second the first live node of each cluster.
-func (d dialect) write(sets []testset.Set, t *topology.Topology) []byte {
+// hasOwnRow reports whether a command is alone in a row that continues its set.
+func hasOwnRow(commands []testset.Command, i int) bool {
+	line := commands[i].Line
+	return i > 0 && commands[i-1].Line < line && (i+1 == len(commands) || commands[i+1].Line > line)
+}
+
+// faultRow returns the row of an F, R or LF as a template, or "".
+func faultRow(c *testset.Command, row string) string {
+	switch {
+	case c.Kind == testset.LeaderFail && c.Cluster == "":
+		return row
+	case (c.Kind == testset.Fail || c.Kind == testset.Recover) && len(lastNode.FindAllString(row, 2)) == 1:
+		return lastNode.ReplaceAllString(row, place+"${1}")
+	}
+	return ""
+}
+
+// HasReads reports whether the course has a row with a read.
+func (d Dialect) HasReads() bool { return d.read != "" }
+
+// ListsNodes reports whether a set begins with a list of live nodes.
+func (d Dialect) ListsNodes() bool { return nodeList.MatchString(d.first) }
+
+// Transfer returns a transfer with its text.
+func Transfer(t *topology.Topology, from, to, amount int64) testset.Command {
+	text := fmt.Sprintf("(%s, %s, %d)", t.ItemName(from), t.ItemName(to), amount)
+	return testset.Command{Kind: testset.Transfer, From: from, To: to, Amount: amount, Text: text}
+}
+
+func nodeNumber(t *topology.Topology, id string) string {
+	return strconv.Itoa(1 + slices.IndexFunc(t.Nodes(), func(n topology.Node) bool { return n.ID == id }))
+}
+
+// Write returns a file with sets. The first list of a row gets the live nodes, and the second the contacts.
+func (d Dialect) Write(sets []testset.Set, t *topology.Topology) []byte {
 	out := []byte(d.header)
 	for _, set := range sets {
 		all, contacts := liveNumbers(&set, t)
@@ -92,8 +133,12 @@ func (d dialect) write(sets []testset.Set, t *topology.Topology) []byte {
 				transfer = tuple
 			}
 			switch {
+			case d.faults[c.Kind] != "" && c.Cluster == "" && row == d.further:
+				row = strings.Replace(d.faults[c.Kind], place, nodeNumber(t, c.Node), 1)
+			case c.Marker() || c.Kind == testset.Move || c.Level != testset.Linearizable:
+				row = transfer.ReplaceAllLiteralString(row, c.Text)
 			case c.Kind == testset.Read && d.read != "" && row == d.further:
-				row = strings.Replace(d.read, ItemPlace, t.ItemName(c.Item), 1)
+				row = strings.Replace(d.read, place, t.ItemName(c.Item), 1)
 			case c.Kind == testset.Read: // the row of a transfer, with the item alone
 				row = transfer.ReplaceAllString(row, "${1}"+t.ItemName(c.Item)+"${4}")
 			default:
@@ -104,8 +149,8 @@ func (d dialect) write(sets []testset.Set, t *topology.Topology) []byte {
 				list, nodes = "["+m[1]+strings.Join(nodes, cmp.Or(m[2], ", ")+m[1])+"]", contacts
 				return list
 			})
-			if d.numbered {
-				row = withSetNumber(row, set.Number)
+			if d.Numbered {
+				row = WithSetNumber(row, set.Number)
 			}
 			out, row = append(out, row+d.newline...), d.further
 		}
@@ -113,62 +158,44 @@ func (d dialect) write(sets []testset.Set, t *topology.Topology) []byte {
 	return out
 }
 
-// liveNumbers returns the numbers of a set's live nodes, and of the first of them in each cluster.
+// liveNumbers returns the numbers of a set's live nodes, and of its contacts. By default these are the first
+// live node of each cluster.
 func liveNumbers(set *testset.Set, t *topology.Topology) (all, contacts []string) {
 	number := 0
 	for _, c := range t.Clusters {
 		before := len(all)
 		for _, n := range c.Nodes {
-			if number++; isLive(set, n.ID) {
+			if number++; IsLive(set, n.ID) {
 				all = append(all, strconv.Itoa(number))
 			}
 		}
 		contacts = append(contacts, all[before:min(before+1, len(all))]...)
 	}
+	if set.Contacts != nil {
+		contacts = nil
+	}
+	for _, id := range set.Contacts {
+		contacts = append(contacts, nodeNumber(t, id))
+	}
 	return all, contacts
 }
 
-func isLive(set *testset.Set, node string) bool {
+// IsLive reports whether a node is live at the start of a set.
+func IsLive(set *testset.Set, node string) bool {
 	return set.Live == nil || slices.Contains(set.Live, node)
 }
 
-func withSetNumber(row string, number int) string {
+// WithSetNumber replaces the set number of a row, if it has one.
+func WithSetNumber(row string, number int) string {
 	return setNumber.ReplaceAllString(row, "${1}"+strconv.Itoa(number))
 }
 
-// Renumbered returns a test set in which the given sets have the numbers 1, 2, …, on the same lines.
-// Many programs look their sets up by a counter.
-func Renumbered(file *testset.File, data []byte, numbers []int) []byte {
-	if len(numbers) == len(file.Sets) || slices.Contains(data, 0) || !dialectOf(file, data).numbered {
-		return data
-	}
-	lines, next := strings.SplitAfter(string(data), "\n"), 0
-	for i, set := range file.Sets {
-		if !slices.Contains(numbers, set.Number) {
-			continue
-		}
-		next++
-		for k := set.Line - 1; k < len(lines) && (i+1 == len(file.Sets) || k < file.Sets[i+1].Line-1); k++ {
-			lines[k] = withSetNumber(lines[k], next)
-		}
-	}
-	return []byte(strings.Join(lines, ""))
-}
-
-// Padded returns some sets of a file followed by one that is never run, with the given number. Many
-// programs end after their last set, before its balances can be asked for.
-func Padded(file *testset.File, data, sets []byte, number int, t *topology.Topology) []byte {
-	if d := dialectOf(file, data); len(file.Sets) > 1 && d.own && !slices.Contains(data, 0) {
-		return d.pad(sets, number, t)
-	}
-	return sets
-}
-
-func (d dialect) pad(sets []byte, number int, t *topology.Topology) []byte {
-	if !d.numbered {
+// Pad appends a set with one transfer to a file, if sets have numbers.
+func (d Dialect) Pad(sets []byte, number int, t *topology.Topology) []byte {
+	if !d.Numbered {
 		return sets
 	}
 	items := t.Items.Ranges[0]
 	d.header = strings.TrimRight(string(sets), "\r\n") + d.newline
-	return d.write([]testset.Set{{Number: number, Commands: []testset.Command{{From: items.First, To: items.Last, Amount: 1}}}}, t)
+	return d.Write([]testset.Set{{Number: number, Commands: []testset.Command{{From: items.First, To: items.Last, Amount: 1}}}}, t)
 }

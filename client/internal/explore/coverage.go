@@ -7,6 +7,7 @@ import (
 	"path/filepath"
 	"slices"
 	"strconv"
+	"strings"
 	"time"
 
 	"github.com/gocarina/gocsv"
@@ -45,7 +46,8 @@ func newCoverage(points []schedule.Point) coverage {
 }
 
 func (c *coverage) add(s schedule.Schedule, set *record.Set, v *check.SetVerdict) {
-	r := row{Situation: s.Situation, Faults: s.Faults, Kind: s.Kind, Verdict: string(v.Verdict), Reached: set.Reached()}
+	r := row{Situation: s.Situation, Faults: s.Faults, Kind: s.Kind, Verdict: string(v.Verdict)}
+	r.Reached = set.Reached() || !set.Set.Midflight()
 	switch {
 	case v.Verdict == check.Unknown:
 		c.unknown++
@@ -66,14 +68,16 @@ func (c *coverage) add(s schedule.Schedule, set *record.Set, v *check.SetVerdict
 
 // tried says how many sets have run.
 func (c *coverage) tried() string {
-	schedules := format.Count(len(c.rows)-c.histories, "schedule")
-	switch c.histories {
-	case 0:
-		return schedules
-	case 1:
-		return "1 history and " + schedules
+	var parts []string
+	if c.histories == 1 {
+		parts = append(parts, "1 history")
+	} else if c.histories > 1 {
+		parts = append(parts, fmt.Sprintf("%d histories", c.histories))
 	}
-	return fmt.Sprintf("%d histories and %s", c.histories, schedules)
+	if listed := len(c.rows) - c.histories; listed > 0 || parts == nil {
+		parts = append(parts, format.Count(listed, "schedule"))
+	}
+	return strings.Join(parts, " and ")
 }
 
 func (c *coverage) exitCode() int {
@@ -123,7 +127,7 @@ func (x *exploration) byKind() (table [][]string) {
 
 // print prints what was covered, and writes schedules.csv.
 func (x *exploration) print() error {
-	if x.generator == nil {
+	if !x.ready() {
 		return nil
 	}
 	data, err := gocsv.MarshalBytes(x.rows)
@@ -154,8 +158,14 @@ func (x *exploration) print() error {
 			return err
 		}
 	}
-	_, err = fmt.Fprintf(out, "\n%s in %s with seed %d\n%d missed their situation, %d unknown\ncovered %d of %d situations with one fault, %d of %d with two\n%s\n",
-		x.tried(), x.spent.Round(time.Second), x.Seed, x.missed, x.unknown,
-		total[0], x.generator.Situations(1), total[1], x.generator.Situations(2), x.verdict())
+	text := fmt.Sprintf("\n%s in %s with seed %d: %d unknown\n", x.tried(), x.spent.Round(time.Second), x.Seed, x.unknown)
+	if x.missed > 0 {
+		text += fmt.Sprintf("%d missed their situation\n", x.missed)
+	}
+	if x.listed > 0 {
+		text += fmt.Sprintf("covered %d of %d situations with one fault, %d of %d with two\n",
+			total[0], x.generator.Situations(1), total[1], x.generator.Situations(2))
+	}
+	_, err = fmt.Fprintln(out, text+x.verdict())
 	return err
 }

@@ -16,7 +16,9 @@ import (
 	"paxbank/client/harness"
 	"paxbank/client/internal/reduce"
 	"paxbank/client/internal/schedule"
+	"paxbank/client/plan"
 	"paxbank/client/record"
+	"paxbank/client/testset"
 	"paxbank/internal/topology"
 )
 
@@ -59,17 +61,10 @@ type exploration struct {
 // finding is a schedule that failed. As an error it stops the search.
 type finding struct {
 	schedule.Schedule
-	why string
+	sets []testset.Set // that have run on its bank, with itself
 }
 
-func newFinding(s schedule.Schedule, v *check.SetVerdict) *finding {
-	if len(v.Causes) > 0 { // its evidence names lines of the batch, which the finding's file does not have
-		return &finding{s, v.Causes[0].Title}
-	}
-	return &finding{s, reason(v)}
-}
-
-func (f *finding) Error() string { return f.Situation + ": " + f.why }
+func (f *finding) Error() string { return f.Situation + " failed" }
 
 // unfitError reports that a bank cannot be explored.
 type unfitError string
@@ -78,17 +73,20 @@ func (e unfitError) Error() string { return string(e) }
 
 // Run explores a bank and returns an exit code.
 func Run(ctx context.Context, bank *topology.Topology, o Options) (int, error) {
-	x := &exploration{Options: o, bank: bank}
-	err := x.probe(ctx, bank)
+	x := &exploration{Options: o, bank: bank, coverage: newCoverage(nil)}
+	search, err := x.searchForm, error(nil)
+	if o.Reduce.Form == nil {
+		search, err = x.search, x.probe(ctx, bank)
+	}
 	for {
 		if err == nil {
-			err = x.search(ctx)
+			err = search(ctx)
 		}
 		found, ok := errors.AsType[*finding](err)
 		if !ok || ctx.Err() != nil {
 			break
 		}
-		if err = x.confirm(ctx, found); err != nil || x.confirmed || x.generator == nil {
+		if err = x.confirm(ctx, found); err != nil || x.confirmed || !x.ready() {
 			break
 		}
 	}
@@ -101,6 +99,11 @@ func Run(ctx context.Context, bank *topology.Topology, o Options) (int, error) {
 	}
 	return x.exitCode(), errors.Join(err, x.print())
 }
+
+// ready reports whether there are sets to search with.
+func (x *exploration) ready() bool { return x.generator != nil || x.Reduce.Form != nil }
+
+func (x *exploration) elapsed() time.Duration { return x.spent + time.Since(x.began) }
 
 // probe runs each transfer without faults, and derives the schedules from its messages.
 func (x *exploration) probe(ctx context.Context, bank *topology.Topology) error {
@@ -117,7 +120,7 @@ func (x *exploration) probe(ctx context.Context, bank *topology.Topology) error 
 	err := x.run(ctx, "probe", probes, func(i int, b running, set *record.Set, v *check.SetVerdict) error {
 		switch v.Verdict {
 		case check.Fail:
-			return newFinding(probes[i], v)
+			return &finding{Schedule: probes[i]}
 		case check.Unknown:
 			return unfitError(probes[i].Situation + ": " + reason(v))
 		}
@@ -227,10 +230,10 @@ func (x *exploration) count(s schedule.Schedule, set *record.Set, v *check.SetVe
 	x.mu.Lock()
 	defer x.mu.Unlock()
 	x.add(s, set, v)
-	spent := (x.spent + time.Since(x.began)).Round(time.Second)
+	spent := x.elapsed().Round(time.Second)
 	x.Reduce.Harness.Progress(fmt.Sprintf("%s of %s: %s", spent, x.Budget, x.tried()))
 	if v.Verdict == check.Fail {
-		return newFinding(s, v)
+		return &finding{Schedule: s}
 	}
 	if i := slices.IndexFunc(set.Problems, func(p record.Problem) bool { return p.Kind == record.NotExecuted }); i >= 0 {
 		return unfitError(set.Problems[i].Text)
@@ -242,19 +245,29 @@ func (x *exploration) count(s schedule.Schedule, set *record.Set, v *check.SetVe
 func (x *exploration) confirm(ctx context.Context, f *finding) error {
 	x.findings++
 	name := fmt.Sprintf("finding-%d", x.findings)
-	p, err := x.plan(name+".csv", f.Schedule)
+	p, err := x.write(filepath.Join(x.Reduce.Harness.Dir, name+".csv"), f.sets)
 	if err != nil {
 		return err
 	}
 	o := x.Reduce
+	o.LastFailed = true
 	o.Harness.Dir = filepath.Join(o.Harness.Dir, name)
 	if err := os.Mkdir(o.Harness.Dir, 0o755); err != nil {
 		return err
 	}
-	if _, err := fmt.Fprintf(o.Stdout, "FAIL %s\n  %s\n  schedule: %s\n", f.Situation, f.why, harness.Shown(p.Path)); err != nil {
+	// The cause is that of the smallest set, where fewer mistakes fit.
+	_, err = fmt.Fprintf(o.Stdout, "FAIL %s\n  set %d of %s\n", f.Situation, len(f.sets), harness.Shown(p.Path))
+	if err != nil {
 		return err
 	}
 	res, err := reduce.Run(ctx, p, o)
 	x.confirmed = res.ExitCode == check.ExitPass
 	return err
+}
+
+func (x *exploration) write(path string, sets []testset.Set) (*plan.Plan, error) {
+	if x.Reduce.Form != nil {
+		return x.Reduce.Form.Write(path, sets)
+	}
+	return writeSets(path, &x.Reduce.Bank, sets)
 }

@@ -90,7 +90,7 @@ func (l List) Plan(path string, flags plan.Options) (*plan.Plan, error) {
 
 // fresh gives each schedule a new bank, also in a course that keeps balances.
 func fresh(flags plan.Options) plan.Options {
-	if flags.Course != "" {
+	if flags.Course != "" || flags.Default != "" {
 		flags.KeepState = new(bool)
 	}
 	return flags

@@ -12,6 +12,7 @@ import (
 	"paxbank/client/escape"
 	"paxbank/client/harness"
 	"paxbank/client/internal/format"
+	"paxbank/client/internal/reduce"
 	"paxbank/client/internal/schedule"
 	"paxbank/client/launch"
 	"paxbank/client/plan"
@@ -31,14 +32,19 @@ func (x *exploration) plan(name string, schedules ...schedule.Schedule) (*plan.P
 }
 
 func writePlan(path string, flags *plan.Options, schedules ...schedule.Schedule) (*plan.Plan, error) {
-	var file testset.File
+	var sets []testset.Set
 	for i, s := range schedules {
 		set := testset.Set{Number: i + 1}
 		for _, text := range s.Commands {
 			set.Commands = append(set.Commands, testset.Command{Text: text})
 		}
-		file.Sets = append(file.Sets, set)
+		sets = append(sets, set)
 	}
+	return writeSets(path, flags, sets)
+}
+
+func writeSets(path string, flags *plan.Options, sets []testset.Set) (*plan.Plan, error) {
+	file := testset.File{Sets: sets}
 	var text bytes.Buffer
 	if err := file.Format(&text); err != nil {
 		return nil, err
@@ -62,16 +68,25 @@ type running struct {
 	processes *launch.Processes
 }
 
+// afterSet gets the result of the set at a position.
+type afterSet func(i int, b running, set *record.Set, v *check.SetVerdict) error
+
 // run runs schedules on one bank, and calls after with each result until that returns an error.
 // The run's directory is kept only if a schedule did not pass.
-func (x *exploration) run(ctx context.Context, name string, schedules []schedule.Schedule,
-	after func(i int, b running, set *record.Set, v *check.SetVerdict) error) error {
+func (x *exploration) run(ctx context.Context, name string, schedules []schedule.Schedule, after afterSet) error {
 	p, err := x.plan(name+".csv", schedules...)
 	if err != nil {
 		return err
 	}
+	return x.runPlan(ctx, name, p, after)
+}
+
+func (x *exploration) runPlan(ctx context.Context, name string, p *plan.Plan, after afterSet) (err error) {
 	o := x.Reduce.Harness
 	o.Dir, o.Progress = filepath.Join(o.Dir, name), nil
+	if o.Console != nil { // one set can take minutes
+		o.Progress = format.Prefixed(name, x.Reduce.Harness.Progress)
+	}
 	if err := errors.Join(os.Remove(p.Path), os.Mkdir(o.Dir, 0o755)); err != nil {
 		return err
 	}
@@ -88,6 +103,9 @@ func (x *exploration) run(ctx context.Context, name string, schedules []schedule
 		}
 		keep = keep || v.Verdict != check.Pass
 		if stop = after(set.Set.Number-1, running{r, processes}, set, v); stop != nil {
+			if found, ok := errors.AsType[*finding](stop); ok {
+				found.sets = reduce.Bare(p.Sets[:set.Set.Number])
+			}
 			return harness.Quit, nil
 		}
 		return harness.Go, nil

@@ -3,16 +3,19 @@
 package reduce
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
 	"io"
 	"os"
 	"path/filepath"
+	"slices"
 	"time"
 
 	"paxbank/client/check"
 	"paxbank/client/harness"
+	"paxbank/client/internal/form"
 	"paxbank/client/internal/format"
 	"paxbank/client/plan"
 	"paxbank/client/record"
@@ -29,6 +32,10 @@ type Options struct {
 	Attempts int             // runs of a candidate until it fails
 	Budget   time.Duration
 	Output   string // file for the result; "-" is Stdout, "" is shrunk.csv in the results
+	// LastFailed: the last set of the plan is known to have failed, so it is first run alone.
+	LastFailed bool
+	// Form, if set, is the form that all candidates and the result keep. A console needs it.
+	Form *form.Form
 	// Command returns the command line that runs a test set.
 	Command        func(path string, bank *plan.Options) []string
 	Stdout, Stderr io.Writer
@@ -41,14 +48,17 @@ const verifyRuns = 5
 // shrinking is the state of one search.
 type shrinking struct {
 	Options
-	plan    *plan.Plan
-	dir     string
-	set     plan.Set // the set that fails
-	failure shrink.Failure
-	seen    check.Check // the last failure
-	runs    int         // number of candidate runs
-	best    testset.Set
-	started time.Time // start of the search
+	plan          *plan.Plan
+	dir           string
+	set           plan.Set   // the set that fails
+	before        []plan.Set // the earlier ones that it needs
+	hasty         bool       // see tryHaste
+	failure       shrink.Failure
+	seen          check.Check // the last failure
+	runs          int         // number of candidate runs
+	verifications int         // runs of results
+	best          testset.Set
+	started       time.Time // start of the search
 	// original are the verdicts of the runs of the plan as it was given.
 	original []check.Verdict
 }
@@ -71,6 +81,12 @@ func Run(ctx context.Context, p *plan.Plan, o Options) (Result, error) {
 
 func (s *shrinking) run(ctx context.Context) (exitCode int, err error) {
 	found, err := s.find(ctx)
+	if found {
+		err = s.tryHaste(ctx)
+	}
+	if found && err == nil {
+		err = s.tryAlone(ctx)
+	}
 	switch {
 	case ctx.Err() != nil:
 		return check.ExitInterrupted, nil
@@ -98,51 +114,8 @@ func (s *shrinking) run(ctx context.Context) (exitCode int, err error) {
 	if err = errors.Join(searchErr, err); err != nil || tally.Fail > 0 {
 		return check.ExitPass, err
 	}
-	s.Note("the reduced set did not fail in %d runs: the failure is rare; use more --attempts", verifyRuns)
+	s.Note("the reduced set did not fail in %d runs: the failure is rare; use more --attempts", tally.Runs())
 	return check.ExitUnknown, nil
-}
-
-// find runs the test set until one of its sets fails. Unless it is the first set, it
-// must also fail alone.
-func (s *shrinking) find(ctx context.Context) (bool, error) {
-	last := check.Unknown
-	for i := 1; i <= s.Attempts && ctx.Err() == nil; i++ {
-		res, err := s.runPlan(ctx, s.plan, fmt.Sprintf("original-%d", i), false)
-		if err != nil {
-			return false, err
-		}
-		last = res.Verdict().Verdict
-		s.original = append(s.original, last)
-		if res.Stopped {
-			return false, nil // the reason was printed; a smaller set would not help
-		}
-		for at := range res.Verdicts {
-			failure, seen, ok := shrink.FailureOf(&res.Verdicts[at], s.Check)
-			if !ok {
-				continue
-			}
-			s.set, s.failure, s.seen = s.plan.Sets[at], failure, seen
-			if at == 0 {
-				return true, nil
-			}
-			return s.failsAlone(ctx)
-		}
-	}
-	what := "no set failed"
-	if s.Check != "" {
-		what = fmt.Sprintf("no check with %q in its line failed", s.Check)
-	}
-	s.Note("%s in %d runs (the last: %s): there is nothing to reduce", what, s.Attempts, last)
-	return false, nil
-}
-
-// failsAlone reports whether a set that failed after other sets also fails alone.
-func (s *shrinking) failsAlone(ctx context.Context) (bool, error) {
-	failed, err := s.fails(ctx, s.set.Set)
-	if err == nil && !failed {
-		s.Note("set %d failed after the sets before it, but not alone in %d runs: %s", s.set.Number, s.Attempts, format.Check(&s.seen))
-	}
-	return failed, err
 }
 
 // errBudget is the cause of the end of a search that used up its time.
@@ -157,16 +130,67 @@ func (s *shrinking) search(parent context.Context) error {
 		s.Note("the failed check is a row of the expected file, so amounts and items stay unchanged")
 	}
 	o := shrink.Options{
-		Simplify: !s.failure.Expected(),
+		// Low items and equal amounts would make a console's output harder to read.
+		Simplify: !s.failure.Expected() && s.Form == nil,
 		Better: func(set testset.Set) {
 			s.Note("%s: %s", time.Since(s.started).Round(time.Second), sizeOf(&set, &s.set))
 		},
 	}
-	var err error
-	s.best, err = shrink.Set(s.set.Set, s.set.Topology, o, func(candidate testset.Set) (bool, error) {
-		return s.fails(ctx, candidate)
-	})
-	return err
+	s.best = s.set.Set
+	if err := s.dropEarlier(ctx); err != nil {
+		return err
+	}
+	for _, attempts := range s.passes() {
+		var err error
+		s.best, err = shrink.Set(s.best, s.set.Topology, o, func(candidate testset.Set) (bool, error) {
+			if !s.inForm(&candidate) {
+				return false, nil
+			}
+			return s.fails(ctx, s.before, candidate, attempts)
+		})
+		if err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// passes returns how often each pass of the search runs a candidate. Most candidates do not fail, so where a run
+// takes seconds, the budget goes further if the first pass tries each only once.
+func (s *shrinking) passes() []int {
+	if slow := s.set.Midflight() || s.Harness.Console != nil; slow && s.Attempts > 1 {
+		return []int{1, s.Attempts}
+	}
+	return []int{s.Attempts}
+}
+
+// inForm reports whether a candidate may run. In a course's form, a further node that is down makes no set simpler.
+func (s *shrinking) inForm(candidate *testset.Set) bool {
+	if s.Form == nil {
+		return true
+	}
+	sameLive := len(candidate.Live) == cmp.Or(len(s.set.Live), len(s.set.Topology.Nodes()))
+	return sameLive && s.Form.Allows(candidate)
+}
+
+// planOf returns the plan with other sets.
+func (s *shrinking) planOf(sets []plan.Set) (*plan.Plan, error) {
+	if s.Form != nil {
+		path := filepath.Join(s.dir, "candidate.csv")
+		defer os.Remove(path) // the plan has its content
+		return s.Form.Write(path, Bare(sets))
+	}
+	p := *s.plan
+	p.Sets = sets
+	return &p, nil
+}
+
+// Bare returns sets without their topologies.
+func Bare(sets []plan.Set) (bare []testset.Set) {
+	for i := range sets {
+		bare = append(bare, sets[i].Set)
+	}
+	return bare
 }
 
 // sizeOf describes the size of a set.
@@ -178,23 +202,36 @@ func sizeOf(set *testset.Set, on *plan.Set) string {
 	return fmt.Sprintf("%s, %s", format.Count(len(set.Commands), "command"), format.Count(live, "live node"))
 }
 
-// fails runs a candidate alone on new processes, up to Attempts times, and reports
+// fails runs a candidate after some sets on new processes, up to attempts times, and reports
 // whether it failed.
-func (s *shrinking) fails(ctx context.Context, candidate testset.Set) (bool, error) {
-	p := *s.plan
-	p.Sets = []plan.Set{{Set: candidate, Topology: s.set.Topology}}
-	for range s.Attempts {
+func (s *shrinking) fails(ctx context.Context, before []plan.Set, candidate testset.Set, attempts int) (bool, error) {
+	p, err := s.planOf(append(slices.Clip(before), plan.Set{Set: candidate, Topology: s.set.Topology}))
+	if err != nil {
+		return false, err
+	}
+	for range attempts {
 		s.runs++
-		res, err := s.runPlan(ctx, &p, "candidate", true)
+		res, err := s.runPlan(ctx, p, "candidate", true)
+		if _, ofProgram := errors.AsType[*harness.NodesError](err); ofProgram && s.hasty && ctx.Err() == nil {
+			return false, nil // it may need longer to start
+		}
 		if err != nil {
 			return false, err
 		}
-		if seen, ok := s.failure.In(&res.Verdicts[0]); ok {
+		if seen, ok := s.failure.In(lastVerdict(p, res)); ok {
 			s.seen = seen
 			return true, nil
 		}
 	}
 	return false, nil
+}
+
+// lastVerdict returns the verdict of a plan's last set, which is unknown if the run did not get there.
+func lastVerdict(p *plan.Plan, res *harness.Result) *check.SetVerdict {
+	if len(res.Verdicts) < len(p.Sets) {
+		return &check.SetVerdict{Verdict: check.Unknown}
+	}
+	return &res.Verdicts[len(p.Sets)-1]
 }
 
 // runPlan runs a plan in its own directory below the results, up to the first set that
@@ -205,6 +242,8 @@ func (s *shrinking) runPlan(ctx context.Context, p *plan.Plan, name string, scra
 	o.Dir = filepath.Join(s.dir, name)
 	if !scratch {
 		o.TraceLimit = record.TraceLimit // for the report
+	} else if s.hasty {
+		o.Console, o.Notice, o.Once = hastened(o.Console), nil, true
 	}
 	if err := os.Mkdir(o.Dir, 0o755); err != nil {
 		return nil, err

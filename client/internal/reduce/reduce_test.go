@@ -5,6 +5,7 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -12,6 +13,7 @@ import (
 	"paxbank/client/internal/plantest"
 	"paxbank/client/plan"
 	"paxbank/internal/testenv"
+	pb "paxbank/proto/paxbank/v1"
 )
 
 func TestReduce(t *testing.T) {
@@ -50,5 +52,31 @@ func TestReduce(t *testing.T) {
 				t.Errorf("reduced to\n%s", text)
 			}
 		})
+	}
+}
+
+func TestEarlierSetIsKept(t *testing.T) {
+	bank, p, flags := plantest.OnFakeBank(t, `1,"(3, 4, 1)"
+2,"(7, 8, 1)"
+3,"(5, 6, 1); (1, 2, 3)"
+`)
+	var spoiled atomic.Uint64 // the epoch after a transfer to item 8
+	bank.Credit = func(q *pb.TransactionRequest, epoch uint64, _ int) int64 {
+		switch to := q.GetTransfer().GetTo(); {
+		case to == 8:
+			spoiled.Store(epoch + 1)
+		case to == 2 && epoch == spoiled.Load():
+			return 0
+		}
+		return q.GetTransfer().GetAmount()
+	}
+	var out strings.Builder
+	res, err := Run(t.Context(), p, Options{
+		Harness: plantest.Attached(t), Bank: flags, Attempts: 1, Budget: time.Minute, Output: "-", LastFailed: true,
+		Stdout: &out, Stderr: io.Discard, Note: t.Logf, Command: func(string, *plan.Options) []string { return nil },
+	})
+	const want = "Nodes\n2,\"(7, 8, 1)\",\n3,\"(1, 2, 1)\","
+	if err != nil || res.ExitCode != check.ExitPass || !strings.Contains(out.String(), want) {
+		t.Errorf("%+v, %v:\n%s", res, err, &out)
 	}
 }

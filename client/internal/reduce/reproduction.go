@@ -1,21 +1,25 @@
 package reduce
 
 import (
+	"bytes"
 	"context"
 	"errors"
 	"fmt"
 	"os"
 	"path/filepath"
 	"regexp"
+	"slices"
 	"strings"
 
 	"paxbank/client/check"
 	"paxbank/client/escape"
 	"paxbank/client/harness"
+	"paxbank/client/internal/form"
 	"paxbank/client/internal/format"
 	"paxbank/client/plan"
 	"paxbank/client/report"
 	"paxbank/client/shrink"
+	"paxbank/client/testset"
 )
 
 // reproduction is the result of a search: a smaller test set that still fails.
@@ -24,6 +28,7 @@ type reproduction struct {
 	path  string // of the test set; its expected file is next to it
 	how   string // how the set was found
 	drawn string // the report of a run that failed, or ""
+	cause string // of that run
 	tally check.Tally
 }
 
@@ -35,6 +40,9 @@ func (s *shrinking) finish(ctx context.Context, how string) (check.Tally, error)
 		r.path = s.Output
 	}
 	r.how = fmt.Sprintf("%s, of %s; %s", sizeOf(&s.best, &s.set), sizeOf(&s.set.Set, &s.set), how)
+	if len(s.before) > 0 {
+		r.how += "; it needs " + format.Count(len(s.before), "earlier set")
+	}
 	files, err := r.write()
 	if err != nil {
 		return r.tally, err
@@ -44,6 +52,10 @@ func (s *shrinking) finish(ctx context.Context, how string) (check.Tally, error)
 	}
 	// The file stays, even if it could not be verified.
 	err = r.verify(ctx)
+	if err == nil && ctx.Err() == nil && r.tally.Fail == 0 && s.hasty { // the candidates were only slow
+		s.hasty, s.best, s.before = false, s.set.Set, s.plan.Sets[:s.position()]
+		return s.finish(ctx, "no smaller set failed within the whole deadline")
+	}
 	files, writeErr := r.write()
 	if writeErr == nil {
 		writeErr = r.print(files)
@@ -51,9 +63,21 @@ func (s *shrinking) finish(ctx context.Context, how string) (check.Tally, error)
 	return r.tally, errors.Join(err, writeErr)
 }
 
+// position returns that of the failed set in the plan.
+func (s *shrinking) position() int {
+	return slices.IndexFunc(s.plan.Sets, func(set plan.Set) bool { return set.Number == s.set.Number })
+}
+
 // write writes the test set, and an expected file if the failed check is an expected
 // row.
 func (r *reproduction) write() (*shrink.Files, error) {
+	if r.Form != nil { // without comments, which the program may not read
+		p, err := r.Form.Write(r.path, append(Bare(r.before), r.best))
+		if err != nil {
+			return nil, err
+		}
+		return &shrink.Files{TestSet: form.Text(p)}, nil
+	}
 	head := []string{
 		fmt.Sprintf("set %d of %s reduced: %s", r.set.Number, harness.Relative(r.plan.Path), r.how),
 		r.rate() + ": " + format.Check(&r.seen),
@@ -63,12 +87,34 @@ func (r *reproduction) write() (*shrink.Files, error) {
 	if !r.failure.Expected() {
 		expected = nil
 	}
-	files, err := shrink.Write(r.path, head, r.best, expected, r.set.Topology)
+	files, err := r.format(head, expected)
 	if err == nil {
 		err = os.WriteFile(r.path, files.TestSet, 0o644)
 	}
 	if err == nil && files.Expected != nil {
 		err = os.WriteFile(strings.TrimSuffix(r.path, filepath.Ext(r.path))+".expected.csv", files.Expected, 0o644)
+	}
+	return files, err
+}
+
+// format returns the files of the smallest set, after the earlier sets that it needs.
+func (r *reproduction) format(head []string, expected []testset.Expectation) (*shrink.Files, error) {
+	if len(r.before) == 0 {
+		return shrink.Write(r.path, head, r.best, expected, r.set.Topology)
+	}
+	var text bytes.Buffer
+	for _, line := range head {
+		fmt.Fprintf(&text, "# %s\n", strings.Join(strings.Fields(line), " "))
+	}
+	file := testset.File{Sets: append(Bare(r.before), r.best)}
+	if err := file.Format(&text); err != nil {
+		return nil, err
+	}
+	// Expectations name lines, so they are written for a head as long as all that precedes the set.
+	preceding := bytes.Count(text.Bytes(), []byte("\n")) - len(r.best.Commands) - len(r.best.Prints) - 1
+	files, err := shrink.Write(r.path, make([]string, preceding), r.best, expected, r.set.Topology)
+	if err == nil {
+		files.TestSet = text.Bytes()
 	}
 	return files, err
 }
@@ -80,18 +126,23 @@ func (r *reproduction) verify(ctx context.Context) error {
 	if err != nil {
 		return fmt.Errorf("the smaller set cannot be read back: %w", err)
 	}
-	for i := 1; i <= verifyRuns && ctx.Err() == nil; i++ {
-		res, err := r.runPlan(ctx, p, fmt.Sprintf("verify-%d", i), false)
+	p.Sets = p.Sets[:len(r.before)+1] // a form may add a set
+	for !r.verified() && ctx.Err() == nil {
+		r.verifications++
+		res, err := r.runPlan(ctx, p, fmt.Sprintf("verify-%d", r.verifications), false)
 		switch {
 		case ctx.Err() != nil:
 			return nil
 		case err != nil:
 			return err
 		}
-		v := &res.Verdicts[0]
+		v := lastVerdict(p, res)
 		switch seen, failed := r.failure.In(v); {
 		case failed:
 			r.seen, r.drawn = seen, filepath.Join(res.Dir, report.HTMLFile)
+			if len(v.Causes) > 0 {
+				r.cause = describe(&v.Causes[0])
+			}
 			r.tally.Add(check.Fail)
 		case v.Verdict == check.Unknown:
 			r.tally.Add(check.Unknown)
@@ -100,6 +151,19 @@ func (r *reproduction) verify(ctx context.Context) error {
 		}
 	}
 	return nil
+}
+
+// verified reports whether the result has run often enough. Each failure of a console can take its whole deadline.
+func (r *reproduction) verified() bool {
+	return r.tally.Runs() == verifyRuns || r.Harness.Console != nil && r.tally.Fail > 0
+}
+
+func describe(c *check.Cause) string {
+	evidence := c.Evidence
+	if c.Line > 0 {
+		evidence = fmt.Sprintf("line %d, %s: %s", c.Line, c.Command, evidence)
+	}
+	return c.Title + "\n  " + escape.Text(evidence)
 }
 
 // rate describes how often the set fails.
@@ -126,6 +190,9 @@ func (r *reproduction) print(files *shrink.Files) error {
 	}
 	_, err := fmt.Fprintf(to, "set %d of %s reduced: %s\n%s: %s\nwritten to %s\nrun it with: %s\n",
 		r.set.Number, r.plan.Path, r.how, r.rate(), format.Check(&r.seen), harness.Shown(r.path), escape.CommandLine(r.args()))
+	if r.cause != "" && err == nil {
+		_, err = fmt.Fprintf(to, "cause: %s\n", r.cause)
+	}
 	if r.drawn != "" && err == nil {
 		_, err = fmt.Fprintf(to, "see what happens in it: %s\n", harness.Shown(r.drawn))
 	}
@@ -142,18 +209,28 @@ var ofOneSet = regexp.MustCompile(`^([0-9]+)=(.+)$`)
 // topologyFlags returns the topology flags for the new file, which has one set and
 // another directory.
 func (r *reproduction) topologyFlags() *plan.Options {
-	topologyFlags := r.Bank
-	topologyFlags.Sets, topologyFlags.Topology = "", nil
-	for _, t := range r.Bank.Topology {
+	return BankOf(r.Bank, r.plan.Path, r.set.Number)
+}
+
+// FormOf returns the form of a plan that was read with some flags.
+func FormOf(p *plan.Plan, flags plan.Options) (*form.Form, error) {
+	return form.Of(p, *BankOf(flags, p.Path, p.Sets[0].Number))
+}
+
+// BankOf returns the flags that give any file the bank that a set has in the file at path.
+func BankOf(bank plan.Options, path string, number int) *plan.Options {
+	topologyFlags := bank
+	topologyFlags.Sets, topologyFlags.Sheet, topologyFlags.Topology = "", "", nil
+	for _, t := range bank.Topology {
 		m := ofOneSet.FindStringSubmatch(t)
 		switch {
 		case m == nil:
 			topologyFlags.Topology = append(topologyFlags.Topology, t)
-		case m[1] == fmt.Sprint(r.set.Number):
+		case m[1] == fmt.Sprint(number):
 			return &plan.Options{Topology: []string{m[2]}}
 		}
 	}
-	stem := strings.TrimSuffix(r.plan.Path, filepath.Ext(r.plan.Path))
+	stem := strings.TrimSuffix(path, filepath.Ext(path))
 	if beside := stem + ".course.yaml"; topologyFlags.Course == "" {
 		if _, err := os.Stat(beside); err == nil {
 			topologyFlags.Course = beside

@@ -47,7 +47,7 @@ func (h *history) follower(s *shard) string {
 	return fmt.Sprintf("%s.follower%d", s.cluster, 1+h.rng.IntN(s.nodes-1))
 }
 
-// victim returns the node that a fault strikes.
+// victim returns the node that a fault hits.
 func (h *history) victim(s *shard) string {
 	switch {
 	case !h.byRole || s.nodes == 1:
@@ -119,16 +119,16 @@ func (h *history) stopTransfer(from, to *shard) {
 	}
 }
 
-// replace mostly waits for a new leader, if the latest fault has struck the present one.
-func (h *history) replace(s *shard, struck string) {
-	if struck != h.leading(s) || !s.survivesOne() || h.chance(.15) {
+// replace mostly waits for a new leader, if the latest fault has hit the present one.
+func (h *history) replace(s *shard, victim string) {
+	if victim != h.leading(s) || !s.survivesOne() || h.chance(.15) {
 		return
 	}
 	// The election needs the other nodes. So a deposed leader comes back, and may lead again.
 	latest := h.open[len(h.open)-1]
 	h.endFaults(func(f openFault) bool { return f.in == s && f.process && f != latest })
 	electors := s.followers()
-	if struck != s.leader() {
+	if victim != s.leader() {
 		electors = s.leader() + ", " + s.cluster + ".others"
 	}
 	if h.held {

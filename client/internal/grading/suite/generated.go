@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"paxbank/client/internal/explore"
+	"paxbank/client/internal/reduce"
 	"paxbank/client/plan"
 	"paxbank/client/yamlfile"
 )
@@ -14,6 +15,8 @@ import (
 type Generated struct {
 	explore.List
 	ShrinkBudget time.Duration // for each failure
+	// Like: the histories have the form of the section's test set, and count like the sets of any file.
+	Like bool `json:",omitzero"`
 }
 
 const (
@@ -56,7 +59,7 @@ func (r *suiteReader) generated(section yamlfile.Fields, s *Section) {
 	s.Limit += time.Duration(g.Histories) * (historyLimit + g.ShrinkBudget)
 }
 
-// ReadPlan reads a test set, or generates it if g is not nil. Files beside the suite have no say in that.
+// ReadPlan reads a test set, or generates it if g is not nil. No other file beside the suite has a say in that.
 func ReadPlan(path string, g *Generated, options plan.Options) (*plan.Plan, error) {
 	if g == nil {
 		return options.Read(path)
@@ -66,5 +69,17 @@ func ReadPlan(path string, g *Generated, options plan.Options) (*plan.Plan, erro
 		return nil, err
 	}
 	defer os.RemoveAll(dir)
-	return g.Plan(filepath.Join(dir, GeneratedFile), options)
+	generated := filepath.Join(dir, GeneratedFile)
+	if !g.Like {
+		return g.Plan(generated, options)
+	}
+	course, err := options.Read(path)
+	if err != nil {
+		return nil, err
+	}
+	like, err := reduce.FormOf(course, options)
+	if err != nil {
+		return nil, err
+	}
+	return explore.PlanLike(g.List, like, generated)
 }

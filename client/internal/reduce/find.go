@@ -1,0 +1,83 @@
+package reduce
+
+import (
+	"context"
+	"fmt"
+
+	"paxbank/client/check"
+	"paxbank/client/plan"
+	"paxbank/client/shrink"
+)
+
+// find runs the test set until one of its sets fails.
+func (s *shrinking) find(ctx context.Context) (bool, error) {
+	for _, sets := range s.originals() {
+		p, err := s.plan, error(nil)
+		if len(sets) < len(s.plan.Sets) {
+			if p, err = s.planOf(sets); err != nil {
+				return false, err
+			}
+		}
+		res, err := s.runPlan(ctx, p, fmt.Sprintf("original-%d", len(s.original)+1), false)
+		if err != nil {
+			return false, err
+		}
+		s.original = append(s.original, res.Verdict().Verdict)
+		if res.Stopped {
+			return false, nil // the reason was printed; a smaller set would not help
+		}
+		for at := range res.Verdicts {
+			if failure, seen, ok := shrink.FailureOf(&res.Verdicts[at], s.Check); ok {
+				s.before, s.set, s.failure, s.seen = sets[:at:at], sets[at], failure, seen
+				return true, nil
+			}
+		}
+	}
+	what, last := "no set failed", check.Unknown
+	if s.Check != "" {
+		what = fmt.Sprintf("no check with %q in its line failed", s.Check)
+	}
+	if len(s.original) > 0 {
+		last = s.original[len(s.original)-1]
+	}
+	s.Note("%s in %d runs (the last: %s): there is nothing to reduce", what, len(s.original), last)
+	return false, nil
+}
+
+// originals returns the sets of each run that looks for the failure.
+func (s *shrinking) originals() (runs [][]plan.Set) {
+	all := s.plan.Sets
+	likely := all
+	if s.LastFailed {
+		likely = all[len(all)-1:]
+	}
+	for range s.Attempts {
+		runs = append(runs, likely)
+	}
+	if len(likely) < len(all) {
+		runs = append(runs, all)
+	}
+	return runs
+}
+
+// dropEarlier removes the earlier sets that the failure does not need.
+func (s *shrinking) dropEarlier(ctx context.Context) (err error) {
+	failsAfter := func(before []plan.Set) (bool, error) { return s.fails(ctx, before, s.set.Set, s.Attempts) }
+	s.before, err = shrink.Minimise(s.before, failsAfter)
+	return err
+}
+
+// tryAlone forgets the earlier sets if the set also fails without them.
+func (s *shrinking) tryAlone(ctx context.Context) error {
+	if len(s.before) == 0 {
+		return nil
+	}
+	failed, err := s.fails(ctx, nil, s.set.Set, s.Attempts)
+	if failed {
+		s.before = nil
+	} else if err == nil {
+		s.Note("set %d failed after the sets before it, but not alone in %d runs: those that it needs are kept",
+			s.set.Number, s.Attempts)
+	}
+	return err
+}
