@@ -14,6 +14,7 @@ import (
 	"paxbank/client/internal/grading/score"
 	"paxbank/client/internal/grading/source"
 	"paxbank/client/internal/grading/suite"
+	"paxbank/client/internal/plantest"
 	"paxbank/client/report"
 	"paxbank/internal/testenv"
 )
@@ -28,6 +29,9 @@ func suiteFrom(t *testing.T, text string) (*Suite, error) {
 
 func TestGeneratedSectionErrors(t *testing.T) {
 	for text, want := range map[string]string{
+		"sections: [{explore: {histories: 0}}]":                      "histories",
+		"sections: [{explore: {histories: 1, like: no.csv}}]":        "no.csv",
+		"sections: [{explore: {schedules: 1, like: no.csv}}]":        "do not apply with `like`",
 		"sections: [{explore: 5}]":                                   "explore",
 		"sections: [{explore: {seed: 5}}]":                           "needs the number of `schedules`",
 		"sections: [{explore: {schedules: 0}}]":                      "schedules",
@@ -159,6 +163,39 @@ func TestGeneratedSection(t *testing.T) {
 				t.Errorf("with%s, %s shows commands", hidden, file)
 			}
 		}
+	}
+}
+
+func TestGeneratedSectionOnConsoles(t *testing.T) {
+	testenv.Long(t)
+	testenv.NeedLinux(t)
+	t.Parallel()
+	k := newClass(t, "")
+	file := func(more string) {
+		fixture.Write(t, k.dir, fixture.Files{
+			"suite.yaml": "course: {bank: {clusters: 1, items: 9}}\nconsole: c.yaml\n" +
+				"sections: [{name: Generated, explore: {like: a.csv, histories: 1, shrink_budget: 5s}" + more + "}]\n",
+			"a.csv": "1,\"(5,6,2)\",\"[n1,n2,n3]\"\n", "c.yaml": plantest.ShellConsole,
+		})
+	}
+	file("")
+	k.add("right", fixture.Files{"bank.sh": plantest.ShellBank("$3")})
+	k.add("wrong", fixture.Files{"bank.sh": plantest.ShellBank("$3 == 2 ? 5 : $3")})
+	c := k.grade(t.Context(), k.options())
+	expectGrade(t, c, "right", 1, "")
+	expectGrade(t, c, "wrong", 0, "")
+	results := filepath.Join(c.Dir, "submissions", "wrong")
+	reduced := testenv.ReadFile(t, results, "01-Generated", "run-1", "explore-1.csv")
+	if !strings.Contains(reduced, `,2)","[n1,n2,n3]"`) {
+		t.Errorf("not in the form of the course:\n%s", reduced)
+	}
+	if text := testenv.ReadFile(t, results, report.MarkdownFile); !strings.Contains(text, reduced+"END") {
+		t.Errorf("the student does not get the set:\n%s", text)
+	}
+	file(", commands: hidden")
+	expectGrade(t, k.grade(t.Context(), k.options()), "wrong", 0, "")
+	if text := testenv.ReadFile(t, results, report.MarkdownFile); strings.Contains(text, "2)") {
+		t.Errorf("hidden commands are shown:\n%s", text)
 	}
 }
 

@@ -15,6 +15,7 @@ import (
 	"paxbank/client/internal/grading/machine"
 	"paxbank/client/internal/grading/score"
 	"paxbank/client/internal/grading/source"
+	"paxbank/client/internal/grading/suite"
 	"paxbank/client/internal/grading/wording"
 	"paxbank/client/internal/grading/worker"
 	"paxbank/client/launch"
@@ -81,7 +82,7 @@ func (s *submission) majority(ctx context.Context, how source.Commands, logs str
 	if err = errors.Join(err, disk.RemoveAll(dir)); err != nil {
 		return nil, err
 	}
-	replicated := slices.IndexFunc(s.Suite.Sections, func(sec Section) bool { return !sec.Plan.Rules.LocalExecution && sec.Generated == nil })
+	replicated := slices.IndexFunc(s.Suite.Sections, func(sec Section) bool { return !sec.Plan.Rules.LocalExecution && !suite.Midflight(sec.Generated) })
 	switch why := console.CannotTryMajority(description); {
 	case replicated < 0:
 		return console.NotShown("not tried, since the course has `execution: local`"), nil

@@ -14,6 +14,7 @@ import (
 	"paxbank/client/internal/grading/machine"
 	"paxbank/client/internal/grading/score"
 	"paxbank/client/internal/grading/store"
+	"paxbank/client/internal/grading/suite"
 	"paxbank/client/internal/grading/wording"
 	"paxbank/client/internal/grading/worker"
 )
@@ -82,7 +83,7 @@ func (s *submission) execute(ctx context.Context, j *worker.Job, events *runEven
 	if events.confirming {
 		s.time.Start()
 	}
-	if j.Generated != nil {
+	if suite.Midflight(j.Generated) {
 		run.Settle()
 	}
 	switch {

@@ -19,6 +19,7 @@ import (
 	"paxbank/client/internal/grading/score"
 	"paxbank/client/internal/grading/source"
 	"paxbank/client/internal/grading/store"
+	"paxbank/client/internal/grading/suite"
 	"paxbank/client/internal/grading/worker"
 	"paxbank/client/launch"
 )
@@ -37,7 +38,7 @@ func (s *submission) sections(ctx context.Context, how source.Commands) error {
 			return nil
 		}
 		attempt, sec := s.attempts[i], &s.Suite.Sections[i]
-		if how.Console != "" && sec.Generated != nil {
+		if how.Console != "" && suite.Midflight(sec.Generated) {
 			attempt.Hold(&score.HeldError{Review: score.NoSchedules, Detail: "the messages of a program that runs by its console cannot be held"})
 		} else if held := sec.NeedsTestSet(how.Console); held != nil {
 			attempt.Hold(held)

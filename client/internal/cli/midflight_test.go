@@ -7,6 +7,7 @@ import (
 	"strings"
 	"testing"
 
+	"paxbank/client/internal/plantest"
 	"paxbank/internal/testenv"
 )
 
@@ -31,12 +32,19 @@ func TestMidflightCommands(t *testing.T) {
 	testenv.WriteFiles(t, dir, map[string]string{
 		"f.csv": `1,"Title(all faults); Hold(c2 > c1); Start(1, 3001, 1); Resend; Wait(held c2 > c1); Kill(n1); Wait(leader c1); Drop; Restart(n9); R(n1); (2, 3, 4); Freeze(c3)"
 2,"Hold(c1 > c2); Wait(held c2 > c1); Kill(c1); Start(1, 2, 3)"
+3,"(1, 2, 1); Hold(c1 > c2); Wait(held c2 > c1) within 1ms; Wait(idle); (1, 2, 2); Resend(*); Resend(c2)"
 `,
 		"f.expected.csv": "Set Number,Check,Target,Expected,Points\n1,balance,3@n1,14,1\n2,balance,2,13,1\n",
 	})
 	out := clientSays(t, dir, 0, []string{"run", "f.csv"}, "1/1 all faults", "Set 2 did not reach its situation: line 2: Wait(held c2 > c1): no link")
-	if strings.Contains(out, "Set 1 did not") {
+	if strings.Contains(out, "Set 1 did not") || strings.Contains(out, "Set 3 did not") {
 		t.Error(out)
+	}
+	history := testenv.ReadFile(t, dir, "results/f/latest/history.jsonl")
+	for _, event := range []string{"skipped: no link", "are sent again: 2", "are sent again: 0"} {
+		if !strings.Contains(history, event) {
+			t.Errorf("no event %q", event)
+		}
 	}
 	clientSays(t, dir, 0, []string{"regrade", "results/f/latest"})
 	clientSays(t, dir, 64, []string{"expect", "f.csv"}, "set 1 has mid-flight commands")
@@ -65,4 +73,43 @@ func TestExploreFindsABug(t *testing.T) {
 		"node '" + filepath.Join(testenv.ModuleRoot(t), "examples/node-bank/node.js") + "' --id {id} --listen {listen} --data {data} --bug gives-up-alone"}
 	clientSays(t, dir, 1, append(strings.Fields("explore --schedules 1000 --jobs 2 --shrink-budget 1s -o found.csv"), bank...), "FAIL", "fails in")
 	clientSays(t, dir, 0, strings.Fields("run found.csv --clusters 2"))
+}
+
+func TestHistoriesPass(t *testing.T) {
+	testenv.Long(t)
+	t.Parallel()
+	clientSays(t, t.TempDir(), 0, strings.Fields("explore --clusters 2 --histories 2"), "2 histories in")
+}
+
+func TestExploreWritesSets(t *testing.T) {
+	t.Parallel()
+	dir, write := t.TempDir(), strings.Fields("explore --histories 3 --schedules 2 --write sets.csv")
+	clientSays(t, dir, 0, write, "5 sets written")
+	clientSays(t, dir, 64, write, "the file exists")
+	clientSays(t, dir, 64, strings.Fields("explore --like sets.csv"), "set 1 has mid-flight commands")
+	clientSays(t, dir, 64, strings.Fields("explore --write more.csv"), "needs a number of sets")
+	clientSays(t, dir, 64, strings.Fields("explore --console c.yaml"), "--like")
+}
+
+func TestSearchOnAConsole(t *testing.T) {
+	testenv.Long(t)
+	testenv.NeedLinux(t)
+	t.Parallel()
+	dir := t.TempDir()
+	testenv.WriteFiles(t, dir, map[string]string{
+		"t.csv": `1,"(5,6,1)","[n1,n2,n3]"
+2,"(1,2,1)","[n1,n2,n3]"
+,"(7,8,2)",
+`,
+		"t.course.yaml": "bank: {clusters: 1, items: 9}\n",
+		"c.yaml":        plantest.ShellConsole, "bank.sh": plantest.ShellBank("$3"),
+	})
+	explore := strings.Fields("explore --console c.yaml --like t.csv --histories 3")
+	clientSays(t, dir, 0, explore, "3 histories in", "no failure found")
+	testenv.WriteFiles(t, dir, map[string]string{"bank.sh": plantest.ShellBank("$3 == 2 ? 5 : $3")})
+	clientSays(t, dir, 1, explore, "FAIL history", "reduced: 1 command", "cause: ", "--console c.yaml")
+	clientSays(t, dir, 0, strings.Fields("shrink t.csv --console c.yaml -o small.csv"), "fails in 1 of 1")
+	if small := testenv.ReadFile(t, dir, "small.csv"); !strings.HasPrefix(small, `1,"(7,8,2)","[n1,n2,n3]"`+"\n2,") {
+		t.Errorf("reduced to\n%s", small)
+	}
 }

@@ -113,8 +113,8 @@ func TestShrinkInterrupted(t *testing.T) {
 	// The original run makes two transfers, and so does the first candidate, which is
 	// the first half. The second candidate makes one.
 	ctx, d, p, stdout := interrupted(t, 5, "1,\"(1, 2, 3)\",\"[n1, n2, n3]\"\n,\"(4, 5, 3)\",\n,(1),\n,(2),\n,(4),\n,(5),\n")
-	c := &shrinkCommand{TestSet: p.Path, harnessFlags: attached(t.TempDir()), Attempts: 1, Budget: time.Minute}
-	code, err := c.shrink(ctx, d, p, harness.Implementation{Attach: true})
+	c := &shrinkCommand{TestSet: p.Path, searchFlags: searchFlags{harnessFlags: attached(t.TempDir())}, Attempts: 1, Budget: time.Minute}
+	code, err := c.shrink(ctx, d, p, nil, harness.Implementation{Attach: true})
 	if code != check.ExitInterrupted || err != nil {
 		t.Errorf("exit code %d, error %v", code, err)
 	}
@@ -134,8 +134,8 @@ func TestShrinkInterrupted(t *testing.T) {
 // error.
 func TestShrinkBudget(t *testing.T) {
 	ctx, d, p, _ := interrupted(t, 1000, "1,\"(1, 2, 3)\",\"[n1, n2, n3]\"\n,(1),\n,(2),\n")
-	c := &shrinkCommand{TestSet: p.Path, harnessFlags: attached(t.TempDir()), Attempts: 1, Budget: time.Nanosecond}
-	code, err := c.shrink(ctx, d, p, harness.Implementation{Attach: true})
+	c := &shrinkCommand{TestSet: p.Path, searchFlags: searchFlags{harnessFlags: attached(t.TempDir())}, Attempts: 1, Budget: time.Nanosecond}
+	code, err := c.shrink(ctx, d, p, nil, harness.Implementation{Attach: true})
 	if code != check.ExitPass || err != nil {
 		t.Errorf("exit code %d, error %v", code, err)
 	}

@@ -25,10 +25,16 @@ type Failure struct {
 // judge.AfterReruns, whatever becomes of the reduction; it is valid also with an error. reduced is the
 // text of o.Output, a test set that fails in the same way. If there is none, the file does not exist.
 func Rerun(ctx context.Context, list *plan.Plan, f Failure, o reduce.Options) (verdict check.Verdict, reduced []byte, err error) {
-	alone, set := *list, f.Set
-	set.Number = 1 // a course may give other banks to other numbers
-	alone.Path, alone.Sets = o.Output, []plan.Set{set}
-	o.Bank, o.Stdout, o.Stderr, o.Note = fresh(o.Bank), io.Discard, io.Discard, func(string, ...any) {}
+	alone := *list
+	alone.Path, alone.Sets = o.Output, []plan.Set{f.Set}
+	if o.Form == nil {
+		alone.Sets[0].Number = 1 // a course may give other banks to other numbers
+		o.Bank = fresh(o.Bank)
+	} else {
+		alone.Sets, o.LastFailed = list.Sets[:f.Set.Number], true
+		o.Bank = o.Form.Flags()
+	}
+	o.Stdout, o.Stderr, o.Note = io.Discard, io.Discard, func(string, ...any) {}
 	res, err := reduce.Run(ctx, &alone, o)
 	err = cmp.Or(ctx.Err(), err)
 	if err != nil { // the reruns may be incomplete

@@ -35,7 +35,7 @@ type Options struct {
 }
 
 // batchSize is the number of schedules that share the start of a bank's processes.
-const batchSize = 12
+const batchSize = 20
 
 // schedulesPerHistory gives histories most of the time, since one takes as long as several schedules.
 const schedulesPerHistory = 2

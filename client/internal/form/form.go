@@ -59,6 +59,9 @@ func (f *Form) Allows(set *testset.Set) bool {
 	return !slices.ContainsFunc(traitsOf(set, f.bank), func(t trait) bool { return !f.traits[t] })
 }
 
+// Flags returns those with which the written files are read.
+func (f *Form) Flags() plan.Options { return f.flags }
+
 // Sets returns how many sets the course's file has.
 func (f *Form) Sets() int { return len(f.course.File.Sets) }
 

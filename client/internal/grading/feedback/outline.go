@@ -73,7 +73,7 @@ func reportedSets(r *score.SectionResult, sec *suite.Section) (list []reportedSe
 		switch {
 		case len(r.Runs) > 1:
 			set.outline.Note = fmt.Sprintf("passed in %d of %d runs; this is run %d", got.Passed, len(r.Runs), got.Run+1)
-		case sec.Generated != nil && set.result != nil:
+		case suite.Midflight(sec.Generated) && set.result != nil:
 			set.outline.Note = set.result.WhyNoProof()
 		}
 		list = append(list, set)

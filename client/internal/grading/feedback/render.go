@@ -143,9 +143,10 @@ func (d *setDetails) addRecord(m *report.GradedSet, set *reportedSet) {
 	}
 	planned := d.sec.Set(m.Set)
 	notReset := slices.ContainsFunc(m.Findings, func(f report.Finding) bool { return f.Name == cause.NotReset })
-	earlier := (notReset || d.sec.Plan.KeepState) && d.sec.Generated == nil // a schedule is confirmed alone
+	earlier := (notReset || d.sec.Plan.KeepState) && !suite.Midflight(d.sec.Generated) // a schedule is confirmed alone
 	m.Line = planned.Line
-	m.Again = again(d.suite, d.sec, toRepeat(run, planned), set.score, len(d.r.Runs), m.Checks, d.recorded[at].NodeCmd, earlier)
+	sec := withRepeated(d.sec, run, m.Set)
+	m.Again = again(d.suite, sec, toRepeat(run, planned), set.score, len(d.r.Runs), m.Checks, d.recorded[at].NodeCmd, earlier)
 }
 
 // readRun reads the history of a run and its traces. Without them, a report has no tables, and its

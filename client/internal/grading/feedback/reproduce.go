@@ -9,6 +9,7 @@ import (
 
 	"paxbank/client/check"
 	"paxbank/client/escape"
+	"paxbank/client/internal/form"
 	"paxbank/client/internal/grading/score"
 	"paxbank/client/internal/grading/suite"
 	"paxbank/client/plan"
@@ -33,7 +34,10 @@ func again(s *suite.Suite, sec *suite.Section, set *plan.Set, score *score.SetSc
 	name := fmt.Sprintf("%s-%d", strings.TrimLeft(stem, "-"), score.Set)
 	var b strings.Builder
 	args := []string{suite.StudentsProgram, "run", name + ".csv"}
-	if earlier || !paste(s, &b, sec, set, checks, name) {
+	if sec.Generated != nil && sec.Generated.Like {
+		writeFile(&b, name+".csv", form.Text(sec.Plan))
+		args = append(args, pasteBank(&b, sec, name)...)
+	} else if earlier || !paste(s, &b, sec, set, checks, name) {
 		b.Reset()
 		var sets []string
 		for i := range sec.Plan.Sets {
@@ -106,7 +110,7 @@ func writeFile(b *strings.Builder, name string, data []byte) {
 // paste writes the commands that create the files of a set. It reports false if the set is
 // too long for that.
 func paste(s *suite.Suite, b *strings.Builder, sec *suite.Section, set *plan.Set, checks []check.Check, name string) bool {
-	if len(set.Commands) > MaxPasted {
+	if len(set.Commands) > MaxPasted && sec.Generated == nil { // the student has no file with a generated set
 		return false
 	}
 	// What must happen follows from the set. The expected file is necessary only if nothing
@@ -150,4 +154,21 @@ func toRepeat(r *score.SectionRun, set *plan.Set) *plan.Set {
 		return set
 	}
 	return &plan.Set{Set: file.Sets[0], Topology: set.Topology}
+}
+
+// withRepeated returns a section of sets in the course's form with the file that a student gets for one of them: the
+// reduced one, or else all sets up to it. Any other section is returned as it is.
+func withRepeated(sec *suite.Section, r *score.SectionRun, number int) *suite.Section {
+	if sec.Generated == nil || !sec.Generated.Like {
+		return sec
+	}
+	// A single set gets a second one, as in form.Write. Cut fails only for UTF-16, which is never generated.
+	text, _ := sec.Plan.File.Cut(form.Text(sec.Plan), func(set int) bool { return set <= max(number, 2) })
+	if c := r.Confirmation(number); c != nil && c.Reduced != "" {
+		text = []byte(c.Reduced)
+	}
+	own, p := *sec, *sec.Plan
+	p.Inputs = slices.Concat([]plan.Input{{Name: plan.TestSetInput, Data: text}}, p.Inputs)
+	own.Plan = &p
+	return &own
 }

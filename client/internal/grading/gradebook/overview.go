@@ -246,7 +246,7 @@ var ReadsHiddenSets = score.Review{Cause: "it brings its own console to hidden t
 // unaskedConsole reports whether a submission brings its own console to hidden test sets, although staff never chose to accept one.
 func unaskedConsole(s *suite.Suite, g *score.Grade) bool {
 	hidden := slices.ContainsFunc(s.Sections, func(sec suite.Section) bool {
-		return sec.Generated == nil && (!sec.Visible() || sec.Commands == suite.CommandsHidden)
+		return !suite.Midflight(sec.Generated) && (!sec.Visible() || sec.Commands == suite.CommandsHidden)
 	})
 	return hidden && suite.RanByOwnConsole(g) && !s.OwnConsoleGiven
 }

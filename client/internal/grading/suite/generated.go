@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"paxbank/client/internal/explore"
+	"paxbank/client/internal/form"
 	"paxbank/client/internal/reduce"
 	"paxbank/client/plan"
 	"paxbank/client/yamlfile"
@@ -29,7 +30,14 @@ const (
 	scheduleLimit = 90 * time.Second
 	// historyLimit is the same for a history, which has several faults in a row.
 	historyLimit = 5 * time.Minute
+	// likeLimit covers a set in the form of the course, on nodes.
+	likeLimit = 30 * time.Second
+	// MaxReduced is how many failed sets in the form of the course are reduced. On a console each takes minutes.
+	MaxReduced = 3
 )
+
+// Midflight reports whether a section generates sets with mid-flight faults. g may be nil.
+func Midflight(g *Generated) bool { return g != nil && !g.Like }
 
 // generated reads the `explore` field of a section.
 func (r *suiteReader) generated(section yamlfile.Fields, s *Section) {
@@ -43,7 +51,7 @@ func (r *suiteReader) generated(section yamlfile.Fields, s *Section) {
 		}
 	}
 	before := r.Errors()
-	f := r.Mapping(n, "explore", "schedules", "histories", "seed", "restarts", "shrink_budget")
+	f := r.Mapping(n, "explore", "schedules", "histories", "like", "seed", "restarts", "shrink_budget")
 	if f["schedules"] == nil && f["histories"] == nil && r.Errors() == before {
 		r.Bad(n.Line, "explore needs the number of `schedules` or `histories`, as in {histories: 20, seed: 7}")
 	}
@@ -55,6 +63,14 @@ func (r *suiteReader) generated(section yamlfile.Fields, s *Section) {
 	r.duration(f, "shrink_budget", &g.ShrinkBudget, time.Second, time.Hour)
 	g.Seed = uint64(seed)
 	s.Generated, s.TestSet = g, GeneratedFile
+	if g.Like = f["like"] != nil; g.Like {
+		r.Text(f, "like", &s.TestSet)
+		if f["schedules"] != nil || f["restarts"] != nil {
+			r.Bad(n.Line, "`schedules` and `restarts` do not apply with `like`; write {like: course.csv, histories: 20}")
+		}
+		s.Limit += time.Duration(g.Histories)*likeLimit + MaxReduced*(historyLimit+g.ShrinkBudget)
+		return
+	}
 	s.Limit += time.Duration(g.Schedules) * (scheduleLimit + g.ShrinkBudget)
 	s.Limit += time.Duration(g.Histories) * (historyLimit + g.ShrinkBudget)
 }
@@ -73,13 +89,18 @@ func ReadPlan(path string, g *Generated, options plan.Options) (*plan.Plan, erro
 	if !g.Like {
 		return g.Plan(generated, options)
 	}
-	course, err := options.Read(path)
-	if err != nil {
-		return nil, err
-	}
-	like, err := reduce.FormOf(course, options)
+	like, err := ReadForm(path, options)
 	if err != nil {
 		return nil, err
 	}
 	return explore.PlanLike(g.List, like, generated)
+}
+
+// ReadForm returns the form of a test set.
+func ReadForm(path string, options plan.Options) (*form.Form, error) {
+	course, err := options.Read(path)
+	if err != nil {
+		return nil, err
+	}
+	return reduce.FormOf(course, options)
 }

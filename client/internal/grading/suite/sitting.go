@@ -25,7 +25,7 @@ func HidesSets(s *Suite) bool {
 }
 
 func (s *Section) fitsConsole() bool {
-	return s.Generated == nil && !slices.ContainsFunc(s.Plan.Sets, func(set plan.Set) bool { return set.Midflight() })
+	return !Midflight(s.Generated) && !slices.ContainsFunc(s.Plan.Sets, func(set plan.Set) bool { return set.Midflight() })
 }
 
 // ConsolePlan returns the test set of a sitting: the sets of the first public section that a console can run, and

@@ -112,7 +112,7 @@ type Section struct {
 
 	Plan *plan.Plan
 	line int
-	// Generated is nil unless the section has schedules. TestSet is then only a name.
+	// Generated is nil unless the section has generated sets. TestSet is then only a name, or their model.
 	Generated *Generated
 	// Timed: its speed counts, for points or for the leaderboard.
 	Timed bool
@@ -182,7 +182,7 @@ func (s *Suite) Files() []string {
 	}
 	for i := range s.Sections {
 		sec := &s.Sections[i]
-		if stem := strings.TrimSuffix(sec.TestSet, filepath.Ext(sec.TestSet)); sec.Generated == nil {
+		if stem := strings.TrimSuffix(sec.TestSet, filepath.Ext(sec.TestSet)); !Midflight(sec.Generated) {
 			files = append(files, sec.TestSet, stem+".expected.csv", stem+".expected.xlsx", stem+".yaml", stem+".topology.yaml", stem+".course.yaml")
 		}
 		if course.IsFile(sec.Course) {
@@ -275,8 +275,9 @@ func (r *suiteReader) suite(data []byte) *Suite {
 			r.Bad(n.Line, "section %s: line %d has a section with the same name", sec.Name, first)
 		}
 		where[sec.Name] = n.Line
-		if s.Console != "" && sec.Generated != nil {
-			r.Bad(n.Line, "section %s: `explore` holds the messages between nodes, which it cannot do with a console", sec.Name)
+		if s.Console != "" && Midflight(sec.Generated) {
+			r.Bad(n.Line, "section %s: `explore` holds the messages between nodes, which it cannot do with a console; "+
+				"name the course's test file in its field `like`", sec.Name)
 		}
 		sec.Semantics = cmp.Or(sec.Semantics, s.Semantics, sec.Plan.Semantics, record.SemanticsCourse)
 		s.Sections = append(s.Sections, sec)

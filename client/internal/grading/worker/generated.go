@@ -10,6 +10,7 @@ import (
 	"paxbank/client/check"
 	"paxbank/client/harness"
 	"paxbank/client/internal/explore"
+	"paxbank/client/internal/form"
 	"paxbank/client/internal/grading/disk"
 	"paxbank/client/internal/grading/score"
 	"paxbank/client/internal/grading/suite"
@@ -30,12 +31,23 @@ func (w *worker) confirm(ctx context.Context, sets []record.Set, verdicts []chec
 			continue
 		}
 		failures = append(failures, explore.Failure{Set: w.plan.Sets[i], Record: &sets[i], Verdict: &verdicts[i]})
+		if w.Generated.Like { // its verdict is final, as that of any set
+			continue
+		}
 		// This stands if the time ends before the reruns do.
 		unrepeated := judge.AfterReruns(&sets[i], &verdicts[i], nil)
 		w.send(Event{Confirmation: &score.Confirmation{Set: verdicts[i].Set, Verdict: unrepeated}})
 	}
+	var like *form.Form
+	if w.Generated.Like {
+		var err error
+		if like, err = suite.ReadForm(w.TestSet, bank); err != nil {
+			return err
+		}
+		failures = failures[:min(len(failures), suite.MaxReduced)]
+	}
 	for _, f := range failures {
-		err := w.rerun(ctx, f, bank)
+		err := w.rerun(ctx, f, bank, like)
 		_, ofNodes := errors.AsType[*harness.NodesError](err)
 		switch {
 		case ctx.Err() != nil:
@@ -47,7 +59,7 @@ func (w *worker) confirm(ctx context.Context, sets []record.Set, verdicts []chec
 	return nil
 }
 
-func (w *worker) rerun(ctx context.Context, f explore.Failure, bank plan.Options) error {
+func (w *worker) rerun(ctx context.Context, f explore.Failure, bank plan.Options, like *form.Form) error {
 	w.send(Event{Confirming: f.Set.Number})
 	name := fmt.Sprintf("explore-%d", f.Set.Number)
 	o := w.options()
@@ -58,12 +70,15 @@ func (w *worker) rerun(ctx context.Context, f explore.Failure, bank plan.Options
 		return err
 	}
 	verdict, reduced, err := explore.Rerun(ctx, w.plan, f, reduce.Options{
-		Harness: o, Bank: bank, Attempts: confirmAttempts, Budget: w.Generated.ShrinkBudget,
+		Harness: o, Bank: bank, Form: like, Attempts: confirmAttempts, Budget: w.Generated.ShrinkBudget,
 		Output: filepath.Join(w.Dir, name+".csv"),
 		Command: func(path string, bank *plan.Options) []string {
 			return append([]string{suite.StudentsProgram, "run", filepath.Base(path)}, bank.Args()...)
 		},
 	})
+	if like != nil {
+		verdict = check.Fail
+	}
 	w.send(Event{Confirmation: &score.Confirmation{Set: f.Set.Number, Verdict: verdict, Reduced: string(reduced)}})
 	return err
 }
