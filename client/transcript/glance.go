@@ -29,7 +29,7 @@ type Compared struct {
 
 // Glance returns the balances of the session's last answer.
 func (p *Proposal) Glance() (g Glance) {
-	if p.session == nil {
+	if p.session == nil || p.fitsByChance() {
 		return g
 	}
 	run, last, at := p.session.run, p.session.last, p.session.set
@@ -83,9 +83,12 @@ func (s *sessionEnd) wanted(b record.Printed) (oracle.Values, bool) {
 func (p *Proposal) Draft() *Proposal {
 	const firstEphemeralPort = 32768
 	p = cmp.Or(p.withoutUnexplainedAsks(), p)
+	if p.fitsByChance() { // a calibration has more numbers to derive one from
+		p = p.without("balance", "node", "item", "replicas")
+	}
 	fields := []Field{{Text: "confirmed: no", Sure: true, Why: "a run calibrates it first"}}
 	if c := p.Console; c.TakesTestSet() && !c.RestartEachSet && p.session != nil && !p.session.run.Keep {
-		fields = append(fields, guess("restart", "each_set", "until a replay shows that the program resets its bank"))
+		fields = append(fields, guess("restart", "each_set", "the program need not reset its bank"))
 	}
 	fixed := Listening{}
 	for step, ports := range p.Listened() {

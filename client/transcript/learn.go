@@ -63,7 +63,8 @@ func (l *learner) proposals(r *Recording, given *Proposal) []*Proposal {
 		var all []*Proposal
 		for _, way := range l.waysToRun(ask) {
 			p := given.with(way.fields...)
-			if p = p.withScript(l.scriptOf(way, ask, asks)).with(slices.Concat(l.timingFields(way, ask), l.sessionPatterns(r))...); p == nil {
+			seen := slices.Concat(l.timingFields(way, ask), l.doneField(way), l.sessionPatterns(r))
+			if p = p.withScript(l.scriptOf(way, ask, asks)).with(seen...); p == nil {
 				continue
 			}
 			if r.LeftFiles && p.Console.TakesTestSet() && !p.Console.RunsInCopy() {
@@ -249,7 +250,7 @@ func (s *step) label() string {
 	if all := entry.FindAllStringSubmatch(s.before, -1); all != nil && s.typed[0] != "" {
 		return all[len(all)-1][1]
 	}
-	return s.typed[0]
+	return placeholder.ReplaceAllString(s.typed[0], "") // the key {down} fails no node
 }
 
 // promptOf returns the client's prompt: where balances are asked for, or else the most frequent one.
@@ -444,6 +445,7 @@ func (l *learner) bestReading(p *Proposal, parts [][]Part) (best *Proposal) {
 func (l *learner) score(p *Proposal, parts [][]Part) {
 	n, bank := len(parts), Bank{Order: l.run.Order, Semantics: l.run.Semantics, Keep: l.run.Keep, Rules: l.run.Rules}
 	p.Read, p.Right, p.Wrong, p.Verdicts = make([]int, n), make([]int, n), make([]int, n), make([]check.SetVerdict, n)
+	p.moved = map[int64]bool{}
 	for i, set := range l.run.Sets {
 		if p.Verdicts[i] = (check.SetVerdict{Set: set.Number, Verdict: check.Unknown}); len(slices.Concat(parts[i:]...)) == 0 && (p.session == nil || i > p.session.set) {
 			continue // the session has ended
@@ -456,6 +458,12 @@ func (l *learner) score(p *Proposal, parts [][]Part) {
 		r := reading.Record
 		p.Right[i], p.Wrong[i] = check.Printed(&r)
 		p.Read[i], p.Verdicts[i] = r.Console.Read, check.Set(&r, nil)
+		end := sessionEnd{run: l.run, set: i, predicted: reading.predicted}
+		for _, b := range r.Console.Balances {
+			if want, known := end.wanted(b); known && want.Contains(b.Balance) && b.Balance != r.Topology.Balance(b.Item) {
+				p.moved[b.Balance] = true
+			}
+		}
 		bank.Ended(&r)
 	}
 }

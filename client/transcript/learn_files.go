@@ -6,19 +6,58 @@ import (
 	"maps"
 	"slices"
 	"strconv"
+	"strings"
+	"unicode"
 )
 
 // maxLogFiles is the number of paths that are tried for `read_from`.
 const maxLogFiles = 40
 
+// Debug logs have megabytes, and a person waits. So many bytes are searched of all files, and of those of one path.
+const maxSearched, maxOfPath = 512 << 10, 128 << 10
+
+// excerpt returns about so many bytes of a long text: the first lines that name an item of the first sets.
+func (l *learner) excerpt(text string, size int) string {
+	if len(text) <= size {
+		return text
+	}
+	named := map[string]bool{}
+	for _, set := range l.run.Sets[:min(2, len(l.run.Sets))] {
+		for _, item := range Items(set, l.names.t) {
+			named[l.names.t.ItemName(item)] = true
+		}
+	}
+	separates := func(r rune) bool { return !unicode.IsLetter(r) && !unicode.IsDigit(r) }
+	var kept strings.Builder
+	for line := range strings.Lines(text) {
+		if kept.Len() >= size {
+			break
+		}
+		if slices.ContainsFunc(strings.FieldsFunc(line, separates), func(word string) bool { return named[word] }) {
+			kept.WriteString(line)
+		}
+	}
+	return kept.String()
+}
+
 // fromFiles returns the proposals of a session whose answers went to a log file, or nil if no file has any.
 func (l *learner) fromFiles(r *Recording, base string) (best []*Proposal) {
+	budget := maxSearched
 	for _, path := range l.logPaths(r) {
-		followed := *r
+		followed, size := *r, 0
 		followed.Files, followed.Others = nil, slices.Clone(r.Others)
 		for i, parts := range r.Files[:min(len(r.Files), len(r.Others))] {
-			followed.Others[i] = slices.Concat(r.Others[i], l.following(path, parts))
+			grown := l.following(path, parts)
+			for k := range grown {
+				grown[k].Text = l.excerpt(grown[k].Text, maxOfPath/len(grown)/len(r.Files))
+				size += len(grown[k].Text)
+			}
+			followed.Others[i] = slices.Concat(r.Others[i], grown)
 		}
+		if size > budget {
+			continue
+		}
+		budget -= size
 		all := Proposals(&followed, l.run, base+guess("read_from", scalar(path), "the answers appeared there").Line())
 		if right, _, _ := all[0].agreed(); right > 0 && (best == nil || all[0].compare(best[0]) < 0) {
 			best = all

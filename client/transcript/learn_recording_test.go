@@ -200,3 +200,39 @@ func TestLogWithARestartIsLearnedFromItsFirstStart(t *testing.T) {
 		}
 	}
 }
+
+func TestLineThatEndsASetIsLearned(t *testing.T) {
+	const first = "> |go|> Round 1 is over.\n|b 21|A!> "
+	for text, want := range map[string]bool{
+		first + "|go|> Round 2 is over.\n|b 31|B!> ": true,
+		first + "|go|> |b 31|B!> Round 2 is over.\n": true,
+		first + "|go|> Something else.\n|b 31|B!> ":  false,
+		first: false,
+		"> |go|> committed\n|b 21|A!> |go|> committed\n|b 31|B!> ":               false,
+		"> |go|> tick\ntick\n|b 21|A!> |go|> tick\ntick\n|b 31|B!> ":             false,
+		"> |go|Round 1 is over.\n> |b 21|A!> |go|Round 2 is over.\n> |b 31|B!> ": false,
+	} {
+		r := session(text)
+		r.Timings = slices.Repeat([]Timing{{Output: 8 * time.Second}}, len(r.Typed))
+		if done := Learn(r, twoSetRun(t)).Console.Done; (done != nil) != want || want && !done.MatchString("Round 10 is over.") {
+			t.Errorf("%q: done is %v", text, done)
+		}
+	}
+}
+
+func TestOnlyWhatWasSeenIsClaimed(t *testing.T) {
+	for text, want := range map[string]string{
+		"> |go|> |b 21|A!> ":                          "all as",
+		"> |go|> |b 77|n1: 10, n2: 10, n3: 10\n> ":    "confirm nothing",
+		"> |go|> |b 22|took ~12~ ms\n> ":              "by chance",
+		"> |go|> |b 22|has ~12~\n> |b 21|has ~8~\n> ": "all as",
+	} {
+		run := twoSetRun(t)
+		run.Order, run.Semantics = record.OrderFree, record.SemanticsCourse
+		p := Learn(session(text), run)
+		fitted := p.Glance().Balances != nil || p.Draft().Console.balance != nil
+		if !strings.Contains(p.Agreement(), want) || fitted == (want == "by chance") {
+			t.Errorf("%q: %s\n%s", text, p.Agreement(), p.YAML(""))
+		}
+	}
+}

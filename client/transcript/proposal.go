@@ -20,8 +20,9 @@ type Proposal struct {
 	Read, Right, Wrong []int
 	Verdicts           []check.SetVerdict
 
-	base      string // the fields that the user gave
-	plausible int    // what speaks for it besides the balances
+	base      string         // the fields that the user gave
+	plausible int            // what speaks for it besides the balances
+	moved     map[int64]bool // the right balances that are not the initial ones
 	script    script
 	times     sessionTimes
 	leftOut   []string    // what was typed in the session and is not in the description, with the reason
@@ -89,9 +90,19 @@ func (p *Proposal) agreed() (right, wrong, sets int) {
 	return right, wrong, sets
 }
 
+// fitsByChance reports whether the pattern for balances was made to fit one expected number, and has found no other.
+func (p *Proposal) fitsByChance() bool {
+	derived := slices.ContainsFunc(p.Fields, func(f Field) bool { return f.Key() == "balance" && !f.Sure })
+	return derived && len(p.moved) < 2
+}
+
 // Agreement says how many of the balances that were read are what the test set gives.
 func (p *Proposal) Agreement() string {
 	switch right, wrong, _ := p.agreed(); {
+	case p.fitsByChance():
+		return "by a pattern that may fit by chance"
+	case wrong == 0 && p.moved != nil && len(p.moved) == 0:
+		return "but none has moved, so they confirm nothing"
 	case wrong == 0:
 		return "all as the test set gives"
 	case right == 0:
@@ -129,7 +140,7 @@ func (f Field) Key() string {
 func (p *Proposal) given(key string) bool { return strings.Contains("\n"+p.base, "\n"+key+":") }
 
 // fieldOrder is that of a learned description.
-var fieldOrder = strings.Fields(`confirmed testset restart prompt answers listening ready load next first_set type on_timeout timeout silence deadline
+var fieldOrder = strings.Fields(`confirmed testset restart prompt answers listening ready load next first_set type done on_timeout timeout silence deadline
 	ask read_from balance node item forms replicas tables read outcome view performance`)
 
 // without returns the proposal without some of the learned fields. Its Console is outdated until with is called.
