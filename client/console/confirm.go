@@ -5,7 +5,10 @@ import (
 	"context"
 	"fmt"
 	"slices"
+	"strings"
+	"time"
 
+	"paxbank/client/escape"
 	"paxbank/client/internal/operator"
 	"paxbank/client/transcript"
 )
@@ -17,12 +20,14 @@ const (
 	maxPaused = 3
 	// maxOneByOne is the number of commands that are left out one at a time, if they cannot all be.
 	maxOneByOne = 4
+	// maxSearch is the time after which no further proposal is tried.
+	maxSearch = 3 * time.Minute
 )
 
 // Confirm replays proposals on the calibration and returns the first that works, without the commands that a replay
 // does not need, and with what a probe adds. If none works, it returns the first one with its fault.
 func Confirm(ctx context.Context, o Options, c *transcript.Calibration, proposals []*transcript.Proposal) (*transcript.Proposal, *transcript.Fault, error) {
-	r := &replayer{Options: o, calibration: c}
+	r := &replayer{Options: o, calibration: c, began: time.Now()}
 	if listened := proposals[0].Listened(); len(listened) > 0 {
 		r.Ports = r.Ports.Worked(listened)
 	}
@@ -31,6 +36,9 @@ func Confirm(ctx context.Context, o Options, c *transcript.Calibration, proposal
 		r.fault, tried = Uncalibrated(best), withTestSets(proposals, operator.CopiesOfTestSet(o))
 	}
 	for _, p := range tried[:min(len(tried), maxProposals)] {
+		if r.hopeless() {
+			break
+		}
 		if fault := Uncalibrated(p.Console); fault != nil {
 			r.fault = cmp.Or(r.fault, fault)
 		} else if confirmed := r.confirm(ctx, p); confirmed != nil {
@@ -48,10 +56,18 @@ func Confirm(ctx context.Context, o Options, c *transcript.Calibration, proposal
 type replayer struct {
 	Options
 	calibration     *transcript.Calibration
+	began           time.Time
 	replays, paused int
 	last            *Trial
 	fault           *transcript.Fault // of the first replay that failed
 	err             error
+}
+
+// hopeless reports whether further proposals are not worth a replay: the processes that all share do not start, or
+// the failures have taken too long.
+func (r *replayer) hopeless() bool {
+	notStarted := r.last != nil && r.last.Fault != nil && r.last.Fault.Field != ""
+	return notStarted || time.Since(r.began) > maxSearch
 }
 
 // confirm returns a proposal with as few of the session's commands as replays allow, or nil.
@@ -93,6 +109,10 @@ func (r *replayer) replay(ctx context.Context, p *transcript.Proposal, what stri
 		return nil
 	}
 	confirmed := p.Confirmed(r.calibration, r.last.Seen.Parts)
+	if confirmed == nil && r.last.Fault != nil && r.Progress != nil {
+		reason, _, _ := strings.Cut(r.last.Fault.Reason, "\n")
+		r.Progress(fmt.Sprintf("replay %d has failed: %s", r.replays, escape.Text(reason)))
+	}
 	if confirmed == nil {
 		r.fault = cmp.Or(r.fault, r.last.Fault, &transcript.Fault{Reason: "no pattern reads the balances"})
 	}

@@ -46,9 +46,12 @@ type Opened struct {
 	// Sources are the files and folders that were handed in.
 	Sources []string
 
+	folder
 	s        *submission
 	reserved io.Closer // the sandbox, if only one may use it at a time
 }
+
+type folder = source.Folder
 
 // OpenSubmission unpacks a submission of the class by its name, or one that is not graded yet by its path. It changes nothing in
 // the class. The caller must call Close.
@@ -93,6 +96,7 @@ func OpenSubmission(o Options, name string) (_ *Opened, err error) {
 	for _, e := range files.Entries {
 		opened.Files = append(opened.Files, e.Path)
 	}
+	opened.folder = source.NewFolder(opened.s.root)
 	opened.Readme = readmeOf(opened.s.root, opened.Files)
 	for _, part := range o.handedIn(name).Parts {
 		opened.Sources = append(opened.Sources, part.Path)

@@ -3,9 +3,10 @@ package cli
 import (
 	"cmp"
 	"context"
-	"errors"
 	"fmt"
-	"path/filepath"
+	"io/fs"
+	"os"
+	"slices"
 	"strings"
 
 	"paxbank/client/check"
@@ -66,13 +67,13 @@ func (c *consoleCommand) run(d *cli) (int, error) {
 		return s.failure(ctx, d, err)
 	}
 	if live {
-		return c.finishLive(ctx, d, s)
+		return c.finishLive(d, s)
 	}
 	p, confirmed := s.confirm(ctx, d)
 	if ctx.Err() != nil {
-		return check.ExitInterrupted, c.write(d, p)
+		return check.ExitInterrupted, c.write(d, p.YAML(""))
 	}
-	if err := c.write(d, p); err != nil {
+	if err := c.write(d, p.YAML("")); err != nil {
 		return check.ExitUsage, err
 	}
 	return reportSession(d, p, confirmed)
@@ -87,19 +88,28 @@ func (c *consoleCommand) project(d *cli) sitting.Project {
 		d.note("building: %s", command)
 		return nil, project.Build(ctx, cmp.Or(c.Console, "console.yaml"), command, ".")
 	}}
-	readmes, _ := filepath.Glob("[Rr][Ee][Aa][Dd][Mm][Ee]*") // the pattern is valid
-	for _, name := range readmes {
-		text, _ := plan.ReadFile(name, plan.MaxCourse) // what cannot be read offers nothing
-		p.Readme += string(text)
-	}
+	p.Name = "This directory"
+	p.Read = func(name string) (string, error) { return sitting.ReadIn(".", name) }
+	const maxFiles = 5000
+	_ = fs.WalkDir(os.DirFS("."), ".", func(name string, e fs.DirEntry, err error) error {
+		switch {
+		case err != nil: // what cannot be read is not listed
+		case len(p.Files) == maxFiles:
+			return fs.SkipAll
+		case e.Type().IsRegular():
+			p.Files = append(p.Files, name)
+		case e.IsDir() && slices.Contains([]string{".git", ".venv", "venv", "node_modules", "results"}, e.Name()):
+			return fs.SkipDir
+		}
+		return nil
+	})
 	return p
 }
 
 // hold lets the user type, or reads a saved session.
 func (c *consoleCommand) hold(ctx context.Context, s *learning) error {
 	if c.From == "" {
-		_, err := s.Hold(ctx)
-		return err
+		return s.Hold(ctx)
 	}
 	data, err := plan.ReadFile(c.From, maxTranscript)
 	if err != nil {
@@ -109,35 +119,26 @@ func (c *consoleCommand) hold(ctx context.Context, s *learning) error {
 	return s.Build(ctx)
 }
 
-// finishLive writes the description at once. A run calibrates it, so the person need not wait for replays.
-func (c *consoleCommand) finishLive(ctx context.Context, d *cli, s *learning) (int, error) {
-	p := s.Unconfirmed()
-	if code, err := reportSession(d, p, false); err != nil {
-		s.noteDraft(d)
-		return code, err
+// finishLive writes the description of a person's sitting.
+func (c *consoleCommand) finishLive(d *cli, s *learning) (int, error) {
+	text, done, err := s.result(d)
+	if err == nil {
+		err = c.write(d, text)
 	}
-	if c.Output != "" {
-		if err := errors.Join(c.write(d, p), sitting.RemoveDraft(c.Output, sitting.DraftEnding, sitting.SessionEnding)); err != nil {
-			return check.ExitUsage, err
-		}
-		d.note("Saved as %s. A run tests it before any set can fail.", c.Output)
+	if err == nil && c.Output != "" {
+		d.note("Saved as %s.", c.Output)
+		err = sitting.RemoveDraft(c.Output, done...)
 	}
-	replay, _ := s.Keyboard.Agrees(ctx, d.stderr, "Also replay it now, to learn how it prints reads and outcomes?") // the end of the input says no
-	if replay {
-		if best, confirmed := s.confirm(ctx, d); confirmed {
-			p = best
-		}
-	}
-	if err := c.write(d, p); err != nil {
-		return check.ExitUsage, err
+	if err != nil {
+		return codeOf(err), err
 	}
 	return check.ExitPass, nil
 }
 
-func (c *consoleCommand) write(d *cli, p *transcript.Proposal) error {
+func (c *consoleCommand) write(d *cli, text string) error {
 	if c.Output == "" {
-		fmt.Fprint(d.stdout, p.YAML(""))
-	} else if err := replaceDescription(d, c.Output, p.YAML("")); err != nil {
+		fmt.Fprint(d.stdout, text)
+	} else if err := replaceDescription(d, c.Output, text); err != nil {
 		return usage("--output: %w", err)
 	}
 	return nil

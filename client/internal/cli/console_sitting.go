@@ -28,11 +28,6 @@ func (d *cli) keyboard() *operator.Keyboard {
 	return operator.NewKeyboard(d.stdin, isatty.IsTerminal(d.stdin.Fd()))
 }
 
-// newSitting returns one that begins with the fields of the flags, unless it goes on from a draft beside path.
-func (d *cli) newSitting(p *plan.Plan, project sitting.Project, keyboard *operator.Keyboard, path, flags string) (*learning, error) {
-	return d.sittingOf(p, project, keyboard, path, &sitting.Draft{Flags: flags, Base: flags})
-}
-
 // replaceDescription writes a description, and says where the earlier one is.
 func replaceDescription(d *cli, path, text string) error {
 	earlier, err := sitting.Replace(path, text)
@@ -42,7 +37,9 @@ func replaceDescription(d *cli, path, text string) error {
 	return err
 }
 
-func (d *cli) sittingOf(p *plan.Plan, project sitting.Project, keyboard *operator.Keyboard, path string, draft *sitting.Draft) (*learning, error) {
+// newSitting returns one that begins with the fields of the flags, and saves its draft beside path.
+func (d *cli) newSitting(p *plan.Plan, project sitting.Project, keyboard *operator.Keyboard, path, flags string) (*learning, error) {
+	draft := &sitting.Draft{Flags: flags, Base: flags}
 	dir, err := os.MkdirTemp("", "paxbank-console-")
 	if err != nil {
 		return nil, err
@@ -91,6 +88,29 @@ func (l *learning) noteDraft(d *cli) {
 	if _, err := os.Stat(l.Path + sitting.SessionEnding); err == nil && l.Path != "" {
 		d.note("The same command goes on from %s.", harness.Shown(l.Path+sitting.DraftEnding))
 	}
+}
+
+// result returns the description of a person's sitting, and the endings of the files that it replaces. The recording
+// stays until a try has confirmed it.
+func (l *learning) result(d *cli) (text string, done []string, err error) {
+	p, confirmed := l.Result()
+	if text = p.YAML(""); confirmed {
+		d.note("paxbank has operated the program by this description, and has read its balances.")
+		return text, []string{sitting.DraftEnding, sitting.SessionEnding}, nil
+	}
+	if _, err = reportSession(d, p, false); err == nil && p.Console.Missing() != "" {
+		err = &exitError{check.ExitUnknown, errors.New("the description is not complete")}
+	}
+	if err != nil {
+		l.noteDraft(d)
+		return "", nil, err
+	}
+	d.note("paxbank has not operated the program by this description, so every run tests it first.")
+	l.Draft.Saved = text
+	if err := l.SaveDraft(text); err != nil {
+		return "", nil, &exitError{check.ExitUsage, err}
+	}
+	return text, []string{sitting.DraftEnding}, nil
 }
 
 // confirm returns the proposal that a replay confirms, or else the most likely one.

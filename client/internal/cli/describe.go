@@ -54,7 +54,12 @@ func (c *describeCommand) run(d *cli) (int, error) {
 	}
 	ctx, stop := d.interruptible()
 	defer stop()
-	x.unattended = newUnattended(ctx, d, x.options)
+	if names != nil { // the limits of builds are longer on a slow machine
+		if speed, err := grade.MeasureSpeed(ctx, os.TempDir()); err == nil {
+			x.options.Speed = speed
+		}
+	}
+	x.unattended = newUnattended(ctx, x.options)
 	code, err := x.all(ctx, names)
 	x.unattended.end()
 	if x.sources != nil {
@@ -128,7 +133,7 @@ func (x *describing) one(ctx context.Context, name string, later []string) (int,
 	if err != nil {
 		return check.ExitUsage, &exitError{check.ExitUsage, err}
 	}
-	defer func() { w.close() }()
+	defer w.close()
 	if len(later) > 0 && w.opened.SharesMachine() {
 		x.unattended.prepare(later[0])
 	}
@@ -144,11 +149,7 @@ func (x *describing) one(ctx context.Context, name string, later []string) (int,
 	if err := s.Resume(suite.HidesSets(x.options.Suite)); err != nil {
 		return check.ExitUsage, &exitError{check.ExitUsage, err}
 	}
-	s.Draft.Source = name
-	if _, err := os.Stat(name); err == nil { // a path, which must hold in another directory too
-		s.Draft.Source, _ = filepath.Abs(name)
-	}
-	if _, err := s.Hold(ctx); err != nil {
+	if err := s.Hold(ctx); err != nil {
 		code, err := s.failure(ctx, x.cli, err)
 		if ctx.Err() == nil && !x.keyboard.Person { // its next input begins at the questions
 			err = errors.Join(err, sitting.SetAside(path))
@@ -158,12 +159,7 @@ func (x *describing) one(ctx context.Context, name string, later []string) (int,
 	if !x.keyboard.Person {
 		return x.saveConfirmed(ctx, s, w.opened)
 	}
-	code, err := x.saveAtOnce(s, w.opened)
-	if code == check.ExitPass && len(later) > 0 && w.opened.SharesMachine() {
-		x.unattended.confirm(w)
-		w = nil
-	}
-	return code, err
+	return x.saveResult(s, w.opened)
 }
 
 // saveConfirmed saves what a replay confirms where the suite finds it. Anything else stays a draft.
@@ -187,21 +183,14 @@ func (x *describing) saveConfirmed(ctx context.Context, s *learning, opened *gra
 	return check.ExitUnknown, nil
 }
 
-// saveAtOnce saves a person's description, and leaves its replays for later.
-func (x *describing) saveAtOnce(s *learning, opened *grade.Opened) (int, error) {
-	p := s.Unconfirmed()
-	code, err := reportSession(x.cli, p, false)
-	if err != nil || p.Console.Missing() != "" {
-		s.noteDraft(x.cli)
-		return cmp.Or(code, check.ExitUnknown), err
+// saveResult saves the description of a person's sitting.
+func (x *describing) saveResult(s *learning, opened *grade.Opened) (int, error) {
+	text, done, err := s.result(x.cli)
+	if err != nil {
+		return codeOf(err), err
 	}
-	s.Draft.Saved = p.YAML("")
-	fmt.Fprint(x.stdout, s.Draft.Saved)
-	if err := s.Draft.Write(s.Path); err != nil {
-		return check.ExitUsage, &exitError{check.ExitUsage, err}
-	}
-	defer x.note("Replays confirm it before it can cost points. You need not wait for them.")
-	return x.save(opened, s.Draft.Saved, sitting.DraftEnding)
+	fmt.Fprint(x.stdout, text)
+	return x.save(opened, text, done...)
 }
 
 // askForms asks only about the lines that have left sets unknown.

@@ -119,7 +119,6 @@ func (c *gradeCommand) run(d *cli) (int, error) {
 	if c.Check {
 		return check.ExitPass, nil
 	}
-	confirmDescriptions(ctx, d, &o)
 	d.note("%d in parallel, %s", jobs, why)
 	if o.AddsJobs() {
 		d.note("more start while those with a console leave the processors free")

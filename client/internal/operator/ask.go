@@ -215,7 +215,7 @@ func (a *answer) awaitRest(ctx context.Context) error {
 		}
 		text, quiet := a.at.since()
 		complete, waited := a.read(), time.Since(a.grown)
-		_, prompted := a.prompted(a.at, text)
+		_, prompted := cueIn(a.Console, a.at.prompt, text)
 		prompted = a.Console.ReadFrom == "" && (prompted || a.at.prompt == nil && unfinished(text) != "" && quiet >= settled)
 		switch {
 		case a.at == a.client && a.at.ended() && a.at.exit != sandbox.Success:

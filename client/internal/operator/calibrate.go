@@ -22,6 +22,14 @@ const (
 	ReplayDeadline = 30 * time.Second
 )
 
+// CommitLimit returns how long the transfers of a calibration are awaited. A raised deadline says that a bank is slow.
+func CommitLimit(c *transcript.Console) time.Duration {
+	if c.Deadline > transcript.DefaultDeadline {
+		return c.Deadline / 2
+	}
+	return min(CommitTimeout, c.Deadline)
+}
+
 // Trial is a run of the calibration.
 type Trial struct {
 	// Read and Right count the balances.
@@ -251,11 +259,32 @@ func (s *Session) calibrateSet(ctx context.Context, c *transcript.Calibration, i
 	if err != nil {
 		return nil, err
 	}
-	readings := 0
-	_, err = run.Rest(ctx, min(CommitTimeout, d.Deadline), func(time.Duration) (rest.Reading, error) {
-		readings++
-		err := run.Ask(ctx, c.Asked(i))
+	var typed []string // by a person who helps
+	for began, helped := time.Now(), false; ; helped = true {
+		if err := run.restInCalibration(ctx, c, i); err != nil || s.watcher == nil {
+			return run.AskedOnce(), err
+		}
 		parts := run.AskedOnce()
+		fault := c.Compare(d, i, parts).Fault
+		if moved := fault == nil || c.Shows(d, i, parts); moved && helped {
+			return parts, s.watcher.mended(s, typed, time.Since(began))
+		} else if moved {
+			return parts, nil
+		}
+		more, again := s.watcher.mend(ctx, s, fault)
+		if !again {
+			return parts, nil
+		}
+		typed = append(typed, more...)
+	}
+}
+
+func (r *Run) restInCalibration(ctx context.Context, c *transcript.Calibration, i int) error {
+	d, set, readings := r.Console, &c.Sets[i], 0
+	_, err := r.Rest(ctx, r.watcher.shortened(CommitLimit(d)), func(time.Duration) (rest.Reading, error) {
+		readings++
+		err := r.Ask(ctx, c.Asked(i))
+		parts := r.AskedOnce()
 		result := c.Compare(d, i, parts)
 		right := result.Fault == nil && result.Right == result.Read
 		return rest.Reading{Balances: Balances(d.Read(parts, c.Topology).Balances), Expected: right, Outlook: func() rest.Outlook {
@@ -267,7 +296,7 @@ func (s *Session) calibrateSet(ctx context.Context, c *transcript.Calibration, i
 			return rest.Pending
 		}}, err
 	})
-	return run.AskedOnce(), err
+	return err
 }
 
 // Uncalibrated says why a description cannot run the calibration, or returns nil.

@@ -27,10 +27,13 @@
 //	workdir.go    the copy of the project in which it runs
 //	processes.go  starting processes
 //	startup.go    ports, pauses and questions at the start
+//	python.go     the command `python`, and missing packages
 //	crash.go      processes that end or are killed
 //	terminal.go   the output of one process
 //	typing.go     typing to it
-//	wait.go       waiting for a prompt, or until the program reads its terminal
+//	keys.go       arrows and other keys that are no text
+//	wait.go       waiting with a deadline
+//	prompt.go     waiting for a prompt, or until the program reads its terminal
 //	sets.go       typing a set
 //	turns.go      waiting for a typed transfer before the next one with its items
 //	ask.go        asking for balances once
@@ -39,4 +42,6 @@
 //	logs.go       joining the logs of sessions that ran side by side
 //	keyboard.go   the lines that a person types, also after Ctrl-D
 //	record*.go    Record: a session that a person has with the program
+//	rehearse.go   Rehearse: checking a description against such a session
+//	watch*.go     Watch: a calibration that a person watches, and helps when it is stuck
 package operator

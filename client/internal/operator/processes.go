@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"path/filepath"
 	"regexp"
 	"slices"
 	"strconv"
@@ -192,16 +193,22 @@ func (s *Session) spawn(t *terminal, p *transcript.Process) error {
 	for _, v := range s.Console.Env {
 		program.Env = append(program.Env, places.Fill(v))
 	}
+	t.prompt = p.Prompt
+	if err := s.launch(t, program); err != nil {
+		return fmt.Errorf("%s: %w", p.Name, err)
+	}
+	return nil
+}
+
+func (s *Session) launch(t *terminal, program supervisor.Program) error {
 	tty, err := t.open(s.Silent)
 	if err != nil {
 		return err
 	}
 	defer tty.Close() // the program has its own copy
-	t.prompt = p.Prompt
-	if t.pid, err = s.supervisor.Spawn(program, tty); err != nil {
-		return fmt.Errorf("%s: %w", p.Name, err)
-	}
-	return nil
+	program.LastInPath = filepath.Join(filepath.Dir(s.testset), standIns)
+	t.pid, err = s.supervisor.Spawn(program, tty)
+	return err
 }
 
 // commandLine splits a command and fills in its placeholders.

@@ -31,14 +31,13 @@ func HasCrossShard(p *plan.Plan) bool {
 // crossShardPause returns the pause after a start with which more cross-shard transfers commit, or 0. A bank that
 // commits none has a bug, which says nothing against its description.
 func crossShardPause(ctx context.Context, o Options, c *transcript.Calibration) (time.Duration, error) {
-	description, across := *o.Console, acrossClusters(c)
-	description.Deadline = min(description.Deadline, ReplayDeadline)
-	o.Console, o.Note = &description, "paxbank: cross-shard transfers right after the start"
+	across := acrossClusters(c)
+	o.Note = "paxbank: cross-shard transfers right after the start"
 	cold, err := Replay(ctx, o, across, 1)
 	if err != nil || cold.Flawless() {
 		return 0, err
 	}
-	o.WarmUp = min(MaxWarmUp, description.Deadline)
+	o.WarmUp = min(MaxWarmUp, o.Console.Deadline)
 	o.Note = "paxbank: cross-shard transfers after a pause"
 	warm, err := Replay(ctx, o, across, 1)
 	if err != nil || warm.Right <= cold.Right {

@@ -23,21 +23,23 @@ type Desk struct {
 	// waits until the program is ready for it.
 	*Keyboard
 	Out io.Writer
-	// Earlier are typed first, each when the program is ready for it.
-	Earlier []string
+	// Earlier has lines that are typed first, each when the program has had its time for the one before.
+	Earlier transcript.Recording
 	// Guide may be nil.
 	Guide Guide
 }
 
+// Remark prints what a guide has found.
+type Remark func(out io.Writer)
+
 // Guide accompanies a session.
 type Guide interface {
 	// Answered is called when the program has answered a line. files returns those of the project that it has opened.
-	Answered(out io.Writer, r *transcript.Recording, files func() []string)
+	// It returns at once. Its remark is made later, unless the person has typed on by then.
+	Answered(r *transcript.Recording, files func() []string) <-chan Remark
 	// MayEnd is called at a person's Ctrl-D. It must agree at the second time.
 	MayEnd(out io.Writer, r *transcript.Recording) bool
-	// Handles reports whether a line is meant for the guide.
-	Handles(line string) bool
-	// Handle takes such a line. An error ends the session, and is returned by Record.
+	// Handle takes a line for paxbank. An error ends the session, and is returned by Record.
 	Handle(out io.Writer, line string, r *transcript.Recording) error
 }
 
@@ -45,9 +47,15 @@ type Guide interface {
 func Record(ctx context.Context, o Options, d Desk) (*transcript.Recording, error) {
 	o.Silent = true // the person's own terminal repeats what is typed
 	r, err := recordOnce(ctx, o, d)
+	for errors.Is(err, errQuit) {
+		fmt.Fprintln(d.Out, "\nStarting again, without the line that ended the program.")
+		d.Earlier.Typed = d.Earlier.Typed[:len(d.Earlier.Typed)-1]
+		r, err = recordOnce(ctx, o, d)
+	}
 	_, crashed := errors.AsType[*CrashError](err)
+	_, hopeless := errors.AsType[*modulesError](err)
 	mayBeTooEarly := crashed && r != nil && r.Typed == nil || errors.Is(err, ErrEndedAtOnce) && o.Console.HasProcesses()
-	if !mayBeTooEarly {
+	if !mayBeTooEarly || hopeless {
 		return r, err
 	}
 	// No person would start the client so soon after the servers.
@@ -73,7 +81,7 @@ func recordOnce(ctx context.Context, o Options, d Desk) (_ *transcript.Recording
 	if s == nil {
 		return nil, err
 	}
-	defer func() { err = errors.Join(err, s.Close()) }()
+	defer func() { err = errors.Join(s.withMissingModules(ctx, err), s.Close()) }()
 	s.Progress("")
 	r := &recorder{Session: s, Desk: d, at: s.client, typedAt: time.Now(), prompts: map[*terminal][]string{}}
 	r.display = display{out: d.Out, shown: map[*terminal]string{}, told: map[*terminal]string{}}
@@ -100,6 +108,9 @@ type recorder struct {
 	grown     []transcript.Part      // of the files since the last line
 	prompts   map[*terminal][]string // unfinished lines at which something was typed
 
+	remark    <-chan Remark // that the guide is working on, or nil
+	overtaken bool          // the person has typed since it began
+
 	// Of the last line:
 	at       *terminal
 	typedAt  time.Time
@@ -110,7 +121,39 @@ type recorder struct {
 	answered int // the length of its answer when the guide was told, plus 1
 }
 
+// errQuit reports that the last of the earlier lines has ended the program.
+var errQuit = errors.New("the program has ended")
+
+// retype types the earlier lines, and waits for the answer to the last.
+func (r *recorder) retype(ctx context.Context) error {
+	earlier := r.Earlier
+	for i, took := 0, time.Duration(0); len(earlier.Typed) > 0 && Sleep(ctx, tick) == nil; {
+		if err := r.look(); err != nil {
+			return err
+		}
+		switch {
+		case i == len(earlier.Typed) && r.at == r.client && r.Ended() && r.Person:
+			return errQuit
+		case !r.ready() || time.Since(r.typedAt) < took:
+			continue
+		case i == len(earlier.Typed):
+			return nil
+		}
+		if err := r.enter(withKeyNames(earlier.Typed[i].Line), false); err != nil {
+			return err
+		}
+		if i < len(earlier.Timings) {
+			took = min(earlier.Timings[i].Output+pause, promptTimeout)
+		}
+		i++
+	}
+	return nil
+}
+
 func (r *recorder) run(ctx context.Context) error {
+	if err := r.retype(ctx); err != nil {
+		return err
+	}
 	for lines := r.Lines(); !r.Ended() || r.Console.HasProcesses(); {
 		if err := r.look(); err != nil {
 			return err
@@ -119,28 +162,23 @@ func (r *recorder) run(ctx context.Context) error {
 		if ready {
 			r.tellGuide()
 		}
-		if ready && len(r.Earlier) > 0 {
-			line := r.Earlier[0]
-			r.Earlier = r.Earlier[1:]
-			if err := r.enter(line, false); err != nil {
-				return err
-			}
-			continue
-		}
-		if len(r.Earlier) > 0 || !r.Person && !ready {
+		if !r.Person && (!ready || r.remark != nil) {
 			next = nil
 		}
 		select {
 		case line, more := <-next:
-			if !more && r.mayEnd() {
+			if more {
+				if err := r.handle(line); err != nil {
+					return err
+				}
+			} else if r.mayEnd() {
 				return nil
-			}
-			if !more {
+			} else {
 				lines = r.Lines()
-				continue
 			}
-			if err := r.handle(line); err != nil {
-				return err
+		case remark := <-r.remark:
+			if r.remark = nil; !r.overtaken {
+				r.interrupt(r.at, remark)
 			}
 		case <-time.After(tick):
 		case <-ctx.Done():
@@ -217,7 +255,7 @@ func (r *recorder) readyNow(text string, quiet time.Duration) bool {
 
 // tellGuide tells the guide of an answer, and again if that has grown by much, as after an early prompt.
 func (r *recorder) tellGuide() {
-	if r.Guide == nil || r.recording.Typed == nil {
+	if r.Guide == nil || r.recording.Typed == nil || r.remark != nil {
 		return
 	}
 	size := len(r.at.part(false).Text) + 1
@@ -225,7 +263,7 @@ func (r *recorder) tellGuide() {
 		return
 	}
 	r.answered = size
-	r.interrupt(r.at, func(out io.Writer) { r.Guide.Answered(out, r.snapshot(), r.openedFiles) })
+	r.remark, r.overtaken = r.Guide.Answered(r.snapshot(), r.openedFiles), false
 }
 
 func (r *recorder) mayEnd() bool {
@@ -237,9 +275,10 @@ func (r *recorder) mayEnd() bool {
 }
 
 func (r *recorder) handle(line string) (err error) {
-	if r.Guide == nil || !r.Guide.Handles(line) {
-		return r.enter(line, r.Person)
+	if r.Guide == nil || !IsForPaxbank(line) {
+		return r.enter(withKeyNames(line), r.Person)
 	}
+	r.overtaken = true
 	if !r.Person {
 		fmt.Fprintln(r.Out, line)
 	}
@@ -266,7 +305,7 @@ func (r *recorder) enter(line string, echoed bool) error {
 	rec.Timings = append(rec.Timings, transcript.Timing{Before: time.Since(r.typedAt), Idle: min(idle, time.Since(r.typedAt))})
 	rec.Listening = append(rec.Listening, r.supervisor.Listening())
 	r.at, r.typedAt, r.worked, r.answered = t, time.Now(), false, 0
-	r.wasReady, r.rest = false, 0
+	r.wasReady, r.rest, r.overtaken = false, 0, true
 	clear(r.shown)
 	if !echoed {
 		fmt.Fprintln(r.Out, line)

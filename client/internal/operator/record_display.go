@@ -25,6 +25,19 @@ func (d *display) print(text string) {
 	}
 }
 
+func (d *display) endLine() {
+	if !d.atLineStart {
+		d.print("\n")
+	}
+}
+
+// repeatPrompt shows the unfinished line of a terminal again, below whole lines of paxbank.
+func (d *display) repeatPrompt(t *terminal) {
+	text := t.tail(window)
+	d.atLineStart = true
+	d.print(text[strings.LastIndexByte(text, '\n')+1:])
+}
+
 // show copies new text of the client and of the process that got the last line. The logs of all
 // servers would hide the prompt.
 func (r *recorder) show() {
@@ -56,9 +69,7 @@ func (r *recorder) interrupt(t *terminal, print func(io.Writer)) {
 	}
 	print(first)
 	if first.written {
-		text := t.tail(window)
-		r.atLineStart = true
-		r.print(text[strings.LastIndexByte(text, '\n')+1:])
+		r.repeatPrompt(t)
 	}
 }
 
@@ -74,7 +85,7 @@ func (r *recorder) showOthers() {
 	var looks []look
 	alike := map[look][]*terminal{}
 	for _, t := range r.others() {
-		l := look{r.stateOf(t), withoutDigits(unfinished(t.end()))}
+		l := look{r.stateOf(t), PatternOf(unfinished(t.end()))}
 		if l.state == "" {
 			continue
 		}
@@ -126,15 +137,6 @@ func tellState(out io.Writer, alike []*terminal, state string) {
 	if end := t.end(); end != "" || t.exit != sandbox.Success {
 		fmt.Fprintf(out, "[%s]\n%s\n[the client]\n", heading, end)
 	}
-}
-
-func withoutDigits(text string) string {
-	return strings.Map(func(r rune) rune {
-		if '0' <= r && r <= '9' {
-			return -1
-		}
-		return r
-	}, text)
 }
 
 // firstWrite begins a new line before the first text, if there is any.

@@ -58,6 +58,8 @@ type Options struct {
 	Ports trust.Ports
 	// Grace is how long a set is awaited beyond the deadline.
 	Grace time.Duration
+
+	watcher *watcher // or nil
 }
 
 func (o *Options) sandboxed() bool { return o.Sandbox != nil && o.Sandbox.Mode != sandbox.None }
@@ -78,6 +80,7 @@ type Session struct {
 	client    *terminal
 	terminals []*terminal   // the client's too
 	changed   chan struct{} // a terminal has more
+	awaiting  *promptWait   // or nil
 	polled    time.Time
 	questions map[string]bool // unfinished lines at which a program has waited for input
 
@@ -161,7 +164,7 @@ func (s *Session) openSandbox() error {
 		err = errors.Join(os.MkdirAll(s.Dir, 0o755), os.MkdirAll(data, 0o755), os.WriteFile(filepath.Join(data, name), s.TestSet, 0o644))
 	}
 	if err == nil {
-		err = s.prepareWork()
+		err = cmp.Or(writeStandIns(data), s.prepareWork())
 	}
 	if err != nil {
 		return err

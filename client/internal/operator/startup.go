@@ -34,7 +34,7 @@ func (s *Session) before(ctx context.Context, step string, pause time.Duration) 
 	}
 	if pause > 0 {
 		s.Progress(fmt.Sprintf("pausing for %s", pause))
-		if err := Sleep(ctx, pause); err != nil {
+		if err := s.sleep(ctx, pause); err != nil {
 			return err
 		}
 		listening = s.supervisor.Listening()
@@ -90,12 +90,12 @@ func (s *Session) answerQuestions(all []*terminal) (waiting bool, err error) {
 	}
 	for _, t := range all {
 		text, quiet := t.since()
-		which, last := s.prompted(t, text)
-		if which < 1 || !last || t.ended() {
+		shown, last := cueIn(s.Console, t.prompt, text)
+		if shown.answer == nil || !last || t.ended() {
 			continue
 		}
 		if waiting = true; quiet >= settled {
-			if err := t.enter(s.fill(s.Console.Answers[which-1].Type, s.placeholders(t.node))); err != nil {
+			if err := t.enter(s.fill(shown.answer.Type, s.placeholders(t.node))); err != nil {
 				return true, err
 			}
 		}

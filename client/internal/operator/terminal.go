@@ -53,6 +53,7 @@ type terminal struct {
 	firstLine int       // of the screen in the log
 	taken     bookmark  // the end of the text that was taken
 	typed     bookmark  // the end of the text when something was typed last
+	watched   bookmark  // the end of the text that a person has watched
 	echo      string    // of that
 	lines     int       // that were typed
 	queries   bool      // the program asks the terminal questions
@@ -167,12 +168,14 @@ func (t *terminal) add(output []byte, replies chan<- keystrokes) {
 	t.printed = time.Now()
 	t.taken.follow(text, change.From)
 	t.typed.follow(text, change.From)
+	t.watched.follow(text, change.From)
 	t.stamp()
 	t.log.update(text, change.From)
 	if t.name != clientName && len(text) > maxKept {
 		n := t.screen.Discard(len(text) - maxKept/2)
 		t.taken.discarded(n)
 		t.typed.discarded(n)
+		t.watched.discarded(n)
 		t.log.discarded(n)
 	}
 	select {
@@ -223,6 +226,16 @@ func (t *terminal) part(take bool) transcript.Part {
 		t.taken = bookmarkAtEnd(text)
 	}
 	return p
+}
+
+// unwatched returns the text since the last call, with what was typed.
+func (t *terminal) unwatched() string {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	text := t.screen.Text()
+	from := t.watched.in(text)
+	t.watched = bookmarkAtEnd(text)
+	return string(text[from:])
 }
 
 // tail returns the last bytes of the text.

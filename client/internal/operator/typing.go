@@ -18,15 +18,47 @@ const (
 
 // enter types a line. A program that has ended shows in the wait that follows.
 func (t *terminal) enter(line string) error {
-	keys, err := keysOf(t.pty, line)
+	for {
+		sent, rest := cutKey(line, t.applicationKeys())
+		if sent == "" {
+			break
+		}
+		if err := t.send(sent); err != nil {
+			return err
+		}
+		t.awaitRedrawn()
+		line = rest
+	}
+	sent, err := keysOf(t.pty, line)
 	if err != nil {
 		return err
 	}
 	t.mark(line)
+	return t.send(sent)
+}
+
+// awaitRedrawn gives a menu the time to take a key, so that its new picture is not taken for the next prompt.
+func (t *terminal) awaitRedrawn() {
+	for began := time.Now(); time.Since(began) < noisy; {
+		taken := !hasUnreadInput(t.pty)
+		time.Sleep(keyGap)
+		if _, quiet := t.since(); taken && quiet >= keyGap {
+			return
+		}
+	}
+}
+
+func (t *terminal) applicationKeys() bool {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	return t.screen.ApplicationKeys()
+}
+
+func (t *terminal) send(sent string) error {
 	written, timeout := make(chan struct{}), time.After(typeTimeout)
 	for queue := t.keys; ; queue = nil {
 		select {
-		case queue <- keystrokes{[]byte(keys), written}:
+		case queue <- keystrokes{[]byte(sent), written}:
 			continue
 		case <-written:
 		case <-t.closed:

@@ -1,9 +1,9 @@
 package operator
 
 import (
+	"cmp"
 	"context"
 	"fmt"
-	"regexp"
 	"runtime"
 	"strings"
 	"time"
@@ -79,19 +79,20 @@ func (s *Session) until(ctx context.Context, t *terminal, what string, done func
 }
 
 func (s *Session) untilLimit(ctx context.Context, t *terminal, what string, limit time.Duration, done func() (bool, error)) error {
+	waiting := &standstill{at: t, what: what, since: time.Now()}
 	for began, shown := time.Now(), time.Second; ; {
 		checked := time.Now()
 		if waited := checked.Sub(began).Truncate(time.Second); waited > shown {
 			shown = waited
 			s.Progress(fmt.Sprintf("waiting for %s, %s of %s", what, waited, limit))
 		}
-		if err := s.Crashed(); err != nil {
+		if err := cmp.Or(s.watcher.attend(s, waiting), s.Crashed()); err != nil {
 			return err
 		}
 		if ok, err := done(); ok || err != nil {
-			return err
+			return cmp.Or(err, s.watcher.outlasted(s, waiting))
 		}
-		if time.Since(began) > limit {
+		if time.Since(began) > limit && !waiting.handedOver {
 			return &TimeoutError{what, limit, t.end()}
 		}
 		// A flood of output must leave the processor to the bank.
@@ -139,142 +140,6 @@ func (s *Session) input(t *terminal) input {
 	return unknown
 }
 
-// wait says what is waited for in a terminal.
-type wait struct {
-	what   string
-	mayEnd bool           // the program may end instead
-	done   *regexp.Regexp // must be printed as well
-	eager  bool           // the next line is typed as soon as the program can take it
-	grace  time.Duration  // beyond the deadline
-	// early reports whether the prompt counts at once. It may be nil.
-	early func() bool
-	// check can end the wait with an error. It may be nil.
-	check func(text string) error
-}
-
-// await waits for the prompt, and answers questions. Without a prompt it waits until the program reads again.
-func (s *Session) await(ctx context.Context, t *terminal, w wait) error {
-	p := &promptWait{Session: s, wait: w, at: t, began: time.Now(), which: nothing, finished: w.done == nil}
-	return s.untilLimit(ctx, t, w.what, s.Console.Deadline+w.grace, p.over)
-}
-
-// What a terminal shows, besides the questions of `answers`, which count from 1.
-const (
-	nothing   = -1
-	itsPrompt = 0
-)
-
-// promptWait is the state of await.
-type promptWait struct {
-	*Session
-	wait
-	at       *terminal
-	began    time.Time
-	finished bool      // the pattern done was printed, or is not needed
-	which    int       // of the prompt and the questions was shown last
-	seen     time.Time // when that was seen first
-}
-
-func (p *promptWait) over() (bool, error) {
-	t := p.at
-	ended := t.ended()
-	text, quiet := t.since()
-	last := p.look(text)
-	if ended {
-		return p.afterEnd(text, last)
-	}
-	shown := p.shown(last, quiet)
-	switch {
-	case shown && p.which > itsPrompt:
-		answer := p.Console.Answers[p.which-1].Type
-		p.which, p.began = nothing, time.Now()
-		return false, t.enter(p.fill(answer, nil))
-	case !p.finished || p.which > itsPrompt:
-	case shown, t.prompt == nil && p.readsAgain(quiet), t.prompt != nil && p.countsAtOnce(last):
-		return true, nil
-	}
-	if p.check != nil && (p.which == nothing || !p.finished) {
-		return false, p.check(text)
-	}
-	return false, nil
-}
-
-// look notes what the text shows, and reports whether nothing follows that.
-func (p *promptWait) look(text string) (last bool) {
-	t := p.at
-	p.finished = p.finished || p.done.MatchString(t.part(false).Text)
-	now, last := p.prompted(t, text)
-	if now == nothing && p.which == nothing && t.timed {
-		now, _ = p.prompted(t, t.scrolledOut())
-	}
-	if now != nothing && now != p.which {
-		p.which, p.seen = now, time.Now()
-	}
-	return last
-}
-
-func (p *promptWait) afterEnd(text string, last bool) (bool, error) {
-	t := p.at
-	switch {
-	case t != p.client, p.mayEnd && t.exit == sandbox.Success, p.which == itsPrompt && last:
-		return true, nil
-	case addressInUse.MatchString(text):
-		return false, fmt.Errorf("%w%s", errAddressInUse, lastWords(t.end()))
-	}
-	return false, &EndedError{p.what, t.exit, t.end()}
-}
-
-// shown reports whether what looks like a prompt or a question is one. With other text after it, that takes longer
-// unless the program reads its terminal.
-func (p *promptWait) shown(last bool, quiet time.Duration) bool {
-	age := time.Since(p.seen)
-	switch {
-	case p.which == nothing:
-		return false
-	case last && quiet >= settled, age >= noisy:
-		return true
-	}
-	return !last && age >= pause && p.input(p.at) == awaited
-}
-
-func (p *promptWait) countsAtOnce(last bool) bool {
-	return (last || p.Timed && p.which == itsPrompt) && p.early != nil && !p.at.asksTerminal() && p.early()
-}
-
-// readsAgain stands for the prompt of a program that has none.
-func (p *promptWait) readsAgain(quiet time.Duration) bool {
-	if p.done != nil {
-		return true
-	}
-	if p.early != nil && p.early() {
-		return !p.eager || p.input(p.at) != working
-	}
-	silent := quiet >= pause && !p.supervisor.Busy() || time.Since(p.began) > min(maxNoise, p.Console.Deadline/2)
-	// A client that is not asked for balances may wait without limit for a majority.
-	mustReturn := p.at != p.client || p.Console.AsksClient()
-	return silent && (p.input(p.at) != working || !mustReturn)
-}
-
-// prompted returns which pattern matches: 0 for the prompt, 1 for the first question, and so on, or
-// -1. last: nothing follows it.
-func (s *Session) prompted(t *terminal, text string) (which int, last bool) {
-	which, at := -1, -1
-	try := func(i int, p *regexp.Regexp) {
-		all := p.FindAllStringIndex(text, -1)
-		if n := len(all); n > 0 && all[n-1][1] > at {
-			which, at = i, all[n-1][1]
-		}
-	}
-	for i, a := range s.Console.Answers {
-		try(i+1, a.Question)
-	}
-	if t.prompt != nil {
-		try(0, t.prompt)
-	}
-	// A pattern may match only the first words of the line at which the program waits.
-	return which, at >= 0 && (strings.TrimSpace(text[at:]) == "" || !strings.Contains(text[at:], "\n"))
-}
-
 // unfinished returns the last line of a text if it has no line break, like most questions.
 func unfinished(text string) string {
 	return strings.TrimSpace(text[strings.LastIndexByte(text, '\n')+1:])
@@ -288,7 +153,7 @@ func (s *Session) awaitQuestion(ctx context.Context, t *terminal, silence time.D
 		text, quiet := t.since()
 		text = strings.TrimLeft(text, "\r\n")
 		trimmed := strings.TrimSpace(text)
-		_, prompted := s.prompted(t, text)
+		_, prompted := cueIn(s.Console, t.prompt, text)
 		asks := prompted || unfinished(text) != "" || strings.HasSuffix(trimmed, ":") || strings.HasSuffix(trimmed, "?")
 		if trimmed != "" && (asks && quiet >= settled || quiet >= silence) {
 			s.questions[unfinished(trimmed)] = true
@@ -328,4 +193,13 @@ func (n *news) age(text string) time.Duration {
 	return time.Since(n.last)
 }
 
-func (s *Session) sleep(ctx context.Context, d time.Duration) error { return Sleep(ctx, d) }
+// sleep is Sleep during which a person who watches sees the output and is heard.
+func (s *Session) sleep(ctx context.Context, d time.Duration) error {
+	end := time.Now().Add(d)
+	for s.watcher != nil && time.Until(end) > tick {
+		if err := cmp.Or(s.watcher.attend(s, nil), Sleep(ctx, tick)); err != nil {
+			return err
+		}
+	}
+	return Sleep(ctx, time.Until(end))
+}

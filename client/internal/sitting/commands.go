@@ -6,7 +6,6 @@ import (
 	"errors"
 	"fmt"
 	"slices"
-	"strconv"
 	"strings"
 
 	"paxbank/client/escape"
@@ -14,8 +13,9 @@ import (
 	"paxbank/client/transcript"
 )
 
-// maxListedFiles fit on a screen together with the questions.
-const maxListedFiles = 40
+// besides says what else a person can type at a question.
+const besides = "`@ process: COMMAND` adds a process such as a relay or a database, `@ setup: COMMAND` adds a step " +
+	"before every start, and `@ cat FILE` shows a file."
 
 // ErrNoCommands reports that it is not known how the program starts.
 var ErrNoCommands = errors.New("the input ended: give the commands with --build, --servers and --start")
@@ -25,21 +25,16 @@ var ErrCommand = errors.New("that command cannot be used")
 
 // askCommands shows the project, and asks for the commands that the draft lacks.
 func (s *Sitting) askCommands(ctx context.Context) error {
-	files := slices.DeleteFunc(slices.Clone(s.Files), func(name string) bool { return strings.HasPrefix(name, ".") })
-	slices.SortStableFunc(files, func(a, b string) int { return strings.Count(a, "/") - strings.Count(b, "/") })
-	if len(files) > maxListedFiles {
-		files = append(files[:maxListedFiles], fmt.Sprintf("and %d more", len(files)-maxListedFiles))
+	if files := s.filesWith(""); len(files) > 0 {
+		s.list(s.Out, files)
 	}
-	if files != nil {
-		s.say(s.Out, "%s has: %s", escape.Text(s.Name), escape.Text(strings.Join(files, ", ")))
-	}
-	if offered := commandLines(s.Readme); offered != nil {
-		s.say(s.Out, "Its README has these commands. A number stands for one, as in `1 {testset}`.")
+	if offered := s.offered(); offered != nil {
+		s.say(s.Out, "Its files have these commands. A number stands for one, as in `1 {testset}`.")
 		for i, line := range offered {
 			fmt.Fprintf(s.Out, "%3d  %s\n", i+1, escape.Text(line))
 		}
 	}
-	s.say(s.Out, "Enter takes what is in brackets, and - takes nothing.")
+	s.say(s.Out, "Enter takes what is in brackets, and - takes nothing. %s", besides)
 	if s.Keyboard.Person {
 		s.UsualBuild = cmp.Or(s.UsualBuild, LikelyBuild(s.Files))
 	}
@@ -111,23 +106,39 @@ func (s *Sitting) answer(ctx context.Context, question, usual string) (string, e
 		prompt = fmt.Sprintf("%s:\n[%s] ", question, escape.Text(usual))
 	}
 	line, err := s.Keyboard.Ask(ctx, s.Out, prompt)
-	for err == nil && isForPaxbank(line) {
-		if m := fieldChange.FindStringSubmatch(strings.TrimSpace(line[1:])); m == nil {
-			s.say(s.Out, "Here you can set a field, such as `@ setup: mkdir -p data` or `@ port: 5001`.")
-		} else if err := s.Draft.set(typedField(m[1], m[2])); err != nil {
-			s.say(s.Out, "%s", escape.Text(err.Error()))
-		}
+	for err == nil && operator.IsForPaxbank(line) {
+		s.obeyAtQuestion(strings.TrimSpace(line[1:]))
 		line, err = s.Keyboard.Ask(ctx, s.Out, prompt)
 	}
-	first, rest, _ := strings.Cut(line, " ")
-	offered := commandLines(s.Readme)
-	switch number, _ := strconv.Atoi(first); {
-	case line == "-":
+	if line == "-" {
 		return "", err
-	case 1 <= number && number <= len(offered):
-		return strings.TrimSpace(offered[number-1] + " " + rest), err
 	}
-	return cmp.Or(line, usual), err
+	return cmp.Or(withOffered(line, s.offered()), usual), err
+}
+
+func (s *Sitting) obeyAtQuestion(line string) {
+	m := fieldChange.FindStringSubmatch(line)
+	switch {
+	case s.browse(s.Out, line):
+	case m == nil:
+		fmt.Fprintln(s.Out, startHelp)
+	default:
+		if err := s.changeField(m[1], m[2]); err != nil {
+			s.say(s.Out, "%s", escape.Text(err.Error()))
+		}
+	}
+}
+
+// changeField takes `@ key: value`, where a number may stand for a command.
+func (s *Sitting) changeField(key, value string) error {
+	if slices.Contains([]string{"build", "setup", "process", "servers", "start"}, key) {
+		value = withOffered(value, s.offered())
+	}
+	err := s.Draft.changeTyped(key, value)
+	if err == nil && key == "build" {
+		s.built, s.UsualBuild = nil, value
+	}
+	return err
 }
 
 // setCommand leaves a field as it is if it has this command, since it may say more, such as when servers are ready.

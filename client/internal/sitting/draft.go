@@ -32,14 +32,14 @@ type Draft struct {
 	// Taught are the patterns of the fields that take a list.
 	Taught    map[string][]string   `json:"taught,omitzero"`
 	Recording *transcript.Recording `json:"recording,omitzero"`
-	// Saved is the description that was saved when the person was done. It waits for replays then.
+	// Saved is the description that was saved unconfirmed. The next sitting begins with its try.
 	Saved string `json:"saved,omitzero"`
 	// Written is what the sitting has last put into the file with DraftEnding. Anything else there is a person's.
 	Written string `json:"written,omitzero"`
 	// TestSet is a hash of the test set that the recording was made with.
 	TestSet string `json:"testset,omitzero"`
-	// Source finds the submission again.
-	Source string `json:"source,omitzero"`
+	// Removed are the learned fields that the person does not want.
+	Removed []string `json:"removed,omitzero"`
 }
 
 // ReadDraft returns the draft of the description at a path, or nil if there is none.
@@ -98,7 +98,10 @@ func WriteFile(path, text string) error {
 
 // set replaces fields of Base, unless the result is no valid description.
 func (d *Draft) set(fields ...transcript.Field) error {
-	base := transcript.WithFields(d.Base, fields...)
+	return d.setBase(transcript.WithFields(d.Base, fields...))
+}
+
+func (d *Draft) setBase(base string) error {
 	if _, err := parse(base); err != nil {
 		return err
 	}

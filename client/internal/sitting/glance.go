@@ -15,19 +15,31 @@ import (
 // maxRows is the number of lines of balances that are shown of an answer.
 const maxRows = 6
 
-// Answered shows what the most likely description reads of the last answer, and saves the draft.
-func (g *guide) Answered(out io.Writer, r *transcript.Recording, files func() []string) {
+// Answered reads the last answer by the most likely description. That may take seconds, so it runs beside the session.
+func (g *guide) Answered(r *transcript.Recording, files func() []string) <-chan operator.Remark {
 	g.keep(r, true)
-	p := g.likeliest(r)
-	if p == nil {
-		return
-	}
-	g.proposal = p
-	glance := g.proposal.Glance()
+	remark, run, base := make(chan operator.Remark, 1), g.Run, g.Draft.Base
+	go func() {
+		p := transcript.Proposals(r, run, base)[0]
+		glance, unread := p.Glance(), ""
+		if glance.Balances == nil {
+			unread = transcript.NewTeacher(r, run, base).Unread()
+		}
+		remark <- func(out io.Writer) {
+			g.proposal = p
+			g.remark(out, &glance, unread, files)
+		}
+	}()
+	return remark
+}
+
+// remark shows what was read, and saves the draft. unread is a command whose answer may have balances, or "".
+func (g *guide) remark(out io.Writer, glance *transcript.Glance, unread string, files func() []string) {
 	if glance.Balances != nil {
-		g.tell(out, &glance, files)
-	} else if command := transcript.NewTeacher(r, g.Run, g.Draft.Base).Unread(); command != "" && g.once(command) {
-		g.say(out, "[paxbank] No balance was read. If that shows one, say which: `@ %s is 9 on %s`, or `@ pick`.", g.someItem(), g.Run.On[0].Nodes()[0].ID)
+		g.tell(out, glance, files)
+	} else if unread != "" && g.once(unread) {
+		g.say(out, "[paxbank] No balance was read. If that shows one, say which: `@ %s is 9 on %s`, or `@ pick`.",
+			g.someItem(), g.Run.On[0].Nodes()[0].ID)
 	}
 	if err := g.save(); err != nil && g.once("saving") {
 		g.say(out, "[paxbank] %v", err)
@@ -139,7 +151,12 @@ func (g *guide) tell(out io.Writer, glance *transcript.Glance, files func() []st
 	if wrong > 0 {
 		agreement = fmt.Sprintf("%d of them not as", wrong)
 	}
-	g.say(out, "[paxbank] Read %d balances, %s %s:", len(glance.Balances), agreement, when)
+	moved := func(b transcript.Compared) bool { return b.Want != "" && b.Balance != g.Run.On[0].Balance(b.Item) }
+	if wrong == 0 && !slices.ContainsFunc(glance.Balances, moved) {
+		g.say(out, "[paxbank] Read %d balances. They confirm nothing: print one that a set has moved.", len(glance.Balances))
+	} else {
+		g.say(out, "[paxbank] Read %d balances, %s %s:", len(glance.Balances), agreement, when)
+	}
 	rows := rowsOf(glance.Balances)
 	for _, r := range rows[:min(len(rows), maxRows)] {
 		fmt.Fprintln(out, g.line(r))

@@ -1,6 +1,7 @@
 package sitting
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"io"
@@ -10,21 +11,32 @@ import (
 	"strings"
 
 	"paxbank/client/escape"
+	"paxbank/client/internal/operator"
 	"paxbank/client/transcript"
 )
 
-const help = `Lines that begin with @ and a blank are for paxbank:
+const startHelp = `Lines that begin with @ and a blank are for paxbank:
+  @ ls TEXT, @ cat FILE list the project's files, or show one
+  @ setup: COMMAND      add a step before every start
+  @ process: COMMAND    add a process that starts before the servers
+  @ FIELD: VALUE        set a field, such as start, dir, port, testset, env or
+                        ready, a pause. Without a value it is removed`
+
+const help = startHelp + `
   @ A is 9 on n1        a balance that the program has just printed
   @ pick                label the numbers of the last answer; @ 3 picks one
   @ committed: WORDS    how it says that a transfer has committed
   @ refused: WORDS      how it says that one was refused
+  @ done: WORDS         how it says that a set has ended
   @ read A is 9         the answer to a read of the set
   @ view: WORDS         how a line about a new leader begins
-  @ start: COMMAND      change a field and start again: also build, servers,
-                        setup, dir, port, testset, processes, env and others
   @ restart             start again with nothing typed
   @ show                the description so far
-@n1 PrintDB is typed to node n1. Ctrl-D ends the sitting.`
+While paxbank operates the program:
+  @ go                  the program is ready: go on
+  @ other               try the next most likely description
+  @ back                operate the program yourself again
+@n1 PrintDB is typed to node n1. Arrow keys are sent with the next Enter.`
 
 // guide shows what is read of a session, and takes the person's corrections.
 type guide struct {
@@ -34,20 +46,16 @@ type guide struct {
 	hinted      map[string]bool   // what was said once
 }
 
-func (g *guide) Handles(line string) bool { return isForPaxbank(line) }
-
-func isForPaxbank(line string) bool { return line == "@" || strings.HasPrefix(line, "@ ") }
-
-var (
-	balanceExample = regexp.MustCompile(`(?i)^(read )?(?:item )?(\w+) (?:is|has|=) (-?\d+)(?: (?:on|at) (?:node |server )?(\S+))?$`)
-	fieldChange    = regexp.MustCompile(`^([a-z_]+): *(.*)$`)
-)
+var balanceExample = regexp.MustCompile(`(?i)^(read )?(?:item )?(\w+) (?:is|has|=) (-?\d+)(?: (?:on|at) (?:node |server )?(\S+))?$`)
 
 // Handle returns only the error that starts the program again. The person hears of others.
 func (g *guide) Handle(out io.Writer, line string, r *transcript.Recording) error {
+	if g.browse(out, strings.TrimSpace(line[1:])) {
+		return nil
+	}
 	g.keep(r, true)
 	err := g.obey(out, strings.TrimSpace(line[1:]), transcript.NewTeacher(r, g.Run, g.Draft.Base))
-	if err != nil && !errors.Is(err, errRestart) {
+	if err != nil && !errors.Is(err, operator.ErrChanged) {
 		g.say(out, "[paxbank] %s", escape.Text(err.Error()))
 		return nil
 	}
@@ -69,11 +77,14 @@ func (g *guide) obey(out io.Writer, line string, teacher *transcript.Teacher) er
 	case "pick":
 		return g.pick(out, teacher)
 	case "restart":
+		if err := g.setAside(); err != nil {
+			return err
+		}
 		g.Draft.Recording, g.proposal = nil, nil
-		return errRestart
+		return operator.ErrChanged
 	case "show":
 		g.propose()
-		fmt.Fprint(out, escape.Text(g.proposal.YAML("")))
+		fmt.Fprint(out, escape.Text(g.Unconfirmed().YAML("")))
 	default:
 		fmt.Fprintln(out, help)
 	}
@@ -116,22 +127,13 @@ func (g *guide) field(out io.Writer, teacher *transcript.Teacher, key, value str
 			return err
 		}
 		return g.learn(out, f)
+	case key == "done" && value != "" && strings.Contains(g.Draft.Recording.Text(), value):
+		return cmp.Or(g.Draft.set(transcript.TextField(key, operator.PatternOf(value))), operator.ErrChanged)
 	}
-	if err := g.Draft.set(typedField(key, value)); err != nil {
+	if err := g.changeField(key, value); err != nil {
 		return err
 	}
-	if key == "build" {
-		g.built, g.UsualBuild = nil, value
-	}
-	return errRestart
-}
-
-// typedField takes a value as YAML if it is a list or a mapping, and otherwise as it is, so that commands need no quotes.
-func typedField(key, value string) transcript.Field {
-	if strings.HasPrefix(value, "[") || strings.HasPrefix(value, "{") && strings.Contains(value, ": ") {
-		return transcript.Field{Text: key + ": " + value}
-	}
-	return transcript.TextField(key, value)
+	return operator.ErrChanged
 }
 
 func (g *guide) learnPattern(out io.Writer, key, pattern string, err error) error {

@@ -2,6 +2,7 @@ package sitting
 
 import (
 	"bytes"
+	"cmp"
 	"crypto/sha256"
 	"errors"
 	"fmt"
@@ -53,6 +54,13 @@ func SetAside(description string) error {
 		}
 	}
 	return RemoveDraft(description, SessionEnding)
+}
+
+func (s *Sitting) setAside() error {
+	if s.Path == "" {
+		return nil
+	}
+	return cmp.Or(s.save(), SetAside(s.Path))
 }
 
 // Resume goes on from the draft beside the description, unless the flags give other fields than they did then.

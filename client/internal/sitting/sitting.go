@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"slices"
 
 	"paxbank/client/escape"
 	"paxbank/client/internal/operator"
@@ -15,9 +16,10 @@ import (
 
 // Project is what is described.
 type Project struct {
-	Name   string
-	Files  []string
-	Readme string
+	Name  string
+	Files []string
+	// Read returns the beginning of one of Files.
+	Read func(name string) (string, error)
 	// UsualBuild is the command that would build it, and Known the description that it would run by. Both may be empty.
 	UsualBuild string
 	Known      *transcript.Console
@@ -41,25 +43,45 @@ type Sitting struct {
 	// Wrap fits a message to the width of Out.
 	Wrap func(string) string
 
-	built    *string // the command, or nil
-	proposal *transcript.Proposal
+	built     *string // the command, or nil
+	proposal  *transcript.Proposal
+	chosen    int                  // its position among all. What a try learns does not change that
+	confirmed *transcript.Proposal // by a try, or nil
 }
 
 func (s *Sitting) say(out io.Writer, format string, args ...any) {
 	fmt.Fprintln(out, s.Wrap(fmt.Sprintf(format, args...)))
 }
 
-// errRestart ends a session whose description has changed.
-var errRestart = errors.New("starting again")
-
-// Hold goes on until the input or the program ends, and returns the most likely description. The error is that of
-// ctx after an interrupt. A person is asked to correct commands that fail.
-func (s *Sitting) Hold(ctx context.Context) (*transcript.Proposal, error) {
+// Hold records a session. A person then watches the description being tried. The error is that of ctx after an
+// interrupt.
+func (s *Sitting) Hold(ctx context.Context) error {
 	if s.Draft.given().Start == "" {
 		if err := s.askCommands(ctx); err != nil {
-			return nil, err
+			return err
 		}
 	}
+	for recorded := s.Draft.Saved != "" && s.Draft.Recording != nil; ; recorded = false {
+		if !recorded {
+			if err := s.operate(ctx); err != nil {
+				return err
+			}
+		}
+		all := s.proposals()
+		s.chosen = s.closest(all)
+		s.proposal = all[s.chosen]
+		if !s.Keyboard.Person || s.proposal.Console.Missing() != "" {
+			return s.save()
+		}
+		if err := s.try(ctx); !errors.Is(err, errBack) {
+			return errors.Join(err, s.save())
+		}
+		s.Draft.Saved, s.chosen = "", 0
+	}
+}
+
+// operate goes on until the input or the program ends. A person is asked to correct commands that fail.
+func (s *Sitting) operate(ctx context.Context) error {
 	for {
 		err := errors.Join(s.save(), s.Build(ctx))
 		if err == nil {
@@ -67,20 +89,25 @@ func (s *Sitting) Hold(ctx context.Context) (*transcript.Proposal, error) {
 		}
 		switch {
 		case ctx.Err() != nil:
-			return nil, errors.Join(ctx.Err(), s.save())
-		case err == nil:
-			s.propose()
-			return s.proposal, s.save()
-		case errors.Is(err, errRestart):
+			return errors.Join(ctx.Err(), s.save())
+		case errors.Is(err, operator.ErrChanged):
 			continue
-		case !s.Keyboard.Person:
-			return nil, err
+		case err == nil || !s.Keyboard.Person:
+			return err
 		}
-		s.say(s.Out, "\n%s\n\nCorrect a command, or take them as they are to start again. `@ setup: COMMAND` adds one that runs before every start.", escape.Text(err.Error()))
+		s.say(s.Out, "\n%s\n\nCorrect a command, or take them as they are to start again. %s", escape.Text(err.Error()), besides)
 		if err := s.correctCommands(ctx); err != nil {
-			return nil, err
+			return err
 		}
 	}
+}
+
+// Result returns the description that a person's sitting has come to, and whether a try has confirmed it.
+func (s *Sitting) Result() (_ *transcript.Proposal, confirmed bool) {
+	if s.confirmed != nil {
+		return s.confirmed, true
+	}
+	return s.Unconfirmed(), false
 }
 
 // Build builds the project, unless the same command has done so.
@@ -113,7 +140,10 @@ func (s *Sitting) record(ctx context.Context) error {
 		s.say(s.Out, "\nThe program gets %s. Run two sets. After each, print a few balances and the whole database. Then press Ctrl-D. "+
 			"`@ help` shows what you can tell paxbank.\n", escape.Text(o.Name))
 	}
-	desk := operator.Desk{Keyboard: s.Keyboard, Out: s.Out, Earlier: s.Draft.typed(), Guide: &guide{Sitting: s, interrupted: ctx.Done()}}
+	desk := operator.Desk{Keyboard: s.Keyboard, Out: s.Out, Guide: &guide{Sitting: s, interrupted: ctx.Done()}}
+	if s.Draft.Recording != nil {
+		desk.Earlier = *s.Draft.Recording
+	}
 	r, err := operator.Record(ctx, o, desk)
 	fmt.Fprintln(s.Out)
 	if err == nil {
@@ -134,9 +164,38 @@ func (s *Sitting) proposals() []*transcript.Proposal {
 	return transcript.Proposals(s.Draft.Recording, s.Run, s.Draft.Base)
 }
 
-func (s *Sitting) propose() { s.proposal = s.proposals()[0] }
+// closest returns the position of the proposal that differs least from what the person did, among those that read
+// the balances as well as the first.
+func (s *Sitting) closest(all []*transcript.Proposal) (best int) {
+	differences := func(p *transcript.Proposal) int { return len(operator.Rehearse(p.Console, s.Draft.Recording)) }
+	for i, p := range all {
+		readsAsWell := slices.Equal(p.Right, all[0].Right) && slices.Equal(p.Wrong, all[0].Wrong)
+		if readsAsWell && differences(p) < differences(all[best]) {
+			best = i
+		}
+	}
+	return best
+}
 
-// Unconfirmed returns the last proposal as it can be used before a replay.
+func (s *Sitting) propose() {
+	all := s.proposals()
+	s.proposal = all[s.chosen%len(all)]
+}
+
+// without returns a proposal without some learned fields, unless that is no valid description.
+func without(p *transcript.Proposal, keys ...string) *transcript.Proposal {
+	less := *p
+	less.Fields = slices.DeleteFunc(slices.Clone(p.Fields), func(f transcript.Field) bool {
+		return slices.Contains(keys, f.Key())
+	})
+	var err error
+	if less.Console, err = parse(less.YAML("")); err != nil {
+		return p
+	}
+	return &less
+}
+
+// Unconfirmed returns the last proposal as it can be used before it is confirmed.
 func (s *Sitting) Unconfirmed() *transcript.Proposal {
 	p := s.proposal
 	if paths := operator.CopiesOfTestSet(s.Session); !p.Console.TakesTestSet() && paths != nil {
@@ -144,7 +203,7 @@ func (s *Sitting) Unconfirmed() *transcript.Proposal {
 			p = reading
 		}
 	}
-	return p.Draft()
+	return without(p.Draft(), s.Draft.Removed...)
 }
 
 func (s *Sitting) save() error {

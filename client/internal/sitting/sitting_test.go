@@ -10,8 +10,10 @@ import (
 	"strings"
 	"sync"
 	"testing"
+	"time"
 
 	"paxbank/client/internal/operator"
+	"paxbank/client/plan"
 	"paxbank/client/record"
 	"paxbank/client/sandbox"
 	"paxbank/client/testset"
@@ -40,6 +42,22 @@ type person struct {
 	seen   string
 	all    strings.Builder
 	typed  chan string
+
+	interrupt func()
+}
+
+func (p *person) Read(into []byte) (int, error) {
+	for line := range p.typed {
+		switch line {
+		case endOfInput:
+			return 0, io.EOF
+		case interrupt:
+			p.interrupt()
+		default:
+			return copy(into, line+"\n"), nil
+		}
+	}
+	return 0, io.EOF
 }
 
 func (p *person) Write(text []byte) (int, error) {
@@ -68,7 +86,7 @@ type fixture struct {
 func newFixture(t *testing.T) *fixture {
 	testenv.NeedLinux(t)
 	f := &fixture{T: t, work: t.TempDir(), path: filepath.Join(t.TempDir(), "ann.yaml")}
-	testenv.WriteFiles(t, f.work, map[string]string{"bank.sh": bank})
+	testenv.WriteFiles(t, f.work, map[string]string{"bank.sh": bank, "how_to_run.txt": "Run it:\n\n    sh bank.sh\n"})
 	return f
 }
 
@@ -76,30 +94,20 @@ func newFixture(t *testing.T) *fixture {
 func (f *fixture) hold(draft *Draft, script ...[2]string) (*Sitting, string, error) {
 	ctx, cancel := context.WithCancel(f.Context())
 	defer cancel()
-	in, typing := io.Pipe()
-	p := &person{script: script, typed: make(chan string, len(script))}
+	p := &person{script: script, typed: make(chan string, len(script)), interrupt: cancel}
 	defer close(p.typed)
-	go func() {
-		defer typing.Close()
-		for line := range p.typed {
-			switch line {
-			case endOfInput:
-				return
-			case interrupt:
-				cancel()
-			default:
-				io.WriteString(typing, line+"\n")
-			}
-		}
-	}()
+	const hangs = time.Minute // so that the test fails with what the person saw
+	defer time.AfterFunc(hangs, cancel).Stop()
 	top, _ := topology.Uniform(1, 1, 30, 10)
 	set := &testset.Set{Number: 1, Commands: []testset.Command{{Kind: testset.Transfer, From: 21, To: 22, Amount: 3}}}
 	s := &Sitting{
-		Draft: draft, Path: f.path, Keyboard: operator.NewKeyboard(in, true), Out: p, Wrap: func(text string) string { return text },
+		Draft: draft, Path: f.path, Keyboard: operator.NewKeyboard(p, true), Out: p, Wrap: func(text string) string { return text },
 		Session: operator.Options{Topology: top, Name: "t.csv", Dir: f.TempDir()},
+		Plan:    &plan.Plan{File: &testset.File{}},
 		Run:     &transcript.Run{Sets: []*testset.Set{set}, On: []*topology.Topology{top}, Order: record.OrderFree, Semantics: record.SemanticsCourse},
 	}
-	s.Project = Project{Readme: "Run it:\n\n    sh bank.sh\n", Build: func(_ context.Context, command, starts string) (*sandbox.Policy, error) {
+	read := func(name string) (string, error) { return ReadIn(f.work, name) }
+	s.Project = Project{Files: []string{"bank.sh", "how_to_run.txt"}, Read: read, Build: func(_ context.Context, command, starts string) (*sandbox.Policy, error) {
 		if strings.Contains(starts, "build:") { // its tool would be provided for a second time
 			f.Errorf("the build is among the commands that start it:\n%s", starts)
 		}
@@ -110,7 +118,7 @@ func (f *fixture) hold(draft *Draft, script ...[2]string) (*Sitting, string, err
 		return &sandbox.Policy{Mode: sandbox.None, Work: f.work}, nil
 	}}
 	defer s.Keyboard.Close()
-	_, err := s.Hold(ctx)
+	err := s.Hold(ctx)
 	return s, p.all.String(), err
 }
 
@@ -118,15 +126,16 @@ func TestPersonCorrectsCommandsAndTeachesAForm(t *testing.T) {
 	t.Parallel()
 	f := newFixture(t)
 	s, seen, err := f.hold(&Draft{},
+		[2]string{"builds it", "@ cat how"},
 		[2]string{"builds it", "wrong"}, [2]string{"starts node", ""}, [2]string{"starts the client", "1 {testset}"},
 		[2]string{"builds it", "make"}, [2]string{"starts node", ""}, [2]string{"starts the client", ""},
 		[2]string{"builds it", "@ setup: mkdir data"}, [2]string{"builds it", ""}, [2]string{"starts node", ""}, [2]string{"starts the client", ""},
 		[2]string{"> ", "go"}, [2]string{"> ", "db"},
-		[2]string{"~ 10", "@ 21 is 7 on n1"}, [2]string{"want 13", endOfInput})
+		[2]string{"~ 10", "@ 21 is 7 on n1"}, [2]string{"want 13", endOfInput}, [2]string{"skips this", endOfInput})
 	if err != nil || !slices.Equal(f.builds, []string{"wrong", "make"}) {
 		t.Fatalf("%v after the builds %q:\n%s", err, f.builds, seen)
 	}
-	for _, want := range []string{"no such target", "no data", "Read 2 balances, 1 of them not as set 1 gives", "! 22 is 10 on n1"} {
+	for _, want := range []string{"Run it:", "no such target", "no data", "Read 2 balances, 1 of them not as set 1 gives", "! 22 is 10 on n1"} {
 		if !strings.Contains(seen, want) {
 			t.Errorf("no %q in:\n%s", want, seen)
 		}
@@ -149,7 +158,7 @@ func TestNextSittingGoesOnFromTheDraft(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if _, seen, err = f.hold(draft, [2]string{"want 13", endOfInput}); err != nil || !strings.Contains(seen, "21 is 7 on n1") {
+	if _, seen, err = f.hold(draft, [2]string{"want 13", endOfInput}, [2]string{"paxbank> ", endOfInput}); err != nil || !strings.Contains(seen, "21 is 7 on n1") {
 		t.Errorf("%v:\n%s", err, seen)
 	}
 }
@@ -179,5 +188,58 @@ func TestAnswersAboutLinesAreKept(t *testing.T) {
 	text, err := AskForms(t.Context(), keyboard, io.Discard, "start: ./bank\nforms: {known: yes}\n", lines)
 	if want := "start: ./bank\nforms: {'_ : # gone': no, 'known': yes}\n"; err != nil || text != want {
 		t.Errorf("got %q, %v", text, err)
+	}
+}
+
+func TestOfferedCommands(t *testing.T) {
+	offered := commandLines("sh a.sh <input_file.csv>\nsh b.sh path/to/x.csv\nLOG=1 ./node $i &\npython c.py in.csv\n")
+	for answer, want := range map[string]string{
+		"1":             "sh a.sh {testset}",
+		"1 {testset}":   "sh a.sh {testset}",
+		"4 {testset}":   "python c.py {testset}",
+		"2 && 3; 4 1":   "sh b.sh {testset} && LOG=1 ./node {number}; python c.py in.csv 1",
+		"2to3 1 && 5 2": "2to3 1 && 5 2",
+	} {
+		if got := withOffered(answer, offered); got != want {
+			t.Errorf("%s: got %q, want %q", answer, got, want)
+		}
+	}
+}
+
+func TestStepsAndProcessesAddUp(t *testing.T) {
+	d := &Draft{Base: "servers: ./node\n"}
+	for _, f := range [][2]string{
+		{"setup", "mkdir a"}, {"setup", "echo 'b, c'"}, {"process", "./relay: 1"}, {"process", "{start: ./db, ready: 33}"},
+		{"process", "./third"},
+	} {
+		if err := d.changeTyped(f[0], f[1]); err != nil {
+			t.Fatal(err)
+		}
+	}
+	c := d.given()
+	p := c.Processes
+	if len(c.Setup) != 2 || len(p) != 3 || p[0].Start != "./relay: 1" || p[1].Port != 33 || p[2].AfterServers {
+		t.Errorf("got:\n%s", d.Base)
+	}
+}
+
+func TestOnlyTheProjectCanBeRead(t *testing.T) {
+	f := newFixture(t)
+	if err := errors.Join(WriteFile(f.path, "secret"), os.Symlink(f.path, filepath.Join(f.work, "link"))); err != nil {
+		t.Fatal(err)
+	}
+	for _, name := range []string{"link", f.path, "../002/ann.yaml"} {
+		if text, err := ReadIn(f.work, name); err == nil {
+			t.Errorf("%s: read %q", name, text)
+		}
+	}
+}
+
+func TestLineThatEndedTheProgramIsNotTypedAgain(t *testing.T) {
+	t.Parallel()
+	earlier := &transcript.Recording{Typed: []transcript.Typed{{Line: "quit"}}}
+	draft := &Draft{Base: `start: sh -c 'printf "> "; read word; echo "got $word"'` + "\n", Recording: earlier}
+	if _, seen, err := newFixture(t).hold(draft, [2]string{"Starting again", "more"}); !strings.Contains(seen, "got more") {
+		t.Errorf("%v:\n%s", err, seen)
 	}
 }

@@ -10,6 +10,7 @@ import (
 	"net"
 	"os"
 	"os/exec"
+	"strings"
 	"syscall"
 	"time"
 
@@ -98,6 +99,11 @@ func (s *server) spawn(p *Program, terminal *os.File) (int64, error) {
 	defer terminal.Close()
 	if _, err := os.Stat(p.Dir); p.Dir != "" && err != nil {
 		return 0, fmt.Errorf("there is no directory %s", p.Dir)
+	}
+	if path := os.Getenv("PATH"); p.LastInPath != "" && path != "" && !strings.HasSuffix(path, p.LastInPath) {
+		if err := os.Setenv("PATH", path+":"+p.LastInPath); err != nil {
+			return 0, err
+		}
 	}
 	cmd := exec.Command(p.Args[0], p.Args[1:]...)
 	cmd.Dir, cmd.Stdin, cmd.Stdout, cmd.Stderr = p.Dir, terminal, terminal, terminal

@@ -35,6 +35,9 @@ const (
 
 // Program is a command line with its directory and additional variables.
 type Program struct {
+	// LastInPath is a directory for the end of PATH, or "".
+	LastInPath string
+
 	Args, Env []string
 	Dir       string
 	// Foreground makes the terminal its controlling one. Without that, what a launch script

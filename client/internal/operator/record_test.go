@@ -1,0 +1,83 @@
+package operator
+
+import (
+	"fmt"
+	"io"
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"paxbank/client/sandbox"
+	"paxbank/client/transcript"
+	"paxbank/internal/testenv"
+)
+
+func TestMain(m *testing.M) {
+	sandbox.Early()
+	os.Exit(m.Run())
+}
+
+// inProject returns the options of a session in a directory with these files.
+func inProject(t *testing.T, description string, files map[string]string) Options {
+	testenv.NeedLinux(t)
+	work := t.TempDir()
+	testenv.WriteFiles(t, work, files)
+	policy := &sandbox.Policy{Mode: sandbox.None, Work: work}
+	return Options{Console: described(t, description), Name: "t.csv", Dir: t.TempDir(), Sandbox: policy}
+}
+
+// slowGuide never makes its remark. The person types on when it has begun.
+type slowGuide struct {
+	Guide
+	typing io.Writer
+}
+
+func (g slowGuide) Answered(*transcript.Recording, func() []string) <-chan Remark {
+	fmt.Fprintln(g.typing, "second")
+	return make(chan Remark)
+}
+
+func TestLinesReachTheProgramWhileTheGuideThinks(t *testing.T) {
+	t.Parallel()
+	o := inProject(t, "start: sh p.sh", map[string]string{"p.sh": "read a; printf '> '; read b; echo got $b"})
+	in, typing := io.Pipe()
+	defer typing.Close()
+	keyboard := NewKeyboard(io.MultiReader(strings.NewReader("first\n"), in), true)
+	defer keyboard.Close()
+	r, err := Record(t.Context(), o, Desk{Keyboard: keyboard, Out: io.Discard, Guide: slowGuide{typing: typing}})
+	if err != nil || !strings.Contains(r.After, "got second") {
+		t.Errorf("%+v: %v", r, err)
+	}
+}
+
+func TestAllMissingPackagesAreNamed(t *testing.T) {
+	t.Parallel()
+	testenv.Need(t, "python3")
+	o := inProject(t, "{start: python3 main.py, processes: {relay: sleep 100}}", map[string]string{
+		"main.py": "import os, absent_one, lib.own", "lib/own.py": "from absent_two.part import x",
+	})
+	in, typing := io.Pipe()
+	defer typing.Close()
+	var out strings.Builder
+	_, err := Record(t.Context(), o, Desk{Keyboard: NewKeyboard(in, true), Out: &out})
+	if !strings.Contains(fmt.Sprint(err), "`pip install absent_one absent_two`") || strings.Contains(out.String(), "pause") {
+		t.Errorf("%v\n%s", err, &out)
+	}
+}
+
+func TestPythonMeansPython3(t *testing.T) {
+	t.Parallel()
+	o := inProject(t, "{start: python p.sh, prompt: three}", map[string]string{"p.sh": "echo three; read line"})
+	o.Sandbox.Env = []string{"PATH=" + o.Sandbox.Work}
+	if err := os.Symlink("/bin/sh", filepath.Join(o.Sandbox.Work, "python3")); err != nil {
+		t.Fatal(err)
+	}
+	s, err := Start(t.Context(), o)
+	if s != nil {
+		defer s.Close()
+	}
+	if err != nil {
+		t.Error(err)
+	}
+}
