@@ -47,20 +47,33 @@ func (s *submission) runOnce(ctx context.Context, i int, f *fingerprint.Fingerpr
 	}
 	stop := s.watch()
 	end, err := s.execute(ctx, j, events)
-	faults := stop()
-	if end != nil && end.NoSpace && slices.ContainsFunc(faults, func(f score.Fault) bool { return f.Review == score.FilledDisk }) {
-		run.Note, err = score.FilledDisk.Cause, nil
+	faults := append(stop(), s.faults...)
+	if slices.ContainsFunc(faults, func(f score.Fault) bool { return f.Review == score.FilledDisk }) {
+		// Its build may have filled the disk, which the run then finds full.
+		faults = slices.DeleteFunc(faults, func(f score.Fault) bool { return f.Review == score.FullDisk })
+		if end != nil && end.NoSpace {
+			run.Note, err = score.FilledDisk.Cause, nil
+		}
 	}
 	if err != nil {
 		return s.outcomeOf(err), err
 	}
+	return s.outcomeOfRun(run, j, end, faults, events.sets), nil
+}
+
+// outcomeOfRun returns what is known of a run of so many sets that has ended. faults were seen from outside.
+func (s *submission) outcomeOfRun(run *SectionRun, j *worker.Job, end *worker.End, faults []score.Fault, sets int) score.Outcome {
+	console := j.Commands.Console != ""
 	passed := 0
 	for _, set := range run.Sets {
 		if set.Verdict == check.Pass {
 			passed++
 		}
 	}
-	faults = slices.Concat(s.copy.DiagnoseRun(run, console, j.Dir), faults, s.faults)
+	faults = append(s.copy.DiagnoseRun(run, console, j.Dir), faults...)
+	if end.NeverWorked != "" {
+		faults = append(faults, score.NewFault(score.Obstacle, score.UnreadOutput, end.NeverWorked))
+	}
 	if end.Incident != "" {
 		faults = append(faults, breakdown(errors.New(end.Incident)))
 	}
@@ -71,7 +84,7 @@ func (s *submission) runOnce(ctx context.Context, i int, f *fingerprint.Fingerpr
 		}
 	}
 	ran := !run.NodesFailed || passed > 0 || run.Reference
-	return score.Outcome{FullPoints: passed == len(sec.Plan.Sets), Ran: ran, Faults: faults}, nil
+	return score.Outcome{FullPoints: passed == sets, Ran: ran, Faults: faults}
 }
 
 // execute gives a job to a worker, and notes in its run how that has ended.

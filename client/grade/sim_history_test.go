@@ -97,7 +97,7 @@ func newHistorian(seed uint64) *historian {
 		Rand: r, students: simStudents[:oneOf(r, 1, 1, 2, 2, 3)], shards: r.IntN(4) == 0,
 		flaws: []flaw{
 			flawless, flawless, flawless, flawless, flawless, failsSet2, failsSet2, failsSet2,
-			hangsInSet2, fillsDisk, crashes, doesNotBuild, badSyntax, tooLarge, noCompiler,
+			hangsInSet2, fillsDisk, crashes, doesNotBuild, badSyntax, tooLarge, noCompiler, deniedCall,
 		},
 		downloads:    []download{noDownload, unused, forBuild, forStart, forSet2, forSet2, refusedURL, absentPackage},
 		descriptions: []description{undescribed, described, notYAML, openQuote, wrongServers},

@@ -114,6 +114,7 @@ const (
 	doesNotBuild flaw = "does not build"
 	badSyntax    flaw = "has a syntax error"
 	tooLarge     flaw = "is too large"
+	deniedCall   flaw = "needs io_uring"
 	noCompiler   flaw = "needs a compiler that is missing"
 )
 
@@ -176,7 +177,7 @@ func (s simSuite) sectionScore(h handIn, sec simSection) float64 {
 		return 0
 	case d == wrongServers, console && (h.flaw == crashes || h.flaw == hangsInSet2):
 		return noScore
-	case h.flaw == crashes && h.download == refusedURL:
+	case h.flaw == crashes && h.download == refusedURL, h.flaw == deniedCall:
 		return noScore
 	case h.flaw == crashes:
 		return 0

@@ -23,6 +23,7 @@ import (
 	"paxbank/client/internal/grading/score"
 	"paxbank/client/internal/grading/worker"
 	"paxbank/client/internal/incident"
+	"paxbank/client/internal/operator/trust"
 	"paxbank/client/record"
 	"paxbank/client/sandbox"
 )
@@ -100,6 +101,9 @@ func (s *standIns) build(ctx context.Context, c *build.Copy) (o deps.Outcome, ou
 	if err := errors.Join(s.writeFile(log, nil), ctx.Err(), s.writeFile(log, []byte(work.who))); err != nil {
 		return o, "", err
 	}
+	if work.flaw == deniedCall { // only a sandbox denies it
+		c.Policy = func() *sandbox.Policy { return &sandbox.Policy{Mode: sandbox.Auto} }
+	}
 	miss := func(why gate.Reason) { o.Misses = []gate.Miss{{URL: "https://registry.test/p", Reason: why}} }
 	switch {
 	case now == noBuildSandbox:
@@ -157,11 +161,16 @@ func (s *standIns) run(ctx context.Context, _ []string, j *worker.Job, _ time.Du
 }
 
 func (s *standIns) play(ctx context.Context, now trouble, j *worker.Job, file string, each func(*worker.Event)) (*worker.End, error) {
+	misdescribed := strings.Contains(j.Commands.Console, string(wrongServers))
 	lacks := func(d download) bool { return s.lacksPackage && s.work.download == d }
 	switch {
 	case now == noNodeSandbox:
 		return &worker.End{Nodes: "n1 did not start", Ended: true, Incident: errSandbox.Error()}, nil
-	case s.work.flaw == crashes, lacks(forStart), strings.Contains(j.Commands.Console, string(wrongServers)):
+	case s.work.flaw == deniedCall:
+		return &worker.End{Nodes: "io_uring_setup: Function not implemented", Ended: true}, nil
+	case misdescribed && crashCounts():
+		return &worker.End{}, errors.Join(s.endSet(j, file, 1, true, each), s.endSet(j, file, 2, true, each))
+	case s.work.flaw == crashes, lacks(forStart), misdescribed:
 		return &worker.End{Nodes: fmt.Sprintf("the bank of %s printed (1, %d, 3)", s.work.who, simFiles[file][0]), Ended: true}, nil
 	}
 	if err := s.endSet(j, file, 1, false, each); err != nil {
@@ -183,6 +192,16 @@ func (s *standIns) play(ctx context.Context, now trouble, j *worker.Job, file st
 	}
 	hindered := lacks(forSet2) || now == tempFull || now == tempFills || now == noSecondSandbox
 	return end, s.endSet(j, file, 2, hindered || s.work.flaw != flawless, each)
+}
+
+// crashCounts asks the real rule whether a set counts in which the servers crash, as they do in the calibration.
+func crashCounts() bool {
+	m := trust.Machine{Description: trust.Description{CanCalibrate: true, HasProcesses: true}}
+	action := m.SetEnded(trust.Set{Failed: true, Crashed: true, First: true})
+	if action == trust.Calibrate {
+		action = m.Calibrated(trust.Calibration{Result: trust.Fails})
+	}
+	return action == trust.Accept
 }
 
 // fill fills the disk for a while, with a file that takes no real space.

@@ -119,6 +119,7 @@ func memoryDir(t *testing.T) string {
 }
 
 func TestHistories(t *testing.T) {
+	testenv.NeedLinux(t)
 	sim := newSimulator(t)
 	t.Setenv("TMPDIR", memoryDir(t))
 	defer debug.SetGCPercent(debug.SetGCPercent(800)) // histories keep little and allocate much

@@ -89,6 +89,8 @@ type End struct {
 	NoSpace  bool   // that fault is a full disk
 	// Incident is the first failure of a sandbox, or "". The run may have gone on without it.
 	Incident string
+	// NeverWorked is the first crash of a console that crashed in every set and cannot be calibrated, or "".
+	NeverWorked string
 	// Stopped: the worker was told to stop before the run had ended.
 	Stopped bool
 	// Reference: the node is the reference server, or its command names that.
@@ -194,6 +196,7 @@ func (w *worker) run(ctx context.Context) *End {
 	seen.Path = filepath.Base(w.TestSet)
 	res, err := harness.Run(ctx, &seen, w.options())
 	e.Measured, e.Nodes = score.MeasureRun(res.Run.Sets), res.Run.NodesFailed
+	e.NeverWorked = w.neverWorked(res.Run.Sets)
 	e.Reference = w.reference || reference.NamedBy(w.Command)
 	for i := range res.Verdicts {
 		if v := &res.Verdicts[i]; i < len(w.sent) && !reflect.DeepEqual(w.sent[i], v.Causes) { // a later set has refuted a diagnosis
@@ -225,6 +228,15 @@ func (w *worker) run(ctx context.Context) *End {
 		}
 	}
 	return e
+}
+
+// neverWorked returns End.NeverWorked. Where a calibration is possible, it tells a wrong description from a wrong bank.
+func (w *worker) neverWorked(sets []record.Set) string {
+	survived := func(set record.Set) bool { return set.Console == nil || set.Console.Crashed == "" }
+	if w.console == nil || w.console.TakesTestSet() || len(sets) == 0 || slices.ContainsFunc(sets, survived) {
+		return ""
+	}
+	return sets[0].Console.Crashed
 }
 
 func (w *worker) implementation() harness.Implementation {

@@ -1,0 +1,26 @@
+package worker
+
+import (
+	"testing"
+
+	"paxbank/client/record"
+	"paxbank/client/transcript"
+)
+
+func TestAConsoleThatNeverWorked(t *testing.T) {
+	crashed, ran := record.Set{Console: &record.Console{Crashed: "n1 ended"}}, record.Set{Console: &record.Console{}}
+	for _, c := range []struct {
+		start  string
+		second record.Set
+		want   string
+	}{
+		{"./client", crashed, "n1 ended"},
+		{"./client", ran, ""},
+		{"./client {testset}", crashed, ""},
+	} {
+		w := &worker{console: &transcript.Console{Start: c.start}}
+		if got := w.neverWorked([]record.Set{crashed, c.second}); got != c.want {
+			t.Errorf("%s: %q, want %q", c.start, got, c.want)
+		}
+	}
+}
