@@ -4,7 +4,6 @@ import (
 	"flag"
 	"os"
 	"path/filepath"
-	"runtime/debug"
 	"slices"
 	"strings"
 	"testing"
@@ -122,7 +121,6 @@ func TestHistories(t *testing.T) {
 	testenv.NeedLinux(t)
 	sim := newSimulator(t)
 	t.Setenv("TMPDIR", memoryDir(t))
-	defer debug.SetGCPercent(debug.SetGCPercent(800)) // histories keep little and allocate much
 	failures := 0
 	for seed := *firstSeed; seed < *firstSeed+*histories; seed++ {
 		play := func(steps []step) (violation string) {

@@ -55,13 +55,14 @@ func (s *submission) buildAside(ctx context.Context, key string) (bool, error) {
 	if err := errors.Join(disk.RemoveAll(s.copy.Logs), disk.MakeDir(s.copy.Logs)); err != nil {
 		return false, err
 	}
-	stop := s.watch()
+	earlier, stop := s.grade.Build, s.watch()
 	built, err := s.build(ctx, key)
 	s.faults = append(stop(), s.copy.Faults()...)
-	if interrupted := !built && err == nil; interrupted {
-		return false, nil
+	if noResult := s.grade.Build == earlier; noResult && earlier != nil {
+		return false, err
 	}
 	if err := s.folder.TakeLogs(s.copy.Logs, build.LogFiles...); err != nil {
+		s.grade.Build = earlier
 		return false, err
 	}
 	return built, err

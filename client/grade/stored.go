@@ -171,7 +171,7 @@ func (s *submission) publish() error {
 	s.total(s.grade, s.last)
 	_, noReport := os.Stat(s.folder.Path(report.HTMLFile))
 	if noReport == nil && s.grade.Reports == feedback.Version && s.grade.Equal(s.last) {
-		return nil
+		return s.folder.Sweep() // after a merge that was killed
 	}
 	if err := s.save(); err != nil {
 		return err

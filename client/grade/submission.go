@@ -149,10 +149,11 @@ func (s *submission) examine() (source.Commands, error) {
 	if err == nil {
 		return how, s.plan(how)
 	}
-	// Without commands, its results cannot be taken for those of a run.
-	s.compare(source.Commands{})
+	// Without a command that starts it, its results cannot be taken for those of a run.
+	unusable := source.Commands{Build: s.supplied}
+	s.compare(unusable)
 	for i := range s.attempts {
-		s.begin(i, source.Commands{})
+		s.begin(i, unusable)
 	}
 	return how, err
 }

@@ -124,7 +124,7 @@ func (f *Folder) Tidy(g *score.Grade, homes []string) error {
 	if err := f.move(g, moveIn); err != nil {
 		return err
 	}
-	return f.sweep()
+	return f.Sweep()
 }
 
 // move gives results other directories. target gets the position of a result in retain.All, and its directory.
@@ -149,8 +149,8 @@ func (f *Folder) move(g *score.Grade, target func(i int, dir string) string) err
 	return f.Save(g)
 }
 
-// sweep removes from AsideDir what no result names.
-func (f *Folder) sweep() (err error) {
+// Sweep removes from AsideDir what no result names.
+func (f *Folder) Sweep() (err error) {
 	if !slices.ContainsFunc(f.stored, func(dir string) bool { return path.Dir(dir) == AsideDir }) {
 		return disk.RemoveAll(f.Path(AsideDir))
 	}
