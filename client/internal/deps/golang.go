@@ -53,28 +53,34 @@ func (s *source) goProject() goProject {
 	for _, file := range all {
 		if dir := path.Dir(file); !s.has(path.Join(dir, "vendor/modules.txt")) {
 			p.modules = append(p.modules, file)
-			p.files[path.Join(dir, importsPackage, "imports.go")] = importsOf(s, dir, all, own)
+			p.files[path.Join(dir, importsPackage, "imports.go")] = importsFile(importsOf(s, dir, all, own))
 		}
 	}
 	for _, file := range slices.Concat(p.modules, s.projects("go.sum"), s.projects("go.work", "go.work.sum")) {
 		p.files[file] = s.read(file)
 	}
-	for _, flag := range []string{"-trimpath", "-race"} {
-		if strings.Contains(s.build+s.start, flag) {
-			p.flags = append(p.flags, flag)
-		}
-	}
-	if strings.Contains(s.build+s.start, "CGO_ENABLED=0") {
-		p.env = []string{"CGO_ENABLED=0"}
-	}
+	p.flags, p.env = s.goOptions()
 	if len(s.find("go.work")) == 0 {
 		p.flags = append(p.flags, "-mod=mod")
 	}
 	return p
 }
 
-// importsOf returns a source file with the imports of the module in dir. own are the names of all modules.
-func importsOf(src *source, dir string, modules, own []string) string {
+// goOptions returns the flags and variables of the submission's commands that change what is compiled.
+func (s *source) goOptions() (flags, env []string) {
+	for _, flag := range []string{"-trimpath", "-race"} {
+		if strings.Contains(s.build+s.start, flag) {
+			flags = append(flags, flag)
+		}
+	}
+	if strings.Contains(s.build+s.start, "CGO_ENABLED=0") {
+		env = []string{"CGO_ENABLED=0"}
+	}
+	return flags, env
+}
+
+// importsOf returns the imports of the module in dir, without those from the modules whose names are in own.
+func importsOf(src *source, dir string, modules, own []string) []string {
 	imports := map[string]bool{"runtime": true}
 	for _, file := range src.find("*.go") {
 		ownsFile := func(inner string) bool { return within(file, path.Dir(inner)) && !within(dir, path.Dir(inner)) }
@@ -92,9 +98,13 @@ func importsOf(src *source, dir string, modules, own []string) string {
 			}
 		}
 	}
+	return slices.Sorted(maps.Keys(imports))
+}
+
+func importsFile(imports []string) string {
 	var text strings.Builder
 	text.WriteString("package imports\n")
-	for _, name := range slices.Sorted(maps.Keys(imports)) {
+	for _, name := range imports {
 		fmt.Fprintf(&text, "import _ %q\n", name)
 	}
 	return text.String()
@@ -109,7 +119,7 @@ func (s *Supplier) tolerateMissingSums() {
 	lacksSums := len(slices.DeleteFunc(slices.Clone(modules), has("go.sum"))) > 0
 	forbidsFlag := slices.ContainsFunc(modules, has("vendor/modules.txt")) || len(s.copy.find("go.work")) > 0
 	if lacksSums && !forbidsFlag {
-		s.Environment.writableEnv = append(s.Environment.writableEnv, list("GOFLAGS", " ", "-mod=mod", s.suiteValue("GOFLAGS")))
+		s.Environment.WritableEnv = append(s.Environment.WritableEnv, list("GOFLAGS", " ", "-mod=mod", s.suiteValue("GOFLAGS")))
 	}
 }
 
@@ -117,14 +127,18 @@ func (s *Supplier) tolerateMissingSums() {
 func (s *Supplier) provideGo(ctx context.Context) error {
 	p := s.copy.goProject()
 	program, err := exec.LookPath("go")
+	env := &s.Environment
+	if p.modules == nil && len(s.copy.find("*.go")) > 0 {
+		// Its build may make a module, which would take a cache in ~/go for packages of its own.
+		env.Env = append(env.Env, s.unlessSet("GOMODCACHE="+sandbox.WorkPlace+"/"+moduleCache)...)
+	}
 	if err != nil || p.modules == nil {
 		return nil
 	}
-	env := &s.Environment
 	modules, cache := s.goCaches()
-	env.env = append(env.env, "GOMODCACHE="+modules, "GOPROXY="+fileURL(modules+"/"+downloadsDir))
-	env.env = append(env.env, "GOSUMDB=off", "GOTOOLCHAIN=local")
-	env.writableEnv = append(env.writableEnv, "GOCACHE="+cache)
+	env.Env = append(env.Env, "GOMODCACHE="+modules, "GOPROXY="+fileURL(modules+"/"+downloadsDir))
+	env.Env = append(env.Env, "GOSUMDB=off", "GOTOOLCHAIN=local")
+	env.WritableEnv = append(env.WritableEnv, "GOCACHE="+cache)
 	// Another go compiles everything anew.
 	installed, err := os.Stat(program)
 	if err != nil {
@@ -212,13 +226,14 @@ func (s *Supplier) makeLayer(ctx context.Context, p goProject, scratch, layer st
 	return errors.Join(os.MkdirAll(filepath.Dir(layer), 0o755), moveWhole(made, layer))
 }
 
+// goCompile compiles packages, because of -export. With -e it goes on after one that it cannot find.
+var goCompile = []string{"list", "-e", "-deps", "-export", "-f={{with .Error}}{{.}}{{end}}"}
+
 // compile runs the go command on each module. sound is false if one was killed, and may have left half a module.
 func (s *Supplier) compile(ctx context.Context, p goProject, policy *sandbox.Policy) (sound bool, err error) {
 	modules, cache := s.goCaches()
 	env := slices.Concat(s.proxySettings(), p.env, []string{"GOMODCACHE=" + modules, "GOCACHE=" + cache})
-	// With -export, go list compiles. With -e it goes on after a package that it cannot find.
-	export := []string{"list", "-e", "-deps", "-export", "-f={{with .Error}}{{.}}{{end}}"}
-	commands := [][]string{slices.Concat(export, p.flags, []string{"./" + importsPackage})}
+	commands := [][]string{slices.Concat(goCompile, p.flags, []string{"./" + importsPackage})}
 	if p.tidy {
 		commands = append(commands, []string{"mod", "tidy", "-e"})
 	}

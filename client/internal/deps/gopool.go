@@ -146,7 +146,7 @@ func (s *Supplier) useLayer(layer string) error {
 	if s.Policy.Alone() { // a console runs in a copy of the copy
 		visible = append(visible, cache)
 	}
-	s.Environment.visible = append(s.Environment.visible, visible...)
+	s.Environment.Visible = append(s.Environment.Visible, visible...)
 	return errors.Join(err, seedCache(s.Store, filepath.Join(work, buildCache), slices.Collect(strings.Lines(string(entries)))))
 }
 

@@ -215,7 +215,7 @@ func (s *Supplier) useImportedCrates() error {
 	if _, err := os.Stat(dir); err != nil || s.Fetch || s.gate.Recorded(cratesURL) {
 		return nil
 	}
-	s.Environment.visible = append(s.Environment.visible, dir)
+	s.Environment.Visible = append(s.Environment.Visible, dir)
 	config := fmt.Sprintf("[source]\ncrates-io.replace-with = \"imported\"\nimported.directory = %q\n", dir)
 	return writeFile(s.copy.root, privateDir+"/cargo/config.toml", config)
 }

@@ -26,8 +26,10 @@ const (
 
 // Environment is what programs need to find their dependencies.
 type Environment struct {
-	// writableEnv is for programs that may write to their copy.
-	env, writableEnv, visible []string
+	// Env is for all programs, WritableEnv for those that may write to their copy, and ReadOnlyEnv for the others.
+	Env, WritableEnv, ReadOnlyEnv []string
+	// Visible are the directories of the store to which the copy has links.
+	Visible []string
 	// Problems say which declared dependencies are not available. The programs may do without them.
 	Problems []string
 	// Notes say what was changed in the copy.
@@ -36,9 +38,11 @@ type Environment struct {
 
 // Apply adds the environment to the policy of a node or console.
 func (e *Environment) Apply(p *sandbox.Policy) {
-	p.Visible, p.Env = slices.Concat(p.Visible, e.visible), slices.Concat(p.Env, e.env)
-	if !p.WorkReadOnly {
-		p.Env = append(p.Env, e.writableEnv...)
+	p.Visible, p.Env = slices.Concat(p.Visible, e.Visible), slices.Concat(p.Env, e.Env)
+	if p.WorkReadOnly {
+		p.Env = append(p.Env, e.ReadOnlyEnv...)
+	} else {
+		p.Env = append(p.Env, e.WritableEnv...)
 	}
 }
 

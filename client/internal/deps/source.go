@@ -20,7 +20,7 @@ const maxFile = 1 << 20
 type source struct {
 	root  *os.Root
 	files []string // before its build
-	// build and start are its commands, with the scripts that they lead to.
+	// build and start are its commands, with the scripts that they lead to. Of start, only its needs are left.
 	build, start string
 }
 
@@ -39,7 +39,7 @@ func newSource(root *os.Root, build, start string) *source {
 		}
 		return nil
 	})
-	s.build, s.start = s.withScripts(build), s.withScripts(start)
+	s.build, s.start = s.withScripts(build), s.needsOf(s.withScripts(start))
 	return s
 }
 

@@ -151,14 +151,14 @@ func (s *Supplier) Prepare(ctx context.Context, work string) error {
 // Complete provides what the programs of a built copy need besides. Environment is ready after it.
 func (s *Supplier) Complete(ctx context.Context) error {
 	if !s.stocked {
-		return nil
+		return s.compileForStart(ctx)
 	}
 	if installsForNode.MatchString(s.copy.build) {
 		s.provideNpm(ctx)
 	}
 	s.provideFor(ctx, s.copy.start)
-	s.Environment.env = append(s.Environment.env, s.offlineSettings()...)
-	return ctx.Err()
+	s.Environment.Env = append(s.Environment.Env, s.offlineSettings()...)
+	return errors.Join(s.compileForStart(ctx), ctx.Err())
 }
 
 // Outcome is what became of a build.
@@ -208,6 +208,9 @@ func (s *Supplier) Misses() []gate.Miss {
 
 // Renew gives a failed build fresh indexes, and reports whether any has changed.
 func (s *Supplier) Renew() bool { return s.gate != nil && s.gate.Renew() }
+
+// HasNews reports whether the registries now give a better answer than an earlier build of the submission got.
+func (s *Supplier) HasNews() bool { return s.gate != nil && s.gate.HasNews() }
 
 // step returns a step other than the build. It may run a project's code, so all share one time limit.
 func (s *Supplier) step(args []string) sandbox.Step {

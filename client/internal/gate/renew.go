@@ -7,6 +7,7 @@ import (
 	"io"
 	"maps"
 	"os"
+	"strings"
 	"sync"
 	"sync/atomic"
 )
@@ -76,6 +77,19 @@ func (g *Gate) renew(isWanted func(request, answer) bool) bool {
 	}
 	wg.Wait()
 	return changed.Load()
+}
+
+// HasNews asks again for what the record has as not found or as doubtful, and reports whether an answer has changed.
+func (g *Gate) HasNews() bool {
+	g.mu.Lock()
+	record := maps.Clone(g.record)
+	g.mu.Unlock()
+	isOpen := func(_ request, a answer) bool { return a.Hash == "" || a.Check == doubtful }
+	for key, a := range record { // the indexes too, since they permit the URLs of files
+		url, accept, _ := strings.Cut(key, " ")
+		g.use(request{url, accept}, a)
+	}
+	return g.renew(isOpen)
 }
 
 // Releases up to fc0fe7e8 stored answers without a check, and some with a login. Each is mended when it is next used.
