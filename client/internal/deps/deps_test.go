@@ -12,6 +12,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"slices"
 	"strings"
 	"sync/atomic"
 	"testing"
@@ -359,8 +360,43 @@ func TestDownloadsOfTheSuite(t *testing.T) {
 	}
 }
 
-func TestStoreOfTheRelease(t *testing.T) {
-	released := filepath.Join(testenv.ReleasedPrograms(t, "client"), "client")
+// fetchWith lets the programs of a release fill the store. It knows the projects as student0, student1 and so on.
+func (c *class) fetchWith(programs string, projects ...files) {
+	dir, program := c.TempDir(), filepath.Join(programs, "client")
+	command := []string{program, "grade", "--suite=suite.yaml", "--fetch-only", "--dependencies", c.Store, "--slow-machine-ok"}
+	for i, project := range projects {
+		name := fmt.Sprint("student", i)
+		testenv.WriteFiles(c, filepath.Join(dir, name), with(files{"paxbank.yaml": nodeLine}, project))
+		command = append(command, name)
+	}
+	testenv.WriteFiles(c, dir, files{
+		"suite.yaml": "tools: [" + strings.Join(c.Policy.Visible, ", ") + "]\nsections: [{testset: a.csv}]\n",
+		"a.csv":      "1,\"(1, 2, 3)\",\n",
+	})
+	c.Log(testenv.Run(c, dir, command...))
+	c.downloads.Store(0)
+}
+
+const nodeLine = "node: ./bank {id} {listen} {data}\n"
+
+func TestStoreFromBeforeTheChecks(t *testing.T) {
+	released := testenv.ProgramsAt(t, "fc0fe7e8", "client")
+	c := newClass(t, "npm", "python3")
+	golang, node, python := c.goProxy(), c.npmRegistry(), c.pythonIndex()
+	c.fault.Store(&fault{kind: "page", files: "/simple/answer/", isLasting: true})
+	c.fetchWith(released, golang, node, python)
+	c.fault.Store(nil)
+	c.expect(c.try("name student0", golang, false, "go run .", ""), "answer 42", "")
+	c.expect(c.try("name student1", node, false, showNpm, ""), "answer 42", "")
+	c.expect(c.try("a classmate", node, true, showNpm, ""), "answer 42", "")
+	if n := c.downloads.Load(); n > 0 {
+		t.Errorf("%d good files are downloaded again", n)
+	}
+	c.expect(c.try("name student2", python, true, showPython, ""), "answer 42", "")
+}
+
+func TestStoreFromBeforeTheGate(t *testing.T) {
+	released := testenv.ProgramsAt(t, "043662d0", "client")
 	c := newClass(t, "npm", "python3", "mvn")
 	projects := map[string]files{
 		"go run .": c.goProxy(), "npm install; " + showNpm: c.npmRegistry(),
@@ -370,17 +406,7 @@ func TestStoreOfTheRelease(t *testing.T) {
 		projects["cargo run"] = c.cargoIndex()
 	}
 	projects[showMaven] = c.mavenMirror()
-	dir, command := t.TempDir(), []string{released, "grade", "--suite", "suite.yaml", "--fetch-only", "--dependencies", c.Store, "--slow-machine-ok"}
-	for _, project := range projects {
-		name := fmt.Sprint("student", len(command))
-		testenv.WriteFiles(t, filepath.Join(dir, name), with(project, files{"paxbank.yaml": "node: ./bank {id} {listen} {data}\n"}))
-		command = append(command, name)
-	}
-	testenv.WriteFiles(t, dir, files{
-		"suite.yaml": "tools: [" + strings.Join(c.Policy.Visible, ", ") + "]\nsections: [{testset: a.csv}]\n", "a.csv": "1,\"(1, 2, 3)\",\n",
-	})
-	t.Log(testenv.Run(t, dir, command...))
-	c.downloads.Store(0)
+	c.fetchWith(released, slices.Collect(maps.Values(projects))...)
 	imports := 0
 	c.Progress = func(text string) {
 		if strings.HasPrefix(text, "importing") {
