@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 
 	"paxbank/client/internal/grading/build"
@@ -20,9 +21,10 @@ import (
 
 // newCopy returns the copy of a submission that has been read. Nothing is copied yet.
 func (s *submission) newCopy(how source.Commands) *build.Copy {
+	resumesAgain := slices.ContainsFunc(s.grade.Sections, func(r SectionResult) bool { return r.Again })
 	return &build.Copy{
 		Name: s.grade.Submission, Root: s.root, Files: s.files, Commands: how, Suite: s.Suite,
-		Dependencies: s.Dependencies, Fetch: s.Fetch, FetchOnly: s.FetchOnly,
+		Dependencies: s.Dependencies, Fetch: s.Fetch, FetchOnly: s.FetchOnly, Again: s.Again || resumesAgain,
 		Scratch: cmp.Or(s.temp, s.scratch), Logs: s.resultDir(), Machine: s.Machine, Factor: s.factor, Turns: &s.machine,
 		Policy: s.policy, Overloaded: s.overloaded, StandIn: s.standInBuild,
 		Progress: func(text string) { s.progress(s.grade.Submission, text) },

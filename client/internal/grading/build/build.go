@@ -31,7 +31,7 @@ func (c *Copy) Build(ctx context.Context, clock *machine.Allowance) (*score.Buil
 		return b, &score.HeldError{Review: score.BadCommand, Detail: "build: " + err.Error()}
 	}
 	clock.Stop()
-	last, err := c.buildWithGate(ctx, args)
+	last, err := c.buildOrRestore(ctx, args)
 	clock.Spend(last.Took)
 	clock.Start()
 	if args != nil {
@@ -60,6 +60,7 @@ func (c *Copy) FetchAhead(ctx context.Context) (problems []string, err error) {
 	if err := c.Prepare(ctx); err != nil {
 		return nil, err
 	}
+	c.forget() // it may lack what is fetched now
 	last, err := c.buildWithGate(ctx, args)
 	if err != nil || last.Cause == sandbox.Succeeded {
 		return c.deps.Problems, err

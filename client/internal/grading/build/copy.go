@@ -25,6 +25,8 @@ type Copy struct {
 	// leaves the log of the grade alone.
 	Dependencies     string
 	Fetch, FetchOnly bool
+	// Again builds anew, although the same build has been kept among the Dependencies.
+	Again bool
 	// Scratch gets the copy, and Logs the logs of fetching and building.
 	Scratch, Logs string
 	Machine       machine.Machine

@@ -55,13 +55,18 @@ func (c *Copy) adopt(env deps.Environment) {
 	c.note(slices.Concat(env.Notes, env.Problems))
 }
 
+// startText has the commands that start the copy.
+func (c *Copy) startText() string {
+	return c.Commands.Node + "\n" + strings.Replace(c.Commands.Console, c.Commands.Build, "", 1)
+}
+
 func (c *Copy) openSupplier(ctx context.Context) (*deps.Supplier, error) {
 	policy := c.Policy()
 	policy.Env = append(policy.Env, c.Machine.BuildEnv(c.Suite)...)
 	r := deps.Request{
 		// By its content, a submission keeps its downloads under another name.
 		Owners: []string{"name " + c.Name, "content " + c.Files.Hash},
-		Build:  c.Commands.Build, Start: c.Commands.Node + "\n" + strings.Replace(c.Commands.Console, c.Commands.Build, "", 1),
+		Build:  c.Commands.Build, Start: c.startText(),
 		PythonPackages: c.Suite.PythonPackages, Downloads: c.Suite.Downloads, Fetch: c.Fetch, Policy: *policy,
 		Timeout: machine.Scaled(FetchLimit, c.Factor), Log: filepath.Join(c.Logs, "fetch.log"), Progress: c.Progress,
 	}
