@@ -144,7 +144,8 @@ func (s *Supplier) provideGo(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	hash := sha256.Sum256(fmt.Appendf(nil, "%d %#v %q %q %d", layerFormat, p, modules, s.Policy.Env, installed.ModTime().Unix()))
+	inputs := fmt.Appendf(nil, "%d %#v %q %q %d", layerFormat, p, modules, s.Policy.Env, installed.ModTime().Unix())
+	hash := sha256.Sum256(inputs)
 	layer := filepath.Join(s.Store, goLayers, fmt.Sprintf("%x", hash[:16]))
 	if s.claimLayer(layer) {
 		return s.useLayer(layer)

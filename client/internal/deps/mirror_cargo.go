@@ -30,7 +30,8 @@ func cargoIndex() ([]gate.Source, error) {
 		return nil, err
 	}
 	m := mirror{
-		url: cratesURL, authorityPath: settings.HTTP.CAInfo, proxy: cmp.Or(os.Getenv("CARGO_HTTP_PROXY"), settings.HTTP.Proxy),
+		url: cratesURL, authorityPath: settings.HTTP.CAInfo,
+		proxy:   cmp.Or(os.Getenv("CARGO_HTTP_PROXY"), settings.HTTP.Proxy),
 		setting: "Cargo's config.toml", loginSetting: "Cargo's credentials.toml", certificateSetting: "Cargo's `http.cainfo`",
 	}
 	if m.authorityPath != "" && !filepath.IsAbs(m.authorityPath) {
@@ -53,7 +54,8 @@ func cargoIndex() ([]gate.Source, error) {
 			name = other
 		}
 	}
-	m.authorization = cmp.Or(cargoVariable(name, "TOKEN"), credentials.Registries[name].Token, settings.Registries[name].Token)
+	stored := cmp.Or(credentials.Registries[name].Token, settings.Registries[name].Token)
+	m.authorization = cmp.Or(cargoVariable(name, "TOKEN"), stored)
 	return m.sources()
 }
 

@@ -62,7 +62,9 @@ func registries(ctx context.Context, downloads []string) []gate.Registry {
 		all = append(all, gate.Registry{Protocol: gate.PyPI, URLs: []string{name}, Sources: one})
 	}
 	files := func() ([]gate.Source, error) { return pypiFiles(ctx, indexes) }
-	all = append(all, gate.Registry{Protocol: gate.Files, URLs: []string{pypiFilesURL}, Sources: files, Indexes: indexURLs})
+	all = append(all, gate.Registry{
+		Protocol: gate.Files, URLs: []string{pypiFilesURL}, Sources: files, Indexes: indexURLs,
+	})
 	for _, address := range downloads {
 		itself := func() ([]gate.Source, error) { return downloadSource(address) }
 		all = append(all, gate.Registry{Protocol: gate.Other, URLs: []string{address}, Sources: itself})

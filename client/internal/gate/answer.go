@@ -28,6 +28,7 @@ func (g *Gate) answer(r request, w *watch) (answer, *failure) {
 	if a.Hash == "" {
 		return a, errAbsent
 	}
+	g.doubts.remove(r.url)
 	if a.Check == doubtful && g.Fetch {
 		g.doubts.add(Miss{URL: r.url})
 	}

@@ -1,6 +1,7 @@
 package gate
 
 import (
+	"bytes"
 	"cmp"
 	"crypto/md5"
 	"crypto/sha1"
@@ -12,6 +13,8 @@ import (
 	"os"
 	"regexp"
 	"strings"
+
+	"golang.org/x/mod/modfile"
 )
 
 // check is how sure it is that a file is whole, and the one that was asked for.
@@ -44,6 +47,9 @@ func (to route) check(f *os.File, known evidence) (check, error) {
 	}
 	hasDigest, hasChecksum := known.digest != digest{}, known.checksum != digest{}
 	malformed := to.kind.validate(contentOf(f), to.rest)
+	if to.kind == goModule && !known.hasEnd && !bytes.HasSuffix(textOf(contentOf(f)), []byte("\n")) {
+		malformed = io.ErrUnexpectedEOF
+	}
 	isPage := pageStart.Match(headOf(contentOf(f)))
 	switch {
 	case isPage && (hasDigest || malformed != nil || to.kind == dataFile):
@@ -72,7 +78,7 @@ func (k kind) isSuspect(f *os.File, known evidence, isPage bool) bool {
 	case dataFile, anyFile:
 		return !known.hasEnd || isPage || sizeOf(f) == 0 || strings.HasPrefix(known.contentType, "text/html")
 	case goModule:
-		return !known.hasEnd || !namesModule(contentOf(f))
+		return !known.hasEnd || modfile.ModulePath(textOf(contentOf(f))) == "" // a few old ones have none
 	case pypiIndex:
 		return !known.hasEnd && !isJSON(headOf(contentOf(f)))
 	case pageFile, goVersions, cargoIndex, pythonMetadata, checksumFile:

@@ -32,7 +32,7 @@ func refusal(reason Reason, format string, args ...any) *failure {
 }
 
 var (
-	errAbsent     = refusal(Absent, "the registry does not have it; if it exists elsewhere, add it to the suite's `provide`")
+	errAbsent     = refusal(Absent, "the registry does not have it; if it is needed, add it to the suite's `provide`")
 	errNotStored  = refusal(NotStored, "it has not been fetched for this submission; grade with --fetch")
 	errNoRegistry = refusal(Refused, "it belongs to no registry of this machine; to permit it, list it in the "+
 		"suite's `downloads`")

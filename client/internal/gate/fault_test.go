@@ -126,6 +126,24 @@ func TestNoBadAnswerOutlastsItsGrading(t *testing.T) {
 	}
 }
 
+func TestADamagedModuleFileIsNotPassed(t *testing.T) {
+	for _, fault := range []http.HandlerFunc{ok("module a\x00\n"), ok("module a", "Transfer-Encoding", "identity")} {
+		c := newClass(t, Go)
+		c.mirror.handle("/mirror/repo/ab/@v/v1.0.0.mod", inTurn(fault, ok("module ab")))
+		c.build("ann", true).gets(public+"/ab/@v/v1.0.0.mod", "module ab")
+	}
+}
+
+func TestADoubtCountsWhenALaterStepFails(t *testing.T) {
+	c := newClass(t, Other)
+	c.mirror.handle("/mirror/repo/a", ok("a", "Transfer-Encoding", "identity"))
+	b := c.build("ann", true)
+	b.gets(public+"/a", "a")
+	if first, second := b.TakeMisses(false), b.TakeMisses(true); first != nil || len(second) != 1 {
+		t.Errorf("the misses are %v, and then %v", first, second)
+	}
+}
+
 func TestHashesDecide(t *testing.T) {
 	right, wrong := testenv.TarGz(t, map[string]string{"a": "1"}), testenv.TarGz(t, map[string]string{"a": "2"})
 	sum := sha256.Sum256([]byte(right))

@@ -125,6 +125,10 @@ func (k kind) validate(content *io.SectionReader, rest string) error {
 	case jsonFile:
 		d := json.NewDecoder(content)
 		return eachMember(d, func(string) error { return d.Decode(new(json.RawMessage)) })
+	case goModule:
+		text := textOf(content)
+		_, err := modfile.ParseLax("go.mod", text, nil)
+		return errors.Join(err, unless(headForms[k].Match(text)))
 	case goInfo:
 		var info struct{ Version string }
 		err := json.NewDecoder(io.LimitReader(content, maxToken)).Decode(&info)
@@ -198,8 +202,8 @@ func validateMaven(content io.Reader) error {
 	}
 }
 
-// namesModule reports whether a go.mod has its first statement. A few old ones do not.
-func namesModule(content io.Reader) bool {
-	text, err := io.ReadAll(io.LimitReader(content, maxToken))
-	return err == nil && modfile.ModulePath(text) != ""
+// textOf reads a small file.
+func textOf(content io.Reader) []byte {
+	text, _ := io.ReadAll(io.LimitReader(content, maxToken)) // then it is of no kind
+	return text
 }

@@ -103,11 +103,23 @@ func (l *missList) take() []Miss {
 	return misses
 }
 
+func (l *missList) all() []Miss {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	return l.since(0)
+}
+
+func (l *missList) clear() {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	l.entries = nil
+}
+
 // TakeMisses returns the misses of a step that has ended, without the URLs that a later request has got. If the step
-// has failed, a file that may be bad counts as a miss too.
+// has failed, a file that may be bad counts as a miss too, also one that an earlier step has got.
 func (g *Gate) TakeMisses(stepFailed bool) []Miss {
-	for _, m := range g.doubts.take() {
-		if stepFailed {
+	if stepFailed {
+		for _, m := range g.doubts.all() {
 			g.note(m.URL, badAnswer("the file may be cut off or wrong"))
 		}
 	}
@@ -115,17 +127,12 @@ func (g *Gate) TakeMisses(stepFailed bool) []Miss {
 }
 
 // Misses returns the misses since ForgetMisses, without the URLs that a later request has got.
-func (g *Gate) Misses() []Miss {
-	g.misses.mu.Lock()
-	defer g.misses.mu.Unlock()
-	return g.misses.since(0)
-}
+func (g *Gate) Misses() []Miss { return g.misses.all() }
 
 // ForgetMisses begins another try of a build.
 func (g *Gate) ForgetMisses() {
-	g.misses.mu.Lock()
-	defer g.misses.mu.Unlock()
-	g.misses.entries = nil
+	g.misses.clear()
+	g.doubts.clear()
 }
 
 func (g *Gate) note(url string, f *failure) {
