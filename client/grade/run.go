@@ -77,8 +77,8 @@ func (s *submission) outcomeOfRun(run *SectionRun, j *worker.Job, end *worker.En
 	if end.Incident != "" {
 		faults = append(faults, breakdown(errors.New(end.Incident)))
 	}
-	// A console that times out gets no score in any case.
-	if !console && run.TimedOut() && !end.Ended {
+	// A set of a console that was held up has had its further tries.
+	if timedOut := run.OutOfTime || !console && run.TimedOut() && !end.Ended; timedOut {
 		if busy := s.overloaded(); busy != nil {
 			faults = append(faults, breakdown(busy))
 		}

@@ -143,10 +143,10 @@ type handIn struct {
 
 // files returns the submission. Its scripts are for histories with real processes.
 func (h handIn) files() fixture.Files {
-	files := fixture.Files{"main.py": fmt.Sprintf("# %v\n", h), "build.sh": "true\n", "node.sh": "exec ./server \"$@\"\n"}
+	files := fixture.Files{"README": fmt.Sprintf("# %v\n", h), "build.sh": "true\n", "node.sh": "exec ./server \"$@\"\n"}
 	switch h.flaw {
 	case tooLarge:
-		files["main.py"] += strings.Repeat("#", 2000)
+		files["README"] += strings.Repeat("#", 2000)
 	case doesNotBuild:
 		files["build.sh"] = "false\n"
 	case badSyntax:
