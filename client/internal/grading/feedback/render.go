@@ -23,7 +23,7 @@ import (
 const StaffFile = "staff.html"
 
 // Version changes when reports that were written before must not reach students any more.
-const Version = 1
+const Version = 2
 
 // Write writes the grade in the other formats, next to grade.json, with the tables of the
 // stored runs. report.html, report.md and junit.xml may be given to students, so they contain
