@@ -49,7 +49,9 @@ func (w *world) checkScores(c command, before map[string]*Grade) {
 		if named && work != w.handedIn[who] && w.handedIn[who].flaw != tooLarge {
 			w.fail("the grade of %s is for files that were replaced", who)
 		}
-		if got != want && got != noScore && g.Stale() == "" {
+		// The score of a group is for the last build, and no edit outdates what staff have set.
+		setForGroup := w.suite.zeroGroup && work.flaw == noCompiler && g.BuildFailure() != nil
+		if got != want && got != noScore && g.Stale() == "" && !setForGroup {
 			w.fail("%s has %v points, want %v", who, got, want)
 		}
 		for i, sec := range w.suite.sections {
