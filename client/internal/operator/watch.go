@@ -178,7 +178,8 @@ func (w *watcher) mend(ctx context.Context, s *Session, fault *transcript.Fault)
 	}
 	w.show(s, nil)
 	w.say("%s. The keyboard is yours: type what else a set needs, or wait, and then `%s`. "+
-		"`@ other` tries another description, and `@ back` lets you show more. Ctrl-D skips the try.", fault.Reason, goOn)
+		"`@ ready: 30s` pauses after the start, `@ other` tries another description, and `@ back` lets you show more. "+
+		"Ctrl-D skips the try.", fault.Reason, goOn)
 	w.screen.repeatPrompt(s.client)
 	for at := s.client; w.ended == nil && s.Crashed() == nil && Sleep(ctx, tick) == nil; {
 		w.show(s, at)

@@ -39,14 +39,19 @@ func (s *Sitting) askCommands(ctx context.Context) error {
 		s.UsualBuild = cmp.Or(s.UsualBuild, LikelyBuild(s.Files))
 	}
 	given := s.Draft.given()
-	return s.ask(ctx, given.Build == "", given.Servers == nil, cmp.Or(s.Known, &transcript.Console{}))
+	if err := s.ask(ctx, given.Build == "", given.Servers == nil, cmp.Or(s.Known, &transcript.Console{})); err != nil {
+		return err
+	}
+	return s.replaceGradleTasks()
 }
+
+const usualGradleBuild = "./gradlew build -x test"
 
 // usualBuilds are offered to a person, by the file in the top directory that such a project has.
 var usualBuilds = [][2]string{
 	{"go.mod", "go build -o bin/ ./..."},
 	{"pom.xml", "mvn -q package -DskipTests"},
-	{"gradlew", "./gradlew build -x test"},
+	{"gradlew", usualGradleBuild},
 	{"Cargo.toml", "cargo build --release"},
 }
 

@@ -15,6 +15,7 @@
 //	commands.go  asking for the commands that build and start the program
 //	readme.go    the command lines of a project's instructions
 //	files.go     showing its files
+//	gradle.go    starting a Gradle project without Gradle
 //	fields.go    the fields that a person types
 //	guide.go     the lines that are meant for paxbank
 //	glance.go    what was read of an answer, as text

@@ -7,6 +7,7 @@ import (
 	"strings"
 	"testing"
 
+	"paxbank/client/internal/operator"
 	"paxbank/client/transcript"
 	"paxbank/internal/testenv"
 )
@@ -47,5 +48,22 @@ func TestNewSittingKeepsEarlierWork(t *testing.T) {
 		if testenv.ReadFile(t, path+DraftEnding+".old") != "edited" {
 			t.Errorf("%s: the edited draft is lost", name)
 		}
+	}
+}
+
+// testdata/released.yaml.session was written by fc0fe7e8, which left its replays to the next grading.
+func TestSittingOfTheReleaseGoesOnWithItsTry(t *testing.T) {
+	released, err := ReadDraft("testdata/released.yaml")
+	if err != nil {
+		t.Fatal(err)
+	}
+	f := newFixture(t)
+	s := &Sitting{Draft: &Draft{}, Path: f.path, Keyboard: operator.NewKeyboard(nil, true), Out: io.Discard, Wrap: strings.Clone}
+	if err := errors.Join(released.Write(f.path), WriteFile(f.path, released.Saved), s.Resume(false)); err != nil {
+		t.Fatal(err)
+	}
+	s, seen, err := f.hold(s.Draft, [2]string{"Now paxbank starts", interrupt})
+	if typed := strings.Join(s.Draft.typed(), ","); typed != "go,show 11,go,show 31" || strings.Contains(seen, "Run two sets") {
+		t.Errorf("it has %q: %v\n%s", typed, err, seen)
 	}
 }
