@@ -84,7 +84,8 @@ func (s *Supplier) Path(first string) string {
 	if machine == "" {
 		machine = os.Getenv("PATH")
 	}
-	return list("PATH", string(os.PathListSeparator), first, privatePath+"/python/bin", machine, sandbox.WorkPlace+"/go/bin")
+	return list("PATH", string(os.PathListSeparator),
+		first, privatePath+"/python/bin", machine, sandbox.WorkPlace+"/go/bin", privatePath+"/stand-ins")
 }
 
 // trustPassword protects nothing, but Java reads no certificates from a store without one.
@@ -218,10 +219,11 @@ func (s *Supplier) writeSettings(root *os.Root) error {
 		".m2/settings.xml":         fmt.Sprintf(mavenSettings, "<proxies>"+proxies+"</proxies>"),
 		"offline/.m2/settings.xml": fmt.Sprintf(mavenSettings, offline),
 		"gradle/gradle.properties": gradleProperties,
+		"stand-ins/python":         "#!/bin/sh\nexec python3 \"$@\"\n", // for a machine that has only python3
 	} {
 		err = errors.Join(err, writeFile(root, path.Join(privateDir, name), text))
 	}
-	return errors.Join(err, root.Mkdir(privateDir+"/tmp", 0o755))
+	return errors.Join(err, root.Mkdir(privateDir+"/tmp", 0o755), root.Chmod(privateDir+"/stand-ins/python", 0o755))
 }
 
 func writeFile(root *os.Root, name, text string) error {
