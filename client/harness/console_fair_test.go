@@ -27,6 +27,7 @@ func (r *shellRun) oneSet(transfers ...string) {
 
 func TestTypedTransfersTakeTurns(t *testing.T) {
 	t.Parallel()
+	testenv.Long(t)
 	const (
 		// locks gives up a transfer while another one is under way.
 		locks   = `pay() { [ $3 -lt 50 ] && mkdir lock$1 && (sleep .4; rmdir lock$1; move $*) & }`
@@ -53,6 +54,7 @@ func TestTypedTransfersTakeTurns(t *testing.T) {
 
 func TestCrossShardTransfersWaitForTheFirstElection(t *testing.T) {
 	t.Parallel()
+	testenv.Long(t)
 	// Its election takes 2 s, and fails if anything is typed before.
 	const bank = `(sleep 2; [ -e typed ] || : >elected) &
 pay() { : >typed; [ -e elected -o $(($1 / 51)) = $(($2 / 51)) ] && move $*; }`

@@ -460,7 +460,8 @@ func (l *learner) score(p *Proposal, parts [][]Part) {
 		p.Read[i], p.Verdicts[i] = r.Console.Read, check.Set(&r, nil)
 		end := sessionEnd{run: l.run, set: i, predicted: reading.predicted}
 		for _, b := range r.Console.Balances {
-			if want, known := end.wanted(b); known && want.Contains(b.Balance) && b.Balance != r.Topology.Balance(b.Item) {
+			want, known := end.wanted(b)
+			if known && want.Contains(b.Balance) && b.Balance != r.Topology.Balance(b.Item) {
 				p.moved[b.Balance] = true
 			}
 		}

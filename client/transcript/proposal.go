@@ -140,7 +140,8 @@ func (f Field) Key() string {
 func (p *Proposal) given(key string) bool { return strings.Contains("\n"+p.base, "\n"+key+":") }
 
 // fieldOrder is that of a learned description.
-var fieldOrder = strings.Fields(`confirmed testset restart prompt answers listening ready load next first_set type done on_timeout timeout silence deadline
+var fieldOrder = strings.Fields(`confirmed testset restart prompt answers listening ready load next first_set type
+	done on_timeout timeout silence deadline
 	ask read_from balance node item forms replicas tables read outcome view performance`)
 
 // without returns the proposal without some of the learned fields. Its Console is outdated until with is called.

@@ -229,13 +229,13 @@ func (t *terminal) part(take bool) transcript.Part {
 }
 
 // unwatched returns the text since the last call, with what was typed.
-func (t *terminal) unwatched() string {
+func (t *terminal) unwatched() (_ string, beginsRow bool) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	text := t.screen.Text()
 	from := t.watched.in(text)
 	t.watched = bookmarkAtEnd(text)
-	return string(text[from:])
+	return string(text[from:]), from == 0 || text[from-1] == '\n'
 }
 
 // tail returns the last bytes of the text.

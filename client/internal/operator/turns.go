@@ -41,6 +41,7 @@ type turns struct {
 	slowest      map[bool]time.Duration
 	leadersDown  int  // by LF, which does not say who they are
 	pastDeadline bool // a transfer has neither committed nor been answered
+	unanswered   bool // a cross-shard transfer has moved its balances, and no outcome was read
 	mayMeetLock  bool
 }
 
@@ -119,17 +120,22 @@ func (t *turns) awaitTransfer(ctx context.Context, tr *typedTransfer) error {
 	var seen sight
 	_, err := t.Rest(ctx, t.Console.Deadline, func(waited time.Duration) (_ rest.Reading, err error) {
 		seen, err = t.look(ctx, tr)
-		return seen.reading(tr.cross, waited >= t.refusalTime(tr.cross)), err
+		needed := t.refusalTime(tr.cross)
+		if seen.moved > 0 {
+			needed = t.Changed + t.decisionTime()
+		}
+		return seen.reading(tr.cross, waited >= needed), err
 	})
 	clear(t.set.mute) // the next questions may find other nodes live
 	clear(t.set.barren)
 	if seen.moved > 0 {
 		t.slowest[tr.cross] = max(t.slowest[tr.cross], t.Changed)
 	}
-	if seen.moved > 0 || seen.outcome == outcome.Committed {
+	if seen.moved > 0 && !seen.outcome.WithoutEffect() || seen.outcome == outcome.Committed {
 		t.balances[tr.From] = t.balance(tr.From) - tr.Amount
 		t.balances[tr.To] = t.balance(tr.To) + tr.Amount
 	}
+	t.unanswered = t.unanswered || seen.mayBePrepared(tr.cross)
 	t.pastDeadline = t.pastDeadline || seen.pending()
 	return err
 }
@@ -140,6 +146,15 @@ func (t *turns) refusalTime(cross bool) time.Duration {
 		return 2 * slowest
 	}
 	return rest.LastingSettles * t.Settle()
+}
+
+// decisionTime returns how long the outcome of a cross-shard transfer is awaited after its balances have moved. If the
+// program tells none, its second phase is given as long as the first.
+func (t *turns) decisionTime() time.Duration {
+	if t.unanswered {
+		return t.Changed
+	}
+	return max(t.Changed, rest.LastingSettles*t.Settle())
 }
 
 // look asks for the two balances of a transfer.
@@ -183,11 +198,14 @@ type sight struct {
 func (s sight) ended() bool   { return s.moved > 0 || s.outcome.Definite() }
 func (s sight) pending() bool { return !s.ended() && !s.mayStay }
 
-// reading says what more time can do. A cross-shard transfer keeps its locks for a moment after its balances have
-// moved, and after its answer, so it always gets a second reading.
+// mayBePrepared reports whether the balances may be those of the first phase, which holds locks.
+func (s sight) mayBePrepared(cross bool) bool { return cross && s.moved > 0 && !s.outcome.Definite() }
+
+// reading says what more time can do. A cross-shard transfer keeps its locks for a moment after its answer,
+// so it always gets a second reading.
 func (s sight) reading(cross, waitedEnough bool) rest.Reading {
 	outlook := rest.Pending
-	if s.ended() || s.mayStay && waitedEnough {
+	if certain := s.ended() && !s.mayBePrepared(cross); certain || !s.pending() && waitedEnough {
 		outlook = rest.Final
 	}
 	everywhere := s.moved > 0 && s.moved == len(s.balances)

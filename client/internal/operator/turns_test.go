@@ -18,7 +18,8 @@ func TestWhenATypedTransferHasEnded(t *testing.T) {
 	}{
 		"moved on every node":          {sight{moved: 3}, false, 0, 0},
 		"one node lags":                {sight{moved: 2}, false, settle, settle},
-		"prepared, and still locked":   {sight{moved: 3}, true, settle, settle},
+		"prepared, and still locked":   {sight{moved: 3}, true, refusalTime, 2 * refusalTime},
+		"committed across clusters":    {sight{moved: 3, outcome: outcome.Committed}, true, settle, settle},
 		"refused":                      {sight{outcome: outcome.Failed}, false, 0, 0},
 		"without money, and silent":    {sight{mayStay: true}, true, refusalTime, 2 * refusalTime},
 		"it timed out, and may commit": {sight{outcome: outcome.Unknown}, true, deadline, 2 * deadline},

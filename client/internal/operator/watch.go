@@ -85,9 +85,14 @@ func (w *watcher) say(format string, args ...any) {
 // show prints what is new in the client's terminal, and in another one if something was typed there.
 func (w *watcher) show(s *Session, other *terminal) {
 	for _, t := range s.terminals {
-		if text := t.unwatched(); t == s.client || t == other && t.lines > 0 {
-			w.screen.print(text)
+		text, beginsRow := t.unwatched()
+		if wanted := t == s.client || t == other && t.lines > 0; !wanted || text == "" {
+			continue
 		}
+		if beginsRow { // also one that is drawn again
+			w.screen.endLine()
+		}
+		w.screen.print(text)
 	}
 }
 

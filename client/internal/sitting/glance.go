@@ -153,7 +153,8 @@ func (g *guide) tell(out io.Writer, glance *transcript.Glance, files func() []st
 	}
 	moved := func(b transcript.Compared) bool { return b.Want != "" && b.Balance != g.Run.On[0].Balance(b.Item) }
 	if wrong == 0 && !slices.ContainsFunc(glance.Balances, moved) {
-		g.say(out, "[paxbank] Read %d balances. They confirm nothing: print one that a set has moved.", len(glance.Balances))
+		g.say(out, "[paxbank] Read %d balances. They confirm nothing: print one that a set has moved.",
+			len(glance.Balances))
 	} else {
 		g.say(out, "[paxbank] Read %d balances, %s %s:", len(glance.Balances), agreement, when)
 	}

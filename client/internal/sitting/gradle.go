@@ -43,11 +43,13 @@ func (s *Sitting) replaceGradleTasks() error {
 	if gradle == "" || given.Dir != "" {
 		return nil
 	}
-	build := fmt.Sprintf("printf %%s '%s' >.scripts.gradle && %s --no-configuration-cache -I .scripts.gradle scriptsOfTasks",
+	build := fmt.Sprintf(
+		"printf %%s '%s' >.scripts.gradle && %s --no-configuration-cache -I .scripts.gradle scriptsOfTasks",
 		strings.Join(strings.Fields(gradleScripts), " "), gradle)
 	if own := s.buildCommand(); own != "" && own != usualGradleBuild {
 		build = own + " && " + build
 	}
-	s.say(s.Out, "Gradle would compile at every start. The build writes a script for each task, which runs in its place.")
+	s.say(s.Out, "Gradle would compile at every start. "+
+		"The build writes a script for each task, which runs in its place.")
 	return cmp.Or(s.setCommand("build", build), s.setCommand("servers", servers), s.setCommand("start", start))
 }

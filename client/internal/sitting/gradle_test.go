@@ -38,7 +38,8 @@ func TestGradleTasksStartWithoutGradle(t *testing.T) {
 			tasks.register("node", JavaExec) { classpath = sourceSets.main.runtimeClasspath; mainClass = "A"; args "own" }`,
 		"src/main/java/A.java": `class A { public static void main(String[] a) { System.out.print(a[0]); } }`,
 	})
-	s := &Sitting{Draft: &Draft{Base: "start: gradle run --args=given\nservers: gradle node\n"}, Out: io.Discard, Wrap: strings.Clone}
+	s := &Sitting{Draft: &Draft{Base: "start: gradle run --args=given\nservers: gradle node\n"},
+		Out: io.Discard, Wrap: strings.Clone}
 	if err := s.replaceGradleTasks(); err != nil {
 		t.Fatal(err)
 	}

@@ -46,7 +46,8 @@ type guide struct {
 	hinted      map[string]bool   // what was said once
 }
 
-var balanceExample = regexp.MustCompile(`(?i)^(read )?(?:item )?(\w+) (?:is|has|=) (-?\d+)(?: (?:on|at) (?:node |server )?(\S+))?$`)
+var balanceExample = regexp.MustCompile(
+	`(?i)^(read )?(?:item )?(\w+) (?:is|has|=) (-?\d+)(?: (?:on|at) (?:node |server )?(\S+))?$`)
 
 // Handle returns only the error that starts the program again. The person hears of others.
 func (g *guide) Handle(out io.Writer, line string, r *transcript.Recording) error {
@@ -80,7 +81,7 @@ func (g *guide) obey(out io.Writer, line string, teacher *transcript.Teacher) er
 		if err := g.setAside(); err != nil {
 			return err
 		}
-		g.Draft.Recording, g.proposal = nil, nil
+		g.Draft.Recording, g.Draft.Removed, g.proposal = nil, nil, nil
 		return operator.ErrChanged
 	case "show":
 		g.propose()

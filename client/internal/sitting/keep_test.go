@@ -58,7 +58,8 @@ func TestSittingOfTheReleaseGoesOnWithItsTry(t *testing.T) {
 		t.Fatal(err)
 	}
 	f := newFixture(t)
-	s := &Sitting{Draft: &Draft{}, Path: f.path, Keyboard: operator.NewKeyboard(nil, true), Out: io.Discard, Wrap: strings.Clone}
+	s := &Sitting{Draft: &Draft{}, Path: f.path, Keyboard: operator.NewKeyboard(nil, true),
+		Out: io.Discard, Wrap: strings.Clone}
 	if err := errors.Join(released.Write(f.path), WriteFile(f.path, released.Saved), s.Resume(false)); err != nil {
 		t.Fatal(err)
 	}

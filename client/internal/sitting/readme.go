@@ -27,8 +27,9 @@ var (
 	someNode  = regexp.MustCompile(`(?i)<(?:server|node|replica)[ _-]?(?:id|num|number|no)>|\$i\b|\$\{i\}`)
 	variables = regexp.MustCompile(`^(?:\w+=[^\s(]* +)+`)
 	// instructions are the files that may say how a project is run: prose, and shell scripts.
-	instructions = regexp.MustCompile(`(?i)(?:^|/)(?:readme[^/]*|[^/.]*(?:run|how|usage|command)[^/.]*)$|\.(?:md|txt|rst|sh)$`)
-	hasNumber    = regexp.MustCompile(`\d+`)
+	instructions = regexp.MustCompile(
+		`(?i)(?:^|/)(?:readme[^/]*|[^/.]*(?:run|how|usage|command)[^/.]*)$|\.(?:md|txt|rst|sh)$`)
+	hasNumber = regexp.MustCompile(`\d+`)
 )
 
 // offered returns the command lines of the project's instructions, those of READMEs first.
@@ -106,7 +107,7 @@ func isCommand(line string) bool {
 		return chained && isCommand(after)
 	}
 	isSentence := strings.HasSuffix(line, ":") || strings.HasSuffix(line, ".") && !strings.HasSuffix(line, " .") && !strings.HasSuffix(line, "...")
-	startsNothing := slices.Contains([]string{"echo", "printf", "sleep", "kill", "pkill", "killall", "git", "["}, program)
+	startsNothing := slices.Contains(strings.Fields("echo printf sleep kill pkill killall git ["), program)
 	if len(line) > maxCommand || isSentence || startsNothing {
 		return false
 	}

@@ -95,7 +95,8 @@ func (s *Sitting) operate(ctx context.Context) error {
 		case err == nil || !s.Keyboard.Person:
 			return err
 		}
-		s.say(s.Out, "\n%s\n\nCorrect a command, or take them as they are to start again. %s", escape.Text(err.Error()), besides)
+		s.say(s.Out, "\n%s\n\nCorrect a command, or take them as they are to start again. %s",
+			escape.Text(err.Error()), besides)
 		if err := s.correctCommands(ctx); err != nil {
 			return err
 		}
@@ -105,7 +106,7 @@ func (s *Sitting) operate(ctx context.Context) error {
 // Result returns the description that a person's sitting has come to, and whether a try has confirmed it.
 func (s *Sitting) Result() (_ *transcript.Proposal, confirmed bool) {
 	if s.confirmed != nil {
-		return s.confirmed, true
+		return without(s.confirmed, s.Draft.Removed...), true
 	}
 	return s.Unconfirmed(), false
 }

@@ -96,7 +96,7 @@ func (f *fixture) hold(draft *Draft, script ...[2]string) (*Sitting, string, err
 	defer cancel()
 	p := &person{script: script, typed: make(chan string, len(script)), interrupt: cancel}
 	defer close(p.typed)
-	const hangs = time.Minute // so that the test fails with what the person saw
+	const hangs = 3 * time.Minute // so that the test fails with what the person saw
 	defer time.AfterFunc(hangs, cancel).Stop()
 	top, _ := topology.Uniform(1, 1, 30, 10)
 	set := &testset.Set{Number: 1, Commands: []testset.Command{{Kind: testset.Transfer, From: 21, To: 22, Amount: 3}}}

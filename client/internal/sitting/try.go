@@ -65,7 +65,8 @@ func (t *trying) attempt(ctx context.Context) error {
 	if fault := operator.Uncalibrated(p.Console); fault != nil {
 		return errors.New(fault.String())
 	}
-	t.say(t.Out, "[paxbank] Now paxbank starts the program and operates it, with a few simple transfers. Ctrl-D skips this.")
+	t.say(t.Out, "[paxbank] Now paxbank starts the program and operates it, with a few simple transfers. "+
+		"Ctrl-D skips this.")
 	mayPause := !t.paused && p.Paused(operator.MaxWarmUp) != nil
 	help := operator.HelpIfWrong
 	if mayPause {
@@ -128,7 +129,8 @@ func (t *trying) afterPause(ctx context.Context, works bool) (*transcript.Propos
 // probed adds what a console shows only of reads, refusals and a node that is down. A faulty bank may fail in these,
 // which leaves the description confirmed.
 func (t *trying) probed(ctx context.Context, p *transcript.Proposal) (*transcript.Proposal, error) {
-	t.say(t.Out, "[paxbank] It works. One more start shows how it prints reads, refusals and elections. Ctrl-D skips this.")
+	t.say(t.Out, "[paxbank] It works. One more start shows how it prints reads, refusals and elections. "+
+		"Ctrl-D skips this.")
 	probe, description := t.calibration.Probe(p.Console), p.ForProbe()
 	description.Deadline = min(description.Deadline, operator.CommitTimeout+t.slowest())
 	trial, err := t.watch(ctx, description, probe, len(probe.Sets), operator.NoHelp)

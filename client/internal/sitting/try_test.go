@@ -20,6 +20,7 @@ esac; done`
 
 func TestPaxbankTakesOver(t *testing.T) {
 	t.Parallel()
+	testenv.Long(t)
 	type lines = [][2]string
 	const handedOver = "The keyboard is yours"
 	works := [2]string{"It works", endOfInput}
@@ -28,8 +29,9 @@ func TestPaxbankTakesOver(t *testing.T) {
 		help  lines
 		want  string
 	}{
-		"by itself":        {":", lines{works}, "next: go "},
-		"a new question":   {"printf 'Run 2 rows? '; read yes", lines{{handedOver, "y"}, works}, `'Run \d+ rows\?\s*$': 'y'`},
+		"by itself": {":", lines{works}, "next: go "},
+		"a new question": {"printf 'Run 2 rows? '; read yes",
+			lines{{handedOver, "y"}, works}, `'Run \d+ rows\?\s*$': 'y'`},
 		"another prompt":   {"prompt='next: '", lines{{handedOver, "@ go"}, works}, `prompt: 'next:\s*$|^> '`},
 		"a missing line":   {"ran=0", lines{{handedOver, "sync\nshow 1\n@ go"}, works}, "next: ['go', 'sync']"},
 		"the person skips": {"sleep 100", lines{{"skips this", endOfInput}}, "confirmed: no"},
