@@ -144,6 +144,20 @@ func TestADoubtCountsWhenALaterStepFails(t *testing.T) {
 	}
 }
 
+func TestProbesForShorterModulesAreNoMisses(t *testing.T) {
+	c := newClass(t, Go)
+	c.mirror.serve("/mirror/repo/a/b/@v/list", "v1.0.0")
+	b := c.build("ann", true)
+	for _, path := range []string{"/a/@v/list", "/a/@v/v1.0.0.zip", "/a/b/@latest"} {
+		c.mirror.handle("/mirror/repo"+path, reply(403, ""))
+		b.gets(public+path, "")
+	}
+	b.gets(public+"/a/b/@v/list", "v1.0.0")
+	if misses := b.TakeMisses(false); len(misses) != 2 || strings.Contains(fmt.Sprint(misses), "list") {
+		t.Errorf("the misses are %v", misses)
+	}
+}
+
 func TestHashesDecide(t *testing.T) {
 	right, wrong := testenv.TarGz(t, map[string]string{"a": "1"}), testenv.TarGz(t, map[string]string{"a": "2"})
 	sum := sha256.Sum256([]byte(right))

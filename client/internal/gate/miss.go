@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"maps"
 	"slices"
+	"strings"
 	"sync"
 )
 
@@ -122,8 +123,33 @@ func (g *Gate) TakeMisses(stepFailed bool) []Miss {
 		for _, m := range g.doubts.all() {
 			g.note(m.URL, badAnswer("the file may be cut off or wrong"))
 		}
+	} else {
+		g.forgetProbes()
 	}
 	return g.misses.take()
+}
+
+// forgetProbes drops the misses that the go command ignores. It asks for every prefix of a package's path, and takes
+// the longest that is a module. Some proxies answer the shorter ones with an error.
+func (g *Gate) forgetProbes() {
+	for _, m := range g.misses.all() {
+		k := g.identify(m.URL).kind
+		module, _, _ := strings.Cut(m.URL, "/@")
+		if (k == goVersions || k == goInfo) && g.hasModuleBelow(module) {
+			g.misses.remove(m.URL)
+		}
+	}
+}
+
+func (g *Gate) hasModuleBelow(module string) bool {
+	g.mu.Lock()
+	defer g.mu.Unlock()
+	for r, a := range g.used {
+		if rest, ok := strings.CutPrefix(r.url, module+"/"); ok && a.Hash != "" && !strings.HasPrefix(rest, "@") {
+			return true
+		}
+	}
+	return false
 }
 
 // Misses returns the misses since ForgetMisses, without the URLs that a later request has got.
