@@ -10,6 +10,7 @@ import (
 	"go.yaml.in/yaml/v4"
 
 	"paxbank/client/internal/operator"
+	"paxbank/client/launch"
 	"paxbank/client/transcript"
 )
 
@@ -27,6 +28,11 @@ func (d *Draft) change(f transcript.Field) error {
 // as it is, so that commands need no quotes.
 func (d *Draft) changeTyped(key, value string) error {
 	isYAML := strings.HasPrefix(value, "[") || strings.HasPrefix(value, "{") && strings.Contains(value, ": ")
+	if key == "setup" && !isYAML && strings.ContainsAny(value, "*?$") { // a plain command gets no shell to expand these
+		if words, _ := launch.Argv(value); !slices.Contains(words, "-c") {
+			value = "true && " + value
+		}
+	}
 	switch setup := d.given().Setup; {
 	case key == "process" && isYAML:
 		return d.addProcess(value)

@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"paxbank/client/internal/operator"
+	"paxbank/client/launch"
 	"paxbank/client/plan"
 	"paxbank/client/record"
 	"paxbank/client/sandbox"
@@ -209,7 +210,7 @@ func TestOfferedCommands(t *testing.T) {
 func TestStepsAndProcessesAddUp(t *testing.T) {
 	d := &Draft{Base: "servers: ./node\n"}
 	for _, f := range [][2]string{
-		{"setup", "mkdir a"}, {"setup", "echo 'b, c'"}, {"process", "./relay: 1"}, {"process", "{start: ./db, ready: 33}"},
+		{"setup", "rm *.db"}, {"setup", "echo 'b, c'"}, {"process", "./relay: 1"}, {"process", "{start: ./db, ready: 33}"},
 		{"process", "./third"},
 	} {
 		if err := d.changeTyped(f[0], f[1]); err != nil {
@@ -217,6 +218,9 @@ func TestStepsAndProcessesAddUp(t *testing.T) {
 		}
 	}
 	c := d.given()
+	if words, _ := launch.Argv(c.Setup[0]); words[0] != "sh" {
+		t.Errorf("nothing expands %q", words)
+	}
 	p := c.Processes
 	if len(c.Setup) != 2 || len(p) != 3 || p[0].Start != "./relay: 1" || p[1].Port != 33 || p[2].AfterServers {
 		t.Errorf("got:\n%s", d.Base)
