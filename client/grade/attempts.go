@@ -95,7 +95,7 @@ func finishedRuns(r *SectionResult) []SectionRun {
 	return r.Runs
 }
 
-// postpone ends the attempts of sections that have run, as long as the build has a fault that may pass. Another run
+// postpone ends the attempts of sections that have run, as long as the fault that they wait for stays. Another run
 // would be no more final, and a bank that fails by chance could try its luck at every grading.
 func (s *submission) postpone() {
 	if !score.MayPass(s.faults) || s.Again {
@@ -103,7 +103,7 @@ func (s *submission) postpone() {
 	}
 	for _, i := range s.open() {
 		switch r := &s.grade.Sections[i]; {
-		case !isCurrent(r):
+		case !isCurrent(r), score.AwaitsRetry(r) && !s.stillHas(r.Faults):
 		case score.AwaitsRetry(r):
 			r.Replacement, s.attempts[i] = nil, nil
 		default:
@@ -111,6 +111,14 @@ func (s *submission) postpone() {
 			s.end(i)
 		}
 	}
+}
+
+// stillHas reports whether the build has failed in one of the ways that an earlier result waits for.
+func (s *submission) stillHas(earlier []score.Fault) bool {
+	lasting := slices.DeleteFunc(slices.Clone(s.faults), func(now score.Fault) bool {
+		return !slices.ContainsFunc(earlier, func(f score.Fault) bool { return f.Kind == now.Kind && f.Review == now.Review })
+	})
+	return score.MayPass(lasting)
 }
 
 // open returns the positions of the sections that have an attempt.

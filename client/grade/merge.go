@@ -1,6 +1,7 @@
 package grade
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -165,7 +166,8 @@ func (g *grader) combine(theirs *Grade, from, name string) error {
 		g.Note("%s is being graded at this moment: merge again later", escape.Text(name))
 		return nil
 	}
-	if err == nil && takeOver {
+	s.grade.Build = cmp.Or(s.grade.Build, before.Build)
+	if err == nil && takeOver && theirs.Build != nil {
 		err = s.folder.TakeLogs(from, append([]string{majorityDir}, build.LogFiles...)...)
 	}
 	if err != nil {

@@ -8,6 +8,7 @@ import (
 
 	"paxbank/client/check"
 	"paxbank/client/internal/grading/fixture"
+	"paxbank/client/internal/grading/score"
 	"paxbank/client/internal/grading/store"
 	"paxbank/client/record"
 )
@@ -179,10 +180,13 @@ func (w *world) checkBuildIsDue(c command, work handIn) {
 	}
 }
 
-// checkRunIsDue: nothing runs again without a reason. faultStays: the build has shown that a retry cannot help yet.
-func (w *world) checkRunIsDue(c command, key string, work handIn, faultStays bool) {
+// checkRunIsDue: nothing runs again without a reason. known is the kind of fault that the build has shown, or "".
+func (w *world) checkRunIsDue(c command, key string, work handIn, known score.FaultKind) {
 	g := w.stored[c.Shard][work.who]
 	_, runs := w.needs(work, key)
+	faultStays := !slices.ContainsFunc(finishedResults(g), func(r SectionResult) bool {
+		return w.runKeys[r.Key] == key && !slices.ContainsFunc(r.Faults, func(f score.Fault) bool { return f.Kind == known })
+	})
 	switch {
 	case w.finishedRuns[runAt{c.Shard, key}] >= runs:
 		w.fail("a run that was finished is repeated: %s", key)

@@ -145,7 +145,14 @@ func (s *standIns) run(ctx context.Context, _ []string, j *worker.Job, _ time.Du
 		file: strings.TrimSuffix(filepath.Base(j.TestSet), ".csv"), repeats: j.Repeats, deadline: int(j.Deadline.Seconds()),
 	}
 	key := s.w.suite.runKey(s.work, sec)
-	s.w.checkRunIsDue(s.command, key, s.work, s.lacksPackage || now == tempFull)
+	var known score.FaultKind
+	switch {
+	case now == tempFull:
+		known = score.Shortage
+	case now == registryDown && s.lacksPackage:
+		known = score.Temporary
+	}
+	s.w.checkRunIsDue(s.command, key, s.work, known)
 	s.w.runKeys[j.Key()] = key
 	if err := s.writeFile(filepath.Join(j.Dir, runLog), []byte(key)); err != nil {
 		return nil, err

@@ -21,7 +21,7 @@ const AsideDir = "aside"
 // before it names them, and removed only after it has ceased to. So a kill leaves the old results or the new ones.
 type Folder struct {
 	Dir string
-	// stored are the directories that the grade on the disk names.
+	// stored are the directories that the grade on the disk names, and logs that only it needs.
 	stored []string
 	aside  int // the last number that was given out
 }
@@ -163,25 +163,28 @@ func (f *Folder) Sweep() (err error) {
 	return err
 }
 
-// TakeLogs replaces files or directories of the folder by those of the same names in another directory.
+// TakeLogs replaces files or directories of the folder by those of the same names in another directory. One that is
+// not there goes at the next Save, since the stored grade may still cite it.
 func (f *Folder) TakeLogs(from string, names ...string) error {
+	var obsolete []string
 	for _, name := range names {
-		fresh := f.Path(f.Aside())
-		if err := disk.Duplicate(filepath.Join(from, name), fresh); err != nil {
-			return err
-		}
-		info, missing := os.Lstat(fresh)
-		if missing != nil || info.IsDir() { // only a file can be replaced in one step
-			if err := disk.RemoveAll(f.Path(name)); err != nil {
-				return err
-			}
-		}
-		if missing != nil {
+		info, err := os.Lstat(filepath.Join(from, name))
+		if err != nil {
+			obsolete = append(obsolete, name)
 			continue
 		}
-		if err := disk.Rename(fresh, f.Path(name)); err != nil {
+		fresh := f.Path(f.Aside())
+		err = disk.Duplicate(filepath.Join(from, name), fresh)
+		if err == nil && info.IsDir() { // only a file can be replaced in one step
+			err = disk.RemoveAll(f.Path(name))
+		}
+		if err == nil {
+			err = disk.Rename(fresh, f.Path(name))
+		}
+		if err != nil {
 			return err
 		}
 	}
+	f.stored = append(f.stored, obsolete...)
 	return nil
 }
