@@ -96,7 +96,7 @@ func newHistorian(seed uint64) *historian {
 	return &historian{
 		Rand: r, students: simStudents[:oneOf(r, 1, 1, 2, 2, 3)], shards: r.IntN(4) == 0,
 		flaws: []flaw{
-			flawless, flawless, flawless, flawless, flawless, failsSet2, failsSet2, failsSet2,
+			flawless, flawless, flawless, flawless, flawless, failsSet2, failsSet2, flaky, flaky,
 			hangsInSet2, fillsDisk, crashes, doesNotBuild, badSyntax, tooLarge, noCompiler, deniedCall,
 		},
 		downloads:    []download{noDownload, unused, forBuild, forStart, forSet2, forSet2, refusedURL, absentPackage},
@@ -181,6 +181,7 @@ func (h *historian) edit() step {
 	isFree := func(s *simSuite) bool {
 		return !slices.ContainsFunc(s.sections, func(sec simSection) bool { return sec.name == name })
 	}
+	passes := oneOf(h.Rand, "any", "majority", "majority")
 	which := oneOf(h.Rand, "first", "last")
 	at := func(s *simSuite) int { return map[string]int{"last": len(s.sections) - 1}[which] }
 	ofSuite := func(text string, change func(*simSuite)) step {
@@ -201,7 +202,13 @@ func (h *historian) edit() step {
 	return oneOf(h.Rand, rename, rename, expected, expected, describe, describe,
 		ofSection("raise the points", func(sec *simSection) { sec.points += 8 }),
 		ofSection("raise the deadline", func(sec *simSection) { sec.deadline++ }),
-		ofSection("switch between 1 and 2 repeats", func(sec *simSection) { sec.repeats = 3 - sec.repeats }),
+		ofSection(fmt.Sprintf("make %d the repeats", n+1), func(sec *simSection) { sec.repeats = n + 1 }),
+		ofSuite("passes: "+passes, func(s *simSuite) {
+			for i := range s.sections {
+				s.sections[i].passes = passes
+			}
+		}),
+		ofSuite("change the build command", func(s *simSuite) { s.build++ }),
 		ofSection("switch the visibility", func(sec *simSection) { sec.invisible = !sec.invisible }),
 		ofSection("hide or show the commands", func(sec *simSection) { sec.commandsHidden = !sec.commandsHidden }),
 		ofSection("make "+file+".csv the public test set", func(sec *simSection) {

@@ -18,9 +18,13 @@ var simFiles = map[string][2]int{"a": {7171, 7272}, "b": {8181, 8282}, "c": {919
 var simStudents = []string{"annika", "bogdan", "cyprian"}
 
 type simSection struct {
-	name, file                string
+	name, file, passes        string
 	points, repeats, deadline int
 	invisible, commandsHidden bool
+}
+
+func (sec simSection) forgivesSecondRun() bool {
+	return sec.repeats == 1 || sec.passes == "any" || sec.passes == "majority" && sec.repeats == 3
 }
 
 // description is what staff have written about a submission's console.
@@ -37,7 +41,7 @@ const (
 // simSuite is all that staff write.
 type simSuite struct {
 	sections      []simSection
-	env           int
+	env, build    int             // versions
 	needsManifest bool            // which no submission has
 	zeroGroup     bool            // builds that lack their compiler get 0
 	wrongExpected map[string]bool // for set 2, by file
@@ -55,8 +59,8 @@ func (s simSuite) clone() simSuite {
 // files returns the suite as files. An empty text stands for a file that does not exist.
 func (s simSuite) files(provide, group string) fixture.Files {
 	text := "name: Lab\ncourse: {bank: {clusters: 1, nodes_per_cluster: 1, items: 9999}}\noverrides: scores.yaml\n" +
-		"build: sh build.sh\nnode: sh node.sh --id {id} --listen {listen} --data {data}\nlimits: {bytes: 1KiB, submission: 9h}\n" +
-		fmt.Sprintf("env: {ROUND: '%d'}\n", s.env) + provide
+		"node: sh node.sh --id {id} --listen {listen} --data {data}\nlimits: {bytes: 1KiB, submission: 9h}\n" +
+		fmt.Sprintf("build: sh build.sh %d\nenv: {ROUND: '%d'}\n", s.build, s.env) + provide
 	if s.needsManifest {
 		text += "manifest: required\n"
 	}
@@ -64,6 +68,9 @@ func (s simSuite) files(provide, group string) fixture.Files {
 	for _, sec := range s.sections {
 		text += fmt.Sprintf("- {name: %s, testset: %s.csv, points: %d, repeats: %d, deadline: %ds",
 			sec.name, sec.file, sec.points, sec.repeats, sec.deadline)
+		if sec.passes != "" {
+			text += ", passes: " + sec.passes
+		}
 		if sec.invisible {
 			text += ", visibility: hidden"
 		}
@@ -108,6 +115,7 @@ type flaw string
 const (
 	flawless     flaw = "is right"
 	failsSet2    flaw = "fails set 2"
+	flaky        flaw = "fails set 2 in the second run"
 	hangsInSet2  flaw = "hangs in set 2"
 	fillsDisk    flaw = "fills the disk in set 2"
 	crashes      flaw = "crashes at its start"
@@ -181,6 +189,7 @@ func (s simSuite) sectionScore(h handIn, sec simSection) float64 {
 		return noScore
 	case h.flaw == crashes:
 		return 0
+	case h.flaw == flaky && !s.wrongExpected[sec.file] && sec.forgivesSecondRun():
 	case h.flaw != flawless || s.wrongExpected[sec.file]:
 		return float64(sec.points) / 2
 	}
@@ -209,7 +218,7 @@ func (s simSuite) score(h handIn) float64 {
 
 // runKey names all that the runs of a section depend on.
 func (s simSuite) runKey(h handIn, sec simSection) string {
-	return fmt.Sprint(h, sec.file, sec.repeats, sec.deadline, s.env, s.descriptions[h.who])
+	return fmt.Sprint(h, sec.file, sec.repeats, sec.deadline, s.env, s.build, s.descriptions[h.who])
 }
 
 // shows reports whether students may see the commands of a test set. Gradescope hides invisible sections itself.

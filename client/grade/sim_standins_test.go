@@ -198,7 +198,8 @@ func (s *standIns) play(ctx context.Context, now trouble, j *worker.Job, file st
 		s.fill(j.Scratch)
 	}
 	hindered := lacks(forSet2) || now == tempFull || now == tempFills || now == noSecondSandbox
-	return end, s.endSet(j, file, 2, hindered || s.work.flaw != flawless, each)
+	right := s.work.flaw == flawless || s.work.flaw == flaky && filepath.Base(j.Dir) != "run-2"
+	return end, s.endSet(j, file, 2, hindered || !right, each)
 }
 
 // crashCounts asks the real rule whether a set counts in which the servers crash, as they do in the calibration.
