@@ -12,26 +12,25 @@ var hop = []testset.Kind{testset.Hold, testset.Release, testset.Wait}
 // longSet is the number of commands above which a run for each of them would take too long.
 const longSet = 25
 
-// pruneHistory removes large parts of a long set: what lies between two barriers, then all commands of a kind, then
+// pruneHistory removes large parts of a long set: what lies between two barriers, all commands of a kind, and
 // groups of requests. The faults that remain keep their order, so the situation is seldom lost.
 func (s *search) pruneHistory() error {
 	if len(s.best.Commands) <= longSet {
 		return nil
 	}
-	episodeOf, episode := map[[2]int]int{}, 0
-	for _, c := range s.best.Commands {
-		if episodeOf[placeOf(c)] = episode; c.EndsFaults() {
-			episode++
-		}
-	}
-	for ; episode >= 0; episode-- {
-		if _, err := s.tryWithout(func(c testset.Command) bool { return episodeOf[placeOf(c)] == episode }); err != nil {
-			return err
-		}
-	}
 	isPause := func(c testset.Command) bool { return c.Kind == testset.Wait && c.Step.Until == testset.UntilElapsed }
-	for _, kind := range []func(testset.Command) bool{isPause, is(testset.Read), is(testset.Resend)} {
-		if _, err := s.tryWithout(kind); err != nil {
+	parts := []func(testset.Command) bool{isPause} // first, since all later runs are faster without them
+	episodeOf, last := map[[2]int]int{}, 0
+	for _, c := range s.best.Commands {
+		if episodeOf[placeOf(c)] = last; c.EndsFaults() {
+			last++
+		}
+	}
+	for episode := range last + 1 {
+		parts = append(parts, func(c testset.Command) bool { return episodeOf[placeOf(c)] == episode })
+	}
+	for _, part := range append(parts, is(testset.Read), is(testset.Resend)) {
+		if _, err := s.tryWithout(part); err != nil {
 			return err
 		}
 	}

@@ -42,7 +42,11 @@ func Of(course *plan.Plan, flags plan.Options) (*Form, error) {
 	if bytes.IndexByte(data, 0) >= 0 {
 		return nil, fmt.Errorf("%s: its form can be copied only if it is UTF-8; this one is UTF-16", course.Path)
 	}
-	if f.dialect = dialect.Of(course.File, strings.TrimPrefix(string(data), "\ufeff")); !f.dialect.Own {
+	text := strings.TrimPrefix(string(data), "\ufeff")
+	if !strings.Contains(text, "\n") {
+		text = strings.ReplaceAll(text, "\r", "\n")
+	}
+	if f.dialect = dialect.Of(course.File, text); !f.dialect.Own {
 		return nil, fmt.Errorf("%s: its form cannot be copied: no set begins with a row that has one transfer", course.Path)
 	}
 	return f, nil

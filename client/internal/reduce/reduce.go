@@ -17,6 +17,7 @@ import (
 	"paxbank/client/harness"
 	"paxbank/client/internal/form"
 	"paxbank/client/internal/format"
+	"paxbank/client/internal/judge"
 	"paxbank/client/plan"
 	"paxbank/client/record"
 	"paxbank/client/runner"
@@ -218,12 +219,28 @@ func (s *shrinking) fails(ctx context.Context, before []plan.Set, candidate test
 		if err != nil {
 			return false, err
 		}
-		if seen, ok := s.failure.In(lastVerdict(p, res)); ok {
+		if seen, ok := s.failureIn(lastVerdict(p, res)); ok {
 			s.seen = seen
 			return true, nil
 		}
 	}
 	return false, nil
+}
+
+// failureIn returns the check of a verdict that shows the failure. With mid-flight faults, it depends on the timing
+// and the other requests which invariant a bug breaks, so any will do that no delay explains.
+func (s *shrinking) failureIn(v *check.SetVerdict) (check.Check, bool) {
+	seen, ok := s.failure.In(v)
+	anyInvariant := s.set.Midflight() && s.Check == "" && s.failure.Source == check.SourceInvariant
+	if ok || !anyInvariant {
+		return seen, ok
+	}
+	for _, c := range v.Checks {
+		if c.Verdict == check.Fail && c.Source == check.SourceInvariant && c.Check != judge.CheckProgress {
+			return c, true
+		}
+	}
+	return seen, false
 }
 
 // lastVerdict returns the verdict of a plan's last set, which is unknown if the run did not get there.

@@ -10,8 +10,11 @@ import (
 	"time"
 
 	"paxbank/client/check"
+	"paxbank/client/internal/judge"
 	"paxbank/client/internal/plantest"
 	"paxbank/client/plan"
+	"paxbank/client/shrink"
+	"paxbank/client/testset"
 	"paxbank/internal/testenv"
 	pb "paxbank/proto/paxbank/v1"
 )
@@ -78,5 +81,20 @@ func TestEarlierSetIsKept(t *testing.T) {
 	const want = "Nodes\n2,\"(7, 8, 1)\",\n3,\"(1, 2, 1)\","
 	if err != nil || res.ExitCode != check.ExitPass || !strings.Contains(out.String(), want) {
 		t.Errorf("%+v, %v:\n%s", res, err, &out)
+	}
+}
+
+func TestOnlyMidflightSetsMayBreakAnotherInvariant(t *testing.T) {
+	for _, c := range []struct {
+		step   *testset.Step
+		failed string
+		want   bool
+	}{{nil, "balance", false}, {&testset.Step{}, "balance", true}, {&testset.Step{}, judge.CheckProgress, false}} {
+		s := shrinking{failure: shrink.Failure{Source: check.SourceInvariant, Check: "contract"}}
+		s.set.Commands = []testset.Command{{Step: c.step}}
+		v := check.SetVerdict{Checks: []check.Check{{Source: check.SourceInvariant, Check: c.failed, Verdict: check.Fail}}}
+		if _, got := s.failureIn(&v); got != c.want {
+			t.Errorf("%+v: %v", c, got)
+		}
 	}
 }

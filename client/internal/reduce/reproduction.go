@@ -137,7 +137,7 @@ func (r *reproduction) verify(ctx context.Context) error {
 			return err
 		}
 		v := lastVerdict(p, res)
-		switch seen, failed := r.failure.In(v); {
+		switch seen, failed := r.failureIn(v); {
 		case failed:
 			r.seen, r.drawn = seen, filepath.Join(res.Dir, report.HTMLFile)
 			if len(v.Causes) > 0 {
