@@ -187,8 +187,12 @@ func (w *world) checkRunIsDue(c command, key string, work handIn, known score.Fa
 	faultStays := !slices.ContainsFunc(finishedResults(g), func(r SectionResult) bool {
 		return w.runKeys[r.Key] == key && !slices.ContainsFunc(r.Faults, func(f score.Fault) bool { return f.Kind == known })
 	})
+	// A section that has waited for a download or for space is repeated with all its runs.
+	retried := slices.ContainsFunc(finishedResults(g), func(r SectionResult) bool {
+		return w.runKeys[r.Key] == key && r.Score == nil && r.Faults != nil
+	})
 	switch {
-	case w.finishedRuns[runAt{c.Shard, key}] >= runs:
+	case w.finishedRuns[runAt{c.Shard, key}] >= runs && !retried:
 		w.fail("a run that was finished is repeated: %s", key)
 	case faultStays && !c.Again && w.hasRuns(g, work, key, false):
 		w.fail("the sets run again although the failure has not gone: %s", key)
