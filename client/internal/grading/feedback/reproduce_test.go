@@ -61,7 +61,7 @@ func TestAgain(t *testing.T) {
 	// A set that fails because of an earlier one is run after it.
 	text = again(s, sec, sec.Set(2), &score.SetScore{Set: 2}, 1, failed, "./bank", true)
 	if text != "cat >basics-2.yaml <<'END'\n"+fixture.Basics["basics.yaml"]+"END\n"+
-"paxbank run basics.csv --sets 1,2 --topology basics-2.yaml --order free --fault kill" {
+		"paxbank run basics.csv --sets 1,2 --topology basics-2.yaml --order free --fault kill" {
 		t.Errorf("got\n%s", text)
 	}
 }
