@@ -8,6 +8,7 @@ import (
 
 	"paxbank/client/escape"
 	"paxbank/client/grade"
+	"paxbank/client/internal/deps"
 	"paxbank/client/internal/grading/source"
 	"paxbank/client/internal/sitting"
 	"paxbank/client/sandbox"
@@ -22,9 +23,9 @@ type workshop struct {
 	// attended: the person is at this submission, so its messages are shown.
 	attended atomic.Bool
 
-	used    bool   // the copy has been built, or has failed to
-	command string // of the build that policy belongs to
-	policy  *sandbox.Policy
+	used                 bool   // the copy has been built, or has failed to
+	command, description string // of the build that policy belongs to
+	policy               *sandbox.Policy
 }
 
 func openWorkshop(o grade.Options, name string, attended bool) (*workshop, error) {
@@ -53,7 +54,7 @@ func (w *workshop) project() sitting.Project {
 	o := w.opened
 	first := true
 	build := func(ctx context.Context, command, description string) (*sandbox.Policy, error) {
-		ahead := first && w.policy != nil && w.command == command
+		ahead := first && w.serves(command, description)
 		first = false
 		if ahead {
 			return w.policy, nil
@@ -62,6 +63,16 @@ func (w *workshop) project() sitting.Project {
 	}
 	read := func(name string) (string, error) { return sitting.ReadIn(source.PathOf(o), name) }
 	return sitting.Project{Name: o.Name, Files: o.Files, Read: read, UsualBuild: o.Build, Known: o.Console, Build: build}
+}
+
+// serves reports whether the latest build is the one for a description. A start by `go run` or Gradle needs more.
+func (w *workshop) serves(command, description string) bool {
+	if w.policy == nil || w.command != command {
+		return false
+	}
+	has, hasErr := deps.Needs(w.policy.Work, w.description)
+	needs, needsErr := deps.Needs(w.policy.Work, description)
+	return hasErr == nil && needsErr == nil && has == needs
 }
 
 // build builds a new copy, as grading would.
@@ -75,7 +86,7 @@ func (w *workshop) build(ctx context.Context, command, description string) (*san
 		*w.opened = *opened
 	}
 	var err error
-	w.used, w.command = true, command
+	w.used, w.command, w.description = true, command, description
 	w.policy, err = w.opened.Built(ctx, command, description)
 	return w.policy, err
 }
