@@ -128,6 +128,9 @@ func hashing() error {
 	return nil
 }
 
+// maxSyncFile keeps the measurement from filling a disk in memory, which takes hundreds of megabytes in its time.
+const maxSyncFile = 256 << 10
+
 func measureSync(ctx context.Context, cpus float64, dir string) (time.Duration, error) {
 	f, err := os.Create(filepath.Join(dir, "speed"))
 	if err != nil {
@@ -135,11 +138,18 @@ func measureSync(ctx context.Context, cpus float64, dir string) (time.Duration, 
 	}
 	defer os.Remove(f.Name())
 	defer f.Close()
-	block := make([]byte, 4<<10)
+	block, size := make([]byte, 4<<10), int64(0)
 	return median(ctx, cpus, func() error {
-		if _, err := f.Write(block); err != nil {
+		if size >= maxSyncFile {
+			size = 0
+			if err := f.Truncate(0); err != nil {
+				return err
+			}
+		}
+		if _, err := f.WriteAt(block, size); err != nil {
 			return err
 		}
+		size += int64(len(block))
 		return f.Sync()
 	})
 }
