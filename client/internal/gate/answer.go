@@ -10,6 +10,9 @@ import (
 func (g *Gate) answer(r request, w *watch) (answer, *failure) {
 	a, isStored := g.stored(r)
 	if !isStored && !g.Fetch {
+		if g.identify(r.url).registry == nil {
+			return a, errNotListed
+		}
 		return a, errNotStored
 	}
 	if !isStored || g.isStale(r, a) {

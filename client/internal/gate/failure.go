@@ -33,6 +33,7 @@ func refusal(reason Reason, format string, args ...any) *failure {
 
 var (
 	errAbsent     = refusal(Absent, "the registry does not have it; if it is needed, add it to the suite's `provide`")
+	errNotListed  = refusal(Refused, "it is in no public registry; grade with --fetch, and name it in `downloads` if that refuses it")
 	errNotStored  = refusal(NotStored, "it has not been fetched for this submission; grade with --fetch")
 	errNoRegistry = refusal(Refused, "it belongs to no registry of this machine; to permit it, list it in the "+
 		"suite's `downloads`")

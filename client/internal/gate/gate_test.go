@@ -349,6 +349,7 @@ func TestAClassSharesDownloadsAndNothingElse(t *testing.T) {
 		t.Error("want a claim to hold for the file's content only")
 	}
 	stranger := c.build("cy", false)
+	stranger.misses("http://elsewhere.test/a", Refused)
 	if stranger.misses(jar, NotStored); stranger.Claim(jar, nil) || stranger.Renew() {
 		t.Error("a submission got what only classmates have fetched")
 	}
