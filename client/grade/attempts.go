@@ -103,7 +103,7 @@ func (s *submission) postpone() {
 	}
 	for _, i := range s.open() {
 		switch r := &s.grade.Sections[i]; {
-		case !isCurrent(r), score.AwaitsRetry(r) && !s.stillHas(r.Faults):
+		case !isCurrent(r), score.AwaitsRetry(r) && !s.stillHas(r):
 		case score.AwaitsRetry(r):
 			r.Replacement, s.attempts[i] = nil, nil
 		default:
@@ -113,12 +113,10 @@ func (s *submission) postpone() {
 	}
 }
 
-// stillHas reports whether the build has failed in one of the ways that an earlier result waits for.
-func (s *submission) stillHas(earlier []score.Fault) bool {
-	lasting := slices.DeleteFunc(slices.Clone(s.faults), func(now score.Fault) bool {
-		return !slices.ContainsFunc(earlier, func(f score.Fault) bool { return f.Kind == now.Kind && f.Review == now.Review })
-	})
-	return score.MayPass(lasting)
+// stillHas reports whether the build has shown the fault again that a result waits for.
+func (s *submission) stillHas(r *SectionResult) bool {
+	_, awaited := score.RulingOn(r)
+	return slices.ContainsFunc(s.faults, func(f score.Fault) bool { return f.Kind == awaited.Kind && f.Review == awaited.Review })
 }
 
 // open returns the positions of the sections that have an attempt.

@@ -1,6 +1,7 @@
 package gradebook
 
 import (
+	"cmp"
 	"encoding/csv"
 	"errors"
 	"fmt"
@@ -122,7 +123,7 @@ func Note(g *score.Grade) string {
 		marks[0] += ": name the submission to grade it again"
 	}
 	if next := Unreplaced(g); next != nil {
-		marks = append(marks, "the earlier result stays", wording.OneLine(next.Note))
+		marks = append(marks, "the earlier result stays (the last try: "+cmp.Or(wording.OneLine(next.Note), "not finished")+")")
 	}
 	return wording.Joined(append(marks, remark(g), outlasted(g), runAgain(g))...)
 }
