@@ -5,6 +5,9 @@ import (
 	"errors"
 	"fmt"
 	"net"
+	"os"
+	"strings"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -70,7 +73,7 @@ func startWith(t *testing.T, id, address string, fs vfs.FS, fatal func(error), c
 	if s.node, err = New(opts); err != nil {
 		return nil, errors.Join(err, s.store.Close())
 	}
-	l, err := net.Listen("tcp", address)
+	l, err := listen(address)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -84,6 +87,26 @@ func startWith(t *testing.T, id, address string, fs vfs.FS, fatal func(error), c
 	s.BankClient, s.ControlClient, s.InspectClient = pb.NewBankClient(s.conn), pb.NewControlClient(s.conn), pb.NewInspectClient(s.conn)
 	s.ShardsClient = pb.NewShardsClient(s.conn)
 	return s, nil
+}
+
+// A node comes back at its port. The system gives its own choice of ports to outgoing connections too, which could take
+// one meanwhile. So new nodes get theirs in turn from a range below these, and below those of the client.
+const firstPort, portCount = 7000, 3000
+
+var portsTried atomic.Int64
+
+func listen(address string) (l net.Listener, err error) {
+	host, anyPort := strings.CutSuffix(address, ":0")
+	if !anyPort {
+		return net.Listen("tcp", address)
+	}
+	for range portCount {
+		port := firstPort + (int64(os.Getpid())+portsTried.Add(1))%portCount
+		if l, err = net.Listen("tcp", fmt.Sprint(host, ":", port)); err == nil {
+			break
+		}
+	}
+	return l, err
 }
 
 // stop stops the node without notifying the others, as a kill would.
