@@ -10,7 +10,7 @@
 set -euo pipefail
 [ $# -eq 1 ] || { echo "usage: $0 DIR" >&2; exit 64; }
 # Slurm listens on the IPv4 address of the host's name, whatever address its configuration has.
-address=$(getent ahostsv4 "$(hostname)" | cut -d' ' -f1 | sort -u | paste -sd' ') || address=
+address=$(getent ahostsv4 "$(hostname)" | cut -d' ' -f1 | sort -u | xargs) || address=
 if [[ ! $address =~ ^127\.[0-9.]+$ ]]; then
 	cat >&2 <<-END
 		$0: not started. This cluster has no authentication,
