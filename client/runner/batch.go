@@ -239,7 +239,7 @@ func (s *setRun) send(ctx context.Context, c *record.Call, keep func(session.Req
 	}
 	q := session.Request{Client: r.Client, Timestamp: r.Timestamp, Epoch: r.Epoch, From: item}
 	cluster, _ := s.clusterOf(item)
-	if !s.quorum(cluster) || !s.resolve(ctx, cmd, c, q, resolveTimeout) {
+	if !s.quorum(cluster) || !s.resolve(ctx, cmd, c, &openCall{request: q}, resolveTimeout) {
 		keep(q, cluster)
 	}
 }

@@ -10,6 +10,7 @@ import (
 
 	"paxbank/client/outcome"
 	"paxbank/client/record"
+	"paxbank/client/session"
 	"paxbank/client/testset"
 )
 
@@ -29,12 +30,14 @@ type flight struct {
 	disturbed bool
 	// abandoned: the situation cannot be reached any more, so further faults are left out.
 	abandoned bool
-	// improvising: since the last barrier there was a wait with a limit of its own. What is not reached
-	// after it is skipped, and the set goes on.
+	// improvising: the set has a wait with a limit of its own. What is not reached is skipped, and the set goes on.
 	improvising bool
+	// quiet: since the bank was seen to be so, there were only waits for held messages.
+	quiet bool
 	// unused: a wait for a message timed out between nodes that have never used their links.
 	unused bool
 
+	clients  map[string]*session.Session // the further ones, by name
 	requests []*request
 	latest   *sending
 }
@@ -48,13 +51,18 @@ func (e missedError) Error() string { return string(e) }
 // midflight is setRun.commands for a set with mid-flight commands.
 func (s *setRun) midflight(ctx context.Context) {
 	f := &flight{setRun: s, rec: &record.Midflight{}, holds: map[direction]int{}, batch: 1}
+	f.clients = map[string]*session.Session{}
+	f.improvising = slices.ContainsFunc(s.res.Set.Commands, func(c testset.Command) bool {
+		return c.Kind == testset.Wait && c.Step.Until != testset.UntilElapsed && c.Step.Millis != 0
+	})
 	s.res.Midflight = f.rec
-	defer f.keepOutcomes()()
+	defer f.keepOutcomes(f.session)()
 	for at, c := range s.res.Set.Commands {
 		if s.recordExits(); s.cut() {
 			break
 		}
 		s.opt.Progress(fmt.Sprintf("set %d: %s", s.res.Set.Number, c.Text))
+		f.quiet = f.quiet && c.Step != nil && c.Step.Until == testset.UntilHeld
 		switch {
 		case c.Marker() && ctx.Err() != nil:
 		case c.EndsFaults():
@@ -102,7 +110,7 @@ func (f *flight) endFaults(ctx context.Context) {
 	if f.disturbed && f.opt.Nudge && ctx.Err() == nil {
 		f.awaitElections(ctx)
 	}
-	f.roles, f.latest, f.disturbed, f.improvising = nil, nil, false, false
+	f.roles, f.latest, f.disturbed = nil, nil, false
 }
 
 // step executes a mid-flight command other than Start.
@@ -110,9 +118,6 @@ func (f *flight) step(ctx context.Context, c testset.Command) {
 	if f.abandoned {
 		f.executed(c, nil, "left out")
 		return
-	}
-	if c.Step.Until != testset.UntilElapsed && c.Step.Millis != 0 {
-		f.improvising = true
 	}
 	nodes, to, err := f.selected(ctx, c.Step)
 	what, holds := "", len(f.rec.Holds)

@@ -15,7 +15,8 @@ import (
 
 // request is a transfer or read of a flight, with all its sends.
 type request struct {
-	call      int                 // position in Calls
+	call      int // position in Calls
+	client    *session.Session
 	transfer  *session.Repeatable // nil for a read
 	sends     []*sending          // since the last barrier
 	concluded bool                // its outcome is in the record
@@ -39,7 +40,7 @@ func (f *flight) request(ctx context.Context, c testset.Command) {
 	}
 	if c.Step != nil && !f.abandoned {
 		var err error
-		if at, _, err = f.selected(ctx, c.Step); err == nil {
+		if at, _, err = f.selected(ctx, &testset.Step{Nodes: c.Step.Nodes}); err == nil {
 			err = f.checkReceiver(&c, at)
 		}
 		if err != nil && !f.skips(err) {
@@ -47,6 +48,7 @@ func (f *flight) request(ctx context.Context, c testset.Command) {
 		}
 	}
 	q := &request{call: len(f.res.Calls), unjudged: c.Kind != testset.Transfer && f.disturbed && f.wantsRoster.Load()}
+	q.client = f.clientOf(c)
 	f.requests = append(f.requests, q)
 	f.res.Calls = append(f.res.Calls, record.Call{Command: c, Batch: f.batch, Kind: f.kindOf(&c), Start: f.now()})
 	due := !f.disturbed && f.allQuorum() && f.cuts.None() && len(f.res.Crashed) == 0
@@ -55,7 +57,7 @@ func (f *flight) request(ctx context.Context, c testset.Command) {
 	}
 	for try := 1; ; try++ {
 		if c.Kind == testset.Transfer {
-			q.transfer = f.session.NewTransfer(c.From, c.To, c.Amount)
+			q.transfer = q.client.NewTransfer(c.From, c.To, c.Amount)
 		}
 		sent := f.send(ctx, q, c.Step, at)
 		if c.Step != nil {
@@ -142,7 +144,9 @@ func (f *flight) conclude(q *request) {
 	case q.transfer == nil:
 	case c.Outcome == outcome.Unknown:
 		cluster, _ := f.clusterOf(c.Command.From)
-		f.open = append(f.open, openCall{request: q.transfer.Request, cluster: cluster, call: q.call, carried: -1, was: *c})
+		f.open = append(f.open, openCall{
+			client: q.client, request: q.transfer.Request, cluster: cluster, call: q.call, carried: -1, was: *c,
+		})
 	default:
 		q.transfer.Close()
 	}

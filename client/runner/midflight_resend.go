@@ -55,16 +55,6 @@ func (f *flight) sendAgain(ctx context.Context, q *request, step *testset.Step, 
 	return nil
 }
 
-// keepOutcomes obliges the bank to remember all outcomes until release, if the set sends old transfers again.
-// A timestamp that stays open keeps done_below from passing theirs.
-func (f *flight) keepOutcomes() (release func()) {
-	resendsOld := func(c testset.Command) bool { return c.Kind == testset.Resend && c.Step.To != nil }
-	if !slices.ContainsFunc(f.res.Set.Commands, resendsOld) {
-		return func() {}
-	}
-	return f.session.NewTransfer(0, 0, 0).Close
-}
-
 // checkFinal waits for the sends of a request, and reports those that contradict its recorded outcome.
 func (f *flight) checkFinal(q *request) {
 	c := &f.res.Calls[q.call]

@@ -47,7 +47,13 @@ func (f *flight) wait(ctx context.Context, step *testset.Step, nodes, to []strin
 	case testset.UntilHeld:
 		return f.awaitHeld(ctx, nodes, to, step)
 	case testset.UntilLeader:
-		return f.awaitSuccessor(ctx, nodes, cmp.Or(step.Duration(), max(startTimeout, f.opt.Deadline)))
+		if step.Millis == 0 {
+			return f.awaitSuccessor(ctx, nodes, max(startTimeout, f.opt.Deadline))
+		}
+		if nodes = slices.DeleteFunc(nodes, f.lacksMajority); len(nodes) == 0 {
+			return "", missedError("none of them reaches a majority")
+		}
+		return f.awaitSuccessor(ctx, nodes, step.Duration())
 	case testset.UntilQuiet:
 		f.awaitQuiet(ctx)
 		return "the logs stand still", nil
@@ -62,8 +68,30 @@ func (f *flight) wait(ctx context.Context, step *testset.Step, nodes, to []strin
 		pause(ctx, f.latest.deadline+pastDeadline-f.now())
 		return "the deadline of the request has passed", nil
 	}
-	<-f.latest.done
-	return "the request has ended: " + string(f.latest.Outcome), nil
+	var limit <-chan time.Time
+	if step.Millis != 0 {
+		limit = time.After(step.Duration())
+	}
+	select {
+	case <-f.latest.done:
+		return "the request has ended: " + string(f.latest.Outcome), nil
+	case <-limit:
+		return "", missedError("the request is still under way")
+	}
+}
+
+// lacksMajority reports whether the faults keep a node from leading, whatever it believes.
+func (f *flight) lacksMajority(id string) bool {
+	running, members := f.running(), f.topology.Clusters[f.cluster[id]].Nodes
+	reached := 0
+	for _, other := range members {
+		_, there := f.holds[direction{id, other.ID}]
+		_, back := f.holds[direction{other.ID, id}]
+		if !there && !back && slices.Contains(running, other.ID) {
+			reached++
+		}
+	}
+	return !slices.Contains(running, id) || reached <= len(members)/2
 }
 
 func pause(ctx context.Context, d time.Duration) {
@@ -81,16 +109,21 @@ func (f *flight) awaitHeld(ctx context.Context, from, to []string, step *testset
 		return "", missedError("no link " + where + " is held")
 	}
 	timeout := cmp.Or(step.Duration(), max(heldTimeout, f.opt.Deadline/2))
+	queued := func() bool {
+		return slices.ContainsFunc(named, func(d direction) bool { return f.opt.Links.Queued(d.from, d.to) })
+	}
+	if f.improvising && f.quiet && queued() { // transfers that advance together share one wait
+		return "a message " + where + " waits", nil
+	}
 	// No node is called, so this wait need not back off, and the next step follows the message at once.
-	err = rpc.Await(ctx, timeout, pollEvery, func(context.Context) (bool, string) {
-		return slices.ContainsFunc(named, func(d direction) bool { return f.opt.Links.Queued(d.from, d.to) }), "a message"
-	})
+	err = rpc.Await(ctx, timeout, pollEvery, func(context.Context) (bool, string) { return queued(), "a message" })
 	if err != nil && ctx.Err() == nil {
 		connected := func(d direction) bool { return f.opt.Links.Connected(d.from, d.to) }
 		f.unused = !f.improvising && !slices.ContainsFunc(named, connected)
 		return "", missedError(fmt.Sprintf("nothing was sent %s within %s", where, timeout))
 	}
 	f.awaitQuiet(ctx)
+	f.quiet = true
 	return "a message " + where + " waits", nil
 }
 

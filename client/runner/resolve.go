@@ -1,24 +1,25 @@
 package runner
 
 import (
+	"cmp"
 	"context"
 	"sync"
 	"time"
 
 	"paxbank/client/outcome"
 	"paxbank/client/record"
-	"paxbank/client/session"
 	"paxbank/client/testset"
 )
 
 // resolve determines the outcome of an unknown command and reports whether it succeeded. c is its
 // call, or nil.
-func (s *setRun) resolve(ctx context.Context, cmd *testset.Command, c *record.Call, q session.Request, timeout time.Duration) bool {
+func (s *setRun) resolve(ctx context.Context, cmd *testset.Command, c *record.Call, o *openCall, timeout time.Duration) bool {
+	q := o.request
 	if cluster, known := s.topology.Items.Cluster(q.From); known && s.stalled(ctx, cluster) {
 		timeout = min(timeout, s.shortWait())
 	}
 	began := time.Now()
-	r := s.session.Resolve(ctx, q, timeout)
+	r := cmp.Or(o.client, s.session).Resolve(ctx, q, timeout)
 	if r.Outcome == outcome.Unknown {
 		if time.Since(began) >= resolveTimeout*9/10 { // not a node that declines to tell
 			s.unresolved.Store(true)
@@ -63,7 +64,7 @@ func (s *setRun) resolveOpen(ctx context.Context) {
 				case o.carried >= 0:
 					c = &s.res.Carried[o.carried]
 				}
-				resolved[i] = s.resolve(ctx, &s.open[i].was.Command, c, s.open[i].request, timeout)
+				resolved[i] = s.resolve(ctx, &s.open[i].was.Command, c, &s.open[i], timeout)
 			}
 		})
 	}

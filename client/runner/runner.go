@@ -199,6 +199,7 @@ type comeback struct {
 
 // openCall is a call with an unknown outcome, which is to be resolved.
 type openCall struct {
+	client  *session.Session // nil for that of the runner
 	request session.Request
 	cluster int
 	call    int // index in Calls of the current set; -1 for a call of an earlier set

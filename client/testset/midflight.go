@@ -22,8 +22,8 @@ type Step struct {
 	// Nodes are those that the command is about, the senders of a link, or the only node that a
 	// request is sent to.
 	Nodes []string `json:"nodes,omitzero"`
-	// To are the receivers of a link, or the clusters whose transfers a Resend repeats. Both: the
-	// opposite direction of the link is meant too.
+	// To are the receivers of a link, the clusters whose transfers a Resend repeats, or the client
+	// that a transfer is given to. Both: the opposite direction of the link is meant too.
 	To    []string `json:"to,omitzero"`
 	Both  bool     `json:"both,omitzero"`
 	Until Until    `json:"until,omitzero"` // of a Wait
@@ -66,7 +66,7 @@ var (
 		"drop": Drop, "kill": Kill, "restart": Restart, "freeze": Freeze, "thaw": Thaw, "wait": Wait}
 	stepTips = map[Kind]string{
 		titleKind: "write Title(the coordinator fails)",
-		Transfer:  "write Start(1, 3001, 2) or Start(1), and if needed: at c1.leader within 500ms",
+		Transfer:  "write Start(1, 3001, 2) or Start(1), and if needed: by B at c1.leader within 500ms",
 		Resend:    "write Resend, Resend(c1) or Resend(*), and if needed: at c1.leader",
 		Hold:      "write Hold(c1.leader > c1.followers), or | for both directions",
 		Release:   "write Release for all links, or Release(c1 > c2)",
@@ -131,7 +131,7 @@ func (r *commandReader) step(kind Kind, p, rest piece) []Command {
 		}
 		s.Command = request[0]
 		s.Step = &Step{}
-		s.options(rest)
+		s.options(s.client(rest))
 	case kind == Resend && arg.text != "":
 		s.options(rest)
 		s.Step.To = s.selectors(arg)
@@ -158,6 +158,20 @@ func (r *commandReader) step(kind Kind, p, rest piece) []Command {
 	return []Command{s.Command}
 }
 
+// client parses "by LETTER", and returns what follows.
+func (r *stepReader) client(p piece) piece {
+	word, rest := p.firstWord()
+	if word != "by" {
+		return p
+	}
+	name, rest := rest.firstWord()
+	if len(name) != 1 || r.Kind != Transfer {
+		r.fail(p, "by takes one letter, which names the client of a transfer")
+	}
+	r.Step.To = []string{strings.ToUpper(name)}
+	return rest
+}
+
 // options parses "at NODE within DURATION".
 func (r *stepReader) options(p piece) {
 	m := sendOptions.FindStringSubmatchIndex(p.text)
@@ -181,8 +195,8 @@ func (r *stepReader) limit(p piece) {
 	case p.text == "":
 	case word != "within":
 		r.fail(p, "%q after a command", p.text)
-	case r.Step.Until != UntilHeld && r.Step.Until != UntilLeader:
-		r.fail(p, "only a wait for a held message or a leader takes within")
+	case r.Step.Until != UntilHeld && r.Step.Until != UntilLeader && r.Step.Until != UntilAnswer:
+		r.fail(p, "only a wait for a held message, a leader or an answer takes within")
 	default:
 		r.duration(rest)
 	}
@@ -254,6 +268,9 @@ func (c *Command) stepText() string {
 			name = "Start" + c.Text
 		} else if s.To != nil {
 			name += "(" + strings.Join(s.To, ", ") + ")"
+		}
+		if c.Kind == Transfer && len(s.To) > 0 {
+			name += " by " + s.To[0]
 		}
 		if arg != "" {
 			name += " at " + arg

@@ -26,6 +26,8 @@ type sequence struct {
 	stepped  bool // there was a mid-flight command
 	tooLong  bool
 	moved    bool // an item may have changed its cluster
+	// Reads of a weaker level are judged by what one client has seen.
+	severalClients, localReads bool
 	// seen has the kinds of commands since the last barrier.
 	seen      [lastKind + 1]bool
 	started   bool // by Start or Resend
@@ -39,6 +41,7 @@ func (q *sequence) check(c *Command) {
 		q.tooLong = true
 		q.diag.add(at, "a set with mid-flight commands has at most %d commands (split it)", MaxMidflight)
 	}
+	q.checkClients(c)
 	if s := c.Step; s != nil {
 		if c.Kind == Resend && s.To != nil && q.moved {
 			q.diag.add(at, "%s cannot follow a move: the outcomes of a moved item stay in its old cluster", c.Text)
@@ -68,6 +71,15 @@ func (q *sequence) check(c *Command) {
 	} else if c.Kind >= Transfer && c.Kind <= lastKind {
 		q.seen[c.Kind] = true
 	}
+}
+
+func (q *sequence) checkClients(c *Command) {
+	byOther := c.Kind == Transfer && c.Step != nil && c.Step.To != nil
+	if byOther && q.localReads || c.Level.Local() && q.severalClients {
+		q.diag.add(place{c.Line, c.Column}, "%s: a set with session or eventual reads has one client (remove by)", c.Text)
+	}
+	q.severalClients = q.severalClients || byOther
+	q.localReads = q.localReads || c.Level.Local()
 }
 
 // EndsFaults reports whether, in a set with mid-flight commands, all links are released, all nodes

@@ -24,11 +24,12 @@ func readSteps(commands string) (*File, error) {
 func TestMidflightCanonicalForm(t *testing.T) {
 	f, err := readSteps(`title(late (very), really); hold (N1 -> C2, n3); START(1,2,3) AT c1.leader within 0.5 s; start(1); resend at n2;` +
 		`wait(HELD c1|*); Wait(leader c1.followers); freeze(c1.successor); thaw(c1); kill(n1, c2.follower2); restart(n1); release(); drop(c1>c2); wait(1500ms); wait(idle);` +
-		`resend(*); resend(C1) at n2 within 1s; hold(c1>c2); wait(held c1>c2) WITHIN 0.3s; wait(leader c1) within 2s`)
+		`resend(*); resend(C1) at n2 within 1s; hold(c1>c2); wait(held c1>c2) WITHIN 0.3s; wait(leader c1) within 2s;` +
+		`start(1,2,3) BY b at n1; wait(answer) within 1s`)
 	want := []string{"Hold(n1 > c2, n3)", "Start(1, 2, 3) at c1.leader within 500ms", "Start(1)", "Resend at n2", "Wait(held c1 | *)", "Wait(leader c1.followers)",
 		"Freeze(c1.successor)", "Thaw(c1)", "Kill(n1, c2.follower2)", "Restart(n1)", "Release", "Drop(c1 > c2)", "Wait(1.5s)", "Wait(idle)",
 		"Resend(*)", "Resend(c1) at n2 within 1s", "Hold(c1 > c2)", "Wait(held c1 > c2) within 300ms",
-		"Wait(leader c1) within 2s"}
+		"Wait(leader c1) within 2s", "Start(1, 2, 3) by B at n1", "Wait(answer) within 1s"}
 	for range 2 { // also after Format
 		if err != nil {
 			t.Fatal(err)
@@ -48,26 +49,29 @@ func TestMidflightCanonicalForm(t *testing.T) {
 
 func TestMidflightErrors(t *testing.T) {
 	for commands, want := range map[string]string{
-		"Hold(n1)":                           `1:9: "n1" does not name the two ends`,
-		"Hold(n1 > )":                        `"" is not a node`,
-		"Hold(n1 > n77)":                     "1:14: Hold(n1 > n77): unknown node or cluster n77",
-		"Kill(c1.boss)":                      "1:9: Kill(c1.boss): unknown role boss",
-		"Kill(c1.follower3)":                 "c1 has 2 followers",
-		"Kill(c1.successor)":                 "needs Wait(leader …) before it",
-		"(1); Kill":                          "1:9: \"Kill\" needs an argument",
-		"Kill(n1) now":                       `1:13: "now" after a command`,
-		"Wait(soon)":                         "1:9: unknown condition",
-		"Wait(idle) within 1s":               "only a wait for a held message",
-		"Wait(leader c1) at n1":              "after a command",
-		"Resend(n1)":                         "n1 is not a cluster",
-		"Resend(c1) at c1":                   "sent to one node",
-		"M(1, c2); Resend(*)":                "cannot follow a move",
-		"Wait(2h)":                           "not a time from 1ms to 60s",
-		"Start(1) at c1":                     "1:16: Start(1) at c1: a request is sent to one node",
-		"Start(1, 99999, 1)":                 "1:13:",
-		"Start(1); Resend":                   "1:14: Resend needs a transfer",
-		"Hold(n1 > n2); Wait(idle); Release": "Release needs Hold",
-		"Title(a); Title(b)":                 "has a title already",
+		"Hold(n1)":                                  `1:9: "n1" does not name the two ends`,
+		"Hold(n1 > )":                               `"" is not a node`,
+		"Hold(n1 > n77)":                            "1:14: Hold(n1 > n77): unknown node or cluster n77",
+		"Kill(c1.boss)":                             "1:9: Kill(c1.boss): unknown role boss",
+		"Kill(c1.follower3)":                        "c1 has 2 followers",
+		"Kill(c1.successor)":                        "needs Wait(leader …) before it",
+		"(1); Kill":                                 "1:9: \"Kill\" needs an argument",
+		"Kill(n1) now":                              `1:13: "now" after a command`,
+		"Wait(soon)":                                "1:9: unknown condition",
+		"Wait(idle) within 1s":                      "only a wait for a held message",
+		"Wait(leader c1) at n1":                     "after a command",
+		"Start(1) by B":                             "by takes one letter",
+		"Start(1, 2, 3) by at n1":                   "by takes one letter",
+		"Start(1, 2, 3) by B; (1, session)":         "has one client",
+		"Resend(n1)":                                "n1 is not a cluster",
+		"Resend(c1) at c1":                          "sent to one node",
+		"M(1, c2); Resend(*)":                       "cannot follow a move",
+		"Wait(2h)":                                  "not a time from 1ms to 60s",
+		"Start(1) at c1":                            "1:16: Start(1) at c1: a request is sent to one node",
+		"Start(1, 99999, 1)":                        "1:13:",
+		"Start(1); Resend":                          "1:14: Resend needs a transfer",
+		"Hold(n1 > n2); Wait(idle); Release":        "Release needs Hold",
+		"Title(a); Title(b)":                        "has a title already",
 		strings.Repeat("Start(1);", MaxMidflight+1): "at most 1000 commands",
 	} {
 		if _, err := readSteps(commands); err == nil || !strings.Contains(err.Error(), want) {

@@ -8,6 +8,7 @@ import (
 	"testing"
 
 	"paxbank/client/internal/plantest"
+	"paxbank/client/record"
 	"paxbank/internal/testenv"
 )
 
@@ -33,6 +34,7 @@ func TestMidflightCommands(t *testing.T) {
 		"f.csv": `1,"Title(all faults); Hold(c2 > c1); Start(1, 3001, 1); Resend; Wait(held c2 > c1); Kill(n1); Wait(leader c1); Drop; Restart(n9); R(n1); (2, 3, 4); Freeze(c3)"
 2,"Hold(c1 > c2); Wait(held c2 > c1); Kill(c1); Start(1, 2, 3)"
 3,"(1, 2, 1); Hold(c1 > c2); Wait(held c2 > c1) within 1ms; Wait(idle); (1, 2, 2); Resend(*); Resend(c2)"
+4,"Start(1, 2, 1) by B; Start(1, 2, 2) by C; Hold(n4, n5 > c2); Wait(leader c2) within 9s; Wait(idle); Resend(*)"
 `,
 		"f.expected.csv": "Set Number,Check,Target,Expected,Points\n1,balance,3@n1,14,1\n2,balance,2,13,1\n",
 	})
@@ -41,10 +43,17 @@ func TestMidflightCommands(t *testing.T) {
 		t.Error(out)
 	}
 	history := testenv.ReadFile(t, dir, "results/f/latest/history.jsonl")
-	for _, event := range []string{"skipped: no link", "are sent again: 2", "are sent again: 0"} {
+	for _, event := range []string{"skipped: no link", "are sent again: 2", "are sent again: 0", "none of them reaches"} {
 		if !strings.Contains(history, event) {
 			t.Errorf("no event %q", event)
 		}
+	}
+	run, err := record.Read(strings.NewReader(history))
+	if err != nil {
+		t.Fatal(err)
+	}
+	if b, c := run.Sets[3].Calls[0], run.Sets[3].Calls[1]; b.ClientID == c.ClientID {
+		t.Errorf("B and C are one client: %+v, %+v", b, c)
 	}
 	clientSays(t, dir, 0, []string{"regrade", "results/f/latest"})
 	clientSays(t, dir, 64, []string{"expect", "f.csv"}, "set 1 has mid-flight commands")

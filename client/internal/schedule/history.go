@@ -4,7 +4,6 @@ import (
 	"fmt"
 	"math/rand/v2"
 	"slices"
-	"strings"
 
 	"paxbank/internal/topology"
 )
@@ -13,22 +12,16 @@ import (
 const HistoryKind = "a history"
 
 const (
-	// A history uses few clusters and items, so that its requests meet.
+	// historyClusters are disturbed at the same time. A history mostly waits for elections, and these overlap.
 	historyClusters = 3
-	historyItems    = 3
-	// maxEpisodes keeps a history short enough to be reduced: every candidate has to run.
-	maxEpisodes = 3
-	// maxMoves is how often a fault begins or ends in an episode.
-	maxMoves = 4
-	// longOutage outlasts the timeouts that banks usually have, and the default deadline of a request.
-	longOutage = "Wait(7s)"
-	idle       = "Wait(idle)"
+	idle            = "Wait(idle)"
 )
 
 // shard is a cluster that a history uses.
 type shard struct {
 	side
 	ids, items []string
+	used       []string // the items of its latest transfer
 }
 
 // history is a set while it is drawn.
@@ -46,18 +39,23 @@ type history struct {
 type mix struct {
 	// The shares of transfers across clusters, of requests to a chosen node, of reads and of resends.
 	cross, direct, reads, resends float64
-	// aimed is the share of episodes that stop a transfer and choose nodes by their roles.
-	aimed   float64
-	tenths  []int64 // amounts, in tenths of an initial balance
+	// The shares of rounds that stop transfers and choose nodes by their roles, and that let followers lag first.
+	aimed, lagging float64
+	// lost is the share of holds whose messages never arrive.
+	lost    float64
+	tenths  []int64  // amounts, in tenths of an initial balance
+	clients []string // as options of a request
 	faults  []func(*history, *shard)
 	outages int // long ones that are left
+	// forgets: no old transfer is sent again, so the bank is told that it may forget outcomes.
+	forgets bool
 }
 
 // episode is the state of a history between two barriers.
 type episode struct {
 	byRole    bool
-	focus     []*shard // the clusters that get most faults and requests
 	open      []openFault
+	elections []func() // what follows the faults of this round, once all have begun
 	succeeded []*shard // have a successor
 	held      bool     // there was a Hold
 	sent      bool     // there was a transfer
@@ -69,24 +67,41 @@ func History(bank *topology.Topology, seed uint64, number int, restarts bool) Sc
 	h := &history{rng: rand.New(rand.NewPCG(seed, uint64(number))), restarts: restarts}
 	h.chooseShards(bank)
 	h.chooseMix()
-	for range 2 + h.rng.IntN(maxEpisodes-1) {
-		h.addEpisode()
+	for round := range pick(h, 1, 2, 2, 3, 4) {
+		if round > 0 && h.chance(.15) {
+			h.endEpisode()
+		}
+		h.addRound()
 	}
+	h.endEpisode()
 	h.addAudit()
 	return Schedule{Situation: fmt.Sprintf("history %d", number), Kind: HistoryKind, Commands: h.commands}
 }
 
 func pick[T any](h *history, from ...T) T { return from[h.rng.IntN(len(from))] }
 
+func without[T comparable](list []T, one T) []T {
+	return slices.DeleteFunc(slices.Clone(list), func(other T) bool { return other == one })
+}
+
 func (h *history) chance(p float64) bool { return h.rng.Float64() < p }
 
 func (h *history) add(commands ...string) { h.commands = append(h.commands, commands...) }
 
+// inSome does something in each cluster with a probability.
+func (h *history) inSome(p float64, do func(*shard)) {
+	for _, s := range h.shards {
+		if h.chance(p) {
+			do(s)
+		}
+	}
+}
+
+// chooseShards takes few items of each cluster, so that requests meet.
 func (h *history) chooseShards(bank *topology.Topology) {
-	wanted := pick(h, 1, 2, 2, historyClusters, historyClusters)
 	for _, c := range h.rng.Perm(len(bank.Clusters)) {
-		items := firstItems(bank, c, pick(h, 2, 2, historyItems))
-		if len(items) < 2 || len(h.shards) == wanted {
+		items := firstItems(bank, c, pick(h, 2, 3, 4, 5))
+		if len(items) < 2 || len(h.shards) == historyClusters {
 			continue
 		}
 		s := &shard{side: sideOf(bank, c, items)}
@@ -96,153 +111,102 @@ func (h *history) chooseShards(bank *topology.Topology) {
 		for _, item := range items {
 			s.items = append(s.items, bank.ItemName(item))
 		}
+		s.used = s.items
 		h.shards = append(h.shards, s)
 	}
 }
 
 func (h *history) chooseMix() {
 	h.mix = mix{
-		cross:   pick(h, .3, .7, .9),
-		direct:  pick(h, .1, .4, .8),
+		cross:   pick(h, 0, .4, .7, 1),
+		direct:  pick(h, .3, .6, .9),
 		reads:   pick(h, .1, .2, .4),
 		resends: pick(h, 0, .1, .3),
-		aimed:   pick(h, 0, .7, 1, 1),
+		aimed:   pick(h, .2, .7, 1, 1),
+		lagging: pick(h, 0, .3, .8),
+		lost:    pick(h, .1, .5, .9),
 		tenths:  pick(h, []int64{1, 2}, []int64{1, 2, 3, 4}, []int64{1, 4, 7}, []int64{2, 7, 10, 12}),
-		outages: pick(h, 0, 0, 0, 1),
+		clients: []string{"", " by B", " by C"}[:pick(h, 1, 2, 3)],
+		outages: pick(h, 0, 0, 0, 0, 1),
+		forgets: h.chance(.2),
 	}
-	for range 1 + h.rng.IntN(3) {
+	for range pick(h, 0, 1, 1, 2, 2, 3) { // with none, messages are only late or lost
 		h.faults = append(h.faults, pick(h, faultKinds(h.restarts)...))
 	}
 }
 
-// addEpisode lets faults begin and end while clients work, and then lets the bank come to rest.
-func (h *history) addEpisode() {
-	from := pick(h, h.shards...)
-	to := h.receiving(from)
-	h.episode = episode{byRole: h.chance(h.aimed), focus: []*shard{from, to}}
+// addRound lets a fault begin in most clusters while clients work. Some faults last into the next round.
+func (h *history) addRound() {
+	h.byRole = h.chance(h.aimed) || h.faults == nil
+	if h.chance(h.lagging) {
+		h.inSome(.7, h.letLag)
+		h.inSome(.7, h.addUse)
+	}
 	if h.byRole {
-		h.stopTransfer(from, to)
+		h.stopTransfers()
+		h.inSome(pick(h, 0, .5, 1), h.addRequests)
+		h.add("Wait(30ms)")
+	} else { // the faults come while the requests are under way
+		h.inSome(1, h.addRequests)
+		h.add(pick(h, "Wait(2ms)", "Wait(10ms)", "Wait(30ms)"))
 	}
-	if !h.byRole || h.chance(.6) {
-		h.addRequests()
+	if h.faults != nil {
+		h.inSome(pick(h, .5, 1, 1), func(s *shard) { pick(h, h.faults...)(h, s) })
 	}
-	for move := range 1 + h.rng.IntN(maxMoves) {
-		if move > 0 && len(h.open) > 0 && h.chance(.4) {
-			h.endFault(h.rng.IntN(len(h.open)))
-		} else {
-			pick(h, h.faults...)(h, h.someShard())
-		}
-		if h.chance(.8) {
-			h.addRequests()
-		}
-		h.addPause()
+	for _, election := range h.elections {
+		election()
 	}
-	for len(h.open) > 0 {
-		h.endFault(h.rng.IntN(len(h.open)))
-	}
-	if h.held {
-		h.add(pick(h, "Release", "Drop"))
-	}
-	if h.chance(.6) { // they meet nodes that have not caught up yet
-		h.addRequests()
-	}
-	h.add(idle)
+	h.addPause()
+	h.elections = nil
+	h.inSome(.5, h.addUse)
+	share := pick(h, 0, .5, 1)
+	h.endFaults(func(f openFault) bool { return h.chance(share) || f.stop && h.chance(.6) })
+	h.inSome(.5, h.addRequests) // they meet nodes that have not caught up yet
+	h.add(pick(h, "Wait(30ms)", "Wait(300ms)"))
 }
 
 func (h *history) addPause() {
 	switch {
-	case h.outages > 0 && len(h.open) > 0 && h.chance(.5):
+	case h.outages > 0 && len(h.open) > 0 && h.chance(.7):
 		h.outages--
-		h.add(longOutage)
-	case !h.byRole || h.chance(.2):
-		h.add(pick(h, "Wait(20ms)", "Wait(300ms)", "Wait(600ms)", "Wait(1.5s)"))
+		h.add(pick(h, "Wait(4s)", "Wait(7s)", "Wait(11s)")) // longer than the timeouts that banks usually have
+	case h.elections == nil || h.chance(.3):
+		h.add(pick(h, "Wait(20ms)", "Wait(300ms)", "Wait(800ms)", "Wait(1.6s)"))
 	}
 }
 
-// someShard returns a cluster, mostly one that the episode is about.
-func (h *history) someShard() *shard {
-	if h.chance(.75) {
-		return pick(h, h.focus...)
+// endEpisode ends all faults, and lets the bank come to rest.
+func (h *history) endEpisode() {
+	if len(h.open) > 0 {
+		h.endFaults(func(openFault) bool { return true })
+		h.inSome(.5, h.addRequests)
 	}
-	return pick(h, h.shards...)
+	h.add(idle)
+	h.episode = episode{}
 }
 
-// receiving returns the cluster of a transfer's receiver.
-func (h *history) receiving(from *shard) *shard {
-	if len(h.shards) > 1 && h.chance(h.cross) {
-		return pick(h, without(h.shards, from)...)
-	}
-	return from
-}
-
-func without[T comparable](list []T, one T) []T {
-	return slices.DeleteFunc(slices.Clone(list), func(other T) bool { return other == one })
-}
-
-// addRequests starts a few requests at once.
-func (h *history) addRequests() {
-	for range pick(h, 1, 2, 3, 5) {
-		s := h.someShard()
-		within := " within " + pick(h, "600ms", "1s", "3s")
-		switch {
-		case h.chance(h.reads):
-			h.add(read(pick(h, s.items...)) + h.at(s) + within)
-		case h.sent && h.chance(h.resends):
-			h.add(pick(h, "Resend", "Resend("+s.cluster+")"+h.at(s)) + within)
-		default:
-			h.add(h.transfer(s, h.receiving(s), pick(h, h.tenths...)) + h.at(s) + within)
-		}
-	}
-	if h.byRole {
-		h.add(quiet)
-	} else { // the next fault comes while they are under way
-		h.add(pick(h, "Wait(2ms)", "Wait(10ms)", quiet))
-	}
-}
-
-func (h *history) transfer(from, to *shard, tenths int64) string {
-	h.sent = true
-	sender := pick(h, from.items...)
-	return start(sender, pick(h, without(to.items, sender)...), max(from.balance/10, 1)*tenths)
-}
-
-// at returns the option that sends a request once to some node, or "". A client that retries can repair
-// what a fault has left.
-func (h *history) at(s *shard) string {
-	if !h.chance(h.direct) {
-		return ""
-	}
-	return " at " + pick(h, s.leader(), h.leading(s), pick(h, s.ids...))
-}
-
-// addAudit brings to light what only followers, disks or the table of outcomes have got wrong.
+// addAudit brings to light what only followers, disks or the table of outcomes have got wrong. The run of any set
+// then reads its items.
 func (h *history) addAudit() {
-	var clusters, electors, isolations []string
-	for _, s := range h.shards {
-		clusters = append(clusters, s.cluster)
-		if s.survivesOne() {
-			electors = append(electors, s.followers())
-			isolations = append(isolations, hold(s.leader()+" | "+s.followers()))
+	var elections []string
+	h.inSome(pick(h, 0., 1), func(s *shard) {
+		switch {
+		case h.restarts && h.chance(.3):
+			h.add("Restart(" + s.cluster + ")")
+		case s.survivesOne():
+			h.holdLink(s, s.leader()+" | "+s.cluster)
 		}
+		elections = append(elections, awaitElection(s.cluster))
+	})
+	h.add(elections...)
+	h.endFaults(func(openFault) bool { return true })
+	if !h.forgets {
+		h.add("Resend(*)")
 	}
-	if h.restarts && h.chance(.5) {
-		h.add("Restart("+strings.Join(clusters, ", ")+")", idle)
-	} else if electors != nil {
-		h.add(isolations...)
-		h.add(awaitElection(strings.Join(electors, ", ")), "Drop")
+	if h.commands[len(h.commands)-1] != idle {
+		h.add(idle)
 	}
-	h.add("Resend(*)", idle)
-	h.addTransfers()
-	for _, s := range h.shards {
-		for _, item := range s.items {
-			h.add("(" + item + ")")
-		}
-	}
-}
-
-// addTransfers commits a transfer in each cluster, if one of two items has money. No replica may lag then.
-func (h *history) addTransfers() {
-	for _, s := range h.shards {
+	for _, s := range h.shards { // no replica may lag once one of them commits
 		h.add(fmt.Sprintf("(%s, %s, 1)", s.item, s.other), fmt.Sprintf("(%s, %s, 2)", s.other, s.item))
 	}
 }

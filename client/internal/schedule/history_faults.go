@@ -3,29 +3,31 @@ package schedule
 import (
 	"fmt"
 	"slices"
+	"strings"
 )
 
 // The waits of a history have a limit, after which it goes on: an earlier fault may prevent what they wait for.
 const (
-	withinMessage  = " within 400ms"
-	withinElection = " within 4s"
+	withinMessage  = " within 150ms"
+	withinElection = " within 5s"
 )
 
 // openFault is a fault that has not ended yet.
 type openFault struct {
-	in      *shard // nil for one between clusters
-	end     string
-	process bool // a node is frozen or killed
+	in   *shard // nil for one between clusters
+	end  string
+	link string // "" if a node is frozen or killed
+	stop bool   // a transfer waits there
 }
 
 // faultKinds returns the ways to disturb a cluster. Those that are listed twice are drawn twice as often.
 func faultKinds(restarts bool) []func(*history, *shard) {
 	kinds := []func(*history, *shard){
-		(*history).isolate, (*history).isolate, (*history).freeze,
+		(*history).isolate, (*history).isolate, (*history).isolate, (*history).isolate, (*history).freeze,
 		(*history).cutLink, (*history).separate, (*history).stopElection,
 	}
 	if restarts {
-		kinds = append(kinds, (*history).kill, (*history).kill, (*history).restart, (*history).restart)
+		kinds = append(kinds, (*history).kill, (*history).restart, (*history).restart)
 	}
 	return kinds
 }
@@ -35,24 +37,30 @@ func awaitElection(among string) string { return "Wait(leader " + among + ")" + 
 // survivesOne reports whether the cluster has a majority without one of its nodes.
 func (s *shard) survivesOne() bool { return s.nodes >= 3 }
 
+func (s *shard) successor() string { return s.cluster + ".successor" }
+
 // leading returns the role of the node that was last seen to lead.
 func (h *history) leading(s *shard) string {
 	if slices.Contains(h.succeeded, s) {
-		return s.cluster + ".successor"
+		return s.successor()
 	}
 	return s.leader()
 }
 
+// follower returns the role of a node that most likely follows.
 func (h *history) follower(s *shard) string {
+	if h.leading(s) != s.leader() && h.chance(.6) {
+		return s.leader()
+	}
 	return fmt.Sprintf("%s.follower%d", s.cluster, 1+h.rng.IntN(s.nodes-1))
 }
 
 // victim returns the node that a fault hits.
 func (h *history) victim(s *shard) string {
 	switch {
-	case !h.byRole || s.nodes == 1:
+	case s.nodes == 1 || !h.byRole && h.chance(.5):
 		return pick(h, s.ids...)
-	case h.chance(.7):
+	case h.chance(.85):
 		return h.leading(s)
 	}
 	return h.follower(s)
@@ -60,88 +68,112 @@ func (h *history) victim(s *shard) string {
 
 // holdLink begins a fault of a link. Its messages are late or lost.
 func (h *history) holdLink(in *shard, link string) {
+	if h.held && h.commands[len(h.commands)-1] == hold(link) {
+		return
+	}
 	h.held = true
 	h.add(hold(link))
-	h.open = append(h.open, openFault{in: in, end: pick(h, "Release", "Drop") + "(" + link + ")"})
+	ended := link
+	if in != nil && strings.Contains(link, in.successor()) { // another node may have that role by then
+		ended = in.cluster + " | " + in.cluster
+	}
+	h.open = append(h.open, openFault{in: in, link: link, end: h.ending(ended)})
 }
 
-// advance lets the messages of the latest hold through on a link, and stops those that they cause on the next.
-func (h *history) advance(in *shard, through, next string) {
-	h.open = h.open[:len(h.open)-1]
-	h.holdLink(in, next)
-	h.add(release(through), awaitHeld(next)+withinMessage)
+func (h *history) ending(link string) string {
+	if h.chance(h.lost) {
+		return "Drop(" + link + ")"
+	}
+	return release(link)
 }
 
-func (h *history) endFault(i int) {
-	h.add(h.open[i].end)
-	h.open = slices.Delete(h.open, i, i+1)
+// pass lets the held messages of a link arrive.
+func (h *history) pass(link string) {
+	h.add(release(link))
+	h.open = slices.DeleteFunc(h.open, func(f openFault) bool { return f.link == link })
 }
 
+// endFaults ends some faults, in a random order.
 func (h *history) endFaults(match func(openFault) bool) {
-	for i := len(h.open) - 1; i >= 0; i-- {
-		if match(h.open[i]) {
-			h.endFault(i)
+	var ends []string
+	var left []openFault
+	for _, i := range h.rng.Perm(len(h.open)) {
+		if f := h.open[i]; !match(f) {
+			left = append(left, f)
+		} else if !slices.Contains(ends, f.end) {
+			ends = append(ends, f.end)
 		}
 	}
+	h.add(ends...)
+	h.open = left
 }
 
 // revive lets all processes of a cluster run.
 func (h *history) revive(s *shard) {
-	h.endFaults(func(f openFault) bool { return f.in == s && f.process })
+	h.endFaults(func(f openFault) bool { return f.in == s && f.link == "" })
 }
 
-// stopTransfer starts a transfer, and stops it after some messages between the clusters and then within one.
-func (h *history) stopTransfer(from, to *shard) {
-	var path []string
-	at, other := from, to
-	if from != to {
-		for range pick(h, 0, 1, 1, 2, 2, 2, 3, 3, 4) {
-			path = append(path, at.cluster+" > "+other.cluster)
-			at, other = other, at
-		}
-	}
-	if at.nodes > 1 && (path == nil || h.chance(.4)) {
-		round := []string{at.proposals(), at.replies(), at.proposals()}
-		path = append(path, round[:1+h.rng.IntN(len(round))]...)
-	}
-	if path == nil {
-		return
-	}
-	h.holdLink(nil, path[0])
-	request := h.transfer(from, to, pick(h, h.tenths[:2]...)) + pick(h, "", " at "+from.leader())
-	h.add(request+pick(h, "", "", " within 1s"), awaitHeld(path[0])+withinMessage)
-	for i, next := range path[1:] {
-		through := path[i]
-		if through == at.proposals() && h.chance(.5) { // the other followers lack the entry
-			through = at.leader() + " > " + h.follower(at)
-		}
-		h.advance(nil, through, next)
+// letLag keeps what follows from one follower, if the cluster can do without it.
+func (h *history) letLag(s *shard) {
+	whole := !slices.ContainsFunc(h.open, func(f openFault) bool { return f.in == s })
+	if whole && s.survivesOne() {
+		h.holdLink(s, h.follower(s)+" | "+pick(h, s.cluster, s.cluster, h.leading(s)))
 	}
 }
 
-// replace mostly waits for a new leader, if the latest fault has hit the present one.
-func (h *history) replace(s *shard, victim string) {
-	if victim != h.leading(s) || !s.survivesOne() || h.chance(.15) {
+// strike lets a fault hit a node. If that leads, the others mostly come back, elect a leader and go on.
+func (h *history) strike(s *shard, node string, begin func()) {
+	if node != h.leading(s) || !s.survivesOne() || h.chance(.1) {
+		h.revive(s)
+		begin()
 		return
 	}
-	// The election needs the other nodes. So a deposed leader comes back, and may lead again.
-	latest := h.open[len(h.open)-1]
-	h.endFaults(func(f openFault) bool { return f.in == s && f.process && f != latest })
-	electors := s.followers()
-	if victim != s.leader() {
-		electors = s.leader() + ", " + s.cluster + ".others"
+	if slices.ContainsFunc(h.open, func(f openFault) bool { return f.in == s }) {
+		h.uniteOthers(s)
 	}
-	if h.held {
-		h.add("Drop(" + electors + " | " + electors + ")")
+	begin()
+	h.addDoomed(s)
+	h.elections = append(h.elections, func() { h.elect(s) })
+}
+
+// uniteOthers ends the faults of the nodes that do not lead. They do not catch up with the leader first.
+func (h *history) uniteOthers(s *shard) {
+	if h.held && h.leading(s) == s.leader() {
+		h.add(h.ending(s.followers() + " | " + s.followers()))
+	} else if h.held { // no role names them
+		h.add("Drop(" + s.cluster + " | " + s.cluster + ")")
 	}
-	h.add(awaitElection(electors))
+	h.holdLink(s, h.leading(s)+" | "+s.cluster)
+	h.revive(s)
+}
+
+// elect waits for a leader and uses it. Some links may work again for it, or for the one before it.
+func (h *history) elect(s *shard) {
+	h.add(awaitElection(s.cluster))
 	h.succeeded = append(h.succeeded, s)
+	if h.held && len(h.shards) > 1 && h.chance(.4) {
+		for _, other := range without(h.shards, s) {
+			h.add(release(s.successor() + " | " + other.cluster))
+		}
+	}
+	if h.chance(.8) {
+		h.addUse(s)
+	}
+	if h.held && h.chance(.3) {
+		h.add(h.ending(s.leader() + pick(h, " | ", " | ", " > ") + s.cluster + pick(h, ".others", "")))
+	}
+	if h.chance(.6) {
+		h.addRequests(s)
+	}
 }
 
 func (h *history) isolate(s *shard) {
 	node := h.victim(s)
-	h.holdLink(s, node+pick(h, " | "+s.cluster, " | "+s.cluster, " | *", " > *"))
-	h.replace(s, node)
+	link := node + " | " + s.cluster
+	if node != s.successor() {
+		link = pick(h, link, link, node+" | *", node+" > "+s.cluster)
+	}
+	h.strike(s, node, func() { h.holdLink(s, link) })
 }
 
 func (h *history) cutLink(s *shard) {
@@ -153,61 +185,49 @@ func (h *history) cutLink(s *shard) {
 	h.holdLink(s, from+pick(h, " > ", " | ")+pick(h, without(s.ids, from)...))
 }
 
-// separate keeps a cluster from another one.
+// separate keeps a cluster, or only its leader, from another cluster.
 func (h *history) separate(s *shard) {
 	if len(h.shards) == 1 {
 		h.isolate(s)
 		return
 	}
 	other := pick(h, without(h.shards, s)...)
-	h.holdLink(nil, s.cluster+pick(h, " > ", " | ")+other.cluster)
+	h.holdLink(nil, pick(h, s.cluster, s.leader())+pick(h, " > ", " | ")+other.cluster)
 }
 
 func (h *history) freeze(s *shard) {
-	h.revive(s)
 	node := h.victim(s)
-	h.add("Freeze(" + node + ")")
-	h.open = append(h.open, openFault{in: s, end: "Thaw(" + s.cluster + ")", process: true})
-	h.replace(s, node)
+	h.strike(s, node, func() {
+		h.add("Freeze(" + node + ")")
+		h.open = append(h.open, openFault{in: s, end: "Thaw(" + s.cluster + ")"})
+	})
 }
 
 func (h *history) kill(s *shard) {
-	h.revive(s)
 	node := h.victim(s)
-	if node == s.cluster+".successor" { // by the time of its restart, another node may have that role
-		node = h.follower(s)
-	}
-	h.add("Kill(" + node + ")")
-	h.open = append(h.open, openFault{in: s, end: "Restart(" + node + ")", process: true})
-	if node == s.leader() && s.survivesOne() && h.chance(.3) { // what it has committed is only on disks then
-		h.add("Restart(" + s.followers() + ")")
-	}
-	h.replace(s, node)
-}
-
-func (h *history) restart(s *shard) {
-	h.revive(s)
-	h.add("Restart(" + pick(h, h.victim(s), h.victim(s), s.cluster) + ")")
-	if h.byRole && h.chance(.6) {
-		h.add(awaitElection(s.cluster))
-	}
-}
-
-// stopElection cuts off the leader, and stops the campaign of a follower after some messages.
-func (h *history) stopElection(s *shard) {
-	if !s.survivesOne() {
-		h.isolate(s)
+	if node == s.successor() { // by the time of its restart, another node may have that role
+		h.restart(s)
 		return
 	}
+	h.strike(s, node, func() {
+		h.add("Kill(" + node + ")")
+		h.open = append(h.open, openFault{in: s, end: "Restart(" + node + ")"})
+		if node == s.leader() && s.survivesOne() && h.chance(.3) { // what it has committed is only on disks then
+			h.add("Restart(" + s.followers() + ")")
+		}
+	})
+}
+
+// restart restarts some nodes at once. Only the leader may know better than their disks, so it is often cut off.
+func (h *history) restart(s *shard) {
 	h.revive(s)
-	candidate := h.follower(s)
-	out, back := candidate+" > "+s.followers(), s.followers()+" > "+candidate
-	h.holdLink(s, s.leader()+" | "+s.followers())
-	h.holdLink(s, candidate+" | "+s.followers())
-	h.add(awaitHeld(out) + withinElection)
-	for range h.rng.IntN(2*maxElectionRounds + 2) {
-		h.advance(s, out, back)
-		out, back = back, out
+	if !s.survivesOne() || h.chance(.5) {
+		h.add("Restart(" + pick(h, h.victim(s), h.victim(s), s.cluster) + ")")
+		h.elections = append(h.elections, func() { h.elect(s) })
+		return
 	}
-	h.add(read(pick(h, s.items...)) + " at " + candidate + " within 1s")
+	node, leader := h.follower(s), h.leading(s)
+	h.add("Kill(" + node + ")")
+	h.open = append(h.open, openFault{in: s, end: "Restart(" + node + ")"})
+	h.strike(s, leader, func() {})
 }
