@@ -55,3 +55,22 @@ func TestALostSetGetsOneFullWait(t *testing.T) {
 		}
 	}
 }
+
+// An earlier wait has timed out with the same words. The judge still has to know that the set ended so.
+func TestMidflightSetThatEndsWithoutALeader(t *testing.T) {
+	testenv.Long(t)
+	t.Parallel()
+	_, r := bank(t, Options{})
+	res := run(t, r, testset.Set{Number: 1, Commands: []testset.Command{transfer(1, 1, 2, 1)}})
+	for _, id := range r.liveIn(0) { // the runner takes them for live
+		if err := r.setNodeLive(t.Context(), id, false); err != nil {
+			t.Fatal(err)
+		}
+	}
+	res.Midflight = &record.Midflight{}
+	res.Problems = []record.Problem{{Kind: record.NoLeader, Text: "timed out after 10s waiting for a leader in c1"}}
+	r.newSetRun(&res).settle(t.Context())
+	if last := res.Problems[len(res.Problems)-1]; last.Kind != record.NotIdleAtEnd || len(last.Nodes) == 0 {
+		t.Errorf("problems: %+v", res.Problems)
+	}
+}

@@ -226,6 +226,10 @@ func (s *setRun) awaitIdle(ctx context.Context, stallLimit time.Duration) {
 	for _, c := range late { // none: unfinished transactions, which may concern all
 		p.Clusters = append(p.Clusters, s.topology.Clusters[c].ID)
 	}
+	if w.atEnd && s.res.Midflight != nil && w.unsteady != nil && time.Since(w.unsteadyAt) < idleTimeout/2 {
+		p.Nodes = w.unsteady
+		timedOut += "; " + strings.Join(p.Nodes, " ") + " had lately been slow or without a leader"
+	}
 	s.problem(p, "%s", timedOut)
 	if w.noAnswer != "" {
 		s.unresponsive[w.noAnswer] = true
@@ -245,7 +249,14 @@ type idleWait struct {
 	// standstill is for how long progress has not changed, and electing whether a poll found no leader.
 	standstill idleDetector
 	electing   bool
+	// unsteady are the nodes of the last poll that was slow or found no leader. They may not have had the time to
+	// finish what a fault has left.
+	unsteady   []string
+	unsteadyAt time.Time
 }
+
+// slowPoll is about the time that banks allow for a message. Nodes that need longer for their status are starved.
+const slowPoll = 500 * time.Millisecond
 
 // stillStuck reports whether a bank that has used up an earlier wait of this set makes no progress in
 // this one either. An election shows no progress, so it is waited for.
@@ -267,8 +278,12 @@ func (w *idleWait) waive() {
 func (w *idleWait) poll(ctx context.Context, c int) string {
 	hubs, followers := w.hubs(c)
 	ids := slices.DeleteFunc(w.responding(c), func(id string) bool { return !slices.Contains(hubs, id) && !slices.Contains(followers, id) })
+	began := time.Now()
 	replies := w.statuses(ctx, ids)
-	ready := false
+	ready := slices.ContainsFunc(replies, (*pb.StatusReply).GetReady)
+	if !ready && !rpc.CutShort(ctx) || time.Since(began) > slowPoll {
+		w.unsteady, w.unsteadyAt = ids, time.Now()
+	}
 	for i, st := range replies {
 		if st == nil {
 			w.recordExits()
@@ -277,7 +292,6 @@ func (w *idleWait) poll(ctx context.Context, c int) string {
 			}
 			return statusOf + ids[i]
 		}
-		ready = ready || st.GetReady()
 		w.idleReported = w.idleReported || st.GetQuiet()
 		at := fmt.Sprintf("%d/%d/%d", st.GetLastIndex(), st.GetCommitIndex(), st.GetAppliedIndex())
 		w.detectors[ids[i]].observe(at)

@@ -102,5 +102,9 @@ func TestLockDuringAnElectionIsUnknown(t *testing.T) {
 		if v := Judge(set, nil); v.Verdict != want {
 			t.Errorf("the coordinator has a leader: %v: %s, want %s", led, v.Verdict, want)
 		}
+		set.Problems[0].Nodes = []string{"n1", "n2", "n3"}
+		if v := Judge(set, nil); v.Verdict != Unknown {
+			t.Errorf("the coordinator has just had no leader: %s", v.Verdict)
+		}
 	}
 }

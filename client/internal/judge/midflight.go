@@ -45,13 +45,16 @@ func (f *facts) midflight() []finding {
 	return out
 }
 
-// excuseElection makes unknown what only a leader can finish, if the set ended while a cluster had none. On a busy
-// machine, the elections of a right bank can outlast the wait.
+// excuseElection makes unknown what only a leader can finish, if a cluster had no steady one at the end of the set.
+// On a busy machine, the elections of a right bank can outlast the wait.
 func (f *facts) excuseElection(findings []finding) {
 	timedOut := slices.ContainsFunc(f.set.Problems, func(p record.Problem) bool { return p.Kind == record.NotIdleAtEnd })
 	for c, nodes := range f.nodes {
 		led := slices.ContainsFunc(nodes, func(n *record.Node) bool { return n.Live && n.Ready })
-		if !timedOut || !f.quorum[c] || led {
+		unsteady := slices.ContainsFunc(f.set.Problems, func(p record.Problem) bool {
+			return p.Kind == record.NotIdleAtEnd && len(p.Nodes) > 0 && f.clusterOf[p.Nodes[0]] == c
+		})
+		if !timedOut || !f.quorum[c] || led && !unsteady {
 			continue
 		}
 		for i := range findings {
@@ -61,7 +64,7 @@ func (f *facts) excuseElection(findings []finding) {
 			}
 			if fails(*x) && (x.kind == kindCleanEnd || x.kind == kindAgreement && slices.ContainsFunc(nodes, onlyBehind)) {
 				x.verdict = Unknown
-				x.add("; but %s had no leader when the wait at the end of the set timed out", f.top.Clusters[c].ID)
+				x.add("; but %s had no steady leader when the wait at the end of the set timed out", f.top.Clusters[c].ID)
 			}
 		}
 	}

@@ -29,7 +29,8 @@ func (f *facts) excuse(cluster int, s *record.Node) *record.Problem {
 				continue
 			}
 		case record.NotIdleAtEnd, record.NoState:
-			if !concerned {
+			openTransactions := p.Kind == record.NotIdleAtEnd && len(p.Clusters) == 0 // they may concern all
+			if !concerned && !openTransactions {
 				continue
 			}
 		}
