@@ -446,7 +446,7 @@ func BenchmarkSecondBuild(b *testing.B) {
 	for language, build := range (files{"go": "go build -o bin/ .", "java": "mvn --quiet --batch-mode compile"}) {
 		b.Run(language, func(b *testing.B) {
 			dir, project := b.TempDir(), files{}
-			testenv.Run(b, dir, testenv.Program(b, "client"), "init", "--lang", language)
+			testenv.Run(b, dir, testenv.Program(b, "client"), "init", ".", "--lang", language)
 			for name := range strings.FieldsSeq(testenv.Run(b, dir, "find", ".", "-type", "f")) {
 				project[name] = testenv.ReadFile(b, dir, name)
 			}
