@@ -5,6 +5,7 @@
 # make race       all tests afresh, every package with the race detector
 # make sim        the simulator: SEEDS=n FIRST=n FOR=10m, or SEED=n V=1 to repeat one; SHAPE=3x3 FAULTS=rift,crash
 # make sim-grade  the simulator of grading: SEEDS=n FIRST=n, or SEED=n to repeat one
+# make sim-consoles  its part for describe and the logs of consoles: SEEDS=20
 # make mutants    planted bugs, each hunted by the simulator: FIRST=n, SEEDS=n at most, MUTANTS='undo|fence'
 # make outside    planted bugs in real nodes, hunted by paxbank: MUTANTS='undo|fence', FOR=5m of explore
 # make lint       gofmt, vet, staticcheck, buf lint, generated code up to date
@@ -50,7 +51,7 @@ SANDBOX    =
 export GOFLAGS := -tags=pebblegozstd $(shell $(GO) env GOFLAGS)
 
 .DEFAULT_GOAL := build
-.PHONY: build install test test-all race sim sim-grade mutants outside fuzz bench profile release gradescope lint audit notice proto proto-check viewer viewer-check site e2e clean help
+.PHONY: build install test test-all race sim sim-grade sim-consoles mutants outside fuzz bench profile release gradescope lint audit notice proto proto-check viewer viewer-check site e2e clean help
 
 # Built aside and renamed into place, like run.sh does: a run that uses the old
 # programs, or builds at the same time, is not disturbed. The copies let go build
@@ -96,6 +97,10 @@ sim:
 
 sim-grade:
 	$(GO) test -vet=off -count=1 -timeout 0 -v -run '^TestHistories$$' ./client/grade \
+		$(if $(SEED),-first $(SEED) -histories 1,-first $(FIRST) -histories $(SEEDS))
+
+sim-consoles:
+	$(GO) test -vet=off -count=1 -timeout 0 -v -run '^TestHistoriesOfConsoles$$' ./client/internal/cli \
 		$(if $(SEED),-first $(SEED) -histories 1,-first $(FIRST) -histories $(SEEDS))
 
 # ROTATE=KEY hunts only the two textbook bugs that KEY selects. CI gives its commit.

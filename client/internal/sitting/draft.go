@@ -8,6 +8,7 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
+	"slices"
 
 	"paxbank/client/transcript"
 	"paxbank/internal/atomicfile"
@@ -40,6 +41,8 @@ type Draft struct {
 	TestSet string `json:"testset,omitzero"`
 	// Removed are the learned fields that the person does not want.
 	Removed []string `json:"removed,omitzero"`
+
+	stored []string // the typed lines that its file has
 }
 
 // ReadDraft returns the draft of the description at a path, or nil if there is none.
@@ -62,11 +65,20 @@ func ReadDraft(description string) (*Draft, error) {
 	if err != nil {
 		return nil, fmt.Errorf("the draft %s cannot be read: %w; remove it to begin anew", path, err)
 	}
+	d.stored = d.typed()
 	return d, nil
 }
 
-// Write saves the draft beside the description at a path.
+// Write saves the draft beside the description at a path. A recording that it does not continue gets a copy: the
+// program may have ended while the earlier lines were typed again.
 func (d *Draft) Write(description string) error {
+	typed := d.typed()
+	if continues := len(typed) >= len(d.stored) && slices.Equal(typed[:len(d.stored)], d.stored); !continues {
+		if _, err := keepCopy(description+SessionEnding, ""); err != nil {
+			return err
+		}
+	}
+	d.stored = typed
 	d.Schema = schema
 	data, err := json.Marshal(d)
 	if err != nil {

@@ -343,7 +343,8 @@ func (w *worker) keepLogs() error {
 	return nil
 }
 
-func keepLog(from *os.Root, name, to string) (err error) {
+// keepLog replaces the copy as a whole, since the results of earlier sets cite it.
+func keepLog(from *os.Root, name, to string) error {
 	in, err := from.Open(name)
 	if err != nil {
 		return err
@@ -353,16 +354,11 @@ func keepLog(from *os.Root, name, to string) (err error) {
 	if err != nil {
 		return err
 	}
-	out, err := os.Create(to)
-	if err != nil {
+	return disk.Replace(to, 0o644, func(out io.Writer) error {
+		_, err := io.Copy(out, io.LimitReader(in, maxLog))
+		if left := info.Size() - maxLog; left > 0 && err == nil {
+			_, err = fmt.Fprintf(out, "\n… (%d more bytes)\n", left)
+		}
 		return err
-	}
-	defer func() { err = errors.Join(err, out.Close()) }()
-	if _, err = io.Copy(out, io.LimitReader(in, maxLog)); err != nil {
-		return err
-	}
-	if left := info.Size() - maxLog; left > 0 {
-		_, err = fmt.Fprintf(out, "\n… (%d more bytes)\n", left)
-	}
-	return err
+	})
 }
