@@ -134,12 +134,23 @@ func TestGeneratedSection(t *testing.T) {
 
 	// The student's report has a set that fails on this bank, and passes on a correct one.
 	results, client, student := filepath.Join(c.Dir, "submissions", "wrong"), testenv.Program(t, "client"), t.TempDir()
-	again := feedback.Model(find(t, c, "wrong"), c.Suite, results).Sections[0].Sets[0].Again
+	shown := feedback.Model(find(t, c, "wrong"), c.Suite, results).Sections[0].Sets[0]
+	again := shown.Again
 	files, _, _ := strings.Cut(again, suite.StudentsProgram+" run explore-1.csv")
 	testenv.Run(t, student, "sh", "-c", files)
 	reduced := testenv.ReadFile(t, student, "explore-1.csv")
-	if _, commands, _ := strings.Cut(reduced, "\n"); !strings.HasSuffix(testenv.ReadFile(t, results, "01-Generated", "run-1", "explore-1.csv"), commands) {
+	if !strings.HasPrefix(testenv.ReadFile(t, results, "01-Generated", "run-1", "explore-1.csv"), reduced) {
 		t.Errorf("the report does not have the reduced set:\n%s", again)
+	}
+	// The diagram is that of the reduced set, with the lines that the student has.
+	lines := strings.Split(reduced, "\n")
+	for _, command := range shown.Result.Set.Commands {
+		if command.Line > len(lines) || !strings.Contains(lines[command.Line-1], command.Text) {
+			t.Errorf("the report shows line %d, %s, for:\n%s", command.Line, command.Text, reduced)
+		}
+	}
+	if shown.Result.Trace == nil {
+		t.Error("the report has no trace")
 	}
 	if out, code := testenv.Try(t, student, client, "run", "explore-1.csv", "--node-cmd", buggy); code != check.ExitFail {
 		t.Errorf("exit code %d:\n%s", code, out)

@@ -24,19 +24,3 @@ func TestFewRunsReduceAMidflightSet(t *testing.T) {
 		t.Errorf("%s (%v), want %s", texts(best), err, want)
 	}
 }
-
-func TestFewRunsReduceAHistory(t *testing.T) {
-	const requests = "Start(1, 2, 1); Start(2); Resend; Start(2, 1, 1); Wait(1s); "
-	const other = "Hold(n1 > n2); " + requests + requests + "Drop; Wait(idle); "
-	set := parsed(t, `1,"`+other+"Freeze(n1); "+requests+"Start(1, 2, 7); Wait(idle); "+other+`(1)"`)
-	runs := 0
-	best, _ := Set(set, topology.Default(), Options{}, func(candidate testset.Set) (bool, error) {
-		if runs++; runs > 11 {
-			return false, errors.New("budget")
-		}
-		return strings.Contains(texts(candidate), "Freeze") && strings.Contains(texts(candidate), "7"), nil
-	})
-	if want := "Freeze(n1) Start(1, 2, 7) Wait(idle)"; texts(best) != want {
-		t.Errorf("%s, want %s", texts(best), want)
-	}
-}

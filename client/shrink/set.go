@@ -49,9 +49,6 @@ type search struct {
 
 func (s *search) stages() error {
 	if s.best.Midflight() {
-		if err := s.pruneHistory(); err != nil {
-			return err
-		}
 		if err := s.prune(); err != nil {
 			return err
 		}

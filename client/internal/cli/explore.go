@@ -22,9 +22,9 @@ type exploreCommand struct {
 	Seed         uint64        `default:"1" placeholder:"N" help:"Seed for the histories and the order of the schedules (default 1)."`
 	Schedules    int           `placeholder:"N" help:"End after N schedules, also if time is left. Histories then run only with --histories."`
 	Histories    int           `placeholder:"N" help:"End after N random histories, also if time is left. Schedules then run only with --schedules."`
-	Jobs         *int          `placeholder:"N" help:"Run N banks at a time. Default: 3, or 1 if two banks might share a file or a port."`
+	Jobs         *int          `placeholder:"N" help:"Run N banks at a time. Default: two for each processor, at most 8, or 1 if two banks might share a file or a port."`
 	Restarts     bool          `help:"Also restart nodes and whole clusters. The bank needs a disk for that."`
-	ShrinkBudget time.Duration `default:"1m" help:"Time limit for reducing a schedule that fails."`
+	ShrinkBudget time.Duration `default:"3m" help:"Time limit for reducing a schedule that fails."`
 	Output       string        `short:"o" placeholder:"FILE" help:"File for the reduced test set. Default: finding-N/shrunk.csv in the results."`
 	Like         string        `placeholder:"TESTSET.csv" help:"Generate only histories in the form of this test file, with its kinds of step and failure. A console needs it."`
 	Write        string        `placeholder:"FILE" help:"Write the sets of --histories and --schedules to a new file, and run nothing."`

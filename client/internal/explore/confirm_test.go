@@ -23,7 +23,7 @@ func TestRerunDecidesWithoutTheReduction(t *testing.T) {
 			Harness: plantest.Attached(t), Bank: flags, Attempts: 2, Budget: time.Minute, Output: filepath.Join(t.TempDir(), "r.csv"),
 			Command: func(path string, _ *plan.Options) []string { return []string{"run", path} },
 		})
-		if got != want || reduced != nil || err != nil {
+		if got != want || reduced != (Reduced{}) || err != nil {
 			t.Errorf("wrong in run %d: %s, %q, %v; want %s", wrongEpoch, got, reduced, err, want)
 		}
 	}

@@ -28,6 +28,7 @@ type coverage struct {
 
 	histories                 int // among the rows
 	missed, unknown, findings int
+	rare                      int // findings that are certain, and did not happen again
 	confirmed, interrupted    bool
 }
 
@@ -84,7 +85,7 @@ func (c *coverage) exitCode() int {
 	switch {
 	case c.interrupted:
 		return check.ExitInterrupted
-	case c.confirmed:
+	case c.confirmed || c.rare > 0:
 		return check.ExitFail
 	case c.findings+c.unknown > 0 || len(c.covered) == 0:
 		return check.ExitUnknown
@@ -101,6 +102,8 @@ func (c *coverage) verdict() string {
 		return "interrupted after " + format.Count(c.findings, "failure")
 	case c.interrupted:
 		return "interrupted"
+	case c.rare > 0:
+		return "fail: " + format.Count(c.rare, "failure") + " that no delay explains did not happen again"
 	case c.findings > 0:
 		return "unknown: " + format.Count(c.findings, "failure") + " did not happen again"
 	case c.unknown > 0:

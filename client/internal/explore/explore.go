@@ -30,18 +30,15 @@ type Options struct {
 	Budget time.Duration
 	// Schedules and Histories end the search after so many of each. If both are 0, only the budget does.
 	Schedules, Histories int
-	Jobs                 int // banks that run at a time; 0: defaultJobs, as far as they cannot disturb each other
+	Jobs                 int // banks that run at a time; 0: reduce.Jobs
 	Restarts             bool
 }
 
 // batchSize is the number of schedules that share the start of a bank's processes.
-const batchSize = 20
+const batchSize = 30
 
 // schedulesPerHistory gives histories most of the time, since one takes as long as several schedules.
-const schedulesPerHistory = 2
-
-// defaultJobs keeps two processors busy: a schedule mostly waits.
-const defaultJobs = 3
+const schedulesPerHistory = 1
 
 // exploration is the state of a search.
 type exploration struct {
@@ -62,6 +59,9 @@ type exploration struct {
 type finding struct {
 	schedule.Schedule
 	sets []testset.Set // that have run on its bank, with itself
+	// certain: no delay explains the failure, so it counts whether or not it happens again.
+	certain bool
+	seen    string // the failed check, and the directory of its run
 }
 
 func (f *finding) Error() string { return f.Situation + " failed" }
@@ -142,8 +142,8 @@ func (x *exploration) probe(ctx context.Context, bank *topology.Topology) error 
 	x.coverage = newCoverage(points)
 	x.Reduce.Note("seed %d: %d points, %d situations with one fault and %d with two", x.Seed, len(points), x.generator.Situations(1), x.generator.Situations(2))
 	if x.Jobs == 0 {
-		if x.Jobs = min(defaultJobs, 1+copies); copies == 0 {
-			x.Reduce.Note("one bank runs at a time, since two might share a file or a port; if they do not, --jobs %d is faster", defaultJobs)
+		if x.Jobs = reduce.Jobs(copies); copies == 0 {
+			x.Reduce.Note("one bank runs at a time, since two might share a file or a port; if they do not, --jobs 3 is faster")
 		}
 	}
 	return nil
@@ -198,7 +198,11 @@ func (x *exploration) take() (name string, batch []schedule.Schedule) {
 	x.mu.Lock()
 	defer x.mu.Unlock()
 	batch, x.returned = x.returned, nil
-	for len(batch) < batchSize {
+	size := batchSize
+	if total := x.Schedules + x.Histories; total > 0 { // a short search uses all banks too
+		size = min(size, (total+x.Jobs-1)/x.Jobs)
+	}
+	for len(batch) < size {
 		s, ok := x.next()
 		if !ok {
 			break
@@ -250,7 +254,7 @@ func (x *exploration) confirm(ctx context.Context, f *finding) error {
 		return err
 	}
 	o := x.Reduce
-	o.LastFailed = true
+	o.LastFailed, o.Jobs = true, x.Jobs
 	o.Harness.Dir = filepath.Join(o.Harness.Dir, name)
 	if err := os.Mkdir(o.Harness.Dir, 0o755); err != nil {
 		return err
@@ -262,6 +266,10 @@ func (x *exploration) confirm(ctx context.Context, f *finding) error {
 	}
 	res, err := reduce.Run(ctx, p, o)
 	x.confirmed = res.ExitCode == check.ExitPass
+	if err == nil && !x.confirmed && f.certain {
+		x.rare++
+		_, err = fmt.Fprintf(o.Stdout, "no delay explains it: %s\n", f.seen)
+	}
 	return err
 }
 

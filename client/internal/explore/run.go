@@ -12,6 +12,7 @@ import (
 	"paxbank/client/escape"
 	"paxbank/client/harness"
 	"paxbank/client/internal/format"
+	"paxbank/client/internal/judge"
 	"paxbank/client/internal/reduce"
 	"paxbank/client/internal/schedule"
 	"paxbank/client/launch"
@@ -105,6 +106,8 @@ func (x *exploration) runPlan(ctx context.Context, name string, p *plan.Plan, af
 		if stop = after(set.Set.Number-1, running{r, processes}, set, v); stop != nil {
 			if found, ok := errors.AsType[*finding](stop); ok {
 				found.sets = reduce.Bare(p.Sets[:set.Set.Number])
+				found.certain = judge.AfterReruns(set, v, nil) == check.Fail
+				found.seen = firstCheck(v) + "\n  its run is in " + harness.Shown(o.Dir)
 			}
 			return harness.Quit, nil
 		}
@@ -121,6 +124,10 @@ func reason(v *check.SetVerdict) string {
 	if len(v.Causes) > 0 {
 		return escape.Text(v.Causes[0].Title + ": " + v.Causes[0].Evidence)
 	}
+	return firstCheck(v)
+}
+
+func firstCheck(v *check.SetVerdict) string {
 	first := slices.IndexFunc(v.Checks, func(c check.Check) bool { return c.Verdict == v.Verdict })
 	return escape.Text(format.Check(&v.Checks[first]))
 }

@@ -18,6 +18,7 @@ import (
 	"paxbank/client/internal/form"
 	"paxbank/client/internal/format"
 	"paxbank/client/internal/judge"
+	"paxbank/client/launch"
 	"paxbank/client/plan"
 	"paxbank/client/record"
 	"paxbank/client/runner"
@@ -33,6 +34,10 @@ type Options struct {
 	Attempts int             // runs of a candidate until it fails
 	Budget   time.Duration
 	Output   string // file for the result; "-" is Stdout, "" is shrunk.csv in the results
+	// Jobs is the number of banks on which a history is reduced; 0: as many as can run side by side.
+	Jobs int
+	// NotesLast: the comments follow the set, so that its lines keep their numbers in a copy without them.
+	NotesLast bool
 	// LastFailed: the last set of the plan is known to have failed, so it is first run alone.
 	LastFailed bool
 	// Form, if set, is the form that all candidates and the result keep. A console needs it.
@@ -59,9 +64,11 @@ type shrinking struct {
 	runs          int         // number of candidate runs
 	verifications int         // runs of results
 	best          testset.Set
-	started       time.Time // start of the search
+	larger        []testset.Set // have failed on the way to best, in case that does not fail again
+	started       time.Time     // start of the search
 	// original are the verdicts of the runs of the plan as it was given.
 	original []check.Verdict
+	shown    string // see Result
 }
 
 // Result is what a search has found out.
@@ -70,6 +77,8 @@ type Result struct {
 	ExitCode int
 	// Original are the verdicts of the runs of the plan as it was given.
 	Original []check.Verdict
+	// Shown is the directory of a run in which the written set has failed, or "".
+	Shown string
 }
 
 // Run finds a failing set, reduces it and measures how often the result fails. The result is valid also
@@ -77,7 +86,7 @@ type Result struct {
 func Run(ctx context.Context, p *plan.Plan, o Options) (Result, error) {
 	s := &shrinking{Options: o, plan: p, dir: o.Harness.Dir}
 	code, err := s.run(ctx)
-	return Result{ExitCode: code, Original: s.original}, err
+	return Result{ExitCode: code, Original: s.original, Shown: s.shown}, err
 }
 
 func (s *shrinking) run(ctx context.Context) (exitCode int, err error) {
@@ -125,8 +134,10 @@ var errBudget = errors.New("the budget is used up")
 // search reduces the set until nothing more can be removed, or until the budget or an
 // interrupt ends it. best is the smallest set that failed.
 func (s *shrinking) search(parent context.Context) error {
-	ctx, cancel := context.WithTimeoutCause(parent, s.Budget, errBudget)
-	defer cancel()
+	ctx, cancel := context.WithCancelCause(parent)
+	defer cancel(nil)
+	// Not a deadline: that would reach the nodes with each call, and shorten their time.
+	defer time.AfterFunc(s.Budget, func() { cancel(errBudget) }).Stop()
 	if s.failure.Expected() {
 		s.Note("the failed check is a row of the expected file, so amounts and items stay unchanged")
 	}
@@ -141,6 +152,9 @@ func (s *shrinking) search(parent context.Context) error {
 	if err := s.dropEarlier(ctx); err != nil {
 		return err
 	}
+	if s.set.Midflight() && len(s.set.Commands) > longSet {
+		return s.prune(ctx, o.Better)
+	}
 	for _, attempts := range s.passes() {
 		var err error
 		s.best, err = shrink.Set(s.best, s.set.Topology, o, func(candidate testset.Set) (bool, error) {
@@ -154,6 +168,31 @@ func (s *shrinking) search(parent context.Context) error {
 		}
 	}
 	return nil
+}
+
+// prune is search for a history.
+func (s *shrinking) prune(ctx context.Context, better func(testset.Set)) error {
+	p := &pruning{bank: s.set.Topology, width: 1}
+	s.larger = []testset.Set{s.best}
+	p.better = func(set testset.Set) {
+		if halved := 2*len(s.best.Commands) <= len(s.larger[len(s.larger)-1].Commands); halved {
+			s.larger = append(s.larger, s.best)
+		}
+		s.best = set
+		better(set)
+	}
+	if len(s.before) == 0 {
+		p.width = max(1, s.Jobs)
+		banks := s.startBanks(ctx, p.width)
+		defer banks.stop()
+		p.failing = banks.failing
+	} else {
+		p.failing = func(one []testset.Set) ([]bool, error) {
+			failed, err := s.fails(ctx, s.before, one[0], 1)
+			return []bool{failed}, err
+		}
+	}
+	return p.run(s.best, s.Attempts)
 }
 
 // passes returns how often each pass of the search runs a candidate. Most candidates do not fail, so where a run
@@ -266,7 +305,16 @@ func (s *shrinking) runPlan(ctx context.Context, p *plan.Plan, name string, scra
 		return nil, err
 	}
 	o.Progress = format.Prefixed(name, o.Progress)
+	var processes *launch.Processes
+	o.Processes = func(p *launch.Processes) {
+		if processes = p; s.Harness.Processes != nil {
+			s.Harness.Processes(p)
+		}
+	}
 	o.After = func(_ context.Context, _ *runner.Runner, _ *record.Set, v *check.SetVerdict) (harness.Answer, error) {
+		if s.Jobs == 0 && processes != nil {
+			s.Jobs = Jobs(processes.Copies())
+		}
 		if _, _, failed := shrink.FailureOf(v, s.Check); failed {
 			return harness.Quit, nil
 		}

@@ -27,8 +27,7 @@ type reproduction struct {
 	*shrinking
 	path  string // of the test set; its expected file is next to it
 	how   string // how the set was found
-	drawn string // the report of a run that failed, or ""
-	cause string // of that run
+	cause string // of the run that is shown
 	tally check.Tally
 }
 
@@ -52,7 +51,12 @@ func (s *shrinking) finish(ctx context.Context, how string) (check.Tally, error)
 	}
 	// The file stays, even if it could not be verified.
 	err = r.verify(ctx)
-	if err == nil && ctx.Err() == nil && r.tally.Fail == 0 && s.hasty { // the candidates were only slow
+	passes := err == nil && ctx.Err() == nil && r.tally.Fail == 0
+	if last := len(s.larger) - 1; passes && last >= 0 && len(s.larger[last].Commands) > len(s.best.Commands) {
+		s.best, s.larger = s.larger[last], s.larger[:last]
+		return s.finish(ctx, "smaller sets failed too rarely")
+	}
+	if passes && s.hasty { // the candidates were only slow
 		s.hasty, s.best, s.before = false, s.set.Set, s.plan.Sets[:s.position()]
 		return s.finish(ctx, "no smaller set failed within the whole deadline")
 	}
@@ -87,9 +91,13 @@ func (r *reproduction) write() (*shrink.Files, error) {
 	if !r.failure.Expected() {
 		expected = nil
 	}
+	var foot []string
+	if r.NotesLast {
+		head, foot = nil, head
+	}
 	files, err := r.format(head, expected)
 	if err == nil {
-		err = os.WriteFile(r.path, files.TestSet, 0o644)
+		err = os.WriteFile(r.path, slices.Concat(files.TestSet, comments(foot)), 0o644)
 	}
 	if err == nil && files.Expected != nil {
 		err = os.WriteFile(strings.TrimSuffix(r.path, filepath.Ext(r.path))+".expected.csv", files.Expected, 0o644)
@@ -97,17 +105,21 @@ func (r *reproduction) write() (*shrink.Files, error) {
 	return files, err
 }
 
+func comments(lines []string) (text []byte) {
+	for _, line := range lines {
+		text = fmt.Appendf(text, "# %s\n", strings.Join(strings.Fields(line), " "))
+	}
+	return text
+}
+
 // format returns the files of the smallest set, after the earlier sets that it needs.
 func (r *reproduction) format(head []string, expected []testset.Expectation) (*shrink.Files, error) {
 	if len(r.before) == 0 {
 		return shrink.Write(r.path, head, r.best, expected, r.set.Topology)
 	}
-	var text bytes.Buffer
-	for _, line := range head {
-		fmt.Fprintf(&text, "# %s\n", strings.Join(strings.Fields(line), " "))
-	}
+	text := bytes.NewBuffer(comments(head))
 	file := testset.File{Sets: append(Bare(r.before), r.best)}
-	if err := file.Format(&text); err != nil {
+	if err := file.Format(text); err != nil {
 		return nil, err
 	}
 	// Expectations name lines, so they are written for a head as long as all that precedes the set.
@@ -139,7 +151,7 @@ func (r *reproduction) verify(ctx context.Context) error {
 		v := lastVerdict(p, res)
 		switch seen, failed := r.failureIn(v); {
 		case failed:
-			r.seen, r.drawn = seen, filepath.Join(res.Dir, report.HTMLFile)
+			r.seen, r.shown = seen, res.Dir
 			if len(v.Causes) > 0 {
 				r.cause = describe(&v.Causes[0])
 			}
@@ -193,8 +205,8 @@ func (r *reproduction) print(files *shrink.Files) error {
 	if r.cause != "" && err == nil {
 		_, err = fmt.Fprintf(to, "cause: %s\n", r.cause)
 	}
-	if r.drawn != "" && err == nil {
-		_, err = fmt.Fprintf(to, "see what happens in it: %s\n", harness.Shown(r.drawn))
+	if r.shown != "" && err == nil {
+		_, err = fmt.Fprintf(to, "see what happens in it: %s\n", harness.Shown(filepath.Join(r.shown, report.HTMLFile)))
 	}
 	return err
 }

@@ -147,6 +147,24 @@ func (d *setDetails) addRecord(m *report.GradedSet, set *reportedSet) {
 	m.Line = planned.Line
 	sec := withRepeated(d.sec, run, m.Set)
 	m.Again = again(d.suite, sec, toRepeat(run, planned), set.score, len(d.r.Runs), m.Checks, d.recorded[at].NodeCmd, earlier)
+	if c := run.Confirmation(m.Set); c != nil && c.Reduced != "" {
+		showReduced(m)
+	}
+}
+
+// showReduced takes the cause, the checks and the diagram of a set from the run of its reduced set, where fewer
+// mistakes fit. Gradings up to fc0fe7e8 have kept none.
+func showReduced(m *report.GradedSet) {
+	sets := readRun(filepath.Join(m.Dir, suite.ReducedName(m.Set))).Sets
+	if len(sets) != 1 {
+		return
+	}
+	reduced := &sets[0]
+	reduced.Set.Number = m.Set
+	if verdict := cause.Judge(reduced, nil); verdict.Verdict == check.Fail {
+		result := score.SetRunOf(reduced, &verdict)
+		m.Result, m.Line, m.Findings, m.Checks = reduced, reduced.Set.Line, result.Causes, result.Checks
+	}
 }
 
 // readRun reads the history of a run and its traces. Without them, a report has no tables, and its

@@ -1,6 +1,7 @@
 package suite
 
 import (
+	"fmt"
 	"os"
 	"path/filepath"
 	"time"
@@ -104,3 +105,6 @@ func ReadForm(path string, options plan.Options) (*form.Form, error) {
 	}
 	return reduce.FormOf(course, options)
 }
+
+// ReducedName names, in a run's directory, the record of a reduced set, and with ".csv" the set itself.
+func ReducedName(set int) string { return fmt.Sprintf("explore-%d", set) }

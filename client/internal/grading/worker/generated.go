@@ -3,7 +3,6 @@ package worker
 import (
 	"context"
 	"errors"
-	"fmt"
 	"os"
 	"path/filepath"
 
@@ -18,6 +17,7 @@ import (
 	"paxbank/client/internal/reduce"
 	"paxbank/client/plan"
 	"paxbank/client/record"
+	"paxbank/internal/trace"
 )
 
 // confirmAttempts is how often a set may pass before its failure counts as not repeated.
@@ -61,7 +61,7 @@ func (w *worker) confirm(ctx context.Context, sets []record.Set, verdicts []chec
 
 func (w *worker) rerun(ctx context.Context, f explore.Failure, bank plan.Options, like *form.Form) error {
 	w.send(Event{Confirming: f.Set.Number})
-	name := fmt.Sprintf("explore-%d", f.Set.Number)
+	name := suite.ReducedName(f.Set.Number)
 	o := w.options()
 	// Each of the many runs needs its own data directory, and only their result is kept.
 	o.Dir, o.Scratch, o.Restore, o.Hooks, o.TraceLimit = filepath.Join(w.Scratch, name), "", nil, harness.Hooks{}, 0
@@ -78,7 +78,11 @@ func (w *worker) rerun(ctx context.Context, f explore.Failure, bank plan.Options
 	})
 	if like != nil {
 		verdict = check.Fail
+	} else if reduced.Run != "" {
+		for _, file := range []string{record.HistoryFile, trace.File} { // for the report's cause and diagram
+			err = errors.Join(err, disk.Duplicate(filepath.Join(reduced.Run, file), filepath.Join(w.Dir, name, file)))
+		}
 	}
-	w.send(Event{Confirmation: &score.Confirmation{Set: f.Set.Number, Verdict: verdict, Reduced: string(reduced)}})
+	w.send(Event{Confirmation: &score.Confirmation{Set: f.Set.Number, Verdict: verdict, Reduced: reduced.Text}})
 	return err
 }

@@ -1,0 +1,108 @@
+package reduce
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"os"
+	"path/filepath"
+	"runtime"
+	"slices"
+	"sync"
+
+	"paxbank/client/check"
+	"paxbank/client/harness"
+	"paxbank/client/plan"
+	"paxbank/client/record"
+	"paxbank/client/runner"
+	"paxbank/client/testset"
+)
+
+// Jobs returns how many banks run at a time, if so many copies can run beside one. A mid-flight set mostly waits.
+func Jobs(copies int) int {
+	const perProcessor, most = 2, 8
+	return min(1+copies, perProcessor*runtime.GOMAXPROCS(0), most)
+}
+
+// setsPerStart bounds the records that a bank's run keeps in memory.
+const setsPerStart = 30
+
+// banks run candidates side by side. They are reset between two, since a start costs more than most candidates.
+type banks struct {
+	*shrinking
+	trials chan *trial
+	cancel context.CancelCauseFunc
+	ctx    context.Context
+	jobs   sync.WaitGroup
+}
+
+// trial is one run of a candidate.
+type trial struct {
+	set     testset.Set
+	verdict chan check.SetVerdict
+}
+
+func (s *shrinking) startBanks(ctx context.Context, count int) *banks {
+	b := &banks{shrinking: s, trials: make(chan *trial, count)}
+	b.ctx, b.cancel = context.WithCancelCause(ctx)
+	for i := range count {
+		b.jobs.Go(func() {
+			for b.ctx.Err() == nil {
+				if err := b.serve(filepath.Join(s.dir, fmt.Sprintf("candidates-%d", i+1))); err != nil {
+					b.cancel(err)
+				}
+			}
+		})
+	}
+	return b
+}
+
+func (b *banks) stop() {
+	b.cancel(nil)
+	b.jobs.Wait()
+}
+
+// serve starts a bank for a plan whose sets are filled in as trials come.
+func (b *banks) serve(dir string) error {
+	if err := os.Mkdir(dir, 0o755); err != nil {
+		return err
+	}
+	p, o := *b.plan, b.Harness
+	p.Sets = slices.Repeat([]plan.Set{b.set}, setsPerStart)
+	o.Dir, o.Progress, o.Notice, o.KeepGoing, o.Once = dir, nil, nil, true, true
+	var current *trial
+	o.Before = func(ctx context.Context, set *plan.Set) harness.Answer {
+		select {
+		case current = <-b.trials:
+			set.Set = current.set
+			return harness.Go
+		case <-ctx.Done():
+			return harness.Quit
+		}
+	}
+	o.After = func(_ context.Context, _ *runner.Runner, _ *record.Set, v *check.SetVerdict) (harness.Answer, error) {
+		current.verdict <- *v
+		return harness.Go, nil
+	}
+	_, err := harness.Run(b.ctx, &p, o)
+	return errors.Join(err, os.RemoveAll(dir))
+}
+
+// failing runs at most one candidate for each bank, and reports which of them show the failure.
+func (b *banks) failing(candidates []testset.Set) ([]bool, error) {
+	trials := make([]*trial, len(candidates))
+	for i, set := range candidates {
+		trials[i] = &trial{set, make(chan check.SetVerdict, 1)}
+		b.trials <- trials[i]
+	}
+	failed := make([]bool, len(trials))
+	for i, t := range trials {
+		select {
+		case v := <-t.verdict:
+			b.runs++
+			_, failed[i] = b.failureIn(&v)
+		case <-b.ctx.Done():
+		}
+	}
+	return failed, context.Cause(b.ctx)
+}

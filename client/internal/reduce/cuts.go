@@ -1,0 +1,131 @@
+package reduce
+
+import (
+	"slices"
+	"strings"
+
+	"paxbank/client/testset"
+	"paxbank/internal/topology"
+)
+
+// cut selects commands that a failure may not need.
+type cut func(testset.Command) bool
+
+// stage returns cuts for a set.
+type stage func([]testset.Command, *topology.Topology) []cut
+
+// stages go from large cuts to small ones. Waits come last, since a set fails less reliably without them.
+var stages = []stage{
+	byCluster, byEpisode, inParts(anyCommand, 4), byKind, byCluster,
+	inParts(isRequest, 4), inParts(anyCommand, 8), inParts(isRequest, 8), inParts(isEnding, 2),
+	inParts(allBut(is(testset.Wait)), 16), inParts(is(testset.Wait), 4), inParts(anyCommand, testset.MaxMidflight),
+}
+
+// from returns a set without the commands of the cut, and without those that refer to them.
+func (unwanted cut) from(set testset.Set) testset.Set {
+	var kept []testset.Command
+	for i, c := range set.Commands {
+		awaitsUnwanted := i > 0 && waitsFor(c, testset.UntilAnswer) && unwanted(set.Commands[i-1])
+		longer := testset.Set{Commands: append(kept, c)}
+		if !unwanted(c) && !awaitsUnwanted && longer.InOrder() {
+			kept = longer.Commands
+		}
+	}
+	set.Commands = kept
+	return set
+}
+
+func samePlace(a, b testset.Command) bool { return a.Line == b.Line && a.Column == b.Column }
+
+func waitsFor(c testset.Command, until testset.Until) bool {
+	return c.Kind == testset.Wait && c.Step.Until == until
+}
+
+func anyCommand(testset.Command) bool { return true }
+
+func isRequest(c testset.Command) bool { return !c.Marker() || c.Kind == testset.Resend }
+
+var isEnding = is(testset.Release, testset.Drop, testset.Thaw)
+
+func is(kinds ...testset.Kind) cut {
+	return func(c testset.Command) bool { return slices.Contains(kinds, c.Kind) }
+}
+
+func allBut(kept cut) cut { return func(c testset.Command) bool { return !kept(c) } }
+
+func among(commands []testset.Command) cut {
+	return func(c testset.Command) bool {
+		return slices.ContainsFunc(commands, func(other testset.Command) bool { return samePlace(c, other) })
+	}
+}
+
+// inParts divides some commands into so many parts. The last comes first, since nothing depends on it.
+func inParts(some cut, parts int) stage {
+	return func(commands []testset.Command, _ *topology.Topology) (cuts []cut) {
+		chosen := slices.DeleteFunc(slices.Clone(commands), allBut(some))
+		for part := range slices.Chunk(chosen, max(1, (len(chosen)+parts-1)/parts)) {
+			cuts = append(cuts, among(part))
+		}
+		slices.Reverse(cuts)
+		return cuts
+	}
+}
+
+// byEpisode cuts all that follows a barrier, or all up to it.
+func byEpisode(commands []testset.Command, _ *topology.Topology) (cuts []cut) {
+	for i := range commands {
+		if commands[i].EndsFaults() {
+			cuts = append(cuts, among(commands[i:]), among(commands[:i+1]))
+		}
+	}
+	return cuts
+}
+
+func byKind(_ []testset.Command, bank *topology.Topology) []cut {
+	cuts := []cut{is(testset.Read), is(testset.Resend), is(testset.Kill, testset.Restart, testset.Freeze)}
+	for i := range bank.Clusters {
+		cuts = append(cuts, func(c testset.Command) bool { // the faults within one cluster
+			return !isRequest(c) && slices.Equal(clustersOf(c, bank), []int{i})
+		})
+	}
+	return cuts
+}
+
+// byCluster cuts all that concerns a cluster. Long pauses go with the first candidates too, to speed up the rest.
+func byCluster(_ []testset.Command, bank *topology.Topology) (cuts []cut) {
+	for i := range bank.Clusters {
+		cuts = append(cuts, func(c testset.Command) bool { return slices.Contains(clustersOf(c, bank), i) })
+	}
+	const longPause = 500 // ms
+	return append(cuts, func(c testset.Command) bool {
+		return waitsFor(c, testset.UntilElapsed) && c.Step.Millis >= longPause
+	})
+}
+
+// clustersOf returns the positions of the clusters whose items or nodes a command names.
+func clustersOf(c testset.Command, bank *topology.Topology) (clusters []int) {
+	var items []int64
+	var names []string
+	switch {
+	case c.Kind == testset.Transfer:
+		items = []int64{c.From, c.To}
+	case c.Kind == testset.Read:
+		items = []int64{c.Item}
+	case c.Step != nil:
+		names = slices.Concat(c.Step.Nodes, c.Step.To)
+	}
+	for i, cluster := range bank.Clusters {
+		owns := func(item int64) bool {
+			home, known := bank.Items.Cluster(item)
+			return known && home == i
+		}
+		has := func(name string) bool {
+			isNode := slices.ContainsFunc(cluster.Nodes, func(n topology.Node) bool { return n.ID == name })
+			return isNode || name == cluster.ID || strings.HasPrefix(name, cluster.ID+".")
+		}
+		if slices.ContainsFunc(items, owns) || slices.ContainsFunc(names, has) {
+			clusters = append(clusters, i)
+		}
+	}
+	return clusters
+}
