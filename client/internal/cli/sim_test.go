@@ -20,7 +20,7 @@ import (
 
 var (
 	firstSeed = flag.Uint64("first", 1, "the seed of the first history")
-	histories = flag.Uint64("histories", 2, "the number of histories")
+	histories = flag.Uint64("histories", 4, "the number of histories")
 )
 
 // consoleStep is something that a person does.
@@ -31,29 +31,61 @@ type consoleStep struct {
 
 func oneOf[T any](rng *rand.Rand, from ...T) T { return from[rng.IntN(len(from))] }
 
-// drawConsoleStep returns a step. All that the person writes in it has a mark with this number.
-func drawConsoleStep(rng *rand.Rand, number int) consoleStep {
-	mark := fmt.Sprintf("work-%c", 'a'+number)
-	switch rng.IntN(12) {
-	case 0, 1, 2:
-		path := descriptionPath + oneOf(rng, "", "", ".draft")
-		return consoleStep{"write " + mark + " into " + path, func(w *consoleWorld) {
-			w.write(path, "# "+mark+"\n"+toyDescription)
-			w.marks = w.storedMarks() // a person may overwrite their own work
-		}}
-	case 3:
-		sections := oneOf(rng, allPublic, lastHidden, lastUnused, allHidden)
-		return consoleStep{"the suite gets " + sections, func(w *consoleWorld) { w.setSections(sections) }}
-	case 4, 5:
-		command, stall := oneOf(rng, "run", "grade"), 1+rng.IntN(toySets)
-		stop := oneOf(rng, syscall.SIGINT, syscall.SIGINT, syscall.SIGKILL)
-		text := fmt.Sprintf("paxbank %s: %s in set %d", command, stop, stall)
-		return consoleStep{text, func(w *consoleWorld) { w.stopRun(command, stall, stop) }}
+// stepKind draws a step. All that the person writes in it has the mark.
+type stepKind func(rng *rand.Rand, mark string) consoleStep
+
+// drawConsoleHistory uses only some kinds of step, so that these often follow each other.
+func drawConsoleHistory(seed uint64) []consoleStep {
+	mixes := [][]stepKind{
+		{editStep, suiteStep, runStep, runStep, wholeSitting, stoppedSitting, flawedSitting},
+		{stoppedSitting, flawedSitting},
+		{editStep, wholeSitting},
+		{suiteStep, runStep, stoppedSitting},
 	}
-	s := toySitting{mark: mark, start: "sh bank.sh {testset}" + oneOf(rng, "", "", "", " other")}
-	s.flaw = oneOf(rng, "", "", "", "", "no-build", "no-start", "ends-early")
-	s.stop = oneOf(rng, 0, 0, 0, syscall.SIGINT, syscall.SIGINT, syscall.SIGKILL)
-	text := fmt.Sprintf("paxbank describe --start %q, typing %s; flaw %q, signal %d", s.start, mark, s.flaw, s.stop)
+	rng, kinds := rand.New(rand.NewPCG(seed, 0)), mixes[seed%uint64(len(mixes))]
+	steps := []consoleStep{suiteStep(rng, "")}
+	for _, letter := range "abcdefgh" {
+		steps = append(steps, oneOf(rng, kinds...)(rng, "work-"+string(letter)))
+	}
+	return steps
+}
+
+func editStep(rng *rand.Rand, mark string) consoleStep {
+	path := descriptionPath + oneOf(rng, "", "", ".draft")
+	return consoleStep{"write " + mark + " into " + path, func(w *consoleWorld) {
+		w.write(path, "# "+mark+"\n"+toyDescription)
+		w.marks = w.storedMarks() // a person may overwrite their own work
+	}}
+}
+
+func suiteStep(rng *rand.Rand, _ string) consoleStep {
+	sections := oneOf(rng, allPublic, lastHidden, lastUnused, allHidden)
+	return consoleStep{"the suite gets " + sections, func(w *consoleWorld) { w.setSections(sections) }}
+}
+
+func someSignal(rng *rand.Rand) syscall.Signal {
+	return oneOf(rng, syscall.SIGINT, syscall.SIGINT, syscall.SIGINT, syscall.SIGKILL)
+}
+
+func runStep(rng *rand.Rand, _ string) consoleStep {
+	command, stall, stop := oneOf(rng, "run", "grade"), 1+rng.IntN(toySets), someSignal(rng)
+	text := fmt.Sprintf("paxbank %s: %s in set %d", command, stop, stall)
+	return consoleStep{text, func(w *consoleWorld) { w.stopRun(command, stall, stop) }}
+}
+
+func wholeSitting(rng *rand.Rand, mark string) consoleStep { return toySitting{mark: mark}.step(rng) }
+
+func stoppedSitting(rng *rand.Rand, mark string) consoleStep {
+	return toySitting{mark: mark, stop: someSignal(rng)}.step(rng)
+}
+
+func flawedSitting(rng *rand.Rand, mark string) consoleStep {
+	return toySitting{mark: mark, flaw: oneOf(rng, "no-build", "no-start", "ends-early", "ends-early")}.step(rng)
+}
+
+func (s toySitting) step(rng *rand.Rand) consoleStep {
+	s.start = "sh bank.sh {testset}" + oneOf(rng, "", "", "", "", " other")
+	text := fmt.Sprintf("paxbank describe --start %q, typing %s; flaw %q, signal %d", s.start, s.mark, s.flaw, s.stop)
 	return consoleStep{text, func(w *consoleWorld) { w.describe(s) }}
 }
 
@@ -79,10 +111,7 @@ func TestHistoriesOfConsoles(t *testing.T) {
 	for seed := *firstSeed; seed < *firstSeed+*histories; seed++ {
 		t.Run(fmt.Sprint(seed), func(t *testing.T) {
 			t.Parallel()
-			rng, steps := rand.New(rand.NewPCG(seed, 0)), make([]consoleStep, 10)
-			for i := range steps {
-				steps[i] = drawConsoleStep(rng, i)
-			}
+			steps := drawConsoleHistory(seed)
 			violation := playConsole(t, steps)
 			if violation == "" {
 				return

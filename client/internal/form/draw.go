@@ -16,6 +16,9 @@ const (
 	itemsPerCluster = 4
 	// maxProposals ends a set for which the course allows nothing further.
 	maxProposals = 500
+	// Without a majority, a program only waits for its timeouts. So one set in majorityOdds may lose it, for at most
+	// maxStalled requests.
+	majorityOdds, maxStalled = 3, 2
 )
 
 // drawing is a set while it is drawn.
@@ -27,6 +30,7 @@ type drawing struct {
 	requests, faults []testset.Command
 	items            []int64
 	nodes            []string // of the clusters of the items
+	stalls           int      // requests that may still lack a majority
 }
 
 // Draw returns count random sets, from the one with the number first. Each depends only on the course's file,
@@ -35,6 +39,9 @@ func (f *Form) Draw(seed uint64, first, count int) ([]testset.Set, error) {
 	var sets []testset.Set
 	for number := first; number < first+count; number++ {
 		d := &drawing{Form: f, rng: rand.New(rand.NewPCG(seed, uint64(number)))}
+		if d.rng.IntN(majorityOdds) == 0 {
+			d.stalls = maxStalled
+		}
 		d.collectModels()
 		d.chooseItems()
 		if len(d.requests) > 0 && len(d.items) > 1 {
@@ -87,7 +94,7 @@ func (d *drawing) chooseLive() {
 	for range d.rng.IntN(4) {
 		fewer, down := d.set, pick(d, d.nodes)
 		fewer.Live = slices.DeleteFunc(slices.Clone(fewer.Live), func(id string) bool { return id == down })
-		if len(fewer.Live) > 0 && d.Allows(&fewer) {
+		if len(fewer.Live) > 0 && d.admits(&fewer) {
 			d.set = fewer
 		}
 	}
@@ -102,13 +109,20 @@ func (d *drawing) addCommands() {
 			longer.Commands = append(longer.Commands, d.fault())
 		}
 		longer.Commands = append(longer.Commands, d.request())
-		if longer.Commands[0].Kind == testset.Transfer && d.Allows(&longer) {
+		if longer.Commands[0].Kind == testset.Transfer && d.admits(&longer) {
 			d.set = longer
+			if endsStalled(&d.set, d.bank) {
+				d.stalls--
+			}
 		}
 		if len(d.set.Commands) >= length {
 			return
 		}
 	}
+}
+
+func (d *drawing) admits(set *testset.Set) bool {
+	return d.Allows(set) && (d.stalls > 0 || !endsStalled(set, d.bank))
 }
 
 func (d *drawing) request() testset.Command {

@@ -75,3 +75,23 @@ func TestFormsThatCannotBeCopied(t *testing.T) {
 		}
 	}
 }
+
+func TestMostRequestsHaveAMajority(t *testing.T) {
+	f, err := formOf(t, "sbu-2025-1", "1,\"(A, B, 3)\",\"[n1, n2, n3]\"\n,LF,\n,\"(C, A, 3)\",\n,\"(A, D, 3)\",\n")
+	if err != nil {
+		t.Fatal(err)
+	}
+	sets, err := f.Draw(1, 1, 60)
+	if err != nil {
+		t.Fatal(err)
+	}
+	stalled := 0
+	for i := range sets {
+		if endsStalled(&sets[i], f.bank) {
+			stalled++
+		}
+	}
+	if stalled == 0 || stalled > len(sets)/2 {
+		t.Errorf("%d of %d sets lose their majority", stalled, len(sets))
+	}
+}

@@ -20,7 +20,20 @@ type survey struct {
 	used    map[int64]bool // items since the last fault command
 }
 
-func traitsOf(set *testset.Set, bank *topology.Topology) []trait {
+func traitsOf(set *testset.Set, bank *topology.Topology) []trait { return surveyOf(set, bank).traits }
+
+// endsStalled reports whether a cluster has no majority at the end of a set.
+func endsStalled(set *testset.Set, bank *topology.Topology) bool {
+	s := surveyOf(set, bank)
+	for c := range bank.Clusters {
+		if !s.hasMajority(c) {
+			return true
+		}
+	}
+	return false
+}
+
+func surveyOf(set *testset.Set, bank *topology.Topology) *survey {
 	s := &survey{bank: bank, down: map[string]bool{}, deposed: make([]int, len(bank.Clusters)), used: map[int64]bool{}}
 	for _, n := range bank.Nodes() {
 		s.down[n.ID] = !dialect.IsLive(set, n.ID)
@@ -40,7 +53,7 @@ func traitsOf(set *testset.Set, bank *topology.Topology) []trait {
 		s.note(c.Kind == testset.Recover && !dialect.IsLive(set, c.Node), "a node joins that was down at the start")
 		s.fault(&c)
 	}
-	return s.traits
+	return s
 }
 
 func (s *survey) note(has bool, t trait) {

@@ -3,10 +3,12 @@ package reduce
 import (
 	"context"
 	"fmt"
+	"slices"
 
 	"paxbank/client/check"
 	"paxbank/client/plan"
 	"paxbank/client/shrink"
+	"paxbank/client/testset"
 )
 
 // find runs the test set until one of its sets fails.
@@ -51,25 +53,49 @@ func (s *shrinking) originals() (runs [][]plan.Set) {
 	if s.LastFailed {
 		likely = all[len(all)-1:]
 	}
-	for range s.Attempts {
-		runs = append(runs, likely)
+	runs = slices.Repeat([][]plan.Set{likely}, s.Attempts)
+	switch {
+	case len(likely) == len(all):
+		return runs
+	case s.plan.KeepState: // the earlier sets are likely to matter
+		return slices.Insert(runs, 1, all)
 	}
-	if len(likely) < len(all) {
-		runs = append(runs, all)
-	}
-	return runs
+	return append(runs, all)
 }
 
 // dropEarlier removes the earlier sets that the failure does not need.
 func (s *shrinking) dropEarlier(ctx context.Context) (err error) {
-	failsAfter := func(before []plan.Set) (bool, error) { return s.fails(ctx, before, s.set.Set, s.Attempts) }
+	failsAfter := func(before []plan.Set) (bool, error) { return s.fails(ctx, before, s.set.Set, s.passes()[0]) }
 	s.before, err = shrink.Minimise(s.before, failsAfter)
 	return err
 }
 
+// reduceEarlier removes the commands of earlier sets that the failure does not need.
+func (s *shrinking) reduceEarlier(ctx context.Context, attempts int) error {
+	for i := range s.before {
+		_, err := shrink.Minimise(s.before[i].Commands, func(commands []testset.Command) (bool, error) {
+			before := slices.Clone(s.before)
+			before[i].Commands = commands
+			if !before[i].InOrder() || s.Form != nil && !s.Form.Allows(&before[i].Set) {
+				return false, nil
+			}
+			failed, err := s.fails(ctx, before, s.best, attempts)
+			if failed {
+				s.before = before
+			}
+			return failed, err
+		})
+		if err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
 // tryAlone forgets the earlier sets if the set also fails without them.
 func (s *shrinking) tryAlone(ctx context.Context) error {
-	if len(s.before) == 0 {
+	passedAlone := s.LastFailed && len(s.before) == len(s.plan.Sets)-1
+	if len(s.before) == 0 || passedAlone {
 		return nil
 	}
 	failed, err := s.fails(ctx, nil, s.set.Set, s.Attempts)

@@ -163,6 +163,9 @@ func (s *shrinking) search(parent context.Context) error {
 			}
 			return s.fails(ctx, s.before, candidate, attempts)
 		})
+		if err == nil {
+			err = s.reduceEarlier(ctx, attempts)
+		}
 		if err != nil {
 			return err
 		}

@@ -60,7 +60,7 @@ func TestReduce(t *testing.T) {
 
 func TestEarlierSetIsKept(t *testing.T) {
 	bank, p, flags := plantest.OnFakeBank(t, `1,"(3, 4, 1)"
-2,"(7, 8, 1)"
+2,"(7, 8, 1); (3, 4, 1)"
 3,"(5, 6, 1); (1, 2, 3)"
 `)
 	var spoiled atomic.Uint64 // the epoch after a transfer to item 8
