@@ -171,26 +171,27 @@ func (f *flight) reboot(ctx context.Context, ids []string) error {
 	if err := f.kill(ctx, slices.DeleteFunc(slices.Clone(ids), func(id string) bool { return f.killed[id] })); err != nil {
 		return err
 	}
+	if err := f.revive(ctx, ids...); err != nil {
+		return err
+	}
 	for _, id := range ids {
-		if err := f.revive(ctx, id); err != nil {
-			return err
-		}
 		f.setServing(id, true)
 		f.back[id] = comeback{}
 	}
 	return f.each(ctx, ids, statusTimeout, func(ctx context.Context, _ int, id string) error { return f.setNodeLive(ctx, id, true) })
 }
 
-// revive starts a node again, disconnected, if Kill has ended it.
-func (s *setRun) revive(ctx context.Context, id string) error {
-	if !s.killed[id] {
+// revive starts those nodes again, disconnected, that Kill has ended.
+func (s *setRun) revive(ctx context.Context, ids ...string) error {
+	ids = slices.DeleteFunc(slices.Clone(ids), func(id string) bool { return !s.killed[id] })
+	if len(ids) == 0 {
 		return nil
 	}
-	if err := s.restart(ctx, id); err != nil {
+	if err := s.restart(ctx, ids...); err != nil {
 		return err
 	}
-	defer s.recordEvents(ctx, []string{id}, true)
-	return s.each(ctx, []string{id}, resetTimeout, func(ctx context.Context, _ int, id string) error {
+	defer s.recordEvents(ctx, ids, true)
+	return s.each(ctx, ids, resetTimeout, func(ctx context.Context, _ int, id string) error {
 		_, err := s.configure(ctx, id, s.epoch, true)
 		return err
 	})

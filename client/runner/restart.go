@@ -1,8 +1,11 @@
 package runner
 
 import (
+	"cmp"
 	"context"
 	"slices"
+
+	"paxbank/client/rpc"
 )
 
 // restartEnded restarts the node processes that exited in an earlier set, so that this one
@@ -38,13 +41,23 @@ func (s *setRun) restartWithState(ctx context.Context, epoch uint64) error {
 	return nil
 }
 
-// restart restarts the process of a node and connects to it.
-func (s *setRun) restart(ctx context.Context, id string) error {
-	before := s.address(id)
-	address, err := s.opt.Processes.Restart(ctx, id)
-	if err != nil {
+// restart restarts the processes of nodes and connects to them. They start side by side, as at first.
+func (s *setRun) restart(ctx context.Context, ids ...string) error {
+	addresses := make([]string, len(ids))
+	err := rpc.Each(ids, func(i int, id string) (err error) {
+		addresses[i], err = s.opt.Processes.Restart(ctx, id)
 		return err
+	})
+	for i, id := range ids {
+		if addresses[i] != "" {
+			err = cmp.Or(err, s.reconnect(ctx, id, addresses[i]))
+		}
 	}
+	return err
+}
+
+func (s *setRun) reconnect(ctx context.Context, id, address string) error {
+	before := s.address(id)
 	delete(s.ended, id)
 	delete(s.killed, id)
 	if err := s.opt.Nodes.Renew(id, address); err != nil {

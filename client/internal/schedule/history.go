@@ -191,7 +191,7 @@ func (h *history) addAudit() {
 	var elections []string
 	h.inSome(pick(h, 0., 1), func(s *shard) {
 		switch {
-		case h.restarts && h.chance(.3):
+		case h.restarts && h.chance(.2):
 			h.add("Restart(" + s.cluster + ")")
 		case s.survivesOne():
 			h.holdLink(s, s.leader()+" | "+s.cluster)
