@@ -68,3 +68,18 @@ func TestSittingOfTheReleaseGoesOnWithItsTry(t *testing.T) {
 		t.Errorf("it has %q: %v\n%s", typed, err, seen)
 	}
 }
+
+func TestRecordingGetsACopyUnlessItIsContinued(t *testing.T) {
+	path, d := filepath.Join(t.TempDir(), "ann.yaml"), &Draft{}
+	lines := []transcript.Typed{{Line: "go"}, {Line: "show 1717"}}
+	for _, typed := range [][]transcript.Typed{lines[:1], lines, lines[:1]} {
+		d.Recording = &transcript.Recording{Typed: typed}
+		if err := d.Write(path); err != nil {
+			t.Fatal(err)
+		}
+	}
+	copies, _ := filepath.Glob(path + SessionEnding + ".old*")
+	if len(copies) != 1 || !strings.Contains(testenv.ReadFile(t, copies[0]), "show 1717") {
+		t.Errorf("the copies are %q", copies)
+	}
+}
