@@ -23,6 +23,18 @@ var ErrNoCommands = errors.New("the input ended: give the commands with --build,
 // ErrCommand reports an answer that makes no valid description.
 var ErrCommand = errors.New("that command cannot be used")
 
+// completeCommands prepares the commands of a new sitting. Those of flags are changed only for a person, who can
+// take that back.
+func (s *Sitting) completeCommands(ctx context.Context) error {
+	switch onlyFlags := s.Draft.Base == s.Draft.Flags && s.Draft.Recording == nil; {
+	case s.Draft.given().Start == "":
+		return s.askCommands(ctx)
+	case onlyFlags && s.Keyboard.Person:
+		return s.replaceGradleTasks()
+	}
+	return nil
+}
+
 // askCommands shows the project, and asks for the commands that the draft lacks.
 func (s *Sitting) askCommands(ctx context.Context) error {
 	if files := s.filesWith(""); len(files) > 0 {

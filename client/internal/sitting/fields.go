@@ -1,6 +1,7 @@
 package sitting
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"regexp"
@@ -68,4 +69,20 @@ func (d *Draft) addProcess(value string) error {
 		return err
 	}
 	return d.set(transcript.Field{Text: strings.TrimSpace(string(text))})
+}
+
+// replaceValues gives some texts new ones, wherever they are a whole value.
+func (d *Draft) replaceValues(changed map[string]string) error {
+	var root yaml.Node
+	if err := yaml.Unmarshal([]byte(d.Base), &root); err != nil {
+		return err
+	}
+	for nodes := root.Content; len(nodes) > 0; nodes = slices.Concat(nodes[1:], nodes[0].Content) {
+		nodes[0].Value = cmp.Or(changed[nodes[0].Value], nodes[0].Value)
+	}
+	text, err := yaml.Marshal(&root)
+	if err != nil {
+		return err
+	}
+	return d.setBase(string(text))
 }

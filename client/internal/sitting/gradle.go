@@ -5,9 +5,12 @@ import (
 	_ "embed"
 	"fmt"
 	"regexp"
+	"slices"
 	"strings"
 
+	"paxbank/client/escape"
 	"paxbank/client/transcript"
+	"paxbank/internal/topology"
 )
 
 // A Gradle task that starts a program checks or compiles the project first, once for each node and start. So the
@@ -20,36 +23,102 @@ import (
 var gradleScripts string
 
 var (
-	gradleLooks = regexp.MustCompile(` (?:-q|--quiet|--console[= ]\w+|--no-daemon|--offline)\b`)
-	// gradleTask is a command with nothing but one task and its arguments. Properties could change the task.
-	gradleTask = regexp.MustCompile(`^(gradle|\./gradlew) :?(\w[\w:-]*)(?: --args[= ](?:"([^"]*)"|'([^']*)'|(\S+)))?$`)
+	gradleLooks    = regexp.MustCompile(` (?:-q|--quiet|--console[= ]\w+|--no-daemon|--offline)\b`)
+	gradleArgs     = regexp.MustCompile(` --args[= ](?:"([^"]*)"|'([^']*)'|(\S+))`)
+	gradleProperty = regexp.MustCompile(` -[PD](?:"[^"]*"|'[^']*'|[^\s"';&|<>])+`)
+	// gradleTask is what remains of a command with one task.
+	gradleTask = regexp.MustCompile(`^(cd [\w./-]+ && )?(gradle|\./gradlew) :?(\w[\w:{}+-]*)$`)
 )
 
-// withoutGradle returns a command that does what a Gradle task does, and the program of the latter, or "".
-func withoutGradle(command string) (direct, gradle string) {
+// gradleCall is a command that runs one task. Its parts are as they were typed.
+type gradleCall struct{ cd, program, task, properties, args string }
+
+func parseGradle(command string) (call gradleCall, ok bool) {
+	if m := gradleArgs.FindStringSubmatch(command); m != nil {
+		call.args = m[1] + m[2] + m[3]
+		command = strings.Replace(command, m[0], "", 1)
+	}
+	call.properties = strings.Join(gradleProperty.FindAllString(command, -1), "")
+	command = gradleProperty.ReplaceAllString(command, "")
 	m := gradleTask.FindStringSubmatch(gradleLooks.ReplaceAllString(command, ""))
 	if m == nil {
-		return command, ""
+		return call, false
 	}
-	return strings.TrimSpace("sh gradle-tasks/" + m[2] + " " + m[3] + m[4] + m[5]), m[1]
+	call.cd, call.program, call.task = m[1], m[2], m[3]
+	return call, true
+}
+
+// withoutGradle returns a command that does what a process's Gradle task does, and the steps of the build that write
+// its scripts. Properties can change a task in any way, so there is a step for each of their values. steps is nil if
+// the command has to stay.
+func withoutGradle(name string, p *transcript.Process, nodes []transcript.Placeholders) (direct string, steps []string) {
+	call, ok := parseGradle(p.Start)
+	if !ok {
+		return "", nil
+	}
+	// The path of the test set is known only at a start.
+	properties := strings.ReplaceAll(call.properties, transcript.TestSetPlace, "/TESTSET")
+	scripts, shell := "gradle-tasks", "sh"
+	if properties != call.properties {
+		shell = "env TESTSET=" + transcript.TestSetPlace + " sh"
+	}
+	if strings.Contains(properties, "{") {
+		scripts += "/of-" + transcript.NodePlace
+		properties += " --daemon -Dorg.gradle.daemon.idletimeout=10000" // one Java process serves all steps
+	} else if properties != "" {
+		scripts += "/of-" + name
+	}
+	step := fmt.Sprintf(`%s%s%s -PscriptsDir=%s --no-configuration-cache -I "$init" scriptsOfTasks`,
+		call.cd, call.program, properties, scripts)
+	if p.Dir != "" {
+		step = escape.CommandLine([]string{"cd", p.Dir}) + " && " + step
+	}
+	for _, node := range nodes {
+		filled := node.Fill(step)
+		if strings.Contains(filled, "{") {
+			return "", nil
+		}
+		steps = append(steps, "("+filled+")")
+	}
+	return strings.TrimSpace(fmt.Sprintf("%s%s %s/%s %s", call.cd, shell, scripts, call.task, call.args)), steps
 }
 
 // replaceGradleTasks changes the commands that were just given. A person who gives them again keeps them.
 func (s *Sitting) replaceGradleTasks() error {
-	given := s.Draft.given()
-	start, ofClient := withoutGradle(given.Start)
-	servers, ofServers := withoutGradle(cmp.Or(given.Servers, &transcript.Process{}).Start)
-	gradle := cmp.Or(ofClient, ofServers)
-	if gradle == "" || given.Dir != "" {
+	direct, steps := s.gradleReplacements()
+	if steps == nil {
 		return nil
 	}
-	build := fmt.Sprintf(
-		"printf %%s '%s' >.scripts.gradle && %s --no-configuration-cache -I .scripts.gradle scriptsOfTasks",
-		strings.Join(strings.Fields(gradleScripts), " "), gradle)
+	script := strings.Join(strings.Fields(gradleScripts), " ")
+	steps = slices.Insert(steps, 0, `init="$PWD/.scripts.gradle"`, `printf %s '`+script+`' >"$init"`)
 	if own := s.buildCommand(); own != "" && own != usualGradleBuild {
-		build = own + " && " + build
+		steps = slices.Insert(steps, 0, "( "+own+" )")
 	}
 	s.say(s.Out, "Gradle would compile at every start. "+
 		"The build writes a script for each task, which runs in its place.")
-	return cmp.Or(s.setCommand("build", build), s.setCommand("servers", servers), s.setCommand("start", start))
+	return cmp.Or(s.Draft.replaceValues(direct), s.setCommand("build", strings.Join(steps, " && ")))
+}
+
+// gradleReplacements is withoutGradle for all processes. direct has the new commands by the old ones.
+func (s *Sitting) gradleReplacements() (direct map[string]string, steps []string) {
+	given, bank := s.Draft.given(), cmp.Or(s.Session.Topology, topology.Default())
+	direct = map[string]string{}
+	replace := func(name string, p *transcript.Process, nodes ...transcript.Placeholders) {
+		if command, own := withoutGradle(name, p, nodes); own != nil {
+			direct[p.Start], steps = command, append(steps, own...)
+		}
+	}
+	replace("client", &transcript.Process{Start: given.Start, Dir: given.Dir}, nil)
+	for _, p := range given.Processes {
+		replace(p.Name, &p, nil)
+	}
+	if given.Servers != nil {
+		var nodes []transcript.Placeholders
+		for _, n := range bank.Nodes() {
+			nodes = append(nodes, given.OfNode(bank, n.ID))
+		}
+		replace("servers", given.Servers, nodes...)
+	}
+	slices.Sort(steps)
+	return direct, slices.Compact(steps)
 }

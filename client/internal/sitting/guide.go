@@ -36,7 +36,7 @@ While paxbank operates the program:
   @ go                  the program is ready: go on
   @ other               try the next most likely description
   @ back                operate the program yourself again
-@n1 PrintDB is typed to node n1. Arrow keys are sent with the next Enter.`
+@n1 PrintDB is typed to node n1.`
 
 // guide shows what is read of a session, and takes the person's corrections.
 type guide struct {

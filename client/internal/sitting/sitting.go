@@ -56,10 +56,8 @@ func (s *Sitting) say(out io.Writer, format string, args ...any) {
 // Hold records a session. A person then watches the description being tried. The error is that of ctx after an
 // interrupt.
 func (s *Sitting) Hold(ctx context.Context) error {
-	if s.Draft.given().Start == "" {
-		if err := s.askCommands(ctx); err != nil {
-			return err
-		}
+	if err := s.completeCommands(ctx); err != nil {
+		return err
 	}
 	for recorded := s.Draft.Saved != "" && s.Draft.Recording != nil; ; recorded = false {
 		if !recorded {
