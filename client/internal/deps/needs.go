@@ -50,3 +50,14 @@ func Needs(work, start string) (string, error) {
 	defer root.Close()
 	return newSource(root, "", start).start, nil
 }
+
+// declaresDependencies reports whether the copy or the suite may name something to install.
+func (s *Supplier) declaresDependencies() bool {
+	declares := func(file string) bool {
+		if path.Base(file) == "go.mod" {
+			return strings.Contains(s.copy.read(file), "require")
+		}
+		return projectFile.MatchString(path.Base(file))
+	}
+	return slices.ContainsFunc(s.copy.files, declares) || len(s.PythonPackages) > 0 && s.copy.usesPython()
+}

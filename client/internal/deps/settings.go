@@ -34,6 +34,8 @@ type Environment struct {
 	Problems []string
 	// Notes say what was changed in the copy.
 	Notes []string
+	// SelfContained: the project declares nothing that Fetch would install.
+	SelfContained bool
 }
 
 // Apply adds the environment to the policy of a node or console.

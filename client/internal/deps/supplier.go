@@ -124,6 +124,7 @@ func (s *Supplier) Prepare(ctx context.Context, work string) error {
 		return err
 	}
 	s.copy, s.Environment, s.buildEnv, s.spent = newSource(root, s.Build, s.Start), Environment{}, nil, 0
+	s.Environment.SelfContained = !s.declaresDependencies()
 	if s.gate == nil {
 		return nil
 	}

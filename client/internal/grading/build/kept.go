@@ -133,7 +133,7 @@ func (c *Copy) isCurrent(ctx context.Context, kept keptBuild) bool {
 	if !c.Fetch {
 		return true
 	}
-	if !kept.Fetched {
+	if !kept.Fetched && !kept.Environment.SelfContained {
 		return false
 	}
 	supplier, err := c.openSupplier(ctx)

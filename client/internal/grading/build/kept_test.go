@@ -82,8 +82,9 @@ func TestABuildIsKeptWhileNothingChanges(t *testing.T) {
 		return func() { testenv.WriteFiles(t, dir, map[string]string{"new": "file"}) }
 	}
 	k.Suite.Tools, k.Suite.Provide = []string{tools}, map[string]string{"lib": provided}
+	k.Commands.Build += " 'go build'" // which a start command would need more for
 	k.expect(true, "at first")
-	k.Commands.Console = "start: ./bank\nnext: go"
+	k.Commands.Console = "build: 'sh build.sh ''go build'''\nstart: ./bank\nnext: go"
 	k.expect(false, "with a description")
 	for _, change := range []struct {
 		name  string
@@ -97,7 +98,6 @@ func TestABuildIsKeptWhileNothingChanges(t *testing.T) {
 		{"start", func() { k.Commands.Console = "start: cargo run" }},
 		{"env", func() { k.Suite.Env = []string{"A=b"} }},
 		{"limits", func() { k.Suite.Limits.Build *= 2 }},
-		{"fetch", func() { k.Fetch = true }},
 		{"archive", func() { k.must(os.Truncate(string(k.archive()), 2000)) }},
 	} {
 		change.apply()
@@ -144,4 +144,15 @@ func TestKeptBuildsStayWithinTheirLimit(t *testing.T) {
 	}
 	k.must(os.Chtimes(filepath.Join(k.Dependencies, "first"), time.Time{}, time.Now().Add(-2*archiveLife)))
 	k.must(write("second"))
+}
+
+func TestFetchBuildsAnewOnlyIfItMayInstallSomething(t *testing.T) {
+	for file, anew := range map[string]bool{"notes.txt": false, "lab/requirements.txt": true} {
+		k := newKeeper(t, "")
+		testenv.WriteFiles(t, k.Root, map[string]string{file: "\n"})
+		k.expect(true, "at first")
+		k.Fetch = true
+		k.expect(anew, "with Fetch and "+file)
+		k.expect(false, "again with Fetch and "+file)
+	}
 }

@@ -6,7 +6,6 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
-	"strings"
 	"time"
 
 	"paxbank/client/internal/deps"
@@ -14,6 +13,7 @@ import (
 	"paxbank/client/internal/grading/machine"
 	"paxbank/client/internal/grading/wording"
 	"paxbank/client/internal/intake"
+	"paxbank/client/transcript"
 )
 
 // FetchLimit is the time for all downloads of a submission, and again for installing what its build does not.
@@ -57,7 +57,7 @@ func (c *Copy) adopt(env deps.Environment) {
 
 // startText has the commands that start the copy.
 func (c *Copy) startText() string {
-	return c.Commands.Node + "\n" + strings.Replace(c.Commands.Console, c.Commands.Build, "", 1)
+	return c.Commands.Node + "\n" + transcript.WithFields(c.Commands.Console, transcript.TextField("build", ""))
 }
 
 func (c *Copy) openSupplier(ctx context.Context) (*deps.Supplier, error) {
