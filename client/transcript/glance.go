@@ -81,7 +81,6 @@ func (s *sessionEnd) wanted(b record.Printed) (oracle.Values, bool) {
 // Draft returns the proposal as it can be used before any replay. Every fresh set gets a new start, since it is not
 // known whether the program resets its bank. Only ports that the system cannot have chosen are waited for.
 func (p *Proposal) Draft() *Proposal {
-	const firstEphemeralPort = 32768
 	p = cmp.Or(p.withoutUnexplainedAsks(), p)
 	if p.fitsByChance() { // a calibration has more numbers to derive one from
 		p = p.without("balance", "node", "item", "replicas")
@@ -92,7 +91,7 @@ func (p *Proposal) Draft() *Proposal {
 	}
 	fixed := Listening{}
 	for step, ports := range p.Listened() {
-		fixed[step] = slices.DeleteFunc(slices.Clone(ports), func(port int) bool { return port >= firstEphemeralPort })
+		fixed[step] = chosenPorts(ports)
 	}
 	return cmp.Or(p.with(fields...).WithListening(fixed, "seen in the session"), p)
 }

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"time"
 
 	"paxbank/client/check"
 	"paxbank/client/testset"
@@ -104,6 +105,7 @@ type learner struct {
 	shown    map[answerKey]int  // cache of nodesShown
 	own      map[answerKey]bool // cache of answersItself
 	startup  []string           // entries of `answers` for what other processes asked at their start
+	starting time.Duration      // the longest that one of them took after its answer
 }
 
 func newLearner(run *Run, base string) *learner {
@@ -274,6 +276,12 @@ func (l *learner) dialogue(ask *step) (fields []Field, commands []*step) {
 		fields = append(fields, guess("prompt", scalar(prompt), "shown before commands"))
 	}
 	answers := slices.Clone(l.startup)
+	answer := func(question, typed string) { // another process or command may ask the same
+		key := quoted(question) + ": "
+		if !slices.ContainsFunc(answers, func(entry string) bool { return strings.HasPrefix(entry, key) }) {
+			answers = append(answers, key+listed(typed))
+		}
+	}
 	for _, s := range l.distinct() {
 		if s.question == "" && s.process == "" && s.typed[0] == "" && prompt != "" { // it waited for Enter, whatever it called that
 			s = new(*s)
@@ -292,11 +300,9 @@ func (l *learner) dialogue(ask *step) (fields []Field, commands []*step) {
 			if s.lines[0] == setPlace {
 				typed = setPlace
 			}
-			if answer := quoted(s.question) + ": " + listed(typed); !slices.Contains(answers, answer) { // another process may ask the same
-				answers = append(answers, answer)
-			}
+			answer(s.question, typed)
 			for i, q := range s.asked {
-				answers = append(answers, quoted(question(q))+": "+listed(s.typed[i+1]))
+				answer(question(q), s.typed[i+1])
 			}
 		}
 	}

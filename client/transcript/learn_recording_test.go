@@ -2,6 +2,7 @@ package transcript
 
 import (
 	"fmt"
+	"regexp"
 	"slices"
 	"strings"
 	"testing"
@@ -30,7 +31,7 @@ func session(text string) *Recording {
 func TestWithoutAReplayNothingIsLeftOut(t *testing.T) {
 	r := session("> |connect|> |go|> |sync|> |b 21|A!> |clear|> |go|> |sync|> |b 31|B!> |leave|")
 	c := Learn(r, twoSetRun(t)).Console
-	if got, want := fmt.Sprint(c.Load, c.NextLines(), c.Ask), "[connect] [clear go] [[sync] [b {item}]]"; got != want {
+	if got, want := fmt.Sprint(c.Load, c.NextLines(), c.Ask), "[connect] [clear {first_set} go] [[sync] [b {item}]]"; got != want {
 		t.Errorf("got %s, want %s", got, want)
 	}
 }
@@ -234,5 +235,56 @@ func TestOnlyWhatWasSeenIsClaimed(t *testing.T) {
 		if !strings.Contains(p.Agreement(), want) || fitted == (want == "by chance") {
 			t.Errorf("%q: %s\n%s", text, p.Agreement(), p.YAML(""))
 		}
+	}
+}
+
+func TestWholeLinesThatAskAtTheirBeginning(t *testing.T) {
+	for _, which := range []string{"Whose money? (a number, such as 7)", "Input the owner, and no blank after it"} {
+		const menu = "Type more for another set, show for some money, or anything else to read this line again\n"
+		text := "Loaded set 1\n||M|show|W|21|A!M|more|Loaded set 2\n||M|show|W|31|B!M"
+		p := Learn(session(strings.NewReplacer("M", menu, "W", which+"\n").Replace(text)), twoSetRun(t))
+		c := p.Console
+		if fmt.Sprint(c.Load, c.NextLines(), c.Ask) != "[] [more] [[show {item}]]" || len(c.Answers) != 1 || !c.RunsFirst {
+			t.Errorf("%s:\n%s", which, p.YAML(""))
+		}
+	}
+}
+
+func TestAQuestionMayListOtherNodes(t *testing.T) {
+	pattern := regexp.MustCompile(question("Run with [n1, n2, n3]? "))
+	for text, want := range map[string]bool{"Run with [n4]? ": true, "Run with [n1, n5]? ": true, "Run with [x]? ": false} {
+		if pattern.MatchString(text) != want {
+			t.Errorf("%s, %q: want %t", pattern, text, want)
+		}
+	}
+}
+
+func TestAServerThatListensLateIsAwaited(t *testing.T) {
+	r := session("> |@n1 3||go|> |b 21|A!> ")
+	r.Others = [][]Part{{{File: "n1.log", Process: "n1", Text: "Shards: "}}}
+	r.Timings = []Timing{{Output: time.Minute}}
+	r.Listening = [][]int{nil, {8000, 41877, 52001, 52002}}
+	p := Proposals(r, twoSetRun(t), "servers: ./node\nstart: ./client {testset}\n")[0].Draft()
+	if c := p.Console; c.Deadline != 2*time.Minute || fmt.Sprint(c.Listening[BeforeFirstSet]) != "[8000 52001 52002]" {
+		t.Error(p.YAML(""))
+	}
+}
+
+func TestPortsAreAwaitedBeforeAnAnswerThatBeginsTheFirstSet(t *testing.T) {
+	r := session("Begin? ||> |b 21|A!> |next|Begin? ||> |b 31|B!> ")
+	r.Listening = [][]int{{8000}}
+	p := Proposals(r, twoSetRun(t), "servers: ./node\nstart: ./client {testset}\n")[0].Draft()
+	if !slices.Contains(slices.Concat(p.Console.Listening[BeforeLoad], p.Console.Listening[BeforeFirstSet]), 8000) {
+		t.Error(p.YAML(""))
+	}
+}
+
+func TestClientAndServerMayAskTheSameQuestions(t *testing.T) {
+	const first, second = "How many shards: ", "How many servers in each: "
+	r := session(first + "|@n1 3||@n1 3||3|" + second + "|3|> |go|> |b 21|A!> |go|> |b 31|B!> ")
+	r.Others = [][]Part{{{File: "n1.log", Process: "n1", Text: first}}, {{File: "n1.log", Process: "n1", Text: second}}}
+	p := Proposals(r, twoSetRun(t), "servers: ./node\nstart: ./client {testset}\n")[0]
+	if len(p.Console.Answers) != 2 || p.Console.Next != "go" {
+		t.Error(p.YAML(""))
 	}
 }

@@ -12,6 +12,7 @@ type entry struct {
 	lines   Command
 	purpose purpose
 	servers bool // the nodes print the answer
+	between bool // it was typed between sets, and not before the first
 }
 
 // purpose is why a command is in a script.
@@ -37,14 +38,17 @@ func (l *learner) scriptOf(w way, ask *step, asks []*step) (s script) {
 		switch before, after := l.usesAround(c, w, asks); {
 		case c == w.next || w.next != nil && c.same(w.next):
 		case slices.ContainsFunc(asks, c.same) && !l.namesTransfers(c):
-			balances = append(balances, entry{c.lines, alsoBalances, l.readsServers(c)})
+			balances = append(balances, entry{lines: c.lines, purpose: alsoBalances, servers: l.readsServers(c)})
 		case l.reports(c):
-			s.ask = append(s.ask, entry{c.lines, showsReport, !l.hasReported(c, false) && l.hasReported(c, true)})
+			e.purpose, e.servers = showsReport, !l.hasReported(c, false) && l.hasReported(c, true)
+			s.ask = append(s.ask, e)
 		case before > 0 && (after == 0 || w.typed) && !(w.typed && c.names()):
 			s.load = append(s.load, l.preparing(c))
 		case w.typed: // it is in `type`, or a transfer that the set does not have
 		case after > 0:
-			s.next = append(s.next, l.preparing(c))
+			e = l.preparing(c)
+			e.between = before == 0 && !w.runsFirst
+			s.next = append(s.next, e)
 		default:
 			s.ask = append(s.ask, e)
 		}
@@ -59,7 +63,8 @@ func (l *learner) scriptOf(w way, ask *step, asks []*step) (s script) {
 		s.next = nil
 	}
 	// Of two answers about a balance the later counts, and a table is more likely each replica's own.
-	s.ask = slices.Concat(s.ask, []entry{{ask.lines, showsBalances, l.readsServers(ask)}}, balances)
+	main := entry{lines: ask.lines, purpose: showsBalances, servers: l.readsServers(ask)}
+	s.ask = slices.Concat(s.ask, []entry{main}, balances)
 	return s
 }
 
@@ -125,6 +130,20 @@ func concatenated(entries []entry) (all Command) {
 	return all
 }
 
+// nextLines returns the field `next`. A command that leaves a set must not be typed before the first one.
+func (s script) nextLines() Command {
+	between := slices.DeleteFunc(slices.Clone(s.next), func(e entry) bool { return !e.between })
+	always := slices.DeleteFunc(slices.Clone(s.next), func(e entry) bool { return e.between })
+	lines := concatenated(slices.Concat(between, always))
+	if len(between) == 0 {
+		return lines
+	}
+	return slices.Insert(lines, len(concatenated(between)), firstSetMark)
+}
+
+// firstSetMark is the line of `next` at which the first set of a start begins.
+const firstSetMark = "{first_set}"
+
 // withScript returns the proposal with the fields that type a script, or nil.
 func (p *Proposal) withScript(s script) *Proposal {
 	if p == nil {
@@ -137,7 +156,7 @@ func (p *Proposal) withScript(s script) *Proposal {
 		fields = append(fields, guess("load", concatenated(s.load).yaml(), "typed once, at the start"))
 	}
 	if len(s.next) > 0 {
-		fields = append(fields, guess("next", concatenated(s.next).yaml(), "explains most balances"))
+		fields = append(fields, guess("next", s.nextLines().yaml(), "explains most balances"))
 	}
 	var asks []string
 	for _, e := range s.ask {

@@ -86,8 +86,10 @@ var (
 	choices = regexp.MustCompile(`\b[01] ?(?:-|to|\.\.) ?\d+|\b1/2(?:/\d)+`)
 	// invitation is a prompt that ends with a line break.
 	invitation = regexp.MustCompile(`(?i)\b(?:enter|press|type|choose|select|choice|option)\b|[>?]\s*$|^\W*\d{1,2}\s*[.):\]-]\s*\pL\D*$|^\W*(?:exit|quit)\b`)
+	// request is one whose options or example follow its first words, at any length.
+	request = regexp.MustCompile(`(?i)^\W*(?:please )?(?:(?:enter|press|type|choose|select|input) [^:=]|(?:wh\w+|how) .*\?)`)
 	// A question with argumentWords and without menuWords continues a command.
-	argumentWords = regexp.MustCompile(`(?i)item|account|client|\bid\b|key|data|shard|node|server|cluster|sender|receiver|amount|file|path|\bset (?:n|id)|sequence`)
+	argumentWords = regexp.MustCompile(`(?i)item|account|user|client|\bid\b|key|data|shard|node|server|cluster|sender|receiver|amount|file|path|\bset (?:n|id)|sequence`)
 	menuWords     = regexp.MustCompile(`(?i)choice|option|command|\bpress\b|>\s*$`)
 	nodeWords     = regexp.MustCompile(`(?i)node|server|replica|db|datastore|database`)
 	setWords      = regexp.MustCompile(`(?i)\b(?:set|test ?case) (?:no\b|num|id\b)|\bwhich (?:set|test)`)
@@ -110,8 +112,11 @@ func question(printed string) string {
 	case choices.MatchString(line) && !setPattern.MatchString(line):
 		return regexp.QuoteMeta(line)
 	}
-	return general(line)
+	return nodeList.ReplaceAllString(general(line), `$1(?:$2$1)*`)
 }
+
+// nodeList matches several names in a pattern. The list of another set may be shorter or longer.
+var nodeList = regexp.MustCompile(`\b([nNsS]\\d\+)(?:(, ?| )[nNsS]\\d\+)+`)
 
 // once returns a single prompt of a line that has several, because commands were typed ahead.
 func once(line string) string {
@@ -207,12 +212,14 @@ func findQuestions(steps []step) {
 		for i := range steps {
 			s := &steps[i]
 			line := strings.TrimRight(s.before, " \r\n")
-			if line = line[strings.LastIndexAny(line, "\r\n")+1:]; !strings.HasSuffix(line, ":") {
+			line = line[strings.LastIndexAny(line, "\r\n")+1:]
+			requests := request.MatchString(line)
+			if !strings.HasSuffix(line, ":") {
 				line = lastLine(line) // a long message may have any word
 			}
 			recurs := finished && endsEveryAnswer(steps, s)
 			opens := strings.HasSuffix(line, ":") && !slices.ContainsFunc(steps[:i], func(o step) bool { return o.process == s.process })
-			invites := !finished || recurs || opens || invitation.MatchString(line)
+			invites := !finished || recurs || opens || requests || invitation.MatchString(line)
 			if s.question == "" && strings.HasSuffix(s.before, "\n") == finished && invites {
 				if s.question = question(s.before); recurs && !word.MatchString(line) {
 					s.question = ruledPrompt(s.before)

@@ -19,6 +19,7 @@ func (l *learner) withoutStartup(steps []step) (rest []step) {
 			rest, begun[s.process] = append(rest, s), true
 			continue
 		}
+		l.starting = max(l.starting, s.timing.Output)
 		if answers[s.question] == nil {
 			questions = append(questions, s.question)
 		}

@@ -45,7 +45,7 @@ const maxSilentWork = 90 * time.Second
 // timingFields returns the waits that the session has shown to be needed. The calibration is too easy to show that
 // a program can do without them.
 func (l *learner) timingFields(w way, ask *step) (fields []Field) {
-	var slowest, silence time.Duration
+	slowest, silence := l.starting, time.Duration(0)
 	prompted := slices.ContainsFunc(w.fields, func(f Field) bool { return f.Key() == "prompt" }) || l.base.Prompt != nil
 	for i := range l.commands {
 		s := &l.commands[i]

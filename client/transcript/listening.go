@@ -61,8 +61,9 @@ func (r *consoleReader) listening(c *Console) {
 func (p *Proposal) WithListening(l Listening, why string) *Proposal {
 	var entries []string
 	named := map[int]bool{}
+	loads := p.Console.Load != nil || p.Console.RunsFirst && p.Console.Answers != nil
 	for _, step := range p.Console.steps() {
-		if step == BeforeLoad && p.Console.Load == nil || step == BeforeFirstSet && p.Console.RunsFirst {
+		if step == BeforeLoad && !loads || step == BeforeFirstSet && p.Console.RunsFirst {
 			continue
 		}
 		ports := slices.DeleteFunc(slices.Clone(l[step]), func(port int) bool { return named[port] })
@@ -104,6 +105,9 @@ func (l *learner) listenedOf(r *Recording, w way) Listening {
 	all := Listening{}
 	maps.Copy(all, r.Listened)
 	if w.next == nil || w.runsFirst && !w.typed {
+		if first := &l.commands[0]; first.process == "" && l.nodesShown(first, false) == 0 { // it may begin the first set
+			all[BeforeLoad] = first.listening
+		}
 		return all
 	}
 	first := l.position(w.next)
@@ -112,4 +116,14 @@ func (l *learner) listenedOf(r *Recording, w way) Listening {
 		all[BeforeLoad] = l.commands[0].listening
 	}
 	return all
+}
+
+// chosenPorts returns the ports that will be the same at the next start. The system hands out high ones at random,
+// but many programs count up from gRPC's example or from another high port.
+func chosenPorts(ports []int) []int {
+	const firstEphemeral, grpcExample = 32768, 50051
+	return slices.DeleteFunc(slices.Clone(ports), func(port int) bool {
+		counted := port == grpcExample || slices.Contains(ports, port-1) || slices.Contains(ports, port+1)
+		return port >= firstEphemeral && !counted
+	})
 }

@@ -106,6 +106,8 @@ func (l *learning) result(d *cli) (text string, done []string, err error) {
 		return "", nil, err
 	}
 	d.note("paxbank has not operated the program by this description, so every run tests it first.")
+	d.note("Only a try learns how it prints reads and outcomes. Until then, those that you have not pointed out " +
+		"are not judged.")
 	l.Draft.Saved = text
 	if err := l.SaveDraft(text); err != nil {
 		return "", nil, &exitError{check.ExitUsage, err}

@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"os"
 	"strings"
 	"sync/atomic"
 )
@@ -19,11 +20,17 @@ type Keyboard struct {
 	lines  chan string
 	ended  *atomic.Bool
 	closed chan struct{}
+	editor *lineEditor // of a person, or nil
 }
 
 // NewKeyboard reads nothing yet. The caller must call Close.
 func NewKeyboard(in io.Reader, person bool) *Keyboard {
-	return &Keyboard{in: in, Person: person, closed: make(chan struct{})}
+	k := &Keyboard{in: in, Person: person, closed: make(chan struct{})}
+	if terminal, isFile := in.(*os.File); isFile && person {
+		k.editor = &lineEditor{terminal: terminal, in: bufio.NewReader(terminal)}
+		k.in = k.editor
+	}
+	return k
 }
 
 // Lines returns the lines up to the next end of the input.

@@ -108,6 +108,8 @@ type recorder struct {
 	grown     []transcript.Part      // of the files since the last line
 	prompts   map[*terminal][]string // unfinished lines at which something was typed
 
+	menu menuKeys
+
 	remark    <-chan Remark // that the guide is working on, or nil
 	overtaken bool          // the person has typed since it began
 
@@ -154,12 +156,14 @@ func (r *recorder) run(ctx context.Context) error {
 	if err := r.retype(ctx); err != nil {
 		return err
 	}
+	defer r.menu.close()
 	for lines := r.Lines(); !r.Ended() || r.Console.HasProcesses(); {
 		if err := r.look(); err != nil {
 			return err
 		}
+		r.listenForKeys()
 		ready, next := r.ready(), lines
-		if ready {
+		if ready && !r.menu.open {
 			r.tellGuide()
 		}
 		if !r.Person && (!ready || r.remark != nil) {
@@ -176,6 +180,12 @@ func (r *recorder) run(ctx context.Context) error {
 			} else {
 				lines = r.Lines()
 			}
+		case key := <-r.menu.keys:
+			if err := r.press(key); err != nil {
+				return err
+			}
+		case text := <-r.menu.echo:
+			r.print(text)
 		case remark := <-r.remark:
 			if r.remark = nil; !r.overtaken {
 				r.interrupt(r.at, remark)
@@ -290,28 +300,45 @@ func (r *recorder) handle(line string) (err error) {
 // enter types a line. echoed: the person's terminal has shown it.
 func (r *recorder) enter(line string, echoed bool) error {
 	t, typed, err := r.address(nil, line, nil)
+	if err == nil && r.menu.open && typed != line {
+		err = errors.New("first end your choice in the menu with Enter")
+	}
 	if err != nil {
 		fmt.Fprintln(r.Out, err)
 		return nil
 	}
+	r.note(t, line)
+	if !echoed {
+		fmt.Fprintln(r.Out, line)
+	}
+	r.atLineStart, r.menu.open = true, false
+	return t.enter(typed)
+}
+
+// note records what is about to be typed in a terminal.
+func (r *recorder) note(t *terminal, typed string) {
+	if !r.menu.open {
+		r.beginLine(t)
+	}
+	lines := slices.Clone(r.recording.Typed) // the guide may be reading them
+	lines[len(lines)-1].Line += typed
+	r.recording.Typed = lines
+	r.at, r.typedAt, r.worked, r.answered = t, time.Now(), false, 0
+	r.wasReady, r.rest, r.overtaken = false, 0, true
+}
+
+func (r *recorder) beginLine(t *terminal) {
 	text, idle := t.since()
 	if unfinished(text) != "" {
 		r.prompts[t] = append(r.prompts[t], unfinished(text))
 	}
 	r.show()
 	r.recording = *r.upToNow(true)
-	rec := &r.recording
-	rec.Typed = append(rec.Typed, transcript.Typed{Before: rec.After, Line: line})
-	rec.Timings = append(rec.Timings, transcript.Timing{Before: time.Since(r.typedAt), Idle: min(idle, time.Since(r.typedAt))})
+	rec, waited := &r.recording, time.Since(r.typedAt)
+	rec.Typed = append(rec.Typed, transcript.Typed{Before: rec.After})
+	rec.Timings = append(rec.Timings, transcript.Timing{Before: waited, Idle: min(idle, waited)})
 	rec.Listening = append(rec.Listening, r.supervisor.Listening())
-	r.at, r.typedAt, r.worked, r.answered = t, time.Now(), false, 0
-	r.wasReady, r.rest, r.overtaken = false, 0, true
 	clear(r.shown)
-	if !echoed {
-		fmt.Fprintln(r.Out, line)
-	}
-	r.atLineStart = true
-	return t.enter(typed)
 }
 
 // snapshot returns the recording as if the session ended now.

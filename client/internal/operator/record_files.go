@@ -42,6 +42,9 @@ func (w *fileWatch) growth() (parts []transcript.Part) {
 		if len(sizes) == maxWatched {
 			return fs.SkipAll
 		}
+		if err == nil && isInstalled(e) {
+			return fs.SkipDir
+		}
 		if err != nil || !e.Type().IsRegular() {
 			return nil
 		}

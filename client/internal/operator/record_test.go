@@ -81,3 +81,21 @@ func TestPythonMeansPython3(t *testing.T) {
 		t.Error(err)
 	}
 }
+
+func TestLinesBetweenSetsAreNotTypedBeforeTheFirst(t *testing.T) {
+	t.Parallel()
+	o := inProject(t, "{start: sh p.sh, prompt: '> ', next: [leave, '{first_set}', run]}", map[string]string{
+		"p.sh": `while printf '%s > ' "$all" && read line; do all="$all/$line"; done`,
+	})
+	s, err := Start(t.Context(), o)
+	if s == nil {
+		t.Fatal(err)
+	}
+	defer s.Close()
+	for i := 0; i < 2 && err == nil; i++ {
+		_, err = s.Run(t.Context(), i == 0, false)
+	}
+	if err != nil || lastLine(string(s.Text())) != "/run/leave/run >" {
+		t.Errorf("%v\n%s", err, s.Text())
+	}
+}

@@ -15,7 +15,7 @@ import (
 // it must type what the person typed, and go on where they went on. The result says where it would not.
 func Rehearse(c *transcript.Console, r *transcript.Recording) (differences []string) {
 	lines, printed := clientTurns(c, r)
-	next := toClient(c, c.NextLines())
+	next := toClient(c, nextLines(c, false))
 	commands := []transcript.Command{next, toClient(c, c.Load)}
 	for _, command := range slices.Concat(c.Ask, slices.Collect(maps.Values(c.Type))) {
 		commands = append(commands, toClient(c, command))

@@ -74,6 +74,11 @@ func balanceAtStart(ctx context.Context, o Options, c *transcript.Calibration) (
 	return odd, read, errors.Join(s.Close(), ctx.Err())
 }
 
+// isInstalled reports whether a directory has libraries or compiled code, and so no state or log of a bank.
+func isInstalled(e fs.DirEntry) bool {
+	return e.IsDir() && slices.Contains([]string{".paxbank", "__pycache__", "site-packages", "node_modules"}, e.Name())
+}
+
 // openedFiles returns the files of the project that the program has written to, and then those that it has only
 // read. Programs and what its commands name are left out. A file system that keeps no times of access shows no reads.
 func (s *Session) openedFiles() []string {
@@ -84,6 +89,9 @@ func (s *Session) openedFiles() []string {
 	original := os.DirFS(s.project())
 	var written, read []string
 	_ = fs.WalkDir(os.DirFS(s.policy.Work), ".", func(name string, e fs.DirEntry, err error) error { // what cannot be read does not count
+		if err == nil && isInstalled(e) {
+			return fs.SkipDir
+		}
 		if err != nil || !e.Type().IsRegular() || strings.Contains(commands, path.Base(name)) {
 			return nil
 		}

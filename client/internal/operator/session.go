@@ -100,7 +100,13 @@ type Session struct {
 // The session is not nil if anything was started: it has what was printed, also after an error.
 func Start(ctx context.Context, o Options) (*Session, error) {
 	s, err := start(ctx, o)
-	if err != nil || o.Console.RunsFirst && o.Console.Load == nil {
+	if err != nil {
+		return s, err
+	}
+	if c := o.Console; c.RunsFirst && c.Load == nil {
+		if c.Listening[transcript.BeforeLoad] != nil { // an answer begins the first set
+			err = s.before(ctx, transcript.BeforeLoad, 0)
+		}
 		return s, err
 	}
 	if err := s.await(ctx, s.client, wait{what: "the first prompt"}); err != nil {

@@ -68,7 +68,7 @@ func (s *Session) runSet(ctx context.Context, set *testset.Set, first, last bool
 	c, t := s.Console, s.client
 	if !first || !c.RunsFirst {
 		s.unread()
-		if t, err = s.typeLines(ctx, c.NextLines(), nil); err != nil {
+		if t, err = s.typeLines(ctx, nextLines(c, first), nil); err != nil {
 			return inField("next", err)
 		}
 	}
@@ -81,6 +81,19 @@ func (s *Session) runSet(ctx context.Context, set *testset.Set, first, last bool
 		}
 	}
 	return inField("type", s.typeSet(ctx, set))
+}
+
+// nextLines returns what is typed for a set. Lines before the mark {first_set} only lead from one set to the next.
+func nextLines(c *transcript.Console, first bool) transcript.Command {
+	lines := c.NextLines()
+	switch mark := slices.Index(lines, "{first_set}"); {
+	case mark < 0:
+		return lines
+	case first:
+		return lines[mark+1:]
+	default:
+		return slices.Delete(lines, mark, mark+1)
+	}
 }
 
 // awaitEnd waits for the end of a set or a transfer, and types `on_timeout` if it does not come.

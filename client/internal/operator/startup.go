@@ -1,6 +1,7 @@
 package operator
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -12,6 +13,9 @@ import (
 	"paxbank/client/transcript"
 )
 
+// portPoll is the time between two looks at the ports, each of which takes the processor from a starting bank.
+const portPoll = 150 * time.Millisecond
+
 // before waits for the ports that have listened before a step when the program worked, pauses, and notes which
 // listen now. If one stays away until the deadline, the start goes on: it shows by itself whether it needed that.
 func (s *Session) before(ctx context.Context, step string, pause time.Duration) error {
@@ -22,6 +26,7 @@ func (s *Session) before(ctx context.Context, step string, pause time.Duration) 
 	if missing := s.missing(s.Ports, step, listening); len(missing) > 0 {
 		err := s.until(ctx, s.terminals[0], fmt.Sprintf("port %d", missing[0]), func() (bool, error) {
 			_, err := s.answerQuestions(s.others())
+			err = cmp.Or(err, Sleep(ctx, portPoll))
 			listening = s.supervisor.Listening()
 			return len(s.missing(s.Ports, step, listening)) == 0 || s.client.ended(), err
 		})

@@ -48,3 +48,24 @@ func hasUnreadInput(pty *os.File) (unread bool) {
 func accessed(info fs.FileInfo) time.Time {
 	return time.Unix(info.Sys().(*syscall.Stat_t).Atim.Unix())
 }
+
+// stopEditing makes a terminal hand over each key without showing it. Ctrl-C still interrupts. restore is nil if the
+// file is no terminal.
+func stopEditing(terminal *os.File) (restore func()) {
+	withDescriptor(terminal, func(fd int) {
+		before, err := unix.IoctlGetTermios(fd, unix.TCGETS)
+		if err != nil {
+			return
+		}
+		modes := *before
+		modes.Lflag &^= unix.ICANON | unix.ECHO
+		modes.Cc[unix.VMIN], modes.Cc[unix.VTIME] = 1, 0
+		if unix.IoctlSetTermios(fd, unix.TCSETS, &modes) != nil {
+			return
+		}
+		restore = func() {
+			withDescriptor(terminal, func(fd int) { _ = unix.IoctlSetTermios(fd, unix.TCSETS, before) }) // it may be gone
+		}
+	})
+	return restore
+}

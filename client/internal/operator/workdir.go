@@ -99,7 +99,7 @@ func (s *Session) copyWork() error {
 func (s *Session) leftFiles() (left bool) {
 	original := s.project()
 	_ = fs.WalkDir(os.DirFS(s.policy.Work), ".", func(path string, e fs.DirEntry, err error) error { // what cannot be read does not count
-		if err != nil || e.Name() == "__pycache__" {
+		if err != nil || isInstalled(e) {
 			return fs.SkipDir
 		}
 		if now, err := e.Info(); err == nil && e.Type().IsRegular() {
