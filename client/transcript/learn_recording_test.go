@@ -44,6 +44,7 @@ func TestWaitsAreLearned(t *testing.T) {
 	}{
 		"quick sets":                    {"> ", Timing{Output: time.Second, Silence: time.Second}, DefaultDeadline, 0},
 		"a slow set":                    {"> ", Timing{Output: 70 * time.Second, Silence: 10 * time.Second}, 140 * time.Second, 0},
+		"a late outcome":                {"> ", Timing{Output: 12e9, Silence: 12e9}, 84 * time.Second, 0},
 		"a silent set without a prompt": {"", Timing{Output: 5 * time.Second, Silence: 4 * time.Second}, DefaultDeadline, 6 * time.Second},
 	} {
 		r := session(strings.ReplaceAll("P|go|P|b 21|A!P|go|P|b 31|B!P", "P", c.prompt))

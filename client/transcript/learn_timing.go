@@ -42,6 +42,10 @@ func roundUp(d time.Duration) string {
 // maxSilentWork bounds how much of a person's wait is taken for the program's. They may have gone away.
 const maxSilentWork = 90 * time.Second
 
+// slowCommit is the silence before an outcome from which a calibration's usual wait may be too short. A raised
+// deadline lengthens that.
+const slowCommit = 10 * time.Second
+
 // timingFields returns the waits that the session has shown to be needed. The calibration is too easy to show that
 // a program can do without them.
 func (l *learner) timingFields(w way, ask *step) (fields []Field) {
@@ -63,6 +67,8 @@ func (l *learner) timingFields(w way, ask *step) (fields []Field) {
 	}
 	if 2*slowest > DefaultDeadline {
 		fields = append(fields, guess("deadline", roundUp(2*slowest), "twice the longest wait of the session"))
+	} else if silence > slowCommit {
+		fields = append(fields, guess("deadline", roundUp(DefaultDeadline+2*silence), "its transfers end late"))
 	}
 	if !prompted && !w.typed && silence > DefaultSettle/4 {
 		fields = append(fields, guess("silence", roundUp(silence*3/2), "there is no prompt, and a set was silent for "+roundUp(silence)))

@@ -67,7 +67,8 @@ func (t *trying) attempt(ctx context.Context) error {
 	}
 	t.say(t.Out, "[paxbank] Now paxbank starts the program and operates it, with a few simple transfers. "+
 		"Ctrl-D skips this.")
-	mayPause := !t.paused && p.Paused(operator.MaxWarmUp) != nil
+	paused := p.Paused(operator.MaxWarmUp) // as long as the person has
+	mayPause := !t.paused && paused != nil
 	help := operator.HelpIfWrong
 	if mayPause {
 		help = operator.HelpIfStuck
@@ -75,7 +76,7 @@ func (t *trying) attempt(ctx context.Context) error {
 	confirmed, trial, err := t.confirm(ctx, help)
 	if err == nil && mayPause && (confirmed == nil || trial.Fault == nil) && trial.TooEarly() {
 		var later *transcript.Proposal
-		later, err = t.afterPause(ctx, confirmed != nil)
+		later, err = t.afterPause(ctx, min(paused.Console.Ready, p.Console.Deadline), confirmed != nil)
 		confirmed = cmp.Or(later, confirmed)
 	}
 	switch {
@@ -109,9 +110,8 @@ func (t *trying) confirm(ctx context.Context, help operator.Help) (*transcript.P
 
 // afterPause tries the description with a pause before the first set, which stays only if it helps. No person types
 // as early as paxbank does. works: without it, only some balances were wrong.
-func (t *trying) afterPause(ctx context.Context, works bool) (*transcript.Proposal, error) {
+func (t *trying) afterPause(ctx context.Context, pause time.Duration, works bool) (*transcript.Proposal, error) {
 	t.paused = true
-	pause := min(operator.MaxWarmUp, t.proposal.Console.Deadline)
 	t.say(t.Out, "[paxbank] The balances are not right. Once more, with a pause of %s after the start.", pause)
 	if err := t.learnField(transcript.TextField("ready", pause.String())); err != nil {
 		return nil, err

@@ -196,7 +196,7 @@ func newMeasurement(o Options) (m *measurement, obstacle error) {
 	session.Console, session.Follow = &description, m.watch.Follow
 	calibration := func() (*transcript.Calibration, error) { return m.dialect, nil }
 	m.operator = operator.New(session, operator.Setting{
-		Calibration: calibration, Step: o.Session.Progress, OnlyOnDemand: true, CrossShard: operator.HasCrossShard(o.Plan),
+		Calibration: calibration, Step: o.Session.Progress, OnlyOnDemand: true, CrossShard: o.Shares.Cross > 0,
 	})
 	return m, obstacle
 }
