@@ -171,16 +171,49 @@ func (l *learner) readsServers(ask *step) bool {
 	return l.base.ReadFrom != "" || l.nodesShown(ask, false) < min(2, l.nodesShown(ask, true)) && !l.answersItself(ask)
 }
 
-// answersItself reports whether a command's own terminal has the first set's balances for several nodes, in a form
+// answersItself reports whether a command's own terminal has a set's balances for several nodes, in a form
 // that a pattern can read. The logs of the nodes then only mention balances.
 func (l *learner) answersItself(ask *step) bool {
 	key := answerKey{ask.lines.yaml(), ask.question, false}
 	if own, known := l.own[key]; known {
 		return own
 	}
-	t, parts := l.names.t, ask.answer(false)
-	want := serialBalances(l.run.Sets[0], t)
-	l.own[key] = slices.ContainsFunc(derivePatterns(l.base, t, parts, want), func(found patterns) bool {
+	l.own[key] = l.inSomeAnswer(ask, l.showsReplicas)
+	return l.own[key]
+}
+
+// inSomeAnswer tests the first answer to a command against the first set, and the last one against the second too.
+// The person may have asked before the first set had ended.
+func (l *learner) inSomeAnswer(ask *step, test func(parts []Part, want map[int64]int64) bool) bool {
+	if test(ask.answer(false), l.wantedAfter(0)) {
+		return true
+	}
+	for i := len(l.commands) - 1; i > l.position(ask); i-- {
+		if s := &l.commands[i]; s.same(ask) {
+			return test(s.answer(false), l.wantedAfter(min(1, len(l.run.Sets)-1)))
+		}
+	}
+	return false
+}
+
+// wantedAfter returns the balances after the set at a position, if all transfers run in order.
+func (l *learner) wantedAfter(position int) map[int64]int64 {
+	var all testset.Set
+	for i, set := range l.run.Sets[:position+1] {
+		if l.run.Keep || i == position {
+			all.Commands = append(all.Commands, set.Commands...)
+		}
+	}
+	return serialBalances(&all, l.names.t)
+}
+
+func (l *learner) showsBalance(parts []Part, want map[int64]int64) bool {
+	return derivePatterns(l.base, l.names.t, parts, want) != nil
+}
+
+func (l *learner) showsReplicas(parts []Part, want map[int64]int64) bool {
+	t := l.names.t
+	return slices.ContainsFunc(derivePatterns(l.base, t, parts, want), func(found patterns) bool {
 		d, nodes := found.reading(l.base), map[string]bool{}
 		if d == nil {
 			return false
@@ -192,18 +225,17 @@ func (l *learner) answersItself(ask *step) bool {
 		}
 		return len(nodes) > 1
 	})
-	return l.own[key]
 }
 
 // asks returns the commands that may print balances, the best first: one that shows several nodes, in
 // its own terminal, for a given item.
 func (l *learner) asks() []*step {
 	const most = 3
-	rank, want := map[*step]int{}, serialBalances(l.run.Sets[0], l.names.t)
+	rank := map[*step]int{}
 	all := slices.DeleteFunc(l.distinct(), func(s *step) bool {
 		nodes := l.nodesShown(s, true)
 		if rank[s] = 4*min(nodes, 2) + points(nodes == 1 && s.node != "", 4) + points(s.item != "", 2); rank[s] == 0 {
-			return derivePatterns(l.base, l.names.t, s.answer(false), want) == nil
+			return !l.inSomeAnswer(s, l.showsBalance)
 		}
 		rank[s] += points(!l.readsServers(s), 1) - points(l.namesTransfers(s), 6)
 		return s.lines.Has("{from}")
@@ -334,11 +366,21 @@ func (l *learner) waysToRun(ask *step) (ways []way) {
 		w.plausible, other.plausible = w.plausible+points(l.position(next) < l.position(ask), 2), w.plausible+1
 		ways = append(ways, w, other)
 	}
+	if slices.ContainsFunc(ways, l.clearlyRunsSets) {
+		return ways
+	}
 	noNext := way{fields: append(slices.Clone(common), runsFirst), runsFirst: true, commands: commands}
 	if !l.run.Keep && !slices.ContainsFunc(ways, func(w way) bool { return !l.reports(w.next) }) {
 		noNext.fields[len(common)] = guess("next", none, "nothing was typed to run a set")
 	}
 	return append(ways, noNext)
+}
+
+// clearlyRunsSets reports whether the command of a way is named for that, and was typed more than once.
+func (l *learner) clearlyRunsSets(w way) bool {
+	label, later := w.next.label(), l.commands[l.position(w.next)+1:]
+	again := slices.ContainsFunc(later, func(s step) bool { return s.same(w.next) })
+	return again && nextWords.MatchString(label) && !printWords.MatchString(label)
 }
 
 // position returns where a command was typed first.
@@ -427,12 +469,24 @@ func (l *learner) partsByHeading(text string) (parts [][]Part) {
 const maxScored = 2 << 20
 
 // bestReading returns the proposal with the patterns that explain most of the session.
-func (l *learner) bestReading(p *Proposal, parts [][]Part) (best *Proposal) {
+func (l *learner) bestReading(p *Proposal, parts [][]Part) *Proposal {
+	best := l.bestReadingOf(p, parts, 0)
+	if askedTwice := len(parts) > 1 && parts[0] != nil && parts[1] != nil; askedTwice && len(best.moved) == 0 {
+		// The first set may not have ended when the person asked.
+		if second := l.bestReadingOf(p, parts, 1); second.compare(best) < 0 {
+			return second
+		}
+	}
+	return best
+}
+
+// bestReadingOf takes the patterns from the answers after the set at one position.
+func (l *learner) bestReadingOf(p *Proposal, parts [][]Part, example int) (best *Proposal) {
 	size := 0
 	for _, part := range slices.Concat(parts...) {
 		size += len(part.Text)
 	}
-	for i, reading := range p.readings(l.names.t, parts[0], serialBalances(l.run.Sets[0], l.names.t)) {
+	for i, reading := range p.readings(l.names.t, parts[example], l.wantedAfter(example)) {
 		if reading.Console.balance != nil && i > 2 && i*size > maxScored {
 			continue
 		}
@@ -470,6 +524,9 @@ func (l *learner) score(p *Proposal, parts [][]Part) {
 			if known && want.Contains(b.Balance) && b.Balance != r.Topology.Balance(b.Item) {
 				p.moved[b.Balance] = true
 			}
+		}
+		if len(p.moved) == 0 && p.Wrong[i] > 0 && l.run.Keep { // the next set does not begin with what was read too early
+			r = bank.Record(p.Console, set, l.run.On[i], nil)
 		}
 		bank.Ended(&r)
 	}

@@ -42,28 +42,42 @@ func (l *learner) excerpt(text string, size int) string {
 
 // fromFiles returns the proposals of a session whose answers went to a log file, or nil if no file has any.
 func (l *learner) fromFiles(r *Recording, base string) (best []*Proposal) {
-	budget := maxSearched
+	budget, others := maxSearched, l.typedTo(r)
+	ofClient := min(len(r.Text()), maxOfPath/4) // it is read again with each path
 	for _, path := range l.logPaths(r) {
-		followed, size := *r, 0
-		followed.Files, followed.Others = nil, slices.Clone(r.Others)
+		followed, size := *r, ofClient
+		followed.Files, followed.Others = nil, slices.Clone(others)
 		for i, parts := range r.Files[:min(len(r.Files), len(r.Others))] {
 			grown := l.following(path, parts)
 			for k := range grown {
 				grown[k].Text = l.excerpt(grown[k].Text, maxOfPath/len(grown)/len(r.Files))
 				size += len(grown[k].Text)
 			}
-			followed.Others[i] = slices.Concat(r.Others[i], grown)
+			followed.Others[i] = slices.Concat(others[i], grown)
 		}
 		if size > budget {
 			continue
 		}
 		budget -= size
 		all := Proposals(&followed, l.run, base+guess("read_from", scalar(path), "the answers appeared there").Line())
-		if right, _, _ := all[0].agreed(); right > 0 && (best == nil || all[0].compare(best[0]) < 0) {
+		if all[0].explained() > 0 && (best == nil || all[0].compare(best[0]) < 0) {
 			best = all
 		}
 	}
 	return best
+}
+
+// typedTo returns Others without the processes to which nothing was typed. Their logs are long, and are not read
+// beside a file.
+func (l *learner) typedTo(r *Recording) (others [][]Part) {
+	typed := map[string]bool{}
+	for _, s := range stepsOf(r, l.base, l.names) {
+		typed[s.file()] = true
+	}
+	for _, parts := range r.Others {
+		others = append(others, slices.DeleteFunc(slices.Clone(parts), func(p Part) bool { return !typed[p.File] }))
+	}
+	return others
 }
 
 // following returns the parts of the files that a path names, as a run would read them.

@@ -289,3 +289,30 @@ func TestClientAndServerMayAskTheSameQuestions(t *testing.T) {
 		t.Error(p.YAML(""))
 	}
 }
+
+func TestThePersonMayAskBeforeTheFirstSetHasEnded(t *testing.T) {
+	table := func(balances ...any) (text string) {
+		for _, node := range []string{"n1", "n2", "n3"} {
+			text += node + fmt.Sprintf("\n21 owns ~%d\n22 owns ~%d\n31 owns ~%d\n32 owns ~%d\n", balances...)
+		}
+		return text
+	}
+	run := twoSetRun(t)
+	run.Keep = true
+	p := Learn(session("> |next|> |all|"+table(10, 10, 10, 10)+"> |next|> |all|"+table(8, 12, 7, 13)+"> "), run)
+	if c := p.Console; c.Next != "next" || c.RunsFirst || fmt.Sprint(c.Ask) != "[[all]]" || p.Right[1] == 0 {
+		t.Error(p.YAML(""), p.Right)
+	}
+}
+
+func TestWhatANodePrintsIsNotTakenForALogFile(t *testing.T) {
+	r := session("> |go|> |b 21|> ")
+	r.Others = [][]Part{nil, nil, {{File: "n1.log", Process: "n1", Text: "21: 8\n"}}}
+	for text, want := range map[string]bool{"saved\n": false, "n1: 8\n": true} {
+		r.Files = [][]Part{nil, nil, {{File: "out.txt", Text: text}}}
+		const base = "servers: ./node\nstart: ./client {testset}\n"
+		if found := newLearner(twoSetRun(t), base).fromFiles(r, base) != nil; found != want {
+			t.Errorf("%q: found %t", text, found)
+		}
+	}
+}

@@ -125,7 +125,16 @@ func listed(s string) string {
 func (p *Proposal) compare(o *Proposal) int {
 	right, wrong, _ := p.agreed()
 	otherRight, otherWrong, _ := o.agreed()
-	return cmp.Or(cmp.Compare(otherRight-otherWrong, right-wrong), cmp.Compare(o.plausible, p.plausible))
+	return cmp.Or(o.explained()-p.explained(), o.plausible-p.plausible, otherRight-otherWrong-(right-wrong))
+}
+
+// explained counts the right balances beyond the wrong ones. A set that is mostly wrong does not count against the
+// others: the person may have asked before it had ended.
+func (p *Proposal) explained() (n int) {
+	for i := range p.Read {
+		n += max(0, p.Right[i]-p.Wrong[i])
+	}
+	return n
 }
 
 func guess(key, value, why string) Field { return Field{Text: key + ": " + value, Why: why} }

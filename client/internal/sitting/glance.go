@@ -61,6 +61,9 @@ func (g *guide) likeliest(r *transcript.Recording) *transcript.Proposal {
 
 // MayEnd tells the person once if the session does not show how the program goes on to the next set.
 func (g *guide) MayEnd(out io.Writer, r *transcript.Recording) bool {
+	if !g.once("ending") {
+		return true
+	}
 	p, sets := g.likeliest(r), 0
 	if p == nil {
 		return true
@@ -72,7 +75,7 @@ func (g *guide) MayEnd(out io.Writer, r *transcript.Recording) bool {
 	if p.Console.SkipNext { // no set is begun by a command
 		needed = 1
 	}
-	if sets >= needed || !g.once("ending") {
+	if sets >= needed {
 		return true
 	}
 	g.say(out, "[paxbank] Balances were read after %d of the %d sets that a description needs. "+
