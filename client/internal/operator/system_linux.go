@@ -63,8 +63,8 @@ func stopEditing(terminal *os.File) (restore func()) {
 		if unix.IoctlSetTermios(fd, unix.TCSETS, &modes) != nil {
 			return
 		}
-		restore = func() {
-			withDescriptor(terminal, func(fd int) { _ = unix.IoctlSetTermios(fd, unix.TCSETS, before) }) // it may be gone
+		restore = func() { // the terminal may be gone by then
+			withDescriptor(terminal, func(fd int) { _ = unix.IoctlSetTermios(fd, unix.TCSETS, before) })
 		}
 	})
 	return restore

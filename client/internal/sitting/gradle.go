@@ -51,7 +51,9 @@ func parseGradle(command string) (call gradleCall, ok bool) {
 // withoutGradle returns a command that does what a process's Gradle task does, and the steps of the build that write
 // its scripts. Properties can change a task in any way, so there is a step for each of their values. steps is nil if
 // the command has to stay.
-func withoutGradle(name string, p *transcript.Process, nodes []transcript.Placeholders) (direct string, steps []string) {
+func withoutGradle(
+	name string, p *transcript.Process, nodes []transcript.Placeholders,
+) (direct string, steps []string) {
 	call, ok := parseGradle(p.Start)
 	if !ok {
 		return "", nil

@@ -82,9 +82,10 @@ func TestABuildIsKeptWhileNothingChanges(t *testing.T) {
 		return func() { testenv.WriteFiles(t, dir, map[string]string{"new": "file"}) }
 	}
 	k.Suite.Tools, k.Suite.Provide = []string{tools}, map[string]string{"lib": provided}
+	testenv.WriteFiles(t, k.Root, map[string]string{"client/pom.xml": ""})
 	k.Commands.Build += " 'go build'" // which a start command would need more for
 	k.expect(true, "at first")
-	k.Commands.Console = "build: 'sh build.sh ''go build'''\nstart: ./bank\nnext: go"
+	k.Commands.Console = "build: 'sh build.sh ''go build'''\nstart: ./bank\nnext: client"
 	k.expect(false, "with a description")
 	for _, change := range []struct {
 		name  string

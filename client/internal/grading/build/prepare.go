@@ -1,11 +1,13 @@
 package build
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"os"
 	"path/filepath"
 	"slices"
+	"strings"
 	"time"
 
 	"paxbank/client/internal/deps"
@@ -57,7 +59,21 @@ func (c *Copy) adopt(env deps.Environment) {
 
 // startText has the commands that start the copy.
 func (c *Copy) startText() string {
-	return c.Commands.Node + "\n" + transcript.WithFields(c.Commands.Console, transcript.TextField("build", ""))
+	return startsOf(c.Commands.Node) + "\n" + startsOf(c.Commands.Console) // a sitting has its draft in Node
+}
+
+// startsOf returns what starts the processes of a description, and any other text as it is. The fields that a sitting
+// learns are left out, or a word in one could pass for a folder of the project and cause a new build.
+func startsOf(text string) string {
+	c, err := transcript.ParseConsole("", []byte(text))
+	if err != nil || c == nil {
+		return text
+	}
+	starts := slices.Concat([]string{c.Dir, c.Start}, c.Setup, c.Env)
+	for _, p := range append(c.Processes, *cmp.Or(c.Servers, &transcript.Process{})) {
+		starts = append(starts, p.Dir, p.Start)
+	}
+	return strings.Join(starts, "\n")
 }
 
 func (c *Copy) openSupplier(ctx context.Context) (*deps.Supplier, error) {
