@@ -50,25 +50,33 @@ func TestHistories(t *testing.T) {
 	if !strings.HasPrefix(text(List{Schedules: 5, Histories: 5}), text(List{Schedules: 5})) {
 		t.Error("histories change the schedules")
 	}
-	if strings.Contains(first, "Restart") || strings.Contains(first, "Kill") {
+	if strings.Contains(first, "Restart") {
 		t.Error("a history needs a disk without restarts")
 	}
 	l.Restarts = true
 	for _, set := range listed(t, l, plan.Options{}).Sets {
-		down := map[string]bool{}
+		down := map[string]int{} // by cluster
 		for _, c := range set.Commands {
 			switch {
 			case c.Kind == testset.Kill:
-				down[c.Step.Nodes[0]] = true
+				down[clusterOf(c, set)]++
 			case c.Kind == testset.Restart:
-				delete(down, c.Step.Nodes[0])
-			case c.EndsFaults() && len(down) > 0:
-				t.Fatalf("line %d: %v have not come back", c.Line, down)
+				delete(down, clusterOf(c, set))
+			case c.EndsFaults() && slices.Max(append(slices.Collect(maps.Values(down)), 0)) > 1:
+				t.Fatalf("line %d: a majority is gone: %v", c.Line, down)
 			case c.Kind == testset.Wait && c.Step.Nodes != nil && c.Step.Millis == 0:
 				t.Fatalf("line %d: %s can end the history", c.Line, c.Text)
 			}
 		}
 	}
+}
+
+func clusterOf(c testset.Command, set plan.Set) string {
+	name, _, _ := strings.Cut(c.Step.Nodes[0], ".")
+	if _, cluster, isNode := set.Topology.Lookup(name); isNode {
+		return set.Topology.Clusters[cluster].ID
+	}
+	return name
 }
 
 func TestListFitsTheBank(t *testing.T) {

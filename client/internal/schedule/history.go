@@ -14,7 +14,9 @@ const HistoryKind = "a history"
 const (
 	// historyClusters are disturbed at the same time. A history mostly waits for elections, and these overlap.
 	historyClusters = 3
-	idle            = "Wait(idle)"
+	// spareItems let a transfer begin with free locks and a known balance, whatever has happened before.
+	spareItems = 6
+	idle       = "Wait(idle)"
 )
 
 // shard is a cluster that a history uses.
@@ -22,6 +24,7 @@ type shard struct {
 	side
 	ids, items []string
 	used       []string // the items of its latest transfer
+	fresh      []string // further ones, which no request has named
 }
 
 // history is a set while it is drawn.
@@ -41,6 +44,10 @@ type mix struct {
 	cross, direct, reads, resends float64
 	// The shares of rounds that stop transfers and choose nodes by their roles, and that let followers lag first.
 	aimed, lagging float64
+	// busy scales the number of requests, and healing is the share of faults that end with their round.
+	busy, healing float64
+	// rematch is the share of first successors that are deposed at once.
+	rematch float64
 	// lost is the share of holds whose messages never arrive.
 	lost    float64
 	tenths  []int64  // amounts, in tenths of an initial balance
@@ -55,10 +62,11 @@ type mix struct {
 type episode struct {
 	byRole    bool
 	open      []openFault
-	elections []func() // what follows the faults of this round, once all have begun
-	succeeded []*shard // have a successor
-	held      bool     // there was a Hold
-	sent      bool     // there was a transfer
+	stopped   []stoppedTransfer // the latest ones
+	elections []func()          // what follows the faults of this round, once all have begun
+	succeeded []*shard          // have a successor
+	held      bool              // there was a Hold
+	sent      bool              // there was a transfer
 }
 
 // History returns a random set of requests and faults, which ends with an audit. It depends only on its
@@ -67,13 +75,25 @@ func History(bank *topology.Topology, seed uint64, number int, restarts bool) Sc
 	h := &history{rng: rand.New(rand.NewPCG(seed, uint64(number))), restarts: restarts}
 	h.chooseShards(bank)
 	h.chooseMix()
-	for round := range pick(h, 1, 2, 2, 3, 4) {
+	if h.chance(.25) {
+		h.inSome(1, h.reconnectFollowers)
+	}
+	h.inSome(2*h.reads, h.addReads)
+	rounds := pick(h, 1, 1, 2, 2, 3)
+	fatal := h.chance(.12) // a node that comes back can finish what the others should have
+	for round := range rounds {
 		if round > 0 && h.chance(.15) {
 			h.endEpisode()
+		}
+		if fatal && round == rounds-1 {
+			h.faults, h.rematch = []func(*history, *shard){(*history).killForGood}, 0
 		}
 		h.addRound()
 	}
 	h.endEpisode()
+	if !fatal && h.chance(.35) {
+		h.changeLeaders()
+	}
 	h.addAudit()
 	return Schedule{Situation: fmt.Sprintf("history %d", number), Kind: HistoryKind, Commands: h.commands}
 }
@@ -100,7 +120,8 @@ func (h *history) inSome(p float64, do func(*shard)) {
 // chooseShards takes few items of each cluster, so that requests meet.
 func (h *history) chooseShards(bank *topology.Topology) {
 	for _, c := range h.rng.Perm(len(bank.Clusters)) {
-		items := firstItems(bank, c, pick(h, 2, 3, 4, 5))
+		shared := pick(h, 2, 3, 4)
+		items := firstItems(bank, c, shared+spareItems)
 		if len(items) < 2 || len(h.shards) == historyClusters {
 			continue
 		}
@@ -111,6 +132,8 @@ func (h *history) chooseShards(bank *topology.Topology) {
 		for _, item := range items {
 			s.items = append(s.items, bank.ItemName(item))
 		}
+		shared = min(shared, len(items))
+		s.items, s.fresh = s.items[:shared], s.items[shared:]
 		s.used = s.items
 		h.shards = append(h.shards, s)
 	}
@@ -118,19 +141,22 @@ func (h *history) chooseShards(bank *topology.Topology) {
 
 func (h *history) chooseMix() {
 	h.mix = mix{
-		cross:   pick(h, 0, .4, .7, 1),
+		cross:   pick(h, 0, .5, 1, 1),
 		direct:  pick(h, .3, .6, .9),
 		reads:   pick(h, .1, .2, .4),
 		resends: pick(h, 0, .1, .3),
-		aimed:   pick(h, .2, .7, 1, 1),
-		lagging: pick(h, 0, .3, .8),
+		aimed:   pick(h, .3, .8, 1, 1),
+		lagging: pick(h, 0, 0, .3, .8),
+		busy:    pick(h, .3, .7, 1),
+		healing: pick(h, 0, .5, 1),
+		rematch: pick(h, 0, 0, .9),
 		lost:    pick(h, .1, .5, .9),
 		tenths:  pick(h, []int64{1, 2}, []int64{1, 2, 3, 4}, []int64{1, 4, 7}, []int64{2, 7, 10, 12}),
 		clients: []string{"", " by B", " by C"}[:pick(h, 1, 2, 3)],
 		outages: pick(h, 0, 0, 0, 0, 1),
 		forgets: h.chance(.2),
 	}
-	for range pick(h, 0, 1, 1, 2, 2, 3) { // with none, messages are only late or lost
+	for range pick(h, 0, 1, 1, 2, 3) { // with none, messages are only late or lost
 		h.faults = append(h.faults, pick(h, faultKinds(h.restarts)...))
 	}
 }
@@ -144,7 +170,8 @@ func (h *history) addRound() {
 	}
 	if h.byRole {
 		h.stopTransfers()
-		h.inSome(pick(h, 0, .5, 1), h.addRequests)
+		h.addRivals(pick(h, 0., 1))
+		h.inSome(h.busy/2, h.addRequests)
 		h.add("Wait(30ms)")
 	} else { // the faults come while the requests are under way
 		h.inSome(1, h.addRequests)
@@ -153,15 +180,18 @@ func (h *history) addRound() {
 	if h.faults != nil {
 		h.inSome(pick(h, .5, 1, 1), func(s *shard) { pick(h, h.faults...)(h, s) })
 	}
-	for _, election := range h.elections {
-		election()
+	for i := 0; i < len(h.elections); i++ { // one may cause another
+		h.elections[i]()
+	}
+	if h.elections != nil {
+		h.addRivals(.7)
 	}
 	h.addPause()
 	h.elections = nil
-	h.inSome(.5, h.addUse)
-	share := pick(h, 0, .5, 1)
-	h.endFaults(func(f openFault) bool { return h.chance(share) || f.stop && h.chance(.6) })
-	h.inSome(.5, h.addRequests) // they meet nodes that have not caught up yet
+	h.addRivals(.4)
+	h.inSome(h.busy/2, h.addUse)
+	h.endFaults(func(f openFault) bool { return h.chance(h.healing) || f.stop && f.in == nil && h.chance(.7) })
+	h.inSome(h.busy/2, h.addRequests) // they meet nodes that have not caught up yet
 	h.add(pick(h, "Wait(30ms)", "Wait(300ms)"))
 }
 
@@ -170,8 +200,8 @@ func (h *history) addPause() {
 	case h.outages > 0 && len(h.open) > 0 && h.chance(.7):
 		h.outages--
 		h.add(pick(h, "Wait(4s)", "Wait(7s)", "Wait(11s)")) // longer than the timeouts that banks usually have
-	case h.elections == nil || h.chance(.3):
-		h.add(pick(h, "Wait(20ms)", "Wait(300ms)", "Wait(800ms)", "Wait(1.6s)"))
+	case h.elections == nil || h.chance(.5):
+		h.add(pick(h, "Wait(20ms)", "Wait(300ms)", "Wait(800ms)", "Wait(800ms)", "Wait(1.6s)"))
 	}
 }
 
@@ -185,11 +215,10 @@ func (h *history) endEpisode() {
 	h.episode = episode{}
 }
 
-// addAudit brings to light what only followers, disks or the table of outcomes have got wrong. The run of any set
-// then reads its items.
-func (h *history) addAudit() {
+// changeLeaders lets the audit meet what only followers or disks have.
+func (h *history) changeLeaders() {
 	var elections []string
-	h.inSome(pick(h, 0., 1), func(s *shard) {
+	for _, s := range h.shards {
 		switch {
 		case h.restarts && h.chance(.2):
 			h.add("Restart(" + s.cluster + ")")
@@ -197,9 +226,13 @@ func (h *history) addAudit() {
 			h.holdLink(s, s.leader()+" | "+s.cluster)
 		}
 		elections = append(elections, awaitElection(s.cluster))
-	})
+	}
 	h.add(elections...)
 	h.endFaults(func(openFault) bool { return true })
+}
+
+// addAudit brings hidden damage to light. The run of any set then reads its items.
+func (h *history) addAudit() {
 	if !h.forgets {
 		h.add("Resend(*)")
 	}

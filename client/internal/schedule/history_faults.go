@@ -27,7 +27,7 @@ func faultKinds(restarts bool) []func(*history, *shard) {
 		(*history).cutLink, (*history).separate, (*history).stopElection,
 	}
 	if restarts {
-		kinds = append(kinds, (*history).kill, (*history).restart, (*history).restart)
+		kinds = append(kinds, (*history).kill, (*history).restart, (*history).restart, (*history).restart)
 	}
 	return kinds
 }
@@ -150,7 +150,15 @@ func (h *history) uniteOthers(s *shard) {
 // elect waits for a leader and uses it. Some links may work again for it, or for the one before it.
 func (h *history) elect(s *shard) {
 	h.add(awaitElection(s.cluster))
+	first := h.leading(s) == s.leader()
 	h.succeeded = append(h.succeeded, s)
+	if first && s.survivesOne() && h.chance(h.rematch) {
+		h.deposeSuccessor(s)
+		return
+	}
+	if !first && h.chance(2*h.reads) {
+		h.addReads(s)
+	}
 	if h.held && len(h.shards) > 1 && h.chance(.4) {
 		for _, other := range without(h.shards, s) {
 			h.add(release(s.successor() + " | " + other.cluster))
@@ -159,12 +167,29 @@ func (h *history) elect(s *shard) {
 	if h.chance(.8) {
 		h.addUse(s)
 	}
-	if h.held && h.chance(.3) {
+	if h.held && h.chance(.1+.3*h.healing) {
 		h.add(h.ending(s.leader() + pick(h, " | ", " | ", " > ") + s.cluster + pick(h, ".others", "")))
 	}
-	if h.chance(.6) {
+	if h.chance(.6 * h.busy) {
 		h.addRequests(s)
 	}
+}
+
+// deposeSuccessor lets the first leader stand again. Either it has caught up while the others lag, and so leads
+// again with all that it remembers; or its old log competes with a newer one.
+func (h *history) deposeSuccessor(s *shard) {
+	if h.chance(.5) {
+		h.endFaults(func(f openFault) bool { return f.in == s })
+		h.holdLink(s, s.cluster+".others | "+s.successor())
+		h.add(h.transfer(s, s, h.tenths[:2])+" at "+s.successor(), "Wait(answer) within 1s")
+	} else {
+		t := stoppedTransfer{account{s, h.someItem(s)}, account{s, h.someItem(s)}, h.round(s, s.cluster)[1:]}
+		for at, next := range t.hops {
+			h.stopAt(t, at)
+			h.add(awaitHeld(next.held) + withinMessage)
+		}
+	}
+	h.strike(s, s.successor(), func() {})
 }
 
 func (h *history) isolate(s *shard) {
@@ -218,11 +243,43 @@ func (h *history) kill(s *shard) {
 	})
 }
 
+// killForGood needs no disk. No fault may follow it in its cluster.
+func (h *history) killForGood(s *shard) {
+	if node := h.leading(s); s.survivesOne() {
+		h.strike(s, node, func() { h.add("Kill(" + node + ")") })
+	}
+}
+
+// reconnectFollowers lets the nodes that may lead later fail and recover as in a course's test set.
+func (h *history) reconnectFollowers(s *shard) {
+	if !s.survivesOne() {
+		return
+	}
+	for _, id := range s.ids[1:min(s.nodes, maxNamed)] {
+		h.add("F("+id+")", fmt.Sprintf("(%s, %s, 1)", s.item, s.other), "R("+id+")")
+	}
+}
+
+// holdAgain renews most holds of a cluster's links, since they end with a process.
+func (h *history) holdAgain(s *shard) {
+	for _, f := range h.open {
+		if strings.Contains(f.link, s.cluster) && h.chance(.8) {
+			h.add(hold(f.link))
+		}
+	}
+}
+
 // restart restarts some nodes at once. Only the leader may know better than their disks, so it is often cut off.
 func (h *history) restart(s *shard) {
 	h.revive(s)
-	if !s.survivesOne() || h.chance(.5) {
-		h.add("Restart(" + pick(h, h.victim(s), h.victim(s), s.cluster) + ")")
+	if !s.survivesOne() || h.chance(.75) {
+		victims := []string{h.victim(s), s.cluster}
+		if s.nodes > 1 {
+			victims = append(victims, h.follower(s))
+		}
+		h.add("Restart(" + pick(h, victims...) + ")")
+		h.holdAgain(s)
+		h.addRivals(.4)
 		h.elections = append(h.elections, func() { h.elect(s) })
 		return
 	}
