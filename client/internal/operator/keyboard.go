@@ -8,7 +8,6 @@ import (
 	"io"
 	"os"
 	"strings"
-	"sync/atomic"
 )
 
 // Keyboard is the one reader of the input, for questions and for sessions.
@@ -18,7 +17,6 @@ type Keyboard struct {
 	Person bool
 
 	lines  chan string
-	ended  *atomic.Bool
 	closed chan struct{}
 	editor *lineEditor // of a person, or nil
 }
@@ -35,14 +33,13 @@ func NewKeyboard(in io.Reader, person bool) *Keyboard {
 
 // Lines returns the lines up to the next end of the input.
 func (k *Keyboard) Lines() <-chan string {
-	if k.lines != nil && !(k.Person && k.ended.Load()) {
+	if k.lines != nil {
 		return k.lines
 	}
-	lines, ended := make(chan string), new(atomic.Bool)
-	k.lines, k.ended = lines, ended
+	lines := make(chan string)
+	k.lines = lines
 	go func() { // it may wait for a line until this program ends
 		defer close(lines)
-		defer ended.Store(true)
 		for scan := bufio.NewScanner(k.in); scan.Scan(); {
 			select {
 			case lines <- strings.TrimRight(scan.Text(), "\r"):
@@ -52,6 +49,13 @@ func (k *Keyboard) Lines() <-chan string {
 		}
 	}()
 	return lines
+}
+
+// tookEnd is called by whoever has seen the end of Lines. Until then a person's Ctrl-D waits, like any line.
+func (k *Keyboard) tookEnd() {
+	if k.Person {
+		k.lines = nil
+	}
 }
 
 // Close drops what has not been read.
@@ -69,6 +73,7 @@ func (k *Keyboard) Ask(ctx context.Context, out io.Writer, question string) (str
 			fmt.Fprintln(out, line)
 		}
 		if !more {
+			k.tookEnd()
 			return "", ErrInputEnded
 		}
 		return strings.TrimSpace(line), nil

@@ -277,6 +277,7 @@ func (r *recorder) tellGuide() {
 }
 
 func (r *recorder) mayEnd() bool {
+	r.tookEnd()
 	agreed := true
 	if r.Person && r.Guide != nil && r.recording.Typed != nil {
 		r.interrupt(r.at, func(out io.Writer) { agreed = r.Guide.MayEnd(out, r.snapshot()) })

@@ -30,6 +30,7 @@ func (m *menuKeys) close() {
 func (r *recorder) press(key string) error {
 	r.note(r.client, key)
 	r.menu.open = true
+	r.endLine()
 	r.print(key + "\n")
 	sent, _ := cutKey(key, r.client.applicationKeys())
 	err := r.client.send(sent)

@@ -2,6 +2,7 @@ package operator
 
 import (
 	"context"
+	"errors"
 	"io"
 	"strings"
 	"testing"
@@ -50,5 +51,17 @@ func TestAMenuGetsAKeyWithoutEnter(t *testing.T) {
 	}
 	if endOfFile, _ := handOverKey(terminal); endOfFile == "" {
 		t.Error("the person's terminal no longer edits lines")
+	}
+}
+
+func TestCtrlDBetweenTwoQuestionsIsNotLost(t *testing.T) {
+	in := strings.NewReader("")
+	keyboard := NewKeyboard(in, true)
+	defer keyboard.Close()
+	<-keyboard.Lines() // the key has been read, and nobody has acted on it
+	in.Reset("later\n")
+	_, err := keyboard.Ask(t.Context(), io.Discard, "")
+	if next, _ := keyboard.Ask(t.Context(), io.Discard, ""); !errors.Is(err, ErrInputEnded) || next != "later" {
+		t.Errorf("got %v, and then %q", err, next)
 	}
 }

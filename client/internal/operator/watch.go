@@ -124,6 +124,7 @@ func (w *watcher) next() (line string, typed bool) {
 		w.screen.atLineStart = w.screen.atLineStart || more
 		switch {
 		case !more:
+			w.tookEnd()
 			w.ended = cmp.Or(w.ended, ErrSkipped)
 		case strings.TrimSpace(line) == goOn:
 			return goOn, true

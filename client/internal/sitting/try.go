@@ -112,7 +112,7 @@ func (t *trying) confirm(ctx context.Context, help operator.Help) (*transcript.P
 // as early as paxbank does. works: without it, only some balances were wrong.
 func (t *trying) afterPause(ctx context.Context, pause time.Duration, works bool) (*transcript.Proposal, error) {
 	t.paused = true
-	t.say(t.Out, "[paxbank] The balances are not right. Once more, with a pause of %s after the start.", pause)
+	t.say(t.Out, "[paxbank] That has not shown the right balances. Once more, with a pause of %s after the start.", pause)
 	if err := t.learnField(transcript.TextField("ready", pause.String())); err != nil {
 		return nil, err
 	}
@@ -186,8 +186,8 @@ func (t *trying) obeyInTry(line string) error {
 // askAfter says why a try has failed, and returns what the person wants to do.
 func (t *trying) askAfter(ctx context.Context, failure error) error {
 	t.say(t.Out, "[paxbank] The try has failed: %s", escape.Text(failure.Error()))
-	t.say(t.Out, "Enter tries again. `@ FIELD: VALUE` changes the description, `@ other` tries another one, "+
-		"and `@ back` lets you show more. Ctrl-D saves it unconfirmed.")
+	t.say(t.Out, "Enter tries again. `@ FIELD: VALUE` changes the description: `@ silence: 5s` waits before asking. "+
+		"`@ other` tries another one, and `@ back` lets you show more. Ctrl-D saves it unconfirmed.")
 	for {
 		line, err := t.Keyboard.Ask(ctx, t.Out, "paxbank> ")
 		switch {
