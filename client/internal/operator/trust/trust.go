@@ -240,7 +240,9 @@ func (m *Machine) Calibrated(c Calibration) Action {
 	discovered := m.learn(c)
 	switch {
 	case why == afterSet:
-		return m.judge(discovered && (c.Patterns || m.tooEarly()))
+		// A bank that is not ready can also fail in ways that no wait mends, as by executing a retry twice.
+		failedEarly := m.set.Failed && (m.set.First || m.set.Early)
+		return m.judge(discovered && (c.Patterns || failedEarly || m.tooEarly()))
 	case why == afterFailedStart && c.Result != Works:
 		m.tries = 0
 		return GiveUp

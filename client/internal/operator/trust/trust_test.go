@@ -111,3 +111,13 @@ func TestPortsThatDifferAreNotAwaited(t *testing.T) {
 		}
 	}
 }
+
+func TestAnyFailureBeforeANeededPauseIsRunAgain(t *testing.T) {
+	for pause, want := range map[time.Duration]Action{0: Accept, time.Second: RunAgain} {
+		m := Machine{Description: Description{CanCalibrate: true}}
+		first := m.SetEnded(Set{Failed: true, First: true, Read: true})
+		if got := m.Calibrated(Calibration{Result: Works, Pause: Pause{For: pause}}); first != Calibrate || got != want {
+			t.Errorf("with a pause of %s: %v, and then %v", pause, first, got)
+		}
+	}
+}
