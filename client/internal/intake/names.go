@@ -1,6 +1,7 @@
 package intake
 
 import (
+	"path"
 	"regexp"
 	"slices"
 	"strings"
@@ -62,3 +63,6 @@ func DirectoryName(name string) string {
 	}
 	return strings.ToValidUTF8(name[:min(len(name), maxName)], "")
 }
+
+// IsSource reports whether a file is named as source code or as the file of a build tool.
+func IsSource(name string) bool { return sourceFile.MatchString(path.Base(name)) }

@@ -51,7 +51,7 @@ func (k *Keyboard) Lines() <-chan string {
 	return lines
 }
 
-// tookEnd is called by whoever has seen the end of Lines. Until then a person's Ctrl-D waits, like any line.
+// tookEnd is called by a caller that has seen the end of Lines. Until then a person's Ctrl-D waits, like any line.
 func (k *Keyboard) tookEnd() {
 	if k.Person {
 		k.lines = nil

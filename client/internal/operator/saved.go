@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"paxbank/client/escape"
+	"paxbank/client/internal/intake"
 	"paxbank/client/record"
 	"paxbank/client/transcript"
 )
@@ -109,8 +110,11 @@ func (s *Session) openedFiles() []string {
 	return append(written, read...)
 }
 
-// isProgram reports whether a file begins as scripts and compiled programs do.
+// isProgram reports whether a file is named as source code is, or begins as scripts and compiled programs do.
 func isProgram(project fs.FS, name string) bool {
+	if intake.IsSource(name) {
+		return true
+	}
 	f, err := project.Open(name)
 	if err != nil {
 		return false
