@@ -1,12 +1,16 @@
 package harness
 
 import (
+	"context"
+	"os"
 	"path/filepath"
 	"slices"
 	"strings"
 	"testing"
 
+	"paxbank/client/check"
 	"paxbank/client/internal/judge"
+	"paxbank/client/internal/operator"
 	"paxbank/client/plan"
 	"paxbank/client/record"
 	"paxbank/internal/testenv"
@@ -61,4 +65,21 @@ pay() { : >typed; [ -e elected -o $(($1 / 51)) = $(($2 / 51)) ] && move $*; }`
 	r := newShellRun(t, bank, "deadline: 4s", "(1, 2, 1)")
 	r.oneSet("21,61,2")
 	r.expect("pass")
+}
+
+func TestRunsOfASearchShareACalibration(t *testing.T) {
+	t.Parallel()
+	r := newShellRun(t, "", "confirmed: no\n", "(1, 2, 1)")
+	search := operator.Remembering(t.Context())
+	for i, ctx := range []context.Context{search, search, t.Context()} {
+		r.Dir = t.TempDir()
+		res, err := Run(ctx, r.plan, r.Options)
+		if err != nil || res.Verdict().Verdict != check.Pass {
+			t.Fatalf("run %d: %+v, %v", i, res.Verdicts, err)
+		}
+		_, err = os.Stat(filepath.Join(r.Dir, "nodes", "calibration"))
+		if calibrated := err == nil; calibrated == (i == 1) {
+			t.Errorf("run %d has calibrated: %t", i, calibrated)
+		}
+	}
 }

@@ -14,6 +14,7 @@ import (
 
 	"paxbank/client/check"
 	"paxbank/client/harness"
+	"paxbank/client/internal/operator"
 	"paxbank/client/internal/reduce"
 	"paxbank/client/internal/schedule"
 	"paxbank/client/plan"
@@ -73,6 +74,7 @@ func (e unfitError) Error() string { return string(e) }
 
 // Run explores a bank and returns an exit code.
 func Run(ctx context.Context, bank *topology.Topology, o Options) (int, error) {
+	ctx = operator.Remembering(ctx)
 	x := &exploration{Options: o, bank: bank, coverage: newCoverage(nil)}
 	search, err := x.searchForm, error(nil)
 	if o.Reduce.Form == nil {

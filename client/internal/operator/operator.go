@@ -195,7 +195,10 @@ func (op *Operator) calibrate(ctx context.Context) (trust.Calibration, error) {
 		o.Logs = filepath.Join(o.Logs, "calibration")
 	}
 	c, err := op.setting.Calibration()
-	if err == nil {
+	memory := remembered(ctx, o)
+	op.trial = memory.Load()
+	known := op.trial != nil
+	if err == nil && !known {
 		op.trial, err = Calibrate(ctx, o, c)
 	}
 	if err != nil {
@@ -211,12 +214,16 @@ func (op *Operator) calibrate(ctx context.Context) (trust.Calibration, error) {
 	}
 	op.Console = op.Console.WithForms(t.Forms)
 	op.ports.worked(t.Listened)
-	if op.setting.CrossShard && t.WarmUp == 0 {
+	if op.setting.CrossShard && t.WarmUp == 0 && !known {
 		op.setting.Step("testing when the bank is ready for cross-shard transfers")
 		o.Console, o.Ports = op.Console, op.ports.get()
 		if t.WarmUp, err = crossShardPause(ctx, o, c); err != nil {
 			return trust.Calibration{Result: trust.Impossible}, err
 		}
+	}
+	// Derived patterns come with the deadline of this run, and another run may need more than this one has tested.
+	if testedAll := op.setting.CrossShard || len(o.Topology.Clusters) == 1; testedAll && t.Derived == nil {
+		memory.Store(t)
 	}
 	return trust.Calibration{Result: trust.Works, Pause: trust.Pause{For: t.WarmUp, BeforeClient: t.BeforeClient}, Patterns: t.Derived != nil}, nil
 }

@@ -57,7 +57,9 @@ func (s *shrinking) originals() (runs [][]plan.Set) {
 	switch {
 	case len(likely) == len(all):
 		return runs
-	case s.plan.KeepState: // the earlier sets are likely to matter
+	case s.plan.KeepState && len(all) > 2: // the earlier sets are likely to matter, and most of all the last one
+		return slices.Insert(runs, 1, all[len(all)-2:], all)
+	case s.plan.KeepState:
 		return slices.Insert(runs, 1, all)
 	}
 	return append(runs, all)
@@ -94,7 +96,7 @@ func (s *shrinking) reduceEarlier(ctx context.Context, attempts int) error {
 
 // tryAlone forgets the earlier sets if the set also fails without them.
 func (s *shrinking) tryAlone(ctx context.Context) error {
-	passedAlone := s.LastFailed && len(s.before) == len(s.plan.Sets)-1
+	passedAlone := s.LastFailed && s.position() == len(s.plan.Sets)-1
 	if len(s.before) == 0 || passedAlone {
 		return nil
 	}

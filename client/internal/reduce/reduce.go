@@ -18,6 +18,7 @@ import (
 	"paxbank/client/internal/form"
 	"paxbank/client/internal/format"
 	"paxbank/client/internal/judge"
+	"paxbank/client/internal/operator"
 	"paxbank/client/launch"
 	"paxbank/client/plan"
 	"paxbank/client/record"
@@ -85,7 +86,7 @@ type Result struct {
 // with an error.
 func Run(ctx context.Context, p *plan.Plan, o Options) (Result, error) {
 	s := &shrinking{Options: o, plan: p, dir: o.Harness.Dir}
-	code, err := s.run(ctx)
+	code, err := s.run(operator.Remembering(ctx))
 	return Result{ExitCode: code, Original: s.original, Shown: s.shown}, err
 }
 

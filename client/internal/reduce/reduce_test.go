@@ -98,3 +98,18 @@ func TestOnlyMidflightSetsMayBreakAnotherInvariant(t *testing.T) {
 		}
 	}
 }
+
+func TestHistoryIsReducedOnABankThatStays(t *testing.T) {
+	others := strings.Repeat(",\"Start(3, 4, 1)\"\n,Start(5)\n", longSet/2)
+	bank, p, flags := plantest.OnFakeBank(t, "1"+others+",\"Start(1, 2, 3) by B\"\n"+others)
+	plantest.Steal(bank, 2, plantest.Always)
+	var out strings.Builder
+	res, err := Run(t.Context(), p, Options{
+		Harness: plantest.Attached(t), Bank: flags, Attempts: 1, Budget: time.Hour, Output: "-",
+		Stdout: &out, Stderr: io.Discard, Note: t.Logf, Command: func(string, *plan.Options) []string { return nil },
+	})
+	const want = "Nodes\n1,\"Start(1, 2, 3) by B\",\n"
+	if err != nil || res.ExitCode != check.ExitPass || !strings.HasSuffix(out.String(), want) {
+		t.Errorf("%+v, %v:\n%s", res, err, &out)
+	}
+}
