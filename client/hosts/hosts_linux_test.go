@@ -11,6 +11,8 @@ import (
 	"testing"
 	"time"
 
+	"paxbank/client/outcome"
+	"paxbank/client/record"
 	"paxbank/internal/testenv"
 )
 
@@ -76,23 +78,26 @@ func TestPartitions(t *testing.T) {
 }
 
 // A cross-shard transfer takes two round trips between the clusters: the vote and the acknowledgement.
-// 50 ms are more than a busy machine adds.
+// Load only adds time, so the fastest of many transfers shows how many it needs.
 func TestRoundTrips(t *testing.T) {
+	const between = 80 * time.Millisecond
 	b := start(t, options{balance: rich})
-	alone := func(between time.Duration) time.Duration {
-		b.network.Shape(between, 0)
-		return micros(*b.bench("--cross 100 --unary --clients 1 --inflight 1 --duration 3s --warmup 500ms")().LatencyMicros.P50)
-	}
-	near, distances := alone(0), []time.Duration{50 * time.Millisecond}
-	if long {
-		distances = append(distances, 10*time.Millisecond)
-	}
-	for _, between := range distances {
-		far := alone(between)
-		trips := float64(far-near) / float64(between)
-		if t.Logf("%s between clusters: %s instead of %s, which is %.2f round trips", between, far, near, trips); trips < 1.8 || trips > 2.5 {
-			t.Error("want one")
+	b.network.Shape(between, 0)
+	b.must(os.WriteFile(b.path("trips.csv"), []byte("1"+strings.Repeat(`,"(1, 3001, 1)"`+"\n", 50)), 0o644))
+	b.client("run", b.path("trips.csv"), "--order", "serial")()
+	run, err := record.Read(strings.NewReader(testenv.ReadFile(t, b.path("results", "trips", "latest"), "history.jsonl")))
+	b.must(err)
+
+	fastest := time.Hour
+	for _, c := range run.Sets[0].Calls {
+		if c.Outcome == outcome.Committed {
+			fastest = min(fastest, c.End-c.Start)
 		}
+	}
+	trips := float64(fastest) / float64(between)
+	t.Logf("%s between clusters: %s, which is %.2f round trips", between, fastest, trips)
+	if trips < 2 || trips > 2.5 {
+		t.Error("want two")
 	}
 }
 
