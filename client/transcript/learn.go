@@ -60,6 +60,8 @@ func merged(a, b []*Proposal) []*Proposal {
 func (l *learner) proposals(r *Recording, given *Proposal) []*Proposal {
 	var rounds [][]*Proposal
 	asks := l.asks()
+	// One command may show too little to tell how sets are run, so the answers to all of them count.
+	explainedBy, wayOf := map[wayKey]int{}, map[*Proposal]wayKey{}
 	for _, ask := range asks {
 		var all []*Proposal
 		for _, way := range l.waysToRun(ask) {
@@ -74,20 +76,26 @@ func (l *learner) proposals(r *Recording, given *Proposal) []*Proposal {
 			p.plausible, p.times = way.plausible, l.timesOf(r, way)
 			parts, end := l.partsBySet(way, ask)
 			p.session = end
-			all = append(all, l.bestReading(p, parts))
+			p = l.bestReading(p, parts)
+			wayOf[p] = way.key()
+			if ask == asks[0] || !l.namesTransfers(ask) {
+				explainedBy[way.key()] += p.explained()
+			}
+			all = append(all, p)
 		}
-		slices.SortStableFunc(all, (*Proposal).compare)
 		rounds = append(rounds, all)
 	}
-	// A command can seem to show balances only because the nodes log numbers meanwhile.
-	refuted := func(list []*Proposal) int {
-		if len(list) == 0 {
-			return 1
-		}
-		right, wrong, _ := list[0].agreed()
+	rounds = slices.DeleteFunc(rounds, func(list []*Proposal) bool { return len(list) == 0 })
+	byWay := func(a, b *Proposal) int { return explainedBy[wayOf[b]] - explainedBy[wayOf[a]] }
+	for _, list := range rounds {
+		slices.SortStableFunc(list, func(a, b *Proposal) int { return cmp.Or(byWay(a, b), a.compare(b)) })
+	}
+	// A command can seem to show balances only because the nodes log numbers meanwhile, or the set has reads.
+	refuted := func(p *Proposal) int {
+		right, wrong, _ := p.agreed()
 		return points(right <= wrong, 1)
 	}
-	slices.SortStableFunc(rounds, func(a, b []*Proposal) int { return refuted(a) - refuted(b) })
+	slices.SortStableFunc(rounds, func(a, b []*Proposal) int { return cmp.Or(refuted(a[0])-refuted(b[0]), byWay(a[0], b[0])) })
 	var all []*Proposal
 	for i := 0; slices.ContainsFunc(rounds, func(list []*Proposal) bool { return i < len(list) }); i += 2 {
 		for _, list := range rounds { // each way to ask gets its turn early
@@ -268,6 +276,19 @@ type way struct {
 	runsFirst bool
 	commands  []*step // all that were typed at a prompt
 	plausible int
+}
+
+// wayKey is the same for the ways of different commands for balances.
+type wayKey struct {
+	next      string
+	runsFirst bool
+}
+
+func (w way) key() wayKey {
+	if w.next == nil {
+		return wayKey{runsFirst: w.runsFirst}
+	}
+	return wayKey{w.next.lines.yaml(), w.runsFirst}
 }
 
 // These words only order the proposals, and name the commands of `type`. A replay decides.

@@ -36,6 +36,24 @@ func TestWithoutAReplayNothingIsLeftOut(t *testing.T) {
 	}
 }
 
+func TestAllAnswersShowHowSetsAreRun(t *testing.T) {
+	table := func(item, balance int) (text string) {
+		for node := 1; node <= 3; node++ {
+			text += fmt.Sprintf("n%d: {%d: %d, %d: %d}\n", node, item, balance, item+1, 20-balance)
+		}
+		return text
+	}
+	first, second := table(21, 8), table(31, 7)
+	for name, text := range map[string]string{
+		"an outdated answer fits the first set": "> ||> |b 21|n1: 8, n2: 8\n> |db|" + first + "> ||> |b 21|n3: 8\n> |db|" + second + "> ",
+		"a set prints its reads":                "> ||n1: {22: 12}\nn2: {22: 12}\n> |db|" + first + "> ||> |db|" + second + "> ",
+	} {
+		if got := Learn(session(text), twoSetRun(t)).YAML(""); !strings.Contains(got, "next: Enter") || strings.Contains(got, "first_set") {
+			t.Errorf("%s:\n%s", name, got)
+		}
+	}
+}
+
 func TestWaitsAreLearned(t *testing.T) {
 	for name, c := range map[string]struct {
 		prompt            string
