@@ -57,6 +57,8 @@ func (s *causeSearch) other(checks []int) Cause {
 		}
 	case first.kind.aboutWitness() && unwitnessed[first.kind] != nil:
 		m = unwitnessed[first.kind]
+	case first.kind == kindContract:
+		m = broken
 	case first.kind == kindUnusable:
 		m = unable
 	case first.kind == kindReplication:

@@ -268,6 +268,7 @@ func (f *flight) killedMute(item int64, c *record.Call) string {
 // faults names the failures of the set, or else its last hold, as the end of a sentence.
 func (f *flight) faults() string {
 	var failures, hold []string
+	holds := 0
 	for _, e := range f.set.Events {
 		what := fmt.Sprintf("line %d", e.Line)
 		if i := f.commandOnLine(e.Line); i >= 0 {
@@ -284,14 +285,16 @@ func (f *flight) faults() string {
 		case record.EventOf(testset.Hold):
 			if e.Nodes != nil {
 				hold = []string{what}
+				holds++
 			}
 		}
 	}
 	if failures == nil {
 		failures = hold
 	}
-	const most = 3 // a choice among more would be a guess
-	if failures == nil || len(failures) > most || !f.oneSituation() {
+	// A choice among more would be a guess. A few holds only lead one transfer to its stop.
+	const mostFailures, mostHolds = 3, 5
+	if failures == nil || len(failures) > mostFailures || holds > mostHolds || !f.oneSituation() {
 		return ""
 	}
 	return " (" + strings.Join(failures, "; ") + ")"

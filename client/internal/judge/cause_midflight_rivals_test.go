@@ -3,6 +3,7 @@ package judge
 import (
 	"math/rand/v2"
 	"slices"
+	"strings"
 	"testing"
 	"time"
 
@@ -106,5 +107,23 @@ func TestLockDuringAnElectionIsUnknown(t *testing.T) {
 		if v := Judge(set, nil); v.Verdict != Unknown {
 			t.Errorf("the coordinator has just had no leader: %s", v.Verdict)
 		}
+	}
+}
+
+func TestNoFaultIsChosenAmongMany(t *testing.T) {
+	for holds, named := range map[int]bool{1: true, 12: false} {
+		s := interrupted(t, "n1", outcome.Committed, 9, 10)
+		s.Events = append(slices.Repeat(s.Events[:1], holds), s.Events[1:]...)
+		if got := Judge(s, nil).Causes[0].Evidence; strings.Contains(got, "Kill(n1)") != named {
+			t.Errorf("%d holds: %q", holds, got)
+		}
+	}
+}
+
+func TestResendWithAnotherOutcomeBreaksTheProtocol(t *testing.T) {
+	s := interrupted(t, "n1", outcome.Committed, 9, 11)
+	s.Violations = []outcome.Violation{{Node: "n2", Call: "Submit", Field: "result", Got: "insufficient_funds for line 2"}}
+	if c := Judge(s, nil).Causes; len(c) != 1 || c[0].Name != broken.name {
+		t.Errorf("%+v", c)
 	}
 }
