@@ -1,6 +1,7 @@
 package operator
 
 import (
+	"regexp"
 	"strings"
 	"time"
 )
@@ -26,6 +27,8 @@ func withKeyNames(line string) string {
 	}
 	return line
 }
+
+var hasArrow = regexp.MustCompile(`\{(?:up|down|right|left)\}`).MatchString
 
 // cutKey returns what is sent for a line up to its first named key, and the rest. sent is "" if it has none.
 func cutKey(line string, application bool) (sent, rest string) {

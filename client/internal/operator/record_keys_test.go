@@ -65,3 +65,21 @@ func TestCtrlDBetweenTwoQuestionsIsNotLost(t *testing.T) {
 		t.Errorf("got %v, and then %q", err, next)
 	}
 }
+
+func TestKeysWaitUntilAMenuReadsAgain(t *testing.T) {
+	t.Parallel()
+	o := inProject(t, "{start: bash menu.sh, prompt: 'row> ', load: '{down}{down}'}", map[string]string{
+		// A key that comes during the sleep is shown by the terminal.
+		"menu.sh": `(sleep .2; printf 'row> ') & read -srn3; sleep .4; read -srn3; sleep .4; read -srn1; printf 'chosen, row> '; read -r`,
+	})
+	s, err := Start(t.Context(), o)
+	if s != nil {
+		defer s.Close()
+	}
+	if err != nil {
+		t.Fatal(err)
+	}
+	if text := string(s.Text()); !strings.Contains(text, "chosen") || strings.Contains(text, "[B") {
+		t.Errorf("the screen has %q", text)
+	}
+}

@@ -18,6 +18,7 @@ const (
 
 // enter types a line. A program that has ended shows in the wait that follows.
 func (t *terminal) enter(line string) error {
+	inMenu := hasArrow(line) && t.awaitSingleKeys(noisy)
 	for {
 		sent, rest := cutKey(line, t.applicationKeys())
 		if sent == "" {
@@ -27,6 +28,7 @@ func (t *terminal) enter(line string) error {
 			return err
 		}
 		t.awaitRedrawn()
+		inMenu = inMenu && t.awaitSingleKeys(typeTimeout/2)
 		line = rest
 	}
 	sent, err := keysOf(t.pty, line)
@@ -35,6 +37,17 @@ func (t *terminal) enter(line string) error {
 	}
 	t.mark(line)
 	return t.send(sent)
+}
+
+// awaitSingleKeys reports whether the program soon reads single keys. Many menus do so only while they wait for
+// one, and drop a key that comes earlier.
+func (t *terminal) awaitSingleKeys(limit time.Duration) bool {
+	for began := time.Now(); time.Since(began) < limit; time.Sleep(tick) {
+		if endOfFile, known := handOverKey(t.pty); endOfFile == "" {
+			return known
+		}
+	}
+	return false
 }
 
 // awaitRedrawn gives a menu the time to take a key, so that its new picture is not taken for the next prompt.
