@@ -69,8 +69,13 @@ func someSignal(rng *rand.Rand) syscall.Signal {
 
 func runStep(rng *rand.Rand, _ string) consoleStep {
 	command, stall, stop := oneOf(rng, "run", "grade"), 1+rng.IntN(toySets), someSignal(rng)
-	text := fmt.Sprintf("paxbank %s: %s in set %d", command, stop, stall)
-	return consoleStep{text, func(w *consoleWorld) { w.stopRun(command, stall, stop) }}
+	restart := "restart: " + oneOf(rng, "each_set", "each_set", "after_crash") // only the former lets sets overlap
+	text := fmt.Sprintf("paxbank %s with %q: %s in set %d", command, restart, stop, stall)
+	return consoleStep{text, func(w *consoleWorld) {
+		w.write("toy.yaml", toyDescription+restart)
+		w.write("runs.consoles/ann.yaml", toyDescription+restart)
+		w.stopRun(command, stall, stop)
+	}}
 }
 
 func wholeSitting(rng *rand.Rand, mark string) consoleStep { return toySitting{mark: mark}.step(rng) }

@@ -68,8 +68,8 @@ func newConsoleWorld(t *testing.T) *consoleWorld {
 	w := &consoleWorld{t: t, dir: t.TempDir(), program: testenv.Program(t, "client")}
 	testenv.WriteFiles(t, w.dir, map[string]string{
 		"lab.csv": toyTestSet, "lab.yaml": "clusters: [{id: c1, nodes: [n1], first_item: 1, last_item: 99}]",
-		"times.yaml": toyTimes, "toy.yaml": toyDescription, "ann/bank.sh": toyBank, "tmp/keep": "",
-		"runs.yaml": "sections: " + allPublic, "runs.consoles/ann.yaml": toyDescription,
+		"times.yaml": toyTimes, "ann/bank.sh": toyBank, "tmp/keep": "",
+		"runs.yaml": "sections: " + allPublic,
 	})
 	w.setSections(allPublic)
 	return w
