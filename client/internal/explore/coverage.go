@@ -29,6 +29,7 @@ type coverage struct {
 	histories                 int // among the rows
 	missed, unknown, findings int
 	rare                      int // findings that are certain, and did not happen again
+	retried                   int // sets that passed only at a later try
 	confirmed, interrupted    bool
 }
 
@@ -61,10 +62,19 @@ func (c *coverage) add(s schedule.Schedule, set *record.Set, v *check.SetVerdict
 	if v.Verdict != check.Pass {
 		r.Note = reason(v)
 	}
+	if passedLater(set, v) {
+		c.retried++
+		r.Note = "its first try " + report.Tried(&set.Earlier[0], "does not count")
+	}
 	if s.Kind == schedule.HistoryKind {
 		c.histories++
 	}
 	c.rows = append(c.rows, r)
+}
+
+// passedLater reports whether a set passed after a void try, which may have shown a rare mistake.
+func passedLater(set *record.Set, v *check.SetVerdict) bool {
+	return v.Verdict == check.Pass && len(set.Earlier) > 0
 }
 
 // tried says how many sets have run.
@@ -108,6 +118,8 @@ func (c *coverage) verdict() string {
 		return "unknown: " + format.Count(c.findings, "failure") + " did not happen again"
 	case c.unknown > 0:
 		return "unknown: schedules.csv has the reasons"
+	case len(c.covered)+c.missed == 0:
+		return "unknown: no set has run to its end"
 	case len(c.covered) == 0:
 		return "unknown: no schedule reached its situation"
 	}
@@ -164,6 +176,9 @@ func (x *exploration) print() error {
 	text := fmt.Sprintf("\n%s in %s with seed %d: %d unknown\n", x.tried(), x.spent.Round(time.Second), x.Seed, x.unknown)
 	if x.missed > 0 {
 		text += fmt.Sprintf("%d missed their situation\n", x.missed)
+	}
+	if x.retried > 0 {
+		text += fmt.Sprintf("%d passed only at a later try: search again on an idle machine\n", x.retried)
 	}
 	if x.listed > 0 {
 		text += fmt.Sprintf("covered %d of %d situations with one fault, %d of %d with two\n",

@@ -268,10 +268,15 @@ func (x *exploration) confirm(ctx context.Context, f *finding) error {
 	}
 	res, err := reduce.Run(ctx, p, o)
 	x.confirmed = res.ExitCode == check.ExitPass
-	if err == nil && !x.confirmed && f.certain {
-		x.rare++
-		_, err = fmt.Fprintf(o.Stdout, "no delay explains it: %s\n", f.seen)
+	if err != nil || x.confirmed {
+		return err
 	}
+	weight := "a delay may explain it"
+	if f.certain {
+		x.rare++
+		weight = "no delay explains it"
+	}
+	_, err = fmt.Fprintf(o.Stdout, "%s: %s\n", weight, f.seen)
 	return err
 }
 

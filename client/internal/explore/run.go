@@ -73,7 +73,7 @@ type running struct {
 type afterSet func(i int, b running, set *record.Set, v *check.SetVerdict) error
 
 // run runs schedules on one bank, and calls after with each result until that returns an error.
-// The run's directory is kept only if a schedule did not pass.
+// The run's directory is kept only if a try did not pass.
 func (x *exploration) run(ctx context.Context, name string, schedules []schedule.Schedule, after afterSet) error {
 	p, err := x.plan(name+".csv", schedules...)
 	if err != nil {
@@ -102,7 +102,10 @@ func (x *exploration) runPlan(ctx context.Context, name string, p *plan.Plan, af
 		if ctx.Err() != nil {
 			return harness.Quit, nil
 		}
-		keep = keep || v.Verdict != check.Pass
+		keep = keep || v.Verdict != check.Pass || passedLater(set, v)
+		if passedLater(set, v) {
+			x.Reduce.Note("set %d of %s passed only at a later try", set.Set.Number, harness.Shown(o.Dir))
+		}
 		if stop = after(set.Set.Number-1, running{r, processes}, set, v); stop != nil {
 			if found, ok := errors.AsType[*finding](stop); ok {
 				found.sets = reduce.Bare(p.Sets[:set.Set.Number])
