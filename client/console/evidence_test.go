@@ -9,6 +9,7 @@ import (
 	"testing"
 
 	"paxbank/client/console"
+	"paxbank/client/internal/plantest"
 	"paxbank/client/transcript"
 	"paxbank/internal/testenv"
 )
@@ -164,6 +165,22 @@ func TestSavedStateIsNamed(t *testing.T) {
 	}
 	if _, err := os.Stat(filepath.Join(p.policy.Work, "item1")); err != nil {
 		t.Errorf("the project has lost its file: %v", err)
+	}
+}
+
+func TestCrashInTheCalibrationBlamesNoPattern(t *testing.T) {
+	t.Parallel()
+	const endsInSet2 = "$3 / (set != 2)"
+	p := newProject(t, `1,"(21,22,1)","[n1,n2,n3]"`)
+	inThreeClusters := strings.NewReplacer("n$n", "n$((n + (item - 1) / 1000 * 3))")
+	p.write("bank.sh", inThreeClusters.Replace(plantest.ShellBank(endsInSet2)))
+	o := p.options(plantest.ShellConsole + "restart: after_crash\ndeadline: 9s")
+	trial, err := console.Calibrate(t.Context(), o, p.calibration())
+	if err != nil {
+		t.Fatal(err)
+	}
+	if f := trial.Fault; trial.Right == 0 || f == nil || f.Field != "" || !strings.Contains(f.Reason, "ended") {
+		t.Errorf("%d balances are right; fault: %v", trial.Right, f)
 	}
 }
 

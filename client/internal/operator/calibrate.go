@@ -52,6 +52,7 @@ type Trial struct {
 	Seen     transcript.Observed  `json:"-"`
 
 	crashed     bool     // a process has ended after all were started
+	misread     bool     // Fault is about balances, and not about a step that has failed
 	unexplained bool     // as in transcript.Comparison
 	opened      []string // files of the project
 }
@@ -123,7 +124,7 @@ func Calibrate(ctx context.Context, o Options, c *transcript.Calibration) (*Tria
 // reread looks for a way to read the same output that passes. It adopts patterns for a description that has none,
 // and otherwise names the field.
 func (t *Trial) reread(d *transcript.Console, c *transcript.Calibration) {
-	if t.Fault == nil || t.Fault.Field != "" {
+	if !t.misread || t.Fault.Field != "" {
 		return
 	}
 	derived := c.Derived(d, t.Seen.Parts)
@@ -132,7 +133,7 @@ func (t *Trial) reread(d *transcript.Console, c *transcript.Calibration) {
 		return
 	}
 	t.Derived, t.Fault, t.Read, t.Right = derived, nil, 0, 0
-	t.unexplained = false
+	t.misread, t.unexplained = false, false
 	for i, parts := range t.Seen.Parts {
 		t.add(derived.Console, c, i, parts)
 	}
@@ -230,6 +231,7 @@ func (t *Trial) noteFault(s *Session, fault *transcript.Fault, err error) {
 	t.Seen.Screen = s.client.tail(window)
 	if fault != nil {
 		t.Fault, t.Seen.Suspect = &transcript.Fault{Reason: fault.Reason}, fault.Field
+		t.misread = true
 	} else {
 		t.Fault, t.Seen.Suspect = &transcript.Fault{Reason: err.Error()}, "start"
 		if in, has := errors.AsType[*fieldError](err); has {
