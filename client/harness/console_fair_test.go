@@ -69,17 +69,33 @@ pay() { : >typed; [ -e elected -o $(($1 / 51)) = $(($2 / 51)) ] && move $*; }`
 
 func TestRunsOfASearchShareACalibration(t *testing.T) {
 	t.Parallel()
-	r := newShellRun(t, "", "confirmed: no\n", "(1, 2, 1)")
-	search := operator.Remembering(t.Context())
-	for i, ctx := range []context.Context{search, search, t.Context()} {
-		r.Dir = t.TempDir()
-		res, err := Run(ctx, r.plan, r.Options)
-		if err != nil || res.Verdict().Verdict != check.Pass {
-			t.Fatalf("run %d: %+v, %v", i, res.Verdicts, err)
-		}
-		_, err = os.Stat(filepath.Join(r.Dir, "nodes", "calibration"))
-		if calibrated := err == nil; calibrated == (i == 1) {
-			t.Errorf("run %d has calibrated: %t", i, calibrated)
-		}
+	testenv.Long(t)
+	for name, c := range map[string]struct{ fields, form string }{
+		"known form":   {"confirmed: no\n", "n1: $v, n2: $v, n3: $v"},
+		"derived form": {"", `$v ~ n1 ~ $a"; echo "$v ~ n2 ~ $a"; echo "$v ~ n3 ~ $a`},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			r := newShellRun(t, `echo >>"$STARTS"`, c.fields, "(21, 22, 1)")
+			starts := filepath.Join(t.TempDir(), "starts")
+			changes := strings.NewReplacer("n1: $v, n2: $v, n3: $v", c.form, "$STARTS", starts)
+			script := changes.Replace(testenv.ReadFile(t, r.work, "bank.sh"))
+			testenv.WriteFiles(t, r.work, map[string]string{"bank.sh": script})
+			search := operator.Remembering(t.Context())
+			for i, ctx := range []context.Context{search, search, t.Context()} {
+				r.Dir = t.TempDir()
+				res, err := Run(ctx, r.plan, r.Options)
+				if err != nil || res.Verdict().Verdict != check.Pass {
+					t.Fatalf("run %d: %+v, %v", i, res.Verdicts, err)
+				}
+				count, remembers := len(testenv.ReadFile(t, starts)), i == 1
+				if once := count == 1; once != remembers {
+					t.Errorf("run %d has started the program %d times", i, count)
+				}
+				if err := os.Remove(starts); err != nil {
+					t.Fatal(err)
+				}
+			}
+		})
 	}
 }

@@ -116,6 +116,9 @@ func (op *Operator) options() Options {
 
 // Prepare is called before Start. It calibrates the description if that cannot wait.
 func (op *Operator) Prepare(ctx context.Context) {
+	if remembered(ctx, op.options()).Load() != nil { // it costs nothing, and the first set may need what it has found
+		op.known.CalibrateFirst = true
+	}
 	op.next = op.calibrateWhileAsked(ctx, op.known.Open(), nil)
 }
 
@@ -210,7 +213,9 @@ func (op *Operator) calibrate(ctx context.Context) (trust.Calibration, error) {
 		return trust.Calibration{Result: trust.Fails, HeldUp: op.setting.HeldUp(began)}, nil
 	}
 	if t.Derived != nil {
-		op.Console = t.Derived.Console
+		derived := *t.Derived.Console
+		derived.Deadline = op.Console.Deadline // the runs of a search differ in that
+		op.Console = &derived
 	}
 	op.Console = op.Console.WithForms(t.Forms)
 	op.ports.worked(t.Listened)
@@ -221,8 +226,8 @@ func (op *Operator) calibrate(ctx context.Context) (trust.Calibration, error) {
 			return trust.Calibration{Result: trust.Impossible}, err
 		}
 	}
-	// Derived patterns come with the deadline of this run, and another run may need more than this one has tested.
-	if testedAll := op.setting.CrossShard || len(o.Topology.Clusters) == 1; testedAll && t.Derived == nil {
+	// Another run may need more than this one has tested.
+	if testedAll := op.setting.CrossShard || len(o.Topology.Clusters) == 1; testedAll {
 		memory.Store(t)
 	}
 	return trust.Calibration{Result: trust.Works, Pause: trust.Pause{For: t.WarmUp, BeforeClient: t.BeforeClient}, Patterns: t.Derived != nil}, nil
