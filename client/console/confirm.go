@@ -108,11 +108,7 @@ func (r *replayer) replay(ctx context.Context, p *transcript.Proposal, what stri
 	if !r.run(ctx, p, p.Console, r.calibration, what) {
 		return nil
 	}
-	confirmed := p.Confirmed(r.calibration, r.last.Seen.Parts)
-	if confirmed == nil && r.last.Fault != nil && r.Progress != nil {
-		reason, _, _ := strings.Cut(r.last.Fault.Reason, "\n")
-		r.Progress(fmt.Sprintf("replay %d has failed: %s", r.replays, escape.Text(reason)))
-	}
+	confirmed := r.conclude(p)
 	if confirmed == nil {
 		r.fault = cmp.Or(r.fault, r.last.Fault, &transcript.Fault{Reason: "no pattern reads the balances"})
 	}
@@ -124,7 +120,17 @@ func (r *replayer) replay(ctx context.Context, p *transcript.Proposal, what stri
 	if r.paused++; !r.run(ctx, paused, paused.Console, r.calibration, what+", after a pause") || confirmed != nil && !r.last.Flawless() {
 		return confirmed
 	}
-	return paused.Confirmed(r.calibration, r.last.Seen.Parts)
+	return r.conclude(paused)
+}
+
+// conclude returns the proposal as the last replay confirms it. Otherwise it says why, and returns nil.
+func (r *replayer) conclude(p *transcript.Proposal) *transcript.Proposal {
+	confirmed := p.Confirmed(r.calibration, r.last.Seen.Parts)
+	if confirmed == nil && r.last.Fault != nil && r.Progress != nil {
+		reason, _, _ := strings.Cut(r.last.Fault.Reason, "\n")
+		r.Progress(fmt.Sprintf("replay %d has failed: %s", r.replays, escape.Text(reason)))
+	}
+	return confirmed
 }
 
 // probe adds what a console shows only of reads, refusals and a node that is down.
