@@ -223,6 +223,9 @@ func (j *judgement) coverRows(expected []testset.Expectation) {
 
 // coverBalances notes the replicas and balances that the witness of a console's set did not have to explain.
 func (j *judgement) coverBalances(p *printed) {
+	if crashed := j.set.Console.Exit != ""; crashed && len(p.balances) == 0 {
+		return // no better `ask` would show them
+	}
 	used := map[int]bool{}
 	for _, item := range p.e.Items() {
 		c, _ := p.e.Cluster(item)

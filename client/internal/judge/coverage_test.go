@@ -34,6 +34,7 @@ func TestAVerdictSaysWhatItLeavesOut(t *testing.T) {
 		"only refusals":          {"(1) (1) || 1=10", pattern(outcome.Failed, outcome.Failed, outcome.Failed), "fail"},
 		"a silent node":          {"F(n3) (1,2,1) || 1=9/9/- 2=11/11/-", nil, "pass 1 down-replicas-not-shown"},
 		"one node is shown":      {"(1,2,1) || 1=9/-/- 2=11/-/-", func(s *record.Set) { s.Console.OneReplica = true }, "pass 2 replicas-not-shown"},
+		"a crash":                {"(1,2,1) ||", func(s *record.Set) { s.Console.Exit = "exit status 2" }, "fail"},
 		"the leader is back":     {"(3,4,1) LF (1,2,1) || 1=9 2=11 3=9 4=11", func(s *record.Set) { s.NoViews = true }, "pass 1 views-not-shown 1 leader-stop-not-shown"},
 		"a set that did not run": {"(1,2,1) ||", func(s *record.Set) { s.Skipped = true }, "unknown 1 sets-not-run"},
 	} {
