@@ -24,7 +24,7 @@ import (
 
 const (
 	descriptionPath = "suite.consoles/ann.yaml"
-	toyTimes        = "settle: 100ms\ndeadline: 30s\n"
+	toyTimes        = "settle: 100ms\ndeadline: 30s\nready: 100ms\n" // with `ready`, no replay tries a long pause
 	toyDescription  = "start: sh bank.sh {testset}\nprompt: 'bank> '\nnext: go\nask: ['show {item}']\n" + toyTimes
 
 	// Set N has the sender 10·N + 1.
