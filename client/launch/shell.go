@@ -92,6 +92,9 @@ func needsExpansion(args []*syntax.Word) bool {
 	if len(args) < 2 || runtime.GOOS == "windows" { // where programs expand patterns themselves
 		return false
 	}
+	if args[0].Lit() == "rm" { // with -f, it would silently leave the files
+		return slices.ContainsFunc(args, func(w *syntax.Word) bool { return strings.ContainsAny(w.Lit(), "*?[") })
+	}
 	return args[0].Lit() == "." || literalTools.MatchString(args[0].Lit()) && slices.ContainsFunc(args, func(w *syntax.Word) bool {
 		_, substitution := w.Parts[0].(*syntax.CmdSubst)
 		return substitution || filePattern.MatchString(w.Lit())

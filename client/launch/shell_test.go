@@ -25,6 +25,18 @@ func TestArgv(t *testing.T) {
 	}
 }
 
+func TestRemovingExpandsPatterns(t *testing.T) {
+	testenv.NeedLinux(t)
+	for line, want := range map[string]string{
+		"rm -f data/*.db": "sh", "rm -rf data/*": "sh", "rm n?.log": "sh", "rm n[1-5]": "sh",
+		"rm -r data": "rm", "rm -f -- 'a*'": "rm",
+	} {
+		if got, err := Argv(line); err != nil || got[0] != want {
+			t.Errorf("%s: %q, %v; want %s", line, got, err, want)
+		}
+	}
+}
+
 func TestArgvOfBash(t *testing.T) {
 	for line, want := range map[string]string{"source env.sh": "bash", "a && pushd b; c": "bash", "make source": "make", "cd source && make": "sh", "ssh host a && source b": "ssh"} {
 		if got, err := Argv(line); err != nil || got[0] != want {
