@@ -138,22 +138,25 @@ func ReadCourse(name, from string) (*course.Course, []byte, error) {
 // topologiesBeside returns the topology files beside a test set.
 func topologiesBeside(p *Plan) (files []string) {
 	for _, path := range []string{stem(p.Path) + ".yaml", stem(p.Path) + ".topology.yaml"} {
-		if _, err := os.Stat(path); err == nil && !isSuite(path) {
+		if _, err := os.Stat(path); err == nil && !isSuiteOrConsole(path) {
 			files = append(files, path)
 		}
 	}
 	return files
 }
 
-// isSuite reports whether a file is the suite of a class, which often has the name of its test set.
-func isSuite(path string) bool {
+// isSuiteOrConsole reports whether a file is the suite of a class or the description of a console. Both often have
+// the name of their test set.
+func isSuiteOrConsole(path string) bool {
 	data, err := ReadFile(path, MaxSuite)
 	if err != nil {
 		return false
 	}
 	r, found := yamlfile.Reader{Name: path}, false
 	if root := r.Document(data); root != nil {
-		r.Pairs(root, "the file", "a mapping", func(key, _ *yaml.Node) { found = found || key.Value == "sections" })
+		r.Pairs(root, "the file", "a mapping", func(key, _ *yaml.Node) {
+			found = found || key.Value == "sections" || key.Value == "start"
+		})
 	}
 	return found
 }

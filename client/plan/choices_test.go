@@ -23,6 +23,8 @@ func TestWhoChooses(t *testing.T) {
 		want  string // the bank, or the begin of an error
 	}{
 		"nothing": {nil, Options{}, "bank: 3 × 3 nodes, items 1–9000 at 10, fresh sets (built in, nothing says otherwise)"},
+		"console beside": {map[string]string{"t.yaml": "start: ./bank\n"}, Options{},
+			"bank: 3 × 3 nodes, items 1–9000 at 10, fresh sets (built in, nothing says otherwise)"},
 		"course beside": {map[string]string{"t.course.yaml": courseFile}, Options{},
 			"bank: 2 × 3 nodes, items 1–400 at 10; set 2: 4 × 3 nodes, items 1–400 at 10; balances kept from set to set (t.course.yaml)"},
 		"one set": {map[string]string{"t.course.yaml": courseFile}, Options{Sets: "2"}, "bank: 4 × 3 nodes, items 1–400 at 10, balances kept from set to set (t.course.yaml)"},
