@@ -14,6 +14,7 @@ const (
 	minCommands, maxCommands = 6, 16
 	// itemsPerCluster is small, so that later transfers depend on earlier ones.
 	itemsPerCluster = 4
+	rangesPerSet    = 2
 	// maxProposals ends a set for which the course allows nothing further.
 	maxProposals = 500
 	// Without a majority, a program only waits for its timeouts. So one set in majorityOdds may lose it, for at most
@@ -74,7 +75,7 @@ func (d *drawing) collectModels() {
 // chooseItems takes a few neighbours from each of two ranges, so that the faults concern the transfers.
 func (d *drawing) chooseItems() {
 	ranges := d.bank.Items.Ranges
-	for _, i := range d.rng.Perm(len(ranges))[:min(2, len(ranges))] {
+	for _, i := range d.rng.Perm(len(ranges))[:min(rangesPerSet, len(ranges))] {
 		r := ranges[i]
 		count := min(itemsPerCluster, r.Last-r.First+1)
 		first := r.First + d.rng.Int64N(r.Last-r.First+2-count)
@@ -103,14 +104,17 @@ func (d *drawing) chooseLive() {
 // addCommands proposes requests, some after a fault, and keeps those that the course allows.
 func (d *drawing) addCommands() {
 	length := minCommands + d.rng.IntN(maxCommands-minCommands)
+	effects := newEffects(d.items)
 	for range maxProposals {
 		longer := d.set
 		if len(d.faults) > 0 && d.rng.IntN(2) == 0 {
 			longer.Commands = append(longer.Commands, d.fault())
 		}
-		longer.Commands = append(longer.Commands, d.request())
-		if longer.Commands[0].Kind == testset.Transfer && d.admits(&longer) {
+		request := d.request()
+		longer.Commands = append(longer.Commands, request)
+		if longer.Commands[0].Kind == testset.Transfer && !effects.undoneBy(&request) && d.admits(&longer) {
 			d.set = longer
+			effects.add(&request)
 			if endsStalled(&d.set, d.bank) {
 				d.stalls--
 			}

@@ -1,12 +1,15 @@
 package form
 
 import (
+	"maps"
 	"path/filepath"
 	"regexp"
+	"slices"
 	"strings"
 	"testing"
 
 	"paxbank/client/plan"
+	"paxbank/client/testset"
 	"paxbank/internal/testenv"
 )
 
@@ -93,5 +96,69 @@ func TestMostRequestsHaveAMajority(t *testing.T) {
 	}
 	if stalled == 0 || stalled > len(sets)/2 {
 		t.Errorf("%d of %d sets lose their majority", stalled, len(sets))
+	}
+}
+
+// rows returns a set in which all nodes are live.
+func rows(number, commands string) string {
+	return number + `,"` + strings.ReplaceAll(commands, " ", "\",\n,\"") + "\",\n"
+}
+
+func TestNothingMoreIsAskedAfterALostMajority(t *testing.T) {
+	const lost = "(1,2,1) F(n2) (1,2,1) F(n3) "
+	course := rows("1", "(1,2,1) F(n2) (1,2,1) R(n2) (1,2,1)") + rows("2", lost+"(1,2,1) (3001,3002,1) F(n5) (3001)")
+	for commands, asked := range map[string]bool{
+		"(3,4,1) (6001,6002,1)":       true,
+		"(3,4,1) F(n8) (6001)":        true,
+		"(3001) F(n8) (6001,6002,1)":  true,
+		"(3,4,1) F(n8) (6001,6002,1)": false,
+		"(3) F(n8) (6001,6002,1)":     false,
+		"(3,4,1) R(n3) (3)":           false,
+		"(3001) R(n3) (3,4,1)":        false,
+	} {
+		without, err := formOf(t, "", course)
+		if err != nil {
+			t.Fatal(err)
+		}
+		with, err := formOf(t, "", course+rows("3", lost+commands))
+		if err != nil {
+			t.Fatal(err)
+		}
+		set := &with.course.Sets[2].Set
+		if without.Allows(set) != asked || !with.Allows(set) {
+			t.Errorf("%s: allowed %t, and %t by a course that has it", commands, without.Allows(set), with.Allows(set))
+		}
+	}
+}
+
+// cancels reports whether some of the transfers bring the changes of all items to 0.
+func cancels(transfers []testset.Command, changes map[int64]int64) bool {
+	for i, c := range transfers {
+		after := maps.Clone(changes)
+		after[c.From] -= c.Amount
+		after[c.To] += c.Amount
+		if slices.Max(slices.Collect(maps.Values(after))) == 0 || cancels(transfers[i+1:], after) {
+			return true
+		}
+	}
+	return false
+}
+
+func TestNoTransfersCancel(t *testing.T) {
+	f, err := formOf(t, "", rows("1", "(1,2,1) (2,1,1) (1,3001,2)"))
+	if err != nil {
+		t.Fatal(err)
+	}
+	if !cancels(f.course.Sets[0].Commands, map[int64]int64{}) {
+		t.Fatal("the course's own transfers cancel")
+	}
+	sets, err := f.Draw(1, 1, 20)
+	if err != nil {
+		t.Fatal(err)
+	}
+	for i, set := range sets {
+		if len(set.Commands) < minCommands || cancels(set.Commands, map[int64]int64{}) {
+			t.Errorf("set %d: %+v", i+1, set.Commands)
+		}
 	}
 }

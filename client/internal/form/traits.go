@@ -18,7 +18,18 @@ type survey struct {
 	down    map[string]bool
 	deposed []int          // by cluster: leaders that LF has failed. Which nodes they are is not known
 	used    map[int64]bool // items since the last fault command
+	phase   phase
 }
+
+// phase says what may block a program before a command. Many wait for all requests at a fault command, and for ever
+// if one has no majority. So a command is another trait in each phase.
+type phase string
+
+const (
+	unblocked     phase = ""
+	afterStall    phase = " after a request without a majority"
+	beyondBarrier phase = " after a fault command that follows a request without a majority"
+)
 
 func traitsOf(set *testset.Set, bank *topology.Topology) []trait { return surveyOf(set, bank).traits }
 
@@ -69,24 +80,41 @@ func (s *survey) isFirst(node string) bool {
 
 func (s *survey) request(c *testset.Command) {
 	if c.Kind != testset.Transfer {
+		owner, _ := s.bank.Items.Cluster(c.Item)
+		s.serve(c, s.hasMajority(owner))
 		return
 	}
 	from, _ := s.bank.Items.Cluster(c.From)
 	to, _ := s.bank.Items.Cluster(c.To)
+	s.serve(c, s.hasMajority(from) && s.hasMajority(to))
 	s.note(from == to, "a transfer within a cluster")
 	s.note(from != to, "a transfer across clusters")
 	s.note(s.used[c.From] || s.used[c.To], "transfers share an item")
 	s.used[c.From], s.used[c.To] = true, true
 }
 
+// serve notes in which phase a request must be served, or that it stalls.
+func (s *survey) serve(c *testset.Command, hasMajority bool) {
+	s.note(hasMajority, trait(c.Kind.String()+string(s.phase)))
+	if !hasMajority && s.phase == unblocked {
+		s.phase = afterStall
+	}
+}
+
 func (s *survey) fault(c *testset.Command) {
 	clear(s.used)
+	if s.phase != unblocked {
+		s.note(true, trait(c.Kind.String()+string(afterStall)))
+		s.phase = beyondBarrier
+	}
 	switch c.Kind {
 	case testset.Fail, testset.Recover:
 		fails := c.Kind == testset.Fail
 		s.note(s.down[c.Node] == fails, trait(c.Kind.String()+" changes nothing"))
 		s.note(fails && s.isFirst(c.Node), "the first node of a cluster fails")
 		s.note(slices.Max(s.deposed) > 0, "a node is named after LF")
+		_, cluster, _ := s.bank.Lookup(c.Node)
+		s.note(!fails && !s.hasMajority(cluster), "a node returns to a cluster without a majority")
 		s.down[c.Node] = fails
 	case testset.LeaderFail:
 		for i := range s.bank.Clusters {
