@@ -243,6 +243,9 @@ func (c *consoleRun) conclude(ctx context.Context, s *consoleSet, i int, action 
 	if r.Console.Outlasted > 0 && !s.replay {
 		c.notice(fmt.Sprintf("set %d took longer than `deadline` (%s): if it is only slow, raise that field of the description", r.Set.Number, r.Console.Outlasted))
 	}
+	if s.TimedOut() && !s.replay && s.assessed().Verdict != check.Pass {
+		c.notice(fmt.Sprintf("set %d did not end, so `on_timeout` was typed: what the program then skipped counts as not executed", r.Set.Number))
+	}
 	c.bank.Ended(r)
 	if c.plan.KeepState && !s.replay {
 		delete(c.endings, i)

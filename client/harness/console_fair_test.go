@@ -99,3 +99,16 @@ func TestRunsOfASearchShareACalibration(t *testing.T) {
 		})
 	}
 }
+
+func TestFailureAfterOnTimeoutSaysSo(t *testing.T) {
+	t.Parallel()
+	testenv.Long(t)
+	const hangs = `pay() { if [ $1 = 21 ]; then read skip; else move $*; fi; }`
+	r := newShellRun(t, hangs, "on_timeout: skip\ntimeout: 1s\ndeadline: 4s", "(31, 32, 1)", "(21, 22, 1)")
+	var notices []string
+	r.Notice = func(text string) { notices = append(notices, text) }
+	r.expect("pass fail")
+	if all := strings.Join(notices, "\n"); !strings.Contains(all, "set 2 did not end") || strings.Contains(all, "set 1") {
+		t.Errorf("notices: %q", notices)
+	}
+}

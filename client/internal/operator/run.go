@@ -121,6 +121,9 @@ func (r *Run) Rest(ctx context.Context, limit time.Duration, look Look) (rest.En
 	}
 }
 
+// TimedOut reports whether `on_timeout` was typed to end the set.
+func (r *Run) TimedOut() bool { return r.set.timedOut }
+
 // Settle returns the time between two readings that must agree.
 func (s *Session) Settle() time.Duration { return cmp.Or(s.Console.Settle, transcript.DefaultSettle) }
 
