@@ -117,6 +117,9 @@ func TestSearchOnAConsole(t *testing.T) {
 	clientSays(t, dir, 0, explore, "3 histories in", "no failure found")
 	testenv.WriteFiles(t, dir, map[string]string{"bank.sh": plantest.ShellBank("$3 == 2 ? 5 : $3")})
 	clientSays(t, dir, 1, explore, "FAIL history", "reduced: 1 command", "cause: ", "--console c.yaml")
+	if slow, _ := filepath.Glob(filepath.Join(dir, "results/explore/latest/finding-1/original-*")); slow != nil {
+		t.Errorf("a known failure was looked for with the whole deadline: %q", slow)
+	}
 	clientSays(t, dir, 0, strings.Fields("shrink t.csv --console c.yaml -o small.csv"), "fails in 1 of 1")
 	if small := testenv.ReadFile(t, dir, "small.csv"); !strings.HasPrefix(small, `1,"(7,8,2)","[n1,n2,n3]"`+"\n2,") {
 		t.Errorf("reduced to\n%s", small)

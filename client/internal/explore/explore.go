@@ -59,7 +59,8 @@ type exploration struct {
 // finding is a schedule that failed. As an error it stops the search.
 type finding struct {
 	schedule.Schedule
-	sets []testset.Set // that have run on its bank, with itself
+	verdict *check.SetVerdict
+	sets    []testset.Set // that have run on its bank, with itself
 	// certain: no delay explains the failure, so it counts whether or not it happens again.
 	certain bool
 	seen    string // the failed check, and the directory of its run
@@ -256,7 +257,7 @@ func (x *exploration) confirm(ctx context.Context, f *finding) error {
 		return err
 	}
 	o := x.Reduce
-	o.LastFailed, o.Jobs = true, x.Jobs
+	o.LastFailed, o.LastVerdict, o.Jobs = true, f.verdict, x.Jobs
 	o.Harness.Dir = filepath.Join(o.Harness.Dir, name)
 	if err := os.Mkdir(o.Harness.Dir, 0o755); err != nil {
 		return err

@@ -109,6 +109,7 @@ func (x *exploration) runPlan(ctx context.Context, name string, p *plan.Plan, af
 		if stop = after(set.Set.Number-1, running{r, processes}, set, v); stop != nil {
 			if found, ok := errors.AsType[*finding](stop); ok {
 				found.sets = reduce.Bare(p.Sets[:set.Set.Number])
+				found.verdict = new(*v)
 				found.certain = judge.AfterReruns(set, v, nil) == check.Fail
 				found.seen = firstCheck(v) + "\n  its run is in " + harness.Shown(o.Dir)
 			}

@@ -4,25 +4,54 @@ import (
 	"context"
 	"time"
 
+	"paxbank/client/shrink"
 	"paxbank/client/transcript"
 )
 
-// hastyDeadline is how long a candidate's wrong balances are awaited. The deadline of a description, a minute
-// by default, would pass at every candidate that fails. The result is verified with the whole deadline.
+// hastyDeadline is the least time for which a candidate's wrong balances are awaited. The deadline of a description,
+// a minute by default, would pass at every candidate that fails. The result is verified with the whole deadline.
 const hastyDeadline = 10 * time.Second
 
-// tryHaste lets candidates run with hastyDeadline, unless the program is too slow to fail within it.
-func (s *shrinking) tryHaste(ctx context.Context) (err error) {
-	if c := s.Harness.Console; c == nil || c.Deadline <= hastyDeadline {
-		return nil
+// failsAgainInHaste reports whether the last set shows its known failure alone, within hastyDeadline. That spares a
+// run with the whole deadline.
+func (s *shrinking) failsAgainInHaste(ctx context.Context) (bool, error) {
+	if s.LastVerdict == nil || !s.shortens(hastyDeadline) {
+		return false, nil
 	}
-	s.hasty = true
-	s.hasty, err = s.fails(ctx, s.before, s.set.Set, s.Attempts)
-	return err
+	failure, _, failed := shrink.FailureOf(s.LastVerdict, s.Check)
+	if !failed {
+		return false, nil
+	}
+	s.set, s.failure = s.plan.Sets[len(s.plan.Sets)-1], failure
+	return s.failsWithin(ctx, hastyDeadline)
 }
 
-func hastened(c *transcript.Console) *transcript.Console {
+// tryHaste doubles hastyDeadline until the set fails within it. A slow program needs that long to start or to answer.
+func (s *shrinking) tryHaste(ctx context.Context) error {
+	for deadline := hastyDeadline; s.haste == 0 && s.shortens(deadline); deadline *= 2 {
+		if _, err := s.failsWithin(ctx, deadline); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+func (s *shrinking) shortens(deadline time.Duration) bool {
+	return s.Harness.Console != nil && deadline < s.Harness.Console.Deadline
+}
+
+// failsWithin runs the set with a deadline. If it fails, the candidates get that deadline too.
+func (s *shrinking) failsWithin(ctx context.Context, deadline time.Duration) (bool, error) {
+	s.haste = deadline
+	failed, err := s.fails(ctx, s.before, s.set.Set, 1)
+	if !failed {
+		s.haste = 0
+	}
+	return failed, err
+}
+
+func withDeadline(c *transcript.Console, deadline time.Duration) *transcript.Console {
 	short := *c
-	short.Deadline = hastyDeadline
+	short.Deadline = deadline
 	return &short
 }

@@ -41,6 +41,8 @@ type Options struct {
 	NotesLast bool
 	// LastFailed: the last set of the plan is known to have failed, so it is first run alone.
 	LastFailed bool
+	// LastVerdict, if set, is that failure. Result.Original may then be empty.
+	LastVerdict *check.SetVerdict
 	// Form, if set, is the form that all candidates and the result keep. A console needs it.
 	Form *form.Form
 	// Command returns the command line that runs a test set.
@@ -57,9 +59,9 @@ type shrinking struct {
 	Options
 	plan          *plan.Plan
 	dir           string
-	set           plan.Set   // the set that fails
-	before        []plan.Set // the earlier ones that it needs
-	hasty         bool       // see tryHaste
+	set           plan.Set      // the set that fails
+	before        []plan.Set    // the earlier ones that it needs
+	haste         time.Duration // the deadline of a console's candidates; 0: that of its description
 	failure       shrink.Failure
 	seen          check.Check // the last failure
 	runs          int         // number of candidate runs
@@ -91,7 +93,10 @@ func Run(ctx context.Context, p *plan.Plan, o Options) (Result, error) {
 }
 
 func (s *shrinking) run(ctx context.Context) (exitCode int, err error) {
-	found, err := s.find(ctx)
+	found, err := s.failsAgainInHaste(ctx)
+	if !found && err == nil {
+		found, err = s.find(ctx)
+	}
 	if found {
 		err = s.tryHaste(ctx)
 	}
@@ -256,7 +261,7 @@ func (s *shrinking) fails(ctx context.Context, before []plan.Set, candidate test
 	for range attempts {
 		s.runs++
 		res, err := s.runPlan(ctx, p, "candidate", true)
-		if _, ofProgram := errors.AsType[*harness.NodesError](err); ofProgram && s.hasty && ctx.Err() == nil {
+		if _, ofProgram := errors.AsType[*harness.NodesError](err); ofProgram && s.haste > 0 && ctx.Err() == nil {
 			return false, nil // it may need longer to start
 		}
 		if err != nil {
@@ -302,8 +307,12 @@ func (s *shrinking) runPlan(ctx context.Context, p *plan.Plan, name string, scra
 	o.Dir = filepath.Join(s.dir, name)
 	if !scratch {
 		o.TraceLimit = record.TraceLimit // for the report
-	} else if s.hasty {
-		o.Console, o.Notice, o.Once = hastened(o.Console), nil, true
+	} else if s.haste > 0 {
+		o.Console, o.Notice, o.Once = withDeadline(o.Console, s.haste), nil, true
+	}
+	// A further try of a console takes minutes. Between the known failure and the verification, none is needed.
+	if searching := s.LastVerdict != nil && s.verifications == 0; searching && o.Console != nil {
+		o.Once = true
 	}
 	if err := os.Mkdir(o.Dir, 0o755); err != nil {
 		return nil, err

@@ -56,8 +56,8 @@ func (s *shrinking) finish(ctx context.Context, how string) (check.Tally, error)
 		s.best, s.larger = s.larger[last], s.larger[:last]
 		return s.finish(ctx, "smaller sets failed too rarely")
 	}
-	if passes && s.hasty { // the candidates were only slow
-		s.hasty, s.best, s.before = false, s.set.Set, s.plan.Sets[:s.position()]
+	if passes && s.haste > 0 { // the candidates were only slow
+		s.haste, s.best, s.before = 0, s.set.Set, s.plan.Sets[:s.position()]
 		return s.finish(ctx, "no smaller set failed within the whole deadline")
 	}
 	files, writeErr := r.write()
