@@ -53,7 +53,8 @@ func searchPrinted(set *record.Set, solve func(*evidence) *solution) (*printed, 
 	}
 	back.leadersBackAfter = p.e.Batches()
 	back.best = solve(back.evidence)
-	if back.best.distance < p.best.distance || back.best.distance == p.best.distance && p.allEqual() {
+	evidentlyBack := p.allEqual() || p.stoppedLeaderIsCurrent()
+	if back.best.distance < p.best.distance || back.best.distance == p.best.distance && evidentlyBack {
 		return back, nil
 	}
 	return p, nil
@@ -65,18 +66,64 @@ func wholeBudget(v *evidence) *solution { return v.solve(witnessSteps) }
 func withLeadersBack(set *record.Set) *record.Set {
 	out, last := *set, set.Set.Commands[len(set.Set.Commands)-1].Line
 	out.Set.Commands = slices.Clone(set.Set.Commands)
-	for _, n := range set.Topology.Nodes() {
-		live := set.Set.Live == nil || slices.Contains(set.Set.Live, n.ID)
-		for i := range set.Set.Commands {
-			if c := &set.Set.Commands[i]; c.Node == n.ID && (c.Kind == testset.Fail || c.Kind == testset.Recover) {
-				live = c.Kind == testset.Recover
-			}
-		}
-		if live {
-			out.Set.Commands = append(out.Set.Commands, testset.Command{Kind: testset.Recover, Node: n.ID, Line: last, Text: "R(" + n.ID + ")"})
-		}
+	for _, id := range inOrderOfReturn(set) {
+		out.Set.Commands = append(out.Set.Commands, testset.Command{Kind: testset.Recover, Node: id, Line: last, Text: "R(" + id + ")"})
 	}
 	return &out
+}
+
+// liveWithoutLF reports whether a node is live at the end of a set, unless an LF has stopped it.
+func liveWithoutLF(set *testset.Set, node string) bool {
+	live := set.Live == nil || slices.Contains(set.Live, node)
+	for i := range set.Commands {
+		if c := &set.Commands[i]; c.Node == node && (c.Kind == testset.Fail || c.Kind == testset.Recover) {
+			live = c.Kind == testset.Recover
+		}
+	}
+	return live
+}
+
+// inOrderOfReturn returns the nodes that only an LF can have stopped. The first to return may restore a majority, and
+// must then have what that commits. So those come first whose balances most nodes share.
+func inOrderOfReturn(set *record.Set) (ids []string) {
+	showing, agreement := map[witness.Balance]int{}, map[string]int{}
+	for _, b := range set.Console.Balances {
+		showing[witness.Balance{Item: b.Item, Value: b.Balance}]++
+	}
+	for _, b := range set.Console.Balances {
+		agreement[b.Node] += showing[witness.Balance{Item: b.Item, Value: b.Balance}]
+	}
+	for _, n := range set.Topology.Nodes() {
+		if liveWithoutLF(&set.Set, n.ID) {
+			ids = append(ids, n.ID)
+		}
+	}
+	slices.SortStableFunc(ids, func(a, b string) int { return agreement[b] - agreement[a] })
+	return ids
+}
+
+// stoppedLeaderIsCurrent reports whether a node that the best hypothesis lets an LF stop shows the final state.
+func (p *printed) stoppedLeaderIsCurrent() bool {
+	for _, stopped := range p.best.replicas {
+		if stopped.Live || !liveWithoutLF(&p.set.Set, stopped.ID) {
+			continue
+		}
+		isModel := func(r replica) bool { return p.current(r.Replica) && p.showTheSame(stopped.ID, r.ID) }
+		if slices.ContainsFunc(p.best.replicas, isModel) {
+			return true
+		}
+	}
+	return false
+}
+
+// showTheSame reports whether two nodes show balances, and the same ones.
+func (p *printed) showTheSame(node, other string) bool {
+	differs := func(b *record.Printed) bool {
+		theirs := p.by[b.Item][other]
+		return theirs == nil || theirs.Balance != b.Balance
+	}
+	shown := p.byNode[node]
+	return len(shown) > 0 && len(shown) == len(p.byNode[other]) && !slices.ContainsFunc(shown, differs)
 }
 
 // allEqual reports whether every node that was live at the start shows the same balances.
