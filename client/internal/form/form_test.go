@@ -93,6 +93,9 @@ func TestMostRequestsHaveAMajority(t *testing.T) {
 		if endsStalled(&sets[i], f.bank) {
 			stalled++
 		}
+		if deposed := surveyOf(&sets[i], f.bank).deposed[0]; deposed > 1 {
+			t.Errorf("set %d has %d LF, and the course only one", i+1, deposed)
+		}
 	}
 	if stalled == 0 || stalled > len(sets)/2 {
 		t.Errorf("%d of %d sets lose their majority", stalled, len(sets))

@@ -1,6 +1,7 @@
 package form
 
 import (
+	"fmt"
 	"slices"
 
 	"paxbank/client/internal/dialect"
@@ -121,6 +122,7 @@ func (s *survey) fault(c *testset.Command) {
 			if c.Cluster == "" || c.Cluster == s.bank.Clusters[i].ID {
 				s.note(!s.hasMajority(i), "LF without a majority")
 				s.deposed[i]++
+				s.note(true, trait(fmt.Sprintf("%d LF in a cluster", s.deposed[i])))
 			}
 		}
 	}
