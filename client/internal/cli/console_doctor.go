@@ -1,6 +1,7 @@
 package cli
 
 import (
+	"errors"
 	"fmt"
 	"os"
 	"path/filepath"
@@ -101,7 +102,7 @@ func (c *doctorCommand) calibrate(d *cli, p *plan.Plan, description *transcript.
 	d.note("logs in %s", filepath.Join(harness.Shown(dir), "nodes"))
 	switch {
 	case ctx.Err() != nil:
-		return nil, &exitError{check.ExitInterrupted, err}
+		return nil, &exitError{check.ExitInterrupted, errors.New("the calibration was interrupted")}
 	case err != nil:
 		return nil, &exitError{check.ExitNodes, err}
 	}
