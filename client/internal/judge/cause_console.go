@@ -94,6 +94,9 @@ func (j *judgement) explainGroups() map[int64]*explanation {
 	for _, g := range p.best.refuted {
 		r := &refutation{evidence: p.evidence, hypothesis: p.best.hypothesis, group: g, final: map[int64]int64{}, budget: &budget}
 		x := r.explain(p.best.reasons[g])
+		if reason := p.best.reasons[g]; x.mistake == replicasPart && reason.kind == kindReplicasDiffer {
+			x.disagreement = reason
+		}
 		all = append(all, x)
 		for _, item := range g.Items() {
 			byItem[item] = x
@@ -110,6 +113,9 @@ func (j *judgement) explainGroups() map[int64]*explanation {
 
 // consoleCause describes an explanation by the first finding that follows from it.
 func (j *judgement) consoleCause(f *finding, x *explanation) Cause {
+	if x.disagreement != nil && !slices.Contains(x.disagreement.items, f.item) { // the replicas may agree on that item
+		f = x.disagreement
+	}
 	out := Cause{Name: x.mistake.name, Title: x.mistake.title, Rule: x.mistake.rule, Nodes: f.nodes, Evidence: f.evidence()}
 	if x.nodes != nil {
 		out.Nodes = x.nodes

@@ -20,6 +20,8 @@ type explanation struct {
 	suspects  []*mistake
 	transfers []witness.Transfer // that the mistake was made with
 	nodes     []string           // that made it, unless all did
+	// disagreement shows the item on which replicas differ, if that is all that the mistake says.
+	disagreement *finding
 }
 
 // maxReferences bounds the choices of replicas that are taken as the right ones.

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"math/rand/v2"
 	"slices"
+	"strings"
 	"testing"
 
 	"paxbank/client/outcome"
@@ -61,5 +62,12 @@ func TestLeaderThatIsBackIsNotBlamed(t *testing.T) {
 		if v.Verdict != Fail || len(v.Causes) != 1 || !slices.Equal(v.Causes[0].Nodes, []string{nodeName(wrong)}) {
 			t.Errorf("%v: %s, %+v", paid, v.Verdict, v.Causes)
 		}
+	}
+}
+
+func TestReplicasThatDifferAreShownByTheirItem(t *testing.T) {
+	v := Judge(shownSet(t, outcome.Rules{}, "(1,2,1) (2,3,2) (3,2,4) || 1=15 2=11/13/11 3=10"), nil)
+	if len(v.Causes) != 1 || v.Causes[0].Name != replicasPart.name || !strings.Contains(v.Causes[0].Evidence, "13 on n2") {
+		t.Errorf("%+v", v.Causes)
 	}
 }
