@@ -22,7 +22,7 @@ type survey struct {
 	phase   phase
 }
 
-// phase says what may block a program before a command. Many wait for all requests at a fault command, and for ever
+// phase says what may block a program before a command. Many wait for all requests at a fault command, and forever
 // if one has no majority. So a command is another trait in each phase.
 type phase string
 
