@@ -207,6 +207,9 @@ func (r *recorder) look() error {
 	if err == nil && r.recording.Typed == nil && r.Ended() && r.client.exit != sandbox.Success {
 		return ErrEndedAtOnce
 	}
+	if err == nil {
+		r.showClientEnd()
+	}
 	return err
 }
 
@@ -287,7 +290,7 @@ func (r *recorder) mayEnd() bool {
 
 func (r *recorder) handle(line string) (err error) {
 	if r.Guide == nil || !IsForPaxbank(line) {
-		return r.enter(withKeyNames(line), r.Person)
+		return r.deliver(line)
 	}
 	r.overtaken = true
 	if !r.Person {
