@@ -122,40 +122,60 @@ func expectHidden(t *testing.T, dir string, secrets []string) {
 	}
 }
 
-func TestProgramsCannotTellHiddenCommands(t *testing.T) {
-	testenv.Long(t)
-	t.Parallel()
-	set, items := hiddenSet(rand.New(rand.NewPCG(50, 1)))
+// hiddenClass returns a class without submissions, its hidden test set, and the numbers that only that has.
+func hiddenClass(t *testing.T) (k *class, set string, items []string) {
+	t.Helper()
+	set, items = hiddenSet(rand.New(rand.NewPCG(50, 1)))
 	self, err := os.Executable()
 	if err != nil {
 		t.Fatal(err)
 	}
-	k := &class{t: t, dir: t.TempDir()}
+	k = &class{t: t, dir: t.TempDir()}
 	fixture.Write(t, k.dir, fixture.Files{
 		"t.csv": set, "t.yaml": hiddenBank,
 		"suite.yaml": fmt.Sprintf("node: '%s %s {listen} {id} {data}'\n", self, telltaleCommand) +
 			"sections: [{testset: t.csv, commands: hidden, deadline: 200ms}]\n",
 	})
-	for _, stage := range nodeStages {
-		k.add(stage, fixture.Files{"stage": stage, "told": set})
-	}
-	for stage, script := range consoleStages {
-		k.add(stage, fixture.Files{"bank.sh": "file=$1; tell() { tr '\\n' ' ' <\"$file\"; echo; }; " + script})
-		fixture.Write(t, k.dir, fixture.Files{
-			"suite.consoles/" + stage + ".yaml": "start: sh bank.sh {testset}\nprompt: 'bank> '\nnext: go\nask: ['show {item}']\ndeadline: 1s\nsettle: 100ms\n",
-		})
-	}
+	return k, set, items
+}
+
+// expectToldOnlyToStaff grades the class. No student may see the items, and staff must see them for the tellers.
+// It starts eight workers, so its test must not run beside others.
+func (k *class) expectToldOnlyToStaff(items []string, tellers ...string) {
+	t := k.t
+	t.Helper()
 	o := k.options()
 	o.Jobs = 8
 	c := k.grade(t.Context(), o)
 	for _, g := range c.Grades {
 		expectHidden(t, filepath.Join(c.Dir, "submissions", g.Submission), items)
 	}
-	for _, stage := range []string{"start", "Configure", "SubmitStream", "leader", "exit 1", "crash in set"} {
+	for _, stage := range tellers {
 		if shows(t, filepath.Join(c.Dir, "submissions", stage, StaffFile), items) == nil {
 			t.Errorf("%s has not told the commands even to staff: %s", stage, gradebook.Note(find(t, c, stage)))
 		}
 	}
+}
+
+func TestNodesCannotTellHiddenCommands(t *testing.T) {
+	testenv.Long(t)
+	k, set, items := hiddenClass(t)
+	for _, stage := range nodeStages {
+		k.add(stage, fixture.Files{"stage": stage, "told": set})
+	}
+	k.expectToldOnlyToStaff(items, "start", "Configure", "SubmitStream", "leader")
+}
+
+func TestConsolesCannotTellHiddenCommands(t *testing.T) {
+	testenv.Long(t)
+	k, _, items := hiddenClass(t)
+	for stage, script := range consoleStages {
+		k.add(stage, fixture.Files{"bank.sh": "file=$1; tell() { tr '\\n' ' ' <\"$file\"; echo; }; " + script})
+		fixture.Write(t, k.dir, fixture.Files{
+			"suite.consoles/" + stage + ".yaml": "start: sh bank.sh {testset}\nprompt: 'bank> '\nnext: go\nask: ['show {item}']\ndeadline: 1s\nsettle: 100ms\n",
+		})
+	}
+	k.expectToldOnlyToStaff(items, "exit 1", "crash in set")
 }
 
 // fixedTexts are the texts of a run that paxbank takes from its own lists.
