@@ -52,8 +52,9 @@ func Install(t testing.TB, pkg, file string) {
 	}
 }
 
-// startEnv is the environment before any test has changed PATH or HOME.
-var startEnv = os.Environ()
+// startEnv is the environment before any test has changed PATH or HOME. Programs are built without cgo, like those of
+// a release, so that tests with and without the race detector share one build.
+var startEnv = append(os.Environ(), "CGO_ENABLED=0")
 
 func goCommand(dir string, args ...string) (string, error) {
 	var stderr strings.Builder

@@ -18,7 +18,17 @@ import (
 // no goroutine, or only run other programs. `make race` covers them too.
 var withoutRace = []string{
 	"client/flood", "client/internal/judge", "client/interop", "client/oracle", "client/starter", "client/testset",
-	"docs", "examples/gradescope", "internal/arch", "internal/compat", "internal/planner", "site/build", "site/page",
+	"client/transcript", "docs", "examples/gradescope", "internal/arch", "internal/compat", "internal/gen/release",
+	"internal/planner", "server/bank", "server/sim", "site/build", "site/page",
+}
+
+// goCommand returns a call of go. The race detector needs cgo, whatever the environment says.
+func goCommand(args ...string) *exec.Cmd {
+	cmd := exec.Command("go", args...)
+	if slices.Contains(args, "-race") {
+		cmd.Env = append(os.Environ(), "CGO_ENABLED=1")
+	}
+	return cmd
 }
 
 func main() {
@@ -44,7 +54,7 @@ func whyNoRace(wanted bool) string {
 	if !wanted {
 		return "RACE=1 and make test-all use it"
 	}
-	err := exec.Command("go", "build", "-race", "runtime/race").Run()
+	err := goCommand("build", "-race", "runtime/race").Run()
 	if err != nil {
 		return "it needs a C compiler (apt-get install gcc)"
 	}
@@ -52,7 +62,7 @@ func whyNoRace(wanted bool) string {
 }
 
 func run(r *results, flags []string) error {
-	list := exec.Command("go", "list", "-f", "{{if or .TestGoFiles .XTestGoFiles}}{{.ImportPath}}{{end}}", "./...")
+	list := goCommand("list", "-f", "{{if or .TestGoFiles .XTestGoFiles}}{{.ImportPath}}{{end}}", "./...")
 	list.Stderr = os.Stderr
 	listed, err := list.Output()
 	if err != nil {
@@ -74,7 +84,7 @@ func goTest(r *results, flags, pkgs []string) error {
 		return nil
 	}
 	// make lint runs all of vet.
-	cmd := exec.Command("go", slices.Concat([]string{"test", "-json", "-vet=off"}, flags, pkgs)...)
+	cmd := goCommand(slices.Concat([]string{"test", "-json", "-vet=off"}, flags, pkgs)...)
 	cmd.Stderr = os.Stderr
 	events, err := cmd.StdoutPipe()
 	if err != nil {
