@@ -271,6 +271,9 @@ func (r *recorder) tellGuide() {
 	if r.Guide == nil || r.recording.Typed == nil || r.remark != nil {
 		return
 	}
+	if r.at == r.client && r.clientFailed() { // its last words are no answer
+		return
+	}
 	size := len(r.at.part(false).Text) + 1
 	if r.answered > 0 && size < 2*r.answered {
 		return

@@ -33,17 +33,19 @@ func (r *recorder) obstacleTo(line string) string {
 	}
 	process, _ := r.Console.Target(line)
 	forClient := process == "" || process == "client"
-	// A script that has ended well may have left the program in its terminal.
-	clientFailed := r.Ended() && r.client.exit != sandbox.Success
 	switch {
 	case process == "" && strings.HasPrefix(line, "@"):
 		return fmt.Sprintf("No process has that name. You can type to:\n  %s\n"+
 			"To give the client a line that begins with @, put @client before it.", strings.Join(r.addresses(), ", "))
-	case forClient && clientFailed:
+	case forClient && r.clientFailed():
 		return "The client has ended.\n" + afterClientEnd
 	}
 	return ""
 }
+
+// clientFailed reports whether the client is gone. A script that has ended well may have left the program in its
+// terminal.
+func (r *recorder) clientFailed() bool { return r.Ended() && r.client.exit != sandbox.Success }
 
 // addresses returns how the processes beside the client are addressed. The nodes are one entry.
 func (r *recorder) addresses() (all []string) {

@@ -8,6 +8,8 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"paxbank/client/transcript"
 )
 
 // turn is what a person types when the screen shows a text.
@@ -33,6 +35,14 @@ func (p *scriptedPerson) Write(text []byte) (int, error) {
 // recordTurns returns the recorded lines and the screen. The session ends when the screen shows last.
 func recordTurns(t *testing.T, o Options, last string, turns ...turn) (typed []string, screen string) {
 	t.Helper()
+	return recordGuided(t, o, nil, last, turns...)
+}
+
+// hesitation begins a line that the person types only after the output has long been silent.
+const hesitation = "..."
+
+func recordGuided(t *testing.T, o Options, guide Guide, last string, turns ...turn) (typed []string, screen string) {
+	t.Helper()
 	const endOfInput = "\x04"
 	person := &scriptedPerson{turns: append(turns, turn{last, endOfInput}), lines: make(chan string, len(turns)+1)}
 	defer close(person.lines)
@@ -43,6 +53,10 @@ func recordTurns(t *testing.T, o Options, last string, turns ...turn) (typed []s
 			if line == endOfInput {
 				return
 			}
+			line, late := strings.CutPrefix(line, hesitation)
+			if late {
+				time.Sleep(4 * pause)
+			}
 			fmt.Fprintln(typing, line)
 		}
 	}()
@@ -50,7 +64,7 @@ func recordTurns(t *testing.T, o Options, last string, turns ...turn) (typed []s
 	defer keyboard.Close()
 	ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
 	defer cancel()
-	r, err := Record(ctx, o, Desk{Keyboard: keyboard, Out: person})
+	r, err := Record(ctx, o, Desk{Keyboard: keyboard, Out: person, Guide: guide})
 	if err != nil || len(person.turns) > 0 {
 		t.Fatalf("error %v, turns left %q, screen:\n%s", err, person.turns, &person.screen)
 	}
@@ -94,5 +108,30 @@ func TestPersonIsToldThatTheClientHasEnded(t *testing.T) {
 	toldOnce := strings.Count(screen, "The client has ended (") == 1
 	if !slices.Equal(typed, []string{"crash", "@relay still"}) || !toldOnce {
 		t.Errorf("recorded %q, screen:\n%s", typed, screen)
+	}
+}
+
+// listeningGuide notes the lines of whose answers it is told.
+type listeningGuide struct {
+	Guide
+	answered []string
+}
+
+func (g *listeningGuide) Answered(r *transcript.Recording, _ func() []string) <-chan Remark {
+	g.answered = append(g.answered, r.Typed[len(r.Typed)-1].Line)
+	return nil
+}
+
+func (*listeningGuide) MayEnd(io.Writer, *transcript.Recording) bool { return true }
+
+func TestLastWordsOfACrashedClientAreNoAnswer(t *testing.T) {
+	t.Parallel()
+	o := inProject(t, "{start: sh p.sh, processes: {relay: sh p.sh}}", echoing)
+	guide := &listeningGuide{}
+	recordGuided(t, o, guide, "got still",
+		turn{"@relay is typed there", "crash"},
+		turn{"The client has ended (", hesitation + "@relay still"})
+	if slices.Contains(guide.answered, "crash") {
+		t.Errorf("the guide was told of answers to %q", guide.answered)
 	}
 }
