@@ -71,6 +71,9 @@ func (f finding) titled(format string, args ...any) finding {
 	return f
 }
 
+// CheckProcess is the name of the check that a node or a console has not ended by itself.
+const CheckProcess = "process"
+
 // kinds has the source and the name of the checks of each kind, and the rule that all of them share.
 var kinds = [...]struct{ source, name, rule string }{
 	kindNotRun:        {source: SourceInvariant, name: "run"},
@@ -82,7 +85,7 @@ var kinds = [...]struct{ source, name, rule string }{
 	kindRules:         {source: SourceInvariant, name: CheckRules},
 	kindSituation:     {source: SourceInvariant, name: CheckSituation},
 
-	kindProcess:         {source: SourceInvariant, name: "process"},
+	kindProcess:         {source: SourceInvariant, name: CheckProcess},
 	kindContract:        {source: SourceInvariant, name: "contract"},
 	kindReplication:     {source: SourceInvariant, name: "replication"},
 	kindReachable:       {source: SourceInvariant, name: "reachable"},

@@ -7,6 +7,7 @@ import (
 
 	"paxbank/client/check"
 	"paxbank/client/internal/grading/wording"
+	"paxbank/client/internal/judge"
 )
 
 // Review says why a section has no score although grading was tried: the cause may not be the student's.
@@ -31,6 +32,7 @@ var (
 var (
 	SlowSet      = Review{"it outlasted `deadline`", "It may only be slow. Raise `deadline` in its console description, and grade again."}
 	SlowRun      = Review{"it reached the time limit", "Raise the section's `limit` or the suite's `limits.submission`, and grade again. If it only waits, " + supplyDescription + "."}
+	EndedEarly   = Review{"it ended before its last set", "Read its report. If it met one of the suite's `limits`, raise that and grade again; or set a score in `overrides`."}
 	NoMidflight  = Review{"a console cannot run mid-flight faults", "Take these sets out of the section, or set a score in `overrides`."}
 	UnprovenForm = Review{"it printed a line that may be a wrong balance", "Run `paxbank describe NAME --suite SUITE`: it asks whether that line shows a balance."}
 )
@@ -93,8 +95,21 @@ func whyUnjudged(run *SectionRun, number int) *Review {
 		return &UnprovenForm
 	case run.OutOfTime && (set == nil || set == &run.Sets[len(run.Sets)-1]):
 		return &SlowRun
+	case set == nil && endedAfterWorking(run):
+		return &EndedEarly
 	}
 	return &UnreadOutput
+}
+
+// endedAfterWorking reports whether a program has passed a set, which shows that its description fits, and has ended in
+// the last one that was run.
+func endedAfterWorking(run *SectionRun) bool {
+	passed := func(set SetRun) bool { return set.Verdict == check.Pass }
+	if !slices.ContainsFunc(run.Sets, passed) {
+		return false
+	}
+	ended := func(c check.Check) bool { return c.Check == judge.CheckProcess && c.Verdict == check.Fail }
+	return slices.ContainsFunc(run.Sets[len(run.Sets)-1].Checks, ended)
 }
 
 // NeedsDescription reports whether the next step is to describe the submission's console.

@@ -72,6 +72,19 @@ func TestAScoreOfStaffBelongsToTheFilesThatTheySaw(t *testing.T) {
 	}
 }
 
+func TestConsoleThatEndsNeedsADescriptionOnlyIfItNeverWorked(t *testing.T) {
+	ended := SetRun{Set: 2, Verdict: check.Fail, Max: 1, Checks: []check.Check{{Check: "process", Verdict: check.Fail}}}
+	for first, want := range map[check.Verdict]*Review{check.Pass: &EndedEarly, check.Fail: &UnreadOutput} {
+		run := SectionRun{Sets: []SetRun{{Set: 1, Verdict: first, Max: 1}, ended}, NodesFailed: true}
+		r := SectionResult{Status: Graded, Console: "start: x", Runs: []SectionRun{run}}
+		rules := Rules{Points: 3, Passes: PassesAll, Sets: []Weight{{1, 1}, {2, 1}, {3, 1}}}
+		rules.Apply(&r)
+		if r.Review != want || r.Score != nil || r.Review.NeedsDescription() == (first == check.Pass) {
+			t.Errorf("first set %v: want %q, got %q", first, want.Cause, r.Note)
+		}
+	}
+}
+
 func TestWhyAConsoleHasNoScore(t *testing.T) {
 	passed := SetRun{Set: 1, Verdict: check.Pass, Score: 1, Max: 1}
 	for want, run := range map[*Review]SectionRun{
