@@ -116,7 +116,7 @@ func estimate(s *Suite, fetch bool) (likely, most time.Duration) {
 			}
 		}
 		likely += run * time.Duration(sec.Repeats)
-		most += (sec.LimitFor(console) + worker.StopGrace) * time.Duration(sec.Repeats)
+		most += (sec.TimeFor(console) + worker.StopGrace) * time.Duration(sec.Repeats)
 	}
 	return min(likely, s.Limits.Submission), min(most, s.Limits.Submission+worker.StopGrace)
 }

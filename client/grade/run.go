@@ -90,7 +90,8 @@ func (s *submission) outcomeOfRun(run *SectionRun, j *worker.Job, end *worker.En
 // execute gives a job to a worker, and notes in its run how that has ended.
 func (s *submission) execute(ctx context.Context, j *worker.Job, events *runEvents) (*worker.End, error) {
 	events.show("")
-	run, start, limit := events.run, time.Now(), machine.Scaled(j.Limit, s.factor)
+	run, start := events.run, time.Now()
+	limit := machine.Scaled(s.Suite.Sections[events.section].TimeFor(j.Commands.Console != ""), s.factor)
 	end, err := s.runWorker(ctx, s.Worker, j, limit, events.receive)
 	run.Seconds = score.Tidy(time.Since(start).Seconds())
 	if events.confirming {

@@ -80,6 +80,26 @@ leaderboard: {section: Fast, measure: p50}
 	}
 }
 
+func TestCalibrationDoesNotUseUpADefaultLimit(t *testing.T) {
+	dir := t.TempDir()
+	fixture.Write(t, dir, fixture.Basics)
+	fixture.Write(t, dir, map[string]string{
+		"suite.yaml": "sections: [{name: usual, testset: basics.csv}, {name: given, testset: basics.csv, limit: 1m}]\n",
+	})
+	s, err := Read(filepath.Join(dir, "suite.yaml"))
+	if err != nil {
+		t.Fatal(err)
+	}
+	usual, given := &s.Sections[0], &s.Sections[1]
+	forSets := 3*time.Minute + time.Duration(len(usual.Plan.Sets))*90*time.Second
+	if stored, whole := usual.LimitFor(true), usual.TimeFor(true); stored != forSets || whole != forSets+5*time.Minute {
+		t.Errorf("a console has %s for its sets and %s in all", stored, whole)
+	}
+	if nodes, console := usual.TimeFor(false), given.TimeFor(true); nodes != 3*time.Minute || console != time.Minute {
+		t.Errorf("nodes have %s, and a console with a limit of 1m has %s", nodes, console)
+	}
+}
+
 // A console takes the place of the node command, and its mistakes are those of the suite.
 func TestConsoleOfSuite(t *testing.T) {
 	dir := t.TempDir()
