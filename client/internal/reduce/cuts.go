@@ -104,14 +104,8 @@ func byCluster(_ []testset.Command, bank *topology.Topology) (cuts []cut) {
 
 // clustersOf returns the positions of the clusters whose items or nodes a command names.
 func clustersOf(c testset.Command, bank *topology.Topology) (clusters []int) {
-	var items []int64
-	var names []string
-	switch {
-	case c.Kind == testset.Transfer:
-		items = []int64{c.From, c.To}
-	case c.Kind == testset.Read:
-		items = []int64{c.Item}
-	case c.Step != nil:
+	items, names := itemsOf(c), []string{c.Node}
+	if c.Step != nil {
 		names = slices.Concat(c.Step.Nodes, c.Step.To)
 	}
 	for i, cluster := range bank.Clusters {
@@ -128,4 +122,15 @@ func clustersOf(c testset.Command, bank *topology.Topology) (clusters []int) {
 		}
 	}
 	return clusters
+}
+
+// itemsOf returns the items of a transfer or a read.
+func itemsOf(c testset.Command) []int64 {
+	switch c.Kind {
+	case testset.Transfer:
+		return []int64{c.From, c.To}
+	case testset.Read:
+		return []int64{c.Item}
+	}
+	return nil
 }

@@ -67,7 +67,7 @@ func (s *shrinking) originals() (runs [][]plan.Set) {
 
 // dropEarlier removes the earlier sets that the failure does not need.
 func (s *shrinking) dropEarlier(ctx context.Context) (err error) {
-	failsAfter := func(before []plan.Set) (bool, error) { return s.fails(ctx, before, s.set.Set, s.passes()[0]) }
+	failsAfter := func(before []plan.Set) (bool, error) { return s.fails(ctx, before, s.best, s.passes()[0]) }
 	s.before, err = shrink.Minimise(s.before, failsAfter)
 	return err
 }

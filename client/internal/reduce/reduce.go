@@ -155,6 +155,11 @@ func (s *shrinking) search(parent context.Context) error {
 		},
 	}
 	s.best = s.set.Set
+	if s.Form != nil {
+		if err := s.focus(ctx, o.Better); err != nil {
+			return err
+		}
+	}
 	if err := s.dropEarlier(ctx); err != nil {
 		return err
 	}

@@ -1,0 +1,133 @@
+package reduce
+
+import (
+	"context"
+	"slices"
+
+	"paxbank/client/check"
+	"paxbank/client/plan"
+	"paxbank/client/testset"
+	"paxbank/internal/topology"
+)
+
+// Halving needs a dozen runs to find the few commands that matter, and each run of a console takes a start. But a
+// failed check mostly names an item, and so says where to look first.
+
+// focus keeps the first of the focused candidates that fails.
+func (s *shrinking) focus(ctx context.Context, better func(testset.Set)) error {
+	whole := append(slices.Clip(s.before), plan.Set{Set: s.best, Topology: s.set.Topology})
+	outOfForm := func(set plan.Set) bool { return !s.Form.Allows(&set.Set) }
+	for _, sets := range focused(whole, itemsOfCheck(&s.seen)) {
+		if slices.ContainsFunc(sets, outOfForm) {
+			continue
+		}
+		before, last := sets[:len(sets)-1], sets[len(sets)-1].Set
+		failed, err := s.fails(ctx, before, last, 1)
+		if err != nil {
+			return err
+		}
+		if failed {
+			s.before, s.best = before, last
+			better(last)
+			return nil
+		}
+	}
+	return nil
+}
+
+// focused returns ever larger parts of some sets: the requests with one of the items, those that shared items connect
+// to them, and all in their clusters. Each has the faults of its clusters. No part is the whole.
+func focused(sets []plan.Set, items []int64) (parts [][]plan.Set) {
+	bank := sets[0].Topology
+	var all []testset.Command
+	for _, set := range sets {
+		all = append(all, set.Commands...)
+	}
+	direct := naming(items)
+	for _, wanted := range []cut{direct, naming(connected(all, items)), within(clustersOfAll(all, direct, bank), bank)} {
+		part := keeping(sets, withFaults(all, wanted, bank))
+		isNew := func(other []plan.Set) bool { return countCommands(other) != countCommands(part) }
+		if part != nil && isNew(sets) && (parts == nil || isNew(parts[len(parts)-1])) {
+			parts = append(parts, part)
+		}
+	}
+	slices.SortStableFunc(parts, func(a, b []plan.Set) int { return countCommands(a) - countCommands(b) })
+	return parts
+}
+
+// keeping returns the sets with the wanted commands, or nil if the last has no request left. An earlier set without
+// one is dropped.
+func keeping(sets []plan.Set, wanted cut) (kept []plan.Set) {
+	for i, set := range sets {
+		set.Set = allBut(wanted).from(set.Set)
+		switch {
+		case slices.ContainsFunc(set.Commands, isRequest):
+			kept = append(kept, set)
+		case i == len(sets)-1:
+			return nil
+		}
+	}
+	return kept
+}
+
+// withFaults selects the wanted requests, and the faults that can concern their clusters.
+func withFaults(all []testset.Command, wanted cut, bank *topology.Topology) cut {
+	nearby := within(clustersOfAll(all, wanted, bank), bank)
+	return func(c testset.Command) bool {
+		if isRequest(c) {
+			return wanted(c)
+		}
+		anywhere := clustersOf(c, bank) == nil
+		return anywhere || nearby(c)
+	}
+}
+
+func naming(items []int64) cut {
+	return func(c testset.Command) bool {
+		return slices.ContainsFunc(itemsOf(c), func(item int64) bool { return slices.Contains(items, item) })
+	}
+}
+
+func within(clusters []int, bank *topology.Topology) cut {
+	return func(c testset.Command) bool {
+		return slices.ContainsFunc(clustersOf(c, bank), func(i int) bool { return slices.Contains(clusters, i) })
+	}
+}
+
+// connected returns the items, and all that a chain of transfers links to one of them.
+func connected(all []testset.Command, items []int64) []int64 {
+	items = slices.Clone(items)
+	for i := 0; i < len(items); i++ {
+		for _, c := range all {
+			if named := itemsOf(c); slices.Contains(named, items[i]) {
+				items = append(items, slices.DeleteFunc(named, func(item int64) bool { return slices.Contains(items, item) })...)
+			}
+		}
+	}
+	return items
+}
+
+// clustersOfAll returns the clusters of the wanted requests.
+func clustersOfAll(all []testset.Command, wanted cut, bank *topology.Topology) (clusters []int) {
+	for _, c := range all {
+		if isRequest(c) && wanted(c) {
+			clusters = append(clusters, clustersOf(c, bank)...)
+		}
+	}
+	slices.Sort(clusters)
+	return slices.Compact(clusters)
+}
+
+func itemsOfCheck(c *check.Check) []int64 {
+	if c.Item != 0 {
+		return []int64{c.Item}
+	}
+	return c.Items
+}
+
+func countCommands(sets []plan.Set) (n int) {
+	for _, set := range sets {
+		n += len(set.Commands)
+	}
+	return n
+}
