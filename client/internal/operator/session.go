@@ -99,6 +99,16 @@ type Session struct {
 // Start starts the processes, and waits for the first prompt if that comes before the first set.
 // The session is not nil if anything was started: it has what was printed, also after an error.
 func Start(ctx context.Context, o Options) (*Session, error) {
+	forSets := o.Console
+	o.Console = forStart(ctx, forSets)
+	s, err := startUpToFirstSet(ctx, o)
+	if s != nil {
+		s.Console = forSets
+	}
+	return s, err
+}
+
+func startUpToFirstSet(ctx context.Context, o Options) (*Session, error) {
 	s, err := start(ctx, o)
 	if err != nil {
 		return s, err

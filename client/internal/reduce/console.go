@@ -26,7 +26,7 @@ func (s *shrinking) failsAgainInHaste(ctx context.Context) (bool, error) {
 	return s.failsWithin(ctx, hastyDeadline)
 }
 
-// tryHaste doubles hastyDeadline until the set fails within it. A slow program needs that long to start or to answer.
+// tryHaste doubles hastyDeadline until the set fails within it. A slow program needs that long to answer.
 func (s *shrinking) tryHaste(ctx context.Context) error {
 	for deadline := hastyDeadline; s.haste == 0 && s.shortens(deadline); deadline *= 2 {
 		if _, err := s.failsWithin(ctx, deadline); err != nil {

@@ -267,7 +267,7 @@ func (s *shrinking) fails(ctx context.Context, before []plan.Set, candidate test
 		s.runs++
 		res, err := s.runPlan(ctx, p, "candidate", true)
 		if _, ofProgram := errors.AsType[*harness.NodesError](err); ofProgram && s.haste > 0 && ctx.Err() == nil {
-			return false, nil // it may need longer to start
+			return false, nil // it may need longer for a set
 		}
 		if err != nil {
 			return false, err
@@ -313,6 +313,7 @@ func (s *shrinking) runPlan(ctx context.Context, p *plan.Plan, name string, scra
 	if !scratch {
 		o.TraceLimit = record.TraceLimit // for the report
 	} else if s.haste > 0 {
+		ctx = operator.WithStartDeadline(ctx, o.Console.Deadline)
 		o.Console, o.Notice, o.Once = withDeadline(o.Console, s.haste), nil, true
 	}
 	// A further try of a console takes minutes. Between the known failure and the verification, none is needed.
