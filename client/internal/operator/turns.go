@@ -23,13 +23,13 @@ func GiveInTurn(
 	ctx context.Context, s *Session, set *testset.Set, bank *topology.Topology, at Position, kept map[int64]int64,
 ) (run *Run, lockFree bool, err error) {
 	run = &Run{Session: s, bank: bank}
-	t := &turns{Run: run, balances: map[int64]int64{}, slowest: map[bool]time.Duration{}}
+	t := &turns{Run: run, balances: map[int64]int64{}, refusals: newRefusals(s.Console, run.Settle())}
 	maps.Copy(t.balances, kept)
 	s.turns = t
 	printed, err := s.RunSet(ctx, set, at.First, at.Last)
 	s.turns = nil
 	run.note(printed...)
-	return run, s.Console.Type != nil && !t.mayMeetLock, err
+	return run, s.Console.Type != nil && !t.mayMeetLock && !t.refusals.tooHasty(), err
 }
 
 // turns follows the typed transfers of one set. A nil one waits for nothing.
@@ -37,8 +37,8 @@ type turns struct {
 	*Run
 	underWay []typedTransfer
 	balances map[int64]int64 // after the transfers that have ended
-	// slowest is the longest wait for a commit, by whether it was cross-shard.
-	slowest      map[bool]time.Duration
+	refusals *refusals
+
 	leadersDown  int  // by LF, which does not say who they are
 	pastDeadline bool // a transfer has neither committed nor been answered
 	unanswered   bool // a cross-shard transfer has moved its balances, and no outcome was read
@@ -118,9 +118,10 @@ func (t *turns) awaitTransfer(ctx context.Context, tr *typedTransfer) error {
 	}
 	t.Progress("waiting for the end of " + tr.Text)
 	var seen sight
+	began := time.Now()
 	_, err := t.Rest(ctx, t.Console.Deadline, func(waited time.Duration) (_ rest.Reading, err error) {
 		seen, err = t.look(ctx, tr)
-		needed := t.refusalTime(tr.cross)
+		needed := t.refusals.timeFor(tr.cross)
 		if seen.moved > 0 {
 			needed = t.Changed + t.decisionTime()
 		}
@@ -129,7 +130,9 @@ func (t *turns) awaitTransfer(ctx context.Context, tr *typedTransfer) error {
 	clear(t.set.mute) // the next questions may find other nodes live
 	clear(t.set.barren)
 	if seen.moved > 0 {
-		t.slowest[tr.cross] = max(t.slowest[tr.cross], t.Changed)
+		t.refusals.committed(tr.cross, t.Changed)
+	} else if !seen.ended() && seen.silentlyRefused {
+		t.refusals.presumed(time.Since(began))
 	}
 	if seen.moved > 0 && !seen.outcome.WithoutEffect() || seen.outcome == outcome.Committed {
 		t.balances[tr.From] = t.balance(tr.From) - tr.Amount
@@ -138,14 +141,6 @@ func (t *turns) awaitTransfer(ctx context.Context, tr *typedTransfer) error {
 	t.unanswered = t.unanswered || seen.mayBePrepared(tr.cross)
 	t.pastDeadline = t.pastDeadline || seen.pending()
 	return err
-}
-
-// refusalTime returns how long a transfer is given that need not move a balance.
-func (t *turns) refusalTime(cross bool) time.Duration {
-	if slowest, known := t.slowest[cross]; known {
-		return 2 * slowest
-	}
-	return rest.LastingSettles * t.Settle()
 }
 
 // decisionTime returns how long the outcome of a cross-shard transfer is awaited after its balances have moved. If the
@@ -166,7 +161,8 @@ func (t *turns) look(ctx context.Context, tr *typedTransfer) (sight, error) {
 
 	impossible := tr.From == tr.To || tr.Amount <= 0 || tr.Amount > t.balance(tr.From)
 	mayBeLocked := t.blocked[tr.From] || t.blocked[tr.To]
-	seen := sight{mayStay: impossible || mayBeLocked || t.pastDeadline || transcript.Refused(shown, 0)}
+	refused := transcript.Refused(shown, 0)
+	seen := sight{mayStay: impossible || mayBeLocked || t.pastDeadline || refused, silentlyRefused: impossible && !refused}
 	for _, a := range shown.Answers {
 		seen.outcome = a.Outcome
 	}
@@ -193,6 +189,8 @@ type sight struct {
 	moved    int                   // of these, or 0 unless both items have
 	outcome  outcome.Outcome       // by the description's patterns, or ""
 	mayStay  bool                  // there is a reason why no balance moves
+	// silentlyRefused: it cannot commit, and the program has not said so.
+	silentlyRefused bool
 }
 
 func (s sight) ended() bool   { return s.moved > 0 || s.outcome.Definite() }
