@@ -133,7 +133,7 @@ func (c *exploreCommand) run(d *cli) (int, error) {
 	defer d.note("results in %s", harness.Shown(dir))
 	o := c.harnessFlags.options(impl, d)
 	o.Notice = onceEach(o.Notice)
-	o.Dir, o.Progress = dir, progressTo(d.stderr, false)
+	o.Dir, o.Progress = dir, longProgress(d)
 	return explore.Run(ctx, bank.Sets[0].Topology, explore.Options{
 		Seed: c.Seed, Budget: c.Budget, Schedules: c.Schedules, Histories: c.Histories,
 		Jobs: *cmp.Or(c.Jobs, new(int)), Restarts: c.Restarts,

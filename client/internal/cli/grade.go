@@ -8,10 +8,7 @@ import (
 	"os"
 	"path/filepath"
 	"runtime"
-	"sync"
 	"time"
-
-	"github.com/mattn/go-isatty"
 
 	"paxbank/client/check"
 	"paxbank/client/grade"
@@ -51,7 +48,7 @@ func (c *gradeCommand) run(d *cli) (int, error) {
 	}
 	o := grade.Options{
 		Budget: c.Budget, Again: c.Again, Sandbox: sandbox.Mode(c.Sandbox), Gradescope: c.Gradescope,
-		Dir: filepath.Join(c.Results, "class", harness.Stem(c.Suite)), Progress: gradingProgress(d), Note: d.note,
+		Dir: filepath.Join(c.Results, "class", harness.Stem(c.Suite)), Progress: longProgress(d), Note: d.note,
 		Fetch: c.Fetch || c.FetchOnly, FetchOnly: c.FetchOnly, Dependencies: cmp.Or(c.Dependencies, filepath.Join(c.Results, ".dependencies")),
 	}
 	// Mistakes in the suite and among the submissions are reported together.
@@ -128,26 +125,6 @@ func (c *gradeCommand) run(d *cli) (int, error) {
 		return check.ExitUsage, errors.Join(startError(err), c.pending(suite, notGraded+"the grader cannot start"))
 	}
 	return c.print(d, class, err)
-}
-
-// logInterval is the least time between two lines of progress in a file or pipe.
-const logInterval = 30 * time.Second
-
-// gradingProgress shows what is being graded: on a terminal in one line that changes, elsewhere in a line now and then.
-func gradingProgress(d *cli) func(string) {
-	if isatty.IsTerminal(d.stderr.Fd()) {
-		return progressTo(d.stderr, false)
-	}
-	var mu sync.Mutex
-	last := time.Now()
-	return func(text string) {
-		mu.Lock()
-		defer mu.Unlock()
-		if text != "" && time.Since(last) >= logInterval {
-			last = time.Now()
-			d.note("%s", text)
-		}
-	}
 }
 
 // share limits the options to the shard that was asked for.

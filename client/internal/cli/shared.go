@@ -12,6 +12,7 @@ import (
 	"sync"
 	"sync/atomic"
 	"syscall"
+	"time"
 
 	"github.com/mattn/go-isatty"
 
@@ -211,6 +212,26 @@ func progressTo(f *os.File, step bool) func(string) {
 	return func(text string) {
 		columns, _ := report.Size(f)
 		fmt.Fprintf(f, "\r\033[K%s", report.Clip(text, columns-1)) // a line that wraps cannot be erased
+	}
+}
+
+// logInterval is the least time between two lines of progress in a file or pipe.
+const logInterval = 30 * time.Second
+
+// longProgress shows the progress of work that takes minutes: on a terminal in one line that changes, elsewhere in a line now and then.
+func longProgress(d *cli) func(string) {
+	if isatty.IsTerminal(d.stderr.Fd()) {
+		return progressTo(d.stderr, false)
+	}
+	var mu sync.Mutex
+	last := time.Now()
+	return func(text string) {
+		mu.Lock()
+		defer mu.Unlock()
+		if text != "" && time.Since(last) >= logInterval {
+			last = time.Now()
+			d.note("%s", text)
+		}
 	}
 }
 

@@ -113,7 +113,7 @@ func (c *shrinkCommand) shrink(ctx context.Context, d *cli, p *plan.Plan, like *
 	defer d.note("results in %s", harness.Shown(dir))
 	o := c.harnessFlags.options(impl, d)
 	o.Notice = onceEach(o.Notice)
-	o.Dir, o.Progress = dir, progressTo(d.stderr, false)
+	o.Dir, o.Progress = dir, longProgress(d)
 	res, err := reduce.Run(ctx, p, reduce.Options{
 		Harness: o, Bank: c.Options, Check: c.Check, Attempts: c.Attempts, Budget: c.Budget, Output: c.Output,
 		Stdout: d.stdout, Stderr: d.stderr, Note: d.note,
