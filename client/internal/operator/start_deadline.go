@@ -21,7 +21,12 @@ func forStart(ctx context.Context, c *transcript.Console) *transcript.Console {
 	if !given {
 		return c
 	}
-	patient := *c
-	patient.Deadline = deadline
-	return &patient
+	return WithDeadline(c, deadline)
+}
+
+// WithDeadline returns a copy of a description with another deadline.
+func WithDeadline(c *transcript.Console, deadline time.Duration) *transcript.Console {
+	changed := *c
+	changed.Deadline = deadline
+	return &changed
 }

@@ -5,7 +5,6 @@ import (
 	"time"
 
 	"paxbank/client/shrink"
-	"paxbank/client/transcript"
 )
 
 // hastyDeadline is the least time for which a candidate's wrong balances are awaited. The deadline of a description,
@@ -48,10 +47,4 @@ func (s *shrinking) failsWithin(ctx context.Context, deadline time.Duration) (bo
 		s.haste = 0
 	}
 	return failed, err
-}
-
-func withDeadline(c *transcript.Console, deadline time.Duration) *transcript.Console {
-	short := *c
-	short.Deadline = deadline
-	return &short
 }

@@ -314,7 +314,7 @@ func (s *shrinking) runPlan(ctx context.Context, p *plan.Plan, name string, scra
 		o.TraceLimit = record.TraceLimit // for the report
 	} else if s.haste > 0 {
 		ctx = operator.WithStartDeadline(ctx, o.Console.Deadline)
-		o.Console, o.Notice, o.Once = withDeadline(o.Console, s.haste), nil, true
+		o.Console, o.Notice, o.Once = operator.WithDeadline(o.Console, s.haste), nil, true
 	}
 	// A further try of a console takes minutes. Between the known failure and the verification, none is needed.
 	if searching := s.LastVerdict != nil && s.verifications == 0; searching && o.Console != nil {
