@@ -24,7 +24,11 @@ func (s *shrinking) find(ctx context.Context) (bool, error) {
 		if err != nil {
 			return false, err
 		}
-		s.original = append(s.original, res.Verdict().Verdict)
+		verdict := res.Verdict().Verdict
+		if s.LastFailed { // another set's failure does not repeat that one
+			verdict = lastVerdict(p, res).Verdict
+		}
+		s.original = append(s.original, verdict)
 		if res.Stopped {
 			return false, nil // the reason was printed; a smaller set would not help
 		}

@@ -39,7 +39,7 @@ type Options struct {
 	Jobs int
 	// NotesLast: the comments follow the set, so that its lines keep their numbers in a copy without them.
 	NotesLast bool
-	// LastFailed: the last set of the plan is known to have failed, so it is first run alone.
+	// LastFailed: the sets of the plan are generated. The last is known to have failed, so it is first run alone.
 	LastFailed bool
 	// LastVerdict, if set, is that failure. Result.Original may then be empty.
 	LastVerdict *check.SetVerdict
@@ -78,7 +78,7 @@ type shrinking struct {
 type Result struct {
 	// ExitCode is check.ExitPass if a set was written that fails.
 	ExitCode int
-	// Original are the verdicts of the runs of the plan as it was given.
+	// Original are the verdicts of the runs of the plan as it was given; with LastFailed, those of its last set.
 	Original []check.Verdict
 	// Shown is the directory of a run in which the written set has failed, or "".
 	Shown string

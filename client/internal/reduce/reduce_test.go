@@ -78,7 +78,7 @@ func TestEarlierSetIsKept(t *testing.T) {
 		Harness: plantest.Attached(t), Bank: flags, Attempts: 1, Budget: time.Minute, Output: "-", LastFailed: true,
 		Stdout: &out, Stderr: io.Discard, Note: t.Logf, Command: func(string, *plan.Options) []string { return nil },
 	})
-	const want = "Nodes\n2,\"(7, 8, 1)\",\n3,\"(1, 2, 1)\","
+	const want = "Nodes\n1,\"(7, 8, 1)\",\n2,\"(1, 2, 1)\","
 	if err != nil || res.ExitCode != check.ExitPass || !strings.Contains(out.String(), want) {
 		t.Errorf("%+v, %v:\n%s", res, err, &out)
 	}

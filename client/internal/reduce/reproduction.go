@@ -112,19 +112,33 @@ func comments(lines []string) (text []byte) {
 	return text
 }
 
+// sets returns the smallest set after those that it needs. Generated sets all run on the bank of set 1, and a course
+// may give other banks to other numbers, so they are numbered anew.
+func (r *reproduction) sets() []testset.Set {
+	sets := append(Bare(r.before), r.best)
+	if r.LastFailed {
+		for i := range sets {
+			sets[i].Number = i + 1
+		}
+	}
+	return sets
+}
+
 // format returns the files of the smallest set, after the earlier sets that it needs.
 func (r *reproduction) format(head []string, expected []testset.Expectation) (*shrink.Files, error) {
+	sets := r.sets()
+	last := sets[len(sets)-1]
 	if len(r.before) == 0 {
-		return shrink.Write(r.path, head, r.best, expected, r.set.Topology)
+		return shrink.Write(r.path, head, last, expected, r.set.Topology)
 	}
 	text := bytes.NewBuffer(comments(head))
-	file := testset.File{Sets: append(Bare(r.before), r.best)}
+	file := testset.File{Sets: sets}
 	if err := file.Format(text); err != nil {
 		return nil, err
 	}
 	// Expectations name lines, so they are written for a head as long as all that precedes the set.
 	preceding := bytes.Count(text.Bytes(), []byte("\n")) - len(r.best.Commands) - len(r.best.Prints) - 1
-	files, err := shrink.Write(r.path, make([]string, preceding), r.best, expected, r.set.Topology)
+	files, err := shrink.Write(r.path, make([]string, preceding), last, expected, r.set.Topology)
 	if err == nil {
 		files.TestSet = text.Bytes()
 	}
@@ -221,7 +235,7 @@ var ofOneSet = regexp.MustCompile(`^([0-9]+)=(.+)$`)
 // topologyFlags returns the topology flags for the new file, which has one set and
 // another directory.
 func (r *reproduction) topologyFlags() *plan.Options {
-	return BankOf(r.Bank, r.plan.Path, r.set.Number)
+	return BankOf(r.Bank, r.plan.Path, r.sets()[len(r.before)].Number)
 }
 
 // FormOf returns the form of a plan that was read with some flags.

@@ -25,26 +25,19 @@ const confirmAttempts = 3
 
 // confirm runs each generated test that failed again and reduces it, and tells the grader what came of it.
 func (w *worker) confirm(ctx context.Context, sets []record.Set, verdicts []check.SetVerdict, bank plan.Options) error {
-	var failures []explore.Failure
-	for i := range verdicts {
-		if verdicts[i].Verdict != check.Fail {
-			continue
-		}
-		failures = append(failures, explore.Failure{Set: w.plan.Sets[i], Record: &sets[i], Verdict: &verdicts[i]})
-		if w.Generated.Like { // its verdict is final, as that of any set
-			continue
-		}
-		// This stands if the time ends before the reruns do.
-		unrepeated := judge.AfterReruns(&sets[i], &verdicts[i], nil)
-		w.send(Event{Confirmation: &score.Confirmation{Set: verdicts[i].Set, Verdict: unrepeated}})
-	}
+	failures := explore.Failures(w.plan, sets, verdicts)
 	var like *form.Form
-	if w.Generated.Like {
+	if w.Generated.Like { // their verdicts are final, as those of any set
 		var err error
 		if like, err = suite.ReadForm(w.TestSet, bank); err != nil {
 			return err
 		}
 		failures = failures[:min(len(failures), suite.MaxReduced)]
+	} else {
+		for _, f := range failures { // this stands if the time ends before the reruns do
+			unrepeated := judge.AfterReruns(f.Record, f.Verdict, nil)
+			w.send(Event{Confirmation: &score.Confirmation{Set: f.Set.Number, Verdict: unrepeated}})
+		}
 	}
 	for _, f := range failures {
 		err := w.rerun(ctx, f, bank, like)
