@@ -446,6 +446,7 @@ func TestTestDriverIsKilled(t *testing.T) {
 	nap := nap()
 	s := newScene(t, Auto)
 	driver := exec.Command("/proc/self/exe", "play", "driver", string(Auto), s.log, nap)
+	driver.Dir = s.dir // it is killed before it can remove its temporary files there
 	out, err := driver.StdoutPipe()
 	if err != nil {
 		t.Fatal(err)
