@@ -34,6 +34,7 @@ var (
 	SlowRun      = Review{"it reached the time limit", "Raise the section's `limit` or the suite's `limits.submission`, and grade again. If it only waits, " + supplyDescription + "."}
 	EndedEarly   = Review{"it ended before its last set", "Read its report. If it met one of the suite's `limits`, raise that and grade again; or set a score in `overrides`."}
 	NoMidflight  = Review{"a console cannot run mid-flight faults", "Take these sets out of the section, or set a score in `overrides`."}
+	OpenEvidence = Review{"its balances allow no verdict", "Its report says what is open. Decide that from the output, and set a score in `overrides`."}
 	UnprovenForm = Review{"it printed a line that may be a wrong balance", "Run `paxbank describe NAME --suite SUITE`: it asks whether that line shows a balance."}
 )
 
@@ -95,21 +96,30 @@ func whyUnjudged(run *SectionRun, number int) *Review {
 		return &UnprovenForm
 	case run.OutOfTime && (set == nil || set == &run.Sets[len(run.Sets)-1]):
 		return &SlowRun
-	case set == nil && endedAfterWorking(run):
+	case set == nil && hasWorked(run) && hasEnded(run):
 		return &EndedEarly
+	case set != nil && hasWorked(run) && onlyWitnessIsOpen(set):
+		return &OpenEvidence
 	}
 	return &UnreadOutput
 }
 
-// endedAfterWorking reports whether a program has passed a set, which shows that its description fits, and has ended in
-// the last one that was run.
-func endedAfterWorking(run *SectionRun) bool {
-	passed := func(set SetRun) bool { return set.Verdict == check.Pass }
-	if !slices.ContainsFunc(run.Sets, passed) {
-		return false
-	}
+// hasWorked reports whether a program has passed a set, which shows that its description fits.
+func hasWorked(run *SectionRun) bool {
+	return slices.ContainsFunc(run.Sets, func(set SetRun) bool { return set.Verdict == check.Pass })
+}
+
+// hasEnded reports whether a program has ended in the last set that was run.
+func hasEnded(run *SectionRun) bool {
 	ended := func(c check.Check) bool { return c.Check == judge.CheckProcess && c.Verdict == check.Fail }
 	return slices.ContainsFunc(run.Sets[len(run.Sets)-1].Checks, ended)
+}
+
+// onlyWitnessIsOpen reports whether all of a set was read, and the judge could not say if it is right.
+func onlyWitnessIsOpen(set *SetRun) bool {
+	open := slices.DeleteFunc(slices.Clone(set.Checks), func(c check.Check) bool { return c.Verdict == check.Pass })
+	other := func(c check.Check) bool { return c.Check != judge.CheckWitness }
+	return len(open) > 0 && !slices.ContainsFunc(open, other)
 }
 
 // NeedsDescription reports whether the next step is to describe the submission's console.

@@ -85,6 +85,30 @@ func TestConsoleThatEndsNeedsADescriptionOnlyIfItNeverWorked(t *testing.T) {
 	}
 }
 
+func TestConsoleThatWasReadNeedsNoDescription(t *testing.T) {
+	witness := check.Check{Check: "witness", Verdict: check.Unknown}
+	read := check.Check{Check: "balance", Verdict: check.Pass}
+	unread := check.Check{Check: "balance", Verdict: check.Unknown}
+	for _, c := range []struct {
+		first  check.Verdict
+		second []check.Check
+		want   *Review
+	}{
+		{check.Pass, []check.Check{witness, read}, &OpenEvidence},
+		{check.Pass, []check.Check{witness, unread}, &UnreadOutput},
+		{check.Pass, nil, &UnreadOutput},
+		{check.Fail, []check.Check{witness, read}, &UnreadOutput},
+	} {
+		sets := []SetRun{{Set: 1, Verdict: c.first, Max: 1}, {Set: 2, Verdict: check.Unknown, Max: 1, Checks: c.second}}
+		r := SectionResult{Status: Graded, Console: "start: x", Runs: []SectionRun{{Sets: sets}}}
+		rules := Rules{Points: 2, Passes: PassesAll, Sets: []Weight{{1, 1}, {2, 1}}}
+		rules.Apply(&r)
+		if r.Review != c.want || r.Score != nil || r.Review.NeedsDescription() != (c.want == &UnreadOutput) {
+			t.Errorf("%v, then %v: want %q, got %q", c.first, c.second, c.want.Cause, r.Note)
+		}
+	}
+}
+
 func TestWhyAConsoleHasNoScore(t *testing.T) {
 	passed := SetRun{Set: 1, Verdict: check.Pass, Score: 1, Max: 1}
 	for want, run := range map[*Review]SectionRun{
