@@ -35,6 +35,25 @@ func (unwanted cut) from(set testset.Set) testset.Set {
 	return set
 }
 
+// asFarAs is from, but keeps the commands without which a set is not allowed. For example, in most courses no set
+// begins with a fault, so some request has to stay before it.
+func (unwanted cut) asFarAs(allowed func(*testset.Set) bool, set testset.Set) testset.Set {
+	if smallest := unwanted.from(set); allowed(&smallest) {
+		return smallest
+	}
+	for size := -1; size != len(set.Commands); {
+		size = len(set.Commands)
+		// From the end, so that the recovery of a node goes before its failure.
+		for _, c := range slices.Backward(set.Commands) {
+			smaller := among([]testset.Command{c}).from(set)
+			if unwanted(c) && allowed(&smaller) {
+				set = smaller
+			}
+		}
+	}
+	return set
+}
+
 func samePlace(a, b testset.Command) bool { return a.Line == b.Line && a.Column == b.Column }
 
 func waitsFor(c testset.Command, until testset.Until) bool {

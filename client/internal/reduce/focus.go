@@ -16,11 +16,7 @@ import (
 // focus keeps the first of the focused candidates that fails.
 func (s *shrinking) focus(ctx context.Context, better func(testset.Set)) error {
 	whole := append(slices.Clip(s.before), plan.Set{Set: s.best, Topology: s.set.Topology})
-	outOfForm := func(set plan.Set) bool { return !s.Form.Allows(&set.Set) }
-	for _, sets := range focused(whole, itemsOfCheck(&s.seen)) {
-		if slices.ContainsFunc(sets, outOfForm) {
-			continue
-		}
+	for _, sets := range focused(whole, itemsOfCheck(&s.seen), s.Form.Allows) {
 		before, last := sets[:len(sets)-1], sets[len(sets)-1].Set
 		failed, err := s.fails(ctx, before, last, 1)
 		if err != nil {
@@ -36,8 +32,8 @@ func (s *shrinking) focus(ctx context.Context, better func(testset.Set)) error {
 }
 
 // focused returns ever larger parts of some sets: the requests with one of the items, those that shared items connect
-// to them, and all in their clusters. Each has the faults of its clusters. No part is the whole.
-func focused(sets []plan.Set, items []int64) (parts [][]plan.Set) {
+// to them, and all in their clusters. Each has the faults of its clusters, and stays in the form. No part is the whole.
+func focused(sets []plan.Set, items []int64, inForm func(*testset.Set) bool) (parts [][]plan.Set) {
 	bank := sets[0].Topology
 	var all []testset.Command
 	for _, set := range sets {
@@ -45,7 +41,7 @@ func focused(sets []plan.Set, items []int64) (parts [][]plan.Set) {
 	}
 	direct := naming(items)
 	for _, wanted := range []cut{direct, naming(connected(all, items)), within(clustersOfAll(all, direct, bank), bank)} {
-		part := keeping(sets, withFaults(all, wanted, bank))
+		part := keeping(sets, withFaults(all, wanted, bank), inForm)
 		isNew := func(other []plan.Set) bool { return countCommands(other) != countCommands(part) }
 		if part != nil && isNew(sets) && (parts == nil || isNew(parts[len(parts)-1])) {
 			parts = append(parts, part)
@@ -57,11 +53,12 @@ func focused(sets []plan.Set, items []int64) (parts [][]plan.Set) {
 
 // keeping returns the sets with the wanted commands, or nil if the last has no request left. An earlier set without
 // one is dropped.
-func keeping(sets []plan.Set, wanted cut) (kept []plan.Set) {
+func keeping(sets []plan.Set, wanted cut, inForm func(*testset.Set) bool) (kept []plan.Set) {
+	isWantedRequest := func(c testset.Command) bool { return isRequest(c) && wanted(c) }
 	for i, set := range sets {
-		set.Set = allBut(wanted).from(set.Set)
 		switch {
-		case slices.ContainsFunc(set.Commands, isRequest):
+		case slices.ContainsFunc(set.Commands, isWantedRequest):
+			set.Set = allBut(wanted).asFarAs(inForm, set.Set)
 			kept = append(kept, set)
 		case i == len(sets)-1:
 			return nil
