@@ -9,6 +9,7 @@
 //	sets.go      sets whose balances show how many transfers committed
 //	watch.go     when the balances of a set stopped changing
 //	sizes.go     which size runs next
+//	budget.go    a second size that ends in time
 //	estimate.go  the throughput and its interval
 //	rough.go     the best estimate where the runs do not give that
 //	latency.go   the times at which outcomes were printed

@@ -163,6 +163,35 @@ func TestSlowQuestionsLimitTheSize(t *testing.T) {
 	}
 }
 
+// Whatever the start, the sleeps and the speed of a program: if the budget has room for the first set and a smaller
+// one, the measurement ends with a rate, and not only with a lower bound.
+func TestSlowProgramsGetARateWithinTheBudget(t *testing.T) {
+	p, random, tried := Plan{Capacity: MaxSize, Budget: 165 * time.Second}, rand.New(rand.NewPCG(1, 1)), 0
+	for range 1000 {
+		start, sleep, rate := 70*random.Float64(), 10*random.Float64(), 0.2*math.Pow(25, random.Float64())
+		if needed := 2*(start+sleep) + (firstSize+firstSize/shrinkage)/rate; duration(needed) > p.Budget {
+			continue
+		}
+		tried++
+		var runs []Run
+		left := p.Budget
+		for r, more := p.Next(nil); more; r, more = p.Next(runs) {
+			r.Verdict, r.Committed, r.Took = check.Pass, r.Size, duration(sleep+float64(r.Size)/rate)
+			r.Spent = duration(start) + r.Took
+			if left -= r.Spent; left < 0 {
+				break
+			}
+			runs = append(runs, r)
+		}
+		if got := p.Roughly(runs); got.AtLeast || math.Abs(got.PerSecond/rate-1) > 0.1 {
+			t.Fatalf("%.2f a second, start %.0f s, sleep %.0f s: got %+v; runs: %+v", rate, start, sleep, got, runs)
+		}
+	}
+	if tried < 500 {
+		t.Errorf("only %d programs fit the budget", tried)
+	}
+}
+
 func TestOutcomesInBulkAreNoLatency(t *testing.T) {
 	for gap, want := range map[time.Duration]bool{10 * time.Millisecond: true, 100 * time.Microsecond: false} {
 		var outcomes []Outcome

@@ -31,6 +31,8 @@ type Run struct {
 	// Took is the time of the set, and Asking that of reading all its balances afterwards.
 	Took   time.Duration `json:"took_ns"`
 	Asking time.Duration `json:"asking_ns"`
+	// Spent is all that the run has taken from the budget, with the start of the program.
+	Spent time.Duration `json:"-"`
 	// HeldUp: other programs have taken the processors that it needed.
 	HeldUp bool `json:"held_up,omitzero"`
 }
@@ -78,7 +80,7 @@ func (p Plan) Next(runs []Run) (Run, bool) {
 	}
 	s, err := p.sizes(runs)
 	if err != nil || s.large == 0 {
-		return Run{Step: Trial, Size: s.small}, err == nil
+		return Run{Step: Trial, Size: p.fitted(s.small, runs)}, err == nil
 	}
 	smalls, larges := counted(runs, s.small, Small), counted(runs, s.large, Large)
 	// The large set comes first: with the trial, it gives an estimate if the time ends there.

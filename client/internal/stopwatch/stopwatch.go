@@ -159,6 +159,7 @@ func Measure(ctx context.Context, o Options) (*Result, error) {
 		if !more {
 			break
 		}
+		began := time.Now()
 		t, err := m.run(runs, next, known)
 		if runs.Err() != nil && (o.BestEffort || ctx.Err() == nil) {
 			m.Stopped = "an interrupt"
@@ -174,6 +175,7 @@ func Measure(ctx context.Context, o Options) (*Result, error) {
 			obstacle = fmt.Errorf("the description fails its calibration; %s", m.operator.Fault())
 			t.Verdict, t.Took = check.Unknown, 0 // the bank is not at fault
 		}
+		t.Spent = time.Since(began)
 		known = append(known, t.Run)
 		m.add(t)
 	}
@@ -239,7 +241,7 @@ func (m *measurement) run(ctx context.Context, r pace.Run, known []pace.Run) (*t
 	}
 	bank := transcript.Bank{Order: record.OrderFree, Semantics: cmp.Or(m.Semantics, m.Plan.Semantics, record.SemanticsCourse), Rules: m.Plan.Rules}
 	for {
-		t := &timed{Run: r, set: set, bank: bank, forgiving: m.BestEffort}
+		t := &timed{Run: r, set: set, bank: bank, forgiving: m.BestEffort, patience: longestPass(known)}
 		again, err := t.run(ctx, m.operator, adjust)
 		t.HeldUp = !t.began.IsZero() && m.watch.Delay(t.began) == load.LongDelay
 		switch {
@@ -252,6 +254,16 @@ func (m *measurement) run(ctx context.Context, r pace.Run, known []pace.Run) (*t
 			return t, nil
 		}
 	}
+}
+
+// longestPass returns the time of the slowest set that has passed.
+func longestPass(runs []pace.Run) (longest time.Duration) {
+	for _, r := range runs {
+		if r.Verdict == check.Pass {
+			longest = max(longest, r.Took)
+		}
+	}
+	return longest
 }
 
 // expected returns how long a set may take if all the time of the largest so far went into its transfers.

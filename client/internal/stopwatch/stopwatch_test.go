@@ -90,6 +90,19 @@ func TestOneSet(t *testing.T) {
 	}
 }
 
+// The toy shows its prompt at once, and commits nothing for longer than balances have to rest.
+func TestSlowBankIsAwaitedAsLongAsBefore(t *testing.T) {
+	t.Parallel()
+	o := paced(t, "-rate 100 -early -before 4s", "")
+	o.BestEffort = true
+	m, _ := newMeasurement(o)
+	earlier := pace.Run{Size: 20, Committed: 20, Verdict: check.Pass, Took: time.Minute}
+	r, err := m.run(t.Context(), pace.Run{Size: 5}, []pace.Run{earlier})
+	if err != nil || r.Verdict != check.Pass || r.Committed != 5 {
+		t.Errorf("got %+v, %v", r.Run, err)
+	}
+}
+
 func TestDescriptionsThatAllowNoMeasurement(t *testing.T) {
 	for want, change := range map[string]func(*transcript.Console){
 		"not given a test set": func(c *transcript.Console) { c.Start = "./client" },
