@@ -80,8 +80,8 @@ type Options struct {
 	memory int64
 	// contention replaces launch.Contention, for tests.
 	contention func() float64
-	// admit replaces that of a load.Gate, for tests.
-	admit func(context.Context) error
+	// admit and admitLater replace those of a load.Gate, for tests.
+	admit, admitLater func(context.Context) error
 	// The simulator replaces the build command, worker.Run and machine.ReadSpace.
 	standInBuild func(context.Context, *build.Copy) (deps.Outcome, string, error)
 	runWorker    func(context.Context, []string, *worker.Job, time.Duration, func(*worker.Event)) (*worker.End, error)
@@ -176,7 +176,8 @@ func newGrader(o Options) *grader {
 		g.contention = launch.Contention
 	}
 	if g.admit == nil {
-		g.admit = load.NewGate().Admit
+		gate := load.NewGate()
+		g.admit, g.admitLater = gate.Admit, gate.AdmitLater
 	}
 	if g.runWorker == nil {
 		g.runWorker = worker.Run

@@ -41,7 +41,7 @@ func (s *submission) tryMajority(ctx context.Context, how source.Commands) (fini
 	logs := s.folder.Path(s.folder.Aside()) // those of the last try stay until this one has ended
 	result := make(chan *console.Majority)
 	go func() {
-		if !s.Overlap || !s.policy().HasOwnFiles() || s.machine.Admit(waiting, s.admit) != nil {
+		if !s.Overlap || !s.policy().HasOwnFiles() || s.machine.Admit(waiting, s.admitLater) != nil {
 			<-waiting.Done()
 		}
 		result <- majorityOf(s.majority(ctx, how, logs))

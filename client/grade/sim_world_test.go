@@ -223,7 +223,7 @@ func withStandIns(w *world, c command) (exitCode int) {
 	s := &standIns{w: w, command: c, suite: w.read, cancel: cancel}
 	defer disk.Intercept(w.results(0), s.write)()
 	class, err := c.call(ctx, w.dir, Options{
-		Suite: w.read, Sandbox: sandbox.None, admit: context.Cause,
+		Suite: w.read, Sandbox: sandbox.None, admit: context.Cause, admitLater: context.Cause,
 		standInBuild: s.build, runWorker: s.run, readSpace: s.space, contention: s.contention,
 	})
 	if excused := s.stopped && (c.Stop != ctrlC || c.Merge); !excused {

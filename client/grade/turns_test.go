@@ -22,7 +22,7 @@ func TestConsolesAreGradedSideBySide(t *testing.T) {
 	}
 	var together atomic.Bool
 	o.Jobs, o.MoreJobs, o.Overlap, o.Machine.CPUs = 1, true, true, 1
-	o.admit = func(ctx context.Context) error { return ctx.Err() }
+	o.admit, o.admitLater = context.Cause, context.Cause
 	o.Progress = func(text string) {
 		if strings.Contains(text, "right: ") && strings.Contains(text, "other: ") {
 			together.Store(true)

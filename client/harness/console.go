@@ -12,6 +12,7 @@ import (
 
 	"paxbank/client/check"
 	"paxbank/client/console"
+	"paxbank/client/internal/format"
 	"paxbank/client/internal/load"
 	"paxbank/client/internal/operator"
 	"paxbank/client/internal/operator/trust"
@@ -60,7 +61,7 @@ type consoleRun struct {
 func newConsoleSource(x *run) *consoleRun {
 	c := &consoleRun{run: x, Progress: x.Progress, logs: "nodes", data: "data", bank: x.consoleBank(), endings: map[int]ending{}, watch: &load.Watch{}}
 	o := ConsoleOptions(x.plan, x.Console, x.Scratch)
-	o.Sandbox, o.Follow, o.Progress = x.Sandbox, c.watch.Follow, c.detail
+	o.Sandbox, o.Follow, o.Progress = x.Sandbox, c.follow, c.detail
 	c.operator = operator.New(o, operator.Setting{
 		Calibration: func() (*transcript.Calibration, error) {
 			return transcript.NewCalibration(x.plan.File, o.TestSet, o.Topology, x.plan.KeepState)
@@ -145,7 +146,7 @@ func (c *consoleRun) adjust(o *operator.Options) (err error) {
 	c.do("starting for set %d", c.plan.Sets[c.first].Number)
 	c.since = time.Now()
 	o.Logs, o.Dir = filepath.Join(c.Scratch, c.logs), filepath.Join(c.Scratch, c.data)
-	o.Topology, o.Progress, o.Follow = c.plan.Sets[c.first].Topology, c.detail, c.watch.Follow
+	o.Topology, o.Progress, o.Follow = c.plan.Sets[c.first].Topology, c.detail, c.follow
 	if o.Topology != c.plan.Sets[0].Topology { // other nodes have other ports
 		o.Ports = trust.Ports{}
 	}
@@ -273,7 +274,8 @@ func (c *consoleRun) recover(i int, failed error) error {
 	works := passed || slow && c.operator.Known().Standing() == trust.Proven
 	hopeless := c.failedSets >= maxFailedSets && (c.unfit() || !works)
 	if left := len(c.plan.Sets) - i - 1; left > 0 && (hopeless || c.plan.KeepState) {
-		return &NodesError{fmt.Errorf("%d sets were not run, since the program stopped in set %d: %w", left, c.plan.Sets[i].Number, failed)}
+		unrun := format.Count(left, "set")
+		return &NodesError{fmt.Errorf("%s did not run, since the program stopped in set %d: %w", unrun, c.plan.Sets[i].Number, failed)}
 	}
 	return nil
 }

@@ -31,6 +31,7 @@ type consoleAhead struct {
 	limit   int       // of running
 	holds   int       // no set starts while there are any
 	lastRan time.Time // when a try ended
+	taking  bool      // the set loop waits for a try, and so has no copy of its own
 }
 
 // aheadTry is one observation of a set. The lock of its consoleAhead guards doing and ended; the rest may be read
@@ -71,7 +72,17 @@ func (a *consoleAhead) await(ctx context.Context, condition func() bool) bool {
 
 // wants reports whether another set may start. REQUIRES: mu is held.
 func (a *consoleAhead) wants() bool {
-	return len(a.waiting) > 0 && a.running < a.limit && a.holds == 0
+	return len(a.waiting) > 0 && a.running < a.limit && a.holds == 0 && a.allLaunched()
+}
+
+// allLaunched reports whether the machine bears the load of all copies. While one is prepared or removed, the
+// processors only seem to be free. REQUIRES: mu is held.
+func (a *consoleAhead) allLaunched() bool {
+	copies := a.running
+	if !a.taking {
+		copies++
+	}
+	return int(a.model.launched.Load()) >= copies
 }
 
 func (a *consoleAhead) startNext(ctx context.Context) {
@@ -148,11 +159,13 @@ func (a *consoleAhead) take(i int, progress func(string)) *aheadTry {
 func (a *consoleAhead) next(i int) (t *aheadTry, doing string) {
 	a.mu.Lock()
 	defer a.mu.Unlock()
+	a.taking = false
 	if len(a.tries[i]) == 0 {
 		a.waiting = slices.DeleteFunc(a.waiting, func(k int) bool { return k == i })
 		return nil, ""
 	}
 	if t = a.tries[i][0]; !t.ended {
+		a.taking = true
 		return nil, fmt.Sprintf("[%d running] %s", a.running, t.doing)
 	}
 	a.tries[i] = a.tries[i][1:]

@@ -36,6 +36,16 @@ func (c *consoleRun) copiesApart() trust.Copies {
 	return trust.InTurn
 }
 
+// follow watches the processes of a copy, and counts it as launched, until stop is called.
+func (c *consoleRun) follow(pid int) (stop func()) {
+	stopWatching := c.watch.Follow(pid)
+	c.launched.Add(1)
+	return func() {
+		c.launched.Add(-1)
+		stopWatching()
+	}
+}
+
 // runAhead lets the sets after position i run ahead, unless they do so already with all that is known.
 func (c *consoleRun) runAhead(ctx context.Context, i int) {
 	known := c.operator.Known()

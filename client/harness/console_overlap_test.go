@@ -132,6 +132,47 @@ func TestConsoleSetsOverlapAndShareNothing(t *testing.T) {
 	}
 }
 
+// watchfulMachine always has room, and notes how many copies had started their program whenever it was asked.
+type watchfulMachine struct {
+	roomyMachine
+	started func() int
+	seen    []int
+}
+
+func (m *watchfulMachine) Admit(ctx context.Context) error {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	m.seen = append(m.seen, m.started())
+	return ctx.Err()
+}
+
+// The processors are free while a copy is in `setup`. That must not count as room for a further one.
+func TestNoSetStartsWhileAnotherIsPrepared(t *testing.T) {
+	t.Parallel()
+	r := newShellRun(t, "pay() { sleep 100; }", "setup: sleep .5; echo prepared\n", "(1, 2, 1)", "(1, 2, 2)", "(1, 2, 3)", "(1, 2, 4)")
+	r.overlap()
+	ctx, interrupt := context.WithCancel(t.Context())
+	defer interrupt()
+	machine := &watchfulMachine{}
+	machine.started = func() (prepared int) {
+		first, _ := filepath.Glob(filepath.Join(r.Dir, "nodes", "setup*.log"))
+		ahead, _ := filepath.Glob(filepath.Join(r.Dir, "nodes", "ahead-*", "setup*.log"))
+		for _, log := range append(first, ahead...) {
+			if text, _ := os.ReadFile(log); bytes.Contains(text, []byte("prepared")) {
+				prepared++
+			}
+		}
+		if len(machine.seen) == 2 {
+			interrupt()
+		}
+		return prepared
+	}
+	r.Machine = machine
+	if _, err := Run(ctx, r.plan, r.Options); err != nil || !slices.Equal(machine.seen, []int{1, 2, 3}) {
+		t.Errorf("room was asked for when %v copies were prepared: %v", machine.seen, err)
+	}
+}
+
 func TestLogsOfOverlappingSetsSurviveAnInterruption(t *testing.T) {
 	t.Parallel()
 	r := newShellRun(t, "pay() { echo paying $3; sleep 100; }", "", "(1, 2, 1)", "(1, 2, 2)")

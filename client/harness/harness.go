@@ -165,6 +165,7 @@ type run struct {
 	ahead      *overlap
 	told       sync.Map     // the notices that the user has got
 	twins      atomic.Int64 // counts the tries of a console that have run ahead
+	launched   atomic.Int64 // counts the copies of a console whose processes are running
 	failedSets int          // consecutive sets that could not be run
 	// stuck: with ShortWaits, the bank has failed a set without coming to rest.
 	stuck atomic.Bool

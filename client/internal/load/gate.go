@@ -8,6 +8,8 @@ import (
 const (
 	// gateWindow is how long the processors are observed before a bank may start.
 	gateWindow = 300 * time.Millisecond
+	// lastingWindows outlast the gap between two starts of a program.
+	lastingWindows = 10
 	// freeBelow is the share of the processors that may be in use then. The rest is for the start, and for
 	// the moments at which the banks that wait have work.
 	freeBelow = 0.5
@@ -45,17 +47,33 @@ func (g *Gate) Admit(ctx context.Context) error {
 	case <-ctx.Done():
 		return ctx.Err()
 	}
-	for {
+	return g.awaitRoom(ctx, 1)
+}
+
+// AdmitLater is Admit for a bank that can wait. The room has to last: the processors are also free for a moment
+// while another bank is being copied, just before it takes them all.
+func (g *Gate) AdmitLater(ctx context.Context) error {
+	if err := g.awaitRoom(ctx, lastingWindows); err != nil {
+		return err
+	}
+	return g.Admit(ctx)
+}
+
+// awaitRoom waits until so many windows in a row have had room.
+func (g *Gate) awaitRoom(ctx context.Context, windows int) error {
+	for inARow := 0; inARow < windows; {
 		began, before := time.Now(), g.used()
 		select {
 		case <-time.After(gateWindow):
 		case <-ctx.Done():
 			return ctx.Err()
 		}
-		if g.hasRoom(before, time.Since(began)) {
-			return nil
+		inARow++
+		if !g.hasRoom(before, time.Since(began)) {
+			inARow = 0
 		}
 	}
+	return nil
 }
 
 // hasRoom decides by the processor time that was used so long ago.

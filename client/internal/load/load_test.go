@@ -85,6 +85,26 @@ func TestBanksPassOneAtATime(t *testing.T) {
 	})
 }
 
+func TestBankThatCanWaitNeedsLastingRoom(t *testing.T) {
+	for _, busyWindow := range []int{0, 1, 5, lastingWindows} {
+		synctest.Test(t, func(t *testing.T) {
+			s := newSystem()
+			g, began, passed := newGate(ReadResources(s, 2)), time.Now(), make(chan error)
+			go func() { passed <- g.AdmitLater(t.Context()) }()
+			if busyWindow > 0 {
+				time.Sleep(time.Duration(busyWindow)*gateWindow - gateWindow/2)
+				synctest.Wait()
+				s.use(time.Second + 2*gateWindow)
+				synctest.Wait()
+			}
+			err := <-passed
+			if want := time.Duration(busyWindow+lastingWindows+1) * gateWindow; err != nil || time.Since(began) != want {
+				t.Errorf("window %d is busy: passed after %s, want %s: %v", busyWindow, time.Since(began), want, err)
+			}
+		})
+	}
+}
+
 func TestHeldUp(t *testing.T) {
 	for name, c := range map[string]struct {
 		ran, waited time.Duration // each of a process and its child

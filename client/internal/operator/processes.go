@@ -48,6 +48,9 @@ func (s *Session) startProcesses(ctx context.Context) error {
 	if err := s.setUp(ctx); err != nil {
 		return inField("setup", err)
 	}
+	if s.Follow != nil {
+		s.unfollow = s.Follow(s.supervisor.PID())
+	}
 	if err := s.startOthers(ctx, false); err != nil {
 		return err
 	}

@@ -38,7 +38,8 @@ type Options struct {
 	// Separate: without a sandbox, the program still shares no port, process or file with another session. It must
 	// run in a copy. See CanSeparate.
 	Separate bool
-	// Follow is given the process below which all others run. It may be nil. stop is called before they end.
+	// Follow is given the process below which all others run, when `setup` has ended and they are about to start. It
+	// may be nil. stop is called before they end.
 	Follow func(pid int) (stop func())
 	// Silent: the terminal does not repeat what is typed.
 	Silent bool
@@ -198,9 +199,7 @@ func (s *Session) openSandbox() error {
 	if s.Separate {
 		step = supervisor.Separated(step)
 	}
-	if s.supervisor, err = supervisor.Start(step); err == nil && s.Follow != nil {
-		s.unfollow = s.Follow(s.supervisor.PID())
-	}
+	s.supervisor, err = supervisor.Start(step)
 	return err
 }
 
