@@ -38,8 +38,8 @@ type timed struct {
 
 	// forgiving: a run with mistakes gets its time too, and its missing transfers are not awaited until the deadline.
 	forgiving bool
-	// patience is the longest time that a right set has taken. Even a forgiving run awaits its transfers that long.
-	patience time.Duration
+	// leastWait is the longest time that a right set has taken. Even a forgiving run awaits its transfers that long.
+	leastWait time.Duration
 
 	output *operator.Run
 	// The commands of `ask` that name an item, and the others.
@@ -179,7 +179,7 @@ func (t *timed) look(ctx context.Context, deadline time.Duration) (r rest.Readin
 }
 
 func (t *timed) outlook() rest.Outlook {
-	awaited := !t.forgiving || t.now() < t.patience
+	awaited := !t.forgiving || t.now() < t.leastWait
 	if t.judged.Mendable && awaited {
 		return rest.Pending
 	}

@@ -241,7 +241,7 @@ func (m *measurement) run(ctx context.Context, r pace.Run, known []pace.Run) (*t
 	}
 	bank := transcript.Bank{Order: record.OrderFree, Semantics: cmp.Or(m.Semantics, m.Plan.Semantics, record.SemanticsCourse), Rules: m.Plan.Rules}
 	for {
-		t := &timed{Run: r, set: set, bank: bank, forgiving: m.BestEffort, patience: longestPass(known)}
+		t := &timed{Run: r, set: set, bank: bank, forgiving: m.BestEffort, leastWait: longestPass(known)}
 		again, err := t.run(ctx, m.operator, adjust)
 		t.HeldUp = !t.began.IsZero() && m.watch.Delay(t.began) == load.LongDelay
 		switch {
