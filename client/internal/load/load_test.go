@@ -85,19 +85,25 @@ func TestBanksPassOneAtATime(t *testing.T) {
 	})
 }
 
+// briefLoad is a system that is idle, except for a window's work on both processors that ends at one moment.
+type briefLoad struct {
+	system
+	end time.Time
+}
+
+func (s briefLoad) ReadFile(name string) ([]byte, error) {
+	if !time.Now().Before(s.end) {
+		s.use(time.Second + 2*gateWindow)
+	}
+	return s.system.ReadFile(name)
+}
+
 func TestBankThatCanWaitNeedsLastingRoom(t *testing.T) {
 	for _, busyWindow := range []int{0, 1, 5, lastingWindows} {
 		synctest.Test(t, func(t *testing.T) {
-			s := newSystem()
-			g, began, passed := newGate(ReadResources(s, 2)), time.Now(), make(chan error)
-			go func() { passed <- g.AdmitLater(t.Context()) }()
-			if busyWindow > 0 {
-				time.Sleep(time.Duration(busyWindow)*gateWindow - gateWindow/2)
-				synctest.Wait()
-				s.use(time.Second + 2*gateWindow)
-				synctest.Wait()
-			}
-			err := <-passed
+			began := time.Now()
+			s := briefLoad{newSystem(), began.Add(time.Duration(busyWindow) * gateWindow)}
+			err := newGate(ReadResources(s, 2)).AdmitLater(t.Context())
 			if want := time.Duration(busyWindow+lastingWindows+1) * gateWindow; err != nil || time.Since(began) != want {
 				t.Errorf("window %d is busy: passed after %s, want %s: %v", busyWindow, time.Since(began), want, err)
 			}
