@@ -61,7 +61,7 @@ type consoleRun struct {
 func newConsoleSource(x *run) *consoleRun {
 	c := &consoleRun{run: x, Progress: x.Progress, logs: "nodes", data: "data", bank: x.consoleBank(), endings: map[int]ending{}, watch: &load.Watch{}}
 	o := ConsoleOptions(x.plan, x.Console, x.Scratch)
-	o.Sandbox, o.Follow, o.Progress = x.Sandbox, c.follow, c.detail
+	o.Sandbox, o.Follow, o.Progress = x.Sandbox, c.watch.Follow, c.detail
 	c.operator = operator.New(o, operator.Setting{
 		Calibration: func() (*transcript.Calibration, error) {
 			return transcript.NewCalibration(x.plan.File, o.TestSet, o.Topology, x.plan.KeepState)
@@ -74,6 +74,7 @@ func newConsoleSource(x *run) *consoleRun {
 		Notice:     x.notice,
 		HeldUp:     func(since time.Time) bool { return c.sharing(since, load.LongDelay) == heldUp },
 		Alone:      func(ctx context.Context) func() { return c.repeat(ctx, true) },
+		Launched:   x.countLaunched,
 	})
 	return c
 }
@@ -146,7 +147,7 @@ func (c *consoleRun) adjust(o *operator.Options) (err error) {
 	c.do("starting for set %d", c.plan.Sets[c.first].Number)
 	c.since = time.Now()
 	o.Logs, o.Dir = filepath.Join(c.Scratch, c.logs), filepath.Join(c.Scratch, c.data)
-	o.Topology, o.Progress, o.Follow = c.plan.Sets[c.first].Topology, c.detail, c.follow
+	o.Topology, o.Progress, o.Follow = c.plan.Sets[c.first].Topology, c.detail, c.watch.Follow
 	if o.Topology != c.plan.Sets[0].Topology { // other nodes have other ports
 		o.Ports = trust.Ports{}
 	}

@@ -36,14 +36,10 @@ func (c *consoleRun) copiesApart() trust.Copies {
 	return trust.InTurn
 }
 
-// follow watches the processes of a copy, and counts it as launched, until stop is called.
-func (c *consoleRun) follow(pid int) (stop func()) {
-	stopWatching := c.watch.Follow(pid)
-	c.launched.Add(1)
-	return func() {
-		c.launched.Add(-1)
-		stopWatching()
-	}
+// countLaunched counts a copy as launched until ended is called.
+func (x *run) countLaunched() (ended func()) {
+	x.launched.Add(1)
+	return func() { x.launched.Add(-1) }
 }
 
 // runAhead lets the sets after position i run ahead, unless they do so already with all that is known.

@@ -32,6 +32,8 @@ type Setting struct {
 	HeldUp func(since time.Time) bool
 	// Alone waits until nothing else runs, and keeps it so until done is called.
 	Alone func(ctx context.Context) (done func())
+	// Launched is called when `setup` has ended and the processes of a session are about to start. It may be nil.
+	Launched func() (ended func())
 }
 
 // Operator starts one program again and again, and keeps what it finds out about its description.
@@ -82,6 +84,7 @@ func New(o Options, s Setting) *Operator {
 	if s.Alone == nil {
 		s.Alone = func(context.Context) func() { return func() {} }
 	}
+	o.launched = s.Launched
 	c := o.Console
 	// A program that reads another file than `testset` can look like one that is only wrong.
 	first := (s.Kept || c.TestSet != "" || c.Unconfirmed) && !s.OnlyOnDemand

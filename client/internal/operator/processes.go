@@ -48,8 +48,8 @@ func (s *Session) startProcesses(ctx context.Context) error {
 	if err := s.setUp(ctx); err != nil {
 		return inField("setup", err)
 	}
-	if s.Follow != nil {
-		s.unfollow = s.Follow(s.supervisor.PID())
+	if s.launched != nil {
+		s.unlaunch = s.launched()
 	}
 	if err := s.startOthers(ctx, false); err != nil {
 		return err

@@ -38,8 +38,7 @@ type Options struct {
 	// Separate: without a sandbox, the program still shares no port, process or file with another session. It must
 	// run in a copy. See CanSeparate.
 	Separate bool
-	// Follow is given the process below which all others run, when `setup` has ended and they are about to start. It
-	// may be nil. stop is called before they end.
+	// Follow is given the process below which all others run. It may be nil. stop is called before they end.
 	Follow func(pid int) (stop func())
 	// Silent: the terminal does not repeat what is typed.
 	Silent bool
@@ -60,7 +59,8 @@ type Options struct {
 	// Grace is how long a set is awaited beyond the deadline.
 	Grace time.Duration
 
-	watcher *watcher // or nil
+	watcher  *watcher              // or nil
+	launched func() (ended func()) // Setting.Launched
 }
 
 func (o *Options) sandboxed() bool { return o.Sandbox != nil && o.Sandbox.Mode != sandbox.None }
@@ -73,6 +73,7 @@ type Session struct {
 	Options
 	supervisor *supervisor.Supervisor
 	unfollow   func() // or nil
+	unlaunch   func() // or nil
 	policy     *sandbox.Policy
 	testset    string // its path, as the program knows it
 	copied     string // directory with the copy of the project, or ""
@@ -199,7 +200,9 @@ func (s *Session) openSandbox() error {
 	if s.Separate {
 		step = supervisor.Separated(step)
 	}
-	s.supervisor, err = supervisor.Start(step)
+	if s.supervisor, err = supervisor.Start(step); err == nil && s.Follow != nil {
+		s.unfollow = s.Follow(s.supervisor.PID())
+	}
 	return err
 }
 
@@ -236,6 +239,10 @@ func (s *Session) Close() (err error) {
 	if s.unfollow != nil {
 		s.unfollow()
 		s.unfollow = nil
+	}
+	if s.unlaunch != nil {
+		s.unlaunch()
+		s.unlaunch = nil
 	}
 	if s.supervisor != nil {
 		s.supervisor.Close()

@@ -51,7 +51,7 @@ func (op *Operator) TestForms(ctx context.Context, suspects []record.Printed, do
 func (op *Operator) besideOrInstead() (o Options, possible bool) {
 	o = op.options()
 	o.Dir += "-forms"
-	o.Follow = nil // it follows the running session
+	o.Follow, o.launched = nil, nil // they belong to the running session
 	if o.Logs != "" {
 		o.Logs = filepath.Join(o.Logs, "calibration")
 	}
