@@ -30,6 +30,8 @@ var (
 	instructions = regexp.MustCompile(
 		`(?i)(?:^|/)(?:readme[^/]*|[^/.]*(?:run|how|usage|command)[^/.]*)$|\.(?:md|txt|rst|sh)$`)
 	hasNumber = regexp.MustCompile(`\d+`)
+	// prose is what a wrapped line of a text has and a command lacks: the end of a sentence, or six plain words first.
+	prose = regexp.MustCompile(`[\w)]\. [A-Z]|^(?:[a-z]+[,;]? ){5}[a-z]`)
 )
 
 // offered returns the command lines of the project's instructions, those of READMEs first.
@@ -106,7 +108,8 @@ func isCommand(line string) bool {
 		_, after, chained := strings.Cut(arguments, "&& ")
 		return chained && isCommand(after)
 	}
-	isSentence := strings.HasSuffix(line, ":") || strings.HasSuffix(line, ".") && !strings.HasSuffix(line, " .") && !strings.HasSuffix(line, "...")
+	hasFullStop := strings.HasSuffix(line, ".") && !strings.HasSuffix(line, " .") && !strings.HasSuffix(line, "...")
+	isSentence := strings.HasSuffix(line, ":") || hasFullStop || prose.MatchString(line)
 	startsNothing := slices.Contains(strings.Fields("echo printf sleep kill pkill killall git ["), program)
 	if len(line) > maxCommand || isSentence || startsNothing {
 		return false

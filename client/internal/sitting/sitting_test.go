@@ -182,6 +182,13 @@ func TestCommandLinesOfAReadme(t *testing.T) {
 	}
 }
 
+func TestWrappedProseIsNotOffered(t *testing.T) {
+	const text = "sort the items by number. Each cluster\ntest whether a node has failed, and if\nsh run.sh . Bank\nsh run.sh one two three four five\n"
+	if got, want := commandLines(text), []string{"sh run.sh . Bank", "sh run.sh one two three four five"}; !slices.Equal(got, want) {
+		t.Errorf("got %q", got)
+	}
+}
+
 func TestAnswersAboutLinesAreKept(t *testing.T) {
 	keyboard := operator.NewKeyboard(strings.NewReader("perhaps\nn\n"), false)
 	defer keyboard.Close()
