@@ -67,6 +67,8 @@ func (f *finding) asEvidence() int {
 // shownBy returns the mistake that a finding shows by itself, or nil.
 func (j *judgement) shownBy(f *finding) *mistake {
 	switch {
+	case f.kind == kindProcess && killedAtLimit(j.set.Console.Exit):
+		return overLimit
 	case f.kind == kindProcess && j.set.Console.Crashed != "":
 		return crashed
 	case f.kind == kindProcess:

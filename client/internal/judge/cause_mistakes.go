@@ -16,6 +16,7 @@ const (
 	readRule    = "a read reflects every transfer that was acknowledged before the read was sent, and no undecided one"
 	fundsRule   = "a transfer is committed exactly if the sender has at least its amount"
 	sessionRule = "a session read reflects the transfers that its client was told are committed, and nothing older than the client has read"
+	limitRule   = "a program stays within the limits that docs/sandbox.md lists"
 	workRule    = "a cluster with a majority of live nodes executes valid transfers"
 )
 
@@ -46,6 +47,7 @@ var (
 // What a submission's own console shows.
 var (
 	exits           = &mistake{"program-ends", "the program ends by itself", "a program runs until the last set was run"}
+	overLimit       = &mistake{"over-limit", "the program exceeds a limit and is killed", limitRule}
 	wrongPrinted    = &mistake{"wrong-balance", "balances are not what the test set gives", bothRule}
 	dropped         = &mistake{"left-out-without-reason", "transfers are left out although nothing prevents them", "a transfer is left out only for a reason that the course allows: no money, no majority, or a lock held by another transfer"}
 	contradicted    = &mistake{"answer-against-balances", "an answer contradicts the balances", "one execution explains all answers, reads and balances"}

@@ -19,6 +19,9 @@ func (s *causeSearch) exits() *diagnosis {
 	for _, id := range slices.Sorted(maps.Keys(s.set.Crashed)) {
 		f.addNode(id)
 		how := s.set.Crashed[id]
+		if killedAtLimit(how) { // the other nodes may only have failed without it
+			f.title, f.rule = "a node exceeds a limit and is killed", limitRule
+		}
 		if strings.HasPrefix(how, "signal: ") || !strings.Contains(how, ": ") { // without its last words
 			how += fmt.Sprintf("; its output is in nodes/%s.log", id)
 		}

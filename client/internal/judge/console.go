@@ -24,7 +24,7 @@ func (j *judgement) consoleFindings() []finding {
 	set, rows := j.set, j.rows
 	out := problemsOf(set)
 	if set.Console.Exit != "" {
-		out = append(out, found(kindProcess, Fail, words("runs"), words("%s", set.Console.Exit), "%s", set.Console.ExitMessage()).titled("console"))
+		out = append(out, found(kindProcess, Fail, words("runs"), words("%s", set.Console.Exit), "%s", exitMessage(set.Console)).titled("console"))
 	}
 	stopped := len(out) > 0
 	if stopped {

@@ -54,8 +54,8 @@ func problemsOf(set *record.Set) []finding {
 func (f *facts) crashed() []finding {
 	var out []finding
 	for _, id := range slices.Sorted(maps.Keys(f.set.Crashed)) {
-		c := found(kindProcess, Fail, words("runs"), words("%s", f.set.Crashed[id]),
-			"the process of node %s exited on its own (%s), but a node must run until it is stopped; its output is in nodes/%s.log", id, f.set.Crashed[id], id).onNode(id)
+		how := f.set.Crashed[id]
+		c := found(kindProcess, Fail, words("runs"), words("%s", how), "%s", nodeExitMessage(id, how)).onNode(id)
 		c.nodes = []string{id}
 		out = append(out, c)
 	}

@@ -1,0 +1,26 @@
+package judge
+
+import (
+	"strings"
+	"testing"
+)
+
+func TestNodeThatIsKilledAtALimitDidNotEndByItself(t *testing.T) {
+	for how, atLimit := range map[string]bool{
+		"killed: used more than 2 GiB of memory":                true,
+		"signal: killed":                                        false,
+		"exit status 1: killed: used more than 2 GiB of memory": false,
+	} {
+		set := good(t)
+		set.Crashed = map[string]string{"n9": how}
+		v := Judge(set, nil)
+		if v.Verdict != Fail || len(v.Causes) == 0 {
+			t.Fatalf("%s: %s with the causes %+v", how, v.Verdict, v.Causes)
+		}
+		for _, text := range []string{v.Checks[0].Message, v.Causes[0].Title} {
+			if strings.Contains(text, "a limit") != atLimit {
+				t.Errorf("%s: %q", how, text)
+			}
+		}
+	}
+}
