@@ -72,6 +72,7 @@ func newShellRun(t *testing.T, functions, fields string, sets ...string) *shellR
 	}
 	r.Sandbox, r.Dir, r.Machine = &sandbox.Policy{Mode: sandbox.None, Work: r.work}, t.TempDir(), &roomyMachine{}
 	r.contention, r.delay = func() float64 { return 1 }, func(*load.Watch, time.Time) load.Delay { return load.NoDelay }
+	r.crowded = func(*load.Watch) time.Duration { return 0 }
 	return r
 }
 
@@ -170,6 +171,16 @@ func TestNoSetStartsWhileAnotherIsPrepared(t *testing.T) {
 	r.Machine = machine
 	if _, err := Run(ctx, r.plan, r.Options); err != nil || !slices.Equal(machine.seen, []int{1, 2, 3}) {
 		t.Errorf("room was asked for when %v copies were prepared: %v", machine.seen, err)
+	}
+}
+
+func TestSetsOfAHeavyProjectRunInTurn(t *testing.T) {
+	t.Parallel()
+	r := newShellRun(t, "pay() { sleep .5; move $*; }", "", "(1, 2, 1)", "(1, 2, 2)", "(1, 2, 3)")
+	r.overlap()
+	r.crowded = func(*load.Watch) time.Duration { return maxCrowded + time.Second }
+	if res := r.expect("pass pass pass"); overlapped(res, 1) || overlapped(res, 2) {
+		t.Errorf("sets ran side by side: %+v", res.Run.Sets)
 	}
 }
 

@@ -136,3 +136,24 @@ func TestHeldUp(t *testing.T) {
 		}
 	}
 }
+
+func TestOnlyItsOwnWorkMakesATreeCrowded(t *testing.T) {
+	const window = 500 * time.Millisecond
+	before := sample{at: time.Unix(1, 0), threads: map[string]times{"1": {ran: time.Hour}}}
+	for name, c := range map[string]struct {
+		old, started times
+		cpus         float64
+		want         time.Duration
+	}{
+		"it takes both processors":  {times{ran: window}, times{ran: window}, 2, window},
+		"the machine has many more": {times{ran: window}, times{ran: window}, 16, 0},
+		"it only sends heartbeats":  {times{ran: window / 10}, times{}, 2, 0},
+		"it waits for others":       {times{ran: window / 10, waited: window}, times{waited: window}, 2, 0},
+	} {
+		c.old.ran += time.Hour
+		now := sample{at: before.at.Add(window), threads: map[string]times{"1": c.old, "2": c.started}, used: time.Hour}
+		if got := now.crowded(&before, c.cpus); got != c.want {
+			t.Errorf("%s: %s, want %s", name, got, c.want)
+		}
+	}
+}
