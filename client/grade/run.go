@@ -17,6 +17,7 @@ import (
 	"paxbank/client/internal/grading/suite"
 	"paxbank/client/internal/grading/wording"
 	"paxbank/client/internal/grading/worker"
+	"paxbank/client/procgroup"
 )
 
 // errInterrupted says that staff have stopped the grading during a run.
@@ -71,6 +72,9 @@ func (s *submission) outcomeOfRun(run *SectionRun, j *worker.Job, end *worker.En
 		}
 	}
 	faults = append(s.copy.DiagnoseRun(run, console, j.Dir), faults...)
+	if console && s.Suite.Limits.Memory == 0 {
+		faults = append(faults, score.SharedMemoryFaults(run, procgroup.Size(s.Programs.OrDefaults().Memory))...)
+	}
 	if end.NeverWorked != "" {
 		faults = append(faults, score.NewFault(score.Obstacle, score.UnreadOutput, end.NeverWorked))
 	}

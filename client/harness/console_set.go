@@ -299,6 +299,12 @@ func (s *consoleSet) crashOnScreen() string {
 // explain records why the set could not be finished.
 func (s *consoleSet) explain(err error) {
 	c := s.record.Console
+	if operator.Exited(err) {
+		// A limit ends all processes, so the one whose end was seen first is not to blame.
+		if c.Exit = string(operator.EndAtLimit(s.Session)); c.Exit != "" {
+			return
+		}
+	}
 	var reason interface{ Reason() string }
 	crash, crashed := errors.AsType[*operator.CrashError](err)
 	ended, exited := errors.AsType[*operator.EndedError](err)

@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"paxbank/client/escape"
+	"paxbank/client/internal/operator"
 	"paxbank/client/launch"
 	"paxbank/client/oracle"
 	"paxbank/client/sandbox"
@@ -63,6 +64,8 @@ func (i *Implementation) Containment() string {
 		return "unknown: the nodes were started elsewhere"
 	case i.Sandbox == nil:
 		return "none: the nodes had the rights of the user who ran them"
+	case i.Console != nil:
+		return operator.ForConsole(i.Sandbox).Describe(i.OwnNetwork())
 	}
 	return i.Sandbox.Describe(i.OwnNetwork())
 }

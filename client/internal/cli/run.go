@@ -201,7 +201,7 @@ func (c *runCommand) runPlan(ctx context.Context, d *cli, p *plan.Plan, impl har
 // noteSandbox prints how the nodes are contained, if they are.
 func (d *cli) noteSandbox(impl *harness.Implementation) {
 	if impl.Sandbox != nil {
-		d.note("sandbox: %s", impl.Sandbox.Describe(impl.OwnNetwork()))
+		d.note("sandbox: %s", impl.Containment())
 	}
 }
 

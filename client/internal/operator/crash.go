@@ -44,7 +44,7 @@ func (s *Session) poll() error {
 		all, err = ended.How, nil
 	} else if s.client.overflowed() {
 		s.supervisor.Close()
-		all = sandbox.Result(fmt.Sprintf("killed: printed more than %d MiB", maxText>>20))
+		all = overflow
 	}
 	for _, t := range s.terminals {
 		if t.exit == "" && t.pid != 0 {

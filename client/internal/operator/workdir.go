@@ -46,7 +46,7 @@ func (s *Session) prepareWork() error {
 	}
 	s.policy = &sandbox.Policy{Mode: sandbox.None, Work: here, WorkReadOnly: true, Env: os.Environ()}
 	if s.Sandbox != nil {
-		*s.policy = *s.Sandbox
+		s.policy = ForConsole(s.Sandbox)
 	}
 	if !s.InCopy && !s.Console.RunsInCopy() {
 		return nil

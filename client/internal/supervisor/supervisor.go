@@ -196,6 +196,12 @@ func (s *Supervisor) Close() {
 	}
 }
 
+// End closes the sandbox, and returns how it has ended.
+func (s *Supervisor) End() sandbox.End {
+	s.Close()
+	return s.process.End()
+}
+
 func (s *Supervisor) call(q request, file *os.File) (r reply, err error) {
 	err = errors.Join(s.conn.SetDeadline(time.Now().Add(callTimeout)), sendFile(s.conn, file), send(s.conn, q))
 	if err == nil {

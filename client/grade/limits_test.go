@@ -1,0 +1,99 @@
+package grade
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+	"testing"
+
+	"paxbank/client/check"
+	"paxbank/client/internal/grading/fixture"
+	"paxbank/client/internal/grading/score"
+	"paxbank/client/procgroup"
+	"paxbank/internal/testenv"
+)
+
+// greedyBank is right. Before the transfer of its second set, it lets every server run a command.
+const greedyBank = `greed() { %s; }
+if [ "$1" = node ]; then
+	until [ -e asked ]; do sleep 0.1; done
+	greed
+	: >"done$2"
+	exec sleep 600
+fi
+read -r from to amount <<END
+$(sed -n 's/.*(\([0-9]*\), \([0-9]*\), \([0-9]*\)).*/\1 \2 \3/p' "$2")
+END
+moved=0
+while printf 'bank> ' && read -r word item; do
+	if [ "$word" = go ]; then
+		if [ "$from" = 7 ]; then
+			: >asked
+			until [ -e done1 -a -e done2 -a -e done3 ]; do sleep 0.1; done
+		fi
+		moved=$amount
+		continue
+	fi
+	balance=$((10 - (item == from) * moved + (item == to) * moved))
+	echo "n1: $balance, n2: $balance, n3: $balance"
+done
+`
+
+func TestLimitsOfAConsole(t *testing.T) {
+	needSandbox(t)
+	const (
+		// Each server stays within the limit of a node, and together they exceed it.
+		manyTasks = `i=0; while [ $((i += 1)) -le 400 ]; do sleep 600 & done`
+		hog       = `sleep 0.2; tail /dev/zero`
+		noScore   = -1
+	)
+	memory := procgroup.Limits{Memory: 96 << 20}
+	for name, c := range map[string]struct {
+		greed, suite string
+		defaults     procgroup.Limits
+		points       float64
+		cause        string
+	}{
+		"servers have more tasks than one program": {greed: manyTasks, points: 1},
+		"too many tasks":           {greed: manyTasks, defaults: procgroup.Limits{Tasks: 100}, points: 0.5, cause: "over-limit"},
+		"memory that staff chose":  {greed: hog, suite: "limits: {memory: 96MiB}\n", points: 0.5, cause: "over-limit"},
+		"memory that nobody chose": {greed: hog, defaults: memory, points: noScore},
+		"a crash within limits":    {greed: "exit 3", defaults: memory, points: 0.5, cause: "node-exits"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			k := votingClass(t, ", execution: local", nil)
+			fixture.Write(t, k.dir, fixture.Files{
+				"suite.yaml": c.suite + testenv.ReadFile(t, k.dir, "suite.yaml"),
+				"a.csv":      "1,\"(5, 6, 2)\",\"[n1, n2, n3]\"\n2,\"(7, 8, 3)\",\"[n1, n2, n3]\"\n",
+			})
+			k.add("ann", fixture.Files{"votes.sh": fmt.Sprintf(greedyBank, c.greed), "client.sh": `exec sh votes.sh client "$1"`})
+			o := k.options()
+			o.Programs = c.defaults
+			g := find(t, k.grade(t.Context(), o), "ann")
+			section := &g.Sections[0]
+			if got := fixture.Points(section.Score); got != c.points {
+				t.Fatalf("%v points, want %v: %s %+v", got, c.points, section.Note, section.Sets)
+			}
+			if held := section.Review != nil && *section.Review == score.SharedMemory; held != (c.points == noScore) {
+				t.Errorf("the review is %+v", section.Review)
+			}
+			if tasks := o.Programs.Tasks; tasks == 0 && !strings.Contains(g.Containment, "10240 processes") {
+				t.Errorf("the report says %q", g.Containment)
+			}
+			if c.cause == "" {
+				return
+			}
+			set := section.Runs[0].Set(2)
+			if set == nil {
+				t.Fatalf("set 2 has not run: %+v", section.Runs)
+			}
+			if len(set.Causes) == 0 || set.Causes[0].Name != c.cause {
+				t.Errorf("the causes are %+v, want %s", set.Causes, c.cause)
+			}
+			blamesOne := func(c check.Check) bool { return strings.Contains(c.Message, "crashed") }
+			if slices.ContainsFunc(set.Checks, blamesOne) != (c.cause == "node-exits") {
+				t.Errorf("the checks are %+v", set.Checks)
+			}
+		})
+	}
+}
