@@ -12,13 +12,8 @@ import (
 	"time"
 )
 
-const (
-	// maxCopies bounds the copies of a project that run ahead at a time.
-	maxCopies = 10
-	// maxCrowded is the time for which a copy may fill the machine if others are to run beside it. A longer one
-	// outlasts their timeouts, so their sets would only be repeated.
-	maxCrowded = 10 * time.Second
-)
+// maxCopies bounds the copies of a project that run ahead at a time.
+const maxCopies = 10
 
 // consoleAhead observes later sets of a console while the set loop is at an earlier one, each in a copy of the
 // project with a network of its own. It decides nothing: the loop takes the observations in the order of the plan,
@@ -77,12 +72,8 @@ func (a *consoleAhead) await(ctx context.Context, condition func() bool) bool {
 
 // wants reports whether another set may start. REQUIRES: mu is held.
 func (a *consoleAhead) wants() bool {
-	return len(a.waiting) > 0 && a.running < a.limit && a.holds == 0 && a.allLaunched() && a.copiesFit()
+	return len(a.waiting) > 0 && a.running < a.limit && a.holds == 0 && a.allLaunched()
 }
-
-// copiesFit reports whether the project is light enough for this machine. That the processors are free now does not
-// show it: they are also free between the start of nine Java servers and that of their client.
-func (a *consoleAhead) copiesFit() bool { return a.model.crowded(a.model.watch) <= maxCrowded }
 
 // allLaunched reports whether the machine bears the load of all copies. While one is prepared or removed, the
 // processors only seem to be free. REQUIRES: mu is held.

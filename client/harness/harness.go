@@ -120,7 +120,6 @@ type Options struct {
 	contention func() float64                          // replaces launch.Contention, for tests
 	copies     func(*launch.Processes) int             // replaces their Copies, for tests
 	delay      func(*load.Watch, time.Time) load.Delay // replaces its Delay, for tests
-	crowded    func(*load.Watch) time.Duration         // replaces its Crowded, for tests
 }
 
 // Result is the outcome of a run.
@@ -195,9 +194,6 @@ func Run(ctx context.Context, p *plan.Plan, o Options) (res *Result, err error) 
 	}
 	if o.delay == nil {
 		o.delay = (*load.Watch).Delay
-	}
-	if o.crowded == nil {
-		o.crowded = (*load.Watch).Crowded
 	}
 	if o.Machine == nil && o.Console != nil {
 		o.Machine = onlyRun{load.NewGate()}

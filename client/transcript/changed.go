@@ -2,6 +2,7 @@ package transcript
 
 import (
 	"regexp"
+	"slices"
 
 	"paxbank/client/record"
 )
@@ -13,6 +14,7 @@ type listings struct {
 	headings    []record.Printed          // of tables that may have no rows
 	saysChanged bool                      // the output says that its tables are of this kind
 	tableLast   bool                      // the last balances came from a table, and not from the answer about an item
+	tableless   string                    // the node that was present at the last line of noTable
 	stray       bool                      // a row stood below the heading of another cluster's node
 
 	tableLines map[string][]tableLine // by node
@@ -35,6 +37,26 @@ func (r *reading) noteChangedOnly() {
 func (r *reading) noteHeading() {
 	if r.asked == 0 && r.node != "" && tableHeading.MatchString(r.text) && !noTable.MatchString(r.text) {
 		r.headings = append(r.headings, r.here(r.node))
+	}
+}
+
+// noteColumns notes the heading of a table's columns. Whatever the line with the node's name looks like, columns for
+// items and balances below it are that node's table, also if no row follows.
+func (r *reading) noteColumns(t *table) {
+	has := func(role role) bool {
+		return slices.ContainsFunc(t.columns, func(c column) bool { return c.role == role && c.node == "" && !c.guessed })
+	}
+	ofOneNode := has(isItem) && has(isValue) && !has(isNode)
+	noted := len(r.headings) > 0 && r.headings[len(r.headings)-1].Node == r.node
+	if ofOneNode && r.asked == 0 && r.node != "" && r.node != r.tableless && !noted {
+		r.headings = append(r.headings, r.here(r.node))
+	}
+}
+
+// noteTableless notes a line that may say why the present node's table will be empty.
+func (r *reading) noteTableless() {
+	if noTable.MatchString(r.text) {
+		r.tableless = r.node
 	}
 }
 

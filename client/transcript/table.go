@@ -61,10 +61,12 @@ func (r *reading) byTable() bool {
 	if len(row) >= 2 {
 		if t := r.heading(row, gap); t != nil {
 			r.table = t
+			r.noteColumns(t)
 			return true
 		}
 	} else if t := r.narrowHeading(); t != nil {
 		r.table = t
+		r.noteColumns(t)
 		return true
 	}
 	if r.table == nil {

@@ -276,6 +276,7 @@ func (r *reading) readPart(p *Part, balances bool) {
 		}
 		if balances && r.asked == 0 {
 			r.noteTableLine(r.found[before:])
+			r.noteTableless()
 		}
 		if text := strings.TrimSpace(r.text); r.asked != 0 && wholeNumber.MatchString(text) {
 			bare, bareLine = text, r.line

@@ -36,8 +36,6 @@ type Watch struct {
 	mu   sync.Mutex
 	look func()                   // takes a sample now, or is nil
 	seen [LongDelay + 1]time.Time // when each delay was seen last
-	// crowded is the longest time for which one tree has left no room for another.
-	crowded time.Duration
 }
 
 // Follow watches a process and its descendants until stop is called. One is followed at a time.
@@ -50,11 +48,8 @@ func (w *Watch) Follow(pid int) (stop func()) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	var timer *time.Timer
-	var crowded time.Duration
 	w.look = func() {
 		now := r.sample(pid)
-		crowded += now.crowded(&last, r.CPUs)
-		w.crowded = max(w.crowded, crowded)
 		w.seen[now.delay(&last)], last = time.Now(), now
 		timer.Reset(watchWindow)
 	}
@@ -82,25 +77,16 @@ func (w *Watch) Delay(since time.Time) Delay {
 	return d
 }
 
-// Crowded returns the longest time, in all, for which one of the followed trees has by itself left no room for a
-// further bank. What other programs have used does not count.
-func (w *Watch) Crowded() time.Duration {
-	w.mu.Lock()
-	defer w.mu.Unlock()
-	return w.crowded
-}
-
 // times are those that a thread has had a processor, and has waited for one.
 type times struct{ ran, waited time.Duration }
 
 type sample struct {
-	at      time.Time
 	threads map[string]times
 	used    time.Duration // by all programs
 }
 
 func (r *Resources) sample(pid int) sample {
-	s := sample{at: time.Now(), threads: map[string]times{}, used: r.used()}
+	s := sample{threads: map[string]times{}, used: r.used()}
 	for dirs := []string{fmt.Sprintf("proc/%d/task", pid)}; len(dirs) > 0; dirs = dirs[1:] {
 		threads, _ := fs.ReadDir(r.root, dirs[0]) // it may have ended
 		for _, t := range threads {
@@ -113,19 +99,6 @@ func (r *Resources) sample(pid int) sample {
 		}
 	}
 	return s
-}
-
-// crowded returns the time since an earlier sample if the threads have left no room in it, and else 0.
-func (s *sample) crowded(before *sample, cpus float64) time.Duration {
-	var ran time.Duration
-	for id, now := range s.threads {
-		ran += now.ran - before.threads[id].ran
-	}
-	elapsed := s.at.Sub(before.at)
-	if ran.Seconds() < freeBelow*cpus*elapsed.Seconds() {
-		return 0
-	}
-	return elapsed
 }
 
 // delay says how long a thread has waited since an earlier sample, if other programs are the reason.
