@@ -59,7 +59,7 @@ type consoleRun struct {
 }
 
 func newConsoleSource(x *run) *consoleRun {
-	c := &consoleRun{run: x, Progress: x.Progress, logs: "nodes", data: "data", bank: x.consoleBank(), endings: map[int]ending{}, watch: &load.Watch{}}
+	c := &consoleRun{run: x, Progress: x.Progress, logs: "nodes", data: "data", bank: x.consoleBank(), endings: map[int]ending{}, watch: x.newWatch()}
 	o := ConsoleOptions(x.plan, x.Console, x.Scratch)
 	o.Sandbox, o.Follow, o.Progress = x.Sandbox, c.watch.Follow, c.detail
 	c.operator = operator.New(o, operator.Setting{

@@ -72,7 +72,7 @@ func (a *consoleAhead) await(ctx context.Context, condition func() bool) bool {
 
 // wants reports whether another set may start. REQUIRES: mu is held.
 func (a *consoleAhead) wants() bool {
-	return len(a.waiting) > 0 && a.running < a.limit && a.holds == 0 && a.allLaunched()
+	return len(a.waiting) > 0 && a.running < a.limit && a.holds == 0 && a.allLaunched() && !a.model.heavy.Load()
 }
 
 // allLaunched reports whether the machine bears the load of all copies. While one is prepared or removed, the

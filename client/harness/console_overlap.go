@@ -42,6 +42,17 @@ func (x *run) countLaunched() (ended func()) {
 	return func() { x.launched.Add(-1) }
 }
 
+// newWatch returns the watch of one copy at a time.
+func (x *run) newWatch() *load.Watch { return &load.Watch{OnHeavy: x.noteHeavy} }
+
+// noteHeavy lets nothing else start beside the run.
+func (x *run) noteHeavy() {
+	known := x.heavy.Swap(true)
+	if machine, listens := x.Machine.(load.HeavyListener); listens && !known {
+		machine.Heavy()
+	}
+}
+
 // runAhead lets the sets after position i run ahead, unless they do so already with all that is known.
 func (c *consoleRun) runAhead(ctx context.Context, i int) {
 	known := c.operator.Known()
@@ -79,7 +90,7 @@ func (c *consoleRun) dropAhead() {
 func (c *consoleRun) twin(name string, progress func(string)) *consoleRun {
 	return &consoleRun{
 		run: c.run, Progress: progress, bank: c.consoleBank(), logs: filepath.Join("nodes", name), data: "data-" + name,
-		operator: c.operator.Twin(), watch: &load.Watch{}, beside: true,
+		operator: c.operator.Twin(), watch: c.newWatch(), beside: true,
 	}
 }
 

@@ -72,7 +72,6 @@ func newShellRun(t *testing.T, functions, fields string, sets ...string) *shellR
 	}
 	r.Sandbox, r.Dir, r.Machine = &sandbox.Policy{Mode: sandbox.None, Work: r.work}, t.TempDir(), &roomyMachine{}
 	r.contention, r.delay = func() float64 { return 1 }, func(*load.Watch, time.Time) load.Delay { return load.NoDelay }
-	r.crowded = func(*load.Watch) time.Duration { return 0 }
 	return r
 }
 
@@ -174,13 +173,40 @@ func TestNoSetStartsWhileAnotherIsPrepared(t *testing.T) {
 	}
 }
 
+// heavyMachine has room once it has been told that the run is heavy.
+type heavyMachine struct {
+	roomyMachine
+	told chan struct{}
+}
+
+func (m *heavyMachine) Heavy() { close(m.told) }
+
+func (m *heavyMachine) Admit(ctx context.Context) error {
+	select {
+	case <-m.told:
+	case <-ctx.Done():
+	}
+	return ctx.Err()
+}
+
 func TestSetsOfAHeavyProjectRunInTurn(t *testing.T) {
 	t.Parallel()
 	r := newShellRun(t, "pay() { sleep .5; move $*; }", "", "(1, 2, 1)", "(1, 2, 2)", "(1, 2, 3)")
 	r.overlap()
-	r.crowded = func(*load.Watch) time.Duration { return maxCrowded + time.Second }
+	machine := &heavyMachine{told: make(chan struct{})}
+	r.Machine = machine
+	machine.shared = true // so that every set asks its watch
+	r.delay = func(w *load.Watch, _ time.Time) load.Delay {
+		w.OnHeavy()
+		return load.NoDelay
+	}
 	if res := r.expect("pass pass pass"); overlapped(res, 1) || overlapped(res, 2) {
 		t.Errorf("sets ran side by side: %+v", res.Run.Sets)
+	}
+	select {
+	case <-machine.told:
+	default:
+		t.Error("the machine was not told")
 	}
 }
 

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 	"testing"
 	"testing/fstest"
 	"testing/synctest"
@@ -137,23 +138,32 @@ func TestHeldUp(t *testing.T) {
 	}
 }
 
-func TestOnlyItsOwnWorkMakesATreeCrowded(t *testing.T) {
-	const window = 500 * time.Millisecond
-	before := sample{at: time.Unix(1, 0), threads: map[string]times{"1": {ran: time.Hour}}}
+func TestOnlyALongBurstOfItsOwnIsHeavy(t *testing.T) {
+	const long, short = 21, 15 // windows
+	busy, idle := times{ran: watchWindow}, times{ran: watchWindow / 20}
+	waiting := times{ran: watchWindow / 10, waited: watchWindow}
 	for name, c := range map[string]struct {
-		old, started times
-		cpus         float64
-		want         time.Duration
+		windows []times // of each of two threads
+		cpus    float64
+		want    bool
 	}{
-		"it takes both processors":  {times{ran: window}, times{ran: window}, 2, window},
-		"the machine has many more": {times{ran: window}, times{ran: window}, 16, 0},
-		"it only sends heartbeats":  {times{ran: window / 10}, times{}, 2, 0},
-		"it waits for others":       {times{ran: window / 10, waited: window}, times{waited: window}, 2, 0},
+		"it takes both processors":  {slices.Repeat([]times{busy}, long), 2, true},
+		"the machine has many more": {slices.Repeat([]times{busy}, long), 16, false},
+		"it only sends heartbeats":  {slices.Repeat([]times{idle}, 10*long), 2, false},
+		"it waits for others":       {slices.Repeat([]times{waiting}, long), 2, false},
+		"it works now and then":     {slices.Repeat(append(slices.Repeat([]times{busy}, short), idle), 5), 2, false},
 	} {
-		c.old.ran += time.Hour
-		now := sample{at: before.at.Add(window), threads: map[string]times{"1": c.old, "2": c.started}, used: time.Hour}
-		if got := now.crowded(&before, c.cpus); got != c.want {
-			t.Errorf("%s: %s, want %s", name, got, c.want)
+		var b burst
+		var total times
+		last, heavy := sample{}, false
+		for _, window := range c.windows {
+			total = times{total.ran + window.ran, total.waited + window.waited}
+			now := sample{at: last.at.Add(watchWindow), threads: map[string]times{"1": total, "2": total}}
+			b.add(&last, &now, c.cpus)
+			last, heavy = now, heavy || b.isHeavy()
+		}
+		if heavy != c.want {
+			t.Errorf("%s: heavy is %t", name, heavy)
 		}
 	}
 }

@@ -33,6 +33,10 @@ const (
 // waited for a processor, so that costs no test computation, and covers all of a run. Waiting that the processes
 // cause each other does not count: they would have it alone too. The zero value is ready, and nil does nothing.
 type Watch struct {
+	// OnHeavy is called at every look that finds the tree too heavy to run beside others. It may be nil, and must not
+	// block.
+	OnHeavy func()
+
 	mu   sync.Mutex
 	look func()                   // takes a sample now, or is nil
 	seen [LongDelay + 1]time.Time // when each delay was seen last
@@ -48,8 +52,12 @@ func (w *Watch) Follow(pid int) (stop func()) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	var timer *time.Timer
+	var busy burst
 	w.look = func() {
 		now := r.sample(pid)
+		if busy.add(&last, &now, r.CPUs); busy.isHeavy() && w.OnHeavy != nil {
+			w.OnHeavy()
+		}
 		w.seen[now.delay(&last)], last = time.Now(), now
 		timer.Reset(watchWindow)
 	}
@@ -81,12 +89,13 @@ func (w *Watch) Delay(since time.Time) Delay {
 type times struct{ ran, waited time.Duration }
 
 type sample struct {
+	at      time.Time
 	threads map[string]times
 	used    time.Duration // by all programs
 }
 
 func (r *Resources) sample(pid int) sample {
-	s := sample{threads: map[string]times{}, used: r.used()}
+	s := sample{at: time.Now(), threads: map[string]times{}, used: r.used()}
 	for dirs := []string{fmt.Sprintf("proc/%d/task", pid)}; len(dirs) > 0; dirs = dirs[1:] {
 		threads, _ := fs.ReadDir(r.root, dirs[0]) // it may have ended
 		for _, t := range threads {

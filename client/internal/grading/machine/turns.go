@@ -31,6 +31,7 @@ type Turns struct {
 	shared  time.Time // when a step last ended beside another one
 	// running counts the submissions that have begun, and consoles those of them that are built and run by a console.
 	running, consoles int
+	heavy             int // steps beside which nothing further starts
 }
 
 // update makes a change and wakes all that wait for one.
@@ -113,15 +114,31 @@ func (t *Turns) SharedSince(moment time.Time) bool {
 	return shared
 }
 
-// Admit waits until a submission may start a further copy: no step is timely or alone, and findRoom has returned.
+// Admit waits until a submission may start a further copy: all steps can bear it, and findRoom has returned.
 // A step that only waits to be alone does not count, since further copies end the others sooner.
 func (t *Turns) Admit(ctx context.Context, findRoom func(context.Context) error) error {
-	return cmp.Or(t.await(ctx, func() bool { return t.steps() == t.holders[Tolerant] }), findRoom(ctx))
+	for {
+		if err := cmp.Or(t.await(ctx, t.bearsMore), findRoom(ctx)); err != nil {
+			return err
+		}
+		if still, _ := t.check(t.bearsMore); still { // finding room may have taken long
+			return nil
+		}
+	}
+}
+
+// bearsMore reports whether no step is timely, alone or heavy. REQUIRES: mu is held.
+func (t *Turns) bearsMore() bool { return t.steps() == t.holders[Tolerant] && t.heavy == 0 }
+
+// AsHeavy lets nothing further be admitted until done is called.
+func (t *Turns) AsHeavy() (done func()) {
+	t.update(func() { t.heavy++ })
+	return func() { t.update(func() { t.heavy-- }) }
 }
 
 // onlyTolerant reports whether all steps that run or wait can bear more load. REQUIRES: mu is held.
 func (t *Turns) onlyTolerant() bool {
-	return t.steps() == t.holders[Tolerant] && !slices.ContainsFunc(t.queue, func(u *Use) bool { return *u != Tolerant })
+	return t.bearsMore() && !slices.ContainsFunc(t.queue, func(u *Use) bool { return *u != Tolerant })
 }
 
 // Begin waits until another submission may begin: fewer than jobs are running, or most of them are consoles, which

@@ -85,6 +85,34 @@ func TestMoreSubmissionsBeginWhileThereIsRoom(t *testing.T) {
 }
 
 // Waiting for other submissions does not use up the time of a submission.
+func TestNothingIsAdmittedBesideAHeavyStep(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		m, room := &Turns{Jobs: 1}, make(chan struct{})
+		findRoom := func(ctx context.Context) error {
+			select {
+			case <-room:
+			case <-ctx.Done():
+			}
+			return ctx.Err()
+		}
+		m.Begin(t.Context(), 3, findRoom)
+		defer m.AsConsole()()
+		defer m.Hold(Tolerant)()
+		copied := fixture.Proceeds(func() { _ = m.Admit(t.Context(), findRoom) }) // its context does not end
+		begun := fixture.Proceeds(func() { m.Begin(t.Context(), 3, findRoom) })
+		synctest.Wait() // both look for room before the step turns out to be heavy
+		done := m.AsHeavy()
+		close(room)
+		if copied() || begun() {
+			t.Errorf("beside it: a copy %t, a submission %t", copied(), begun())
+		}
+		done()
+		if !copied() || !begun() {
+			t.Errorf("after it: a copy %t, a submission %t", copied(), begun())
+		}
+	})
+}
+
 func TestAllowance(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		begin, spent := time.Now(), make(chan time.Duration, 1)

@@ -13,7 +13,7 @@ import (
 // question is a call of harness.Machine that a worker sends to the grader, since only that knows all runs.
 type question struct {
 	ID    int
-	Call  string // admit, shared, repeat or done
+	Call  string // admit, shared, repeat, done or heavy
 	Since time.Time
 	Alone bool
 }
@@ -79,6 +79,9 @@ func (m *remoteMachine) Repeat(ctx context.Context, alone bool) func() {
 	return func() { m.ask(ctx, question{Call: "done"}) }
 }
 
+// Heavy makes it a load.HeavyListener. It needs no reply.
+func (m *remoteMachine) Heavy() { m.send(Event{Question: &question{Call: "heavy"}}) }
+
 // Responder is the grader's side, for a run that holds a tolerant turn.
 type Responder struct {
 	Turns  *machine.Turns
@@ -90,6 +93,7 @@ type Responder struct {
 	writing sync.Mutex
 	mu      sync.Mutex
 	repeats []bool // that have begun, nested: whether each has the machine alone
+	lighten func() // ends the run's claim to be heavy, or is nil
 }
 
 // receive replies to a question as soon as possible, and returns at once.
@@ -112,8 +116,18 @@ func (r *Responder) answer(ctx context.Context, q *question) bool {
 		r.repeat(q.Alone)
 	case "done":
 		r.done()
+	case "heavy":
+		r.heavy()
 	}
 	return true
+}
+
+func (r *Responder) heavy() {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	if r.lighten == nil {
+		r.lighten = r.Turns.AsHeavy()
+	}
 }
 
 func (r *Responder) repeat(alone bool) {
@@ -153,5 +167,9 @@ func (r *Responder) done() bool {
 // close leaves turn and clocks as they were, also if the worker has died. REQUIRES: the ctx of receive has ended.
 func (r *Responder) close() {
 	for r.pending.Wait(); r.done(); {
+	}
+	if r.lighten != nil {
+		r.lighten()
+		r.lighten = nil
 	}
 }

@@ -1,6 +1,7 @@
 package worker
 
 import (
+	"context"
 	"encoding/json"
 	"io"
 	"sync/atomic"
@@ -10,6 +11,7 @@ import (
 
 	"paxbank/client/internal/grading/fixture"
 	"paxbank/client/internal/grading/machine"
+	"paxbank/client/internal/load"
 )
 
 func TestRepetitionAloneWaitsForOthersAndCostsNoTime(t *testing.T) {
@@ -47,4 +49,22 @@ func TestRepetitionAloneWaitsForOthersAndCostsNoTime(t *testing.T) {
 			}
 		})
 	}
+}
+
+func TestHeavyRunKeepsOthersOutUntilItEnds(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		m := &machine.Turns{Jobs: 1}
+		grader := &Responder{Turns: m, out: io.Discard}
+		var worker load.HeavyListener = &remoteMachine{send: func(e Event) { grader.receive(t.Context(), e.Question) }}
+		worker.Heavy()
+		worker.Heavy()
+		synctest.Wait()
+		admitted := fixture.Proceeds(func() { _ = m.Admit(t.Context(), context.Cause) }) // its context does not end
+		if admitted() {
+			t.Error("admitted beside it")
+		}
+		if grader.close(); !admitted() {
+			t.Error("not admitted after it")
+		}
+	})
 }
