@@ -153,6 +153,25 @@ func TestRoughEstimates(t *testing.T) {
 	}
 }
 
+// Two runs cannot tell a delay from the bank's own time. Whichever of them is late, the rate is within what the
+// estimate claims: no less than its lower end, and with no upper end.
+func TestDelaysLeaveTheRateWithinARoughEstimate(t *testing.T) {
+	random := rand.New(rand.NewPCG(1, 1))
+	for range 1000 {
+		rate := math.Pow(2000, random.Float64())
+		var runs []Run
+		for _, size := range []int{firstSize, firstSize + 1 + random.IntN(1000)} {
+			delay := random.ExpFloat64()
+			took := duration(float64(size)/rate + delay)
+			runs = append(runs, Run{Step: Trial, Size: size, Committed: size, Took: took, Verdict: check.Pass})
+		}
+		got := Plan{}.Roughly(runs)
+		if got.Low > rate || got.High != 0 || got.PerSecond < got.Low {
+			t.Fatalf("%.2f a second: got %+v; runs: %+v", rate, got, runs)
+		}
+	}
+}
+
 func TestSlowQuestionsLimitTheSize(t *testing.T) {
 	runs := []Run{
 		{Step: First, Size: 20, Committed: 20, Verdict: check.Pass, Took: time.Second, Asking: 2 * time.Second},

@@ -117,23 +117,38 @@ func TestDescriptionsThatAllowNoMeasurement(t *testing.T) {
 	}
 }
 
+// interrupted measures a toy that commits 100 transfers a second, until its first run or, with -lose, its first mistake.
+func interrupted(t testing.TB, flags string) *Result {
+	ctx, interrupt := context.WithCancel(t.Context())
+	defer interrupt()
+	o := paced(t, "-rate 100 "+flags, byItem+"deadline: 3s\n")
+	o.BestEffort = true
+	o.Ran = func(_ int, r pace.Run) {
+		// The toy loses its 30th transfer, and the first set is shorter than that.
+		if flags == "" || r.Verdict != check.Pass {
+			interrupt()
+		}
+	}
+	r, err := Measure(ctx, o)
+	if err != nil || r.Throughput != nil || r.Estimate == nil {
+		t.Fatalf("got %+v (%v), want only an estimate", r, err)
+	}
+	return r
+}
+
+// A delay in the smaller of two runs raises the estimate, so no bound on it holds on a loaded machine. The test is
+// that it comes from the runs; BenchmarkInterruptedRate compares it with the toy's rate.
 func TestInterruptedMeasurementHasAnEstimate(t *testing.T) {
-	for flags, want := range map[string]string{"": "an interrupt has ended", "-lose": "WITH MISTAKES"} {
+	for flags, words := range map[string]string{"": "an interrupt has ended", "-lose": "WITH MISTAKES"} {
 		t.Run(flags, func(t *testing.T) {
 			t.Parallel()
-			ctx, interrupt := context.WithCancel(t.Context())
-			defer interrupt()
-			o := paced(t, "-rate 100 "+flags, byItem+"deadline: 3s\n")
-			o.BestEffort = true
-			o.Ran = func(_ int, r pace.Run) {
-				// The toy loses its 30th transfer, and the first set is shorter than that.
-				if flags == "" || r.Verdict != check.Pass {
-					interrupt()
-				}
+			r := interrupted(t, flags)
+			want := pace.Plan{}.Roughly(r.Runs)
+			if *r.Estimate != *want || r.Estimate.Runs != len(r.Runs) {
+				t.Errorf("got %+v, want %+v from the runs %+v", r.Estimate, want, r.Runs)
 			}
-			r, err := Measure(ctx, o)
-			if err != nil || r.Throughput != nil || r.Estimate == nil || r.Estimate.PerSecond > 110 || !strings.Contains(r.Summary(), want) {
-				t.Errorf("got %+v (%v), want %q", r, err, want)
+			if !strings.Contains(r.Summary(), words) {
+				t.Errorf("%q is not in:\n%s", words, r.Summary())
 			}
 		})
 	}
@@ -171,6 +186,21 @@ func BenchmarkKnownRate(b *testing.B) {
 				off := 100 * (r.Throughput.PerSecond/c.rate - 1)
 				if b.ReportMetric(off, "%off"); math.Abs(off) > 10 {
 					b.Errorf("want %g a second:\n%s", c.rate, r.Summary())
+				}
+			}
+		})
+	}
+}
+
+// BenchmarkInterruptedRate fails if the estimate of an interrupted measurement is more than 10 % too high.
+func BenchmarkInterruptedRate(b *testing.B) {
+	for name, flags := range map[string]string{"one run": "", "with mistakes": "-lose"} {
+		b.Run(name, func(b *testing.B) {
+			for b.Loop() {
+				r := interrupted(b, flags)
+				b.ReportMetric(r.Estimate.PerSecond, "transfers/s")
+				if r.Estimate.PerSecond > 110 {
+					b.Errorf("want at most 100 a second:\n%s", r.Summary())
 				}
 			}
 		})
