@@ -29,8 +29,10 @@ func (c *Calibration) Probe(d *Console) *Calibration {
 			first.Commands = append(first.Commands, testset.Command{Kind: testset.Read, Item: item, Text: "(" + t.ItemName(item) + ")"})
 		}
 	}
-	if a, b := c.spare+1, c.spare+2; free(b) { // the amounts are no other number of the set
-		first.Commands = append(first.Commands, dialect.Transfer(t, a, b, t.Balance(a)+13), dialect.Transfer(t, b, a, t.Balance(b)+17))
+	// The amounts are no other number of the set. No transfer is the reverse of another, or a pattern that takes the
+	// receiver for the sender would fit too.
+	if a, b := c.spare+1, c.spare+2; free(b) {
+		first.Commands = append(first.Commands, dialect.Transfer(t, a, b, t.Balance(a)+13), dialect.Transfer(t, b, c.spare, t.Balance(b)+17))
 	}
 	if len(c.Sets) > 1 && len(t.Clusters[0].Nodes) > 2 && c.canFail(d) {
 		for _, n := range t.Nodes()[1:] {

@@ -142,7 +142,7 @@ func TestProbeHasTheFormOfTheCourse(t *testing.T) {
 ,( 8 ),,
 ,( 9 ),,
 ,"(6,7,23)",,
-,"(7,6,27)",,
+,"(7,5,27)",,
 2,"(3,4,7)","[S2,S3]","[S2]"
 `
 	if got := string(c.Probe(&Console{}).File(&Console{})); got != want {
