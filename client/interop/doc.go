@@ -14,6 +14,10 @@
 // which takes some minutes on an idle machine, and none with INTEROP=none. A run with the
 // verdict unknown is repeated, because the machine may have been too slow.
 //
+// Give a bug a set whose commands force it to show. A set that shows it only if a message happens
+// to be late fails the test now and then. To measure a row, repeat it with -count and -v, which
+// logs each miss.
+//
 // The test is skipped with -short, without Node.js, and if the packages of the bank are not
 // installed:
 //
