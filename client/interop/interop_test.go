@@ -18,6 +18,8 @@ import (
 	"testing"
 	"time"
 
+	"golang.org/x/sync/semaphore"
+
 	"paxbank/client/cause"
 	"paxbank/client/check"
 	"paxbank/client/record"
@@ -80,6 +82,18 @@ func inRotation(row int, commit string) bool {
 	return commit != "" && row%rotationGroups == int(crc32.ChecksumIEEE([]byte(commit))%rotationGroups)
 }
 
+// sharers is the number of runs at a time. Runs mostly wait, so three fit on two cores.
+const sharers = 3
+
+// holding calls run with this many shares of the machine.
+func holding(t *testing.T, machine *semaphore.Weighted, shares int64, run func()) {
+	if err := machine.Acquire(t.Context(), shares); err != nil {
+		t.Fatal(err)
+	}
+	defer machine.Release(shares)
+	run()
+}
+
 func TestVariants(t *testing.T) {
 	root, err := filepath.Abs("../..")
 	if err != nil {
@@ -89,8 +103,7 @@ func TestVariants(t *testing.T) {
 	testenv.NeedNodeModules(t, bank)
 	client := testenv.Program(t, "client")
 	mode := os.Getenv("INTEROP")
-	// Runs mostly wait, so three of them can run concurrently on two cores.
-	slots := make(chan struct{}, 3)
+	machine := semaphore.NewWeighted(sharers)
 	var runs []variant
 	for _, v := range variants(t, root) {
 		if runs = append(runs, v); v.kind == "variation" && v.when != "usual" && mode == "all" {
@@ -111,9 +124,7 @@ func TestVariants(t *testing.T) {
 				testenv.Optional(t, "only with INTEROP=all")
 			}
 			t.Parallel()
-			slots <- struct{}{}
-			defer func() { <-slots }()
-			v.test(t, root, client)
+			v.test(t, root, client, machine)
 		})
 	}
 }
@@ -123,7 +134,8 @@ func TestVariants(t *testing.T) {
 const minFound, rateRuns = 4, 5
 
 // test compares a run with the row of variants.csv. After a miss it measures the rate, in runs of its own.
-func (v *variant) test(t *testing.T, root, client string) {
+// No other row runs then: their load delays the bank's steps, which is one cause of a miss.
+func (v *variant) test(t *testing.T, root, client string, machine *semaphore.Weighted) {
 	midflight := slices.Contains([]string{"midflight.csv", "restarts.csv"}, filepath.Base(v.testset))
 	missed := func() bool {
 		code, wrong, messageText := v.decided(t, root, client)
@@ -135,15 +147,19 @@ func (v *variant) test(t *testing.T, root, client string) {
 		}
 		return false
 	}
-	if !missed() {
+	var firstMissed bool
+	holding(t, machine, 1, func() { firstMissed = missed() })
+	if !firstMissed {
 		return
 	}
 	found := 0
-	for range rateRuns {
-		if !missed() {
-			found++
+	holding(t, machine, sharers, func() {
+		for range rateRuns {
+			if !missed() {
+				found++
+			}
 		}
-	}
+	})
 	t.Logf("the first run missed the bug, and %d of %d further runs found it", found, rateRuns)
 	if found < minFound {
 		t.Errorf("want at least %d", minFound)
