@@ -4,11 +4,13 @@ import (
 	"bytes"
 	"context"
 	"encoding/json"
+	"errors"
 	"fmt"
 	"os"
 	"path/filepath"
 	"slices"
 	"strings"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -206,6 +208,9 @@ func TestUnknownOutcomesAreSettled(t *testing.T) {
 				}
 				return fakebank.Serve
 			}
+			if fate == fakebank.DoSilently {
+				resolveAfterACommit(b, func(q *pb.TransactionRequest) bool { return lost[q.GetClientId()<<16^q.GetTimestamp()] })
+			}
 			code, result := benchmark(t, c, b)
 			name := map[fakebank.Fate]string{fakebank.Swallow: "swallowed", fakebank.DoSilently: "done silently", fakebank.Doubt: "doubted"}[fate]
 			unknown := at(t, result, "unknown").(float64)
@@ -221,6 +226,24 @@ func TestUnknownOutcomesAreSettled(t *testing.T) {
 				t.Errorf("%s (unary %t): exit code %d", name, unary, code)
 			}
 		}
+	}
+}
+
+// resolveAfterACommit makes a bank reject Resolve until it has committed a lost transfer. After a stall, Resolve could
+// otherwise overtake the transfer and abort it. isLost is called under the bank's lock.
+func resolveAfterACommit(b *fakebank.Bank, isLost func(*pb.TransactionRequest) bool) {
+	var committed atomic.Bool
+	b.Credit = func(q *pb.TransactionRequest, _ uint64, _ int) int64 {
+		if isLost(q) {
+			committed.Store(true)
+		}
+		return q.GetTransfer().GetAmount()
+	}
+	b.Reject = func(_, method string) error {
+		if method == "Resolve" && !committed.Load() {
+			return errors.New("no lost transfer has committed yet")
+		}
+		return nil
 	}
 }
 
