@@ -193,10 +193,26 @@ func TestFloodedClass(t *testing.T) {
 		write(name+"/paxbank.yaml", "node: "+node+"\n")
 		args = append(args, filepath.Join(dir, name))
 	}
-	output, code, memory := measured(t, graders, args...)
-	t.Logf("%d MiB", memory>>20)
-	if memory > 1<<30 || memory == 0 {
-		t.Errorf("the grader took %d MiB", memory>>20)
+	// When the machine has stalled or was overloaded, paxbank gives no 0 points, and asks for another grading. That
+	// keeps the results that there are.
+	const attempts = 4
+	var output string
+	var code int
+	for range attempts {
+		var memory int64
+		output, code, memory = measured(t, graders, args...)
+		t.Logf("%d MiB", memory>>20)
+		if memory > 1<<30 || memory == 0 {
+			t.Errorf("the grader took %d MiB", memory>>20)
+		}
+		gradebook, err := os.ReadFile(filepath.Join(dir, "results", "class", "suite", "gradebook.csv"))
+		if err != nil {
+			t.Fatalf("%v\n%s", err, output)
+		}
+		if !bytes.Contains(gradebook, []byte("so this is no result")) {
+			break
+		}
+		t.Logf("%s", gradebook)
 	}
 	if code != 0 {
 		t.Errorf("exit code %d", code)
