@@ -28,6 +28,18 @@ func randomHabits(seed uint64) habits {
 	return h
 }
 
+// announced replaces the habits by which paxbank can only tell from a silence that the toy is ready. A real process
+// is also silent when the machine stalls, so these habits run only in virtual time.
+func (h habits) announced() habits {
+	if h.prompt == "none" {
+		h.prompt = ""
+	}
+	if h.end != "done" {
+		h.end = ""
+	}
+	return h
+}
+
 // start returns the fields that start the toy.
 func (h habits) start(bug string) string {
 	return fmt.Sprintf("env: {PROMPT: %q, INPUT: %q, FORM: %q, WHERE: %q, END: %q, NOISE: %q, BUG: %q}\n", h.prompt, h.input, h.form, h.where, h.end, h.noise, bug) +
@@ -73,7 +85,7 @@ func eachSeed(t *testing.T, quick, seeds uint64, real []uint64, test func(*proje
 		t.Run(fmt.Sprint(seed, " with processes"), func(t *testing.T) {
 			testenv.Long(t)
 			t.Parallel()
-			test(newProject(t, twoSets), seed, randomHabits(seed))
+			test(newProject(t, twoSets), seed, randomHabits(seed).announced())
 		})
 	}
 }
@@ -88,13 +100,18 @@ func TestCorrectBankPassesWithAnyHabits(t *testing.T) {
 func TestFaultyBankFailsWithAnyHabits(t *testing.T) {
 	eachSeed(t, 2, 16, []uint64{4}, func(p *project, seed uint64, h habits) {
 		bug := []string{"overdraft", "twice", "lost", "stale"}[seed%4]
-		p.expect(h.description(bug)+"deadline: 8s\n", "fail pass")
+		description := h.description(bug)
+		if p.virtual != nil { // a stall of the machine must not outlast the deadline
+			description += "deadline: 8s\n"
+		}
+		p.expect(description, "fail pass")
 	})
 }
 
 func TestLearnedDescriptionJudgesRightly(t *testing.T) {
 	eachSeed(t, 1, 10, []uint64{0}, func(p *project, seed uint64, h habits) {
-		if h.end == "hangs" {
+		// A recording does not know yet how the toy announces its end, and so goes on after a silence.
+		if h.end == "hangs" || p.virtual == nil {
 			h.end = ""
 		}
 		if seed%3 == 0 && h.where == "" {
