@@ -32,6 +32,8 @@ var timed = []string{"client/chaos", "client/flood", "client/hosts", "client/int
 var slowest = []string{
 	"client/internal/cli", "client/internal/grading/deps", "client/grade", "client/console", "docs",
 	"client/starter", "examples/gradescope", "internal/compat", "server", "server/sim", "site/build",
+	"client/sandbox", "examples/slurm", "client/internal/searching/explore", "examples/github", "internal/gen/release",
+	"client/bench", "client/harness", "client/report", "client/runner", "client/internal/searching/reduce",
 	"client/interop", "client/flood", "client/hosts",
 }
 
