@@ -60,6 +60,7 @@ type project struct {
 
 func newProject(t *testing.T, sets string) *project {
 	testenv.NeedLinux(t)
+	testenv.Once(t) // a test that gives its project a sandbox needs bwrap, and so has not passed without it
 	p := &project{T: t, policy: &sandbox.Policy{Mode: sandbox.None, Work: t.TempDir()}}
 	p.write("t.csv", sets)
 	p.read()

@@ -63,6 +63,8 @@ func provideServer(t *testing.T) string {
 // newClass writes a suite whose sections all run basics.csv.
 func newClass(t *testing.T, sections string) *class {
 	t.Helper()
+	mode, _ := sandboxOfClasses()
+	testenv.Once(t, mode)
 	server := sharedServer(t)
 	k := &class{t: t, dir: t.TempDir(), server: server}
 	fixture.Write(t, k.dir, fixture.Basics)
@@ -87,6 +89,15 @@ func needSandbox(t *testing.T) {
 	}
 }
 
+// sandboxOfClasses returns the mode on this machine, and why if it is None. Classes are graded in parallel, which takes
+// namespaces.
+func sandboxOfClasses() (sandbox.Mode, error) {
+	if err := (&sandbox.Policy{Mode: sandbox.Required}).Check(true); err != nil {
+		return sandbox.None, err
+	}
+	return sandbox.Auto, nil
+}
+
 // options returns those for the class. They have a sandbox if there is one: a test that relies on it calls needSandbox.
 func (k *class) options() Options {
 	k.t.Helper()
@@ -94,11 +105,9 @@ func (k *class) options() Options {
 	if err != nil {
 		k.t.Fatal(err)
 	}
-	mode := sandbox.Auto
-	// Classes are graded in parallel, which takes namespaces.
-	if err := (&sandbox.Policy{Mode: sandbox.Required}).Check(true); err != nil {
-		k.t.Logf("submissions run without a sandbox: %v", err)
-		mode = sandbox.None
+	mode, why := sandboxOfClasses()
+	if why != nil {
+		k.t.Logf("submissions run without a sandbox: %v", why)
 	}
 	return Options{
 		Suite: s, Submissions: k.submissions, Dir: filepath.Join(k.dir, "class"), Jobs: 2, Sandbox: mode,

@@ -119,6 +119,7 @@ func memoryDir(t *testing.T) string {
 
 func TestHistories(t *testing.T) {
 	testenv.NeedLinux(t)
+	testenv.Once(t, *firstSeed, *histories, (&sandbox.Policy{Mode: sandbox.Auto}).HasOwnFiles())
 	sim := newSimulator(t)
 	t.Setenv("TMPDIR", memoryDir(t))
 	failures := 0

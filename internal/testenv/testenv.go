@@ -1,7 +1,7 @@
 // Package testenv builds the programs that tests run, and states what a test requires.
 //
 // A test that cannot run is skipped with a reason that `make test` lists at its end. CI installs
-// the optional programs, and fails on every skip that does not come from Long, Unsupported or Optional.
+// the optional programs, and fails on every skip that does not come from Long, Once, Unsupported or Optional.
 package testenv
 
 import (
@@ -16,6 +16,7 @@ import (
 // The reasons for a skip start with these words, by which the test runner groups them.
 const (
 	LongPrefix        = "long test"
+	PassedPrefix      = "passed in an earlier run"
 	MissingPrefix     = "not installed: "
 	UnsupportedPrefix = "not on this system: "
 	OptionalPrefix    = "optional: "
@@ -25,6 +26,7 @@ const (
 const (
 	SkipLong   = "PAXBANK_SKIP_LONG"
 	ProgramCgo = "PAXBANK_PROGRAM_CGO" // CGO_ENABLED for the programs that tests build
+	PassedDir  = "PAXBANK_PASSED"      // where Once keeps its marks
 	smallest   = "PAXBANK_SMALLEST"
 )
 
@@ -45,7 +47,7 @@ var debianPackages = map[string]string{
 func Long(t testing.TB) {
 	t.Helper()
 	if Quick() {
-		t.Skip(LongPrefix)
+		skip(t, LongPrefix)
 	}
 }
 
@@ -92,19 +94,19 @@ func NeedNodeModules(t testing.TB, dir string) {
 // Missing skips the test because what is not installed. install is the command that installs it.
 func Missing(t testing.TB, what, install string) {
 	t.Helper()
-	t.Skipf("%s%s (%s)", MissingPrefix, what, install)
+	skip(t, fmt.Sprintf("%s%s (%s)", MissingPrefix, what, install))
 }
 
 // Unsupported skips the test because the system lacks a feature or a privilege that cannot be installed.
 func Unsupported(t testing.TB, why any) {
 	t.Helper()
-	t.Skipf("%s%v", UnsupportedPrefix, why)
+	skip(t, fmt.Sprintf("%s%v", UnsupportedPrefix, why))
 }
 
 // Optional skips a test that CI leaves out on purpose. how says what makes it run.
 func Optional(t testing.TB, how string) {
 	t.Helper()
-	t.Skip(OptionalPrefix + how)
+	skip(t, OptionalPrefix+how)
 }
 
 // NeedLinux skips the test on other systems.

@@ -5,9 +5,12 @@ import (
 	"os"
 	"path/filepath"
 	"testing"
+
+	"paxbank/internal/testenv"
 )
 
 func TestNoticeIsCurrent(t *testing.T) {
+	testenv.Once(t)
 	root, err := moduleRoot()
 	if err != nil {
 		t.Fatal(err)

@@ -20,11 +20,12 @@ import (
 )
 
 // goCommand returns a call of go. The race detector needs cgo, whatever the environment says. The programs that
-// tests build have no detector, and keep the setting with which they are in the build cache.
+// tests build have no detector, and keep the setting with which they are in the build cache. That a test has passed
+// without the detector is no reason to skip it.
 func goCommand(args ...string) *exec.Cmd {
 	cmd := exec.Command("go", args...)
 	if slices.Contains(args, "-race") {
-		cmd.Env = append(os.Environ(), testenv.ProgramCgo+"="+os.Getenv("CGO_ENABLED"), "CGO_ENABLED=1")
+		cmd.Env = append(os.Environ(), testenv.ProgramCgo+"="+os.Getenv("CGO_ENABLED"), "CGO_ENABLED=1", testenv.PassedDir+"=")
 	}
 	return cmd
 }

@@ -111,8 +111,8 @@ func skipReason(output []string) string {
 
 // isPlanned reports whether a test has declared that it may be skipped for this reason, also in CI.
 func isPlanned(reason string) bool {
-	return reason == testenv.LongPrefix || strings.HasPrefix(reason, testenv.UnsupportedPrefix) ||
-		strings.HasPrefix(reason, testenv.OptionalPrefix)
+	return reason == testenv.LongPrefix || reason == testenv.PassedPrefix ||
+		strings.HasPrefix(reason, testenv.UnsupportedPrefix) || strings.HasPrefix(reason, testenv.OptionalPrefix)
 }
 
 // unplannedSkips returns the tests that were skipped for any other reason.

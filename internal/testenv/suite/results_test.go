@@ -36,6 +36,7 @@ func TestWhichSkipsAreUnplanned(t *testing.T) {
 	for line, unplanned := range map[string]bool{
 		"    a_test.go:1: long test":                      false,
 		"    a_test.go:1: not on this system: needs root": false,
+		"    a_test.go:1: passed in an earlier run":       false,
 		"    a_test.go:1: optional: set HOSTS":            false,
 		"        > [!x] skip 'not on this system: no x'":  false,
 		"    a_test.go:1: not installed: x (get x)":       true,
