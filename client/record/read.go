@@ -97,9 +97,9 @@ func (h *historyReader) line(data []byte) error {
 	case h.over:
 		return errors.New("a line behind the end of the run")
 	case head.Type == typeSet && h.open == nil:
-		return h.beginSet(data)
+		return read(data, h.beginSet)
 	case head.Type == typeRunEnd && h.open == nil:
-		return h.endRun(data)
+		return read(data, h.endRun)
 	case h.open == nil || head.Type == typeSet || head.Type == typeRunEnd || head.Type == typeRun:
 		return fmt.Errorf("a line of type %q is out of place here", head.Type)
 	case head.Set != h.open.set.Set.Number:
@@ -141,11 +141,7 @@ func schemaProblem(schema string) string {
 	return fmt.Sprintf("its schema is %q, this program reads %s", schema, HistorySchema)
 }
 
-func (h *historyReader) beginSet(data []byte) error {
-	var l setLine
-	if err := json.Unmarshal(data, &l); err != nil {
-		return err
-	}
+func (h *historyReader) beginSet(l *setLine) error {
 	set, err := l.set()
 	if err != nil {
 		return err
@@ -164,11 +160,7 @@ func (h *historyReader) endSet() error {
 	return nil
 }
 
-func (h *historyReader) endRun(data []byte) error {
-	var l runEndLine
-	if err := json.Unmarshal(data, &l); err != nil {
-		return err
-	}
+func (h *historyReader) endRun(l *runEndLine) error {
 	h.run.Interrupted, h.run.NodesFailed, h.run.NotRun, h.over = l.Interrupted, l.NodesFailed, l.NotRun, true
 	return nil
 }

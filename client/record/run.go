@@ -163,8 +163,11 @@ type Set struct {
 }
 
 // StartBalance returns the balance of an item at the start of the set.
-func (s *Set) StartBalance(item int64) int64 {
-	if b, kept := s.StartBalances[item]; kept {
+func (s *Set) StartBalance(item int64) int64 { return s.BalanceIn(s.StartBalances, item) }
+
+// BalanceIn returns the balance of an item, given those that differ from the initial ones.
+func (s *Set) BalanceIn(modified map[int64]int64, item int64) int64 {
+	if b, listed := modified[item]; listed {
 		return b
 	}
 	return s.Topology.Balance(item)

@@ -152,8 +152,7 @@ func setCall(out *trace.Command, c *Call) {
 		out.Client, out.Timestamp = string(text), c.Timestamp
 	}
 	if c.Outcome == outcome.Value {
-		value := c.Value
-		out.Value = &value
+		out.Value = new(c.Value)
 	}
 }
 
@@ -162,11 +161,7 @@ func addItem(t *trace.Trace, set *Set, item int64) {
 	if _, ok := set.Topology.Items.Cluster(item); !ok {
 		return
 	}
-	balance, kept := set.StartBalances[item]
-	if !kept {
-		balance = set.Topology.Balance(item)
-	}
-	t.Initial[item] = balance
+	t.Initial[item] = set.StartBalance(item)
 	if name, ok := set.Topology.ItemNames[item]; ok {
 		if t.Names == nil {
 			t.Names = map[int64]string{}
