@@ -69,12 +69,10 @@ func (s *setRun) collected(node string, item int64) (balance int64, known bool) 
 	if differs && own == nil || s.uncertain[item] || s.res.StartOwners[item] != "" {
 		return 0, false
 	}
-	for _, balances := range []map[int64]int64{own, s.balances} {
-		if balance, listed := balances[item]; listed {
-			return balance, true
-		}
+	if balance, listed := own[item]; listed {
+		return balance, true
 	}
-	return s.topology.Balance(item), true
+	return s.res.BalanceIn(s.balances, item), true
 }
 
 // takeOverState prepares a set that continues with the state of the previous one. It resolves the
@@ -127,10 +125,7 @@ func (s *setRun) updateBalances(ctx context.Context) {
 		}
 		for _, b := range reply.GetItems() {
 			item, now := b.GetItem(), b.GetBalance()
-			was, known := start[item]
-			if !known {
-				was = s.topology.Balance(item)
-			}
+			was := s.res.BalanceIn(start, item)
 			if start[item] = now; now != was {
 				s.note(s.res.Set.Line, "item %s starts at %d, not %d: a transfer of an earlier set took effect or was undone after its end", s.topology.ItemName(item), now, was)
 			}

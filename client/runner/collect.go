@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"fmt"
+	"maps"
 	"slices"
 	"strconv"
 	"strings"
@@ -184,8 +185,7 @@ func (s *setRun) mergeViews(byNode [][]*pb.NewView) []record.View {
 		ballot  string
 	}
 	at := map[key]int{}
-	var views []record.View
-	var order []key
+	views := []record.View{}
 	for i, list := range byNode {
 		id := s.nodes[i]
 		c := s.cluster[id]
@@ -195,7 +195,6 @@ func (s *setRun) mergeViews(byNode [][]*pb.NewView) []record.View {
 			if !known {
 				j = len(views)
 				at[k] = j
-				order = append(order, k)
 				view := record.View{
 					Cluster: s.topology.Clusters[c].ID, Ballot: k.ballot, Leader: clipWord(v.GetLeader()),
 					FirstIndex: v.GetFirstIndex(), CommitIndex: v.GetCommitIndex(),
@@ -210,18 +209,10 @@ func (s *setRun) mergeViews(byNode [][]*pb.NewView) []record.View {
 			}
 		}
 	}
-	position := make([]int, len(views))
-	for i := range position {
-		position[i] = i
-	}
-	slices.SortStableFunc(position, func(a, b int) int {
-		return cmp.Or(cmp.Compare(order[a].cluster, order[b].cluster), cmp.Compare(counter(order[a].ballot), counter(order[b].ballot)))
+	slices.SortStableFunc(views, func(a, b record.View) int {
+		return cmp.Or(cmp.Compare(s.clusterNumber(a.Cluster), s.clusterNumber(b.Cluster)), cmp.Compare(counter(a.Ballot), counter(b.Ballot)))
 	})
-	sorted := make([]record.View, 0, len(views))
-	for _, i := range position {
-		sorted = append(sorted, views[i])
-	}
-	return sorted
+	return views
 }
 
 // counter returns the number at the beginning of a ballot such as "3.n1". It returns 0 for
@@ -246,10 +237,7 @@ func mergeHistograms(list []*pb.Histogram) record.Histogram {
 			counts[b.GetUpperUs()] += b.GetCount()
 		}
 	}
-	for upper := range counts {
-		h.Upper = append(h.Upper, upper)
-	}
-	slices.Sort(h.Upper)
+	h.Upper = slices.Sorted(maps.Keys(counts))
 	for _, upper := range h.Upper {
 		h.Counts = append(h.Counts, counts[upper])
 	}
@@ -276,9 +264,7 @@ func (s *setRun) storeBalances() {
 			}
 		}
 		if best != nil {
-			for item, b := range best.Balances {
-				s.balances[item] = b
-			}
+			maps.Copy(s.balances, best.Balances)
 		}
 	}
 	s.disputed = nil
@@ -305,15 +291,7 @@ func (s *setRun) compareWithCluster(n *record.Node) {
 	}
 	differing := map[int64]int64{}
 	compare := func(item int64) {
-		own, listed := n.Balances[item]
-		if !listed {
-			own = s.topology.Balance(item)
-		}
-		now, changed := s.balances[item]
-		if !changed {
-			now = s.topology.Balance(item)
-		}
-		if own != now {
+		if own := s.res.BalanceIn(n.Balances, item); own != s.res.BalanceIn(s.balances, item) {
 			differing[item] = own
 		}
 	}
@@ -334,16 +312,11 @@ func (s *setRun) compareWithCluster(n *record.Node) {
 func (r *Runner) Timelines(ctx context.Context, client outcome.ClientID, timestamp uint64) ([]record.Timeline, error) {
 	byNode := make([][]*pb.Timeline, len(r.nodes))
 	errs := make([]error, len(r.nodes))
-	var wg sync.WaitGroup
-	ctx, cancel := context.WithTimeout(ctx, statusTimeout)
-	defer cancel()
-	for i, id := range r.nodes {
-		wg.Go(func() {
-			reply, err := r.opt.Nodes.Inspect(id).Timeline(ctx, &pb.TimelineRequest{ClientId: uint64(client), Timestamp: timestamp})
-			byNode[i], errs[i] = reply.GetTimelines(), err
-		})
-	}
-	wg.Wait()
+	_ = r.each(ctx, r.nodes, statusTimeout, func(ctx context.Context, i int, id string) error {
+		reply, err := r.opt.Nodes.Inspect(id).Timeline(ctx, &pb.TimelineRequest{ClientId: uint64(client), Timestamp: timestamp})
+		byNode[i], errs[i] = reply.GetTimelines(), err
+		return nil // an error counts only if no node has a timeline
+	})
 	var all []record.Timeline
 	for i, list := range byNode {
 		for _, t := range list {

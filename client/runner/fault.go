@@ -60,12 +60,9 @@ func (s *setRun) faultCommand(ctx context.Context, c testset.Command) {
 // others it waits for an election to end.
 func (s *setRun) leaders(ctx context.Context, cmd testset.Command) []string {
 	s.recordExits()
-	var wanted []int
-	for c, cl := range s.topology.Clusters {
-		if (cmd.Cluster == "" || cmd.Cluster == cl.ID) && s.quorumResponding(c) {
-			wanted = append(wanted, c)
-		}
-	}
+	wanted := s.clustersWhere(func(c int) bool {
+		return (cmd.Cluster == "" || cmd.Cluster == s.topology.Clusters[c].ID) && s.quorumResponding(c)
+	})
 	leaders := s.findLeaders(ctx, wanted, leaderTimeout, fmt.Sprintf(", which LF in line %d is to fail", cmd.Line))
 	var found []string
 	for _, c := range wanted {

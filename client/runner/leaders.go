@@ -14,13 +14,7 @@ import (
 // clusters that are not led by their first live node.
 func (s *setRun) awaitLeaders(ctx context.Context, timeout time.Duration) (others []string) {
 	s.opt.Progress(fmt.Sprintf("set %d: waiting for leaders", s.res.Set.Number))
-	var wanted []int
-	for c := range s.topology.Clusters {
-		if s.quorum(c) {
-			wanted = append(wanted, c)
-		}
-	}
-	leaders := s.findLeaders(ctx, wanted, timeout, "")
+	leaders := s.findLeaders(ctx, s.clustersWhere(s.quorum), timeout, "")
 	s.res.Leaders = nil
 	for c, cl := range s.topology.Clusters {
 		if leaders[c] == "" {
@@ -78,12 +72,7 @@ func (s *setRun) findLeaders(ctx context.Context, clusters []int, timeout time.D
 // command.
 func (s *setRun) awaitElections(ctx context.Context) {
 	s.recordExits()
-	var wanted []int
-	for c := range s.topology.Clusters {
-		if s.quorumResponding(c) && !s.leaderless[c] {
-			wanted = append(wanted, c)
-		}
-	}
+	wanted := s.clustersWhere(func(c int) bool { return s.quorumResponding(c) && !s.leaderless[c] })
 	for c, leader := range s.findLeaders(ctx, wanted, s.waitLimit(startTimeout), "") {
 		s.leaderless[c] = leader == "" && ctx.Err() == nil
 		s.unled[c].Store(s.leaderless[c])

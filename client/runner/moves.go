@@ -10,6 +10,7 @@ import (
 	"sync"
 	"time"
 
+	"golang.org/x/sync/errgroup"
 	"google.golang.org/grpc/codes"
 	"google.golang.org/grpc/status"
 
@@ -203,25 +204,21 @@ func (s *setRun) plan(ctx context.Context, r *record.Reshard, history []record.T
 
 // move makes the calls of a plan.
 func (s *setRun) move(ctx context.Context, calls []record.Call) {
-	next := make(chan *record.Call, len(calls))
-	for i := range calls {
-		next <- &calls[i]
-	}
-	close(next)
 	var mu sync.Mutex // guards s.open and s.res.Problems
-	var wg sync.WaitGroup
-	for range min(movesAtOnce, len(calls)) {
-		wg.Go(func() {
-			for c := range next {
-				s.call(ctx, c, func(q session.Request, cluster int) {
-					mu.Lock()
-					defer mu.Unlock()
-					s.open = append(s.open, openCall{request: q, cluster: cluster, call: -1, carried: -1, was: *c})
-					s.problem(record.Problem{Kind: record.NotExecuted, Clusters: []string{s.topology.Clusters[cluster].ID}},
-						"line %d: PrintReshard: it is not known whether item %s has moved to %s", c.Command.Line, s.topology.ItemName(c.Command.Item), c.Command.Cluster)
-				})
-			}
+	var movers errgroup.Group
+	movers.SetLimit(movesAtOnce)
+	for i := range calls {
+		c := &calls[i]
+		movers.Go(func() error {
+			s.call(ctx, c, func(q session.Request, cluster int) {
+				mu.Lock()
+				defer mu.Unlock()
+				s.open = append(s.open, openCall{request: q, cluster: cluster, call: -1, carried: -1, was: *c})
+				s.problem(record.Problem{Kind: record.NotExecuted, Clusters: []string{s.topology.Clusters[cluster].ID}},
+					"line %d: PrintReshard: it is not known whether item %s has moved to %s", c.Command.Line, s.topology.ItemName(c.Command.Item), c.Command.Cluster)
+			})
+			return nil
 		})
 	}
-	wg.Wait()
+	_ = movers.Wait() // none fails
 }

@@ -60,12 +60,7 @@ func (s *setRun) checkSupport(ctx context.Context) {
 	if s.opt.KeepGoing || s.obstacle != "" {
 		return
 	}
-	var live []string
-	for c := range s.topology.Clusters {
-		if s.quorum(c) {
-			live = append(live, s.liveIn(c)...)
-		}
-	}
+	live := s.nodesWhere(func(id string) bool { return s.live[id] && s.quorum(s.cluster[id]) })
 	for _, n := range needed {
 		found := s.opt.Nodes.Support(n.call, live)
 		if found.Answered {
@@ -146,12 +141,7 @@ func (s *setRun) checkLeaders(ctx context.Context) {
 		return
 	}
 	s.recordExits()
-	var without []int
-	for c := range s.topology.Clusters {
-		if s.quorum(c) {
-			without = append(without, c)
-		}
-	}
+	without := s.clustersWhere(s.quorum)
 	if len(without) == 0 {
 		return
 	}

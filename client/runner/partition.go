@@ -109,12 +109,7 @@ func (s *setRun) heal(ctx context.Context, c testset.Command) {
 		s.notExecuted(c, nil, err)
 		return
 	}
-	var behind []string
-	for _, id := range s.nodes {
-		if s.live[id] && !s.follows(id) {
-			behind = append(behind, id)
-		}
-	}
+	behind := s.nodesWhere(func(id string) bool { return s.live[id] && !s.follows(id) })
 	var nodes []string
 	if c.Node != "" {
 		nodes = []string{c.Node}

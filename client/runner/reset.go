@@ -15,7 +15,7 @@ func (s *setRun) reset(ctx context.Context) error {
 	s.open, s.moved.places, s.history = nil, nil, nil
 	clear(s.live)
 	clear(s.back)
-	if err := s.restartEnded(ctx); err != nil {
+	if err := s.restartEnded(ctx, false); err != nil {
 		return err
 	}
 	status, err := s.everyStatus(ctx)
@@ -29,7 +29,7 @@ func (s *setRun) reset(ctx context.Context) error {
 	epoch++
 	hashes := make([]uint64, len(s.nodes))
 	err = s.each(ctx, s.nodes, resetTimeout, func(ctx context.Context, i int, id string) error {
-		st := status[id]
+		st := status[i]
 		if st.GetConfigured() && st.GetTopology() == s.hash && s.hash != 0 {
 			hashes[i] = s.hash
 			if _, err := s.opt.Nodes.Control(id).Reset(ctx, &pb.ResetRequest{Epoch: epoch}); err != nil {

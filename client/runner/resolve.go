@@ -3,8 +3,9 @@ package runner
 import (
 	"cmp"
 	"context"
-	"sync"
 	"time"
+
+	"golang.org/x/sync/errgroup"
 
 	"paxbank/client/outcome"
 	"paxbank/client/record"
@@ -47,29 +48,26 @@ func (s *setRun) resolveOpen(ctx context.Context) {
 		timeout = stallRestless
 	}
 	resolved := make([]bool, len(s.open))
-	next := make(chan int, len(s.open))
-	for i, o := range s.open {
-		if s.quorum(o.cluster) {
-			next <- i
+	var calls errgroup.Group
+	calls.SetLimit(s.opt.Outstanding)
+	for i := range s.open {
+		o := &s.open[i]
+		if !s.quorum(o.cluster) {
+			continue
 		}
-	}
-	close(next)
-	var wg sync.WaitGroup
-	for range min(s.opt.Outstanding, len(s.open)) {
-		wg.Go(func() {
-			for i := range next {
-				var c *record.Call
-				switch o := &s.open[i]; {
-				case o.call >= 0:
-					c = &s.res.Calls[o.call]
-				case o.carried >= 0:
-					c = &s.res.Carried[o.carried]
-				}
-				resolved[i] = s.resolve(ctx, &s.open[i].was.Command, c, &s.open[i], timeout)
-			}
+		var c *record.Call
+		switch {
+		case o.call >= 0:
+			c = &s.res.Calls[o.call]
+		case o.carried >= 0:
+			c = &s.res.Carried[o.carried]
+		}
+		calls.Go(func() error {
+			resolved[i] = s.resolve(ctx, &o.was.Command, c, o, timeout)
+			return nil
 		})
 	}
-	wg.Wait()
+	_ = calls.Wait() // none fails
 	var rest []openCall
 	for i, o := range s.open {
 		if !resolved[i] {

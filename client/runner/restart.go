@@ -9,9 +9,8 @@ import (
 	"paxbank/client/rpc"
 )
 
-// restartEnded restarts the node processes that exited in an earlier set, so that this one
-// starts with all nodes.
-func (s *setRun) restartEnded(ctx context.Context) error {
+// restartEnded starts the nodes whose processes have ended. With keepState they go on from their disks, and are not live.
+func (s *setRun) restartEnded(ctx context.Context, keepState bool) error {
 	if s.opt.Processes == nil {
 		return nil
 	}
@@ -19,21 +18,11 @@ func (s *setRun) restartEnded(ctx context.Context) error {
 		if err := s.restart(ctx, id); err != nil {
 			return err
 		}
-		s.note(s.res.Set.Line, "node %s restarted", id)
-	}
-	return nil
-}
-
-// restartWithState is restartEnded for a set that continues with the state of the previous one.
-func (s *setRun) restartWithState(ctx context.Context, epoch uint64) error {
-	if s.opt.Processes == nil {
-		return nil
-	}
-	for id := range s.opt.Processes.Ended() {
-		if err := s.restart(ctx, id); err != nil {
-			return err
+		if !keepState {
+			s.note(s.res.Set.Line, "node %s restarted", id)
+			continue
 		}
-		if _, err := s.configure(ctx, id, epoch, true); err != nil {
+		if _, err := s.configure(ctx, id, s.epoch, true); err != nil {
 			return readable(err)
 		}
 		s.live[id] = false

@@ -1,6 +1,7 @@
 package runner
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -219,22 +220,14 @@ type openCall struct {
 
 // New returns a runner. The nodes need not be configured.
 func New(opt Options) (*Runner, error) {
-	if opt.Order == "" {
-		opt.Order = record.OrderConflict
-	}
-	if opt.Fault == "" {
-		opt.Fault = record.FaultPause
-	}
-	if opt.Deadline == 0 {
-		opt.Deadline = DefaultDeadline
-	}
+	opt.Order = cmp.Or(opt.Order, record.OrderConflict)
+	opt.Fault = cmp.Or(opt.Fault, record.FaultPause)
+	opt.Deadline = cmp.Or(opt.Deadline, DefaultDeadline)
 	if opt.Hasty {
 		opt.Deadline = opt.Deadline * 2 / 5
 		opt.StuckAfter = opt.Deadline
 	}
-	if opt.Outstanding == 0 {
-		opt.Outstanding = DefaultOutstanding
-	}
+	opt.Outstanding = cmp.Or(opt.Outstanding, DefaultOutstanding)
 	if opt.Progress == nil {
 		opt.Progress = func(string) {}
 	}
@@ -254,9 +247,7 @@ func New(opt Options) (*Runner, error) {
 	if err != nil {
 		return nil, err
 	}
-	if opt.Schema == nil {
-		opt.Schema = new(schema.Schema)
-	}
+	opt.Schema = cmp.Or(opt.Schema, new(schema.Schema))
 	t := opt.Nodes.Topology()
 	r := &Runner{opt: opt, topology: t, session: s, cluster: map[string]int{}, live: map[string]bool{}, cutOff: map[string]bool{}, ended: map[string]bool{}, back: map[string]comeback{}, untraced: map[string]bool{},
 		killed: map[string]bool{}, frozen: map[string]bool{},
@@ -275,7 +266,7 @@ func New(opt Options) (*Runner, error) {
 // outcome of unfinished commands is unknown, and the state of the nodes is still collected.
 func (r *Runner) RunSet(ctx context.Context, set testset.Set) (record.Set, error) {
 	res := record.Set{Set: set, Topology: r.topology, Started: r.now(), Order: r.opt.Order, Fault: r.opt.Fault, Deadline: r.opt.Deadline}
-	res.Live = r.liveNodes(set)
+	res.Live = r.nodesWhere(func(id string) bool { return set.Live == nil || slices.Contains(set.Live, id) })
 	run := r.newSetRun(&res)
 	run.grant()
 	err := run.start(ctx)
@@ -314,8 +305,7 @@ func (r *Runner) RunSet(ctx context.Context, set testset.Set) (record.Set, error
 	run.packTrace(collectCtx)
 	r.remember(set.Commands)
 	r.ran = true
-	var nodes *NodesError
-	if errors.As(err, &nodes) {
+	if nodes, ok := errors.AsType[*NodesError](err); ok {
 		p := record.Problem{Kind: record.Stopped}
 		if failedWith(nodes.err, codes.Unimplemented) {
 			p.Reason = outcome.NotImplemented
@@ -332,12 +322,8 @@ func (r *Runner) RunSet(ctx context.Context, set testset.Set) (record.Set, error
 
 // recordLive records which nodes are live, and which clusters have a quorum.
 func (s *setRun) recordLive() {
-	s.res.LiveAtEnd, s.res.QuorumAtEnd = nil, nil
-	for _, id := range s.nodes {
-		if s.live[id] {
-			s.res.LiveAtEnd = append(s.res.LiveAtEnd, id)
-		}
-	}
+	s.res.LiveAtEnd = s.nodesWhere(func(id string) bool { return s.live[id] })
+	s.res.QuorumAtEnd = nil
 	for c, cl := range s.topology.Clusters {
 		if s.quorum(c) {
 			s.res.QuorumAtEnd = append(s.res.QuorumAtEnd, cl.ID)
@@ -431,18 +417,24 @@ func (s *setRun) event(e record.Event) {
 	s.res.Events = append(s.res.Events, e)
 }
 
-// liveNodes returns the set's live nodes in topology order.
-func (r *Runner) liveNodes(set testset.Set) []string {
-	if set.Live == nil {
-		return slices.Clone(r.nodes)
-	}
-	var live []string
+// nodesWhere returns the nodes that meet a condition, in topology order.
+func (r *Runner) nodesWhere(meets func(id string) bool) (ids []string) {
 	for _, id := range r.nodes {
-		if slices.Contains(set.Live, id) {
-			live = append(live, id)
+		if meets(id) {
+			ids = append(ids, id)
 		}
 	}
-	return live
+	return ids
+}
+
+// clustersWhere returns the positions of the clusters that meet a condition.
+func (r *Runner) clustersWhere(meets func(cluster int) bool) (clusters []int) {
+	for c := range r.topology.Clusters {
+		if meets(c) {
+			clusters = append(clusters, c)
+		}
+	}
+	return clusters
 }
 
 // quorum reports whether a live node of the cluster reaches a majority of its nodes.
@@ -452,23 +444,12 @@ func (r *Runner) quorum(cluster int) bool {
 }
 
 func (r *Runner) liveIn(cluster int) []string {
-	var live []string
-	for _, n := range r.topology.Clusters[cluster].Nodes {
-		if r.live[n.ID] {
-			live = append(live, n.ID)
-		}
-	}
-	return live
+	return r.nodesWhere(func(id string) bool { return r.cluster[id] == cluster && r.live[id] })
 }
 
 // allQuorum reports whether every cluster has a majority.
 func (r *Runner) allQuorum() bool {
-	for c := range r.topology.Clusters {
-		if !r.quorum(c) {
-			return false
-		}
-	}
-	return true
+	return len(r.clustersWhere(r.quorum)) == len(r.topology.Clusters)
 }
 
 // responding returns the live nodes of a cluster that can be waited for. Nodes whose process

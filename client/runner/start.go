@@ -23,7 +23,7 @@ func (s *setRun) start(ctx context.Context) error {
 		for i := range s.open {
 			s.open[i].call, s.open[i].carried = -1, -1 // its set has ended
 		}
-		if err := s.restartWithState(ctx, s.epoch); err != nil {
+		if err := s.restartEnded(ctx, true); err != nil {
 			return &NodesError{err}
 		}
 		for _, id := range s.res.Live {
@@ -97,25 +97,17 @@ func (s *setRun) start(ctx context.Context) error {
 
 // setLive connects the set's live nodes and disconnects all others.
 func (s *setRun) setLive(ctx context.Context) error {
-	want := map[string]bool{}
-	for _, id := range s.res.Live {
-		want[id] = true
-	}
-	var change []string
-	for _, id := range s.nodes {
-		if want[id] != s.live[id] {
-			change = append(change, id)
-		}
-	}
-	s.enforce(slices.DeleteFunc(slices.Clone(s.nodes), func(id string) bool { return want[id] }))
+	want := func(id string) bool { return slices.Contains(s.res.Live, id) }
+	change := s.nodesWhere(func(id string) bool { return want(id) != s.live[id] })
+	s.enforce(slices.DeleteFunc(slices.Clone(s.nodes), want))
 	err := s.each(ctx, change, statusTimeout, func(ctx context.Context, _ int, id string) error {
-		return s.setNodeLive(ctx, id, want[id])
+		return s.setNodeLive(ctx, id, want(id))
 	})
 	if err != nil {
 		return err
 	}
 	for _, id := range change {
-		s.setServing(id, want[id])
+		s.setServing(id, want(id))
 	}
 	s.opt.Nodes.CloseStreams()
 	for c, cl := range s.topology.Clusters {
@@ -155,7 +147,7 @@ func (r *Runner) setNodeLive(ctx context.Context, id string, live bool) error {
 
 // everyStatus returns the status of every node, or the error of the first node that does
 // not answer.
-func (s *setRun) everyStatus(ctx context.Context) (map[string]*pb.StatusReply, error) {
+func (s *setRun) everyStatus(ctx context.Context) ([]*pb.StatusReply, error) {
 	replies := make([]*pb.StatusReply, len(s.nodes))
 	err := s.each(ctx, s.nodes, statusTimeout, func(ctx context.Context, i int, id string) error {
 		st, err := s.opt.Nodes.Control(id).Status(ctx, &pb.StatusRequest{}, waitForReady)
@@ -168,12 +160,5 @@ func (s *setRun) everyStatus(ctx context.Context) (map[string]*pb.StatusReply, e
 		replies[i] = st
 		return nil
 	})
-	if err != nil {
-		return nil, err
-	}
-	byID := map[string]*pb.StatusReply{}
-	for i, id := range s.nodes {
-		byID[id] = replies[i]
-	}
-	return byID, nil
+	return replies, err
 }

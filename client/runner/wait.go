@@ -8,7 +8,6 @@ import (
 	"maps"
 	"slices"
 	"strings"
-	"sync"
 	"time"
 
 	"google.golang.org/grpc"
@@ -99,18 +98,11 @@ func failedWith(err error, code codes.Code) bool {
 // statuses requests the status of several nodes concurrently. It is nil for a node that
 // does not answer.
 func (r *Runner) statuses(ctx context.Context, ids []string) []*pb.StatusReply {
-	ctx, cancel := context.WithTimeout(ctx, statusTimeout)
-	defer cancel()
 	replies := make([]*pb.StatusReply, len(ids))
-	var wg sync.WaitGroup
-	for i, id := range ids {
-		wg.Go(func() {
-			if st, err := r.opt.Nodes.Control(id).Status(ctx, &pb.StatusRequest{}); err == nil {
-				replies[i] = st
-			}
-		})
-	}
-	wg.Wait()
+	_ = r.each(ctx, ids, statusTimeout, func(ctx context.Context, i int, id string) error {
+		replies[i], _ = r.opt.Nodes.Control(id).Status(ctx, &pb.StatusRequest{}) // nil with an error
+		return nil
+	})
 	return replies
 }
 
