@@ -161,10 +161,7 @@ func (v *evidence) ambiguous(s *solution) map[int64]bool {
 		home, _ := v.e.Cluster(item)
 		return !slices.ContainsFunc(s.scenarios[home].Replicas, v.current)
 	}
-	items, budget, committed := map[int64]bool{}, refuteSteps, map[int]bool{}
-	for _, step := range s.steps {
-		committed[step.ID] = step.Fate == witness.Committed
-	}
+	items, budget, committed := map[int64]bool{}, refuteSteps, s.committed()
 	for _, g := range v.problem(s.hypothesis).Groups() {
 		if s.distance > 0 || !slices.ContainsFunc(g.Items(), unseen) {
 			continue
@@ -313,10 +310,7 @@ func reachable(p *witness.Problem) map[int64][2]int64 {
 // one of several, so a transfer is used up only if no witness does without it. Equal transfers are tested
 // together, since each could stand in for the other.
 func (v *evidence) stillPending(s *solution) (pending []testset.Command) {
-	committed, spared := map[int]bool{}, map[[3]int64]map[int]bool{}
-	for _, step := range s.steps {
-		committed[step.ID] = step.Fate == witness.Committed
-	}
+	committed, spared := s.committed(), map[[3]int64]map[int]bool{}
 	budget := refuteSteps
 	for i := range v.commands {
 		c := &v.commands[i]

@@ -1,6 +1,7 @@
 package judge
 
 import (
+	"cmp"
 	"maps"
 	"slices"
 	"strconv"
@@ -205,15 +206,10 @@ func (p *printed) item(item int64, nodes []string) (off *finding) {
 			continue
 		}
 		allowed, known := p.possible(id, item)
-		if !known {
+		if !known || allowed.Contains(b.Balance) {
 			continue
 		}
-		if allowed.Contains(b.Balance) {
-			continue
-		}
-		if first == nil {
-			first = b
-		}
+		first = cmp.Or(first, b)
 		if wrong = append(wrong, misshown{id, b.Balance, allowed}); id != "" {
 			whys = append(whys, p.e.WhyBalance(id))
 		}

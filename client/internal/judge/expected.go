@@ -125,7 +125,7 @@ func (f *facts) expectViews(e *testset.Expectation, c *finding) {
 		return
 	}
 	n := f.views(e.Target)
-	c.number(e, float64(n), strconv.Itoa(n), "new-view messages seen in %s: %s, want %s", orAll(e.Target))
+	c.number(e, float64(n), strconv.Itoa(n), "new-view messages seen in %s: %s, want %s", cmp.Or(e.Target, "all clusters"))
 	first := 0 // elections that may not have counted
 	if f.course() {
 		first = 1
@@ -151,13 +151,6 @@ func (f *facts) views(cluster string) (n int) {
 		}
 	}
 	return n
-}
-
-func orAll(cluster string) string {
-	if cluster == "" {
-		return "all clusters"
-	}
-	return cluster
 }
 
 // number sets the verdict and message for a numeric value. The arguments of format are
@@ -252,10 +245,9 @@ func mostAdvanced(nodes []*record.Node) []*record.Node {
 func (f *facts) expectCalls(e *testset.Expectation, c *finding) {
 	var seen []string
 	c.verdict = Pass
-	matched, bad := false, 0
+	bad := 0
 	for _, i := range f.callsOf(e) {
 		call := &f.set.Calls[i]
-		matched = true
 		verdict, actual, message := f.checkCall(e, call)
 		if !slices.Contains(seen, actual) && len(seen) <= maxListed {
 			seen = append(seen, actual)
@@ -275,7 +267,7 @@ func (f *facts) expectCalls(e *testset.Expectation, c *finding) {
 	if bad > 1 {
 		c.add("; and %d more", bad-1)
 	}
-	if !matched {
+	if seen == nil {
 		c.unknown("no call of the set matches %q", e.Target)
 	}
 }

@@ -1,9 +1,9 @@
 package judge
 
 import (
+	"maps"
 	"math"
 	"slices"
-	"sort"
 
 	"paxbank/client/oracle"
 	"paxbank/client/outcome"
@@ -210,13 +210,7 @@ func (f *facts) callsOf(e *testset.Expectation) []int {
 	default:
 		candidates = f.byText[e.Target]
 	}
-	var out []int
-	for _, i := range candidates {
-		if e.Matches(f.set.Calls[i].Command) {
-			out = append(out, i)
-		}
-	}
-	return out
+	return slices.DeleteFunc(slices.Clone(candidates), func(i int) bool { return !e.Matches(f.set.Calls[i].Command) })
 }
 
 // isLive reports whether a node is live at the end and must have all that its cluster has
@@ -305,12 +299,8 @@ func (f *facts) items() []int64 {
 			}
 		}
 	}
-	out := make([]int64, 0, len(seen))
-	for item := range seen {
-		if _, ok := f.cluster(item); ok {
-			out = append(out, item)
-		}
-	}
-	sort.Slice(out, func(i, j int) bool { return out[i] < out[j] })
-	return out
+	return slices.DeleteFunc(slices.Sorted(maps.Keys(seen)), func(item int64) bool {
+		_, owned := f.cluster(item)
+		return !owned
+	})
 }

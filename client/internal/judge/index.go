@@ -120,12 +120,7 @@ func usable(n *record.Node) bool { return n.Reachable && n.Err == "" }
 
 // balance returns the balance of an item on a node. Nodes list modified items only; all
 // others have their initial balance.
-func (x *index) balance(n *record.Node, item int64) int64 {
-	if b, ok := n.Balances[item]; ok {
-		return b
-	}
-	return x.top.Balance(item)
-}
+func (x *index) balance(n *record.Node, item int64) int64 { return x.set.BalanceIn(n.Balances, item) }
 
 // course reports whether the set has the semantics of courses.
 func (x *index) course() bool { return x.set.Semantics == record.SemanticsCourse }

@@ -47,11 +47,7 @@ func (f *facts) levels() []finding {
 			c.verdict, c.rule = Fail, f.brokenLevel(r.Ops)
 			c.add(": %s", c.rule)
 		}
-		for _, i := range r.Ops {
-			if i >= 0 && len(c.lines) < maxListed {
-				c.lines = append(c.lines, f.set.Calls[i].Command.Line)
-			}
-		}
+		c.lines = f.callLines(r.Ops, maxListed)
 		out = append(out, c)
 	}
 	return limited(out, "items with reads that no order explains")

@@ -1,6 +1,7 @@
 package judge
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -9,6 +10,7 @@ import (
 	"paxbank/client/record"
 	"paxbank/client/testset"
 	"paxbank/internal/planner"
+	"paxbank/internal/topology"
 )
 
 // The rules of moving items.
@@ -61,9 +63,7 @@ func (f *facts) leftAt(item int64) (out []finding) {
 		var first *record.Node
 		for _, s := range f.responsive(c) {
 			if _, listed := s.Balances[item]; listed {
-				if first == nil {
-					first = s
-				}
+				first = cmp.Or(first, s)
 				ids = append(ids, s.ID)
 			}
 		}
@@ -193,10 +193,5 @@ func (f *facts) worth(r *record.Reshard, at int, to map[int64]int, add func(find
 }
 
 func (f *facts) clusterNumber(id string) int {
-	for c := range f.top.Clusters {
-		if f.top.Clusters[c].ID == id {
-			return c
-		}
-	}
-	return -1
+	return slices.IndexFunc(f.top.Clusters, func(c topology.Cluster) bool { return c.ID == id })
 }

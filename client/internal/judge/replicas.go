@@ -3,7 +3,6 @@ package judge
 import (
 	"fmt"
 	"slices"
-	"sort"
 	"strconv"
 	"strings"
 
@@ -143,10 +142,7 @@ func (f *facts) overdraft() []finding {
 				}
 			}
 			slices.Sort(items)
-			for n, item := range items {
-				if n == maxListed {
-					break
-				}
+			for _, item := range items[:min(len(items), maxListed)] {
 				out = append(out, found(kindOverdraft, Fail, words(">=0"), number(s.Balances[item]),
 					"item %d on %s: %d, want 0 or more: invariant no overdraft", item, s.ID, s.Balances[item]).onItem(item).onNode(s.ID))
 			}
@@ -318,6 +314,6 @@ func lockedItems(s *record.Node) string {
 	if len(items) == 0 {
 		return ""
 	}
-	sort.Strings(items)
+	slices.Sort(items)
 	return " (items " + strings.Join(items[:min(len(items), maxListed)], ", ") + ")"
 }

@@ -87,11 +87,7 @@ func (f *facts) serialisable() finding {
 	}
 	if verdict == Fail {
 		check.add(": invariant strict serialisability, one serial order that respects real time must explain all answers")
-		for _, i := range r.Ops {
-			if i >= 0 && len(check.lines) < maxListed {
-				check.lines = append(check.lines, f.set.Calls[i].Command.Line)
-			}
-		}
+		check.lines = f.callLines(r.Ops, maxListed)
 	}
 	return check
 }
@@ -141,19 +137,26 @@ func lastEnd(ops []history.Op) (end time.Duration) {
 
 // lines lists the lines of the test set that the calls come from.
 func (f *facts) lines(calls []int) string {
+	const most = 6
 	var parts []string
-	for _, i := range calls {
-		if i < 0 {
-			continue
-		}
-		if len(parts) == 6 {
-			parts = append(parts, "…")
-			break
-		}
-		parts = append(parts, strconv.Itoa(f.set.Calls[i].Command.Line))
+	for _, line := range f.callLines(calls, most+1) {
+		parts = append(parts, strconv.Itoa(line))
+	}
+	if len(parts) > most {
+		parts[most] = "…"
 	}
 	if len(parts) == 0 {
 		return ""
 	}
 	return " (line " + strings.Join(parts, ", ") + ")"
+}
+
+// callLines returns the lines of the first calls of a history. A negative number stands for no call.
+func (f *facts) callLines(calls []int, most int) (lines []int) {
+	for _, i := range calls {
+		if i >= 0 && len(lines) < most {
+			lines = append(lines, f.set.Calls[i].Command.Line)
+		}
+	}
+	return lines
 }
