@@ -35,7 +35,6 @@ type answer struct {
 	final   bool
 	balance int64
 	leader  string
-	epoch   uint64
 	message string
 	// With RESULT_COMMITTED: places in the logs, see TransactionReply in bank.proto.
 	index, peerIndex uint64

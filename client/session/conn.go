@@ -1,6 +1,7 @@
 package session
 
 import (
+	"cmp"
 	"context"
 	"strings"
 	"sync"
@@ -68,9 +69,7 @@ func (nc *nodeConn) answeredSince(t time.Time) bool { return nc.lastAnswer.Load(
 
 func (nc *nodeConn) renew(address string) error {
 	nc.mu.Lock()
-	if address == "" {
-		address = nc.address
-	}
+	address = cmp.Or(address, nc.address)
 	conn, err := nc.dial(address)
 	if err != nil || nc.closed {
 		nc.mu.Unlock()
@@ -156,13 +155,13 @@ func (nc *nodeConn) submitUnary(d *delivery) {
 
 func transferAnswer(r *pb.TransactionReply) answer {
 	return answer{kind: replied, result: r.GetResult(), success: r.GetSuccess(), final: r.GetFinal(), leader: r.GetLeader(),
-		epoch: r.GetEpoch(), message: quota.Clip(r.GetMessage(), quota.TextBytes), index: r.GetIndex(), peerIndex: r.GetPeerIndex(),
+		message: quota.Clip(r.GetMessage(), quota.TextBytes), index: r.GetIndex(), peerIndex: r.GetPeerIndex(),
 		moved: moved{r.GetCluster(), r.GetItemVersion(), r.GetAskedVersion()}}
 }
 
 func readAnswer(r *pb.ReadReply) answer {
 	return answer{kind: replied, result: r.GetResult(), balance: r.GetBalance(), leader: r.GetLeader(),
-		epoch: r.GetEpoch(), message: quota.Clip(r.GetMessage(), quota.TextBytes), index: r.GetIndex(),
+		message: quota.Clip(r.GetMessage(), quota.TextBytes), index: r.GetIndex(),
 		moved: moved{cluster: r.GetCluster(), version: r.GetItemVersion()}}
 }
 
@@ -189,8 +188,8 @@ func (nc *nodeConn) resolve(c *call, at int, q *pb.ResolveRequest) {
 			return answer{}, err
 		}
 		return answer{kind: replied, result: r.GetResult(), final: r.GetFinal(), leader: r.GetLeader(),
-			epoch: r.GetEpoch(), message: quota.Clip(r.GetMessage(), quota.TextBytes),
-			moved: moved{r.GetCluster(), r.GetItemVersion(), r.GetAskedVersion()}}, nil
+			message: quota.Clip(r.GetMessage(), quota.TextBytes),
+			moved:   moved{r.GetCluster(), r.GetItemVersion(), r.GetAskedVersion()}}, nil
 	})
 }
 

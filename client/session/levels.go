@@ -95,13 +95,13 @@ func (s *Session) hearTransfer(r *Result, to int64) {
 }
 
 // readLocal reads at a level at which any node may answer.
-func (s *Session) readLocal(ctx context.Context, item int64, level pb.ReadLevel, until time.Time) Result {
+func (s *Session) readLocal(ctx context.Context, item int64, place place, level pb.ReadLevel, until time.Time) Result {
 	s.mu.Lock()
 	epoch, hash, client := s.epoch, s.hash, s.id.client
 	s.mu.Unlock()
 	r := Result{Epoch: epoch}
 	var e conclusion
-	for place, moved := s.mustFind(item), true; moved; {
+	for moved := true; moved; {
 		s.mu.Lock()
 		known := s.heard[place.cluster]
 		s.mu.Unlock()
@@ -138,12 +138,6 @@ func (s *Session) readLocal(ctx context.Context, item int64, level pb.ReadLevel,
 	}
 	r.concludeRead(&e)
 	return r
-}
-
-// mustFind is whereIs for an item that has a cluster.
-func (s *Session) mustFind(item int64) place {
-	p, _ := s.whereIs(item)
-	return p
 }
 
 // members returns which nodes of a cluster clients reach.

@@ -7,7 +7,6 @@ import (
 	"sync/atomic"
 
 	"google.golang.org/grpc"
-	"google.golang.org/grpc/stats"
 
 	"paxbank/client/quota"
 	"paxbank/client/rpc"
@@ -117,7 +116,6 @@ func (n *Nodes) Close() error {
 
 func (n *Nodes) dial(id, address string, q *quota.Node) (*grpc.ClientConn, error) {
 	return rpc.Dial(id, address, q, n.access,
-		grpc.WithStatsHandler(writeRecorder{}),
 		grpc.WithStatsHandler(answerObserver{id, &n.answers}),
 		grpc.WithDefaultCallOptions(grpc.MaxCallSendMsgSize(maxMessage)),
 		// Keep idle connections: reconnecting would slow down the first request after a
@@ -125,27 +123,10 @@ func (n *Nodes) dial(id, address string, q *quota.Node) (*grpc.ClientConn, error
 		grpc.WithIdleTimeout(0))
 }
 
-// writeRecorder records whether the request of a call was written to the connection. A
-// call that failed before certainly had no effect.
-type writeRecorder struct{}
-
 type writtenKey struct{}
 
 // withWritten returns a context for a call that sets written once its request was written
-// to the connection.
+// to the connection. A call that failed before certainly had no effect.
 func withWritten(ctx context.Context, written *atomic.Bool) context.Context {
 	return context.WithValue(ctx, writtenKey{}, written)
 }
-
-func (writeRecorder) TagRPC(ctx context.Context, _ *stats.RPCTagInfo) context.Context { return ctx }
-
-func (writeRecorder) HandleRPC(ctx context.Context, s stats.RPCStats) {
-	if _, ok := s.(*stats.OutPayload); ok {
-		if written, ok := ctx.Value(writtenKey{}).(*atomic.Bool); ok {
-			written.Store(true)
-		}
-	}
-}
-
-func (writeRecorder) TagConn(ctx context.Context, _ *stats.ConnTagInfo) context.Context { return ctx }
-func (writeRecorder) HandleConn(context.Context, stats.ConnStats)                       {}

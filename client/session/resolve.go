@@ -1,6 +1,7 @@
 package session
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"time"
@@ -26,10 +27,7 @@ func (s *Session) Resolve(ctx context.Context, q Request, deadline time.Duration
 	if !ok {
 		place.cluster, place.version = first, 1
 	}
-	hash, id := s.hash, s.id
-	if old := s.past[uint64(q.Client)]; old != nil {
-		id = old
-	}
+	hash, id := s.hash, cmp.Or(s.past[uint64(q.Client)], s.id)
 	since := id.since[place.cluster]
 	s.mu.Unlock()
 	e := s.sendWithRetry(ctx, operation{

@@ -119,12 +119,8 @@ func (s *Session) position(cluster int, id string) int {
 // nextNode returns the node to try after node from: the leader that it named, or else a
 // node that was not tried in this pass. It returns -1 if all were tried.
 func nextNode(conns []*nodeConn, states []uint8, leader string, from int) int {
-	if leader != "" {
-		for i, nc := range conns {
-			if nc.id == leader && states[i] == notAsked {
-				return i
-			}
-		}
+	if i := slices.IndexFunc(conns, func(nc *nodeConn) bool { return nc.id == leader }); i >= 0 && states[i] == notAsked {
+		return i
 	}
 	for d := 1; d < len(conns); d++ {
 		if i := (from + d) % len(conns); states[i] == notAsked {

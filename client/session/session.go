@@ -83,14 +83,12 @@ type identity struct {
 	since []uint64
 }
 
-func newIdentity(since []uint64) (*identity, error) {
+func newIdentity(since []uint64) *identity {
 	var id [8]byte
 	for binary.BigEndian.Uint64(id[:]) == 0 {
-		if _, err := rand.Read(id[:]); err != nil {
-			return nil, fmt.Errorf("random client id: %w", err)
-		}
+		rand.Read(id[:]) // never fails
 	}
-	return &identity{client: binary.BigEndian.Uint64(id[:]), since: since, ids: newLedger(uint64(time.Now().UnixMicro()))}, nil
+	return &identity{client: binary.BigEndian.Uint64(id[:]), since: since, ids: newLedger(uint64(time.Now().UnixMicro()))}
 }
 
 // ledger assigns timestamps and tracks the lowest one without a final outcome. Requests
@@ -138,10 +136,6 @@ func (l *ledger) close(t uint64) {
 // New returns a session that uses the connections of nodes. Its client id is random, so
 // that requests of different sessions and processes never have the same identity.
 func New(nodes *Nodes) (*Session, error) {
-	id, err := newIdentity(make([]uint64, len(nodes.topology.Clusters)))
-	if err != nil {
-		return nil, err
-	}
 	t := nodes.topology
 	return &Session{
 		nodes:    nodes,
@@ -150,7 +144,7 @@ func New(nodes *Nodes) (*Session, error) {
 		leader:   make([]atomic.Int32, len(t.Clusters)),
 		first:    make([]atomic.Int32, len(t.Clusters)),
 		unused:   make([]sync.Pool, len(t.Clusters)),
-		id:       id,
+		id:       newIdentity(make([]uint64, len(t.Clusters))),
 		past:     map[uint64]*identity{},
 		places:   map[int64]place{},
 		asked:    map[requestID]place{},
@@ -177,10 +171,8 @@ func (s *Session) SetEpoch(epoch, hash uint64) {
 
 // SetLeader sets the node of a cluster that is tried first. This is only a hint.
 func (s *Session) SetLeader(cluster int, node string) {
-	for i, n := range s.topology.Clusters[cluster].Nodes {
-		if n.ID == node {
-			s.leader[cluster].Store(int32(i))
-		}
+	if at := s.position(cluster, node); at >= 0 {
+		s.leader[cluster].Store(int32(at))
 	}
 }
 
@@ -390,14 +382,13 @@ func (s *Session) renew(ctx context.Context, epoch uint64, forgotten *identity) 
 		})
 	}
 	wg.Wait()
-	next, err := newIdentity(since)
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	switch {
-	case err != nil || s.epoch != epoch:
+	case s.epoch != epoch:
 		return false
 	case s.id == forgotten:
-		s.past[forgotten.client], s.id = forgotten, next
+		s.past[forgotten.client], s.id = forgotten, newIdentity(since)
 	}
 	return true
 }
@@ -412,8 +403,8 @@ func (s *Session) Read(ctx context.Context, item int64, deadline time.Duration) 
 // ReadAt is Read with a consistency level.
 func (s *Session) ReadAt(ctx context.Context, item int64, level pb.ReadLevel, deadline time.Duration) Result {
 	until := time.Now().Add(deadline)
-	if _, ok := s.whereIs(item); ok && (level == pb.ReadLevel_READ_LEVEL_SESSION || level == pb.ReadLevel_READ_LEVEL_EVENTUAL) {
-		return s.readLocal(ctx, item, level, until)
+	if at, ok := s.whereIs(item); ok && (level == pb.ReadLevel_READ_LEVEL_SESSION || level == pb.ReadLevel_READ_LEVEL_EVENTUAL) {
+		return s.readLocal(ctx, item, at, level, until)
 	}
 	return s.read(ctx, item, level, until, aim{})
 }

@@ -1,9 +1,12 @@
 package session
 
 import (
+	"cmp"
 	"context"
+	"maps"
 	"strings"
 	"sync"
+	"sync/atomic"
 
 	"google.golang.org/grpc/codes"
 	"google.golang.org/grpc/stats"
@@ -38,9 +41,7 @@ func (n *Nodes) Support(call string, ids []string) Support {
 			s.Unimplemented = append(s.Unimplemented, id)
 		default:
 			s.Refused = append(s.Refused, id)
-			if s.Reason == "" {
-				s.Reason = reason
-			}
+			s.Reason = cmp.Or(s.Reason, reason)
 		}
 	}
 	return s
@@ -65,11 +66,7 @@ const absent = "\x00absent"
 func (a *answers) forget(node string) {
 	a.mu.Lock()
 	defer a.mu.Unlock()
-	for key, reason := range a.rejected {
-		if key.node == node && reason != absent {
-			delete(a.rejected, key)
-		}
-	}
+	maps.DeleteFunc(a.rejected, func(key nodeCall, reason string) bool { return key.node == node && reason != absent })
 }
 
 func (a *answers) add(key nodeCall, err error) {
@@ -88,7 +85,7 @@ func (a *answers) add(key nodeCall, err error) {
 	}
 }
 
-// answerObserver records the answers of one node.
+// answerObserver records the answers of one node, and whether a request was written (see withWritten).
 type answerObserver struct {
 	node    string
 	answers *answers
@@ -108,6 +105,11 @@ func (o answerObserver) HandleRPC(ctx context.Context, s stats.RPCStats) {
 	var err error
 	ended := false
 	switch s := s.(type) {
+	case *stats.OutPayload:
+		if written, ok := ctx.Value(writtenKey{}).(*atomic.Bool); ok {
+			written.Store(true)
+		}
+		return
 	case *stats.InPayload: // a stream may stay open after its answers
 	case *stats.End:
 		err, ended = s.Error, true

@@ -70,13 +70,6 @@ const (
 	callMove    = "Move"
 )
 
-// invalidResults lists, by call, the results that an answer must not contain, in addition
-// to RESULT_UNSPECIFIED and undefined numbers.
-var invalidResults = map[string][]pb.Result{
-	callRead:  {pb.Result_RESULT_INSUFFICIENT_FUNDS, pb.Result_RESULT_ABORTED},
-	callReads: {pb.Result_RESULT_INSUFFICIENT_FUNDS, pb.Result_RESULT_ABORTED},
-}
-
 // checkAnswer checks one answer against the protocol. client and timestamp identify the
 // request and are zero for a read.
 func (nc *nodeConn) checkAnswer(call string, a *answer, client, timestamp uint64) {
@@ -89,7 +82,7 @@ func (nc *nodeConn) checkAnswer(call string, a *answer, client, timestamp uint64
 		note("result", a.result.String(), "an answer contains the result of the request; RESULT_UNSPECIFIED is never sent")
 	case !known:
 		note("result", fmt.Sprint(int32(a.result)), "an answer contains one of the results that the protocol defines")
-	case slices.Contains(invalidResults[call], a.result):
+	case (call == callRead || call == callReads) && (a.result == pb.Result_RESULT_INSUFFICIENT_FUNDS || a.result == pb.Result_RESULT_ABORTED):
 		note("result", a.result.String(), "the result of a read is RESULT_COMMITTED, RESULT_UNAVAILABLE, RESULT_FAILED, RESULT_INVALID, RESULT_NOT_LEADER, RESULT_WRONG_EPOCH or RESULT_MOVED")
 	}
 	if a.success && a.result != pb.Result_RESULT_COMMITTED {
