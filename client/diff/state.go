@@ -86,10 +86,7 @@ func (c *comparison) item(item int64, ids []string) {
 // balance returns the balance of an item on a node that answered. Nodes list modified
 // items only.
 func (v *view) balance(id string, item int64) int64 {
-	if b, ok := v.node(id).Balances[item]; ok {
-		return b
-	}
-	return v.set.Topology.Balance(item)
+	return v.set.BalanceIn(v.node(id).Balances, item)
 }
 
 // live compares the live nodes at the end. They may differ only if the set has an LF.

@@ -241,11 +241,10 @@ func Run(ctx context.Context, p *plan.Plan, o Options) (res *Result, err error) 
 		x.res.Run.NotRun = append(x.res.Run.NotRun, record.NotRun{Set: s.Set, MaxScore: s.Max})
 	}
 	x.res.Run.Interrupted = ctx.Err() != nil
-	var nodes *NodesError
-	switch {
+	switch nodes, failed := errors.AsType[*NodesError](err); {
 	case x.res.Run.Interrupted:
 		err = nil
-	case errors.As(err, &nodes):
+	case failed:
 		x.res.Run.NodesFailed = nodes.Error()
 	}
 	return x.res, err

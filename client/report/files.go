@@ -164,8 +164,5 @@ func PerformanceCSV(w io.Writer, run *record.Run) error {
 			row("lock hold", p.LockHold.Count, 0, p.WallMicros, "", p.LockHold)
 		}
 	}
-	return marshalCSV(rows, w)
+	return gocsv.Marshal(rows, w)
 }
-
-// marshalCSV writes a header and rows, of which there may be none.
-func marshalCSV(rows any, w io.Writer) error { return gocsv.Marshal(rows, w) }

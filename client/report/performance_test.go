@@ -8,6 +8,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/gocarina/gocsv"
 	"github.com/mattn/go-runewidth"
 
 	"paxbank/client/check"
@@ -106,7 +107,7 @@ func TestSideFilesHaveEveryField(t *testing.T) {
 		rows  any
 		write func(io.Writer, *record.Run) error
 	}{{transactions, sideTransactions}, {entries, sideLog}} {
-		want := printed(t, func(w io.Writer) error { return marshalCSV(c.rows, w) })
+		want := printed(t, func(w io.Writer) error { return gocsv.Marshal(c.rows, w) })
 		if got := printed(t, func(w io.Writer) error { return c.write(w, run) }); !strings.HasPrefix(got, want) {
 			t.Errorf("got\n%.1000s\nwant\n%s", got, want)
 		}

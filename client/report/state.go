@@ -216,15 +216,12 @@ func dbRow(set *record.Set, at *owners.Map, byCluster [][]*record.Node, item int
 // balanceOn returns the balance of item that node n reports. Nodes do not list items that were
 // never modified; these have their initial balance.
 func balanceOn(set *record.Set, n *record.Node, item int64) string {
-	b, ok := n.Balances[item]
+	_, ok := n.Balances[item]
 	mayLack := n.Err != "" || neverBegan(set)
 	if !n.Reachable || !ok && mayLack {
 		return "?"
 	}
-	if !ok {
-		b = set.Topology.Balance(item)
-	}
-	return strconv.FormatInt(b, 10)
+	return strconv.FormatInt(set.BalanceIn(n.Balances, item), 10)
 }
 
 // neverBegan reports whether a set ended before its first command, so that the nodes may not even have their items.

@@ -102,8 +102,8 @@ func fitTraces(started time.Time, shown []viewer.Set, sets []*record.Set, left i
 	for i := range order {
 		order[i] = i
 	}
-	rank := map[string]int{string(check.Fail): 0, string(check.Unknown): 1, string(check.Pass): 2}
-	slices.SortStableFunc(order, func(a, b int) int { return cmp.Compare(rank[shown[a].Verdict], rank[shown[b].Verdict]) })
+	rank := func(i int) int { return rankOf(check.Verdict(shown[i].Verdict)) }
+	slices.SortStableFunc(order, func(a, b int) int { return cmp.Compare(rank(a), rank(b)) })
 	full := slices.Clone(traces)
 	for _, i := range order {
 		if len(full[i]) == 0 {
