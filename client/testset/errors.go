@@ -90,18 +90,13 @@ func (e *Error) count(more int) {
 func Join(most int, lists ...Errors) Errors {
 	var all Errors
 	var more *Error
-	omit := func(e Error) {
-		if more == nil {
-			more = &Error{File: e.File, Line: e.Line, Column: e.Column, Warning: e.Warning}
-		}
-		more.count(max(e.More, 1))
-	}
 	for _, e := range sorted(slices.Concat(lists...)) {
-		if e.More > 0 || len(all) == most {
-			omit(e)
-		} else {
+		if e.More <= 0 && len(all) != most {
 			all = append(all, e)
+			continue
 		}
+		more = cmp.Or(more, &Error{File: e.File, Line: e.Line, Column: e.Column, Warning: e.Warning})
+		more.count(max(e.More, 1))
 	}
 	if more != nil {
 		all = append(all, *more)

@@ -72,12 +72,7 @@ func (e *Expectation) Applies(set int) bool { return e.AllSets || e.Set == set }
 
 // Holds reports whether a number satisfies one of the conditions.
 func (e *Expectation) Holds(number float64) bool {
-	for _, c := range e.Conditions {
-		if c.Outcome == "" && compare(number, c.Op, c.Number) {
-			return true
-		}
-	}
-	return false
+	return slices.ContainsFunc(e.Conditions, func(c Condition) bool { return c.Outcome == "" && compare(number, c.Op, c.Number) })
 }
 
 // HoldsOutcome is Holds for an outcome. Failed stands for any outcome without effect, in the

@@ -152,8 +152,7 @@ func (p *parser) splitTransfer(r []cell) []cell {
 	}
 	r = slices.Clone(r)
 	r[1] = p.joined(r[1 : last+1])
-	r = slices.Delete(r, 2, last+1)
-	return r
+	return slices.Delete(r, 2, last+1)
 }
 
 // columns assigns the cells after the command by the roles of their columns.

@@ -90,7 +90,7 @@ func (r *commandReader) tuple(p piece) []Command {
 		r.bad(p.offset+1+i, "unexpected %s in %q (write (s, r, amt))", s[1+i:2+i], s)
 		return nil
 	}
-	parts, level, ok := r.level(p, r.cut(piece{s[1:end], p.offset + 1}))
+	parts, level, ok := r.level(r.cut(piece{s[1:end], p.offset + 1}))
 	if !ok {
 		return nil
 	}
@@ -156,7 +156,7 @@ func (r *commandReader) cut(inside piece) []piece {
 
 // level removes the consistency level from the end. The last of two or four elements must
 // be a level; the last of three is one only if its name is known.
-func (r *commandReader) level(p piece, parts []piece) ([]piece, Level, bool) {
+func (r *commandReader) level(parts []piece) ([]piece, Level, bool) {
 	n := len(parts)
 	if n < 2 {
 		return parts, Linearizable, true

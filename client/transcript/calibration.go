@@ -228,11 +228,7 @@ func ShowsItRan(r *record.Set) bool {
 	}
 	explained, other, named := 0, 0, Items(&r.Set, r.Topology)
 	for _, b := range r.Console.Balances {
-		start, kept := r.StartBalances[b.Item]
-		if !kept {
-			start = r.Topology.Balance(b.Item)
-		}
-		switch {
+		switch start := r.StartBalance(b.Item); {
 		case b.Balance == start:
 		case r.StartBalances == nil && !slices.Contains(named, b.Item): // more likely some other number
 			return false

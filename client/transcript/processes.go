@@ -1,6 +1,7 @@
 package transcript
 
 import (
+	"cmp"
 	"path"
 	"regexp"
 	"slices"
@@ -117,10 +118,7 @@ func (c *Console) OfNode(t *topology.Topology, id string) Placeholders {
 	for k, cluster := range t.Clusters {
 		var members, ports []string
 		for i, n := range cluster.Nodes {
-			number := testset.NodeNumber(n.ID)
-			if number == 0 {
-				number = position + 1
-			}
+			number := cmp.Or(testset.NodeNumber(n.ID), position+1)
 			members, ports = append(members, strconv.Itoa(number)), append(ports, strconv.Itoa(c.Port(position)))
 			if position++; n.ID == id {
 				p = Placeholders{"node": id, "number": members[i], "port": ports[i], "cluster": strconv.Itoa(k + 1), "member": strconv.Itoa(i + 1)}

@@ -111,11 +111,7 @@ func (r *Reading) Proves() Forms {
 func blindBalances(set *record.Set) map[int64]int64 {
 	balances := map[int64]int64{}
 	for _, b := range set.Console.Balances {
-		start, kept := set.StartBalances[b.Item]
-		if !kept {
-			start = set.Topology.Balance(b.Item)
-		}
-		balances[b.Item] = start
+		balances[b.Item] = set.StartBalance(b.Item)
 	}
 	for _, c := range set.Set.Commands {
 		if c.Kind == testset.Transfer {

@@ -12,6 +12,7 @@ package transcript
 
 import (
 	"cmp"
+	"maps"
 	"regexp"
 	"slices"
 	"strconv"
@@ -169,10 +170,7 @@ func (c *Console) readSet(parts []Part, set *testset.Set, t *topology.Topology, 
 	}
 	r.addUnchanged(Items(set, t), start)
 	r.shown.End = End(cmp.Or(strings.Join(r.unread, "\n"), barren, last))
-	for _, b := range r.balances {
-		r.shown.Balances = append(r.shown.Balances, b)
-	}
-	r.shown.Balances = withoutErrorValues(r.shown.Balances, set)
+	r.shown.Balances = withoutErrorValues(slices.Collect(maps.Values(r.balances)), set)
 	slices.SortFunc(r.shown.Balances, func(a, b record.Printed) int { return a.Compare(&b) })
 	for _, b := range r.unreadAt {
 		b.Balance = 0
@@ -455,10 +453,7 @@ func (r *reading) itemOf(name string) (int64, bool) {
 		return item, true
 	}
 	item, err := strconv.ParseInt(name, 10, 64)
-	if err != nil {
-		return 0, false
-	}
-	if _, ok := r.t.Items.Cluster(item); !ok {
+	if _, owned := r.t.Items.Cluster(item); err != nil || !owned {
 		return 0, false
 	}
 	return item, true
@@ -467,14 +462,7 @@ func (r *reading) itemOf(name string) (int64, bool) {
 func isNumber(s string) bool { return strings.Trim(s, "0123456789") == "" }
 
 // group returns the first group that matched.
-func group(m []string) string {
-	for _, s := range m[1:] {
-		if s != "" {
-			return s
-		}
-	}
-	return ""
-}
+func group(m []string) string { return cmp.Or(m[1:]...) }
 
 func submatches(text string, at []int) []string {
 	m := make([]string, len(at)/2)
