@@ -13,13 +13,12 @@ const (
 	// otherwise. What is larger makes the connection one of bytes.
 	maxFrame = 1 << 20
 
-	frameData         = 0x0
-	frameHeaders      = 0x1
-	frameReset        = 0x3
-	frameSettings     = 0x4
-	framePing         = 0x6
-	frameWindow       = 0x8
-	frameContinuation = 0x9
+	frameData     = 0x0
+	frameHeaders  = 0x1
+	frameReset    = 0x3
+	frameSettings = 0x4
+	framePing     = 0x6
+	frameWindow   = 0x8
 
 	flagEndStream  = 0x1
 	flagEndHeaders = 0x4

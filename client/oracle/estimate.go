@@ -7,7 +7,6 @@ import "slices"
 // the batch as well, before any credit. It is certainly not funded if even all credits
 // of the batch together are not enough.
 type estimate struct {
-	b     *bank
 	p     *part
 	money map[int64]*flow
 	// Both by command.
@@ -23,7 +22,7 @@ type flow struct {
 }
 
 func (b *bank) newEstimate(p *part) *estimate {
-	e := &estimate{b: b, p: p, money: map[int64]*flow{}, mayCommit: make([]bool, len(p.rules)), mustCommit: make([]bool, len(p.rules))}
+	e := &estimate{p: p, money: map[int64]*flow{}, mayCommit: make([]bool, len(p.rules)), mustCommit: make([]bool, len(p.rules))}
 	for _, item := range p.items {
 		v := b.values(item)
 		e.money[item] = &flow{min: v.Lo, max: v.Hi}

@@ -65,7 +65,6 @@ type liveness struct {
 	maxScenarios int
 	cluster      topology.Cluster
 	names        []string // of its nodes
-	at           int      // position of the cluster
 	scenarios    []*scenario
 	cuts         partition.Cuts
 	cutAt        int // line of the last P that cut links of the cluster; 0: nothing is cut
@@ -117,7 +116,7 @@ type downNodes struct {
 }
 
 func newLiveness(set *testset.Set, t *topology.Topology, at int, opt *Options, most int) *liveness {
-	l := &liveness{opt: opt, maxScenarios: most, cluster: t.Clusters[at], at: at, paths: []path{{}}, next: map[path]int{}, liveStates: [][]nodeState{nil}, downByBatch: []downNodes{{}}}
+	l := &liveness{opt: opt, maxScenarios: most, cluster: t.Clusters[at], paths: []path{{}}, next: map[path]int{}, liveStates: [][]nodeState{nil}, downByBatch: []downNodes{{}}}
 	n := len(l.cluster.Nodes)
 	first := &scenario{live: make([]bool, n), state: make([]replicaState, n), since: make([]int, n), leader: noLeader}
 	for i, node := range l.cluster.Nodes {
