@@ -1,6 +1,7 @@
 package doctor
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -331,9 +332,7 @@ func (s *suite) awaitIdle(ctx context.Context) (reportedIdle bool, err error) {
 				if err != nil {
 					return false, "the status of node " + n.id
 				}
-				if first == nil {
-					first = st
-				}
+				first = cmp.Or(first, st)
 				if st.GetAppliedIndex() != first.GetAppliedIndex() || st.GetAppliedIndex() != st.GetCommitIndex() {
 					return false, fmt.Sprintf("node %s to catch up with its cluster (applied %d, committed %d; %s applied %d)",
 						n.id, st.GetAppliedIndex(), st.GetCommitIndex(), first.GetNodeId(), first.GetAppliedIndex())

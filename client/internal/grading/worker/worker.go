@@ -233,13 +233,11 @@ func (w *worker) run(ctx context.Context) *End {
 			e.Order = append(e.Order, seen.Sets[i].Number)
 		}
 	}
-	var nodes *harness.NodesError
-	var ended *launch.EndedError
-	e.Ended = errors.As(err, &ended)
+	_, e.Ended = errors.AsType[*launch.EndedError](err)
 	if e.Ended || operator.Exited(err) {
 		e.Ending = err.Error()
 	}
-	if errors.As(err, &nodes) && !disk.MachineFault(err) {
+	if _, ofNodes := errors.AsType[*harness.NodesError](err); ofNodes && !disk.MachineFault(err) {
 		err = nil // a fault of the submission
 	}
 	if err = errors.Join(err, w.keepLogs()); err != nil {
