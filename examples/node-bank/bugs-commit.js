@@ -1,8 +1,8 @@
 // Mistakes in locking and two-phase commit. Most of them show only if transfers
 // meet, or if a fault comes at the right moment. See bugs.js.
 
-import grpc from '@grpc/grpc-js';
 import { Bank } from './bank.js';
+import { grpc } from './grpc.js';
 import { override } from './override.js';
 import { Raft } from './raft.js';
 import { Replica } from './replica.js';

@@ -3,11 +3,11 @@
 // should be. --bug NAME plants one. Some are bugs of a variation, which comes with
 // them.
 
-import grpc from '@grpc/grpc-js';
 import { Bank } from './bank.js';
 import { commitBugs } from './bugs-commit.js';
 import { consensusBugs } from './bugs-consensus.js';
 import { historyBugs } from './bugs-history.js';
+import { grpc } from './grpc.js';
 import { levels, LocalReads } from './levels.js';
 import { override } from './override.js';
 import { Raft } from './raft.js';

@@ -2,11 +2,10 @@
 // One node of a replicated bank. The driver's client starts it, tells it with
 // Control.Configure which node of which bank it is, and grades what it does.
 
-import grpc from '@grpc/grpc-js';
-import protoLoader from '@grpc/proto-loader';
 import { fileURLToPath } from 'node:url';
 import { parseArgs } from 'node:util';
 import { bugs, plant } from './bugs.js';
+import { grpc, protoLoader } from './grpc.js';
 import { channelOptions, peerService } from './peers.js';
 import { bankService, controlService, inspectService } from './services.js';
 import { State } from './state.js';

@@ -1,7 +1,7 @@
 // Messages between nodes: one gRPC call that carries JSON either way, served on
 // the same address as the public services.
 
-import grpc from '@grpc/grpc-js';
+import { grpc } from './grpc.js';
 
 const json = {
   requestSerialize: (value) => Buffer.from(JSON.stringify(value)),

@@ -1,7 +1,7 @@
 // The public services, as gRPC handlers: what may be asked, of whom, and how it
 // is answered. The messages are those of proto/paxbank/v1.
 
-import grpc from '@grpc/grpc-js';
+import { grpc } from './grpc.js';
 import { Lost } from './raft.js';
 import { Refusal } from './state.js';
 
