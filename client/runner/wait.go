@@ -115,9 +115,12 @@ const statusOf = "the status of node "
 func (r *Runner) await(ctx context.Context, timeout time.Duration, done func(context.Context) (ok bool, waiting string)) string {
 	before := ""
 	began := time.Now()
+	var lastPoll time.Duration
 	err := rpc.Await(ctx, timeout, pollEvery, func(ctx context.Context) (bool, string) {
-		backOff(ctx, time.Since(began))
+		backOff(ctx, time.Since(began), lastPoll)
+		polled := time.Now()
 		ok, waiting := done(ctx)
+		lastPoll = time.Since(polled)
 		if !strings.HasPrefix(waiting, statusOf) && !rpc.CutShort(ctx) {
 			before = waiting
 		}
@@ -133,15 +136,22 @@ func (r *Runner) await(ctx context.Context, timeout time.Duration, done func(con
 	return late.Error()
 }
 
-// backOff pauses before a poll for a tenth of the time that the wait has lasted. Polling a node in a slow
-// language through a whole election would otherwise take more processor time than all its other work, and
-// leave none for other sets. The end of a wait is polled at the full rate, so no bank loses time.
-func backOff(ctx context.Context, waited time.Duration) {
+// backOff pauses before a poll. Polling a node in a slow language through a whole election would otherwise take
+// more processor time than all its other work, and leave none for other sets. The end of a wait is polled at the
+// full rate, so no bank loses time.
+func backOff(ctx context.Context, waited, lastPoll time.Duration) {
 	end, _ := ctx.Deadline() // rpc.Await sets it
-	interval := min(waited/10, pollSlowest)
-	if interval > pollEvery && time.Until(end) > 2*pollSlowest {
+	interval := pollInterval(waited, lastPoll)
+	if interval > pollEvery && time.Until(end) > 2*max(interval, pollSlowest) {
 		pause(ctx, interval)
 	}
+}
+
+// pollInterval grows with the time that a wait has lasted, and further for nodes that are slow to answer.
+func pollInterval(waited, lastPoll time.Duration) time.Duration {
+	ofQuickNodes := min(waited/10, pollSlowest)
+	ofSlowNodes := min(8*lastPoll, waited/4, 4*pollSlowest)
+	return max(ofQuickNodes, ofSlowNodes)
 }
 
 // awaitRest waits until, in every cluster with a quorum, all live nodes are idle, have

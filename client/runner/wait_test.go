@@ -57,3 +57,15 @@ func TestLongWaitsPollLessAndLoseNoTime(t *testing.T) {
 		})
 	}
 }
+
+func TestSlowNodesArePolledLessOften(t *testing.T) {
+	const ms = time.Millisecond
+	for _, tc := range []struct{ waited, lastPoll, want time.Duration }{
+		{100 * ms, ms, 10 * ms}, {2000 * ms, ms, 50 * ms},
+		{100 * ms, 10 * ms, 25 * ms}, {2000 * ms, 10 * ms, 80 * ms}, {2000 * ms, 3000 * ms, 200 * ms},
+	} {
+		if got := pollInterval(tc.waited, tc.lastPoll); got != tc.want {
+			t.Errorf("after %s and a poll of %s: %s, want %s", tc.waited, tc.lastPoll, got, tc.want)
+		}
+	}
+}
