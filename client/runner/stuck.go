@@ -23,6 +23,7 @@ func (s *setRun) settle(ctx context.Context) {
 	if hurried && !s.lost() { // the nodes have come to rest after all, so they get their full time
 		s.settle(ctx)
 	}
+	s.watchUnsettled(ctx)
 }
 
 // waitLimit returns how long a wait for leaders or for rest lasts. In haste, that is one quick election, and next to

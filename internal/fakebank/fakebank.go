@@ -67,6 +67,8 @@ type Bank struct {
 	// OnRead, when set, answers the reads that a live node gets, unless it returns nil. It is
 	// called under the bank's lock.
 	OnRead func(node string, q *pb.ReadRequest) *pb.ReadReply
+	// OnResolve is OnRead for the calls of Resolve that a leader gets.
+	OnResolve func(q *pb.ResolveRequest) *pb.ResolveReply
 	// OnTransfer, when set, is called at the start of a transfer, and the function that
 	// it returns before the answer is sent; both without the lock.
 	OnTransfer func(q *pb.TransactionRequest) func()

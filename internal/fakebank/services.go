@@ -166,6 +166,11 @@ func (s bankService) Resolve(ctx context.Context, q *pb.ResolveRequest) (*pb.Res
 	if r, leader, epoch := s.n.admit(q.GetEpoch()); r != pb.Result_RESULT_UNSPECIFIED {
 		return &pb.ResolveReply{Result: r, Leader: leader, Epoch: epoch}, nil
 	}
+	if b.OnResolve != nil {
+		if reply := b.OnResolve(q); reply != nil {
+			return reply, nil
+		}
+	}
 	key := [2]uint64{q.GetClientId(), q.GetTimestamp()}
 	if _, ok := b.outcomes[key]; !ok {
 		if c, v := s.n.elsewhere(q.GetFrom(), q.GetItemVersion()); v != 0 {
