@@ -151,8 +151,10 @@ func (s *causeSearch) lock(f *diagnosis) (int, string) {
 		text = fmt.Sprintf("locks left on %s at the end: %d", strings.Join(nodes, " "), n.Locks)
 	case n.UndoRecords == 0 && n.Prepared == 0:
 		text = fmt.Sprintf("decisions still to be delivered on %s: %d", n.ID, n.Decided)
+	case n.UndoRecords == 0: // its bank may not report them
+		text = fmt.Sprintf("transfers still prepared on %s at the end: %d", n.ID, n.Prepared)
 	default:
-		text = fmt.Sprintf("left on %s at the end: undo records %d, prepared transfers %d", n.ID, n.UndoRecords, n.Prepared)
+		text = fmt.Sprintf("undo records left on %s at the end: %d", n.ID, n.UndoRecords)
 	}
 	if owners := s.ownersOf(n, f); len(owners) == 1 {
 		return owners[0], answerOf(&s.set.Calls[owners[0]]) + ", but " + text
