@@ -33,6 +33,7 @@ type history struct {
 	restarts bool
 	fatal    bool // its last faults kill leaders for good
 	shards   []*shard
+	bereaved []*shard // have lost a node for good, in a story
 	mix
 	episode
 	commands []string
@@ -68,6 +69,7 @@ type episode struct {
 	succeeded []*shard          // have a successor
 	held      bool              // there was a Hold
 	sent      bool              // there was a transfer
+	patient   bool              // the deadlines of stopped transfers outlast the faults
 }
 
 // History returns a random set of requests and faults, which ends with an audit. It depends only on its
@@ -80,11 +82,16 @@ func (h *history) schedule(number int) Schedule {
 	return Schedule{Situation: fmt.Sprintf("history %d", number), Kind: HistoryKind, Commands: h.commands}
 }
 
-// drawHistory must not change: stored grades rest on the sets of their seeds. Additions go into Extended.
-func drawHistory(bank *topology.Topology, seed uint64, number int, restarts bool) *history {
+func newHistory(bank *topology.Topology, seed uint64, number int, restarts bool) *history {
 	h := &history{rng: rand.New(rand.NewPCG(seed, uint64(number))), restarts: restarts}
 	h.chooseShards(bank)
 	h.chooseMix()
+	return h
+}
+
+// drawHistory must not change: stored grades rest on the sets of their seeds. Additions go into Extended.
+func drawHistory(bank *topology.Topology, seed uint64, number int, restarts bool) *history {
+	h := newHistory(bank, seed, number, restarts)
 	if h.chance(.25) {
 		h.inSome(1, h.reconnectFollowers)
 	}

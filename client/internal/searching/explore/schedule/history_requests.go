@@ -66,9 +66,7 @@ func (h *history) freshItem(s *shard) string {
 	if len(s.fresh) == 0 || h.chance(.25) {
 		return h.someItem(s)
 	}
-	item := s.fresh[0]
-	s.fresh = s.fresh[1:]
-	return item
+	return h.spare(s).name
 }
 
 // account is an item with its cluster.

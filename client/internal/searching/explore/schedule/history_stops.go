@@ -39,12 +39,18 @@ func (h *history) stopTransfers() {
 		t := stoppedTransfer{account{from, h.freshItem(from)}, account{to, h.freshItem(to)}, h.hops(from, to, within)}
 		h.stopped = append(h.stopped, t)
 	}
+	h.advanceStopped(withinMessage)
+}
+
+// advanceStopped starts the transfers that are to be stopped, and brings each to its last hop. limit is that of the
+// wait for a hop.
+func (h *history) advanceStopped(limit string) {
 	for step := -maxCrossings; step < roundHops; step++ {
 		var waits []string
 		for _, t := range h.stopped {
 			if at := t.crossings() + step; at >= 0 && at < len(t.hops) {
 				h.stopAt(t, at)
-				waits = append(waits, awaitHeld(t.hops[at].held)+withinMessage)
+				waits = append(waits, awaitHeld(t.hops[at].held)+limit)
 			}
 		}
 		h.add(waits...)
@@ -53,9 +59,17 @@ func (h *history) stopTransfers() {
 
 // hops returns some messages between two clusters. With a probability, some follow within the one that they have
 // reached.
-func (h *history) hops(at, other *shard, within float64) (hops []hop) {
+func (h *history) hops(at, other *shard, within float64) []hop {
+	if at == other {
+		return h.hopsAfter(0, at, other, within)
+	}
+	return h.hopsAfter(pick(h, 0, 1, 1, 2, 2, 2, 3, 3, 3, 3, maxCrossings), at, other, within)
+}
+
+// hopsAfter is hops with a given number of messages between the clusters, if these are two.
+func (h *history) hopsAfter(crossings int, at, other *shard, within float64) (hops []hop) {
 	if at != other {
-		for range pick(h, 0, 1, 1, 2, 2, 2, 3, 3, 3, 3, maxCrossings) {
+		for range crossings {
 			link := at.cluster + " > " + other.cluster
 			hops = append(hops, hop{held: link, through: link})
 			at, other = other, at
@@ -83,7 +97,12 @@ func (h *history) stopAt(t stoppedTransfer, at int) {
 	h.open[len(h.open)-1].stop = true
 	if at == 0 {
 		node := pick(h, "", " at "+h.leading(t.from.shard))
-		h.add(h.pay(t.from, t.to, pick(h, h.tenths[:2]...)) + node + pick(h, "", " within 1s", " within 15s"))
+		transfer := h.pay(t.from, t.to, pick(h, h.tenths[:2]...))
+		deadline := pick(h, "", " within 1s", " within 15s")
+		if h.patient {
+			deadline = " within 5s"
+		}
+		h.add(transfer + node + deadline)
 		return
 	}
 	h.pass(t.hops[at-1].through)

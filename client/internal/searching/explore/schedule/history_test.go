@@ -22,26 +22,53 @@ func TestHistoriesOfASeedStay(t *testing.T) {
 }
 
 func TestExtendedHistoriesAreValid(t *testing.T) {
-	top, longer := topology.Default(), 0
-	for number := range 60 {
-		restarts := number%2 == 0
-		text := strings.Join(Extended(top, 1, number, restarts).Commands, ";")
-		plain := strings.Join(History(top, 1, number, restarts).Commands, ";")
-		if !strings.Contains(text, plain) || !restarts && strings.Contains(text, "Restart") {
-			t.Fatalf("history %d: %s", number, text)
-		}
-		if text != plain {
-			longer++
-		}
-		f, err := testset.Parse("f", []byte(`1,"`+text+`"`))
-		if err != nil {
-			t.Fatal(err)
-		}
-		if errs := f.Check(&f.Sets[0], top); len(errs) > 0 {
-			t.Fatal(text, errs)
+	for name, top := range map[string]*topology.Topology{
+		"3x3": topology.Default(), "1x3": shaped(t, 1, 3, 30), "2x5": shaped(t, 2, 5, 4), "4x1": shaped(t, 4, 1, 40),
+	} {
+		for number := range 150 {
+			restarts := number%5 < 3
+			text := strings.Join(Extended(top, 1, number, restarts).Commands, ";")
+			if !restarts && strings.Contains(text, "Restart") {
+				t.Fatalf("%s, history %d needs a disk: %s", name, number, text)
+			}
+			f, err := testset.Parse("f", []byte(`1,"`+text+`"`))
+			if err != nil {
+				t.Fatal(name, text, err)
+			}
+			if errs := f.Check(&f.Sets[0], top); len(errs) > 0 || !f.Sets[0].Midflight() {
+				t.Fatal(name, text, errs)
+			}
 		}
 	}
-	if longer < 20 {
-		t.Errorf("only %d histories are extended", longer)
+}
+
+func shaped(t *testing.T, clusters, nodes int, items int64) *topology.Topology {
+	t.Helper()
+	top, err := topology.Uniform(clusters, nodes, items, 10)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return top
+}
+
+// A search of a few minutes runs about so many random sets.
+func TestFirstRandomSetsHaveEveryKindOfFault(t *testing.T) {
+	var all []string
+	short := 0
+	for number := 1; number <= 36; number++ {
+		commands := Extended(topology.Default(), 1, number, true).Commands
+		all = append(all, commands...)
+		if len(commands) <= 80 {
+			short++
+		}
+	}
+	text := strings.Join(all, ";")
+	for _, want := range []string{"Hold(c1 | c1)", "Freeze(c1.leader)", "Kill(c1.leader)", "Restart(c1.followers)", "P(", "F(", "Drop("} {
+		if !strings.Contains(text, want) {
+			t.Errorf("no set has %s", want)
+		}
+	}
+	if short < 24 {
+		t.Errorf("only %d sets are short", short)
 	}
 }

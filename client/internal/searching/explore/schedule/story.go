@@ -1,0 +1,148 @@
+package schedule
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"paxbank/internal/topology"
+)
+
+// A story is a short history in which every command has a purpose. Most bugs need only a few steps, but in the right
+// order. A story reaches them in less time than a long history, and what it finds is soon reduced.
+
+// withinFirstMessage is enough for nodes that have just started. A story has to fail again on such nodes.
+const withinFirstMessage = " within 600ms"
+
+// logFill is above the 50 or 100 entries after which course projects take a checkpoint.
+const logFill = 120
+
+// Extended returns the random sets of a search: mostly stories, and a History in between. It depends only on its
+// arguments. Unlike those of History, its sets may change from release to release.
+func Extended(bank *topology.Topology, seed uint64, number int, restarts bool) Schedule {
+	h := newHistory(bank, seed, number, restarts)
+	replicated := !slices.ContainsFunc(h.shards, func(s *shard) bool { return !s.survivesOne() })
+	h.forgets = h.chance(.3)
+	switch { // the kinds take turns, so that even a short search has each of them
+	case !replicated || number%6 == 0:
+		return History(bank, seed, number, restarts)
+	case number%3 == 0:
+		h.tellRareStory(number / 6)
+	case number%3 == 1:
+		h.changeTerms(number / 3)
+	default:
+		h.interruptRing(number / 3)
+	}
+	h.addAudit()
+	return h.schedule(number)
+}
+
+// tellRareStory tells the nth of the stories that vary little, so that one run of each is worth most.
+func (h *history) tellRareStory(nth int) {
+	stories := []func(){h.refuseRivals, h.delayReplies, h.auditUnderCuts, h.fillLog}
+	if h.restarts {
+		stories = append(stories, h.restartVoters, h.restartRepeatedly)
+	}
+	stories[nth%len(stories)]()
+}
+
+// fillLog lets a follower miss so much that it may need a checkpoint, before leaders change.
+func (h *history) fillLog() {
+	s := h.shards[0]
+	h.add("F(" + s.ids[1] + ")")
+	for range logFill / 2 {
+		h.add(fmt.Sprintf("(%s, %s, 1)", s.item, s.other), fmt.Sprintf("(%s, %s, 1)", s.other, s.item))
+	}
+	h.add("R(" + s.ids[1] + ")")
+	h.changeTerms(h.rng.IntN(len(h.blows())))
+}
+
+// auditUnderCuts cuts one node off from each cluster, and demands transfers of the others.
+func (h *history) auditUnderCuts() {
+	h.add("Wait(quiet)")
+	for _, s := range h.shards {
+		id := pick(h, s.ids[0], pick(h, s.ids...))
+		h.add("P(" + id + " | " + strings.Join(without(s.ids, id), ", ") + ")")
+	}
+	for i, s := range h.shards {
+		h.add(fmt.Sprintf("(%s, %s, 1)", s.other, h.shards[(i+1)%len(h.shards)].item))
+	}
+	h.add("H")
+}
+
+// refuseRivals stops a transfer at each of its messages in turn. Requests for its items first have to give up, and
+// then others try to use what those may have freed.
+func (h *history) refuseRivals() {
+	from, to, third := h.shards[0], h.shards[1%len(h.shards)], h.shards[len(h.shards)-1]
+	for crossings := 1; crossings < maxCrossings; crossings++ {
+		t := stoppedTransfer{h.spare(from), h.spare(to), h.hopsAfter(crossings, from, to, 0)}
+		h.stopped, h.patient = []stoppedTransfer{t}, true
+		h.advanceStopped(withinFirstMessage)
+		for _, a := range []account{t.from, t.to} {
+			h.add(h.pay(account{third, third.other}, a, 1) + " within 1s")
+		}
+		h.add(pick(h, "Wait(1s)", "Wait(1s)", "Wait(3s)")) // the last outlasts the usual timeouts
+		for _, a := range []account{t.from, t.to} {
+			h.add(h.pay(a, account{a.shard, a.other}, 10)+" within 1s", read(a.name)+" within 1s")
+		}
+		h.add("Wait(200ms)", idle)
+		h.episode = episode{}
+	}
+}
+
+// spare returns an item that no request has named, as long as there are any.
+func (h *history) spare(s *shard) account {
+	if len(s.fresh) == 0 {
+		return account{s, h.someItem(s)}
+	}
+	item := s.fresh[0]
+	s.fresh = s.fresh[1:]
+	return account{s, item}
+}
+
+// delayReplies lets each leader get replies to earlier messages while no follower has its latest entry. If it takes them
+// for acknowledgements, its successor lacks a transfer that was answered.
+func (h *history) delayReplies() {
+	for _, s := range h.shards {
+		transfer := h.pay(h.spare(s), account{s, h.someItem(s)}, 1)
+		h.add(hold(s.replies()), awaitHeld(s.replies())+withinFirstMessage, hold(s.proposals()))
+		h.add(transfer+" at "+s.leader()+" within 1s", "Wait(100ms)", release(s.replies()), "Wait(answer)"+withinMessage)
+		h.add(hold(s.replies()))
+	}
+	for _, s := range h.shards {
+		h.add(awaitElection(s.followers()))
+	}
+	h.add("Drop")
+	h.forgets = true // a resend would execute the lost transfer
+}
+
+// restartRepeatedly starts nodes from a disk that they have written after a restart.
+func (h *history) restartRepeatedly() {
+	var victims []string
+	for _, s := range h.shards {
+		victims = append(victims, pick(h, s.cluster, pick(h, s.ids...)))
+	}
+	for range pick(h, 2, 3) {
+		for _, s := range h.shards {
+			h.add(fmt.Sprintf("(%s, %s, 1)", s.other, s.item))
+		}
+		h.add("Restart("+strings.Join(victims, ", ")+")", idle)
+	}
+}
+
+// restartVoters lets the nodes that have just elected a successor meet the old leader with only what their disks have.
+func (h *history) restartVoters() {
+	for _, s := range h.shards {
+		h.add(hold(s.leader() + " | " + s.cluster))
+	}
+	for _, s := range h.shards {
+		use := func(node string) {
+			h.add(h.transfer(s, s, h.tenths[:2])+" at "+node+" within 1s", "Wait(answer) within 1s")
+		}
+		h.add(awaitElection(s.cluster))
+		use(s.successor())
+		h.add("Freeze("+s.successor()+")", "Restart("+s.cluster+".others)")
+		use(s.leader())
+	}
+	h.add(idle)
+}
