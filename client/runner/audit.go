@@ -44,7 +44,7 @@ func (s *setRun) audit(ctx context.Context) {
 	// Those that are not answered in time are read once more.
 	for range 2 {
 		s.readItems(ctx, bound)
-		if s.anyStalled(ctx) || s.halted.Load() {
+		if s.anyStalled(ctx) || s.halted.Load() || s.opt.Hasty {
 			break
 		}
 	}

@@ -44,8 +44,8 @@ func (s *setRun) resolveOpen(ctx context.Context) {
 		return
 	}
 	timeout := s.waitLimit(resolveTimeout)
-	if s.lost() || s.halted.Load() {
-		timeout = stallRestless
+	if s.lost() || s.halted.Load() || s.opt.Hasty {
+		timeout = min(timeout, stallRestless)
 	}
 	resolved := make([]bool, len(s.open))
 	var calls errgroup.Group

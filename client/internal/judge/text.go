@@ -74,6 +74,9 @@ func (f finding) titled(format string, args ...any) finding {
 // CheckProcess is the name of the check that a node or a console has not ended by itself.
 const CheckProcess = "process"
 
+// CheckCleanEnd is the name of the check that no lock or open transaction is left at the end of a set.
+const CheckCleanEnd = "clean end"
+
 // kinds has the source and the name of the checks of each kind, and the rule that all of them share.
 var kinds = [...]struct{ source, name, rule string }{
 	kindNotRun:        {source: SourceInvariant, name: "run"},
@@ -94,7 +97,7 @@ var kinds = [...]struct{ source, name, rule string }{
 	kindTotal:           {source: SourceInvariant, name: "money"},
 	kindAgreement:       {source: SourceInvariant, name: "agreement"},
 	kindOverdraft:       {source: SourceInvariant, name: "overdraft"},
-	kindCleanEnd:        {source: SourceInvariant, name: "clean end"},
+	kindCleanEnd:        {source: SourceInvariant, name: CheckCleanEnd},
 	kindAuditRead:       {source: SourceInvariant, name: "claims"},
 	kindAuditUnanswered: {source: SourceInvariant, name: "claims"},
 	kindCounters:        {source: SourceInvariant, name: "claims"},

@@ -39,8 +39,8 @@ type Options struct {
 // batchSize is the number of schedules that share the start of a bank's processes.
 const batchSize = 30
 
-// schedulesPerHistory gives histories most of the time, since one takes as long as several schedules.
-const schedulesPerHistory = 1
+// historiesPerSchedule gives random sets most of the time, since each disturbs up to three clusters at once.
+const historiesPerSchedule = 3
 
 // exploration is the state of a search.
 type exploration struct {
@@ -76,7 +76,7 @@ func (e unfitError) Error() string { return string(e) }
 
 // Run explores a bank and returns an exit code.
 func Run(ctx context.Context, bank *topology.Topology, o Options) (int, error) {
-	o.Reduce.Harness.Memory = &operator.Memory{}
+	o.Reduce.Harness.Memory, o.Reduce.Jobs = &operator.Memory{}, o.Jobs
 	x := &exploration{Options: o, bank: bank, coverage: newCoverage(nil)}
 	search, err := x.searchForm, error(nil)
 	if o.Reduce.Form == nil {
@@ -245,7 +245,7 @@ func (x *exploration) take() (name string, batch []schedule.Schedule) {
 func (x *exploration) next() (s schedule.Schedule, ok bool) {
 	endless := x.Schedules == 0 && x.Histories == 0
 	mayList, mayDraw := endless || x.listed < x.Schedules, endless || x.drawn < x.Histories
-	historyDue := x.listed >= schedulesPerHistory*(x.drawn+1)
+	historyDue := x.drawn < historiesPerSchedule*(x.listed+1)
 	switch {
 	case mayDraw && (historyDue || !mayList):
 		x.drawn++
@@ -282,7 +282,7 @@ func (x *exploration) confirm(ctx context.Context, f *finding) error {
 		return err
 	}
 	o := x.Reduce
-	o.LastFailed, o.LastVerdict, o.Jobs = true, f.verdict, x.Jobs
+	o.LastFailed, o.LastVerdict = true, f.verdict
 	o.Harness.Dir = filepath.Join(o.Harness.Dir, name)
 	if err := os.Mkdir(o.Harness.Dir, 0o755); err != nil {
 		return err

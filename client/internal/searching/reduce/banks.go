@@ -15,12 +15,17 @@ import (
 	"paxbank/client/plan"
 	"paxbank/client/record"
 	"paxbank/client/runner"
-	"paxbank/client/testset"
 )
 
 // Jobs returns how many banks run at a time, if so many copies can run beside one. A mid-flight set mostly waits.
 func Jobs(copies int) int {
 	const perProcessor, most = 2, 8
+	return min(1+copies, perProcessor*runtime.GOMAXPROCS(0), most)
+}
+
+// candidateJobs is Jobs for the candidates of a history, which have few commands and so wait even more.
+func candidateJobs(copies int) int {
+	const perProcessor, most = 3, 8
 	return min(1+copies, perProcessor*runtime.GOMAXPROCS(0), most)
 }
 
@@ -30,20 +35,22 @@ const setsPerStart = 30
 // banks run candidates side by side. They are reset between two, since a start costs more than most candidates.
 type banks struct {
 	*shrinking
-	trials chan *trial
-	cancel context.CancelCauseFunc
-	ctx    context.Context
-	jobs   sync.WaitGroup
+	// Both have room for a candidate of each bank.
+	waiting chan *candidate
+	ended   chan trial
+	cancel  context.CancelCauseFunc
+	ctx     context.Context
+	jobs    sync.WaitGroup
 }
 
-// trial is one run of a candidate.
+// trial is a candidate that has run.
 type trial struct {
-	set     testset.Set
-	verdict chan check.SetVerdict
+	*candidate
+	verdict check.SetVerdict
 }
 
 func (s *shrinking) startBanks(ctx context.Context, count int) *banks {
-	b := &banks{shrinking: s, trials: make(chan *trial, count)}
+	b := &banks{shrinking: s, waiting: make(chan *candidate, count), ended: make(chan trial, count)}
 	b.ctx, b.cancel = context.WithCancelCause(ctx)
 	for i := range count {
 		b.jobs.Go(func() {
@@ -62,7 +69,7 @@ func (b *banks) stop() {
 	b.jobs.Wait()
 }
 
-// serve starts a bank for a plan whose sets are filled in as trials come.
+// serve starts a bank for a plan whose sets are filled in as candidates come.
 func (b *banks) serve(dir string) error {
 	if err := os.Mkdir(dir, 0o755); err != nil {
 		return err
@@ -70,39 +77,32 @@ func (b *banks) serve(dir string) error {
 	p, o := *b.plan, b.Harness
 	p.Sets = slices.Repeat([]plan.Set{b.set}, setsPerStart)
 	o.Dir, o.Progress, o.Notice, o.KeepGoing, o.Once = dir, nil, nil, true, true
-	var current *trial
+	var current *candidate
 	o.Before = func(ctx context.Context, set *plan.Set) harness.Answer {
 		select {
-		case current = <-b.trials:
-			set.Set = current.set
+		case current = <-b.waiting:
+			set.Set = current.Set
 			return harness.Go
 		case <-ctx.Done():
 			return harness.Quit
 		}
 	}
 	o.After = func(_ context.Context, _ *runner.Runner, _ *record.Set, v *check.SetVerdict) (harness.Answer, error) {
-		current.verdict <- *v
+		b.ended <- trial{current, *v}
 		return harness.Go, nil
 	}
 	_, err := harness.Run(b.ctx, &p, o)
 	return errors.Join(err, os.RemoveAll(dir))
 }
 
-// failing runs at most one candidate for each bank, and reports which of them show the failure.
-func (b *banks) failing(candidates []testset.Set) ([]bool, error) {
-	trials := make([]*trial, len(candidates))
-	for i, set := range candidates {
-		trials[i] = &trial{set, make(chan check.SetVerdict, 1)}
-		b.trials <- trials[i]
+// await returns the next candidate that ends, and whether it shows the failure.
+func (b *banks) await() (*candidate, bool, error) {
+	select {
+	case t := <-b.ended:
+		b.runs++
+		_, failed := b.failureIn(&t.verdict)
+		return t.candidate, failed, nil
+	case <-b.ctx.Done():
+		return nil, false, context.Cause(b.ctx)
 	}
-	failed := make([]bool, len(trials))
-	for i, t := range trials {
-		select {
-		case v := <-t.verdict:
-			b.runs++
-			_, failed[i] = b.failureIn(&v)
-		case <-b.ctx.Done():
-		}
-	}
-	return failed, context.Cause(b.ctx)
 }

@@ -1,6 +1,7 @@
 package reduce
 
 import (
+	"fmt"
 	"slices"
 	"strings"
 
@@ -21,14 +22,29 @@ var stages = []stage{
 	inParts(allBut(is(testset.Wait)), 16), inParts(is(testset.Wait), 4), inParts(anyCommand, testset.MaxMidflight),
 }
 
+// fineStages replace them once a set has at most fewCommands. Parts of such a set nearly always have a command that is
+// needed, so only the kinds that mostly are not go together.
+var fineStages = []stage{
+	byTail, byIdleKind, byHops, inParts(allBut(ordersSteps), fewCommands), inParts(ordersSteps, fewCommands),
+}
+
+const fewCommands = 32
+
 // from returns a set without the commands of the cut, and without those that refer to them.
 func (unwanted cut) from(set testset.Set) testset.Set {
 	var kept []testset.Command
+	held := map[string]bool{} // by each link that a Hold names
 	for i, c := range set.Commands {
-		awaitsUnwanted := i > 0 && waitsFor(c, testset.UntilAnswer) && unwanted(set.Commands[i-1])
+		awaitsUnwanted := i > 0 && unwanted(set.Commands[i-1]) && addsNothing(kept, c)
+		isHeld, named := held[linkOf(c)]
+		lacksHold := named && !isHeld && c.Kind != testset.Hold
 		longer := testset.Set{Commands: append(kept, c)}
-		if !unwanted(c) && !awaitsUnwanted && longer.InOrder() {
+		keep := !unwanted(c) && !awaitsUnwanted && !lacksHold && longer.InOrder()
+		if keep {
 			kept = longer.Commands
+		}
+		if c.Kind == testset.Hold {
+			held[linkOf(c)] = isHeld || keep
 		}
 	}
 	set.Commands = kept
@@ -52,6 +68,34 @@ func (unwanted cut) asFarAs(allowed func(*testset.Set) bool, set testset.Set) te
 		}
 	}
 	return set
+}
+
+// addsNothing reports whether a command only waits for the one before it, or for what the kept ones have waited for.
+func addsNothing(kept []testset.Command, c testset.Command) bool {
+	if waitsFor(c, testset.UntilAnswer) || waitsFor(c, testset.UntilElapsed) && !isLongPause(c) {
+		return true
+	}
+	repeats := len(kept) > 0 && kept[len(kept)-1].Text == c.Text
+	return repeats && c.Kind == testset.Wait && !isLongPause(c)
+}
+
+// linkOf returns the link that a command names, or "".
+func linkOf(c testset.Command) string {
+	if c.Step == nil || !is(testset.Hold, testset.Release, testset.Drop)(c) && !waitsFor(c, testset.UntilHeld) {
+		return ""
+	}
+	return fmt.Sprint(c.Step.Nodes, c.Step.To, c.Step.Both)
+}
+
+// ordersSteps selects the waits that only let one step finish before the next. Without one, a set may still fail on
+// nodes that have run for a while, and pass on new ones.
+func ordersSteps(c testset.Command) bool {
+	return c.Kind == testset.Wait && !c.EndsFaults() && !isLongPause(c)
+}
+
+func isLongPause(c testset.Command) bool {
+	const least = 500 // ms
+	return waitsFor(c, testset.UntilElapsed) && c.Step.Millis >= least
 }
 
 func samePlace(a, b testset.Command) bool { return a.Line == b.Line && a.Column == b.Column }
@@ -122,15 +166,33 @@ func byKind(_ []testset.Command, bank *topology.Topology) []cut {
 	return cuts
 }
 
+// byTail cuts all that follows an election, and then also leaves the requests to the new leader.
+func byTail(commands []testset.Command, _ *topology.Topology) (cuts []cut) {
+	for i, c := range slices.Backward(commands) {
+		if !waitsFor(c, testset.UntilLeader) {
+			continue
+		}
+		tail := commands[i+1:]
+		cuts = append(cuts, among(tail))
+		if next := slices.IndexFunc(tail, allBut(isRequest)); next > 0 {
+			cuts = append(cuts, among(tail[next:]))
+		}
+	}
+	return cuts
+}
+
+// byIdleKind cuts the kinds of command that few failures need.
+func byIdleKind(commands []testset.Command, bank *topology.Topology) []cut {
+	awaited := func(c testset.Command) bool { return isRequest(c) && c.Step == nil }
+	return append([]cut{awaited, is(testset.Read), isLongPause}, byEpisode(commands, bank)...)
+}
+
 // byCluster cuts all that concerns a cluster. Long pauses go with the first candidates too, to speed up the rest.
 func byCluster(_ []testset.Command, bank *topology.Topology) (cuts []cut) {
 	for i := range bank.Clusters {
 		cuts = append(cuts, func(c testset.Command) bool { return slices.Contains(clustersOf(c, bank), i) })
 	}
-	const longPause = 500 // ms
-	return append(cuts, func(c testset.Command) bool {
-		return waitsFor(c, testset.UntilElapsed) && c.Step.Millis >= longPause
-	})
+	return append(cuts, isLongPause)
 }
 
 // clustersOf returns the positions of the clusters whose items or nodes a command names.

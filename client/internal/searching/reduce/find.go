@@ -65,13 +65,16 @@ func (s *shrinking) choose(v *check.SetVerdict) (failure shrink.Failure, seen ch
 	if lags := seen.Rule == judge.RuleCatchUp; watched && lags && s.Check == "" { // the watch shows the same
 		failure, seen = stuck, watch
 	}
-	s.Harness.Hasty, s.Harness.FoundStuck = isStuck(failure), watched && !isStuck(failure)
+	s.Harness.Hasty = s.isStuck(failure)
+	s.Harness.FoundStuck = watched && !s.Harness.Hasty
 	return failure, seen, true
 }
 
-// isStuck reports whether a failure needs a watch. Candidates then run in haste, since each would take minutes.
-func isStuck(f shrink.Failure) bool {
-	return f.Source == check.SourceOracle && f.Check == judge.CheckProgress
+// isStuck reports whether a failure shows only when long waits time out. Candidates then run in haste.
+func (s *shrinking) isStuck(f shrink.Failure) bool {
+	midflight := slices.ContainsFunc(s.plan.Sets, func(set plan.Set) bool { return set.Midflight() })
+	lockIsLeft := midflight && f.Source == check.SourceInvariant && f.Check == judge.CheckCleanEnd
+	return lockIsLeft || f.Source == check.SourceOracle && f.Check == judge.CheckProgress
 }
 
 // originals returns the sets of each run that looks for the failure.

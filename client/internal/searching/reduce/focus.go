@@ -53,8 +53,8 @@ func focused(sets []plan.Set, items []int64, inForm func(*testset.Set) bool) (pa
 	return parts
 }
 
-// aroundContradiction returns cuts of a history that leave only the items of a failure, and only the clusters of its
-// items and nodes.
+// aroundContradiction returns cuts of a history that leave only the items of a failure, only the clusters of its
+// items and nodes, and only the part that one cluster plays in their transfers.
 func aroundContradiction(all []testset.Command, seen *check.Check, causes []check.Cause, bank *topology.Topology) (cuts []cut) {
 	items, nodes := itemsOfCheck(seen), seen.Nodes
 	if seen.Check == judge.CheckProgress { // a stuck bank has only its clusters
@@ -64,15 +64,43 @@ func aroundContradiction(all []testset.Command, seen *check.Check, causes []chec
 		items, nodes = slices.Concat(items, c.Items), slices.Concat(nodes, c.Nodes)
 	}
 	ofNodes := clustersOf(testset.Command{Step: &testset.Step{Nodes: nodes}}, bank)
-	for _, wanted := range []cut{naming(items), within(append(ofNodes, clustersOfAll(all, naming(items), bank)...), bank)} {
+	concerned := append(ofNodes, clustersOfAll(all, naming(items), bank)...)
+	for _, wanted := range []cut{naming(items), within(concerned, bank)} {
 		if kept := withFaults(all, wanted, bank); slices.ContainsFunc(all, wanted) {
 			cuts = append(cuts, func(c testset.Command) bool { return !kept(c) && c.Kind != testset.Resend })
 		}
 	}
 	if seen.Check == judge.CheckProgress && cuts != nil {
-		return append(faultsAlone(cuts[0]), cuts...)
+		cuts = append(faultsAlone(cuts[0]), cuts...)
+	}
+	for _, cluster := range clustersOfAll(all, within(concerned, bank), bank) { // another's fault may leave a lock here
+		cuts = append(cuts, asParty(all, cluster, sender, bank), asParty(all, cluster, receiver, bank))
 	}
 	return cuts
+}
+
+// The parties of a transfer, as positions in itemsOf.
+const sender, receiver = 0, 1
+
+// asParty leaves the requests in which a cluster is one party, its own faults, and its links to the other parties.
+func asParty(all []testset.Command, cluster, party int, bank *topology.Topology) cut {
+	isParty := func(c testset.Command) bool {
+		items := itemsOf(c)
+		if items == nil {
+			return false
+		}
+		home, _ := bank.Items.Cluster(items[min(party, len(items)-1)])
+		return home == cluster
+	}
+	parties := append(clustersOfAll(all, isParty, bank), cluster)
+	uninvolved := func(other int) bool { return !slices.Contains(parties, other) }
+	return func(c testset.Command) bool {
+		if itemsOf(c) != nil {
+			return !isParty(c)
+		}
+		named := clustersOf(c, bank)
+		return named != nil && (!slices.Contains(named, cluster) || slices.ContainsFunc(named, uninvolved))
+	}
 }
 
 // faultsAlone extends a cut by all requests during the faults, first also by the pauses. A bank mostly

@@ -1,6 +1,7 @@
 package reduce
 
 import (
+	"errors"
 	"math/rand/v2"
 	"slices"
 	"strings"
@@ -35,25 +36,30 @@ func TestPruningLeavesWhatTheFailureNeeds(t *testing.T) {
 			lacks := allBut(among(s.Commands))
 			return !slices.ContainsFunc(free[:3], lacks) || !slices.ContainsFunc(free[3:6], lacks)
 		}
-		waves, wavesToShort := 0, 0
-		p := pruning{bank: topology.Default(), width: 4, better: func(testset.Set) {}}
-		p.failing = func(candidates []testset.Set) (failed []bool, _ error) {
-			if waves++; len(p.best.Commands) > longSet {
-				wavesToShort = waves
-			}
-			for _, c := range candidates {
-				if !c.InOrder() || len(candidates) > p.width {
-					t.Fatalf("history %d: %d candidates, with %v", number, len(candidates), c.Commands)
-				}
-				failed = append(failed, fails(c) && (number%2 == 0 || rng.IntN(4) > 0))
-			}
-			return failed, nil
-		}
-		if err := p.run(set, 3); err != nil || !fails(p.best) || len(p.best.Commands) != 3 || wavesToShort > 25 {
-			t.Errorf("history %d: %d commands are left, %d after %d waves: %v",
-				number, len(p.best.Commands), longSet, wavesToShort, err)
+		p, runs := onBanks(t, rng, func(c testset.Set) bool { return fails(c) && (number%2 == 0 || rng.IntN(4) > 0) })
+		if err := p.run(set, 3); !errors.Is(err, errReadable) || !fails(p.best) || len(p.best.Commands) > longSet || *runs > len(set.Commands) {
+			t.Errorf("history %d: %d commands are left after %d runs: %v", number, len(p.best.Commands), *runs, err)
 		}
 	}
+}
+
+// onBanks returns a pruning whose candidates end in a random order, and its number of runs.
+func onBanks(t *testing.T, rng *rand.Rand, fails func(testset.Set) bool) (p *pruning, runs *int) {
+	var running []*candidate
+	p, runs = &pruning{bank: topology.Default(), width: 4, better: func(testset.Set) {}}, new(int)
+	p.start = func(c *candidate) {
+		if running = append(running, c); !c.InOrder() || len(running) > p.width {
+			t.Fatalf("%d candidates, with %v", len(running), c.Commands)
+		}
+	}
+	p.await = func() (*candidate, bool, error) {
+		at := rng.IntN(len(running))
+		c := running[at]
+		running = slices.Delete(running, at, at+1)
+		*runs++
+		return c, fails(c.Set), nil
+	}
+	return p, runs
 }
 
 func TestFirstCutsKeepTheContradiction(t *testing.T) {
@@ -66,23 +72,23 @@ func TestFirstCutsKeepTheContradiction(t *testing.T) {
 	for _, c := range aroundContradiction(file.Sets[0].Commands, &check.Check{Item: 1}, nil, topology.Default()) {
 		left = append(left, len(c.from(file.Sets[0]).Commands))
 	}
-	if !slices.Equal(left, []int{3, 4}) {
-		t.Errorf("%v commands are left, want those of the item, and then those of its clusters", left)
+	if !slices.Equal(left, []int{3, 4, 4, 2, 0, 3}) {
+		t.Errorf("%v commands are left, want those of the item, of its clusters, and of each as sender and receiver", left)
 	}
 }
 
-func TestShortCandidateHasToFailTwice(t *testing.T) {
-	sized := func(n int) testset.Set { return testset.Set{Commands: make([]testset.Command, n)} }
-	runs := map[int]int{}
-	p := pruning{failing: func(candidates []testset.Set) (failed []bool, _ error) {
-		for _, c := range candidates {
-			runs[len(c.Commands)]++
-			failed = append(failed, len(c.Commands) == 2 || runs[len(c.Commands)] == 1)
-		}
-		return failed, nil
-	}}
-	if failed, _ := p.failingSteadily([]testset.Set{sized(longSet + 1), sized(1), sized(2)}); !slices.Equal(failed, []bool{true, false, true}) {
-		t.Errorf("failed: %v", failed)
+func TestShortSetThatFailsByChanceIsNoResult(t *testing.T) {
+	file, err := testset.Parse("h.csv", []byte(`1,"`+strings.Repeat("Start(1); ", 20)+`Kill(n1)"`))
+	if err != nil {
+		t.Fatal(err)
+	}
+	seen := map[string]int{}
+	p, _ := onBanks(t, rand.New(rand.NewPCG(1, 1)), func(c testset.Set) bool {
+		seen[placesOf(c)]++
+		return len(c.Commands) > longSet || seen[placesOf(c)] < steadyRuns
+	})
+	if err := p.run(file.Sets[0], 1); err != nil || len(p.best.Commands) != longSet+1 {
+		t.Errorf("%d commands are left: %v", len(p.best.Commands), err)
 	}
 }
 
@@ -96,8 +102,23 @@ func TestFirstCutsKeepTheStuckCluster(t *testing.T) {
 	for _, c := range aroundContradiction(file.Sets[0].Commands, &check.Check{Check: "progress", Target: "c1"}, nil, topology.Default()) {
 		left = append(left, len(c.from(file.Sets[0]).Commands))
 	}
-	if !slices.Equal(left, []int{3, 4, 5}) {
-		t.Errorf("%v commands are left, want the faults of c1, then also the pause, and then all of c1", left)
+	if !slices.Equal(left, []int{3, 4, 5, 5, 5}) {
+		t.Errorf("%v commands are left, want the faults of c1, then also the pause, and then all of c1 in any part", left)
+	}
+}
+
+func TestCutOfAHoldTakesItsWaitAndItsEnd(t *testing.T) {
+	file, err := testset.Parse("h.csv", []byte(`1,"Hold(c1 > c2); Hold(c2 > c1); Start(1, 3001, 1); Wait(held c1 > c2); Release(c1 > c2);`+
+		`Wait(held c2 > c1); Drop"`))
+	if err != nil {
+		t.Fatal(err)
+	}
+	var left []string
+	for _, c := range among(file.Sets[0].Commands[:1]).from(file.Sets[0]).Commands {
+		left = append(left, c.Text)
+	}
+	if want := []string{"Hold(c2 > c1)", "Start(1, 3001, 1)", "Wait(held c2 > c1)", "Drop"}; !slices.Equal(left, want) {
+		t.Errorf("left: %q", left)
 	}
 }
 

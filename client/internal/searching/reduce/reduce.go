@@ -120,6 +120,8 @@ func (s *shrinking) run(ctx context.Context) (exitCode int, err error) {
 	switch {
 	case searchErr == nil:
 		why = "nothing more can be removed"
+	case errors.Is(searchErr, errReadable):
+		why, searchErr = errReadable.Error(), nil
 	case ctx.Err() != nil:
 		why = "interrupted"
 	case !errors.Is(searchErr, errBudget):
@@ -203,11 +205,13 @@ func (s *shrinking) prune(ctx context.Context, better func(testset.Set)) error {
 		p.width = max(1, s.Jobs)
 		banks := s.startBanks(ctx, p.width)
 		defer banks.stop()
-		p.failing = banks.failing
+		p.start, p.await = func(c *candidate) { banks.waiting <- c }, banks.await
 	} else {
-		p.failing = func(one []testset.Set) ([]bool, error) {
-			failed, err := s.fails(ctx, s.before, one[0], 1)
-			return []bool{failed}, err
+		var next *candidate
+		p.start = func(c *candidate) { next = c }
+		p.await = func() (*candidate, bool, error) {
+			failed, err := s.fails(ctx, s.before, next.Set, 1)
+			return next, failed, err
 		}
 	}
 	return p.run(s.best, s.Attempts)
@@ -336,7 +340,7 @@ func (s *shrinking) runPlan(ctx context.Context, p *plan.Plan, name string, scra
 	}
 	o.After = func(_ context.Context, _ *runner.Runner, _ *record.Set, v *check.SetVerdict) (harness.Answer, error) {
 		if s.Jobs == 0 && processes != nil {
-			s.Jobs = Jobs(processes.Copies())
+			s.Jobs = candidateJobs(processes.Copies())
 		}
 		if _, _, failed := shrink.FailureOf(v, s.Check); failed {
 			return harness.Quit, nil

@@ -124,11 +124,12 @@ func TestWhichFailuresAreReducedInHaste(t *testing.T) {
 		hasty, brief bool
 	}{
 		"stuck":             {[]check.Check{stuck}, true, false},
+		"a lock is left":    {[]check.Check{{Source: check.SourceInvariant, Check: judge.CheckCleanEnd, Verdict: check.Fail}}, true, false},
 		"watched to lag":    {[]check.Check{behind, stuck}, true, false},
 		"wrong, and stuck":  {[]check.Check{wrong, stuck}, false, true},
 		"lags, not watched": {[]check.Check{behind}, false, false},
 	} {
-		var s shrinking
+		s := shrinking{plan: &plan.Plan{Sets: []plan.Set{{Set: drawn(t, 1)}}}}
 		if s.choose(&check.SetVerdict{Checks: c.checks}); s.Harness.Hasty != c.hasty || s.Harness.FoundStuck != c.brief {
 			t.Errorf("%s: haste %v, brief watches %v", name, s.Harness.Hasty, s.Harness.FoundStuck)
 		}

@@ -155,7 +155,7 @@ func (r *reproduction) verify(ctx context.Context) error {
 	p.Sets = p.Sets[:len(r.before)+1] // a form may add a set
 	for !r.verified() && ctx.Err() == nil {
 		r.verifications++
-		r.Harness.Hasty = isStuck(r.failure) && r.tally.Fail > 0 // one whole watch shows that the bank is stuck
+		r.Harness.Hasty = r.isStuck(r.failure) && r.tally.Fail > 0 // one whole watch shows that the bank is stuck
 		res, err := r.runPlan(ctx, p, fmt.Sprintf("verify-%d", r.verifications), false)
 		switch {
 		case ctx.Err() != nil:
