@@ -178,3 +178,17 @@ func TestSaid(t *testing.T) {
 		t.Errorf("with a course of 9000 items: %+v", m)
 	}
 }
+
+func TestOnlyOrdinaryOverdraftsSuggestARicherBank(t *testing.T) {
+	for command, misfit := range map[string]bool{"(1, 3001, 20)": true, "Start(1, 3001, 20)": false} {
+		file, err := testset.Parse("t.csv", []byte(`1,"`+strings.Repeat(command+"; ", 4)+command+`"`))
+		if err != nil {
+			t.Fatal(err)
+		}
+		on := topology.Default()
+		q := &Question{File: file, Sets: []*testset.Set{&file.Sets[0]}, Course: &Course{}, On: func(int) *topology.Topology { return on }}
+		if m := Examine(q); (m != nil) != misfit {
+			t.Errorf("%s: %+v", command, m)
+		}
+	}
+}

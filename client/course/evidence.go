@@ -43,6 +43,7 @@ func gather(f *testset.File, sets []*testset.Set, on func(set int) *topology.Top
 	seen := 0
 	for _, set := range sets {
 		t := on(set.Number)
+		overdrawsOnPurpose := set.Midflight() // its requests compete for the same money
 		s := setEvidence{number: set.Number, live: numbers(set.Live), contacts: numbers(set.Contacts), set: set}
 		slices.Sort(s.contacts)
 		s.node = slices.Max(slices.Concat(s.live, s.contacts, []int{0}))
@@ -74,6 +75,9 @@ func gather(f *testset.File, sets []*testset.Set, on func(set int) *topology.Top
 				return
 			}
 			e.transfers++
+			if overdrawsOnPurpose {
+				return
+			}
 			if !now.pay(from, to, c) {
 				e.broke++
 			}

@@ -149,6 +149,10 @@ func (r *reproduction) format(head []string, expected []testset.Expectation) (*s
 // early.
 func (r *reproduction) verify(ctx context.Context) error {
 	p, err := r.topologyFlags().Read(r.path)
+	if err != nil { // if most transfers that are left lack the money, the set looks like one for a richer bank
+		r.Bank.Bank.InitialBalance = new(r.set.Topology.InitialBalance)
+		p, err = r.topologyFlags().Read(r.path)
+	}
 	if err != nil {
 		return fmt.Errorf("the smaller set cannot be read back: %w", err)
 	}
