@@ -51,8 +51,9 @@ type exploration struct {
 
 	mu            sync.Mutex
 	generator     *schedule.Generator
-	returned      []schedule.Schedule // taken, and not run
-	listed, drawn int                 // schedules of the list and histories that were taken
+	returned      []schedule.Schedule   // taken, and not run
+	dealt         [][]schedule.Schedule // batches that no bank has taken yet
+	listed, drawn int                   // schedules of the list and histories that were taken
 	batches       int
 	coverage
 }
@@ -225,20 +226,31 @@ func (x *exploration) work(parent context.Context) error {
 func (x *exploration) take() (name string, batch []schedule.Schedule) {
 	x.mu.Lock()
 	defer x.mu.Unlock()
-	batch, x.returned = x.returned, nil
-	size := batchSize
-	if total := x.Schedules + x.Histories; total > 0 { // a short search uses all banks too
-		size = min(size, (total+x.Jobs-1)/x.Jobs)
+	if len(x.returned)+len(x.dealt) == 0 {
+		x.dealt = x.deal()
 	}
-	for len(batch) < size {
+	if len(x.returned) > 0 {
+		batch, x.returned = x.returned, nil
+	} else if len(x.dealt) > 0 {
+		batch, x.dealt = x.dealt[0], x.dealt[1:]
+	}
+	x.batches++
+	return fmt.Sprintf("batch-%d", x.batches), batch
+}
+
+// deal returns a batch for each bank, as far as there are sets. They go round, so that the first sets run first.
+func (x *exploration) deal() [][]schedule.Schedule {
+	batches := make([][]schedule.Schedule, x.Jobs)
+	for i := range x.Jobs * batchSize {
 		s, ok := x.next()
 		if !ok {
 			break
 		}
-		batch = append(batch, s)
+		// Each round begins at the next bank, since the kinds of set come round too.
+		bank := (i + i/x.Jobs) % x.Jobs
+		batches[bank] = append(batches[bank], s)
 	}
-	x.batches++
-	return fmt.Sprintf("batch-%d", x.batches), batch
+	return slices.DeleteFunc(batches, func(batch []schedule.Schedule) bool { return batch == nil })
 }
 
 // next returns schedules of the list and histories in turns, as long as any are left.

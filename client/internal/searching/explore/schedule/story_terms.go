@@ -118,7 +118,7 @@ func (h *history) heal(s *shard) {
 // doom mostly gives a leader that reaches no follower an entry of its own.
 func (h *history) doom(s *shard) {
 	if h.chance(.75) {
-		h.add(h.pay(h.spare(s), account{s, s.other}, 1)+" at "+h.leading(s)+pick(h, " within 1s", " within 3s"))
+		h.add(h.pay(h.spare(s), account{s, s.other}, 1) + " at " + h.leading(s) + pick(h, " within 1s", " within 3s"))
 	}
 }
 
