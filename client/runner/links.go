@@ -41,6 +41,13 @@ func (s *setRun) firstLinked() bool { return s.linked && !s.linksWork }
 // are not the reason why there is no leader.
 func (r *Runner) usesLinks() bool { return len(r.opt.Links.Unused()) < len(r.nodes) }
 
+// anyElected reports whether a cluster of several nodes had a leader at the start of the set. Then links are not the
+// reason why another has none.
+func (s *setRun) anyElected() bool {
+	hadVoters := func(leader string) bool { return len(s.topology.Clusters[s.cluster[leader]].Nodes) > 1 }
+	return slices.ContainsFunc(s.res.Leaders, hadVoters)
+}
+
 // mirrorPorts makes further ports of the nodes reachable through their links. moved: the nodes have to
 // be told other addresses.
 func (s *setRun) mirrorPorts() (moved bool, err error) {

@@ -52,3 +52,15 @@ func TestLinks(t *testing.T) {
 		}
 	}
 }
+
+func TestOneElectionShowsThatLinksWork(t *testing.T) {
+	_, r := bank(t, Options{})
+	s := r.newSetRun(&record.Set{})
+	none := s.anyElected()
+	s.res.Leaders = []string{"n4"}
+	voted := s.anyElected()
+	r.topology.Clusters[1].Nodes = r.topology.Clusters[1].Nodes[:1]
+	if alone := s.anyElected(); none || !voted || alone {
+		t.Errorf("without a leader: %t, with one: %t, with one that is alone in its cluster: %t", none, voted, alone)
+	}
+}

@@ -74,7 +74,7 @@ func (s *setRun) start(ctx context.Context) error {
 			s.res.Problems, others = s.res.Problems[:problems], nil // another reset would take as long
 			s.awaitLeaders(ctx, slowStartTimeout)
 		}
-		if s.firstLinked() && !s.opt.Cuts && len(s.res.Problems) > problems && ctx.Err() == nil && s.usesLinks() {
+		if s.firstLinked() && !s.opt.Cuts && len(s.res.Problems) > problems && ctx.Err() == nil && s.usesLinks() && !s.anyElected() {
 			s.res.Problems = s.res.Problems[:problems]
 			s.removeLinks("they elected no leader when each had an address of its own for each other node")
 			continue

@@ -279,7 +279,9 @@ func (x *exploration) count(s schedule.Schedule, set *record.Set, v *check.SetVe
 	if v.Verdict == check.Fail {
 		return &finding{Schedule: s}
 	}
-	if i := slices.IndexFunc(set.Problems, func(p record.Problem) bool { return p.Kind == record.NotExecuted }); i >= 0 {
+	// The probe has run, so a bank is unfit only if new processes cannot execute the set either.
+	i := slices.IndexFunc(set.Problems, func(p record.Problem) bool { return p.Kind == record.NotExecuted })
+	if i >= 0 && (s.Again || x.Reduce.Form != nil) {
 		return unfitError(set.Problems[i].Text)
 	}
 	return nil
