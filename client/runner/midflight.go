@@ -34,6 +34,8 @@ type flight struct {
 	improvising bool
 	// quiet: since the bank was seen to be so, there were only waits for held messages.
 	quiet bool
+	// unelected are the clusters in which the latest wait for a leader has timed out, since the last barrier.
+	unelected []int
 	// unused: a wait for a message timed out between nodes that have never used their links.
 	unused bool
 
@@ -111,7 +113,7 @@ func (f *flight) endFaults(ctx context.Context) {
 	if f.disturbed && f.opt.Nudge && ctx.Err() == nil && !f.halted.Load() {
 		f.awaitElections(ctx)
 	}
-	f.roles, f.latest, f.disturbed = nil, nil, false
+	f.roles, f.latest, f.disturbed, f.unelected = nil, nil, false, nil
 }
 
 // step executes a mid-flight command other than Start.

@@ -63,7 +63,7 @@ func (f *flight) request(ctx context.Context, c testset.Command) {
 		return
 	}
 	call := &f.res.Calls[q.call]
-	took := f.attempt(ctx, q, f.opt.Deadline)
+	took := f.attempt(ctx, q, f.firstDeadline(call))
 	// A late effect of the faults, such as an election, may cost a correct bank one request.
 	for try := 1; due && f.mayRepeat(call) && try < maxTries && took < f.opt.Deadline/2; try++ {
 		pause(ctx, stallBetween)
@@ -75,6 +75,17 @@ func (f *flight) request(ctx context.Context, c testset.Command) {
 	if due {
 		f.caughtUp(f.res.Calls[q.call:])
 	}
+}
+
+// firstDeadline is short for a cluster that has just elected no leader, as long as faults excuse any failure. A stuck
+// bank would otherwise use up the deadline of every request before it is watched.
+func (f *flight) firstDeadline(c *record.Call) time.Duration {
+	clusters, _ := f.clustersOf(&c.Command)
+	leaderless := slices.ContainsFunc(clusters, func(c int) bool { return slices.Contains(f.unelected, c) })
+	if leaderless && f.improvising && len(f.holds) > 0 {
+		return min(f.opt.Deadline, stallBetween)
+	}
+	return f.opt.Deadline
 }
 
 // attempt sends a request and waits for its answer. A transfer that certainly had no effect becomes a new request.

@@ -4,6 +4,7 @@ import (
 	"testing"
 
 	"paxbank/client/outcome"
+	"paxbank/client/record"
 	"paxbank/client/testset"
 )
 
@@ -19,5 +20,16 @@ func TestReadsOfAnAdapterDuringFaults(t *testing.T) {
 		if calls[0].Value != 10 || calls[1].Outcome != outcome.Committed || calls[2].Outcome != want || calls[3].Value != 7 {
 			t.Errorf("adapter %t: %+v; want the read in between to be %s", adapter, calls, want)
 		}
+	}
+}
+
+func TestOnlyFaultsShortenTheDeadlineOfALeaderlessCluster(t *testing.T) {
+	_, r := bank(t, Options{})
+	f := &flight{setRun: r.newSetRun(&record.Set{}), improvising: true, unelected: []int{1}}
+	local, across := &record.Call{Command: transfer(1, 1, 2, 1)}, &record.Call{Command: transfer(2, 1, 51, 1)}
+	withoutFaults := f.firstDeadline(across)
+	f.holds = map[direction]int{{"n4", "n5"}: 0}
+	if f.firstDeadline(across) != stallBetween || f.firstDeadline(local) != DefaultDeadline || withoutFaults != DefaultDeadline {
+		t.Errorf("across: %s, local: %s, without faults: %s", f.firstDeadline(across), f.firstDeadline(local), withoutFaults)
 	}
 }

@@ -153,6 +153,7 @@ func (f *flight) awaitSuccessor(ctx context.Context, ids []string, limit time.Du
 			f.session.SetLeader(f.cluster[id], id) // for nudges
 		}
 	}
+	f.unelected = slices.DeleteFunc(f.unelected, func(c int) bool { return slices.Contains(waiting, c) })
 	var found []string
 	nudges := newNudges()
 	nudges.next = time.Now().Add(nudgeTimeout) // most banks elect by themselves, and a nudge can take long
@@ -169,7 +170,7 @@ func (f *flight) awaitSuccessor(ctx context.Context, ids []string, limit time.Du
 		f.nudge(ctx, nudges, waiting)
 		return !slices.ContainsFunc(waiting, f.quorumResponding), "a leader among " + strings.Join(ids, " ")
 	})
-	if len(waiting) > 0 {
+	if f.unelected = append(f.unelected, waiting...); len(waiting) > 0 {
 		return "", missedError(cmp.Or(timedOut, "no leader was elected"))
 	}
 	return strings.Join(found, ", "), nil
