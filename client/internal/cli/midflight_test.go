@@ -74,6 +74,7 @@ func TestMidflightSetsPass(t *testing.T) {
 }
 
 func TestExploreCorrectBank(t *testing.T) {
+	testenv.Once(t)
 	t.Parallel()
 	dir := t.TempDir()
 	clientSays(t, dir, 0, strings.Fields("explore --clusters 2 --schedules 2"), "2 schedules in", "hop 1, c2 > c1", "no failure found")

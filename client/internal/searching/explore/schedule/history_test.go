@@ -63,7 +63,7 @@ func TestFirstRandomSetsHaveEveryKindOfFault(t *testing.T) {
 		}
 	}
 	text := strings.Join(all, ";")
-	for _, want := range []string{"Hold(c1 | c1)", "Freeze(c1.leader)", "Kill(c1.leader)", "Restart(c1.followers)", "P(", "F(", "Drop("} {
+	for _, want := range []string{"Hold(c1 | c1)", "Freeze(", "Kill(", "Restart(", "P(", "F(", "Drop("} {
 		if !strings.Contains(text, want) {
 			t.Errorf("no set has %s", want)
 		}

@@ -23,27 +23,34 @@ func Extended(bank *topology.Topology, seed uint64, number int, restarts bool) S
 	h := newHistory(bank, seed, number, restarts)
 	replicated := !slices.ContainsFunc(h.shards, func(s *shard) bool { return !s.survivesOne() })
 	h.forgets = h.chance(.3)
-	switch { // the kinds take turns, so that even a short search has each of them
-	case !replicated || number%6 == 0:
+	// The kinds take turns, so that even a short search has each of them. Long histories wait until every story has
+	// been told, since a bug that both show is better found by the short one.
+	turn, rare := max(number-1, 0)/3, h.rareStories()
+	switch {
+	case !replicated:
 		return History(bank, seed, number, restarts)
-	case number%3 == 0:
-		h.tellRareStory(number / 6)
 	case number%3 == 1:
-		h.changeTerms(number / 3)
+		h.changeTerms(turn)
+	case number%3 == 2:
+		h.interruptRing(turn)
+	case turn < len(rare):
+		rare[turn]()
+	case turn%3 == 2:
+		pick(h, rare...)()
 	default:
-		h.interruptRing(number / 3)
+		return History(bank, seed, number, restarts)
 	}
 	h.addAudit()
 	return h.schedule(number)
 }
 
-// tellRareStory tells the nth of the stories that vary little, so that one run of each is worth most.
-func (h *history) tellRareStory(nth int) {
-	stories := []func(){h.refuseRivals, h.delayReplies, h.auditUnderCuts, h.fillLog}
+// rareStories returns the stories that vary little, so that the first run of each is worth most.
+func (h *history) rareStories() []func() {
+	stories := []func(){h.refuseRivals, h.delayReplies, h.auditUnderCuts}
 	if h.restarts {
 		stories = append(stories, h.restartVoters, h.restartRepeatedly)
 	}
-	stories[nth%len(stories)]()
+	return append(stories, h.fillLog)
 }
 
 // fillLog lets a follower miss so much that it may need a checkpoint, before leaders change.

@@ -78,10 +78,17 @@ func (h *history) addTerms(terms int, first []blow) {
 		}
 	}
 	h.endFaults(func(openFault) bool { return true })
+	if h.restarts && h.chance(.35) {
+		h.restartAtRest()
+	}
+}
+
+// restartAtRest lets the audit meet what the disks have.
+func (h *history) restartAtRest() {
 	h.add(idle)
 	for _, s := range h.shards {
-		if h.restarts && !slices.Contains(h.bereaved, s) && h.chance(.25) { // the audit then meets what the disks have
-			h.add("Restart(" + pick(h, s.cluster, s.ids[0]) + ")")
+		if !slices.Contains(h.bereaved, s) {
+			h.add("Restart(" + pick(h, s.cluster, s.ids[0], s.ids[0]) + ")")
 		}
 	}
 }
