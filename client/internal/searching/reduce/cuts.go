@@ -166,8 +166,19 @@ func byKind(_ []testset.Command, bank *topology.Topology) []cut {
 	return cuts
 }
 
-// byTail cuts all that follows an election, and then also leaves the requests to the new leader.
+// beforeAudit returns the commands before the last barrier, or all if there is none.
+func beforeAudit(commands []testset.Command) []testset.Command {
+	for i, c := range slices.Backward(commands) {
+		if c.EndsFaults() {
+			return commands[:i]
+		}
+	}
+	return commands
+}
+
+// byTail cuts all between an election and the audit, and then also leaves the requests to the new leader.
 func byTail(commands []testset.Command, _ *topology.Topology) (cuts []cut) {
+	commands = beforeAudit(commands)
 	for i, c := range slices.Backward(commands) {
 		if !waitsFor(c, testset.UntilLeader) {
 			continue

@@ -53,28 +53,43 @@ func focused(sets []plan.Set, items []int64, inForm func(*testset.Set) bool) (pa
 	return parts
 }
 
-// aroundContradiction returns cuts of a history that leave only the items of a failure, only the clusters of its
-// items and nodes, and only the part that one cluster plays in their transfers.
+// aroundContradiction returns cuts of a history that leave only the items of a failure, only the first of its clusters,
+// or only the part that one cluster plays in the transfers of these.
 func aroundContradiction(all []testset.Command, seen *check.Check, causes []check.Cause, bank *topology.Topology) (cuts []cut) {
 	items, nodes := itemsOfCheck(seen), seen.Nodes
 	if seen.Check == judge.CheckProgress { // a stuck bank has only its clusters
-		nodes = slices.Concat(nodes, strings.Split(seen.Target, ","))
+		nodes = slices.Concat(strings.Split(seen.Target, ","), nodes)
 	}
 	for _, c := range causes {
 		items, nodes = slices.Concat(items, c.Items), slices.Concat(nodes, c.Nodes)
 	}
-	ofNodes := clustersOf(testset.Command{Step: &testset.Step{Nodes: nodes}}, bank)
-	concerned := append(ofNodes, clustersOfAll(all, naming(items), bank)...)
-	for _, wanted := range []cut{naming(items), within(concerned, bank)} {
-		if kept := withFaults(all, wanted, bank); slices.ContainsFunc(all, wanted) {
-			cuts = append(cuts, func(c testset.Command) bool { return !kept(c) && c.Kind != testset.Resend })
-		}
+	var concerned []int
+	for _, node := range nodes {
+		concerned = append(concerned, clustersOf(testset.Command{Node: node}, bank)...)
 	}
-	if seen.Check == judge.CheckProgress && cuts != nil {
-		cuts = append(faultsAlone(cuts[0]), cuts...)
+	concerned = append(concerned, clustersOfAll(all, naming(items), bank)...)
+	if concerned == nil {
+		return nil
 	}
+	isOther := func(cluster int) bool { return cluster != concerned[0] }
+	elsewhere := func(c testset.Command) bool { return slices.ContainsFunc(clustersOf(c, bank), isOther) }
+	if seen.Check == judge.CheckProgress {
+		cuts = append(cuts, faultsAlone(all, elsewhere))
+	}
+	if kept := withFaults(all, naming(items), bank); slices.ContainsFunc(all, naming(items)) {
+		cuts = append(cuts, func(c testset.Command) bool { return !kept(c) && c.Kind != testset.Resend })
+	}
+	cuts = append(cuts, elsewhere)
 	for _, cluster := range clustersOfAll(all, within(concerned, bank), bank) { // another's fault may leave a lock here
 		cuts = append(cuts, asParty(all, cluster, sender, bank), asParty(all, cluster, receiver, bank))
+	}
+	return append(cuts, endingEarly(all, elsewhere, bank)...)
+}
+
+// endingEarly extends a cut by all that follows an election, the first one first. Such candidates soon have a result.
+func endingEarly(all []testset.Command, others cut, bank *topology.Topology) (cuts []cut) {
+	for _, tail := range slices.Backward(byTail(slices.DeleteFunc(slices.Clone(all), others), bank)) {
+		cuts = append(cuts, func(c testset.Command) bool { return others(c) || tail(c) })
 	}
 	return cuts
 }
@@ -103,11 +118,10 @@ func asParty(all []testset.Command, cluster, party int, bank *topology.Topology)
 	}
 }
 
-// faultsAlone extends a cut by all requests during the faults, first also by the pauses. A bank mostly
-// gets stuck by the faults alone.
-func faultsAlone(others cut) []cut {
-	started := func(c testset.Command) bool { return others(c) || isRequest(c) && c.Step != nil }
-	return []cut{func(c testset.Command) bool { return started(c) || waitsFor(c, testset.UntilElapsed) }, started}
+// faultsAlone extends a cut by all requests during the faults. A bank often gets stuck by the faults alone.
+func faultsAlone(all []testset.Command, others cut) cut {
+	duringFaults := among(beforeAudit(all))
+	return func(c testset.Command) bool { return others(c) || isRequest(c) && duringFaults(c) }
 }
 
 // keeping returns the sets with the wanted commands, or nil if the last has no request left. An earlier set without

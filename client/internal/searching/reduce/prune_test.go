@@ -72,8 +72,8 @@ func TestFirstCutsKeepTheContradiction(t *testing.T) {
 	for _, c := range aroundContradiction(file.Sets[0].Commands, &check.Check{Item: 1}, nil, topology.Default()) {
 		left = append(left, len(c.from(file.Sets[0]).Commands))
 	}
-	if !slices.Equal(left, []int{3, 4, 4, 2, 0, 3}) {
-		t.Errorf("%v commands are left, want those of the item, of its clusters, and of each as sender and receiver", left)
+	if !slices.Equal(left, []int{3, 2, 4, 2, 0, 3}) {
+		t.Errorf("%v commands are left, want those of the item, of its cluster, and of each party as sender and receiver", left)
 	}
 }
 
@@ -102,8 +102,8 @@ func TestFirstCutsKeepTheStuckCluster(t *testing.T) {
 	for _, c := range aroundContradiction(file.Sets[0].Commands, &check.Check{Check: "progress", Target: "c1"}, nil, topology.Default()) {
 		left = append(left, len(c.from(file.Sets[0]).Commands))
 	}
-	if !slices.Equal(left, []int{3, 4, 5, 5, 5}) {
-		t.Errorf("%v commands are left, want the faults of c1, then also the pause, and then all of c1 in any part", left)
+	if !slices.Equal(left, []int{4, 5, 5, 5}) {
+		t.Errorf("%v commands are left, want the faults of c1, and then all of c1 in any part", left)
 	}
 }
 
