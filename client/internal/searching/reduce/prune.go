@@ -153,7 +153,7 @@ func (p *pruning) nextCut() (unwanted cut, alone bool) {
 func (p *pruning) learn(c *candidate, failed bool) {
 	outdated := c.setbacks != p.setbacks
 	switch {
-	case c.cut == nil && outdated:
+	case c.cut == nil && outdated: // that set has been given up
 	case c.cut == nil && failed:
 		if p.owed--; p.owed == 0 {
 			p.accept(c.Set)

@@ -29,11 +29,11 @@ type shard struct {
 
 // history is a set while it is drawn.
 type history struct {
-	rng      *rand.Rand
-	restarts bool
-	fatal    bool // its last faults kill leaders for good
-	shards   []*shard
-	bereaved []*shard // have lost a node for good, in a story
+	rng        *rand.Rand
+	restarts   bool
+	fatal      bool // its last faults kill leaders for good
+	shards     []*shard
+	diminished []*shard // have lost a node for good, in a story
 	mix
 	episode
 	commands []string

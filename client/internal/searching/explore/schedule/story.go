@@ -61,7 +61,7 @@ func (h *history) fillLog() {
 		h.add(fmt.Sprintf("(%s, %s, 1)", s.item, s.other), fmt.Sprintf("(%s, %s, 1)", s.other, s.item))
 	}
 	h.add("R(" + s.ids[1] + ")")
-	h.changeTerms(h.rng.IntN(len(h.blows())))
+	h.changeTerms(h.rng.IntN(len(h.disruptions())))
 }
 
 // auditUnderCuts cuts one node off from each cluster, and demands transfers of the others.

@@ -5,22 +5,22 @@ import (
 	"slices"
 )
 
-// The commonest stories go through a few terms. In each, every cluster gets one blow, elects a leader and is used. The
+// The commonest stories go through a few terms. In each, every cluster is disrupted, elects a leader and is used. The
 // clusters keep step, so that their elections overlap, but each has a story of its own.
 
 // written lets a node write an entry to its disk.
 const written = "Wait(100ms)"
 
-// blow ends a term of a cluster, or at least disturbs it. It leaves a majority once h.elections have run.
-type blow func(*shard)
+// disruption mostly ends a term of a cluster. It leaves a majority once h.elections have run.
+type disruption func(*shard)
 
-// blows returns the ways to end a term. Those that are listed twice come twice as often.
-func (h *history) blows() []blow {
-	blows := []blow{h.cutOffLeader, h.breakUp, h.killLeader, h.cutOffLeader, h.breakUp, h.freezeLeader}
+// disruptions returns the ways to end a term. Those that are listed twice come twice as often.
+func (h *history) disruptions() []disruption {
+	disruptions := []disruption{h.cutOffLeader, h.breakUp, h.killLeader, h.cutOffLeader, h.breakUp, h.freezeLeader}
 	if h.restarts {
-		blows = append(blows, h.restartSome, h.restartSome)
+		disruptions = append(disruptions, h.restartSome, h.restartSome)
 	}
-	return blows
+	return disruptions
 }
 
 // changeTerms is the nth story in which the clusters have nothing to do with each other.
@@ -28,10 +28,10 @@ func (h *history) changeTerms(nth int) {
 	for _, s := range h.shards {
 		h.add(fmt.Sprintf("(%s, %s, 1)", s.other, s.item), "("+s.item+")")
 	}
-	h.addTerms(pick(h, 2, 2, 3), h.firstBlows(nth, append(h.blows(), h.cutOffFollower)))
+	h.addTerms(pick(h, 2, 2, 3), h.firstDisruptions(nth, append(h.disruptions(), h.cutOffFollower)))
 }
 
-// interruptRing is the nth story in which each cluster's first blow meets a transfer to the next cluster.
+// interruptRing is the nth story in which each cluster's first disruption meets a transfer to the next cluster.
 func (h *history) interruptRing(nth int) {
 	for i, from := range h.shards {
 		to := h.shards[(i+1)%len(h.shards)]
@@ -43,21 +43,21 @@ func (h *history) interruptRing(nth int) {
 	if !h.forgets && h.chance(.3) {
 		h.add("Resend(*)")
 	}
-	h.addTerms(pick(h, 1, 1, 1, 2), h.firstBlows(nth, h.blows()))
+	h.addTerms(pick(h, 1, 1, 1, 2), h.firstDisruptions(nth, h.disruptions()))
 }
 
-// firstBlows deals blows to the clusters, so that consecutive stories begin with all of them.
-func (h *history) firstBlows(nth int, blows []blow) (dealt []blow) {
+// firstDisruptions deals disruptions to the clusters, so that consecutive stories begin with all of them.
+func (h *history) firstDisruptions(nth int, disruptions []disruption) (dealt []disruption) {
 	for i := range h.shards {
-		dealt = append(dealt, blows[(nth*len(h.shards)+i)%len(blows)])
+		dealt = append(dealt, disruptions[(nth*len(h.shards)+i)%len(disruptions)])
 	}
 	return dealt
 }
 
 // addTerms adds so many terms, and ends all faults but the deaths of nodes.
-func (h *history) addTerms(terms int, first []blow) {
+func (h *history) addTerms(terms int, first []disruption) {
 	for term := range terms {
-		if term > 0 && h.chance(.5) { // otherwise the nodes that were away meet the next blow with their old logs
+		if term > 0 && h.chance(.5) { // otherwise the nodes that were away meet the next disruption with their old logs
 			h.inSome(1, h.heal)
 			h.add("Wait(600ms)")
 		}
@@ -65,8 +65,8 @@ func (h *history) addTerms(terms int, first []blow) {
 			switch {
 			case term == 0:
 				first[i](s)
-			case !slices.Contains(h.bereaved, s):
-				pick(h, append(h.blows(), h.cutOffFollower)...)(s)
+			case !slices.Contains(h.diminished, s):
+				pick(h, append(h.disruptions(), h.cutOffFollower)...)(s)
 			}
 		}
 		h.awaitLeaders()
@@ -87,13 +87,13 @@ func (h *history) addTerms(terms int, first []blow) {
 func (h *history) restartAtRest() {
 	h.add(idle)
 	for _, s := range h.shards {
-		if !slices.Contains(h.bereaved, s) {
+		if !slices.Contains(h.diminished, s) {
 			h.add("Restart(" + pick(h, s.cluster, s.ids[0], s.ids[0]) + ")")
 		}
 	}
 }
 
-// awaitLeaders lets the blows take effect. Stopped transfers go on at once, while no node leads, or later.
+// awaitLeaders lets the disruptions take effect. Stopped transfers go on at once, while no node leads, or later.
 func (h *history) awaitLeaders() {
 	goOn := func(p float64) {
 		h.endFaults(func(f openFault) bool { return f.in == nil && h.chance(p) })
@@ -122,8 +122,8 @@ func (h *history) heal(s *shard) {
 	h.endFaults(func(f openFault) bool { return f.in == s && !(f.stop && first) })
 }
 
-// doom mostly gives a leader that reaches no follower an entry of its own.
-func (h *history) doom(s *shard) {
+// addLoneEntry mostly gives a leader that reaches no follower an entry of its own.
+func (h *history) addLoneEntry(s *shard) {
 	if h.chance(.75) {
 		h.add(h.pay(h.spare(s), account{s, s.other}, 1) + " at " + h.leading(s) + pick(h, " within 1s", " within 3s"))
 	}
@@ -132,7 +132,7 @@ func (h *history) doom(s *shard) {
 func (h *history) cutOffLeader(s *shard) {
 	h.heal(s)
 	h.holdLink(s, h.leading(s)+" | "+s.cluster)
-	h.doom(s)
+	h.addLoneEntry(s)
 }
 
 // cutOffFollower lets a follower miss a term that goes on. It is away for longer than a call waits.
@@ -159,16 +159,16 @@ func (h *history) killLeader(s *shard) {
 	if keepsRole := node == s.leader(); keepsRole && h.restarts && h.chance(.5) {
 		h.open = append(h.open, openFault{in: s, end: "Restart(" + node + ")"})
 	} else {
-		h.bereaved = append(h.bereaved, s)
+		h.diminished = append(h.diminished, s)
 	}
 }
 
-// breakUp leaves no two nodes together, until the leader has resigned and all others have campaigned in vain. Then the
+// breakUp leaves no two nodes together, until the leader has resigned and all others have lost an election. Then the
 // first leader is the only one that reaches all, or stays away.
 func (h *history) breakUp(s *shard) {
 	h.revive(s)
 	h.holdLink(s, s.cluster+" | "+s.cluster)
-	h.doom(s)
+	h.addLoneEntry(s)
 	link := pick(h, s.leader()+" | "+s.cluster, s.leader()+" | "+s.cluster, s.followers()+" | "+s.followers())
 	h.elections = append(h.elections, func() { h.add(h.ending(link)) })
 }
