@@ -1,13 +1,13 @@
 package variant
 
 import (
-	"fmt"
 	"math/rand/v2"
 	"slices"
 	"strconv"
 	"strings"
 	"time"
 
+	"paxbank/client/internal/reading/dialect"
 	"paxbank/client/plan"
 	"paxbank/client/record"
 	"paxbank/client/testset"
@@ -113,7 +113,7 @@ func (p *permutation) set(s *plan.Set) plan.Set {
 		switch c.Kind {
 		case testset.Transfer:
 			c.From, c.To = p.Forward[c.From], p.Forward[c.To]
-			c.Text = transferText(p.topology, c.From, c.To, c.Amount)
+			c.Text = dialect.Transfer(p.topology, c.From, c.To, c.Amount).Text
 		case testset.Read:
 			c.Item = p.Forward[c.Item]
 			c.Text = testset.ReadText(p.topology.ItemName(c.Item), c.Level)
@@ -123,10 +123,6 @@ func (p *permutation) set(s *plan.Set) plan.Set {
 		}
 	}
 	return renamed
-}
-
-func transferText(t *topology.Topology, from, to, amount int64) string {
-	return fmt.Sprintf("(%s, %s, %d)", t.ItemName(from), t.ItemName(to), amount)
 }
 
 // Restore replaces the items in the results of a set by those of the file, so that
@@ -239,7 +235,7 @@ func (p *permutation) log(rows []record.LogRow, t *topology.Topology) []record.L
 			continue // not a transfer
 		}
 		r.From, r.To = rename(p.inverse, r.From), rename(p.inverse, r.To)
-		r.Text = transferText(t, r.From, r.To, r.Amount)
+		r.Text = dialect.Transfer(t, r.From, r.To, r.Amount).Text
 	}
 	return rows
 }

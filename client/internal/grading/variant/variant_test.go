@@ -10,6 +10,7 @@ import (
 	"pgregory.net/rapid"
 
 	"paxbank/client/internal/grading/fixture"
+	"paxbank/client/internal/reading/dialect"
 	"paxbank/client/oracle"
 	"paxbank/client/plan"
 	"paxbank/client/testset"
@@ -43,7 +44,7 @@ func drawPlan(t *rapid.T) *plan.Plan {
 				c.Text = "F(" + c.Node + ")"
 			default:
 				c.Kind, c.From, c.To, c.Amount = testset.Transfer, item.Draw(t, "from"), item.Draw(t, "to"), rapid.Int64Range(1, 15).Draw(t, "amount")
-				c.Text = transferText(top, c.From, c.To, c.Amount)
+				c.Text = dialect.Transfer(top, c.From, c.To, c.Amount).Text
 			}
 			set.Commands = append(set.Commands, c)
 		}
