@@ -53,10 +53,7 @@ func (c *Class) Print(w io.Writer) error {
 }
 
 func orDash(got *float64) string {
-	if got == nil {
-		return "-"
-	}
-	return score.Format(*got)
+	return cmp.Or(score.Text(got), "-")
 }
 
 // averages returns a row with the means and one with the medians of the class. Submissions
