@@ -135,7 +135,7 @@ func (p Plan) sizes(runs []Run) (choice, error) {
 		}
 		small := took(counted(runs, trial.Size, Trial, Small))
 		fixed = min(fixed, small) // one run may have waited for an election
-		factor := min(max(1+float64(p.maxExtra())/float64(max(trial.Took-fixed, 1)), 2), 4)
+		factor := min(max(1+float64(p.within(maxExtra))/float64(max(trial.Took-fixed, 1)), 2), 4)
 		c := choice{trial.Size, min(int(factor*float64(trial.Size)), limit)}
 		// If the large set adds little, the rise came from something else than the number of transfers.
 		larges := counted(runs, c.large, Large)
@@ -175,9 +175,6 @@ func wantedRise(fixed time.Duration) time.Duration { return max(minRise, fixed/4
 // budgetShare is the part of a budget that the transfers of one set may take, and so may asking for its balances.
 const budgetShare = 12
 
-func (p Plan) maxExtra() time.Duration  { return p.within(maxExtra) }
-func (p Plan) maxAsking() time.Duration { return p.within(maxAsking) }
-
 func (p Plan) within(d time.Duration) time.Duration {
 	if p.Budget == 0 {
 		return d
@@ -192,7 +189,7 @@ func (p Plan) limit(runs []Run) (size int, why string) {
 		why = fmt.Sprintf("a set has at most %d transfers", size)
 	}
 	known := slices.MaxFunc(counted(runs, 0, First, Trial), func(a, b Run) int { return a.Size - b.Size })
-	if affordable := max(float64(known.Size)*float64(p.maxAsking())/float64(max(known.Asking, 1)), 8*firstSize); affordable < float64(size) {
+	if affordable := max(float64(known.Size)*float64(p.within(maxAsking))/float64(max(known.Asking, 1)), 8*firstSize); affordable < float64(size) {
 		// Never below the trials that have run, or the choice would go back and forth.
 		size, why = min(size, max(int(affordable), 3*known.Size)), "asking for the balances of a larger set would take too long"
 	}
