@@ -35,7 +35,7 @@ func (s *causeSearch) failed(k kind) []int {
 // interruptedReplies explains the first request that was refused although it was due, and the first read that no
 // choice of transfers explains.
 func (s *causeSearch) interruptedReplies() {
-	refused, serial := s.failed(kindProgress), s.failed(kindSerialisable)
+	refused, serial := s.failed(kindProgress), slices.Concat(s.failed(kindSerialisable), s.failed(kindAuditRead))
 	if len(s.failed(kindBalance))+len(s.failed(kindAgreement)) > 0 { // a read of a wrong balance is no second mistake
 		serial = nil
 	}
@@ -51,6 +51,23 @@ func (s *causeSearch) interruptedReplies() {
 		if m, want := s.misreadInTime(c); m != nil {
 			s.showAt(m, c, serial, "%s answered %d, but the transfers that had committed by then give %d", c.Node, c.Value, want)
 			serial = nil
+		}
+	}
+	if len(serial) > 0 {
+		s.misreadAtEnd(serial)
+	}
+}
+
+// misreadAtEnd explains checks by the first read of the audit that no choice of transfers explains.
+func (s *causeSearch) misreadAtEnd(checks []int) {
+	for _, a := range s.set.Audit {
+		read := record.Call{Command: testset.Command{Kind: testset.Read, Item: a.Item}, Reply: a.Reply, Start: s.set.Ended, End: s.set.Ended}
+		if a.Outcome != outcome.Value {
+			continue
+		}
+		if m, want := s.misreadInTime(&read); m != nil {
+			s.showAt(m, &read, checks, "%s returned %d for item %d at the end, want %d", a.Node, a.Value, a.Item, want)
+			return
 		}
 	}
 }

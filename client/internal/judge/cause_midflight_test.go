@@ -43,6 +43,11 @@ func TestMidflight(t *testing.T) {
 	reads := func(value int64) func(*record.Set) {
 		return func(s *record.Set) { s.Calls[1].Outcome, s.Calls[1].Value = outcome.Value, value }
 	}
+	readsAtEnd := func(value int64) func(*record.Set) {
+		return func(s *record.Set) {
+			s.Audit = []record.AuditRead{{Item: 3001, Reply: outcome.Reply{Outcome: outcome.Value, Value: value, Node: "n4"}}}
+		}
+	}
 	heldLater := func(s *record.Set) { // after the start of the transfer
 		s.Events[0].At = 3
 		for i := range s.Midflight.Holds {
@@ -91,6 +96,10 @@ func TestMidflight(t *testing.T) {
 		{"n1", outcome.Committed, 10, 11, nil, notDebited.name},
 		{"n1", outcome.Unknown, 10, 10, reads(11), dirtyRead.name},
 		{"n1", outcome.Committed, 9, 11, reads(10), staleRead.name},
+		{"n1", outcome.Committed, 9, 11, readsAtEnd(11), "pass"},
+		{"n1", outcome.Committed, 9, 11, readsAtEnd(10), staleRead.name},
+		{"n1", outcome.Aborted, 10, 10, readsAtEnd(11), dirtyRead.name},
+		{"n1", outcome.Committed, 9, 11, readsAtEnd(4), wrongRead.name},
 		{"n1", outcome.Aborted, 10, 10, locked, "lock-not-released"},
 		{"n1", outcome.Aborted, 10, 10, func(s *record.Set) { locked(s); s.Nodes[3].Prepared = 1 }, blocked.name},
 		{"n1", outcome.Aborted, 10, 10, func(s *record.Set) { locked(s); s.Set.SafetyOnly = true }, "pass"},

@@ -45,7 +45,7 @@ func (f *facts) claims() []finding {
 	}
 	if unanswered > 0 {
 		off = append(off, found(kindAuditUnanswered, Unknown, words("answered"), words("no answer"),
-			"%d reads at the end of the set were not answered although their clusters have a quorum, the first of item %d: %s", unanswered, first.Item, reasonOr(first.Message)).titled("reads"))
+			"reads without an answer at the end of the set, although their clusters have a quorum: %d; the first is of item %d: %s", unanswered, first.Item, reasonOr(first.Message)).titled("reads"))
 	}
 	off = limited(off, "items where reads differ from the reported balance")
 	if agree > 0 && len(off) == 0 {
@@ -79,12 +79,13 @@ func (f *facts) compareRead(c int, a *record.AuditRead, sum int64) *finding {
 	}
 	check := found(kindAuditRead, Fail, number(a.Value), number(reported),
 		"item %d: a read answered by %s returned %d, but the balance on %s is %d", a.Item, a.Node, a.Value, strings.Join(wrong, ","), reported).onItem(a.Item)
-	check.nodes = wrong
+	check.nodes, check.difference = wrong, say("%s, item %d: want %d as read, got %d", wrong[0], a.Item, a.Value, reported)
 	switch sum {
 	case a.Value:
 		check.add(", and committed transfers give %d: the balance reported by %s is wrong", sum, strings.Join(wrong, ","))
 	case reported:
-		check.nodes = []string{a.Node}
+		check.nodes, check.wanted, check.seen = []string{a.Node}, number(reported), number(a.Value)
+		check.difference = say("%s, read of item %d: want %d, got %d", a.Node, a.Item, reported, a.Value)
 		check.add(", and committed transfers give %d: the read answered by %s is wrong", sum, a.Node)
 	default:
 		check.add(", and committed transfers give %d: both are wrong", sum)
@@ -93,7 +94,6 @@ func (f *facts) compareRead(c int, a *record.AuditRead, sum int64) *finding {
 		check.add(" (%s: same value as the read)", strings.Join(right, ","))
 	}
 	check.rule = "a replica serves what it has applied"
-	check.difference = say("%s: want %d, got %d", wrong[0], a.Value, reported)
 	if len(f.unknowns)+len(f.set.Carried) > 0 || f.excuse(c, f.best[c]) != nil {
 		check.verdict = Unknown
 		check.add("; but some transfers were still undecided when it was read")
