@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"paxbank/client/outcome"
+	"paxbank/client/record"
 	"paxbank/client/testset"
 )
 
@@ -63,9 +64,17 @@ func (f *flight) checkFinal(q *request) {
 		refused := c.Outcome == outcome.Committed && s.Outcome == outcome.InsufficientFunds
 		executed := c.Outcome != outcome.Committed && s.Outcome == outcome.Committed
 		if refused || executed {
-			seen := fmt.Sprintf("%s for line %d, which %s answered with %s", s.Outcome, c.Command.Line, c.Node, c.Outcome)
-			f.addViolation(s.Node, "Submit", "result", seen, "all sends of a request have the same final outcome")
+			f.addViolation(s.Node, "Submit", "final result", contradiction(c, s), "all sends of a request have the same final outcome")
 		}
 	}
 	q.sends = nil
+}
+
+// contradiction sets the answer to a send against the recorded one, and says which came first.
+func contradiction(c *record.Call, s *sending) string {
+	order := "after"
+	if s.end < max(c.End, c.ResolvedAt) {
+		order = "before"
+	}
+	return fmt.Sprintf("%s for line %d, %s %s answered it with %s", s.Outcome, c.Command.Line, order, c.Node, c.Outcome)
 }

@@ -2,6 +2,7 @@ package runner
 
 import (
 	"testing"
+	"time"
 
 	"paxbank/client/outcome"
 	"paxbank/client/record"
@@ -31,5 +32,16 @@ func TestOnlyFaultsShortenTheDeadlineOfALeaderlessCluster(t *testing.T) {
 	f.holds = map[direction]int{{"n4", "n5"}: 0}
 	if f.firstDeadline(across) != stallBetween || f.firstDeadline(local) != DefaultDeadline || withoutFaults != DefaultDeadline {
 		t.Errorf("across: %s, local: %s, without faults: %s", f.firstDeadline(across), f.firstDeadline(local), withoutFaults)
+	}
+}
+
+func TestContradictionSaysWhichAnswerCameFirst(t *testing.T) {
+	c := &record.Call{Command: transfer(2, 1, 2, 1), End: 5, Reply: outcome.Reply{Outcome: outcome.Committed, Node: "n1"}}
+	for end, want := range map[time.Duration]string{4: "before", 6: "after"} {
+		s := &sending{end: end}
+		s.Outcome = outcome.InsufficientFunds
+		if got := contradiction(c, s); got != "insufficient_funds for line 2, "+want+" n1 answered it with committed" {
+			t.Errorf("at %d: %s", end, got)
+		}
 	}
 }

@@ -357,7 +357,9 @@ func (s *causeSearch) moved(f *diagnosis, p *pattern, i int) string {
 		return fmt.Sprintf("%s, but %d moved from item %d to %d: executed again", answer, amount, from, to)
 	case !p.committed:
 		sent := "sent once"
-		if c.Attempts > 1 {
+		if s.resent(i) { // Attempts lacks the sends after a final outcome
+			sent = "sent again by Resend"
+		} else if c.Attempts > 1 {
 			sent = fmt.Sprintf("sent %d times", c.Attempts)
 		}
 		return fmt.Sprintf("%s, but %d moved from item %d to %d (%s)", answer, amount, from, to, sent)

@@ -48,6 +48,15 @@ func TestMidflight(t *testing.T) {
 			s.Audit = []record.AuditRead{{Item: 3001, Reply: outcome.Reply{Outcome: outcome.Value, Value: value, Node: "n4"}}}
 		}
 	}
+	otherFollower := func(events ...record.Event) func(*record.Set) { // whose link is not held
+		return func(s *record.Set) {
+			s.Midflight.Holds = s.Midflight.Holds[:1]
+			for _, e := range events {
+				e.Nodes = []string{"n3"}
+				s.Events = append(s.Events, e)
+			}
+		}
+	}
 	heldLater := func(s *record.Set) { // after the start of the transfer
 		s.Events[0].At = 3
 		for i := range s.Midflight.Holds {
@@ -83,6 +92,9 @@ func TestMidflight(t *testing.T) {
 		{"n1", outcome.Committed, 9, 10, nil, halfDone.name},
 		{"n1", outcome.Committed, 10, 10, nil, earlyAnswer.name},
 		{"n1", outcome.Committed, 10, 10, func(s *record.Set) { s.Midflight.Holds = s.Midflight.Holds[:1] }, lostByLeader.name},
+		{"n1", outcome.Committed, 10, 10, otherFollower(record.Event{At: 1, Kind: "kill"}, record.Event{At: 6, Kind: "restart"}), earlyAnswer.name},
+		{"n1", outcome.Committed, 10, 10, otherFollower(record.Event{At: 1, Kind: "fail"}, record.Event{At: 6, Kind: "recover"}), earlyAnswer.name},
+		{"n1", outcome.Committed, 10, 10, otherFollower(record.Event{At: 1, Kind: "fail"}, record.Event{At: 1, Kind: "recover"}), lostByLeader.name},
 		{"n1", outcome.Committed, 10, 10, func(s *record.Set) { s.Nodes[0].Ready = false }, lost.name},
 		{"n7", outcome.Committed, 10, 10, nil, lost.name},
 		{"n7", outcome.Committed, 10, 10, func(s *record.Set) { s.Nodes[1].Ready = true }, lost.name},
@@ -122,5 +134,34 @@ func TestMidflight(t *testing.T) {
 		if got != c.want {
 			t.Errorf("case %d: %s, want %s: %+v", i, got, c.want, v.Checks[0])
 		}
+	}
+}
+
+func TestEvidenceNamesAResend(t *testing.T) {
+	set := interrupted(t, "n1", outcome.Aborted, 9, 11)
+	set.Calls[0].Attempts, set.Midflight.Resent = 1, []int{0}
+	if got := Judge(set, nil).Causes[0].Evidence; !strings.Contains(got, "(sent again by Resend)") {
+		t.Errorf("evidence: %s", got)
+	}
+}
+
+func TestLagIsNoEvidenceIfACurrentNodeHasTheSameBalance(t *testing.T) {
+	for _, applied := range [][2]uint64{{1, 1}, {1, 2}, {2, 1}} {
+		set := interrupted(t, "n1", outcome.Committed, 9, 11)
+		for i, index := range applied { // n5 and n6
+			set.Nodes[3+i].AppliedIndex, set.Nodes[3+i].Balances = index, map[int64]int64{3001: 10}
+		}
+		got := Judge(set, nil).Causes[0].Evidence
+		if bothBehind := applied == [2]uint64{1, 1}; strings.Contains(got, "is behind") != bothBehind {
+			t.Errorf("with %v entries applied: %s", applied, got)
+		}
+	}
+}
+
+func TestTwoFinalOutcomesAreNoInvalidResult(t *testing.T) {
+	set := interrupted(t, "n1", outcome.Committed, 9, 11)
+	set.Violations = []outcome.Violation{{Node: "n2", Call: "Submit", Field: "final result", Got: "insufficient_funds", Count: 1}}
+	if got := Judge(set, nil).Causes[0].Title; got != "a request gets two different final outcomes" {
+		t.Errorf("title: %s", got)
 	}
 }

@@ -91,9 +91,10 @@ const requestID = "client_id, timestamp"
 
 // brokenTitles are sentences for answers that break the protocol, by field.
 var brokenTitles = map[string]string{
-	"result":  "answers contain no valid result",
-	requestID: "answers contain the id of another request",
-	"message": "answers cannot be decoded",
+	"result":       "answers contain no valid result",
+	"final result": "a request gets two different final outcomes",
+	requestID:      "answers contain the id of another request",
+	"message":      "answers cannot be decoded",
 }
 
 // leftovers explains locks and records that remain on live nodes of clusters with a

@@ -389,6 +389,9 @@ func (s *causeSearch) misapplied(n *record.Node, z *puzzle) {
 	default:
 		f.entitle("")
 	}
+	if f.title == "" { // another node has such balances without being behind
+		f.note = ""
+	}
 }
 
 // entitle gives a diagnosis the title of its last node, if all its nodes have the same.

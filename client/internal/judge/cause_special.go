@@ -83,8 +83,13 @@ func (s *causeSearch) withoutMajority(i int) string {
 // sentAgain holds only if nothing else has made the bank meet the transfer again.
 func (s *causeSearch) sentAgain(i int) string {
 	c := &s.set.Calls[i]
-	resent := c.Attempts > 1 || s.interrupted() && slices.Contains(s.set.Midflight.Resent, i)
-	return claimed(resent && s.restartedAfter(c) == "" && s.oneSituation(), "it was sent again")
+	again := c.Attempts > 1 || s.resent(i)
+	return claimed(again && s.restartedAfter(c) == "" && s.oneSituation(), "it was sent again")
+}
+
+// resent reports whether a Resend has named a call.
+func (s *causeSearch) resent(call int) bool {
+	return s.interrupted() && slices.Contains(s.set.Midflight.Resent, call)
 }
 
 func (s *causeSearch) failureFollowed(i int) string {
@@ -124,7 +129,7 @@ func (s *causeSearch) answeredEarly(c *record.Call) string {
 	switch next := s.successor(c); {
 	case next == "":
 	case s.mute(c.Node, c.Start, c.End):
-		return fmt.Sprintf("%s answered while its messages to its cluster were held, and %s led afterwards", c.Node, next)
+		return fmt.Sprintf("%s answered while its messages reached no majority of its cluster, and %s led afterwards", c.Node, next)
 	case c.Kind == "cross" && s.killedMute(c.Command.From, c) == c.Node || s.rivalled(c):
 		return s.missedByFollower(c)
 	}
@@ -203,19 +208,38 @@ func (s *causeSearch) mute(node string, from, until time.Duration) bool {
 	if !ok {
 		return false
 	}
-	nodes, held := s.top.Clusters[cluster].Nodes, 0
+	nodes, reached := s.top.Clusters[cluster].Nodes, 0
 	for _, n := range nodes {
-		if slices.ContainsFunc(s.set.Midflight.Holds, func(h record.Hold) bool {
-			return h.From == node && h.To == n.ID && time.Duration(h.Start) <= from && until <= time.Duration(h.End)
-		}) {
-			held++
+		held := slices.ContainsFunc(s.set.Midflight.Holds, func(h record.Hold) bool {
+			isLink := h.From == node && h.To == n.ID
+			isFrozen := h.From == n.ID && h.To == ""
+			return (isLink || isFrozen) && time.Duration(h.Start) <= from && until <= time.Duration(h.End)
+		})
+		if n.ID == node || !held && !s.staysDown(n.ID, from, until) {
+			reached++
 		}
 	}
-	return len(nodes)-held <= len(nodes)/2
+	return reached <= len(nodes)/2
+}
+
+// staysDown reports whether a command has failed a node before a period, and none has brought it back during that.
+func (s *causeSearch) staysDown(node string, from, until time.Duration) (down bool) {
+	for _, e := range s.set.Events {
+		if !slices.Contains(e.Nodes, node) {
+			continue
+		}
+		switch e.Kind {
+		case record.EventOf(testset.Kill), record.Failed, record.LeaderFailed:
+			down = down || e.At <= from
+		case record.EventOf(testset.Restart), record.Recovered:
+			down = down && e.At > until
+		}
+	}
+	return down
 }
 
 // killedMute returns a node of an item's cluster that was killed after the start of a call, while
-// its messages to its cluster were held; or "".
+// it was mute; or "".
 func (s *causeSearch) killedMute(item int64, c *record.Call) string {
 	home, _ := s.cluster(item)
 	for i, e := range s.set.Events {
