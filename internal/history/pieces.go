@@ -273,7 +273,7 @@ func (p *piece) easy() (bool, *Result) {
 		if op.Read {
 			item = op.Item
 		}
-		return false, &Result{No, fmt.Sprintf("%s, but item %d had %d by everything that had ended before, and nothing else was under way",
+		return false, &Result{No, fmt.Sprintf("%s, but item %d had %d by everything that had ended before, and nothing changed it meanwhile",
 			op, item, p.start[p.slot[item]]), []int{op.ID}}
 	}
 	return p.greedy(true) || p.greedy(false) || p.inOrder(), nil

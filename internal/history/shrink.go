@@ -22,12 +22,17 @@ func (p *piece) refuted() Result {
 	if len(definite) == 0 {
 		small, definite = p, p.ops
 	}
-	others := ""
-	if n := len(small.ops) - len(definite); n > 0 {
+	these, others := "this operation", ""
+	if len(definite) > 1 {
+		these = fmt.Sprintf("these %d operations", len(definite))
+	}
+	if n := len(small.ops) - len(definite); n == 1 {
+		others = ", whatever became of 1 other,"
+	} else if n > 1 {
 		others = fmt.Sprintf(", whatever became of %d others,", n)
 	}
-	return Result{No, fmt.Sprintf("no serial order explains these %d operations%s starting from %s: %s",
-		len(definite), others, small.balances(), describe(definite)), ids(definite)}
+	return Result{No, fmt.Sprintf("no serial order explains %s%s starting from %s: %s",
+		these, others, small.balances(), describe(definite)), ids(definite)}
 }
 
 // shrunk returns a weaker piece that is refuted as well. Every change only allows more

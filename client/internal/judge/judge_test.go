@@ -201,7 +201,7 @@ func TestInvariants(t *testing.T) {
 		}, Fail, []string{"fail clean end locks@n1: locks on n1: 1 left, want 0", "(items 1)"}},
 		{"decision left", func(s *record.Set) { node(s, "n1").Decided = 1 }, Fail, []string{"fail clean end decided@n1"}},
 		{"stale read", func(s *record.Set) { s.Calls[2].Value = 7 }, Fail,
-			[]string{"fail serialisable history: (1) = 7, but item 1 had 3 by everything that had ended before, and nothing else was under way (line 3): invariant strict serialisability"}},
+			[]string{"fail serialisable history: (1) = 7, but item 1 had 3 by everything that had ended before, and nothing changed it meanwhile (line 3): invariant strict serialisability"}},
 		{"refused although funded", func(s *record.Set) {
 			s.Calls[3].Command.Amount = 2
 		}, Fail, []string{"fail serialisable history: (1, 21, 2) insufficient_funds, but item 1 had 3"}},
