@@ -277,7 +277,8 @@ func (r *Runner) RunSet(ctx context.Context, set testset.Set) (record.Set, error
 		run.commands(ctx)
 		run.addUnimplemented()
 	}
-	if err == nil && ctx.Err() == nil && !run.cut() {
+	knownStuck := r.opt.Hasty && run.halted.Load() // such a run looks for nothing else
+	if err == nil && ctx.Err() == nil && !run.cut() && !knownStuck {
 		r.opt.Progress(fmt.Sprintf("set %d: waiting until the nodes are idle", set.Number))
 		run.settle(ctx)
 		run.recordEvents(ctx, r.nodes, false)

@@ -93,6 +93,17 @@ func TestExploreFindsABug(t *testing.T) {
 	clientSays(t, dir, 0, strings.Fields("run found.csv --clusters 2 --nodes-per-cluster 1"))
 }
 
+func TestLongMidflightSetIsShrunkAndRunFiveTimes(t *testing.T) {
+	testenv.Long(t)
+	testenv.NeedNodeModules(t, "examples/node-bank")
+	t.Parallel()
+	dir := t.TempDir()
+	testenv.WriteFiles(t, dir, map[string]string{"long.csv": `1,"Wait(quiet); (1, 2, 11)` + strings.Repeat("; (3)", 20) + `"`})
+	node := "node '" + filepath.Join(testenv.ModuleRoot(t), "examples/node-bank/node.js") + "' --id {id} --listen {listen} --data {data}"
+	args := append(strings.Fields("shrink long.csv --clusters 1 --nodes-per-cluster 1"), "--node-cmd", node+" --bug accepts-overdraft")
+	clientSays(t, dir, 0, args, "it is short enough to read", "fails in 5 of 5 runs", "overdraft")
+}
+
 func TestHistoriesPass(t *testing.T) {
 	testenv.Long(t)
 	t.Parallel()

@@ -169,7 +169,7 @@ func (s *shrinking) search(parent context.Context) error {
 	if err := s.dropEarlier(ctx); err != nil {
 		return err
 	}
-	if s.set.Midflight() && len(s.set.Commands) > longSet {
+	if s.isLongMidflight() {
 		return s.prune(ctx, o.Better)
 	}
 	for _, attempts := range s.passes() {
@@ -189,6 +189,8 @@ func (s *shrinking) search(parent context.Context) error {
 	}
 	return nil
 }
+
+func (s *shrinking) isLongMidflight() bool { return s.set.Midflight() && len(s.set.Commands) > longSet }
 
 // prune is search for a history.
 func (s *shrinking) prune(ctx context.Context, better func(testset.Set)) error {

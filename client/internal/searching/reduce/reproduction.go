@@ -11,6 +11,8 @@ import (
 	"slices"
 	"strings"
 
+	"golang.org/x/sync/errgroup"
+
 	"paxbank/client/check"
 	"paxbank/client/escape"
 	"paxbank/client/harness"
@@ -158,32 +160,56 @@ func (r *reproduction) verify(ctx context.Context) error {
 	}
 	p.Sets = p.Sets[:len(r.before)+1] // a form may add a set
 	for !r.verified() && ctx.Err() == nil {
-		r.verifications++
 		r.Harness.Hasty = r.isStuck(r.failure) && r.tally.Fail > 0 // one whole watch shows that the bank is stuck
-		res, err := r.runPlan(ctx, p, fmt.Sprintf("verify-%d", r.verifications), false)
+		results, err := r.runSideBySide(ctx, p)
 		switch {
 		case ctx.Err() != nil:
 			return nil
 		case err != nil:
 			return err
 		}
-		v := lastVerdict(p, res)
-		switch seen, failed := r.failureIn(v); {
-		case failed && r.Harness.Hasty:
-			r.tally.Add(check.Fail)
-		case failed:
-			r.seen, r.shown = seen, res.Dir
-			if len(v.Causes) > 0 {
-				r.cause = describe(&v.Causes[0])
-			}
-			r.tally.Add(check.Fail)
-		case v.Verdict == check.Unknown:
-			r.tally.Add(check.Unknown)
-		default: // includes failures of other checks
-			r.tally.Add(check.Pass)
+		for _, res := range results {
+			r.count(lastVerdict(p, res), res.Dir)
 		}
 	}
 	return nil
+}
+
+// runSideBySide does the next runs of the result, on as many banks as its candidates have had.
+func (r *reproduction) runSideBySide(ctx context.Context, p *plan.Plan) ([]*harness.Result, error) {
+	width := 1
+	if r.isLongMidflight() {
+		width = min(max(r.Jobs, 1), verifyRuns-r.tally.Runs())
+		r.Harness.Notice = nil // each bank would repeat what the original run has said
+	}
+	results, first := make([]*harness.Result, width), r.verifications+1
+	r.verifications += width
+	var runs errgroup.Group
+	for i := range results {
+		runs.Go(func() (err error) {
+			results[i], err = r.runPlan(ctx, p, fmt.Sprintf("verify-%d", first+i), false)
+			return err
+		})
+	}
+	return results, runs.Wait()
+}
+
+// count adds a run of the result to the tally.
+func (r *reproduction) count(v *check.SetVerdict, dir string) {
+	switch seen, failed := r.failureIn(v); {
+	case failed && r.Harness.Hasty:
+		r.tally.Add(check.Fail)
+	case failed:
+		r.seen, r.shown, r.cause = seen, dir, ""
+		if len(v.Causes) > 0 {
+			r.cause = describe(&v.Causes[0])
+		}
+		r.tally.Add(check.Fail)
+	case v.Verdict == check.Unknown:
+		r.tally.Add(check.Unknown)
+	default: // includes failures of other checks
+		r.tally.Add(check.Pass)
+	}
 }
 
 // verified reports whether the result has run often enough. Each failure of a console can take its whole deadline.
