@@ -4,6 +4,7 @@
 // them.
 
 import { Bank } from './bank.js';
+import { blindBugs } from './bugs-blind.js';
 import { commitBugs } from './bugs-commit.js';
 import { consensusBugs } from './bugs-consensus.js';
 import { historyBugs } from './bugs-history.js';
@@ -58,6 +59,7 @@ export const bugs = {
   ...consensusBugs,
   ...commitBugs,
   ...historyBugs,
+  ...blindBugs,
   'votes-before-majority': {
     about: 'a participant votes yes as soon as it has proposed its prepare',
     plant: () =>
