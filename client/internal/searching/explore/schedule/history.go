@@ -69,7 +69,7 @@ type episode struct {
 	succeeded []*shard          // have a successor
 	held      bool              // there was a Hold
 	sent      bool              // there was a transfer
-	patient   bool              // the deadlines of stopped transfers outlast the faults
+	within    string            // the deadline of stopped transfers, as an option; "": any
 }
 
 // History returns a random set of requests and faults, which ends with an audit. It depends only on its

@@ -1,5 +1,7 @@
 package schedule
 
+import "cmp"
+
 // hop is a link that the messages of a transfer take.
 type hop struct {
 	in *shard // nil between clusters
@@ -98,10 +100,7 @@ func (h *history) stopAt(t stoppedTransfer, at int) {
 	if at == 0 {
 		node := pick(h, "", " at "+h.leading(t.from.shard))
 		transfer := h.pay(t.from, t.to, pick(h, h.tenths[:2]...))
-		deadline := pick(h, "", " within 1s", " within 15s")
-		if h.patient {
-			deadline = " within 5s"
-		}
+		deadline := cmp.Or(h.within, pick(h, "", " within 1s", " within 15s"))
 		h.add(transfer + node + deadline)
 		return
 	}

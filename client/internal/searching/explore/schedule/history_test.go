@@ -63,12 +63,28 @@ func TestFirstRandomSetsHaveEveryKindOfFault(t *testing.T) {
 		}
 	}
 	text := strings.Join(all, ";")
-	for _, want := range []string{"Hold(c1 | c1)", "Freeze(", "Kill(", "Restart(", "P(", "F(", "Drop("} {
+	for _, want := range []string{"Hold(c1 | c1)", "Freeze(", "Kill(", "Restart(", "P(", "F(", "Drop(", "Wait(deadline)", ".successor);Drop"} {
 		if !strings.Contains(text, want) {
 			t.Errorf("no set has %s", want)
 		}
 	}
 	if short < 24 {
 		t.Errorf("only %d sets are short", short)
+	}
+}
+
+// Shrinking first keeps one cluster, and would lose a row that also restarts others.
+func TestStoriesRestartOneClusterInARow(t *testing.T) {
+	for number := range 20 {
+		h := newHistory(topology.Default(), 1, number, true)
+		for _, story := range h.rareStories() {
+			h.commands = nil
+			story()
+			for _, c := range h.commands {
+				if strings.HasPrefix(c, "Restart(") && strings.Contains(c, ",") {
+					t.Errorf("history %d: %s", number, c)
+				}
+			}
+		}
 	}
 }

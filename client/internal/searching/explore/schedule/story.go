@@ -14,6 +14,9 @@ import (
 // withinFirstMessage is enough for nodes that have just started. A story has to fail again on such nodes.
 const withinFirstMessage = " within 600ms"
 
+// outlastsFaults is a deadline for a transfer that is to go on after them.
+const outlastsFaults = " within 5s"
+
 // logFill is above the 50 or 100 entries after which course projects take a checkpoint.
 const logFill = 120
 
@@ -26,8 +29,9 @@ func Extended(bank *topology.Topology, seed uint64, number int, restarts bool) S
 	// The kinds take turns, so that even a short search has each of them. Long histories wait until every story has
 	// been told, since a bug that both show is better found by the short one.
 	turn, rare := max(number-1, 0)/3, h.rareStories()
+	longIsDue := turn >= len(rare) && number%2 == 0
 	switch {
-	case !replicated:
+	case !replicated || longIsDue:
 		return History(bank, seed, number, restarts)
 	case number%3 == 1:
 		h.changeTerms(turn)
@@ -35,10 +39,8 @@ func Extended(bank *topology.Topology, seed uint64, number int, restarts bool) S
 		h.interruptRing(turn)
 	case turn < len(rare):
 		rare[turn]()
-	case turn%3 == 2:
-		pick(h, rare...)()
 	default:
-		return History(bank, seed, number, restarts)
+		pick(h, rare...)()
 	}
 	h.addAudit()
 	return h.schedule(number)
@@ -46,9 +48,9 @@ func Extended(bank *topology.Topology, seed uint64, number int, restarts bool) S
 
 // rareStories returns the stories that vary little, so that the first run of each is worth most.
 func (h *history) rareStories() []func() {
-	stories := []func(){h.refuseRivals, h.delayReplies, h.auditUnderCuts}
+	stories := []func(){h.refuseRivals, h.delayReplies, h.outlastDeadlines, h.uniteUnequalLogs, h.auditUnderCuts}
 	if h.restarts {
-		stories = append(stories, h.restartVoters, h.restartRepeatedly)
+		stories = append(stories, h.restartVoters, h.restartRepeatedly, h.restartInCatchUp)
 	}
 	return append(stories, h.fillLog)
 }
@@ -83,18 +85,50 @@ func (h *history) refuseRivals() {
 	from, to, third := h.shards[0], h.shards[1%len(h.shards)], h.shards[len(h.shards)-1]
 	for crossings := 1; crossings < maxCrossings; crossings++ {
 		t := stoppedTransfer{h.spare(from), h.spare(to), h.hopsAfter(crossings, from, to, 0)}
-		h.stopped, h.patient = []stoppedTransfer{t}, true
+		h.stopped, h.within = []stoppedTransfer{t}, outlastsFaults
 		h.advanceStopped(withinFirstMessage)
 		for _, a := range []account{t.from, t.to} {
 			h.add(h.pay(account{third, third.other}, a, 1) + " within 1s")
 		}
 		h.add(pick(h, "Wait(1s)", "Wait(1s)", "Wait(3s)")) // the last outlasts the usual timeouts
+
+		const needsTransfer = 11 // tenths: the receiver can pay this only with the stopped transfer
+		h.add(h.pay(t.to, account{to, to.other}, needsTransfer) + " within 1s")
 		for _, a := range []account{t.from, t.to} {
 			h.add(h.pay(a, account{a.shard, a.other}, 10)+" within 1s", read(a.name)+" within 1s")
 		}
-		h.add("Wait(200ms)", idle)
+		h.add("Wait(deadline)", idle)
 		h.episode = episode{}
 	}
+}
+
+// outlastDeadlines lets each step of a transfer wait for its majority until the client has given up. That is too short
+// for an election, so the same leader has to finish the transfer.
+func (h *history) outlastDeadlines() {
+	for crossings := 1; crossings < maxCrossings; crossings++ {
+		h.within = " within 1500ms"
+		h.stopRing(func(from, to *shard) []hop {
+			reached := []*shard{from, to}[crossings%2]
+			return append(h.hopsAfter(crossings, from, to, 0), hop{reached, reached.replies(), reached.replies()})
+		})
+		h.add("Wait(deadline)", "Wait(300ms)", idle)
+		h.episode = episode{}
+	}
+}
+
+// uniteUnequalLogs leaves the election to a node with a long log of an old term, and one with a short log of a new one.
+func (h *history) uniteUnequalLogs() {
+	const loneEntries = 4
+	for _, s := range h.shards {
+		h.add(hold(s.leader() + " | " + s.cluster))
+		for range loneEntries {
+			h.add(h.pay(h.spare(s), account{s, s.other}, 1) + " at " + s.leader() + " within 1s")
+		}
+	}
+	for _, s := range h.shards {
+		h.add(awaitElection(s.cluster), fmt.Sprintf("(%s, %s, 1)", s.item, s.other), "Kill("+s.successor()+")")
+	}
+	h.add("Drop")
 }
 
 // spare returns an item that no request has named, as long as there are any.
@@ -130,11 +164,20 @@ func (h *history) restartRepeatedly() {
 		victims = append(victims, pick(h, s.cluster, pick(h, s.ids...)))
 	}
 	for range pick(h, 2, 3) {
-		for _, s := range h.shards {
-			h.add(fmt.Sprintf("(%s, %s, 1)", s.other, s.item))
+		for i, s := range h.shards { // a row for each cluster, so that shrinking can keep one
+			h.add(fmt.Sprintf("(%s, %s, 1)", s.other, s.item), "Restart("+victims[i]+")")
 		}
-		h.add("Restart("+strings.Join(victims, ", ")+")", idle)
+		h.add(idle)
 	}
+}
+
+// restartInCatchUp restarts a follower that has heard of a new leader's log, and has yet to get what it lacks of it.
+func (h *history) restartInCatchUp() {
+	s := h.shards[0] // one cluster is enough, and restarts take processor time
+	follower := h.follower(s)
+	h.add("Kill("+follower+")", hold(follower+" > "+s.cluster), fmt.Sprintf("(%s, %s, 1)", s.item, s.other))
+	h.add("Restart("+s.leader()+")", awaitElection(s.cluster))
+	h.add("Restart("+follower+")", "Wait(1s)", "Restart("+follower+")")
 }
 
 // restartVoters lets the nodes that have just elected a successor meet the old leader with only what their disks have.

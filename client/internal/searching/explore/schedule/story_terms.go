@@ -28,22 +28,33 @@ func (h *history) changeTerms(nth int) {
 	for _, s := range h.shards {
 		h.add(fmt.Sprintf("(%s, %s, 1)", s.other, s.item), "("+s.item+")")
 	}
+	s := h.shards[0] // this transfer is refused, and could be paid when the audit sends it again
+	h.add(fmt.Sprintf("(%s, %s, %d)", s.other, s.item, max(s.balance, 1)))
 	h.addTerms(pick(h, 2, 2, 3), h.firstDisruptions(nth, append(h.disruptions(), h.cutOffFollower)))
 }
 
 // interruptRing is the nth story in which each cluster's first disruption meets a transfer to the next cluster.
 func (h *history) interruptRing(nth int) {
-	for i, from := range h.shards {
-		to := h.shards[(i+1)%len(h.shards)]
-		hops := h.hopsAfter(pick(h, 1, 2, 2, 3), from, to, .15)
-		h.stopped = append(h.stopped, stoppedTransfer{h.spare(from), h.spare(to), hops})
+	if nth%3 == 1 {
+		h.inSome(1, h.reconnectFollowers)
 	}
-	h.patient = h.chance(.7)
-	h.advanceStopped(withinFirstMessage)
+	if h.chance(.7) {
+		h.within = outlastsFaults
+	}
+	h.stopRing(func(from, to *shard) []hop { return h.hopsAfter(pick(h, 1, 2, 2, 3), from, to, .15) })
 	if !h.forgets && h.chance(.3) {
 		h.add("Resend(*)")
 	}
 	h.addTerms(pick(h, 1, 1, 1, 2), h.firstDisruptions(nth, h.disruptions()))
+}
+
+// stopRing starts a transfer from each cluster to the next, and brings it to the last of its hops.
+func (h *history) stopRing(hops func(from, to *shard) []hop) {
+	for i, from := range h.shards {
+		to := h.shards[(i+1)%len(h.shards)]
+		h.stopped = append(h.stopped, stoppedTransfer{h.spare(from), h.spare(to), hops(from, to)})
+	}
+	h.advanceStopped(withinFirstMessage)
 }
 
 // firstDisruptions deals disruptions to the clusters, so that consecutive stories begin with all of them.
