@@ -102,6 +102,19 @@ func TestOnlyHasteShortensWaits(t *testing.T) {
 	}
 }
 
+func TestOnlyHasteLeavesAStuckBankUnread(t *testing.T) {
+	_, r := bank(t, Options{})
+	res := run(t, r, testset.Set{Number: 1, Commands: []testset.Command{transfer(1, 1, 2, 1)}})
+	for _, c := range []struct{ hasty, stuck, read bool }{{true, true, false}, {true, false, true}, {false, true, true}} {
+		res.Audit, r.opt.Hasty = nil, c.hasty
+		s := r.newSetRun(&res)
+		s.halted.Store(c.stuck)
+		if s.settleAndAudit(t.Context()); (len(res.Audit) > 0) != c.read {
+			t.Errorf("%+v: %d reads", c, len(res.Audit))
+		}
+	}
+}
+
 func TestUnderWhichCutsProgressIsDemanded(t *testing.T) {
 	for cut, want := range map[string]bool{
 		"H": true, "P(n1 | n2, n3)": true, "P(n1 | n2)": false, "P(n1 > n2, n3)": false, "P(n1 | n2 | n3)": false, "P(n1 | n4)": false,

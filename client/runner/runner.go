@@ -277,12 +277,8 @@ func (r *Runner) RunSet(ctx context.Context, set testset.Set) (record.Set, error
 		run.commands(ctx)
 		run.addUnimplemented()
 	}
-	knownStuck := r.opt.Hasty && run.halted.Load() // such a run looks for nothing else
-	if err == nil && ctx.Err() == nil && !run.cut() && !knownStuck {
-		r.opt.Progress(fmt.Sprintf("set %d: waiting until the nodes are idle", set.Number))
-		run.settle(ctx)
-		run.recordEvents(ctx, r.nodes, false)
-		run.audit(ctx)
+	if err == nil && ctx.Err() == nil && !run.cut() {
+		run.settleAndAudit(ctx)
 	}
 	if ctx.Err() != nil {
 		run.problem(record.Problem{Kind: record.Stopped}, "interrupted")
@@ -319,6 +315,16 @@ func (r *Runner) RunSet(ctx context.Context, set testset.Set) (record.Set, error
 		return res, &ObstacleError{run.obstacle, run.cut()}
 	}
 	return res, nil
+}
+
+func (s *setRun) settleAndAudit(ctx context.Context) {
+	if s.opt.Hasty && s.halted.Load() {
+		return // the bank is stuck, and such a run looks for nothing else
+	}
+	s.opt.Progress(fmt.Sprintf("set %d: waiting until the nodes are idle", s.res.Set.Number))
+	s.settle(ctx)
+	s.recordEvents(ctx, s.nodes, false)
+	s.audit(ctx)
 }
 
 // recordLive records which nodes are live, and which clusters have a quorum.
