@@ -64,7 +64,7 @@ func (f *flight) checkFinal(q *request) {
 		refused := c.Outcome == outcome.Committed && s.Outcome == outcome.InsufficientFunds
 		executed := c.Outcome != outcome.Committed && s.Outcome == outcome.Committed
 		if refused || executed {
-			f.addViolation(s.Node, "Submit", "final result", contradiction(c, s), "all sends of a request have the same final outcome")
+			f.addViolation(s.Node, "Submit", "result", contradiction(c, s), "all sends of a request have the same final outcome")
 		}
 	}
 	q.sends = nil

@@ -160,7 +160,8 @@ func TestLagIsNoEvidenceIfACurrentNodeHasTheSameBalance(t *testing.T) {
 
 func TestTwoFinalOutcomesAreNoInvalidResult(t *testing.T) {
 	set := interrupted(t, "n1", outcome.Committed, 9, 11)
-	set.Violations = []outcome.Violation{{Node: "n2", Call: "Submit", Field: "final result", Got: "insufficient_funds", Count: 1}}
+	const stored = "all sends of a request have the same final outcome"
+	set.Violations = []outcome.Violation{{Node: "n2", Call: "Submit", Field: "result", Got: "insufficient_funds", Rule: stored, Count: 1}}
 	if got := Judge(set, nil).Causes[0].Title; got != "a request gets two different final outcomes" {
 		t.Errorf("title: %s", got)
 	}

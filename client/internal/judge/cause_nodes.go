@@ -1,6 +1,7 @@
 package judge
 
 import (
+	"cmp"
 	"fmt"
 	"maps"
 	"slices"
@@ -78,7 +79,7 @@ func (s *causeSearch) broke() {
 			f.addCalls([]int{call})
 		}
 		if m == broken && f.rule == "" {
-			f.rule, f.title = v.Rule, brokenTitles[v.Field]
+			f.rule, f.title = v.Rule, cmp.Or(brokenTitles[v.Rule], brokenTitles[v.Field])
 		}
 		if m == ignored {
 			f.tell("%s: %s", v.Node, v.Got)
@@ -89,12 +90,13 @@ func (s *causeSearch) broke() {
 // requestID is the field of a violation by an answer with the id of another request.
 const requestID = "client_id, timestamp"
 
-// brokenTitles are sentences for answers that break the protocol, by field.
+// brokenTitles are sentences for answers that break the protocol, by rule or else by field.
 var brokenTitles = map[string]string{
-	"result":       "answers contain no valid result",
-	"final result": "a request gets two different final outcomes",
-	requestID:      "answers contain the id of another request",
-	"message":      "answers cannot be decoded",
+	"all sends of a request have the same final outcome": "a request gets two different final outcomes",
+
+	"result":  "answers contain no valid result",
+	requestID: "answers contain the id of another request",
+	"message": "answers cannot be decoded",
 }
 
 // leftovers explains locks and records that remain on live nodes of clusters with a

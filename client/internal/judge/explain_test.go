@@ -1,6 +1,7 @@
 package judge
 
 import (
+	"slices"
 	"strings"
 	"testing"
 
@@ -129,6 +130,22 @@ func TestGoodLogsSayNothing(t *testing.T) {
 	}
 	if d, found := f.firstDivergence(1); found {
 		t.Errorf("divergence in c2: %+v", d)
+	}
+}
+
+func TestClaimsWantWhatTheTransfersGive(t *testing.T) {
+	for want, values := range map[string]struct{ read, reported int64 }{
+		"n4, read of item 11: want 14, got 10": {10, 14},
+		"n4, item 11: want 14 as read, got 15": {14, 15},
+	} {
+		set := good(t)
+		set.Audit = []record.AuditRead{{Item: 11, Reply: outcome.Reply{Outcome: outcome.Value, Value: values.read, Node: "n4"}}}
+		node(set, "n4").Balances[11] = values.reported
+		checks := Set(set, nil).Checks
+		i := slices.IndexFunc(checks, func(c Check) bool { return c.Check == "claims" })
+		if c := checks[i]; c.Expected != "14" || c.Actual == "14" || c.FirstDifference != want {
+			t.Errorf("got %+v, want %s", c, want)
+		}
 	}
 }
 
