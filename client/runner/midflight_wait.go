@@ -156,7 +156,9 @@ func (f *flight) awaitSuccessor(ctx context.Context, ids []string, limit time.Du
 	f.unelected = slices.DeleteFunc(f.unelected, func(c int) bool { return slices.Contains(waiting, c) })
 	var found []string
 	nudges := newNudges()
-	nudges.next = time.Now().Add(nudgeTimeout) // most banks elect by themselves, and a nudge can take long
+	nudges.next = time.Now().Add(nudgeTimeout) // most banks elect by themselves
+	clusters := slices.Clone(waiting)
+	stopNudging := f.keepNudging(ctx, nudges, clusters)
 	timedOut := f.await(ctx, limit, func(ctx context.Context) (bool, string) {
 		f.recordExits()
 		able := slices.DeleteFunc(f.running(), func(id string) bool { return !slices.Contains(ids, id) })
@@ -164,12 +166,16 @@ func (f *flight) awaitSuccessor(ctx context.Context, ids []string, limit time.Du
 			c := f.cluster[able[i]]
 			if at := slices.Index(waiting, c); at >= 0 && st.GetReady() {
 				f.roles.Successors[c], found, waiting = able[i], append(found, able[i]+" leads"), slices.Delete(waiting, at, at+1)
-				f.session.SetLeader(c, able[i])
 			}
 		}
-		f.nudge(ctx, nudges, waiting)
 		return !slices.ContainsFunc(waiting, f.quorumResponding), "a leader among " + strings.Join(ids, " ")
 	})
+	stopNudging()
+	for _, c := range clusters {
+		if !slices.Contains(waiting, c) {
+			f.session.SetLeader(c, f.roles.Successors[c])
+		}
+	}
 	if f.unelected = append(f.unelected, waiting...); len(waiting) > 0 {
 		return "", missedError(cmp.Or(timedOut, "no leader was elected"))
 	}

@@ -46,6 +46,23 @@ func (s *setRun) nudge(ctx context.Context, n *nudges, clusters []int) bool {
 	return true
 }
 
+// keepNudging nudges clusters until stop is called. A nudge can take as long as an election, and the next step of a
+// mid-flight set must not wait for it: a deposed leader would have resigned by then.
+func (s *setRun) keepNudging(ctx context.Context, n *nudges, clusters []int) (stop func()) {
+	ctx, cancel := context.WithCancel(ctx)
+	var nudger sync.WaitGroup
+	nudger.Go(func() {
+		for s.opt.Nudge && ctx.Err() == nil {
+			pause(ctx, time.Until(n.next))
+			s.nudge(ctx, n, clusters)
+		}
+	})
+	return func() {
+		cancel()
+		nudger.Wait()
+	}
+}
+
 // otherItem returns an item of a cluster, if possible one that the set does not name, since
 // that one is not locked.
 func (s *setRun) otherItem(cluster int) (item int64, ok bool) {

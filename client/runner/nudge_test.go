@@ -3,6 +3,7 @@ package runner
 import (
 	"errors"
 	"strings"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -25,6 +26,29 @@ func TestNudge(t *testing.T) {
 	}
 	if len(res.Calls) != 1 || res.Calls[0].Outcome != outcome.Committed {
 		t.Errorf("calls %q", summary(res))
+	}
+}
+
+func TestNudgesGoOnBesideAWait(t *testing.T) {
+	b, r := bank(t, Options{Nudge: true})
+	var mute atomic.Bool
+	asked := make(chan struct{})
+	b.Reject = func(_, method string) error {
+		if strings.HasPrefix(method, "Read") && mute.CompareAndSwap(true, false) {
+			close(asked)
+			<-t.Context().Done()
+		}
+		return nil
+	}
+	res := run(t, r, testset.Set{Commands: []testset.Command{transfer(1, 1, 2, 1)}})
+	r.opt.Nodes.CloseStreams()
+	mute.Store(true)
+	due := &nudges{}
+	stop := r.newSetRun(&res).keepNudging(t.Context(), due, []int{0})
+	<-asked
+	stop()
+	if due.next.IsZero() {
+		t.Error("the nudge is still under way")
 	}
 }
 
