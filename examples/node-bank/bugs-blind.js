@@ -3,20 +3,10 @@
 
 import { truncate } from 'node:fs/promises';
 import { Bank } from './bank.js';
-import { Journal } from './journal.js';
-import { override } from './override.js';
+import { afterReading, override } from './override.js';
 import { Raft } from './raft.js';
 import { Replica } from './replica.js';
 import { Transactions } from './transactions.js';
-
-// afterReading passes the records that a starting node reads from its disk through change.
-function afterReading(change) {
-  const { open } = Journal;
-  Journal.open = async (path) => {
-    const { journal, records } = await open(path);
-    return { journal, records: await change(records, path) };
-  };
-}
 
 export const blindBugs = {
   'failed-inquiry-keeps-flag': {

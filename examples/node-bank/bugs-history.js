@@ -2,30 +2,10 @@
 // after some history of faults. See bugs.js.
 
 import { Bank } from './bank.js';
-import { Journal } from './journal.js';
-import { override } from './override.js';
+import { afterOpen, afterReading, override } from './override.js';
 import { Lost, Raft } from './raft.js';
 import { Replica } from './replica.js';
 import { Transactions } from './transactions.js';
-
-// atReplay passes the records that a starting node reads from its disk through change.
-function atReplay(change) {
-  const { open } = Journal;
-  Journal.open = async (path) => {
-    const { journal, records } = await open(path);
-    return { journal, records: change(records) };
-  };
-}
-
-// afterOpen runs change on each replica, once it has replayed its journal.
-function afterOpen(change) {
-  const { open } = Replica;
-  Replica.open = async (...args) => {
-    const replica = await open(...args);
-    change(replica);
-    return replica;
-  };
-}
 
 export const historyBugs = {
   'failed-append-stays-in-flight': {
@@ -56,7 +36,7 @@ export const historyBugs = {
   'replay-rejects-overwrite': {
     about: 'a restarting node takes a journal in which an entry was replaced for corrupt',
     plant: () =>
-      atReplay((records) => {
+      afterReading((records) => {
         let last = 0;
         for (const { index } of records) if (index !== undefined && index !== ++last) throw new Error(`entry ${index} where ${last} belongs`);
         return records;
@@ -141,7 +121,7 @@ export const historyBugs = {
 
   'restart-forgets-term': {
     about: 'a restarted node has its log, but begins again in term 0 without a vote',
-    plant: () => atReplay((records) => records.filter(({ vote }) => vote === undefined)),
+    plant: () => afterReading((records) => records.filter(({ vote }) => vote === undefined)),
   },
   'ignores-previous-term': {
     about: 'a follower checks that it has the entry before the new ones, but not its term',
@@ -152,7 +132,7 @@ export const historyBugs = {
   },
   'restart-applies-whole-log': {
     about: 'a restarted node takes all entries on its disk for committed',
-    plant: () => atReplay((records) => [...records, { commit: records.findLast(({ index }) => index !== undefined)?.index ?? 0 }]),
+    plant: () => afterReading((records) => [...records, { commit: records.findLast(({ index }) => index !== undefined)?.index ?? 0 }]),
   },
   'replay-skips-outcomes': {
     about: 'a restart rebuilds balances and locks, but not the table of answered requests',

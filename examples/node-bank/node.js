@@ -11,7 +11,7 @@ import { bankService, controlService, inspectService } from './services.js';
 import { State } from './state.js';
 import { variations } from './variations.js';
 
-const list = (planted) => Object.entries(planted).map(([name, { about }]) => `  ${name.padEnd(31)} ${about}`).join('\n');
+const list = (planted) => Object.entries(planted).map(([name, { about }]) => `  ${name.padEnd(33)} ${about}`).join('\n');
 const usage = `usage: node node.js --id ID --listen HOST:PORT --data DIRECTORY [--bug NAME | --variation NAME]
 
 Bugs, for trying what a grader makes of them:
