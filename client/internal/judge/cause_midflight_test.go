@@ -154,6 +154,8 @@ func TestLagIsNoEvidenceIfACurrentNodeHasTheSameBalance(t *testing.T) {
 		got := Judge(set, nil).Causes[0].Evidence
 		if bothBehind := applied == [2]uint64{1, 1}; strings.Contains(got, "is behind") != bothBehind {
 			t.Errorf("with %v entries applied: %s", applied, got)
+		} else if bothBehind && !strings.Contains(got, "each of n5 n6 is behind") {
+			t.Errorf("not all nodes that are behind are named: %s", got)
 		}
 	}
 }

@@ -381,7 +381,10 @@ func (s *causeSearch) misapplied(n *record.Node, z *puzzle) {
 	switch {
 	case behind && m == replicasPart:
 		f.entitle("a replica stays behind its cluster")
-		f.note = n.ID + " is behind, with fewer entries applied and an earlier state of its cluster"
+		f.note = strings.Join(f.nodes, " ") + " is behind, with fewer entries applied and an earlier state of its cluster"
+		if len(f.nodes) > 1 {
+			f.note = "each of " + f.note
+		}
 	case m == leftOut && all(trials, func(t trial) bool { return t.p.sender == 0 }):
 		f.entitle("a replica applies only the debit of transfers")
 	case m == leftOut && all(trials, func(t trial) bool { return t.p.receiver == 0 }):
