@@ -39,6 +39,9 @@ func (s *shard) survivesOne() bool { return s.nodes >= 3 }
 
 func (s *shard) successor() string { return s.cluster + ".successor" }
 
+func (s *shard) firstFollower() string  { return s.cluster + ".follower1" }
+func (s *shard) secondFollower() string { return s.cluster + ".follower2" }
+
 // leading returns the role of the node that was last seen to lead.
 func (h *history) leading(s *shard) string {
 	if slices.Contains(h.succeeded, s) {

@@ -3,6 +3,7 @@ package schedule
 import (
 	"crypto/sha256"
 	"fmt"
+	"slices"
 	"strings"
 	"testing"
 
@@ -70,6 +71,25 @@ func TestFirstRandomSetsHaveEveryKindOfFault(t *testing.T) {
 	}
 	if short < 24 {
 		t.Errorf("only %d sets are short", short)
+	}
+}
+
+// Whichever of the two nodes has the latest transfer, it has to lead both from its memory and from its disk.
+func TestBareMajoritiesHaveEveryKeeper(t *testing.T) {
+	seen := map[string]bool{}
+	for nth := range 2 {
+		h := newHistory(topology.Default(), 1, 1, true)
+		h.leaveBareMajorities(nth)
+		for _, s := range h.shards {
+			keeper, role := s.leader(), "leader"
+			if slices.Contains(h.commands, "Kill("+s.leader()+")") {
+				keeper, role = s.secondFollower(), "follower"
+			}
+			seen[fmt.Sprint(role, slices.Contains(h.commands, "Restart("+keeper+")"))] = true
+		}
+	}
+	if len(seen) != 4 {
+		t.Errorf("keepers, and whether they restart: %v", seen)
 	}
 }
 

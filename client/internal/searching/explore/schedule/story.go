@@ -28,15 +28,15 @@ func Extended(bank *topology.Topology, seed uint64, number int, restarts bool) S
 	h.forgets = h.chance(.3)
 	// The kinds take turns, so that even a short search has each of them. Long histories wait until every story has
 	// been told, since a bug that both show is better found by the short one.
-	turn, rare := max(number-1, 0)/3, h.rareStories()
-	longIsDue := turn >= len(rare) && number%2 == 0
+	turn, rare := max(number-1, 0)/2, h.rareStories()
+	longIsDue := number%2 == 0 && turn >= len(rare) && turn%4 != 0
 	switch {
 	case !replicated || longIsDue:
 		return History(bank, seed, number, restarts)
-	case number%3 == 1:
-		h.changeTerms(turn)
-	case number%3 == 2:
-		h.interruptRing(turn)
+	case number%4 == 1:
+		h.changeTerms(turn / 2)
+	case number%4 == 3:
+		h.interruptRing(turn / 2)
 	case turn < len(rare):
 		rare[turn]()
 	default:
@@ -48,9 +48,13 @@ func Extended(bank *topology.Topology, seed uint64, number int, restarts bool) S
 
 // rareStories returns the stories that vary little, so that the first run of each is worth most.
 func (h *history) rareStories() []func() {
-	stories := []func(){h.refuseRivals, h.delayReplies, h.outlastDeadlines, h.uniteUnequalLogs, h.auditUnderCuts}
+	stories := []func(){
+		h.refuseRivals, func() { h.leaveBareMajorities(0) }, h.delayReplies, func() { h.overlapLeaders(0) },
+		h.outlastDeadlines, h.uniteUnequalLogs, func() { h.leaveBareMajorities(1) }, h.auditUnderCuts,
+		func() { h.overlapLeaders(1) },
+	}
 	if h.restarts {
-		stories = append(stories, h.restartVoters, h.restartRepeatedly, h.restartInCatchUp)
+		stories = append(stories, h.cutPower, h.restartVoters, h.restartRepeatedly, h.restartInCatchUp)
 	}
 	return append(stories, h.fillLog)
 }
@@ -116,21 +120,6 @@ func (h *history) outlastDeadlines() {
 	}
 }
 
-// uniteUnequalLogs leaves the election to a node with a long log of an old term, and one with a short log of a new one.
-func (h *history) uniteUnequalLogs() {
-	const loneEntries = 4
-	for _, s := range h.shards {
-		h.add(hold(s.leader() + " | " + s.cluster))
-		for range loneEntries {
-			h.add(h.pay(h.spare(s), account{s, s.other}, 1) + " at " + s.leader() + " within 1s")
-		}
-	}
-	for _, s := range h.shards {
-		h.add(awaitElection(s.cluster), fmt.Sprintf("(%s, %s, 1)", s.item, s.other), "Kill("+s.successor()+")")
-	}
-	h.add("Drop")
-}
-
 // spare returns an item that no request has named, as long as there are any.
 func (h *history) spare(s *shard) account {
 	if len(s.fresh) == 0 {
@@ -171,6 +160,20 @@ func (h *history) restartRepeatedly() {
 	}
 }
 
+// cutPower restarts all nodes while transfers wait for their decision, vote and prepare.
+func (h *history) cutPower() {
+	crossings := maxCrossings
+	h.stopRing(func(from, to *shard) []hop {
+		crossings--
+		return h.hopsAfter(crossings, from, to, 0)
+	})
+	for _, command := range []string{"Kill", "Restart"} { // no cluster may still run when another is back
+		for _, s := range h.shards {
+			h.add(command + "(" + s.cluster + ")")
+		}
+	}
+}
+
 // restartInCatchUp restarts a follower that has heard of a new leader's log, and has yet to get what it lacks of it.
 func (h *history) restartInCatchUp() {
 	s := h.shards[0] // one cluster is enough, and restarts take processor time
@@ -178,21 +181,4 @@ func (h *history) restartInCatchUp() {
 	h.add("Kill("+follower+")", hold(follower+" > "+s.cluster), fmt.Sprintf("(%s, %s, 1)", s.item, s.other))
 	h.add("Restart("+s.leader()+")", awaitElection(s.cluster))
 	h.add("Restart("+follower+")", "Wait(1s)", "Restart("+follower+")")
-}
-
-// restartVoters lets the nodes that have just elected a successor meet the old leader with only what their disks have.
-func (h *history) restartVoters() {
-	for _, s := range h.shards {
-		h.add(hold(s.leader() + " | " + s.cluster))
-	}
-	for _, s := range h.shards {
-		use := func(node string) {
-			h.add(h.transfer(s, s, h.tenths[:2])+" at "+node+" within 1s", "Wait(answer) within 1s")
-		}
-		h.add(awaitElection(s.cluster))
-		use(s.successor())
-		h.add("Freeze("+s.successor()+")", "Restart("+s.cluster+".others)")
-		use(s.leader())
-	}
-	h.add(idle)
 }
