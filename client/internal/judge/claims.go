@@ -72,7 +72,9 @@ func (f *facts) compareRead(c int, a *record.AuditRead, sum int64) *finding {
 			right = append(right, s.ID)
 			continue
 		}
-		wrong, reported = append(wrong, s.ID), b
+		if wrong == nil || b == reported { // a third balance is reported by the agreement check
+			wrong, reported = append(wrong, s.ID), b
+		}
 	}
 	if len(wrong) == 0 {
 		return nil // if both are wrong, the balance check reports it
@@ -88,6 +90,8 @@ func (f *facts) compareRead(c int, a *record.AuditRead, sum int64) *finding {
 		check.difference = say("%s, read of item %d: want %d, got %d", a.Node, a.Item, reported, a.Value)
 		check.add(", and committed transfers give %d: the read answered by %s is wrong", sum, a.Node)
 	default:
+		check.difference = say("%s, item %d: want %d, got %d, and %s read %d", wrong[0], a.Item, sum, reported, a.Node, a.Value)
+		check.wanted = number(sum)
 		check.add(", and committed transfers give %d: both are wrong", sum)
 	}
 	if len(right) > 0 {

@@ -135,8 +135,9 @@ func TestGoodLogsSayNothing(t *testing.T) {
 
 func TestClaimsWantWhatTheTransfersGive(t *testing.T) {
 	for want, values := range map[string]struct{ read, reported int64 }{
-		"n4, read of item 11: want 14, got 10": {10, 14},
-		"n4, item 11: want 14 as read, got 15": {14, 15},
+		"n4, read of item 11: want 14, got 10":         {10, 14},
+		"n4, item 11: want 14 as read, got 15":         {14, 15},
+		"n4, item 11: want 14, got 15, and n4 read 10": {10, 15},
 	} {
 		set := good(t)
 		set.Audit = []record.AuditRead{{Item: 11, Reply: outcome.Reply{Outcome: outcome.Value, Value: values.read, Node: "n4"}}}
