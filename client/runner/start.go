@@ -76,7 +76,7 @@ func (s *setRun) start(ctx context.Context) error {
 		}
 		if s.firstLinked() && !s.opt.Cuts && len(s.res.Problems) > problems && ctx.Err() == nil && s.usesLinks() && !s.anyElected() {
 			s.res.Problems = s.res.Problems[:problems]
-			s.removeLinks("they elected no leader when each had an address of its own for each other node")
+			s.removeLinks("they elected no leader when each had an address of its own for each other node, which a bug in the election could also explain")
 			continue
 		}
 		s.linksWork = s.linksWork || s.linked
