@@ -36,6 +36,8 @@ type flight struct {
 	quiet bool
 	// unelected are the clusters in which the latest wait for a leader has timed out, since the last barrier.
 	unelected []int
+	// rebooted are the nodes that Restart has started since the last barrier.
+	rebooted []string
 	// unused: a wait for a message timed out between nodes that have never used their links.
 	unused bool
 
@@ -88,6 +90,7 @@ func (f *flight) barrier(ctx context.Context, c testset.Command, at int) {
 	if len(f.res.Crashed) == 0 { // otherwise the set has failed already
 		f.resolveOpen(ctx)
 		f.awaitIdle(ctx, stallBetween)
+		f.awaitRejoin(ctx, rejoinTimeout)
 	}
 	switch c.Kind {
 	case testset.Wait:

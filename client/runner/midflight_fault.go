@@ -178,6 +178,7 @@ func (f *flight) reboot(ctx context.Context, ids []string) error {
 		f.setServing(id, true)
 		f.back[id] = comeback{}
 	}
+	f.rebooted = append(f.rebooted, ids...)
 	return f.each(ctx, ids, statusTimeout, func(ctx context.Context, _ int, id string) error { return f.setNodeLive(ctx, id, true) })
 }
 

@@ -1,12 +1,16 @@
 package runner
 
 import (
+	"context"
+	"sync/atomic"
 	"testing"
 	"time"
 
 	"paxbank/client/outcome"
 	"paxbank/client/record"
 	"paxbank/client/testset"
+	"paxbank/internal/fakebank"
+	pb "paxbank/proto/paxbank/v1"
 )
 
 func TestReadsOfAnAdapterDuringFaults(t *testing.T) {
@@ -32,6 +36,63 @@ func TestOnlyFaultsShortenTheDeadlineOfALeaderlessCluster(t *testing.T) {
 	f.holds = map[direction]int{{"n4", "n5"}: 0}
 	if f.firstDeadline(across) != stallBetween || f.firstDeadline(local) != DefaultDeadline || withoutFaults != DefaultDeadline {
 		t.Errorf("across: %s, local: %s, without faults: %s", f.firstDeadline(across), f.firstDeadline(local), withoutFaults)
+	}
+}
+
+// restartable lets a set restart the nodes of a fake bank.
+type restartable struct {
+	*fakebank.Bank
+	restarted func()
+}
+
+func (restartable) Freeze(string, bool) error { return nil }
+
+func (p restartable) Restart(ctx context.Context, id string) (string, error) {
+	p.restarted()
+	return p.Bank.Restart(ctx, id)
+}
+
+func TestWaitIdleLetsARestartedNodeRejoin(t *testing.T) {
+	file, err := testset.Parse("f", []byte(`1,"Restart(n3); Wait(idle); (1, 2, 1)"`))
+	if err != nil {
+		t.Fatal(err)
+	}
+	b, r := bank(t, Options{})
+	var pollsLeft, leftAtTransfer atomic.Int64
+	r.opt.Processes = restartable{b, func() { pollsLeft.Store(3) }}
+	b.Unaware = func(node string) bool { return node == "n3" && pollsLeft.Add(-1) >= 0 }
+	b.Decide = func(string, *pb.TransactionRequest) fakebank.Fate {
+		leftAtTransfer.Store(pollsLeft.Load())
+		return fakebank.Serve
+	}
+	res := run(t, r, file.Sets[0])
+	if len(res.Problems) > 0 || leftAtTransfer.Load() >= 0 {
+		t.Errorf("problems %v; the transfer came %d polls before n3 knew the leader", res.Problems, leftAtTransfer.Load()+1)
+	}
+}
+
+func TestANodeThatNeverRejoinsIsNoProblem(t *testing.T) {
+	b, r := bank(t, Options{})
+	res := run(t, r, testset.Set{Commands: []testset.Command{transfer(1, 1, 2, 1)}})
+	b.Unaware = func(node string) bool { return node == "n3" }
+	f := &flight{setRun: r.newSetRun(&res), rebooted: []string{"n3"}}
+	f.awaitRejoin(t.Context(), time.Millisecond)
+	if len(res.Problems) > 0 || len(f.rebooted) > 0 {
+		t.Errorf("problems %v, still waited for: %v", res.Problems, f.rebooted)
+	}
+}
+
+// The judge knows this violation by its rule, which stored runs contain too.
+func TestTwoFinalOutcomesBreakTheStoredRule(t *testing.T) {
+	_, r := bank(t, Options{})
+	res := record.Set{Calls: []record.Call{{Command: transfer(2, 1, 2, 1), Reply: outcome.Reply{Outcome: outcome.Committed}}}}
+	resent := &sending{done: make(chan struct{})}
+	resent.Outcome = outcome.InsufficientFunds
+	close(resent.done)
+	f := &flight{setRun: r.newSetRun(&res)}
+	f.checkFinal(&request{sends: []*sending{resent}})
+	if len(res.Violations) != 1 || res.Violations[0].Rule != "all sends of a request have the same final outcome" {
+		t.Errorf("violations: %+v", res.Violations)
 	}
 }
 

@@ -11,6 +11,7 @@ import (
 
 	"paxbank/client/rpc"
 	"paxbank/client/testset"
+	pb "paxbank/proto/paxbank/v1"
 )
 
 const (
@@ -23,6 +24,8 @@ const (
 	maxSettles = 10
 	// heldTimeout: a node sends something into a held link. It covers an election timeout.
 	heldTimeout = 3 * time.Second
+	// rejoinTimeout covers the pause of a gRPC client before it connects again, and a heartbeat.
+	rejoinTimeout = 1500 * time.Millisecond
 	// pastDeadline lets a node notice that the deadline of a request has passed.
 	pastDeadline = 60 * time.Millisecond
 )
@@ -141,6 +144,20 @@ func (f *flight) awaitQuiet(ctx context.Context) {
 		before = now.String()
 		pause(ctx, f.settle)
 	}
+}
+
+// awaitRejoin waits until the restarted nodes know a leader. A node that has missed no entry looks idle before the
+// others have connected to it again, and would take no part in the next request. A timeout is no problem, since a bank
+// without heartbeats reaches the node only with that request.
+func (f *flight) awaitRejoin(ctx context.Context, limit time.Duration) {
+	ids := slices.DeleteFunc(f.rebooted, func(id string) bool {
+		return !slices.Contains(f.responding(f.cluster[id]), id) || !f.quorumResponding(f.cluster[id])
+	})
+	f.rebooted = nil
+	knowsNone := func(st *pb.StatusReply) bool { return st.GetLeader() == "" }
+	f.await(ctx, limit, func(ctx context.Context) (bool, string) {
+		return !slices.ContainsFunc(f.statuses(ctx, ids), knowsNone), "restarted nodes to know a leader"
+	})
 }
 
 // awaitSuccessor waits until one of the nodes leads, in each of their clusters. Requests go there

@@ -57,6 +57,8 @@ type Bank struct {
 	// Applied, when set, returns the index that a node reports as applied, from the real one.
 	// It is called under the bank's lock.
 	Applied func(node string, index uint64) uint64
+	// Unaware, when set, chooses the nodes whose status names no leader. It is called under the bank's lock.
+	Unaware func(node string) bool
 	// Configure, when set, is called by Configure, which returns its error.
 	Configure func(node string) error
 	// Refuse, when set, chooses live nodes that refuse all calls of Bank. It is called under

@@ -240,6 +240,9 @@ func (s controlService) Status(context.Context, *pb.StatusRequest) (*pb.StatusRe
 		st.Leader, st.Quorum = b.leader(n.cluster), b.quorum(n.cluster)
 		st.Ready = st.Leader == n.id
 	}
+	if b.Unaware != nil && b.Unaware(n.id) {
+		st.Leader = ""
+	}
 	index := uint64(len(n.replica().log))
 	st.LastIndex, st.CommitIndex, st.AppliedIndex = index, index, index
 	if b.Applied != nil {
