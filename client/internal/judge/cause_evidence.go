@@ -148,13 +148,14 @@ func (s *causeSearch) lock(f *diagnosis) (int, string) {
 		})
 		text = fmt.Sprintf("item %d is still locked on %s at the end", item, strings.Join(nodes, " "))
 	case n.Locks > 0 && f.mistake == locked:
-		text = fmt.Sprintf("locks left on %s at the end: %d", strings.Join(nodes, " "), n.Locks)
+		nodes = slices.DeleteFunc(slices.Clone(nodes), func(id string) bool { return s.node(id).Locks != n.Locks })
+		text = fmt.Sprintf("%s left on %s at the end", counted(n.Locks, "lock"), strings.Join(nodes, " "))
 	case n.UndoRecords == 0 && n.Prepared == 0:
-		text = fmt.Sprintf("decisions still to be delivered on %s: %d", n.ID, n.Decided)
+		text = fmt.Sprintf("%s still to be delivered on %s", counted(n.Decided, "decision"), n.ID)
 	case n.UndoRecords == 0: // its bank may not report them
-		text = fmt.Sprintf("transfers still prepared on %s at the end: %d", n.ID, n.Prepared)
+		text = fmt.Sprintf("%s still prepared on %s at the end", counted(n.Prepared, "transfer"), n.ID)
 	default:
-		text = fmt.Sprintf("undo records left on %s at the end: %d", n.ID, n.UndoRecords)
+		text = fmt.Sprintf("%s left on %s at the end", counted(n.UndoRecords, "undo record"), n.ID)
 	}
 	if owners := s.ownersOf(n, f); len(owners) == 1 {
 		return owners[0], answerOf(&s.set.Calls[owners[0]]) + ", but " + text
@@ -162,17 +163,27 @@ func (s *causeSearch) lock(f *diagnosis) (int, string) {
 	return -1, text
 }
 
+// turnedAway reports whether a command has failed at a lock that it does not hold. A transfer without an answer may
+// just as well be stuck with a lock of its own.
+func (s *causeSearch) turnedAway(i int, f *diagnosis) bool {
+	c := &s.set.Calls[i]
+	return s.blamed[i] == f && (c.Kind == "read" || c.Outcome.Definite() || saysLocked(c.Message))
+}
+
 // lockMet shows a command that has failed at a lock, if only one transfer can have left that: no other has used its
 // items since they were last seen to be free.
 func (s *causeSearch) lockMet(f *diagnosis) (int, string) {
 	for _, k := range f.calls {
+		if !s.turnedAway(k, f) {
+			continue
+		}
 		waits := &s.set.Calls[k].Command
 		var holders []int
 		var held int64
 		for _, item := range itemsOf(waits) {
 			for i, free := k-1, false; i >= 0 && !free && f.mistake == locked; i-- {
 				c := &s.set.Calls[i]
-				if !names(&c.Command, item) || s.blamed[i] == f {
+				if !names(&c.Command, item) || s.turnedAway(i, f) {
 					continue
 				}
 				if free = c.Outcome == outcome.Committed || c.Outcome == outcome.Value; c.Kind != "read" {
@@ -188,19 +199,23 @@ func (s *causeSearch) lockMet(f *diagnosis) (int, string) {
 }
 
 // ownersOf returns the transfers to which the first leftover of a node may belong: those that the node names, or else
-// all that can leave one. Any transfer may take a lock, but only one between clusters is prepared.
+// all that can leave one. Any transfer may take a lock, also one that then fails, but only one between clusters is prepared.
 func (s *causeSearch) ownersOf(n *record.Node, f *diagnosis) []int {
 	var named, possible []int
 	prepared := inDoubt(n).requests
 	for i := range s.set.Calls {
 		c := &s.set.Calls[i]
-		if c.Command.Kind != testset.Transfer || s.blamed[i] == f {
+		if c.Command.Kind != testset.Transfer {
 			continue
 		}
 		holds := f.mistake != locked && prepared[requestOf(c)]
 		if len(n.LockTable) > 0 {
 			l := n.LockTable[0]
-			holds = names(&c.Command, l.Item) && (l.ClientID == 0 || request{l.ClientID, l.Timestamp} == requestOf(c))
+			mayOwn := request{l.ClientID, l.Timestamp} == requestOf(c)
+			if l.ClientID == 0 { // the node does not say whose lock it is
+				mayOwn = !s.turnedAway(i, f)
+			}
+			holds = mayOwn && names(&c.Command, l.Item)
 		}
 		to, _ := s.cluster(c.Command.To)
 		if holds {

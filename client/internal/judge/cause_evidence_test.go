@@ -7,10 +7,12 @@ import (
 	"strconv"
 	"strings"
 	"testing"
+	"time"
 
 	"paxbank/client/outcome"
 	"paxbank/client/record"
 	"paxbank/client/testset"
+	"paxbank/internal/topology"
 )
 
 var (
@@ -26,6 +28,7 @@ var (
 	atTheEnd  = regexp.MustCompile(`(\w+) returned (-?\d+) for item (\d+) at the end, want (-?\d+)$`)
 	twoValues = regexp.MustCompile(`Balance returned (-?\d+), Database returned (-?\d+)`)
 	foreign   = regexp.MustCompile(`^(\w+) has item (\d+) with (-?\d+), but it belongs to (\w+)`)
+	someLocks = regexp.MustCompile(`^\d+ locks? left on`)
 	nodesDown = regexp.MustCompile(`([\w ]+) of \w+ are (down|live)`)
 )
 
@@ -142,7 +145,7 @@ func proved(t *testing.T, set *record.Set, v *SetVerdict) {
 		c := &v.Causes[i]
 		compared, wrong := disproved(set, v, c)
 		exempt := c.Name == "other" || c.Name == broken.name || c.Name == silent.name || c.Name == crashed.name || c.Name == ignored.name ||
-			c.Line == 0 && strings.HasPrefix(c.Evidence, "locks left on")
+			c.Line == 0 && someLocks.MatchString(c.Evidence)
 		if len(wrong) > 0 || compared == 0 && !exempt {
 			t.Errorf("set %d, %s: line %d %s %q: %d statements, wrong: %s", set.Set.Number, c.Name, c.Line, c.Command, c.Evidence, compared, strings.Join(wrong, "; "))
 		}
@@ -154,7 +157,53 @@ func TestUndeliveredDecisionsAreNamed(t *testing.T) {
 	r := (&bank{t: t, top: top, fault: "pause"}).run(&file.Sets[2], nil)
 	r.Nodes[0].Decided = 2
 	v := Set(r, nil)
-	if Find(r, nil, &v); len(v.Causes) != 1 || v.Causes[0].Evidence != "decisions still to be delivered on n1: 2" {
+	if Find(r, nil, &v); len(v.Causes) != 1 || v.Causes[0].Evidence != "2 decisions still to be delivered on n1" {
 		t.Errorf("causes:%s", shown(&v))
+	}
+}
+
+// A transfer commits, and a later one fails. One lock is left in their cluster.
+func TestWhoseLockIsLeft(t *testing.T) {
+	const first, second, neither = 1, 2, 0
+	for _, c := range []struct {
+		name, later string
+		answer      outcome.Outcome
+		table       []record.Lock
+		want        int
+	}{
+		{"no answer, other items", "(2, 3002, 1)", outcome.Unknown, nil, neither},
+		{"no answer, the same item", "(1, 3002, 1)", outcome.Unknown, nil, neither},
+		{"no answer, the same item is listed", "(1, 3002, 1)", outcome.Unknown, []record.Lock{{Item: 1}}, neither},
+		{"no answer, its own item is listed", "(2, 3002, 1)", outcome.Unknown, []record.Lock{{Item: 2}}, second},
+		{"aborted, other items", "(2, 3002, 1)", outcome.Aborted, nil, neither},
+		{"aborted, the same item", "(1, 3002, 1)", outcome.Aborted, nil, first},
+		{"aborted, the same item is listed", "(1, 3002, 1)", outcome.Aborted, []record.Lock{{Item: 1}}, first},
+	} {
+		file, err := testset.Parse("f", []byte("1,\"(1, 3001, 1)\"\n,\""+c.later+"\"\n"))
+		if err != nil {
+			t.Fatal(err)
+		}
+		commands := file.Sets[0].Commands
+		set := &record.Set{Set: file.Sets[0], Topology: topology.Default(), Deadline: time.Second, Ended: 9, QuorumAtEnd: []string{"c1", "c2", "c3"},
+			Calls: []record.Call{
+				{Command: commands[0], Batch: 1, Kind: "cross", Start: 2, End: 3, Reply: outcome.Reply{Outcome: outcome.Committed, Node: "n1"}},
+				{Command: commands[1], Batch: 2, Kind: "cross", Start: 6, End: 7, Reply: outcome.Reply{Outcome: c.answer, Node: "n1"}}}}
+		for i, cluster := range set.Topology.Clusters {
+			for k, n := range cluster.Nodes {
+				set.Live = append(set.Live, n.ID)
+				node := record.Node{ID: n.ID, Cluster: cluster.ID, Live: true, Reachable: true, Ready: k == 0,
+					Balances: []map[int64]int64{{1: 9}, {3001: 11}, {}}[i]}
+				if i == 0 {
+					node.Locks, node.LockTable = 1, c.table
+				}
+				set.Nodes = append(set.Nodes, node)
+			}
+		}
+		set.LiveAtEnd = set.Live
+		causes := Judge(set, nil).Causes
+		at := slices.IndexFunc(causes, func(c Cause) bool { return c.Name == locked.name })
+		if at < 0 || causes[at].Line != c.want {
+			t.Errorf("%s: want line %d: %+v", c.name, c.want, causes)
+		}
 	}
 }

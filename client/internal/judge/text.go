@@ -219,6 +219,14 @@ func firstFew[T any](list []T, most int, format func(T) string) string {
 	return strings.Join(parts, ", ")
 }
 
+// counted returns "1 lock" or "2 locks".
+func counted(n int, noun string) string {
+	if n == 1 {
+		return "1 " + noun
+	}
+	return fmt.Sprintf("%d %ss", n, noun)
+}
+
 // touched lists the lines that change the balance of an item, as the end of a sentence.
 func touched(lines []int) string {
 	switch len(lines) {
