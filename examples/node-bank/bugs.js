@@ -8,6 +8,7 @@ import { blindBugs } from './bugs-blind.js';
 import { commitBugs } from './bugs-commit.js';
 import { consensusBugs } from './bugs-consensus.js';
 import { historyBugs } from './bugs-history.js';
+import { thirdBugs } from './bugs-third.js';
 import { trialBugs } from './bugs-trial.js';
 import { grpc } from './grpc.js';
 import { levels, LocalReads } from './levels.js';
@@ -62,6 +63,7 @@ export const bugs = {
   ...historyBugs,
   ...blindBugs,
   ...trialBugs,
+  ...thirdBugs,
   'votes-before-majority': {
     about: 'a participant votes yes as soon as it has proposed its prepare',
     plant: () =>
