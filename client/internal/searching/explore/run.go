@@ -35,7 +35,7 @@ func (x *exploration) plan(name string, schedules ...schedule.Schedule) (*plan.P
 func writePlan(path string, flags *plan.Options, schedules ...schedule.Schedule) (*plan.Plan, error) {
 	var sets []testset.Set
 	for i, s := range schedules {
-		set := testset.Set{Number: i + 1}
+		set := testset.Set{Number: i + 1, Live: s.Live}
 		for _, text := range s.Commands {
 			set.Commands = append(set.Commands, testset.Command{Text: text})
 		}

@@ -34,6 +34,7 @@ type history struct {
 	fatal      bool // its last faults kill leaders for good
 	shards     []*shard
 	diminished []*shard // have lost a node for good, in a story
+	absent     []string // are not live at the start of a story
 	mix
 	episode
 	commands []string

@@ -28,7 +28,8 @@ func TestExtendedHistoriesAreValid(t *testing.T) {
 	} {
 		for number := range 150 {
 			restarts := number%5 < 3
-			text := strings.Join(Extended(top, 1, number, restarts).Commands, ";")
+			set := Extended(top, 1, number, restarts)
+			text := strings.Join(set.Commands, ";")
 			if !restarts && strings.Contains(text, "Restart") {
 				t.Fatalf("%s, history %d needs a disk: %s", name, number, text)
 			}
@@ -36,6 +37,7 @@ func TestExtendedHistoriesAreValid(t *testing.T) {
 			if err != nil {
 				t.Fatal(name, text, err)
 			}
+			f.Sets[0].Live = set.Live
 			if errs := f.Check(&f.Sets[0], top); len(errs) > 0 || !f.Sets[0].Midflight() {
 				t.Fatal(name, text, errs)
 			}
@@ -71,6 +73,25 @@ func TestFirstRandomSetsHaveEveryKindOfFault(t *testing.T) {
 	}
 	if short < 24 {
 		t.Errorf("only %d sets are short", short)
+	}
+}
+
+func TestANodeOfEachClusterJoinsLate(t *testing.T) {
+	for restarts, back := range map[bool]string{false: "R(n3)", true: "Restart(n3)"} {
+		found := false
+		for number := 1; number <= 30; number++ {
+			set := Extended(topology.Default(), 1, number, restarts)
+			if set.Live == nil {
+				continue
+			}
+			found = true
+			if live := strings.Join(set.Live, " "); live != "n1 n2 n4 n5 n7 n8" || !slices.Contains(set.Commands, back) {
+				t.Errorf("history %d begins with %s: %v", number, live, set.Commands)
+			}
+		}
+		if !found {
+			t.Errorf("restarts %t: every set begins with all nodes", restarts)
+		}
 	}
 }
 

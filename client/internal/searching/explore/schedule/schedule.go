@@ -16,7 +16,8 @@ type Schedule struct {
 	Kind     string
 	Faults   int // 1 or 2; 0 for a history
 	Commands []string
-	Again    bool // its first run was unknown
+	Live     []string // at the start; nil means all nodes
+	Again    bool     // its first run was unknown
 }
 
 type situation struct {

@@ -43,7 +43,13 @@ func Extended(bank *topology.Topology, seed uint64, number int, restarts bool) S
 		pick(h, rare...)()
 	}
 	h.addAudit()
-	return h.schedule(number)
+	story := h.schedule(number)
+	for _, n := range bank.Nodes() {
+		if h.absent != nil && !slices.Contains(h.absent, n.ID) {
+			story.Live = append(story.Live, n.ID)
+		}
+	}
+	return story
 }
 
 // rareStories returns the stories that vary little, so that the first run of each is worth most.
@@ -56,7 +62,23 @@ func (h *history) rareStories() []func() {
 	if h.restarts {
 		stories = append(stories, h.cutPower, h.restartVoters, h.restartRepeatedly, h.restartInCatchUp)
 	}
-	return append(stories, h.fillLog)
+	return append(stories, h.joinLate, h.fillLog)
+}
+
+// joinLate lets a node with an empty log and disk meet a leader of a later term.
+func (h *history) joinLate() {
+	for _, s := range h.shards {
+		h.absent = append(h.absent, s.ids[len(s.ids)-1])
+		h.add(fmt.Sprintf("(%s, %s, 1)", s.item, s.other), hold(s.leader()+" | "+s.cluster))
+	}
+	h.add("Wait(2.5s)", idle) // until leaders resign
+	for _, id := range h.absent {
+		if h.restarts {
+			h.add("Restart(" + id + ")")
+		} else {
+			h.add("R(" + id + ")")
+		}
+	}
 }
 
 // fillLog lets a follower miss so much that it may need a checkpoint, before leaders change.
