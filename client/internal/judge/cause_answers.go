@@ -29,7 +29,7 @@ func (s *causeSearch) replies() {
 	}
 	var stuck []int
 	for _, i := range w.odd {
-		if s.blamed[i] != nil {
+		if s.blamed[i] != nil || unsent(&s.set.Calls[i]) {
 			continue
 		}
 		if f := s.responsible(w, i); f != nil {
@@ -228,6 +228,11 @@ func (s *causeSearch) leadersBefore(call int) []string {
 		}
 	}
 	return slices.DeleteFunc(ids, func(id string) bool { return id == "" })
+}
+
+// unsent reports whether the runner had given up before a command. Such a command shows nothing of the bank.
+func unsent(c *record.Call) bool {
+	return c.Outcome == outcome.Unknown && c.Attempts == 0 && c.Start > 0 && c.End == c.Start
 }
 
 // stuck explains commands that should have been executed and were not.

@@ -134,3 +134,12 @@ func damage(r *rand.Rand, set *record.Set) {
 		set.Fault, call.Node, call.Resolved = record.FaultKill, "n99", true
 	}
 }
+
+// A coordinator in c3 is stuck, so the runner gives up before the commands for c1 and c2, which work.
+func TestCommandsThatWereNotSentHaveNoCause(t *testing.T) {
+	set := &recorded(t, "testdata/lock-not-released.unsent.jsonl").Sets[0]
+	v := Judge(set, nil)
+	if len(v.Causes) != 1 || !slices.Equal(v.Causes[0].Nodes, []string{"n7", "n8", "n9"}) {
+		t.Errorf("causes:%s", shown(&v))
+	}
+}
