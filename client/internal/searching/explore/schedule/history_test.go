@@ -3,6 +3,7 @@ package schedule
 import (
 	"crypto/sha256"
 	"fmt"
+	"maps"
 	"slices"
 	"strings"
 	"testing"
@@ -91,6 +92,29 @@ func TestANodeOfEachClusterJoinsLate(t *testing.T) {
 		}
 		if !found {
 			t.Errorf("restarts %t: every set begins with all nodes", restarts)
+		}
+	}
+}
+
+// A replica that lacks only transfers that cancel out has the right balances, and is not seen to lag.
+func TestTheAuditDoesNotCancelWhatAReplicaMisses(t *testing.T) {
+	for name, story := range map[string]func(*history){
+		"late": (*history).joinLate, "unequal": (*history).uniteUnequalLogs, "catch-up": (*history).restartInCatchUp,
+		"bare": func(h *history) { h.leaveBareMajorities(0) },
+	} {
+		h := newHistory(topology.Default(), 1, 1, true)
+		story(h)
+		h.addAudit()
+		change := map[int]int{}
+		for _, c := range h.commands {
+			var from, to, amount int
+			if _, err := fmt.Sscanf(c, "(%d, %d, %d)", &from, &to, &amount); err == nil {
+				change[from] -= amount
+				change[to] += amount
+			}
+		}
+		if len(change) == 0 || slices.Contains(slices.Collect(maps.Values(change)), 0) {
+			t.Errorf("%s changes the items by %v", name, change)
 		}
 	}
 }

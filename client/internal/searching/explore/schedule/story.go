@@ -65,11 +65,14 @@ func (h *history) rareStories() []func() {
 	return append(stories, h.joinLate, h.fillLog)
 }
 
+// lastingTransfer returns one that the audit does not cancel out. A replica that has missed both must differ.
+func (s *shard) lastingTransfer() string { return fmt.Sprintf("(%s, %s, 1)", s.other, s.item) }
+
 // joinLate lets a node with an empty log and disk meet a leader of a later term.
 func (h *history) joinLate() {
 	for _, s := range h.shards {
 		h.absent = append(h.absent, s.ids[len(s.ids)-1])
-		h.add(fmt.Sprintf("(%s, %s, 1)", s.item, s.other), hold(s.leader()+" | "+s.cluster))
+		h.add(s.lastingTransfer(), hold(s.leader()+" | "+s.cluster))
 	}
 	h.add("Wait(2.5s)", idle) // until leaders resign
 	for _, id := range h.absent {
@@ -200,7 +203,7 @@ func (h *history) cutPower() {
 func (h *history) restartInCatchUp() {
 	s := h.shards[0] // one cluster is enough, and restarts take processor time
 	follower := h.follower(s)
-	h.add("Kill("+follower+")", hold(follower+" > "+s.cluster), fmt.Sprintf("(%s, %s, 1)", s.item, s.other))
+	h.add("Kill("+follower+")", hold(follower+" > "+s.cluster), s.lastingTransfer())
 	h.add("Restart("+s.leader()+")", awaitElection(s.cluster))
 	h.add("Restart("+follower+")", "Wait(1s)", "Restart("+follower+")")
 }

@@ -1,7 +1,5 @@
 package schedule
 
-import "fmt"
-
 // These stories decide who campaigns, who votes, and what each of them knows. Random faults rarely do: with all nodes
 // up, a right candidate mostly wins first, and covers for what another would have done wrong.
 
@@ -20,7 +18,7 @@ var bareMajorities = []bareMajority{
 // it up to date.
 func (h *history) leaveBareMajorities(nth int) {
 	for _, s := range h.shards {
-		h.add(hold(s.firstFollower()+" | "+s.cluster), fmt.Sprintf("(%s, %s, 1)", s.item, s.other))
+		h.add(hold(s.firstFollower()+" | "+s.cluster), s.lastingTransfer())
 	}
 	h.add(written)
 	var restarts []string
@@ -54,7 +52,7 @@ func (h *history) uniteUnequalLogs() {
 		}
 	}
 	for _, s := range h.shards {
-		h.add(awaitElection(s.cluster), fmt.Sprintf("(%s, %s, 1)", s.item, s.other), "Kill("+s.successor()+")")
+		h.add(awaitElection(s.cluster), s.lastingTransfer(), "Kill("+s.successor()+")")
 	}
 	h.add("Drop")
 }
