@@ -299,7 +299,13 @@ func (s *causeSearch) obstacle(i int, calls []int) (m *mistake, cluster int) {
 	}
 	for _, item := range items {
 		at, ok := s.clusterAt(item, i)
-		if !ok || s.seenLed(at) || !s.headless(at, batch, calls) {
+		if !ok || s.seenLed(at) {
+			continue
+		}
+		if timedOut, watched := s.awaitedLeader(at, i); !watched && !s.headless(at, batch, calls) {
+			if timedOut {
+				return lateLeader, at
+			}
 			continue
 		}
 		if s.leaderFailed(at, i) {
@@ -326,6 +332,19 @@ func (s *causeSearch) seenLed(cluster int) bool {
 	return slices.ContainsFunc(s.set.Problems, func(p record.Problem) bool {
 		return p.Kind == record.NoAnswer && slices.Contains(p.Clusters, s.top.Clusters[cluster].ID)
 	})
+}
+
+// awaitedLeader reports whether a wait for a cluster's leader has timed out that can concern a call, and whether a
+// watch has too.
+func (s *causeSearch) awaitedLeader(cluster, call int) (timedOut, watched bool) {
+	hadLeader := slices.ContainsFunc(s.set.Leaders, func(id string) bool { return s.clusterOf[id] == cluster })
+	for _, p := range s.set.Problems {
+		ofCluster := p.Kind == record.NoLeader && slices.Contains(p.Clusters, s.top.Clusters[cluster].ID)
+		if ofCluster && (!hadLeader || s.leaderFailed(cluster, call)) {
+			timedOut, watched = true, watched || p.Watched > 0
+		}
+	}
+	return timedOut, watched
 }
 
 // leaderFailed reports whether a node that had led a cluster was down or cut off before a call.

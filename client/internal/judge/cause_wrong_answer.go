@@ -49,7 +49,7 @@ func (s *causeSearch) wrongAnswer(f *diagnosis, i int) string {
 		return answer + ": " + c.Message
 	case f.mistake == firstNode:
 		return answer + ", but " + s.leads(to, i)
-	case f.mistake == noLeader || f.mistake == noNewLeader || f.mistake == unavailable:
+	case f.mistake == noLeader || f.mistake == noNewLeader || f.mistake == lateLeader || f.mistake == unavailable:
 		if text := s.majority(f, i); text != "" {
 			return answer + ", but " + text
 		}
