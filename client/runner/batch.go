@@ -160,9 +160,11 @@ func (s *setRun) call(ctx context.Context, c *record.Call, keep func(session.Req
 		return
 	}
 	defer s.noteAnswer(c)
+	electing := s.electing(ctx, c)
 	open, timedOut := s.attempts(ctx, c)
-	if timedOut {
-		s.insist(ctx, c, func(deadline time.Duration) bool {
+	refused := electing && !timedOut && s.mayRepeat(c)
+	if timedOut || refused {
+		s.insist(ctx, c, refused, func(deadline time.Duration) bool {
 			began := s.now()
 			if open != nil && !s.resolve(ctx, &c.Command, c, open, resolveTimeout) {
 				// A bank that works may be unable to tell.

@@ -63,6 +63,7 @@ func (s *setRun) findLeaders(ctx context.Context, clusters []int, timeout time.D
 		s.electsLazily, timedOut = true, ""
 	}
 	if timedOut != "" {
+		s.overdue = append(s.overdue, missing...)
 		s.problem(record.Problem{Kind: record.NoLeader, Clusters: names()}, "%s", timedOut)
 	}
 	return leaders
@@ -112,7 +113,7 @@ func (r *Runner) leaderOf(ctx context.Context, cluster int) string {
 	hubs, _ := r.hubs(cluster)
 	for _, st := range r.statuses(ctx, hubs) {
 		if st != nil && st.GetReady() {
-			r.led = true
+			r.led.Store(true)
 			return st.GetNodeId()
 		}
 	}

@@ -63,14 +63,17 @@ func (f *flight) request(ctx context.Context, c testset.Command) {
 		return
 	}
 	call := &f.res.Calls[q.call]
+	electing := due && f.electing(ctx, call)
 	took := f.attempt(ctx, q, f.firstDeadline(call))
 	// A late effect of the faults, such as an election, may cost a correct bank one request.
 	for try := 1; due && f.mayRepeat(call) && try < maxTries && took < f.opt.Deadline/2; try++ {
 		pause(ctx, stallBetween)
 		took = f.attempt(ctx, q, f.opt.Deadline)
 	}
-	if len(f.holds) == 0 && !f.halted.Load() && f.stillOwed(ctx, call, took) {
-		f.insist(ctx, call, func(deadline time.Duration) bool { return !f.stillOwed(ctx, call, f.attempt(ctx, q, deadline)) })
+	owed := len(f.holds) == 0 && !f.halted.Load() && f.stillOwed(ctx, call, took)
+	refused := electing && !owed && f.mayRepeat(call)
+	if owed || refused {
+		f.insist(ctx, call, refused, func(deadline time.Duration) bool { return !f.stillOwed(ctx, call, f.attempt(ctx, q, deadline)) })
 	}
 	if due {
 		f.caughtUp(f.res.Calls[q.call:])
@@ -112,11 +115,7 @@ func (f *flight) stillOwed(ctx context.Context, c *record.Call, took time.Durati
 	if late || f.disturbed || f.cuts.None() || c.Kind != "cross" {
 		return late && (f.mayRepeat(c) || c.Outcome == outcome.Unknown)
 	}
-	if !f.mayRepeat(c) || c.Command.Amount <= 0 {
-		return false
-	}
-	sender := f.session.Read(ctx, c.Command.From, f.opt.Deadline)
-	return sender.Outcome != outcome.Value || sender.Value >= c.Command.Amount
+	return f.mayRepeat(c) && !f.unpayable(ctx, &c.Command)
 }
 
 // checkReceiver reports a node after "at" that does not belong to the cluster of the request.

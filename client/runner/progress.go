@@ -11,6 +11,7 @@ import (
 
 	"paxbank/client/outcome"
 	"paxbank/client/record"
+	"paxbank/client/testset"
 	pb "paxbank/proto/paxbank/v1"
 )
 
@@ -83,36 +84,70 @@ func (s *setRun) mayWatch() bool {
 
 func (s *setRun) foundStuck() bool { return s.opt.FoundStuck != nil && s.opt.FoundStuck() }
 
-// insist watches the clusters of a command that they have failed to execute in time. attempt is as in watchProgress.
-func (s *setRun) insist(ctx context.Context, c *record.Call, attempt func(deadline time.Duration) bool) {
+// electing reports whether a command needs a cluster whose election has outlasted its wait, and still goes on. A
+// refusal is then worth no more than a timeout, however soon it comes.
+func (s *setRun) electing(ctx context.Context, c *record.Call) bool {
+	if len(s.overdue) == 0 || len(s.unresponsive) > 0 || !s.led.Load() { // some banks never name a leader
+		return false
+	}
+	clusters, _ := s.clustersOf(&c.Command)
+	inTime := func(cluster int) bool { return !slices.Contains(s.overdue, cluster) }
+	return s.withoutLeader(ctx, slices.DeleteFunc(clusters, inTime)) >= 0
+}
+
+// insist watches the clusters of a command that they have failed to execute in time, or have refused while electing.
+// attempt sends it again, and reports whether an answer came in time.
+func (s *setRun) insist(ctx context.Context, c *record.Call, refused bool, attempt func(deadline time.Duration) bool) {
+	if refused { // each refusal would fail the set, so none is left without its watch
+		s.refusals.Lock()
+		defer s.refusals.Unlock()
+	}
 	if c.Errored || c.Kind == "move" || !s.mayWatch() || !s.connected(c) {
 		return
 	}
 	clusters, _ := s.clustersOf(&c.Command)
-	if s.withoutLeader(ctx, clusters) < 0 {
-		// A lock may rightly wait for another cluster. If not, it fails the set at its end, or ends with the cut.
-		locks := slices.ContainsFunc(s.statuses(ctx, s.hubsOf(clusters)), func(st *pb.StatusReply) bool { return st.GetLocks() > 0 })
-		onlyCutWithin := c.Kind == "cross" && !s.cuts.None() && s.allQuorum() && !s.anyApart()
-		if locks && !onlyCutWithin || s.wantsRoster.Load() { // an adapter may be unable to resolve an outcome
-			return
-		}
-	} else if c.Kind == "read" { // some banks elect a leader only when a transfer asks for one
+	led := func() bool { return s.withoutLeader(ctx, clusters) < 0 }
+	ledAtFirst := !refused && led()
+	mayElectLater := !refused && !ledAtFirst && c.Kind == "read" // some banks elect only when a transfer asks for it
+	if mayElectLater || ledAtFirst && s.mayBlock(ctx, c, clusters) {
 		return
 	}
 	what := fmt.Sprintf("line %d %s", c.Command.Line, c.Command.Text)
 	w := s.watchProgress(ctx, clusters, what, func(deadline time.Duration) bool {
+		ledBefore := led()
+		if !attempt(deadline) {
+			return false
+		}
 		// Some banks work, and name no leader.
-		return attempt(deadline) && (c.Outcome == outcome.Committed || c.Outcome == outcome.InsufficientFunds || s.withoutLeader(ctx, clusters) < 0)
+		executed := c.Outcome == outcome.Committed || c.Outcome == outcome.InsufficientFunds || c.Outcome == outcome.Value
+		return executed || ledBefore && led() || s.unpayable(ctx, &c.Command)
 	})
 	if w == nil || !w.stuck() {
 		return
 	}
 	s.silentSince.Store(int64(s.now())) // later commands are still sent, since a fault command may free the bank
 	if at := s.withoutLeader(ctx, clusters); at >= 0 {
-		s.recordStuck(record.Problem{Kind: record.NoLeader}, w, clusters[at:at+1], "none of them became a ready leader or answered "+what)
-	} else {
+		s.recordStuck(record.Problem{Kind: record.NoLeader}, w, clusters[at:at+1], "they have no ready leader and did not execute "+what)
+	} else if ledAtFirst || !s.mayBlock(ctx, c, clusters) {
 		s.recordStuck(record.Problem{Kind: record.NoAnswer}, w, clusters, "they did not execute "+what)
 	}
+}
+
+// mayBlock reports whether clusters that have leaders may rightly keep a command waiting. A lock may wait for another
+// cluster. If not, it fails the set at its end, or ends with the cut.
+func (s *setRun) mayBlock(ctx context.Context, c *record.Call, clusters []int) bool {
+	locks := slices.ContainsFunc(s.statuses(ctx, s.hubsOf(clusters)), func(st *pb.StatusReply) bool { return st.GetLocks() > 0 })
+	onlyCutWithin := c.Kind == "cross" && !s.cuts.None() && s.allQuorum() && !s.anyApart()
+	return locks && !onlyCutWithin || s.wantsRoster.Load() // an adapter may be unable to resolve an outcome
+}
+
+// unpayable reports whether a command is a transfer that any bank has to refuse.
+func (s *setRun) unpayable(ctx context.Context, c *testset.Command) bool {
+	if c.Kind != testset.Transfer {
+		return false
+	}
+	sender := s.session.Read(ctx, c.From, s.opt.Deadline)
+	return c.Amount <= 0 || c.From == c.To || sender.Outcome == outcome.Value && sender.Value < c.Amount
 }
 
 // withoutLeader returns the position of the first of some clusters that has no ready leader, or -1.

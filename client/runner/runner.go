@@ -8,6 +8,7 @@ import (
 	"maps"
 	"slices"
 	"strings"
+	"sync"
 	"sync/atomic"
 	"time"
 
@@ -188,8 +189,8 @@ type Runner struct {
 	killed, frozen map[string]bool
 	// ended are the processes whose end was reported.
 	ended   map[string]bool
-	led     bool // any cluster has had a leader
-	noticed bool // that there is none yet
+	led     atomic.Bool // any cluster has had a leader
+	noticed bool        // that there is none yet
 	// silenceLimit: if the bank answers no command of a set for this time, the others are not
 	// sent, since each would wait for its deadline.
 	silenceLimit time.Duration
@@ -357,6 +358,9 @@ type setRun struct {
 	// command. They are not waited for again either.
 	leading    map[string]bool
 	leaderless map[int]bool
+	// overdue are the clusters for whose leader any wait has timed out. What they refuse is watched under refusals.
+	overdue  []int
+	refusals sync.Mutex
 	// unled is set for the leaderless clusters until they execute a command. unanswered: a command to one
 	// of them had no answer.
 	unled      []atomic.Bool

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"time"
 
 	"paxbank/client/record"
 	pb "paxbank/proto/paxbank/v1"
@@ -70,9 +71,9 @@ func (s *setRun) start(ctx context.Context) error {
 			return &NodesError{err}
 		}
 		others := s.awaitLeaders(ctx, startTimeout)
-		if len(s.res.Problems) > problems && s.res.Set.Midflight() && !s.foundStuck() {
+		if further := s.slowStart(); len(s.res.Problems) > problems && further > 0 {
 			s.res.Problems, others = s.res.Problems[:problems], nil // another reset would take as long
-			s.awaitLeaders(ctx, slowStartTimeout)
+			s.awaitLeaders(ctx, further)
 		}
 		if s.firstLinked() && !s.opt.Cuts && len(s.res.Problems) > problems && ctx.Err() == nil && s.usesLinks() && !s.anyElected() {
 			s.res.Problems = s.res.Problems[:problems]
@@ -93,6 +94,17 @@ func (s *setRun) start(ctx context.Context) error {
 	}
 	s.awaitStepDown(ctx)
 	return nil
+}
+
+// slowStart returns how long the first election may go on after its wait has timed out.
+func (s *setRun) slowStart() time.Duration {
+	switch {
+	case s.foundStuck():
+		return 0
+	case s.res.Set.Midflight():
+		return max(slowStartTimeout, s.opt.StuckAfter-startTimeout)
+	}
+	return max(0, s.opt.StuckAfter-startTimeout)
 }
 
 // setLive connects the set's live nodes and disconnects all others.

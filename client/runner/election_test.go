@@ -1,0 +1,94 @@
+package runner
+
+import (
+	"slices"
+	"sync/atomic"
+	"testing"
+	"time"
+
+	"paxbank/client/outcome"
+	"paxbank/client/record"
+	"paxbank/client/testset"
+	"paxbank/internal/fakebank"
+	pb "paxbank/proto/paxbank/v1"
+)
+
+// overdueElection returns a set whose wait for the leader of c2 has timed out. c1 aborts transfers at once, and c2
+// elects its leader just after so many of them.
+func overdueElection(t *testing.T, stuckAfter time.Duration, refusals int64) *setRun {
+	b, r := bank(t, Options{StuckAfter: stuckAfter})
+	var left atomic.Int64
+	b.Decide = func(string, *pb.TransactionRequest) fakebank.Fate {
+		if left.Add(-1) >= 0 {
+			return fakebank.Abort
+		}
+		return fakebank.Serve
+	}
+	b.OnTransfer = func(*pb.TransactionRequest) func() {
+		return func() {
+			if left.Load() <= 0 {
+				b.SetElecting(false, "n4")
+			}
+		}
+	}
+	res := run(t, r, testset.Set{Number: 1, Commands: []testset.Command{transfer(1, 1, 2, 1)}})
+	res.Calls = nil
+	left.Store(refusals)
+	b.SetElecting(true, "n4", "n5", "n6")
+	s := r.newSetRun(&res)
+	s.findLeaders(t.Context(), []int{1}, time.Millisecond, "")
+	return s
+}
+
+func TestASlowElectionCostsNoTransfer(t *testing.T) {
+	s := overdueElection(t, time.Hour, 3)
+	s.batch(t.Context(), 1, []testset.Command{transfer(2, 3, 53, 1), transfer(3, 4, 54, 1)})
+	if calls := s.res.Calls; calls[0].Outcome != outcome.Committed || calls[1].Outcome != outcome.Committed {
+		t.Errorf("calls: %+v", calls)
+	}
+}
+
+func TestASlowElectionCostsNoMidflightTransfer(t *testing.T) {
+	f := &flight{setRun: overdueElection(t, time.Hour, maxTries), rec: &record.Midflight{}}
+	f.request(t.Context(), transfer(2, 3, 53, 1))
+	if c := f.res.Calls[0]; c.Outcome != outcome.Committed {
+		t.Errorf("call: %+v", c)
+	}
+}
+
+func TestWhichRefusalsAreWatchedToTheEnd(t *testing.T) {
+	for name, tc := range map[string]struct {
+		command testset.Command
+		watched bool
+	}{
+		"it needs the leader":        {transfer(2, 3, 53, 1), true},
+		"the sender lacks the money": {transfer(2, 3, 53, 11), false},
+		"it stays in a led cluster":  {transfer(2, 3, 4, 1), false},
+	} {
+		s := overdueElection(t, time.Millisecond, 1000)
+		s.batch(t.Context(), 1, []testset.Command{tc.command})
+		blamesOther := func(p record.Problem) bool {
+			return p.Kind != record.NoLeader || !slices.Equal(p.Clusters, []string{"c2"})
+		}
+		if s.watched.Load() != tc.watched || slices.ContainsFunc(s.res.Problems, blamesOther) {
+			t.Errorf("%s: watched %t, with %+v", name, s.watched.Load(), s.res.Problems)
+		}
+	}
+}
+
+func TestACourseCanAllowASlowFirstElection(t *testing.T) {
+	midflight := []testset.Command{{Kind: testset.Kill, Step: &testset.Step{}}}
+	for _, tc := range []struct {
+		commands         []testset.Command
+		stuckAfter, want time.Duration
+		stuck            bool
+	}{
+		{nil, 0, 0, false}, {nil, time.Minute, 50 * time.Second, false}, {nil, time.Minute, 0, true},
+		{midflight, 0, slowStartTimeout, false}, {midflight, time.Minute, 50 * time.Second, false},
+	} {
+		r := &Runner{opt: Options{StuckAfter: tc.stuckAfter, FoundStuck: func() bool { return tc.stuck }}}
+		if got := r.newSetRun(&record.Set{Set: testset.Set{Commands: tc.commands}}).slowStart(); got != tc.want {
+			t.Errorf("%+v: %s", tc, got)
+		}
+	}
+}
