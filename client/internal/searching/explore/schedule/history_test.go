@@ -105,15 +105,7 @@ func TestTheAuditDoesNotCancelWhatAReplicaMisses(t *testing.T) {
 		h := newHistory(topology.Default(), 1, 1, true)
 		story(h)
 		h.addAudit()
-		change := map[int]int{}
-		for _, c := range h.commands {
-			var from, to, amount int
-			if _, err := fmt.Sscanf(c, "(%d, %d, %d)", &from, &to, &amount); err == nil {
-				change[from] -= amount
-				change[to] += amount
-			}
-		}
-		if len(change) == 0 || slices.Contains(slices.Collect(maps.Values(change)), 0) {
+		if change := changes(h.commands); len(change) == 0 || slices.Contains(change, 0) {
 			t.Errorf("%s changes the items by %v", name, change)
 		}
 	}
@@ -152,4 +144,26 @@ func TestStoriesRestartOneClusterInARow(t *testing.T) {
 			}
 		}
 	}
+}
+
+func TestACheckpointHasToCarryBalances(t *testing.T) {
+	h := newHistory(topology.Default(), 1, 1, true)
+	h.fillLog()
+	missed := h.commands[:slices.Index(h.commands, "R("+h.shards[0].ids[1]+")")]
+	if change := changes(missed); len(change) == 0 || slices.Contains(change, 0) {
+		t.Errorf("the follower misses changes of %v", change)
+	}
+}
+
+// changes returns what the awaited transfers among some commands add to each of their items.
+func changes(commands []string) []int {
+	change := map[int]int{}
+	for _, c := range commands {
+		var from, to, amount int
+		if _, err := fmt.Sscanf(c, "(%d, %d, %d)", &from, &to, &amount); err == nil {
+			change[from] -= amount
+			change[to] += amount
+		}
+	}
+	return slices.Collect(maps.Values(change))
 }

@@ -88,6 +88,8 @@ func (h *history) joinLate() {
 func (h *history) fillLog() {
 	s := h.shards[0]
 	h.add("F(" + s.ids[1] + ")")
+	// The other transfers cancel out, so only this one shows a checkpoint that lacks the balances.
+	h.add(s.lastingTransfer())
 	for range logFill / 2 {
 		h.add(fmt.Sprintf("(%s, %s, 1)", s.item, s.other), fmt.Sprintf("(%s, %s, 1)", s.other, s.item))
 	}
