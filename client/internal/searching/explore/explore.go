@@ -51,7 +51,6 @@ type exploration struct {
 
 	mu            sync.Mutex
 	generator     *schedule.Generator
-	returned      []schedule.Schedule   // taken, and not run
 	dealt         [][]schedule.Schedule // batches that no bank has taken yet
 	listed, drawn int                   // schedules of the list and histories that were taken
 	batches       int
@@ -209,12 +208,10 @@ func (x *exploration) work(parent context.Context) error {
 			batch[i].Again = true
 			return errUnknown
 		})
-		x.mu.Lock()
 		if errors.Is(err, errUnknown) { // it comes first on the next bank
 			done, err = done-1, nil
 		}
-		x.returned = append(x.returned, batch[done:]...)
-		x.mu.Unlock()
+		x.giveBack(batch[done:])
 		if err != nil {
 			return err
 		}
@@ -222,16 +219,23 @@ func (x *exploration) work(parent context.Context) error {
 	return nil
 }
 
+// giveBack lets the rest of a batch run next. It stays a batch, so that a search that goes on has one for each bank.
+func (x *exploration) giveBack(rest []schedule.Schedule) {
+	x.mu.Lock()
+	defer x.mu.Unlock()
+	if len(rest) > 0 {
+		x.dealt = slices.Insert(x.dealt, 0, rest)
+	}
+}
+
 // take returns the next schedules, and a name for their run.
 func (x *exploration) take() (name string, batch []schedule.Schedule) {
 	x.mu.Lock()
 	defer x.mu.Unlock()
-	if len(x.returned)+len(x.dealt) == 0 {
+	if len(x.dealt) == 0 {
 		x.dealt = x.deal()
 	}
-	if len(x.returned) > 0 {
-		batch, x.returned = x.returned, nil
-	} else if len(x.dealt) > 0 {
+	if len(x.dealt) > 0 {
 		batch, x.dealt = x.dealt[0], x.dealt[1:]
 	}
 	x.batches++

@@ -22,3 +22,17 @@ func TestFirstSetsRunFirst(t *testing.T) {
 		t.Errorf("batches: %q", taken)
 	}
 }
+
+func TestASearchGoesOnWhereEachBankHasStopped(t *testing.T) {
+	x := &exploration{Options: Options{Histories: 1000, Jobs: 2}, bank: topology.Default()}
+	_, first := x.take()
+	_, second := x.take()
+	x.giveBack(second[1:])
+	x.giveBack(first[1:])
+	x.giveBack(nil)
+	for _, want := range []string{"history 4", "history 3"} {
+		if _, batch := x.take(); len(batch) != batchSize-1 || batch[0].Situation != want {
+			t.Errorf("%d sets, want %d from %s on", len(batch), batchSize-1, want)
+		}
+	}
+}
