@@ -278,6 +278,8 @@ type Problem struct {
 	// Disturbed: the watch of Nodes that lag has ended without a result, because the nodes were slow to answer.
 	Disturbed bool   `json:"disturbed,omitzero"`
 	Text      string `json:"text"` // for people
+	// Logged is, with Watched, a sentence with an error that one of the nodes has printed during the set.
+	Logged string `json:"logged,omitzero"`
 }
 
 // ProblemKind says what was missing.

@@ -224,9 +224,28 @@ func (s *setRun) allLed(ids []string, replies []*pb.StatusReply) bool {
 	return !slices.ContainsFunc(ids, func(id string) bool { return !led[s.cluster[id]] })
 }
 
+// errorLogs is implemented by Processes that this program has started.
+type errorLogs interface {
+	LoggedErrors() func(id string) string
+}
+
+// firstLogged quotes the first of some nodes that has printed an error during the set.
+func (s *setRun) firstLogged(ids []string) string {
+	if s.loggedError == nil {
+		return ""
+	}
+	for _, id := range ids {
+		if words := s.loggedError(id); words != "" {
+			return fmt.Sprintf(`%s printed "%s"`, id, words)
+		}
+	}
+	return ""
+}
+
 // recordStuck records what clusters have failed to do during a watch.
 func (s *setRun) recordStuck(p record.Problem, w *progressWatch, clusters []int, missing string) {
 	p.Watched = record.Duration(w.prompt)
+	p.Logged = s.firstLogged(slices.Concat(p.Nodes, s.hubsOf(clusters)))
 	s.halted.Store(s.res.Set.Midflight())
 	for _, c := range clusters {
 		p.Clusters = append(p.Clusters, s.topology.Clusters[c].ID)

@@ -5,6 +5,7 @@ import (
 	"testing"
 	"time"
 
+	"paxbank/client/launch"
 	"paxbank/client/record"
 	"paxbank/client/testset"
 )
@@ -134,5 +135,18 @@ func TestUnderWhichCutsProgressIsDemanded(t *testing.T) {
 		if got := r.newSetRun(&record.Set{}).connected(&record.Call{Command: transfer(1, 1, 51, 1)}); got != want {
 			t.Errorf("%s: %v, want %v", cut, got, want)
 		}
+	}
+}
+
+func TestAStuckBankIsQuoted(t *testing.T) {
+	var _ errorLogs = (*launch.Processes)(nil)
+	_, r := bank(t, Options{})
+	res := run(t, r, testset.Set{Number: 1, Commands: []testset.Command{transfer(1, 1, 2, 1)}})
+	s := r.newSetRun(&res)
+	s.loggedError = func(id string) string { return map[string]string{"n1": "KeyError: 1", "n3": "KeyError: 3"}[id] }
+	s.recordStuck(record.Problem{Kind: record.NotCaughtUp, Nodes: []string{"n3"}}, &progressWatch{}, []int{0}, "n3 lags")
+	s.recordStuck(record.Problem{Kind: record.NoLeader}, &progressWatch{}, []int{1}, "none leads")
+	if lags, other := res.Problems[0].Logged, res.Problems[1].Logged; lags != `n3 printed "KeyError: 3"` || other != "" {
+		t.Errorf("the node that lags: %q; another cluster: %q", lags, other)
 	}
 }

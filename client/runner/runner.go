@@ -270,6 +270,9 @@ func (r *Runner) RunSet(ctx context.Context, set testset.Set) (record.Set, error
 	res.Live = r.nodesWhere(func(id string) bool { return set.Live == nil || slices.Contains(set.Live, id) })
 	run := r.newSetRun(&res)
 	run.grant()
+	if logs, ok := r.opt.Processes.(errorLogs); ok {
+		run.loggedError = logs.LoggedErrors()
+	}
 	err := run.start(ctx)
 	if err == nil {
 		run.checkLeaders(ctx)
@@ -371,6 +374,8 @@ type setRun struct {
 	unresolved atomic.Bool
 	// watched: the bank is being watched for progress, or that has timed out.
 	watched atomic.Bool
+	// loggedError is nil if the nodes have no logs here.
+	loggedError func(id string) string
 	// halted: a watch has failed this mid-flight set. Its further requests and mid-flight commands are left out.
 	halted atomic.Bool
 	// lastBarrier is when the last fault command was executed.

@@ -22,6 +22,11 @@ func (s *causeSearch) firstLine(f *diagnosis) int {
 // cause describes a diagnosis that explains checks.
 func (s *causeSearch) cause(f *diagnosis, checks []int) Cause {
 	call, evidence := s.prove(f)
+	for _, i := range f.problems {
+		if words := s.set.Problems[i].Logged; words != "" { // the bank's own words come first
+			evidence = words + "; " + evidence
+		}
+	}
 	title, rule := s.titleOf(f, call)
 	out := Cause{Name: f.name, Title: title, Rule: rule, Evidence: evidence, Nodes: f.nodes, Items: f.items, Checks: checks}
 	for _, claim := range f.why {

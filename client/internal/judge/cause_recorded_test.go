@@ -143,3 +143,13 @@ func TestCommandsThatWereNotSentHaveNoCause(t *testing.T) {
 		t.Errorf("causes:%s", shown(&v))
 	}
 }
+
+func TestTheWordsOfAStuckBankComeFirst(t *testing.T) {
+	const words = `n5 printed "KeyError: 'ballot'"`
+	set := &recorded(t, "testdata/no-leader-in-time.participant.jsonl").Sets[0]
+	set.Problems[0].Watched, set.Problems[0].Logged = record.Duration(longWatch), words
+	v := Judge(set, nil)
+	if len(v.Causes) != 1 || v.Causes[0].Name != noNewLeader.name || !strings.HasPrefix(v.Causes[0].Evidence, words) {
+		t.Errorf("causes:%s", shown(&v))
+	}
+}
