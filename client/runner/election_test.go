@@ -50,6 +50,7 @@ func TestASlowElectionCostsNoTransfer(t *testing.T) {
 
 func TestASlowElectionCostsNoMidflightTransfer(t *testing.T) {
 	f := &flight{setRun: overdueElection(t, time.Hour, maxTries), rec: &record.Midflight{}}
+	f.res.Midflight, f.slowElection = f.rec, false // a node that comes back may cause an election after the wait
 	f.request(t.Context(), transfer(2, 3, 53, 1))
 	if c := f.res.Calls[0]; c.Outcome != outcome.Committed {
 		t.Errorf("call: %+v", c)

@@ -63,7 +63,7 @@ func (s *setRun) findLeaders(ctx context.Context, clusters []int, timeout time.D
 		s.electsLazily, timedOut = true, ""
 	}
 	if timedOut != "" {
-		s.overdue = append(s.overdue, missing...)
+		s.slowElection = true
 		s.problem(record.Problem{Kind: record.NoLeader, Clusters: names()}, "%s", timedOut)
 	}
 	return leaders

@@ -71,7 +71,7 @@ func (f *flight) request(ctx context.Context, c testset.Command) {
 		took = f.attempt(ctx, q, f.opt.Deadline)
 	}
 	owed := len(f.holds) == 0 && !f.halted.Load() && f.stillOwed(ctx, call, took)
-	refused := electing && !owed && f.mayRepeat(call)
+	refused := due && !owed && f.mayRepeat(call) && (electing || f.electing(ctx, call))
 	if owed || refused {
 		f.insist(ctx, call, refused, func(deadline time.Duration) bool { return !f.stillOwed(ctx, call, f.attempt(ctx, q, deadline)) })
 	}

@@ -84,15 +84,15 @@ func (s *setRun) mayWatch() bool {
 
 func (s *setRun) foundStuck() bool { return s.opt.FoundStuck != nil && s.opt.FoundStuck() }
 
-// electing reports whether a command needs a cluster whose election has outlasted its wait, and still goes on. A
-// refusal is then worth no more than a timeout, however soon it comes.
+// electing reports whether a command needs a cluster whose election still goes on. A refusal is then worth no more than
+// a timeout, however soon it comes. An ordinary set is measured, so it asks only after a wait for a leader has timed out.
 func (s *setRun) electing(ctx context.Context, c *record.Call) bool {
-	if len(s.overdue) == 0 || len(s.unresponsive) > 0 || !s.led.Load() { // some banks never name a leader
+	suspected := s.slowElection || s.res.Midflight != nil
+	if !suspected || len(s.unresponsive) > 0 || !s.led.Load() || !s.hasMajority(c) { // some banks never name a leader
 		return false
 	}
 	clusters, _ := s.clustersOf(&c.Command)
-	inTime := func(cluster int) bool { return !slices.Contains(s.overdue, cluster) }
-	return s.withoutLeader(ctx, slices.DeleteFunc(clusters, inTime)) >= 0
+	return s.withoutLeader(ctx, clusters) >= 0
 }
 
 // insist watches the clusters of a command that they have failed to execute in time, or have refused while electing.

@@ -361,9 +361,9 @@ type setRun struct {
 	// command. They are not waited for again either.
 	leading    map[string]bool
 	leaderless map[int]bool
-	// overdue are the clusters for whose leader any wait has timed out. What they refuse is watched under refusals.
-	overdue  []int
-	refusals sync.Mutex
+	// slowElection: a wait for a leader has timed out. Commands that are refused then are watched under refusals.
+	slowElection bool
+	refusals     sync.Mutex
 	// unled is set for the leaderless clusters until they execute a command. unanswered: a command to one
 	// of them had no answer.
 	unled      []atomic.Bool
