@@ -94,32 +94,19 @@ func (s *setRun) batch(ctx context.Context, number int, commands []testset.Comma
 			}
 		})
 	}
-	s.awaitBatch(&wg, number, len(commands), &left)
+	stopReporting := inBackground(ctx, func(ctx context.Context) {
+		for pause(ctx, progressEvery) {
+			ended := len(commands) - int(left.Load())
+			s.opt.Progress(fmt.Sprintf("set %d: batch %d, %d of %d commands", s.res.Set.Number, number, ended, len(commands)))
+		}
+	})
+	wg.Wait()
+	stopReporting()
 	s.caughtUp(calls)
 }
 
 // progressEvery is how often a batch tells how far it has come.
 const progressEvery = 500 * time.Millisecond
-
-// awaitBatch waits for the workers of a batch, and meanwhile shows how many commands have ended.
-func (s *setRun) awaitBatch(workers *sync.WaitGroup, number, commands int, left *atomic.Int64) {
-	done := make(chan struct{})
-	go func() {
-		workers.Wait()
-		close(done)
-	}()
-	ticker := time.NewTicker(progressEvery)
-	defer ticker.Stop()
-	for {
-		select {
-		case <-done:
-			return
-		case <-ticker.C:
-			ended := commands - int(left.Load())
-			s.opt.Progress(fmt.Sprintf("set %d: batch %d, %d of %d commands", s.res.Set.Number, number, ended, commands))
-		}
-	}
-}
 
 // caughtUp ends the excuse of nodes that came back: a transfer that their cluster committed since has
 // to bring them up to date.

@@ -97,10 +97,23 @@ func (f *flight) lacksMajority(id string) bool {
 	return !slices.Contains(running, id) || reached <= len(members)/2
 }
 
-func pause(ctx context.Context, d time.Duration) {
+// pause reports whether the time has passed before ctx ended.
+func pause(ctx context.Context, d time.Duration) bool {
 	select {
 	case <-time.After(d):
 	case <-ctx.Done():
+	}
+	return ctx.Err() == nil
+}
+
+// inBackground runs work until stop is called, which waits for its end.
+func inBackground(ctx context.Context, work func(context.Context)) (stop func()) {
+	ctx, cancel := context.WithCancel(ctx)
+	var worker sync.WaitGroup
+	worker.Go(func() { work(ctx) })
+	return func() {
+		cancel()
+		worker.Wait()
 	}
 }
 

@@ -49,18 +49,11 @@ func (s *setRun) nudge(ctx context.Context, n *nudges, clusters []int) bool {
 // keepNudging nudges clusters until stop is called. A nudge can take as long as an election, and the next step of a
 // mid-flight set must not wait for it: a deposed leader would have resigned by then.
 func (s *setRun) keepNudging(ctx context.Context, n *nudges, clusters []int) (stop func()) {
-	ctx, cancel := context.WithCancel(ctx)
-	var nudger sync.WaitGroup
-	nudger.Go(func() {
-		for s.opt.Nudge && ctx.Err() == nil {
-			pause(ctx, time.Until(n.next))
+	return inBackground(ctx, func(ctx context.Context) {
+		for s.opt.Nudge && pause(ctx, time.Until(n.next)) {
 			s.nudge(ctx, n, clusters)
 		}
 	})
-	return func() {
-		cancel()
-		nudger.Wait()
-	}
 }
 
 // otherItem returns an item of a cluster, if possible one that the set does not name, since

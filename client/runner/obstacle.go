@@ -94,26 +94,12 @@ func (s *setRun) whileUsable(ctx context.Context) (limited context.Context, end 
 		return ctx, func() {}
 	}
 	limited, cancel := context.WithCancel(ctx)
-	done := make(chan struct{})
-	var wg sync.WaitGroup
-	wg.Go(func() {
-		ticker := time.NewTicker(supportInterval)
-		defer ticker.Stop()
-		for !s.cut() {
-			select {
-			case <-ticker.C:
-				s.checkSupport(ctx)
-			case <-done:
-				return
-			}
+	return limited, inBackground(ctx, func(running context.Context) {
+		defer cancel()
+		for !s.cut() && pause(running, supportInterval) {
+			s.checkSupport(ctx) // a check that is cut short would take the nodes for unusable
 		}
-		cancel()
 	})
-	return limited, func() {
-		close(done)
-		wg.Wait()
-		cancel()
-	}
 }
 
 // subject lists nodes at the start of a sentence: "n1, n2", or "All 9 nodes".

@@ -40,12 +40,7 @@ func (s *setRun) stalled(ctx context.Context, clusters ...int) bool {
 
 // anyStalled is stalled for all clusters.
 func (s *setRun) anyStalled(ctx context.Context) bool {
-	for c := range s.topology.Clusters {
-		if s.stalled(ctx, c) {
-			return true
-		}
-	}
-	return false
+	return s.stalled(ctx, s.clustersWhere(s.quorum)...)
 }
 
 // shortWait returns what is left of a wait while a cluster is stalled.
