@@ -118,10 +118,7 @@ type bank struct {
 // credentials; nil means none.
 func connect(t *topology.Topology, access *auth.Access) (*bank, error) {
 	// The audit may receive every item.
-	answers := int64(16 << 20)
-	for _, r := range t.Items.Ranges {
-		answers += 2 * answerBytesPerItem * (r.Last - r.First + 1)
-	}
+	answers := 16<<20 + 2*answerBytesPerItem*t.ItemCount()
 	b := &bank{topology: t, leaders: make([]atomic.Int32, len(t.Clusters)), live: map[string]bool{}}
 	for c, cl := range t.Clusters {
 		var peers []*peer

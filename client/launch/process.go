@@ -48,11 +48,7 @@ func memoryLimit(command []string, t *topology.Topology) int64 {
 	if !isOwn(command) {
 		return otherMemory
 	}
-	items := make([]int64, len(t.Clusters))
-	for _, r := range t.Items.Ranges {
-		items[r.Cluster] += r.Last - r.First + 1
-	}
-	return ownServerMemory + ownServerItemMemory*slices.Max(items)
+	return ownServerMemory + ownServerItemMemory*slices.Max(t.ClusterSizes())
 }
 
 // process is a running node, in a sandbox or not.

@@ -52,14 +52,11 @@ func (s *setRun) grant() {
 			}
 		}
 	}
-	items := make([]int64, len(s.topology.Clusters))
-	for _, r := range s.topology.Items.Ranges {
-		items[r.Cluster] = min(items[r.Cluster]+r.Last-r.First+1, maxItems)
-	}
+	items := s.topology.ClusterSizes()
 	base := min(answersPerSet, maxPerSet/int64(len(s.nodes)))
 	for _, id := range s.nodes {
 		c := s.cluster[id]
-		s.opt.Nodes.Grant(id, base+s.loggedCommands[c]*answersPerCommand+items[c]*answersPerItem)
+		s.opt.Nodes.Grant(id, base+s.loggedCommands[c]*answersPerCommand+min(items[c], maxItems)*answersPerItem)
 	}
 }
 

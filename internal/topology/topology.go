@@ -211,14 +211,28 @@ func (t *Topology) Balance(item int64) int64 {
 
 // Total returns the sum of all initial balances.
 func (t *Topology) Total() int64 {
-	var sum int64
-	for _, r := range t.Items.Ranges {
-		sum += t.InitialBalance * (r.Last - r.First + 1)
-	}
+	sum := t.InitialBalance * t.ItemCount()
 	for _, b := range t.Balances {
 		sum += b - t.InitialBalance
 	}
 	return sum
+}
+
+// ClusterSizes returns the number of items that each cluster begins with.
+func (t *Topology) ClusterSizes() []int64 {
+	sizes := make([]int64, len(t.Clusters))
+	for _, r := range t.Items.Ranges {
+		sizes[r.Cluster] += r.Last - r.First + 1
+	}
+	return sizes
+}
+
+// ItemCount returns the number of all items.
+func (t *Topology) ItemCount() (items int64) {
+	for _, r := range t.Items.Ranges {
+		items += r.Last - r.First + 1
+	}
+	return items
 }
 
 // Nodes returns all nodes in topology order. A node's number (ids.Node) is its

@@ -23,7 +23,6 @@ import (
 	"paxbank/client/record"
 	"paxbank/client/runner"
 	"paxbank/client/yamlfile"
-	"paxbank/internal/topology"
 )
 
 // Suite defines how a class is graded. docs/reference/suites.md describes the fields of the file.
@@ -433,20 +432,12 @@ func (r *suiteReader) section(n *yaml.Node, number int) (Section, bool) {
 	}
 	s.Inputs, s.Gist, s.Expected = HashInputs(s.Plan), hashInputs(s.Plan, true), HashExpected(s.Plan)
 	for i := range s.Plan.Sets {
-		if items := count(s.Plan.Sets[i].Topology); s.Randomise && items > maxRandomised {
+		if items := s.Plan.Sets[i].Topology.ItemCount(); s.Randomise && items > maxRandomised {
 			r.Bad(n.Line, "section %s: %d items are too many to randomise; the limit is %d", s.Name, items, maxRandomised)
 			return s, false
 		}
 	}
 	return s, true
-}
-
-func count(t *topology.Topology) int64 {
-	var items int64
-	for _, r := range t.Items.Ranges {
-		items += r.Last - r.First + 1
-	}
-	return items
 }
 
 // plan reads the test set of the section.

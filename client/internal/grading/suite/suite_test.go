@@ -236,7 +236,7 @@ func TestCourseOfSuite(t *testing.T) {
 			continue
 		}
 		sec := &s.Sections[0]
-		got := fmt.Sprintf("%d %t %s %s", count(sec.Plan.Sets[0].Topology), sec.Plan.KeepState, sec.Order, sec.Semantics)
+		got := fmt.Sprintf("%d %t %s %s", sec.Plan.Sets[0].Topology.ItemCount(), sec.Plan.KeepState, sec.Order, sec.Semantics)
 		if got != want {
 			t.Errorf("%s: got %s, want %s", fields, got, want)
 		}

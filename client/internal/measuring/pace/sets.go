@@ -75,10 +75,7 @@ func openAccounts(t *topology.Topology, cluster, transfers int, first int64) *ac
 // itemsOf returns the number of a cluster's items, and a function from their positions to the items.
 func itemsOf(t *topology.Topology, cluster int) (n int64, item func(int64) int64) {
 	own := slices.DeleteFunc(slices.Clone(t.Items.Ranges), func(r topology.Range) bool { return r.Cluster != cluster })
-	for _, r := range own {
-		n += r.Last - r.First + 1
-	}
-	return n, func(position int64) int64 {
+	return t.ClusterSizes()[cluster], func(position int64) int64 {
 		i := 0
 		for ; position > own[i].Last-own[i].First; i++ {
 			position -= own[i].Last - own[i].First + 1

@@ -53,10 +53,7 @@ func referencePoints(bank *topology.Topology) (points []schedule.Point) {
 
 // transferClusters returns the clusters of schedule.Transfers: the first two that have two items.
 func transferClusters(bank *topology.Topology) (clusters []topology.Cluster) {
-	items := make([]int64, len(bank.Clusters))
-	for _, r := range bank.Items.Ranges {
-		items[r.Cluster] += r.Last - r.First + 1
-	}
+	items := bank.ClusterSizes()
 	for i, c := range bank.Clusters {
 		if items[i] >= 2 && len(clusters) < 2 {
 			clusters = append(clusters, c)
