@@ -27,11 +27,7 @@ func Bank(dir string, flags *plan.Options) (*plan.Plan, error) {
 	return writePlan(filepath.Join(dir, "probe.csv"), flags, schedule.Schedule{Commands: []string{"Wait(quiet)"}})
 }
 
-// plan writes schedules as an ordinary test set into the results, and reads it as a user's.
-func (x *exploration) plan(name string, schedules ...schedule.Schedule) (*plan.Plan, error) {
-	return writePlan(filepath.Join(x.Reduce.Harness.Dir, name), &x.Reduce.Bank, schedules...)
-}
-
+// writePlan writes schedules as an ordinary test set, and reads it as a user's.
 func writePlan(path string, flags *plan.Options, schedules ...schedule.Schedule) (*plan.Plan, error) {
 	var sets []testset.Set
 	for i, s := range schedules {
@@ -75,7 +71,7 @@ type afterSet func(i int, b running, set *record.Set, v *check.SetVerdict) error
 // run runs schedules on one bank, and calls after with each result until that returns an error.
 // The run's directory is kept only if a try did not pass.
 func (x *exploration) run(ctx context.Context, name string, schedules []schedule.Schedule, after afterSet) error {
-	p, err := x.plan(name+".csv", schedules...)
+	p, err := writePlan(filepath.Join(x.Reduce.Harness.Dir, name+".csv"), &x.Reduce.Bank, schedules...)
 	if err != nil {
 		return err
 	}

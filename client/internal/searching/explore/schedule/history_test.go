@@ -167,3 +167,26 @@ func changes(commands []string) []int {
 	}
 	return slices.Collect(maps.Values(change))
 }
+
+func TestTwoTransfersWantEachOthersItem(t *testing.T) {
+	h := newHistory(topology.Default(), 1, 1, false)
+	h.opposeTransfers()
+	var from, to [2]int
+	for i, c := range h.commands[1:3] {
+		if _, err := fmt.Sscanf(c, "Start(%d, %d,", &from[i], &to[i]); err != nil {
+			t.Fatal(c, err)
+		}
+	}
+	if from[0] != to[1] || from[1] != to[0] || h.commands[0] != hold(h.shards[0].cluster+" | "+h.shards[1].cluster) {
+		t.Errorf("the story begins with %v", h.commands[:3])
+	}
+}
+
+func TestADeadlinePassesBeforeTheCoordinatorHasPrepared(t *testing.T) {
+	h := newHistory(topology.Default(), 1, 1, false)
+	h.outlastDeadlines()
+	first := h.commands[:slices.Index(h.commands, "Wait(deadline)")]
+	if first[0] != hold(h.shards[0].replies()) || !strings.HasPrefix(first[1], "Start(") || strings.Contains(fmt.Sprint(first), "Release") {
+		t.Errorf("before the first deadline: %v", first)
+	}
+}

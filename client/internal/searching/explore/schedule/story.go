@@ -57,7 +57,7 @@ func (h *history) rareStories() []func() {
 	stories := []func(){
 		h.refuseRivals, func() { h.leaveBareMajorities(0) }, h.delayReplies, func() { h.overlapLeaders(0) },
 		h.outlastDeadlines, h.uniteUnequalLogs, func() { h.leaveBareMajorities(1) }, h.auditUnderCuts,
-		func() { h.overlapLeaders(1) },
+		func() { h.overlapLeaders(1) }, h.opposeTransfers,
 	}
 	if h.restarts {
 		stories = append(stories, h.cutPower, h.restartVoters, h.restartRepeatedly, h.restartInCatchUp)
@@ -119,7 +119,8 @@ func (h *history) refuseRivals() {
 		h.stopped, h.within = []stoppedTransfer{t}, outlastsFaults
 		h.advanceStopped(withinFirstMessage)
 		for _, a := range []account{t.from, t.to} {
-			h.add(h.pay(account{third, third.other}, a, 1) + " within 1s")
+			remote, local := account{third, third.other}, account{a.shard, a.item}
+			h.add(h.pay(remote, a, 1)+" within 1s", h.pay(local, a, 1)+" within 1s")
 		}
 		h.add(pick(h, "Wait(1s)", "Wait(1s)", "Wait(3s)")) // the last outlasts the usual timeouts
 
@@ -133,9 +134,23 @@ func (h *history) refuseRivals() {
 	}
 }
 
+// opposeTransfers lets two transfers each lock the item that the other needs. Then it reads at a follower that lags.
+func (h *history) opposeTransfers() {
+	s := h.shards[0]
+	a, b := h.spare(s), h.spare(h.shards[1%len(h.shards)])
+	h.add(hold(a.cluster+" | "+b.cluster), h.pay(a, b, 1)+outlastsFaults, h.pay(b, a, 2)+outlastsFaults)
+	h.add("Wait(quiet)", idle)
+	h.add(hold(s.cluster+" > "+s.firstFollower()), s.lastingTransfer())
+	h.add(read(s.item)+" at "+s.firstFollower()+" within 1s", "Wait(answer) within 1s")
+}
+
 // outlastDeadlines lets each step of a transfer wait for its majority until the client has given up. That is too short
 // for an election, so the same leader has to finish the transfer.
 func (h *history) outlastDeadlines() {
+	h.within = " within 700ms" // the coordinator's own prepare needs no time to get there
+	h.stopRing(func(from, _ *shard) []hop { return []hop{{from, from.replies(), from.replies()}} })
+	h.add("Wait(deadline)", idle)
+	h.episode = episode{}
 	for crossings := 1; crossings < maxCrossings; crossings++ {
 		h.within = " within 1500ms"
 		h.stopRing(func(from, to *shard) []hop {
