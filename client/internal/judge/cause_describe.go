@@ -37,9 +37,6 @@ func (s *causeSearch) cause(f *diagnosis, checks []int) Cause {
 	if f.note != "" {
 		out.Evidence += "; " + f.note
 	}
-	if s.interrupted() && f.mistake != crashed && len(f.problems) == 0 {
-		out.Evidence += s.faults()
-	}
 	out.suspect(f.suspects)
 	if call < 0 {
 		s.whereMoved(&out, f)

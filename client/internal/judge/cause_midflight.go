@@ -1,9 +1,7 @@
 package judge
 
 import (
-	"fmt"
 	"slices"
-	"strings"
 
 	"paxbank/client/outcome"
 	"paxbank/client/record"
@@ -128,39 +126,4 @@ func (s *causeSearch) oneSituation() bool {
 		ended = ended || begun && c.EndsFaults()
 	}
 	return true
-}
-
-// faults names the failures of the set, or else its last hold, as the end of a sentence.
-func (s *causeSearch) faults() string {
-	var failures, hold []string
-	holds := 0
-	for _, e := range s.set.Events {
-		what := fmt.Sprintf("line %d", e.Line)
-		if i := s.commandOnLine(e.Line); i >= 0 {
-			what += ": " + s.set.Set.Commands[i].Text
-		}
-		if e.Kind != record.EventOf(testset.Hold) && e.Kind != record.EventOf(testset.Drop) && e.Nodes != nil {
-			what += " on " + strings.Join(e.Nodes, " ")
-		}
-		switch e.Kind {
-		case record.EventOf(testset.Kill), record.EventOf(testset.Freeze), record.EventOf(testset.Restart), record.EventOf(testset.Drop):
-			if e.Nodes != nil || s.set.Reached() {
-				failures = append(failures, what)
-			}
-		case record.EventOf(testset.Hold):
-			if e.Nodes != nil {
-				hold = []string{what}
-				holds++
-			}
-		}
-	}
-	if failures == nil {
-		failures = hold
-	}
-	// A choice among more would be a guess. A few holds only lead one transfer to its stop.
-	const mostFailures, mostHolds = 3, 5
-	if failures == nil || len(failures) > mostFailures || holds > mostHolds || !s.oneSituation() {
-		return ""
-	}
-	return " (" + strings.Join(failures, "; ") + ")"
 }

@@ -110,11 +110,11 @@ func TestLockDuringAnElectionIsUnknown(t *testing.T) {
 	}
 }
 
-func TestNoFaultIsChosenAmongMany(t *testing.T) {
-	for holds, named := range map[int]bool{1: true, 12: false} {
+func TestNoFaultIsNamedWithoutAClaim(t *testing.T) {
+	for _, holds := range []int{1, 12} {
 		s := interrupted(t, "n1", outcome.Committed, 9, 10)
 		s.Events = append(slices.Repeat(s.Events[:1], holds), s.Events[1:]...)
-		if got := Judge(s, nil).Causes[0].Evidence; strings.Contains(got, "Kill(n1)") != named {
+		if got := Judge(s, nil).Causes[0].Evidence; strings.Contains(got, "line") {
 			t.Errorf("%d holds: %q", holds, got)
 		}
 	}
