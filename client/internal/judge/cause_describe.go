@@ -59,15 +59,7 @@ func (s *causeSearch) other(checks []int) Cause {
 	m := &mistake{name: "other", title: "other checks do not pass"}
 	switch {
 	case first.kind == kindUnfinished:
-		m = silent
-		if stoppedAtStart(s.set) {
-			m = notStarted
-		}
-		if slices.ContainsFunc(s.set.Problems, func(p record.Problem) bool {
-			return p.Reason == outcome.NotImplemented || p.LikelyKind() == record.Unimplemented
-		}) {
-			m = noCall
-		}
+		m = whyUnfinished(s.set)
 	case first.kind.aboutWitness() && unwitnessed[first.kind] != nil:
 		m = unwitnessed[first.kind]
 	case first.kind == kindContract:
@@ -125,6 +117,23 @@ func (c *Cause) pointAtRow(row *testset.Expectation) {
 		c.Evidence = "the test set's line " + rest
 	}
 	c.Line, c.Command, c.Evidence = 0, "", fmt.Sprintf("line %d of the expected file: %s", row.Line, c.Evidence)
+}
+
+// whyUnfinished returns what has kept a set from running to its end.
+func whyUnfinished(set *record.Set) *mistake {
+	lacksCall := func(p record.Problem) bool {
+		return p.Reason == outcome.NotImplemented || p.LikelyKind() == record.Unimplemented
+	}
+	lacksLeader := func(p record.Problem) bool { return p.LikelyKind() == record.NoLeader }
+	switch {
+	case slices.ContainsFunc(set.Problems, lacksCall):
+		return noCall
+	case stoppedAtStart(set):
+		return notStarted
+	case slices.ContainsFunc(set.Problems, lacksLeader):
+		return lateLeader
+	}
+	return notSettled
 }
 
 // stoppedAtStart reports whether the nodes could not be used before the first command of a set.

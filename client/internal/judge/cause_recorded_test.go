@@ -153,3 +153,13 @@ func TestTheWordsOfAStuckBankComeFirst(t *testing.T) {
 		t.Errorf("causes:%s", shown(&v))
 	}
 }
+
+func TestABusyMachineExcusesALateLeaderUnlessItWasWatched(t *testing.T) {
+	for watched, want := range map[record.Duration]bool{0: true, record.Duration(longWatch): false} {
+		set := &recorded(t, "testdata/no-leader-in-time.participant.jsonl").Sets[0]
+		set.Problems[0].Watched = watched
+		if v := Judge(set, nil); Void(set, &v, BusyMachine) != want {
+			t.Errorf("watched for %v: void is not %t:%s", watched, want, shown(&v))
+		}
+	}
+}

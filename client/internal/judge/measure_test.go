@@ -92,3 +92,17 @@ func TestNodesThatDidNotStartAreNotSlow(t *testing.T) {
 		t.Errorf("causes: %+v", v.Causes)
 	}
 }
+
+func TestASetThatSentNothingIsNotCalledUnanswered(t *testing.T) {
+	for want, problems := range map[*mistake][]record.Problem{
+		lateLeader: {{Kind: record.NoLeader, Clusters: []string{"c1"}}},
+		noCall:     {{Kind: record.NoLeader}, {Kind: record.Unimplemented}},
+		notSettled: nil,
+	} {
+		set := scene(t, "1,\"(1, 2, 3)\"\n", "committed")
+		set.Calls, set.Unfinished, set.Problems = nil, "the run has ended", problems
+		if v := Judge(set, nil); v.Verdict != Unknown || len(v.Causes) != 1 || v.Causes[0].Name != want.name {
+			t.Errorf("%s with %+v, want %s", v.Verdict, v.Causes, want.name)
+		}
+	}
+}

@@ -96,7 +96,7 @@ func Known(v *SetVerdict, earlier []SetVerdict) bool {
 
 // slowness are the mistakes that a right bank seems to make when it gets too little of the
 // processors: its timeouts expire.
-var slowness = []*mistake{noReason, dropped, unavailable, readRefused, fewCommitted, nothing, tooSlow}
+var slowness = []*mistake{noReason, dropped, unavailable, readRefused, fewCommitted, nothing, tooSlow, lateLeader}
 
 // Slowness reports whether right nodes could have the same verdict if they got too little of the
 // processors. Their transfers may then be aborted, refused or late, and commands may have no answer,

@@ -94,7 +94,8 @@ func TestSlownessOfMistakes(t *testing.T) {
 			set := &run.Sets[i]
 			v := Set(set, nil)
 			Find(set, nil, &v)
-			want := strings.HasPrefix(filepath.Base(path), "aborted-without-reason.")
+			name, _, _ := strings.Cut(filepath.Base(path), ".")
+			want := name == noReason.name || name == lateLeader.name
 			if v.Verdict == Fail && Slowness(&v) != want {
 				t.Errorf("%s, set %d: a busy machine explains it: %v:%s", path, set.Set.Number, !want, shown(&v))
 			}
