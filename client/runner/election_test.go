@@ -48,6 +48,15 @@ func TestASlowElectionCostsNoTransfer(t *testing.T) {
 	}
 }
 
+func TestASlowElectionCostsNoTransferWithAShortDeadline(t *testing.T) {
+	s := overdueElection(t, 0, 1)
+	s.opt.Deadline = DefaultDeadline - time.Second
+	s.batch(t.Context(), 1, []testset.Command{transfer(2, 3, 53, 1)})
+	if c := s.res.Calls[0]; c.Outcome != outcome.Committed {
+		t.Errorf("call: %+v", c)
+	}
+}
+
 func TestASlowElectionCostsNoMidflightTransfer(t *testing.T) {
 	f := &flight{setRun: overdueElection(t, time.Hour, maxTries), rec: &record.Midflight{}}
 	f.res.Midflight, f.slowElection = f.rec, false // a node that comes back may cause an election after the wait

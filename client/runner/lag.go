@@ -29,7 +29,7 @@ func (s *setRun) awaitIdle(ctx context.Context, stallLimit time.Duration) {
 
 // watchFollowers watches the followers of a cluster that lag. It reports whether there were any, and they have caught up.
 func (s *setRun) watchFollowers(ctx context.Context, cluster int) bool {
-	if !s.mayWatch() || s.partlyCut(cluster) || s.wantsRoster.Load() { // an adapter has no log indexes to compare
+	if !s.patient() || !s.mayWatch() || s.partlyCut(cluster) || s.wantsRoster.Load() { // an adapter has no log indexes to compare
 		return false
 	}
 	behind, applied := s.lagging(ctx, cluster)

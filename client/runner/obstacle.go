@@ -116,7 +116,7 @@ func (s *setRun) noticeMissingLeader(since time.Time, clusters []string) {
 		return
 	}
 	s.noticed = true
-	s.opt.Notice(fmt.Sprintf("no leader in %s yet: Control.Status of no live node reports ready (waiting up to %s)", strings.Join(clusters, ", "), startTimeout))
+	s.opt.Notice(fmt.Sprintf("no leader in %s yet: Control.Status of no live node reports ready (waiting up to %s)", strings.Join(clusters, ", "), startTimeout+s.slowStart()))
 }
 
 // checkLeaders finds out whether the bank works at all after no cluster has elected a
@@ -144,12 +144,13 @@ func (s *setRun) checkLeaders(ctx context.Context) {
 	}
 	for _, id := range live {
 		if how := s.res.Crashed[id]; how != "" {
-			s.obstruct("the process of node %s ended by itself (%s) and no cluster has a leader, so no set can pass. Its output is in nodes/%s.log.", id, how, id)
+			s.obstruct("the process of node %s ended by itself (%s) and no cluster has a leader, so the run ends. Its output is in nodes/%s.log.", id, how, id)
 			return
 		}
 	}
-	s.obstruct("No leader in %s: Control.Status of %s never reported ready within %s, so no set can pass. Build the election next: StatusReply in proto/paxbank/v1/control.proto.",
-		strings.Join(names, ", "), s.subject("all", live), startTimeout)
+	s.obstruct("No leader in %s: Control.Status of %s did not report ready in time, so the run ends. "+
+		"See StatusReply in control.proto. For slow elections, raise stuck_after in a course file.",
+		strings.Join(names, ", "), s.subject("all", live))
 }
 
 // readSucceeds tries a read in every cluster with a quorum, for lastTryTimeout, and reports

@@ -114,7 +114,7 @@ func TestNoLeader(t *testing.T) {
 	s := start()
 	b.SetElecting(true, all...)
 	s.checkLeaders(t.Context())
-	if !strings.HasPrefix(s.obstacle, "No leader in c1, c2: Control.Status of all 6 nodes never reported ready within 10s, so no set can pass.") || !s.cut() {
+	if !strings.HasPrefix(s.obstacle, "No leader in c1, c2: Control.Status of all 6 nodes did not report ready in time, so the run ends.") || !s.cut() {
 		t.Errorf("obstacle %q", s.obstacle)
 	}
 	// One that is elected by the first request, or is only late, is enough.

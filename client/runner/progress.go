@@ -75,12 +75,13 @@ func (s *setRun) partlyCut(cluster int) bool {
 // mayWatch reports whether a lack of progress would be the bank's bug, and one that only a watch can show.
 func (s *setRun) mayWatch() bool {
 	demanded := !s.res.Set.SafetyOnly || !s.res.Set.Midflight()
-	// A user who shortens the deadline wants a quick run.
-	patient := s.opt.Deadline >= DefaultDeadline || s.opt.StuckAfter > 0
 	began := s.opt.Nodes.Support("Submit", nil).Answered && !s.electsLazily
 	explained := len(s.res.Crashed) > 0 || len(s.unresponsive) > 0 || s.opt.Nodes.HasViolations() || s.mayHurry()
-	return demanded && patient && began && !explained && !s.watched.Load()
+	return demanded && began && !explained && !s.watched.Load()
 }
+
+// patient reports whether timeouts are watched. A user who shortens the deadline wants a quick run, and accepts unknown sets.
+func (s *setRun) patient() bool { return s.opt.Deadline >= DefaultDeadline || s.opt.StuckAfter > 0 }
 
 func (s *setRun) foundStuck() bool { return s.opt.FoundStuck != nil && s.opt.FoundStuck() }
 
@@ -101,6 +102,8 @@ func (s *setRun) insist(ctx context.Context, c *record.Call, refused bool, attem
 	if refused { // each refusal would fail the set, so none is left without its watch
 		s.refusals.Lock()
 		defer s.refusals.Unlock()
+	} else if !s.patient() {
+		return
 	}
 	if c.Errored || c.Kind == "move" || !s.mayWatch() || !s.connected(c) {
 		return

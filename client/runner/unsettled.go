@@ -16,7 +16,7 @@ import (
 func (s *setRun) watchUnsettled(ctx context.Context) {
 	atRest := !s.restless && s.allQuorum() && s.cuts.None()
 	at := slices.IndexFunc(s.open, func(o openCall) bool { return o.call >= 0 })
-	if at < 0 || !atRest || !s.res.Set.Midflight() || !s.mayWatch() || s.wantsRoster.Load() {
+	if at < 0 || !atRest || !s.res.Set.Midflight() || !s.patient() || !s.mayWatch() || s.wantsRoster.Load() {
 		return
 	}
 	o := s.open[at]
