@@ -124,22 +124,17 @@ func whyUnfinished(set *record.Set) *mistake {
 	lacksCall := func(p record.Problem) bool {
 		return p.Reason == outcome.NotImplemented || p.LikelyKind() == record.Unimplemented
 	}
+	stopped := func(p record.Problem) bool { return p.Kind == record.Stopped }
 	lacksLeader := func(p record.Problem) bool { return p.LikelyKind() == record.NoLeader }
 	switch {
 	case slices.ContainsFunc(set.Problems, lacksCall):
 		return noCall
-	case stoppedAtStart(set):
+	case slices.ContainsFunc(set.Problems, stopped) && len(set.Calls) == 0:
 		return notStarted
 	case slices.ContainsFunc(set.Problems, lacksLeader):
 		return lateLeader
 	}
 	return notSettled
-}
-
-// stoppedAtStart reports whether the nodes could not be used before the first command of a set.
-func stoppedAtStart(set *record.Set) bool {
-	stopped := slices.ContainsFunc(set.Problems, func(p record.Problem) bool { return p.Kind == record.Stopped })
-	return stopped && len(set.Calls) == 0
 }
 
 // unread says why an item could not be read at the end of the set.

@@ -3,9 +3,11 @@ package judge
 import (
 	"maps"
 	"slices"
+	"time"
 
 	"paxbank/client/outcome"
 	"paxbank/client/record"
+	"paxbank/client/testset"
 )
 
 // With several transfers on few items, different mistakes give the same numbers. This file collects all explanations
@@ -241,4 +243,50 @@ func (s *causeSearch) contended(call int) bool {
 	return slices.ContainsFunc(s.callsOn(merged(nil, itemsOf(&c.Command)), 0), func(k int) bool {
 		return k != call && s.set.Calls[k].Start < c.End && c.Start < s.set.Calls[k].End
 	})
+}
+
+// rollbacks returns the mistakes that can have set all wrong items back to earlier balances. At the end of a set, that
+// looks as if the transfers in between had never changed them.
+func (s *causeSearch) rollbacks(off change) (mistakes []*mistake) {
+	items := slices.Sorted(maps.Keys(off))
+	if all(items, func(item int64) bool { return s.undoneByAbort(item, off[item]) }) {
+		mistakes = append(mistakes, undoesOthers)
+	}
+	if all(items, func(item int64) bool { return s.undoneByRestart(item, off[item]) }) {
+		mistakes = append(mistakes, memoryLost)
+	}
+	return mistakes
+}
+
+func (s *causeSearch) undoneByAbort(item, off int64) bool {
+	return slices.ContainsFunc(transferCalls(s.set), func(c *record.Call) bool {
+		aborted := c.Kind == "cross" && (c.Outcome == outcome.Aborted || c.Outcome == outcome.Failed)
+		return aborted && names(&c.Command, item) && (s.lacksLatest(item, off, c.Start) || s.lacksLatest(item, off, c.End))
+	})
+}
+
+// undoneByRestart needs a restart of every node that shows the wrong balance.
+func (s *causeSearch) undoneByRestart(item, off int64) bool {
+	cluster, _ := s.cluster(item)
+	return all(s.speakers(cluster), func(n *record.Node) bool {
+		return slices.ContainsFunc(s.set.Events, func(e record.Event) bool {
+			return e.Kind == record.EventOf(testset.Restart) && slices.Contains(e.Nodes, n.ID) && s.lacksLatest(item, off, e.At)
+		})
+	})
+}
+
+// lacksLatest reports whether an item is off by exactly the last few commits that can have reached it by some time.
+func (s *causeSearch) lacksLatest(item, off int64, by time.Duration) bool {
+	left := change{item: off}
+	cluster, _ := s.cluster(item)
+	for _, c := range slices.Backward(transferCalls(s.set)) {
+		decisionHeld := s.interrupted() && slices.ContainsFunc(s.set.Midflight.Holds, func(h record.Hold) bool {
+			toReceiver := c.Kind == "cross" && c.Command.To == item && h.From == c.Node && s.clusterOf[h.To] == cluster
+			return toReceiver && time.Duration(h.Start) <= c.End && by <= time.Duration(h.End)
+		})
+		if c.Outcome == outcome.Committed && c.End <= by && !decisionHeld && left[item] != 0 {
+			subtract(left, changeOf(c, 1, -1, left))
+		}
+	}
+	return left[item] == 0
 }

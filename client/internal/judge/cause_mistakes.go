@@ -82,6 +82,7 @@ var (
 // Mistakes with money.
 var (
 	notPaidBack    = &mistake{"not-paid-back", "after an abort the sender does not get its money back", undoRule}
+	undoesOthers   = &mistake{"abort-undoes-others", "an abort restores an outdated balance", undoRule}
 	creditedAnyway = &mistake{"credited-although-failed", "the receiver gets the money of a transfer that failed", undoRule}
 	doneAnyway     = &mistake{"executed-although-failed", "a transfer is executed although its answer is that it failed", "an answer is the outcome that the cluster logged"}
 	twice          = &mistake{"applied-twice", "a transfer is applied twice", onceRule}

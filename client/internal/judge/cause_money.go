@@ -178,9 +178,14 @@ func (s *causeSearch) shownBy(p *pattern) *diagnosis {
 func (s *causeSearch) conclude(w *world, z *puzzle, trials []trial, reliable bool) *diagnosis {
 	first := &trials[0]
 	suspects, certain := agreed(trials)
+	form, _, _ := s.refined(suspects[0], certain)
 	if !first.p.repeats() && first.p.mistake != swapped && s.unapplied(z.off) {
-		suspects[0], _, _ = s.refined(suspects[0], certain)
-		suspects = append(suspects, notApplied)
+		suspects = slices.Concat([]*mistake{form}, suspects[1:], []*mistake{notApplied})
+	}
+	if len(s.set.Calls) <= manyRivals && s.shownBy(first.p) == nil && form != memoryLost {
+		if rivals := s.rollbacks(z.off); rivals != nil {
+			suspects, certain = slices.Concat([]*mistake{form}, suspects[1:], rivals), nil
+		}
 	}
 	m := wrongBalance
 	var why []claim

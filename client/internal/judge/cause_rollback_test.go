@@ -1,0 +1,44 @@
+package judge
+
+import (
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"paxbank/client/outcome"
+	"paxbank/client/record"
+)
+
+// Item 1 ends with its initial balance, although line 2 has committed a payment.
+func TestAPaymentMayHaveBeenRolledBack(t *testing.T) {
+	transfer := func(from int64, answer outcome.Outcome) func(*record.Set) {
+		return func(s *record.Set) { addTransfer(s, from, 3002, 40, answer) }
+	}
+	restart := func(at time.Duration, nodes ...string) func(*record.Set) {
+		return func(s *record.Set) { s.Events = append(s.Events, record.Event{At: at, Kind: "restart", Nodes: nodes}) }
+	}
+	for name, tc := range map[string]struct {
+		change func(*record.Set)
+		rival  *mistake
+	}{
+		"a later abort":            {transfer(1, outcome.Aborted), undoesOthers},
+		"an abort of another item": {transfer(2, outcome.Aborted), nil},
+		"a lack of money":          {transfer(1, outcome.InsufficientFunds), nil},
+		"a later restart":          {restart(8, "n1", "n2", "n3"), memoryLost},
+		"an earlier restart":       {restart(1, "n1", "n2", "n3"), nil},
+		"a restart of one node":    {restart(8, "n2"), nil},
+	} {
+		set := interrupted(t, "n7", outcome.Committed, 10, 11)
+		tc.change(set)
+		c := Judge(set, nil).Causes[0]
+		right := c.Name == notDebited.name && c.Line == 2
+		if tc.rival != nil {
+			blamesPayment := c.Line != 0 || strings.Contains(c.Evidence, "did not pay")
+			right = !blamesPayment && slices.Equal(c.Suspects, []string{notDebited.name, tc.rival.name})
+		}
+		if !right {
+			t.Errorf("%s: %+v", name, c)
+		}
+	}
+}
