@@ -170,6 +170,9 @@ func (s *shrinking) search(parent context.Context) error {
 		return err
 	}
 	if s.isLongMidflight() {
+		if err := s.reduceEarlier(ctx, 1); err != nil { // first, since they run before every candidate
+			return err
+		}
 		return s.prune(ctx, o.Better)
 	}
 	for _, attempts := range s.passes() {
@@ -178,7 +181,11 @@ func (s *shrinking) search(parent context.Context) error {
 			if !s.inForm(&candidate) {
 				return false, nil
 			}
-			return s.fails(ctx, s.before, candidate, attempts)
+			failed, err := s.fails(ctx, s.before, candidate, attempts)
+			if failed && s.set.Midflight() { // without its waits, a set may fail only by chance
+				return s.fails(ctx, s.before, candidate, 1)
+			}
+			return failed, err
 		})
 		if err == nil {
 			err = s.reduceEarlier(ctx, attempts)

@@ -114,6 +114,31 @@ func TestHistoryIsReducedOnABankThatStays(t *testing.T) {
 	}
 }
 
+func TestTheSetBeforeAHistoryIsShortened(t *testing.T) {
+	others := strings.Repeat(",Start(5)\n", longSet)
+	bank, p, flags := plantest.OnFakeBank(t, "1,\"(7, 8, 1); (3, 4, 1)\"\n2,\"Start(1, 2, 3)\"\n"+others)
+	var spoiled atomic.Bool // by a transfer to item 8
+	bank.Credit = func(q *pb.TransactionRequest, _ uint64, _ int) int64 {
+		to := q.GetTransfer().GetTo()
+		if to == 8 {
+			spoiled.Store(true)
+		}
+		if to == 2 && spoiled.Load() {
+			return 0
+		}
+		return q.GetTransfer().GetAmount()
+	}
+	var out strings.Builder
+	res, err := Run(t.Context(), p, Options{
+		Harness: plantest.Attached(t), Bank: flags, Attempts: 1, Budget: time.Hour, Output: "-", LastFailed: true,
+		Stdout: &out, Stderr: io.Discard, Note: t.Logf, Command: func(string, *plan.Options) []string { return nil },
+	})
+	const want = "Nodes\n1,\"(7, 8, 1)\",\n2,\"Start(1, 2, 3)\",\n"
+	if err != nil || res.ExitCode != check.ExitPass || !strings.Contains(out.String(), want) {
+		t.Errorf("%+v, %v:\n%s", res, err, &out)
+	}
+}
+
 func TestWhichFailuresAreReducedInHaste(t *testing.T) {
 	stuck := check.Check{Source: check.SourceOracle, Check: judge.CheckProgress, Verdict: check.Fail}
 	wrong := check.Check{Source: check.SourceInvariant, Check: "agreement", Verdict: check.Fail}
