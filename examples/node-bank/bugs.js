@@ -7,6 +7,7 @@ import { Bank } from './bank.js';
 import { blindBugs } from './bugs-blind.js';
 import { commitBugs } from './bugs-commit.js';
 import { consensusBugs } from './bugs-consensus.js';
+import { fourthBugs } from './bugs-fourth.js';
 import { historyBugs } from './bugs-history.js';
 import { thirdBugs } from './bugs-third.js';
 import { trialBugs } from './bugs-trial.js';
@@ -64,6 +65,7 @@ export const bugs = {
   ...blindBugs,
   ...trialBugs,
   ...thirdBugs,
+  ...fourthBugs,
   'votes-before-majority': {
     about: 'a participant votes yes as soon as it has proposed its prepare',
     plant: () =>
