@@ -8,6 +8,8 @@ import (
 	"path/filepath"
 	"strings"
 	"time"
+
+	"paxbank/client/internal/support/brief"
 )
 
 // Stem returns the name of a file without its extension, for use as the name of a
@@ -64,10 +66,7 @@ func link(target, path string) {
 }
 
 func noResults(results string, err error) error {
-	if pe, ok := errors.AsType[*fs.PathError](err); ok {
-		err = pe.Err
-	}
-	return fmt.Errorf("the results directory %s cannot be written: %w (choose another one with --results)", results, err)
+	return fmt.Errorf("the results directory %s cannot be written: %w (choose another one with --results)", results, brief.Reason(err))
 }
 
 // Unplaced returns the arguments without absolute paths, so that results can be shared

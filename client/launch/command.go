@@ -8,6 +8,8 @@ import (
 	"path/filepath"
 	"runtime"
 	"strings"
+
+	"paxbank/client/internal/support/brief"
 )
 
 // Split splits a command line into words like a shell: at blanks, with single quotes,
@@ -97,13 +99,10 @@ func LookUp(command []string) error {
 		if bad, ok := errors.AsType[*exec.Error](err); ok {
 			err = bad.Err
 		}
-		if path, ok := errors.AsType[*fs.PathError](err); ok {
-			err = path.Err
-		}
 		if errors.Is(err, exec.ErrNotFound) && filepath.Base(command[0]) != command[0] {
 			err = fs.ErrNotExist // Windows says for a path, too, that it is not in PATH
 		}
-		return fmt.Errorf("the program %s cannot be started: %w", command[0], err)
+		return fmt.Errorf("the program %s cannot be started: %w", command[0], brief.Reason(err))
 	}
 	return nil
 }

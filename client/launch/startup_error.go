@@ -9,6 +9,7 @@ import (
 	"google.golang.org/grpc/status"
 
 	"paxbank/client/escape"
+	"paxbank/client/internal/support/brief"
 	"paxbank/client/rpc"
 )
 
@@ -59,10 +60,7 @@ func lastWords(path string, offset int64) string {
 			last = l
 		}
 	}
-	if r := []rune(last); len(r) > tailColumns {
-		last = string(r[:tailColumns]) + "…"
-	}
-	return escape.Text(last)
+	return escape.Text(brief.Text(last, tailColumns))
 }
 
 // tail returns the last lines of a node's log after offset, for an error message, or those that
@@ -83,10 +81,7 @@ func tail(path string, offset int64) string {
 	}
 	lines = lines[from:min(from+tailLines, len(lines))]
 	for i, l := range lines {
-		if r := []rune(l); len(r) > tailColumns {
-			l = string(r[:tailColumns]) + "…"
-		}
-		lines[i] = escape.Text(l)
+		lines[i] = escape.Text(brief.Text(l, tailColumns))
 	}
 	return "; the end of its log:\n    " + strings.Join(lines, "\n    ")
 }

@@ -2,11 +2,11 @@ package plan
 
 import (
 	"bytes"
-	"errors"
 	"fmt"
 	"io"
-	"io/fs"
 	"os"
+
+	"paxbank/client/internal/support/brief"
 )
 
 // Largest files that are read, in bytes. A parsed file takes several times its size in
@@ -31,12 +31,12 @@ const (
 func ReadFile(path string, limit int64) ([]byte, error) {
 	f, err := os.Open(path)
 	if err != nil {
-		return nil, reason(err)
+		return nil, brief.Reason(err)
 	}
 	defer f.Close()
 	info, err := f.Stat()
 	if err != nil {
-		return nil, reason(err)
+		return nil, brief.Reason(err)
 	}
 	most := fmt.Sprintf("%d MiB", limit>>20)
 	if limit < 1<<20 {
@@ -53,15 +53,7 @@ func ReadFile(path string, limit int64) ([]byte, error) {
 	case n > limit:
 		return nil, tooLarge
 	case err != nil:
-		return nil, reason(err)
+		return nil, brief.Reason(err)
 	}
 	return data.Bytes(), nil
-}
-
-// reason returns the cause of a file error, without the path.
-func reason(err error) error {
-	if pe, ok := errors.AsType[*fs.PathError](err); ok {
-		return pe.Err
-	}
-	return err
 }

@@ -12,9 +12,7 @@
 package project
 
 import (
-	"errors"
 	"fmt"
-	"io/fs"
 	"os"
 	"path/filepath"
 	"regexp"
@@ -24,6 +22,7 @@ import (
 
 	"go.yaml.in/yaml/v4"
 
+	"paxbank/client/internal/support/brief"
 	"paxbank/client/launch"
 	"paxbank/client/yamlfile"
 )
@@ -74,11 +73,8 @@ func Read(dir string) (*Project, error) {
 	if err == nil {
 		data, err = root.ReadFile(name)
 	}
-	if path, ok := errors.AsType[*fs.PathError](err); ok {
-		err = path.Err
-	}
 	if err != nil {
-		return nil, fmt.Errorf("%s cannot be read: %w", File, err)
+		return nil, fmt.Errorf("%s cannot be read: %w", File, brief.Reason(err))
 	}
 	p, err := Parse(data)
 	p.Name = name

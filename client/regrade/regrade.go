@@ -21,6 +21,7 @@ import (
 
 	"paxbank/client/cause"
 	"paxbank/client/check"
+	"paxbank/client/internal/support/brief"
 	"paxbank/client/internal/support/invoked"
 	"paxbank/client/plan"
 	"paxbank/client/record"
@@ -183,7 +184,7 @@ func ReadTraces(dir string, run *record.Run) error {
 		})
 	}
 	if err != nil {
-		return fmt.Errorf("%s: %w", filepath.Join(dir, trace.File), plain(err))
+		return fmt.Errorf("%s: %w", filepath.Join(dir, trace.File), brief.Reason(err))
 	}
 	return nil
 }
@@ -196,7 +197,7 @@ func (r *Regrade) noHistory(err error) error {
 	}
 	switch {
 	case !errors.Is(err, fs.ErrNotExist):
-		return fmt.Errorf("%s: %w", r.Dir, plain(err))
+		return fmt.Errorf("%s: %w", r.Dir, brief.Reason(err))
 	case has(report.SummaryFile):
 		return fmt.Errorf("%s: the run has no %s, so it cannot be checked again", r.Dir, record.HistoryFile)
 	case has("latest/" + record.HistoryFile):
@@ -207,14 +208,6 @@ func (r *Regrade) noHistory(err error) error {
 	return fmt.Errorf("%s: not a run directory (results/NAME/TIME, as written by %s run)", r.Dir, invoked.Name())
 }
 
-// plain removes the path from an error, because the caller adds it.
-func plain(err error) error {
-	if pe, ok := errors.AsType[*fs.PathError](err); ok {
-		return pe.Err
-	}
-	return err
-}
-
 func (r *Regrade) readSummary() error {
 	path := filepath.Join(r.Dir, report.SummaryFile)
 	data, err := plan.ReadFile(path, plan.MaxSummary)
@@ -223,7 +216,7 @@ func (r *Regrade) readSummary() error {
 		return nil
 	}
 	if err != nil {
-		return fmt.Errorf("%s: %w", path, plain(err))
+		return fmt.Errorf("%s: %w", path, brief.Reason(err))
 	}
 	old := &report.Summary{}
 	if err := json.Unmarshal(data, old); err != nil {
@@ -247,7 +240,7 @@ func (r *Regrade) readExpected(path string) ([]testset.Expectation, error) {
 		return nil, nil
 	}
 	if err != nil {
-		return nil, fmt.Errorf("expected file %s cannot be read: %w", path, plain(err))
+		return nil, fmt.Errorf("expected file %s cannot be read: %w", path, brief.Reason(err))
 	}
 	var ran []testset.Set
 	for i := range r.Run.Sets {

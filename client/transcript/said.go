@@ -6,6 +6,7 @@ import (
 	"strconv"
 	"strings"
 
+	"paxbank/client/internal/support/brief"
 	"paxbank/client/record"
 	"paxbank/client/testset"
 	"paxbank/internal/topology"
@@ -78,10 +79,7 @@ func saidOfAll(parts []Part, set *testset.Set, t *topology.Topology) (once, ofEq
 				if found[i].Text != "" && outcomeWord.MatchString(found[i].Text) && !outcomeWord.MatchString(text) {
 					continue
 				}
-				if r := []rune(text); len(r) > maxSaid {
-					text = string(r[:maxSaid]) + "…"
-				}
-				found[i] = record.Said{Command: i, Line: line, Text: text}
+				found[i] = record.Said{Command: i, Line: line, Text: brief.Text(text, maxSaid)}
 			}
 		}
 	}

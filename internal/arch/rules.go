@@ -158,6 +158,7 @@ var arrows = []arrow{
 
 	{from: "client", only: []string{"client/internal/cli"}, direct: true, why: "main only starts the command line"},
 	{from: "client/internal/support/invoked", only: []string{}, why: "every package that writes a message may import it"},
+	{from: "client/internal/support/brief", only: []string{}, why: "a message is shortened without knowing whose it is"},
 	{from: "client/internal/support/markup", only: []string{}, why: "a message is marked up without knowing whose it is"},
 	{from: "client/internal/cli/dialogue", never: []string{"client/check", "client/cause", "client/internal/judge"}, direct: true, why: "what the user types changes no verdict"},
 	{from: "client/internal/cli/printout", never: []string{"client/harness", "client/launch"}, why: "a saved output is judged without running anything"},
@@ -217,7 +218,7 @@ var arrows = []arrow{
 		why: "a dialect follows from the text of a test set"},
 	{from: "client/internal/searching/form", never: []string{"client/harness", "client/runner"}, direct: true,
 		why: "generated sets are the same for every submission"},
-	{from: "client/transcript", only: []string{"client/internal/reading/dialect", "client/internal/judge", "client/check", "client/oracle", "client/owners", "client/partition", "client/record", "client/testset", "client/internal/reading/table", "client/outcome", "client/yamlfile", "internal/topology", "client/internal/judge/witness", "internal/history", "internal/planner", "internal/trace"},
+	{from: "client/transcript", only: []string{"client/internal/reading/dialect", "client/internal/support/brief", "client/internal/judge", "client/check", "client/oracle", "client/owners", "client/partition", "client/record", "client/testset", "client/internal/reading/table", "client/outcome", "client/yamlfile", "internal/topology", "client/internal/judge/witness", "internal/history", "internal/planner", "internal/trace"},
 		why: "what a console printed is read without running it"},
 	{from: "client/internal/consoles/operator/supervisor", only: []string{"client/sandbox", "client/internal/support/denied", "client/internal/support/incident", "client/child", "client/netns", "client/procgroup"},
 		why: "processes share a sandbox without knowing what they are for"},

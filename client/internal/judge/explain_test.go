@@ -55,7 +55,7 @@ func TestExplanations(t *testing.T) {
 				n.Log = append(n.Log, row(6, 6, "", "", "applied", 1, 1, 2, 3))
 				n.Balances[1], n.Balances[2], n.AppliedIndex = 0, 16, 6
 			}, "n1", "n2", "n3")
-		}, "balance", "; touched by lines 1, 2, 4; line 1 (1, 2, 3) was applied 2 times on n1, at log indexes 2 and 6", "exactly once", "", 3, "item 1 on n1: want 3, got 0"},
+		}, "balance", "; touched by lines 1, 2, 4; line 1 (1, 2, 3) was applied 2 times on n1, at log indexes 2, 6", "exactly once", "", 3, "item 1 on n1: want 3, got 0"},
 		{"not applied at all", func(s *record.Set) {
 			onAll(s, func(n *record.Node) { n.Log, n.Balances[11] = n.Log[:1], 10 }, "n4", "n5", "n6")
 		}, "balance", "line 2 (1, 11, 4) was committed and is not in the log of n4", "", "", 1, "item 11 on n4: want 14, got 10"},

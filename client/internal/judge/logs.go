@@ -90,7 +90,8 @@ func (f *facts) logEvidence(s *record.Node, item int64) string {
 			parts = append(parts, fmt.Sprintf("%s was committed and is not in the log of %s", what, s.ID))
 		case t == nil:
 		case len(t.indexes) > 1:
-			parts = append(parts, fmt.Sprintf("%s was applied %d times on %s, at log indexes %s", what, len(t.indexes), s.ID, joined(t.indexes)))
+			indexes := firstFew(t.indexes, maxNamed, func(index uint64) string { return fmt.Sprint(index) })
+			parts = append(parts, fmt.Sprintf("%s was applied %d times on %s, at log indexes %s", what, len(t.indexes), s.ID, indexes))
 		case c.Outcome == outcome.Committed:
 		case t.row.Phase == "P":
 			state := "was committed there"
@@ -133,14 +134,6 @@ func (f *facts) otherCluster(call *record.Call, s *record.Node) string {
 		return fmt.Sprintf(", and also not on %s", f.best[at].ID)
 	}
 	return ""
-}
-
-func joined(list []uint64) string {
-	words := make([]string, len(list))
-	for i, v := range list {
-		words[i] = fmt.Sprint(v)
-	}
-	return strings.Join(words, " and ")
 }
 
 // divergence is the first difference between the logs of a cluster's live replicas.

@@ -152,10 +152,9 @@ func (f *facts) worth(r *record.Reshard, at int, to map[int64]int, add func(find
 	for _, t := range record.History(f.top, f.set.Set.Commands, at, r.Earlier) {
 		p.Transfers = append(p.Transfers, [2]int64{t[0], t[1]})
 	}
-	total := 0
-	for _, rg := range f.top.Items.Ranges {
-		p.Items[rg.Cluster] += int(rg.Last - rg.First + 1)
-		total += int(rg.Last - rg.First + 1)
+	total := int(f.top.ItemCount())
+	for c, size := range f.top.ClusterSizes() {
+		p.Items[c] = int(size)
 	}
 	for _, item := range f.owners.Moved() {
 		home, _ := f.top.Items.Cluster(item)

@@ -9,6 +9,8 @@ import (
 	"os"
 	"path/filepath"
 	"strings"
+
+	"paxbank/client/internal/support/brief"
 )
 
 // CopyFile copies a file to a new one, without leaving either root.
@@ -85,9 +87,4 @@ func Abs(path string) string {
 }
 
 // Reason returns the cause of a file error, without the path.
-func Reason(err error) error {
-	if pe, ok := errors.AsType[*os.PathError](err); ok {
-		return pe.Err
-	}
-	return err
-}
+func Reason(err error) error { return brief.Reason(err) }

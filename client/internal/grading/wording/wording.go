@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"paxbank/client/escape"
+	"paxbank/client/internal/support/brief"
 )
 
 // Joined joins those remarks that are not empty.
@@ -86,8 +87,5 @@ const maxNote = 600
 // OneLine makes untrusted text safe to print on one line.
 func OneLine(text string) string {
 	text = escape.Text(strings.Join(strings.Fields(text), " "))
-	if r := []rune(text); len(r) > maxNote {
-		return string(r[:maxNote]) + "…"
-	}
-	return text
+	return brief.Text(text, maxNote)
 }

@@ -15,6 +15,7 @@ import (
 	"paxbank/client/internal/consoles/operator/trust"
 	"paxbank/client/internal/judge"
 	"paxbank/client/internal/measuring/pace"
+	"paxbank/client/internal/support/brief"
 	"paxbank/client/record"
 	"paxbank/client/sandbox"
 	"paxbank/client/testset"
@@ -113,10 +114,7 @@ func firstProblem(r *record.Set) string {
 	for _, c := range v.Checks {
 		if c.Verdict == v.Verdict {
 			note, _, _ := strings.Cut(c.Message, "\n")
-			if r := []rune(note); len(r) > maxNote {
-				note = string(r[:maxNote]) + "…"
-			}
-			return note
+			return brief.Text(note, maxNote)
 		}
 	}
 	return string(v.Verdict)
