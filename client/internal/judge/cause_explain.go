@@ -282,7 +282,8 @@ func (s *causeSearch) lacksLatest(item, off int64, by time.Duration) bool {
 	for _, c := range slices.Backward(transferCalls(s.set)) {
 		decisionHeld := s.interrupted() && slices.ContainsFunc(s.set.Midflight.Holds, func(h record.Hold) bool {
 			toReceiver := c.Kind == "cross" && c.Command.To == item && h.From == c.Node && s.clusterOf[h.To] == cluster
-			return toReceiver && time.Duration(h.Start) <= c.End && by <= time.Duration(h.End)
+			afterHold := func(e record.Event) bool { return time.Duration(h.End) <= e.At && e.At < by } // a restart itself ends it
+			return toReceiver && time.Duration(h.Start) <= c.End && !slices.ContainsFunc(s.set.Events, afterHold)
 		})
 		if c.Outcome == outcome.Committed && c.End <= by && !decisionHeld && left[item] != 0 {
 			subtract(left, changeOf(c, 1, -1, left))

@@ -182,7 +182,7 @@ func (s *causeSearch) conclude(w *world, z *puzzle, trials []trial, reliable boo
 	if !first.p.repeats() && first.p.mistake != swapped && s.unapplied(z.off) {
 		suspects = slices.Concat([]*mistake{form}, suspects[1:], []*mistake{notApplied})
 	}
-	if len(s.set.Calls) <= manyRivals && s.shownBy(first.p) == nil && form != memoryLost {
+	if len(s.set.Calls) <= manyRivals && s.shownBy(first.p) == nil && first.p.mistake != lost { // that includes a rollback
 		if rivals := s.rollbacks(z.off); rivals != nil {
 			suspects, certain = slices.Concat([]*mistake{form}, suspects[1:], rivals), nil
 		}
