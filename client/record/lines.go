@@ -205,6 +205,7 @@ type callLine struct {
 	Resolved   Duration        `json:"resolved_us,omitzero"`
 	Reached    int             `json:"reached,omitzero"`
 	Errored    bool            `json:"errored,omitzero"`
+	Disturbed  bool            `json:"disturbed,omitzero"`
 	Asked      string          `json:"asked,omitzero"`
 	Index      uint64          `json:"index,omitzero"`
 	PeerIndex  uint64          `json:"peer_index,omitzero"`
@@ -215,7 +216,8 @@ type callLine struct {
 
 func callLineOf(set, number int, c *Call) callLine {
 	l := callLine{Type: typeCall, Set: set, Start: Duration(c.Start), End: Duration(c.End), Number: number,
-		Client: c.ClientID, Timestamp: c.Timestamp, Batch: c.Batch, Command: c.Command, Kind: c.Kind, Index: c.Index, PeerIndex: c.PeerIndex, Errored: c.Errored, Asked: c.Asked,
+		Client: c.ClientID, Timestamp: c.Timestamp, Batch: c.Batch, Command: c.Command, Kind: c.Kind, Index: c.Index, PeerIndex: c.PeerIndex,
+		Errored: c.Errored, Disturbed: c.Disturbed, Asked: c.Asked,
 		Outcome: c.Outcome, Node: c.Node, Attempts: c.Attempts, Settled: c.Resolved, Resolved: Duration(c.ResolvedAt), Reached: c.Reached, Message: c.Message, Reason: c.Reason, Unanswered: c.Unanswered}
 	if c.Outcome == outcome.Value || c.Value != 0 {
 		l.Value = &c.Value
@@ -226,7 +228,7 @@ func callLineOf(set, number int, c *Call) callLine {
 func (l *callLine) call() Call {
 	c := Call{Command: l.Command, Batch: l.Batch, Kind: l.Kind, ClientID: l.Client, Timestamp: l.Timestamp,
 		Start: time.Duration(l.Start), End: time.Duration(l.End), Reply: outcome.Reply{Outcome: l.Outcome, Attempts: l.Attempts, Node: l.Node, Message: l.Message, Reason: l.Reason, Unanswered: l.Unanswered}, Resolved: l.Settled,
-		ResolvedAt: time.Duration(l.Resolved), Reached: l.Reached, Index: l.Index, PeerIndex: l.PeerIndex, Errored: l.Errored, Asked: l.Asked}
+		ResolvedAt: time.Duration(l.Resolved), Reached: l.Reached, Index: l.Index, PeerIndex: l.PeerIndex, Errored: l.Errored, Disturbed: l.Disturbed, Asked: l.Asked}
 	if l.Value != nil {
 		c.Value = *l.Value
 	}

@@ -217,6 +217,8 @@ type Call struct {
 	Start, End time.Duration
 	// Resolved: the outcome was unknown first and came from Resolve, at ResolvedAt.
 	Resolved bool
+	// Disturbed: it was refused during an election, and the nodes were too slow for a watch to tell if they are stuck.
+	Disturbed bool
 	// Errored: the outcome was unknown because nodes answered with a gRPC error, which Message quotes.
 	Errored    bool
 	ResolvedAt time.Duration

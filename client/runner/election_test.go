@@ -1,7 +1,9 @@
 package runner
 
 import (
+	"runtime"
 	"slices"
+	"sync"
 	"sync/atomic"
 	"testing"
 	"time"
@@ -100,5 +102,44 @@ func TestACourseCanAllowASlowFirstElection(t *testing.T) {
 		if got := r.newSetRun(&record.Set{Set: testset.Set{Commands: tc.commands}}).slowStart(); got != tc.want {
 			t.Errorf("%+v: %s", tc, got)
 		}
+	}
+}
+
+func TestOnlyADisturbedWatchExcusesLaterRefusals(t *testing.T) {
+	for _, starved := range []bool{false, true} {
+		s := overdueElection(t, time.Hour, 1000)
+		s.watched.Store(true)
+		s.starved.Store(starved)
+		s.batch(t.Context(), 1, []testset.Command{transfer(2, 3, 53, 1), transfer(3, 4, 5, 1)})
+		if electing, led := s.res.Calls[0], s.res.Calls[1]; electing.Disturbed != starved || led.Disturbed {
+			t.Errorf("starved %t: %+v", starved, s.res.Calls)
+		}
+	}
+}
+
+func TestARefusalWaitsForTheWatchOfATimeout(t *testing.T) {
+	s := overdueElection(t, time.Hour, 1000)
+	timedOut := record.Call{Command: transfer(2, 3, 53, 1), Kind: "cross"}
+	refused := timedOut
+	var refusal sync.WaitGroup
+	s.insist(t.Context(), &timedOut, false, func(time.Duration) bool {
+		var returned atomic.Bool
+		refusal.Go(func() {
+			defer returned.Store(true)
+			s.insist(t.Context(), &refused, true, func(time.Duration) bool {
+				refused.Outcome = outcome.Committed
+				return true
+			})
+		})
+		for !returned.Load() && s.watches.TryRLock() { // until the refusal waits
+			s.watches.RUnlock()
+			runtime.Gosched()
+		}
+		timedOut.Outcome = outcome.Committed
+		return true
+	})
+	refusal.Wait()
+	if refused.Outcome != outcome.Committed {
+		t.Error("the refused transfer was not sent again")
 	}
 }

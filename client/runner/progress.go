@@ -99,11 +99,16 @@ func (s *setRun) electing(ctx context.Context, c *record.Call) bool {
 // insist watches the clusters of a command that they have failed to execute in time, or have refused while electing.
 // attempt sends it again, and reports whether an answer came in time.
 func (s *setRun) insist(ctx context.Context, c *record.Call, refused bool, attempt func(deadline time.Duration) bool) {
-	if refused { // each refusal would fail the set, so none is left without its watch
-		s.refusals.Lock()
-		defer s.refusals.Unlock()
-	} else if !s.patient() {
+	if !refused && !s.patient() {
 		return
+	}
+	if refused { // each refusal would fail the set, so it waits for other watches, and then has its own
+		s.watches.Lock()
+		defer s.watches.Unlock()
+		defer func() { c.Disturbed = s.starved.Load() && s.mayRepeat(c) }()
+	} else {
+		s.watches.RLock()
+		defer s.watches.RUnlock()
 	}
 	if c.Errored || c.Kind == "move" || !s.mayWatch() || !s.connected(c) {
 		return
@@ -215,6 +220,7 @@ func (s *setRun) watchProgress(ctx context.Context, clusters []int, what string,
 	if s.watched.Store(!works); works || ctx.Err() != nil {
 		return nil
 	}
+	s.starved.Store(!w.stuck())
 	return &w
 }
 

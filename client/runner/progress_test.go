@@ -56,7 +56,7 @@ func TestWatchThatTimedOutIsNotRepeated(t *testing.T) {
 		t.Error("a second watch has begun")
 		return true
 	})
-	if s.mayWatch() || w == nil {
+	if s.mayWatch() || w == nil || s.starved.Load() == w.stuck() {
 		t.Errorf("watch: %+v", w)
 	}
 }

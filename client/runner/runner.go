@@ -361,9 +361,9 @@ type setRun struct {
 	// command. They are not waited for again either.
 	leading    map[string]bool
 	leaderless map[int]bool
-	// slowElection: a wait for a leader has timed out. Commands that are refused then are watched under refusals.
+	// slowElection: a wait for a leader has timed out. Commands that are refused then are watched.
 	slowElection bool
-	refusals     sync.Mutex
+	watches      sync.RWMutex // see insist
 	// unled is set for the leaderless clusters until they execute a command. unanswered: a command to one
 	// of them had no answer.
 	unled      []atomic.Bool
@@ -372,8 +372,8 @@ type setRun struct {
 	restless bool
 	// unresolved: the same of an attempt to resolve an outcome.
 	unresolved atomic.Bool
-	// watched: the bank is being watched for progress, or that has timed out.
-	watched atomic.Bool
+	// watched: the bank is being watched for progress, or that has timed out. starved: it has timed out as disturbed.
+	watched, starved atomic.Bool
 	// loggedError is nil if the nodes have no logs here.
 	loggedError func(id string) string
 	// halted: a watch has failed this mid-flight set. Its further requests and mid-flight commands are left out.

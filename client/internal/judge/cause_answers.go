@@ -313,6 +313,9 @@ func (s *causeSearch) obstacle(i int, calls []int) (m *mistake, cluster int) {
 		}
 		return noLeader, at
 	}
+	if c.Disturbed {
+		return lateLeader, -1
+	}
 	if c.Kind == "cross" {
 		if at, ok := s.clusterAt(c.Command.To, i); ok && s.asksFirst(at, calls) {
 			return firstNode, -1

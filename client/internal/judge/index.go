@@ -77,11 +77,11 @@ func (x *index) callOf(v *outcome.Violation) int {
 	return slices.IndexFunc(x.set.Calls, func(c record.Call) bool { return c.Kind != "read" && requestOf(&c) == q })
 }
 
-// timedOut reports whether a call ended because of its deadline, or never ended. Its
+// timedOut reports whether a call ended because of its deadline or a slow election, or never ended. Its
 // outcome is then not a decision of the bank.
 func (x *index) timedOut(c *record.Call) bool {
 	switch {
-	case !c.Outcome.Definite() || c.Resolved:
+	case !c.Outcome.Definite() || c.Resolved || c.Disturbed:
 		return true
 	case c.Outcome == outcome.Aborted || c.Outcome == outcome.Unavailable || c.Outcome == outcome.Failed:
 		// The node measures the deadline from the arrival of the request and answers a

@@ -287,9 +287,15 @@ func (w *wanted) explain(c *finding, i int, open bool) {
 	c.add("%s", inBrackets(call.Message))
 	if open || !call.Outcome.Definite() {
 		c.verdict = Unknown
-		c.message = say("line %d %s: %s, because it reached its deadline; its outcome and everything that depends on it are not checked", line, call.Command.Text, c.seen)
+		why, hint := "it reached its deadline", slowHint
+		if call.Errored {
+			why, hint = "a node answered with an error", ""
+		} else if call.Disturbed {
+			why, hint = "a cluster had no leader yet", "; the nodes were slow to answer Status, as on a busy machine"
+		}
+		c.message = say("line %d %s: %s, because %s; its outcome and everything that depends on it are not checked", line, call.Command.Text, c.seen, why)
 		c.add("%s", inBrackets(call.Message))
-		c.add(slowHint)
+		c.add("%s", hint)
 		return
 	}
 	c.verdict = Fail

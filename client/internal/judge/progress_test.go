@@ -129,6 +129,9 @@ func TestErrorOfANodeIsQuoted(t *testing.T) {
 	if v.Verdict == Pass || len(v.Causes) == 0 || !strings.Contains(v.Causes[0].Evidence, "KeyError") || strings.Contains(v.Causes[0].Title, "in time") {
 		t.Errorf("%s with %+v, want the node's error", v.Verdict, v.Causes)
 	}
+	if text := strings.Join(bad(v), " "); strings.Contains(text, "deadline") {
+		t.Errorf("an error is called a timeout: %s", text)
+	}
 }
 
 func TestWatchedRequestWithoutAnswerFails(t *testing.T) {
@@ -189,5 +192,33 @@ func TestCauseOfAWrongRowNamesBothFiles(t *testing.T) {
 	const want = "line 4 of the expected file: the test set's line 1"
 	if len(v.Causes) != 1 || v.Causes[0].Line != 0 || !strings.HasPrefix(v.Causes[0].Evidence, want) {
 		t.Errorf("%+v, want %q", v.Causes, want)
+	}
+}
+
+func TestARefusalWhoseWatchWasDisturbedIsUnknown(t *testing.T) {
+	sets := map[string]func() *record.Set{
+		"ordinary": func() *record.Set { return scene(t, `1,"(1, 11, 1)"`, "aborted") },
+		"mid-flight": func() *record.Set {
+			set := interrupted(t, "n7", outcome.Aborted, 10, 10)
+			set.Midflight.Due = []int{0}
+			return set
+		},
+	}
+	for name, newSet := range sets {
+		for _, tc := range []struct {
+			disturbed bool
+			sender    int64
+			want      Verdict
+		}{{false, 10, Fail}, {true, 10, Unknown}, {true, 9, Fail}} {
+			set := newSet()
+			set.Calls[0].Disturbed = tc.disturbed
+			for _, id := range []string{"n1", "n2", "n3"} {
+				node(set, id).Balances[1] = tc.sender
+			}
+			v := Judge(set, nil)
+			if text := strings.Join(bad(v), " ") + shown(&v); v.Verdict != tc.want || strings.Contains(text, "its deadline") || strings.Contains(text, "no answer") {
+				t.Errorf("%s, %+v: %s: %s", name, tc, v.Verdict, text)
+			}
+		}
 	}
 }
