@@ -160,3 +160,26 @@ func TestWhichFailuresAreReducedInHaste(t *testing.T) {
 		}
 	}
 }
+
+func TestAShortMidflightSetIsNotShrunkByChance(t *testing.T) {
+	bank, p, flags := plantest.OnFakeBank(t, "1,\"(7, 8, 1)\"\n,\"Start(1, 2, 1)\"\n")
+	var spoiled atomic.Uint64 // the epoch of a transfer to item 8
+	var byChance atomic.Bool  // has happened
+	bank.Credit = func(q *pb.TransactionRequest, epoch uint64, _ int) int64 {
+		switch to := q.GetTransfer().GetTo(); {
+		case to == 8:
+			spoiled.Store(epoch)
+		case to == 2 && (epoch == spoiled.Load() || !byChance.Swap(true)):
+			return 0
+		}
+		return q.GetTransfer().GetAmount()
+	}
+	var out strings.Builder
+	res, err := Run(t.Context(), p, Options{
+		Harness: plantest.Attached(t), Bank: flags, Attempts: 1, Budget: time.Hour, Output: "-",
+		Stdout: &out, Stderr: io.Discard, Note: t.Logf, Command: func(string, *plan.Options) []string { return nil },
+	})
+	if err != nil || !byChance.Load() || !strings.Contains(out.String(), "fails in 5 of 5 runs") {
+		t.Errorf("%+v, %v:\n%s", res, err, &out)
+	}
+}
