@@ -3,7 +3,7 @@
 //
 //	v := cause.Judge(&set, expectations)
 //	v.Causes[0].Title    // "after an abort the sender does not get its money back"
-//	v.Causes[0].Evidence // "aborted, but item 1001 stayed 4 lower on n1 n2 n3"
+//	v.Causes[0].Evidence // "aborted, but item 1001 is 6 on n1 n2 n3, want 10"
 //	v.Causes[0].Checks   // the checks that follow from it
 //
 // The same record always has the same causes. Package client/internal/judge finds them.

@@ -13,7 +13,7 @@ import (
 // prove returns the command that shows a diagnosis best, or -1, and what was seen there. The
 // items in the text are those of the command, and its numbers are in the record.
 func (s *causeSearch) prove(f *diagnosis) (call int, text string) {
-	for _, try := range [...]func(*diagnosis) (int, string){s.contract, s.difference, s.beginning, s.lock, s.finalRead, s.told, s.effect, s.observation} {
+	for _, try := range [...]func(*diagnosis) (int, string){s.contract, s.difference, s.lock, s.finalRead, s.told, s.effect, s.observation} {
 		if call, text = try(f); text != "" {
 			return call, text
 		}
@@ -90,7 +90,7 @@ func (s *causeSearch) difference(f *diagnosis) (call int, text string) {
 			text += fmt.Sprintf(", because of %d transfers", n)
 		}
 	}
-	if line := s.failedAt(node); f.mistake == ignored && line > 0 {
+	if line := s.failedAt(node); f.mistake == ignored && line > 0 && !slices.Contains(s.set.LiveAtEnd, node) {
 		return call, fmt.Sprintf("%s: %s failed at line %d", text, node, line)
 	}
 	if len(otherwise) > 0 {
@@ -110,23 +110,11 @@ func (s *causeSearch) reported(id string, item int64) int64 {
 // failedAt returns the line at which a node failed last, or 0.
 func (s *causeSearch) failedAt(id string) (line int) {
 	for i := range s.set.Events {
-		if e := &s.set.Events[i]; slices.Contains(e.Nodes, id) && e.Kind != record.EventOf(testset.Recover) {
+		if e := &s.set.Events[i]; slices.Contains(e.Nodes, id) && (e.Kind == record.Failed || e.Kind == record.LeaderFailed) {
 			line = e.Line
 		}
 	}
 	return line
-}
-
-// beginning shows an item that began with a wrong balance.
-func (s *causeSearch) beginning(f *diagnosis) (int, string) {
-	for _, item := range f.items {
-		for _, x := range s.start[item] {
-			if x.of == f {
-				return -1, fmt.Sprintf("item %d began with %d on %s, want %d", item, s.set.StartBalance(item)+x.sender, s.showing(item), s.set.StartBalance(item))
-			}
-		}
-	}
-	return -1, ""
 }
 
 // lock shows what is left of a transfer on a node, and the transfer if only one can have left it.
@@ -320,101 +308,4 @@ func (s *causeSearch) reaches(id string, c *testset.Command) bool {
 	at, ok := s.cluster(c.From)
 	own, known := s.clusterOf[id]
 	return ok && known && own == at
-}
-
-// effect shows a transfer that changed balances wrongly. If possible it is the only one that
-// did so with its items, so that its amount is the whole difference.
-func (s *causeSearch) effect(f *diagnosis) (int, string) {
-	wrong := map[int64]int{}
-	for i, list := range s.effects {
-		c := &s.set.Calls[i].Command
-		for _, x := range list {
-			if x.sender != 0 {
-				wrong[c.From]++
-			}
-			if x.receiver != 0 {
-				wrong[c.To]++
-			}
-		}
-	}
-	call, least := -1, 0
-	var p *pattern
-	for _, i := range f.certain {
-		for _, x := range s.effects[i] {
-			c, n := &s.set.Calls[i].Command, 0
-			if x.sender != 0 {
-				n = wrong[c.From]
-			}
-			if x.receiver != 0 {
-				n = max(n, wrong[c.To])
-			}
-			if x.of == f && len(s.effects[i]) == 1 && (call < 0 || n < least) {
-				call, least, p = i, n, x.pattern
-			}
-		}
-	}
-	if call < 0 || f.mistake == wrongBalance {
-		return -1, ""
-	}
-	return call, s.moved(f, p, call) + s.scope(f, p)
-}
-
-// moved describes what a transfer did to balances.
-func (s *causeSearch) moved(f *diagnosis, p *pattern, i int) string {
-	c := &s.set.Calls[i]
-	from, to, amount, answer := c.Command.From, c.Command.To, c.Command.Amount, answerOf(c)
-	switch {
-	case p.sender < 0 && p.receiver == 0 && !p.committed:
-		return fmt.Sprintf("%s, but item %d stayed %d lower on %s", answer, from, amount, s.showing(from))
-	case p.sender == 0 && !p.committed:
-		return fmt.Sprintf("%s, but item %d got %d on %s", answer, to, amount, s.showing(to))
-	case !p.committed && f.mistake == twice:
-		return fmt.Sprintf("%s, but %d moved from item %d to %d: executed again", answer, amount, from, to)
-	case !p.committed:
-		sent := "sent once"
-		if s.resent(i) { // Attempts lacks the sends after a final outcome
-			sent = "sent again by Resend"
-		} else if c.Attempts > 1 {
-			sent = fmt.Sprintf("sent %d times", c.Attempts)
-		}
-		return fmt.Sprintf("%s, but %d moved from item %d to %d (%s)", answer, amount, from, to, sent)
-	case p.sender < 0 && p.receiver > 0:
-		return fmt.Sprintf("%d moved twice from item %d to %d", amount, from, to)
-	case p.sender == 1 && p.receiver == -1:
-		if had := s.asRecorded.balanceAfter(from, i); had < amount && !s.interrupted() {
-			return fmt.Sprintf("committed, but item %d had only %d, and nothing moved", from, had)
-		}
-		return fmt.Sprintf("committed, but nothing moved from item %d to %d", from, to)
-	case p.sender == 2:
-		return fmt.Sprintf("%d moved from item %d to %d", amount, to, from)
-	case p.receiver < 0:
-		return fmt.Sprintf("%s, but item %d did not get %d on %s", answer, to, amount, s.showing(to))
-	case p.sender > 0:
-		return fmt.Sprintf("%s, but item %d did not pay %d on %s", answer, from, amount, s.showing(from))
-	case p.sender < 0:
-		return fmt.Sprintf("item %d paid %d twice on %s", from, amount, s.showing(from))
-	}
-	return fmt.Sprintf("item %d got %d twice on %s", to, amount, s.showing(to))
-}
-
-// scope says where a mistake with committed transfers shows, if it shows in all of them there and in no others.
-func (s *causeSearch) scope(f *diagnosis, p *pattern) string {
-	place := func(i int) string {
-		if at, _ := s.clusterAt(s.set.Calls[i].Command.From, i); s.set.Calls[i].Kind != "cross" {
-			return "in " + s.top.Clusters[at].ID
-		}
-		return "between clusters"
-	}
-	where, elsewhere := place(f.calls[0]), false
-	for i := range s.set.Calls {
-		if !p.fits(&s.set.Calls[i]) {
-			continue
-		}
-		if _, wrong := slices.BinarySearch(f.calls, i); wrong != (place(i) == where) {
-			return ""
-		}
-		elsewhere = elsewhere || place(i) != where
-	}
-	titled := f.mistake == notCredited || f.mistake == notDebited
-	return claimed(p.committed && elsewhere && len(f.calls) > 1 && !titled && !s.interrupted(), "; only %s", where)
 }

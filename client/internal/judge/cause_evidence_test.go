@@ -21,9 +21,7 @@ var (
 	aLine     = regexp.MustCompile(`line (\d+) (\([^)]*\))`)
 	anAnswer  = regexp.MustCompile(`^(committed|aborted|unavailable|insufficient funds|invalid|failed), `)
 	onNodes   = regexp.MustCompile(`item (\d+) is (-?\d+) on ([\w ]+), want (-?\d+)`)
-	began     = regexp.MustCompile(`item (\d+) began with (-?\d+) on ([\w ]+), want (-?\d+)`)
 	had       = regexp.MustCompile(`item (\d+) had (only )?(-?\d+)`)
-	changed   = regexp.MustCompile(`stayed (\d+) lower on|(?:got|get|pay|paid) (\d+) (?:twice )?on|(\d+) moved|nothing moved()`)
 	returned  = regexp.MustCompile(`^(\w+) returned (-?\d+), (?:want|but line .* left) (-?\d+)$`)
 	atTheEnd  = regexp.MustCompile(`(\w+) returned (-?\d+) for item (\d+) at the end, want (-?\d+)$`)
 	twoValues = regexp.MustCompile(`Balance returned (-?\d+), Database returned (-?\d+)`)
@@ -88,6 +86,9 @@ func disproved(set *record.Set, v *SetVerdict, c *Cause) (compared int, wrong []
 	if m := onNodes.FindStringSubmatch(text); m != nil {
 		off := number(m[2]) - number(m[4])
 		is(off != 0, "%s is as it should be", m[2])
+		if c.Name == swapped.name { // the item has got what it should have paid
+			off /= 2
+		}
 		is(call == nil || max(off, -off) == call.Command.Amount || strings.Contains(text, "because of"), "the amount is not the difference")
 		for _, id := range strings.Fields(m[3]) {
 			is(balance(id, number(m[1])) == number(m[2]), "%s has %d", id, balance(id, number(m[1])))
@@ -98,24 +99,8 @@ func disproved(set *record.Set, v *SetVerdict, c *Cause) (compared int, wrong []
 			}
 		}
 	}
-	if m := began.FindStringSubmatch(text); m != nil {
-		is(m[2] != m[4], "%s is as it should be", m[2])
-	}
 	if m := had.FindStringSubmatch(text); m != nil && call != nil {
 		is((m[2] != "") == (number(m[3]) < call.Command.Amount), "the amount is %d", call.Command.Amount)
-	}
-	if m := changed.FindStringSubmatch(text); m != nil && call != nil {
-		amount := strings.Join(m[1:], "")
-		is(amount == "" || number(amount) == call.Command.Amount, "the amount is %d", call.Command.Amount)
-		// A balance differs from that by the answers.
-		differs := false
-		for _, item := range []int64{call.Command.From, call.Command.To} {
-			at, _ := set.Topology.Items.Cluster(item)
-			for _, n := range set.Topology.Clusters[at].Nodes {
-				differs = differs || slices.Contains(set.LiveAtEnd, n.ID) && balance(n.ID, item) != answered(item)
-			}
-		}
-		is(differs, "the balances are those by the answers")
 	}
 	if m := returned.FindStringSubmatch(text); m != nil && call != nil {
 		is(m[2] != m[3] && call.Node == m[1] && call.Value == number(m[2]), "%s returned %d", call.Node, call.Value)

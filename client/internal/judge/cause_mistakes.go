@@ -42,7 +42,7 @@ var (
 	silent     = &mistake{"no-answer", "commands are not answered in time", "a node answers every request before its deadline"}
 	broken     = &mistake{"broken-answer", "answers break the protocol", ""}
 	twoSums    = &mistake{"reports-differ", "a node reports two balances for the same item", "Balance, PrintDB and reads return the same balances"}
-	ignored    = &mistake{"failure-ignored", "a failed node goes on working", "a node that was failed refuses all requests and takes no part in its cluster until it recovers"}
+	ignored    = &mistake{"failure-ignored", "a node that has failed or is cut off goes on working", "a node that was failed refuses all requests and takes no part in its cluster until it recovers"}
 )
 
 // What a submission's own console shows.
@@ -64,17 +64,17 @@ var (
 var (
 	noLeader          = &mistake{"no-leader", "a cluster has no working leader", "a cluster with a majority of live nodes elects a leader"}
 	lateLeader        = &mistake{"no-leader-in-time", "a cluster had no leader in time", "a cluster with a majority of live nodes elects a leader"}
-	noNewLeader       = &mistake{"no-new-leader", "after its leader failed, a cluster elects no new one", "a cluster with a majority of live nodes elects a leader"}
+	noNewLeader       = &mistake{"no-new-leader", "after it has lost its leader, a cluster has no new one that works", "a cluster with a majority of live nodes elects a leader"}
 	notReplicated     = &mistake{"not-replicated", "transfers are answered before any majority can know of them", "a transfer is on the disks of a majority of its cluster before it is answered"}
 	noMajority        = &mistake{"commit-without-majority", "a transfer is executed without a majority", quorumRule}
 	keepsLeading      = &mistake{"keeps-leading", "a leader does not notice that its majority is gone", "a leader that hears from no majority steps down"}
 	readAlone         = &mistake{"read-without-majority", "reads are answered without a majority", "a read is answered only by a leader that is in contact with a majority"}
 	notApplied        = &mistake{"not-applied-yet", "the nodes have entries that they have not applied yet", replicaRule}
-	leftOut           = &mistake{"replica-left-out", "a replica does not apply all transfers of its cluster", replicaRule}
-	noCatchUp         = &mistake{"no-catch-up", "a recovered node does not get the transfers that it missed", replicaRule}
+	leftOut           = &mistake{"replica-left-out", "a replica lacks transfers of its cluster", replicaRule}
+	noCatchUp         = &mistake{"no-catch-up", "a recovered or reconnected node lacks the transfers that it missed", replicaRule}
 	staysBehind       = &mistake{"replica-stays-behind", "a live replica does not catch up with its cluster", replicaRule}
 	memoryLost        = &mistake{"state-lost", "a recovered node has lost the transfers that it had applied", "what a node has acknowledged is on its disk and survives a failure"}
-	skipsCrossShard   = &mistake{"replica-skips-cross-shard", "some replicas do not apply transfers between clusters", replicaRule}
+	skipsCrossShard   = &mistake{"replica-skips-cross-shard", "some replicas lack the transfers between clusters", replicaRule}
 	keepsAbortedDebit = &mistake{"replica-keeps-aborted-debit", "some replicas keep the debit of an aborted transfer", undoRule}
 	replicasPart      = &mistake{"replicas-differ", "a replica has other balances than the rest of its cluster", replicaRule}
 )
@@ -88,17 +88,17 @@ var (
 	twice          = &mistake{"applied-twice", "a transfer is applied twice", onceRule}
 	twiceResent    = &mistake{"applied-twice-after-resend", "a transfer that was sent again is applied twice", onceRule}
 	twiceReplayed  = &mistake{"applied-twice-after-recovery", "after a failure, transfers are applied a second time", onceRule}
-	lost           = &mistake{"acknowledged-and-lost", "a transfer is acknowledged and not executed", bothRule}
+	lost           = &mistake{"acknowledged-and-lost", "a committed transfer is missing from the balances", bothRule}
 	swapped        = &mistake{"swapped", "sender and receiver are swapped", bothRule}
-	notCredited    = &mistake{"not-credited", "the receiver of a committed transfer gets nothing", bothRule}
-	notDebited     = &mistake{"not-debited", "the sender of a committed transfer pays nothing", bothRule}
+	notCredited    = &mistake{"not-credited", "the receiver of a committed transfer ends without the credit", bothRule}
+	notDebited     = &mistake{"not-debited", "the sender of a committed transfer ends without the debit", bothRule}
 	debitedTwice   = &mistake{"debited-twice", "the sender pays twice", bothRule}
 	creditedTwice  = &mistake{"credited-twice", "the receiver gets the money twice", bothRule}
 	wrongBalance   = &mistake{"wrong-balance", "balances do not match the committed transfers", bothRule}
 	wrongItem      = &mistake{"wrong-item", "transfers change items that they do not name", bothRule}
 	foreignItem    = &mistake{"foreign-item", "a cluster executes transfers on items of another cluster", "each item belongs to one cluster, and only that cluster changes its balance"}
-	notReset       = &mistake{NotReset, "balances of an earlier set are still there after the reset", "Reset gives every item its initial balance, on every node"}
-	wrongStart     = &mistake{"wrong-initial-balance", "items begin with a wrong balance", "the topology of Configure contains the initial balances"}
+	notReset       = &mistake{NotReset, "items that no transfer names are wrong, as after an incomplete reset", "Reset gives every item its initial balance, on every node"}
+	wrongStart     = &mistake{"wrong-initial-balance", "items are off by the same amount, as with a wrong initial balance", "the topology of Configure contains the initial balances"}
 )
 
 // Mistakes with items that move.
@@ -106,7 +106,7 @@ var (
 	noShards       = &mistake{"moves-not-offered", "the bank does not offer to move items", RuleShards}
 	notMoved       = &mistake{"item-not-moved", "items do not move although nothing prevents it", RuleMoves}
 	inTwoClusters  = &mistake{"item-in-two-clusters", "an item that has moved is also in its old cluster", RuleOneOwner}
-	lostOnMove     = &mistake{"balance-lost-by-move", "an item loses its balance when it moves", "an item has the same balance before and after a move"}
+	lostOnMove     = &mistake{"balance-lost-by-move", "an item that has moved has lost its earlier balance", "an item has the same balance before and after a move"}
 	impossiblePlan = &mistake{"impossible-plan", "PrintReshard plans moves that are not possible", RulePlan}
 	worsePlan      = &mistake{"worse-plan", "the plan of PrintReshard makes more transfers cross-shard", RuleWorth}
 	unevenPlan     = &mistake{"uneven-plan", "the plan of PrintReshard gives a cluster too many items", RuleEven}
@@ -131,7 +131,7 @@ var (
 	locked        = &mistake{"lock-not-released", "a lock is never released", "commit and abort release the locks of a transfer on every replica"}
 	unread        = &mistake{"reads-unanswered", "items cannot be read at the end of the set", "a cluster with a majority of live nodes answers reads"}
 	leftBehind    = &mistake{"left-behind", "finished transfers leave records behind", "commit and abort delete undo records and prepared state"}
-	firstNode     = &mistake{"first-node-asked", "a coordinator asks the first node of the other cluster instead of its leader", "a coordinator finds the leader of the other cluster, whichever node that is"}
+	firstNode     = &mistake{"first-node-asked", "transfers into a cluster fail once it has lost its first node", "a coordinator finds the leader of the other cluster, whichever node that is"}
 	noReason      = &mistake{"aborted-without-reason", "transfers are aborted although nothing prevents them", workRule}
 	unavailable   = &mistake{"unavailable-with-majority", "a cluster refuses to work although it has a majority", workRule}
 	wrongWord     = &mistake{"wrong-outcome", "a transfer that fails is answered with another reason", "the outcome names the reason why a transfer did not happen"}
@@ -155,9 +155,9 @@ var (
 		"a coordinator sends its decision only when it is chosen, and a participant never decides by itself"}
 	lostByLeader = &mistake{"lost-by-new-leader", "a new leader loses a committed transfer",
 		"a new leader keeps, at every index, the value with the highest ballot that any node of its majority has accepted"}
-	halfDone = &mistake{"decisions-differ", "the coordinator commits a transfer, and the participant does not",
+	halfDone = &mistake{"decisions-differ", "the coordinator has committed a transfer that the participant lacks",
 		"a decision never changes, and a prepared participant keeps its prepare until it learns the decision"}
-	deposedRead = &mistake{"read-by-deposed-leader", "a leader that was replaced still answers reads",
+	deposedRead = &mistake{"read-by-deposed-leader", "a leader that is cut off answers reads with old balances",
 		"a leader confirms with a majority that it still leads before it answers a read"}
 	blocked = &mistake{"never-finished", "an interrupted transfer is never finished",
 		"a new leader finishes what is prepared, a decision is sent until it is acknowledged, and a participant without one asks for it"}

@@ -2,7 +2,6 @@ package judge
 
 import (
 	"cmp"
-	"fmt"
 	"maps"
 	"slices"
 
@@ -216,7 +215,7 @@ func (s *causeSearch) conclude(w *world, z *puzzle, trials []trial, reliable boo
 	if f.observed == "" {
 		ofLine := func(item int64) bool { return len(certain) > 0 && names(&s.set.Calls[certain[0]].Command, item) }
 		item := first.items[max(0, slices.IndexFunc(first.items, ofLine))]
-		f.observed = fmt.Sprintf("item %d is %d on %s, want %d", item, w.balance(item)+z.off[item], s.showing(item), w.balance(item))
+		f.observed = s.mismatch(item, w.balance(item)+z.off[item], w.balance(item))
 	}
 	return f
 }
@@ -374,7 +373,10 @@ func (s *causeSearch) beginnings(w *world, z *puzzle) bool {
 		}
 		return false
 	}
+	unnamed := func(item int64) bool { return !named[item] }
+	shown := items[max(0, slices.IndexFunc(items, unnamed))]
 	f.items = items
+	f.tell("%s", s.mismatch(shown, w.balance(shown)+off[shown], w.balance(shown)))
 	s.keep(f)
 	return true
 }

@@ -65,7 +65,7 @@ func (s *causeSearch) changed() {
 		f := s.of(lostOnMove)
 		c := &s.set.Set.Commands[last]
 		to, _ := s.cluster(item)
-		f.tell("item %d had %d, and %d when it came to %s", item, had, had+by, s.top.Clusters[to].ID)
+		f.tell("%s; it had %d before it moved to %s", s.mismatch(item, w.balance(item)+by, w.balance(item)), had, s.top.Clusters[to].ID)
 		if f.line == 0 {
 			f.line = c.Line
 		}

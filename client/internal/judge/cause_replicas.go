@@ -339,7 +339,7 @@ func (s *causeSearch) misapplied(n *record.Node, z *puzzle) {
 	if untouched && len(z.off) > fewItems && s.time.gaps[n.ID] == nil && !s.interrupted() {
 		calls := s.callsOn(slices.Sorted(maps.Keys(z.off)), 0)
 		calls = slices.DeleteFunc(calls, func(i int) bool { return s.set.Calls[i].Outcome != outcome.Committed })
-		s.lags(leftOut, n, z.off, calls).entitle("a replica applies no transfer at all")
+		s.lags(leftOut, n, z.off, calls).entitle("a replica has none of the transfers")
 		return
 	}
 	if behind {
@@ -386,9 +386,9 @@ func (s *causeSearch) misapplied(n *record.Node, z *puzzle) {
 			f.note = "each of " + f.note
 		}
 	case m == leftOut && all(trials, func(t trial) bool { return t.p.sender == 0 }):
-		f.entitle("a replica applies only the debit of transfers")
+		f.entitle("a replica has only the debit of transfers")
 	case m == leftOut && all(trials, func(t trial) bool { return t.p.receiver == 0 }):
-		f.entitle("a replica applies only the credit of transfers")
+		f.entitle("a replica has only the credit of transfers")
 	default:
 		f.entitle("")
 	}
@@ -441,21 +441,6 @@ func (s *causeSearch) keptWaiting(id string) bool {
 // isLive reports whether a node must have all that its cluster has committed.
 func (s *causeSearch) isLive(n *record.Node) bool {
 	return s.reached(n.ID) && !s.excused[n.ID]
-}
-
-// showing lists the live nodes of the cluster of an item: "n1 n2 n3".
-func (s *causeSearch) showing(item int64) string {
-	c, ok := s.cluster(item)
-	if !ok {
-		return ""
-	}
-	var ids []string
-	for _, n := range s.nodes[c] {
-		if s.isLive(n) && usable(n) {
-			ids = append(ids, n.ID)
-		}
-	}
-	return strings.Join(ids, " ")
 }
 
 // undecided returns the changes on a node by prepared transfers whose coordinator has no

@@ -34,7 +34,7 @@ func TestAPaymentMayHaveBeenRolledBack(t *testing.T) {
 		c := Judge(set, nil).Causes[0]
 		right := c.Name == notDebited.name && c.Line == 2
 		if tc.rival != nil {
-			blamesPayment := c.Line != 0 || strings.Contains(c.Evidence, "did not pay")
+			blamesPayment := c.Line != 0 || strings.Contains(c.Evidence, "committed, but")
 			right = !blamesPayment && slices.Equal(c.Suspects, []string{notDebited.name, tc.rival.name})
 		}
 		if !right {

@@ -30,10 +30,10 @@ func OfRun(verdicts []SetVerdict) []RunCause {
 	at := map[string]int{}
 	for i := range verdicts {
 		for _, c := range verdicts[i].Causes {
-			k, known := at[c.Name]
+			k, known := at[c.Name+c.Title] // a title may say more than the name, and must hold for every set
 			if !known {
 				k = len(out)
-				at[c.Name], out = k, append(out, RunCause{Cause: c})
+				at[c.Name+c.Title], out = k, append(out, RunCause{Cause: c})
 				out[k].Checks = nil
 			}
 			out[k].Sets = append(out[k].Sets, verdicts[i].Set)

@@ -95,7 +95,7 @@ func (s *causeSearch) resent(call int) bool {
 func (s *causeSearch) failureFollowed(i int) string {
 	own, _ := s.clusterAt(s.set.Calls[i].Command.From, i)
 	cluster := &s.top.Clusters[own]
-	return claimed(s.time.changedAfter(cluster.Nodes, s.batchOf(i)), "a node of %s failed or recovered afterwards", cluster.ID)
+	return claimed(s.time.changedAfter(cluster.Nodes, s.batchOf(i)), "a node of %s was lost or came back afterwards", cluster.ID)
 }
 
 func (s *causeSearch) commitsAfterFailures() bool {
@@ -151,8 +151,8 @@ func (s *causeSearch) onlyOnDisks(c *record.Call) string {
 }
 
 func (s *causeSearch) twoPhases(c *record.Call) string {
-	paid := map[bool]string{true: "paid", false: "paid nothing"}[c.Outcome == outcome.Committed || s.logsCommit(c, c.Command.From)]
-	return claimed(c.Kind == "cross", "item %d %s", c.Command.From, paid)
+	debit := map[bool]string{true: "with", false: "without"}[c.Outcome == outcome.Committed || s.logsCommit(c, c.Command.From)]
+	return claimed(c.Kind == "cross", "item %d ends %s the debit", c.Command.From, debit)
 }
 
 func (s *causeSearch) noCommitLogged(c *record.Call) string {

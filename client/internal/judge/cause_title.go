@@ -3,50 +3,47 @@ package judge
 import (
 	"cmp"
 	"slices"
+	"strings"
 
 	"paxbank/client/outcome"
-	"paxbank/client/record"
 )
 
 // titleOf returns the sentence and the rule of a diagnosis, as precisely as the record allows.
 // call is the command that shows it, or -1.
 func (s *causeSearch) titleOf(f *diagnosis, call int) (title, rule string) {
 	title, rule = cmp.Or(f.title, f.mistake.title), cmp.Or(f.rule, f.mistake.rule)
-	wrong := slices.DeleteFunc(slices.Clone(f.calls), func(i int) bool {
-		return !slices.ContainsFunc(s.effects[i], func(x effect) bool { return x.of == f })
-	})
-	all := func(is func(i int, c *record.Call) bool) bool {
-		return len(wrong) > 0 && !slices.ContainsFunc(wrong, func(i int) bool { return !is(i, &s.set.Calls[i]) })
-	}
-	cross := func(_ int, c *record.Call) bool { return c.Kind == "cross" }
+	wrong := s.wrongTransfers(f)
+	onlyCross := len(wrong) > 0 && all(wrong, func(i int) bool { return s.set.Calls[i].Kind == "cross" })
 	switch f.mistake {
 	case silent:
 		if call >= 0 && s.set.Calls[call].Errored {
 			title = "a node answers with an error"
 		}
 	case locked:
-		if call < 0 {
-			break
-		}
-		switch s.set.Calls[call].Outcome {
-		case outcome.Aborted:
+		switch {
+		case len(f.left)+len(f.audits) == 0: // it may have been released later
+			title = "a command fails at a lock that should be free"
+		case call < 0 || s.turnedAway(call, f):
+		case s.set.Calls[call].Outcome == outcome.Aborted:
 			title = "a lock is not released after an abort"
-		case outcome.Committed:
+		case s.set.Calls[call].Outcome == outcome.Committed:
 			title = "a lock is not released after a commit"
 		}
 	case lost:
-		if !s.interrupted() && all(func(i int, c *record.Call) bool {
-			return s.asRecorded.balanceAfter(c.Command.From, i) < c.Command.Amount
-		}) {
+		if s.unfunded(f) {
 			title, rule = "a transfer that the sender cannot pay is answered as committed", fundsRule
 		}
-	case notCredited:
-		if all(cross) {
-			title = "the receiver of a transfer between clusters gets nothing"
+	case notPaidBack:
+		if slices.ContainsFunc(wrong, func(i int) bool { return s.set.Calls[i].Outcome != outcome.Aborted }) {
+			title = "the sender pays for a transfer that did not commit"
 		}
-	case notDebited:
-		if all(cross) {
-			title = "the sender of a transfer between clusters pays nothing"
+	case notCredited, notDebited:
+		if onlyCross {
+			title = strings.Replace(title, "committed transfer", "transfer between clusters", 1)
+		}
+	case firstNode:
+		if s.reachedParticipant(f.calls) {
+			title = "a coordinator asks the first node of the other cluster instead of its leader"
 		}
 	case twiceReplayed:
 		if len(f.nodes) > 0 {

@@ -19,7 +19,7 @@ func TestOtherEvidenceDecides(t *testing.T) {
 		want          string
 	}{
 		{doubtful, firstNode.name, false, "a transfer of the sender's whole balance was refused"},
-		{doubtful, firstNode.name, true, firstNode.title},
+		{doubtful, firstNode.name, true, "a coordinator asks the first node of the other cluster instead of its leader"},
 		{doubtful + whole, firstNode.name, false, firstNode.title},
 		{whole + doubtful, firstNode.name, false, firstNode.title},
 		{doubtful + whole, refusesAll.name, false, refusesAll.title},

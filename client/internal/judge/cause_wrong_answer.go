@@ -48,7 +48,8 @@ func (s *causeSearch) wrongAnswer(f *diagnosis, i int) string {
 	case f.mistake == nothing && c.Message != "":
 		return answer + ": " + c.Message
 	case f.mistake == firstNode:
-		return answer + ", but " + s.leads(to, i)
+		participant, _ := s.clusterAt(to, i)
+		return answer + ", but " + s.majorityOf(participant, i)
 	case f.mistake == noLeader || f.mistake == noNewLeader || f.mistake == lateLeader || f.mistake == unavailable:
 		if text := s.majority(f, i); text != "" {
 			return answer + ", but " + text
@@ -87,7 +88,7 @@ func (s *causeSearch) unhindered(i int) string {
 	if s.contended(i) {
 		return text
 	}
-	return text + " and no other transfer used these items"
+	return text + " and no other transfer used these items meanwhile"
 }
 
 // silence says who did not answer, and how long the other commands took: if they were fast,
@@ -112,27 +113,6 @@ func (s *causeSearch) silence(i int) string {
 		return text
 	}
 	return fmt.Sprintf("%s; %d other commands were answered within %d ms", text, others, longest.Milliseconds()+1)
-}
-
-// leads says which node led the cluster of an item at the time of a call, as far as the
-// answers of the set show it.
-func (s *causeSearch) leads(item int64, i int) string {
-	at, _ := s.clusterAt(item, i)
-	first, live := s.top.Clusters[at].Nodes[0].ID, s.time.live[s.batchOf(i)]
-	leader, least := "", 0
-	for k := range s.set.Calls {
-		c, away := &s.set.Calls[k], max(i-k, k-i)
-		if own, ok := s.clusterOf[c.Node]; ok && own == at && c.Outcome.Definite() && live[c.Node] && (leader == "" || away < least) {
-			leader, least = c.Node, away
-		}
-	}
-	switch {
-	case leader == "" || leader == first:
-		return s.majorityOf(at, i)
-	case !live[first]:
-		return fmt.Sprintf("%s leads %s, since %s is down", leader, s.top.Clusters[at].ID, first)
-	}
-	return fmt.Sprintf("%s leads %s, not %s", leader, s.top.Clusters[at].ID, first)
 }
 
 // majority says which nodes of the cluster that did not work were live.
@@ -164,17 +144,21 @@ func (s *causeSearch) majorityOf(cluster, i int) string {
 	return fmt.Sprintf("%s of %s are live", strings.Join(live, " "), s.top.Clusters[cluster].ID)
 }
 
-// minority says which nodes a cluster lacked at the time of a call.
+// minority says why a cluster had no majority at the time of a call.
 func (s *causeSearch) minority(item int64, i int) string {
 	c, ok := s.clusterAt(item, i)
 	if !ok {
 		return "it has no cluster"
 	}
 	var down []string
-	for _, n := range s.top.Clusters[c].Nodes {
+	nodes := s.top.Clusters[c].Nodes
+	for _, n := range nodes {
 		if !s.time.live[s.batchOf(i)][n.ID] {
 			down = append(down, n.ID)
 		}
+	}
+	if 2*len(down) < len(nodes) {
+		return fmt.Sprintf("a partition leaves %s without a majority", s.top.Clusters[c].ID)
 	}
 	if len(down) == 1 {
 		return fmt.Sprintf("%s of %s is down", down[0], s.top.Clusters[c].ID)

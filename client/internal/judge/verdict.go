@@ -85,8 +85,8 @@ type Cause struct {
 	// Line and Command are where it shows first; Line is 0 if it belongs to no command.
 	Line    int    `json:"line,omitempty"`
 	Command string `json:"command,omitempty"`
-	// Evidence is what was seen there, in one line: "aborted, but item 1001 stayed 4 lower
-	// on n1 n2 n3".
+	// Evidence is what was seen there, in one line: "aborted, but item 1001 is 6
+	// on n1 n2 n3, want 10".
 	Evidence string `json:"evidence"`
 	// Suspects are the names of the mistakes that would explain it, if the record does not show which one was
 	// made. Title then only says what was seen, and Evidence ends with their sentences.

@@ -222,11 +222,10 @@ func setOverview(r *score.SectionResult, number int) overview.Set {
 	case set.Verdict == check.Unknown && result.Outlasted > 0:
 		o.Cause = score.SlowSet.Cause
 	case len(result.Causes) > 0:
-		o.Cause, o.Kind = result.Causes[0].Title, result.Causes[0].Name
+		o.Cause = result.Causes[0].Title
 	default:
 		o.Cause = "the set was not run to its end"
 	}
-	o.Kind = cmp.Or(o.Kind, o.Cause)
 	return o
 }
 

@@ -59,7 +59,7 @@ type Result struct {
 type Set struct {
 	Number  int
 	Verdict string // pass, fail, unknown, or "" if it did not run
-	// Kind identifies the first mistake across submissions, Cause describes it, and Note adds its place.
-	Kind, Cause, Note string
-	Doubt             string // about a pass, or ""
+	// Cause describes the first mistake, in the same words for all submissions. Note adds its place.
+	Cause, Note string
+	Doubt       string // about a pass, or ""
 }

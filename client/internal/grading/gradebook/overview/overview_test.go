@@ -32,7 +32,7 @@ func class(n int) *Class {
 			s.Score, s.Status, s.Attention, s.Next = nil, "not graded", "a dependency is missing", "Grade again with --fetch."
 			clear(sets)
 		case 1, 2, 3:
-			s.Score, s.Notices, sets[1] = new(9.17), []string{"made executable: run.sh"}, Set{Number: 2, Verdict: "fail", Kind: "lost", Cause: "money was lost", Note: s.Name}
+			s.Score, s.Notices, sets[1] = new(9.17), []string{"made executable: run.sh"}, Set{Number: 2, Verdict: "fail", Cause: "money was lost", Note: s.Name}
 		}
 		s.Sections = []Result{{s.Score, sets}}
 		c.Submissions = append(c.Submissions, s)

@@ -112,7 +112,7 @@ func byFirstMistake(s *Submission) group {
 		for _, result := range s.Sections {
 			for _, set := range result.Sets {
 				if set.Verdict == verdict {
-					return group{Title: set.Cause, key: "mistake " + set.Kind}
+					return group{Title: set.Cause, key: "mistake " + set.Cause}
 				}
 				complete = complete && set.Verdict != ""
 			}
