@@ -154,9 +154,9 @@ type diagnosis struct {
 	violations     []int
 	problems       []int
 	audits         []int
-	headless       []headless
-	checks         []int // that say themselves which rule is broken
-	line           int   // where it shows if no call does
+	headless       map[int]int // by call: the cluster that had no leader
+	checks         []int       // that say themselves which rule is broken
+	line           int         // where it shows if no call does
 	evidence       string
 }
 
@@ -204,7 +204,7 @@ func (s *causeSearch) prepare() bool {
 
 // diagnosis returns a new diagnosis that does not count yet.
 func (s *causeSearch) diagnosis(m *mistake) *diagnosis {
-	return &diagnosis{mistake: m, lag: map[string]map[int64]int64{}, differ: map[string][]int{}}
+	return &diagnosis{mistake: m, lag: map[string]map[int64]int64{}, differ: map[string][]int{}, headless: map[int]int{}}
 }
 
 func (s *causeSearch) keep(f *diagnosis) { s.found = append(s.found, f) }

@@ -1,6 +1,7 @@
 package judge
 
 import (
+	"maps"
 	"regexp"
 	"slices"
 
@@ -85,6 +86,7 @@ func (s *causeSearch) merge(into, from *mistake) {
 		}
 	}
 	f.addCalls(part.calls)
+	maps.Copy(f.headless, part.headless)
 	f.audits = append(f.audits, part.audits...)
 	s.found = slices.DeleteFunc(s.found, func(g *diagnosis) bool { return g == part })
 }
@@ -222,12 +224,16 @@ func (s *causeSearch) batchAfter(calls int) int {
 func (s *causeSearch) leadersBefore(call int) []string {
 	ids := slices.Clone(s.set.Leaders)
 	for i := range s.set.Calls[:call] {
-		c := &s.set.Calls[i]
-		if executed := c.Outcome == outcome.Committed || c.Outcome == outcome.Value && !c.Command.Level.Local(); executed && !slices.Contains(ids, c.Node) {
+		if c := &s.set.Calls[i]; byLeader(c) && !slices.Contains(ids, c.Node) {
 			ids = append(ids, c.Node)
 		}
 	}
 	return slices.DeleteFunc(ids, func(id string) bool { return id == "" })
+}
+
+// byLeader reports whether a call has an answer that only a leader gives.
+func byLeader(c *record.Call) bool {
+	return c.Node != "" && (c.Outcome == outcome.Committed || c.Outcome == outcome.Value && !c.Command.Level.Local())
 }
 
 // unsent reports whether the runner had given up before a command. Such a command shows nothing of the bank.
@@ -258,7 +264,7 @@ func (s *causeSearch) stuck(w *world, calls []int) {
 			f.title = "a transfer of the sender's whole balance was refused"
 		}
 		if clusters[k] >= 0 {
-			f.headless = append(f.headless, headless{i, clusters[k]})
+			f.headless[i] = clusters[k]
 		}
 	}
 }
@@ -357,9 +363,6 @@ func (s *causeSearch) leaderFailed(cluster, call int) bool {
 	})
 }
 
-// headless is a call that failed for want of a leader, and the cluster without one.
-type headless struct{ call, cluster int }
-
 // lockWord finds locks in the text of an answer. Locks of Status are optional, and many banks
 // tell of them only there.
 var lockWord = regexp.MustCompile(`(?i)\block(s|ed)?\b`)
@@ -394,11 +397,7 @@ func (s *causeSearch) executesNothing(cluster, batch int, calls []int) bool {
 		if s.batchOf(i) != batch {
 			continue
 		}
-		item := c.Command.From
-		if c.Kind == "read" {
-			item = c.Command.Item
-		}
-		if at, ok := s.clusterAt(item, i); !ok || at != cluster {
+		if at, ok := s.clusterAt(itemsOf(&c.Command)[0], i); !ok || at != cluster {
 			continue
 		}
 		if c.Outcome == outcome.Committed || c.Outcome == outcome.Value || c.Outcome == outcome.InsufficientFunds || c.Outcome == outcome.Aborted {

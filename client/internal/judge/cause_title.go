@@ -42,7 +42,7 @@ func (s *causeSearch) titleOf(f *diagnosis, call int) (title, rule string) {
 			title = strings.Replace(title, "committed transfer", "transfer between clusters", 1)
 		}
 	case firstNode:
-		if s.reachedParticipant(f.calls) {
+		if call >= 0 && s.reachedParticipant([]int{call}) && s.otherLeader(call) != "" {
 			title = "a coordinator asks the first node of the other cluster instead of its leader"
 		}
 	case twiceReplayed:

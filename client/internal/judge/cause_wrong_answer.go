@@ -1,6 +1,7 @@
 package judge
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -49,11 +50,9 @@ func (s *causeSearch) wrongAnswer(f *diagnosis, i int) string {
 		return answer + ": " + c.Message
 	case f.mistake == firstNode:
 		participant, _ := s.clusterAt(to, i)
-		return answer + ", but " + s.majorityOf(participant, i)
-	case f.mistake == noLeader || f.mistake == noNewLeader || f.mistake == lateLeader || f.mistake == unavailable:
-		if text := s.majority(f, i); text != "" {
-			return answer + ", but " + text
-		}
+		return answer + ", but " + cmp.Or(s.otherLeader(i), s.majorityOf(participant, i))
+	case p.valid && slices.Contains([]*mistake{noLeader, noNewLeader, lateLeader, unavailable}, f.mistake):
+		return answer + ", but " + s.majorityOf(s.idleCluster(f, i), i)
 	case f.mistake == silent:
 		return s.silence(i)
 	}
@@ -115,23 +114,29 @@ func (s *causeSearch) silence(i int) string {
 	return fmt.Sprintf("%s; %d other commands were answered within %d ms", text, others, longest.Milliseconds()+1)
 }
 
-// majority says which nodes of the cluster that did not work were live.
-func (s *causeSearch) majority(f *diagnosis, i int) string {
-	for _, h := range f.headless {
-		if h.call == i {
-			return s.majorityOf(h.cluster, i)
+// otherLeader claims that the first node of a receiver's cluster was not its leader in the batch of a transfer.
+func (s *causeSearch) otherLeader(i int) string {
+	at, _ := s.clusterAt(s.set.Calls[i].Command.To, i)
+	cluster, first := s.top.Clusters[at].ID, s.top.Clusters[at].Nodes[0].ID
+	var leaders []string
+	for k := range s.set.Calls {
+		if c := &s.set.Calls[k]; s.batchOf(k) == s.batchOf(i) && byLeader(c) && s.clusterOf[c.Node] == at {
+			leaders = merged(leaders, []string{c.Node})
 		}
 	}
-	c := &s.set.Calls[i]
-	item := c.Command.From
-	if c.Kind == "read" {
-		item = c.Command.Item
+	if len(leaders) == 1 && leaders[0] != first {
+		return fmt.Sprintf("%s leads %s, not %s", leaders[0], cluster, first)
 	}
-	at, ok := s.clusterAt(item, i)
-	if !ok {
-		return ""
+	return claimed(!s.time.live[s.batchOf(i)][first], "%s has a majority without %s", cluster, first)
+}
+
+// idleCluster returns the cluster that did not execute a call.
+func (s *causeSearch) idleCluster(f *diagnosis, i int) int {
+	if cluster, found := f.headless[i]; found {
+		return cluster
 	}
-	return s.majorityOf(at, i)
+	cluster, _ := s.clusterAt(itemsOf(&s.set.Calls[i].Command)[0], i)
+	return cluster
 }
 
 func (s *causeSearch) majorityOf(cluster, i int) string {
