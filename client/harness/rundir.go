@@ -100,10 +100,8 @@ func Relative(path string) string {
 	if !filepath.IsAbs(path) {
 		return path
 	}
-	if here, err := os.Getwd(); err == nil {
-		if rel, err := filepath.Rel(here, path); err == nil && filepath.IsLocal(rel) {
-			return rel
-		}
+	if rel := Shown(path); filepath.IsLocal(rel) {
+		return rel
 	}
 	return filepath.Base(path)
 }

@@ -5,6 +5,8 @@ import (
 	"iter"
 	"maps"
 	"slices"
+
+	"paxbank/internal/disjoint"
 )
 
 // part is a group of commands of a batch that can observe each other with Free order,
@@ -42,25 +44,14 @@ func (b *bank) anyOrder(batch iter.Seq2[*rule, *prediction], budget *int) {
 
 // parts divides a batch into groups that are connected by items or joints.
 func (b *bank) parts(rules []*rule, founds []*prediction) []*part {
-	root := map[int64]int64{}
-	var find func(item int64) int64
-	find = func(item int64) int64 {
-		up, ok := root[item]
-		if !ok || up == item {
-			root[item] = item
-			return item
-		}
-		top := find(up)
-		root[item] = top
-		return top
-	}
+	groups := disjoint.Sets{}
 	for _, r := range rules {
 		items := r.items()
 		for _, item := range items {
-			root[find(item)] = find(items[0])
+			groups.Union(item, items[0])
 			if j := b.joints[item]; j != nil {
 				for _, other := range j.items {
-					root[find(other)] = find(items[0])
+					groups.Union(other, items[0])
 				}
 			}
 		}
@@ -70,7 +61,7 @@ func (b *bank) parts(rules []*rule, founds []*prediction) []*part {
 	listed := map[int64]bool{}
 	for i, r := range rules {
 		items := r.items()
-		top := find(items[0])
+		top := groups.Find(items[0])
 		p := at[top]
 		if p == nil {
 			p = &part{}

@@ -6,6 +6,8 @@ import (
 	"math"
 	"slices"
 	"time"
+
+	"paxbank/internal/disjoint"
 )
 
 const never = time.Duration(math.MaxInt64)
@@ -110,20 +112,10 @@ func (op *Op) touched(tight map[int64]bool) (items [2]int64, n int) {
 // components groups ops by union-find over constraining items. Operations without such
 // an item are possible anywhere and are left out.
 func components(ops []Op, tight map[int64]bool) []*component {
-	parent := map[int64]int64{}
-	var find func(int64) int64
-	find = func(x int64) int64 {
-		p, ok := parent[x]
-		if !ok || p == x {
-			return x
-		}
-		root := find(p)
-		parent[x] = root
-		return root
-	}
+	groups := disjoint.Sets{}
 	for i := range ops {
 		if items, n := ops[i].touched(tight); n == 2 {
-			parent[find(items[0])] = find(items[1])
+			groups.Union(items[0], items[1])
 		}
 	}
 	byRoot := map[int64]*component{}
@@ -133,7 +125,7 @@ func components(ops []Op, tight map[int64]bool) []*component {
 		if n == 0 || ops[i].Read && ops[i].Outcome == Indeterminate {
 			continue
 		}
-		root := find(items[0])
+		root := groups.Find(items[0])
 		c := byRoot[root]
 		if c == nil {
 			c = &component{tight: tight}
