@@ -173,7 +173,7 @@ func (s *setRun) attempts(ctx context.Context, c *record.Call) (open *openCall, 
 	for try, futileTries := 1, 0; ; try++ {
 		began := s.now()
 		open = s.send(ctx, c, s.opt.Deadline)
-		if try > 1 {
+		if try > 1 && !c.Errored { // the message of an error is quoted as the node's
 			c.Message = strings.TrimSuffix(fmt.Sprintf("sent %d times, since nothing had happened by its deadline; %s", try, c.Message), "; ")
 		}
 		late := s.late(max(c.End, c.ResolvedAt) - began)

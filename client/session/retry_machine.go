@@ -179,7 +179,7 @@ func (r *retry) settledBy(a *answer) bool {
 	if a.refused && r.s.shouldServe(id) {
 		r.refusal = fmt.Sprintf("%s refused the request (%s)", id, a.message)
 	}
-	if a.message != "" {
+	if a.message != "" && (r.message == "" || !a.refused || r.s.shouldServe(id)) { // a failed node has to refuse
 		r.message = id + ": " + a.message
 	}
 	if a.kind == replied {
