@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"paxbank/client/oracle"
+	"paxbank/client/outcome"
 	"paxbank/client/record"
 	"paxbank/client/testset"
 )
@@ -54,6 +55,7 @@ func (j *judgement) causes(refuted map[*mistake]bool) []Cause {
 		s.recoveries()
 		s.moves()
 		s.money()
+		s.errors = s.errorsByItem()
 		s.replicas()
 		s.replies()
 		s.leftovers()
@@ -113,15 +115,16 @@ type causeSearch struct {
 
 	found []*diagnosis
 	// What the diagnoses are responsible for.
-	blamed   []*diagnosis       // by call: for its answer
-	effects  [][]effect         // by call: for changes of balances
-	start    map[int64][]effect // by item: for its balance at the start; only sender is used
-	arrivals []arrival          // balances that changed when items moved
-	happened []bool             // by call with an unknown outcome: it took effect
-	doubtful map[string]bool    // nodes that report two balances for an item
-	settled  map[string]bool    // nodes whose balances are explained
-	began    bool               // beginnings was tried
-	idleIn   map[question]bool  // the answers of headless
+	blamed   []*diagnosis           // by call: for its answer
+	effects  [][]effect             // by call: for changes of balances
+	start    map[int64][]effect     // by item: for its balance at the start; only sender is used
+	errors   map[int64]balanceError // the same by item
+	arrivals []arrival              // balances that changed when items moved
+	happened []bool                 // by call with an unknown outcome: it took effect
+	doubtful map[string]bool        // nodes that report two balances for an item
+	settled  map[string]bool        // nodes whose balances are explained
+	began    bool                   // beginnings was tried
+	idleIn   map[question]bool      // the answers of headless
 
 	asRecorded *world // the model with all mistakes
 	gathered   *facts
@@ -192,6 +195,13 @@ func (s *causeSearch) prepare() bool {
 		if slices.Contains(s.facts().late, id) || s.keptWaiting(id) {
 			wrong := slices.ContainsFunc(s.open, func(i int) bool { return slices.Contains(s.findings[i].nodes, id) })
 			s.excused[id], s.time.span[id] = true, span{to: s.time.span[id].to, unknown: !wrong}
+		}
+	}
+	for i := range set.Calls {
+		if c := &set.Calls[i]; c.Outcome == outcome.Committed && slices.Contains(s.cutOff, c.Node) { // it may have applied that
+			sp := s.time.span[c.Node]
+			sp.to = max(sp.to, i+1)
+			s.time.span[c.Node] = sp
 		}
 	}
 	for i := range set.Nodes {

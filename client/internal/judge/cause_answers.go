@@ -48,6 +48,7 @@ func (s *causeSearch) replies() {
 	// What commits without a majority answers reads, too.
 	s.merge(noMajority, readAlone)
 	s.merge(noLeader, noNewLeader)
+	s.merge(staleRead, staleLeader)
 	s.merge(missesOwn, wentBackwards)
 }
 
@@ -105,6 +106,10 @@ func (s *causeSearch) responsible(w *world, i int) *diagnosis {
 	}
 	c := &s.set.Calls[i]
 	byBalance := c.Outcome == outcome.Value || c.Outcome == outcome.InsufficientFunds || c.Outcome == outcome.Committed && !w.funded(i)
+	// The record does not show since when a balance is wrong.
+	if f := s.errors[itemsOf(&c.Command)[0]].of; f != nil && byBalance {
+		return f
+	}
 	for _, f := range s.found {
 		// Later errors may have cancelled the one that the node had in this item.
 		lag, from := f.lag[c.Node], c.Command.From
@@ -176,14 +181,12 @@ func (s *causeSearch) misjudged(w *world, i int) *mistake {
 }
 
 // cheated reports whether a failed node was seen working.
-func (s *causeSearch) cheated() bool {
-	return slices.ContainsFunc(s.found, func(f *diagnosis) bool { return f.mistake == ignored })
-}
+func (s *causeSearch) cheated() bool { return s.known(ignored) != nil }
 
 // misread names the mistake behind a wrong value of a read that was sent after a number of
 // commands.
 func (s *causeSearch) misread(w *world, item, value int64, after int, node string) *mistake {
-	if s.doubtful[node] {
+	if s.doubtful[node] || s.errors[item].of != nil {
 		return twoSums
 	}
 	past := w.past[item]
@@ -252,11 +255,14 @@ func (s *causeSearch) stuck(w *world, calls []int) {
 		whole = whole && c.Kind != "read" && noWord && !s.timedOut(&s.set.Calls[i]) && w.balanceAfter(c.Command.From, i) == c.Command.Amount &&
 			slices.Contains([]*mistake{noLeader, noNewLeader, firstNode, noReason, unavailable}, obstacles[k])
 	}
-	whole = whole && !s.reachedParticipant(calls)
+	askedFirst := s.reachedParticipant(calls)
+	whole = whole && !askedFirst
 	for k, i := range calls {
 		m := obstacles[k]
 		if whole {
 			m = refusesAll
+		} else if m == firstNode && len(s.set.Trace) > 0 && !askedFirst {
+			m = noReason
 		}
 		f := s.of(m)
 		s.blame(f, i)
@@ -273,41 +279,31 @@ func (s *causeSearch) stuck(w *world, calls []int) {
 // that is it, else -1.
 func (s *causeSearch) obstacle(i int, calls []int) (m *mistake, cluster int) {
 	c := &s.set.Calls[i]
-	items := itemsOf(&c.Command)
+	clusters := s.clustersAt(i)
 	for _, m := range []*mistake{noCall, nothing, broken} {
 		if f := s.known(m); f != nil && (m == noCall || !c.Outcome.Definite()) {
 			return m, -1
 		}
 	}
+	needed := func(id string) bool { return slices.Contains(clusters, s.clusterOf[id]) }
 	for _, m := range []*mistake{crashed, hangs} {
-		f := s.known(m)
-		if f == nil {
-			continue
-		}
-		for _, id := range f.nodes {
-			for _, item := range items {
-				if at, ok := s.clusterAt(item, i); ok && at == s.clusterOf[id] {
-					return m, -1
-				}
-			}
+		if f := s.known(m); f != nil && slices.ContainsFunc(f.nodes, needed) {
+			return m, -1
 		}
 	}
-	if s.lockedItem(items) || saysLocked(c.Message) {
+	if s.lockedItem(itemsOf(&c.Command)) || saysLocked(c.Message) {
 		return locked, -1
 	}
+	if c.Errored {
+		return silent, -1
+	}
 	batch := s.batchOf(i)
-	lost := func(item int64) bool {
-		at, ok := s.clusterAt(item, i)
-		return ok && s.time.failedSince(s.top.Clusters[at].Nodes, batch)
+	lost := func(at int) bool { return s.time.failedSince(s.top.Clusters[at].Nodes, batch) }
+	cross := len(clusters) == 2
+	if c.Outcome == outcome.Failed && cross && !lost(clusters[0]) && lost(clusters[1]) {
+		slices.Reverse(clusters) // either cluster may be the reason
 	}
-	if c.Outcome == outcome.Failed && c.Kind == "cross" && !lost(items[0]) && lost(items[1]) {
-		slices.Reverse(items) // either cluster may be the reason
-	}
-	for _, item := range items {
-		at, ok := s.clusterAt(item, i)
-		if !ok || s.seenLed(at) {
-			continue
-		}
+	for _, at := range slices.DeleteFunc(clusters, s.seenLed) {
 		if timedOut, watched := s.awaitedLeader(at, i); !watched && !s.headless(at, batch, calls) {
 			if timedOut {
 				return lateLeader, at
@@ -319,21 +315,27 @@ func (s *causeSearch) obstacle(i int, calls []int) (m *mistake, cluster int) {
 		}
 		return noLeader, at
 	}
-	if c.Disturbed {
-		return lateLeader, -1
-	}
-	if c.Kind == "cross" {
-		if at, ok := s.clusterAt(c.Command.To, i); ok && s.asksFirst(at, calls) {
-			return firstNode, -1
-		}
-	}
 	switch {
+	case c.Disturbed:
+		return lateLeader, -1
+	case cross && s.asksFirst(s.clustersAt(i)[1], calls):
+		return firstNode, -1
 	case s.timedOut(&s.set.Calls[i]):
 		return silent, -1
 	case c.Outcome == outcome.Aborted:
 		return noReason, -1
 	}
 	return unavailable, -1
+}
+
+// clustersAt returns the clusters of a call's items, the sender's first.
+func (s *causeSearch) clustersAt(call int) (clusters []int) {
+	for _, item := range itemsOf(&s.set.Calls[call].Command) {
+		if at, ok := s.clusterAt(item, call); ok {
+			clusters = append(clusters, at)
+		}
+	}
+	return slices.Compact(clusters)
 }
 
 // seenLed reports whether a cluster had a leader while it was watched not to execute a request.
@@ -468,20 +470,14 @@ func (s *causeSearch) audits(w *world) {
 		if a.Value == w.balance(a.Item) || !slices.ContainsFunc(s.nodes[c], func(n *record.Node) bool { return s.isLive(n) && usable(n) && s.held(n, a.Item) != a.Value }) {
 			continue
 		}
-		var f *diagnosis
-		for _, other := range s.found {
-			if other.lag[a.Node][a.Item] != 0 {
-				f = other
-				break
-			}
+		if at := slices.IndexFunc(s.found, func(f *diagnosis) bool { return f.lag[a.Node][a.Item] != 0 }); at >= 0 {
+			s.found[at].audits = append(s.found[at].audits, k)
+			continue
 		}
-		if f == nil {
-			m := s.misread(w, a.Item, a.Value, len(s.set.Calls), a.Node)
-			f = s.of(m)
-			f.addItems([]int64{a.Item})
-			if m == dirtyRead {
-				f.addCalls(slices.DeleteFunc(s.callsOn([]int64{a.Item}, 0), func(i int) bool { return s.set.Calls[i].Outcome == outcome.Committed }))
-			}
+		f := s.of(s.misread(w, a.Item, a.Value, len(s.set.Calls), a.Node))
+		f.addItems([]int64{a.Item})
+		if f.mistake == dirtyRead {
+			f.addCalls(slices.DeleteFunc(s.callsOn([]int64{a.Item}, 0), func(i int) bool { return s.set.Calls[i].Outcome == outcome.Committed }))
 		}
 		f.audits = append(f.audits, k)
 	}

@@ -5,12 +5,13 @@ import (
 	"slices"
 	"strings"
 
-	"paxbank/client/outcome"
 	"paxbank/client/record"
 )
 
 // The record has the balances at the end of a set, and not how they came about: a transfer that is missing may have
 // been executed and then lost. So the evidence of a mistake with money is the balance that was seen, and the right one.
+
+const severalTransfers = "; several transfers make the difference"
 
 // mismatch names the nodes that have a wrong balance: the live ones, if there are any. It returns "" if none has it.
 func (s *causeSearch) mismatch(item, got, want int64) string {
@@ -28,69 +29,65 @@ func (s *causeSearch) mismatch(item, got, want int64) string {
 		return ""
 	}
 	prepared := s.waiting[ids[0]][item]
-	return fmt.Sprintf("item %d is %d on %s, want %d", item, got+prepared, strings.Join(ids, " "), want+prepared)
+	return balanceText(item, ids, got+prepared, want+prepared)
 }
 
-// againstAnswers sets the final balance of an item against the one that the outcomes of its transfers give.
-func (s *causeSearch) againstAnswers(item int64) string {
-	want := s.set.StartBalance(item)
-	for _, i := range s.callsOn([]int64{item}, 0) {
-		if c := &s.set.Calls[i]; c.Outcome == outcome.Committed || s.happened[i] {
-			want += changeOf(c, -1, 1, change{item: 0})[item]
-		}
+func balanceText(item int64, nodes []string, got, want int64) string {
+	seen := fmt.Sprintf("item %d is %d on %s", item, got, strings.Join(nodes, " "))
+	if want < 0 { // no right bank has that either
+		return fmt.Sprintf("%s, and its committed transfers take %d more than it should have had", seen, -want)
 	}
-	return s.mismatch(item, s.asRecorded.balance(item), want)
+	return fmt.Sprintf("%s, want %d", seen, want)
 }
 
 // effect shows a transfer that changed balances wrongly. If possible it is the only one that
-// did so with its items, so that its amount is the whole difference.
+// did so with its item, so that its amount is the whole difference.
 func (s *causeSearch) effect(f *diagnosis) (int, string) {
-	wrong := map[int64]int{}
-	for i, list := range s.effects {
-		c := &s.set.Calls[i].Command
-		for _, x := range list {
-			if x.sender != 0 {
-				wrong[c.From]++
-			}
-			if x.receiver != 0 {
-				wrong[c.To]++
-			}
-		}
-	}
-	call, least := -1, 0
-	var p *pattern
-	for _, i := range f.certain {
-		for _, x := range s.effects[i] {
-			c, n := &s.set.Calls[i].Command, 0
-			if x.sender != 0 {
-				n = wrong[c.From]
-			}
-			if x.receiver != 0 {
-				n = max(n, wrong[c.To])
-			}
-			if x.of == f && len(s.effects[i]) == 1 && (call < 0 || n < least) {
-				call, least, p = i, n, x.pattern
-			}
-		}
-	}
-	if call < 0 || f.mistake == wrongBalance {
+	calls := slices.DeleteFunc(slices.Clone(f.certain), func(i int) bool { return len(s.effects[i]) != 1 || s.effects[i][0].of != f })
+	if len(calls) == 0 || f.mistake == wrongBalance {
 		return -1, ""
 	}
-	c := &s.set.Calls[call]
-	item := c.Command.From
-	if p.sender == 0 {
-		item = c.Command.To
+	itemOf := func(i int) int64 {
+		if s.effects[i][0].sender == 0 {
+			return s.set.Calls[i].Command.To
+		}
+		return s.set.Calls[i].Command.From
 	}
-	seen := s.againstAnswers(item)
+	call := slices.MinFunc(calls, func(a, b int) int { return s.errors[itemOf(a)].transfers - s.errors[itemOf(b)].transfers })
+	item, p := itemOf(call), s.effects[call][0].pattern
+	if s.unfunded(f) {
+		return call, fmt.Sprintf("committed, but item %d had only %d", item, s.asRecorded.balanceAfter(item, call))
+	}
+	got := s.asRecorded.balance(item)
+	seen := s.mismatch(item, got, got-s.errors[item].by)
 	if seen == "" {
 		return -1, ""
 	}
-	if s.unfunded(f) { // the right balance would be below zero
-		return call, fmt.Sprintf("committed, but item %d had only %d", item, s.asRecorded.balanceAfter(item, call))
-	}
-	seen += claimed(wrong[item] > 1, ", because of several transfers")
+	seen += claimed(s.errors[item].transfers > 1, severalTransfers)
 	seen += claimed(p.mistake == doneAnyway, " (%s)", s.sends(call))
-	return call, answerOf(c) + ", but " + seen + s.scope(f, p)
+	return call, answerOf(&s.set.Calls[call]) + ", but " + seen + s.scope(f, p)
+}
+
+// balanceError is what the wrong transfers have done to an item.
+type balanceError struct {
+	of        *diagnosis // of the last one
+	transfers int
+	by        int64
+}
+
+func (s *causeSearch) errorsByItem() map[int64]balanceError {
+	errors := map[int64]balanceError{}
+	for i, list := range s.effects {
+		for _, x := range list {
+			c := &s.set.Calls[i].Command
+			for item, by := range (change{c.From: x.sender, c.To: x.receiver}) {
+				if by != 0 {
+					errors[item] = balanceError{x.of, errors[item].transfers + 1, errors[item].by + by}
+				}
+			}
+		}
+	}
+	return errors
 }
 
 // unfunded reports whether a diagnosis is of missing transfers, none of which its sender could pay.

@@ -86,6 +86,9 @@ func (s *causeSearch) other(checks []int) Cause {
 		m = replicasPart
 	}
 	out := Cause{Name: m.name, Title: m.title, Rule: first.rule, Nodes: first.nodes, Evidence: first.evidence(), Checks: checks}
+	if first.kind == kindNodeBalance && first.difference != nil { // that begins with the node
+		out.Evidence = fmt.Sprintf("item %d on %s", first.item, out.Evidence)
+	}
 	if m == unread {
 		if k := slices.IndexFunc(s.set.Audit, func(a record.AuditRead) bool { return a.Outcome != outcome.Value }); k >= 0 {
 			out.Evidence = s.unread(k)

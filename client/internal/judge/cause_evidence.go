@@ -78,18 +78,9 @@ func (s *causeSearch) difference(f *diagnosis) (call int, text string) {
 			elsewhere = append(elsewhere, id)
 		}
 	}
-	text = fmt.Sprintf("item %d is %d on %s, want %d", item, held, strings.Join(same, " "), held-off)
-	if rank == partly {
-		n := 0
-		for _, i := range f.differ[node] {
-			if names(&s.set.Calls[i].Command, item) {
-				n++
-			}
-		}
-		if n > 1 {
-			text += fmt.Sprintf(", because of %d transfers", n)
-		}
-	}
+	text = balanceText(item, same, held, held-off)
+	another := func(i int) bool { return i != call && names(&s.set.Calls[i].Command, item) }
+	text += claimed(rank == partly && slices.ContainsFunc(f.differ[node], another), severalTransfers)
 	if line := s.failedAt(node); f.mistake == ignored && line > 0 && !slices.Contains(s.set.LiveAtEnd, node) {
 		return call, fmt.Sprintf("%s: %s failed at line %d", text, node, line)
 	}
@@ -229,7 +220,11 @@ func (s *causeSearch) finalRead(f *diagnosis) (int, string) {
 		if a.Outcome != outcome.Value || a.Value == want {
 			continue
 		}
-		text := fmt.Sprintf("%s returned %d for item %d at the end, want %d", a.Node, a.Value, a.Item, want)
+		against := "want"
+		if s.errors[a.Item].of != nil { // the read may be the right one
+			against = "but its balance is"
+		}
+		text := fmt.Sprintf("%s returned %d for item %d at the end, %s %d", a.Node, a.Value, a.Item, against, want)
 		if seen := s.visible(a.Item, a.Value-want, len(s.set.Calls)); f.mistake == dirtyRead && len(seen) == 1 {
 			return seen[0], answerOf(&s.set.Calls[seen[0]]) + ", but " + text
 		}
@@ -267,32 +262,11 @@ func (s *causeSearch) contract(f *diagnosis) (int, string) {
 	}
 	first := &s.set.Violations[f.violations[0]]
 	if f.mistake == twoSums {
-		// If possible for an item that the set reads.
-		for _, k := range f.violations {
-			v := &s.set.Violations[k]
-			var item int64
-			if _, err := fmt.Sscanf(v.Got, "item %d:", &item); err != nil {
-				continue
-			}
-			for i := range s.set.Calls {
-				if c := &s.set.Calls[i]; c.Kind == "read" && c.Command.Item == item {
-					return i, fmt.Sprintf("%s, want %d", strings.Replace(v.Got, ":", " on "+v.Node+":", 1), s.asRecorded.balance(item))
-				}
-			}
-		}
 		return -1, first.Node + ": " + first.Got
 	}
 	answered := slices.ContainsFunc(s.set.Calls, func(c record.Call) bool { return c.Outcome.Definite() })
 	if first.Field == "result" && !answered {
 		return -1, fmt.Sprintf("none of the %d commands got a result, only %s: is the handler still empty?", len(s.set.Calls), first.Got)
-	}
-	if first.Field == requestID {
-		// The answer was that to a request that got none.
-		for i := range s.set.Calls {
-			if c := &s.set.Calls[i]; c.Kind != "read" && (c.Resolved || !c.Outcome.Definite()) && s.reaches(first.Node, &c.Command) {
-				return i, fmt.Sprintf("%s answered with %s, want timestamp %d", first.Node, first.Got, c.Timestamp)
-			}
-		}
 	}
 	for _, k := range f.violations {
 		v := &s.set.Violations[k]

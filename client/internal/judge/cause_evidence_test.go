@@ -21,6 +21,7 @@ var (
 	aLine     = regexp.MustCompile(`line (\d+) (\([^)]*\))`)
 	anAnswer  = regexp.MustCompile(`^(committed|aborted|unavailable|insufficient funds|invalid|failed), `)
 	onNodes   = regexp.MustCompile(`item (\d+) is (-?\d+) on ([\w ]+), want (-?\d+)`)
+	overdrawn = regexp.MustCompile(`and its committed transfers take (\d+) more than it should have had`)
 	had       = regexp.MustCompile(`item (\d+) had (only )?(-?\d+)`)
 	returned  = regexp.MustCompile(`^(\w+) returned (-?\d+), (?:want|but line .* left) (-?\d+)$`)
 	atTheEnd  = regexp.MustCompile(`(\w+) returned (-?\d+) for item (\d+) at the end, want (-?\d+)$`)
@@ -66,7 +67,7 @@ func disproved(set *record.Set, v *SetVerdict, c *Cause) (compared int, wrong []
 		}
 		return sum
 	}
-	text := c.Evidence
+	text := overdrawn.ReplaceAllString(c.Evidence, "want -$1")
 	for _, m := range aLine.FindAllStringSubmatch(text, -1) {
 		is(slices.ContainsFunc(set.Set.Commands, func(c testset.Command) bool { return fmt.Sprint(c.Line) == m[1] && c.Text == m[2] }), "line %s is not %s", m[1], m[2])
 	}
@@ -89,7 +90,7 @@ func disproved(set *record.Set, v *SetVerdict, c *Cause) (compared int, wrong []
 		if c.Name == swapped.name { // the item has got what it should have paid
 			off /= 2
 		}
-		is(call == nil || max(off, -off) == call.Command.Amount || strings.Contains(text, "because of"), "the amount is not the difference")
+		is(call == nil || max(off, -off) == call.Command.Amount || strings.Contains(text, "several transfers"), "the amount is not the difference")
 		for _, id := range strings.Fields(m[3]) {
 			is(balance(id, number(m[1])) == number(m[2]), "%s has %d", id, balance(id, number(m[1])))
 			for k := range v.Checks {

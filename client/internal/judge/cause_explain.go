@@ -35,6 +35,7 @@ type trial struct {
 	p              *pattern
 	calls, flipped []int   // ascending; a call that went wrong several times is repeated
 	items          []int64 // that it explains, ascending
+	odd            []int   // the calls whose answers are wrong if it holds
 }
 
 // term is a change that an explanation may contain.

@@ -1,7 +1,6 @@
 package judge
 
 import (
-	"fmt"
 	"slices"
 
 	"paxbank/client/outcome"
@@ -78,10 +77,8 @@ func (s *causeSearch) misreadLocal(w *world, i int, m *mistake) *mistake {
 // liveOne says that a node of the cluster of a read was live.
 func (s *causeSearch) liveOne(i int) string {
 	at, _ := s.clusterAt(s.set.Calls[i].Command.Item, i)
-	for _, n := range s.top.Clusters[at].Nodes {
-		if s.time.live[s.batchOf(i)][n.ID] {
-			return fmt.Sprintf("%s is live", n.ID)
-		}
+	if live, _ := s.liveAt(at, i); live != nil {
+		return live[0] + " is live"
 	}
 	return "a node is live"
 }

@@ -34,7 +34,7 @@ func (c *Cause) suspect(list []*mistake) {
 // Mistakes of single nodes.
 var (
 	crashed    = &mistake{"node-exits", "the process of a node ends by itself", "a node runs until it is stopped"}
-	notStarted = &mistake{"not-started", "the nodes did not start", "Configure and Reset start a node with the initial balances"}
+	notStarted = &mistake{"not-started", "the nodes could not be started or reset", "Configure and Reset start a node with the initial balances"}
 	hangs      = &mistake{"node-hangs", "a node answers no call any more", "a node always answers Status, also while it waits for other nodes"}
 	noCall     = &mistake{"not-implemented", "the nodes do not implement all required calls yet", "docs/reference/protocol.md lists the calls that every node implements"}
 	unable     = &mistake{"no-set-can-pass", "no test set can pass on these nodes yet", workRule}
@@ -83,6 +83,7 @@ var (
 var (
 	notPaidBack    = &mistake{"not-paid-back", "after an abort the sender does not get its money back", undoRule}
 	undoesOthers   = &mistake{"abort-undoes-others", "an abort restores an outdated balance", undoRule}
+	undoneTwice    = &mistake{"undone-too-much", "more is taken back than a failed transfer has changed", undoRule}
 	creditedAnyway = &mistake{"credited-although-failed", "the receiver gets the money of a transfer that failed", undoRule}
 	doneAnyway     = &mistake{"executed-although-failed", "a transfer is executed although its answer is that it failed", "an answer is the outcome that the cluster logged"}
 	twice          = &mistake{"applied-twice", "a transfer is applied twice", onceRule}

@@ -32,6 +32,8 @@ var patterns = []pattern{
 	{notDebited, 1, 0, true},
 	{debitedTwice, -1, 0, true},
 	{creditedTwice, 0, 1, true},
+	{undoneTwice, 1, 0, false},
+	{undoneTwice, 0, -1, false},
 }
 
 func (p *pattern) fits(c *record.Call) bool {
@@ -105,7 +107,7 @@ func (p *pattern) explain(transfers []witness.Transfer, off map[int64]int64, kno
 // money explains the balances of the clusters by transfers that changed them wrongly.
 func (s *causeSearch) money() {
 	s.settleUnknown()
-	for range maxPatterns {
+	for round := range maxPatterns {
 		w := s.replay(nil)
 		z := s.off(w)
 		if s.harmless(z) {
@@ -121,7 +123,11 @@ func (s *causeSearch) money() {
 		if trials = s.best(trials, len(z.off)+len(w.odd)); len(trials) == 0 {
 			return
 		}
-		f := s.conclude(w, z, trials, reliable)
+		t := &trials[0]
+		partial := round > 0 || len(t.items) < len(z.off)
+		// Among wrong balances that it leaves unexplained, a pattern fits a few by chance.
+		byChance := partial && (len(t.items) <= fewItems || len(t.items) < len(t.calls)) && len(s.set.Calls) <= manyRivals
+		f := s.conclude(w, z, trials, reliable && !byChance && !t.refutedByAnswers(w))
 		if len(s.set.Calls) > manyCalls {
 			s.extend(f)
 			return
@@ -137,8 +143,11 @@ func (s *causeSearch) best(trials []trial, wrong int) (best []trial) {
 		f := s.diagnosis(t.p.mistake)
 		s.apply(f, &t)
 		after := s.replay(nil)
-		left := []int{len(s.off(after).off) + len(after.odd), s.wrongOnFailedNodes(after)}
+		// To be answered as committed without the money, and to change nothing, is one mistake.
+		odd := slices.DeleteFunc(after.odd, func(i int) bool { return t.p.mistake == lost && len(s.effects[i]) > 0 && !after.funded(i) })
+		left := []int{len(s.off(after).off) + len(odd), s.wrongOnFailedNodes(after)}
 		s.withdraw(f, &t)
+		t.odd = odd
 		if order := slices.Compare(left, least); order < 0 {
 			best, least = []trial{t}, left
 		} else if order == 0 && slices.Equal(t.items, best[0].items) {
@@ -150,6 +159,12 @@ func (s *causeSearch) best(trials []trial, wrong int) (best []trial) {
 		return shown
 	}
 	return best
+}
+
+// refutedByAnswers reports whether a right answer shows that a trial's transfers had changed both sides rightly. A whole
+// transfer may still be lost or repeated later.
+func (t *trial) refutedByAnswers(before *world) bool {
+	return t.p.sender != -t.p.receiver && len(merged(t.odd, before.odd)) > len(before.odd)
 }
 
 func (s *causeSearch) wrongOnFailedNodes(w *world) (items int) {
@@ -261,8 +276,6 @@ func (s *causeSearch) extend(f *diagnosis) {
 	}
 }
 
-func anyCall(int) bool { return true }
-
 // apply makes a diagnosis responsible for the effects of a trial.
 func (s *causeSearch) apply(f *diagnosis, t *trial) {
 	for _, i := range t.calls {
@@ -314,16 +327,18 @@ func (s *causeSearch) settleUnknown() {
 func (s *causeSearch) misdirected(off map[int64]int64, named map[int64]bool, known func(int64) bool) bool {
 	lack := maps.Clone(off)
 	maps.DeleteFunc(lack, func(item, _ int64) bool { return !named[item] })
-	for k := range patterns {
-		p := &patterns[k]
-		if p.mistake != notCredited && p.mistake != notDebited {
-			continue
+	return len(lack) > 0 && s.oneExplains(&puzzle{off: lack, known: known}, 0, notCredited, notDebited, lost)
+}
+
+// oneExplains reports whether one of some mistakes solves a whole puzzle, by transfers from a position on.
+func (s *causeSearch) oneExplains(z *puzzle, from int, mistakes ...*mistake) bool {
+	return slices.ContainsFunc(patterns, func(p pattern) bool {
+		if !slices.Contains(mistakes, p.mistake) {
+			return false
 		}
-		if _, explained := s.solve(p, lack, known, anyCall); len(lack) > 0 && len(explained) == len(lack) {
-			return true
-		}
-	}
-	return false
+		_, explained := s.solve(&p, z.off, z.known, func(i int) bool { return i >= from })
+		return len(explained) == len(z.off)
+	})
 }
 
 // beginnings explains balances by a wrong state at the start of the set: all items have the

@@ -135,7 +135,7 @@ func (s *causeSearch) recoveries() {
 	}
 	for _, n := range returned {
 		z := s.puzzleOf(w, n)
-		m, calls := s.returnedWith(w, n, z.off)
+		m, calls := s.returnedWith(w, n, z)
 		coincidence := len(returned) == 1 && s.oneTransferExplains(z) || m == memoryLost && s.behind(n)
 		if m != nil && !coincidence && (m != noCatchUp || !s.excused[n.ID]) {
 			s.settled[n.ID] = true
@@ -152,14 +152,9 @@ func (s *causeSearch) oneTransferExplains(z *puzzle) bool {
 // returnedWith names the mistake that explains the differences of a node by what happened
 // when it recovered. Transfers may have another outcome on this node, since it has other
 // balances.
-func (s *causeSearch) returnedWith(w *world, n *record.Node, diff map[int64]int64) (m *mistake, calls []int) {
-	items := map[int64]bool{}
-	for _, item := range s.named[s.clusterOf[n.ID]] {
-		items[item] = true
-	}
-	for item := range diff {
-		items[item] = true
-	}
+func (s *causeSearch) returnedWith(w *world, n *record.Node, z *puzzle) (m *mistake, calls []int) {
+	diff := z.off
+	items := merged(slices.Sorted(maps.Keys(diff)), s.named[s.clusterOf[n.ID]])
 	gaps := s.time.gaps[n.ID]
 	back := gaps[len(gaps)-1].to
 	missed := false // the transfers concerned are those while it was down
@@ -175,7 +170,7 @@ func (s *causeSearch) returnedWith(w *world, n *record.Node, diff map[int64]int6
 		{twiceReplayed, func(off, start, had, _ int64) int64 { return 2*off + had - start }},
 	} {
 		rest, explained := map[int64]int64{}, 0
-		for item := range items {
+		for _, item := range items {
 			off := int64(0)
 			for _, g := range gaps {
 				off = try.after(off, w.set.StartBalance(item), w.balanceAfter(item, g.from), w.balanceAfter(item, g.to))
@@ -186,7 +181,8 @@ func (s *causeSearch) returnedWith(w *world, n *record.Node, diff map[int64]int6
 				explained++
 			}
 		}
-		if explained == 0 || len(rest) >= least || !s.otherOutcome(n, rest, back) {
+		// Later transfers may have been executed there and nowhere else, or everywhere else and not there.
+		if explained == 0 || len(rest) >= least || !s.oneExplains(&puzzle{off: rest, known: z.known}, back, doneAnyway, lost) {
 			continue
 		}
 		m, least, missed = try.mistake, len(rest), try.mistake == noCatchUp
@@ -203,26 +199,6 @@ func (s *causeSearch) returnedWith(w *world, n *record.Node, diff map[int64]int6
 	return m, calls
 }
 
-// otherOutcome reports whether a node has the differences because transfers after a position
-// were executed there and nowhere else, or everywhere else and not there.
-func (s *causeSearch) otherOutcome(n *record.Node, off map[int64]int64, from int) bool {
-	known := func(item int64) bool {
-		c, ok := s.cluster(item)
-		return ok && c == s.clusterOf[n.ID]
-	}
-	later := func(i int) bool { return i >= from }
-	for k := range patterns {
-		p := &patterns[k]
-		if len(off) == 0 || p.mistake != doneAnyway && p.mistake != lost {
-			continue
-		}
-		if _, explained := s.solve(p, off, known, later); len(explained) == len(off) {
-			return true
-		}
-	}
-	return len(off) == 0
-}
-
 // lags records that a node has other balances than its cluster because of a mistake.
 func (s *causeSearch) lags(m *mistake, n *record.Node, diff map[int64]int64, calls []int) *diagnosis {
 	f := s.of(m)
@@ -237,6 +213,8 @@ func (s *causeSearch) lags(m *mistake, n *record.Node, diff map[int64]int64, cal
 func (s *causeSearch) replicas() {
 	w := s.replay(nil)
 	shared := s.off(w).off // what no pattern explains
+	right := s.replay(func(*diagnosis) bool { return false })
+	var blameless []*record.Node
 	for c := range s.top.Clusters {
 		speakers := s.speakers(c)
 		for _, n := range s.nodes[c] {
@@ -258,11 +236,28 @@ func (s *causeSearch) replicas() {
 			if len(common) > 0 {
 				s.lags(wrongBalance, n, common, nil)
 			}
-			if len(diff) > 0 {
+			if len(diff) > 0 && (len(s.differences(right, n)) == 0 || !s.isLive(n) && s.wrongAlready(diff)) {
+				blameless = append(blameless, n)
+			} else if len(diff) > 0 {
 				s.replica(w, n, diff)
 			}
 		}
 	}
+	// These have the balances of a right bank, or may have failed before an item went wrong. The model follows the
+	// mistake of others, and does not know when that happened.
+	at := slices.IndexFunc(s.found, func(f *diagnosis) bool { return len(f.lag)+len(s.wrongTransfers(f)) > 0 })
+	for _, n := range blameless {
+		if at >= 0 {
+			s.found[at].lag[n.ID] = s.differences(w, n)
+		} else { // two errors of its own have cancelled
+			s.replica(w, n, s.differences(w, n))
+		}
+	}
+}
+
+// wrongAlready reports whether the model has a guessed balance for one of some items.
+func (s *causeSearch) wrongAlready(off change) bool {
+	return slices.ContainsFunc(slices.Collect(maps.Keys(off)), func(item int64) bool { return s.errors[item].of != nil })
 }
 
 // downReplica explains a node that has changed although it was down for the whole set. Only some of its
@@ -294,7 +289,7 @@ func (s *causeSearch) replica(w *world, n *record.Node, diff map[int64]int64) {
 		s.lags(twoSums, n, diff, nil)
 	case !s.reached(n.ID) && current && (s.cheated() || !s.oneTransferExplains(z)):
 		s.lags(ignored, n, diff, s.callsOn(items, z.before))
-	case s.harmless(z): // it may be the others that are wrong about an unknown outcome
+	case s.harmless(z) || s.wrongAlready(diff): // it may be the others that are wrong
 		f := s.of(replicasPart)
 		f.lag[n.ID] = diff
 		f.observed = fmt.Sprintf("item %d on %s", items[0], s.facts().valuesByNode(s.clusterOf[n.ID], items[0]))

@@ -3,11 +3,15 @@ package judge
 import (
 	"maps"
 	"slices"
+	"strings"
 	"testing"
+	"time"
 
 	"paxbank/client/outcome"
 	"paxbank/client/record"
 	"paxbank/client/testset"
+	"paxbank/internal/topology"
+	"paxbank/internal/trace"
 )
 
 // endingWith gives the nodes of c1 other final balances.
@@ -36,7 +40,7 @@ func TestACauseSaysOnlyWhatWasSeen(t *testing.T) {
 				set := scene(t, `1,"(1, 2, 5); (1, 2, 2); (2, 3, 16)"`, "committed", "committed", "committed")
 				return endingWith(set, map[int64]int64{1: 10, 2: 10, 3: 10})
 			},
-			lost.title, "committed, but item 1 is 10 on n1 n2 n3, want 3, because of several transfers",
+			lost.title, "committed, but item 1 is 10 on n1 n2 n3, want 3; several transfers make the difference",
 		},
 		"a commit without the money": {
 			func() *record.Set {
@@ -55,6 +59,51 @@ func TestACauseSaysOnlyWhatWasSeen(t *testing.T) {
 				return endingWith(scene(t, `1,"(1, 2, 11)"`, "insufficient_funds"), map[int64]int64{1: -1})
 			},
 			"the sender pays for a transfer that did not commit", "insufficient funds, but item 1 is -1 on n1 n2 n3, want 10",
+		},
+		"a debit that a read has shown": {
+			func() *record.Set {
+				return endingWith(scene(t, `1,"(1, 2, 3); (1); (1, 3, 7)"`, "committed", "value", "committed"), map[int64]int64{1: 10})
+			},
+			wrongBalance.title, "item 1 is 10 on n1 n2 n3, want 0",
+		},
+		"a pattern that fits one of two wrong items": {
+			func() *record.Set {
+				return endingWith(scene(t, `1,"(1, 2, 3); (4, 5, 2)"`, "committed", "committed"), map[int64]int64{2: 16, 5: 19})
+			},
+			wrongBalance.title, "item 5 is 19 on n1 n2 n3, want 12",
+		},
+		"either of two equal transfers, with money for one": {
+			func() *record.Set {
+				return endingWith(scene(t, `1,"(1, 2, 6); (1, 2, 6)"`, "committed", "committed"), map[int64]int64{1: 4, 2: 16})
+			},
+			"a transfer that the sender cannot pay is answered as committed",
+			"item 1 is 4 on n1 n2 n3, and its committed transfers take 2 more than it should have had",
+		},
+		"a refund of what was not paid": {
+			func() *record.Set { return endingWith(scene(t, `1,"(1, 11, 3)"`, "aborted"), map[int64]int64{1: 13}) },
+			undoneTwice.title, "aborted, but item 1 is 13 on n1 n2 n3, want 10",
+		},
+		"a transfer between the next items": {
+			func() *record.Set {
+				return endingWith(scene(t, `1,"(1, 5, 3)"`, "committed"), map[int64]int64{1: 10, 2: 7, 5: 10, 6: 13})
+			},
+			wrongItem.title, "item 2 is 7 on n1 n2 n3, want 10",
+		},
+		"an error at the only command of a cluster": {
+			func() *record.Set {
+				set := scene(t, `1,"(1, 2, 3); (11)"`, "committed", "unknown")
+				set.Calls[1].Errored, set.Calls[1].Message = true, "n4: KeyError"
+				return set
+			},
+			"a node answers with an error", "error from n4: KeyError",
+		},
+		"a refusal until the deadline": {
+			func() *record.Set {
+				set := scene(t, `1,"(1, 2, 3); (7)"`, "committed", "unavailable")
+				set.Deadline, set.Calls[1].End, set.Calls[1].Message = time.Second, time.Second, "n1: no such key"
+				return set
+			},
+			"commands are not executed in time", "unavailable after 1.0 s (n1: no such key); 1 other command took at most 2 ms",
 		},
 		"a lock that is released late": {
 			func() *record.Set {
@@ -75,7 +124,7 @@ func TestACauseSaysOnlyWhatWasSeen(t *testing.T) {
 				set.Set, set.QuorumAtEnd = file.Sets[0], []string{"c2", "c3"}
 				return set
 			},
-			noMajority.title, "committed, but a partition leaves c1 without a majority",
+			"a transfer is answered as committed without a majority", "committed, but a partition leaves c1 without a majority",
 		},
 	} {
 		v := Judge(tc.set(), nil)
@@ -92,5 +141,71 @@ func TestATitleCountsOnlyTheSetsThatHaveIt(t *testing.T) {
 	}
 	if got := OfRun(verdicts); len(got) != 2 || got[0].Title != "after a commit" || !slices.Equal(got[0].Sets, []int{2, 3}) {
 		t.Errorf("%+v", got)
+	}
+}
+
+// rightRun returns the record of a bank without a bug.
+func rightRun(t *testing.T, commands string) *record.Set {
+	t.Helper()
+	file, err := testset.Parse("t.csv", []byte(`1,"`+commands+`"`))
+	if err != nil {
+		t.Fatal(err)
+	}
+	return (&bank{t: t, top: topology.Default(), fault: "pause"}).run(&file.Sets[0], nil)
+}
+
+func TestANodeThatFailedBeforeTheMistakeIsNotBlamed(t *testing.T) {
+	for want, balances := range map[*mistake]map[int64]int64{twice: {1: 4, 2: 16}, lost: {}} {
+		set := rightRun(t, "(1, 2, 3); F(n1)")
+		node(set, "n2").Balances, node(set, "n3").Balances = balances, balances
+		set.Audit = nil
+		if v := Judge(set, nil); len(v.Causes) != 1 || v.Causes[0].Name != want.name || strings.Contains(v.Causes[0].Evidence, "n1") {
+			t.Errorf("want only %s: %+v", want.name, v.Causes)
+		}
+	}
+}
+
+func TestAReplicaIsNotBlamedForItsLeadersRefusal(t *testing.T) {
+	set := rightRun(t, "(1, 2, 8); F(n2); R(n2); F(n1); (2, 3, 15)")
+	set.Calls[1].Outcome, node(set, "n2").Balances = outcome.InsufficientFunds, map[int64]int64{}
+	set.Audit = nil
+	if v := Judge(set, nil); len(v.Causes) != 1 || !slices.Equal(v.Causes[0].Nodes, []string{"n2"}) {
+		t.Errorf("want only n2: %+v", v.Causes)
+	}
+}
+
+func TestAChangeOfLeaderIsNotBlamedForReadsThatWereStaleBefore(t *testing.T) {
+	set := rightRun(t, "(1, 2, 3); (1); F(n1); (1)")
+	set.Calls[1].Value, set.Calls[2].Value = 10, 10
+	if v := Judge(set, nil); len(v.Causes) != 1 || v.Causes[0].Name != staleRead.name {
+		t.Errorf("%+v", v.Causes)
+	}
+}
+
+func TestTheTraceShowsWhomACoordinatorAsked(t *testing.T) {
+	for asked, want := range map[string]*mistake{"n4": firstNode, "n5": noReason} {
+		set := rightRun(t, "(5, 6, 1); F(n4); (1, 3001, 2)")
+		set.Calls[1].Outcome, set.Audit = outcome.Aborted, nil
+		for _, n := range set.Nodes {
+			delete(n.Balances, 1)
+			delete(n.Balances, 3001)
+		}
+		seen := record.TraceOf(time.Time{}, set)
+		seen.Events = []trace.Event{{Kind: trace.Send, Node: "n1", To: asked, Commands: []int{3}}}
+		var err error
+		if set.Trace, err = trace.Pack(seen); err != nil {
+			t.Fatal(err)
+		}
+		if v := Judge(set, nil); len(v.Causes) != 1 || v.Causes[0].Name != want.name {
+			t.Errorf("%s was asked: %+v", asked, v.Causes)
+		}
+	}
+}
+
+func TestARightReadIsNotHeldAgainstAWrongBalance(t *testing.T) {
+	v := Judge(endingWith(rightRun(t, "(1, 2, 3)"), map[int64]int64{1: 10, 2: 10}), nil)
+	const want = "n1 returned 7 for item 1 at the end, but its balance is 10"
+	if len(v.Causes) != 2 || v.Causes[1].Name != twoSums.name || v.Causes[1].Evidence != want {
+		t.Errorf("%+v", v.Causes)
 	}
 }

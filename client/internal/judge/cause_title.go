@@ -16,8 +16,19 @@ func (s *causeSearch) titleOf(f *diagnosis, call int) (title, rule string) {
 	onlyCross := len(wrong) > 0 && all(wrong, func(i int) bool { return s.set.Calls[i].Kind == "cross" })
 	switch f.mistake {
 	case silent:
-		if call >= 0 && s.set.Calls[call].Errored {
+		switch {
+		case call < 0 && FoundStuck(s.set):
+			title = "the bank does not finish a request"
+		case call < 0:
+			title = "a node gives no usable answer"
+		case s.set.Calls[call].Errored:
 			title = "a node answers with an error"
+		case refusedToTheEnd(&s.set.Calls[call]):
+			title = "commands are not executed in time"
+		}
+	case noMajority:
+		if call >= 0 && s.set.Calls[call].Outcome == outcome.Committed { // it need not have changed anything
+			title = "a transfer is answered as committed without a majority"
 		}
 	case locked:
 		switch {

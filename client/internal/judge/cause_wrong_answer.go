@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"paxbank/client/outcome"
+	"paxbank/client/record"
 )
 
 // reply shows an answer that a correct bank would not give.
@@ -71,31 +72,27 @@ func (s *causeSearch) wrongAnswer(f *diagnosis, i int) string {
 // unhindered says why a transfer should have been committed.
 func (s *causeSearch) unhindered(i int) string {
 	c := &s.set.Calls[i]
-	text := fmt.Sprintf("item %d had %d", c.Command.From, s.asRecorded.balanceAfter(c.Command.From, i))
-	all := true
-	for _, item := range [...]int64{c.Command.From, c.Command.To} {
-		at, _ := s.clusterAt(item, i)
-		for _, n := range s.top.Clusters[at].Nodes {
-			all = all && s.time.live[s.batchOf(i)][n.ID]
+	live := "all nodes"
+	for _, at := range s.clustersAt(i) {
+		if _, down := s.liveAt(at, i); down != nil {
+			live = "majorities"
 		}
 	}
-	if all {
-		text += ", all nodes were live"
-	} else {
-		text += ", majorities were live"
-	}
-	if s.contended(i) {
-		return text
-	}
-	return text + " and no other transfer used these items meanwhile"
+	text := fmt.Sprintf("item %d had %d, %s were live", c.Command.From, s.asRecorded.balanceAfter(c.Command.From, i), live)
+	return text + claimed(!s.contended(i), " and no other transfer used these items meanwhile")
 }
+
+// refusedToTheEnd reports whether a call that has timed out had no effect, and no node was silent about it.
+func refusedToTheEnd(c *record.Call) bool { return c.Outcome.WithoutEffect() && c.Unanswered == "" }
 
 // silence says who did not answer, and how long the other commands took: if they were fast,
 // the machine is not the reason.
 func (s *causeSearch) silence(i int) string {
 	c := &s.set.Calls[i]
 	text := fmt.Sprintf("no answer for %.1f s", c.Latency().Seconds())
-	if c.Unanswered != "" {
+	if refusedToTheEnd(c) {
+		text = fmt.Sprintf("%s after %.1f s%s", answerOf(c), c.Latency().Seconds(), inBrackets(clip(c.Message)))
+	} else if c.Unanswered != "" {
 		text = "no answer from " + c.Unanswered
 		if c.Outcome.Definite() { // it was sent again, or resolved
 			text += fmt.Sprintf(", and %s after %.1f s", answerOf(c), c.Latency().Seconds())
@@ -111,7 +108,7 @@ func (s *causeSearch) silence(i int) string {
 	if others == 0 {
 		return text
 	}
-	return fmt.Sprintf("%s; %d other commands were answered within %d ms", text, others, longest.Milliseconds()+1)
+	return fmt.Sprintf("%s; %s took at most %d ms", text, counted(others, "other command"), longest.Milliseconds()+1)
 }
 
 // otherLeader claims that the first node of a receiver's cluster was not its leader in the batch of a transfer.
@@ -135,17 +132,23 @@ func (s *causeSearch) idleCluster(f *diagnosis, i int) int {
 	if cluster, found := f.headless[i]; found {
 		return cluster
 	}
-	cluster, _ := s.clusterAt(itemsOf(&s.set.Calls[i].Command)[0], i)
-	return cluster
+	return s.clustersAt(i)[0]
+}
+
+// liveAt divides the nodes of a cluster at the time of a call. One that its majority does not reach counts as down.
+func (s *causeSearch) liveAt(cluster, call int) (live, down []string) {
+	for _, n := range s.top.Clusters[cluster].Nodes {
+		if s.time.live[s.batchOf(call)][n.ID] {
+			live = append(live, n.ID)
+		} else {
+			down = append(down, n.ID)
+		}
+	}
+	return live, down
 }
 
 func (s *causeSearch) majorityOf(cluster, i int) string {
-	var live []string
-	for _, n := range s.top.Clusters[cluster].Nodes {
-		if s.time.live[s.batchOf(i)][n.ID] {
-			live = append(live, n.ID)
-		}
-	}
+	live, _ := s.liveAt(cluster, i)
 	return fmt.Sprintf("%s of %s are live", strings.Join(live, " "), s.top.Clusters[cluster].ID)
 }
 
@@ -155,14 +158,8 @@ func (s *causeSearch) minority(item int64, i int) string {
 	if !ok {
 		return "it has no cluster"
 	}
-	var down []string
-	nodes := s.top.Clusters[c].Nodes
-	for _, n := range nodes {
-		if !s.time.live[s.batchOf(i)][n.ID] {
-			down = append(down, n.ID)
-		}
-	}
-	if 2*len(down) < len(nodes) {
+	live, down := s.liveAt(c, i)
+	if len(live) > len(down) {
 		return fmt.Sprintf("a partition leaves %s without a majority", s.top.Clusters[c].ID)
 	}
 	if len(down) == 1 {
