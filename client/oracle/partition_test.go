@@ -32,7 +32,7 @@ func TestPartitions(t *testing.T) {
 		{"why nobody has", Options{}, []string{"P(n1 | n2 | n3)", "(1, 2, 3)"}, []string{"", "unavailable"}, map[string]string{"1@n1": "10"},
 			"c1 has no quorum: since line 1 no node reaches a majority", "n1: c1 has no quorum: since line 1 no node reaches a majority, so n1 keeps its earlier state"},
 		{"one has failed, too", Options{}, []string{"F(n3)", "P(n1 | n2)", "(1, 2, 3)"}, []string{"", "", "unavailable"}, nil,
-			"c1 has no quorum: since line 2 no node reaches a majority, and n3 failed at line 1", ""},
+			"c1 has no quorum: links are cut since line 2, and n3 failed at line 1", ""},
 		{"clusters apart", Options{}, []string{"P(c1 | c2)", "(1, 11, 2)", "(1, 21, 2)", "(11, 21, 1)", "(1, 2, 1)"},
 			[]string{"", "aborted", "committed", "committed", "committed"}, map[string]string{"1@n1": "7", "11@n4": "9", "21@n7": "13"}, "", ""},
 		{"why they abort", Options{}, []string{"P(c1 | c2)", "(1, 11, 2)"}, []string{"", "aborted"}, nil,

@@ -170,11 +170,10 @@ func (e *Expectation) whyNoQuorum(cluster, batch int) string {
 	d := e.clusters[cluster].downByBatch[batch]
 	text := e.id(cluster) + " has no quorum: "
 	if nodes := len(e.topology.Clusters[cluster].Nodes); d.cutAt > 0 && len(d.nodes) < nodes-nodes/2 {
-		text += fmt.Sprintf("since line %d no node reaches a majority", d.cutAt)
 		if len(d.nodes) == 0 {
-			return text
+			return text + fmt.Sprintf("since line %d no node reaches a majority", d.cutAt)
 		}
-		text += ", and "
+		text += fmt.Sprintf("links are cut since line %d, and ", d.cutAt)
 	}
 	if d.countOnly {
 		return text + fmt.Sprintf("%d of its %d nodes are not live", len(d.nodes), len(e.topology.Clusters[cluster].Nodes))

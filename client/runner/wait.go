@@ -326,6 +326,9 @@ func (w *idleWait) poll(ctx context.Context, c int) string {
 			first = i
 		}
 		if st.GetAppliedIndex() != replies[first].GetAppliedIndex() || st.GetAppliedIndex() != st.GetCommitIndex() {
+			if st.GetAppliedIndex() > replies[first].GetAppliedIndex() { // the one that is behind is waited for
+				i, first, st = first, i, replies[first]
+			}
 			return fmt.Sprintf("node %s to apply all entries of %s (applied %d, committed %d; %s applied %d)", ids[i], cluster,
 				st.GetAppliedIndex(), st.GetCommitIndex(), ids[first], replies[first].GetAppliedIndex())
 		}
