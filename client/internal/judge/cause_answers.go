@@ -291,7 +291,7 @@ func (s *causeSearch) obstacle(i int, calls []int) (m *mistake, cluster int) {
 			return m, -1
 		}
 	}
-	if s.lockedItem(itemsOf(&c.Command)) || saysLocked(c.Message) {
+	if slices.ContainsFunc(itemsOf(&c.Command), s.lockedItem) || saysLocked(c.Message) {
 		return locked, -1
 	}
 	if c.Errored {

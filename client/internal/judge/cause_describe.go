@@ -78,7 +78,9 @@ func (s *causeSearch) other(checks []int) Cause {
 		m = expectedFile // all that the test set itself implies is right
 	case first.row != nil:
 		m = tooSlow
-	case first.kind == kindBalance || first.kind == kindNodeBalance || first.kind == kindTotal:
+	case first.kind == kindNodeBalance:
+		m = wrongPrinted
+	case first.kind == kindBalance || first.kind == kindTotal:
 		m = wrongBalance
 	case first.kind == kindOverdraft:
 		m = overdraft
@@ -98,7 +100,7 @@ func (s *causeSearch) other(checks []int) Cause {
 		out.Rule = m.rule
 	}
 	// The lines of these findings are all that name an item, and the nodes may only show a consequence.
-	ofBalances := m == wrongBalance || m == replicasPart
+	ofBalances := m.name == wrongBalance.name || m == replicasPart
 	if len(first.lines) > 0 && !ofBalances && (m != noOrder || len(first.lines) == 1) {
 		out.Line = first.lines[0]
 		if i := s.commandOnLine(out.Line); i >= 0 {

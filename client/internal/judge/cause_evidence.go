@@ -122,9 +122,7 @@ func (s *causeSearch) lock(f *diagnosis) (int, string) {
 	switch {
 	case len(n.LockTable) > 0 && f.mistake == locked:
 		item := n.LockTable[0].Item
-		nodes = slices.DeleteFunc(slices.Clone(nodes), func(id string) bool {
-			return !slices.ContainsFunc(s.node(id).LockTable, func(l record.Lock) bool { return l.Item == item })
-		})
+		nodes = slices.DeleteFunc(slices.Clone(nodes), func(id string) bool { return !listsLock(s.node(id), item) })
 		text = fmt.Sprintf("item %d is still locked on %s at the end", item, strings.Join(nodes, " "))
 	case n.Locks > 0 && f.mistake == locked:
 		nodes = slices.DeleteFunc(slices.Clone(nodes), func(id string) bool { return s.node(id).Locks != n.Locks })

@@ -233,7 +233,7 @@ func (s *causeSearch) unapplied(off change) bool {
 // overwritten reports whether a trial divides a transfer within a cluster while another one used its items. Both sides
 // are one entry of the log, so the other transfer may be the one that is wrong.
 func (s *causeSearch) overwritten(t *trial) bool {
-	return t.p.sender != -t.p.receiver && slices.ContainsFunc(t.calls, func(i int) bool {
+	return !t.p.whole() && slices.ContainsFunc(t.calls, func(i int) bool {
 		return s.set.Calls[i].Kind == "intra" && s.contended(i)
 	})
 }

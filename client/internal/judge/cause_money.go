@@ -40,6 +40,9 @@ func (p *pattern) fits(c *record.Call) bool {
 	return c.Kind != "read" && c.Command.From != c.Command.To && c.Outcome.Definite() && p.committed == (c.Outcome == outcome.Committed)
 }
 
+// whole reports whether the pattern changes both sides alike.
+func (p *pattern) whole() bool { return p.sender == -p.receiver }
+
 // repeats reports whether the pattern executes something once more.
 func (p *pattern) repeats() bool { return p.committed && p.sender <= 0 && p.receiver >= 0 }
 
@@ -135,22 +138,20 @@ func (s *causeSearch) money() {
 	}
 }
 
-// best returns the trials that leave the fewest wrong balances and answers, if they leave fewer than there are. The
-// nodes that have failed decide between equals.
+// best returns the trials that leave the fewest wrong balances and answers, if they leave fewer than there are. A
+// node that has failed does not decide between equals, since the mistake may have come after its failure.
 func (s *causeSearch) best(trials []trial, wrong int) (best []trial) {
-	least := []int{wrong, -1}
 	for _, t := range trials {
 		f := s.diagnosis(t.p.mistake)
 		s.apply(f, &t)
 		after := s.replay(nil)
 		// To be answered as committed without the money, and to change nothing, is one mistake.
-		odd := slices.DeleteFunc(after.odd, func(i int) bool { return t.p.mistake == lost && len(s.effects[i]) > 0 && !after.funded(i) })
-		left := []int{len(s.off(after).off) + len(odd), s.wrongOnFailedNodes(after)}
+		t.odd = slices.DeleteFunc(after.odd, func(i int) bool { return t.p.mistake == lost && len(s.effects[i]) > 0 && !after.funded(i) })
+		left := len(s.off(after).off) + len(t.odd)
 		s.withdraw(f, &t)
-		t.odd = odd
-		if order := slices.Compare(left, least); order < 0 {
-			best, least = []trial{t}, left
-		} else if order == 0 && slices.Equal(t.items, best[0].items) {
+		if left < wrong {
+			best, wrong = []trial{t}, left
+		} else if left == wrong && best != nil && slices.Equal(t.items, best[0].items) {
 			best = append(best, t)
 		}
 	}
@@ -164,16 +165,7 @@ func (s *causeSearch) best(trials []trial, wrong int) (best []trial) {
 // refutedByAnswers reports whether a right answer shows that a trial's transfers had changed both sides rightly. A whole
 // transfer may still be lost or repeated later.
 func (t *trial) refutedByAnswers(before *world) bool {
-	return t.p.sender != -t.p.receiver && len(merged(t.odd, before.odd)) > len(before.odd)
-}
-
-func (s *causeSearch) wrongOnFailedNodes(w *world) (items int) {
-	for _, n := range slices.Concat(s.nodes...) {
-		if usable(n) && !s.isLive(n) && !s.time.span[n.ID].unknown {
-			items += len(s.differences(w, n))
-		}
-	}
-	return items
+	return !t.p.whole() && len(merged(t.odd, before.odd)) > len(before.odd)
 }
 
 // shownBy returns the diagnosis that has given transfers a pattern, or nil.
@@ -251,15 +243,10 @@ func likeliest(trials []trial, off map[int64]int64) trial {
 	for _, by := range off {
 		sum += by
 	}
-	return slices.MaxFunc(trials, func(a, b trial) int {
-		keeps := func(t trial) int {
-			if sum == 0 && t.p.sender+t.p.receiver == 0 {
-				return 1
-			}
-			return 0
-		}
-		return cmp.Or(cmp.Compare(keeps(a), keeps(b)), cmp.Compare(len(a.items), len(b.items)))
-	})
+	if whole := slices.DeleteFunc(slices.Clone(trials), func(t trial) bool { return !t.p.whole() }); sum == 0 && len(whole) > 0 {
+		trials = whole
+	}
+	return slices.MaxFunc(trials, func(a, b trial) int { return cmp.Compare(len(a.items), len(b.items)) })
 }
 
 // extend makes a diagnosis responsible for all differences that are left. In a large set the

@@ -148,27 +148,19 @@ func (s *causeSearch) unclean() (nodes []string) {
 
 // lockedItem reports whether an item is still locked at the end, or may be: its node reports
 // locks but does not list them, and a transfer to or from another cluster used the item.
-func (s *causeSearch) lockedItem(items []int64) bool {
-	for _, item := range items {
-		c, ok := s.cluster(item)
-		if !ok {
-			continue
+func (s *causeSearch) lockedItem(item int64) bool {
+	cluster, known := s.cluster(item)
+	crosses := func(c record.Call) bool { return c.Kind == "cross" && names(&c.Command, item) }
+	return known && slices.ContainsFunc(s.nodes[cluster], func(n *record.Node) bool {
+		if !s.isLive(n) || n.Locks == 0 {
+			return false
 		}
-		for _, n := range s.nodes[c] {
-			if !s.isLive(n) || n.Locks == 0 {
-				continue
-			}
-			if slices.ContainsFunc(n.LockTable, func(l record.Lock) bool { return l.Item == item }) {
-				return true
-			}
-			if len(n.LockTable) == 0 && slices.ContainsFunc(s.set.Calls, func(c record.Call) bool {
-				return c.Kind == "cross" && (c.Command.From == item || c.Command.To == item)
-			}) {
-				return true
-			}
-		}
-	}
-	return false
+		return listsLock(n, item) || len(n.LockTable) == 0 && slices.ContainsFunc(s.set.Calls, crosses)
+	})
+}
+
+func listsLock(n *record.Node, item int64) bool {
+	return slices.ContainsFunc(n.LockTable, func(l record.Lock) bool { return l.Item == item })
 }
 
 // problems explains what kept the set from running as written.

@@ -69,11 +69,12 @@ func (s *causeSearch) off(w *world) *puzzle {
 		if has[c] = diffs != nil; right != nil {
 			diffs = right
 		}
+		contradicted := func(item int64) bool { return s.contradicted(w, c, item) }
+		ownMistake := len(diffs) == 1 && right == nil && slices.ContainsFunc(slices.Collect(maps.Keys(diffs[0])), contradicted)
 		for _, diff := range diffs {
 			for item, by := range diff {
 				off[item] = by
-				unclear[item] = slices.ContainsFunc(diffs, func(other change) bool { return other[item] != by }) ||
-					len(diffs) == 1 && right == nil && s.contradicted(w, c, item)
+				unclear[item] = slices.ContainsFunc(diffs, func(other change) bool { return other[item] != by }) || ownMistake
 			}
 		}
 	}
@@ -359,14 +360,14 @@ func (s *causeSearch) misapplied(n *record.Node, z *puzzle) {
 	case len(suspects) != 1:
 	case suspects[0] != leftOut:
 		m = suspects[0]
-	case !slices.ContainsFunc(trials, func(t trial) bool { return !all(t.calls, wasDown) }):
+	case all(trials, func(t trial) bool { return t.p.whole() && all(t.calls, wasDown) }):
 		m = noCatchUp
 	case len(trials) == 1 && !untouched && slices.Equal(certain, s.committedAcross(c)):
 		m = skipsCrossShard
 	default:
 		m = leftOut
 	}
-	if gaps := s.time.gaps[n.ID]; afterRecovery[m] != nil && gaps != nil && slices.Max(trials[0].calls) < gaps[len(gaps)-1].to {
+	if gaps := s.time.gaps[n.ID]; afterRecovery[m] != nil && trials[0].p.whole() && gaps != nil && slices.Max(trials[0].calls) < gaps[len(gaps)-1].to {
 		suspects = append(suspects, afterRecovery[m])
 	}
 	f := s.lags(m, n, z.off, certain)

@@ -209,3 +209,33 @@ func TestARightReadIsNotHeldAgainstAWrongBalance(t *testing.T) {
 		t.Errorf("%+v", v.Causes)
 	}
 }
+
+func TestAFailedNodeDoesNotTellWhichTransferWasRepeatedLater(t *testing.T) {
+	set := rightRun(t, "(1, 2, 3); F(n1); (1, 2, 3)")
+	repeated := map[int64]int64{1: 1, 2: 19}
+	node(set, "n2").Balances, node(set, "n3").Balances, set.Audit = repeated, repeated, nil
+	if v := Judge(set, nil); len(v.Causes) != 1 || v.Causes[0].Name != twice.name || v.Causes[0].Line != 0 {
+		t.Errorf("%+v", v.Causes)
+	}
+}
+
+// By the lenient rules n1 may lag, and each of its two items may have had either balance.
+func TestWhichStatesANodeThatCameBackMayHave(t *testing.T) {
+	for _, tc := range []struct {
+		sender, receiver int64
+		applied          uint64
+		want             Verdict
+	}{{4, 16, 2, Pass}, {7, 13, 1, Pass}, {7, 13, 2, Pass}, {7, 16, 2, Fail}} {
+		set := rightRun(t, "(1, 2, 3); F(n1); (1, 2, 3); R(n1)")
+		set.Semantics = record.SemanticsCourse
+		for i := range set.Nodes {
+			set.Nodes[i].AppliedIndex = 2
+		}
+		n := node(set, "n1")
+		n.AppliedIndex, n.Balances = tc.applied, map[int64]int64{1: tc.sender, 2: tc.receiver}
+		v := Judge(set, nil)
+		if v.Verdict != tc.want || tc.want == Fail && v.Causes[0].Title != "a replica has only the credit of transfers" {
+			t.Errorf("%+v: %s with %+v", tc, v.Verdict, v.Causes)
+		}
+	}
+}

@@ -80,11 +80,12 @@ func (s *causeSearch) withoutMajority(i int) string {
 	return ""
 }
 
-// sentAgain holds only if nothing else has made the bank meet the transfer again.
+// sentAgain holds only if no restart has made the bank meet the transfer again.
 func (s *causeSearch) sentAgain(i int) string {
 	c := &s.set.Calls[i]
 	again := c.Attempts > 1 || s.resent(i)
-	return claimed(again && s.restartedAfter(c) == "" && s.oneSituation(), "it was sent again")
+	takeover := claimed(s.successor(c) != "", ", and %s took over, which can repeat a transfer too", s.successor(c))
+	return claimed(again && s.restartedAfter(c) == "" && s.oneSituation(), "it was sent again%s", takeover)
 }
 
 // resent reports whether a Resend has named a call.

@@ -95,7 +95,7 @@ func TestExplanations(t *testing.T) {
 			n.Log, n.Balances[11] = n.Log[:1], 10
 		}, "agreement", "the first divergent replica is n6, at log index 2: want P of (1, 11, 4) (seq 2, request 1/2, prepared), got nothing", "", "n6", 0, ""},
 		{"the same log, different balances", func(s *record.Set) { node(s, "n6").Balances[11] = 9 }, "agreement",
-			"; their logs agree up to index 5, so they applied the same entries with different results", "have the same state", "n4 n6", 0, "n6, item 11: want 14 as on n4, got 9"},
+			"; their logs agree up to index 5, so they applied the same entries with different results", "have the same state", "n4 n6", 0, "item 11 is 9 on n6, but 14 on n4"},
 		{"the same log, different checksums", func(s *record.Set) { node(s, "n6").Checksum = 1 }, "agreement", "so they applied the same entries with different results", "", "n4 n6", 0, ""},
 	} {
 		t.Run(tc.name, func(t *testing.T) {

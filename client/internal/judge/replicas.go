@@ -86,7 +86,7 @@ func (f *facts) describeDivergence(check *finding, c int, a, b *record.Node, ite
 		return
 	}
 	if item != 0 {
-		check.difference = say("%s, item %d: want %d as on %s, got %d", b.ID, item, f.balance(a, item), a.ID, f.balance(b, item))
+		check.difference = say("item %d is %d on %s, but %d on %s", item, f.balance(b, item), b.ID, f.balance(a, item), a.ID)
 	}
 	if a.AppliedIndex != b.AppliedIndex {
 		check.rule = RuleCatchUp

@@ -47,5 +47,11 @@ func (f *facts) cameBack() []string {
 		return must || !came[i].Definite(), must
 	})
 	opt.Commits = f.commits
-	return oracle.LateNodes(&f.set.Set, f.top, opt)
+	return slices.DeleteFunc(oracle.LateNodes(&f.set.Set, f.top, opt), f.caughtUpWrongly)
+}
+
+// caughtUpWrongly reports whether a node has applied all entries, and has balances that its cluster never had together.
+func (f *facts) caughtUpWrongly(id string) bool {
+	n := f.node(id)
+	return n != nil && n.AppliedIndex > 0 && !f.appliedFewer(n) && len(f.set.Calls) <= manyRivals && !f.hasPastState(n)
 }

@@ -47,6 +47,9 @@ func (f *facts) starved() (ids []string) {
 // onlyLags reports whether a node has applied fewer entries than another, and its cluster can have had its balances.
 // Large sets have too many states to compare.
 func (f *facts) onlyLags(n *record.Node) bool {
-	ahead := func(o record.Node) bool { return o.Cluster == n.Cluster && o.Live && o.AppliedIndex > n.AppliedIndex }
-	return slices.ContainsFunc(f.set.Nodes, ahead) && (len(f.set.Calls) > testset.MaxMidflight || f.hasPastState(n))
+	return f.appliedFewer(n) && (len(f.set.Calls) > testset.MaxMidflight || f.hasPastState(n))
+}
+
+func (f *facts) appliedFewer(n *record.Node) bool {
+	return slices.ContainsFunc(f.set.Nodes, func(o record.Node) bool { return o.Cluster == n.Cluster && o.Live && o.AppliedIndex > n.AppliedIndex })
 }
