@@ -70,7 +70,7 @@ var (
 	keepsLeading      = &mistake{"keeps-leading", "a leader does not notice that its majority is gone", "a leader that hears from no majority steps down"}
 	readAlone         = &mistake{"read-without-majority", "reads are answered without a majority", "a read is answered only by a leader that is in contact with a majority"}
 	notApplied        = &mistake{"not-applied-yet", "the nodes have entries that they have not applied yet", replicaRule}
-	leftOut           = &mistake{"replica-left-out", "a replica lacks committed transfers", replicaRule}
+	leftOut           = &mistake{"replica-left-out", "a replica lacks credits or debits of committed transfers", replicaRule}
 	noCatchUp         = &mistake{"no-catch-up", "a recovered or reconnected node lacks the transfers that it missed", replicaRule}
 	staysBehind       = &mistake{"replica-stays-behind", "a live replica does not catch up with its cluster", replicaRule}
 	memoryLost        = &mistake{"state-lost", "a recovered node has lost the transfers that it had applied", "what a node has acknowledged is on its disk and survives a failure"}

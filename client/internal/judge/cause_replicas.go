@@ -294,7 +294,7 @@ func (s *causeSearch) replica(w *world, n *record.Node, diff map[int64]int64) {
 		f := s.of(replicasPart)
 		f.lag[n.ID] = diff
 		f.observed = fmt.Sprintf("item %d on %s", items[0], s.facts().valuesByNode(s.clusterOf[n.ID], items[0]))
-	case s.excused[n.ID]: // it may also lack what it has missed
+	case s.excused[n.ID] || slices.Contains(s.cutOff, n.ID): // what it has missed, or got alone, may be the reason too
 		s.lags(replicasPart, n, diff, nil)
 	default:
 		s.misapplied(n, z)

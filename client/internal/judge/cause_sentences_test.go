@@ -22,6 +22,17 @@ func endingWith(set *record.Set, balances map[int64]int64) *record.Set {
 	return set
 }
 
+// partitioned replaces the commands of a record by the same ones with cuts between them.
+func partitioned(t *testing.T, set *record.Set, commands string) *record.Set {
+	t.Helper()
+	file, err := testset.Parse("t.csv", []byte(`1,"`+commands+`"`))
+	if err != nil || len(file.Check(&file.Sets[0], set.Topology)) > 0 {
+		t.Fatal("the set is invalid: ", err)
+	}
+	set.Set = file.Sets[0]
+	return set
+}
+
 func TestACauseSaysOnlyWhatWasSeen(t *testing.T) {
 	for name, tc := range map[string]struct {
 		set             func() *record.Set
@@ -116,12 +127,8 @@ func TestACauseSaysOnlyWhatWasSeen(t *testing.T) {
 		},
 		"a commit while all nodes are live, but apart": {
 			func() *record.Set {
-				set := scene(t, `1,"(1, 2, 3)"`, "committed")
-				file, err := testset.Parse("t.csv", []byte(`1,"P(n1 | n2 | n3); (1, 2, 3)"`))
-				if err != nil || len(file.Check(&file.Sets[0], set.Topology)) > 0 {
-					t.Fatal("the set is invalid: ", err)
-				}
-				set.Set, set.QuorumAtEnd = file.Sets[0], []string{"c2", "c3"}
+				set := partitioned(t, scene(t, `1,"(1, 2, 3)"`, "committed"), "P(n1 | n2 | n3); (1, 2, 3)")
+				set.QuorumAtEnd = []string{"c2", "c3"}
 				return set
 			},
 			"a transfer is answered as committed without a majority", "committed, but a partition leaves c1 without a majority",
@@ -237,5 +244,13 @@ func TestWhichStatesANodeThatCameBackMayHave(t *testing.T) {
 		if v.Verdict != tc.want || tc.want == Fail && v.Causes[0].Title != "a replica has only the credit of transfers" {
 			t.Errorf("%+v: %s with %+v", tc, v.Verdict, v.Causes)
 		}
+	}
+}
+
+func TestANodeThatIsCutOffMayHaveMishandledALaterTransfer(t *testing.T) {
+	set := partitioned(t, scene(t, `1,"(1, 2, 3); (1, 2, 3)"`, "committed", "committed"), "(1, 2, 3); P(n1 | n2, n3); (1, 2, 3)")
+	node(set, "n1").Balances = map[int64]int64{1: 10, 2: 13}
+	if v := Judge(set, nil); len(v.Causes) != 1 || v.Causes[0].Line != 0 || v.Causes[0].Evidence != "item 1 is 10 on n1, want 7" {
+		t.Errorf("%+v", v.Causes)
 	}
 }
