@@ -196,7 +196,7 @@ func (e *Expectation) missing(items resolver, moves bool) string {
 			return "unknown node " + e.Node + " (nodes are " + namesOfNodes(t) + ")"
 		}
 		if _, c, _ := t.Lookup(id); c != owner && !moves {
-			replicas := nodeIDs(t.Clusters[owner].Nodes)
+			replicas := topology.IDs(t.Clusters[owner].Nodes)
 			return "node " + id + " does not store item " + e.itemText() + " (" + strings.Join(replicas, ", ") + " do)"
 		}
 		if id != e.Node {

@@ -210,4 +210,4 @@ func nodeName(node string, t *topology.Topology) (string, bool) {
 }
 
 // namesOfNodes formats the names of all nodes, shortened if there are many.
-func namesOfNodes(t *topology.Topology) string { return shortList(nodeIDs(t.Nodes())) }
+func namesOfNodes(t *topology.Topology) string { return shortList(topology.IDs(t.Nodes())) }

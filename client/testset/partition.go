@@ -164,5 +164,5 @@ func (k *commandChecker) member(p *part) []string {
 	if i < 0 {
 		return nil
 	}
-	return nodeIDs(k.t.Clusters[i].Nodes)
+	return topology.IDs(k.t.Clusters[i].Nodes)
 }

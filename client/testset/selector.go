@@ -43,11 +43,11 @@ func ParseSelector(name string, t *topology.Topology) (Selector, error) {
 		return Selector{among: []string{id}}, nil
 	}
 	if name == everyOther {
-		return Selector{among: nodeIDs(t.Nodes())}, nil
+		return Selector{among: topology.IDs(t.Nodes())}, nil
 	}
 	whole, _ := clusterName(name, t)
 	for c, cl := range t.Clusters {
-		s := Selector{among: nodeIDs(cl.Nodes), cluster: c}
+		s := Selector{among: topology.IDs(cl.Nodes), cluster: c}
 		if whole == cl.ID {
 			return s, nil
 		}
@@ -70,13 +70,6 @@ func ParseSelector(name string, t *topology.Topology) (Selector, error) {
 		return s, nil
 	}
 	return Selector{}, fmt.Errorf("unknown node or cluster %s (nodes are %s; clusters are %s)", name, namesOfNodes(t), clusterList(t))
-}
-
-func nodeIDs(nodes []topology.Node) (ids []string) {
-	for _, n := range nodes {
-		ids = append(ids, n.ID)
-	}
-	return ids
 }
 
 // single reports whether the selector names at most one node.

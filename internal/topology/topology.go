@@ -245,6 +245,14 @@ func (t *Topology) Nodes() []Node {
 	return all
 }
 
+// IDs returns the ids of some nodes, in their order.
+func IDs(nodes []Node) (ids []string) {
+	for _, n := range nodes {
+		ids = append(ids, n.ID)
+	}
+	return ids
+}
+
 // Lookup returns the number of the node with this id, from 1, and the position
 // of its cluster.
 func (t *Topology) Lookup(id string) (number, cluster int, ok bool) {

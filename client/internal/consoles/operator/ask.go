@@ -77,11 +77,11 @@ func (s *Session) questionsOf(command transcript.Command, t *topology.Topology, 
 		all = append(all, q)
 	}
 	if !byItem && !byNode && !command.Has("{cluster") {
-		add(nodeIDs(t), items)
+		add(topology.IDs(t.Nodes()), items)
 		return all
 	}
 	for k := range t.Clusters {
-		nodes := nodeIDs(&topology.Topology{Clusters: t.Clusters[k : k+1]})
+		nodes := topology.IDs(t.Clusters[k].Nodes)
 		own := slices.DeleteFunc(slices.Clone(items), func(item int64) bool {
 			owner, _ := t.Items.Cluster(item)
 			return owner != k && !(s.set.moved && byNode)

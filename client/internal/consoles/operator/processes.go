@@ -17,6 +17,7 @@ import (
 	"paxbank/client/launch"
 	"paxbank/client/testset"
 	"paxbank/client/transcript"
+	"paxbank/internal/topology"
 )
 
 var (
@@ -284,7 +285,7 @@ func (s *Session) followFiles() error {
 	}
 	nodes := []string{""}
 	if _, each := (transcript.Command{path}).Each(); each {
-		nodes = nodeIDs(s.Topology)
+		nodes = topology.IDs(s.Topology.Nodes())
 	}
 	for _, node := range nodes {
 		t, err := s.newTerminal(cmp.Or(node, clientName)+".file", node)

@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"paxbank/client/sandbox"
+	"paxbank/internal/topology"
 )
 
 // A person's line becomes part of the recording, and so of the description. One that cannot reach the process for which
@@ -52,7 +53,7 @@ func (r *recorder) addresses() (all []string) {
 	for _, p := range r.Console.Processes {
 		all = append(all, "@"+p.Name)
 	}
-	if nodes := nodeIDs(r.Topology); r.Console.Servers != nil {
+	if nodes := topology.IDs(r.Topology.Nodes()); r.Console.Servers != nil {
 		all = append(all, fmt.Sprintf("@%s to @%s", nodes[0], nodes[len(nodes)-1]))
 	}
 	return all

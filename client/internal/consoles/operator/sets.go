@@ -42,7 +42,7 @@ func (s *Session) RunSet(ctx context.Context, set *testset.Set, first, last bool
 	s.set = setState{moved: transcript.MovesItems(set), places: transcript.Placeholders{"set": strconv.Itoa(set.Number)}}
 	s.set.sinceStart = time.Since(s.started)
 	if s.Console.Type == nil {
-		for _, id := range nodeIDs(s.Topology) {
+		for _, id := range topology.IDs(s.Topology.Nodes()) {
 			s.down[id] = !dialect.IsLive(set, id) || slices.ContainsFunc(set.Commands, func(c testset.Command) bool {
 				return c.Kind == testset.LeaderFail || c.Kind == testset.Fail && c.Node == id
 			})
@@ -140,7 +140,7 @@ func (s *Session) awaitEnd(ctx context.Context, t *terminal, w wait) error {
 // typeSet types the commands of a set one by one, after those that make its nodes live.
 func (s *Session) typeSet(ctx context.Context, set *testset.Set) error {
 	var commands []testset.Command
-	for _, id := range nodeIDs(s.Topology) {
+	for _, id := range topology.IDs(s.Topology.Nodes()) {
 		if live := dialect.IsLive(set, id); live && s.down[id] {
 			commands = append(commands, testset.Command{Kind: testset.Recover, Node: id, Text: "R(" + id + ")"})
 		} else if !live && !s.down[id] {
@@ -207,7 +207,7 @@ func (s *Session) typeCommand(ctx context.Context, set *testset.Set, cmd *testse
 func (s *Session) contact(set *testset.Set, cmd *testset.Command) string {
 	owner, _ := s.Topology.Items.Cluster(cmp.Or(cmd.From, cmd.Item))
 	owner = max(0, owner, slices.IndexFunc(s.Topology.Clusters, func(c topology.Cluster) bool { return c.ID == cmd.Cluster }))
-	for _, id := range slices.Concat(set.Contacts, nodeIDs(s.Topology)) {
+	for _, id := range slices.Concat(set.Contacts, topology.IDs(s.Topology.Nodes())) {
 		if _, cluster, _ := s.Topology.Lookup(id); cluster == owner && !s.down[id] {
 			return id
 		}
@@ -245,7 +245,7 @@ func (s *Session) forEachNode(lines transcript.Command) (all transcript.Command)
 			all = append(all, line)
 			continue
 		}
-		for _, id := range nodeIDs(s.Topology) {
+		for _, id := range topology.IDs(s.Topology.Nodes()) {
 			all = append(all, s.Console.OfNode(s.Topology, id).Fill(line))
 		}
 	}
@@ -294,11 +294,4 @@ func (s *Session) unread() (parts []transcript.Part) {
 		}
 	}
 	return parts
-}
-
-func nodeIDs(t *topology.Topology) (ids []string) {
-	for _, n := range t.Nodes() {
-		ids = append(ids, n.ID)
-	}
-	return ids
 }
