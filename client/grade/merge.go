@@ -9,7 +9,6 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
-	"strings"
 
 	"paxbank/client/escape"
 	"paxbank/client/internal/grading/build"
@@ -17,6 +16,7 @@ import (
 	"paxbank/client/internal/grading/retain"
 	"paxbank/client/internal/grading/score"
 	"paxbank/client/internal/grading/store"
+	"paxbank/client/internal/support/brief"
 )
 
 // Missing describes submissions of a class that no shard has graded yet.
@@ -264,11 +264,5 @@ func (m Missing) String() string {
 	if !m.Begun {
 		what = "not begun, or its directory is not among those merged"
 	}
-	names := m.Submissions
-	more := ""
-	if len(names) > 5 {
-		more = fmt.Sprintf(" and %d more", len(names)-5)
-		names = names[:5]
-	}
-	return fmt.Sprintf("missing: shard %s (%s): %s%s", m.Shard, what, escape.Text(strings.Join(names, ", ")), more)
+	return fmt.Sprintf("missing: shard %s (%s): %s", m.Shard, what, escape.Text(brief.List(m.Submissions, 5)))
 }

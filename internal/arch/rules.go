@@ -188,7 +188,7 @@ var arrows = []arrow{
 		why: "messages are described without knowing who sends them"},
 	{from: "client/launch", never: []string{"client/session", "client/runner", "client/internal/judge", "client/check"},
 		why: "processes are started without knowing what for"},
-	{from: "client/internal/grading/intake", only: []string{"client/project", "client/internal/grading/identity", "client/internal/support/sourcefile"}, direct: true, why: "submissions are unpacked without knowing the suite"},
+	{from: "client/internal/grading/intake", only: []string{"client/project", "client/internal/grading/identity", "client/internal/support/brief", "client/internal/support/sourcefile"}, direct: true, why: "submissions are unpacked without knowing the suite"},
 	{from: "client/internal/grading/identity", only: []string{}, why: "whose a submission is follows from names and metadata alone"},
 	{from: "client/internal/grading/deps", only: []string{"client/sandbox", "client/internal/grading/deps/gate"}, direct: true, why: "package managers are set up without knowing a test set"},
 	{from: "client/internal/grading/deps/gate", only: []string{}, why: "what has a network knows no submission and no test set"},

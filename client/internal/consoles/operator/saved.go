@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"paxbank/client/escape"
+	"paxbank/client/internal/support/brief"
 	"paxbank/client/internal/support/sourcefile"
 	"paxbank/client/record"
 	"paxbank/client/transcript"
@@ -186,10 +187,4 @@ func RemoveCommand(files []string) string {
 }
 
 // Listed names the first few of some files.
-func Listed(files []string) string {
-	const most = 3
-	if len(files) > most {
-		return fmt.Sprintf("%s and %d more", strings.Join(files[:most], ", "), len(files)-most)
-	}
-	return strings.Join(files, ", ")
-}
+func Listed(files []string) string { return brief.List(files, 3) }

@@ -9,7 +9,8 @@ import (
 	"os"
 	"path"
 	"path/filepath"
-	"strings"
+
+	"paxbank/client/internal/support/brief"
 )
 
 // Limits apply to each level of archives in a submission.
@@ -162,9 +163,5 @@ func appendList(notes []string, what string, files []string) []string {
 	if len(files) == 0 {
 		return notes
 	}
-	note := what + ": " + strings.Join(files[:min(shown, len(files))], ", ")
-	if len(files) > shown {
-		note += fmt.Sprintf(" and %d more", len(files)-shown)
-	}
-	return append(notes, note)
+	return append(notes, what+": "+brief.List(files, shown))
 }

@@ -3,7 +3,9 @@ package brief
 
 import (
 	"errors"
+	"fmt"
 	"io/fs"
+	"strings"
 )
 
 // Reason returns the cause of a file error, without the path.
@@ -20,4 +22,12 @@ func Text(text string, most int) string {
 		return string(r[:most]) + "…"
 	}
 	return text
+}
+
+// List joins so many names at most, and says how many are left out.
+func List(names []string, most int) string {
+	if len(names) > most {
+		return fmt.Sprintf("%s and %d more", strings.Join(names[:most], ", "), len(names)-most)
+	}
+	return strings.Join(names, ", ")
 }
