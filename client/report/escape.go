@@ -48,12 +48,7 @@ func visible(s, keep string) string {
 
 // isPrintableASCII reports whether s consists of printable ASCII, as nearly all strings do.
 func isPrintableASCII(s string) bool {
-	for i := range len(s) {
-		if s[i] < ' ' || s[i] > '~' {
-			return false
-		}
-	}
-	return true
+	return !strings.ContainsFunc(s, func(r rune) bool { return r < ' ' || r > '~' })
 }
 
 // cut shortens s to at most limit bytes and appends the number of missing bytes.

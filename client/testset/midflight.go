@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"regexp"
+	"slices"
 	"strings"
 	"time"
 )
@@ -51,12 +52,7 @@ const (
 
 // Midflight reports whether the set has mid-flight commands. Its results cannot be predicted then.
 func (s *Set) Midflight() bool {
-	for i := range s.Commands {
-		if s.Commands[i].Step != nil {
-			return true
-		}
-	}
-	return false
+	return slices.ContainsFunc(s.Commands, func(c Command) bool { return c.Step != nil })
 }
 
 var sendOptions = regexp.MustCompile(`^(?i:at\s+(\S+))?\s*(?i:within\s+(.+))?$`)
