@@ -164,7 +164,7 @@ func (s *setRun) everyStatus(ctx context.Context) ([]*pb.StatusReply, error) {
 	err := s.each(ctx, s.nodes, statusTimeout, func(ctx context.Context, i int, id string) error {
 		st, err := s.opt.Nodes.Control(id).Status(ctx, &pb.StatusRequest{}, waitForReady)
 		if err != nil {
-			return fmt.Errorf("node %s at %s cannot be reached: %w", id, s.address(id), err)
+			return fmt.Errorf("node %s at %s gives no status: %w", id, s.address(id), err)
 		}
 		if st.GetNodeId() != "" && st.GetNodeId() != id {
 			return fmt.Errorf("the node at %s reports the id %s, want %s", s.address(id), st.GetNodeId(), id)
