@@ -124,7 +124,7 @@ type causeSearch struct {
 	doubtful map[string]bool        // nodes that report two balances for an item
 	settled  map[string]bool        // nodes whose balances are explained
 	began    bool                   // beginnings was tried
-	idleIn   map[question]bool      // the answers of headless
+	idleIn   map[[2]int]bool        // the answers of headless
 
 	asRecorded *world // the model with all mistakes
 	gathered   *facts
@@ -208,7 +208,7 @@ func (s *causeSearch) prepare() bool {
 		s.waiting[set.Nodes[i].ID] = s.undecided(&set.Nodes[i])
 	}
 	s.blamed, s.effects, s.happened = make([]*diagnosis, len(set.Calls)), make([][]effect, len(set.Calls)), make([]bool, len(set.Calls))
-	s.start, s.doubtful, s.settled, s.idleIn = map[int64][]effect{}, map[string]bool{}, map[string]bool{}, map[question]bool{}
+	s.start, s.doubtful, s.settled, s.idleIn = map[int64][]effect{}, map[string]bool{}, map[string]bool{}, map[[2]int]bool{}
 	return true
 }
 

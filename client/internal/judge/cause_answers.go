@@ -48,7 +48,8 @@ func (s *causeSearch) replies() {
 	// What commits without a majority answers reads, too.
 	s.merge(noMajority, readAlone)
 	s.merge(noLeader, noNewLeader)
-	s.merge(staleRead, staleLeader)
+	s.generalise(staleRead, staleLeader, w.readsChanges)
+	s.generalise(refusesFunded, refusesAll, w.commitsLess)
 	s.merge(missesOwn, wentBackwards)
 }
 
@@ -113,7 +114,8 @@ func (s *causeSearch) responsible(w *world, i int) *diagnosis {
 	for _, f := range s.found {
 		// Later errors may have cancelled the one that the node had in this item.
 		lag, from := f.lag[c.Node], c.Command.From
-		if len(lag) > 0 && byBalance || lag[from] != 0 && c.Outcome == outcome.Failed && w.balanceAfter(from, i)+lag[from] < c.Command.Amount {
+		refused, fundedThere := c.Outcome == outcome.Failed || c.Outcome == outcome.Aborted, w.balanceAfter(from, i)+lag[from] >= c.Command.Amount
+		if len(lag) > 0 && byBalance || lag[from] != 0 && refused && w.funded(i) != fundedThere {
 			return f
 		}
 	}
@@ -124,6 +126,12 @@ func (s *causeSearch) responsible(w *world, i int) *diagnosis {
 func (w *world) funded(i int) bool {
 	c := &w.set.Calls[i].Command
 	return w.balanceAfter(c.From, i) >= c.Amount
+}
+
+// spendsAll reports whether a call transfers the whole balance of its sender.
+func (w *world) spendsAll(i int) bool {
+	c := &w.set.Calls[i].Command
+	return c.Kind == testset.Transfer && w.balanceAfter(c.From, i) == c.Amount
 }
 
 // misjudged names the mistake behind an answer that should have been another one; nil if
@@ -162,7 +170,7 @@ func (s *causeSearch) misjudged(w *world, i int) *mistake {
 		switch {
 		case !p.own || !p.valid:
 			return wrongWord
-		case w.balanceAfter(c.Command.From, i) == c.Command.Amount && !s.refuted[refusesAll]:
+		case w.spendsAll(i):
 			return refusesAll
 		}
 		return refusesFunded
@@ -195,10 +203,11 @@ func (s *causeSearch) misread(w *world, item, value int64, after int, node strin
 		old = old || p.after < after && p.balance == value
 	}
 	m := staleOrDirty(old, len(s.visible(item, value-w.balanceAfter(item, after), after)) > 0)
+	predecessor := func(id string) bool { return id != node && s.clusterOf[id] == s.clusterOf[node] }
 	switch {
 	case old && s.time.apart[s.batchAfter(after)][node]:
 		return readAlone
-	case m == staleRead && slices.ContainsFunc(s.leadersBefore(after), func(id string) bool { return id != node && s.clusterOf[id] == s.clusterOf[node] }):
+	case m == staleRead && slices.ContainsFunc(s.leadersBefore(after), predecessor):
 		return staleLeader
 	}
 	return m
@@ -252,23 +261,27 @@ func (s *causeSearch) stuck(w *world, calls []int) {
 		obstacles[k], clusters[k] = s.obstacle(i, calls)
 		c := &s.set.Calls[i]
 		noWord := c.Outcome == outcome.Failed || c.Outcome == outcome.Aborted && s.set.Semantics == oracle.Course
-		whole = whole && c.Kind != "read" && noWord && !s.timedOut(&s.set.Calls[i]) && w.balanceAfter(c.Command.From, i) == c.Command.Amount &&
+		whole = whole && noWord && !s.timedOut(c) && w.spendsAll(i) &&
 			slices.Contains([]*mistake{noLeader, noNewLeader, firstNode, noReason, unavailable}, obstacles[k])
 	}
 	askedFirst := s.reachedParticipant(calls)
 	whole = whole && !askedFirst
+	// One refusal without a reason is too little for a rule.
+	singledOut := whole && len(calls) > 1 && w.commitsLess(calls)
 	for k, i := range calls {
 		m := obstacles[k]
-		if whole {
-			m = refusesAll
-		} else if m == firstNode && len(s.set.Trace) > 0 && !askedFirst {
+		if m == firstNode && len(s.set.Trace) > 0 && !askedFirst {
 			m = noReason
 		}
-		f := s.of(m)
-		s.blame(f, i)
-		if whole && len(f.calls) == 1 && len(calls) == 1 { // once, and without a reason: too little for a rule
-			f.title = "a transfer of the sender's whole balance was refused"
+		var suspects []*mistake
+		if singledOut {
+			m = refusesAll
+		} else if whole {
+			m, suspects = noReason, []*mistake{m, refusesAll}
 		}
+		f := s.of(m)
+		f.suspects = suspects
+		s.blame(f, i)
 		if clusters[k] >= 0 {
 			f.headless[i] = clusters[k]
 		}
@@ -298,11 +311,6 @@ func (s *causeSearch) obstacle(i int, calls []int) (m *mistake, cluster int) {
 		return silent, -1
 	}
 	batch := s.batchOf(i)
-	lost := func(at int) bool { return s.time.failedSince(s.top.Clusters[at].Nodes, batch) }
-	cross := len(clusters) == 2
-	if c.Outcome == outcome.Failed && cross && !lost(clusters[0]) && lost(clusters[1]) {
-		slices.Reverse(clusters) // either cluster may be the reason
-	}
 	for _, at := range slices.DeleteFunc(clusters, s.seenLed) {
 		if timedOut, watched := s.awaitedLeader(at, i); !watched && !s.headless(at, batch, calls) {
 			if timedOut {
@@ -318,11 +326,11 @@ func (s *causeSearch) obstacle(i int, calls []int) (m *mistake, cluster int) {
 	switch {
 	case c.Disturbed:
 		return lateLeader, -1
-	case cross && s.asksFirst(s.clustersAt(i)[1], calls):
+	case c.Kind == "cross" && s.asksFirst(i, calls):
 		return firstNode, -1
 	case s.timedOut(&s.set.Calls[i]):
 		return silent, -1
-	case c.Outcome == outcome.Aborted:
+	case c.Outcome == outcome.Aborted || c.Outcome == outcome.Failed && c.Kind != "read":
 		return noReason, -1
 	}
 	return unavailable, -1
@@ -371,61 +379,31 @@ var lockWord = regexp.MustCompile(`(?i)\block(s|ed)?\b`)
 
 func saysLocked(message string) bool { return lockWord.MatchString(message) }
 
-// question is one that headless has answered. The answer depends on whether the mistake
-// noNewLeader is known.
-type question struct {
-	cluster, batch int
-	noNewLeader    bool
-}
-
-// headless reports whether a cluster executed nothing in a batch, although several commands
-// or a read tried: no leader works there. calls are those that should have been executed,
-// always the same.
+// headless reports whether no leader has answered in a cluster during a batch, although it got one of some calls.
 func (s *causeSearch) headless(cluster, batch int, calls []int) bool {
-	q := question{cluster, batch, s.known(noNewLeader) != nil}
-	if _, answered := s.idleIn[q]; !answered {
-		s.idleIn[q] = s.executesNothing(cluster, batch, calls)
+	key := [2]int{cluster, batch}
+	if _, answered := s.idleIn[key]; answered { // the calls are always the same
+		return s.idleIn[key]
 	}
-	return s.idleIn[q]
-}
-
-// executesNothing is headless without its memory. The answer "failed" does not say whether a
-// leader gave it. If the coordinators ask the first node of the other cluster, that explains it.
-func (s *causeSearch) executesNothing(cluster, batch int, calls []int) bool {
-	failed := false
-	asksFirst := map[int]bool{} // by cluster of the receiver
-	for i := range s.set.Calls {
+	sentThere := func(i int) bool { return s.batchOf(i) == batch && slices.Index(s.clustersAt(i), cluster) == 0 }
+	idle := slices.ContainsFunc(calls, func(i int) bool {
 		c := &s.set.Calls[i]
-		if s.batchOf(i) != batch {
-			continue
+		return sentThere(i) && (c.Outcome != outcome.Failed || s.timedOut(c)) // a prompt "failed" may be a leader's
+	})
+	for i := range s.set.Calls {
+		switch s.set.Calls[i].Outcome {
+		case outcome.Committed, outcome.Value, outcome.InsufficientFunds, outcome.Aborted:
+			idle = idle && !sentThere(i)
 		}
-		if at, ok := s.clusterAt(itemsOf(&c.Command)[0], i); !ok || at != cluster {
-			continue
-		}
-		if c.Outcome == outcome.Committed || c.Outcome == outcome.Value || c.Outcome == outcome.InsufficientFunds || c.Outcome == outcome.Aborted {
-			return false
-		}
-		if failed || !slices.Contains(calls, i) {
-			continue
-		}
-		if to, ok := s.clusterAt(c.Command.To, i); ok && c.Kind == "cross" && c.Outcome == outcome.Failed && s.known(noNewLeader) == nil {
-			first, known := asksFirst[to]
-			if !known {
-				first = s.asksFirst(to, calls)
-				asksFirst[to] = first
-			}
-			if first {
-				continue
-			}
-		}
-		failed = true
 	}
-	return failed
+	s.idleIn[key] = idle
+	return idle
 }
 
-// asksFirst reports whether transfers into a cluster fail exactly since its first node is
+// asksFirst reports whether transfers into the cluster of a call's receiver fail exactly since its first node is
 // not its leader any more.
-func (s *causeSearch) asksFirst(cluster int, calls []int) bool {
+func (s *causeSearch) asksFirst(call int, calls []int) bool {
+	cluster, _ := s.clusterAt(s.set.Calls[call].Command.To, call)
 	for i := range s.set.Calls {
 		c := &s.set.Calls[i]
 		at, ok := s.clusterAt(c.Command.To, i)

@@ -92,9 +92,16 @@ func (j *judgement) explainGroups() map[int64]*explanation {
 		return byItem
 	}
 	p, budget := j.printed, refuteSteps
+	crossed := map[int]bool{}
+	for _, s := range p.best.steps {
+		for _, item := range [...]int64{s.From, s.To} {
+			cluster, _ := p.cluster(item)
+			crossed[cluster] = crossed[cluster] || s.Cross && s.Fate == witness.Committed
+		}
+	}
 	var all []*explanation
 	for _, g := range p.best.refuted {
-		r := &refutation{evidence: p.evidence, hypothesis: p.best.hypothesis, group: g, final: map[int64]int64{}, budget: &budget}
+		r := &refutation{evidence: p.evidence, hypothesis: p.best.hypothesis, group: g, budget: &budget, crossedRightly: crossed}
 		x := r.explain(p.best.reasons[g])
 		if reason := p.best.reasons[g]; x.mistake == replicasPart && reason.kind == kindReplicasDiffer {
 			x.disagreement = reason
@@ -106,8 +113,13 @@ func (j *judgement) explainGroups() map[int64]*explanation {
 	}
 	// What one group leaves open, another may have shown.
 	for _, x := range all {
-		if k := slices.IndexFunc(all, func(shown *explanation) bool { return slices.Contains(x.suspects, shown.mistake) }); k >= 0 {
-			*x = *all[k]
+		shown := slices.DeleteFunc(slices.Clone(x.fits), func(fit explanation) bool {
+			return !slices.ContainsFunc(all, func(other *explanation) bool {
+				return other != x && other.suspects == nil && (other.mistake == fit.mistake || other.mistake == fit.form)
+			})
+		})
+		if narrowed := consensus(shown, nil); narrowed.mistake != nil {
+			*x = *narrowed
 		}
 	}
 	return byItem
@@ -119,13 +131,16 @@ func (j *judgement) consoleCause(f *finding, x *explanation) Cause {
 		f = x.disagreement
 	}
 	out := Cause{Name: x.mistake.name, Title: x.mistake.title, Rule: x.mistake.rule, Nodes: f.nodes, Evidence: f.evidence()}
-	if x.nodes != nil {
+	if len(x.nodes) > 0 || f.kind == kindReplicasDiffer { // its nodes are only the minority
 		out.Nodes = x.nodes
+	}
+	if x.mistake == noMajority && f.command != nil {
+		out.Title = answeredWithoutMajority
 	}
 	if f.command != nil {
 		out.Line, out.Command = f.command.Line, f.command.Text
 	}
-	if k := x.transferOf(f.item); k >= 0 {
+	if k := j.printed.transferOf(x, f.item); k >= 0 {
 		c := &j.printed.commands[k]
 		out.Line, out.Command = c.Line, c.Text
 		if x.nodes == nil {
@@ -140,11 +155,11 @@ func (j *judgement) consoleCause(f *finding, x *explanation) Cause {
 }
 
 // transferOf returns the position of a transfer that an explanation blames, if possible one of an item; or -1.
-func (x *explanation) transferOf(item int64) int {
+func (p *printed) transferOf(x *explanation, item int64) int {
 	if len(x.transfers) == 0 {
 		return -1
 	}
-	return x.transfers[max(0, slices.IndexFunc(x.transfers, func(t witness.Transfer) bool { return t.From == item || t.To == item }))].ID
+	return x.transfers[max(0, slices.IndexFunc(x.transfers, func(i int) bool { return names(&p.commands[i], item) }))]
 }
 
 // quoting returns the evidence of a finding with what the program printed about a transfer, which says more

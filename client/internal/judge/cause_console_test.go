@@ -1,6 +1,7 @@
 package judge
 
 import (
+	"fmt"
 	"strings"
 	"testing"
 
@@ -26,7 +27,10 @@ func TestConsoleCauses(t *testing.T) {
 		"(1,3001,3) | n1 n2 n3 n4 | 1=10/7/7 3001=10":                          "replica-keeps-aborted-debit",
 		"(1,3001,3) | n1 n2 n3 n4 | 1=7 3001=10":                               "wrong-balance: commit-without-majority, not-paid-back",
 		"(1,3001,3) (5,6,2) || 1=7/10/10 3001=13/10/10 5=8 6=12":               "replica-skips-cross-shard",
-		"(1,3001,3) (1,6,2) || 1=5/8/8 3001=13/10/10 6=12":                     "replica-skips-cross-shard",
+		"(1,3001,3) (1,6,2) || 1=5/8/8 3001=13/10/10 6=12":                     "replicas-differ: replica-executes-uncommitted, replica-left-out",
+		"(1,3001,3) (1,6,2) || 1=5/8/8 3001=13/10/10 6=12 #0=committed":        "replica-skips-cross-shard",
+		"(1,3001,3) (2,3002,1) || 1=7/7/10 3001=13 2=9 3002=11":                "replica-left-out",
+		"(1,2,3) F(n3) R(n3) (5,6,1) || 1=7/7/10 2=13/13/10 5=9 6=11":          "replica-left-out",
 		"(1,2,3) || 1=7/7/10 2=13/13/10":                                       "replica-left-out",
 		"F(n3) (1,2,3) R(n3) (5,6,1) || 1=7/7/10 2=13/13/10 5=9 6=11":          "no-catch-up",
 		"F(n3) (1,3001,3) R(n3) (1,6,1) || 1=6/6/9 3001=13 6=11":               "no-catch-up",
@@ -91,5 +95,32 @@ func TestOneMistakeCostsOneSetOnNodes(t *testing.T) {
 		if v := Set(set, nil); v.Verdict != want {
 			t.Errorf("off by 2, and then by %d: %s, want %s: %+v", second, v.Verdict, want, v.Checks[0])
 		}
+	}
+}
+
+func TestWhichLineAConsolesCauseNames(t *testing.T) {
+	for set, want := range map[string]int{
+		"(1,2,1) (1,3,1) || 1=7 2=11 3=11":            0,
+		"(1,2,1) (1,3,4) || 1=1 2=11 3=14":            2,
+		"(1,2,6) (1,3,7) || 1=-3 2=16 3=17":           0,
+		"(1,2,3) (1,2,3) | n1 | 1=7/10/10 2=13/10/10": 0,
+		// The second group shows the mistake, and the first one has the evidence.
+		"(1,3001,3) (2,3001,1) (5,6,1) (5,7,2) (7,8,4) || 1=7 2=9 3001=11 5=7 6=10 7=8 8=14": 1,
+	} {
+		if v := judgeKept(t, outcome.Rules{}, set)[0]; len(v.Causes) == 0 || v.Causes[0].Line != want {
+			t.Errorf("%s: want line %d: %+v", set, want, v.Causes)
+		}
+	}
+}
+
+// Each transfer may have lost a lock, so there are more executions than are tried.
+func TestAMistakeInEveryTransferOfALargeGroupIsNamed(t *testing.T) {
+	commands, balances := "", "1=10"
+	for item := 2; item < 30; item++ {
+		commands += fmt.Sprintf("(%d,1,%d) ", item, 1+item%5)
+		balances += fmt.Sprintf(" %d=%d", item, 9-item%5)
+	}
+	if v := judgeKept(t, outcome.Rules{}, commands+"|| "+balances)[0]; len(v.Causes) != 1 || v.Causes[0].Name != notCredited.name {
+		t.Errorf("%+v", v.Causes)
 	}
 }

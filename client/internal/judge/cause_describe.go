@@ -101,7 +101,9 @@ func (s *causeSearch) other(checks []int) Cause {
 	}
 	// The lines of these findings are all that name an item, and the nodes may only show a consequence.
 	ofBalances := m.name == wrongBalance.name || m == replicasPart
-	if len(first.lines) > 0 && !ofBalances && (m != noOrder || len(first.lines) == 1) {
+	// A transfer without an outcome can hide the mistake that an answer follows from.
+	oneAnswer := m != noOrder || len(first.lines) == 1 && len(s.facts().unknowns) == 0
+	if len(first.lines) > 0 && !ofBalances && oneAnswer {
 		out.Line = first.lines[0]
 		if i := s.commandOnLine(out.Line); i >= 0 {
 			out.Command = s.set.Set.Commands[i].Text

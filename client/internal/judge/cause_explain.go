@@ -210,7 +210,7 @@ func agreed(trials []trial) (mistakes []*mistake, calls []int) {
 		if k == 0 {
 			calls = merged(nil, t.calls)
 		}
-		calls = slices.DeleteFunc(calls, func(i int) bool { return !slices.Contains(t.calls, i) })
+		calls = intersection(calls, t.calls)
 	}
 	return mistakes, calls
 }

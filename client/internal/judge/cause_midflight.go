@@ -107,10 +107,10 @@ func (s *causeSearch) misreadInTime(read *record.Call) (m *mistake, want int64) 
 	return m, read.Value - excess[item]
 }
 
-// ledBefore reports whether the node that answered a read is known to have led.
-func (s *causeSearch) ledBefore(read *record.Call) bool {
-	return slices.Contains(s.set.Leaders, read.Node) || slices.ContainsFunc(s.set.Calls, func(c record.Call) bool {
-		return c.Outcome == outcome.Committed && c.Node == read.Node && c.End <= read.Start
+// ledBefore reports whether the node that answered a call is known to have led before that.
+func (s *causeSearch) ledBefore(call *record.Call) bool {
+	return slices.Contains(s.set.Leaders, call.Node) || slices.ContainsFunc(s.set.Calls, func(c record.Call) bool {
+		return c.Outcome == outcome.Committed && c.Node == call.Node && c.End <= call.Start
 	})
 }
 

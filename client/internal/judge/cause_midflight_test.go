@@ -70,7 +70,7 @@ func TestMidflight(t *testing.T) {
 	}
 	locked := func(s *record.Set) { s.Nodes[3].Locks = 1 }
 	behind := func(s *record.Set) {
-		s.Nodes[0].AppliedIndex, s.Nodes[0].Balances[1], s.Midflight.Lagging = 1, 10, []string{s.Nodes[0].ID}
+		s.Nodes[0].AppliedIndex, s.Nodes[0].Balances, s.Midflight.Lagging = 1, change{1: 10}, []string{s.Nodes[0].ID}
 	}
 	for i, c := range []struct {
 		killed           string
@@ -102,10 +102,11 @@ func TestMidflight(t *testing.T) {
 		{"n1", outcome.Unknown, 10, 11, nil, wrongBalance.name + " or " + creditedAnyway.name + " or " + notDebited.name},
 		{"n1", outcome.Aborted, 10, 11, nil, creditedAnyway.name + " or " + earlyCommit.name + " or " + notUndone.name},
 		{"n1", outcome.Unavailable, 9, 11, nil, doneAnyway.name},
-		{"n1", outcome.Committed, 8, 12, func(s *record.Set) { s.Midflight.Resent = []int{0} }, twiceResent.name},
-		{"n1", outcome.Committed, 9, 12, func(s *record.Set) { s.Midflight.Resent = []int{0} }, creditedTwice.name},
-		{"n1", outcome.Committed, 8, 11, nil, debitedTwice.name},
-		{"n1", outcome.Committed, 10, 11, nil, notDebited.name},
+		{"n1", outcome.Committed, 8, 12, func(s *record.Set) { s.Midflight.Resent = []int{0} }, twice.name + " or " + twiceResent.name + " or " + twiceReplayed.name},
+		{"n7", outcome.Committed, 8, 12, func(s *record.Set) { s.Midflight.Resent, s.Leaders = []int{0}, []string{"n1"} }, twiceResent.name},
+		{"n1", outcome.Committed, 9, 12, func(s *record.Set) { s.Midflight.Resent = []int{0} }, orRather(creditedTwice, notUndone)},
+		{"n1", outcome.Committed, 8, 11, nil, orRather(debitedTwice, notPaidBack)},
+		{"n1", outcome.Committed, 10, 11, nil, orRather(notDebited, undoneTwice)},
 		{"n1", outcome.Unknown, 10, 10, reads(11), dirtyRead.name},
 		{"n1", outcome.Committed, 9, 11, reads(10), staleRead.name},
 		{"n1", outcome.Committed, 9, 11, readsAtEnd(11), "pass"},
@@ -122,14 +123,14 @@ func TestMidflight(t *testing.T) {
 		{"n1", outcome.Aborted, 10, 10, func(s *record.Set) { s.Problems = []record.Problem{{Kind: record.NotExecuted}} }, "unknown"},
 		{"n1", outcome.Aborted, 10, 10, func(s *record.Set) { s.Console = &record.Console{} }, "unknown"},
 	} {
-		set := interrupted(t, c.killed, c.answer, c.sender, c.receiver)
+		set := withControl(interrupted(t, c.killed, c.answer, c.sender, c.receiver))
 		if c.change != nil {
 			c.change(set)
 		}
 		v := Judge(set, nil)
 		got := string(v.Verdict)
 		if v.Verdict == Fail {
-			got = strings.Join(append([]string{v.Causes[0].Name}, v.Causes[0].Suspects...), " or ")
+			got = withSuspects(v.Causes[0])
 		}
 		if got != c.want {
 			t.Errorf("case %d: %s, want %s: %+v", i, got, c.want, v.Checks[0])

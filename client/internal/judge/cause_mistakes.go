@@ -76,6 +76,7 @@ var (
 	memoryLost        = &mistake{"state-lost", "a recovered node has lost the transfers that it had applied", "what a node has acknowledged is on its disk and survives a failure"}
 	skipsCrossShard   = &mistake{"replica-skips-cross-shard", "some replicas lack the transfers between clusters", replicaRule}
 	keepsAbortedDebit = &mistake{"replica-keeps-aborted-debit", "some replicas keep the debit of an aborted transfer", undoRule}
+	executedAlone     = &mistake{"replica-executes-uncommitted", "a replica has executed a transfer that did not commit", replicaRule}
 	replicasPart      = &mistake{"replicas-differ", "a replica has other balances than the rest of its cluster", replicaRule}
 )
 
@@ -91,6 +92,7 @@ var (
 	twiceReplayed  = &mistake{"applied-twice-after-recovery", "after a failure, transfers are applied a second time", onceRule}
 	lost           = &mistake{"acknowledged-and-lost", "a committed transfer is missing from the balances", bothRule}
 	swapped        = &mistake{"swapped", "sender and receiver are swapped", bothRule}
+	wrongSign      = &mistake{"wrong-sign", "a transfer changes one of its balances in the wrong direction", bothRule}
 	notCredited    = &mistake{"not-credited", "the receiver of a committed transfer ends without the credit", bothRule}
 	notDebited     = &mistake{"not-debited", "the sender of a committed transfer ends without the debit", bothRule}
 	debitedTwice   = &mistake{"debited-twice", "the sender pays twice", bothRule}

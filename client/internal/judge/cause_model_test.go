@@ -358,7 +358,8 @@ func (m *model) finish(t *testing.T) {
 		}
 	}
 	for _, n := range m.nodes {
-		if m.midflight && n.down && m.bug != nil && m.bug.oneNode && slices.Contains(m.culprit, n.id) {
+		mayLag := set.Semantics == record.SemanticsCourse && slices.Contains(m.rows, "R("+n.id+")")
+		if (m.midflight && n.down || mayLag) && m.bug != nil && m.bug.oneNode && slices.Contains(m.culprit, n.id) {
 			m.blameAnswersOf(n.id)
 		}
 		index := uint64(n.applied)
@@ -383,7 +384,7 @@ func (m *model) finish(t *testing.T) {
 	}
 }
 
-// blameAnswersOf is for a node with the bug that was killed. Its answers are all that is left of its wrong balances.
+// blameAnswersOf is for a node with the bug that was killed, or may lag. Only its answers show its wrong balances.
 func (m *model) blameAnswersOf(id string) {
 	m.names = append(slices.Clip(m.names), staleRead, dirtyRead, wrongRead)
 	for _, c := range m.set.Calls {

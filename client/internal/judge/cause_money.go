@@ -34,6 +34,8 @@ var patterns = []pattern{
 	{creditedTwice, 0, 1, true},
 	{undoneTwice, 1, 0, false},
 	{undoneTwice, 0, -1, false},
+	{wrongSign, 0, -2, true},
+	{wrongSign, 2, 0, true},
 }
 
 func (p *pattern) fits(c *record.Call) bool {
@@ -75,18 +77,23 @@ func (s *causeSearch) solve(p *pattern, off map[int64]int64, known func(item int
 	return p.explain(transfers, off, known)
 }
 
+// terms returns the errors that transfers make in the known items if they follow the pattern.
+func (p *pattern) terms(transfers []witness.Transfer, known func(item int64) bool) (terms []term) {
+	for _, t := range transfers {
+		d := change{t.From: p.sender * t.Amount, t.To: p.receiver * t.Amount}
+		maps.DeleteFunc(d, func(item, by int64) bool { return by == 0 || !known(item) })
+		terms = append(terms, term{call: t.ID, change: d})
+	}
+	return terms
+}
+
 // explain finds the IDs of transfers that explain differences if they follow the pattern. known reports
 // whether the balance of an item is known: then a transfer must explain it too. Items that
 // transfers connect are solved together, so some items may remain unexplained.
 func (p *pattern) explain(transfers []witness.Transfer, off map[int64]int64, known func(item int64) bool) (calls []int, explained []int64) {
-	var terms []term
-	for _, t := range transfers {
-		d := change{t.From: p.sender * t.Amount, t.To: p.receiver * t.Amount}
-		maps.DeleteFunc(d, func(item, by int64) bool { return by == 0 || !known(item) })
-		if all(slices.Collect(maps.Keys(d)), func(item int64) bool { return off[item] != 0 }) {
-			terms = append(terms, term{call: t.ID, change: d})
-		}
-	}
+	terms := slices.DeleteFunc(p.terms(transfers, known), func(t term) bool {
+		return !all(slices.Collect(maps.Keys(t.change)), func(item int64) bool { return off[item] != 0 })
+	})
 	for _, group := range connected(terms, off) {
 		sum, lack := change{}, change{}
 		for _, t := range group {
@@ -202,7 +209,7 @@ func (s *causeSearch) conclude(w *world, z *puzzle, trials []trial, reliable boo
 	case earlier != nil:
 		m, suspects = earlier.mistake, nil
 	case first.p.mistake == doneAnyway && s.answeredAgain(w, first.calls):
-		m, suspects = s.either(twice, twiceResent, twiceReplayed), nil
+		m, suspects = s.either(doneAnyway, twice, twiceResent, twiceReplayed), []*mistake{doneAnyway, twice}
 	case slices.Equal(certain, merged(nil, first.calls)):
 		m, suspects, why = s.refined(first.p.mistake, certain)
 	default:
@@ -227,7 +234,7 @@ func (s *causeSearch) conclude(w *world, z *puzzle, trials []trial, reliable boo
 	return f
 }
 
-// answeredAgain reports whether the answers of some transfers are those of a second execution, which found no money any more.
+// answeredAgain reports whether the answers of some transfers can be those of a second execution, which found no money any more.
 func (s *causeSearch) answeredAgain(w *world, calls []int) bool {
 	return !s.interrupted() && !slices.ContainsFunc(calls, func(i int) bool {
 		c := &s.set.Calls[i]

@@ -87,10 +87,13 @@ func (s *causeSearch) off(w *world) *puzzle {
 
 // contradicted reports whether a node that has failed after the last change of an item has it right.
 func (s *causeSearch) contradicted(w *world, cluster int, item int64) bool {
+	unprepared := func(i int) bool {
+		o := s.set.Calls[i].Outcome
+		return o.WithoutEffect() && (o != outcome.Aborted || !s.time.quorum[s.batchOf(i)][cluster])
+	}
 	return slices.ContainsFunc(s.nodes[cluster], func(n *record.Node) bool {
 		sp := s.time.span[n.ID]
-		return usable(n) && !sp.unknown && s.held(n, item) == w.balance(item) &&
-			!slices.ContainsFunc(s.callsOn([]int64{item}, sp.from), func(i int) bool { return !s.set.Calls[i].Outcome.WithoutEffect() })
+		return usable(n) && !sp.unknown && s.held(n, item) == w.balance(item) && all(s.callsOn([]int64{item}, sp.from), unprepared)
 	})
 }
 
@@ -101,7 +104,7 @@ func (s *causeSearch) puzzleOf(w *world, n *record.Node) *puzzle {
 	}}
 }
 
-// speakers returns the nodes whose balances are those of their cluster: the live ones, or else the last to fail.
+// speakers returns the nodes whose balances are those of their cluster: the last in a majority, if possible live ones.
 func (s *causeSearch) speakers(c int) []*record.Node {
 	list, latest := []*record.Node{}, 0
 	for _, n := range s.nodes[c] {
@@ -110,10 +113,9 @@ func (s *causeSearch) speakers(c int) []*record.Node {
 			list, latest = append(list, n), max(latest, s.time.span[n.ID].from)
 		}
 	}
+	list = slices.DeleteFunc(list, func(n *record.Node) bool { return s.time.span[n.ID].from < latest })
 	anyLive := slices.ContainsFunc(list, s.isLive)
-	return slices.DeleteFunc(list, func(n *record.Node) bool {
-		return anyLive && !s.isLive(n) || !anyLive && s.time.span[n.ID].from < latest
-	})
+	return slices.DeleteFunc(list, func(n *record.Node) bool { return anyLive && !s.isLive(n) })
 }
 
 // recoveries explains nodes that returned from a failure with a wrong state. All nodes of a
@@ -137,7 +139,8 @@ func (s *causeSearch) recoveries() {
 	for _, n := range returned {
 		z := s.puzzleOf(w, n)
 		m, calls := s.returnedWith(w, n, z)
-		coincidence := len(returned) == 1 && s.oneTransferExplains(z) || m == memoryLost && s.behind(n)
+		alike := all(returned, func(other *record.Node) bool { return maps.Equal(s.differences(w, other), z.off) })
+		coincidence := alike && s.oneTransferExplains(z) || m != noCatchUp && s.behind(n)
 		if m != nil && !coincidence && (m != noCatchUp || !s.excused[n.ID]) {
 			s.settled[n.ID] = true
 			s.lags(m, n, z.off, calls)
@@ -183,7 +186,11 @@ func (s *causeSearch) returnedWith(w *world, n *record.Node, z *puzzle) (m *mist
 			}
 		}
 		// Later transfers may have been executed there and nowhere else, or everywhere else and not there.
-		if explained == 0 || len(rest) >= least || !s.oneExplains(&puzzle{off: rest, known: z.known}, back, doneAnyway, lost) {
+		if explained == 0 || len(rest) > least || !s.oneExplains(&puzzle{off: rest, known: z.known}, back, doneAnyway, lost) {
+			continue
+		}
+		if len(rest) == least { // another one fits as well
+			m = nil
 			continue
 		}
 		m, least, missed = try.mistake, len(rest), try.mistake == noCatchUp
@@ -285,12 +292,13 @@ func (s *causeSearch) replica(w *world, n *record.Node, diff map[int64]int64) {
 	z, items := s.puzzleOf(w, n), slices.Sorted(maps.Keys(diff))
 	z.off = diff
 	current := !slices.ContainsFunc(items, func(item int64) bool { return s.held(n, item) != w.balance(item) })
+	committedAlone := slices.ContainsFunc(s.callsOn(items, 0), func(i int) bool { return s.answeredApart(i) != "" })
 	switch {
 	case s.doubtful[n.ID]:
 		s.lags(twoSums, n, diff, nil)
 	case !s.reached(n.ID) && current && (s.cheated() || !s.oneTransferExplains(z)):
 		s.lags(ignored, n, diff, s.callsOn(items, z.before))
-	case s.harmless(z) || s.wrongAlready(diff): // it may be the others that are wrong
+	case s.harmless(z) || s.wrongAlready(diff) || committedAlone && s.disagree(s.clusterOf[n.ID]): // it may be the others that are wrong
 		f := s.of(replicasPart)
 		f.lag[n.ID] = diff
 		f.observed = fmt.Sprintf("item %d on %s", items[0], s.facts().valuesByNode(s.clusterOf[n.ID], items[0]))
@@ -321,7 +329,7 @@ func (s *causeSearch) callsOn(items []int64, from int) (calls []int) {
 // clusters, so several may be the same. Then the first counts.
 var nodePatterns = []pattern{
 	{leftOut, 1, -1, true}, {leftOut, 0, -1, true}, {leftOut, 1, 0, true},
-	{keepsAbortedDebit, -1, 0, false}, {creditedAnyway, 0, 1, false}, {replicasPart, -1, 1, false},
+	{keepsAbortedDebit, -1, 0, false}, {creditedAnyway, 0, 1, false}, {executedAlone, -1, 1, false},
 	{twice, -1, 1, true}, {debitedTwice, -1, 0, true}, {creditedTwice, 0, 1, true},
 }
 
@@ -333,9 +341,7 @@ func (s *causeSearch) misapplied(n *record.Node, z *puzzle) {
 	c, behind, list := s.clusterOf[n.ID], s.behind(n), nodePatterns
 	untouched := !slices.ContainsFunc(s.named[c], func(item int64) bool { return s.held(n, item) != s.set.StartBalance(item) })
 	if untouched && len(z.off) > fewItems && s.time.gaps[n.ID] == nil && !s.interrupted() {
-		calls := s.callsOn(slices.Sorted(maps.Keys(z.off)), 0)
-		calls = slices.DeleteFunc(calls, func(i int) bool { return s.set.Calls[i].Outcome != outcome.Committed })
-		s.lags(leftOut, n, z.off, calls).entitle("a replica has none of the transfers")
+		s.lags(leftOut, n, z.off, nil).entitle("a replica lacks transfers, and has its initial balances")
 		return
 	}
 	if behind {
@@ -371,7 +377,7 @@ func (s *causeSearch) misapplied(n *record.Node, z *puzzle) {
 		suspects = append(suspects, afterRecovery[m])
 	}
 	f := s.lags(m, n, z.off, certain)
-	if len(suspects) > 1 && len(f.nodes) == 1 && !slices.Contains(suspects, replicasPart) {
+	if len(suspects) > 1 && len(f.nodes) == 1 {
 		f.suspects = suspects
 	}
 	switch {
@@ -421,16 +427,17 @@ func (s *causeSearch) committedAcross(cluster int) (calls []int) {
 	return calls
 }
 
-// keptWaiting reports whether a live node has come back, and its cluster has wrongly committed nothing since.
+// keptWaiting reports whether a node has come back by the lenient rules, and has seen no commit since.
 func (s *causeSearch) keptWaiting(id string) bool {
 	gaps := s.time.gaps[id]
-	if gaps == nil || !s.reached(id) || !s.course() {
+	n := s.node(id)
+	if gaps == nil || !s.course() || n == nil {
 		return false
 	}
-	since := s.callsOn(s.named[s.clusterOf[id]], gaps[len(gaps)-1].to)
-	return all(since, func(i int) bool { return s.set.Calls[i].Outcome.WithoutEffect() }) && slices.ContainsFunc(since, func(i int) bool {
-		must, _ := s.want.Commands[s.command[i]].Must()
-		return must == outcome.Committed && s.time.gaps[s.set.Calls[i].Node] == nil // not refused for a lag of its own
+	caughtUp := n.AppliedIndex > 0 && all(s.nodes[s.clusterOf[id]], func(other *record.Node) bool { return other.AppliedIndex <= n.AppliedIndex })
+	return !caughtUp && all(s.callsOn(s.named[s.clusterOf[id]], gaps[len(gaps)-1].to), func(i int) bool {
+		c := &s.set.Calls[i]
+		return !s.time.live[s.batchOf(i)][id] || c.Outcome.WithoutEffect() && c.Node != id // a leader must have caught up
 	})
 }
 

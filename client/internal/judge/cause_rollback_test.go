@@ -45,7 +45,7 @@ func TestAPaymentMayHaveBeenRolledBack(t *testing.T) {
 
 func TestARestartLosesNoCreditWhoseDecisionWasHeld(t *testing.T) {
 	for released, want := range map[bool]*mistake{false: halfDone, true: wrongBalance} {
-		set := interrupted(t, "n7", outcome.Committed, 9, 10)
+		set := withControl(interrupted(t, "n7", outcome.Committed, 9, 10))
 		set.Midflight.Holds = append(set.Midflight.Holds, record.Hold{From: "n1", To: "n4", Start: 2, End: 6})
 		if released {
 			set.Events = append(set.Events, record.Event{At: 6, Kind: "release"})

@@ -10,52 +10,7 @@ import (
 	"paxbank/client/testset"
 )
 
-// special is a form of a mistake that says how it came about. That needs a claim which the record supports.
-type special struct {
-	general, form *mistake
-	claim         claim
-}
-
-// claim returns its sentence about a call, or "" if the record does not show it.
-type claim func(s *causeSearch, call int) string
-
-var specials = []special{
-	{notCredited, foreignItem, (*causeSearch).listedBySender},
-	{doneAnyway, noMajority, (*causeSearch).withoutMajority},
-	{twice, twiceResent, (*causeSearch).sentAgain},
-	{twice, twiceReplayed, (*causeSearch).failureFollowed},
-	{lost, earlyAnswer, inFlight((*causeSearch).answeredEarly)},
-	{lost, memoryLost, inFlight((*causeSearch).onlyOnDisks)},
-	{lost, lostByLeader, inFlight((*causeSearch).missedByFollower)},
-	{notCredited, halfDone, inFlight((*causeSearch).twoPhases)},
-	// No vote is in the record, so these two cannot be told apart.
-	{halfDone, earlyVote, inFlight((*causeSearch).prepareWithoutMajority)},
-	{halfDone, missingVote, inFlight((*causeSearch).prepareWithoutMajority)},
-	{creditedAnyway, earlyCommit, inFlight((*causeSearch).twoPhases)},
-	{creditedAnyway, notUndone, inFlight((*causeSearch).noCommitLogged)},
-}
-
-// refined returns the most special form of a mistake whose claims hold for all of some calls. If several forms remain,
-// they are the suspects. why has the claims.
-func (s *causeSearch) refined(m *mistake, calls []int) (form *mistake, suspects []*mistake, why []claim) {
-	for _, x := range specials {
-		if x.general != m || len(calls) == 0 || slices.ContainsFunc(calls, func(i int) bool { return x.claim(s, i) == "" }) {
-			continue
-		}
-		switch {
-		case x.form == twiceReplayed && !s.commitsAfterFailures(): // no transfer has gone right either
-			continue
-		case x.form == twiceReplayed && len(calls) == 1 && suspects == nil: // one may be a coincidence
-			suspects = append(suspects, m)
-		}
-		suspects, why = append(suspects, x.form), append(why, x.claim)
-	}
-	if len(suspects) != 1 {
-		return m, suspects, why
-	}
-	form, suspects, more := s.refined(suspects[0], calls)
-	return form, suspects, append(why, more...)
-}
+// This file has the claims that the special forms of mistakes rest on.
 
 func (s *causeSearch) listedBySender(i int) string {
 	c := &s.set.Calls[i].Command
@@ -80,12 +35,21 @@ func (s *causeSearch) withoutMajority(i int) string {
 	return ""
 }
 
-// sentAgain holds only if no restart has made the bank meet the transfer again.
 func (s *causeSearch) sentAgain(i int) string {
+	return claimed((s.set.Calls[i].Attempts > 1 || s.resent(i)) && s.oneSituation(), "it was sent again")
+}
+
+// mayHaveAbortedFirst claims that a committed transfer can have been prepared more than once.
+func (s *causeSearch) mayHaveAbortedFirst(i int) string {
 	c := &s.set.Calls[i]
-	again := c.Attempts > 1 || s.resent(i)
-	takeover := claimed(s.successor(c) != "", ", and %s took over, which can repeat a transfer too", s.successor(c))
-	return claimed(again && s.restartedAfter(c) == "" && s.oneSituation(), "it was sent again%s", takeover)
+	return claimed(c.Kind == "cross" && s.faultDuring(c.Start, c.End), "a first attempt may have been aborted")
+}
+
+// answeredApart claims that the node which answered had no majority of its own. It may still have asked a leader.
+func (s *causeSearch) answeredApart(i int) string {
+	c := &s.set.Calls[i]
+	apart := !s.interrupted() && s.time.apart[s.batchOf(i)][c.Node]
+	return claimed(apart && c.Outcome == outcome.Committed && !c.Resolved, "%s answered while it was cut off from its majority", c.Node)
 }
 
 // resent reports whether a Resend has named a call.
@@ -93,19 +57,35 @@ func (s *causeSearch) resent(call int) bool {
 	return s.interrupted() && slices.Contains(s.set.Midflight.Resent, call)
 }
 
+// failureFollowed claims that the sender's cluster had a reason to go through its log again.
 func (s *causeSearch) failureFollowed(i int) string {
-	own, _ := s.clusterAt(s.set.Calls[i].Command.From, i)
+	c := &s.set.Calls[i]
+	own, _ := s.clusterAt(c.Command.From, i)
 	cluster := &s.top.Clusters[own]
-	return claimed(s.time.changedAfter(cluster.Nodes, s.batchOf(i)), "a node of %s was lost or came back afterwards", cluster.ID)
+	switch {
+	case !s.oneSituation():
+		return ""
+	case s.time.changedAfter(cluster.Nodes, s.batchOf(i)) || s.struckAfter(c, testset.Kill, testset.Restart, testset.Fail, testset.Recover) != "":
+		return fmt.Sprintf("a node of %s was lost or came back after it was sent", cluster.ID)
+	case s.successor(c) != "":
+		return s.successor(c) + " led afterwards"
+	}
+	// A later send may have been answered by the node that took over.
+	tookOver := c.Node != "" && s.faultDuring(c.Start, c.End) && !s.ledBefore(c)
+	return claimed(tookOver, "%s may have taken over meanwhile", c.Node)
 }
 
-func (s *causeSearch) commitsAfterFailures() bool {
-	for i := range s.set.Calls {
-		if s.set.Calls[i].Outcome == outcome.Committed && s.failureFollowed(i) == "" {
-			return true
-		}
+// faultDuring reports whether a message was held, or a node killed or restarted, at some time of a period.
+func (s *causeSearch) faultDuring(from, until time.Duration) bool {
+	held := func(h record.Hold) bool { return time.Duration(h.Start) <= until && from <= time.Duration(h.End) }
+	struck := func(e record.Event) bool {
+		return isEventOf(&e, testset.Kill, testset.Restart) && from <= e.At && e.At <= until
 	}
-	return false
+	return s.interrupted() && (slices.ContainsFunc(s.set.Midflight.Holds, held) || slices.ContainsFunc(s.set.Events, struck))
+}
+
+func isEventOf(e *record.Event, kinds ...testset.Kind) bool {
+	return slices.ContainsFunc(kinds, func(k testset.Kind) bool { return e.Kind == record.EventOf(k) })
 }
 
 func claimed(holds bool, format string, args ...any) string {
@@ -143,21 +123,26 @@ func (s *causeSearch) missedByFollower(c *record.Call) string {
 		within := h.To == "" || s.clusterOf[h.To] == s.clusterOf[c.Node]
 		return h.From == c.Node && within && time.Duration(h.Start) <= c.End && c.Start <= time.Duration(h.End)
 	})
-	return claimed(next != "" && held && !s.mute(c.Node, c.Start, c.End), "messages of %s were held meanwhile, and %s led afterwards", c.Node, next)
+	dropped := next != "" && tracesOf(s.node(next), c.Command.From)[requestOf(c)] == nil
+	return claimed(dropped && held && !s.mute(c.Node, c.Start, c.End), "messages of %s were held meanwhile, and %s led afterwards", c.Node, next)
 }
 
 func (s *causeSearch) onlyOnDisks(c *record.Call) string {
-	restarted := s.restartedAfter(c)
+	restarted := s.struckAfter(c, testset.Restart)
 	return claimed(restarted != "" && s.missedByFollower(c) != "", "%s restarted", restarted)
 }
 
-func (s *causeSearch) twoPhases(c *record.Call) string {
-	debit := map[bool]string{true: "with", false: "without"}[c.Outcome == outcome.Committed || s.logsCommit(c, c.Command.From)]
-	return claimed(c.Kind == "cross", "item %d ends %s the debit", c.Command.From, debit)
+// committedByCoordinator claims that a fault can have kept the participant from committing, and no log says that it did.
+func (s *causeSearch) committedByCoordinator(c *record.Call) string {
+	return claimed(s.noCommitLogged(c) != "" && s.faultDuring(c.Start, s.set.Ended), "item %d ends with the debit", c.Command.From)
+}
+
+func (s *causeSearch) abortedByCoordinator(c *record.Call) string {
+	return claimed(c.Kind == "cross" && !s.logsCommit(c, c.Command.From), "item %d ends without the debit", c.Command.From)
 }
 
 func (s *causeSearch) noCommitLogged(c *record.Call) string {
-	return claimed(c.Kind == "cross" && !s.logsCommit(c, c.Command.To), "no log shows a commit")
+	return claimed(c.Kind == "cross" && !s.logsCommit(c, c.Command.To), "no log of the participant shows a commit")
 }
 
 // prepareWithoutMajority claims that a participant was killed, and was mute already when the prepare could first reach
@@ -183,11 +168,12 @@ func (s *causeSearch) successor(c *record.Call) string {
 	return ""
 }
 
-// restartedAfter returns a node of the answering cluster that was restarted after the start of a call, or "".
-func (s *causeSearch) restartedAfter(c *record.Call) string {
+// struckAfter returns a node of the sender's cluster that a command of a mid-flight set has named since the start of a
+// call, or "".
+func (s *causeSearch) struckAfter(c *record.Call, kinds ...testset.Kind) string {
 	for _, e := range s.set.Events {
 		for _, id := range e.Nodes {
-			if e.Kind == record.EventOf(testset.Restart) && e.At >= c.Start && s.clusterOf[id] == s.clusterOf[c.Node] {
+			if s.interrupted() && isEventOf(&e, kinds...) && e.At >= c.Start && s.reaches(id, &c.Command) {
 				return id
 			}
 		}

@@ -120,10 +120,8 @@ func TestFailedWithoutReason(t *testing.T) {
 			found++
 			Find(r, nil, &v)
 			proved(t, r, &v)
-			if mistake == "first-node-asked" && file.Sets[i].Number == 5 {
-				continue // its only transfer that fails moves a whole balance, so either may be the reason
-			}
-			if len(v.Causes) == 0 || v.Causes[0].Name != mistake {
+			// If the only transfer that fails moves a whole balance, that is one of two suspects.
+			if len(v.Causes) == 0 || v.Causes[0].Name != mistake && !slices.Contains(v.Causes[0].Suspects, mistake) {
 				t.Errorf("%s, set %d:%s", mistake, file.Sets[i].Number, shown(&v))
 			}
 		}

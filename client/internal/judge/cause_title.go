@@ -8,6 +8,8 @@ import (
 	"paxbank/client/outcome"
 )
 
+const answeredWithoutMajority = "a transfer is answered as committed without a majority"
+
 // titleOf returns the sentence and the rule of a diagnosis, as precisely as the record allows.
 // call is the command that shows it, or -1.
 func (s *causeSearch) titleOf(f *diagnosis, call int) (title, rule string) {
@@ -28,7 +30,7 @@ func (s *causeSearch) titleOf(f *diagnosis, call int) (title, rule string) {
 		}
 	case noMajority:
 		if call >= 0 && s.set.Calls[call].Outcome == outcome.Committed { // it need not have changed anything
-			title = "a transfer is answered as committed without a majority"
+			title = answeredWithoutMajority
 		}
 	case locked:
 		switch {

@@ -25,6 +25,30 @@ var counterexamples = map[*mistake]func(s *causeSearch, w *world, i int, doubted
 	},
 }
 
+// regardless has the diagnoses that blame a circumstance, each with what is seen if the bank does the same without it.
+var regardless = map[*mistake][]*mistake{
+	twiceResent: {twice}, twiceReplayed: {twice}, lostByLeader: {lost}, halfDone: {notCredited},
+	staleLeader: {staleRead}, firstNode: {noReason}, refusesAll: {refusesFunded, noReason},
+}
+
+// showsRegardless reports whether a set in which no node failed has the general form of a mistake.
+func showsRegardless(m *mistake, set *record.Set, v *SetVerdict) bool {
+	general := func(c Cause) bool {
+		return c.Suspects == nil && c.Line != 0 && slices.ContainsFunc(regardless[m], c.mentions)
+	}
+	failure := func(e record.Event) bool {
+		return isEventOf(&e, testset.Fail, testset.LeaderFail, testset.Recover, testset.Partition, testset.Kill, testset.Restart)
+	}
+	newLeader := func(c record.Call) bool {
+		return set.Midflight != nil && byLeader(&c) && !slices.Contains(set.Leaders, c.Node)
+	}
+	return slices.ContainsFunc(v.Causes, general) && !slices.ContainsFunc(set.Events, failure) && !slices.ContainsFunc(set.Calls, newLeader)
+}
+
+func (c *Cause) mentions(m *mistake) bool {
+	return c.Name == m.name || slices.Contains(c.Suspects, m.name)
+}
+
 // Weigh revises the causes of a run after its last set was judged: a diagnosis that any set refutes is replaced
 // by the next best one. Verdicts and points do not change.
 func Weigh(sets []record.Set, expected []testset.Expectation, verdicts []SetVerdict) {
@@ -44,8 +68,20 @@ func Weigh(sets []record.Set, expected []testset.Expectation, verdicts []SetVerd
 			first = 0
 		}
 		for k := first; k <= last; k++ {
-			if m := refutedBy(&sets[i], &verdicts[i], func() *causeSearch { return replayed(k) }); m != nil && !refuted[m] {
-				refuted[m] = true
+			before := len(refuted)
+			for _, c := range verdicts[i].Causes {
+				for m := range regardless {
+					if c.mentions(m) && showsRegardless(m, &sets[k], &verdicts[k]) {
+						refuted[m] = true
+					}
+				}
+				for m := range counterexamples { // few sets have one of them, so the other is replayed on demand
+					if c.mentions(m) && hasCounterexample(replayed(k), m, &sets[i], c.Line) {
+						refuted[m] = true
+					}
+				}
+			}
+			if len(refuted) > before {
 				findAgain(&sets[i], expected, &verdicts[i], refuted)
 				k = -1 // the new diagnosis is tested against all
 			}
@@ -53,23 +89,16 @@ func Weigh(sets []record.Set, expected []testset.Expectation, verdicts []SetVerd
 	}
 }
 
-// refutedBy returns a diagnosis of a set that another set refutes, or nil. Most sets have none that can be
-// refuted, so the other one is replayed on demand.
-func refutedBy(set *record.Set, v *SetVerdict, other func() *causeSearch) *mistake {
-	for _, c := range v.Causes {
-		for m, refutes := range counterexamples {
-			if m.name != c.Name {
-				continue
-			}
-			s, doubted := other(), slices.IndexFunc(set.Calls, func(call record.Call) bool { return call.Command.Line == c.Line })
-			for i := 0; s != nil && doubted >= 0 && i < len(s.set.Calls); i++ {
-				if call := &s.set.Calls[i]; call.Outcome == outcome.Committed && call.Kind != "move" && refutes(s, s.asRecorded, i, &set.Calls[doubted]) {
-					return m
-				}
-			}
+// hasCounterexample reports whether a replay refutes the diagnosis of a set's line. s is nil if there is no replay.
+func hasCounterexample(s *causeSearch, m *mistake, set *record.Set, line int) bool {
+	doubted := slices.IndexFunc(set.Calls, func(call record.Call) bool { return call.Command.Line == line })
+	for i := 0; s != nil && doubted >= 0 && i < len(s.set.Calls); i++ {
+		call := &s.set.Calls[i]
+		if call.Outcome == outcome.Committed && call.Kind != "move" && counterexamples[m](s, s.asRecorded, i, &set.Calls[doubted]) {
+			return true
 		}
 	}
-	return nil
+	return false
 }
 
 // reachedParticipant reports whether the trace shows that the coordinator of one of some transfers called the

@@ -18,11 +18,12 @@ func TestOtherEvidenceDecides(t *testing.T) {
 		traced        bool
 		want          string
 	}{
-		{doubtful, firstNode.name, false, "a transfer of the sender's whole balance was refused"},
+		{doubtful, firstNode.name, false, noReason.title},
 		{doubtful, firstNode.name, true, "a coordinator asks the first node of the other cluster instead of its leader"},
 		{doubtful + whole, firstNode.name, false, firstNode.title},
 		{whole + doubtful, firstNode.name, false, firstNode.title},
-		{doubtful + whole, refusesAll.name, false, refusesAll.title},
+		{doubtful + whole, refusesAll.name, false, refusesFunded.title},
+		{whole + ",\"(3, 3003, 1)\",\n", refusesAll.name, false, refusesAll.title},
 	} {
 		file, err := testset.Parse("t.csv", []byte(c.text))
 		if err != nil {

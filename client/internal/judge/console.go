@@ -227,7 +227,10 @@ func (p *printed) item(item int64, nodes []string) (off *finding) {
 	if first.Node != "" {
 		off.add(" on %s", strings.Join(off.nodes, " "))
 	}
-	off.add(", want %s", off.wanted)
+	off.add(", want %s", off.balances[0].Want)
+	if slices.ContainsFunc(off.balances, func(b NodeBalance) bool { return b.Want != off.balances[0].Want }) {
+		off.add(" on %s", first.Node)
+	}
 	off.quote, off.detail = quotedLine(first), say("%s", touched(lines))
 	if whys = slices.Compact(whys); len(whys) > 0 {
 		off.detail = say("\n%s%s", strings.Join(whys, "; "), off.detail)

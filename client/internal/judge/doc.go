@@ -70,7 +70,7 @@
 //	witness*.go      the search for one execution, and why there is none
 //	carry*.go        what a console's set leaves to the next
 //	cause*.go        the mistakes that explain findings; cause_mistakes.go lists them, cause_explain.go
-//	                 collects all that fit, and cause_special.go checks how they came about
+//	                 collects all that fit, cause_forms.go says how they came about, and cause_group*.go is for consoles
 //	contention.go    how few transfers may commit when locks excuse the others
 //	weakness.go      wrong banks that a set lets pass
 //	impossible.go    rows of an expected file that no correct bank meets

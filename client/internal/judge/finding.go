@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"slices"
 
-	"paxbank/client/internal/judge/witness"
 	"paxbank/client/outcome"
 	"paxbank/client/record"
 	"paxbank/client/testset"
@@ -27,11 +26,11 @@ type finding struct {
 	leftover  leftover
 
 	wanted, seen value
-	items        []int64            // of a group without a witness
-	nodes        []string           // that differ from what is wanted, or from each other
-	balances     []NodeBalance      // the wrong ones of item
-	transfers    []witness.Transfer // that are blamed for a group without a witness
-	lines        []int              // of the test set, the most likely cause first
+	items        []int64       // of a group without a witness
+	nodes        []string      // that differ from what is wanted, or from each other
+	balances     []NodeBalance // the wrong ones of item
+	transfers    []int         // the positions of those that are certainly to blame for a group without a witness
+	lines        []int         // of the test set, the most likely cause first
 	// omitted is the number of findings that this one stands for, at the end of a long list.
 	omitted int
 	// behind: a node shows a state that its cluster had, but an earlier one than it must have.

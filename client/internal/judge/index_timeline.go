@@ -140,18 +140,6 @@ func (t *timeline) failedBefore(node string, batch int) bool {
 	return slices.ContainsFunc(t.live[:batch+1], func(live map[string]bool) bool { return !live[node] })
 }
 
-// failedSince reports whether one of the nodes failed during the set, up to a batch.
-func (t *timeline) failedSince(nodes []topology.Node, batch int) bool {
-	for b := 1; b <= batch; b++ {
-		for _, n := range nodes {
-			if t.live[b-1][n.ID] && !t.live[b][n.ID] {
-				return true
-			}
-		}
-	}
-	return false
-}
-
 // changedAfter reports whether one of the nodes failed or recovered after a batch.
 func (t *timeline) changedAfter(nodes []topology.Node, batch int) bool {
 	for b := batch + 1; b < len(t.live); b++ {

@@ -296,6 +296,10 @@ func (w *wanted) explain(c *finding, i int, open bool) {
 		c.message = say("line %d %s: %s, because %s; its outcome and everything that depends on it are not checked", line, call.Command.Text, c.seen, why)
 		c.add("%s", inBrackets(call.Message))
 		c.add("%s", hint)
+		if call.Outcome.Definite() && w.allows(i) { // the prediction has been widened to allow it
+			c.wanted = words("a result in time")
+			c.difference = say("%s, because %s", c.seen, why)
+		}
 		return
 	}
 	c.verdict = Fail

@@ -36,6 +36,10 @@ type refutation struct {
 	group  *witness.Problem
 	final  map[int64]int64 // as the current nodes show it
 	budget *int
+	// gaveUp: a search for explanations has reached its limit.
+	gaveUp bool
+	// crossedRightly has the clusters whose nodes have applied a transfer between clusters in another group.
+	crossedRightly map[int]bool
 }
 
 // refutations returns a check for each of the smallest groups without a witness.
@@ -152,18 +156,35 @@ func relaxed(p *witness.Problem, change func(*witness.Transfer)) *witness.Proble
 	return p
 }
 
+// deciding returns a problem in which it is known whether a transfer commits.
+func deciding(p *witness.Problem, id int, commits bool) *witness.Problem {
+	return relaxed(p, func(t *witness.Transfer) {
+		if t.ID == id && commits {
+			t.Known = witness.Commit
+		} else if t.ID == id {
+			t.Known = witness.Omit
+		}
+	})
+}
+
 // blame returns a check about the transfers of a witness for which wrong is true, if there is a witness.
 func (r *refutation) blame(p *witness.Problem, reason kind, format string, wrong func(*witness.Step) bool) (finding, bool) {
 	_, steps := r.probe(p)
 	if steps = slices.DeleteFunc(steps, func(s witness.Step) bool { return !wrong(&s) }); len(steps) == 0 {
 		return finding{}, false
 	}
-	blamed, lines := witness.Problem{}, []int{}
+	blamed, lines, certain := witness.Problem{}, []int{}, []int{}
 	for _, s := range steps[:min(len(steps), maxListed)] {
 		blamed.Transfers, lines = append(blamed.Transfers, s.Transfer), append(lines, r.commands[s.ID].Line)
+		if s.Known != witness.Undecided || !r.solvable(deciding(p, s.ID, s.Fate != witness.Committed)) {
+			certain = append(certain, s.ID)
+		}
+	}
+	if len(certain) < len(lines) {
+		format += ", unless that holds for other transfers of these items instead"
 	}
 	c := r.fail(reason, blamed.Items(), format, firstFew(steps, maxNamed, func(s witness.Step) string { return r.commands[s.ID].Text }))
-	c.lines, c.transfers = lines, blamed.Transfers
+	c.lines, c.transfers = lines, certain
 	return c, true
 }
 
@@ -182,13 +203,17 @@ func (r *refutation) withoutMajority(p *witness.Problem) (finding, bool) {
 // wrongResult describes final balances, the only observation of p, that no execution gives.
 func (r *refutation) wrongResult(p *witness.Problem) finding {
 	// Where one transfer alone lacks a reason, only that one is named.
-	for i := 0; i < len(p.Transfers) && *r.budget > refuteSteps/2; i++ {
+	var alone []finding
+	for i := 0; i < len(p.Transfers) && len(alone) < 2 && *r.budget > refuteSteps/2; i++ {
 		one := p.Clone()
 		one.Transfers[i].Excused, one.Transfers[i].Known = true, cmp.Or(one.Transfers[i].Known, witness.Omit)
 		if c, ok := r.blame(one, kindWithoutReason, "%s had money and a majority, and nothing else explains why it was left out",
 			func(s *witness.Step) bool { return s.ID == p.Transfers[i].ID && s.Fate != witness.Committed }); ok {
-			return c
+			alone = append(alone, c)
 		}
+	}
+	if len(alone) == 1 {
+		return alone[0]
 	}
 	if c, ok := r.blame(relaxed(p, func(t *witness.Transfer) { t.Excused = true }), kindWithoutReason, "%s left out: in no order does each have a reason that the course allows",
 		func(s *witness.Step) bool { return s.Fate != witness.Committed && !r.retried(r.hypothesis, s.ID) }); ok {

@@ -1,0 +1,218 @@
+package judge
+
+import (
+	"maps"
+	"slices"
+
+	"paxbank/client/internal/judge/witness"
+	"paxbank/client/outcome"
+	"paxbank/client/testset"
+)
+
+// This file collects the explanations that fit the balances which a console has shown of a group of items.
+
+const (
+	// maxReferences bounds the choices of replicas that are taken as the right ones.
+	maxReferences = 32
+	// maxExecutions bounds the right executions that mistakes are added to.
+	maxExecutions = 64
+)
+
+// executions returns the right ones that end with some balances, one for each choice of committed transfers.
+func (r *refutation) executions(final change) (list [][]witness.Step) {
+	end := witness.Observation{After: r.lastPhase(), Until: r.lastPhase()}
+	for _, item := range slices.Sorted(maps.Keys(final)) {
+		end.Balances = append(end.Balances, witness.Balance{Item: item, Value: final[item]})
+	}
+	var search func(p *witness.Problem)
+	search = func(p *witness.Problem) {
+		verdict, steps := r.probe(p)
+		if verdict != witness.Found {
+			r.gaveUp = r.gaveUp || verdict == witness.Exhausted
+			return
+		}
+		list = append(list, steps)
+		// Every other execution has a first transfer in which it differs from this one.
+		for _, s := range steps {
+			if s.Known != witness.Undecided {
+				continue
+			}
+			if len(list) >= maxExecutions || *r.budget < refuteSteps/2 {
+				r.gaveUp = true
+				return
+			}
+			search(deciding(p, s.ID, s.Fate != witness.Committed))
+			p = deciding(p, s.ID, s.Fate == witness.Committed)
+		}
+	}
+	search(&witness.Problem{Start: r.group.Start, Transfers: r.group.Transfers, Observations: []witness.Observation{end}})
+	return list
+}
+
+// errorsOf returns by how much balances differ from the result of an execution.
+func (r *refutation) errorsOf(balances map[int64]int64, steps []witness.Step) map[int64]int64 {
+	off, change := map[int64]int64{}, r.replay(steps)
+	for item, balance := range balances {
+		if by := balance - r.start(item) - change[item]; by != 0 {
+			off[item] = by
+		}
+	}
+	return off
+}
+
+// mayFollow reports whether a step of a right execution can have gone wrong by a pattern.
+func (r *refutation) mayFollow(p *pattern, s *witness.Step) bool {
+	switch {
+	case p.committed != (s.Fate == witness.Committed):
+		return false
+	case p.mistake == overdraft:
+		return s.Fate == witness.NoMoney
+	case p.mistake == dropped:
+		return r.answers[s.ID].Outcome != outcome.Committed
+	case p.mistake == lost || p.mistake == doneAnyway: // the reason of the refutation says so, if there is an answer
+		return false
+	}
+	return p.committed || p.whole() || s.Cross
+}
+
+// fitting returns all ways in which steps that follow one pattern turn the result of an execution into some balances.
+func (r *refutation) fitting(list []pattern, steps []witness.Step, balances change) (fits []explanation) {
+	off := r.errorsOf(balances, steps)
+	shown := func(item int64) bool { _, has := balances[item]; return has }
+	for k := range list {
+		p := &list[k]
+		var transfers []witness.Transfer
+		for i := range steps {
+			if r.mayFollow(p, &steps[i]) {
+				transfers = append(transfers, steps[i].Transfer)
+			}
+		}
+		terms := slices.Concat(connected(p.terms(transfers, shown), off)...)
+		choices, complete := chooseAll(changesOf(terms), maps.Clone(off), maxSteps, maxChoices)
+		for _, chosen := range choices {
+			fits = append(fits, explanation{mistake: p.mistake, transfers: trialOf(p, terms, chosen).calls})
+		}
+		if complete {
+			continue
+		}
+		r.gaveUp = true
+		if calls, explained := p.explain(transfers, off, shown); len(explained) == len(off) {
+			fits = append(fits, explanation{mistake: p.mistake, transfers: calls})
+		}
+	}
+	return slices.DeleteFunc(fits, func(x explanation) bool { return x.transfers == nil })
+}
+
+// clusterMistakes returns those that fit balances on which all current nodes agree.
+func (r *refutation) clusterMistakes(final change) (fits []explanation) {
+	list := append([]pattern{{overdraft, -1, 1, false}, {dropped, 1, -1, true}}, patterns...)
+	for _, steps := range r.executions(nil) {
+		fits = append(fits, r.fitting(list, steps, final)...)
+	}
+	return fits
+}
+
+// replicaMistakes returns those that fit replicas that differ. Any view of a cluster may be the right one.
+func (r *refutation) replicaMistakes(views [][]view) (fits []explanation) {
+	at := make([]int, len(views))
+	for range maxReferences {
+		for _, steps := range r.executions(balancesOf(views, at)) {
+			fits = append(fits, r.deviations(views, steps)...)
+		}
+		c := 0
+		for ; c < len(at) && at[c] == len(views[c])-1; c++ {
+			at[c] = 0
+		}
+		if c == len(at) {
+			break
+		}
+		at[c]++
+	}
+	return fits
+}
+
+// deviations returns the mistakes that explain every node that differs from an execution, with the transfers of the first.
+func (r *refutation) deviations(views [][]view, steps []witness.Step) (common []explanation) {
+	var nodes []string
+	var byNode [][]explanation
+	for _, v := range slices.Concat(views...) {
+		for _, node := range v.nodes {
+			if len(r.errorsOf(v.balances, steps)) > 0 {
+				nodes, byNode = append(nodes, node), append(byNode, r.nodeMistakes(node, v.balances, steps))
+			}
+		}
+	}
+	if nodes == nil {
+		return nil
+	}
+	everyNodeHas := func(match func(explanation) bool) bool {
+		return all(byNode, func(own []explanation) bool { return slices.ContainsFunc(own, match) })
+	}
+	oneCluster := all(nodes, func(id string) bool { return r.clusterOf[id] == r.clusterOf[nodes[0]] })
+	for _, x := range byNode[0] {
+		if !everyNodeHas(func(o explanation) bool { return o.form == x.form }) {
+			x.form = nil
+		}
+		x.nodes = nodes
+		if everyNodeHas(func(o explanation) bool { return o.mistake == x.mistake }) {
+			common = append(common, x)
+		}
+	}
+	// One cluster has one side of a transfer between clusters. The mistake that names the side says more.
+	return slices.DeleteFunc(slices.Clone(common), func(x explanation) bool {
+		sameTransfers := func(o explanation) bool { return o.mistake != x.mistake && slices.Equal(o.transfers, x.transfers) }
+		return (x.mistake == twice || x.mistake == executedAlone) && oneCluster && slices.ContainsFunc(common, sameTransfers)
+	})
+}
+
+// nodeMistakes returns those that explain why one node differs from an execution.
+func (r *refutation) nodeMistakes(node string, balances change, steps []witness.Step) []explanation {
+	wasDown := func(transfer int) bool { return r.downFor(node, transfer) }
+	if r.set.Console.Missed[node] > 0 || len(r.set.Console.Stale[node]) > len(r.set.Deviations[node]) {
+		since := r.withoutEarlierLag(node, balances)
+		missed := slices.DeleteFunc(r.fitting(nodePatterns[:1], steps, since), func(x explanation) bool { return !all(x.transfers, wasDown) })
+		if !maps.Equal(since, balances) && (len(missed) > 0 || len(r.errorsOf(since, steps)) == 0) {
+			return append(r.fitting(nodePatterns, steps, balances), explanation{mistake: leftOut, form: noCatchUp})
+		}
+	}
+	intra := slices.DeleteFunc(slices.Clone(steps), func(s witness.Step) bool { return s.Cross })
+	crosses := func(transfer int) bool {
+		return !slices.ContainsFunc(intra, func(s witness.Step) bool { return s.ID == transfer })
+	}
+	fits := r.fitting(nodePatterns, steps, balances)
+	for i := range fits {
+		switch x := &fits[i]; {
+		case x.mistake != leftOut:
+		case all(x.transfers, wasDown):
+			x.form = noCatchUp
+		case all(x.transfers, crosses) && len(r.errorsOf(balances, intra)) == 0 && !r.crossedRightly[r.clusterOf[node]]:
+			x.form = skipsCrossShard
+		}
+	}
+	return fits
+}
+
+// withoutEarlierLag adds to the balances of a node what it lacked at the start. It leaves out those where that is not known.
+func (r *refutation) withoutEarlierLag(node string, balances change) change {
+	since := maps.Clone(balances)
+	for item := range since {
+		if span, lags := r.set.Console.Stale[node][item]; lags && span[0] == span[1] {
+			since[item] += r.start(item) - span[0]
+		} else if r.stale(node, item, since[item]) {
+			delete(since, item)
+		}
+	}
+	return since
+}
+
+// downFor reports whether a node was down when a transfer was sent.
+func (r *refutation) downFor(node string, transfer int) bool {
+	down := r.set.Set.Live != nil && !slices.Contains(r.set.Set.Live, node)
+	for i := range r.set.Set.Commands {
+		c := &r.set.Set.Commands[i]
+		if c.Node == node && r.batch[i] < r.sent(transfer) && (c.Kind == testset.Fail || c.Kind == testset.Recover) {
+			down = c.Kind == testset.Fail
+		}
+	}
+	return down
+}
