@@ -5,7 +5,6 @@ import (
 	"errors"
 	"fmt"
 	mathrand "math/rand/v2"
-	"slices"
 	"strings"
 	"sync/atomic"
 	"time"
@@ -14,7 +13,6 @@ import (
 	"google.golang.org/grpc/codes"
 	"google.golang.org/grpc/status"
 
-	"paxbank/internal/topology"
 	pb "paxbank/proto/paxbank/v1"
 )
 
@@ -149,10 +147,7 @@ func (r *resharding) move(ctx context.Context, moves []*pb.PlannedMove) error {
 // moveOne moves one item. It sends the same request until it is answered.
 func (r *resharding) moveOne(ctx context.Context, m *pb.PlannedMove) error {
 	e, b := r.engine, r.engine.bank
-	number := func(id string) int {
-		return slices.IndexFunc(b.topology.Clusters, func(c topology.Cluster) bool { return c.ID == id })
-	}
-	cluster, to := number(m.GetFrom()), number(m.GetTo())
+	cluster, to := b.topology.ClusterIndex(m.GetFrom()), b.topology.ClusterIndex(m.GetTo())
 	if cluster < 0 || to < 0 {
 		return fmt.Errorf("the plan names clusters %q and %q", m.GetFrom(), m.GetTo())
 	}

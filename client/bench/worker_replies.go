@@ -1,10 +1,7 @@
 package bench
 
 import (
-	"slices"
-
 	"paxbank/client/rpc"
-	"paxbank/internal/topology"
 	pb "paxbank/proto/paxbank/v1"
 )
 
@@ -74,7 +71,7 @@ func (w *worker) close(ring *ring, e *entry) {
 // hand ends a transfer whose sender has moved. It was not executed, and never will be, so it
 // begins anew at the cluster that has the item. REQUIRES: w.mu is held.
 func (w *worker) hand(s *stream, ring *ring, e *entry, r *reply) {
-	to := slices.IndexFunc(w.engine.bank.topology.Clusters, func(c topology.Cluster) bool { return c.ID == string(r.cluster) })
+	to := w.engine.bank.topology.ClusterIndex(string(r.cluster))
 	if to < 0 || r.version <= r.asked {
 		return // not as the contract says: it ends at its deadline
 	}

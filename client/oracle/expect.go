@@ -162,7 +162,7 @@ func (e *Expectation) uses(b batchRange, cluster int) bool {
 				return true
 			}
 		}
-		return c.Kind == testset.Move && e.clusterNumber(c.Cluster) == cluster
+		return c.Kind == testset.Move && e.topology.ClusterIndex(c.Cluster) == cluster
 	})
 }
 

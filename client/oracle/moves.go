@@ -18,7 +18,7 @@ func (e *Expectation) follow(combinations [][]variant) {
 	for k, batch := range e.batches {
 		for i := batch.begin; i < batch.end; i++ {
 			c := &e.set.Commands[i]
-			to := e.clusterNumber(c.Cluster)
+			to := e.topology.ClusterIndex(c.Cluster)
 			if c.Kind != testset.Move || to < 0 {
 				continue
 			}
@@ -39,15 +39,11 @@ func (e *Expectation) follow(combinations [][]variant) {
 	}
 }
 
-func (e *Expectation) clusterNumber(id string) int {
-	return slices.IndexFunc(e.topology.Clusters, func(c topology.Cluster) bool { return c.ID == id })
-}
-
 // moveOutcomes returns the possible outcomes of the move at position i, in the k-th batch. It is
 // the transfer of an item instead of money.
 func (e *Expectation) moveOutcomes(i, k int, variants []variant) (may outcomes) {
 	c := &e.set.Commands[i]
-	return e.moveBetween(e.places(i, k, c.Item), e.clusterNumber(c.Cluster), k, variants)
+	return e.moveBetween(e.places(i, k, c.Item), e.topology.ClusterIndex(c.Cluster), k, variants)
 }
 
 // moveBetween is moveOutcomes for an item that is in one of some clusters.
@@ -94,7 +90,7 @@ func (e *Expectation) move(i, k int, variants []variant, locked bool) {
 		f.addOutcomes(committed | aborted | unavailable | bit(outcome.Unknown))
 	}
 	if own, ok := e.owners.At(c.Item, i); ok {
-		f.cluster, f.other = own, e.clusterNumber(c.Cluster)
+		f.cluster, f.other = own, e.topology.ClusterIndex(c.Cluster)
 	}
 }
 

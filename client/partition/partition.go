@@ -165,10 +165,7 @@ func Behind(t *topology.Topology, commands []testset.Command, live []string) []s
 	}
 	var behind []string
 	for _, cl := range t.Clusters {
-		names := make([]string, len(cl.Nodes))
-		for i, n := range cl.Nodes {
-			names[i] = n.ID
-		}
+		names := topology.IDs(cl.Nodes)
 		isLive := func(i int) bool { return slices.Contains(live, names[i]) }
 		view := cuts.Look(names, isLive)
 		for i := range names {

@@ -205,7 +205,7 @@ func (p *printer) calls(set *record.Set, show func(int) bool, withFaults bool) {
 func noteOf(c *record.Call) string {
 	note := ""
 	if c.Outcome != outcome.Committed && c.Outcome != outcome.Value {
-		note = shorten(oneLine(c.Message, maxCell), 60)
+		note = Clip(oneLine(c.Message, maxCell), 60)
 	}
 	if c.Resolved {
 		note = strings.TrimSpace("resolved after " + span(c.ResolvedAt-c.Start) + " " + note)

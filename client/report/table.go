@@ -8,7 +8,6 @@ import (
 	"slices"
 	"strings"
 	"time"
-	"unicode/utf8"
 
 	"paxbank/client/check"
 	"paxbank/client/internal/support/grid"
@@ -198,11 +197,3 @@ func threeDigits(v float64) string {
 }
 
 func span(d time.Duration) string { return micros(float64(d) / float64(time.Microsecond)) }
-
-// shorten cuts s to n characters.
-func shorten(s string, n int) string {
-	if utf8.RuneCountInString(s) <= n {
-		return s
-	}
-	return string([]rune(s)[:n-1]) + "…"
-}

@@ -210,7 +210,7 @@ func (s *setRun) mergeViews(byNode [][]*pb.NewView) []record.View {
 		}
 	}
 	slices.SortStableFunc(views, func(a, b record.View) int {
-		return cmp.Or(cmp.Compare(s.clusterNumber(a.Cluster), s.clusterNumber(b.Cluster)), cmp.Compare(counter(a.Ballot), counter(b.Ballot)))
+		return cmp.Or(cmp.Compare(s.topology.ClusterIndex(a.Cluster), s.topology.ClusterIndex(b.Cluster)), cmp.Compare(counter(a.Ballot), counter(b.Ballot)))
 	})
 	return views
 }

@@ -91,10 +91,7 @@ func (s *setRun) seen() {
 		if !ok || c.Command.Kind != testset.Transfer || c.Outcome != outcome.Committed || c.Attempts != 1 || c.Resolved {
 			continue
 		}
-		var nodes []string
-		for _, n := range s.topology.Clusters[cluster].Nodes {
-			nodes = append(nodes, n.ID)
-		}
+		nodes := topology.IDs(s.topology.Clusters[cluster].Nodes)
 		majority := len(nodes)/2 + 1
 		c.Reached = flow.Reached(c.Node, nodes, (c.Start - s.res.Started).Microseconds(), (c.End-s.res.Started).Microseconds()+1, majority)
 		missing = missing || c.Reached < majority

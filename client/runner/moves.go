@@ -18,7 +18,6 @@ import (
 	"paxbank/client/record"
 	"paxbank/client/session"
 	"paxbank/client/testset"
-	"paxbank/internal/topology"
 	pb "paxbank/proto/paxbank/v1"
 )
 
@@ -52,15 +51,10 @@ func (r *Runner) clusterOf(item int64) (cluster int, ok bool) {
 	return r.topology.Items.Cluster(item)
 }
 
-// clusterNumber returns the position of a cluster, or -1.
-func (r *Runner) clusterNumber(id string) int {
-	return slices.IndexFunc(r.topology.Clusters, func(c topology.Cluster) bool { return c.ID == id })
-}
-
 // arrived records that a move is committed.
 func (r *Runner) arrived(item int64, cluster string) {
 	from, ok := r.clusterOf(item)
-	to := r.clusterNumber(cluster)
+	to := r.topology.ClusterIndex(cluster)
 	if !ok || to < 0 || from == to {
 		return
 	}
@@ -106,7 +100,7 @@ func (r *Runner) clustersOf(c *testset.Command) (clusters []int, ok bool) {
 	}
 	add(r.clusterOf(c.Item))
 	if c.Kind == testset.Move {
-		add(r.clusterNumber(c.Cluster), true)
+		add(r.topology.ClusterIndex(c.Cluster), true)
 	}
 	return clusters, ok
 }
@@ -134,7 +128,7 @@ func (s *setRun) reshard(ctx context.Context, c testset.Command, at int) {
 	seen := map[int64]bool{}
 	for _, m := range r.Planned {
 		from, ok := s.clusterOf(m.Item)
-		if to := s.clusterNumber(m.To); !ok || to < 0 || to == from || seen[m.Item] {
+		if to := s.topology.ClusterIndex(m.To); !ok || to < 0 || to == from || seen[m.Item] {
 			continue // package check says what is wrong with it
 		}
 		seen[m.Item] = true

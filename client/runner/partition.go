@@ -8,6 +8,7 @@ import (
 
 	"paxbank/client/partition"
 	"paxbank/client/testset"
+	"paxbank/internal/topology"
 )
 
 // byPartition is the reason for the cuts of P; those of F have the node's name as a reason.
@@ -15,9 +16,7 @@ const byPartition = "P"
 
 // look returns what the cut links leave of a cluster whose live nodes are given.
 func (r *Runner) look(cluster int, live func(id string) bool) (names []string, view partition.View) {
-	for _, n := range r.topology.Clusters[cluster].Nodes {
-		names = append(names, n.ID)
-	}
+	names = topology.IDs(r.topology.Clusters[cluster].Nodes)
 	return names, r.cuts.Look(names, func(i int) bool { return live(names[i]) })
 }
 

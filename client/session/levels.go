@@ -82,7 +82,7 @@ func (s *Session) hearTransfer(r *Result, to int64) {
 	}
 	peer, ok := s.topology.Items.Cluster(to)
 	if r.peer != "" {
-		peer = s.clusterNumber(r.peer)
+		peer = s.topology.ClusterIndex(r.peer)
 	} else if r.peerIndex == 0 {
 		var at place
 		at, ok = s.whereIs(to)

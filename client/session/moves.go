@@ -2,11 +2,9 @@ package session
 
 import (
 	"context"
-	"slices"
 	"time"
 
 	"paxbank/client/outcome"
-	"paxbank/internal/topology"
 	pb "paxbank/proto/paxbank/v1"
 )
 
@@ -42,16 +40,12 @@ func (s *Session) whereIs(item int64) (place, bool) {
 
 // follows reports whether an answer leads from a place to a later one.
 func (s *Session) follows(from place, a *answer) bool {
-	return a.result == pb.Result_RESULT_MOVED && a.version > from.version && s.clusterNumber(a.cluster) >= 0
-}
-
-func (s *Session) clusterNumber(id string) int {
-	return slices.IndexFunc(s.topology.Clusters, func(c topology.Cluster) bool { return c.ID == id })
+	return a.result == pb.Result_RESULT_MOVED && a.version > from.version && s.topology.ClusterIndex(a.cluster) >= 0
 }
 
 // learn records the place that an answer names, and returns it.
 func (s *Session) learn(item int64, a *answer) place {
-	return s.record(item, place{s.clusterNumber(a.cluster), a.version})
+	return s.record(item, place{s.topology.ClusterIndex(a.cluster), a.version})
 }
 
 func (s *Session) record(item int64, p place) place {
@@ -79,7 +73,7 @@ func (s *Session) Move(ctx context.Context, item int64, cluster string, deadline
 			return transferAnswer(r), nil
 		})
 	})
-	switch to := s.clusterNumber(cluster); {
+	switch to := s.topology.ClusterIndex(cluster); {
 	case r.Outcome == outcome.Committed:
 		s.hear(r.Epoch, r.cluster, r.index)
 		if to != r.at.cluster {

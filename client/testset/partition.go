@@ -160,7 +160,7 @@ func (k *commandChecker) member(p *part) []string {
 		return []string{id}
 	}
 	id, _ := clusterName(p.name, k.t)
-	i := slices.IndexFunc(k.t.Clusters, func(cl topology.Cluster) bool { return cl.ID == id })
+	i := k.t.ClusterIndex(id)
 	if i < 0 {
 		return nil
 	}

@@ -253,6 +253,11 @@ func IDs(nodes []Node) (ids []string) {
 	return ids
 }
 
+// ClusterIndex returns the position of the cluster with this id, or -1.
+func (t *Topology) ClusterIndex(id string) int {
+	return slices.IndexFunc(t.Clusters, func(c Cluster) bool { return c.ID == id })
+}
+
 // Lookup returns the number of the node with this id, from 1, and the position
 // of its cluster.
 func (t *Topology) Lookup(id string) (number, cluster int, ok bool) {

@@ -206,7 +206,7 @@ func (s *Session) typeCommand(ctx context.Context, set *testset.Set, cmd *testse
 // contact returns the node that a client would send a command to.
 func (s *Session) contact(set *testset.Set, cmd *testset.Command) string {
 	owner, _ := s.Topology.Items.Cluster(cmp.Or(cmd.From, cmd.Item))
-	owner = max(0, owner, slices.IndexFunc(s.Topology.Clusters, func(c topology.Cluster) bool { return c.ID == cmd.Cluster }))
+	owner = max(0, owner, s.Topology.ClusterIndex(cmd.Cluster))
 	for _, id := range slices.Concat(set.Contacts, topology.IDs(s.Topology.Nodes())) {
 		if _, cluster, _ := s.Topology.Lookup(id); cluster == owner && !s.down[id] {
 			return id
