@@ -145,22 +145,22 @@ type diagnosis struct {
 	// suspects are the mistakes that explain the balances equally well, if there are several.
 	suspects []*mistake
 	why      []claim // for the mistake or its suspects
-	// observed is the evidence if no command shows the mistake, and note follows any evidence.
-	observed, note string
-	certain        []int // the calls that every explanation blames
-	calls          []int // ascending
-	nodes          []string
-	items          []int64                    // ascending
-	lag            map[string]map[int64]int64 // by node and item: differences from its cluster
-	differ         map[string][]int           // by node: transfers that made the differences
-	left           []string                   // nodes on which locks or records remain
-	violations     []int
-	problems       []int
-	audits         []int
-	headless       map[int]int // by call: the cluster that had no leader
-	checks         []int       // that say themselves which rule is broken
-	line           int         // where it shows if no call does
-	evidence       string
+	// observed is the evidence if no command shows the mistake.
+	observed   string
+	certain    []int // the calls that every explanation blames
+	calls      []int // ascending
+	nodes      []string
+	items      []int64                    // ascending
+	lag        map[string]map[int64]int64 // by node and item: differences from its cluster
+	differ     map[string][]int           // by node: transfers that made the differences
+	left       []string                   // nodes on which locks or records remain
+	violations []int
+	problems   []int
+	audits     []int
+	headless   map[int]int // by call: the cluster that had no leader
+	checks     []int       // that say themselves which rule is broken
+	line       int         // where it shows if no call does
+	evidence   string
 }
 
 // prepare returns false if the record is too incomplete to replay it.
@@ -239,15 +239,19 @@ func (s *causeSearch) of(m *mistake) *diagnosis {
 	return f
 }
 
-func (f *diagnosis) addNode(id string) {
-	if !slices.Contains(f.nodes, id) {
-		f.nodes = append(f.nodes, id)
-	}
-}
+func (f *diagnosis) addNode(id string) { f.nodes = including(f.nodes, id) }
 
 func (f *diagnosis) addCalls(calls []int) { f.calls = merged(f.calls, calls) }
 
 func (f *diagnosis) addItems(items []int64) { f.items = merged(f.items, items) }
+
+// including appends a value that a list does not have yet.
+func including[T comparable](list []T, x T) []T {
+	if slices.Contains(list, x) {
+		return list
+	}
+	return append(list, x)
+}
 
 // merged returns the union of two lists, ascending.
 func merged[T cmp.Ordered](a, b []T) []T {

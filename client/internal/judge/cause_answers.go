@@ -266,17 +266,13 @@ func (s *causeSearch) stuck(w *world, calls []int) {
 	}
 	askedFirst := s.reachedParticipant(calls)
 	whole = whole && !askedFirst
-	// One refusal without a reason is too little for a rule.
-	singledOut := whole && len(calls) > 1 && w.commitsLess(calls)
 	for k, i := range calls {
 		m := obstacles[k]
 		if m == firstNode && len(s.set.Trace) > 0 && !askedFirst {
 			m = noReason
 		}
 		var suspects []*mistake
-		if singledOut {
-			m = refusesAll
-		} else if whole {
+		if whole { // without a reason, that may be chance
 			m, suspects = noReason, []*mistake{m, refusesAll}
 		}
 		f := s.of(m)

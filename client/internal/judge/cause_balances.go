@@ -64,8 +64,8 @@ func (s *causeSearch) effect(f *diagnosis) (int, string) {
 		return -1, ""
 	}
 	seen += claimed(s.errors[item].transfers > 1, severalTransfers)
-	seen += claimed(p.mistake == doneAnyway, " (%s)", s.sends(call))
-	return call, answerOf(&s.set.Calls[call]) + ", but " + seen + s.scope(f, p)
+	seen += claimed(p.mistake == doneAnyway, "%s", inBrackets(s.sentAgain(call)))
+	return call, answerOf(&s.set.Calls[call]) + ", but " + seen
 }
 
 // balanceError is what the wrong transfers have done to an item.
@@ -100,37 +100,4 @@ func (s *causeSearch) wrongTransfers(f *diagnosis) []int {
 	return slices.DeleteFunc(slices.Clone(f.calls), func(i int) bool {
 		return !slices.ContainsFunc(s.effects[i], func(x effect) bool { return x.of == f })
 	})
-}
-
-// sends says how often a call was sent.
-func (s *causeSearch) sends(call int) string {
-	switch attempts := s.set.Calls[call].Attempts; {
-	case s.resent(call): // Attempts lacks the sends after a final outcome
-		return "sent again by Resend"
-	case attempts > 1:
-		return fmt.Sprintf("sent %d times", attempts)
-	}
-	return "sent once"
-}
-
-// scope says where a mistake with committed transfers shows, if it shows in all of them there and in no others.
-func (s *causeSearch) scope(f *diagnosis, p *pattern) string {
-	place := func(i int) string {
-		if at, _ := s.clusterAt(s.set.Calls[i].Command.From, i); s.set.Calls[i].Kind != "cross" {
-			return "in " + s.top.Clusters[at].ID
-		}
-		return "between clusters"
-	}
-	where, elsewhere := place(f.calls[0]), false
-	for i := range s.set.Calls {
-		if !p.fits(&s.set.Calls[i]) {
-			continue
-		}
-		if _, wrong := slices.BinarySearch(f.calls, i); wrong != (place(i) == where) {
-			return ""
-		}
-		elsewhere = elsewhere || place(i) != where
-	}
-	titled := f.mistake == notCredited || f.mistake == notDebited
-	return claimed(p.committed && elsewhere && len(f.calls) > 1 && !titled && !s.interrupted(), "; only %s", where)
 }

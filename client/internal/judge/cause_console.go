@@ -92,13 +92,7 @@ func (j *judgement) explainGroups() map[int64]*explanation {
 		return byItem
 	}
 	p, budget := j.printed, refuteSteps
-	crossed := map[int]bool{}
-	for _, s := range p.best.steps {
-		for _, item := range [...]int64{s.From, s.To} {
-			cluster, _ := p.cluster(item)
-			crossed[cluster] = crossed[cluster] || s.Cross && s.Fate == witness.Committed
-		}
-	}
+	crossed := slices.ContainsFunc(p.best.steps, func(s witness.Step) bool { return s.Cross && s.Fate == witness.Committed })
 	var all []*explanation
 	for _, g := range p.best.refuted {
 		r := &refutation{evidence: p.evidence, hypothesis: p.best.hypothesis, group: g, budget: &budget, crossedRightly: crossed}

@@ -34,12 +34,9 @@ func (s *causeSearch) cause(f *diagnosis, checks []int) Cause {
 			out.Evidence += "; " + claim(s, call)
 		}
 	}
-	if f.note != "" {
-		out.Evidence += "; " + f.note
-	}
 	out.suspect(f.suspects)
 	if call < 0 {
-		s.whereMoved(&out, f)
+		s.pointAtLine(&out, f.line)
 		return out
 	}
 	c := &s.set.Calls[call].Command
@@ -104,10 +101,7 @@ func (s *causeSearch) other(checks []int) Cause {
 	// A transfer without an outcome can hide the mistake that an answer follows from.
 	oneAnswer := m != noOrder || len(first.lines) == 1 && len(s.facts().unknowns) == 0
 	if len(first.lines) > 0 && !ofBalances && oneAnswer {
-		out.Line = first.lines[0]
-		if i := s.commandOnLine(out.Line); i >= 0 {
-			out.Command = s.set.Set.Commands[i].Text
-		}
+		s.pointAtLine(&out, first.lines[0])
 	}
 	if ofBalances && (first.kind != kindAgreement || len(first.nodes) > 1) {
 		out.Nodes = nil
@@ -116,6 +110,13 @@ func (s *causeSearch) other(checks []int) Cause {
 		out.pointAtRow(first.row)
 	}
 	return out
+}
+
+// pointAtLine makes a cause name a line, unless that is 0.
+func (s *causeSearch) pointAtLine(c *Cause, line int) {
+	if i := s.commandOnLine(line); i >= 0 && line > 0 {
+		c.Line, c.Command = line, s.set.Set.Commands[i].Text
+	}
 }
 
 // pointAtRow makes a cause name the row of the expected file. Under its title, a bare line would be taken for that row's.

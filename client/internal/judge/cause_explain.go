@@ -204,9 +204,7 @@ func (s *causeSearch) consistent(t *trial) bool {
 // agreed returns the mistakes of some trials, and the calls that all of them blame.
 func agreed(trials []trial) (mistakes []*mistake, calls []int) {
 	for k, t := range trials {
-		if !slices.Contains(mistakes, t.p.mistake) {
-			mistakes = append(mistakes, t.p.mistake)
-		}
+		mistakes = including(mistakes, t.p.mistake)
 		if k == 0 {
 			calls = merged(nil, t.calls)
 		}

@@ -89,9 +89,7 @@ func consensus(fits []explanation, seen *mistake) *explanation {
 	x.mistake, x.fits = seen, fits
 	for i := range fits {
 		other := &fits[i]
-		if !slices.Contains(x.suspects, other.mistake) {
-			x.suspects = append(x.suspects, other.mistake)
-		}
+		x.suspects = including(x.suspects, other.mistake)
 		if other.form != x.form {
 			x.form = nil
 		}

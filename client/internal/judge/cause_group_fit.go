@@ -185,7 +185,7 @@ func (r *refutation) nodeMistakes(node string, balances change, steps []witness.
 		case x.mistake != leftOut:
 		case all(x.transfers, wasDown):
 			x.form = noCatchUp
-		case all(x.transfers, crosses) && len(r.errorsOf(balances, intra)) == 0 && !r.crossedRightly[r.clusterOf[node]]:
+		case all(x.transfers, crosses) && len(r.errorsOf(balances, intra)) == 0 && !r.crossedRightly:
 			x.form = skipsCrossShard
 		}
 	}

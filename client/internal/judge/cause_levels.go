@@ -28,9 +28,7 @@ func (w *world) recently(item int64, i int, value int64) bool {
 	for first > 0 && w.batchOf(first-1) == w.batchOf(i) {
 		first--
 	}
-	return w.balanceAfter(item, first) == value || slices.ContainsFunc(w.past[item], func(p point) bool {
-		return p.after > first && p.after <= i && p.balance == value
-	})
+	return w.hadDuring(item, value, span{from: first, to: i})
 }
 
 // served returns what a correct bank answers to a call whose answer would be a in a cluster with
@@ -72,13 +70,4 @@ func (s *causeSearch) misreadLocal(w *world, i int, m *mistake) *mistake {
 		}
 	}
 	return missesOwn
-}
-
-// liveOne says that a node of the cluster of a read was live.
-func (s *causeSearch) liveOne(i int) string {
-	at, _ := s.clusterAt(s.set.Calls[i].Command.Item, i)
-	if live, _ := s.liveAt(at, i); live != nil {
-		return live[0] + " is live"
-	}
-	return "a node is live"
 }

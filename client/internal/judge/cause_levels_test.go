@@ -25,7 +25,7 @@ func TestLevels(t *testing.T) {
 		"read-went-backwards":         "n3 returned 10, but line 1 (1, 2, 4) left 6",
 		"outdated-replica":            "n3 returned 10, but line 1 (1, 2, 4) left 6",
 		"read-of-uncommitted":         "n3 returned 11, but line 1 (1, 2, 4) left 14",
-		"eventual-read-refused":       "unavailable, but n1 is live",
+		"eventual-read-refused":       "unavailable, but n1 of c1 is live",
 	} {
 		b := &bank{t: t, top: top, mistakes: []string{mistake}, fault: "pause"}
 		r := b.run(&file.Sets[0], nil)

@@ -150,7 +150,7 @@ func TestEvidenceNamesNoFaultOfAnotherCluster(t *testing.T) {
 func TestEvidenceNamesAResend(t *testing.T) {
 	set := interrupted(t, "n1", outcome.Aborted, 9, 11)
 	set.Calls[0].Attempts, set.Midflight.Resent = 1, []int{0}
-	if got := Judge(set, nil).Causes[0].Evidence; !strings.Contains(got, "(sent again by Resend)") {
+	if got := Judge(set, nil).Causes[0].Evidence; !strings.Contains(got, "(it was sent again)") {
 		t.Errorf("evidence: %s", got)
 	}
 }
@@ -161,11 +161,11 @@ func TestLagIsNoEvidenceIfACurrentNodeHasTheSameBalance(t *testing.T) {
 		for i, index := range applied { // n5 and n6
 			set.Nodes[3+i].AppliedIndex, set.Nodes[3+i].Balances = index, map[int64]int64{3001: 10}
 		}
-		got := Judge(set, nil).Causes[0].Evidence
-		if bothBehind := applied == [2]uint64{1, 1}; strings.Contains(got, "is behind") != bothBehind {
-			t.Errorf("with %v entries applied: %s", applied, got)
-		} else if bothBehind && !strings.Contains(got, "each of n5 n6 is behind") {
-			t.Errorf("not all nodes that are behind are named: %s", got)
+		got := Judge(set, nil).Causes[0]
+		if bothBehind := applied == [2]uint64{1, 1}; strings.Contains(got.Title, "is behind") != bothBehind {
+			t.Errorf("with %v entries applied: %+v", applied, got)
+		} else if bothBehind && !strings.Contains(got.Evidence, "on n5 n6") {
+			t.Errorf("not all nodes that are behind are named: %+v", got)
 		}
 	}
 }

@@ -124,13 +124,3 @@ func (s *causeSearch) relocate(set *record.Set, now *world) {
 func (s *causeSearch) explained(check int, kept func(*diagnosis) bool) bool {
 	return slices.ContainsFunc(s.found, func(f *diagnosis) bool { return !kept(f) && slices.Contains(f.checks, check) })
 }
-
-// whereMoved shows the command that moved an item, or made a plan.
-func (s *causeSearch) whereMoved(out *Cause, f *diagnosis) {
-	if out.Line != 0 || f.line == 0 {
-		return
-	}
-	if i := s.commandOnLine(f.line); i >= 0 {
-		out.Line, out.Command = f.line, s.set.Set.Commands[i].Text
-	}
-}

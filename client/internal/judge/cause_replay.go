@@ -8,7 +8,6 @@ import (
 	"paxbank/client/outcome"
 	"paxbank/client/record"
 	"paxbank/client/testset"
-	"paxbank/internal/topology"
 )
 
 // answer is what a command returned.
@@ -99,6 +98,13 @@ func (w *world) balanceAfter(item int64, commands int) int64 {
 	return past[i-1].balance
 }
 
+// hadDuring reports whether an item had a balance after some number of commands in a span.
+func (w *world) hadDuring(item, balance int64, sp span) bool {
+	return w.balanceAfter(item, sp.from) == balance || slices.ContainsFunc(w.past[item], func(p point) bool {
+		return sp.from < p.after && p.after <= sp.to && w.balanceAfter(item, p.after) == balance
+	})
+}
+
 // parties describes a transfer or read at its place in the set.
 type parties struct {
 	valid      bool
@@ -118,7 +124,7 @@ func (s *causeSearch) parties(i int) parties {
 	}
 	if c.Command.Kind == testset.Move {
 		known, own := has(c.Command.Item)
-		to := slices.IndexFunc(s.top.Clusters, func(cl topology.Cluster) bool { return cl.ID == c.Command.Cluster })
+		to := s.top.ClusterIndex(c.Command.Cluster)
 		return parties{known && to >= 0, own, to >= 0 && quorum[to]}
 	}
 	from, own := has(c.Command.From)

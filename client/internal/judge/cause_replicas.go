@@ -4,7 +4,6 @@ import (
 	"fmt"
 	"maps"
 	"slices"
-	"strings"
 
 	"paxbank/client/outcome"
 	"paxbank/client/record"
@@ -22,25 +21,9 @@ func (s *causeSearch) differences(w *world, n *record.Node) map[int64]int64 {
 	off := map[int64]int64{}
 	sp := s.time.span[n.ID]
 	look := func(item int64) {
-		held := s.held(n, item)
-		for after := sp.from; ; {
-			if held == w.balanceAfter(item, after) {
-				return
-			}
-			// The next state of the item that the node may have.
-			next := sp.to + 1
-			for _, p := range w.past[item] {
-				if p.after > after {
-					next = p.after
-					break
-				}
-			}
-			if next > sp.to {
-				break
-			}
-			after = next
+		if held := s.held(n, item); !w.hadDuring(item, held, sp) {
+			off[item] = held - w.balanceAfter(item, sp.to)
 		}
-		off[item] = held - w.balanceAfter(item, sp.to)
 	}
 	c := s.clusterOf[n.ID]
 	for _, item := range s.named[c] {
@@ -382,20 +365,13 @@ func (s *causeSearch) misapplied(n *record.Node, z *puzzle) {
 	}
 	switch {
 	case behind && m == replicasPart:
-		f.entitle("a replica stays behind its cluster")
-		f.note = strings.Join(f.nodes, " ") + " is behind, with fewer entries applied and an earlier state of its cluster"
-		if len(f.nodes) > 1 {
-			f.note = "each of " + f.note
-		}
+		f.entitle("a replica is behind its cluster, with fewer entries applied")
 	case m == leftOut && all(trials, func(t trial) bool { return t.p.sender == 0 }):
 		f.entitle("a replica has only the debit of transfers")
 	case m == leftOut && all(trials, func(t trial) bool { return t.p.receiver == 0 }):
 		f.entitle("a replica has only the credit of transfers")
 	default:
 		f.entitle("")
-	}
-	if f.title == "" { // another node has such balances without being behind
-		f.note = ""
 	}
 }
 

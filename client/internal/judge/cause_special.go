@@ -36,7 +36,8 @@ func (s *causeSearch) withoutMajority(i int) string {
 }
 
 func (s *causeSearch) sentAgain(i int) string {
-	return claimed((s.set.Calls[i].Attempts > 1 || s.resent(i)) && s.oneSituation(), "it was sent again")
+	resent := s.interrupted() && slices.Contains(s.set.Midflight.Resent, i) // Attempts lacks sends after a final outcome
+	return claimed((s.set.Calls[i].Attempts > 1 || resent) && s.oneSituation(), "it was sent again")
 }
 
 // mayHaveAbortedFirst claims that a committed transfer can have been prepared more than once.
@@ -50,11 +51,6 @@ func (s *causeSearch) answeredApart(i int) string {
 	c := &s.set.Calls[i]
 	apart := !s.interrupted() && s.time.apart[s.batchOf(i)][c.Node]
 	return claimed(apart && c.Outcome == outcome.Committed && !c.Resolved, "%s answered while it was cut off from its majority", c.Node)
-}
-
-// resent reports whether a Resend has named a call.
-func (s *causeSearch) resent(call int) bool {
-	return s.interrupted() && slices.Contains(s.set.Midflight.Resent, call)
 }
 
 // failureFollowed claims that the sender's cluster had a reason to go through its log again.

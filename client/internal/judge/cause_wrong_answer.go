@@ -31,8 +31,6 @@ func (s *causeSearch) wrongAnswer(f *diagnosis, i int) string {
 		return fmt.Sprintf("%s, with the message %q", answer, clip(c.Message))
 	case c.Kind == "move" && c.Message != "":
 		return answer + ": " + clip(c.Message)
-	case f.mistake == eventualAlone:
-		return answer + ", but " + s.liveOne(i)
 	case c.Outcome == outcome.Value && !p.own && !c.Command.Level.Local():
 		return fmt.Sprintf("%s returned %d, but %s", c.Node, c.Value, s.minority(c.Command.Item, i))
 	case c.Outcome == outcome.Value:
@@ -52,7 +50,7 @@ func (s *causeSearch) wrongAnswer(f *diagnosis, i int) string {
 	case f.mistake == firstNode:
 		participant, _ := s.clusterAt(to, i)
 		return answer + ", but " + cmp.Or(s.otherLeader(i), s.majorityOf(participant, i))
-	case p.valid && slices.Contains([]*mistake{noLeader, noNewLeader, lateLeader, unavailable}, f.mistake):
+	case p.valid && slices.Contains([]*mistake{noLeader, noNewLeader, lateLeader, unavailable, eventualAlone}, f.mistake):
 		return answer + ", but " + s.majorityOf(s.idleCluster(f, i), i)
 	case f.mistake == silent:
 		return s.silence(i)
@@ -149,7 +147,15 @@ func (s *causeSearch) liveAt(cluster, call int) (live, down []string) {
 
 func (s *causeSearch) majorityOf(cluster, i int) string {
 	live, _ := s.liveAt(cluster, i)
-	return fmt.Sprintf("%s of %s are live", strings.Join(live, " "), s.top.Clusters[cluster].ID)
+	return s.nodesAre(live, cluster, "live")
+}
+
+func (s *causeSearch) nodesAre(ids []string, cluster int, state string) string {
+	verb := "is"
+	if len(ids) > 1 {
+		verb = "are"
+	}
+	return fmt.Sprintf("%s of %s %s %s", cmp.Or(strings.Join(ids, " "), "no node"), s.top.Clusters[cluster].ID, verb, state)
 }
 
 // minority says why a cluster had no majority at the time of a call.
@@ -162,10 +168,7 @@ func (s *causeSearch) minority(item int64, i int) string {
 	if len(live) > len(down) {
 		return fmt.Sprintf("a partition leaves %s without a majority", s.top.Clusters[c].ID)
 	}
-	if len(down) == 1 {
-		return fmt.Sprintf("%s of %s is down", down[0], s.top.Clusters[c].ID)
-	}
-	return fmt.Sprintf("%s of %s are down", strings.Join(down, " "), s.top.Clusters[c].ID)
+	return s.nodesAre(down, c, "down")
 }
 
 // lastChange says what a read before a call should have returned, and since which transfer.

@@ -15,12 +15,6 @@ func (f *facts) claims() []finding {
 	var off []finding
 	agree, unanswered := 0, 0
 	var first *record.AuditRead
-	want := map[int64]int64{}
-	for i := range f.set.Calls {
-		if c := &f.set.Calls[i]; c.Kind != "read" && c.Outcome == outcome.Committed {
-			f.addEffect(want, c)
-		}
-	}
 	for i := range f.set.Audit {
 		a := &f.set.Audit[i]
 		c, ok := f.cluster(a.Item)
@@ -37,7 +31,7 @@ func (f *facts) claims() []finding {
 			}
 			continue
 		}
-		if check := f.compareRead(c, a, f.set.StartBalance(a.Item)+want[a.Item]); check != nil {
+		if check := f.compareRead(c, a, f.set.StartBalance(a.Item)+f.accounts.want[a.Item]); check != nil {
 			off = append(off, *check)
 		} else {
 			agree++

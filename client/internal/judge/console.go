@@ -265,9 +265,7 @@ func (p *printed) row(e *testset.Expectation) finding {
 			lacking = append(lacking, id)
 			continue
 		}
-		if v := strconv.FormatInt(b.Balance, 10); !slices.Contains(values, v) {
-			values = append(values, v)
-		}
+		values = including(values, strconv.FormatInt(b.Balance, 10))
 		if e.Holds(float64(b.Balance)) {
 			continue
 		}

@@ -2,7 +2,6 @@ package judge
 
 import (
 	"fmt"
-	"slices"
 	"strings"
 
 	"paxbank/client/outcome"
@@ -31,9 +30,7 @@ func (f *facts) contract() []finding {
 		var nodes []string
 		for _, one := range list {
 			count += one.Count
-			if !slices.Contains(nodes, one.Node) {
-				nodes = append(nodes, one.Node)
-			}
+			nodes = including(nodes, one.Node)
 		}
 		ids := strings.Join(nodes, ",")
 		c := found(kindContract, Fail, words("as in docs/reference/protocol.md"), words("violated"), "%s of %s, field %s: %s%s", v.Call, ids, v.Field, v.Got, times(count)).titled("%s@%s", v.Call, ids)

@@ -209,9 +209,7 @@ func (f *facts) expectBalance(e *testset.Expectation, c *finding) {
 	c.verdict = Pass
 	for _, s := range from {
 		b := f.balance(s, e.Item)
-		if v := strconv.FormatInt(b, 10); !slices.Contains(values, v) {
-			values = append(values, v)
-		}
+		values = including(values, strconv.FormatInt(b, 10))
 		if !e.Holds(float64(b)) {
 			c.verdict = Fail
 		}

@@ -62,14 +62,14 @@ func TestExplanations(t *testing.T) {
 		{"committed on one side only", func(s *record.Set) {
 			s.Calls[1].Outcome = outcome.Aborted
 			onAll(s, func(n *record.Node) { n.Log[3].Phase, n.Balances[1] = "A", 7 }, "n1", "n2", "n3")
-		}, "balance", "line 2 (1, 11, 4) ended as aborted, but its P at log index 2 of n4 was committed there, while n1 has no effect of it", "", "", 1, "item 11 on n4: want 10, got 14"},
+		}, "balance", "line 2 (1, 11, 4) ended as aborted, but its P at log index 2 of n4 was committed there", "", "", 1, "item 11 on n4: want 10, got 14"},
 		{"undone on one side only", func(s *record.Set) {
 			s.Calls[1].Outcome = outcome.Aborted
 			onAll(s, func(n *record.Node) { n.Log[3].Phase, n.Balances[1] = "A", 7 }, "n1", "n2", "n3")
 			onAll(s, func(n *record.Node) { n.Log, n.Prepared, n.UndoRecords = n.Log[:2], 1, 1 }, "n4", "n5", "n6")
-		}, "clean end", "; line 2 (1, 11, 4) ended as aborted, but its P at log index 2 of n4 was never undone there, while n1 has no effect of it", "", "n4", 0, ""},
+		}, "clean end", "; line 2 (1, 11, 4) ended as aborted, but its P at log index 2 of n4 was never undone there", "", "n4", 0, ""},
 		{"aborted and committed", func(s *record.Set) { s.Calls[1].Outcome = outcome.Aborted }, "balance",
-			"line 2 (1, 11, 4) ended as aborted, but its P at log index 3 of n1 was committed there, and also not on n4", "", "", 3, ""},
+			"line 2 (1, 11, 4) ended as aborted, but its P at log index 3 of n1 was committed there", "", "", 3, ""},
 		{"refused and applied", func(s *record.Set) { s.Calls[0].Outcome = outcome.InsufficientFunds }, "balance",
 			"line 1 (1, 2, 3) ended as insufficient_funds, but was applied on n1 at log index 2", "", "", 3, ""},
 		{"an entry without a request", func(s *record.Set) {
@@ -84,16 +84,20 @@ func TestExplanations(t *testing.T) {
 		{"divergent replica", func(s *record.Set) {
 			n := node(s, "n5")
 			n.Log[2].Phase, n.Balances[11] = "A", 10
-		}, "agreement", "; the first divergent replica is n5, at log index 3: want C of (1, 11, 4) (seq 2, request 1/2, applied), got A of (1, 11, 4)", "commit different entries", "n5", 0,
+		}, "agreement", "; the logs first differ at n5, log index 3: want C of (1, 11, 4) (seq 2, request 1/2, applied), got A of (1, 11, 4)", "commit different entries", "n5", 0,
 			"n5, log index 3: want C of (1, 11, 4) (seq 2, request 1/2, applied), got A of (1, 11, 4) (seq 2, request 1/2, applied)"},
 		{"the majority is right", func(s *record.Set) {
 			n := node(s, "n4")
 			n.Log[1].Amount, n.Balances[11] = 3, 13
-		}, "agreement", "the first divergent replica is n4, at log index 2", "", "n4", 0, ""},
+		}, "agreement", "the logs first differ at n4, log index 2", "", "n4", 0, ""},
+		{"two replicas are no majority against each other", func(s *record.Set) {
+			n := node(s, "n4")
+			n.Log[1].Amount, n.Balances[11], node(s, "n6").Reachable = 3, 13, false
+		}, "agreement", "the logs first differ at log index 2: n5 has P of (1, 11, 4)", "", "n5 n4", 0, ""},
 		{"an entry is missing", func(s *record.Set) {
 			n := node(s, "n6")
 			n.Log, n.Balances[11] = n.Log[:1], 10
-		}, "agreement", "the first divergent replica is n6, at log index 2: want P of (1, 11, 4) (seq 2, request 1/2, prepared), got nothing", "", "n6", 0, ""},
+		}, "agreement", "the logs first differ at n6, log index 2: want P of (1, 11, 4) (seq 2, request 1/2, prepared), got nothing", "", "n6", 0, ""},
 		{"the same log, different balances", func(s *record.Set) { node(s, "n6").Balances[11] = 9 }, "agreement",
 			"; their logs agree up to index 5, so they applied the same entries with different results", "have the same state", "n4 n6", 0, "item 11 is 9 on n6, but 14 on n4"},
 		{"the same log, different checksums", func(s *record.Set) { node(s, "n6").Checksum = 1 }, "agreement", "so they applied the same entries with different results", "", "n4 n6", 0, ""},

@@ -50,10 +50,7 @@ func (x *index) timeline() *timeline {
 	end := func() {
 		quorum, reached, apart := make([]bool, len(set.Topology.Clusters)), maps.Clone(live), map[string]bool{}
 		for c, cl := range set.Topology.Clusters {
-			names := make([]string, len(cl.Nodes))
-			for i := range cl.Nodes {
-				names[i] = cl.Nodes[i].ID
-			}
+			names := topology.IDs(cl.Nodes)
 			view := cuts.Look(names, func(i int) bool { return live[names[i]] })
 			quorum[c] = len(view.Hubs) > 0
 			for i, id := range names {

@@ -98,7 +98,7 @@ func (f *facts) logEvidence(s *record.Node, item int64) string {
 			if t.prepared {
 				state = "was never undone there"
 			}
-			parts = append(parts, fmt.Sprintf("%s ended as %s, but its P at log index %d of %s %s%s", what, c.Outcome, t.indexes[0], s.ID, state, f.otherCluster(c, s)))
+			parts = append(parts, fmt.Sprintf("%s ended as %s, but its P at log index %d of %s %s", what, c.Outcome, t.indexes[0], s.ID, state))
 		default:
 			parts = append(parts, fmt.Sprintf("%s ended as %s, but was applied on %s at log index %d", what, c.Outcome, s.ID, t.indexes[0]))
 		}
@@ -121,26 +121,10 @@ func (f *facts) logEvidence(s *record.Node, item int64) string {
 	return "; " + strings.Join(parts, "; ")
 }
 
-// otherCluster describes what the other cluster of a cross-shard transfer did with it.
-func (f *facts) otherCluster(call *record.Call, s *record.Node) string {
-	for _, item := range itemsOf(&call.Command) {
-		at, ok := f.cluster(item)
-		if !ok || f.top.Clusters[at].ID == s.Cluster || f.best[at] == nil || !hasFullLog(f.best[at]) {
-			continue
-		}
-		if tracesOf(f.best[at], item)[requestOf(call)] == nil {
-			return fmt.Sprintf(", while %s has no effect of it", f.best[at].ID)
-		}
-		return fmt.Sprintf(", and also not on %s", f.best[at].ID)
-	}
-	return ""
-}
-
 // divergence is the first difference between the logs of a cluster's live replicas.
 type divergence struct {
-	node       string // the replica that differs from the majority
-	index      uint64
-	difference string // "want …, got …"
+	nodes      []string // the replica that differs from the majority, or both if there is none
+	difference string   // with the nodes and the index
 }
 
 // firstDivergence compares the logs of a cluster's live replicas up to the lowest
@@ -179,7 +163,13 @@ func (f *facts) firstDivergence(c int) (d divergence, found bool) {
 			}
 		}
 		odd := slices.IndexFunc(texts, func(t string) bool { return t != most })
-		return divergence{replicas[odd].ID, index, fmt.Sprintf("want %s, got %s", most, texts[odd])}, true
+		d.nodes = []string{replicas[odd].ID}
+		d.difference = fmt.Sprintf("%s, log index %d: want %s, got %s", d.nodes[0], index, most, texts[odd])
+		if 2*count[most] <= len(replicas) {
+			d.nodes = append(d.nodes, replicas[slices.Index(texts, most)].ID)
+			d.difference = fmt.Sprintf("log index %d: %s has %s, but %s has %s", index, d.nodes[0], texts[odd], d.nodes[1], most)
+		}
+		return d, true
 	}
 	return d, false
 }

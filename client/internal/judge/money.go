@@ -169,7 +169,7 @@ func (f *facts) itemChecks(want map[int64]int64, off []int64, e reconciliation) 
 	if e.verdict == Pass {
 		c := found(kindBalance, Pass, words("what committed transfers give"), words("the same"), "").titled("every item")
 		if len(e.applied) > 0 {
-			c.message = say("if these transfers with unknown outcome committed: %s", texts(e.applied))
+			c.message = say("if these transfers with unknown outcome committed: %s", firstFew(e.applied, maxListed, func(x choice) string { return x.call.Command.Text }))
 		}
 		return []finding{c}
 	}
@@ -253,18 +253,6 @@ func (f *facts) valuesByNode(c int, item int64) string {
 	}
 	for _, b := range order {
 		parts = append(parts, fmt.Sprintf("%s: %d", strings.Join(byValue[b], ","), b))
-	}
-	return strings.Join(parts, "; ")
-}
-
-func texts(list []choice) string {
-	var parts []string
-	for i, p := range list {
-		if i == maxListed {
-			parts = append(parts, fmt.Sprintf("and %d more", len(list)-i))
-			break
-		}
-		parts = append(parts, p.call.Command.Text)
 	}
 	return strings.Join(parts, "; ")
 }

@@ -10,7 +10,6 @@ import (
 	"paxbank/client/record"
 	"paxbank/client/testset"
 	"paxbank/internal/planner"
-	"paxbank/internal/topology"
 )
 
 // The rules of moving items.
@@ -113,7 +112,7 @@ func (f *facts) plan(r *record.Reshard, at int) (out []finding) {
 			add(found(kindPlan, Fail, words("%s", wanted), words("%s", text), format, args...).onItem(m.Item))
 		}
 		owner, known := f.owners.At(m.Item, at)
-		dest := f.clusterNumber(m.To)
+		dest := f.top.ClusterIndex(m.To)
 		switch {
 		case !known || dest < 0:
 			impossible("an item and a cluster that exist", "%s planned %s, and there is no such item or cluster", r.Node, text)
@@ -134,7 +133,7 @@ func (f *facts) plan(r *record.Reshard, at int) (out []finding) {
 	for i := range r.Moves {
 		c := &r.Moves[i]
 		from, _ := f.owners.At(c.Command.Item, at)
-		if f.predicted == nil || f.permits(f.strict.Reshard(at, from, f.clusterNumber(c.Command.Cluster)), c) {
+		if f.predicted == nil || f.permits(f.strict.Reshard(at, from, f.top.ClusterIndex(c.Command.Cluster)), c) {
 			continue
 		}
 		verdict := Fail
@@ -189,8 +188,4 @@ func (f *facts) worth(r *record.Reshard, at int, to map[int64]int, add func(find
 		add(found(kindPlanWorth, Pass, words("%d cross-shard", before-saves), number(after),
 			"the plan of %s saves none of %d cross-shard transfers; moving %d items would save %d", r.Node, before, len(best), saves).titled("transfers"))
 	}
-}
-
-func (f *facts) clusterNumber(id string) int {
-	return slices.IndexFunc(f.top.Clusters, func(c topology.Cluster) bool { return c.ID == id })
 }

@@ -317,13 +317,6 @@ func (w *wanted) explain(c *finding, i int, open bool) {
 		c.add(": %s", c.rule)
 	}
 	for _, item := range itemsOf(&call.Command) {
-		if first, known := w.firstWrong[item]; known && first != line {
-			c.lines = append(c.lines, first)
-			c.add("; this may be a consequence of line %d, which changed item %d", first, item)
-			break
-		}
-	}
-	for _, item := range itemsOf(&call.Command) {
 		if _, known := w.firstWrong[item]; !known && call.Kind != "read" {
 			w.firstWrong[item] = line
 		}

@@ -87,14 +87,12 @@ func (w *wanted) item(cluster int, item int64) (looked int, off *finding) {
 	off = wrongNodeBalance(item, wrong, lines)
 	off.difference = say("%s: want %s, got %d", node.ID, wrong[0].allowed, wrong[0].got)
 	off.message = say("item %d on %s%s%s", item, strings.Join(whys, "; "), touched(lines), f.logEvidence(node, item))
-	switch first, blamed := w.firstWrong[item]; {
+	switch {
 	case f.quorum[cluster] && !f.available[cluster]:
 		off.verdict = Unknown
 		off.add("; but nodes of %s failed unexpectedly", f.top.Clusters[cluster].ID)
 	case excuse != nil:
 		off.excuse(excuse)
-	case blamed:
-		off.add("; this may be a consequence of line %d", first)
 	}
 	return looked, off
 }

@@ -45,7 +45,7 @@ func TestOracleMessages(t *testing.T) {
 			s.QuorumAtEnd = []string{"c1", "c3"}
 		}, []string{
 			"fail outcome line:2: line 2 (1, 11, 4): want aborted (c2 has no quorum: n4 and n5 failed at line 100, so two-phase commit undoes it), got committed: a transfer commits only with a majority in every cluster involved",
-			"fail value line:3: line 3 (1): want 7 (item 1 has 7 at that point), got 3: a read reflects every transfer that was acknowledged before the read was sent, and no undecided one; this may be a consequence of line 2, which changed item 1",
+			"fail value line:3: line 3 (1): want 7 (item 1 has 7 at that point), got 3: a read reflects every transfer that was acknowledged before the read was sent, and no undecided one",
 			"fail balance 1@n1,n2,n3: item 1 on n1: want 7 (n1 is live and c1 has a quorum, so it has applied everything), got 3;",
 			"fail balance 11@n4,n5,n6: item 11 on n4: want 10 (n4 failed at line 100 and keeps its state), got 14;",
 		}, "want aborted, got committed"},

@@ -82,7 +82,7 @@ func TestReplicaThatOnlyLagsIsCalledBehind(t *testing.T) {
 		n := node(set, "n3")
 		n.AppliedIndex, n.Balances = 1, map[int64]int64{1: balance}
 		v := Judge(set, nil)
-		if len(v.Causes) != 1 || !strings.Contains(v.Causes[0].Evidence, want) || !slices.Equal(v.Causes[0].Nodes, []string{"n3"}) {
+		if len(v.Causes) != 1 || !strings.Contains(v.Causes[0].Title+v.Causes[0].Evidence, want) || !slices.Equal(v.Causes[0].Nodes, []string{"n3"}) {
 			t.Errorf("n3 has %d: %+v, want n3 with %q", balance, v.Causes, want)
 		}
 	}

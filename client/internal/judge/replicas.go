@@ -3,8 +3,6 @@ package judge
 import (
 	"fmt"
 	"slices"
-	"strconv"
-	"strings"
 
 	"paxbank/client/outcome"
 	"paxbank/client/record"
@@ -33,17 +31,9 @@ func (f *facts) agreement() []finding {
 				continue
 			}
 			if diff := f.differing(best, s); len(diff) > 0 {
-				shown := diff[:min(len(diff), 5)]
-				var parts []string
-				for _, item := range shown {
-					parts = append(parts, fmt.Sprintf("item %d on %s", item, f.valuesByNode(c, item)))
-				}
-				more := ""
-				if len(diff) > len(shown) {
-					more = fmt.Sprintf(", and %d more items", len(diff)-len(shown))
-				}
+				shown := firstFew(diff, maxNamed, func(item int64) string { return fmt.Sprintf("item %d on %s", item, f.valuesByNode(c, item)) })
 				check := found(kindAgreement, Fail, words("as on %s", best.ID), words("%d items differ", len(diff)),
-					"live replicas %s (applied %d) and %s (applied %d) differ: %s%s: invariant agreement", best.ID, best.AppliedIndex, s.ID, s.AppliedIndex, strings.Join(parts, "; "), more).onNode(s.ID)
+					"live replicas %s (applied %d) and %s (applied %d) differ: %s: invariant agreement", best.ID, best.AppliedIndex, s.ID, s.AppliedIndex, shown).onNode(s.ID)
 				if s.AppliedIndex == best.AppliedIndex {
 					check.add(" and determinism")
 				}
@@ -79,10 +69,10 @@ func (f *facts) describeDivergence(check *finding, c int, a, b *record.Node, ite
 	check.nodes = []string{a.ID, b.ID}
 	check.rule = "replicas that have applied the same index have the same state"
 	if d, ok := f.firstDivergence(c); ok {
-		check.nodes = []string{d.node}
+		check.nodes = d.nodes
 		check.rule = "no two replicas of a cluster commit different entries at one index"
-		check.difference = say("%s, log index %d: %s", d.node, d.index, d.difference)
-		check.add("; the first divergent replica is %s, at log index %d: %s", d.node, d.index, d.difference)
+		check.difference = say("%s", d.difference)
+		check.add("; the logs first differ at %s", d.difference)
 		return
 	}
 	if item != 0 {
@@ -216,12 +206,8 @@ func (f *facts) cleanNode(c int, s *record.Node) []finding {
 			return found(kindCleanEnd, Unknown, words("<=%d", may), number(have),
 				"%s on %s: %d left, and its log does not show whether they belong to an earlier set and wait for a cluster without a quorum", what, s.ID, have)
 		}
-		check := found(kindCleanEnd, Fail, number(may), number(have),
+		return found(kindCleanEnd, Fail, number(may), number(have),
 			"%s on %s: %d left, want %d: invariant clean end, a finished transfer leaves nothing behind", what, s.ID, have, may)
-		if anyLost {
-			check.add("%s", f.abortedTransfers(c))
-		}
-		return check
 	}
 	var out []finding
 	for _, left := range []struct {
@@ -241,7 +227,8 @@ func (f *facts) cleanNode(c int, s *record.Node) []finding {
 		if c.verdict == Fail {
 			c.nodes, c.rule = []string{s.ID}, "C and A leave no undo record, and an idle bank has no locks and nothing prepared or decided"
 			if left.what == leftLocks {
-				c.add("%s", lockedItems(s))
+				items := firstFew(s.LockTable, maxListed, func(l record.Lock) string { return fmt.Sprint(l.Item) })
+				c.add("%s", claimed(items != "", " (items %s)", items))
 			} else if rows := inDoubt(s).rows; len(rows) > 0 {
 				own := rows[0].To
 				if rows[0].Role == "coordinator" {
@@ -282,38 +269,4 @@ func (f *facts) maxWaiting(cluster int) (prepared, decided, locks int) {
 		}
 	}
 	return prepared, decided, len(locked)
-}
-
-// abortedTransfers names the transfers that a cluster aborted because another cluster
-// was not available. The remaining records may belong to them.
-func (f *facts) abortedTransfers(cluster int) string {
-	var aborted []string
-	var answer outcome.Outcome
-	for i := range f.set.Calls {
-		call := &f.set.Calls[i]
-		from, _ := f.clusterAt(call.Command.From, i)
-		if to, _ := f.clusterAt(call.Command.To, i); call.Kind == "cross" && (call.Outcome == outcome.Aborted || call.Outcome == outcome.Failed) && from == cluster && !f.reaches(cluster, to) {
-			answer = call.Outcome
-			aborted = append(aborted, fmt.Sprintf("line %d %s", call.Command.Line, call.Command.Text))
-		}
-	}
-	if len(aborted) == 0 {
-		return ""
-	}
-	if len(aborted) > 3 {
-		aborted = append(aborted[:3], "others")
-	}
-	return "; it may belong to " + strings.Join(aborted, " or ") + ", which was answered " + string(answer) + " and must be undone"
-}
-
-func lockedItems(s *record.Node) string {
-	var items []string
-	for _, l := range s.LockTable {
-		items = append(items, strconv.FormatInt(l.Item, 10))
-	}
-	if len(items) == 0 {
-		return ""
-	}
-	slices.Sort(items)
-	return " (items " + strings.Join(items[:min(len(items), maxListed)], ", ") + ")"
 }

@@ -14,7 +14,7 @@ func TestAbortedHoldsNothing(t *testing.T) {
 		node(set, id).Locks = 1
 	}
 	v := byInvariants(set)
-	if got := strings.Join(bad(v), "\n"); v.Verdict != Fail || !strings.Contains(got, "it may belong to line 1 (1, 11, 4), which was answered aborted") {
+	if got := strings.Join(bad(v), "\n"); v.Verdict != Fail || !strings.Contains(got, "locks on n1: 1 left, want 0") {
 		t.Errorf("got %s %s", v.Verdict, got)
 	}
 	// Nothing is known about the records that an earlier set left.

@@ -3,7 +3,6 @@ package judge
 import (
 	"slices"
 	"strconv"
-	"strings"
 	"time"
 
 	"paxbank/client/outcome"
@@ -137,18 +136,8 @@ func lastEnd(ops []history.Op) (end time.Duration) {
 
 // lines lists the lines of the test set that the calls come from.
 func (f *facts) lines(calls []int) string {
-	const most = 6
-	var parts []string
-	for _, line := range f.callLines(calls, most+1) {
-		parts = append(parts, strconv.Itoa(line))
-	}
-	if len(parts) > most {
-		parts[most] = "…"
-	}
-	if len(parts) == 0 {
-		return ""
-	}
-	return " (line " + strings.Join(parts, ", ") + ")"
+	lines := f.callLines(calls, len(calls))
+	return claimed(lines != nil, " (line %s)", firstFew(lines, maxNamed, strconv.Itoa))
 }
 
 // callLines returns the lines of the first calls of a history. A negative number stands for no call.

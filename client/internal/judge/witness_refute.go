@@ -38,8 +38,8 @@ type refutation struct {
 	budget *int
 	// gaveUp: a search for explanations has reached its limit.
 	gaveUp bool
-	// crossedRightly has the clusters whose nodes have applied a transfer between clusters in another group.
-	crossedRightly map[int]bool
+	// crossedRightly: in another group, all nodes have applied a transfer between clusters.
+	crossedRightly bool
 }
 
 // refutations returns a check for each of the smallest groups without a witness.

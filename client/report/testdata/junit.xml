@@ -9,7 +9,7 @@
    <property name="containment" value="user 60000, a /proc of its own; missing: a network namespace (it was refused)"></property>
   </properties>
   <testcase name="invariant clean end locks@n1" classname="sample.csv: Set 1" time="0.000">
-   <failure message="want 0, got 1" type="invariant clean end">locks on n1: 1 left, want 0: invariant clean end, a finished transfer leaves nothing behind; it may belong to line 5 (3, 13, 1), which was answered aborted and must be undone (items 3)</failure>
+   <failure message="want 0, got 1" type="invariant clean end">locks on n1: 1 left, want 0: invariant clean end, a finished transfer leaves nothing behind (items 3)</failure>
   </testcase>
   <testcase name="invariant balance 3" classname="sample.csv: Set 1" time="0.000">
    <failure message="want 80, got 79" type="invariant balance">item 3 on n1,n2: 79, want 80 (100 at the start, -20 by committed transfers): balances must match the committed transfers; touched by lines 3, 5&#xA;first difference: item 3 on n1: want 80, got 79</failure>
