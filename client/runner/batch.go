@@ -232,6 +232,9 @@ func (s *setRun) hasMajority(c *record.Call) bool {
 		return false
 	}
 	first, last := &s.topology.Clusters[clusters[0]], &s.topology.Clusters[clusters[len(clusters)-1]]
+	if first == last { // a minority that is cut off does not hinder it
+		return !s.partlyCut(clusters[0])
+	}
 	return !s.cuts.Apart(first, last)
 }
 

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"paxbank/client/record"
+	"paxbank/client/rpc"
 )
 
 // awaitLeaders waits until every cluster with a majority has a ready leader. It returns the
@@ -44,7 +45,10 @@ func (s *setRun) findLeaders(ctx context.Context, clusters []int, timeout time.D
 	found := func(ctx context.Context) (bool, string) {
 		missing = missing[:0]
 		for _, c := range clusters {
-			if leaders[c] = s.leaderOf(ctx, c); leaders[c] == "" {
+			if id := s.leaderOf(ctx, c); id != "" || !rpc.CutShort(ctx) { // the timeout deposes nobody
+				leaders[c] = id
+			}
+			if leaders[c] == "" {
 				missing = append(missing, c)
 			}
 		}

@@ -135,6 +135,10 @@ func TestUnderWhichCutsProgressIsDemanded(t *testing.T) {
 		if got := r.newSetRun(&record.Set{}).connected(&record.Call{Command: transfer(1, 1, 51, 1)}); got != want {
 			t.Errorf("%s: %v, want %v", cut, got, want)
 		}
+		want = want || cut == "P(n1 | n4)"
+		if got := r.newSetRun(&record.Set{}).connected(&record.Call{Command: transfer(1, 1, 2, 1)}); got != want {
+			t.Errorf("%s, within c1: %v, want %v", cut, got, want)
+		}
 	}
 }
 
