@@ -31,8 +31,8 @@ type Screen struct {
 	// too. passed are those that were not printed yet.
 	group  int
 	passed []line
-	ended  int // sets that have ended
-	label  int // width of the first column
+	label  int               // width of the first column
+	said   map[int][]Finding // by number of a set that has ended
 }
 
 // line is what Screen prints about a set.
@@ -62,7 +62,7 @@ const maxBalances = 5
 
 // NewScreen returns a Screen for a run of p. w should be a writer of Fit.
 func NewScreen(w io.Writer, p *plan.Plan, opts Options) *Screen {
-	s := &Screen{printer: printer{w: w}, opts: opts, plan: p, group: 1}
+	s := &Screen{said: map[int][]Finding{}, printer: printer{w: w}, opts: opts, plan: p, group: 1}
 	last, untitled := 0, 0 // a set with a title never shares its line
 	for i := range p.Sets {
 		if last = max(last, p.Sets[i].Number); p.Sets[i].Title == "" {
@@ -111,9 +111,9 @@ func (s *Screen) Set(set *record.Set, v *check.SetVerdict) error {
 	}
 	l.title = set.Set.Title
 	missed := set.Midflight != nil && set.Midflight.Missed != ""
-	s.ended++
+	s.said[v.Set] = Findings(v)
 	if v.Verdict == check.Pass && s.group > 1 && l.tries == 0 && set.Set.Prints == nil && l.title == "" && !missed {
-		if s.passed = append(s.passed, l); s.ended%s.group == 0 {
+		if s.passed = append(s.passed, l); len(s.said)%s.group == 0 {
 			s.flush()
 		}
 		return s.err
@@ -238,6 +238,12 @@ func late(set *record.Set) bool {
 // the verdict. repeat returns the command that runs a set again, and file the path of the report.
 func (s *Screen) End(run *record.Run, rv *check.RunVerdict, repeat func(v *check.SetVerdict) string, file string) error {
 	s.flush()
+	for i := range rv.Sets {
+		if said := s.said[rv.Sets[i].Set]; said != nil && !slices.Equal(said, Findings(&rv.Sets[i])) {
+			s.printf("Later sets correct the cause of set %d:\n", rv.Sets[i].Set)
+			s.causes(&run.Sets[i], &rv.Sets[i], maxCauses)
+		}
+	}
 	if i := s.chosen(run, rv); i >= 0 && !run.Interrupted && hasTables(&run.Sets[i]) {
 		s.tables(&run.Sets[i], &rv.Sets[i])
 	}

@@ -217,3 +217,22 @@ func TestShortenList(t *testing.T) {
 		t.Errorf("got %.40q", got)
 	}
 }
+
+func TestTheScreenCorrectsACause(t *testing.T) {
+	run := &record.Run{Sets: []record.Set{{Topology: topology.Default()}}}
+	for title, corrected := range map[string]bool{"a new leader loses it": false, "it is always lost": true} {
+		got := printed(t, func(w io.Writer) error {
+			s := NewScreen(w, &plan.Plan{}, Options{})
+			v := check.SetVerdict{Set: 7, Verdict: check.Fail, Causes: []check.Cause{{Title: "a new leader loses it"}}}
+			if err := s.Set(&run.Sets[0], &v); err != nil {
+				return err
+			}
+			v.Causes[0].Title = title
+			rv := check.Combine([]check.SetVerdict{v})
+			return s.End(run, &rv, func(*check.SetVerdict) string { return "" }, "")
+		})
+		if strings.Contains(got, "Later sets correct the cause of set 7:\nSet 7: "+title) != corrected {
+			t.Errorf("%s:\n%s", title, got)
+		}
+	}
+}
