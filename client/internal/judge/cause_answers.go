@@ -102,13 +102,15 @@ func (s *causeSearch) blame(f *diagnosis, i int) {
 // responsible returns an earlier diagnosis that explains the answer of a call as well: an
 // effect of the same transfer, or a node that answered from its own wrong state.
 func (s *causeSearch) responsible(w *world, i int) *diagnosis {
-	for _, x := range s.effects[i] {
-		return x.of
+	if list := s.effects[i]; len(list) > 0 && list[0].of.mistake != wrongBalance {
+		return list[0].of
 	}
 	c := &s.set.Calls[i]
 	byBalance := c.Outcome == outcome.Value || c.Outcome == outcome.InsufficientFunds || c.Outcome == outcome.Committed && !w.funded(i)
 	// The record does not show since when a balance is wrong.
-	if f := s.errors[itemsOf(&c.Command)[0]].of; f != nil && byBalance {
+	item := itemsOf(&c.Command)[0]
+	changedBefore := len(w.past[item]) > 0 && w.past[item][0].after <= i
+	if f := s.errors[item].of; f != nil && byBalance && (changedBefore || c.Outcome != outcome.Committed) {
 		return f
 	}
 	for _, f := range s.found {
@@ -273,7 +275,7 @@ func (s *causeSearch) stuck(w *world, calls []int) {
 		}
 		var suspects []*mistake
 		if whole { // without a reason, that may be chance
-			m, suspects = noReason, []*mistake{m, refusesAll}
+			m, suspects = noReason, []*mistake{refusesAll, m}
 		}
 		f := s.of(m)
 		f.suspects = suspects

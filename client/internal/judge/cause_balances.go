@@ -20,7 +20,7 @@ func (s *causeSearch) mismatch(item, got, want int64) string {
 	anyLive := slices.ContainsFunc(s.nodes[cluster], func(n *record.Node) bool { return hasIt(n) && s.isLive(n) })
 	var ids []string
 	for _, n := range s.nodes[cluster] {
-		likeFirst := ids == nil || s.reported(n.ID, item) == s.reported(ids[0], item)
+		likeFirst := ids == nil || s.balance(n, item) == s.balance(s.node(ids[0]), item)
 		if hasIt(n) && s.isLive(n) == anyLive && likeFirst {
 			ids = append(ids, n.ID)
 		}

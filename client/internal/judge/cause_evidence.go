@@ -66,11 +66,11 @@ func (s *causeSearch) difference(f *diagnosis) (call int, text string) {
 	if rank == 0 {
 		return -1, ""
 	}
-	held, off := s.reported(node, item), f.lag[node][item]
+	held, off := s.balance(s.node(node), item), f.lag[node][item]
 	var same, otherwise, elsewhere []string
 	for _, id := range f.nodes {
 		switch {
-		case f.lag[id][item] == off && s.reported(id, item) == held:
+		case f.lag[id][item] == off && s.balance(s.node(id), item) == held:
 			same = append(same, id)
 		case f.lag[id][item] != 0:
 			otherwise = append(otherwise, id)
@@ -91,11 +91,6 @@ func (s *causeSearch) difference(f *diagnosis) (call int, text string) {
 		text += "; other items differ on " + strings.Join(elsewhere, " ")
 	}
 	return call, text
-}
-
-// reported returns the balance of an item that PrintDB shows for a node.
-func (s *causeSearch) reported(id string, item int64) int64 {
-	return s.held(s.node(id), item) + s.waiting[id][item]
 }
 
 // failedAt returns the line at which a node failed last, or 0.

@@ -19,7 +19,7 @@ var (
 	aNumber   = regexp.MustCompile(`\d+`)
 	anItem    = regexp.MustCompile(`item (\d+)(?: to (\d+))?`)
 	aLine     = regexp.MustCompile(`line (\d+) (\([^)]*\))`)
-	anAnswer  = regexp.MustCompile(`^(committed|aborted|unavailable|insufficient funds|invalid|failed), `)
+	anAnswer  = regexp.MustCompile(`^(committed|aborted|unavailable|insufficient funds|invalid|failed)(?: \(.*\))?, `)
 	onNodes   = regexp.MustCompile(`item (\d+) is (-?\d+) on ([\w ]+), want (-?\d+)`)
 	overdrawn = regexp.MustCompile(`and its committed transfers take (\d+) more than it should have had`)
 	had       = regexp.MustCompile(`item (\d+) had (only )?(-?\d+)`)

@@ -53,36 +53,33 @@ var specials = []special{
 // refined returns the most special form of a mistake that the claims about some calls single out. If several forms
 // remain, they are the suspects. why has the claims.
 func (s *causeSearch) refined(m *mistake, calls []int) (form *mistake, suspects []*mistake, why []claim) {
-	var only special
+	generalFits := true
 	for _, x := range specials {
-		holds := func(i int) bool { return x.claim(s, i) != "" }
-		if x.general == m && len(calls) > 0 && !s.refuted[x.form] && all(calls, holds) {
-			only = x
-			suspects, why = append(suspects, x.form), append(why, x.claim)
+		spared := func(i int) bool { return x.claim(s, i) == "" }
+		if x.general != m || len(calls) == 0 || s.refuted[x.form] || slices.ContainsFunc(calls, spared) {
+			continue
 		}
+		suspects, why = append(suspects, x.form), append(why, x.claim)
+		// Failures follow most transfers, so one such transfer may be a coincidence.
+		coincidence := x.form == twiceReplayed && len(calls) == 1
+		controlled := x.strength == circumstantial && !coincidence && (s.refuted[m] || s.hasControl(calls, spared))
+		generalFits = generalFits && x.strength != conclusive && !controlled
+	}
+	if suspects != nil && generalFits {
+		suspects = append(suspects, m)
 	}
 	if len(suspects) != 1 {
 		return m, suspects, why
 	}
-	spared := func(i int) bool { return only.claim(s, i) == "" }
-	// Failures follow most transfers, so one such transfer may be a coincidence.
-	coincidence := only.form == twiceReplayed && len(calls) == 1
-	uncontrolled := only.strength == circumstantial && !s.hasControl(calls, spared)
-	if only.strength == suggestive || uncontrolled || coincidence {
-		return m, []*mistake{m, only.form}, why
-	}
-	form, suspects, more := s.refined(only.form, calls)
+	form, suspects, more := s.refined(suspects[0], calls)
 	return form, suspects, append(why, more...)
 }
 
-// hasControl reports whether a transfer has committed that takes all steps of some wrong ones, and was spared their
+// hasControl reports whether a transfer has committed that is of the kind of the first wrong one, and was spared its
 // circumstances.
 func (s *causeSearch) hasControl(wrong []int, spared func(call int) bool) bool {
-	onlyCross := all(wrong, func(i int) bool { return s.set.Calls[i].Kind == "cross" })
 	for i := range s.set.Calls {
-		c := &s.set.Calls[i]
-		alike := c.Kind == "cross" || c.Kind == "intra" && !onlyCross
-		if c.Outcome == outcome.Committed && alike && spared(i) {
+		if c := &s.set.Calls[i]; c.Outcome == outcome.Committed && c.Kind == s.set.Calls[wrong[0]].Kind && spared(i) {
 			return true
 		}
 	}
@@ -98,7 +95,7 @@ func (s *causeSearch) generalise(general, form *mistake, controlled func(calls [
 	case s.refuted[form]:
 		f.mistake = general
 	case !controlled(f.calls):
-		f.mistake, f.suspects = general, []*mistake{general, form}
+		f.mistake, f.suspects = general, []*mistake{form, general}
 	}
 }
 

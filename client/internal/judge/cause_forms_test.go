@@ -32,7 +32,7 @@ func withSuspects(c Cause) string {
 
 // orRather is withSuspects of a mistake with a form that the record does not single out.
 func orRather(general, form *mistake) string {
-	return general.name + " or " + general.name + " or " + form.name
+	return general.name + " or " + form.name + " or " + general.name
 }
 
 // lostAtTakeover has a transfer that did not reach n2, and is missing once n2 leads.
@@ -94,6 +94,30 @@ func TestALateRefusalIsNotWhatWasWanted(t *testing.T) {
 	set := scene(t, `1,"(7)"`, "unavailable")
 	set.Deadline, set.Calls[0].End = time.Second, time.Second
 	if c := Judge(set, nil).Checks[0]; c.Verdict != Unknown || c.Expected != "a result in time" {
+		t.Errorf("%+v", c)
+	}
+}
+
+func TestAControlIsOfTheSameKindAndMayBeInAnotherSet(t *testing.T) {
+	for commands, want := range map[string]string{"(1, 3001, 3)": lostByLeader.name, "(1, 2, 3)": orRather(lost, lostByLeader)} {
+		if got := Run([]record.Set{*rightRun(t, commands), *lostAtTakeover(t)}, nil)[1].Causes[0]; withSuspects(got) != want {
+			t.Errorf("after %s: %+v", commands, got)
+		}
+	}
+}
+
+// n3 has applied the second and the third transfer twice, and then lacked the money for the last.
+func TestARefusalOnOneNodeLetsNoLineFitByChance(t *testing.T) {
+	set := rightRun(t, "(1, 2, 1); (1, 2, 2); (1, 2, 3); (1, 2, 4)")
+	node(set, "n3").Balances = change{1: -1, 2: 21}
+	if c := Judge(set, nil).Causes[0]; c.Line != 0 || withSuspects(c) != orRather(replicasPart, twice) {
+		t.Errorf("%+v", c)
+	}
+}
+
+func TestABalanceThatStopsAtZeroIsNoMissingDebit(t *testing.T) {
+	set := endingWith(scene(t, `1,"(1, 2, 6); (1, 3, 5); (1, 4, 4)"`, "committed", "committed", "committed"), change{1: 0})
+	if c := Judge(set, nil).Causes[0]; c.Name != wrongBalance.name && c.Name != overdraft.name {
 		t.Errorf("%+v", c)
 	}
 }

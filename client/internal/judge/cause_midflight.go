@@ -116,6 +116,9 @@ func (s *causeSearch) ledBefore(call *record.Call) bool {
 
 // oneSituation reports whether all faults of the set come between the same two barriers.
 func (s *causeSearch) oneSituation() bool {
+	if !s.interrupted() {
+		return true
+	}
 	begun, ended := false, false
 	for _, c := range s.set.Set.Commands {
 		isFault := slices.Contains([]testset.Kind{testset.Hold, testset.Kill, testset.Restart, testset.Freeze}, c.Kind)

@@ -83,12 +83,12 @@ func TestMidflight(t *testing.T) {
 		{"n1", outcome.Aborted, 10, 10, nil, "pass"},
 		{"n1", outcome.Unknown, 10, 10, nil, "pass"},
 		{"n1", outcome.Unknown, 9, 11, reads(10), "pass"},
-		{"n4", outcome.Committed, 9, 10, nil, halfDone.name + " or " + earlyVote.name + " or " + missingVote.name},
+		{"n4", outcome.Committed, 9, 10, nil, halfDone.name + " or " + earlyVote.name + " or " + missingVote.name + " or " + halfDone.name},
 		{"n4", outcome.Committed, 9, 10, heldLater, halfDone.name},
 		{"n4", outcome.Committed, 9, 10, func(s *record.Set) {
 			heldLater(s)
 			s.Midflight.Holds = append(s.Midflight.Holds, record.Hold{From: "n1", To: "n4", Start: 1, End: 3})
-		}, halfDone.name + " or " + earlyVote.name + " or " + missingVote.name},
+		}, halfDone.name + " or " + earlyVote.name + " or " + missingVote.name + " or " + halfDone.name},
 		{"n1", outcome.Committed, 9, 10, nil, halfDone.name},
 		{"n1", outcome.Committed, 10, 10, nil, earlyAnswer.name},
 		{"n1", outcome.Committed, 10, 10, func(s *record.Set) { s.Midflight.Holds = s.Midflight.Holds[:1] }, lostByLeader.name},
@@ -116,7 +116,7 @@ func TestMidflight(t *testing.T) {
 		{"n1", outcome.Aborted, 10, 10, locked, "lock-not-released"},
 		{"n1", outcome.Aborted, 10, 10, func(s *record.Set) { locked(s); s.Nodes[3].Prepared = 1 }, blocked.name},
 		{"n1", outcome.Aborted, 10, 10, func(s *record.Set) { locked(s); s.Set.SafetyOnly = true }, "pass"},
-		{"n4", outcome.Committed, 9, 10, func(s *record.Set) { s.Set.SafetyOnly = true }, halfDone.name + " or " + earlyVote.name + " or " + missingVote.name},
+		{"n4", outcome.Committed, 9, 10, func(s *record.Set) { s.Set.SafetyOnly = true }, halfDone.name + " or " + earlyVote.name + " or " + missingVote.name + " or " + halfDone.name},
 		{"n1", outcome.Aborted, 10, 10, func(s *record.Set) { s.Midflight.Due = []int{1} }, unavailable.name},
 		{"n1", outcome.Committed, 9, 11, behind, replicasPart.name},
 		{"n1", outcome.Committed, 9, 11, func(s *record.Set) { behind(s); s.Semantics = record.SemanticsCourse }, "pass"},

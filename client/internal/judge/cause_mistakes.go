@@ -27,7 +27,11 @@ func (c *Cause) suspect(list []*mistake) {
 		if i == 0 {
 			joint = ". Each of these would explain it: "
 		}
-		c.Suspects, c.Evidence = append(c.Suspects, m.name), c.Evidence+joint+m.title
+		title := m.title
+		if m.name == c.Name && i > 0 {
+			title = "another mistake with this effect"
+		}
+		c.Suspects, c.Evidence = append(c.Suspects, m.name), c.Evidence+joint+title
 	}
 }
 

@@ -137,7 +137,9 @@ func (s *causeSearch) money() {
 		partial := round > 0 || len(t.items) < len(z.off)
 		// Among wrong balances that it leaves unexplained, a pattern fits a few by chance.
 		byChance := partial && (len(t.items) <= fewItems || len(t.items) < len(t.calls)) && len(s.set.Calls) <= manyRivals
-		f := s.conclude(w, z, trials, reliable && !byChance && !t.refutedByAnswers(w))
+		// A bank that pays without the money may debit as much as there is.
+		overdrawn := t.p.mistake == notDebited && !s.interrupted() && !w.funded(t.calls[0])
+		f := s.conclude(w, z, trials, reliable && !overdrawn && !byChance && !t.refutedByAnswers(w))
 		if len(s.set.Calls) > manyCalls {
 			s.extend(f)
 			return
@@ -209,7 +211,7 @@ func (s *causeSearch) conclude(w *world, z *puzzle, trials []trial, reliable boo
 	case earlier != nil:
 		m, suspects = earlier.mistake, nil
 	case first.p.mistake == doneAnyway && s.answeredAgain(w, first.calls):
-		m, suspects = s.either(doneAnyway, twice, twiceResent, twiceReplayed), []*mistake{doneAnyway, twice}
+		m, suspects = s.either(doneAnyway, twice, twiceResent, twiceReplayed), []*mistake{twice, doneAnyway}
 	case slices.Equal(certain, merged(nil, first.calls)):
 		m, suspects, why = s.refined(first.p.mistake, certain)
 	default:

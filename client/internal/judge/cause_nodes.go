@@ -139,8 +139,8 @@ func (s *causeSearch) strands(p *record.Problem, id string) bool {
 // unclean returns the nodes on which a check found locks or records that should be gone.
 func (s *causeSearch) unclean() (nodes []string) {
 	for _, i := range s.open {
-		if c := &s.findings[i]; c.kind == kindCleanEnd && !slices.Contains(nodes, c.node) {
-			nodes = append(nodes, c.node)
+		if c := &s.findings[i]; c.kind == kindCleanEnd {
+			nodes = including(nodes, c.node)
 		}
 	}
 	return nodes

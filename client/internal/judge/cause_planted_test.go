@@ -52,7 +52,8 @@ func TestFirstCauseIsTrueOfPlantedBugs(t *testing.T) {
 	var bugs []string
 	planted(t, func(bug string, truths []string, sets []record.Set) {
 		bugs = append(bugs, bug)
-		for _, v := range Run(sets, nil) {
+		control := *rightRun(t, "(1, 2, 3)") // stands for the sets that have passed
+		for _, v := range Run(append(sets, control), nil)[:len(sets)] {
 			if len(v.Causes) == 0 {
 				t.Errorf("%s, set %d: %s without a cause", bug, v.Set, v.Verdict)
 				continue

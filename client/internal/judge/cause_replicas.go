@@ -292,22 +292,6 @@ func (s *causeSearch) replica(w *world, n *record.Node, diff map[int64]int64) {
 	}
 }
 
-// callsOn returns the transfers from a position on that name one of the items.
-func (s *causeSearch) callsOn(items []int64, from int) (calls []int) {
-	for i := from; i < len(s.set.Calls); i++ {
-		c := &s.set.Calls[i]
-		if c.Kind == "read" {
-			continue
-		}
-		_, a := slices.BinarySearch(items, c.Command.From)
-		_, b := slices.BinarySearch(items, c.Command.To)
-		if a || b {
-			calls = append(calls, i)
-		}
-	}
-	return calls
-}
-
 // nodePatterns are the ways in which one replica applies transfers wrongly. It has only its side of a transfer between
 // clusters, so several may be the same. Then the first counts.
 var nodePatterns = []pattern{
@@ -357,7 +341,10 @@ func (s *causeSearch) misapplied(n *record.Node, z *puzzle) {
 		m = leftOut
 	}
 	if gaps := s.time.gaps[n.ID]; afterRecovery[m] != nil && trials[0].p.whole() && gaps != nil && slices.Max(trials[0].calls) < gaps[len(gaps)-1].to {
-		suspects = append(suspects, afterRecovery[m])
+		suspects = []*mistake{afterRecovery[m], m}
+	}
+	if !behind && s.mayHaveRefused(n, z.off, certain) {
+		m, suspects, certain = replicasPart, append(suspects, replicasPart), nil
 	}
 	f := s.lags(m, n, z.off, certain)
 	if len(suspects) > 1 && len(f.nodes) == 1 {
@@ -373,6 +360,16 @@ func (s *causeSearch) misapplied(n *record.Node, z *puzzle) {
 	default:
 		f.entitle("")
 	}
+}
+
+// mayHaveRefused reports whether a node has too little left to pay for a later commit than the first that is blamed.
+// It may have refused that, and the errors of other transfers then add up to the same difference.
+func (s *causeSearch) mayHaveRefused(n *record.Node, off change, blamed []int) bool {
+	return len(blamed) > 0 && slices.ContainsFunc(s.callsOn(s.named[s.clusterOf[n.ID]], blamed[0]), func(i int) bool {
+		c := &s.set.Calls[i]
+		unpayable := off[c.Command.From] < 0 && s.held(n, c.Command.From) < c.Command.Amount
+		return c.Outcome == outcome.Committed && unpayable && !slices.Contains(blamed, i)
+	})
 }
 
 // entitle gives a diagnosis the title of its last node, if all its nodes have the same.
@@ -394,13 +391,10 @@ func (s *causeSearch) behind(n *record.Node) bool {
 }
 
 // committedAcross returns the committed transfers between a cluster and another.
-func (s *causeSearch) committedAcross(cluster int) (calls []int) {
-	for _, i := range s.callsOn(s.named[cluster], 0) {
-		if c := &s.set.Calls[i]; c.Kind == "cross" && c.Outcome == outcome.Committed {
-			calls = append(calls, i)
-		}
-	}
-	return calls
+func (s *causeSearch) committedAcross(cluster int) []int {
+	return slices.DeleteFunc(s.callsOn(s.named[cluster], 0), func(i int) bool {
+		return s.set.Calls[i].Kind != "cross" || s.set.Calls[i].Outcome != outcome.Committed
+	})
 }
 
 // keptWaiting reports whether a node has come back by the lenient rules, and has seen no commit since.

@@ -138,7 +138,7 @@ func (s *causeSearch) abortedByCoordinator(c *record.Call) string {
 }
 
 func (s *causeSearch) noCommitLogged(c *record.Call) string {
-	return claimed(c.Kind == "cross" && !s.logsCommit(c, c.Command.To), "no log of the participant shows a commit")
+	return claimed(c.Kind == "cross" && !s.logsCommit(c, c.Command.To), "the participant has not reported a commit")
 }
 
 // prepareWithoutMajority claims that a participant was killed, and was mute already when the prepare could first reach

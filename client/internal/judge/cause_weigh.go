@@ -34,7 +34,7 @@ var regardless = map[*mistake][]*mistake{
 // showsRegardless reports whether a set in which no node failed has the general form of a mistake.
 func showsRegardless(m *mistake, set *record.Set, v *SetVerdict) bool {
 	general := func(c Cause) bool {
-		return c.Suspects == nil && c.Line != 0 && slices.ContainsFunc(regardless[m], c.mentions)
+		return c.Suspects == nil && slices.ContainsFunc(regardless[m], c.mentions)
 	}
 	failure := func(e record.Event) bool {
 		return isEventOf(&e, testset.Fail, testset.LeaderFail, testset.Recover, testset.Partition, testset.Kill, testset.Restart)
@@ -43,6 +43,18 @@ func showsRegardless(m *mistake, set *record.Set, v *SetVerdict) bool {
 		return set.Midflight != nil && byLeader(&c) && !slices.Contains(set.Leaders, c.Node)
 	}
 	return slices.ContainsFunc(v.Causes, general) && !slices.ContainsFunc(set.Events, failure) && !slices.ContainsFunc(set.Calls, newLeader)
+}
+
+// isControl reports whether a set has passed with a commit of the kind of transfer on a line of a mid-flight set. Such
+// sets are mostly too short for a control of their own.
+func isControl(other *record.Set, v *SetVerdict, set *record.Set, line int) bool {
+	doubted := callOnLine(set, line)
+	alike := func(c record.Call) bool { return c.Outcome == outcome.Committed && c.Kind == set.Calls[doubted].Kind }
+	return set.Midflight != nil && v.Verdict == Pass && doubted >= 0 && slices.ContainsFunc(other.Calls, alike)
+}
+
+func callOnLine(set *record.Set, line int) int {
+	return slices.IndexFunc(set.Calls, func(c record.Call) bool { return c.Command.Line == line })
 }
 
 func (c *Cause) mentions(m *mistake) bool {
@@ -70,7 +82,10 @@ func Weigh(sets []record.Set, expected []testset.Expectation, verdicts []SetVerd
 		for k := first; k <= last; k++ {
 			before := len(refuted)
 			for _, c := range verdicts[i].Causes {
-				for m := range regardless {
+				for m, general := range regardless {
+					if c.mentions(m) && c.mentions(general[0]) && isControl(&sets[k], &verdicts[k], &sets[i], c.Line) {
+						refuted[general[0]] = true // as a mistake that the bank always makes
+					}
 					if c.mentions(m) && showsRegardless(m, &sets[k], &verdicts[k]) {
 						refuted[m] = true
 					}
@@ -91,7 +106,7 @@ func Weigh(sets []record.Set, expected []testset.Expectation, verdicts []SetVerd
 
 // hasCounterexample reports whether a replay refutes the diagnosis of a set's line. s is nil if there is no replay.
 func hasCounterexample(s *causeSearch, m *mistake, set *record.Set, line int) bool {
-	doubted := slices.IndexFunc(set.Calls, func(call record.Call) bool { return call.Command.Line == line })
+	doubted := callOnLine(set, line)
 	for i := 0; s != nil && doubted >= 0 && i < len(s.set.Calls); i++ {
 		call := &s.set.Calls[i]
 		if call.Outcome == outcome.Committed && call.Kind != "move" && counterexamples[m](s, s.asRecorded, i, &set.Calls[doubted]) {

@@ -49,7 +49,7 @@ func (s *causeSearch) wrongAnswer(f *diagnosis, i int) string {
 		return answer + ": " + c.Message
 	case f.mistake == firstNode:
 		participant, _ := s.clusterAt(to, i)
-		return answer + ", but " + cmp.Or(s.otherLeader(i), s.majorityOf(participant, i))
+		return answer + inBrackets(clip(c.Message)) + ", but " + cmp.Or(s.otherLeader(i), s.majorityOf(participant, i))
 	case p.valid && slices.Contains([]*mistake{noLeader, noNewLeader, lateLeader, unavailable, eventualAlone}, f.mistake):
 		return answer + ", but " + s.majorityOf(s.idleCluster(f, i), i)
 	case f.mistake == silent:
@@ -59,7 +59,7 @@ func (s *causeSearch) wrongAnswer(f *diagnosis, i int) string {
 		return answer + ": " + c.Message
 	}
 	if proper.outcome == outcome.Committed {
-		return answer + ", but " + s.unhindered(i)
+		return answer + inBrackets(clip(c.Message)) + ", but " + s.unhindered(i)
 	}
 	if proper.outcome == outcome.Value {
 		return fmt.Sprintf("%s, want %d", answer, proper.value)

@@ -77,6 +77,22 @@ func (x *index) callOf(v *outcome.Violation) int {
 	return slices.IndexFunc(x.set.Calls, func(c record.Call) bool { return c.Kind != "read" && requestOf(&c) == q })
 }
 
+// callsOn returns the transfers from a position on that name one of the items.
+func (x *index) callsOn(items []int64, from int) (calls []int) {
+	for i := from; i < len(x.set.Calls); i++ {
+		c := &x.set.Calls[i]
+		if c.Kind == "read" {
+			continue
+		}
+		_, a := slices.BinarySearch(items, c.Command.From)
+		_, b := slices.BinarySearch(items, c.Command.To)
+		if a || b {
+			calls = append(calls, i)
+		}
+	}
+	return calls
+}
+
 // timedOut reports whether a call ended because of its deadline or a slow election, or never ended. Its
 // outcome is then not a decision of the bank.
 func (x *index) timedOut(c *record.Call) bool {

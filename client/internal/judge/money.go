@@ -197,7 +197,7 @@ func (f *facts) itemChecks(want map[int64]int64, off []int64, e reconciliation) 
 		check := found(kindBalance, verdict, expected, got,
 			"item %d on %s, want %s (%d at the start, %+d by committed transfers)%s: balances must match the committed transfers",
 			item, where, expected, start, want[item], note).onItem(item)
-		check.lines = f.linesOf(item)
+		check.lines = f.callLines(f.callsOn([]int64{item}, 0), len(f.set.Calls))
 		check.add("%s%s", touched(check.lines), f.logEvidence(f.best[c], item))
 		check.lines = check.lines[:min(len(check.lines), maxListed)]
 		check.rule = "every balance matches the committed transfers, each applied exactly once on both sides"
@@ -206,17 +206,6 @@ func (f *facts) itemChecks(want map[int64]int64, off []int64, e reconciliation) 
 	}
 	if e.verdict == Unknown && len(out) == 0 {
 		out = append(out, found(kindBalance, Unknown, words("what committed transfers give"), value{}, "%s", e.cause).titled("every item"))
-	}
-	return out
-}
-
-// linesOf returns the lines of the transfers that name an item.
-func (f *facts) linesOf(item int64) []int {
-	var out []int
-	for i := range f.set.Calls {
-		if c := &f.set.Calls[i]; c.Kind != "read" && (c.Command.From == item || c.Command.To == item) {
-			out = append(out, c.Command.Line)
-		}
 	}
 	return out
 }
