@@ -7,6 +7,8 @@ import (
 	"slices"
 	"strings"
 	"time"
+
+	pb "paxbank/proto/paxbank/v1"
 )
 
 // phase is a state of sendWithRetry.
@@ -181,6 +183,10 @@ func (r *retry) settledBy(a *answer) bool {
 	}
 	if a.message != "" && (r.message == "" || !a.refused || r.s.shouldServe(id)) { // a failed node has to refuse
 		r.message = id + ": " + a.message
+	}
+	gaveUp := a.result == pb.Result_RESULT_FAILED || a.result == pb.Result_RESULT_ABORTED
+	if gaveUp && r.majority && !r.op.once && !r.s.shouldServe(id) { // a node that is cut off does not speak for its majority
+		a.result, a.final = pb.Result_RESULT_UNAVAILABLE, false
 	}
 	if a.kind == replied {
 		r.node = id
