@@ -155,7 +155,7 @@ func (s *setRun) call(ctx context.Context, c *record.Call, keep func(session.Req
 			began := s.now()
 			if open != nil && !s.resolve(ctx, &c.Command, c, open, resolveTimeout) {
 				// A bank that works may be unable to tell.
-				return !s.late(s.now()-began) || s.session.Read(ctx, open.request.From, s.opt.Deadline).Outcome == outcome.Value
+				return s.session.Read(ctx, open.request.From, deadline).Outcome == outcome.Value || !s.late(s.now()-began)
 			}
 			if open = nil; s.mayRepeat(c) {
 				open = s.send(ctx, c, deadline)
@@ -231,11 +231,7 @@ func (s *setRun) hasMajority(c *record.Call) bool {
 	if !ok || slices.ContainsFunc(clusters, func(cluster int) bool { return !s.quorum(cluster) }) {
 		return false
 	}
-	first, last := &s.topology.Clusters[clusters[0]], &s.topology.Clusters[clusters[len(clusters)-1]]
-	if first == last { // a minority that is cut off does not hinder it
-		return !s.partlyCut(clusters[0])
-	}
-	return !s.cuts.Apart(first, last)
+	return !s.apart(clusters[0], clusters[len(clusters)-1])
 }
 
 // mayRepeat reports whether a command that reached its deadline certainly had no effect, and

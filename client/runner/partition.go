@@ -35,6 +35,16 @@ func (r *Runner) hubs(cluster int) (hubs, followers []string) {
 	return hubs, followers
 }
 
+// apart reports whether a link between the majorities of two clusters is cut. The links of a minority do not count.
+func (r *Runner) apart(a, b int) bool {
+	majority := func(cluster int) *topology.Cluster {
+		hubs, _ := r.hubs(cluster)
+		outside := func(n topology.Node) bool { return !slices.Contains(hubs, n.ID) }
+		return &topology.Cluster{Nodes: slices.DeleteFunc(slices.Clone(r.topology.Clusters[cluster].Nodes), outside)}
+	}
+	return !r.cuts.None() && r.cuts.Apart(majority(a), majority(b))
+}
+
 // follows reports whether a live node has to apply what its cluster commits.
 func (r *Runner) follows(id string) bool {
 	_, followers := r.hubs(r.cluster[id])

@@ -166,7 +166,7 @@ func (s *setRun) withoutLeader(ctx context.Context, clusters []int) int {
 func (s *setRun) anyApart() bool {
 	for c := range s.topology.Clusters {
 		for other := range c {
-			if s.cuts.Apart(&s.topology.Clusters[c], &s.topology.Clusters[other]) {
+			if s.apart(c, other) {
 				return true
 			}
 		}

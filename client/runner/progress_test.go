@@ -118,6 +118,7 @@ func TestOnlyHasteLeavesAStuckBankUnread(t *testing.T) {
 
 func TestUnderWhichCutsProgressIsDemanded(t *testing.T) {
 	for cut, want := range map[string]bool{
+		"P(n1 | *)": true, "P(n4 | *)": true,
 		"H": true, "P(n1 | n2, n3)": true, "P(n1 | n2)": false, "P(n1 > n2, n3)": false, "P(n1 | n2 | n3)": false, "P(n1 | n4)": false,
 	} {
 		file, err := testset.Parse("t.csv", []byte(`1,"`+cut+`"`))

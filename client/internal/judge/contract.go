@@ -1,7 +1,6 @@
 package judge
 
 import (
-	"fmt"
 	"strings"
 
 	"paxbank/client/outcome"
@@ -33,7 +32,8 @@ func (f *facts) contract() []finding {
 			nodes = including(nodes, one.Node)
 		}
 		ids := strings.Join(nodes, ",")
-		c := found(kindContract, Fail, words("as in docs/reference/protocol.md"), words("violated"), "%s of %s, field %s: %s%s", v.Call, ids, v.Field, v.Got, times(count)).titled("%s@%s", v.Call, ids)
+		times := claimed(count > 1, " (%d times)", count)
+		c := found(kindContract, Fail, words("as in docs/reference/protocol.md"), words("violated"), "%s of %s, field %s: %s%s", v.Call, ids, v.Field, v.Got, times).titled("%s@%s", v.Call, ids)
 		c.violation, c.nodes, c.rule, c.difference = v, nodes, v.Rule, say("%s: %s: got %s", v.Node, v.Field, v.Got)
 		if i := f.callOf(v); i >= 0 {
 			c = c.onCommand(&f.set.Calls[i].Command)
@@ -43,11 +43,4 @@ func (f *facts) contract() []finding {
 		out = append(out, c)
 	}
 	return limited(out, "kinds of protocol violations")
-}
-
-func times(n int) string {
-	if n <= 1 {
-		return ""
-	}
-	return fmt.Sprintf(" (%d times)", n)
 }

@@ -239,11 +239,6 @@ func touched(lines []int) string {
 }
 
 // inBrackets returns what a node said about its answer, as the end of a sentence.
-func inBrackets(message string) string {
-	if message == "" {
-		return ""
-	}
-	return " (" + message + ")"
-}
+func inBrackets(message string) string { return claimed(message != "", " (%s)", message) }
 
 func reasonOr(s string) string { return cmp.Or(s, "no reason given") }
