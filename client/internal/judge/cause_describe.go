@@ -98,8 +98,8 @@ func (s *causeSearch) other(checks []int) Cause {
 	}
 	// The lines of these findings are all that name an item, and the nodes may only show a consequence.
 	ofBalances := m.name == wrongBalance.name || m == replicasPart
-	// A transfer without an outcome can hide the mistake that an answer follows from.
-	oneAnswer := m != noOrder || len(first.lines) == 1 && len(s.facts().unknowns) == 0
+	// An answer may follow from a wrong balance, also one that a transfer without an outcome hides.
+	oneAnswer := m != noOrder || len(first.lines) == 1 && len(s.facts().unknowns) == 0 && len(s.errors) == 0
 	if len(first.lines) > 0 && !ofBalances && oneAnswer {
 		s.pointAtLine(&out, first.lines[0])
 	}

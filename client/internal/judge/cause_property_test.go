@@ -83,7 +83,10 @@ func TestCausesOfAModelBankAreTrue(t *testing.T) {
 
 // In these records, a wrong explanation fits by a rare coincidence.
 func TestCoincidencesOfAModelBank(t *testing.T) {
-	for _, seed := range []uint64{4684, 15259, 15991, 18211, 27217, 34569, 53295, 56893, 63726, 66541, 87260, 99563, 120004, 129953} {
+	for _, seed := range []uint64{
+		4684, 15259, 15991, 18211, 27217, 34569, 53295, 56893, 63726, 66541, 87260, 99563, 120004, 129953,
+		5007041, 5063487, 5100271, 5106509,
+	} {
 		m := newModel(t, seed, &modelBugs[seed%uint64(len(modelBugs))])
 		causes := Judge(m.set, nil).Causes
 		if len(causes) == 0 || slices.ContainsFunc(causes, func(c Cause) bool { return m.untrue(&c) != "" }) {

@@ -178,7 +178,7 @@ func (s *causeSearch) returnedWith(w *world, n *record.Node, z *puzzle) (m *mist
 		}
 		m, least, missed = try.mistake, len(rest), try.mistake == noCatchUp
 	}
-	if m == nil {
+	if m == nil || s.oneExplains(z, back, lost) { // it may have come back rightly, and lack later transfers
 		return nil, nil
 	}
 	for _, i := range s.callsOn(slices.Sorted(maps.Keys(diff)), 0) {
