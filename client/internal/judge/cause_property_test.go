@@ -85,7 +85,7 @@ func TestCausesOfAModelBankAreTrue(t *testing.T) {
 func TestCoincidencesOfAModelBank(t *testing.T) {
 	for _, seed := range []uint64{
 		4684, 15259, 15991, 18211, 27217, 34569, 53295, 56893, 63726, 66541, 87260, 99563, 120004, 129953,
-		5007041, 5063487, 5100271, 5106509,
+		5007041, 5063487, 5100271, 5106509, 9021421,
 	} {
 		m := newModel(t, seed, &modelBugs[seed%uint64(len(modelBugs))])
 		causes := Judge(m.set, nil).Causes

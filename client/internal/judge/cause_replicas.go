@@ -181,6 +181,9 @@ func (s *causeSearch) returnedWith(w *world, n *record.Node, z *puzzle) (m *mist
 	if m == nil || s.oneExplains(z, back, lost) { // it may have come back rightly, and lack later transfers
 		return nil, nil
 	}
+	if least > 0 { // later transfers differ too, and may make up any part of the difference
+		return m, nil
+	}
 	for _, i := range s.callsOn(slices.Sorted(maps.Keys(diff)), 0) {
 		down := slices.ContainsFunc(gaps, func(g gap) bool { return g.from <= i && i < g.to })
 		if s.set.Calls[i].Outcome == outcome.Committed && i < back && down == missed {
