@@ -129,6 +129,27 @@ func TestRootWithoutBubblewrap(t *testing.T) {
 }
 
 // TestSystem checks how this process can contain programs, as TestSettings says.
+// A worker whose bubblewrap fails would take a user that another sandbox has, and kill its programs.
+func TestNoWeakerSandboxInAPrivateNetwork(t *testing.T) {
+	testenv.Need(t, "bwrap")
+	if !manyUsers() || system().kind != bubblewrap {
+		testenv.Unsupported(t, "needs root, with namespaces")
+	}
+	dir := t.TempDir()
+	if err := os.WriteFile(filepath.Join(dir, "bwrap"), []byte("#!/bin/sh\nexit 1\n"), 0o755); err != nil {
+		t.Fatal(err)
+	}
+	t.Setenv("PATH", dir+":"+os.Getenv("PATH"))
+	t.Setenv("SETTING", strconv.Itoa(int(impossible)))
+	cmd := exec.Command(program(t), "-test.run=^TestSystem$")
+	runtime.LockOSThread() // a worker ends with the thread that starts it
+	defer runtime.UnlockOSThread()
+	Worker(cmd)
+	if out, err := cmd.CombinedOutput(); err != nil {
+		t.Errorf("%v\n%s", err, out)
+	}
+}
+
 func TestSystem(t *testing.T) {
 	setting := os.Getenv("SETTING")
 	if setting == "" {

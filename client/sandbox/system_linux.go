@@ -55,7 +55,8 @@ var system = sync.OnceValue(func() finding {
 			return finding{impossible, err.Error()}
 		}
 	}
-	if !manyUsers() {
+	// A private network does not show which users other sandboxes have claimed. Taking one would kill their programs.
+	if !manyUsers() || netns.Private {
 		if !deniedNamespace.MatchString(err.Error()) {
 			return finding{impossible, "bubblewrap does not work: " + err.Error()}
 		}
