@@ -31,11 +31,7 @@ func (c *comparison) calls() {
 
 func locationOfCall(call *record.Call, ja, jb finding) location {
 	p := location{line: call.Command.Line, named: append(slices.Clone(ja.lines), jb.lines...)}
-	if call.Command.Kind != testset.Transfer {
-		p.items = []int64{call.Command.Item}
-	} else {
-		p.items, p.transfer = []int64{call.Command.From, call.Command.To}, true
-	}
+	p.items, p.transfer = call.Command.Items(), call.Command.Kind == testset.Transfer
 	return p
 }
 

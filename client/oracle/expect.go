@@ -243,12 +243,8 @@ func (e *Expectation) After() Options {
 func (e *Expectation) Items() []int64 {
 	named := map[int64]bool{}
 	for i := range e.set.Commands {
-		c := &e.set.Commands[i]
-		switch c.Kind {
-		case testset.Transfer:
-			named[c.From], named[c.To] = true, true
-		case testset.Read, testset.Move:
-			named[c.Item] = true
+		for _, item := range e.set.Commands[i].Items() {
+			named[item] = true
 		}
 	}
 	return slices.DeleteFunc(slices.Sorted(maps.Keys(named)), func(item int64) bool {

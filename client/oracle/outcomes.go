@@ -33,10 +33,7 @@ func (e *Expectation) rules(batch batchRange, k int, variants []variant, b *bank
 func (e *Expectation) complete(r *rule, i int, variants []variant, b *bank, locked func(int) bool) {
 	c, f := r.command, &e.found[i]
 	k := f.batch
-	item := c.From
-	if r.read {
-		item = c.Item
-	}
+	item := c.Items()[0]
 	own, known := e.owners.At(item, i)
 	if !known {
 		r.always = invalid
@@ -162,12 +159,7 @@ func (e *Expectation) locks(batch batchRange) func(i int) bool {
 		}
 	}
 	return func(i int) bool {
-		c := &e.set.Commands[i]
-		items := []int64{c.From, c.To}
-		if c.Kind == testset.Move {
-			items = []int64{c.Item}
-		}
-		return slices.ContainsFunc(items, func(item int64) bool {
+		return slices.ContainsFunc(e.set.Commands[i].Items(), func(item int64) bool {
 			list := by[item]
 			return len(list) > 0 && (list[0] < i || list[len(list)-1] > i && e.opt.Order == Free)
 		})

@@ -16,7 +16,6 @@ import (
 	"paxbank/client/outcome"
 	"paxbank/client/record"
 	"paxbank/client/rpc"
-	"paxbank/client/testset"
 	pb "paxbank/proto/paxbank/v1"
 )
 
@@ -70,12 +69,8 @@ func (s *setRun) namedItems() [][]int64 {
 		}
 	}
 	for _, c := range s.res.Set.Commands {
-		switch c.Kind {
-		case testset.Transfer:
-			add(c.From)
-			add(c.To)
-		case testset.Read, testset.Move:
-			add(c.Item)
+		for _, item := range c.Items() {
+			add(item)
 		}
 	}
 	for i := range s.res.Reshards {

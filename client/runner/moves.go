@@ -93,12 +93,9 @@ func (r *Runner) clustersOf(c *testset.Command) (clusters []int, ok bool) {
 		}
 	}
 	ok = true
-	if c.Kind == testset.Transfer {
-		add(r.clusterOf(c.From))
-		add(r.clusterOf(c.To))
-		return clusters, ok
+	for _, item := range c.Items() {
+		add(r.clusterOf(item))
 	}
-	add(r.clusterOf(c.Item))
 	if c.Kind == testset.Move {
 		add(r.topology.ClusterIndex(c.Cluster), true)
 	}

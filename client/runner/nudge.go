@@ -4,8 +4,6 @@ import (
 	"context"
 	"sync"
 	"time"
-
-	"paxbank/client/testset"
 )
 
 // The times of nudges during one wait. The pause grows, so that a node that counts as idle
@@ -61,10 +59,8 @@ func (s *setRun) keepNudging(ctx context.Context, n *nudges, clusters []int) (st
 func (s *setRun) otherItem(cluster int) (item int64, ok bool) {
 	named := map[int64]bool{}
 	for _, c := range s.res.Set.Commands {
-		if c.Kind == testset.Transfer {
-			named[c.From], named[c.To] = true, true
-		} else if c.Kind == testset.Read || c.Kind == testset.Move {
-			named[c.Item] = true
+		for _, item := range c.Items() {
+			named[item] = true
 		}
 	}
 	for _, r := range s.topology.Items.Ranges {

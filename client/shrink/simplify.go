@@ -101,14 +101,7 @@ func (s *search) itemsInUse() []int64 {
 	var out []int64
 	seen := map[int64]bool{}
 	for _, c := range s.best.Commands {
-		var items []int64
-		switch c.Kind {
-		case testset.Transfer:
-			items = []int64{c.From, c.To}
-		case testset.Read, testset.Move:
-			items = []int64{c.Item}
-		}
-		for _, item := range items {
+		for _, item := range c.Items() {
 			if !seen[item] {
 				seen[item] = true
 				out = append(out, item)

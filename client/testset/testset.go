@@ -79,6 +79,17 @@ type part struct {
 // PrintReshard; or a mid-flight command other than Start. The others are transfers, reads and moves.
 func (c Command) Marker() bool { return c.Kind.declared().timing != inBatch }
 
+// Items returns the items of a transfer, a read or a move, the sender first.
+func (c *Command) Items() []int64 {
+	switch c.Kind {
+	case Transfer:
+		return []int64{c.From, c.To}
+	case Read, Move:
+		return []int64{c.Item}
+	}
+	return nil
+}
+
 // Names returns the names of the items in a transfer or read, "" for items that are given by
 // number.
 func (c *Command) Names() (from, to string) {

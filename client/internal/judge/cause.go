@@ -175,7 +175,7 @@ func (s *causeSearch) prepare() bool {
 	s.time, s.excused, s.waiting = s.timeline(), map[string]bool{}, map[string]map[int64]int64{}
 	s.named, s.isNamed = make([][]int64, len(s.top.Clusters)), map[int64]bool{}
 	for i := range set.Calls {
-		for _, item := range itemsOf(&set.Calls[i].Command) {
+		for _, item := range set.Calls[i].Command.Items() {
 			s.isNamed[item] = true
 		}
 	}

@@ -108,7 +108,7 @@ func (s *causeSearch) responsible(w *world, i int) *diagnosis {
 	c := &s.set.Calls[i]
 	byBalance := c.Outcome == outcome.Value || c.Outcome == outcome.InsufficientFunds || c.Outcome == outcome.Committed && !w.funded(i)
 	// The record does not show since when a balance is wrong.
-	item := itemsOf(&c.Command)[0]
+	item := c.Command.Items()[0]
 	changedBefore := len(w.past[item]) > 0 && w.past[item][0].after <= i
 	if f := s.errors[item].of; f != nil && byBalance && (changedBefore || c.Outcome != outcome.Committed) {
 		return f
@@ -302,7 +302,7 @@ func (s *causeSearch) obstacle(i int, calls []int) (m *mistake, cluster int) {
 			return m, -1
 		}
 	}
-	if slices.ContainsFunc(itemsOf(&c.Command), s.lockedItem) || saysLocked(c.Message) {
+	if slices.ContainsFunc(c.Command.Items(), s.lockedItem) || saysLocked(c.Message) {
 		return locked, -1
 	}
 	if c.Errored {
@@ -336,7 +336,7 @@ func (s *causeSearch) obstacle(i int, calls []int) (m *mistake, cluster int) {
 
 // clustersAt returns the clusters of a call's items, the sender's first.
 func (s *causeSearch) clustersAt(call int) (clusters []int) {
-	for _, item := range itemsOf(&s.set.Calls[call].Command) {
+	for _, item := range s.set.Calls[call].Command.Items() {
 		if at, ok := s.clusterAt(item, call); ok {
 			clusters = append(clusters, at)
 		}

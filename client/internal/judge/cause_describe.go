@@ -42,7 +42,7 @@ func (s *causeSearch) cause(f *diagnosis, checks []int) Cause {
 	c := &s.set.Calls[call].Command
 	out.Line, out.Command = c.Line, c.Text
 	// The items of the command come first: their balances are printed.
-	own := itemsOf(c)
+	own := c.Items()
 	if len(f.items) > 0 {
 		own = slices.DeleteFunc(own, func(item int64) bool { return !slices.Contains(f.items, item) })
 	}
@@ -57,6 +57,10 @@ func (s *causeSearch) other(checks []int) Cause {
 	switch {
 	case first.kind == kindUnfinished:
 		m = whyUnfinished(s.set)
+	case first.kind == kindStuck && first.problem.Kind == record.NoLeader:
+		m = noLeader
+	case first.kind == kindStuck && first.problem.Reason == outcome.NoStatus:
+		m = hangs
 	case first.kind.aboutWitness() && unwitnessed[first.kind] != nil:
 		m = unwitnessed[first.kind]
 	case first.kind == kindContract:

@@ -152,7 +152,7 @@ func (s *causeSearch) lockMet(f *diagnosis) (int, string) {
 		waits := &s.set.Calls[k].Command
 		var holders []int
 		var held int64
-		for _, item := range itemsOf(waits) {
+		for _, item := range waits.Items() {
 			for i, free := k-1, false; i >= 0 && !free && f.mistake == locked; i-- {
 				c := &s.set.Calls[i]
 				if !names(&c.Command, item) || s.turnedAway(i, f) {

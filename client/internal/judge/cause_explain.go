@@ -239,7 +239,7 @@ func (s *causeSearch) overwritten(t *trial) bool {
 // contended reports whether another transfer used an item of one while it was under way.
 func (s *causeSearch) contended(call int) bool {
 	c := &s.set.Calls[call]
-	return slices.ContainsFunc(s.callsOn(merged(nil, itemsOf(&c.Command)), 0), func(k int) bool {
+	return slices.ContainsFunc(s.callsOn(merged(nil, c.Command.Items()), 0), func(k int) bool {
 		return k != call && s.set.Calls[k].Start < c.End && c.Start < s.set.Calls[k].End
 	})
 }

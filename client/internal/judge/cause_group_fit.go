@@ -119,14 +119,9 @@ func (r *refutation) replicaMistakes(views [][]view) (fits []explanation) {
 		for _, steps := range r.executions(balancesOf(views, at)) {
 			fits = append(fits, r.deviations(views, steps)...)
 		}
-		c := 0
-		for ; c < len(at) && at[c] == len(views[c])-1; c++ {
-			at[c] = 0
-		}
-		if c == len(at) {
+		if !nextCombination(at, views) {
 			break
 		}
-		at[c]++
 	}
 	return fits
 }

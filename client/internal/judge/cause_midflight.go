@@ -72,7 +72,7 @@ func (s *causeSearch) misreadAtEnd(checks []int) {
 
 func (s *causeSearch) showAt(m *mistake, c *record.Call, checks []int, format string, args ...any) {
 	f := s.of(m)
-	f.checks, f.line, f.items = checks, c.Command.Line, itemsOf(&c.Command)
+	f.checks, f.line, f.items = checks, c.Command.Line, c.Command.Items()
 	f.tell(format, args...)
 }
 

@@ -366,7 +366,7 @@ func (m *model) finish(t *testing.T) {
 		state := record.Node{ID: n.id, Cluster: set.Topology.Clusters[n.cluster].ID, Live: !n.down, Reachable: !n.down || !m.midflight,
 			Ready: n == m.leaders[n.cluster], LastIndex: index, CommitIndex: index, AppliedIndex: index, Balances: change{}}
 		for _, call := range set.Calls {
-			for _, item := range itemsOf(&call.Command) {
+			for _, item := range call.Command.Items() {
 				if modelCluster(item) == n.cluster && state.Reachable {
 					state.Balances[item] = 10 + n.balances[item]
 				}

@@ -42,7 +42,7 @@ func (s *causeSearch) silences() {
 			continue
 		}
 		for _, id := range p.Nodes {
-			if n := s.node(id); n == nil || !s.isLive(n) {
+			if n := s.node(id); n == nil || !s.isLive(n) && p.Watched == 0 {
 				continue
 			}
 			f := s.of(hangs)

@@ -26,7 +26,7 @@ func (s *causeSearch) listedBySender(i int) string {
 
 // withoutMajority claims that a cluster of a transfer lacked one from its batch to the end of the set.
 func (s *causeSearch) withoutMajority(i int) string {
-	for _, item := range itemsOf(&s.set.Calls[i].Command) {
+	for _, item := range s.set.Calls[i].Command.Items() {
 		c, ok := s.clusterAt(item, i)
 		if ok && !s.interrupted() && !slices.ContainsFunc(s.time.quorum[s.batchOf(i):], func(quorum []bool) bool { return quorum[c] }) {
 			return s.minority(item, i)

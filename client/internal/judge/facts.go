@@ -155,7 +155,7 @@ func (f *facts) permits(x *oracle.Expected, c *record.Call) bool {
 func (f *facts) carried() (list []carriedChange) {
 	for i := range f.set.Carried {
 		c := &f.set.Carried[i]
-		for _, item := range itemsOf(&c.Command) {
+		for _, item := range c.Command.Items() {
 			list = append(list, carriedChange{c, item, c.Command.Amount}, carriedChange{c, item, -c.Command.Amount})
 		}
 	}

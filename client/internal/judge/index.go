@@ -141,16 +141,8 @@ func (x *index) balance(n *record.Node, item int64) int64 { return x.set.Balance
 // course reports whether the set has the semantics of courses.
 func (x *index) course() bool { return x.set.Semantics == record.SemanticsCourse }
 
-// itemsOf returns the items that a command names.
-func itemsOf(c *testset.Command) []int64 {
-	if c.Kind == testset.Transfer {
-		return []int64{c.From, c.To}
-	}
-	return []int64{c.Item}
-}
-
 // names reports whether a command names an item.
-func names(c *testset.Command, item int64) bool { return slices.Contains(itemsOf(c), item) }
+func names(c *testset.Command, item int64) bool { return slices.Contains(c.Items(), item) }
 
 // request identifies a transfer.
 type request struct {

@@ -75,7 +75,7 @@ func (f *facts) callsOfWeaklyReadItems() map[int64][]int {
 		}
 	}
 	for i := range f.set.Calls {
-		for _, item := range slices.Compact(itemsOf(&f.set.Calls[i].Command)) {
+		for _, item := range slices.Compact(f.set.Calls[i].Command.Items()) {
 			if list, read := calls[item]; read {
 				calls[item] = append(list, i)
 			}

@@ -316,7 +316,7 @@ func (w *wanted) explain(c *finding, i int, open bool) {
 	if c.rule != "" {
 		c.add(": %s", c.rule)
 	}
-	for _, item := range itemsOf(&call.Command) {
+	for _, item := range call.Command.Items() {
 		if _, known := w.firstWrong[item]; !known && call.Kind != "read" {
 			w.firstWrong[item] = line
 		}
@@ -342,7 +342,7 @@ func (w *wanted) propagate(i int) {
 // afterWrong reports whether an earlier command with a wrong outcome used an item of a call. What
 // the call came to may then be a consequence.
 func (w *wanted) afterWrong(c *record.Call) bool {
-	return slices.ContainsFunc(itemsOf(&c.Command), func(item int64) bool {
+	return slices.ContainsFunc(c.Command.Items(), func(item int64) bool {
 		line, wrong := w.firstWrong[item]
 		return wrong && line < c.Command.Line
 	})
@@ -351,7 +351,7 @@ func (w *wanted) afterWrong(c *record.Call) bool {
 // clusterWithoutNodes names a cluster of a call that must have a quorum at the end and
 // whose nodes do not answer.
 func (w *wanted) clusterWithoutNodes(c *record.Call) string {
-	for _, item := range itemsOf(&c.Command) {
+	for _, item := range c.Command.Items() {
 		if at, ok := w.f.cluster(item); ok && w.f.quorum[at] && !w.f.available[at] {
 			return w.f.top.Clusters[at].ID
 		}

@@ -57,18 +57,21 @@ func (v *evidence) hypotheses(yield func(*hypothesis) bool) {
 		for c := range guesses {
 			h.add(c, &guesses[c][at[c]])
 		}
-		if !yield(h) {
+		if !yield(h) || !nextCombination(at, guesses) {
 			return
 		}
-		c := 0
-		for ; c < len(at) && at[c] == len(guesses[c])-1; c++ {
-			at[c] = 0
-		}
-		if c == len(at) {
-			return
-		}
-		at[c]++
 	}
+}
+
+// nextCombination advances positions in lists, the first one fastest. It returns false after the last combination.
+func nextCombination[T any](at []int, lists [][]T) bool {
+	for i := range at {
+		if at[i]++; at[i] < len(lists[i]) {
+			return true
+		}
+		at[i] = 0
+	}
+	return false
 }
 
 func (h *hypothesis) add(cluster int, g *guess) {

@@ -85,7 +85,7 @@ var itemWord = regexp.MustCompile(`[\pL\pN_]+`)
 
 // rewrite replaces the items of a command in the lines of its file, and reports whether it found them.
 func (p *permutation) rewrite(lines []string, c *testset.Command) bool {
-	items := map[testset.Kind][]int64{testset.Transfer: {c.From, c.To}, testset.Read: {c.Item}, testset.Move: {c.Item}}[c.Kind]
+	items := c.Items()
 	if items == nil || c.Line < 1 || c.Line > len(lines) {
 		return items == nil
 	}

@@ -208,7 +208,7 @@ func byCluster(_ []testset.Command, bank *topology.Topology) (cuts []cut) {
 
 // clustersOf returns the positions of the clusters whose items or nodes a command names.
 func clustersOf(c testset.Command, bank *topology.Topology) (clusters []int) {
-	items, names := itemsOf(c), []string{c.Node}
+	items, names := c.Items(), []string{c.Node}
 	names = append(names, slices.Concat(c.Groups...)...)
 	if c.Step != nil {
 		names = slices.Concat(c.Step.Nodes, c.Step.To)
@@ -227,15 +227,4 @@ func clustersOf(c testset.Command, bank *topology.Topology) (clusters []int) {
 		}
 	}
 	return clusters
-}
-
-// itemsOf returns the items of a transfer or a read.
-func itemsOf(c testset.Command) []int64 {
-	switch c.Kind {
-	case testset.Transfer:
-		return []int64{c.From, c.To}
-	case testset.Read:
-		return []int64{c.Item}
-	}
-	return nil
 }

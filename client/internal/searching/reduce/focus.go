@@ -94,13 +94,13 @@ func endingEarly(all []testset.Command, others cut, bank *topology.Topology) (cu
 	return cuts
 }
 
-// The parties of a transfer, as positions in itemsOf.
+// The parties of a transfer, as positions in Command.Items.
 const sender, receiver = 0, 1
 
 // asParty leaves the requests in which a cluster is one party, its own faults, and its links to the other parties.
 func asParty(all []testset.Command, cluster, party int, bank *topology.Topology) cut {
 	isParty := func(c testset.Command) bool {
-		items := itemsOf(c)
+		items := c.Items()
 		if items == nil {
 			return false
 		}
@@ -110,7 +110,7 @@ func asParty(all []testset.Command, cluster, party int, bank *topology.Topology)
 	parties := append(clustersOfAll(all, isParty, bank), cluster)
 	uninvolved := func(other int) bool { return !slices.Contains(parties, other) }
 	return func(c testset.Command) bool {
-		if itemsOf(c) != nil {
+		if c.Items() != nil {
 			return !isParty(c)
 		}
 		named := clustersOf(c, bank)
@@ -154,7 +154,7 @@ func withFaults(all []testset.Command, wanted cut, bank *topology.Topology) cut 
 
 func naming(items []int64) cut {
 	return func(c testset.Command) bool {
-		return slices.ContainsFunc(itemsOf(c), func(item int64) bool { return slices.Contains(items, item) })
+		return slices.ContainsFunc(c.Items(), func(item int64) bool { return slices.Contains(items, item) })
 	}
 }
 
@@ -169,7 +169,7 @@ func connected(all []testset.Command, items []int64) []int64 {
 	items = slices.Clone(items)
 	for i := 0; i < len(items); i++ {
 		for _, c := range all {
-			if named := itemsOf(c); slices.Contains(named, items[i]) {
+			if named := c.Items(); slices.Contains(named, items[i]) {
 				items = append(items, slices.DeleteFunc(named, func(item int64) bool { return slices.Contains(items, item) })...)
 			}
 		}

@@ -113,7 +113,7 @@ func TestFocusStaysInTheFormOfGeneratedSets(t *testing.T) {
 	}
 	long, shortened := 0, 0
 	for _, set := range written.Sets {
-		items := itemsOf(set.Commands[len(set.Commands)-1])[:1]
+		items := set.Commands[len(set.Commands)-1].Items()[:1]
 		parts := focused([]plan.Set{set}, items, f.Allows)
 		for _, part := range parts {
 			lost := among(part[0].Commands).from(set.Set)
