@@ -43,7 +43,8 @@ func (x *nodeSource) execute(ctx context.Context, i int) (record.Set, error) {
 	if _, unusable := errors.AsType[*runner.NodesError](failed); unusable && x.bank.damaged && !x.plan.KeepState {
 		return set, &leftoverError{failed}
 	}
-	x.bank.damaged = x.bank.processes != nil && (len(x.bank.processes.Ended()) > 0 || restartFailed(&set))
+	silent := slices.ContainsFunc(set.Nodes, func(n record.Node) bool { return n.Err != "" })
+	x.bank.damaged = x.bank.processes != nil && (len(x.bank.processes.Ended()) > 0 || restartFailed(&set) || silent)
 	return set, failed
 }
 
@@ -69,7 +70,7 @@ func (x *nodeSource) shared() sharing { return unshared }
 func (x *nodeSource) repeat(context.Context, bool) func() { return func() {} }
 
 func (x *nodeSource) discard() error {
-	if x.plan.KeepState { // otherwise every set begins with a reset
+	if x.plan.KeepState || x.bank != nil && x.bank.damaged { // otherwise the reset before a set is enough
 		x.stop()
 	}
 	return nil
@@ -103,7 +104,7 @@ type bank struct {
 	nodes     *session.Nodes
 	runner    *runner.Runner
 	startup   time.Duration // how long the processes took to start
-	// damaged: the last set has left a node that has to be started from its disk, or has failed to.
+	// damaged: the last set has left a node that does not answer, has to be started from its disk, or has failed to.
 	damaged bool
 }
 
