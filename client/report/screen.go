@@ -207,7 +207,7 @@ func (p *printer) causes(set *record.Set, v *check.SetVerdict, limit int) {
 		}
 	}
 	if v.Verdict == check.Unknown && late(set) {
-		p.printf("  unknown, not fail: commands reached their deadline, as on a busy machine\n")
+		p.printf("  unknown, not fail: commands reached their deadline, which alone is no bug\n")
 	}
 	if more := len(list) - limit; more > 0 {
 		p.printf("  %s in summary.txt\n", count(more, "more cause is", "more causes are"))

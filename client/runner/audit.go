@@ -8,6 +8,7 @@ import (
 
 	"paxbank/client/outcome"
 	"paxbank/client/record"
+	"paxbank/client/testset"
 )
 
 // Limits of the audit.
@@ -48,11 +49,27 @@ func (s *setRun) audit(ctx context.Context) {
 			break
 		}
 	}
+	for i, a := range s.res.Audit { // they are the only requests after a fault that ends a set
+		if a.Outcome != outcome.Value {
+			s.res.Audit[i].Reply = s.insistOnRead(ctx, a.Item, a.Reply)
+		}
+	}
 	// A bank may write reads to its log, so wait until it is idle again, unless the wait
 	// before already timed out.
 	if !s.restless {
 		s.awaitIdle(ctx, 0)
 	}
+}
+
+// insistOnRead watches a read that is no command of the set, after a try has got no balance. It returns the last answer.
+func (s *setRun) insistOnRead(ctx context.Context, item int64, tried outcome.Reply) outcome.Reply {
+	read := testset.Command{Kind: testset.Read, Item: item, Text: "a read of item " + s.topology.ItemName(item)}
+	c := &record.Call{Command: read, Kind: "read", Reply: tried}
+	s.insist(ctx, c, false, func(deadline time.Duration) bool {
+		s.send(ctx, c, deadline)
+		return !s.mayRepeat(c)
+	})
+	return c.Reply
 }
 
 // readItems sends the reads of the audit that have no answer yet.

@@ -153,11 +153,10 @@ func (s *setRun) call(ctx context.Context, c *record.Call, keep func(session.Req
 	if timedOut || refused {
 		s.insist(ctx, c, refused, func(deadline time.Duration) bool {
 			began := s.now()
-			if open != nil && !s.resolve(ctx, &c.Command, c, open, resolveTimeout) {
-				// A bank that works may be unable to tell.
-				return s.session.Read(ctx, open.request.From, deadline).Outcome == outcome.Value || !s.late(s.now()-began)
+			if open != nil && (s.resolve(ctx, &c.Command, c, open, resolveTimeout) || s.askAgain(ctx, c, open, deadline)) {
+				open = nil
 			}
-			if open = nil; s.mayRepeat(c) {
+			if s.mayRepeat(c) {
 				open = s.send(ctx, c, deadline)
 			}
 			return open == nil && !s.mayRepeat(c) || !s.late(s.now()-began)

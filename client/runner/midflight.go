@@ -108,6 +108,7 @@ func (f *flight) barrier(ctx context.Context, c testset.Command, at int) {
 func (f *flight) endFaults(ctx context.Context) {
 	f.endHolds(false, func(direction) bool { return true })
 	for _, q := range f.requests {
+		f.watchResend(ctx, q)
 		if !q.concluded {
 			f.conclude(q)
 		}

@@ -28,8 +28,9 @@ type request struct {
 // sending is one Start or Resend. Result and end are valid once done is closed.
 type sending struct {
 	session.Result
-	deadline, end time.Duration
-	done          chan struct{}
+	start, deadline, end time.Duration
+	done                 chan struct{}
+	owed                 bool // a resend while nothing was held
 }
 
 // request executes a transfer or a read. It waits for the answer unless the command is a Start.
@@ -120,10 +121,7 @@ func (f *flight) stillOwed(ctx context.Context, c *record.Call, took time.Durati
 
 // checkReceiver reports a node after "at" that does not belong to the cluster of the request.
 func (f *flight) checkReceiver(c *testset.Command, at []string) error {
-	item := c.Item
-	if c.Kind == testset.Transfer {
-		item = c.From
-	}
+	item := c.Items()[0]
 	if cluster, _ := f.clusterOf(item); len(at) > 0 && f.cluster[at[0]] != cluster {
 		return fmt.Errorf("%s does not belong to the cluster of item %s", at[0], f.topology.ItemName(item))
 	}
@@ -139,7 +137,7 @@ func (f *flight) send(ctx context.Context, q *request, step *testset.Step, at []
 	if len(f.res.Crashed) > 0 {
 		limit = min(limit, stallBetween)
 	}
-	s := &sending{deadline: f.now() + limit, done: make(chan struct{})}
+	s := &sending{start: f.now(), deadline: f.now() + limit, done: make(chan struct{})}
 	if q.sends = append(q.sends, s); step != nil {
 		f.latest = s
 	}

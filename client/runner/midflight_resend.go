@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"slices"
+	"time"
 
 	"paxbank/client/outcome"
 	"paxbank/client/record"
@@ -52,8 +53,33 @@ func (f *flight) sendAgain(ctx context.Context, q *request, step *testset.Step, 
 	if !slices.Contains(f.rec.Resent, q.call) {
 		f.rec.Resent = append(f.rec.Resent, q.call)
 	}
-	f.send(ctx, q, step, at)
+	sent := f.send(ctx, q, step, at)
+	sent.owed = len(f.holds) == 0
 	return nil
+}
+
+// watchResend insists on an answer to a resend that has timed out. A client that lost the first answer depends on it.
+func (f *flight) watchResend(ctx context.Context, q *request) {
+	ignored := func(s *sending) bool { return s.owed && f.timedOut(s) }
+	if !slices.ContainsFunc(q.sends, ignored) || f.wantsRoster.Load() {
+		return
+	}
+	again := f.res.Calls[q.call]
+	again.Command.Text += ", sent again,"
+	f.insist(ctx, &again, false, func(deadline time.Duration) bool {
+		sent := f.send(ctx, q, &testset.Step{Millis: deadline.Milliseconds()}, nil)
+		<-sent.done
+		if again.Outcome = sent.Outcome; !sent.Final { // an earlier send may have been executed
+			again.Outcome = outcome.Unknown
+		}
+		return !f.timedOut(sent)
+	})
+}
+
+// timedOut waits for a send, and reports whether it has used up the usual deadline without a result.
+func (f *flight) timedOut(s *sending) bool {
+	<-s.done
+	return s.Outcome == outcome.Unknown && f.late(s.end-s.start)
 }
 
 // checkFinal waits for the sends of a request, and reports those that contradict its recorded outcome.
@@ -61,7 +87,8 @@ func (f *flight) checkFinal(q *request) {
 	c := &f.res.Calls[q.call]
 	for _, s := range q.sends {
 		<-s.done
-		refused := c.Outcome == outcome.Committed && s.Outcome == outcome.InsufficientFunds
+		finalAbort := s.Final && s.Outcome.WithoutEffect() && !f.wantsRoster.Load() // an adapter speaks for one node
+		refused := c.Outcome == outcome.Committed && (s.Outcome == outcome.InsufficientFunds || finalAbort)
 		executed := c.Outcome != outcome.Committed && s.Outcome == outcome.Committed
 		if refused || executed {
 			f.addViolation(s.Node, "Submit", "result", contradiction(c, s), "all sends of a request have the same final outcome")

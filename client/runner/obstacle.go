@@ -131,7 +131,8 @@ func (s *setRun) checkLeaders(ctx context.Context) {
 	if len(without) == 0 {
 		return
 	}
-	if s.readSucceeds(ctx) || ctx.Err() != nil {
+	item, _ := s.otherItem(without[0])
+	if s.readSucceeds(ctx) || s.insistOnRead(ctx, item, outcome.Reply{}).Outcome == outcome.Value || ctx.Err() != nil {
 		return
 	}
 	var names, live []string

@@ -103,9 +103,9 @@ func TestNoQuorumIsNoObstacle(t *testing.T) {
 // checkLeaders is called after the wait for leaders has timed out.
 func TestNoLeader(t *testing.T) {
 	all := []string{"n1", "n2", "n3", "n4", "n5", "n6"}
-	b, r := bank(t, Options{})
+	b, r := bank(t, Options{Deadline: 100 * time.Millisecond, StuckAfter: time.Millisecond})
 	start := func() *setRun {
-		s := &setRun{Runner: r, res: &record.Set{Set: testset.Set{Number: 1}, Live: all}, leaderless: map[int]bool{}}
+		s := r.newSetRun(&record.Set{Set: testset.Set{Number: 1}, Live: all})
 		if err := errors.Join(s.reset(t.Context()), s.setLive(t.Context())); err != nil {
 			t.Fatal(err)
 		}
@@ -117,6 +117,7 @@ func TestNoLeader(t *testing.T) {
 	if !strings.HasPrefix(s.obstacle, "No leader in c1, c2: Control.Status of all 6 nodes did not report ready in time, so the run ends.") || !s.cut() {
 		t.Errorf("obstacle %q", s.obstacle)
 	}
+	wantWatched(t, s, "had no ready leader")
 	// One that is elected by the first request, or is only late, is enough.
 	s = start()
 	b.SetElecting(false, "n4", "n5", "n6")

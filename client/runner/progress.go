@@ -74,10 +74,16 @@ func (s *setRun) partlyCut(cluster int) bool {
 
 // mayWatch reports whether a lack of progress would be the bank's bug, and one that only a watch can show.
 func (s *setRun) mayWatch() bool {
+	submit, read := s.opt.Nodes.Support("Submit", s.nodes), s.opt.Nodes.Support("Read", s.nodes)
+	built := (submit.Answered || read.Answered) && submit.Unimplemented == nil && read.Unimplemented == nil
+	return s.demandsProgress() && built && !s.electsLazily && len(s.unresponsive) == 0 && !s.watched.Load()
+}
+
+// demandsProgress reports whether the course asks for progress in this set, and no other bug explains its lack.
+func (s *setRun) demandsProgress() bool {
 	demanded := !s.res.Set.SafetyOnly || !s.res.Set.Midflight()
-	began := s.opt.Nodes.Support("Submit", nil).Answered && !s.electsLazily
-	explained := len(s.res.Crashed) > 0 || len(s.unresponsive) > 0 || s.opt.Nodes.HasViolations() || s.mayHurry()
-	return demanded && began && !explained && !s.watched.Load()
+	explained := len(s.res.Crashed) > 0 || s.opt.Nodes.HasViolations() || s.mayHurry()
+	return demanded && !explained
 }
 
 // patient reports whether timeouts are watched. A user who shortens the deadline wants a quick run, and accepts unknown sets.
@@ -110,17 +116,19 @@ func (s *setRun) insist(ctx context.Context, c *record.Call, refused bool, attem
 		s.watches.RLock()
 		defer s.watches.RUnlock()
 	}
-	if c.Errored || c.Kind == "move" || !s.mayWatch() || !s.connected(c) {
+	if !s.mayWatch() || !s.connected(c) {
 		return
 	}
 	clusters, _ := s.clustersOf(&c.Command)
 	led := func() bool { return s.withoutLeader(ctx, clusters) < 0 }
 	ledAtFirst := !refused && led()
-	mayElectLater := !refused && !ledAtFirst && c.Kind == "read" // some banks elect only when a transfer asks for it
-	if mayElectLater || ledAtFirst && s.mayBlock(ctx, c, clusters) {
+	if ledAtFirst && s.mayBlock(ctx, c, clusters) {
 		return
 	}
-	what := fmt.Sprintf("line %d %s", c.Command.Line, c.Command.Text)
+	what := c.Command.Text
+	if c.Command.Line > 0 {
+		what = fmt.Sprintf("line %d %s", c.Command.Line, what)
+	}
 	w := s.watchProgress(ctx, clusters, what, func(deadline time.Duration) bool {
 		ledBefore := led()
 		if !attempt(deadline) {
@@ -134,10 +142,14 @@ func (s *setRun) insist(ctx context.Context, c *record.Call, refused bool, attem
 		return
 	}
 	s.silentSince.Store(int64(s.now())) // later commands are still sent, since a fault command may free the bank
+	missing := "did not execute " + what
+	if c.Outcome == outcome.Unknown { // they may have executed it
+		missing = "gave no result for " + what
+	}
 	if at := s.withoutLeader(ctx, clusters); at >= 0 {
-		s.recordStuck(record.Problem{Kind: record.NoLeader}, w, clusters[at:at+1], "they have no ready leader and did not execute "+what)
+		s.recordStuck(record.Problem{Kind: record.NoLeader}, w, clusters[at:at+1], "they had no ready leader and "+missing)
 	} else if ledAtFirst || !s.mayBlock(ctx, c, clusters) {
-		s.recordStuck(record.Problem{Kind: record.NoAnswer}, w, clusters, "they did not execute "+what)
+		s.recordStuck(record.Problem{Kind: record.NoAnswer}, w, clusters, "they "+missing)
 	}
 }
 
@@ -146,7 +158,16 @@ func (s *setRun) insist(ctx context.Context, c *record.Call, refused bool, attem
 func (s *setRun) mayBlock(ctx context.Context, c *record.Call, clusters []int) bool {
 	locks := slices.ContainsFunc(s.statuses(ctx, s.hubsOf(clusters)), func(st *pb.StatusReply) bool { return st.GetLocks() > 0 })
 	onlyCutWithin := c.Kind == "cross" && !s.cuts.None() && s.allQuorum() && !s.anyApart()
-	return locks && !onlyCutWithin || s.wantsRoster.Load() // an adapter may be unable to resolve an outcome
+	return locks && !onlyCutWithin || s.mayHideLock(c) || s.wantsRoster.Load() // an adapter may be unable to resolve an outcome
+}
+
+// mayHideLock reports whether an item of a command may wait for a cluster that is out of reach. Status need not count locks.
+func (s *setRun) mayHideLock(c *record.Call) bool {
+	needed := func(item int64) bool { return slices.Contains(c.Command.Items(), item) }
+	fromEarlierSet := s.opt.KeepState && !s.allQuorum()
+	return fromEarlierSet || slices.ContainsFunc(s.res.Set.Commands, func(other testset.Command) bool {
+		return slices.ContainsFunc(other.Items(), needed) && !s.connected(&record.Call{Command: other})
+	})
 }
 
 // unpayable reports whether a command is a transfer that any bank has to refuse.
@@ -259,6 +280,6 @@ func (s *setRun) recordStuck(p record.Problem, w *progressWatch, clusters []int,
 	for _, c := range clusters {
 		p.Clusters = append(p.Clusters, s.topology.Clusters[c].ID)
 	}
-	s.problem(p, "%s of %s are live and connected, and answer Status at once, but %s in a further %.0f s",
+	s.problem(p, "%s of %s were live and connected, and answered Status at once, but %s in a further %.0f s",
 		strings.Join(s.hubsOf(clusters), " "), strings.Join(p.Clusters, " and "), missing, w.limit.Seconds())
 }

@@ -38,6 +38,22 @@ func (s *setRun) resolve(ctx context.Context, cmd *testset.Command, c *record.Ca
 	return true
 }
 
+// askAgain is resolve for a bank whose Resolve does not tell: it sends a transfer again under the same name.
+func (s *setRun) askAgain(ctx context.Context, c *record.Call, o *openCall, deadline time.Duration) bool {
+	// Only the cluster that was asked knows the name, and behind an adapter only that node.
+	cluster, _ := s.clusterOf(o.request.From)
+	if c.Command.Kind != testset.Transfer || cluster != o.cluster || s.wantsRoster.Load() {
+		return false
+	}
+	r := s.session.Resend(ctx, o.request, c.Command.To, c.Command.Amount, deadline)
+	if r.Final {
+		r.Attempts += c.Attempts
+		c.Reply, c.Errored, c.End = r.Reply, false, s.now()
+		c.Index, c.PeerIndex = r.Indexes()
+	}
+	return r.Final
+}
+
 // resolveOpen resolves the outcomes that are still unknown, in clusters with a quorum.
 func (s *setRun) resolveOpen(ctx context.Context) {
 	if ctx.Err() != nil || len(s.open) == 0 {

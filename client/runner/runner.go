@@ -329,6 +329,7 @@ func (s *setRun) settleAndAudit(ctx context.Context) {
 	s.settle(ctx)
 	s.recordEvents(ctx, s.nodes, false)
 	s.audit(ctx)
+	s.watchSilent(ctx)
 }
 
 // recordLive records which nodes are live, and which clusters have a quorum.

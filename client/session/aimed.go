@@ -1,6 +1,7 @@
 package session
 
 import (
+	"cmp"
 	"context"
 	"time"
 
@@ -58,6 +59,20 @@ func (t *Repeatable) Send(ctx context.Context, node string, deadline time.Durati
 
 // Close says that the outcome is known, and that the transfer is not sent again.
 func (t *Repeatable) Close() { t.session.close(t.Epoch, t.id, t.Timestamp) }
+
+// Resend sends a transfer whose outcome is Unknown again, under the same name. Only a Final result settles it, since
+// the earlier send may still take effect.
+func (s *Session) Resend(ctx context.Context, q Request, to, amount int64, deadline time.Duration) Result {
+	s.mu.Lock()
+	id := cmp.Or(s.past[uint64(q.Client)], s.id)
+	s.mu.Unlock()
+	t := &Repeatable{Request: q, session: s, id: id, transfer: &pb.Transfer{From: q.From, To: to, Amount: amount}}
+	r := t.Send(ctx, "", deadline)
+	if r.Final {
+		t.Close()
+	}
+	return r
+}
 
 // ReadFrom is ReadAt. With a node of the item's cluster it asks only that one, once.
 func (s *Session) ReadFrom(ctx context.Context, node string, item int64, level pb.ReadLevel, deadline time.Duration) Result {

@@ -28,6 +28,8 @@ type Result struct {
 	Errored bool
 	// Asked is the node that got a request whose outcome is Unknown.
 	Asked string
+	// Final: the outcome of a transfer holds for all its sends.
+	Final bool
 	// Answered is when the answer arrived that decided a transfer; zero if none did. Transfer
 	// returns later if the answers of other nodes had to be waited for.
 	Answered time.Time
@@ -335,6 +337,7 @@ func (s *Session) submitOnce(ctx context.Context, item int64, until time.Time, t
 		return r, s.renew(ctx, epoch, id) && !e.unclear
 	default:
 		r.Outcome = outcomeOf(e.answer.result)
+		r.Final = !tentative(&e.answer)
 		r.receipt = receipt{at.cluster, e.answer.index, e.answer.peerIndex, e.answer.cluster}
 	}
 	if r.Outcome != outcome.Unknown {

@@ -100,6 +100,8 @@ func examine(set *record.Set, expected []testset.Expectation, history int) *judg
 	case set.Skipped:
 		j.findings = []finding{found(kindNotRun, Unknown, words("run"), words("skipped"), "the set was skipped, so there is nothing to check")}
 		j.skip(gapNotRun, 1)
+	case set.Unfinished != "" && len(set.Calls) == 0 && FoundStuck(set): // there was no first leader
+		j.findings = problemsOf(set)
 	case set.Unfinished != "":
 		// The missing part may be the reason for any difference, so nothing fails.
 		j.findings = whole(kindUnfinished, Unknown, "complete", "incomplete", set.Unfinished)

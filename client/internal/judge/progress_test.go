@@ -39,6 +39,27 @@ func TestWatchedClusterWithoutLeaderFails(t *testing.T) {
 	}
 }
 
+func TestABankWithoutAFirstLeaderFailsOnlyAfterAWatch(t *testing.T) {
+	for watched, want := range map[time.Duration]*mistake{0: lateLeader, time.Minute: noLeader} {
+		set := withoutLeader(scene(t, "1,\"(1, 2, 3)\"\n", "unknown"), watched)
+		set.Calls, set.Unfinished = nil, "No leader in c1"
+		if v := Judge(set, nil); (v.Verdict == Fail) != (watched > 0) || len(v.Causes) != 1 || v.Causes[0].Name != want.name {
+			t.Errorf("watched for %s: %s with %+v", watched, v.Verdict, v.Causes)
+		}
+	}
+}
+
+func TestANodeThatHangsAtAFaultCommandIsNamed(t *testing.T) {
+	set := scene(t, "1,\"(1, 2, 3)\"\n", "committed")
+	set.Problems = []record.Problem{
+		{Kind: record.NotExecuted, Nodes: []string{"n3"}, Text: "SetLive: no answer in time"},
+		{Kind: record.NoAnswer, Nodes: []string{"n3"}, Reason: outcome.NoStatus, Text: "no status", Watched: record.Duration(time.Minute)},
+	}
+	if v := Judge(set, nil); v.Verdict != Fail || v.Causes[0].Name != hangs.name {
+		t.Errorf("%s with %+v", v.Verdict, v.Causes)
+	}
+}
+
 func TestLockWithoutALeaderIsNoSecondMistake(t *testing.T) {
 	for holder, want := range map[string]int{"n2": 1, "n4": 2} {
 		set := withoutLeader(interrupted(t, "n1", outcome.Unknown, 10, 10), time.Minute)

@@ -1,0 +1,187 @@
+package runner
+
+import (
+	"strings"
+	"sync/atomic"
+	"testing"
+	"time"
+
+	"google.golang.org/grpc/codes"
+	"google.golang.org/grpc/status"
+
+	"paxbank/client/outcome"
+	"paxbank/client/record"
+	"paxbank/client/testset"
+	"paxbank/internal/fakebank"
+	pb "paxbank/proto/paxbank/v1"
+)
+
+// underWay returns a set on a bank that has worked so far. Its commands have a short deadline.
+func underWay(t *testing.T, r *Runner) *setRun {
+	res := run(t, r, testset.Set{Number: 1, Commands: []testset.Command{read(1, 1)}})
+	res.Calls, res.Audit = nil, nil
+	r.opt.Deadline = 100 * time.Millisecond
+	return r.newSetRun(&res)
+}
+
+// wantWatched demands that a watch has timed out. Unless the machine has disturbed it, its problem must contain a text.
+func wantWatched(t *testing.T, s *setRun, text string) {
+	t.Helper()
+	said := ""
+	for _, p := range s.res.Problems {
+		if p.Watched > 0 {
+			said += p.Text
+		}
+	}
+	if !s.watched.Load() || strings.Contains(said, text) == s.starved.Load() {
+		t.Errorf("the watch has timed out: %t, with %q, want %q", s.watched.Load(), said, text)
+	}
+}
+
+func TestATransferWithoutAResultIsWatched(t *testing.T) {
+	for name, plant := range map[string]func(*fakebank.Bank){
+		"silence": func(b *fakebank.Bank) {
+			b.Decide = func(string, *pb.TransactionRequest) fakebank.Fate { return fakebank.Swallow }
+		},
+		"an exception": func(b *fakebank.Bank) {
+			b.Reject = func(_, method string) error {
+				return map[string]error{"Submit": status.Error(codes.Unknown, "KeyError")}[method]
+			}
+		},
+	} {
+		t.Run(name, func(t *testing.T) {
+			b, r := bank(t, Options{StuckAfter: time.Millisecond})
+			b.NoResolve, b.NoStream = true, true
+			plant(b)
+			s := underWay(t, r)
+			s.batch(t.Context(), 1, []testset.Command{transfer(2, 1, 2, 1)})
+			wantWatched(t, s, "line 2 (1, 2, 1)")
+		})
+	}
+}
+
+func TestOnlyAFinalAnswerSettlesATransferThatIsAskedAgain(t *testing.T) {
+	for name, tc := range map[string]struct {
+		second  fakebank.Fate
+		adapter bool
+		want    outcome.Outcome
+	}{
+		"committed":           {fakebank.Serve, false, outcome.Committed},
+		"client is forgotten": {fakebank.Forget, false, outcome.Unknown},
+		"only this send ends": {fakebank.Abort, false, outcome.Unknown},
+		"behind an adapter":   {fakebank.Serve, true, outcome.Unknown},
+	} {
+		b, r := bank(t, Options{})
+		var sent atomic.Uint64
+		b.Decide = func(_ string, q *pb.TransactionRequest) fakebank.Fate {
+			sent.Store(q.GetTimestamp())
+			return tc.second
+		}
+		s := underWay(t, r)
+		s.wantsRoster.Store(tc.adapter)
+		open := &openCall{request: s.session.NewTransfer(1, 2, 1).Request}
+		c := &record.Call{Command: transfer(2, 1, 2, 1), Reply: outcome.Reply{Outcome: outcome.Unknown}}
+		settled := s.askAgain(t.Context(), c, open, time.Minute)
+		sameName := sent.Load() == open.request.Timestamp
+		closed := s.session.DoneBelow() > open.request.Timestamp
+		if c.Outcome != tc.want || settled != tc.want.Definite() || sameName == tc.adapter || settled && !closed {
+			t.Errorf("%s: %s, settled %t, closed %t, sent under its name %t", name, c.Outcome, settled, closed, sameName)
+		}
+	}
+}
+
+func TestAReadThatFindsNoLeaderIsWatched(t *testing.T) {
+	b, r := bank(t, Options{StuckAfter: time.Millisecond})
+	s := underWay(t, r)
+	b.SetElecting(true, "n1", "n2", "n3")
+	s.batch(t.Context(), 1, []testset.Command{read(2, 1)})
+	wantWatched(t, s, "had no ready leader")
+}
+
+func TestALateReadOfTheAuditGetsItsBalance(t *testing.T) {
+	_, r := bank(t, Options{StuckAfter: time.Hour})
+	if got := underWay(t, r).insistOnRead(t.Context(), 1, outcome.Reply{Outcome: outcome.Unknown}); got.Value != 10 {
+		t.Errorf("%+v", got)
+	}
+}
+
+func TestAnItemMayWaitForAClusterThatIsDown(t *testing.T) {
+	_, r := bank(t, Options{})
+	s := underWay(t, r)
+	s.res.Set.Commands = []testset.Command{transfer(1, 1, 51, 1)}
+	blocks := func(to int64) bool {
+		return s.mayBlock(t.Context(), &record.Call{Command: transfer(2, 52, to, 1)}, []int{1})
+	}
+	if blocks(51) {
+		t.Error("item 51 may wait although c1 is live")
+	}
+	s.setServing("n1", false)
+	s.setServing("n2", false)
+	if !blocks(51) || blocks(53) {
+		t.Error("item 51 and no other may wait for c1")
+	}
+	if s.opt.KeepState = true; !blocks(53) {
+		t.Error("an earlier set may have locked item 53")
+	}
+}
+
+// ended returns a send that has ended with an outcome after a minute.
+func ended(o outcome.Outcome) *sending {
+	s := &sending{end: time.Minute, done: make(chan struct{})}
+	s.Outcome = o
+	close(s.done)
+	return s
+}
+
+func TestAResendThatTimedOutIsWatched(t *testing.T) {
+	b, r := bank(t, Options{StuckAfter: time.Millisecond})
+	b.Decide = func(string, *pb.TransactionRequest) fakebank.Fate { return fakebank.Swallow }
+	f := &flight{setRun: underWay(t, r)}
+	f.res.Calls = []record.Call{{Command: transfer(2, 1, 2, 1), Reply: outcome.Reply{Outcome: outcome.Committed}}}
+	q := &request{transfer: f.session.NewTransfer(1, 2, 1), sends: []*sending{ended(outcome.Unknown)}}
+	if f.watchResend(t.Context(), q); len(q.sends) > 1 {
+		t.Error("a resend during a hold is repeated")
+	}
+	q.sends[0].owed = true
+	f.watchResend(t.Context(), q)
+	wantWatched(t, f.setRun, "gave no result for line 2 (1, 2, 1), sent again,")
+}
+
+func TestOnlyAFinalAbortContradictsACommit(t *testing.T) {
+	_, r := bank(t, Options{})
+	for _, tc := range []struct{ final, adapter, wrong bool }{{true, false, true}, {false, false, false}, {true, true, false}} {
+		res := record.Set{Calls: []record.Call{{Command: transfer(2, 1, 2, 1), Reply: outcome.Reply{Outcome: outcome.Committed}}}}
+		aborted := ended(outcome.Aborted)
+		aborted.Final = tc.final
+		r.wantsRoster.Store(tc.adapter)
+		f := &flight{setRun: r.newSetRun(&res)}
+		if f.checkFinal(&request{sends: []*sending{aborted}}); (len(res.Violations) > 0) != tc.wrong {
+			t.Errorf("%+v: %+v", tc, res.Violations)
+		}
+	}
+}
+
+// startedHere makes a fake bank look like processes that paxbank has started.
+type startedHere struct{ *fakebank.Bank }
+
+func (startedHere) LoggedErrors() func(string) string { return nil }
+
+func TestANodeWithoutAStatusIsWatched(t *testing.T) {
+	b, r := bank(t, Options{StuckAfter: time.Millisecond})
+	var deadlocked atomic.Bool
+	b.Reject = func(node, _ string) error {
+		if node == "n3" && deadlocked.Load() {
+			return status.Error(codes.DeadlineExceeded, "no answer")
+		}
+		return nil
+	}
+	s := underWay(t, r)
+	s.problem(record.Problem{Kind: record.NotIdleAtEnd}, "timed out")
+	deadlocked.Store(true)
+	if s.watchSilent(t.Context()); s.watched.Load() {
+		t.Error("a node on another machine is watched")
+	}
+	s.opt.Processes = startedHere{b}
+	s.watchSilent(t.Context())
+	wantWatched(t, s, "the process of n3 was running, but gave no status")
+}
