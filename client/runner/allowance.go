@@ -37,18 +37,11 @@ func (s *setRun) grant() {
 		}
 	}
 	for _, c := range s.res.Set.Commands {
-		switch c.Kind {
-		case testset.Transfer:
-			from, ok := s.topology.Items.Cluster(c.From)
-			if ok {
-				s.loggedCommands[from]++
-			}
-			if to, found := s.topology.Items.Cluster(c.To); found && (to != from || !ok) {
-				s.loggedCommands[to]++
-			}
-		case testset.Read:
-			if at, ok := s.topology.Items.Cluster(c.Item); ok {
+		counted := -1
+		for _, item := range c.Items() {
+			if at, ok := s.topology.Items.Cluster(item); ok && at != counted {
 				s.loggedCommands[at]++
+				counted = at
 			}
 		}
 	}

@@ -8,7 +8,6 @@ import (
 	pb "paxbank/proto/paxbank/v1"
 
 	"paxbank/client/record"
-	"paxbank/client/testset"
 )
 
 // With KeepState a set continues with the balances that were collected after the previous
@@ -20,10 +19,8 @@ import (
 func (s *setRun) uncertainItems() map[int64]bool {
 	items := map[int64]bool{}
 	for i := range s.open {
-		c := &s.open[i].was.Command
-		items[c.From], items[c.To] = true, true
-		if c.Kind == testset.Move {
-			items[c.Item] = true
+		for _, item := range s.open[i].was.Command.Items() {
+			items[item] = true
 		}
 	}
 	if slices.ContainsFunc(s.res.Nodes, func(n record.Node) bool { return n.Prepared > 0 || n.Decided > 0 }) {

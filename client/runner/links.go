@@ -127,7 +127,12 @@ func (r *Runner) Unlink(ctx context.Context) error {
 		return nil
 	}
 	r.linked = false
-	return r.each(ctx, r.nodes, resetTimeout, func(ctx context.Context, _ int, id string) error {
+	return r.reconfigure(ctx, r.nodes)
+}
+
+// reconfigure tells nodes the present addresses. That disconnects them, so the live ones are connected again.
+func (r *Runner) reconfigure(ctx context.Context, ids []string) error {
+	return r.each(ctx, ids, resetTimeout, func(ctx context.Context, _ int, id string) error {
 		if _, err := r.configure(ctx, id, r.epoch, true); err != nil {
 			return err
 		}

@@ -3,7 +3,6 @@ package runner
 import (
 	"context"
 	"fmt"
-	"slices"
 	"strings"
 	"sync"
 	"sync/atomic"
@@ -11,7 +10,6 @@ import (
 
 	"paxbank/client/outcome"
 	"paxbank/client/rpc"
-	"paxbank/internal/topology"
 )
 
 const (
@@ -161,14 +159,11 @@ func (s *setRun) readSucceeds(ctx context.Context) bool {
 	defer cancel()
 	var found atomic.Bool
 	var wg sync.WaitGroup
-	for c := range s.topology.Clusters {
-		first := slices.IndexFunc(s.topology.Items.Ranges, func(r topology.Range) bool { return r.Cluster == c })
-		if first < 0 || !s.quorumResponding(c) {
-			continue
-		}
+	for _, c := range s.clustersWhere(s.quorumResponding) {
+		item, _ := s.otherItem(c) // the read is invalid if the cluster has none
 		wg.Go(func() {
 			_ = rpc.Await(ctx, lastTryTimeout, pollEvery*10, func(ctx context.Context) (bool, string) { // found has the result
-				if s.session.Read(ctx, s.topology.Items.Ranges[first].First, lastTryTimeout).Outcome == outcome.Value {
+				if s.session.Read(ctx, item, lastTryTimeout).Outcome == outcome.Value {
 					found.Store(true)
 					cancel()
 				}

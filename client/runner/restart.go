@@ -64,8 +64,7 @@ func (s *setRun) reconnect(ctx context.Context, id, address string) error {
 }
 
 // announceAddress sends all nodes the new address of a node whose port was taken while it was down.
-// Configure disconnects a node, so the live ones are connected again. This can cause an
-// election.
+// This can cause an election.
 func (s *setRun) announceAddress(ctx context.Context, id, address string) error {
 	t := *s.topology
 	t.Clusters = slices.Clone(t.Clusters)
@@ -84,18 +83,8 @@ func (s *setRun) announceAddress(ctx context.Context, id, address string) error 
 	if s.linked || s.epoch == 0 { // with links, the others keep their addresses
 		return nil
 	}
-	return s.each(ctx, s.nodes, resetTimeout, func(ctx context.Context, _ int, other string) error {
-		if other == id {
-			return nil // its own Configure follows
-		}
-		if _, err := s.configure(ctx, other, s.epoch, true); err != nil {
-			return err
-		}
-		if s.live[other] {
-			return s.setNodeLive(ctx, other, true)
-		}
-		return nil
-	})
+	others := s.nodesWhere(func(other string) bool { return other != id }) // its own Configure follows
+	return s.reconfigure(ctx, others)
 }
 
 func (r *Runner) address(id string) string {

@@ -1,6 +1,7 @@
 package runner
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -123,11 +124,8 @@ func (s *setRun) setLive(ctx context.Context) error {
 	}
 	s.opt.Nodes.CloseStreams()
 	for c, cl := range s.topology.Clusters {
-		if live := s.liveIn(c); len(live) > 0 {
-			s.session.SetLeader(c, live[0])
-		} else {
-			s.session.SetLeader(c, cl.Nodes[0].ID)
-		}
+		firstLive := cmp.Or(s.liveIn(c)...)
+		s.session.SetLeader(c, cmp.Or(firstLive, cl.Nodes[0].ID))
 	}
 	s.note(s.res.Set.Line, "live: %s", strings.Join(s.res.Live, " "))
 	return s.sendRoster(ctx, true)

@@ -245,24 +245,6 @@ func (f *diagnosis) addCalls(calls []int) { f.calls = merged(f.calls, calls) }
 
 func (f *diagnosis) addItems(items []int64) { f.items = merged(f.items, items) }
 
-// including appends a value that a list does not have yet.
-func including[T comparable](list []T, x T) []T {
-	if slices.Contains(list, x) {
-		return list
-	}
-	return append(list, x)
-}
-
-// merged returns the union of two lists, ascending.
-func merged[T cmp.Ordered](a, b []T) []T {
-	if len(a) > 0 && len(b) == 1 && b[0] > a[len(a)-1] {
-		return append(a, b[0]) // the usual case, without a copy
-	}
-	out := slices.Concat(a, b)
-	slices.Sort(out)
-	return slices.Compact(out)
-}
-
 // maxDiagnoses limits the diagnoses that are tested one by one.
 const maxDiagnoses = 12
 
@@ -325,13 +307,10 @@ func (s *causeSearch) failing(checks []int, kept func(*diagnosis) bool) []int {
 			still[f.subject()] = true
 		}
 	}
-	var out []int
-	for _, i := range checks {
-		if c := &s.findings[i]; (still[c.subject()] || c.kind == kindSerialisable) && !s.explained(i, kept) {
-			out = append(out, i)
-		}
-	}
-	return out
+	return filtered(checks, func(i int) bool {
+		c := &s.findings[i]
+		return (still[c.subject()] || c.kind == kindSerialisable) && !s.explained(i, kept)
+	})
 }
 
 // follows reports whether a check that no repair removes is a consequence of a cause all the same.

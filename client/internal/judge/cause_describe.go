@@ -88,7 +88,7 @@ func (s *causeSearch) other(checks []int) Cause {
 	case first.kind == kindAgreement:
 		m = replicasPart
 	}
-	out := Cause{Name: m.name, Title: m.title, Rule: first.rule, Nodes: first.nodes, Evidence: first.evidence(), Checks: checks}
+	out := Cause{Name: m.name, Title: m.title, Rule: cmp.Or(first.rule, m.rule), Nodes: first.nodes, Evidence: first.evidence(), Checks: checks}
 	if first.kind == kindNodeBalance && first.difference != nil { // that begins with the node
 		out.Evidence = fmt.Sprintf("item %d on %s", first.item, out.Evidence)
 	}
@@ -96,9 +96,6 @@ func (s *causeSearch) other(checks []int) Cause {
 		if k := slices.IndexFunc(s.set.Audit, func(a record.AuditRead) bool { return a.Outcome != outcome.Value }); k >= 0 {
 			out.Evidence = s.unread(k)
 		}
-	}
-	if out.Rule == "" {
-		out.Rule = m.rule
 	}
 	// The lines of these findings are all that name an item, and the nodes may only show a consequence.
 	ofBalances := m.name == wrongBalance.name || m == replicasPart

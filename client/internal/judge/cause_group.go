@@ -101,10 +101,6 @@ func consensus(fits []explanation, seen *mistake) *explanation {
 	return &x
 }
 
-func intersection[T comparable](a, b []T) []T {
-	return slices.DeleteFunc(slices.Clone(a), func(x T) bool { return !slices.Contains(b, x) })
-}
-
 // view is a state of a group's items that current nodes of one cluster show.
 type view struct {
 	balances map[int64]int64

@@ -193,11 +193,8 @@ func (s *causeSearch) problems() {
 		m = s.either(m, ignored, nothing, noCall, crashed, hangs)
 		f := s.of(m)
 		f.problems = append(f.problems, i)
-		for _, id := range s.unclean() {
-			if s.strands(p, id) {
-				f.left = append(f.left, id)
-			}
-		}
+		stranded := filtered(s.unclean(), func(id string) bool { return s.strands(p, id) })
+		f.left = append(f.left, stranded...)
 		if m == staysBehind {
 			f.nodes = merged(f.nodes, p.Nodes)
 		}

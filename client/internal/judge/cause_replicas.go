@@ -383,10 +383,6 @@ func (f *diagnosis) entitle(title string) {
 	f.title = title
 }
 
-func all[T any](list []T, is func(T) bool) bool {
-	return !slices.ContainsFunc(list, func(x T) bool { return !is(x) })
-}
-
 // behind reports whether a node has applied fewer entries than another, and has a state that its cluster can have had.
 func (s *causeSearch) behind(n *record.Node) bool {
 	best := s.facts().best[s.clusterOf[n.ID]]

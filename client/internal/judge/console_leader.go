@@ -178,11 +178,6 @@ func (p *printed) staysBehind(node string) bool {
 	})
 }
 
-func leaderFailures(set *record.Set) (n int) {
-	for i := range set.Set.Commands {
-		if c := &set.Set.Commands[i]; c.Kind == testset.LeaderFail && c.Cluster != noCluster {
-			n++
-		}
-	}
-	return n
+func leaderFailures(set *record.Set) int {
+	return countOf(set.Set.Commands, func(c testset.Command) bool { return c.Kind == testset.LeaderFail && c.Cluster != noCluster })
 }

@@ -28,12 +28,7 @@ func onTheWay(set *record.Set, holds func(*evidence, *hypothesis) bool) bool {
 // readsRefuted reports whether every read has its value, and no execution explains these values, whatever the
 // balances and the outcomes of transfers will be. A read without a value may get a line that belongs to another one.
 func readsRefuted(set *record.Set) bool {
-	reads := 0
-	for i := range set.Set.Commands {
-		if set.Set.Commands[i].Kind == testset.Read {
-			reads++
-		}
-	}
+	reads := countOf(set.Set.Commands, func(c testset.Command) bool { return c.Kind == testset.Read })
 	values := slices.DeleteFunc(slices.Clone(set.Console.Answers), func(a record.Answer) bool { return a.Outcome != outcome.Value })
 	if reads == 0 || len(values) < reads {
 		return false

@@ -144,13 +144,8 @@ func (f *facts) expectViews(e *testset.Expectation, c *finding) {
 }
 
 // views counts the new-view messages of a cluster, or of all when it is "".
-func (f *facts) views(cluster string) (n int) {
-	for i := range f.set.Views {
-		if cluster == "" || f.set.Views[i].Cluster == cluster {
-			n++
-		}
-	}
-	return n
+func (f *facts) views(cluster string) int {
+	return countOf(f.set.Views, func(v record.View) bool { return cluster == "" || v.Cluster == cluster })
 }
 
 // number sets the verdict and message for a numeric value. The arguments of format are
@@ -167,11 +162,7 @@ func (c *finding) number(e *testset.Expectation, value float64, shown, format, t
 // with the highest applied index.
 func (f *facts) replicasOf(e *testset.Expectation, cluster int) (from []*record.Node) {
 	if e.Node != "" {
-		for _, s := range f.nodes[cluster] {
-			if s.ID == e.Node {
-				from = append(from, s)
-			}
-		}
+		from = filtered(f.nodes[cluster], func(s *record.Node) bool { return s.ID == e.Node })
 		if len(from) > 0 || len(f.set.Reshards) == 0 {
 			return from
 		}

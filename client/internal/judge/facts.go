@@ -77,12 +77,7 @@ func gather(set *record.Set) *facts {
 		f.locate(item)
 	}
 	for c := range f.nodes {
-		answered := 0
-		for _, s := range f.nodes[c] {
-			if slices.Contains(set.LiveAtEnd, s.ID) && usable(s) {
-				answered++
-			}
-		}
+		answered := countOf(f.nodes[c], func(s *record.Node) bool { return slices.Contains(set.LiveAtEnd, s.ID) && usable(s) })
 		f.available[c] = f.quorum[c] && answered > len(f.top.Clusters[c].Nodes)/2
 		for _, s := range f.nodes[c] {
 			if f.quorum[c] && f.isLive(s) && usable(s) && (f.best[c] == nil || s.AppliedIndex > f.best[c].AppliedIndex) {
@@ -227,13 +222,7 @@ func (f *facts) reaches(own, other int) bool {
 
 // responsive returns the live replicas of a cluster that answered.
 func (f *facts) responsive(c int) []*record.Node {
-	var out []*record.Node
-	for _, s := range f.nodes[c] {
-		if f.isLive(s) && usable(s) {
-			out = append(out, s)
-		}
-	}
-	return out
+	return filtered(f.nodes[c], func(s *record.Node) bool { return f.isLive(s) && usable(s) })
 }
 
 // locate finds out which cluster has an item at the end after a move of unknown outcome: the only

@@ -156,12 +156,7 @@ func (w *wanted) wrong() (n int) {
 			n++
 		}
 	}
-	for _, c := range w.nodes() {
-		if c.verdict != Pass {
-			n++
-		}
-	}
-	return n
+	return n + countOf(w.nodes(), func(c finding) bool { return c.verdict != Pass })
 }
 
 // excused reports whether nobody could answer a command in time, since it needed a cluster

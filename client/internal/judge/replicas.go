@@ -2,6 +2,7 @@ package judge
 
 import (
 	"fmt"
+	"maps"
 	"slices"
 
 	"paxbank/client/outcome"
@@ -87,19 +88,10 @@ func (f *facts) describeDivergence(check *finding, c int, a, b *record.Node, ite
 
 // differing returns the items on which two replicas differ, ascending.
 func (f *facts) differing(a, b *record.Node) []int64 {
-	var out []int64
-	for item := range a.Balances {
-		if f.balance(a, item) != f.balance(b, item) {
-			out = append(out, item)
-		}
-	}
-	for item := range b.Balances {
-		if _, both := a.Balances[item]; !both && f.balance(a, item) != f.balance(b, item) {
-			out = append(out, item)
-		}
-	}
+	listed := slices.AppendSeq(slices.Collect(maps.Keys(a.Balances)), maps.Keys(b.Balances))
+	out := filtered(listed, func(item int64) bool { return f.balance(a, item) != f.balance(b, item) })
 	slices.Sort(out)
-	return out
+	return slices.Compact(out)
 }
 
 // missesTransfers reports whether a replica at index has not applied transfers that s
@@ -178,12 +170,7 @@ func (f *facts) cleanNode(c int, s *record.Node) []finding {
 		}
 	}
 	// So must decisions that the participant cannot acknowledge.
-	mayDecide := 0
-	for i := range s.Log {
-		if r := &s.Log[i]; r.Phase == "C" && r.Role == "coordinator" && waits(r.To) {
-			mayDecide++
-		}
-	}
+	mayDecide := countOf(s.Log, func(r record.LogRow) bool { return r.Phase == "C" && r.Role == "coordinator" && waits(r.To) })
 	anyLost := false
 	for i := range f.available {
 		anyLost = anyLost || !f.reaches(c, i)

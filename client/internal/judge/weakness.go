@@ -49,12 +49,7 @@ func Weaknesses(blank *record.Set) (list []Weakness, after map[int64]int64) {
 		}
 		return examine(&set, nil, 0).verdict == Pass
 	}
-	transfers := 0
-	for i := range set.Set.Commands {
-		if set.Set.Commands[i].Kind == testset.Transfer {
-			transfers++
-		}
-	}
+	transfers := countOf(set.Set.Commands, func(c testset.Command) bool { return c.Kind == testset.Transfer })
 	after = map[int64]int64{}
 	maps.Copy(after, blank.StartBalances)
 	maps.Copy(after, execute(1))

@@ -165,12 +165,7 @@ func (v *evidence) lacking(h *hypothesis, item int64) (ids []string) {
 	if v.set.Console == nil || shown[""] != nil || v.set.Console.OneReplica && len(shown) > 0 {
 		return nil
 	}
-	for _, id := range v.required(h, item) {
-		if shown[id] == nil {
-			ids = append(ids, id)
-		}
-	}
-	return ids
+	return filtered(v.required(h, item), func(id string) bool { return shown[id] == nil })
 }
 
 // maxWitnessed is the number of transfers of each fate that a report lists.

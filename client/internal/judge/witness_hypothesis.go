@@ -63,17 +63,6 @@ func (v *evidence) hypotheses(yield func(*hypothesis) bool) {
 	}
 }
 
-// nextCombination advances positions in lists, the first one fastest. It returns false after the last combination.
-func nextCombination[T any](at []int, lists [][]T) bool {
-	for i := range at {
-		if at[i]++; at[i] < len(lists[i]) {
-			return true
-		}
-		at[i] = 0
-	}
-	return false
-}
-
 func (h *hypothesis) add(cluster int, g *guess) {
 	h.scenarios, h.idleFrom = append(h.scenarios, g.Scenario), append(h.idleFrom, g.idleFrom)
 	unnamed := oracle.Replica{Live: true}

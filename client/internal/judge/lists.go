@@ -1,0 +1,61 @@
+package judge
+
+import (
+	"cmp"
+	"slices"
+)
+
+func filtered[T any](list []T, is func(T) bool) (found []T) {
+	for _, x := range list {
+		if is(x) {
+			found = append(found, x)
+		}
+	}
+	return found
+}
+
+func countOf[T any](list []T, is func(T) bool) (n int) {
+	for _, x := range list {
+		if is(x) {
+			n++
+		}
+	}
+	return n
+}
+
+func all[T any](list []T, is func(T) bool) bool {
+	return !slices.ContainsFunc(list, func(x T) bool { return !is(x) })
+}
+
+// including appends a value that a list does not have yet.
+func including[T comparable](list []T, x T) []T {
+	if slices.Contains(list, x) {
+		return list
+	}
+	return append(list, x)
+}
+
+// merged returns the union of two lists, ascending.
+func merged[T cmp.Ordered](a, b []T) []T {
+	if len(a) > 0 && len(b) == 1 && b[0] > a[len(a)-1] {
+		return append(a, b[0]) // the usual case, without a copy
+	}
+	out := slices.Concat(a, b)
+	slices.Sort(out)
+	return slices.Compact(out)
+}
+
+func intersection[T comparable](a, b []T) []T {
+	return slices.DeleteFunc(slices.Clone(a), func(x T) bool { return !slices.Contains(b, x) })
+}
+
+// nextCombination advances positions in lists, the first one fastest. It returns false after the last combination.
+func nextCombination[T any](at []int, lists [][]T) bool {
+	for i := range at {
+		if at[i]++; at[i] < len(lists[i]) {
+			return true
+		}
+		at[i] = 0
+	}
+	return false
+}
