@@ -49,8 +49,9 @@ func (s *setRun) audit(ctx context.Context) {
 			break
 		}
 	}
+	until := time.Now().Add(s.watchLimit())
 	for i, a := range s.res.Audit { // they are the only requests after a fault that ends a set
-		if a.Outcome != outcome.Value {
+		if a.Outcome != outcome.Value && time.Now().Before(until) {
 			s.res.Audit[i].Reply = s.insistOnRead(ctx, a.Item, a.Reply)
 		}
 	}

@@ -1,6 +1,7 @@
 package runner
 
 import (
+	"slices"
 	"strings"
 	"sync/atomic"
 	"testing"
@@ -11,6 +12,7 @@ import (
 
 	"paxbank/client/outcome"
 	"paxbank/client/record"
+	"paxbank/client/session"
 	"paxbank/client/testset"
 	"paxbank/internal/fakebank"
 	pb "paxbank/proto/paxbank/v1"
@@ -95,7 +97,7 @@ func TestAReadThatFindsNoLeaderIsWatched(t *testing.T) {
 	s := underWay(t, r)
 	b.SetElecting(true, "n1", "n2", "n3")
 	s.batch(t.Context(), 1, []testset.Command{read(2, 1)})
-	wantWatched(t, s, "had no ready leader")
+	wantWatched(t, s, "without a ready leader")
 }
 
 func TestALateReadOfTheAuditGetsItsBalance(t *testing.T) {
@@ -105,23 +107,49 @@ func TestALateReadOfTheAuditGetsItsBalance(t *testing.T) {
 	}
 }
 
-func TestAnItemMayWaitForAClusterThatIsDown(t *testing.T) {
+func TestWhenALockThatIsNotCountedMayBlock(t *testing.T) {
+	cross, within := transfer(1, 1, 51, 1), transfer(1, 1, 2, 1)
+	move := testset.Command{Kind: testset.Move, Item: 51, Cluster: "c2"}
+	for name, tc := range map[string]struct {
+		earlier                      testset.Command
+		lost, kept, fullStatus, want bool
+	}{
+		"the coordinator is lost":     {earlier: cross, lost: true, want: true},
+		"an item has come from there": {earlier: move, lost: true, want: true},
+		"an earlier set may have":     {earlier: within, lost: true, kept: true, want: true},
+		"the coordinator works":       {earlier: cross, kept: true},
+		"nothing has crossed":         {earlier: within, lost: true},
+		"the items can be read":       {earlier: cross, lost: true, fullStatus: true},
+	} {
+		b, r := bank(t, Options{})
+		s := underWay(t, r)
+		s.res.Set.Commands, s.opt.KeepState, s.idleReported = []testset.Command{tc.earlier}, tc.kept, tc.fullStatus
+		b.SetElecting(tc.lost, "n1", "n2", "n3")
+		if got := s.mayBlock(t.Context(), &record.Call{Command: transfer(2, 52, 51, 1)}, []int{1}); got != tc.want {
+			t.Errorf("%s: %t", name, got)
+		}
+	}
+}
+
+func TestASlowLeaderGetsTheWholeWatchForOneAnswer(t *testing.T) {
+	_, r := bank(t, Options{StuckAfter: time.Hour})
+	var deadlines []time.Duration
+	underWay(t, r).insist(t.Context(), &record.Call{Command: read(2, 1)}, false, func(deadline time.Duration) bool {
+		deadlines = append(deadlines, deadline)
+		return len(deadlines) >= 2
+	})
+	if !slices.Contains(deadlines, time.Hour) {
+		t.Errorf("deadlines: %v", deadlines)
+	}
+}
+
+func TestAMoveWithoutAResultIsMadeAgain(t *testing.T) {
 	_, r := bank(t, Options{})
 	s := underWay(t, r)
-	s.res.Set.Commands = []testset.Command{transfer(1, 1, 51, 1)}
-	blocks := func(to int64) bool {
-		return s.mayBlock(t.Context(), &record.Call{Command: transfer(2, 52, to, 1)}, []int{1})
-	}
-	if blocks(51) {
-		t.Error("item 51 may wait although c1 is live")
-	}
-	s.setServing("n1", false)
-	s.setServing("n2", false)
-	if !blocks(51) || blocks(53) {
-		t.Error("item 51 and no other may wait for c1")
-	}
-	if s.opt.KeepState = true; !blocks(53) {
-		t.Error("an earlier set may have locked item 53")
+	c := &record.Call{Command: testset.Command{Kind: testset.Move, Item: 1, Cluster: "c2"}, Reply: outcome.Reply{Outcome: outcome.Unknown}}
+	settled := s.askAgain(t.Context(), c, &openCall{request: session.Request{From: 1}}, time.Minute)
+	if owner, _ := s.clusterOf(1); !settled || owner != 1 {
+		t.Errorf("%+v", c.Reply)
 	}
 }
 

@@ -37,9 +37,7 @@ func (s *setRun) watchFollowers(ctx context.Context, cluster int) bool {
 		return false
 	}
 	w := s.watchProgress(ctx, []int{cluster}, strings.Join(behind, " ")+" to catch up", func(time.Duration) bool {
-		if item, ok := s.otherItem(cluster); ok { // in textbook Multi-Paxos, the next entry brings the news of a commit
-			s.session.Read(ctx, item, nudgeTimeout)
-		}
+		s.readIn(ctx, []int{cluster}) // in textbook Multi-Paxos, the next entry brings the news of a commit
 		return !slices.ContainsFunc(s.statuses(ctx, behind), func(st *pb.StatusReply) bool { return st.GetAppliedIndex() < applied })
 	})
 	if w == nil {

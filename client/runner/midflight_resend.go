@@ -79,7 +79,7 @@ func (f *flight) watchResend(ctx context.Context, q *request) {
 // timedOut waits for a send, and reports whether it has used up the usual deadline without a result.
 func (f *flight) timedOut(s *sending) bool {
 	<-s.done
-	return s.Outcome == outcome.Unknown && f.late(s.end-s.start)
+	return (s.Outcome == outcome.Unknown || s.Outcome == outcome.Unavailable) && f.late(s.end-s.start)
 }
 
 // checkFinal waits for the sends of a request, and reports those that contradict its recorded outcome.

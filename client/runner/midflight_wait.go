@@ -34,13 +34,7 @@ const (
 // makes nodes connect, and elect a leader, if they do so only on demand.
 func (f *flight) calibrate(ctx context.Context) {
 	began := time.Now()
-	var wg sync.WaitGroup
-	for c := range f.topology.Clusters {
-		if item, ok := f.otherItem(c); ok && f.quorum(c) {
-			wg.Go(func() { f.session.Read(ctx, item, nudgeTimeout) })
-		}
-	}
-	wg.Wait()
+	f.readIn(ctx, f.clustersWhere(f.quorum))
 	f.settle = min(max(settleReads*time.Since(began), minSettle), maxSettle)
 }
 

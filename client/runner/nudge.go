@@ -2,8 +2,11 @@ package runner
 
 import (
 	"context"
+	"slices"
 	"sync"
 	"time"
+
+	"paxbank/client/outcome"
 )
 
 // The times of nudges during one wait. The pause grows, so that a node that counts as idle
@@ -32,16 +35,23 @@ func (s *setRun) nudge(ctx context.Context, n *nudges, clusters []int) bool {
 	if !s.opt.Nudge || time.Now().Before(n.next) {
 		return false
 	}
-	var wg sync.WaitGroup
-	for _, c := range clusters {
-		if item, ok := s.otherItem(c); ok {
-			wg.Go(func() { s.session.Read(ctx, item, nudgeTimeout) })
-		}
-	}
-	wg.Wait()
+	s.readIn(ctx, clusters)
 	n.next = time.Now().Add(n.pause)
 	n.pause *= 2
 	return true
+}
+
+// readIn reads an item of each cluster, and reports whether any has returned a balance.
+func (s *setRun) readIn(ctx context.Context, clusters []int) bool {
+	outcomes := make([]outcome.Outcome, len(clusters))
+	var wg sync.WaitGroup
+	for i, c := range clusters {
+		if item, ok := s.otherItem(c); ok {
+			wg.Go(func() { outcomes[i] = s.session.Read(ctx, item, nudgeTimeout).Outcome })
+		}
+	}
+	wg.Wait()
+	return slices.Contains(outcomes, outcome.Value)
 }
 
 // keepNudging nudges clusters until stop is called. A nudge can take as long as an election, and the next step of a

@@ -4,8 +4,6 @@ import (
 	"context"
 	"fmt"
 	"strings"
-	"sync"
-	"sync/atomic"
 	"time"
 
 	"paxbank/client/outcome"
@@ -155,24 +153,10 @@ func (s *setRun) checkLeaders(ctx context.Context) {
 // readSucceeds tries a read in every cluster with a quorum, for lastTryTimeout, and reports
 // whether any of them succeeds.
 func (s *setRun) readSucceeds(ctx context.Context) bool {
-	ctx, cancel := context.WithTimeout(ctx, lastTryTimeout)
-	defer cancel()
-	var found atomic.Bool
-	var wg sync.WaitGroup
-	for _, c := range s.clustersWhere(s.quorumResponding) {
-		item, _ := s.otherItem(c) // the read is invalid if the cluster has none
-		wg.Go(func() {
-			_ = rpc.Await(ctx, lastTryTimeout, pollEvery*10, func(ctx context.Context) (bool, string) { // found has the result
-				if s.session.Read(ctx, item, lastTryTimeout).Outcome == outcome.Value {
-					found.Store(true)
-					cancel()
-				}
-				return found.Load(), "a read"
-			})
-		})
+	read := func(ctx context.Context) (bool, string) {
+		return s.readIn(ctx, s.clustersWhere(s.quorumResponding)), "a read"
 	}
-	wg.Wait()
-	return found.Load()
+	return rpc.Await(ctx, lastTryTimeout, pollEvery*10, read) == nil
 }
 
 // withExit adds to the error of a node that its process has ended by itself.

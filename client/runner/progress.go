@@ -75,7 +75,7 @@ func (s *setRun) partlyCut(cluster int) bool {
 // mayWatch reports whether a lack of progress would be the bank's bug, and one that only a watch can show.
 func (s *setRun) mayWatch() bool {
 	submit, read := s.opt.Nodes.Support("Submit", s.nodes), s.opt.Nodes.Support("Read", s.nodes)
-	built := (submit.Answered || read.Answered) && submit.Unimplemented == nil && read.Unimplemented == nil
+	built := submit.Unimplemented == nil && read.Unimplemented == nil
 	return s.demandsProgress() && built && !s.electsLazily && len(s.unresponsive) == 0 && !s.watched.Load()
 }
 
@@ -90,6 +90,14 @@ func (s *setRun) demandsProgress() bool {
 func (s *setRun) patient() bool { return s.opt.Deadline >= DefaultDeadline || s.opt.StuckAfter > 0 }
 
 func (s *setRun) foundStuck() bool { return s.opt.FoundStuck != nil && s.opt.FoundStuck() }
+
+func (s *setRun) watchLimit() time.Duration {
+	limit := cmp.Or(s.opt.StuckAfter, defaultStuckAfter)
+	if s.foundStuck() {
+		return min(limit, knownStuckAfter)
+	}
+	return limit
+}
 
 // electing reports whether a command needs a cluster whose election still goes on. A refusal is then worth no more than
 // a timeout, however soon it comes. An ordinary set is measured, so it asks only after a wait for a leader has timed out.
@@ -129,8 +137,12 @@ func (s *setRun) insist(ctx context.Context, c *record.Call, refused bool, attem
 	if c.Command.Line > 0 {
 		what = fmt.Sprintf("line %d %s", c.Command.Line, what)
 	}
+	tries := 0
 	w := s.watchProgress(ctx, clusters, what, func(deadline time.Duration) bool {
 		ledBefore := led()
+		if tries++; tries > 1 && ledBefore { // a slow leader gets the whole time for one answer
+			deadline = max(deadline, s.watchLimit())
+		}
 		if !attempt(deadline) {
 			return false
 		}
@@ -147,7 +159,7 @@ func (s *setRun) insist(ctx context.Context, c *record.Call, refused bool, attem
 		missing = "gave no result for " + what
 	}
 	if at := s.withoutLeader(ctx, clusters); at >= 0 {
-		s.recordStuck(record.Problem{Kind: record.NoLeader}, w, clusters[at:at+1], "they had no ready leader and "+missing)
+		s.recordStuck(record.Problem{Kind: record.NoLeader}, w, clusters[at:at+1], "they ended without a ready leader, and "+missing)
 	} else if ledAtFirst || !s.mayBlock(ctx, c, clusters) {
 		s.recordStuck(record.Problem{Kind: record.NoAnswer}, w, clusters, "they "+missing)
 	}
@@ -157,17 +169,26 @@ func (s *setRun) insist(ctx context.Context, c *record.Call, refused bool, attem
 // cluster. If not, it fails the set at its end, or ends with the cut.
 func (s *setRun) mayBlock(ctx context.Context, c *record.Call, clusters []int) bool {
 	locks := slices.ContainsFunc(s.statuses(ctx, s.hubsOf(clusters)), func(st *pb.StatusReply) bool { return st.GetLocks() > 0 })
-	onlyCutWithin := c.Kind == "cross" && !s.cuts.None() && s.allQuorum() && !s.anyApart()
-	return locks && !onlyCutWithin || s.mayHideLock(c) || s.wantsRoster.Load() // an adapter may be unable to resolve an outcome
+	lost := s.clustersWhere(func(other int) bool {
+		apart := slices.ContainsFunc(clusters, func(own int) bool { return s.apart(own, other) })
+		return apart || s.partlyCut(other) || s.leaderOf(ctx, other) == ""
+	})
+	onlyCutWithin := c.Kind == "cross" && !s.cuts.None() && lost == nil
+	adapter := s.wantsRoster.Load() // it may be unable to resolve an outcome
+	return locks && !onlyCutWithin || adapter || lost != nil && s.mayHideLock(ctx, c, lost)
 }
 
-// mayHideLock reports whether an item of a command may wait for a cluster that is out of reach. Status need not count locks.
-func (s *setRun) mayHideLock(c *record.Call) bool {
-	needed := func(item int64) bool { return slices.Contains(c.Command.Items(), item) }
-	fromEarlierSet := s.opt.KeepState && !s.allQuorum()
-	return fromEarlierSet || slices.ContainsFunc(s.res.Set.Commands, func(other testset.Command) bool {
-		return slices.ContainsFunc(other.Items(), needed) && !s.connected(&record.Call{Command: other})
-	})
+// mayHideLock reports whether a command may wait for a lock that only lost clusters can release, and that Status does
+// not count. A bank that fills other optional fields is believed, if it lets the items be read.
+func (s *setRun) mayHideLock(ctx context.Context, c *record.Call, lost []int) bool {
+	mayHaveLocked := func(other testset.Command) bool {
+		parties, _ := s.clustersOf(&other)
+		withLost := slices.ContainsFunc(parties, func(party int) bool { return slices.Contains(lost, party) })
+		return other.Kind == testset.Move || len(parties) > 1 && withLost
+	}
+	unreadable := func(item int64) bool { return s.session.Read(ctx, item, nudgeTimeout).Outcome != outcome.Value }
+	possible := s.opt.KeepState || slices.ContainsFunc(s.res.Set.Commands, mayHaveLocked)
+	return possible && (!s.idleReported || c.Kind == "read" || slices.ContainsFunc(c.Command.Items(), unreadable))
 }
 
 // unpayable reports whether a command is a transfer that any bank has to refuse.
@@ -182,17 +203,6 @@ func (s *setRun) unpayable(ctx context.Context, c *testset.Command) bool {
 // withoutLeader returns the position of the first of some clusters that has no ready leader, or -1.
 func (s *setRun) withoutLeader(ctx context.Context, clusters []int) int {
 	return slices.IndexFunc(clusters, func(c int) bool { return s.leaderOf(ctx, c) == "" })
-}
-
-func (s *setRun) anyApart() bool {
-	for c := range s.topology.Clusters {
-		for other := range c {
-			if s.apart(c, other) {
-				return true
-			}
-		}
-	}
-	return false
 }
 
 // late reports whether a request has used up its usual deadline. A node answers a little early.
@@ -213,10 +223,7 @@ func (s *setRun) watchProgress(ctx context.Context, clusters []int, what string,
 	if !s.watched.CompareAndSwap(false, true) {
 		return nil
 	}
-	w, ids := progressWatch{limit: cmp.Or(s.opt.StuckAfter, defaultStuckAfter)}, s.hubsOf(clusters)
-	if s.foundStuck() {
-		w.limit = min(w.limit, knownStuckAfter)
-	}
+	w, ids := progressWatch{limit: s.watchLimit()}, s.hubsOf(clusters)
 	looking, stop := context.WithCancel(ctx)
 	var looks sync.WaitGroup
 	looks.Go(func() {

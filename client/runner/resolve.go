@@ -42,8 +42,15 @@ func (s *setRun) resolve(ctx context.Context, cmd *testset.Command, c *record.Ca
 func (s *setRun) askAgain(ctx context.Context, c *record.Call, o *openCall, deadline time.Duration) bool {
 	// Only the cluster that was asked knows the name, and behind an adapter only that node.
 	cluster, _ := s.clusterOf(o.request.From)
-	if c.Command.Kind != testset.Transfer || cluster != o.cluster || s.wantsRoster.Load() {
+	if cluster != o.cluster || s.wantsRoster.Load() {
 		return false
+	}
+	if c.Command.Kind == testset.Move { // a second move to the same cluster does no harm
+		again := *c
+		if s.send(ctx, &again, deadline); again.Outcome == outcome.Committed {
+			*c = again
+		}
+		return c.Outcome == outcome.Committed
 	}
 	r := s.session.Resend(ctx, o.request, c.Command.To, c.Command.Amount, deadline)
 	if r.Final {

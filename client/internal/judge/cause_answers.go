@@ -1,6 +1,7 @@
 package judge
 
 import (
+	"cmp"
 	"maps"
 	"regexp"
 	"slices"
@@ -58,7 +59,7 @@ func (s *causeSearch) replies() {
 func (s *causeSearch) idle(w *world) *mistake {
 	early := false
 	for i := range s.set.Calls {
-		switch s.set.Calls[i].Outcome {
+		switch c := &s.set.Calls[i]; cmp.Or(s.facts().settled[c], c.Outcome) {
 		case outcome.Committed, outcome.Value, outcome.InsufficientFunds:
 			return nil
 		}

@@ -36,6 +36,8 @@ func (s *causeSearch) titleOf(f *diagnosis, call int) (title, rule string) {
 		switch {
 		case len(f.left)+len(f.audits) == 0: // it may have been released later
 			title = "a command fails at a lock that should be free"
+		case len(s.failed(kindCleanEnd)) == 0: // it may wait for a cluster that is out of reach
+			title = "an item is still locked at the end"
 		case call < 0 || s.turnedAway(call, f):
 		case s.set.Calls[call].Outcome == outcome.Aborted:
 			title = "a lock is not released after an abort"

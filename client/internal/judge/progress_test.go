@@ -60,6 +60,22 @@ func TestANodeThatHangsAtAFaultCommandIsNamed(t *testing.T) {
 	}
 }
 
+func TestABankThatOnlyDoesNotAnswerHasExecutedSomething(t *testing.T) {
+	set := scene(t, "1,\"(1, 2, 3)\"\n", "committed")
+	set.Calls[0].Outcome = outcome.Unknown
+	set.Problems = []record.Problem{{Kind: record.NoAnswer, Clusters: []string{"c1"}, Text: "no result", Watched: record.Duration(time.Minute)}}
+	if v := Judge(set, nil); len(v.Causes) != 1 || v.Causes[0].Name == nothing.name {
+		t.Errorf("%+v", v.Causes)
+	}
+}
+
+func TestALockThatWaitsForALostClusterIsNotCalledLeaked(t *testing.T) {
+	s := &causeSearch{judgement: &judgement{}}
+	if title, _ := s.titleOf(&diagnosis{mistake: locked, left: []string{"n4"}}, -1); title != "an item is still locked at the end" {
+		t.Errorf("without a failed check: %s", title)
+	}
+}
+
 func TestLockWithoutALeaderIsNoSecondMistake(t *testing.T) {
 	for holder, want := range map[string]int{"n2": 1, "n4": 2} {
 		set := withoutLeader(interrupted(t, "n1", outcome.Unknown, 10, 10), time.Minute)
