@@ -189,6 +189,21 @@ func TestOnlyAFinalAbortContradictsACommit(t *testing.T) {
 	}
 }
 
+func TestOnlyAFinalAbortIsSentAgainAfterABarrier(t *testing.T) {
+	_, r := bank(t, Options{})
+	for _, final := range []bool{false, true} {
+		f := &flight{setRun: underWay(t, r), rec: &record.Midflight{}}
+		f.res.Calls = []record.Call{{Command: transfer(2, 1, 2, 1)}}
+		q := &request{transfer: f.session.NewTransfer(1, 2, 1), sends: []*sending{ended(outcome.Aborted)}}
+		q.sends[0].Final, f.requests = final, []*request{q}
+		f.conclude(q)
+		_, err := f.resendAll(t.Context(), &testset.Step{}, nil, f.nodes)
+		if f.checkFinal(q); err != nil || (f.rec.Resent != nil) != final {
+			t.Errorf("final %t: sent again %v, %v", final, f.rec.Resent, err)
+		}
+	}
+}
+
 // startedHere makes a fake bank look like processes that paxbank has started.
 type startedHere struct{ *fakebank.Bank }
 

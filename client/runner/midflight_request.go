@@ -20,6 +20,7 @@ type request struct {
 	transfer  *session.Repeatable // nil for a read
 	sends     []*sending          // since the last barrier
 	concluded bool                // its outcome is in the record
+	final     bool                // that outcome holds for later sends
 	// unjudged: a read that an adapter answers during a fault. It takes the balance that the node has
 	// stored, which a correct bank may still undo, so the answer says nothing about the bank.
 	unjudged bool
@@ -181,7 +182,7 @@ func (f *flight) conclude(q *request) {
 		c.Message = fmt.Sprintf("not judged: the adapter answered %d from the stored balances during a fault", c.Value)
 		c.Outcome, c.Value = outcome.Unavailable, 0
 	}
-	q.concluded = true
+	q.concluded, q.final = true, f.isFinal(best)
 	switch {
 	case q.transfer == nil:
 	case c.Outcome == outcome.Unknown:

@@ -28,8 +28,7 @@ func (f *flight) resendAll(ctx context.Context, step *testset.Step, at, of []str
 	count := 0
 	for _, q := range f.requests {
 		c := &f.res.Calls[q.call]
-		final := c.Resolved || c.Outcome == outcome.Committed || c.Outcome == outcome.InsufficientFunds
-		if q.transfer == nil || q.concluded && !final {
+		if q.transfer == nil || q.concluded && !q.final && !c.Resolved {
 			continue
 		}
 		home, _ := f.clusterOf(c.Command.From)
@@ -82,13 +81,17 @@ func (f *flight) timedOut(s *sending) bool {
 	return (s.Outcome == outcome.Unknown || s.Outcome == outcome.Unavailable) && f.late(s.end-s.start)
 }
 
+// isFinal reports whether an answer holds for all sends of a transfer. An adapter's refusal speaks for one node only.
+func (f *flight) isFinal(s *sending) bool {
+	return s.Outcome == outcome.Committed || s.Outcome == outcome.InsufficientFunds || s.Final && !f.wantsRoster.Load()
+}
+
 // checkFinal waits for the sends of a request, and reports those that contradict its recorded outcome.
 func (f *flight) checkFinal(q *request) {
 	c := &f.res.Calls[q.call]
 	for _, s := range q.sends {
 		<-s.done
-		finalAbort := s.Final && s.Outcome.WithoutEffect() && !f.wantsRoster.Load() // an adapter speaks for one node
-		refused := c.Outcome == outcome.Committed && (s.Outcome == outcome.InsufficientFunds || finalAbort)
+		refused := c.Outcome == outcome.Committed && s.Outcome.WithoutEffect() && f.isFinal(s)
 		executed := c.Outcome != outcome.Committed && s.Outcome == outcome.Committed
 		if refused || executed {
 			f.addViolation(s.Node, "Submit", "result", contradiction(c, s), "all sends of a request have the same final outcome")
