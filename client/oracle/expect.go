@@ -292,12 +292,8 @@ func (e *Expectation) Balance(node string, item int64) (v Values, known bool) {
 
 // node returns the position of a node in its cluster, and the position of the cluster.
 func (e *Expectation) node(id string) (at, cluster int, ok bool) {
-	for c, cl := range e.topology.Clusters {
-		for i, n := range cl.Nodes {
-			if n.ID == id {
-				return i, c, true
-			}
-		}
+	if _, c, found := e.topology.Lookup(id); found {
+		return slices.IndexFunc(e.topology.Clusters[c].Nodes, func(n topology.Node) bool { return n.ID == id }), c, true
 	}
 	return 0, 0, false
 }

@@ -98,10 +98,8 @@ func (e *Expectation) move(i, k int, variants []variant, locked bool) {
 // other clusters than its rule was made for.
 func (e *Expectation) elsewhere(r *rule, f *prediction, i, k int, variants []variant, b *bank) {
 	c := r.command
-	item, to := c.From, c.To
-	if r.read {
-		item, to = c.Item, c.Item
-	}
+	items := c.Items()
+	item, to := items[0], items[len(items)-1]
 	own, others := e.places(i, k, item), e.places(i, k, to)
 	if len(own) <= 1 && len(others) <= 1 || r.always&invalid != 0 {
 		return

@@ -78,11 +78,12 @@ func (s *setRun) batch(ctx context.Context, number int, commands []testset.Comma
 	for range min(s.opt.Outstanding, len(commands)) {
 		wg.Go(func() {
 			for i := range startable {
-				s.call(ctx, &calls[i], func(q session.Request, cluster int) {
+				if open := s.call(ctx, &calls[i]); open != nil {
+					open.call, open.carried, open.was = base+int(i), -1, calls[i]
 					mu.Lock()
-					defer mu.Unlock()
-					s.open = append(s.open, openCall{request: q, cluster: cluster, call: base + int(i), carried: -1, was: calls[i]})
-				})
+					s.open = append(s.open, *open)
+					mu.Unlock()
+				}
 				for _, j := range after[i] {
 					if j != 0 && missing[j].Add(-1) == 0 {
 						startable <- j
@@ -125,26 +126,26 @@ func (s *setRun) caughtUp(calls []record.Call) {
 }
 
 // call runs a command. If its outcome is unknown and the sender's cluster has a quorum, it
-// is resolved immediately, so that dependent commands start after its effect. Otherwise keep
-// is called, and the outcome is resolved later.
+// is resolved immediately, so that dependent commands start after its effect. Otherwise the
+// request is returned, and the outcome is resolved later.
 //
 // On a busy machine a correct bank may miss the deadline. A command that certainly had no
 // effect until then, although its clusters have a quorum, is therefore sent again, as a new
 // request.
-func (s *setRun) call(ctx context.Context, c *record.Call, keep func(session.Request, int)) {
+func (s *setRun) call(ctx context.Context, c *record.Call) *openCall {
 	c.Start = s.now()
 	if ctx.Err() != nil {
 		c.End, c.Outcome, c.Message = c.Start, outcome.Unknown, "interrupted before it was sent"
-		return
+		return nil
 	}
 	if silent := s.silentFor(); silent >= s.silenceLimit {
 		c.End, c.Outcome, c.Message = c.Start, outcome.Unknown, fmt.Sprintf("not sent: no command was answered for %s", silent.Round(time.Second))
-		return
+		return nil
 	}
 	c.Kind = s.kindOf(&c.Command) // items may have moved since the batch began
 	if s.futile(ctx, c) {
 		c.End, c.Outcome, c.Message = c.Start, outcome.Unknown, "not sent: its cluster still has no leader"
-		return
+		return nil
 	}
 	defer s.noteAnswer(c)
 	electing := s.electing(ctx, c)
@@ -162,9 +163,7 @@ func (s *setRun) call(ctx context.Context, c *record.Call, keep func(session.Req
 			return open == nil && !s.mayRepeat(c) || !s.late(s.now()-began)
 		})
 	}
-	if open != nil {
-		keep(open.request, open.cluster)
-	}
+	return open
 }
 
 // attempts sends a command until it has an answer in time, or the attempts are used up. open is as in send.
@@ -266,9 +265,8 @@ func (s *setRun) send(ctx context.Context, c *record.Call, deadline time.Duratio
 		return nil
 	}
 	var r session.Result
-	item := cmd.From
+	item := cmd.Items()[0]
 	if cmd.Kind == testset.Move {
-		item = cmd.Item
 		r = s.session.Move(ctx, item, cmd.Cluster, deadline)
 	} else {
 		r = s.session.Transfer(ctx, cmd.From, cmd.To, cmd.Amount, deadline)

@@ -116,12 +116,10 @@ func (s *setRun) node(ctx context.Context, st *record.Node, named []int64) (view
 	}
 	database, err := inspect.Database(ctx, &pb.DatabaseRequest{})
 	fail("Database", rpc.Drain(database, err, func(m *pb.DatabaseReply) { keep(m.GetItems()) }))
-	var missing []int64
-	for _, item := range named {
-		if _, ok := st.Balances[item]; !ok {
-			missing = append(missing, item)
-		}
-	}
+	missing := slices.DeleteFunc(slices.Clone(named), func(item int64) bool {
+		_, listed := st.Balances[item]
+		return listed
+	})
 	if len(missing) > 0 {
 		reply, err := inspect.Balance(ctx, &pb.BalanceRequest{Items: missing})
 		fail("Balance", err)

@@ -37,10 +37,15 @@ func (s *setRun) faultCommand(ctx context.Context, c testset.Command) {
 			return
 		}
 		s.recover(ctx, c)
-	case testset.Partition:
-		s.partition(ctx, c)
-	case testset.Heal:
-		s.heal(ctx, c)
+	case testset.Partition, testset.Heal:
+		switch err := s.linksNeeded(); {
+		case err != nil:
+			s.notExecuted(c, nil, err)
+		case c.Kind == testset.Partition:
+			s.partition(ctx, c)
+		default:
+			s.heal(ctx, c)
+		}
 	case testset.LeaderFail:
 		if leaders := s.leaders(ctx, c); len(leaders) > 0 {
 			s.fail(ctx, c, leaders)

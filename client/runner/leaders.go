@@ -35,12 +35,6 @@ func (s *setRun) awaitLeaders(ctx context.Context, timeout time.Duration) (other
 func (s *setRun) findLeaders(ctx context.Context, clusters []int, timeout time.Duration, purpose string) map[int]string {
 	leaders := map[int]string{}
 	var missing []int
-	names := func() (ids []string) {
-		for _, c := range missing {
-			ids = append(ids, s.topology.Clusters[c].ID)
-		}
-		return ids
-	}
 	nudges, began := newNudges(), time.Now()
 	found := func(ctx context.Context) (bool, string) {
 		missing = missing[:0]
@@ -55,9 +49,9 @@ func (s *setRun) findLeaders(ctx context.Context, clusters []int, timeout time.D
 		if len(missing) == 0 {
 			return true, ""
 		}
-		s.noticeMissingLeader(began, names())
+		s.noticeMissingLeader(began, s.clusterIDs(missing...))
 		s.nudge(ctx, nudges, missing)
-		return false, "a leader in " + strings.Join(names(), ", ") + purpose
+		return false, "a leader in " + strings.Join(s.clusterIDs(missing...), ", ") + purpose
 	}
 	if s.electsLazily {
 		timeout = lazyElectionTimeout
@@ -68,7 +62,7 @@ func (s *setRun) findLeaders(ctx context.Context, clusters []int, timeout time.D
 	}
 	if timedOut != "" {
 		s.slowElection = true
-		s.problem(record.Problem{Kind: record.NoLeader, Clusters: names()}, "%s", timedOut)
+		s.problem(record.Problem{Kind: record.NoLeader, Clusters: s.clusterIDs(missing...)}, "%s", timedOut)
 	}
 	return leaders
 }

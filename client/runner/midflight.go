@@ -206,9 +206,7 @@ func (f *flight) assignRoles(ctx context.Context) {
 
 // running returns the live nodes that can answer.
 func (f *flight) running() []string {
-	return slices.DeleteFunc(slices.Clone(f.nodes), func(id string) bool {
-		return !f.live[id] || f.frozen[id] || f.ended[id] || f.unresponsive[id]
-	})
+	return f.nodesWhere(func(id string) bool { return f.live[id] && !f.frozen[id] && !f.ended[id] && !f.unresponsive[id] })
 }
 
 // checkLinksUsed finds holds that cannot have had an effect, because the nodes bypass the links.

@@ -16,7 +16,6 @@ import (
 
 	"paxbank/client/outcome"
 	"paxbank/client/record"
-	"paxbank/client/session"
 	"paxbank/client/testset"
 	pb "paxbank/proto/paxbank/v1"
 )
@@ -195,21 +194,21 @@ func (s *setRun) plan(ctx context.Context, r *record.Reshard, history []record.T
 
 // move makes the calls of a plan.
 func (s *setRun) move(ctx context.Context, calls []record.Call) {
-	var mu sync.Mutex // guards s.open and s.res.Problems
+	open := make([]*openCall, len(calls))
 	var movers errgroup.Group
 	movers.SetLimit(movesAtOnce)
 	for i := range calls {
-		c := &calls[i]
 		movers.Go(func() error {
-			s.call(ctx, c, func(q session.Request, cluster int) {
-				mu.Lock()
-				defer mu.Unlock()
-				s.open = append(s.open, openCall{request: q, cluster: cluster, call: -1, carried: -1, was: *c})
-				s.problem(record.Problem{Kind: record.NotExecuted, Clusters: []string{s.topology.Clusters[cluster].ID}},
-					"line %d: PrintReshard: it is not known whether item %s has moved to %s", c.Command.Line, s.topology.ItemName(c.Command.Item), c.Command.Cluster)
-			})
+			open[i] = s.call(ctx, &calls[i])
 			return nil
 		})
 	}
 	_ = movers.Wait() // none fails
+	for i, o := range open {
+		if c := &calls[i].Command; o != nil {
+			s.open = append(s.open, openCall{request: o.request, cluster: o.cluster, call: -1, carried: -1, was: calls[i]})
+			s.problem(record.Problem{Kind: record.NotExecuted, Clusters: s.clusterIDs(o.cluster)},
+				"line %d: PrintReshard: it is not known whether item %s has moved to %s", c.Line, s.topology.ItemName(c.Item), c.Cluster)
+		}
+	}
 }

@@ -131,12 +131,11 @@ func (s *setRun) checkLeaders(ctx context.Context) {
 	if s.readSucceeds(ctx) || s.insistOnRead(ctx, item, outcome.Reply{}).Outcome == outcome.Value || ctx.Err() != nil {
 		return
 	}
-	var names, live []string
+	var live []string
 	for _, c := range without {
 		if s.leaderOf(ctx, c) != "" {
 			return
 		}
-		names = append(names, s.topology.Clusters[c].ID)
 		live = append(live, s.liveIn(c)...)
 	}
 	for _, id := range live {
@@ -147,7 +146,7 @@ func (s *setRun) checkLeaders(ctx context.Context) {
 	}
 	s.obstruct("No leader in %s: Control.Status of %s did not report ready in time, so the run ends. "+
 		"See StatusReply in control.proto. For slow elections, raise stuck_after in a course file.",
-		strings.Join(names, ", "), s.subject("all", live))
+		strings.Join(s.clusterIDs(without...), ", "), s.subject("all", live))
 }
 
 // readSucceeds tries a read in every cluster with a quorum, for lastTryTimeout, and reports

@@ -98,10 +98,6 @@ func (s *setRun) linksNeeded() error {
 
 // partition executes P.
 func (s *setRun) partition(ctx context.Context, c testset.Command) {
-	if err := s.linksNeeded(); err != nil {
-		s.notExecuted(c, nil, err)
-		return
-	}
 	leaders := s.presentLeaders(ctx)
 	for _, l := range partition.Links(&c) {
 		s.opt.Links.Cut(l.From, l.To, byPartition)
@@ -114,10 +110,6 @@ func (s *setRun) partition(ctx context.Context, c testset.Command) {
 
 // heal executes H. What the nodes could not finish in the meantime ends now.
 func (s *setRun) heal(ctx context.Context, c testset.Command) {
-	if err := s.linksNeeded(); err != nil {
-		s.notExecuted(c, nil, err)
-		return
-	}
 	behind := s.nodesWhere(func(id string) bool { return s.live[id] && !s.follows(id) })
 	var nodes []string
 	if c.Node != "" {

@@ -284,9 +284,7 @@ func (s *setRun) recordStuck(p record.Problem, w *progressWatch, clusters []int,
 	p.Watched = record.Duration(w.prompt)
 	p.Logged = s.firstLogged(slices.Concat(p.Nodes, s.hubsOf(clusters)))
 	s.halted.Store(s.res.Set.Midflight())
-	for _, c := range clusters {
-		p.Clusters = append(p.Clusters, s.topology.Clusters[c].ID)
-	}
+	p.Clusters = s.clusterIDs(clusters...)
 	s.problem(p, "%s of %s were live and connected, and answered Status at once, but %s in a further %.0f s",
 		strings.Join(s.hubsOf(clusters), " "), strings.Join(p.Clusters, " and "), missing, w.limit.Seconds())
 }

@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"paxbank/client/rpc"
+	"paxbank/internal/topology"
 )
 
 // restartEnded starts the nodes whose processes have ended. With keepState they go on from their disks, and are not live.
@@ -70,11 +71,8 @@ func (s *setRun) announceAddress(ctx context.Context, id, address string) error 
 	t.Clusters = slices.Clone(t.Clusters)
 	c := s.cluster[id]
 	t.Clusters[c].Nodes = slices.Clone(t.Clusters[c].Nodes)
-	for i := range t.Clusters[c].Nodes {
-		if t.Clusters[c].Nodes[i].ID == id {
-			t.Clusters[c].Nodes[i].Address = address
-		}
-	}
+	at := slices.Index(topology.IDs(t.Clusters[c].Nodes), id)
+	t.Clusters[c].Nodes[at].Address = address
 	s.topology, s.res.Topology = &t, &t
 	s.note(0, "node %s now uses %s, since its port was taken", id, address)
 	if s.opt.Links != nil {
@@ -88,10 +86,5 @@ func (s *setRun) announceAddress(ctx context.Context, id, address string) error 
 }
 
 func (r *Runner) address(id string) string {
-	for _, n := range r.topology.Clusters[r.cluster[id]].Nodes {
-		if n.ID == id {
-			return n.Address
-		}
-	}
-	return ""
+	return r.topology.Nodes()[slices.Index(r.nodes, id)].Address
 }

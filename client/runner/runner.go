@@ -335,12 +335,7 @@ func (s *setRun) settleAndAudit(ctx context.Context) {
 // recordLive records which nodes are live, and which clusters have a quorum.
 func (s *setRun) recordLive() {
 	s.res.LiveAtEnd = s.nodesWhere(func(id string) bool { return s.live[id] })
-	s.res.QuorumAtEnd = nil
-	for c, cl := range s.topology.Clusters {
-		if s.quorum(c) {
-			s.res.QuorumAtEnd = append(s.res.QuorumAtEnd, cl.ID)
-		}
-	}
+	s.res.QuorumAtEnd = s.clusterIDs(s.clustersWhere(s.quorum)...)
 }
 
 // setRun is the execution of one set.
@@ -452,6 +447,13 @@ func (r *Runner) clustersWhere(meets func(cluster int) bool) (clusters []int) {
 		}
 	}
 	return clusters
+}
+
+func (r *Runner) clusterIDs(clusters ...int) (ids []string) {
+	for _, c := range clusters {
+		ids = append(ids, r.topology.Clusters[c].ID)
+	}
+	return ids
 }
 
 // quorum reports whether a live node of the cluster reaches a majority of its nodes.

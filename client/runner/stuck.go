@@ -2,7 +2,14 @@ package runner
 
 import (
 	"context"
+	"slices"
 	"time"
+
+	"google.golang.org/grpc/codes"
+
+	"paxbank/client/outcome"
+	"paxbank/client/record"
+	pb "paxbank/proto/paxbank/v1"
 )
 
 // lost reports whether the set is stuck on a bank that is known not to get out of that: a long wait
@@ -24,6 +31,38 @@ func (s *setRun) settle(ctx context.Context) {
 		s.settle(ctx)
 	}
 	s.watchUnsettled(ctx)
+}
+
+// watchSilent watches a node that does not even answer Status, as in a deadlock. paxbank itself and the other clusters
+// show that the machine runs. That says nothing about a node that paxbank has not started here.
+func (s *setRun) watchSilent(ctx context.Context) {
+	_, startedHere := s.opt.Processes.(errorLogs)
+	stuckAlready := s.watched.Load() && !s.starved.Load()
+	if len(s.res.Problems) == 0 || !startedHere || stuckAlready || !s.patient() || !s.demandsProgress() {
+		return
+	}
+	running := s.nodesWhere(func(id string) bool {
+		notExecuted := func(p record.Problem) bool { return p.Kind == record.NotExecuted && slices.Contains(p.Nodes, id) }
+		return !s.ended[id] && (s.live[id] || slices.ContainsFunc(s.res.Problems, notExecuted))
+	})
+	at := slices.Index(s.statuses(ctx, running), nil)
+	if at < 0 {
+		return
+	}
+	id := running[at]
+	s.watched.Store(false) // the node's silence has disturbed any earlier watch
+	answering := s.clustersWhere(func(c int) bool { return !slices.Contains(s.statuses(ctx, s.liveIn(c)), nil) })
+	w := s.watchProgress(ctx, answering, statusOf+id, func(deadline time.Duration) bool {
+		ctx, cancel := context.WithTimeout(ctx, deadline)
+		defer cancel()
+		_, err := s.opt.Nodes.Control(id).Status(ctx, &pb.StatusRequest{}, waitForReady)
+		return !failedWith(err, codes.DeadlineExceeded)
+	})
+	if s.recordExits(); w != nil && w.stuck() && !s.ended[id] {
+		p := record.Problem{Kind: record.NoAnswer, Reason: outcome.NoStatus, Nodes: []string{id}, Watched: record.Duration(w.prompt)}
+		p.Logged = s.firstLogged(p.Nodes)
+		s.problem(p, "the process of %s was running, but gave no status in a further %.0f s", id, w.limit.Seconds())
+	}
 }
 
 // waitLimit returns how long a wait for leaders or for rest lasts. In haste, that is one quick election, and next to

@@ -225,9 +225,7 @@ func (s *setRun) awaitRest(ctx context.Context, stallLimit time.Duration) {
 	if w.atEnd {
 		p.Kind = record.NotIdleAtEnd
 	}
-	for _, c := range late { // none: unfinished transactions, which may concern all
-		p.Clusters = append(p.Clusters, s.topology.Clusters[c].ID)
-	}
+	p.Clusters = s.clusterIDs(late...) // none: unfinished transactions, which may concern all
 	if w.atEnd && s.res.Midflight != nil && w.unsteady != nil && time.Since(w.unsteadyAt) < idleTimeout/2 {
 		p.Nodes = w.unsteady
 		timedOut += "; " + strings.Join(p.Nodes, " ") + " had lately been slow or without a leader"

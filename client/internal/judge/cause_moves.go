@@ -1,6 +1,7 @@
 package judge
 
 import (
+	"cmp"
 	"math"
 	"slices"
 
@@ -66,9 +67,7 @@ func (s *causeSearch) changed() {
 		c := &s.set.Set.Commands[last]
 		to, _ := s.cluster(item)
 		f.tell("%s; it had %d before it moved to %s", s.mismatch(item, w.balance(item)+by, w.balance(item)), had, s.top.Clusters[to].ID)
-		if f.line == 0 {
-			f.line = c.Line
-		}
+		f.line = cmp.Or(f.line, c.Line)
 		f.addItems([]int64{item})
 		s.arrivals = append(s.arrivals, arrival{f, after, item, by})
 	}

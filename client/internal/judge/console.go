@@ -11,6 +11,7 @@ import (
 	"paxbank/client/oracle"
 	"paxbank/client/record"
 	"paxbank/client/testset"
+	"paxbank/internal/topology"
 )
 
 // The rules that wrong balances break.
@@ -187,12 +188,10 @@ func (p *printed) live(item int64) (ids []string) {
 	if !ok {
 		return nil
 	}
-	for _, n := range p.top.Clusters[c].Nodes {
-		if live, certain := p.e.Live(n.ID); live && certain && !p.e.Behind(n.ID) {
-			ids = append(ids, n.ID)
-		}
-	}
-	return ids
+	return filtered(topology.IDs(p.top.Clusters[c].Nodes), func(id string) bool {
+		live, certain := p.e.Live(id)
+		return live && certain && !p.e.Behind(id)
+	})
 }
 
 // item compares the balances of an item on some nodes with the prediction. It returns a failed check or nil.

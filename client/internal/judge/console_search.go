@@ -8,6 +8,7 @@ import (
 	"paxbank/client/oracle"
 	"paxbank/client/record"
 	"paxbank/client/testset"
+	"paxbank/internal/topology"
 )
 
 // printed is what a console showed of a set, with what is possible.
@@ -93,11 +94,7 @@ func inOrderOfReturn(set *record.Set) (ids []string) {
 	for _, b := range set.Console.Balances {
 		agreement[b.Node] += showing[witness.Balance{Item: b.Item, Value: b.Balance}]
 	}
-	for _, n := range set.Topology.Nodes() {
-		if liveWithoutLF(&set.Set, n.ID) {
-			ids = append(ids, n.ID)
-		}
-	}
+	ids = filtered(topology.IDs(set.Topology.Nodes()), func(id string) bool { return liveWithoutLF(&set.Set, id) })
 	slices.SortStableFunc(ids, func(a, b string) int { return agreement[b] - agreement[a] })
 	return ids
 }

@@ -235,9 +235,7 @@ func (f *facts) valuesByNode(c int, item int64) string {
 	var order []int64
 	for _, s := range f.responsive(c) {
 		b := f.balance(s, item)
-		if byValue[b] == nil {
-			order = append(order, b)
-		}
+		order = including(order, b)
 		byValue[b] = append(byValue[b], s.ID)
 	}
 	for _, b := range order {

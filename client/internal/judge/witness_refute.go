@@ -130,19 +130,15 @@ func (r *refutation) disagreement(item int64) finding {
 	nodes := map[int64][]string{}
 	for _, id := range append(r.required(r.hypothesis, item), "") {
 		if b := r.by[item][id]; b != nil {
-			if nodes[b.Balance] == nil {
-				values = append(values, b.Balance)
-			}
+			values = including(values, b.Balance)
 			nodes[b.Balance] = append(nodes[b.Balance], cmp.Or(id, "an unnamed node"))
 		}
 	}
 	slices.SortStableFunc(values, func(a, b int64) int { return len(nodes[b]) - len(nodes[a]) })
 	c := r.fail(kindReplicasDiffer, []int64{item}, "live replicas differ: item %s is %s", r.set.Topology.ItemName(item),
 		firstFew(values, maxNamed, func(v int64) string { return fmt.Sprintf("%d on %s", v, strings.Join(nodes[v], " ")) }))
-	for k, v := range values {
-		if k > 0 {
-			c.nodes = append(c.nodes, nodes[v]...)
-		}
+	for k := 1; k < len(values); k++ {
+		c.nodes = append(c.nodes, nodes[values[k]]...)
 	}
 	return c
 }
