@@ -113,7 +113,7 @@ const progressEvery = 500 * time.Millisecond
 // to bring them up to date.
 func (s *setRun) caughtUp(calls []record.Call) {
 	for i := range calls {
-		if len(s.back) == 0 {
+		if len(s.back)+len(s.standIns) == 0 {
 			return
 		}
 		c := &calls[i]
@@ -121,6 +121,7 @@ func (s *setRun) caughtUp(calls []record.Call) {
 			continue
 		}
 		clusters, _ := s.clustersOf(&c.Command)
+		s.standIns = slices.DeleteFunc(s.standIns, func(cluster int) bool { return slices.Contains(clusters, cluster) })
 		maps.DeleteFunc(s.back, func(id string, _ comeback) bool { return slices.Contains(clusters, s.cluster[id]) })
 	}
 }
@@ -150,7 +151,7 @@ func (s *setRun) call(ctx context.Context, c *record.Call) *openCall {
 	defer s.noteAnswer(c)
 	electing := s.electing(ctx, c)
 	open, timedOut := s.attempts(ctx, c)
-	refused := electing && !timedOut && s.mayRepeat(c)
+	refused := (electing || s.refusedByStandIn(c)) && !timedOut && s.mayRepeat(c)
 	if timedOut || refused {
 		s.insist(ctx, c, refused, func(deadline time.Duration) bool {
 			began := s.now()

@@ -59,6 +59,25 @@ func TestASlowElectionCostsNoTransferWithAShortDeadline(t *testing.T) {
 	}
 }
 
+func TestASlowElectionCostsNoTransferBehindAStandIn(t *testing.T) {
+	for want, standIns := range map[outcome.Outcome][]int{outcome.Committed: {1}, outcome.Aborted: nil} {
+		b, r := bank(t, Options{StuckAfter: time.Hour})
+		sent := 0
+		b.Decide = func(string, *pb.TransactionRequest) fakebank.Fate {
+			if sent++; sent <= 2 {
+				return fakebank.Abort
+			}
+			return fakebank.Serve
+		}
+		s := underWay(t, r)
+		s.standIns, s.opt.Deadline = standIns, time.Minute
+		s.batch(t.Context(), 1, []testset.Command{transfer(2, 3, 53, 1)})
+		if got := s.res.Calls[0].Outcome; got != want || len(s.standIns) > 0 {
+			t.Errorf("%s, want %s; stand-ins are left in %v", got, want, s.standIns)
+		}
+	}
+}
+
 func TestASlowElectionCostsNoMidflightTransfer(t *testing.T) {
 	f := &flight{setRun: overdueElection(t, time.Hour, maxTries), rec: &record.Midflight{}}
 	f.res.Midflight, f.slowElection = f.rec, false // a node that comes back may cause an election after the wait

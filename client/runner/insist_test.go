@@ -71,7 +71,7 @@ func TestOnlyAFinalAnswerSettlesATransferThatIsAskedAgain(t *testing.T) {
 		"committed":           {fakebank.Serve, false, outcome.Committed},
 		"client is forgotten": {fakebank.Forget, false, outcome.Unknown},
 		"only this send ends": {fakebank.Abort, false, outcome.Unknown},
-		"behind an adapter":   {fakebank.Serve, true, outcome.Unknown},
+		"n2's adapter got it": {fakebank.Serve, true, outcome.Unknown},
 	} {
 		b, r := bank(t, Options{})
 		var sent atomic.Uint64
@@ -82,7 +82,7 @@ func TestOnlyAFinalAnswerSettlesATransferThatIsAskedAgain(t *testing.T) {
 		s := underWay(t, r)
 		s.wantsRoster.Store(tc.adapter)
 		open := &openCall{request: s.session.NewTransfer(1, 2, 1).Request}
-		c := &record.Call{Command: transfer(2, 1, 2, 1), Reply: outcome.Reply{Outcome: outcome.Unknown}}
+		c := &record.Call{Command: transfer(2, 1, 2, 1), Asked: "n2", Reply: outcome.Reply{Outcome: outcome.Unknown}}
 		settled := s.askAgain(t.Context(), c, open, time.Minute)
 		sameName := sent.Load() == open.request.Timestamp
 		closed := s.session.DoneBelow() > open.request.Timestamp

@@ -72,8 +72,9 @@ func (f *flight) request(ctx context.Context, c testset.Command) {
 		pause(ctx, stallBetween)
 		took = f.attempt(ctx, q, f.opt.Deadline)
 	}
-	owed := len(f.holds) == 0 && !f.halted.Load() && f.stillOwed(ctx, call, took)
-	refused := due && !owed && f.mayRepeat(call) && (electing || f.electing(ctx, call))
+	lacksStandIn := f.disturbed && f.wantsRoster.Load() // so the request may be unable to start an election
+	owed := len(f.holds) == 0 && !lacksStandIn && !f.halted.Load() && f.stillOwed(ctx, call, took)
+	refused := due && !owed && f.mayRepeat(call) && (electing || f.refusedByStandIn(call) || f.electing(ctx, call))
 	if owed || refused {
 		f.insist(ctx, call, refused, func(deadline time.Duration) bool { return !f.stillOwed(ctx, call, f.attempt(ctx, q, deadline)) })
 	}
@@ -103,9 +104,9 @@ func (f *flight) attempt(ctx context.Context, q *request, deadline time.Duration
 		q.transfer.Close()
 		q.sends, q.transfer = nil, q.client.NewTransfer(call.Command.From, call.Command.To, call.Command.Amount)
 	}
-	sent := f.send(ctx, q, &testset.Step{Millis: deadline.Milliseconds()}, nil)
+	sent := f.send(ctx, q, &testset.Step{Millis: deadline.Milliseconds()}, []string{f.knowsName(call)})
 	<-sent.done
-	call.Reply, call.Errored, f.latest = sent.Reply, sent.Errored, latest
+	call.Reply, call.Errored, call.Asked, f.latest = sent.Reply, sent.Errored, sent.Asked, latest
 	return f.now() - began
 }
 
@@ -182,7 +183,7 @@ func (f *flight) conclude(q *request) {
 		c.Message = fmt.Sprintf("not judged: the adapter answered %d from the stored balances during a fault", c.Value)
 		c.Outcome, c.Value = outcome.Unavailable, 0
 	}
-	q.concluded, q.final = true, f.isFinal(best)
+	q.concluded, q.final = true, f.isFinal(&best.Result)
 	switch {
 	case q.transfer == nil:
 	case c.Outcome == outcome.Unknown:

@@ -8,6 +8,7 @@ import (
 
 	"paxbank/client/outcome"
 	"paxbank/client/record"
+	"paxbank/client/session"
 	"paxbank/client/testset"
 )
 
@@ -82,8 +83,8 @@ func (f *flight) timedOut(s *sending) bool {
 }
 
 // isFinal reports whether an answer holds for all sends of a transfer. An adapter's refusal speaks for one node only.
-func (f *flight) isFinal(s *sending) bool {
-	return s.Outcome == outcome.Committed || s.Outcome == outcome.InsufficientFunds || s.Final && !f.wantsRoster.Load()
+func (s *setRun) isFinal(r *session.Result) bool {
+	return r.Outcome == outcome.Committed || r.Outcome == outcome.InsufficientFunds || r.Final && !s.wantsRoster.Load()
 }
 
 // checkFinal waits for the sends of a request, and reports those that contradict its recorded outcome.
@@ -91,7 +92,7 @@ func (f *flight) checkFinal(q *request) {
 	c := &f.res.Calls[q.call]
 	for _, s := range q.sends {
 		<-s.done
-		refused := c.Outcome == outcome.Committed && s.Outcome.WithoutEffect() && f.isFinal(s)
+		refused := c.Outcome == outcome.Committed && s.Outcome.WithoutEffect() && f.isFinal(&s.Result)
 		executed := c.Outcome != outcome.Committed && s.Outcome == outcome.Committed
 		if refused || executed {
 			f.addViolation(s.Node, "Submit", "result", contradiction(c, s), "all sends of a request have the same final outcome")

@@ -76,7 +76,7 @@ func (s *setRun) partlyCut(cluster int) bool {
 func (s *setRun) mayWatch() bool {
 	submit, read := s.opt.Nodes.Support("Submit", s.nodes), s.opt.Nodes.Support("Read", s.nodes)
 	built := submit.Unimplemented == nil && read.Unimplemented == nil
-	return s.demandsProgress() && built && !s.electsLazily && len(s.unresponsive) == 0 && !s.watched.Load()
+	return s.demandsProgress() && built && len(s.unresponsive) == 0 && !s.watched.Load()
 }
 
 // demandsProgress reports whether the course asks for progress in this set, and no other bug explains its lack.
@@ -148,7 +148,7 @@ func (s *setRun) insist(ctx context.Context, c *record.Call, refused bool, attem
 		}
 		// Some banks work, and name no leader.
 		executed := c.Outcome == outcome.Committed || c.Outcome == outcome.InsufficientFunds || c.Outcome == outcome.Value
-		return executed || ledBefore && led() || s.unpayable(ctx, &c.Command)
+		return executed || ledBefore && led() && !s.refusedByStandIn(c) || s.unpayable(ctx, &c.Command)
 	})
 	if w == nil || !w.stuck() {
 		return
@@ -174,8 +174,7 @@ func (s *setRun) mayBlock(ctx context.Context, c *record.Call, clusters []int) b
 		return apart || s.partlyCut(other) || s.leaderOf(ctx, other) == ""
 	})
 	onlyCutWithin := c.Kind == "cross" && !s.cuts.None() && lost == nil
-	adapter := s.wantsRoster.Load() // it may be unable to resolve an outcome
-	return locks && !onlyCutWithin || adapter || lost != nil && s.mayHideLock(ctx, c, lost)
+	return locks && !onlyCutWithin || lost != nil && s.mayHideLock(ctx, c, lost)
 }
 
 // mayHideLock reports whether a command may wait for a lock that only lost clusters can release, and that Status does
@@ -188,7 +187,7 @@ func (s *setRun) mayHideLock(ctx context.Context, c *record.Call, lost []int) bo
 	}
 	unreadable := func(item int64) bool { return s.session.Read(ctx, item, nudgeTimeout).Outcome != outcome.Value }
 	possible := s.opt.KeepState || slices.ContainsFunc(s.res.Set.Commands, mayHaveLocked)
-	return possible && (!s.idleReported || c.Kind == "read" || slices.ContainsFunc(c.Command.Items(), unreadable))
+	return possible && (!s.idleReported || s.wantsRoster.Load() || c.Kind == "read" || slices.ContainsFunc(c.Command.Items(), unreadable))
 }
 
 // unpayable reports whether a command is a transfer that any bank has to refuse.

@@ -40,9 +40,7 @@ func (s *setRun) resolve(ctx context.Context, cmd *testset.Command, c *record.Ca
 
 // askAgain is resolve for a bank whose Resolve does not tell: it sends a transfer again under the same name.
 func (s *setRun) askAgain(ctx context.Context, c *record.Call, o *openCall, deadline time.Duration) bool {
-	// Only the cluster that was asked knows the name, and behind an adapter only that node.
-	cluster, _ := s.clusterOf(o.request.From)
-	if cluster != o.cluster || s.wantsRoster.Load() {
+	if cluster, _ := s.clusterOf(o.request.From); cluster != o.cluster { // only the one that was asked knows the name
 		return false
 	}
 	if c.Command.Kind == testset.Move { // a second move to the same cluster does no harm
@@ -52,13 +50,14 @@ func (s *setRun) askAgain(ctx context.Context, c *record.Call, o *openCall, dead
 		}
 		return c.Outcome == outcome.Committed
 	}
-	r := s.session.Resend(ctx, o.request, c.Command.To, c.Command.Amount, deadline)
-	if r.Final {
+	r := s.session.Resend(ctx, o.request, s.knowsName(c), c.Command.To, c.Command.Amount, deadline)
+	settled := s.isFinal(&r)
+	if settled {
 		r.Attempts += c.Attempts
 		c.Reply, c.Errored, c.End = r.Reply, false, s.now()
 		c.Index, c.PeerIndex = r.Indexes()
 	}
-	return r.Final
+	return settled
 }
 
 // resolveOpen resolves the outcomes that are still unknown, in clusters with a quorum.

@@ -357,6 +357,8 @@ type setRun struct {
 	// command. They are not waited for again either.
 	leading    map[string]bool
 	leaderless map[int]bool
+	// standIns are the clusters that have got a stand-in for their leader, and committed nothing since.
+	standIns []int
 	// slowElection: a wait for a leader has timed out. Commands that are refused then are watched.
 	slowElection bool
 	watches      sync.RWMutex // see insist

@@ -61,13 +61,13 @@ func (t *Repeatable) Send(ctx context.Context, node string, deadline time.Durati
 func (t *Repeatable) Close() { t.session.close(t.Epoch, t.id, t.Timestamp) }
 
 // Resend sends a transfer whose outcome is Unknown again, under the same name. Only a Final result settles it, since
-// the earlier send may still take effect.
-func (s *Session) Resend(ctx context.Context, q Request, to, amount int64, deadline time.Duration) Result {
+// the earlier send may still take effect. node is as in Repeatable.Send.
+func (s *Session) Resend(ctx context.Context, q Request, node string, to, amount int64, deadline time.Duration) Result {
 	s.mu.Lock()
 	id := cmp.Or(s.past[uint64(q.Client)], s.id)
 	s.mu.Unlock()
 	t := &Repeatable{Request: q, session: s, id: id, transfer: &pb.Transfer{From: q.From, To: to, Amount: amount}}
-	r := t.Send(ctx, "", deadline)
+	r := t.Send(ctx, node, deadline)
 	if r.Final {
 		t.Close()
 	}
