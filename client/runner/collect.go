@@ -161,10 +161,8 @@ func (s *setRun) readBalances(ctx context.Context, st *record.Node, items []int6
 	if err != nil {
 		return nil
 	}
-	statusCtx, cancel := context.WithTimeout(ctx, statusTimeout)
-	defer cancel()
-	status, err := s.opt.Nodes.Control(st.ID).Status(statusCtx, &pb.StatusRequest{})
-	if err != nil || status.GetAppliedIndex() != st.AppliedIndex {
+	status := s.statuses(ctx, []string{st.ID})[0]
+	if status == nil || status.GetAppliedIndex() != st.AppliedIndex {
 		return nil
 	}
 	return reply.GetItems()
@@ -304,11 +302,13 @@ func (s *setRun) compareWithCluster(n *record.Node) {
 // Timelines returns the lock timelines of a transfer from all nodes.
 func (r *Runner) Timelines(ctx context.Context, client outcome.ClientID, timestamp uint64) ([]record.Timeline, error) {
 	byNode := make([][]*pb.Timeline, len(r.nodes))
-	errs := make([]error, len(r.nodes))
-	_ = r.each(ctx, r.nodes, statusTimeout, func(ctx context.Context, i int, id string) error {
+	err := r.each(ctx, r.nodes, statusTimeout, func(ctx context.Context, i int, id string) error {
 		reply, err := r.opt.Nodes.Inspect(id).Timeline(ctx, &pb.TimelineRequest{ClientId: uint64(client), Timestamp: timestamp})
-		byNode[i], errs[i] = reply.GetTimelines(), err
-		return nil // an error counts only if no node has a timeline
+		if err != nil {
+			return fmt.Errorf("node %s: Timeline: %w", id, err)
+		}
+		byNode[i] = reply.GetTimelines()
+		return nil
 	})
 	var all []record.Timeline
 	for i, list := range byNode {
@@ -323,12 +323,8 @@ func (r *Runner) Timelines(ctx context.Context, client outcome.ClientID, timesta
 			})
 		}
 	}
-	if all == nil {
-		for i, err := range errs {
-			if err != nil {
-				return nil, fmt.Errorf("node %s: Timeline: %w", r.nodes[i], readable(err))
-			}
-		}
+	if all == nil { // an error counts only if no node has a timeline
+		return nil, err
 	}
 	slices.SortStableFunc(all, func(a, b record.Timeline) int { return a.Locked.Compare(b.Locked) })
 	return all, nil

@@ -96,9 +96,8 @@ func (s *setRun) askContacts() {
 // contact returns the live node of a cluster that clients contact first according to the
 // test set, or "" if it does not specify one.
 func (s *setRun) contact(cluster int) string {
-	live := s.liveIn(cluster)
 	for _, id := range s.res.Set.Contacts {
-		if slices.Contains(live, id) {
+		if s.live[id] && s.cluster[id] == cluster {
 			return id
 		}
 	}

@@ -1,6 +1,7 @@
 package runner
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"slices"
@@ -87,13 +88,10 @@ func (r *Runner) healAll() {
 
 // linksNeeded returns an error if links between the nodes cannot be cut.
 func (s *setRun) linksNeeded() error {
-	switch {
-	case s.opt.Links != nil:
+	if s.opt.Links != nil {
 		return nil
-	case s.unlinked != "":
-		return errors.New("the nodes cannot be cut off from each other: " + s.unlinked)
 	}
-	return errors.New("the nodes cannot be cut off from each other, since they do not send through this program")
+	return errors.New("the nodes cannot be cut off from each other: " + cmp.Or(s.unlinked, "they do not send through this program"))
 }
 
 // partition executes P.
@@ -153,11 +151,8 @@ func (s *setRun) isolate(ctx context.Context, c testset.Command, ids []string) {
 			s.setServing(id, false)
 			continue
 		}
-		for _, other := range s.nodes {
-			if other != id {
-				s.opt.Links.Cut(id, other, id)
-				s.opt.Links.Cut(other, id, id)
-			}
+		for _, d := range directions([]string{id}, s.nodes, true) {
+			s.opt.Links.Cut(d.from, d.to, id)
 		}
 		s.cutOff[id] = true
 		s.setServing(id, false)

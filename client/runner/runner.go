@@ -235,10 +235,9 @@ func New(opt Options) (*Runner, error) {
 	if opt.Notice == nil {
 		opt.Notice = func(string) {}
 	}
-	if !slices.Contains([]string{record.OrderConflict, record.OrderFree, record.OrderSerial}, opt.Order) {
-		return nil, fmt.Errorf("order %q: want %s, %s or %s", opt.Order, record.OrderConflict, record.OrderFree, record.OrderSerial)
-	}
 	switch {
+	case !slices.Contains([]string{record.OrderConflict, record.OrderFree, record.OrderSerial}, opt.Order):
+		return nil, fmt.Errorf("order %q: want %s, %s or %s", opt.Order, record.OrderConflict, record.OrderFree, record.OrderSerial)
 	case !slices.Contains([]string{record.FaultPause, record.FaultKill, record.FaultPartition}, opt.Fault):
 		return nil, fmt.Errorf("fault %q: want %s, %s or %s", opt.Fault, record.FaultPause, record.FaultKill, record.FaultPartition)
 	case opt.Fault == record.FaultKill && opt.Processes == nil:

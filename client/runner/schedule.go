@@ -1,6 +1,7 @@
 package runner
 
 import (
+	"slices"
 	"sync/atomic"
 
 	"paxbank/client/record"
@@ -62,17 +63,9 @@ func dependencies(how string, commands []testset.Command) (after []successors, w
 				last[item] = i
 			}
 		case record.OrderConflict:
-			c := &commands[i]
-			items := [2]int64{c.From, c.To}
-			if c.Kind != testset.Transfer {
-				items = [2]int64{c.Item, c.Item}
-			}
 			// Waiting for the last command of each item is sufficient, since that one waits
 			// for the earlier ones.
-			for k, item := range items {
-				if k == 1 && item == items[0] {
-					break
-				}
+			for _, item := range slices.Compact(commands[i].Items()) {
 				if j, ok := last[item]; ok {
 					add(j)
 				}

@@ -183,11 +183,8 @@ func (c *Console) readSet(parts []Part, set *testset.Set, t *topology.Topology, 
 // Items returns the items of the bank that a set names, in ascending order.
 func Items(set *testset.Set, t *topology.Topology) (items []int64) {
 	for _, c := range set.Commands {
-		switch c.Kind {
-		case testset.Transfer:
-			items = append(items, c.From, c.To)
-		case testset.Read:
-			items = append(items, c.Item)
+		if c.Kind != testset.Move {
+			items = append(items, c.Items()...)
 		}
 	}
 	slices.Sort(items)
