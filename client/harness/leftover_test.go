@@ -26,3 +26,12 @@ func TestNodeThatCannotRestartCostsOneSet(t *testing.T) {
 		t.Errorf("%v: %+v", err, res.Verdicts)
 	}
 }
+
+func TestOnlyADamagedBankIsReplacedForAnotherAttempt(t *testing.T) {
+	for _, damaged := range []bool{false, true} {
+		x := &nodeSource{run: &run{plan: &plan.Plan{}}, bank: &bank{damaged: damaged}}
+		if err := x.discard(); err != nil || (x.bank == nil) != damaged {
+			t.Errorf("damaged %t: %+v, %v", damaged, x.bank, err)
+		}
+	}
+}

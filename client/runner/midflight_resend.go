@@ -68,11 +68,11 @@ func (f *flight) watchResend(ctx context.Context, q *request) {
 	again.Command.Text += ", sent again,"
 	f.insist(ctx, &again, false, func(deadline time.Duration) bool {
 		sent := f.send(ctx, q, &testset.Step{Millis: deadline.Milliseconds()}, nil)
-		<-sent.done
+		timedOut := f.timedOut(sent)
 		if again.Outcome = sent.Outcome; !sent.Final { // an earlier send may have been executed
 			again.Outcome = outcome.Unknown
 		}
-		return !f.timedOut(sent)
+		return !timedOut
 	})
 }
 

@@ -1,6 +1,7 @@
 package runner
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"strings"
@@ -131,13 +132,10 @@ func (s *setRun) checkLeaders(ctx context.Context) {
 	if s.readSucceeds(ctx) || s.insistOnRead(ctx, item, outcome.Reply{}).Outcome == outcome.Value || ctx.Err() != nil {
 		return
 	}
-	var live []string
-	for _, c := range without {
-		if s.leaderOf(ctx, c) != "" {
-			return
-		}
-		live = append(live, s.liveIn(c)...)
+	if cmp.Or(s.presentLeaders(ctx)...) != "" {
+		return
 	}
+	live := s.nodesWhere(func(id string) bool { return s.live[id] && s.quorum(s.cluster[id]) })
 	for _, id := range live {
 		if how := s.res.Crashed[id]; how != "" {
 			s.obstruct("the process of node %s ended by itself (%s) and no cluster has a leader, so the run ends. Its output is in nodes/%s.log.", id, how, id)
