@@ -387,7 +387,8 @@ func (s *causeSearch) headless(cluster, batch int, calls []int) bool {
 	sentThere := func(i int) bool { return s.batchOf(i) == batch && slices.Index(s.clustersAt(i), cluster) == 0 }
 	idle := slices.ContainsFunc(calls, func(i int) bool {
 		c := &s.set.Calls[i]
-		return sentThere(i) && (c.Outcome != outcome.Failed || s.timedOut(c)) // a prompt "failed" may be a leader's
+		atLeader := slices.ContainsFunc(s.nodes[cluster], func(n *record.Node) bool { return n.ID == c.Asked && s.isLive(n) && n.Ready })
+		return sentThere(i) && !atLeader && (c.Outcome != outcome.Failed || s.timedOut(c)) // a prompt "failed" may be a leader's
 	})
 	for i := range s.set.Calls {
 		switch s.set.Calls[i].Outcome {

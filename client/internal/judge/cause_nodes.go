@@ -193,8 +193,7 @@ func (s *causeSearch) problems() {
 		m = s.either(m, ignored, nothing, noCall, crashed, hangs)
 		f := s.of(m)
 		f.problems = append(f.problems, i)
-		stranded := filtered(s.unclean(), func(id string) bool { return s.strands(p, id) })
-		f.left = append(f.left, stranded...)
+		f.left = append(f.left, filtered(s.unclean(), func(id string) bool { return s.strands(p, id) })...)
 		if m == staysBehind {
 			f.nodes = merged(f.nodes, p.Nodes)
 		}

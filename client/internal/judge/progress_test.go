@@ -76,6 +76,16 @@ func TestALockThatWaitsForALostClusterIsNotCalledLeaked(t *testing.T) {
 	}
 }
 
+func TestSilenceOfALeaderIsNotBlamedOnTheElection(t *testing.T) {
+	for ready, want := range map[bool]*mistake{true: silent, false: noLeader} {
+		set := scene(t, "1,\"(1, 2, 3)\"\n,\"(11, 12, 3)\"\n", "unknown", "committed")
+		set.Calls[0].Asked, node(set, "n2").Ready = "n2", ready
+		if v := Judge(set, nil); len(v.Causes) != 1 || v.Causes[0].Name != want.name {
+			t.Errorf("ready %t: %+v", ready, v.Causes)
+		}
+	}
+}
+
 func TestLockWithoutALeaderIsNoSecondMistake(t *testing.T) {
 	for holder, want := range map[string]int{"n2": 1, "n4": 2} {
 		set := withoutLeader(interrupted(t, "n1", outcome.Unknown, 10, 10), time.Minute)
