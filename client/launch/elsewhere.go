@@ -1,16 +1,16 @@
 package launch
 
 import (
+	"errors"
 	"fmt"
 	"maps"
 	"os"
 	"path/filepath"
 	"slices"
-	"strconv"
-	"strings"
 
 	"github.com/prometheus/procfs"
 
+	"paxbank/client/internal/support/sockets"
 	"paxbank/client/ports"
 )
 
@@ -64,7 +64,7 @@ func presentSockets() map[openSocket]bool {
 	return present
 }
 
-// openSocket is an open TCP, UDP or named Unix socket.
+// openSocket is an open TCP, UDP or named Unix socket. It has no inode, so it stays equal to itself when it is closed and lingers.
 type openSocket struct {
 	protocol   string
 	port, peer int
@@ -144,9 +144,7 @@ func socketsOf(pids []int) (own, all []openSocket, err error) {
 		networks[network] = pid
 		for _, file := range files {
 			if link, err := os.Readlink(filepath.Join(dir, file.Name())); err == nil {
-				if inode, ok := strings.CutPrefix(link, "socket:["); ok {
-					open[strings.TrimSuffix(inode, "]")] = true
-				}
+				open[link] = true
 			}
 		}
 	}
@@ -154,43 +152,18 @@ func socketsOf(pids []int) (own, all []openSocket, err error) {
 		return nil, nil, os.ErrNotExist
 	}
 	for _, pid := range networks {
-		for _, protocol := range []string{"tcp", "tcp6", "udp", "udp6", "unix"} {
-			text, err := os.ReadFile(fmt.Sprintf("/proc/%d/net/%s", pid, protocol))
-			if err != nil && !strings.HasSuffix(protocol, "6") { // there may be no IPv6
-				return nil, nil, err
-			}
-			for line := range strings.Lines(string(text)) {
-				s, inode := parseSocket(strings.TrimSuffix(protocol, "6"), strings.Fields(line))
-				if inode == "" {
-					continue
-				}
-				if all = append(all, s); open[inode] {
-					own = append(own, s)
-				}
+		ip, ipErr := sockets.Of(pid).IP()
+		unix, unixErr := sockets.Of(pid).Unix()
+		if err := errors.Join(ipErr, unixErr); err != nil {
+			return nil, nil, err
+		}
+		for _, listed := range append(ip, unix...) {
+			s := openSocket{protocol: listed.Protocol, port: listed.Port, peer: listed.Peer, listens: listed.Listens, path: listed.Path}
+			all = append(all, s)
+			if open[listed.Link()] {
+				own = append(own, s)
 			}
 		}
 	}
 	return own, all, nil
-}
-
-// parseSocket reads a line of a file in /proc/net.
-func parseSocket(protocol string, f []string) (openSocket, string) {
-	s := openSocket{protocol: protocol}
-	if protocol == "unix" { // Num RefCount Protocol Flags Type St Inode Path
-		if len(f) < 8 {
-			return s, "" // it has no name, so nobody else can connect to it
-		}
-		s.path, s.listens = f[7], f[3] == "00010000"
-		return s, f[6]
-	}
-	if len(f) < 10 { // sl local remote st queues timer retransmits uid timeout inode
-		return s, ""
-	}
-	port := func(address string) int {
-		_, text, _ := strings.Cut(address, ":")
-		n, _ := strconv.ParseUint(text, 16, 16) // the header of the table has none
-		return int(n)
-	}
-	s.port, s.peer, s.listens = port(f[1]), port(f[2]), protocol == "tcp" && f[3] == "0A"
-	return s, f[9]
 }

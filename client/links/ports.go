@@ -6,12 +6,10 @@ import (
 	"fmt"
 	"net"
 	"net/netip"
-	"os"
-	"regexp"
 	"slices"
-	"strconv"
 	"syscall"
 
+	"paxbank/client/internal/support/sockets"
 	"paxbank/client/ports"
 )
 
@@ -115,19 +113,9 @@ func commonOffsets(open func(port int) bool, own []int) (offsets []int) {
 	return offsets
 }
 
-// listener matches a line of /proc/net/tcp about a socket that listens, with its port.
-var listener = regexp.MustCompile(`:([0-9A-F]{4}) 0+:0000 0A`)
-
 // listening returns a function that reports whether a program of this machine listens on a TCP port.
 func listening() func(port int) bool {
-	open := map[int]bool{}
-	for _, file := range []string{"/proc/net/tcp", "/proc/net/tcp6"} {
-		text, _ := os.ReadFile(file) // other systems have none
-		for _, m := range listener.FindAllSubmatch(text, -1) {
-			port, _ := strconv.ParseUint(string(m[1]), 16, 16) // matches
-			open[int(port)] = true
-		}
-	}
+	open := sockets.Here.Listening()
 	if len(open) == 0 {
 		return func(port int) bool { return taken(port, inUse) }
 	}

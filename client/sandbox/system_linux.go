@@ -12,6 +12,7 @@ import (
 	"sync"
 	"syscall"
 
+	"paxbank/client/internal/support/sockets"
 	"paxbank/client/netns"
 )
 
@@ -174,14 +175,9 @@ func unused(wanted []int) (free []uint16) {
 	if len(wanted) == 0 {
 		return nil
 	}
-	text, _ := os.ReadFile("/proc/net/tcp")
-	text6, _ := os.ReadFile("/proc/net/tcp6") // there may be no IPv6
-	taken := map[string]bool{}
-	for _, m := range regexp.MustCompile(`:(\w{4}) 0+:0000 0A`).FindAllStringSubmatch(string(text)+string(text6), -1) { // no peer, and it listens
-		taken[m[1]] = true
-	}
+	taken := sockets.Here.Listening()
 	for _, port := range wanted {
-		if !taken[fmt.Sprintf("%04X", port)] {
+		if !taken[port] {
 			free = append(free, uint16(port))
 		}
 	}

@@ -6,11 +6,10 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
-	"strconv"
-	"strings"
 
 	"golang.org/x/sys/unix"
 
+	"paxbank/client/internal/support/sockets"
 	"paxbank/client/procgroup"
 )
 
@@ -40,29 +39,19 @@ func busy() bool {
 	return false
 }
 
-// Columns of the kernel's tables of sockets. A connection that only lingers has no inode.
-const local, state, inode = 1, 3, 9
-
-var socketTables = []string{"tcp", "tcp6", "udp", "udp6"}
-
 // listeners returns how many programs wait for connections or datagrams, and on which ports.
 func listeners() (count int64, ports []int) {
-	const listen, unconnected = "0A", "07"
 	// A datagram socket that only sends has a port too, which the system chose from here on.
 	const firstEphemeral = 32768
 	waiting := map[string]int{}
-	for _, table := range socketTables {
-		text, _ := os.ReadFile("/proc/net/" + table) // there may be no IPv6
-		for line := range strings.Lines(string(text)) {
-			f := strings.Fields(line)
-			if len(f) <= inode || f[state] != listen && f[state] != unconnected {
-				continue
-			}
-			port, _ := strconv.ParseUint(f[local][strings.IndexByte(f[local], ':')+1:], 16, 16)
-			if f[state] == unconnected && port >= firstEphemeral {
-				port = 0
-			}
-			waiting["socket:["+f[inode]+"]"] = int(port)
+	all, _ := sockets.Here.IP() // without the tables nobody is seen to wait
+	for _, s := range all {
+		unconnected := s.Protocol == "udp" && s.Peer == 0
+		switch {
+		case unconnected && s.Port >= firstEphemeral:
+			waiting[s.Link()] = 0
+		case unconnected, s.Listens:
+			waiting[s.Link()] = s.Port
 		}
 	}
 	for _, pid := range descendants() {
@@ -84,16 +73,14 @@ func listeners() (count int64, ports []int) {
 
 // portState asks the kernel. A trial connection would confuse servers that take each one for a peer.
 func portState(port int) (bound, lingers bool) {
-	suffix := fmt.Sprintf(":%04X", port)
-	for _, table := range socketTables {
-		text, err := os.ReadFile("/proc/net/" + table)
-		if err != nil && table == "tcp" {
-			return accepts(port), false
-		}
-		for line := range strings.Lines(string(text)) {
-			if f := strings.Fields(line); len(f) > inode && strings.HasSuffix(f[local], suffix) {
-				bound, lingers = bound || f[inode] != "0", lingers || f[inode] == "0"
-			}
+	all, err := sockets.Here.IP()
+	if err != nil && len(all) == 0 {
+		return accepts(port), false
+	}
+	for _, s := range all {
+		if s.Port == port {
+			bound = bound || s.Inode != 0
+			lingers = lingers || s.Inode == 0
 		}
 	}
 	return bound, lingers
