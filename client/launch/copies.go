@@ -54,9 +54,13 @@ func (f *Processes) Copies() int {
 
 // listensElsewhere reports whether processes may listen on a port that was not reserved for them.
 func listensElsewhere(pids []int, address string) bool {
-	own, _ := ports.Of(address) // a Unix socket has none
 	sockets, _, err := socketsOf(pids)
-	return err != nil || slices.ContainsFunc(sockets, func(s openSocket) bool {
+	return err != nil || hasFurtherPort(sockets, address)
+}
+
+func hasFurtherPort(sockets []openSocket, address string) bool {
+	own, _ := ports.Of(address) // a Unix socket has none
+	return slices.ContainsFunc(sockets, func(s openSocket) bool {
 		return s.protocol == "tcp" && s.listens && s.port != own
 	})
 }

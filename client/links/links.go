@@ -68,6 +68,7 @@ type Links struct {
 	failed map[string]bool
 	// offsets of the further ports that are linked too; see MirrorPorts.
 	offsets []int
+	missed  []int // offsets that were seen, and are not linked yet
 }
 
 type pair struct{ from, to string }

@@ -21,18 +21,7 @@ func (l *Links) MirrorPorts() (moved bool, err error) { return l.mirrorPorts(lis
 
 // mirrorPorts is MirrorPorts with a way to tell whether something listens on a port.
 func (l *Links) mirrorPorts(open func(port int) bool) (moved bool, err error) {
-	l.mu.Lock()
-	var own []int
-	for _, address := range l.nodes {
-		port, ok := ports.Of(address)
-		if !ok {
-			l.mu.Unlock()
-			return false, nil
-		}
-		own = append(own, port)
-	}
-	l.mu.Unlock()
-	for _, offset := range commonOffsets(open, own) {
+	for _, offset := range l.missing(open) {
 		now, err := l.mirror(offset)
 		if err != nil {
 			return moved, fmt.Errorf("their port + %d leads to the nodes too, and no link was found with such a port that is free: %w", offset, err)
@@ -40,6 +29,48 @@ func (l *Links) mirrorPorts(open func(port int) bool) (moved bool, err error) {
 		moved = moved || now
 	}
 	return moved, nil
+}
+
+// MissesPorts reports whether the nodes have opened a further port that is not forwarded, so that calls to it
+// may have been refused. The next MirrorPorts forwards it, even if it is closed by then.
+func (l *Links) MissesPorts() bool { return len(l.missing(listening())) > 0 }
+
+// missing returns the offsets that are not forwarded, although all nodes that had not failed were once seen to listen on them.
+func (l *Links) missing(open func(port int) bool) []int {
+	own := l.ownPorts()
+	seen := commonOffsets(func(port int) bool { return !own[port] && open(port) }, l.livePorts())
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	seen = append(seen, l.missed...)
+	slices.Sort(seen)
+	l.missed = slices.DeleteFunc(slices.Compact(seen), func(offset int) bool { return slices.Contains(l.offsets, offset) })
+	return slices.Clone(l.missed)
+}
+
+// ownPorts returns the ports of the links. In a sandbox they lie among those of the nodes.
+func (l *Links) ownPorts() map[int]bool {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	own := map[int]bool{}
+	for _, k := range l.links {
+		for _, listener := range k.listeners {
+			port, _ := ports.Of(listener.Addr().String()) // a Unix socket has none
+			own[port] = true
+		}
+	}
+	return own
+}
+
+// livePorts returns the ports of the nodes that have not failed.
+func (l *Links) livePorts() (live []int) {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	for id, address := range l.nodes {
+		if port, ok := ports.Of(address); ok && !l.failed[id] {
+			live = append(live, port)
+		}
+	}
+	return live
 }
 
 // mirror adds to each link a listener on its port plus an offset. If that port is taken, the link moves.

@@ -37,8 +37,7 @@ func (r *Runner) told(id string) *topology.Topology {
 // that they can, the links may be removed: some nodes take an address for the name of a node.
 func (s *setRun) firstLinked() bool { return s.linked && !s.linksWork }
 
-// usesLinks reports whether any node has connected to another one through its links. If not, they
-// are not the reason why there is no leader.
+// usesLinks reports whether any node has connected to another one through its links.
 func (r *Runner) usesLinks() bool { return len(r.opt.Links.Unused()) < len(r.nodes) }
 
 // anyElected reports whether a cluster of several nodes had a leader at the start of the set. Then links are not the
@@ -61,6 +60,7 @@ func (s *setRun) mirrorPorts() (moved bool, err error) {
 // reason.
 func (s *setRun) removeLinks(why string) {
 	s.opt.Links, s.linked, s.hash, s.unlinked = nil, false, 0, why
+	s.forwarding.Store(nil)
 	s.opt.Notice("Messages between the nodes are not recorded: " + why + ".")
 }
 
@@ -75,12 +75,13 @@ func (s *setRun) watch() {
 // answered.
 func (s *setRun) seen() {
 	s.res.Enforcement = s.enforcement()
+	s.refused = s.missesPorts()
 	if !s.linked {
 		return
 	}
 	s.passed = s.opt.Links.Recorded()
 	s.passes = s.passed.Passes
-	if !s.ran && len(s.nodes) > 1 && !s.usesLinks() {
+	if !s.ran && !s.refused && len(s.nodes) > 1 && !s.usesLinks() {
 		s.opt.Notice("No node has connected to another one at the address that Configure gave it, so no messages are recorded.")
 	}
 	flow, missing := trace.NewFlow(s.passed.Passes), false

@@ -200,6 +200,9 @@ type Runner struct {
 	linked, linksWork bool
 	passes            []trace.Pass // of the last set
 	unlinked          string       // why the links were removed
+	// forwarding are the links on which the present set relies, or nil. refused: they have missed a port of its nodes.
+	forwarding atomic.Pointer[links.Links]
+	refused    bool
 }
 
 // comeback is a node that came back. waived: it did not catch up when its cluster was read, so it is
@@ -265,6 +268,11 @@ func New(opt Options) (*Runner, error) {
 // incomplete. All other problems are listed in the Problems of the result. If ctx ends, the
 // outcome of unfinished commands is unknown, and the state of the nodes is still collected.
 func (r *Runner) RunSet(ctx context.Context, set testset.Set) (record.Set, error) {
+	return r.runForwarded(ctx, set)
+}
+
+// runSet is one try of RunSet.
+func (r *Runner) runSet(ctx context.Context, set testset.Set) (record.Set, error) {
 	res := record.Set{Set: set, Topology: r.topology, Started: r.now(), Order: r.opt.Order, Fault: r.opt.Fault, Deadline: r.opt.Deadline}
 	res.Live = r.nodesWhere(func(id string) bool { return set.Live == nil || slices.Contains(set.Live, id) })
 	run := r.newSetRun(&res)

@@ -76,7 +76,7 @@ func (s *setRun) start(ctx context.Context) error {
 			s.res.Problems, others = s.res.Problems[:problems], nil // another reset would take as long
 			s.awaitLeaders(ctx, further)
 		}
-		if s.firstLinked() && !s.opt.Cuts && len(s.res.Problems) > problems && ctx.Err() == nil && s.usesLinks() && !s.anyElected() {
+		if s.firstLinked() && !s.opt.Cuts && len(s.res.Problems) > problems && ctx.Err() == nil && s.mayNeedLinks() && !s.anyElected() {
 			s.res.Problems = s.res.Problems[:problems]
 			s.removeLinks("they elected no leader when each had an address of its own for each other node, which a bug in the election could also explain")
 			continue
@@ -113,6 +113,7 @@ func (s *setRun) setLive(ctx context.Context) error {
 	want := func(id string) bool { return slices.Contains(s.res.Live, id) }
 	change := s.nodesWhere(func(id string) bool { return want(id) != s.live[id] })
 	s.enforce(slices.DeleteFunc(slices.Clone(s.nodes), want))
+	s.watchPorts()
 	err := s.each(ctx, change, statusTimeout, func(ctx context.Context, _ int, id string) error {
 		return s.setNodeLive(ctx, id, want(id))
 	})
