@@ -79,7 +79,7 @@ func (r *Result) checkThresholds(all []testset.Expectation) {
 }
 
 // ranks are the percentiles of the checks.
-var ranks = map[string]float64{testset.CheckP50: 50, testset.CheckP95: 95, testset.CheckP99: 99, testset.CheckMax: 100}
+var ranks = map[string]float64{testset.CheckP50: 50, "p90": 90, testset.CheckP95: 95, testset.CheckP99: 99, "p99.9": 99.9, testset.CheckMax: 100}
 
 // latency returns a statistic of the operations of a kind, or of all for "", in microseconds; nil if
 // there were none. As in an expected file, every answer counts, and no answer is the slowest one.

@@ -4,6 +4,7 @@ import (
 	"time"
 
 	"paxbank/client/internal/judge"
+	"paxbank/client/internal/judge/speed"
 	"paxbank/client/oracle"
 	"paxbank/client/record"
 	"paxbank/client/testset"
@@ -27,7 +28,7 @@ type (
 	// Carry follows a console's bank whose balances are kept from set to set.
 	Carry = judge.Carry
 	// Latency summarises latencies, in microseconds.
-	Latency = judge.Latency
+	Latency = speed.Latency
 )
 
 // The verdicts.
@@ -117,11 +118,11 @@ func Choose(effects []map[int64]int64, lack map[int64]int64, most int) (chosen [
 
 // Latencies summarises the calls of one kind ("intra", "cross" or "read"), or of all kinds ("").
 // Calls without an answer are the slowest.
-func Latencies(set *record.Set, kind string) Latency { return judge.Latencies(set, kind) }
+func Latencies(set *record.Set, kind string) Latency { return speed.Latencies(set, kind) }
 
 // HistogramLatency computes the same statistics from the histogram of a node.
-func HistogramLatency(h *record.Histogram) Latency { return judge.HistogramLatency(h) }
+func HistogramLatency(h *record.Histogram) Latency { return speed.HistogramLatency(h) }
 
 // Throughput returns the committed transactions per second, over the time with any command
 // in flight. It returns false if there was none.
-func Throughput(set *record.Set) (tps float64, ok bool) { return judge.Throughput(set) }
+func Throughput(set *record.Set) (tps float64, ok bool) { return speed.Throughput(set) }

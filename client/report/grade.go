@@ -10,7 +10,7 @@ import (
 
 	"paxbank/client/cause"
 	"paxbank/client/check"
-	"paxbank/client/internal/judge"
+	"paxbank/client/internal/judge/speed"
 	"paxbank/client/record"
 	"paxbank/client/testset"
 )
@@ -220,14 +220,14 @@ func Join(grades []*Grade) *Grade {
 
 // measure sets the leaderboard to the throughput and latency of all sets of a run.
 func (g *Grade) measure(run *record.Run) {
-	speed := judge.Measure(run.Sets...)
-	tps, ok := speed.Throughput()
+	measured := speed.Measure(run.Sets...)
+	tps, ok := measured.Throughput()
 	if !ok {
 		return
 	}
-	l := speed.All.Latency()
+	l := measured.All.Latency()
 	g.Leaderboard = []Metric{{Name: "throughput (transactions/s)", Value: rounded(tps)}, {Name: "p50 (ms)", Value: l.P50 / 1000, Ascending: true}, {Name: "p99 (ms)", Value: l.P99 / 1000, Ascending: true}}
-	if speed.MostlyWaiting() {
+	if measured.MostlyWaiting() {
 		g.LeaderboardNote = "The throughput " + mostlyWaiting + ". "
 	}
 	if _, atLeast := l.Statistic(testset.CheckP99); atLeast {

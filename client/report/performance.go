@@ -9,13 +9,13 @@ import (
 	"strings"
 
 	"paxbank/client/check"
-	"paxbank/client/internal/judge"
+	"paxbank/client/internal/judge/speed"
 	"paxbank/client/outcome"
 	"paxbank/client/record"
 	"paxbank/client/testset"
 )
 
-// mostlyWaiting is said of figures for which judge.Speed.MostlyWaiting holds.
+// mostlyWaiting is said of figures for which speed.Speed.MostlyWaiting holds.
 const mostlyWaiting = "mostly measures the wait for a failed node or a timeout, not the bank's speed"
 
 // PrintPerformance prints the throughput of a set, the latencies by kind, and the time for which locks
@@ -97,28 +97,28 @@ func otherOutcomes(outcomes map[outcome.Outcome]int) string {
 // performance prints the Performance table of a run: a row for each group of so many sets, for each kind of
 // command, and for the whole run. A console's commands are not seen, so it has none.
 func (p *printer) performance(run *record.Run, group int) {
-	whole := judge.Measure(run.Sets...)
+	whole := speed.Measure(run.Sets...)
 	if whole.All.Calls == 0 {
 		return
 	}
 	t := newTable(">Set", ">Committed", ">Throughput", ">Mean", ">p50", ">p99", ">Max")
-	row := func(name, throughput string, calls *judge.Tally) {
+	row := func(name, throughput string, calls *speed.Tally) {
 		committed := fmt.Sprintf("%d/%d", calls.Committed+calls.Read, calls.Calls)
 		cells := latencyCells(calls.Latency(), testset.CheckMean, testset.CheckP50, testset.CheckP99, testset.CheckMax)
 		t.add(append([]string{name, committed, throughput}, cells...)...)
 	}
 	marked := whole.MostlyWaiting()
 	for sets := range slices.Chunk(run.Sets, group) {
-		speed := whole
+		measured := whole
 		if len(sets) < len(run.Sets) {
-			speed = judge.Measure(sets...)
+			measured = speed.Measure(sets...)
 		}
 		name := strconv.Itoa(sets[0].Set.Number)
 		if len(sets) > 1 {
 			name += "-" + strconv.Itoa(sets[len(sets)-1].Set.Number)
 		}
-		row(name, throughputCell(speed), &speed.All)
-		marked = marked || speed.MostlyWaiting()
+		row(name, throughputCell(measured), &measured.All)
+		marked = marked || measured.MostlyWaiting()
 	}
 	for _, kind := range kinds {
 		if calls := whole.ByKind[kind]; calls != nil && len(whole.ByKind) > 1 {
@@ -135,12 +135,12 @@ func (p *printer) performance(run *record.Run, group int) {
 	p.unanswered(whole.All.Latency().Unanswered)
 }
 
-func throughputCell(speed *judge.Speed) string {
-	tps, measured := speed.Throughput()
+func throughputCell(measured *speed.Speed) string {
+	tps, ok := measured.Throughput()
 	switch {
-	case !measured:
+	case !ok:
 		return "-"
-	case speed.MostlyWaiting():
+	case measured.MostlyWaiting():
 		return "* " + rate(tps) + "/s"
 	}
 	return rate(tps) + "/s"

@@ -9,7 +9,7 @@ import (
 	"strings"
 
 	"paxbank/client/check"
-	"paxbank/client/internal/judge"
+	"paxbank/client/internal/judge/speed"
 	"paxbank/client/outcome"
 	"paxbank/client/record"
 	"paxbank/client/testset"
@@ -353,7 +353,7 @@ func PrintRun(w io.Writer, run *record.Run, rv *check.RunVerdict, opts Options) 
 		if set.Skipped {
 			verdict += " (skipped)"
 		}
-		outcomes := judge.Measure(*set).Outcomes
+		outcomes := speed.Measure(*set).Outcomes
 		committed, reads := strconv.Itoa(outcomes[outcome.Committed]), strconv.Itoa(outcomes[outcome.Value])
 		if set.Console != nil { // its calls are not seen
 			committed, reads = "-", "-"

@@ -6,7 +6,7 @@ import (
 
 	"paxbank/client/cause"
 	"paxbank/client/check"
-	"paxbank/client/internal/judge"
+	"paxbank/client/internal/judge/speed"
 	"paxbank/client/outcome"
 	"paxbank/client/record"
 	"paxbank/client/testset"
@@ -344,11 +344,11 @@ func nodeOf(n *record.Node) Node {
 
 // performanceOf measures some sets together. How long locks were held is known only for single sets.
 func performanceOf(sets ...record.Set) Performance {
-	speed := judge.Measure(sets...)
-	p := Performance{Outcomes: speed.Outcomes, WallMicros: speed.Busy.Microseconds(), MostlyWaiting: speed.MostlyWaiting(),
-		LatencyMicros: Latency(speed.All.Latency()), ByKind: map[string]KindStats{}}
-	p.ThroughputTPS, _ = speed.Throughput()
-	for kind, t := range speed.ByKind {
+	measured := speed.Measure(sets...)
+	p := Performance{Outcomes: measured.Outcomes, WallMicros: measured.Busy.Microseconds(), MostlyWaiting: measured.MostlyWaiting(),
+		LatencyMicros: Latency(measured.All.Latency()), ByKind: map[string]KindStats{}}
+	p.ThroughputTPS, _ = measured.Throughput()
+	for kind, t := range measured.ByKind {
 		p.Transactions += t.Calls
 		p.Committed += t.Committed
 		p.ByKind[kind] = KindStats{Transactions: t.Calls, Committed: t.Committed, LatencyMicros: Latency(t.Latency())}

@@ -1,15 +1,14 @@
 package testset
 
 import (
-	"cmp"
 	"fmt"
 	"math"
 	"regexp"
 	"slices"
 	"strconv"
 	"strings"
-	"time"
 
+	"paxbank/client/internal/reading/condition"
 	"paxbank/client/internal/reading/table"
 	"paxbank/client/outcome"
 	"paxbank/internal/topology"
@@ -31,20 +30,15 @@ const (
 )
 
 var (
-	checkNames = []string{CheckBalance, CheckOutcome, CheckValue, CheckViews, CheckThroughput, CheckMean, CheckP50, CheckP95, CheckP99, CheckMax}
-	itemTarget = regexp.MustCompile(`^([0-9]+|\p{L}[\p{L}\p{N}_]*)(?:\s*@\s*(\S+))?$`)
-	lineTarget = regexp.MustCompile(`^line\s*:?\s*([0-9]+)$`)
-	condition  = regexp.MustCompile(`^(<=|>=|!=|=|<|>)?\s*(.+)$`)
-	quantity   = regexp.MustCompile(`^([+-]?[0-9]+(?:[.,][0-9]+)?)\s*(us|µs|μs|ms|s|/s|tps)?$`)
+	speedChecks = append([]string{CheckThroughput}, condition.Latencies...)
+	checkNames  = append([]string{CheckBalance, CheckOutcome, CheckValue, CheckViews}, speedChecks...)
+	itemTarget  = regexp.MustCompile(`^([0-9]+|\p{L}[\p{L}\p{N}_]*)(?:\s*@\s*(\S+))?$`)
+	lineTarget  = regexp.MustCompile(`^line\s*:?\s*([0-9]+)$`)
 )
 
 // Condition is one alternative of an expectation: a comparison with a number,
 // or an outcome.
-type Condition struct {
-	Op      string          // "=", "!=", "<", "<=", ">" or ">="
-	Outcome outcome.Outcome // "" if the condition is about Number
-	Number  float64
-}
+type Condition = condition.Condition
 
 // Expectation is one row of an expected file.
 type Expectation struct {
@@ -62,6 +56,7 @@ type Expectation struct {
 	TargetAll  bool // every transfer (outcome) or every read (value) of the set
 	Expected   string
 	Conditions []Condition // one of them must hold; latencies in microseconds
+	Negated    bool        // none of the conditions may hold, as in !=a|b
 	Points     float64
 
 	itemName string // name of the item; "" if it is given by number
@@ -70,41 +65,21 @@ type Expectation struct {
 // Applies reports whether the expectation applies to the set with this number.
 func (e *Expectation) Applies(set int) bool { return e.AllSets || e.Set == set }
 
-// Holds reports whether a number satisfies one of the conditions.
-func (e *Expectation) Holds(number float64) bool {
-	return slices.ContainsFunc(e.Conditions, func(c Condition) bool { return c.Outcome == "" && compare(number, c.Op, c.Number) })
+func (e *Expectation) results() condition.Set {
+	return condition.Set{Alternatives: e.Conditions, Negated: e.Negated}
 }
 
-// HoldsOutcome is Holds for an outcome. Failed stands for any outcome without effect, in the
-// row and in the run.
+// Holds reports whether a number meets the row.
+func (e *Expectation) Holds(number float64) bool { return e.results().Has(number) }
+
+// HoldsOutcome is Holds for an outcome. Failed stands for any outcome without effect: in a row for all of them,
+// and in a run for one that is not known, so that it meets a row if any of them does.
 func (e *Expectation) HoldsOutcome(o outcome.Outcome) bool {
-	for _, c := range e.Conditions {
-		same := c.Outcome == o || c.Op != "!=" && (c.Outcome == outcome.Failed || o == outcome.Failed) && c.Outcome.WithoutEffect() && o.WithoutEffect()
-		if c.Outcome != "" && same == (c.Op != "!=") {
-			return true
-		}
+	if o == outcome.Failed {
+		reasons := []outcome.Outcome{outcome.InsufficientFunds, outcome.Aborted, outcome.Unavailable}
+		return slices.ContainsFunc(reasons, e.results().HasOutcome)
 	}
-	return false
-}
-
-func outcomeNames() string {
-	return joinTexts(outcome.All[:], ", ", func(o outcome.Outcome) string { return string(o) })
-}
-
-func compare(a float64, op string, b float64) bool {
-	switch op {
-	case "<":
-		return a < b
-	case "<=":
-		return a <= b
-	case ">":
-		return a > b
-	case ">=":
-		return a >= b
-	case "!=":
-		return a != b
-	}
-	return a == b
+	return e.results().HasOutcome(o)
 }
 
 func parseExpectation(r expectedRow, set cell, diag *diagnostics) (Expectation, bool) {
@@ -130,8 +105,8 @@ func parseExpectation(r expectedRow, set cell, diag *diagnostics) (Expectation, 
 	if why := e.parseTarget(r.Target.Text); why != "" {
 		diag.Error(r.Target.Place(), "%s", why)
 	}
-	if why := e.parseConditions(r.Expected.Text); why != "" {
-		diag.Error(r.Expected.Place(), "%s", why)
+	if err := e.parseConditions(); err != nil {
+		diag.Error(r.Expected.Place(), "%v", err)
 	}
 	if r.Points.Text != "" {
 		v, err := strconv.ParseFloat(table.DecimalPoint(r.Points.Text), 64)
@@ -233,75 +208,24 @@ func lineOf(target string) string {
 	return ""
 }
 
-// parseConditions parses conditions such as "a|b", "<=20ms" and ">=2". Latencies without a
-// unit are in milliseconds.
-func (e *Expectation) parseConditions(s string) string {
-	if o := outcome.Outcome(s); e.Check == CheckOutcome && slices.Contains(outcome.All[:], o) { // most rows
-		e.Conditions = []Condition{{Op: "=", Outcome: o}}
-		return ""
+// parseConditions reads e.Expected.
+func (e *Expectation) parseConditions() error {
+	kind := condition.Whole
+	switch {
+	case e.Check == CheckOutcome:
+		kind = condition.Outcome
+	case e.Check == CheckThroughput:
+		kind = condition.Rate
+	case Measured(e.Check):
+		kind = condition.Latency
 	}
-	latency := Measured(e.Check) && e.Check != CheckThroughput
-	for _, alternative := range strings.Split(s, "|") {
-		alternative = strings.TrimSpace(alternative)
-		m := condition.FindStringSubmatch(alternative)
-		if m == nil {
-			return "nothing is expected (write a value, alternatives with |, or a comparison such as >=2)"
-		}
-		c := Condition{Op: cmp.Or(m[1], "=")}
-		if e.Check == CheckOutcome {
-			c.Outcome = outcome.Outcome(strings.ToLower(m[2]))
-			if !slices.Contains(outcome.All[:], c.Outcome) {
-				return fmt.Sprintf("%q is not an outcome (outcomes are %s)", m[2], outcomeNames())
-			}
-			if c.Op != "=" && c.Op != "!=" {
-				return fmt.Sprintf("outcomes cannot be compared with %s (use = or !=)", c.Op)
-			}
-			e.Conditions = append(e.Conditions, c)
-			continue
-		}
-		q := quantity.FindStringSubmatch(m[2])
-		if q == nil {
-			return fmt.Sprintf("%q is not a number (write e.g. 10, >=2 or <=20ms)", m[2])
-		}
-		if table.Grouped(q[1]) && (!Measured(e.Check) || strings.Contains(q[1], ",")) {
-			return fmt.Sprintf("%q may have a decimal mark or a separator of thousands (write e.g. 3000, or 2.5)", q[1])
-		}
-		v, err := strconv.ParseFloat(table.DecimalPoint(q[1]), 64)
-		if err != nil || math.IsInf(v, 0) {
-			return fmt.Sprintf("the number %q is out of range", q[1])
-		}
-		if !Measured(e.Check) && c.Op == "=" && v != math.Trunc(v) {
-			return fmt.Sprintf("%q is not a whole number, so no result can match it", q[1])
-		}
-		unit := q[2]
-		switch {
-		case latency:
-			v *= microsPer(unit)
-		case unit == "" || e.Check == CheckThroughput && (unit == "/s" || unit == "tps"):
-		default:
-			return fmt.Sprintf("unexpected unit in %q", m[2])
-		}
-		if latency && (unit == "/s" || unit == "tps") {
-			return fmt.Sprintf("%q is not a duration (write e.g. <=20ms)", m[2])
-		}
-		c.Number = v
-		e.Conditions = append(e.Conditions, c)
-	}
-	return ""
-}
-
-func microsPer(unit string) float64 {
-	switch unit {
-	case "us", "µs", "μs":
-		return 1
-	case "s":
-		return float64(time.Second / time.Microsecond)
-	}
-	return float64(time.Millisecond / time.Microsecond)
+	results, err := condition.Parse(e.Expected, kind)
+	e.Conditions, e.Negated = results.Alternatives, results.Negated
+	return err
 }
 
 // Measured reports whether a check is about speed, so that its result does not follow from the
 // test set.
 func Measured(check string) bool {
-	return slices.Contains(checkNames[slices.Index(checkNames, CheckThroughput):], check)
+	return slices.Contains(speedChecks, check)
 }

@@ -84,15 +84,15 @@ func TestConditions(t *testing.T) {
 		{"balance", "!=9", 9, false}, {"balance", ">=9", 9, true}, {"balance", ">9", 9, false},
 		{"balance", "<=-1|5", 5, true}, {"p95", "<=2s", 1_999_999, true}, {"p95", "<20", 20_000, false},
 	} {
-		e := Expectation{Check: tc.check}
-		if why := e.parseConditions(tc.expected); why != "" {
+		e := Expectation{Check: tc.check, Expected: tc.expected}
+		if why := e.parseConditions(); why != nil {
 			t.Errorf("%s: %s", tc.expected, why)
 		} else if got := e.Holds(tc.number); got != tc.want {
 			t.Errorf("%g %s: got %v, want %v", tc.number, tc.expected, got, tc.want)
 		}
 	}
-	e := Expectation{Check: CheckOutcome}
-	e.parseConditions("aborted|unavailable")
+	e := Expectation{Check: CheckOutcome, Expected: "aborted|unavailable"}
+	e.parseConditions()
 	if !e.HoldsOutcome("aborted") || e.HoldsOutcome("committed") {
 		t.Error("outcome alternatives are not honoured")
 	}

@@ -1,10 +1,11 @@
 package testset
 
 import (
-	"cmp"
 	"errors"
 	"fmt"
+	"math"
 	"regexp"
+	"slices"
 	"strings"
 )
 
@@ -15,13 +16,16 @@ var speedRow = regexp.MustCompile(`^\s*([a-zA-Z][\w.]*)[\s,]*([a-zA-Z]*)[\s,]*(.
 func (e *Expectation) ParseSpeed(text string) error {
 	m := speedRow.FindStringSubmatch(text)
 	if m == nil || !Measured(strings.ToLower(m[1])) {
-		return fmt.Errorf("begin with %s, %s, %s, %s, %s or %s", CheckThroughput, CheckMean, CheckP50, CheckP95, CheckP99, CheckMax)
+		return fmt.Errorf("begin with %s", strings.Join(speedChecks, ", "))
 	}
 	*e = Expectation{AllSets: true, Check: strings.ToLower(m[1]), Expected: m[3]}
 	if why := e.parseTarget(m[2]); why != "" {
 		return errors.New(strings.Replace(why, "leave the cell empty", "leave it out", 1))
 	}
-	if why := cmp.Or(e.parseConditions(e.Expected), e.Unmeasurable()); why != "" {
+	if err := e.parseConditions(); err != nil {
+		return err
+	}
+	if why := e.Unmeasurable(); why != "" {
 		return errors.New(why)
 	}
 	return nil
@@ -29,16 +33,15 @@ func (e *Expectation) ParseSpeed(text string) error {
 
 // Unmeasurable says why no measurement meets a row about speed, or returns "".
 func (e *Expectation) Unmeasurable() string {
-	why := "a measurement is above 0"
-	for _, c := range e.Conditions {
-		switch {
-		case c.Op == "=" && c.Number > 0:
-			why = "no measurement is exactly that; write <= or >= before it"
-		case c.Number > 0 || c.Op == ">" || c.Op == ">=" || c.Op == "!=":
-			return ""
-		case e.Check == CheckThroughput && e.Holds(0): // nothing may commit
-			return ""
-		}
+	meets := func(measured float64) bool { return measured > 0 && e.Holds(measured) }
+	named, neighbours := e.results().Samples()
+	inRange := slices.ContainsFunc(append(neighbours, math.MaxFloat64), meets)
+	withoutCommits := e.Check == CheckThroughput && e.Holds(0)
+	switch {
+	case inRange || withoutCommits:
+		return ""
+	case slices.ContainsFunc(named, meets):
+		return "no measurement is exactly that; write <= or >= before it"
 	}
-	return why
+	return "a measurement is above 0"
 }

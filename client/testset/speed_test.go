@@ -21,7 +21,7 @@ func TestParseSpeed(t *testing.T) {
 		}
 	}
 	for text, want := range map[string]string{
-		"": "begin with throughput", "balance 1 >=2": "begin with throughput", "p90 <1s": "begin with throughput", "p99": "nothing is expected",
+		"": "begin with throughput", "balance 1 >=2": "begin with throughput", "p80 <1s": "begin with throughput", "p99": "nothing is expected",
 		"p99 far <1s": "is not a kind", "throughput cross >1": "has no target", "p99 20ms": "write <= or >=", "max <0": "above 0", "p99 <5/s": "not a duration",
 	} {
 		if err := new(Expectation).ParseSpeed(text); err == nil || !strings.Contains(err.Error(), want) {

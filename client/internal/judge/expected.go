@@ -9,6 +9,7 @@ import (
 	"strings"
 	"time"
 
+	"paxbank/client/internal/judge/speed"
 	"paxbank/client/oracle"
 	"paxbank/client/outcome"
 	"paxbank/client/record"
@@ -26,7 +27,7 @@ func (f *facts) expectation(e *testset.Expectation) finding {
 	case testset.CheckViews:
 		f.expectViews(e, &c)
 	case testset.CheckThroughput:
-		tps, ok := Throughput(f.set)
+		tps, ok := speed.Throughput(f.set)
 		if !ok {
 			c.unknown("no command was in flight, so there is no throughput")
 			break
@@ -287,12 +288,13 @@ func (f *facts) checkCall(e *testset.Expectation, call *record.Call) (v Verdict,
 
 // expectLatency checks a latency statistic, in microseconds.
 func (f *facts) expectLatency(e *testset.Expectation, c *finding) {
-	l := Latencies(f.set, e.Target)
+	calls := speed.Measure(*f.set).Of(e.Target)
+	l := calls.Latency()
 	if l.Count == 0 {
 		c.unknown("the set has no such call, so there is no latency")
 		return
 	}
-	us, atLeast := l.Statistic(e.Check)
+	us, atLeast := calls.Statistic(e.Check)
 	kind := cmp.Or(e.Target, "all kinds")
 	shown := (time.Duration(us) * time.Microsecond).String()
 	if !atLeast {

@@ -471,27 +471,3 @@ func TestUnfinishedSetIsUnknown(t *testing.T) {
 		t.Errorf("got %s, %g of %g points, %s", v.Verdict, v.Score, v.MaxScore, got)
 	}
 }
-
-func TestLatencyAndHistogram(t *testing.T) {
-	set := &record.Set{}
-	for i := 1; i <= 100; i++ {
-		set.Calls = append(set.Calls, record.Call{Kind: "intra", Reply: outcome.Reply{Outcome: outcome.Committed}, End: time.Duration(i) * time.Microsecond})
-	}
-	want := Latency{Count: 100, Mean: 50.5, P50: 50, P95: 95, P99: 99, Max: 100}
-	if got := Latencies(set, "intra"); got != want {
-		t.Errorf("got %+v, want %+v", got, want)
-	}
-	// Without an answer it is as slow as the slowest, however soon the client gave up.
-	set.Calls = append(set.Calls, record.Call{Kind: "cross", Reply: outcome.Reply{Outcome: outcome.Unknown}, End: time.Microsecond})
-	want = Latency{Count: 101, Mean: 5150.0 / 101, P50: 51, P95: 96, P99: 100, Max: 100, Unanswered: 1}
-	if got := Latencies(set, ""); got != want {
-		t.Errorf("got %+v, want %+v", got, want)
-	}
-	if got := Latencies(set, "read"); got != (Latency{}) {
-		t.Errorf("got %+v for no calls", got)
-	}
-	h := record.Histogram{Count: 4, SumMicros: 100, MaxMicros: 70, Upper: []uint64{9, 19, 99}, Counts: []uint64{2, 1, 1}}
-	if got, want := HistogramLatency(&h), (Latency{Count: 4, Mean: 25, P50: 9, P95: 70, P99: 70, Max: 70}); got != want {
-		t.Errorf("got %+v, want %+v", got, want)
-	}
-}

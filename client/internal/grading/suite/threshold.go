@@ -1,18 +1,16 @@
 package suite
 
 import (
-	"regexp"
-	"strconv"
-	"time"
+	"errors"
+	"strings"
 
 	"go.yaml.in/yaml/v4"
 
 	"paxbank/client/internal/grading/score"
+	"paxbank/client/internal/reading/condition"
 	"paxbank/client/testset"
 	"paxbank/client/yamlfile"
 )
-
-var wantPattern = regexp.MustCompile(`^(>=|<=)\s*([0-9]+(?:\.[0-9]+)?)\s*(us|µs|ms|s|/s)?$`)
 
 // threshold reads a row of performance.
 func (r *suiteReader) threshold(n *yaml.Node) score.Threshold {
@@ -27,22 +25,23 @@ func (r *suiteReader) threshold(n *yaml.Node) score.Threshold {
 		r.Bad(n.Line, "a row of performance needs measure and want")
 		return t
 	}
-	m := wantPattern.FindStringSubmatch(want)
 	rate := t.Measure == testset.CheckThroughput
+	kind, op := condition.Latency, "<="
+	if rate {
+		kind, op = condition.Rate, ">="
+	}
+	limit, err := condition.Limit(want, kind, op)
 	switch {
 	case rate && t.Kind != "":
 		r.Bad(n.Line, "throughput covers all commands: remove kind")
-	case rate && (m == nil || m[1] != ">=" || m[3] != "" && m[3] != "/s"):
+	case errors.As(err, new(condition.Ambiguous)):
+		r.Bad(f["want"].Line, "want: %v", err)
+	case rate && err != nil:
 		r.Bad(f["want"].Line, "want: a throughput must be written as >=500 (committed transactions per second), got %q", want)
-	case !rate && (m == nil || m[1] != "<=" || m[3] == "" || m[3] == "/s"):
+	case !rate && (err != nil || !strings.HasSuffix(want, "s")):
 		r.Bad(f["want"].Line, "want: a latency must be written as <=20ms, with us, ms or s, got %q", want)
-	default:
-		t.Want, _ = strconv.ParseFloat(m[2], 64) // the pattern permits only numbers
-		if !rate {
-			unit := map[string]time.Duration{"us": time.Microsecond, "µs": time.Microsecond, "ms": time.Millisecond, "s": time.Second}[m[3]]
-			t.Want *= float64(unit / time.Microsecond)
-		}
 	}
+	t.Want = limit
 	return t
 }
 

@@ -1,4 +1,6 @@
-package judge
+// Package speed computes the throughput and the latencies of recorded sets. Tables, files and the rows of expected
+// files all take their figures from it. It is pure.
+package speed
 
 import (
 	"cmp"
@@ -8,6 +10,7 @@ import (
 	"sort"
 	"time"
 
+	"paxbank/client/internal/reading/condition"
 	"paxbank/client/outcome"
 	"paxbank/client/record"
 	"paxbank/client/testset"
@@ -22,25 +25,16 @@ type Latency struct {
 	Unanswered int `json:",omitempty"`
 }
 
-// Statistic returns the value that a row such as p99 is about. atLeast: it depends on a call without an
+// Statistic returns the field with a name such as p99. atLeast: it depends on a call without an
 // answer, so the true value is higher, and not known.
 func (l Latency) Statistic(name string) (us float64, atLeast bool) {
-	beyondAnswers := func(percent int) bool { return rank(l.Count, percent) > l.Count-l.Unanswered }
-	switch name {
-	case testset.CheckP50:
-		return l.P50, beyondAnswers(50)
-	case testset.CheckP95:
-		return l.P95, beyondAnswers(95)
-	case testset.CheckP99:
-		return l.P99, beyondAnswers(99)
-	case testset.CheckMax:
-		return l.Max, l.Unanswered > 0
+	fields := map[string]float64{testset.CheckP50: l.P50, testset.CheckP95: l.P95, testset.CheckP99: l.P99, testset.CheckMax: l.Max}
+	us, ranked := fields[name]
+	if !ranked {
+		return l.Mean, l.Unanswered > 0
 	}
-	return l.Mean, l.Unanswered > 0
+	return us, condition.Rank(name, l.Count) > l.Count-l.Unanswered
 }
-
-// rank returns the position, from 1, of a percentile among n sorted values: the nearest rank.
-func rank(n, percent int) int { return (n*percent + 99) / 100 }
 
 // Tally is what calls of one kind, or of all kinds, have come to.
 type Tally struct {
@@ -103,10 +97,25 @@ func (t *Tally) Latency() Latency {
 			sum += us
 		}
 	}
-	at := func(percent int) float64 {
-		return float64(sort.Search(int(t.longest), func(us int) bool { return t.answeredWithin(int64(us)) >= rank(t.Calls, percent) }))
+	return Latency{
+		Count: t.Calls, Unanswered: t.unanswered, Mean: float64(sum) / float64(t.Calls), Max: float64(t.longest),
+		P50: t.percentile(testset.CheckP50), P95: t.percentile(testset.CheckP95), P99: t.percentile(testset.CheckP99),
 	}
-	return Latency{Count: t.Calls, Mean: float64(sum) / float64(t.Calls), P50: at(50), P95: at(95), P99: at(99), Max: float64(t.longest), Unanswered: t.unanswered}
+}
+
+// Statistic is that of Latency, for any of condition.Latencies.
+func (t *Tally) Statistic(name string) (us float64, atLeast bool) {
+	us = t.Latency().Mean
+	if name != testset.CheckMean {
+		us = t.percentile(name)
+	}
+	return us, condition.Rank(name, t.Calls) > t.Calls-t.unanswered
+}
+
+// percentile returns the latency at the nearest rank. REQUIRES: the lists of answers are sorted.
+func (t *Tally) percentile(name string) float64 {
+	rank := condition.Rank(name, t.Calls)
+	return float64(sort.Search(int(t.longest), func(us int) bool { return t.answeredWithin(int64(us)) >= rank }))
 }
 
 // answeredWithin counts the answers that took at most us. REQUIRES: their lists are sorted.
@@ -211,15 +220,16 @@ func waiting(set *record.Set) (sum time.Duration) {
 
 func isFault(c testset.Command) bool { return c.Marker() && c.Kind != testset.Reshard }
 
-// Latencies summarises the calls of one kind ("intra", "cross" or "read"), or of all kinds (""), without
-// moves of items.
-func Latencies(set *record.Set, kind string) Latency {
-	speed := Measure(*set)
+// Of returns the calls of one kind ("intra", "cross" or "read"), or of all kinds ("") but moves of items.
+func (s *Speed) Of(kind string) *Tally {
 	if kind == "" {
-		return speed.All.Latency()
+		return &s.All
 	}
-	return cmp.Or(speed.ByKind[kind], &Tally{}).Latency()
+	return cmp.Or(s.ByKind[kind], &Tally{})
 }
+
+// Latencies summarises the calls that Of returns for one set.
+func Latencies(set *record.Set, kind string) Latency { return Measure(*set).Of(kind).Latency() }
 
 // Throughput is that of Measure, for one set.
 func Throughput(set *record.Set) (tps float64, ok bool) { return Measure(*set).Throughput() }

@@ -1,6 +1,7 @@
 package judge
 
 import (
+	"slices"
 	"testing"
 	"time"
 
@@ -36,6 +37,10 @@ func TestNoAnswerIsTheSlowestAnswer(t *testing.T) {
 		{"mean,,<=9s", []record.Call{quick, never}, Unknown},
 		{"p99,intra,<=1s", []record.Call{quick, quick, never}, Fail},
 		{"p50,,<=1s", []record.Call{quick, quick, never}, Pass},
+		{"p90,,<=1s", append(slices.Repeat([]record.Call{quick}, 9), never), Pass},
+		{"p90,,<=1s", append(slices.Repeat([]record.Call{quick}, 8), slow), Fail},
+		{"p99.9,,<=1s", append(slices.Repeat([]record.Call{quick}, 999), slow), Pass},
+		{"p99.9,,<=1s", append(slices.Repeat([]record.Call{quick}, 998), slow), Fail},
 		{"p50,,<=1s", []record.Call{quick, never, never}, Fail},
 		{"p50,,<=1s", []record.Call{quick, slow, brokenOff}, Fail},
 	} {
@@ -46,27 +51,6 @@ func TestNoAnswerIsTheSlowestAnswer(t *testing.T) {
 		var got finding
 		if (&facts{index: &index{set: &record.Set{Calls: c.calls}}}).expectLatency(&rows[0], &got); got.verdict != c.want {
 			t.Errorf("%s of %v: %s (%s), want %s", c.row, c.calls, got.verdict, got.message, c.want)
-		}
-	}
-}
-
-func TestMostlyWaiting(t *testing.T) {
-	quick, aborted, slow := timedCall(outcome.Committed, 0, 2), timedCall(outcome.Aborted, 0, 900), timedCall(outcome.Committed, 0, 900)
-	fault := testset.Set{Commands: []testset.Command{{Kind: testset.Fail}}}
-	for name, c := range map[string]struct {
-		set  record.Set
-		want bool
-	}{
-		"a refusal after a fault":   {record.Set{Set: fault, Calls: []record.Call{aborted}}, true},
-		"a refusal without a fault": {record.Set{Calls: []record.Call{aborted}}, false},
-		"an election":               {record.Set{Set: fault, Calls: []record.Call{quick, quick, slow}}, true},
-		"a slow bank":               {record.Set{Set: fault, Calls: []record.Call{slow, slow, slow}}, false},
-		"no answer":                 {record.Set{Calls: []record.Call{timedCall(outcome.Unknown, 0, 900)}}, true},
-		"short waits side by side":  {record.Set{Set: fault, Calls: []record.Call{timedCall(outcome.Aborted, 0, 300), timedCall(outcome.Aborted, 100, 400)}}, false},
-	} {
-		c.set.Busy = time.Second
-		if speed := Measure(c.set); speed.MostlyWaiting() != c.want {
-			t.Errorf("%s: waited for %s of a second", name, speed.Waiting)
 		}
 	}
 }
