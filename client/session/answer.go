@@ -5,6 +5,7 @@ import (
 	"slices"
 	"time"
 
+	"paxbank/client/internal/nodes/replies"
 	pb "paxbank/proto/paxbank/v1"
 )
 
@@ -73,11 +74,12 @@ func (c *call) end() {
 	}
 }
 
-// tentative reports whether an answer decides a request only if the other attempts had no
+// means returns what a reply to a call means.
+func (a *answer) means(call replies.Call) replies.Meaning { return replies.Of(call, a.result, a.final) }
+
+// tentative reports whether an answer decides a transfer only if the other attempts had no
 // effect either.
-func tentative(a *answer) bool {
-	return (a.result == pb.Result_RESULT_ABORTED || a.result == pb.Result_RESULT_FAILED) && !a.final
-}
+func tentative(a *answer) bool { return a.means(replies.Transfer).Kind == replies.GaveUp }
 
 // awaitOthers waits for outstanding answers of other nodes, until the deadline of the request.
 // A node that was asked in addition to the leader is usually about to answer that it does not
@@ -96,7 +98,7 @@ func (c *call) awaitOthers(e *conclusion, asked []bool, decides func(*answer) bo
 					e.answer, e.message, e.answered = a, a.message, time.Now()
 					return came
 				}
-			case a.kind == noAnswer, a.kind == replied && !noEffect(a.result):
+			case a.leavesOpen(replies.Transfer):
 				e.unclear = true
 			}
 		case <-c.context().Done():
@@ -106,14 +108,9 @@ func (c *call) awaitOthers(e *conclusion, asked []bool, decides func(*answer) bo
 	return came
 }
 
-// noEffect reports whether a result that does not decide a request still means that this
-// attempt had no effect. Results that the protocol does not define do not mean that.
-func noEffect(r pb.Result) bool {
-	switch r {
-	case pb.Result_RESULT_NOT_LEADER, pb.Result_RESULT_WRONG_EPOCH, pb.Result_RESULT_UNAVAILABLE, pb.Result_RESULT_FAILED:
-		return true
-	}
-	return false
+// leavesOpen reports whether an attempt whose answer has not decided the request may still take effect.
+func (a *answer) leavesOpen(call replies.Call) bool {
+	return a.kind == noAnswer || a.kind == replied && a.means(call).MayTakeEffect()
 }
 
 // stateAfter returns the state of a node after its answer.

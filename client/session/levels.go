@@ -6,6 +6,7 @@ import (
 	"slices"
 	"time"
 
+	"paxbank/client/internal/nodes/replies"
 	"paxbank/client/outcome"
 	pb "paxbank/proto/paxbank/v1"
 )
@@ -127,7 +128,8 @@ func (s *Session) readLocal(ctx context.Context, item int64, place place, level 
 				}
 				nc.read(c, at, q, place.version)
 			},
-			decides: func(a *answer) bool { return readDecided(a) || s.follows(place, a) },
+			call:    replies.Read,
+			follows: func(a *answer) bool { return s.follows(place, a) },
 		})
 		r.Attempts += e.attempts
 		if moved = e.decided && e.answer.result == pb.Result_RESULT_MOVED; moved {

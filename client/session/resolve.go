@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"time"
 
+	"paxbank/client/internal/nodes/replies"
 	"paxbank/client/outcome"
 	pb "paxbank/proto/paxbank/v1"
 )
@@ -47,11 +48,12 @@ func (s *Session) Resolve(ctx context.Context, q Request, deadline time.Duration
 				ItemVersion: place.named(),
 			})
 		},
-		decides: func(a *answer) bool { return decided(a) || s.follows(place, a) && a.asked == place.version },
+		call:    replies.Resolve,
+		follows: func(a *answer) bool { return s.follows(place, a) && a.asked == place.version },
 	})
 	r.Attempts, r.Node, r.Message = e.attempts, e.node, e.message
 	if e.decided {
-		if r.Outcome = outcomeOf(e.answer.result); e.answer.result == pb.Result_RESULT_MOVED {
+		if r.Outcome = e.answer.means(replies.Resolve).Outcome; e.answer.result == pb.Result_RESULT_MOVED {
 			r.Outcome = outcome.Aborted // it was not executed, and is not sent again
 		}
 		s.mu.Lock()

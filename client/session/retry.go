@@ -7,6 +7,7 @@ import (
 	"strings"
 	"time"
 
+	"paxbank/client/internal/nodes/replies"
 	"paxbank/internal/topology"
 )
 
@@ -36,6 +37,7 @@ const (
 
 // operation is a transfer, a read or a resolve, as a parameter of sendWithRetry.
 type operation struct {
+	call    replies.Call
 	cluster int
 	first   int  // 1 + position of the node to try first; 0: the presumed leader
 	once    bool // no other node is tried, and that one only once
@@ -44,8 +46,14 @@ type operation struct {
 	until   time.Time
 	// send starts one attempt at a node. Its answer arrives in c.answers.
 	send func(c *call, nc *nodeConn, at int, left time.Duration)
-	// decides reports whether an answer ends the operation.
-	decides func(*answer) bool
+	// follows reports whether the operation can go on where an answer says that its item has moved.
+	follows func(*answer) bool
+}
+
+// decides reports whether an answer ends the operation in this cluster.
+func (op *operation) decides(a *answer) bool {
+	m := a.means(op.call)
+	return m.Ends() || m.Kind == replies.Moved && op.follows(a)
 }
 
 // conclusion is the result of sendWithRetry.

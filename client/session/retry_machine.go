@@ -195,7 +195,7 @@ func (r *retry) settledBy(a *answer) bool {
 			return true
 		}
 	}
-	if a.kind == noAnswer || a.kind == replied && !noEffect(a.result) {
+	if a.leavesOpen(r.op.call) {
 		r.unclear, r.unclearAt = true, cmp.Or(r.unclearAt, id)
 	}
 	if a.errored {

@@ -9,6 +9,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"paxbank/client/internal/nodes/replies"
 	"paxbank/client/outcome"
 	"paxbank/internal/topology"
 	pb "paxbank/proto/paxbank/v1"
@@ -308,9 +309,8 @@ func (s *Session) submitOnce(ctx context.Context, item int64, until time.Time, t
 				send(c, nc, node, header{epoch: epoch, topology: hash, client: id.client, timestamp: timestamp,
 					doneBelow: s.doneBelow(id), since: since, version: at.named(), deadlineMillis: millis(left)})
 			},
-			decides: func(a *answer) bool {
-				return decided(a) || a.result == pb.Result_RESULT_UNAVAILABLE && a.final || s.follows(at, a) && a.asked == at.version
-			},
+			call:    replies.Transfer,
+			follows: func(a *answer) bool { return s.follows(at, a) && a.asked == at.version },
 		}))
 		r.Attempts += e.attempts
 		// The request was not executed at this version, and never will be. It goes on at the
@@ -320,6 +320,7 @@ func (s *Session) submitOnce(ctx context.Context, item int64, until time.Time, t
 		}
 	}
 	r.Node, r.Message, r.Unanswered, r.NotOffered, r.at = e.node, e.message, e.unanswered, e.notOffered, at
+	meaning := e.answer.means(replies.Transfer)
 	switch {
 	case !e.decided && e.unclear:
 		r.Outcome, r.Asked, r.Errored = outcome.Unknown, e.unclearAt, e.nodeError != ""
@@ -328,15 +329,15 @@ func (s *Session) submitOnce(ctx context.Context, item int64, until time.Time, t
 	case tentative(&e.answer) && e.unclear:
 		// This attempt had no effect, but an earlier one may have had one.
 		r.Outcome, r.Asked = outcome.Unknown, e.unclearAt
-		r.Message = fmt.Sprintf("one attempt was answered %s, another may still take effect", outcomeOf(e.answer.result))
-		if e.message != "" && e.message != string(outcomeOf(e.answer.result)) {
+		r.Message = fmt.Sprintf("one attempt was answered %s, another may still take effect", meaning.Outcome)
+		if e.message != "" && e.message != string(meaning.Outcome) {
 			r.Message += " (" + e.message + ")"
 		}
-	case e.answer.result == pb.Result_RESULT_UNKNOWN:
+	case meaning.Kind == replies.Forgotten:
 		r.Outcome = outcome.Unknown
 		return r, s.renew(ctx, epoch, id) && !e.unclear
 	default:
-		r.Outcome = outcomeOf(e.answer.result)
+		r.Outcome = meaning.Outcome
 		r.Final = !tentative(&e.answer)
 		r.receipt = receipt{at.cluster, e.answer.index, e.answer.peerIndex, e.answer.cluster}
 	}
@@ -351,17 +352,6 @@ func (s *Session) submitOnce(ctx context.Context, item int64, until time.Time, t
 		s.mu.Unlock()
 	}
 	return r, false
-}
-
-// decided reports whether an answer settles a transfer, or says that it cannot be settled
-// any more.
-func decided(a *answer) bool {
-	switch a.result {
-	case pb.Result_RESULT_COMMITTED, pb.Result_RESULT_INSUFFICIENT_FUNDS,
-		pb.Result_RESULT_ABORTED, pb.Result_RESULT_FAILED, pb.Result_RESULT_INVALID:
-		return true
-	}
-	return a.result == pb.Result_RESULT_UNKNOWN && a.final
 }
 
 // statusTimeout bounds how long renew waits for a node.
@@ -439,7 +429,8 @@ func (s *Session) read(ctx context.Context, item int64, level pb.ReadLevel, unti
 					nc.read(c, at, q, 0)
 				}
 			},
-			decides: func(a *answer) bool { return readDecided(a) || s.follows(place, a) },
+			call:    replies.Read,
+			follows: func(a *answer) bool { return s.follows(place, a) },
 		}))
 		r.Attempts += e.attempts
 		if first > 0 && (!e.decided || e.answer.at != int(first)-1) {
@@ -453,11 +444,6 @@ func (s *Session) read(ctx context.Context, item int64, level pb.ReadLevel, unti
 	}
 	r.concludeRead(&e)
 	return r
-}
-
-// readDecided reports whether an answer ends a read.
-func readDecided(a *answer) bool {
-	return a.result == pb.Result_RESULT_COMMITTED || a.result == pb.Result_RESULT_INVALID
 }
 
 // concludeRead sets the outcome of a read.
@@ -481,24 +467,6 @@ func (s *Session) close(epoch uint64, id *identity, timestamp uint64) {
 	if epoch == s.epoch {
 		id.ids.close(timestamp)
 	}
-}
-
-func outcomeOf(r pb.Result) outcome.Outcome {
-	switch r {
-	case pb.Result_RESULT_COMMITTED:
-		return outcome.Committed
-	case pb.Result_RESULT_INSUFFICIENT_FUNDS:
-		return outcome.InsufficientFunds
-	case pb.Result_RESULT_ABORTED:
-		return outcome.Aborted
-	case pb.Result_RESULT_UNAVAILABLE:
-		return outcome.Unavailable
-	case pb.Result_RESULT_FAILED:
-		return outcome.Failed
-	case pb.Result_RESULT_INVALID:
-		return outcome.Invalid
-	}
-	return outcome.Unknown
 }
 
 func millis(d time.Duration) uint32 {

@@ -21,7 +21,7 @@ var jobs = []job{
 		uses: []string{"support"}},
 	{name: "judging", packages: []string{"internal/judge/...", "cause", "check", "oracle", "owners", "partition", "record"},
 		uses: []string{"reading"}},
-	{name: "nodes", packages: []string{"doctor", "launch", "links", "project", "quota", "rpc", "runner", "schema", "session"},
+	{name: "nodes", packages: []string{"internal/nodes/...", "doctor", "launch", "links", "project", "quota", "rpc", "runner", "schema", "session"},
 		uses: []string{"support", "reading", "judging"}},
 	{name: "consoles", packages: []string{"internal/consoles/...", "console", "transcript"},
 		uses: []string{"support", "reading", "judging", "nodes"}},
