@@ -12,6 +12,7 @@ import (
 	"sync"
 	"sync/atomic"
 	"syscall"
+	"time"
 
 	"paxbank/client/check"
 	"paxbank/client/course"
@@ -210,9 +211,7 @@ func (d *cli) interruptible() (context.Context, func()) {
 			d.note("\n%s: interrupted, cleaning up (press Ctrl-C again to stop immediately)", invoked.Name())
 		}
 		cancel()
-		select {
-		case <-signals:
-		case <-done:
+		if !secondSignal(signals, done) {
 			return
 		}
 		d.mu.Lock()
@@ -229,6 +228,24 @@ func (d *cli) interruptible() (context.Context, func()) {
 		close(done)
 		wg.Wait()
 		cancel()
+	}
+}
+
+// signalEcho is how long further signals count as the first one. The command timeout, for one, sends its signal
+// to the program and to its process group.
+const signalEcho = 300 * time.Millisecond
+
+// secondSignal waits for a signal that is no echo of the one that has just come. It returns false if done comes first.
+func secondSignal(signals <-chan os.Signal, done <-chan struct{}) bool {
+	for first := time.Now(); ; {
+		select {
+		case <-signals:
+			if time.Since(first) > signalEcho {
+				return true
+			}
+		case <-done:
+			return false
+		}
 	}
 }
 
