@@ -348,7 +348,7 @@ func TestCallersTakeTurns(t *testing.T) {
 	if _, ok := e.callers[0].next(&op{client: 0}, e.staging()); !ok {
 		t.Error("the queue is empty, but the caller does not continue with its client")
 	}
-	e.calls <- call{op: op{client: 1}}
+	e.calls <- op{client: 1}
 	if _, ok := e.callers[0].next(&op{client: 0}, e.staging()); ok || len(e.calls) != 2 {
 		t.Errorf("the caller continued with its client (%t) although another one waited; %d wait now, want 2", ok, len(e.calls))
 	}

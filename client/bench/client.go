@@ -53,7 +53,7 @@ func (l *load) byCall(o *op) bool {
 func (s *staging) add(o *op) {
 	switch {
 	case s.engine.load.byCall(o):
-		s.engine.calls <- call{op: *o} // has capacity for all slots
+		s.engine.calls <- *o // has capacity for all slots
 	case o.kind == read:
 		at := len(s.engine.workers) + s.reader(o.cluster)
 		s.ops[at] = append(s.ops[at], *o)

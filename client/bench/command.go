@@ -51,7 +51,7 @@ type Command struct {
 	Duration     *time.Duration `placeholder:"10s" help:"Measured time (default 10s)."`
 	Warmup       *time.Duration `placeholder:"2s" help:"Time under load before the measurement (default 2s, with --transactions 0s)."`
 	Clients      *int           `placeholder:"N" help:"Logical clients (default 16)."`
-	Inflight     *int           `placeholder:"N" help:"Operations that a client has in flight (default 256; unary 8; open loop: 16,384 for all clients together)."`
+	Inflight     *int           `placeholder:"N" help:"Operations that a client has in flight (default 256; unary 8; open loop: 16,384 for all clients together). Without --clients, --inflight, --rate and --fail, a load that the bank does not bear is lowered."`
 	Rate         float64        `placeholder:"N" help:"Open loop: start N operations per second, however slow the bank is. Latency counts from the intended start. Default: closed loop."`
 	Arrivals     string         `enum:"poisson,constant" default:"poisson" help:"Open loop: random (poisson) or equal (constant) gaps between operations."`
 	Unary        bool           `help:"Send every transfer and read as a unary call instead of on a stream."`
@@ -65,12 +65,12 @@ type Command struct {
 	Seed         uint64         `default:"1" help:"Seed of the random operations."`
 	Repeat       int            `default:"1" help:"Number of runs, each on a fresh bank. Prints the median and its 95 % interval."`
 	Sweep        string         `placeholder:"rate=1000,2000" help:"Measure once for each value of one flag: rate, clients, inflight, cross, read, skew, clusters, nodes-per-cluster or items. Gives one table, sweep.csv, and latency against throughput in sweep.svg."`
-	Threshold    []string       `sep:"none" placeholder:"'p99 cross <=20ms'" help:"End with exit code 1 unless this holds. Written like a speed row of an expected file: throughput, mean, p50, p95, p99 or max; for a latency also intra, cross or read; a comparison. May be repeated."`
+	Threshold    []string       `sep:"none" placeholder:"'p99 cross <=20ms'" help:"End with exit code 1 unless this holds. Written like a speed row of an expected file: throughput, mean, p50, p90, p95, p99, p99.9 or max; for a latency also intra, cross or read; a comparison. May be repeated."`
 	Serve        bool           `help:"Measure nothing: keep a fresh bank running for a client of your own until Ctrl-C. Prints the addresses and grpcurl commands."`
 	Fail         []string       `placeholder:"n1@5s" help:"Fail a node at this time of the measurement. May be repeated."`
 	Recover      []string       `placeholder:"n1@8s" help:"Recover a failed node."`
 	Fault        string         `enum:"pause,kill" default:"pause" help:"How nodes fail: pause (disconnect) or kill (kill -9, restarted from its disk)."`
-	Deadline     time.Duration  `default:"5s" help:"Deadline of an operation."`
+	Deadline     time.Duration  `default:"5s" help:"Deadline of an operation, from when it is due."`
 	Compare      []string       `placeholder:"RUN_DIR" help:"Compare with this earlier benchmark, and draw both. With two directories, compare these and measure nothing."`
 	Floor        bool           `help:"Also measure the baseline, the best that this machine can do: fsync, unary calls and streamed messages between two processes."`
 	JSON         bool           `name:"json" help:"Print only the result, as JSON."`
@@ -153,6 +153,7 @@ func (c *Command) Run(ctx context.Context, env Env) (exitCode int, err error) {
 	if env.Progress == nil {
 		env.Progress = func(string) {}
 	}
+	env.Stderr = cmp.Or(env.Stderr, io.Discard)
 	if env.Processes == nil {
 		env.Processes = func(*launch.Processes) {}
 	}
@@ -205,15 +206,13 @@ type point struct {
 // measure starts the bank, executes the runs and writes their files. If it has to stop early, it
 // returns an exit code other than exitPass, and the result of the runs that have finished, if any.
 func (p *point) measure(ctx context.Context) (result *Result, exitCode int, err error) {
-	s, err := open(ctx, p.plan, p.env)
 	result = &Result{Schema: Schema, Started: time.Now().UTC().Truncate(time.Second)}
-	if err == nil {
-		defer s.close()
-	}
-	for err == nil && len(result.Runs) < p.command.Repeat {
-		var run *Run
-		if run, err = s.repetition(ctx, &p.command, len(result.Runs)); err == nil {
-			result.Runs = append(result.Runs, run)
+	var s *setup
+	for err == nil && len(result.Runs) == 0 {
+		// A lower load gets new nodes, since the old ones may still work on their backlog.
+		if s, err = open(ctx, p.plan, p.env); err == nil {
+			result.Runs, err = p.runs(ctx, s)
+			s.close()
 		}
 	}
 	p.env.Progress("")
@@ -237,6 +236,21 @@ func (p *point) measure(ctx context.Context) (result *Result, exitCode int, err 
 		}
 	}
 	return result, exitCode, err
+}
+
+// runs executes the runs. It returns none if the load had to be lowered, because all must have the same.
+func (p *point) runs(ctx context.Context, s *setup) (runs []*Run, err error) {
+	for n := range p.command.Repeat {
+		run, err := s.repetition(ctx, &p.command, n)
+		if err != nil {
+			return runs, err
+		}
+		if p.lowerLoad(run) {
+			return nil, nil
+		}
+		runs = append(runs, run)
+	}
+	return runs, nil
 }
 
 // setup is a running bank with its plan and environment.

@@ -10,7 +10,8 @@
 // fixed number of operations in flight and starts the next one when one has ended. In an
 // open loop operations start by a schedule, however slow the bank is, and their latency
 // counts from the scheduled time. A stall therefore delays every operation that was
-// scheduled during it; leaving these out is known as coordinated omission.
+// scheduled during it; leaving these out is known as coordinated omission. The deadline
+// runs from that time too, and every operation that was due ends in exactly one count.
 //
 // The load generator shares the machine with the nodes, so its own cost lowers the result.
 // One worker for each cluster sends the transfers over one stream, in batches: one
@@ -25,8 +26,9 @@
 // After a run the nodes become idle, and the audit checks that the balances add up to the
 // initial total, that live replicas are equal, that every balance matches the committed
 // transfers, and that the nodes applied an entry for every commit. With reads only, every
-// read must return the initial balance. A run that fails a check has no rates. A run with a
-// uniform workload is void if less than 99 % of it committed. Percentiles with fewer than
+// read must return the initial balance. A run that fails a check has no rates. A run without a
+// commit is void, and so is a uniform workload of which less than 99 % committed.
+// Percentiles with fewer than
 // ten samples beyond them are omitted, and so are confidence intervals of fewer than six
 // runs.
 //

@@ -28,7 +28,7 @@ type load struct {
 	transactions     int64
 	duration, warmup time.Duration
 	reshard          time.Duration // when items move, into the measured window; 0: never
-	deadline         time.Duration // of one operation, from its first send
+	deadline         time.Duration // of one operation, from when it is due
 	seed             uint64
 }
 
@@ -77,8 +77,9 @@ type engine struct {
 	heard       *heard
 	// senders are those of workers, followed by those of readWorkers.
 	senders   []*sender
-	recorders []lockedRecorder // of all senders and callers
-	calls     chan call        // for the callers
+	recorders []lockedRecorder // all of them
+	calls     chan op          // for the callers
+	unsent    lockedRecorder   // of an open loop: operations that expire while they wait for a slot
 	callers   []*caller
 	resolver  *resolver
 	reads     *readCheck
@@ -136,12 +137,14 @@ func newEngine(l load, b *bank) *engine {
 	case l.mix.reads():
 		callers = min(l.slots(), maxReaders)
 	}
-	e.calls = make(chan call, l.slots()) // never blocks
+	e.calls = make(chan op, l.slots()) // never blocks
 	var records []lockedRecorder
 	for range min(callers, callRecorders) {
 		records = append(records, lockedRecorder{new(sync.Mutex), newRecorder(len(b.clusters))})
 	}
 	e.recorders = append(e.recorders, records...)
+	e.unsent = lockedRecorder{new(sync.Mutex), newRecorder(len(b.clusters))}
+	e.recorders = append(e.recorders, e.unsent)
 	for i := range callers {
 		// Their client_ids follow those of the workers.
 		e.callers = append(e.callers, &caller{engine: e, number: i, id: first + uint64(len(b.clusters)*l.clients+i), record: records[i%len(records)]})
@@ -152,6 +155,14 @@ func newEngine(l load, b *bank) *engine {
 
 // now returns the time of the engine's clock: nanoseconds since the start of the load.
 func (e *engine) now() int64 { return int64(time.Since(e.base)) }
+
+// deadlineOf returns the time after which an operation is not sent any more.
+func (e *engine) deadlineOf(o *op) int64 { return o.start + int64(e.load.deadline) }
+
+// millisLeft returns the deadline as a request names it.
+func (e *engine) millisLeft(o *op, now int64) uint32 {
+	return uint32(max((e.deadlineOf(o)-now)/int64(time.Millisecond), 1))
+}
 
 // inWindow reports whether an operation that ends now ends in the measured window.
 func (e *engine) inWindow(o *op, now int64) bool {
@@ -244,53 +255,6 @@ func (e *engine) begin(ctx context.Context, wg *sync.WaitGroup) {
 	s.flush()
 }
 
-// schedule starts the operations of an open loop at their scheduled time, or as soon as a
-// slot is free after it.
-func (e *engine) schedule(ctx context.Context) {
-	defer e.retire(1)
-	s := e.staging()
-	defer s.flush()
-	a := newArrivals(e.load.rate, !e.load.constant, e.load.seed)
-	for n := 0; ; n++ {
-		at, number := a.next(), int32(n%len(e.clients))
-		o, ok := e.clients[number].next(e, number, at)
-		if !ok { // the next one is due after the window, or all transactions have started
-			s.flush()
-			if e.load.transactions == 0 {
-				e.sleepUntil(ctx, e.finish, nil)
-			}
-			return
-		}
-		e.due.Store(at)
-		if rest := at - e.now(); rest > 0 {
-			s.flush()
-			if !e.sleepUntil(ctx, e.now()+max(rest, int64(minSleep)), nil) {
-				return
-			}
-		}
-		select {
-		case <-e.free:
-		default:
-			s.flush()
-			select {
-			case <-e.free:
-			case <-ctx.Done():
-				return
-			}
-		}
-		if e.now() >= e.finish+int64(lateGrace) {
-			// The bank is behind the schedule. Count the operations that have not
-			// started by the end of the window.
-			for ; at < e.finish; at = a.next() {
-				e.notStarted++
-			}
-			return
-		}
-		e.active.Add(1)
-		s.add(&o)
-	}
-}
-
 // sleepUntil sleeps until a time of the engine's clock. It returns false if ctx or early
 // ends before.
 func (e *engine) sleepUntil(ctx context.Context, at int64, early <-chan struct{}) bool {
@@ -304,15 +268,16 @@ func (e *engine) sleepUntil(ctx context.Context, at int64, early <-chan struct{}
 }
 
 // drain waits until no operation is in flight. With --transactions it waits as long as
-// operations commit, or are still to start.
+// operations commit, or are still to start; then it starts no more, and lets those in flight end.
 func (e *engine) drain(ctx context.Context) error {
 	timeout := e.load.deadline + drainTimeout
 	last := int64(-1)
+	var gaveUp error
 	for {
 		select {
 		case <-e.drained:
 			e.ended = e.now()
-			return nil
+			return gaveUp
 		case <-ctx.Done():
 			e.stopping.Store(true)
 			return ctx.Err()
@@ -323,7 +288,10 @@ func (e *engine) drain(ctx context.Context) error {
 			last = n
 			continue
 		}
-		return fmt.Errorf("timed out after %s waiting for %d operations in flight", timeout, e.active.Load())
+		if e.stopping.Swap(true) {
+			return fmt.Errorf("timed out after %s waiting for %d operations in flight", timeout, e.active.Load())
+		}
+		gaveUp = fmt.Errorf("the run was ended, since no operation committed for %s", timeout)
 	}
 }
 

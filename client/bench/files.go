@@ -96,6 +96,8 @@ type csvRow struct {
 	Submission        string `csv:"submission"`
 	Reads             string `csv:"reads"`
 	DurationSeconds   string `csv:"duration_s"`
+	NotStarted        string `csv:"not_started"`
+	Due               string `csv:"due"`
 }
 
 // csv writes performance.csv.
@@ -124,6 +126,7 @@ func (r *Result) csv(w io.Writer) error {
 		all := add("all", &run.Counts, run.LatencyMicros)
 		all.CommittedPerS, all.ThroughputPerS, all.AbortedPerS = number(run.CommittedPerS), number(run.ThroughputPerS), number(run.AbortedPerS)
 		all.FsyncsPerS, all.CPUPerCommit, all.DriverPerCommit = number(run.FsyncsPerS), number(run.CPUMicrosPerCommit), number(run.DriverCPUMicrosPerCommit)
+		all.NotStarted, all.Due = fmt.Sprint(run.NotStarted), fmt.Sprint(run.Due)
 		if run.Baseline != nil {
 			all.BaselineShare = number(run.Baseline.Share)
 		}

@@ -63,8 +63,8 @@ func (r *Result) sections() []section {
 	for i, run := range r.Runs {
 		runs = append(runs, run.row(i+1))
 	}
-	header := []string{">Run", "Verdict", ">Committed/s", ">Throughput/s", ">Aborted/s", ">Committed", ">Aborted", ">No money", ">Unavailable", ">Invalid", ">Unknown",
-		">Fsyncs/s", ">CPU/commit", ">Client"}
+	header := []string{">Run", "Verdict", ">Committed/s", ">Outcomes/s", ">Aborted/s", ">Committed", ">Aborted", ">No money", ">Unavailable", ">Invalid", ">Unknown",
+		">Not started", ">Fsyncs/s", ">CPU/commit", ">Client"}
 	header, runs = withoutZeros(header, runs)
 	add("Runs", header, runs, "")
 
@@ -162,7 +162,7 @@ func (r *Result) remarks() []string {
 		all = append(all, fmt.Sprintf("Unknown outcomes, resolved afterwards: %d committed, %d not committed, %d still unknown", r.SettledCommitted, r.SettledAborted, r.Unsettled))
 	}
 	if r.NotStarted > 0 {
-		all = append(all, count(r.NotStarted)+" scheduled operations had not started at the end of the window and are not counted: the bank is slower than the schedule")
+		all = append(all, count(r.NotStarted)+" scheduled operations had not started at the end of the window: the bank is slower than the schedule")
 	}
 	for i, run := range r.Runs {
 		for _, text := range run.Problems {
@@ -220,6 +220,9 @@ func (r *Result) cautions() (all []string) {
 	if slices.ContainsFunc(r.Thresholds, func(t threshold) bool { return t.Verdict == Fail }) {
 		all = append(all, "threshold missed")
 	}
+	if s := &r.Settings; s.LoweredFrom > 0 {
+		all = append(all, "load lowered to "+count(int64(s.Clients*s.Inflight))+" in flight")
+	}
 	if r.behindRuns() > 0 {
 		all = append(all, "did not keep up")
 	}
@@ -259,13 +262,13 @@ func (r *Result) closing() string {
 	return verdict + ": " + r.figures()
 }
 
-// withoutZeros removes the columns that contain nothing but zeros, and the throughput if it is
-// the rate of commits, so that the usual table fits on a terminal.
+// withoutZeros removes the columns that contain nothing but zeros, and the rate of outcomes if it is
+// that of commits, so that the usual table fits on a terminal.
 func withoutZeros(header []string, rows [][]string) ([]string, [][]string) {
 	drop := make([]bool, len(header))
 	for i := range header {
 		drop[i] = !slices.ContainsFunc(rows, func(row []string) bool {
-			return strings.Trim(row[i], "0.") != "" && (header[i] != ">Throughput/s" || row[i] != row[i-1])
+			return strings.Trim(row[i], "0.") != "" && (header[i] != ">Outcomes/s" || row[i] != row[i-1])
 		})
 	}
 	keep := func(cells []string) (kept []string) {
@@ -402,7 +405,7 @@ func (r *Run) row(number int) []string {
 	return []string{
 		strconv.Itoa(number), r.Verdict, optional(r.CommittedPerS, rate), optional(r.ThroughputPerS, rate), optional(r.AbortedPerS, rate),
 		count(c.Committed), count(c.Aborted), count(c.InsufficientFunds), count(c.Unavailable), count(c.Invalid), count(c.Unknown),
-		optional(r.FsyncsPerS, rate), optional(r.CPUMicrosPerCommit, duration), optional(r.DriverCPUMicrosPerCommit, duration),
+		count(r.NotStarted), optional(r.FsyncsPerS, rate), optional(r.CPUMicrosPerCommit, duration), optional(r.DriverCPUMicrosPerCommit, duration),
 	}
 }
 

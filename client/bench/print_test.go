@@ -52,7 +52,7 @@ func sample() *Result {
 		Verdict: Pass, Seconds: 10, CommittedPerS: ptr(123456.7), GoodputPerS: ptr(123456.7), ThroughputPerS: ptr(123460.0), AbortedPerS: ptr(3.3),
 		OfferedPerS: ptr(123461.0), Counts: Counts{Committed: 1_234_567, Aborted: 33, InsufficientFunds: 2, Unavailable: 1, Unknown: 4}, Unknown: 4,
 		CountsByKind: map[string]Counts{"intra": {Committed: 1_234_567, Aborted: 33, InsufficientFunds: 2, Unavailable: 1, Unknown: 4}},
-		NotStarted:   12, SettledCommitted: 3, SettledAborted: 1, LatencyMicros: latency, LatencyMicrosByKind: map[string]*Percentiles{"intra": latency},
+		Due:          1_234_619, NotStarted: 12, SettledCommitted: 3, SettledAborted: 1, LatencyMicros: latency, LatencyMicrosByKind: map[string]*Percentiles{"intra": latency},
 		LockHoldMicros:     &Percentiles{Count: 30, P50: ptr(2500.0), Max: 1_500_000},
 		CPUMicrosPerCommit: ptr(9.87), DriverCPUMicrosPerCommit: ptr(0.61), FsyncsPerS: ptr(1200.0), Elections: ptr(uint64(1)),
 		MoneyOK: ptr(true), ReplicasEqual: ptr(true), BalancesOK: ptr(true), CommitsOK: ptr(true),
@@ -63,7 +63,7 @@ func sample() *Result {
 		record: record, begun: time.Unix(1_800_000_000, 0),
 	}
 	bad := &Run{Verdict: Fail, Seconds: 10, Problems: []string{"item 7 on node n1 has the balance 12, want 11 after the committed transfers"},
-		Counts: Counts{Committed: 10}, CountsByKind: map[string]Counts{"intra": {Committed: 10}}, MoneyOK: ptr(true), ReplicasEqual: ptr(true), BalancesOK: ptr(false), record: newRecorder(3)}
+		Due: 10, Counts: Counts{Committed: 10}, CountsByKind: map[string]Counts{"intra": {Committed: 10}}, MoneyOK: ptr(true), ReplicasEqual: ptr(true), BalancesOK: ptr(false), record: newRecorder(3)}
 	return &Result{
 		Schema: Schema, Started: time.Unix(1_800_000_000, 0).UTC(), Run: good, Runs: []*Run{good, bad},
 		Settings: Settings{Preset: "ycsb-b", Mix: "95 % reads, 5 % transfers", Mapping: ycsbMapping, ReadPercent: 95, CrossPercent: 0, Skew: 0.99, Seed: 1, Clients: 16, Inflight: 256,

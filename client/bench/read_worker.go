@@ -4,6 +4,8 @@ import (
 	"context"
 	"sync"
 
+	"paxbank/client/internal/nodes/replies"
+	named "paxbank/client/outcome"
 	pb "paxbank/proto/paxbank/v1"
 )
 
@@ -33,7 +35,6 @@ const _ = uint(1<<slotBits - maxSlots)
 type readSlot struct {
 	op
 	number uint64 // on the stream; while the slot is free, that of its last read
-	first  int64  // time of sending
 	stream int32  // number of the stream; 0 if the slot is free
 }
 
@@ -64,7 +65,7 @@ func (w *readWorker) ensureStream(ctx context.Context, wg *sync.WaitGroup) *stre
 	s := w.open(ctx, wg, at, pb.Bank_ReadStream_FullMethodName)
 	if s == nil {
 		for _, o := range w.outbox[w.head:] {
-			w.engine.calls <- call{op: o} // has capacity for all slots
+			w.engine.calls <- o // has capacity for all slots
 		}
 		w.outbox, w.head = w.outbox[:0], 0
 	}
@@ -93,8 +94,8 @@ func (w *readWorker) nextMessage(s *stream, b []byte) []byte {
 	b = appendReadBatch(b, e.bank.epoch, e.bank.hash, e.load.level)
 	for i := range w.outbox[w.head : w.head+n] {
 		slot := w.acquire()
-		slot.op, slot.first, slot.stream = w.outbox[w.head+i], now, s.number
-		b = appendRead(b, slot.number, slot.from, uint32(e.load.deadline.Milliseconds()), e.heard.after(slot.client, w.cluster))
+		slot.op, slot.stream = w.outbox[w.head+i], s.number
+		b = appendRead(b, slot.number, slot.from, e.millisLeft(&slot.op, now), e.heard.after(slot.client, w.cluster))
 	}
 	if w.head += n; w.head == len(w.outbox) {
 		w.outbox, w.head = w.outbox[:0], 0
@@ -124,7 +125,7 @@ func (w *readWorker) release(slot *readSlot) {
 
 // handOver passes a read to the callers. REQUIRES: w.mu is held.
 func (w *readWorker) handOver(slot *readSlot) {
-	w.engine.calls <- call{op: slot.op, first: slot.first} // has capacity for all slots
+	w.engine.calls <- slot.op // has capacity for all slots
 	w.release(slot)
 }
 
@@ -153,8 +154,8 @@ func (w *readWorker) handleReplies(s *stream, batch []byte, freed []int32) ([]in
 		if slot.number != r.number || slot.stream != s.number {
 			continue // already expired or handed over
 		}
-		switch r.result {
-		case pb.Result_RESULT_COMMITTED:
+		switch replies.Of(replies.Read, r.result, false).Outcome {
+		case named.Value:
 			e.reads.check(slot.from, r.balance)
 			e.heard.add(slot.client, w.cluster, r.index)
 			if completed++; w.node == anyLeader {
@@ -164,7 +165,7 @@ func (w *readWorker) handleReplies(s *stream, batch []byte, freed []int32) ([]in
 			freed = append(freed, slot.client)
 			w.release(slot)
 			continue
-		case pb.Result_RESULT_NOT_LEADER, pb.Result_RESULT_UNAVAILABLE, pb.Result_RESULT_WRONG_EPOCH:
+		case named.Unavailable:
 			if s == w.stream {
 				w.tryNext(s.peer, string(r.leader))
 			}
@@ -191,7 +192,7 @@ func (w *readWorker) endPauses(int64) {
 func (w *readWorker) expireOverdue(now int64) (freed []int32) {
 	for i := range w.slots {
 		slot := &w.slots[i]
-		if slot.stream != 0 && now-slot.first > int64(w.engine.load.deadline+deadlineGrace) {
+		if slot.stream != 0 && now > w.engine.deadlineOf(&slot.op)+int64(deadlineGrace) {
 			w.record.end(&slot.op, unavailable, now, w.engine.inWindow(&slot.op, now))
 			freed = append(freed, slot.client)
 			w.release(slot)

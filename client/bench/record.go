@@ -5,6 +5,9 @@ import (
 	"time"
 
 	"github.com/HdrHistogram/hdrhistogram-go"
+
+	"paxbank/client/internal/nodes/replies"
+	named "paxbank/client/outcome"
 )
 
 // outcome is the outcome of an operation. A read that returned a balance is committed.
@@ -20,6 +23,21 @@ const (
 	unknown // until it is resolved
 	outcomes
 )
+
+// countedAs returns the count for a reply that has decided its operation.
+func countedAs(m replies.Meaning) outcome {
+	switch m.Outcome {
+	case named.Committed, named.Value:
+		return committed
+	case named.Aborted, named.Failed:
+		return aborted
+	case named.InsufficientFunds:
+		return insufficientFunds
+	case named.Invalid:
+		return invalid
+	}
+	return unavailable
+}
 
 // The range of the latency histograms, in microseconds. Longer latencies count as
 // maxLatency. Three digits keep every percentile within 0.1 %.

@@ -8,6 +8,8 @@ import (
 
 	"golang.org/x/sync/errgroup"
 
+	"paxbank/client/internal/nodes/replies"
+	named "paxbank/client/outcome"
 	"paxbank/client/rpc"
 	pb "paxbank/proto/paxbank/v1"
 )
@@ -86,12 +88,13 @@ func (s *resolver) round(ctx context.Context) {
 	var remaining []unresolved
 	var committed []op
 	for i, u := range batch {
-		switch results[i] {
-		case pb.Result_RESULT_COMMITTED:
+		meaning := replies.Of(replies.Resolve, results[i], true)
+		switch {
+		case meaning.Outcome == named.Committed:
 			s.engine.recordEffect(&u.op)
 			committed = append(committed, u.op)
 			u.done()
-		case pb.Result_RESULT_ABORTED, pb.Result_RESULT_FAILED, pb.Result_RESULT_INSUFFICIENT_FUNDS, pb.Result_RESULT_INVALID, pb.Result_RESULT_MOVED:
+		case meaning.Kind == replies.Settled, meaning.Kind == replies.Moved:
 			u.done()
 		default:
 			remaining = append(remaining, u)

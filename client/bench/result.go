@@ -94,6 +94,8 @@ type Run struct {
 	Unknown        int64             `json:"unknown"`
 	Counts         Counts            `json:"counts"`
 	CountsByKind   map[string]Counts `json:"counts_by_kind"`
+	// Due are the operations of the window: the sum of Counts and NotStarted.
+	Due int64 `json:"due"`
 	// NotStarted operations of an open loop were still waiting for a slot when the
 	// window ended.
 	NotStarted int64 `json:"not_started"`
@@ -169,7 +171,8 @@ type Settings struct {
 	Seed            uint64   `json:"seed"`
 	Clients         int      `json:"clients"`
 	Inflight        int      `json:"inflight"`
-	Loop            string   `json:"loop"` // "closed", "open (poisson)" or "open (constant)"
+	LoweredFrom     int      `json:"lowered_from,omitempty"` // operations in flight that the bank did not bear
+	Loop            string   `json:"loop"`                   // "closed", "open (poisson)" or "open (constant)"
 	TargetPerS      float64  `json:"target_per_s,omitempty"`
 	Submission      string   `json:"submission"`           // of transfers: "stream" or "unary"
 	Reads           string   `json:"reads,omitempty"`      // of reads, if there are any

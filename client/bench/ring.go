@@ -11,9 +11,9 @@ const (
 // entry is a transfer of a client in one cluster.
 type entry struct {
 	op
-	first, sent int64 // times of the first and the last attempt
-	stream      int32 // number of the stream of the last attempt
-	state       uint8
+	sent   int64 // time of the last attempt
+	stream int32 // number of the stream of the last attempt
+	state  uint8
 	// unclear is set when an attempt ended without an answer. It may still take effect, so
 	// only a final outcome counts from then on.
 	unclear bool

@@ -167,5 +167,23 @@ func (w *sender) checkTimeouts() (freed []int32, now int64) {
 	if w.ticks++; w.ticks%deadlineTicks != 0 {
 		return nil, now
 	}
-	return w.own.expireOverdue(now), now
+	waiting, freed := w.expireUnsent(w.outbox[w.head:], now)
+	w.outbox, w.head = append(w.outbox[:0], waiting...), 0
+	return append(freed, w.own.expireOverdue(now)...), now
+}
+
+// expireUnsent ends those of the operations that have reached their deadline without being sent. It returns
+// the others, and the clients of the ended ones. REQUIRES: w.mu is held.
+func (w *sender) expireUnsent(ops []op, now int64) (waiting []op, freed []int32) {
+	waiting = ops[:0]
+	for i := range ops {
+		o := &ops[i]
+		if now < w.engine.deadlineOf(o) {
+			waiting = append(waiting, *o)
+			continue
+		}
+		w.record.end(o, unavailable, now, w.engine.inWindow(o, now))
+		freed = append(freed, o.client)
+	}
+	return waiting, freed
 }

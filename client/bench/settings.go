@@ -1,13 +1,10 @@
 package bench
 
 import (
-	"cmp"
 	"errors"
 	"fmt"
-	"math"
 	"slices"
 	"strconv"
-	"strings"
 	"time"
 
 	"paxbank/client/testset"
@@ -16,11 +13,12 @@ import (
 
 // Defaults and limits of the flags.
 const (
-	defaultDuration = 10 * time.Second
-	defaultWarmup   = 2 * time.Second // with a duration; none with a number of transactions
-	defaultClients  = 16
-	defaultInflight = 256
-	defaultGroups   = 300 // with --reshard
+	defaultDuration      = 10 * time.Second
+	defaultWarmup        = 2 * time.Second // with a duration; none with a number of transactions
+	defaultClients       = 16
+	defaultInflight      = 256
+	defaultUnaryInflight = 8
+	defaultGroups        = 300 // with --reshard
 	// defaultOpen is the number of operations in flight in an open loop.
 	defaultOpen = 16_384
 	// maxSlots limits clients times inflight to what the three leaders of the default bank
@@ -97,90 +95,6 @@ func (c *Command) checkProfile(env *Env, p *plan) error {
 		return errors.New("--profile needs a run with a --duration of 1s or more")
 	}
 	return nil
-}
-
-// load combines the flags and the preset.
-func (c *Command) load(chosen *preset) (load, error) {
-	l := load{
-		mix: chosen.mix, clients: defaultClients, inflight: defaultInflight, rate: c.Rate, constant: c.Arrivals == "constant", unary: c.Unary,
-		transactions: chosen.transactions, deadline: c.Deadline, seed: c.Seed, level: readLevels[c.ReadLevel],
-	}
-	set(&l.clients, c.Clients)
-	if l.rate > 0 {
-		l.inflight = max(defaultOpen/max(l.clients, 1), 1)
-	} else if l.unary {
-		l.inflight = 8
-	}
-	set(&l.inflight, c.Inflight)
-	set(&l.transactions, c.Transactions)
-	percent := func(to *float64, from *float64) {
-		if from != nil {
-			*to = *from / 100
-		}
-	}
-	if c.Reshard > 0 && c.Preset == "" && c.Cross == nil {
-		l.mix.Groups, l.duration = defaultGroups, 3*c.Reshard
-	}
-	l.reshard = c.Reshard
-	set(&l.mix.Groups, c.Groups)
-	percent(&l.mix.Reads, c.Read)
-	percent(&l.mix.Cross, c.Cross)
-	set(&l.mix.Theta, c.Skew)
-	if c.Hot != "" {
-		access, share, ok := strings.Cut(c.Hot, ":")
-		a, err1 := strconv.ParseFloat(access, 64)
-		b, err2 := strconv.ParseFloat(share, 64)
-		if !ok || err1 != nil || err2 != nil || b == 0 {
-			return l, fmt.Errorf("--hot %s: want ACCESSES:ITEMS in percent, as in 80:20", c.Hot)
-		}
-		l.mix.HotAccess, l.mix.HotItems = a/100, b/100
-		if c.Skew == nil {
-			l.mix.Theta = 0 // the preset's
-		}
-	}
-	if c.Duration != nil {
-		if c.Transactions != nil {
-			return l, errors.New("--transactions and --duration exclude each other: both specify the end of the run")
-		}
-		l.duration, l.transactions = *c.Duration, 0
-	}
-	if l.transactions == 0 {
-		l.duration = cmp.Or(l.duration, defaultDuration)
-		l.warmup = defaultWarmup
-	}
-	set(&l.warmup, c.Warmup)
-	switch {
-	case l.clients < 1 || l.inflight < 1:
-		return l, errors.New("--clients and --inflight must be at least 1")
-	case l.clients > maxSlots || l.inflight > maxSlots || l.slots() > maxSlots:
-		return l, fmt.Errorf("%d clients with %d operations each are more than %d at once", l.clients, l.inflight, maxSlots)
-	case l.rate < 0 || l.rate > 1e7 || math.IsNaN(l.rate):
-		return l, fmt.Errorf("--rate %g: want operations a second, at most 10,000,000; 0 is a closed loop", l.rate)
-	case l.transactions < 0 || l.transactions == 0 && l.duration < 100*time.Millisecond:
-		return l, errors.New("--transactions must be positive, and --duration 100ms or more")
-	case l.warmup < 0:
-		return l, errors.New("--warmup is negative")
-	case l.deadline < 10*time.Millisecond:
-		return l, fmt.Errorf("--deadline %s is too short", l.deadline)
-	case l.mix.Groups != 0 && (c.Preset != "" || c.Cross != nil || c.Read != nil || c.Skew != nil || c.Hot != ""):
-		return l, errors.New("--groups says which items transfers have: leave the preset, --cross, --read, --skew and --hot out")
-	case l.reshard > 0 && (l.unary || l.mix.reads() || l.transactions > 0):
-		return l, errors.New("--reshard is for transfers on streams over a --duration: leave --unary, --read, --transactions and presets with reads out")
-	case l.reshard < 0 || l.reshard > 0 && l.reshard >= l.duration:
-		return l, fmt.Errorf("--reshard %s is not within the run, which takes %s", l.reshard, l.duration)
-	case l.level != 0 && !l.mix.reads():
-		return l, errors.New("--read-level: there are no reads; add --read 100 or another share")
-	case l.mix.SmallBank && c.Read != nil:
-		return l, errors.New("--read cannot be combined with the preset smallbank, which has a fixed share of reads")
-	}
-	return l, nil
-}
-
-// set overrides a value if the flag was given.
-func set[T any](value, flag *T) {
-	if flag != nil {
-		*value = *flag
-	}
 }
 
 func (c *Command) settings(env *Env, p *plan, chosen *preset, items *layout) Settings {

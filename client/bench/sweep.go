@@ -39,7 +39,10 @@ func (c *Command) points(env Env) ([]*point, error) {
 	}
 	flag, list, _ := strings.Cut(c.Sweep, "=")
 	known := slices.Concat(sweptNumbers, sweptCounts, sweptSizes)
+	laterFlags := env.Flags[slices.Index(env.Flags, "--sweep")+1:]
 	switch {
+	case slices.Contains(laterFlags, "--sweep"):
+		return nil, errors.New("--sweep is given twice, and varies one flag: run one sweep for each value of the other flag")
 	case !slices.Contains(known, flag) || list == "":
 		return nil, fmt.Errorf("--sweep %s: write a flag and its values, as in rate=1000,2000,4000; the flags are %s", c.Sweep, strings.Join(known, ", "))
 	case slices.Contains(env.Flags, "--"+flag):
@@ -204,6 +207,8 @@ func (s *sweep) conditions() []string {
 	}
 	if t.TargetPerS > 0 {
 		add("rate", number(t.TargetPerS)+" operations/s")
+	} else if t.LoweredFrom > 0 { // each row says to what
+		add("", "up to "+count(int64(t.LoweredFrom))+" in flight")
 	} else {
 		add("clients", count(int64(t.Clients))+" clients")
 		add("inflight", count(int64(t.Inflight))+" in flight per client")

@@ -115,3 +115,14 @@ func TestServeRefusesALoadAndARunningBank(t *testing.T) {
 		}
 	}
 }
+
+func TestSecondSweepIsRefused(t *testing.T) {
+	c := small()
+	c.Sweep = "read=10,90"
+	if err := c.Check(Env{Flags: []string{"--json", "--sweep"}}); err != nil {
+		t.Error(err)
+	}
+	if err := c.Check(Env{Flags: []string{"--sweep", "--json", "--sweep"}}); err == nil || !strings.Contains(err.Error(), "twice") {
+		t.Errorf("two sweeps: %v", err)
+	}
+}

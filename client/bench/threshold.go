@@ -7,6 +7,7 @@ import (
 
 	"github.com/HdrHistogram/hdrhistogram-go"
 
+	"paxbank/client/internal/reading/condition"
 	"paxbank/client/testset"
 )
 
@@ -78,9 +79,6 @@ func (r *Result) checkThresholds(all []testset.Expectation) {
 	}
 }
 
-// ranks are the percentiles of the checks.
-var ranks = map[string]float64{testset.CheckP50: 50, "p90": 90, testset.CheckP95: 95, testset.CheckP99: 99, "p99.9": 99.9, testset.CheckMax: 100}
-
 // latency returns a statistic of the operations of a kind, or of all for "", in microseconds; nil if
 // there were none. As in an expected file, every answer counts, and no answer is the slowest one.
 func (r *Result) latency(check, kind string) *float64 {
@@ -101,14 +99,15 @@ func (r *Result) latency(check, kind string) *float64 {
 		}
 	}
 	answered := float64(answers.TotalCount())
-	rank := math.Ceil(ranks[check] * (answered + unanswered) / 100)
+	rank := float64(condition.Rank(check, int(answered+unanswered)))
 	value := math.Inf(1)
 	switch {
 	case answered+unanswered == 0:
 		return nil
-	case check == testset.CheckMean && unanswered == 0:
+	case rank > answered:
+	case check == testset.CheckMean:
 		value = answers.Mean()
-	case check != testset.CheckMean && rank <= answered:
+	default:
 		value = float64(answers.ValueAtPercentile(100 * rank / answered))
 	}
 	return &value

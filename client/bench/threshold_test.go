@@ -24,6 +24,8 @@ func TestThresholds(t *testing.T) {
 		{"max <=1s", lose, "no answer", exitFail},
 		{"mean <=1s", lose, "no answer", exitFail},
 		{"p99 <=1s", lose, "1.00 ms", exitPass},
+		{"p90 <=1s", lose, "1.00 ms", exitPass},
+		{"p99.9 <=1s", lose, "no answer", exitFail},
 		{"max intra <=1s", lose, "1.00 ms", exitPass},
 		{"max <=1s", refuseLate, "2.00 s", exitFail},
 		{"p95 <=1s", func(r *Run) { r.NotStarted = 10 }, "no answer", exitFail},
@@ -57,5 +59,19 @@ func TestThresholdNeedsItsKindOfOperations(t *testing.T) {
 	points, err := c.points(Env{})
 	if err != nil || len(points[0].plan.thresholds) != 0 || len(points[1].plan.thresholds) != 1 {
 		t.Errorf("in a sweep, it does not apply to the second value alone (%v)", err)
+	}
+}
+
+func TestWhatCanBeLimited(t *testing.T) {
+	valid := map[string]bool{"throughput >=3,000": false, "p99 <=1.000ms": false, "p50 >=1ms|<=5ms": false, "p98 <=1s": false}
+	for _, shown := range (&Percentiles{}).fields() {
+		valid[shown.name+" <=1s"] = true
+	}
+	for text, want := range valid {
+		c := small()
+		c.Threshold = []string{text}
+		if err := c.Check(Env{}); (err == nil) != want {
+			t.Errorf("%s: %v", text, err)
+		}
 	}
 }

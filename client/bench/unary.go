@@ -1,20 +1,13 @@
 package bench
 
 import (
-	"cmp"
 	"context"
 	"time"
 
+	"paxbank/client/internal/nodes/replies"
 	"paxbank/client/rpc"
 	pb "paxbank/proto/paxbank/v1"
 )
-
-// call is an operation for a caller. first is the time of its first attempt; 0 if there
-// was none.
-type call struct {
-	op
-	first int64
-}
 
 // caller makes unary calls, one at a time: all operations with --unary, otherwise the reads
 // that a stream did not answer. It has one client_id and ends every transfer before the
@@ -37,8 +30,7 @@ func (c *caller) run(ctx context.Context) {
 		case o := <-c.engine.calls:
 			for ok := true; ok; {
 				c.execute(ctx, &o)
-				o.first = 0
-				o.op, ok = c.next(&o.op, staging)
+				o, ok = c.next(&o, staging)
 			}
 		}
 	}
@@ -65,10 +57,9 @@ func (c *caller) next(o *op, s *staging) (next op, ok bool) {
 	return op{}, false
 }
 
-// answer is the answer of a node to a unary call.
+// answer is the answer of a node to a unary call. A call that has failed has no result, and so is unclear.
 type answer struct {
-	result  pb.Result
-	final   bool
+	replies.Meaning
 	balance int64 // of a read
 	leader  string
 	err     error
@@ -77,10 +68,10 @@ type answer struct {
 }
 
 // execute executes an operation and records its outcome.
-func (c *caller) execute(ctx context.Context, from *call) {
-	e, o := c.engine, &from.op
+func (c *caller) execute(ctx context.Context, o *op) {
+	e := c.engine
 	c.timestamp++
-	p := unaryCall{caller: c, op: o, first: cmp.Or(from.first, e.now())}
+	p := unaryCall{caller: c, op: o}
 	out := p.sendWithRetry(ctx)
 	now := e.now()
 	if out == committed {
@@ -110,60 +101,51 @@ func (c *caller) execute(ctx context.Context, from *call) {
 // unaryCall is one operation with its attempts.
 type unaryCall struct {
 	*caller
-	op          *op
-	first, sent int64
-	asked       int // position of the node in its cluster
-	unclear     bool
-	attempts    int
+	op       *op
+	sent     int64
+	asked    int // position of the node in its cluster
+	unclear  bool
+	attempts int
 }
 
 // sendWithRetry sends the operation to the presumed leader until it has an outcome or its
 // deadline has passed.
 func (p *unaryCall) sendWithRetry(ctx context.Context) outcome {
 	e := p.engine
-	until := p.first + int64(e.load.deadline)
-	for {
-		p.sent = e.now()
+	until := e.deadlineOf(p.op)
+	for p.sent = e.now(); p.sent < until && ctx.Err() == nil; p.sent = e.now() {
 		at := e.bank.leader(int(p.op.cluster))
 		if p.attempts++; p.attempts == 1 && p.op.kind == read && e.load.localReads() {
 			at = (p.number + int(p.timestamp)) % len(e.bank.clusters[p.op.cluster])
 		}
 		p.asked = at
 		a := p.send(ctx, e.bank.clusters[p.op.cluster][at], time.Duration(until-p.sent))
-		switch a.result {
-		case pb.Result_RESULT_COMMITTED:
-			e.heard.add(p.op.client, int(p.op.cluster), a.index)
-			e.heard.add(p.op.client, int(p.op.peer), a.peerIndex)
-			if p.op.kind == read {
-				e.reads.check(p.op.from, a.balance)
-			}
-			return committed
-		case pb.Result_RESULT_INSUFFICIENT_FUNDS:
-			return insufficientFunds
-		case pb.Result_RESULT_INVALID:
-			return invalid
-		case pb.Result_RESULT_ABORTED, pb.Result_RESULT_FAILED:
-			if p.op.kind != read && (a.final || !p.unclear) {
-				return aborted
-			}
-		case pb.Result_RESULT_UNAVAILABLE:
-			if a.final {
-				return unavailable
-			}
-		case pb.Result_RESULT_UNKNOWN:
-			p.unclear = true
+		if a.Decides(p.unclear) {
+			return p.conclude(&a)
 		}
-		rest := until - e.now()
-		if rest <= 0 || ctx.Err() != nil {
-			if p.unclear && p.op.kind != read {
-				return unknown
-			}
-			return unavailable
-		}
+		_, refused := rpc.Refused(a.err)
+		p.unclear = p.unclear || a.MayTakeEffect() && !refused
 		if !e.bank.redirect(int(p.op.cluster), at, a.leader) {
-			e.sleepUntil(ctx, e.now()+min(int64(retryPause), rest), nil)
+			e.sleepUntil(ctx, min(e.now()+int64(retryPause), until), nil)
 		}
 	}
+	if p.unclear && p.op.kind != read {
+		return unknown
+	}
+	return unavailable
+}
+
+// conclude takes in the answer that has decided the operation.
+func (p *unaryCall) conclude(a *answer) outcome {
+	e, out := p.engine, countedAs(a.Meaning)
+	if out == committed {
+		e.heard.add(p.op.client, int(p.op.cluster), a.index)
+		e.heard.add(p.op.client, int(p.op.peer), a.peerIndex)
+		if p.op.kind == read {
+			e.reads.check(p.op.from, a.balance)
+		}
+	}
+	return out
 }
 
 // send makes one attempt. left is the time until the deadline of the operation. An attempt
@@ -178,18 +160,14 @@ func (p *unaryCall) send(ctx context.Context, to *peer, left time.Duration) answ
 	if p.op.kind == read {
 		r, err := bank.Read(callCtx, &pb.ReadRequest{Epoch: e.bank.epoch, Topology: e.bank.hash, Item: p.op.from, DeadlineMs: millis,
 			Level: e.load.level, ClientId: p.id, After: e.heard.after(p.op.client, int(p.op.cluster))})
-		a = answer{result: r.GetResult(), balance: r.GetBalance(), leader: r.GetLeader(), err: err, index: r.GetIndex()}
+		a = answer{Meaning: replies.Of(replies.Read, r.GetResult(), false), balance: r.GetBalance(), leader: r.GetLeader(), err: err, index: r.GetIndex()}
 	} else {
 		r, err := bank.Submit(callCtx, &pb.TransactionRequest{
 			Epoch: e.bank.epoch, Topology: e.bank.hash, ClientId: p.id, Timestamp: p.timestamp, DoneBelow: p.timestamp,
 			Transfer: &pb.Transfer{From: p.op.from, To: p.op.to, Amount: p.op.amount}, DeadlineMs: millis,
 		})
-		a = answer{result: r.GetResult(), final: r.GetFinal(), leader: r.GetLeader(), err: err, index: r.GetIndex(), peerIndex: r.GetPeerIndex()}
-	}
-	if a.err != nil {
-		if _, refused := rpc.Refused(a.err); !refused {
-			p.unclear = true
-		}
+		a = answer{Meaning: replies.Of(replies.Transfer, r.GetResult(), r.GetFinal()),
+			leader: r.GetLeader(), err: err, index: r.GetIndex(), peerIndex: r.GetPeerIndex()}
 	}
 	return a
 }

@@ -44,6 +44,7 @@ func (m *measurement) result(all *recorder, a *audit) *Run {
 		}
 	}
 	r.Counts = countsOf(&sum)
+	r.Due = r.Counts.definite() + r.Counts.Unknown + r.NotStarted
 	r.Unknown, r.LatencyMicros = r.Counts.Unknown, percentiles(all.joint())
 	r.Resharding = m.resharding.result()
 	r.Seconds = e.load.duration.Seconds()
@@ -89,6 +90,11 @@ func (m *measurement) killed() bool { return m.nemesis.killer != nil && len(m.ne
 
 func (r *Run) setVerdict(a *audit, uniform bool) {
 	all := r.Counts.definite() + r.Counts.Unknown
+	reads := r.CountsByKind[kindNames[read]]
+	transfers := all - reads.definite()
+	// Reads that were answered do not make up for transfers of which none committed.
+	committedNothing := r.Counts.Committed == 0 || transfers > 0 && r.Counts.Committed == reads.Committed
+	tooFew := uniform && float64(r.Counts.Committed) < minCommittedShare*float64(all)
 	switch {
 	case a.failed():
 		r.Verdict = Fail
@@ -97,9 +103,12 @@ func (r *Run) setVerdict(a *audit, uniform bool) {
 	case all == 0:
 		r.Verdict = Void
 		r.Problems = append(r.Problems, voidPrefix+"no operation ended in the measured window. Raise --duration or --rate.")
-	case uniform && float64(r.Counts.Committed) < minCommittedShare*float64(all):
+	case committedNothing || tooFew:
 		r.Verdict = Void
 		r.Problems = append(r.Problems, voidPrefix+r.Counts.shortfall())
+	case r.record.committedInWindow == 0:
+		r.Verdict = Void
+		r.Problems = append(r.Problems, voidPrefix+"no operation committed before the measured window ended. Raise --duration.")
 	default:
 		r.Verdict = Pass
 	}
@@ -117,7 +126,7 @@ func (c *Counts) shortfall() string {
 	case c.InsufficientFunds:
 		what = "lacked funds. Raise --initial-balance, or initial_balance in a topology file."
 	case c.Aborted:
-		what = "were aborted. Make conflicts rarer: raise --items, or lower --inflight or --rate."
+		what = "were aborted, in a conflict or at their deadline. Lower --inflight or --rate, or raise --items or --deadline."
 	case unanswered:
 		what = "got no answer in time. Lower --inflight or --rate, or raise --deadline."
 	default:

@@ -83,3 +83,25 @@ func TestRareOperationsEndWithTheWindow(t *testing.T) {
 	_, result := benchmark(t, c, fake(t))
 	expect(t, result, map[string]any{"verdict": Void, "money_ok": true})
 }
+
+func TestRunWithoutACommitIsVoid(t *testing.T) {
+	ok := &audit{money: ptr(true), replicas: ptr(true), balances: ptr(true), commits: ptr(true)}
+	late := answered(intra, 5, time.Minute)
+	late.record.committedInWindow = 0
+	for name, c := range map[string]struct {
+		run     *Run
+		refused int64
+		want    string
+	}{
+		"all refused":              {answered(intra, 0, 0), 50, Void},
+		"only the reads succeed":   {answered(read, 50, 1), 50, Void},
+		"commits after the end":    {late, 0, Void},
+		"a workload of reads":      {answered(read, 50, 1), 0, Pass},
+		"hot items lack the money": {answered(intra, 50, 1), 50, Pass},
+	} {
+		c.run.Counts.InsufficientFunds = c.refused
+		if c.run.setVerdict(ok, false); c.run.Verdict != c.want {
+			t.Errorf("%s: %s, want %s", name, c.run.Verdict, c.want)
+		}
+	}
+}

@@ -42,7 +42,7 @@ type worker struct {
 
 	rings   []ring // by client
 	first   uint64 // client_id of client 0
-	blocked []op   // wait for an older transfer of their client
+	blocked []op   // wait for an older transfer of their client, or to be counted as overdue
 	retry   []ref  // to be sent again
 	delayed []ref  // to be sent again after a pause
 	faults  []*fault
@@ -137,7 +137,7 @@ func (w *worker) nextMessage(s *stream, b []byte) []byte {
 		if !ring.holds(r.timestamp) {
 			continue
 		}
-		if e := ring.at(r.timestamp); e.state == entryWaiting {
+		if e := ring.at(r.timestamp); e.state == entryWaiting && now < w.engine.deadlineOf(&e.op) {
 			b = w.appendTransfer(b, s, ring, r.timestamp, e, now)
 			n++
 		}
@@ -146,7 +146,7 @@ func (w *worker) nextMessage(s *stream, b []byte) []byte {
 	for ; w.head < len(w.outbox) && n < limit; w.head++ {
 		o := &w.outbox[w.head]
 		ring := &w.rings[o.client]
-		if ring.full() {
+		if ring.full() || now >= w.engine.deadlineOf(o) {
 			w.blocked = append(w.blocked, *o)
 			continue
 		}
@@ -163,17 +163,13 @@ func (w *worker) nextMessage(s *stream, b []byte) []byte {
 
 // appendTransfer appends one request to a message and marks it as sent.
 func (w *worker) appendTransfer(b []byte, s *stream, ring *ring, timestamp uint64, e *entry, now int64) []byte {
-	if e.first == 0 {
-		e.first = now
-	}
 	e.sent, e.stream, e.state = now, s.number, entrySent
 	s.sent(1, now)
-	left := e.first + int64(w.engine.load.deadline) - now
 	return appendRequest(b, &request{
 		epoch: w.engine.bank.epoch, topology: w.engine.bank.hash,
 		client: ring.client, timestamp: timestamp, doneBelow: ring.low,
 		from: e.from, to: e.to, amount: e.amount, version: e.version,
-		deadlineMillis: uint32(max(left/int64(time.Millisecond), 1)),
+		deadlineMillis: w.engine.millisLeft(&e.op, now),
 	})
 }
 

@@ -1,6 +1,7 @@
 package bench
 
 import (
+	"paxbank/client/internal/nodes/replies"
 	"paxbank/client/rpc"
 	pb "paxbank/proto/paxbank/v1"
 )
@@ -88,30 +89,20 @@ func (w *worker) hand(s *stream, ring *ring, e *entry, r *reply) {
 // transfer has to be sent again. REQUIRES: w.mu is held.
 func (w *worker) classify(s *stream, at ref, e *entry, r *reply) (out outcome, final bool) {
 	current := s == w.stream
-	switch r.result {
-	case pb.Result_RESULT_COMMITTED:
-		out, final = committed, true
-	case pb.Result_RESULT_INSUFFICIENT_FUNDS:
-		out, final = insufficientFunds, true
-	case pb.Result_RESULT_INVALID:
-		out, final = invalid, true
-	case pb.Result_RESULT_ABORTED, pb.Result_RESULT_FAILED:
-		// The answer is about this attempt only; an earlier one may still take effect.
-		out, final = aborted, r.final || !e.unclear && e.stream == s.number
-	case pb.Result_RESULT_UNAVAILABLE:
-		out, final = unavailable, r.final
-	}
-	if leads := final || out == aborted; leads && current && w.probing {
+	meaning := replies.Of(replies.Transfer, r.result, r.final)
+	final = meaning.Decides(e.unclear || e.stream != s.number)
+	if leads := meaning.Decides(false); leads && current && w.probing {
 		w.probing, w.probeInFlight = false, false
 		w.signal()
 	}
 	if final {
-		return out, true
+		return countedAs(meaning), true
 	}
 	if e.state != entrySent || e.stream != s.number {
 		return 0, false // a later attempt is in flight or queued
 	}
 	e.state = entryWaiting
+	e.unclear = e.unclear || meaning.MayTakeEffect()
 	switch r.result {
 	case pb.Result_RESULT_NOT_LEADER:
 		w.retry = append(w.retry, at)
@@ -125,7 +116,6 @@ func (w *worker) classify(s *stream, at ref, e *entry, r *reply) (out outcome, f
 			w.tryNext(s.peer, "")
 		}
 	default: // unknown; aborted after an attempt without an answer; another epoch
-		e.unclear = e.unclear || r.result != pb.Result_RESULT_WRONG_EPOCH
 		w.delayed = append(w.delayed, at)
 		if current && w.probing {
 			w.tryNext(s.peer, "")

@@ -8,6 +8,7 @@ func (w *worker) endPauses(now int64) {
 }
 
 func (w *worker) expireOverdue(now int64) (freed []int32) {
+	w.blocked, freed = w.expireUnsent(w.blocked, now)
 	for c := range w.rings {
 		ring := &w.rings[c]
 		for t := ring.low; t < ring.next; t++ {
@@ -20,7 +21,7 @@ func (w *worker) expireOverdue(now int64) (freed []int32) {
 }
 
 func (w *worker) overdue(e *entry, now int64) bool {
-	late := now - e.first - int64(w.engine.load.deadline)
+	late := now - w.engine.deadlineOf(&e.op)
 	switch e.state {
 	case entryWaiting:
 		return late > 0
