@@ -14,7 +14,7 @@ const (
 	// KindView is the first entry that a leader proposes itself. Its Origin is the
 	// leader's ballot.
 	KindView
-	// KindJoin replaces the disk that votes for a node (membership.go). The layer above
+	// KindJoin replaces the disk that votes for a node (lostdisk.go). The layer above
 	// passes over it like a NO-OP.
 	KindJoin
 )

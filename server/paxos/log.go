@@ -12,7 +12,7 @@ type entryLog struct {
 	base uint64 // index of slot[0]
 	slot []Entry
 
-	// The disks that the log names (membership.go): up to base-1, and up to the end,
+	// The disks that the log names (lostdisk.go): up to base-1, and up to the end,
 	// chosen or not. joins are the indexes of the JOIN entries in slot, ascending.
 	before, named disks
 	joins         []uint64
