@@ -1,7 +1,6 @@
 package compat
 
 import (
-	"cmp"
 	"path/filepath"
 	"regexp"
 	"slices"
@@ -33,9 +32,6 @@ var aliasPackages = map[string][]string{
 	"client/grade":   {"grading/gradebook", "grading/machine", "grading/score", "grading/store", "grading/suite"},
 }
 
-// releasedAs has the paths that such packages had in the last release, where they differ.
-var releasedAs = map[string]string{"consoles/operator": "operator"}
-
 var (
 	changedType = regexp.MustCompile(`: changed from (.*) to (.*)$`)
 	// qualifier names a package that declares or exports such types.
@@ -51,10 +47,10 @@ func onlyMoved(complaint string) bool {
 
 func TestGoAPIIsCompatible(t *testing.T) {
 	old, apidiff := testenv.ReleasedSource(t), tool(t, "apidiff")
-	compare := func(before, now string, flags ...string) (complaints []string) {
+	compare := func(path string, flags ...string) (complaints []string) {
 		api := filepath.Join(t.TempDir(), "api")
-		testenv.Run(t, old, slices.Concat([]string{apidiff}, flags, []string{"-w", api, before})...)
-		out := testenv.Run(t, testenv.ModuleRoot(t), slices.Concat([]string{apidiff}, flags, []string{"-incompatible", api, now})...)
+		testenv.Run(t, old, slices.Concat([]string{apidiff}, flags, []string{"-w", api, path})...)
+		out := testenv.Run(t, testenv.ModuleRoot(t), slices.Concat([]string{apidiff}, flags, []string{"-incompatible", api, path})...)
 		for line := range strings.Lines(out) {
 			if line = strings.TrimSpace(line); strings.HasPrefix(line, "- ") && !onlyMoved(line) {
 				complaints = append(complaints, line)
@@ -62,7 +58,7 @@ func TestGoAPIIsCompatible(t *testing.T) {
 		}
 		return complaints
 	}
-	for _, complaint := range compare("paxbank", "paxbank", "-m") {
+	for _, complaint := range compare("paxbank", "-m") {
 		t.Error(complaint)
 	}
 	// The run above has compared the packages' own names, which an internal one
@@ -71,9 +67,7 @@ func TestGoAPIIsCompatible(t *testing.T) {
 	for pkg, targets := range aliasPackages {
 		aliased := aliasesIn(t, pkg)
 		for _, target := range targets {
-			before := "paxbank/client/internal/" + cmp.Or(releasedAs[target], target)
-			now := "paxbank/client/internal/" + target
-			for _, complaint := range compare(before, now) {
+			for _, complaint := range compare("paxbank/client/internal/" + target) {
 				if !ownName.MatchString(complaint) && aliased[firstName.FindString(complaint)] {
 					t.Errorf("%s %s", pkg, complaint)
 				}

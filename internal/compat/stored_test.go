@@ -13,7 +13,7 @@ func TestStoredResultsOpen(t *testing.T) {
 	testenv.Long(t)
 	testenv.Need(t, "tar", "gzip")
 	client := filepath.Join(testenv.Programs(t, "client", "server"), "client")
-	for _, release := range []string{"987f075", "b363519", "a4a8ead", "043662d0", "fc0fe7e8", "7cc4e369"} {
+	for _, release := range []string{"987f075", "b363519", "a4a8ead", "043662d0", "fc0fe7e8", "7cc4e369", "a222d298"} {
 		t.Run(release, func(t *testing.T) {
 			t.Parallel()
 			dir := t.TempDir()
@@ -103,5 +103,29 @@ func TestClassWithAKeptBuildIsGraded(t *testing.T) {
 	out := testenv.Run(t, dir, client, "grade", "eve", "--suite", "kept.yaml", "--slow-machine-ok")
 	if book := testenv.ReadFile(t, dir, "results/class/kept/gradebook.csv"); !strings.Contains(book, ",graded,4,4,") {
 		t.Errorf("want 4 of 4 points:\n%s\n%s", book, out)
+	}
+}
+
+func TestAcceptedPointsAndSweepsOpen(t *testing.T) {
+	testenv.Long(t)
+	testenv.Need(t, "tar", "gzip")
+	t.Parallel()
+	client, dir := testenv.Program(t, "client"), t.TempDir()
+	testenv.Run(t, "testdata", "tar", "-xzf", "a222d298.tar.gz", "-C", dir)
+	for range 2 { // the second reads what the first has stored
+		out := testenv.Run(t, dir, client, "grade", "--suite", "local.yaml")
+		book := testenv.ReadFile(t, dir, "results/class/local/gradebook.csv")
+		if !strings.Contains(book, ",graded,3,6,") || strings.Contains(out, "outdated") {
+			t.Errorf("want the 3 of 6 points that were accepted:\n%s\n%s", book, out)
+		}
+	}
+
+	values, _ := filepath.Glob(filepath.Join(dir, "swept/bench/2*/*/bench.json")) // the pattern is valid
+	if len(values) != 2 {
+		t.Fatalf("the sweep has the benchmarks %q", values)
+	}
+	bench := strings.Fields("bench --clusters 1 --nodes-per-cluster 1 --transactions 50 --compare")
+	if out := testenv.Run(t, dir, slices.Concat([]string{client}, bench, values[:1])...); !strings.Contains(out, "before") {
+		t.Errorf("a value of the sweep is not compared:\n%s", out)
 	}
 }

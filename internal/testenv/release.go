@@ -8,7 +8,7 @@ import (
 )
 
 // Release is the commit of the last release, which compatibility is checked against.
-const Release = "7cc4e369"
+const Release = "a222d298"
 
 // ReleasedSource returns a directory with the source of the last release. The test is long.
 func ReleasedSource(t testing.TB) string {

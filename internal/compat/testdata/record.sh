@@ -75,6 +75,17 @@ cat - lab.consoles/c_young.yaml <<<'build: cp source.sh bank.sh' >kept.consoles/
 cp lab.yaml kept.yaml
 ./client grade eve --suite kept.yaml --slow-machine-ok
 ls results/.dependencies/builds/*
+
+# In a sixth, staff have accepted the certain points of all. Its second set cannot be judged in this course.
+printf '%s\n' '1,"(1, 2, 3)",' '2,"(1, 2, 4)",' >e.csv
+cp -r lab.consoles local.consoles
+printf '%s\n' 'course: {bank: {clusters: 1, nodes_per_cluster: 1, items: 9}, execution: local}' 'overrides: local.scores.yaml' \
+	'sections: [{name: Basics, testset: e.csv, points: 6}]' >local.yaml
+echo 'all-waiting: {score: certain, reason: the output was read}' >local.scores.yaml
+./client grade c_young --suite local.yaml --sandbox none --slow-machine-ok
+
+./client bench --clusters 1 --nodes-per-cluster 1 --duration 1s --warmup 0s --sweep rate=20,50 --results swept
+
 # No command reads the pages, and they are large.
 tar -czf "$archive" --owner 0 --group 0 --exclude '*.html' --exclude .lock a.* suite.yaml bob c.csv lab.* staff.* c_young export.csv \
-	d.csv dee menu.* eve kept.* results
+	d.csv dee menu.* eve kept.* e.csv local.* swept results
