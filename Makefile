@@ -1,6 +1,6 @@
 # make            build bin/paxbank and bin/paxbank-server, also named bin/client and bin/server
 # make install    install paxbank and paxbank-server; PREFIX=~/.local, DESTDIR=
-# make test       the tests to run before a commit; RACE=1 with the race detector, TESTFLAGS=-count=1 without the cache
+# make test       the quick suite, go test ./...; TESTFLAGS=-count=1 without the cache, TESTFLAGS=-race
 # make test-all   also the long tests, with the race detector where goroutines share memory (TIMEOUT=15m for a package)
 # make race       all tests afresh, every package with the race detector
 # make sim        the simulator: SEEDS=n FIRST=n FOR=10m, or SEED=n V=1 to repeat one; SHAPE=3x3 FAULTS=rift,crash
@@ -48,8 +48,7 @@ VERSION   ?=
 # Only from the command line: a variable of the environment must not weaken the sandbox.
 SANDBOX    =
 # Neither may one leave out tests.
-SKIPS      =
-AFTER      =
+AFTER_QUICK =
 
 # The server does not compress with zstd. Without the tag, Pebble compiles its C sources all the same.
 export GOFLAGS := -tags=pebblegozstd $(shell $(GO) env GOFLAGS)
@@ -76,24 +75,27 @@ install: build
 
 # By default, every program with the race detector waits for a second at its end.
 export GORACE ?= atexit_sleep_ms=10
-# Property tests draw the same cases every time; RAPID_SEED=0 draws new ones.
-export RAPID_SEED ?= 1
 
-# SLOWEST=20 lists the slowest tests. With STRICT=1 a skip is a failure, unless package testenv allows it.
-# SKIPS=FILE and AFTER=FILE let CI leave out what an earlier run has shown; see internal/testenv/suite.
-SUITE_RUNNER = $(GO) run ./internal/testenv/suite $(if $(STRICT),-strict) $(if $(SLOWEST),-slowest $(SLOWEST)) \
-	$(if $(SKIPS),-skips '$(SKIPS)') $(if $(AFTER),-after '$(AFTER)')
+# These flags only save time. make lint runs all of vet, and with fewer collections the compiler needs a fifth less.
+GO_TEST_FLAGS = -vet=off -toolexec='env GOGC=400' -timeout $(TIMEOUT)
+LONG = -tags=pebblegozstd,long
+# Many tests wait, so Go's default of one for each processor would leave a small machine idle.
+AT_ONCE = $(if $(filter-out 1 2 3,$(shell getconf _NPROCESSORS_ONLN 2>/dev/null)),,-p 4 -parallel 4)
 
-# The race detector compiles everything a second time, and makes most tests three times slower.
 test:
-	@PAXBANK_SKIP_LONG=1 $(SUITE_RUNNER) $(if $(RACE),-race) -- -timeout $(TIMEOUT) $(TESTFLAGS)
+	@$(TOOL) gotestsum --format-hide-empty-pkg --hide-summary=skipped -- $(GO_TEST_FLAGS) $(AT_ONCE) $(TESTFLAGS) ./...
+	@echo 'make test-all also runs the skipped tests.'
 
+# With STRICT=1 a skip is a failure, unless package testenv allows it. AFTER_QUICK=1 leaves out the packages that
+# make test runs whole.
 test-all:
-	@$(SUITE_RUNNER) -race -- -timeout $(TIMEOUT) $(TESTFLAGS)
+	@mkdir -p bin
+	@$(GO) run ./internal/testenv/suite $(if $(STRICT),-strict) $(if $(AFTER_QUICK),-after-quick) -- \
+		$(LONG) $(GO_TEST_FLAGS) $(TESTFLAGS)
 
 # client/flood measures memory, which the race detector multiplies.
 race:
-	$(GO) test -race -count=1 -timeout $(TIMEOUT) $$($(GO) list ./... | grep -v /client/flood$$)
+	$(GO) test $(LONG) -race -count=1 -timeout $(TIMEOUT) $$($(GO) list ./... | grep -v /client/flood$$)
 
 sim:
 	$(GO) run ./server/sim/cmd/sim $(if $(SEED),-seed $(SEED),-seeds $(SEEDS) -first $(FIRST)) \

@@ -17,6 +17,7 @@ import (
 	"go.uber.org/goleak"
 
 	"paxbank/internal/fakebank"
+	"paxbank/internal/testenv"
 	"paxbank/internal/topology"
 	pb "paxbank/proto/paxbank/v1"
 )
@@ -193,6 +194,7 @@ func TestLatencyFromTheIntendedStart(t *testing.T) {
 }
 
 func TestUnknownOutcomesAreSettled(t *testing.T) {
+	testenv.Long(t)
 	for _, unary := range []bool{false, true} {
 		for _, fate := range []fakebank.Fate{fakebank.Swallow, fakebank.DoSilently, fakebank.Doubt} {
 			b, c := fake(t), small()

@@ -14,6 +14,7 @@ import (
 	"time"
 
 	"paxbank/internal/fakebank"
+	"paxbank/internal/testenv"
 )
 
 // profiledNodes writes logs for the nodes of b with the address of handler as that of
@@ -39,6 +40,7 @@ func profiledNodes(t *testing.T, b *fakebank.Bank, handler http.Handler) (logs s
 }
 
 func TestProfilesOfNodesAndDriver(t *testing.T) {
+	testenv.Long(t)
 	handler := http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		io.WriteString(w, r.URL.String())
 	})
@@ -85,6 +87,7 @@ func TestProfilesOfNodesAndDriver(t *testing.T) {
 }
 
 func TestProfilesThatCannotBeTaken(t *testing.T) {
+	testenv.Long(t)
 	b := fake(t)
 	bank, err := connect(b.Topology(), nil)
 	if err != nil {

@@ -11,6 +11,8 @@ import (
 
 	"github.com/gocarina/gocsv"
 	"github.com/google/go-cmp/cmp"
+
+	"paxbank/internal/testenv"
 )
 
 // idle returns an engine that has never run, with the clock at 0.
@@ -94,6 +96,7 @@ func TestSampleHasWhatEndedSinceTheLast(t *testing.T) {
 // TestSeriesIsComplete: every operation is in one sample, however it was sent, and what is
 // read from the files is what was measured.
 func TestSeriesIsComplete(t *testing.T) {
+	testenv.Long(t)
 	for name, change := range map[string]func(*Command){
 		"streams": func(*Command) {},
 		"reads":   func(c *Command) { c.Read = ptr(50.0) },

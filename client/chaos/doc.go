@@ -2,7 +2,7 @@
 // killed, suspended and disconnected, and checks that no acknowledged transfer is lost
 // or applied twice. The package contains only tests.
 //
-//	go test ./client/chaos                     the short run, as in CI
+//	go test -tags long ./client/chaos          the short run, as in CI
 //	CHAOS_TIME=2m go test -timeout 10m ./client/chaos -run TestChaos -v
 //	CHAOS_SEED=42 ...                          the same faults and transfers again
 //	CHAOS_ITEMS=33000000 ... -run TestNewFollower   a state of 300 MB

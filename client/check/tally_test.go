@@ -7,6 +7,8 @@ import (
 	"testing"
 
 	"pgregory.net/rapid"
+
+	_ "paxbank/internal/testenv/seeded"
 )
 
 // The values are those of the textbook formula as other programs compute it

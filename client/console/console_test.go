@@ -58,9 +58,14 @@ type project struct {
 	virtual map[string]program
 }
 
+// newProject returns one with real processes.
 func newProject(t *testing.T, sets string) *project {
+	testenv.Long(t)
+	return projectWith(t, sets)
+}
+
+func projectWith(t *testing.T, sets string) *project {
 	testenv.NeedLinux(t)
-	testenv.Once(t) // a test that gives its project a sandbox needs bwrap, and so has not passed without it
 	p := &project{T: t, policy: &sandbox.Policy{Mode: sandbox.None, Work: t.TempDir()}}
 	p.write("t.csv", sets)
 	p.read()
@@ -69,7 +74,7 @@ func newProject(t *testing.T, sets string) *project {
 
 // newVirtualProject returns one without processes or real waits. Its descriptions may name bank as BANK.
 func newVirtualProject(t *testing.T, sets string, bank program) *project {
-	p := newProject(t, sets)
+	p := projectWith(t, sets)
 	p.virtual = maps.Clone(programs)
 	p.virtual["BANK"] = bank
 	return p

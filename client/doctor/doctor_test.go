@@ -101,6 +101,7 @@ func expect(t *testing.T, r *Report, want map[id]Result) {
 }
 
 func TestServerPasses(t *testing.T) {
+	testenv.Long(t)
 	t.Parallel()
 	dir := t.TempDir()
 	r, err := Examine(t.Context(), Options{Command: serverCommand(t), Topology: small(t), Dir: dir})
@@ -341,6 +342,7 @@ func TestWrongEffectsAreFound(t *testing.T) {
 
 // If no node can be configured, the check suite does not keep trying.
 func TestNoNodeCanBeConfigured(t *testing.T) {
+	testenv.Long(t)
 	t.Parallel()
 	var calls atomic.Int32
 	r := examine(t, running(t), interceptors{"Configure": func(string, proto.Message, func(proto.Message) (proto.Message, error)) (proto.Message, error) {

@@ -7,6 +7,8 @@ import (
 	"unicode"
 
 	"pgregory.net/rapid"
+
+	_ "paxbank/internal/testenv/seeded"
 )
 
 func TestText(t *testing.T) {

@@ -63,8 +63,7 @@ func provideServer(t *testing.T) string {
 // newClass writes a suite whose sections all run basics.csv.
 func newClass(t *testing.T, sections string) *class {
 	t.Helper()
-	mode, _ := sandboxOfClasses()
-	testenv.Once(t, mode)
+	testenv.System(t)
 	server := sharedServer(t)
 	k := &class{t: t, dir: t.TempDir(), server: server}
 	fixture.Write(t, k.dir, fixture.Basics)

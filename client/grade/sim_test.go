@@ -119,11 +119,10 @@ func memoryDir(t *testing.T) string {
 
 func TestHistories(t *testing.T) {
 	testenv.NeedLinux(t)
-	testenv.Once(t, *firstSeed, *histories, (&sandbox.Policy{Mode: sandbox.Auto}).HasOwnFiles())
 	sim := newSimulator(t)
 	t.Setenv("TMPDIR", memoryDir(t))
 	failures := 0
-	for seed := *firstSeed; seed < *firstSeed+*histories; seed++ {
+	for seed := *firstSeed; seed < *firstSeed+testenv.Seeds(*histories); seed++ {
 		play := func(steps []step) (violation string) {
 			synctest.Test(t, func(t *testing.T) {
 				w := sim.newWorld(t.TempDir())

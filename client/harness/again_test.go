@@ -15,6 +15,7 @@ import (
 	"paxbank/client/record"
 	"paxbank/client/report"
 	"paxbank/internal/fakebank"
+	"paxbank/internal/testenv"
 	"paxbank/internal/topology"
 	pb "paxbank/proto/paxbank/v1"
 )
@@ -22,6 +23,7 @@ import (
 // A set that does not pass runs again if a busy machine explains it. Every try stays in
 // the results, with its history.
 func TestRunsAgain(t *testing.T) {
+	testenv.Long(t)
 	for _, c := range []struct {
 		name       string
 		contention float64

@@ -10,6 +10,7 @@ import (
 
 	"paxbank/client/escape"
 	"paxbank/client/launch"
+	_ "paxbank/internal/testenv/seeded"
 )
 
 func TestCommandLine(t *testing.T) {

@@ -98,6 +98,7 @@ func (r *shellRun) expect(verdicts string) *Result {
 func overlapped(res *Result, i int) bool { return res.Run.Sets[i].Started < res.Run.Sets[i-1].Ended }
 
 func TestConsoleSetsOverlapAndShareNothing(t *testing.T) {
+	testenv.Long(t)
 	t.Parallel()
 	outside, port := t.TempDir(), listening(t)
 	self, err := os.Executable()
@@ -151,6 +152,7 @@ func (m *watchfulMachine) Admit(ctx context.Context) error {
 
 // The processors are free while a copy is in `setup`. That must not count as room for a further one.
 func TestNoSetStartsWhileAnotherIsPrepared(t *testing.T) {
+	testenv.Long(t)
 	t.Parallel()
 	r := newShellRun(t, "pay() { sleep 100; }", "setup: sleep .5; echo prepared\n", "(1, 2, 1)", "(1, 2, 2)", "(1, 2, 3)", "(1, 2, 4)")
 	r.overlap()
@@ -193,6 +195,7 @@ func (m *heavyMachine) Admit(ctx context.Context) error {
 }
 
 func TestSetsOfAHeavyProjectRunInTurn(t *testing.T) {
+	testenv.Long(t)
 	t.Parallel()
 	r := newShellRun(t, "pay() { sleep .5; move $*; }", "", "(1, 2, 1)", "(1, 2, 2)", "(1, 2, 3)")
 	r.overlap()
@@ -241,6 +244,7 @@ func listening(t *testing.T) int {
 }
 
 func TestConsoleThatNeedsTheMachineRunsInTurn(t *testing.T) {
+	testenv.Long(t)
 	t.Parallel()
 	testenv.NeedLinux(t)
 	ours := fmt.Sprintf(`grep -q ':%04X ' /proc/net/tcp`, listening(t)) // stands for its database
@@ -265,6 +269,7 @@ func TestSetsAheadGetThePauseThatTheCalibrationFinds(t *testing.T) {
 }
 
 func TestHeldUpSetIsRepeated(t *testing.T) {
+	testenv.Long(t)
 	t.Parallel()
 	for name, c := range map[string]struct {
 		shared     bool
@@ -306,6 +311,7 @@ func TestHeldUpTryCountsIfNoDelayExplainsIt(t *testing.T) {
 
 // The transfer commits only in the second try, and later than the first one was awaited.
 func TestHeldUpTryIsNotAwaitedAndTheNextOneIs(t *testing.T) {
+	testenv.Long(t)
 	t.Parallel()
 	tried := filepath.Join(t.TempDir(), "tried")
 	r := newShellRun(t, fmt.Sprintf("pay() { [ $1$3 = 17 ] || { move $*; return; }; mkdir %s 2>/dev/null || { (sleep 3; move $*) & }; }", tried), "deadline: 1h", "(1, 2, 7)")
@@ -316,6 +322,7 @@ func TestHeldUpTryIsNotAwaitedAndTheNextOneIs(t *testing.T) {
 }
 
 func TestHeldUpSetAheadEndsAlone(t *testing.T) {
+	testenv.Long(t)
 	t.Parallel()
 	r := newShellRun(t, "pay() { [ $1$3 = 17 ] || move $*; }", "deadline: 2s", "(1, 2, 1)", "(1, 2, 7)", "(1, 2, 2)")
 	r.overlap()
@@ -328,6 +335,7 @@ func TestHeldUpSetAheadEndsAlone(t *testing.T) {
 
 // Set 1 loses its transfer, and is awaited until the deadline. Set 2 loses it once, and so runs again.
 func TestReplaySkipsTheWaitOfAFailedSet(t *testing.T) {
+	testenv.Long(t)
 	t.Parallel()
 	tried := filepath.Join(t.TempDir(), "tried")
 	r := newShellRun(t, fmt.Sprintf("pay() { case $1$3 in 56) ;; 17) [ -e %s ] && move $*; touch %[1]s;; *) move $*;; esac; }", tried), "deadline: 4s", "(5, 6, 6)", "(1, 2, 7)")
@@ -352,6 +360,7 @@ func TestReplaySkipsTheWaitOfAFailedSet(t *testing.T) {
 }
 
 func TestSetThatCannotBeTypedCostsNoOther(t *testing.T) {
+	testenv.Long(t)
 	t.Parallel()
 	for _, keep := range []bool{false, true} {
 		r := newShellRun(t, "", "", "(1, 2, 1)", "LF", "LF", "LF", "(2, 3, 2)")

@@ -11,6 +11,7 @@ import (
 )
 
 func TestNodeThatCannotRestartCostsOneSet(t *testing.T) {
+	testenv.Long(t)
 	t.Parallel()
 	dir := t.TempDir()
 	testenv.WriteFiles(t, dir, map[string]string{"t.csv": "1,\"(1, 2, 3)\"\n,F(n3)\n2,\"(5, 6, 3)\"\n"})

@@ -9,7 +9,7 @@
 // rows always, ci rows also by make e2e (INTEROP=ci), and all rows, correct variants with both
 // kinds of fault, by
 //
-//	INTEROP=all go test ./client/interop
+//	INTEROP=all go test -tags long ./client/interop
 //
 // which takes some minutes on an idle machine, and none with INTEROP=none. A run with the
 // verdict unknown is repeated, because the machine may have been too slow.

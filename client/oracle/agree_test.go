@@ -11,6 +11,7 @@ import (
 
 	"paxbank/client/outcome"
 	"paxbank/client/testset"
+	_ "paxbank/internal/testenv/seeded"
 	"paxbank/internal/topology"
 )
 

@@ -18,6 +18,7 @@ import (
 
 	"paxbank/client/outcome"
 	"paxbank/client/testset"
+	_ "paxbank/internal/testenv/seeded"
 	"paxbank/internal/topology"
 )
 

@@ -13,6 +13,7 @@ import (
 	"paxbank/client/outcome"
 	"paxbank/client/record"
 	"paxbank/client/testset"
+	"paxbank/internal/testenv"
 )
 
 // A bank that elects a leader only when a client asks it is read while the runner waits.
@@ -89,6 +90,7 @@ func TestNodeRejectsConfigure(t *testing.T) {
 // A live node that refuses requests is named, and does not make its cluster one without a
 // quorum.
 func TestLiveNodeRefuses(t *testing.T) {
+	testenv.Long(t)
 	b, r := bank(t, Options{Deadline: 2 * time.Second})
 	b.Refuse = func(node string) bool { return node < "n4" }
 	res := run(t, r, testset.Set{Commands: []testset.Command{transfer(1, 1, 2, 1)}})
@@ -100,6 +102,7 @@ func TestLiveNodeRefuses(t *testing.T) {
 
 // The same for a leader alone, which the other nodes still name.
 func TestLiveLeaderRefuses(t *testing.T) {
+	testenv.Long(t)
 	b, r := bank(t, Options{Deadline: 300 * time.Millisecond})
 	b.Refuse = func(node string) bool { return node == "n1" }
 	res := run(t, r, testset.Set{Commands: []testset.Command{read(1, 1)}})

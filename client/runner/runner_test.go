@@ -17,6 +17,7 @@ import (
 	"paxbank/client/session"
 	"paxbank/client/testset"
 	"paxbank/internal/fakebank"
+	"paxbank/internal/testenv"
 	"paxbank/internal/topology"
 	pb "paxbank/proto/paxbank/v1"
 )
@@ -222,6 +223,7 @@ func TestUnknownIsResolved(t *testing.T) {
 
 // A command that had no effect by its deadline is sent again, as on a busy machine.
 func TestLateCommandIsRepeated(t *testing.T) {
+	testenv.Long(t)
 	b, r := bank(t, Options{Deadline: 300 * time.Millisecond})
 	sends := map[int64]int{}
 	b.Decide = func(_ string, q *pb.TransactionRequest) fakebank.Fate {

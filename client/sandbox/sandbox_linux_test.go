@@ -76,6 +76,7 @@ func TestEnvironmentIsClean(t *testing.T) {
 }
 
 func TestOutputIsCut(t *testing.T) {
+	testenv.System(t)
 	eachMode(t, func(t *testing.T, mode Mode) {
 		s := newScene(t, mode)
 		_, text := s.shell(t, "echo begin; head -c 100000000 /dev/zero; echo end")
@@ -87,6 +88,7 @@ func TestOutputIsCut(t *testing.T) {
 }
 
 func TestTimeUp(t *testing.T) {
+	testenv.System(t)
 	eachMode(t, func(t *testing.T, mode Mode) {
 		s := newScene(t, mode)
 		nap := nap()

@@ -352,6 +352,7 @@ func TestNetwork(t *testing.T) {
 
 // What a program takes is counted by a cgroup, and where there is none by the watcher.
 func TestLimits(t *testing.T) {
+	testenv.System(t)
 	contained(t)
 	for _, withCgroup := range []bool{true, false} {
 		procgroup.NoCgroups = !withCgroup

@@ -8,6 +8,8 @@ import (
 	"unicode/utf8"
 
 	"pgregory.net/rapid"
+
+	_ "paxbank/internal/testenv/seeded"
 )
 
 // A file in any accepted dialect has the same meaning as the canonical form.

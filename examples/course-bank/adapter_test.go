@@ -13,7 +13,7 @@ import (
 // A bank with a protocol of its own passes a test set by its adapter: with transfers in and across
 // clusters, and a node that fails and recovers.
 func TestAdapter(t *testing.T) {
-	testenv.Once(t)
+	testenv.Long(t)
 	dir := testenv.Programs(t, "client")
 	testenv.Install(t, "examples/course-bank", filepath.Join(dir, "node"))
 	run := exec.Command(filepath.Join(dir, "client"), "run", "small.csv", "--clusters", "2", "--items", "600", "--results", filepath.Join(dir, "results"),

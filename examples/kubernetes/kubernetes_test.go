@@ -171,7 +171,7 @@ func TestClass(t *testing.T) {
 // The pods of the first cluster begin a bank, and say that they are ready.
 func TestBank(t *testing.T) {
 	testenv.NeedLinux(t) // the nodes listen on 127.x.y.z
-	testenv.Once(t)
+	testenv.Long(t)
 	programs(t)
 	dir := t.TempDir()
 	topology := read(t, "bank.yaml", "ConfigMap").Data["bank.yaml"]

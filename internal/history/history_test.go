@@ -9,6 +9,8 @@ import (
 
 	"go.uber.org/goleak"
 	"pgregory.net/rapid"
+
+	_ "paxbank/internal/testenv/seeded"
 )
 
 func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }

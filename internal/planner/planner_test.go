@@ -9,6 +9,8 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"paxbank/internal/testenv"
 )
 
 // equal returns a problem with equal clusters of consecutive items.
@@ -100,6 +102,7 @@ func (l load) generate(seed uint64, items, count int) [][2]int64 {
 // TestLoads compares how many of the next transfers are cross-shard with what a plan is
 // expected to leave.
 func TestLoads(t *testing.T) {
+	testenv.Long(t)
 	const items, count = 9000, 100_000
 	for _, c := range []struct {
 		load

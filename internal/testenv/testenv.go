@@ -1,7 +1,9 @@
 // Package testenv builds the programs that tests run, and states what a test requires.
 //
-// A test that cannot run is skipped with a reason that `make test` lists at its end. CI installs
-// the optional programs, and fails on every skip that does not come from Long, Once, Unsupported or Optional.
+// Plain `go test` is the quick suite. Long and System mark the tests that run only on request.
+//
+// A test that cannot run is skipped with a reason that `make test-all` lists at its end. CI installs
+// the optional programs, and fails on every skip that does not come from Unsupported or Optional.
 package testenv
 
 import (
@@ -10,13 +12,12 @@ import (
 	"os/exec"
 	"path/filepath"
 	"runtime"
+	"slices"
 	"testing"
 )
 
 // The reasons for a skip start with these words, by which the test runner groups them.
 const (
-	LongPrefix        = "long test"
-	PassedPrefix      = "passed in an earlier run"
 	MissingPrefix     = "not installed: "
 	UnsupportedPrefix = "not on this system: "
 	OptionalPrefix    = "optional: "
@@ -24,15 +25,14 @@ const (
 
 // The variables by which make and the test runner talk to tests.
 const (
-	SkipLong   = "PAXBANK_SKIP_LONG"
 	ProgramCgo = "PAXBANK_PROGRAM_CGO" // CGO_ENABLED for the programs that tests build
-	PassedDir  = "PAXBANK_PASSED"      // where Once keeps its marks
 	smallest   = "PAXBANK_SMALLEST"
 )
 
 // debianPackages names the Debian package of a program, where the two names differ.
 var debianPackages = map[string]string{
 	"bwrap":           "bubblewrap",
+	"etcd":            "etcd-server",
 	"ip":              "iproute2",
 	"node":            "nodejs",
 	"nsenter":         "util-linux",
@@ -42,18 +42,6 @@ var debianPackages = map[string]string{
 	"systemd-analyze": "systemd",
 	"unshare":         "util-linux",
 }
-
-// Long marks a test that takes more than a few seconds. `make test` and `go test -short` skip it.
-func Long(t testing.TB) {
-	t.Helper()
-	if Quick() {
-		skip(t, LongPrefix)
-	}
-}
-
-// Quick reports whether long tests are left out. make test does not use -short for that, with which property tests try
-// a fifth of their cases.
-func Quick() bool { return testing.Short() || os.Getenv(SkipLong) != "" }
 
 // Smallest reports whether benchmarks only have to show that they work, as in `make bench-once`. They then do the
 // least that reaches all their code, and judge no speed.
@@ -67,10 +55,16 @@ func Sizes[T any](sizes ...T) []T {
 	return sizes
 }
 
-// Need skips the test unless all programs are in PATH.
+// basicTools are the programs that the quick suite may use.
+var basicTools = []string{"awk", "bash", "git", "gzip", "make", "sh", "tar"}
+
+// Need skips the test unless all programs are in PATH. Any but a basic tool makes it a System test.
 func Need(t testing.TB, programs ...string) {
 	t.Helper()
 	for _, program := range programs {
+		if !slices.Contains(basicTools, program) {
+			System(t)
+		}
 		if _, err := exec.LookPath(program); err != nil {
 			pkg, ok := debianPackages[program]
 			if !ok {
@@ -94,19 +88,19 @@ func NeedNodeModules(t testing.TB, dir string) {
 // Missing skips the test because what is not installed. install is the command that installs it.
 func Missing(t testing.TB, what, install string) {
 	t.Helper()
-	skip(t, fmt.Sprintf("%s%s (%s)", MissingPrefix, what, install))
+	t.Skipf("%s%s (%s)", MissingPrefix, what, install)
 }
 
 // Unsupported skips the test because the system lacks a feature or a privilege that cannot be installed.
 func Unsupported(t testing.TB, why any) {
 	t.Helper()
-	skip(t, fmt.Sprintf("%s%v", UnsupportedPrefix, why))
+	t.Skipf("%s%v", UnsupportedPrefix, why)
 }
 
 // Optional skips a test that CI leaves out on purpose. how says what makes it run.
 func Optional(t testing.TB, how string) {
 	t.Helper()
-	skip(t, OptionalPrefix+how)
+	t.Skip(OptionalPrefix + how)
 }
 
 // NeedLinux skips the test on other systems.

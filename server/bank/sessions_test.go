@@ -9,6 +9,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 	"github.com/google/go-cmp/cmp/cmpopts"
 
+	"paxbank/internal/testenv"
 	"paxbank/server/ids"
 	"paxbank/server/internal/ringmap"
 )
@@ -140,6 +141,7 @@ func TestCheckpointInPieces(t *testing.T) {
 // A prepared session that eviction passes over counts as used again. A checkpoint that began
 // before must not see that.
 func TestSparedSessionDuringACheckpoint(t *testing.T) {
+	testenv.Long(t)
 	l := newLog(t)
 	l.apply(bounds(1, 100, 100), EffectApplied)
 	l.apply(cross(PhasePrepare, RoleCoordinator, 0, txn(2, 1), 5, 99, 4), EffectPrepared)

@@ -7,6 +7,7 @@ import (
 
 	"pgregory.net/rapid"
 
+	_ "paxbank/internal/testenv/seeded"
 	"paxbank/server/ids"
 )
 

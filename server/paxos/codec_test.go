@@ -8,6 +8,7 @@ import (
 	"github.com/google/go-cmp/cmp/cmpopts"
 	"pgregory.net/rapid"
 
+	_ "paxbank/internal/testenv/seeded"
 	"paxbank/server/ids"
 )
 

@@ -11,6 +11,7 @@ import (
 	"github.com/cockroachdb/pebble/v2/vfs"
 	"github.com/cockroachdb/pebble/v2/vfs/errorfs"
 
+	"paxbank/internal/testenv"
 	"paxbank/internal/topology"
 	pb "paxbank/proto/paxbank/v1"
 )
@@ -20,6 +21,7 @@ import (
 // line that gives the reason. When the disks work again and the nodes are back, the
 // transfer has the same outcome on all nodes.
 func TestFailingDisk(t *testing.T) {
+	testenv.Long(t)
 	for _, c := range []struct {
 		name  string
 		size  int

@@ -8,6 +8,7 @@ import (
 	"google.golang.org/protobuf/testing/protocmp"
 	"pgregory.net/rapid"
 
+	_ "paxbank/internal/testenv/seeded"
 	pb "paxbank/proto/paxbank/v1"
 	"paxbank/server/ids"
 )

@@ -3,12 +3,15 @@ package sim
 import (
 	"strings"
 	"testing"
+
+	"paxbank/internal/testenv"
 )
 
 // TestBoundsAreReachedWhereTheyAreSmall: the limits of the log are reached in runs
 // with low ones, and in no others, because a run is too short for those of a real
 // node. Gaps occur everywhere.
 func TestBoundsAreReachedWhereTheyAreSmall(t *testing.T) {
+	testenv.Long(t)
 	split := []string{boundViewPart, boundEntries, boundBytes, boundCatchUp, boundInFlight, boundFar, boundChunks, boundAssembled}
 	met, tightRuns := Coverage{}, 0
 	for seed := range uint64(60) {

@@ -1,10 +1,15 @@
 package sim
 
-import "testing"
+import (
+	"testing"
+
+	"paxbank/internal/testenv"
+)
 
 // A failing run is reduced. The smaller run violates the same invariant, and its
 // options reproduce it.
 func TestShrink(t *testing.T) {
+	testenv.Long(t)
 	opt := Options{Requests: 150, sabotage: sabotageNoSync}
 	var failed Result
 	for failed.Failure == nil || failed.Steps < 1000 { // a short run may be as small as it can be

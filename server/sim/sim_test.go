@@ -4,6 +4,7 @@ import (
 	"testing"
 	"time"
 
+	"paxbank/internal/testenv"
 	"paxbank/server/bank"
 	"paxbank/server/ids"
 	"paxbank/server/paxos"
@@ -18,7 +19,7 @@ const budget = 12 * time.Second
 func TestSeeds(t *testing.T) {
 	started := time.Now()
 	seeds := uint64(0)
-	for time.Since(started) < budget && seeds < 60 {
+	for time.Since(started) < budget && seeds < testenv.Seeds[uint64](60) {
 		seeds++
 		res := Run(Options{Seed: seeds})
 		if res.Failure != nil {

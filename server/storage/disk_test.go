@@ -17,6 +17,7 @@ import (
 	"github.com/cockroachdb/pebble/v2/vfs"
 	"github.com/cockroachdb/pebble/v2/vfs/errorfs"
 
+	"paxbank/internal/testenv"
 	"paxbank/server/paxos"
 )
 
@@ -107,6 +108,7 @@ func bulky(n uint64) paxos.Record {
 // the process ends at once with one line that names the cause. All acknowledged
 // records are there when the disk works again.
 func TestFailingDisk(t *testing.T) {
+	testenv.Long(t)
 	for _, c := range diskFailures {
 		t.Run(c.name, func(t *testing.T) {
 			dir := filepath.Join(t.TempDir(), "data")

@@ -16,6 +16,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 	"go.uber.org/goleak"
 
+	"paxbank/internal/testenv"
 	"paxbank/server/ids"
 	"paxbank/server/paxos"
 )
@@ -201,6 +202,7 @@ func TestResetIsDurable(t *testing.T) {
 // one. This must not be reported as damage. Small writes go where the log already
 // has zeros.
 func TestTornWrite(t *testing.T) {
+	testenv.Long(t)
 	for _, size := range []int{30, 30_000} {
 		t.Run(fmt.Sprint(size), func(t *testing.T) { tearWrites(t, size) })
 	}

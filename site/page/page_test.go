@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	"paxbank/client/check"
+	"paxbank/internal/testenv"
 	"paxbank/internal/trace"
 	"paxbank/internal/viewer"
 )
@@ -41,6 +42,7 @@ func TestUnknownIsNoPass(t *testing.T) {
 // A correct bank is never blamed, whatever the user fails and recovers at any moment, also while
 // links are cut.
 func TestCorrectBankIsNotBlamed(t *testing.T) {
+	testenv.Long(t)
 	for name, most := range map[string]int{"course.csv": 16, "partitions.csv": 7, "resharding.csv": 7, "levels.csv": 5} {
 		file := text(t, name)
 		sets := Answer(&Request{TestSet: file}).Sets

@@ -12,6 +12,7 @@ import (
 
 	"paxbank/client/check"
 	"paxbank/client/launch"
+	"paxbank/internal/testenv"
 )
 
 // courseFile is a test set in the style of a course.
@@ -155,6 +156,7 @@ var suggested = regexp.MustCompile(`(?m)(?:^  (.*):\n    |If that is its bank: )
 func unwrapped(output string) string { return strings.ReplaceAll(output, "\n  ", " ") }
 
 func TestCourseFiles(t *testing.T) {
+	testenv.Long(t)
 	t.Chdir(t.TempDir())
 	suffixes := slices.Sorted(maps.Keys(encodings))[1:]
 	for i, c := range courseFiles() {

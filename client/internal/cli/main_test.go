@@ -3,13 +3,11 @@ package cli
 import (
 	"errors"
 	"fmt"
-	"io"
 	"os"
 	"os/exec"
 	"os/signal"
 	"path"
 	"path/filepath"
-	"regexp"
 	"strconv"
 	"strings"
 	"syscall"
@@ -22,6 +20,7 @@ import (
 	"github.com/rogpeppe/go-internal/testscript"
 
 	"paxbank/client/check"
+	"paxbank/client/internal/grading/machine"
 	"paxbank/internal/fakebank"
 	"paxbank/internal/testenv"
 	"paxbank/internal/topology"
@@ -32,6 +31,7 @@ func TestMain(m *testing.M) {
 	sandbox.Early()
 	// Most commands are short, and would spend a third of their time on collections.
 	os.Setenv("GOGC", "400")
+	machine.SampleTime /= 10 // every grading measures the machine
 	testscript.Main(m, map[string]func(){"client": func() { Main("") }})
 }
 
@@ -46,17 +46,12 @@ func TestScripts(t *testing.T) {
 			runPrefixed(ts, append([]string{word}, rest...))
 		}
 	}
-	dir, dependsOnMachine := filepath.Join("testdata", "script"), machineDependence(t)
 	testscript.Run(t, testscript.Params{
-		Dir:  dir,
+		Dir:  filepath.Join("testdata", "script"),
 		Cmds: map[string]func(*testscript.TestScript, bool, []string){"exits": prefixed("exits"), "fakebank": prefixed("fakebank")},
 		Setup: func(env *testscript.Env) error {
-			script := env.T().(testing.TB)
-			if !dependsOnMachine.MatchString(testenv.ReadFile(script, dir, path.Base(script.Name())+".txtar")) {
-				testenv.Once(script)
-			}
+			prepareScript(env.T().(testing.TB), env.WorkDir)
 			env.Setenv("GOGC", os.Getenv("GOGC"))
-			env.Setenv(testenv.RoughSpeed, "1")
 			env.Setenv("GORACE", "atexit_sleep_ms=10") // by default every program waits for 1 s at its end
 			return nil
 		},
@@ -77,37 +72,15 @@ func TestScripts(t *testing.T) {
 	})
 }
 
-// machineDependence matches a script that has a condition, mentions the sandbox, or runs a command that uses a sandbox
-// by default.
-func machineDependence(t *testing.T) *regexp.Regexp {
-	parser, err := newParser(&commandLine{}, "client", io.Discard, io.Discard, func() {})
-	if err != nil {
-		t.Fatal(err)
-	}
-	signs := []string{`(?m)^\[!?\w`, "sandbox"}
-	for _, command := range parser.Model.Children {
-		for _, flag := range command.Flags {
-			if flag.Name == "sandbox" && flag.Default != string(sandbox.None) {
-				signs = append(signs, `\bclient `+command.Name+`\b`)
-			}
-		}
-	}
-	return regexp.MustCompile(strings.Join(signs, "|"))
-}
-
-func TestWhichScriptsDependOnTheMachine(t *testing.T) {
-	depends := machineDependence(t)
-	for script, want := range map[string]bool{
-		"exits 1 client run set.csv\nstdout '[1-4] of 4'": false,
-		"exits 0 client regrade results":                  false,
-		"exits 0 client run set.csv --sandbox auto":       true,
-		"exits 0 client grade --suite suite.yaml":         true,
-		"exits 0 client describe --suite suite.yaml":      true,
-		"# Slow.\n[!quick] exits 0 client run set.csv":    true,
-	} {
-		if depends.MatchString(script) != want {
-			t.Errorf("%q: want %t", script, want)
-		}
+// prepareScript leaves only smoke.txtar in the quick suite.
+func prepareScript(script testing.TB, dir string) {
+	switch path.Base(script.Name()) {
+	case "smoke":
+		testenv.Install(script, "server", filepath.Join(dir, "server"))
+	case "describe", "grade", "sandbox":
+		testenv.System(script)
+	default:
+		testenv.Long(script)
 	}
 }
 

@@ -28,6 +28,7 @@ func clientSays(t *testing.T, dir string, code int, args []string, wanted ...str
 }
 
 func TestMidflightCommands(t *testing.T) {
+	testenv.Long(t)
 	t.Parallel()
 	dir := t.TempDir()
 	testenv.WriteFiles(t, dir, map[string]string{
@@ -74,7 +75,7 @@ func TestMidflightSetsPass(t *testing.T) {
 }
 
 func TestExploreCorrectBank(t *testing.T) {
-	testenv.Once(t)
+	testenv.Long(t)
 	t.Parallel()
 	dir := t.TempDir()
 	clientSays(t, dir, 0, strings.Fields("explore --clusters 2 --schedules 2"), "2 schedules in", "hop 1, c2 > c1", "no failure found")
@@ -111,6 +112,7 @@ func TestHistoriesPass(t *testing.T) {
 }
 
 func TestExploreWritesSets(t *testing.T) {
+	testenv.Long(t)
 	t.Parallel()
 	dir, write := t.TempDir(), strings.Fields("explore --histories 3 --schedules 2 --write sets.csv")
 	clientSays(t, dir, 0, write, "5 sets written")

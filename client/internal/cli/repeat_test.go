@@ -21,6 +21,7 @@ import (
 	"paxbank/client/runner"
 	"paxbank/client/testset"
 	"paxbank/internal/fakebank"
+	"paxbank/internal/testenv"
 	"paxbank/internal/topology"
 	pb "paxbank/proto/paxbank/v1"
 )
@@ -81,6 +82,7 @@ func attached(results string) harnessFlags {
 
 // After an interrupt the results of the finished runs are printed and written.
 func TestRepeatInterrupted(t *testing.T) {
+	testenv.Long(t)
 	const setsPerRun = 2
 	ctx, d, p, stdout := interrupted(t, 2*setsPerRun+1, "1,\"(1, 2, 3)\",\n2,\"(1, 3, 3)\",\n")
 	times := 10
@@ -110,6 +112,7 @@ func TestRepeatInterrupted(t *testing.T) {
 
 // After an interrupt the result is the smallest set found so far.
 func TestShrinkInterrupted(t *testing.T) {
+	testenv.Long(t)
 	// The original run makes two transfers, and so does the first candidate, which is
 	// the first half. The second candidate makes one.
 	ctx, d, p, stdout := interrupted(t, 5, "1,\"(1, 2, 3)\",\"[n1, n2, n3]\"\n,\"(4, 5, 3)\",\n,(1),\n,(2),\n,(4),\n,(5),\n")
@@ -133,6 +136,7 @@ func TestShrinkInterrupted(t *testing.T) {
 // If the budget is too short for any candidate, the set stays unchanged. That is not an
 // error.
 func TestShrinkBudget(t *testing.T) {
+	testenv.Long(t)
 	ctx, d, p, _ := interrupted(t, 1000, "1,\"(1, 2, 3)\",\"[n1, n2, n3]\"\n,(1),\n,(2),\n")
 	c := &shrinkCommand{TestSet: p.Path, searchFlags: searchFlags{harnessFlags: attached(t.TempDir())}, Attempts: 1, Budget: time.Nanosecond}
 	code, err := c.shrink(ctx, d, p, nil, harness.Implementation{Attach: true})

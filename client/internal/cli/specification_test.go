@@ -12,7 +12,7 @@ import (
 // runWalkthrough runs the first set of walkthrough.csv on processes of the reference server.
 func runWalkthrough(t *testing.T, flags ...string) string {
 	t.Helper()
-	testenv.Once(t)
+	testenv.Long(t)
 	args := append([]string{"run", "../../../testsets/walkthrough.csv", "--sets", "1", "--results", t.TempDir()}, flags...)
 	out, err := exec.CommandContext(t.Context(), filepath.Join(testenv.Programs(t, "client", "server"), "client"), args...).CombinedOutput()
 	if err != nil {

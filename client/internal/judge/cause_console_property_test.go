@@ -8,6 +8,7 @@ import (
 	"testing"
 
 	"paxbank/client/outcome"
+	"paxbank/internal/testenv"
 )
 
 // toyFault says how often a faulty node applies each side of one transfer.
@@ -192,7 +193,7 @@ func (b toyBank) untruths(c Cause) (kinds []string) {
 func TestCausesOfAModelBanksConsoleAreTrue(t *testing.T) {
 	random := rand.New(rand.NewPCG(1, 2))
 	failed, located := 0, 0
-	for failed < max(*modelRecords, 2000) {
+	for failed < testenv.Seeds(max(*modelRecords, 2000)) {
 		script := toyScript(random)
 		right := toyBank{script: script}.shown()
 		if judgeKept(t, outcome.Rules{}, right+toyAnswers(script))[0].Verdict != Pass {

@@ -8,6 +8,7 @@ import (
 	"paxbank/client/outcome"
 	"paxbank/client/record"
 	"paxbank/client/testset"
+	"paxbank/internal/testenv"
 )
 
 // smallSet is a set on two clusters of three nodes with two items each, and one fault command between its two
@@ -210,7 +211,7 @@ func (s *smallSet) damage(r *rand.Rand, shown [6][2]int64) [6][2]int64 {
 
 func TestWitnessAgreesWithEnumeration(t *testing.T) {
 	seen := map[Verdict]int{}
-	for seed := range uint64(3000) {
+	for seed := range testenv.Seeds[uint64](3000) {
 		r := rand.New(rand.NewPCG(seed, 1))
 		s := randomSmallSet(r)
 		all := s.executions([]smallState{{balances: [4]int64{10, 10, 10, 10}}})
@@ -232,7 +233,7 @@ func TestWitnessAgreesWithEnumeration(t *testing.T) {
 		}
 		seen[want]++
 	}
-	if min(seen[Pass], seen[Fail]) < 500 {
+	if min(seen[Pass], seen[Fail]) < testenv.Seeds(500) {
 		t.Errorf("one-sided: %v", seen)
 	}
 }

@@ -10,7 +10,7 @@ import (
 )
 
 func TestNoticeIsCurrent(t *testing.T) {
-	testenv.Once(t)
+	testenv.Long(t)
 	root, err := moduleRoot()
 	if err != nil {
 		t.Fatal(err)

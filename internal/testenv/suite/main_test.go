@@ -12,7 +12,7 @@ func TestRaceDetectorIsUsedAlthoughCgoIsOff(t *testing.T) {
 	testenv.Long(t)
 	testenv.Need(t, "gcc")
 	t.Setenv("CGO_ENABLED", "0")
-	if why := whyNoRace(true); why != "" {
-		t.Errorf("the race detector is not used: %s", why)
+	if !hasRaceDetector() {
+		t.Error("the race detector is not used")
 	}
 }

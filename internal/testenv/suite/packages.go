@@ -13,13 +13,13 @@ type pkg struct {
 	name string // below the module
 	// concurrent: its code or its tests start goroutines, or share memory with some.
 	concurrent bool
-	// startsPrograms: what its tests do can depend on the sandbox and on the programs of the machine.
-	startsPrograms bool
+	// beyondQuick: its tests may do more on request, or on a machine with a sandbox.
+	beyondQuick bool
 }
 
 var (
 	concurrency = regexp.MustCompile(`(?m)^\s*go [\w.]+\(|"sync(/atomic)?"|/x/sync/|\.AfterFunc\(`)
-	programs    = regexp.MustCompile(`"os/exec"|"paxbank/client/(sandbox|launch|harness)"|testenv\.(Need|Program|Install|Run|Try)`)
+	environment = regexp.MustCompile(`"os/exec"|"paxbank/client/(sandbox|launch|harness)"|/internal/(testenv|viewer/browser)"`)
 )
 
 func listPackages() (pkgs []pkg, err error) {
@@ -47,5 +47,5 @@ func listPackages() (pkgs []pkg, err error) {
 // note adds what one of the package's files shows.
 func (p *pkg) note(source []byte) {
 	p.concurrent = p.concurrent || concurrency.Match(source)
-	p.startsPrograms = p.startsPrograms || programs.Match(source)
+	p.beyondQuick = p.beyondQuick || environment.Match(source)
 }

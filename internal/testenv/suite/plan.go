@@ -1,7 +1,6 @@
 package main
 
 import (
-	"cmp"
 	"fmt"
 	"runtime"
 	"slices"
@@ -28,22 +27,6 @@ var samples = map[string][]string{
 // overloaded machine. They run when the others have ended.
 var timed = []string{"client/chaos", "client/flood", "client/hosts", "client/interop"}
 
-// slowest are started first, in this order, so that the others run while these wait.
-var slowest = []string{
-	"client/internal/cli", "client/internal/grading/deps", "client/grade", "client/console", "docs",
-	"client/starter", "examples/gradescope", "internal/compat", "server", "server/sim", "site/build",
-	"client/sandbox", "examples/slurm", "client/internal/searching/explore", "examples/github", "internal/gen/release",
-	"client/bench", "client/harness", "client/report", "client/runner", "client/internal/searching/reduce",
-	"client/interop", "client/flood", "client/hosts",
-}
-
-// machine says what a run of the suite has to offer.
-type machine struct {
-	race, bubblewrap, long bool
-	// skipped are the tests that a run without any of these has skipped. It is nil if there was no such run.
-	skipped []skip
-}
-
 // batch is one call of go test.
 type batch struct {
 	race, timed bool
@@ -52,47 +35,22 @@ type batch struct {
 }
 
 // plan returns the batches of a run, in their order.
-func plan(pkgs []pkg, m machine) []batch {
-	var plain, rest batch
-	raced, sampled, alone := batch{race: true}, batch{race: true}, batch{timed: true}
-	for _, p := range slowestFirst(pkgs) {
-		if m.race && samples[p.name] != nil {
+func plan(pkgs []pkg, race, afterQuick bool) []batch {
+	plain, raced, sampled, alone := batch{}, batch{race: true}, batch{race: true}, batch{timed: true}
+	for _, p := range pkgs {
+		if race && samples[p.name] != nil {
 			sampled.add(p, samples[p.name]...)
 		}
-		isNew := m.skipped == nil || m.bubblewrap && p.startsPrograms
-		switch left := m.left(p); {
-		case m.race && p.concurrent && samples[p.name] == nil && !slices.Contains(onlyWait, p.name):
+		switch {
+		case race && p.concurrent && samples[p.name] == nil && !slices.Contains(onlyWait, p.name):
 			raced.add(p)
-		case !isNew && left == nil:
-		case m.long && slices.Contains(timed, p.name):
+		case slices.Contains(timed, p.name):
 			alone.add(p)
-		case isNew:
+		case p.beyondQuick || !afterQuick:
 			plain.add(p)
-		default:
-			rest.add(p, left...)
 		}
 	}
-	return slices.DeleteFunc([]batch{plain, rest, raced, sampled, alone}, func(b batch) bool { return b.packages == nil })
-}
-
-func slowestFirst(pkgs []pkg) []pkg {
-	rank := func(p pkg) int {
-		if i := slices.Index(slowest, p.name); i >= 0 {
-			return i
-		}
-		return len(slowest)
-	}
-	return slices.SortedStableFunc(slices.Values(pkgs), func(a, b pkg) int { return cmp.Compare(rank(a), rank(b)) })
-}
-
-// left returns the skipped tests of a package that may run on this machine.
-func (m machine) left(p pkg) (tests []string) {
-	for _, s := range m.skipped {
-		if s.Package == p.name && (m.long || !s.Long) {
-			tests = append(tests, s.Test)
-		}
-	}
-	return tests
+	return slices.DeleteFunc([]batch{plain, raced, sampled, alone}, func(b batch) bool { return b.packages == nil })
 }
 
 func (b *batch) add(p pkg, tests ...string) {

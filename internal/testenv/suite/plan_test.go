@@ -3,7 +3,6 @@ package main
 import (
 	"fmt"
 	"maps"
-	"os"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -15,28 +14,22 @@ import (
 func TestPlan(t *testing.T) {
 	pkgs := []pkg{
 		{name: "pure"},
-		{name: "pure/long"},
 		{name: "threads", concurrent: true},
-		{name: "tools", startsPrograms: true},
-		{name: "client/chaos", concurrent: true, startsPrograms: true},
-		{name: "client/internal/cli", concurrent: true, startsPrograms: true},
+		{name: "tools", beyondQuick: true},
+		{name: "client/chaos", concurrent: true, beyondQuick: true},
+		{name: "client/internal/cli", concurrent: true, beyondQuick: true},
 	}
-	skipped := []skip{{"pure/long", "TestLarge", true}, {"tools", "TestCurl", false}, {"client/chaos", "TestChaos", true}}
+	const withDetector = "; race [threads]; race [client/internal/cli] SAMPLE; timed [client/chaos]"
 	for name, c := range map[string]struct {
-		machine
-		want string
+		race, afterQuick bool
+		want             string
 	}{
-		"quick":                {machine{}, "[client/internal/cli pure pure/long threads tools client/chaos]"},
-		"more programs":        {machine{skipped: skipped}, "[tools] [TestCurl]"},
-		"nothing was skipped":  {machine{skipped: []skip{}}, ""},
-		"all, but no detector": {machine{long: true}, "[client/internal/cli pure pure/long threads tools]; timed [client/chaos]"},
-		"all": {machine{race: true, bubblewrap: true, long: true},
-			"[client/internal/cli pure pure/long tools]; race [threads]; race [client/internal/cli] SAMPLE; timed [client/chaos]"},
-		"all, after the quick ones": {machine{race: true, bubblewrap: true, long: true, skipped: skipped},
-			"[client/internal/cli tools]; [pure/long] [TestLarge]; race [threads]; race [client/internal/cli] SAMPLE; timed [client/chaos]"},
+		"no detector":           {false, false, "[pure threads tools client/internal/cli]; timed [client/chaos]"},
+		"all":                   {true, false, "[pure tools client/internal/cli]" + withDetector},
+		"after the quick suite": {true, true, "[tools client/internal/cli]" + withDetector},
 	} {
 		var got []string
-		for _, b := range plan(pkgs, c.machine) {
+		for _, b := range plan(pkgs, c.race, c.afterQuick) {
 			text := fmt.Sprint(b.packages)
 			if b.tests != nil {
 				text += fmt.Sprint(" ", b.tests)
@@ -65,12 +58,12 @@ func TestBatchNamesItsTestsWhole(t *testing.T) {
 func TestWhatASourceShows(t *testing.T) {
 	for source, want := range map[string]pkg{
 		"// we go on (later)\nx := strings.Fields(`go run .`)": {},
-		"\tgo func() {}()":                     {concurrent: true},
-		"\tgo s.serve(l)":                      {concurrent: true},
-		`import "sync"`:                        {concurrent: true},
-		`"golang.org/x/sync/errgroup"`:         {concurrent: true},
-		`import "os/exec"`:                     {startsPrograms: true},
-		`bin := testenv.Programs(t, "server")`: {startsPrograms: true},
+		"\tgo func() {}()":                  {concurrent: true},
+		"\tgo s.serve(l)":                   {concurrent: true},
+		`import "sync"`:                     {concurrent: true},
+		`"golang.org/x/sync/errgroup"`:      {concurrent: true},
+		`import "os/exec"`:                  {beyondQuick: true},
+		`import "paxbank/internal/testenv"`: {beyondQuick: true},
 	} {
 		var got pkg
 		if got.note([]byte(source)); got != want {
@@ -82,7 +75,7 @@ func TestWhatASourceShows(t *testing.T) {
 // A renamed test would otherwise lose the race detector without a word.
 func TestListedPackagesAndTestsExist(t *testing.T) {
 	root := testenv.ModuleRoot(t)
-	for _, name := range slices.Concat(onlyWait, timed, slowest, slices.Collect(maps.Keys(samples))) {
+	for _, name := range slices.Concat(onlyWait, timed, slices.Collect(maps.Keys(samples))) {
 		files, _ := filepath.Glob(filepath.Join(root, name, "*_test.go"))
 		if files == nil {
 			t.Errorf("%s has no tests", name)
@@ -95,23 +88,4 @@ func TestListedPackagesAndTestsExist(t *testing.T) {
 			}
 		}
 	}
-}
-
-func TestSkipsReachTheNextRun(t *testing.T) {
-	r := newResults(os.Stdout)
-	file := filepath.Join(t.TempDir(), "skips")
-	expect := func(want ...skip) {
-		t.Helper()
-		if err := writeSkips(file, r.skips); err != nil {
-			t.Fatal(err)
-		}
-		if got, err := readSkips(file); err != nil || got == nil || !slices.Equal(got, want) {
-			t.Errorf("got %+v, %v; want %+v", got, err, want)
-		}
-	}
-	expect()
-	r.add(event{Action: "output", Package: "paxbank/a", Test: "TestA/part", Output: "    a_test.go:1: long test\n"})
-	r.add(event{Action: "skip", Package: "paxbank/a", Test: "TestA/part"})
-	r.add(event{Action: "skip", Package: "paxbank/b", Test: "TestB"})
-	expect(skip{"a", "TestA", true}, skip{"b", "TestB", false})
 }

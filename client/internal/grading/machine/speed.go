@@ -30,20 +30,14 @@ type Speed struct {
 const (
 	cpuWorkers = 2
 	cpuBytes   = 4 << 20
-	// sampleTime is how long each operation is repeated. The median is used, so short
-	// disturbances do not matter.
-	sampleTime = 600 * time.Millisecond
 	// minSamples is the minimum number of repetitions, and maxMeasureTime ends the
 	// measurement: a disk that needs seconds for a sync is known to be slow after one.
 	minSamples     = 5
 	maxMeasureTime = 3 * time.Second
 )
 
-// Tests that grade many classes set roughVariable, and roughSampleTime then replaces sampleTime.
-const (
-	roughVariable   = "PAXBANK_TEST_ROUGH_SPEED"
-	roughSampleTime = 60 * time.Millisecond
-)
+// SampleTime is how long each operation is repeated. The median is used, so short disturbances do not matter.
+var SampleTime = 600 * time.Millisecond
 
 // Reference is a virtual machine with two cores and a local disk. Deadlines and
 // thresholds of suites refer to it. Package grade points it at its exported variable.
@@ -100,11 +94,8 @@ func MeasureSpeed(ctx context.Context, dir string) (s Speed, err error) {
 // time of f divided by the available CPUs.
 func median(ctx context.Context, cpus float64, f func() error) (time.Duration, error) {
 	var times []time.Duration
-	began, length := processorTime(), sampleTime
-	if os.Getenv(roughVariable) != "" {
-		length = roughSampleTime
-	}
-	for start := time.Now(); time.Since(start) < length || len(times) < minSamples; {
+	began := processorTime()
+	for start := time.Now(); time.Since(start) < SampleTime || len(times) < minSamples; {
 		before := time.Now()
 		if err := f(); err != nil {
 			return 0, err

@@ -4,7 +4,6 @@ import (
 	"context"
 	"math"
 	"testing"
-	"testing/synctest"
 	"time"
 
 	"paxbank/internal/testenv"
@@ -26,7 +25,10 @@ func TestFactor(t *testing.T) {
 			t.Errorf("%s: factor %v, want %v", c.speed, got, c.want)
 		}
 	}
-	t.Setenv(testenv.RoughSpeed, "")
+}
+
+func TestMeasureSpeed(t *testing.T) {
+	testenv.Long(t)
 	s, err := MeasureSpeed(t.Context(), t.TempDir())
 	if err != nil || s.CPU <= 0 || s.Sync <= 0 || s.Call <= 0 {
 		t.Errorf("%s, %v", s, err)
@@ -40,23 +42,6 @@ func TestFactor(t *testing.T) {
 	}
 	if _, err := measureCall(lateContext{t.Context()}, 1); err != nil {
 		t.Errorf("a call at the limit: %v", err)
-	}
-}
-
-func TestOnlyTestsGetARoughSpeed(t *testing.T) {
-	for rough, want := range map[string]int{"": 600, "1": 60} {
-		t.Setenv(testenv.RoughSpeed, rough)
-		synctest.Test(t, func(t *testing.T) {
-			samples := 0
-			_, err := median(t.Context(), 1, func() error {
-				samples++
-				time.Sleep(time.Millisecond)
-				return nil
-			})
-			if err != nil || samples != want {
-				t.Errorf("%s=%s: %d samples (%v), want %d", testenv.RoughSpeed, rough, samples, err, want)
-			}
-		})
 	}
 }
 

@@ -14,6 +14,7 @@ import (
 	"paxbank/client/oracle"
 	"paxbank/client/plan"
 	"paxbank/client/testset"
+	_ "paxbank/internal/testenv/seeded"
 	"paxbank/internal/topology"
 )
 

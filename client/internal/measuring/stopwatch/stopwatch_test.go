@@ -40,7 +40,7 @@ func paced(t testing.TB, flags, fields string) Options {
 	if runtime.GOOS == "windows" {
 		testenv.Unsupported(t, "consoles need pseudo-terminals")
 	}
-	testenv.Once(t)
+	testenv.Long(t)
 	text := fmt.Sprintf("start: %s %s {testset}\nprompt: 'bank> '\nsettle: 100ms\nperformance: 'throughput: .*'\n", testenv.Program(t, "client/internal/measuring/stopwatch/testdata/paced"), flags) +
 		`outcome: '\((?P<from>\d+), (?P<to>\d+), (?P<amount>\d+)\) (?P<outcome>committed|aborted)'` + "\n" + cmp.Or(fields, byItem)
 	c, err := transcript.ParseConsole("console.yaml", []byte(text))

@@ -14,6 +14,7 @@ import (
 	"paxbank/client/internal/support/plantest"
 	"paxbank/client/plan"
 	"paxbank/client/record"
+	"paxbank/internal/testenv"
 	pb "paxbank/proto/paxbank/v1"
 )
 
@@ -30,6 +31,7 @@ func rerunLast(t *testing.T, p *plan.Plan, flags plan.Options) (check.Verdict, R
 
 // The bank fails in at most one rerun, so nothing is reduced.
 func TestRerunDecidesWithoutTheReduction(t *testing.T) {
+	testenv.Long(t)
 	for wrongEpoch, want := range map[uint64]check.Verdict{0: check.Pass, 2: check.Fail} {
 		bank, p, flags := plantest.OnFakeBank(t, "1,\"(1, 2, 3)\"\n")
 		plantest.Steal(bank, 2, func(epoch uint64) bool { return epoch == wrongEpoch })
@@ -46,6 +48,7 @@ const threeSets = `1,"(3, 4, 1)"
 `
 
 func TestRerunKeepsTheSetThatAFailureNeeds(t *testing.T) {
+	testenv.Long(t)
 	bank, p, flags := plantest.OnFakeBank(t, threeSets)
 	var spoiled atomic.Uint64 // the epoch after a transfer to item 8
 	bank.Credit = func(q *pb.TransactionRequest, epoch uint64, _ int) int64 {
@@ -65,6 +68,7 @@ func TestRerunKeepsTheSetThatAFailureNeeds(t *testing.T) {
 }
 
 func TestAnotherSetsFailureConfirmsNothing(t *testing.T) {
+	testenv.Long(t)
 	bank, p, flags := plantest.OnFakeBank(t, threeSets)
 	plantest.Steal(bank, 8, plantest.Always)
 	if got, reduced, err := rerunLast(t, p, flags); got != check.Unknown || reduced != (Reduced{}) || err != nil {

@@ -41,6 +41,7 @@ func TestSeedDecidesTheList(t *testing.T) {
 }
 
 func TestHistories(t *testing.T) {
+	testenv.Long(t)
 	text := func(l List) string { return string(listed(t, l, plan.Options{}).Inputs[0].Data) }
 	l := List{Histories: 200, Seed: 7}
 	first := text(l)
@@ -80,6 +81,7 @@ func clusterOf(c testset.Command, set plan.Set) string {
 }
 
 func TestListFitsTheBank(t *testing.T) {
+	testenv.Long(t)
 	l := List{Schedules: 100, Histories: 100, Seed: 1, Restarts: true}
 	for _, bank := range []string{"clusters: 1", "clusters: 2, nodes_per_cluster: 1", "nodes_per_cluster: 2", "clusters: 4, nodes_per_cluster: 5"} {
 		listed(t, l, plan.Options{Course: "{bank: {" + bank + "}}"})

@@ -20,6 +20,7 @@ import (
 )
 
 func TestReduce(t *testing.T) {
+	testenv.Long(t)
 	pass, fail := check.Pass, check.Fail
 	for name, c := range map[string]struct {
 		wrong    func(epoch uint64) bool
@@ -59,6 +60,7 @@ func TestReduce(t *testing.T) {
 }
 
 func TestEarlierSetIsKept(t *testing.T) {
+	testenv.Long(t)
 	bank, p, flags := plantest.OnFakeBank(t, `1,"(3, 4, 1)"
 2,"(7, 8, 1); (3, 4, 1)"
 3,"(5, 6, 1); (1, 2, 3)"
@@ -100,6 +102,7 @@ func TestOnlyMidflightSetsMayBreakAnotherInvariant(t *testing.T) {
 }
 
 func TestHistoryIsReducedOnABankThatStays(t *testing.T) {
+	testenv.Long(t)
 	others := strings.Repeat(",\"Start(3, 4, 1)\"\n,Start(5)\n", longSet/2)
 	bank, p, flags := plantest.OnFakeBank(t, "1"+others+",\"Start(1, 2, 3) by B\"\n"+others)
 	plantest.Steal(bank, 2, plantest.Always)
@@ -115,6 +118,7 @@ func TestHistoryIsReducedOnABankThatStays(t *testing.T) {
 }
 
 func TestTheSetBeforeAHistoryIsShortened(t *testing.T) {
+	testenv.Long(t)
 	others := strings.Repeat(",Start(5)\n", longSet)
 	bank, p, flags := plantest.OnFakeBank(t, "1,\"(7, 8, 1); (3, 4, 1)\"\n2,\"Start(1, 2, 3)\"\n"+others)
 	var spoiled atomic.Bool // by a transfer to item 8

@@ -92,6 +92,7 @@ func samples(t testing.TB) []sample {
 }
 
 func TestNoBadAnswerOutlastsItsGrading(t *testing.T) {
+	testenv.Long(t)
 	for _, s := range samples(t) {
 		half := s.content[:len(s.content)/2]
 		for name, fault := range map[string]http.HandlerFunc{
@@ -225,6 +226,7 @@ func TestFailuresKeepTheirStatusAndNameTheirCure(t *testing.T) {
 }
 
 func TestDownloadsRecover(t *testing.T) {
+	testenv.Long(t)
 	archive := testenv.TarGz(t, map[string]string{"a": "1"})
 	length := fmt.Sprint(len(archive))
 	for name, answer := range map[string]http.HandlerFunc{

@@ -11,6 +11,8 @@ import (
 	"testing"
 
 	"pgregory.net/rapid"
+
+	_ "paxbank/internal/testenv/seeded"
 )
 
 // spell escapes each character of a text in one of the ways of URLs, HTML and JSON.

@@ -1,0 +1,75 @@
+package testenv
+
+import (
+	"flag"
+	"runtime/debug"
+	"slices"
+	"strings"
+	"testing"
+)
+
+// The build tags that ask for more than the quick suite.
+const (
+	systemTag = "system" // the tests marked System
+	longTag   = "long"   // all tests
+)
+
+// Long marks a test that takes more than about a second. It runs with `-tags long`, or if -run names it.
+func Long(t testing.TB) {
+	t.Helper()
+	if Quick() {
+		t.Skip("long test: it runs with -tags long")
+	}
+}
+
+// System marks a test of the machine's sandbox, or with programs besides Go. It runs like a Long one, and also with
+// `-tags system`, by which CI tries it under another sandbox.
+func System(t testing.TB) {
+	t.Helper()
+	if !currentRequest().includes(systemTag) {
+		t.Skip("system test: it runs with -tags system or -tags long")
+	}
+}
+
+// Quick reports whether long tests are left out.
+func Quick() bool { return !currentRequest().includes(longTag) }
+
+// Seeds returns how many random cases a slow test tries: all, or in the quick suite a tenth.
+func Seeds[N int | uint64](all N) N {
+	if Quick() {
+		return max(all/10, 1)
+	}
+	return all
+}
+
+// request is what the command line of go test asks for.
+type request struct {
+	tags  []string
+	named bool // it selects tests or benchmarks by name
+	short bool
+}
+
+func (r request) includes(tag string) bool {
+	asked := r.named || slices.Contains(r.tags, tag) || slices.Contains(r.tags, longTag)
+	return asked && !r.short
+}
+
+func currentRequest() request {
+	given := func(name string) bool { return flag.Lookup(name).Value.String() != "" }
+	return request{tags: buildTags(), named: given("test.run") || given("test.bench"), short: testing.Short()}
+}
+
+// buildTags returns the tags of the test binary. With build constraints instead, each tag would compile the tests
+// again, and linters would see only one side.
+func buildTags() []string {
+	info, ok := debug.ReadBuildInfo()
+	if !ok {
+		return nil
+	}
+	for _, setting := range info.Settings {
+		if setting.Key == "-tags" {
+			return strings.Split(setting.Value, ",")
+		}
+	}
+	return nil
+}
