@@ -19,7 +19,7 @@ func (f *File) Check(set *Set, t *topology.Topology) []Error {
 	checkLive(&diag, set, t)
 	checkPrints(&diag, set, t)
 	set.Contacts = checkNodes(&diag, set, contactList, set.Contacts, set.contactsAt, t)
-	checker := commandChecker{&diag, newResolver(t), t}
+	checker := commandChecker{&diag, newResolver(t), t, set.rolesUnder(t, nil)}
 	order := sequence{diag: &diag}
 	f.Each(set, func(c *Command) {
 		checker.check(c)
@@ -34,6 +34,7 @@ type commandChecker struct {
 	diag  *diagnostics
 	items *resolver
 	t     *topology.Topology
+	roles *Roles // at the start of the set; nil outside of one
 }
 
 // bad reports an error in a part of a command.
@@ -78,10 +79,13 @@ func (k *commandChecker) check(c *Command) {
 		k.partition(c)
 	case Fail, Recover, Heal:
 		id, ok := nodeName(c.Node, k.t)
-		switch {
+		switch assumed := holders(c.Node, k.t, k.roles); {
 		case c.Kind == Heal && c.Node == "":
+		case len(assumed) == 1:
+			c.Node, c.written = assumed[0], writtenAs(c.part(0))
+			c.written.byRole = true
 		case !ok:
-			k.bad(c, 0, fmt.Sprintf("unknown node %s (nodes are %s)", c.Node, namesOfNodes(k.t)))
+			k.bad(c, 0, unknownNode(c.Node, k.t))
 		case id != c.Node:
 			c.Text = strings.Replace(c.Text, "("+c.Node+")", "("+id+")", 1)
 			c.Node = id

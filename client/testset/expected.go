@@ -59,6 +59,7 @@ type Expectation struct {
 	Negated    bool        // none of the conditions may hold, as in !=a|b
 	Points     float64
 
+	role     string // that Node stands for, or ""
 	itemName string // name of the item; "" if it is given by number
 }
 

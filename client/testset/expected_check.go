@@ -191,9 +191,12 @@ func (e *Expectation) missing(items resolver, moves bool) string {
 		if e.Node == "" {
 			return ""
 		}
+		if assumed := holders(e.Node, t, new(Set).rolesUnder(t, nil)); len(assumed) == 1 {
+			e.role, e.Node = e.Node, assumed[0]
+		}
 		id, ok := nodeName(e.Node, t)
 		if !ok {
-			return "unknown node " + e.Node + " (nodes are " + namesOfNodes(t) + ")"
+			return unknownNode(e.Node, t)
 		}
 		if _, c, _ := t.Lookup(id); c != owner && !moves {
 			replicas := topology.IDs(t.Clusters[owner].Nodes)

@@ -31,7 +31,7 @@ func (f *File) Format(w io.Writer) error {
 		}
 		var named *commandChecker // resolves the nodes of commands that each parses again
 		if f.source != nil && s.on != nil {
-			named = &commandChecker{&diagnostics{}, newResolver(s.on), s.on}
+			named = &commandChecker{&diagnostics{}, newResolver(s.on), s.on, s.rolesUnder(s.on, nil)}
 		}
 		prints, written := s.Prints, 0
 		addPrints := func(upTo int) {

@@ -42,6 +42,7 @@ func (q *sequence) check(c *Command) {
 		q.diag.Error(at, "a set with mid-flight commands has at most %d commands (split it)", MaxMidflight)
 	}
 	q.checkClients(c)
+	q.checkRoles(c)
 	if s := c.Step; s != nil {
 		if c.Kind == Resend && s.To != nil && q.moved {
 			q.diag.Error(at, "%s cannot follow a move: the outcomes of a moved item stay in its old cluster", c.Text)
@@ -71,6 +72,13 @@ func (q *sequence) check(c *Command) {
 		q.seen, q.started, q.successor = [lastKind + 1]bool{}, false, false
 	} else if c.Kind >= Transfer && c.Kind <= lastKind {
 		q.seen[c.Kind] = true
+	}
+}
+
+// checkRoles refuses a role that could mean two nodes: mid-flight commands assign the roles anew.
+func (q *sequence) checkRoles(c *Command) {
+	if q.stepped && c.ByRole() {
+		q.diag.Error(place{Line: c.Line, Column: c.Column}, "%s: after a mid-flight command, F, R, P and H take no role (use LF, Kill or Hold)", c.Text)
 	}
 }
 

@@ -110,6 +110,7 @@ func (k *commandChecker) partition(c *Command) {
 	c.Groups = make([][]string, len(c.members()))
 	group := map[string]int{} // node → its group
 	rest := -1                // the group with *
+	byName := false
 	before := k.diag.wrong
 	bad := func(p part, format string, args ...any) {
 		k.diag.Error(p.place, "%s", c.Text+": "+fmt.Sprintf(format, args...))
@@ -124,7 +125,14 @@ func (k *commandChecker) partition(c *Command) {
 				rest = g
 				continue
 			}
-			nodes := k.member(p)
+			nodes, ofRole := k.member(p), holders(p.name, k.t, k.roles)
+			byName = byName || slices.Contains(nodes, p.name)
+			if len(ofRole) > 0 {
+				nodes, c.written.byRole = ofRole, true
+			}
+			if byName && c.ByRole() {
+				bad(*p, "a role may turn out to be a node that is named too (use only roles, clusters and *)")
+			}
 			if nodes == nil {
 				bad(*p, "unknown node or cluster %s (nodes are %s; clusters are %s)", p.name, namesOfNodes(k.t), clusterList(k.t))
 			}

@@ -37,6 +37,7 @@ type written struct {
 	parts [3]part
 	// members are the names in Groups as they were written: nodes, clusters and *.
 	members [][]part
+	byRole  bool
 }
 
 func writtenAs(parts ...part) *written {

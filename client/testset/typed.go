@@ -12,7 +12,7 @@ import (
 func ParseCommands(text string, t *topology.Topology) ([]Command, error) {
 	diag := &diagnostics{}
 	reader := commandReader{diag, newCursor(text, place{Line: 1, Column: 1})}
-	checker := commandChecker{diag, newResolver(t), t}
+	checker := commandChecker{diag, newResolver(t), t, nil}
 	var commands []Command
 	for p := range (piece{text, 0}).unquote().parts(";") {
 		if p.text == "" {
