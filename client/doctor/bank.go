@@ -176,7 +176,7 @@ func (s *suite) leaders(ctx context.Context) error {
 
 // leader waits until one of the given nodes of a cluster is its ready leader.
 func (s *suite) leader(ctx context.Context, among []*node) (leader *node, err error) {
-	err = await(ctx, leaderTimeout, func(ctx context.Context) (bool, string) {
+	elected := func(ctx context.Context) (bool, string) {
 		for _, n := range among {
 			if st, err := n.status(ctx); err == nil && st.GetReady() {
 				leader = n
@@ -184,10 +184,12 @@ func (s *suite) leader(ctx context.Context, among []*node) (leader *node, err er
 			}
 		}
 		return false, fmt.Sprintf("one of %s to report ready", names(among))
-	})
+	}
+	err = await(ctx, leaderTimeout, elected)
 	if err != nil && len(among) > 0 && s.standIn(ctx, among[0]) {
 		return among[0], nil
 	}
+	err = s.orWatch(ctx, err, elected)
 	return leader, err
 }
 

@@ -51,6 +51,7 @@ const minBalance = 8
 
 // suite is a running check suite.
 type suite struct {
+	stuck atomic.Bool // a watch has timed out
 	Options
 	top       *topology.Topology // with addresses
 	processes *launch.Processes  // nil with Attach

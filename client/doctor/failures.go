@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 	"time"
 
 	pb "paxbank/proto/paxbank/v1"
@@ -235,9 +236,7 @@ func (s *suite) checkNoQuorum(ctx context.Context, left []*node) {
 	}
 	n := left[0]
 	start := time.Now()
-	q := s.request(s.from, s.to, 1)
-	q.DeadlineMs = uint32(shortDeadline.Milliseconds())
-	r, err := within(ctx, n.bank.Submit, q, shortDeadline+grace)
+	r, err := s.submitWithoutQuorum(ctx, n)
 	if err != nil && !refused(err) {
 		s.wrong(majority, "Submit at node %s, after %s: %s", n.id, elapsed(start), errorText(err))
 	} else if err == nil && !saysUnavailable(r.GetResult(), r.GetLeader()) {
@@ -251,6 +250,19 @@ func (s *suite) checkNoQuorum(ctx context.Context, left []*node) {
 		s.wrong(majority, "Read at node %s: %s", n.id, answer(read))
 	}
 	s.ok(majority)
+}
+
+// submitWithoutQuorum sends transfers to a node until it has noticed that its majority is gone, and returns the last answer.
+// Status does not always show that: an adapter answers it from the list of live nodes, before its bank knows.
+func (s *suite) submitWithoutQuorum(ctx context.Context, n *node) (r *pb.TransactionReply, err error) {
+	_ = await(ctx, quorumLossTimeout, func(context.Context) (bool, string) { // the last answer says more than a timeout
+		q := s.request(s.from, s.to, 1)
+		q.DeadlineMs = uint32(shortDeadline.Milliseconds())
+		r, err = within(ctx, n.bank.Submit, q, shortDeadline+grace)
+		unaware := slices.Contains([]pb.Result{pb.Result_RESULT_UNKNOWN, pb.Result_RESULT_NOT_LEADER}, r.GetResult())
+		return !unaware || saysUnavailable(r.GetResult(), r.GetLeader()), "a refusal"
+	})
+	return r, err
 }
 
 // saysUnavailable reports whether an answer says that the cluster cannot serve a request: in

@@ -2,6 +2,7 @@ package doctor
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"strings"
 	"sync/atomic"
@@ -12,6 +13,8 @@ import (
 	"google.golang.org/grpc/codes"
 	"google.golang.org/grpc/status"
 
+	"paxbank/client/internal/nodes/progress"
+	"paxbank/client/internal/nodes/waiting"
 	"paxbank/client/quota"
 	"paxbank/client/rpc"
 	"paxbank/internal/auth"
@@ -47,7 +50,9 @@ func connect(access *auth.Access, id, address string, cluster int, options ...gr
 
 // status calls Control.Status.
 func (n *node) status(ctx context.Context) (*pb.StatusReply, error) {
-	return within(ctx, n.control.Status, &pb.StatusRequest{}, callTimeout)
+	ctx, cancel := context.WithTimeout(ctx, callTimeout)
+	defer cancel()
+	return waiting.Status(ctx, n.control, n.id, n.cluster)
 }
 
 // setLive connects or disconnects a node.
@@ -121,8 +126,30 @@ func each(nodes []*node, do func(*node) error) error {
 	})
 }
 
-// await polls until done returns true. After the timeout it returns an error with the
-// condition that done returned last.
-func await(ctx context.Context, timeout time.Duration, done func(context.Context) (ok bool, waiting string)) error {
-	return rpc.Await(ctx, timeout, pollInterval, done)
+// await polls until the wait is done, or the bank has got no nearer for some time. It then returns an error with the
+// condition that was missing.
+func await(ctx context.Context, stall time.Duration, poll waiting.Poll) error {
+	limits := progress.Limits{Stall: stall, Total: progress.Extension * progress.StuckAfter}
+	switch w := waiting.Until(ctx, limits, poll); w.Answer {
+	case progress.Done:
+		return nil
+	case progress.Waiting:
+		return fmt.Errorf("ran out of time waiting for %s: %w", w.Missing, ctx.Err())
+	default:
+		return errors.New(w.Timeout())
+	}
+}
+
+// orWatch gives a wait that has timed out the further time that a test set would give it. After one such watch without
+// success the bank is known to be wrong, and there is no other.
+func (s *suite) orWatch(ctx context.Context, timedOut error, poll waiting.Poll) error {
+	if timedOut == nil || s.stuck.Load() {
+		return timedOut
+	}
+	s.Progress(fmt.Sprintf("%v; waiting another %s", timedOut, progress.StuckAfter))
+	if await(ctx, progress.StuckAfter, poll) == nil {
+		return nil
+	}
+	s.stuck.Store(ctx.Err() == nil)
+	return timedOut
 }

@@ -5,8 +5,6 @@ import "time"
 // Timeouts. Those that the runner has too have the same values, so a node that is fast
 // enough here is fast enough for a test set.
 const (
-	// pollInterval is the time between two polls of the nodes' status.
-	pollInterval = 5 * time.Millisecond
 	// resetTimeout limits Configure and Reset, which replace the contents of a disk.
 	resetTimeout = 30 * time.Second
 	// idleTimeout limits the time until all replicas have applied the same entries.
@@ -27,7 +25,7 @@ var (
 	// callTimeout limits a call that does little work.
 	callTimeout = 3 * time.Second
 	// scenarioTimeout limits a scenario as a whole, which has several of the waits below.
-	scenarioTimeout = 90 * time.Second
+	scenarioTimeout = 5 * time.Minute
 	// leaderTimeout limits the election of a leader in a cluster with a majority.
 	leaderTimeout = 10 * time.Second
 	// recoveryTimeout limits the time until a recovered node has caught up.

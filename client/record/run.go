@@ -217,7 +217,7 @@ type Call struct {
 	Start, End time.Duration
 	// Resolved: the outcome was unknown first and came from Resolve, at ResolvedAt.
 	Resolved bool
-	// Disturbed: it was refused during an election, and the nodes were too slow for a watch to tell if they are stuck.
+	// Disturbed: it was refused, and the watch could not tell whether the bank is stuck.
 	Disturbed bool
 	// Errored: the outcome was unknown because nodes answered with a gRPC error, which Message quotes.
 	Errored    bool
@@ -274,10 +274,13 @@ type Problem struct {
 	// Clusters and Nodes are those concerned, in topology order.
 	Clusters []string `json:"clusters,omitzero"`
 	Nodes    []string `json:"nodes,omitzero"`
-	// Watched is, with NoLeader, NoAnswer and NotCaughtUp, for how long connected majorities then made no progress while
+	// Watched is, with NoLeader, NoAnswer, NotIdle and NotCaughtUp, for how long connected majorities then made no progress while
 	// their nodes answered at once. The machine is no excuse if it is set.
 	Watched Duration `json:"watched_us,omitzero"`
-	// Disturbed: the watch of Nodes that lag has ended without a result, because the nodes were slow to answer.
+	// Inconclusive: the wait was too short to tell a slow bank from a stuck one. Unless another problem has Watched, what
+	// is merely unfinished fails no check.
+	Inconclusive bool `json:"inconclusive,omitzero"`
+	// Disturbed: a watch or wait has ended without a result, because the nodes were slow to answer or still made progress.
 	Disturbed bool   `json:"disturbed,omitzero"`
 	Text      string `json:"text"` // for people
 	// Logged is, with Watched, a sentence with an error that one of the nodes has printed during the set.

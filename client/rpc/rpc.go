@@ -43,7 +43,7 @@ func Dial(id, address string, q *quota.Node, access *auth.Access, options ...grp
 		grpc.WithContextDialer(ports.Dial), // so that it is not taken for a connection between nodes
 		grpc.WithChainUnaryInterceptor(markAnswers),
 	}
-	conn, err := grpc.NewClient(grpcopts.Target(address), slices.Concat(q.DialOptions(), access.DialOptions(id), common, options)...)
+	conn, err := grpc.NewClient(grpcopts.Target(address), slices.Concat(q.DialOptions(), common, access.DialOptions(id), options)...)
 	if err != nil {
 		return nil, fmt.Errorf("node %s: address %s: %w", id, address, err)
 	}

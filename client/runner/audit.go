@@ -66,7 +66,7 @@ func (s *setRun) audit(ctx context.Context) {
 func (s *setRun) insistOnRead(ctx context.Context, item int64, tried outcome.Reply) outcome.Reply {
 	read := testset.Command{Kind: testset.Read, Item: item, Text: "a read of item " + s.topology.ItemName(item)}
 	c := &record.Call{Command: read, Kind: "read", Reply: tried}
-	s.insist(ctx, c, false, func(deadline time.Duration) bool {
+	s.insist(ctx, c, func(deadline time.Duration) bool {
 		s.send(ctx, c, deadline)
 		return !s.mayRepeat(c)
 	})

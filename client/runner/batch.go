@@ -10,6 +10,8 @@ import (
 	"sync/atomic"
 	"time"
 
+	"paxbank/client/internal/nodes/waiting"
+
 	"paxbank/client/outcome"
 	"paxbank/client/record"
 	"paxbank/client/session"
@@ -64,6 +66,7 @@ func (s *setRun) batch(ctx context.Context, number int, commands []testset.Comma
 		s.res.Calls = append(s.res.Calls, record.Call{Command: commands[i], Batch: number, Kind: s.kindOf(&commands[i])})
 	}
 	calls := s.res.Calls[base:]
+	s.uses = sync.OnceValue(func() map[int64]int { return countUses(commands) })
 	after, missing := dependencies(s.opt.Order, commands)
 	startable := make(chan int32, len(commands)) // sending does not block: each command is sent once
 	for i := range missing {
@@ -96,7 +99,7 @@ func (s *setRun) batch(ctx context.Context, number int, commands []testset.Comma
 		})
 	}
 	stopReporting := inBackground(ctx, func(ctx context.Context) {
-		for pause(ctx, progressEvery) {
+		for waiting.Pause(ctx, progressEvery) {
 			ended := len(commands) - int(left.Load())
 			s.opt.Progress(fmt.Sprintf("set %d: batch %d, %d of %d commands", s.res.Set.Number, number, ended, len(commands)))
 		}
@@ -113,7 +116,7 @@ const progressEvery = 500 * time.Millisecond
 // to bring them up to date.
 func (s *setRun) caughtUp(calls []record.Call) {
 	for i := range calls {
-		if len(s.back)+len(s.standIns) == 0 {
+		if len(s.back)+len(s.doubted) == 0 {
 			return
 		}
 		c := &calls[i]
@@ -121,7 +124,7 @@ func (s *setRun) caughtUp(calls []record.Call) {
 			continue
 		}
 		clusters, _ := s.clustersOf(&c.Command)
-		s.standIns = slices.DeleteFunc(s.standIns, func(cluster int) bool { return slices.Contains(clusters, cluster) })
+		s.doubted = slices.DeleteFunc(s.doubted, func(cluster int) bool { return slices.Contains(clusters, cluster) })
 		maps.DeleteFunc(s.back, func(id string, _ comeback) bool { return slices.Contains(clusters, s.cluster[id]) })
 	}
 }
@@ -149,20 +152,25 @@ func (s *setRun) call(ctx context.Context, c *record.Call) *openCall {
 		return nil
 	}
 	defer s.noteAnswer(c)
-	electing := s.electing(ctx, c)
 	open, timedOut := s.attempts(ctx, c)
-	refused := (electing || s.refusedByStandIn(c)) && !timedOut && s.mayRepeat(c)
-	if timedOut || refused {
-		s.insist(ctx, c, refused, func(deadline time.Duration) bool {
-			began := s.now()
-			if open != nil && (s.resolve(ctx, &c.Command, c, open, resolveTimeout) || s.askAgain(ctx, c, open, deadline)) {
-				open = nil
-			}
-			if s.mayRepeat(c) {
-				open = s.send(ctx, c, deadline)
-			}
-			return open == nil && !s.mayRepeat(c) || !s.late(s.now()-began)
-		})
+	again := func(deadline time.Duration) bool {
+		began := s.now()
+		if open != nil && (s.resolve(ctx, &c.Command, c, open, resolveTimeout) || s.askAgain(ctx, c, open, deadline)) {
+			open = nil
+		}
+		if s.mayRepeat(c) {
+			open = s.send(ctx, c, deadline)
+		}
+		return open == nil && !s.mayRepeat(c) || !s.late(s.now()-began)
+	}
+	if timedOut {
+		s.insist(ctx, c, again)
+	} else if s.refusedByDelay(ctx, c) {
+		refusedAt := c.End
+		s.insistAfterRefusal(ctx, c, again)
+		if s.mayRepeat(c) { // the first answer stands, and it was no timeout
+			c.End = refusedAt
+		}
 	}
 	return open
 }
@@ -179,7 +187,7 @@ func (s *setRun) attempts(ctx context.Context, c *record.Call) (open *openCall, 
 		if !late || !s.mayRepeat(c) || ctx.Err() != nil {
 			return open, late && open != nil
 		}
-		if !s.queuedBehindOthers(began) {
+		if !s.queuedBehindOthers(began, s.opt.Deadline) {
 			futileTries++
 		}
 		if futileTries == maxTries {
@@ -195,11 +203,11 @@ func (s *setRun) attempts(ctx context.Context, c *record.Call) (open *openCall, 
 // as often, none is sent again in the set, since the bank is not merely slow.
 const maxTries = 3
 
-// queuedBehindOthers reports whether a try that began at some time and has missed its deadline may only have
+// queuedBehindOthers reports whether a try that began at some time and took long may only have
 // waited for its turn: commands share items, and the bank still committed others in the second half of that time.
 // This ends with the batch.
-func (s *setRun) queuedBehindOthers(began time.Duration) bool {
-	return s.opt.Order == record.OrderFree && time.Duration(s.lastCommit.Load()) > began+s.opt.Deadline/2
+func (s *setRun) queuedBehindOthers(began, took time.Duration) bool {
+	return s.opt.Order == record.OrderFree && time.Duration(s.lastCommit.Load()) > began+took/2
 }
 
 // noteAnswer records whether the bank answered a command. Only commands count whose clusters
@@ -207,6 +215,7 @@ func (s *setRun) queuedBehindOthers(began time.Duration) bool {
 func (s *setRun) noteAnswer(c *record.Call) {
 	if c.Outcome == outcome.Committed {
 		s.lastCommit.Store(int64(c.End))
+		s.served.Add(1)
 	}
 	if c.Outcome.Definite() || !s.hasMajority(c) {
 		s.silentSince.Store(0)

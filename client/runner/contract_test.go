@@ -75,7 +75,7 @@ func TestCompareBalances(t *testing.T) {
 func TestTimeoutNamesPreviousCondition(t *testing.T) {
 	_, r := bank(t, Options{})
 	looks := 0
-	text := r.await(t.Context(), 10*pollEvery, func(ctx context.Context) (bool, string) {
+	text := r.newSetRun(&record.Set{}).await(t.Context(), 50*time.Millisecond, func(ctx context.Context) (bool, string) {
 		if looks++; looks == 1 {
 			return false, "node n4 to become idle"
 		}

@@ -17,8 +17,8 @@
 // # Waiting
 //
 // The package does not sleep for fixed times. It polls the status of the nodes until a
-// condition is true. A wait that times out is recorded as a problem of the set, with the
-// clusters and nodes that it concerns.
+// condition is true, or package progress gives the wait up. That is recorded as a problem of
+// the set, with the clusters and nodes that it concerns.
 //
 // Some banks do things only with the next request: a recovered node catches up, or a cluster
 // elects a leader. With Options.Nudge the runner reads items while it waits for these.
@@ -38,7 +38,8 @@
 //	moves.go      M and PrintReshard, and which cluster has an item now
 //	wait.go       waiting until nodes are idle or have recovered
 //	stuck.go      not waiting again on a bank that stays stuck
-//	election.go   watching a cluster that ends a set without a leader
+//	progress.go   watching whether a bank is stuck: on a command (insist.go), a follower (lag.go),
+//	              open transactions (unfinished.go) or an outcome (unsettled.go)
 //	nudge.go      reads during a wait
 //	collect*.go   collecting balances, logs, views and counters
 //	obstacle.go   finding out that no set can pass, and not waiting for what cannot succeed

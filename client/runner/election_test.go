@@ -70,17 +70,17 @@ func TestASlowElectionCostsNoTransferBehindAStandIn(t *testing.T) {
 			return fakebank.Serve
 		}
 		s := underWay(t, r)
-		s.standIns, s.opt.Deadline = standIns, time.Minute
+		s.doubted, s.opt.Deadline = standIns, time.Minute
 		s.batch(t.Context(), 1, []testset.Command{transfer(2, 3, 53, 1)})
-		if got := s.res.Calls[0].Outcome; got != want || len(s.standIns) > 0 {
-			t.Errorf("%s, want %s; stand-ins are left in %v", got, want, s.standIns)
+		if got := s.res.Calls[0].Outcome; got != want || len(s.doubted) > 0 {
+			t.Errorf("%s, want %s; stand-ins are left in %v", got, want, s.doubted)
 		}
 	}
 }
 
 func TestASlowElectionCostsNoMidflightTransfer(t *testing.T) {
 	f := &flight{setRun: overdueElection(t, time.Hour, maxTries), rec: &record.Midflight{}}
-	f.res.Midflight, f.slowElection = f.rec, false // a node that comes back may cause an election after the wait
+	f.res.Midflight, f.doubted = f.rec, nil // a node that comes back may cause an election after the wait
 	f.request(t.Context(), transfer(2, 3, 53, 1))
 	if c := f.res.Calls[0]; c.Outcome != outcome.Committed {
 		t.Errorf("call: %+v", c)
@@ -141,17 +141,16 @@ func TestARefusalWaitsForTheWatchOfATimeout(t *testing.T) {
 	timedOut := record.Call{Command: transfer(2, 3, 53, 1), Kind: "cross"}
 	refused := timedOut
 	var refusal sync.WaitGroup
-	s.insist(t.Context(), &timedOut, false, func(time.Duration) bool {
+	s.insist(t.Context(), &timedOut, func(time.Duration) bool {
 		var returned atomic.Bool
 		refusal.Go(func() {
 			defer returned.Store(true)
-			s.insist(t.Context(), &refused, true, func(time.Duration) bool {
+			s.insistAfterRefusal(t.Context(), &refused, func(time.Duration) bool {
 				refused.Outcome = outcome.Committed
 				return true
 			})
 		})
-		for !returned.Load() && s.watches.TryRLock() { // until the refusal waits
-			s.watches.RUnlock()
+		for !returned.Load() && s.watching.TryAcquire(0) { // until the refusal waits
 			runtime.Gosched()
 		}
 		timedOut.Outcome = outcome.Committed

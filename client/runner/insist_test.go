@@ -134,7 +134,7 @@ func TestWhenALockThatIsNotCountedMayBlock(t *testing.T) {
 func TestASlowLeaderGetsTheWholeWatchForOneAnswer(t *testing.T) {
 	_, r := bank(t, Options{StuckAfter: time.Hour})
 	var deadlines []time.Duration
-	underWay(t, r).insist(t.Context(), &record.Call{Command: read(2, 1)}, false, func(deadline time.Duration) bool {
+	underWay(t, r).insist(t.Context(), &record.Call{Command: read(2, 1)}, func(deadline time.Duration) bool {
 		deadlines = append(deadlines, deadline)
 		return len(deadlines) >= 2
 	})

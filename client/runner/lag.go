@@ -7,50 +7,54 @@ import (
 	"strings"
 	"time"
 
+	"paxbank/client/internal/nodes/progress"
+
 	"paxbank/client/record"
 	pb "paxbank/proto/paxbank/v1"
 )
 
-// awaitIdle is awaitRest, but gives followers that lag as much time as a request that is not executed.
+// awaitIdle is awaitRest. If that times out, it watches what would fail the set: followers that lag, and transactions that
+// stay unfinished.
 func (s *setRun) awaitIdle(ctx context.Context, stallLimit time.Duration) {
 	problems := len(s.res.Problems)
 	s.awaitRest(ctx, stallLimit)
-	caughtUp := false
-	for c := range s.topology.Clusters {
-		if s.restless && ctx.Err() == nil && s.watchFollowers(ctx, c) {
-			caughtUp = true
+	var answers []progress.Answer
+	for _, watch := range []func(context.Context, int) progress.Answer{s.watchFollowers, s.watchUnfinished} {
+		for c := range s.topology.Clusters {
+			decided := s.recordedStuck() || s.starved.Load() || s.outlasted.Load()
+			if s.restless && !decided && s.demandsProgress() && !s.partlyCut(c) {
+				answers = append(answers, watch(ctx, c))
+			}
 		}
 	}
-	if caughtUp && !s.watched.Load() {
+	if len(answers) > 0 && slices.Max(answers) == progress.Done {
 		s.res.Problems = s.res.Problems[:problems]
+		s.pardon(ctx)
 		s.awaitRest(ctx, stallLimit)
 	}
 }
 
-// watchFollowers watches the followers of a cluster that lag. It reports whether there were any, and they have caught up.
-func (s *setRun) watchFollowers(ctx context.Context, cluster int) bool {
-	if !s.patient() || !s.mayWatch() || s.partlyCut(cluster) || s.wantsRoster.Load() { // an adapter has no log indexes to compare
-		return false
-	}
+// watchFollowers watches the followers of a cluster that lag. The answer is Waiting if there are none.
+func (s *setRun) watchFollowers(ctx context.Context, cluster int) progress.Answer {
 	behind, applied := s.lagging(ctx, cluster)
 	if behind == nil {
-		return false
+		return progress.Waiting
 	}
 	w := s.watchProgress(ctx, []int{cluster}, strings.Join(behind, " ")+" to catch up", func(time.Duration) bool {
 		s.readIn(ctx, []int{cluster}) // in textbook Multi-Paxos, the next entry brings the news of a commit
 		return !slices.ContainsFunc(s.statuses(ctx, behind), func(st *pb.StatusReply) bool { return st.GetAppliedIndex() < applied })
 	})
-	if w == nil {
-		return true
-	}
 	p := record.Problem{Kind: record.NotCaughtUp, Nodes: behind}
-	if !w.stuck() {
+	switch w.Answer {
+	case progress.CannotTell:
 		p.Disturbed = true
-		s.problem(p, "%s did not catch up, but the nodes were slow to answer Status, as on a busy machine", strings.Join(behind, " "))
-	} else if p.Nodes, _ = s.lagging(ctx, cluster); p.Nodes != nil {
-		s.recordStuck(p, w, []int{cluster}, strings.Join(p.Nodes, " ")+" did not catch up with the leader")
+		s.problem(p, "%s", w.Timeout())
+	case progress.Stuck:
+		if p.Nodes, _ = s.lagging(ctx, cluster); p.Nodes != nil {
+			s.recordStuck(p, w, []int{cluster}, strings.Join(p.Nodes, " ")+" did not catch up with the leader")
+		}
 	}
-	return false
+	return w.Answer
 }
 
 // lagging returns the followers that have to have the balances of their leader and do not, since they have applied

@@ -61,7 +61,7 @@ func (s *setRun) findLeaders(ctx context.Context, clusters []int, timeout time.D
 		s.electsLazily, timedOut = true, ""
 	}
 	if timedOut != "" {
-		s.slowElection = true
+		s.doubt(missing...)
 		s.problem(record.Problem{Kind: record.NoLeader, Clusters: s.clusterIDs(missing...)}, "%s", timedOut)
 	}
 	return leaders

@@ -66,6 +66,7 @@ func (s *setRun) midflight(ctx context.Context) {
 			break
 		}
 		s.opt.Progress(fmt.Sprintf("set %d: %s", s.res.Set.Number, c.Text))
+		s.stepped = s.stepped || c.Step != nil
 		f.abandoned = f.abandoned || s.halted.Load()
 		f.quiet = f.quiet && c.Step != nil && c.Step.Until == testset.UntilHeld
 		switch {

@@ -64,19 +64,19 @@ func (f *flight) request(ctx context.Context, c testset.Command) {
 		f.send(ctx, q, c.Step, at)
 		return
 	}
+	f.complete(ctx, q, due)
+}
+
+// complete sends a request and waits for its answer. due says that nothing hinders it, so the bank has to execute it.
+func (f *flight) complete(ctx context.Context, q *request, due bool) {
 	call := &f.res.Calls[q.call]
-	electing := due && f.electing(ctx, call)
 	took := f.attempt(ctx, q, f.firstDeadline(call))
-	// A late effect of the faults, such as an election, may cost a correct bank one request.
-	for try := 1; due && f.mayRepeat(call) && try < maxTries && took < f.opt.Deadline/2; try++ {
-		pause(ctx, stallBetween)
-		took = f.attempt(ctx, q, f.opt.Deadline)
-	}
+	again := func(deadline time.Duration) bool { return !f.stillOwed(ctx, call, f.attempt(ctx, q, deadline)) }
 	lacksStandIn := f.disturbed && f.wantsRoster.Load() // so the request may be unable to start an election
-	owed := len(f.holds) == 0 && !lacksStandIn && !f.halted.Load() && f.stillOwed(ctx, call, took)
-	refused := due && !owed && f.mayRepeat(call) && (electing || f.refusedByStandIn(call) || f.electing(ctx, call))
-	if owed || refused {
-		f.insist(ctx, call, refused, func(deadline time.Duration) bool { return !f.stillOwed(ctx, call, f.attempt(ctx, q, deadline)) })
+	if len(f.holds) == 0 && !lacksStandIn && !f.halted.Load() && f.stillOwed(ctx, call, took) {
+		f.insist(ctx, call, again)
+	} else if due && f.owes(ctx, call) {
+		f.insistAfterRefusal(ctx, call, again)
 	}
 	if due {
 		f.caughtUp(f.res.Calls[q.call:])
@@ -118,7 +118,7 @@ func (f *flight) stillOwed(ctx context.Context, c *record.Call, took time.Durati
 	if late || f.disturbed || f.cuts.None() || c.Kind != "cross" {
 		return late && (f.mayRepeat(c) || c.Outcome == outcome.Unknown)
 	}
-	return f.mayRepeat(c) && !f.unpayable(ctx, &c.Command)
+	return f.owes(ctx, c)
 }
 
 // checkReceiver reports a node after "at" that does not belong to the cluster of the request.

@@ -66,10 +66,10 @@ func (f *flight) watchResend(ctx context.Context, q *request) {
 	}
 	again := f.res.Calls[q.call]
 	again.Command.Text += ", sent again,"
-	f.insist(ctx, &again, false, func(deadline time.Duration) bool {
+	f.insist(ctx, &again, func(deadline time.Duration) bool {
 		sent := f.send(ctx, q, &testset.Step{Millis: deadline.Milliseconds()}, nil)
 		timedOut := f.timedOut(sent)
-		if again.Outcome = sent.Outcome; !sent.Final { // an earlier send may have been executed
+		if again.Outcome = sent.Outcome; !wasExecuted(&again) { // an earlier send may have been executed
 			again.Outcome = outcome.Unknown
 		}
 		return !timedOut

@@ -9,7 +9,9 @@ import (
 	"sync"
 	"time"
 
-	"paxbank/client/rpc"
+	"paxbank/client/internal/nodes/progress"
+	"paxbank/client/internal/nodes/waiting"
+
 	"paxbank/client/testset"
 	pb "paxbank/proto/paxbank/v1"
 )
@@ -55,14 +57,14 @@ func (f *flight) wait(ctx context.Context, step *testset.Step, nodes, to []strin
 		f.awaitQuiet(ctx)
 		return "the logs stand still", nil
 	case testset.UntilElapsed:
-		pause(ctx, step.Duration())
+		waiting.Pause(ctx, step.Duration())
 		return "the time has passed", nil
 	}
 	if f.latest == nil {
 		return "", missedError("no request was started")
 	}
 	if step.Until == testset.UntilDeadline {
-		pause(ctx, f.latest.deadline+pastDeadline-f.now())
+		waiting.Pause(ctx, f.latest.deadline+pastDeadline-f.now())
 		return "the deadline of the request has passed", nil
 	}
 	var limit <-chan time.Time
@@ -91,15 +93,6 @@ func (f *flight) lacksMajority(id string) bool {
 	return !slices.Contains(running, id) || reached <= len(members)/2
 }
 
-// pause reports whether the time has passed before ctx ended.
-func pause(ctx context.Context, d time.Duration) bool {
-	select {
-	case <-time.After(d):
-	case <-ctx.Done():
-	}
-	return ctx.Err() == nil
-}
-
 // inBackground runs work until stop is called, which waits for its end.
 func inBackground(ctx context.Context, work func(context.Context)) (stop func()) {
 	ctx, cancel := context.WithCancel(ctx)
@@ -126,8 +119,8 @@ func (f *flight) awaitHeld(ctx context.Context, from, to []string, step *testset
 		return "a message " + where + " waits", nil
 	}
 	// No node is called, so this wait need not back off, and the next step follows the message at once.
-	err = rpc.Await(ctx, timeout, pollEvery, func(context.Context) (bool, string) { return queued(), "a message" })
-	if err != nil && ctx.Err() == nil {
+	w := waiting.Until(ctx, exactly(timeout), func(context.Context) (bool, string) { return queued(), "a message" })
+	if w.Answer == progress.CannotTell {
 		connected := func(d direction) bool { return f.opt.Links.Connected(d.from, d.to) }
 		f.unused = !f.improvising && !slices.ContainsFunc(named, connected)
 		return "", missedError(fmt.Sprintf("nothing was sent %s within %s", where, timeout))
@@ -149,7 +142,7 @@ func (f *flight) awaitQuiet(ctx context.Context) {
 			return
 		}
 		before = now.String()
-		pause(ctx, f.settle)
+		waiting.Pause(ctx, f.settle)
 	}
 }
 
@@ -162,7 +155,7 @@ func (f *flight) awaitRejoin(ctx context.Context, limit time.Duration) {
 	})
 	f.rebooted = nil
 	knowsNone := func(st *pb.StatusReply) bool { return st.GetLeader() == "" }
-	f.await(ctx, limit, func(ctx context.Context) (bool, string) {
+	waiting.Until(ctx, exactly(limit), func(ctx context.Context) (bool, string) {
 		return !slices.ContainsFunc(f.statuses(ctx, ids), knowsNone), "restarted nodes to know a leader"
 	})
 }
@@ -170,38 +163,38 @@ func (f *flight) awaitRejoin(ctx context.Context, limit time.Duration) {
 // awaitSuccessor waits until one of the nodes leads, in each of their clusters. Requests go there
 // from then on.
 func (f *flight) awaitSuccessor(ctx context.Context, ids []string, limit time.Duration) (what string, err error) {
-	var waiting []int
+	var electing []int
 	for _, id := range ids {
-		if !slices.Contains(waiting, f.cluster[id]) {
-			waiting = append(waiting, f.cluster[id])
+		if !slices.Contains(electing, f.cluster[id]) {
+			electing = append(electing, f.cluster[id])
 			f.session.SetLeader(f.cluster[id], id) // for nudges
 		}
 	}
-	f.unelected = slices.DeleteFunc(f.unelected, func(c int) bool { return slices.Contains(waiting, c) })
+	f.unelected = slices.DeleteFunc(f.unelected, func(c int) bool { return slices.Contains(electing, c) })
 	var found []string
 	nudges := newNudges()
 	nudges.next = time.Now().Add(nudgeTimeout) // most banks elect by themselves
-	clusters := slices.Clone(waiting)
+	clusters := slices.Clone(electing)
 	stopNudging := f.keepNudging(ctx, nudges, clusters)
-	timedOut := f.await(ctx, limit, func(ctx context.Context) (bool, string) {
+	w := waiting.Until(ctx, exactly(limit), func(ctx context.Context) (bool, string) {
 		f.recordExits()
 		able := slices.DeleteFunc(f.running(), func(id string) bool { return !slices.Contains(ids, id) })
 		for i, st := range f.statuses(ctx, able) {
 			c := f.cluster[able[i]]
-			if at := slices.Index(waiting, c); at >= 0 && st.GetReady() {
-				f.roles.Successors[c], found, waiting = able[i], append(found, able[i]+" leads"), slices.Delete(waiting, at, at+1)
+			if at := slices.Index(electing, c); at >= 0 && st.GetReady() {
+				f.roles.Successors[c], found, electing = able[i], append(found, able[i]+" leads"), slices.Delete(electing, at, at+1)
 			}
 		}
-		return !slices.ContainsFunc(waiting, f.quorumResponding), "a leader among " + strings.Join(ids, " ")
+		return !slices.ContainsFunc(electing, f.quorumResponding), "a leader among " + strings.Join(ids, " ")
 	})
 	stopNudging()
 	for _, c := range clusters {
-		if !slices.Contains(waiting, c) {
+		if !slices.Contains(electing, c) {
 			f.session.SetLeader(c, f.roles.Successors[c])
 		}
 	}
-	if f.unelected = append(f.unelected, waiting...); len(waiting) > 0 {
-		return "", missedError(cmp.Or(timedOut, "no leader was elected"))
+	if f.unelected = append(f.unelected, electing...); len(electing) > 0 {
+		return "", missedError(cmp.Or(w.Timeout(), "no leader was elected"))
 	}
 	return strings.Join(found, ", "), nil
 }

@@ -6,6 +6,8 @@ import (
 	"sync"
 	"time"
 
+	"paxbank/client/internal/nodes/waiting"
+
 	"paxbank/client/outcome"
 )
 
@@ -58,7 +60,7 @@ func (s *setRun) readIn(ctx context.Context, clusters []int) bool {
 // mid-flight set must not wait for it: a deposed leader would have resigned by then.
 func (s *setRun) keepNudging(ctx context.Context, n *nudges, clusters []int) (stop func()) {
 	return inBackground(ctx, func(ctx context.Context) {
-		for s.opt.Nudge && pause(ctx, time.Until(n.next)) {
+		for s.opt.Nudge && waiting.Pause(ctx, time.Until(n.next)) {
 			s.nudge(ctx, n, clusters)
 		}
 	})

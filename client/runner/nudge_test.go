@@ -91,7 +91,7 @@ func TestNodeRejectsConfigure(t *testing.T) {
 // quorum.
 func TestLiveNodeRefuses(t *testing.T) {
 	testenv.Long(t)
-	b, r := bank(t, Options{Deadline: 2 * time.Second})
+	b, r := bank(t, Options{Deadline: 2 * time.Second, StuckAfter: time.Millisecond})
 	b.Refuse = func(node string) bool { return node < "n4" }
 	res := run(t, r, testset.Set{Commands: []testset.Command{transfer(1, 1, 2, 1)}})
 	c := &res.Calls[0]

@@ -7,8 +7,10 @@ import (
 	"strings"
 	"time"
 
+	"paxbank/client/internal/nodes/progress"
+	"paxbank/client/internal/nodes/waiting"
+
 	"paxbank/client/outcome"
-	"paxbank/client/rpc"
 )
 
 const (
@@ -93,7 +95,7 @@ func (s *setRun) whileUsable(ctx context.Context) (limited context.Context, end 
 	limited, cancel := context.WithCancel(ctx)
 	return limited, inBackground(ctx, func(running context.Context) {
 		defer cancel()
-		for !s.cut() && pause(running, supportInterval) {
+		for !s.cut() && waiting.Pause(running, supportInterval) {
 			s.checkSupport(ctx) // a check that is cut short would take the nodes for unusable
 		}
 	})
@@ -153,7 +155,7 @@ func (s *setRun) readSucceeds(ctx context.Context) bool {
 	read := func(ctx context.Context) (bool, string) {
 		return s.readIn(ctx, s.clustersWhere(s.quorumResponding)), "a read"
 	}
-	return rpc.Await(ctx, lastTryTimeout, pollEvery*10, read) == nil
+	return waiting.Until(ctx, exactly(lastTryTimeout), read).Answer == progress.Done
 }
 
 // withExit adds to the error of a node that its process has ended by itself.

@@ -5,44 +5,19 @@ import (
 	"testing"
 	"time"
 
+	"paxbank/client/internal/nodes/progress"
+	"paxbank/client/internal/nodes/waiting"
 	"paxbank/client/launch"
 	"paxbank/client/record"
 	"paxbank/client/testset"
 )
-
-func TestOnlyPromptNodesAreCalledStuck(t *testing.T) {
-	const usual = watchEvery + time.Millisecond
-	for name, tc := range map[string]struct {
-		look func(w *progressWatch, n int)
-		want string
-	}{
-		"an idle machine": {func(w *progressWatch, _ int) { w.look(usual, time.Millisecond, true, false) }, "stuck"},
-		"one slow status in five": {func(w *progressWatch, n int) {
-			status := map[bool]time.Duration{true: 400 * time.Millisecond}[n%5 == 0]
-			w.look(usual+status, status, true, false)
-		}, "stuck"},
-		"busy nodes with leaders":    {func(w *progressWatch, _ int) { w.look(2*usual, 2*promptStatus, true, true) }, "stuck"},
-		"busy nodes without":         {func(w *progressWatch, _ int) { w.look(2*usual, 2*promptStatus, true, false) }, "disturbed"},
-		"starved nodes with leaders": {func(w *progressWatch, _ int) { w.look(3*usual, 2*usual, true, true) }, "disturbed"},
-		"a node stays silent":        {func(w *progressWatch, _ int) { w.look(usual, time.Millisecond, false, true) }, "disturbed"},
-		"a closed lid":               {func(w *progressWatch, _ int) { w.look(time.Hour, time.Millisecond, true, true) }, "disturbed"},
-	} {
-		w := &progressWatch{limit: defaultStuckAfter}
-		for n := 0; !w.stuck() && !w.disturbed(); n++ {
-			tc.look(w, n)
-		}
-		if got := map[bool]string{true: "disturbed", false: "stuck"}[w.disturbed()]; got != tc.want {
-			t.Errorf("%s: %s, want %s", name, got, tc.want)
-		}
-	}
-}
 
 func TestWatchEndsWithTheFirstSuccess(t *testing.T) {
 	_, r := bank(t, Options{StuckAfter: time.Hour})
 	res := run(t, r, testset.Set{Number: 1, Commands: []testset.Command{transfer(1, 1, 2, 1)}})
 	s := r.newSetRun(&res)
 	w := s.watchProgress(t.Context(), []int{0}, "a read", func(deadline time.Duration) bool { return deadline > DefaultDeadline })
-	if w != nil || !s.mayWatch() {
+	if w.Answer != progress.Done || !s.mayWatch() {
 		t.Errorf("watch: %+v", w)
 	}
 }
@@ -52,11 +27,11 @@ func TestWatchThatTimedOutIsNotRepeated(t *testing.T) {
 	res := run(t, r, testset.Set{Number: 1, Commands: []testset.Command{transfer(1, 1, 2, 1)}})
 	s := r.newSetRun(&res)
 	w := s.watchProgress(t.Context(), []int{0}, "a read", func(time.Duration) bool { return false })
-	s.watchProgress(t.Context(), []int{0}, "a read", func(time.Duration) bool {
+	s.insist(t.Context(), &record.Call{Command: read(2, 1)}, func(time.Duration) bool {
 		t.Error("a second watch has begun")
 		return true
 	})
-	if s.mayWatch() || w == nil || s.starved.Load() == w.stuck() {
+	if s.mayWatch() || s.starved.Load() == (w.Answer == progress.Stuck) {
 		t.Errorf("watch: %+v", w)
 	}
 }
@@ -80,7 +55,7 @@ func TestWhichFollowersHaveToCatchUp(t *testing.T) {
 		t.Error("by the lenient rules, n3 may wait for the next transfer")
 	}
 	clear(r.back)
-	if s.watchFollowers(t.Context(), 0) || len(res.Problems) != 1 {
+	if s.watchFollowers(t.Context(), 0) <= progress.Done || len(res.Problems) != 1 {
 		t.Fatalf("problems: %+v", res.Problems)
 	}
 	// A busy machine disturbs the watch.
@@ -149,8 +124,8 @@ func TestAStuckBankIsQuoted(t *testing.T) {
 	res := run(t, r, testset.Set{Number: 1, Commands: []testset.Command{transfer(1, 1, 2, 1)}})
 	s := r.newSetRun(&res)
 	s.loggedError = func(id string) string { return map[string]string{"n1": "KeyError: 1", "n3": "KeyError: 3"}[id] }
-	s.recordStuck(record.Problem{Kind: record.NotCaughtUp, Nodes: []string{"n3"}}, &progressWatch{}, []int{0}, "n3 lags")
-	s.recordStuck(record.Problem{Kind: record.NoLeader}, &progressWatch{}, []int{1}, "none leads")
+	s.recordStuck(record.Problem{Kind: record.NotCaughtUp, Nodes: []string{"n3"}}, waiting.Result{Wait: &progress.Wait{}}, []int{0}, "n3 lags")
+	s.recordStuck(record.Problem{Kind: record.NoLeader}, waiting.Result{Wait: &progress.Wait{}}, []int{1}, "none leads")
 	if lags, other := res.Problems[0].Logged, res.Problems[1].Logged; lags != `n3 printed "KeyError: 3"` || other != "" {
 		t.Errorf("the node that lags: %q; another cluster: %q", lags, other)
 	}

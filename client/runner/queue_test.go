@@ -22,7 +22,7 @@ func TestATryCountsUnlessOthersCommitMeanwhile(t *testing.T) {
 	} {
 		s := &setRun{Runner: &Runner{opt: Options{Order: tc.order, Deadline: 5 * time.Second}}}
 		s.noteAnswer(&record.Call{End: tc.ended, Reply: outcome.Reply{Outcome: tc.other}})
-		if got := s.queuedBehindOthers(10 * time.Second); got != tc.queued {
+		if got := s.queuedBehindOthers(10*time.Second, s.opt.Deadline); got != tc.queued {
 			t.Errorf("%s: %v, want %v", name, got, tc.queued)
 		}
 	}

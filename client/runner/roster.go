@@ -6,7 +6,6 @@ import (
 	"slices"
 	"time"
 
-	"paxbank/client/outcome"
 	"paxbank/client/record"
 	pb "paxbank/proto/paxbank/v1"
 )
@@ -50,7 +49,7 @@ func (s *setRun) appointStandIns(ctx context.Context, clusters []int) bool {
 	if !s.wantsRoster.Load() || ctx.Err() != nil {
 		return false
 	}
-	s.standIns = append(s.standIns, clusters...)
+	s.doubt(clusters...)
 	var standIns []string
 	for _, c := range clusters {
 		hubs, _ := s.hubs(c)
@@ -62,15 +61,6 @@ func (s *setRun) appointStandIns(ctx context.Context, clusters []int) bool {
 		s.note(0, "%s has no leader: requests go to %s first, and may start an election", s.topology.Clusters[c].ID, id)
 	}
 	return s.sendRoster(ctx, false, standIns...) == nil
-}
-
-// refusedByStandIn reports whether an election may be why a command was refused. A stand-in reports to be ready meanwhile.
-func (s *setRun) refusedByStandIn(c *record.Call) bool {
-	if len(s.standIns) == 0 || c.Outcome != outcome.Unavailable && c.Kind != "cross" {
-		return false
-	}
-	clusters, _ := s.clustersOf(&c.Command)
-	return s.mayRepeat(c) && slices.ContainsFunc(clusters, func(cluster int) bool { return slices.Contains(s.standIns, cluster) })
 }
 
 // knowsName returns the only node that would recognise a resend of a transfer, or "" if its whole cluster would.

@@ -8,10 +8,10 @@ import (
 	"maps"
 	"slices"
 	"strings"
-	"sync"
 	"sync/atomic"
 	"time"
 
+	"golang.org/x/sync/semaphore"
 	"google.golang.org/grpc/codes"
 
 	"paxbank/client/links"
@@ -27,10 +27,6 @@ import (
 
 // Timeouts and intervals.
 const (
-	// pollEvery is the interval between two status requests to a node when a wait begins.
-	pollEvery = 5 * time.Millisecond
-	// pollSlowest is what that grows to in a long wait. It is well below any election timeout.
-	pollSlowest = 50 * time.Millisecond
 	// statusTimeout bounds a call that does little work.
 	statusTimeout = 3 * time.Second
 	// resetTimeout bounds Configure and Reset, which replace the data on disk.
@@ -39,9 +35,9 @@ const (
 	startTimeout = 10 * time.Second
 	// slowStartTimeout follows it in a mid-flight set, whose faults are aimed at leaders.
 	slowStartTimeout = 20 * time.Second
-	// maxResets bounds the number of resets until every cluster is led by its first live
-	// node.
-	maxResets = 3
+	// maxResets is how often a bank is reset again because a cluster is not led by its first live node. A bank that
+	// needs more elects at random.
+	maxResets = 2
 	// idleTimeout: after the last command, the nodes become idle.
 	idleTimeout = 10 * time.Second
 	// recoverTimeout: a recovered node catches up.
@@ -178,6 +174,8 @@ type Runner struct {
 	history []record.Transferred
 	// wantsRoster: a node has asked to be told who is live.
 	wantsRoster atomic.Bool
+	// electsAny: further resets have not made the first live nodes lead, so they are not tried again.
+	electsAny bool
 	// electsLazily: a cluster has needed a stand-in for its leader.
 	electsLazily bool
 	// keepsLeading: a wait for nodes to notice that their majority is gone has timed out.
@@ -337,6 +335,9 @@ func (s *setRun) settleAndAudit(ctx context.Context) {
 	s.recordEvents(ctx, s.nodes, false)
 	s.audit(ctx)
 	s.watchSilent(ctx)
+	if s.pardon(ctx) { // a node that was slow to answer gets the same time as the others
+		s.awaitIdle(ctx, stallAtEnd)
+	}
 }
 
 // recordLive records which nodes are live, and which clusters have a quorum.
@@ -364,11 +365,14 @@ type setRun struct {
 	// command. They are not waited for again either.
 	leading    map[string]bool
 	leaderless map[int]bool
-	// standIns are the clusters that have got a stand-in for their leader, and committed nothing since.
-	standIns []int
-	// slowElection: a wait for a leader has timed out. Commands that are refused then are watched.
-	slowElection bool
-	watches      sync.RWMutex // see insist
+	// doubted are the clusters that a wait has not seen ready, and that have committed nothing since.
+	doubted []int
+	// watching is held during the watch of a command.
+	watching *semaphore.Weighted
+	// served counts the transfers that the bank has committed.
+	served atomic.Int64
+	// uses counts the commands of the batch by item, on its first call.
+	uses func() map[int64]int
 	// unled is set for the leaderless clusters until they execute a command. unanswered: a command to one
 	// of them had no answer.
 	unled      []atomic.Bool
@@ -377,10 +381,13 @@ type setRun struct {
 	restless bool
 	// unresolved: the same of an attempt to resolve an outcome.
 	unresolved atomic.Bool
-	// watched: the bank is being watched for progress, or that has timed out. starved: it has timed out as disturbed.
-	watched, starved atomic.Bool
+	// watched: a watch was given up. starved: it could not tell whether the bank is stuck. outlasted: a wait has used up
+	// its total time.
+	watched, starved, outlasted atomic.Bool
 	// loggedError is nil if the nodes have no logs here.
 	loggedError func(id string) string
+	// stepped: the set has come to its first mid-flight command.
+	stepped bool
 	// halted: a watch has failed this mid-flight set. Its further requests and mid-flight commands are left out.
 	halted atomic.Bool
 	// lastBarrier is when the last fault command was executed.
@@ -399,7 +406,9 @@ type setRun struct {
 func (r *Runner) newSetRun(res *record.Set) *setRun {
 	return &setRun{
 		Runner: r, res: res, unresponsive: map[string]bool{}, leading: map[string]bool{}, leaderless: map[int]bool{},
-		unled: make([]atomic.Bool, len(r.cluster)), // there are no more clusters than nodes
+		unled:    make([]atomic.Bool, len(r.cluster)), // there are no more clusters than nodes
+		watching: semaphore.NewWeighted(1),
+		uses:     func() map[int64]int { return nil },
 	}
 }
 
@@ -409,7 +418,7 @@ func (r *Runner) now() time.Duration { return time.Since(r.opt.Started) }
 // from the other arguments.
 func (s *setRun) problem(p record.Problem, format string, args ...any) {
 	p.Text = clipText(fmt.Sprintf(format, args...))
-	if !slices.ContainsFunc(s.res.Problems, func(known record.Problem) bool { return known.Text == p.Text }) {
+	if !slices.ContainsFunc(s.res.Problems, func(known record.Problem) bool { return known.Text == p.Text && known.Kind == p.Kind }) {
 		s.res.Problems = append(s.res.Problems, p)
 	}
 }

@@ -5,6 +5,8 @@ import (
 	"slices"
 	"time"
 
+	"paxbank/client/internal/nodes/waiting"
+
 	"paxbank/client/outcome"
 	"paxbank/client/record"
 	pb "paxbank/proto/paxbank/v1"
@@ -48,15 +50,15 @@ func (s *setRun) shortWait() time.Duration {
 	return max(stalledWait, stalledGrace-time.Since(s.lastBarrier))
 }
 
-// await is Runner.await, but short as long as a cluster is stalled.
-func (s *setRun) await(ctx context.Context, timeout time.Duration, done func(context.Context) (bool, string)) string {
+// await is awaitFully, but short as long as a cluster is stalled.
+func (s *setRun) await(ctx context.Context, timeout time.Duration, done waiting.Poll) string {
 	if s.anyStalled(ctx) {
-		timedOut := s.Runner.await(ctx, min(timeout, s.shortWait().Round(10*time.Millisecond)), done)
+		timedOut := s.awaitFully(ctx, min(timeout, s.shortWait().Round(10*time.Millisecond)), done)
 		if timedOut == "" || s.anyStalled(ctx) {
 			return timedOut
 		}
 	}
-	return s.Runner.await(ctx, timeout, done)
+	return s.awaitFully(ctx, timeout, done)
 }
 
 // futile reports whether a command needs a stalled cluster, after another one has waited for its whole deadline.

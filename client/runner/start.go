@@ -13,88 +13,118 @@ import (
 	pb "paxbank/proto/paxbank/v1"
 )
 
-// start establishes the initial state of the set: a new bank, or the state of the previous
-// set; the set's live nodes connected; and every cluster with a majority led by its first
-// live node.
+// start establishes the initial state of the set: a new bank, or the state of the previous set; the set's live nodes
+// connected; and a leader in every cluster with a majority.
 func (s *setRun) start(ctx context.Context) error {
 	s.healAll()
+	begin := s.startFresh
 	if s.opt.KeepState && s.ran {
-		s.note(s.res.Set.Line, "the state of the previous set is kept")
-		s.res.StartBalances, s.res.StartOwners, s.res.Disputed = s.balances, s.elsewhere(), s.disputed
-		s.watch()
-		for i := range s.open {
-			s.open[i].call, s.open[i].carried = -1, -1 // its set has ended
-		}
-		if err := s.restartEnded(ctx, true); err != nil {
-			return &NodesError{err}
-		}
-		for _, id := range s.res.Live {
-			if !s.live[id] {
-				s.back[id] = comeback{}
-			}
-		}
-		s.res.Outdated, s.res.Down = s.outdated(), record.DownBalances(&s.res.Set, s.topology, s.collected)
-		s.noteDeviations()
-		if err := s.setLive(ctx); err != nil {
-			return &NodesError{err}
-		}
-		s.awaitLeaders(ctx, startTimeout)
-		s.takeOverState(ctx)
-		s.awaitStepDown(ctx)
-		return nil
+		begin = s.startKept
 	}
+	if err := begin(ctx); err != nil {
+		return &NodesError{err}
+	}
+	s.awaitStepDown(ctx)
+	s.res.Set.Commands = s.res.Set.CommandsUnder(s.topology, s.res.Leaders)
+	return nil
+}
+
+func (s *setRun) startKept(ctx context.Context) error {
+	s.note(s.res.Set.Line, "the state of the previous set is kept")
+	s.res.StartBalances, s.res.StartOwners, s.res.Disputed = s.balances, s.elsewhere(), s.disputed
+	s.watch()
+	for i := range s.open {
+		s.open[i].call, s.open[i].carried = -1, -1 // its set has ended
+	}
+	if err := s.restartEnded(ctx, true); err != nil {
+		return err
+	}
+	for _, id := range s.res.Live {
+		if !s.live[id] {
+			s.back[id] = comeback{}
+		}
+	}
+	s.res.Outdated, s.res.Down = s.outdated(), record.DownBalances(&s.res.Set, s.topology, s.collected)
+	s.noteDeviations()
+	if err := s.setLive(ctx); err != nil {
+		return err
+	}
+	s.awaitLeaders(ctx, startTimeout)
+	s.takeOverState(ctx)
+	return nil
+}
+
+// startFresh resets the bank until the first live node of each cluster leads, as most test sets assume, or the bank has
+// shown that it elects any node.
+func (s *setRun) startFresh(ctx context.Context) error {
 	s.endEnforcement()
 	s.chooseLinks()
 	s.watch()
-	problems := len(s.res.Problems)
-	for try := 1; ; try++ {
-		err := s.reset(ctx)
-		if s.opt.Cuts && errors.Is(err, errFingerprints) {
-			err = fmt.Errorf("links between nodes can be cut only if the fingerprint does not depend on addresses, since each node gets others: %w", err)
-		} else if s.firstLinked() && errors.Is(err, errFingerprints) {
-			s.removeLinks("their fingerprint of the topology contains addresses")
-			err = s.reset(ctx)
-		}
+	for resets := 0; ; resets++ {
+		others, err := s.electAnew(ctx)
 		if err != nil {
-			return &NodesError{err}
+			return err
 		}
-		if moved, err := s.mirrorPorts(); moved && err == nil {
-			s.hash = 0 // so that the nodes are configured, not reset
-			continue
-		} else if err != nil {
-			if s.opt.Cuts {
-				return &NodesError{err}
-			}
-			s.removeLinks(err.Error())
-			continue
-		}
-		if err := s.setLive(ctx); err != nil {
-			return &NodesError{err}
-		}
-		others := s.awaitLeaders(ctx, startTimeout)
-		if further := s.slowStart(); len(s.res.Problems) > problems && further > 0 {
-			s.res.Problems, others = s.res.Problems[:problems], nil // another reset would take as long
-			s.awaitLeaders(ctx, further)
-		}
-		if s.firstLinked() && !s.opt.Cuts && len(s.res.Problems) > problems && ctx.Err() == nil && s.mayNeedLinks() && !s.anyElected() {
-			s.res.Problems = s.res.Problems[:problems]
-			s.removeLinks("they elected no leader when each had an address of its own for each other node, which a bug in the election could also explain")
-			continue
-		}
-		s.linksWork = s.linksWork || s.linked
 		if len(others) == 0 || ctx.Err() != nil {
-			break
+			return nil
 		}
 		text := strings.Join(others, ", ")
-		if try == maxResets {
-			// The set can still run, since clients find the actual leader.
+		if s.electsAny || resets == maxResets {
+			s.electsAny = true
 			s.note(s.res.Set.Line, "another node than the first live one leads: %s", text)
-			break
+			return nil
 		}
 		s.note(s.res.Set.Line, "another node than the first live one leads: %s; resetting again", text)
 	}
-	s.awaitStepDown(ctx)
-	return nil
+}
+
+// electAnew resets the bank and waits for its leaders. It returns the clusters that are not led by their first live node.
+func (s *setRun) electAnew(ctx context.Context) (others []string, err error) {
+	if err := s.resetLinked(ctx); err != nil {
+		return nil, err
+	}
+	if err := s.setLive(ctx); err != nil {
+		return nil, err
+	}
+	problems := len(s.res.Problems)
+	timedOut := func() bool { return len(s.res.Problems) > problems }
+	others = s.awaitLeaders(ctx, startTimeout)
+	if further := s.slowStart(); timedOut() && further > 0 {
+		s.res.Problems, others = s.res.Problems[:problems], nil // another reset would take as long
+		s.awaitLeaders(ctx, further)
+	}
+	linksOptional := s.firstLinked() && !s.opt.Cuts
+	if linksOptional && timedOut() && ctx.Err() == nil && s.mayNeedLinks() && !s.anyElected() {
+		s.res.Problems = s.res.Problems[:problems]
+		s.removeLinks("they elected no leader when each had an address of its own for each other node, which a bug in the election could also explain")
+		return s.electAnew(ctx)
+	}
+	s.linksWork = s.linksWork || s.linked
+	return others, nil
+}
+
+// resetLinked resets the nodes, and removes their links if they cannot use them and the run cuts none.
+func (s *setRun) resetLinked(ctx context.Context) error {
+	err := s.reset(ctx)
+	switch differ := errors.Is(err, errFingerprints); {
+	case differ && s.opt.Cuts:
+		return fmt.Errorf("links between nodes can be cut only if the fingerprint does not depend on addresses, since each node gets others: %w", err)
+	case differ && s.firstLinked():
+		s.removeLinks("their fingerprint of the topology contains addresses")
+		return s.reset(ctx)
+	case err != nil:
+		return err
+	}
+	moved, err := s.mirrorPorts()
+	if err != nil && !s.opt.Cuts {
+		s.removeLinks(err.Error())
+		return s.reset(ctx)
+	}
+	if err != nil || !moved {
+		return err
+	}
+	s.hash = 0 // so that the nodes are configured, not reset
+	return s.resetLinked(ctx)
 }
 
 // slowStart returns how long the first election may go on after its wait has timed out.

@@ -5,6 +5,8 @@ import (
 	"slices"
 	"time"
 
+	"paxbank/client/internal/nodes/progress"
+
 	"google.golang.org/grpc/codes"
 
 	"paxbank/client/outcome"
@@ -37,8 +39,7 @@ func (s *setRun) settle(ctx context.Context) {
 // show that the machine runs. That says nothing about a node that paxbank has not started here.
 func (s *setRun) watchSilent(ctx context.Context) {
 	_, startedHere := s.opt.Processes.(errorLogs)
-	stuckAlready := s.watched.Load() && !s.starved.Load()
-	if len(s.res.Problems) == 0 || !startedHere || stuckAlready || !s.patient() || !s.demandsProgress() {
+	if len(s.res.Problems) == 0 || !startedHere || s.recordedStuck() || !s.patient() || !s.demandsProgress() {
 		return
 	}
 	running := s.nodesWhere(func(id string) bool {
@@ -50,7 +51,6 @@ func (s *setRun) watchSilent(ctx context.Context) {
 		return
 	}
 	id := running[at]
-	s.watched.Store(false) // the node's silence has disturbed any earlier watch
 	answering := s.clustersWhere(func(c int) bool { return !slices.Contains(s.statuses(ctx, s.liveIn(c)), nil) })
 	w := s.watchProgress(ctx, answering, statusOf+id, func(deadline time.Duration) bool {
 		ctx, cancel := context.WithTimeout(ctx, deadline)
@@ -58,10 +58,10 @@ func (s *setRun) watchSilent(ctx context.Context) {
 		_, err := s.opt.Nodes.Control(id).Status(ctx, &pb.StatusRequest{}, waitForReady)
 		return !failedWith(err, codes.DeadlineExceeded)
 	})
-	if s.recordExits(); w != nil && w.stuck() && !s.ended[id] {
-		p := record.Problem{Kind: record.NoAnswer, Reason: outcome.NoStatus, Nodes: []string{id}, Watched: record.Duration(w.prompt)}
+	if s.recordExits(); w.Answer == progress.Stuck && !s.ended[id] {
+		p := record.Problem{Kind: record.NoAnswer, Reason: outcome.NoStatus, Nodes: []string{id}, Watched: record.Duration(w.Prompt)}
 		p.Logged = s.firstLogged(p.Nodes)
-		s.problem(p, "the process of %s was running, but gave no status in a further %.0f s", id, w.limit.Seconds())
+		s.problem(p, "the process of %s was running, but gave no status in a further %.0f s", id, w.Stall.Seconds())
 	}
 }
 

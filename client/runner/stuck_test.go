@@ -70,7 +70,7 @@ func TestMidflightSetThatEndsWithoutALeader(t *testing.T) {
 	res.Midflight = &record.Midflight{}
 	res.Problems = []record.Problem{{Kind: record.NoLeader, Text: "timed out after 10s waiting for a leader in c1"}}
 	r.newSetRun(&res).settle(t.Context())
-	if last := res.Problems[len(res.Problems)-1]; last.Kind != record.NotIdleAtEnd || len(last.Nodes) == 0 {
+	if last := res.Problems[len(res.Problems)-1]; last.Kind != record.NotIdleAtEnd || !last.Inconclusive {
 		t.Errorf("problems: %+v", res.Problems)
 	}
 }

@@ -7,6 +7,8 @@ import (
 	"slices"
 	"time"
 
+	"paxbank/client/internal/nodes/progress"
+
 	"paxbank/client/outcome"
 	"paxbank/client/record"
 )
@@ -35,7 +37,7 @@ func (s *setRun) watchUnsettled(ctx context.Context) {
 	if settled {
 		s.open = slices.Delete(s.open, at, at+1)
 	}
-	if w != nil && w.stuck() {
+	if w.Answer == progress.Stuck {
 		s.recordStuck(record.Problem{Kind: record.NoAnswer}, w, []int{o.cluster}, "Resolve did not tell "+what)
 	}
 }

@@ -10,6 +10,9 @@ import (
 	"strings"
 	"time"
 
+	"paxbank/client/internal/nodes/progress"
+	"paxbank/client/internal/nodes/waiting"
+
 	"google.golang.org/grpc"
 	"google.golang.org/grpc/codes"
 	"google.golang.org/grpc/status"
@@ -100,7 +103,7 @@ func failedWith(err error, code codes.Code) bool {
 func (r *Runner) statuses(ctx context.Context, ids []string) []*pb.StatusReply {
 	replies := make([]*pb.StatusReply, len(ids))
 	_ = r.each(ctx, ids, statusTimeout, func(ctx context.Context, i int, id string) error {
-		replies[i], _ = r.opt.Nodes.Control(id).Status(ctx, &pb.StatusRequest{}) // nil with an error
+		replies[i], _ = waiting.Status(ctx, r.opt.Nodes.Control(id), id, r.cluster[id]) // nil with an error
 		return nil
 	})
 	return replies
@@ -109,49 +112,44 @@ func (r *Runner) statuses(ctx context.Context, ids []string) []*pb.StatusReply {
 // statusOf begins the condition that await reports if a node does not answer.
 const statusOf = "the status of node "
 
-// await polls until done reports true. It returns "", or after timeout a message with the
-// condition that was not met. If a node stopped answering, the message also contains the
-// condition before that, which is more informative. await returns "" if ctx ends.
-func (r *Runner) await(ctx context.Context, timeout time.Duration, done func(context.Context) (ok bool, waiting string)) string {
-	before := ""
-	began := time.Now()
-	var lastPoll time.Duration
-	err := rpc.Await(ctx, timeout, pollEvery, func(ctx context.Context) (bool, string) {
-		backOff(ctx, time.Since(began), lastPoll)
-		polled := time.Now()
-		ok, waiting := done(ctx)
-		lastPoll = time.Since(polled)
-		if !strings.HasPrefix(waiting, statusOf) && !rpc.CutShort(ctx) {
-			before = waiting
+// limits returns those of a wait that goes on while the bank gets nearer. After one has used up its total time, the set
+// is unknown, and no other is extended.
+func (s *setRun) limits(stall time.Duration) progress.Limits {
+	if s.outlasted.Load() {
+		return exactly(stall)
+	}
+	return progress.Limits{Stall: stall, Total: max(stall, progress.Extension*cmp.Or(s.opt.StuckAfter, progress.StuckAfter))}
+}
+
+// exactly returns the limits of a wait that times a step of a set, and is therefore not extended.
+func exactly(d time.Duration) progress.Limits { return progress.Limits{Stall: d, Total: d} }
+
+// awaitFully polls until the wait is done or given up. It returns "", or a message with the condition that was not met. If a
+// node stopped answering, the message also has the condition before that, which is more informative. It returns "" if
+// ctx ends.
+func (s *setRun) awaitFully(ctx context.Context, stall time.Duration, poll waiting.Poll) string {
+	before, began := "", time.Now()
+	w := waiting.Until(ctx, s.limits(stall), func(ctx context.Context) (bool, string) {
+		done, missing := poll(ctx)
+		if !strings.HasPrefix(missing, statusOf) && !rpc.CutShort(ctx) {
+			before = missing
 		}
-		return ok, waiting
+		if time.Since(began) > stall {
+			s.opt.Progress(fmt.Sprintf("set %d: waiting for %s", s.res.Set.Number, missing))
+		}
+		return done, missing
 	})
-	late, ok := errors.AsType[*rpc.TimeoutError](err)
-	if !ok {
+	if w.Answer != progress.CannotTell {
 		return ""
 	}
-	if before != "" && before != late.Waiting {
-		return late.Error() + ", and before that for " + before
+	if w.Outlasted() {
+		s.outlasted.Store(true)
+		s.problem(record.Problem{Kind: record.NotIdle, Disturbed: true}, "%s", w.Timeout())
 	}
-	return late.Error()
-}
-
-// backOff pauses before a poll. Polling a node in a slow language through a whole election would otherwise take
-// more processor time than all its other work, and leave none for other sets. The end of a wait is polled at the
-// full rate, so no bank loses time.
-func backOff(ctx context.Context, waited, lastPoll time.Duration) {
-	end, _ := ctx.Deadline() // rpc.Await sets it
-	interval := pollInterval(waited, lastPoll)
-	if interval > pollEvery && time.Until(end) > 2*max(interval, pollSlowest) {
-		pause(ctx, interval)
+	if cmp.Or(before, w.Missing) != w.Missing {
+		return w.Timeout() + ", and before that for " + before
 	}
-}
-
-// pollInterval grows with the time that a wait has lasted, and further for nodes that are slow to answer.
-func pollInterval(waited, lastPoll time.Duration) time.Duration {
-	ofQuickNodes := min(waited/10, pollSlowest)
-	ofSlowNodes := min(8*lastPoll, waited/4, 4*pollSlowest)
-	return max(ofQuickNodes, ofSlowNodes)
+	return w.Timeout()
 }
 
 // awaitRest waits until, in every cluster with a quorum, all live nodes are idle, have
@@ -164,36 +162,35 @@ func (s *setRun) awaitRest(ctx context.Context, stallLimit time.Duration) {
 	}
 	s.recordExits()
 	w := &idleWait{setRun: s, atEnd: stallLimit != stallBetween, detectors: map[string]*idleDetector{}, applied: map[string]uint64{}}
+	w.blocked = s.blockedTransfers()
 	for _, id := range s.nodes {
 		w.detectors[id] = &idleDetector{}
 	}
 	nudges := newNudges()
 	nudged := 0
-	var lastProgress string
-	var since time.Time
 	var late []int // clusters
 	stuck := ""    // why the wait was given up early
 	var reason outcome.Reason
 	timedOut := s.await(ctx, s.waitLimit(idleTimeout), func(ctx context.Context) (bool, string) {
 		late = late[:0]
-		waiting := ""
+		missing := ""
 		w.progress.Reset()
-		w.unfinished, w.electing = "", false
+		w.unfinished, w.electing, w.owing = "", false, false
 		for c := range s.topology.Clusters {
 			if !s.quorumResponding(c) {
 				continue
 			}
 			if text := w.poll(ctx, c); text != "" {
 				late = append(late, c)
-				waiting = cmp.Or(waiting, text)
+				missing = cmp.Or(missing, text)
 			}
 		}
 		w.standstill.observe(w.progress.String())
-		if left := cmp.Or(waiting, w.unfinished); left != "" && w.stillStuck() {
+		if left := cmp.Or(missing, w.unfinished); left != "" && w.stillStuck() {
 			stuck = fmt.Sprintf("gave up after another %s without progress, waiting for %s", stallRestless, left)
 			return true, ""
 		}
-		if waiting != "" {
+		if missing != "" {
 			if w.noAnswer == "" && !rpc.CutShort(ctx) {
 				reason = ""
 			}
@@ -202,15 +199,12 @@ func (s *setRun) awaitRest(ctx context.Context, stallLimit time.Duration) {
 					w.waive()
 				}
 			}
-			return false, waiting
+			return false, missing
 		}
 		if w.unfinished == "" {
 			return true, ""
 		}
-		if now := w.progress.String(); now != lastProgress || since.IsZero() {
-			lastProgress, since = now, time.Now()
-		}
-		if (!s.allQuorum() || !s.cuts.None()) && time.Since(since) >= stallLimit {
+		if !w.owing && time.Since(w.standstill.since) >= stallLimit {
 			return true, ""
 		}
 		reason = outcome.OpenTransactions
@@ -221,15 +215,12 @@ func (s *setRun) awaitRest(ctx context.Context, stallLimit time.Duration) {
 		s.unresolved.Store(false)
 		return
 	}
-	p := record.Problem{Kind: record.NotIdle, Reason: reason}
+	p := record.Problem{Kind: record.NotIdle, Reason: reason, Inconclusive: !s.explained() && !s.opt.Hasty}
 	if w.atEnd {
 		p.Kind = record.NotIdleAtEnd
 	}
 	p.Clusters = s.clusterIDs(late...) // none: unfinished transactions, which may concern all
-	if w.atEnd && s.res.Midflight != nil && w.unsteady != nil && time.Since(w.unsteadyAt) < idleTimeout/2 {
-		p.Nodes = w.unsteady
-		timedOut += "; " + strings.Join(p.Nodes, " ") + " had lately been slow or without a leader"
-	}
+	s.doubt(late...)
 	s.problem(p, "%s", timedOut)
 	if w.noAnswer != "" {
 		s.unresponsive[w.noAnswer] = true
@@ -249,14 +240,10 @@ type idleWait struct {
 	// standstill is for how long progress has not changed, and electing whether a poll found no leader.
 	standstill idleDetector
 	electing   bool
-	// unsteady are the nodes of the last poll that was slow or found no leader. They may not have had the time to
-	// finish what a fault has left.
-	unsteady   []string
-	unsteadyAt time.Time
+	// blocked is blockedTransfers. owing: a node has more unfinished transactions than that.
+	blocked []uint64
+	owing   bool
 }
-
-// slowPoll is about the time that banks allow for a message. Nodes that need longer for their status are starved.
-const slowPoll = 500 * time.Millisecond
 
 // stillStuck reports whether a bank that has used up an earlier wait of this set makes no progress in
 // this one either. An election shows no progress, so it is waited for, unless the set has halted.
@@ -271,6 +258,7 @@ func (w *idleWait) waive() {
 	for id, b := range w.back {
 		if applied, known := w.applied[id]; known && !b.waived {
 			w.back[id] = comeback{applied, true}
+			w.doubt(w.cluster[id])
 		}
 	}
 }
@@ -280,12 +268,8 @@ func (w *idleWait) waive() {
 func (w *idleWait) poll(ctx context.Context, c int) string {
 	hubs, followers := w.hubs(c)
 	ids := slices.DeleteFunc(w.responding(c), func(id string) bool { return !slices.Contains(hubs, id) && !slices.Contains(followers, id) })
-	began := time.Now()
 	replies := w.statuses(ctx, ids)
 	ready := slices.ContainsFunc(replies, (*pb.StatusReply).GetReady)
-	if !ready && !rpc.CutShort(ctx) || time.Since(began) > slowPoll {
-		w.unsteady, w.unsteadyAt = ids, time.Now()
-	}
 	for i, st := range replies {
 		if st == nil {
 			w.recordExits()
@@ -299,7 +283,8 @@ func (w *idleWait) poll(ctx context.Context, c int) string {
 		w.detectors[ids[i]].observe(at)
 		w.applied[ids[i]] = st.GetAppliedIndex()
 		fmt.Fprint(&w.progress, at, " ", st.GetLocks(), " ", st.GetUndoRecords(), " ", st.GetPrepared(), " ", st.GetDecided(), ";")
-		if w.unfinished == "" && st.GetLocks()+st.GetUndoRecords()+st.GetPrepared()+st.GetDecided() > 0 {
+		w.owing = w.owing || unfinished(st) > w.blocked[c]
+		if w.unfinished == "" && unfinished(st) > 0 {
 			w.unfinished = fmt.Sprintf("node %s to finish two-phase commit (%d locks, %d undo records, %d prepared, %d decided)",
 				ids[i], st.GetLocks(), st.GetUndoRecords(), st.GetPrepared(), st.GetDecided())
 		}
@@ -385,6 +370,7 @@ func (s *setRun) awaitRecovered(ctx context.Context, id string) {
 		timedOut = fmt.Sprintf("node %s did not catch up when %s was read, so it may do so with the next transfer", id, s.topology.Clusters[c].ID)
 	}
 	if timedOut != "" {
+		s.doubt(c)
 		s.problem(record.Problem{Kind: record.NotCaughtUp, Clusters: []string{s.topology.Clusters[c].ID}, Nodes: []string{id}}, "%s", timedOut)
 	} else {
 		s.note(0, "node %s caught up after %s", id, time.Since(began).Round(time.Millisecond))
@@ -392,8 +378,8 @@ func (s *setRun) awaitRecovered(ctx context.Context, id string) {
 }
 
 // pardon waits again for the unresponsive nodes that answer now. One of them may be the leader, without
-// which every wait for its cluster would time out.
-func (s *setRun) pardon(ctx context.Context) {
+// which every wait for its cluster would time out. It reports whether there were any.
+func (s *setRun) pardon(ctx context.Context) bool {
 	ids := slices.Sorted(maps.Keys(s.unresponsive))
 	ctx, cancel := context.WithTimeout(ctx, stallBetween)
 	defer cancel()
@@ -402,4 +388,5 @@ func (s *setRun) pardon(ctx context.Context) {
 			delete(s.unresponsive, ids[i])
 		}
 	}
+	return len(s.unresponsive) < len(ids)
 }

@@ -35,6 +35,8 @@ const controlPrefix = "/paxbank.v1.Control/"
 type Access struct {
 	TLS   *Identity
 	Token string // sent with the calls of Control
+	// Transport, if set, has further options of each connection, such as a dialer for nodes in memory.
+	Transport []grpc.DialOption
 }
 
 // NewToken returns a random token.
@@ -49,7 +51,7 @@ func (a *Access) DialOptions(node string) []grpc.DialOption {
 	if a.TLS != nil {
 		creds = a.TLS.Client(node, nil)
 	}
-	options := []grpc.DialOption{grpc.WithTransportCredentials(creds)}
+	options := append([]grpc.DialOption{grpc.WithTransportCredentials(creds)}, a.Transport...)
 	if token := a.Token; token != "" {
 		options = append(options, grpc.WithChainUnaryInterceptor(func(ctx context.Context, method string, req, reply any, conn *grpc.ClientConn, call grpc.UnaryInvoker, opts ...grpc.CallOption) error {
 			if strings.HasPrefix(method, controlPrefix) {

@@ -66,7 +66,7 @@ func (s *shrinking) choose(v *check.SetVerdict) (failure shrink.Failure, seen ch
 		failure, seen = stuck, watch
 	}
 	s.Harness.Hasty = s.isStuck(failure)
-	s.Harness.FoundStuck = watched && !s.Harness.Hasty
+	s.Harness.FoundStuck = (watched || failure.Check == judge.CheckCleanEnd) && !s.Harness.Hasty
 	return failure, seen, true
 }
 

@@ -1,0 +1,92 @@
+package progress
+
+import (
+	"math/rand/v2"
+	"testing"
+	"time"
+)
+
+const pause = 250 * time.Millisecond
+
+var watch = Limits{Stall: StuckAfter, Total: Extension * StuckAfter, Watch: true}
+
+// lagging is a prompt look at a leader with 1,000 entries and a follower without any.
+func lagging() Look {
+	return Look{Elapsed: pause, Paused: pause, Nodes: []Node{
+		{ID: "n1", Answered: true, Ready: true, Stored: 1000, Applied: 1000, Open: 1000}, {ID: "n2", Answered: true},
+	}}
+}
+
+func play(limits Limits, change func(l *Look, n uint64)) (Answer, *Wait) {
+	w := Begin(limits)
+	for n := uint64(0); ; n++ {
+		look := lagging()
+		change(&look, n)
+		if answer := w.Add(look); answer != Waiting {
+			return answer, w
+		}
+	}
+}
+
+func (l *Look) slow(took time.Duration) {
+	l.Nodes[1].Took = took
+	l.Elapsed += took
+}
+
+func TestOnlyPromptNodesAreCalledStuck(t *testing.T) {
+	for name, tc := range map[string]struct {
+		change func(l *Look, n uint64)
+		want   Answer
+	}{
+		"an idle machine":            {func(*Look, uint64) {}, Stuck},
+		"one slow status in five":    {func(l *Look, n uint64) { l.slow(time.Duration(n%5/4) * 400 * time.Millisecond) }, Stuck},
+		"busy nodes with leaders":    {func(l *Look, _ uint64) { l.slow(2 * promptStatus) }, Stuck},
+		"busy nodes without":         {func(l *Look, _ uint64) { l.slow(2 * promptStatus); l.Nodes[0].Ready = false }, CannotTell},
+		"starved nodes with leaders": {func(l *Look, _ uint64) { l.slow(2 * pause) }, CannotTell},
+		"a node stays silent":        {func(l *Look, _ uint64) { l.Nodes[1].Answered = false }, CannotTell},
+		"a closed lid":               {func(l *Look, _ uint64) { l.Elapsed = time.Hour }, CannotTell},
+		"elections without end":      {func(l *Look, n uint64) { l.Nodes[0].Ready = n%2 == 0 }, Stuck},
+		"entries without end":        {func(l *Look, n uint64) { l.Nodes[0].Stored += n; l.Nodes[0].Applied += n }, Stuck},
+		"locks that come and go":     {func(l *Look, n uint64) { l.Nodes[0].Open += n % 2 }, Stuck},
+		"a log that is replayed":     {func(l *Look, n uint64) { l.Nodes[1].Applied = n % 10 }, Stuck},
+		"the answer comes":           {func(l *Look, n uint64) { l.Done = n == 100 }, Done},
+	} {
+		if got, _ := play(watch, tc.change); got != tc.want {
+			t.Errorf("%s: %d, want %d", name, got, tc.want)
+		}
+		if got, _ := play(Limits{Stall: StuckAfter, Total: watch.Total}, tc.change); got == Stuck {
+			t.Errorf("%s: a wait that is no watch calls the bank stuck", name)
+		}
+	}
+}
+
+func TestABankThatGetsNearerIsNeverStuck(t *testing.T) {
+	for name, advance := range map[string]func(l *Look, by uint64){
+		"applies":  func(l *Look, by uint64) { l.Nodes[1].Applied += by },
+		"stores":   func(l *Look, by uint64) { l.Nodes[1].Stored += by },
+		"finishes": func(l *Look, by uint64) { l.Nodes[0].Open -= by },
+		"executes": func(l *Look, by uint64) { l.Executed += int64(by) },
+	} {
+		for every := uint64(1); every < uint64(StuckAfter/pause); every++ {
+			got, w := play(watch, func(l *Look, n uint64) { advance(l, n/every) })
+			if got != CannotTell || !w.Outlasted() {
+				t.Fatalf("a bank that %s one in %d looks: %d after %s", name, every, got, w.Elapsed)
+			}
+		}
+	}
+}
+
+func TestASlowStatusNeverFailsABankSooner(t *testing.T) {
+	rng := rand.New(rand.NewPCG(1, 1))
+	for range 500 {
+		share, took := rng.Float64(), time.Duration(rng.IntN(4000))*time.Millisecond
+		got, w := play(watch, func(l *Look, _ uint64) {
+			if rng.Float64() < share {
+				l.slow(took)
+			}
+		})
+		if w.Elapsed < StuckAfter {
+			t.Fatalf("%.2f of the answers take %s: %d after %s", share, took, got, w.Elapsed)
+		}
+	}
+}
