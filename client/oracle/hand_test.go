@@ -91,7 +91,7 @@ func TestHandDerivedFiles(t *testing.T) {
 				}
 				for j := range expected {
 					if row := &expected[j]; row.Applies(set.Number) {
-						compared += agrees(t, e, set, row)
+						compared += agrees(t, e, set, new(row.Under(set, top, nil)))
 					}
 				}
 			}

@@ -126,7 +126,8 @@ func newLiveness(set *testset.Set, t *topology.Topology, at int, opt *Options, m
 	if l.quorum(first) == hasQuorum {
 		first.leader = anyLeader
 		if !opt.Kept && !(opt.Unsupervised && opt.Semantics == Course) {
-			first.leader = slices.Index(first.live, true)
+			elected := slices.IndexFunc(l.names, func(id string) bool { return slices.Contains(opt.Leaders, id) })
+			first.leader = max(elected, slices.Index(first.live, true))
 		}
 	}
 	if opt.Commits != nil {
@@ -310,11 +311,7 @@ func (l *liveness) outcomes(w *scenario, at int, c *testset.Command) []*scenario
 	case c.Kind == testset.Fail && node >= 0 && w.live[node]:
 		return []*scenario{l.fail(w, node, c.Line)}
 	case c.Kind == testset.Recover && node >= 0 && !w.live[node]:
-		w = w.clone()
-		w.live[node] = true
-		l.elect(w)
-		l.learn(w)
-		return []*scenario{w}
+		return []*scenario{l.recover(w, node)}
 	case c.Kind == testset.Partition || c.Kind == testset.Heal:
 		w = w.clone()
 		if l.elect(w); c.Kind == testset.Heal {
@@ -327,6 +324,11 @@ func (l *liveness) outcomes(w *scenario, at int, c *testset.Command) []*scenario
 	case c.Kind != testset.LeaderFail || c.Cluster != "" && c.Cluster != l.cluster.ID || l.quorum(w) == noQuorum:
 		return []*scenario{w}
 	}
+	return l.failLeader(w, at, c)
+}
+
+// failLeader returns the scenarios that may follow w after an LF.
+func (l *liveness) failLeader(w *scenario, at int, c *testset.Command) []*scenario {
 	if failed, known := l.opt.FailedNodes[at]; known {
 		for i, n := range l.cluster.Nodes {
 			if w.live[i] && slices.Contains(failed, n.ID) {
@@ -360,6 +362,17 @@ func (l *liveness) fail(w *scenario, node, line int) *scenario {
 		w.state[node].lo, w.state[node].any = 0, w.state[node].any || l.opt.Kept
 	}
 	l.elect(w)
+	return w
+}
+
+func (l *liveness) recover(w *scenario, node int) *scenario {
+	w = w.clone()
+	w.live[node] = true
+	if slices.Contains(l.opt.Replaying, l.names[node]) {
+		w.state[node].lo, w.state[node].any = 0, l.opt.Kept
+	}
+	l.elect(w)
+	l.learn(w)
 	return w
 }
 

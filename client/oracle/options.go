@@ -57,11 +57,16 @@ type Options struct {
 	// entries are on disk. After a restart such a node may have applied any prefix of
 	// its earlier state.
 	DiskLags bool
+	// Replaying are nodes that may rebuild their state from the log when they recover, as Raft libraries do. Until they
+	// have caught up, they may show any earlier state.
+	Replaying []string
 	// Unsupervised: the program itself ran the set. With Course semantics any node may then be the first
 	// leader, and a node may fail before it has applied what was committed, since nothing waits for that.
 	Unsupervised bool
 	// NoLockAborts: with Course semantics, too, no transfer is given up because of a lock.
 	NoLockAborts bool
+	// Leaders are the nodes that led at the start of a run. Otherwise the first live node of a cluster does.
+	Leaders []string
 	// FailedNodes are the nodes that each LF failed in a run, by the position of the LF
 	// among the set's commands. An LF without an entry may fail any possible leader.
 	FailedNodes map[int][]string

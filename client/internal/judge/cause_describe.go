@@ -53,41 +53,7 @@ func (s *causeSearch) cause(f *diagnosis, checks []int) Cause {
 // other describes checks that no diagnosis explains, by the first of them.
 func (s *causeSearch) other(checks []int) Cause {
 	first := &s.findings[checks[0]]
-	m := &mistake{name: "other", title: "other checks do not pass"}
-	switch {
-	case first.kind == kindUnfinished:
-		m = whyUnfinished(s.set)
-	case first.kind == kindStuck && first.problem.Kind == record.NoLeader:
-		m = noLeader
-	case first.kind == kindStuck && first.problem.Reason == outcome.NoStatus:
-		m = hangs
-	case first.kind.aboutWitness() && unwitnessed[first.kind] != nil:
-		m = unwitnessed[first.kind]
-	case first.kind == kindContract:
-		m = broken
-	case first.kind == kindUnusable:
-		m = unable
-	case first.kind == kindReplication && fails(*first):
-		m = notReplicated
-	case first.kind == kindSerialisable:
-		m = noOrder
-	case first.kind == kindLevels:
-		m = readOrder
-	case first.kind == kindAuditUnanswered:
-		m = unread
-	case first.row != nil && !testset.Measured(first.row.Check):
-		m = expectedFile // all that the test set itself implies is right
-	case first.row != nil:
-		m = tooSlow
-	case first.kind == kindNodeBalance:
-		m = wrongPrinted
-	case first.kind == kindBalance || first.kind == kindTotal:
-		m = wrongBalance
-	case first.kind == kindOverdraft:
-		m = overdraft
-	case first.kind == kindAgreement:
-		m = replicasPart
-	}
+	m := s.plainMistake(first)
 	out := Cause{Name: m.name, Title: m.title, Rule: cmp.Or(first.rule, m.rule), Nodes: first.nodes, Evidence: first.evidence(), Checks: checks}
 	if first.kind == kindNodeBalance && first.difference != nil { // that begins with the node
 		out.Evidence = fmt.Sprintf("item %d on %s", first.item, out.Evidence)
@@ -150,4 +116,29 @@ func whyUnfinished(set *record.Set) *mistake {
 func (s *causeSearch) unread(audit int) string {
 	a := &s.set.Audit[audit]
 	return clip(fmt.Sprintf("item %d cannot be read at the end: %s", a.Item, cmp.Or(a.Message, "no answer")))
+}
+
+// plainMistakes say what a finding of each kind shows, without a diagnosis.
+var plainMistakes = map[kind]*mistake{
+	kindContract: broken, kindUnusable: unable, kindSerialisable: noOrder, kindLevels: readOrder, kindAuditUnanswered: unread,
+	kindNodeBalance: wrongPrinted, kindBalance: wrongBalance, kindTotal: wrongBalance, kindOverdraft: overdraft,
+	kindAgreement: replicasPart, kindState: impossibleState,
+}
+
+func (s *causeSearch) plainMistake(f *finding) *mistake {
+	switch {
+	case f.kind == kindUnfinished:
+		return whyUnfinished(s.set)
+	case f.kind == kindStuck && f.problem.Kind == record.NoLeader:
+		return noLeader
+	case f.kind == kindStuck && f.problem.Reason == outcome.NoStatus:
+		return hangs
+	case f.kind == kindReplication && fails(*f):
+		return notReplicated
+	case f.row == nil:
+		return cmp.Or(plainMistakes[f.kind], unwitnessed[f.kind], &mistake{name: "other", title: "other checks do not pass"})
+	case testset.Measured(f.row.Check):
+		return tooSlow
+	}
+	return expectedFile // all that the test set itself implies is right
 }

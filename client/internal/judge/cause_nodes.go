@@ -167,7 +167,7 @@ func listsLock(n *record.Node, item int64) bool {
 func (s *causeSearch) problems() {
 	for i := range s.set.Problems {
 		p := &s.set.Problems[i]
-		if s.interrupted() && p.Watched == 0 { // any fault may let a wait time out
+		if s.interrupted() && !failsAsStuck(p) { // any fault may let a wait time out
 			continue
 		}
 		m := silent

@@ -88,6 +88,9 @@ func refusedToTheEnd(c *record.Call) bool { return c.Outcome.WithoutEffect() && 
 func (s *causeSearch) silence(i int) string {
 	c := &s.set.Calls[i]
 	text := fmt.Sprintf("no answer for %.1f s", c.Latency().Seconds())
+	if c.Node != "" { // it has answered that it does not know
+		text += inBrackets(clip(c.Message))
+	}
 	if refusedToTheEnd(c) {
 		text = fmt.Sprintf("%s after %.1f s%s", answerOf(c), c.Latency().Seconds(), inBrackets(clip(c.Message)))
 	} else if c.Unanswered != "" {

@@ -56,6 +56,7 @@ const (
 	gapReasons           gapKind = "reasons-of-refusals"
 	gapLocked            gapKind = "excused-by-locks"
 	gapCrossShard        gapKind = "no-cross-shard-commit"
+	gapStates            gapKind = "states-not-decided"
 	gapDisputed          gapKind = "disputed-items"
 )
 
@@ -103,6 +104,8 @@ var gapTexts = map[gapKind]gapText{
 		"none committed, and only locks excuse that", "add one that shares no item with another transfer"},
 	gapDisputed: {"item", "items",
 		"its replicas differed after an earlier set, which has paid for that; mend that set first", ""},
+	gapStates: {"node's state", "nodes' states",
+		"it is not known whether one execution gives all of these balances", "use a smaller set, without moves or kept balances"},
 	gapNotConfirmed: {"failure", "failures",
 		"it did not happen again; `explore` searches for longer", ""},
 }

@@ -62,6 +62,7 @@
 //	text.go          from findings to checks with text
 //	facts.go         what the checks of a set on nodes share
 //	invariants.go    the list of invariants; most have a file of their own
+//	states*.go       the one rule for what nodes may show, and how far each can have come
 //	serial*.go       one serial order for all answers, and the bank's hints at it
 //	prediction*.go   outcomes and balances compared with the oracle's
 //	expected.go      rows of the expected file

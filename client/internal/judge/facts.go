@@ -51,6 +51,9 @@ type facts struct {
 	serial *finding
 	// historyBudget limits the search for a serial order.
 	historyBudget int
+	// items and progressed are namedItems and progression, computed on first use.
+	items      func() []int64
+	progressed func() *progression
 }
 
 // doubt describes the prepared transfers of a replica. They change its balances and may
@@ -66,6 +69,7 @@ type doubt struct {
 
 func gather(set *record.Set) *facts {
 	f := &facts{index: newIndex(set)}
+	f.items, f.progressed = lazy(f.namedItems), lazy(f.progression)
 	f.late = append(f.cameBack(), f.starved()...)
 	n := len(f.top.Clusters)
 	f.quorum, f.available = make([]bool, n), make([]bool, n)
@@ -220,6 +224,15 @@ func (f *facts) reaches(own, other int) bool {
 	return f.available[other] && !f.cuts.Apart(&f.top.Clusters[own], &f.top.Clusters[other])
 }
 
+func (f *facts) reachesAll(own int) bool {
+	for other := range f.available {
+		if !f.reaches(own, other) {
+			return false
+		}
+	}
+	return true
+}
+
 // responsive returns the live replicas of a cluster that answered.
 func (f *facts) responsive(c int) []*record.Node {
 	return filtered(f.nodes[c], func(s *record.Node) bool { return f.isLive(s) && usable(s) })
@@ -273,23 +286,21 @@ func effective(effect string) bool {
 	return effect == "applied" || effect == "prepared" || effect == ""
 }
 
-// items returns all items that occur in calls or on replicas, ascending.
-func (f *facts) items() []int64 {
+// namedItems returns all items that occur in calls or on replicas, ascending.
+func (f *facts) namedItems() []int64 {
 	seen := map[int64]bool{}
 	for i := range f.set.Calls {
 		if c := &f.set.Calls[i].Command; f.set.Calls[i].Kind != "read" {
 			seen[c.From], seen[c.To], seen[c.Item] = true, true, true
 		}
 	}
-	for _, s := range f.best {
-		if s != nil {
-			for item := range s.Balances {
-				seen[item] = true
-			}
+	for i := range f.set.Nodes {
+		for item := range f.set.Nodes[i].Balances {
+			seen[item] = true
 		}
 	}
 	return slices.DeleteFunc(slices.Sorted(maps.Keys(seen)), func(item int64) bool {
-		_, owned := f.cluster(item)
+		_, owned := f.top.Items.Cluster(item)
 		return !owned
 	})
 }

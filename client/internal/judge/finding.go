@@ -71,6 +71,7 @@ const (
 	kindCounters
 	kindSerialisable
 	kindProgress
+	kindState
 
 	// Items that move.
 	kindOneOwner

@@ -43,7 +43,7 @@ func (p *Prospect) Impossible(e *testset.Expectation) string {
 	case p.predicted == nil:
 		return ""
 	case e.Check == testset.CheckBalance:
-		return p.balance(e)
+		return p.balance(new(e.Under(p.set, p.top, nil)))
 	case e.Check == testset.CheckViews:
 		return p.views(e)
 	}

@@ -48,7 +48,7 @@ func problemsOf(set *record.Set) []finding {
 				c.verdict, c.remark = Pass, true
 			}
 		}
-		if p.Watched > 0 {
+		if failsAsStuck(p) {
 			c.kind, c.verdict, c.remark = kindStuck, Fail, false
 			c.wanted, c.seen = words("a leader"), words("none")
 		}

@@ -90,7 +90,7 @@ func examine(set *record.Set, expected []testset.Expectation, history int) *judg
 	j := &judgement{set: asJudged(set, expected)}
 	for i := range expected {
 		if expected[i].Applies(set.Set.Number) && (set.Console == nil || shownByConsole(set, &expected[i])) {
-			j.rows = append(j.rows, expected[i])
+			j.rows = append(j.rows, expected[i].Under(&set.Set, set.Topology, set.Leaders))
 		}
 	}
 	whole := func(k kind, verdict Verdict, wanted, seen, message string) []finding {
@@ -172,6 +172,10 @@ func (j *judgement) examineNodes(history int) {
 		f.checkOrderEarly()
 		predicted := f.oracle() // the invariants use it
 		j.findings = slices.Concat(f.invariants(), predicted)
+		f.excuseDelay(j.findings)
+	}
+	if verdictOf(j.findings) != Fail {
+		j.judgeStates(f)
 	}
 	if verdictOf(j.findings) == Pass {
 		j.findings = append(j.findings, limited(j.reasons(f), "groups of items without a witness")...)

@@ -59,3 +59,14 @@ func nextCombination[T any](at []int, lists [][]T) bool {
 	}
 	return false
 }
+
+// lazy returns a function that computes a value on its first call.
+func lazy[T any](compute func() T) func() T {
+	var value *T
+	return func() T {
+		if value == nil {
+			value = new(compute())
+		}
+		return *value
+	}
+}

@@ -26,7 +26,7 @@ func midflightOnConsole() finding {
 // nothing is predicted: the invariants decide, and what the bank does without faults.
 func (f *facts) midflight() []finding {
 	out := slices.Concat(f.invariants(), f.levels(), f.progress())
-	f.excuseElection(out)
+	f.excuseDelay(out)
 	if f.set.Set.SafetyOnly {
 		for i := range out {
 			if c := &out[i]; c.verdict != Pass && f.needsProgress(c) {
@@ -43,42 +43,6 @@ func (f *facts) midflight() []finding {
 		out = append(out, c)
 	}
 	return out
-}
-
-// excuseElection makes unknown what only a leader can finish, if a cluster had no steady one at the end of the set.
-// On a busy machine, the elections of a right bank can outlast the wait.
-func (f *facts) excuseElection(findings []finding) {
-	timedOut := slices.ContainsFunc(f.set.Problems, func(p record.Problem) bool { return p.Kind == record.NotIdleAtEnd })
-	for c, nodes := range f.nodes {
-		led := slices.ContainsFunc(nodes, func(n *record.Node) bool { return n.Live && n.Ready })
-		unsteady := slices.ContainsFunc(f.set.Problems, func(p record.Problem) bool {
-			return p.Kind == record.NotIdleAtEnd && len(p.Nodes) > 0 && f.clusterOf[p.Nodes[0]] == c
-		})
-		if !timedOut || !f.quorum[c] || led && !unsteady {
-			continue
-		}
-		for i := range findings {
-			x := &findings[i]
-			onlyBehind := func(n *record.Node) bool { return n.ID == x.node && f.onlyLags(n) }
-			if fails(*x) && (x.kind == kindCleanEnd || x.kind == kindAgreement && slices.ContainsFunc(nodes, onlyBehind)) {
-				x.verdict = Unknown
-				x.add("; but %s had no steady leader when the wait at the end of the set timed out", f.top.Clusters[c].ID)
-			}
-			if fails(*x) && !led && f.mayBeUnapplied(x, c) {
-				x.verdict = Unknown
-				x.add("; but %s had no leader at the end of the set, so its nodes may only have yet to apply what is committed", f.top.Clusters[c].ID)
-			}
-		}
-	}
-}
-
-// mayBeUnapplied reports whether a finding is about the money of a cluster whose nodes have an earlier state of it,
-// and entries that they have not applied.
-func (f *facts) mayBeUnapplied(x *finding, cluster int) bool {
-	at, _ := f.cluster(x.item)
-	concerned := x.kind == kindTotal || x.kind == kindBalance && (at == cluster || x.omitted > 0)
-	pending := slices.ContainsFunc(f.responsive(cluster), func(n *record.Node) bool { return n.LastIndex > n.AppliedIndex })
-	return concerned && pending && f.hasPastState(f.best[cluster])
 }
 
 // progress checks that the bank executed the commands that nothing hindered.

@@ -19,6 +19,9 @@ import (
 // sets may have been applied on one side already before this set.
 func (f *facts) money() []finding {
 	a := &f.accounts
+	if a.explained.verdict != Pass && f.onlyUndecided(a.off) {
+		return f.itemChecks(a.want, nil, reconciliation{verdict: Pass})
+	}
 	out := f.itemChecks(a.want, a.off, a.explained)
 	return append(out, f.sums(maps.Clone(a.want), a.got, a.explained)...)
 }

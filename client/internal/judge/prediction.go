@@ -286,7 +286,7 @@ func (w *wanted) explain(c *finding, i int, open bool) {
 		if call.Errored {
 			why, hint = "a node answered with an error", ""
 		} else if call.Disturbed {
-			why, hint = "a cluster had no leader yet", "; the nodes were slow to answer Status, as on a busy machine"
+			why, hint = "a cluster was not ready yet", "; the nodes were slow, as on a busy machine"
 		}
 		c.message = say("line %d %s: %s, because %s; its outcome and everything that depends on it are not checked", line, call.Command.Text, c.seen, why)
 		c.add("%s", inBrackets(call.Message))

@@ -171,10 +171,7 @@ func (f *facts) cleanNode(c int, s *record.Node) []finding {
 	}
 	// So must decisions that the participant cannot acknowledge.
 	mayDecide := countOf(s.Log, func(r record.LogRow) bool { return r.Phase == "C" && r.Role == "coordinator" && waits(r.To) })
-	anyLost := false
-	for i := range f.available {
-		anyLost = anyLost || !f.reaches(c, i)
-	}
+	anyLost := !f.reachesAll(c)
 	truncated := s.CheckpointIndex > 0 || s.LogErr != "" || len(s.Log) == 0
 	locks := len(mayLock)
 	if truncated {

@@ -14,10 +14,10 @@ func (f *facts) options() oracle.Options {
 	opt := oracle.Options{
 		Order: f.set.Order, Semantics: f.set.Semantics, Start: f.set.StartBalances, Owners: f.owners, Ran: true, May: f.possibleStart(), Kept: f.set.StartBalances != nil,
 		DiskLags: f.set.Fault == record.FaultKill && !f.set.IdleReported, FailedNodes: failedLeaders(f.set), Open: map[int]bool{}, Down: f.set.Down,
-		NoLockAborts: f.set.Rules.NoLockAborts,
+		NoLockAborts: f.set.Rules.NoLockAborts, Leaders: f.set.Leaders,
 	}
 	if f.course() {
-		opt.Outdated, opt.Commits = f.set.Outdated, f.commits
+		opt.Outdated, opt.Commits, opt.Replaying = f.set.Outdated, f.commits, f.replaying()
 	}
 	return opt
 }
@@ -53,5 +53,16 @@ func (f *facts) cameBack() []string {
 // caughtUpWrongly reports whether a node has applied all entries, and has balances that its cluster never had together.
 func (f *facts) caughtUpWrongly(id string) bool {
 	n := f.node(id)
-	return n != nil && n.AppliedIndex > 0 && !f.appliedFewer(n) && len(f.set.Calls) <= manyRivals && !f.hasPastState(n)
+	return n != nil && n.AppliedIndex > 0 && !f.appliedFewer(n) && !f.hasPastState(n)
+}
+
+// replaying returns the nodes that say that they have applied nothing. After a recovery, that is the state of a node that
+// waits for a leader to tell it which entries of its log are committed.
+func (f *facts) replaying() (ids []string) {
+	for i := range f.set.Nodes {
+		if n := &f.set.Nodes[i]; n.AppliedIndex == 0 {
+			ids = append(ids, n.ID)
+		}
+	}
+	return ids
 }

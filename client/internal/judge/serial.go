@@ -69,7 +69,7 @@ func (f *facts) serialisable() finding {
 	end := max(f.set.Ended, lastEnd(ops)) + 1
 	for _, item := range slices.Compact(unknownItems) {
 		c, ok := f.cluster(item)
-		if !ok || f.best[c] == nil || f.best[c].Prepared > 0 || !f.doubt[c].complete {
+		if !ok || f.best[c] == nil || f.best[c].Prepared > 0 || !f.doubt[c].complete || f.awaitsAnyDecision(c, item) {
 			continue
 		}
 		ops = append(ops, history.Op{ID: -1, Read: true, Item: item, Value: f.balance(f.best[c], item), Call: end, Return: end, Outcome: history.Value})

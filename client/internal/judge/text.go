@@ -103,6 +103,7 @@ var kinds = [...]struct{ source, name, rule string }{
 	kindCounters:        {source: SourceInvariant, name: "claims"},
 	kindSerialisable:    {source: SourceInvariant, name: "serialisable"},
 	kindProgress:        {source: SourceInvariant, name: CheckProgress},
+	kindState:           {SourceInvariant, "state", stateRule},
 
 	kindOneOwner:    {SourceInvariant, "moves", RuleOneOwner},
 	kindPlan:        {SourceInvariant, "moves", RulePlan},

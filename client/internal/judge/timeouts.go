@@ -25,7 +25,7 @@ func (f *facts) excuse(cluster int, s *record.Node) *record.Problem {
 		case record.NoStepDown, record.Unimplemented:
 			continue
 		case record.NoLeader, record.NoAnswer, record.NotIdle, record.NotCaughtUp:
-			if current || !concerned {
+			if current && !(p.Inconclusive && f.appliedFewer(s)) || !concerned {
 				continue
 			}
 		case record.NotIdleAtEnd, record.NoState:
