@@ -15,6 +15,8 @@ import (
 // defaultDeadline is that of requests without one.
 const defaultDeadline = 5 * time.Second
 
+const notReturned = "Transfer has not returned before the deadline"
+
 // request names a transfer.
 type request struct{ client, timestamp uint64 }
 
@@ -129,7 +131,7 @@ func (s bank) Submit(ctx context.Context, q *pb.TransactionRequest) (*pb.Transac
 		case <-s.gone():
 			return nil, status.Errorf(codes.Unavailable, "%s was disconnected", s.id)
 		default:
-			return answer(pb.Result_RESULT_UNKNOWN, false, "Transfer has not returned before the deadline")
+			return answer(pb.Result_RESULT_UNKNOWN, false, notReturned)
 		}
 	}
 	return answer(c.result, c.result == pb.Result_RESULT_COMMITTED || c.result == pb.Result_RESULT_FAILED, c.text)
@@ -167,6 +169,8 @@ func (a *adapter) execute(connected context.Context, deadline time.Time, c *call
 		a.mu.Lock()
 		delete(a.calls, request{c.Client, c.Timestamp}) // it may be sent again
 		a.mu.Unlock()
+	case err != nil && errors.Is(err, ctx.Err()): // silence, and no error of the bank
+		c.result, c.text = pb.Result_RESULT_UNKNOWN, notReturned
 	case err != nil && !failed:
 		c.result, c.text = pb.Result_RESULT_UNKNOWN, Prefix+"Transfer: "+err.Error()
 	case committed:

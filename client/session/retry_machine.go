@@ -170,6 +170,9 @@ func (r *retry) onAnswer(p phase, a *answer) phase {
 	return r.moveTo(next)
 }
 
+// adapterError begins the message of an answer with which package adapter passes on an error of its bank.
+const adapterError = "adapter: "
+
 // settledBy adds an answer to the conclusion, and reports whether it ends the operation.
 func (r *retry) settledBy(a *answer) bool {
 	id := r.conns[a.at].id
@@ -198,7 +201,7 @@ func (r *retry) settledBy(a *answer) bool {
 	if a.leavesOpen(r.op.call) {
 		r.unclear, r.unclearAt = true, cmp.Or(r.unclearAt, id)
 	}
-	if a.errored {
+	if a.errored || strings.HasPrefix(a.message, adapterError) {
 		r.nodeError = r.message
 	}
 	return false
