@@ -25,7 +25,11 @@ async def main():
     args = parser.parse_args()
     logging.basicConfig()  # gRPC logs the traceback of a handler that raises an exception
     node = Node(args.id, args.data)
-    server = grpc.aio.server()
+    # By default, gRPC cancels calls at random once 1,000 are waiting. paxbank keeps thousands in flight.
+    server = grpc.aio.server(options=[
+        ("grpc.server.max_pending_requests", 100_000),
+        ("grpc.server.max_pending_requests_hard_limit", 100_000),
+    ])
     control_pb2_grpc.add_ControlServicer_to_server(node, server)
     bank_pb2_grpc.add_BankServicer_to_server(node, server)
     inspect_pb2_grpc.add_InspectServicer_to_server(node, server)
