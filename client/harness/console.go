@@ -59,6 +59,11 @@ type consoleRun struct {
 }
 
 func newConsoleSource(x *run) *consoleRun {
+	// The program decides both, whatever fault the test set needs.
+	x.Order, x.Fault = cmp.Or(x.Order, record.OrderFree), cmp.Or(x.Fault, record.FaultPause)
+	if x.Machine == nil {
+		x.Machine = onlyRun{load.NewGate()}
+	}
 	c := &consoleRun{run: x, Progress: x.Progress, logs: "nodes", data: "data", bank: x.consoleBank(), endings: map[int]ending{}, watch: x.newWatch()}
 	o := ConsoleOptions(x.plan, x.Console, x.Scratch)
 	o.Sandbox, o.Follow, o.Progress = x.Sandbox, c.watch.Follow, c.detail
@@ -106,6 +111,12 @@ func (c *consoleRun) do(format string, args ...any) {
 }
 
 func (c *consoleRun) detail(text string) { c.Progress(c.step + ": " + text) }
+
+func (c *consoleRun) takes(set *plan.Set) bool { return !set.Midflight() }
+
+func (c *consoleRun) label(blank *record.Set) {
+	blank.Console, blank.NoViews = &record.Console{}, !c.Console.ShowsViews()
+}
 
 // open starts the program with the sets that are left, unless it is running and may go on.
 func (c *consoleRun) open(ctx context.Context, i int) (err error) {
@@ -269,8 +280,8 @@ func (c *consoleRun) discard() error {
 	return c.stop()
 }
 
-func (c *consoleRun) recover(i int, failed error) error {
-	if err := c.stop(); err != nil {
+func (c *consoleRun) recover(i int, failed error, quit bool) error {
+	if err := c.stop(); err != nil || quit {
 		return err
 	}
 	passed := slices.ContainsFunc(c.res.Verdicts, func(v check.SetVerdict) bool { return v.Verdict == check.Pass })

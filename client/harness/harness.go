@@ -171,6 +171,9 @@ type run struct {
 	heavy atomic.Bool
 	// conduct is that of the last verdict that has one. Sets that run ahead read it.
 	conduct atomic.Pointer[record.Conduct]
+	// known is the ledger of record.Set.Abridged, and departure is record.Set.Departure for the next set.
+	known     map[int64]int64
+	departure string
 	// recorder writes the run directory.
 	recorder *report.Recorder
 	// unwritten: the results of a set could not be written, and the error says so.
@@ -181,46 +184,7 @@ type run struct {
 // could not be started or reached; other errors are local, such as a full disk or a
 // failed hook. Cancelling ctx is not an error: the result reports it.
 func Run(ctx context.Context, p *plan.Plan, o Options) (res *Result, err error) {
-	if o.Progress == nil {
-		o.Progress = func(string) {}
-	}
-	if o.contention == nil {
-		o.contention = launch.Contention
-	}
-	if o.copies == nil {
-		o.copies = (*launch.Processes).Copies
-	}
-	if o.delay == nil {
-		o.delay = (*load.Watch).Delay
-	}
-	if o.Machine == nil && o.Console != nil {
-		o.Machine = onlyRun{load.NewGate()}
-	}
-	if o.Hooks.Processes == nil {
-		o.Hooks.Processes = func(*launch.Processes) {}
-	}
-	atOnce := cmp.Or(o.Order, p.Order) == record.OrderFree
-	order, fault := record.OrderConflict, p.Fault
-	if o.Console != nil {
-		order, fault = record.OrderFree, "" // the program decides both
-	}
-	o.Fault = cmp.Or(o.Fault, fault, record.FaultPause)
-	o.Order, o.Semantics = cmp.Or(o.Order, p.Order, order), SemanticsFor(&o.Implementation, o.Semantics, p.Semantics)
-	o.Scratch = cmp.Or(o.Scratch, o.Dir)
-	if o.Restore == nil {
-		o.Restore = func(set *record.Set) record.Set { return *set }
-	}
-	x := &run{Options: o, plan: p, atOnce: atOnce, res: &Result{Dir: o.Dir}, recorder: report.NewRecorder(o.Dir)}
-	first := newNodeSource(x)
-	x.source, x.ahead = first, newOverlap(x, first)
-	if o.Console != nil {
-		x.source = newConsoleSource(x)
-	}
-	x.res.Run = record.Run{
-		TestSet: Relative(p.Path), Started: time.Now(), Topology: x.notRun(&p.Sets[0]).Topology, Order: o.Order, Fault: o.Fault,
-		NodeCmd: strings.Join(Unplaced(strings.Fields(o.Name)), " "), Args: Unplaced(o.Args), Host: Host(), Commit: Commit(),
-		Bank: o.Title(), Containment: o.Containment(),
-	}
+	x := newRun(p, o)
 	defer func() {
 		x.Progress("writing the reports")
 		defer x.Progress("")
@@ -248,6 +212,39 @@ func Run(ctx context.Context, p *plan.Plan, o Options) (res *Result, err error) 
 		x.res.Run.NodesFailed = nodes.Error()
 	}
 	return x.res, err
+}
+
+// newRun fills in the defaults, and chooses the source. It starts nothing.
+func newRun(p *plan.Plan, o Options) *run {
+	if o.Progress == nil {
+		o.Progress = func(string) {}
+	}
+	if o.contention == nil {
+		o.contention = launch.Contention
+	}
+	if o.copies == nil {
+		o.copies = (*launch.Processes).Copies
+	}
+	if o.delay == nil {
+		o.delay = (*load.Watch).Delay
+	}
+	if o.Hooks.Processes == nil {
+		o.Hooks.Processes = func(*launch.Processes) {}
+	}
+	o.Order, o.Semantics = cmp.Or(o.Order, p.Order), SemanticsFor(&o.Implementation, o.Semantics, p.Semantics)
+	o.Scratch = cmp.Or(o.Scratch, o.Dir)
+	if o.Restore == nil {
+		o.Restore = func(set *record.Set) record.Set { return *set }
+	}
+	x := &run{Options: o, plan: p, atOnce: o.Order == record.OrderFree, known: map[int64]int64{}, res: &Result{Dir: o.Dir}, recorder: report.NewRecorder(o.Dir)}
+	first := newNodeSource(x)
+	x.source, x.ahead = newSource(x, first), newOverlap(x, first)
+	x.res.Run = record.Run{
+		TestSet: Relative(p.Path), Started: time.Now(), Topology: x.notRun(&p.Sets[0]).Topology, Order: x.Order, Fault: x.Fault,
+		NodeCmd: strings.Join(Unplaced(strings.Fields(o.Name)), " "), Args: Unplaced(o.Args), Host: Host(), Commit: Commit(),
+		Bank: o.Title(), Containment: o.Containment(),
+	}
+	return x
 }
 
 // keepInputs copies the input files into the run directory, so that the run can be

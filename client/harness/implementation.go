@@ -77,16 +77,18 @@ func (i *Implementation) Title() string {
 	switch {
 	case i.Attach:
 		return "running nodes (--attach)"
-	case len(i.Command) == 0 && i.Console == nil:
+	case i.Console != nil:
+		return i.titleOf(strings.Fields(i.Name))
+	case len(i.Command) == 0:
 		return "reference server"
-	case i.Name == "" && i.Console == nil:
+	case i.Name == "":
 		return "reference server (" + Relative(i.Command[0]) + ")"
 	}
+	return i.titleOf(i.Command)
+}
+
+func (i *Implementation) titleOf(command []string) string {
 	source := cmp.Or(i.Source, "--node-cmd")
-	command := i.Command
-	if i.Console != nil {
-		command = strings.Fields(i.Name)
-	}
 	// Without the arguments that every node gets, such as --id {id}.
 	var words []string
 	for _, w := range Unplaced(command) {

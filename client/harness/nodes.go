@@ -34,8 +34,18 @@ func newNodeSource(x *run) *nodeSource {
 	return &nodeSource{run: x, logs: filepath.Join(x.Scratch, "nodes"), data: filepath.Join(x.Scratch, "data"), voice: &voice{x: x}}
 }
 
+func (x *nodeSource) takes(*plan.Set) bool { return true }
+
+func (x *nodeSource) label(*record.Set) {}
+
 func (x *nodeSource) execute(ctx context.Context, i int) (record.Set, error) {
+	if !x.abridges(i) {
+		x.bank.runner.OmitLogs(nil)
+	}
 	set, failed := x.bank.runner.RunSet(ctx, x.plan.Sets[i].Set)
+	if x.abridges(i) {
+		x.bank.runner.OmitLogs(set.SettledLogs())
+	}
 	obstacle, stop := errors.AsType[*runner.ObstacleError](failed)
 	if failed != nil && (!stop || obstacle.Cut && set.Obstacle == "") {
 		set.Unfinished = failed.Error()
@@ -76,7 +86,7 @@ func (x *nodeSource) discard() error {
 	return nil
 }
 
-func (x *nodeSource) recover(_ int, failed error) error {
+func (x *nodeSource) recover(_ int, failed error, _ bool) error {
 	if x.failedSets >= maxFailedSets || x.Attach {
 		return &NodesError{failed}
 	}

@@ -14,11 +14,12 @@ import (
 // smallSet is the number of commands up to which the throughput of a set says nothing about a bank.
 const smallSet = 100
 
-// overlaps reports whether a run may execute several sets at a time on further nodes. Consoles have planOverlap.
+// overlaps reports whether a run may execute several sets at a time on further nodes. It begins to once the
+// first nodes have run a set, so never with a console, which has planOverlap.
 func (o *Options) overlaps(p *plan.Plan) bool {
 	// The first two sets always follow each other on the same nodes, which tests the reset.
 	return o.Overlap && len(p.Sets) > 2 && !p.KeepState && o.Before == nil && !o.Once &&
-		!o.Attach && o.Console == nil && o.Sandbox == nil
+		!o.Attach && o.Sandbox == nil
 }
 
 // runsAlone reports whether the set at position i needs the machine to itself. stalled: the bank

@@ -10,7 +10,6 @@ import (
 	"paxbank/client/record"
 	"paxbank/client/sandbox"
 	"paxbank/client/testset"
-	"paxbank/client/transcript"
 	"paxbank/internal/topology"
 )
 
@@ -33,7 +32,6 @@ func TestWhichRunsOverlap(t *testing.T) {
 		"step":          func(o *Options, _ *plan.Plan) { o.Before = func(context.Context, *plan.Set) Answer { return Go } },
 		"no second try": func(o *Options, _ *plan.Plan) { o.Once = true },
 		"attached":      func(o *Options, _ *plan.Plan) { o.Attach = true },
-		"console":       func(o *Options, _ *plan.Plan) { o.Console = &transcript.Console{} },
 		"sandbox":       func(o *Options, _ *plan.Plan) { o.Sandbox = &sandbox.Policy{} },
 	} {
 		o, p := &Options{Overlap: true}, fourSets(t)

@@ -127,7 +127,7 @@ func (x *run) rewind(ctx context.Context, i int) error {
 		first--
 	}
 	for k := first; k < i; k++ {
-		if x.Console != nil && sets[k].Midflight() { // it was not run
+		if !x.source.takes(&sets[k]) {
 			continue
 		}
 		if err := x.source.open(ctx, k); err != nil {

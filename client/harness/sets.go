@@ -15,25 +15,6 @@ import (
 	"paxbank/client/runner"
 )
 
-// source executes the sets of a plan, given by position, and returns their records. It does not judge.
-type source interface {
-	// open starts what the set needs, unless that is running.
-	open(ctx context.Context, i int) error
-	// execute runs the set once. The error says why the bank cannot take the next set as it is.
-	execute(ctx context.Context, i int) (record.Set, error)
-	// shared says what other sets and runs have done to the last set that was executed, where that is measured.
-	shared() sharing
-	// repeat is called before a set runs again that was held up, and done after it.
-	repeat(ctx context.Context, alone bool) (done func())
-	// discard forgets all executed sets, so that the next one runs on a new bank.
-	discard() error
-	// recover prepares for the next set after execute has failed, or says why the run must end.
-	recover(i int, failed error) error
-	// inspector gives hooks access to the nodes. It is nil if they do not serve the contract.
-	inspector() *runner.Runner
-	close() error
-}
-
 // try is one execution of a set.
 type try struct {
 	set     record.Set
@@ -64,9 +45,10 @@ func (x *run) sets(ctx context.Context) error {
 				return nil
 			}
 		}
-		if x.Console != nil && set.Midflight() { // the judge gives the reason
+		if !x.source.takes(set) {
 			r := x.notRun(set)
 			r.Skipped = false
+			x.depart("set %d was not run", set.Number)
 			x.add(&try{set: *r, verdict: cause.Judge(r, x.plan.Expected)})
 			if _, err := x.report(ctx); err != nil {
 				return err
@@ -95,6 +77,7 @@ func (x *run) sets(ctx context.Context) error {
 // skip records a set that is not run. Its verdict is unknown, so a run that was ended
 // early does not pass.
 func (x *run) skip(set *plan.Set) {
+	x.depart("set %d was skipped", set.Number)
 	r := x.notRun(set)
 	x.add(&try{set: *r, verdict: cause.Judge(r, x.plan.Expected)})
 }
@@ -102,9 +85,7 @@ func (x *run) skip(set *plan.Set) {
 // notRun returns the record of a set that was not run.
 func (x *run) notRun(set *plan.Set) *record.Set {
 	r := x.Restore(&record.Set{Set: set.Set, Topology: set.Topology, Semantics: x.Semantics, Skipped: true})
-	if x.Console != nil {
-		r.Console, r.NoViews = &record.Console{}, !x.Console.ShowsViews()
-	}
+	x.source.label(&r)
 	return &r
 }
 
@@ -135,10 +116,7 @@ func (x *run) runSet(ctx context.Context, i int) (quit bool, err error) {
 		return quit, nil
 	}
 	x.failedSets++
-	if quit && x.Console != nil { // the program is not needed any more
-		return true, nil
-	}
-	return quit, x.source.recover(i, t.failed)
+	return quit, x.source.recover(i, t.failed, quit)
 }
 
 // firstTry executes a set, unless it has run ahead.
@@ -183,7 +161,11 @@ func (x *run) tryOn(ctx context.Context, s source, i int) *try {
 		set.Unfinished = record.Interrupted
 	}
 	set.Semantics, set.Rules = x.Semantics, cmp.Or(set.Rules, x.plan.Rules)
+	set.Departure = cmp.Or(x.plan.Sets[i].Departure, x.departure)
 	t := &try{set: *x.withConduct(new(x.Restore(&set))), failed: failed, sharing: s.shared()}
+	if x.abridges(i) {
+		t.set = t.set.Abridged(x.known, x.plan.Expected)
+	}
 	if isLarge(&t.set) {
 		x.Progress(fmt.Sprintf("set %d: checking %d results", set.Set.Number, len(set.Calls)))
 	}
@@ -215,6 +197,8 @@ func (x *run) withConduct(set *record.Set) *record.Set { return judge.With(x.con
 
 // add appends the try that counts to the result.
 func (x *run) add(t *try) {
+	t.set.Overlapped = t.overlapped
+	t.set.Enter(x.known)
 	x.res.Run.Sets, x.res.Verdicts = append(x.res.Run.Sets, t.set), append(x.res.Verdicts, t.verdict)
 	if t.verdict.Conduct != nil {
 		x.conduct.Store(t.verdict.Conduct)
@@ -229,9 +213,13 @@ func (x *run) add(t *try) {
 func (x *run) report(ctx context.Context) (quit bool, err error) {
 	last := len(x.res.Run.Sets) - 1
 	if x.After != nil {
-		answer, err := x.After(ctx, x.source.inspector(), &x.res.Run.Sets[last], &x.res.Verdicts[last])
+		nodes := x.source.inspector()
+		answer, err := x.After(ctx, nodes, &x.res.Run.Sets[last], &x.res.Verdicts[last])
 		if err != nil {
 			return false, err
+		}
+		if nodes != nil && nodes.Continued() {
+			x.depart("commands were typed after set %d", x.res.Run.Sets[last].Set.Number)
 		}
 		quit = answer == Quit && ctx.Err() == nil
 	}

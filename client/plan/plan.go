@@ -65,6 +65,8 @@ const (
 type Set struct {
 	testset.Set
 	Topology *topology.Topology
+	// Departure names the first earlier set that is not selected, if balances are kept; else it is "".
+	Departure string
 }
 
 // Options are the flags that choose the bank of a test set, and which of its sets are run.
@@ -226,12 +228,15 @@ func (s *Options) check(p *Plan, c *choices) *checked {
 		}
 	}
 	known := map[int]bool{}
+	departure := ""
 	for i := range p.File.Sets {
 		set := &p.File.Sets[i]
 		known[set.Number] = true
 		if t := on(set.Number); t != nil {
 			set.SafetyOnly = c.course.Progress == "optional"
-			k.sets = append(k.sets, Set{Set: *set, Topology: t})
+			k.sets = append(k.sets, Set{Set: *set, Topology: t, Departure: departure})
+		} else if p.KeepState {
+			departure = cmp.Or(departure, fmt.Sprintf("set %d was not selected", set.Number))
 		}
 	}
 	for number := range c.files {

@@ -55,10 +55,11 @@ func runs(t *testing.T) *rapid.Generator[Run] {
 			reflect.TypeFor[time.Time](): rapid.Custom(func(t *rapid.T) time.Time {
 				return time.Unix(rapid.Int64Range(0, 1<<33).Draw(t, "s"), rapid.Int64Range(0, 999_999_999).Draw(t, "ns"))
 			}).AsAny(),
-			reflect.TypeFor[testset.Kind](): rapid.IntRange(int(testset.Transfer), int(testset.Reshard)).AsAny(),
-			reflect.TypeFor[EventKind]():    rapid.SampledFrom([]EventKind{Failed, Recovered, LeaderFailed, Partitioned, Healed, Resharded, Noted}).AsAny(),
-			reflect.TypeFor[string]():       rapid.StringN(0, 5, -1).AsAny(),
-			reflect.TypeFor[*Set]():         rapid.Just[*Set](nil).AsAny(), // it has a directory of its own
+			reflect.TypeFor[testset.Kind]():  rapid.IntRange(int(testset.Transfer), int(testset.Reshard)).AsAny(),
+			reflect.TypeFor[EventKind]():     rapid.SampledFrom([]EventKind{Failed, Recovered, LeaderFailed, Partitioned, Healed, Resharded, Noted}).AsAny(),
+			reflect.TypeFor[string]():        rapid.StringN(0, 5, -1).AsAny(),
+			reflect.TypeFor[map[int]int64](): rapid.Just[map[int]int64](nil).AsAny(), // an abridged set comes back whole
+			reflect.TypeFor[*Set]():          rapid.Just[*Set](nil).AsAny(),          // it has a directory of its own
 		},
 	}
 	// Inner lists first: a generator takes what is there when it is made.

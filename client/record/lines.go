@@ -106,6 +106,9 @@ type setLine struct {
 	Down        nodeBalances               `json:"down,omitzero"`     // at the start
 	Disputed    []int64                    `json:"disputed,omitzero"` // at the start
 	Deviations  map[string]map[int64]int64 `json:"deviations,omitzero"`
+	OmittedGain map[int]int64              `json:"omitted_gain,omitzero"`
+	Departure   string                     `json:"departure,omitzero"`
+	Overlapped  bool                       `json:"overlapped,omitzero"`
 	Carried     []callLine                 `json:"carried,omitzero"` // from earlier sets
 	Owners      map[int64]string           `json:"owners,omitzero"`  // at the start
 	Reshards    []reshardLine              `json:"reshards,omitzero"`
@@ -135,6 +138,7 @@ func setLineOf(s *Set) *setLine {
 		Topology: storedTopologyOf(s.Topology), Balances: s.StartBalances, Outdated: s.Outdated, Down: s.Down, Disputed: s.Disputed, Deviations: s.Deviations, Semantics: s.Semantics, Rules: s.Rules, Prints: s.Set.Prints, Tables: s.Tables, Crashed: s.Crashed, Violations: s.Violations, NoViews: s.NoViews, Unseen: s.Unseen, Enforcement: s.Enforcement, Console: s.Console, Earlier: s.Earlier}
 	l.Title, l.SafetyOnly, l.Midflight = s.Set.Title, s.Set.SafetyOnly, s.Midflight
 	l.Carried, l.Owners = callLines(s.Set.Number, s.Carried), s.StartOwners
+	l.OmittedGain, l.Departure, l.Overlapped = s.OmittedGain, s.Departure, s.Overlapped
 	for i := range s.Reshards {
 		r := &s.Reshards[i]
 		l.Reshards = append(l.Reshards, reshardLine{*r, callLines(s.Set.Number, r.Moves)})
@@ -160,6 +164,7 @@ func (l *setLine) set() (Set, error) {
 		Midflight: l.Midflight,
 		Started:   time.Duration(l.Start), Ended: time.Duration(l.End), Busy: time.Duration(l.Busy),
 		Skipped: l.Text == skippedText, Unfinished: l.Unfinished, Obstacle: l.Obstacle, Live: l.Live, Leaders: l.Leaders, LiveAtEnd: l.LiveAtEnd, QuorumAtEnd: l.Quorum,
+		OmittedGain: l.OmittedGain, Departure: l.Departure, Overlapped: l.Overlapped,
 		Order: l.Order, Fault: l.Fault, Deadline: time.Duration(l.Deadline), IdleReported: l.Quiet,
 		LockHold: l.LockHold, Topology: t, StartBalances: l.Balances, Outdated: l.Outdated, Down: l.Down, Disputed: l.Disputed, Deviations: l.Deviations, Carried: carried, StartOwners: l.Owners, Reshards: reshards,
 		Semantics: l.Semantics, Rules: l.Rules, Tables: l.Tables, Crashed: l.Crashed, Violations: l.Violations, NoViews: l.NoViews, Unseen: l.Unseen, Enforcement: l.Enforcement, Console: l.Console, Earlier: l.Earlier,

@@ -38,6 +38,7 @@ type nodeLine struct {
 	CommitIndex     uint64    `json:"commit_index,omitzero"`
 	AppliedIndex    uint64    `json:"applied_index,omitzero"`
 	CheckpointIndex uint64    `json:"checkpoint_index,omitzero"`
+	EarlierIndex    uint64    `json:"earlier_index,omitzero"`
 	Checksum        checksum  `json:"checksum,omitzero"`
 	Locks           int       `json:"locks,omitzero"`
 	UndoRecords     int       `json:"undo_records,omitzero"`
@@ -56,7 +57,7 @@ type nodeLine struct {
 func nodeLineOf(set int, n *Node, log, statuses spans) *nodeLine {
 	return &nodeLine{Type: typeNode, Set: set, Node: n.ID, Cluster: n.Cluster, Reachable: n.Reachable, Leader: n.Leader, Ballot: n.Ballot,
 		Ready: n.Ready, Epoch: n.Epoch, LastIndex: n.LastIndex, CommitIndex: n.CommitIndex, AppliedIndex: n.AppliedIndex,
-		CheckpointIndex: n.CheckpointIndex, Checksum: checksum(n.Checksum), Locks: n.Locks, UndoRecords: n.UndoRecords,
+		CheckpointIndex: n.CheckpointIndex, EarlierIndex: n.EarlierIndex, Checksum: checksum(n.Checksum), Locks: n.Locks, UndoRecords: n.UndoRecords,
 		Prepared: n.Prepared, Decided: n.Decided, Elections: n.Elections, LogErr: n.LogErr, Log: log, Statuses: statuses,
 		LockTable: n.LockTable, Counters: n.Counters, NoStatuses: n.NoStatuses, NoLockTable: n.NoLockTable}
 }
@@ -67,7 +68,7 @@ func (l *nodeLine) into(n *Node) {
 	n.LastIndex, n.CommitIndex, n.AppliedIndex, n.CheckpointIndex = l.LastIndex, l.CommitIndex, l.AppliedIndex, l.CheckpointIndex
 	n.Checksum, n.Locks, n.UndoRecords, n.Prepared, n.Decided = uint64(l.Checksum), l.Locks, l.UndoRecords, l.Prepared, l.Decided
 	n.Elections, n.LogErr, n.LockTable, n.Counters = l.Elections, l.LogErr, l.LockTable, l.Counters
-	n.NoStatuses, n.NoLockTable = l.NoStatuses, l.NoLockTable
+	n.NoStatuses, n.NoLockTable, n.EarlierIndex = l.NoStatuses, l.NoLockTable, l.EarlierIndex
 }
 
 // logLine is one row of logs or of views.

@@ -22,7 +22,7 @@ var ErrNoHistory = errors.New("not a history that can be checked")
 // ErrUnfinished and ErrNoHistory. An incomplete last line belongs to a set that was
 // being written, and is ignored with it.
 func Read(r io.Reader) (*Run, error) {
-	h := historyReader{in: bufio.NewReaderSize(r, 1<<16)}
+	h := historyReader{in: bufio.NewReaderSize(r, 1<<16), known: ledger{}}
 	for {
 		line, err := h.in.ReadBytes('\n')
 		if err == io.EOF {
@@ -49,6 +49,7 @@ type historyReader struct {
 	in     *bufio.Reader
 	number int // of the line
 	run    *Run
+	known  ledger
 	open   *openSet // nil between sets
 	over   bool     // the run's last line was read
 }
@@ -155,6 +156,8 @@ func (h *historyReader) endSet() error {
 	if err != nil {
 		return fmt.Errorf("set %d: %w", set.Set.Number, err)
 	}
+	set.complete(h.known)
+	set.Enter(h.known)
 	h.run.Sets = append(h.run.Sets, set)
 	h.open = nil
 	return nil

@@ -78,6 +78,11 @@ type Set struct {
 	// StartBalances are the balances that the set started from, when they were not the
 	// topology's (--keep-state); else nil.
 	StartBalances map[int64]int64
+	// OmittedGain is nil unless the set is Abridged. It has, by the position of the cluster, what the omitted items
+	// have more than their initial balances.
+	OmittedGain map[int]int64
+	// Departure says why, with kept balances, the set did not begin where the file leads to: "set 1 was not run".
+	Departure string
 	// Outdated are the nodes that did not have all of StartBalances, since they were not live or had
 	// just come back: by item, the other balances that they had; nil if these are not known.
 	Outdated map[string]map[int64]int64
@@ -143,6 +148,9 @@ type Set struct {
 	// Trace is the set's trace, packed by package trace; nil if none was recorded. It has a
 	// file of its own and is not part of the history: no check depends on it.
 	Trace []byte
+
+	// Overlapped: other copies of the bank were starting or running meanwhile, which slows it down.
+	Overlapped bool
 
 	// Earlier are the tries of this set that do not count. This record is that of the next one.
 	Earlier []Try
@@ -344,9 +352,10 @@ type Node struct {
 	Elections                             uint64
 
 	Balances        map[int64]int64 // of modified items, and of those that the set names
-	Log             []LogRow        // above CheckpointIndex
+	Log             []LogRow        // above LogStart
 	LogErr          string
 	CheckpointIndex uint64
+	EarlierIndex    uint64 // the entries up to it are in the records of earlier sets
 	Statuses        []StatusRow
 	LockTable       []Lock
 	Counters        *Counters // since the reset

@@ -44,7 +44,8 @@ type Regrade struct {
 	// Notes are messages for the user.
 	Notes []string
 
-	expected []byte // content of an expected file that replaces the recorded one, or nil
+	rows     []testset.Expectation // that Verdicts are made with
+	expected []byte                // content of an expected file that replaces the recorded one, or nil
 }
 
 // Open reads the run in dir and checks it against the named expected file, or against
@@ -84,7 +85,7 @@ func Against(dir string, p *plan.Plan) (*Regrade, error) {
 
 // judge makes the new verdicts. What the sets that did not run are worth depends on the rows too.
 func (r *Regrade) judge(rows []testset.Expectation) {
-	r.Verdicts = cause.JudgeRun(r.Run.Sets, rows)
+	r.rows, r.Verdicts = rows, cause.JudgeRun(r.Run.Sets, rows)
 	for i := range r.Run.NotRun {
 		if len(r.Run.Sets) > 0 {
 			like := &r.Run.Sets[0]
@@ -136,7 +137,13 @@ func (r *Regrade) Write() (kept []string, err error) {
 	if r.expected != nil {
 		extra[plan.ExpectedInput] = r.expected
 	}
-	return report.Rewrite(r.Dir, r.Run, r.Verdicts, extra)
+	run, known := *r.Run, map[int64]int64{}
+	run.Sets = slices.Clone(run.Sets)
+	for i := range len(run.Sets) - 1 { // as in a run, the last set is whole
+		run.Sets[i] = run.Sets[i].Abridged(known, r.rows)
+		run.Sets[i].Enter(known)
+	}
+	return report.Rewrite(r.Dir, &run, r.Verdicts, extra)
 }
 
 func (r *Regrade) readHistory() error {

@@ -1,6 +1,7 @@
 package report
 
 import (
+	"fmt"
 	"slices"
 	"strconv"
 	"strings"
@@ -42,11 +43,26 @@ func again(run *record.Run, i int, earlier bool) string {
 		words = append(words, word)
 	}
 	earlier = earlier || run.Sets[i].StartBalances != nil
-	var sets []string
-	for k := range run.Sets[:i+1] {
-		if k == i || earlier {
-			sets = append(sets, strconv.Itoa(run.Sets[k].Set.Number))
-		}
+	first := i
+	if earlier {
+		first = 0
 	}
-	return escape.CommandLine(append(words, "--sets", strings.Join(sets, ",")))
+	return escape.CommandLine(append(words, "--sets", selection(run.Sets[first:i+1])))
+}
+
+// selection returns the value of --sets for some sets. A long list has ranges.
+func selection(sets []record.Set) string {
+	var parts []string
+	for len(sets) > 0 {
+		first, n := sets[0].Set.Number, 1
+		for n < len(sets) && sets[n].Set.Number == first+n {
+			n++
+		}
+		part := fmt.Sprintf("%d-%d", first, first+n-1)
+		if n <= fewSets {
+			part, n = strconv.Itoa(first), 1
+		}
+		parts, sets = append(parts, part), sets[n:]
+	}
+	return strings.Join(parts, ",")
 }

@@ -79,6 +79,11 @@ func (s *GradedSet) blocks() []block {
 	}
 	p.call(func() error { return PrintViews(b, set) })
 	p.call(func() error { return PrintPerformance(b, set) })
+	return b.trimmed()
+}
+
+// trimmed returns the blocks without blank lines around their texts.
+func (b *blocks) trimmed() []block {
 	for i := range b.list {
 		b.list[i].Text = strings.TrimSpace(b.list[i].Text)
 	}
@@ -133,4 +138,19 @@ func (s *GradedSet) printed() string {
 	p.call(func() error { return PrintViews(&b, set) })
 	p.call(func() error { return PrintPerformance(&b, set) })
 	return strings.TrimSpace(b.String())
+}
+
+// performance returns the table Performance of a run, and nothing for the grade of a suite.
+func (g *Grade) performance() []block {
+	var run record.Run
+	for i := range g.Sections {
+		if s := &g.Sections[i]; len(s.Sets) == 1 && s.isSet(&s.Sets[0]) && s.Sets[0].Result != nil {
+			run.Sets = append(run.Sets, *s.Sets[0].Result)
+		}
+	}
+	// Sets share rows where the table would be cut before its totals.
+	group := 1 + len(run.Sets)/(DefaultMaxRows-len(kinds)-1)
+	b := &blocks{}
+	(&printer{w: b}).performance(&run, group)
+	return b.trimmed()
 }

@@ -143,6 +143,8 @@ type perfRow struct {
 	Max           float64 `csv:"max_us"`
 	Unanswered    int     `csv:"unanswered"`
 	MostlyWaiting bool    `csv:"mostly_waiting"`
+	Reads         int     `csv:"reads"`
+	Overlapped    bool    `csv:"overlapped"`
 }
 
 // PerformanceCSV writes performance.csv.
@@ -151,17 +153,17 @@ func PerformanceCSV(w io.Writer, run *record.Run) error {
 	for i := range run.Sets {
 		set := &run.Sets[i]
 		p := performanceOf(*set)
-		row := func(kind string, n, committed int, wall int64, tps string, l Latency) {
-			rows = append(rows, perfRow{set.Set.Number, kind, n, committed, wall, tps, fmt.Sprintf("%.1f", l.Mean), l.P50, l.P95, l.P99, l.Max, l.Unanswered, p.MostlyWaiting})
+		row := func(kind string, n, committed, reads int, tps string, l Latency) {
+			rows = append(rows, perfRow{set.Set.Number, kind, n, committed, p.WallMicros, tps, fmt.Sprintf("%.1f", l.Mean), l.P50, l.P95, l.P99, l.Max, l.Unanswered, p.MostlyWaiting, reads, p.Overlapped})
 		}
-		row("all", p.Transactions, p.Committed, p.WallMicros, fmt.Sprintf("%.1f", p.ThroughputTPS), p.LatencyMicros)
+		row("all", p.Transactions, p.Committed, p.Reads, fmt.Sprintf("%.1f", p.ThroughputTPS), p.LatencyMicros)
 		for _, kind := range kinds {
 			if k, ok := p.ByKind[kind]; ok {
-				row(kind, k.Transactions, k.Committed, p.WallMicros, "", k.LatencyMicros)
+				row(kind, k.Transactions, k.Committed, k.Reads, "", k.LatencyMicros)
 			}
 		}
 		if p.LockHold.Count > 0 {
-			row("lock hold", p.LockHold.Count, 0, p.WallMicros, "", p.LockHold)
+			row("lock hold", p.LockHold.Count, 0, 0, "", p.LockHold)
 		}
 	}
 	return gocsv.Marshal(rows, w)

@@ -230,6 +230,9 @@ func (g *Grade) measure(run *record.Run) {
 	if measured.MostlyWaiting() {
 		g.LeaderboardNote = "The throughput " + mostlyWaiting + ". "
 	}
+	if measured.Overlapped {
+		g.LeaderboardNote += sentence(overlapped) + ". "
+	}
 	if _, atLeast := l.Statistic(testset.CheckP99); atLeast {
 		g.LeaderboardNote += "The true latencies are higher: " + count(l.Unanswered, "command", "commands") + " had no answer."
 	}

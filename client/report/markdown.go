@@ -17,6 +17,9 @@ type markdown struct{ printer }
 func Markdown(w io.Writer, g *Grade) error {
 	m := &markdown{printer{w: w}}
 	m.head(g)
+	for _, b := range g.performance() {
+		m.block(&b)
+	}
 	for i := range g.Sections {
 		s := &g.Sections[i]
 		m.heading(2, s.Name)

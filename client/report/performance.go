@@ -1,6 +1,7 @@
 package report
 
 import (
+	"cmp"
 	"fmt"
 	"io"
 	"math"
@@ -17,6 +18,9 @@ import (
 
 // mostlyWaiting is said of figures for which speed.Speed.MostlyWaiting holds.
 const mostlyWaiting = "mostly measures the wait for a failed node or a timeout, not the bank's speed"
+
+// overlapped is said of figures that other copies of the bank have influenced.
+const overlapped = "measured beside other copies of the bank; --no-overlap measures it alone"
 
 // PrintPerformance prints the throughput of a set, the latencies by kind, and the time for which locks
 // were held.
@@ -57,14 +61,15 @@ func PrintPerformance(w io.Writer, set *record.Set) error {
 		row("lock hold", perf.LockHold.Count, "", perf.LockHold)
 	}
 	p.oneOf(full, short)
+	p.footnote(perf.Overlapped, sentence(overlapped))
 	p.unanswered(perf.LatencyMicros.Unanswered)
 	return p.err
 }
 
-// throughput returns a text with the committed transactions per second, and what else was answered.
+// throughput returns a text with the committed transfers and answered reads per second, and what else was answered.
 func throughput(set *record.Set, perf *Performance) string {
 	var counted []string
-	if n := perf.Outcomes[outcome.Committed]; n > 0 {
+	if n := perf.Committed - perf.ByKind["move"].Committed; n > 0 {
 		counted = append(counted, count(n, "transfer", "transfers"))
 	}
 	if n := perf.Outcomes[outcome.Value]; n > 0 {
@@ -72,7 +77,7 @@ func throughput(set *record.Set, perf *Performance) string {
 	}
 	text := "nothing was committed"
 	if len(counted) > 0 {
-		text = fmt.Sprintf("throughput %s committed transactions/s (%s in %s)", rate(perf.ThroughputTPS), strings.Join(counted, ", "), span(set.Busy))
+		text = fmt.Sprintf("throughput %s transactions/s (%s in %s)", rate(perf.ThroughputTPS), strings.Join(counted, ", "), span(set.Busy))
 	}
 	if others := otherOutcomes(perf.Outcomes); others != "" {
 		text += "; not counted: " + others
@@ -101,13 +106,15 @@ func (p *printer) performance(run *record.Run, group int) {
 	if whole.All.Calls == 0 {
 		return
 	}
-	t := newTable(">Set", ">Committed", ">Throughput", ">Mean", ">p50", ">p99", ">Max")
-	row := func(name, throughput string, calls *speed.Tally) {
-		committed := fmt.Sprintf("%d/%d", calls.Committed+calls.Read, calls.Calls)
-		cells := latencyCells(calls.Latency(), testset.CheckMean, testset.CheckP50, testset.CheckP99, testset.CheckMax)
-		t.add(append([]string{name, committed, throughput}, cells...)...)
+	full := newTable(">Set", ">Committed", ">Reads", ">Throughput", ">Mean", ">p50", ">p99", ">Max")
+	short := newTable(">Set", ">Committed", ">Throughput", ">Mean", ">p50", ">p99", ">Max")
+	row := func(name, throughput string, counted map[string]*speed.Tally, timed *speed.Tally) {
+		committed, reads := shares(counted)
+		times := latencyCells(timed.Latency(), testset.CheckMean, testset.CheckP50, testset.CheckP99, testset.CheckMax)
+		full.add(append([]string{name, committed, reads, throughput}, times...)...)
+		short.add(append([]string{name, committed, throughput}, times...)...)
 	}
-	marked := whole.MostlyWaiting()
+	waited := whole.MostlyWaiting()
 	for sets := range slices.Chunk(run.Sets, group) {
 		measured := whole
 		if len(sets) < len(run.Sets) {
@@ -117,22 +124,53 @@ func (p *printer) performance(run *record.Run, group int) {
 		if len(sets) > 1 {
 			name += "-" + strconv.Itoa(sets[len(sets)-1].Set.Number)
 		}
-		row(name, throughputCell(measured), &measured.All)
-		marked = marked || measured.MostlyWaiting()
+		row(name, throughputCell(measured), measured.ByKind, &measured.All)
+		waited = waited || measured.MostlyWaiting()
 	}
 	for _, kind := range kinds {
 		if calls := whole.ByKind[kind]; calls != nil && len(whole.ByKind) > 1 {
-			row(kind, "", calls)
+			row(kind, sharedMark(whole), map[string]*speed.Tally{kind: calls}, calls)
 		}
 	}
-	row("all", throughputCell(whole), &whole.All)
+	row("all", throughputCell(whole), whole.ByKind, &whole.All)
 	p.title("Performance")
-	p.table(t)
-	p.text("", 0, 2, "Committed includes reads that were answered. The times are latencies.")
-	if marked {
-		p.text("", 0, 2, "* "+sentence(mostlyWaiting)+".")
-	}
+	p.oneOf(full, short)
+	p.text("", 0, 2, "Throughput is of committed transfers and answered reads. Times are latencies.")
+	p.footnote(waited, "* "+sentence(mostlyWaiting))
+	p.footnote(whole.Overlapped, "+ "+sentence(overlapped))
 	p.unanswered(whole.All.Latency().Unanswered)
+}
+
+// sharedMark marks a row whose figures other copies of the bank have influenced.
+func sharedMark(measured *speed.Speed) string {
+	if measured.Overlapped {
+		return "+"
+	}
+	return ""
+}
+
+// shares returns the cells Committed and Reads, such as 3/4.
+func shares(byKind map[string]*speed.Tally) (committed, answered string) {
+	var commits, calls int
+	for _, t := range byKind {
+		commits += t.Committed
+		calls += t.Calls
+	}
+	reads := cmp.Or(byKind["read"], &speed.Tally{})
+	return share(commits, calls-reads.Calls), share(reads.Read, reads.Calls)
+}
+
+func share(part, all int) string {
+	if all == 0 {
+		return "-"
+	}
+	return fmt.Sprintf("%d/%d", part, all)
+}
+
+func (p *printer) footnote(applies bool, text string) {
+	if applies {
+		p.text("", 0, 2, text+".")
+	}
 }
 
 func throughputCell(measured *speed.Speed) string {
@@ -141,9 +179,9 @@ func throughputCell(measured *speed.Speed) string {
 	case !ok:
 		return "-"
 	case measured.MostlyWaiting():
-		return "* " + rate(tps) + "/s"
+		return "*" + sharedMark(measured) + " " + rate(tps) + "/s"
 	}
-	return rate(tps) + "/s"
+	return strings.TrimSpace(sharedMark(measured) + " " + rate(tps) + "/s")
 }
 
 // latencyCells formats some statistics. Those that depend on a call without an answer begin with ">".
@@ -163,9 +201,7 @@ func latencyCells(l check.Latency, statistics ...string) (cells []string) {
 
 // unanswered explains the ">" of latencyCells.
 func (p *printer) unanswered(calls int) {
-	if calls > 0 {
-		p.text("", 0, 2, fmt.Sprintf("> At least this long: %s no answer.", count(calls, "command had", "commands had")))
-	}
+	p.footnote(calls > 0, fmt.Sprintf("> At least this long: %s no answer", count(calls, "command had", "commands had")))
 }
 
 // rate formats a throughput, with a decimal place if it is low.

@@ -29,7 +29,7 @@ func TestOneThroughput(t *testing.T) {
 	if err := Write(dir, run, verdicts); err != nil {
 		t.Fatal(err)
 	}
-	const all = `all \| +6/7 \| +\* 2.4/s` // 6 in 2.5 s
+	const all = `all \| +3/4 \| +3/3 \| +\* 2.4/s` // 6 in 2.5 s
 	if screen := onScreen(t, 80, run, verdicts, Options{}); !regexp.MustCompile(all).MatchString(screen) {
 		t.Errorf("the screen is\n%s", screen)
 	}
@@ -133,5 +133,19 @@ func TestPagesOfTheLastSetAreLeftToFinish(t *testing.T) {
 	r := &Recorder{planned: []Planned{{Set: 1}}}
 	if r.pagesDue(&record.Run{Sets: make([]record.Set, 1)}, []check.SetVerdict{{Verdict: check.Fail}}) {
 		t.Error("the pages are written twice")
+	}
+}
+
+func TestOverlappedSetsAreMarkedEverywhere(t *testing.T) {
+	for _, beside := range []bool{false, true} {
+		run, verdicts := sampleRun(t)
+		run.Sets[0].Overlapped = beside
+		for _, f := range files("", run, verdicts, nil) {
+			mark, shows := map[string]string{"summary.txt": "*+ 1.7/s", HTMLFile: "*&#43; 1.7/s", SummaryFile: `"overlapped"`, "performance.csv": ",2,true"}[f.name]
+			var out strings.Builder
+			if err := f.write(&out); err != nil || shows && strings.Contains(out.String(), mark) != beside {
+				t.Errorf("overlapped %t: %s is wrong about %s (%v)", beside, f.name, mark, err)
+			}
+		}
 	}
 }

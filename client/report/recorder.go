@@ -35,7 +35,9 @@ type Recorder struct {
 	ended      bool // the last line of the history has been written
 	// planned are the sets that are part of the grade before they have been run.
 	planned []Planned
-	// paged is the time of the run up to which summary.txt and report.html show it.
+	// scored is the number of sets that the files with scores have.
+	scored int
+	// paged is the time of the run up to which the pages show it.
 	paged time.Duration
 	sided int      // number of sets that the side files are up to date with
 	tries []*tries // by number of the try, from 1
@@ -51,8 +53,8 @@ func (r *Recorder) Begin(run *record.Run, planned []Planned) error {
 	return WriteGrade(r.dir, FromRun(run, nil, planned...))
 }
 
-// Write appends the new sets of run to the history and writes the other files. verdicts[i] is
-// the verdict of run.Sets[i]. Sets that have been written must not change.
+// Write appends the new sets of run to the history and writes the other files that are due.
+// verdicts[i] is the verdict of run.Sets[i]. Sets that have been written must not change.
 func (r *Recorder) Write(run *record.Run, verdicts []check.SetVerdict) error {
 	if r.complete(run) && largeSets(run.Sets) != nil { // Finish comes next, and writes the history beside the side files
 		return nil
@@ -60,9 +62,13 @@ func (r *Recorder) Write(run *record.Run, verdicts []check.SetVerdict) error {
 	if err := errors.Join(r.history(run, false), r.appendTraces(run)); err != nil {
 		return err
 	}
+	if !r.scoresDue(run) {
+		return nil
+	}
+	r.scored = len(run.Sets)
 	list := files(r.dir, run, verdicts, r.planned)
 	if !r.pagesDue(run, verdicts) {
-		list = slices.DeleteFunc(list, func(f file) bool { return f.name == "summary.txt" || f.name == HTMLFile })
+		list = slices.DeleteFunc(list, func(f file) bool { return slices.Contains(pages, f.name) })
 	}
 	return r.replace(run, list)
 }
@@ -90,11 +96,32 @@ func (r *Recorder) replace(run *record.Run, list []file, jobs ...func() error) e
 	return writeFiles(r.dir, rest)
 }
 
-// pagesEvery is how far summary.txt and report.html may lag while sets pass. Rendering them after
-// every set takes quadratic time. The history and the files with scores do not.
-const pagesEvery = 10 * time.Second
+// pages are the files with the tables of every set.
+var pages = []string{"summary.txt", MarkdownFile, HTMLFile}
 
-// pagesDue reports whether these two files have to be written now.
+// A file has all sets so far, so writing it after every set takes quadratic time. The history never lags.
+const (
+	// fewSets is the number of sets up to which that does not matter for scores, nor for the page of a failure.
+	fewSets = 20
+	// pagesEvery is how far the pages lag while sets pass.
+	pagesEvery = 10 * time.Second
+	// lagPerSet is how far any file lags, for each set in it. Writing thus takes a fixed share of a run.
+	lagPerSet = time.Second
+)
+
+// overdue reports whether the pages lag too far. REQUIRES: the run has a set.
+func (r *Recorder) overdue(run *record.Run) bool {
+	sets := len(run.Sets)
+	return run.Sets[sets-1].Ended-r.paged >= max(pagesEvery, time.Duration(sets)*lagPerSet)
+}
+
+// scoresDue reports whether the files other than the pages have to be written now.
+func (r *Recorder) scoresDue(run *record.Run) bool {
+	sets := len(run.Sets)
+	return sets <= fewSets || sets >= 2*r.scored || r.overdue(run)
+}
+
+// pagesDue reports whether the pages have to be written now.
 func (r *Recorder) pagesDue(run *record.Run, verdicts []check.SetVerdict) bool {
 	last := min(len(run.Sets), len(verdicts)) - 1
 	if r.complete(run) {
@@ -103,7 +130,8 @@ func (r *Recorder) pagesDue(run *record.Run, verdicts []check.SetVerdict) bool {
 	if last < 1 {
 		return true
 	}
-	if verdicts[last].Verdict == check.Pass && run.Sets[last].Ended-r.paged < pagesEvery {
+	urgent := verdicts[last].Verdict != check.Pass && last < fewSets
+	if !urgent && !r.overdue(run) {
 		return false
 	}
 	r.paged = run.Sets[last].Ended

@@ -9,6 +9,7 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/google/go-cmp/cmp"
 
@@ -191,5 +192,23 @@ func TestScoresWaitForTheHistory(t *testing.T) {
 	}
 	if entries, err := os.ReadDir(dir); err != nil || slices.ContainsFunc(entries, func(e os.DirEntry) bool { return e.Name() == GradescopeFile }) {
 		t.Errorf("without a history, the directory has %v (%v)", entries, err)
+	}
+}
+
+func TestRewritingIsLinearInTheSets(t *testing.T) {
+	var r Recorder
+	var run record.Run
+	var verdicts []check.SetVerdict
+	rendered := 0
+	for n := 1; n <= 2000; n++ {
+		run.Sets = append(run.Sets, record.Set{Ended: time.Duration(n) * 300 * time.Millisecond})
+		verdicts = append(verdicts, check.SetVerdict{Verdict: check.Fail})
+		if r.scoresDue(&run) {
+			r.scored, rendered = n, rendered+n
+			r.pagesDue(&run, verdicts)
+		}
+		if n >= 2*r.scored || rendered > 2*n+fewSets*fewSets {
+			t.Fatalf("after %d sets the scores have %d, and %d were rendered", n, r.scored, rendered)
+		}
 	}
 }

@@ -30,6 +30,9 @@ func PrintDB(w io.Writer, set *record.Set) error { return printDB(w, set, math.M
 func printDB(w io.Writer, set *record.Set, limit int, checks []check.Check) error {
 	p := &printer{w: w}
 	p.title("PrintDB")
+	if set.OmittedGain != nil {
+		p.text("", 0, 0, "Without the items that are as the earlier sets left them.")
+	}
 	items := modifiedItems(set)
 	if len(items) == 0 {
 		p.none("no item was modified", slices.ContainsFunc(set.Nodes, func(n record.Node) bool { return n.Reachable && n.Err == "" }))
@@ -349,7 +352,9 @@ func PrintLog(w io.Writer, set *record.Set, node string) error {
 		}
 		found = true
 		p.title("PrintLog(%s)", label(set, n))
-		if n.CheckpointIndex > 0 {
+		if n.EarlierIndex > n.CheckpointIndex {
+			p.printf("entries up to index %d are listed with the earlier sets\n", n.EarlierIndex)
+		} else if n.CheckpointIndex > 0 {
 			p.printf("entries up to index %d are in a checkpoint\n", n.CheckpointIndex)
 		}
 		switch {

@@ -79,6 +79,8 @@ type Set struct {
 	Topology     *record.Topology `json:"topology,omitempty"`
 	Transactions []Transaction    `json:"transactions"`
 	Reshards     []Reshard        `json:"reshards,omitempty"`
+	// Abridged: Balances lacks the items that are as the earlier sets left them.
+	Abridged bool `json:"abridged,omitempty"`
 	// TransactionsFile and LogFile name the side files of a large set.
 	TransactionsFile string                      `json:"transactions_file,omitempty"`
 	LogFile          string                      `json:"log_file,omitempty"`
@@ -162,13 +164,16 @@ type Node struct {
 	Prepared     int    `json:"prepared"`
 	Decided      int    `json:"decided"`
 	Elections    uint64 `json:"elections"`
+	// EarlierIndex: the log entries up to it are listed with the earlier sets.
+	EarlierIndex uint64 `json:"earlier_index,omitempty"`
 }
 
-// Performance of a set. Throughput is committed transactions divided by WallMicros,
+// Performance of a set. Throughput is committed transfers and answered reads divided by WallMicros,
 // the time with any command in flight.
 type Performance struct {
 	Transactions  int                     `json:"transactions"`
-	Committed     int                     `json:"committed"`
+	Committed     int                     `json:"committed"` // transfers and moves
+	Reads         int                     `json:"reads"`     // that were answered
 	Outcomes      map[outcome.Outcome]int `json:"outcomes"`
 	WallMicros    int64                   `json:"wall_us"`
 	ThroughputTPS float64                 `json:"throughput_tps"`
@@ -177,6 +182,8 @@ type Performance struct {
 	LockHold      Latency                 `json:"lock_hold_us"`
 	// MostlyWaiting: a fault or a timeout held up commands for most of the time.
 	MostlyWaiting bool `json:"mostly_waiting,omitempty"`
+	// Overlapped: other copies of the bank were starting or running meanwhile.
+	Overlapped bool `json:"overlapped,omitempty"`
 }
 
 // Latency summarizes latencies in microseconds.
@@ -194,7 +201,8 @@ type Latency struct {
 // KindStats is the performance of one kind of call.
 type KindStats struct {
 	Transactions  int     `json:"transactions"`
-	Committed     int     `json:"committed"`
+	Committed     int     `json:"committed"` // transfers and moves
+	Reads         int     `json:"reads"`     // that were answered
 	LatencyMicros Latency `json:"latency_us"`
 }
 
@@ -263,7 +271,7 @@ func summarizeSet(r *record.Set, v *check.SetVerdict) Set {
 		Views: []View{}, Nodes: []Node{}, Performance: performanceOf(*r),
 		DurationMicros: (r.Ended - r.Started).Microseconds(), Checks: list(v.Checks), Causes: v.Causes, NotJudged: v.NotJudged,
 	}
-	s.Reshards = reshardsOf(r)
+	s.Reshards, s.Abridged = reshardsOf(r), r.OmittedGain != nil
 	if large(r) {
 		s.TransactionsFile, s.LogFile = TransactionsFile, LogFile
 	} else {
@@ -335,7 +343,7 @@ func logText(r *record.LogRow) string {
 func nodeOf(n *record.Node) Node {
 	out := Node{ID: n.ID, Cluster: n.Cluster, Live: n.Live, Reachable: n.Reachable, Error: n.Err, Leader: n.Leader, Ballot: n.Ballot,
 		Ready: n.Ready, LastIndex: n.LastIndex, CommitIndex: n.CommitIndex, AppliedIndex: n.AppliedIndex, Locks: n.Locks,
-		UndoRecords: n.UndoRecords, Prepared: n.Prepared, Decided: n.Decided, Elections: n.Elections}
+		UndoRecords: n.UndoRecords, Prepared: n.Prepared, Decided: n.Decided, Elections: n.Elections, EarlierIndex: n.EarlierIndex}
 	if n.Checksum != 0 {
 		out.Checksum = strconv.FormatUint(n.Checksum, 16)
 	}
@@ -346,12 +354,12 @@ func nodeOf(n *record.Node) Node {
 func performanceOf(sets ...record.Set) Performance {
 	measured := speed.Measure(sets...)
 	p := Performance{Outcomes: measured.Outcomes, WallMicros: measured.Busy.Microseconds(), MostlyWaiting: measured.MostlyWaiting(),
-		LatencyMicros: Latency(measured.All.Latency()), ByKind: map[string]KindStats{}}
+		Reads: measured.All.Read, Overlapped: measured.Overlapped, LatencyMicros: Latency(measured.All.Latency()), ByKind: map[string]KindStats{}}
 	p.ThroughputTPS, _ = measured.Throughput()
 	for kind, t := range measured.ByKind {
 		p.Transactions += t.Calls
 		p.Committed += t.Committed
-		p.ByKind[kind] = KindStats{Transactions: t.Calls, Committed: t.Committed, LatencyMicros: Latency(t.Latency())}
+		p.ByKind[kind] = KindStats{Transactions: t.Calls, Committed: t.Committed, Reads: t.Read, LatencyMicros: Latency(t.Latency())}
 	}
 	if len(sets) == 1 {
 		p.LockHold = Latency(check.HistogramLatency(&sets[0].LockHold))

@@ -13,11 +13,17 @@ import (
 	pb "paxbank/proto/paxbank/v1"
 )
 
+// OmitLogs leaves the log entries up to an index, by node, out of the next records. With nil, logs are whole.
+func (r *Runner) OmitLogs(known map[string]uint64) { r.knownLogs = known }
+
 // collectLog records the log of a node, and the status of its transactions.
 func (s *setRun) collectLog(ctx context.Context, st *record.Node) {
 	inspect := s.opt.Nodes.Inspect(st.ID)
 	moves := map[uint64]string{}
-	log, err := inspect.Log(ctx, &pb.LogRequest{Housekeeping: true})
+	if known := s.knownLogs[st.ID]; known <= st.AppliedIndex { // a restart may have lost some
+		st.EarlierIndex = known
+	}
+	log, err := inspect.Log(ctx, &pb.LogRequest{FromIndex: st.EarlierIndex, Housekeeping: true})
 	err = rpc.Drain(log, err, func(m *pb.LogReply) {
 		st.CheckpointIndex = max(st.CheckpointIndex, m.GetCheckpointIndex())
 		if st.Log == nil && len(m.GetEntries()) > 0 && st.LastIndex > st.CheckpointIndex {
@@ -34,18 +40,44 @@ func (s *setRun) collectLog(ctx context.Context, st *record.Node) {
 	if err != nil {
 		st.LogErr, st.Log = readable(err).Error(), nil // an incomplete log proves nothing
 	}
-	reply, err := inspect.TransactionStatus(ctx, &pb.TransactionStatusRequest{})
+	wanted := omitEarlier(st)
+	reply, err := inspect.TransactionStatus(ctx, &pb.TransactionStatusRequest{Seqs: wanted})
 	if st.NoStatuses = err != nil; st.NoStatuses {
 		return
 	}
-	st.Statuses = slices.Grow(st.Statuses, len(reply.GetRows()))
-	for _, row := range reply.GetRows() {
+	rows := slices.DeleteFunc(reply.GetRows(), func(row *pb.TransactionStatusReply_Row) bool {
+		_, asked := slices.BinarySearch(wanted, row.GetSeq())
+		return wanted != nil && (!asked || row.GetStatus() == "X")
+	})
+	st.Statuses = slices.Grow(st.Statuses, len(rows))
+	for _, row := range rows {
 		st.Statuses = append(st.Statuses, record.StatusRow{
 			Seq: row.GetSeq(), Status: commonWord(row.GetStatus()), Phase: commonWord(row.GetPhase()),
 			Text:     cmp.Or(s.transferText(row.GetTransfer()), moves[row.GetSeq()]),
 			ClientID: outcome.ClientID(row.GetClientId()), Timestamp: row.GetTimestamp(),
 		})
 	}
+}
+
+// maxAskedStatuses bounds the size of a request. A set with more entries asks for all statuses.
+const maxAskedStatuses = 10_000
+
+// omitEarlier drops the entries of earlier sets that a node has sent. It returns the sequence numbers whose
+// status is wanted, ascending, or nil for all.
+func omitEarlier(st *record.Node) []uint64 {
+	if st.EarlierIndex == 0 {
+		return nil
+	}
+	st.Log = slices.Clone(slices.DeleteFunc(st.Log, func(r record.LogRow) bool { return r.Index <= st.EarlierIndex }))
+	if len(st.Log) >= maxAskedStatuses {
+		return nil
+	}
+	seqs := []uint64{0} // no transaction has it, and an empty list would ask for all
+	for i := range st.Log {
+		seqs = append(seqs, st.Log[i].Seq)
+	}
+	slices.Sort(seqs)
+	return slices.Compact(seqs)
 }
 
 // commonWord is clipWord for a word that many rows repeat. They share its memory.

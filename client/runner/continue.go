@@ -16,6 +16,7 @@ import (
 // Neither set nor the next set is affected, except that a next set with KeepState continues with
 // the balances that the commands leave.
 func (r *Runner) Continue(ctx context.Context, set *record.Set, commands []testset.Command) record.Set {
+	r.continued = r.continued || slices.ContainsFunc(commands, func(c testset.Command) bool { return c.Kind != testset.Read })
 	res := *set
 	res.Set.Commands, res.Set.Prints = commands, nil
 	res.Calls, res.Carried, res.Events = slices.Clone(set.Calls), slices.Clone(set.Carried), slices.Clone(set.Events)
@@ -48,3 +49,6 @@ func (r *Runner) Continue(ctx context.Context, set *record.Set, commands []tests
 	res.Busy, res.Ended = busyTime(res.Calls), r.now()
 	return res
 }
+
+// Continued reports whether Continue may have changed the bank.
+func (r *Runner) Continued() bool { return r.continued }

@@ -159,6 +159,10 @@ type Runner struct {
 	open []openCall
 	// loggedCommands is the number of commands, by cluster, that are still in the nodes' logs.
 	loggedCommands []int64
+	// knownLogs has the argument of OmitLogs.
+	knownLogs map[string]uint64
+	// continued: Continue has run a command other than a read.
+	continued bool
 	// balances are the balances after the last set, for KeepState.
 	balances map[int64]int64
 	// uncertain are the items whose balance may have changed since then.

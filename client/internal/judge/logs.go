@@ -140,7 +140,7 @@ func (f *facts) firstDivergence(c int) (d divergence, found bool) {
 		if s.LogErr != "" || len(s.Log) == 0 {
 			return d, false
 		}
-		from, to = max(from, s.CheckpointIndex+1), min(to, s.AppliedIndex)
+		from, to = max(from, s.LogStart()+1), min(to, s.AppliedIndex)
 		rows[i] = make(map[uint64]*record.LogRow, len(s.Log))
 		for k := range s.Log {
 			rows[i][s.Log[k].Index] = &s.Log[k]

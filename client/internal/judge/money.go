@@ -319,6 +319,9 @@ func (f *facts) startTotals() []int64 {
 		sums[from] -= f.top.InitialBalance
 		sums[to] += f.top.InitialBalance
 	}
+	for c := range sums {
+		sums[c] += f.set.OmittedGain[c]
+	}
 	for item, b := range f.set.StartBalances {
 		if c, ok := f.cluster(item); ok {
 			sums[c] += b - f.top.Balance(item)

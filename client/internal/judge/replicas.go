@@ -104,7 +104,7 @@ func missesTransfers(s *record.Node, index uint64) bool {
 		}
 	}
 	// Entries below a checkpoint are no longer in the log.
-	return s.CheckpointIndex > index
+	return s.LogStart() > index
 }
 
 // overdraft checks that no balance is negative on any replica, live or not. One that was negative when
@@ -172,7 +172,7 @@ func (f *facts) cleanNode(c int, s *record.Node) []finding {
 	// So must decisions that the participant cannot acknowledge.
 	mayDecide := countOf(s.Log, func(r record.LogRow) bool { return r.Phase == "C" && r.Role == "coordinator" && waits(r.To) })
 	anyLost := !f.reachesAll(c)
-	truncated := s.CheckpointIndex > 0 || s.LogErr != "" || len(s.Log) == 0
+	truncated := s.LogStart() > 0 || s.LogErr != "" || len(s.Log) == 0
 	locks := len(mayLock)
 	if truncated {
 		// Without a complete log, an upper bound follows from the outcomes of the calls.

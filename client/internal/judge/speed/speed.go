@@ -136,6 +136,8 @@ type Speed struct {
 	// Busy is the time with any command in flight, and Waiting the part of it in which a fault or a timeout
 	// held one up.
 	Busy, Waiting time.Duration
+	// Overlapped: a set ran beside other copies of the bank.
+	Overlapped bool
 }
 
 // Measure returns the speed of some sets together.
@@ -144,6 +146,7 @@ func Measure(sets ...record.Set) *Speed {
 	for i := range sets {
 		set := &sets[i]
 		s.Busy += set.Busy
+		s.Overlapped = s.Overlapped || set.Overlapped
 		s.Waiting += waiting(set)
 		for k := range set.Calls {
 			c := &set.Calls[k]

@@ -1,0 +1,15 @@
+package harness
+
+// depart notes the first reason why the later sets do not begin with the balances that the file leads to.
+func (x *run) depart(format string, set int) {
+	if x.plan.KeepState {
+		x.departure = cmp.Or(x.departure, fmt.Sprintf(format, set))
+	}
+}
+
+// abridges reports whether the record of the set at position i may leave out what earlier sets have recorded. It is
+// whole where its tables are asked for: by the set, by a user between the sets, and at the end of the run.
+func (x *run) abridges(i int) bool {
+	shown := x.plan.Sets[i].Prints != nil || x.Before != nil || i == len(x.plan.Sets)-1
+	return x.plan.KeepState && !shown
+}
