@@ -1,7 +1,6 @@
 package course
 
 import (
-	"fmt"
 	"slices"
 	"strconv"
 	"strings"
@@ -43,117 +42,80 @@ type Misfit struct {
 // Known returns the shipped courses with the bank of an answer.
 func (m *Misfit) Known(answer *topology.Topology) []string { return like(answer, m.names, m.poor) }
 
-// usualNodes is the size of a single cluster whose nodes the test set does not name.
-const usualNodes = 5
-
-// Signs that an initial balance is wrong: of at least minTransfers, more than half lack the
-// money, and at most a quarter would with ten times as much.
-const (
-	minTransfers = 5
-	balanceStep  = 10
-)
-
 // Examine compares a test set with its bank. It asks only for numbers that neither the course
 // nor a flag specifies, unless the test set cannot run at all. It returns nil if the bank fits.
 func Examine(q *Question) *Misfit {
-	said := q.Flags.Over(q.Course.Bank)
-	e := gather(q.File, q.Sets, q.On, q.Kept)
-	m, fix := &Misfit{names: e.names}, Course{}
-	found := false
-
-	// What the test set names has to exist.
-	shapes := []Bank{{}}
-	for _, name := range e.names {
-		if !slices.Contains(q.Course.ItemNames, name) {
-			if e.item > 0 {
-				return nil // names and numbers need a topology file, as the errors say
-			}
-			fix.ItemNames = series(e.names, e.node)
-			found = true
+	x := newExamination(q)
+	if x.hasUnknownNames() && x.item > 0 {
+		return nil // names and numbers need a topology file, as the errors say
+	}
+	a := &advice{Misfit: Misfit{names: x.names}, shapes: []Bank{{}}}
+	shown := 0
+	for _, s := range signs {
+		if (shown == 0 || !s.guess) && s.shows(x) {
+			s.advise(x, a)
+			shown++
 		}
 	}
-	if fix.ItemNames != nil && said.Clusters == nil && said.NodesPerCluster == nil {
-		nodes := max(e.node, 3)
-		if e.node == 0 {
-			nodes = usualNodes
-		}
-		shapes = []Bank{(shape{1, nodes}).bank()}
-	} else if beyond := e.beyond(q.On); len(beyond) > 0 {
-		found = true
-		shapes = shapes[:0]
-		for _, s := range e.shapes(beyond) {
-			if e.mixed(beyond, s, q.On) {
-				all := Course{Topologies: map[int]Bank{}}
-				for _, set := range beyond {
-					all.Topologies[set.number] = s.bank()
-				}
-				m.Answers = append(m.Answers, all)
-				continue
-			}
-			shapes = append(shapes, s.bank())
-		}
-	}
-
-	// Numbers that nobody chose may be wrong although the test set could run.
-	spread := slices.ContainsFunc(e.sets, func(s setEvidence) bool { return s.spread(q.On(s.number)) })
-	clusters := int64(len(q.On(q.Sets[0].Number).Clusters))
-	items := func(clusters int64) int64 { return max((e.item+1000*clusters-1)/(1000*clusters), 1) * 1000 * clusters }
-	last := lastItem(q.On(q.Sets[0].Number))
-	otherItems := false
-	switch {
-	case e.item > last:
-		found, otherItems = true, true
-	case said.Items != nil || len(e.names) > 0 || clusters == 1 || len(q.Course.Topologies) > 0 || e.transfers == 0:
-	case spread && found: // see below
-	case spread && e.first:
-		found, otherItems = true, true
-		for i := range e.sets {
-			if s := &e.sets[i]; s.spread(q.On(s.number)) {
-				m.Line, m.Column = s.set.ContactsPlace()
-				break
-			}
-		}
-		m.Why = fmt.Sprintf("the contact nodes are in several clusters, but with %d items all items of the file belong to the first one", last)
-	case !found && !spread && e.idle(q.On) && said.Clusters == nil && said.NodesPerCluster == nil:
-		found, m.Warning = true, true
-		m.Line, m.Column = q.Sets[0].LiveLine, q.Sets[0].LiveColumn
-		m.Why = fmt.Sprintf("all sets name n%d at most, so some clusters never have a live node", e.node)
-		shapes = []Bank{(shape{1, e.node}).bank()}
-		now := q.On(q.Sets[0].Number)
-		m.Meant = shape{len(now.Clusters), len(now.Clusters[0].Nodes)}.bank()
-	case !spread && !found && !e.crosses && items(clusters) < last && q.crosses(items(clusters)):
-		found, otherItems, m.Warning, m.Meant = true, true, true, Bank{Items: &last}
-		m.Line, m.Column = q.Sets[0].Line, 1
-		m.Why = fmt.Sprintf("with %d items no transfer is between clusters; with %d there would be some", last, items(clusters))
-	case !spread && !found && e.first && items(clusters) < last && e.item > items(clusters)/clusters:
-		found, otherItems, m.Warning, m.Hint = true, true, true, true
-		m.Line, m.Column = q.Sets[0].Line, 1
-		m.Why = fmt.Sprintf("with %d items only the first cluster is used; with %d others would be", last, items(clusters))
-	}
-	if poor := said.InitialBalance == nil && e.transfers >= minTransfers && 2*e.broke > e.transfers && 4*e.broke10 <= e.transfers; poor {
-		balance := balanceStep * q.On(q.Sets[0].Number).InitialBalance
-		fix.Bank.InitialBalance = &balance
-		if m.Why == "" || m.Warning {
-			otherItems = otherItems && !m.Warning
-			m.Line, m.Column = q.Sets[0].Line, 1
-			m.Why = fmt.Sprintf("%d of %d transfers lack the money if every item starts at %d, and %d if it starts at %d", e.broke, e.transfers, balance/balanceStep, e.broke10, balance)
-		}
-		found, m.Warning, m.poor = true, false, true
-	}
-	if !found {
+	if shown == 0 {
 		return nil
 	}
-	for _, b := range shapes {
-		answer := fix
-		answer.Bank = b.Over(fix.Bank)
-		of := int64(value(b.Clusters, int(clusters)))
-		// In courses with contact nodes, every cluster has 1000 items.
-		if n := items(of); otherItems || spread && said.Items == nil && fix.ItemNames == nil && n == 1000*of {
-			answer.Bank.Items = &n
-		}
-		m.Answers = append(m.Answers, answer)
+	for _, size := range a.shapes {
+		a.Answers = append(a.Answers, x.answer(a, size))
 	}
-	return m
+	return &a.Misfit
+}
+
+// examination is a question with all that the signs ask about.
+type examination struct {
+	*evidence
+	q    *Question
+	said Bank // the numbers that the course or a flag has chosen
+	// bank is that of the first set, with its number of clusters and its last item.
+	bank           *topology.Topology
+	clusters, last int64
+	// spreadSet is the position of the first set with contact nodes in several clusters, or -1.
+	spreadSet int
+}
+
+func newExamination(q *Question) *examination {
+	x := &examination{evidence: gather(q.File, q.Sets, q.On, q.Kept), q: q, said: q.Flags.Over(q.Course.Bank)}
+	x.bank = q.On(q.Sets[0].Number)
+	x.clusters, x.last = int64(len(x.bank.Clusters)), lastItem(x.bank)
+	x.spreadSet = slices.IndexFunc(x.sets, func(s setEvidence) bool { return s.spread(q.On(s.number)) })
+	return x
+}
+
+// advice is what the signs that show have to say.
+type advice struct {
+	Misfit
+	fix    Course // what all answers have in common
+	shapes []Bank // one answer is made of each
+	// otherItems: each answer has the number of items that fits its shape.
+	otherItems bool
+}
+
+// usualItems is the size of a cluster in courses with contact nodes, and the unit of all others.
+const usualItems = 1000
+
+// fittingItems returns the smallest usual size of a bank that has all items of the test set.
+func (x *examination) fittingItems(clusters int64) int64 {
+	unit := usualItems * clusters
+	return max((x.item+unit-1)/unit, 1) * unit
+}
+
+// answer returns the course that follows the advice with one of its shapes.
+func (x *examination) answer(a *advice, size Bank) Course {
+	answer := a.fix
+	answer.Bank = size.Over(a.fix.Bank)
+	clusters := int64(value(size.Clusters, int(x.clusters)))
+	items := x.fittingItems(clusters)
+	unchosen := x.said.Items == nil && a.fix.ItemNames == nil
+	likeContactCourse := x.spreadSet >= 0 && items == usualItems*clusters
+	if a.otherItems || unchosen && likeContactCourse {
+		answer.Bank.Items = &items
+	}
+	return answer
 }
 
 // crosses reports whether a transfer would be between clusters with this number of items.
