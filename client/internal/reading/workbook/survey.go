@@ -17,11 +17,13 @@ import (
 )
 
 // survey is what the library's reader of rows passes over in silence: it stops at broken XML as at the end of the
-// sheet, returns a formula without a result as an empty cell, and knows no merged cells.
+// sheet, returns a formula without a result or a lost text as an empty cell and a date as a number, and knows no
+// merged cells.
 type survey struct {
 	err     error
 	hasRows bool
 	merged  []area
+	dates   []date
 }
 
 // area is a range of merged cells, counted from 1.
@@ -84,6 +86,7 @@ func (b *Book) findSheets() error {
 	if err = errors.Join(err, decoder(b.part(top[at].Target)).Decode(&book)); err != nil {
 		return err
 	}
+	b.texts = b.countTexts()
 	b.uncalculated = book.Calculation.OnLoad
 	for _, sheet := range book.Sheets {
 		at := slices.IndexFunc(parts, func(r relationship) bool { return r.ID == sheet.ID })
@@ -103,7 +106,7 @@ func (b *Book) survey(name string) *survey {
 	part, ok := b.parts[name]
 	if ok && b.surveys[name] == nil {
 		s := &survey{}
-		s.err, b.surveys[name] = s.read(b.part(part), b.uncalculated), s
+		s.err, b.surveys[name] = s.read(b.part(part), b), s
 	}
 	return b.surveys[name]
 }
@@ -119,8 +122,8 @@ func attribute(e xml.StartElement, name string) string {
 
 // cell is a cell while its elements are read.
 type cell struct {
-	at, kind, value   string
-	formula, hasValue bool
+	at, kind, style, value string
+	formula, hasValue      bool
 }
 
 // lacksResult reports whether it is a formula that would pass for an empty cell. Only a text can be empty.
@@ -136,59 +139,110 @@ func damaged(row int, err error) error {
 	return fmt.Errorf("it is damaged at row %d (open and save the file in a spreadsheet): %w", max(row, 1), err)
 }
 
-// read reads the XML of a sheet. uncalculated: the program that wrote it has left calculating to the next one, and
-// such a program stores 0 for every result.
-func (s *survey) read(data []byte, uncalculated bool) error {
+// read reads the XML of a sheet.
+func (s *survey) read(data []byte, book *Book) error {
 	if len(bytes.TrimSpace(data)) == 0 {
 		return damaged(1, errors.New("its content is missing"))
 	}
-	var c cell
-	row, inValue, firstZero, calculated := 0, false, "", false
+	r := &sheetReader{survey: s, book: book}
 	for d := decoder(data); ; {
 		token, err := d.Token()
-		switch t := token.(type) {
-		case xml.StartElement:
-			switch t.Name.Local {
-			case "row":
-				next, err := strconv.Atoi(cmp.Or(attribute(t, "r"), strconv.Itoa(row+1)))
-				if err != nil || next <= row {
-					return damaged(row, errors.New("its rows are not in order"))
-				}
-				row, s.hasRows = next, true
-			case "c":
-				c = cell{at: attribute(t, "r"), kind: attribute(t, "t")}
-			case "f":
-				c.formula = true
-			case "v", "is":
-				c.hasValue, inValue = true, true
-			case "mergeCell":
-				s.addMerged(attribute(t, "ref"))
-			}
-		case xml.CharData:
-			if inValue && c.formula {
-				c.value += string(t)
-			}
-		case xml.EndElement:
-			switch inValue = false; {
-			case t.Name.Local != "c" || !c.formula:
-			case c.lacksResult():
-				return noResult(c.at)
-			case c.value == "0":
-				firstZero = cmp.Or(firstZero, c.at)
-			default:
-				calculated = true
-			}
+		if errors.Is(err, io.EOF) {
+			break
 		}
-		switch {
-		case err == nil:
-		case !errors.Is(err, io.EOF):
-			return damaged(row, err)
-		case uncalculated && firstZero != "" && !calculated:
-			return noResult(firstZero)
-		default:
-			return nil
+		if err != nil {
+			return damaged(r.row, err)
+		}
+		if err := r.take(token); err != nil {
+			return err
 		}
 	}
+	// A program that leaves calculating to the next one stores 0 for every result.
+	if book.uncalculated && r.firstZero != "" && !r.calculated {
+		return noResult(r.firstZero)
+	}
+	return nil
+}
+
+// sheetReader is the state of a survey between two tokens.
+type sheetReader struct {
+	*survey
+	book    *Book
+	row     int
+	cell    cell
+	inValue bool
+	// firstZero is the first formula with the result 0. calculated: a formula has another.
+	firstZero  string
+	calculated bool
+}
+
+func (r *sheetReader) take(token xml.Token) error {
+	switch t := token.(type) {
+	case xml.StartElement:
+		return r.begin(t)
+	case xml.CharData:
+		if r.inValue {
+			r.cell.value += string(t)
+		}
+	case xml.EndElement:
+		if r.inValue = false; t.Name.Local == "c" {
+			return r.endCell(r.cell)
+		}
+	}
+	return nil
+}
+
+func (r *sheetReader) begin(e xml.StartElement) error {
+	switch e.Name.Local {
+	case "row":
+		next, err := strconv.Atoi(cmp.Or(attribute(e, "r"), strconv.Itoa(r.row+1)))
+		if err != nil || next <= r.row {
+			return damaged(r.row, errors.New("its rows are not in order"))
+		}
+		r.row, r.hasRows = next, true
+	case "c":
+		r.cell = cell{at: attribute(e, "r"), kind: cmp.Or(attribute(e, "t"), "n"), style: attribute(e, "s")}
+	case "f":
+		r.cell.formula = true
+	case "v", "is":
+		r.cell.hasValue, r.inValue = true, true
+	case "mergeCell":
+		r.addMerged(attribute(e, "ref"))
+	}
+	return nil
+}
+
+func (r *sheetReader) endCell(c cell) error {
+	if c.kind == "n" && r.book.showsDate(c.style) {
+		r.addDate(c)
+	}
+	switch {
+	case c.kind == "s" && c.hasValue && !r.book.hasText(c.value):
+		return damaged(r.row, fmt.Errorf("the text of %s is missing", cmp.Or(c.at, "a cell")))
+	case !c.formula:
+	case c.lacksResult():
+		return noResult(c.at)
+	case c.value == "0":
+		r.firstZero = cmp.Or(r.firstZero, c.at)
+	default:
+		r.calculated = true
+	}
+	return nil
+}
+
+// countTexts returns the number of shared texts, up to any damage.
+func (b *Book) countTexts() int {
+	var table struct {
+		Texts []struct{} `xml:"si"`
+	}
+	// The library reads them from this part alone. A workbook need not have it.
+	_ = decoder(b.part("xl/sharedStrings.xml")).Decode(&table)
+	return len(table.Texts)
+}
+
+func (b *Book) hasText(index string) bool {
+	i, err := strconv.ParseUint(strings.TrimSpace(index), 10, 31)
+	return err == nil && int(i) < b.texts
 }
 
 // addMerged ignores what is no range, since that merges nothing.

@@ -31,12 +31,14 @@ type Book struct {
 	parts        map[string]string
 	surveys      map[string]*survey
 	uncalculated bool
+	texts        int             // shared ones
+	dateStyles   map[string]bool // the results of showsDate
 }
 
 // Open reads a workbook. All of it is in memory, so there is nothing to close.
 func Open(data []byte) (*Book, error) {
 	f, err := excelize.OpenReader(bytes.NewReader(data), excelize.Options{RawCellValue: true, UnzipSizeLimit: maxUnpacked, UnzipXMLSizeLimit: maxUnpacked})
-	b := &Book{file: f, parts: map[string]string{}, surveys: map[string]*survey{}}
+	b := &Book{file: f, parts: map[string]string{}, surveys: map[string]*survey{}, dateStyles: map[string]bool{}}
 	if err == nil {
 		err = b.findSheets()
 	}
@@ -105,6 +107,7 @@ func (b *Book) Sheet(name string, reads bool) (*Sheet, error) {
 			return nil, fmt.Errorf("sheet %s has more than %d cells or %d rows", name, maxCells, excelize.TotalRows)
 		}
 	}
+	s.showDates(found.dates)
 	if err := cmp.Or(rows.Error(), s.render()); err != nil {
 		return nil, err
 	}

@@ -62,3 +62,31 @@ func TestWhatIsNoSheet(t *testing.T) {
 		t.Error("a damaged file was opened")
 	}
 }
+
+func TestADateIsNoNumber(t *testing.T) {
+	f := excelize.NewFile()
+	for i, style := range []excelize.Style{{NumFmt: 16}, {CustomNumFmt: new("d/m")}, {NumFmt: 2}, {CustomNumFmt: new(`[Red]0 "ms"`)}} {
+		id, err := f.NewStyle(&style)
+		at := string(rune('A'+i)) + "1"
+		if err = errors.Join(err, f.SetCellValue("Sheet1", at, 46024), f.SetCellStyle("Sheet1", at, at, id)); err != nil {
+			t.Fatal(err)
+		}
+	}
+	data, err := f.WriteToBuffer()
+	book, errOpen := Open(data.Bytes())
+	if err != nil || errOpen != nil {
+		t.Fatal(err, errOpen)
+	}
+	if s, err := book.Sheet("Sheet1", false); err != nil || string(s.CSV) != "2026-01-02,2026-01-02,46024,46024\n" {
+		t.Errorf("got %+v, %v", s, err)
+	}
+}
+
+func TestALostTextIsDamage(t *testing.T) {
+	for index, whole := range map[string]bool{"2": true, "3": false, "-1": false, "x": false} {
+		sheet := `<sheetData><row><c r="A1" t="s"><v>` + index + `</v></c></row></sheetData>`
+		if err := new(survey).read([]byte(sheet), sample(t)); (err == nil) != whole {
+			t.Errorf("text %s of three: %v", index, err)
+		}
+	}
+}
