@@ -1,6 +1,7 @@
 package testset
 
 import (
+	"cmp"
 	"regexp"
 	"slices"
 
@@ -22,7 +23,7 @@ func (p *parser) failedCell(c cell) {
 	case set.failed == nil && set.count == 0:
 		set.failed = &list
 	case list.nodes != nil && (set.failed == nil || !list.equal(set.failed.nodes)):
-		p.cellDiag.Error(c.Place(), "failed nodes %s in the middle of set %d, which began with others (they belong on the set's first row; use F and R to change them)", c.Text, set.Number)
+		p.lists = append(p.lists, laterList{c, "failed", list, cmp.Or(set.failed, &listed{}).nodes, Fail})
 	}
 }
 

@@ -104,6 +104,9 @@ type parser struct {
 	firstOrphan   place // of the first command before the first set
 	numbered      bool  // there is a set number
 	gaps          bool  // blank rows separate commands
+	// lastFault has the latest F or R of each node in the set, and lists those of the row that they must explain.
+	lastFault map[string]Kind
+	lists     []laterList
 	// byzantine: the file is for another protocol, as this error says.
 	byzantine      bool
 	byzantineError int
@@ -177,9 +180,12 @@ func (p *parser) row(r row) {
 	if r.Contacts.Text != "" {
 		p.contactCell(r.Contacts)
 	}
+	p.acceptLists() // a list may show the nodes before the commands of its row, or after them
 	if r.Command.Text != "" && !r.Command.IsUnreadable() {
 		p.commandCell(r.Command)
 	}
+	p.acceptLists()
+	p.refuseLists()
 }
 
 // setCell starts a set, or continues the current one if its number is repeated. It returns
@@ -222,6 +228,7 @@ func (p *parser) setCell(r row) bool {
 		p.file.Sets[n-1].end = p.at.Offset
 		p.endSet()
 	}
+	p.lastFault = nil
 	p.file.Sets = append(p.file.Sets, Set{Number: number, Line: c.Line, begin: p.at})
 	return true
 }
@@ -236,7 +243,7 @@ func (p *parser) current() *Set {
 
 // liveCell parses the live nodes of a set. They belong into the first row of the set. Some
 // files have only the set number there and the list in the next row, and some repeat the
-// list in every row.
+// list in every row, perhaps as F and R have changed it.
 func (p *parser) liveCell(c cell) {
 	list, ok := nodeList(c, liveList, &p.cellDiag)
 	set := p.current()
@@ -246,7 +253,7 @@ func (p *parser) liveCell(c cell) {
 		set.Live, set.liveAt = list.nodes, list.at
 		set.LiveLine, set.LiveColumn = c.Line, c.Column
 	case !list.equal(set.Live):
-		p.cellDiag.Error(c.Place(), "live nodes %s in the middle of set %d, which began with others (they belong on the set's first row; use F and R to change them)", c.Text, set.Number)
+		p.lists = append(p.lists, laterList{c, "live", list, set.Live, Recover})
 	}
 }
 
@@ -355,6 +362,7 @@ func (p *parser) add(cmd Command) {
 	if n := len(p.file.Sets); n > 0 {
 		set := &p.file.Sets[n-1]
 		set.count++
+		p.noteFault(&cmd)
 		if p.take != nil {
 			p.take(cmd)
 			return
