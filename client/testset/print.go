@@ -69,13 +69,15 @@ func (p *parser) print(r *commandReader, text piece) bool {
 // checkPrints checks what the rows that ask for a table name, and resolves it.
 func checkPrints(diag *diagnostics, set *Set, t *topology.Topology) {
 	for i := range set.Prints {
-		if why := set.Prints[i].resolve(t); why != "" {
+		if why := set.Prints[i].Resolve(t); why != "" {
 			diag.Error(place{Line: set.Prints[i].Line, Column: set.Prints[i].Column}, "%s: %s", set.Prints[i].String(), why)
 		}
 	}
 }
 
-func (p *Print) resolve(t *topology.Topology) (why string) {
+// Resolve finds the item, node or sequence number that Of names, in any spelling, or says why there is none.
+func (p *Print) Resolve(t *topology.Topology) (why string) {
+	p.Of = piece{p.Of, 0}.unquote().text
 	number, err := strconv.ParseInt(p.Of, 10, 64)
 	switch {
 	case p.Of == "" && p.Table == PrintBalance:

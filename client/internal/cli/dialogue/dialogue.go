@@ -19,28 +19,40 @@ import (
 type Dialogue struct {
 	stdin, stdout, stderr *os.File
 	note                  func(format string, args ...any)
-	input                 <-chan string // closed at the end of the input
-	explained             bool          // the user was told about the commands
+	// readLine shows a prompt to a person, and returns the next line; false at the end of the input or of ctx.
+	readLine  func(ctx context.Context, prompt string) (string, bool)
+	explained bool // the user was told about the commands
 }
 
 // New begins to read stdin. Tables go to stdout, prompts to stderr, and messages to note.
 func New(stdin, stdout, stderr *os.File, note func(format string, args ...any)) *Dialogue {
-	return &Dialogue{stdin: stdin, stdout: stdout, stderr: stderr, note: note, input: operator.NewKeyboard(stdin, false).Lines()}
+	d := &Dialogue{stdin: stdin, stdout: stdout, stderr: stderr, note: note}
+	if needsEditor(stdin, stderr) {
+		d.readLine = newEditor(stdin, stderr).readLine
+		return d
+	}
+	lines := operator.NewKeyboard(stdin, false).Lines()
+	d.readLine = func(ctx context.Context, prompt string) (string, bool) {
+		if isatty.IsTerminal(stdin.Fd()) {
+			fmt.Fprint(stderr, prompt)
+		}
+		return receive(ctx, lines)
+	}
+	return d
 }
 
-// ask prints a prompt if the input is a terminal, and returns the answer; false at the
-// end of the input or when ctx ends.
-func (d *Dialogue) ask(ctx context.Context, prompt string) (string, bool) {
-	terminal := isatty.IsTerminal(d.stdin.Fd())
-	if terminal {
-		fmt.Fprint(d.stderr, prompt)
-	}
-	line, ok := "", false
+func receive(ctx context.Context, lines <-chan string) (line string, ok bool) {
 	select {
-	case line, ok = <-d.input:
+	case line, ok = <-lines:
 	case <-ctx.Done():
 	}
-	if !ok && terminal {
+	return line, ok
+}
+
+// ask returns the answer to a prompt; false at the end of the input or when ctx ends.
+func (d *Dialogue) ask(ctx context.Context, prompt string) (string, bool) {
+	line, ok := d.readLine(ctx, prompt)
+	if !ok && isatty.IsTerminal(d.stdin.Fd()) {
 		fmt.Fprintln(d.stderr)
 	}
 	return strings.TrimSpace(line), ok

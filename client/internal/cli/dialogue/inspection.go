@@ -21,7 +21,7 @@ import (
 )
 
 // commandPattern splits "balance 1001" and "PrintBalance(1001)" into name and argument.
-var commandPattern = regexp.MustCompile(`^([A-Za-z]+)\s*(.*)$`)
+var commandPattern = regexp.MustCompile(`^(?i:print[ _])?([A-Za-z]+)\s*(.*)$`)
 
 // inspection is the dialogue about a set that has run.
 type inspection struct {
@@ -138,25 +138,24 @@ func (i *inspection) execute(ctx context.Context, out io.Writer, line string) er
 		_, err := io.WriteString(out, help(set))
 		return err
 	case "balance":
-		item, named := set.Topology.ItemsByName()[arg]
-		if !named {
-			var err error
-			if item, err = strconv.ParseInt(arg, 10, 64); err != nil {
-				return fmt.Errorf("balance: no item given, for example: balance %s", samplesOf(set).item)
-			}
+		asked := testset.Print{Table: testset.PrintBalance, Of: arg}
+		if arg == "" {
+			return fmt.Errorf("balance: no item given, for example: balance %s", samplesOf(set).item)
 		}
-		c, ok := set.Owners().End(item)
-		if !ok {
-			return fmt.Errorf("balance %d: no cluster owns that item", item)
+		if why := asked.Resolve(set.Topology); why != "" {
+			return fmt.Errorf("balance %s: %s", arg, why)
 		}
+		item := asked.Number
+		c, _ := set.Owners().End(item)
 		return report.PrintBalance(out, i.withBalance(ctx, c, item), item)
-	case "db", "database":
+	case "db", "database", "datastore":
 		return report.PrintDB(out, set)
 	case "log":
-		if _, _, ok := set.Topology.Lookup(arg); arg != "" && !ok {
-			return fmt.Errorf("log %s: no such node", arg)
+		asked := testset.Print{Table: testset.PrintLog, Of: arg}
+		if why := asked.Resolve(set.Topology); why != "" {
+			return fmt.Errorf("log %s: %s", arg, why)
 		}
-		return report.PrintLog(out, set, arg)
+		return report.PrintLog(out, set, asked.Of)
 	case "status":
 		seq, err := strconv.ParseUint(arg, 10, 64) // 0, for all, without an argument
 		if arg != "" && (err != nil || seq == 0) {
