@@ -9,15 +9,23 @@ import (
 
 // checks adds all remaining checks: invariants, rows of the expected file, and sets that
 // the oracle could not evaluate. A check that exists on one side only counts as passed
-// on the other, since details are listed only for failures.
+// on the other, since details are listed only for failures. But a row that only one
+// expected file has says nothing about the other side.
 func (c *comparison) checks() {
 	for _, n := range append(slices.Clone(c.a.order), c.b.order...) {
 		a, b := c.a.rest[n], c.b.rest[n]
+		shown := [2]string{string(a.verdict), string(b.verdict)}
 		a.verdict, b.verdict = cmp.Or(a.verdict, check.Pass), cmp.Or(b.verdict, check.Pass)
 		if a.verdict == check.Pass && b.verdict == check.Pass {
 			continue
 		}
-		c.add(KindCheck, n.String(), string(a.verdict), string(b.verdict), a, b, locationOf(n, c.a.set.Topology, slices.Concat(a.lines, b.lines)), "")
+		absent := string(check.Pass)
+		if n.source == check.SourceExpected && slices.Contains(shown[:], "") {
+			absent = "no such row"
+			a = finding{verdict: check.Unknown, message: cmp.Or(a.message, "its expected file lacks the row")}
+			b = finding{verdict: check.Unknown, message: cmp.Or(b.message, "its expected file lacks the row")}
+		}
+		c.add(KindCheck, n.String(), cmp.Or(shown[0], absent), cmp.Or(shown[1], absent), a, b, locationOf(n, c.a.set.Topology, slices.Concat(a.lines, b.lines)), "")
 		delete(c.a.rest, n)
 		delete(c.b.rest, n)
 	}

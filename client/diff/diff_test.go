@@ -257,3 +257,17 @@ func TestGroups(t *testing.T) {
 		t.Errorf("got\n%s\nwant\n%s", strings.Join(got, "\n"), strings.Join(want, "\n"))
 	}
 }
+
+func TestARowOfOneSideIsNoBug(t *testing.T) {
+	a, b := aSide(), aSide()
+	row := check.Check{Source: check.SourceExpected, Check: "balance", Target: "5", Expected: "77", Verdict: check.Fail}
+	b.Verdict.Checks = append(b.Verdict.Checks, row)
+	if got := Sets(a, b); len(got) != 1 || got[0].Class != Undecidable || got[0].A != "no such row" {
+		t.Errorf("only B has the row: %+v", got)
+	}
+	row.Verdict = check.Pass
+	a.Verdict.Checks = append(a.Verdict.Checks, row)
+	if got := Sets(a, b); len(got) != 1 || got[0].Bug != "B" {
+		t.Errorf("both have it: %+v", got)
+	}
+}

@@ -31,7 +31,8 @@ type itemAt struct {
 	node string
 }
 
-type name struct{ source, check, target string }
+// name identifies a check on both sides. want is set for a row of the expected file.
+type name struct{ source, check, target, want string }
 
 func (n name) String() string {
 	return strings.TrimSpace(n.source + " " + n.check + " " + n.target)
@@ -45,7 +46,10 @@ func newView(s Side) *view {
 		if c.Source == check.SourceOracle && v.addOracleCheck(c) {
 			continue
 		}
-		n := name{c.Source, c.Check, c.Target}
+		n := name{source: c.Source, check: c.Check, target: c.Target}
+		if c.Source == check.SourceExpected {
+			n.want = c.Expected
+		}
 		if _, known := v.rest[n]; !known {
 			v.order = append(v.order, n)
 		}

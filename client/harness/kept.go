@@ -1,5 +1,10 @@
 package harness
 
+import (
+	"cmp"
+	"fmt"
+)
+
 // depart notes the first reason why the later sets do not begin with the balances that the file leads to.
 func (x *run) depart(format string, set int) {
 	if x.plan.KeepState {

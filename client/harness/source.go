@@ -1,5 +1,14 @@
 package harness
 
+import (
+	"cmp"
+	"context"
+
+	"paxbank/client/plan"
+	"paxbank/client/record"
+	"paxbank/client/runner"
+)
+
 // source executes the sets of a plan, given by position, and returns their records. It does not judge.
 type source interface {
 	// takes reports whether it can execute a set at all. If not, the judge gives the reason.

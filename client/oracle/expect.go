@@ -222,6 +222,9 @@ func (e *Expectation) start(item int64) Values {
 	return one(e.topology.Balance(item))
 }
 
+// Options returns those that the prediction was made with.
+func (e *Expectation) Options() Options { return e.opt }
+
 // After returns the options for a set that continues on the same bank: the possible
 // balances at the end of this set, with the same order and semantics. Dependencies
 // between items are lost, so the next prediction may allow more than is possible.

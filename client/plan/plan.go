@@ -4,8 +4,6 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
-	"io/fs"
-	"os"
 	"path/filepath"
 	"regexp"
 	"slices"
@@ -279,60 +277,6 @@ func ParseSets(s string) (func(int) bool, error) {
 	}, nil
 }
 
-// readExpected reads the named expected file, or the one beside the test set if it
-// exists. sheet is optional. valid reports that the test set and its topologies have no errors.
-func (p *Plan) readExpected(read sheets, named, sheet string, valid bool) error {
-	path := named
-	if named == "" {
-		beside := slices.DeleteFunc([]string{stem(p.Path) + ".expected.csv", stem(p.Path) + ".expected.xlsx"}, func(path string) bool {
-			_, err := os.Stat(path)
-			return errors.Is(err, fs.ErrNotExist)
-		})
-		if len(beside) == 0 {
-			return nil
-		}
-		path = beside[0]
-	}
-	data, err := readFile(path, "expected file", MaxExpected)
-	if err != nil {
-		return err
-	}
-	p.ExpectedPath = path
-	if data, path, err = read.expected(path, data, sheet); err != nil {
-		return err
-	}
-	var warnings testset.Errors
-	if p.Expected, warnings, err = testset.ReadExpected(path, data); err != nil {
-		return err
-	}
-	for _, w := range warnings {
-		p.Warnings, p.Warned = append(p.Warnings, w.Error()), p.Warned+max(w.More, 1)
-	}
-	if len(p.Expected) == 0 {
-		p.Warnings, p.Warned = append(p.Warnings, filepath.Base(path)+":1:1: warning: the expected file has no rows, so each set is worth one point"), p.Warned+1
-	}
-	p.Inputs = append(p.Inputs, Input{ExpectedInput, data})
-	if named == "" {
-		p.Notes = append(p.Notes, fmt.Sprintf("Expected results: %s", path))
-	}
-	// Compared with an invalid test set, a correct row would be reported as wrong.
-	if !valid {
-		return nil
-	}
-	errs := p.File.CheckExpected(path, p.Expected, func(set int) *topology.Topology {
-		for i := range p.Sets {
-			if p.Sets[i].Number == set {
-				return p.Sets[i].Topology
-			}
-		}
-		return nil
-	})
-	if len(errs) > 0 {
-		return testset.Errors(errs)
-	}
-	return nil
-}
-
 // readTopology reads a topology file; inputName is the name of its copy.
 func (p *Plan) readTopology(path, inputName string) (*topology.Topology, error) {
 	data, err := readFile(path, "topology", MaxTopology)
@@ -350,4 +294,13 @@ func readFile(path, what string, limit int64) ([]byte, error) {
 		return nil, fmt.Errorf("%s %s cannot be read: %w", what, path, err)
 	}
 	return data, nil
+}
+
+// Warn adds warnings to a plan. It counts all, and keeps the first.
+func (p *Plan) Warn(warnings []string) {
+	p.Warnings = append(p.Warnings, warnings[:min(len(warnings), testset.MaxWarnings)]...)
+	if more := len(warnings) - testset.MaxWarnings; more > 0 {
+		p.Warnings = append(p.Warnings, fmt.Sprintf("… and %d more", more))
+	}
+	p.Warned += len(warnings)
 }

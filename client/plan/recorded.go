@@ -3,6 +3,7 @@ package plan
 import (
 	"fmt"
 	"path/filepath"
+	"slices"
 
 	"paxbank/client/course"
 	"paxbank/client/testset"
@@ -24,34 +25,60 @@ func RecordedCourse(dir string) (*course.Course, error) {
 
 // RecordedExpected reads an expected file as Read does, for the test set of the run in dir. ran has the sets
 // that were run, as they were recorded, and on returns their topologies. text is the file as CSV.
+//
+// Deprecated: use [Plan.ReadRecorded], which also gives the warnings.
 func RecordedExpected(dir, path string, data []byte, ran []testset.Set, on func(set int) *topology.Topology) (rows []testset.Expectation, text []byte, err error) {
-	if text, err = ExpectedText(path, data); err != nil {
+	p := &Plan{}
+	for _, set := range ran {
+		p.Sets = append(p.Sets, Set{Set: set, Topology: on(set.Number)})
+	}
+	if err := p.ReadRecorded(dir, path, data); err != nil {
 		return nil, nil, err
 	}
-	if rows, err = testset.ParseExpected(path, text); err != nil {
-		return nil, nil, err
+	return p.Expected, p.Inputs[0].Data, nil
+}
+
+// ReadRecorded completes a plan that has the sets of the run in dir, as they were recorded. It reads an expected
+// file as Read does, and adds it as CSV to the inputs.
+func (p *Plan) ReadRecorded(dir, path string, data []byte) error {
+	if err := p.readRecordedTestSet(dir); err != nil {
+		return err
 	}
+	read, parse := sheets{}, testset.ReadExpected
+	if path == filepath.Join(dir, ExpectedInput) {
+		parse = p.File.ReadStoredExpected
+	}
+	label, err := p.parseExpected(read, path, data, "", parse)
+	if err != nil {
+		return err
+	}
+	p.Warn(read.warnings())
+	return p.checkExpected(label)
+}
+
+// readRecordedTestSet reads the whole file of a run, since rows may name sets that did not run.
+func (p *Plan) readRecordedTestSet(dir string) error {
 	c, err := RecordedCourse(dir)
 	if err != nil {
-		return nil, nil, err
+		return err
 	}
-	name := filepath.Join(dir, TestSetInput)
-	if data, err = ReadFile(name, MaxTestSet); err != nil {
-		return nil, nil, fmt.Errorf("%s: %w", name, err)
-	}
-	file, err := c.Layout().Parse(name, data) // rows may name sets that did not run
+	p.Path, p.Semantics, p.Rules = filepath.Join(dir, TestSetInput), c.Semantics, c.Rules
+	data, err := ReadFile(p.Path, MaxTestSet)
 	if err != nil {
-		return nil, nil, fmt.Errorf("the recorded test set cannot be parsed any more: %w", err)
+		return fmt.Errorf("%s: %w", p.Path, err)
 	}
-	for i := range file.Sets {
-		for _, set := range ran {
-			if file.Sets[i].Number == set.Number {
-				file.Sets[i] = set
+	if p.File, err = c.Layout().Parse(p.Path, data); err != nil {
+		return fmt.Errorf("the recorded test set cannot be parsed any more: %w", err)
+	}
+	for i := range p.File.Sets {
+		if at := slices.IndexFunc(p.Sets, func(s Set) bool { return s.Number == p.File.Sets[i].Number }); at >= 0 {
+			written, ran := p.File.Sets[i], &p.Sets[at]
+			p.File.Sets[i] = ran.Set
+			// A record has the nodes that were elected in place of roles, and a plan those that are assumed.
+			if ran.Topology != nil && len(p.File.Check(&written, ran.Topology)) == 0 {
+				ran.Set = written
 			}
 		}
 	}
-	if errs := file.CheckExpected(path, rows, on); len(errs) > 0 {
-		return nil, nil, testset.Errors(errs)
-	}
-	return rows, text, nil
+	return nil
 }

@@ -18,16 +18,17 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
+	"slices"
 
 	"paxbank/client/cause"
 	"paxbank/client/check"
+	"paxbank/client/internal/judge/rows"
 	"paxbank/client/internal/support/brief"
 	"paxbank/client/internal/support/invoked"
 	"paxbank/client/plan"
 	"paxbank/client/record"
 	"paxbank/client/report"
 	"paxbank/client/testset"
-	"paxbank/internal/topology"
 	"paxbank/internal/trace"
 )
 
@@ -249,26 +250,27 @@ func (r *Regrade) readExpected(path string) ([]testset.Expectation, error) {
 	if err != nil {
 		return nil, fmt.Errorf("expected file %s cannot be read: %w", path, brief.Reason(err))
 	}
-	var ran []testset.Set
+	p := &plan.Plan{}
 	for i := range r.Run.Sets {
-		ran = append(ran, r.Run.Sets[i].Set)
+		set := &r.Run.Sets[i]
+		p.Sets = append(p.Sets, plan.Set{Set: set.Set, Topology: set.Topology, Departure: set.Departure})
+		p.KeepState = p.KeepState || set.StartBalances != nil
 	}
-	rows, data, err := plan.RecordedExpected(r.Dir, path, data, ran, r.topology)
-	if err != nil {
+	if err := p.ReadRecorded(r.Dir, path, data); err != nil {
 		return nil, err
 	}
+	p.Warn(rows.Warnings(p, r.Run.Order))
+	r.Notes = append(r.Notes, p.Warnings...)
 	if named {
-		r.expected = data
+		r.expected = p.Inputs[0].Data
 	}
-	return rows, nil
+	return p.Expected, nil
 }
 
-// topology returns the topology of a set that ran, and nil for others.
-func (r *Regrade) topology(set int) *topology.Topology {
-	for i := range r.Run.Sets {
-		if r.Run.Sets[i].Set.Number == set {
-			return r.Run.Sets[i].Topology
-		}
+// SameRows reports whether two runs were checked against the same expected results.
+func (r *Regrade) SameRows(other *Regrade) bool {
+	meaning := func(e testset.Expectation) string {
+		return fmt.Sprint(e.AllSets, e.Set, e.Check, e.Target, e.Negated, e.Conditions, e.Points)
 	}
-	return nil
+	return slices.EqualFunc(r.rows, other.rows, func(a, b testset.Expectation) bool { return meaning(a) == meaning(b) })
 }

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"paxbank/client/check"
 	"paxbank/client/record"
 )
 
@@ -140,17 +141,21 @@ func (s *GradedSet) printed() string {
 	return strings.TrimSpace(b.String())
 }
 
-// performance returns the table Performance of a run, and nothing for the grade of a suite.
-func (g *Grade) performance() []block {
+// ofRun returns the excused rows and the table Performance of a run, and nothing for the grade of a suite.
+func (g *Grade) ofRun() []block {
 	var run record.Run
+	var verdicts []check.SetVerdict
 	for i := range g.Sections {
 		if s := &g.Sections[i]; len(s.Sets) == 1 && s.isSet(&s.Sets[0]) && s.Sets[0].Result != nil {
 			run.Sets = append(run.Sets, *s.Sets[0].Result)
+			verdicts = append(verdicts, s.Sets[0].SetVerdict)
 		}
 	}
 	// Sets share rows where the table would be cut before its totals.
 	group := 1 + len(run.Sets)/(DefaultMaxRows-len(kinds)-1)
 	b := &blocks{}
-	(&printer{w: b}).performance(&run, group)
+	p := &printer{w: b}
+	p.excused(verdicts)
+	p.performance(&run, group)
 	return b.trimmed()
 }

@@ -29,7 +29,7 @@ type (
 		Mistakes                  []mistake
 		More                      int // mistakes that are not listed
 		NotJudged                 []string
-		Performance               []htmlBlock
+		OfRun                     []htmlBlock
 		Facts                     [][2]string
 		Sections                  []htmlSection // those that did not pass come first
 	}
@@ -106,8 +106,8 @@ func htmlPageOf(g *Grade) *htmlPage {
 		page.Facts = append(page.Facts, [2]string{"Note", oneLine(g.LeaderboardNote, maxMessage)})
 	}
 	page.Facts = append(page.Facts, g.facts()...)
-	for _, b := range g.performance() {
-		page.Performance = append(page.Performance, htmlOf(b))
+	for _, b := range g.ofRun() {
+		page.OfRun = append(page.OfRun, htmlOf(b))
 	}
 	diagrams := 0
 	for i := range g.Sections {

@@ -17,7 +17,7 @@ type markdown struct{ printer }
 func Markdown(w io.Writer, g *Grade) error {
 	m := &markdown{printer{w: w}}
 	m.head(g)
-	for _, b := range g.performance() {
+	for _, b := range g.ofRun() {
 		m.block(&b)
 	}
 	for i := range g.Sections {

@@ -9,12 +9,39 @@ import (
 	"paxbank/client/check"
 )
 
-// mismatches prints every row of the expected file that a set did not meet.
+// mismatches prints every row of the expected file that a set did not pass.
 func (p *printer) mismatches(file string, sets []check.SetVerdict) {
+	missed := func(c check.Check) bool { return c.Source == check.SourceExpected && c.Verdict != check.Pass }
+	p.titled("Mismatches with "+file, rowTable(sets, missed))
+}
+
+func isExcused(c check.Check) bool { return c.Excused }
+
+// excused prints the rows that earn their points although the bank did not meet them.
+func (p *printer) excused(sets []check.SetVerdict) {
+	p.titled("Excused rows", rowTable(sets, isExcused))
+}
+
+// countExcused says how many they are.
+func (p *printer) countExcused(sets []check.SetVerdict) {
+	n := len(rowTable(sets, isExcused).rows)
+	p.footnote(n > 0, count(n, "expected row was", "expected rows were")+" excused: the bank gave another result that is also right. The report lists both")
+}
+
+// titled prints a table unless it is empty.
+func (p *printer) titled(title string, t *table) {
+	if len(t.rows) > 0 {
+		p.title("%s", title)
+		p.table(t)
+	}
+}
+
+// rowTable lists some rows of the expected file with what the bank gave.
+func rowTable(sets []check.SetVerdict, listed func(check.Check) bool) *table {
 	t := newTable(">Set", "Check", "Expected", "Got", "In the file")
 	for i := range sets {
-		rows := slices.DeleteFunc(notPassed(sets[i].Checks), func(c *check.Check) bool { return c.Source != check.SourceExpected })
-		slices.SortStableFunc(rows, func(a, b *check.Check) int { return cmp.Compare(a.ExpectedLine, b.ExpectedLine) })
+		rows := slices.DeleteFunc(slices.Clone(sets[i].Checks), func(c check.Check) bool { return !listed(c) })
+		slices.SortStableFunc(rows, func(a, b check.Check) int { return cmp.Compare(a.ExpectedLine, b.ExpectedLine) })
 		for _, c := range rows {
 			got := c.Actual
 			if c.Verdict == check.Unknown {
@@ -23,8 +50,5 @@ func (p *printer) mismatches(file string, sets []check.SetVerdict) {
 			t.add(strconv.Itoa(sets[i].Set), strings.TrimSpace(c.Check+" "+c.Target), c.Expected, strings.TrimSpace(got), "line "+strconv.Itoa(c.ExpectedLine))
 		}
 	}
-	if len(t.rows) > 0 {
-		p.title("Mismatches with %s", file)
-		p.table(t)
-	}
+	return t
 }

@@ -366,6 +366,7 @@ func PrintRun(w io.Writer, run *record.Run, rv *check.RunVerdict, opts Options) 
 	}
 	p.performance(run, 1)
 	p.mismatches("the expected file", rv.Sets)
+	p.excused(rv.Sets)
 	if run.NodesFailed != "" {
 		p.text("", 0, 2, "nodes failed: "+nodesFailed(run))
 	}
@@ -377,6 +378,7 @@ func PrintRun(w io.Writer, run *record.Run, rv *check.RunVerdict, opts Options) 
 		return p.err
 	}
 	p.printf("\n%s: %s, %s of %s points\n", run.TestSet, opts.paint(rv.Verdict), points(rv.Score), points(rv.MaxScore))
+	p.countExcused(rv.Sets)
 	p.faults(run)
 	p.notJudged(rv.NotJudged)
 	return p.err

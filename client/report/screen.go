@@ -362,6 +362,7 @@ func (s *Screen) closing(run *record.Run, rv *check.RunVerdict) {
 		return
 	}
 	s.text(head, used, 2, fmt.Sprintf("%s of %s points, %d of %s passed, %.1f s", points(rv.Score), points(rv.MaxScore), passed, count(all, "set", "sets"), cmp.Or(s.Waited, took).Seconds()))
+	s.countExcused(rv.Sets)
 	s.faults(run)
 	s.notJudged(rv.NotJudged)
 }

@@ -49,6 +49,7 @@ type diagnostics struct {
 	commentedSet place // the first comment that could be a set, such as #3,(7)
 	bare         bool  // there was a warning about transfers without parentheses
 	levelled     bool  // and one about transfers with a consistency level
+	stored       bool  // the file was accepted once, so what is ambiguous is only warned of
 }
 
 // Error and Warn make diagnostics a table.Reporter.

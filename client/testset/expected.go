@@ -1,6 +1,7 @@
 package testset
 
 import (
+	"errors"
 	"fmt"
 	"math"
 	"regexp"
@@ -106,7 +107,9 @@ func parseExpectation(r expectedRow, set cell, diag *diagnostics) (Expectation, 
 	if why := e.parseTarget(r.Target.Text); why != "" {
 		diag.Error(r.Target.Place(), "%s", why)
 	}
-	if err := e.parseConditions(); err != nil {
+	if err := e.parseConditions(); diag.stored && errors.As(err, new(condition.Ambiguous)) {
+		diag.Warn(r.Expected.Place(), "%v", err)
+	} else if err != nil {
 		diag.Error(r.Expected.Place(), "%v", err)
 	}
 	if r.Points.Text != "" {

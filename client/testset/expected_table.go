@@ -103,7 +103,16 @@ func ParseExpected(name string, data []byte) ([]Expectation, error) {
 
 // ReadExpected is ParseExpected with the warnings about the file.
 func ReadExpected(name string, data []byte) (rows []Expectation, warnings Errors, err error) {
-	diag := &diagnostics{file: filepath.Base(name)}
+	return readExpected(data, &diagnostics{file: filepath.Base(name)})
+}
+
+// ReadStoredExpected is ReadExpected for the copy that a run of the file has stored. A condition with two
+// meanings keeps the one that it had then, with a warning.
+func (*File) ReadStoredExpected(name string, data []byte) (rows []Expectation, warnings Errors, err error) {
+	return readExpected(data, &diagnostics{file: filepath.Base(name), stored: true})
+}
+
+func readExpected(data []byte, diag *diagnostics) (rows []Expectation, warnings Errors, err error) {
 	if rows = expectations(data, diag); diag.wrong > 0 {
 		return nil, nil, Join(MaxErrors, diag.errors)
 	}

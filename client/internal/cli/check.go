@@ -4,6 +4,7 @@ import (
 	"fmt"
 
 	"paxbank/client/check"
+	"paxbank/client/internal/judge/rows"
 	"paxbank/client/internal/support/format"
 	"paxbank/client/plan"
 )
@@ -32,13 +33,13 @@ func (c *checkCommand) run(d *cli) (int, error) {
 		return check.ExitUsage, err
 	}
 	for _, p := range plans {
-		warn(p, weaknesses(p))
+		p.Warn(weaknesses(p))
 		if len(p.Expected) > 0 { // predictions need the commands, which a skimmed plan does not keep
 			whole, err := topologyFlags.Read(p.Path)
 			if err != nil {
 				return check.ExitUsage, usage("%w", err)
 			}
-			warn(p, impossibleRows(whole, true))
+			p.Warn(rows.Warnings(whole, ""))
 		}
 		d.notes(p)
 		commands := 0

@@ -11,6 +11,7 @@ import (
 	"paxbank/client/check"
 	"paxbank/client/harness"
 	"paxbank/client/internal/cli/compare"
+	"paxbank/client/internal/judge/rows"
 	"paxbank/client/internal/support/format"
 	"paxbank/client/plan"
 	"paxbank/client/project"
@@ -57,6 +58,7 @@ func (c *diffCommand) run(d *cli) (int, error) {
 	if err != nil {
 		return check.ExitUsage, &exitError{check.ExitUsage, err}
 	}
+	sides[0].Plan.Warn(rows.Warnings(sides[0].Plan, c.Order))
 	d.notes(sides[0].Plan)
 	defer d.note("results in %s", harness.Shown(dir))
 	ctx, stop := d.interruptible()
@@ -90,6 +92,7 @@ func (c *diffCommand) stored(d *cli) (int, error) {
 	if err != nil {
 		return check.ExitUsage, usage("%w", err)
 	}
+	d.noteEach(x.Notes...)
 	return x.ExitCode(), c.print(d, x)
 }
 

@@ -1,7 +1,6 @@
 package cli
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -10,7 +9,6 @@ import (
 	"path/filepath"
 	"runtime/debug"
 	"slices"
-	"strings"
 	"time"
 
 	"paxbank/client/check"
@@ -63,120 +61,24 @@ func (c *runCommand) run(d *cli) (int, error) {
 	if c.Watch && d.parent == nil {
 		return c.watch(d)
 	}
-	began := time.Now()
-	paths := c.TestSets
-	if len(paths) == 0 {
-		return check.ExitUsage, usage("no test set given, for example: %s %s", invoked.Command(), examples["run"][0].here())
-	}
-	switch {
-	case c.Step && c.JSON:
-		return check.ExitUsage, usage("--step and --json exclude each other: --json prints nothing but the summary")
-	case c.JSON && len(paths) > 1:
-		return check.ExitUsage, usage("--json prints one summary: give one test set")
-	}
-	c.Console = cmp.Or(c.Console, c.ownConsole())
-	if err := cmp.Or(c.harnessFlags.check(), c.checkConsole(c.Console, c.Step)); err != nil {
-		return check.ExitUsage, err
-	}
-	budget, err := c.checkRepeat()
-	if err != nil {
-		return check.ExitUsage, err
-	}
-	topologyFlags, err := c.expectedFlag.addTo(c.Options, paths)
-	if err != nil {
-		return check.ExitUsage, err
-	}
-	c.Options = *topologyFlags
-	plans, err := d.plans(&c.Options, paths)
-	if err != nil {
-		return check.ExitUsage, err
-	}
-	for _, p := range plans {
-		if c.RepeatFailed && p.KeepState {
-			return check.ExitUsage, usage("--repeat-failed: the balances of %s are kept from set to set, and a set that depends on an earlier one cannot be repeated alone", p.Path)
+	r := &runOfFiles{runCommand: c, d: d, began: time.Now()}
+	for _, prepare := range []func() error{r.checkFlags, r.readFiles, r.chooseBank} {
+		if err := prepare(); err != nil {
+			return check.ExitUsage, err
 		}
-	}
-	limitGarbage(plans)
-	impl, err := c.nodesOrConsole(d, c.Console, plans)
-	if err != nil {
-		return check.ExitUsage, err
 	}
 	ctx, stop := d.interruptible()
 	defer stop()
-	var grades []*report.Grade
-	if step := report.GitHubFrom(os.Getenv); step != nil {
-		log := d.stdout
-		if c.JSON {
-			log = d.stderr
-		}
-		if err := step.Begin(log); err != nil {
-			return check.ExitInternal, err
-		}
-		defer func() {
-			if err := step.Finish(log, report.Join(grades)); err != nil {
-				d.note("%s: GitHub Actions summary: %v", invoked.Name(), err)
-			}
-		}()
+	finishSummary, err := r.beginGitHubSummary()
+	if err != nil {
+		return check.ExitInternal, err
 	}
-	code := check.ExitPass
-	var codes []int
-	if len(plans) > 1 {
-		defer func() { printFiles(d.stdout, plans, codes, time.Since(began)) }()
+	defer finishSummary()
+	code, err := r.runEach(ctx)
+	if len(r.plans) > 1 {
+		printFiles(d.stdout, r.plans, r.codes, time.Since(r.began))
 	}
-	since := began // the first file also took the time to read and to build
-	for i, p := range plans {
-		if i > 0 && !c.JSON {
-			fmt.Fprintln(d.stdout)
-		}
-		var one int
-		var quit bool
-		if c.Repeat != nil {
-			one, err = c.runRepeated(ctx, d, p, impl, budget)
-		} else {
-			one, quit, err = c.runPlan(ctx, d, p, impl, since, &grades)
-		}
-		codes, since = append(codes, maxSeverity(one, codeOf(err))), time.Now()
-		code = maxSeverity(code, one)
-		if err != nil {
-			return code, err
-		}
-		if ctx.Err() != nil {
-			return maxSeverity(code, check.ExitInterrupted), nil
-		}
-		if quit {
-			if left := len(plans) - i - 1; left > 0 {
-				d.note("quit: %d more test sets (files) were not run", left)
-				code = maxSeverity(code, check.ExitUnknown)
-			}
-			break
-		}
-	}
-	return code, nil
-}
-
-// printFiles ends a run of several files with one verdict for all. codes are the exit codes of those that were run.
-func printFiles(out *os.File, plans []*plan.Plan, codes []int, took time.Duration) {
-	verdict := check.Pass
-	var others []string
-	for i, p := range plans {
-		switch {
-		case i >= len(codes):
-			others = append(others, p.Path+" (not run)")
-		case codes[i] == check.ExitFail:
-			verdict, others = check.Fail, append(others, p.Path+" (fail)")
-		case codes[i] != check.ExitPass:
-			others = append(others, p.Path+" (unknown)")
-		}
-	}
-	if verdict == check.Pass && others != nil {
-		verdict = check.Unknown
-	}
-	line := fmt.Sprintf("All files: %s, %d of %d passed, %.1f s", verdict, len(plans)-len(others), len(plans), took.Seconds())
-	if others != nil {
-		line += "; not passed: " + strings.Join(others, ", ")
-	}
-	columns, _ := report.Size(out)
-	fmt.Fprintf(out, "\n%s\n", report.Wrap(escape.Text(line), columns))
+	return code, err
 }
 
 // runPlan runs one test set and returns its exit code. In all cases it stops the nodes

@@ -95,16 +95,12 @@ func (d *cli) plans(o *plan.Options, paths []string) ([]*plan.Plan, error) {
 	}
 	progress := ticking(progressTo(d.stderr, false))
 	defer progress("")
-	plans, err := readPlans(func(path string) (*plan.Plan, error) {
+	return readPlans(func(path string) (*plan.Plan, error) {
 		if info, err := os.Stat(path); err == nil && info.Size() > largeFile {
 			progress("reading " + path)
 		}
 		return o.Read(path)
 	}, paths)
-	for _, p := range plans {
-		warn(p, impossibleRows(p, false))
-	}
-	return plans, err
 }
 
 // ownCourse sets the default course to the one that the project's paxbank.yaml names.

@@ -42,9 +42,10 @@ func (j *judgement) consoleFindings() []finding {
 	}
 	j.coverBalances(p)
 	out = slices.Concat(out, p.verdict(stopped), j.answerFindings(p))
+	prospect := NewProspect(p.set, p.e)
 	for i := range rows {
 		if rows[i].Check == testset.CheckBalance {
-			out = append(out, p.row(&rows[i]))
+			out = append(out, p.row(&rows[i], prospect))
 			continue
 		}
 		c := (&facts{index: p.index}).expectation(&rows[i])
@@ -248,7 +249,7 @@ func (p *printed) missing(item int64, ids []string) finding {
 }
 
 // row checks a row of the expected file for a balance.
-func (p *printed) row(e *testset.Expectation) finding {
+func (p *printed) row(e *testset.Expectation, prospect *Prospect) finding {
 	c := finding{kind: kindRow, row: e, verdict: Pass}
 	nodes := p.live(e.Item)
 	if e.Node != "" {
@@ -285,7 +286,9 @@ func (p *printed) row(e *testset.Expectation) finding {
 	case c.remark && len(p.best.unsettled) > 0:
 		c.unknown("item %s is %s, want %s; no witness for that was found", p.top.ItemName(e.Item), c.seen, e.Expected)
 	case c.remark:
-		c.message = say("item %s is %s, want %s; both are right, since the set leaves it open", p.top.ItemName(e.Item), c.seen, e.Expected)
+		c.verdict, c.remark = Fail, false
+		c.message = say("item %s is %s, want %s", p.top.ItemName(e.Item), c.seen, e.Expected)
+		c.excuseBy(prospect.meets(e))
 	}
 	return c
 }

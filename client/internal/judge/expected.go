@@ -14,6 +14,7 @@ import (
 	"paxbank/client/outcome"
 	"paxbank/client/record"
 	"paxbank/client/testset"
+	"paxbank/internal/topology"
 )
 
 // expectation checks one row of the expected file.
@@ -38,9 +39,7 @@ func (f *facts) expectation(e *testset.Expectation) finding {
 	}
 	switch {
 	case c.verdict == Pass:
-	case f.leftOpen(e):
-		c.verdict, c.remark = Pass, true
-		c.add("; both are right, since the set leaves it open")
+	case f.leftOpen(e) && c.excuseBy(f.prospect().meets(e)):
 	case c.verdict == Fail && f.tooSlow(e):
 		c.verdict = Unknown
 		c.add(slowNote)
@@ -48,8 +47,8 @@ func (f *facts) expectation(e *testset.Expectation) finding {
 	return c
 }
 
-// leftOpen reports whether what a row wants is only one of several results that the oracle
-// allows with the order and semantics of the set, and the run has another one of them. That does
+// leftOpen reports whether the run has a result that the oracle allows with the order and
+// semantics of the set, although a row wants another. That does
 // not excuse what follows from a wrong outcome: otherwise a bank that refuses every transfer would
 // earn the points of all that might have met a lock.
 func (f *facts) leftOpen(e *testset.Expectation) bool {
@@ -61,14 +60,14 @@ func (f *facts) leftOpen(e *testset.Expectation) bool {
 		calls := f.callsOf(e)
 		for _, at := range calls {
 			call := &f.set.Calls[at]
-			if verdict, _, _ := f.checkCall(e, call); verdict == Pass {
+			if verdict, _, _ := f.checkCall(e, at); verdict == Pass {
 				continue
 			}
 			if at >= len(f.command) {
 				return false // a call without a command
 			}
 			i := f.command[at]
-			if f.predicted.afterWrong(call) || !mayCome(e, &f.strict.Commands[i]) || !f.allowsCall(f.fair, i, call) && !f.predicted.excused(i) {
+			if f.predicted.afterWrong(call) || !f.allowsCall(f.fair, i, call) && !f.predicted.excused(i) {
 				return false
 			}
 		}
@@ -127,21 +126,33 @@ func (f *facts) expectViews(e *testset.Expectation, c *finding) {
 	}
 	n := f.views(e.Target)
 	c.number(e, float64(n), strconv.Itoa(n), "new-view messages seen in %s: %s, want %s", cmp.Or(e.Target, "all clusters"))
-	first := 0 // elections that may not have counted
-	if f.course() {
-		first = 1
-		if e.Target == "" {
-			first = len(f.top.Clusters)
-		}
-	}
-	for k := 1; k <= first && c.verdict == Fail; k++ {
-		if e.Holds(float64(n + k)) {
-			c.verdict, c.message = Pass, nil
-		}
-	}
-	if c.verdict == Fail && e.Points == 0 {
+	unreported := countOf(f.top.Clusters, func(cluster topology.Cluster) bool {
+		return cmp.Or(e.Target, cluster.ID) == cluster.ID && !f.reportsFirstElection(&cluster)
+	})
+	switch {
+	case c.verdict == Pass:
+	case f.course() && holdsOneOf(e, oracle.Values{Lo: int64(n), Hi: int64(n + unreported)}):
+		c.verdict, c.remark, c.excused = Pass, true, e.Points > 0
+		c.add("; a bank need not report its first election")
+	case e.Points == 0:
 		c.verdict, c.remark = Pass, true
 	}
+}
+
+// reportsFirstElection reports whether the first view of a cluster is that of its first election: nothing has
+// called for another, or the view is of the first leader, which has not been elected again.
+func (f *facts) reportsFirstElection(cluster *topology.Cluster) bool {
+	at := slices.IndexFunc(f.set.Views, func(v record.View) bool { return v.Cluster == cluster.ID })
+	if at < 0 {
+		return false
+	}
+	first := &f.set.Views[at]
+	round, _, _ := strings.Cut(first.Ballot, ".")
+	faults := countOf(f.set.Set.Commands, func(c testset.Command) bool { return c.Marker() })
+	if f.set.StartBalances != nil { // the first election was in an earlier set
+		return round == "1" && first.Leader == cluster.Nodes[0].ID
+	}
+	return faults == 0 || slices.Contains(f.set.Leaders, first.Leader) && (faults == 1 || round == "1")
 }
 
 // views counts the new-view messages of a cluster, or of all when it is "".
@@ -236,9 +247,8 @@ func (f *facts) expectCalls(e *testset.Expectation, c *finding) {
 	var seen []string
 	c.verdict = Pass
 	bad := 0
-	for _, i := range f.callsOf(e) {
-		call := &f.set.Calls[i]
-		verdict, actual, message := f.checkCall(e, call)
+	for _, at := range f.callsOf(e) {
+		verdict, actual, message := f.checkCall(e, at)
 		if !slices.Contains(seen, actual) && len(seen) <= maxListed {
 			seen = append(seen, actual)
 		}
@@ -262,8 +272,9 @@ func (f *facts) expectCalls(e *testset.Expectation, c *finding) {
 	}
 }
 
-// checkCall compares one call with a row.
-func (f *facts) checkCall(e *testset.Expectation, call *record.Call) (v Verdict, actual string, message phrase) {
+// checkCall compares the call at a position with a row.
+func (f *facts) checkCall(e *testset.Expectation, at int) (v Verdict, actual string, message phrase) {
+	call := &f.set.Calls[at]
 	actual = string(call.Outcome)
 	where := say("line %d: %s", call.Command.Line, call.Command.Text)
 	if e.Check == testset.CheckValue && call.Outcome == outcome.Value {
@@ -273,17 +284,46 @@ func (f *facts) checkCall(e *testset.Expectation, call *record.Call) (v Verdict,
 		}
 		return Fail, actual, say("%s read %s, want %s", where, actual, e.Expected)
 	}
-	if e.Check == testset.CheckOutcome {
-		o := f.outcomeOf(call)
-		if e.HoldsOutcome(call.Outcome) || e.HoldsOutcome(o) || f.course() && o == outcome.Aborted && e.HoldsOutcome(outcome.Failed) {
-			return Pass, actual, nil
-		}
+	if e.Check == testset.CheckOutcome && slices.ContainsFunc(f.meanings(e, at), e.HoldsOutcome) {
+		return Pass, actual, nil
 	}
 	message = say("%s: %s, want %s%s", where, actual, e.Expected, inBrackets(call.Message))
 	if !call.Outcome.Definite() {
 		return Unknown, actual, message
 	}
 	return Fail, actual, message
+}
+
+// meanings returns the outcomes that the answer to a call stands for. A row that names the answer takes it at its
+// word. Otherwise an unknown outcome is what the final balances show, and a refusal without a reason has those that
+// the set gives it. A row and its negation thus get the same list.
+func (f *facts) meanings(e *testset.Expectation, at int) []outcome.Outcome {
+	call := &f.set.Calls[at]
+	o := f.outcomeOf(call)
+	named := slices.ContainsFunc(e.Conditions, func(c testset.Condition) bool { return c.Outcome == call.Outcome })
+	withoutReason := o == outcome.Failed || f.course() && o == outcome.Aborted
+	switch {
+	case named:
+		return []outcome.Outcome{call.Outcome}
+	case !o.Definite():
+		return nil
+	case !withoutReason:
+		return []outcome.Outcome{o}
+	case f.strict != nil && at < len(f.command):
+		if reasons := filtered(f.strict.Commands[f.command[at]].Outcomes, outcome.Outcome.WithoutEffect); len(reasons) > 0 {
+			return reasons
+		}
+	}
+	return []outcome.Outcome{outcome.Failed}
+}
+
+// spareDeparted withdraws the failures of rows that were written for other balances than the set began with.
+func (j *judgement) spareDeparted() {
+	for i := range j.findings {
+		if f := &j.findings[i]; j.set.Departure != "" && f.row != nil && fails(*f) && !testset.Measured(f.row.Check) {
+			f.unknown("the row is not judged: it counts on the balances that the earlier sets leave, but %s", j.set.Departure)
+		}
+	}
 }
 
 // expectLatency checks a latency statistic, in microseconds.

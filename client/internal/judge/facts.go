@@ -42,6 +42,8 @@ type facts struct {
 	// outcomes of unknown transfers that follow from them.
 	accounts accounts
 	settled  map[*record.Call]outcome.Outcome
+	// possible is the result of prospect, once that is needed.
+	possible *Prospect
 	// byText and byLine have the positions of calls; callsOf builds them on first use.
 	byText map[string][]int
 	byLine map[int][]int

@@ -37,6 +37,8 @@ type finding struct {
 	behind bool
 	// remark: it passed, and is still worth reading.
 	remark bool
+	// excused: it is a row that the bank did not meet, and that earns its points.
+	excused bool
 
 	wording
 }

@@ -1,53 +1,91 @@
 package judge
 
 import (
+	"cmp"
 	"fmt"
 	"math"
 	"slices"
+	"strconv"
 	"strings"
 
+	"paxbank/client/internal/judge/witness"
 	"paxbank/client/oracle"
 	"paxbank/client/outcome"
+	"paxbank/client/record"
 	"paxbank/client/testset"
 	"paxbank/internal/topology"
 )
 
-// Prospect says, before a set runs, which rows of an expected file no correct bank can meet. Where it
-// is not certain, it says nothing.
+// Prospect says which rows of an expected file a right bank can meet in a set. The judge excuses rows by it, and
+// the warnings about an expected file come from it.
 type Prospect struct {
-	set *testset.Set
-	top *topology.Topology
-	// predicted is nil if the results of the set are not predicted. Only rows about speed are tested then.
+	record *record.Set // of which only the commands, the bank, the rules and the start are read
+	set    *testset.Set
+	top    *topology.Topology
+	// predicted is nil if the results of the set are not predicted. Only rows about speed can be tested then.
 	predicted *oracle.Expectation
-	// The positions of the commands that a row may name.
+	budget    int // steps that are left for the searches of all rows
+
+	// These are made on first use: the results of inFileOrder and unobserved, and the positions of the commands
+	// that a row may name.
+	plain  *oracle.Expectation
+	blank  *evidence
 	byLine map[int][]int
 	byText map[string][]int
-	all    []int
 }
 
 // NewProspect returns the prospect of a set. predicted may be nil.
-func NewProspect(set *testset.Set, t *topology.Topology, predicted *oracle.Expectation) *Prospect {
-	p := &Prospect{set: set, top: t, predicted: predicted, byLine: map[int][]int{}, byText: map[string][]int{}}
-	for i := 0; predicted != nil && i < len(set.Commands); i++ {
-		c := &set.Commands[i]
-		p.byLine[c.Line], p.byText[c.Text], p.all = append(p.byLine[c.Line], i), append(p.byText[c.Text], i), append(p.all, i)
-	}
-	return p
+func NewProspect(set *record.Set, predicted *oracle.Expectation) *Prospect {
+	return &Prospect{record: set, set: &set.Set, top: set.Topology, predicted: predicted, budget: witnessSteps}
 }
 
-// Impossible returns why no correct bank meets a row, or "".
+// named returns the positions of the commands that a row of outcomes or values is about.
+func (p *Prospect) named(e *testset.Expectation) []int {
+	if p.byLine == nil {
+		p.byLine, p.byText = map[int][]int{}, map[string][]int{}
+		for i := range p.set.Commands {
+			c := &p.set.Commands[i]
+			p.byLine[c.Line] = append(p.byLine[c.Line], i)
+			p.byText[c.Text] = append(p.byText[c.Text], i)
+			p.byText["*"] = append(p.byText["*"], i)
+		}
+	}
+	candidates := slices.Concat(p.byText[e.Target], p.byLine[e.TargetLine])
+	return filtered(candidates, func(i int) bool { return e.Matches(p.set.Commands[i]) })
+}
+
+// Impossible returns why no correct bank meets a row, or "". Where it is not certain, it says nothing.
 func (p *Prospect) Impossible(e *testset.Expectation) string {
 	switch {
 	case testset.Measured(e.Check):
 		return p.speed(e)
-	case p.predicted == nil:
+	case p.predicted == nil || e.Check == testset.CheckViews || p.meets(e) != witness.Refuted:
 		return ""
-	case e.Check == testset.CheckBalance:
-		return p.balance(new(e.Under(p.set, p.top, nil)))
+	}
+	return cmp.Or(p.against(e, p.predicted), "no single execution of the set gives all that it asks for")
+}
+
+// Uncertain returns why a bank that elects only when it has to may miss a row that is not Impossible, or "".
+func (p *Prospect) Uncertain(e *testset.Expectation) string {
+	switch {
+	case testset.Measured(e.Check), e.Check == testset.CheckViews && e.Points == 0: // the latter never fails
+		return ""
+	case p.predicted == nil:
+		return "the results of the set are not known before it runs"
 	case e.Check == testset.CheckViews:
 		return p.views(e)
+	case p.meets(e) == witness.Exhausted:
+		return "the search for an execution that meets it reached its limit of steps"
 	}
-	return p.calls(e)
+	return ""
+}
+
+// against returns what a prediction has against a row, when each command or node is taken by itself, or "".
+func (p *Prospect) against(e *testset.Expectation, predicted *oracle.Expectation) string {
+	if e.Check == testset.CheckBalance {
+		return p.balance(e, predicted)
+	}
+	return p.calls(e, predicted)
 }
 
 func (p *Prospect) speed(e *testset.Expectation) string {
@@ -87,22 +125,14 @@ func (p *Prospect) has(kind string) bool {
 	return false
 }
 
-func (p *Prospect) calls(e *testset.Expectation) string {
-	candidates := p.byText[e.Target]
-	if e.TargetAll {
-		candidates = p.all
-	} else if e.TargetLine > 0 {
-		candidates = p.byLine[e.TargetLine]
+func (p *Prospect) calls(e *testset.Expectation, predicted *oracle.Expectation) string {
+	named := p.named(e)
+	if len(named) == 0 {
+		return "it has no such command"
 	}
-	for _, i := range candidates {
-		c, x := &p.set.Commands[i], &p.predicted.Commands[i]
-		if !e.Matches(*c) || mayCome(e, x) {
-			continue
-		}
-		// A bank need not say why a transfer had no effect, and without a quorum it may not answer at all.
-		mayBeFailed := e.HoldsOutcome(outcome.Failed) && x.Allows(outcome.Failed, 0)
-		mayBeUnknown := e.HoldsOutcome(outcome.Unknown) && p.predicted.LacksQuorum(i)
-		if mayBeFailed || mayBeUnknown {
+	for _, i := range named {
+		c, x := &p.set.Commands[i], &predicted.Commands[i]
+		if mayCome(e, x) {
 			continue
 		}
 		var results []string
@@ -120,15 +150,15 @@ func (p *Prospect) calls(e *testset.Expectation) string {
 
 // balance tests the node that a row names. Otherwise every live node of a cluster with a quorum has
 // to meet the row, and without a quorum any node may be the one that counts.
-func (p *Prospect) balance(e *testset.Expectation) string {
-	cluster, known := p.predicted.Cluster(e.Item)
+func (p *Prospect) balance(e *testset.Expectation, predicted *oracle.Expectation) string {
+	cluster, known := predicted.Cluster(e.Item)
 	if !known {
 		return ""
 	}
 	all := p.top.Clusters[cluster].Nodes
 	live := slices.DeleteFunc(slices.Clone(all), func(n topology.Node) bool {
-		live, certain := p.predicted.Live(n.ID)
-		return !live || !certain || p.predicted.Behind(n.ID)
+		live, certain := predicted.Live(n.ID)
+		return !live || !certain || predicted.Behind(n.ID)
 	})
 	if e.Node == "" && len(live) > len(all)/2 {
 		all = live
@@ -138,7 +168,7 @@ func (p *Prospect) balance(e *testset.Expectation) string {
 		if e.Node != "" && e.Node != n.ID {
 			continue
 		}
-		v, known := p.predicted.Balance(n.ID, e.Item)
+		v, known := predicted.Balance(n.ID, e.Item)
 		if !known || holdsOneOf(e, v) {
 			return ""
 		}
@@ -147,38 +177,59 @@ func (p *Prospect) balance(e *testset.Expectation) string {
 	return why
 }
 
-// views tests a row against the fewest views. There is no most: a leader may be replaced at any time.
+// views tests a row against the elections that the set calls for.
 func (p *Prospect) views(e *testset.Expectation) string {
-	least := 0
+	least, exact := 0, p.record.StartBalances == nil // views are counted over all sets of a bank
 	for c := range p.top.Clusters {
-		if e.Target == "" || e.Target == p.top.Clusters[c].ID {
-			least += p.leaderChanges(c)
+		if id := p.top.Clusters[c].ID; cmp.Or(e.Target, id) == id {
+			n, certain := p.elections(&p.top.Clusters[c])
+			least, exact = least+n, exact && certain
 		}
 	}
-	if holdsOneOf(e, oracle.Values{Lo: int64(least), Hi: math.MaxInt32}) {
+	possible, count := oracle.Values{Lo: int64(least), Hi: int64(least)}, strconv.Itoa(least)
+	if !exact {
+		possible.Hi, count = math.MaxInt32, count+" or more"
+	}
+	opposite := *e
+	opposite.Negated = !e.Negated
+	if !holdsOneOf(&opposite, possible) {
 		return ""
 	}
-	return fmt.Sprintf("the number of new-view messages is at least %d", least)
+	return "the number of views is " + count
 }
 
-// leaderChanges counts the LF commands between two transfers that a cluster must commit.
-func (p *Prospect) leaderChanges(cluster int) (n int) {
-	led, failed := false, false
+// elections counts those of a cluster whose first live node leads first. Once it is open who leads, a further
+// fault makes the count a lower bound.
+func (p *Prospect) elections(cluster *topology.Cluster) (n int, exact bool) {
+	members := topology.IDs(cluster.Nodes)
+	live := filtered(members, func(id string) bool { return p.set.Live == nil || slices.Contains(p.set.Live, id) })
+	leader, led := cmp.Or(live...), false // "" once it is not known
+	elect := func() {
+		majority := len(live) > len(members)/2
+		if !majority {
+			leader = ""
+		} else if !led {
+			n++
+		}
+		led = majority
+	}
+	elect()
 	for i := range p.set.Commands {
 		c := &p.set.Commands[i]
-		sender, _ := p.top.Items.Cluster(c.From)
-		must, _ := p.predicted.Commands[i].Must()
-		switch {
-		case c.Kind == testset.Move || c.Kind == testset.Reshard:
-			return n
-		case c.Kind == testset.LeaderFail && (c.Cluster == "" || c.Cluster == p.top.Clusters[cluster].ID):
-			failed = led
-		case c.Kind == testset.Transfer && sender == cluster && must == outcome.Committed:
-			if failed {
-				n++
+		own := slices.Contains(members, c.Node)
+		fails := own && c.Kind == testset.Fail || c.Kind == testset.LeaderFail && cmp.Or(c.Cluster, cluster.ID) == cluster.ID
+		switch node := cmp.Or(c.Node, leader); {
+		case c.Kind == testset.Partition, fails && leader == "":
+			return n, false
+		case fails:
+			live = filtered(live, func(id string) bool { return id != node })
+			if node == leader {
+				leader, led = "", false
 			}
-			led, failed = true, false
+		case own && c.Kind == testset.Recover:
+			live = including(live, node)
 		}
+		elect()
 	}
-	return n
+	return n, true
 }

@@ -123,6 +123,7 @@ func examine(set *record.Set, expected []testset.Expectation, history int) *judg
 	if ran && set.Semantics == record.SemanticsCourse {
 		j.coverDisputed(expected)
 	}
+	j.spareDeparted()
 	arrange(j.findings)
 	j.verdict = verdictOf(j.findings)
 	return j

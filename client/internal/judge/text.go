@@ -155,7 +155,7 @@ func (f *finding) check() Check {
 	k := &kinds[f.kind]
 	c := Check{Source: k.source, Check: k.name, Target: f.target(), Expected: f.wanted.String(), Actual: f.seen.String(), Verdict: f.verdict,
 		Message: f.place.String() + f.message.String() + f.quote.String() + f.detail.String(), Rule: f.rule, FirstDifference: f.difference.String(),
-		Lines: f.lines, Nodes: f.nodes, Item: f.item, Items: f.items, Balances: f.balances, Remark: f.remark, Printed: f.quote.text}
+		Lines: f.lines, Nodes: f.nodes, Item: f.item, Items: f.items, Balances: f.balances, Remark: f.remark, Excused: f.excused && f.verdict == Pass, Printed: f.quote.text}
 	if f.verdict != Pass || f.remark {
 		c.Rule = cmp.Or(f.rule, k.rule)
 	}

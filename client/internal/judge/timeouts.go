@@ -54,7 +54,7 @@ func (f *facts) tooSlow(e *testset.Expectation) bool {
 			}
 			i, call := f.command[at], &f.set.Calls[at]
 			slow := f.open[i] || f.predicted.allows(i) && !f.allowsCall(f.strict, i, call)
-			if verdict, _, _ := f.checkCall(e, call); verdict == Fail && !slow {
+			if verdict, _, _ := f.checkCall(e, at); verdict == Fail && !slow {
 				return false
 			}
 		}

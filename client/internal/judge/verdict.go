@@ -50,6 +50,8 @@ type Check struct {
 	Printed string `json:"printed,omitempty"`
 	// Remark marks a check that passed and whose Message is still worth reading.
 	Remark bool `json:"remark,omitempty"`
+	// Excused marks a row of the expected file that the bank did not meet, and that passes since both are right.
+	Excused bool `json:"excused,omitempty"`
 }
 
 // NodeBalance is a wrong balance on one node.

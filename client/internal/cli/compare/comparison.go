@@ -26,6 +26,8 @@ type Comparison struct {
 	Causes      map[diff.Class]int `json:"causes"`
 	Interrupted bool               `json:"interrupted,omitempty"`
 	Sets        []comparedSet      `json:"sets"`
+	// Notes are the messages about two stored runs and their expected files.
+	Notes []string `json:"notes,omitempty"`
 }
 
 // comparisonSchema is the version of diff.json. Fields may be added within a version; a
@@ -48,8 +50,8 @@ type comparedSet struct {
 	Class       diff.Class        `json:"class,omitempty"` // the most severe of the differences
 	Differences []diff.Difference `json:"differences,omitempty"`
 	// SpeedA and SpeedB are those of stored runs.
-	SpeedA *speed `json:"speed_a,omitempty"`
-	SpeedB *speed `json:"speed_b,omitempty"`
+	SpeedA *setSpeed `json:"speed_a,omitempty"`
+	SpeedB *setSpeed `json:"speed_b,omitempty"`
 }
 
 // ExitCode is 1 if there is a bug, 2 if a difference is undecidable, and 0 otherwise.

@@ -7,8 +7,8 @@ import (
 	"slices"
 	"strconv"
 
-	"paxbank/client/check"
 	"paxbank/client/diff"
+	"paxbank/client/internal/judge/speed"
 	"paxbank/client/record"
 	"paxbank/client/regrade"
 	"paxbank/client/report"
@@ -26,6 +26,13 @@ func Stored(dirA, dirB string) (*Comparison, error) {
 	x.A = comparedSide{Name: dirA, Verdict: a.Verdict().Verdict}
 	x.B = comparedSide{Name: dirB, Verdict: b.Verdict().Verdict}
 	x.Interrupted = a.Run.Interrupted || b.Run.Interrupted
+	x.Notes = a.Notes
+	if !slices.Equal(a.Notes, b.Notes) {
+		x.Notes = slices.Concat(a.Notes, b.Notes)
+	}
+	if !a.SameRows(b) {
+		x.Notes = append(x.Notes, "the expected files of the runs differ, so each verdict is by its own; a row that only one has shows no bug")
+	}
 	var numbers []int
 	for _, run := range []*record.Run{a.Run, b.Run} {
 		for i := range run.Sets {
@@ -61,24 +68,24 @@ func sameSet(a, b *record.Set) bool {
 	return sameCommands && slices.Equal(a.Set.Live, b.Set.Live) && a.Topology.Hash() == b.Topology.Hash()
 }
 
-// speed is that of one set in one run.
-type speed struct {
+// setSpeed is that of one set in one run.
+type setSpeed struct {
 	Throughput float64 `json:"committed_per_s"`
 	P50        float64 `json:"p50_us"`
 	P99        float64 `json:"p99_us"`
 }
 
 // speedOf returns nil for a set that did not run, or had no calls.
-func speedOf(set *record.Set) *speed {
+func speedOf(set *record.Set) *setSpeed {
 	if set == nil {
 		return nil
 	}
-	throughput, ok := check.Throughput(set)
+	throughput, ok := speed.Throughput(set)
 	if !ok {
 		return nil
 	}
-	latency := check.Latencies(set, "")
-	return &speed{throughput, latency.P50, latency.P99}
+	latency := speed.Latencies(set, "")
+	return &setSpeed{throughput, latency.P50, latency.P99}
 }
 
 // printSpeed prints a row for each set that has a speed in both runs.
@@ -101,5 +108,5 @@ func (x *Comparison) printSpeed(w io.Writer) error {
 		return nil
 	}
 	fmt.Fprintln(w, "\nSpeed, A → B. One run of each cannot tell a change from noise.")
-	return report.PrintTable(w, []string{">Set", ">Committed/s", ">Change", ">p50, ms", ">p99, ms"}, rows)
+	return report.PrintTable(w, []string{">Set", ">Throughput", ">Change", ">p50, ms", ">p99, ms"}, rows)
 }

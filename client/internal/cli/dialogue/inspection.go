@@ -180,7 +180,7 @@ func (i *inspection) execute(ctx context.Context, out io.Writer, line string) er
 
 // change runs fault commands, transfers and reads that the user typed.
 func (i *inspection) change(ctx context.Context, out io.Writer, line string) error {
-	commands, err := testset.ParseCommands(strings.TrimSuffix(line, ";"), i.now.Topology)
+	commands, err := i.now.Set.ParseTyped(strings.TrimSuffix(line, ";"), i.now.Topology, i.now.Leaders)
 	if err != nil {
 		return err
 	}

@@ -1,4 +1,4 @@
-package cli
+package rows
 
 import (
 	"path/filepath"
@@ -38,10 +38,16 @@ func TestImpossibleRows(t *testing.T) {
 		"3,outcome,*,unavailable":         "",
 		"1,value,(12),13":                 "",
 		"1,value,*,14":                    "gives value",
-		"1,views,,5":                      "",
-		"1,views,,<0":                     "at least 0",
-		"2,views,c1,0":                    "at least 1",
-		"2,views,c2,0":                    "",
+		"1,outcome,line:2,!=failed":       "gives insufficient_funds",
+		"1,outcome,line:2,unavailable":    "gives insufficient_funds",
+		"*,value,(12),13":                 "in set 2: it has no such command",
+		"1,views,,3":                      "",
+		"1,views,,5":                      "may miss this row in set 1: the number of views is 3",
+		"2,views,c1,2":                    "",
+		"2,views,c2,>=2":                  "views is 1",
+		"3,views,c1,>=2":                  "",
+		"3,views,c1,2":                    "2 or more",
+		"4,views,c1,1":                    "",
 		"1,p99,intra,<=5s":                "",
 		"1,p99,cross,<=5s":                "no cross-shard transfer",
 		"*,max,read,<=5s":                 "in set 2: it has no read",
@@ -55,7 +61,7 @@ func TestImpossibleRows(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		got := strings.Join(impossibleRows(p, true), "\n")
+		got := strings.Join(Warnings(p, ""), "\n")
 		if (got == "") != (want == "") || !strings.Contains(got, want) || got != "" && !strings.HasPrefix(got, "t.expected.csv:2: ") {
 			t.Errorf("%s: warnings %q, want %q", row, got, want)
 		}

@@ -1,0 +1,150 @@
+package cli
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"os"
+	"strings"
+	"time"
+
+	"paxbank/client/check"
+	"paxbank/client/escape"
+	"paxbank/client/harness"
+	"paxbank/client/internal/judge/rows"
+	"paxbank/client/internal/support/invoked"
+	"paxbank/client/plan"
+	"paxbank/client/report"
+)
+
+// runOfFiles is what the steps of the run command hand on to each other.
+type runOfFiles struct {
+	*runCommand
+	d     *cli
+	began time.Time
+
+	budget check.Budget // of --repeat
+	plans  []*plan.Plan
+	bank   harness.Implementation
+	// codes are the exit codes of the files that were run, and grades their results.
+	codes  []int
+	grades []*report.Grade
+}
+
+// checkFlags refuses flags that do not go together.
+func (r *runOfFiles) checkFlags() (err error) {
+	switch {
+	case len(r.TestSets) == 0:
+		return usage("no test set given, for example: %s %s", invoked.Command(), examples["run"][0].here())
+	case r.Step && r.JSON:
+		return usage("--step and --json exclude each other: --json prints nothing but the summary")
+	case r.JSON && len(r.TestSets) > 1:
+		return usage("--json prints one summary: give one test set")
+	}
+	r.Console = cmp.Or(r.Console, r.ownConsole())
+	r.budget, err = r.checkRepeat()
+	return cmp.Or(r.harnessFlags.check(), r.checkConsole(r.Console, r.Step), err)
+}
+
+// readFiles reads and checks all test sets with their expected files, before anything starts.
+func (r *runOfFiles) readFiles() error {
+	options, err := r.expectedFlag.addTo(r.Options, r.TestSets)
+	if err != nil {
+		return err
+	}
+	r.Options = *options
+	if r.plans, err = r.d.plans(&r.Options, r.TestSets); err != nil {
+		return err
+	}
+	limitGarbage(r.plans)
+	for _, p := range r.plans {
+		if r.RepeatFailed && p.KeepState {
+			return usage("--repeat-failed: the balances of %s are kept from set to set, and a set that depends on an earlier one cannot be repeated alone", p.Path)
+		}
+		p.Warn(rows.Warnings(p, r.Order))
+	}
+	return nil
+}
+
+// chooseBank finds the nodes or the console to run, and builds them.
+func (r *runOfFiles) chooseBank() (err error) {
+	r.bank, err = r.nodesOrConsole(r.d, r.Console, r.plans)
+	return err
+}
+
+// beginGitHubSummary begins the report of a step of GitHub Actions, if this is one.
+func (r *runOfFiles) beginGitHubSummary() (finish func(), err error) {
+	step := report.GitHubFrom(os.Getenv)
+	if step == nil {
+		return func() {}, nil
+	}
+	log := r.d.stdout
+	if r.JSON {
+		log = r.d.stderr
+	}
+	finish = func() {
+		if err := step.Finish(log, report.Join(r.grades)); err != nil {
+			r.d.note("%s: GitHub Actions summary: %v", invoked.Name(), err)
+		}
+	}
+	return finish, step.Begin(log)
+}
+
+// runEach runs the files in turn, until one has an error or the user ends the run. It returns the most severe
+// exit code.
+func (r *runOfFiles) runEach(ctx context.Context) (int, error) {
+	worst := check.ExitPass
+	since := r.began // the first file also took the time to read and to build
+	for i, p := range r.plans {
+		if i > 0 {
+			fmt.Fprintln(r.d.stdout)
+		}
+		code, quit, err := r.runOne(ctx, p, since)
+		since = time.Now()
+		r.codes = append(r.codes, maxSeverity(code, codeOf(err)))
+		worst = maxSeverity(worst, code)
+		switch left := len(r.plans) - i - 1; {
+		case err != nil:
+			return worst, err
+		case ctx.Err() != nil:
+			return maxSeverity(worst, check.ExitInterrupted), nil
+		case quit && left > 0:
+			r.d.note("quit: %d more test sets (files) were not run", left)
+			return maxSeverity(worst, check.ExitUnknown), nil
+		}
+	}
+	return worst, nil
+}
+
+func (r *runOfFiles) runOne(ctx context.Context, p *plan.Plan, since time.Time) (code int, quit bool, err error) {
+	if r.Repeat == nil {
+		return r.runPlan(ctx, r.d, p, r.bank, since, &r.grades)
+	}
+	code, err = r.runRepeated(ctx, r.d, p, r.bank, r.budget)
+	return code, false, err
+}
+
+// printFiles ends a run of several files with one verdict for all. codes are the exit codes of those that were run.
+func printFiles(out *os.File, plans []*plan.Plan, codes []int, took time.Duration) {
+	verdict := check.Pass
+	var others []string
+	for i, p := range plans {
+		switch {
+		case i >= len(codes):
+			others = append(others, p.Path+" (not run)")
+		case codes[i] == check.ExitFail:
+			verdict, others = check.Fail, append(others, p.Path+" (fail)")
+		case codes[i] != check.ExitPass:
+			others = append(others, p.Path+" (unknown)")
+		}
+	}
+	if verdict == check.Pass && others != nil {
+		verdict = check.Unknown
+	}
+	line := fmt.Sprintf("All files: %s, %d of %d passed, %.1f s", verdict, len(plans)-len(others), len(plans), took.Seconds())
+	if others != nil {
+		line += "; not passed: " + strings.Join(others, ", ")
+	}
+	columns, _ := report.Size(out)
+	fmt.Fprintf(out, "\n%s\n", report.Wrap(escape.Text(line), columns))
+}

@@ -1,0 +1,40 @@
+package plan
+
+import (
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"paxbank/internal/testenv"
+)
+
+func TestAMisnamedExpectedFileIsNamed(t *testing.T) {
+	for name, meant := range map[string]bool{
+		"t_expected.csv": true, "t-expected.csv": true, "t.Expected.csv": true, "t.expected.csv.csv": true, "t.csv.expected": true,
+		"t expected results.xlsx": true, "t.expeted.csv": true, "t.expected (1).csv": true, "expected_t.csv": true, "expected.csv": true,
+		"t2.expected.csv": false, "t-2_expected.csv": false, "t.expected.old.csv": false, "t-export.csv": false, "expected.go": false,
+	} {
+		dir := t.TempDir()
+		testenv.WriteFiles(t, dir, map[string]string{"t.csv": "1,(1)\n", name: "1,balance,1,10\n"})
+		p, err := new(Options).Read(filepath.Join(dir, "t.csv"))
+		if err != nil {
+			t.Fatal(err)
+		}
+		read := p.Expected != nil // a file system may ignore case
+		if noticed := read || strings.Contains(strings.Join(p.Warnings, ""), name); noticed != meant {
+			t.Errorf("%s: warnings %q", name, p.Warnings)
+		}
+	}
+}
+
+func TestAStoredRowWithTwoMeaningsStillOpens(t *testing.T) {
+	dir, row := t.TempDir(), []byte("1,throughput,,>=1.000\n")
+	testenv.WriteFiles(t, dir, map[string]string{TestSetInput: "1,(1)\n"})
+	var p Plan
+	if err := p.ReadRecorded(dir, filepath.Join(dir, ExpectedInput), row); err != nil || p.Warned != 1 || !p.Expected[0].Holds(1) {
+		t.Errorf("stored: %v, warnings %q", err, p.Warnings)
+	}
+	if err := new(Plan).ReadRecorded(dir, "new.csv", row); err == nil {
+		t.Error("a new file with that row is accepted")
+	}
+}
