@@ -14,12 +14,12 @@ import (
 	"google.golang.org/grpc/codes"
 	"google.golang.org/grpc/status"
 
+	"paxbank/client/links"
 	"paxbank/client/quota"
 	"paxbank/client/rpc"
 	"paxbank/internal/auth"
 	"paxbank/internal/grpcopts"
 	"paxbank/internal/topology"
-	"paxbank/internal/topologypb"
 	pb "paxbank/proto/paxbank/v1"
 )
 
@@ -109,6 +109,7 @@ type bank struct {
 	nodes       []*peer // all, in topology order
 	leaders     []atomic.Int32
 	epoch, hash uint64
+	proxy       *links.Links // nil without a delay
 
 	mu   sync.Mutex
 	live map[string]bool
@@ -138,6 +139,9 @@ func connect(t *topology.Topology, access *auth.Access) (*bank, error) {
 func (b *bank) close() {
 	for _, p := range b.nodes {
 		p.close()
+	}
+	if b.proxy != nil {
+		b.proxy.Close() // an error has no consequence now
 	}
 }
 
@@ -193,9 +197,8 @@ func (b *bank) reset(ctx context.Context) error {
 		return err
 	}
 	b.epoch = max(epoch.Load(), b.epoch) + 1
-	description := topologypb.ToProto(b.topology)
 	err = b.each(ctx, resetTimeout, func(ctx context.Context, p *peer) error {
-		r, err := pb.NewControlClient(p.connection()).Configure(ctx, &pb.ConfigureRequest{NodeId: p.id, Topology: description, Epoch: b.epoch})
+		r, err := pb.NewControlClient(p.connection()).Configure(ctx, &pb.ConfigureRequest{NodeId: p.id, Topology: b.told(p.id), Epoch: b.epoch})
 		if err != nil {
 			return fmt.Errorf("not configured: %w", err)
 		}
@@ -213,6 +216,12 @@ func (b *bank) reset(ctx context.Context) error {
 	}
 	if err := b.awaitLeaders(ctx); err != nil {
 		return err
+	}
+	if b.missesPorts() { // the proxy may have refused calls, so the bank begins again
+		if _, err := b.proxy.MirrorPorts(); err != nil {
+			return err
+		}
+		return b.reset(ctx)
 	}
 	return b.awaitSubmit(ctx)
 }
@@ -275,10 +284,11 @@ func await(ctx context.Context, timeout time.Duration, poll func(context.Context
 	})
 }
 
+// awaitLeaders waits until every cluster with a majority has a leader, or the proxy turns out to be in their way.
 func (b *bank) awaitLeaders(ctx context.Context) error {
 	return await(ctx, leaderTimeout, func(ctx context.Context) string {
 		for c := range b.clusters {
-			if b.quorum(c) && b.findLeader(ctx, c) < 0 {
+			if b.quorum(c) && b.findLeader(ctx, c) < 0 && !b.missesPorts() {
 				return "cluster " + b.topology.Clusters[c].ID + " to elect a leader"
 			}
 		}

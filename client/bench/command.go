@@ -46,7 +46,7 @@ const (
 
 // Command is `client bench`, filled in by the command line.
 type Command struct {
-	Preset       string         `arg:"" optional:"" placeholder:"PRESET" help:"A workload with a name: course-200, course-2000, course-30000, course-5x5, smallbank, ycsb-a, ycsb-b, ycsb-c. Flags override it. Default: intra-shard transfers, uniform."`
+	Preset       string         `arg:"" optional:"" placeholder:"PRESET" help:"A workload with a name: course-200, course-2000, course-30000, course-5x5, smallbank, ycsb-a, ycsb-b, ycsb-c. Flags override it. The preset cost runs no load, and gives the message delays, messages and bytes of one transfer. Default: intra-shard transfers, uniform."`
 	Transactions *int64         `placeholder:"N" help:"Measure N transactions."`
 	Duration     *time.Duration `placeholder:"10s" help:"Measured time (default 10s)."`
 	Warmup       *time.Duration `placeholder:"2s" help:"Time under load before the measurement (default 2s, with --transactions 0s)."`
@@ -64,13 +64,14 @@ type Command struct {
 	Reshard      time.Duration  `placeholder:"10s" help:"At this time of the measurement, move items so that fewer transfers are cross-shard, and report what it changes. Default workload: --groups 300."`
 	Seed         uint64         `default:"1" help:"Seed of the random operations."`
 	Repeat       int            `default:"1" help:"Number of runs, each on a fresh bank. Prints the median and its 95 % interval."`
-	Sweep        string         `placeholder:"rate=1000,2000" help:"Measure once for each value of one flag: rate, clients, inflight, cross, read, skew, clusters, nodes-per-cluster or items. Gives one table, sweep.csv, and latency against throughput in sweep.svg."`
-	Threshold    []string       `sep:"none" placeholder:"'p99 cross <=20ms'" help:"End with exit code 1 unless this holds. Written like a speed row of an expected file: throughput, mean, p50, p90, p95, p99, p99.9 or max; for a latency also intra, cross or read; a comparison. May be repeated."`
+	Sweep        string         `placeholder:"rate=1000,2000" help:"Measure once for each value of one flag: rate, clients, inflight, cross, read, skew, delay, clusters, nodes-per-cluster or items. Gives one table, sweep.csv, and latency against throughput in sweep.svg."`
+	Threshold    []string       `sep:"none" placeholder:"'p99 cross <=20ms'" help:"End with exit code 1 unless this holds. Written like a speed row of an expected file: throughput, mean, p50, p90, p95, p99, p99.9 or max; for a latency also intra, cross or read; a comparison. With the preset cost: delays, messages or bytes; intra or cross; a comparison. May be repeated."`
 	Serve        bool           `help:"Measure nothing: keep a fresh bank running for a client of your own until Ctrl-C. Prints the addresses and grpcurl commands."`
 	Fail         []string       `placeholder:"n1@5s" help:"Fail a node at this time of the measurement. May be repeated."`
 	Recover      []string       `placeholder:"n1@8s" help:"Recover a failed node."`
 	Fault        string         `enum:"pause,kill" default:"pause" help:"How nodes fail: pause (disconnect) or kill (kill -9, restarted from its disk)."`
 	Deadline     time.Duration  `default:"5s" help:"Deadline of an operation, from when it is due."`
+	Delay        string         `placeholder:"20ms" help:"Delay every message between nodes by this time, one way. With 1ms,40ms the second time is that between clusters. The preset cost measures from a twentieth of it to twice as much (default there: 40ms)."`
 	Compare      []string       `placeholder:"RUN_DIR" help:"Compare with this earlier benchmark, and draw both. With two directories, compare these and measure nothing."`
 	Floor        bool           `help:"Also measure the baseline, the best that this machine can do: fsync, unary calls and streamed messages between two processes."`
 	JSON         bool           `name:"json" help:"Print only the result, as JSON."`
@@ -129,6 +130,10 @@ func (c *Command) Check(env Env) error {
 			return err
 		}
 	}
+	if c.Preset == costPreset {
+		_, err := c.checkCost(&env)
+		return err
+	}
 	_, err := c.points(env)
 	return err
 }
@@ -159,6 +164,9 @@ func (c *Command) Run(ctx context.Context, env Env) (exitCode int, err error) {
 	}
 	if err := c.Check(env); err != nil {
 		return exitUsage, err
+	}
+	if c.Preset == costPreset {
+		return c.cost(ctx, env)
 	}
 	points, err := c.points(env)
 	if err != nil {
@@ -305,6 +313,9 @@ func open(ctx context.Context, p *plan, env Env) (s *setup, err error) {
 		t, access = s.processes.Topology(), s.processes.Access()
 	}
 	s.bank, err = connect(t, access)
+	if err == nil && p.proxied {
+		err = s.startProxy()
+	}
 	return s, err
 }
 
@@ -338,7 +349,7 @@ func (s *setup) repetition(ctx context.Context, c *Command, n int) (*Run, error)
 	}
 	s.env.Progress("resetting the nodes")
 	if err := s.bank.reset(ctx); err != nil {
-		return nil, err
+		return nil, s.plan.blameDelay(err)
 	}
 	l := s.plan.load
 	if err := s.chooseStreams(ctx, &l); err != nil {
@@ -375,6 +386,9 @@ func (s *setup) repetition(ctx context.Context, c *Command, n int) (*Run, error)
 	a := e.audit(ctx, before, all.commits)
 	if ctx.Err() != nil { // the checks were cut short
 		return nil, ctx.Err()
+	}
+	if err := s.undelayed(); err != nil && !a.failed() {
+		return nil, err // its figures would claim a delay that it did not have
 	}
 	if runErr != nil {
 		a.problems = append(a.problems, runErr.Error())
@@ -426,7 +440,7 @@ func (s *setup) restartKilled(ctx context.Context) error {
 		if err != nil {
 			return err
 		}
-		if err := s.bank.peer(id).dial(address); err != nil {
+		if err := s.bank.moved(id, address); err != nil {
 			return err
 		}
 	}

@@ -32,6 +32,9 @@
 // ten samples beyond them are omitted, and so are confidence intervals of fewer than six
 // runs.
 //
+// With --delay the nodes talk through the proxy of package links. The preset cost runs no
+// load: it observes single transfers there, and package cost derives the figures.
+//
 // With --floor the baseline is measured as well: how many syncs and messages the same
 // machine can do at best.
 package bench

@@ -8,7 +8,6 @@ import (
 	"strings"
 	"time"
 
-	"paxbank/internal/topologypb"
 	pb "paxbank/proto/paxbank/v1"
 )
 
@@ -106,13 +105,13 @@ func (n *nemesis) inject(ctx context.Context, ev *event, p *peer) error {
 	if err != nil {
 		return err
 	}
-	if err := p.dial(address); err != nil {
+	if err := b.moved(p.id, address); err != nil {
 		return err
 	}
 	callCtx, cancel = context.WithTimeout(ctx, resetTimeout)
 	defer cancel()
 	// With the epoch unchanged, the node continues with the state on its disk.
-	request := &pb.ConfigureRequest{NodeId: p.id, Topology: topologypb.ToProto(b.topology), Epoch: b.epoch, Existing: true}
+	request := &pb.ConfigureRequest{NodeId: p.id, Topology: b.told(p.id), Epoch: b.epoch, Existing: true}
 	if _, err := pb.NewControlClient(p.connection()).Configure(callCtx, request); err != nil {
 		return fmt.Errorf("not configured: %w", err)
 	}

@@ -98,6 +98,7 @@ type csvRow struct {
 	DurationSeconds   string `csv:"duration_s"`
 	NotStarted        string `csv:"not_started"`
 	Due               string `csv:"due"`
+	Delay             string `csv:"delay"`
 }
 
 // csv writes performance.csv.
@@ -111,7 +112,7 @@ func (r *Result) csv(w io.Writer) error {
 				Seed: s.Seed, Clients: s.Clients, Inflight: s.Inflight, Loop: s.Loop, TargetPerS: fmt.Sprint(s.TargetPerS),
 				WarmupSeconds: fmt.Sprint(s.WarmupSeconds), Commit: s.Commit, Host: s.Host, Fsync: s.Fsync,
 				Clusters: s.Clusters, Nodes: s.Nodes, ReadPercent: fmt.Sprint(s.ReadPercent), Submission: s.Submission, Reads: s.Reads,
-				DurationSeconds: fmt.Sprint(s.DurationSeconds)}
+				DurationSeconds: fmt.Sprint(s.DurationSeconds), Delay: s.Delay}
 			if c != nil {
 				row.Committed, row.Aborted, row.InsufficientFunds = fmt.Sprint(c.Committed), fmt.Sprint(c.Aborted), fmt.Sprint(c.InsufficientFunds)
 				row.Unavailable, row.Invalid, row.Unknown = fmt.Sprint(c.Unavailable), fmt.Sprint(c.Invalid), fmt.Sprint(c.Unknown)
@@ -164,6 +165,9 @@ func (r *Result) goBench(w io.Writer) error {
 	p.line("mix: %s\nhot: %s\nread-level: %s\nfaults: %s", s.Mix, orNone(s.Hot), cmp.Or(s.ReadLevel, "linearizable"), orNone(s.FaultsBy))
 	p.line("rate: %s\nclients: %d\ninflight: %d", exact(s.TargetPerS), s.Clients, s.Inflight)
 	p.line("clusters: %d\nnodes: %d\nitems: %d\ninitial-balance: %d", s.Clusters, s.Nodes, s.Items, s.InitialBalance)
+	if s.Delay != "" { // so that results without one still compare with those of earlier releases
+		p.line("delay: %s", s.Delay)
+	}
 	name := cmp.Or(s.Preset, "transfers")
 	word := strings.NewReplacer(" ", "_", "/", "_", "(", "", ")", "")
 	name = fmt.Sprintf("Benchmark%s%s/cross=%g/skew=%g/loop=%s/%s", strings.ToUpper(name[:1]), name[1:], s.CrossPercent, s.Skew,

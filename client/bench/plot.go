@@ -181,6 +181,6 @@ func (c *canvas) draw(points []sweepPoint, flag string) {
 	}
 	c.text(plotRight, legendY+4, `text-anchor="end" fill="#444"`, "labels: --"+flag)
 	for i, p := range points {
-		c.label(place(i, p.Result.median((*Run).p50)), number(p.Value))
+		c.label(place(i, p.Result.median((*Run).p50)), number(p.Value)+sweptUnits[flag])
 	}
 }

@@ -35,6 +35,7 @@ var presets = []preset{
 	{name: "course-30000", what: "30,000 writes, intra-shard, uniform", transactions: 30_000},
 	{name: "course-5x5", what: "2,000 transactions on 5 clusters of 5, 80 % writes, 20 % of them cross-shard, uniform",
 		mix: mix{Reads: 0.2, Cross: 0.2}, transactions: 2000, clusters: 5, nodes: 5},
+	{name: costPreset, what: "the message delays, messages and bytes of one transfer"},
 	{name: "smallbank", what: "the six operations of SmallBank, 20 % of those with two customers cross-shard",
 		mix: mix{Cross: 0.2, SmallBank: true}, mapping: smallBankMapping()},
 	{name: "ycsb-a", what: "50 % reads, 50 % updates, zipf 0.99", mix: mix{Reads: 0.5, Theta: 0.99}, mapping: ycsbMapping},

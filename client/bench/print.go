@@ -8,6 +8,8 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+
+	"paxbank/client/internal/reading/netdelay"
 )
 
 // section is a table of the result, with a title and a remark below it, which may be empty.
@@ -138,11 +140,7 @@ func (r *Result) sections() []section {
 			fmt.Sprintf("One fsync of 4 KiB takes %s at the median.", optional(f.FsyncMicros.P50, duration)))
 	}
 
-	rows = nil
-	for _, t := range r.Thresholds {
-		rows = append(rows, []string{t.Threshold, t.Got, thresholdWords[t.Verdict]})
-	}
-	add("Thresholds", []string{"Threshold", ">Got", "Result"}, rows, "")
+	add("Thresholds", thresholdHeader, thresholdRows(r.Thresholds), "")
 	return all
 }
 
@@ -170,6 +168,9 @@ func (r *Result) remarks() []string {
 				all = append(all, fmt.Sprintf("run %d: %s", i+1, text))
 			}
 		}
+	}
+	if r.strainedByDelay() {
+		all = append(all, netdelay.LikelyCause(r.Settings.Delay))
 	}
 	if r.behindRuns() > 0 {
 		all = append(all, fmt.Sprintf("The bank did not keep up with %s operations/s%s: the latencies are those of a growing queue. Lower --rate.",
@@ -361,6 +362,7 @@ func (s *Settings) rows() [][]string {
 	}
 	add("warm-up", "%g s", s.WarmupSeconds)
 	add("deadline", "%g s", s.DeadlineSeconds)
+	addIfSet("delay", s.Delay)
 	add("bank", "%d clusters, %d nodes, %s items of %s", s.Clusters, s.Nodes, count(s.Items), count(s.InitialBalance))
 	addIfSet("nodes", s.NodeCommand)
 	addIfSet("faults by", s.FaultsBy)
@@ -384,6 +386,9 @@ func (s *Settings) brief() string {
 	}
 	if s.CrossPercent > 0 {
 		text += fmt.Sprintf(", %g %% of the transfers cross-shard", s.CrossPercent)
+	}
+	if s.Delay != "" {
+		text += "; delay " + s.Delay
 	}
 	if s.TargetPerS > 0 {
 		return text + fmt.Sprintf("; %s operations/s on %d nodes", number(s.TargetPerS), s.Nodes)

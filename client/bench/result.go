@@ -181,6 +181,7 @@ type Settings struct {
 	DurationSeconds float64  `json:"duration_s,omitempty"`
 	WarmupSeconds   float64  `json:"warmup_s"`
 	DeadlineSeconds float64  `json:"deadline_s"`
+	Delay           string   `json:"delay,omitempty"` // between the nodes, as --delay takes it
 	Clusters        int      `json:"clusters"`
 	Nodes           int      `json:"nodes"`
 	Items           int64    `json:"items"`

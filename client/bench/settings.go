@@ -7,6 +7,7 @@ import (
 	"strconv"
 	"time"
 
+	"paxbank/client/internal/reading/netdelay"
 	"paxbank/client/testset"
 	"paxbank/internal/topology"
 )
@@ -34,6 +35,10 @@ type plan struct {
 	settings Settings
 	// thresholds are those about operations that the load has.
 	thresholds []testset.Expectation
+	limits     []costLimit // those of the preset cost
+	// proxied: the nodes talk through a proxy, which gives their messages the delay.
+	proxied bool
+	delay   netdelay.Delay
 }
 
 // plan checks the flags against each other and against the topology.
@@ -76,7 +81,7 @@ func (c *Command) plan(env *Env) (*plan, error) {
 		return nil, err
 	}
 	p.settings = c.settings(env, p, chosen, items)
-	return p, nil
+	return p, c.checkDelay(env, p)
 }
 
 // checkProfile checks that the other flags allow --profile.

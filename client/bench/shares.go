@@ -19,6 +19,9 @@ type Shares struct {
 
 // Shares returns the workload that the preset and the flags describe, after checking it against a bank.
 func (c *Command) Shares(t *topology.Topology) (Shares, error) {
+	if c.Preset == costPreset {
+		return Shares{}, errors.New("the preset cost needs a delay between the nodes, which paxbank cannot apply to those of a console")
+	}
 	p, err := c.plan(&Env{Topology: t})
 	if err != nil {
 		return Shares{}, err

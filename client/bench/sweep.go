@@ -13,7 +13,9 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"time"
 
+	"paxbank/client/internal/reading/netdelay"
 	"paxbank/internal/topology"
 )
 
@@ -22,7 +24,7 @@ const sweepSchema = "paxbank.sweep/1"
 
 // The flags that can be swept: shares and rates, counts, and the size of the bank.
 var (
-	sweptNumbers = []string{"rate", "cross", "read", "skew"}
+	sweptNumbers = []string{"rate", "cross", "read", "skew", "delay"}
 	sweptCounts  = []string{"clients", "inflight"}
 	sweptSizes   = []string{"clusters", "nodes-per-cluster", "items"}
 )
@@ -69,6 +71,9 @@ func (c *Command) points(env Env) ([]*point, error) {
 
 // set gives a flag its value at this point, and checks the benchmark.
 func (p *point) set(flag, text string) (err error) {
+	if flag == "delay" {
+		return p.setDelay(text)
+	}
 	v, err := strconv.ParseFloat(text, 64)
 	n := int(v)
 	switch {
@@ -103,6 +108,24 @@ func (p *point) set(flag, text string) (err error) {
 	p.plan, err = p.command.plan(&p.env)
 	return err
 }
+
+// setDelay is set for the delay, whose value is in milliseconds.
+func (p *point) setDelay(text string) (err error) {
+	if text == "" {
+		return errors.New("a value is missing")
+	}
+	p.command.Delay = text
+	if p.plan, err = p.command.plan(&p.env); err == nil {
+		p.value = float64(p.plan.delay.Within) / float64(time.Millisecond)
+	}
+	return err
+}
+
+// sweptUnits has the unit of a flag's values, if they have one.
+var sweptUnits = map[string]string{"delay": "ms"}
+
+// label returns a value as it is shown.
+func (s *sweep) label(value float64) string { return number(value) + sweptUnits[s.Flag] }
 
 // resized returns the bank of the command line with one of its sizes changed.
 func (p *point) resized(flag string, n int) (*topology.Topology, error) {
@@ -144,12 +167,12 @@ func (c *Command) sweep(ctx context.Context, env Env, points []*point) (exitCode
 		p := points[i]
 		p.env.Progress = func(text string) {
 			if text != "" {
-				text = fmt.Sprintf("%s %s (%d of %d): %s", s.Flag, number(p.value), i+1, len(points), text)
+				text = fmt.Sprintf("%s %s (%d of %d): %s", s.Flag, s.label(p.value), i+1, len(points), text)
 			}
 			env.Progress(text)
 		}
 		if env.Dir != "" {
-			p.env.Dir = filepath.Join(env.Dir, s.Flag+"-"+exact(p.value))
+			p.env.Dir = filepath.Join(env.Dir, s.Flag+"-"+exact(p.value)+sweptUnits[s.Flag])
 			if err = os.Mkdir(p.env.Dir, 0o755); err != nil {
 				exitCode = exitInternal
 				break
@@ -216,6 +239,9 @@ func (s *sweep) conditions() []string {
 	if t.Submission != "stream" {
 		add("", "unary calls")
 	}
+	if t.Delay != "" {
+		add("delay", "delay "+t.Delay)
+	}
 	if t.FaultsBy != "" {
 		add("", "with faults")
 	}
@@ -236,11 +262,14 @@ func (s *sweep) print(w io.Writer) error {
 	var remarks []string
 	behind, busy := false, 0.0
 	for _, p := range s.Points {
-		r, name := p.Result, s.Flag+" "+number(p.Value)
-		rows = append(rows, []string{number(p.Value), optional(r.median((*Run).committedPerS), rate), optional(r.median((*Run).p50), duration),
+		r, name := p.Result, s.Flag+" "+s.label(p.Value)
+		rows = append(rows, []string{s.label(p.Value), optional(r.median((*Run).committedPerS), rate), optional(r.median((*Run).p50), duration),
 			optional(r.median((*Run).p99), duration), strings.Join(append([]string{r.verdict()}, r.cautions()...), ", ")})
 		if r.Verdict != Pass {
 			remarks = append(remarks, name+": "+strings.Join(r.Problems, "; "))
+		}
+		if r.strainedByDelay() {
+			remarks = append(remarks, netdelay.LikelyCause(r.Settings.Delay))
 		}
 		for _, t := range r.Thresholds {
 			if t.Verdict != Pass {
@@ -268,7 +297,7 @@ func (s *sweep) print(w io.Writer) error {
 
 // csv writes a row for each point: the medians, each with its 95 % interval if there is one.
 func (s *sweep) csv(w io.Writer) error {
-	header := []string{s.Flag, "verdict", "runs", "runs_behind_schedule", "runs_machine_busy"}
+	header := []string{strings.TrimSuffix(s.Flag+"_"+sweptUnits[s.Flag], "_"), "verdict", "runs", "runs_behind_schedule", "runs_machine_busy"}
 	for _, q := range repeated {
 		header = append(header, q.name, q.name+"_low", q.name+"_high")
 	}

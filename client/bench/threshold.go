@@ -20,9 +20,21 @@ type threshold struct {
 
 var thresholdWords = map[string]string{Pass: "met", Fail: "MISSED", Unknown: "not known"}
 
+var thresholdHeader = []string{"Threshold", ">Got", "Result"}
+
+func thresholdRows(all []threshold) (rows [][]string) {
+	for _, t := range all {
+		rows = append(rows, []string{t.Threshold, t.Got, thresholdWords[t.Verdict]})
+	}
+	return rows
+}
+
 // addThresholds gives each point the thresholds about operations that it has.
 func (c *Command) addThresholds(points []*point) error {
 	for _, text := range c.Threshold {
+		if costLimitForm.MatchString(text) {
+			return fmt.Errorf("--threshold %q limits the cost of one transfer: add the preset cost", text)
+		}
 		var e testset.Expectation
 		if err := e.ParseSpeed(text); err != nil {
 			return fmt.Errorf("--threshold %q: %w", text, err)

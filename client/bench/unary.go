@@ -68,7 +68,7 @@ type answer struct {
 }
 
 // execute executes an operation and records its outcome.
-func (c *caller) execute(ctx context.Context, o *op) {
+func (c *caller) execute(ctx context.Context, o *op) outcome {
 	e := c.engine
 	c.timestamp++
 	p := unaryCall{caller: c, op: o}
@@ -96,6 +96,7 @@ func (c *caller) execute(ctx context.Context, o *op) {
 		// until the transfer is resolved.
 		c.id, c.timestamp = e.resolver.newID(), 0
 	}
+	return out
 }
 
 // unaryCall is one operation with its attempts.

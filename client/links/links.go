@@ -34,6 +34,8 @@ type Options struct {
 	Listen func(from, to string) (net.Listener, error)
 	// Messages: also record what messages say, not only when something passes.
 	Messages bool
+	// Opaque: with Messages, also record the size of each piece of another protocol than gRPC, without a method.
+	Opaque bool
 	// Only selects the links that are made. nil: all.
 	Only func(from, to string) bool
 	// Reset: a cut link resets a connection as soon as something is sent on it, like a process that has
@@ -84,6 +86,7 @@ type link struct {
 	opened    int
 	// out and back are the delays of what from and to send.
 	out, back time.Duration
+	latency   time.Duration // their part that is no fault
 }
 
 // Possible reports why nodes at the addresses of a topology cannot have links, or nil.
@@ -116,7 +119,7 @@ func New(t *topology.Topology, o Options) (*Links, error) {
 		o.Listen = func(string, string) (net.Listener, error) { return net.Listen("tcp", "127.0.0.1:0") }
 	}
 	l := &Links{topology: t, options: o, nodes: map[string]string{}, links: map[pair]*link{}, gates: map[pair]*gate{}, failed: map[string]bool{}}
-	l.recorder.messages = o.Messages
+	l.recorder.messages, l.recorder.opaque = o.Messages, o.Opaque
 	l.done, l.cancel = context.WithCancel(context.Background())
 	nodes := t.Nodes()
 	for _, n := range nodes {
@@ -221,6 +224,7 @@ func (l *Links) change(do func()) {
 		was := k.cut
 		k.cut, k.out = stateOf(l.faults, k.from, k.to)
 		_, k.back = stateOf(l.faults, k.to, k.from)
+		k.out, k.back = k.out+k.latency, k.back+k.latency
 		for c := range k.conns {
 			switch {
 			case was && !k.cut:

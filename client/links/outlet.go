@@ -12,6 +12,10 @@ import (
 // network does whose buffers are full, until the first of it is due.
 const maxHeld = 1 << 20
 
+// heldPerMillisecond is how much more is held for each millisecond of delay, up to maxDelayed. It is what a link of
+// 2 Gbit/s has under way, so that a delay does not limit the bandwidth.
+const heldPerMillisecond, maxDelayed = 256 << 10, 32 << 20
+
 // outlet writes one direction of a connection.
 type outlet struct {
 	to      net.Conn
@@ -52,6 +56,7 @@ func (o *outlet) send(all []byte, frames []frame) error {
 		return err
 	}
 	due := time.Now().Add(delay)
+	limit := maxHeld + int(min(delay.Milliseconds()*heldPerMillisecond, maxDelayed))
 	for _, f := range frames {
 		if o.overtakes(&f) {
 			if _, err := o.to.Write(f.bytes); err != nil {
@@ -59,7 +64,7 @@ func (o *outlet) send(all []byte, frames []frame) error {
 			}
 			continue
 		}
-		for o.size+len(f.bytes) > maxHeld && o.size > 0 && !o.closed {
+		for o.size+len(f.bytes) > limit && o.size > 0 && !o.closed {
 			o.room.Wait()
 		}
 		if o.closed {

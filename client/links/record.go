@@ -37,7 +37,7 @@ type Recording struct {
 
 // recorder keeps what passes the links.
 type recorder struct {
-	messages bool
+	messages, opaque bool
 
 	mu    sync.Mutex
 	on    bool
@@ -167,7 +167,11 @@ func (t *tap) see(direction int, frames []frame, delay time.Duration, lost bool)
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	for i := range frames {
-		if f := &frames[i]; !t.broken && !f.opaque && f.stream != 0 {
+		f := &frames[i]
+		if f.opaque && t.opaque {
+			t.sent(trace.Sent{From: from, To: to, Answer: direction == answering, Lost: lost, Size: len(f.bytes)}, delay)
+		}
+		if !t.broken && !f.opaque && f.stream != 0 {
 			t.frame(direction, f, trace.Sent{From: from, To: to, Answer: direction == answering, Lost: lost}, delay)
 		}
 	}

@@ -48,6 +48,8 @@ var pure = map[string]purity{
 	"client/internal/reading/condition":          {distant: true},
 	"client/internal/judge/states":               {durations: true},
 	"client/internal/nodes/progress":             {durations: true},
+	"client/internal/measuring/cost":             {durations: true, distant: true},
+	"client/internal/reading/netdelay":           {durations: true},
 	"client/internal/measuring/pace":             {durations: true, distant: true},
 	"client/internal/consoles/operator/screen":   {distant: true},
 	"client/internal/consoles/operator/rest":     {durations: true},

@@ -85,6 +85,8 @@ func (c *benchCommand) run(d *cli) (int, error) {
 	name := "bench"
 	if c.Serve {
 		name = "serve"
+	} else if c.Preset == "cost" { // --compare cannot use its result
+		name = "cost"
 	}
 	latest := filepath.Join(c.Results, name, "latest")
 	previous, _ := os.Readlink(latest) // "" if there is none
@@ -99,6 +101,8 @@ func (c *benchCommand) run(d *cli) (int, error) {
 		d.note("report: %s", harness.Shown(page))
 	case exists(plot):
 		d.note("plot: %s, with its figures in sweep.csv", harness.Shown(plot))
+	case exists(filepath.Join(env.Dir, "cost.json")):
+		d.note("results in %s", harness.Shown(env.Dir))
 	default:
 		d.note("logs of the nodes in %s", harness.Shown(env.Dir))
 		// Without a result, --compare needs the link to stay with the last benchmark.

@@ -34,7 +34,7 @@ type benchConsoleFlags struct {
 // notForConsoles are the flags of bench that need nodes which paxbank drives itself.
 var notForConsoles = []string{
 	"--transactions", "--duration", "--warmup", "--clients", "--inflight", "--rate", "--arrivals", "--unary", "--read-level", "--groups", "--reshard",
-	"--fail", "--recover", "--fault", "--deadline", "--compare", "--sweep", "--threshold", "--serve", "--floor", "--cpuprofile", "--profile",
+	"--fail", "--recover", "--fault", "--deadline", "--delay", "--compare", "--sweep", "--threshold", "--serve", "--floor", "--cpuprofile", "--profile",
 	"--node-cmd", "--server", "--attach", "--early-release", "--fault-cmd", "--tls",
 }
 

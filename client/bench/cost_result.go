@@ -1,0 +1,186 @@
+package bench
+
+import (
+	"errors"
+	"fmt"
+	"io"
+	"maps"
+	"regexp"
+	"slices"
+	"strings"
+	"time"
+
+	"paxbank/client/internal/measuring/cost"
+	"paxbank/client/internal/reading/condition"
+)
+
+// costResult is the result of the preset cost, and the content of cost.json.
+type costResult struct {
+	Schema       string         `json:"schema"`
+	Verdict      string         `json:"verdict"`
+	Problems     []string       `json:"problems,omitempty"`
+	Clusters     int            `json:"clusters"`
+	Nodes        int            `json:"nodes"`
+	NodeCommand  string         `json:"node_command,omitempty"`
+	EarlyRelease bool           `json:"early_release,omitempty"`
+	Transfers    []transferCost `json:"transfers"` // by kind
+	Idle         cost.Figures   `json:"idle_per_s"`
+	Thresholds   []threshold    `json:"thresholds,omitempty"`
+}
+
+// transferCost is the cost of one kind of transfer, with the latencies from which its delays follow.
+type transferCost struct {
+	Kind      string       `json:"kind"`
+	Bank      cost.Figures `json:"bank"`
+	Specified cost.Figures `json:"specified"`
+	Timings   []timing     `json:"timings,omitempty"`
+}
+
+type timing struct {
+	DelayMicros   int64 `json:"delay_us"`
+	Transfers     int   `json:"transfers"`
+	FastestMicros int64 `json:"fastest_us"`
+}
+
+func newCostResult(p *plan) *costResult {
+	s := &p.settings
+	r := &costResult{Schema: "paxbank.cost/1", Clusters: s.Clusters, Nodes: s.Nodes, NodeCommand: s.NodeCommand, EarlyRelease: s.EarlyRelease}
+	var specified [2]cost.Figures
+	size := len(p.topology.Clusters[0].Nodes)
+	specified[intra], specified[cross] = cost.Specified(size)
+	for receiver, k := range p.transferKinds() {
+		t := transferCost{Kind: kindNames[k]}
+		if len(p.topology.Clusters[receiver].Nodes) == size { // the counts are for clusters of one size
+			t.Specified = specified[k]
+		}
+		r.Transfers = append(r.Transfers, t)
+	}
+	return r
+}
+
+func (t *transferCost) setLatencies(l cost.Latencies) {
+	t.Bank.Delays, t.Timings = l.Delays(), nil
+	for _, delay := range slices.Sorted(maps.Keys(l)) {
+		t.Timings = append(t.Timings, timing{delay.Microseconds(), len(l[delay]), slices.Min(l[delay]).Microseconds()})
+	}
+}
+
+// conclude sets the verdict. The figures of a wrong bank, and of one that bypasses the proxy, are withdrawn.
+func (r *costResult) conclude(a *audit, bypass, stopped error) {
+	r.Verdict, r.Problems = Pass, a.problems
+	if err := errors.Join(bypass, stopped); err != nil {
+		r.Problems = append(strings.Split(err.Error(), "\n"), r.Problems...)
+	}
+	switch {
+	case a.failed():
+		r.Verdict = Fail
+	case len(r.Problems) > 0:
+		r.Verdict = Unknown
+	}
+	if a.failed() || bypass != nil {
+		r.Idle = cost.Figures{}
+		for i := range r.Transfers {
+			r.Transfers[i].Bank, r.Transfers[i].Timings = cost.Figures{}, nil
+		}
+	}
+}
+
+// costLimit is a threshold such as "delays cross <=10".
+type costLimit struct {
+	text, figure string
+	kind         kind
+	allowed      condition.Set
+}
+
+var costLimitForm = regexp.MustCompile(`^\s*(delays|messages|bytes)[\s,]*(intra|cross|)[\s,]*(.*)$`)
+
+func parseCostLimits(texts []string, measured []kind) (all []costLimit, err error) {
+	for _, text := range texts {
+		parts := costLimitForm.FindStringSubmatch(strings.ToLower(text))
+		if parts == nil || parts[2] == "" {
+			return nil, fmt.Errorf("--threshold %q: with the preset cost, write delays, messages or bytes, then intra or cross, as in 'delays cross <=10'", text)
+		}
+		l := costLimit{text: strings.Join(parts[1:], " "), figure: parts[1], kind: kind(slices.Index(kindNames[:], parts[2]))}
+		if !slices.Contains(measured, l.kind) {
+			return nil, fmt.Errorf("--threshold %q: the bank has only one cluster", text)
+		}
+		if l.allowed, err = condition.Parse(parts[3], condition.Whole); err != nil {
+			return nil, fmt.Errorf("--threshold %q: %w", text, err)
+		}
+		all = append(all, l)
+	}
+	return all, nil
+}
+
+// verdict says whether all numbers of a range meet the limit, or none.
+func (l *costLimit) verdict(got *cost.Range) string {
+	if got == nil {
+		return Unknown
+	}
+	met := l.allowed.Has(got.Low)
+	for v := got.Low; v <= got.High; v++ {
+		if l.allowed.Has(v) != met {
+			return Unknown
+		}
+	}
+	if met {
+		return Pass
+	}
+	return Fail
+}
+
+// check adds the thresholds to the result and its verdict.
+func (r *costResult) check(limits []costLimit) {
+	for _, l := range limits {
+		f := r.Transfers[l.kind].Bank
+		got := map[string]*cost.Range{"delays": f.Delays, "messages": f.Messages, "bytes": f.Bytes}[l.figure]
+		r.Thresholds = append(r.Thresholds, threshold{Threshold: l.text, Got: rangeText(got), Verdict: l.verdict(got)})
+		r.Verdict = worse(r.Verdict, l.verdict(got))
+	}
+}
+
+func rangeText(r *cost.Range) string {
+	switch {
+	case r == nil:
+		return "not known"
+	case r.Certain():
+		return number(r.Low)
+	}
+	return number(r.Low) + " to " + number(r.High)
+}
+
+func (r *costResult) json(w io.Writer) error { return writeJSON(w, r) }
+
+func (r *costResult) print(w io.Writer) error {
+	var costs, timings [][]string
+	var closing []string
+	for _, t := range r.Transfers {
+		costs = append(costs, []string{t.Kind, rangeText(t.Bank.Delays), rangeText(t.Specified.Delays),
+			rangeText(t.Bank.Messages), rangeText(t.Specified.Messages), rangeText(t.Bank.Bytes)})
+		closing = append(closing, t.Kind+" "+rangeText(t.Bank.Delays))
+		for _, at := range t.Timings {
+			if at.Transfers < cost.MinSamples {
+				continue
+			}
+			delay := time.Duration(at.DelayMicros) * time.Microsecond
+			timings = append(timings, []string{t.Kind, delay.String(), count(int64(at.Transfers)), duration(float64(at.FastestMicros))})
+		}
+	}
+	p := &printer{w: w}
+	p.line("cost: one transfer at a time on %d nodes", r.Nodes)
+	p.table("Latency under a delay between the nodes", []string{"Kind", ">Delay", ">Transfers", ">Fastest"}, timings)
+	p.table("Cost of one transfer", []string{"Kind", ">Delays", ">Specified", ">Messages", ">Specified", ">Bytes"}, costs)
+	p.line("Delays are the messages between nodes that the answer waits for, one after the\nother. A range means that noise or the bank's timers leave a doubt.")
+	switch {
+	case r.Idle.Messages != nil:
+		p.line("Not counted: %.0f heartbeat messages and %s bytes a second.", r.Idle.Messages.Low, rangeText(r.Idle.Bytes))
+	case r.Idle.Bytes != nil:
+		p.line("Not counted: %s bytes of heartbeats a second.\nMessages are known only where the nodes speak gRPC without TLS.", rangeText(r.Idle.Bytes))
+	}
+	p.table("Thresholds", thresholdHeader, thresholdRows(r.Thresholds))
+	for _, text := range r.Problems {
+		p.line("\n%s", text)
+	}
+	p.line("\n%s: message delays: %s", r.Verdict, strings.Join(closing, ", "))
+	return p.err
+}

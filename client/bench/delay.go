@@ -1,0 +1,90 @@
+package bench
+
+import (
+	"errors"
+	"fmt"
+	"net"
+
+	"paxbank/client/internal/reading/netdelay"
+	"paxbank/client/links"
+	"paxbank/internal/topologypb"
+	pb "paxbank/proto/paxbank/v1"
+)
+
+// A delay needs the proxy of package links. Without one, the nodes of a benchmark call each other directly.
+
+// checkDelay reads --delay, and checks that the nodes can have a proxy.
+func (c *Command) checkDelay(env *Env, p *plan) (err error) {
+	p.delay, err = netdelay.Parse(c.Delay)
+	p.proxied = c.Delay != "" || c.Preset == costPreset
+	switch {
+	case err != nil:
+		return fmt.Errorf("--delay: %w", err)
+	case !p.proxied:
+	case env.Attach:
+		return errors.New("paxbank can delay only the messages of nodes that it starts: leave --attach out")
+	case len(p.topology.Nodes()) > links.MaxNodes:
+		return fmt.Errorf("paxbank can delay the messages of at most %d nodes", links.MaxNodes)
+	default:
+		p.settings.Delay = p.delay.String()
+	}
+	return nil
+}
+
+// startProxy puts the proxy between the nodes, from their next reset on.
+func (s *setup) startProxy() (err error) {
+	listen := func(_, _ string) (net.Listener, error) { return s.processes.Listen() }
+	counts := s.plan.settings.Preset == costPreset
+	s.bank.proxy, err = links.New(s.bank.topology, links.Options{Listen: listen, Messages: counts, Opaque: counts})
+	if err == nil {
+		s.bank.proxy.SetLatency(s.plan.delay.Within, s.plan.delay.Between)
+	}
+	return err
+}
+
+// told returns the topology as a node is to be told it.
+func (b *bank) told(id string) *pb.Topology {
+	if b.proxy == nil {
+		return topologypb.ToProto(b.topology)
+	}
+	return topologypb.ToProto(b.proxy.Topology(id))
+}
+
+// moved connects to a node that was restarted, perhaps at another address.
+func (b *bank) moved(id, address string) error {
+	if b.proxy != nil {
+		b.proxy.Moved(id, address)
+	}
+	return b.peer(id).dial(address)
+}
+
+// missesPorts reports whether the nodes have a further port that the proxy does not forward.
+func (b *bank) missesPorts() bool { return b.proxy != nil && b.proxy.MissesPorts() }
+
+// undelayed returns an error if the nodes may have talked to each other without the delay.
+func (s *setup) undelayed() error {
+	b := s.bank
+	if b.proxy == nil {
+		return nil
+	}
+	replicated := len(b.nodes) > len(b.clusters)
+	if why := s.processes.Bypass(b.proxy.Unused(), replicated); why != "" {
+		return fmt.Errorf("the delay cannot be applied, since the nodes may bypass paxbank's proxy: %s", why)
+	}
+	return nil
+}
+
+// blameDelay adds the delay, if there is one, to the error of a wait for the bank.
+func (p *plan) blameDelay(err error) error {
+	if p.delay == (netdelay.Delay{}) {
+		return err
+	}
+	return fmt.Errorf("%w. %s", err, netdelay.LikelyCause(p.delay.String()))
+}
+
+// strainedByDelay reports whether a run under a delay has lost operations that no injected fault explains.
+func (r *Result) strainedByDelay() bool {
+	delay, _ := netdelay.Parse(r.Settings.Delay) // none, then
+	timedOut := r.Counts.Aborted+r.Counts.Unavailable+r.Counts.Unknown > 0
+	return delay != netdelay.Delay{} && timedOut && r.Verdict != Pass && len(r.Faults) == 0
+}

@@ -1,0 +1,56 @@
+package links
+
+import (
+	"io"
+	"net"
+	"sync/atomic"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"paxbank/internal/topology"
+)
+
+func TestLatencyOutlastsFaults(t *testing.T) {
+	top, err := topology.Uniform(2, 2, 10, 10)
+	if err != nil {
+		t.Fatal(err)
+	}
+	within, between := &link{pair: pair{"n1", "n2"}}, &link{pair: pair{"n1", "n3"}}
+	l := &Links{topology: top, links: map[pair]*link{within.pair: within, between.pair: between}}
+	l.SetLatency(1, 40)
+	l.Delay("n1", "n2", 5, "slow")
+	if within.out != 6 || within.back != 1 {
+		t.Errorf("with a fault: %d there, %d back", within.out, within.back)
+	}
+	l.Heal("")
+	if within.out != 1 || between.out != 40 || between.back != 40 {
+		t.Errorf("healed: %d within; %d there and %d back between clusters", within.out, between.out, between.back)
+	}
+}
+
+// Each message takes the delay and no longer, however many are under way, and also if they exceed maxHeld.
+func TestDelayedMessagesDoNotWaitForEachOther(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		const delay, gap, messages = 20 * time.Millisecond, time.Millisecond, 50
+		near, far := net.Pipe()
+		o := newOutlet(new(atomic.Bool))
+		o.to = near
+		o.delay.Store(int64(delay))
+		message, began := make([]byte, maxHeld/8), time.Now()
+		go func() {
+			for range messages {
+				if err := o.sendFrames([]frame{{opaque: true, bytes: message}}); err != nil {
+					t.Error(err)
+				}
+				time.Sleep(gap)
+			}
+		}()
+		for i := range time.Duration(messages) {
+			_, err := io.CopyN(io.Discard, far, int64(len(message)))
+			if took := time.Since(began) - i*gap; took != delay || err != nil {
+				t.Errorf("message %d took %s, %v", i, took, err)
+			}
+		}
+	})
+}
