@@ -6,6 +6,7 @@ import (
 	"strings"
 	"time"
 
+	"paxbank/client/internal/reading/netdelay"
 	"paxbank/client/outcome"
 	"paxbank/client/yamlfile"
 )
@@ -26,8 +27,16 @@ func readRules(r *yamlfile.Reader, f yamlfile.Fields) outcome.Rules {
 	}
 	return outcome.Rules{
 		StuckAfterSeconds: readStuckAfter(r, f), MinCommitted: percent, NoLockAborts: lockAborts == "false", LateCommits: lateCommits == "true",
-		LocalExecution: execution == "local", LeaderStopsShown: leaderStops == "shown",
+		LocalExecution: execution == "local", LeaderStopsShown: leaderStops == "shown", Delay: readDelay(r, f),
 	}
+}
+
+func readDelay(r *yamlfile.Reader, f yamlfile.Fields) (text string) {
+	r.Text(f, "delay", &text)
+	if _, err := netdelay.Parse(text); err != nil {
+		r.Bad(f["delay"].Line, "delay: %v", err)
+	}
+	return text
 }
 
 // The bounds of stuck_after. Less would fail right banks, and more would look like a run that hangs.
@@ -59,6 +68,9 @@ func inlineRules(rules outcome.Rules, add func(name, value string)) {
 	}
 	if rules.StuckAfterSeconds > 0 {
 		add("stuck_after", strconv.Itoa(rules.StuckAfterSeconds)+"s")
+	}
+	if rules.Delay != "" {
+		add("delay", strconv.Quote(rules.Delay))
 	}
 	if rules.LocalExecution {
 		add("execution", "local")

@@ -97,6 +97,8 @@ type Options struct {
 	// then disturb what they say. All others always do, unless they may be on other machines or
 	// Direct is set: that is how it is known whether they replicate.
 	Links, Direct bool
+	// NetworkDelay is a valid value of --delay. It comes before the delay of the course.
+	NetworkDelay string
 	// Dir is the run directory. It must exist; see RunDir. Nodes keep their data and
 	// logs in it.
 	Dir string

@@ -165,14 +165,20 @@ func (x *nodeSource) start(ctx context.Context, t *topology.Topology) error {
 		return &NodesError{fmt.Errorf("the links between the nodes cannot be cut: %w", impossible)}
 	}
 	holds := slices.ContainsFunc(x.plan.Sets, func(s plan.Set) bool { return s.Midflight() })
-	if (x.Links || holds || x.cuts() || !x.Direct && (x.Name != "" || x.Attach)) && impossible == nil {
+	delay, asked := x.networkDelay()
+	delays := asked && b.undelayable() == ""
+	needed := delays || x.cuts()
+	if (x.Links || holds || needed || !x.Direct && (x.Name != "" || x.Attach)) && impossible == nil {
 		if b.links, err = links.New(b.topology, links.Options{Listen: b.listen, Messages: x.TraceLimit > 0}); err != nil {
 			return err
 		}
 	}
+	if delays {
+		b.links.SetLatency(delay.Within, delay.Between)
+	}
 	b.runner, err = runner.New(runner.Options{
 		Render: func(now *record.Set, p testset.Print) string { return report.Table(new(x.Restore(now)), p) },
-		Nodes:  b.nodes, Processes: processes, Links: b.links, Cuts: x.cuts(), Elsewhere: b.elsewhere(), Order: x.Order, Fault: x.Fault, Deadline: x.Deadline,
+		Nodes:  b.nodes, Processes: processes, Links: b.links, Cuts: needed, Elsewhere: b.elsewhere(), Order: x.Order, Fault: x.Fault, Deadline: x.Deadline,
 		StaysStuck: x.stuck.Load, KnownWrong: x.wrong.Load,
 		StuckAfter: time.Duration(x.plan.Rules.StuckAfterSeconds) * time.Second, FoundStuck: func() bool { return x.FoundStuck || x.leaderless.Load() },
 		Hasty:     x.Hasty,

@@ -161,6 +161,7 @@ func (x *run) tryOn(ctx context.Context, s source, i int) *try {
 		set.Unfinished = record.Interrupted
 	}
 	set.Semantics, set.Rules = x.Semantics, cmp.Or(set.Rules, x.plan.Rules)
+	x.recordDelay(&set, s)
 	set.Departure = cmp.Or(x.plan.Sets[i].Departure, x.departure)
 	t := &try{set: *x.withConduct(new(x.Restore(&set))), failed: failed, sharing: s.shared()}
 	if x.abridges(i) {
@@ -198,6 +199,7 @@ func (x *run) withConduct(set *record.Set) *record.Set { return judge.With(x.con
 // add appends the try that counts to the result.
 func (x *run) add(t *try) {
 	t.set.Overlapped = t.overlapped
+	x.blameDelay(t)
 	t.set.Enter(x.known)
 	x.res.Run.Sets, x.res.Verdicts = append(x.res.Run.Sets, t.set), append(x.res.Verdicts, t.verdict)
 	if t.verdict.Conduct != nil {

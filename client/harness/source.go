@@ -19,6 +19,8 @@ type source interface {
 	open(ctx context.Context, i int) error
 	// execute runs the set once. The error says why the bank cannot take the next set as it is.
 	execute(ctx context.Context, i int) (record.Set, error)
+	// undelayed returns why the messages of the set that it has just executed may not have had the delay, or "".
+	undelayed(set *record.Set) string
 	// shared says what other sets and runs have done to the last set that was executed, where that is measured.
 	shared() sharing
 	// repeat is called before a set runs again that was held up, and done after it.

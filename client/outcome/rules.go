@@ -1,7 +1,7 @@
 package outcome
 
 // Rules are what a course allows beside, or instead of, the usual course semantics. With strict semantics only
-// LeaderStopsShown and StuckAfterSeconds have an effect.
+// LeaderStopsShown, Delay and StuckAfterSeconds have an effect.
 type Rules struct {
 	// NoLockAborts: the bank has one log and no locks, so a conflict is no reason to give up a transfer.
 	NoLockAborts bool `json:"no_lock_aborts,omitzero"`
@@ -17,4 +17,6 @@ type Rules struct {
 	StuckAfterSeconds int `json:"stuck_after_s,omitzero"`
 	// LeaderStopsShown: a console's set is unknown if nothing shows that one of its LFs has stopped a leader.
 	LeaderStopsShown bool `json:"leader_stops_shown,omitzero"`
+	// Delay is that of messages between nodes, as --delay takes it.
+	Delay string `json:"delay,omitzero"`
 }

@@ -109,6 +109,8 @@ type setLine struct {
 	OmittedGain map[int]int64              `json:"omitted_gain,omitzero"`
 	Departure   string                     `json:"departure,omitzero"`
 	Overlapped  bool                       `json:"overlapped,omitzero"`
+	Delay       string                     `json:"delay,omitzero"`
+	Undelayed   string                     `json:"undelayed,omitzero"`
 	Carried     []callLine                 `json:"carried,omitzero"` // from earlier sets
 	Owners      map[int64]string           `json:"owners,omitzero"`  // at the start
 	Reshards    []reshardLine              `json:"reshards,omitzero"`
@@ -139,6 +141,7 @@ func setLineOf(s *Set) *setLine {
 	l.Title, l.SafetyOnly, l.Midflight = s.Set.Title, s.Set.SafetyOnly, s.Midflight
 	l.Carried, l.Owners = callLines(s.Set.Number, s.Carried), s.StartOwners
 	l.OmittedGain, l.Departure, l.Overlapped = s.OmittedGain, s.Departure, s.Overlapped
+	l.Delay, l.Undelayed = s.Delay, s.Undelayed
 	for i := range s.Reshards {
 		r := &s.Reshards[i]
 		l.Reshards = append(l.Reshards, reshardLine{*r, callLines(s.Set.Number, r.Moves)})
@@ -164,7 +167,7 @@ func (l *setLine) set() (Set, error) {
 		Midflight: l.Midflight,
 		Started:   time.Duration(l.Start), Ended: time.Duration(l.End), Busy: time.Duration(l.Busy),
 		Skipped: l.Text == skippedText, Unfinished: l.Unfinished, Obstacle: l.Obstacle, Live: l.Live, Leaders: l.Leaders, LiveAtEnd: l.LiveAtEnd, QuorumAtEnd: l.Quorum,
-		OmittedGain: l.OmittedGain, Departure: l.Departure, Overlapped: l.Overlapped,
+		OmittedGain: l.OmittedGain, Departure: l.Departure, Overlapped: l.Overlapped, Delay: l.Delay, Undelayed: l.Undelayed,
 		Order: l.Order, Fault: l.Fault, Deadline: time.Duration(l.Deadline), IdleReported: l.Quiet,
 		LockHold: l.LockHold, Topology: t, StartBalances: l.Balances, Outdated: l.Outdated, Down: l.Down, Disputed: l.Disputed, Deviations: l.Deviations, Carried: carried, StartOwners: l.Owners, Reshards: reshards,
 		Semantics: l.Semantics, Rules: l.Rules, Tables: l.Tables, Crashed: l.Crashed, Violations: l.Violations, NoViews: l.NoViews, Unseen: l.Unseen, Enforcement: l.Enforcement, Console: l.Console, Earlier: l.Earlier,

@@ -149,6 +149,9 @@ type Set struct {
 	// file of its own and is not part of the history: no check depends on it.
 	Trace []byte
 
+	// Delay is what messages between the nodes were to take, as --delay gives it. Undelayed says why they may not have.
+	Delay, Undelayed string
+
 	// Overlapped: other copies of the bank were starting or running meanwhile, which slows it down.
 	Overlapped bool
 

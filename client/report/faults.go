@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
+	"strings"
 
 	"paxbank/client/record"
 	"paxbank/client/testset"
@@ -53,23 +54,23 @@ func faultsText(sets []*record.Set) string {
 	return fmt.Sprintf("Failed nodes were out of reach in %s. In %d, paxbank did not cut their links (%s).%s", count(enforced, "set", "sets"), requested, why, remedy)
 }
 
-// faults prints faultsText for a run.
+// faults prints delayText and faultsText for a run.
 func (p *printer) faults(run *record.Run) {
 	sets := make([]*record.Set, len(run.Sets))
 	for i := range sets {
 		sets[i] = &run.Sets[i]
 	}
-	if text := faultsText(sets); text != "" {
+	if text := strings.TrimSpace(delayText(sets) + " " + faultsText(sets)); text != "" {
 		p.text("", 0, 2, text)
 	}
 }
 
-func (g *Grade) faults() string {
-	var sets []*record.Set
+// records returns those of all sets; nil for a set that has none.
+func (g *Grade) records() (sets []*record.Set) {
 	for i := range g.Sections {
 		for j := range g.Sections[i].Sets {
 			sets = append(sets, g.Sections[i].Sets[j].Result)
 		}
 	}
-	return faultsText(sets)
+	return sets
 }

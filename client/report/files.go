@@ -145,6 +145,7 @@ type perfRow struct {
 	MostlyWaiting bool    `csv:"mostly_waiting"`
 	Reads         int     `csv:"reads"`
 	Overlapped    bool    `csv:"overlapped"`
+	Delay         string  `csv:"delay"` // if it was applied
 }
 
 // PerformanceCSV writes performance.csv.
@@ -154,7 +155,7 @@ func PerformanceCSV(w io.Writer, run *record.Run) error {
 		set := &run.Sets[i]
 		p := performanceOf(*set)
 		row := func(kind string, n, committed, reads int, tps string, l Latency) {
-			rows = append(rows, perfRow{set.Set.Number, kind, n, committed, p.WallMicros, tps, fmt.Sprintf("%.1f", l.Mean), l.P50, l.P95, l.P99, l.Max, l.Unanswered, p.MostlyWaiting, reads, p.Overlapped})
+			rows = append(rows, perfRow{set.Set.Number, kind, n, committed, p.WallMicros, tps, fmt.Sprintf("%.1f", l.Mean), l.P50, l.P95, l.P99, l.Max, l.Unanswered, p.MostlyWaiting, reads, p.Overlapped, appliedDelay(set)})
 		}
 		row("all", p.Transactions, p.Committed, p.Reads, fmt.Sprintf("%.1f", p.ThroughputTPS), p.LatencyMicros)
 		for _, kind := range kinds {

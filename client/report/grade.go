@@ -323,7 +323,8 @@ func (g *Grade) facts() [][2]string {
 		add("Took", span(g.Duration))
 	}
 	add("Containment", g.Containment)
-	add("Faults", g.faults())
+	add("Faults", faultsText(g.records()))
+	add("Delay", delayText(g.records()))
 	if g.MachineFactor > 0 {
 		add("Machine", fmt.Sprintf("%.2f times the time of the reference", g.MachineFactor))
 	}

@@ -71,6 +71,9 @@ type Set struct {
 	MaxScore  float64       `json:"max_score"`
 	Skipped   bool          `json:"skipped,omitempty"`
 	Problems  []string      `json:"problems,omitempty"`
+	// Delay is what messages between nodes were to take. Undelayed says why they may not have.
+	Delay     string `json:"delay,omitempty"`
+	Undelayed string `json:"undelayed,omitempty"`
 	// Enforcement says whether failed nodes were really out of reach.
 	Enforcement *record.Enforcement `json:"enforcement,omitempty"`
 	// EarlierTries do not count: a busy machine may be the only reason that they did not pass.
@@ -267,6 +270,7 @@ func summarizeSet(r *record.Set, v *check.SetVerdict) Set {
 	s := Set{
 		Set: r.Set.Number, Line: r.Set.Line, Live: list(r.Live), LiveAtEnd: list(r.LiveAtEnd),
 		Verdict: v.Verdict, Score: v.Score, MaxScore: v.MaxScore, Skipped: r.Skipped, Problems: problemsOf(r), EarlierTries: r.Earlier, Enforcement: enforcementOf(r),
+		Delay: r.Delay, Undelayed: r.Undelayed,
 		Transactions: []Transaction{}, Balances: map[string]map[string]int64{}, Logs: map[string][]LogEntry{},
 		Views: []View{}, Nodes: []Node{}, Performance: performanceOf(*r),
 		DurationMicros: (r.Ended - r.Started).Microseconds(), Checks: list(v.Checks), Causes: v.Causes, NotJudged: v.NotJudged,

@@ -96,7 +96,7 @@ func (r *Runner) missesPorts() bool {
 }
 
 // mayNeedLinks reports whether the links can be why nodes do not reach each other: the nodes use them, or listen on
-// further ports, for which they may have called in vain.
+// further ports, to which their calls may have been refused.
 func (r *Runner) mayNeedLinks() bool {
 	processes, known := r.opt.Processes.(interface{ HasFurtherPorts() bool })
 	return r.usesLinks() || known && processes.HasFurtherPorts()

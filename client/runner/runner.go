@@ -84,7 +84,7 @@ type Options struct {
 	Processes Processes
 	// Links, when set, stand between the nodes, which are told the addresses of these links.
 	Links *links.Links
-	// Cuts: the run cuts links. Otherwise they are removed if the nodes cannot cope with them.
+	// Cuts: the run cuts or delays links. Otherwise they are removed if the nodes cannot cope with them.
 	Cuts     bool
 	Order    string        // "" means OrderConflict
 	Fault    string        // "" means FaultPause

@@ -108,7 +108,7 @@ func (s *setRun) resetLinked(ctx context.Context) error {
 	err := s.reset(ctx)
 	switch differ := errors.Is(err, errFingerprints); {
 	case differ && s.opt.Cuts:
-		return fmt.Errorf("links between nodes can be cut only if the fingerprint does not depend on addresses, since each node gets others: %w", err)
+		return fmt.Errorf("links between nodes can be cut or delayed only if the fingerprint does not depend on addresses, since each node gets others: %w", err)
 	case differ && s.firstLinked():
 		s.removeLinks("their fingerprint of the topology contains addresses")
 		return s.reset(ctx)

@@ -12,6 +12,7 @@ import (
 	"paxbank/client/cause"
 	"paxbank/client/check"
 	"paxbank/client/harness"
+	"paxbank/client/internal/reading/netdelay"
 	"paxbank/client/internal/support/invoked"
 	"paxbank/client/launch"
 	"paxbank/client/plan"
@@ -73,6 +74,7 @@ type runFlags struct {
 	Semantics string        `enum:"strict,course," default:"" placeholder:"strict|course" help:"Which outcomes are permitted. strict follows the protocol. course has lenient rules: it also permits what course projects commonly do, such as aborting a transfer whose item is locked. Default: what the course says, else strict for the reference server and course for all others."`
 	KeepGoing bool          `help:"Run the remaining sets even when none can pass, because the nodes lack a necessary call or never elect a leader."`
 	Deadline  time.Duration `default:"5s" help:"Time limit of a command, including retries."`
+	Delay     string        `placeholder:"20ms" help:"Delay every message between nodes by this time, one way. With 1ms,40ms the second time is that between clusters (docs/reference/delay.md). Default: the delay of the course, else none."`
 	Results   string        `default:"results" env:"PAXBANK_RESULTS" placeholder:"DIR" help:"Directory for the results (default: results)."`
 }
 
@@ -124,6 +126,9 @@ func (f *nodeFlags) check() error {
 func (f *runFlags) check() error {
 	if f.Deadline < time.Millisecond {
 		return usage("--deadline %s is too short", f.Deadline)
+	}
+	if _, err := netdelay.Parse(f.Delay); err != nil {
+		return usage("--delay: %w", err)
 	}
 	return nil
 }
@@ -224,7 +229,8 @@ func (f *harnessFlags) checkFault(d *cli, plans []*plan.Plan) error {
 func (f *runFlags) options(impl harness.Implementation, d *cli) harness.Options {
 	return harness.Options{
 		Implementation: impl, Order: f.Order, Fault: f.Fault, Deadline: f.Deadline, KeepGoing: f.KeepGoing, Semantics: f.Semantics, Args: d.args,
-		Hooks: harness.Hooks{Processes: d.setProcesses, Notice: func(text string) { d.note("%s", text) }},
+		NetworkDelay: f.Delay,
+		Hooks:        harness.Hooks{Processes: d.setProcesses, Notice: func(text string) { d.note("%s", text) }},
 	}
 }
 
@@ -262,7 +268,7 @@ func when(given bool, flag string) string {
 }
 
 func (f *runFlags) args() []string {
-	args := slices.Concat(option("--order", f.Order), option("--fault", f.Fault), option("--semantics", f.Semantics))
+	args := slices.Concat(option("--order", f.Order), option("--fault", f.Fault), option("--semantics", f.Semantics), option("--delay", f.Delay))
 	if f.KeepGoing {
 		args = append(args, "--keep-going")
 	}

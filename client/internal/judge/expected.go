@@ -326,6 +326,15 @@ func (j *judgement) spareDeparted() {
 	}
 }
 
+// withdrawUndelayed leaves the rows about speed open if they were written for a delay that the set did not have.
+func (j *judgement) withdrawUndelayed() {
+	for i := range j.findings {
+		if f := &j.findings[i]; j.set.Undelayed != "" && f.row != nil && testset.Measured(f.row.Check) {
+			f.unknown("the row is not judged: the delay of %s could not be applied, since %s", j.set.Delay, j.set.Undelayed)
+		}
+	}
+}
+
 // expectLatency checks a latency statistic, in microseconds.
 func (f *facts) expectLatency(e *testset.Expectation, c *finding) {
 	calls := speed.Measure(*f.set).Of(e.Target)

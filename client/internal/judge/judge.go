@@ -124,6 +124,7 @@ func examine(set *record.Set, expected []testset.Expectation, history int) *judg
 		j.coverDisputed(expected)
 	}
 	j.spareDeparted()
+	j.withdrawUndelayed()
 	arrange(j.findings)
 	j.verdict = verdictOf(j.findings)
 	return j
