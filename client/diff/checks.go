@@ -4,7 +4,7 @@ import (
 	"cmp"
 	"slices"
 
-	"paxbank/client/check"
+	"paxbank/client/internal/judge"
 )
 
 // checks adds all remaining checks: invariants, rows of the expected file, and sets that
@@ -15,15 +15,15 @@ func (c *comparison) checks() {
 	for _, n := range append(slices.Clone(c.a.order), c.b.order...) {
 		a, b := c.a.rest[n], c.b.rest[n]
 		shown := [2]string{string(a.verdict), string(b.verdict)}
-		a.verdict, b.verdict = cmp.Or(a.verdict, check.Pass), cmp.Or(b.verdict, check.Pass)
-		if a.verdict == check.Pass && b.verdict == check.Pass {
+		a.verdict, b.verdict = cmp.Or(a.verdict, judge.Pass), cmp.Or(b.verdict, judge.Pass)
+		if a.verdict == judge.Pass && b.verdict == judge.Pass {
 			continue
 		}
-		absent := string(check.Pass)
-		if n.source == check.SourceExpected && slices.Contains(shown[:], "") {
+		absent := string(judge.Pass)
+		if n.source == judge.SourceExpected && slices.Contains(shown[:], "") {
 			absent = "no such row"
-			a = finding{verdict: check.Unknown, message: cmp.Or(a.message, "its expected file lacks the row")}
-			b = finding{verdict: check.Unknown, message: cmp.Or(b.message, "its expected file lacks the row")}
+			a = finding{verdict: judge.Unknown, message: cmp.Or(a.message, "its expected file lacks the row")}
+			b = finding{verdict: judge.Unknown, message: cmp.Or(b.message, "its expected file lacks the row")}
 		}
 		c.add(KindCheck, n.String(), cmp.Or(shown[0], absent), cmp.Or(shown[1], absent), a, b, locationOf(n, c.a.set.Topology, slices.Concat(a.lines, b.lines)), "")
 		delete(c.a.rest, n)

@@ -5,7 +5,7 @@ import (
 	"strconv"
 	"strings"
 
-	"paxbank/client/check"
+	"paxbank/client/internal/judge"
 	"paxbank/client/record"
 	"paxbank/client/testset"
 )
@@ -43,11 +43,11 @@ func newView(s Side) *view {
 		notChecked: "the oracle did not evaluate the set"}
 	for i := range s.Verdict.Checks {
 		c := &s.Verdict.Checks[i]
-		if c.Source == check.SourceOracle && v.addOracleCheck(c) {
+		if c.Source == judge.SourceOracle && v.addOracleCheck(c) {
 			continue
 		}
 		n := name{source: c.Source, check: c.Check, target: c.Target}
-		if c.Source == check.SourceExpected {
+		if c.Source == judge.SourceExpected {
 			n.want = c.Expected
 		}
 		if _, known := v.rest[n]; !known {
@@ -60,7 +60,7 @@ func newView(s Side) *view {
 
 // addOracleCheck stores a check of the oracle. It returns false if the check refers
 // neither to a command nor to a balance.
-func (v *view) addOracleCheck(c *check.Check) bool {
+func (v *view) addOracleCheck(c *judge.Check) bool {
 	said := finding{c.Verdict, c.Message, c.Lines}
 	switch {
 	case c.Check == testset.CheckOutcome || c.Check == testset.CheckValue:
@@ -84,7 +84,7 @@ func (v *view) addOracleCheck(c *check.Check) bool {
 		v.moreItems = v.moreItems || c.Target == "more"
 		return true
 	}
-	if c.Verdict != check.Pass {
+	if c.Verdict != judge.Pass {
 		v.notChecked = c.Message
 	}
 	return false
@@ -92,7 +92,7 @@ func (v *view) addOracleCheck(c *check.Check) bool {
 
 // moreSevere returns the more severe of two findings.
 func moreSevere(a, b finding) finding {
-	rank := []check.Verdict{"", check.Pass, check.Unknown, check.Fail}
+	rank := []judge.Verdict{"", judge.Pass, judge.Unknown, judge.Fail}
 	if slices.Index(rank, a.verdict) >= slices.Index(rank, b.verdict) {
 		return a
 	}
@@ -119,11 +119,11 @@ func (v *view) ofItem(item int64, node string) finding {
 func (v *view) unlisted(incomplete bool) finding {
 	switch {
 	case v.notChecked != "":
-		return finding{verdict: check.Unknown, message: v.notChecked}
+		return finding{verdict: judge.Unknown, message: v.notChecked}
 	case incomplete:
-		return finding{verdict: check.Unknown, message: "the set has too many failures to list each of them"}
+		return finding{verdict: judge.Unknown, message: "the set has too many failures to list each of them"}
 	}
-	return finding{verdict: check.Pass}
+	return finding{verdict: judge.Pass}
 }
 
 // node returns the state of a node; nil if it did not answer.

@@ -6,9 +6,9 @@ import (
 	"slices"
 	"time"
 
-	"paxbank/client/check"
 	"paxbank/client/internal/consoles/operator"
 	"paxbank/client/internal/consoles/operator/trust"
+	"paxbank/client/internal/judge"
 	"paxbank/client/record"
 	"paxbank/client/transcript"
 )
@@ -66,7 +66,7 @@ func (s *consoleSet) showsThatItWorks() bool {
 	if s.c.operator.Known().Standing() == trust.Proven {
 		return true
 	}
-	return s.record.Console.Read > 0 && s.c.verdict(&s.record).Verdict != check.Unknown
+	return s.record.Console.Read > 0 && s.c.verdict(&s.record).Verdict != judge.Unknown
 }
 
 func (c *consoleRun) hasWorked() bool {

@@ -11,7 +11,6 @@ import (
 	"sync"
 	"time"
 
-	"paxbank/client/check"
 	"paxbank/client/internal/consoles/operator"
 	"paxbank/client/internal/consoles/operator/rest"
 	"paxbank/client/internal/consoles/operator/trust"
@@ -190,7 +189,7 @@ func (s *consoleSet) settle(ctx context.Context) error {
 		s.record.Console.Doubt = fmt.Sprintf("the balances were still changing after %s; if the set needs more time, raise `deadline`", deadline)
 	case end == rest.Abandoned && !s.replay:
 		s.record.Console.Doubt = "the balances were not right yet, and other programs had held up the bank"
-	case s.CutShort() && s.assessed().Verdict == check.Fail && s.assessed().Mendable:
+	case s.CutShort() && s.assessed().Verdict == judge.Fail && s.assessed().Mendable:
 		s.record.Console.Doubt = fmt.Sprintf("the set was still running when `on_timeout` was typed after %s; raise `deadline`", deadline)
 	}
 	return nil
@@ -199,7 +198,7 @@ func (s *consoleSet) settle(ctx context.Context) error {
 // outlook says what more time can do to a reading that has come twice.
 func (s *consoleSet) outlook(balances map[rest.Balance]bool, waited time.Duration) rest.Outlook {
 	c, judged := s.c, s.assessed()
-	if judged.Verdict == check.Fail && !judged.Mendable {
+	if judged.Verdict == judge.Fail && !judged.Mendable {
 		// A number that is no balance must not end the wait for those that are.
 		if suspects := s.reading.Suspects(); suspects != nil {
 			judged = c.assess(&s.reading.Without(suspects).Record)
@@ -209,11 +208,11 @@ func (s *consoleSet) outlook(balances map[rest.Balance]bool, waited time.Duratio
 	// The verdict of a replayed set stands, so it only has to get as far as it did.
 	asBefore := s.before != nil && maps.Equal(balances, s.before.balances)
 	switch {
-	case cannotChange, asBefore, judged.Verdict == check.Pass && s.concluded(&judged):
+	case cannotChange, asBefore, judged.Verdict == judge.Pass && s.concluded(&judged):
 		return rest.Final
-	case judged.Verdict == check.Pass:
+	case judged.Verdict == judge.Pass:
 		return rest.Provisional
-	case judged.Verdict == check.Unknown: // an answer may have been late, or a table lists an item only once it has changed
+	case judged.Verdict == judge.Unknown: // an answer may have been late, or a table lists an item only once it has changed
 		return rest.Incomplete
 	case !judged.Mendable, s.CutShort(), c.idle != 0 && c.bank.Unchanged(&s.record):
 		return rest.Final
@@ -242,7 +241,7 @@ func (s *consoleSet) facts(i int) trust.Set {
 	c.operator.Prove(s.reading.Proves())
 	judged := c.verdict(r)
 	return trust.Set{
-		Passed: judged.Verdict == check.Pass, Failed: judged.Verdict == check.Fail, Mendable: judged.Mendable,
+		Passed: judged.Verdict == judge.Pass, Failed: judged.Verdict == judge.Fail, Mendable: judged.Mendable,
 		Crashed: r.Console.Crashed != "", ShowsItRan: transcript.ShowsItRan(r), Read: r.Console.Read > 0, Unchanged: c.bank.Unchanged(r),
 		First: i == c.first, Announced: c.Console.Announces(s.Log, r.Set.Number), Suspects: s.suspects() != nil,
 	}
@@ -256,7 +255,7 @@ func (s *consoleSet) suspects() []record.Printed {
 		return nil
 	}
 	with, without := c.verdict(&s.record).Verdict, c.verdict(&s.reading.Without(suspects).Record).Verdict
-	if with == without || with == check.Unknown {
+	if with == without || with == judge.Unknown {
 		return nil
 	}
 	return suspects
@@ -296,7 +295,7 @@ func (s *consoleSet) crashOnScreen() string {
 		_, cluster, _ := t.Lookup(id)
 		return used[cluster] && !shown[id]
 	})
-	if !missing || s.Console.OneReplica || s.assessed().Verdict == check.Pass {
+	if !missing || s.Console.OneReplica || s.assessed().Verdict == judge.Pass {
 		return ""
 	}
 	var text strings.Builder

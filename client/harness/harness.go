@@ -27,6 +27,7 @@ import (
 
 	"paxbank/client/check"
 	"paxbank/client/internal/consoles/operator"
+	"paxbank/client/internal/judge"
 	"paxbank/client/internal/support/load"
 	"paxbank/client/launch"
 	"paxbank/client/plan"
@@ -56,7 +57,7 @@ type Hooks struct {
 	Before func(ctx context.Context, set *plan.Set) Answer
 	// After is called after a set was checked. It may query the nodes through r. Quit
 	// ends the run.
-	After func(ctx context.Context, r *runner.Runner, set *record.Set, v *check.SetVerdict) (Answer, error)
+	After func(ctx context.Context, r *runner.Runner, set *record.Set, v *judge.SetVerdict) (Answer, error)
 }
 
 // Options configure a run.
@@ -121,7 +122,7 @@ type Options struct {
 // Result is the outcome of a run.
 type Result struct {
 	Run      record.Run
-	Verdicts []check.SetVerdict
+	Verdicts []judge.SetVerdict
 	Dir      string
 	Quit     bool // a hook ended the run
 	// Stopped: the run ended early, because no set can pass on these nodes.
@@ -134,7 +135,7 @@ type Result struct {
 func (r *Result) Grade() *report.Grade { return report.FromRun(&r.Run, r.Verdicts, r.planned...) }
 
 // Verdict returns the verdict of the whole run.
-func (r *Result) Verdict() check.RunVerdict { return check.Total(&r.Run, r.Verdicts) }
+func (r *Result) Verdict() judge.RunVerdict { return judge.Total(&r.Run, r.Verdicts) }
 
 // ExitCode returns the exit code of the process for this run.
 func (r *Result) ExitCode() int { return check.ExitCode(&r.Run, r.Verdict()) }
@@ -267,7 +268,7 @@ func (x *run) begin() error {
 		set := &x.plan.Sets[i]
 		// The maximum score of a set does not depend on the run, so a skipped set gives
 		// it.
-		v := check.Set(x.notRun(set), x.plan.Expected)
+		v := judge.Set(x.notRun(set), x.plan.Expected)
 		x.res.planned = append(x.res.planned, report.Planned{Set: set.Number, Line: set.Line, Max: v.MaxScore})
 	}
 	if err := x.recorder.Begin(&x.res.Run, x.res.planned); err != nil {

@@ -3,8 +3,7 @@ package harness
 import (
 	"errors"
 
-	"paxbank/client/cause"
-	"paxbank/client/check"
+	"paxbank/client/internal/judge"
 	"paxbank/client/internal/measuring/pace"
 	"paxbank/client/plan"
 	"paxbank/client/record"
@@ -50,11 +49,11 @@ func timed(p *plan.Plan, i int) bool {
 
 // endsOverlap reports whether a try shows that sets are not independent on this bank: what a set
 // comes to depends on the nodes that it gets.
-func endsOverlap(t *try) bool { return t.failed != nil || cause.NeedsSetsBefore(&t.verdict) }
+func endsOverlap(t *try) bool { return t.failed != nil || judge.NeedsSetsBefore(&t.verdict) }
 
 // missedSituation reports whether a mid-flight set has passed without the fault that it was written for.
 func missedSituation(t *try) bool {
-	return t.verdict.Verdict == check.Pass && t.set.Midflight != nil && t.set.Midflight.Missed != ""
+	return t.verdict.Verdict == judge.Pass && t.set.Midflight != nil && t.set.Midflight.Missed != ""
 }
 
 // void reports whether a try on further nodes says nothing about its set. New nodes may have failed

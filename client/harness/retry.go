@@ -7,8 +7,6 @@ import (
 	"slices"
 	"strings"
 
-	"paxbank/client/cause"
-	"paxbank/client/check"
 	"paxbank/client/internal/judge"
 	"paxbank/client/launch"
 	"paxbank/client/outcome"
@@ -45,7 +43,7 @@ func (x *run) retry(ctx context.Context, i int, t *try) (*try, error) {
 			return x.void(i, earlier, err), err
 		}
 		t.set.Earlier = earlier
-		if disturbed && t.verdict.Verdict == check.Pass { // this bank needs the machine to itself
+		if disturbed && t.verdict.Verdict == judge.Pass { // this bank needs the machine to itself
 			x.ahead.ended = true
 		}
 	}
@@ -67,7 +65,7 @@ func hindrance(s sharing, disturbed bool, busy float64) judge.Hindrance {
 func (x *run) setAside(t *try, busy float64) ([]record.Try, error) {
 	tried := t.set
 	tried.Earlier = nil
-	void := cause.TryOf(&tried, &t.verdict, busy)
+	void := judge.TryOf(&tried, &t.verdict, busy)
 	void.Overlapped = t.overlapped || t.sharing == heldUp
 	earlier := append(slices.Clip(t.set.Earlier), void)
 	x.notice(fmt.Sprintf("set %d %s", tried.Set.Number, report.Tried(&void, "runs again")))
@@ -99,13 +97,13 @@ func (x *run) void(i int, earlier []record.Try, err error) *try {
 	r := x.notRun(&x.plan.Sets[i])
 	reason, _, _ := strings.Cut(err.Error(), "\n")
 	r.Skipped, r.Earlier, r.Unfinished = false, earlier, "its last attempt does not count, and it could not be run again: "+reason
-	return &try{set: *r, verdict: cause.Judge(r, x.plan.Expected)}
+	return &try{set: *r, verdict: judge.Judge(r, x.plan.Expected)}
 }
 
 // disturbed reports whether the sets beside a try may be why it did not pass: the bank is not known
 // to do the same by itself.
 func (x *run) disturbed(t *try) bool {
-	known := cause.Known(&t.verdict, x.res.Verdicts) || x.stuck.Load() && cause.EndedRestless(&t.set)
+	known := judge.Known(&t.verdict, x.res.Verdicts) || x.stuck.Load() && judge.EndedRestless(&t.set)
 	return t.overlapped && !known
 }
 
@@ -116,7 +114,7 @@ func (x *run) repeatable(t *try) bool {
 	late := slices.ContainsFunc(t.set.Problems, func(p record.Problem) bool { return p.Kind == record.NoPrompt })
 	bypassed := slices.ContainsFunc(t.set.Problems, func(p record.Problem) bool { return p.Reason == outcome.LinksBypassed })
 	ran := t.failed == nil || late || t.sharing == heldUp
-	return ran && !x.Once && !interactive && !(bypassed && t.verdict.Verdict == check.Unknown)
+	return ran && !x.Once && !interactive && !(bypassed && t.verdict.Verdict == judge.Unknown)
 }
 
 // rewind brings a new bank to the start of the set at position i. Kept balances are rebuilt by

@@ -6,8 +6,6 @@ import (
 	"errors"
 	"fmt"
 
-	"paxbank/client/cause"
-	"paxbank/client/check"
 	"paxbank/client/internal/judge"
 	"paxbank/client/plan"
 	"paxbank/client/record"
@@ -18,7 +16,7 @@ import (
 // try is one execution of a set.
 type try struct {
 	set     record.Set
-	verdict check.SetVerdict
+	verdict judge.SetVerdict
 	failed  error // of source.execute
 	// overlapped: the nodes of other sets ran at the same time.
 	overlapped bool
@@ -49,7 +47,7 @@ func (x *run) sets(ctx context.Context) error {
 			r := x.notRun(set)
 			r.Skipped = false
 			x.depart("set %d was not run", set.Number)
-			x.add(&try{set: *r, verdict: cause.Judge(r, x.plan.Expected)})
+			x.add(&try{set: *r, verdict: judge.Judge(r, x.plan.Expected)})
 			if _, err := x.report(ctx); err != nil {
 				return err
 			}
@@ -79,7 +77,7 @@ func (x *run) sets(ctx context.Context) error {
 func (x *run) skip(set *plan.Set) {
 	x.depart("set %d was skipped", set.Number)
 	r := x.notRun(set)
-	x.add(&try{set: *r, verdict: cause.Judge(r, x.plan.Expected)})
+	x.add(&try{set: *r, verdict: judge.Judge(r, x.plan.Expected)})
 }
 
 // notRun returns the record of a set that was not run.
@@ -170,11 +168,11 @@ func (x *run) tryOn(ctx context.Context, s source, i int) *try {
 	if isLarge(&t.set) {
 		x.Progress(fmt.Sprintf("set %d: checking %d results", set.Set.Number, len(set.Calls)))
 	}
-	t.verdict = cause.Judge(&t.set, x.plan.Expected)
-	if x.ShortWaits && cause.StayedStuck(&t.set, &t.verdict) {
+	t.verdict = judge.Judge(&t.set, x.plan.Expected)
+	if x.ShortWaits && judge.StayedStuck(&t.set, &t.verdict) {
 		x.stuck.Store(true)
 	}
-	if x.ShortWaits && t.verdict.Verdict == check.Fail && !cause.Slowness(&t.verdict) {
+	if x.ShortWaits && t.verdict.Verdict == judge.Fail && !judge.Slowness(&t.verdict) {
 		x.wrong.Store(true)
 	}
 	return t
@@ -208,7 +206,7 @@ func (x *run) add(t *try) {
 	if judge.FoundStuck(&t.set) {
 		x.leaderless.Store(true)
 	}
-	cause.Weigh(x.res.Run.Sets, x.plan.Expected, x.res.Verdicts)
+	judge.Weigh(x.res.Run.Sets, x.plan.Expected, x.res.Verdicts)
 }
 
 // report hands the last set to the caller and writes it.

@@ -3,12 +3,12 @@ package regrade
 import (
 	"slices"
 
-	"paxbank/client/check"
+	"paxbank/client/internal/judge"
 	"paxbank/client/report"
 )
 
 // Absent is the verdict of a check that does not exist in one of the two results.
-const Absent check.Verdict = ""
+const Absent judge.Verdict = ""
 
 // SetChange compares the old and the new verdict of one set.
 type SetChange struct {
@@ -22,7 +22,7 @@ type SetChange struct {
 
 // Score is a verdict and its points.
 type Score struct {
-	Verdict  check.Verdict `json:"verdict"`
+	Verdict  judge.Verdict `json:"verdict"`
 	Score    float64       `json:"score"`
 	MaxScore float64       `json:"max_score"`
 }
@@ -33,8 +33,8 @@ type Change struct {
 	Source    string        `json:"source"`
 	Check     string        `json:"check"`
 	Target    string        `json:"target"`
-	Old       check.Verdict `json:"old"`
-	New       check.Verdict `json:"new"`
+	Old       judge.Verdict `json:"old"`
+	New       judge.Verdict `json:"new"`
 	OldPoints float64       `json:"old_points"`
 	NewPoints float64       `json:"new_points"`
 	// Message is that of the new check, or of the old one if there is no new one.
@@ -44,7 +44,7 @@ type Change struct {
 // Minor reports whether the change is only that a passing check without points was added
 // or removed.
 func (c *Change) Minor() bool {
-	return c.Old == Absent && c.New == check.Pass && c.NewPoints == 0 || c.Old == check.Pass && c.New == Absent && c.OldPoints == 0
+	return c.Old == Absent && c.New == judge.Pass && c.NewPoints == 0 || c.Old == judge.Pass && c.New == Absent && c.OldPoints == 0
 }
 
 // Changed reports whether the verdict, the points or any check changed.
@@ -77,7 +77,7 @@ func (r *Regrade) Sets() []SetChange {
 	for i := range r.Verdicts {
 		v := &r.Verdicts[i]
 		c := SetChange{Set: v.Set, New: &Score{v.Verdict, v.Score, v.MaxScore}}
-		var before []check.Check
+		var before []judge.Check
 		if j := slices.IndexFunc(old, func(s report.Set) bool { return s.Set == v.Set }); j >= 0 {
 			c.Old, before = &Score{old[j].Verdict, old[j].Score, old[j].MaxScore}, old[j].Checks
 			old = slices.Delete(old, j, j+1)
@@ -93,10 +93,10 @@ func (r *Regrade) Sets() []SetChange {
 
 // changes compares the checks of one set. Checks correspond if they have the same
 // source, name and target; if there are several of these, they correspond by position.
-func changes(before, now []check.Check) []Change {
+func changes(before, now []judge.Check) []Change {
 	type key struct{ source, check, target string }
-	keyOf := func(c *check.Check) key { return key{c.Source, c.Check, c.Target} }
-	left := map[key][]*check.Check{}
+	keyOf := func(c *judge.Check) key { return key{c.Source, c.Check, c.Target} }
+	left := map[key][]*judge.Check{}
 	for i := range before {
 		k := keyOf(&before[i])
 		left[k] = append(left[k], &before[i])

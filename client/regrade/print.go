@@ -6,7 +6,7 @@ import (
 	"strconv"
 	"strings"
 
-	"paxbank/client/check"
+	"paxbank/client/internal/judge"
 	"paxbank/client/internal/support/format"
 	"paxbank/client/report"
 )
@@ -107,10 +107,10 @@ func (c *SetChange) rows() [][]string {
 		}
 	}
 	if more > 0 {
-		rows = append(rows, []string{"", "", "", fmt.Sprintf("(more checks: %d)", more), "-", string(check.Pass), ""})
+		rows = append(rows, []string{"", "", "", fmt.Sprintf("(more checks: %d)", more), "-", string(judge.Pass), ""})
 	}
 	if fewer > 0 {
-		rows = append(rows, []string{"", "", "", fmt.Sprintf("(fewer checks: %d)", fewer), string(check.Pass), "-", ""})
+		rows = append(rows, []string{"", "", "", fmt.Sprintf("(fewer checks: %d)", fewer), string(judge.Pass), "-", ""})
 	}
 	if len(rows) == 0 {
 		rows = [][]string{{"", "", "", "", "", "", ""}}
@@ -120,7 +120,7 @@ func (c *SetChange) rows() [][]string {
 }
 
 // verdict formats one of the two verdicts, with its points if these changed.
-func (c *Change) verdict(v check.Verdict, points float64) string {
+func (c *Change) verdict(v judge.Verdict, points float64) string {
 	switch {
 	case v == Absent:
 		return "-"

@@ -20,8 +20,8 @@ import (
 	"path/filepath"
 	"slices"
 
-	"paxbank/client/cause"
 	"paxbank/client/check"
+	"paxbank/client/internal/judge"
 	"paxbank/client/internal/judge/rows"
 	"paxbank/client/internal/support/brief"
 	"paxbank/client/internal/support/invoked"
@@ -36,7 +36,7 @@ import (
 type Regrade struct {
 	Dir      string // as given by the caller
 	Run      *record.Run
-	Verdicts []check.SetVerdict // the new ones, by position in Run.Sets
+	Verdicts []judge.SetVerdict // the new ones, by position in Run.Sets
 	// Old is the summary in the directory, or nil if the run ended before it wrote one.
 	Old *report.Summary
 	// Incomplete is the reason why sets may be missing, or "" for a run that ended
@@ -86,12 +86,12 @@ func Against(dir string, p *plan.Plan) (*Regrade, error) {
 
 // judge makes the new verdicts. What the sets that did not run are worth depends on the rows too.
 func (r *Regrade) judge(rows []testset.Expectation) {
-	r.rows, r.Verdicts = rows, cause.JudgeRun(r.Run.Sets, rows)
+	r.rows, r.Verdicts = rows, judge.Run(r.Run.Sets, rows)
 	for i := range r.Run.NotRun {
 		if len(r.Run.Sets) > 0 {
 			like := &r.Run.Sets[0]
 			skipped := record.Set{Set: testset.Set{Number: r.Run.NotRun[i].Set}, Skipped: true, Console: like.Console, NoViews: like.NoViews}
-			r.Run.NotRun[i].MaxScore = check.Set(&skipped, rows).MaxScore
+			r.Run.NotRun[i].MaxScore = judge.Set(&skipped, rows).MaxScore
 		}
 	}
 }
@@ -119,7 +119,7 @@ func loadJudged(dir string) (*Regrade, error) {
 }
 
 // Verdict returns the new verdict of the run.
-func (r *Regrade) Verdict() check.RunVerdict { return check.Total(r.Run, r.Verdicts) }
+func (r *Regrade) Verdict() judge.RunVerdict { return judge.Total(r.Run, r.Verdicts) }
 
 // ExitCode returns 0, 1 or 2 by the new verdict. A run that may lack sets does not pass.
 func (r *Regrade) ExitCode() int {

@@ -4,7 +4,7 @@ import (
 	"maps"
 	"slices"
 
-	"paxbank/client/check"
+	"paxbank/client/internal/judge"
 	"paxbank/client/record"
 	"paxbank/client/testset"
 )
@@ -35,15 +35,15 @@ func (w *wrongBalance) isOn(node, balance string) bool {
 
 // wrongBalances returns the items whose balance failed a check. What follows from the test set
 // takes precedence over the expected file.
-func wrongBalances(set *record.Set, checks []check.Check) map[int64]wrongBalance {
+func wrongBalances(set *record.Set, checks []judge.Check) map[int64]wrongBalance {
 	wrong := map[int64]wrongBalance{}
 	for i := range checks {
 		c := &checks[i]
-		if c.Verdict != check.Fail || c.Check != testset.CheckBalance {
+		if c.Verdict != judge.Fail || c.Check != testset.CheckBalance {
 			continue
 		}
 		item := c.Item
-		if _, known := wrong[item]; known && c.Source != check.SourceOracle {
+		if _, known := wrong[item]; known && c.Source != judge.SourceOracle {
 			continue
 		}
 		if _, owned := set.Topology.Items.Cluster(item); owned {
@@ -68,7 +68,7 @@ func replicasDiffer(set *record.Set, nodes []*record.Node, item int64) bool {
 // replicas disagree.
 func (s *GradedSet) differing() (tables []balanceTable) {
 	set := s.Result
-	if set == nil || set.Skipped || s.Verdict != check.Fail {
+	if set == nil || set.Skipped || s.Verdict != judge.Fail {
 		return nil
 	}
 	at, byCluster, wrong := set.Owners(), nodesOf(set), wrongBalances(set, s.Checks)

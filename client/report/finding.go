@@ -5,13 +5,13 @@ import (
 	"slices"
 	"strings"
 
-	"paxbank/client/check"
+	"paxbank/client/internal/judge"
 )
 
 // Finding is a mistake as readers of a report see it: a known cause or, if none was found,
 // the first check that did not pass. The JSON names are those of grade.json.
 type Finding struct {
-	Name     string `json:"name,omitempty"` // of a known cause, as in check.Cause
+	Name     string `json:"name,omitempty"` // of a known cause, as in judge.Cause
 	Title    string `json:"title"`          // one sentence
 	Line     int    `json:"line,omitempty"` // in the test set
 	Command  string `json:"command,omitempty"`
@@ -27,16 +27,16 @@ type Finding struct {
 const maxEvidence = 400
 
 // Findings returns the mistakes of a set, the most important first, or nil if it passed.
-func Findings(v *check.SetVerdict) []Finding {
+func Findings(v *judge.SetVerdict) []Finding {
 	var list []Finding
 	for i := range v.Causes {
 		c := &v.Causes[i]
 		list = append(list, Finding{c.Name, c.Title, c.Line, c.Command, c.Evidence, c.Rule, max(0, len(c.Checks)-1), max(0, c.Consequences-1)})
 	}
-	if len(list) > 0 || v.Verdict == check.Pass {
+	if len(list) > 0 || v.Verdict == judge.Pass {
 		return list
 	}
-	first := slices.IndexFunc(v.Checks, func(c check.Check) bool { return c.Verdict == v.Verdict })
+	first := slices.IndexFunc(v.Checks, func(c judge.Check) bool { return c.Verdict == v.Verdict })
 	if first < 0 {
 		return nil
 	}
@@ -120,7 +120,7 @@ func (g *Grade) mistakes() (list []mistake, more int) {
 		before := len(list)
 		for j := range s.Sets {
 			set := &s.Sets[j]
-			if found := set.findings(); set.Verdict != check.Pass && !s.Passed() && len(found) > 0 {
+			if found := set.findings(); set.Verdict != judge.Pass && !s.Passed() && len(found) > 0 {
 				where := oneLine(s.Name, maxName)
 				if !s.isSet(set) {
 					where += fmt.Sprintf(", set %d", set.Set)
@@ -157,9 +157,9 @@ func distinct(list []mistake, known string) (out []mistake) {
 
 // notJudged returns a sentence for each kind of thing that the grade does not cover.
 func (g *Grade) notJudged() (list []string) {
-	var ofRun []check.SetVerdict
-	add := func(prefix string, sets []check.SetVerdict) {
-		for _, gap := range check.Combine(sets).NotJudged {
+	var ofRun []judge.SetVerdict
+	add := func(prefix string, sets []judge.SetVerdict) {
+		for _, gap := range judge.Combine(sets).NotJudged {
 			if g.ForStudents {
 				gap = gap.ForStudents()
 			}
@@ -168,7 +168,7 @@ func (g *Grade) notJudged() (list []string) {
 	}
 	for i := range g.Sections {
 		s := &g.Sections[i]
-		var sets []check.SetVerdict
+		var sets []judge.SetVerdict
 		for j := range s.Sets {
 			sets = append(sets, s.Sets[j].SetVerdict)
 		}

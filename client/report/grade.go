@@ -8,8 +8,7 @@ import (
 	"strings"
 	"time"
 
-	"paxbank/client/cause"
-	"paxbank/client/check"
+	"paxbank/client/internal/judge"
 	"paxbank/client/internal/judge/speed"
 	"paxbank/client/record"
 	"paxbank/client/testset"
@@ -23,7 +22,7 @@ type Grade struct {
 	Bank       string // what was run, or ""
 	Started    time.Time
 	Duration   time.Duration
-	Verdict    check.Verdict
+	Verdict    judge.Verdict
 	Score, Max float64  // of all sections; computed by Total
 	Override   *float64 // the score, if staff have set it
 	Sections   []Section
@@ -64,7 +63,7 @@ type Section struct {
 	TestSet    string // file, as specified by the user
 	Line       int    // first line in the test set, or 0
 	Visibility Visibility
-	Verdict    check.Verdict
+	Verdict    judge.Verdict
 	Score, Max float64 // points
 	// NotGraded: there is no result, for a reason that is not the implementation's fault.
 	// This is no score of 0: totals leave the section out.
@@ -80,7 +79,7 @@ type Section struct {
 
 // GradedSet is one set that was run for a section.
 type GradedSet struct {
-	check.SetVerdict
+	judge.SetVerdict
 	Line   int         // in the test set
 	Repeat int         // number of the run, from 1, if there are several; 0 otherwise
 	Result *record.Set // nil if its tables are not to be included
@@ -115,17 +114,17 @@ type Planned struct {
 }
 
 // Passed reports whether the section passed. Unknown is not a pass.
-func (s *Section) Passed() bool { return s.Verdict == check.Pass }
+func (s *Section) Passed() bool { return s.Verdict == judge.Pass }
 
 // counts returns the verdict of a check as it applies to the section, and false if the check
 // is to be ignored. A section of several runs can pass although checks failed in some of
 // them. A check is therefore never reported as more severe than the section's verdict.
-func (s *Section) counts(c *check.Check) (v check.Verdict, ok bool) {
+func (s *Section) counts(c *judge.Check) (v judge.Verdict, ok bool) {
 	switch {
-	case s.Passed() && c.Verdict != check.Pass:
+	case s.Passed() && c.Verdict != judge.Pass:
 		return "", false
-	case s.Verdict == check.Unknown && c.Verdict == check.Fail:
-		return check.Unknown, true
+	case s.Verdict == judge.Unknown && c.Verdict == judge.Fail:
+		return judge.Unknown, true
 	}
 	return c.Verdict, true
 }
@@ -134,24 +133,24 @@ func (s *Section) counts(c *check.Check) (v check.Verdict, ok bool) {
 // were not graded have no influence on the points, but the verdict is not pass. A grade
 // without sections is unknown.
 func (g *Grade) Total() {
-	sets := make([]check.SetVerdict, len(g.Sections))
+	sets := make([]judge.SetVerdict, len(g.Sections))
 	for i := range g.Sections {
 		s := &g.Sections[i]
-		sets[i] = check.SetVerdict{Verdict: s.Verdict, Score: s.Score, MaxScore: s.Max}
+		sets[i] = judge.SetVerdict{Verdict: s.Verdict, Score: s.Score, MaxScore: s.Max}
 		if s.NotGraded {
-			sets[i] = check.SetVerdict{Verdict: check.Unknown}
+			sets[i] = judge.SetVerdict{Verdict: judge.Unknown}
 		}
 	}
-	all := check.Combine(sets)
+	all := judge.Combine(sets)
 	g.Verdict, g.Score, g.Max = all.Verdict, all.Score, all.MaxScore
 }
 
 // FromRun returns the grade of a run, with a section for each set. verdicts[i] is the verdict
 // of run.Sets[i]. Planned sets that have not been run are sections without points.
-func FromRun(run *record.Run, verdicts []check.SetVerdict, planned ...Planned) *Grade {
+func FromRun(run *record.Run, verdicts []judge.SetVerdict, planned ...Planned) *Grade {
 	g := &Grade{Suite: run.TestSet, Bank: bankOf(run), Started: run.Started, Containment: run.Containment}
 	section := func(set, line int) Section {
-		return Section{Name: fmt.Sprintf("Set %d", set), Number: fmt.Sprint(set), TestSet: run.TestSet, Line: line, Verdict: check.Unknown}
+		return Section{Name: fmt.Sprintf("Set %d", set), Number: fmt.Sprint(set), TestSet: run.TestSet, Line: line, Verdict: judge.Unknown}
 	}
 	done := map[int]bool{}
 	for i := range run.Sets {
@@ -160,8 +159,8 @@ func FromRun(run *record.Run, verdicts []check.SetVerdict, planned ...Planned) *
 		s := section(r.Set.Number, r.Set.Line)
 		s.Verdict, s.Score, s.Max, s.Duration = v.Verdict, v.Score, v.MaxScore, r.Ended-r.Started
 		s.Sets = []GradedSet{{SetVerdict: v, Line: r.Set.Line, Result: r, Earlier: r.Earlier}}
-		if v.Verdict != check.Pass && !r.Skipped {
-			s.Sets[0].Again = again(run, i, cause.NeedsSetsBefore(&v))
+		if v.Verdict != judge.Pass && !r.Skipped {
+			s.Sets[0].Again = again(run, i, judge.NeedsSetsBefore(&v))
 		}
 		if r.Skipped {
 			s.Note = "skipped"
@@ -185,7 +184,7 @@ func FromRun(run *record.Run, verdicts []check.SetVerdict, planned ...Planned) *
 		}
 	}
 	g.Total()
-	if g.Verdict == check.Pass {
+	if g.Verdict == judge.Pass {
 		g.measure(run)
 	}
 	return g
@@ -363,7 +362,7 @@ func (s *Section) text(tables bool) string {
 	switch {
 	case s.NotGraded:
 		parts = append(parts, "Not graded. This is not a result of 0 points.")
-	case s.Verdict == check.Unknown && s.Note == "":
+	case s.Verdict == judge.Unknown && s.Note == "":
 		parts = append(parts, "The result could not be determined. There are no points for this section, but the implementation is not necessarily wrong.")
 	}
 	parts = append(parts, s.Output)
@@ -381,7 +380,7 @@ func (s *Section) text(tables bool) string {
 	parts = append(parts, s.Note)
 	for i := range s.Sets {
 		set := &s.Sets[i]
-		if set.Verdict == check.Pass {
+		if set.Verdict == judge.Pass {
 			continue
 		}
 		if tables {

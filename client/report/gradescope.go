@@ -7,7 +7,7 @@ import (
 	"math"
 	"strings"
 
-	"paxbank/client/check"
+	"paxbank/client/internal/judge"
 )
 
 // gradescope is results.json in the format of Gradescope's autograders
@@ -44,7 +44,7 @@ type gradescopeTest struct {
 }
 
 type gradescopeVerdict struct {
-	Verdict check.Verdict `json:"verdict"`
+	Verdict judge.Verdict `json:"verdict"`
 }
 
 type gradescopeRanking struct {
@@ -55,7 +55,7 @@ type gradescopeRanking struct {
 
 type gradescopeExtra struct {
 	Suite           string        `json:"suite"`
-	Verdict         check.Verdict `json:"verdict"`
+	Verdict         judge.Verdict `json:"verdict"`
 	Bank            string        `json:"bank,omitempty"`
 	LeaderboardNote string        `json:"leaderboard_note,omitempty"`
 	Containment     string        `json:"containment,omitempty"`

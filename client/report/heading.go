@@ -4,7 +4,7 @@ import (
 	"fmt"
 	"strings"
 
-	"paxbank/client/check"
+	"paxbank/client/internal/judge"
 )
 
 // heading returns what a report begins with: the score, and how its parts have ended, as in
@@ -34,9 +34,9 @@ func (g *Grade) tally() string {
 		case s.NotGraded: // heading names their points
 		case s.notRun():
 			ended["not run"]++
-		case s.Verdict == check.Pass:
+		case s.Verdict == judge.Pass:
 			ended["passed"]++
-		case s.Verdict == check.Fail:
+		case s.Verdict == judge.Fail:
 			ended["failed"]++
 		default:
 			ended["unknown"]++
@@ -60,5 +60,5 @@ func (s *Section) notRun() bool {
 	if len(s.Sets) == 1 {
 		return s.Sets[0].Skipped
 	}
-	return len(s.Sets) == 0 && s.Verdict == check.Unknown && strings.HasPrefix(s.Note, "not run")
+	return len(s.Sets) == 0 && s.Verdict == judge.Unknown && strings.HasPrefix(s.Note, "not run")
 }

@@ -11,7 +11,7 @@ import (
 	"slices"
 	"strings"
 
-	"paxbank/client/check"
+	"paxbank/client/internal/judge"
 	"paxbank/client/internal/support/markup"
 )
 
@@ -141,11 +141,11 @@ const (
 	rankNotRun
 )
 
-func rankOf(v check.Verdict) int {
+func rankOf(v judge.Verdict) int {
 	switch v {
-	case check.Fail:
+	case judge.Fail:
 		return rankFailed
-	case check.Pass:
+	case judge.Pass:
 		return rankPassed
 	}
 	return rankUnknown
@@ -168,7 +168,7 @@ func (s *Section) row() *htmlRow {
 
 func htmlSetOf(s *GradedSet) htmlSet {
 	set := htmlSet{
-		Row: s.row(), Open: s.Verdict != check.Pass && !s.Skipped, rank: rankOf(s.Verdict),
+		Row: s.row(), Open: s.Verdict != judge.Pass && !s.Skipped, rank: rankOf(s.Verdict),
 		About: s.about(), Again: lines(s.Again, maxOutput), Failures: lines(s.failures(), maxOutput),
 		Tried: triedTexts(s.Earlier), Findings: s.findings(),
 	}

@@ -7,7 +7,7 @@ import (
 	"strings"
 	"time"
 
-	"paxbank/client/check"
+	"paxbank/client/internal/judge"
 )
 
 // The elements of JUnit XML, as defined by Jenkins and Surefire.
@@ -87,15 +87,15 @@ func (g *Grade) junitSuite(i int) junitSuite {
 		class = oneLine(s.TestSet, maxName) + ": " + class
 	}
 	seen := map[string]int{}
-	add := func(name string, d *junitDefect, v check.Verdict) {
+	add := func(name string, d *junitDefect, v judge.Verdict) {
 		name = oneLine(name, maxName)
 		if seen[name]++; seen[name] > 1 { // readers merge tests with the same name
 			name = fmt.Sprintf("%s #%d", name, seen[name])
 		}
 		c := junitCase{Name: name, ClassName: class, Time: seconds(0)}
 		switch v {
-		case check.Pass:
-		case check.Fail:
+		case judge.Pass:
+		case judge.Fail:
 			c.Failure = d
 			out.Failures++
 		default:
@@ -133,7 +133,7 @@ func (g *Grade) junitSuite(i int) junitSuite {
 	return out
 }
 
-func junitOf(c *check.Check) *junitDefect {
+func junitOf(c *judge.Check) *junitDefect {
 	text := c.Message
 	if c.FirstDifference != "" {
 		text += "\nfirst difference: " + c.FirstDifference

@@ -6,24 +6,24 @@ import (
 	"strconv"
 	"strings"
 
-	"paxbank/client/check"
+	"paxbank/client/internal/judge"
 )
 
 // mismatches prints every row of the expected file that a set did not pass.
-func (p *printer) mismatches(file string, sets []check.SetVerdict) {
-	missed := func(c check.Check) bool { return c.Source == check.SourceExpected && c.Verdict != check.Pass }
+func (p *printer) mismatches(file string, sets []judge.SetVerdict) {
+	missed := func(c judge.Check) bool { return c.Source == judge.SourceExpected && c.Verdict != judge.Pass }
 	p.titled("Mismatches with "+file, rowTable(sets, missed))
 }
 
-func isExcused(c check.Check) bool { return c.Excused }
+func isExcused(c judge.Check) bool { return c.Excused }
 
 // excused prints the rows that earn their points although the bank did not meet them.
-func (p *printer) excused(sets []check.SetVerdict) {
+func (p *printer) excused(sets []judge.SetVerdict) {
 	p.titled("Excused rows", rowTable(sets, isExcused))
 }
 
 // countExcused says how many they are.
-func (p *printer) countExcused(sets []check.SetVerdict) {
+func (p *printer) countExcused(sets []judge.SetVerdict) {
 	n := len(rowTable(sets, isExcused).rows)
 	p.footnote(n > 0, count(n, "expected row was", "expected rows were")+" excused: the bank gave another result that is also right. The report lists both")
 }
@@ -37,14 +37,14 @@ func (p *printer) titled(title string, t *table) {
 }
 
 // rowTable lists some rows of the expected file with what the bank gave.
-func rowTable(sets []check.SetVerdict, listed func(check.Check) bool) *table {
+func rowTable(sets []judge.SetVerdict, listed func(judge.Check) bool) *table {
 	t := newTable(">Set", "Check", "Expected", "Got", "In the file")
 	for i := range sets {
-		rows := slices.DeleteFunc(slices.Clone(sets[i].Checks), func(c check.Check) bool { return !listed(c) })
-		slices.SortStableFunc(rows, func(a, b check.Check) int { return cmp.Compare(a.ExpectedLine, b.ExpectedLine) })
+		rows := slices.DeleteFunc(slices.Clone(sets[i].Checks), func(c judge.Check) bool { return !listed(c) })
+		slices.SortStableFunc(rows, func(a, b judge.Check) int { return cmp.Compare(a.ExpectedLine, b.ExpectedLine) })
 		for _, c := range rows {
 			got := c.Actual
-			if c.Verdict == check.Unknown {
+			if c.Verdict == judge.Unknown {
 				got += " (no verdict)"
 			}
 			t.add(strconv.Itoa(sets[i].Set), strings.TrimSpace(c.Check+" "+c.Target), c.Expected, strings.TrimSpace(got), "line "+strconv.Itoa(c.ExpectedLine))

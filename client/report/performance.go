@@ -9,7 +9,6 @@ import (
 	"strconv"
 	"strings"
 
-	"paxbank/client/check"
 	"paxbank/client/internal/judge/speed"
 	"paxbank/client/outcome"
 	"paxbank/client/record"
@@ -43,7 +42,7 @@ func PrintPerformance(w io.Writer, set *record.Set) error {
 	full := newTable("Latency", ">Count", ">Committed", ">Mean", ">p50", ">p95", ">p99", ">Max")
 	short := newTable("Latency", ">Count", ">Mean", ">p50", ">p95", ">p99", ">Max")
 	row := func(name string, count int, committed string, l Latency) {
-		cells := latencyCells(check.Latency(l), testset.CheckMean, testset.CheckP50, testset.CheckP95, testset.CheckP99, testset.CheckMax)
+		cells := latencyCells(speed.Latency(l), testset.CheckMean, testset.CheckP50, testset.CheckP95, testset.CheckP99, testset.CheckMax)
 		full.add(append([]string{name, strconv.Itoa(count), committed}, cells...)...)
 		short.add(append([]string{name, strconv.Itoa(count)}, cells...)...)
 	}
@@ -185,7 +184,7 @@ func throughputCell(measured *speed.Speed) string {
 }
 
 // latencyCells formats some statistics. Those that depend on a call without an answer begin with ">".
-func latencyCells(l check.Latency, statistics ...string) (cells []string) {
+func latencyCells(l speed.Latency, statistics ...string) (cells []string) {
 	for _, name := range statistics {
 		switch us, atLeast := l.Statistic(name); {
 		case l.Count == 0:

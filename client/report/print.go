@@ -8,7 +8,7 @@ import (
 	"strconv"
 	"strings"
 
-	"paxbank/client/check"
+	"paxbank/client/internal/judge"
 	"paxbank/client/internal/judge/speed"
 	"paxbank/client/outcome"
 	"paxbank/client/record"
@@ -18,7 +18,7 @@ import (
 // PrintSet prints all tables of a set: transactions, PrintDB, PrintBalance of the items that
 // were read, PrintView, performance, the checks that did not pass, and the verdict. opts
 // selects logs, statuses and locks in addition.
-func PrintSet(w io.Writer, set *record.Set, v *check.SetVerdict, opts Options) error {
+func PrintSet(w io.Writer, set *record.Set, v *judge.SetVerdict, opts Options) error {
 	p := &printer{w: w}
 	live := "all nodes live"
 	if set.Set.Live != nil {
@@ -250,11 +250,11 @@ func outcomeTable(set *record.Set) *table {
 }
 
 // PrintChecks prints the checks that did not pass, and the verdict of the set.
-func PrintChecks(w io.Writer, set *record.Set, v *check.SetVerdict, opts Options) error {
+func PrintChecks(w io.Writer, set *record.Set, v *judge.SetVerdict, opts Options) error {
 	return printChecks(w, set.Set.Number, v, opts)
 }
 
-func printChecks(w io.Writer, set int, v *check.SetVerdict, opts Options) error {
+func printChecks(w io.Writer, set int, v *judge.SetVerdict, opts Options) error {
 	p := &printer{w: w}
 	bad := notPassed(v.Checks)
 	if len(bad) > 0 {
@@ -269,7 +269,7 @@ func printChecks(w io.Writer, set int, v *check.SetVerdict, opts Options) error 
 		if c.ExpectedLine > 0 {
 			p.printf(", line %d of the expected file", c.ExpectedLine)
 		}
-		if c.Source == check.SourceExpected && c.Points != 1 {
+		if c.Source == judge.SourceExpected && c.Points != 1 {
 			p.printf(" (%s points)", points(c.Points))
 		}
 		p.printf("\n")
@@ -281,7 +281,7 @@ func printChecks(w io.Writer, set int, v *check.SetVerdict, opts Options) error 
 		p.notJudged(v.NotJudged)
 	}
 	for i := range v.Checks {
-		if c := &v.Checks[i]; c.Check == check.CheckWitness && c.Verdict == check.Pass {
+		if c := &v.Checks[i]; c.Check == judge.CheckWitness && c.Verdict == judge.Pass {
 			p.title("Witness")
 			p.printf("%s\n", c.Actual)
 			p.message(c.Message)
@@ -293,9 +293,9 @@ func printChecks(w io.Writer, set int, v *check.SetVerdict, opts Options) error 
 }
 
 // notPassed returns the checks that failed or are unknown.
-func notPassed(checks []check.Check) (list []*check.Check) {
+func notPassed(checks []judge.Check) (list []*judge.Check) {
 	for i := range checks {
-		if checks[i].Verdict != check.Pass {
+		if checks[i].Verdict != judge.Pass {
 			list = append(list, &checks[i])
 		}
 	}
@@ -303,18 +303,18 @@ func notPassed(checks []check.Check) (list []*check.Check) {
 }
 
 // notJudged prints what a verdict does not cover.
-func (p *printer) notJudged(gaps []check.Gap) {
+func (p *printer) notJudged(gaps []judge.Gap) {
 	for _, g := range gaps {
 		p.text("", 0, 2, g.String())
 	}
 }
 
 // printRemarks prints the remarks of checks that passed.
-func printRemarks(p *printer, v *check.SetVerdict) {
+func printRemarks(p *printer, v *judge.SetVerdict) {
 	first := true
 	for i := range v.Checks {
 		c := &v.Checks[i]
-		if !c.Remark || c.Verdict != check.Pass {
+		if !c.Remark || c.Verdict != judge.Pass {
 			continue
 		}
 		if first {
@@ -342,7 +342,7 @@ func orDash(s string) string { return cmp.Or(s, "-") }
 func points(v float64) string { return strconv.FormatFloat(v, 'f', -1, 64) }
 
 // PrintRun prints a table with a row for each set, and the verdict of the run.
-func PrintRun(w io.Writer, run *record.Run, rv *check.RunVerdict, opts Options) error {
+func PrintRun(w io.Writer, run *record.Run, rv *judge.RunVerdict, opts Options) error {
 	p := &printer{w: w}
 	p.printf("\n=== %s ===\n", run.TestSet)
 	t := newTable(">Set", ">Commands", ">Committed", ">Reads", "Other outcomes", "Verdict", ">Points")

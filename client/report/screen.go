@@ -9,8 +9,7 @@ import (
 	"strings"
 	"time"
 
-	"paxbank/client/cause"
-	"paxbank/client/check"
+	"paxbank/client/internal/judge"
 	"paxbank/client/oracle"
 	"paxbank/client/outcome"
 	"paxbank/client/plan"
@@ -42,7 +41,7 @@ type line struct {
 	score, max  float64
 	commands    int
 	faults      []string
-	verdict     check.Verdict
+	verdict     judge.Verdict
 	firstOfMany int // first set of a group, or 0
 	tries       int // that do not count
 }
@@ -104,7 +103,7 @@ func (s *Screen) Begin(testset, implementation, semantics string) error {
 }
 
 // Set prints a set that has ended, and the tables that opts selects.
-func (s *Screen) Set(set *record.Set, v *check.SetVerdict) error {
+func (s *Screen) Set(set *record.Set, v *judge.SetVerdict) error {
 	l := line{set: set.Set.Number, score: v.Score, max: v.MaxScore, commands: len(set.Set.Commands), verdict: v.Verdict, tries: len(set.Earlier)}
 	for _, c := range faultCommands(set) {
 		l.faults = append(l.faults, c.Text)
@@ -112,7 +111,7 @@ func (s *Screen) Set(set *record.Set, v *check.SetVerdict) error {
 	l.title = set.Set.Title
 	missed := set.Midflight != nil && set.Midflight.Missed != ""
 	s.said[v.Set] = Findings(v)
-	if v.Verdict == check.Pass && s.group > 1 && l.tries == 0 && set.Set.Prints == nil && l.title == "" && !missed {
+	if v.Verdict == judge.Pass && s.group > 1 && l.tries == 0 && set.Set.Prints == nil && l.title == "" && !missed {
 		if s.passed = append(s.passed, l); len(s.said)%s.group == 0 {
 			s.flush()
 		}
@@ -153,7 +152,7 @@ func (s *Screen) line(l *line) {
 		label = fmt.Sprintf("%d-%d", l.firstOfMany, l.set)
 	}
 	verdict := string(l.verdict)
-	if l.verdict == check.Fail {
+	if l.verdict == judge.Fail {
 		verdict = "FAIL"
 	}
 	head := fmt.Sprintf("%*s  %-7s  %9s  ", s.label, label, verdict, points(l.score)+"/"+points(l.max))
@@ -185,9 +184,9 @@ func shortenList(list []string, n int) string {
 }
 
 // causes prints why a set did not pass: at most limit mistakes.
-func (p *printer) causes(set *record.Set, v *check.SetVerdict, limit int) {
+func (p *printer) causes(set *record.Set, v *judge.SetVerdict, limit int) {
 	list := Findings(v)
-	if len(list) > 0 && len(v.Causes) == 0 && v.Verdict == check.Unknown {
+	if len(list) > 0 && len(v.Causes) == 0 && v.Verdict == judge.Unknown {
 		p.text("", 0, 2, fmt.Sprintf("Set %d is unknown: %s", v.Set, list[0].Evidence))
 		return
 	}
@@ -206,7 +205,7 @@ func (p *printer) causes(set *record.Set, v *check.SetVerdict, limit int) {
 			p.printf("  %s\n", safe(rest))
 		}
 	}
-	if v.Verdict == check.Unknown && late(set) {
+	if v.Verdict == judge.Unknown && late(set) {
 		p.printf("  unknown, not fail: commands reached their deadline, which alone is no bug\n")
 	}
 	if more := len(list) - limit; more > 0 {
@@ -219,7 +218,7 @@ func (p *printer) causes(set *record.Set, v *check.SetVerdict, limit int) {
 		}
 	}
 	for i := range v.Checks {
-		if v.Checks[i].Verdict == check.Fail && !explained[i] {
+		if v.Checks[i].Verdict == judge.Fail && !explained[i] {
 			others++
 		}
 	}
@@ -236,7 +235,7 @@ func late(set *record.Set) bool {
 
 // End prints the tables of the first set that failed, or of the last one if all passed, and then
 // the verdict. repeat returns the command that runs a set again, and file the path of the report.
-func (s *Screen) End(run *record.Run, rv *check.RunVerdict, repeat func(v *check.SetVerdict) string, file string) error {
+func (s *Screen) End(run *record.Run, rv *judge.RunVerdict, repeat func(v *judge.SetVerdict) string, file string) error {
 	s.flush()
 	for i := range rv.Sets {
 		if said := s.said[rv.Sets[i].Set]; said != nil && !slices.Equal(said, Findings(&rv.Sets[i])) {
@@ -252,10 +251,10 @@ func (s *Screen) End(run *record.Run, rv *check.RunVerdict, repeat func(v *check
 	}
 	s.mismatches(cmp.Or(s.plan.ExpectedPath, "the expected file"), rv.Sets)
 	s.closing(run, rv)
-	if all := cause.OfRun(rv.Sets); len(all) > 1 && len(all[0].Sets) > 1 {
+	if all := judge.OfRun(rv.Sets); len(all) > 1 && len(all[0].Sets) > 1 {
 		s.text("", 0, 2, fmt.Sprintf("Begin with this, which shows in %d sets: %s", len(all[0].Sets), all[0].Title))
 	}
-	if i := worst(rv); i >= 0 && (!run.Interrupted || rv.Sets[i].Verdict == check.Fail) {
+	if i := worst(rv); i >= 0 && (!run.Interrupted || rv.Sets[i].Verdict == judge.Fail) {
 		s.printf("Repeat it with: %s\n", safe(oneLine(repeat(&rv.Sets[i]), maxMessage)))
 	}
 	s.printf("Report: %s\n", file)
@@ -269,9 +268,9 @@ func hasTables(set *record.Set) bool {
 
 // worst returns the first set that failed, else the first one that is unknown although it was
 // run, else -1.
-func worst(rv *check.RunVerdict) int {
-	for _, verdict := range []check.Verdict{check.Fail, check.Unknown} {
-		if i := slices.IndexFunc(rv.Sets, func(v check.SetVerdict) bool { return v.Verdict == verdict && !v.Skipped }); i >= 0 {
+func worst(rv *judge.RunVerdict) int {
+	for _, verdict := range []judge.Verdict{judge.Fail, judge.Unknown} {
+		if i := slices.IndexFunc(rv.Sets, func(v judge.SetVerdict) bool { return v.Verdict == verdict && !v.Skipped }); i >= 0 {
 			return i
 		}
 	}
@@ -279,7 +278,7 @@ func worst(rv *check.RunVerdict) int {
 }
 
 // chosen returns the set whose tables are printed, or -1 if no set was run.
-func (s *Screen) chosen(run *record.Run, rv *check.RunVerdict) int {
+func (s *Screen) chosen(run *record.Run, rv *judge.RunVerdict) int {
 	if i := worst(rv); i >= 0 {
 		return i
 	}
@@ -292,7 +291,7 @@ func (s *Screen) chosen(run *record.Run, rv *check.RunVerdict) int {
 }
 
 // tables prints the tables that courses ask for.
-func (s *Screen) tables(set *record.Set, v *check.SetVerdict) {
+func (s *Screen) tables(set *record.Set, v *judge.SetVerdict) {
 	s.printf("\n=== Set %d (line %d) ===\n", set.Set.Number, set.Set.Line)
 	items := balancesOf(set, v)
 	for i, item := range items {
@@ -313,7 +312,7 @@ func (s *Screen) tables(set *record.Set, v *check.SetVerdict) {
 
 // balancesOf returns the items for PrintBalance: those of the first cause and those that the set
 // reads, or the items of its first transfer.
-func balancesOf(set *record.Set, v *check.SetVerdict) []int64 {
+func balancesOf(set *record.Set, v *judge.SetVerdict) []int64 {
 	var items []int64
 	if len(v.Causes) > 0 {
 		items = append(items, v.Causes[0].Items...)
@@ -337,10 +336,10 @@ func balancesOf(set *record.Set, v *check.SetVerdict) []int64 {
 
 // closing prints the verdict, points and duration of the run. If nodes failed, the caller
 // prints the reason, with the end of their logs.
-func (s *Screen) closing(run *record.Run, rv *check.RunVerdict) {
+func (s *Screen) closing(run *record.Run, rv *judge.RunVerdict) {
 	s.printf("\n")
 	verdict, plain := s.opts.paint(rv.Verdict), string(rv.Verdict)
-	if run.Interrupted && rv.Verdict != check.Fail {
+	if run.Interrupted && rv.Verdict != judge.Fail {
 		verdict, plain = "interrupted", "interrupted"
 	}
 	head := safe(visible(run.TestSet, "")) + ": " + verdict + ", "
@@ -351,7 +350,7 @@ func (s *Screen) closing(run *record.Run, rv *check.RunVerdict) {
 		if !run.Sets[i].Skipped {
 			ran++
 		}
-		if i < len(rv.Sets) && rv.Sets[i].Verdict == check.Pass {
+		if i < len(rv.Sets) && rv.Sets[i].Verdict == judge.Pass {
 			passed++
 		}
 		took = max(took, run.Sets[i].Ended)

@@ -11,7 +11,7 @@ import (
 	"strings"
 	"time"
 
-	"paxbank/client/check"
+	"paxbank/client/internal/judge"
 	"paxbank/client/outcome"
 	"paxbank/client/owners"
 	"paxbank/client/record"
@@ -27,7 +27,7 @@ func PrintDB(w io.Writer, set *record.Set) error { return printDB(w, set, math.M
 
 // printDB prints at most about limit items. Of more it prints the first ones, and those on whose
 // balance live replicas differ. Where checks want other balances, a column contains these.
-func printDB(w io.Writer, set *record.Set, limit int, checks []check.Check) error {
+func printDB(w io.Writer, set *record.Set, limit int, checks []judge.Check) error {
 	p := &printer{w: w}
 	p.title("PrintDB")
 	if set.OmittedGain != nil {
@@ -130,11 +130,11 @@ func modifiedItems(set *record.Set) []int64 {
 
 // wantedBalances returns what PrintDB says about items with a wrong balance: the right one, after
 // the nodes that it is for if the others are right: "12" or "n3: 12".
-func wantedBalances(set *record.Set, at *owners.Map, checks []check.Check) map[int64]string {
+func wantedBalances(set *record.Set, at *owners.Map, checks []judge.Check) map[int64]string {
 	want := map[int64]string{}
 	for i := range checks {
 		c := &checks[i]
-		if c.Verdict != check.Fail || c.Source != check.SourceOracle || c.Check != testset.CheckBalance {
+		if c.Verdict != judge.Fail || c.Source != judge.SourceOracle || c.Check != testset.CheckBalance {
 			continue
 		}
 		if owner, ok := at.End(c.Item); ok && len(c.Balances) > 0 {
@@ -146,7 +146,7 @@ func wantedBalances(set *record.Set, at *owners.Map, checks []check.Check) map[i
 
 // wantedBalance returns what a check wants of one item. If it wants another balance on every node,
 // the most frequent one comes first, and the others follow with their nodes: "8, n5: 9".
-func wantedBalance(c *check.Check, nodes int) string {
+func wantedBalance(c *judge.Check, nodes int) string {
 	if len(c.Balances) == 0 {
 		return c.Expected
 	}

@@ -4,8 +4,7 @@ import (
 	"cmp"
 	"strconv"
 
-	"paxbank/client/cause"
-	"paxbank/client/check"
+	"paxbank/client/internal/judge"
 	"paxbank/client/internal/judge/speed"
 	"paxbank/client/outcome"
 	"paxbank/client/record"
@@ -34,7 +33,7 @@ const (
 type Summary struct {
 	Schema   string        `json:"schema"`
 	TestSet  string        `json:"testset"`
-	Verdict  check.Verdict `json:"verdict"`
+	Verdict  judge.Verdict `json:"verdict"`
 	Score    float64       `json:"score"`
 	MaxScore float64       `json:"max_score"`
 	Started  string        `json:"started"` // RFC 3339, UTC
@@ -52,9 +51,9 @@ type Summary struct {
 	NodesFailed string          `json:"nodes_failed,omitempty"`
 	Topology    record.Topology `json:"topology"`
 	// Causes are the mistakes that explain why sets did not pass.
-	Causes []cause.RunCause `json:"causes,omitempty"`
+	Causes []judge.RunCause `json:"causes,omitempty"`
 	// NotJudged is what the verdicts do not cover.
-	NotJudged []check.Gap `json:"not_judged,omitempty"`
+	NotJudged []judge.Gap `json:"not_judged,omitempty"`
 	// Performance is that of all sets together.
 	Performance Performance `json:"performance"`
 	Sets        []Set       `json:"sets"`
@@ -66,7 +65,7 @@ type Set struct {
 	Line      int           `json:"line"`
 	Live      []string      `json:"live"`
 	LiveAtEnd []string      `json:"live_at_end"`
-	Verdict   check.Verdict `json:"verdict"`
+	Verdict   judge.Verdict `json:"verdict"`
 	Score     float64       `json:"score"`
 	MaxScore  float64       `json:"max_score"`
 	Skipped   bool          `json:"skipped,omitempty"`
@@ -96,10 +95,10 @@ type Set struct {
 	UndoRecordsLeft int           `json:"undo_records_left"`
 	Performance     Performance   `json:"performance"`
 	DurationMicros  int64         `json:"duration_us"`
-	Checks          []check.Check `json:"checks"`
+	Checks          []judge.Check `json:"checks"`
 	// Causes refer to Checks by position.
-	Causes    []check.Cause `json:"causes,omitempty"`
-	NotJudged []check.Gap   `json:"not_judged,omitempty"`
+	Causes    []judge.Cause `json:"causes,omitempty"`
+	NotJudged []judge.Gap   `json:"not_judged,omitempty"`
 }
 
 // Transaction is one transfer, read or move.
@@ -213,13 +212,13 @@ type KindStats struct {
 var kinds = []string{"intra", "cross", "read", "move"}
 
 // Summarize returns the summary of a run. verdicts[i] is the verdict of run.Sets[i].
-func Summarize(run *record.Run, verdicts []check.SetVerdict) *Summary {
-	rv := check.Total(run, verdicts)
+func Summarize(run *record.Run, verdicts []judge.SetVerdict) *Summary {
+	rv := judge.Total(run, verdicts)
 	s := &Summary{
 		Schema: Schema, TestSet: run.TestSet, Verdict: rv.Verdict, Score: rv.Score, MaxScore: rv.MaxScore,
 		Started: run.Started.UTC().Format("2006-01-02T15:04:05.000Z07:00"), Order: run.Order, Fault: run.Fault,
 		Bank: bankOf(run), Performance: performanceOf(run.Sets...), NodeCmd: run.NodeCmd, Args: run.Args, Host: run.Host, Commit: run.Commit, Containment: run.Containment,
-		Interrupted: run.Interrupted, NodesFailed: run.NodesFailed, Causes: cause.OfRun(verdicts), NotJudged: rv.NotJudged, Sets: []Set{},
+		Interrupted: run.Interrupted, NodesFailed: run.NodesFailed, Causes: judge.OfRun(verdicts), NotJudged: rv.NotJudged, Sets: []Set{},
 	}
 	if run.Topology != nil {
 		s.Topology = record.TopologyOf(run.Topology)
@@ -236,11 +235,11 @@ func Summarize(run *record.Run, verdicts []check.SetVerdict) *Summary {
 }
 
 // verdictAt returns the verdict of the i-th set of a run, which is unknown until the set has been judged.
-func verdictAt(run *record.Run, verdicts []check.SetVerdict, i int) check.SetVerdict {
+func verdictAt(run *record.Run, verdicts []judge.SetVerdict, i int) judge.SetVerdict {
 	if i < len(verdicts) {
 		return verdicts[i]
 	}
-	return check.SetVerdict{Set: run.Sets[i].Set.Number, Skipped: run.Sets[i].Skipped, Verdict: check.Unknown}
+	return judge.SetVerdict{Set: run.Sets[i].Set.Number, Skipped: run.Sets[i].Skipped, Verdict: judge.Unknown}
 }
 
 // large reports whether a set's transactions and logs are written to side files. This is the
@@ -266,7 +265,7 @@ func problemsOf(set *record.Set) (texts []string) {
 	return texts
 }
 
-func summarizeSet(r *record.Set, v *check.SetVerdict) Set {
+func summarizeSet(r *record.Set, v *judge.SetVerdict) Set {
 	s := Set{
 		Set: r.Set.Number, Line: r.Set.Line, Live: list(r.Live), LiveAtEnd: list(r.LiveAtEnd),
 		Verdict: v.Verdict, Score: v.Score, MaxScore: v.MaxScore, Skipped: r.Skipped, Problems: problemsOf(r), EarlierTries: r.Earlier, Enforcement: enforcementOf(r),
@@ -366,7 +365,7 @@ func performanceOf(sets ...record.Set) Performance {
 		p.ByKind[kind] = KindStats{Transactions: t.Calls, Committed: t.Committed, Reads: t.Read, LatencyMicros: Latency(t.Latency())}
 	}
 	if len(sets) == 1 {
-		p.LockHold = Latency(check.HistogramLatency(&sets[0].LockHold))
+		p.LockHold = Latency(speed.HistogramLatency(&sets[0].LockHold))
 	}
 	return p
 }

@@ -11,7 +11,7 @@ import (
 	"strconv"
 	"strings"
 
-	"paxbank/client/check"
+	"paxbank/client/internal/judge"
 	"paxbank/client/plan"
 	"paxbank/client/record"
 )
@@ -24,12 +24,12 @@ const TriesDir = "tries"
 type tries struct {
 	*Recorder
 	run      record.Run
-	verdicts []check.SetVerdict
+	verdicts []judge.SetVerdict
 }
 
 // Try writes a try that does not count into a results directory of its own. number is 1 for the
 // first try of a set.
-func (r *Recorder) Try(run *record.Run, number int, set *record.Set, v *check.SetVerdict) error {
+func (r *Recorder) Try(run *record.Run, number int, set *record.Set, v *judge.SetVerdict) error {
 	if number > len(r.tries) {
 		name := path.Join(TriesDir, strconv.Itoa(number))
 		if err := r.newTries(name); err != nil {
@@ -77,7 +77,7 @@ func (r *Recorder) newTries(name string) error {
 // from it, such as "runs again".
 func Tried(t *record.Try, and string) string {
 	text := "had no clear result"
-	if t.Verdict == string(check.Fail) {
+	if t.Verdict == string(judge.Fail) {
 		text = "failed"
 	}
 	if t.Overlapped {

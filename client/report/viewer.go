@@ -9,7 +9,7 @@ import (
 	"slices"
 	"time"
 
-	"paxbank/client/check"
+	"paxbank/client/internal/judge"
 	"paxbank/client/internal/support/invoked"
 	"paxbank/client/record"
 	"paxbank/internal/trace"
@@ -102,7 +102,7 @@ func fitTraces(started time.Time, shown []viewer.Set, sets []*record.Set, left i
 	for i := range order {
 		order[i] = i
 	}
-	rank := func(i int) int { return rankOf(check.Verdict(shown[i].Verdict)) }
+	rank := func(i int) int { return rankOf(judge.Verdict(shown[i].Verdict)) }
 	slices.SortStableFunc(order, func(a, b int) int { return cmp.Compare(rank(a), rank(b)) })
 	full := slices.Clone(traces)
 	for _, i := range order {
@@ -154,8 +154,8 @@ func viewerSet(g *Grade, section int, set *GradedSet) viewer.Set {
 	}
 	for i := range set.Checks {
 		c := &set.Checks[i]
-		if c.Verdict == check.Pass {
-			if c.Check == check.CheckWitness {
+		if c.Verdict == judge.Pass {
+			if c.Check == judge.CheckWitness {
 				out.Note = oneLine("Witness: "+c.Actual+"; "+c.Message+".", maxMessage)
 			}
 			continue

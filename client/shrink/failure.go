@@ -4,7 +4,7 @@ import (
 	"fmt"
 	"strings"
 
-	"paxbank/client/check"
+	"paxbank/client/internal/judge"
 	"paxbank/client/testset"
 )
 
@@ -22,14 +22,14 @@ type Failure struct {
 
 // FailureOf returns the failure of the first failed check, or of the first one that
 // contains text, and the check itself. It returns false if there is none.
-func FailureOf(v *check.SetVerdict, text string) (Failure, check.Check, bool) {
+func FailureOf(v *judge.SetVerdict, text string) (Failure, judge.Check, bool) {
 	for i := range v.Checks {
 		c := &v.Checks[i]
-		if c.Verdict != check.Fail || text != "" && !strings.Contains(textOf(c), text) {
+		if c.Verdict != judge.Fail || text != "" && !strings.Contains(textOf(c), text) {
 			continue
 		}
 		f := Failure{Source: c.Source, Check: c.Check, Text: text}
-		if c.Source == check.SourceExpected {
+		if c.Source == judge.SourceExpected {
 			switch c.Check {
 			case testset.CheckBalance, testset.CheckOutcome, testset.CheckValue:
 				f.Target, f.Actual = c.Target, c.Actual
@@ -37,20 +37,20 @@ func FailureOf(v *check.SetVerdict, text string) (Failure, check.Check, bool) {
 		}
 		return f, *c, true
 	}
-	return Failure{}, check.Check{}, false
+	return Failure{}, judge.Check{}, false
 }
 
 // In returns the first check of a verdict with this failure; false if there is none.
-func (f Failure) In(v *check.SetVerdict) (check.Check, bool) {
+func (f Failure) In(v *judge.SetVerdict) (judge.Check, bool) {
 	for i := range v.Checks {
-		if c := &v.Checks[i]; c.Verdict == check.Fail && f.is(c) {
+		if c := &v.Checks[i]; c.Verdict == judge.Fail && f.is(c) {
 			return *c, true
 		}
 	}
-	return check.Check{}, false
+	return judge.Check{}, false
 }
 
-func (f Failure) is(c *check.Check) bool {
+func (f Failure) is(c *judge.Check) bool {
 	if f.Text != "" {
 		return strings.Contains(textOf(c), f.Text)
 	}
@@ -62,9 +62,9 @@ func (f Failure) is(c *check.Check) bool {
 }
 
 // Expected reports whether a row of the expected file failed.
-func (f Failure) Expected() bool { return f.Source == check.SourceExpected }
+func (f Failure) Expected() bool { return f.Source == judge.SourceExpected }
 
 // textOf formats a check as one line, for Text.
-func textOf(c *check.Check) string {
+func textOf(c *judge.Check) string {
 	return fmt.Sprintf("%s %s %s: want %s, got %s: %s", c.Source, c.Check, c.Target, c.Expected, c.Actual, c.Message)
 }

@@ -4,7 +4,7 @@ import (
 	"maps"
 	"slices"
 
-	"paxbank/client/check"
+	"paxbank/client/internal/judge"
 	"paxbank/client/internal/reading/dialect"
 	"paxbank/client/outcome"
 	"paxbank/client/record"
@@ -25,7 +25,7 @@ type Bank struct {
 	// changed: a balance has differed from the initial one.
 	changed bool
 	missed  map[string]int // as record.Console.Missed
-	carry   check.Carry
+	carry   judge.Carry
 }
 
 // Record returns the record of a set from what was printed. It can be called again when there is more.
@@ -36,7 +36,7 @@ func (b *Bank) Record(c *Console, set *testset.Set, t *topology.Topology, parts 
 // Read is Record with the forms of the balances. The result is valid until Ended is called.
 func (b *Bank) Read(c *Console, set *testset.Set, t *topology.Topology, parts []Part) *Reading {
 	if !b.Keep || b.last != t { // another topology is another bank
-		b.carry, b.last, b.missed = check.Carry{}, t, map[string]int{}
+		b.carry, b.last, b.missed = judge.Carry{}, t, map[string]int{}
 	}
 	shown := c.readSet(parts, set, t, b.carry.Balances())
 	r := record.Set{
@@ -69,7 +69,7 @@ func (b *Bank) Read(c *Console, set *testset.Set, t *topology.Topology, parts []
 	if len(b.missed) > 0 {
 		r.Console.Missed = maps.Clone(b.missed)
 	}
-	e := check.Predict(&r)
+	e := judge.Predict(&r)
 	for _, cl := range t.Clusters {
 		for _, n := range cl.Nodes {
 			if dialect.IsLive(set, n.ID) {

@@ -16,6 +16,7 @@ import (
 	"paxbank/client/harness"
 	"paxbank/client/internal/cli/dialogue"
 	"paxbank/client/internal/cli/watch"
+	"paxbank/client/internal/judge"
 	"paxbank/client/internal/support/invoked"
 	"paxbank/client/plan"
 	"paxbank/client/record"
@@ -151,7 +152,7 @@ func (d *cli) notes(p *plan.Plan) {
 }
 
 // repeatArgs returns the command that runs the set again.
-func (c *runCommand) repeatArgs(p *plan.Plan, v *check.SetVerdict) []string {
+func (c *runCommand) repeatArgs(p *plan.Plan, v *judge.SetVerdict) []string {
 	return append(repeatArgs(p, v, &c.Options, &c.harnessFlags), option("--console", c.Console)...)
 }
 
@@ -160,7 +161,7 @@ func (x *execution) before(ctx context.Context, set *plan.Set) harness.Answer {
 }
 
 // after prints a set that was checked and, with --step, accepts commands about it.
-func (x *execution) after(ctx context.Context, r *runner.Runner, set *record.Set, v *check.SetVerdict) (harness.Answer, error) {
+func (x *execution) after(ctx context.Context, r *runner.Runner, set *record.Set, v *judge.SetVerdict) (harness.Answer, error) {
 	if watch.Outdated(ctx) {
 		return harness.Quit, nil
 	}
@@ -173,17 +174,17 @@ func (x *execution) after(ctx context.Context, r *runner.Runner, set *record.Set
 	if x.Step && ctx.Err() == nil && x.dialogue().After(ctx, r, set) == harness.Quit {
 		return harness.Quit, nil
 	}
-	if (x.Watch || x.FailFast) && v.Verdict != check.Pass {
+	if (x.Watch || x.FailFast) && v.Verdict != judge.Pass {
 		return harness.Quit, nil
 	}
 	return harness.Go, nil
 }
 
-func (x *execution) printSet(set *record.Set, v *check.SetVerdict) error {
+func (x *execution) printSet(set *record.Set, v *judge.SetVerdict) error {
 	if !x.prints("all") {
 		return x.screen.Set(set, v)
 	}
-	if err := report.PrintSet(x.out, set, v, x.opts); err != nil || v.Verdict == check.Pass {
+	if err := report.PrintSet(x.out, set, v, x.opts); err != nil || v.Verdict == judge.Pass {
 		return err
 	}
 	_, err := fmt.Fprintf(x.out, "Repeat it with: %s\n", x.repeatLine(v))
@@ -206,7 +207,7 @@ func (x *execution) end(res *harness.Result) error {
 }
 
 // repeatLine returns the command that runs the set again.
-func (x *execution) repeatLine(v *check.SetVerdict) string {
+func (x *execution) repeatLine(v *judge.SetVerdict) string {
 	return escape.CommandLine(x.repeatArgs(x.plan, v))
 }
 

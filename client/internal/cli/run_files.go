@@ -11,6 +11,7 @@ import (
 	"paxbank/client/check"
 	"paxbank/client/escape"
 	"paxbank/client/harness"
+	"paxbank/client/internal/judge"
 	"paxbank/client/internal/judge/rows"
 	"paxbank/client/internal/support/invoked"
 	"paxbank/client/plan"
@@ -126,20 +127,20 @@ func (r *runOfFiles) runOne(ctx context.Context, p *plan.Plan, since time.Time) 
 
 // printFiles ends a run of several files with one verdict for all. codes are the exit codes of those that were run.
 func printFiles(out *os.File, plans []*plan.Plan, codes []int, took time.Duration) {
-	verdict := check.Pass
+	verdict := judge.Pass
 	var others []string
 	for i, p := range plans {
 		switch {
 		case i >= len(codes):
 			others = append(others, p.Path+" (not run)")
 		case codes[i] == check.ExitFail:
-			verdict, others = check.Fail, append(others, p.Path+" (fail)")
+			verdict, others = judge.Fail, append(others, p.Path+" (fail)")
 		case codes[i] != check.ExitPass:
 			others = append(others, p.Path+" (unknown)")
 		}
 	}
-	if verdict == check.Pass && others != nil {
-		verdict = check.Unknown
+	if verdict == judge.Pass && others != nil {
+		verdict = judge.Unknown
 	}
 	line := fmt.Sprintf("All files: %s, %d of %d passed, %.1f s", verdict, len(plans)-len(others), len(plans), took.Seconds())
 	if others != nil {

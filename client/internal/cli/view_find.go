@@ -9,7 +9,7 @@ import (
 	"slices"
 	"time"
 
-	"paxbank/client/check"
+	"paxbank/client/internal/judge"
 	"paxbank/client/record"
 	"paxbank/client/report"
 )
@@ -73,8 +73,8 @@ func writtenAt(dir string) (time.Time, bool) {
 
 func didNotPass(run string) bool {
 	data, err := os.ReadFile(filepath.Join(run, report.SummaryFile))
-	var summary struct{ Verdict check.Verdict }
-	return err == nil && json.Unmarshal(data, &summary) == nil && summary.Verdict != check.Pass
+	var summary struct{ Verdict judge.Verdict }
+	return err == nil && json.Unmarshal(data, &summary) == nil && summary.Verdict != judge.Pass
 }
 
 func exists(path string) bool {

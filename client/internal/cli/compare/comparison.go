@@ -9,6 +9,7 @@ import (
 
 	"paxbank/client/check"
 	"paxbank/client/diff"
+	"paxbank/client/internal/judge"
 	"paxbank/client/report"
 )
 
@@ -38,14 +39,14 @@ type comparedSide struct {
 	Name string `json:"name"` // the command or file as given, or "our server"
 	// Run is the run directory next to diff.json, or "" if the side did not run.
 	Run     string        `json:"run,omitempty"`
-	Verdict check.Verdict `json:"verdict,omitempty"`
+	Verdict judge.Verdict `json:"verdict,omitempty"`
 }
 
 type comparedSet struct {
 	Set int `json:"set"`
 	// A and B are the verdicts of the two sides, or "" for a set that did not run.
-	A           check.Verdict     `json:"a,omitempty"`
-	B           check.Verdict     `json:"b,omitempty"`
+	A           judge.Verdict     `json:"a,omitempty"`
+	B           judge.Verdict     `json:"b,omitempty"`
 	Commands    int               `json:"commands"`
 	Class       diff.Class        `json:"class,omitempty"` // the most severe of the differences
 	Differences []diff.Difference `json:"differences,omitempty"`
@@ -118,7 +119,7 @@ func (x *Comparison) counted(class diff.Class, one, many string) string {
 	return text
 }
 
-func orNotRun(v check.Verdict) string { return cmp.Or(string(v), "not run") }
+func orNotRun(v judge.Verdict) string { return cmp.Or(string(v), "not run") }
 
 func (s *comparedSet) print(w io.Writer) error {
 	if len(s.Differences) == 0 {

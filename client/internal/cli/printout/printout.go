@@ -9,40 +9,39 @@ import (
 	"strconv"
 	"strings"
 
-	"paxbank/client/cause"
-	"paxbank/client/check"
 	"paxbank/client/escape"
+	"paxbank/client/internal/judge"
 	"paxbank/client/record"
 )
 
 // Verdict is the verdict on an output.
 type Verdict struct {
 	Output    string        `json:"output"`
-	Verdict   check.Verdict `json:"verdict"`
+	Verdict   judge.Verdict `json:"verdict"`
 	Passed    int           `json:"passed"`
-	NotJudged []check.Gap   `json:"not_judged,omitempty"`
+	NotJudged []judge.Gap   `json:"not_judged,omitempty"`
 	Sets      []judgedSet   `json:"sets"`
 }
 
 type judgedSet struct {
 	Set       int           `json:"set"`
-	Verdict   check.Verdict `json:"verdict"`
-	Checks    []check.Check `json:"checks"`
-	Causes    []check.Cause `json:"causes,omitempty"`
-	NotJudged []check.Gap   `json:"not_judged,omitempty"`
+	Verdict   judge.Verdict `json:"verdict"`
+	Checks    []judge.Check `json:"checks"`
+	Causes    []judge.Cause `json:"causes,omitempty"`
+	NotJudged []judge.Gap   `json:"not_judged,omitempty"`
 	record    record.Set
 }
 
 // Judge checks the balances of an output.
 func Judge(path string, sets []record.Set) Verdict {
-	r, verdicts := Verdict{Output: path}, cause.JudgeRun(sets, nil)
+	r, verdicts := Verdict{Output: path}, judge.Run(sets, nil)
 	for i, v := range verdicts {
-		if v.Verdict == check.Pass {
+		if v.Verdict == judge.Pass {
 			r.Passed++
 		}
 		r.Sets = append(r.Sets, judgedSet{v.Set, v.Verdict, v.Checks, v.Causes, v.NotJudged, sets[i]})
 	}
-	all := check.Combine(verdicts)
+	all := judge.Combine(verdicts)
 	r.Verdict, r.NotJudged = all.Verdict, all.NotJudged
 	return r
 }
@@ -76,7 +75,7 @@ func (r *Verdict) Print(w io.Writer) error {
 		}
 		shown := 0
 		for k := range v.Checks {
-			if c := &v.Checks[k]; c.Verdict != check.Pass {
+			if c := &v.Checks[k]; c.Verdict != judge.Pass {
 				if shown++; shown <= maxMistakes {
 					r.mistake(&b, &v.record, c)
 				}
@@ -104,7 +103,7 @@ func (r *Verdict) Print(w io.Writer) error {
 }
 
 // mistake prints a check that did not pass: with the line of the output, if a balance is wrong.
-func (r *Verdict) mistake(b *strings.Builder, set *record.Set, c *check.Check) {
+func (r *Verdict) mistake(b *strings.Builder, set *record.Set, c *judge.Check) {
 	text, _, _ := strings.Cut(c.Message, "\n")
 	for _, p := range set.Console.Balances {
 		if len(c.Balances) > 0 && p.Item == c.Item && p.Node == c.Balances[0].Node {

@@ -12,6 +12,7 @@ import (
 	"paxbank/client/check"
 	"paxbank/client/escape"
 	"paxbank/client/harness"
+	"paxbank/client/internal/judge"
 	"paxbank/client/internal/support/format"
 	"paxbank/client/record"
 	"paxbank/client/report"
@@ -21,7 +22,7 @@ import (
 type Campaign struct {
 	Schema    string        `json:"schema"` // campaignSchema
 	TestSet   string        `json:"testset"`
-	Verdict   check.Verdict `json:"verdict"`
+	Verdict   judge.Verdict `json:"verdict"`
 	Requested int           `json:"requested"` // runs
 	// FlakeBudget is the number of failed runs of a set that are tolerated, or "P%" of
 	// its runs.
@@ -58,7 +59,7 @@ type repeatedSet struct {
 	PassRate *float64       `json:"pass_rate"`
 	Interval check.Interval `json:"interval"`
 	Class    check.Class    `json:"class"`
-	Verdict  check.Verdict  `json:"verdict"`
+	Verdict  judge.Verdict  `json:"verdict"`
 	// Tolerated is how many runs of the set may fail.
 	Tolerated int `json:"tolerated"`
 	// NotPassed lists the runs that did not pass, each with the first check that
@@ -73,8 +74,8 @@ type repeatedSet struct {
 
 type notPassed struct {
 	Run     string        `json:"run"`
-	Verdict check.Verdict `json:"verdict"`
-	Check   check.Check   `json:"check"`
+	Verdict judge.Verdict `json:"verdict"`
+	Check   judge.Check   `json:"check"`
 }
 
 // newRun creates the directory of the i-th run.
@@ -90,7 +91,7 @@ func (k *Campaign) newRun(i int) (string, error) {
 
 // add counts one run and returns the sets that passed in it. A set that the user
 // interrupted does not count.
-func (k *Campaign) add(res *harness.Result, repeat func(v *check.SetVerdict) []string) (passed []int) {
+func (k *Campaign) add(res *harness.Result, repeat func(v *judge.SetVerdict) []string) (passed []int) {
 	r := &res.Run
 	k.NodeCmd, k.Args, k.Host, k.Commit = r.NodeCmd, r.Args, r.Host, r.Commit
 	k.Interrupted, k.NodesFailed = r.Interrupted, r.NodesFailed
@@ -102,7 +103,7 @@ func (k *Campaign) add(res *harness.Result, repeat func(v *check.SetVerdict) []s
 		at := slices.IndexFunc(k.Sets, func(s repeatedSet) bool { return s.Set == v.Set })
 		s := &k.Sets[at]
 		s.Tally.Add(v.Verdict)
-		if v.Verdict == check.Pass {
+		if v.Verdict == judge.Pass {
 			passed = append(passed, v.Set)
 			continue
 		}
@@ -115,16 +116,16 @@ func (k *Campaign) add(res *harness.Result, repeat func(v *check.SetVerdict) []s
 }
 
 // decisiveCheck returns the first check that explains why a set did not pass.
-func decisiveCheck(v *check.SetVerdict) check.Check {
-	i := slices.IndexFunc(v.Checks, func(c check.Check) bool { return c.Verdict == v.Verdict })
+func decisiveCheck(v *judge.SetVerdict) judge.Check {
+	i := slices.IndexFunc(v.Checks, func(c judge.Check) bool { return c.Verdict == v.Verdict })
 	if i < 0 {
-		return check.Check{Verdict: v.Verdict}
+		return judge.Check{Verdict: v.Verdict}
 	}
 	return v.Checks[i]
 }
 
 func (k *Campaign) updateVerdicts() {
-	var verdicts []check.SetVerdict
+	var verdicts []judge.SetVerdict
 	for i := range k.Sets {
 		s := &k.Sets[i]
 		s.PassRate = nil
@@ -132,14 +133,14 @@ func (k *Campaign) updateVerdicts() {
 			s.PassRate = &rate
 		}
 		s.Interval, s.Class, s.Verdict, s.Tolerated = s.Tally.Interval(), s.Tally.Class(), s.Tally.Verdict(k.budget), k.budget.Of(s.Tally.Runs())
-		verdicts = append(verdicts, check.SetVerdict{Verdict: s.Verdict})
+		verdicts = append(verdicts, judge.SetVerdict{Verdict: s.Verdict})
 	}
-	k.Verdict = check.Combine(verdicts).Verdict
+	k.Verdict = judge.Combine(verdicts).Verdict
 }
 
 // ExitCode returns the exit code of the process for the series.
 func (k *Campaign) ExitCode() int {
-	return check.ExitCode(&record.Run{Interrupted: k.Interrupted, NodesFailed: k.NodesFailed}, check.RunVerdict{Verdict: k.Verdict})
+	return check.ExitCode(&record.Run{Interrupted: k.Interrupted, NodesFailed: k.NodesFailed}, judge.RunVerdict{Verdict: k.Verdict})
 }
 
 // maxListed is how many runs of a set that did not pass are printed; repeat.json has
@@ -166,7 +167,7 @@ func (k *Campaign) Print(w io.Writer) error {
 		fmt.Fprintln(w, "\nOnly the sets that did not pass in run 1 were repeated: rates and intervals are for these sets only, and include run 1.")
 	}
 	k.printNotPassed(w)
-	passing := slices.DeleteFunc(slices.Clone(k.Sets), func(s repeatedSet) bool { return s.Verdict != check.Pass })
+	passing := slices.DeleteFunc(slices.Clone(k.Sets), func(s repeatedSet) bool { return s.Verdict != judge.Pass })
 	_, err := fmt.Fprintf(w, "\n%s: %s, %d of %d sets pass, flake budget %s\n", k.TestSet, k.Verdict, len(passing), len(k.Sets), k.FlakeBudget)
 	return err
 }

@@ -12,6 +12,7 @@ import (
 
 	"paxbank/client/check"
 	"paxbank/client/harness"
+	"paxbank/client/internal/judge"
 	"paxbank/client/internal/support/format"
 	"paxbank/client/plan"
 	"paxbank/client/record"
@@ -25,7 +26,7 @@ type Options struct {
 	// OnlyFailed repeats only the sets that did not pass in the first run.
 	OnlyFailed bool
 	// Command returns the command line that runs a set again.
-	Command func(*check.SetVerdict) []string
+	Command func(*judge.SetVerdict) []string
 	Note    func(format string, args ...any)
 }
 

@@ -11,11 +11,11 @@ import (
 	"slices"
 	"strings"
 
-	"paxbank/client/check"
 	"paxbank/client/internal/grading/intake"
 	"paxbank/client/internal/grading/score"
 	"paxbank/client/internal/grading/source"
 	"paxbank/client/internal/grading/suite"
+	"paxbank/client/internal/judge"
 	"paxbank/client/internal/support/denied"
 	"paxbank/client/sandbox"
 )
@@ -142,11 +142,11 @@ const startOfLog = 16 << 10
 
 // DiagnoseRun returns what programs that have never worked in a run have lacked, by their output. dir is its run directory.
 func (c *Copy) DiagnoseRun(run *score.SectionRun, console bool, dir string) []score.Fault {
-	has := func(v check.Verdict) bool {
+	has := func(v judge.Verdict) bool {
 		return slices.ContainsFunc(run.Sets, func(set score.SetRun) bool { return set.Verdict == v })
 	}
-	worked := has(check.Pass) || !console && !run.NodesFailed
-	if worked || run.Reference || !has(check.Fail) && !run.TimedOut() {
+	worked := has(judge.Pass) || !console && !run.NodesFailed
+	if worked || run.Reference || !has(judge.Fail) && !run.TimedOut() {
 		return nil
 	}
 	outputs := append(logsOf(dir), run.Note)
@@ -156,7 +156,7 @@ func (c *Copy) DiagnoseRun(run *score.SectionRun, console bool, dir string) []sc
 			held = c.diagnoseStart(c.plain(output[:min(len(output), startOfLog)]))
 		}
 	}
-	if neverStarted := run.NodesFailed || !has(check.Fail); neverStarted {
+	if neverStarted := run.NodesFailed || !has(judge.Fail); neverStarted {
 		held = cmp.Or(c.unparsed(c.Commands.Node), held, c.deniedCall(strings.Join(outputs, "\n")))
 	}
 	if held == nil {

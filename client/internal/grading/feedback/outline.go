@@ -6,9 +6,9 @@ import (
 	"path/filepath"
 	"slices"
 
-	"paxbank/client/check"
 	"paxbank/client/internal/grading/score"
 	"paxbank/client/internal/grading/suite"
+	"paxbank/client/internal/judge"
 	"paxbank/client/report"
 )
 
@@ -24,9 +24,9 @@ func sectionOutline(r *score.SectionResult, sec *suite.Section) report.Section {
 	}
 	switch {
 	case r.Status == score.Failed:
-		m.Verdict = check.Fail
+		m.Verdict = judge.Fail
 	case r.Status == score.Broken || m.Verdict == "":
-		m.Verdict = check.Unknown
+		m.Verdict = judge.Unknown
 	}
 	for i := range r.Runs {
 		m.Duration += Seconds(r.Runs[i].Seconds)
@@ -67,7 +67,7 @@ func reportedSets(r *score.SectionResult, sec *suite.Section) (list []reportedSe
 	for i := range r.Sets {
 		got := &r.Sets[i]
 		set := reportedSet{score: got, result: r.Runs[got.Run].Set(got.Set)}
-		set.outline.SetVerdict = check.SetVerdict{
+		set.outline.SetVerdict = judge.SetVerdict{
 			Set: got.Set, Verdict: got.Verdict, Score: score.Round(got.Score * unit), MaxScore: score.Round(got.Max * unit),
 		}
 		switch {

@@ -7,10 +7,10 @@ import (
 	"strconv"
 	"strings"
 
-	"paxbank/client/check"
 	"paxbank/client/escape"
 	"paxbank/client/internal/grading/score"
 	"paxbank/client/internal/grading/suite"
+	"paxbank/client/internal/judge"
 	"paxbank/client/internal/searching/form"
 	"paxbank/client/plan"
 	"paxbank/client/record"
@@ -29,7 +29,7 @@ const flakyRuns = 10
 // submission: they write the set to a file and run it. The set has the items of the test
 // set, also if the section is randomised. node is the command that started the nodes.
 // earlier: the set fails only after those before it, so the command names all of them.
-func again(s *suite.Suite, sec *suite.Section, set *plan.Set, score *score.SetScore, runs int, checks []check.Check, node string, earlier bool) string {
+func again(s *suite.Suite, sec *suite.Section, set *plan.Set, score *score.SetScore, runs int, checks []judge.Check, node string, earlier bool) string {
 	stem := strings.TrimSuffix(filepath.Base(sec.TestSet), filepath.Ext(sec.TestSet))
 	name := fmt.Sprintf("%s-%d", strings.TrimLeft(stem, "-"), score.Set)
 	var b strings.Builder
@@ -109,7 +109,7 @@ func writeFile(b *strings.Builder, name string, data []byte) {
 
 // paste writes the commands that create the files of a set. It reports false if the set is
 // too long for that.
-func paste(s *suite.Suite, b *strings.Builder, sec *suite.Section, set *plan.Set, checks []check.Check, name string) bool {
+func paste(s *suite.Suite, b *strings.Builder, sec *suite.Section, set *plan.Set, checks []judge.Check, name string) bool {
 	if len(set.Commands) > MaxPasted && sec.Generated == nil { // the student has no file with a generated set
 		return false
 	}
@@ -117,7 +117,7 @@ func paste(s *suite.Suite, b *strings.Builder, sec *suite.Section, set *plan.Set
 	// else failed.
 	expected := sec.Plan.Expected
 	for i := range checks {
-		if c := &checks[i]; c.Source != check.SourceExpected && c.Verdict == check.Fail {
+		if c := &checks[i]; c.Source != judge.SourceExpected && c.Verdict == judge.Fail {
 			expected = nil
 		}
 	}

@@ -5,11 +5,11 @@ import (
 	"maps"
 	"slices"
 
-	"paxbank/client/check"
 	"paxbank/client/internal/grading/score"
 	"paxbank/client/internal/grading/source"
 	"paxbank/client/internal/grading/store"
 	"paxbank/client/internal/grading/suite"
+	"paxbank/client/internal/judge"
 	"paxbank/client/procgroup"
 	"paxbank/client/transcript"
 )
@@ -26,7 +26,7 @@ func describedAsRun(r *score.SectionResult, today string) string {
 	if today == r.Console || gist(today) == gist(r.Console) {
 		return r.Console
 	}
-	if r.Verdict != check.Pass || suite.Gist(today, "deadline") != suite.Gist(r.Console, "deadline") {
+	if r.Verdict != judge.Pass || suite.Gist(today, "deadline") != suite.Gist(r.Console, "deadline") {
 		return today
 	}
 	was, _ := transcript.ParseConsole("", []byte(r.Console))

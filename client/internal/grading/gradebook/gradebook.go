@@ -12,10 +12,10 @@ import (
 	"strconv"
 	"strings"
 
-	"paxbank/client/check"
 	"paxbank/client/internal/grading/disk"
 	"paxbank/client/internal/grading/score"
 	"paxbank/client/internal/grading/wording"
+	"paxbank/client/internal/judge"
 )
 
 // Files of a class, in its directory.
@@ -119,7 +119,7 @@ func Note(g *score.Grade) string {
 // outlasted names the first set that has a verdict although it took longer than the deadline of its description.
 func outlasted(g *score.Grade) string {
 	for section, set := range setsOf(g) {
-		if set.Outlasted > 0 && set.Verdict != check.Unknown && set.Unanswered == "" {
+		if set.Outlasted > 0 && set.Verdict != judge.Unknown && set.Unanswered == "" {
 			return fmt.Sprintf("%s, set %d outlasted `deadline` (%s): raise it in the console description", section, set.Set, set.Outlasted)
 		}
 	}
@@ -164,7 +164,7 @@ func runAgain(g *score.Grade) string {
 
 // firstDoubt says why the first set of a console has no verdict, or returns "".
 func firstDoubt(r *score.SectionResult) string {
-	at := slices.IndexFunc(r.Sets, func(set score.SetScore) bool { return set.Verdict == check.Unknown })
+	at := slices.IndexFunc(r.Sets, func(set score.SetScore) bool { return set.Verdict == judge.Unknown })
 	if at < 0 || r.Console == "" {
 		return ""
 	}

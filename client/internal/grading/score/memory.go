@@ -4,7 +4,6 @@ import (
 	"slices"
 	"strings"
 
-	"paxbank/client/check"
 	"paxbank/client/internal/judge"
 )
 
@@ -18,7 +17,7 @@ var SharedMemory = Review{
 // That default is meant for one node, and a right bank of nine Java servers can need more.
 func SharedMemoryFaults(run *SectionRun, limit string) []Fault {
 	killed := "killed: used more than " + limit + " of memory"
-	killedCheck := func(c check.Check) bool { return c.Check == judge.CheckProcess && c.Actual == killed }
+	killedCheck := func(c judge.Check) bool { return c.Check == judge.CheckProcess && c.Actual == killed }
 	killedSet := func(set SetRun) bool { return slices.ContainsFunc(set.Checks, killedCheck) }
 	killedAtStart := strings.Contains(run.Note, killed)
 	if killedAtStart || slices.ContainsFunc(run.Sets, killedSet) {

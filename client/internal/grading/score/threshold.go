@@ -8,7 +8,7 @@ import (
 	"strings"
 	"time"
 
-	"paxbank/client/check"
+	"paxbank/client/internal/judge/speed"
 	"paxbank/client/internal/measuring/stopwatch"
 	"paxbank/client/record"
 	"paxbank/client/testset"
@@ -77,7 +77,7 @@ type Measured struct {
 	// Throughput is the number of committed transactions per second, over the time in which
 	// commands were in flight. Latency is in microseconds, by kind; "" is all kinds.
 	Throughput float64                  `json:"throughput_tps"`
-	Latency    map[string]check.Latency `json:"latency_us"`
+	Latency    map[string]speed.Latency `json:"latency_us"`
 	// Console is the measurement that these come from, if the submission ran by its console.
 	Console *stopwatch.Result `json:"console,omitempty"`
 }
@@ -89,10 +89,10 @@ func MeasureRun(sets []record.Set) Measured {
 		all.Calls = append(all.Calls, sets[i].Calls...)
 		all.Busy += sets[i].Busy
 	}
-	m := Measured{Latency: map[string]check.Latency{}}
-	m.Throughput, _ = check.Throughput(&all)
+	m := Measured{Latency: map[string]speed.Latency{}}
+	m.Throughput, _ = speed.Throughput(&all)
 	for _, kind := range append([]string{""}, Kinds...) {
-		if l := check.Latencies(&all, kind); l.Count > 0 {
+		if l := speed.Latencies(&all, kind); l.Count > 0 {
 			m.Latency[kind] = l
 		}
 	}

@@ -5,7 +5,7 @@ import (
 	"fmt"
 	"slices"
 
-	"paxbank/client/check"
+	"paxbank/client/internal/judge"
 )
 
 var unmeasured = Review{"its speed could not be measured", "Read its report, and try `paxbank bench --console` on it. Then " + supplyDescription + ", or set a score in `overrides`."}
@@ -25,7 +25,7 @@ func (r *SectionRun) whyUnmeasured(measure string) string {
 // holdUnmeasured explains the thresholds for which a correct console has no value, and withdraws the score: the
 // program may be fast enough. If a generated set failed, the points are lost.
 func (s *Rules) holdUnmeasured(r *SectionResult) {
-	if r.Console == "" || r.Verdict != check.Pass || r.Score == nil {
+	if r.Console == "" || r.Verdict != judge.Pass || r.Score == nil {
 		return
 	}
 	failed := slices.IndexFunc(r.Runs, func(run SectionRun) bool { return run.Measured.Console != nil && run.Measured.Console.Failed() })

@@ -5,7 +5,6 @@ import (
 	"path/filepath"
 	"slices"
 
-	"paxbank/client/check"
 	"paxbank/client/internal/grading/disk"
 	"paxbank/client/internal/grading/score"
 	"paxbank/client/internal/grading/suite"
@@ -59,10 +58,10 @@ func Recheck(r *score.SectionResult, sec *suite.Section, dir string) error {
 func countAtOnce(run *score.SectionRun, stored *regrade.Regrade) {
 	for i := range stored.Verdicts {
 		v := &stored.Verdicts[i]
-		if v.Verdict != check.Fail || judge.AfterReruns(&stored.Run.Sets[i], v, nil) != check.Fail {
+		if v.Verdict != judge.Fail || judge.AfterReruns(&stored.Run.Sets[i], v, nil) != judge.Fail {
 			continue
 		}
-		c := score.Confirmation{Set: v.Set, Verdict: check.Fail}
+		c := score.Confirmation{Set: v.Set, Verdict: judge.Fail}
 		if old := run.Confirmation(v.Set); old != nil {
 			c.Reduced = old.Reduced
 		}

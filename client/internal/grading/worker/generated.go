@@ -6,7 +6,6 @@ import (
 	"os"
 	"path/filepath"
 
-	"paxbank/client/check"
 	"paxbank/client/harness"
 	"paxbank/client/internal/grading/disk"
 	"paxbank/client/internal/grading/score"
@@ -24,7 +23,7 @@ import (
 const confirmAttempts = 3
 
 // confirm runs each generated test that failed again and reduces it, and tells the grader what came of it.
-func (w *worker) confirm(ctx context.Context, sets []record.Set, verdicts []check.SetVerdict, bank plan.Options) error {
+func (w *worker) confirm(ctx context.Context, sets []record.Set, verdicts []judge.SetVerdict, bank plan.Options) error {
 	failures := explore.Failures(w.plan, sets, verdicts)
 	var like *form.Form
 	if w.Generated.Like { // their verdicts are final, as those of any set
@@ -70,7 +69,7 @@ func (w *worker) rerun(ctx context.Context, f explore.Failure, bank plan.Options
 		},
 	})
 	if like != nil {
-		verdict = check.Fail
+		verdict = judge.Fail
 	} else if reduced.Run != "" {
 		for _, file := range []string{record.HistoryFile, trace.File} { // for the report's cause and diagram
 			err = errors.Join(err, disk.Duplicate(filepath.Join(reduced.Run, file), filepath.Join(w.Dir, name, file)))

@@ -6,7 +6,7 @@ import (
 	"slices"
 	"time"
 
-	"paxbank/client/check"
+	"paxbank/client/internal/judge"
 )
 
 // Rough is the best that any runs say of a throughput, where they do not give the usual figure.
@@ -30,7 +30,7 @@ func Forgiven(runs []Run) []Run {
 	runs = slices.Clone(runs)
 	for i := range runs {
 		if runs[i].timed() {
-			runs[i].Verdict = check.Pass
+			runs[i].Verdict = judge.Pass
 		}
 	}
 	return runs

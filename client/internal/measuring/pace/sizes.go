@@ -6,7 +6,7 @@ import (
 	"slices"
 	"time"
 
-	"paxbank/client/check"
+	"paxbank/client/internal/judge"
 )
 
 // Step says what a run is for.
@@ -25,7 +25,7 @@ type Run struct {
 	Step Step `json:"step"`
 	Size int  `json:"transfers"`
 	// Only a run that passes counts. Note says why another one does not.
-	Verdict   check.Verdict `json:"verdict"`
+	Verdict   judge.Verdict `json:"verdict"`
 	Note      string        `json:"note,omitempty"`
 	Committed int           `json:"committed"`
 	// Took is the time of the set, and Asking that of reading all its balances afterwards.
@@ -37,7 +37,7 @@ type Run struct {
 	HeldUp bool `json:"held_up,omitzero"`
 }
 
-func (r *Run) counts() bool { return r.Verdict == check.Pass }
+func (r *Run) counts() bool { return r.Verdict == judge.Pass }
 
 const (
 	firstSize = 20

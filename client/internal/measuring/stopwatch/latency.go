@@ -5,7 +5,7 @@ import (
 	"strings"
 	"time"
 
-	"paxbank/client/check"
+	"paxbank/client/internal/judge/speed"
 	"paxbank/client/internal/measuring/pace"
 	"paxbank/client/outcome"
 	"paxbank/client/record"
@@ -78,9 +78,9 @@ func (m *measurement) latencies(t pace.Throughput) error {
 	for _, o := range m.first.outcomes {
 		given.Calls = append(given.Calls, call(o, o.Given))
 	}
-	m.Latency = map[string]check.Latency{}
+	m.Latency = map[string]speed.Latency{}
 	for _, kind := range []string{"", "intra", "cross"} {
-		if l := check.Latencies(&given, kind); l.Count > 0 {
+		if l := speed.Latencies(&given, kind); l.Count > 0 {
 			m.Latency[kind] = l
 		}
 	}
@@ -90,7 +90,7 @@ func (m *measurement) latencies(t pace.Throughput) error {
 		}
 	}
 	if !m.Typed && 2*len(announced.Calls) > len(m.last.outcomes) {
-		m.Announced = new(check.Latencies(&announced, ""))
+		m.Announced = new(speed.Latencies(&announced, ""))
 	}
 	return nil
 }

@@ -7,8 +7,9 @@ import (
 	"strings"
 	"time"
 
-	"paxbank/client/check"
 	"paxbank/client/escape"
+	"paxbank/client/internal/judge"
+	"paxbank/client/internal/judge/speed"
 	"paxbank/client/internal/measuring/pace"
 )
 
@@ -17,10 +18,10 @@ const Header = "Run  Set    Transfers  Committed     Time  Verdict"
 
 // Row returns a run as a line of a table. The reason why it does not count follows on another line.
 func Row(number int, r pace.Run) string {
-	if r.Verdict != check.Pass && r.Took > 0 {
+	if r.Verdict != judge.Pass && r.Took > 0 {
 		return fmt.Sprintf("%3d  %-5s  %9d  %9d  %6.2fs  %s\n     %s", number, r.Step, r.Size, r.Committed, r.Took.Seconds(), r.Verdict, escape.Text(r.Note))
 	}
-	if r.Verdict != check.Pass {
+	if r.Verdict != judge.Pass {
 		return fmt.Sprintf("%3d  %-5s  %9d  %9s  %7s  %s, not counted\n     %s", number, r.Step, r.Size, "", "", r.Verdict, escape.Text(r.Note))
 	}
 	return fmt.Sprintf("%3d  %-5s  %9d  %9d  %6.2fs  %s", number, r.Step, r.Size, r.Committed, r.Took.Seconds(), r.Verdict)
@@ -92,7 +93,7 @@ func rate(v float64) string {
 	return strconv.FormatFloat(v, 'f', decimals, 64)
 }
 
-func summary(l check.Latency) string {
+func summary(l speed.Latency) string {
 	text := func(us float64) time.Duration { return pace.Round(time.Duration(us * float64(time.Microsecond))) }
 	return fmt.Sprintf("mean %s, median %s, max %s", text(l.Mean), text(l.P50), text(l.Max))
 }

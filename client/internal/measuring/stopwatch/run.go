@@ -9,7 +9,6 @@ import (
 	"strings"
 	"time"
 
-	"paxbank/client/check"
 	"paxbank/client/internal/consoles/operator"
 	"paxbank/client/internal/consoles/operator/rest"
 	"paxbank/client/internal/consoles/operator/trust"
@@ -81,16 +80,16 @@ func (t *timed) run(ctx context.Context, op *operator.Operator, adjust operator.
 func (t *timed) conclude(stopped error) {
 	if stopped == nil {
 		t.Committed = t.set.Committed(t.record.Console.Balances)
-		if t.Verdict == check.Pass {
+		if t.Verdict == judge.Pass {
 			t.outcomes = t.printedOutcomes()
 		} else {
 			t.Note = firstProblem(&t.record)
 		}
 		return
 	}
-	t.Verdict = check.Unknown
+	t.Verdict = judge.Unknown
 	if _, crashed := errors.AsType[*operator.CrashError](stopped); crashed {
-		t.Verdict = check.Fail
+		t.Verdict = judge.Fail
 	}
 	t.Note, _, _ = strings.Cut(stopped.Error(), "\n")
 	if late, is := errors.AsType[*operator.TimeoutError](stopped); is {
@@ -100,17 +99,17 @@ func (t *timed) conclude(stopped error) {
 
 // facts returns what the operator needs to know. Any first run that does not pass is a reason to test the description.
 func (t *timed) facts(stopped error) trust.Set {
-	passed := t.Verdict == check.Pass
+	passed := t.Verdict == judge.Pass
 	read := stopped == nil && t.record.Console.Read > 0
 	return trust.Set{
-		Passed: passed, Failed: t.Verdict == check.Fail, Mendable: t.judged.Mendable, Crashed: stopped != nil, First: true,
+		Passed: passed, Failed: t.Verdict == judge.Fail, Mendable: t.judged.Mendable, Crashed: stopped != nil, First: true,
 		Read: read, Unchanged: read && t.bank.Unchanged(&t.record), ShowsItRan: read && transcript.ShowsItRan(&t.record),
 		Suspects: !passed && t.Step == pace.First,
 	}
 }
 
 func firstProblem(r *record.Set) string {
-	v := check.Set(r, nil)
+	v := judge.Set(r, nil)
 	for _, c := range v.Checks {
 		if c.Verdict == v.Verdict {
 			note, _, _ := strings.Cut(c.Message, "\n")
@@ -144,7 +143,7 @@ func (t *timed) observe(ctx context.Context, s *operator.Session) (err error) {
 		return err
 	case end == rest.Restless:
 		return t.stillChanging()
-	case t.Verdict != check.Pass && !t.forgiving:
+	case t.Verdict != judge.Pass && !t.forgiving:
 		return nil
 	}
 	idle, err := t.idleLook(ctx)
@@ -164,12 +163,12 @@ func (t *timed) look(ctx context.Context, deadline time.Duration) (r rest.Readin
 	}
 	t.Verdict, t.Asking = t.judged.Verdict, t.now()-read
 	r.Balances, r.Outlook = operator.Balances(t.record.Console.Balances), t.outlook
-	if t.Verdict == check.Pass && t.set.Committed(t.record.Console.Balances) == t.Size {
+	if t.Verdict == judge.Pass && t.set.Committed(t.record.Console.Balances) == t.Size {
 		r.Conclusive = true
 		return r, nil
 	}
 	t.watch.AddStragglers()
-	if t.Verdict == check.Pass { // it is if the missing transfers stay out
+	if t.Verdict == judge.Pass { // it is if the missing transfers stay out
 		err = t.follow(ctx, deadline)
 		r.Conclusive = t.watch.Changed() <= read
 	}

@@ -15,9 +15,10 @@ import (
 	"time"
 
 	"paxbank/client/bench"
-	"paxbank/client/check"
 	"paxbank/client/internal/consoles/operator"
 	"paxbank/client/internal/consoles/operator/trust"
+	"paxbank/client/internal/judge"
+	"paxbank/client/internal/judge/speed"
 	"paxbank/client/internal/measuring/pace"
 	"paxbank/client/internal/support/load"
 	"paxbank/client/plan"
@@ -62,10 +63,10 @@ type Result struct {
 	Stopped string `json:"stopped,omitempty"`
 	// Latency is in microseconds, by kind of transfer; "" is both kinds. It is that of the first set, from when the
 	// program got a transfer until it printed the commit. NoLatency says why there is none.
-	Latency   map[string]check.Latency `json:"latency_us,omitempty"`
+	Latency   map[string]speed.Latency `json:"latency_us,omitempty"`
 	NoLatency string                   `json:"no_latency,omitempty"`
 	// Announced is the latency in a large set from the line that first names a transfer, if the program prints one.
-	Announced *check.Latency `json:"announced_latency_us,omitempty"`
+	Announced *speed.Latency `json:"announced_latency_us,omitempty"`
 	// Typed: the transfers were typed, each after the prompt.
 	Typed bool `json:"typed,omitzero"`
 	// SelfReported is what the program said of its speed after its largest set.
@@ -74,7 +75,7 @@ type Result struct {
 
 // Failed reports whether the judge found a mistake in a run.
 func (r *Result) Failed() bool {
-	return slices.ContainsFunc(r.Runs, func(run pace.Run) bool { return run.Verdict == check.Fail })
+	return slices.ContainsFunc(r.Runs, func(run pace.Run) bool { return run.Verdict == judge.Fail })
 }
 
 // Busy reports whether other programs have held up a run.
@@ -84,7 +85,7 @@ func (r *Result) Busy() bool {
 
 // Trials returns the runs that a later measurement need not repeat.
 func (r *Result) Trials() []pace.Run {
-	return slices.DeleteFunc(slices.Clone(r.Runs), func(run pace.Run) bool { return run.Step != pace.Trial || run.Verdict != check.Pass })
+	return slices.DeleteFunc(slices.Clone(r.Runs), func(run pace.Run) bool { return run.Step != pace.Trial || run.Verdict != judge.Pass })
 }
 
 // SharesOf returns the workload with the shares of reads and of cross-shard transfers that a plan has.
@@ -164,9 +165,9 @@ func Measure(ctx context.Context, o Options) (*Result, error) {
 		if err != nil {
 			return nil, err
 		}
-		if m.operator.Known().Calibration() == trust.Fails && t.Verdict != check.Pass {
+		if m.operator.Known().Calibration() == trust.Fails && t.Verdict != judge.Pass {
 			obstacle = fmt.Errorf("the description fails its calibration; %s", m.operator.Fault())
-			t.Verdict, t.Took = check.Unknown, 0 // the bank is not at fault
+			t.Verdict, t.Took = judge.Unknown, 0 // the bank is not at fault
 		}
 		t.Spent = time.Since(began)
 		known = append(known, t.Run)
@@ -208,7 +209,7 @@ func (m *measurement) add(t *timed) {
 	if m.Runs = append(m.Runs, t.Run); m.Ran != nil {
 		m.Ran(len(m.Runs), t.Run)
 	}
-	if t.Verdict != check.Pass {
+	if t.Verdict != judge.Pass {
 		return
 	}
 	if m.first = cmp.Or(m.first, t); m.last == nil || t.Size >= m.last.Size {
@@ -241,7 +242,7 @@ func (m *measurement) run(ctx context.Context, r pace.Run, known []pace.Run) (*t
 		case err != nil:
 			return nil, err
 		case again:
-		case m.OnlyLostLogs && t.Verdict == check.Pass:
+		case m.OnlyLostLogs && t.Verdict == judge.Pass:
 			return t, os.RemoveAll(logs)
 		default:
 			return t, nil
@@ -252,7 +253,7 @@ func (m *measurement) run(ctx context.Context, r pace.Run, known []pace.Run) (*t
 // longestPass returns the time of the slowest set that has passed.
 func longestPass(runs []pace.Run) (longest time.Duration) {
 	for _, r := range runs {
-		if r.Verdict == check.Pass {
+		if r.Verdict == judge.Pass {
 			longest = max(longest, r.Took)
 		}
 	}
@@ -263,7 +264,7 @@ func longestPass(runs []pace.Run) (longest time.Duration) {
 func expected(runs []pace.Run, size int) (d time.Duration) {
 	largest := 0
 	for _, r := range runs {
-		if r.Verdict == check.Pass && r.Size > largest {
+		if r.Verdict == judge.Pass && r.Size > largest {
 			largest, d = r.Size, r.Took*time.Duration(size)/time.Duration(r.Size)
 		}
 	}

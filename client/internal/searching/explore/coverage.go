@@ -13,6 +13,7 @@ import (
 	"github.com/gocarina/gocsv"
 
 	"paxbank/client/check"
+	"paxbank/client/internal/judge"
 	"paxbank/client/internal/searching/explore/schedule"
 	"paxbank/client/internal/support/format"
 	"paxbank/client/record"
@@ -47,16 +48,16 @@ func newCoverage(points []schedule.Point) coverage {
 	return coverage{points: points, covered: map[string]schedule.Schedule{}}
 }
 
-func (c *coverage) add(s schedule.Schedule, set *record.Set, v *check.SetVerdict) {
+func (c *coverage) add(s schedule.Schedule, set *record.Set, v *judge.SetVerdict) {
 	r := row{Situation: s.Situation, Faults: s.Faults, Kind: s.Kind, Verdict: string(v.Verdict)}
 	r.Reached = set.Reached() || !set.Set.Midflight()
 	if s.Again { // this run counts instead of the first
 		c.unknown--
-		first := slices.IndexFunc(c.rows, func(old row) bool { return old.Situation == s.Situation && old.Verdict == string(check.Unknown) })
+		first := slices.IndexFunc(c.rows, func(old row) bool { return old.Situation == s.Situation && old.Verdict == string(judge.Unknown) })
 		c.rows = slices.Delete(c.rows, first, first+1)
 	}
 	switch {
-	case v.Verdict == check.Unknown:
+	case v.Verdict == judge.Unknown:
 		c.unknown++
 	case r.Reached:
 		c.covered[s.Situation] = s
@@ -64,14 +65,14 @@ func (c *coverage) add(s schedule.Schedule, set *record.Set, v *check.SetVerdict
 		c.missed++
 		r.Note = set.Midflight.Missed
 	}
-	if v.Verdict != check.Pass {
+	if v.Verdict != judge.Pass {
 		r.Note = reason(v)
 	}
 	if passedLater(set, v) {
 		c.retried++
 		r.Note = "its first attempt " + report.Tried(&set.Earlier[0], "does not count")
 	}
-	if s.Again && v.Verdict == check.Pass && !passedLater(set, v) {
+	if s.Again && v.Verdict == judge.Pass && !passedLater(set, v) {
 		c.retried++
 		r.Note = "its first run was unknown"
 	}
@@ -82,8 +83,8 @@ func (c *coverage) add(s schedule.Schedule, set *record.Set, v *check.SetVerdict
 }
 
 // passedLater reports whether a set passed after a void try, which may have shown a rare mistake.
-func passedLater(set *record.Set, v *check.SetVerdict) bool {
-	return v.Verdict == check.Pass && len(set.Earlier) > 0
+func passedLater(set *record.Set, v *judge.SetVerdict) bool {
+	return v.Verdict == judge.Pass && len(set.Earlier) > 0
 }
 
 // tried says how many sets have run.

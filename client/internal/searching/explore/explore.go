@@ -16,6 +16,7 @@ import (
 	"paxbank/client/check"
 	"paxbank/client/harness"
 	"paxbank/client/internal/consoles/operator"
+	"paxbank/client/internal/judge"
 	"paxbank/client/internal/searching/explore/schedule"
 	"paxbank/client/internal/searching/reduce"
 	"paxbank/client/plan"
@@ -60,7 +61,7 @@ type exploration struct {
 // finding is a schedule that failed. As an error it stops the search.
 type finding struct {
 	schedule.Schedule
-	verdict *check.SetVerdict
+	verdict *judge.SetVerdict
 	sets    []testset.Set // that have run on its bank, with itself
 	// certain: no delay explains the failure, so it counts whether or not it happens again.
 	certain bool
@@ -121,11 +122,11 @@ func (x *exploration) probe(ctx context.Context, bank *topology.Topology) error 
 	}
 	var points []schedule.Point
 	copies := 0
-	err := x.run(ctx, "probe", probes, func(i int, b running, set *record.Set, v *check.SetVerdict) error {
+	err := x.run(ctx, "probe", probes, func(i int, b running, set *record.Set, v *judge.SetVerdict) error {
 		switch v.Verdict {
-		case check.Fail:
+		case judge.Fail:
 			return &finding{Schedule: probes[i]}
-		case check.Unknown:
+		case judge.Unknown:
 			return unfitError(probes[i].Situation + ": " + reason(v))
 		}
 		copies = b.processes.Copies()
@@ -197,12 +198,12 @@ func (x *exploration) work(parent context.Context) error {
 			break
 		}
 		done := 0
-		err := x.run(ctx, name, batch, func(i int, _ running, set *record.Set, v *check.SetVerdict) error {
+		err := x.run(ctx, name, batch, func(i int, _ running, set *record.Set, v *judge.SetVerdict) error {
 			done = i + 1
 			if setBegan.Store(int64(x.elapsed())); x.elapsed() >= x.Budget {
 				cancel()
 			}
-			if err := x.count(batch[i], set, v); err != nil || v.Verdict != check.Unknown || batch[i].Again {
+			if err := x.count(batch[i], set, v); err != nil || v.Verdict != judge.Unknown || batch[i].Again {
 				return err
 			}
 			batch[i].Again = true
@@ -274,13 +275,13 @@ func (x *exploration) next() (s schedule.Schedule, ok bool) {
 }
 
 // count records the result of a schedule. An error ends the search.
-func (x *exploration) count(s schedule.Schedule, set *record.Set, v *check.SetVerdict) error {
+func (x *exploration) count(s schedule.Schedule, set *record.Set, v *judge.SetVerdict) error {
 	x.mu.Lock()
 	defer x.mu.Unlock()
 	x.add(s, set, v)
 	spent := x.elapsed().Round(time.Second)
 	x.Reduce.Harness.Progress(fmt.Sprintf("%s of %s: %s", spent, x.Budget, x.tried()))
-	if v.Verdict == check.Fail {
+	if v.Verdict == judge.Fail {
 		return &finding{Schedule: s}
 	}
 	// The probe has run, so a bank is unfit only if new processes cannot execute the set either.

@@ -8,7 +8,6 @@ import (
 	"path/filepath"
 	"slices"
 
-	"paxbank/client/check"
 	"paxbank/client/escape"
 	"paxbank/client/harness"
 	"paxbank/client/internal/judge"
@@ -66,7 +65,7 @@ type running struct {
 }
 
 // afterSet gets the result of the set at a position.
-type afterSet func(i int, b running, set *record.Set, v *check.SetVerdict) error
+type afterSet func(i int, b running, set *record.Set, v *judge.SetVerdict) error
 
 // run runs schedules on one bank, and calls after with each result until that returns an error.
 // The run's directory is kept only if a try did not pass.
@@ -94,11 +93,11 @@ func (x *exploration) runPlan(ctx context.Context, name string, p *plan.Plan, af
 	}
 	var stop error
 	keep := false
-	o.After = func(ctx context.Context, r *runner.Runner, set *record.Set, v *check.SetVerdict) (harness.Answer, error) {
+	o.After = func(ctx context.Context, r *runner.Runner, set *record.Set, v *judge.SetVerdict) (harness.Answer, error) {
 		if ctx.Err() != nil {
 			return harness.Quit, nil
 		}
-		keep = keep || v.Verdict != check.Pass || passedLater(set, v)
+		keep = keep || v.Verdict != judge.Pass || passedLater(set, v)
 		if passedLater(set, v) {
 			x.Reduce.Note("set %d of %s passed only at a later attempt", set.Set.Number, harness.Shown(o.Dir))
 		}
@@ -106,7 +105,7 @@ func (x *exploration) runPlan(ctx context.Context, name string, p *plan.Plan, af
 			if found, ok := errors.AsType[*finding](stop); ok {
 				found.sets = reduce.Bare(p.Sets[:set.Set.Number])
 				found.verdict = new(*v)
-				found.certain = judge.AfterReruns(set, v, nil) == check.Fail
+				found.certain = judge.AfterReruns(set, v, nil) == judge.Fail
 				found.seen = firstCheck(v) + "\n  its run is in " + harness.Shown(o.Dir)
 			}
 			return harness.Quit, nil
@@ -120,14 +119,14 @@ func (x *exploration) runPlan(ctx context.Context, name string, p *plan.Plan, af
 }
 
 // reason says in one line why a set did not pass.
-func reason(v *check.SetVerdict) string {
+func reason(v *judge.SetVerdict) string {
 	if len(v.Causes) > 0 {
 		return escape.Text(v.Causes[0].Title + ": " + v.Causes[0].Evidence)
 	}
 	return firstCheck(v)
 }
 
-func firstCheck(v *check.SetVerdict) string {
-	first := slices.IndexFunc(v.Checks, func(c check.Check) bool { return c.Verdict == v.Verdict })
+func firstCheck(v *judge.SetVerdict) string {
+	first := slices.IndexFunc(v.Checks, func(c judge.Check) bool { return c.Verdict == v.Verdict })
 	return escape.Text(format.Check(&v.Checks[first]))
 }

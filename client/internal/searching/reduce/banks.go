@@ -10,8 +10,8 @@ import (
 	"slices"
 	"sync"
 
-	"paxbank/client/check"
 	"paxbank/client/harness"
+	"paxbank/client/internal/judge"
 	"paxbank/client/plan"
 	"paxbank/client/record"
 	"paxbank/client/runner"
@@ -46,7 +46,7 @@ type banks struct {
 // trial is a candidate that has run.
 type trial struct {
 	*candidate
-	verdict check.SetVerdict
+	verdict judge.SetVerdict
 }
 
 func (s *shrinking) startBanks(ctx context.Context, count int) *banks {
@@ -87,7 +87,7 @@ func (b *banks) serve(dir string) error {
 			return harness.Quit
 		}
 	}
-	o.After = func(_ context.Context, _ *runner.Runner, _ *record.Set, v *check.SetVerdict) (harness.Answer, error) {
+	o.After = func(_ context.Context, _ *runner.Runner, _ *record.Set, v *judge.SetVerdict) (harness.Answer, error) {
 		b.ended <- trial{current, *v}
 		return harness.Go, nil
 	}

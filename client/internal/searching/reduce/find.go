@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"slices"
 
-	"paxbank/client/check"
 	"paxbank/client/internal/judge"
 	"paxbank/client/plan"
 	"paxbank/client/shrink"
@@ -44,7 +43,7 @@ func (s *shrinking) find(ctx context.Context) (bool, error) {
 			}
 		}
 	}
-	what, last := "no set failed", check.Unknown
+	what, last := "no set failed", judge.Unknown
 	if s.Check != "" {
 		what = fmt.Sprintf("no check with %q in its line failed", s.Check)
 	}
@@ -56,11 +55,11 @@ func (s *shrinking) find(ctx context.Context) (bool, error) {
 }
 
 // choose returns the failure of a verdict that candidates have to show, and spares them the watches that it has had.
-func (s *shrinking) choose(v *check.SetVerdict) (failure shrink.Failure, seen check.Check, failed bool) {
+func (s *shrinking) choose(v *judge.SetVerdict) (failure shrink.Failure, seen judge.Check, failed bool) {
 	if failure, seen, failed = shrink.FailureOf(v, s.Check); !failed {
 		return failure, seen, false
 	}
-	stuck := shrink.Failure{Source: check.SourceOracle, Check: judge.CheckProgress}
+	stuck := shrink.Failure{Source: judge.SourceOracle, Check: judge.CheckProgress}
 	watch, watched := stuck.In(v)
 	if lags := seen.Rule == judge.RuleCatchUp; watched && lags && s.Check == "" { // the watch shows the same
 		failure, seen = stuck, watch
@@ -73,8 +72,8 @@ func (s *shrinking) choose(v *check.SetVerdict) (failure shrink.Failure, seen ch
 // isStuck reports whether a failure shows only when long waits time out. Candidates then run in haste.
 func (s *shrinking) isStuck(f shrink.Failure) bool {
 	midflight := slices.ContainsFunc(s.plan.Sets, func(set plan.Set) bool { return set.Midflight() })
-	lockIsLeft := midflight && f.Source == check.SourceInvariant && f.Check == judge.CheckCleanEnd
-	return lockIsLeft || f.Source == check.SourceOracle && f.Check == judge.CheckProgress
+	lockIsLeft := midflight && f.Source == judge.SourceInvariant && f.Check == judge.CheckCleanEnd
+	return lockIsLeft || f.Source == judge.SourceOracle && f.Check == judge.CheckProgress
 }
 
 // originals returns the sets of each run that looks for the failure.

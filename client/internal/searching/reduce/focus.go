@@ -5,7 +5,6 @@ import (
 	"slices"
 	"strings"
 
-	"paxbank/client/check"
 	"paxbank/client/internal/judge"
 	"paxbank/client/plan"
 	"paxbank/client/testset"
@@ -55,7 +54,7 @@ func focused(sets []plan.Set, items []int64, inForm func(*testset.Set) bool) (pa
 
 // aroundContradiction returns cuts of a history that leave only the items of a failure, only the first of its clusters,
 // or only the part that one cluster plays in the transfers of these.
-func aroundContradiction(all []testset.Command, seen *check.Check, causes []check.Cause, bank *topology.Topology) (cuts []cut) {
+func aroundContradiction(all []testset.Command, seen *judge.Check, causes []judge.Cause, bank *topology.Topology) (cuts []cut) {
 	items, nodes := itemsOfCheck(seen), seen.Nodes
 	if seen.Check == judge.CheckProgress { // a stuck bank has only its clusters
 		nodes = slices.Concat(strings.Split(seen.Target, ","), nodes)
@@ -188,7 +187,7 @@ func clustersOfAll(all []testset.Command, wanted cut, bank *topology.Topology) (
 	return slices.Compact(clusters)
 }
 
-func itemsOfCheck(c *check.Check) []int64 {
+func itemsOfCheck(c *judge.Check) []int64 {
 	if c.Item != 0 {
 		return []int64{c.Item}
 	}

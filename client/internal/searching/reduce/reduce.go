@@ -42,7 +42,7 @@ type Options struct {
 	// LastFailed: the sets of the plan are generated. The last is known to have failed, so it is first run alone.
 	LastFailed bool
 	// LastVerdict, if set, is that failure. Result.Original may then be empty.
-	LastVerdict *check.SetVerdict
+	LastVerdict *judge.SetVerdict
 	// Form, if set, is the form that all candidates and the result keep. A console needs it.
 	Form *form.Form
 	// Command returns the command line that runs a test set.
@@ -63,15 +63,15 @@ type shrinking struct {
 	before        []plan.Set    // the earlier ones that it needs
 	haste         time.Duration // the deadline of a console's candidates; 0: that of its description
 	failure       shrink.Failure
-	seen          check.Check   // the last failure
-	causes        []check.Cause // of the first failure
+	seen          judge.Check   // the last failure
+	causes        []judge.Cause // of the first failure
 	runs          int           // number of candidate runs
 	verifications int           // runs of results
 	best          testset.Set
 	larger        []testset.Set // have failed on the way to best, in case that does not fail again
 	started       time.Time     // start of the search
 	// original are the verdicts of the runs of the plan as it was given.
-	original []check.Verdict
+	original []judge.Verdict
 	shown    string // see Result
 }
 
@@ -80,7 +80,7 @@ type Result struct {
 	// ExitCode is check.ExitPass if a set was written that fails.
 	ExitCode int
 	// Original are the verdicts of the runs of the plan as it was given; with LastFailed, those of its last set.
-	Original []check.Verdict
+	Original []judge.Verdict
 	// Shown is the directory of a run in which the written set has failed, or "".
 	Shown string
 }
@@ -299,14 +299,14 @@ func (s *shrinking) fails(ctx context.Context, before []plan.Set, candidate test
 
 // failureIn returns the check of a verdict that shows the failure. With mid-flight faults, it depends on the timing
 // and the other requests which invariant a bug breaks, so any will do that no delay explains.
-func (s *shrinking) failureIn(v *check.SetVerdict) (check.Check, bool) {
+func (s *shrinking) failureIn(v *judge.SetVerdict) (judge.Check, bool) {
 	seen, ok := s.failure.In(v)
-	anyInvariant := s.set.Midflight() && s.Check == "" && s.failure.Source == check.SourceInvariant
+	anyInvariant := s.set.Midflight() && s.Check == "" && s.failure.Source == judge.SourceInvariant
 	if ok || !anyInvariant {
 		return seen, ok
 	}
 	for _, c := range v.Checks {
-		if c.Verdict == check.Fail && c.Source == check.SourceInvariant && c.Check != judge.CheckProgress {
+		if c.Verdict == judge.Fail && c.Source == judge.SourceInvariant && c.Check != judge.CheckProgress {
 			return c, true
 		}
 	}
@@ -314,9 +314,9 @@ func (s *shrinking) failureIn(v *check.SetVerdict) (check.Check, bool) {
 }
 
 // lastVerdict returns the verdict of a plan's last set, which is unknown if the run did not get there.
-func lastVerdict(p *plan.Plan, res *harness.Result) *check.SetVerdict {
+func lastVerdict(p *plan.Plan, res *harness.Result) *judge.SetVerdict {
 	if len(res.Verdicts) < len(p.Sets) {
-		return &check.SetVerdict{Verdict: check.Unknown}
+		return &judge.SetVerdict{Verdict: judge.Unknown}
 	}
 	return &res.Verdicts[len(p.Sets)-1]
 }
@@ -347,7 +347,7 @@ func (s *shrinking) runPlan(ctx context.Context, p *plan.Plan, name string, scra
 			s.Harness.Processes(p)
 		}
 	}
-	o.After = func(_ context.Context, _ *runner.Runner, _ *record.Set, v *check.SetVerdict) (harness.Answer, error) {
+	o.After = func(_ context.Context, _ *runner.Runner, _ *record.Set, v *judge.SetVerdict) (harness.Answer, error) {
 		if s.Jobs == 0 && processes != nil {
 			s.Jobs = candidateJobs(processes.Copies())
 		}

@@ -16,6 +16,7 @@ import (
 	"paxbank/client/check"
 	"paxbank/client/escape"
 	"paxbank/client/harness"
+	"paxbank/client/internal/judge"
 	"paxbank/client/internal/searching/form"
 	"paxbank/client/internal/support/format"
 	"paxbank/client/plan"
@@ -195,20 +196,20 @@ func (r *reproduction) runSideBySide(ctx context.Context, p *plan.Plan) ([]*harn
 }
 
 // count adds a run of the result to the tally.
-func (r *reproduction) count(v *check.SetVerdict, dir string) {
+func (r *reproduction) count(v *judge.SetVerdict, dir string) {
 	switch seen, failed := r.failureIn(v); {
 	case failed && r.Harness.Hasty:
-		r.tally.Add(check.Fail)
+		r.tally.Add(judge.Fail)
 	case failed:
 		r.seen, r.shown, r.cause = seen, dir, ""
 		if len(v.Causes) > 0 {
 			r.cause = describe(&v.Causes[0])
 		}
-		r.tally.Add(check.Fail)
-	case v.Verdict == check.Unknown:
-		r.tally.Add(check.Unknown)
+		r.tally.Add(judge.Fail)
+	case v.Verdict == judge.Unknown:
+		r.tally.Add(judge.Unknown)
 	default: // includes failures of other checks
-		r.tally.Add(check.Pass)
+		r.tally.Add(judge.Pass)
 	}
 }
 
@@ -217,7 +218,7 @@ func (r *reproduction) verified() bool {
 	return r.tally.Runs() == verifyRuns || r.Harness.Console != nil && r.tally.Fail > 0
 }
 
-func describe(c *check.Cause) string {
+func describe(c *judge.Cause) string {
 	evidence := c.Evidence
 	if c.Line > 0 {
 		evidence = fmt.Sprintf("line %d, %s: %s", c.Line, c.Command, evidence)
