@@ -13,8 +13,7 @@ func (x *run) depart(format string, set int) {
 }
 
 // abridges reports whether the record of the set at position i may leave out what earlier sets have recorded. It is
-// whole where its tables are asked for: by the set, by a user between the sets, and at the end of the run.
+// whole where its tables are asked for: by the set, or by a user between the sets.
 func (x *run) abridges(i int) bool {
-	shown := x.plan.Sets[i].Prints != nil || x.Before != nil || i == len(x.plan.Sets)-1
-	return x.plan.KeepState && !shown
+	return x.plan.KeepState && x.plan.Sets[i].Prints == nil && x.Before == nil
 }

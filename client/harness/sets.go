@@ -162,7 +162,7 @@ func (x *run) tryOn(ctx context.Context, s source, i int) *try {
 	x.recordDelay(&set, s)
 	set.Departure = cmp.Or(x.plan.Sets[i].Departure, x.departure)
 	t := &try{set: *x.withConduct(new(x.Restore(&set))), failed: failed, sharing: s.shared()}
-	if x.abridges(i) {
+	if x.abridges(i) && i < len(x.plan.Sets)-1 { // a run ends with all balances
 		t.set = t.set.Abridged(x.known, x.plan.Expected)
 	}
 	if isLarge(&t.set) {
