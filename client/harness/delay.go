@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"fmt"
 
-	"paxbank/client/check"
 	"paxbank/client/internal/judge"
 	"paxbank/client/internal/reading/netdelay"
 	"paxbank/client/links"
@@ -49,7 +48,7 @@ func (x *run) recordDelay(set *record.Set, s source) {
 // blameDelay tells the user if the delay can explain why a set has not passed.
 func (x *run) blameDelay(t *try) {
 	delayed := t.set.Delay != "" && t.set.Undelayed == ""
-	if delayed && t.verdict.Verdict != check.Pass && t.set.Unfinished != record.Interrupted && judge.Slowness(&t.verdict) {
+	if delayed && t.verdict.Verdict != judge.Pass && t.set.Unfinished != record.Interrupted && judge.Slowness(&t.verdict) {
 		x.notice(fmt.Sprintf("Set %d did not pass. %s", t.set.Set.Number, netdelay.LikelyCause(t.set.Delay)))
 	}
 }

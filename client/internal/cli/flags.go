@@ -9,9 +9,9 @@ import (
 	"strings"
 	"time"
 
-	"paxbank/client/cause"
 	"paxbank/client/check"
 	"paxbank/client/harness"
+	"paxbank/client/internal/judge"
 	"paxbank/client/internal/reading/netdelay"
 	"paxbank/client/internal/support/invoked"
 	"paxbank/client/launch"
@@ -281,9 +281,9 @@ func (f *runFlags) args() []string {
 // repeatArgs returns the command that runs one set of a plan again; see
 // harness.CommandLine. It includes the sets before if the set depends on their balances: if
 // these are kept, or if the nodes do not reset them.
-func repeatArgs(p *plan.Plan, v *check.SetVerdict, topologyFlags *plan.Options, f *harnessFlags) []string {
+func repeatArgs(p *plan.Plan, v *judge.SetVerdict, topologyFlags *plan.Options, f *harnessFlags) []string {
 	sets := strconv.Itoa(v.Set)
-	if p.KeepState || cause.NeedsSetsBefore(v) {
+	if p.KeepState || judge.NeedsSetsBefore(v) {
 		var all []string
 		for i := range p.Sets {
 			all = append(all, strconv.Itoa(p.Sets[i].Number))
