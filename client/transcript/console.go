@@ -169,7 +169,7 @@ func (c *Console) Missing() string {
 	case c.Start == "":
 		return "`start`, the command that starts the program, such as start: ./client {testset}"
 	case len(c.Ask) == 0:
-		return "`ask`, the commands that print balances, such as ask: [PrintDB]"
+		return "`ask`, the commands that print balances, such as ask: [PrintDB]; or ask: [None] if the program prints them unasked"
 	}
 	return ""
 }
@@ -211,7 +211,8 @@ func (r *consoleReader) compile(line int, key, text string, captures bool) *rege
 // enter stands for an empty line.
 const enter = "Enter"
 
-// none is the `next` of a program that runs its whole file without a pause.
+// none is the `next` of a program that runs its whole file without a pause, and the `ask` of one that prints
+// its balances after each set by itself.
 const none = "None"
 
 // typed returns what is typed. Enter, or nothing, is an empty line.
@@ -356,6 +357,9 @@ func (r *consoleReader) forms(c *Console) {
 func (c Command) Each() (item, node bool) {
 	return c.Has(ItemPlace), c.Has(NodePlace) || c.Has("{number") || c.Has("{port") || c.Has("{member")
 }
+
+// Unasked reports whether nothing is typed for a command of Ask. Its answer is all that the set has printed.
+func (c Command) Unasked() bool { return slices.Equal(c, Command{none}) }
 
 // Has reports whether a line contains a placeholder.
 func (c Command) Has(place string) bool { return strings.Contains(strings.Join(c, "\n"), place) }

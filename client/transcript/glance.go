@@ -76,7 +76,9 @@ func (s *sessionEnd) wanted(b record.Printed) (oracle.Values, bool) {
 		at := slices.IndexFunc(t.Clusters[owner].Nodes, func(n topology.Node) bool { return dialect.IsLive(s.run.Sets[s.set], n.ID) })
 		node = t.Clusters[owner].Nodes[max(at, 0)].ID
 	}
-	return s.predicted.Balance(node, b.Item)
+	want, known := s.predicted.Balance(node, b.Item)
+	// With local execution a server learns of the others' transfers later, so the prediction is only one right balance.
+	return want, known && (want.Contains(b.Balance) || !s.run.Rules.LocalExecution)
 }
 
 // Draft returns the proposal as it can be used before any replay. Every fresh set gets a new start, since it is not

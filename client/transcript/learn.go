@@ -33,7 +33,7 @@ func Proposals(r *Recording, run *Run, base string) []*Proposal {
 		all = merged(all, l.proposals(r, given))
 	}
 	if all == nil {
-		all = append(all, l.bestReading(given, l.partsByHeading(r.Text())))
+		all = append(all, l.bestReading(l.withoutCommands(given, r), l.partsByHeading(r.Text())))
 	}
 	if right, _, _ := all[0].agreed(); right == 0 && !given.given("read_from") {
 		return append(l.fromFiles(r, base), all...)
@@ -64,7 +64,7 @@ func (l *learner) proposals(r *Recording, given *Proposal) []*Proposal {
 	explainedBy, wayOf := map[wayKey]int{}, map[*Proposal]wayKey{}
 	for _, ask := range asks {
 		var all []*Proposal
-		for _, way := range l.waysToRun(ask) {
+		for _, way := range append(l.waysToRun(ask), l.waysUnasked(ask, asks)...) {
 			p := given.with(way.fields...)
 			seen := slices.Concat(l.timingFields(way, ask), l.doneField(way), l.sessionPatterns(r))
 			if p = p.withScript(l.scriptOf(way, ask, asks)).with(seen...); p == nil {
@@ -273,6 +273,7 @@ type way struct {
 	fields    []Field
 	next      *step // nil if nothing was typed for it
 	typed     bool  // next is a transfer
+	unasked   bool  // next prints the balances too
 	runsFirst bool
 	commands  []*step // all that were typed at a prompt
 	plausible int
@@ -431,6 +432,9 @@ func typedFields(commands []*step) []Field {
 
 // partsBySet returns the answers to ask, by the position of the set that a way puts them in.
 func (l *learner) partsBySet(w way, ask *step) ([][]Part, *sessionEnd) {
+	if w.unasked {
+		return l.partsUnasked(w)
+	}
 	parts, at, servers := make([][]Part, len(l.run.Sets)), points(w.runsFirst, 1)-1, l.readsServers(ask)
 	var last step
 	var typed []string // the transfers of the present set so far
@@ -526,7 +530,7 @@ func (l *learner) bestReadingOf(p *Proposal, parts [][]Part, example int) (best 
 func (l *learner) score(p *Proposal, parts [][]Part) {
 	n, bank := len(parts), Bank{Order: l.run.Order, Semantics: l.run.Semantics, Keep: l.run.Keep, Rules: l.run.Rules}
 	p.Read, p.Right, p.Wrong, p.Verdicts = make([]int, n), make([]int, n), make([]int, n), make([]check.SetVerdict, n)
-	p.moved = map[int64]bool{}
+	p.moved, p.local = map[int64]bool{}, l.run.Rules.LocalExecution
 	for i, set := range l.run.Sets {
 		if p.Verdicts[i] = (check.SetVerdict{Set: set.Number, Verdict: check.Unknown}); len(slices.Concat(parts[i:]...)) == 0 && (p.session == nil || i > p.session.set) {
 			continue // the session has ended

@@ -174,11 +174,24 @@ func (r *reading) withNodes(lines []string, spots map[string]spot, itemHeading s
 	for _, node := range r.headingsAbove(lines, line) {
 		add(spots, headingPattern(lines, "node", node))
 	}
-	for i := line + 1; i < min(line+1+maxApart, len(lines)) && general(lines[i]) != general(lines[line]); i++ {
+	for _, i := range restOfRecord(lines, line) {
 		addOwn(i)
 	}
 	add(spots, "")
 	return all
+}
+
+// restOfRecord returns the lines below a balance that may belong to it. Records are equally long, so one ends before
+// the next, and the last one is no longer than the one above it. A menu belongs to none.
+func restOfRecord(lines []string, line int) (rest []int) {
+	isAlike := func(i int) bool { return i >= 0 && general(lines[i]) == general(lines[line]) }
+	for i := line + 1; i < min(line+1+maxApart, len(lines)); i++ {
+		if asFarAbove := 2*line - i; isAlike(i) || isAlike(asFarAbove) {
+			break
+		}
+		rest = append(rest, i)
+	}
+	return slices.DeleteFunc(rest, func(i int) bool { return menuLine.MatchString(lines[i]) })
 }
 
 // outline is what a line is to the search for headings.

@@ -347,3 +347,26 @@ func TestWhatANodePrintsIsNotTakenForALogFile(t *testing.T) {
 		}
 	}
 }
+
+func TestANodeIsTakenOnlyFromTheRecordOfItsBalance(t *testing.T) {
+	for text, want := range map[string][]int{
+		"has 5|on 1|has 7|on 2|set 1 is over": {3},
+		"title|has 5|has 7|set 1 is over":     nil,
+		"title|item 3|has 7|1. Next set":      nil,
+	} {
+		if got := restOfRecord(strings.Split(text, "|"), 2); !slices.Equal(got, want) {
+			t.Errorf("%s: got the lines %v, want %v", text, got, want)
+		}
+	}
+}
+
+func TestLocalExecutionLeavesALateCreditOpen(t *testing.T) {
+	for _, local := range []bool{false, true} {
+		run := twoSetRun(t)
+		run.Rules.LocalExecution = local
+		glance := Learn(session("> |go|> |b 21|A!> |go|> |b 31|B!> |b 32|n1: 10, n2: 10, n3: 10\n> "), run).Glance()
+		if len(glance.Balances) != 3 || glance.Balances[0].Right != local {
+			t.Errorf("local execution %t: got %+v", local, glance)
+		}
+	}
+}

@@ -64,6 +64,9 @@ func (l *learner) scriptOf(w way, ask *step, asks []*step) (s script) {
 	}
 	// Of two answers about a balance the later counts, and a table is more likely each replica's own.
 	main := entry{lines: ask.lines, purpose: showsBalances, servers: l.readsServers(ask)}
+	if w.unasked {
+		main.lines = Command{none}
+	}
 	s.ask = slices.Concat(s.ask, []entry{main}, balances)
 	return s
 }

@@ -23,6 +23,7 @@ type Proposal struct {
 	base      string         // the fields that the user gave
 	plausible int            // what speaks for it besides the balances
 	moved     map[int64]bool // the right balances that are not the initial ones
+	local     bool           // the course has local execution
 	script    script
 	times     sessionTimes
 	leftOut   []string    // what was typed in the session and is not in the description, with the reason
@@ -105,6 +106,8 @@ func (p *Proposal) Agreement() string {
 		return "but none has moved, so they confirm nothing"
 	case wrong == 0:
 		return "all as the test set gives"
+	case p.local:
+		return fmt.Sprintf("%d of them left open by local execution", wrong)
 	case right == 0:
 		return "none as the test set gives"
 	default:

@@ -104,6 +104,9 @@ func eachOrAll[T any](list []T, each bool) [][]T {
 
 // askOnce types a question and returns its answer. A process that has ended is not asked.
 func (s *Session) askOnce(ctx context.Context, q *question, bank *topology.Topology) (parts []transcript.Part, err error) {
+	if q.command.Unasked() {
+		return s.printedUnasked(), nil
+	}
 	a := &answer{Session: s, question: q, bank: bank, grown: time.Now(), size: -1}
 	for i, line := range q.command {
 		if i > 0 {
@@ -158,8 +161,7 @@ func (a *answer) checkMute(string) error {
 func (a *answer) parts(take bool) []transcript.Part {
 	parts := append(slices.Clone(a.earlier), a.at.part(take))
 	for _, t := range a.terminals {
-		from := a.Console.ReadFrom
-		if t != a.at && (t.path != "" || t.name == from || from == transcript.FromServers && t.node != "") {
+		if t != a.at && a.readsFrom(t) {
 			if p := t.part(take); p.Text != "" {
 				parts = append(parts, p)
 			}
@@ -169,6 +171,12 @@ func (a *answer) parts(take bool) []transcript.Part {
 		parts[i].Item, parts[i].Node, parts[i].Asked = a.item, a.node, true
 	}
 	return parts
+}
+
+// readsFrom reports whether `read_from` names a terminal.
+func (s *Session) readsFrom(t *terminal) bool {
+	from := s.Console.ReadFrom
+	return t.path != "" || t.name == from || from == transcript.FromServers && t.node != ""
 }
 
 // read reports whether the whole lines so far have every balance that is wanted.

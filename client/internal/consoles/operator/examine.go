@@ -44,7 +44,7 @@ func (s *Session) examine(ctx context.Context, c *transcript.Calibration, trial 
 	}
 	process, line := described.Target(*command)
 	word := firstWord.FindString(line)
-	if word == "" {
+	if word == "" || (transcript.Command{line}).Unasked() {
 		return
 	}
 	answer, err := do()

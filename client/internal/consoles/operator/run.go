@@ -42,10 +42,10 @@ func (s *Session) Give(ctx context.Context, set *testset.Set, bank *topology.Top
 }
 
 // Parts returns all the output. Balances are read only from the latest answers.
-func (r *Run) Parts() []transcript.Part { return slices.Concat(r.Log, r.Answers) }
+func (r *Run) Parts() []transcript.Part { return r.withAnswers(r.Log) }
 
 // AskedOnce returns the output as if the latest questions had been the only ones.
-func (r *Run) AskedOnce() []transcript.Part { return slices.Concat(r.unasked, r.Answers) }
+func (r *Run) AskedOnce() []transcript.Part { return r.withAnswers(r.unasked) }
 
 // Ask asks for some items. The answers replace the earlier ones, unless the program can no longer be asked.
 func (r *Run) Ask(ctx context.Context, items []int64) error {

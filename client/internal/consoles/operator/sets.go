@@ -29,6 +29,8 @@ type setState struct {
 	barren map[string]bool
 	// mute has the failed nodes that do not answer in their terminal.
 	mute map[string]bool
+	// printed is all that has answered no question, if the description reads its balances there.
+	printed map[*terminal]transcript.Part
 }
 
 // Run is RunSet for a description that types nothing of the set itself.
@@ -40,6 +42,9 @@ func (s *Session) Run(ctx context.Context, first, last bool) ([]transcript.Part,
 // session, and last: it is the last one, after which the program may end.
 func (s *Session) RunSet(ctx context.Context, set *testset.Set, first, last bool) ([]transcript.Part, error) {
 	s.set = setState{moved: transcript.MovesItems(set), places: transcript.Placeholders{"set": strconv.Itoa(set.Number)}}
+	if slices.ContainsFunc(s.Console.Ask, transcript.Command.Unasked) {
+		s.set.printed = map[*terminal]transcript.Part{}
+	}
 	s.set.sinceStart = time.Since(s.started)
 	if s.Console.Type == nil {
 		for _, id := range topology.IDs(s.Topology.Nodes()) {
@@ -78,6 +83,7 @@ func (s *Session) runSet(ctx context.Context, set *testset.Set, first, last bool
 	c, t := s.Console, s.client
 	if !first || !c.RunsFirst {
 		s.unread()
+		clear(s.set.printed)
 		if t, err = s.typeLines(ctx, nextLines(c, first), nil); err != nil {
 			return inField("next", err)
 		}
@@ -289,7 +295,9 @@ func (s *Session) switchServer(ctx context.Context, t *terminal, on bool) error 
 // unread returns what was printed since the last call. Of the other processes only views are wanted.
 func (s *Session) unread() (parts []transcript.Part) {
 	for _, t := range slices.Backward(s.terminals) {
-		if p := t.part(true); p.Text != "" && (t == s.client || s.Console.ShowsViews()) {
+		p := t.part(true)
+		s.keepPrinted(t, p)
+		if p.Text != "" && (t == s.client || s.Console.ShowsViews()) {
 			parts = append(parts, p)
 		}
 	}

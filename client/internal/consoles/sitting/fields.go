@@ -25,10 +25,11 @@ func (d *Draft) change(f transcript.Field) error {
 	return d.set(f)
 }
 
-// changeTyped takes what a person has typed as `@ key: value`. A list or a mapping is YAML. Any other value stands
-// as it is, so that commands need no quotes.
+// changeTyped takes what a person has typed as `@ key: value`. A list, a mapping and a text in quotes are YAML. Any
+// other value stands as it is, so that commands need no quotes.
 func (d *Draft) changeTyped(key, value string) error {
 	isYAML := strings.HasPrefix(value, "[") || strings.HasPrefix(value, "{") && strings.Contains(value, ": ")
+	value = unquoted(value)
 	if key == "setup" && !isYAML && strings.ContainsAny(value, "*?$") { // a plain command gets no shell to expand these
 		if words, _ := launch.Argv(value); !slices.Contains(words, "-c") {
 			value = "true && " + value
@@ -47,6 +48,23 @@ func (d *Draft) changeTyped(key, value string) error {
 		return d.change(transcript.PatternsField(key, append(setup, value)))
 	}
 	return d.change(transcript.TextField(key, value))
+}
+
+var (
+	// shownComment is what `@ show` prints behind a field.
+	shownComment = regexp.MustCompile(`\s+# (guess|sure): .*$`)
+	quotedText   = regexp.MustCompile(`^('([^']|'')*'|"([^"\\]|\\.)*")$`)
+)
+
+// unquoted returns the text of a value that may be typed as a description has it.
+func unquoted(value string) string {
+	value = shownComment.ReplaceAllString(value, "")
+	if !quotedText.MatchString(value) {
+		return value
+	}
+	text := value[1 : len(value)-1]
+	_ = yaml.Unmarshal([]byte(value), &text) // "\d" is no YAML, and stays as it is
+	return text
 }
 
 // addProcess adds one that starts after the others. The first one starts before the servers.

@@ -68,8 +68,8 @@ func (g *guide) MayEnd(out io.Writer, r *transcript.Recording) bool {
 	if p == nil {
 		return true
 	}
-	for _, right := range p.Right {
-		sets += min(right, 1)
+	for _, read := range p.Read { // also wrong ones show how the program is asked
+		sets += min(read, 1)
 	}
 	needed := min(2, len(g.Run.Sets))
 	if p.Console.SkipNext { // no set is begun by a command

@@ -116,20 +116,21 @@ func (g *guide) example(out io.Writer, teacher *transcript.Teacher, read bool, i
 
 // field takes an example of an outcome or a view, or the value of any other field.
 func (g *guide) field(out io.Writer, teacher *transcript.Teacher, key, value string) error {
+	words := unquoted(value)
 	switch {
-	case value == "" && slices.Contains([]string{"committed", "refused", "view"}, key):
+	case words == "" && slices.Contains([]string{"committed", "refused", "view"}, key):
 		return fmt.Errorf("after %s: type the words that the program has printed", key)
 	case key == "committed" || key == "refused":
-		pattern, err := teacher.Outcome(value, key == "committed")
+		pattern, err := teacher.Outcome(words, key == "committed")
 		return g.learnPattern(out, "outcome", pattern, err)
 	case key == "view":
-		f, err := teacher.View(value)
+		f, err := teacher.View(words)
 		if err != nil {
 			return err
 		}
 		return g.learn(out, f)
-	case key == "done" && value != "" && strings.Contains(g.Draft.Recording.Text(), value):
-		return cmp.Or(g.Draft.set(transcript.TextField(key, operator.PatternOf(value))), operator.ErrChanged)
+	case key == "done" && words != "" && strings.Contains(g.Draft.Recording.Text(), words):
+		return cmp.Or(g.Draft.set(transcript.TextField(key, operator.PatternOf(words))), operator.ErrChanged)
 	}
 	if err := g.changeField(key, value); err != nil {
 		return err

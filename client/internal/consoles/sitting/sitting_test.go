@@ -273,3 +273,28 @@ func TestOnlyPrintedWordsAfterDoneAreAnExample(t *testing.T) {
 		t.Errorf("the directory part1 became %s", dir)
 	}
 }
+
+func TestAFieldMayBeTypedAsItIsShown(t *testing.T) {
+	for typed, want := range map[string]string{
+		`'./bank'`: `./bank`, `"./bank a"`: `./bank a`, `'echo ''a'''`: `echo 'a'`, `"grep \d"`: `grep \d`,
+		`'[ -d a ]'`: `[ -d a ]`, `'./bank'   # guess: seen`: `./bank`, `'./my bank' 'a'`: `'./my bank' 'a'`,
+	} {
+		d := &Draft{}
+		if err := d.changeTyped("start", typed); err != nil || d.given().Start != want {
+			t.Errorf("%s: got %q, %v", typed, d.given().Start, err)
+		}
+	}
+}
+
+func TestWrongBalancesCountAsRead(t *testing.T) {
+	top, _ := topology.Uniform(1, 1, 30, 10)
+	file, _ := testset.Parse("t.csv", []byte("1,\"(21, 22, 3)\"\n2,\"(23, 24, 4)\"\n"))
+	run := &transcript.Run{Sets: []*testset.Set{&file.Sets[0], &file.Sets[1]}, On: []*topology.Topology{top, top}}
+	typed := []transcript.Typed{{Before: "> ", Line: "go"}, {Before: "> ", Line: "b 21"}, {Before: "n1: 7\n> ", Line: "go"}, {Before: "> ", Line: "b 23"}}
+	for after, want := range map[string]bool{"n1: 2\n> ": true, "> ": false} {
+		g := &guide{Sitting: &Sitting{Run: run, Draft: &Draft{}, Wrap: strings.Clone}}
+		if got := g.MayEnd(io.Discard, &transcript.Recording{Typed: typed, After: after}); got != want {
+			t.Errorf("after %q it may end: %t", after, got)
+		}
+	}
+}
