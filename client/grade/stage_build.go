@@ -25,7 +25,7 @@ func (s *submission) newCopy(how source.Commands) *build.Copy {
 		Name: s.grade.Submission, Root: s.root, Files: s.files, Beside: s.beside, Commands: how, Suite: cmp.Or(s.snapshot, s.Suite),
 		Dependencies: s.Dependencies, Fetch: s.Fetch, FetchOnly: s.FetchOnly, Again: s.Again || resumesAgain,
 		Scratch: cmp.Or(s.temp, s.scratch), Logs: s.resultDir(), Machine: s.Machine, Factor: s.factor, Turns: &s.machine,
-		Policy: s.policy, Overloaded: s.delayed, StandIn: s.standInBuild,
+		ClassScratch: s.scratch, Policy: s.policy, Overloaded: s.delayed, StandIn: s.standInBuild,
 		Progress: func(text string) { s.progress(s.grade.Submission, text) },
 	}
 }

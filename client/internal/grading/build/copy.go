@@ -30,6 +30,7 @@ type Copy struct {
 	Again bool
 	// Scratch gets the copy, and Logs the logs of fetching and building.
 	Scratch, Logs string
+	ClassScratch  string // gets what all submissions share
 	Machine       machine.Machine
 	Factor        float64 // by which limits are extended
 	Turns         *machine.Turns

@@ -81,8 +81,9 @@ func (c *Copy) openSupplier(ctx context.Context) (*deps.Supplier, error) {
 	policy.Env = append(policy.Env, c.Machine.BuildEnv(c.Suite)...)
 	r := deps.Request{
 		// By its content, a submission keeps its downloads under another name.
-		Owners: []string{"name " + c.Name, "content " + c.Files.Hash},
-		Build:  c.Commands.Build, Start: c.startText(),
+		Owners:  []string{"name " + c.Name, "content " + c.Files.Hash},
+		Scratch: c.ClassScratch,
+		Build:   c.Commands.Build, Start: c.startText(),
 		PythonPackages: c.Suite.PythonPackages, Downloads: c.Suite.Downloads, Fetch: c.Fetch, Policy: *policy,
 		Timeout: machine.Scaled(FetchLimit, c.Factor), Log: filepath.Join(c.Logs, "fetch.log"), Progress: c.Progress,
 	}

@@ -27,8 +27,8 @@ const (
 )
 
 // seedCache creates a build cache in dir with the given entries.
-func seedCache(store, dir string, entries []string) error {
-	if err := os.MkdirAll(dir, 0o755); err != nil {
+func (s *Supplier) seedCache(dir string, entries []string) error {
+	if err := errors.Join(os.MkdirAll(dir, 0o755), makeReachable(filepath.Join(s.shownStore(), goObjects))); err != nil {
 		return err
 	}
 	old := time.Now().Add(-seededAge)
@@ -43,7 +43,8 @@ func seedCache(store, dir string, entries []string) error {
 			return err
 		}
 		// Entries share objects. Without the link, as on Windows, the entry is a miss.
-		_ = os.Symlink(filepath.Join(store, goObjects, m[2]), object)
+		pooled, _ := s.show(goObjects, m[2])
+		_ = os.Symlink(pooled, object)
 	}
 	return nil
 }

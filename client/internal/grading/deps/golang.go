@@ -150,11 +150,12 @@ func (s *Supplier) provideGo(ctx context.Context) error {
 	if s.claimLayer(layer) {
 		return s.useLayer(layer)
 	}
-	scratch, err := os.MkdirTemp(s.Store, "compiling-")
+	probe, err := os.MkdirTemp(s.Store, "compiling-")
 	if err != nil && !s.Fetch { // the store may be read-only, and the build can do it all
 		return nil
 	}
-	if err != nil {
+	scratch, scratchErr := os.MkdirTemp(s.shownStore(), "compiling-")
+	if err := errors.Join(err, scratchErr, os.RemoveAll(probe)); err != nil {
 		return err
 	}
 	s.Progress("compiling Go's dependencies")
@@ -203,8 +204,8 @@ func (s *Supplier) makeLayer(ctx context.Context, p goProject, scratch, layer st
 	err = errors.Join(err, s.writeSettings(root), s.pointAt(scratch), os.MkdirAll(filepath.Join(s.Store, goObjects), 0o775))
 	if policy.Mode != sandbox.None {
 		known, linkErr := s.linkRequired(p, scratch)
-		policy.Visible = slices.Concat(policy.Visible, known, []string{filepath.Join(s.Store, goObjects)})
-		err = errors.Join(err, linkErr, seedCache(s.Store, filepath.Join(scratch, buildCache), recentEntries(s.Store)))
+		policy.Visible = slices.Concat(policy.Visible, known, []string{filepath.Join(s.shownStore(), goObjects)})
+		err = errors.Join(err, linkErr, s.seedCache(filepath.Join(scratch, buildCache), recentEntries(s.Store)))
 	}
 	if err != nil {
 		return err

@@ -8,6 +8,7 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
+	"syscall"
 
 	"golang.org/x/mod/modfile"
 	"golang.org/x/mod/module"
@@ -45,7 +46,7 @@ func (s *Supplier) linkRequired(p goProject, work string) (linked []string, err 
 			name, nameErr := module.EscapePath(required.Mod.Path)
 			version, versionErr := module.EscapeVersion(required.Mod.Version)
 			dir := name + "@" + version
-			if nameErr != nil || versionErr != nil || slices.Contains(linked, filepath.Join(pool, dir)) {
+			if nameErr != nil || versionErr != nil || exists(filepath.Join(cache, dir)) {
 				continue
 			}
 			sum := filepath.Join(downloadsDir, downloadOf(dir, ".ziphash"))
@@ -53,8 +54,9 @@ func (s *Supplier) linkRequired(p goProject, work string) (linked []string, err 
 			if absent != nil || !s.gate.Claim(goURL+"/"+downloadOf(dir, ".zip"), nil) {
 				continue
 			}
-			linked = append(linked, filepath.Join(pool, dir))
-			err = errors.Join(err, link(filepath.Join(pool, dir), filepath.Join(cache, dir)), put(filepath.Join(cache, sum), text))
+			pooled, showErr := s.show(goModules, dir)
+			linked = append(linked, pooled)
+			err = errors.Join(err, showErr, link(pooled, filepath.Join(cache, dir)), put(filepath.Join(cache, sum), text))
 		}
 	}
 	return linked, err
@@ -134,20 +136,20 @@ func (s *Supplier) useLayer(layer string) error {
 	entries, entriesErr := os.ReadFile(filepath.Join(layer, entriesFile))
 	err = errors.Join(err, entriesErr, s.pointAt(work),
 		os.CopyFS(filepath.Join(cache, downloadsDir), os.DirFS(filepath.Join(layer, downloadsDir))))
-	visible := []string{filepath.Join(s.Store, goObjects)}
+	visible := []string{filepath.Join(s.shownStore(), goObjects)}
 	provide := link
 	if strings.Contains(s.copy.build+s.copy.start, "mod verify") { // the one go command that follows no link
 		provide = func(pooled, name string) error { return os.CopyFS(name, os.DirFS(pooled)) }
 	}
 	for dir := range strings.FieldsSeq(string(modules)) {
-		pooled := filepath.Join(s.Store, goModules, dir)
-		visible, err = append(visible, pooled), errors.Join(err, provide(pooled, filepath.Join(cache, dir)))
+		pooled, showErr := s.show(goModules, dir)
+		visible, err = append(visible, pooled), errors.Join(err, showErr, provide(pooled, filepath.Join(cache, dir)))
 	}
 	if s.Policy.Alone() { // a console runs in a copy of the copy
 		visible = append(visible, cache)
 	}
 	s.Environment.Visible = append(s.Environment.Visible, visible...)
-	return errors.Join(err, seedCache(s.Store, filepath.Join(work, buildCache), slices.Collect(strings.Lines(string(entries)))))
+	return errors.Join(err, s.seedCache(filepath.Join(work, buildCache), slices.Collect(strings.Lines(string(entries)))))
 }
 
 // moveWhole moves a file or directory, unless the other name exists.
@@ -156,6 +158,9 @@ func moveWhole(from, to string) error {
 		return nil
 	}
 	err := errors.Join(os.MkdirAll(filepath.Dir(to), 0o775), os.Rename(from, to))
+	if errors.Is(err, syscall.EXDEV) {
+		err = copyWhole(from, to)
+	}
 	if errors.Is(err, fs.ErrExist) { // another process was faster
 		return nil
 	}

@@ -211,11 +211,11 @@ func (im *importer) crates() {
 
 // useImportedCrates points Cargo at the crates of an earlier release, unless the submission has or can get its own.
 func (s *Supplier) useImportedCrates() error {
-	dir := filepath.Join(s.Store, cratesDir)
-	if _, err := os.Stat(dir); err != nil || s.Fetch || s.gate.Recorded(cratesURL) {
+	if !exists(filepath.Join(s.Store, cratesDir)) || s.Fetch || s.gate.Recorded(cratesURL) {
 		return nil
 	}
+	dir, err := s.show(cratesDir)
 	s.Environment.Visible = append(s.Environment.Visible, dir)
 	config := fmt.Sprintf("[source]\ncrates-io.replace-with = \"imported\"\nimported.directory = %q\n", dir)
-	return writeFile(s.copy.root, privateDir+"/cargo/config.toml", config)
+	return errors.Join(err, writeFile(s.copy.root, privateDir+"/cargo/config.toml", config))
 }

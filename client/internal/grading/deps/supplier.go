@@ -28,6 +28,8 @@ const gateDir = "gate"
 type Request struct {
 	// Store is the absolute path of the store, or "". Processes may share it.
 	Store string
+	// Scratch is a local directory that programs can enter, and that lasts for the whole class.
+	Scratch string
 	// Owners are the names under which the store remembers what the submission has got.
 	Owners []string
 	// Build and Start are texts with the commands that build the submission, and that start it.
