@@ -12,6 +12,7 @@ import (
 
 	"paxbank/client/check"
 	"paxbank/client/console"
+	"paxbank/client/internal/consoles/handout"
 	"paxbank/client/internal/consoles/operator"
 	"paxbank/client/internal/consoles/operator/trust"
 	"paxbank/client/internal/support/format"
@@ -98,7 +99,7 @@ func ConsoleOptions(p *plan.Plan, c *transcript.Console, dir string) console.Opt
 	}
 	for _, in := range p.Inputs {
 		if in.Name == plan.TestSetInput && o.TestSet == nil || in.Name == GivenInput {
-			o.TestSet = in.Data
+			o.TestSet = handout.Mend(p.File, in.Data)
 		}
 	}
 	return o

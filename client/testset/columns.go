@@ -34,7 +34,7 @@ func (p *parser) open(data []byte) *table.Scanner {
 	}
 	var roles []role
 	if header != nil {
-		p.header = header
+		p.header, p.file.HeaderLine = header, header[0].Line
 		roles = rolesOf(p.header)
 	} else {
 		for _, c := range p.layout.Columns {

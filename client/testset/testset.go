@@ -156,6 +156,9 @@ type File struct {
 	// Warned is the number of warnings, of which at most MaxWarnings are listed.
 	Warned int
 
+	// HeaderLine is the line of the header, or 0 if there is none.
+	HeaderLine int
+
 	// TooLarge: reading ended at a limit, and the error says so.
 	TooLarge bool
 

@@ -243,6 +243,9 @@ func (t *Trial) noteFault(s *Session, fault *transcript.Fault, err error) {
 			t.Fault.Field = t.Seen.Suspect
 		}
 	}
+	if difference := OtherForm(s.Options); difference != "" {
+		t.Fault.Reason = difference + "; " + t.Fault.Reason
+	}
 	for _, other := range s.waiting() {
 		t.Seen.Waiting = append(t.Seen.Waiting, other.tail(window))
 		if len(t.Seen.Waiting) == 1 {

@@ -86,6 +86,9 @@ func New(o Options, s Setting) *Operator {
 	if s.Alone == nil {
 		s.Alone = func(context.Context) func() { return func() {} }
 	}
+	if difference := OtherForm(o); difference != "" {
+		s.Notice(difference)
+	}
 	o.launched = s.Launched
 	c := o.Console
 	// A program that reads another file than `testset` can look like one that is only wrong.

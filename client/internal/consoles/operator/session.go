@@ -11,6 +11,7 @@ import (
 	"sync"
 	"time"
 
+	"paxbank/client/internal/consoles/handout"
 	"paxbank/client/internal/consoles/operator/screen"
 	"paxbank/client/internal/consoles/operator/supervisor"
 	"paxbank/client/internal/consoles/operator/trust"
@@ -198,6 +199,7 @@ func start(ctx context.Context, o Options) (*Session, error) {
 }
 
 func (s *Session) openSandbox() error {
+	s.TestSet = handout.Compact(s.TestSet)
 	data, err := s.dataDir()
 	name := unusualInPath.ReplaceAllString(s.Name, "_")
 	if err == nil {

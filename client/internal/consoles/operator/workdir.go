@@ -13,6 +13,7 @@ import (
 	"slices"
 	"strings"
 
+	"paxbank/client/internal/consoles/handout"
 	"paxbank/client/sandbox"
 )
 
@@ -202,10 +203,37 @@ func CopiesOfTestSet(o Options) (paths []string) {
 			if info.Size() > 2*int64(len(o.TestSet)) {
 				continue
 			}
-			if data, _ := fs.ReadFile(project, path); slices.EqualFunc(bytes.Fields(data), bytes.Fields(o.TestSet), bytes.Equal) {
+			if data, _ := fs.ReadFile(project, path); slices.EqualFunc(wordsOf(data), wordsOf(o.TestSet), bytes.Equal) {
 				paths = append(paths, path)
 			}
 		}
 	}
 	return paths
+}
+
+var anyWord = regexp.MustCompile(`\w+`)
+
+// wordsOf leaves out the signs and blanks, in which a mended test set differs from its file.
+func wordsOf(text []byte) [][]byte { return anyWord.FindAll(text, -1) }
+
+// maxOwnTestFile is the size in bytes up to which a project's own test file is read.
+const maxOwnTestFile = 4 << 20
+
+// OtherForm says how the project's own test file differs in form from the test set that replaces it, or returns "".
+func OtherForm(o Options) string {
+	root, err := os.OpenRoot(o.project())
+	if err != nil {
+		return ""
+	}
+	defer root.Close()
+	info, err := root.Stat(o.Console.TestSet)
+	if err != nil || !info.Mode().IsRegular() || info.Size() > maxOwnTestFile {
+		return ""
+	}
+	own, _ := root.ReadFile(o.Console.TestSet) // without a text it has no form
+	differences := handout.Differences(own, o.TestSet)
+	if len(own) == 0 || differences == nil {
+		return ""
+	}
+	return fmt.Sprintf("the test set replaces the project's file %q, which has another form: %s", o.Console.TestSet, strings.Join(differences, ", "))
 }

@@ -23,7 +23,9 @@ import (
 func ForConsole(p *plan.Plan, seed uint64) (*Variant, error) {
 	d, random := New(p, false, 0), rand.New(rand.NewPCG(seed, 0))
 	pinned, byTopology := onlyExpected(p), map[*topology.Topology]*permutation{}
-	lines := strings.SplitAfter(string(harness.ConsoleOptions(p, nil, "").TestSet), "\n")
+	// Commands know their columns in the file as it was read, and not in the mended one.
+	read := slices.IndexFunc(p.Inputs, func(in plan.Input) bool { return in.Name == plan.TestSetInput })
+	lines := strings.SplitAfter(string(p.Inputs[read].Data), "\n")
 	for i := range p.Sets {
 		set := &p.Sets[i]
 		if byTopology[set.Topology] == nil {

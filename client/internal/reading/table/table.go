@@ -96,6 +96,9 @@ func (s *Scanner) Rows() iter.Seq2[RowStart, []Cell] {
 // Text returns the decoded file.
 func (s *Scanner) Text() string { return s.text }
 
+// Delimiter returns what separates the cells.
+func (s *Scanner) Delimiter() byte { return s.delimiter }
+
 // Again returns a second scanner for the remaining rows.
 func (s *Scanner) Again(diag Reporter) *Scanner {
 	again := *s
