@@ -89,7 +89,7 @@ func (s *submission) runUndisturbed(ctx context.Context, i int, run *SectionRun,
 // gets through with a chance of 2 %.
 const confirmations = 10
 
-// confirm repeats the sets that were killed in an earlier attempt of a run, until they fail or are confirmed.
+// confirm repeats the sets that were killed in an earlier attempt of a run, until they are confirmed or do not pass.
 func (s *submission) confirm(ctx context.Context, events runEvents, sets []int, f *fingerprint.Fingerprint, node []string) error {
 	run := events.run
 	for _, events.only = range sets {
@@ -103,12 +103,22 @@ func (s *submission) confirm(ctx context.Context, events runEvents, sets []int, 
 			if err != nil {
 				return err
 			}
-			if again := events.run.Set(events.only); again != nil && !s.pulse.StoodStillSince(events.began) {
-				carryLosses(run, []SetRun{*again})
-			}
+			weighRepeat(run, events.only, events.run, s.pulse.StoodStillSince(events.began))
 		}
 	}
 	return nil
+}
+
+// weighRepeat gives a set that has passed in a run the result of its repeat. Only a pass confirms it. A failure proves
+// nothing if paxbank stood still meanwhile.
+func weighRepeat(run *SectionRun, number int, repeat *SectionRun, stoodStill bool) {
+	again := *cmp.Or(repeat.Set(number), &SetRun{Verdict: check.Unknown})
+	switch {
+	case isFailed(again) && !stoodStill:
+		carryLosses(run, []SetRun{again})
+	case again.Verdict != check.Pass:
+		run.Set(number).Unconfirm()
+	}
 }
 
 // reset empties a run for another attempt, and gives its time back.

@@ -173,7 +173,7 @@ func TestDescriptions(t *testing.T) {
 	expectGrade(t, c, "fits", 1, "")
 	expectGrade(t, c, "no module", -1, score.NotFetched.Cause)
 	expectGrade(t, c, "wrong", 0, "")
-	expectGrade(t, c, "misfit", -1, score.UnreadOutput.Cause)
+	expectGrade(t, c, "misfit", -1, "it stopped, or did not start")
 	expectGrade(t, c, "own", 1, "rules replace `replicas`")
 	expectGrade(t, c, "invalid", -1, score.BadDescription.Cause)
 

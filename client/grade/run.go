@@ -73,9 +73,7 @@ func (s *submission) outcomeOfRun(run *SectionRun, j *worker.Job, end *worker.En
 	if end.Ending != "" {
 		faults, run.Tools = append(faults, s.copy.EndingFaults(end.Ending)...), s.tools()
 	}
-	if end.NeverWorked != "" {
-		faults = append(faults, score.NewFault(score.Obstacle, score.UnreadOutput, end.NeverWorked))
-	}
+	faults = append(faults, end.Faults...)
 	if end.Incident != "" {
 		faults = append(faults, breakdown(errors.New(end.Incident)))
 	}
@@ -115,6 +113,7 @@ func (s *submission) execute(ctx context.Context, j *worker.Job, events *runEven
 	case !end.Stopped:
 		run.Measured, run.Order, run.Reference = end.Measured, end.Order, end.Reference
 		run.Note, run.NodesFailed = wording.OneLine(end.Nodes), end.Nodes != ""
+		run.NotSearched = end.NotSearched
 		s.conditions.Containment = end.Containment
 	case outOfTime(ctx):
 		run.Note, run.OutOfTime = machine.ErrSubmissionTime.Error(), true

@@ -118,6 +118,9 @@ func TestAcceptedPointsAndSweepsOpen(t *testing.T) {
 		if !strings.Contains(book, ",graded,3,6,") || strings.Contains(out, "outdated") {
 			t.Errorf("want the 3 of 6 points that were accepted:\n%s\n%s", book, out)
 		}
+		if !strings.Contains(out, "Warning: all-waiting") {
+			t.Errorf("nothing says that the other points were lost to a limit of paxbank:\n%s", out)
+		}
 	}
 
 	values, _ := filepath.Glob(filepath.Join(dir, "swept/bench/2*/*/bench.json")) // the pattern is valid

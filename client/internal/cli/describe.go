@@ -111,18 +111,13 @@ func (c *describeCommand) prepare(x *describing) (names []string, err error) {
 
 // noteLimits says which sections no description will let paxbank judge in full.
 func (x *describing) noteLimits() {
-	local := false
+	noteCautions(x.cli, x.options.Suite)
 	for i := range x.options.Suite.Sections {
 		section := &x.options.Suite.Sections[i]
 		if !suite.FitsConsole(section) {
 			x.note("Section %s has mid-flight faults, which a console cannot run. It leaves a described submission "+
 				"without a score.", escape.Text(section.Name))
-			continue
 		}
-		local = local || section.Plan.Rules.LocalExecution
-	}
-	if local {
-		x.note("%s", judgedInPart)
 	}
 }
 

@@ -13,6 +13,7 @@ import (
 	"paxbank/client/check"
 	"paxbank/client/grade"
 	"paxbank/client/harness"
+	"paxbank/client/internal/grading/suite"
 	"paxbank/client/sandbox"
 )
 
@@ -58,17 +59,8 @@ func (c *gradeCommand) run(d *cli) (int, error) {
 	}
 	submissions, suite := o.Submissions, o.Suite
 	jobs, why := c.jobs()
-	switch {
-	case jobs < 1:
-		return check.ExitUsage, usage("--jobs %d: must be at least 1", jobs)
-	case c.Shard != "" && len(submissions) == 0:
-		return check.ExitUsage, usage("--shard %s is a share of the class: name the directories of all submissions", c.Shard)
-	case o.Fetch && len(submissions) == 0 && !c.Check:
-		return check.ExitUsage, usage("name the submissions whose dependencies are to be fetched")
-	case c.Budget < 0:
-		return check.ExitUsage, usage("--budget %s must not be negative", c.Budget)
-	case len(submissions) != 1 && c.Gradescope != "" && !c.Check:
-		return check.ExitUsage, usage("--gradescope %s works with one submission only, got %d", c.Gradescope, len(submissions))
+	if err := c.checkFlags(jobs, len(submissions), o.Fetch); err != nil {
+		return check.ExitUsage, err
 	}
 	// Write this file before any step that takes long or can fail, so that Gradescope
 	// finds it in every case.
@@ -102,6 +94,7 @@ func (c *gradeCommand) run(d *cli) (int, error) {
 		}
 		return check.ExitPass, nil
 	}
+	noteCautions(d, suite)
 	if err := c.checkMachine(ctx, d, &o); err != nil {
 		return codeOf(err), err
 	}
@@ -125,6 +118,29 @@ func (c *gradeCommand) run(d *cli) (int, error) {
 		return check.ExitUsage, errors.Join(startError(err), c.pending(suite, notGraded+"the grader cannot start"))
 	}
 	return c.print(d, class, err)
+}
+
+// checkFlags refuses flags that do not fit each other, or the number of submissions.
+func (c *gradeCommand) checkFlags(jobs, submissions int, fetches bool) error {
+	switch {
+	case jobs < 1:
+		return usage("--jobs %d: must be at least 1", jobs)
+	case c.Shard != "" && submissions == 0:
+		return usage("--shard %s is a share of the class: name the directories of all submissions", c.Shard)
+	case fetches && submissions == 0 && !c.Check:
+		return usage("name the submissions whose dependencies are to be fetched")
+	case c.Budget < 0:
+		return usage("--budget %s must not be negative", c.Budget)
+	case submissions != 1 && c.Gradescope != "" && !c.Check:
+		return usage("--gradescope %s works with one submission only, got %d", c.Gradescope, submissions)
+	}
+	return nil
+}
+
+func noteCautions(d *cli, s *grade.Suite) {
+	for _, caution := range suite.Cautions(s) {
+		d.note("%s", caution)
+	}
 }
 
 // share limits the options to the shard that was asked for.

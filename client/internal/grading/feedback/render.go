@@ -120,6 +120,7 @@ func (d *setDetails) of(set *reportedSet) report.GradedSet {
 	if set.score == nil {
 		return m
 	}
+	m.Findings = withReason(m.Findings, set.score)
 	unit := pointsPerWeight(d.r, d.sec)
 	for i := range m.Checks {
 		m.Checks[i].Points = score.Round(m.Checks[i].Points * unit)
@@ -128,6 +129,15 @@ func (d *setDetails) of(set *reportedSet) report.GradedSet {
 		d.addRecord(&m, set)
 	}
 	return m
+}
+
+// withReason returns the findings of a set. Unless its reason is the program's, an unknown set has no mistake to name.
+func withReason(findings []report.Finding, set *score.SetScore) []report.Finding {
+	if set.Reason == "" || set.Party == score.OfProgram {
+		return findings
+	}
+	title := "Not judged: " + set.Reason.Review().Cause + ". " + set.Reason.Whose()
+	return []report.Finding{{Title: title, Evidence: set.Note}}
 }
 
 func (d *setDetails) addRecord(m *report.GradedSet, set *reportedSet) {

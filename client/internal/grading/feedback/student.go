@@ -1,6 +1,7 @@
 package feedback
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -135,6 +136,8 @@ func hiddenSet(set *reportedSet) report.GradedSet {
 	if kinds := failedKinds(set.result); len(m.Findings) == 0 && m.Verdict != check.Pass && kinds != nil {
 		m.Findings = append(m.Findings, report.Finding{Title: "checks that did not pass: " + strings.Join(kinds, ", ")})
 	}
+	scored := cmp.Or(set.score, &score.SetScore{})
+	m.Findings = withReason(m.Findings, &score.SetScore{Reason: scored.Reason, Party: scored.Party}) // without its note
 	return m
 }
 

@@ -28,7 +28,7 @@ func (c *Class) writeWorkbook() error {
 
 // Overview converts the class for its page and its workbook.
 func (c *Class) Overview() *overview.Class {
-	o := &overview.Class{Name: c.Suite.Name, Max: c.Suite.Max(), Doubts: c.doubtful(), Overrides: c.overridesFile()}
+	o := &overview.Class{Name: c.Suite.Name, Max: c.Suite.Max(), Doubts: slices.Concat(c.limits(), c.doubtful()), Overrides: c.overridesFile()}
 	for i := range c.Suite.Sections {
 		sec := &c.Suite.Sections[i]
 		column := overview.Section{Name: sec.Name, Max: sec.Max()}
@@ -57,14 +57,17 @@ func (c *Class) Overview() *overview.Class {
 			}
 			row.Sections, row.NotJudged = append(row.Sections, result), append(row.NotJudged, notJudged(&g.Sections[i])...)
 		}
-		row.Stale, row.Doubts = g.Score != nil && g.Stale() != "", append(doubts(g), doubtfulLosses(g)...)
+		row.Stale, row.Doubts = g.Score != nil && g.Stale() != "", slices.Concat(doubts(g), doubtfulLosses(g), notSearched(g))
 		attention := Attention(g)
 		if unaskedConsole(c.Suite, g) {
 			attention, row.Notices = cmp.Or(attention, ReadsHiddenSets), append(row.Notices, ReadsHiddenSets.Cause)
 		}
 		row.Attention, row.Next, row.Command = attention.Cause, attention.Next, describeCommand(g, describe)
 		if hasCertainPoints(g) {
-			row.Accept, row.Output, o.AcceptAll = acceptLine(strconv.Quote(g.Submission)), undecidedOutput(g.Review()), acceptLine(score.AllWaiting)
+			row.Accept, row.Output = strconv.Quote(g.Submission)+": {score: POINTS, reason: WHY}", undecidedOutput(g.Review())
+		}
+		if fitsLineForAll(g) {
+			row.Accept, o.AcceptAll = acceptLine(strconv.Quote(g.Submission)), acceptLine(score.AllWaiting)
 		}
 		o.Submissions = append(o.Submissions, row)
 		if row.Command != "" {
@@ -219,8 +222,8 @@ func setOverview(r *score.SectionResult, number int) overview.Set {
 	}
 	switch {
 	case set.Verdict == check.Pass:
-	case set.Verdict == check.Unknown && result.Outlasted > 0:
-		o.Cause = score.SlowSet.Cause
+	case set.Reason != "":
+		o.Cause = set.Reason.Review().Cause
 	case len(result.Causes) > 0:
 		o.Cause = result.Causes[0].Title
 	default:
@@ -253,6 +256,8 @@ func Attention(g *score.Grade) score.Review {
 	switch r := g.Review(); {
 	case g.OverrideOutlived():
 		return score.Review{Cause: g.Stale(), Next: "Read its new report. Then remove its line from `overrides`, or keep the score and change the reason."}
+	case g.LostToLimit():
+		return score.LimitCostPoints
 	case g.Override != nil && g.Stale() == "":
 	case r != nil:
 		return grouped(r)

@@ -41,7 +41,7 @@ func (c *Class) Print(w io.Writer) error {
 	if err := c.printNotes(w); err != nil {
 		return err
 	}
-	for _, text := range slices.Concat(c.nextSteps(), c.doubtful()) {
+	for _, text := range slices.Concat(c.nextSteps(), c.limits(), c.doubtful()) {
 		if _, err := fmt.Fprintf(w, "\n%s\n", text); err != nil {
 			return err
 		}
@@ -243,7 +243,7 @@ func (c *Class) nextSteps() []string {
 		steps = append(steps, fmt.Sprintf("%d without a score, because %s.\n%s", n, review.Cause, strings.Join(wording.Wrapped(review.Next, wording.Columns, reviewLines), "\n")))
 	}
 	slices.Sort(steps)
-	if slices.ContainsFunc(c.shown(), hasCertainPoints) {
+	if slices.ContainsFunc(c.shown(), fitsLineForAll) {
 		how := "The class page shows their output. To accept the points that are certain, put this line into " + c.overridesFile() + ":"
 		steps = append(steps, strings.Join(wording.Wrapped(how, wording.Columns, reviewLines), "\n")+"\n  "+acceptLine(score.AllWaiting))
 	}

@@ -15,6 +15,16 @@ import (
 	"paxbank/client/internal/grading/suite"
 )
 
+// Result is what a search among processes has come to.
+type Result int
+
+// The results.
+const (
+	Absent Result = iota
+	Found
+	NotSearched // some processes could not be inspected
+)
+
 // installedServer is the name that make install gives to the reference server.
 const installedServer = "paxbank-server"
 

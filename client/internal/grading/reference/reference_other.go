@@ -2,4 +2,5 @@
 
 package reference
 
-func Running() bool { return false }
+// Search needs Linux.
+func Search() Result { return NotSearched }

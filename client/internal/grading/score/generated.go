@@ -82,7 +82,7 @@ func (r *SetRun) PassedLater() bool {
 }
 
 // holdUndecided withdraws the score of generated tests that would rest on a guess.
-func (r *SectionResult) holdUndecided() {
+func (r *SectionResult) holdUndecided(earned float64) {
 	run := &r.Runs[0]
 	var undecided []string
 	tested := run.NodesFailed && len(run.Sets) == 0 // nodes that do not start fail every test
@@ -103,7 +103,7 @@ func (r *SectionResult) holdUndecided() {
 		r.Note = NoSchedules.Cause + ": no schedule reached its situation with a verdict"
 		r.Score, r.Review, r.Verdict = nil, &NoSchedules, check.Unknown
 	case len(undecided) > 0:
-		r.Note = fmt.Sprintf("%s: set %s; %s of %s points are certain", UndecidedSchedule.Cause, wording.OneLine(strings.Join(undecided, ", ")), Text(r.Score), Format(r.Max))
+		r.Note = fmt.Sprintf("%s: set %s; %s of %s points are certain", UndecidedSchedule.Cause, wording.OneLine(strings.Join(undecided, ", ")), Text(Points(earned)), Format(r.Max))
 		r.Score, r.Review = nil, &UndecidedSchedule
 	}
 }

@@ -190,6 +190,9 @@ type SetScore struct {
 	// runs that passed.
 	Run    int `json:"run"`
 	Passed int `json:"passed"`
+	// Reason says why the set is unknown, and Party whose that is.
+	Reason Reason `json:"reason,omitempty"`
+	Party  Party  `json:"party,omitempty"`
 }
 
 // ThresholdResult compares a performance threshold with the measurement.
@@ -220,6 +223,8 @@ type SectionRun struct {
 	Reference bool     `json:"reference_server,omitempty"`
 	Sets      []SetRun `json:"sets"`
 	Measured  Measured `json:"measured"`
+	// NotSearched: some of its processes could not be inspected, so Reference may be missing.
+	NotSearched bool `json:"reference_not_searched,omitempty"`
 	// Confirmations are those of the generated tests that failed.
 	Confirmations []Confirmation `json:"confirmations,omitempty"`
 	// Tools is a hash of the machine's tools, if a program has ended by itself.
@@ -235,6 +240,8 @@ type SetRun struct {
 	Score   float64       `json:"score"` // points of the expected file, or at most 1 without one
 	Max     float64       `json:"max_score"`
 	Note    string        `json:"note,omitempty"` // the first mistake
+	// Reason says why the set is unknown, as far as it shows that itself. Releases up to a222d298 stored none.
+	Reason Reason `json:"reason,omitempty"`
 	// Reached: a set with mid-flight commands came to its situation.
 	Reached bool `json:"reached,omitempty"`
 	// Midflight: the set has mid-flight commands.
@@ -252,7 +259,7 @@ type SetRun struct {
 	Output string `json:"output,omitempty"`
 	// Killed: a process was ended by a signal that may have come from outside.
 	Killed bool `json:"killed,omitempty"`
-	// Carried: the set failed in another attempt of a run that was disturbed. The run's files do not show it.
+	// Carried: the set did not pass in another attempt of a run that was disturbed. The run's files do not show it.
 	Carried bool `json:"carried,omitempty"`
 	// Causes are the mistakes, the most important first.
 	Causes []report.Finding `json:"causes,omitempty"`

@@ -15,6 +15,8 @@ type Override struct {
 	Reason string  `json:"reason"`
 	// Certain: staff have accepted the points that are certain, so Score follows the runs and the suite.
 	Certain bool `json:"certain,omitempty"`
+	// Line is the name in the overrides by which certain points were accepted. Release a222d298 stored none.
+	Line string `json:"line,omitempty"`
 }
 
 // AllWaiting is the name in the overrides for all submissions that have run, and wait for staff.
@@ -35,6 +37,18 @@ func (g *Grade) CertainPoints() (total float64, ran, ok bool) {
 		}
 	}
 	return Tidy(total), ran, ok
+}
+
+// LostToLimit reports whether a grade keeps a score of release a222d298, in which the line for all has counted as
+// lost what paxbank cannot judge.
+func (g *Grade) LostToLimit() bool {
+	return g.Override != nil && g.Override.Certain && g.Override.Line == ""
+}
+
+// LimitCostPoints is the review of such a grade.
+var LimitCostPoints = Review{
+	"`all-waiting` has cost it points that paxbank cannot judge",
+	"Its score stays, and is probably too low. " + decideByHand,
 }
 
 // String returns the override as a note.

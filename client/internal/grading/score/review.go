@@ -1,7 +1,6 @@
 package score
 
 import (
-	"fmt"
 	"slices"
 	"strings"
 
@@ -26,7 +25,7 @@ var (
 	BadManifest    = Review{"its manifest has errors", "Correct its paxbank.yaml and grade it again, or set a score in `overrides`."}
 	Elsewhere      = Review{"it has a link and no files", "Download the project into a directory with the submission's name, and grade that."}
 	FilesBeside    = Review{"it uses files beside its source folder", "Only bubblewrap can give it these. Grade it on a machine that has that, or set a score in `overrides`."}
-	UnreadOutput   = Review{"its console could not be read", "Read its report. Then " + supplyDescription + ", or set a score in `overrides`."}
+	Misfit         = Review{"it does not work with its description", describeAgain}
 )
 
 // The reviews of a console that ran, and has sets without a verdict.
@@ -37,6 +36,12 @@ var (
 	NoMidflight  = Review{"a console cannot run mid-flight faults", "Take these sets out of the section, or set a score in `overrides`."}
 	OpenEvidence = Review{"its balances allow no verdict", "Its report says what is open. Decide that from the output, and set a score in `overrides`."}
 	UnprovenForm = Review{"it printed a line that may be a wrong balance", "Run `paxbank describe NAME --suite SUITE`: it asks whether that line shows a balance."}
+)
+
+// The reviews of the file that a console was given.
+var (
+	RefusedTestSet = Review{"it ended on the test set before it showed a balance", "Read its last words in its report. If it cannot read the file, mend that and grade again. Otherwise check its description, or set a score in `overrides`."}
+	OtherForm      = Review{"its own test file has another form", "Check that the test set has the form that students were given."}
 )
 
 // The reviews of faults that paxbank has seen on its own side.
@@ -62,49 +67,6 @@ func (r *SectionResult) Hold(e *HeldError) {
 	r.Status, r.Note, r.Review, r.Runs = Open, e.Error(), &e.Review, nil
 }
 
-// holdUnread withdraws the score of a section that ran by a console, if a set could not be judged. From outside,
-// a description that does not fit looks like a program that hangs. The runs stay until the description changes.
-func (r *SectionResult) holdUnread() {
-	if r.Console == "" {
-		return
-	}
-	var review *Review
-	var open []string
-	for _, set := range r.Sets {
-		if set.Verdict != check.Unknown {
-			continue
-		}
-		open = append(open, fmt.Sprint(set.Set))
-		if review == nil { // later sets may only follow from the first
-			review = whyUnjudged(&r.Runs[set.Run], set.Set)
-		}
-	}
-	if review != nil {
-		r.Note = fmt.Sprintf("%s in set %s; %s of %s points are certain", review.Cause, strings.Join(open, ", "), Text(r.Score), Format(r.Max))
-		r.Score, r.Review = nil, review
-	}
-}
-
-// whyUnjudged returns the review for a set of a console that has no verdict.
-func whyUnjudged(run *SectionRun, number int) *Review {
-	set := run.Set(number)
-	switch {
-	case set != nil && set.Midflight:
-		return &NoMidflight
-	case set != nil && set.Outlasted > 0:
-		return &SlowSet
-	case set != nil && set.Unproven:
-		return &UnprovenForm
-	case run.OutOfTime && (set == nil || set == &run.Sets[len(run.Sets)-1]):
-		return &SlowRun
-	case set == nil && hasWorked(run) && hasEnded(run):
-		return &EndedEarly
-	case set != nil && hasWorked(run) && onlyWitnessIsOpen(set):
-		return &OpenEvidence
-	}
-	return &UnreadOutput
-}
-
 // hasWorked reports whether a run has shown that the description fits its program.
 func hasWorked(run *SectionRun) bool {
 	return slices.ContainsFunc(run.Sets, func(set SetRun) bool { return set.Verdict == check.Pass || set.Worked })
@@ -118,17 +80,11 @@ func hasEnded(run *SectionRun) bool {
 
 func isEnd(c check.Check) bool { return c.Check == judge.CheckProcess && c.Verdict == check.Fail }
 
-// onlyWitnessIsOpen reports whether all of a set was read, and the judge could not say if it is right.
-func onlyWitnessIsOpen(set *SetRun) bool {
-	open := slices.DeleteFunc(slices.Clone(set.Checks), func(c check.Check) bool { return c.Verdict == check.Pass })
-	other := func(c check.Check) bool { return c.Check != judge.CheckWitness }
-	return len(open) > 0 && !slices.ContainsFunc(open, other)
-}
-
 // NeedsDescription reports whether the next step is to describe the submission's console.
 func (r *Review) NeedsDescription() bool {
-	reviews := []Review{NoCommands, BadDescription, MisfitBuild, UnreadOutput, UnprovenForm}
-	return slices.ContainsFunc(reviews, func(other Review) bool { return other.Cause == r.Cause })
+	reviews := []Review{NoCommands, BadDescription, MisfitBuild, UnprovenForm}
+	hasCause := func(other Review) bool { return other.Cause == r.Cause }
+	return slices.ContainsFunc(reviews, hasCause) || strings.HasSuffix(r.Next, describeAgain)
 }
 
 // Review returns the first section that waits for staff, or nil.
@@ -154,3 +110,6 @@ func (e *RejectedError) Error() string { return e.Why }
 
 // ReferenceNode is the review of a submission that has a score, and ran the reference server.
 var ReferenceNode = Review{"its node is the reference server", "Check that the suite means to provide it. If not, set a score in `overrides`."}
+
+// NotSearched is the review of a submission whose processes paxbank was not allowed to inspect.
+var NotSearched = Review{"the search for the reference server did not run", "paxbank could not see which programs these run. Check that none is a copy of the reference server."}

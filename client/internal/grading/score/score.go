@@ -74,10 +74,10 @@ func (s *Rules) Apply(r *SectionResult) {
 		r.Thresholds = append(r.Thresholds, t)
 	}
 	r.Score, r.Review, r.Note = Points(score), nil, ""
-	r.holdUnread()
+	r.holdUnknown(score)
 	s.holdUnmeasured(r)
 	if s.Generated {
-		r.holdUndecided()
+		r.holdUndecided(score)
 	}
 	r.holdExcused(score)
 	if r.Score == nil && *r.Review != NoSchedules { // those pass without a test

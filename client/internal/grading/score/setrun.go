@@ -26,8 +26,10 @@ func SetRunOf(set *record.Set, v *check.SetVerdict) *SetRun {
 		r.Outlasted, r.Unproven = c.Outlasted, len(c.Unproven) > 0
 		r.Doubt, r.Unanswered, r.Worked = wording.OneLine(c.Doubt), wording.OneLine(c.Unanswered), c.Worked
 		if v.Verdict == check.Unknown {
-			r.Output = c.End
+			r.Output, r.Reason = c.End, r.reasonOnConsole()
 		}
+	} else if v.Verdict == check.Unknown {
+		r.Reason = r.reasonOnNodes()
 	}
 	for _, t := range set.Earlier {
 		t.Set, t.Found = nil, slices.Clone(t.Found)
@@ -57,7 +59,7 @@ func (r *SectionRun) CountUnanswered() {
 			continue
 		}
 		cause := report.Finding{Name: "no-answer", Title: "the program did not answer", Evidence: set.Unanswered}
-		set.Verdict, set.Causes = check.Fail, []report.Finding{cause}
+		set.Verdict, set.Reason, set.Causes = check.Fail, "", []report.Finding{cause}
 		set.Note = cause.Title + ": " + cause.Evidence
 	}
 }

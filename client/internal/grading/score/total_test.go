@@ -74,7 +74,7 @@ func TestAScoreOfStaffBelongsToTheFilesThatTheySaw(t *testing.T) {
 
 func TestConsoleThatEndsNeedsADescriptionOnlyIfItNeverWorked(t *testing.T) {
 	ended := SetRun{Set: 2, Verdict: check.Fail, Max: 1, Checks: []check.Check{{Check: "process", Verdict: check.Fail}}}
-	for first, want := range map[check.Verdict]*Review{check.Pass: &EndedEarly, check.Fail: &UnreadOutput} {
+	for first, want := range map[check.Verdict]*Review{check.Pass: &EndedEarly, check.Fail: notStarted.Review()} {
 		run := SectionRun{Sets: []SetRun{{Set: 1, Verdict: first, Max: 1}, ended}, NodesFailed: true}
 		r := SectionResult{Status: Graded, Console: "start: x", Runs: []SectionRun{run}}
 		rules := Rules{Points: 3, Passes: PassesAll, Sets: []Weight{{1, 1}, {2, 1}, {3, 1}}}
@@ -95,15 +95,15 @@ func TestConsoleThatWasReadNeedsNoDescription(t *testing.T) {
 		want   *Review
 	}{
 		{check.Pass, []check.Check{witness, read}, &OpenEvidence},
-		{check.Pass, []check.Check{witness, unread}, &UnreadOutput},
-		{check.Pass, nil, &UnreadOutput},
-		{check.Fail, []check.Check{witness, read}, &UnreadOutput},
+		{check.Pass, []check.Check{witness, unread}, missingBalances.Review()},
+		{check.Pass, nil, &Misfit},
+		{check.Fail, []check.Check{witness, read}, &OpenEvidence},
 	} {
 		sets := []SetRun{{Set: 1, Verdict: c.first, Max: 1}, {Set: 2, Verdict: check.Unknown, Max: 1, Checks: c.second}}
 		r := SectionResult{Status: Graded, Console: "start: x", Runs: []SectionRun{{Sets: sets}}}
 		rules := Rules{Points: 2, Passes: PassesAll, Sets: []Weight{{1, 1}, {2, 1}}}
 		rules.Apply(&r)
-		if r.Review != c.want || r.Score != nil || r.Review.NeedsDescription() != (c.want == &UnreadOutput) {
+		if r.Review != c.want || r.Score != nil || r.Review.NeedsDescription() != (c.want != &OpenEvidence) {
 			t.Errorf("%v, then %v: want %q, got %q", c.first, c.second, c.want.Cause, r.Note)
 		}
 	}
@@ -112,11 +112,11 @@ func TestConsoleThatWasReadNeedsNoDescription(t *testing.T) {
 func TestWhyAConsoleHasNoScore(t *testing.T) {
 	passed := SetRun{Set: 1, Verdict: check.Pass, Score: 1, Max: 1}
 	for want, run := range map[*Review]SectionRun{
-		&SlowSet:      {Sets: []SetRun{passed, {Set: 2, Verdict: check.Unknown, Outlasted: time.Second}}, NodesFailed: true},
-		&UnprovenForm: {Sets: []SetRun{passed, {Set: 2, Verdict: check.Unknown, Unproven: true}}},
-		&NoMidflight:  {Sets: []SetRun{passed, {Set: 2, Verdict: check.Unknown, Midflight: true}}},
-		&SlowRun:      {Sets: []SetRun{passed}, OutOfTime: true},
-		&UnreadOutput: {Sets: []SetRun{passed}, NodesFailed: true},
+		&SlowSet:            {Sets: []SetRun{passed, {Set: 2, Verdict: check.Unknown, Outlasted: time.Second}}, NodesFailed: true},
+		&UnprovenForm:       {Sets: []SetRun{passed, {Set: 2, Verdict: check.Unknown, Unproven: true}}},
+		&NoMidflight:        {Sets: []SetRun{passed, {Set: 2, Verdict: check.Unknown, Midflight: true}}},
+		&SlowRun:            {Sets: []SetRun{passed}, OutOfTime: true},
+		notStarted.Review(): {Sets: []SetRun{passed}, NodesFailed: true},
 	} {
 		r := SectionResult{Status: Graded, Console: "start: x", Runs: []SectionRun{run}}
 		rules := Rules{Points: 3, Passes: PassesAll, Sets: []Weight{{1, 1}, {2, 1}, {3, 1}}}

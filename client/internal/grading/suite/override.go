@@ -102,6 +102,9 @@ func (r *overridesReader) added(n *yaml.Node) float64 {
 // Override returns the score that staff have set for a name, or nil.
 func (s *Suite) Override(submission string) *score.Override {
 	if o, ok := s.Overrides[submission]; ok {
+		if o.Certain {
+			o.Line = submission
+		}
 		return &o
 	}
 	return nil
@@ -124,7 +127,15 @@ func (s *Suite) OverrideOf(g *score.Grade) *score.Override {
 		return nil
 	}
 	o.Score = certain
-	return o
+	if o.Line != score.AllWaiting || !g.MeetsLimit() {
+		return o
+	}
+	// A limit of paxbank costs no points. But an upgrade takes no score away that may have been published.
+	if g.LostToLimit() && g.Override.Score == certain {
+		o.Line = ""
+		return o
+	}
+	return nil
 }
 
 // WithOverridesFor returns a suite in which the decisions for a name are those of some submissions. It returns s if

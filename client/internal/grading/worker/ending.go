@@ -19,19 +19,21 @@ const endOfLog = 4 << 10
 
 // ending returns End.Ending for the sets of a run. A program that hangs counts if one of its threads has crashed.
 func (w *worker) ending(sets []record.Set) string {
-	byItself := func(how string) bool { return how != "" && !strings.HasPrefix(how, "killed: ") } // not at a limit
 	for _, set := range sets {
-		if c := set.Console; c != nil && (byItself(c.Exit) || c.Quit || c.Unanswered != "" && transcript.Crash(c.End) != "") {
+		if c := set.Console; c != nil && (endedByItself(c.Exit) || c.Quit || c.Unanswered != "" && transcript.Crash(c.End) != "") {
 			return c.Exit + "\n" + c.End
 		}
 		for _, id := range wording.SortedKeys(set.Crashed) {
-			if how := set.Crashed[id]; byItself(how) {
+			if how := set.Crashed[id]; endedByItself(how) {
 				return how + "\n" + w.endOfLog(id)
 			}
 		}
 	}
 	return ""
 }
+
+// endedByItself reports whether a process has ended, and not at a limit.
+func endedByItself(how string) bool { return how != "" && !strings.HasPrefix(how, "killed: ") }
 
 func (w *worker) endOfLog(node string) string {
 	log, err := os.Open(filepath.Join(w.Dir, "nodes", node+".log"))

@@ -98,12 +98,14 @@ type End struct {
 	Ending string
 	// Incident is the first failure of a sandbox, or "". The run may have gone on without it.
 	Incident string
-	// NeverWorked is the first crash of a console that crashed in every set and cannot be calibrated, or "".
-	NeverWorked string
 	// Stopped: the worker was told to stop before the run had ended.
 	Stopped bool
 	// Reference: the node is the reference server, or its command names that.
 	Reference bool
+	// NotSearched: some processes could not be inspected for that.
+	NotSearched bool
+	// Faults are those of the description and the file that a console was given.
+	Faults []score.Fault
 	// Containment describes the sandbox of the nodes.
 	Containment string
 	Majority    *console.Majority // if the job asks for it
@@ -155,8 +157,8 @@ type worker struct {
 	console *transcript.Console // or nil
 	nodes   *launch.Processes   // or nil
 	killed  []int               // the sets in which a node was ended by a signal
-	// reference: a process of the submission was the reference server when the first set ended.
-	reference bool
+	// reference is what the processes of the submission showed when the first set ended.
+	reference reference.Result
 }
 
 // send sends an event to the grader. Errors are ignored: if the grader has exited, the
@@ -174,44 +176,60 @@ func (w *worker) sendSet(set *record.Set, v *check.SetVerdict) {
 }
 
 func (w *worker) run(ctx context.Context) *End {
-	if w.Commands.Console != "" {
-		var err error
-		if w.console, err = transcript.ParseConsole("console", []byte(w.Commands.Console)); err != nil {
-			return &End{Error: err.Error()}
-		}
-		w.console = operator.Without(w.console, w.Without)
-		w.console.Setup = slices.Concat(w.Setup, w.console.Setup)
-	}
-	impl := w.implementation()
-	e := &End{Containment: impl.Containment()}
-	failed := func(err error) *End {
-		e.Error, e.NoSpace = err.Error(), errors.Is(err, syscall.ENOSPC)
-		return e
-	}
-	options := plan.Options{Topology: w.Topology, Sets: w.Sets, Course: w.Course}
-	p, err := suite.ReadPlan(w.TestSet, w.Generated, options)
-	if err != nil {
-		return failed(err)
-	}
-	if suite.HashInputs(p)+suite.HashExpected(p) != w.Inputs+w.Expected {
-		return failed(fmt.Errorf("%s or one of its files was changed during grading", w.TestSet))
-	}
-	w.plan, w.variant = p, variant.New(p, w.Randomise, w.Seed)
-	if w.Randomise && w.console != nil {
-		if w.variant, err = variant.ForConsole(p, w.Seed); err != nil {
-			return failed(err)
-		}
-	}
-	if err := w.keepPermutation(); err != nil {
-		return failed(err)
-	}
-	// Without a sandbox, nodes inherit the working directory of this process.
-	if err := os.Chdir(w.Work); err != nil {
-		return failed(err)
+	e := &End{}
+	if err := w.prepare(); err != nil {
+		return e.failed(err)
 	}
 	if w.Majority {
 		return w.tryMajority(ctx)
 	}
+	e.Containment = new(w.implementation()).Containment()
+	if err := w.runSets(ctx, e); err != nil {
+		return e.failed(err)
+	}
+	return e
+}
+
+func (e *End) failed(err error) *End {
+	e.Error, e.NoSpace = err.Error(), errors.Is(err, syscall.ENOSPC)
+	return e
+}
+
+func (w *worker) planOptions() plan.Options {
+	return plan.Options{Topology: w.Topology, Sets: w.Sets, Course: w.Course}
+}
+
+// prepare reads the description and the test set, and makes the variant that is run.
+func (w *worker) prepare() (err error) {
+	if w.Commands.Console != "" {
+		if w.console, err = transcript.ParseConsole("console", []byte(w.Commands.Console)); err != nil {
+			return err
+		}
+		w.console = operator.Without(w.console, w.Without)
+		w.console.Setup = slices.Concat(w.Setup, w.console.Setup)
+	}
+	p, err := suite.ReadPlan(w.TestSet, w.Generated, w.planOptions())
+	if err != nil {
+		return err
+	}
+	if suite.HashInputs(p)+suite.HashExpected(p) != w.Inputs+w.Expected {
+		return fmt.Errorf("%s or one of its files was changed during grading", w.TestSet)
+	}
+	w.plan, w.variant = p, variant.New(p, w.Randomise, w.Seed)
+	if w.Randomise && w.console != nil {
+		if w.variant, err = variant.ForConsole(p, w.Seed); err != nil {
+			return err
+		}
+	}
+	if err := w.keepPermutation(); err != nil {
+		return err
+	}
+	// Without a sandbox, nodes inherit the working directory of this process.
+	return os.Chdir(w.Work)
+}
+
+// selected returns the plan as the submission sees it, with the sets that the job asks for.
+func (w *worker) selected() *plan.Plan {
 	seen := *w.variant.Plan
 	seen.Path = filepath.Base(w.TestSet)
 	if at := slices.IndexFunc(seen.Sets, func(set plan.Set) bool { return set.Number == w.Only }); at >= 0 && w.Only != 0 {
@@ -219,10 +237,17 @@ func (w *worker) run(ctx context.Context) *End {
 			seen.Sets = seen.Sets[at:]
 		}
 	}
-	res, err := harness.Run(ctx, &seen, w.options())
+	return &seen
+}
+
+// runSets runs the sets, and notes in e what they have shown. An error is a fault of the grader.
+func (w *worker) runSets(ctx context.Context, e *End) error {
+	seen := w.selected()
+	res, err := harness.Run(ctx, seen, w.options())
 	e.Measured, e.Nodes = score.MeasureRun(res.Run.Sets), res.Run.NodesFailed
-	e.NeverWorked = w.neverWorked(res.Run.Sets)
-	e.Reference = w.reference || reference.NamedBy(w.Command)
+	e.Reference = w.reference == reference.Found || reference.NamedBy(w.Command)
+	e.NotSearched = w.reference == reference.NotSearched
+	e.Faults = w.faultsOfConsole(res.Run.Sets)
 	for i := range res.Verdicts {
 		if v := &res.Verdicts[i]; i < len(w.sent) && !reflect.DeepEqual(w.sent[i], v.Causes) { // a later set has refuted a diagnosis
 			w.sendSet(&res.Run.Sets[i], v)
@@ -241,26 +266,29 @@ func (w *worker) run(ctx context.Context) *End {
 		err = nil // a fault of the submission
 	}
 	if err = errors.Join(err, w.keepLogs()); err != nil {
-		return failed(err)
+		return err
 	}
 	e.Ending = cmp.Or(w.ending(res.Run.Sets), e.Ending)
 	if w.Only != 0 {
-		return e
+		return nil
 	}
+	return w.followUp(ctx, res, e)
+}
+
+// followUp starts the submission again where a whole run calls for that.
+func (w *worker) followUp(ctx context.Context, res *harness.Result, e *End) (err error) {
 	if w.console != nil && w.Without == nil && ctx.Err() == nil {
 		e.Saved = w.savedState(ctx, res.Verdicts)
 	}
 	if w.Timing != nil && res.Verdict().Verdict == check.Pass {
 		if e.Measured, err = w.measureConsole(ctx); err != nil {
-			return failed(err)
+			return err
 		}
 	}
-	if w.Generated != nil {
-		if err := w.confirm(ctx, res.Run.Sets, res.Verdicts, options); err != nil {
-			return failed(err)
-		}
+	if w.Generated == nil {
+		return nil
 	}
-	return e
+	return w.confirm(ctx, res.Run.Sets, res.Verdicts, w.planOptions())
 }
 
 // maxAsked bounds the items that a fresh start is asked for.
@@ -286,15 +314,6 @@ func (w *worker) savedState(ctx context.Context, verdicts []check.SetVerdict) []
 	}
 	items := transcript.Items(&lost, o.Topology)
 	return operator.SavedState(ctx, o, calibration, items[:min(len(items), maxAsked)])
-}
-
-// neverWorked returns End.NeverWorked. Where a calibration is possible, it tells a wrong description from a wrong bank.
-func (w *worker) neverWorked(sets []record.Set) string {
-	survived := func(set record.Set) bool { return set.Console == nil || set.Console.Crashed == "" }
-	if w.console == nil || w.console.TakesTestSet() || len(sets) == 0 || slices.ContainsFunc(sets, survived) {
-		return ""
-	}
-	return sets[0].Console.Crashed
 }
 
 func (w *worker) implementation() harness.Implementation {
@@ -323,7 +342,9 @@ func (w *worker) options() harness.Options {
 		Hooks: harness.Hooks{
 			Processes: func(nodes *launch.Processes) { w.nodes = nodes },
 			After: func(_ context.Context, _ *runner.Runner, set *record.Set, v *check.SetVerdict) (harness.Answer, error) {
-				w.reference = w.reference || w.sent == nil && reference.Running()
+				if w.sent == nil {
+					w.reference = reference.Search()
+				}
 				if w.console != nil { // the result cites lines of its logs, and this process may be killed
 					if err := w.keepLogs(); err != nil {
 						return harness.Quit, err

@@ -16,10 +16,13 @@ func TestAConsoleThatNeverWorked(t *testing.T) {
 	}{
 		{"./client", crashed, "n1 ended"},
 		{"./client", ran, ""},
-		{"./client {testset}", crashed, ""},
 	} {
 		w := &worker{console: &transcript.Console{Start: c.start}}
-		if got := w.neverWorked([]record.Set{crashed, c.second}); got != c.want {
+		got := ""
+		for _, fault := range w.faultsOfConsole([]record.Set{crashed, c.second}) {
+			got += fault.Detail
+		}
+		if got != c.want {
 			t.Errorf("%s: %q, want %q", c.start, got, c.want)
 		}
 	}

@@ -1,0 +1,59 @@
+package grade
+
+import (
+	"strings"
+	"testing"
+
+	"paxbank/client/check"
+	"paxbank/client/internal/grading/fixture"
+	"paxbank/client/internal/grading/score"
+	"paxbank/internal/testenv"
+)
+
+func TestOnlyAPassConfirms(t *testing.T) {
+	for _, c := range []struct {
+		repeat     []SetRun
+		stoodStill bool
+		want       check.Verdict
+	}{
+		{[]SetRun{{Set: 1, Verdict: check.Pass}}, false, check.Pass},
+		{[]SetRun{{Set: 1, Verdict: check.Fail}}, false, check.Fail},
+		{[]SetRun{{Set: 1, Verdict: check.Fail}}, true, check.Unknown},
+		{[]SetRun{{Set: 1, Verdict: check.Unknown}}, false, check.Unknown},
+		{nil, false, check.Unknown},
+	} {
+		run := &SectionRun{Sets: []SetRun{{Set: 1, Verdict: check.Pass, Score: 1}}}
+		weighRepeat(run, 1, &SectionRun{Sets: c.repeat}, c.stoodStill)
+		if set := run.Sets[0]; set.Verdict != c.want || (set.Score > 0) != (c.want == check.Pass) {
+			t.Errorf("%+v: got %+v", c, set)
+		}
+	}
+}
+
+// pickyBank runs the first set of tests.csv at once. It ends if a line of that file matches PATTERN.
+const pickyBank = `! grep -Eq 'PATTERN' tests.csv || { echo 'error: bad row'; exit 1; }
+while printf 'bank> ' && read -r word item; do
+	awk -F '[(), "]+' -v item="$item" '$1 == 2 { exit } { b += $4 * (($3 == item) - ($2 == item)) } END { print "n1: " 10 + b }' tests.csv
+done`
+
+func TestTheFileOfStaffCostsNoPoints(t *testing.T) {
+	testenv.Long(t)
+	testenv.NeedLinux(t)
+	t.Parallel()
+	k := newClass(t, "")
+	fixture.Write(t, k.dir, fixture.Files{
+		"suite.yaml": oneNode + "console: c.yaml\nsections: [{testset: a.csv}]\n",
+		"a.csv":      "# Lab 3\n1,\"(1, 2, 3)\",[n1]\n,\"(3, 4, 1)\",\n,\"(5, 6, 2)\"\n",
+		"c.yaml":     "start: sh bank.sh\ntestset: tests.csv\nfirst_set: runs\nprompt: 'bank> '\nask: ['show {item}']\nsettle: 100ms\n",
+	})
+	refusing := func(pattern string) string { return strings.Replace(pickyBank, "PATTERN", pattern, 1) }
+	k.add("strict", fixture.Files{"bank.sh": refusing(`^#|^$|"$`)})
+	k.add("refuses", fixture.Files{"bank.sh": refusing("5, 6"), "tests.csv": "1,\"(1, 2, 3)\",[S1]\n"})
+	c := k.collect()
+	expectGrade(t, c, "strict", 1, "")
+	expectGrade(t, c, "refuses", -1, score.RefusedTestSet.Cause)
+	expectGrade(t, c, "refuses", -1, "only its own has nodes such as S1")
+	if page := testenv.ReadFile(t, c.Dir, ClassPageFile); strings.Contains(page, score.NotSearched.Cause) {
+		t.Errorf("the page says that %s", score.NotSearched.Cause)
+	}
+}
