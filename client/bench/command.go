@@ -387,7 +387,7 @@ func (s *setup) repetition(ctx context.Context, c *Command, n int) (*Run, error)
 	if ctx.Err() != nil { // the checks were cut short
 		return nil, ctx.Err()
 	}
-	if err := s.undelayed(); err != nil && !a.failed() {
+	if err := s.undelayed(all); err != nil && !a.failed() {
 		return nil, err // its figures would claim a delay that it did not have
 	}
 	if runErr != nil {

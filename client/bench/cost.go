@@ -105,8 +105,9 @@ func measureCost(ctx context.Context, p *plan, env Env) (*costResult, error) {
 	env.Progress("checking balances and replicas")
 	probe.setDelay(0)
 	e.resolver.round(ctx)
-	a := e.audit(ctx, before, e.result().commits)
-	probe.result.conclude(a, s.undelayed(), probe.err)
+	all := e.result()
+	a := e.audit(ctx, before, all.commits)
+	probe.result.conclude(a, s.undelayed(all), probe.err)
 	return probe.result, nil
 }
 
@@ -135,7 +136,7 @@ func (p *costProbe) transfer(ctx context.Context, k kind) (latency time.Duration
 		return 0, false
 	}
 	e := p.engine
-	o := op{kind: k, amount: 1, start: e.now()}
+	o := op{kind: k, amount: 1, measured: true, start: e.now()}
 	if k == cross {
 		o.peer = 1
 	}

@@ -1,9 +1,11 @@
 package bench
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"net"
+	"slices"
 
 	"paxbank/client/internal/reading/netdelay"
 	"paxbank/client/links"
@@ -61,15 +63,14 @@ func (b *bank) moved(id, address string) error {
 // missesPorts reports whether the nodes have a further port that the proxy does not forward.
 func (b *bank) missesPorts() bool { return b.proxy != nil && b.proxy.MissesPorts() }
 
-// undelayed returns an error if the nodes may have talked to each other without the delay.
-func (s *setup) undelayed() error {
-	b := s.bank
-	if b.proxy == nil {
+// undelayed returns an error if the nodes have committed operations by talking past the proxy.
+func (s *setup) undelayed(all *recorder) error {
+	if s.bank.proxy == nil {
 		return nil
 	}
-	replicated := len(b.nodes) > len(b.clusters)
-	if why := s.processes.Bypass(b.proxy.Unused(), replicated); why != "" {
-		return fmt.Errorf("the delay cannot be applied, since the nodes may bypass paxbank's proxy: %s", why)
+	unused := s.bank.proxy.Bypassed(slices.Max(all.commits) > 0, all.counts[cross][committed] > 0)
+	if why := cmp.Or(unused, s.processes.DirectConnection()); why != "" {
+		return fmt.Errorf("the delay cannot be applied, since the nodes bypass paxbank's proxy: %s", why)
 	}
 	return nil
 }

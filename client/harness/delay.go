@@ -5,6 +5,7 @@ import (
 	"fmt"
 
 	"paxbank/client/internal/judge"
+	"paxbank/client/internal/judge/speed"
 	"paxbank/client/internal/reading/netdelay"
 	"paxbank/client/links"
 	"paxbank/client/record"
@@ -32,8 +33,9 @@ func (x *nodeSource) undelayed(set *record.Set) string {
 	if why := b.undelayable(); why != "" {
 		return why
 	}
-	elected := len(set.Leaders) > 0 && len(b.topology.Nodes()) > len(b.topology.Clusters)
-	return b.processes.Bypass(b.links.Unused(), elected)
+	measured := speed.Measure(*set)
+	unused := b.links.Bypassed(measured.All.Committed > 0, measured.Of("cross").Committed > 0)
+	return cmp.Or(unused, b.processes.DirectConnection())
 }
 
 func (*consoleRun) undelayed(*record.Set) string { return "a console connects its own nodes" }

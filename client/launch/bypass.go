@@ -1,13 +1,47 @@
 package launch
 
-// Bypass returns why messages between the nodes may not have passed paxbank's proxy, or "". unused are the nodes that
-// have never connected to the proxy, and talked says that some nodes must have talked to each other.
-func (f *Processes) Bypass(unused []string, talked bool) string {
-	if talked && len(unused) == len(f.cfg.Topology.Nodes()) {
-		return "no node has connected to another one at the address that Configure gave it"
-	}
-	if why := f.Elsewhere(); why != unknownSockets {
-		return why
+import (
+	"fmt"
+	"maps"
+	"slices"
+
+	"paxbank/internal/topology"
+)
+
+// DirectConnection names two nodes that have a TCP connection to each other, or returns "". Unlike Elsewhere, it
+// reports only what it has seen, so a node's connections to its own helpers or to a database do not count.
+func (f *Processes) DirectConnection() string { return directConnection(f.socketsByNode()) }
+
+func directConnection(byNode map[string][]openSocket) string {
+	owners := map[openSocket]string{}
+	for _, id := range slices.Sorted(maps.Keys(byNode)) {
+		for _, s := range byNode[id] {
+			other := owners[openSocket{protocol: "tcp", port: s.peer, peer: s.port}]
+			if other != "" && other != id {
+				return fmt.Sprintf("nodes %s and %s have a direct connection", other, id)
+			}
+			owners[s] = id
+		}
 	}
 	return ""
+}
+
+// HasFurtherPorts reports whether a node is seen to listen on another TCP port than the one that it was given.
+func (f *Processes) HasFurtherPorts() bool {
+	byNode := f.socketsByNode()
+	return slices.ContainsFunc(f.Topology().Nodes(), func(n topology.Node) bool { return hasFurtherPort(byNode[n.ID], n.Address) })
+}
+
+// socketsByNode returns the sockets of the running nodes and their children, as far as the system tells.
+func (f *Processes) socketsByNode() map[string][]openSocket {
+	children, _ := childrenOf()
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	byNode := map[string][]openSocket{}
+	for id, n := range f.nodes {
+		if !hasEnded(n.process) {
+			byNode[id], _, _ = socketsOf(family(children, n.process.pid()))
+		}
+	}
+	return byNode
 }

@@ -167,22 +167,3 @@ func socketsOf(pids []int) (own, all []openSocket, err error) {
 	}
 	return own, all, nil
 }
-
-// HasFurtherPorts reports whether a node is seen to listen on another TCP port than the one that it was given.
-func (f *Processes) HasFurtherPorts() bool {
-	children, err := childrenOf()
-	if err != nil {
-		return false
-	}
-	f.mu.Lock()
-	defer f.mu.Unlock()
-	for _, n := range f.nodes {
-		if !hasEnded(n.process) {
-			own, _, _ := socketsOf(family(children, n.process.pid())) // none are seen then
-			if hasFurtherPort(own, n.address) {
-				return true
-			}
-		}
-	}
-	return false
-}

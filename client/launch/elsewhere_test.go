@@ -138,3 +138,14 @@ func TestElsewhereAfterKill(t *testing.T) {
 		t.Errorf("a connection from before the start: %s", why)
 	}
 }
+
+func TestDirectConnection(t *testing.T) {
+	calls, answers := openSocket{protocol: "tcp", port: 6000, peer: 7001}, openSocket{protocol: "tcp", port: 7001, peer: 6000}
+	toDatabase := openSocket{protocol: "tcp", port: 6001, peer: 5432}
+	if got := directConnection(map[string][]openSocket{"n1": {calls, answers}, "n2": {toDatabase}}); got != "" {
+		t.Errorf("to itself and to a database: %s", got)
+	}
+	if got := directConnection(map[string][]openSocket{"n1": {calls}, "n2": {toDatabase, answers}}); !strings.Contains(got, "n1 and n2") {
+		t.Errorf("to another node: %q", got)
+	}
+}

@@ -54,3 +54,25 @@ func TestDelayedMessagesDoNotWaitForEachOther(t *testing.T) {
 		}
 	})
 }
+
+func TestBypassed(t *testing.T) {
+	top, err := topology.Uniform(2, 2, 10, 10)
+	if err != nil {
+		t.Fatal(err)
+	}
+	for _, c := range []struct {
+		within, between          int // connections
+		committed, crossed, want bool
+	}{
+		{0, 0, false, false, false},
+		{1, 0, true, false, false},
+		{1, 1, true, true, false},
+		{0, 1, true, true, true},
+		{1, 0, true, true, true},
+	} {
+		l := &Links{topology: top, links: map[pair]*link{{"n1", "n2"}: {opened: c.within}, {"n1", "n3"}: {opened: c.between}}}
+		if why := l.Bypassed(c.committed, c.crossed); (why != "") != c.want {
+			t.Errorf("%+v: %q", c, why)
+		}
+	}
+}

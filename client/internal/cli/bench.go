@@ -2,6 +2,7 @@ package cli
 
 import (
 	"cmp"
+	"context"
 	"errors"
 	"os"
 	"path/filepath"
@@ -82,6 +83,11 @@ func (c *benchCommand) run(d *cli) (int, error) {
 	if err := c.Command.Check(env); err != nil {
 		return check.ExitUsage, usage("%w", err)
 	}
+	return c.measureNodes(ctx, d, env)
+}
+
+// measureNodes runs a checked benchmark in a new directory, and says where its results are.
+func (c *benchCommand) measureNodes(ctx context.Context, d *cli, env bench.Env) (code int, err error) {
 	name := "bench"
 	if c.Serve {
 		name = "serve"
@@ -94,7 +100,7 @@ func (c *benchCommand) run(d *cli) (int, error) {
 		return check.ExitUsage, usage("%w", err)
 	}
 	env.Progress, env.Processes = longProgress(d), d.setProcesses
-	code, err := c.Command.Run(ctx, env)
+	code, err = c.Command.Run(ctx, env)
 	page, plot := filepath.Join(env.Dir, bench.PageFile), filepath.Join(env.Dir, "sweep.svg")
 	switch {
 	case exists(page):

@@ -77,6 +77,9 @@ func prepareScript(script testing.TB, dir string) {
 	switch path.Base(script.Name()) {
 	case "smoke":
 		testenv.Install(script, "server", filepath.Join(dir, "server"))
+	case "delay":
+		testenv.Long(script)
+		testenv.Install(script, "server", filepath.Join(dir, "server"))
 	case "describe", "grade", "sandbox":
 		testenv.System(script)
 	default:
