@@ -225,6 +225,9 @@ func (e *Expectation) start(item int64) Values {
 // Options returns those that the prediction was made with.
 func (e *Expectation) Options() Options { return e.opt }
 
+// Final returns the possible balances of an item in its cluster after the set.
+func (e *Expectation) Final(item int64) Values { return e.atEnd(item) }
+
 // After returns the options for a set that continues on the same bank: the possible
 // balances at the end of this set, with the same order and semantics. Dependencies
 // between items are lost, so the next prediction may allow more than is possible.

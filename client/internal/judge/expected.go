@@ -87,8 +87,7 @@ func (f *facts) leftOpen(e *testset.Expectation) bool {
 			if e.Holds(float64(got)) {
 				continue
 			}
-			timely, _ := f.strict.Balance(s.ID, e.Item)
-			if allowed, known := f.fair.Balance(s.ID, e.Item); !known || !allowed.Contains(got) || !holdsOneOf(e, timely) {
+			if allowed, known := f.fair.Balance(s.ID, e.Item); !known || !allowed.Contains(got) {
 				return false
 			}
 		}

@@ -124,11 +124,9 @@ func (p *Prospect) demandedBalances(e *testset.Expectation, h *hypothesis) (list
 			}
 		}
 	case testset.CheckBalance:
-		for _, r := range h.replicas {
-			possible, known := p.predicted.Balance(r.ID, e.Item)
-			if known && cmp.Or(e.Node, r.ID) == r.ID && v.current(r.Replica) {
-				list = []demand{{e, e.Item, possible, v.lastPhase(), v.lastPhase()}}
-			}
+		current := func(r replica) bool { return r.ID == e.Node && v.current(r.Replica) }
+		if e.Node == "" || slices.ContainsFunc(h.replicas, current) {
+			list = []demand{{e, e.Item, p.predicted.Final(e.Item), v.lastPhase(), v.lastPhase()}}
 		}
 	}
 	return slices.DeleteFunc(list, func(d demand) bool { return v.open[d.item] })

@@ -74,6 +74,8 @@ func (p *Prospect) Uncertain(e *testset.Expectation) string {
 		return "the results of the set are not known before it runs"
 	case e.Check == testset.CheckViews:
 		return p.views(e)
+	case p.settledByRun(e) && p.against(opposite(e), p.predicted) == "":
+		return "it depends on who is elected, or on how an earlier set ends"
 	case p.meets(e) == witness.Exhausted:
 		return "the search for an execution that meets it reached its limit of steps"
 	}
@@ -148,33 +150,34 @@ func (p *Prospect) calls(e *testset.Expectation, predicted *oracle.Expectation) 
 	return ""
 }
 
-// balance tests the node that a row names. Otherwise every live node of a cluster with a quorum has
-// to meet the row, and without a quorum any node may be the one that counts.
+// balance tests the node that a row names, or else the replicas that have all that was committed.
 func (p *Prospect) balance(e *testset.Expectation, predicted *oracle.Expectation) string {
-	cluster, known := predicted.Cluster(e.Item)
-	if !known {
+	possible, known := predicted.Final(e.Item), true
+	if e.Node != "" {
+		possible, known = predicted.Balance(e.Node, e.Item)
+	}
+	if !known || holdsOneOf(e, possible) {
 		return ""
 	}
-	all := p.top.Clusters[cluster].Nodes
-	live := slices.DeleteFunc(slices.Clone(all), func(n topology.Node) bool {
-		live, certain := predicted.Live(n.ID)
-		return !live || !certain || predicted.Behind(n.ID)
-	})
-	if e.Node == "" && len(live) > len(all)/2 {
-		all = live
+	return fmt.Sprintf("item %s ends with %s", e.Target, possible.String())
+}
+
+// opposite returns the row that is met by all other results.
+func opposite(e *testset.Expectation) *testset.Expectation {
+	other := *e
+	other.Negated = !e.Negated
+	return &other
+}
+
+// settledByRun reports whether the judge will know more than the prediction does: what the earlier sets have left,
+// or which nodes LF has failed. It then excuses less.
+func (p *Prospect) settledByRun(e *testset.Expectation) bool {
+	opt := p.predicted.Options()
+	mayHaveLed := func(n topology.Node) bool {
+		_, certain := p.predicted.Live(n.ID)
+		return !certain
 	}
-	why := ""
-	for _, n := range all {
-		if e.Node != "" && e.Node != n.ID {
-			continue
-		}
-		v, known := predicted.Balance(n.ID, e.Item)
-		if !known || holdsOneOf(e, v) {
-			return ""
-		}
-		why = fmt.Sprintf("item %s ends with %s", e.Target, v.String())
-	}
-	return why
+	return len(opt.May) > 0 || opt.Kept && e.Node != "" || slices.ContainsFunc(p.top.Nodes(), mayHaveLed)
 }
 
 // views tests a row against the elections that the set calls for.
@@ -190,9 +193,7 @@ func (p *Prospect) views(e *testset.Expectation) string {
 	if !exact {
 		possible.Hi, count = math.MaxInt32, count+" or more"
 	}
-	opposite := *e
-	opposite.Negated = !e.Negated
-	if !holdsOneOf(&opposite, possible) {
+	if !holdsOneOf(opposite(e), possible) {
 		return ""
 	}
 	return "the number of views is " + count

@@ -21,12 +21,24 @@ func TestImpossibleRows(t *testing.T) {
 ,"(1, 3001, 1)"
 4,F(n3)
 ,"(1, 2, 1)"
+5,LF(c1)
+,"(1, 2, 1)"
+,R(n1)
+,LF(c1)
+,"(1, 2, 1)"
+6,F(n3)
+,"(1, 2, 1)"
+,F(n2)
 `
 	for row, want := range map[string]string{
 		"1,balance,12,13":                 "",
 		"1,balance,11,8":                  "item 11 ends with 7",
 		"1,balance,11,8|<=7":              "",
 		"1,balance,500,>10":               "item 500 ends with 10",
+		"5,balance,1,8":                   "",
+		"5,balance,1@n2,8":                "depends on who is elected",
+		"6,balance,1,9":                   "",
+		"6,balance,1,10":                  "item 1 ends with 9",
 		"4,balance,1,10":                  "item 1 ends with 9",
 		"4,balance,1@n3,10":               "",
 		"4,balance,1@n3,9":                "item 1@n3 ends with 10",
