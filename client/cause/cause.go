@@ -39,38 +39,58 @@ func JudgeRun(sets []record.Set, expected []testset.Expectation) []check.SetVerd
 }
 
 // Find sets v.Causes. set and expected are those that v was made from.
+//
+// Deprecated: use [Judge].
 func Find(set *record.Set, expected []testset.Expectation, v *check.SetVerdict) {
 	judge.Find(set, expected, v)
 }
 
 // Weigh revises the causes of a run after its last set was judged: a diagnosis that any set refutes is
 // replaced by the next best one. Verdicts and points do not change.
+//
+// Deprecated: use [JudgeRun].
 func Weigh(sets []record.Set, expected []testset.Expectation, verdicts []check.SetVerdict) {
 	judge.Weigh(sets, expected, verdicts)
 }
 
 // OfRun combines the causes of the sets of a run. The one that shows in most sets comes first.
+//
+// Deprecated: use the Causes of report.Summarize.
 func OfRun(verdicts []check.SetVerdict) []RunCause { return judge.OfRun(verdicts) }
 
 // NeedsSetsBefore reports whether a set failed because of the sets before it.
+//
+// Deprecated: look for a cause with the name [NotReset].
 func NeedsSetsBefore(v *check.SetVerdict) bool { return judge.NeedsSetsBefore(v) }
 
 // Counts reports whether a try of a set counts, however busy the machine was.
+//
+// Deprecated: use harness.Run, which decides what to repeat.
 func Counts(v *check.SetVerdict, earlier []record.Try) bool { return judge.Counts(v, earlier) }
 
 // Known reports whether a set shows only mistakes that earlier sets have shown.
+//
+// Deprecated: use harness.Run, which decides what to repeat.
 func Known(v *check.SetVerdict, earlier []check.SetVerdict) bool { return judge.Known(v, earlier) }
 
 // Slowness reports whether a right bank could have this verdict if it got too little of the processors.
+//
+// Deprecated: use harness.Run, which decides what to repeat.
 func Slowness(v *check.SetVerdict) bool { return judge.Slowness(v) }
 
 // TryOf returns a try that does not count, for the record of the next one.
+//
+// Deprecated: use harness.Run, which decides what to repeat.
 func TryOf(set *record.Set, v *check.SetVerdict, contention float64) record.Try {
 	return judge.TryOf(set, v, contention)
 }
 
 // EndedRestless reports whether the nodes were not idle at the end of a set.
+//
+// Deprecated: use harness.Run, which decides what to repeat.
 func EndedRestless(set *record.Set) bool { return judge.EndedRestless(set) }
 
 // StayedStuck reports whether a set shows that waiting does not help this bank.
+//
+// Deprecated: use harness.Run, which decides what to repeat.
 func StayedStuck(set *record.Set, v *check.SetVerdict) bool { return judge.StayedStuck(set, v) }

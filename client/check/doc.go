@@ -1,6 +1,7 @@
 // Package check decides whether a recorded run passed. It is a pure function of
 // the record and the expected results: the same input always gives the same verdict.
 // docs/reference/judging.md has the rules, and package client/internal/judge implements them.
+// Where other packages of the client name a type of that package, use the one of the same name here.
 //
 //	v := check.Set(&set, expectations)       // one set, right after it ran
 //	rv := check.Combine([]check.SetVerdict{v}) // the run

@@ -8,7 +8,6 @@ import (
 	"slices"
 	"time"
 
-	"paxbank/client/check"
 	"paxbank/client/internal/consoles/operator"
 	"paxbank/client/internal/grading/disk"
 	"paxbank/client/internal/grading/feedback"
@@ -17,6 +16,7 @@ import (
 	"paxbank/client/internal/grading/suite"
 	"paxbank/client/internal/grading/wording"
 	"paxbank/client/internal/grading/worker"
+	"paxbank/client/internal/judge"
 )
 
 // The disturbances of a run, besides worker.ErrCutShort.
@@ -94,7 +94,7 @@ func (s *submission) confirm(ctx context.Context, events runEvents, sets []int, 
 	run := events.run
 	for _, events.only = range sets {
 		for range confirmations {
-			if set := run.Set(events.only); set == nil || set.Verdict != check.Pass {
+			if set := run.Set(events.only); set == nil || set.Verdict != judge.Pass {
 				break
 			}
 			events.run, events.began = &SectionRun{Dir: fmt.Sprintf("%s-set-%d", run.Dir, events.only)}, time.Now()
@@ -112,11 +112,11 @@ func (s *submission) confirm(ctx context.Context, events runEvents, sets []int, 
 // weighRepeat gives a set that has passed in a run the result of its repeat. Only a pass confirms it. A failure proves
 // nothing if paxbank stood still meanwhile.
 func weighRepeat(run *SectionRun, number int, repeat *SectionRun, stoodStill bool) {
-	again := *cmp.Or(repeat.Set(number), &SetRun{Verdict: check.Unknown})
+	again := *cmp.Or(repeat.Set(number), &SetRun{Verdict: judge.Unknown})
 	switch {
 	case isFailed(again) && !stoodStill:
 		carryLosses(run, []SetRun{again})
-	case again.Verdict != check.Pass:
+	case again.Verdict != judge.Pass:
 		run.Set(number).Unconfirm()
 	}
 }
@@ -140,7 +140,7 @@ func (r *runEvents) disturbance(err error) error {
 	return nil
 }
 
-func isFailed(set SetRun) bool { return set.Verdict == check.Fail }
+func isFailed(set SetRun) bool { return set.Verdict == judge.Fail }
 
 // carryLosses gives a run the sets of its other attempts that failed, where it has done better itself.
 func carryLosses(run *SectionRun, earlier []SetRun) {

@@ -10,11 +10,11 @@ import (
 	"strings"
 	"time"
 
-	"paxbank/client/check"
 	"paxbank/client/console"
 	"paxbank/client/internal/consoles/handout"
 	"paxbank/client/internal/consoles/operator"
 	"paxbank/client/internal/consoles/operator/trust"
+	"paxbank/client/internal/judge"
 	"paxbank/client/internal/support/format"
 	"paxbank/client/internal/support/load"
 	"paxbank/client/plan"
@@ -45,7 +45,6 @@ type consoleRun struct {
 	bank    transcript.Bank
 	idle    int            // number of the first set, if no balance has changed since
 	endings map[int]ending // with kept balances: of the sets that did not pass, by position
-	untyped int            // with kept balances: number of the first set that could not be typed
 
 	ahead   *consoleAhead
 	taken   *aheadTry // the next set, if it has run ahead
@@ -201,7 +200,8 @@ func (c *consoleRun) execute(ctx context.Context, i int) (record.Set, error) {
 		s := c.next(ctx, i)
 		c.executed = s.sharing
 		if _, untyped := errors.AsType[*operator.UntypedError](s.failed); untyped { // the bank is as it was
-			c.noteUntyped(s)
+			c.executed = unhindered
+			c.depart("set %d was not run", s.set.Number)
 			return s.record, nil
 		}
 		action := trust.Accept
@@ -231,13 +231,6 @@ func (c *consoleRun) next(ctx context.Context, i int) *consoleSet {
 	return c.adopt(taken)
 }
 
-func (c *consoleRun) noteUntyped(s *consoleSet) {
-	c.executed = unhindered
-	if c.plan.KeepState {
-		c.untyped = cmp.Or(c.untyped, s.set.Number)
-	}
-}
-
 // conclude adds to the record of a set that counts why it cannot be judged, if that is so, and goes on to the next.
 func (c *consoleRun) conclude(ctx context.Context, s *consoleSet, i int, action trust.Action) {
 	r, known := &s.record, c.operator.Known()
@@ -247,8 +240,6 @@ func (c *consoleRun) conclude(ctx context.Context, s *consoleSet, i int, action 
 	case action == trust.Withhold:
 		r.Console.Doubt = "not judged, since the description fails its calibration; " + c.operator.Fault().String()
 		c.executed = min(c.executed, unhindered)
-	case c.untyped != 0 && c.verdict(r).Verdict == check.Fail && c.assess(r).Verdict != check.Fail:
-		r.Console.Doubt = fmt.Sprintf("not judged, since the expected file counts on set %d, which was not run", c.untyped)
 	case unconfirmed && c.bank.Unchanged(r) && (i > c.first || !c.Console.RunsFirst):
 		c.idle = cmp.Or(c.idle, r.Set.Number)
 		r.Console.NoEffect = &record.NoEffect{Typed: c.Console.Next, Answer: c.Console.Answer(s.Log[:min(1, len(s.Log))]), Since: c.idle}
@@ -260,13 +251,13 @@ func (c *consoleRun) conclude(ctx context.Context, s *consoleSet, i int, action 
 	if r.Console.Outlasted > 0 && !s.replay {
 		c.notice(fmt.Sprintf("set %d took longer than `deadline` (%s): if it is only slow, raise that field of the description", r.Set.Number, r.Console.Outlasted))
 	}
-	if s.TimedOut() && !s.replay && s.assessed().Verdict != check.Pass {
+	if s.TimedOut() && !s.replay && s.assessed().Verdict != judge.Pass {
 		c.notice(fmt.Sprintf("set %d did not end, so `on_timeout` was typed: what the program then skipped counts as not executed", r.Set.Number))
 	}
 	c.bank.Ended(r)
 	if c.plan.KeepState && !s.replay {
 		delete(c.endings, i)
-		if s.assessed().Verdict != check.Pass {
+		if s.assessed().Verdict != judge.Pass {
 			c.endings[i] = ending{operator.Balances(r.Console.Balances), s.Changed}
 		}
 	}
@@ -276,7 +267,7 @@ func (c *consoleRun) shared() sharing { return c.executed }
 
 func (c *consoleRun) discard() error {
 	if c.plan.KeepState {
-		c.bank, c.idle, c.untyped = c.consoleBank(), 0, 0
+		c.bank, c.idle = c.consoleBank(), 0
 	}
 	return c.stop()
 }
@@ -285,7 +276,7 @@ func (c *consoleRun) recover(i int, failed error, quit bool) error {
 	if err := c.stop(); err != nil || quit {
 		return err
 	}
-	passed := slices.ContainsFunc(c.res.Verdicts, func(v check.SetVerdict) bool { return v.Verdict == check.Pass })
+	passed := slices.ContainsFunc(c.res.Verdicts, func(v judge.SetVerdict) bool { return v.Verdict == judge.Pass })
 	_, slow := errors.AsType[*operator.TimeoutError](failed)
 	works := passed || slow && c.operator.Known().Standing() == trust.Proven
 	hopeless := c.failedSets >= maxFailedSets && (c.unfit() || !works) && !c.hasWorked()

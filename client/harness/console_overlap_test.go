@@ -383,7 +383,7 @@ func TestExpectedBalanceAfterASetThatCannotBeTyped(t *testing.T) {
 	if r.plan, err = (&plan.Options{Default: "{bank: {clusters: 1, items: 100}, sets: kept}"}).Read(filepath.Join(r.work, "t.csv")); err != nil {
 		t.Fatal(err)
 	}
-	if text := fmt.Sprint(r.expect("unknown unknown").Verdicts[1].Checks); !strings.Contains(text, "counts on set 1") {
+	if text := fmt.Sprint(r.expect("unknown unknown").Verdicts[1].Checks); !strings.Contains(text, "set 1 was not run") {
 		t.Error(text)
 	}
 }

@@ -11,8 +11,8 @@ import (
 	"testing"
 	"time"
 
-	"paxbank/client/cause"
 	"paxbank/client/check"
+	"paxbank/client/internal/judge"
 	"paxbank/client/launch"
 	"paxbank/client/outcome"
 	"paxbank/client/plan"
@@ -173,7 +173,7 @@ func TestOverlapEndsWithoutReset(t *testing.T) {
 		}
 	}
 	res := r.want(t.Context(), "1 pass, 2 fail, 3 fail, 4 fail", 1, 1, 2, 2)
-	if v := &res.Verdicts[2]; !cause.NeedsSetsBefore(v) {
+	if v := &res.Verdicts[2]; !judge.NeedsSetsBefore(v) {
 		t.Errorf("causes %+v", v.Causes)
 	}
 }

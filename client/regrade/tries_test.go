@@ -6,8 +6,8 @@ import (
 	"strings"
 	"testing"
 
-	"paxbank/client/cause"
 	"paxbank/client/check"
+	"paxbank/client/internal/judge"
 	"paxbank/client/outcome"
 	"paxbank/client/plan"
 	"paxbank/client/record"
@@ -24,12 +24,12 @@ func TestEarlierTries(t *testing.T) {
 	tried.Calls = append([]record.Call{}, tried.Calls...)
 	tried.Calls[0].Outcome = outcome.Aborted
 	first := check.Set(&tried, nil)
-	cause.Find(&tried, nil, &first)
+	judge.Find(&tried, nil, &first)
 	recorder := report.NewRecorder(dir)
 	if err := recorder.Try(run, 1, &tried, &first); err != nil {
 		t.Fatal(err)
 	}
-	run.Sets[0].Earlier = []record.Try{cause.TryOf(&tried, &first, 3.14)}
+	run.Sets[0].Earlier = []record.Try{judge.TryOf(&tried, &first, 3.14)}
 	var verdicts []check.SetVerdict
 	for i := range run.Sets {
 		verdicts = append(verdicts, check.Set(&run.Sets[i], nil))

@@ -7,8 +7,8 @@ import (
 	"testing"
 	"time"
 
-	"paxbank/client/cause"
 	"paxbank/client/check"
+	"paxbank/client/internal/judge"
 	"paxbank/client/outcome"
 	"paxbank/client/record"
 	"paxbank/client/testset"
@@ -40,7 +40,7 @@ func judged(t *testing.T, history, expected string) (*record.Run, []check.SetVer
 	var verdicts []check.SetVerdict
 	for i := range run.Sets {
 		v := check.Set(&run.Sets[i], rows)
-		cause.Find(&run.Sets[i], rows, &v)
+		judge.Find(&run.Sets[i], rows, &v)
 		verdicts = append(verdicts, v)
 	}
 	return run, verdicts

@@ -10,8 +10,8 @@ import (
 	"time"
 	"unicode/utf8"
 
-	"paxbank/client/cause"
 	"paxbank/client/check"
+	"paxbank/client/internal/judge"
 	"paxbank/client/oracle"
 	"paxbank/client/plan"
 	"paxbank/client/record"
@@ -191,7 +191,7 @@ func TestScreenOfWrongBanks(t *testing.T) {
 		set := &run.Sets[0]
 		set.Semantics = oracle.Course
 		v := check.Set(set, nil)
-		cause.Find(set, nil, &v)
+		judge.Find(set, nil, &v)
 		got := onScreen(t, 80, run, []check.SetVerdict{v}, Options{})
 		for _, text := range want {
 			if !strings.Contains(got, text) {

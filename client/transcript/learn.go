@@ -8,7 +8,7 @@ import (
 	"strings"
 	"time"
 
-	"paxbank/client/check"
+	"paxbank/client/internal/judge"
 	"paxbank/client/testset"
 )
 
@@ -529,10 +529,10 @@ func (l *learner) bestReadingOf(p *Proposal, parts [][]Part, example int) (best 
 // score reads the session by a proposal.
 func (l *learner) score(p *Proposal, parts [][]Part) {
 	n, bank := len(parts), Bank{Order: l.run.Order, Semantics: l.run.Semantics, Keep: l.run.Keep, Rules: l.run.Rules}
-	p.Read, p.Right, p.Wrong, p.Verdicts = make([]int, n), make([]int, n), make([]int, n), make([]check.SetVerdict, n)
+	p.Read, p.Right, p.Wrong, p.Verdicts = make([]int, n), make([]int, n), make([]int, n), make([]judge.SetVerdict, n)
 	p.moved, p.local = map[int64]bool{}, l.run.Rules.LocalExecution
 	for i, set := range l.run.Sets {
-		if p.Verdicts[i] = (check.SetVerdict{Set: set.Number, Verdict: check.Unknown}); len(slices.Concat(parts[i:]...)) == 0 && (p.session == nil || i > p.session.set) {
+		if p.Verdicts[i] = (judge.SetVerdict{Set: set.Number, Verdict: judge.Unknown}); len(slices.Concat(parts[i:]...)) == 0 && (p.session == nil || i > p.session.set) {
 			continue // the session has ended
 		}
 		reading := bank.Read(p.Console, set, l.run.On[i], parts[i])
@@ -541,8 +541,8 @@ func (l *learner) score(p *Proposal, parts [][]Part) {
 			end.predicted, p.session = reading.predicted, &end
 		}
 		r := reading.Record
-		p.Right[i], p.Wrong[i] = check.Printed(&r)
-		p.Read[i], p.Verdicts[i] = r.Console.Read, check.Set(&r, nil)
+		p.Right[i], p.Wrong[i] = judge.Printed(&r)
+		p.Read[i], p.Verdicts[i] = r.Console.Read, judge.Set(&r, nil)
 		end := sessionEnd{run: l.run, set: i, predicted: reading.predicted}
 		for _, b := range r.Console.Balances {
 			want, known := end.wanted(b)

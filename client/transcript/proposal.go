@@ -7,7 +7,7 @@ import (
 	"slices"
 	"strings"
 
-	"paxbank/client/check"
+	"paxbank/client/internal/judge"
 	"paxbank/internal/topology"
 )
 
@@ -18,7 +18,7 @@ type Proposal struct {
 	// Read has, by set, the number of balances that were read. Right and Wrong are those that are, and are
 	// not, what the test set gives.
 	Read, Right, Wrong []int
-	Verdicts           []check.SetVerdict
+	Verdicts           []judge.SetVerdict
 
 	base      string         // the fields that the user gave
 	plausible int            // what speaks for it besides the balances

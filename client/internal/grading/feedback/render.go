@@ -9,11 +9,10 @@ import (
 	"strings"
 	"time"
 
-	"paxbank/client/cause"
-	"paxbank/client/check"
 	"paxbank/client/internal/grading/disk"
 	"paxbank/client/internal/grading/score"
 	"paxbank/client/internal/grading/suite"
+	"paxbank/client/internal/judge"
 	"paxbank/client/record"
 	"paxbank/client/regrade"
 	"paxbank/client/report"
@@ -149,11 +148,11 @@ func (d *setDetails) addRecord(m *report.GradedSet, set *reportedSet) {
 	}
 	m.Result = setOf(d.recorded[at], m.Set)
 	// The set of today's file is not the one that failed.
-	if set.result.Verdict == check.Pass || m.Result == nil || d.r.Inputs != d.sec.Inputs {
+	if set.result.Verdict == judge.Pass || m.Result == nil || d.r.Inputs != d.sec.Inputs {
 		return
 	}
 	planned := d.sec.Set(m.Set)
-	notReset := slices.ContainsFunc(m.Findings, func(f report.Finding) bool { return f.Name == cause.NotReset })
+	notReset := slices.ContainsFunc(m.Findings, func(f report.Finding) bool { return f.Name == judge.NotReset })
 	earlier := (notReset || d.sec.Plan.KeepState) && !suite.Midflight(d.sec.Generated) // a schedule is confirmed alone
 	m.Line = planned.Line
 	sec := withRepeated(d.sec, run, m.Set)
@@ -172,7 +171,7 @@ func showReduced(m *report.GradedSet) {
 	}
 	reduced := &sets[0]
 	reduced.Set.Number = m.Set
-	if verdict := cause.Judge(reduced, nil); verdict.Verdict == check.Fail {
+	if verdict := judge.Judge(reduced, nil); verdict.Verdict == judge.Fail {
 		result := score.SetRunOf(reduced, &verdict)
 		m.Result, m.Line, m.Findings, m.Checks = reduced, reduced.Set.Line, result.Causes, result.Checks
 	}

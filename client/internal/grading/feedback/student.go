@@ -6,9 +6,9 @@ import (
 	"slices"
 	"strings"
 
-	"paxbank/client/check"
 	"paxbank/client/internal/grading/score"
 	"paxbank/client/internal/grading/suite"
+	"paxbank/client/internal/judge"
 	"paxbank/client/record"
 	"paxbank/client/report"
 )
@@ -89,7 +89,7 @@ func hiddenSection(r *score.SectionResult, sec *suite.Section) report.Section {
 func hiddenMiss(t *score.ThresholdResult, r *score.SectionResult, sec *suite.Section) string {
 	at := slices.IndexFunc(sec.Performance, func(want score.Threshold) bool { return want.String() == t.Threshold })
 	switch {
-	case r.Verdict != check.Pass:
+	case r.Verdict != judge.Pass:
 		return score.OnlyIfCorrect
 	case t.Value == 0:
 		return "nothing was measured"
@@ -133,7 +133,7 @@ func hiddenSet(set *reportedSet) report.GradedSet {
 			m.Findings = append(m.Findings, report.Finding{Name: f.Name, Title: f.Title, More: f.More})
 		}
 	}
-	if kinds := failedKinds(set.result); len(m.Findings) == 0 && m.Verdict != check.Pass && kinds != nil {
+	if kinds := failedKinds(set.result); len(m.Findings) == 0 && m.Verdict != judge.Pass && kinds != nil {
 		m.Findings = append(m.Findings, report.Finding{Title: "checks that did not pass: " + strings.Join(kinds, ", ")})
 	}
 	scored := cmp.Or(set.score, &score.SetScore{})
@@ -143,7 +143,7 @@ func hiddenSet(set *reportedSet) report.GradedSet {
 
 func failedKinds(set *score.SetRun) (kinds []string) {
 	for _, c := range set.Checks {
-		if c.Verdict != check.Pass && !slices.Contains(kinds, c.Check) {
+		if c.Verdict != judge.Pass && !slices.Contains(kinds, c.Check) {
 			kinds = append(kinds, c.Check)
 		}
 	}

@@ -9,7 +9,6 @@ import (
 	"strconv"
 	"strings"
 
-	"paxbank/client/check"
 	"paxbank/client/console"
 	"paxbank/client/escape"
 	"paxbank/client/internal/grading/disk"
@@ -99,7 +98,7 @@ func (c *Class) overridesFile() string {
 // undecidedOutput returns the end of what a console has printed in its first set without a verdict, or "".
 func undecidedOutput(r *score.SectionResult) string {
 	for _, set := range r.Sets {
-		if result := r.Runs[set.Run].Set(set.Set); set.Verdict == check.Unknown && result != nil && result.Output != "" {
+		if result := r.Runs[set.Run].Set(set.Set); set.Verdict == judge.Unknown && result != nil && result.Output != "" {
 			lines := []string{fmt.Sprintf("set %d ends with:", set.Set)}
 			for line := range strings.SplitSeq(result.Output, "\n") {
 				lines = append(lines, escape.Text(line))
@@ -131,7 +130,7 @@ var doubtfulPasses = []doubtfulPass{
 	{
 		score.Review{Cause: "passed, but nothing shows that `LF` stopped a leader", Next: "A bank that ignores `LF` would pass too. Read its code, or set `leader_stops: shown` in the course."},
 		func(set *score.SetRun) bool {
-			return set.Verdict == check.Pass && slices.ContainsFunc(set.NotJudged, check.Gap.Doubtful)
+			return set.Verdict == judge.Pass && slices.ContainsFunc(set.NotJudged, judge.Gap.Doubtful)
 		},
 	},
 	{
@@ -140,14 +139,14 @@ var doubtfulPasses = []doubtfulPass{
 			Next:  "Locks excuse them all, so a bank without two-phase commit would pass too. Read its other sets or its code.",
 		},
 		func(set *score.SetRun) bool {
-			return set.Verdict == check.Pass && slices.ContainsFunc(set.NotJudged, judge.NoCrossShardCommit)
+			return set.Verdict == judge.Pass && slices.ContainsFunc(set.NotJudged, judge.NoCrossShardCommit)
 		},
 	},
 }
 
 // appliesTo reports whether a set has passed, and in some run in this doubtful way.
 func (d *doubtfulPass) appliesTo(r *score.SectionResult, set *score.SetScore) bool {
-	return set.Verdict == check.Pass && slices.ContainsFunc(r.Runs, func(run score.SectionRun) bool {
+	return set.Verdict == judge.Pass && slices.ContainsFunc(r.Runs, func(run score.SectionRun) bool {
 		result := run.Set(set.Set)
 		return result != nil && d.is(result)
 	})
@@ -191,13 +190,13 @@ func doubtfulLosses(g *score.Grade) (list []overview.Doubt) {
 
 // notJudged says what the runs that count do not cover.
 func notJudged(r *score.SectionResult) (list []string) {
-	var sets []check.SetVerdict
+	var sets []judge.SetVerdict
 	for _, score := range r.Sets {
 		if set := r.Runs[score.Run].Set(score.Set); set != nil {
-			sets = append(sets, check.SetVerdict{Set: set.Set, NotJudged: set.NotJudged})
+			sets = append(sets, judge.SetVerdict{Set: set.Set, NotJudged: set.NotJudged})
 		}
 	}
-	for _, gap := range check.Combine(sets).NotJudged {
+	for _, gap := range judge.Combine(sets).NotJudged {
 		list = append(list, r.Name+": "+gap.String())
 	}
 	return list
@@ -221,7 +220,7 @@ func setOverview(r *score.SectionResult, number int) overview.Set {
 		}
 	}
 	switch {
-	case set.Verdict == check.Pass:
+	case set.Verdict == judge.Pass:
 	case set.Reason != "":
 		o.Cause = set.Reason.Review().Cause
 	case len(result.Causes) > 0:

@@ -8,11 +8,11 @@ import (
 	"strconv"
 	"strings"
 
-	"paxbank/client/check"
 	"paxbank/client/escape"
 	"paxbank/client/internal/grading/gradebook/overview"
 	"paxbank/client/internal/grading/score"
 	"paxbank/client/internal/grading/wording"
+	"paxbank/client/internal/judge"
 	"paxbank/client/report"
 )
 
@@ -172,7 +172,7 @@ func (c *Class) doubtful() []string {
 			graded[i]++
 			for _, set := range r.Runs[0].Sets {
 				for _, x := range set.Checks {
-					if x.Source != check.SourceExpected || x.Verdict == check.Unknown {
+					if x.Source != judge.SourceExpected || x.Verdict == judge.Unknown {
 						continue
 					}
 					key := row{i, set.Set, x.Check, x.Target, x.Expected}
@@ -180,7 +180,7 @@ func (c *Class) doubtful() []string {
 						rows[key] = &tally{actual: map[string]int{}}
 						order = append(order, key)
 					}
-					rows[key].met = rows[key].met || x.Verdict == check.Pass
+					rows[key].met = rows[key].met || x.Verdict == judge.Pass
 					rows[key].actual[x.Actual]++
 				}
 			}

@@ -6,7 +6,6 @@ import (
 	"strconv"
 	"strings"
 
-	"paxbank/client/check"
 	"paxbank/client/internal/grading/wording"
 	"paxbank/client/internal/judge"
 )
@@ -21,17 +20,17 @@ var (
 func (r *SectionRun) Settle() {
 	for i := range r.Sets {
 		set := &r.Sets[i]
-		if set.Verdict != check.Fail {
+		if set.Verdict != judge.Fail {
 			continue
 		}
 		switch r.Confirmation(set.Set).verdict() {
-		case check.Unknown:
-			set.Verdict, set.Score = check.Unknown, 0
+		case judge.Unknown:
+			set.Verdict, set.Score = judge.Unknown, 0
 			set.Note = "it failed, and could not be repeated to confirm that: " + set.Note
-		case check.Pass:
+		case judge.Pass:
 			*set = SetRun{
-				Set: set.Set, Verdict: check.Pass, Score: set.Max, Max: set.Max, Reached: set.Reached,
-				NotJudged: []check.Gap{judge.NotConfirmed()},
+				Set: set.Set, Verdict: judge.Pass, Score: set.Max, Max: set.Max, Reached: set.Reached,
+				NotJudged: []judge.Gap{judge.NotConfirmed()},
 			}
 			set.Note = set.WhyNoProof()
 		default:
@@ -41,16 +40,16 @@ func (r *SectionRun) Settle() {
 }
 
 // verdict returns the verdict of a test that has failed. c is nil if nothing is known of its reruns.
-func (c *Confirmation) verdict() check.Verdict {
+func (c *Confirmation) verdict() judge.Verdict {
 	switch {
 	case c == nil:
-		return check.Unknown
+		return judge.Unknown
 	case c.Verdict != "":
 		return c.Verdict
 	case c.Reduced == "":
-		return check.Pass
+		return judge.Pass
 	}
-	return check.Fail
+	return judge.Fail
 }
 
 // Confirm records what is known of a generated test's reruns, in place of what was known before.
@@ -62,7 +61,7 @@ func (r *SectionRun) Confirm(c Confirmation) {
 // WhyNoProof says why the pass of a generated test proves nothing, or returns "".
 func (r *SetRun) WhyNoProof() string {
 	switch {
-	case r.Verdict != check.Pass:
+	case r.Verdict != judge.Pass:
 		return ""
 	case r.failedOnce():
 		return "it failed once and not again, which costs nothing"
@@ -73,12 +72,12 @@ func (r *SetRun) WhyNoProof() string {
 }
 
 func (r *SetRun) failedOnce() bool {
-	return slices.ContainsFunc(r.NotJudged, func(gap check.Gap) bool { return gap.Kind == judge.NotConfirmed().Kind })
+	return slices.ContainsFunc(r.NotJudged, func(gap judge.Gap) bool { return gap.Kind == judge.NotConfirmed().Kind })
 }
 
 // PassedLater reports whether a set passed, but not at its first try.
 func (r *SetRun) PassedLater() bool {
-	return r.Verdict == check.Pass && (len(r.Earlier) > 0 || r.failedOnce())
+	return r.Verdict == judge.Pass && (len(r.Earlier) > 0 || r.failedOnce())
 }
 
 // holdUndecided withdraws the score of generated tests that would rest on a guess.
@@ -90,9 +89,9 @@ func (r *SectionResult) holdUndecided(earned float64) {
 		score := &r.Sets[i]
 		switch set := run.Set(score.Set); {
 		case set == nil && tested && len(run.Sets) == 0:
-		case set == nil || score.Verdict == check.Unknown:
+		case set == nil || score.Verdict == judge.Unknown:
 			undecided = append(undecided, strconv.Itoa(score.Set))
-		case score.Verdict == check.Fail || set.Reached:
+		case score.Verdict == judge.Fail || set.Reached:
 			tested = true
 		default:
 			score.Note = set.WhyNoProof()
@@ -101,7 +100,7 @@ func (r *SectionResult) holdUndecided(earned float64) {
 	switch {
 	case !tested:
 		r.Note = NoSchedules.Cause + ": no schedule reached its situation with a verdict"
-		r.Score, r.Review, r.Verdict = nil, &NoSchedules, check.Unknown
+		r.Score, r.Review, r.Verdict = nil, &NoSchedules, judge.Unknown
 	case len(undecided) > 0:
 		r.Note = fmt.Sprintf("%s: set %s; %s of %s points are certain", UndecidedSchedule.Cause, wording.OneLine(strings.Join(undecided, ", ")), Text(Points(earned)), Format(r.Max))
 		r.Score, r.Review = nil, &UndecidedSchedule

@@ -9,9 +9,9 @@ import (
 	"slices"
 	"time"
 
-	"paxbank/client/check"
 	"paxbank/client/console"
 	"paxbank/client/internal/grading/identity"
+	"paxbank/client/internal/judge"
 	"paxbank/client/record"
 	"paxbank/client/report"
 )
@@ -119,7 +119,7 @@ type SectionResult struct {
 	// within a kind.
 	Machine string `json:"machine,omitempty"`
 	// Verdict over all runs that count, or "" if there are none.
-	Verdict check.Verdict `json:"verdict,omitempty"`
+	Verdict judge.Verdict `json:"verdict,omitempty"`
 	// Score is nil unless the status is final and no review is needed.
 	Score      *float64          `json:"score"`
 	Max        float64           `json:"max_score"`
@@ -181,7 +181,7 @@ type Conditions struct {
 // SetScore is the result of one set over all runs.
 type SetScore struct {
 	Set     int           `json:"set"`
-	Verdict check.Verdict `json:"verdict"`
+	Verdict judge.Verdict `json:"verdict"`
 	Share   float64       `json:"share"` // of the set's points, from 0 to 1
 	Score   float64       `json:"score"`
 	Max     float64       `json:"max_score"`
@@ -236,7 +236,7 @@ type SectionRun struct {
 // SetRun is the result of one set in one run.
 type SetRun struct {
 	Set     int           `json:"set"`
-	Verdict check.Verdict `json:"verdict"`
+	Verdict judge.Verdict `json:"verdict"`
 	Score   float64       `json:"score"` // points of the expected file, or at most 1 without one
 	Max     float64       `json:"max_score"`
 	Note    string        `json:"note,omitempty"` // the first mistake
@@ -264,11 +264,11 @@ type SetRun struct {
 	// Causes are the mistakes, the most important first.
 	Causes []report.Finding `json:"causes,omitempty"`
 	// NotJudged is what the verdict does not cover.
-	NotJudged []check.Gap `json:"not_judged,omitempty"`
+	NotJudged []judge.Gap `json:"not_judged,omitempty"`
 	// Earlier are the tries that do not count, since a busy machine explains them.
 	Earlier []record.Try `json:"earlier_tries,omitempty"`
 	// Checks, failed ones first. Their number is limited; see maxChecks.
-	Checks []check.Check `json:"checks,omitempty"`
+	Checks []judge.Check `json:"checks,omitempty"`
 }
 
 // Equal reports whether two grades have the same content.
@@ -313,7 +313,7 @@ func (g *Grade) BuildFailure() *Failure {
 type Confirmation struct {
 	Set int `json:"set"`
 	// Verdict is that of the test with its reruns. Releases up to 043662d0 stored none.
-	Verdict check.Verdict `json:"verdict,omitempty"`
+	Verdict judge.Verdict `json:"verdict,omitempty"`
 	// Reduced is the text of a smaller test set that fails in the same way, or "".
 	Reduced string `json:"reduced,omitempty"`
 }
@@ -343,7 +343,7 @@ func (g *Grade) Who() identity.Identity {
 
 // TimedOut reports whether the result of a run may be due to a timeout.
 func (r *SectionRun) TimedOut() bool {
-	return r.Note != "" || slices.ContainsFunc(r.Sets, func(set SetRun) bool { return set.Verdict == check.Unknown })
+	return r.Note != "" || slices.ContainsFunc(r.Sets, func(set SetRun) bool { return set.Verdict == judge.Unknown })
 }
 
 // Identity is what a course site's download says about a submission: its site, ids, names, attempt and lateness.
@@ -360,7 +360,7 @@ type Source struct {
 // Passed returns the number of sets that have passed.
 func (r *SectionRun) Passed() (n int) {
 	for _, set := range r.Sets {
-		if set.Verdict == check.Pass {
+		if set.Verdict == judge.Pass {
 			n++
 		}
 	}

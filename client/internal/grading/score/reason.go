@@ -7,7 +7,6 @@ import (
 	"strconv"
 	"strings"
 
-	"paxbank/client/check"
 	"paxbank/client/internal/judge"
 )
 
@@ -113,11 +112,11 @@ var reasonsOfChecks = map[openCheck]Reason{
 }
 
 // reasonOfChecks returns what the checks of a set say. It is a limit of paxbank only if nothing else is open.
-func reasonOfChecks(checks []check.Check) Reason {
+func reasonOfChecks(checks []judge.Check) Reason {
 	var limit Reason
 	for _, c := range checks {
-		restsOnLimit := limit != "" && c.Source == check.SourceExpected // rows come last
-		if c.Verdict != check.Unknown || restsOnLimit {
+		restsOnLimit := limit != "" && c.Source == judge.SourceExpected // rows come last
+		if c.Verdict != judge.Unknown || restsOnLimit {
 			continue
 		}
 		by := func(text string) Reason { return reasonsOfChecks[openCheck{c.Check, text}] }
@@ -195,7 +194,7 @@ func (r *SectionResult) holdUnknown(earned float64) {
 	numbers := map[Reason][]string{}
 	for i := range r.Sets {
 		set := &r.Sets[i]
-		if set.Verdict == check.Unknown {
+		if set.Verdict == judge.Unknown {
 			set.Reason = r.whyUnknown(&r.Runs[set.Run], set.Set, before)
 		}
 		set.Party, before = set.Reason.Party(), set.Reason
@@ -234,6 +233,6 @@ func (g *Grade) MeetsLimit() bool {
 
 // Unconfirm withdraws the pass of a set that was killed, since a repeat has come to no verdict.
 func (set *SetRun) Unconfirm() {
-	set.Verdict, set.Score, set.Carried = check.Unknown, 0, true
+	set.Verdict, set.Score, set.Carried = judge.Unknown, 0, true
 	set.Reason, set.Note = unconfirmed, unconfirmed.Review().Cause
 }

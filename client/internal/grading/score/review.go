@@ -4,7 +4,6 @@ import (
 	"slices"
 	"strings"
 
-	"paxbank/client/check"
 	"paxbank/client/internal/grading/wording"
 	"paxbank/client/internal/judge"
 )
@@ -69,7 +68,7 @@ func (r *SectionResult) Hold(e *HeldError) {
 
 // hasWorked reports whether a run has shown that the description fits its program.
 func hasWorked(run *SectionRun) bool {
-	return slices.ContainsFunc(run.Sets, func(set SetRun) bool { return set.Verdict == check.Pass || set.Worked })
+	return slices.ContainsFunc(run.Sets, func(set SetRun) bool { return set.Verdict == judge.Pass || set.Worked })
 }
 
 // hasEnded reports whether a program has ended or hung in the last set that was run.
@@ -78,7 +77,7 @@ func hasEnded(run *SectionRun) bool {
 	return slices.ContainsFunc(last.Checks, isEnd) || last.Unanswered != ""
 }
 
-func isEnd(c check.Check) bool { return c.Check == judge.CheckProcess && c.Verdict == check.Fail }
+func isEnd(c judge.Check) bool { return c.Check == judge.CheckProcess && c.Verdict == judge.Fail }
 
 // NeedsDescription reports whether the next step is to describe the submission's console.
 func (r *Review) NeedsDescription() bool {

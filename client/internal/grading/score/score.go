@@ -5,7 +5,7 @@ import (
 	"fmt"
 	"slices"
 
-	"paxbank/client/check"
+	"paxbank/client/internal/judge"
 )
 
 // Rules is what a section of the suite says about points.
@@ -51,7 +51,7 @@ func (s *Rules) Apply(r *SectionResult) {
 		return
 	}
 	var earned, possible float64
-	r.Verdict = check.Pass
+	r.Verdict = judge.Pass
 	for _, weight := range s.Sets {
 		set := s.setScore(r, weight.Number, weight.Max)
 		earned, possible = earned+set.Score, possible+set.Max
@@ -63,11 +63,11 @@ func (s *Rules) Apply(r *SectionResult) {
 	share := 0.0
 	if possible > 0 {
 		share = earned / possible
-	} else if r.Verdict == check.Pass { // all rows have 0 points
+	} else if r.Verdict == judge.Pass { // all rows have 0 points
 		share = 1
 	}
 	score := s.Points * share
-	correct := r.Verdict == check.Pass
+	correct := r.Verdict == judge.Pass
 	for i := range s.Performance {
 		t := s.threshold(&s.Performance[i], r.Runs, correct, r.Factor)
 		score += t.Score
@@ -94,7 +94,7 @@ const (
 // attempt is the result of one set in one run.
 type attempt struct {
 	share   float64
-	verdict check.Verdict
+	verdict judge.Verdict
 	note    string
 	run     int // position
 }
@@ -103,21 +103,21 @@ func (s *Rules) setScore(r *SectionResult, number int, max float64) SetScore {
 	runs := r.Runs
 	var all []attempt
 	for i := range runs {
-		o := attempt{0, check.Unknown, NotRun, i}
+		o := attempt{0, judge.Unknown, NotRun, i}
 		if runs[i].Note != "" {
 			o.note = runs[i].Note
 		}
 		// If a console cannot go on for another reason, its description may be why.
 		lostItsBalances := s.Kept && hasWorked(&runs[i]) && hasEnded(&runs[i])
 		if runs[i].NodesFailed && (r.Console == "" || lostItsBalances) {
-			o.verdict = check.Fail
+			o.verdict = judge.Fail
 		}
 		if set := runs[i].Set(number); set != nil {
 			o = attempt{0, set.Verdict, set.Note, i}
 			switch {
 			case set.Max > 0:
 				o.share = set.Score / set.Max
-			case set.Verdict == check.Pass: // its rows have 0 points
+			case set.Verdict == judge.Pass: // its rows have 0 points
 				o.share = 1
 			}
 		}
@@ -130,15 +130,15 @@ func (s *Rules) setScore(r *SectionResult, number int, max float64) SetScore {
 	o := all[map[string]int{PassesAny: 0, PassesMajority: len(all) / 2, PassesAll: len(all) - 1}[s.Passes]]
 	score := SetScore{Set: number, Verdict: o.verdict, Share: Tidy(o.share), Score: Tidy(max * o.share), Max: max, Note: o.note, Run: o.run}
 	for _, a := range all {
-		if a.verdict == check.Pass {
+		if a.verdict == judge.Pass {
 			score.Passed++
 		}
 	}
 	if score.Passed == len(all) || len(all) == 1 {
 		return score
 	}
-	if o.verdict == check.Pass { // describe a run that did not
-		o = all[slices.IndexFunc(all, func(a attempt) bool { return a.verdict != check.Pass })]
+	if o.verdict == judge.Pass { // describe a run that did not
+		o = all[slices.IndexFunc(all, func(a attempt) bool { return a.verdict != judge.Pass })]
 		score.Run = o.run
 	}
 	score.Note = fmt.Sprintf("passed in %d of %d runs; %s", score.Passed, len(all), o.note)
@@ -177,11 +177,11 @@ func Values(runs []SectionRun, measure, kind string) []float64 {
 }
 
 // severity orders verdicts, pass first.
-func severity(v check.Verdict) int {
+func severity(v judge.Verdict) int {
 	switch v {
-	case check.Pass:
+	case judge.Pass:
 		return 0
-	case check.Unknown:
+	case judge.Unknown:
 		return 1
 	}
 	return 2

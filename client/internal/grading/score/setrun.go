@@ -4,15 +4,15 @@ import (
 	"regexp"
 	"slices"
 
-	"paxbank/client/check"
 	"paxbank/client/internal/grading/wording"
+	"paxbank/client/internal/judge"
 	"paxbank/client/record"
 	"paxbank/client/report"
 )
 
 // SetRunOf returns the result of a set for the grade. Text from nodes is escaped, and on
 // one line.
-func SetRunOf(set *record.Set, v *check.SetVerdict) *SetRun {
+func SetRunOf(set *record.Set, v *judge.SetVerdict) *SetRun {
 	r := &SetRun{Set: v.Set, Verdict: v.Verdict, Score: v.Score, Max: v.MaxScore, Checks: checks(v), NotJudged: v.NotJudged, Reached: set.Reached()}
 	r.Midflight = set.Set.Midflight()
 	for _, how := range set.Crashed {
@@ -25,10 +25,10 @@ func SetRunOf(set *record.Set, v *check.SetVerdict) *SetRun {
 		r.Killed = NamesKill(c.Exit) || NamesKill(c.Doubt)
 		r.Outlasted, r.Unproven = c.Outlasted, len(c.Unproven) > 0
 		r.Doubt, r.Unanswered, r.Worked = wording.OneLine(c.Doubt), wording.OneLine(c.Unanswered), c.Worked
-		if v.Verdict == check.Unknown {
+		if v.Verdict == judge.Unknown {
 			r.Output, r.Reason = c.End, r.reasonOnConsole()
 		}
-	} else if v.Verdict == check.Unknown {
+	} else if v.Verdict == judge.Unknown {
 		r.Reason = r.reasonOnNodes()
 	}
 	for _, t := range set.Earlier {
@@ -55,11 +55,11 @@ func SetRunOf(set *record.Set, v *check.SetVerdict) *SetRun {
 func (r *SectionRun) CountUnanswered() {
 	for i := range r.Sets {
 		set := &r.Sets[i]
-		if set.Unanswered == "" || set.Verdict != check.Unknown || !hasWorked(r) {
+		if set.Unanswered == "" || set.Verdict != judge.Unknown || !hasWorked(r) {
 			continue
 		}
 		cause := report.Finding{Name: "no-answer", Title: "the program did not answer", Evidence: set.Unanswered}
-		set.Verdict, set.Reason, set.Causes = check.Fail, "", []report.Finding{cause}
+		set.Verdict, set.Reason, set.Causes = judge.Fail, "", []report.Finding{cause}
 		set.Note = cause.Title + ": " + cause.Evidence
 	}
 }
@@ -80,10 +80,10 @@ const (
 
 // checks returns the checks of a set: failed ones first, then unknown ones, then passed
 // ones. Text from nodes is escaped.
-func checks(v *check.SetVerdict) []check.Check {
-	var list []check.Check
+func checks(v *judge.SetVerdict) []judge.Check {
+	var list []judge.Check
 	bytes := 0
-	for _, verdict := range []check.Verdict{check.Fail, check.Unknown, check.Pass} {
+	for _, verdict := range []judge.Verdict{judge.Fail, judge.Unknown, judge.Pass} {
 		kept := 0
 		for _, c := range v.Checks {
 			if c.Verdict != verdict || kept == maxChecks || bytes > maxCheckBytes {

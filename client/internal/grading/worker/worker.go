@@ -30,6 +30,7 @@ import (
 	"paxbank/client/internal/grading/score"
 	"paxbank/client/internal/grading/suite"
 	"paxbank/client/internal/grading/variant"
+	"paxbank/client/internal/judge"
 	"paxbank/client/internal/support/incident"
 	"paxbank/client/internal/support/invoked"
 	"paxbank/client/launch"
@@ -152,7 +153,7 @@ type worker struct {
 	out     *json.Encoder
 	machine *remoteMachine
 	variant *variant.Variant
-	sent    [][]check.Cause     // by set, as the grader knows them
+	sent    [][]judge.Cause     // by set, as the grader knows them
 	plan    *plan.Plan          // as in the file
 	console *transcript.Console // or nil
 	nodes   *launch.Processes   // or nil
@@ -169,7 +170,7 @@ func (w *worker) send(e Event) {
 	_ = w.out.Encode(e)
 }
 
-func (w *worker) sendSet(set *record.Set, v *check.SetVerdict) {
+func (w *worker) sendSet(set *record.Set, v *judge.SetVerdict) {
 	result := score.SetRunOf(set, v)
 	result.Killed = result.Killed || slices.Contains(w.killed, v.Set)
 	w.send(Event{Set: result})
@@ -280,7 +281,7 @@ func (w *worker) followUp(ctx context.Context, res *harness.Result, e *End) (err
 	if w.console != nil && w.Without == nil && ctx.Err() == nil {
 		e.Saved = w.savedState(ctx, res.Verdicts)
 	}
-	if w.Timing != nil && res.Verdict().Verdict == check.Pass {
+	if w.Timing != nil && res.Verdict().Verdict == judge.Pass {
 		if e.Measured, err = w.measureConsole(ctx); err != nil {
 			return err
 		}
@@ -295,10 +296,10 @@ func (w *worker) followUp(ctx context.Context, res *harness.Result, e *End) (err
 const maxAsked = 200
 
 // savedState returns End.Saved.
-func (w *worker) savedState(ctx context.Context, verdicts []check.SetVerdict) []string {
+func (w *worker) savedState(ctx context.Context, verdicts []judge.SetVerdict) []string {
 	var lost testset.Set
 	for i, set := range w.variant.Plan.Sets {
-		if i >= len(verdicts) || verdicts[i].Verdict != check.Pass {
+		if i >= len(verdicts) || verdicts[i].Verdict != judge.Pass {
 			lost.Commands = append(lost.Commands, set.Commands...)
 		}
 	}
@@ -341,7 +342,7 @@ func (w *worker) options() harness.Options {
 		Progress: func(text string) { w.send(Event{Progress: text}) },
 		Hooks: harness.Hooks{
 			Processes: func(nodes *launch.Processes) { w.nodes = nodes },
-			After: func(_ context.Context, _ *runner.Runner, set *record.Set, v *check.SetVerdict) (harness.Answer, error) {
+			After: func(_ context.Context, _ *runner.Runner, set *record.Set, v *judge.SetVerdict) (harness.Answer, error) {
 				if w.sent == nil {
 					w.reference = reference.Search()
 				}
@@ -351,7 +352,7 @@ func (w *worker) options() harness.Options {
 					}
 				}
 				w.sent = append(w.sent, v.Causes)
-				if v.Verdict != check.Pass && w.nodeWasKilled(set) {
+				if v.Verdict != judge.Pass && w.nodeWasKilled(set) {
 					w.killed = append(w.killed, v.Set)
 				}
 				w.sendSet(set, v)
