@@ -56,9 +56,6 @@ func TestScripts(t *testing.T) {
 			return nil
 		},
 		Condition: func(name string) (bool, error) {
-			if name == "quick" {
-				return testenv.Quick(), nil
-			}
 			if name != "contained" {
 				return false, fmt.Errorf("unknown condition %s", name)
 			}

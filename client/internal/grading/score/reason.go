@@ -58,10 +58,16 @@ const (
 	gradeAgain    = "Read its report. Then grade it with --again on an idle machine, or set a score in `overrides`."
 )
 
-var reasons = map[Reason]struct {
+type meaning struct {
 	party  Party
 	review *Review
-}{
+}
+
+// ofLaterRelease is the meaning of a stored reason that is not known here.
+var ofLaterRelease = meaning{OfPaxbank, &Review{"a later release of paxbank could not judge it", decideByHand}}
+
+var reasons = map[Reason]meaning{
+	"":              {review: &Review{}}, // of a set with a verdict
 	localExecution:  {OfPaxbank, &Review{"paxbank cannot judge local execution", decideByHand}},
 	needsNodes:      {OfPaxbank, &NoMidflight},
 	searchLimit:     {OfPaxbank, &Review{"paxbank's search reached its limit", decideByHand}},
@@ -82,10 +88,10 @@ var reasons = map[Reason]struct {
 }
 
 // Party returns whose the reason is.
-func (r Reason) Party() Party { return reasons[r].party }
+func (r Reason) Party() Party { return cmp.Or(reasons[r], ofLaterRelease).party }
 
-// Review returns the reason in words, with the advice for staff. One of a later release has only its name.
-func (r Reason) Review() *Review { return cmp.Or(reasons[r].review, &Review{string(r), decideByHand}) }
+// Review returns the reason in fixed words, with the advice for staff.
+func (r Reason) Review() *Review { return cmp.Or(reasons[r], ofLaterRelease).review }
 
 // Whose says in a sentence whose the reason is.
 func (r Reason) Whose() string { return partyWords[r.Party()] + "." }
