@@ -82,8 +82,7 @@ func (k *commandChecker) check(c *Command) {
 		switch assumed := holders(c.Node, k.t, k.roles); {
 		case c.Kind == Heal && c.Node == "":
 		case len(assumed) == 1:
-			c.Node, c.written = assumed[0], writtenAs(c.part(0))
-			c.written.byRole = true
+			c.Node, c.Role = assumed[0], true
 		case !ok:
 			k.bad(c, 0, unknownNode(c.Node, k.t))
 		case id != c.Node:

@@ -39,8 +39,8 @@ func holders(name string, t *topology.Topology, roles *Roles) []string {
 	return selector.Nodes(roles)
 }
 
-// ByRole reports whether a fault command names its nodes by their roles. Node and Groups are then only assumed.
-func (c Command) ByRole() bool { return c.written != nil && c.written.byRole }
+// ByRole reports whether a fault command names its nodes by their roles. Before a run, Node and Groups are then only assumed.
+func (c Command) ByRole() bool { return c.Role }
 
 // CommandsUnder returns the commands of a checked set as they are meant if these nodes lead at its start.
 func (s *Set) CommandsUnder(t *topology.Topology, leaders []string) []Command {
@@ -65,7 +65,7 @@ func (s *Set) CommandsUnder(t *topology.Topology, leaders []string) []Command {
 
 func (c *Command) replaceNodes(by map[string]string) {
 	assumed := c.Groups
-	c.Node, c.Groups, c.written = by[c.Node], nil, nil
+	c.Node, c.Groups = by[c.Node], nil
 	for _, group := range assumed {
 		var ids []string
 		for _, id := range group {

@@ -128,7 +128,7 @@ func (k *commandChecker) partition(c *Command) {
 			nodes, ofRole := k.member(p), holders(p.name, k.t, k.roles)
 			byName = byName || slices.Contains(nodes, p.name)
 			if len(ofRole) > 0 {
-				nodes, c.written.byRole = ofRole, true
+				nodes, c.Role = ofRole, true
 			}
 			if byName && c.ByRole() {
 				bad(*p, "a role may turn out to be a node that is named too (use only roles, clusters and *)")

@@ -21,6 +21,8 @@ type Command struct {
 	// Groups of a Partition cannot call each other; OneWay: the first cannot call the second.
 	Groups [][]string `json:"groups,omitempty"`
 	OneWay bool       `json:"one_way,omitzero"`
+	// Role says that Node or Groups were written as roles, such as c1.leader.
+	Role bool `json:"role,omitzero"`
 	// offsets are the columns of the parts behind Column, if written is nil.
 	offsets [3]uint8
 	// Step is set for mid-flight commands.
@@ -37,7 +39,6 @@ type written struct {
 	parts [3]part
 	// members are the names in Groups as they were written: nodes, clusters and *.
 	members [][]part
-	byRole  bool
 }
 
 func writtenAs(parts ...part) *written {

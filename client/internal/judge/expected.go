@@ -40,6 +40,9 @@ func (f *facts) expectation(e *testset.Expectation) finding {
 	switch {
 	case c.verdict == Pass:
 	case f.leftOpen(e) && c.excuseBy(f.prospect().meets(e)):
+	case f.assumesOtherLeaders(e):
+		c.verdict, c.remark, c.excused = Pass, true, true
+		c.add("; the row assumes other leaders than the bank elected: %s", f.elected())
 	case c.verdict == Fail && f.tooSlow(e):
 		c.verdict = Unknown
 		c.add(slowNote)
@@ -125,17 +128,21 @@ func (f *facts) expectViews(e *testset.Expectation, c *finding) {
 	}
 	n := f.views(e.Target)
 	c.number(e, float64(n), strconv.Itoa(n), "new-view messages seen in %s: %s, want %s", cmp.Or(e.Target, "all clusters"))
-	unreported := countOf(f.top.Clusters, func(cluster topology.Cluster) bool {
-		return cmp.Or(e.Target, cluster.ID) == cluster.ID && !f.reportsFirstElection(&cluster)
-	})
 	switch {
 	case c.verdict == Pass:
-	case f.course() && holdsOneOf(e, oracle.Values{Lo: int64(n), Hi: int64(n + unreported)}):
+	case holdsOneOf(e, oracle.Values{Lo: int64(n), Hi: int64(n + f.unreportedViews(e))}):
 		c.verdict, c.remark, c.excused = Pass, true, e.Points > 0
 		c.add("; a bank need not report its first election")
 	case e.Points == 0:
 		c.verdict, c.remark = Pass, true
 	}
+}
+
+// unreportedViews counts the clusters of a row whose first election the rules allow to be missing.
+func (f *facts) unreportedViews(e *testset.Expectation) int {
+	return countOf(f.top.Clusters, func(cluster topology.Cluster) bool {
+		return f.course() && cmp.Or(e.Target, cluster.ID) == cluster.ID && !f.reportsFirstElection(&cluster)
+	})
 }
 
 // reportsFirstElection reports whether the first view of a cluster is that of its first election: nothing has

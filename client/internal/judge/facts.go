@@ -56,6 +56,7 @@ type facts struct {
 	// items and progressed are namedItems and progression, computed on first use.
 	items      func() []int64
 	progressed func() *progression
+	assumed    func() *Prospect // assumedProspect, likewise
 }
 
 // doubt describes the prepared transfers of a replica. They change its balances and may
@@ -72,6 +73,7 @@ type doubt struct {
 func gather(set *record.Set) *facts {
 	f := &facts{index: newIndex(set)}
 	f.items, f.progressed = lazy(f.namedItems), lazy(f.progression)
+	f.assumed = lazy(f.assumedProspect)
 	f.late = append(f.cameBack(), f.starved()...)
 	n := len(f.top.Clusters)
 	f.quorum, f.available = make([]bool, n), make([]bool, n)

@@ -180,8 +180,8 @@ func (p *Prospect) settledByRun(e *testset.Expectation) bool {
 	return len(opt.May) > 0 || opt.Kept && e.Node != "" || slices.ContainsFunc(p.top.Nodes(), mayHaveLed)
 }
 
-// views tests a row against the elections that the set calls for.
-func (p *Prospect) views(e *testset.Expectation) string {
+// possibleViews returns how many elections the set calls for in the clusters of a row.
+func (p *Prospect) possibleViews(e *testset.Expectation) oracle.Values {
 	least, exact := 0, p.record.StartBalances == nil // views are counted over all sets of a bank
 	for c := range p.top.Clusters {
 		if id := p.top.Clusters[c].ID; cmp.Or(e.Target, id) == id {
@@ -189,22 +189,29 @@ func (p *Prospect) views(e *testset.Expectation) string {
 			least, exact = least+n, exact && certain
 		}
 	}
-	possible, count := oracle.Values{Lo: int64(least), Hi: int64(least)}, strconv.Itoa(least)
-	if !exact {
-		possible.Hi, count = math.MaxInt32, count+" or more"
+	if exact {
+		return oracle.Values{Lo: int64(least), Hi: int64(least)}
 	}
+	return oracle.Values{Lo: int64(least), Hi: math.MaxInt32}
+}
+
+// views tests a row against these.
+func (p *Prospect) views(e *testset.Expectation) string {
+	possible := p.possibleViews(e)
+	count := strconv.FormatInt(possible.Lo, 10) + claimed(possible.Hi > possible.Lo, " or more")
 	if !holdsOneOf(opposite(e), possible) {
 		return ""
 	}
 	return "the number of views is " + count
 }
 
-// elections counts those of a cluster whose first live node leads first. Once it is open who leads, a further
+// elections counts those of a cluster. Before a run, its first live node leads first. Once it is open who leads, a further
 // fault makes the count a lower bound.
 func (p *Prospect) elections(cluster *topology.Cluster) (n int, exact bool) {
 	members := topology.IDs(cluster.Nodes)
 	live := filtered(members, func(id string) bool { return p.set.Live == nil || slices.Contains(p.set.Live, id) })
-	leader, led := cmp.Or(live...), false // "" once it is not known
+	elected := filtered(p.record.Leaders, func(id string) bool { return slices.Contains(members, id) })
+	leader, led := cmp.Or(append(elected, live...)...), false // "" once it is not known
 	elect := func() {
 		majority := len(live) > len(members)/2
 		if !majority {

@@ -83,6 +83,10 @@ func (b *tinyBank) batch() {
 	if concurrent && b.rng.IntN(2) == 0 {
 		slices.Reverse(batch)
 	}
+	b.execute(batch)
+}
+
+func (b *tinyBank) execute(batch []int) {
 	for _, i := range batch {
 		call := &b.set.Calls[i]
 		switch c := call.Command; {
@@ -135,6 +139,10 @@ func (b *tinyBank) play(cuts bool) {
 		b.fault(cuts)
 		b.batch()
 	}
+	b.end()
+}
+
+func (b *tinyBank) end() {
 	b.set.Ended = b.now
 	for i, n := range b.nodes {
 		cluster := b.set.Topology.Clusters[i/3].ID

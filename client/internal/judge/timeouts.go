@@ -53,7 +53,9 @@ func (f *facts) tooSlow(e *testset.Expectation) bool {
 				return false // a call without a command
 			}
 			i, call := f.command[at], &f.set.Calls[at]
-			slow := f.open[i] || f.predicted.allows(i) && !f.allowsCall(f.strict, i, call)
+			// The rules may also allow what it came to, as an abort at a lock, and the row what it would have come to in time.
+			delayed := len(f.open) > 0 && mayCome(e, &f.strict.Commands[i])
+			slow := f.open[i] || f.predicted.allows(i) && (delayed || !f.allowsCall(f.strict, i, call))
 			if verdict, _, _ := f.checkCall(e, at); verdict == Fail && !slow {
 				return false
 			}
