@@ -37,6 +37,7 @@ func Mend(file *testset.File, data []byte) []byte {
 			copy(mended[at:], strings.Split(written(row, width, scanner.Delimiter()), "\n"))
 		}
 	}
+	nameNodes(file, mended)
 	newline := cmp.Or(lineEnd.FindString(scanner.Text()), "\n")
 	text := []byte(strings.Join(mended, newline))
 	if _, err := csv.NewReader(bytes.NewReader(text)).ReadAll(); err != nil {
