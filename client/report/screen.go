@@ -183,6 +183,13 @@ func shortenList(list []string, n int) string {
 	return s
 }
 
+// Cause prints the first mistake of a set that has failed, as Set does.
+func (s *Screen) Cause(v *judge.SetVerdict) error {
+	first := judge.SetVerdict{Set: v.Set, Verdict: v.Verdict, Checks: v.Checks, Causes: v.Causes[:min(1, len(v.Causes))]}
+	s.causes(&record.Set{}, &first, 1)
+	return s.err
+}
+
 // causes prints why a set did not pass: at most limit mistakes.
 func (p *printer) causes(set *record.Set, v *judge.SetVerdict, limit int) {
 	list := Findings(v)

@@ -14,6 +14,7 @@ import (
 	"paxbank/client/internal/searching/reduce"
 	"paxbank/client/internal/support/format"
 	"paxbank/client/plan"
+	"paxbank/client/report"
 )
 
 // exploreCommand is `client explore`.
@@ -22,7 +23,7 @@ type exploreCommand struct {
 	Seed         uint64        `default:"1" placeholder:"N" help:"Seed for the random sets and the order of the schedules (default 1)."`
 	Schedules    int           `placeholder:"N" help:"End after N schedules, also if time is left. Random sets then run only with --histories."`
 	Histories    int           `placeholder:"N" help:"End after N random sets, also if time is left. Schedules then run only with --schedules."`
-	Jobs         *int          `placeholder:"N" help:"Run N banks at a time. Default: two for each processor, at most 8, or 1 if two banks might share a file or a port."`
+	Jobs         *int          `placeholder:"N" help:"Run N banks at a time. Default: as many as the machine bears, at most 8, or 1 if two banks might share a file or a port."`
 	Restarts     bool          `help:"Also restart nodes and whole clusters. The bank needs a disk for that."`
 	ShrinkBudget time.Duration `default:"3m" help:"Time limit for reducing a schedule that fails."`
 	Output       string        `short:"o" placeholder:"FILE" help:"File for the reduced test set. Default: finding-N/shrunk.csv in the results."`
@@ -134,12 +135,13 @@ func (c *exploreCommand) run(d *cli) (int, error) {
 	o := c.harnessFlags.options(impl, d)
 	o.Notice = onceEach(o.Notice)
 	o.Dir, o.Progress = dir, longProgress(d)
+	columns, _ := report.Size(d.stdout)
 	return explore.Run(ctx, bank.Sets[0].Topology, explore.Options{
 		Seed: c.Seed, Budget: c.Budget, Schedules: c.Schedules, Histories: c.Histories,
 		Jobs: *cmp.Or(c.Jobs, new(int)), Restarts: c.Restarts,
 		Reduce: reduce.Options{
 			Harness: o, Bank: c.Options, Attempts: 3, Budget: c.ShrinkBudget, Output: c.Output, Stdout: d.stdout, Stderr: d.stderr, Note: d.note,
-			Form: like, Command: c.runArgs,
+			Form: like, Command: c.runArgs, Columns: columns,
 		},
 	})
 }

@@ -12,6 +12,7 @@ import (
 	"paxbank/client/internal/searching/form"
 	"paxbank/client/internal/searching/reduce"
 	"paxbank/client/plan"
+	"paxbank/client/report"
 )
 
 // searchFlags select a bank that runs sets which paxbank writes.
@@ -115,10 +116,11 @@ func (c *shrinkCommand) shrink(ctx context.Context, d *cli, p *plan.Plan, like *
 	o.Notice = onceEach(o.Notice)
 	o.Dir, o.Progress = dir, longProgress(d)
 	c.Fault = cmp.Or(c.Fault, p.Fault) // the reduced set has no course beside it, so its command needs the flag
+	columns, _ := report.Size(d.stdout)
 	res, err := reduce.Run(ctx, p, reduce.Options{
 		Harness: o, Bank: c.Options, Check: c.Check, Attempts: c.Attempts, Budget: c.Budget, Output: c.Output,
 		Stdout: d.stdout, Stderr: d.stderr, Note: d.note,
-		Form: like, Command: c.runArgs,
+		Form: like, Command: c.runArgs, Columns: columns,
 	})
 	return res.ExitCode, err
 }

@@ -106,3 +106,23 @@ func TestAFailureRunsAgainAfterThePassesBeforeIt(t *testing.T) {
 		}
 	}
 }
+
+func TestAFailureThatCountsSurvivesALaterError(t *testing.T) {
+	for certain, want := range map[bool]int{true: check.ExitFail, false: check.ExitUnknown} {
+		var out strings.Builder
+		x := &exploration{}
+		x.Reduce = reduce.Options{Stdout: &out, Columns: 80, Note: t.Logf}
+		x.Reduce.Harness.Dir = filepath.Join(t.TempDir(), "gone")
+		stale := &judge.SetVerdict{Set: 3, Verdict: judge.Fail, Checks: []judge.Check{{Verdict: judge.Fail}},
+			Causes: []judge.Cause{{Title: "a read is stale", Evidence: strings.Repeat("long ", 50), Checks: []int{0}}}}
+		err := x.confirm(t.Context(), &finding{verdict: stale, certain: certain})
+		if (err == nil) != certain || x.exitCode() != want || strings.Count(out.String(), "Set 3: a read is stale\n") != 1 {
+			t.Errorf("certain %t: %v, exit code %d:\n%s", certain, err, x.exitCode(), &out)
+		}
+		for line := range strings.Lines(out.String()) {
+			if strings.Contains(line, "long") && len(line) > 81 {
+				t.Errorf("too wide: %s", line)
+			}
+		}
+	}
+}

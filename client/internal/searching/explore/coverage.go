@@ -29,7 +29,7 @@ type coverage struct {
 
 	histories                 int // among the rows
 	missed, unknown, findings int
-	rare                      int // findings that are certain, and did not happen again
+	rare                      int // findings that count although they may not happen again
 	retried                   int // sets that passed only at a later try
 	confirmed, interrupted    bool
 }

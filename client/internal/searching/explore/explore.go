@@ -21,6 +21,7 @@ import (
 	"paxbank/client/internal/searching/reduce"
 	"paxbank/client/plan"
 	"paxbank/client/record"
+	"paxbank/client/report"
 	"paxbank/client/testset"
 	"paxbank/internal/topology"
 )
@@ -33,7 +34,7 @@ type Options struct {
 	Budget time.Duration
 	// Schedules and Histories end the search after so many of each. If both are 0, only the budget does.
 	Schedules, Histories int
-	Jobs                 int // banks that run at a time; 0: reduce.Jobs
+	Jobs                 int // banks that run at a time; 0: as many as the machine bears, up to reduce.Jobs
 	Restarts             bool
 }
 
@@ -65,7 +66,7 @@ type finding struct {
 	sets    []testset.Set // that have run on its bank, with itself
 	// certain: no delay explains the failure, so it counts whether or not it happens again.
 	certain bool
-	seen    string // the failed check, and the directory of its run
+	dir     string // of its run
 }
 
 func (f *finding) Error() string { return f.Situation + " failed" }
@@ -94,6 +95,10 @@ func Run(ctx context.Context, bank *topology.Topology, o Options) (int, error) {
 		if err = x.confirm(ctx, found); err != nil || x.confirmed || !x.ready() {
 			break
 		}
+	}
+	if x.rare > 0 && err != nil { // the search went on after a failure that counts
+		x.Reduce.Note("the search ended early: %v", err)
+		err = nil
 	}
 	if unfit, ok := errors.AsType[unfitError](err); ok && ctx.Err() == nil {
 		_, err = fmt.Fprintf(x.Reduce.Stdout, "unknown: %s\n", unfit)
@@ -162,15 +167,11 @@ func (x *exploration) search(parent context.Context) error {
 	ctx, cancel := context.WithCancel(parent)
 	defer cancel()
 	errs := make([]error, x.Jobs)
-	var wg sync.WaitGroup
-	for job := range x.Jobs {
-		wg.Go(func() {
-			if errs[job] = x.work(ctx); errs[job] != nil {
-				cancel()
-			}
-		})
-	}
-	wg.Wait()
+	reduce.SideBySide(ctx, x.Reduce.Jobs, x.Jobs, func(job int) {
+		if errs[job] = x.work(ctx); errs[job] != nil {
+			cancel()
+		}
+	})
 	return errors.Join(errs...)
 }
 
@@ -292,36 +293,41 @@ func (x *exploration) count(s schedule.Schedule, set *record.Set, v *judge.SetVe
 	return nil
 }
 
-// confirm runs a finding again on new processes, and reduces it.
+// confirm runs a finding again on new processes, and reduces it. A failure counts once no delay explains it, or it has
+// happened again. From then on it keeps its cause and its exit code, whatever goes wrong.
 func (x *exploration) confirm(ctx context.Context, f *finding) error {
 	x.findings++
-	name := fmt.Sprintf("finding-%d", x.findings)
-	p, err := x.write(filepath.Join(x.Reduce.Harness.Dir, name+".csv"), f.sets)
-	if err != nil {
-		return err
-	}
-	o := x.Reduce
-	o.LastFailed, o.LastVerdict = true, f.verdict
-	o.Harness.Dir = filepath.Join(o.Harness.Dir, name)
-	if err := os.Mkdir(o.Harness.Dir, 0o755); err != nil {
-		return err
-	}
-	// The cause is that of the smallest set, where fewer mistakes fit.
-	_, err = fmt.Fprintf(o.Stdout, "FAIL %s\n  set %d of %s\n", f.Situation, len(f.sets), harness.Shown(p.Path))
-	if err != nil {
-		return err
-	}
-	res, err := reduce.Run(ctx, p, o)
-	x.confirmed = res.ExitCode == check.ExitPass
-	if err != nil || x.confirmed {
-		return err
-	}
-	weight := "a delay may explain it"
+	out, columns := x.Reduce.Stdout, x.Reduce.Columns
+	tell := sync.OnceFunc(func() { fmt.Fprint(out, reduce.CauseOf(f.verdict, columns)) })
+	fmt.Fprintf(out, "%s\n  its run is in %s\n", report.Wrap("FAIL "+f.Situation, columns), harness.Shown(f.dir))
 	if f.certain {
 		x.rare++
-		weight = "no delay explains it"
+		tell()
 	}
-	_, err = fmt.Fprintf(o.Stdout, "%s: %s\n", weight, f.seen)
+	err := x.reduce(ctx, f, func() {
+		x.confirmed = true
+		tell()
+	})
+	if counts := f.certain || x.confirmed; counts && err != nil {
+		x.confirmed = true
+		x.Reduce.Note("the failure counts, but its set was not reduced to the end: %v", err)
+		return nil
+	}
+	tell()
+	return err
+}
+
+// reduce writes a finding to a file, and makes it smaller if it happens again.
+func (x *exploration) reduce(ctx context.Context, f *finding, repeated func()) error {
+	o := x.Reduce
+	o.LastFailed, o.LastVerdict, o.Repeated = true, f.verdict, repeated
+	o.Harness.Dir = filepath.Join(o.Harness.Dir, fmt.Sprintf("finding-%d", x.findings))
+	p, err := x.write(o.Harness.Dir+".csv", f.sets)
+	if err = errors.Join(err, os.Mkdir(o.Harness.Dir, 0o755)); err != nil {
+		return err
+	}
+	o.Note("repeating set %d of %s", len(f.sets), harness.Shown(p.Path))
+	_, err = reduce.Run(ctx, p, o)
 	return err
 }
 

@@ -106,7 +106,7 @@ func (x *exploration) runPlan(ctx context.Context, name string, p *plan.Plan, af
 				found.sets = reduce.Bare(p.Sets[:set.Set.Number])
 				found.verdict = new(*v)
 				found.certain = judge.AfterReruns(set, v, nil) == judge.Fail
-				found.seen = firstCheck(v) + "\n  its run is in " + harness.Shown(o.Dir)
+				found.dir = o.Dir
 			}
 			return harness.Quit, nil
 		}

@@ -52,15 +52,15 @@ type trial struct {
 func (s *shrinking) startBanks(ctx context.Context, count int) *banks {
 	b := &banks{shrinking: s, waiting: make(chan *candidate, count), ended: make(chan trial, count)}
 	b.ctx, b.cancel = context.WithCancelCause(ctx)
-	for i := range count {
-		b.jobs.Go(func() {
+	b.jobs.Go(func() {
+		SideBySide(b.ctx, 1, count, func(i int) {
 			for b.ctx.Err() == nil {
 				if err := b.serve(filepath.Join(s.dir, fmt.Sprintf("candidates-%d", i+1))); err != nil {
 					b.cancel(err)
 				}
 			}
 		})
-	}
+	})
 	return b
 }
 

@@ -43,11 +43,14 @@ type Options struct {
 	LastFailed bool
 	// LastVerdict, if set, is that failure. Result.Original may then be empty.
 	LastVerdict *judge.SetVerdict
+	// Repeated, if set, is called as soon as that failure has happened again, and tells the user of it.
+	Repeated func()
 	// Form, if set, is the form that all candidates and the result keep. A console needs it.
 	Form *form.Form
 	// Command returns the command line that runs a test set.
 	Command        func(path string, bank *plan.Options) []string
 	Stdout, Stderr io.Writer
+	Columns        int // of Stdout
 	Note           func(format string, args ...any)
 }
 
@@ -102,6 +105,7 @@ func (s *shrinking) run(ctx context.Context) (exitCode int, err error) {
 		found, err = s.find(ctx)
 	}
 	if found {
+		s.announce()
 		err = s.tryHaste(ctx)
 	}
 	if found && err == nil {
@@ -113,7 +117,6 @@ func (s *shrinking) run(ctx context.Context) (exitCode int, err error) {
 	case err != nil || !found:
 		return check.ExitUnknown, err
 	}
-	s.Note("set %d fails: %s", s.set.Number, format.Check(&s.seen))
 	s.started = time.Now()
 	searchErr := s.search(ctx)
 	why := fmt.Sprintf("stopped after the budget of %s", s.Budget)
@@ -138,6 +141,14 @@ func (s *shrinking) run(ctx context.Context) (exitCode int, err error) {
 	}
 	s.Note("the reduced set did not fail in %d runs: the failure is rare; use more --attempts", tally.Runs())
 	return check.ExitUnknown, nil
+}
+
+func (s *shrinking) announce() {
+	if s.Repeated != nil {
+		s.Repeated()
+		return
+	}
+	s.Note("set %d fails: %s", s.set.Number, format.Check(&s.seen))
 }
 
 // errBudget is the cause of the end of a search that used up its time.

@@ -2,6 +2,7 @@ package reduce
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -10,8 +11,6 @@ import (
 	"regexp"
 	"slices"
 	"strings"
-
-	"golang.org/x/sync/errgroup"
 
 	"paxbank/client/check"
 	"paxbank/client/escape"
@@ -30,7 +29,7 @@ type reproduction struct {
 	*shrinking
 	path  string // of the test set; its expected file is next to it
 	how   string // how the set was found
-	cause string // of the run that is shown
+	cause string // of the run that is shown, as run prints it
 	tally check.Tally
 }
 
@@ -176,7 +175,7 @@ func (r *reproduction) verify(ctx context.Context) error {
 	return nil
 }
 
-// runSideBySide does the next runs of the result, on as many banks as its candidates have had.
+// runSideBySide does the next runs of the result, as many as the machine has room for.
 func (r *reproduction) runSideBySide(ctx context.Context, p *plan.Plan) ([]*harness.Result, error) {
 	width := 1
 	if r.isLongMidflight() {
@@ -185,14 +184,11 @@ func (r *reproduction) runSideBySide(ctx context.Context, p *plan.Plan) ([]*harn
 	}
 	results, first := make([]*harness.Result, width), r.verifications+1
 	r.verifications += width
-	var runs errgroup.Group
-	for i := range results {
-		runs.Go(func() (err error) {
-			results[i], err = r.runPlan(ctx, p, fmt.Sprintf("verify-%d", first+i), false)
-			return err
-		})
-	}
-	return results, runs.Wait()
+	errs := make([]error, width)
+	SideBySide(ctx, 1, width, func(i int) {
+		results[i], errs[i] = r.runPlan(ctx, p, fmt.Sprintf("verify-%d", first+i), false)
+	})
+	return slices.DeleteFunc(results, func(res *harness.Result) bool { return res == nil }), cmp.Or(errs...)
 }
 
 // count adds a run of the result to the tally.
@@ -201,10 +197,7 @@ func (r *reproduction) count(v *judge.SetVerdict, dir string) {
 	case failed && r.Harness.Hasty:
 		r.tally.Add(judge.Fail)
 	case failed:
-		r.seen, r.shown, r.cause = seen, dir, ""
-		if len(v.Causes) > 0 {
-			r.cause = describe(&v.Causes[0])
-		}
+		r.seen, r.shown, r.cause = seen, dir, CauseOf(v, r.Columns)
 		r.tally.Add(judge.Fail)
 	case v.Verdict == judge.Unknown:
 		r.tally.Add(judge.Unknown)
@@ -218,12 +211,11 @@ func (r *reproduction) verified() bool {
 	return r.tally.Runs() == verifyRuns || r.Harness.Console != nil && r.tally.Fail > 0
 }
 
-func describe(c *judge.Cause) string {
-	evidence := c.Evidence
-	if c.Line > 0 {
-		evidence = fmt.Sprintf("line %d, %s: %s", c.Line, c.Command, evidence)
-	}
-	return c.Title + "\n  " + escape.Text(evidence)
+// CauseOf returns why a set failed, as run prints it.
+func CauseOf(v *judge.SetVerdict, columns int) string {
+	var text strings.Builder
+	_ = report.NewScreen(report.Fit(&text, columns), &plan.Plan{}, report.Options{}).Cause(v) // a Builder takes all
+	return text.String()
 }
 
 // rate describes how often the set fails.
@@ -248,11 +240,12 @@ func (r *reproduction) print(files *shrink.Files) error {
 		}
 		to = r.Stderr
 	}
-	_, err := fmt.Fprintf(to, "set %d of %s reduced: %s\n%s: %s\nwritten to %s\nrun it with: %s\n",
-		r.set.Number, r.plan.Path, r.how, r.rate(), format.Check(&r.seen), harness.Shown(r.path), escape.CommandLine(r.args()))
-	if r.cause != "" && err == nil {
-		_, err = fmt.Fprintf(to, "cause: %s\n", r.cause)
+	rate := r.rate() + ": " + format.Check(&r.seen)
+	how := fmt.Sprintf("set %d of %s reduced: %s", r.set.Number, r.plan.Path, r.how)
+	if r.Repeated != nil { // the caller has named the set and its failure
+		how, rate = report.Wrap("reduced: "+r.how, r.Columns), r.rate()
 	}
+	_, err := fmt.Fprintf(to, "%s\n%s\n%swritten to %s\nrun it with: %s\n", how, rate, r.cause, harness.Shown(r.path), escape.CommandLine(r.args()))
 	if r.shown != "" && err == nil {
 		_, err = fmt.Fprintf(to, "see what happens in it: %s\n", harness.Shown(filepath.Join(r.shown, report.HTMLFile)))
 	}

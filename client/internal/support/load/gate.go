@@ -13,6 +13,9 @@ const (
 	// freeBelow is the share of the processors that may be in use then. The rest is for the start, and for
 	// the moments at which the banks that wait have work.
 	freeBelow = 0.5
+	// busyWindow and busyBelow replace gateWindow and freeBelow in AdmitBusy.
+	busyWindow = 2 * time.Second
+	busyBelow  = 0.65
 	// memoryShare: banks start while they have taken less than one part in so many of the memory. The last one
 	// may be as large as all before it.
 	memoryShare = 3
@@ -22,15 +25,17 @@ const (
 // the load of the last one.
 type Gate struct {
 	Resources
-	turn chan struct{}
-	free int64 // memory before the first bank
+	turn   chan struct{}
+	free   int64 // memory before the first bank
+	window time.Duration
+	below  float64
 }
 
 // NewGate returns a gate of this machine. Memory that is taken from now on counts as that of the banks.
 func NewGate() *Gate { return newGate(machine()) }
 
 func newGate(r Resources) *Gate {
-	return &Gate{Resources: r, turn: make(chan struct{}, 1), free: r.freeMemory()}
+	return &Gate{Resources: r, turn: make(chan struct{}, 1), free: r.freeMemory(), window: gateWindow, below: freeBelow}
 }
 
 // Measurable reports whether the system tells what a Gate and a Watch need.
@@ -59,12 +64,20 @@ func (g *Gate) AdmitLater(ctx context.Context) error {
 	return g.Admit(ctx)
 }
 
+// AdmitBusy is Admit for banks that are never idle for long, and whose caller starts one at a time. It takes the mean over a
+// longer time, and leaves less room.
+func (g *Gate) AdmitBusy(ctx context.Context) error {
+	busy := *g
+	busy.window, busy.below = busyWindow, busyBelow
+	return busy.awaitRoom(ctx, 1)
+}
+
 // awaitRoom waits until so many windows in a row have had room.
 func (g *Gate) awaitRoom(ctx context.Context, windows int) error {
 	for inARow := 0; inARow < windows; {
 		began, before := time.Now(), g.used()
 		select {
-		case <-time.After(gateWindow):
+		case <-time.After(g.window):
 		case <-ctx.Done():
 			return ctx.Err()
 		}
@@ -79,5 +92,5 @@ func (g *Gate) awaitRoom(ctx context.Context, windows int) error {
 // hasRoom decides by the processor time that was used so long ago.
 func (g *Gate) hasRoom(before, ago time.Duration) bool {
 	busy := float64(g.used()-before) / float64(ago)
-	return before > 0 && busy < freeBelow*g.CPUs && g.free-g.freeMemory() < g.Memory/memoryShare
+	return before > 0 && busy < g.below*g.CPUs && g.free-g.freeMemory() < g.Memory/memoryShare
 }
