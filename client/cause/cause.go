@@ -42,7 +42,7 @@ func JudgeRun(sets []record.Set, expected []testset.Expectation) []check.SetVerd
 //
 // Deprecated: use [Judge].
 func Find(set *record.Set, expected []testset.Expectation, v *check.SetVerdict) {
-	judge.Find(set, expected, v)
+	v.Causes = judge.FindingsOf(set, expected, v).Causes()
 }
 
 // Weigh revises the causes of a run after its last set was judged: a diagnosis that any set refutes is
@@ -50,7 +50,11 @@ func Find(set *record.Set, expected []testset.Expectation, v *check.SetVerdict) 
 //
 // Deprecated: use [JudgeRun].
 func Weigh(sets []record.Set, expected []testset.Expectation, verdicts []check.SetVerdict) {
-	judge.Weigh(sets, expected, verdicts)
+	findings := make([]judge.Findings, len(sets))
+	for i := range sets {
+		findings[i] = judge.FindingsOf(&sets[i], expected, &verdicts[i])
+	}
+	judge.Weigh(sets, findings, verdicts)
 }
 
 // OfRun combines the causes of the sets of a run. The one that shows in most sets comes first.

@@ -181,6 +181,8 @@ type run struct {
 	recorder *report.Recorder
 	// unwritten: the results of a set could not be written, and the error says so.
 	unwritten bool
+	// findings are those of the sets in res.
+	findings []judge.Findings
 }
 
 // Run executes the plan. The result is never nil. The error is a *NodesError if nodes

@@ -97,7 +97,7 @@ func (x *run) void(i int, earlier []record.Try, err error) *try {
 	r := x.notRun(&x.plan.Sets[i])
 	reason, _, _ := strings.Cut(err.Error(), "\n")
 	r.Skipped, r.Earlier, r.Unfinished = false, earlier, "its last attempt does not count, and it could not be run again: "+reason
-	return &try{set: *r, verdict: judge.Judge(r, x.plan.Expected)}
+	return x.judged(&try{set: *r})
 }
 
 // disturbed reports whether the sets beside a try may be why it did not pass: the bank is not known

@@ -15,9 +15,10 @@ import (
 
 // try is one execution of a set.
 type try struct {
-	set     record.Set
-	verdict judge.SetVerdict
-	failed  error // of source.execute
+	set      record.Set
+	verdict  judge.SetVerdict
+	findings judge.Findings
+	failed   error // of source.execute
 	// overlapped: the nodes of other sets ran at the same time.
 	overlapped bool
 	sharing    sharing
@@ -47,7 +48,7 @@ func (x *run) sets(ctx context.Context) error {
 			r := x.notRun(set)
 			r.Skipped = false
 			x.depart("set %d was not run", set.Number)
-			x.add(&try{set: *r, verdict: judge.Judge(r, x.plan.Expected)})
+			x.add(x.judged(&try{set: *r}))
 			if _, err := x.report(ctx); err != nil {
 				return err
 			}
@@ -77,7 +78,7 @@ func (x *run) sets(ctx context.Context) error {
 func (x *run) skip(set *plan.Set) {
 	x.depart("set %d was skipped", set.Number)
 	r := x.notRun(set)
-	x.add(&try{set: *r, verdict: judge.Judge(r, x.plan.Expected)})
+	x.add(x.judged(&try{set: *r}))
 }
 
 // notRun returns the record of a set that was not run.
@@ -168,13 +169,19 @@ func (x *run) tryOn(ctx context.Context, s source, i int) *try {
 	if isLarge(&t.set) {
 		x.Progress(fmt.Sprintf("set %d: checking %d results", set.Set.Number, len(set.Calls)))
 	}
-	t.verdict = judge.Judge(&t.set, x.plan.Expected)
+	x.judged(t)
 	if x.ShortWaits && judge.StayedStuck(&t.set, &t.verdict) {
 		x.stuck.Store(true)
 	}
 	if x.ShortWaits && t.verdict.Verdict == judge.Fail && !judge.Slowness(&t.verdict) {
 		x.wrong.Store(true)
 	}
+	return t
+}
+
+// judged gives a try its verdict.
+func (x *run) judged(t *try) *try {
+	t.verdict, t.findings = judge.Examine(&t.set, x.plan.Expected)
 	return t
 }
 
@@ -206,7 +213,8 @@ func (x *run) add(t *try) {
 	if judge.FoundStuck(&t.set) {
 		x.leaderless.Store(true)
 	}
-	judge.Weigh(x.res.Run.Sets, x.plan.Expected, x.res.Verdicts)
+	x.findings = append(x.findings, t.findings)
+	judge.Weigh(x.res.Run.Sets, x.findings, x.res.Verdicts)
 }
 
 // report hands the last set to the caller and writes it.

@@ -23,8 +23,7 @@ func TestEarlierTries(t *testing.T) {
 	tried := run.Sets[0]
 	tried.Calls = append([]record.Call{}, tried.Calls...)
 	tried.Calls[0].Outcome = outcome.Aborted
-	first := check.Set(&tried, nil)
-	judge.Find(&tried, nil, &first)
+	first := judge.Judge(&tried, nil)
 	recorder := report.NewRecorder(dir)
 	if err := recorder.Try(run, 1, &tried, &first); err != nil {
 		t.Fatal(err)

@@ -39,8 +39,7 @@ func judged(t *testing.T, history, expected string) (*record.Run, []check.SetVer
 	}
 	var verdicts []check.SetVerdict
 	for i := range run.Sets {
-		v := check.Set(&run.Sets[i], rows)
-		judge.Find(&run.Sets[i], rows, &v)
+		v := judge.Judge(&run.Sets[i], rows)
 		verdicts = append(verdicts, v)
 	}
 	return run, verdicts

@@ -190,8 +190,7 @@ func TestScreenOfWrongBanks(t *testing.T) {
 		}
 		set := &run.Sets[0]
 		set.Semantics = oracle.Course
-		v := check.Set(set, nil)
-		judge.Find(set, nil, &v)
+		v := judge.Judge(set, nil)
 		got := onScreen(t, 80, run, []check.SetVerdict{v}, Options{})
 		for _, text := range want {
 			if !strings.Contains(got, text) {

@@ -42,7 +42,7 @@ func TestCarried(t *testing.T) {
 				s.Balances[item] += d
 			}
 		}
-		if v := Set(set, nil); v.Verdict != c.want {
+		if v := Judge(set, nil); v.Verdict != c.want {
 			t.Errorf("%s: %s, want %s: %+v", c.name, v.Verdict, c.want, v.Checks[0])
 		}
 	}
@@ -54,7 +54,7 @@ func TestCarriedAmountBeyondAllMoney(t *testing.T) {
 	set.StartBalances = map[int64]int64{1: 10}
 	command := testset.Command{Line: 9, Kind: testset.Transfer, From: 1, To: 11, Amount: math.MaxInt64, Text: "(1, 11, 9223372036854775807)"}
 	set.Carried = []record.Call{{Command: command, Kind: "cross", ClientID: 1, Timestamp: 99, Reply: outcome.Reply{Outcome: outcome.Unknown}}}
-	if v := Set(set, nil); v.Verdict != Pass {
+	if v := Judge(set, nil); v.Verdict != Pass {
 		t.Errorf("%s: %+v", v.Verdict, v.Checks[0])
 	}
 }
@@ -72,7 +72,7 @@ func TestCarriedIsSeenByReads(t *testing.T) {
 				s.Balances[11] = value
 			}
 		}
-		if v := Set(set, nil); v.Verdict != want {
+		if v := Judge(set, nil); v.Verdict != want {
 			t.Errorf("a read of %d: %s, want %s: %+v", value, v.Verdict, want, v.Checks[0])
 		}
 	}

@@ -92,7 +92,7 @@ func TestOneMistakeCostsOneSetOnNodes(t *testing.T) {
 		set.Semantics, set.StartBalances, set.Disputed = record.SemanticsCourse, map[int64]int64{}, []int64{item}
 		set.Deviate(n.ID, item, set.StartBalance(item)+2)
 		n.Balances[item] += second
-		if v := Set(set, nil); v.Verdict != want {
+		if v := Judge(set, nil); v.Verdict != want {
 			t.Errorf("off by 2, and then by %d: %s, want %s: %+v", second, v.Verdict, want, v.Checks[0])
 		}
 	}

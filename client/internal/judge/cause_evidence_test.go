@@ -142,8 +142,8 @@ func TestUndeliveredDecisionsAreNamed(t *testing.T) {
 	file, top := course(t)
 	r := (&bank{t: t, top: top, fault: "pause"}).run(&file.Sets[2], nil)
 	r.Nodes[0].Decided = 2
-	v := Set(r, nil)
-	if Find(r, nil, &v); len(v.Causes) != 1 || v.Causes[0].Evidence != "2 decisions still to be delivered on n1" {
+	v := Judge(r, nil)
+	if len(v.Causes) != 1 || v.Causes[0].Evidence != "2 decisions still to be delivered on n1" {
 		t.Errorf("causes:%s", shown(&v))
 	}
 }

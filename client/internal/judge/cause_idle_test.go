@@ -47,7 +47,7 @@ func TestIdleBanks(t *testing.T) {
 						c.Outcome, c.Value = outcome.Unknown, 0
 					}
 				}
-				v := Set(r, rows)
+				v := Judge(r, rows)
 				if score, most = score+v.Score, most+v.MaxScore; v.Verdict == Pass {
 					passed++
 				}

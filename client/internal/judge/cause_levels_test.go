@@ -31,8 +31,7 @@ func TestLevels(t *testing.T) {
 		r := b.run(&file.Sets[0], nil)
 		for _, semantics := range []string{"strict", "course"} {
 			r.Semantics = semantics
-			v := Set(r, nil)
-			Find(r, nil, &v)
+			v := Judge(r, nil)
 			if mistake == "" {
 				if v.Verdict != Pass {
 					t.Errorf("%+v", v.Checks)

@@ -12,12 +12,10 @@ const (
 	onceRule    = "a request is executed once, however often it arrives and whichever node leads: keep client and timestamp with its outcome"
 	bothRule    = "a committed transfer changes both balances by its amount, each exactly once"
 	quorumRule  = "a transfer commits only with a majority of live nodes in every cluster involved"
-	replicaRule = "every live replica applies all entries that its cluster committed, in the same order"
 	readRule    = "a read reflects every transfer that was acknowledged before the read was sent, and no undecided one"
 	fundsRule   = "a transfer is committed exactly if the sender has at least its amount"
 	sessionRule = "a session read reflects the transfers that its client was told are committed, and nothing older than the client has read"
 	limitRule   = "a program stays within the limits that docs/reference/sandbox.md lists"
-	workRule    = "a cluster with a majority of live nodes executes valid transfers"
 )
 
 // suspect adds the mistakes that would explain a cause.
@@ -66,7 +64,7 @@ var (
 
 // Mistakes of consensus.
 var (
-	noLeader          = &mistake{"no-leader", "a cluster has no working leader", "a cluster with a majority of live nodes elects a leader"}
+	noLeader          = &mistake{"no-leader", "a cluster has no working leader", electionRule}
 	lateLeader        = &mistake{"no-leader-in-time", "a cluster had no leader in time", "a cluster with a majority of live nodes elects a leader"}
 	noNewLeader       = &mistake{"no-new-leader", "after it has lost its leader, a cluster has no new one that works", "a cluster with a majority of live nodes elects a leader"}
 	notReplicated     = &mistake{"not-replicated", "transfers are answered before any majority can know of them", "a transfer is on the disks of a majority of its cluster before it is answered"}

@@ -41,8 +41,7 @@ func TestMistakesWithMoves(t *testing.T) {
 			if tc.change != nil {
 				tc.change(r)
 			}
-			v := Set(r, nil)
-			Find(r, nil, &v)
+			v := Judge(r, nil)
 			if (v.Verdict == Pass) != (tc.mistake == "") {
 				t.Errorf("%s:%s", v.Verdict, shown(&v))
 			}

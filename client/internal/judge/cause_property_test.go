@@ -45,7 +45,7 @@ func (m *model) String() string {
 func TestModelWithoutABugPasses(t *testing.T) {
 	for seed := range uint64(60) {
 		m := newModel(t, seed, nil)
-		if v := Set(m.set, nil); v.Verdict != Pass {
+		if v := Judge(m.set, nil); v.Verdict != Pass {
 			t.Fatalf("seed %d: %q%s", seed, bad(v), m)
 		}
 	}

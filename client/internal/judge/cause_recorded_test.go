@@ -28,12 +28,11 @@ func TestRecordedRuns(t *testing.T) {
 			for i := range run.Sets {
 				set := &run.Sets[i]
 				set.Semantics = "course"
-				v := Set(set, nil)
+				v := Judge(set, nil)
 				if v.Verdict == Pass {
 					continue
 				}
 				failed++
-				Find(set, nil, &v)
 				proved(t, set, &v)
 				if len(v.Causes) == 0 || v.Causes[0].Name != want && !slices.Contains(v.Causes[0].Suspects, want) || len(v.Causes) > MaxCauses {
 					t.Errorf("set %d:%s", set.Set.Number, shown(&v))
@@ -78,8 +77,7 @@ func TestDamagedRecords(t *testing.T) {
 				for range 1 + r.IntN(4) {
 					damage(r, set)
 				}
-				v := Quick(set, nil)
-				Find(set, nil, &v)
+				v := Judge(set, nil)
 				seen := map[int]bool{}
 				for _, c := range v.Causes {
 					if c.Name == "" || c.Title == "" || len(c.Checks) == 0 {

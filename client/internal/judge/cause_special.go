@@ -84,13 +84,6 @@ func isEventOf(e *record.Event, kinds ...testset.Kind) bool {
 	return slices.ContainsFunc(kinds, func(k testset.Kind) bool { return e.Kind == record.EventOf(k) })
 }
 
-func claimed(holds bool, format string, args ...any) string {
-	if !holds {
-		return ""
-	}
-	return fmt.Sprintf(format, args...)
-}
-
 // inFlight limits a claim to sets with one mid-flight situation. Among more faults, some would fit any transfer.
 func inFlight(about func(*causeSearch, *record.Call) string) claim {
 	return func(s *causeSearch, i int) string {

@@ -81,12 +81,11 @@ func TestPlantedMistakes(t *testing.T) {
 					}
 				}
 				r.Semantics = []string{"strict", "course"}[(i+k)%2]
-				v := Set(r, nil)
+				v := Judge(r, nil)
 				if v.Verdict == Pass {
 					continue
 				}
 				found++
-				Find(r, nil, &v)
 				proved(t, r, &v)
 				if len(v.Causes) == 0 || !named(v.Causes[0].Name, mistake) && !slices.Contains(v.Causes[0].Suspects, mistake) || len(v.Causes) > MaxCauses {
 					t.Errorf("set %d, %s:%s", set.Number, r.Semantics, shown(&v))
@@ -113,12 +112,11 @@ func TestFailedWithoutReason(t *testing.T) {
 					c.Outcome = outcome.Failed
 				}
 			}
-			v := Set(r, nil)
+			v := Judge(r, nil)
 			if v.Verdict == Pass {
 				continue
 			}
 			found++
-			Find(r, nil, &v)
 			proved(t, r, &v)
 			// If the only transfer that fails moves a whole balance, that is one of two suspects.
 			if len(v.Causes) == 0 || v.Causes[0].Name != mistake && !slices.Contains(v.Causes[0].Suspects, mistake) {
@@ -143,8 +141,8 @@ func TestHangingNode(t *testing.T) {
 		}
 	}
 	r.Problems = []record.Problem{{Kind: record.NoState, Reason: outcome.NoStatus, Nodes: []string{"n4"}, Text: "node n4: Status: no answer in time"}}
-	v := Set(r, nil)
-	if Find(r, nil, &v); v.Verdict == Pass || len(v.Causes) != 1 || v.Causes[0].Name != "node-hangs" {
+	v := Judge(r, nil)
+	if v.Verdict == Pass || len(v.Causes) != 1 || v.Causes[0].Name != "node-hangs" {
 		t.Errorf("%s:%s", v.Verdict, shown(&v))
 	}
 }
@@ -165,12 +163,11 @@ func TestUnknownWithoutMajority(t *testing.T) {
 				r.Calls[i].Outcome = outcome.Unknown
 			}
 		}
-		if v := Set(r, nil); v.Verdict != Pass {
+		if v := Judge(r, nil); v.Verdict != Pass {
 			t.Fatalf("%s: %+v", v.Verdict, v.Checks)
 		}
 		r.Audit = []record.AuditRead{{Item: 1001, Reply: outcome.Reply{Outcome: outcome.Unavailable, Message: message}}}
-		v := Set(r, nil)
-		Find(r, nil, &v)
+		v := Judge(r, nil)
 		if len(v.Causes) != 1 || v.Causes[0].Name != want || v.Causes[0].Evidence != "item 1001 cannot be read at the end: "+message {
 			t.Errorf("want %s:%s", want, shown(&v))
 		}
@@ -198,8 +195,7 @@ func TestLargeSet(t *testing.T) {
 		t.Run(mistake, func(t *testing.T) {
 			b := &bank{t: t, top: top, mistakes: []string{mistake}, fault: "pause"}
 			r := b.run(&set, nil)
-			v := Quick(r, nil)
-			Find(r, nil, &v)
+			v := Judge(r, nil)
 			proved(t, r, &v)
 			if len(v.Causes) == 0 || v.Causes[0].Name != mistake || len(v.Causes) > MaxCauses {
 				t.Error(shown(&v))

@@ -63,45 +63,72 @@ func (c *Cause) mentions(m *mistake) bool {
 
 // Weigh revises the causes of a run after its last set was judged: a diagnosis that any set refutes is replaced
 // by the next best one. Verdicts and points do not change.
-func Weigh(sets []record.Set, expected []testset.Expectation, verdicts []SetVerdict) {
-	last, replays := len(sets)-1, map[int]*causeSearch{}
-	replayed := func(k int) *causeSearch {
-		if _, done := replays[k]; !done {
-			replays[k] = nil
-			if s := (&causeSearch{index: newIndex(&sets[k]), passed: verdicts[k].Verdict == Pass}); s.set.Console == nil && !s.set.Skipped && !s.set.Set.Midflight() && s.prepare() {
-				s.asRecorded, replays[k] = s.replay(nil), s
-			}
-		}
-		return replays[k]
-	}
+func Weigh(sets []record.Set, findings []Findings, verdicts []SetVerdict) {
+	w := &weighing{sets: sets, verdicts: verdicts, replays: map[int]*causeSearch{}}
+	last := len(sets) - 1
 	for i := range sets {
-		first, refuted := last, map[*mistake]bool{} // earlier sets have been weighed against each other
+		first := last // earlier sets have been weighed against each other
 		if i == last {
 			first = 0
 		}
-		for k := first; k <= last; k++ {
-			before := len(refuted)
-			for _, c := range verdicts[i].Causes {
-				for m, general := range regardless {
-					if c.mentions(m) && c.mentions(general[0]) && isControl(&sets[k], &verdicts[k], &sets[i], c.Line) {
-						refuted[general[0]] = true // as a mistake that the bank always makes
-					}
-					if c.mentions(m) && showsRegardless(m, &sets[k], &verdicts[k]) {
-						refuted[m] = true
-					}
-				}
-				for m := range counterexamples { // few sets have one of them, so the other is replayed on demand
-					if c.mentions(m) && hasCounterexample(replayed(k), m, &sets[i], c.Line) {
-						refuted[m] = true
-					}
-				}
-			}
-			if len(refuted) > before {
-				findAgain(&sets[i], expected, &verdicts[i], refuted)
-				k = -1 // the new diagnosis is tested against all
-			}
+		refuted := map[*mistake]bool{}
+		for w.refutesMore(i, first, refuted) {
+			verdicts[i].Causes = findings[i].judgement().causes(refuted)
+			first = 0 // the new diagnosis has met no set yet
 		}
 	}
+}
+
+// weighing tests the causes of a run's sets against its other sets.
+type weighing struct {
+	sets     []record.Set
+	verdicts []SetVerdict
+	replays  map[int]*causeSearch
+}
+
+// refutesMore looks for a set, from first on, that refutes a further diagnosis of the doubted one, and adds what it refutes.
+func (w *weighing) refutesMore(doubted, first int, refuted map[*mistake]bool) bool {
+	before := len(refuted)
+	for other := first; other < len(w.sets) && len(refuted) == before; other++ {
+		for _, c := range w.verdicts[doubted].Causes {
+			w.refute(&c, &w.sets[doubted], other, refuted)
+		}
+	}
+	return len(refuted) > before
+}
+
+// refute adds the mistakes of a set's cause that another set disproves.
+func (w *weighing) refute(c *Cause, set *record.Set, other int, refuted map[*mistake]bool) {
+	for m, general := range regardless {
+		if !c.mentions(m) {
+			continue
+		}
+		if c.mentions(general[0]) && isControl(&w.sets[other], &w.verdicts[other], set, c.Line) {
+			refuted[general[0]] = true // as a mistake that the bank always makes
+		}
+		if showsRegardless(m, &w.sets[other], &w.verdicts[other]) {
+			refuted[m] = true
+		}
+	}
+	for m := range counterexamples {
+		if c.mentions(m) && hasCounterexample(w.replayed(other), m, set, c.Line) {
+			refuted[m] = true
+		}
+	}
+}
+
+// replayed returns the replay of a set, or nil if it has none. Few causes need one, so it is made on demand.
+func (w *weighing) replayed(at int) *causeSearch {
+	if s, made := w.replays[at]; made {
+		return s
+	}
+	w.replays[at] = nil
+	s := &causeSearch{index: newIndex(&w.sets[at]), passed: w.verdicts[at].Verdict == Pass}
+	predictable := s.set.Console == nil && !s.set.Skipped && !s.set.Set.Midflight()
+	if predictable && s.prepare() {
+		s.asRecorded, w.replays[at] = s.replay(nil), s
+	}
+	return w.replays[at]
 }
 
 // hasCounterexample reports whether a replay refutes the diagnosis of a set's line. s is nil if there is no replay.

@@ -156,27 +156,6 @@ func Printed(set *record.Set) (right, wrong int) {
 	return right, wrong
 }
 
-// Reading says whether more time can change the verdict of what a console has shown so far.
-type Reading struct {
-	Verdict Verdict
-	// Mendable: it does not pass, and transfers or messages that are under way could still make it right.
-	Mendable bool
-	// Void: it does not pass, and the try would not count if other sets have held it up.
-	Void bool
-	// LeftOut are the transfers that a pass takes as not committed. It rests on their never taking effect.
-	LeftOut []int
-}
-
-// Read judges a reading of a console's set, for the loop that waits until it is settled.
-func Read(set *record.Set, expected []testset.Expectation) Reading {
-	j := examine(set, expected, historySteps)
-	if j.verdict != Pass {
-		void := Void(set, &SetVerdict{Verdict: j.verdict}, OwnLoad)
-		return Reading{Verdict: j.verdict, Mendable: MayStillPass(set), Void: void}
-	}
-	return Reading{Verdict: Pass, LeftOut: j.printed.leftOut()}
-}
-
 // LeftOut returns the positions of the transfers that the witness of a console's set does not commit.
 func LeftOut(set *record.Set) (commands []int) {
 	p, _ := searchPrinted(asJudged(set, nil), wholeBudget) // nil with an error

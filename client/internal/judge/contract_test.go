@@ -17,7 +17,7 @@ func TestContract(t *testing.T) {
 		Rule: "RESULT_UNSPECIFIED is never sent", Count: 3, Client: 1, Timestamp: 2}, {Node: "n5", Call: "SubmitStream", Field: "result", Got: "RESULT_UNSPECIFIED",
 		Rule: "RESULT_UNSPECIFIED is never sent", Count: 1}}
 	node(set, "n5").Balances[11] = 10
-	v := Set(set, nil)
+	v := Judge(set, nil)
 	if v.Verdict != Fail || v.Score != 0 {
 		t.Errorf("%s, %g points", v.Verdict, v.Score)
 	}
@@ -36,7 +36,7 @@ func TestArrange(t *testing.T) {
 	node(set, "n1").Balances[1] = -3
 	set.Calls[2].Value = 9
 	var kinds []string
-	for _, c := range Set(set, nil).Checks {
+	for _, c := range Judge(set, nil).Checks {
 		if kind := string(c.Verdict) + " " + c.Check; c.Verdict != Pass && !slices.Contains(kinds, kind) {
 			kinds = append(kinds, kind)
 		}

@@ -52,9 +52,9 @@ func TestCounters(t *testing.T) {
 		}
 		n1 := set.Nodes[0].Counters
 		*n1 = record.Counters{Committed: 2, InsufficientFunds: 1, Reads: 1, Slowest: record.Duration(time.Millisecond)}
-		before := Set(set, nil)
+		before := Judge(set, nil)
 		c.change(set, n1)
-		v := Set(set, nil)
+		v := Judge(set, nil)
 		said := ""
 		for _, k := range v.Checks {
 			if strings.HasPrefix(k.Target, "performance") {

@@ -5,7 +5,8 @@
 //
 // The index answers questions about the record. Checks make typed findings from it, with the help of
 // three searches: the packages oracle, witness and history. Verdict, points and causes read only the
-// fields of findings. Their text is made last, so a reworded message changes no diagnosis.
+// fields of findings. Their text is made last, so a reworded message changes no diagnosis. The causes
+// use the code of the verdict, and never the reverse; internal/arch tests that.
 //
 // # Verdicts
 //
@@ -54,7 +55,8 @@
 //
 // # Files
 //
-//	judge.go         the entry points, and the points of a set
+//	judge.go         the entry points
+//	examine.go       from a record to its findings, verdict and points
 //	index*.go        the record, indexed; who was live when
 //	finding.go       the type of a finding, and their order
 //	coverage.go      what a verdict does not cover

@@ -18,11 +18,11 @@ func TestNoViews(t *testing.T) {
 		t.Fatal(err)
 	}
 	set := good(t)
-	if v := Set(set, rows); v.Verdict != Fail {
+	if v := Judge(set, rows); v.Verdict != Fail {
 		t.Errorf("no view where one is wanted: %s", v.Verdict)
 	}
 	set.NoViews = true
-	if v := Set(set, rows); v.Verdict != Unknown || v.Score != 0 {
+	if v := Judge(set, rows); v.Verdict != Unknown || v.Score != 0 {
 		t.Errorf("views that no node reports: %s, %g points", v.Verdict, v.Score)
 	}
 }
@@ -38,7 +38,7 @@ func TestRowsMissedForBeingSlow(t *testing.T) {
 	set.Deadline, set.Calls[1].End = 5*time.Second, set.Calls[1].Start+5*time.Second
 	set.Calls[2].Start, set.Calls[2].End, set.Ended = 6*time.Second, 7*time.Second, 8*time.Second
 	var got []string
-	v := Set(set, rows)
+	v := Judge(set, rows)
 	for _, c := range v.Checks {
 		if c.Source == SourceExpected {
 			got = append(got, fmt.Sprintf("%s %s %s", c.Verdict, c.Check, c.Target))
@@ -73,7 +73,7 @@ func TestViewsOfABusyMachine(t *testing.T) {
 			set.Deadline, set.Calls[1].End = 5*time.Second, set.Calls[1].Start+5*time.Second
 			set.Ended = 8 * time.Second
 		}
-		for _, check := range Set(set, rows).Checks {
+		for _, check := range Judge(set, rows).Checks {
 			if check.Source == SourceExpected && check.Verdict != c.want {
 				t.Errorf("%s, timed out %t: %s (%s), want %s", c.row, c.timedOut, check.Verdict, check.Message, c.want)
 			}

@@ -105,7 +105,7 @@ func TestExplanations(t *testing.T) {
 		t.Run(tc.name, func(t *testing.T) {
 			set := logged(t)
 			tc.spoil(set)
-			for _, c := range Set(set, nil).Checks {
+			for _, c := range Judge(set, nil).Checks {
 				if c.Source != SourceInvariant || c.Check != tc.check || c.Verdict != Fail {
 					continue
 				}
@@ -122,7 +122,7 @@ func TestExplanations(t *testing.T) {
 
 func TestGoodLogsSayNothing(t *testing.T) {
 	set := logged(t)
-	if v := Set(set, nil); v.Verdict != Pass {
+	if v := Judge(set, nil); v.Verdict != Pass {
 		t.Errorf("%q", bad(v))
 	}
 	f := gather(set)
@@ -146,7 +146,7 @@ func TestClaimsWantWhatTheTransfersGive(t *testing.T) {
 		set := good(t)
 		set.Audit = []record.AuditRead{{Item: 11, Reply: outcome.Reply{Outcome: outcome.Value, Value: values.read, Node: "n4"}}}
 		node(set, "n4").Balances[11] = values.reported
-		checks := Set(set, nil).Checks
+		checks := Judge(set, nil).Checks
 		i := slices.IndexFunc(checks, func(c Check) bool { return c.Check == "claims" })
 		if c := checks[i]; c.Expected != "14" || c.Actual == "14" || c.FirstDifference != want {
 			t.Errorf("got %+v, want %s", c, want)
@@ -188,7 +188,7 @@ func TestClaims(t *testing.T) {
 				tc.spoil(set)
 			}
 			got := Pass
-			for _, c := range Set(set, nil).Checks {
+			for _, c := range Judge(set, nil).Checks {
 				if c.Check != "claims" {
 					continue
 				}

@@ -72,7 +72,7 @@ func TestRightInAnotherWay(t *testing.T) {
 				if tc.spoil != nil {
 					tc.spoil(set)
 				}
-				v := Set(set, rowsOf(t, tc.rows))
+				v := Judge(set, rowsOf(t, tc.rows))
 				passes := tc.passes == always || tc.passes == course && semantics == oracle.Course
 				if (v.Verdict == Pass && v.Score == v.MaxScore) != passes {
 					t.Errorf("%s: %s, %g of %g points: %q", semantics, v.Verdict, v.Score, v.MaxScore, bad(v))
@@ -100,12 +100,12 @@ func TestLateEffect(t *testing.T) {
 			}
 		}
 		rows := rowsOf(t, "1,outcome,line:1,unavailable\n1,value,(1),10\n1,balance,1,10\n1,balance,2,10\n")
-		if v := Set(set, rows); v.Verdict != Pass || v.Score != 4 {
+		if v := Judge(set, rows); v.Verdict != Pass || v.Score != 4 {
 			t.Errorf("happened %t: %s, %g points: %q", happened, v.Verdict, v.Score, bad(v))
 		}
 		// Half of it is wrong in any case.
 		node(set, "n1").Balances[2], node(set, "n2").Balances[2] = 12, 12
-		if v := Set(set, rows); v.Verdict != Fail || v.Score != 0 {
+		if v := Judge(set, rows); v.Verdict != Fail || v.Score != 0 {
 			t.Errorf("half of it: %s, %g points", v.Verdict, v.Score)
 		}
 	}
@@ -116,17 +116,17 @@ func TestLateEffect(t *testing.T) {
 func TestRowsWithFreeOrder(t *testing.T) {
 	set := scene(t, "1,\"(1, 2, 10)\"\n,\"(2, 3, 15)\"\n", "committed", "insufficient_funds")
 	rows := rowsOf(t, "1,outcome,line:2,committed\n1,balance,2,5\n1,balance,3,25\n1,balance,1,0\n")
-	if v := Set(set, rows); v.Verdict != Fail {
+	if v := Judge(set, rows); v.Verdict != Fail {
 		t.Errorf("in order: %s, %g points", v.Verdict, v.Score)
 	}
 	set.Order = oracle.Free
 	// The history must allow it: both were in flight at the same time.
 	set.Calls[1].Start, set.Calls[1].End = set.Calls[0].Start, set.Calls[0].End
-	if v := Set(set, rows); v.Verdict != Pass || v.Score != 4 {
+	if v := Judge(set, rows); v.Verdict != Pass || v.Score != 4 {
 		t.Errorf("free: %s, %g points: %q", v.Verdict, v.Score, bad(v))
 	}
 	// A row that no order allows is a demand of its author.
-	if v := Set(set, rowsOf(t, "1,balance,2,7\n")); v.Verdict != Fail {
+	if v := Judge(set, rowsOf(t, "1,balance,2,7\n")); v.Verdict != Fail {
 		t.Errorf("a balance that cannot come about: %s", v.Verdict)
 	}
 }
@@ -136,12 +136,12 @@ func TestWaitsThatTimedOut(t *testing.T) {
 	late := record.Problem{Kind: record.NotCaughtUp, Clusters: []string{"c1"}, Nodes: []string{"n3"}, Text: "timed out after 5s waiting for node n3 to catch up"}
 	set := good(t)
 	set.Problems = []record.Problem{late, {Kind: record.NoStepDown, Nodes: []string{"n4"}, Text: "timed out"}}
-	if v := Set(set, nil); v.Verdict != Pass || v.Score != 1 {
+	if v := Judge(set, nil); v.Verdict != Pass || v.Score != 1 {
 		t.Errorf("everything is right at the end: %s %q", v.Verdict, bad(v))
 	}
 	// A live node has had time until the end.
 	node(set, "n3").Balances[1] = 7
-	if v := Set(set, nil); v.Verdict != Fail {
+	if v := Judge(set, nil); v.Verdict != Fail {
 		t.Errorf("a live node is behind: %s", v.Verdict)
 	}
 	// One that failed afterwards has not, if the wait was for its cluster.
@@ -153,7 +153,7 @@ func TestWaitsThatTimedOut(t *testing.T) {
 		failing(set, 4, "n3")
 		node(set, "n3").Balances[1], node(set, "n3").AppliedIndex = 7, 3
 		set.Problems = []record.Problem{{Kind: record.NotIdle, Clusters: c.clusters, Text: "timed out after 10s"}}
-		v := Set(set, nil)
+		v := Judge(set, nil)
 		if v.Verdict != c.want || !strings.Contains(strings.Join(bad(v), "\n"), string(c.want)+" balance 1@n3") {
 			t.Errorf("waited for %s: %s %q", c.clusters, v.Verdict, bad(v))
 		}
@@ -162,7 +162,7 @@ func TestWaitsThatTimedOut(t *testing.T) {
 	set = good(t)
 	node(set, "n8").Balances[25] = 11
 	set.Problems = []record.Problem{{Kind: record.NotIdleAtEnd, Clusters: []string{"c3"}, Text: "timed out after 10s"}}
-	if got := strings.Join(bad(Set(set, nil)), "\n"); !strings.Contains(got, "unknown balance 25@n8") {
+	if got := strings.Join(bad(Judge(set, nil)), "\n"); !strings.Contains(got, "unknown balance 25@n8") {
 		t.Errorf("got %s", got)
 	}
 }
@@ -175,11 +175,11 @@ func TestUnknownTookEffectLater(t *testing.T) {
 	}
 	set.Calls[1].Value = 10
 	set.Calls[0].End = 5 * time.Millisecond
-	if v := Set(set, nil); v.Verdict != Unknown {
+	if v := Judge(set, nil); v.Verdict != Unknown {
 		t.Errorf("%s: %q", v.Verdict, bad(v))
 	}
 	set.Calls[1].Value = 9 // neither before nor after
-	if v := Set(set, nil); v.Verdict != Fail {
+	if v := Judge(set, nil); v.Verdict != Fail {
 		t.Errorf("a value that nothing explains: %s: %q", v.Verdict, bad(v))
 	}
 	if set.Calls[0].Outcome != outcome.Unknown {
@@ -194,7 +194,7 @@ func TestUnanswered(t *testing.T) {
 		for i := range missing {
 			set.Calls[i].Outcome = outcome.Unknown
 		}
-		v := Set(set, rowsOf(t, "1,outcome,line:1,committed\n1,balance,1,7\n"))
+		v := Judge(set, rowsOf(t, "1,outcome,line:1,committed\n1,balance,1,7\n"))
 		if points := map[Verdict]float64{Pass: 2, Unknown: 1}[want]; v.Verdict != want || v.Score != points {
 			t.Errorf("%d of 3 transfers between clusters were not answered: %s, %g points: %q", missing, v.Verdict, v.Score, bad(v))
 		}
@@ -218,7 +218,7 @@ func TestResolvedWithoutQuorum(t *testing.T) {
 			node(set, "n4").Balances[11], node(set, "n6").Balances[11] = 10, 10
 			set.QuorumAtEnd, want = []string{"c1", "c3"}, Fail
 		}
-		if v := Set(set, rowsOf(t, "1,outcome,line:1,aborted\n")); v.Verdict != want || v.Score != map[Verdict]float64{Pass: 1}[want] {
+		if v := Judge(set, rowsOf(t, "1,outcome,line:1,aborted\n")); v.Verdict != want || v.Score != map[Verdict]float64{Pass: 1}[want] {
 			t.Errorf("quorum back %t: %s, %g points: %q", back, v.Verdict, v.Score, bad(v))
 		}
 	}
@@ -230,7 +230,7 @@ func TestRefusesEverything(t *testing.T) {
 	set := scene(t, "1,\"(1, 11, 3)\"\n,\"(1, 2, 3)\"\n", "aborted", "aborted")
 	set.Semantics = oracle.Course
 	rows := rowsOf(t, "1,outcome,line:2,committed\n1,balance,2,13\n")
-	if v := Set(set, rows); v.Verdict != Fail || v.Score != 0 {
+	if v := Judge(set, rows); v.Verdict != Fail || v.Score != 0 {
 		t.Errorf("a bank that refuses everything: %s, %g points: %q", v.Verdict, v.Score, bad(v))
 	}
 }
@@ -240,12 +240,12 @@ func TestFailedTogether(t *testing.T) {
 	set := scene(t, "1,\"(1, 2, 8)\"\n,\"(1, 3, 8)\"\n", "failed", "failed")
 	set.Order = oracle.Free
 	set.Calls[1].Start, set.Calls[1].End = set.Calls[0].Start, set.Calls[0].End
-	if v := Set(set, nil); v.Verdict != Fail {
+	if v := Judge(set, nil); v.Verdict != Fail {
 		t.Errorf("%s: %q", v.Verdict, bad(v))
 	}
 	set = scene(t, "1,\"(1, 2, 8)\"\n,\"(1, 3, 8)\"\n", "committed", "failed")
 	set.Order = oracle.Free
-	if v := Set(set, nil); v.Verdict != Pass {
+	if v := Judge(set, nil); v.Verdict != Pass {
 		t.Errorf("one of them: %s: %q", v.Verdict, bad(v))
 	}
 }
@@ -254,7 +254,7 @@ func TestFailedTogether(t *testing.T) {
 func TestCallWithoutCommand(t *testing.T) {
 	set := scene(t, "1,\"(1, 2, 3)\"\n,\"(1, 2, 30)\"\n", "committed", "failed")
 	set.Set.Commands = set.Set.Commands[:1]
-	if v := Set(set, nil); len(v.Checks) == 0 {
+	if v := Judge(set, nil); len(v.Checks) == 0 {
 		t.Error("no checks")
 	}
 }

@@ -116,7 +116,7 @@ func losing(set *record.Set, cluster string) {
 
 // byInvariants checks only the invariants of a set.
 func byInvariants(set *record.Set) SetVerdict {
-	v := Set(set, nil)
+	v := Judge(set, nil)
 	v.Checks = slices.DeleteFunc(v.Checks, func(c Check) bool { return c.Source != SourceInvariant })
 	v.Verdict = Pass
 	for _, c := range v.Checks {
@@ -154,7 +154,7 @@ func good(t *testing.T) *record.Set {
 }
 
 func TestCorrectRunPasses(t *testing.T) {
-	v := Set(good(t), nil)
+	v := Judge(good(t), nil)
 	if v.Verdict != Pass || v.Score != 1 || v.MaxScore != 1 || len(bad(v)) > 0 {
 		t.Errorf("got %s %g/%g %q", v.Verdict, v.Score, v.MaxScore, bad(v))
 	}
@@ -227,7 +227,7 @@ func TestInvariants(t *testing.T) {
 		t.Run(tc.name, func(t *testing.T) {
 			set := good(t)
 			tc.spoil(set)
-			v := Set(set, nil)
+			v := Judge(set, nil)
 			if v.Verdict != tc.want {
 				t.Errorf("verdict %s, want %s", v.Verdict, tc.want)
 			}
@@ -333,7 +333,7 @@ func TestKeptState(t *testing.T) {
 	for _, id := range []string{"n1", "n2", "n3"} {
 		node(set, id).Balances[1], node(set, id).Balances[2] = 3, 17
 	}
-	if v := Set(set, nil); v.Verdict != Pass {
+	if v := Judge(set, nil); v.Verdict != Pass {
 		t.Errorf("%q", bad(v))
 	}
 }
@@ -385,7 +385,7 @@ func TestExpectations(t *testing.T) {
 			if tc.spoil != nil {
 				tc.spoil(set)
 			}
-			v := Set(set, expected(tc.row+"\n"))
+			v := Judge(set, expected(tc.row+"\n"))
 			var got []Check
 			for _, c := range v.Checks {
 				if c.Source == SourceExpected {
@@ -415,7 +415,7 @@ func TestExpectationsOfAll(t *testing.T) {
 		t.Fatal(err)
 	}
 	var got []string
-	for _, c := range Set(good(t), rows).Checks {
+	for _, c := range Judge(good(t), rows).Checks {
 		if c.Source == SourceExpected {
 			got = append(got, fmt.Sprintf("%s %s %s: %s (%s)", c.Verdict, c.Check, c.Target, c.Actual, c.Message))
 		}
@@ -436,23 +436,23 @@ func TestScore(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if v := Set(good(t), es); v.Score != 7 || v.MaxScore != 10 || v.Verdict != Fail {
+	if v := Judge(good(t), es); v.Score != 7 || v.MaxScore != 10 || v.Verdict != Fail {
 		t.Errorf("got %s %g/%g, want fail 7/10", v.Verdict, v.Score, v.MaxScore)
 	}
 	broken := good(t)
 	node(broken, "n2").UndoRecords = 1
-	if v := Set(broken, es); v.Score != 0 || v.MaxScore != 10 {
+	if v := Judge(broken, es); v.Score != 0 || v.MaxScore != 10 {
 		t.Errorf("a failed invariant left %g/%g points", v.Score, v.MaxScore)
 	}
 	tenths, err := testset.ParseExpected("e.csv", []byte(strings.Repeat("1,balance,1,3,0.1\n", 10)))
 	if err != nil {
 		t.Fatal(err)
 	}
-	if v := Set(good(t), tenths); v.Score != 1 || v.MaxScore != 1 {
+	if v := Judge(good(t), tenths); v.Score != 1 || v.MaxScore != 1 {
 		t.Errorf("ten tenths are %v/%v", v.Score, v.MaxScore)
 	}
 	// Only the check of the oracle fails here.
-	if v := Set(scene(t, "1,\"(1, 2, 3)\"\n", "aborted"), nil); v.Verdict != Fail || v.Score != 0 {
+	if v := Judge(scene(t, "1,\"(1, 2, 3)\"\n", "aborted"), nil); v.Verdict != Fail || v.Score != 0 {
 		t.Errorf("a check of the oracle was ignored: %s %g", v.Verdict, v.Score)
 	}
 }
@@ -466,7 +466,7 @@ func TestUnfinishedSetIsUnknown(t *testing.T) {
 	set := good(t)
 	node(set, "n2").UndoRecords = 1
 	set.Unfinished = "the user interrupted it"
-	v := Set(set, es)
+	v := Judge(set, es)
 	if got := strings.Join(bad(v), "\n"); v.Verdict != Unknown || v.Score != 0 || v.MaxScore != 4 || got != "unknown finished set 1: the user interrupted it" {
 		t.Errorf("got %s, %g of %g points, %s", v.Verdict, v.Score, v.MaxScore, got)
 	}

@@ -39,7 +39,7 @@ func TestLevelsInFreeOrder(t *testing.T) {
 			if tc.spoil != nil {
 				tc.spoil(set)
 			}
-			got := bad(Set(set, nil))
+			got := bad(Judge(set, nil))
 			if tc.want == "" && len(got) > 0 || tc.want != "" && !slices.ContainsFunc(got, func(m string) bool { return strings.HasPrefix(m, "fail levels 1:") && strings.Contains(m, tc.want) }) {
 				t.Errorf("%q, want %q", got, tc.want)
 			}
@@ -56,12 +56,12 @@ func TestLevelsInOrder(t *testing.T) {
 		set.Calls[1].Batch, set.Calls[1].Value, set.Calls[1].Node = 2, 10, "n2"
 		return set
 	}
-	if got := bad(Set(wrong(), nil)); len(got) != 1 || !strings.HasPrefix(got[0], "fail value line:2") || !strings.Contains(got[0], "after a fault command none from before it") {
+	if got := bad(Judge(wrong(), nil)); len(got) != 1 || !strings.HasPrefix(got[0], "fail value line:2") || !strings.Contains(got[0], "after a fault command none from before it") {
 		t.Errorf("%q", got)
 	}
 	set := wrong()
 	set.Problems = []record.Problem{{Kind: record.NotCaughtUp, Clusters: []string{"c1"}, Nodes: []string{"n2"}, Text: "node n2 did not catch up"}}
-	if got := bad(Set(set, nil)); len(got) != 1 || !strings.HasPrefix(got[0], "unknown value line:2") {
+	if got := bad(Judge(set, nil)); len(got) != 1 || !strings.HasPrefix(got[0], "unknown value line:2") {
 		t.Errorf("%q", got)
 	}
 }

@@ -107,7 +107,7 @@ func TestMovedItems(t *testing.T) {
 		t.Run(tc.name, func(t *testing.T) {
 			set := tc.set(t)
 			tc.change(set)
-			got := bad(Set(set, nil))
+			got := bad(Judge(set, nil))
 			if len(tc.want) == 0 {
 				if len(got) > 0 {
 					t.Errorf("got %q", got)
@@ -142,7 +142,7 @@ func TestMoveWithoutAnswer(t *testing.T) {
 		set := moved(t)
 		set.Calls[1].Outcome, set.Calls[1].End = outcome.Unknown, set.Calls[1].Start+set.Deadline
 		tc.change(set)
-		if v := Set(set, nil); v.Verdict != tc.verdict || tc.verdict == Unknown && len(bad(v)) != 1 {
+		if v := Judge(set, nil); v.Verdict != tc.verdict || tc.verdict == Unknown && len(bad(v)) != 1 {
 			t.Errorf("%s: %s, want %s: %q", tc.name, v.Verdict, tc.verdict, bad(v))
 		}
 	}
@@ -154,7 +154,7 @@ func TestPlanThatSavesNothing(t *testing.T) {
 	set.Reshards[0].Planned, set.Reshards[0].Moves = nil, nil
 	relocate(set, 1, "c2", "c1")
 	relocate(set, 2, "c3", "c1")
-	v := Set(set, nil)
+	v := Judge(set, nil)
 	i := slices.IndexFunc(v.Checks, func(c Check) bool { return c.Remark })
 	if v.Verdict != Pass || i < 0 || !strings.Contains(v.Checks[i].Message, "saves none of 3 cross-shard transfers; moving 2 items would save 3") {
 		t.Errorf("%s: %+v %q", v.Verdict, v.Checks[max(i, 0)], bad(v))
@@ -167,13 +167,13 @@ func TestRowsOfMovedItems(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if got := bad(Set(moved(t), rows)); len(got) != 1 || !strings.Contains(got[0], "item 1 is in c2 at the end, not on n1") {
+	if got := bad(Judge(moved(t), rows)); len(got) != 1 || !strings.Contains(got[0], "item 1 is in c2 at the end, not on n1") {
 		t.Errorf("got %q", got)
 	}
 	if rows, err = testset.ParseExpected("e.csv", []byte("1,balance,1@n1,7\n")); err != nil {
 		t.Fatal(err)
 	}
-	if got := bad(Set(resharded(t), rows)); len(got) > 0 {
+	if got := bad(Judge(resharded(t), rows)); len(got) > 0 {
 		t.Errorf("got %q", got)
 	}
 }

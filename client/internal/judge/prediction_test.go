@@ -27,7 +27,7 @@ func fromOracle(v SetVerdict) []string {
 
 func TestOracleOnAGoodRun(t *testing.T) {
 	want := []string{"pass outcome line:1: ", "pass outcome line:2: ", "pass value line:3: ", "pass outcome line:4: ", "pass balance c1: ", "pass balance c2: ", "pass balance c3: "}
-	if diff := cmp.Diff(want, fromOracle(Set(good(t), nil))); diff != "" {
+	if diff := cmp.Diff(want, fromOracle(Judge(good(t), nil))); diff != "" {
 		t.Errorf("-want +got:\n%s", diff)
 	}
 }
@@ -91,7 +91,7 @@ func TestOracleMessages(t *testing.T) {
 		t.Run(tc.name, func(t *testing.T) {
 			set := good(t)
 			tc.spoil(set)
-			v := Set(set, nil)
+			v := Judge(set, nil)
 			var got []string
 			for _, c := range v.Checks {
 				if c.Source != SourceOracle || c.Verdict == Pass {
@@ -118,7 +118,7 @@ func TestOracleMessages(t *testing.T) {
 func TestGivenUpOpensWhatFollows(t *testing.T) {
 	set := scene(t, "1,\"(1, 2, 10)\"\n,\"(2, 11, 20)\"\n,(11)\n", "aborted", "insufficient_funds", "value")
 	set.Calls[0].Resolved = true
-	v := Set(set, nil)
+	v := Judge(set, nil)
 	if got := fromOracle(v); len(got) == 0 || !strings.HasPrefix(got[0], "unknown outcome line:1") || strings.Contains(strings.Join(got, " "), "fail") || v.Verdict != Unknown || v.Score != 0 {
 		t.Errorf("got %s %g %q", v.Verdict, v.Score, got)
 	}
@@ -144,21 +144,21 @@ func TestFailedLeaders(t *testing.T) {
 	set.Events = []record.Event{{Line: 2, Kind: record.LeaderFailed, Nodes: []string{"n2", "n5", "n9"}}}
 	set.LiveAtEnd = []string{"n1", "n3", "n4", "n6", "n7", "n8"}
 	node(set, "n2").Balances = nil
-	if v := Set(set, nil); v.Verdict != Pass {
+	if v := Judge(set, nil); v.Verdict != Pass {
 		t.Errorf("got %q", bad(v))
 	}
 	node(set, "n1").Balances = map[int64]int64{1: 10, 2: 10}
-	if got := strings.Join(fromOracle(Set(set, nil)), "\n"); !strings.Contains(got, "fail balance 1@n1: item 1 on n1: want 7") {
+	if got := strings.Join(fromOracle(Judge(set, nil)), "\n"); !strings.Contains(got, "fail balance 1@n1: item 1 on n1: want 7") {
 		t.Errorf("got %s", got)
 	}
 }
 
 func TestSemantics(t *testing.T) {
 	set := scene(t, "1,\"(1, 11, 4)\"\n,\"(11, 12, 14)\"\n", "committed", "aborted")
-	if v := Set(set, nil); v.Verdict != Fail {
+	if v := Judge(set, nil); v.Verdict != Fail {
 		t.Errorf("strict: %s", v.Verdict)
 	}
-	if v := Set(withSemantics(set, oracle.Course), nil); v.Verdict != Pass {
+	if v := Judge(withSemantics(set, oracle.Course), nil); v.Verdict != Pass {
 		t.Errorf("course: %q", bad(v))
 	}
 }
@@ -171,10 +171,10 @@ func TestOracleAndPoints(t *testing.T) {
 		t.Fatal(err)
 	}
 	set := scene(t, "1,\"(1, 2, 3)\"\n,\"(3, 11, 4)\"\n", "invalid", "committed")
-	if v := Set(set, rows[1:]); v.Verdict != Fail || v.Score != 3 || v.MaxScore != 3 {
+	if v := Judge(set, rows[1:]); v.Verdict != Fail || v.Score != 3 || v.MaxScore != 3 {
 		t.Errorf("got %s, %g of %g", v.Verdict, v.Score, v.MaxScore)
 	}
-	if v := Set(set, nil); v.Verdict != Fail || v.Score != 0 || v.MaxScore != 1 {
+	if v := Judge(set, nil); v.Verdict != Fail || v.Score != 0 || v.MaxScore != 1 {
 		t.Errorf("without rows: got %s, %g of %g", v.Verdict, v.Score, v.MaxScore)
 	}
 }
@@ -192,7 +192,7 @@ func TestLargeSetIsSummedUp(t *testing.T) {
 		outcomes[i] = "committed"
 	}
 	set := scene(t, csv.String(), outcomes...)
-	got := fromOracle(Set(set, nil))
+	got := fromOracle(Judge(set, nil))
 	if diff := cmp.Diff([]string{"pass outcome *: ", "pass balance c1: "}, got[:2]); diff != "" || len(got) > 4 {
 		t.Errorf("-want +got of %d:\n%s", len(got), diff)
 	}
@@ -201,7 +201,7 @@ func TestLargeSetIsSummedUp(t *testing.T) {
 			set.Calls[i].Outcome = outcome.Unavailable
 		}
 	}
-	got = fromOracle(Set(set, nil))
+	got = fromOracle(Judge(set, nil))
 	if len(got) > 40 || !strings.HasPrefix(got[maxListed], "fail outcome more: 980 more commands with a wrong outcome") {
 		t.Errorf("%d checks: %q", len(got), got[min(maxListed, len(got)-1)])
 	}

@@ -30,7 +30,7 @@ func TestReplication(t *testing.T) {
 			set.Calls[i].Reached = c.reached[i]
 		}
 		set.Unseen = c.unseen
-		v := Set(set, nil)
+		v := Judge(set, nil)
 		if v.Verdict != c.want || (v.Score == 1) != (c.want == Pass) {
 			t.Errorf("%s: %s, %g points: %q", c.name, v.Verdict, v.Score, bad(v))
 		}

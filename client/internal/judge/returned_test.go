@@ -43,7 +43,7 @@ func TestCameBack(t *testing.T) {
 			if semantics == record.SemanticsStrict && want == Pass {
 				want = Fail
 			}
-			if v := Set(set, nil); v.Verdict != want {
+			if v := Judge(set, nil); v.Verdict != want {
 				t.Errorf("%s, %s: %s, want %s: %q", tc.name, semantics, v.Verdict, want, bad(v))
 			}
 		}
@@ -60,7 +60,7 @@ func TestCameBackWithTheSet(t *testing.T) {
 		}
 		node(set, "n3").Balances, node(set, "n3").AppliedIndex = map[int64]int64{1: own, 2: 10}, 4
 		rows := rowsOf(t, "1,balance,1,6,1\n")
-		if v := Set(set, rows); v.Verdict != want || want == Pass && v.Score != 1 {
+		if v := Judge(set, rows); v.Verdict != want || want == Pass && v.Score != 1 {
 			t.Errorf("item 1 is %d on n3: %s, want %s, %g points: %q", own, v.Verdict, want, v.Score, bad(v))
 		}
 	}
@@ -74,7 +74,7 @@ func TestOverdrawnBefore(t *testing.T) {
 		for _, id := range []string{"n1", "n2", "n3"} {
 			node(set, id).Balances[1] = now
 		}
-		got := strings.Join(bad(Set(set, nil)), "\n")
+		got := strings.Join(bad(Judge(set, nil)), "\n")
 		if now == -1 && got != "" || strings.Contains(got, "overdraft") != (want != "") || !strings.Contains(got, want) {
 			t.Errorf("-1 became %d: %s", now, got)
 		}

@@ -17,12 +17,6 @@ func FoundStuck(set *record.Set) bool {
 	return slices.ContainsFunc(set.Problems, func(p record.Problem) bool { return p.Watched > 0 })
 }
 
-// StayedStuck reports whether a set shows that waiting does not help this bank: it did not come to
-// rest, and it failed as a right bank does not, however slow it is.
-func StayedStuck(set *record.Set, v *SetVerdict) bool {
-	return EndedRestless(set) && v.Verdict == Fail && !Slowness(v)
-}
-
 // longWatch is far longer than an election. Such a watch has measured the machine while the bank was stuck, which says
 // more than any measurement afterwards.
 const longWatch = 30 * time.Second

@@ -77,6 +77,13 @@ const CheckProcess = "process"
 // CheckCleanEnd is the name of the check that no lock or open transaction is left at the end of a set.
 const CheckCleanEnd = "clean end"
 
+// The rules that checks and causes share.
+const (
+	replicaRule  = "every live replica applies all entries that its cluster committed, in the same order"
+	workRule     = "a cluster with a majority of live nodes executes valid transfers"
+	electionRule = "a cluster with a majority of live nodes elects a leader"
+)
+
 // kinds has the source and the name of the checks of each kind, and the rule that all of them share.
 var kinds = [...]struct{ source, name, rule string }{
 	kindNotRun:        {source: SourceInvariant, name: "run"},
@@ -117,7 +124,7 @@ var kinds = [...]struct{ source, name, rule string }{
 	kindNodeBalance:  {source: SourceOracle, name: testset.CheckBalance},
 	kindLevels:       {source: SourceOracle, name: "levels"},
 	kindFewCommitted: {source: SourceOracle, name: "committed"},
-	kindStuck:        {SourceOracle, CheckProgress, noLeader.rule},
+	kindStuck:        {SourceOracle, CheckProgress, electionRule},
 	kindRow:          {source: SourceExpected},
 
 	kindWitness:         {source: SourceOracle, name: CheckWitness},
@@ -243,3 +250,11 @@ func touched(lines []int) string {
 func inBrackets(message string) string { return claimed(message != "", " (%s)", message) }
 
 func reasonOr(s string) string { return cmp.Or(s, "no reason given") }
+
+// claimed returns a text if a condition holds, and otherwise "".
+func claimed(holds bool, format string, args ...any) string {
+	if !holds {
+		return ""
+	}
+	return fmt.Sprintf(format, args...)
+}

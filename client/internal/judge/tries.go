@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"paxbank/client/record"
+	"paxbank/client/testset"
 )
 
 // This file has the one rule for tries: a try is void only if it was held up, and a delay could explain
@@ -133,4 +134,31 @@ func TryOf(set *record.Set, v *SetVerdict, contention float64) record.Try {
 		t.Found = append(t.Found, record.Found{Title: c.Title, Line: c.Line, Command: c.Command, Evidence: c.Evidence})
 	}
 	return t
+}
+
+// StayedStuck reports whether a set shows that waiting does not help this bank: it did not come to
+// rest, and it failed as a right bank does not, however slow it is.
+func StayedStuck(set *record.Set, v *SetVerdict) bool {
+	return EndedRestless(set) && v.Verdict == Fail && !Slowness(v)
+}
+
+// Reading says whether more time can change the verdict of what a console has shown so far.
+type Reading struct {
+	Verdict Verdict
+	// Mendable: it does not pass, and transfers or messages that are under way could still make it right.
+	Mendable bool
+	// Void: it does not pass, and the try would not count if other sets have held it up.
+	Void bool
+	// LeftOut are the transfers that a pass takes as not committed. It rests on their never taking effect.
+	LeftOut []int
+}
+
+// Read judges a reading of a console's set, for the loop that waits until it is settled.
+func Read(set *record.Set, expected []testset.Expectation) Reading {
+	j := examine(set, expected, historySteps)
+	if j.verdict != Pass {
+		void := Void(set, &SetVerdict{Verdict: j.verdict}, OwnLoad)
+		return Reading{Verdict: j.verdict, Mendable: MayStillPass(set), Void: void}
+	}
+	return Reading{Verdict: Pass, LeftOut: j.printed.leftOut()}
 }

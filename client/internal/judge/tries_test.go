@@ -66,8 +66,7 @@ func TestSlowness(t *testing.T) {
 		c.change(r)
 		for _, semantics := range []string{"strict", "course"} {
 			r.Semantics = semantics
-			v := Set(r, nil)
-			Find(r, nil, &v)
+			v := Judge(r, nil)
 			if v.Verdict == Pass || Slowness(&v) != c.want {
 				t.Errorf("%s, %s: %s, a busy machine explains it: %v, want %v:%s", c.name, semantics, v.Verdict, !c.want, c.want, shown(&v))
 			}
@@ -80,8 +79,8 @@ func TestSlownessOfMistakes(t *testing.T) {
 	file, top := course(t)
 	b := &bank{t: t, top: top, mistakes: []string{"aborted-without-reason", "commit-without-majority"}, fault: "pause"}
 	r := b.run(&file.Sets[3], nil)
-	v := Set(r, nil)
-	if Find(r, nil, &v); len(v.Causes) != 2 || Slowness(&v) {
+	v := Judge(r, nil)
+	if len(v.Causes) != 2 || Slowness(&v) {
 		t.Errorf("a commit without a majority is put down to a busy machine:%s", shown(&v))
 	}
 	paths, err := filepath.Glob("testdata/*.jsonl")
@@ -92,8 +91,7 @@ func TestSlownessOfMistakes(t *testing.T) {
 		run := recorded(t, path)
 		for i := range run.Sets {
 			set := &run.Sets[i]
-			v := Set(set, nil)
-			Find(set, nil, &v)
+			v := Judge(set, nil)
 			name, _, _ := strings.Cut(filepath.Base(path), ".")
 			want := name == noReason.name || name == lateLeader.name
 			if v.Verdict == Fail && Slowness(&v) != want {

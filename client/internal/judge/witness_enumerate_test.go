@@ -228,7 +228,7 @@ func TestWitnessAgreesWithEnumeration(t *testing.T) {
 				want = Pass
 			}
 		}
-		if v := Set(s.record(shown), nil); v.Verdict != want {
+		if v := Judge(s.record(shown), nil); v.Verdict != want {
 			t.Errorf("seed %d: %s, want %s: %+v shows %v: %s", seed, v.Verdict, want, *s, shown, v.Checks[0].Message)
 		}
 		seen[want]++

@@ -115,7 +115,7 @@ func TestWitness(t *testing.T) {
 			}
 			set := shownSet(t, c.rules, text)
 			carry.Begin(set)
-			v = Set(set, nil)
+			v = Judge(set, nil)
 			carry.End(set)
 		}
 		if v.Verdict != c.want || !strings.Contains(fmt.Sprint(v.Checks), c.says) {
@@ -139,7 +139,7 @@ func TestAnsweredTransfersNeedAWinner(t *testing.T) {
 			}
 			set.Nodes, set.LiveAtEnd = append(set.Nodes, node), append(set.LiveAtEnd, node.ID)
 		}
-		if v := Set(set, nil); v.Verdict != want || want == Fail && v.Checks[0].Actual != WithoutReason {
+		if v := Judge(set, nil); v.Verdict != want || want == Fail && v.Checks[0].Actual != WithoutReason {
 			t.Errorf("first %s: %s: %+v", first, v.Verdict, v.Checks[0])
 		}
 	}
@@ -151,7 +151,7 @@ func TestStaleNodeCostsOneSet(t *testing.T) {
 	for i, text := range []string{"(1,2,1) LF (1,2,1) || 1=9/9/8 2=11/11/12", "(1,2,3) || 1=5 2=15", "(1,2,1) || 1=5/4/5 2=15/16/15", "(1,2,1) || 1=3 2=17"} {
 		set := shownSet(t, outcome.Rules{NoLockAborts: true}, text)
 		carry.Begin(set)
-		if v := Set(set, nil); v.Verdict != []Verdict{Fail, Pass}[i%2] {
+		if v := Judge(set, nil); v.Verdict != []Verdict{Fail, Pass}[i%2] {
 			t.Errorf("%s: %s: %s", text, v.Verdict, v.Checks[0].Message)
 		}
 		carry.End(set)
@@ -257,13 +257,13 @@ func TestKeptSetsOfARightBankPass(t *testing.T) {
 			set := b.set()
 			story += fmt.Sprintln(set.Set.Live, firstFew(set.Set.Commands, 9, func(c testset.Command) string { return cmp.Or(c.Text, "LF") }), b.nodes, len(set.Console.Balances))
 			carry.Begin(set)
-			if v := Set(set, nil); v.Verdict != Pass {
+			if v := Judge(set, nil); v.Verdict != Pass {
 				t.Errorf("seed %d: %s: %s\n%s", seed, v.Verdict, v.Checks[0].Message, story)
 				break
 			}
 			carry.End(set)
 			set.Console.Balances[b.r.IntN(len(set.Console.Balances))].Balance = 700
-			if v := Set(set, nil); v.Verdict != Fail {
+			if v := Judge(set, nil); v.Verdict != Fail {
 				t.Errorf("seed %d: %s with a balance of 700\n%s", seed, v.Verdict, story)
 			}
 		}
@@ -347,7 +347,7 @@ func TestFaultsAcrossKeptSets(t *testing.T) {
 			carry.Begin(set)
 			// Silent nodes can leave open what a set began with.
 			undecidable = undecidable || len(console.Balances) == 0 || len(set.Console.Open) > 0
-			v := Set(set, nil)
+			v := Judge(set, nil)
 			if verdicts[v.Verdict]++; v.Verdict == Fail || v.Verdict == Unknown && !undecidable {
 				t.Errorf("seed %d: %s: %s\n%s", seed, v.Verdict, v.Checks[0].Message, story)
 				break
@@ -355,7 +355,7 @@ func TestFaultsAcrossKeptSets(t *testing.T) {
 			if !undecidable {
 				lost := &console.Balances[b.r.IntN(len(console.Balances))]
 				lost.Balance -= 1 + b.r.Int64N(3)
-				if carry.Begin(&damaged); Set(&damaged, nil).Verdict == Pass {
+				if carry.Begin(&damaged); Judge(&damaged, nil).Verdict == Pass {
 					t.Errorf("seed %d: pass with %+v\n%s", seed, *lost, story)
 				}
 			}
@@ -389,7 +389,7 @@ func TestAnswersGuideTheSearch(t *testing.T) {
 		}
 		set.Nodes, set.LiveAtEnd = append(set.Nodes, node), append(set.LiveAtEnd, node.ID)
 	}
-	if v := Set(set, nil); v.Verdict != Pass {
+	if v := Judge(set, nil); v.Verdict != Pass {
 		t.Errorf("%s: %+v", v.Verdict, v.Checks[0])
 	}
 	v := &evidence{index: newIndex(set)}
@@ -421,7 +421,7 @@ func BenchmarkWitness(b *testing.B) {
 		}
 		b.Run(fmt.Sprintf("%s/%d-on-%d", c.name, c.transfers, c.items), func(b *testing.B) {
 			for b.Loop() {
-				if v := Set(set, nil); v.Verdict != Pass {
+				if v := Judge(set, nil); v.Verdict != Pass {
 					b.Fatal(v.Checks[0].Message)
 				}
 			}
