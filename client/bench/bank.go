@@ -157,15 +157,18 @@ func (b *bank) leader(cluster int) int { return int(b.leaders[cluster].Load()) }
 // named, or to the next node. found reports whether it named another node. A concurrent
 // redirection is kept.
 func (b *bank) redirect(cluster, asked int, named string) (found bool) {
-	peers := b.clusters[cluster]
-	next := (asked + 1) % len(peers)
-	for i, p := range peers {
-		if p.id == named && i != asked {
-			next, found = i, true
-		}
-	}
+	next, found := nextToAsk(b.clusters[cluster], asked, named)
 	b.leaders[cluster].CompareAndSwap(int32(asked), int32(next))
 	return found
+}
+
+// nextToAsk returns the position of the leader that a node has named, or else of the node after it.
+func nextToAsk(peers []*peer, asked int, named string) (next int, found bool) {
+	next = slices.IndexFunc(peers, func(p *peer) bool { return p.id == named })
+	if next < 0 || next == asked {
+		return (asked + 1) % len(peers), false
+	}
+	return next, true
 }
 
 // each calls do for all nodes concurrently and returns the first error in their order.
@@ -183,20 +186,21 @@ func (b *bank) each(ctx context.Context, timeout time.Duration, do func(context.
 // reset configures all nodes with a fresh bank in a new epoch, makes them live and waits
 // for the leader of every cluster.
 func (b *bank) reset(ctx context.Context) error {
-	var epoch, hash atomic.Uint64
+	var hash atomic.Uint64
 	err := b.each(ctx, callTimeout, func(ctx context.Context, p *peer) error {
 		st, err := pb.NewControlClient(p.connection()).Status(ctx, &pb.StatusRequest{}, grpc.WaitForReady(true))
 		if err != nil {
 			return fmt.Errorf("no answer to Status: %w", err)
 		}
-		for old := epoch.Load(); st.GetEpoch() > old && !epoch.CompareAndSwap(old, st.GetEpoch()); old = epoch.Load() {
-		}
+		b.mu.Lock()
+		defer b.mu.Unlock()
+		b.epoch = max(b.epoch, st.GetEpoch())
 		return nil
 	})
 	if err != nil {
 		return err
 	}
-	b.epoch = max(epoch.Load(), b.epoch) + 1
+	b.epoch++
 	err = b.each(ctx, resetTimeout, func(ctx context.Context, p *peer) error {
 		r, err := pb.NewControlClient(p.connection()).Configure(ctx, &pb.ConfigureRequest{NodeId: p.id, Topology: b.told(p.id), Epoch: b.epoch})
 		if err != nil {

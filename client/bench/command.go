@@ -117,25 +117,30 @@ type Env struct {
 
 // Check returns what is wrong with the flags. It creates nothing.
 func (c *Command) Check(env Env) error {
+	_, err := c.checked(env)
+	return err
+}
+
+// checked checks the flags, and returns the benchmarks that they ask for.
+func (c *Command) checked(env Env) ([]*point, error) {
 	if c.Repeat < 1 {
-		return errors.New("--repeat must be at least 1")
+		return nil, errors.New("--repeat must be at least 1")
 	}
 	if c.CPUProfile != "" {
 		if _, err := os.Stat(filepath.Dir(c.CPUProfile)); err != nil {
-			return fmt.Errorf("--cpuprofile: %w", err)
+			return nil, fmt.Errorf("--cpuprofile: %w", err)
 		}
 	}
 	if c.Serve {
 		if err := checkServe(c.Preset, env.Flags); err != nil {
-			return err
+			return nil, err
 		}
 	}
 	if c.Preset == costPreset {
-		_, err := c.checkCost(&env)
-		return err
+		plan, err := c.checkCost(&env)
+		return []*point{{command: *c, env: env, plan: plan}}, err
 	}
-	_, err := c.points(env)
-	return err
+	return c.points(env)
 }
 
 // Run runs the benchmark and returns the exit code: 0 when every run passed, 1
@@ -162,13 +167,7 @@ func (c *Command) Run(ctx context.Context, env Env) (exitCode int, err error) {
 	if env.Processes == nil {
 		env.Processes = func(*launch.Processes) {}
 	}
-	if err := c.Check(env); err != nil {
-		return exitUsage, err
-	}
-	if c.Preset == costPreset {
-		return c.cost(ctx, env)
-	}
-	points, err := c.points(env)
+	points, err := c.checked(env)
 	if err != nil {
 		return exitUsage, err
 	}
@@ -186,6 +185,8 @@ func (c *Command) Run(ctx context.Context, env Env) (exitCode int, err error) {
 	switch {
 	case c.Serve:
 		return serve(ctx, points[0])
+	case c.Preset == costPreset:
+		return c.cost(ctx, env, points[0].plan)
 	case c.Sweep != "":
 		return c.sweep(ctx, env, points)
 	}

@@ -53,11 +53,7 @@ func (c *Command) checkCost(env *Env) (*plan, error) {
 func (p *plan) transferKinds() []kind { return []kind{intra, cross}[:min(2, len(p.topology.Clusters))] }
 
 // cost runs the preset cost, and returns the exit code.
-func (c *Command) cost(ctx context.Context, env Env) (int, error) {
-	p, err := c.checkCost(&env)
-	if err != nil {
-		return exitUsage, err
-	}
+func (c *Command) cost(ctx context.Context, env Env, p *plan) (int, error) {
 	result, err := measureCost(ctx, p, env)
 	switch {
 	case ctx.Err() != nil:

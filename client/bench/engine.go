@@ -177,7 +177,7 @@ func (e *engine) recordEffect(o *op) {
 	if e.places != nil {
 		e.delta[e.layout.ordinalOf(o.from)].Add(-o.amount)
 		e.delta[e.layout.ordinalOf(o.to)].Add(o.amount)
-	} else if o.kind != read {
+	} else {
 		e.delta[e.layout.clusters[o.cluster].ordinal(o.from)].Add(-o.amount)
 		e.delta[e.layout.clusters[o.peer].ordinal(o.to)].Add(o.amount)
 	}

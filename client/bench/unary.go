@@ -74,16 +74,6 @@ func (c *caller) execute(ctx context.Context, o *op) outcome {
 	p := unaryCall{caller: c, op: o}
 	out := p.sendWithRetry(ctx)
 	now := e.now()
-	if out == committed {
-		e.completed.Add(1)
-		e.recordEffect(o)
-		if o.kind != read {
-			l := e.workers[o.cluster]
-			l.mu.Lock()
-			l.recordCommit(p.sent, now)
-			l.mu.Unlock()
-		}
-	}
 	c.record.Lock()
 	c.record.end(o, out, now, e.inWindow(o, now))
 	if out == committed {
@@ -138,15 +128,23 @@ func (p *unaryCall) sendWithRetry(ctx context.Context) outcome {
 
 // conclude takes in the answer that has decided the operation.
 func (p *unaryCall) conclude(a *answer) outcome {
-	e, out := p.engine, countedAs(a.Meaning)
-	if out == committed {
-		e.heard.add(p.op.client, int(p.op.cluster), a.index)
-		e.heard.add(p.op.client, int(p.op.peer), a.peerIndex)
-		if p.op.kind == read {
-			e.reads.check(p.op.from, a.balance)
-		}
+	if out := countedAs(a.Meaning); out != committed {
+		return out
 	}
-	return out
+	e, o := p.engine, p.op
+	e.completed.Add(1)
+	e.heard.add(o.client, int(o.cluster), a.index)
+	e.heard.add(o.client, int(o.peer), a.peerIndex)
+	if o.kind == read {
+		e.reads.check(o.from, a.balance)
+		return committed
+	}
+	e.recordEffect(o)
+	w := e.workers[o.cluster]
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	w.recordCommit(p.sent, e.now())
+	return committed
 }
 
 // send makes one attempt. left is the time until the deadline of the operation. An attempt

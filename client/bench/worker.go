@@ -2,7 +2,6 @@ package bench
 
 import (
 	"context"
-	"slices"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -180,9 +179,8 @@ func (w *worker) tryNext(asked int, named string) {
 	if w.stream != nil && w.stream.peer == asked {
 		w.stream = nil // transfers in flight on it may still be answered
 	}
-	next := slices.IndexFunc(w.peers, func(p *peer) bool { return p.id == named })
-	if next < 0 || next == asked {
-		next = (asked + 1) % len(w.peers)
+	next, found := nextToAsk(w.peers, asked, named)
+	if !found {
 		w.resumeAt = w.engine.now() + int64(retryPause)
 	}
 	w.leader = next
