@@ -110,7 +110,7 @@ func TestAcceptedPointsAndSweepsOpen(t *testing.T) {
 	testenv.Long(t)
 	testenv.Need(t, "tar", "gzip")
 	t.Parallel()
-	client, dir := testenv.Program(t, "client"), t.TempDir()
+	client, dir := filepath.Join(testenv.Programs(t, "client", "server"), "client"), t.TempDir()
 	testenv.Run(t, "testdata", "tar", "-xzf", "a222d298.tar.gz", "-C", dir)
 	for range 2 { // the second reads what the first has stored
 		out := testenv.Run(t, dir, client, "grade", "--suite", "local.yaml")
@@ -123,7 +123,7 @@ func TestAcceptedPointsAndSweepsOpen(t *testing.T) {
 		}
 	}
 
-	values, _ := filepath.Glob(filepath.Join(dir, "swept/bench/2*/*/bench.json")) // the pattern is valid
+	values, _ := filepath.Glob(filepath.Join(dir, "swept/bench/2*/rate-*")) // the pattern is valid
 	if len(values) != 2 {
 		t.Fatalf("the sweep has the benchmarks %q", values)
 	}
