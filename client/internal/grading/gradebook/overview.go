@@ -27,7 +27,7 @@ func (c *Class) writeWorkbook() error {
 
 // Overview converts the class for its page and its workbook.
 func (c *Class) Overview() *overview.Class {
-	o := &overview.Class{Name: c.Suite.Name, Max: c.Suite.Max(), Doubts: slices.Concat(c.limits(), c.doubtful()), Overrides: c.overridesFile()}
+	o := &overview.Class{Name: c.Suite.Name, Max: c.Suite.Max(), Doubts: c.doubtful(), Limits: c.limits(), Overrides: c.overridesFile()}
 	for i := range c.Suite.Sections {
 		sec := &c.Suite.Sections[i]
 		column := overview.Section{Name: sec.Name, Max: sec.Max()}

@@ -11,6 +11,8 @@ type Class struct {
 	DescribeAll string   // the command that describes all submissions that need it, if there are several
 	// AcceptAll is the line of the overrides that accepts all certain points, or "". Overrides says where it goes.
 	AcceptAll, Overrides string
+	// Limits say whose scores a limit of paxbank affects.
+	Limits []string
 }
 
 // Section is a section of the suite.
