@@ -1,6 +1,7 @@
 package bench
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -14,6 +15,7 @@ import (
 	"google.golang.org/grpc/codes"
 	"google.golang.org/grpc/status"
 
+	"paxbank/client/internal/nodes/waiting"
 	"paxbank/client/links"
 	"paxbank/client/quota"
 	"paxbank/client/rpc"
@@ -332,23 +334,21 @@ func (b *bank) awaitIdle(ctx context.Context) error {
 			if !b.quorum(c) {
 				continue
 			}
-			first := uint64(0)
-			for i, p := range b.liveIn(c) {
+			var first *pb.StatusReply
+			for _, p := range b.liveIn(c) {
 				st, err := b.status(ctx, p)
 				if err != nil {
 					return "the status of node " + p.id
 				}
-				if i == 0 {
-					first = st.GetAppliedIndex()
-				}
+				first = cmp.Or(first, st)
 				if st.GetAppliedIndex() != last[p.id] {
 					polls[p.id], last[p.id] = 0, st.GetAppliedIndex()
 				}
 				polls[p.id]++
 				reported = reported || st.GetQuiet()
-				switch {
-				case st.GetAppliedIndex() != first || st.GetAppliedIndex() != st.GetCommitIndex():
-					return fmt.Sprintf("node %s to apply all entries (%d of %d)", p.id, st.GetAppliedIndex(), max(first, st.GetCommitIndex()))
+				switch missing := waiting.Behind(b.topology.Clusters[c].ID, st, first); {
+				case missing != "":
+					return missing
 				case all && st.GetLocks()+st.GetUndoRecords()+st.GetPrepared()+st.GetDecided() > 0:
 					return fmt.Sprintf("node %s to finish two-phase commit", p.id)
 				case !st.GetQuiet() && (reported && all || polls[p.id] < stablePolls):

@@ -18,6 +18,7 @@ import (
 	"google.golang.org/protobuf/types/descriptorpb"
 
 	"paxbank/client/escape"
+	"paxbank/client/internal/nodes/waiting"
 )
 
 // serveFlags choose the bank and its nodes. All other flags are about a load.
@@ -60,10 +61,8 @@ func serve(ctx context.Context, p *point) (exitCode int, err error) {
 	}
 	told := map[string]bool{}
 	for len(told) < len(s.bank.nodes) {
-		select {
-		case <-ctx.Done():
+		if !waiting.Pause(ctx, endedInterval) {
 			return exitPass, nil
-		case <-time.After(endedInterval):
 		}
 		for id, reason := range s.processes.Ended() {
 			if !told[id] {

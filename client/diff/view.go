@@ -129,7 +129,7 @@ func (v *view) unlisted(incomplete bool) finding {
 // node returns the state of a node; nil if it did not answer.
 func (v *view) node(id string) *record.Node {
 	for i := range v.set.Nodes {
-		if s := &v.set.Nodes[i]; s.ID == id && s.Reachable && s.Err == "" {
+		if s := &v.set.Nodes[i]; s.ID == id && s.Complete() {
 			return s
 		}
 	}

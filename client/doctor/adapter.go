@@ -80,8 +80,7 @@ func (s *suite) standIn(ctx context.Context, n *node) bool {
 	if !n.wantsRoster.Load() || s.sendRoster(ctx, &pb.Roster{StandIns: s.standIns}) != nil {
 		return false
 	}
-	st, err := n.status(ctx)
-	return err == nil && st.GetReady()
+	return n.ready(ctx)
 }
 
 // sendRoster adds the live nodes to a roster and sends it to those that have asked for it.

@@ -11,6 +11,7 @@ import (
 
 	"google.golang.org/protobuf/proto"
 
+	"paxbank/client/internal/nodes/waiting"
 	"paxbank/internal/topologypb"
 	pb "paxbank/proto/paxbank/v1"
 )
@@ -178,7 +179,7 @@ func (s *suite) leaders(ctx context.Context) error {
 func (s *suite) leader(ctx context.Context, among []*node) (leader *node, err error) {
 	elected := func(ctx context.Context) (bool, string) {
 		for _, n := range among {
-			if st, err := n.status(ctx); err == nil && st.GetReady() {
+			if n.ready(ctx) {
 				leader = n
 				return true, ""
 			}
@@ -335,9 +336,8 @@ func (s *suite) awaitIdle(ctx context.Context) (reportedIdle bool, err error) {
 					return false, "the status of node " + n.id
 				}
 				first = cmp.Or(first, st)
-				if st.GetAppliedIndex() != first.GetAppliedIndex() || st.GetAppliedIndex() != st.GetCommitIndex() {
-					return false, fmt.Sprintf("node %s to catch up with its cluster (applied %d, committed %d; %s applied %d)",
-						n.id, st.GetAppliedIndex(), st.GetCommitIndex(), first.GetNodeId(), first.GetAppliedIndex())
+				if missing := waiting.Behind(s.top.Clusters[c].ID, st, first); missing != "" {
+					return false, missing
 				}
 				at := fmt.Sprint(st.GetLastIndex(), st.GetCommitIndex(), st.GetAppliedIndex())
 				if polls[n]++; at != last[n] {

@@ -209,14 +209,13 @@ func pickItems(t *topology.Topology) ([][2]int64, error) {
 	items := make([][2]int64, len(t.Clusters))
 	for c, cl := range t.Clusters {
 		var sender, other int64
-		for _, r := range t.Items.Ranges {
-			for item := r.First; r.Cluster == c && item <= r.Last && (sender == 0 || other == 0); item++ {
-				switch {
-				case sender == 0 && t.Balance(item) >= minBalance:
-					sender = item
-				case other == 0:
-					other = item
-				}
+		for item := range t.Items.Of(c) {
+			if sender == 0 && t.Balance(item) >= minBalance {
+				sender = item
+			} else if other == 0 {
+				other = item
+			} else if sender != 0 {
+				break
 			}
 		}
 		if sender == 0 || other == 0 {

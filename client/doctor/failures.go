@@ -7,6 +7,7 @@ import (
 	"slices"
 	"time"
 
+	"paxbank/client/internal/nodes/waiting"
 	pb "paxbank/proto/paxbank/v1"
 )
 
@@ -184,7 +185,7 @@ func (s *suite) awaitCaughtUp(ctx context.Context, n *node) error {
 		if leader == nil {
 			return false, "a ready leader"
 		}
-		return back.GetAppliedIndex() >= leader.GetCommitIndex() && (back.GetLeader() == leader.GetNodeId() || back.GetReady()),
+		return waiting.CaughtUp(back, leader),
 			fmt.Sprintf("node %s to catch up with %s (applied %d of %d; it names leader %q)",
 				n.id, leader.GetNodeId(), back.GetAppliedIndex(), leader.GetCommitIndex(), back.GetLeader())
 	})
@@ -223,7 +224,7 @@ func (s *suite) checkNoQuorum(ctx context.Context, left []*node) {
 			if err != nil {
 				return false, "the status of node " + n.id
 			}
-			if st.GetReady() || st.GetLeader() != "" || st.GetQuorum() {
+			if !waiting.SteppedDown(st) {
 				return false, fmt.Sprintf("node %s to notice that its cluster has no majority (ready %t, leader %q, quorum %t)",
 					n.id, st.GetReady(), st.GetLeader(), st.GetQuorum())
 			}
@@ -237,19 +238,23 @@ func (s *suite) checkNoQuorum(ctx context.Context, left []*node) {
 	n := left[0]
 	start := time.Now()
 	r, err := s.submitWithoutQuorum(ctx, n)
-	if err != nil && !refused(err) {
-		s.wrong(majority, "Submit at node %s, after %s: %s", n.id, elapsed(start), errorText(err))
-	} else if err == nil && !saysUnavailable(r.GetResult(), r.GetLeader()) {
-		s.wrong(majority, "Submit at node %s: %s", n.id, answer(r))
-	}
+	s.wantUnavailable("Submit at node "+n.id, start, r, r.GetLeader(), err)
 	start = time.Now()
-	read, err := s.readAt(ctx, n, s.from, shortDeadline)
-	if err != nil && !refused(err) && !unimplemented(err) {
-		s.wrong(majority, "Read at node %s, after %s: %s", n.id, elapsed(start), errorText(err))
-	} else if err == nil && !saysUnavailable(read.GetResult(), read.GetLeader()) {
-		s.wrong(majority, "Read at node %s: %s", n.id, answer(read))
+	if read, err := s.readAt(ctx, n, s.from, shortDeadline); !unimplemented(err) {
+		s.wantUnavailable("Read at node "+n.id, start, read, read.GetLeader(), err)
 	}
 	s.ok(majority)
+}
+
+// wantUnavailable checks the answer of a node without a majority.
+func (s *suite) wantUnavailable(call string, start time.Time, r reply, leader string, err error) {
+	switch {
+	case refused(err):
+	case err != nil:
+		s.wrong(majority, "%s, after %s: %s", call, elapsed(start), errorText(err))
+	case !saysUnavailable(r.GetResult(), leader):
+		s.wrong(majority, "%s: %s", call, answer(r))
+	}
 }
 
 // submitWithoutQuorum sends transfers to a node until it has noticed that its majority is gone, and returns the last answer.

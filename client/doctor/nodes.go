@@ -55,6 +55,12 @@ func (n *node) status(ctx context.Context) (*pb.StatusReply, error) {
 	return waiting.Status(ctx, n.control, n.id, n.cluster)
 }
 
+// ready reports whether the node answers, and says that it is ready to lead.
+func (n *node) ready(ctx context.Context) bool {
+	st, _ := n.status(ctx) // nil with an error
+	return st.GetReady()
+}
+
 // setLive connects or disconnects a node.
 func (n *node) setLive(ctx context.Context, live bool) error {
 	reply, err := within(ctx, n.control.SetLive, &pb.SetLiveRequest{Live: live}, callTimeout)

@@ -293,7 +293,7 @@ const consolesPerCPU = 8
 
 // mostJobs returns how many submissions may be graded at a time if the processors stay free.
 func (o *Options) mostJobs() int {
-	most, consoles := max(o.Jobs, 1), o.Suite.Console != "" || o.Suite.Consoles != "" || o.Suite.OwnConsole
+	most, consoles := max(o.Jobs, 1), o.Suite.TakesConsoles()
 	if !o.MoreJobs || !consoles || !load.Measurable() || !(&sandbox.Policy{Mode: o.Sandbox}).HasOwnFiles() {
 		return most
 	}

@@ -8,6 +8,7 @@ import (
 
 	"paxbank/client/outcome"
 	"paxbank/client/testset"
+	"paxbank/internal/topology"
 )
 
 // manyCommands is the number of transfers above which a common outcome is written as one
@@ -89,20 +90,18 @@ func (e *Expectation) balances(item int64, row func(check, target, expected stri
 		return
 	}
 	cluster := places[0]
-	together := false
-	if e.alwaysQuorum(cluster, e.last) {
-		for _, n := range e.topology.Clusters[cluster].Nodes {
-			live, certain := e.Live(n.ID)
-			if v, known := e.Balance(n.ID, item); live && certain && known && !e.Behind(n.ID) {
-				row(testset.CheckBalance, name, v.condition())
-				together = true
-				break
-			}
-		}
-	}
-	for _, n := range e.topology.Clusters[cluster].Nodes {
+	nodes, quorum := e.topology.Clusters[cluster].Nodes, e.alwaysQuorum(cluster, e.last)
+	current := func(n topology.Node) bool {
 		live, certain := e.Live(n.ID)
-		if v, known := e.Balance(n.ID, item); known && !(together && live && certain && !e.Behind(n.ID)) {
+		_, known := e.Balance(n.ID, item)
+		return quorum && live && certain && known && !e.Behind(n.ID)
+	}
+	if at := slices.IndexFunc(nodes, current); at >= 0 {
+		v, _ := e.Balance(nodes[at].ID, item)
+		row(testset.CheckBalance, name, v.condition())
+	}
+	for _, n := range nodes {
+		if v, known := e.Balance(n.ID, item); known && !current(n) {
 			row(testset.CheckBalance, name+"@"+n.ID, v.condition())
 		}
 	}

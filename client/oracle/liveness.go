@@ -120,7 +120,7 @@ func newLiveness(set *testset.Set, t *topology.Topology, at int, opt *Options, m
 	n := len(l.cluster.Nodes)
 	first := &scenario{live: make([]bool, n), state: make([]replicaState, n), since: make([]int, n), leader: noLeader}
 	for i, node := range l.cluster.Nodes {
-		first.live[i] = set.Live == nil || slices.Contains(set.Live, node.ID)
+		first.live[i] = set.StartsLive(node.ID)
 		l.names = append(l.names, node.ID)
 	}
 	if l.quorum(first) == hasQuorum {
@@ -321,7 +321,7 @@ func (l *liveness) outcomes(w *scenario, at int, c *testset.Command) []*scenario
 			w.leader = anyLeader // a node that was cut off may depose the leader when it returns
 		}
 		return []*scenario{w}
-	case c.Kind != testset.LeaderFail || c.Cluster != "" && c.Cluster != l.cluster.ID || l.quorum(w) == noQuorum:
+	case c.Kind != testset.LeaderFail || !c.Concerns(l.cluster.ID) || l.quorum(w) == noQuorum:
 		return []*scenario{w}
 	}
 	return l.failLeader(w, at, c)

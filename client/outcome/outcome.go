@@ -36,8 +36,17 @@ func (o Outcome) Definite() bool { return o != Unknown && o != "" }
 // WithoutEffect reports whether a transfer with this outcome certainly changed nothing,
 // although it was valid: the outcomes that Failed stands for, and Failed itself.
 func (o Outcome) WithoutEffect() bool {
-	return o == InsufficientFunds || o == Aborted || o == Unavailable || o == Failed
+	return o == InsufficientFunds || o.Refused()
 }
+
+// Refused reports whether a command had no effect, for a reason that another send need not meet.
+func (o Outcome) Refused() bool { return o == Unavailable || o.GivenUp() }
+
+// GivenUp reports whether the bank has ended a transfer without effect, and has named neither money nor a majority as the reason.
+func (o Outcome) GivenUp() bool { return o == Aborted || o == Failed }
+
+// Succeeded reports whether a transfer has committed, or a read has got its balance.
+func (o Outcome) Succeeded() bool { return o == Committed || o == Value }
 
 // Reply is the final answer of the bank to one command, after all retries.
 type Reply struct {

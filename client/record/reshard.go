@@ -54,9 +54,7 @@ func History(t *topology.Topology, commands []testset.Command, at int, earlier [
 	}
 	for i := range commands[first:at] {
 		c := &commands[first+i]
-		_, from := t.Items.Cluster(c.From)
-		_, to := t.Items.Cluster(c.To)
-		if c.Kind == testset.Transfer && from && to && c.From != c.To && c.Amount > 0 {
+		if c.ValidTransfer(t) {
 			if len(list) == 2*MaxHistory { // only the latest count
 				list = slices.Delete(list, 0, MaxHistory)
 			}
@@ -107,14 +105,19 @@ func (s *Set) Owners() *owners.Map {
 	return m
 }
 
-// summary says how many items have moved.
-func (r *Reshard) summary() string {
-	n := 0
+// Moved counts the items that have moved.
+func (r *Reshard) Moved() (n int) {
 	for i := range r.Moves {
 		if r.Moves[i].Outcome == outcome.Committed {
 			n++
 		}
 	}
+	return n
+}
+
+// summary says how many items have moved.
+func (r *Reshard) summary() string {
+	n := r.Moved()
 	switch {
 	case r.Failed:
 		return "no plan: " + r.Message

@@ -1,7 +1,6 @@
 package record
 
 import (
-	"slices"
 	"time"
 
 	"paxbank/client/outcome"
@@ -366,6 +365,9 @@ type Node struct {
 	NoStatuses, NoLockTable bool
 }
 
+// Complete reports whether the whole state of the node is known.
+func (n *Node) Complete() bool { return n.Reachable && n.Err == "" }
+
 // LogRow is one row of PrintLog.
 type LogRow struct {
 	Index     uint64           `json:"index"`
@@ -386,6 +388,9 @@ type LogRow struct {
 	To        int64            `json:"to,omitzero"`
 	Amount    int64            `json:"amount,omitzero"`
 }
+
+// IsTransfer reports whether the entry is a transfer. A bank need not name that kind.
+func (r *LogRow) IsTransfer() bool { return r.Kind == "" || r.Kind == "transfer" }
 
 // StatusRow is one row of PrintStatus at one node.
 type StatusRow struct {
@@ -457,7 +462,7 @@ func DownBalances(set *testset.Set, t *topology.Topology, had func(node string, 
 	down := map[string]map[int64]int64{}
 	for c, cluster := range t.Clusters {
 		for _, n := range cluster.Nodes {
-			if set.Live == nil || slices.Contains(set.Live, n.ID) {
+			if set.StartsLive(n.ID) {
 				continue
 			}
 			down[n.ID] = map[int64]int64{}

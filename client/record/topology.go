@@ -31,21 +31,11 @@ type Cluster struct {
 func TopologyOf(t *topology.Topology) Topology {
 	out := Topology{InitialBalance: t.InitialBalance, Clusters: []Cluster{}}
 	for i, c := range t.Clusters {
-		cl := Cluster{ID: c.ID, Nodes: []string{}}
-		for _, n := range c.Nodes {
-			cl.Nodes = append(cl.Nodes, n.ID)
+		cl := Cluster{ID: c.ID, Nodes: topology.IDs(c.Nodes), Ranges: rangesOf(t, i)}
+		if n := len(cl.Ranges); n > 0 {
+			cl.FirstItem, cl.LastItem = cl.Ranges[0][0], cl.Ranges[n-1][1]
 		}
-		for _, r := range t.Items.Ranges {
-			if r.Cluster != i {
-				continue
-			}
-			if len(cl.Ranges) == 0 {
-				cl.FirstItem = r.First
-			}
-			cl.LastItem = r.Last
-			cl.Ranges = append(cl.Ranges, [2]int64{r.First, r.Last})
-		}
-		if len(cl.Ranges) == 1 {
+		if len(cl.Ranges) <= 1 {
 			cl.Ranges = nil
 		}
 		out.Clusters = append(out.Clusters, cl)
@@ -109,4 +99,15 @@ func (h *storedTopology) topology() (*topology.Topology, error) {
 		return nil, fmt.Errorf("topology: %w", err)
 	}
 	return t, nil
+}
+
+// rangesOf returns the first and last item of each range of a cluster.
+func rangesOf(t *topology.Topology, cluster int) [][2]int64 {
+	ranges := [][2]int64{}
+	for _, r := range t.Items.Ranges {
+		if r.Cluster == cluster {
+			ranges = append(ranges, [2]int64{r.First, r.Last})
+		}
+	}
+	return ranges
 }

@@ -9,6 +9,7 @@ import (
 	"paxbank/client/outcome"
 	"paxbank/client/partition"
 	"paxbank/client/testset"
+	"paxbank/internal/topology"
 	"paxbank/internal/trace"
 )
 
@@ -32,15 +33,7 @@ func TraceOf(started time.Time, set *Set) *trace.Trace {
 		return t
 	}
 	for i, cl := range set.Topology.Clusters {
-		c := trace.Cluster{ID: cl.ID, Items: [][2]int64{}}
-		for _, n := range cl.Nodes {
-			c.Nodes = append(c.Nodes, n.ID)
-		}
-		for _, r := range set.Topology.Items.Ranges {
-			if r.Cluster == i {
-				c.Items = append(c.Items, [2]int64{r.First, r.Last})
-			}
-		}
+		c := trace.Cluster{ID: cl.ID, Nodes: topology.IDs(cl.Nodes), Items: rangesOf(set.Topology, i)}
 		t.Clusters = append(t.Clusters, c)
 	}
 	defer addHolds(t, set)
@@ -203,7 +196,7 @@ func addEnd(t *trace.Trace, set *Set) {
 			row := &n.Log[j]
 			client, _ := row.ClientID.MarshalText() // has no error
 			command := commands[request{string(client), row.Timestamp}]
-			if command == 0 || row.Kind != "" && row.Kind != "transfer" {
+			if command == 0 || !row.IsTransfer() {
 				continue
 			}
 			k := key{command, row.Seq, row.Phase}

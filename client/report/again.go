@@ -27,17 +27,11 @@ func again(run *record.Run, i int, earlier bool) string {
 	if !slices.Contains(run.Args, run.TestSet) { // it was named by PAXBANK_TESTSET
 		words = append(words, run.TestSet)
 	}
-	for k := 1; k < len(run.Args); k++ {
-		word := run.Args[k]
-		name, _, joined := strings.Cut(word, "=")
-		if value, drop := onlyOnce[name]; drop {
-			if value && !joined {
-				k++
-			}
-			continue
-		}
+	args := invoked.Without(run.Args, onlyOnce)
+	for k := 1; k < len(args); k++ {
+		word := args[k]
 		// Other test sets of the same command.
-		if strings.HasSuffix(word, ".csv") && word != run.TestSet && !strings.HasPrefix(word, "-") && run.Args[k-1] != "--expected" {
+		if strings.HasSuffix(word, ".csv") && word != run.TestSet && !strings.HasPrefix(word, "-") && args[k-1] != "--expected" {
 			continue
 		}
 		words = append(words, word)

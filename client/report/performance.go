@@ -91,7 +91,7 @@ func throughput(set *record.Set, perf *Performance) string {
 func otherOutcomes(outcomes map[outcome.Outcome]int) string {
 	var list []string
 	for _, o := range outcome.All {
-		if n := outcomes[o]; n > 0 && o != outcome.Committed && o != outcome.Value {
+		if n := outcomes[o]; n > 0 && !o.Succeeded() {
 			list = append(list, fmt.Sprintf("%d %s", n, o))
 		}
 	}

@@ -116,7 +116,7 @@ func PrintTransactions(w io.Writer, set *record.Set, opts Options) error {
 	unusual, omitted := map[int]bool{}, 0
 	for i := range set.Calls {
 		c := &set.Calls[i]
-		if c.Outcome == outcome.Committed || c.Outcome == outcome.Value {
+		if c.Outcome.Succeeded() {
 			continue
 		}
 		if len(unusual) < limit/4 {
@@ -204,7 +204,7 @@ func (p *printer) calls(set *record.Set, show func(int) bool, withFaults bool) {
 // noteOf returns why a call was not committed, and whether its outcome was found out later.
 func noteOf(c *record.Call) string {
 	note := ""
-	if c.Outcome != outcome.Committed && c.Outcome != outcome.Value {
+	if !c.Outcome.Succeeded() {
 		note = Clip(oneLine(c.Message, maxCell), 60)
 	}
 	if c.Resolved {

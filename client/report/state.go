@@ -35,7 +35,7 @@ func printDB(w io.Writer, set *record.Set, limit int, checks []judge.Check) erro
 	}
 	items := modifiedItems(set)
 	if len(items) == 0 {
-		p.none("no item was modified", slices.ContainsFunc(set.Nodes, func(n record.Node) bool { return n.Reachable && n.Err == "" }))
+		p.none("no item was modified", slices.ContainsFunc(set.Nodes, func(n record.Node) bool { return n.Complete() }))
 		return p.err
 	}
 	at := set.Owners()
@@ -374,7 +374,7 @@ func PrintLog(w io.Writer, set *record.Set, node string) error {
 				continue
 			}
 			text := logText(r)
-			if r.Kind != "" && r.Kind != "transfer" {
+			if !r.IsTransfer() {
 				text = strings.TrimSpace(r.Kind + " " + strings.TrimSpace(strings.TrimPrefix(text, r.Kind)))
 			}
 			t.add(uintText(r.Index), uintText(r.Seq), r.Phase, r.Role, text, r.Status, r.Effect, r.Ballot, r.Origin, uintText(r.PeerSeq))

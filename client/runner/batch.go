@@ -251,7 +251,7 @@ func (s *setRun) mayRepeat(c *record.Call) bool {
 	if c.Kind == "read" {
 		return c.Outcome != outcome.Value && c.Outcome != outcome.Invalid
 	}
-	return c.Outcome == outcome.Aborted || c.Outcome == outcome.Unavailable || c.Outcome == outcome.Failed
+	return c.Outcome.Refused()
 }
 
 var readLevels = map[testset.Level]pb.ReadLevel{

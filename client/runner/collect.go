@@ -276,7 +276,7 @@ func (s *setRun) storeBalances() {
 
 // compareWithCluster stores the balances of a node that are not those of its cluster.
 func (s *setRun) compareWithCluster(n *record.Node) {
-	if n.Err != "" || !n.Reachable {
+	if !n.Complete() {
 		s.differing[n.ID] = nil // not known
 		return
 	}

@@ -66,7 +66,7 @@ func (s *setRun) faultCommand(ctx context.Context, c testset.Command) {
 func (s *setRun) leaders(ctx context.Context, cmd testset.Command) []string {
 	s.recordExits()
 	wanted := s.clustersWhere(func(c int) bool {
-		return (cmd.Cluster == "" || cmd.Cluster == s.topology.Clusters[c].ID) && s.quorumResponding(c)
+		return cmd.Concerns(s.topology.Clusters[c].ID) && s.quorumResponding(c)
 	})
 	leaders := s.findLeaders(ctx, wanted, leaderTimeout, fmt.Sprintf(", which LF in line %d is to fail", cmd.Line))
 	var found []string

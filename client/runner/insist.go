@@ -162,7 +162,7 @@ func (s *setRun) unpayable(ctx context.Context, c *testset.Command) bool {
 		return false
 	}
 	sender := s.session.Read(ctx, c.From, s.opt.Deadline)
-	return c.Amount <= 0 || c.From == c.To || sender.Outcome == outcome.Value && sender.Value < c.Amount
+	return !c.ValidTransfer(s.topology) || sender.Outcome == outcome.Value && sender.Value < c.Amount
 }
 
 // withoutLeader returns the position of the first of some clusters that has no ready leader, or -1.

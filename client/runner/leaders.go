@@ -1,12 +1,14 @@
 package runner
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"slices"
 	"strings"
 	"time"
 
+	"paxbank/client/internal/nodes/waiting"
 	"paxbank/client/record"
 	"paxbank/client/rpc"
 )
@@ -109,7 +111,7 @@ func (s *setRun) contact(cluster int) string {
 func (r *Runner) leaderOf(ctx context.Context, cluster int) string {
 	hubs, _ := r.hubs(cluster)
 	for _, st := range r.statuses(ctx, hubs) {
-		if st != nil && st.GetReady() {
+		if st.GetReady() {
 			r.led.Store(true)
 			return st.GetNodeId()
 		}
@@ -139,13 +141,8 @@ func (s *setRun) awaitStepDown(ctx context.Context) {
 			if st == nil {
 				return false, statusOf + nodes[i]
 			}
-			if st.GetReady() || st.GetLeader() != "" {
-				return false, fmt.Sprintf("node %s to notice that its cluster has no majority (it reports leader %s)", nodes[i], st.GetLeader())
-			}
-			// From then on the node rejects requests without a delay. Nodes that do not
-			// implement Status.quorum report false.
-			if st.GetQuorum() {
-				return false, fmt.Sprintf("node %s to notice that its cluster has no majority", nodes[i])
+			if !waiting.SteppedDown(st) {
+				return false, fmt.Sprintf("node %s to notice that its cluster has no majority (it reports leader %s)", nodes[i], cmp.Or(st.GetLeader(), "none"))
 			}
 		}
 		return true, ""

@@ -14,7 +14,6 @@ import (
 	"google.golang.org/grpc/codes"
 	"google.golang.org/grpc/status"
 
-	"paxbank/client/outcome"
 	"paxbank/client/record"
 	"paxbank/client/testset"
 	pb "paxbank/proto/paxbank/v1"
@@ -133,14 +132,8 @@ func (s *setRun) reshard(ctx context.Context, c testset.Command, at int) {
 	}
 	s.opt.Progress(fmt.Sprintf("set %d: moving %d items", s.res.Set.Number, len(r.Moves)))
 	s.move(ctx, r.Moves)
-	moved := 0
-	for i := range r.Moves {
-		if r.Moves[i].Outcome == outcome.Committed {
-			moved++
-		}
-	}
 	s.res.Reshards = append(s.res.Reshards, r)
-	s.executed(c, nil, fmt.Sprintf("%d of %d planned items moved", moved, len(r.Planned)))
+	s.executed(c, nil, fmt.Sprintf("%d of %d planned items moved", r.Moved(), len(r.Planned)))
 }
 
 // plan asks the live nodes, one after the other, which items should move.

@@ -69,22 +69,11 @@ func (s *setRun) keepNudging(ctx context.Context, n *nudges, clusters []int) (st
 // otherItem returns an item of a cluster, if possible one that the set does not name, since
 // that one is not locked.
 func (s *setRun) otherItem(cluster int) (item int64, ok bool) {
-	named := map[int64]bool{}
-	for _, c := range s.res.Set.Commands {
-		for _, item := range c.Items() {
-			named[item] = true
+	uses := countUses(s.res.Set.Commands)
+	for item = range s.topology.Items.Of(cluster) {
+		if at, _ := s.clusterOf(item); uses[item] == 0 && at == cluster {
+			break
 		}
 	}
-	for _, r := range s.topology.Items.Ranges {
-		if r.Cluster != cluster {
-			continue
-		}
-		for item = r.First; item <= r.Last; item++ {
-			if at, _ := s.clusterOf(item); !named[item] && at == cluster {
-				return item, true
-			}
-		}
-		ok = true
-	}
-	return item - 1, ok
+	return item, item != 0
 }

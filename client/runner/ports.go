@@ -6,6 +6,7 @@ import (
 	"sync"
 	"time"
 
+	"paxbank/client/internal/nodes/waiting"
 	"paxbank/client/record"
 	"paxbank/client/testset"
 )
@@ -67,10 +68,8 @@ func (r *Runner) runWatchingPorts(ctx context.Context, set testset.Set, repeatab
 	defer abandon(nil)
 	watch.Go(func() {
 		for pause := firstPortLook; ; pause = min(2*pause, lastPortLook) {
-			select {
-			case <-ctx.Done():
+			if !waiting.Pause(ctx, pause) {
 				return
-			case <-time.After(pause):
 			}
 			if r.missesPorts() {
 				abandon(errLatePort)

@@ -276,7 +276,7 @@ func (r *Runner) RunSet(ctx context.Context, set testset.Set) (record.Set, error
 // runSet is one try of RunSet.
 func (r *Runner) runSet(ctx context.Context, set testset.Set) (record.Set, error) {
 	res := record.Set{Set: set, Topology: r.topology, Started: r.now(), Order: r.opt.Order, Fault: r.opt.Fault, Deadline: r.opt.Deadline}
-	res.Live = r.nodesWhere(func(id string) bool { return set.Live == nil || slices.Contains(set.Live, id) })
+	res.Live = r.nodesWhere(func(id string) bool { return set.StartsLive(id) })
 	run := r.newSetRun(&res)
 	run.grant()
 	if logs, ok := r.opt.Processes.(errorLogs); ok {

@@ -7,7 +7,6 @@ import (
 
 	"paxbank/client/internal/nodes/waiting"
 
-	"paxbank/client/outcome"
 	"paxbank/client/record"
 	pb "paxbank/proto/paxbank/v1"
 )
@@ -76,7 +75,7 @@ func (s *setRun) noteLife(c *record.Call) {
 	clusters, _ := s.clustersOf(&c.Command)
 	for _, cluster := range clusters {
 		switch {
-		case c.Outcome == outcome.Committed || c.Outcome == outcome.Value:
+		case c.Outcome.Succeeded():
 			s.unled[cluster].Store(false)
 		case !c.Outcome.Definite() && s.unled[cluster].Load():
 			s.unanswered.Store(true)

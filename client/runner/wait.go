@@ -297,7 +297,7 @@ func (w *idleWait) poll(ctx context.Context, c int) string {
 		w.electing = true
 		return "a leader in " + cluster
 	}
-	first := -1 // the node that the others are compared with
+	var first *pb.StatusReply // the node that the others are compared with
 	for i, st := range replies {
 		if !slices.Contains(followers, ids[i]) && !st.GetReady() {
 			continue // the leader may be unable to reach it
@@ -305,15 +305,10 @@ func (w *idleWait) poll(ctx context.Context, c int) string {
 		if b := w.back[ids[i]]; b.waived && b.applied == st.GetAppliedIndex() {
 			continue
 		}
-		if first < 0 {
-			first = i
-		}
-		if st.GetAppliedIndex() != replies[first].GetAppliedIndex() || st.GetAppliedIndex() != st.GetCommitIndex() {
-			if st.GetAppliedIndex() > replies[first].GetAppliedIndex() { // the one that is behind is waited for
-				i, first, st = first, i, replies[first]
-			}
-			return fmt.Sprintf("node %s to apply all entries of %s (applied %d, committed %d; %s applied %d)", ids[i], cluster,
-				st.GetAppliedIndex(), st.GetCommitIndex(), ids[first], replies[first].GetAppliedIndex())
+		st.NodeId = ids[i] // a node need not report it
+		first = cmp.Or(first, st)
+		if missing := waiting.Behind(cluster, st, first); missing != "" {
+			return missing
 		}
 		if !st.GetQuiet() && (w.idleReported || !w.detectors[ids[i]].idle()) {
 			return fmt.Sprintf("node %s to become idle (last %d, committed %d, applied %d, %d requests)", ids[i],
@@ -346,23 +341,23 @@ func (s *setRun) awaitRecovered(ctx context.Context, id string) {
 				node = st
 			}
 		}
-		if leader != nil && node != nil && node.GetAppliedIndex() >= leader.GetCommitIndex() && (node.GetLeader() == leader.GetNodeId() || node.GetReady()) {
+		if leader != nil && waiting.CaughtUp(node, leader) {
 			return true, ""
 		}
-		if nudged := s.nudge(ctx, nudges, []int{c}); node != nil && node.GetAppliedIndex() != applied {
-			applied, still = node.GetAppliedIndex(), 0
-		} else if nudged {
+		if s.nudge(ctx, nudges, []int{c}) {
 			still++
-		}
-		if leader != nil && node != nil && still >= maxNudges {
-			s.back[id] = comeback{applied, true}
-			return true, ""
 		}
 		switch {
 		case leader == nil:
 			return false, "a leader in " + s.topology.Clusters[c].ID
 		case node == nil:
 			return false, statusOf + id
+		case node.GetAppliedIndex() != applied:
+			applied, still = node.GetAppliedIndex(), 0
+		}
+		if still >= maxNudges {
+			s.back[id] = comeback{applied, true}
+			return true, ""
 		}
 		return false, fmt.Sprintf("node %s to catch up with %s (applied %d of %d)", id, leader.GetNodeId(), node.GetAppliedIndex(), leader.GetCommitIndex())
 	})

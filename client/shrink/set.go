@@ -27,9 +27,7 @@ type Options struct {
 func Set(set testset.Set, t *topology.Topology, o Options, fails func(testset.Set) (bool, error)) (testset.Set, error) {
 	s := &search{Options: o, topology: t, run: fails, best: set, tried: map[string]bool{}}
 	if s.best.Live == nil {
-		for _, n := range t.Nodes() {
-			s.best.Live = append(s.best.Live, n.ID)
-		}
+		s.best.Live = append(s.best.Live, topology.IDs(t.Nodes())...)
 	}
 	err := s.stages()
 	if len(s.best.Live) == len(t.Nodes()) {

@@ -134,15 +134,12 @@ const maxScanned = 10_000
 
 func (s *search) lowestFree(item int64, cluster int, taken map[int64]bool) (int64, bool) {
 	looked := 0
-	for _, r := range s.topology.Items.Ranges {
-		if r.Cluster != cluster {
-			continue
+	for to := range s.topology.Items.Of(cluster) {
+		if looked++; looked > maxScanned {
+			break
 		}
-		for to := r.First; to <= r.Last && looked < maxScanned; to++ {
-			looked++
-			if !taken[to] && s.topology.Balance(to) == s.topology.Balance(item) {
-				return to, true
-			}
+		if !taken[to] && s.topology.Balance(to) == s.topology.Balance(item) {
+			return to, true
 		}
 	}
 	return 0, false

@@ -127,9 +127,7 @@ func (e *Expectation) parseTarget(s string) string {
 	e.Target = s
 	switch e.Check {
 	case CheckBalance:
-		if m := wholeDecimal.FindStringSubmatch(s); m != nil && !table.Grouped(s) {
-			s = m[1]
-		}
+		s = withoutDecimals(s)
 		m := itemTarget.FindStringSubmatch(s)
 		if m == nil {
 			return fmt.Sprintf("%q is not an item (write e.g. 1002, or 1002@n3)", s)

@@ -109,6 +109,9 @@ func (k Kind) Midflight() bool { return k.declared().timing == midFlight }
 // MovesItems reports whether a command of this kind may give items to another cluster.
 func (k Kind) MovesItems() bool { return k.declared().needs == needsShards }
 
+// SwitchesNode reports whether a command of this kind is F or R.
+func (k Kind) SwitchesNode() bool { return k == Fail || k == Recover }
+
 // NeedsLinks reports whether a command of this kind acts on the links between nodes.
 func (k Kind) NeedsLinks() bool { return k.declared().needs == needsLinks }
 

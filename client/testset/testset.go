@@ -1,6 +1,8 @@
 package testset
 
 import (
+	"slices"
+
 	"paxbank/client/internal/reading/table"
 	"paxbank/internal/topology"
 )
@@ -80,6 +82,19 @@ type part struct {
 // Marker reports whether the command is a barrier: a fault command (F, R, LF, P or H) or
 // PrintReshard; or a mid-flight command other than Start. The others are transfers, reads and moves.
 func (c Command) Marker() bool { return c.Kind.declared().timing != inBatch }
+
+// Concerns reports whether an LF is meant for a cluster.
+func (c *Command) Concerns(cluster string) bool { return c.Cluster == "" || c.Cluster == cluster }
+
+// ValidTransfer reports whether the command is a transfer that a bank accepts.
+func (c *Command) ValidTransfer(t *topology.Topology) bool {
+	_, from := t.Items.Cluster(c.From)
+	_, to := t.Items.Cluster(c.To)
+	return c.Kind == Transfer && from && to && c.From != c.To && c.Amount > 0
+}
+
+// StartsLive reports whether a node is live at the start of the set.
+func (s *Set) StartsLive(node string) bool { return s.Live == nil || slices.Contains(s.Live, node) }
 
 // Items returns the items of a transfer, a read or a move, the sender first.
 func (c *Command) Items() []int64 {

@@ -187,9 +187,7 @@ func (r *commandReader) values(p piece, parts []piece) (values []value, ok bool)
 		if m := moneyPattern.FindStringSubmatch(text); m != nil && len(values) == len(transferParts)-1 {
 			text = m[1] + m[2]
 		}
-		if m := wholeDecimal.FindStringSubmatch(text); m != nil && !table.Grouped(text) {
-			text = m[1]
-		}
+		text = withoutDecimals(text)
 		if text != one.text {
 			r.warn(one.offset, "%q is read as %s (%s)", one.text, text, wholeNumberTip)
 		}
@@ -211,4 +209,12 @@ func (r *commandReader) values(p piece, parts []piece) (values []value, ok bool)
 		values = append(values, v)
 	}
 	return values, r.diag.wrong == before
+}
+
+// withoutDecimals returns 7 for the 7.0 of a spreadsheet, and any other text as it is.
+func withoutDecimals(text string) string {
+	if m := wholeDecimal.FindStringSubmatch(text); m != nil && !table.Grouped(text) {
+		return m[1]
+	}
+	return text
 }

@@ -149,7 +149,7 @@ func (c *Calibration) Compare(d *Console, i int, parts []Part) (result Compariso
 			}
 			continue
 		}
-		if b.Node != "" && !dialect.IsLive(set, b.Node) {
+		if b.Node != "" && !set.StartsLive(b.Node) {
 			continue
 		}
 		result.Read, nodes[b.Item] = result.Read+1, append(nodes[b.Item], b.Node)

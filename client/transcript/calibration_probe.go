@@ -62,7 +62,7 @@ func (c *Calibration) ownState(d *Console, answers []Part) ownState {
 	item := set.Commands[0].To
 	want := serialBalances(set, c.Topology)[item]
 	for _, b := range d.ReadSet(answers, set, c.Topology).Balances {
-		switch live := dialect.IsLive(set, b.Node); {
+		switch live := set.StartsLive(b.Node); {
 		case b.Item != item:
 		case !live && b.Balance == want:
 			return sameForAll

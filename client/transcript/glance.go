@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"slices"
 
-	"paxbank/client/internal/reading/dialect"
 	"paxbank/client/oracle"
 	"paxbank/client/record"
 	"paxbank/client/testset"
@@ -73,7 +72,7 @@ func (s *sessionEnd) wanted(b record.Printed) (oracle.Values, bool) {
 	node := b.Node
 	if t := s.run.On[s.set]; node == "" {
 		owner, _ := t.Items.Cluster(b.Item)
-		at := slices.IndexFunc(t.Clusters[owner].Nodes, func(n topology.Node) bool { return dialect.IsLive(s.run.Sets[s.set], n.ID) })
+		at := slices.IndexFunc(t.Clusters[owner].Nodes, func(n topology.Node) bool { return s.run.Sets[s.set].StartsLive(n.ID) })
 		node = t.Clusters[owner].Nodes[max(at, 0)].ID
 	}
 	want, known := s.predicted.Balance(node, b.Item)

@@ -279,6 +279,9 @@ type way struct {
 	plausible int
 }
 
+// runsSet reports whether a step is the command that runs the next set.
+func (w *way) runsSet(s *step) bool { return w.next != nil && s.same(w.next) }
+
 // wayKey is the same for the ways of different commands for balances.
 type wayKey struct {
 	next      string
@@ -439,7 +442,7 @@ func (l *learner) partsBySet(w way, ask *step) ([][]Part, *sessionEnd) {
 	var last step
 	var typed []string // the transfers of the present set so far
 	for _, s := range l.commands {
-		s.runsSet = w.next != nil && s.same(w.next)
+		s.runsSet = w.runsSet(&s)
 		switch {
 		case s.runsSet && w.typed:
 			at, typed = l.setOfTyped(&s, at, typed)

@@ -36,7 +36,7 @@ func (l *learner) scriptOf(w way, ask *step, asks []*step) (s script) {
 	for _, c := range w.commands {
 		e := entry{lines: c.lines, purpose: unexplained}
 		switch before, after := l.usesAround(c, w, asks); {
-		case c == w.next || w.next != nil && c.same(w.next):
+		case c == w.next || w.runsSet(c):
 		case slices.ContainsFunc(asks, c.same) && !l.namesTransfers(c):
 			balances = append(balances, entry{lines: c.lines, purpose: alsoBalances, servers: l.readsServers(c)})
 		case l.reports(c):
@@ -79,7 +79,7 @@ func (l *learner) usesAround(c *step, w way, asks []*step) (before, between int)
 	pending, begun := 0, false
 	for i := range l.commands {
 		switch s := &l.commands[i]; {
-		case w.next != nil && s.same(w.next):
+		case w.runsSet(s):
 			if begun {
 				between += pending
 			} else {

@@ -26,7 +26,7 @@ func (l *learner) timesOf(r *Recording, w way) (t sessionTimes) {
 		if !begun {
 			t.beforeFirst += s.timing.Before
 		}
-		if w.next != nil && s.same(w.next) && (!begun || s.timing.Output < t.quickest) {
+		if w.runsSet(s) && (!begun || s.timing.Output < t.quickest) {
 			t.quickest = s.timing.Output
 		}
 		begun = begun || w.next == nil || s.same(w.next)
@@ -56,7 +56,7 @@ func (l *learner) timingFields(w way, ask *step) (fields []Field) {
 		if slowest = max(slowest, s.timing.Output); i == 0 && w.runsFirst {
 			slowest = max(slowest, s.timing.Before-s.timing.Idle)
 		}
-		if w.next != nil && s.same(w.next) { // a program may work on in silence, and only the person knew
+		if w.runsSet(s) { // a program may work on in silence, and only the person knew
 			if !s.timing.Blocked {
 				slowest = max(slowest, min(s.waited, maxSilentWork))
 			}

@@ -6,7 +6,6 @@ import (
 	"slices"
 
 	"paxbank/client/internal/judge"
-	"paxbank/client/internal/reading/dialect"
 	"paxbank/client/oracle"
 	"paxbank/client/record"
 	"paxbank/client/testset"
@@ -253,7 +252,7 @@ func (c *Calibration) Refutes(d *Console, parts []Part) Forms {
 	for form, all := range byForm {
 		first := all[0]
 		mayBeBalance := func(b record.Printed) bool {
-			return dialect.IsLive(set, b.Node) || b.Balance != first.Balance || b.Balance == t.Balance(b.Item)
+			return set.StartsLive(b.Node) || b.Balance != first.Balance || b.Balance == t.Balance(b.Item)
 		}
 		severalItems := slices.ContainsFunc(all, func(b record.Printed) bool { return b.Item != first.Item })
 		if severalItems && !slices.ContainsFunc(all, mayBeBalance) {

@@ -87,14 +87,14 @@ func (s style) print(set *testset.Set, t *topology.Topology, items []int64, wron
 		after, balances := serialBalances(set, t), map[int64]int64{}
 		for _, item := range items {
 			balances[item] = 10
-			if value, named := after[item]; named && dialect.IsLive(set, n.ID) {
+			if value, named := after[item]; named && set.StartsLive(n.ID) {
 				balances[item] = value
 			}
 			if i == 0 {
 				balances[item] += wrong[item]
 			}
 		}
-		if dialect.IsLive(set, n.ID) || s.down == "" {
+		if set.StartsLive(n.ID) || s.down == "" {
 			text += s.table(n.ID, items, balances)
 			continue
 		}

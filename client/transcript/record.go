@@ -5,7 +5,6 @@ import (
 	"slices"
 
 	"paxbank/client/internal/judge"
-	"paxbank/client/internal/reading/dialect"
 	"paxbank/client/outcome"
 	"paxbank/client/record"
 	"paxbank/client/testset"
@@ -72,7 +71,7 @@ func (b *Bank) Read(c *Console, set *testset.Set, t *topology.Topology, parts []
 	e := judge.Predict(&r)
 	for _, cl := range t.Clusters {
 		for _, n := range cl.Nodes {
-			if dialect.IsLive(set, n.ID) {
+			if set.StartsLive(n.ID) {
 				r.Live = append(r.Live, n.ID)
 			}
 			live := slices.Contains(r.Live, n.ID)

@@ -196,7 +196,7 @@ func Items(set *testset.Set, t *topology.Topology) (items []int64) {
 
 // MovesItems reports whether a set may move items to other clusters.
 func MovesItems(set *testset.Set) bool {
-	return slices.ContainsFunc(set.Commands, func(c testset.Command) bool { return c.Kind == testset.Move || c.Kind == testset.Reshard })
+	return slices.ContainsFunc(set.Commands, func(c testset.Command) bool { return c.Kind.MovesItems() })
 }
 
 // menuLine matches the entries, titles and rules of menus.

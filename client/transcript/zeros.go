@@ -68,13 +68,13 @@ func withoutErrorValues(balances []record.Printed, set *testset.Set) []record.Pr
 		values[b.Node] = append(values[b.Node], b.Balance)
 	}
 	for _, c := range set.Commands {
-		if c.Kind == testset.Fail || c.Kind == testset.Recover {
+		if c.Kind.SwitchesNode() {
 			switched[c.Node] = c.Kind
 		}
 	}
 	silent := map[string]bool{}
 	for node, v := range values {
-		down := switched[node] == testset.Fail || switched[node] == 0 && node != "" && set.Live != nil && !slices.Contains(set.Live, node)
+		down := switched[node] == testset.Fail || switched[node] == 0 && node != "" && !set.StartsLive(node)
 		silent[node] = down && slices.Min(v) == slices.Max(v) && (v[0] == -1 || v[0] == 0 && len(v) > 1)
 	}
 	return slices.DeleteFunc(balances, func(b record.Printed) bool { return silent[b.Node] })

@@ -13,6 +13,7 @@ import (
 	"crypto/sha256"
 	"encoding/binary"
 	"fmt"
+	"iter"
 	"maps"
 	"slices"
 	"sort"
@@ -49,6 +50,19 @@ func (m *ItemMap) Cluster(item int64) (cluster int, ok bool) {
 		return 0, false
 	}
 	return m.Ranges[i].Cluster, true
+}
+
+// Of returns the items of a cluster, ascending.
+func (m *ItemMap) Of(cluster int) iter.Seq[int64] {
+	return func(yield func(int64) bool) {
+		for _, r := range m.Ranges {
+			for item := r.First; r.Cluster == cluster && item <= r.Last; item++ {
+				if !yield(item) {
+					return
+				}
+			}
+		}
+	}
 }
 
 // Topology describes a bank. It must not be changed after validation.

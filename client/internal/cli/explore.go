@@ -69,9 +69,7 @@ func (c *exploreCommand) check() error {
 func (c *exploreCommand) course(d *cli) (*plan.Plan, *form.Form, error) {
 	if c.Like == "" {
 		c.KeepState = nil
-		if c.Course != "" || c.Default != "" { // it may keep balances
-			c.KeepState = new(bool)
-		}
+		c.Options = explore.Fresh(c.Options)
 		return nil, nil, nil
 	}
 	plans, err := d.plans(&c.Options, []string{c.Like})

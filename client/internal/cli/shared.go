@@ -126,15 +126,7 @@ func (d *cli) suggest(paths []string) func(string, *plan.Options) string {
 	return func(path string, o *plan.Options) string {
 		args := []string{invoked.Command()}
 		named := false
-		for i := 0; i < len(d.args); i++ {
-			word := d.args[i]
-			name, _, joined := strings.Cut(word, "=")
-			if value, drop := bankFlags[name]; drop {
-				if value && !joined {
-					i++
-				}
-				continue
-			}
+		for _, word := range invoked.Without(d.args, bankFlags) {
 			if named = named || word == path; word == path || !slices.Contains(paths, word) {
 				args = append(args, word)
 			}

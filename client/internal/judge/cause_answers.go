@@ -64,7 +64,7 @@ func (s *causeSearch) idle(w *world) *mistake {
 			return nil
 		}
 		proper := w.properAt(i).outcome
-		early = early || s.batchOf(i) == 1 && (proper == outcome.Committed || proper == outcome.Value)
+		early = early || s.batchOf(i) == 1 && proper.Succeeded()
 	}
 	switch {
 	case !early || s.known(broken) != nil || s.known(crashed) != nil:
@@ -117,7 +117,7 @@ func (s *causeSearch) responsible(w *world, i int) *diagnosis {
 	for _, f := range s.found {
 		// Later errors may have cancelled the one that the node had in this item.
 		lag, from := f.lag[c.Node], c.Command.From
-		refused, fundedThere := c.Outcome == outcome.Failed || c.Outcome == outcome.Aborted, w.balanceAfter(from, i)+lag[from] >= c.Command.Amount
+		refused, fundedThere := c.Outcome.GivenUp(), w.balanceAfter(from, i)+lag[from] >= c.Command.Amount
 		if len(lag) > 0 && byBalance || lag[from] != 0 && refused && w.funded(i) != fundedThere {
 			return f
 		}
@@ -185,7 +185,7 @@ func (s *causeSearch) misjudged(w *world, i int) *mistake {
 	if c.Outcome == outcome.Unavailable && p.own {
 		return nil // the cluster does not work at all
 	}
-	if !s.timedOut(&s.set.Calls[i]) && proper.outcome != outcome.Committed && proper.outcome != outcome.Value {
+	if !s.timedOut(&s.set.Calls[i]) && !proper.outcome.Succeeded() {
 		return wrongWord
 	}
 	return nil

@@ -158,7 +158,7 @@ func (s *causeSearch) lockMet(f *diagnosis) (int, string) {
 				if !names(&c.Command, item) || s.turnedAway(i, f) {
 					continue
 				}
-				if free = c.Outcome == outcome.Committed || c.Outcome == outcome.Value; c.Kind != "read" {
+				if free = c.Outcome.Succeeded(); c.Kind != "read" {
 					holders, held = merged(holders, []int{i}), item
 				}
 			}

@@ -259,7 +259,7 @@ func (s *causeSearch) rollbacks(off change) (mistakes []*mistake) {
 
 func (s *causeSearch) undoneByAbort(item, off int64) bool {
 	return slices.ContainsFunc(transferCalls(s.set), func(c *record.Call) bool {
-		aborted := c.Kind == "cross" && (c.Outcome == outcome.Aborted || c.Outcome == outcome.Failed)
+		aborted := c.Kind == "cross" && c.Outcome.GivenUp()
 		return aborted && names(&c.Command, item) && (s.lacksLatest(item, off, c.Start) || s.lacksLatest(item, off, c.End))
 	})
 }

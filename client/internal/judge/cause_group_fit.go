@@ -202,10 +202,10 @@ func (r *refutation) withoutEarlierLag(node string, balances change) change {
 
 // downFor reports whether a node was down when a transfer was sent.
 func (r *refutation) downFor(node string, transfer int) bool {
-	down := r.set.Set.Live != nil && !slices.Contains(r.set.Set.Live, node)
+	down := !r.set.Set.StartsLive(node)
 	for i := range r.set.Set.Commands {
 		c := &r.set.Set.Commands[i]
-		if c.Node == node && r.batch[i] < r.sent(transfer) && (c.Kind == testset.Fail || c.Kind == testset.Recover) {
+		if c.Node == node && r.batch[i] < r.sent(transfer) && c.Kind.SwitchesNode() {
 			down = c.Kind == testset.Fail
 		}
 	}

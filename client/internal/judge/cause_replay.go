@@ -127,9 +127,9 @@ func (s *causeSearch) parties(i int) parties {
 		to := s.top.ClusterIndex(c.Command.Cluster)
 		return parties{known && to >= 0, own, to >= 0 && quorum[to]}
 	}
-	from, own := has(c.Command.From)
-	to, other := has(c.Command.To)
-	return parties{from && to && c.Command.From != c.Command.To && c.Command.Amount > 0, own, other}
+	_, own := has(c.Command.From)
+	_, other := has(c.Command.To)
+	return parties{c.Command.ValidTransfer(s.top), own, other}
 }
 
 // allows reports whether a correct bank may give this answer to a call in the current

@@ -51,7 +51,7 @@ func (p *printed) leaderStops() (positions []int) {
 		}
 		led := func(item int64) bool {
 			home, exists := p.e.Cluster(item)
-			meant := exists && (c.Cluster == "" || c.Cluster == p.top.Clusters[home].ID)
+			meant := exists && c.Concerns(p.top.Clusters[home].ID)
 			return meant && p.e.Access(p.best.scenarios, item, item, p.batch[i]).Possible
 		}
 		if slices.ContainsFunc(p.e.Items(), led) {
@@ -119,7 +119,7 @@ func (p *printed) earlierLeaders(cluster int) []string {
 }
 
 func (p *printed) liveAtStart(node string) bool {
-	return p.set.Set.Live == nil || slices.Contains(p.set.Set.Live, node)
+	return p.set.Set.StartsLive(node)
 }
 
 func (p *printed) firstLive(cluster int) string {

@@ -75,9 +75,9 @@ func withLeadersBack(set *record.Set) *record.Set {
 
 // liveWithoutLF reports whether a node is live at the end of a set, unless an LF has stopped it.
 func liveWithoutLF(set *testset.Set, node string) bool {
-	live := set.Live == nil || slices.Contains(set.Live, node)
+	live := set.StartsLive(node)
 	for i := range set.Commands {
-		if c := &set.Commands[i]; c.Node == node && (c.Kind == testset.Fail || c.Kind == testset.Recover) {
+		if c := &set.Commands[i]; c.Node == node && c.Kind.SwitchesNode() {
 			live = c.Kind == testset.Recover
 		}
 	}
@@ -127,7 +127,7 @@ func (p *printed) showTheSame(node, other string) bool {
 func (p *printed) allEqual() bool {
 	shown := map[int64]int64{}
 	for _, b := range p.balances {
-		if p.set.Set.Live != nil && !slices.Contains(p.set.Set.Live, b.Node) {
+		if !p.set.Set.StartsLive(b.Node) {
 			continue
 		}
 		if other, seen := shown[b.Item]; seen && other != b.Balance {

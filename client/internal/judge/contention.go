@@ -3,6 +3,7 @@ package judge
 import (
 	"paxbank/client/internal/judge/witness"
 	"paxbank/client/outcome"
+	"paxbank/client/testset"
 )
 
 // Locks can excuse nearly every transfer of a contended set. A pass then says how few committed, and a course
@@ -40,10 +41,10 @@ func (j *judgement) judgeContention(c contention) {
 func (f *facts) contention() (c contention) {
 	for i, call := range f.call {
 		switch {
-		case call == nil || call.Kind == "read" || call.Kind == "move" || f.predicted == nil || f.strict.LacksQuorum(i):
+		case call == nil || call.Command.Kind != testset.Transfer || f.predicted == nil || f.strict.LacksQuorum(i):
 		case call.Outcome == outcome.Committed:
 			c.committed++
-		case f.strict.MayBeLocked(i) && (call.Outcome == outcome.Aborted || call.Outcome == outcome.Failed):
+		case f.strict.MayBeLocked(i) && call.Outcome.GivenUp():
 			// Such an answer may also stand for a lack of money.
 			if c.locked++; !f.strict.Commands[i].Allows(outcome.InsufficientFunds, 0) {
 				c.certain++

@@ -98,7 +98,7 @@ func gather(set *record.Set) *facts {
 	}
 	for i := range set.Calls {
 		c := &set.Calls[i]
-		if c.Kind != "read" && c.Kind != "move" && !c.Outcome.Definite() {
+		if c.Command.Kind == testset.Transfer && !c.Outcome.Definite() {
 			f.unknowns = append(f.unknowns, c)
 		}
 	}

@@ -110,7 +110,7 @@ func (p *Prospect) speed(e *testset.Expectation) string {
 func (p *Prospect) has(kind string) bool {
 	for i := range p.set.Commands {
 		switch c := &p.set.Commands[i]; {
-		case c.Kind == testset.Move || c.Kind == testset.Reshard:
+		case c.Kind.MovesItems():
 			if kind != "read" {
 				return true // items may be anywhere from here on
 			}
@@ -209,7 +209,7 @@ func (p *Prospect) views(e *testset.Expectation) string {
 // fault makes the count a lower bound.
 func (p *Prospect) elections(cluster *topology.Cluster) (n int, exact bool) {
 	members := topology.IDs(cluster.Nodes)
-	live := filtered(members, func(id string) bool { return p.set.Live == nil || slices.Contains(p.set.Live, id) })
+	live := filtered(members, func(id string) bool { return p.set.StartsLive(id) })
 	elected := filtered(p.record.Leaders, func(id string) bool { return slices.Contains(members, id) })
 	leader, led := cmp.Or(append(elected, live...)...), false // "" once it is not known
 	elect := func() {

@@ -99,7 +99,7 @@ func (x *index) timedOut(c *record.Call) bool {
 	switch {
 	case !c.Outcome.Definite() || c.Resolved || c.Disturbed:
 		return true
-	case c.Outcome == outcome.Aborted || c.Outcome == outcome.Unavailable || c.Outcome == outcome.Failed:
+	case c.Outcome.Refused():
 		// The node measures the deadline from the arrival of the request and answers a
 		// little early.
 		return x.set.Deadline > 0 && c.Latency() >= x.set.Deadline*9/10
@@ -126,13 +126,23 @@ func (x *index) node(id string) *record.Node {
 	return nil
 }
 
+// nodesWhere returns the nodes whose state at the end meets a condition.
+func (x *index) nodesWhere(meets func(*record.Node) bool) (ids []string) {
+	for i := range x.set.Nodes {
+		if n := &x.set.Nodes[i]; meets(n) {
+			ids = append(ids, n.ID)
+		}
+	}
+	return ids
+}
+
 // reached reports whether a node is live at the end, and not cut off from its majority.
 func (x *index) reached(id string) bool {
 	return slices.Contains(x.set.LiveAtEnd, id) && !slices.Contains(x.cutOff, id)
 }
 
 // usable reports whether the complete state of a node is known.
-func usable(n *record.Node) bool { return n.Reachable && n.Err == "" }
+func usable(n *record.Node) bool { return n.Complete() }
 
 // balance returns the balance of an item on a node. Nodes list modified items only; all
 // others have their initial balance.

@@ -136,7 +136,7 @@ func (j *judgement) executedAlone() bool {
 	for i := range p.commands {
 		c := &p.commands[i]
 		node, _ := p.ownView(c.From)
-		live := p.set.Set.Live == nil || slices.Contains(p.set.Set.Live, p.serverOf(c.From))
+		live := p.set.Set.StartsLive(p.serverOf(c.From))
 		if p.valid(c) && live && p.had(node, c.From)-paid[c.From] >= c.Amount {
 			paid[c.From], credits[c.To] = paid[c.From]+c.Amount, credits[c.To]+c.Amount
 		}
@@ -144,7 +144,7 @@ func (j *judgement) executedAlone() bool {
 	uncredited := 0
 	for _, item := range p.e.Items() {
 		node, b := p.ownView(item)
-		down := p.set.Set.Live != nil && !slices.Contains(p.set.Set.Live, p.serverOf(item))
+		down := !p.set.Set.StartsLive(p.serverOf(item))
 		switch own := p.had(node, item) - paid[item]; {
 		case b == nil && down, b != nil && b.Balance == own:
 			uncredited += int(min(credits[item], 1))

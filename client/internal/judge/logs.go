@@ -25,7 +25,7 @@ func applied(s *record.Node, r *record.LogRow) bool {
 }
 
 func transferRow(r *record.LogRow) bool {
-	return (r.Kind == "" || r.Kind == "transfer") && r.Amount != 0
+	return r.IsTransfer() && r.Amount != 0
 }
 
 // traces are the log indexes at which a node applied a change of an item for one

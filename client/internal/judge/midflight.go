@@ -107,11 +107,5 @@ func (f *facts) lagging() (ids []string) {
 	if !f.course() || f.set.Midflight == nil {
 		return nil
 	}
-	for i := range f.set.Nodes {
-		n := &f.set.Nodes[i]
-		if slices.Contains(f.set.Midflight.Lagging, n.ID) && f.onlyLags(n) {
-			ids = append(ids, n.ID)
-		}
-	}
-	return ids
+	return f.nodesWhere(func(n *record.Node) bool { return slices.Contains(f.set.Midflight.Lagging, n.ID) && f.onlyLags(n) })
 }

@@ -322,7 +322,7 @@ func (w *wanted) explain(c *finding, i int, open bool) {
 // that did not commit may have had to, but changed nothing for its sender.
 func (w *wanted) propagate(i int) {
 	call := w.f.call[i]
-	if call.Kind == "read" || call.Kind == "move" {
+	if call.Command.Kind != testset.Transfer {
 		return
 	}
 	from, fromKnown := w.firstWrong[call.Command.From]

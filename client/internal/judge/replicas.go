@@ -7,6 +7,7 @@ import (
 
 	"paxbank/client/outcome"
 	"paxbank/client/record"
+	"paxbank/client/testset"
 )
 
 // RuleCatchUp is the rule of a replica that differs from another which has applied more entries.
@@ -99,7 +100,7 @@ func (f *facts) differing(a, b *record.Node) []int64 {
 // two replicas.
 func missesTransfers(s *record.Node, index uint64) bool {
 	for i := range s.Log {
-		if r := &s.Log[i]; r.Index > index && r.Index <= s.AppliedIndex && (r.Kind == "" || r.Kind == "transfer" || r.Kind == "tombstone") {
+		if r := &s.Log[i]; r.Index > index && r.Index <= s.AppliedIndex && (r.IsTransfer() || r.Kind == "tombstone") {
 			return true
 		}
 	}
@@ -235,7 +236,7 @@ func (f *facts) maxWaiting(cluster int) (prepared, decided, locks int) {
 	locked := map[int64]bool{}
 	for i := range f.set.Calls {
 		call := &f.set.Calls[i]
-		if call.Kind == "read" || call.Kind == "move" || call.Outcome == outcome.Invalid || call.Outcome == outcome.Unavailable {
+		if call.Command.Kind != testset.Transfer || call.Outcome == outcome.Invalid || call.Outcome == outcome.Unavailable {
 			continue
 		}
 		from, _ := f.clusterAt(call.Command.From, i)

@@ -59,10 +59,5 @@ func (f *facts) caughtUpWrongly(id string) bool {
 // replaying returns the nodes that say that they have applied nothing. After a recovery, that is the state of a node that
 // waits for a leader to tell it which entries of its log are committed.
 func (f *facts) replaying() (ids []string) {
-	for i := range f.set.Nodes {
-		if n := &f.set.Nodes[i]; n.AppliedIndex == 0 {
-			ids = append(ids, n.ID)
-		}
-	}
-	return ids
+	return f.nodesWhere(func(n *record.Node) bool { return n.AppliedIndex == 0 })
 }

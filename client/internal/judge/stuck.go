@@ -27,14 +27,10 @@ func watchedLong(set *record.Set) bool {
 
 // starved returns the nodes that only lag, and whose watch the machine has disturbed. The set is unknown then.
 func (f *facts) starved() (ids []string) {
-	for i := range f.set.Nodes {
-		n := &f.set.Nodes[i]
+	return f.nodesWhere(func(n *record.Node) bool {
 		disturbed := func(p record.Problem) bool { return p.Disturbed && slices.Contains(p.Nodes, n.ID) }
-		if slices.ContainsFunc(f.set.Problems, disturbed) && f.onlyLags(n) {
-			ids = append(ids, n.ID)
-		}
-	}
-	return ids
+		return slices.ContainsFunc(f.set.Problems, disturbed) && f.onlyLags(n)
+	})
 }
 
 // onlyLags reports whether a node has applied fewer entries than another, and its cluster can have had its balances.

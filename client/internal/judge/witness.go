@@ -8,7 +8,6 @@ import (
 
 	"paxbank/client/internal/judge/witness"
 	"paxbank/client/oracle"
-	"paxbank/client/outcome"
 	"paxbank/client/record"
 	"paxbank/client/testset"
 )
@@ -220,7 +219,7 @@ func (j *judgement) reasons(f *facts) []finding {
 		}
 		disturbed = disturbed || f.timedOut(call) && !f.strict.LacksQuorum(i)
 		seen.Answers = append(seen.Answers, record.Answer{Command: i, Outcome: call.Outcome})
-		if call.Outcome == outcome.Aborted || call.Outcome == outcome.Failed {
+		if call.Outcome.GivenUp() {
 			refused++
 		}
 	}

@@ -95,12 +95,7 @@ func (v *evidence) start(item int64) int64 {
 	return v.set.StartBalance(item)
 }
 
-// valid reports whether a command is a transfer that a bank accepts.
-func (v *evidence) valid(c *testset.Command) bool {
-	_, from := v.set.Topology.Items.Cluster(c.From)
-	_, to := v.set.Topology.Items.Cluster(c.To)
-	return c.Kind == testset.Transfer && from && to && c.From != c.To && c.Amount > 0
-}
+func (v *evidence) valid(c *testset.Command) bool { return c.ValidTransfer(v.set.Topology) }
 
 // problem states what has to be explained under a hypothesis. The ID of a transfer or a read is the position
 // of its command; that of a node's balances is negative, see hypothesis.replica.

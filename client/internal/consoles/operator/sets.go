@@ -10,7 +10,6 @@ import (
 	"strings"
 	"time"
 
-	"paxbank/client/internal/reading/dialect"
 	"paxbank/client/testset"
 	"paxbank/client/transcript"
 	"paxbank/internal/topology"
@@ -48,7 +47,7 @@ func (s *Session) RunSet(ctx context.Context, set *testset.Set, first, last bool
 	s.set.sinceStart = time.Since(s.started)
 	if s.Console.Type == nil {
 		for _, id := range topology.IDs(s.Topology.Nodes()) {
-			s.down[id] = !dialect.IsLive(set, id) || slices.ContainsFunc(set.Commands, func(c testset.Command) bool {
+			s.down[id] = !set.StartsLive(id) || slices.ContainsFunc(set.Commands, func(c testset.Command) bool {
 				return c.Kind == testset.LeaderFail || c.Kind == testset.Fail && c.Node == id
 			})
 		}
@@ -147,7 +146,7 @@ func (s *Session) awaitEnd(ctx context.Context, t *terminal, w wait) error {
 func (s *Session) typeSet(ctx context.Context, set *testset.Set) error {
 	var commands []testset.Command
 	for _, id := range topology.IDs(s.Topology.Nodes()) {
-		if live := dialect.IsLive(set, id); live && s.down[id] {
+		if live := set.StartsLive(id); live && s.down[id] {
 			commands = append(commands, testset.Command{Kind: testset.Recover, Node: id, Text: "R(" + id + ")"})
 		} else if !live && !s.down[id] {
 			commands = append(commands, testset.Command{Kind: testset.Fail, Node: id, Text: "F(" + id + ")"})

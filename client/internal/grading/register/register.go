@@ -239,13 +239,14 @@ func (r *Register) sameSource(c *candidate) *score.Grade {
 
 // formerName finds a site's submission in a class that was stored without identities.
 func (r *Register) formerName(c *candidate) *score.Grade {
+	var names []string
 	for _, p := range c.Parts {
-		if g := r.byName[strings.ToLower(p.FormerName())]; c.Identity.Site != "" && g != nil && g.Identity == nil {
+		names = append(names, p.FormerName())
+	}
+	for _, name := range append(names, c.Identity.Key) {
+		if g := r.byName[strings.ToLower(name)]; c.Identity.Site != "" && g != nil && g.Identity == nil {
 			return g
 		}
-	}
-	if g := r.byName[strings.ToLower(c.Identity.Key)]; c.Identity.Site != "" && g != nil && g.Identity == nil {
-		return g
 	}
 	return nil
 }

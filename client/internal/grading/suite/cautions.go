@@ -18,7 +18,7 @@ func Cautions(s *Suite) (cautions []string) {
 	if slices.ContainsFunc(s.Sections, func(sec Section) bool { return sec.Plan.Rules.LocalExecution }) {
 		cautions = append(cautions, needsPerson)
 	}
-	if !s.takesConsoles() {
+	if !s.TakesConsoles() {
 		return cautions
 	}
 	for i := range s.Sections {

@@ -35,7 +35,7 @@ func (r *suiteReader) consoles(f yamlfile.Fields, s *Suite) {
 	for i := range s.Sections {
 		sec := &s.Sections[i]
 		sec.Timed = s.Measures(sec)
-		if !sec.Randomise || !s.takesConsoles() {
+		if !sec.Randomise || !s.TakesConsoles() {
 			continue
 		}
 		if _, err := variant.ForConsole(sec.Plan, 0); err != nil {
@@ -123,7 +123,7 @@ func (s *Section) NeedsTestSet(description string) *score.HeldError {
 	return nil
 }
 
-func (s *Suite) takesConsoles() bool { return s.Console != "" || s.OwnConsole || s.Consoles != "" }
+func (s *Suite) TakesConsoles() bool { return s.Console != "" || s.OwnConsole || s.Consoles != "" }
 
 // defaultConsoles is the directory of descriptions for a suite without the field `consoles`.
 func defaultConsoles(suite string) string {

@@ -64,12 +64,7 @@ func New(p *plan.Plan, randomise bool, seed uint64) *Variant {
 func permute(t *topology.Topology, random *rand.Rand) *permutation {
 	p := &permutation{Forward: map[int64]int64{}, inverse: map[int64]int64{}}
 	for c := range t.Clusters {
-		var own []int64
-		for _, r := range t.Items.Ranges {
-			for item := r.First; r.Cluster == c && item <= r.Last; item++ {
-				own = append(own, item)
-			}
-		}
+		own := slices.Collect(t.Items.Of(c))
 		to := slices.Clone(own)
 		random.Shuffle(len(to), func(i, j int) { to[i], to[j] = to[j], to[i] })
 		for i, item := range own {

@@ -99,7 +99,7 @@ func faultRow(c *testset.Command, row string) string {
 	switch {
 	case c.Kind == testset.LeaderFail && c.Cluster == "":
 		return row
-	case (c.Kind == testset.Fail || c.Kind == testset.Recover) && len(lastNode.FindAllString(row, 2)) == 1:
+	case c.Kind.SwitchesNode() && len(lastNode.FindAllString(row, 2)) == 1:
 		return lastNode.ReplaceAllString(row, place+"${1}")
 	}
 	return ""
@@ -165,7 +165,7 @@ func liveNumbers(set *testset.Set, t *topology.Topology) (all, contacts []string
 	for _, c := range t.Clusters {
 		before := len(all)
 		for _, n := range c.Nodes {
-			if number++; IsLive(set, n.ID) {
+			if number++; set.StartsLive(n.ID) {
 				all = append(all, strconv.Itoa(number))
 			}
 		}
@@ -178,11 +178,6 @@ func liveNumbers(set *testset.Set, t *topology.Topology) (all, contacts []string
 		contacts = append(contacts, nodeNumber(t, id))
 	}
 	return all, contacts
-}
-
-// IsLive reports whether a node is live at the start of a set.
-func IsLive(set *testset.Set, node string) bool {
-	return set.Live == nil || slices.Contains(set.Live, node)
 }
 
 // WithSetNumber replaces the set number of a row, if it has one.

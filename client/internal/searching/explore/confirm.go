@@ -57,7 +57,7 @@ func Rerun(ctx context.Context, list *plan.Plan, f Failure, o reduce.Options) (j
 	again := *list
 	again.Path = filepath.Join(filepath.Dir(o.Output), plan.TestSetInput)
 	again.Sets = append(slices.Clip(f.Before), f.Set)
-	o.LastFailed, o.Bank = true, fresh(o.Bank)
+	o.LastFailed, o.Bank = true, Fresh(o.Bank)
 	if o.Form != nil {
 		o.Bank = o.Form.Flags()
 	}

@@ -65,7 +65,7 @@ func transferClusters(bank *topology.Topology) (clusters []topology.Cluster) {
 // Plan returns the schedules as the sets of a test set. The file at path exists only meanwhile.
 func (l List) Plan(path string, flags plan.Options) (*plan.Plan, error) {
 	defer os.Remove(path) // the plan has its content
-	flags = fresh(flags)
+	flags = Fresh(flags)
 	bank, err := writePlan(path, &flags, schedule.Schedule{Commands: []string{"Wait(quiet)"}})
 	if err != nil {
 		return nil, err
@@ -85,8 +85,8 @@ func (l List) Plan(path string, flags plan.Options) (*plan.Plan, error) {
 	return writePlan(path, &flags, schedules...)
 }
 
-// fresh gives each schedule a new bank, also in a course that keeps balances.
-func fresh(flags plan.Options) plan.Options {
+// Fresh gives each schedule a new bank, also in a course that keeps balances.
+func Fresh(flags plan.Options) plan.Options {
 	if flags.Course != "" || flags.Default != "" {
 		flags.KeepState = new(bool)
 	}

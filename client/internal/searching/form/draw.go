@@ -7,6 +7,7 @@ import (
 
 	"paxbank/client/internal/reading/dialect"
 	"paxbank/client/testset"
+	"paxbank/internal/topology"
 )
 
 const (
@@ -82,16 +83,12 @@ func (d *drawing) chooseItems() {
 		for k := range count {
 			d.items = append(d.items, first+k)
 		}
-		for _, n := range d.bank.Clusters[r.Cluster].Nodes {
-			d.nodes = append(d.nodes, n.ID)
-		}
+		d.nodes = append(d.nodes, topology.IDs(d.bank.Clusters[r.Cluster].Nodes)...)
 	}
 }
 
 func (d *drawing) chooseLive() {
-	for _, n := range d.bank.Nodes() {
-		d.set.Live = append(d.set.Live, n.ID)
-	}
+	d.set.Live = append(d.set.Live, topology.IDs(d.bank.Nodes())...)
 	for range d.rng.IntN(4) {
 		fewer, down := d.set, pick(d, d.nodes)
 		fewer.Live = slices.DeleteFunc(slices.Clone(fewer.Live), func(id string) bool { return id == down })
@@ -161,5 +158,5 @@ func (d *drawing) isUp(node string) bool {
 			return c.Kind == testset.Recover
 		}
 	}
-	return dialect.IsLive(&d.set, node)
+	return d.set.StartsLive(node)
 }

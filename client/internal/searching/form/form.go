@@ -99,7 +99,7 @@ func (f *Form) Write(path string, sets []testset.Set) (*plan.Plan, error) {
 // same reports whether a set was read as it was meant.
 func (f *Form) same(read plan.Set, meant testset.Set) bool {
 	sameText := func(a, b testset.Command) bool { return a.Text == b.Text }
-	otherState := func(n topology.Node) bool { return dialect.IsLive(&read.Set, n.ID) != dialect.IsLive(&meant, n.ID) }
+	otherState := func(n topology.Node) bool { return read.Set.StartsLive(n.ID) != meant.StartsLive(n.ID) }
 	return read.Topology.Hash() == f.bank.Hash() && !slices.ContainsFunc(f.bank.Nodes(), otherState) &&
 		slices.EqualFunc(read.Commands, meant.Commands, sameText)
 }

@@ -4,7 +4,6 @@ import (
 	"fmt"
 	"slices"
 
-	"paxbank/client/internal/reading/dialect"
 	"paxbank/client/testset"
 	"paxbank/internal/topology"
 )
@@ -48,7 +47,7 @@ func endsStalled(set *testset.Set, bank *topology.Topology) bool {
 func surveyOf(set *testset.Set, bank *topology.Topology) *survey {
 	s := &survey{bank: bank, down: map[string]bool{}, deposed: make([]int, len(bank.Clusters)), used: map[int64]bool{}}
 	for _, n := range bank.Nodes() {
-		s.down[n.ID] = !dialect.IsLive(set, n.ID)
+		s.down[n.ID] = !set.StartsLive(n.ID)
 		s.note(s.down[n.ID], "a node is down at the start")
 		s.note(s.down[n.ID] && s.isFirst(n.ID), "the first node of a cluster is down at the start")
 	}
@@ -62,7 +61,7 @@ func surveyOf(set *testset.Set, bank *topology.Topology) *survey {
 		}
 		s.note(i == len(set.Commands)-1, "ends with a fault command")
 		s.note(i > 0 && set.Commands[i-1].Marker(), "fault commands in a row")
-		s.note(c.Kind == testset.Recover && !dialect.IsLive(set, c.Node), "a node joins that was down at the start")
+		s.note(c.Kind == testset.Recover && !set.StartsLive(c.Node), "a node joins that was down at the start")
 		s.fault(&c)
 	}
 	return s
@@ -119,7 +118,7 @@ func (s *survey) fault(c *testset.Command) {
 		s.down[c.Node] = fails
 	case testset.LeaderFail:
 		for i := range s.bank.Clusters {
-			if c.Cluster == "" || c.Cluster == s.bank.Clusters[i].ID {
+			if c.Concerns(s.bank.Clusters[i].ID) {
 				s.note(!s.hasMajority(i), "LF without a majority")
 				s.deposed[i]++
 				s.note(true, trait(fmt.Sprintf("%d LF in a cluster", s.deposed[i])))

@@ -144,9 +144,7 @@ func (h *history) chooseShards(bank *topology.Topology) {
 			continue
 		}
 		s := &shard{side: sideOf(bank, c, items)}
-		for _, n := range bank.Clusters[c].Nodes {
-			s.ids = append(s.ids, n.ID)
-		}
+		s.ids = append(s.ids, topology.IDs(bank.Clusters[c].Nodes)...)
 		for _, item := range items {
 			s.items = append(s.items, bank.ItemName(item))
 		}

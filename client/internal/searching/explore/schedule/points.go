@@ -67,10 +67,11 @@ func Transfers(t *topology.Topology) (all []Transfer) {
 
 // firstItems returns up to n items of a cluster.
 func firstItems(t *topology.Topology, cluster, n int) (items []int64) {
-	for _, r := range t.Items.Ranges {
-		for item := r.First; r.Cluster == cluster && item <= r.Last && len(items) < n; item++ {
-			items = append(items, item)
+	for item := range t.Items.Of(cluster) {
+		if len(items) == n {
+			break
 		}
+		items = append(items, item)
 	}
 	return items
 }
