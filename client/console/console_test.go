@@ -421,6 +421,7 @@ func TestFailedStartIsRepeated(t *testing.T) {
 }
 
 func TestEveryItemIsAskedFor(t *testing.T) {
+	testenv.Long(t)
 	t.Parallel()
 	sets := oneSet
 	for item := 100; item < 320; item += 2 {

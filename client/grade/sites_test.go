@@ -240,6 +240,7 @@ func bareSuite() *Suite {
 // No score lands in the row of a student whom the files tell apart, and every row that shares an id with the
 // download is filled, in whatever parts the class is graded. The reports go the same way.
 func TestScoresReachTheirStudents(t *testing.T) {
+	testenv.Long(t)
 	seeds := uint64(8)
 	if n, err := strconv.ParseUint(os.Getenv("SITE_SEEDS"), 10, 64); err == nil {
 		seeds = n
