@@ -89,17 +89,17 @@ func (v *view) balance(id string, item int64) int64 {
 	return v.set.BalanceIn(v.node(id).Balances, item)
 }
 
-// live compares the live nodes at the end. They may differ only if the set has an LF.
+// live compares the live nodes at the end. They may differ only if the set has an LF or a role.
 func (c *comparison) live() {
 	a, b := c.a.set.LiveAtEnd, c.b.set.LiveAtEnd
 	if slices.Equal(a, b) {
 		return
 	}
 	said := finding{verdict: judge.Unknown, message: "the test set determines which nodes fail, but the run differs"}
-	if slices.ContainsFunc(c.a.set.Set.Commands, func(cmd testset.Command) bool { return cmd.Kind == testset.LeaderFail }) {
+	if slices.ContainsFunc(c.a.set.Set.Commands, func(cmd testset.Command) bool { return cmd.Kind == testset.LeaderFail || cmd.Role }) {
 		said = finding{verdict: judge.Pass}
 	}
-	c.add(KindLive, "live at the end", strings.Join(a, " "), strings.Join(b, " "), said, said, location{}, "LF fails the current leader")
+	c.add(KindLive, "live at the end", strings.Join(a, " "), strings.Join(b, " "), said, said, location{}, "LF fails the current leader, and a role names an elected node")
 }
 
 // views compares the leaders of each cluster. Their number is checked only by rows of

@@ -56,7 +56,7 @@ func (s *search) stages() error {
 		if err != nil {
 			return err
 		}
-		if s.best.Midflight() {
+		if s.best.Midflight() || slices.ContainsFunc(s.best.Commands, testset.Command.ByRole) {
 			continue // with fewer nodes, roles would name others
 		}
 		_, err = Minimise(s.best.Live, func(live []string) (bool, error) {

@@ -1,4 +1,4 @@
-// Package sockets reads the kernel's tables of sockets. Only Linux has them; elsewhere the functions return an error.
+// Package sockets reads the kernel's tables of sockets. Only Linux has them; elsewhere no socket is found.
 package sockets
 
 import (
