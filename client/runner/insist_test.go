@@ -228,3 +228,29 @@ func TestANodeWithoutAStatusIsWatched(t *testing.T) {
 	s.watchSilent(t.Context())
 	wantWatched(t, s, "the process of n3 was running, but gave no status")
 }
+
+func TestATransferWithAFinalAbortIsSentAsANewRequest(t *testing.T) {
+	_, r := bank(t, Options{})
+	f := &flight{setRun: underWay(t, r)}
+	f.res.Calls = []record.Call{{Command: transfer(2, 1, 2, 1), Reply: outcome.Reply{Outcome: outcome.Aborted}}}
+	first := f.session.NewTransfer(1, 2, 1)
+	q := &request{client: f.session, transfer: first, sends: []*sending{ended(outcome.Unknown), ended(outcome.Aborted)}}
+	q.sends[1].Final = true
+	if f.attempt(t.Context(), q, time.Minute); q.transfer == first {
+		t.Error("it keeps a name that can only be aborted again")
+	}
+}
+
+func TestOnlyALostClusterExcusesOpenTransactions(t *testing.T) {
+	_, r := bank(t, Options{})
+	s := underWay(t, r)
+	s.res.Calls = []record.Call{{Command: transfer(2, 1, 51, 1), Reply: outcome.Reply{Attempts: 1}}}
+	s.cuts = s.cuts.After(&testset.Command{Kind: testset.Partition, Groups: [][]string{{"n3"}, {"n1", "n2"}}})
+	followerCut := s.blockedTransfers()[0]
+	s.live["n4"], s.live["n5"] = false, false
+	lost := s.blockedTransfers()[0]
+	s.finishedCalls = 1
+	if lostLater := s.blockedTransfers()[0]; followerCut != 0 || lost != 1 || lostLater != 0 {
+		t.Errorf("with a follower cut off %d, with c2 lost %d, and lost after the transfer %d", followerCut, lost, lostLater)
+	}
+}

@@ -98,15 +98,17 @@ func (f *flight) firstDeadline(c *record.Call) time.Duration {
 func (f *flight) attempt(ctx context.Context, q *request, deadline time.Duration) (took time.Duration) {
 	call, began, latest := &f.res.Calls[q.call], f.now(), f.latest
 	unknown := func(s *sending) bool { return s.Outcome == outcome.Unknown }
+	final := func(s *sending) bool { return f.isFinal(&s.Result) }
 	if q.transfer == nil {
 		q.sends = nil
-	} else if q.sends != nil && !slices.ContainsFunc(q.sends, unknown) {
+	} else if q.sends != nil && !slices.ContainsFunc(q.sends, unknown) || call.Outcome.Refused() && slices.ContainsFunc(q.sends, final) {
 		q.transfer.Close()
 		q.sends, q.transfer = nil, q.client.NewTransfer(call.Command.From, call.Command.To, call.Command.Amount)
 	}
 	sent := f.send(ctx, q, &testset.Step{Millis: deadline.Milliseconds()}, []string{f.knowsName(call)})
 	<-sent.done
 	call.Reply, call.Errored, call.Asked, f.latest = sent.Reply, sent.Errored, sent.Asked, latest
+	call.End = sent.end
 	return f.now() - began
 }
 

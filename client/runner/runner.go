@@ -373,6 +373,8 @@ type setRun struct {
 	doubted []int
 	// watching is held during the watch of a command.
 	watching *semaphore.Weighted
+	// finishedCalls is the number of calls when all clusters were last seen without an open transaction.
+	finishedCalls int
 	// served counts the transfers that the bank has committed.
 	served atomic.Int64
 	// uses counts the commands of the batch by item, on its first call.

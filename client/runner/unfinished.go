@@ -10,6 +10,7 @@ import (
 	"paxbank/client/outcome"
 	"paxbank/client/record"
 	"paxbank/client/testset"
+	"paxbank/internal/topology"
 	pb "paxbank/proto/paxbank/v1"
 )
 
@@ -21,15 +22,20 @@ func unfinished(st *pb.StatusReply) uint64 {
 // blockedTransfers returns for each cluster how many transactions, at most, may rightly wait for a cluster out of reach.
 func (s *setRun) blockedTransfers() []uint64 {
 	blocked := make([]uint64, len(s.topology.Clusters))
-	if s.allQuorum() && s.cuts.None() {
+	clusters := s.topology.Clusters
+	cut := s.clustersWhere(func(c int) bool {
+		apart := func(other topology.Cluster) bool { return s.cuts.Apart(&clusters[c], &other) }
+		return s.partlyCut(c) || slices.ContainsFunc(clusters[:c], apart)
+	})
+	if s.allQuorum() && cut == nil {
 		return blocked
 	}
 	moves := slices.ContainsFunc(s.res.Set.Commands, func(c testset.Command) bool { return c.Kind.MovesItems() })
-	if s.opt.KeepState || moves || !s.cuts.None() { // the calls of the set do not tell then
+	if s.opt.KeepState || moves || cut != nil { // the calls of the set do not tell then
 		return slices.Repeat([]uint64{math.MaxUint64}, len(blocked))
 	}
 	working := s.clustersWhere(s.quorum)
-	for i := range s.res.Calls {
+	for i := s.finishedCalls; i < len(s.res.Calls); i++ {
 		c := &s.res.Calls[i]
 		from, _ := s.clusterOf(c.Command.From)
 		to, _ := s.clusterOf(c.Command.To)
@@ -45,8 +51,11 @@ func (s *setRun) blockedTransfers() []uint64 {
 func (s *setRun) watchUnfinished(ctx context.Context, cluster int) progress.Answer {
 	blocked, ids := s.blockedTransfers()[cluster], s.hubsOf([]int{cluster})
 	owing := func(st *pb.StatusReply) bool { return unfinished(st) > blocked && !s.back[st.GetNodeId()].waived }
-	finished := func(time.Duration) bool { return !slices.ContainsFunc(s.statuses(ctx, ids), owing) }
-	if s.opt.Hasty || finished(0) {
+	finished := func(time.Duration) bool {
+		replies := s.statuses(ctx, ids)
+		return !slices.ContainsFunc(replies, owing) && !slices.Contains(replies, nil)
+	}
+	if s.opt.Hasty || !slices.ContainsFunc(s.statuses(ctx, ids), owing) {
 		return progress.Waiting
 	}
 	name := s.topology.Clusters[cluster].ID

@@ -104,6 +104,9 @@ func (r *Runner) statuses(ctx context.Context, ids []string) []*pb.StatusReply {
 	replies := make([]*pb.StatusReply, len(ids))
 	_ = r.each(ctx, ids, statusTimeout, func(ctx context.Context, i int, id string) error {
 		replies[i], _ = waiting.Status(ctx, r.opt.Nodes.Control(id), id, r.cluster[id]) // nil with an error
+		if replies[i] != nil {
+			replies[i].NodeId = id // a node need not report it
+		}
 		return nil
 	})
 	return replies
@@ -202,6 +205,9 @@ func (s *setRun) awaitRest(ctx context.Context, stallLimit time.Duration) {
 			return false, missing
 		}
 		if w.unfinished == "" {
+			if s.allQuorum() {
+				s.finishedCalls = len(s.res.Calls)
+			}
 			return true, ""
 		}
 		if !w.owing && time.Since(w.standstill.since) >= stallLimit {
@@ -305,7 +311,6 @@ func (w *idleWait) poll(ctx context.Context, c int) string {
 		if b := w.back[ids[i]]; b.waived && b.applied == st.GetAppliedIndex() {
 			continue
 		}
-		st.NodeId = ids[i] // a node need not report it
 		first = cmp.Or(first, st)
 		if missing := waiting.Behind(cluster, st, first); missing != "" {
 			return missing
