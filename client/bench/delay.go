@@ -61,7 +61,10 @@ func (b *bank) moved(id, address string) error {
 }
 
 // missesPorts reports whether the nodes have a further port that the proxy does not forward.
-func (b *bank) missesPorts() bool { return b.proxy != nil && b.proxy.MissesPorts() }
+// No node has failed behind this proxy, so their processes need not be asked.
+func (b *bank) missesPorts() bool {
+	return b.proxy != nil && b.proxy.MissesPorts(func() []int { return nil })
+}
 
 // undelayed returns an error if the nodes have committed operations by talking past the proxy.
 func (s *setup) undelayed(all *recorder) error {

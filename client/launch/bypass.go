@@ -5,7 +5,6 @@ import (
 	"maps"
 	"slices"
 
-	"paxbank/internal/topology"
 )
 
 // DirectConnection names two nodes that have a TCP connection to each other, or returns "". Unlike Elsewhere, it
@@ -26,10 +25,13 @@ func directConnection(byNode map[string][]openSocket) string {
 	return ""
 }
 
-// HasFurtherPorts reports whether a node is seen to listen on another TCP port than the one that it was given.
-func (f *Processes) HasFurtherPorts() bool {
+// FurtherPorts returns the TCP ports on which the nodes are seen to listen, other than those that they were given.
+func (f *Processes) FurtherPorts() (further []int) {
 	byNode := f.socketsByNode()
-	return slices.ContainsFunc(f.Topology().Nodes(), func(n topology.Node) bool { return hasFurtherPort(byNode[n.ID], n.Address) })
+	for _, n := range f.Topology().Nodes() {
+		further = append(further, furtherPorts(byNode[n.ID], n.Address)...)
+	}
+	return further
 }
 
 // socketsByNode returns the sockets of the running nodes and their children, as far as the system tells.

@@ -55,14 +55,17 @@ func (f *Processes) Copies() int {
 // listensElsewhere reports whether processes may listen on a port that was not reserved for them.
 func listensElsewhere(pids []int, address string) bool {
 	sockets, _, err := socketsOf(pids)
-	return err != nil || hasFurtherPort(sockets, address)
+	return err != nil || len(furtherPorts(sockets, address)) > 0
 }
 
-func hasFurtherPort(sockets []openSocket, address string) bool {
+func furtherPorts(sockets []openSocket, address string) (further []int) {
 	own, _ := ports.Of(address) // a Unix socket has none
-	return slices.ContainsFunc(sockets, func(s openSocket) bool {
-		return s.protocol == "tcp" && s.listens && s.port != own
-	})
+	for _, s := range sockets {
+		if s.protocol == "tcp" && s.listens && s.port != own {
+			further = append(further, s.port)
+		}
+	}
+	return further
 }
 
 // storesElsewhere reports whether processes may keep their state outside of their data directory:

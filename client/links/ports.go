@@ -7,6 +7,7 @@ import (
 	"net"
 	"net/netip"
 	"slices"
+	"sync"
 	"syscall"
 
 	"paxbank/client/internal/support/sockets"
@@ -33,17 +34,40 @@ func (l *Links) mirrorPorts(open func(port int) bool) (moved bool, err error) {
 
 // MissesPorts reports whether the nodes have opened a further port that is not forwarded, so that calls to it
 // may have been refused. The next MirrorPorts forwards it, even if it is closed by then.
-func (l *Links) MissesPorts() bool { return len(l.missing(listening())) > 0 }
+//
+// A failed node may not have opened its port. But at some distance above two or three live nodes, other programs often
+// listen by chance. So such ports count only if theirs, which may be slow, returns them as ports of the nodes' processes.
+func (l *Links) MissesPorts(theirs func() []int) bool { return l.missesPorts(listening(), theirs) }
 
-// missing returns the offsets that are not forwarded, although all nodes that had not failed were once seen to listen on them.
-func (l *Links) missing(open func(port int) bool) []int {
+func (l *Links) missesPorts(open func(port int) bool, theirs func() []int) bool {
+	_, live := l.nodePorts()
+	theirs = sync.OnceValue(theirs)
+	byChance := func(offset int) bool {
+		return slices.ContainsFunc(live, func(port int) bool { return !slices.Contains(theirs(), port+offset) })
+	}
+	suspects := commonOffsets(open, live)
+	l.mu.Lock()
+	suspects = l.unforwarded(suspects)
+	l.mu.Unlock()
+	return len(l.missing(open, slices.DeleteFunc(suspects, byChance)...)) > 0
+}
+
+// unforwarded removes the offsets that the links forward. The caller holds the lock.
+func (l *Links) unforwarded(offsets []int) []int {
+	return slices.DeleteFunc(offsets, func(offset int) bool { return slices.Contains(l.offsets, offset) })
+}
+
+// missing returns the offsets that are not forwarded, of those at which all nodes listen, the proven ones, and those
+// of earlier calls.
+func (l *Links) missing(open func(port int) bool, proven ...int) []int {
 	own := l.ownPorts()
-	seen := commonOffsets(func(port int) bool { return !own[port] && open(port) }, l.livePorts())
+	all, _ := l.nodePorts()
+	seen := commonOffsets(func(port int) bool { return !own[port] && open(port) }, all)
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	seen = append(seen, l.missed...)
+	seen = slices.Concat(seen, proven, l.missed)
 	slices.Sort(seen)
-	l.missed = slices.DeleteFunc(slices.Compact(seen), func(offset int) bool { return slices.Contains(l.offsets, offset) })
+	l.missed = l.unforwarded(slices.Compact(seen))
 	return slices.Clone(l.missed)
 }
 
@@ -61,16 +85,21 @@ func (l *Links) ownPorts() map[int]bool {
 	return own
 }
 
-// livePorts returns the ports of the nodes that have not failed.
-func (l *Links) livePorts() (live []int) {
+// nodePorts returns the ports of all nodes, and of those that have not failed. Nodes on Unix sockets have none.
+func (l *Links) nodePorts() (all, live []int) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	for id, address := range l.nodes {
-		if port, ok := ports.Of(address); ok && !l.failed[id] {
+		port, ok := ports.Of(address)
+		if !ok {
+			return nil, nil
+		}
+		all = append(all, port)
+		if !l.failed[id] {
 			live = append(live, port)
 		}
 	}
-	return live
+	return all, live
 }
 
 // mirror adds to each link a listener on its port plus an offset. If that port is taken, the link moves.

@@ -91,12 +91,19 @@ func (r *Runner) watchPorts() {
 // missesPorts reports whether the nodes have opened a port that their links do not forward. It is safe for concurrent use.
 func (r *Runner) missesPorts() bool {
 	proxy := r.forwarding.Load()
-	return proxy != nil && proxy.MissesPorts()
+	return proxy != nil && proxy.MissesPorts(r.furtherPorts)
 }
 
 // mayNeedLinks reports whether the links can be why nodes do not reach each other: the nodes use them, or listen on
 // further ports, to which their calls may have been refused.
 func (r *Runner) mayNeedLinks() bool {
-	processes, known := r.opt.Processes.(interface{ HasFurtherPorts() bool })
-	return r.usesLinks() || known && processes.HasFurtherPorts()
+	return r.usesLinks() || len(r.furtherPorts()) > 0
+}
+
+// furtherPorts returns the further ports of the nodes, as far as their processes are known.
+func (r *Runner) furtherPorts() []int {
+	if processes, known := r.opt.Processes.(interface{ FurtherPorts() []int }); known {
+		return processes.FurtherPorts()
+	}
+	return nil
 }

@@ -43,7 +43,7 @@ func linkedBank(t *testing.T, opt Options) *Runner {
 	return r
 }
 
-// A port that the live nodes open in the middle of a set is forwarded, and the set begins again if it can.
+// A port that the nodes open in the middle of a set is forwarded, and the set begins again if it can.
 func TestLatePort(t *testing.T) {
 	live := []string{"n1", "n2", "n3", "n4", "n5"}
 	for name, c := range map[string]struct {
@@ -66,7 +66,7 @@ func TestLatePort(t *testing.T) {
 					return
 				}
 				if tries++; tries == 1 {
-					offset = openSecondPorts(t, r, live)
+					offset = openSecondPorts(t, r, r.nodes)
 				}
 			}
 			res := run(t, r, testset.Set{Number: 2, Live: live, Commands: []testset.Command{transfer(1, 1, 2, 3), read(2, 1)}})
