@@ -2,13 +2,18 @@
 package sockets
 
 import (
+	"bufio"
 	"errors"
 	"fmt"
+	"os"
 	"slices"
 	"strconv"
 
 	"github.com/prometheus/procfs"
 )
+
+// States of a TCP socket.
+const stateTimeWait, stateListen = 0x06, 0x0a
 
 // Socket is a TCP, UDP or named Unix socket.
 type Socket struct {
@@ -45,7 +50,6 @@ func (n Network) IP() ([]Socket, error) {
 }
 
 func read[Table procfs.NetTCP | procfs.NetUDP](n Network, protocol string, v4, v6 func(procfs.FS) (Table, error)) ([]Socket, error) {
-	const stateListen = 0x0a
 	fs, err := procfs.NewFS(string(n))
 	if err != nil {
 		return nil, err
@@ -82,13 +86,27 @@ func (n Network) Unix() ([]Socket, error) {
 }
 
 // Listening returns the TCP ports on which a program listens, or none where the system does not tell.
+//
+// It is called several times in each set. After a few runs the tables have thousands of closed connections, for which
+// procfs needs a tenth of a second. Linux lists the listeners first, so this stops at the first closed connection.
 func (n Network) Listening() map[int]bool {
-	all, _ := n.TCP()
 	ports := map[int]bool{}
-	for _, s := range all {
-		if s.Listens {
-			ports[s.Port] = true
+	addListeners(ports, string(n)+"/net/tcp")
+	addListeners(ports, string(n)+"/net/tcp6")
+	return ports
+}
+
+func addListeners(ports map[int]bool, table string) {
+	file, _ := os.Open(table) // a nil file has no lines
+	defer file.Close()
+	state := 0
+	for lines := bufio.NewScanner(file); state != stateTimeWait && lines.Scan(); {
+		var port int
+		var row, peer string
+		var host []byte
+		_, _ = fmt.Sscanf(lines.Text(), "%s %x:%x %s %x", &row, &host, &port, &peer, &state) // the heading sets no state
+		if state == stateListen {
+			ports[port] = true
 		}
 	}
-	return ports
 }
