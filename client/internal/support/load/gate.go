@@ -14,8 +14,8 @@ const (
 	// the moments at which the banks that wait have work.
 	freeBelow = 0.5
 	// busyWindow and busyBelow replace gateWindow and freeBelow in AdmitBusy.
-	busyWindow = 2 * time.Second
-	busyBelow  = 0.65
+	busyWindow = time.Second
+	busyBelow  = 0.8
 	// memoryShare: banks start while they have taken less than one part in so many of the memory. The last one
 	// may be as large as all before it.
 	memoryShare = 3
@@ -64,22 +64,33 @@ func (g *Gate) AdmitLater(ctx context.Context) error {
 	return g.Admit(ctx)
 }
 
-// AdmitBusy is Admit for banks that are never idle for long, and whose caller starts one at a time. It takes the mean over a
-// longer time, and leaves less room.
+// AdmitBusy is Admit for banks that work in bursts, and whose caller starts one at a time. It decides by the mean since
+// the call. Sooner or later all such banks pause at once, so single windows would admit any number of them.
 func (g *Gate) AdmitBusy(ctx context.Context) error {
 	busy := *g
-	busy.window, busy.below = busyWindow, busyBelow
-	return busy.awaitRoom(ctx, 1)
+	busy.below = busyBelow
+	began, before := time.Now(), g.used()
+	for {
+		if err := sleep(ctx, busyWindow); err != nil || busy.hasRoom(before, time.Since(began)) {
+			return err
+		}
+	}
+}
+
+func sleep(ctx context.Context, d time.Duration) error {
+	select {
+	case <-time.After(d):
+	case <-ctx.Done():
+	}
+	return ctx.Err()
 }
 
 // awaitRoom waits until so many windows in a row have had room.
 func (g *Gate) awaitRoom(ctx context.Context, windows int) error {
 	for inARow := 0; inARow < windows; {
 		began, before := time.Now(), g.used()
-		select {
-		case <-time.After(g.window):
-		case <-ctx.Done():
-			return ctx.Err()
+		if err := sleep(ctx, g.window); err != nil {
+			return err
 		}
 		inARow++
 		if !g.hasRoom(before, time.Since(began)) {

@@ -112,6 +112,30 @@ func TestBankThatCanWaitNeedsLastingRoom(t *testing.T) {
 	}
 }
 
+// fullLoad is a system whose two processors are full for some time, and idle afterwards.
+type fullLoad struct {
+	system
+	began time.Time
+	lasts time.Duration
+}
+
+func (s fullLoad) ReadFile(name string) ([]byte, error) {
+	s.use(time.Second + 2*min(time.Since(s.began), s.lasts))
+	return s.system.ReadFile(name)
+}
+
+func TestAPauseOfBusyBanksIsNoRoom(t *testing.T) {
+	for lasts, want := range map[time.Duration]time.Duration{0: time.Second, 30 * time.Second: 38 * time.Second} {
+		synctest.Test(t, func(t *testing.T) {
+			s := fullLoad{newSystem(), time.Now(), lasts}
+			err := newGate(ReadResources(s, 2)).AdmitBusy(t.Context())
+			if err != nil || time.Since(s.began) != want {
+				t.Errorf("full for %s: passed after %s, want %s: %v", lasts, time.Since(s.began), want, err)
+			}
+		})
+	}
+}
+
 func TestHeldUp(t *testing.T) {
 	for name, c := range map[string]struct {
 		ran, waited time.Duration // each of a process and its child
