@@ -178,7 +178,9 @@ func (f *flight) awaitSuccessor(ctx context.Context, ids []string, limit time.Du
 	stopNudging := f.keepNudging(ctx, nudges, clusters)
 	w := waiting.Until(ctx, exactly(limit), func(ctx context.Context) (bool, string) {
 		f.recordExits()
-		able := slices.DeleteFunc(f.running(), func(id string) bool { return !slices.Contains(ids, id) })
+		able := slices.DeleteFunc(f.running(), func(id string) bool {
+			return !slices.Contains(ids, id) || !slices.Contains(electing, f.cluster[id])
+		})
 		for i, st := range f.statuses(ctx, able) {
 			c := f.cluster[able[i]]
 			if at := slices.Index(electing, c); at >= 0 && st.GetReady() {

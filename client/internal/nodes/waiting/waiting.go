@@ -83,7 +83,8 @@ func pauseAfter(w *progress.Wait, look progress.Look, took time.Duration) time.D
 	}
 	ofQuickNodes := min(w.Elapsed/10, pollSlowest)
 	ofSlowNodes := min(8*took, w.Elapsed/4, 4*pollSlowest)
-	return max(pollEvery-took, min(max(ofQuickNodes, ofSlowNodes), w.Left()/3))
+	fromTheStart := min(4*took, pollSlowest/2) // or slow nodes would at first do nothing but answer
+	return max(pollEvery-took, min(max(ofQuickNodes, ofSlowNodes, fromTheStart), w.Left()/3))
 }
 
 // Pause reports whether the time has passed before ctx ended.

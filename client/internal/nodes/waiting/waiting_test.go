@@ -37,6 +37,7 @@ func TestLongWaitsPollLessAndLoseNoTime(t *testing.T) {
 func TestSlowNodesArePolledLessOften(t *testing.T) {
 	const ms = time.Millisecond
 	for _, tc := range []struct{ waited, lastPoll, want time.Duration }{
+		{ms, ms, 4 * ms}, {5 * ms, 5 * ms, 20 * ms},
 		{100 * ms, ms, 10 * ms}, {2000 * ms, ms, 50 * ms},
 		{100 * ms, 10 * ms, 25 * ms}, {2000 * ms, 10 * ms, 80 * ms}, {2000 * ms, 3000 * ms, 200 * ms},
 	} {
