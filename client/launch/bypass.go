@@ -4,7 +4,6 @@ import (
 	"fmt"
 	"maps"
 	"slices"
-
 )
 
 // DirectConnection names two nodes that have a TCP connection to each other, or returns "". Unlike Elsewhere, it
