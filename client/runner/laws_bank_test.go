@@ -25,6 +25,7 @@ type pace struct {
 	finish   time.Duration // until it forgets a decided transfer
 	status   time.Duration // of one node, for a while after the first transfer. It applies nothing meanwhile
 	stall    time.Duration // in which the second cluster commits nothing after its first transfer
+	lateLock time.Duration // a mistake: so long after its first transfer, a cluster takes a lock for good
 }
 
 // modelBank is a right bank in memory, for virtual time. It elects any node, and offers only the required calls.
@@ -190,6 +191,9 @@ func (n *modelNode) Status(context.Context, *pb.StatusRequest) (*pb.StatusReply,
 	}
 	if st.Ready && time.Now().Before(n.cluster.finished) {
 		st.Decided = 1
+	}
+	if late := n.bank.lateLock; late > 0 && index > 0 && time.Since(n.cluster.firstUsed) > late {
+		st.Locks = 1
 	}
 	leave()
 	if heldUp {

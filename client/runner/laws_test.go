@@ -34,6 +34,7 @@ type trial struct {
 	pace
 	seed     uint64
 	deadline time.Duration
+	latency  time.Duration
 }
 
 func (x trial) judged(t *testing.T) (v judge.SetVerdict) {
@@ -57,7 +58,7 @@ func (x trial) judged(t *testing.T) (v judge.SetVerdict) {
 		must(err)
 		defer nodes.Close()
 		r, err := runner.New(runner.Options{
-			Nodes: nodes, Processes: bank, Started: time.Now(), Order: x.order, Deadline: x.deadline,
+			Nodes: nodes, Processes: bank, Started: time.Now(), Order: x.order, Deadline: x.deadline, Latency: x.latency,
 			Fault: strings.TrimPrefix(x.fault, midflight), Nudge: x.rules == record.SemanticsCourse,
 		})
 		must(err)
@@ -167,5 +168,14 @@ func TestAWaitThatReachesItsUpperLimitLeavesTheSetUnknown(t *testing.T) {
 	x.commands = append(x.commands, "R(c1.follower1)")
 	if v := x.judged(t); v.Verdict != judge.Unknown || !strings.Contains(x.report(v), "still made progress") {
 		t.Error(x.report(v))
+	}
+}
+
+func TestABankIsNotIdleWhileAMessageMayBeUnderWay(t *testing.T) {
+	for late, want := range map[time.Duration]judge.Verdict{0: judge.Pass, 9 * time.Second: judge.Fail} {
+		x := trial{commands: []string{"(1, 4, 1)"}, pace: pace{lateLock: late}, latency: 10 * time.Second}
+		if v := x.judged(t); v.Verdict != want {
+			t.Error(x.report(v))
+		}
 	}
 }

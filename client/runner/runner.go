@@ -85,7 +85,9 @@ type Options struct {
 	// Links, when set, stand between the nodes, which are told the addresses of these links.
 	Links *links.Links
 	// Cuts: the run cuts or delays links. Otherwise they are removed if the nodes cannot cope with them.
-	Cuts     bool
+	Cuts bool
+	// Latency is the longest time for which the links delay a message.
+	Latency  time.Duration
 	Order    string        // "" means OrderConflict
 	Fault    string        // "" means FaultPause
 	Deadline time.Duration // of a command; 0 means DefaultDeadline

@@ -174,7 +174,8 @@ func (s *setRun) awaitRest(ctx context.Context, stallLimit time.Duration) {
 	var late []int // clusters
 	stuck := ""    // why the wait was given up early
 	var reason outcome.Reason
-	timedOut := s.await(ctx, s.waitLimit(idleTimeout), func(ctx context.Context) (bool, string) {
+	roundTrip := 2 * s.opt.Latency
+	timedOut := s.await(ctx, s.waitLimit(idleTimeout)+roundTrip, func(ctx context.Context) (bool, string) {
 		late = late[:0]
 		missing := ""
 		w.progress.Reset()
@@ -208,9 +209,10 @@ func (s *setRun) awaitRest(ctx context.Context, stallLimit time.Duration) {
 			if s.allQuorum() {
 				s.finishedCalls = len(s.res.Calls)
 			}
-			return true, ""
+			// All nodes can look idle while a message that gives one of them work is still under way.
+			return time.Since(w.standstill.since) >= roundTrip, "the delayed messages to arrive"
 		}
-		if !w.owing && time.Since(w.standstill.since) >= stallLimit {
+		if !w.owing && time.Since(w.standstill.since) >= stallLimit+roundTrip {
 			return true, ""
 		}
 		reason = outcome.OpenTransactions
