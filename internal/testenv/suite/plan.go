@@ -19,6 +19,7 @@ var onlyWait = []string{
 var samples = map[string][]string{
 	"client/grade":                      {"TestClass", "TestResume", "TestBusy", "TestBrokenGrader", "TestConsolesAreGradedSideBySide"},
 	"client/internal/cli":               {"TestScripts/(run|describe)", "TestInterrupt"},
+	"client/internal/nodes/laws":        {"TestABankIsNotIdleWhileAMessageMayBeUnderWay"},
 	"client/internal/searching/explore": {"TestReferenceServerReachesItsPoints", "TestAFailureRunsAgainAfterThePassesBeforeIt"},
 	"client/sandbox":                    {"TestProgramEnds", "TestOutputIsCut", "TestTimeUp", "TestLimits", "TestOutletLeadsToThisProcess"},
 }

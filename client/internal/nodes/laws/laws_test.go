@@ -1,4 +1,4 @@
-package runner_test
+package laws
 
 import (
 	"flag"
@@ -17,11 +17,9 @@ import (
 	"paxbank/client/session"
 	"paxbank/client/testset"
 	"paxbank/internal/auth"
+	"paxbank/internal/testenv"
 	"paxbank/internal/topology"
 )
-
-// These tests drive the runner and the judge through a model bank, in virtual time. Cut links need sockets, so the laws in
-// the tests of the judge cover those.
 
 var lawSeeds = flag.Uint64("seeds", 1, "how many sets the laws try for each order, rules and kind of fault")
 
@@ -113,6 +111,13 @@ func (x *trial) draw() {
 	}
 }
 
+func deadlines() []time.Duration {
+	if testenv.Quick() {
+		return []time.Duration{runner.DefaultDeadline}
+	}
+	return []time.Duration{time.Second, runner.DefaultDeadline, 20 * time.Second}
+}
+
 // A right bank never fails, whichever nodes it elects and however slowly it makes progress. That holds with every
 // deadline, so a longer one turns no pass or unknown into a fail.
 func TestARightBankFailsWithNoDeadline(t *testing.T) {
@@ -125,7 +130,7 @@ func TestARightBankFailsWithNoDeadline(t *testing.T) {
 					x.seed++
 					x.draw()
 					var v judge.SetVerdict
-					for _, x.deadline = range []time.Duration{time.Second, runner.DefaultDeadline, 20 * time.Second} {
+					for _, x.deadline = range deadlines() {
 						if v = x.judged(t); v.Verdict == judge.Fail {
 							t.Error(x.report(v))
 						}
