@@ -11,6 +11,7 @@ import (
 	"paxbank/client/outcome"
 	"paxbank/client/record"
 	"paxbank/client/testset"
+	"paxbank/internal/testenv"
 	"paxbank/internal/topology"
 )
 
@@ -202,7 +203,7 @@ func forTinyBanks(t *testing.T, test func(b *tinyBank)) {
 	for _, order := range []string{record.OrderConflict, record.OrderFree, record.OrderSerial} {
 		for _, rules := range []string{record.SemanticsStrict, record.SemanticsCourse} {
 			for _, fault := range []string{record.FaultPause, record.FaultKill, record.FaultPartition} {
-				for i := range 100 {
+				for i := range testenv.Seeds(100) {
 					b := &tinyBank{rng: rng, midflight: i%2 == 0, set: &record.Set{Topology: top, Order: order, Semantics: rules, Fault: fault}}
 					b.play(i%3 == 0)
 					test(b)
@@ -247,7 +248,7 @@ func TestAnImpossibleStateNeverPasses(t *testing.T) {
 			t.Fatalf("%s on %s\n%s", v.Verdict, tinyName(node), b)
 		}
 	})
-	if impossible < 500 {
+	if impossible < testenv.Seeds(500) {
 		t.Errorf("only %d states were impossible", impossible)
 	}
 }

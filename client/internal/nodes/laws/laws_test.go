@@ -122,12 +122,16 @@ func deadlines() []time.Duration {
 // deadline, so a longer one turns no pass or unknown into a fail.
 func TestARightBankFailsWithNoDeadline(t *testing.T) {
 	var x trial
-	passed := 0
+	passed, tried := 0, 0
 	for range *lawSeeds {
 		for _, x.order = range []string{record.OrderConflict, record.OrderFree, record.OrderSerial} {
 			for _, x.rules = range []string{record.SemanticsStrict, record.SemanticsCourse} {
 				for _, x.fault = range []string{record.FaultPause, record.FaultKill, midflight} {
 					x.seed++
+					if testenv.Quick() && x.seed%4 != 1 { // these still have every order, both rules and every fault
+						continue
+					}
+					tried++
 					x.draw()
 					var v judge.SetVerdict
 					for _, x.deadline = range deadlines() {
@@ -142,7 +146,7 @@ func TestARightBankFailsWithNoDeadline(t *testing.T) {
 			}
 		}
 	}
-	if t.Logf("%d of %d sets pass with the longest deadline", passed, x.seed); passed < int(x.seed)*2/3 {
+	if t.Logf("%d of %d sets pass with the longest deadline", passed, tried); passed < tried*2/3 {
 		t.Error("too many are unknown")
 	}
 }
@@ -151,8 +155,12 @@ func TestABankThatGetsNoNearerFails(t *testing.T) {
 	const never = 30 * time.Minute
 	ordinary := []string{"(1, 4, 1)", "LF(c1)", "(1, 4, 2)", "R(c1.leader)", "(1, 4, 3)"}
 	interrupted := []string{"(1, 4, 1)", "Kill(c1.leader)", "Wait(idle)", "(1, 4, 2)", "R(n1)", "R(n2)", "R(n3)", "(1, 4, 3)"}
+	sets := [][]string{ordinary, interrupted}
+	if testenv.Quick() {
+		sets = sets[:1]
+	}
 	for _, p := range []pace{{}, {election: never}, {catchUp: never}, {finish: never}, {stall: never, vote: time.Second}} {
-		for _, commands := range [][]string{ordinary, interrupted} {
+		for _, commands := range sets {
 			x := trial{rules: record.SemanticsCourse, commands: commands, pace: p}
 			want := judge.Fail
 			if p == (pace{}) {
@@ -166,6 +174,7 @@ func TestABankThatGetsNoNearerFails(t *testing.T) {
 }
 
 func TestAWaitThatReachesItsUpperLimitLeavesTheSetUnknown(t *testing.T) {
+	testenv.Long(t)
 	x := trial{commands: []string{"F(c1.follower1)"}, pace: pace{catchUp: 30 * time.Second}}
 	for range 20 {
 		x.commands = append(x.commands, "(1, 2, 2)", "(2, 1, 1)")
