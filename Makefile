@@ -83,8 +83,7 @@ LONG = -tags=pebblegozstd,long
 AT_ONCE = $(if $(filter-out 1 2 3,$(shell getconf _NPROCESSORS_ONLN 2>/dev/null)),,-p 4 -parallel 4)
 
 test:
-	@$(TOOL) gotestsum --format-hide-empty-pkg --hide-summary=skipped -- $(GO_TEST_FLAGS) $(AT_ONCE) $(TESTFLAGS) ./...
-	@echo 'make test-all also runs the skipped tests.'
+	@{ $(GO) test $(GO_TEST_FLAGS) $(AT_ONCE) $(TESTFLAGS) ./...; echo "go test ended with $$?"; } | bash internal/testenv/summary.sh
 
 # With STRICT=1 a skip is a failure, unless package testenv allows it. AFTER_QUICK=1 leaves out the packages that
 # make test runs whole.
