@@ -170,11 +170,13 @@ func (s *suite) checkRecovery(ctx context.Context, n *node, item, wantBalance in
 func (s *suite) awaitCaughtUp(ctx context.Context, n *node) error {
 	return await(ctx, recoveryTimeout, func(ctx context.Context) (bool, string) {
 		var leader, back *pb.StatusReply
+		var replies []*pb.StatusReply
 		for _, other := range s.nodesOf(n.cluster) {
 			st, err := other.status(ctx)
 			if err != nil {
 				return false, "the status of node " + other.id
 			}
+			replies = append(replies, st)
 			if st.GetReady() {
 				leader = st
 			}
@@ -185,7 +187,7 @@ func (s *suite) awaitCaughtUp(ctx context.Context, n *node) error {
 		if leader == nil {
 			return false, "a ready leader"
 		}
-		return waiting.CaughtUp(back, leader),
+		return waiting.CaughtUp(back, leader, replies),
 			fmt.Sprintf("node %s to catch up with %s (applied %d of %d; it names leader %q)",
 				n.id, leader.GetNodeId(), back.GetAppliedIndex(), leader.GetCommitIndex(), back.GetLeader())
 	})

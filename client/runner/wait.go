@@ -340,7 +340,8 @@ func (s *setRun) awaitRecovered(ctx context.Context, id string) {
 	timedOut := s.await(ctx, s.waitLimit(recoverTimeout), func(ctx context.Context) (bool, string) {
 		ids := s.responding(c)
 		var leader, node *pb.StatusReply
-		for i, st := range s.statuses(ctx, ids) {
+		replies := s.statuses(ctx, ids)
+		for i, st := range replies {
 			if st.GetReady() && slices.Contains(hubs, ids[i]) {
 				leader = st
 			}
@@ -348,7 +349,7 @@ func (s *setRun) awaitRecovered(ctx context.Context, id string) {
 				node = st
 			}
 		}
-		if leader != nil && waiting.CaughtUp(node, leader) {
+		if leader != nil && waiting.CaughtUp(node, leader, replies) {
 			return true, ""
 		}
 		if s.nudge(ctx, nudges, []int{c}) {

@@ -6,10 +6,15 @@ import (
 	pb "paxbank/proto/paxbank/v1"
 )
 
-// CaughtUp reports whether a node knows its leader, and has applied what that has committed.
-func CaughtUp(node, leader *pb.StatusReply) bool {
+// CaughtUp reports whether a node knows its leader, and has applied what any node of its cluster has committed.
+// The leader alone does not tell: a node that comes back may still take itself for the leader.
+func CaughtUp(node, leader *pb.StatusReply, cluster []*pb.StatusReply) bool {
+	var committed uint64
+	for _, other := range cluster {
+		committed = max(committed, other.GetCommitIndex())
+	}
 	follows := node.GetLeader() == leader.GetNodeId() || node.GetReady()
-	return follows && node.GetAppliedIndex() >= leader.GetCommitIndex()
+	return follows && node.GetAppliedIndex() >= committed
 }
 
 // Behind names what a node of a cluster has yet to apply, or returns "" if both have applied all that is committed.
