@@ -1,12 +1,13 @@
 <?xml version="1.0" encoding="UTF-8"?>
-<testsuites name="testsets/walkthrough.csv" time="1.694" tests="109" failures="0" errors="0">
- <testsuite name="Set 1" tests="33" failures="0" errors="0" skipped="0" time="0.288" timestamp="2026-12-26T05:13:45">
+<testsuites name="testsets/walkthrough.csv" time="1.721" tests="109" failures="0" errors="0">
+ <testsuite name="Set 1" tests="33" failures="0" errors="0" skipped="0" time="0.338" timestamp="2027-01-01T08:36:25">
   <properties>
    <property name="testset" value="testsets/walkthrough.csv"></property>
    <property name="verdict" value="pass"></property>
    <property name="score" value="10"></property>
    <property name="max_score" value="10"></property>
    <property name="containment" value="none: the nodes had the rights of the user who ran them"></property>
+   <property name="bank" value="reference server (bin/server)"></property>
   </properties>
   <testcase name="invariant balance every item" classname="testsets/walkthrough.csv: Set 1" time="0.000"></testcase>
   <testcase name="invariant money c1" classname="testsets/walkthrough.csv: Set 1" time="0.000"></testcase>
@@ -42,13 +43,14 @@
   <testcase name="expected views c2" classname="testsets/walkthrough.csv: Set 1" time="0.000"></testcase>
   <testcase name="expected views c3" classname="testsets/walkthrough.csv: Set 1" time="0.000"></testcase>
  </testsuite>
- <testsuite name="Set 2" tests="36" failures="0" errors="0" skipped="0" time="0.781" timestamp="2026-12-26T05:13:45">
+ <testsuite name="Set 2" tests="36" failures="0" errors="0" skipped="0" time="0.774" timestamp="2027-01-01T08:36:25">
   <properties>
    <property name="testset" value="testsets/walkthrough.csv"></property>
    <property name="verdict" value="pass"></property>
    <property name="score" value="11"></property>
    <property name="max_score" value="11"></property>
    <property name="containment" value="none: the nodes had the rights of the user who ran them"></property>
+   <property name="bank" value="reference server (bin/server)"></property>
   </properties>
   <testcase name="invariant balance every item" classname="testsets/walkthrough.csv: Set 2" time="0.000"></testcase>
   <testcase name="invariant money c1" classname="testsets/walkthrough.csv: Set 2" time="0.000"></testcase>
@@ -87,13 +89,14 @@
   <testcase name="expected views c1" classname="testsets/walkthrough.csv: Set 2" time="0.000"></testcase>
   <testcase name="expected views c3" classname="testsets/walkthrough.csv: Set 2" time="0.000"></testcase>
  </testsuite>
- <testsuite name="Set 3" tests="40" failures="0" errors="0" skipped="0" time="0.276" timestamp="2026-12-26T05:13:45">
+ <testsuite name="Set 3" tests="40" failures="0" errors="0" skipped="0" time="0.272" timestamp="2027-01-01T08:36:25">
   <properties>
    <property name="testset" value="testsets/walkthrough.csv"></property>
    <property name="verdict" value="pass"></property>
    <property name="score" value="11"></property>
    <property name="max_score" value="11"></property>
    <property name="containment" value="none: the nodes had the rights of the user who ran them"></property>
+   <property name="bank" value="reference server (bin/server)"></property>
   </properties>
   <testcase name="invariant balance every item" classname="testsets/walkthrough.csv: Set 3" time="0.000"></testcase>
   <testcase name="invariant money c1" classname="testsets/walkthrough.csv: Set 3" time="0.000"></testcase>
