@@ -56,7 +56,7 @@ type Hooks struct {
 	// Before is called before a set: run it, skip it, or end the run.
 	Before func(ctx context.Context, set *plan.Set) Answer
 	// After is called after a set was checked. It may query the nodes through r. Quit
-	// ends the run.
+	// ends the run. On nodes without Overlap it may append sets to the plan, and update its Inputs.
 	After func(ctx context.Context, r *runner.Runner, set *record.Set, v *judge.SetVerdict) (Answer, error)
 }
 
@@ -200,12 +200,7 @@ func Run(ctx context.Context, p *plan.Plan, o Options) (res *Result, err error) 
 	// Stop the nodes even after a panic. The caller reports the panic.
 	defer func() { err = errors.Join(err, x.source.close(), x.ahead.mergeLogs()) }()
 	defer x.ahead.end()
-	if err = x.keepInputs(); err == nil {
-		err = x.begin()
-	}
-	if err == nil {
-		err = x.sets(ctx)
-	}
+	err = x.sets(ctx)
 	for _, s := range x.res.planned[min(len(x.res.Run.Sets), len(x.res.planned)):] {
 		x.res.Run.NotRun = append(x.res.Run.NotRun, record.NotRun{Set: s.Set, MaxScore: s.Max})
 	}
@@ -263,11 +258,18 @@ func (x *run) keepInputs() error {
 	return nil
 }
 
-// begin writes a grade without points for any set. It is the result if the process dies
-// before the first set has ended.
-func (x *run) begin() error {
-	for i := range x.plan.Sets {
-		set := &x.plan.Sets[i]
+// adoptNewSets makes the sets that the plan has gained part of the run: at first all, and later those that a hook appends.
+// It writes a grade without points, which is the result if the process dies before the next set has ended.
+func (x *run) adoptNewSets() error {
+	added := x.plan.Sets[len(x.res.planned):]
+	if len(added) == 0 {
+		return nil
+	}
+	if err := x.keepInputs(); err != nil {
+		return err
+	}
+	for i := range added {
+		set := &added[i]
 		// The maximum score of a set does not depend on the run, so a skipped set gives
 		// it.
 		v := judge.Set(x.notRun(set), x.plan.Expected)

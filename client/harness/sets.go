@@ -27,7 +27,10 @@ type try struct {
 
 // sets runs the sets in the order of the plan.
 func (x *run) sets(ctx context.Context) error {
-	for i := range x.plan.Sets {
+	for i := 0; i < len(x.plan.Sets); i++ { // the plan may grow
+		if err := x.adoptNewSets(); err != nil {
+			return err
+		}
 		set := &x.plan.Sets[i]
 		if ctx.Err() != nil {
 			return nil
