@@ -71,8 +71,7 @@ func (c *coverage) add(s schedule.Schedule, set *record.Set, v *judge.SetVerdict
 	if passedLater(set, v) {
 		c.retried++
 		r.Note = "its first attempt " + report.Tried(&set.Earlier[0], "does not count")
-	}
-	if s.Again && v.Verdict == judge.Pass && !passedLater(set, v) {
+	} else if s.Again && v.Verdict == judge.Pass {
 		c.retried++
 		r.Note = "its first run was unknown"
 	}

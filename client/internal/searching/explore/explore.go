@@ -10,7 +10,6 @@ import (
 	"path/filepath"
 	"slices"
 	"sync"
-	"sync/atomic"
 	"time"
 
 	"paxbank/client/check"
@@ -38,12 +37,6 @@ type Options struct {
 	Restarts             bool
 }
 
-// batchSize is the number of schedules that share the start of a bank's processes.
-const batchSize = 30
-
-// historiesPerSchedule gives random sets most of the time, since each disturbs up to three clusters at once.
-const historiesPerSchedule = 3
-
 // exploration is the state of a search.
 type exploration struct {
 	Options
@@ -53,8 +46,8 @@ type exploration struct {
 
 	mu            sync.Mutex
 	generator     *schedule.Generator
-	dealt         [][]schedule.Schedule // batches that no bank has taken yet
-	listed, drawn int                   // schedules of the list and histories that were taken
+	returned      []schedule.Schedule // were taken, and have to run on new processes
+	listed, drawn int                 // schedules of the list and histories that were taken
 	batches       int
 	coverage
 }
@@ -115,6 +108,11 @@ func (x *exploration) ready() bool { return x.generator != nil || x.Reduce.Form 
 
 func (x *exploration) elapsed() time.Duration { return x.spent + time.Since(x.began) }
 
+// hasTime reports whether another batch may begin.
+func (x *exploration) hasTime(ctx context.Context) bool {
+	return ctx.Err() == nil && x.elapsed() < x.Budget
+}
+
 // probe runs each transfer without faults, and derives the schedules from its messages.
 func (x *exploration) probe(ctx context.Context, bank *topology.Topology) error {
 	transfers := schedule.Transfers(bank)
@@ -125,9 +123,13 @@ func (x *exploration) probe(ctx context.Context, bank *topology.Topology) error 
 	for _, t := range transfers {
 		probes = append(probes, schedule.Schedule{Situation: t.String() + " without faults", Commands: t.Probe()})
 	}
+	p, err := x.plan("probe", probes)
+	if err != nil {
+		return err
+	}
 	var points []schedule.Point
 	copies := 0
-	err := x.run(ctx, "probe", probes, func(i int, b running, set *record.Set, v *judge.SetVerdict) error {
+	err = x.runPlan(ctx, "probe", p, func(i int, b running, set *record.Set, v *judge.SetVerdict) error {
 		switch v.Verdict {
 		case judge.Fail:
 			return &finding{Schedule: probes[i]}
@@ -173,106 +175,6 @@ func (x *exploration) search(parent context.Context) error {
 		}
 	})
 	return errors.Join(errs...)
-}
-
-// errUnknown ends a batch at a set that is unknown for the first time. It runs again on new processes.
-var errUnknown = errors.New("a set is unknown")
-
-// overdueSet is more than a set takes unless a wait times out. Such a set may show a stuck bank, so it outlasts the budget.
-const overdueSet = 30 * time.Second
-
-// work runs batches on one bank after the other.
-func (x *exploration) work(parent context.Context) error {
-	ctx, cancel := context.WithCancel(parent)
-	defer cancel()
-	var setBegan atomic.Int64
-	setBegan.Store(int64(x.elapsed()))
-	// Not a deadline: that would reach the nodes with each call, and shorten their time.
-	defer time.AfterFunc(x.Budget-x.elapsed(), func() {
-		if x.Budget-time.Duration(setBegan.Load()) < overdueSet {
-			cancel()
-		}
-	}).Stop()
-	for ctx.Err() == nil {
-		name, batch := x.take()
-		if len(batch) == 0 {
-			break
-		}
-		done := 0
-		err := x.run(ctx, name, batch, func(i int, _ running, set *record.Set, v *judge.SetVerdict) error {
-			done = i + 1
-			if setBegan.Store(int64(x.elapsed())); x.elapsed() >= x.Budget {
-				cancel()
-			}
-			if err := x.count(batch[i], set, v); err != nil || v.Verdict != judge.Unknown || batch[i].Again {
-				return err
-			}
-			batch[i].Again = true
-			return errUnknown
-		})
-		if errors.Is(err, errUnknown) { // it comes first on the next bank
-			done, err = done-1, nil
-		}
-		x.giveBack(batch[done:])
-		if err != nil {
-			return err
-		}
-	}
-	return nil
-}
-
-// giveBack lets the rest of a batch run next. It stays a batch, so that a search that goes on has one for each bank.
-func (x *exploration) giveBack(rest []schedule.Schedule) {
-	x.mu.Lock()
-	defer x.mu.Unlock()
-	if len(rest) > 0 {
-		x.dealt = slices.Insert(x.dealt, 0, rest)
-	}
-}
-
-// take returns the next schedules, and a name for their run.
-func (x *exploration) take() (name string, batch []schedule.Schedule) {
-	x.mu.Lock()
-	defer x.mu.Unlock()
-	if len(x.dealt) == 0 {
-		x.dealt = x.deal()
-	}
-	if len(x.dealt) > 0 {
-		batch, x.dealt = x.dealt[0], x.dealt[1:]
-	}
-	x.batches++
-	return fmt.Sprintf("batch-%d", x.batches), batch
-}
-
-// deal returns a batch for each bank, as far as there are sets. They go round, so that the first sets run first.
-func (x *exploration) deal() [][]schedule.Schedule {
-	batches := make([][]schedule.Schedule, x.Jobs)
-	for i := range x.Jobs * batchSize {
-		s, ok := x.next()
-		if !ok {
-			break
-		}
-		// Each round begins at the next bank, since the kinds of set come round too.
-		bank := (i + i/x.Jobs) % x.Jobs
-		batches[bank] = append(batches[bank], s)
-	}
-	return slices.DeleteFunc(batches, func(batch []schedule.Schedule) bool { return batch == nil })
-}
-
-// next returns schedules of the list and histories in turns, as long as any are left.
-func (x *exploration) next() (s schedule.Schedule, ok bool) {
-	endless := x.Schedules == 0 && x.Histories == 0
-	mayList, mayDraw := endless || x.listed < x.Schedules, endless || x.drawn < x.Histories
-	historyDue := x.drawn < historiesPerSchedule*(x.listed+1)
-	switch {
-	case mayDraw && (historyDue || !mayList):
-		x.drawn++
-		return schedule.Extended(x.bank, x.Seed, x.drawn, x.Restarts), true
-	case mayList:
-		x.listed++
-		return x.generator.Next(), true
-	}
-	return s, false
 }
 
 // count records the result of a schedule. An error ends the search.

@@ -1,38 +1,115 @@
 package explore
 
 import (
+	"errors"
+	"fmt"
+	"reflect"
 	"slices"
 	"testing"
+	"time"
 
+	"pgregory.net/rapid"
+
+	"paxbank/client/internal/judge"
+	"paxbank/client/internal/searching/explore/schedule"
+	"paxbank/client/record"
+	_ "paxbank/internal/testenv/seeded"
 	"paxbank/internal/topology"
 )
 
+func searchOf(dir string, histories int) *exploration {
+	x := &exploration{bank: topology.Default(), coverage: newCoverage(nil), began: time.Now()}
+	x.Histories, x.Budget = histories, time.Hour
+	x.Reduce.Harness.Dir, x.Reduce.Harness.Progress = dir, func(string) {}
+	return x
+}
+
+// begin returns the batch of a bank that starts, or nil if no set is left.
+func begin(t rapid.TB, x *exploration) *batch {
+	first, ok := x.first()
+	if !ok {
+		return nil
+	}
+	b := &batch{x: x, name: x.nameBatch(), sets: []schedule.Schedule{first}}
+	var err error
+	if b.plan, err = x.plan(b.name, b.sets); err != nil {
+		t.Fatal(err)
+	}
+	return b
+}
+
+// end ends the running set of a batch.
+func end(b *batch, verdict judge.Verdict) error {
+	v := &judge.SetVerdict{Verdict: verdict, Checks: []judge.Check{{Verdict: verdict}}}
+	return b.after(len(b.sets)-1, running{}, &record.Set{}, v)
+}
+
+// Whichever banks run, and however long their sets take, the sets that have begun are the first ones of the search.
 func TestFirstSetsRunFirst(t *testing.T) {
-	x := &exploration{Options: Options{Histories: 5, Jobs: 3}, bank: topology.Default()}
-	var taken [][]string
-	for _, batch := x.take(); len(batch) > 0; _, batch = x.take() {
-		var names []string
-		for _, s := range batch {
-			names = append(names, s.Situation)
+	dir := t.TempDir()
+	rapid.Check(t, func(t *rapid.T) {
+		x := searchOf(dir, 1000)
+		var banks [3]*batch
+		for i, free := range rapid.SliceOfN(rapid.IntRange(0, len(banks)-1), 1, 5).Draw(t, "free banks") {
+			if banks[free] == nil {
+				banks[free] = begin(t, x)
+			} else if err := end(banks[free], judge.Pass); err != nil {
+				t.Fatal(err)
+			}
+			b := banks[free]
+			if want := fmt.Sprint("history ", i+1); len(b.sets) != b.done+1 || b.sets[b.done].Situation != want {
+				t.Fatalf("bank %d has %v before it, want %s", free, b.sets[b.done:], want)
+			}
 		}
-		taken = append(taken, names)
-	}
-	want := [][]string{{"history 1"}, {"history 2", "history 4"}, {"history 3", "history 5"}}
-	if !slices.EqualFunc(taken, want, slices.Equal) {
-		t.Errorf("batches: %q", taken)
-	}
+	})
 }
 
 func TestASearchGoesOnWhereEachBankHasStopped(t *testing.T) {
-	x := &exploration{Options: Options{Histories: 1000, Jobs: 2}, bank: topology.Default()}
-	_, first := x.take()
-	_, second := x.take()
-	x.giveBack(second[1:])
-	x.giveBack(first[1:])
-	x.giveBack(nil)
-	for _, want := range []string{"history 4", "history 3"} {
-		if _, batch := x.take(); len(batch) != batchSize-1 || batch[0].Situation != want {
-			t.Errorf("%d sets, want %d from %s on", len(batch), batchSize-1, want)
+	x := searchOf(t.TempDir(), 3)
+	stopped, other := begin(t, x), begin(t, x)
+	if err := end(stopped, judge.Unknown); !errors.Is(err, errUnknown) {
+		t.Fatalf("an unknown set gives %v", err)
+	}
+	x.giveBack(stopped.sets[stopped.done:])
+	if err := end(other, judge.Pass); err != nil || other.sets[1].Situation != "history 3" {
+		t.Fatalf("used processes get %s: %v", other.sets[1].Situation, err)
+	}
+	again := begin(t, x)
+	if again.sets[0].Situation != "history 1" {
+		t.Fatalf("new processes get %s", again.sets[0].Situation)
+	}
+	if err := end(again, judge.Unknown); err != nil || again.done != 1 || x.unknown != 1 || begin(t, x) != nil {
+		t.Errorf("the second verdict does not count: %v, %d done, %d unknown", err, again.done, x.unknown)
+	}
+}
+
+func TestAGrownBatchEqualsOneThatWasReadWhole(t *testing.T) {
+	x := searchOf(t.TempDir(), 1000)
+	b := begin(t, x)
+	for b.done < len(b.sets) {
+		if err := end(b, judge.Pass); err != nil {
+			t.Fatal(err)
 		}
+	}
+	whole, err := x.plan(b.name, b.sets)
+	if err != nil || len(b.plan.Sets) != batchSize {
+		t.Fatalf("%d sets: %v", len(b.plan.Sets), err)
+	}
+	for i, set := range b.plan.Sets {
+		if !reflect.DeepEqual(set.Set, whole.Sets[i].Set) || set.Topology != b.plan.Sets[0].Topology {
+			t.Errorf("set %d differs", set.Number)
+		}
+	}
+	if !slices.Equal(b.plan.Inputs[0].Data, whole.Inputs[0].Data) {
+		t.Error("the stored file lacks sets")
+	}
+}
+
+func TestNoSetBeginsAfterTheBudget(t *testing.T) {
+	x := searchOf(t.TempDir(), 1000)
+	b := begin(t, x)
+	x.spent = x.Budget
+	if err := errors.Join(end(b, judge.Pass), x.work(t.Context())); err != nil || x.drawn != 1 {
+		t.Errorf("%d sets were taken: %v", x.drawn, err)
 	}
 }

@@ -24,7 +24,7 @@ func (x *exploration) searchForm(ctx context.Context) error {
 	x.began = time.Now()
 	defer func() { x.spent += time.Since(x.began) }()
 	defer x.Reduce.Harness.Progress("")
-	for ctx.Err() == nil && x.elapsed() < x.Budget && (x.Histories == 0 || x.drawn < x.Histories) {
+	for x.hasTime(ctx) && (x.Histories == 0 || x.drawn < x.Histories) {
 		if err := x.runFormBatch(ctx); err != nil && !errors.Is(err, errBudget) {
 			return err
 		}
@@ -42,8 +42,7 @@ func (x *exploration) runFormBatch(ctx context.Context) error {
 	if err != nil {
 		return unfitError(err.Error())
 	}
-	x.batches++
-	name := fmt.Sprintf("batch-%d", x.batches)
+	name := x.nameBatch()
 	p, err := x.Reduce.Form.Write(filepath.Join(x.Reduce.Harness.Dir, name+".csv"), sets)
 	if err != nil {
 		return unfitError(err.Error())

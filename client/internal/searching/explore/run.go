@@ -67,16 +67,13 @@ type running struct {
 // afterSet gets the result of the set at a position.
 type afterSet func(i int, b running, set *record.Set, v *judge.SetVerdict) error
 
-// run runs schedules on one bank, and calls after with each result until that returns an error.
-// The run's directory is kept only if a try did not pass.
-func (x *exploration) run(ctx context.Context, name string, schedules []schedule.Schedule, after afterSet) error {
-	p, err := writePlan(filepath.Join(x.Reduce.Harness.Dir, name+".csv"), &x.Reduce.Bank, schedules...)
-	if err != nil {
-		return err
-	}
-	return x.runPlan(ctx, name, p, after)
+// plan returns the schedules as the plan of a run.
+func (x *exploration) plan(name string, schedules []schedule.Schedule) (*plan.Plan, error) {
+	return writePlan(filepath.Join(x.Reduce.Harness.Dir, name+".csv"), &x.Reduce.Bank, schedules...)
 }
 
+// runPlan runs sets on one bank, and calls after with each result until that returns an error.
+// The run's directory is kept only if a try did not pass.
 func (x *exploration) runPlan(ctx context.Context, name string, p *plan.Plan, after afterSet) (err error) {
 	o := x.Reduce.Harness
 	o.Dir, o.Progress = filepath.Join(o.Dir, name), nil
@@ -97,8 +94,9 @@ func (x *exploration) runPlan(ctx context.Context, name string, p *plan.Plan, af
 		if ctx.Err() != nil {
 			return harness.Quit, nil
 		}
-		keep = keep || v.Verdict != judge.Pass || passedLater(set, v)
+		keep = keep || v.Verdict != judge.Pass
 		if passedLater(set, v) {
+			keep = true
 			x.Reduce.Note("set %d of %s passed only at a later attempt", set.Set.Number, harness.Shown(o.Dir))
 		}
 		if stop = after(set.Set.Number-1, running{r, processes}, set, v); stop != nil {

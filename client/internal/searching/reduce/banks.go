@@ -12,20 +12,19 @@ import (
 
 	"paxbank/client/harness"
 	"paxbank/client/internal/judge"
+	"paxbank/client/internal/support/load"
 	"paxbank/client/plan"
 	"paxbank/client/record"
 	"paxbank/client/runner"
 )
 
-// Jobs returns how many banks run at a time, if so many copies can run beside one. A mid-flight set mostly waits.
+// Jobs returns how many banks run at a time at most, if so many copies can run beside one. A mid-flight set mostly waits.
 func Jobs(copies int) int {
-	const perProcessor, most = 2, 8
-	return min(1+copies, perProcessor*runtime.GOMAXPROCS(0), most)
-}
-
-// candidateJobs is Jobs for the candidates of a history, which have few commands and so wait even more.
-func candidateJobs(copies int) int {
-	const perProcessor, most = 3, 8
+	const most = 8
+	perProcessor := 2
+	if load.Measurable() { // SideBySide then starts only those that the machine bears
+		perProcessor = 3
+	}
 	return min(1+copies, perProcessor*runtime.GOMAXPROCS(0), most)
 }
 

@@ -360,7 +360,7 @@ func (s *shrinking) runPlan(ctx context.Context, p *plan.Plan, name string, scra
 	}
 	o.After = func(_ context.Context, _ *runner.Runner, _ *record.Set, v *judge.SetVerdict) (harness.Answer, error) {
 		if s.Jobs == 0 && processes != nil {
-			s.Jobs = candidateJobs(processes.Copies())
+			s.Jobs = Jobs(processes.Copies())
 		}
 		if _, _, failed := shrink.FailureOf(v, s.Check); failed {
 			return harness.Quit, nil
