@@ -13,9 +13,10 @@ const (
 	// freeBelow is the share of the processors that may be in use then. The rest is for the start, and for
 	// the moments at which the banks that wait have work.
 	freeBelow = 0.5
-	// busyWindow and busyBelow replace gateWindow and freeBelow in AdmitBusy.
+	// busyWindow and busyBelow replace gateWindow and freeBelow in AdmitBusy. The mean includes the start of the
+	// last bank, which takes all processors, so a lower share would leave them idle afterwards.
 	busyWindow = time.Second
-	busyBelow  = 0.8
+	busyBelow  = 0.85
 	// memoryShare: banks start while they have taken less than one part in so many of the memory. The last one
 	// may be as large as all before it.
 	memoryShare = 3

@@ -125,7 +125,7 @@ func (s fullLoad) ReadFile(name string) ([]byte, error) {
 }
 
 func TestAPauseOfBusyBanksIsNoRoom(t *testing.T) {
-	for lasts, want := range map[time.Duration]time.Duration{0: time.Second, 30 * time.Second: 38 * time.Second} {
+	for lasts, want := range map[time.Duration]time.Duration{0: time.Second, 30 * time.Second: 36 * time.Second} {
 		synctest.Test(t, func(t *testing.T) {
 			s := fullLoad{newSystem(), time.Now(), lasts}
 			err := newGate(ReadResources(s, 2)).AdmitBusy(t.Context())
