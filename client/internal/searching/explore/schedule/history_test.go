@@ -190,3 +190,18 @@ func TestADeadlinePassesBeforeTheCoordinatorHasPrepared(t *testing.T) {
 		t.Errorf("before the first deadline: %v", first)
 	}
 }
+
+func TestEveryRareStoryComesBeforeACommonOneIsRepeated(t *testing.T) {
+	for _, restarts := range []bool{false, true} {
+		for nth := range newHistory(topology.Default(), 1, 1, restarts).rareStories() {
+			number := commonKinds + nth + 1
+			h := newHistory(topology.Default(), 1, number, restarts)
+			h.forgets = h.chance(.3)
+			h.rareStories()[nth]()
+			h.addAudit()
+			if set := Extended(topology.Default(), 1, number, restarts); !slices.Equal(set.Commands, h.commands) {
+				t.Errorf("restarts %t: history %d is not rare story %d", restarts, number, nth)
+			}
+		}
+	}
+}

@@ -26,21 +26,22 @@ func Extended(bank *topology.Topology, seed uint64, number int, restarts bool) S
 	h := newHistory(bank, seed, number, restarts)
 	replicated := !slices.ContainsFunc(h.shards, func(s *shard) bool { return !s.survivesOne() })
 	h.forgets = h.chance(.3)
-	// The kinds take turns, so that even a short search has each of them. Long histories wait until every story has
-	// been told, since a bug that both show is better found by the short one.
-	turn, rare := max(number-1, 0)/2, h.rareStories()
-	longIsDue := number%2 == 0 && turn >= len(rare) && turn%4 != 0
-	switch {
-	case !replicated || longIsDue:
+	if !replicated {
 		return History(bank, seed, number, restarts)
-	case number%4 == 1:
-		h.changeTerms(turn / 2)
-	case number%4 == 3:
-		h.interruptRing(turn / 2)
-	case turn < len(rare):
-		rare[turn]()
+	}
+	// After the opening, the kinds take turns. Long histories wait until then, since a bug that both show is better
+	// found by a short story.
+	at, opening := max(number-1, 0), h.opening()
+	turn := at / 2
+	switch {
+	case at < len(opening):
+		opening[at]()
+	case at%2 == 0:
+		h.commonStory(turn)
+	case turn%4 != 0:
+		return History(bank, seed, number, restarts)
 	default:
-		pick(h, rare...)()
+		pick(h, h.rareStories()...)()
 	}
 	h.addAudit()
 	story := h.schedule(number)
@@ -52,17 +53,39 @@ func Extended(bank *topology.Topology, seed uint64, number int, restarts bool) S
 	return story
 }
 
-// rareStories returns the stories that vary little, so that the first run of each is worth most.
+// opening returns the first stories of a search: the rare ones, and as many common ones. Every kind comes once before the
+// common ones come again, since a first run finds most.
+func (h *history) opening() []func() {
+	rare := h.rareStories()
+	var common []func()
+	for nth := range rare {
+		common = append(common, func() { h.commonStory(nth) })
+	}
+	return slices.Concat(common[:commonKinds], rare, common[commonKinds:])
+}
+
+const commonKinds = 2
+
+// commonStory adds the nth of the stories that vary much.
+func (h *history) commonStory(nth int) {
+	if nth%commonKinds == 0 {
+		h.changeTerms(nth / commonKinds)
+	} else {
+		h.interruptRing(nth / commonKinds)
+	}
+}
+
+// rareStories returns the stories that vary little. Those with few elections and starts of processes come first, and
+// second forms of a story come late.
 func (h *history) rareStories() []func() {
 	stories := []func(){
-		h.refuseRivals, func() { h.leaveBareMajorities(0) }, h.delayReplies, func() { h.overlapLeaders(0) },
-		h.outlastDeadlines, h.uniteUnequalLogs, func() { h.leaveBareMajorities(1) }, h.auditUnderCuts,
-		func() { h.overlapLeaders(1) }, h.opposeTransfers,
+		h.opposeTransfers, h.delayReplies, h.auditUnderCuts, h.refuseRivals, h.outlastDeadlines,
+		func() { h.leaveBareMajorities(0) }, func() { h.overlapLeaders(0) }, h.uniteUnequalLogs,
 	}
 	if h.restarts {
-		stories = append(stories, h.cutPower, h.restartVoters, h.restartRepeatedly, h.restartInCatchUp)
+		stories = append(stories, h.restartInCatchUp, h.restartVoters, h.cutPower, h.restartRepeatedly)
 	}
-	return append(stories, h.joinLate, h.fillLog)
+	return append(stories, h.joinLate, func() { h.leaveBareMajorities(1) }, func() { h.overlapLeaders(1) }, h.fillLog)
 }
 
 // lastingTransfer returns one that the audit does not cancel out. A replica that has missed both must differ.
