@@ -18,6 +18,7 @@ import (
 	"time"
 
 	"paxbank/client/internal/consoles/operator"
+	"paxbank/client/internal/support/sleep"
 	"paxbank/client/transcript"
 )
 
@@ -76,4 +77,4 @@ func MoveLogs(from, to string) (renumber func([]transcript.Part), err error) {
 }
 
 // Sleep waits for a time, or until the context ends.
-func Sleep(ctx context.Context, d time.Duration) error { return operator.Sleep(ctx, d) }
+func Sleep(ctx context.Context, d time.Duration) error { return sleep.For(ctx, d) }

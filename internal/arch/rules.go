@@ -178,7 +178,7 @@ var arrows = []arrow{
 		why: "what a test set is made for follows from its text"},
 	{from: "client/escape", only: []string{}, why: "text is made safe to show without knowing whose it is"},
 	{from: "client/procgroup", only: []string{}, why: "processes have limits without knowing what they do"},
-	{from: "client/internal/support/load", only: []string{}, why: "load is measured without knowing whose it is"},
+	{from: "client/internal/support/load", only: []string{"client/internal/support/sleep"}, why: "load is measured without knowing whose it is"},
 	{from: "client/internal/support/denied", only: []string{}, why: "the sandbox and the grader share it"},
 	{from: "client/internal/support/incident", only: []string{}, why: "the sandbox and the grader share it"},
 	{from: "client/netns", only: []string{}, why: "a network is private without knowing what for"},

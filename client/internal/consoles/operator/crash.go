@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"paxbank/client/internal/consoles/operator/supervisor"
+	"paxbank/client/internal/support/sleep"
 	"paxbank/client/sandbox"
 	"paxbank/client/transcript"
 )
@@ -116,7 +117,7 @@ func (s *Session) KillUntold(ctx context.Context, nodes []string) error {
 			if time.Since(began) > killTimeout {
 				return fmt.Errorf("%s was killed, but another process still has its terminal or port", id)
 			}
-			if err := Sleep(ctx, tick); err != nil {
+			if err := sleep.For(ctx, tick); err != nil {
 				return err
 			}
 		}

@@ -14,6 +14,7 @@ import (
 
 	"paxbank/client/internal/consoles/operator/supervisor"
 	"paxbank/client/internal/support/noproxy"
+	"paxbank/client/internal/support/sleep"
 	"paxbank/client/launch"
 	"paxbank/client/testset"
 	"paxbank/client/transcript"
@@ -142,7 +143,7 @@ func (s *Session) startServers(ctx context.Context) error {
 	for _, n := range s.Topology.Nodes() {
 		t, err := s.newTerminal(n.ID, n.ID)
 		if err == nil {
-			err = cmp.Or(s.spawn(t, s.Console.Servers), Sleep(ctx, min(s.Console.Servers.Gap, s.Console.Deadline)))
+			err = cmp.Or(s.spawn(t, s.Console.Servers), sleep.For(ctx, min(s.Console.Servers.Gap, s.Console.Deadline)))
 		}
 		if all = append(all, t); err != nil {
 			return err
@@ -256,7 +257,7 @@ func (s *Session) awaitReady(ctx context.Context, p *transcript.Process, all ...
 			return err
 		}
 	}
-	return cmp.Or(s.awaitIdle(ctx), s.awaitAnswered(ctx, all), Sleep(ctx, min(p.Delay, s.Console.Deadline)), s.Crashed())
+	return cmp.Or(s.awaitIdle(ctx), s.awaitAnswered(ctx, all), sleep.For(ctx, min(p.Delay, s.Console.Deadline)), s.Crashed())
 }
 
 // awaitIdle waits until no process has needed a processor for a moment. Some always do.
@@ -270,7 +271,7 @@ func (s *Session) awaitIdleOr(ctx context.Context, limit time.Duration, done fun
 		if idle++; s.supervisor.Busy() {
 			idle = max(0, idle-3)
 		}
-		if err := Sleep(ctx, tick); err != nil {
+		if err := sleep.For(ctx, tick); err != nil {
 			return err
 		}
 	}

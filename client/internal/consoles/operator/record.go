@@ -9,6 +9,7 @@ import (
 	"strings"
 	"time"
 
+	"paxbank/client/internal/support/sleep"
 	"paxbank/client/sandbox"
 	"paxbank/client/transcript"
 )
@@ -129,7 +130,7 @@ var errQuit = errors.New("the program has ended")
 // retype types the earlier lines, and waits for the answer to the last.
 func (r *recorder) retype(ctx context.Context) error {
 	earlier := r.Earlier
-	for i, took := 0, time.Duration(0); len(earlier.Typed) > 0 && Sleep(ctx, tick) == nil; {
+	for i, took := 0, time.Duration(0); len(earlier.Typed) > 0 && sleep.For(ctx, tick) == nil; {
 		if err := r.look(); err != nil {
 			return err
 		}

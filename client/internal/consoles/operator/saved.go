@@ -14,6 +14,7 @@ import (
 
 	"paxbank/client/escape"
 	"paxbank/client/internal/support/brief"
+	"paxbank/client/internal/support/sleep"
 	"paxbank/client/internal/support/sourcefile"
 	"paxbank/client/record"
 	"paxbank/client/transcript"
@@ -98,7 +99,7 @@ func openedInASet(ctx context.Context, o Options, c *transcript.Calibration) (wr
 	defer s.Close()
 	if err == nil { // only its files matter, however the set ends
 		_, _ = s.Give(ctx, &c.Sets[0], c.Topology, Position{First: true})
-		_ = Sleep(ctx, cmp.Or(o.Console.Settle, transcript.DefaultSettle))
+		_ = sleep.For(ctx, cmp.Or(o.Console.Settle, transcript.DefaultSettle))
 	}
 	return s.openedFiles()
 }

@@ -15,6 +15,7 @@ import (
 	"paxbank/client/internal/consoles/operator/screen"
 	"paxbank/client/internal/consoles/operator/supervisor"
 	"paxbank/client/internal/consoles/operator/trust"
+	"paxbank/client/internal/support/sleep"
 	"paxbank/client/sandbox"
 	"paxbank/client/transcript"
 	"paxbank/internal/topology"
@@ -192,7 +193,7 @@ func start(ctx context.Context, o Options) (*Session, error) {
 			return s, err
 		}
 		o.Progress("waiting until the system releases the ports of the last run")
-		if err := errors.Join(s.Close(), Sleep(ctx, 10*time.Second)); err != nil {
+		if err := errors.Join(s.Close(), sleep.For(ctx, 10*time.Second)); err != nil {
 			return nil, err
 		}
 	}

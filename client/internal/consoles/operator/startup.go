@@ -10,6 +10,7 @@ import (
 
 	"paxbank/client/internal/consoles/operator/supervisor"
 	"paxbank/client/internal/consoles/operator/trust"
+	"paxbank/client/internal/support/sleep"
 	"paxbank/client/transcript"
 )
 
@@ -20,13 +21,13 @@ const portPoll = 150 * time.Millisecond
 // listen now. If one stays away until the deadline, the start goes on: it shows by itself whether it needed that.
 func (s *Session) before(ctx context.Context, step string, pause time.Duration) error {
 	if len(s.terminals) == 0 {
-		return Sleep(ctx, pause)
+		return sleep.For(ctx, pause)
 	}
 	listening := s.supervisor.Listening()
 	if missing := s.missing(s.Ports, step, listening); len(missing) > 0 {
 		err := s.until(ctx, s.terminals[0], fmt.Sprintf("port %d", missing[0]), func() (bool, error) {
 			_, err := s.answerQuestions(s.others())
-			err = cmp.Or(err, Sleep(ctx, portPoll))
+			err = cmp.Or(err, sleep.For(ctx, portPoll))
 			listening = s.supervisor.Listening()
 			return len(s.missing(s.Ports, step, listening)) == 0 || s.client.ended(), err
 		})

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"paxbank/client/internal/consoles/operator/supervisor"
+	"paxbank/client/internal/support/sleep"
 	"paxbank/client/record"
 	"paxbank/client/sandbox"
 	"paxbank/client/transcript"
@@ -64,15 +65,6 @@ func (e *EndedError) Reason() string {
 // lastWords says what was on the screen.
 func lastWords(end string) string { return (&record.Console{End: end}).LastWords() }
 
-// Sleep waits for a time, or until the context ends.
-func Sleep(ctx context.Context, d time.Duration) error {
-	select {
-	case <-time.After(d):
-	case <-ctx.Done():
-	}
-	return ctx.Err()
-}
-
 // until waits for a condition, up to the deadline or a crash. A long wait shows progress.
 func (s *Session) until(ctx context.Context, t *terminal, what string, done func() (bool, error)) error {
 	return s.untilLimit(ctx, t, what, s.Console.Deadline, done)
@@ -96,7 +88,7 @@ func (s *Session) untilLimit(ctx context.Context, t *terminal, what string, limi
 			return &TimeoutError{what, limit, t.end()}
 		}
 		// A flood of output must leave the processor to the bank.
-		if err := Sleep(ctx, s.pauseAfter(time.Since(checked))); err != nil {
+		if err := sleep.For(ctx, s.pauseAfter(time.Since(checked))); err != nil {
 			return err
 		}
 		select {
@@ -197,9 +189,9 @@ func (n *news) age(text string) time.Duration {
 func (s *Session) sleep(ctx context.Context, d time.Duration) error {
 	end := time.Now().Add(d)
 	for s.watcher != nil && time.Until(end) > tick {
-		if err := cmp.Or(s.watcher.attend(s, nil), Sleep(ctx, tick)); err != nil {
+		if err := cmp.Or(s.watcher.attend(s, nil), sleep.For(ctx, tick)); err != nil {
 			return err
 		}
 	}
-	return Sleep(ctx, time.Until(end))
+	return sleep.For(ctx, time.Until(end))
 }

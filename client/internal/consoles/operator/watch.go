@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"paxbank/client/escape"
+	"paxbank/client/internal/support/sleep"
 	"paxbank/client/transcript"
 )
 
@@ -191,7 +192,7 @@ func (w *watcher) mend(ctx context.Context, s *Session, fault *transcript.Fault)
 		"`@ ready: 30s` pauses after the start, `@ other` tries another description, and `@ back` lets you show more. "+
 		"Ctrl-D skips the trial run.", fault.Reason, goOn)
 	w.screen.repeatPrompt(s.client)
-	for at := s.client; w.ended == nil && s.Crashed() == nil && Sleep(ctx, tick) == nil; {
+	for at := s.client; w.ended == nil && s.Crashed() == nil && sleep.For(ctx, tick) == nil; {
 		w.show(s, at)
 		line, more := w.next()
 		if !more {

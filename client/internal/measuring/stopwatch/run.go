@@ -15,6 +15,7 @@ import (
 	"paxbank/client/internal/judge"
 	"paxbank/client/internal/measuring/pace"
 	"paxbank/client/internal/support/brief"
+	"paxbank/client/internal/support/sleep"
 	"paxbank/client/record"
 	"paxbank/client/sandbox"
 	"paxbank/client/testset"
@@ -201,7 +202,7 @@ func (t *timed) follow(ctx context.Context, deadline time.Duration) error {
 		for _, item := range open {
 			look, err := t.probe(ctx, item)
 			if t.watch.See(look); err == nil && slices.Contains(t.watch.Open(), item) {
-				err = operator.Sleep(ctx, pace.Pause(look))
+				err = sleep.For(ctx, pace.Pause(look))
 			}
 			if err != nil {
 				return err

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"paxbank/client/internal/nodes/progress"
+	"paxbank/client/internal/support/sleep"
 	"paxbank/client/rpc"
 	pb "paxbank/proto/paxbank/v1"
 )
@@ -89,11 +90,7 @@ func pauseAfter(w *progress.Wait, look progress.Look, took time.Duration) time.D
 
 // Pause reports whether the time has passed before ctx ended.
 func Pause(ctx context.Context, d time.Duration) bool {
-	select {
-	case <-time.After(d):
-	case <-ctx.Done():
-	}
-	return ctx.Err() == nil
+	return sleep.For(ctx, d) == nil
 }
 
 type observerKey struct{}

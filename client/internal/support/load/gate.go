@@ -3,6 +3,8 @@ package load
 import (
 	"context"
 	"time"
+
+	"paxbank/client/internal/support/sleep"
 )
 
 const (
@@ -72,25 +74,17 @@ func (g *Gate) AdmitBusy(ctx context.Context) error {
 	busy.below = busyBelow
 	began, before := time.Now(), g.used()
 	for {
-		if err := sleep(ctx, busyWindow); err != nil || busy.hasRoom(before, time.Since(began)) {
+		if err := sleep.For(ctx, busyWindow); err != nil || busy.hasRoom(before, time.Since(began)) {
 			return err
 		}
 	}
-}
-
-func sleep(ctx context.Context, d time.Duration) error {
-	select {
-	case <-time.After(d):
-	case <-ctx.Done():
-	}
-	return ctx.Err()
 }
 
 // awaitRoom waits until so many windows in a row have had room.
 func (g *Gate) awaitRoom(ctx context.Context, windows int) error {
 	for inARow := 0; inARow < windows; {
 		began, before := time.Now(), g.used()
-		if err := sleep(ctx, g.window); err != nil {
+		if err := sleep.For(ctx, g.window); err != nil {
 			return err
 		}
 		inARow++
