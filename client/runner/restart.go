@@ -3,6 +3,7 @@ package runner
 import (
 	"cmp"
 	"context"
+	"maps"
 	"slices"
 	"strings"
 
@@ -15,10 +16,11 @@ func (s *setRun) restartEnded(ctx context.Context, keepState bool) error {
 	if s.opt.Processes == nil {
 		return nil
 	}
-	for id := range s.opt.Processes.Ended() {
-		if err := s.restart(ctx, id); err != nil {
-			return err
-		}
+	ended := slices.Sorted(maps.Keys(s.opt.Processes.Ended()))
+	if err := s.restart(ctx, ended...); err != nil {
+		return err
+	}
+	for _, id := range ended {
 		if !keepState {
 			s.note(s.res.Set.Line, "node %s restarted", id)
 			continue
