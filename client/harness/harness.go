@@ -259,7 +259,7 @@ func (x *run) keepInputs() error {
 }
 
 // adoptNewSets makes the sets that the plan has gained part of the run: at first all, and later those that a hook appends.
-// It writes a grade without points, which is the result if the process dies before the next set has ended.
+// It writes a grade without points for them, which is the result if the process dies before the next set has ended.
 func (x *run) adoptNewSets() error {
 	added := x.plan.Sets[len(x.res.planned):]
 	if len(added) == 0 {

@@ -196,6 +196,13 @@ func TestRecorderWritesGradeFromTheStart(t *testing.T) {
 	if diff := cmp.Diff(want, read()); diff != "" {
 		t.Errorf("after a set (-want +got):\n%s", diff)
 	}
+	if err := r.Begin(run, []Planned{{Set: 1, Line: 1, Max: 3}, {Set: 7, Line: 7, Max: 1}, {Set: 8, Line: 8, Max: 2}}); err != nil {
+		t.Fatal(err)
+	}
+	want = append(want, test{0, 2, "failed", NotRun})
+	if diff := cmp.Diff(want, read()); diff != "" {
+		t.Errorf("after the plan has grown (-want +got):\n%s", diff)
+	}
 	run.Sets = sets
 	if err := r.Finish(run, verdicts); err != nil {
 		t.Fatal(err)

@@ -35,6 +35,8 @@ type Recorder struct {
 	ended      bool // the last line of the history has been written
 	// planned are the sets that are part of the grade before they have been run.
 	planned []Planned
+	// verdicts are those of the last Write.
+	verdicts []judge.SetVerdict
 	// scored is the number of sets that the files with scores have.
 	scored int
 	// paged is the time of the run up to which the pages show it.
@@ -46,16 +48,17 @@ type Recorder struct {
 // NewRecorder returns a recorder for dir, which must exist and must not contain a history.
 func NewRecorder(dir string) *Recorder { return &Recorder{dir: dir} }
 
-// Begin writes the grade before the first set, with no points for the planned sets. The files
-// therefore exist even if the run is killed immediately.
+// Begin writes the grade with no points for the planned sets that have yet to run. The files therefore exist even if the
+// run is killed immediately. It is called again if the plan grows, and then keeps the verdicts that Write has got.
 func (r *Recorder) Begin(run *record.Run, planned []Planned) error {
 	r.planned = planned
-	return WriteGrade(r.dir, FromRun(run, nil, planned...))
+	return WriteGrade(r.dir, FromRun(run, r.verdicts, planned...))
 }
 
 // Write appends the new sets of run to the history and writes the other files that are due.
 // verdicts[i] is the verdict of run.Sets[i]. Sets that have been written must not change.
 func (r *Recorder) Write(run *record.Run, verdicts []judge.SetVerdict) error {
+	r.verdicts = verdicts
 	if r.complete(run) && largeSets(run.Sets) != nil { // Finish comes next, and writes the history beside the side files
 		return nil
 	}
