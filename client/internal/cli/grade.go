@@ -256,9 +256,7 @@ func (c *gradeCommand) checkMachine(ctx context.Context, d *cli, o *grade.Option
 	refused := func(err error) error {
 		return errors.Join(err, c.pending(o.Suite, notGraded+err.Error()))
 	}
-	if o.Sandbox == sandbox.None {
-		d.note("without a sandbox: submissions run with all your permissions, and can read and change all your files")
-	} else if err := (&sandbox.Policy{Mode: o.Sandbox}).Check(true); err != nil {
+	if err := (&sandbox.Policy{Mode: o.Sandbox}).Check(true); err != nil {
 		return refused(&exitError{check.ExitNodes, err})
 	}
 	if shortage := o.Machine.Shortage(o.Suite, o.Jobs); shortage != "" {
