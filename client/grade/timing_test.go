@@ -44,6 +44,32 @@ func TestConsolesAreRandomisedAndMeasured(t *testing.T) {
 	}
 }
 
+// Both banks meet the goal. Only the one on nodes does so under the delay that it was written for.
+func TestASpeedGoalCountsOnlyUnderTheDelayOfItsCourse(t *testing.T) {
+	testenv.Long(t)
+	testenv.NeedLinux(t)
+	t.Parallel()
+	k := newClass(t, "")
+	fixture.Write(t, k.dir, fixture.Files{
+		"suite.yaml": "provide: {server: " + sharedServer(t) + ", paced: " + testenv.Program(t, "client/internal/measuring/stopwatch/testdata/paced") + "}\n" +
+			"own_console: true\ncourse: delayed.yaml\nsections: [{testset: a.csv, points: 1, performance: [{measure: p50, want: '<=60s', points: 4}]}]\n",
+		"delayed.yaml": "delay: 5ms\n",
+		"a.csv":        "Set,Transactions,Live\n1,\"(5, 6, 2)\",\"[n1, n2, n3, n4, n5, n6, n7, n8, n9]\"\n",
+	})
+	k.add("nodes", fixture.Files{"paxbank.yaml": "node: ./server --id {id} --listen {listen} --data {data}\n"})
+	k.add("console", fixture.Files{
+		"paxbank.yaml": "console: c.yaml\n",
+		"c.yaml":       "start: ./paced -rate 90 {testset}\nprompt: 'bank> '\nnext: next\nask: ['show {item}']\nsettle: 100ms\n",
+	})
+	var c *Class
+	k.despiteStandstills(func() { c = k.collect() })
+	expectGrade(t, c, "nodes", 5, "")
+	console := find(t, c, "console").Sections[0]
+	if console.Score != nil || console.Certain != 1 || !strings.Contains(console.Note, "the delay of 5ms could not be applied") {
+		t.Errorf("the console has %v points, of which %v are certain: %s", console.Score, console.Certain, console.Note)
+	}
+}
+
 func TestConsoleVariantIsTheSameFileWithOtherItems(t *testing.T) {
 	for name, c := range map[string]struct{ course, file string }{
 		"usual":           {"", "\ufeffSet,Transactions,Live\r\n1,\"(1, 3, 1)\",\"[n1, n2, n3]\"\r\n,F(n3),\r\n,(3),\r\n2,\"(2,3001,2); (3001, 1, 3); M(2, c3)\",\"[n1]\"\r\n"},

@@ -232,7 +232,7 @@ func (r *SectionResult) waitsFor(p Party) bool {
 // MeetsLimit reports whether a limit of paxbank keeps some of a grade's points from being certain.
 func (g *Grade) MeetsLimit() bool {
 	return slices.ContainsFunc(g.Sections, func(r SectionResult) bool {
-		untested := r.Review != nil && slices.Contains([]Review{NoSchedules, unmeasured}, *r.Review)
+		untested := r.Review != nil && slices.Contains([]Review{NoSchedules, unmeasured, undelayed}, *r.Review)
 		return untested || slices.ContainsFunc(r.Sets, func(set SetScore) bool { return set.Party == OfPaxbank })
 	})
 }

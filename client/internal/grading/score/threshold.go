@@ -8,6 +8,7 @@ import (
 	"strings"
 	"time"
 
+	"paxbank/client/internal/grading/wording"
 	"paxbank/client/internal/judge/speed"
 	"paxbank/client/internal/measuring/stopwatch"
 	"paxbank/client/record"
@@ -80,16 +81,23 @@ type Measured struct {
 	Latency    map[string]speed.Latency `json:"latency_us"`
 	// Console is the measurement that these come from, if the submission ran by its console.
 	Console *stopwatch.Result `json:"console,omitempty"`
+	// Undelayed says why there are no figures, if a set lacked the delay that its course asks for.
+	Undelayed string `json:"undelayed,omitzero"`
 }
 
-// MeasureRun combines all sets of a run.
+// MeasureRun combines all sets of a run. Goals that were written for a delay are easy to meet without it, so a run
+// has figures only if every set had its delay.
 func MeasureRun(sets []record.Set) Measured {
+	m := Measured{Latency: map[string]speed.Latency{}}
 	var all record.Set
 	for i := range sets {
+		if sets[i].Undelayed != "" {
+			m.Undelayed = wording.OneLine(fmt.Sprintf("the delay of %s could not be applied, since %s", sets[i].Delay, sets[i].Undelayed))
+			return m
+		}
 		all.Calls = append(all.Calls, sets[i].Calls...)
 		all.Busy += sets[i].Busy
 	}
-	m := Measured{Latency: map[string]speed.Latency{}}
 	m.Throughput, _ = speed.Throughput(&all)
 	for _, kind := range append([]string{""}, Kinds...) {
 		if l := speed.Latencies(&all, kind); l.Count > 0 {

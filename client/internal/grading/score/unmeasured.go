@@ -8,40 +8,52 @@ import (
 	"paxbank/client/internal/judge"
 )
 
-var unmeasured = Review{"its speed could not be measured", "Read its report, and try `paxbank bench --console` on it. Then " + supplyDescription + ", or set a score in `overrides`."}
+// The reviews of a correct submission whose speed goals have no figures.
+var (
+	unmeasured = Review{"its speed could not be measured", "Read its report, and try `paxbank bench --console` on it. Then " + supplyDescription + ", or set a score in `overrides`."}
+	undelayed  = Review{"its messages could not be delayed", "Read its report. Then take `delay` out of the course and grade again, or set a score in `overrides`."}
+)
 
-// whyUnmeasured says why a run by a console lacks a measure.
-func (r *SectionRun) whyUnmeasured(measure string) string {
+// whyUnmeasured says why a run lacks a measure, and what staff can do about it.
+func (r *SectionRun) whyUnmeasured(measure string) (string, *Review) {
 	m := r.Measured.Console
 	switch {
+	case lackedDelay(*r):
+		return r.Measured.Undelayed, &undelayed
 	case m == nil:
-		return cmp.Or(r.Note, "the sets of the section did not all pass")
+		return cmp.Or(r.Note, "the sets of the section did not all pass"), &unmeasured
 	case HigherIsBetter(measure) || m.Throughput == nil:
-		return m.NoThroughput
+		return m.NoThroughput, &unmeasured
 	}
-	return cmp.Or(m.NoLatency, "a console shows only the latency of transfers, and the first set had no commit of this kind")
+	return cmp.Or(m.NoLatency, "a console shows only the latency of transfers, and the first set had no commit of this kind"), &unmeasured
 }
 
-// holdUnmeasured explains the thresholds for which a correct console has no value, and withdraws the score: the
-// program may be fast enough. If a generated set failed, the points are lost.
+func lackedDelay(r SectionRun) bool { return r.Measured.Undelayed != "" }
+
+// holdUnmeasured explains the thresholds for which paxbank could get no value of a correct submission, and withdraws the
+// score: the program may be fast enough. If a generated set failed, the points are lost.
 func (s *Rules) holdUnmeasured(r *SectionResult) {
-	if r.Console == "" || r.Verdict != judge.Pass || r.Score == nil {
+	withoutDelay := slices.IndexFunc(r.Runs, lackedDelay)
+	alwaysMeasured := r.Console == "" && withoutDelay < 0
+	if alwaysMeasured || r.Verdict != judge.Pass || r.Score == nil {
 		return
 	}
 	failed := slices.IndexFunc(r.Runs, func(run SectionRun) bool { return run.Measured.Console != nil && run.Measured.Console.Failed() })
-	why := ""
+	var why string
+	var review *Review
 	for i, t := range s.Performance {
 		if len(Values(r.Runs, t.Measure, t.Kind)) > 0 {
 			continue
 		}
-		run := &r.Runs[max(failed, 0)]
-		r.Thresholds[i].Note += ": " + run.whyUnmeasured(t.Measure)
+		run := &r.Runs[max(failed, withoutDelay, 0)]
+		reason, advice := run.whyUnmeasured(t.Measure)
+		r.Thresholds[i].Note += ": " + reason
 		if failed < 0 || run.Measured.Throughput > 0 {
-			why = cmp.Or(why, r.Thresholds[i].Note)
+			why, review = cmp.Or(why, r.Thresholds[i].Note), advice
 		}
 	}
 	if why != "" {
 		r.Note = fmt.Sprintf("%s; %s of %s points are certain", why, Text(r.Score), Format(r.Max))
-		r.Score, r.Review = nil, &unmeasured
+		r.Score, r.Review = nil, review
 	}
 }

@@ -281,7 +281,8 @@ func (w *worker) followUp(ctx context.Context, res *harness.Result, e *End) (err
 	if w.console != nil && w.Without == nil && ctx.Err() == nil {
 		e.Saved = w.savedState(ctx, res.Verdicts)
 	}
-	if w.Timing != nil && res.Verdict().Verdict == judge.Pass {
+	measurable := res.Verdict().Verdict == judge.Pass && e.Measured.Undelayed == ""
+	if w.Timing != nil && measurable {
 		if e.Measured, err = w.measureConsole(ctx); err != nil {
 			return err
 		}
