@@ -66,7 +66,7 @@ func (s *setRun) hubsOf(clusters []int) (ids []string) {
 // long, for a slow bank.
 func (s *setRun) watchProgress(ctx context.Context, clusters []int, what string, attempt func(deadline time.Duration) bool) waiting.Result {
 	limits, ids := s.limits(s.watchLimit()), s.hubsOf(clusters)
-	limits.Watch = true
+	limits.Watch, limits.Backlog = true, s.session.Backlog()
 	began, served := time.Now(), s.served.Load()
 	var w waiting.Result
 	looking, givenUp := context.WithCancel(ctx)

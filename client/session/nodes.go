@@ -34,6 +34,8 @@ type Nodes struct {
 	byID       map[string]*nodeConn
 	violations violations
 	answers    answers
+	// abandoned counts the attempts of all sessions that have timed out in this epoch.
+	abandoned atomic.Uint64
 }
 
 // Connect prepares the connections to the nodes of t, which must all have an address.

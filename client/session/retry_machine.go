@@ -110,6 +110,7 @@ func (r *retry) release() {
 	r.timer.Stop()
 	r.call.end()
 	if r.outstanding > 0 {
+		r.s.nodes.abandoned.Add(uint64(r.outstanding))
 		return
 	}
 	unused := &r.s.unused[r.op.cluster]
@@ -155,6 +156,9 @@ func (r *retry) onAnswer(p phase, a *answer) phase {
 	}
 	if r.settledBy(a) || r.op.once {
 		return ended
+	}
+	if time.Since(r.since[a.at]) >= longEnoughToQueue {
+		r.s.nodes.abandoned.Add(1)
 	}
 	r.states[a.at] = stateAfter(a)
 	if p == pausing {

@@ -160,6 +160,7 @@ func New(nodes *Nodes) (*Session, error) {
 // so they no longer hold back DoneBelow. hash is the topology's fingerprint, as reported
 // by the nodes.
 func (s *Session) SetEpoch(epoch, hash uint64) {
+	s.nodes.abandoned.Store(0)
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	s.epoch, s.hash = epoch, hash

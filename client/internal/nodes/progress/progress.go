@@ -3,7 +3,8 @@
 //
 // A bank gets nearer to what is awaited if a node stores or applies an entry that its cluster had when the wait began, has
 // fewer open transactions than before, or if another command of the set is executed. Each of these can happen only so
-// often. New entries and new elections do not count, since a stuck bank can make any number of them.
+// often. A stuck bank can make any number of elections and new entries. So elections do not count, and new entries only
+// as far as they can be the backlog of paxbank's own requests.
 package progress
 
 import "time"
@@ -31,6 +32,12 @@ const (
 	promptStatus = 100 * time.Millisecond
 	// promptWhileLed replaces it while every cluster has a leader. Nodes that keep their leaders are not starved.
 	promptWhileLed = 250 * time.Millisecond
+
+	// entriesPerRequest is what a cross-shard transfer takes: its prepare, its decision and its end.
+	entriesPerRequest = 3
+	// backlogStep is the number of new entries that count as one step nearer. It is more than a bank writes that only logs
+	// the two long attempts of a watch, and never answers them.
+	backlogStep = 2*entriesPerRequest + 1
 )
 
 // Limits end a wait.
@@ -40,6 +47,8 @@ type Limits struct {
 	// Watch says that Stall is long enough to call a bank stuck. Only the time counts then in which all nodes were quick
 	// to answer, since a right bank may be starved.
 	Watch bool
+	// Backlog is the number of requests that the bank may have queued, and not yet logged, when the wait begins.
+	Backlog uint64
 }
 
 // Node is one answer to Status.
@@ -121,12 +130,19 @@ func (w *Wait) nearer(look Look) bool {
 		}
 		goal, best := w.goals[n.Cluster], before
 		best.Stored = max(before.Stored, min(n.Stored, goal))
-		best.Applied = max(before.Applied, min(n.Applied, goal))
+		best.Applied = max(before.Applied, min(n.Applied, goal)+w.workedOff(n.Applied, goal))
 		best.Open = min(before.Open, n.Open)
 		w.best[n.ID] = best
 		nearer = nearer || best != before
 	}
 	return nearer
+}
+
+// workedOff returns how many of the entries that a node has applied beyond its goal count as backlog, in whole steps.
+func (w *Wait) workedOff(applied, goal uint64) uint64 {
+	beyond := max(applied, goal) - goal
+	entries := min(beyond, w.Backlog*entriesPerRequest)
+	return entries - entries%backlogStep
 }
 
 // prompt reports whether a look shows that neither the nodes nor the observer were held up.

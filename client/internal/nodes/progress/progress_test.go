@@ -90,3 +90,25 @@ func TestASlowStatusNeverFailsABankSooner(t *testing.T) {
 		}
 	}
 }
+
+func TestNewEntriesCountAsFarAsTheyCanBeTheBacklog(t *testing.T) {
+	const looksPerSecond = uint64(time.Second / pause)
+	for name, tc := range map[string]struct {
+		backlog uint64
+		applied func(second uint64) uint64
+		want    Answer
+	}{
+		"four entries a second":            {300, func(s uint64) uint64 { return 4 * s }, CannotTell},
+		"one entry in five seconds":        {20, func(s uint64) uint64 { return s / 5 }, CannotTell},
+		"far more entries than requests":   {20, func(s uint64) uint64 { return 4 * s }, Stuck},
+		"a backlog that is not worked off": {300, func(uint64) uint64 { return 0 }, Stuck},
+		"only the attempts of the watch":   {300, func(s uint64) uint64 { return 3 * (min(s, 1) + (s+30)/45) }, Stuck},
+	} {
+		limits := watch
+		limits.Backlog = tc.backlog
+		got, w := play(limits, func(l *Look, n uint64) { l.Nodes[0].Applied += tc.applied(n / looksPerSecond) })
+		if got != tc.want {
+			t.Errorf("%s: %d after %s, want %d", name, got, w.Elapsed, tc.want)
+		}
+	}
+}
