@@ -37,6 +37,13 @@ type frame struct {
 	opaque bool // not HTTP/2
 }
 
+// isMessage reports whether a frame tells the receiver something. A reply with an error status has no data: it is only
+// the headers that end its stream.
+func (f *frame) isMessage() bool {
+	endsCall := f.kind == frameHeaders && f.flags&flagEndStream != 0
+	return f.opaque || f.kind == frameData || endsCall
+}
+
 // framing is what a direction of a connection consists of.
 type framing int
 

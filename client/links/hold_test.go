@@ -50,3 +50,27 @@ func TestHold(t *testing.T) {
 		}
 	}
 }
+
+// An error status is a usual way to say "not the leader".
+func TestAHeldErrorIsAMessage(t *testing.T) {
+	l := nodes(t, Options{})
+	p := connect(t, l, "n1", "n2")
+	p.call()
+	l.Hold("n2", "n1")
+	answered := make(chan error, 1)
+	go func() {
+		_, err := p.client.Check(t.Context(), &healthpb.HealthCheckRequest{Service: "none of this name"})
+		answered <- err
+	}()
+	for timeout := time.After(testTimeout); !l.Queued("n2", "n1"); {
+		select {
+		case <-timeout:
+			t.Fatal("nothing is queued")
+		case <-time.After(time.Millisecond):
+		}
+	}
+	l.Release("n2", "n1")
+	if err := <-answered; err == nil {
+		t.Error("the reply was no error")
+	}
+}

@@ -75,7 +75,7 @@ func (o *outlet) send(all []byte, frames []frame) error {
 		}
 		f.bytes = append([]byte(nil), f.bytes...)
 		o.held = append(o.held, heldFrame{f, due, g})
-		if g != nil && (f.opaque || f.kind == frameData) {
+		if g != nil && f.isMessage() {
 			g.queued.Store(true)
 		}
 		o.size += len(f.bytes)
