@@ -14,7 +14,7 @@ import (
 // calls compares the outcome of each command. Both sides ran the same set, so their
 // calls are in the same order; an interrupted run has fewer.
 func (c *comparison) calls() {
-	a, b := c.a.set.Calls, c.b.set.Calls
+	a, b := c.a.set.OwnCalls(), c.b.set.OwnCalls()
 	n := min(len(a), len(b))
 	for i := range n {
 		target := fmt.Sprintf("line %d: %s", a[i].Command.Line, a[i].Command.Text)

@@ -127,6 +127,7 @@ type setLine struct {
 	Earlier     []Try                      `json:"earlier_tries,omitzero"`
 	Title       string                     `json:"title,omitzero"`
 	SafetyOnly  bool                       `json:"safety_only,omitzero"`
+	Traffic     bool                       `json:"traffic,omitzero"`
 	Midflight   *Midflight                 `json:"midflight,omitzero"`
 }
 
@@ -139,6 +140,7 @@ func setLineOf(s *Set) *setLine {
 		Live: s.Live, Leaders: s.Leaders, LiveAtEnd: s.LiveAtEnd, Quorum: s.QuorumAtEnd, LockHold: s.LockHold,
 		Topology: storedTopologyOf(s.Topology), Balances: s.StartBalances, Outdated: s.Outdated, Down: s.Down, Disputed: s.Disputed, Deviations: s.Deviations, Semantics: s.Semantics, Rules: s.Rules, Prints: s.Set.Prints, Tables: s.Tables, Crashed: s.Crashed, Violations: s.Violations, NoViews: s.NoViews, Unseen: s.Unseen, Enforcement: s.Enforcement, Console: s.Console, Earlier: s.Earlier}
 	l.Title, l.SafetyOnly, l.Midflight = s.Set.Title, s.Set.SafetyOnly, s.Midflight
+	l.Traffic = s.Set.Traffic
 	l.Carried, l.Owners = callLines(s.Set.Number, s.Carried), s.StartOwners
 	l.OmittedGain, l.Departure, l.Overlapped = s.OmittedGain, s.Departure, s.Overlapped
 	l.Delay, l.Undelayed = s.Delay, s.Undelayed
@@ -163,7 +165,7 @@ func (l *setLine) set() (Set, error) {
 		reshards, err = append(reshards, r), errors.Join(err, bad)
 	}
 	return Set{
-		Set:       testset.Set{Number: l.Set, Line: l.Line, Live: l.Listed, LiveLine: l.ListedLine, LiveColumn: l.ListedCol, Contacts: l.Contacts, Prints: l.Prints, Title: l.Title, SafetyOnly: l.SafetyOnly},
+		Set:       testset.Set{Number: l.Set, Line: l.Line, Live: l.Listed, LiveLine: l.ListedLine, LiveColumn: l.ListedCol, Contacts: l.Contacts, Prints: l.Prints, Title: l.Title, SafetyOnly: l.SafetyOnly, Traffic: l.Traffic},
 		Midflight: l.Midflight,
 		Started:   time.Duration(l.Start), Ended: time.Duration(l.End), Busy: time.Duration(l.Busy),
 		Skipped: l.Text == skippedText, Unfinished: l.Unfinished, Obstacle: l.Obstacle, Live: l.Live, Leaders: l.Leaders, LiveAtEnd: l.LiveAtEnd, QuorumAtEnd: l.Quorum,

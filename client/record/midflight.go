@@ -15,6 +15,11 @@ type Midflight struct {
 	// left out, so the set did not cover its situation.
 	Missed     string `json:"missed,omitzero"`
 	MissedLine int    `json:"missed_line,omitzero"`
+	// Skipped is the first fault, or wait for its moment, that a set with limits of its own went on without.
+	Skipped     string `json:"skipped,omitzero"`
+	SkippedLine int    `json:"skipped_line,omitzero"`
+	// Window is how many requests a cluster got at a time, if traffic had to wait because the bank is slow.
+	Window int `json:"window,omitzero"`
 	// Holds are in the order in which they began.
 	Holds []Hold `json:"holds,omitzero"`
 	// Due are the positions of the calls that nothing hindered, and that the bank had to execute.
@@ -38,6 +43,30 @@ type Hold struct {
 func (s *Set) Reached() bool {
 	return s.Midflight != nil && s.Midflight.Missed == "" && s.Unfinished == "" &&
 		!slices.ContainsFunc(s.Problems, func(p Problem) bool { return p.Kind == NotExecuted })
+}
+
+// MissedFault returns the first command of a set that did not have its effect, with the reason. why is "" if all
+// faults have happened.
+func (s *Set) MissedFault() (line int, why string) {
+	m := cmp.Or(s.Midflight, &Midflight{})
+	if why := cmp.Or(m.Missed, m.Skipped); why != "" {
+		return cmp.Or(m.MissedLine, m.SkippedLine), why
+	}
+	for _, e := range s.Events {
+		switchesNodes := slices.Contains([]EventKind{Failed, Recovered, LeaderFailed}, e.Kind)
+		if switchesNodes && len(e.Nodes) == 0 && s.Console == nil {
+			return e.Line, e.Text
+		}
+	}
+	return 0, ""
+}
+
+// OwnCalls returns the calls of the set's own rows, without the warm-up. The caller must not change them.
+func (s *Set) OwnCalls() []Call {
+	if s.Midflight == nil { // such a set may have millions
+		return s.Calls
+	}
+	return slices.DeleteFunc(slices.Clone(s.Calls), func(c Call) bool { return c.Command.WarmUp })
 }
 
 // addHolds adds the beginning and the end of each hold to a trace.

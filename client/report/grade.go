@@ -400,6 +400,9 @@ func (s *GradedSet) headline() string {
 	if n := len(s.Earlier); n > 0 {
 		text += fmt.Sprintf(" (attempt %d)", n+1)
 	}
+	if passedWithoutFault(&s.SetVerdict) {
+		text += ", " + withoutItsFault
+	}
 	return text
 }
 
@@ -417,6 +420,9 @@ func (s *GradedSet) about() string {
 			parts = append(parts, "all nodes live at the start")
 		default:
 			parts = append(parts, "live at the start: "+oneLine(strings.Join(live, " "), maxMessage))
+		}
+		for _, remark := range faultRemarks(s.Result) {
+			parts = append(parts, "it "+oneLine(remark, maxMessage))
 		}
 	}
 	return strings.Join(parts, "; ")

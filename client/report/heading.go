@@ -42,9 +42,9 @@ func (g *Grade) tally() string {
 			ended["unknown"]++
 		}
 	}
-	all := count(len(g.Sections), "section", "sections")
+	all, noun := count(len(g.Sections), "section", "sections"), "set"
 	if g.Submission == "" {
-		all = count(len(g.Sections), "set", "sets")
+		all, noun = count(len(g.Sections), "set", "sets"), ""
 	}
 	text := fmt.Sprintf("%d of %s passed", ended["passed"], all)
 	for _, how := range []string{"failed", "unknown", "not run"} {
@@ -52,7 +52,7 @@ func (g *Grade) tally() string {
 			text += fmt.Sprintf(", %d %s", ended[how], how)
 		}
 	}
-	return text
+	return text + withoutFaults(g.verdicts(), noun)
 }
 
 // notRun reports whether the section was skipped, or was never reached.

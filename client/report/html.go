@@ -189,7 +189,7 @@ func (s *GradedSet) row() htmlRow {
 	if s.Result != nil && s.Result.Set.Title != "" {
 		about = append(about, oneLine(s.Result.Set.Title, maxName))
 	} else if s.Result != nil {
-		about = append(about, count(len(s.Result.Set.Commands), "command", "commands"))
+		about = append(about, count(ownCommands(s.Result), "command", "commands"))
 	}
 	if s.Note != "" {
 		about = append(about, oneLine(s.Note, maxMessage))
@@ -198,6 +198,9 @@ func (s *GradedSet) row() htmlRow {
 	}
 	if n := len(s.Earlier); n > 0 {
 		about = append(about, fmt.Sprintf("attempt %d", n+1))
+	}
+	if passedWithoutFault(&s.SetVerdict) {
+		about = append(about, withoutItsFault)
 	}
 	return htmlRow{Name: fmt.Sprintf("Set %d", s.Set), About: strings.Join(about, ", "), Class: string(s.Verdict), Verdict: string(s.Verdict),
 		Points: points(s.Score) + " of " + points(s.MaxScore)}

@@ -42,6 +42,10 @@ type (
 		Time      string       `xml:"time,attr"`
 		Error     *junitDefect `xml:"error"`
 		Failure   *junitDefect `xml:"failure"`
+		Skipped   *junitSkip   `xml:"skipped"`
+	}
+	junitSkip struct {
+		Message string `xml:"message,attr"`
 	}
 	junitDefect struct {
 		Message string `xml:"message,attr"`
@@ -52,8 +56,8 @@ type (
 
 // JUnit writes the grade as JUnit XML, with a test suite for each section and a test case for
 // each check. A check that failed is a failure. One that is unknown or was not run is an
-// error, since it does not show that the implementation is wrong. "skipped" is not used,
-// because some readers count it as a success.
+// error, since it does not show that the implementation is wrong. Some readers count "skipped"
+// as a success, so it is used only for what costs nothing: a fault that did not happen.
 func JUnit(w io.Writer, g *Grade) error {
 	out := junitSuites{Name: g.title(), Time: seconds(g.Duration)}
 	for i := range g.Sections {
@@ -114,6 +118,12 @@ func (g *Grade) junitSuite(i int) junitSuite {
 		}
 		if set.Repeat > 0 {
 			prefix += fmt.Sprintf("run %d ", set.Repeat)
+		}
+		if passedWithoutFault(&set.SetVerdict) {
+			add(prefix+"fault", nil, judge.Pass)
+			why := strings.Join(nonEmpty("passed "+withoutItsFault, set.about()), ": ")
+			out.Cases[len(out.Cases)-1].Skipped = &junitSkip{oneLine(why, maxMessage)}
+			out.Skipped++
 		}
 		for k := range set.Checks {
 			c := &set.Checks[k]

@@ -358,7 +358,7 @@ func PrintRun(w io.Writer, run *record.Run, rv *judge.RunVerdict, opts Options) 
 		if set.Console != nil { // its calls are not seen
 			committed, reads = "-", "-"
 		}
-		t.add(strconv.Itoa(set.Set.Number), strconv.Itoa(len(set.Set.Commands)), committed, reads,
+		t.add(strconv.Itoa(set.Set.Number), strconv.Itoa(ownCommands(set)), committed, reads,
 			otherOutcomes(outcomes), verdict, points(v.Score)+"/"+points(v.MaxScore))
 	}
 	if len(run.Sets) > 0 {
@@ -377,7 +377,8 @@ func PrintRun(w io.Writer, run *record.Run, rv *judge.RunVerdict, opts Options) 
 		p.printf("\n%s: %s, no set was run\n", run.TestSet, opts.paint(rv.Verdict))
 		return p.err
 	}
-	p.printf("\n%s: %s, %s of %s points\n", run.TestSet, opts.paint(rv.Verdict), points(rv.Score), points(rv.MaxScore))
+	p.printf("\n%s: %s, %s of %s points%s\n", run.TestSet, opts.paint(rv.Verdict), points(rv.Score), points(rv.MaxScore),
+		withoutFaults(rv.Sets, "set"))
 	p.countExcused(rv.Sets)
 	p.faults(run)
 	p.notJudged(rv.NotJudged)

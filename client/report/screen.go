@@ -42,8 +42,9 @@ type line struct {
 	commands    int
 	faults      []string
 	verdict     judge.Verdict
-	firstOfMany int // first set of a group, or 0
-	tries       int // that do not count
+	firstOfMany int  // first set of a group, or 0
+	tries       int  // that do not count
+	missed      bool // its fault did not happen
 }
 
 // screenSets is the number of sets above which passing sets share lines.
@@ -104,14 +105,14 @@ func (s *Screen) Begin(testset, implementation, semantics string) error {
 
 // Set prints a set that has ended, and the tables that opts selects.
 func (s *Screen) Set(set *record.Set, v *judge.SetVerdict) error {
-	l := line{set: set.Set.Number, score: v.Score, max: v.MaxScore, commands: len(set.Set.Commands), verdict: v.Verdict, tries: len(set.Earlier)}
+	l := line{set: set.Set.Number, score: v.Score, max: v.MaxScore, commands: ownCommands(set), verdict: v.Verdict, tries: len(set.Earlier)}
 	for _, c := range faultCommands(set) {
 		l.faults = append(l.faults, c.Text)
 	}
 	l.title = set.Set.Title
-	missed := set.Midflight != nil && set.Midflight.Missed != ""
+	l.missed = passedWithoutFault(v)
 	s.said[v.Set] = Findings(v)
-	if v.Verdict == judge.Pass && s.group > 1 && l.tries == 0 && set.Set.Prints == nil && l.title == "" && !missed {
+	if v.Verdict == judge.Pass && s.group > 1 && l.tries == 0 && set.Set.Prints == nil && l.title == "" && !l.missed {
 		if s.passed = append(s.passed, l); len(s.said)%s.group == 0 {
 			s.flush()
 		}
@@ -119,8 +120,8 @@ func (s *Screen) Set(set *record.Set, v *judge.SetVerdict) error {
 	}
 	s.flush()
 	s.line(&l)
-	if missed {
-		s.text("", 0, 2, fmt.Sprintf("Set %d did not reach its situation: line %d: %s", v.Set, set.Midflight.MissedLine, set.Midflight.Missed))
+	for _, remark := range faultRemarks(set) {
+		s.text("", 0, 2, fmt.Sprintf("Set %d %s", v.Set, remark))
 	}
 	s.causes(set, v, maxCauses)
 	s.asked(set)
@@ -156,6 +157,9 @@ func (s *Screen) line(l *line) {
 		verdict = "FAIL"
 	}
 	head := fmt.Sprintf("%*s  %-7s  %9s  ", s.label, label, verdict, points(l.score)+"/"+points(l.max))
+	if l.missed { // in front, since the rest may be cut
+		head += withoutItsFault + ": "
+	}
 	text := cmp.Or(l.title, count(l.commands, "command", "commands"))
 	if l.tries > 0 {
 		text += fmt.Sprintf(", attempt %d", l.tries+1)
@@ -367,7 +371,8 @@ func (s *Screen) closing(run *record.Run, rv *judge.RunVerdict) {
 		s.text(head, used, 2, "no set was run")
 		return
 	}
-	s.text(head, used, 2, fmt.Sprintf("%s of %s points, %d of %s passed, %.1f s", points(rv.Score), points(rv.MaxScore), passed, count(all, "set", "sets"), cmp.Or(s.Waited, took).Seconds()))
+	s.text(head, used, 2, fmt.Sprintf("%s of %s points, %d of %s passed%s, %.1f s", points(rv.Score), points(rv.MaxScore),
+		passed, count(all, "set", "sets"), withoutFaults(rv.Sets, ""), cmp.Or(s.Waited, took).Seconds()))
 	s.countExcused(rv.Sets)
 	s.faults(run)
 	s.notJudged(rv.NotJudged)

@@ -41,6 +41,12 @@ type flight struct {
 	// unused: a wait for a message timed out between nodes that have never used their links.
 	unused bool
 
+	// warmUps counts the transfers that warmUp has added. advice says what to add where it could not, or is "".
+	warmUps int
+	advice  string
+	// underWay has a token for each request of generated traffic that a cluster has yet to answer.
+	underWay []chan struct{}
+
 	clients  map[string]*session.Session // the further ones, by name
 	requests []*request
 	latest   *sending
@@ -66,13 +72,17 @@ func (s *setRun) midflight(ctx context.Context) {
 			break
 		}
 		s.opt.Progress(fmt.Sprintf("set %d: %s", s.res.Set.Number, c.Text))
-		s.stepped = s.stepped || c.Step != nil
+		if c.Step != nil && !s.stepped {
+			s.stepped = true
+			f.warmUp(ctx, at)
+			f.limitTraffic()
+		}
 		f.abandoned = f.abandoned || s.halted.Load()
 		f.quiet = f.quiet && c.Step != nil && c.Step.Until == testset.UntilHeld
 		switch {
 		case c.Marker() && ctx.Err() != nil:
 		case c.EndsFaults():
-			f.barrier(ctx, c, at)
+			f.barrier(ctx, c, at+f.warmUps)
 		case c.Marker():
 			f.step(ctx, c)
 		default:
@@ -145,6 +155,7 @@ func (f *flight) step(ctx context.Context, c testset.Command) {
 	}
 	if f.skips(err) {
 		nodes, what = nil, "skipped: "+err.Error()
+		f.noteSkipped(c, err)
 	} else if err != nil {
 		f.abandon(c, err)
 		nodes, what = nil, err.Error()
@@ -164,10 +175,23 @@ func (f *flight) skips(err error) bool {
 	return missed && f.improvising
 }
 
+// noteSkipped records the first fault that a set goes on without, or that comes without its moment.
+func (f *flight) noteSkipped(c testset.Command, err error) {
+	isFault := slices.Contains([]testset.Kind{testset.Hold, testset.Kill, testset.Restart, testset.Freeze}, c.Kind)
+	matters := isFault || c.Step.Until == testset.UntilHeld
+	if matters && f.rec.Skipped == "" {
+		f.rec.Skipped, f.rec.SkippedLine = f.whyMissed(c, err), c.Line
+	}
+}
+
+func (f *flight) whyMissed(c testset.Command, err error) string {
+	return clipText(c.Text+": "+err.Error()) + f.advice
+}
+
 // abandon gives up the situation, and records why.
 func (f *flight) abandon(c testset.Command, err error) {
 	if _, missed := errors.AsType[missedError](err); missed {
-		f.rec.Missed, f.rec.MissedLine = clipText(c.Text+": "+err.Error()), c.Line
+		f.rec.Missed, f.rec.MissedLine = f.whyMissed(c, err), c.Line
 	} else {
 		f.notExecuted(c, nil, err)
 	}
@@ -202,7 +226,7 @@ func (f *flight) selected(ctx context.Context, step *testset.Step) (nodes, to []
 func (f *flight) assignRoles(ctx context.Context) {
 	f.calibrate(ctx)
 	f.awaitQuiet(ctx) // what earlier commands have caused must not be held
-	f.roles = &testset.Roles{Leaders: f.presentLeaders(ctx), Successors: make([]string, len(f.topology.Clusters)), Live: f.running()}
+	f.roles = &testset.Roles{Leaders: f.awaitPresentLeaders(ctx), Successors: make([]string, len(f.topology.Clusters)), Live: f.running()}
 }
 
 // running returns the live nodes that can answer.

@@ -141,12 +141,14 @@ func (f *flight) send(ctx context.Context, q *request, step *testset.Step, at []
 	if len(f.res.Crashed) > 0 {
 		limit = min(limit, stallBetween)
 	}
+	leave := f.awaitRoom(&c)
 	s := &sending{start: f.now(), deadline: f.now() + limit, done: make(chan struct{})}
 	if q.sends = append(q.sends, s); step != nil {
 		f.latest = s
 	}
 	go func() {
 		defer close(s.done)
+		defer leave()
 		switch {
 		case f.halted.Load():
 			s.Outcome, s.Message = outcome.Unavailable, "not sent: the bank is stuck"

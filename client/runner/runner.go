@@ -312,7 +312,7 @@ func (r *Runner) runSet(ctx context.Context, set testset.Set) (record.Set, error
 	}
 	run.addSessionViolations()
 	run.addExceededLimits()
-	res.Busy = busyTime(res.Calls)
+	res.Busy = busyTime(res.OwnCalls())
 	res.Ended = r.now()
 	run.packTrace(collectCtx)
 	r.remember(set.Commands)

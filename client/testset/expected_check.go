@@ -223,7 +223,7 @@ func (e *Expectation) itemText() string {
 // Matches reports whether an outcome or value expectation applies to c.
 func (e *Expectation) Matches(c Command) bool {
 	switch {
-	case c.Marker() || e.Check == CheckValue && c.Kind != Read:
+	case c.Marker(), c.WarmUp, e.Check == CheckValue && c.Kind != Read:
 		return false
 	case e.TargetAll:
 		return e.Check == CheckValue || c.Kind == Transfer

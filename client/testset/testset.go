@@ -25,6 +25,9 @@ type Command struct {
 	OneWay bool       `json:"one_way,omitzero"`
 	// Role says that Node or Groups were written as roles, such as c1.leader.
 	Role bool `json:"role,omitzero"`
+	// WarmUp marks a transfer that is not in the file. The runner sends it before the first mid-flight command, whose
+	// Line it has, so that the clusters find each other.
+	WarmUp bool `json:"warm_up,omitzero"`
 	// offsets are the columns of the parts behind Column, if written is nil.
 	offsets [3]uint8
 	// Step is set for mid-flight commands.
@@ -131,6 +134,8 @@ type Set struct {
 	Title string
 	// SafetyOnly: the course lets transfers stay blocked after mid-flight faults.
 	SafetyOnly bool
+	// Traffic: the set is generated traffic, of which a slow bank gets less at a time.
+	Traffic bool
 	// Prints are the rows that ask for a table.
 	Prints []Print
 

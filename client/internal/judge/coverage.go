@@ -52,6 +52,7 @@ const (
 	gapMoved             gapKind = "moved-items"
 	gapLocalCredits      gapKind = "local-credits"
 	gapSituation         gapKind = "situation-not-reached"
+	gapNoEffect          gapKind = "fault-without-effect"
 	gapReplication       gapKind = "replication-not-seen"
 	gapReasons           gapKind = "reasons-of-refusals"
 	gapLocked            gapKind = "excused-by-locks"
@@ -94,6 +95,8 @@ var gapTexts = map[gapKind]gapText{
 		"a receiver learns of it at the next consensus", "add a set in which it has to spend that money"},
 	gapSituation: {"situation", "situations",
 		"the bank did not reach it", "the set's remark names the line, and `explore` derives faults from this bank's messages"},
+	gapNoEffect: {"fault", "faults",
+		"its command found no node or message to act on", "a role such as c1.leader names a node whoever is elected"},
 	gapReplication: {"check of replication", "checks of replication",
 		"not all messages between the nodes could be seen; let the nodes use the addresses of Configure", ""},
 	gapReasons: {"refusal", "refusals",
@@ -146,6 +149,11 @@ func (g Gap) Doubtful() bool { return gapKind(g.Kind) == gapLeaderStop }
 
 // NoCrossShardCommit reports whether a gap is that of a pass which a bank without two-phase commit gets too.
 func NoCrossShardCommit(g Gap) bool { return gapKind(g.Kind) == gapCrossShard }
+
+// WithoutFault reports whether a gap is that of a set in which a fault did not happen.
+func WithoutFault(g Gap) bool {
+	return gapKind(g.Kind) == gapSituation || gapKind(g.Kind) == gapNoEffect
+}
 
 // NotConfirmed is the gap of a generated test whose failure is void.
 func NotConfirmed() Gap { return newGap(omission{kind: gapNotConfirmed, count: 1}) }
@@ -202,6 +210,10 @@ func (j *judgement) coverNodes() {
 		}
 	}
 	j.skip(gapViews, views)
+	abandoned := j.set.Midflight != nil && j.set.Midflight.Missed != ""
+	if _, why := j.set.MissedFault(); why != "" && !abandoned {
+		j.skip(gapNoEffect, 1)
+	}
 }
 
 // coverRows notes the rows of the expected file that a console cannot show. Without rows, an LF is what

@@ -142,6 +142,15 @@ var doubtfulPasses = []doubtfulPass{
 			return set.Verdict == judge.Pass && slices.ContainsFunc(set.NotJudged, judge.NoCrossShardCommit)
 		},
 	},
+	{
+		score.Review{
+			Cause: "passed without its fault",
+			Next:  "The fault never happened, so the points say nothing about it. Its report names the line. `traffic.csv` has faults that need no aim.",
+		},
+		func(set *score.SetRun) bool {
+			return set.Verdict == judge.Pass && slices.ContainsFunc(set.NotJudged, judge.WithoutFault)
+		},
+	},
 }
 
 // appliesTo reports whether a set has passed, and in some run in this doubtful way.

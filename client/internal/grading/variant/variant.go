@@ -126,6 +126,9 @@ func (d *Variant) Restore(r *record.Set) record.Set {
 	out := *r
 	set := d.original[r.Set.Number]
 	out.Set, out.Topology = set.Set, set.Topology
+	if r.Console == nil { // the runner has put the elected nodes in place of roles, and may have added a warm-up
+		out.Set.Commands = r.Set.Commands
+	}
 	perm := d.Renamed[r.Set.Number]
 	if perm == nil {
 		out.Topology = r.Topology // has the addresses of the nodes
@@ -192,17 +195,27 @@ func (p *permutation) trace(set *record.Set) []byte {
 	return packed
 }
 
-// calls replaces the command of every call by the one at the same position in the file.
+// calls replaces every request, and the command of its call, by the one at the same position in the file.
 func (p *permutation) calls(out *record.Set, set *plan.Set) {
 	type place struct{ line, column int }
 	at := make(map[place]testset.Command, len(set.Commands))
 	for _, c := range set.Commands {
 		at[place{c.Line, c.Column}] = c
 	}
-	out.Calls = slices.Clone(out.Calls)
+	restore := func(c *testset.Command) {
+		switch {
+		case c.WarmUp:
+			*c = dialect.WarmUp(set.Topology, c.Line, p.inverse[c.From], p.inverse[c.To])
+		case !c.Marker():
+			*c = at[place{c.Line, c.Column}]
+		}
+	}
+	out.Set.Commands, out.Calls = slices.Clone(out.Set.Commands), slices.Clone(out.Calls)
+	for i := range out.Set.Commands {
+		restore(&out.Set.Commands[i])
+	}
 	for i := range out.Calls {
-		c := &out.Calls[i].Command
-		*c = at[place{c.Line, c.Column}]
+		restore(&out.Calls[i].Command)
 	}
 }
 

@@ -144,7 +144,8 @@ type Speed struct {
 func Measure(sets ...record.Set) *Speed {
 	s := &Speed{ByKind: map[string]*Tally{}, Outcomes: map[outcome.Outcome]int{}}
 	for i := range sets {
-		set := &sets[i]
+		set := new(sets[i])
+		set.Calls = set.OwnCalls()
 		s.Busy += set.Busy
 		s.Overlapped = s.Overlapped || set.Overlapped
 		s.Waiting += waiting(set)

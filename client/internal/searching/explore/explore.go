@@ -137,7 +137,7 @@ func (x *exploration) probe(ctx context.Context, bank *topology.Topology) error 
 			return unfitError(probes[i].Situation + ": " + reason(v))
 		}
 		copies = b.processes.Copies()
-		passes, err := b.runner.Passes(set, set.Calls[0].Start)
+		passes, err := b.runner.Passes(set, set.OwnCalls()[0].Start)
 		if err != nil {
 			return unfitError(err.Error())
 		}

@@ -1,0 +1,64 @@
+package report
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"paxbank/client/internal/judge"
+	"paxbank/client/record"
+)
+
+// A set keeps its points if its fault does not happen. So wherever a pass is shown, it says that too.
+
+const withoutItsFault = "without its fault"
+
+func passedWithoutFault(v *judge.SetVerdict) bool {
+	return v.Verdict == judge.Pass && slices.ContainsFunc(v.NotJudged, judge.WithoutFault)
+}
+
+// withoutFaults continues a tally, as in ", 16 sets without their fault", or is "". noun may be "".
+func withoutFaults(sets []judge.SetVerdict, noun string) string {
+	n := 0
+	for i := range sets {
+		if passedWithoutFault(&sets[i]) {
+			n++
+		}
+	}
+	switch {
+	case n == 0:
+		return ""
+	case n == 1:
+		return ", 1 " + strings.TrimSpace(noun+" "+withoutItsFault)
+	case noun == "":
+		return fmt.Sprintf(", %d without their fault", n)
+	}
+	return fmt.Sprintf(", %d %ss without their fault", n, noun)
+}
+
+// faultRemarks says in what a set was easier than it is written. Each remark continues "Set 3".
+func faultRemarks(set *record.Set) (remarks []string) {
+	if line, why := set.MissedFault(); why != "" {
+		remarks = append(remarks, fmt.Sprintf("did not reach its situation: line %d: %s", line, why))
+	}
+	if m := set.Midflight; m != nil && m.Window > 0 {
+		remarks = append(remarks, fmt.Sprintf("had less traffic, since the bank is slow: %d requests at a time for each cluster", m.Window))
+	}
+	return remarks
+}
+
+// ownCommands counts the commands of a set without its warm-up.
+func ownCommands(set *record.Set) int {
+	warmUps := len(set.Calls) - len(set.OwnCalls())
+	return len(set.Set.Commands) - warmUps
+}
+
+// verdicts returns those of all sets.
+func (g *Grade) verdicts() (all []judge.SetVerdict) {
+	for i := range g.Sections {
+		for j := range g.Sections[i].Sets {
+			all = append(all, g.Sections[i].Sets[j].SetVerdict)
+		}
+	}
+	return all
+}

@@ -1,0 +1,54 @@
+package runner
+
+import (
+	"slices"
+	"time"
+
+	"paxbank/client/record"
+	"paxbank/client/testset"
+)
+
+// Generated traffic looks for mistakes, not for the limit of a bank. So a cluster gets only a window of requests at a time.
+const (
+	// maxBacklog is how long a bank may need for a window, even if it executes one request after the other. That is within
+	// the usual deadline.
+	maxBacklog = 3 * time.Second
+	// minWindow still lets two requests meet. A bank with fullWindow gets all transfers on time before a fault.
+	minWindow, fullWindow, maxWindow = 2, 16, 48
+)
+
+// windowAfter returns the window for a bank that has answered some calls without faults.
+func windowAfter(calls []record.Call) int {
+	latencies := []time.Duration{0}
+	for i := range calls {
+		latencies = append(latencies, calls[i].Latency())
+	}
+	slices.Sort(latencies)
+	usual := max(latencies[len(latencies)/2], maxBacklog/maxWindow)
+	return max(int(maxBacklog/usual), minWindow)
+}
+
+// limitTraffic chooses the window by the calls before the first mid-flight command. Other sets run as they are written.
+func (f *flight) limitTraffic() {
+	if !f.res.Set.Traffic {
+		return
+	}
+	window := windowAfter(f.res.Calls)
+	for range f.topology.Clusters {
+		f.underWay = append(f.underWay, make(chan struct{}, window))
+	}
+}
+
+// awaitRoom waits until the cluster of a request may get another one. That ends, since each has a deadline.
+func (f *flight) awaitRoom(c *testset.Command) (leave func()) {
+	if f.underWay == nil {
+		return func() {}
+	}
+	cluster, _ := f.clusterOf(c.Items()[0])
+	tokens := f.underWay[cluster]
+	if window := cap(tokens); len(tokens) == window && window < fullWindow {
+		f.rec.Window = window
+	}
+	tokens <- struct{}{}
+	return func() { <-tokens }
+}

@@ -1,0 +1,117 @@
+package runner
+
+import (
+	"context"
+	"fmt"
+	"slices"
+
+	"paxbank/client/internal/nodes/waiting"
+	"paxbank/client/internal/reading/dialect"
+	"paxbank/client/outcome"
+	"paxbank/client/record"
+	"paxbank/client/testset"
+)
+
+// A coordinator may first ask who leads the other cluster. A Hold would catch that answer instead of the vote. So before
+// the first mid-flight command, one unit goes to the other cluster and back. These transfers are recorded and judged like
+// any others, since they are in the logs, but no row of an expected file is about them.
+
+// warmUpTries allows for a coordinator that aborts once for each node of three that turns out not to lead.
+const warmUpTries = 3
+
+// warmUp lets the clusters find each other that the set's transfers connect, from the command at a position on.
+func (f *flight) warmUp(ctx context.Context, at int) {
+	commands := f.res.Set.Commands
+	// The plan of a bank depends on the transfers that it has seen.
+	reshards := slices.ContainsFunc(commands, func(c testset.Command) bool { return c.Kind == testset.Reshard })
+	for _, c := range f.firstCrossings(commands[at:]) {
+		if reshards || !f.exchange(ctx, at, &c) {
+			there, back := dialect.Transfer(f.topology, c.From, c.To, 1), dialect.Transfer(f.topology, c.To, c.From, 1)
+			f.advice = fmt.Sprintf("; the clusters may not have found each other: add the rows %s and %s before the first Hold",
+				there.Text, back.Text)
+		}
+	}
+	if f.warmUps > 0 && len(f.res.Crashed) == 0 {
+		f.awaitIdle(ctx, stallBetween)
+	}
+}
+
+// firstCrossings returns the first transfer between each two clusters.
+func (f *flight) firstCrossings(commands []testset.Command) (first []testset.Command) {
+	seen := map[[2]int]bool{}
+	for _, c := range commands {
+		if !c.ValidTransfer(f.topology) {
+			continue
+		}
+		clusters, _ := f.clustersOf(&c)
+		pair := [2]int{slices.Min(clusters), slices.Max(clusters)}
+		if len(clusters) == 2 && !seen[pair] {
+			seen[pair] = true
+			first = append(first, c)
+		}
+	}
+	return first
+}
+
+// exchange sends one unit between the clusters of a transfer, and back. It reports whether both have committed.
+func (f *flight) exchange(ctx context.Context, at int, like *testset.Command) bool {
+	if !f.connected(&record.Call{Command: *like}) {
+		return false
+	}
+	a, b := f.spareItem(like.From), f.spareItem(like.To)
+	return f.commitWarmUp(ctx, at, a, b) && f.commitWarmUp(ctx, at, b, a)
+}
+
+// spareItem returns an item of the same cluster that has money, and that neither the set nor an open question of an earlier
+// set is about. If there is none, the item itself will do.
+func (f *flight) spareItem(like int64) int64 {
+	cluster, _ := f.clusterOf(like)
+	uses := countUses(f.res.Set.Commands)
+	for item := range f.topology.Items.Of(cluster) {
+		home, _ := f.clusterOf(item)
+		inDoubt := f.uncertain[item] || slices.Contains(f.disputed, item)
+		if uses[item] == 0 && home == cluster && !inDoubt && f.res.StartBalance(item) > 0 {
+			return item
+		}
+	}
+	return like
+}
+
+// commitWarmUp adds a transfer before the command that had a position in the file, and reports whether it has committed.
+// A refusal fails no set.
+func (f *flight) commitWarmUp(ctx context.Context, at int, from, to int64) bool {
+	for range warmUpTries {
+		if ctx.Err() != nil || f.halted.Load() || len(f.res.Crashed) > 0 {
+			break
+		}
+		commands, position := f.res.Set.Commands, at+f.warmUps
+		c := dialect.WarmUp(f.topology, commands[position].Line, from, to)
+		f.res.Set.Commands = slices.Insert(slices.Clone(commands), position, c)
+		f.warmUps++
+
+		// It is not among f.requests, so no Resend means it.
+		q := &request{call: len(f.res.Calls), client: f.session, transfer: f.session.NewTransfer(from, to, c.Amount)}
+		f.res.Calls = append(f.res.Calls, record.Call{Command: c, Batch: f.batch, Kind: f.kindOf(&c), Start: f.now()})
+		f.complete(ctx, q, false)
+		f.conclude(q)
+		f.resolveOpen(ctx)
+		if call := &f.res.Calls[q.call]; !f.mayRepeat(call) {
+			return call.Outcome == outcome.Committed
+		}
+	}
+	return false
+}
+
+// awaitPresentLeaders returns the leader of each cluster, or "". A second election may have followed the one that the set
+// has waited for, and a fault that is aimed at a leader would then be left out.
+func (f *flight) awaitPresentLeaders(ctx context.Context) []string {
+	leaders := f.presentLeaders(ctx)
+	electing := func(c int) bool { return leaders[c] == "" && f.quorumResponding(c) && !f.leaderless[c] }
+	waiting.Until(ctx, exactly(f.waitLimit(leaderTimeout)), func(ctx context.Context) (bool, string) {
+		for _, c := range f.clustersWhere(electing) {
+			leaders[c] = f.leaderOf(ctx, c)
+		}
+		return f.clustersWhere(electing) == nil, "leaders"
+	})
+	return leaders
+}
