@@ -7,6 +7,8 @@ import (
 	"strings"
 	"testing"
 
+	"paxbank/client/internal/judge/lists"
+	"paxbank/client/internal/judge/mistake"
 	"paxbank/client/outcome"
 	"paxbank/internal/testenv"
 )
@@ -16,17 +18,17 @@ type toyFault struct {
 	name            string
 	aborted         bool // it happens to an aborted transfer, not to a committed one
 	debits, credits int
-	truths          []*mistake // whose titles are true of it
+	truths          []*mistake.Mistake // whose titles are true of it
 }
 
 var toyFaults = []toyFault{
-	{"applied twice", false, 2, 2, []*mistake{twice, debitedTwice, creditedTwice}},
-	{"debited twice", false, 2, 1, []*mistake{debitedTwice}},
-	{"credited twice", false, 1, 2, []*mistake{creditedTwice}},
-	{"not credited", false, 1, 0, []*mistake{notCredited, leftOut}},
-	{"not debited", false, 0, 1, []*mistake{notDebited, leftOut}},
-	{"lost", false, 0, 0, []*mistake{lost, dropped, leftOut, notCredited, notDebited}},
-	{"abort not undone", true, 1, 0, []*mistake{notPaidBack, keepsAbortedDebit}},
+	{"applied twice", false, 2, 2, []*mistake.Mistake{mistake.Twice, mistake.DebitedTwice, mistake.CreditedTwice}},
+	{"debited twice", false, 2, 1, []*mistake.Mistake{mistake.DebitedTwice}},
+	{"credited twice", false, 1, 2, []*mistake.Mistake{mistake.CreditedTwice}},
+	{"not credited", false, 1, 0, []*mistake.Mistake{mistake.NotCredited, mistake.LeftOut}},
+	{"not debited", false, 0, 1, []*mistake.Mistake{mistake.NotDebited, mistake.LeftOut}},
+	{"lost", false, 0, 0, []*mistake.Mistake{mistake.Lost, mistake.Dropped, mistake.LeftOut, mistake.NotCredited, mistake.NotDebited}},
+	{"abort not undone", true, 1, 0, []*mistake.Mistake{mistake.NotPaidBack, mistake.KeepsAbortedDebit}},
 }
 
 var toyNodes = []string{"n1", "n2", "n3", "n4", "n5", "n6"}
@@ -136,7 +138,7 @@ func (b toyBank) shown() string {
 	for _, l := range b.script {
 		fields = append(fields, l.text)
 		if l.amount > 0 {
-			items = merged(items, []int{l.from, l.to})
+			items = lists.Merged(items, []int{l.from, l.to})
 		}
 	}
 	fields = append(fields, "||")
@@ -155,22 +157,22 @@ func (b toyBank) shown() string {
 
 // made reports whether the title of a mistake is true of the bank, read generously.
 func (b toyBank) made(name string) bool {
-	truths := slices.Concat(b.fault.truths, []*mistake{wrongPrinted, replicasPart, impossibleState})
-	lacks := slices.Contains(truths, leftOut)
+	truths := slices.Concat(b.fault.truths, []*mistake.Mistake{mistake.WrongPrinted, mistake.ReplicasPart, mistake.ImpossibleState})
+	lacks := slices.Contains(truths, mistake.LeftOut)
 	cross := b.script[b.line-1].cross()
 	if lacks && cross {
-		truths = append(truths, skipsCrossShard)
+		truths = append(truths, mistake.SkipsCrossShard)
 	}
 	if lacks && b.line < b.lineOf("F(n3)") {
-		truths = append(truths, failedEarly)
+		truths = append(truths, mistake.FailedEarly)
 	}
 	if lacks && b.lineOf("F(n3)") < b.line && b.line < b.lineOf("R(n3)") {
-		truths = append(truths, noCatchUp)
+		truths = append(truths, mistake.NoCatchUp)
 	}
 	if cross && len(b.nodes) == 1 && b.fault.debits+b.fault.credits > 2 { // a node has only one side
-		truths = append(truths, twice)
+		truths = append(truths, mistake.Twice)
 	}
-	return slices.ContainsFunc(truths, func(m *mistake) bool { return m.name == name })
+	return slices.ContainsFunc(truths, func(m *mistake.Mistake) bool { return m.Name == name })
 }
 
 // untruths returns what is wrong in a cause.

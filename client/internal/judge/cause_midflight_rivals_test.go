@@ -7,6 +7,7 @@ import (
 	"testing"
 	"time"
 
+	"paxbank/client/internal/judge/mistake"
 	"paxbank/client/outcome"
 	"paxbank/client/record"
 	"paxbank/client/testset"
@@ -26,19 +27,19 @@ func TestCauseOfRandomHistoriesIsNeverFalse(t *testing.T) {
 	rng, named := rand.New(rand.NewPCG(1, 1)), 0
 	const histories = 500
 	for range histories {
-		p := &patterns[rng.IntN(len(patterns))]
+		p := &mistake.Patterns[rng.IntN(len(mistake.Patterns))]
 		set := interrupted(t, "n7", outcome.Aborted, 10, 10)
 		set.Set.Commands = append(set.Set.Commands, testset.Command{Kind: testset.Heal}, set.Set.Commands[0])
-		balances := change{1: 10, 3001: 10}
+		balances := mistake.Change{1: 10, 3001: 10}
 		for range 1 + rng.IntN(4) {
 			from := []int64{1, 3001}[rng.IntN(2)]
 			addTransfer(set, from, 3002-from, 1+rng.Int64N(2), []outcome.Outcome{outcome.Committed, outcome.Aborted}[rng.IntN(2)])
 			c := &set.Calls[len(set.Calls)-1]
 			if c.Outcome == outcome.Committed {
-				subtract(balances, changeOf(c, 1, -1, balances))
+				mistake.Subtract(balances, mistake.ChangeOf(c, 1, -1, balances))
 			}
-			if p.fits(c) && p.mistake != swapped && rng.IntN(3) > 0 {
-				subtract(balances, changeOf(c, -p.sender, -p.receiver, balances))
+			if p.Fits(c) && p.Mistake != mistake.Swapped && rng.IntN(3) > 0 {
+				mistake.Subtract(balances, mistake.ChangeOf(c, -p.Sender, -p.Receiver, balances))
 			}
 		}
 		for _, n := range set.Nodes {
@@ -47,10 +48,10 @@ func TestCauseOfRandomHistoriesIsNeverFalse(t *testing.T) {
 			}
 		}
 		for _, c := range Judge(set, nil).Causes {
-			if c.Name == p.mistake.name {
+			if c.Name == p.Mistake.Name {
 				named++
 			} else if !slices.Contains(vague, c.Name) {
-				t.Fatalf("%s is called %s: %+v", p.mistake.name, c.Name, set.Calls)
+				t.Fatalf("%s is called %s: %+v", p.Mistake.Name, c.Name, set.Calls)
 			}
 		}
 	}
@@ -64,7 +65,7 @@ func TestReadThatIsStaleOrDirty(t *testing.T) {
 	addTransfer(set, 3001, 1, 1, outcome.Aborted)
 	read := &set.Calls[1]
 	read.Outcome, read.Value, read.Start, read.End = outcome.Value, 10, time.Second, time.Second
-	if c := Judge(set, nil).Causes; len(c) != 1 || c[0].Name != wrongRead.name || c[0].Line != read.Command.Line {
+	if c := Judge(set, nil).Causes; len(c) != 1 || c[0].Name != mistake.WrongRead.Name || c[0].Line != read.Command.Line {
 		t.Errorf("%+v", c)
 	}
 }
@@ -123,7 +124,7 @@ func TestNoFaultIsNamedWithoutAClaim(t *testing.T) {
 func TestResendWithAnotherOutcomeBreaksTheProtocol(t *testing.T) {
 	s := interrupted(t, "n1", outcome.Committed, 9, 11)
 	s.Violations = []outcome.Violation{{Node: "n2", Call: "Submit", Field: "result", Got: "insufficient_funds for line 2"}}
-	if c := Judge(s, nil).Causes; len(c) != 1 || c[0].Name != broken.name {
+	if c := Judge(s, nil).Causes; len(c) != 1 || c[0].Name != mistake.Broken.Name {
 		t.Errorf("%+v", c)
 	}
 }

@@ -5,6 +5,7 @@ import (
 	"testing"
 	"time"
 
+	"paxbank/client/internal/judge/mistake"
 	"paxbank/client/outcome"
 	"paxbank/client/record"
 	"paxbank/client/testset"
@@ -70,7 +71,7 @@ func TestMidflight(t *testing.T) {
 	}
 	locked := func(s *record.Set) { s.Nodes[3].Locks = 1 }
 	behind := func(s *record.Set) {
-		s.Nodes[0].AppliedIndex, s.Nodes[0].Balances, s.Midflight.Lagging = 1, change{1: 10}, []string{s.Nodes[0].ID}
+		s.Nodes[0].AppliedIndex, s.Nodes[0].Balances, s.Midflight.Lagging = 1, mistake.Change{1: 10}, []string{s.Nodes[0].ID}
 	}
 	for i, c := range []struct {
 		killed           string
@@ -83,42 +84,42 @@ func TestMidflight(t *testing.T) {
 		{"n1", outcome.Aborted, 10, 10, nil, "pass"},
 		{"n1", outcome.Unknown, 10, 10, nil, "pass"},
 		{"n1", outcome.Unknown, 9, 11, reads(10), "pass"},
-		{"n4", outcome.Committed, 9, 10, nil, halfDone.name + " or " + earlyVote.name + " or " + missingVote.name + " or " + halfDone.name},
-		{"n4", outcome.Committed, 9, 10, heldLater, halfDone.name},
+		{"n4", outcome.Committed, 9, 10, nil, mistake.HalfDone.Name + " or " + mistake.EarlyVote.Name + " or " + mistake.MissingVote.Name + " or " + mistake.HalfDone.Name},
+		{"n4", outcome.Committed, 9, 10, heldLater, mistake.HalfDone.Name},
 		{"n4", outcome.Committed, 9, 10, func(s *record.Set) {
 			heldLater(s)
 			s.Midflight.Holds = append(s.Midflight.Holds, record.Hold{From: "n1", To: "n4", Start: 1, End: 3})
-		}, halfDone.name + " or " + earlyVote.name + " or " + missingVote.name + " or " + halfDone.name},
-		{"n1", outcome.Committed, 9, 10, nil, halfDone.name},
-		{"n1", outcome.Committed, 10, 10, nil, earlyAnswer.name},
-		{"n1", outcome.Committed, 10, 10, func(s *record.Set) { s.Midflight.Holds = s.Midflight.Holds[:1] }, lostByLeader.name},
-		{"n1", outcome.Committed, 10, 10, otherFollower(record.Event{At: 1, Kind: "kill"}, record.Event{At: 6, Kind: "restart"}), earlyAnswer.name},
-		{"n1", outcome.Committed, 10, 10, otherFollower(record.Event{At: 1, Kind: "fail"}, record.Event{At: 6, Kind: "recover"}), earlyAnswer.name},
-		{"n1", outcome.Committed, 10, 10, otherFollower(record.Event{At: 1, Kind: "fail"}, record.Event{At: 1, Kind: "recover"}), lostByLeader.name},
-		{"n1", outcome.Committed, 10, 10, func(s *record.Set) { s.Nodes[0].Ready = false }, lost.name},
-		{"n7", outcome.Committed, 10, 10, nil, lost.name},
-		{"n7", outcome.Committed, 10, 10, func(s *record.Set) { s.Nodes[1].Ready = true }, lost.name},
-		{"n7", outcome.Committed, 10, 10, unapplied, wrongBalance.name + " or " + lost.name + " or " + notApplied.name},
-		{"n1", outcome.Unknown, 10, 11, nil, wrongBalance.name + " or " + creditedAnyway.name + " or " + notDebited.name},
-		{"n1", outcome.Aborted, 10, 11, nil, creditedAnyway.name + " or " + earlyCommit.name + " or " + notUndone.name},
-		{"n1", outcome.Unavailable, 9, 11, nil, doneAnyway.name},
-		{"n1", outcome.Committed, 8, 12, func(s *record.Set) { s.Midflight.Resent = []int{0} }, twice.name + " or " + twiceResent.name + " or " + twiceReplayed.name},
-		{"n7", outcome.Committed, 8, 12, func(s *record.Set) { s.Midflight.Resent, s.Leaders = []int{0}, []string{"n1"} }, twiceResent.name},
-		{"n1", outcome.Committed, 9, 12, func(s *record.Set) { s.Midflight.Resent = []int{0} }, orRather(creditedTwice, notUndone)},
-		{"n1", outcome.Committed, 8, 11, nil, orRather(debitedTwice, notPaidBack)},
-		{"n1", outcome.Committed, 10, 11, nil, orRather(notDebited, undoneTwice)},
-		{"n1", outcome.Unknown, 10, 10, reads(11), dirtyRead.name},
-		{"n1", outcome.Committed, 9, 11, reads(10), staleRead.name},
+		}, mistake.HalfDone.Name + " or " + mistake.EarlyVote.Name + " or " + mistake.MissingVote.Name + " or " + mistake.HalfDone.Name},
+		{"n1", outcome.Committed, 9, 10, nil, mistake.HalfDone.Name},
+		{"n1", outcome.Committed, 10, 10, nil, mistake.EarlyAnswer.Name},
+		{"n1", outcome.Committed, 10, 10, func(s *record.Set) { s.Midflight.Holds = s.Midflight.Holds[:1] }, mistake.LostByLeader.Name},
+		{"n1", outcome.Committed, 10, 10, otherFollower(record.Event{At: 1, Kind: "kill"}, record.Event{At: 6, Kind: "restart"}), mistake.EarlyAnswer.Name},
+		{"n1", outcome.Committed, 10, 10, otherFollower(record.Event{At: 1, Kind: "fail"}, record.Event{At: 6, Kind: "recover"}), mistake.EarlyAnswer.Name},
+		{"n1", outcome.Committed, 10, 10, otherFollower(record.Event{At: 1, Kind: "fail"}, record.Event{At: 1, Kind: "recover"}), mistake.LostByLeader.Name},
+		{"n1", outcome.Committed, 10, 10, func(s *record.Set) { s.Nodes[0].Ready = false }, mistake.Lost.Name},
+		{"n7", outcome.Committed, 10, 10, nil, mistake.Lost.Name},
+		{"n7", outcome.Committed, 10, 10, func(s *record.Set) { s.Nodes[1].Ready = true }, mistake.Lost.Name},
+		{"n7", outcome.Committed, 10, 10, unapplied, mistake.WrongBalance.Name + " or " + mistake.Lost.Name + " or " + mistake.NotApplied.Name},
+		{"n1", outcome.Unknown, 10, 11, nil, mistake.WrongBalance.Name + " or " + mistake.CreditedAnyway.Name + " or " + mistake.NotDebited.Name},
+		{"n1", outcome.Aborted, 10, 11, nil, mistake.CreditedAnyway.Name + " or " + mistake.EarlyCommit.Name + " or " + mistake.NotUndone.Name},
+		{"n1", outcome.Unavailable, 9, 11, nil, mistake.DoneAnyway.Name},
+		{"n1", outcome.Committed, 8, 12, func(s *record.Set) { s.Midflight.Resent = []int{0} }, mistake.Twice.Name + " or " + mistake.TwiceResent.Name + " or " + mistake.TwiceReplayed.Name},
+		{"n7", outcome.Committed, 8, 12, func(s *record.Set) { s.Midflight.Resent, s.Leaders = []int{0}, []string{"n1"} }, mistake.TwiceResent.Name},
+		{"n1", outcome.Committed, 9, 12, func(s *record.Set) { s.Midflight.Resent = []int{0} }, orRather(mistake.CreditedTwice, mistake.NotUndone)},
+		{"n1", outcome.Committed, 8, 11, nil, orRather(mistake.DebitedTwice, mistake.NotPaidBack)},
+		{"n1", outcome.Committed, 10, 11, nil, orRather(mistake.NotDebited, mistake.UndoneTwice)},
+		{"n1", outcome.Unknown, 10, 10, reads(11), mistake.DirtyRead.Name},
+		{"n1", outcome.Committed, 9, 11, reads(10), mistake.StaleRead.Name},
 		{"n1", outcome.Committed, 9, 11, readsAtEnd(11), "pass"},
-		{"n1", outcome.Committed, 9, 11, readsAtEnd(10), staleRead.name},
-		{"n1", outcome.Aborted, 10, 10, readsAtEnd(11), dirtyRead.name},
-		{"n1", outcome.Committed, 9, 11, readsAtEnd(4), wrongRead.name},
+		{"n1", outcome.Committed, 9, 11, readsAtEnd(10), mistake.StaleRead.Name},
+		{"n1", outcome.Aborted, 10, 10, readsAtEnd(11), mistake.DirtyRead.Name},
+		{"n1", outcome.Committed, 9, 11, readsAtEnd(4), mistake.WrongRead.Name},
 		{"n1", outcome.Aborted, 10, 10, locked, "lock-not-released"},
-		{"n1", outcome.Aborted, 10, 10, func(s *record.Set) { locked(s); s.Nodes[3].Prepared = 1 }, blocked.name},
+		{"n1", outcome.Aborted, 10, 10, func(s *record.Set) { locked(s); s.Nodes[3].Prepared = 1 }, mistake.Blocked.Name},
 		{"n1", outcome.Aborted, 10, 10, func(s *record.Set) { locked(s); s.Set.SafetyOnly = true }, "pass"},
-		{"n4", outcome.Committed, 9, 10, func(s *record.Set) { s.Set.SafetyOnly = true }, halfDone.name + " or " + earlyVote.name + " or " + missingVote.name + " or " + halfDone.name},
-		{"n1", outcome.Aborted, 10, 10, func(s *record.Set) { s.Midflight.Due = []int{1} }, unavailable.name},
-		{"n1", outcome.Committed, 9, 11, behind, replicasPart.name},
+		{"n4", outcome.Committed, 9, 10, func(s *record.Set) { s.Set.SafetyOnly = true }, mistake.HalfDone.Name + " or " + mistake.EarlyVote.Name + " or " + mistake.MissingVote.Name + " or " + mistake.HalfDone.Name},
+		{"n1", outcome.Aborted, 10, 10, func(s *record.Set) { s.Midflight.Due = []int{1} }, mistake.Unavailable.Name},
+		{"n1", outcome.Committed, 9, 11, behind, mistake.ReplicasPart.Name},
 		{"n1", outcome.Committed, 9, 11, func(s *record.Set) { behind(s); s.Semantics = record.SemanticsCourse }, "pass"},
 		{"n1", outcome.Aborted, 10, 10, func(s *record.Set) { s.Problems = []record.Problem{{Kind: record.NotExecuted}} }, "unknown"},
 		{"n1", outcome.Aborted, 10, 10, func(s *record.Set) { s.Console = &record.Console{} }, "unknown"},

@@ -9,6 +9,8 @@ import (
 	"testing"
 	"time"
 
+	"paxbank/client/internal/judge/lists"
+	"paxbank/client/internal/judge/mistake"
 	"paxbank/client/outcome"
 	"paxbank/client/record"
 	"paxbank/client/testset"
@@ -18,7 +20,7 @@ import (
 // modelBug is what a model bank does wrong, once.
 type modelBug struct {
 	// names are the causes that are true of it.
-	names []*mistake
+	names []*mistake.Mistake
 	// sender and receiver are the errors of both sides, as multiples of the amount.
 	sender, receiver int64
 	hits             outcome.Outcome // the answer of the request that it hits
@@ -27,39 +29,39 @@ type modelBug struct {
 }
 
 var modelBugs = []modelBug{
-	{names: []*mistake{notPaidBack}, sender: -1, hits: outcome.Aborted},
-	{names: []*mistake{creditedAnyway}, receiver: 1, hits: outcome.Aborted},
-	{names: []*mistake{doneAnyway}, sender: -1, receiver: 1, hits: outcome.Aborted},
-	{names: []*mistake{twice}, sender: -1, receiver: 1, hits: outcome.Committed},
-	{names: []*mistake{lost}, sender: 1, receiver: -1, hits: outcome.Committed},
-	{names: []*mistake{swapped}, sender: 2, receiver: -2, hits: outcome.Committed},
-	{names: []*mistake{notCredited, halfDone}, receiver: -1, hits: outcome.Committed},
-	{names: []*mistake{notDebited}, sender: 1, hits: outcome.Committed},
-	{names: []*mistake{debitedTwice}, sender: -1, hits: outcome.Committed},
-	{names: []*mistake{creditedTwice}, receiver: 1, hits: outcome.Committed},
-	{names: []*mistake{leftOut, skipsCrossShard}, sender: 1, receiver: -1, hits: outcome.Committed, oneNode: true},
-	{names: []*mistake{leftOut, skipsCrossShard}, receiver: -1, hits: outcome.Committed, oneNode: true},
-	{names: []*mistake{leftOut, skipsCrossShard}, hits: outcome.Committed, oneNode: true, stops: true},
-	{names: []*mistake{twice}, sender: -1, receiver: 1, hits: outcome.Committed, oneNode: true},
-	{names: []*mistake{keepsAbortedDebit}, sender: -1, hits: outcome.Aborted, oneNode: true},
-	{names: []*mistake{locked}, hits: outcome.Aborted, locks: true},
-	{names: []*mistake{locked}, hits: outcome.Committed, locks: true},
-	{names: []*mistake{staleRead, wrongRead}, hits: outcome.Value},
-	{names: []*mistake{dirtyRead, wrongRead}, hits: outcome.Value},
+	{names: []*mistake.Mistake{mistake.NotPaidBack}, sender: -1, hits: outcome.Aborted},
+	{names: []*mistake.Mistake{mistake.CreditedAnyway}, receiver: 1, hits: outcome.Aborted},
+	{names: []*mistake.Mistake{mistake.DoneAnyway}, sender: -1, receiver: 1, hits: outcome.Aborted},
+	{names: []*mistake.Mistake{mistake.Twice}, sender: -1, receiver: 1, hits: outcome.Committed},
+	{names: []*mistake.Mistake{mistake.Lost}, sender: 1, receiver: -1, hits: outcome.Committed},
+	{names: []*mistake.Mistake{mistake.Swapped}, sender: 2, receiver: -2, hits: outcome.Committed},
+	{names: []*mistake.Mistake{mistake.NotCredited, mistake.HalfDone}, receiver: -1, hits: outcome.Committed},
+	{names: []*mistake.Mistake{mistake.NotDebited}, sender: 1, hits: outcome.Committed},
+	{names: []*mistake.Mistake{mistake.DebitedTwice}, sender: -1, hits: outcome.Committed},
+	{names: []*mistake.Mistake{mistake.CreditedTwice}, receiver: 1, hits: outcome.Committed},
+	{names: []*mistake.Mistake{mistake.LeftOut, mistake.SkipsCrossShard}, sender: 1, receiver: -1, hits: outcome.Committed, oneNode: true},
+	{names: []*mistake.Mistake{mistake.LeftOut, mistake.SkipsCrossShard}, receiver: -1, hits: outcome.Committed, oneNode: true},
+	{names: []*mistake.Mistake{mistake.LeftOut, mistake.SkipsCrossShard}, hits: outcome.Committed, oneNode: true, stops: true},
+	{names: []*mistake.Mistake{mistake.Twice}, sender: -1, receiver: 1, hits: outcome.Committed, oneNode: true},
+	{names: []*mistake.Mistake{mistake.KeepsAbortedDebit}, sender: -1, hits: outcome.Aborted, oneNode: true},
+	{names: []*mistake.Mistake{mistake.Locked}, hits: outcome.Aborted, locks: true},
+	{names: []*mistake.Mistake{mistake.Locked}, hits: outcome.Committed, locks: true},
+	{names: []*mistake.Mistake{mistake.StaleRead, mistake.WrongRead}, hits: outcome.Value},
+	{names: []*mistake.Mistake{mistake.DirtyRead, mistake.WrongRead}, hits: outcome.Value},
 }
 
 // modelEntry is an entry of a cluster's log.
 type modelEntry struct {
 	line   int
-	change change
+	change mistake.Change
 	// wrong is what the nodes with the bug add.
-	wrong change
+	wrong mistake.Change
 }
 
 type modelNode struct {
 	id       string
 	cluster  int
-	balances change
+	balances mistake.Change
 	applied  int
 	down     bool
 	held     bool // its leader's messages do not arrive
@@ -84,7 +86,7 @@ type model struct {
 	// The truth: the lines that the bug has hit, the nodes that have it, and the causes that may be named.
 	lines   []int
 	culprit []string
-	names   []*mistake
+	names   []*mistake.Mistake
 }
 
 func newModel(t *testing.T, seed uint64, bug *modelBug) *model {
@@ -97,7 +99,7 @@ func newModel(t *testing.T, seed uint64, bug *modelBug) *model {
 	m.set.Semantics = []string{record.SemanticsStrict, record.SemanticsCourse}[m.IntN(2)]
 	for c, cluster := range top.Clusters {
 		for _, n := range cluster.Nodes {
-			m.nodes = append(m.nodes, &modelNode{id: n.ID, cluster: c, balances: change{}})
+			m.nodes = append(m.nodes, &modelNode{id: n.ID, cluster: c, balances: mistake.Change{}})
 			m.set.Live = append(m.set.Live, n.ID)
 		}
 		m.leaders[c] = m.nodes[3*c]
@@ -201,7 +203,7 @@ func (m *model) spread(cluster int) {
 			e, buggy := m.logs[cluster][n.applied], slices.Contains(m.culprit, n.id)
 			if buggy && m.bug.stops && e.line >= m.lines[0] {
 				for _, missed := range m.logs[cluster][n.applied:] {
-					m.lines = merged(m.lines, []int{missed.line})
+					m.lines = lists.Merged(m.lines, []int{missed.line})
 				}
 				break
 			}
@@ -245,9 +247,9 @@ func (m *model) read(item int64, hit bool) {
 		return
 	}
 	c.Outcome, c.Value = outcome.Value, 10+m.leaders[cluster].balances[item]
-	stale := hit && m.bug.names[0] == staleRead
+	stale := hit && m.bug.names[0] == mistake.StaleRead
 	for _, t := range slices.Backward(m.set.Calls) {
-		by := changeOf(&t, -1, 1, change{item: 0})[item]
+		by := mistake.ChangeOf(&t, -1, 1, mistake.Change{item: 0})[item]
 		switch {
 		case !hit || by == 0:
 			continue
@@ -260,7 +262,7 @@ func (m *model) read(item int64, hit bool) {
 		}
 		m.lines, m.culprit, m.names = []int{c.Command.Line}, []string{c.Node}, m.bug.names
 		if stale && m.changed[cluster] {
-			m.names = append(slices.Clip(m.names), staleLeader)
+			m.names = append(slices.Clip(m.names), mistake.StaleLeader)
 		}
 		return
 	}
@@ -281,16 +283,16 @@ func (m *model) transfer(from, to, amount int64, mayHit bool) {
 	default:
 		c.Outcome = outcome.Committed
 	}
-	sides, wrong := change{from: 0, to: 0}, change{}
+	sides, wrong := mistake.Change{from: 0, to: 0}, mistake.Change{}
 	if c.Outcome == outcome.Committed {
-		sides = changeOf(c, -1, 1, sides)
+		sides = mistake.ChangeOf(c, -1, 1, sides)
 	}
 	hit := mayHit && m.bug.hits == c.Outcome
 	if hit {
-		wrong = changeOf(c, m.bug.sender, m.bug.receiver, sides)
+		wrong = mistake.ChangeOf(c, m.bug.sender, m.bug.receiver, sides)
 		m.plant(c)
 	}
-	for _, cluster := range merged([]int{own}, []int{other}) {
+	for _, cluster := range lists.Merged([]int{own}, []int{other}) {
 		e := modelEntry{c.Command.Line, maps.Clone(sides), wrong}
 		maps.DeleteFunc(e.change, func(item, _ int64) bool { return modelCluster(item) != cluster })
 		if m.leaders[cluster] != nil {
@@ -320,8 +322,8 @@ func (m *model) plant(c *record.Call) {
 		for _, n := range slices.Concat(m.members(own), m.members(other)) {
 			m.culprit = append(m.culprit, n.id)
 		}
-		if m.names[0] == lost && slices.ContainsFunc(m.members(own), func(n *modelNode) bool { return n.held }) {
-			m.names = append(m.names, lostByLeader) // a node that lacked it may come to lead
+		if m.names[0] == mistake.Lost && slices.ContainsFunc(m.members(own), func(n *modelNode) bool { return n.held }) {
+			m.names = append(m.names, mistake.LostByLeader) // a node that lacked it may come to lead
 		}
 		return
 	}
@@ -329,9 +331,9 @@ func (m *model) plant(c *record.Call) {
 		own = other
 	}
 	n := m.members(own)[m.IntN(3)]
-	m.culprit, m.names = []string{n.id}, append(m.names, replicasPart)
-	if n.down && m.names[0] == leftOut {
-		m.names = append(m.names, noCatchUp)
+	m.culprit, m.names = []string{n.id}, append(m.names, mistake.ReplicasPart)
+	if n.down && m.names[0] == mistake.LeftOut {
+		m.names = append(m.names, mistake.NoCatchUp)
 	}
 }
 
@@ -364,14 +366,14 @@ func (m *model) finish(t *testing.T) {
 		}
 		index := uint64(n.applied)
 		state := record.Node{ID: n.id, Cluster: set.Topology.Clusters[n.cluster].ID, Live: !n.down, Reachable: !n.down || !m.midflight,
-			Ready: n == m.leaders[n.cluster], LastIndex: index, CommitIndex: index, AppliedIndex: index, Balances: change{}}
+			Ready: n == m.leaders[n.cluster], LastIndex: index, CommitIndex: index, AppliedIndex: index, Balances: mistake.Change{}}
 		for _, call := range set.Calls {
 			for _, item := range call.Command.Items() {
 				if modelCluster(item) == n.cluster && state.Reachable {
 					state.Balances[item] = 10 + n.balances[item]
 				}
 				if state.Balances[item] < 0 { // a leader has decided by wrong balances
-					m.names = append(slices.Clip(m.names), overdraft)
+					m.names = append(slices.Clip(m.names), mistake.Overdraft)
 				}
 			}
 		}
@@ -386,7 +388,7 @@ func (m *model) finish(t *testing.T) {
 
 // blameAnswersOf is for a node with the bug that was killed, or may lag. Only its answers show its wrong balances.
 func (m *model) blameAnswersOf(id string) {
-	m.names = append(slices.Clip(m.names), staleRead, dirtyRead, wrongRead)
+	m.names = append(slices.Clip(m.names), mistake.StaleRead, mistake.DirtyRead, mistake.WrongRead)
 	for _, c := range m.set.Calls {
 		if c.Node == id && c.Command.Line > m.lines[0] {
 			m.lines = append(m.lines, c.Command.Line)

@@ -12,6 +12,10 @@ import (
 	"github.com/google/go-cmp/cmp"
 	"github.com/google/go-cmp/cmp/cmpopts"
 
+	"paxbank/client/internal/judge/causes"
+	"paxbank/client/internal/judge/examine"
+	"paxbank/client/internal/judge/finding"
+	"paxbank/client/internal/judge/mistake"
 	"paxbank/client/record"
 )
 
@@ -45,7 +49,7 @@ func planted(t *testing.T, visit func(bug string, truths []string, sets []record
 }
 
 // vague causes say only that a check failed, which is true of every bug.
-var vague = []string{"other", wrongBalance.name, noOrder.name, notSettled.name}
+var vague = []string{"other", mistake.WrongBalance.Name, mistake.NoOrder.Name, mistake.NotSettled.Name}
 
 // A vague cause is tolerable, and a false one is not. Suspects must include a true one.
 func TestFirstCauseIsTrueOfPlantedBugs(t *testing.T) {
@@ -86,13 +90,13 @@ func TestFirstCauseIsTrueOfPlantedBugs(t *testing.T) {
 
 func TestWordingChangesNoDiagnosis(t *testing.T) {
 	planted(t, func(bug string, _ []string, sets []record.Set) {
-		j := examine(&sets[0], nil, historySteps)
-		want := j.causes(nil)
-		for i := range j.findings {
-			f := &j.findings[i]
-			f.wording, f.wanted.words, f.seen.words = wording{message: say("reworded")}, nil, nil
+		j := examine.Set(&sets[0], nil, examine.HistorySteps)
+		want := causes.Of(j)
+		for i := range j.Findings {
+			f := &j.Findings[i]
+			f.Wording, f.Wanted.Words, f.Seen.Words = finding.Wording{Message: finding.Say("reworded")}, nil, nil
 		}
-		if diff := cmp.Diff(want, j.causes(nil), cmpopts.IgnoreFields(Cause{}, "Evidence", "Rule")); diff != "" {
+		if diff := cmp.Diff(want, causes.Of(j), cmpopts.IgnoreFields(Cause{}, "Evidence", "Rule")); diff != "" {
 			t.Errorf("%s (-before +after):\n%s", bug, diff)
 		}
 	})

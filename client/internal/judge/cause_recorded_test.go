@@ -8,6 +8,8 @@ import (
 	"strings"
 	"testing"
 
+	"paxbank/client/internal/judge/mistake"
+	"paxbank/client/internal/judge/onnodes"
 	"paxbank/client/outcome"
 	"paxbank/client/record"
 	"paxbank/internal/testenv"
@@ -145,15 +147,15 @@ func TestCommandsThatWereNotSentHaveNoCause(t *testing.T) {
 func TestTheWordsOfAStuckBankComeFirst(t *testing.T) {
 	const words = `n5 printed "KeyError: 'ballot'"`
 	set := &recorded(t, "testdata/no-leader-in-time.participant.jsonl").Sets[0]
-	set.Problems[0].Watched, set.Problems[0].Logged = record.Duration(longWatch), words
+	set.Problems[0].Watched, set.Problems[0].Logged = record.Duration(onnodes.LongWatch), words
 	v := Judge(set, nil)
-	if len(v.Causes) != 1 || v.Causes[0].Name != noNewLeader.name || !strings.HasPrefix(v.Causes[0].Evidence, words) {
+	if len(v.Causes) != 1 || v.Causes[0].Name != mistake.NoNewLeader.Name || !strings.HasPrefix(v.Causes[0].Evidence, words) {
 		t.Errorf("causes:%s", shown(&v))
 	}
 }
 
 func TestABusyMachineExcusesALateLeaderUnlessItWasWatched(t *testing.T) {
-	for watched, want := range map[record.Duration]bool{0: true, record.Duration(longWatch): false} {
+	for watched, want := range map[record.Duration]bool{0: true, record.Duration(onnodes.LongWatch): false} {
 		set := &recorded(t, "testdata/no-leader-in-time.participant.jsonl").Sets[0]
 		set.Problems[0].Watched = watched
 		if v := Judge(set, nil); Void(set, &v, BusyMachine) != want {

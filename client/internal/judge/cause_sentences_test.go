@@ -7,6 +7,7 @@ import (
 	"testing"
 	"time"
 
+	"paxbank/client/internal/judge/mistake"
 	"paxbank/client/outcome"
 	"paxbank/client/record"
 	"paxbank/client/testset"
@@ -51,7 +52,7 @@ func TestACauseSaysOnlyWhatWasSeen(t *testing.T) {
 				set := scene(t, `1,"(1, 2, 5); (1, 2, 2); (2, 3, 16)"`, "committed", "committed", "committed")
 				return endingWith(set, map[int64]int64{1: 10, 2: 10, 3: 10})
 			},
-			lost.title, "committed, but item 1 is 10 on n1 n2 n3, want 3; several transfers make the difference",
+			mistake.Lost.Title, "committed, but item 1 is 10 on n1 n2 n3, want 3; several transfers make the difference",
 		},
 		"a commit without the money": {
 			func() *record.Set {
@@ -63,7 +64,7 @@ func TestACauseSaysOnlyWhatWasSeen(t *testing.T) {
 			func() *record.Set {
 				return endingWith(scene(t, `1,"(1, 2, 3)"`, "committed"), map[int64]int64{2: 10, 3: 13})
 			},
-			wrongItem.title, "item 3 is 13 on n1 n2 n3, want 10",
+			mistake.WrongItem.Title, "item 3 is 13 on n1 n2 n3, want 10",
 		},
 		"a debit without an abort": {
 			func() *record.Set {
@@ -75,13 +76,13 @@ func TestACauseSaysOnlyWhatWasSeen(t *testing.T) {
 			func() *record.Set {
 				return endingWith(scene(t, `1,"(1, 2, 3); (1); (1, 3, 7)"`, "committed", "value", "committed"), map[int64]int64{1: 10})
 			},
-			wrongBalance.title, "item 1 is 10 on n1 n2 n3, want 0",
+			mistake.WrongBalance.Title, "item 1 is 10 on n1 n2 n3, want 0",
 		},
 		"a pattern that fits one of two wrong items": {
 			func() *record.Set {
 				return endingWith(scene(t, `1,"(1, 2, 3); (4, 5, 2)"`, "committed", "committed"), map[int64]int64{2: 16, 5: 19})
 			},
-			wrongBalance.title, "item 5 is 19 on n1 n2 n3, want 12",
+			mistake.WrongBalance.Title, "item 5 is 19 on n1 n2 n3, want 12",
 		},
 		"either of two equal transfers, with money for one": {
 			func() *record.Set {
@@ -92,13 +93,13 @@ func TestACauseSaysOnlyWhatWasSeen(t *testing.T) {
 		},
 		"a refund of what was not paid": {
 			func() *record.Set { return endingWith(scene(t, `1,"(1, 11, 3)"`, "aborted"), map[int64]int64{1: 13}) },
-			undoneTwice.title, "aborted, but item 1 is 13 on n1 n2 n3, want 10",
+			mistake.UndoneTwice.Title, "aborted, but item 1 is 13 on n1 n2 n3, want 10",
 		},
 		"a transfer between the next items": {
 			func() *record.Set {
 				return endingWith(scene(t, `1,"(1, 5, 3)"`, "committed"), map[int64]int64{1: 10, 2: 7, 5: 10, 6: 13})
 			},
-			wrongItem.title, "item 2 is 7 on n1 n2 n3, want 10",
+			mistake.WrongItem.Title, "item 2 is 7 on n1 n2 n3, want 10",
 		},
 		"an error at the only command of a cluster": {
 			func() *record.Set {
@@ -144,7 +145,7 @@ func TestACauseSaysOnlyWhatWasSeen(t *testing.T) {
 func TestATitleCountsOnlyTheSetsThatHaveIt(t *testing.T) {
 	var verdicts []SetVerdict
 	for i, title := range []string{"after an abort", "after a commit", "after a commit"} {
-		verdicts = append(verdicts, SetVerdict{Set: i + 1, Causes: []Cause{{Name: locked.name, Title: title}}})
+		verdicts = append(verdicts, SetVerdict{Set: i + 1, Causes: []Cause{{Name: mistake.Locked.Name, Title: title}}})
 	}
 	if got := OfRun(verdicts); len(got) != 2 || got[0].Title != "after a commit" || !slices.Equal(got[0].Sets, []int{2, 3}) {
 		t.Errorf("%+v", got)
@@ -162,12 +163,12 @@ func rightRun(t *testing.T, commands string) *record.Set {
 }
 
 func TestANodeThatFailedBeforeTheMistakeIsNotBlamed(t *testing.T) {
-	for want, balances := range map[*mistake]map[int64]int64{twice: {1: 4, 2: 16}, lost: {}} {
+	for want, balances := range map[*mistake.Mistake]map[int64]int64{mistake.Twice: {1: 4, 2: 16}, mistake.Lost: {}} {
 		set := rightRun(t, "(1, 2, 3); F(n1)")
 		node(set, "n2").Balances, node(set, "n3").Balances = balances, balances
 		set.Audit = nil
-		if v := Judge(set, nil); len(v.Causes) != 1 || v.Causes[0].Name != want.name || strings.Contains(v.Causes[0].Evidence, "n1") {
-			t.Errorf("want only %s: %+v", want.name, v.Causes)
+		if v := Judge(set, nil); len(v.Causes) != 1 || v.Causes[0].Name != want.Name || strings.Contains(v.Causes[0].Evidence, "n1") {
+			t.Errorf("want only %s: %+v", want.Name, v.Causes)
 		}
 	}
 }
@@ -184,13 +185,13 @@ func TestAReplicaIsNotBlamedForItsLeadersRefusal(t *testing.T) {
 func TestAChangeOfLeaderIsNotBlamedForReadsThatWereStaleBefore(t *testing.T) {
 	set := rightRun(t, "(1, 2, 3); (1); F(n1); (1)")
 	set.Calls[1].Value, set.Calls[2].Value = 10, 10
-	if v := Judge(set, nil); len(v.Causes) != 1 || v.Causes[0].Name != staleRead.name {
+	if v := Judge(set, nil); len(v.Causes) != 1 || v.Causes[0].Name != mistake.StaleRead.Name {
 		t.Errorf("%+v", v.Causes)
 	}
 }
 
 func TestTheTraceShowsWhomACoordinatorAsked(t *testing.T) {
-	for asked, want := range map[string]*mistake{"n4": firstNode, "n5": noReason} {
+	for asked, want := range map[string]*mistake.Mistake{"n4": mistake.FirstNode, "n5": mistake.NoReason} {
 		set := rightRun(t, "(5, 6, 1); F(n4); (1, 3001, 2)")
 		set.Calls[1].Outcome, set.Audit = outcome.Aborted, nil
 		for _, n := range set.Nodes {
@@ -203,7 +204,7 @@ func TestTheTraceShowsWhomACoordinatorAsked(t *testing.T) {
 		if set.Trace, err = trace.Pack(seen); err != nil {
 			t.Fatal(err)
 		}
-		if v := Judge(set, nil); len(v.Causes) != 1 || v.Causes[0].Name != want.name {
+		if v := Judge(set, nil); len(v.Causes) != 1 || v.Causes[0].Name != want.Name {
 			t.Errorf("%s was asked: %+v", asked, v.Causes)
 		}
 	}
@@ -212,7 +213,7 @@ func TestTheTraceShowsWhomACoordinatorAsked(t *testing.T) {
 func TestARightReadIsNotHeldAgainstAWrongBalance(t *testing.T) {
 	v := Judge(endingWith(rightRun(t, "(1, 2, 3)"), map[int64]int64{1: 10, 2: 10}), nil)
 	const want = "n1 returned 7 for item 1 at the end, but its balance is 10"
-	if len(v.Causes) != 2 || v.Causes[1].Name != twoSums.name || v.Causes[1].Evidence != want {
+	if len(v.Causes) != 2 || v.Causes[1].Name != mistake.TwoSums.Name || v.Causes[1].Evidence != want {
 		t.Errorf("%+v", v.Causes)
 	}
 }
@@ -221,7 +222,7 @@ func TestAFailedNodeDoesNotTellWhichTransferWasRepeatedLater(t *testing.T) {
 	set := rightRun(t, "(1, 2, 3); F(n1); (1, 2, 3)")
 	repeated := map[int64]int64{1: 1, 2: 19}
 	node(set, "n2").Balances, node(set, "n3").Balances, set.Audit = repeated, repeated, nil
-	if v := Judge(set, nil); len(v.Causes) != 1 || v.Causes[0].Name != twice.name || v.Causes[0].Line != 0 {
+	if v := Judge(set, nil); len(v.Causes) != 1 || v.Causes[0].Name != mistake.Twice.Name || v.Causes[0].Line != 0 {
 		t.Errorf("%+v", v.Causes)
 	}
 }

@@ -7,6 +7,7 @@ import (
 	"strings"
 	"testing"
 
+	"paxbank/client/internal/judge/causes"
 	"paxbank/client/outcome"
 	"paxbank/client/record"
 	"paxbank/client/testset"
@@ -180,7 +181,7 @@ func TestLargeSet(t *testing.T) {
 	testenv.Long(t)
 	top := topology.Default()
 	set := testset.Set{Number: 1}
-	for i := range int64(manyCalls + 1000) {
+	for i := range int64(causes.ManyCalls + 1000) {
 		c := testset.Command{Line: int(i) + 1, Kind: testset.Transfer, From: 1 + i*7%2900, To: 1 + (i*11+3)%2900, Amount: 1 + i%3}
 		if i%5 == 0 {
 			c.To += 3000

@@ -4,6 +4,7 @@ import (
 	"testing"
 	"time"
 
+	"paxbank/client/internal/judge/mistake"
 	"paxbank/client/record"
 	"paxbank/client/testset"
 	"paxbank/internal/topology"
@@ -18,12 +19,12 @@ func TestOtherEvidenceDecides(t *testing.T) {
 		traced        bool
 		want          string
 	}{
-		{doubtful, firstNode.name, false, noReason.title},
-		{doubtful, firstNode.name, true, "a coordinator asks the first node of the other cluster instead of its leader"},
-		{doubtful + whole, firstNode.name, false, firstNode.title},
-		{whole + doubtful, firstNode.name, false, firstNode.title},
-		{doubtful + whole, refusesAll.name, false, refusesFunded.title},
-		{whole + ",\"(3, 3003, 1)\",\n", refusesAll.name, false, refusesAll.title},
+		{doubtful, mistake.FirstNode.Name, false, mistake.NoReason.Title},
+		{doubtful, mistake.FirstNode.Name, true, "a coordinator asks the first node of the other cluster instead of its leader"},
+		{doubtful + whole, mistake.FirstNode.Name, false, mistake.FirstNode.Title},
+		{whole + doubtful, mistake.FirstNode.Name, false, mistake.FirstNode.Title},
+		{doubtful + whole, mistake.RefusesAll.Name, false, mistake.RefusesFunded.Title},
+		{whole + ",\"(3, 3003, 1)\",\n", mistake.RefusesAll.Name, false, mistake.RefusesAll.Title},
 	} {
 		file, err := testset.Parse("t.csv", []byte(c.text))
 		if err != nil {

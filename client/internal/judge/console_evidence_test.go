@@ -5,6 +5,9 @@ import (
 	"strings"
 	"testing"
 
+	"paxbank/client/internal/judge/examine"
+	"paxbank/client/internal/judge/finding"
+	"paxbank/client/internal/judge/onconsole"
 	"paxbank/client/outcome"
 	"paxbank/client/record"
 )
@@ -67,7 +70,7 @@ func TestTransfersThatCancel(t *testing.T) {
 		"no majority before":         {"(7,8,99) | n1 | 7=10 8=10;" + ring, unseen},
 		"answered":                   {dead + ring + " #0=committed #1=committed #2=committed", "pass"},
 		"a read sees it halfway":     {"(1,2,1) R(n1) (2) R(n1) (2,1,1) || 1=10 2=10 #2=11", "pass"},
-		"a large set":                {strings.Repeat("(1,2,1) (2,1,1) ", maxSearched) + "|| 1=10 2=10", "pass 1000 transfers-that-cancel"},
+		"a large set":                {strings.Repeat("(1,2,1) (2,1,1) ", onconsole.MaxSearched) + "|| 1=10 2=10", "pass 1000 transfers-that-cancel"},
 		"unequal amounts":            {"(1,2,2) (2,1,1) (2,1,1) || 1=10 2=10", unseen},
 		"beside a transfer":          {"(1,2,1) (2,3,1) (3,1,1) (1,4,2) || 1=8 2=10 3=10 4=12", unseen},
 		"beside one with other line": {"(1,2,1) (2,3,1) (3,1,1) (1,4,2) || 1=8 2=10 3=10 4=12 @ lost lost lost ok", doubtful},
@@ -154,16 +157,6 @@ func TestNodeThatIsStoppedWhileItCatchesUp(t *testing.T) {
 	}
 }
 
-func TestStudentsGetNoAdviceForStaff(t *testing.T) {
-	for kind, text := range gapTexts {
-		full := newGap(omission{kind: kind, count: 2})
-		short := full.ForStudents().Remedy
-		if short == "" || !strings.Contains(full.Remedy, text.staff) || text.staff != "" && strings.Contains(short, text.staff) {
-			t.Errorf("%s: %q for staff, %q for students", kind, full.Remedy, short)
-		}
-	}
-}
-
 func TestProgramTextIsAValueOfItsOwn(t *testing.T) {
 	const printed = "SECRET"
 	for _, text := range []string{"(1,2,1) || 1=5 2=11", "(1,2,1) (1) || 1=9 2=11 #1=failed", "(1,2,1) (1) || 1=9 2=11 #1=5", "(1,2,1) || 1=9"} {
@@ -176,11 +169,11 @@ func TestProgramTextIsAValueOfItsOwn(t *testing.T) {
 			set.Console.Answers[i].Text = printed
 		}
 		quotes := 0
-		for _, f := range examine(set, rowsOf(t, "1,balance,1,9\n"), 0).findings {
-			if strings.Contains(f.message.String(), printed) {
-				t.Errorf("%s: the sentence %q has the program's text", text, f.message)
+		for _, f := range examine.Set(set, rowsOf(t, "1,balance,1,9\n"), 0).Findings {
+			if strings.Contains(f.Message.String(), printed) {
+				t.Errorf("%s: the sentence %q has the program's text", text, f.Message)
 			}
-			quotes += strings.Count(f.check().Printed, printed)
+			quotes += strings.Count(f.Check().Printed, printed)
 		}
 		if quotes == 0 {
 			t.Errorf("%s: nothing quotes the program", text)
@@ -225,7 +218,7 @@ func TestPassWithoutCrossShardCommit(t *testing.T) {
 }
 
 func TestDisputedItemCountsOnce(t *testing.T) {
-	gaps := Gaps(judgedRun(t, outcome.Rules{}, "(1,2,1) || 1=9 2=11/12/11;(3,4,1) || 3=9 4=11;(5,6,1) || 5=9 6=11"))
+	gaps := finding.Gaps(judgedRun(t, outcome.Rules{}, "(1,2,1) || 1=9 2=11/12/11;(3,4,1) || 3=9 4=11;(5,6,1) || 5=9 6=11"))
 	if len(gaps) != 1 || gaps[0].What != "1 item" {
 		t.Errorf("got %v", gaps)
 	}

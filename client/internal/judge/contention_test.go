@@ -4,6 +4,9 @@ import (
 	"slices"
 	"testing"
 
+	"paxbank/client/internal/judge/finding"
+	"paxbank/client/internal/judge/mistake"
+	"paxbank/client/internal/judge/onconsole"
 	"paxbank/client/outcome"
 	"paxbank/client/record"
 )
@@ -35,14 +38,14 @@ func TestAPassSaysWhenLocksExcuseMostOfASet(t *testing.T) {
 	} {
 		v, locked := Judge(c.set, nil), 0
 		for _, g := range v.NotJudged {
-			if g.Kind == string(gapLocked) {
+			if g.Kind == string(finding.GapLocked) {
 				locked = g.Count
 			}
 		}
 		if v.Verdict != c.want || locked != c.locked {
 			t.Errorf("%s: %s with %d excused, want %s with %d: %v", name, v.Verdict, locked, c.want, c.locked, bad(v))
 		}
-		if c.want == Fail && (v.Score != 0 || len(v.Causes) != 1 || v.Causes[0].Name != fewCommitted.name) {
+		if c.want == Fail && (v.Score != 0 || len(v.Causes) != 1 || v.Causes[0].Name != mistake.FewCommitted.Name) {
 			t.Errorf("%s: %g points, causes %+v", name, v.Score, v.Causes)
 		}
 	}
@@ -52,13 +55,13 @@ func TestWeaknesses(t *testing.T) {
 	for commands, want := range map[string][]Weakness{
 		"(1,2,1)":                  nil,
 		"(1) (2)":                  nil,
-		"(1,2,3) (2,1,3)":          {PassesIdle},
+		"(1,2,3) (2,1,3)":          {onconsole.PassesIdle},
 		"(1,2,3) (2,1,3) (4,5,1)":  nil,
-		"(1,2,11)":                 {PassesIdle},
-		"F(n2) F(n3) (1,2,1)":      {PassesIdle},
-		"(1,2,6)":                  {PassesTwice},
+		"(1,2,11)":                 {onconsole.PassesIdle},
+		"F(n2) F(n3) (1,2,1)":      {onconsole.PassesIdle},
+		"(1,2,6)":                  {onconsole.PassesTwice},
 		"(1,2,6) (3001,3002,2)":    nil,
-		"(1,2,6) F(n3) (3,3001,7)": {PassesTwice},
+		"(1,2,6) F(n3) (3,3001,7)": {onconsole.PassesTwice},
 	} {
 		if got, _ := Weaknesses(shownSet(t, outcome.Rules{}, commands+" ||")); !slices.Equal(got, want) {
 			t.Errorf("%s: %q, want %q", commands, got, want)

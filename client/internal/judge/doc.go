@@ -6,7 +6,7 @@
 // The index answers questions about the record. Checks make typed findings from it, with the help of
 // three searches: the packages oracle, witness and history. Verdict, points and causes read only the
 // fields of findings. Their text is made last, so a reworded message changes no diagnosis. The causes
-// use the code of the verdict, and never the reverse; internal/arch tests that.
+// use the code of the verdict, and never the reverse.
 //
 // # Verdicts
 //
@@ -53,29 +53,17 @@
 // A row of an expected file asks for one result. If the oracle allows several with the order
 // and semantics of the set, and the run has another of them, the row passes.
 //
-// # Files
+// # Packages
 //
-//	judge.go         the entry points
-//	examine.go       from a record to its findings, verdict and points
-//	index*.go        the record, indexed; who was live when
-//	finding.go       the type of a finding, and their order
-//	coverage.go      what a verdict does not cover
-//	verdict.go       the results, as other packages see them
-//	text.go          from findings to checks with text
-//	facts.go         what the checks of a set on nodes share
-//	invariants.go    the list of invariants; most have a file of their own
-//	states*.go       the one rule for what nodes may show, and how far each can have come
-//	serial*.go       one serial order for all answers, and the bank's hints at it
-//	prediction*.go   outcomes and balances compared with the oracle's
-//	expected.go      rows of the expected file
-//	console*.go      sets that were run with the submission's own console
-//	                 console_cancel.go and console_leader.go: what their balances cannot show
-//	witness*.go      the search for one execution, and why there is none
-//	carry*.go        what a console's set leaves to the next
-//	cause*.go        the mistakes that explain findings; cause_mistakes.go lists them, cause_explain.go
-//	                 collects all that fit, cause_forms.go says how they came about, and cause_group*.go is for consoles
-//	contention.go    how few transfers may commit when locks excuse the others
-//	weakness.go      wrong banks that a set lets pass
-//	impossible.go    rows of an expected file that no correct bank meets
-//	tries.go         the rule for tries that do not count
+// Each imports only some of those above it in this list. This package joins them, and has the rule for tries that do not
+// count.
+//
+//	states, witness  the searches for the states of nodes, and for one execution
+//	indexed          the record, indexed; who was live when
+//	finding          findings, what they leave out, and their text
+//	onnodes          checks of sets on nodes: invariants and the prediction
+//	onconsole        checks of sets on a submission's own console
+//	expect           rows of the expected file
+//	examine          from a record to its findings, verdict and points
+//	mistake, causes  the known mistakes, and which of them explain the findings
 package judge

@@ -5,6 +5,7 @@ import (
 	"strings"
 	"testing"
 
+	"paxbank/client/internal/judge/lists"
 	"paxbank/client/outcome"
 	"paxbank/client/record"
 	"paxbank/client/testset"
@@ -39,7 +40,7 @@ func TestARowKeepsItsPointsWhicheverNodesAreElected(t *testing.T) {
 	for _, leaders := range [][2]int{{0, 1}, {0, 2}, {1, 0}, {1, 2}, {2, 0}, {2, 1}} {
 		set := stopsTwoLeaders(t, leaders[0], leaders[1])
 		v := Judge(set, rows)
-		said := countOf(v.Checks, func(c Check) bool { return strings.Contains(c.Message, "assumes other leaders") })
+		said := lists.Count(v.Checks, func(c Check) bool { return strings.Contains(c.Message, "assumes other leaders") })
 		if v.Score != 3 || (said == 3) != (set.Calls[0].Outcome == outcome.Unavailable) {
 			t.Errorf("leaders %v: %g points, %d rows name the leaders: %q", leaders, v.Score, said, bad(v))
 		}

@@ -5,6 +5,10 @@ import (
 	"testing"
 	"time"
 
+	"paxbank/client/internal/judge/expect"
+	"paxbank/client/internal/judge/indexed"
+	"paxbank/client/internal/judge/mistake"
+	"paxbank/client/internal/judge/onnodes"
 	"paxbank/client/outcome"
 	"paxbank/client/record"
 	"paxbank/client/testset"
@@ -48,9 +52,9 @@ func TestNoAnswerIsTheSlowestAnswer(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		var got finding
-		if (&facts{index: &index{set: &record.Set{Calls: c.calls}}}).expectLatency(&rows[0], &got); got.verdict != c.want {
-			t.Errorf("%s of %v: %s (%s), want %s", c.row, c.calls, got.verdict, got.message, c.want)
+		known := &onnodes.Facts{Index: &indexed.Index{Set: &record.Set{Calls: c.calls}}}
+		if got := expect.OnNodes(known, rows)[0]; got.Verdict != c.want {
+			t.Errorf("%s of %v: %s (%s), want %s", c.row, c.calls, got.Verdict, got.Message, c.want)
 		}
 	}
 }
@@ -72,21 +76,21 @@ func TestWrongRowsDoNotFollowFromEachOther(t *testing.T) {
 func TestNodesThatDidNotStartAreNotSlow(t *testing.T) {
 	set := scene(t, "1,\"(1, 2, 3)\"\n", "committed")
 	set.Calls, set.Unfinished, set.Problems = nil, "node n1: Configure: the program has ended", []record.Problem{{Kind: record.Stopped}}
-	if v := Judge(set, nil); len(v.Causes) != 1 || v.Causes[0].Name != notStarted.name {
+	if v := Judge(set, nil); len(v.Causes) != 1 || v.Causes[0].Name != mistake.NotStarted.Name {
 		t.Errorf("causes: %+v", v.Causes)
 	}
 }
 
 func TestASetThatSentNothingIsNotCalledUnanswered(t *testing.T) {
-	for want, problems := range map[*mistake][]record.Problem{
-		lateLeader: {{Kind: record.NoLeader, Clusters: []string{"c1"}}},
-		noCall:     {{Kind: record.NoLeader}, {Kind: record.Unimplemented}},
-		notSettled: nil,
+	for want, problems := range map[*mistake.Mistake][]record.Problem{
+		mistake.LateLeader: {{Kind: record.NoLeader, Clusters: []string{"c1"}}},
+		mistake.NoCall:     {{Kind: record.NoLeader}, {Kind: record.Unimplemented}},
+		mistake.NotSettled: nil,
 	} {
 		set := scene(t, "1,\"(1, 2, 3)\"\n", "committed")
 		set.Calls, set.Unfinished, set.Problems = nil, "the run has ended", problems
-		if v := Judge(set, nil); v.Verdict != Unknown || len(v.Causes) != 1 || v.Causes[0].Name != want.name {
-			t.Errorf("%s with %+v, want %s", v.Verdict, v.Causes, want.name)
+		if v := Judge(set, nil); v.Verdict != Unknown || len(v.Causes) != 1 || v.Causes[0].Name != want.Name {
+			t.Errorf("%s with %+v, want %s", v.Verdict, v.Causes, want.Name)
 		}
 	}
 }

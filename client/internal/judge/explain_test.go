@@ -5,6 +5,8 @@ import (
 	"strings"
 	"testing"
 
+	"paxbank/client/internal/judge/finding"
+	"paxbank/client/internal/judge/onnodes"
 	"paxbank/client/outcome"
 	"paxbank/client/record"
 )
@@ -125,14 +127,14 @@ func TestGoodLogsSayNothing(t *testing.T) {
 	if v := Judge(set, nil); v.Verdict != Pass {
 		t.Errorf("%q", bad(v))
 	}
-	f := gather(set)
+	f := onnodes.Gather(set)
 	for _, item := range []int64{1, 2, 11, 21} {
-		c, _ := f.cluster(item)
-		if story := f.logEvidence(f.best[c], item); story != "" {
+		c, _ := f.Cluster(item)
+		if story := f.LogEvidence(f.Best[c], item); story != "" {
 			t.Errorf("item %d: %s", item, story)
 		}
 	}
-	if d, found := f.firstDivergence(1); found {
+	if d, found := f.FirstDivergence(1); found {
 		t.Errorf("divergence in c2: %+v", d)
 	}
 }
@@ -192,7 +194,7 @@ func TestClaims(t *testing.T) {
 				if c.Check != "claims" {
 					continue
 				}
-				got = moreSevere(got, c.Verdict)
+				got = finding.MoreSevere(got, c.Verdict)
 				if c.Verdict != Pass && (!strings.Contains(c.Message, tc.says) || strings.Join(c.Nodes, " ") != tc.nodes) {
 					t.Errorf("got %+v", c)
 				}

@@ -3,23 +3,28 @@ package judge
 import (
 	"slices"
 
+	"paxbank/client/internal/judge/causes"
+	"paxbank/client/internal/judge/examine"
+	"paxbank/client/internal/judge/finding"
+	"paxbank/client/internal/judge/lists"
+	"paxbank/client/internal/judge/onconsole"
 	"paxbank/client/record"
 	"paxbank/client/testset"
 )
 
 // Findings are what the judge has found in a set. Weigh needs them to revise its causes.
-type Findings struct{ judgement func() *judgement }
+type Findings struct{ judgement func() *examine.Judgement }
 
 // Examine returns the verdict of a set with its causes. Every source of records goes through it: nodes, adapters,
 // consoles, transcripts, stored runs and the browser. It does not modify the set.
 func Examine(set *record.Set, expected []testset.Expectation) (SetVerdict, Findings) {
-	j := examine(set, expected, historySteps)
-	v := j.report()
-	v.Causes = j.causes(nil)
+	j := examine.Set(set, expected, examine.HistorySteps)
+	v := j.Report()
+	v.Causes = causes.Of(j)
 	if v.Causes == nil { // nothing can be revised, and a large set need not stay in memory
 		return v, Findings{}
 	}
-	return v, Findings{func() *judgement { return j }}
+	return v, Findings{func() *examine.Judgement { return j }}
 }
 
 // Judge is Examine for a set that is not weighed against others.
@@ -33,7 +38,7 @@ func Run(sets []record.Set, expected []testset.Expectation) []SetVerdict {
 	var verdicts []SetVerdict
 	var findings []Findings
 	for i := range sets {
-		v, found := Examine(After(verdicts, &sets[i]), expected)
+		v, found := Examine(onconsole.After(verdicts, &sets[i]), expected)
 		verdicts, findings = append(verdicts, v), append(findings, found)
 		Weigh(sets[:i+1], findings, verdicts)
 	}
@@ -42,25 +47,36 @@ func Run(sets []record.Set, expected []testset.Expectation) []SetVerdict {
 
 // Set is Judge without the causes.
 func Set(set *record.Set, expected []testset.Expectation) SetVerdict {
-	return examine(set, expected, historySteps).report()
+	return examine.Set(set, expected, examine.HistorySteps).Report()
 }
 
 // Quick is Set without the search for a serial order, which can take long. It finds all other failures.
 func Quick(set *record.Set, expected []testset.Expectation) SetVerdict {
-	return examine(set, expected, 0).report()
+	return examine.Set(set, expected, 0).Report()
 }
 
 // FindingsOf returns the findings of a verdict, for the callers of package cause, who have kept only that. They are made
 // again when they are needed.
 func FindingsOf(set *record.Set, expected []testset.Expectation, v *SetVerdict) Findings {
-	return Findings{lazy(func() *judgement {
-		madeByQuick := !slices.ContainsFunc(v.Checks, func(c Check) bool { return c.Check == kinds[kindSerialisable].name })
+	return Findings{lists.Lazy(func() *examine.Judgement {
+		madeByQuick := !slices.ContainsFunc(v.Checks, func(c Check) bool { return c.Check == finding.CheckSerialisable })
 		if madeByQuick {
-			return examine(set, expected, 0)
+			return examine.Set(set, expected, 0)
 		}
-		return examine(set, expected, historySteps)
+		return examine.Set(set, expected, examine.HistorySteps)
 	})}
 }
 
 // Causes explains the findings that did not pass. REQUIRES: they are from FindingsOf.
-func (f Findings) Causes() []Cause { return f.judgement().causes(nil) }
+func (f Findings) Causes() []Cause { return causes.Of(f.judgement()) }
+
+// Weigh revises the causes of a run after its last set was judged. Verdicts and points do not change.
+func Weigh(sets []record.Set, findings []Findings, verdicts []SetVerdict) {
+	causes.Weigh(sets, func(set int) *examine.Judgement { return findings[set].judgement() }, verdicts)
+}
+
+// Weaknesses returns the wrong banks that pass a set, and the balances that a right one has after it. blank is its record
+// without results.
+func Weaknesses(blank *record.Set) (list []Weakness, after map[int64]int64) {
+	return onconsole.Weaknesses(blank, func(set *record.Set) Verdict { return examine.Set(set, nil, 0).Verdict })
+}

@@ -8,6 +8,7 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
+	"paxbank/client/internal/judge/finding"
 	"paxbank/client/oracle"
 	"paxbank/client/outcome"
 	"paxbank/client/record"
@@ -66,7 +67,8 @@ func TestOracleMessages(t *testing.T) {
 			s.Calls[1].Outcome, s.Calls[1].Message = outcome.Unknown, "no answer from n4 in time"
 			undo(s, &s.Calls[1])
 		}, []string{
-			"unknown outcome line:2: line 2 (1, 11, 4): unknown, because it reached its deadline; its outcome and everything that depends on it are not checked (no answer from n4 in time)" + slowHint}, ""},
+			"unknown outcome line:2: line 2 (1, 11, 4): unknown, because it reached its deadline; its outcome and everything that depends on it are not checked (no answer from n4 in time)" +
+				"; if the machine was busy, try again with a longer --deadline, otherwise see nodes/ID.log of the nodes that were asked"}, ""},
 		{"unavailable, but its nodes are dead", func(s *record.Set) {
 			s.Calls[0].Outcome = outcome.Unavailable
 			node(s, "n1").Reachable, node(s, "n2").Reachable = false, false
@@ -128,17 +130,6 @@ func TestGivenUpOpensWhatFollows(t *testing.T) {
 func TestFailedLeaders(t *testing.T) {
 	set := scene(t, "1,\"(1, 2, 3)\"\n", "committed")
 	lf := testset.Command{Line: 2, Kind: testset.LeaderFail, Text: "LF"}
-	noLeader := testset.Command{Line: 2, Kind: testset.LeaderFail, Text: "LF(c1)", Cluster: "c1"}
-	unseen := testset.Command{Line: 3, Kind: testset.LeaderFail, Text: "LF(c2)", Cluster: "c2"}
-	set.Set.Commands = append(set.Set.Commands, lf, noLeader, unseen)
-	set.Events = []record.Event{
-		{Line: 1, Kind: record.Noted, Text: "live: n1 n2"},
-		{Line: 2, Kind: record.LeaderFailed, Nodes: []string{"n2", "n5", "n9"}},
-		{Line: 2, Kind: record.LeaderFailed}, // no cluster had a leader
-	}
-	if diff := cmp.Diff(map[int][]string{1: {"n2", "n5", "n9"}, 2: nil}, failedLeaders(set)); diff != "" {
-		t.Errorf("-want +got:\n%s", diff)
-	}
 	// A balance that only the failed node may have.
 	set.Set.Commands = []testset.Command{lf, set.Set.Commands[0]}
 	set.Events = []record.Event{{Line: 2, Kind: record.LeaderFailed, Nodes: []string{"n2", "n5", "n9"}}}
@@ -202,8 +193,8 @@ func TestLargeSetIsSummedUp(t *testing.T) {
 		}
 	}
 	got = fromOracle(Judge(set, nil))
-	if len(got) > 40 || !strings.HasPrefix(got[maxListed], "fail outcome more: 980 more commands with a wrong outcome") {
-		t.Errorf("%d checks: %q", len(got), got[min(maxListed, len(got)-1)])
+	if len(got) > 40 || !strings.HasPrefix(got[finding.MaxListed], "fail outcome more: 980 more commands with a wrong outcome") {
+		t.Errorf("%d checks: %q", len(got), got[min(finding.MaxListed, len(got)-1)])
 	}
 }
 

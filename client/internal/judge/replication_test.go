@@ -4,6 +4,8 @@ import (
 	"slices"
 	"strings"
 	"testing"
+
+	"paxbank/client/internal/judge/lists"
 )
 
 // A bank that answers before others can know of a transfer gets no points. What was not seen, or
@@ -53,8 +55,7 @@ func TestReplicationAlone(t *testing.T) {
 	set := scene(t, `1,"(1, 2, 1)"`+"\n", "committed")
 	set.Topology.Clusters[0].Nodes = set.Topology.Clusters[0].Nodes[:1]
 	set.Calls[0].Reached = 1
-	f := gather(set)
-	if checks := f.replication(); checks != nil {
+	if checks := lists.Filtered(Set(set, nil).Checks, func(c Check) bool { return c.Check == "replication" }); checks != nil {
 		t.Error(checks)
 	}
 }

@@ -8,6 +8,7 @@ import (
 	"testing"
 	"time"
 
+	"paxbank/client/internal/judge/examine"
 	"paxbank/client/outcome"
 	"paxbank/client/record"
 	"paxbank/client/testset"
@@ -99,7 +100,7 @@ func TestOrderOfTheBank(t *testing.T) {
 		for _, change := range tc.changes {
 			change(set)
 		}
-		v := examine(set, nil, 1000).report()
+		v := examine.Set(set, nil, 1000).Report()
 		if passes := v.Verdict == Pass; passes != tc.passes {
 			t.Errorf("%s: %s: %q", name, v.Verdict, bad(v))
 		}

@@ -4,6 +4,10 @@ import (
 	"math"
 	"slices"
 
+	"paxbank/client/internal/judge/examine"
+	"paxbank/client/internal/judge/mistake"
+	"paxbank/client/internal/judge/onconsole"
+	"paxbank/client/internal/judge/onnodes"
 	"paxbank/client/record"
 	"paxbank/client/testset"
 )
@@ -72,12 +76,12 @@ func AfterReruns(set *record.Set, failed *SetVerdict, reruns []Verdict) Verdict 
 // delayExplains reports whether a right bank can give this record if it is held up.
 func delayExplains(set *record.Set, v *SetVerdict) bool {
 	if set.Console == nil {
-		return Slowness(v) && !watchedLong(set)
+		return Slowness(v) && !onnodes.WatchedLong(set)
 	}
 	if set.Console.Exit != "" {
 		return false
 	}
-	return v.Verdict == Unknown || delayExplainsReading(set)
+	return v.Verdict == Unknown || onconsole.DelayExplainsReading(set)
 }
 
 // Known reports whether a set shows only mistakes that the bank has shown in earlier sets that count,
@@ -88,7 +92,7 @@ func Known(v *SetVerdict, earlier []SetVerdict) bool {
 	for i := range earlier {
 		if e := &earlier[i]; e.Verdict == Fail || e.Verdict == v.Verdict {
 			for _, c := range e.Causes {
-				shown[c.Name] = shown[c.Name] || e.Verdict == Fail || c.Name != silent.name && c.Name != notSettled.name && c.Name != notStarted.name
+				shown[c.Name] = shown[c.Name] || e.Verdict == Fail || c.Name != mistake.Silent.Name && c.Name != mistake.NotSettled.Name && c.Name != mistake.NotStarted.Name
 			}
 		}
 	}
@@ -97,7 +101,7 @@ func Known(v *SetVerdict, earlier []SetVerdict) bool {
 
 // slowness are the mistakes that a right bank seems to make when it gets too little of the
 // processors: its timeouts expire.
-var slowness = []*mistake{noReason, dropped, unavailable, readRefused, fewCommitted, nothing, tooSlow, lateLeader}
+var slowness = []*mistake.Mistake{mistake.NoReason, mistake.Dropped, mistake.Unavailable, mistake.ReadRefused, mistake.FewCommitted, mistake.Nothing, mistake.TooSlow, mistake.LateLeader}
 
 // Slowness reports whether right nodes could have the same verdict if they got too little of the
 // processors. Their transfers may then be aborted, refused or late, and commands may have no answer,
@@ -106,10 +110,10 @@ var slowness = []*mistake{noReason, dropped, unavailable, readRefused, fewCommit
 func Slowness(v *SetVerdict) bool {
 	explained := map[int]bool{}
 	for i := range v.Causes {
-		if v.Causes[i].Name == noCall.name { // no other try finds it
+		if v.Causes[i].Name == mistake.NoCall.Name { // no other try finds it
 			return false
 		}
-		if slices.ContainsFunc(slowness, func(m *mistake) bool { return m.name == v.Causes[i].Name }) {
+		if slices.ContainsFunc(slowness, func(m *mistake.Mistake) bool { return m.Name == v.Causes[i].Name }) {
 			for _, at := range v.Causes[i].Checks {
 				explained[at] = true
 			}
@@ -155,10 +159,10 @@ type Reading struct {
 
 // Read judges a reading of a console's set, for the loop that waits until it is settled.
 func Read(set *record.Set, expected []testset.Expectation) Reading {
-	j := examine(set, expected, historySteps)
-	if j.verdict != Pass {
-		void := Void(set, &SetVerdict{Verdict: j.verdict}, OwnLoad)
-		return Reading{Verdict: j.verdict, Mendable: MayStillPass(set), Void: void}
+	j := examine.Set(set, expected, examine.HistorySteps)
+	if j.Verdict != Pass {
+		void := Void(set, &SetVerdict{Verdict: j.Verdict}, OwnLoad)
+		return Reading{Verdict: j.Verdict, Mendable: MayStillPass(set), Void: void}
 	}
-	return Reading{Verdict: Pass, LeftOut: j.printed.leftOut()}
+	return Reading{Verdict: Pass, LeftOut: j.Printed.LeftOut()}
 }

@@ -143,7 +143,7 @@ func (s *smallSet) states(path []smallState, node int) (list [][2]int64) {
 	return list
 }
 
-// inDoubt returns the balances of an item with at most one prepared transfer of the first batches.
+// InDoubt returns the balances of an item with at most one prepared transfer of the first batches.
 func (s *smallSet) inDoubt(at smallState, item, batches int) []int64 {
 	values := []int64{at.balances[item]}
 	for i, t := range s.transfers {

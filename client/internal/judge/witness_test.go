@@ -10,7 +10,7 @@ import (
 	"testing"
 	"time"
 
-	"paxbank/client/internal/judge/witness"
+	"paxbank/client/internal/judge/finding"
 	"paxbank/client/outcome"
 	"paxbank/client/record"
 	"paxbank/client/testset"
@@ -255,7 +255,7 @@ func TestKeptSetsOfARightBankPass(t *testing.T) {
 		story := ""
 		for range 5 {
 			set := b.set()
-			story += fmt.Sprintln(set.Set.Live, firstFew(set.Set.Commands, 9, func(c testset.Command) string { return cmp.Or(c.Text, "LF") }), b.nodes, len(set.Console.Balances))
+			story += fmt.Sprintln(set.Set.Live, finding.FirstFew(set.Set.Commands, 9, func(c testset.Command) string { return cmp.Or(c.Text, "LF") }), b.nodes, len(set.Console.Balances))
 			carry.Begin(set)
 			if v := Judge(set, nil); v.Verdict != Pass {
 				t.Errorf("seed %d: %s: %s\n%s", seed, v.Verdict, v.Checks[0].Message, story)
@@ -341,7 +341,7 @@ func TestFaultsAcrossKeptSets(t *testing.T) {
 		story, undecidable := "", false
 		for range 4 {
 			set := b.set()
-			story += fmt.Sprintln(set.Set.Live, firstFew(set.Set.Commands, 9, func(c testset.Command) string { return c.Kind.String() + c.Node + c.Text }), b.nodes, len(set.Console.Balances))
+			story += fmt.Sprintln(set.Set.Live, finding.FirstFew(set.Set.Commands, 9, func(c testset.Command) string { return c.Kind.String() + c.Node + c.Text }), b.nodes, len(set.Console.Balances))
 			damaged, console := *set, *set.Console
 			console.Balances, damaged.Console = slices.Clone(console.Balances), &console
 			carry.Begin(set)
@@ -391,10 +391,6 @@ func TestAnswersGuideTheSearch(t *testing.T) {
 	}
 	if v := Judge(set, nil); v.Verdict != Pass {
 		t.Errorf("%s: %+v", v.Verdict, v.Checks[0])
-	}
-	v := &evidence{index: newIndex(set)}
-	if open := v.unsettled(&solution{unsettled: []*witness.Problem{{}}}); len(open) != 1 || open[0].verdict != Unknown {
-		t.Errorf("a search that ran out gives %+v", open)
 	}
 }
 

@@ -1,0 +1,161 @@
+package causes
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+
+	"paxbank/client/internal/judge/finding"
+	"paxbank/client/internal/judge/mistake"
+	"paxbank/client/outcome"
+	"paxbank/client/record"
+	"paxbank/client/testset"
+)
+
+// firstLine returns the first line on which a diagnosis shows, or a high number.
+func (s *causeSearch) firstLine(f *diagnosis) int {
+	if len(f.calls) == 0 {
+		return 1 << 30
+	}
+	return s.Set.Calls[f.calls[0]].Command.Line
+}
+
+// cause describes a diagnosis that explains checks.
+func (s *causeSearch) cause(f *diagnosis, checks []int) finding.Cause {
+	call, evidence := s.prove(f)
+	for _, i := range f.problems {
+		if words := s.Set.Problems[i].Logged; words != "" { // the bank's own words come first
+			evidence = words + "; " + evidence
+		}
+	}
+	title, rule := s.titleOf(f, call)
+	out := finding.Cause{Name: f.Name, Title: title, Rule: rule, Evidence: evidence, Nodes: f.nodes, Items: f.items, Checks: checks}
+	for _, claim := range f.why {
+		if call >= 0 && !strings.Contains(out.Evidence, claim(s, call)) {
+			out.Evidence += "; " + claim(s, call)
+		}
+	}
+	addSuspects(&out, f.suspects)
+	if call < 0 {
+		s.pointAtLine(&out, f.line)
+		return out
+	}
+	c := &s.Set.Calls[call].Command
+	out.Line, out.Command = c.Line, c.Text
+	// The items of the command come first: their balances are printed.
+	own := c.Items()
+	if len(f.items) > 0 {
+		own = slices.DeleteFunc(own, func(item int64) bool { return !slices.Contains(f.items, item) })
+	}
+	out.Items = slices.Concat(own, slices.DeleteFunc(slices.Clone(f.items), func(item int64) bool { return slices.Contains(own, item) }))
+	return out
+}
+
+// other describes checks that no diagnosis explains, by the first of them.
+func (s *causeSearch) other(checks []int) finding.Cause {
+	first := &s.findings[checks[0]]
+	m := s.plainMistake(first)
+	out := finding.Cause{Name: m.Name, Title: m.Title, Rule: cmp.Or(first.Rule, m.Rule), Nodes: first.Nodes, Evidence: first.Evidence(), Checks: checks}
+	if first.Kind == finding.KindNodeBalance && first.Difference != nil { // that begins with the node
+		out.Evidence = fmt.Sprintf("item %d on %s", first.Item, out.Evidence)
+	}
+	if m == mistake.Unread {
+		if k := slices.IndexFunc(s.Set.Audit, func(a record.AuditRead) bool { return a.Outcome != outcome.Value }); k >= 0 {
+			out.Evidence = s.unread(k)
+		}
+	}
+	// The lines of these findings are all that name an item, and the nodes may only show a consequence.
+	ofBalances := m.Name == mistake.WrongBalance.Name || m == mistake.ReplicasPart
+	// An answer may follow from a wrong balance, also one that a transfer without an outcome hides.
+	oneAnswer := m != mistake.NoOrder || len(first.Lines) == 1 && len(s.facts().Unknowns) == 0 && len(s.errors) == 0
+	if len(first.Lines) > 0 && !ofBalances && oneAnswer {
+		s.pointAtLine(&out, first.Lines[0])
+	}
+	if ofBalances && (first.Kind != finding.KindAgreement || len(first.Nodes) > 1) {
+		out.Nodes = nil
+	}
+	if m == mistake.ExpectedFile {
+		pointAtRow(&out, first.Row)
+	}
+	return out
+}
+
+// pointAtLine makes a cause name a line, unless that is 0.
+func (s *causeSearch) pointAtLine(c *finding.Cause, line int) {
+	if i := s.CommandOnLine(line); i >= 0 && line > 0 {
+		c.Line, c.Command = line, s.Set.Set.Commands[i].Text
+	}
+}
+
+// pointAtRow makes a cause name the row of the expected file. Under its title, a bare line would be taken for that row's.
+func pointAtRow(c *finding.Cause, row *testset.Expectation) {
+	if rest, ofCommand := strings.CutPrefix(c.Evidence, "line "); ofCommand {
+		c.Evidence = "the test set's line " + rest
+	}
+	c.Line, c.Command, c.Evidence = 0, "", fmt.Sprintf("line %d of the expected file: %s", row.Line, c.Evidence)
+}
+
+// whyUnfinished returns what has kept a set from running to its end.
+func whyUnfinished(set *record.Set) *mistake.Mistake {
+	lacksCall := func(p record.Problem) bool {
+		return p.Reason == outcome.NotImplemented || p.LikelyKind() == record.Unimplemented
+	}
+	stopped := func(p record.Problem) bool { return p.Kind == record.Stopped }
+	lacksLeader := func(p record.Problem) bool { return p.LikelyKind() == record.NoLeader }
+	switch {
+	case slices.ContainsFunc(set.Problems, lacksCall):
+		return mistake.NoCall
+	case slices.ContainsFunc(set.Problems, stopped) && len(set.Calls) == 0:
+		return mistake.NotStarted
+	case slices.ContainsFunc(set.Problems, lacksLeader):
+		return mistake.LateLeader
+	}
+	return mistake.NotSettled
+}
+
+// unread says why an item could not be read at the end of the set.
+func (s *causeSearch) unread(audit int) string {
+	a := &s.Set.Audit[audit]
+	return finding.Clip(fmt.Sprintf("item %d cannot be read at the end: %s", a.Item, cmp.Or(a.Message, "no answer")))
+}
+
+// plainMistakes say what a finding of each kind shows, without a diagnosis.
+var plainMistakes = map[finding.Kind]*mistake.Mistake{
+	finding.KindContract: mistake.Broken, finding.KindUnusable: mistake.Unable, finding.KindSerialisable: mistake.NoOrder, finding.KindLevels: mistake.ReadOrder, finding.KindAuditUnanswered: mistake.Unread,
+	finding.KindNodeBalance: mistake.WrongPrinted, finding.KindBalance: mistake.WrongBalance, finding.KindTotal: mistake.WrongBalance, finding.KindOverdraft: mistake.Overdraft,
+	finding.KindAgreement: mistake.ReplicasPart, finding.KindState: mistake.ImpossibleState,
+}
+
+func (s *causeSearch) plainMistake(f *finding.Finding) *mistake.Mistake {
+	switch {
+	case f.Kind == finding.KindUnfinished:
+		return whyUnfinished(s.Set)
+	case f.Kind == finding.KindStuck && f.Problem.Kind == record.NoLeader:
+		return mistake.NoLeader
+	case f.Kind == finding.KindStuck && f.Problem.Reason == outcome.NoStatus:
+		return mistake.Hangs
+	case f.Kind == finding.KindReplication && finding.Fails(*f):
+		return mistake.NotReplicated
+	case f.Row == nil:
+		return cmp.Or(plainMistakes[f.Kind], unwitnessed[f.Kind], &mistake.Mistake{Name: "other", Title: "other checks do not pass"})
+	case testset.Measured(f.Row.Check):
+		return mistake.TooSlow
+	}
+	return mistake.ExpectedFile // all that the test set itself implies is right
+}
+
+// addSuspects adds the mistakes that would explain a cause.
+func addSuspects(c *finding.Cause, list []*mistake.Mistake) {
+	for i, m := range list {
+		joint := "; or "
+		if i == 0 {
+			joint = ". Each of these would explain it: "
+		}
+		title := m.Title
+		if m.Name == c.Name && i > 0 {
+			title = "another mistake with this effect"
+		}
+		c.Suspects, c.Evidence = append(c.Suspects, m.Name), c.Evidence+joint+title
+	}
+}

@@ -1,0 +1,178 @@
+package causes
+
+import (
+	"cmp"
+	"maps"
+	"slices"
+
+	"paxbank/client/internal/judge/finding"
+	"paxbank/client/internal/judge/lists"
+	"paxbank/client/internal/judge/mistake"
+	"paxbank/client/internal/judge/onconsole"
+	"paxbank/client/internal/judge/witness"
+	"paxbank/client/record"
+)
+
+// A console shows balances, and not how they came about. So every known mistake is tried on a group of items
+// without a witness: it fits if a right execution, with that mistake added, gives exactly the balances that were
+// shown. A mistake, transfer or node is named only if all that fit agree on it.
+
+// explanation is what a group of items shows.
+type explanation struct {
+	mistake *mistake.Mistake
+	// form is a special case of the mistake, or nil.
+	form *mistake.Mistake
+	// suspects are the mistakes that fit, if there are several. mistake then only says what was seen.
+	suspects  []*mistake.Mistake
+	transfers []int    // the positions of those that the mistake was made with
+	nodes     []string // that made it, unless all did
+	// fits are the explanations that agree on this one.
+	fits []explanation
+	// disagreement shows the item on which replicas differ, if that is all that the mistake says.
+	disagreement *finding.Finding
+}
+
+// explain returns the explanation of a group. reason is the finding that refutes it.
+func (r *refutedGroup) explain(reason *finding.Finding) *explanation {
+	views := r.currentViews()
+	switch {
+	case reason == nil:
+		return &explanation{mistake: mistake.WrongPrinted}
+	case reason.Kind == finding.KindReplicasDiffer:
+		return r.agreedBy(r.replicaMistakes(views), mistake.ReplicasPart)
+	case reason.Kind == finding.KindWrongLag:
+		return r.laggingMistake(reason, views)
+	case reason.Kind == finding.KindWithoutMajority && !slices.ContainsFunc(reason.Transfers, r.showsOneSide):
+		return &explanation{mistake: mistake.NoMajority, transfers: reason.Transfers}
+	case reason.Kind == finding.KindWrongAnswer && reason.Transfers == nil:
+		return &explanation{mistake: mistake.Contradicted}
+	}
+	var fits []explanation
+	if m := unwitnessed[reason.Kind]; m != mistake.WrongPrinted {
+		fits = append(fits, explanation{mistake: m, transfers: reason.Transfers})
+	}
+	final := balancesOf(views, make([]int, len(views)))
+	fits = append(fits, r.clusterMistakes(final)...)
+	if slices.ContainsFunc(slices.Collect(maps.Keys(final)), func(item int64) bool { return final[item] < min(r.Start(item), 0) }) {
+		return r.agreedBy(fits, mistake.Overdraft)
+	}
+	return r.agreedBy(fits, mistake.WrongPrinted)
+}
+
+// showsOneSide reports whether an item of a transfer is unchanged on every node. An abort that was not undone
+// looks like that too.
+func (r *refutedGroup) showsOneSide(transfer int) bool {
+	t := &r.Commands[transfer]
+	unchanged := func(item int64) bool {
+		return !slices.ContainsFunc(slices.Collect(maps.Values(r.By[item])), func(b *record.Printed) bool { return b.Balance != r.Start(item) })
+	}
+	return unchanged(t.From) || unchanged(t.To)
+}
+
+// unwitnessed has the mistakes by the reason why a group of items has no witness.
+var unwitnessed = map[finding.Kind]*mistake.Mistake{
+	finding.KindReplicasDiffer: mistake.ReplicasPart, finding.KindWrongTotal: mistake.WrongPrinted, finding.KindWrongBalances: mistake.WrongPrinted, finding.KindWrongLag: mistake.ImpossibleState,
+	finding.KindWrongAnswer: mistake.Contradicted, finding.KindWithoutMajority: mistake.NoMajority, finding.KindWithoutReason: mistake.Dropped,
+}
+
+// agreedBy is consensus, unless a search has given up. An explanation by few transfers then likely has a rival.
+func (r *refutedGroup) agreedBy(fits []explanation, seen *mistake.Mistake) *explanation {
+	x := consensus(fits, seen)
+	if r.GaveUp && len(x.transfers) <= fewItems && x.mistake != mistake.Dropped {
+		return &explanation{mistake: seen}
+	}
+	return x
+}
+
+// consensus returns what some explanations agree on. If that is no mistake, it returns what was seen.
+func consensus(fits []explanation, seen *mistake.Mistake) *explanation {
+	if len(fits) == 0 {
+		return &explanation{mistake: seen}
+	}
+	x := fits[0]
+	x.mistake, x.fits = seen, fits
+	for i := range fits {
+		other := &fits[i]
+		x.suspects = lists.Including(x.suspects, other.mistake)
+		if other.form != x.form {
+			x.form = nil
+		}
+		x.transfers, x.nodes = lists.Intersection(x.transfers, other.transfers), lists.Intersection(x.nodes, other.nodes)
+	}
+	if len(x.suspects) == 1 {
+		x.mistake, x.suspects = cmp.Or(x.form, x.suspects[0]), nil
+	}
+	return &x
+}
+
+// view is a state of a group's items that current nodes of one cluster show.
+type view struct {
+	balances map[int64]int64
+	nodes    []string
+}
+
+// currentViews returns the different ones of each cluster that has any, the most frequent first.
+func (r *refutedGroup) currentViews() (views [][]view) {
+	byCluster := make([][]view, len(r.Top.Clusters))
+	for _, o := range r.Group.Observations {
+		if o.ID >= 0 || o.InDoubt {
+			continue
+		}
+		node, balances := r.ReplicaOf(&o), map[int64]int64{}
+		for _, b := range o.Balances {
+			balances[b.Item] = b.Value
+		}
+		list := &byCluster[node.Cluster]
+		k := slices.IndexFunc(*list, func(v view) bool { return maps.Equal(v.balances, balances) })
+		if k < 0 {
+			k, *list = len(*list), append(*list, view{balances: balances})
+		}
+		(*list)[k].nodes = append((*list)[k].nodes, node.ID)
+	}
+	for _, list := range byCluster {
+		if slices.SortStableFunc(list, func(a, b view) int { return len(b.nodes) - len(a.nodes) }); list != nil {
+			views = append(views, list)
+		}
+	}
+	return views
+}
+
+// balancesOf joins one view of each cluster, given by its position.
+func balancesOf(views [][]view, at []int) mistake.Change {
+	balances := mistake.Change{}
+	for c, k := range at {
+		maps.Copy(balances, views[c][k].balances)
+	}
+	return balances
+}
+
+// laggingMistake explains a node that need not be current, and shows a state that it cannot have had.
+func (r *refutedGroup) laggingMistake(reason *finding.Finding, views [][]view) *explanation {
+	k := slices.IndexFunc(r.Replicas, func(n onconsole.Replica) bool { return slices.Contains(reason.Nodes, n.ID) })
+	if k < 0 {
+		return &explanation{mistake: mistake.ImpossibleState}
+	}
+	node, balances := &r.Replicas[k], mistake.Change{}
+	for _, item := range r.Group.Items() {
+		if b := r.By[item][node.ID]; b != nil {
+			balances[item] = b.Balance
+		}
+	}
+	current := slices.ContainsFunc(slices.Concat(views...), func(v view) bool { return maps.Equal(v.balances, balances) })
+	var fits []explanation
+	if reason.Behind {
+		fits = append(fits, explanation{mistake: mistake.FailedEarly})
+	}
+	if current && !node.Live {
+		fits = append(fits, explanation{mistake: mistake.Ignored})
+	}
+	if fits == nil {
+		return &explanation{mistake: mistake.ImpossibleState}
+	}
+	for _, steps := range r.executions(balancesOf(views, make([]int, len(views)))) {
+		steps = slices.DeleteFunc(steps, func(s witness.Step) bool { return r.Sent(s.ID) > node.Until })
+		rivals := r.fitting(nodePatterns, steps, balances)
+		fits = append(fits, slices.DeleteFunc(rivals, func(x explanation) bool { return reason.Behind && x.mistake == mistake.LeftOut })...)
+	}
+	return consensus(fits, mistake.ImpossibleState)
+}

@@ -1,0 +1,128 @@
+package causes
+
+import (
+	"cmp"
+	"math"
+	"slices"
+
+	"paxbank/client/internal/judge/finding"
+	"paxbank/client/internal/judge/indexed"
+	"paxbank/client/internal/judge/mistake"
+	"paxbank/client/outcome"
+	"paxbank/client/record"
+)
+
+// arrival is a wrong balance with which an item has come to another cluster.
+type arrival struct {
+	of       *diagnosis
+	after    int // commands before it that are no barriers
+	item, by int64
+}
+
+// moveMistakes has the mistakes by the kind of finding that shows them.
+var moveMistakes = map[finding.Kind]*mistake.Mistake{
+	finding.KindOneOwner: mistake.InTwoClusters, finding.KindPlan: mistake.ImpossiblePlan, finding.KindPlanWorth: mistake.WorsePlan, finding.KindPlanEven: mistake.UnevenPlan,
+	finding.KindNoShards: mistake.NoShards, finding.KindMoveRefused: mistake.NotMoved,
+}
+
+// moves explains checks of moved items and plans, and items that changed their balance when they
+// moved.
+func (s *causeSearch) moves() {
+	for _, i := range s.open {
+		c := &s.findings[i]
+		m := moveMistakes[c.Kind]
+		if m == nil {
+			continue
+		}
+		f := s.of(m)
+		f.checks = append(f.checks, i)
+		for _, id := range c.Nodes {
+			f.addNode(id)
+		}
+		f.tell("%s", finding.Clip(c.Message.String()))
+		if f.line == 0 && len(c.Lines) > 0 {
+			f.line = c.Lines[0]
+		}
+	}
+	s.changed()
+}
+
+// changed finds items whose balance is not the one that they had before their last move: they have
+// their initial balance again, or nothing, and what has happened to them since.
+func (s *causeSearch) changed() {
+	w := s.replay(nil)
+	z := s.off(w)
+	for _, item := range s.Owners.Moved() {
+		last, _ := s.Owners.Last(item)
+		by := z.off[item]
+		if by == 0 || !z.known(item) || last < 0 {
+			continue
+		}
+		after := 0
+		for after < len(s.Command) && s.Command[after] <= last {
+			after++
+		}
+		had := w.balanceAfter(item, after)
+		if had+by != 0 && had+by != s.Top.Balance(item) {
+			continue
+		}
+		f := s.of(mistake.LostOnMove)
+		c := &s.Set.Set.Commands[last]
+		to, _ := s.Cluster(item)
+		f.tell("%s; it had %d before it moved to %s", s.mismatch(item, w.balance(item)+by, w.balance(item)), had, s.Top.Clusters[to].ID)
+		f.line = cmp.Or(f.line, c.Line)
+		f.addItems([]int64{item})
+		s.arrivals = append(s.arrivals, arrival{f, after, item, by})
+	}
+}
+
+// arrive changes the balances of items that arrive after a number of commands.
+func (w *world) arrive(commands int, kept func(*diagnosis) bool) {
+	for _, a := range w.arrivals {
+		if a.after == commands && (kept == nil || kept(a.of)) {
+			w.change(commands, a.item, a.by)
+		}
+	}
+}
+
+// immobile names the mistake behind a move that should have been committed; nil if something else
+// kept the clusters from it.
+func (s *causeSearch) immobile(i int) *mistake.Mistake {
+	switch c := &s.Set.Calls[i]; {
+	case c.Reason == outcome.NotImplemented:
+		return mistake.NoShards
+	case s.TimedOut(&s.Set.Calls[i]) || c.Outcome == outcome.Unavailable:
+		return nil
+	}
+	return mistake.NotMoved
+}
+
+// relocate changes the balances of nodes as if the moves of a repaired set had come out as they do
+// there.
+func (s *causeSearch) relocate(set *record.Set, now *world) {
+	after := set.Owners()
+	for _, item := range after.Moved() {
+		was, _ := s.Cluster(item)
+		is, _ := after.End(item)
+		if was == is {
+			continue
+		}
+		for i := range set.Nodes {
+			n := &set.Nodes[i]
+			c, known := s.ClusterOf[n.ID]
+			if !known || !indexed.Usable(n) || c != was && c != is {
+				continue
+			}
+			if delete(n.Balances, item); c == is {
+				n.Balances[item] = now.balanceAfter(item, math.MaxInt)
+			}
+			n.Log, n.Checksum = nil, 0
+		}
+	}
+}
+
+// explained reports whether a check follows from a mistake that kept does not allow, as the check
+// itself says.
+func (s *causeSearch) explained(check int, kept func(*diagnosis) bool) bool {
+	return slices.ContainsFunc(s.found, func(f *diagnosis) bool { return !kept(f) && slices.Contains(f.checks, check) })
+}

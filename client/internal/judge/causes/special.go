@@ -1,0 +1,236 @@
+package causes
+
+import (
+	"fmt"
+	"slices"
+	"time"
+
+	"paxbank/client/internal/judge/finding"
+	"paxbank/client/internal/judge/indexed"
+	"paxbank/client/internal/judge/onnodes"
+	"paxbank/client/outcome"
+	"paxbank/client/record"
+	"paxbank/client/testset"
+)
+
+// This file has the claims that the special forms of mistakes rest on.
+
+func (s *causeSearch) listedBySender(i int) string {
+	c := &s.Set.Calls[i].Command
+	own, _ := s.ClusterAt(c.From, i)
+	other, _ := s.ClusterAt(c.To, i)
+	for _, n := range s.Nodes[own] {
+		if balance, has := n.Balances[c.To]; has && own != other {
+			return fmt.Sprintf("%s has item %d with %d, but it belongs to %s", n.ID, c.To, balance, s.Top.Clusters[other].ID)
+		}
+	}
+	return ""
+}
+
+// withoutMajority claims that a cluster of a transfer lacked one from its batch to the end of the set.
+func (s *causeSearch) withoutMajority(i int) string {
+	for _, item := range s.Set.Calls[i].Command.Items() {
+		c, ok := s.ClusterAt(item, i)
+		if ok && !s.interrupted() && !slices.ContainsFunc(s.time.Quorum[s.BatchOf(i):], func(quorum []bool) bool { return quorum[c] }) {
+			return s.minority(item, i)
+		}
+	}
+	return ""
+}
+
+func (s *causeSearch) sentAgain(i int) string {
+	resent := s.interrupted() && slices.Contains(s.Set.Midflight.Resent, i) // Attempts lacks sends after a final outcome
+	return finding.Claimed((s.Set.Calls[i].Attempts > 1 || resent) && s.oneSituation(), "it was sent again")
+}
+
+// mayHaveAbortedFirst claims that a committed transfer can have been prepared more than once.
+func (s *causeSearch) mayHaveAbortedFirst(i int) string {
+	c := &s.Set.Calls[i]
+	return finding.Claimed(c.Kind == "cross" && s.faultDuring(c.Start, c.End), "a first attempt may have been aborted")
+}
+
+// answeredApart claims that the node which answered had no majority of its own. It may still have asked a leader.
+func (s *causeSearch) answeredApart(i int) string {
+	c := &s.Set.Calls[i]
+	apart := !s.interrupted() && s.time.Apart[s.BatchOf(i)][c.Node]
+	return finding.Claimed(apart && c.Outcome == outcome.Committed && !c.Resolved, "%s answered while it was cut off from its majority", c.Node)
+}
+
+// failureFollowed claims that the sender's cluster had a reason to go through its log again.
+func (s *causeSearch) failureFollowed(i int) string {
+	c := &s.Set.Calls[i]
+	own, _ := s.ClusterAt(c.Command.From, i)
+	cluster := &s.Top.Clusters[own]
+	switch {
+	case !s.oneSituation():
+		return ""
+	case s.time.ChangedAfter(cluster.Nodes, s.BatchOf(i)) || s.struckAfter(c, testset.Kill, testset.Restart, testset.Fail, testset.Recover) != "":
+		return fmt.Sprintf("a node of %s was lost or came back after it was sent", cluster.ID)
+	case s.successor(c) != "":
+		return s.successor(c) + " led afterwards"
+	}
+	// A later send may have been answered by the node that took over.
+	tookOver := c.Node != "" && s.faultDuring(c.Start, c.End) && !s.ledBefore(c)
+	return finding.Claimed(tookOver, "%s may have taken over meanwhile", c.Node)
+}
+
+// faultDuring reports whether a message was held, or a node killed or restarted, at some time of a period.
+func (s *causeSearch) faultDuring(from, until time.Duration) bool {
+	held := func(h record.Hold) bool { return time.Duration(h.Start) <= until && from <= time.Duration(h.End) }
+	struck := func(e record.Event) bool {
+		return isEventOf(&e, testset.Kill, testset.Restart) && from <= e.At && e.At <= until
+	}
+	return s.interrupted() && (slices.ContainsFunc(s.Set.Midflight.Holds, held) || slices.ContainsFunc(s.Set.Events, struck))
+}
+
+func isEventOf(e *record.Event, kinds ...testset.Kind) bool {
+	return slices.ContainsFunc(kinds, func(k testset.Kind) bool { return e.Kind == record.EventOf(k) })
+}
+
+// inFlight limits a claim to sets with one mid-flight situation. Among more faults, some would fit any transfer.
+func inFlight(about func(*causeSearch, *record.Call) string) claim {
+	return func(s *causeSearch, i int) string {
+		if !s.interrupted() || !s.oneSituation() {
+			return ""
+		}
+		return about(s, &s.Set.Calls[i])
+	}
+}
+
+// answeredEarly claims that a node was deposed, and that it had or may have had no majority when it answered.
+func (s *causeSearch) answeredEarly(c *record.Call) string {
+	switch next := s.successor(c); {
+	case next == "":
+	case s.mute(c.Node, c.Start, c.End):
+		return fmt.Sprintf("%s answered while its messages reached no majority of its cluster, and %s led afterwards", c.Node, next)
+	case c.Kind == "cross" && s.killedMute(c.Command.From, c) == c.Node || s.rivalled(c):
+		return s.missedByFollower(c)
+	}
+	return ""
+}
+
+// missedByFollower claims that a transfer did not reach all nodes, and that another node led afterwards.
+func (s *causeSearch) missedByFollower(c *record.Call) string {
+	next, held := s.successor(c), slices.ContainsFunc(s.Set.Midflight.Holds, func(h record.Hold) bool {
+		within := h.To == "" || s.ClusterOf[h.To] == s.ClusterOf[c.Node]
+		return h.From == c.Node && within && time.Duration(h.Start) <= c.End && c.Start <= time.Duration(h.End)
+	})
+	dropped := next != "" && onnodes.TracesOf(s.Node(next), c.Command.From)[indexed.RequestOf(c)] == nil
+	return finding.Claimed(dropped && held && !s.mute(c.Node, c.Start, c.End), "messages of %s were held meanwhile, and %s led afterwards", c.Node, next)
+}
+
+func (s *causeSearch) onlyOnDisks(c *record.Call) string {
+	restarted := s.struckAfter(c, testset.Restart)
+	return finding.Claimed(restarted != "" && s.missedByFollower(c) != "", "%s restarted", restarted)
+}
+
+// committedByCoordinator claims that a fault can have kept the participant from committing, and no log says that it did.
+func (s *causeSearch) committedByCoordinator(c *record.Call) string {
+	return finding.Claimed(s.noCommitLogged(c) != "" && s.faultDuring(c.Start, s.Set.Ended), "item %d ends with the debit", c.Command.From)
+}
+
+func (s *causeSearch) abortedByCoordinator(c *record.Call) string {
+	return finding.Claimed(c.Kind == "cross" && !s.logsCommit(c, c.Command.From), "item %d ends without the debit", c.Command.From)
+}
+
+func (s *causeSearch) noCommitLogged(c *record.Call) string {
+	return finding.Claimed(c.Kind == "cross" && !s.logsCommit(c, c.Command.To), "the participant has not reported a commit")
+}
+
+// prepareWithoutMajority claims that a participant was killed, and was mute already when the prepare could first reach
+// it. If it became mute later, a majority may have had the prepare.
+func (s *causeSearch) prepareWithoutMajority(c *record.Call) string {
+	node, arrival := s.killedMute(c.Command.To, c), c.Start
+	for _, h := range s.Set.Midflight.Holds {
+		if s.reaches(h.From, &c.Command) && h.To == node && time.Duration(h.Start) <= c.Start {
+			arrival = max(arrival, time.Duration(h.End))
+		}
+	}
+	return finding.Claimed(s.mute(node, arrival, arrival), "no majority had the prepare of %s when it failed", node)
+}
+
+// successor returns another live node that the cluster of a call's node takes for its leader at the end, or "".
+func (s *causeSearch) successor(c *record.Call) string {
+	cluster, known := s.ClusterOf[c.Node]
+	for _, n := range s.Nodes[cluster] {
+		if known && s.Reached(n.ID) && (n.Ready || n.Leader == n.ID) && n.ID != c.Node {
+			return n.ID
+		}
+	}
+	return ""
+}
+
+// struckAfter returns a node of the sender's cluster that a command of a mid-flight set has named since the start of a
+// call, or "".
+func (s *causeSearch) struckAfter(c *record.Call, kinds ...testset.Kind) string {
+	for _, e := range s.Set.Events {
+		for _, id := range e.Nodes {
+			if s.interrupted() && isEventOf(&e, kinds...) && e.At >= c.Start && s.reaches(id, &c.Command) {
+				return id
+			}
+		}
+	}
+	return ""
+}
+
+// rivalled reports whether another node of the cluster committed a transfer while a call was under way.
+func (s *causeSearch) rivalled(c *record.Call) bool {
+	return slices.ContainsFunc(s.Set.Calls, func(other record.Call) bool {
+		overlaps := other.Start < c.End && c.Start < other.End
+		return s.reaches(other.Node, &c.Command) && other.Node != c.Node && other.Outcome == outcome.Committed && overlaps
+	})
+}
+
+// mute reports whether, for all of a period, what a node sent reached no majority of its cluster.
+func (s *causeSearch) mute(node string, from, until time.Duration) bool {
+	cluster, ok := s.ClusterOf[node]
+	if !ok {
+		return false
+	}
+	nodes, reached := s.Top.Clusters[cluster].Nodes, 0
+	for _, n := range nodes {
+		held := slices.ContainsFunc(s.Set.Midflight.Holds, func(h record.Hold) bool {
+			isLink := h.From == node && h.To == n.ID
+			isFrozen := h.From == n.ID && h.To == ""
+			return (isLink || isFrozen) && time.Duration(h.Start) <= from && until <= time.Duration(h.End)
+		})
+		if n.ID == node || !held && !s.staysDown(n.ID, from, until) {
+			reached++
+		}
+	}
+	return reached <= len(nodes)/2
+}
+
+// staysDown reports whether a command has failed a node before a period, and none has brought it back during that.
+func (s *causeSearch) staysDown(node string, from, until time.Duration) (down bool) {
+	for _, e := range s.Set.Events {
+		if !slices.Contains(e.Nodes, node) {
+			continue
+		}
+		switch e.Kind {
+		case record.EventOf(testset.Kill), record.Failed, record.LeaderFailed:
+			down = down || e.At <= from
+		case record.EventOf(testset.Restart), record.Recovered:
+			down = down && e.At > until
+		}
+	}
+	return down
+}
+
+// killedMute returns a node of an item's cluster that was killed after the start of a call, while
+// it was mute; or "".
+func (s *causeSearch) killedMute(item int64, c *record.Call) string {
+	home, _ := s.Cluster(item)
+	for i, e := range s.Set.Events {
+		if i == 0 || e.Kind != record.EventOf(testset.Kill) || e.At < c.Start {
+			continue
+		}
+		for _, id := range e.Nodes {
+			before := s.Set.Events[i-1].At // the kill itself ends the holds
+			if s.ClusterOf[id] == home && s.mute(id, before, before) {
+				return id
+			}
+		}
+	}
+	return ""
+}

@@ -1,0 +1,49 @@
+package examine
+
+import (
+	"paxbank/client/internal/judge/finding"
+	"paxbank/client/testset"
+)
+
+// coverDisputed notes the items that are left out because an earlier set has paid for them.
+func (j *Judgement) coverDisputed(expected []testset.Expectation) {
+	j.Skip(finding.GapDisputed, len(j.Set.Unjudged(expected)))
+}
+
+// coverNodes notes what the findings of a set on nodes leave out.
+func (j *Judgement) coverNodes() {
+	views := 0
+	for i := range j.Findings {
+		switch f := &j.Findings[i]; {
+		case f.Kind == finding.KindSituation && f.Remark:
+			j.Skip(finding.GapSituation, 1)
+		case f.Kind == finding.KindReplication && f.Remark:
+			j.Skip(finding.GapReplication, 1)
+		case f.Row != nil && f.Row.Check == testset.CheckViews && j.Set.NoViews:
+			views++
+		}
+	}
+	j.Skip(finding.GapViews, views)
+	abandoned := j.Set.Midflight != nil && j.Set.Midflight.Missed != ""
+	if _, why := j.Set.MissedFault(); why != "" && !abandoned {
+		j.Skip(finding.GapNoEffect, 1)
+	}
+}
+
+// spareDeparted withdraws the failures of rows that were written for other balances than the set began with.
+func (j *Judgement) spareDeparted() {
+	for i := range j.Findings {
+		if f := &j.Findings[i]; j.Set.Departure != "" && f.Row != nil && finding.Fails(*f) && !testset.Measured(f.Row.Check) {
+			f.Unknown("the row is not judged: it counts on the balances that the earlier sets leave, but %s", j.Set.Departure)
+		}
+	}
+}
+
+// withdrawUndelayed leaves the rows about speed open if they were written for a delay that the set did not have.
+func (j *Judgement) withdrawUndelayed() {
+	for i := range j.Findings {
+		if f := &j.Findings[i]; j.Set.Undelayed != "" && f.Row != nil && testset.Measured(f.Row.Check) {
+			f.Unknown("the row is not judged: the delay of %s could not be applied, since %s", j.Set.Delay, j.Set.Undelayed)
+		}
+	}
+}

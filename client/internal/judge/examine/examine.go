@@ -1,0 +1,131 @@
+package examine
+
+import (
+	"slices"
+
+	"paxbank/client/internal/judge/expect"
+	"paxbank/client/internal/judge/finding"
+	"paxbank/client/internal/judge/indexed"
+	"paxbank/client/internal/judge/onconsole"
+	"paxbank/client/internal/judge/onnodes"
+	"paxbank/client/oracle"
+	"paxbank/client/record"
+	"paxbank/client/testset"
+)
+
+// Predict returns the prediction that the outcomes of a set are compared with, or nil if
+// they are not comparable.
+func Predict(set *record.Set) *oracle.Expectation {
+	if set.Console != nil {
+		e, _ := onconsole.Predict(set) // nil with an error
+		return e
+	}
+	return onnodes.Predict(set)
+}
+
+// HistorySteps limits the search of the serialisability check for one set, to a few seconds.
+const HistorySteps = 20_000_000
+
+// Judgement is what is known of a set before any text is made.
+type Judgement struct {
+	onconsole.Inspection
+	Verdict finding.Verdict
+}
+
+// Set makes the findings of a set. history limits the search for a serial order; 0 leaves it out.
+func Set(set *record.Set, expected []testset.Expectation, history int) *Judgement {
+	j := new(Judgement)
+	j.Set = indexed.AsJudged(set, expected)
+	for i := range expected {
+		if expected[i].Applies(set.Set.Number) && (set.Console == nil || onconsole.ShownByConsole(set, &expected[i])) {
+			j.Rows = append(j.Rows, expected[i].Under(&set.Set, set.Topology, set.Leaders))
+		}
+	}
+	whole := func(k finding.Kind, verdict finding.Verdict, wanted, seen, message string) []finding.Finding {
+		return []finding.Finding{finding.New(k, verdict, finding.Words("%s", wanted), finding.Words("%s", seen), "%s", message).Titled("set %d", set.Set.Number)}
+	}
+	switch {
+	case set.Skipped:
+		j.Findings = []finding.Finding{finding.New(finding.KindNotRun, finding.Unknown, finding.Words("run"), finding.Words("skipped"), "the set was skipped, so there is nothing to check")}
+		j.Skip(finding.GapNotRun, 1)
+	case set.Unfinished != "" && len(set.Calls) == 0 && onnodes.FoundStuck(set): // there was no first leader
+		j.Findings = finding.ProblemsOf(set)
+	case set.Unfinished != "":
+		// The missing part may be the reason for any difference, so nothing fails.
+		j.Findings = whole(finding.KindUnfinished, finding.Unknown, "complete", "incomplete", set.Unfinished)
+	case set.Obstacle != "":
+		j.Findings = whole(finding.KindUnusable, finding.Fail, "nodes that execute transfers", "none", set.Obstacle)
+	case set.Console != nil && set.Set.Midflight():
+		j.Findings = []finding.Finding{onconsole.MidflightOnConsole()}
+	case set.Console != nil && set.Console.Doubt != "":
+		j.Findings = whole(finding.KindDescription, finding.Unknown, "balances that can be judged", "none", set.Console.Doubt)
+	case set.Console != nil:
+		j.Check(expected, expect.OnConsole)
+	default:
+		j.examineNodes(history)
+	}
+	ran := !set.Skipped && set.Unfinished == ""
+	if ran && set.Rules.LocalExecution && set.Semantics == record.SemanticsCourse {
+		j.ApplyLocalExecution(Predict(j.Set))
+	}
+	if ran && set.Semantics == record.SemanticsCourse {
+		j.coverDisputed(expected)
+	}
+	j.spareDeparted()
+	j.withdrawUndelayed()
+	finding.Arrange(j.Findings)
+	j.Verdict = finding.VerdictOf(j.Findings)
+	return j
+}
+
+// examineNodes makes the findings of a set that ran on nodes which serve the contract.
+func (j *Judgement) examineNodes(history int) {
+	f := onnodes.Check(&j.Sheet, history)
+	if finding.VerdictOf(j.Findings) == finding.Pass {
+		j.Findings = append(j.Findings, finding.Limited(j.reasons(f), "groups of items without a witness")...)
+	}
+	if indexed.LockAborts(j.Set) && finding.VerdictOf(j.Findings) == finding.Pass {
+		j.JudgeContention(f.Contention())
+	}
+	j.Findings = append(j.Findings, expect.OnNodes(f, j.Rows)...)
+	j.coverNodes()
+}
+
+// Report returns the judgement with its text, without causes.
+func (j *Judgement) Report() finding.SetVerdict {
+	v := finding.SetVerdict{Set: j.Set.Set.Number, Skipped: j.Set.Skipped, Verdict: j.Verdict, Conduct: j.Conduct()}
+	score, most := j.points()
+	v.Score, v.MaxScore = finding.RoundPoints(score), finding.RoundPoints(most)
+	for i := range j.Findings {
+		v.Checks = append(v.Checks, j.Findings[i].Check())
+	}
+	for _, g := range j.Gaps {
+		v.NotJudged = append(v.NotJudged, finding.NewGap(g))
+	}
+	return v
+}
+
+// points counts those of the rows of the expected file, or one point if there are no rows. A failed
+// invariant reduces the set to 0, and unknown checks earn nothing.
+func (j *Judgement) points() (score, most float64) {
+	for i := range j.Rows {
+		most += j.Rows[i].Points
+	}
+	if slices.ContainsFunc(j.Findings, func(f finding.Finding) bool { return f.Kind == finding.KindFewCommitted && finding.Fails(f) }) && len(j.Rows) > 0 {
+		return 0, most // its rows have passed because locks excuse them
+	}
+	for i := range j.Findings {
+		if f := &j.Findings[i]; f.Row != nil && f.Verdict == finding.Pass {
+			score += f.Row.Points
+		}
+	}
+	switch {
+	case len(j.Rows) == 0 && j.Verdict == finding.Pass:
+		return 1, 1
+	case len(j.Rows) == 0:
+		return 0, 1
+	case slices.ContainsFunc(j.Findings, func(f finding.Finding) bool { return f.Kind.Invariant() && finding.Fails(f) }):
+		return 0, most
+	}
+	return score, most
+}

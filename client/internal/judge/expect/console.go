@@ -1,0 +1,75 @@
+package expect
+
+import (
+	"slices"
+	"strconv"
+	"strings"
+
+	"paxbank/client/internal/judge/finding"
+	"paxbank/client/internal/judge/lists"
+	"paxbank/client/internal/judge/onconsole"
+	"paxbank/client/internal/judge/onnodes"
+	"paxbank/client/testset"
+)
+
+// printedRow checks a row of the expected file for a balance.
+func printedRow(p *onconsole.Output, e *testset.Expectation, prospect *Prospect) finding.Finding {
+	c := finding.Finding{Kind: finding.KindRow, Row: e, Verdict: finding.Pass}
+	nodes := p.Live(e.Item)
+	if e.Node != "" {
+		nodes = []string{e.Node}
+	}
+	if p.OneReplica || p.By[e.Item][""] != nil {
+		nodes = slices.DeleteFunc(append(nodes, ""), func(id string) bool { return p.By[e.Item][id] == nil })
+	}
+	var values, lacking []string
+	for _, id := range nodes {
+		b := p.By[e.Item][id]
+		if b == nil {
+			lacking = append(lacking, id)
+			continue
+		}
+		values = lists.Including(values, strconv.FormatInt(b.Balance, 10))
+		if e.Holds(float64(b.Balance)) {
+			continue
+		}
+		// The set may leave open which of several results it has.
+		if allowed, known := p.Possible(id, e.Item); known && allowed.Contains(b.Balance) && holdsOneOf(e, allowed) && len(p.Best.Refuted) == 0 {
+			c.Remark = true
+			continue
+		}
+		c.Verdict = finding.Fail
+		c.Message, c.Quote = finding.Say("item %s is %d, want %s", p.Top.ItemName(e.Item), b.Balance, e.Expected), finding.QuotedLine(b)
+	}
+	switch c.Seen = finding.Words("%s", strings.Join(values, ", ")); {
+	case c.Verdict == finding.Fail:
+	case values == nil:
+		c.Unknown("no balance of item %s was found", p.Top.ItemName(e.Item))
+	case lacking != nil:
+		c.Unknown("no balance of item %s was found on %s", p.Top.ItemName(e.Item), strings.Join(lacking, " "))
+	case c.Remark && len(p.Best.Unsettled) > 0:
+		c.Unknown("item %s is %s, want %s; no witness for that was found", p.Top.ItemName(e.Item), c.Seen, e.Expected)
+	case c.Remark:
+		c.Verdict, c.Remark = finding.Fail, false
+		c.Message = finding.Say("item %s is %s, want %s", p.Top.ItemName(e.Item), c.Seen, e.Expected)
+		excuseBy(&c, prospect.meets(e))
+	}
+	return c
+}
+
+// OnConsole checks rows of balances and views against what a console has printed.
+func OnConsole(p *onconsole.Output, rows []testset.Expectation) (out []finding.Finding) {
+	prospect := NewProspect(p.Set, p.Oracle)
+	for i := range rows {
+		if rows[i].Check == testset.CheckBalance {
+			out = append(out, printedRow(p, &rows[i], prospect))
+			continue
+		}
+		c := (&rowCheck{Facts: &onnodes.Facts{Index: p.Index}}).expectation(&rows[i])
+		if c.Verdict == finding.Fail && len(p.Set.Views) == 0 {
+			c.Unknown("no new-view message was found, want %s", rows[i].Expected)
+		}
+		out = append(out, c)
+	}
+	return out
+}

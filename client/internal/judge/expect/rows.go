@@ -1,0 +1,403 @@
+package expect
+
+import (
+	"cmp"
+	"fmt"
+	"math"
+	"slices"
+	"strconv"
+	"strings"
+	"time"
+
+	"paxbank/client/internal/judge/finding"
+	"paxbank/client/internal/judge/indexed"
+	"paxbank/client/internal/judge/lists"
+	"paxbank/client/internal/judge/onnodes"
+	"paxbank/client/internal/judge/speed"
+	"paxbank/client/oracle"
+	"paxbank/client/outcome"
+	"paxbank/client/record"
+	"paxbank/client/testset"
+	"paxbank/internal/topology"
+)
+
+// rowCheck compares rows with a set that ran on nodes.
+type rowCheck struct {
+	*onnodes.Facts
+	// possible is the result of prospect, once that is needed.
+	possible *Prospect
+	assumed  func() *Prospect // assumedProspect, computed on first use
+	// byText and byLine have the positions of calls; callsOf builds them on first use.
+	byText map[string][]int
+	byLine map[int][]int
+}
+
+// OnNodes checks rows against a set that ran on nodes.
+func OnNodes(known *onnodes.Facts, rows []testset.Expectation) (out []finding.Finding) {
+	f := &rowCheck{Facts: known}
+	f.assumed = lists.Lazy(f.assumedProspect)
+	for i := range rows {
+		out = append(out, f.expectation(&rows[i]))
+	}
+	return out
+}
+
+// expectation checks one row of the expected file.
+func (f *rowCheck) expectation(e *testset.Expectation) finding.Finding {
+	c := finding.Finding{Kind: finding.KindRow, Row: e}
+	switch e.Check {
+	case testset.CheckBalance:
+		f.expectBalance(e, &c)
+	case testset.CheckOutcome, testset.CheckValue:
+		f.expectCalls(e, &c)
+	case testset.CheckViews:
+		f.expectViews(e, &c)
+	case testset.CheckThroughput:
+		tps, ok := speed.Throughput(f.Set)
+		if !ok {
+			c.Unknown("no command was in flight, so there is no throughput")
+			break
+		}
+		compareNumber(&c, e, tps, strconv.FormatFloat(tps, 'f', 0, 64), "throughput of the set (%s): %s committed transactions a second, want %s", "all kinds")
+	default:
+		f.expectLatency(e, &c)
+	}
+	switch {
+	case c.Verdict == finding.Pass:
+	case f.leftOpen(e) && excuseBy(&c, f.prospect().meets(e)):
+	case f.assumesOtherLeaders(e):
+		c.Verdict, c.Remark, c.Excused = finding.Pass, true, true
+		c.Add("; the row assumes other leaders than the bank elected: %s", f.elected())
+	case c.Verdict == finding.Fail && f.tooSlow(e):
+		c.Verdict = finding.Unknown
+		c.Add(slowNote)
+	}
+	return c
+}
+
+// leftOpen reports whether the run has a result that the oracle allows with the order and
+// semantics of the set, although a row wants another. That does
+// not excuse what follows from a wrong outcome: otherwise a bank that refuses every transfer would
+// earn the points of all that might have met a lock.
+func (f *rowCheck) leftOpen(e *testset.Expectation) bool {
+	if f.Fair == nil {
+		return false
+	}
+	switch e.Check {
+	case testset.CheckOutcome, testset.CheckValue:
+		calls := f.callsOf(e)
+		for _, at := range calls {
+			call := &f.Set.Calls[at]
+			if verdict, _, _ := f.checkCall(e, at); verdict == finding.Pass {
+				continue
+			}
+			if at >= len(f.Command) {
+				return false // a call without a command
+			}
+			i := f.Command[at]
+			if f.Predicted.AfterWrong(call) || !f.AllowsCall(f.Fair, i, call) && !f.Predicted.Excused(i) {
+				return false
+			}
+		}
+		return len(calls) > 0
+	case testset.CheckBalance:
+		if _, wrong := f.Predicted.FirstWrong[e.Item]; wrong {
+			return false // the balance follows from a wrong outcome
+		}
+		cluster, _ := f.Cluster(e.Item)
+		compared := false
+		for _, s := range f.replicasOf(e, cluster) {
+			got := f.Balance(s, e.Item)
+			if !indexed.Usable(s) {
+				continue
+			}
+			compared = true
+			if e.Holds(float64(got)) {
+				continue
+			}
+			if allowed, known := f.Fair.Balance(s.ID, e.Item); !known || !allowed.Contains(got) {
+				return false
+			}
+		}
+		return compared
+	}
+	return false
+}
+
+// mayCome reports whether one of the possible results of a command satisfies a row.
+func mayCome(e *testset.Expectation, x *oracle.Expected) bool {
+	if e.Check == testset.CheckValue {
+		return slices.Contains(x.Outcomes, outcome.Value) && holdsOneOf(e, x.Values)
+	}
+	return slices.ContainsFunc(x.Outcomes, e.HoldsOutcome)
+}
+
+// holdsOneOf reports whether one of the values satisfies a row.
+func holdsOneOf(e *testset.Expectation, v oracle.Values) bool {
+	candidates := append(slices.Clone(v.List), v.Lo, v.Hi)
+	for _, c := range e.Conditions {
+		candidates = append(candidates, int64(c.Number)-1, int64(c.Number), int64(c.Number)+1)
+	}
+	return slices.ContainsFunc(candidates, func(n int64) bool { return v.Contains(n) && e.Holds(float64(n)) })
+}
+
+// expectViews counts the new-view messages. Course semantics leaves open whether the first
+// election of a cluster is one. Views are optional, and a busy machine causes elections, so a
+// row without points is only remarked upon.
+func (f *rowCheck) expectViews(e *testset.Expectation, c *finding.Finding) {
+	if f.Set.NoViews {
+		if c.Unknown("no node reports its new-view messages (Inspect.Views), so they cannot be counted"); e.Points == 0 {
+			c.Verdict, c.Remark = finding.Pass, true
+		}
+		return
+	}
+	n := f.views(e.Target)
+	compareNumber(c, e, float64(n), strconv.Itoa(n), "new-view messages seen in %s: %s, want %s", cmp.Or(e.Target, "all clusters"))
+	switch {
+	case c.Verdict == finding.Pass:
+	case holdsOneOf(e, oracle.Values{Lo: int64(n), Hi: int64(n + f.unreportedViews(e))}):
+		c.Verdict, c.Remark, c.Excused = finding.Pass, true, e.Points > 0
+		c.Add("; a bank need not report its first election")
+	case e.Points == 0:
+		c.Verdict, c.Remark = finding.Pass, true
+	}
+}
+
+// unreportedViews counts the clusters of a row whose first election the rules allow to be missing.
+func (f *rowCheck) unreportedViews(e *testset.Expectation) int {
+	return lists.Count(f.Top.Clusters, func(cluster topology.Cluster) bool {
+		return f.Course() && cmp.Or(e.Target, cluster.ID) == cluster.ID && !f.reportsFirstElection(&cluster)
+	})
+}
+
+// reportsFirstElection reports whether the first view of a cluster is that of its first election: nothing has
+// called for another, or the view is of the first leader, which has not been elected again.
+func (f *rowCheck) reportsFirstElection(cluster *topology.Cluster) bool {
+	at := slices.IndexFunc(f.Set.Views, func(v record.View) bool { return v.Cluster == cluster.ID })
+	if at < 0 {
+		return false
+	}
+	first := &f.Set.Views[at]
+	round, _, _ := strings.Cut(first.Ballot, ".")
+	faults := lists.Count(f.Set.Set.Commands, func(c testset.Command) bool { return c.Marker() })
+	if f.Set.StartBalances != nil { // the first election was in an earlier set
+		return round == "1" && first.Leader == cluster.Nodes[0].ID
+	}
+	return faults == 0 || slices.Contains(f.Set.Leaders, first.Leader) && (faults == 1 || round == "1")
+}
+
+// views counts the new-view messages of a cluster, or of all when it is "".
+func (f *rowCheck) views(cluster string) int {
+	return lists.Count(f.Set.Views, func(v record.View) bool { return cluster == "" || v.Cluster == cluster })
+}
+
+// compareNumber sets the verdict and message for a numeric value. The arguments of format are
+// the target, the value and the expected value.
+func compareNumber(c *finding.Finding, e *testset.Expectation, value float64, shown, format, target string) {
+	c.Seen, c.Verdict = finding.Words("%s", shown), finding.Pass
+	if !e.Holds(value) {
+		c.Verdict, c.Message = finding.Fail, finding.Say(format, target, shown, e.Expected)
+	}
+}
+
+// replicasOf returns the replicas that a row of balances is about: the named node, or every
+// live replica of the item's cluster, also if PrintReshard has moved the item away from the node. If the cluster has no quorum, these are the replicas
+// with the highest applied index.
+func (f *rowCheck) replicasOf(e *testset.Expectation, cluster int) (from []*record.Node) {
+	if e.Node != "" {
+		from = lists.Filtered(f.Nodes[cluster], func(s *record.Node) bool { return s.ID == e.Node })
+		if len(from) > 0 || len(f.Set.Reshards) == 0 {
+			return from
+		}
+	}
+	if from = f.Responsive(cluster); !f.Quorum[cluster] || len(from) == 0 {
+		from = mostAdvanced(f.Nodes[cluster])
+	}
+	return from
+}
+
+// expectBalance checks an item on the replicas that the row is about.
+func (f *rowCheck) expectBalance(e *testset.Expectation, c *finding.Finding) {
+	cluster, ok := f.Cluster(e.Item)
+	if !ok {
+		c.Unknown("no cluster owns item %d (correct the expected file)", e.Item)
+		return
+	}
+	from := f.replicasOf(e, cluster)
+	switch {
+	case len(from) == 0 && e.Node != "" && len(f.Owners.Moved()) > 0:
+		c.Verdict, c.Seen = finding.Fail, finding.Words("not there")
+		c.Message = finding.Say("item %d is in %s at the end, not on %s", e.Item, f.Top.Clusters[cluster].ID, e.Node)
+		return
+	case len(from) == 0 && e.Node != "":
+		c.Unknown("%s is not a node of %s, which owns item %d (correct the expected file)", e.Node, f.Top.Clusters[cluster].ID, e.Item)
+		return
+	case len(from) == 0:
+		c.Unknown("no replica of %s answered", f.Top.Clusters[cluster].ID)
+		return
+	case !indexed.Usable(from[0]):
+		c.Unknown("node %s did not answer: %s", e.Node, finding.ReasonOr(from[0].Err))
+		return
+	}
+	var values []string
+	c.Verdict = finding.Pass
+	for _, s := range from {
+		b := f.Balance(s, e.Item)
+		values = lists.Including(values, strconv.FormatInt(b, 10))
+		if !e.Holds(float64(b)) {
+			c.Verdict = finding.Fail
+		}
+	}
+	c.Seen = finding.Words("%s", strings.Join(values, ", "))
+	if c.Verdict == finding.Fail {
+		var where []string
+		for _, s := range from {
+			where = append(where, fmt.Sprintf("%s: %d", s.ID, f.Balance(s, e.Item)))
+		}
+		c.Message = finding.Say("item %d on %s, want %s", e.Item, strings.Join(where, ", "), e.Expected)
+	}
+}
+
+// mostAdvanced returns the reachable replicas with the highest applied index.
+func mostAdvanced(nodes []*record.Node) []*record.Node {
+	var out []*record.Node
+	for _, s := range nodes {
+		switch {
+		case !indexed.Usable(s):
+		case len(out) == 0 || s.AppliedIndex > out[0].AppliedIndex:
+			out = []*record.Node{s}
+		case s.AppliedIndex == out[0].AppliedIndex:
+			out = append(out, s)
+		}
+	}
+	return out
+}
+
+// expectCalls checks the outcome or value of every call that the target names.
+func (f *rowCheck) expectCalls(e *testset.Expectation, c *finding.Finding) {
+	var seen []string
+	c.Verdict = finding.Pass
+	bad := 0
+	for _, at := range f.callsOf(e) {
+		verdict, actual, message := f.checkCall(e, at)
+		if !slices.Contains(seen, actual) && len(seen) <= finding.MaxListed {
+			seen = append(seen, actual)
+		}
+		if verdict != finding.Pass {
+			bad++
+		}
+		if finding.MoreSevere(c.Verdict, verdict) != c.Verdict {
+			c.Message = message
+		}
+		c.Verdict = finding.MoreSevere(c.Verdict, verdict)
+	}
+	if len(seen) > finding.MaxListed {
+		seen[finding.MaxListed] = "…"
+	}
+	c.Seen = finding.Words("%s", strings.Join(seen, ", "))
+	if bad > 1 {
+		c.Add("; and %d more", bad-1)
+	}
+	if seen == nil {
+		c.Unknown("no call of the set matches %q", e.Target)
+	}
+}
+
+// checkCall compares the call at a position with a row.
+func (f *rowCheck) checkCall(e *testset.Expectation, at int) (v finding.Verdict, actual string, message finding.Phrase) {
+	call := &f.Set.Calls[at]
+	actual = string(call.Outcome)
+	where := finding.Say("line %d: %s", call.Command.Line, call.Command.Text)
+	if e.Check == testset.CheckValue && call.Outcome == outcome.Value {
+		actual = strconv.FormatInt(call.Value, 10)
+		if e.Holds(float64(call.Value)) {
+			return finding.Pass, actual, nil
+		}
+		return finding.Fail, actual, finding.Say("%s read %s, want %s", where, actual, e.Expected)
+	}
+	if e.Check == testset.CheckOutcome && slices.ContainsFunc(f.meanings(e, at), e.HoldsOutcome) {
+		return finding.Pass, actual, nil
+	}
+	message = finding.Say("%s: %s, want %s%s", where, actual, e.Expected, finding.InBrackets(call.Message))
+	if !call.Outcome.Definite() {
+		return finding.Unknown, actual, message
+	}
+	return finding.Fail, actual, message
+}
+
+// meanings returns the outcomes that the answer to a call stands for. A row that names the answer takes it at its
+// word. Otherwise an unknown outcome is what the final balances show, and a refusal without a reason has those that
+// the set gives it. A row and its negation thus get the same list.
+func (f *rowCheck) meanings(e *testset.Expectation, at int) []outcome.Outcome {
+	call := &f.Set.Calls[at]
+	o := f.OutcomeOf(call)
+	named := slices.ContainsFunc(e.Conditions, func(c testset.Condition) bool { return c.Outcome == call.Outcome })
+	withoutReason := o == outcome.Failed || f.Course() && o == outcome.Aborted
+	switch {
+	case named:
+		return []outcome.Outcome{call.Outcome}
+	case !o.Definite():
+		return nil
+	case !withoutReason:
+		return []outcome.Outcome{o}
+	case f.Strict != nil && at < len(f.Command):
+		if reasons := lists.Filtered(f.Strict.Commands[f.Command[at]].Outcomes, outcome.Outcome.WithoutEffect); len(reasons) > 0 {
+			return reasons
+		}
+	}
+	return []outcome.Outcome{outcome.Failed}
+}
+
+// expectLatency checks a latency statistic, in microseconds.
+func (f *rowCheck) expectLatency(e *testset.Expectation, c *finding.Finding) {
+	calls := speed.Measure(*f.Set).Of(e.Target)
+	l := calls.Latency()
+	if l.Count == 0 {
+		c.Unknown("the set has no such call, so there is no latency")
+		return
+	}
+	us, atLeast := calls.Statistic(e.Check)
+	kind := cmp.Or(e.Target, "all kinds")
+	shown := (time.Duration(us) * time.Microsecond).String()
+	if !atLeast {
+		compareNumber(c, e, us, shown, e.Check+" latency (%s): %s, want %s", kind)
+		return
+	}
+	// The true value lies between the time that was waited and never.
+	c.Seen = finding.Words(">%s", shown)
+	c.Message = finding.Say("%s latency (%s): more than %s, since %d of %d calls had no answer; want %s", e.Check, kind, shown, l.Unanswered, l.Count, e.Expected)
+	switch soonest, never := e.Holds(us), e.Holds(math.Inf(1)); {
+	case soonest && never:
+		c.Verdict, c.Message = finding.Pass, nil
+	case soonest || never:
+		c.Verdict = finding.Unknown
+		c.Add("; a longer --deadline would decide it")
+	default:
+		c.Verdict = finding.Fail
+	}
+}
+
+// callsOf returns the positions of the calls that an expectation of outcomes or values
+// refers to. The indexes avoid a scan of all calls for each of possibly thousands of
+// rows.
+func (f *rowCheck) callsOf(e *testset.Expectation) []int {
+	if f.byText == nil {
+		f.byText, f.byLine = map[string][]int{}, map[int][]int{}
+		for i := range f.Set.Calls {
+			c := &f.Set.Calls[i].Command
+			f.byText[c.Text], f.byLine[c.Line] = append(f.byText[c.Text], i), append(f.byLine[c.Line], i)
+		}
+	}
+	var candidates []int
+	switch {
+	case e.TargetAll:
+		for i := range f.Set.Calls {
+			candidates = append(candidates, i)
+		}
+	case e.TargetLine > 0:
+		candidates = f.byLine[e.TargetLine]
+	default:
+		candidates = f.byText[e.Target]
+	}
+	return slices.DeleteFunc(slices.Clone(candidates), func(i int) bool { return !e.Matches(f.Set.Calls[i].Command) })
+}

@@ -1,0 +1,252 @@
+package finding
+
+import (
+	"cmp"
+	"slices"
+
+	"paxbank/client/outcome"
+	"paxbank/client/record"
+	"paxbank/client/testset"
+)
+
+// Finding is the result of one check. Verdict, points and causes follow from its fields; its
+// wording is only for text.go.
+type Finding struct {
+	Kind    Kind
+	Verdict Verdict
+
+	// What was checked. Each kind sets those that apply to it.
+	Item      int64
+	Node      string
+	cluster   string
+	Command   *testset.Command
+	Row       *testset.Expectation
+	Problem   *record.Problem
+	Violation *outcome.Violation
+	Leftover  Leftover
+
+	Wanted, Seen Value
+	Items        []int64       // of a group without a witness
+	Nodes        []string      // that differ from what is wanted, or from each other
+	Balances     []NodeBalance // the wrong ones of item
+	Transfers    []int         // the positions of those that are certainly to blame for a group without a witness
+	Lines        []int         // of the test set, the most likely cause first
+	// Omitted is the number of findings that this one stands for, at the end of a long list.
+	Omitted int
+	// Behind: a node shows a state that its cluster had, but an earlier one than it must have.
+	Behind bool
+	// Remark: it passed, and is still worth reading.
+	Remark bool
+	// Excused: it is a row that the bank did not meet, and that earns its points.
+	Excused bool
+
+	Wording
+}
+
+// Kind says what a finding has checked. The table in text.go has its names in reports.
+type Kind int
+
+const (
+	// The set as a whole.
+	KindNotRun Kind = iota
+	KindProblem
+	KindUnfinished
+	KindUnusable
+	KindDescription
+	KindNotComparable
+	KindRules
+	KindSituation
+
+	// Invariants.
+	KindProcess
+	KindContract
+	KindReplication
+	KindReachable
+	KindResolved
+	KindBalance
+	KindTotal
+	KindAgreement
+	KindOverdraft
+	KindCleanEnd
+	KindAuditRead
+	KindAuditUnanswered
+	KindCounters
+	KindSerialisable
+	KindProgress
+	KindState
+
+	// Items that move.
+	KindOneOwner
+	KindPlan
+	KindPlanWorth
+	KindPlanEven
+	KindMoveRefused
+	KindNoShards
+
+	// Predictions, and rows of the expected file.
+	KindOutcome
+	KindValue
+	KindNodeBalance
+	KindLevels
+	KindFewCommitted
+	KindStuck
+	KindRow
+
+	// The search for a witness, and the reasons why a group of items has none.
+	KindWitness
+	KindReplicasDiffer
+	KindWrongTotal
+	KindWrongBalances
+	KindWrongLag
+	KindWrongAnswer
+	KindWithoutMajority
+	KindWithoutReason
+)
+
+func (k Kind) aboutMoves() bool   { return KindOneOwner <= k && k <= KindNoShards }
+func (k Kind) AboutWitness() bool { return k >= KindWitness }
+
+// Invariant reports whether no right bank fails such a check, however slow it is or far it lags.
+// A failure costs all points of the set.
+func (k Kind) Invariant() bool { return kinds[k].source == SourceInvariant }
+
+// Leftover is a counter of Status that an idle bank has at 0.
+type Leftover int
+
+const (
+	LeftUndoRecords Leftover = iota + 1
+	LeftPrepared
+	LeftDecided
+	LeftLocks
+)
+
+// Value is what was wanted or seen: a number, an outcome, or something that only words describe.
+type Value struct {
+	number   int64
+	isNumber bool
+	Outcome  outcome.Outcome
+	Words    Phrase
+}
+
+func Number[T int | int64](n T) Value        { return Value{number: int64(n), isNumber: true} }
+func Answered(o outcome.Outcome) Value       { return Value{Outcome: o} }
+func Words(format string, args ...any) Value { return Value{Words: Say(format, args...)} }
+
+// New returns a finding with its message.
+func New(k Kind, verdict Verdict, wanted, seen Value, format string, args ...any) Finding {
+	return Finding{Kind: k, Verdict: verdict, Wanted: wanted, Seen: seen, Wording: Wording{Message: Say(format, args...)}}
+}
+
+func (f Finding) OnItem(item int64) Finding   { f.Item = item; return f }
+func (f Finding) OnNode(id string) Finding    { f.Node = id; return f }
+func (f Finding) OnCluster(id string) Finding { f.cluster = id; return f }
+
+func (f Finding) OnCommand(c *testset.Command) Finding {
+	f.Command, f.Lines = c, []int{c.Line}
+	return f
+}
+
+// Unknown withdraws the verdict, and says why.
+func (f *Finding) Unknown(format string, args ...any) {
+	f.Verdict, f.Message, f.Quote = Unknown, Say(format, args...), Quote{}
+}
+
+// Excuse makes a failure unknown, because a problem of the run may be its reason.
+func (f *Finding) Excuse(p *record.Problem) {
+	f.Verdict = Unknown
+	f.Add("; but the set was not run as written: %s", p.Text)
+}
+
+// Subject identifies what a finding is about, whatever it found.
+type Subject struct {
+	kind          Kind
+	item          int64
+	line          int
+	node, cluster string
+	leftover      Leftover
+	omitted       bool
+	input         [2]string // the words of a row, problem or violation, as the judge got them
+}
+
+func (f *Finding) Subject() Subject {
+	s := Subject{kind: f.Kind, item: f.Item, node: f.Node, cluster: f.cluster, leftover: f.Leftover, omitted: f.Omitted > 0}
+	if f.Kind == KindValue { // which of both depends on the answer
+		s.kind = KindOutcome
+	}
+	switch {
+	case f.Row != nil:
+		s.input = [2]string{f.Row.Check, f.Row.Target}
+	case f.Problem != nil:
+		s.input[0] = f.Problem.Text
+	case f.Violation != nil:
+		s.input = [2]string{f.Violation.Call, f.Violation.Node}
+	case f.Command != nil:
+		s.line = f.Command.Line
+	case len(f.Items) > 0:
+		s.item = f.Items[0]
+	}
+	return s
+}
+
+func Fails(f Finding) bool { return f.Verdict == Fail }
+
+// VerdictOf returns the most severe verdict of some findings.
+func VerdictOf(list []Finding) Verdict {
+	verdict := Pass
+	for i := range list {
+		verdict = MoreSevere(verdict, list[i].Verdict)
+	}
+	return verdict
+}
+
+// MaxListed limits how many findings of one kind are reported individually.
+const MaxListed = 20
+
+// Limited returns the first MaxListed findings of a kind, the most severe first, and one
+// with the number of the others.
+func Limited(list []Finding, what string) []Finding {
+	slices.SortStableFunc(list, func(a, b Finding) int { return cmp.Compare(severity(a.Verdict), severity(b.Verdict)) })
+	if len(list) <= MaxListed {
+		return list
+	}
+	next, n := &list[MaxListed], len(list)-MaxListed
+	more := New(next.Kind, next.Verdict, Value{}, Number(n), "%d more %s", n, what)
+	more.Omitted = n
+	return append(slices.Clip(list[:MaxListed]), more)
+}
+
+// fundamental are the invariants whose failure explains other failures, most fundamental
+// first. If a process exited or violated the protocol, later checks fail as a consequence;
+// so do later outcomes if money appeared from nowhere.
+var fundamental = []Kind{KindProcess, KindContract, KindReplication, KindOverdraft, KindCleanEnd, KindOneOwner, KindAgreement, KindBalance, KindTotal, KindAuditRead}
+
+// Arrange sorts findings for reading: failed ones first, causes before consequences,
+// then unknown ones, then the rest. Those of equal rank keep the order of the test set.
+func Arrange(list []Finding) {
+	slices.SortStableFunc(list, func(a, b Finding) int {
+		return cmp.Or(cmp.Compare(severity(a.Verdict), severity(b.Verdict)), cmp.Compare(a.rank(), b.rank()))
+	})
+}
+
+func (f *Finding) rank() int {
+	k := f.Kind
+	switch {
+	case f.Verdict == Pass:
+		return 0
+	case k.aboutMoves():
+		k = KindOneOwner
+	case k == KindAuditUnanswered:
+		k = KindAuditRead
+	}
+	switch at := slices.Index(fundamental, k); {
+	case at >= 0:
+		return at
+	case k.AboutWitness(): // a single wrong balance is easier to follow
+		return len(fundamental) + 2
+	case k.Invariant(): // a history without a serial order is always a consequence
+		return len(fundamental)
+	case k == KindRow:
+		return len(fundamental) + 3
+	}
+	return len(fundamental) + 1
+}

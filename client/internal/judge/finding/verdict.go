@@ -1,0 +1,143 @@
+package finding
+
+import (
+	"math"
+
+	"paxbank/client/record"
+)
+
+// Verdict of a check, a set or a run.
+type Verdict string
+
+// The verdicts.
+const (
+	Pass    Verdict = "pass"
+	Fail    Verdict = "fail"
+	Unknown Verdict = "unknown"
+)
+
+// Where a check comes from.
+const (
+	SourceOracle    = "oracle"
+	SourceExpected  = "expected"
+	SourceInvariant = "invariant"
+)
+
+// Check is the result of one check. The JSON names are those of summary.json.
+type Check struct {
+	Source   string  `json:"source"`
+	Check    string  `json:"check"`
+	Target   string  `json:"target"`
+	Expected string  `json:"expected"`
+	Actual   string  `json:"actual"`
+	Verdict  Verdict `json:"verdict"`
+	Points   float64 `json:"points"`
+	Message  string  `json:"message"`
+	// The following fields repeat parts of Message for programs. They are absent where
+	// they do not apply. Rule is the rule of the protocol that was broken.
+	Rule string `json:"rule,omitempty"`
+	// Lines of the test set that the check refers to, the most likely cause first.
+	Lines []int `json:"lines,omitempty"`
+	// ExpectedLine is the line of the row in the expected file.
+	ExpectedLine int `json:"expected_line,omitempty"`
+	// Nodes that differ from the expected state or from each other.
+	Nodes []string `json:"nodes,omitempty"`
+	// Item is the one that the check is about, and Balances are its wrong ones.
+	Item     int64         `json:"item,omitempty"`
+	Balances []NodeBalance `json:"balances,omitempty"`
+	// Items are those of a group without a witness.
+	Items []int64 `json:"items,omitempty"`
+	// FirstDifference is "want X, got Y" at the first point of difference: an outcome,
+	// the first divergent replica and log index, or the first item.
+	FirstDifference string `json:"first_difference,omitempty"`
+	// Printed is the line of a console's output that Message quotes.
+	Printed string `json:"printed,omitempty"`
+	// Remark marks a check that passed and whose Message is still worth reading.
+	Remark bool `json:"remark,omitempty"`
+	// Excused marks a row of the expected file that the bank did not meet, and that passes since both are right.
+	Excused bool `json:"excused,omitempty"`
+}
+
+// NodeBalance is a wrong balance on one node.
+type NodeBalance struct {
+	Node string `json:"node,omitempty"` // "" if a console does not name it
+	Got  int64  `json:"got"`
+	Want string `json:"want"` // such as "7", or several that would be right
+}
+
+// SetVerdict is the verdict of one set, with its checks.
+type SetVerdict struct {
+	Set             int
+	Skipped         bool
+	Verdict         Verdict
+	Score, MaxScore float64
+	Checks          []Check
+	// Causes explain the checks that did not pass, the most important first.
+	Causes []Cause
+	// NotJudged is what the verdict does not cover.
+	NotJudged []Gap
+	// Conduct is what a console has shown up to the end of this set, or nil.
+	Conduct *record.Conduct `json:"-"`
+}
+
+// Cause is one mistake that explains checks of a set. The JSON names are those of
+// summary.json.
+type Cause struct {
+	// Name identifies a known mistake, such as "not-paid-back", for programs and links.
+	Name string `json:"name"`
+	// Title names the mistake in one sentence for a student, without items or lines:
+	// "after an abort the sender does not get its money back". It never quotes a program or a test set.
+	Title string `json:"title"`
+	// Line and Command are where it shows first; Line is 0 if it belongs to no command.
+	Line    int    `json:"line,omitempty"`
+	Command string `json:"command,omitempty"`
+	// Evidence is what was seen there, in one line: "aborted, but item 1001 is 6
+	// on n1 n2 n3, want 10".
+	Evidence string `json:"evidence"`
+	// Suspects are the names of the mistakes that would explain it, if the record does not show which one was
+	// made. Title then only says what was seen, and Evidence ends with their sentences.
+	Suspects []string `json:"suspects,omitempty"`
+	// Rule is what the protocol demands.
+	Rule  string   `json:"rule,omitempty"`
+	Nodes []string `json:"nodes,omitempty"`
+	Items []int64  `json:"items,omitempty"`
+	// Checks are the positions in SetVerdict.Checks of the checks that this mistake
+	// explains, the one that shows it best first.
+	Checks []int `json:"checks,omitempty"`
+	// Consequences is how many of Checks pass once the mistake is taken out of the record. Others are only
+	// listed with it.
+	Consequences int `json:"consequences,omitempty"`
+}
+
+// RunVerdict is the verdict of a run: fail if any set failed, else unknown if any set is
+// unknown, else pass.
+type RunVerdict struct {
+	Verdict         Verdict
+	Score, MaxScore float64
+	Sets            []SetVerdict
+	NotJudged       []Gap // of all sets
+}
+
+// MoreSevere returns the more severe of two verdicts: fail > unknown > pass.
+func MoreSevere(a, b Verdict) Verdict {
+	if a == Fail || b == Fail {
+		return Fail
+	}
+	if a == Unknown || b == Unknown {
+		return Unknown
+	}
+	return Pass
+}
+
+func severity(v Verdict) int {
+	switch v {
+	case Fail:
+		return 0
+	case Unknown:
+		return 1
+	}
+	return 2
+}
+
+// RoundPoints removes the rounding errors of adding fractions such as 0.1.
+func RoundPoints(points float64) float64 { return math.Round(points*1e6) / 1e6 }

@@ -1,0 +1,2 @@
+// Package indexed answers the questions about the record of a set that checks and causes share. It decides nothing.
+package indexed

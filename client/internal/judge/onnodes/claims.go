@@ -1,0 +1,101 @@
+package onnodes
+
+import (
+	"slices"
+	"strings"
+
+	"paxbank/client/internal/judge/finding"
+	"paxbank/client/outcome"
+	"paxbank/client/record"
+)
+
+// claims checks that reads return the balances that nodes report (PrintDB). At the end
+// of a set the runner reads a sample of items like any other client. The value read, the
+// reported balance and the committed transfers must agree.
+func (f *Facts) claims() []finding.Finding {
+	var off []finding.Finding
+	agree, unanswered := 0, 0
+	var first *record.AuditRead
+	for i := range f.Set.Audit {
+		a := &f.Set.Audit[i]
+		c, ok := f.Cluster(a.Item)
+		if !ok || f.Best[c] == nil || slices.Contains(f.Late, a.Node) {
+			continue
+		}
+		if a.Outcome != outcome.Value {
+			// A read waits while its item is locked for another cluster, so it may time
+			// out.
+			if f.Best[c].Prepared == 0 && f.Best[c].Locks == 0 {
+				if unanswered++; first == nil {
+					first = a
+				}
+			}
+			continue
+		}
+		if check := f.compareRead(c, a, f.Set.StartBalance(a.Item)+f.accounts.want[a.Item]); check != nil {
+			off = append(off, *check)
+		} else {
+			agree++
+		}
+	}
+	if unanswered > 0 {
+		off = append(off, finding.New(finding.KindAuditUnanswered, finding.Unknown, finding.Words("answered"), finding.Words("no answer"),
+			"reads without an answer at the end of the set, although their clusters have a quorum: %d; the first is of item %d: %s", unanswered, first.Item, finding.ReasonOr(first.Message)).Titled("reads"))
+	}
+	off = finding.Limited(off, "items where reads differ from the reported balance")
+	if agree > 0 && len(off) == 0 {
+		off = append(off, finding.New(finding.KindAuditRead, finding.Pass, finding.Words("what reads return"), finding.Words("the same for %d items", agree), "").Titled("nodes"))
+	}
+	return off
+}
+
+// compareRead compares one read with the balances that the live replicas of its cluster
+// report, and with sum, the balance that follows from the committed transfers. It
+// returns nil if they agree.
+func (f *Facts) compareRead(c int, a *record.AuditRead, sum int64) *finding.Finding {
+	if !f.doubt[c].complete {
+		return nil // the balances may contain undecided transfers
+	}
+	var wrong, right []string
+	reported := int64(0)
+	for _, s := range f.Responsive(c) {
+		if s.AppliedIndex != f.Best[c].AppliedIndex {
+			continue // reported by the agreement check
+		}
+		b := f.Balance(s, a.Item) - f.doubt[c].delta[a.Item]
+		if b == a.Value {
+			right = append(right, s.ID)
+			continue
+		}
+		if wrong == nil || b == reported { // a third balance is reported by the agreement check
+			wrong, reported = append(wrong, s.ID), b
+		}
+	}
+	if len(wrong) == 0 {
+		return nil // if both are wrong, the balance check reports it
+	}
+	check := finding.New(finding.KindAuditRead, finding.Fail, finding.Number(a.Value), finding.Number(reported),
+		"item %d: a read answered by %s returned %d, but the balance on %s is %d", a.Item, a.Node, a.Value, strings.Join(wrong, ","), reported).OnItem(a.Item)
+	check.Nodes, check.Difference = wrong, finding.Say("%s, item %d: want %d as read, got %d", wrong[0], a.Item, a.Value, reported)
+	switch sum {
+	case a.Value:
+		check.Add(", and committed transfers give %d: the balance reported by %s is wrong", sum, strings.Join(wrong, ","))
+	case reported:
+		check.Nodes, check.Wanted, check.Seen = []string{a.Node}, finding.Number(reported), finding.Number(a.Value)
+		check.Difference = finding.Say("%s, read of item %d: want %d, got %d", a.Node, a.Item, reported, a.Value)
+		check.Add(", and committed transfers give %d: the read answered by %s is wrong", sum, a.Node)
+	default:
+		check.Difference = finding.Say("%s, item %d: want %d, got %d, and %s read %d", wrong[0], a.Item, sum, reported, a.Node, a.Value)
+		check.Wanted = finding.Number(sum)
+		check.Add(", and committed transfers give %d: both are wrong", sum)
+	}
+	if len(right) > 0 {
+		check.Add(" (%s: same value as the read)", strings.Join(right, ","))
+	}
+	check.Rule = "a replica serves what it has applied"
+	if len(f.Unknowns)+len(f.Set.Carried) > 0 || f.Excuse(c, f.Best[c]) != nil {
+		check.Verdict = finding.Unknown
+		check.Add("; but some transfers were still undecided when it was read")
+	}
+	return &check
+}

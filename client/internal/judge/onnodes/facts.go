@@ -1,0 +1,281 @@
+package onnodes
+
+import (
+	"maps"
+	"math"
+	"slices"
+
+	"paxbank/client/internal/judge/finding"
+	"paxbank/client/internal/judge/indexed"
+	"paxbank/client/internal/judge/lists"
+	"paxbank/client/oracle"
+	"paxbank/client/outcome"
+	"paxbank/client/record"
+	"paxbank/client/testset"
+	"paxbank/internal/history"
+)
+
+// Facts are what follows from the index for a set that ran on nodes, and what several checks need.
+type Facts struct {
+	*indexed.Index
+	Late    []string       // live nodes that may lag: they came back, and nothing was committed since
+	commits oracle.Commits // nil if no node came back
+	Quorum  []bool         // by cluster: a majority is live at the end, and reaches each other
+	// available reports for each cluster whether a majority of its replicas answered. A
+	// cluster has a quorum by the test set, yet is not available, if nodes failed
+	// unexpectedly.
+	available []bool
+	// Best is, by cluster with a quorum, the live and reachable replica with the highest
+	// applied index; nil if none answered.
+	Best []*record.Node
+	// doubt has, by cluster, the transfers that best has prepared and not decided.
+	doubt []doubt
+	// Unknowns are the transfers with an unknown outcome.
+	Unknowns []*record.Call
+	// Predicted is the oracle's prediction for the set; nil before the oracle ran, and
+	// if the record cannot be compared with it. Open has the positions of the commands
+	// that reached their deadline. Strict is the prediction without any open command.
+	Predicted *wanted
+	Open      map[int]bool
+	Strict    *oracle.Expectation
+	// Fair is the prediction with only those commands open that nobody could answer in
+	// time, since a cluster had no quorum.
+	Fair *oracle.Expectation
+	// accounts has the balances compared with the committed transfers, and settled the
+	// outcomes of unknown transfers that follow from them.
+	accounts accounts
+	Settled  map[*record.Call]outcome.Outcome
+	// logged has the places of transfers in the logs; hint builds it on first use.
+	logged map[indexed.Request]history.Hint
+	// serial is the result of serialisable, once that is known.
+	serial *finding.Finding
+	// historyBudget limits the search for a serial order.
+	historyBudget int
+	// items and progressed are namedItems and progression, computed on first use.
+	items      func() []int64
+	progressed func() *progression
+}
+
+// doubt describes the prepared transfers of a replica. They change its balances and may
+// still be undone.
+type doubt struct {
+	rows []record.LogRow
+	// delta is the change of each item's balance by these rows.
+	delta    map[int64]int64
+	Requests map[indexed.Request]bool
+	// complete: the log shows as many prepared transfers as the node reports.
+	complete bool
+}
+
+func Gather(set *record.Set) *Facts {
+	f := &Facts{Index: indexed.New(set)}
+	f.items, f.progressed = lists.Lazy(f.namedItems), lists.Lazy(func() *progression { return follow(f.Index) })
+	f.Late = append(f.cameBack(), f.starved()...)
+	n := len(f.Top.Clusters)
+	f.Quorum, f.available = make([]bool, n), make([]bool, n)
+	f.Best, f.doubt = make([]*record.Node, n), make([]doubt, n)
+	for c := range f.Top.Clusters {
+		f.Quorum[c] = slices.Contains(set.QuorumAtEnd, f.Top.Clusters[c].ID)
+	}
+	for _, item := range f.Owners.Moved() {
+		f.locate(item)
+	}
+	for c := range f.Nodes {
+		answered := lists.Count(f.Nodes[c], func(s *record.Node) bool { return slices.Contains(set.LiveAtEnd, s.ID) && indexed.Usable(s) })
+		f.available[c] = f.Quorum[c] && answered > len(f.Top.Clusters[c].Nodes)/2
+		for _, s := range f.Nodes[c] {
+			if f.Quorum[c] && f.isLive(s) && indexed.Usable(s) && (f.Best[c] == nil || s.AppliedIndex > f.Best[c].AppliedIndex) {
+				f.Best[c] = s
+			}
+		}
+		if f.Best[c] != nil {
+			f.doubt[c] = InDoubt(f.Best[c])
+		}
+	}
+	for i := range set.Calls {
+		c := &set.Calls[i]
+		if c.Command.Kind == testset.Transfer && !c.Outcome.Definite() {
+			f.Unknowns = append(f.Unknowns, c)
+		}
+	}
+	f.accounts = f.reckon()
+	f.settle()
+	return f
+}
+
+// settle determines the outcomes of unknown transfers from the final balances: each was
+// applied on both sides or on neither. Nothing is settled if no choice explains the balances.
+func (f *Facts) settle() {
+	f.Settled = map[*record.Call]outcome.Outcome{}
+	if f.accounts.explained.verdict != finding.Pass {
+		return
+	}
+	for _, c := range f.Unknowns {
+		f.Settled[c] = outcome.Failed
+	}
+	for _, p := range f.accounts.explained.applied {
+		if _, ours := f.Settled[p.call]; ours { // and not of an earlier set
+			f.Settled[p.call] = outcome.Committed
+		}
+	}
+}
+
+// OutcomeOf returns the outcome of a call, and for a transfer without a known one what the
+// final balances show: Committed, or Failed if it did not happen. A read without an answer
+// has failed.
+func (f *Facts) OutcomeOf(c *record.Call) outcome.Outcome {
+	if o, ok := f.Settled[c]; ok {
+		return o
+	}
+	if c.Kind == "read" && !c.Outcome.Definite() {
+		return outcome.Failed
+	}
+	return c.Outcome
+}
+
+// AllowsCall reports whether a prediction allows what the i-th command came to, at the node that
+// answered.
+func (f *Facts) AllowsCall(e *oracle.Expectation, i int, c *record.Call) bool {
+	if at, known := e.At(i, c.Node); known && c.Outcome == outcome.Value && !at.Contains(c.Value) {
+		return false
+	}
+	return f.permits(&e.Commands[i], c)
+}
+
+// permits reports whether a prediction allows what a call came to. With Course semantics,
+// aborted stands for any outcome without effect.
+func (f *Facts) permits(x *oracle.Expected, c *record.Call) bool {
+	o := f.OutcomeOf(c)
+	return x.Allows(o, c.Value) || f.Course() && o == outcome.Aborted && x.Allows(outcome.Failed, 0)
+}
+
+// carried returns the changes that transfers of earlier sets may still make to single
+// items. Each side of such a transfer may be applied or undone during this set.
+func (f *Facts) carried() (list []carriedChange) {
+	for i := range f.Set.Carried {
+		c := &f.Set.Carried[i]
+		for _, item := range c.Command.Items() {
+			list = append(list, carriedChange{c, item, c.Command.Amount}, carriedChange{c, item, -c.Command.Amount})
+		}
+	}
+	return list
+}
+
+// carriedChange is one such change.
+type carriedChange struct {
+	call         *record.Call
+	item, change int64
+}
+
+// possibleStart returns the possible initial balances of the items that carried
+// transfers may change.
+func (f *Facts) possibleStart() map[int64]oracle.Values {
+	may := map[int64]oracle.Values{}
+	for _, x := range f.carried() {
+		v, known := may[x.item]
+		if !known {
+			v = oracle.Values{Lo: f.Set.StartBalance(x.item), Hi: f.Set.StartBalance(x.item)}
+		}
+		v.Lo = max(v.Lo+min(x.change, 0), 0)
+		if most := v.Hi + max(x.change, 0); most >= v.Hi {
+			v.Hi = most
+		} else {
+			v.Hi = math.MaxInt64
+		}
+		may[x.item] = v
+	}
+	return may
+}
+
+// isLive reports whether a node is live at the end and must have all that its cluster has
+// committed.
+func (f *Facts) isLive(s *record.Node) bool {
+	return f.Reached(s.ID) && !slices.Contains(f.Late, s.ID)
+}
+
+// reaches reports whether transfers between two clusters can end: both are available, and no
+// link between them is cut.
+func (f *Facts) reaches(own, other int) bool {
+	return f.available[other] && !f.Cuts.Apart(&f.Top.Clusters[own], &f.Top.Clusters[other])
+}
+
+func (f *Facts) reachesAll(own int) bool {
+	for other := range f.available {
+		if !f.reaches(own, other) {
+			return false
+		}
+	}
+	return true
+}
+
+// Responsive returns the live replicas of a cluster that answered.
+func (f *Facts) Responsive(c int) []*record.Node {
+	return lists.Filtered(f.Nodes[c], func(s *record.Node) bool { return f.isLive(s) && indexed.Usable(s) })
+}
+
+// locate finds out which cluster has an item at the end after a move of unknown outcome: the only
+// one whose live nodes list it.
+func (f *Facts) locate(item int64) {
+	places := slices.DeleteFunc(slices.Clone(f.Owners.AtEnd(item)), func(c int) bool {
+		return !slices.ContainsFunc(f.Responsive(c), func(s *record.Node) bool { _, listed := s.Balances[item]; return listed })
+	})
+	if len(places) == 1 {
+		f.Owners.Seen(item, places[0])
+	}
+}
+
+// InDoubt finds the prepared transfers of a replica: (seq, P) was applied with effect
+// and neither (seq, C) nor (seq, A) has been applied.
+func InDoubt(s *record.Node) doubt {
+	d := doubt{delta: map[int64]int64{}, Requests: map[indexed.Request]bool{}}
+	decided := map[uint64]bool{}
+	for i := range s.Log {
+		if r := &s.Log[i]; r.Status == "E" && effective(r.Effect) && (r.Phase == "C" || r.Phase == "A") {
+			decided[r.Seq] = true
+		}
+	}
+	for i := range s.Log {
+		r := &s.Log[i]
+		if r.Phase != "P" || r.Status != "E" || decided[r.Seq] || !effective(r.Effect) {
+			continue
+		}
+		d.rows = append(d.rows, *r)
+		d.Requests[indexed.Request{Client: r.ClientID, Timestamp: r.Timestamp}] = true
+		if r.Role == "coordinator" {
+			d.delta[r.From] -= r.Amount
+		} else {
+			d.delta[r.To] += r.Amount
+		}
+	}
+	d.complete = len(d.rows) == s.Prepared
+	return d
+}
+
+// Prepared returns the prepare entries in the log of a node that are neither committed
+// nor aborted. Their changes are part of its balances.
+func Prepared(n *record.Node) []record.LogRow { return InDoubt(n).rows }
+
+// effective reports whether an executed entry changed the state. Refused and void
+// entries do not. An entry without a reported effect is taken as applied.
+func effective(effect string) bool {
+	return effect == "applied" || effect == "prepared" || effect == ""
+}
+
+// namedItems returns all items that occur in calls or on replicas, ascending.
+func (f *Facts) namedItems() []int64 {
+	seen := map[int64]bool{}
+	for i := range f.Set.Calls {
+		if c := &f.Set.Calls[i].Command; f.Set.Calls[i].Kind != "read" {
+			seen[c.From], seen[c.To], seen[c.Item] = true, true, true
+		}
+	}
+	for i := range f.Set.Nodes {
+		for item := range f.Set.Nodes[i].Balances {
+			seen[item] = true
+		}
+	}
+	return slices.DeleteFunc(slices.Sorted(maps.Keys(seen)), func(item int64) bool {
+		_, owned := f.Top.Items.Cluster(item)
+		return !owned
+	})
+}

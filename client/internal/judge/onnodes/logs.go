@@ -1,0 +1,197 @@
+package onnodes
+
+import (
+	"cmp"
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+
+	"paxbank/client/internal/judge/finding"
+	"paxbank/client/internal/judge/indexed"
+	"paxbank/client/outcome"
+	"paxbank/client/record"
+)
+
+// The functions of this file search logs for the reason of a failure that another check
+// found. Implementations need not return a log, so no failure depends on one.
+
+// hasFullLog reports whether a node returned its log from the beginning.
+func hasFullLog(s *record.Node) bool {
+	return s.LogErr == "" && s.CheckpointIndex == 0 && len(s.Log) > 0
+}
+
+// applied reports whether a row is a transfer that s has executed with effect.
+func applied(s *record.Node, r *record.LogRow) bool {
+	return transferRow(r) && (r.Status == "E" || r.Status == "" && r.Index <= s.AppliedIndex) && effective(r.Effect)
+}
+
+func transferRow(r *record.LogRow) bool {
+	return r.IsTransfer() && r.Amount != 0
+}
+
+// traces are the log indexes at which a node applied a change of an item for one
+// request, without undoing it later.
+type traces struct {
+	indexes []uint64
+	Row     *record.LogRow
+	// Prepared: the change is a P without C or A.
+	Prepared bool
+}
+
+// TracesOf groups the changes of an item in the log of s by request.
+func TracesOf(s *record.Node, item int64) map[indexed.Request]*traces {
+	undone, decided := map[uint64]bool{}, map[uint64]bool{}
+	for i := range s.Log {
+		if r := &s.Log[i]; applied(s, r) {
+			undone[r.Seq] = undone[r.Seq] || r.Phase == "A"
+			decided[r.Seq] = decided[r.Seq] || r.Phase == "C"
+		}
+	}
+	out := map[indexed.Request]*traces{}
+	for i := range s.Log {
+		r := &s.Log[i]
+		touches := r.From == item && r.Role != "participant" || r.To == item && r.Role != "coordinator"
+		if !applied(s, r) || !touches || r.Phase == "C" || r.Phase == "A" || r.Phase == "P" && undone[r.Seq] {
+			continue
+		}
+		q := indexed.Request{Client: r.ClientID, Timestamp: r.Timestamp}
+		if out[q] == nil {
+			out[q] = &traces{Row: r}
+		}
+		out[q].indexes = append(out[q].indexes, r.Index)
+		out[q].Prepared = r.Phase == "P" && !decided[r.Seq]
+	}
+	return out
+}
+
+// LogEvidence searches the log of a node for the transfer that explains a wrong balance
+// of an item: one that was applied twice, not at all, or although it did not commit. It
+// returns "" if the log shows no reason, and a text that begins with "; " otherwise.
+func (f *Facts) LogEvidence(s *record.Node, item int64) string {
+	if !hasFullLog(s) {
+		return ""
+	}
+	found := TracesOf(s, item)
+	if _, nameless := found[indexed.Request{}]; nameless {
+		return "" // the rows have no request identity
+	}
+	var parts []string
+	sent := map[indexed.Request]bool{}
+	for i := range f.Set.Calls {
+		c := &f.Set.Calls[i]
+		q := indexed.RequestOf(c)
+		sent[q] = true
+		if c.Kind == "read" || c.Command.From != item && c.Command.To != item || !c.Outcome.Definite() {
+			continue
+		}
+		what := fmt.Sprintf("line %d %s", c.Command.Line, c.Command.Text)
+		t := found[q]
+		switch {
+		case t == nil && c.Outcome == outcome.Committed && f.isLive(s):
+			parts = append(parts, fmt.Sprintf("%s was committed and is not in the log of %s", what, s.ID))
+		case t == nil:
+		case len(t.indexes) > 1:
+			indexes := finding.FirstFew(t.indexes, finding.MaxNamed, func(index uint64) string { return fmt.Sprint(index) })
+			parts = append(parts, fmt.Sprintf("%s was applied %d times on %s, at log indexes %s", what, len(t.indexes), s.ID, indexes))
+		case c.Outcome == outcome.Committed:
+		case t.Row.Phase == "P":
+			state := "was committed there"
+			if t.Prepared {
+				state = "was never undone there"
+			}
+			parts = append(parts, fmt.Sprintf("%s ended as %s, but its P at log index %d of %s %s", what, c.Outcome, t.indexes[0], s.ID, state))
+		default:
+			parts = append(parts, fmt.Sprintf("%s ended as %s, but was applied on %s at log index %d", what, c.Outcome, s.ID, t.indexes[0]))
+		}
+	}
+	if f.Set.StartBalances == nil {
+		for _, q := range slices.SortedFunc(maps.Keys(found), func(a, b indexed.Request) int {
+			return cmp.Compare(found[a].indexes[0], found[b].indexes[0])
+		}) {
+			if t := found[q]; !sent[q] {
+				parts = append(parts, fmt.Sprintf("the log of %s has (%d, %d, %d) at index %d, which no client sent", s.ID, t.Row.From, t.Row.To, t.Row.Amount, t.indexes[0]))
+			}
+		}
+	}
+	if len(parts) > 3 {
+		parts = append(parts[:3], "and more")
+	}
+	if len(parts) == 0 {
+		return ""
+	}
+	return "; " + strings.Join(parts, "; ")
+}
+
+// divergence is the first difference between the logs of a cluster's live replicas.
+type divergence struct {
+	nodes      []string // the replica that differs from the majority, or both if there is none
+	difference string   // with the nodes and the index
+}
+
+// FirstDivergence compares the logs of a cluster's live replicas up to the lowest
+// applied index. It returns false if they agree or if a log is missing.
+func (f *Facts) FirstDivergence(c int) (d divergence, found bool) {
+	replicas := f.Responsive(c)
+	if len(replicas) < 2 {
+		return d, false
+	}
+	from, to := uint64(1), replicas[0].AppliedIndex
+	rows := make([]map[uint64]*record.LogRow, len(replicas))
+	for i, s := range replicas {
+		if s.LogErr != "" || len(s.Log) == 0 {
+			return d, false
+		}
+		from, to = max(from, s.LogStart()+1), min(to, s.AppliedIndex)
+		rows[i] = make(map[uint64]*record.LogRow, len(s.Log))
+		for k := range s.Log {
+			rows[i][s.Log[k].Index] = &s.Log[k]
+		}
+	}
+	for index := from; index <= to; index++ {
+		texts := make([]string, len(replicas))
+		count := map[string]int{}
+		for i := range replicas {
+			texts[i] = entryText(rows[i][index])
+			count[texts[i]]++
+		}
+		if len(count) == 1 {
+			continue
+		}
+		most := texts[0]
+		for _, t := range texts {
+			if count[t] > count[most] {
+				most = t
+			}
+		}
+		odd := slices.IndexFunc(texts, func(t string) bool { return t != most })
+		d.nodes = []string{replicas[odd].ID}
+		d.difference = fmt.Sprintf("%s, log index %d: want %s, got %s", d.nodes[0], index, most, texts[odd])
+		if 2*count[most] <= len(replicas) {
+			d.nodes = append(d.nodes, replicas[slices.Index(texts, most)].ID)
+			d.difference = fmt.Sprintf("log index %d: %s has %s, but %s has %s", index, d.nodes[0], texts[odd], d.nodes[1], most)
+		}
+		return d, true
+	}
+	return d, false
+}
+
+// entryText describes the effect of a log row; it is equal on replicas that agree.
+// Entries that are not transfers count as nothing, since not every node shows them.
+func entryText(r *record.LogRow) string {
+	if r == nil || !transferRow(r) {
+		return "nothing"
+	}
+	text := fmt.Sprintf("(%d, %d, %d)", r.From, r.To, r.Amount)
+	if r.Phase != "" {
+		text = r.Phase + " of " + text
+	}
+	text += fmt.Sprintf(" (seq %d", r.Seq)
+	if r.ClientID != 0 {
+		text += fmt.Sprintf(", request %x/%d", r.ClientID, r.Timestamp)
+	}
+	if r.Effect != "" {
+		text += ", " + r.Effect
+	}
+	return text + ")"
+}

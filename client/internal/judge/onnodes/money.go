@@ -1,0 +1,334 @@
+package onnodes
+
+import (
+	"fmt"
+	"maps"
+	"strings"
+
+	"paxbank/client/internal/judge/finding"
+	"paxbank/client/internal/judge/indexed"
+	"paxbank/client/internal/judge/lists"
+	"paxbank/client/outcome"
+	"paxbank/client/record"
+)
+
+// money checks the balance of every item, the sum of every cluster and the total of the
+// bank against the committed transfers.
+//
+// A committed call counts on both sides. Transfers that a replica has prepared and
+// cannot decide, because the other cluster lost its quorum, are excluded. A transfer
+// with an unknown outcome may have happened or not, but on both sides alike, so there
+// must be one choice of such transfers that explains every item. Transfers of earlier
+// sets may have been applied on one side already before this set.
+func (f *Facts) money() []finding.Finding {
+	a := &f.accounts
+	if a.explained.verdict != finding.Pass && f.onlyUndecided(a.off) {
+		return f.itemChecks(a.want, nil, reconciliation{verdict: finding.Pass})
+	}
+	out := f.itemChecks(a.want, a.off, a.explained)
+	return append(out, f.sums(maps.Clone(a.want), a.got, a.explained)...)
+}
+
+// accounts has the changes of all items during the set.
+type accounts struct {
+	want map[int64]int64 // by committed calls
+	got  map[int64]int64 // the actual ones, on clusters that answered
+	off  []int64         // items for which they differ
+	// explained is the search for unknown transfers that explain the differences.
+	explained reconciliation
+}
+
+func (f *Facts) reckon() accounts {
+	a := accounts{want: map[int64]int64{}, got: map[int64]int64{}}
+	for i := range f.Set.Calls {
+		if c := &f.Set.Calls[i]; c.Kind != "read" && c.Outcome == outcome.Committed {
+			f.addEffect(a.want, c)
+		}
+	}
+	for _, item := range f.items() {
+		c, _ := f.Cluster(item)
+		if f.Best[c] == nil {
+			continue
+		}
+		a.got[item] = f.Balance(f.Best[c], item) - f.doubt[c].delta[item] - f.Set.StartBalance(item)
+		if a.got[item] != a.want[item] {
+			a.off = append(a.off, item)
+		}
+	}
+	a.explained = f.explain(a.want, a.got, a.off)
+	return a
+}
+
+// addEffect adds the effect of a committed call to its items. A side that is still
+// prepared is omitted: its cluster has not decided yet.
+func (f *Facts) addEffect(sum map[int64]int64, c *record.Call) {
+	if i, ok := f.Cluster(c.Command.From); ok && !f.doubt[i].Requests[indexed.RequestOf(c)] {
+		sum[c.Command.From] -= c.Command.Amount
+	}
+	if i, ok := f.Cluster(c.Command.To); ok && !f.doubt[i].Requests[indexed.RequestOf(c)] {
+		sum[c.Command.To] += c.Command.Amount
+	}
+}
+
+// explanation is the result of the search for a choice of unknown transfers.
+type reconciliation struct {
+	verdict finding.Verdict // Pass: some choice explains every item; Fail: none does
+	// applied are the unknown transfers that the choice takes as committed.
+	applied []choice
+	cause   string // why the verdict is Unknown
+	open    map[int64]bool
+}
+
+// choice is a transfer that may have happened, and its effect on the items that are
+// known.
+type choice struct {
+	call   *record.Call
+	effect map[int64]int64
+}
+
+// explain searches for a choice of unknown transfers that accounts for the wrong items.
+// Each unknown transfer touches two items, so the search is small.
+func (f *Facts) explain(want, got map[int64]int64, off []int64) reconciliation {
+	e := reconciliation{verdict: finding.Pass, open: map[int64]bool{}}
+	incomplete := false
+	for c := range f.doubt {
+		if f.Best[c] == nil || f.doubt[c].complete {
+			continue
+		}
+		incomplete = true
+		s := f.Best[c]
+		e.cause = fmt.Sprintf("%s has %d prepared transfers, but its log shows only %d", s.ID, s.Prepared, len(f.doubt[c].rows))
+		for _, item := range off {
+			if i, _ := f.Cluster(item); i == c {
+				e.open[item] = true
+			}
+		}
+	}
+	var choices []choice
+	effects := make([]map[int64]int64, 0, len(f.Unknowns))
+	for _, x := range f.carried() {
+		e.open[x.item] = true
+		if _, asked := got[x.item]; asked {
+			effect := map[int64]int64{x.item: x.change}
+			choices, effects = append(choices, choice{x.call, effect}), append(effects, effect)
+		}
+	}
+	for _, c := range f.Unknowns {
+		effect := map[int64]int64{}
+		f.addEffect(effect, c)
+		for item := range effect {
+			e.open[item] = true
+			if _, asked := got[item]; !asked {
+				delete(effect, item)
+			}
+		}
+		if len(effect) > 0 {
+			choices = append(choices, choice{c, effect})
+			effects = append(effects, effect)
+		}
+	}
+	if len(off) == 0 && len(choices) == 0 {
+		return e
+	}
+	lack := map[int64]int64{} // differences that the choice must explain
+	for item := range got {
+		if d := got[item] - want[item]; d != 0 {
+			lack[item] = d
+		}
+	}
+	last := lists.LastEffects(effects)
+	for item := range lack {
+		if _, touched := last[item]; touched {
+			continue
+		}
+		if !e.open[item] {
+			e.verdict = finding.Fail
+			return e
+		}
+		e.verdict = finding.Unknown // the log is incomplete there
+	}
+	if e.verdict == finding.Unknown {
+		return e
+	}
+	const most = 1 << 20
+	chosen, ok, exhausted := lists.ChooseAny(effects, lack, most)
+	switch {
+	case ok:
+		for i := range choices {
+			if chosen[i] {
+				e.applied = append(e.applied, choices[i])
+			}
+		}
+	case exhausted:
+		e.verdict, e.cause = finding.Unknown, fmt.Sprintf("the outcomes of %d transfers are unknown, too many to try all combinations", len(choices))
+	case incomplete:
+		e.verdict = finding.Unknown
+	default:
+		e.verdict = finding.Fail
+	}
+	return e
+}
+
+// itemChecks reports every wrong item, or a single pass for all.
+func (f *Facts) itemChecks(want map[int64]int64, off []int64, e reconciliation) []finding.Finding {
+	items := len(f.items())
+	if e.verdict == finding.Pass {
+		c := finding.New(finding.KindBalance, finding.Pass, finding.Words("what committed transfers give"), finding.Words("the same"), "").Titled("every item")
+		if len(e.applied) > 0 {
+			c.Message = finding.Say("if these transfers with unknown outcome committed: %s", finding.FirstFew(e.applied, finding.MaxListed, func(x choice) string { return x.call.Command.Text }))
+		}
+		return []finding.Finding{c}
+	}
+	var out []finding.Finding
+	for n, item := range off {
+		if n == finding.MaxListed {
+			more := finding.New(finding.KindBalance, e.verdict, finding.Value{}, finding.Number(len(off)-n), "%d more of %d items do not match the committed transfers", len(off)-n, items)
+			more.Omitted = len(off) - n
+			out = append(out, more.Titled("more items"))
+			break
+		}
+		c, _ := f.Cluster(item)
+		start := f.Set.StartBalance(item)
+		expected := finding.Number(start + want[item] + f.doubt[c].delta[item])
+		where := f.ValuesByNode(c, item)
+		verdict, note := e.verdict, ""
+		if verdict == finding.Fail && e.open[item] {
+			low, high := f.possibleChange(item, want[item])
+			note = fmt.Sprintf(", or %d to %d with transfers of unknown outcome, which must be applied on both sides or on neither", start+low, start+high)
+		}
+		if verdict == finding.Unknown {
+			note = "; " + e.cause
+		}
+		got := finding.Number(f.Balance(f.Best[c], item))
+		check := finding.New(finding.KindBalance, verdict, expected, got,
+			"item %d on %s, want %s (%d at the start, %+d by committed transfers)%s: balances must match the committed transfers",
+			item, where, expected, start, want[item], note).OnItem(item)
+		check.Lines = f.callLines(f.CallsOn([]int64{item}, 0), len(f.Set.Calls))
+		check.Add("%s%s", finding.Touched(check.Lines), f.LogEvidence(f.Best[c], item))
+		check.Lines = check.Lines[:min(len(check.Lines), finding.MaxListed)]
+		check.Rule = "every balance matches the committed transfers, each applied exactly once on both sides"
+		check.Difference = finding.Say("item %d on %s: want %s, got %s", item, f.Best[c].ID, expected, got)
+		out = append(out, check)
+	}
+	if e.verdict == finding.Unknown && len(out) == 0 {
+		out = append(out, finding.New(finding.KindBalance, finding.Unknown, finding.Words("what committed transfers give"), finding.Value{}, "%s", e.cause).Titled("every item"))
+	}
+	return out
+}
+
+// possibleChange returns the range of an item's change if any subset of the unknown
+// transfers committed.
+func (f *Facts) possibleChange(item, want int64) (low, high int64) {
+	low, high = want, want
+	for _, c := range f.Unknowns {
+		effect := map[int64]int64{}
+		f.addEffect(effect, c)
+		low += min(effect[item], 0)
+		high += max(effect[item], 0)
+	}
+	for _, x := range f.carried() {
+		if x.item == item {
+			low, high = low+min(x.change, 0), high+max(x.change, 0)
+		}
+	}
+	return low, high
+}
+
+// ValuesByNode lists the balances of an item on the live replicas: "n1,n2,n3: 9".
+func (f *Facts) ValuesByNode(c int, item int64) string {
+	var parts []string
+	byValue := map[int64][]string{}
+	var order []int64
+	for _, s := range f.Responsive(c) {
+		b := f.Balance(s, item)
+		order = lists.Including(order, b)
+		byValue[b] = append(byValue[b], s.ID)
+	}
+	for _, b := range order {
+		parts = append(parts, fmt.Sprintf("%s: %d", strings.Join(byValue[b], ","), b))
+	}
+	return strings.Join(parts, "; ")
+}
+
+// sums compares the total balance of every cluster, and of all together, with the
+// committed transfers.
+func (f *Facts) sums(want, got map[int64]int64, e reconciliation) []finding.Finding {
+	for _, p := range e.applied {
+		for item, d := range p.effect {
+			want[item] += d
+		}
+	}
+	wantSum, gotSum := make([]int64, len(f.Nodes)), make([]int64, len(f.Nodes))
+	for item, d := range want {
+		if c, ok := f.Cluster(item); ok {
+			wantSum[c] += d
+		}
+	}
+	for item, d := range got {
+		c, _ := f.Cluster(item)
+		gotSum[c] += d
+	}
+	var out []finding.Finding
+	all, wantAll, gotAll := true, int64(0), int64(0)
+	start := f.startTotals()
+	for c := range f.Nodes {
+		if f.Best[c] == nil {
+			all = false
+			continue
+		}
+		id := f.Top.Clusters[c].ID
+		wantAll += start[c] + wantSum[c]
+		gotAll += start[c] + gotSum[c]
+		out = append(out, total(start[c]+wantSum[c], start[c]+gotSum[c], e, "the items of "+id, " on "+f.Best[c].ID).OnCluster(id))
+	}
+	if all && len(f.Nodes) > 1 {
+		out = append(out, total(wantAll, gotAll, e, "all balances", "").Titled("total"))
+	}
+	return out
+}
+
+// total compares what some balances add up to with what the committed transfers give.
+func total(want, got int64, e reconciliation, what, where string) finding.Finding {
+	c := finding.New(finding.KindTotal, finding.Pass, finding.Number(want), finding.Number(got), "")
+	switch {
+	case want != got:
+		c.Verdict = finding.Fail
+		c.Add("%s add up to %d%s, want %d (%+d): invariant money, balances with every committed transfer counted on both sides add up to the initial total", what, got, where, want, got-want)
+		if e.verdict == finding.Unknown {
+			c.Verdict = finding.Unknown
+			c.Add("; %s", e.cause)
+		}
+	case e.verdict == finding.Unknown:
+		c.Unknown("%s", e.cause)
+	}
+	return c
+}
+
+// startTotals returns the total balance at the start of the set of the items that every cluster has
+// at the end.
+func (f *Facts) startTotals() []int64 {
+	sums := make([]int64, len(f.Nodes))
+	for _, r := range f.Top.Items.Ranges {
+		sums[r.Cluster] += f.Top.InitialBalance * (r.Last - r.First + 1)
+	}
+	for item, b := range f.Top.Balances {
+		if c, ok := f.Cluster(item); ok {
+			sums[c] += b - f.Top.InitialBalance
+		}
+	}
+	for _, item := range f.Owners.Moved() { // it counts where it is at the end
+		from, _ := f.Top.Items.Cluster(item)
+		to, _ := f.Cluster(item)
+		sums[from] -= f.Top.InitialBalance
+		sums[to] += f.Top.InitialBalance
+	}
+	for c := range sums {
+		sums[c] += f.Set.OmittedGain[c]
+	}
+	for item, b := range f.Set.StartBalances {
+		if c, ok := f.Cluster(item); ok {
+			sums[c] += b - f.Top.Balance(item)
+		}
+	}
+	return sums
+}

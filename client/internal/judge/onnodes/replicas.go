@@ -1,0 +1,256 @@
+package onnodes
+
+import (
+	"fmt"
+	"maps"
+	"slices"
+
+	"paxbank/client/internal/judge/finding"
+	"paxbank/client/internal/judge/lists"
+	"paxbank/client/outcome"
+	"paxbank/client/record"
+	"paxbank/client/testset"
+)
+
+// agreement checks that the live replicas of a cluster with a quorum have equal state.
+func (f *Facts) agreement() []finding.Finding {
+	var out []finding.Finding
+	for c := range f.Nodes {
+		if !f.Quorum[c] {
+			continue
+		}
+		id := f.Top.Clusters[c].ID
+		replicas := f.Responsive(c)
+		if len(replicas) == 0 {
+			out = append(out, finding.New(finding.KindAgreement, finding.Unknown, finding.Words("equal replicas"), finding.Words("no answer"), "no live replica of %s answered", id).OnCluster(id))
+			continue
+		}
+		best := f.Best[c]
+		bad := len(out)
+		for _, s := range replicas {
+			if s == best {
+				continue
+			}
+			if diff := f.differing(best, s); len(diff) > 0 {
+				shown := finding.FirstFew(diff, finding.MaxNamed, func(item int64) string { return fmt.Sprintf("item %d on %s", item, f.ValuesByNode(c, item)) })
+				check := finding.New(finding.KindAgreement, finding.Fail, finding.Words("as on %s", best.ID), finding.Words("%d items differ", len(diff)),
+					"live replicas %s (applied %d) and %s (applied %d) differ: %s: invariant agreement", best.ID, best.AppliedIndex, s.ID, s.AppliedIndex, shown).OnNode(s.ID)
+				if s.AppliedIndex == best.AppliedIndex {
+					check.Add(" and determinism")
+				}
+				f.describeDivergence(&check, c, best, s, diff[0])
+				out = append(out, check)
+				continue
+			}
+			if s.AppliedIndex < best.AppliedIndex && missesTransfers(best, s.AppliedIndex) {
+				check := finding.New(finding.KindAgreement, finding.Fail, finding.Words("applied %d", best.AppliedIndex), finding.Words("applied %d", s.AppliedIndex),
+					"live replica %s has applied up to index %d, %s up to %d: a live node must catch up", s.ID, s.AppliedIndex, best.ID, best.AppliedIndex).OnNode(s.ID)
+				check.Nodes, check.Rule = []string{s.ID}, finding.RuleCatchUp
+				check.Difference = finding.Say("%s: want applied %d, got %d", s.ID, best.AppliedIndex, s.AppliedIndex)
+				out = append(out, check)
+				continue
+			}
+			if s.AppliedIndex == best.AppliedIndex && s.Checksum != 0 && best.Checksum != 0 && s.Checksum != best.Checksum {
+				check := finding.New(finding.KindAgreement, finding.Fail, finding.Words("%016x", best.Checksum), finding.Words("%016x", s.Checksum),
+					"%s and %s have applied the same index %d and have different state checksums: invariant determinism", best.ID, s.ID, s.AppliedIndex).OnNode(s.ID)
+				f.describeDivergence(&check, c, best, s, 0)
+				out = append(out, check)
+			}
+		}
+		if len(out) == bad {
+			out = append(out, finding.New(finding.KindAgreement, finding.Pass, finding.Words("equal replicas"), finding.Words("equal"), "").OnCluster(id))
+		}
+	}
+	return out
+}
+
+// describeDivergence adds to a check where two replicas of a cluster differ: at the
+// first log index with different entries or, if the logs agree, at the first item.
+func (f *Facts) describeDivergence(check *finding.Finding, c int, a, b *record.Node, item int64) {
+	check.Nodes = []string{a.ID, b.ID}
+	check.Rule = "replicas that have applied the same index have the same state"
+	if d, ok := f.FirstDivergence(c); ok {
+		check.Nodes = d.nodes
+		check.Rule = "no two replicas of a cluster commit different entries at one index"
+		check.Difference = finding.Say("%s", d.difference)
+		check.Add("; the logs first differ at %s", d.difference)
+		return
+	}
+	if item != 0 {
+		check.Difference = finding.Say("item %d is %d on %s, but %d on %s", item, f.Balance(b, item), b.ID, f.Balance(a, item), a.ID)
+	}
+	if a.AppliedIndex != b.AppliedIndex {
+		check.Rule = finding.RuleCatchUp
+	} else if len(a.Log) > 0 && len(b.Log) > 0 {
+		check.Add("; their logs agree up to index %d, so they applied the same entries with different results", min(a.AppliedIndex, b.AppliedIndex))
+	}
+}
+
+// differing returns the items on which two replicas differ, ascending.
+func (f *Facts) differing(a, b *record.Node) []int64 {
+	listed := slices.AppendSeq(slices.Collect(maps.Keys(a.Balances)), maps.Keys(b.Balances))
+	out := lists.Filtered(listed, func(item int64) bool { return f.Balance(a, item) != f.Balance(b, item) })
+	slices.Sort(out)
+	return slices.Compact(out)
+}
+
+// missesTransfers reports whether a replica at index has not applied transfers that s
+// has applied. Other entries, such as END, may have been written between the queries of
+// two replicas.
+func missesTransfers(s *record.Node, index uint64) bool {
+	for i := range s.Log {
+		if r := &s.Log[i]; r.Index > index && r.Index <= s.AppliedIndex && (r.IsTransfer() || r.Kind == "tombstone") {
+			return true
+		}
+	}
+	// Entries below a checkpoint are no longer in the log.
+	return s.LogStart() > index
+}
+
+// overdraft checks that no balance is negative on any replica, live or not. One that was negative when
+// the set began counts only if it has become lower.
+func (f *Facts) overdraft() []finding.Finding {
+	var out []finding.Finding
+	for c := range f.Nodes {
+		for _, s := range f.Nodes[c] {
+			var items []int64
+			for item, b := range s.Balances {
+				had, differs := f.Set.Outdated[s.ID][item]
+				if !differs {
+					had = f.Set.StartBalance(item)
+				}
+				if b < min(had, 0) {
+					items = append(items, item)
+				}
+			}
+			slices.Sort(items)
+			for _, item := range items[:min(len(items), finding.MaxListed)] {
+				out = append(out, finding.New(finding.KindOverdraft, finding.Fail, finding.Words(">=0"), finding.Number(s.Balances[item]),
+					"item %d on %s: %d, want 0 or more: invariant no overdraft", item, s.ID, s.Balances[item]).OnItem(item).OnNode(s.ID))
+			}
+		}
+	}
+	if len(out) == 0 {
+		out = append(out, finding.New(finding.KindOverdraft, finding.Pass, finding.Words(">=0"), finding.Words(">=0"), "").Titled("every item"))
+	}
+	return out
+}
+
+// cleanEnd checks that live replicas of clusters with a quorum have no locks, undo
+// records or unfinished transfers left, except those that wait for a cluster without a
+// quorum.
+func (f *Facts) cleanEnd() []finding.Finding {
+	var out []finding.Finding
+	for c := range f.Nodes {
+		if !f.Quorum[c] {
+			continue
+		}
+		for _, s := range f.Responsive(c) {
+			out = append(out, f.cleanNode(c, s)...)
+		}
+	}
+	return out
+}
+
+func (f *Facts) cleanNode(c int, s *record.Node) []finding.Finding {
+	if s.Locks == 0 && s.UndoRecords == 0 && s.Prepared == 0 && s.Decided == 0 {
+		return []finding.Finding{finding.New(finding.KindCleanEnd, finding.Pass, finding.Words("nothing left"), finding.Words("nothing left"), "").OnNode(s.ID)}
+	}
+	waits := func(item int64) bool { i, ok := f.Cluster(item); return ok && !f.reaches(c, i) }
+	// Prepared transfers must wait if the other cluster has no quorum.
+	mayPrepare, mayLock := 0, map[int64]bool{}
+	for _, r := range InDoubt(s).rows {
+		own, other := r.To, r.From
+		if r.Role == "coordinator" {
+			own, other = r.From, r.To
+		}
+		if waits(other) {
+			mayPrepare++
+			mayLock[own] = true
+		}
+	}
+	// So must decisions that the participant cannot acknowledge.
+	mayDecide := lists.Count(s.Log, func(r record.LogRow) bool { return r.Phase == "C" && r.Role == "coordinator" && waits(r.To) })
+	anyLost := !f.reachesAll(c)
+	truncated := s.LogStart() > 0 || s.LogErr != "" || len(s.Log) == 0
+	locks := len(mayLock)
+	if truncated {
+		// Without a complete log, an upper bound follows from the outcomes of the calls.
+		mayPrepare, mayDecide, locks = f.maxWaiting(c)
+	}
+	checkCount := func(what finding.Leftover, have, may int) finding.Finding {
+		switch {
+		case have <= may:
+			why := ""
+			if have > 0 {
+				why = "waits for a cluster without a quorum"
+			}
+			return finding.New(finding.KindCleanEnd, finding.Pass, finding.Words("<=%d", may), finding.Number(have), "%s", why)
+		case anyLost && truncated && f.Set.StartBalances != nil:
+			return finding.New(finding.KindCleanEnd, finding.Unknown, finding.Words("<=%d", may), finding.Number(have),
+				"%s on %s: %d left, and its log does not show whether they belong to an earlier set and wait for a cluster without a quorum", what, s.ID, have)
+		}
+		return finding.New(finding.KindCleanEnd, finding.Fail, finding.Number(may), finding.Number(have),
+			"%s on %s: %d left, want %d: invariant clean end, a finished transfer leaves nothing behind", what, s.ID, have, may)
+	}
+	var out []finding.Finding
+	for _, left := range []struct {
+		what      finding.Leftover
+		have, may int
+	}{
+		{finding.LeftUndoRecords, s.UndoRecords, mayPrepare},
+		{finding.LeftPrepared, s.Prepared, mayPrepare},
+		{finding.LeftDecided, s.Decided, mayDecide},
+		{finding.LeftLocks, s.Locks, locks},
+	} {
+		if left.have == 0 {
+			continue
+		}
+		c := checkCount(left.what, left.have, left.may).OnNode(s.ID)
+		c.Leftover = left.what
+		if c.Verdict == finding.Fail {
+			c.Nodes, c.Rule = []string{s.ID}, "C and A leave no undo record, and an idle bank has no locks and nothing prepared or decided"
+			if left.what == finding.LeftLocks {
+				items := finding.FirstFew(s.LockTable, finding.MaxListed, func(l record.Lock) string { return fmt.Sprint(l.Item) })
+				c.Add("%s", finding.Claimed(items != "", " (items %s)", items))
+			} else if rows := InDoubt(s).rows; len(rows) > 0 {
+				own := rows[0].To
+				if rows[0].Role == "coordinator" {
+					own = rows[0].From
+				}
+				c.Add("%s", f.LogEvidence(s, own))
+			}
+		}
+		out = append(out, c)
+	}
+	return out
+}
+
+// maxWaiting returns an upper bound for what may wait, at a cluster, for clusters that
+// are not available: prepared transfers, decided transfers and locked items. It needs no
+// log. A transfer that the cluster itself aborted is neither prepared nor locked there
+// any more. A transfer that another cluster coordinates waits for the decision, whatever
+// outcome clients received.
+func (f *Facts) maxWaiting(cluster int) (prepared, decided, locks int) {
+	locked := map[int64]bool{}
+	for i := range f.Set.Calls {
+		call := &f.Set.Calls[i]
+		if call.Command.Kind != testset.Transfer || call.Outcome == outcome.Invalid || call.Outcome == outcome.Unavailable {
+			continue
+		}
+		from, _ := f.ClusterAt(call.Command.From, i)
+		to, _ := f.ClusterAt(call.Command.To, i)
+		switch {
+		case from == cluster && to != cluster && !f.reaches(cluster, to):
+			decided++
+			if !call.Outcome.WithoutEffect() {
+				prepared++
+				locked[call.Command.From] = true
+			}
+		case to == cluster && from != cluster && !f.reaches(cluster, from):
+			prepared++
+			locked[call.Command.To] = true
+		}
+	}
+	return prepared, decided, len(locked)
+}

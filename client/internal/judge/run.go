@@ -1,0 +1,74 @@
+package judge
+
+import (
+	"cmp"
+	"slices"
+
+	"paxbank/client/internal/judge/finding"
+	"paxbank/client/record"
+)
+
+// RunCause is a mistake that shows in one or several sets of a run. The JSON names are those
+// of summary.json.
+type RunCause struct {
+	// Cause is that of the first set with it. Its Checks are omitted.
+	Cause
+	Sets []int `json:"sets"`
+	// Explained is the number of checks of all sets that follow from it.
+	Explained int `json:"explained"`
+}
+
+// NeedsSetsBefore reports whether a set failed because of the sets before it.
+func NeedsSetsBefore(v *SetVerdict) bool {
+	return slices.ContainsFunc(v.Causes, func(c Cause) bool { return c.Name == NotReset })
+}
+
+// OfRun combines the causes of the sets of a run: the same mistake in several sets is one
+// cause. The one that shows in most sets comes first.
+func OfRun(verdicts []SetVerdict) []RunCause {
+	var out []RunCause
+	at := map[string]int{}
+	for i := range verdicts {
+		for _, c := range verdicts[i].Causes {
+			k, known := at[c.Name+c.Title] // a title may say more than the name, and must hold for every set
+			if !known {
+				k = len(out)
+				at[c.Name+c.Title], out = k, append(out, RunCause{Cause: c})
+				out[k].Checks = nil
+			}
+			out[k].Sets = append(out[k].Sets, verdicts[i].Set)
+			out[k].Explained += len(c.Checks)
+		}
+	}
+	slices.SortStableFunc(out, func(a, b RunCause) int {
+		return cmp.Or(cmp.Compare(len(b.Sets), len(a.Sets)), cmp.Compare(b.Explained, a.Explained))
+	})
+	return out
+}
+
+// Combine combines the verdicts of sets into that of the run. A run without sets is
+// unknown.
+func Combine(sets []SetVerdict) RunVerdict {
+	rv := RunVerdict{Verdict: Pass, Sets: sets, NotJudged: finding.Gaps(sets)}
+	if len(sets) == 0 {
+		rv.Verdict = Unknown
+	}
+	for i := range sets {
+		rv.Verdict = finding.MoreSevere(rv.Verdict, sets[i].Verdict)
+		rv.Score += sets[i].Score
+		rv.MaxScore += sets[i].MaxScore
+	}
+	rv.Score, rv.MaxScore = finding.RoundPoints(rv.Score), finding.RoundPoints(rv.MaxScore)
+	return rv
+}
+
+// Total is Combine for a run, with the sets that it did not get to. They count in the maximum, and are unknown.
+func Total(run *record.Run, sets []SetVerdict) RunVerdict {
+	all := slices.Clip(sets)
+	for _, s := range run.NotRun {
+		all = append(all, SetVerdict{Set: s.Set, Verdict: Unknown, MaxScore: s.MaxScore, NotJudged: []Gap{finding.NewGap(finding.Omission{Kind: finding.GapNotRun, Count: 1})}})
+	}
+	rv := Combine(all)
+	rv.Sets = sets
+	return rv
+}
