@@ -125,7 +125,10 @@ func (c *Console) answers(parts []Part, set *testset.Set, t *topology.Topology) 
 			k.to, _ = r.itemOf(m["to"])
 			k.amount, _ = whole(m["amount"])
 			a.Outcome = taughtOutcome(m)
-		} else if m := s.groups(c.reads); m != nil && s.at.Item == "" {
+		}
+		// A line that looks like an outcome and has no receiver may be a read.
+		if m := s.groups(c.reads); m != nil && s.at.Item == "" && k.to == 0 {
+			k = key{}
 			k.from, _ = r.itemOf(m["item"])
 			a.Outcome = outcome.Failed
 			if value, ok := whole(m["balance"]); ok {

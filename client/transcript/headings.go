@@ -12,6 +12,8 @@ import (
 type mention struct {
 	line, set int
 	kind      mentionKind
+	text      string
+	ahead     bool // its words say that the set has not run yet
 }
 
 type mentionKind int
@@ -25,6 +27,7 @@ const (
 var (
 	offerWords   = regexp.MustCompile(`(?i)\b(?:press|hit|enter|type|next|ready|continue|proceed)\b|\?`)
 	headingWords = regexp.MustCompile(`(?i)\b(?:processing|running|executing|starting)\b`)
+	aheadWords   = regexp.MustCompile(`(?i)\b(?:starting|now \w+ing)\b`)
 	endingWords  = regexp.MustCompile(`(?i)\b(?:done|finished|completed?|end(?:ed)?|processed)\b`)
 )
 
@@ -37,7 +40,7 @@ func (c *Console) mentions(text string) (all []mention) {
 		from := 0
 		for _, at := range cmp.Or(c.setPart, setPattern).FindAllStringSubmatchIndex(line, -1) {
 			set, err := strconv.Atoi(group(submatches(line, at)))
-			m := mention{line: number, set: set}
+			m := mention{line: number, set: set, text: line[at[0]:at[1]]}
 			switch {
 			case err != nil:
 				continue
@@ -51,23 +54,26 @@ func (c *Console) mentions(text string) (all []mention) {
 			case offerWords.MatchString(line[at[1]:]):
 				m.kind = offer
 			}
+			m.ahead = m.kind == offer || aheadWords.MatchString(line[from:at[0]])
 			all, from = append(all, m), at[1]
 		}
 	}
 	return all
 }
 
-// beginsByName begins the set that a line names, if it does so.
-func (s *splitting) beginsByName(line int) (begins bool) {
+// beginByName begins the set that a line names, if it does so. It returns that mention, or the zero value.
+func (s *splitting) beginByName(line int) (begun mention) {
 	for len(s.named) > 0 && s.named[0].line == line {
 		m := s.named[0]
 		s.named = s.named[1:]
-		if at := slices.Index(s.sets, m.set); (at > s.at || at >= 0 && at < s.at && !begins) && (m.kind != offer || s.accepted(m)) {
+		at := slices.Index(s.sets, m.set)
+		goesBack := at >= 0 && at < s.at && begun.line == 0
+		if (at > s.at || goesBack) && (m.kind != offer || s.accepted(m)) {
 			s.begin(at)
-			begins = true
+			begun = m
 		}
 	}
-	return begins
+	return begun
 }
 
 // accepted reports whether a set ran right after it was offered. Often the tables of the set before are
@@ -85,7 +91,7 @@ func (s *splitting) accepted(offered mention) bool {
 
 func (s *splitting) hasBalances(parts []Part) bool { return len(s.Read(parts, s.bank).Balances) > 0 }
 
-// findNames prepares beginsByName.
+// findNames prepares beginByName.
 func (s *splitting) findNames(text string) {
 	s.named = s.mentions(text)
 	for _, m := range slices.Backward(s.named) {

@@ -36,26 +36,36 @@ func (c *Console) split(text string, sets []int, t *topology.Topology, typed boo
 	}
 	line, end := 0, 0
 	for raw := range strings.Lines(text) {
+		from, before := end, s.at
 		line, end = line+1, end+len(raw)
+		// A line that names its set is read like any other. But what precedes "Run set 2?" is still about set 1.
+		if name := s.beginByName(line); name.ahead && before != s.at {
+			cut := from + max(0, strings.LastIndex(raw, name.text))
+			s.extend(before, text[:cut], from, line)
+			from = cut
+		}
 		shown := visible(Plain(raw))
 		switch {
-		case s.beginsByName(line):
-			continue // the line has a number, but no balance
 		case typed && s.beginsByCommand(shown):
 		case s.at >= 0:
 			s.command(shown)
 		}
-		if s.at < 0 {
-			continue
-		}
-		parts := s.parts[s.sets[s.at]]
-		last := &parts[len(parts)-1]
-		if last.Text == "" {
-			last.Line = line
-		}
-		last.Text = text[end-len(raw)-len(last.Text) : end] // appending would copy the part for each line
+		s.extend(s.at, text[:end], from, line)
 	}
 	return s
+}
+
+// extend adds text[from:], which is on a line, to the last part of the set at a position. That part ends at from.
+func (s *splitting) extend(at int, text string, from, line int) {
+	if at < 0 {
+		return
+	}
+	parts := s.parts[s.sets[at]]
+	last := &parts[len(parts)-1]
+	if last.Text == "" {
+		last.Line = line
+	}
+	last.Text = text[from-len(last.Text):] // appending would copy the part for each line
 }
 
 type splitting struct {

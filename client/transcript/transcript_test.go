@@ -301,3 +301,38 @@ func TestUnreadBalanceIsNotUnchanged(t *testing.T) {
 		}
 	}
 }
+
+func TestLineThatNamesASetIsReadToo(t *testing.T) {
+	for name, c := range map[string]struct{ description, text string }{
+		"in front":         {"{}", "[Set 1] n1: {21: 8}\n[Set 2] n1: {21: 7}\n"},
+		"behind":           {"{}", "n1: {21: 8} (set 1)\nn1: {21: 7} (set 2)\n"},
+		"with the node":    {"{}", "Node n1 after executing set 1\n21: 8\nNode n1 after executing set 2\n21: 7\n"},
+		"with the item":    {"{}", "Set 1, item 21\nn1: 8\nSet 2, item 21\nn1: 7\n"},
+		"above a table":    {"{}", "Set 1 | Item | n1\nx | 21 | 8\nSet 2 | Item | n1\nx | 21 | 7\n"},
+		"around an offer":  {"{}", "Set 1\nn1: {21: 8} Press Enter for set 2: n1: {21: 7}\n"},
+		"before the next":  {"{}", "Set 1\nn1: {21: 8}, starting set 2\nn1: {21: 7}\n"},
+		"without balances": {"{}", "Set 1: 3 transfers on n2\nn1: {21: 8}\nSet 2: (21, 22, 3) [n1, n2]\nn1: {21: 7}\n"},
+		"by a pattern":     {`set: 'Step (\d+)'`, "Step 1 n1: {21: 8}\nStep 2 n1: {21: 7}\n"},
+		"in a prompt":      {`{set: '^(\d+)>', prompt: '> ', ask: ['b {item}']}`, "1> b 21\nn1: 8\n2> b 21\nn1: 7\n"},
+	} {
+		console, err := ParseConsole("c", []byte(c.description))
+		if err != nil {
+			t.Fatal(err)
+		}
+		if got := balances(console, c.text, 1, 1, 2) + "; " + balances(console, c.text, 2, 1, 2); got != "n1/21=8; n1/21=7" {
+			t.Errorf("%s: got %s", name, got)
+		}
+	}
+}
+
+func TestLineThatLooksLikeAnOutcomeMayBeARead(t *testing.T) {
+	c, err := ParseConsole("c", []byte(`{outcome: '(?P<from>\d+) (?P<to>\S+): (?P<outcome>.*)', read: '(?P<item>\d+) \S+: ok (?P<balance>\d+)'}`))
+	if err != nil {
+		t.Fatal(err)
+	}
+	set := &parseSets(t, "1,\"(21, 22, 2)\",\n,(21),\n").Sets[0]
+	got, _ := c.answers([]Part{{Text: "21 -: ok 8\n21 22: ok 2\n"}}, set, topology.Default())
+	if len(got) != 2 || got[1].Value != 8 {
+		t.Errorf("got %+v", got)
+	}
+}
