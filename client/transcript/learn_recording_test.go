@@ -370,3 +370,14 @@ func TestLocalExecutionLeavesALateCreditOpen(t *testing.T) {
 		}
 	}
 }
+
+func TestNumberOfTheSetIsAskedFor(t *testing.T) {
+	for _, question := range []string{"Which set: ", "Set number", "Set:", "Enter set:", "Test case to run (1-2):", "What set?"} {
+		for _, end := range []string{"", "\n"} {
+			r := session(strings.ReplaceAll("bank> |run|Q|1|bank> |b 21|A!bank> |run|Q|2|bank> |b 31|B!bank> ", "Q", question+end))
+			if p := Learn(r, twoSetRun(t)); !strings.Contains(p.YAML(""), setPlace) || p.Console.NextLines()[0] != "run" {
+				t.Errorf("%q:\n%s", question+end, p.YAML(""))
+			}
+		}
+	}
+}

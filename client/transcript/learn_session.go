@@ -94,10 +94,14 @@ var (
 	argumentWords = regexp.MustCompile(`(?i)item|account|user|client|\bid\b|key|data|shard|node|server|cluster|sender|receiver|amount|file|path|\bset (?:n|id)|sequence`)
 	menuWords     = regexp.MustCompile(`(?i)choice|option|command|\bpress\b|>\s*$`)
 	nodeWords     = regexp.MustCompile(`(?i)node|server|replica|db|datastore|database`)
-	setWords      = regexp.MustCompile(`(?i)\b(?:set|test ?case) (?:no\b|num|id\b)|\bwhich (?:set|test)`)
+	setWords      = regexp.MustCompile(`(?i)\b(?:set|test ?case) (?:no\b|num|id\b)|\b(?:which|what) (?:set|test)|` + bareSetQuestion)
 	clusterName   = regexp.MustCompile(`^[cC]\d+$`)
 	fileName      = regexp.MustCompile(`\S+\.(?:csv|txt)\b`)
 )
+
+// bareSetQuestion matches "Set:" and "Choose a test case to run (1-9):", and no menu that offers the next set.
+const bareSetQuestion = `^\W*(?:(?:please|enter|choose|select|pick|input|type|run|number|of|the|a|test) )*` +
+	`(?:set|test ?case)(?: to \w+)?(?: ?[(\[]\d+\D+\d+[)\]])?[\s#:?]*$`
 
 // question returns a pattern for what a program has written last. A prompt that names the next set has
 // other words after the last one, so only its marker is kept.
@@ -215,7 +219,8 @@ func findQuestions(steps []step) {
 			s := &steps[i]
 			line := strings.TrimRight(s.before, " \r\n")
 			line = line[strings.LastIndexAny(line, "\r\n")+1:]
-			requests := request.MatchString(line) || hinted.MatchString(line)
+			asksForSet := setWords.MatchString(line) && !setPattern.MatchString(line)
+			requests := request.MatchString(line) || hinted.MatchString(line) || asksForSet
 			if !strings.HasSuffix(line, ":") {
 				line = lastLine(line) // a long message may have any word
 			}
