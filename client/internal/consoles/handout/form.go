@@ -1,16 +1,22 @@
 package handout
 
 import (
+	"bytes"
+	"cmp"
+	"encoding/csv"
 	"fmt"
 	"regexp"
+	"slices"
 )
+
+var header = regexp.MustCompile(`\A\s*[^\d\n]*\pL[^\d\n]*\n`)
 
 // traits are what a program may rely on in the file with which it was written.
 var traits = []struct {
 	name    string
 	pattern *regexp.Regexp
 }{
-	{"a header", regexp.MustCompile(`\A\s*[^\d\n]*\pL[^\d\n]*\n`)},
+	{"a header", header},
 	{"set numbers in front", regexp.MustCompile(`(?m)^\W*\d+"?[,;\t][ "]*(\pL*\(|LF)`)},
 	{"semicolons or tabs between cells", regexp.MustCompile(`(?m)^[\d"]*[;\t]`)},
 	{"transfers in parentheses", regexp.MustCompile(`\(\s*\w+\s*,`)},
@@ -32,4 +38,18 @@ func Differences(own, given []byte) (found []string) {
 		}
 	}
 	return found
+}
+
+// WithHeaderOf returns the test set that replaces a project's own file. If only that file has a header, the program
+// may skip the first row unseen. So the header stays, if it has the columns of the test set.
+func WithHeaderOf(own, given []byte) []byte {
+	row := bytes.TrimSpace(header.Find(own))
+	if !bytes.ContainsRune(row, ',') || header.Match(given) {
+		return given
+	}
+	headed := slices.Concat(row, []byte(cmp.Or(string(lineEnd.Find(given)), "\n")), given)
+	if _, err := csv.NewReader(bytes.NewReader(headed)).ReadAll(); err != nil {
+		return given
+	}
+	return headed
 }

@@ -46,6 +46,9 @@ func TestAccidentsAreMended(t *testing.T) {
 		replacing("\n2,", "\n# the second set\n2,"),
 		replacing("\n1,", "\n1.0 , "),
 		replacing(`"(21, 22, 4)"`, "“(21,\u00a022, ４)”"),
+		replacing("13, 14", "13 ,  14"),
+		replacing("12, 3)", "12,3 )"),
+		replacing("[n1, n3]", "[ n1,n3]"),
 		replacing("Set Number", "Lab 3,,\nSet Number"),
 		replacing("Nodes\n", "Nodes \n"),
 		replacing("\n", "\r"),
@@ -80,6 +83,7 @@ func TestConventionsStayAndOddOnesAreNamed(t *testing.T) {
 		"(1, 2, 3)\n(4)\n":                        "",
 		replacing(",\n", "\n")(plain):             "line 3: a CSV reader refuses",
 		replacing(`"`, "")(plain):                 "line 2: a CSV reader refuses",
+		replacing("(", "( ")(plain):               "line 2: the second cell",
 		"1;(1, 2, 3);[n1]\n":                      "line 1: the row does not begin",
 		replacing("\n2,", "\nSet 2,")(plain):      "line 5: the row does not begin",
 		replacing("(22)", "-22")(plain):           "line 6: the second cell",
@@ -128,4 +132,20 @@ func FuzzMend(f *testing.F) {
 			t.Errorf("%q became %q", text, mended)
 		}
 	})
+}
+
+func TestHeaderOfTheProjectStays(t *testing.T) {
+	_, headless, _ := strings.Cut(plain, "\n")
+	for _, c := range []struct{ own, given, want string }{
+		{plain, headless, plain},
+		{replacing("\n", "\r\n")(plain), headless, plain},
+		{"A,B,C\n" + headless, plain, plain},
+		{"Other,Columns\n" + headless, headless, headless},
+		{headless, headless, headless},
+		{"", headless, headless},
+	} {
+		if got := WithHeaderOf([]byte(c.own), []byte(c.given)); string(got) != c.want {
+			t.Errorf("%q in place of %q became %q", c.given, c.own, got)
+		}
+	}
 }

@@ -15,8 +15,8 @@ import (
 	"paxbank/client/testset"
 )
 
-// Mend returns the text of a parsed test set in UTF-8, with one kind of line end, rows of equal length, and nothing
-// but its header and its sets. Every row stays on its line, so what is dropped leaves an empty one; see Compact. A
+// Mend returns the text of a parsed test set in UTF-8, with one kind of line end, rows of equal length, even blanks, and
+// nothing but its header and its sets. Every row stays on its line, so what is dropped leaves an empty one; see Compact. A
 // file that is no CSV even then stays as it is.
 func Mend(file *testset.File, data []byte) []byte {
 	scanner := table.Open(data, unheard{}, func([]table.Cell) bool { return true })
@@ -38,6 +38,7 @@ func Mend(file *testset.File, data []byte) []byte {
 		}
 	}
 	nameNodes(file, mended)
+	evenBlanks(mended[file.HeaderLine:])
 	newline := cmp.Or(lineEnd.FindString(scanner.Text()), "\n")
 	text := []byte(strings.Join(mended, newline))
 	if _, err := csv.NewReader(bytes.NewReader(text)).ReadAll(); err != nil {

@@ -32,28 +32,45 @@ var plainRow = []rule{
 	{regexp.MustCompile(`^(\n.*\n{0,2}|.+\n.*\n.*(\n` + nodeList + `)?)$`), "the row has further cells"},
 }
 
-// Oddities names what a program may be unable to read in a mended test set: the first line of each kind. They quote
-// nothing of the file.
-func Oddities(file *testset.File, mended []byte) (found []string) {
+// OddLine is a line of a mended test set that a program may be unable to read.
+type OddLine struct {
+	Line int
+	Why  string // it quotes nothing of the file
+}
+
+func (o OddLine) String() string { return fmt.Sprintf("line %d: %s", o.Line, o.Why) }
+
+// OddLines returns all such lines.
+func OddLines(file *testset.File, mended []byte) (found []OddLine) {
 	if unnumbered(file, strings.Split(string(mended), "\n")) {
 		return nil
 	}
-	named := map[int]bool{-1: true}
 	for rows := csv.NewReader(bytes.NewReader(mended)); ; {
 		row, err := rows.Read()
 		if refusal, is := errors.AsType[*csv.ParseError](err); is {
-			return append(found, fmt.Sprintf("line %d: a CSV reader refuses it (%v)", refusal.Line, refusal.Err))
+			found = append(found, OddLine{refusal.Line, fmt.Sprintf("a CSV reader refuses it (%v)", refusal.Err)})
+			continue
 		}
 		if err == io.EOF {
 			return found
 		}
 		line, _ := rows.FieldPos(0)
-		broken := firstBrokenRule(row)
-		if line != file.HeaderLine && !named[broken] {
-			named[broken] = true
-			found = append(found, fmt.Sprintf("line %d: %s", line, plainRow[broken].breach))
+		if broken := firstBrokenRule(row); broken >= 0 && line != file.HeaderLine {
+			found = append(found, OddLine{line, plainRow[broken].breach})
 		}
 	}
+}
+
+// Oddities names the first odd line of each kind.
+func Oddities(file *testset.File, mended []byte) (found []string) {
+	named := map[string]bool{}
+	for _, odd := range OddLines(file, mended) {
+		if !named[odd.Why] {
+			named[odd.Why] = true
+			found = append(found, odd.String())
+		}
+	}
+	return found
 }
 
 func firstBrokenRule(row []string) int {

@@ -65,8 +65,9 @@ func (s *Session) prepareWork() error {
 		return err
 	}
 	defer root.Close()
+	given := handout.WithHeaderOf(s.ownTestFile(), s.TestSet)
 	_ = root.Remove(path) // it need not exist
-	if err := errors.Join(root.MkdirAll(filepath.Dir(path), 0o755), root.WriteFile(path, s.TestSet, 0o644)); err != nil {
+	if err := errors.Join(root.MkdirAll(filepath.Dir(path), 0o755), root.WriteFile(path, given, 0o644)); err != nil {
 		return inField("testset", fmt.Errorf("the test set cannot be put at %s: %w", path, err))
 	}
 	return nil
@@ -219,19 +220,25 @@ func wordsOf(text []byte) [][]byte { return anyWord.FindAll(text, -1) }
 // maxOwnTestFile is the size in bytes up to which a project's own test file is read.
 const maxOwnTestFile = 4 << 20
 
-// OtherForm says how the project's own test file differs in form from the test set that replaces it, or returns "".
-func OtherForm(o Options) string {
+// ownTestFile returns the file of the project that the test set replaces, or nil.
+func (o *Options) ownTestFile() []byte {
 	root, err := os.OpenRoot(o.project())
 	if err != nil {
-		return ""
+		return nil
 	}
 	defer root.Close()
 	info, err := root.Stat(o.Console.TestSet)
 	if err != nil || !info.Mode().IsRegular() || info.Size() > maxOwnTestFile {
-		return ""
+		return nil
 	}
 	own, _ := root.ReadFile(o.Console.TestSet) // without a text it has no form
-	differences := handout.Differences(own, o.TestSet)
+	return own
+}
+
+// OtherForm says how the project's own test file differs in form from the test set that replaces it, or returns "".
+func OtherForm(o Options) string {
+	own := o.ownTestFile()
+	differences := handout.Differences(own, handout.WithHeaderOf(own, o.TestSet))
 	if len(own) == 0 || differences == nil {
 		return ""
 	}
