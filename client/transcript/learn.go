@@ -353,13 +353,9 @@ func (l *learner) dialogue(ask *step) (fields []Field, commands []*step) {
 			fields = append(fields, guess("on_timeout", s.typed.yaml(), "typed without a prompt"), l.timeout())
 		case s.question != "" && !answered[s.question]:
 			answered[s.question] = true
-			typed := s.typed[0]
-			if s.lines[0] == setPlace {
-				typed = setPlace
-			}
-			answer(s.question, typed)
+			answer(s.question, s.typedForAnySet(0))
 			for i, q := range s.asked {
-				answer(question(q), s.typed[i+1])
+				answer(question(q), s.typedForAnySet(i+1))
 			}
 		}
 	}
@@ -369,11 +365,22 @@ func (l *learner) dialogue(ask *step) (fields []Field, commands []*step) {
 	return fields, commands
 }
 
+// typedForAnySet returns a line as it was typed, unless it is the number of a set.
+func (s *step) typedForAnySet(i int) string {
+	if s.lines[i] == setPlace {
+		return setPlace
+	}
+	return s.typed[i]
+}
+
 func quoted(s string) string { return "'" + strings.ReplaceAll(s, "'", "''") + "'" }
 
 // waysToRun returns how the session may have run its sets.
 func (l *learner) waysToRun(ask *step) (ways []way) {
 	common, commands := l.dialogue(ask)
+	if runsItsSet := ask.lines.Has(setPlace) && commands == nil; runsItsSet { // every question would run it again
+		return nil
+	}
 	if typed := typedFields(commands); typed != nil {
 		transfer := slices.IndexFunc(commands, func(s *step) bool { return s.lines.Has("{from}") })
 		return []way{{fields: append(common, typed...), next: commands[transfer], typed: true, runsFirst: true, commands: commands}}

@@ -364,7 +364,8 @@ func (l *learner) isArgument(steps []step, i int) bool {
 	}
 	item, _ := l.names.itemOf(s.typed[0])
 	short := strings.Count(strings.TrimSpace(s.before), "\n") < 3 && (s.question != "" || strings.HasSuffix(strings.TrimSpace(shown), ":"))
-	asksForOne, isItem := argumentWords.MatchString(shown), l.run.names(item) && (item > 9 || !isNumber(s.typed[0]))
+	asksForOne := argumentWords.MatchString(shown) || setWords.MatchString(shown) && isNumber(s.typed[0])
+	isItem := l.run.names(item) && (item > 9 || !isNumber(s.typed[0]))
 	return short && (asksForOne || isItem) || asksForOne && isItem
 }
 
@@ -390,8 +391,9 @@ const (
 func (l *learner) withNames(s *step) (lines Command) {
 	for i, line := range s.typed {
 		context, first := line, i == 0 // the first word is a command or a choice, whatever it looks like
+		asked := lastLine(s.before)
 		if i > 0 {
-			context = s.asked[i-1]
+			context, asked = s.asked[i-1], s.asked[i-1]
 		}
 		arguments := len(word.FindAllString(line, -1))
 		lines = append(lines, word.ReplaceAllStringFunc(line, func(w string) string {
@@ -401,7 +403,7 @@ func (l *learner) withNames(s *step) (lines Command) {
 			arguments--
 			opens := first
 			switch first = false; {
-			case opens && w == line && isNumber(w) && setWords.MatchString(lastLine(s.before)):
+			case w == line && isNumber(w) && setWords.MatchString(asked):
 				return setPlace
 			case opens && !(w == line && isNumber(w) && item > maxChoice && l.run.names(item)):
 			case clusterName.MatchString(w) && !namesItem:
