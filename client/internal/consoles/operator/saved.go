@@ -1,6 +1,7 @@
 package operator
 
 import (
+	"bytes"
 	"cmp"
 	"context"
 	"errors"
@@ -145,13 +146,30 @@ func (s *Session) openedFiles() (written, read []string) {
 	for name, now := range ownFiles(os.DirFS(s.policy.Work)) {
 		switch before, err := fs.Stat(original, name); {
 		case err != nil || before.Size() == 0 || strings.Contains(commands, path.Base(name)):
-		case !now.ModTime().Equal(before.ModTime()):
+		case !now.ModTime().Equal(before.ModTime()), s.changedBeside(name):
 			written = append(written, name)
 		case accessed(now).After(now.ModTime().Add(time.Millisecond)) && !isProgram(original, name):
 			read = append(read, name)
 		}
 	}
 	return written, read
+}
+
+// BesideDir is the folder of a graded project with the files that were handed in around it. A command of `setup`
+// copies them to the folder above.
+const BesideDir = ".paxbank-beside"
+
+// asSeen returns the path at which the program finds a file of the project.
+func asSeen(name string) string { return strings.Replace(name, BesideDir, "..", 1) }
+
+// changedBeside reports whether the program has changed the beginning of its copy of a file in BesideDir.
+func (s *Session) changedBeside(name string) bool {
+	if asSeen(name) == name {
+		return false
+	}
+	before, _, errBefore := s.supervisor.Read(name, 0)
+	now, _, errNow := s.supervisor.Read(asSeen(name), 0)
+	return errors.Join(errBefore, errNow) == nil && !bytes.Equal(before, now)
 }
 
 // isProgram reports whether a file is named as source code is, or begins as scripts and compiled programs do.
@@ -184,8 +202,15 @@ func SimilarFiles(names []string) (groups [][]string) {
 
 // RemoveCommand returns the command that removes files of the project.
 func RemoveCommand(files []string) string {
-	return escape.CommandLine(append([]string{"rm", "-f", "--"}, files...))
+	return escape.CommandLine(append([]string{"rm", "-f", "--"}, allAsSeen(files)...))
 }
 
 // Listed names the first few of some files.
-func Listed(files []string) string { return brief.List(files, 3) }
+func Listed(files []string) string { return brief.List(allAsSeen(files), 3) }
+
+func allAsSeen(files []string) (seen []string) {
+	for _, name := range files {
+		seen = append(seen, asSeen(name))
+	}
+	return seen
+}

@@ -3,12 +3,14 @@ package build
 import (
 	"os"
 	"path/filepath"
+
+	"paxbank/client/internal/consoles/operator"
 )
 
 // A sandbox shows the project as a folder in its own empty /tmp. So the files that were handed in beside the source
 // folder travel within the copy, and each program first puts them where it expects them.
 const (
-	besideDir   = ".paxbank-beside"
+	besideDir   = operator.BesideDir
 	placeBeside = "cp -R " + besideDir + "/. .."
 )
 
