@@ -128,7 +128,7 @@ func (p *project) options(description string) console.Options {
 
 func (p *project) calibration() *transcript.Calibration {
 	o := p.options("{}")
-	c, err := transcript.NewCalibration(p.plan.File, o.TestSet, o.Topology, false)
+	c, err := transcript.NewCalibration(p.plan.File, o.TestSet, o.Topology, p.plan.KeepState)
 	if err != nil {
 		p.Fatal(err)
 	}

@@ -2,6 +2,7 @@ package console_test
 
 import (
 	"context"
+	"fmt"
 	"io"
 	"strings"
 	"testing"
@@ -32,28 +33,32 @@ func startChatty(habits string) string {
 // learn returns the description that is learned from some typed lines, which a trial run must confirm.
 func (p *project) learn(base, typed string) string {
 	p.Helper()
+	learned, err := p.tryToLearn(base, typed)
+	if err != nil {
+		p.Fatal(err)
+	}
+	return learned
+}
+
+// tryToLearn is learn with an error for what no trial run confirms.
+func (p *project) tryToLearn(base, typed string) (description string, err error) {
 	o, calibration := p.options(base), p.calibration()
-	run := &transcript.Run{Order: record.OrderFree, Semantics: record.SemanticsCourse}
+	run := &transcript.Run{Order: record.OrderFree, Semantics: record.SemanticsCourse, Keep: p.plan.KeepState, Rules: p.plan.Rules}
 	for _, set := range p.plan.Sets {
 		run.Sets, run.On = append(run.Sets, &set.Set), append(run.On, set.Topology)
 	}
-	var learned *transcript.Proposal
 	p.inItsTime(func(ctx context.Context) {
-		recording, err := console.Record(ctx, o, strings.NewReader(typed), false, io.Discard)
-		if err != nil {
-			p.Error(err)
+		var recording *transcript.Recording
+		if recording, err = console.Record(ctx, o, strings.NewReader(typed), false, io.Discard); err != nil {
 			return
 		}
-		var fault *transcript.Fault
-		learned, fault, err = console.Confirm(ctx, o, calibration, transcript.Proposals(recording, run, p.withToy(base)))
-		if err != nil || fault != nil {
-			p.Errorf("%v, %v:\n%s\n%s", err, fault, learned.YAML(""), recording.Text())
+		learned, fault, failed := console.Confirm(ctx, o, calibration, transcript.Proposals(recording, run, p.withToy(base)))
+		description = learned.YAML("")
+		if failed != nil || fault != nil {
+			err = fmt.Errorf("%v, %v:\n%s\n%s", failed, fault, description, recording.Text())
 		}
 	})
-	if p.Failed() {
-		p.FailNow()
-	}
-	return learned.YAML("")
+	return description, err
 }
 
 // The person was slow enough for the first election, and paxbank is not.

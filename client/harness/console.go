@@ -40,6 +40,7 @@ type consoleRun struct {
 	operator    *operator.Operator
 	session     *operator.Session // or nil
 	first, last int               // positions of the sets that the session was given
+	given       []int             // their numbers in the test set
 	closeErr    error             // of a session that the operator has stopped
 
 	bank    transcript.Bank
@@ -120,8 +121,8 @@ func (c *consoleRun) label(blank *record.Set) {
 
 // open starts the program with the sets that are left, unless it is running and may go on.
 func (c *consoleRun) open(ctx context.Context, i int) (err error) {
-	if c.Console.SkipNext && c.Console.Type == nil && c.plan.KeepState && len(c.plan.Sets) > 1 {
-		return &NodesError{errors.New("`next: None` starts the program for each set, so balances cannot be kept from set to set")}
+	if limit := operator.CannotKeep(c.Console); limit != nil && c.plan.KeepState && len(c.plan.Sets) > 1 {
+		return &NodesError{limit}
 	}
 	fresh := c.Console.RestartEachSet && !c.plan.KeepState
 	otherBank := c.Console.Servers != nil && c.plan.Sets[i].Topology != c.plan.Sets[c.first].Topology
@@ -170,16 +171,18 @@ func (c *consoleRun) adjust(o *operator.Options) (err error) {
 			numbers = append(numbers, s.Number)
 		}
 	}
+	c.given = numbers
 	whole, highest := o.TestSet, slices.Max(numbers)
 	if c.renumbers() {
 		o.TestSet, highest = transcript.Renumbered(c.plan.File, whole, numbers), len(numbers)
 		o.Note = fmt.Sprintf("paxbank: started for set %d, which is set 1 in the program's file", numbers[0])
 	}
 	if o.TestSet, err = c.plan.File.Cut(o.TestSet, func(number int) bool { return slices.Contains(numbers, number) }); err != nil {
-		return fmt.Errorf("%s: %w", c.plan.Path, err)
+		return &operator.LimitError{Err: fmt.Errorf("%s: %w", c.plan.Path, err)}
 	}
 	if c.Console.RunsInCopy() && !c.Console.TakesTestSet() && numbers[0] != c.plan.File.Sets[0].Number {
-		return fmt.Errorf("the program cannot be started at set %d; %s", numbers[0], operator.Uncalibrated(c.Console))
+		err := fmt.Errorf("the program cannot be started at set %d; %s", numbers[0], operator.Uncalibrated(c.Console))
+		return &operator.LimitError{Err: err}
 	}
 	if c.Console.RunsInCopy() && !c.Console.RunsWholeFile() {
 		o.TestSet = transcript.Padded(c.plan.File, whole, o.TestSet, highest+1, o.Topology)
@@ -190,6 +193,17 @@ func (c *consoleRun) adjust(o *operator.Options) (err error) {
 // renumbers reports whether the sets of the session are numbered from 1 in the program's file.
 func (c *consoleRun) renumbers() bool {
 	return c.Console.RunsInCopy() && c.last-c.first+1 < len(c.plan.File.Sets)
+}
+
+// numbersInFile returns the numbers by which the program knows the sets of its session.
+func (c *consoleRun) numbersInFile() []int {
+	numbers := slices.Clone(c.given)
+	if c.renumbers() {
+		for k := range numbers {
+			numbers[k] = k + 1
+		}
+	}
+	return numbers
 }
 
 func (c *consoleRun) unfit() bool { return c.operator.Known().Standing() == trust.Unfit }
@@ -281,6 +295,9 @@ func (c *consoleRun) recover(i int, failed error, quit bool) error {
 	works := passed || slow && c.operator.Known().Standing() == trust.Proven
 	hopeless := c.failedSets >= maxFailedSets && (c.unfit() || !works) && !c.hasWorked()
 	if left := len(c.plan.Sets) - i - 1; left > 0 && (hopeless || c.plan.KeepState) {
+		if !c.plan.KeepState { // the other sets do not depend on this one, and are left out to save time
+			failed = &operator.LimitError{Err: failed}
+		}
 		unrun := format.Count(left, "set")
 		return &NodesError{fmt.Errorf("%s did not run, since the program stopped in set %d: %w", unrun, c.plan.Sets[i].Number, failed)}
 	}

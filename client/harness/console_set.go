@@ -93,8 +93,9 @@ func (c *consoleRun) typesInTurn(i int) bool {
 // fill fills in the record. The error says why the program cannot go on.
 func (s *consoleSet) fill(ctx context.Context, i int) (err error) {
 	c, given := s.c, s.set.Set
-	if c.renumbers() {
-		given.Number = i - c.first + 1 // as in the file that the program has
+	numbers := c.numbersInFile()
+	if at := slices.Index(c.given, given.Number); at >= 0 { // the plan may have grown
+		given.Number = numbers[at]
 	}
 	// A client may wait without limit for a cluster that has no majority. The nodes can still be asked.
 	clientMayHang := !c.Console.AsksClient() && !c.plan.KeepState
@@ -102,7 +103,7 @@ func (s *consoleSet) fill(ctx context.Context, i int) (err error) {
 	if !clientMayHang {
 		c.extendDeadline(ctx)
 	}
-	bank, at := s.set.Topology, operator.Position{First: i == c.first, Last: i == c.last}
+	bank, at := s.set.Topology, operator.Position{First: i == c.first, Last: i == c.last, Among: numbers}
 	if c.typesInTurn(i) {
 		kept := c.bank.Record(c.Console, &testset.Set{}, bank, nil).StartBalances
 		s.Run, s.lockFree, err = operator.GiveInTurn(ctx, c.session, &given, bank, at, kept)
@@ -159,7 +160,7 @@ func (s *consoleSet) restore(old *record.Set) {
 	r.Started, r.Ended, r.Problems = old.Started, old.Ended, old.Problems
 	c.End, c.Exit, c.Crashed, c.Outlasted = was.End, was.Exit, was.Crashed, was.Outlasted
 	c.Doubt, c.NoEffect = cmp.Or(was.Doubt, c.Doubt), was.NoEffect
-	c.Unanswered, c.Quit = was.Unanswered, was.Quit
+	c.Unanswered, c.Quit, c.Untested = was.Unanswered, was.Quit, was.Untested
 }
 
 // settle asks until the balances rest.
@@ -204,7 +205,7 @@ func (s *consoleSet) outlook(balances map[rest.Balance]bool, waited time.Duratio
 			judged = c.assess(&s.reading.Without(suspects).Record)
 		}
 	}
-	cannotChange := c.unfit() || s.hung || s.Ended() && !c.Console.HasProcesses()
+	cannotChange := c.unfit() || s.hung || s.WentOn() || s.Ended() && !c.Console.HasProcesses()
 	// The verdict of a replayed set stands, so it only has to get as far as it did.
 	asBefore := s.before != nil && maps.Equal(balances, s.before.balances)
 	switch {
@@ -327,7 +328,9 @@ func (s *consoleSet) explain(err error) {
 	case errors.As(err, &reason):
 		s.record.Problems = []record.Problem{{Kind: record.NoPrompt, Text: reason.Reason()}}
 	default:
-		c.Doubt = err.Error()
+		_, untyped := errors.AsType[*operator.UntypedError](err)
+		_, limited := errors.AsType[*operator.LimitError](err)
+		c.Doubt, c.Untested = err.Error(), untyped || limited
 	}
 }
 

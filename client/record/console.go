@@ -51,6 +51,8 @@ type Console struct {
 	Crashed string `json:"crashed,omitzero"`
 	// Doubt says why what was read cannot be judged. The set is unknown then.
 	Doubt string `json:"doubt,omitzero"`
+	// Untested: the reason for Doubt is a limit of paxbank.
+	Untested bool `json:"untested,omitzero"`
 	// Performance is what the program says of its own speed.
 	Performance string `json:"performance,omitzero"`
 	// Unproven are wrong balances in a form that is not known to show balances. Doubt quotes the first.

@@ -66,7 +66,7 @@ func (c *Calibration) File(d *Console) []byte {
 		return c.dialect.Write(c.Sets[:1], c.Topology)
 	}
 	file := c.dialect.Write(c.Sets, c.Topology)
-	if d.RunsInCopy() {
+	if d.RunsInCopy() && !d.NeverPauses() {
 		return c.dialect.Pad(file, len(c.Sets)+1, c.Topology)
 	}
 	return file

@@ -383,7 +383,7 @@ func (c *Console) TakesTestSet() bool {
 }
 
 // RunsWholeFile reports whether the program may run all sets of its file without a pause. It is
-// given one at a time.
+// given one at a time, unless balances are kept.
 func (c *Console) RunsWholeFile() bool {
 	return c.RestartEachSet && c.RunsFirst && (c.SkipNext || c.Prompt == nil)
 }
@@ -395,3 +395,6 @@ func (c *Console) AsksClient() bool {
 		return process == "" || process == "client"
 	})
 }
+
+// NeverPauses reports whether the program is known to go from set to set by itself.
+func (c *Console) NeverPauses() bool { return c.SkipNext && c.Type == nil }

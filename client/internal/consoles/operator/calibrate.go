@@ -260,7 +260,11 @@ func (t *Trial) noteFault(s *Session, fault *transcript.Fault, err error) {
 // calibrateSet runs a set, and asks until its balances are right or more time cannot help.
 func (s *Session) calibrateSet(ctx context.Context, c *transcript.Calibration, i int) ([]transcript.Part, error) {
 	d, set := s.Console, &c.Sets[i]
-	run, err := s.Give(ctx, set, c.Topology, Position{First: i == 0, Last: i == len(c.Sets)-1 || d.RunsWholeFile()})
+	at := Position{First: i == 0, Last: i == len(c.Sets)-1 || d.RunsWholeFile()}
+	for _, given := range c.Sets[:c.Needed(d)] {
+		at.Among = append(at.Among, given.Number)
+	}
+	run, err := s.Give(ctx, set, c.Topology, at)
 	if err != nil {
 		return nil, err
 	}
@@ -286,16 +290,21 @@ func (s *Session) calibrateSet(ctx context.Context, c *transcript.Calibration, i
 
 func (r *Run) restInCalibration(ctx context.Context, c *transcript.Calibration, i int) error {
 	d, set, readings := r.Console, &c.Sets[i], 0
+	items := c.Asked(i)
+	// With kept balances, only an item of the next set gives away a program that has run its whole file.
+	if mayRunOn := c.Keep && d.RunsFirst && !d.SkipNext; mayRunOn && i+1 < len(c.Sets) {
+		items = append(items, c.Sets[i+1].Commands[0].From)
+	}
 	_, err := r.Rest(ctx, r.watcher.shortened(CommitLimit(d)), func(time.Duration) (rest.Reading, error) {
 		readings++
-		err := r.Ask(ctx, c.Asked(i))
+		err := r.Ask(ctx, items)
 		parts := r.AskedOnce()
 		result := c.Compare(d, i, parts)
 		right := result.Fault == nil && result.Right == result.Read
 		return rest.Reading{Balances: Balances(d.Read(parts, c.Topology).Balances), Expected: right, Outlook: func() rest.Outlook {
 			// With a node down, one cluster may have to elect a leader first.
 			ran := result.Fault == nil && set.Live == nil || result.Fault != nil && c.Shows(d, i, parts)
-			gone := r.Ended() && !d.HasProcesses()
+			gone := r.Ended() && !d.HasProcesses() || r.WentOn()
 			if right || gone || ran && readings > 2 {
 				return rest.Final
 			}

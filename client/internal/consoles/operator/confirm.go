@@ -75,6 +75,10 @@ func (r *confirmation) confirm(ctx context.Context, p *transcript.Proposal, what
 		r.fault = cmp.Or(r.fault, fault)
 		return nil
 	}
+	if limit := CannotKeep(p.Console); limit != nil && r.calibration.Needed(p.Console) > 1 {
+		r.fault = cmp.Or(r.fault, &transcript.Fault{Field: "ask", Reason: limit.Error()})
+		return nil
+	}
 	mayPause := p.Paused(MaxWarmUp) != nil && *r.pauses > 0
 	help := helpIfWrong
 	if mayPause {

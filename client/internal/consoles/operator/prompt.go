@@ -22,6 +22,8 @@ type wait struct {
 	strict bool           // the deadline holds in spite of Extension
 	// early reports whether the prompt counts at once. It may be nil.
 	early func() bool
+	// until takes the place of the prompt. It may be nil.
+	until func() bool
 	// check can end the wait with an error. It may be nil.
 	check func(text string) error
 }
@@ -123,6 +125,9 @@ func (p *promptWait) answer() error {
 }
 
 func (p *promptWait) wantsCommand(last bool, quiet time.Duration) bool {
+	if p.wait.until != nil {
+		return p.wait.until()
+	}
 	if p.at.prompt == nil {
 		return p.readsAgain(quiet)
 	}

@@ -33,11 +33,13 @@ type Run struct {
 type Position struct {
 	First bool
 	Last  bool // the program may end after it
+	// Among are the numbers of all sets in the program's file, for one that never pauses.
+	Among []int
 }
 
 // Give runs the next set on a bank, until the program says that it has ended. The run is never nil.
 func (s *Session) Give(ctx context.Context, set *testset.Set, bank *topology.Topology, at Position) (*Run, error) {
-	printed, err := s.RunSet(ctx, set, at.First, at.Last)
+	printed, err := s.runAt(ctx, set, at)
 	return &Run{Session: s, Log: printed, unasked: slices.Clone(printed), bank: bank}, err
 }
 
@@ -67,6 +69,9 @@ func (r *Run) Query(ctx context.Context, commands []transcript.Command, items []
 		} else {
 			r.note(p)
 		}
+	}
+	if r.WentOn() {
+		return answers, err
 	}
 	return answers, cmp.Or(err, r.Crashed())
 }

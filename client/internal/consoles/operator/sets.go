@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"maps"
 	"slices"
 	"strconv"
 	"strings"
@@ -30,6 +31,8 @@ type setState struct {
 	mute map[string]bool
 	// printed is all that has answered no question, if the description reads its balances there.
 	printed map[*terminal]transcript.Part
+	// among is nil unless the program runs several sets by itself. printed then begins at the first of them.
+	among *amongSets
 }
 
 // Run is RunSet for a description that types nothing of the set itself.
@@ -40,6 +43,11 @@ func (s *Session) Run(ctx context.Context, first, last bool) ([]transcript.Part,
 // RunSet runs the next set and returns what the program printed. first: it is the first one of the
 // session, and last: it is the last one, after which the program may end.
 func (s *Session) RunSet(ctx context.Context, set *testset.Set, first, last bool) ([]transcript.Part, error) {
+	return s.runAt(ctx, set, Position{First: first, Last: last})
+}
+
+func (s *Session) runAt(ctx context.Context, set *testset.Set, at Position) ([]transcript.Part, error) {
+	before := s.set
 	s.set = setState{moved: transcript.MovesItems(set), places: transcript.Placeholders{"set": strconv.Itoa(set.Number)}}
 	if slices.ContainsFunc(s.Console.Ask, transcript.Command.Unasked) {
 		s.set.printed = map[*terminal]transcript.Part{}
@@ -52,7 +60,14 @@ func (s *Session) RunSet(ctx context.Context, set *testset.Set, first, last bool
 			})
 		}
 	}
-	err := s.runSet(ctx, set, first, last)
+	position := slices.Index(at.Among, set.Number)
+	if amongOthers := position >= 0 && len(at.Among) > 1; amongOthers && s.Console.NeverPauses() && CannotKeep(s.Console) == nil {
+		maps.Copy(s.set.printed, before.printed)
+		s.set.among = &amongSets{numbers: at.Among, at: position}
+		err := s.awaitAmong(ctx)
+		return s.printedUnasked(), err
+	}
+	err := s.runSet(ctx, set, at.First, at.Last)
 	if err == nil && s.Console.Silence > 0 {
 		err = s.awaitSilence(ctx, s.Console.Silence)
 	}

@@ -20,7 +20,15 @@ func (s *Session) keepPrinted(t *terminal, p transcript.Part) {
 }
 
 // printedUnasked returns the answer to None.
-func (s *Session) printedUnasked() (parts []transcript.Part) {
+func (s *Session) printedUnasked() []transcript.Part {
+	if among := s.set.among; among != nil {
+		return s.bySet()[among.at]
+	}
+	return s.allPrinted()
+}
+
+// allPrinted returns a part for each terminal in which balances are read.
+func (s *Session) allPrinted() (parts []transcript.Part) {
 	for _, t := range s.terminals {
 		if t == s.client || s.readsFrom(t) {
 			parts = append(parts, s.set.printed[t])
@@ -33,7 +41,7 @@ func (s *Session) printedUnasked() (parts []transcript.Part) {
 // replaces it: an outcome must not be read twice.
 func (r *Run) withAnswers(log []transcript.Part) []transcript.Part {
 	repeated := map[string]bool{}
-	for _, p := range r.printedUnasked() {
+	for _, p := range r.allPrinted() {
 		repeated[p.File] = p.Asked
 	}
 	isRepeated := func(p transcript.Part) bool { return repeated[p.File] }
