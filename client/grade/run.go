@@ -113,7 +113,7 @@ func (s *submission) execute(ctx context.Context, j *worker.Job, events *runEven
 	case !end.Stopped:
 		run.Measured, run.Order, run.Reference = end.Measured, end.Order, end.Reference
 		run.Note, run.NodesFailed = wording.OneLine(end.Nodes), end.Nodes != ""
-		run.NotSearched = end.NotSearched
+		run.NotSearched, run.Untested = end.NotSearched, end.Untested
 		s.conditions.Containment = end.Containment
 	case outOfTime(ctx):
 		run.Note, run.OutOfTime = machine.ErrSubmissionTime.Error(), true

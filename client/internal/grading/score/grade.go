@@ -217,6 +217,8 @@ type SectionRun struct {
 	// NodesFailed: nodes could not be started or reached. Sets that did not run for this
 	// reason fail instead of being unknown.
 	NodesFailed bool `json:"nodes_failed,omitempty"`
+	// Untested: it was paxbank that left out the sets which did not run.
+	Untested bool `json:"untested,omitempty"`
 	// OutOfTime: the run was stopped at the time limit of the section or of the submission.
 	OutOfTime bool `json:"out_of_time,omitempty"`
 	// Reference: the node is the reference server.

@@ -39,10 +39,14 @@ func (g *Grade) CertainPoints() (total float64, ran, ok bool) {
 	return Tidy(total), ran, ok
 }
 
-// LostToLimit reports whether a grade keeps a score of release a222d298, in which the line for all has counted as
+// LostToLimit reports whether a grade keeps a score of an earlier release, in which the line for all has counted as
 // lost what paxbank cannot judge.
 func (g *Grade) LostToLimit() bool {
-	return g.Override != nil && g.Override.Certain && g.Override.Line == ""
+	if g.Override == nil || !g.Override.Certain {
+		return false
+	}
+	refused := slices.ContainsFunc(g.Sections, func(r SectionResult) bool { return len(r.Runs) > 0 && r.Runs[0].refusedWholeFile() })
+	return g.Override.Line == "" || g.Override.Line == AllWaiting && refused
 }
 
 // LimitCostPoints is the review of such a grade.

@@ -35,6 +35,7 @@ type Reason string
 const (
 	localExecution  Reason = "local-execution"
 	needsNodes      Reason = "needs-nodes"
+	notTested       Reason = "not-tested"
 	searchLimit     Reason = "search-limit"
 	openEvidence    Reason = "open-evidence"
 	heldUp          Reason = "held-up"
@@ -70,6 +71,7 @@ var reasons = map[Reason]meaning{
 	"":              {review: &Review{}}, // of a set with a verdict
 	localExecution:  {OfPaxbank, &Review{"paxbank cannot judge local execution", decideByHand}},
 	needsNodes:      {OfPaxbank, &NoMidflight},
+	notTested:       {OfPaxbank, &Review{"paxbank has not tested it", describeAgain}},
 	searchLimit:     {OfPaxbank, &Review{"paxbank's search reached its limit", decideByHand}},
 	openEvidence:    {OfPaxbank, &OpenEvidence},
 	heldUp:          {OfMachine, &Review{"other programs held it up", gradeAgain}},
@@ -184,12 +186,19 @@ func whyNotRun(run *SectionRun, before Reason) Reason {
 	switch {
 	case run.OutOfTime:
 		return outOfTime
+	case run.Untested, run.refusedWholeFile():
+		return notTested
 	case hasWorked(run) && hasEnded(run):
 		return endedEarly
 	case before.Party() == OfDescription:
 		return before
 	}
 	return notStarted
+}
+
+// refusedWholeFile reports whether a release up to d4720ebe has not started a program that runs its whole file.
+func (r *SectionRun) refusedWholeFile() bool {
+	return strings.HasPrefix(r.Note, "`next: None` starts the program for each set")
 }
 
 // holdUnknown gives each unknown set its reason, and withdraws the score unless all are certainly the program's. A
@@ -232,7 +241,7 @@ func (r *SectionResult) waitsFor(p Party) bool {
 // MeetsLimit reports whether a limit of paxbank keeps some of a grade's points from being certain.
 func (g *Grade) MeetsLimit() bool {
 	return slices.ContainsFunc(g.Sections, func(r SectionResult) bool {
-		untested := r.Review != nil && slices.Contains([]Review{NoSchedules, unmeasured, undelayed}, *r.Review)
+		untested := r.Review != nil && slices.Contains([]Review{NoSchedules, unmeasured, undelayed, OddTestSet}, *r.Review)
 		return untested || slices.ContainsFunc(r.Sets, func(set SetScore) bool { return set.Party == OfPaxbank })
 	})
 }

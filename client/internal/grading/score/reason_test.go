@@ -99,3 +99,23 @@ func TestTheJudgeStillUsesTheWordsOfTheReasons(t *testing.T) {
 		}
 	}
 }
+
+func TestSetsThatPaxbankLeftOutAreItsLimit(t *testing.T) {
+	const released = "`next: None` starts the program for each set, so balances cannot be kept from set to set"
+	for name, c := range map[string]struct {
+		run          SectionRun
+		limit, stays bool
+	}{
+		"it did not start":        {SectionRun{NodesFailed: true}, false, false},
+		"it was not started":      {SectionRun{NodesFailed: true, Untested: true}, true, false},
+		"by an earlier release":   {SectionRun{NodesFailed: true, Note: released}, true, true},
+		"it has used up its time": {SectionRun{OutOfTime: true}, false, false},
+	} {
+		r := SectionResult{Status: Graded, Console: "start: x", Runs: []SectionRun{c.run}}
+		(&Rules{Points: 1, Passes: PassesAll, Sets: []Weight{{1, 1}}}).Apply(&r)
+		g := Grade{Sections: []SectionResult{r}, Override: &Override{Certain: true, Line: AllWaiting}}
+		if r.Score != nil || g.MeetsLimit() != c.limit || g.LostToLimit() != c.stays {
+			t.Errorf("%s: meets a limit: %t, keeps its score: %t, %+v", name, g.MeetsLimit(), g.LostToLimit(), r)
+		}
+	}
+}

@@ -40,6 +40,7 @@ var (
 // The reviews of the file that a console was given.
 var (
 	RefusedTestSet = Review{"it ended on the test set before it showed a balance", "Read its last words in its report. If it cannot read the file, mend that and grade again. Otherwise check its description, or set a score in `overrides`."}
+	OddTestSet     = Review{"it ended on a test set that it may be unable to read", "If the file is why, mend it and grade again. " + describeAgain}
 	OtherForm      = Review{"its own test file has another form", "Check that the test set has the form that students were given."}
 )
 

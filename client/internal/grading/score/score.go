@@ -108,7 +108,7 @@ func (s *Rules) setScore(r *SectionResult, number int, max float64) SetScore {
 			o.note = runs[i].Note
 		}
 		// If a console cannot go on for another reason, its description may be why.
-		lostItsBalances := s.Kept && hasWorked(&runs[i]) && hasEnded(&runs[i])
+		lostItsBalances := s.Kept && !runs[i].Untested && hasWorked(&runs[i]) && hasEnded(&runs[i])
 		if runs[i].NodesFailed && (r.Console == "" || lostItsBalances) {
 			o.verdict = judge.Fail
 		}

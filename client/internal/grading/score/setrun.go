@@ -28,6 +28,9 @@ func SetRunOf(set *record.Set, v *judge.SetVerdict) *SetRun {
 		if v.Verdict == judge.Unknown {
 			r.Output, r.Reason = c.End, r.reasonOnConsole()
 		}
+		if c.Untested {
+			r.Reason = notTested
+		}
 	} else if v.Verdict == judge.Unknown {
 		r.Reason = r.reasonOnNodes()
 	}

@@ -17,10 +17,10 @@ import (
 // endOfLog is how much of a node's log is searched for its last error, in bytes.
 const endOfLog = 4 << 10
 
-// ending returns End.Ending for the sets of a run. A program that hangs counts if one of its threads has crashed.
+// ending returns End.Ending for the sets of a run.
 func (w *worker) ending(sets []record.Set) string {
 	for _, set := range sets {
-		if c := set.Console; c != nil && (endedByItself(c.Exit) || c.Quit || c.Unanswered != "" && transcript.Crash(c.End) != "") {
+		if c := set.Console; c != nil && brokeOff(c) {
 			return c.Exit + "\n" + c.End
 		}
 		for _, id := range wording.SortedKeys(set.Crashed) {
@@ -30,6 +30,11 @@ func (w *worker) ending(sets []record.Set) string {
 		}
 	}
 	return ""
+}
+
+// brokeOff reports whether a process has ended by itself in a set. One that hangs counts if a thread of it has crashed.
+func brokeOff(c *record.Console) bool {
+	return endedByItself(c.Exit) || c.Quit || c.Unanswered != "" && transcript.Crash(c.End) != ""
 }
 
 // endedByItself reports whether a process has ended, and not at a limit.

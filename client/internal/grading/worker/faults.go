@@ -1,6 +1,7 @@
 package worker
 
 import (
+	"math"
 	"slices"
 	"strings"
 
@@ -9,45 +10,75 @@ import (
 	"paxbank/client/internal/consoles/operator"
 	"paxbank/client/internal/grading/score"
 	"paxbank/client/record"
+	"paxbank/client/testset"
 )
 
-// faultsOfConsole returns the signs that a console has lost points to what others gave it.
-func (w *worker) faultsOfConsole(all []record.Set) []score.Fault {
-	sets := slices.DeleteFunc(slices.Clone(all), func(set record.Set) bool { return set.Console == nil })
-	if len(sets) == 0 || w.console.Type != nil {
+// faultsOfConsole returns the signs that a console has lost points to what others gave it. stopped is why its run has
+// ended early, or nil.
+func (w *worker) faultsOfConsole(all []record.Set, stopped error) []score.Fault {
+	if w.console == nil || w.console.Type != nil {
 		return nil
 	}
+	sets := slices.DeleteFunc(slices.Clone(all), func(set record.Set) bool { return set.Console == nil })
 	if w.console.TakesTestSet() {
-		return w.faultsOfTestSet(sets)
+		return w.faultsOfTestSet(sets, stopped)
 	}
 	// No calibration can tell a wrong description from a wrong bank.
-	if survived := func(set record.Set) bool { return set.Console.Crashed == "" }; slices.ContainsFunc(sets, survived) {
+	survived := func(set record.Set) bool { return set.Console.Crashed == "" }
+	if len(sets) == 0 || slices.ContainsFunc(sets, survived) {
 		return nil
 	}
 	return []score.Fault{score.NewFault(score.Obstacle, score.Misfit, sets[0].Console.Crashed)}
 }
 
-func (w *worker) faultsOfTestSet(sets []record.Set) (faults []score.Fault) {
+func (w *worker) faultsOfTestSet(sets []record.Set, stopped error) (faults []score.Fault) {
 	o := harness.ConsoleOptions(w.plan, w.console, "")
 	o.Project = w.Built
-	signs := handout.Oddities(w.plan.File, o.TestSet)
-	if difference := operator.OtherForm(o); difference != "" {
-		faults = append(faults, score.NewFault(score.Doubt, score.OtherForm, difference))
-		signs = append(signs, difference)
+	// A program may read the whole file at its start, or when its first set begins.
+	endedFirst := operator.Exited(stopped)
+	if len(sets) > 0 {
+		endedFirst = clientEnded(sets[0].Console)
 	}
-	if mayHaveRefused(sets, signs != nil) {
-		detail := strings.Join(slices.Insert(signs, 0, "it may not be able to read the file"), "; ")
-		faults = append(faults, score.NewFault(score.Mismatch, score.RefusedTestSet, detail))
+	signs := linesEndedOn(w.plan.File, handout.OddLines(w.plan.File, o.TestSet), sets)
+	if endedFirst {
+		signs = handout.Oddities(w.plan.File, o.TestSet)
+	}
+	switch difference := operator.OtherForm(o); {
+	case difference == "":
+	case endedFirst:
+		signs = append(signs, difference)
+	case len(sets) > 0:
+		faults = append(faults, score.NewFault(score.Doubt, score.OtherForm, difference))
+	}
+	switch {
+	case signs != nil:
+		return append(faults, score.NewFault(score.Mismatch, score.OddTestSet, strings.Join(signs, "; ")))
+	case endedFirst && onlyCalibrates(sets):
+		return append(faults, score.NewFault(score.Mismatch, score.RefusedTestSet, "it may not be able to read the file"))
 	}
 	return faults
 }
 
-// mayHaveRefused reports whether a client has ended at its first set, which looks the same from outside as an end
-// while it reads its file. Balances in a later set show that it can read the file, unless some rows are odd: a new
-// start gets only the sets that are left.
-func mayHaveRefused(sets []record.Set, odd bool) bool {
-	first := sets[0].Console
-	clientEnded := first.Crashed == "" && (endedByItself(first.Exit) || first.Quit)
-	showedBalances := slices.ContainsFunc(sets, func(set record.Set) bool { return set.Console.Read > 0 })
-	return clientEnded && (odd || first.Worked && !showedBalances)
+func clientEnded(c *record.Console) bool { return c.Crashed == "" && brokeOff(c) }
+
+// onlyCalibrates reports whether a program has worked with the calibration's file, and has shown no balance since.
+func onlyCalibrates(sets []record.Set) bool {
+	showsBalances := func(set record.Set) bool { return set.Console.Read > 0 }
+	return len(sets) > 0 && sets[0].Console.Worked && !slices.ContainsFunc(sets, showsBalances)
+}
+
+// linesEndedOn names an odd line for each set that has one, and in which a process has ended. The first row of the
+// next set counts too, since only that tells a reader where a set ends.
+func linesEndedOn(file *testset.File, odd []handout.OddLine, sets []record.Set) (named []string) {
+	for _, set := range sets {
+		first, last := set.Set.Line, math.MaxInt
+		if next := slices.IndexFunc(file.Sets, func(s testset.Set) bool { return s.Line > first }); next >= 0 {
+			last = file.Sets[next].Line
+		}
+		at := slices.IndexFunc(odd, func(o handout.OddLine) bool { return first <= o.Line && o.Line <= last })
+		if at >= 0 && brokeOff(set.Console) {
+			named = append(named, odd[at].String())
+		}
+	}
+	return slices.Compact(named)
 }

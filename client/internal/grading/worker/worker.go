@@ -99,6 +99,8 @@ type End struct {
 	Ending string
 	// Incident is the first failure of a sandbox, or "". The run may have gone on without it.
 	Incident string
+	// Untested: it was paxbank that left out the sets which did not run.
+	Untested bool
 	// Stopped: the worker was told to stop before the run had ended.
 	Stopped bool
 	// Reference: the node is the reference server, or its command names that.
@@ -206,8 +208,8 @@ func (w *worker) prepare() (err error) {
 		if w.console, err = transcript.ParseConsole("console", []byte(w.Commands.Console)); err != nil {
 			return err
 		}
-		w.console = operator.Without(w.console, w.Without)
 		w.console.Setup = slices.Concat(w.Setup, w.console.Setup)
+		w.console = operator.Without(w.console, w.Without) // before a command can copy these files
 	}
 	p, err := suite.ReadPlan(w.TestSet, w.Generated, w.planOptions())
 	if err != nil {
@@ -248,7 +250,8 @@ func (w *worker) runSets(ctx context.Context, e *End) error {
 	e.Measured, e.Nodes = score.MeasureRun(res.Run.Sets), res.Run.NodesFailed
 	e.Reference = w.reference == reference.Found || reference.NamedBy(w.Command)
 	e.NotSearched = w.reference == reference.NotSearched
-	e.Faults = w.faultsOfConsole(res.Run.Sets)
+	e.Faults = w.faultsOfConsole(res.Run.Sets, err)
+	_, e.Untested = errors.AsType[*operator.LimitError](err)
 	for i := range res.Verdicts {
 		if v := &res.Verdicts[i]; i < len(w.sent) && !reflect.DeepEqual(w.sent[i], v.Causes) { // a later set has refuted a diagnosis
 			w.sendSet(&res.Run.Sets[i], v)

@@ -19,7 +19,7 @@ func TestAConsoleThatNeverWorked(t *testing.T) {
 	} {
 		w := &worker{console: &transcript.Console{Start: c.start}}
 		got := ""
-		for _, fault := range w.faultsOfConsole([]record.Set{crashed, c.second}) {
+		for _, fault := range w.faultsOfConsole([]record.Set{crashed, c.second}, nil) {
 			got += fault.Detail
 		}
 		if got != c.want {
