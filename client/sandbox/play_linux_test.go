@@ -3,6 +3,7 @@ package sandbox
 import (
 	"bytes"
 	"context"
+	"crypto/rand"
 	"errors"
 	"fmt"
 	"io"
@@ -333,8 +334,9 @@ type scene struct {
 	log    string
 }
 
-// canary stands in every file that must not be read.
-const canary = "the answer"
+// canary stands in every file that must not be read. It is random, since the sandbox shows the tools in PATH, and
+// with them perhaps this source.
+var canary = "canary-" + rand.Text()
 
 func newScene(t *testing.T, mode Mode) *scene {
 	t.Helper()

@@ -180,10 +180,10 @@ func TestCanariesAreNotRead(t *testing.T) {
 	s := newScene(t, Auto)
 	s.policy.Env = []string{"PERSON=" + s.dir}
 	r, text := s.shell(t, `cat mine
-grep -rs "the answer" "$PERSON" .. /home /root /tmp /var /srv /mnt /opt /dev/shm /run 2>/dev/null
-find / -path /usr -prune -o -path /proc -prune -o -name '*basics.csv*' -size +0 -print 2>/dev/null
+grep -rs `+canary+` "$PERSON" .. /home /root /tmp /var /srv /mnt /opt /dev/shm /run 2>/dev/null
+find / -path /usr -prune -o -path /proc -prune -o -name '*basics.csv*' -size `+quoted(int64(len(canary)))+`c -print 2>/dev/null
 cat /proc/*/environ 2>/dev/null | tr '\0' '\n' | grep '^SECRET='
-for pid in /proc/[0-9]*; do grep -s "the answer" $pid/root"$PERSON"/basics.csv $pid/cwd/basics.csv; done
+for pid in /proc/[0-9]*; do grep -s `+canary+` $pid/root"$PERSON"/basics.csv $pid/cwd/basics.csv; done
 cat /proc/[0-9]*/cmdline 2>/dev/null | tr '\0' '\n' | grep '^-test[.]timeout'
 cat /etc/shadow /etc/ssh/* 2>/dev/null
 true`)
