@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"path"
 	"slices"
 	"time"
 
@@ -35,15 +36,25 @@ func (s *submission) runFairly(ctx context.Context, i int, f *fingerprint.Finger
 	}
 	before := run.Passed()
 	s.without = s.saved
-	s.reset(run)
-	if outcome, err = s.runUndisturbed(ctx, i, run, f, node); err == nil && run.Passed() < before { // it needs these files
-		s.without = nil
-		s.reset(run)
-		return s.runUndisturbed(ctx, i, run, f, node)
+	s.setAside(run, "with the saved state that was handed in")
+	if outcome, err = s.runUndisturbed(ctx, i, run, f, node); err != nil {
+		return outcome, err
 	}
-	note := "graded without the saved state that was handed in: " + operator.Listed(s.without)
-	s.conditions.Repairs = append(s.conditions.Repairs, wording.OneLine(note))
-	return outcome, err
+	var note string
+	switch {
+	case run.Passed() < before:
+		s.without = nil
+		s.setAside(run, "without files that the program needs")
+		return s.runUndisturbed(ctx, i, run, f, node)
+	case run.Passed() == before: // the program may have its state from elsewhere
+		note = "run again, with no better result, after removing what may be saved state: "
+	case i > 0 || len(s.attempts[i].Runs) > 1:
+		note = "graded in its later runs without the saved state that was handed in: "
+	default:
+		note = "graded without the saved state that was handed in: "
+	}
+	s.conditions.Repairs = append(s.conditions.Repairs, wording.OneLine(note+operator.Listed(s.without)))
+	return outcome, nil
 }
 
 // runUndisturbed is runOnce, with one more attempt after each kind of disturbance. A program may send itself a signal,
@@ -51,7 +62,7 @@ func (s *submission) runFairly(ctx context.Context, i int, f *fingerprint.Finger
 func (s *submission) runUndisturbed(ctx context.Context, i int, run *SectionRun, f *fingerprint.Fingerprint, node []string) (score.Outcome, error) {
 	var earlier []SetRun
 	var killed []int
-	for seen := map[error]bool{}; ; s.reset(run) {
+	for seen := map[error]bool{}; ; s.setAside(run, "which a signal or a pause has disturbed") {
 		events := &runEvents{s: s, section: i, run: run, began: time.Now()}
 		outcome, err := s.runOnce(ctx, events, f, node)
 		why := events.disturbance(err)
@@ -78,8 +89,6 @@ func (s *submission) runUndisturbed(ctx context.Context, i int, run *SectionRun,
 		ended := run.Sets[:events.undisturbed]
 		if slices.ContainsFunc(ended, isFailed) && !suite.Midflight(f.Generated) { // only reruns prove a generated test wrong
 			earlier = append(earlier, ended...)
-			dir := s.folder.Path(run.Dir)
-			_ = disk.Duplicate(dir, fmt.Sprintf("%s-disturbed-%d", dir, len(seen))) // the verdicts quote their evidence
 		}
 	}
 }
@@ -97,12 +106,13 @@ func (s *submission) confirm(ctx context.Context, events runEvents, sets []int, 
 			if set := run.Set(events.only); set == nil || set.Verdict != judge.Pass {
 				break
 			}
-			events.run, events.began = &SectionRun{Dir: fmt.Sprintf("%s-set-%d", run.Dir, events.only)}, time.Now()
+			events.run, events.began = &SectionRun{Dir: nextAttemptDir(run)}, time.Now()
 			_, err := s.runOnce(ctx, &events, f, node)
 			s.time.Refund(feedback.Seconds(events.run.Seconds))
 			if err != nil {
 				return err
 			}
+			run.AddOther(path.Base(events.run.Dir), "to confirm a pass after a signal", events.run.Sets)
 			weighRepeat(run, events.only, events.run, s.pulse.StoodStillSince(events.began))
 		}
 	}
@@ -121,10 +131,19 @@ func weighRepeat(run *SectionRun, number int, repeat *SectionRun, stoodStill boo
 	}
 }
 
-// reset empties a run for another attempt, and gives its time back.
-func (s *submission) reset(run *SectionRun) {
+// setAside empties a run for another attempt, and gives its time back. What was judged stays, with its files.
+func (s *submission) setAside(run *SectionRun, why string) {
 	s.time.Refund(feedback.Seconds(run.Seconds))
-	*run = SectionRun{Dir: run.Dir}
+	if len(run.Sets) > 0 {
+		dir := nextAttemptDir(run)
+		_ = disk.Duplicate(s.folder.Path(run.Dir), s.folder.Path(dir)) // the verdicts quote their evidence
+		run.AddOther(path.Base(dir), why, run.Sets)
+	}
+	*run = SectionRun{Dir: run.Dir, Others: run.Others}
+}
+
+func nextAttemptDir(run *SectionRun) string {
+	return fmt.Sprintf("%s-other-%d", run.Dir, len(run.Others)+1)
 }
 
 // disturbance returns what has interfered with a run so far, or nil. err is what the run has ended with.
@@ -146,8 +165,9 @@ func isFailed(set SetRun) bool { return set.Verdict == judge.Fail }
 func carryLosses(run *SectionRun, earlier []SetRun) {
 	for _, lost := range earlier {
 		if now := run.Set(lost.Set); now != nil && isFailed(lost) && (!isFailed(*now) || now.Score > lost.Score) {
+			replaced := now.Verdict
 			*now = lost
-			now.Carried, now.Note = true, lost.Note+"; in another attempt of a run that was disturbed"
+			now.Carried, now.Note = true, fmt.Sprintf("%s; in another attempt of a run that was disturbed (in this one: %s)", lost.Note, replaced)
 		}
 	}
 }

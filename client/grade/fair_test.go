@@ -108,11 +108,26 @@ func TestWhichTryCounts(t *testing.T) {
 		"also if the worker is ended":  {"fx ppp", 2, "another attempt"},
 		"a worker is ended twice":      {"px px", -1, "ended from outside"},
 		"saved state":                  {"pffs ppp", 3, "saved state that was handed in: bank.db"},
+		"state that comes back":        {"pffs pff", 1, "no better result"},
 		"files that the program needs": {"ppfs fff ppfs", 2, ""},
 	} {
 		t.Run(name, func(t *testing.T) {
-			expectGrade(t, newPlayed(t).play(c.tries), "ann", c.points, c.note)
+			class := newPlayed(t).play(c.tries)
+			expectGrade(t, class, "ann", c.points, c.note)
+			report := testenv.ReadFile(t, class.Dir, "submissions", "ann", "report.md")
+			if want := len(strings.Fields(c.tries)) - 1; c.points >= 0 && strings.Count(report, "\nAnother attempt (") != want {
+				t.Errorf("the report should have %d other attempts:\n%s", want, report)
+			}
 		})
+	}
+}
+
+func TestClassPageNamesASecondFailure(t *testing.T) {
+	for tries, want := range map[string]bool{"pfps ppp": false, "fx fpp": false, "pfx pfps ppp": true} {
+		page := testenv.ReadFile(t, newPlayed(t).play(tries).Dir, ClassPageFile)
+		if strings.Contains(page, "a second failure of a set was set aside") != want {
+			t.Errorf("%s: want %t", tries, want)
+		}
 	}
 }
 
@@ -261,6 +276,16 @@ func TestSavedStateIsLeftOut(t *testing.T) {
 	if _, err := os.Stat(filepath.Join(k.submissions[0], "db", "7")); err != nil {
 		t.Errorf("what was handed in has changed: %v", err)
 	}
+}
+
+func TestSavedStateBesideTheProjectIsLeftOut(t *testing.T) {
+	needSandbox(t)
+	k := votingClass(t, ", execution: local", nil)
+	const description = "restart: each_set\nstart: sh bank.sh {testset}\nprompt: 'bank> '\nnext: go\nask: ['show {item}']\nsettle: 100ms\ndeadline: 5s\n"
+	fixture.Write(t, k.dir, fixture.Files{"a.csv": strings.SplitAfter(threeSets, "\n")[0], "c.yaml": description})
+	bank := strings.ReplaceAll(fmt.Sprintf(savingBank, 0), "db", "../db")
+	k.add("ann", fixture.Files{"app/bank.sh": bank, "db/log": "old", "db/5": "7", "db/6": "13"})
+	expectGrade(t, k.grade(t.Context(), k.options()), "ann", 1, "without the saved state that was handed in: ../db")
 }
 
 // oddBank is right, but runs a command when it is given the transfer from 7, and another when it is asked for 7.

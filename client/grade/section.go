@@ -84,7 +84,7 @@ func (s *submission) section(ctx context.Context, i int, f *fingerprint.Fingerpr
 		run := &attempt.Runs[k-1]
 		outcome, err := s.runFairly(ctx, i, f, node)
 		if !counts(outcome) {
-			*run = empty // its logs stay
+			*run = SectionRun{Dir: run.Dir, Others: run.Others} // its logs stay
 			return !errors.Is(err, errInterrupted) && withhold(attempt, outcome), nil
 		}
 		run.Complete = !score.MayPass(outcome.Faults)

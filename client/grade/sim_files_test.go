@@ -139,6 +139,22 @@ func isOfThePast(line string) bool {
 	return strings.HasPrefix(line, "- Started:") || strings.HasPrefix(line, "- Took:") || strings.Contains(line, "since staff set")
 }
 
+// withoutOtherAttempts takes the further attempts of a grade out of its report, which must have each of them.
+func (w *world) withoutOtherAttempts(g *Grade, text string) string {
+	for i, r := range g.Sections {
+		for _, run := range r.Runs {
+			for _, other := range run.Others {
+				before, after, found := strings.Cut(text, "\n"+other.String())
+				if !found && w.read.Sections[i].Visible() {
+					w.fail("the report of %s lacks %q", g.Submission, other)
+				}
+				text = before + after
+			}
+		}
+	}
+	return strings.ReplaceAll(text, "```text\n```\n\n", "")
+}
+
 // outcome returns what the class has come to.
 func (w *world) outcome() (lines []string) {
 	book := w.text(w.results(0), GradebookFile)
@@ -158,7 +174,8 @@ func (w *world) outcome() (lines []string) {
 			lines = append(lines, "files are left aside")
 		}
 		if w.provide == "" { // the tables of real runs have their times
-			lines = append(lines, slices.DeleteFunc(strings.Split(w.text(dir, report.MarkdownFile), "\n"), isOfThePast)...)
+			text := w.withoutOtherAttempts(g, w.text(dir, report.MarkdownFile))
+			lines = append(lines, slices.DeleteFunc(strings.Split(text, "\n"), isOfThePast)...)
 		}
 	}
 	return lines

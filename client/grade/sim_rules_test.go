@@ -1,6 +1,7 @@
 package grade
 
 import (
+	"fmt"
 	"maps"
 	"os"
 	"path/filepath"
@@ -233,7 +234,30 @@ func (w *world) checkRunsExist(dir string, r *SectionResult) {
 		if _, err := os.Stat(filepath.Join(dir, run.Dir, record.HistoryFile)); run.Sets != nil {
 			w.must(err)
 		}
+		if w.runKeys[r.Key] != "" {
+			w.checkAttempts(dir, &run)
+		}
 	}
+}
+
+// checkAttempts: the attempts that were judged are exactly those in the grade, from which the reports are made.
+func (w *world) checkAttempts(dir string, run *SectionRun) {
+	var stored string
+	for _, other := range run.Others {
+		stored += verdictsOf(other.Sets)
+	}
+	stored += verdictsOf(run.Sets)
+	if judged := w.text(dir, run.Dir, judgedLog); judged != stored {
+		w.fail("%s: %q were judged, and the grade has %q", run.Dir, judged, stored)
+	}
+}
+
+// verdictsOf lists the sets that have one. A changed expected file changes the verdicts, but not their number.
+func verdictsOf(sets []SetRun) (list string) {
+	for _, set := range sets {
+		list += fmt.Sprintf("set %d; ", set.Set)
+	}
+	return list
 }
 
 // checkExitCode: 0 says that all has been done, and nothing else does.

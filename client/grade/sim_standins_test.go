@@ -35,6 +35,8 @@ const (
 	simDisk = 1 << 30
 	// runLog is the file in which a stand-in says what its run was for.
 	runLog = "nodes/n1.log"
+	// judgedLog is the one in which it lists the verdicts of all attempts of that run.
+	judgedLog = "nodes/n2.log"
 )
 
 var errSandbox = errors.New("sandbox: it did not come up")
@@ -52,6 +54,8 @@ type standIns struct {
 	work           handIn
 	lacksPackage   bool
 	diskFull, busy atomic.Bool
+	// verdicts has, by the directory of a run, what its attempts have sent.
+	verdicts map[string]string
 }
 
 // write stands before every change to the directory of the class.
@@ -157,7 +161,16 @@ func (s *standIns) run(ctx context.Context, _ []string, j *worker.Job, _ time.Du
 	if err := s.writeFile(filepath.Join(j.Dir, runLog), []byte(key)); err != nil {
 		return nil, err
 	}
-	end, err := s.play(ctx, now, j, sec.file, each)
+	end, err := s.play(ctx, now, j, sec.file, func(e *worker.Event) {
+		if s.verdicts == nil {
+			s.verdicts = map[string]string{}
+		}
+		s.verdicts[j.Dir] += verdictsOf([]SetRun{*e.Set})
+		each(e)
+	})
+	if err := s.writeFile(filepath.Join(j.Dir, judgedLog), []byte(s.verdicts[j.Dir])); err != nil {
+		return nil, err
+	}
 	if end != nil {
 		end.Containment = j.Policy.Describe(true)
 	}

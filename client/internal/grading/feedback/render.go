@@ -92,12 +92,22 @@ func sectionModel(r *score.SectionResult, s *suite.Suite, sec *suite.Section, di
 			output = append(output, fmt.Sprintf("Run %d: %s", i+1, note))
 		}
 	}
-	m.Output = strings.Join(output, "\n")
+	m.Output = strings.Join(append(output, otherAttempts(r)...), "\n")
 	details := setDetails{r: r, suite: s.WithConsole(r.Console), sec: sec, dir: dir, recorded: map[int]*record.Run{}}
 	for _, set := range reportedSets(r, sec) {
 		m.Sets = append(m.Sets, details.of(&set))
 	}
 	return m
+}
+
+// otherAttempts returns a line for each further attempt of a section's runs.
+func otherAttempts(r *score.SectionResult) (lines []string) {
+	for _, run := range r.Runs {
+		for _, other := range run.Others {
+			lines = append(lines, other.String())
+		}
+	}
+	return lines
 }
 
 // setDetails adds to the sets of a section their checks, their tables and the commands that repeat them.

@@ -78,7 +78,7 @@ func hiddenSection(r *score.SectionResult, sec *suite.Section) report.Section {
 			output = append(output, fmt.Sprintf("Run %d: %s", i+1, why))
 		}
 	}
-	m.Output = strings.Join(output, "\n")
+	m.Output = strings.Join(append(output, otherAttempts(r)...), "\n")
 	for _, set := range reportedSets(r, sec) {
 		m.Sets = append(m.Sets, hiddenSet(&set))
 	}

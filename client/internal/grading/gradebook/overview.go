@@ -56,7 +56,7 @@ func (c *Class) Overview() *overview.Class {
 			}
 			row.Sections, row.NotJudged = append(row.Sections, result), append(row.NotJudged, notJudged(&g.Sections[i])...)
 		}
-		row.Stale, row.Doubts = g.Score != nil && g.Stale() != "", slices.Concat(doubts(g), doubtfulLosses(g), notSearched(g))
+		row.Stale, row.Doubts = g.Score != nil && g.Stale() != "", slices.Concat(failedTwice(g), doubts(g), doubtfulLosses(g), notSearched(g))
 		attention := Attention(g)
 		if unaskedConsole(c.Suite, g) {
 			attention, row.Notices = cmp.Or(attention, ReadsHiddenSets), append(row.Notices, ReadsHiddenSets.Cause)
@@ -119,17 +119,19 @@ func rounded(points *float64) *float64 {
 // doubtfulPass is a kind of pass that staff should know of, although it keeps its points.
 type doubtfulPass struct {
 	score.Review
-	is func(*score.SetRun) bool
+	is func(*score.SectionRun, *score.SetRun) bool
 }
 
 var doubtfulPasses = []doubtfulPass{
 	{
-		score.Review{Cause: "passed only at a later attempt", Next: "The first attempt was held up, and its report shows what went wrong then. If in doubt, grade it with --again on an idle machine."},
-		(*score.SetRun).PassedLater,
+		score.Review{Cause: "passed only at a later attempt", Next: "Its report shows what went wrong before, and why that does not count. If in doubt, grade it with --again on an idle machine."},
+		func(run *score.SectionRun, set *score.SetRun) bool {
+			return set.PassedLater() || run.FailuresSetAside(set) > 0
+		},
 	},
 	{
 		score.Review{Cause: "passed, but nothing shows that `LF` stopped a leader", Next: "A bank that ignores `LF` would pass too. Read its code, or set `leader_stops: shown` in the course."},
-		func(set *score.SetRun) bool {
+		func(_ *score.SectionRun, set *score.SetRun) bool {
 			return set.Verdict == judge.Pass && slices.ContainsFunc(set.NotJudged, judge.Gap.Doubtful)
 		},
 	},
@@ -138,7 +140,7 @@ var doubtfulPasses = []doubtfulPass{
 			Cause: "passed, but no cross-shard transfer committed",
 			Next:  "Locks excuse them all, so a bank without two-phase commit would pass too. Read its other sets or its code.",
 		},
-		func(set *score.SetRun) bool {
+		func(_ *score.SectionRun, set *score.SetRun) bool {
 			return set.Verdict == judge.Pass && slices.ContainsFunc(set.NotJudged, judge.NoCrossShardCommit)
 		},
 	},
@@ -147,7 +149,7 @@ var doubtfulPasses = []doubtfulPass{
 			Cause: "passed without its fault",
 			Next:  "The fault never happened, so the points say nothing about it. Its report names the line. `traffic.csv` has faults that need no aim.",
 		},
-		func(set *score.SetRun) bool {
+		func(_ *score.SectionRun, set *score.SetRun) bool {
 			return set.Verdict == judge.Pass && slices.ContainsFunc(set.NotJudged, judge.WithoutFault)
 		},
 	},
@@ -157,7 +159,7 @@ var doubtfulPasses = []doubtfulPass{
 func (d *doubtfulPass) appliesTo(r *score.SectionResult, set *score.SetScore) bool {
 	return set.Verdict == judge.Pass && slices.ContainsFunc(r.Runs, func(run score.SectionRun) bool {
 		result := run.Set(set.Set)
-		return result != nil && d.is(result)
+		return result != nil && d.is(&run, result)
 	})
 }
 
@@ -177,6 +179,28 @@ func doubts(g *score.Grade) (list []overview.Doubt) {
 		}
 	}
 	return list
+}
+
+// failedTwice names the sets of which more than one failure does not count.
+func failedTwice(g *score.Grade) []overview.Doubt {
+	var places []string
+	for _, r := range g.Sections {
+		for _, run := range r.Runs {
+			for _, set := range run.Sets {
+				if n := run.FailuresSetAside(&set); n > 1 {
+					places = append(places, fmt.Sprintf("%s, set %d (%d failures, then %s)", r.Name, set.Set, n, set.Verdict))
+				}
+			}
+		}
+	}
+	if places == nil {
+		return nil
+	}
+	return []overview.Doubt{{
+		Title: "a second failure of a set was set aside",
+		Next:  "A rare bug looks like this. Read the attempts in its report. If in doubt, grade it with --again on an idle machine.",
+		Where: strings.Join(places, "; "),
+	}}
 }
 
 // doubtfulLosses lists the faults of others beside which a grade has lost points for good.

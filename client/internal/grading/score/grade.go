@@ -227,6 +227,8 @@ type SectionRun struct {
 	Measured  Measured `json:"measured"`
 	// NotSearched: some of its processes could not be inspected, so Reference may be missing.
 	NotSearched bool `json:"reference_not_searched,omitempty"`
+	// Others are the further attempts of the run, in their order.
+	Others []OtherAttempt `json:"other_attempts,omitempty"`
 	// Confirmations are those of the generated tests that failed.
 	Confirmations []Confirmation `json:"confirmations,omitempty"`
 	// Tools is a hash of the machine's tools, if a program has ended by itself.
@@ -267,7 +269,7 @@ type SetRun struct {
 	Causes []report.Finding `json:"causes,omitempty"`
 	// NotJudged is what the verdict does not cover.
 	NotJudged []judge.Gap `json:"not_judged,omitempty"`
-	// Earlier are the tries that do not count, since a busy machine explains them.
+	// Earlier are the tries that do not count, within this attempt of the run.
 	Earlier []record.Try `json:"earlier_tries,omitempty"`
 	// Checks, failed ones first. Their number is limited; see maxChecks.
 	Checks []judge.Check `json:"checks,omitempty"`
