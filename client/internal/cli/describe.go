@@ -91,8 +91,13 @@ func (c *describeCommand) prepare(x *describing) (names []string, err error) {
 	if sandbox.Mode(c.Sandbox) == sandbox.None {
 		x.note("without a sandbox: the submission runs with all your permissions, and can read and change all your files")
 	}
+	self, err := os.Executable()
+	if err != nil {
+		return nil, fmt.Errorf("finding the path of this program: %w", err)
+	}
 	x.options = grade.Options{
-		Suite: suite, Dir: filepath.Join(c.Results, "class", harness.Stem(c.Suite)), Sandbox: sandbox.Mode(c.Sandbox), Note: x.note,
+		Worker: []string{self, grade.WorkerCommand},
+		Suite:  suite, Dir: filepath.Join(c.Results, "class", harness.Stem(c.Suite)), Sandbox: sandbox.Mode(c.Sandbox), Note: x.note,
 		Fetch: c.Fetch, Dependencies: cmp.Or(c.Dependencies, filepath.Join(c.Results, ".dependencies")),
 		Speed: grade.Reference, Machine: grade.ReadMachine(), Progress: progressTo(x.stderr, false),
 	}
@@ -172,7 +177,7 @@ func (x *describing) one(ctx context.Context, name string, later []string) (int,
 	if !x.keyboard.Person {
 		return x.saveConfirmed(ctx, s, w.opened)
 	}
-	return x.saveResult(s, w.opened)
+	return x.saveResult(ctx, s, w.opened)
 }
 
 // saveConfirmed saves what a trial run confirms where the suite finds it. Anything else stays a draft.
@@ -186,7 +191,7 @@ func (x *describing) saveConfirmed(ctx context.Context, s *learning, opened *gra
 	}
 	fmt.Fprint(x.stdout, p.YAML(""))
 	if confirmed {
-		return x.save(opened, p.YAML(""), sitting.DraftEnding, sitting.SessionEnding)
+		return x.saveAndTry(ctx, opened, p.YAML(""), sitting.DraftEnding, sitting.SessionEnding)
 	}
 	draft := s.Path + sitting.DraftEnding
 	if err := errors.Join(s.SaveDraft(p.YAML("")), sitting.SetAside(s.Path)); err != nil {
@@ -197,13 +202,40 @@ func (x *describing) saveConfirmed(ctx context.Context, s *learning, opened *gra
 }
 
 // saveResult saves the description of a person's sitting.
-func (x *describing) saveResult(s *learning, opened *grade.Opened) (int, error) {
+func (x *describing) saveResult(ctx context.Context, s *learning, opened *grade.Opened) (int, error) {
 	text, done, err := s.result(x.cli)
 	if err != nil {
 		return codeOf(err), err
 	}
 	fmt.Fprint(x.stdout, text)
-	return x.save(opened, text, done...)
+	if _, confirmed := s.Result(); !confirmed { // the person has skipped the trial runs
+		return x.save(opened, text, done...)
+	}
+	return x.saveAndTry(ctx, opened, text, done...)
+}
+
+// saveAndTry saves a description, and shows what grading makes of it while the person can still change it.
+func (x *describing) saveAndTry(ctx context.Context, opened *grade.Opened, text string, done ...string) (int, error) {
+	if code, err := x.save(opened, text, done...); err != nil {
+		return code, err
+	}
+	x.note("Now a trial grading, which stores no score:")
+	lines, fits, err := opened.Try(ctx)
+	switch {
+	case ctx.Err() != nil:
+		return check.ExitInterrupted, nil
+	case err != nil:
+		x.note("The trial grading has failed: %v", err)
+		return check.ExitUnknown, nil
+	}
+	for _, line := range lines {
+		x.note("%s", line)
+	}
+	if !fits {
+		x.note("If the description is why, correct %s or describe it again.", harness.Shown(opened.Description))
+		return check.ExitUnknown, nil
+	}
+	return check.ExitPass, nil
 }
 
 // askForms asks only about the lines that have left sets unknown.

@@ -11,6 +11,7 @@ import (
 	"strings"
 	"time"
 
+	"paxbank/client/plan"
 	"paxbank/client/testset"
 	"paxbank/client/transcript"
 	"paxbank/internal/topology"
@@ -157,25 +158,49 @@ func (s *Session) awaitEnd(ctx context.Context, t *terminal, w wait) error {
 	return inField("on_timeout", err)
 }
 
-// typeSet types the commands of a set one by one, after those that make its nodes live.
-func (s *Session) typeSet(ctx context.Context, set *testset.Set) error {
+// toType returns the commands that are typed for a set, after those that make its nodes live.
+func toType(c *transcript.Console, set *testset.Set, bank *topology.Topology, down map[string]bool) ([]testset.Command, error) {
 	var commands []testset.Command
-	for _, id := range topology.IDs(s.Topology.Nodes()) {
-		if live := set.StartsLive(id); live && s.down[id] {
+	for _, id := range topology.IDs(bank.Nodes()) {
+		if live := set.StartsLive(id); live && down[id] {
 			commands = append(commands, testset.Command{Kind: testset.Recover, Node: id, Text: "R(" + id + ")"})
-		} else if !live && !s.down[id] {
+		} else if !live && !down[id] {
 			commands = append(commands, testset.Command{Kind: testset.Fail, Node: id, Text: "F(" + id + ")"})
 		}
 	}
 	for _, cmd := range set.Commands {
-		if cmd.Kind != testset.Read || s.Console.Type[cmd.Kind] != nil { // a read changes nothing
+		if cmd.Kind != testset.Read || c.Type[cmd.Kind] != nil { // a read changes nothing
 			commands = append(commands, cmd)
 		}
 	}
 	for _, cmd := range commands {
-		if s.Console.Type[cmd.Kind] == nil {
-			return &UntypedError{Command: cmd.Text, Field: transcript.TypeField(cmd.Kind)}
+		if c.Type[cmd.Kind] == nil {
+			return nil, &UntypedError{Command: cmd.Text, Field: transcript.TypeField(cmd.Kind)}
 		}
+	}
+	return commands, nil
+}
+
+// CannotType names the first set of a plan for which a description with `type` lacks a command, or returns nil.
+func CannotType(c *transcript.Console, p *plan.Plan) error {
+	down := map[string]bool{}
+	for _, set := range p.Sets {
+		commands, err := toType(c, &set.Set, set.Topology, down)
+		if err != nil {
+			return fmt.Errorf("set %d: %w", set.Number, err)
+		}
+		for _, cmd := range commands {
+			down[cmd.Node] = cmd.Kind == testset.Fail && (p.KeepState || !c.RestartEachSet)
+		}
+	}
+	return nil
+}
+
+// typeSet types the commands of a set one by one.
+func (s *Session) typeSet(ctx context.Context, set *testset.Set) error {
+	commands, err := toType(s.Console, set, s.Topology, s.down)
+	if err != nil {
+		return err
 	}
 	for i, cmd := range commands {
 		s.Progress(fmt.Sprintf("typing command %d of %d", i+1, len(commands)))

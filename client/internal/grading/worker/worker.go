@@ -16,6 +16,7 @@ import (
 	"slices"
 	"sync"
 	"syscall"
+	"time"
 
 	"github.com/gocarina/gocsv"
 
@@ -63,14 +64,15 @@ type Job struct {
 	Factor        float64  // by which this machine extends deadlines and limits
 	Seed          uint64
 	Policy        *sandbox.Policy
-	Memory        int64    // memory limit of the worker, without its nodes
-	Majority      bool     // try a transfer without a majority, and run no set
-	Built         string   // the copy as it was built; a console changes its Work
-	Setup         []string // commands that precede those of a console's description
-	Without       []string // files with saved state, which a console does not get
-	Only          int      // the one set to run, after those whose balances it needs; 0 means all
-	Timing        *timing  // or nil, unless a console is measured after the sets
-	Overlap       bool     // as in package harness
+	Memory        int64        // memory limit of the worker, without its nodes
+	Majority      bool         // try a transfer without a majority, and run no set
+	Built         string       // the copy as it was built; a console changes its Work
+	Setup         []string     // commands that precede those of a console's description
+	Without       []string     // files with saved state, which a console does not get
+	Only          int          // the one set to run, after those whose balances it needs; 0 means all
+	Timing        *timing      // or nil, unless a console is measured after the sets
+	Trial         *suite.Trial // or nil, unless only that part of the section runs
+	Overlap       bool         // as in package harness
 	// Asks: the worker asks the grader about the other runs, and responder replies.
 	Asks      bool
 	Responder *Responder `json:"-"`
@@ -109,6 +111,8 @@ type End struct {
 	NotSearched bool
 	// Faults are those of the description and the file that a console was given.
 	Faults []score.Fault
+	// InSets is the time that the sets have taken, without starts and calibrations.
+	InSets time.Duration
 	// Containment describes the sandbox of the nodes.
 	Containment string
 	Majority    *console.Majority // if the job asks for it
@@ -218,6 +222,11 @@ func (w *worker) prepare() (err error) {
 	if suite.HashInputs(p)+suite.HashExpected(p) != w.Inputs+w.Expected {
 		return fmt.Errorf("%s or one of its files was changed during grading", w.TestSet)
 	}
+	if w.Trial != nil {
+		if p, err = w.Trial.Plan(p); err != nil {
+			return err
+		}
+	}
 	w.plan, w.variant = p, variant.New(p, w.Randomise, w.Seed)
 	if w.Randomise && w.console != nil {
 		if w.variant, err = variant.ForConsole(p, w.Seed); err != nil {
@@ -253,6 +262,7 @@ func (w *worker) runSets(ctx context.Context, e *End) error {
 	e.Faults = w.faultsOfConsole(res.Run.Sets, err)
 	_, e.Untested = errors.AsType[*operator.LimitError](err)
 	for i := range res.Verdicts {
+		e.InSets += res.Run.Sets[i].Ended - res.Run.Sets[i].Started
 		if v := &res.Verdicts[i]; i < len(w.sent) && !reflect.DeepEqual(w.sent[i], v.Causes) { // a later set has refuted a diagnosis
 			w.sendSet(&res.Run.Sets[i], v)
 		}
@@ -290,7 +300,7 @@ func (w *worker) followUp(ctx context.Context, res *harness.Result, e *End) (err
 			return err
 		}
 	}
-	if w.Generated == nil {
+	if w.Generated == nil || w.Trial != nil {
 		return nil
 	}
 	return w.confirm(ctx, res.Run.Sets, res.Verdicts, w.planOptions())

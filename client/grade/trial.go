@@ -1,0 +1,178 @@
+package grade
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"path/filepath"
+	"slices"
+	"time"
+
+	"paxbank/client/internal/consoles/operator"
+	"paxbank/client/internal/grading/fingerprint"
+	"paxbank/client/internal/grading/score"
+	"paxbank/client/internal/grading/suite"
+	"paxbank/client/internal/grading/wording"
+	"paxbank/client/internal/grading/worker"
+	"paxbank/client/internal/judge"
+	"paxbank/client/transcript"
+)
+
+// trialLimit bounds the runs of a trial, since a person waits for them.
+const trialLimit = 50 * time.Second
+
+const wouldWait = "Grading would give it no score: "
+
+// trial is a grading of a few sets, whose results are thrown away.
+type trial struct {
+	part      suite.Trial
+	runWorker func(context.Context, []string, *worker.Job, time.Duration, func(*worker.Event)) (*worker.End, error)
+
+	deadline time.Time
+	// Of the last run: what it was doing, how long it took, and how much of that its sets took.
+	doing        string
+	took, inSets time.Duration
+}
+
+// Try grades the first sets of the submission by the file Description, in the way of Run. It stores nothing, and uses
+// no hidden set. lines say what came of it. fits is false if a grading would give no score, and the description or
+// the suite may be why.
+func (o *Opened) Try(ctx context.Context) (lines []string, fits bool, err error) {
+	opener := o.s.grader
+	g := newGrader(opener.Options)
+	g.scratch, g.hidden, g.withheld = opener.scratch, opener.hidden, opener.withheld
+	g.contention = func() float64 { return 1 } // the end of trialLimit is no fault of the machine
+	t := &trial{runWorker: g.runWorker}
+	g.runWorker = t.run
+	if g.Suite, t.part, err = suite.ForTrial(opener.Suite); err != nil {
+		return nil, false, err
+	}
+	g.Suite.Consoles = filepath.Dir(o.Description) // it may be new
+	if g.rules, err = fingerprint.Read(g.Suite); err != nil {
+		return nil, false, err
+	}
+	defer g.Progress("")
+	defer g.pulse.Start()()
+	s, err := g.load(o.s.dir)
+	if err == nil {
+		err = cmp.Or(s.run(ctx), ctx.Err())
+	}
+	if err != nil {
+		return nil, false, err
+	}
+	r := &s.grade.Sections[0]
+	lines, obstacle := t.verdicts(r)
+	if obstacle != "" {
+		return append(lines, wouldWait+obstacle), onlyNeedsPerson(r), nil
+	}
+	description, err := transcript.ParseConsole(o.Description, []byte(r.Console))
+	if err != nil {
+		return nil, false, err
+	}
+	if err := laterObstacle(opener.Suite, description); err != nil {
+		return append(lines, wouldWait+wording.OneLine(err.Error())), false, nil
+	}
+	return append(lines, t.forecast(opener.Suite, description, r)), true, nil
+}
+
+// run gives a worker the trial's part of a job, and what is left of its time.
+func (t *trial) run(ctx context.Context, command []string, j *worker.Job, limit time.Duration, each func(*worker.Event)) (*worker.End, error) {
+	if j.Majority { // it changes no score
+		return &worker.End{}, nil
+	}
+	began := time.Now()
+	t.deadline = cmp.Or(t.deadline, began.Add(trialLimit))
+	ctx, cancel := context.WithDeadline(ctx, t.deadline)
+	defer cancel()
+	j.Trial = &t.part
+	end, err := t.runWorker(ctx, command, j, limit, func(e *worker.Event) {
+		if ctx.Err() == nil {
+			t.doing = cmp.Or(e.Progress, t.doing)
+			each(e)
+		}
+	})
+	t.took, t.inSets = time.Since(began), cmp.Or(end, &worker.End{}).InSets
+	return end, err
+}
+
+// cutShort reports whether the trial has reached trialLimit.
+func (t *trial) cutShort(r *SectionResult) bool {
+	return r.Runs[0].OutOfTime && !time.Now().Before(t.deadline)
+}
+
+// verdicts returns a line for each set, and why the section has no score or "".
+func (t *trial) verdicts(r *SectionResult) (lines []string, obstacle string) {
+	if r.Status != score.Graded {
+		return nil, r.Note
+	}
+	name, run := wording.OneLine(r.Name), &r.Runs[0]
+	if t.part.Hidden {
+		name = "Simple transfers"
+	}
+	waits := r.Score == nil && !t.cutShort(r)
+	for _, set := range r.Sets {
+		if run.Set(set.Set) == nil && t.cutShort(r) {
+			const format = "%s, set %d: no verdict within %s; grading waits longer (%s)"
+			lines = append(lines, fmt.Sprintf(format, name, set.Set, wording.Words(trialLimit), wording.OneLine(t.doing)))
+			break
+		}
+		waits = waits || set.Verdict == judge.Unknown
+		lines = append(lines, wording.Joined(fmt.Sprintf("%s, set %d: %s", name, set.Set, set.Verdict), set.Note))
+	}
+	for _, other := range run.Others {
+		lines = append(lines, other.String())
+	}
+	if !waits {
+		return lines, ""
+	}
+	if ruling, fault := score.RulingOn(r); ruling > score.StandsOut {
+		return lines, fault.String()
+	}
+	return lines, r.Review.Cause
+}
+
+// onlyNeedsPerson reports whether a section without a score was run and read, so that no description would do better.
+func onlyNeedsPerson(r *SectionResult) bool {
+	ruling, _ := score.RulingOn(r)
+	mayBeMended := func(set score.SetScore) bool {
+		return set.Party == score.OfDescription || set.Reason.Review().NeedsDescription()
+	}
+	return r.Status == score.Graded && ruling <= score.StandsOut && !slices.ContainsFunc(r.Sets, mayBeMended)
+}
+
+// laterObstacle returns why a description cannot run a set that the trial has left out, or nil.
+func laterObstacle(s *Suite, description *transcript.Console) error {
+	for i := range s.Sections {
+		sec := &s.Sections[i]
+		if limit := operator.CannotKeep(description); limit != nil && sec.Plan.KeepState && len(sec.Plan.Sets) > 1 {
+			return limit
+		}
+		// A missing field of `type` would tell which commands a hidden set has.
+		if description.Type == nil || !suite.Public(sec) || !suite.FitsConsole(sec) {
+			continue
+		}
+		if err := operator.CannotType(description, sec.Plan); err != nil {
+			return fmt.Errorf("%s, %w", sec.Name, err)
+		}
+	}
+	return nil
+}
+
+// forecast says how long the whole suite takes if its sets are like those of the trial.
+func (t *trial) forecast(s *Suite, description *transcript.Console, r *SectionResult) string {
+	inSets, about := t.inSets, "about"
+	if t.cutShort(r) {
+		inSets, about = trialLimit, "roughly"
+	}
+	perSet, perStart := inSets/time.Duration(len(r.Sets)), max(t.took-inSets, 0)
+	var total time.Duration
+	for _, sec := range s.Sections {
+		sets, starts := len(sec.Plan.Sets), 1
+		if description.RestartEachSet && !sec.Plan.KeepState {
+			starts = sets
+		}
+		total += time.Duration(sec.Repeats) * (time.Duration(starts)*perStart + time.Duration(sets)*perSet)
+	}
+	const format = "At this pace the whole suite takes %s %s, one set after the other. Faults, failed sets and measuring speed add to that."
+	return fmt.Sprintf(format, about, wording.Words(max(total, time.Second)))
+}
