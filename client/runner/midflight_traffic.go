@@ -1,7 +1,7 @@
 package runner
 
 import (
-	"slices"
+	"cmp"
 	"time"
 
 	"paxbank/client/record"
@@ -12,19 +12,19 @@ import (
 const (
 	// maxBacklog is how long a bank may need for a window, even if it executes one request after the other. That is within
 	// the usual deadline.
-	maxBacklog = 3 * time.Second
+	maxBacklog = 4 * time.Second
 	// minWindow still lets two requests meet. A bank with fullWindow gets all transfers on time before a fault.
 	minWindow, fullWindow, maxWindow = 2, 16, 48
 )
 
 // windowAfter returns the window for a bank that has answered some calls without faults.
 func windowAfter(calls []record.Call) int {
-	latencies := []time.Duration{0}
+	fastest := map[string]time.Duration{} // by kind; the others may have waited for a connection or a processor
 	for i := range calls {
-		latencies = append(latencies, calls[i].Latency())
+		c := &calls[i]
+		fastest[c.Kind] = min(cmp.Or(fastest[c.Kind], c.Latency()), c.Latency())
 	}
-	slices.Sort(latencies)
-	usual := max(latencies[len(latencies)/2], maxBacklog/maxWindow)
+	usual := max(fastest["intra"], fastest["cross"], maxBacklog/maxWindow)
 	return max(int(maxBacklog/usual), minWindow)
 }
 

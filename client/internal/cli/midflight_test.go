@@ -40,7 +40,7 @@ func TestMidflightCommands(t *testing.T) {
 		"f.expected.csv": "Set Number,Check,Target,Expected,Points\n1,balance,3@n1,14,1\n2,balance,2,13,1\n",
 	})
 	out := clientSays(t, dir, 0, []string{"run", "f.csv"}, "1/1 all faults", "Set 2 did not reach its situation: line 2: Wait(held c2 > c1): no link")
-	if strings.Contains(out, "Set 1 did not") || strings.Contains(out, "Set 3 did not") {
+	if strings.Contains(out, "Set 1 did not") || !strings.Contains(out, "4 of 4 sets passed, 2 without their fault") {
 		t.Error(out)
 	}
 	history := testenv.ReadFile(t, dir, "results/f/latest/history.jsonl")

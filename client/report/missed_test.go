@@ -1,0 +1,54 @@
+package report
+
+import (
+	"errors"
+	"io"
+	"strings"
+	"testing"
+
+	"paxbank/client/internal/judge"
+	"paxbank/client/plan"
+	"paxbank/client/record"
+	"paxbank/client/testset"
+	"paxbank/internal/topology"
+)
+
+func TestEveryReportSaysThatAFaultDidNotHappen(t *testing.T) {
+	run, p := &record.Run{TestSet: "t.csv", Topology: topology.Default()}, &plan.Plan{}
+	var verdicts []judge.SetVerdict
+	for i, gaps := range [][]judge.Gap{nil, {{Kind: "situation-not-reached", Count: 1}}, {{Kind: "fault-without-effect", Count: 1}}} {
+		set := testset.Set{Number: i + 1}
+		run.Sets = append(run.Sets, record.Set{Set: set, Topology: run.Topology})
+		p.Sets = append(p.Sets, plan.Set{Set: set, Topology: run.Topology})
+		verdicts = append(verdicts, judge.SetVerdict{Set: i + 1, Verdict: judge.Pass, Score: 1, MaxScore: 1, NotJudged: gaps})
+	}
+	run.Sets[2].Events = []record.Event{{Line: 7, Kind: record.Recovered, Text: "R(n1): no effect"}}
+	screen := func(w io.Writer, _ *Grade) (err error) {
+		s := NewScreen(w, p, Options{})
+		for i := range verdicts {
+			err = errors.Join(err, s.Set(&run.Sets[i], &verdicts[i]))
+		}
+		s.closing(run, new(judge.Combine(verdicts)))
+		return err
+	}
+	const tally, remark = "3 of 3 sets passed, 2 without their fault", "line 7: R"
+	for name, c := range map[string]struct {
+		write  func(io.Writer, *Grade) error
+		counts map[string]int
+	}{
+		"screen":   {screen, map[string]int{tally: 1, remark: 1, "1/1  without its fault": 2}},
+		"page":     {HTML, map[string]int{tally: 1, remark: 1, withoutItsFault: 2}},
+		"markdown": {Markdown, map[string]int{tally: 1, remark: 1}},
+		"junit":    {JUnit, map[string]int{remark: 1, `<skipped message="passed without its fault`: 2, `skipped="1"`: 2}},
+	} {
+		var out strings.Builder
+		if err := c.write(&out, FromRun(run, verdicts)); err != nil {
+			t.Fatal(err)
+		}
+		for text, want := range c.counts {
+			if got := strings.Count(out.String(), text); got != want {
+				t.Errorf("%s has %q %d times, want %d", name, text, got, want)
+			}
+		}
+	}
+}
