@@ -35,6 +35,8 @@ type choices struct {
 	kept bool
 	// keptFlag is the flag that decided about kept, or "".
 	keptFlag string
+	// traffic: the sets were generated for this bank.
+	traffic bool
 }
 
 // of returns the topology of a set.

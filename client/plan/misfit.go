@@ -17,7 +17,7 @@ import (
 // examine looks for signs that the test set is for another bank. It returns an error with the
 // command lines that would run it, or adds a warning.
 func (s *Options) examine(p *Plan, c *choices, now *checked) []error {
-	if c.file != "" || len(c.files) > 0 || len(now.sets) == 0 || len(now.others) > 0 {
+	if c.traffic || c.file != "" || len(c.files) > 0 || len(now.sets) == 0 || len(now.others) > 0 {
 		return nil
 	}
 	q := &course.Question{File: p.File, Course: c.course, Flags: c.flags, Kept: c.kept, On: c.of}

@@ -146,6 +146,10 @@ func (s *Options) read(path string, parse func(testset.Layout, string, []byte) (
 	if err != nil {
 		return nil, err
 	}
+	data, err = p.expand(data, c)
+	if err != nil {
+		return nil, err
+	}
 	if p.Inputs[0].Data = data; own != "" && expected == "" {
 		expected = path
 	} else if expected != path {
@@ -232,6 +236,7 @@ func (s *Options) check(p *Plan, c *choices) *checked {
 		known[set.Number] = true
 		if t := on(set.Number); t != nil {
 			set.SafetyOnly = c.course.Progress == "optional"
+			set.Traffic = c.traffic
 			k.sets = append(k.sets, Set{Set: *set, Topology: t, Departure: departure})
 		} else if p.KeepState {
 			departure = cmp.Or(departure, fmt.Sprintf("set %d was not selected", set.Number))

@@ -195,7 +195,8 @@ func TestOwnTestSets(t *testing.T) {
 		t.Fatalf("no test sets: %v", err)
 	}
 	for _, path := range paths {
-		if strings.HasSuffix(path, ".expected.csv") {
+		isRecipe := strings.HasPrefix(filepath.Base(path), "traffic") // package plan reads those
+		if strings.HasSuffix(path, ".expected.csv") || isRecipe {
 			continue
 		}
 		f, errs := read(t, path)

@@ -62,6 +62,23 @@ export const variations = {
         else this.electionAt += 500;
       }),
   },
+  'asks-for-leader': {
+    about: 'the last node leads first, and a coordinator asks the nodes of another cluster in turn whether they lead',
+    plant: () => {
+      variations['last-leads'].plant();
+      override(Transactions, 'receive', function (receive, kind, body) {
+        return kind === 'leads' ? { leads: this.raft.ready } : receive(kind, body);
+      });
+      override(Replica, 'send', async function (send, node, kind, body, timeout) {
+        const ledLast = [...this.transactions.hints.values()].includes(node);
+        if (kind === 'prepare' && !ledLast) {
+          const { leads } = await send(node, 'leads', {}, timeout);
+          if (!leads) return {}; // without a hint, the next node is asked
+        }
+        return send(node, kind, body, timeout);
+      });
+    },
+  },
   'slow-elections': {
     about: 'every election, also the first, takes ten seconds more',
     plant: () =>

@@ -26,3 +26,18 @@ func TestSectionGetsTheFaultThatItsTestSetNeeds(t *testing.T) {
 		t.Errorf("a section that contradicts its test set: %v", err)
 	}
 }
+
+func TestTrafficHasTimeForASlowBank(t *testing.T) {
+	dir := t.TempDir()
+	testenv.WriteFiles(t, dir, map[string]string{
+		"t.csv":      "Traffic Sets,Seed,Restarts\n2,1,no\n",
+		"suite.yaml": "course: sbu-2025-1\nsections: [{testset: t.csv, randomise: true}, {name: b, testset: t.csv, limit: 1m}]\n",
+	})
+	s, err := Read(filepath.Join(dir, "suite.yaml"))
+	if err != nil {
+		t.Fatal(err)
+	}
+	if usual, given := s.Sections[0].Limit, s.Sections[1].Limit; usual.Minutes() != 9 || given.Minutes() != 1 {
+		t.Errorf("the limits are %s and %s", usual, given)
+	}
+}

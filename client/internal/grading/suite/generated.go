@@ -31,6 +31,8 @@ const (
 	scheduleLimit = 90 * time.Second
 	// historyLimit is the same for a history, which has several faults in a row.
 	historyLimit = 5 * time.Minute
+	// trafficLimit covers a set of traffic on a slow bank, which gets its requests later.
+	trafficLimit = 3 * time.Minute
 	// likeLimit covers a set in the form of the course, on nodes.
 	likeLimit = 30 * time.Second
 	// MaxReduced is how many failed sets in the form of the course are reduced. On a console each takes minutes.

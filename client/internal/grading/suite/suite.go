@@ -420,6 +420,9 @@ func (r *suiteReader) section(n *yaml.Node, number int) (Section, bool) {
 		return s, false
 	}
 	s.orderGiven, s.limitGiven = s.Order != "" || s.Plan.Order != "", f["limit"] != nil
+	if s.Plan.Sets[0].Traffic && !s.limitGiven {
+		s.Limit += time.Duration(len(s.Plan.Sets)) * trafficLimit
+	}
 	s.Order = cmp.Or(s.Order, s.Plan.Order, r.order)
 	if s.Plan.Fault != "" && f["fault"] != nil && s.Fault != s.Plan.Fault {
 		r.Bad(f["fault"].Line, "section %s: its test set needs `fault: %s`", s.Name, s.Plan.Fault)

@@ -1,0 +1,105 @@
+package traffic
+
+import (
+	"slices"
+	"strings"
+)
+
+// fault has the rows of each phase of a round, separated by semicolons. In them, C stands for the cluster and OTHERS for
+// the other clusters. END is Release or Drop.
+type fault struct {
+	before, begin string
+	// replaces: the followers elect a new leader.
+	replaces bool
+	// second strikes the new leader during a further burst.
+	second string
+	end    string
+}
+
+func held(link string, replaces bool) fault {
+	return fault{begin: "Hold(" + link + ")", end: "END(" + link + ")", replaces: replaces}
+}
+
+var (
+	freeze  = fault{begin: "Freeze(C.leader)", end: "Thaw(C.leader)", replaces: true}
+	silence = held("C > OTHERS", false)
+	// death lasts, since a node that comes back can finish what the others should have.
+	death   = fault{begin: "Kill(C.leader)", replaces: true}
+	rematch = fault{
+		begin: "Hold(C.leader | C)", replaces: true,
+		second: "END(C.leader | C); Hold(C.successor | C)", end: "END(C.successor | C)",
+	}
+	// pause fits any cluster.
+	pause = fault{begin: "Freeze(C)", end: "Thaw(C)"}
+)
+
+var withoutDisk = []fault{
+	freeze, silence,
+	held("C.leader | *", true),
+	held("C.leader | C", true), // other clusters still reach the old leader
+	held("C.leader > C", true),
+	held("C > C.leader", false), // its followers still hear it, and may elect nobody
+	held("OTHERS > C", false),
+	held("C | C", false),
+	{ // one of the candidates lacks the latest entries
+		before: "Hold(C.leader > C.follower1)", begin: "Hold(C.leader | C)", replaces: true, end: "END(C.leader | C)",
+	},
+}
+
+var withDisk = []fault{
+	{begin: "Kill(C.leader)", replaces: true, end: "Restart(C.leader)"},
+	{begin: "Kill(C)", end: "Restart(C)"},
+	{begin: "Restart(C)", end: "Restart(C)"}, // the second start reads what was written after the first
+	{ // only the disks of the followers have what was committed
+		begin: "Kill(C); Restart(C.followers)", replaces: true, end: "Restart(C.leader)",
+	},
+}
+
+// shuffle makes the deck. With restarts, every second fault needs a disk.
+func (s *script) shuffle(restarts bool) {
+	disk := s.rng.Perm(len(withDisk))
+	for i, nth := range s.rng.Perm(len(withoutDisk)) {
+		s.deck = append(s.deck, withoutDisk[nth])
+		if restarts {
+			s.deck = append(s.deck, withDisk[disk[i%len(disk)]])
+		}
+	}
+}
+
+// strike is a fault in a cluster.
+type strike struct {
+	fault
+	*shard
+}
+
+// deal returns the faults of a round: the given ones, and then some of the deck. Of three clusters one is spared, so that
+// transfers have one healthy side too.
+func (s *script) deal(given ...fault) (strikes []strike) {
+	s.deck = slices.Concat(given, s.deck, []fault{pause, pause})
+	for _, nth := range s.rng.Perm(len(s.shards))[:min(2, len(s.shards))] {
+		one := s.shards[nth]
+		at := slices.IndexFunc(s.deck, func(f fault) bool { return s.fits(f, one) })
+		strikes = append(strikes, strike{s.deck[at], one})
+		s.deck = s.deck[at+1:]
+	}
+	return strikes
+}
+
+// fits reports whether a cluster has the nodes and links of a fault.
+func (s *script) fits(f fault, one *shard) bool {
+	switch {
+	case f.replaces:
+		return one.survivesOne()
+	case strings.Contains(f.begin, "OTHERS"):
+		return len(s.shards) > 1
+	}
+	return one.nodes > 1 || !strings.Contains(f.begin, "Hold")
+}
+
+// addRows adds rows of a fault in a cluster.
+func (s *script) addRows(rows string, one *shard) {
+	if rows != "" {
+		names := strings.NewReplacer("C", one.id, "OTHERS", s.others(one), "END", pick(s, "Release", "Drop"))
+		s.commands = append(s.commands, strings.Split(names.Replace(rows), "; ")...)
+	}
+}

@@ -1,0 +1,104 @@
+package traffic
+
+import "slices"
+
+// The shares of the requests in a stream.
+const (
+	hotShare    = .25 // transfers between the hotItems, which meet each other's locks
+	resendShare = .15
+	readShare   = .5
+	directShare = .15 // transfers to a leader that a fault has struck
+	hotItems    = 2
+)
+
+// burst starts transfers ever faster. When it ends, a quick bank has one at each step of its protocol, and so has a bank
+// that takes half a second for a transfer.
+func (s *script) burst() {
+	s.stream(5, 50)
+	s.stream(8, 15)
+	s.senders = append(s.senders, s.stream(28, 5)...)
+}
+
+// stream starts a transfer every so many milliseconds, and some reads and resends. It returns the senders.
+func (s *script) stream(transfers, gap int) (senders []int64) {
+	for range transfers {
+		senders = append(senders, s.startTransfer())
+		if s.chance(resendShare) {
+			s.add("Resend within 2s")
+		}
+		if s.chance(readShare) {
+			s.startRead()
+		}
+		s.add("Wait(%dms)", gap)
+	}
+	return senders
+}
+
+func (s *script) startTransfer() (sender int64) {
+	among := poolSize
+	if s.chance(hotShare) {
+		among = hotItems
+	}
+	var home, away *shard
+	var receiver int64
+	for sender == receiver {
+		home, away = pick(s, s.shards...), pick(s, s.shards...)
+		sender, receiver = home.item(s.pool, s.rng.IntN(among)), away.item(s.pool, s.rng.IntN(among))
+	}
+	away.latest = receiver
+	home.latest = sender
+	// Two large amounts overdraw an item, unless the second transfer sees the first.
+	tenths := pick[int64](s, 1, 1, 2, 2, 3, 4, 7)
+	amount := max(s.bank.Balance(sender)/10, 1) * tenths
+	options := pick(s, "", " by B", " by C")
+	if home.struck && s.chance(directShare) {
+		options += " at " + home.id + ".leader"
+	}
+	deadline := pick(s, "500ms", "2s", "4s")
+	s.add("Start(%s, %s, %d)%s within %s", s.bank.ItemName(sender), s.bank.ItemName(receiver), amount, options, deadline)
+	return sender
+}
+
+// startRead reads what has just changed, often at a node that may not know of it.
+func (s *script) startRead() {
+	home := pick(s, s.shards...)
+	item := pick(s, home.latest, home.item(s.pool, s.rng.IntN(hotItems)))
+	at := ""
+	if home.struck && home.nodes > 1 {
+		leader := " at " + home.id + ".leader"
+		at = pick(s, "", leader, leader, " at "+home.id+".follower1")
+	}
+	s.add("Start(%s)%s within 1s", s.bank.ItemName(item), at)
+}
+
+// resendAll asks for all outcomes again. That would execute a transfer that the bank has lost, so reads come first.
+func (s *script) resendAll() {
+	slices.Sort(s.senders)
+	for _, item := range slices.Compact(s.senders) {
+		s.add("Start(%s)", s.bank.ItemName(item))
+	}
+	s.add(idle)
+	s.add("Resend(*)")
+	s.add(idle)
+}
+
+// demandWithin adds a transfer in each cluster that the bank must execute. No stream locks its items.
+func (s *script) demandWithin() {
+	for _, one := range s.shards {
+		s.demand(one.item(0, 0), one.item(0, 1))
+	}
+}
+
+// demandAcross does the same from each cluster to the next.
+func (s *script) demandAcross() {
+	for i, one := range s.shards {
+		next := s.shards[(i+1)%len(s.shards)]
+		s.demand(one.item(0, 2), next.item(0, 3))
+	}
+}
+
+func (s *script) demand(sender, receiver int64) {
+	if sender != receiver {
+		s.add("(%s, %s, 1)", s.bank.ItemName(sender), s.bank.ItemName(receiver))
+	}
+}
