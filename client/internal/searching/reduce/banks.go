@@ -37,9 +37,11 @@ type banks struct {
 	// Both have room for a candidate of each bank.
 	waiting chan *candidate
 	ended   chan trial
-	cancel  context.CancelCauseFunc
-	ctx     context.Context
-	jobs    sync.WaitGroup
+	// free tells whoever listens that a bank waits for a candidate.
+	free   chan struct{}
+	cancel context.CancelCauseFunc
+	ctx    context.Context
+	jobs   sync.WaitGroup
 }
 
 // trial is a candidate that has run.
@@ -50,6 +52,7 @@ type trial struct {
 
 func (s *shrinking) startBanks(ctx context.Context, count int) *banks {
 	b := &banks{shrinking: s, waiting: make(chan *candidate, count), ended: make(chan trial, count)}
+	b.free = make(chan struct{}, count)
 	b.ctx, b.cancel = context.WithCancelCause(ctx)
 	b.jobs.Go(func() {
 		SideBySide(b.ctx, 1, count, func(i int) {
@@ -78,6 +81,10 @@ func (b *banks) serve(dir string) error {
 	o.Dir, o.Progress, o.Notice, o.KeepGoing, o.Once = dir, nil, nil, true, true
 	var current *candidate
 	o.Before = func(ctx context.Context, set *plan.Set) harness.Answer {
+		select {
+		case b.free <- struct{}{}:
+		default:
+		}
 		select {
 		case current = <-b.waiting:
 			set.Set = current.Set

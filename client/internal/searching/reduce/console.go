@@ -22,6 +22,7 @@ func (s *shrinking) failsAgainInHaste(ctx context.Context) (bool, error) {
 		return false, nil
 	}
 	s.set, s.failure = s.plan.Sets[len(s.plan.Sets)-1], failure
+	s.verdict = s.LastVerdict
 	return s.failsWithin(ctx, hastyDeadline)
 }
 

@@ -98,8 +98,6 @@ func isLongPause(c testset.Command) bool {
 	return waitsFor(c, testset.UntilElapsed) && c.Step.Millis >= least
 }
 
-func samePlace(a, b testset.Command) bool { return a.Line == b.Line && a.Column == b.Column }
-
 func waitsFor(c testset.Command, until testset.Until) bool {
 	return c.Kind == testset.Wait && c.Step.Until == until
 }
@@ -117,9 +115,11 @@ func is(kinds ...testset.Kind) cut {
 func allBut(kept cut) cut { return func(c testset.Command) bool { return !kept(c) } }
 
 func among(commands []testset.Command) cut {
-	return func(c testset.Command) bool {
-		return slices.ContainsFunc(commands, func(other testset.Command) bool { return samePlace(c, other) })
+	places := map[[2]int]bool{}
+	for _, c := range commands {
+		places[[2]int{c.Line, c.Column}] = true
 	}
+	return func(c testset.Command) bool { return places[[2]int{c.Line, c.Column}] }
 }
 
 // inParts divides some commands into so many parts. The last comes first, since nothing depends on it.

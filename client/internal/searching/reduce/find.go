@@ -38,7 +38,7 @@ func (s *shrinking) find(ctx context.Context) (bool, error) {
 		for at := range res.Verdicts {
 			if failure, seen, ok := s.choose(&res.Verdicts[at]); ok {
 				s.before, s.set, s.failure, s.seen = sets[:at:at], sets[at], failure, seen
-				s.causes = res.Verdicts[at].Causes
+				s.verdict = &res.Verdicts[at]
 				return true, nil
 			}
 		}
@@ -126,6 +126,9 @@ func (s *shrinking) reduceEarlier(ctx context.Context, attempts int) error {
 
 // tryAlone forgets the earlier sets if the set also fails without them.
 func (s *shrinking) tryAlone(ctx context.Context) error {
+	if isStream(&s.set.Set) { // if it passes alone, its timing is far more likely to be the reason
+		s.before = nil
+	}
 	passedAlone := s.LastFailed && s.position() == len(s.plan.Sets)-1
 	if len(s.before) == 0 || passedAlone {
 		return nil

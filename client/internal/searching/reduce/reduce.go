@@ -66,10 +66,10 @@ type shrinking struct {
 	before        []plan.Set    // the earlier ones that it needs
 	haste         time.Duration // the deadline of a console's candidates; 0: that of its description
 	failure       shrink.Failure
-	seen          judge.Check   // the last failure
-	causes        []judge.Cause // of the first failure
-	runs          int           // number of candidate runs
-	verifications int           // runs of results
+	seen          judge.Check       // the last failure
+	verdict       *judge.SetVerdict // of the first failure
+	runs          int               // number of candidate runs
+	verifications int               // runs of results
 	best          testset.Set
 	larger        []testset.Set // have failed on the way to best, in case that does not fail again
 	started       time.Time     // start of the search
@@ -148,7 +148,8 @@ func (s *shrinking) announce() {
 		s.Repeated()
 		return
 	}
-	s.Note("set %d fails: %s", s.set.Number, format.Check(&s.seen))
+	s.Note("set %d fails", s.set.Number)
+	fmt.Fprint(s.Stderr, s.causeOf(s.verdict))
 }
 
 // errBudget is the cause of the end of a search that used up its time.
@@ -179,6 +180,9 @@ func (s *shrinking) search(parent context.Context) error {
 	}
 	if err := s.dropEarlier(ctx); err != nil {
 		return err
+	}
+	if isStream(&s.best) {
+		return s.thin(ctx, o.Better)
 	}
 	if s.isLongMidflight() {
 		if err := s.reduceEarlier(ctx, 1); err != nil { // first, since they run before every candidate
@@ -212,13 +216,10 @@ func (s *shrinking) isLongMidflight() bool { return s.set.Midflight() && len(s.s
 
 // prune is search for a history.
 func (s *shrinking) prune(ctx context.Context, better func(testset.Set)) error {
-	p := &pruning{bank: s.set.Topology, width: 1, first: aroundContradiction(s.best.Commands, &s.seen, s.causes, s.set.Topology)}
+	p := &pruning{bank: s.set.Topology, width: 1, first: aroundContradiction(s.best.Commands, &s.seen, s.verdict.Causes, s.set.Topology)}
 	s.larger = []testset.Set{s.best}
 	p.better = func(set testset.Set) {
-		if halved := 2*len(s.best.Commands) <= len(s.larger[len(s.larger)-1].Commands); halved {
-			s.larger = append(s.larger, s.best)
-		}
-		s.best = set
+		s.improve(set)
 		better(set)
 	}
 	if len(s.before) == 0 {
@@ -235,6 +236,14 @@ func (s *shrinking) prune(ctx context.Context, better func(testset.Set)) error {
 		}
 	}
 	return p.run(s.best, s.Attempts)
+}
+
+// improve replaces the best set, and keeps a few of the earlier ones.
+func (s *shrinking) improve(set testset.Set) {
+	if halved := 2*len(s.best.Commands) <= len(s.larger[len(s.larger)-1].Commands); halved {
+		s.larger = append(s.larger, s.best)
+	}
+	s.best = set
 }
 
 // passes returns how often each pass of the search runs a candidate. Most candidates do not fail, so where a run

@@ -159,6 +159,7 @@ func (r *reproduction) verify(ctx context.Context) error {
 		return fmt.Errorf("the smaller set cannot be read back: %w", err)
 	}
 	p.Sets = p.Sets[:len(r.before)+1] // a form may add a set
+	p.Rules.Delay = r.plan.Rules.Delay
 	for !r.verified() && ctx.Err() == nil {
 		r.Harness.Hasty = r.isStuck(r.failure) && r.tally.Fail > 0 // one whole watch shows that the bank is stuck
 		results, err := r.runSideBySide(ctx, p)
@@ -197,7 +198,7 @@ func (r *reproduction) count(v *judge.SetVerdict, dir string) {
 	case failed && r.Harness.Hasty:
 		r.tally.Add(judge.Fail)
 	case failed:
-		r.seen, r.shown, r.cause = seen, dir, CauseOf(v, r.Columns)
+		r.seen, r.shown, r.cause = seen, dir, r.causeOf(v)
 		r.tally.Add(judge.Fail)
 	case v.Verdict == judge.Unknown:
 		r.tally.Add(judge.Unknown)
@@ -216,6 +217,18 @@ func CauseOf(v *judge.SetVerdict, columns int) string {
 	var text strings.Builder
 	_ = report.NewScreen(report.Fit(&text, columns), &plan.Plan{}, report.Options{}).Cause(v) // a Builder takes all
 	return text.String()
+}
+
+// causeOf is CauseOf for the failure that the search keeps, which --check may have chosen among several.
+func (s *shrinking) causeOf(v *judge.SetVerdict) string {
+	isKept := func(check int) bool {
+		_, _, named := shrink.FailureOf(&judge.SetVerdict{Checks: v.Checks[check : check+1]}, s.Check)
+		return named
+	}
+	at := slices.IndexFunc(v.Causes, func(c judge.Cause) bool { return slices.ContainsFunc(c.Checks, isKept) })
+	chosen := *v
+	chosen.Causes = v.Causes[max(at, 0):]
+	return CauseOf(&chosen, s.Columns)
 }
 
 // rate describes how often the set fails.
@@ -240,11 +253,11 @@ func (r *reproduction) print(files *shrink.Files) error {
 		}
 		to = r.Stderr
 	}
-	rate := r.rate() + ": " + format.Check(&r.seen)
 	how := fmt.Sprintf("set %d of %s reduced: %s", r.set.Number, r.plan.Path, r.how)
 	if r.Repeated != nil { // the caller has named the set and its failure
-		how, rate = report.Wrap("reduced: "+r.how, r.Columns), r.rate()
+		how = "reduced: " + r.how
 	}
+	how, rate := report.Wrap(how, r.Columns), report.Wrap(r.rate(), r.Columns)
 	_, err := fmt.Fprintf(to, "%s\n%s\n%swritten to %s\nrun it with: %s\n", how, rate, r.cause, harness.Shown(r.path), escape.CommandLine(r.args()))
 	if r.shown != "" && err == nil {
 		_, err = fmt.Fprintf(to, "see what happens in it: %s\n", harness.Shown(filepath.Join(r.shown, report.HTMLFile)))
@@ -254,7 +267,11 @@ func (r *reproduction) print(files *shrink.Files) error {
 
 // args returns the command that runs the result.
 func (r *reproduction) args() []string {
-	return r.Command(r.path, r.topologyFlags())
+	args := r.Command(r.path, r.topologyFlags())
+	if r.set.Traffic && r.Harness.NetworkDelay == "" { // the result is an ordinary file, which brings no delay
+		args = append(args, "--delay", r.plan.Rules.Delay)
+	}
+	return args
 }
 
 var ofOneSet = regexp.MustCompile(`^([0-9]+)=(.+)$`)
