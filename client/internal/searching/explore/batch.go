@@ -93,6 +93,9 @@ func (b *batch) grow() error {
 		return nil
 	}
 	b.sets = append(b.sets, next)
+	if isTraffic(next) != isTraffic(b.sets[0]) { // it is given back, and begins a batch with another delay
+		return nil
+	}
 	longer, err := b.x.plan(b.name, b.sets)
 	if err != nil {
 		return err

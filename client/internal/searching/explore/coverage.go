@@ -75,7 +75,7 @@ func (c *coverage) add(s schedule.Schedule, set *record.Set, v *judge.SetVerdict
 		c.retried++
 		r.Note = "its first run was unknown"
 	}
-	if s.Kind == schedule.HistoryKind && !s.Again {
+	if random := s.Kind == schedule.HistoryKind || isTraffic(s); random && !s.Again {
 		c.histories++
 	}
 	c.rows = append(c.rows, r)

@@ -228,6 +228,9 @@ func (x *exploration) reduce(ctx context.Context, f *finding, repeated func()) e
 	if err = errors.Join(err, os.Mkdir(o.Harness.Dir, 0o755)); err != nil {
 		return err
 	}
+	if isTraffic(f.Schedule) {
+		asTraffic(p)
+	}
 	o.Note("repeating set %d of %s", len(f.sets), harness.Shown(p.Path))
 	_, err = reduce.Run(ctx, p, o)
 	return err

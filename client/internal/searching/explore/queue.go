@@ -21,7 +21,7 @@ func (x *exploration) next() (s schedule.Schedule, ok bool) {
 	switch {
 	case mayDraw && (historyDue || !mayList):
 		x.drawn++
-		return schedule.Extended(x.bank, x.Seed, x.drawn, x.Restarts), true
+		return x.draw(x.drawn - 1), true
 	case mayList:
 		x.listed++
 		return x.generator.Next(), true

@@ -69,7 +69,11 @@ type afterSet func(i int, b running, set *record.Set, v *judge.SetVerdict) error
 
 // plan returns the schedules as the plan of a run.
 func (x *exploration) plan(name string, schedules []schedule.Schedule) (*plan.Plan, error) {
-	return writePlan(filepath.Join(x.Reduce.Harness.Dir, name+".csv"), &x.Reduce.Bank, schedules...)
+	p, err := writePlan(filepath.Join(x.Reduce.Harness.Dir, name+".csv"), &x.Reduce.Bank, schedules...)
+	if err == nil && isTraffic(schedules[0]) { // a batch has nothing else then
+		asTraffic(p)
+	}
+	return p, err
 }
 
 // runPlan runs sets on one bank, and calls after with each result until that returns an error.
