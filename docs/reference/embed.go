@@ -7,7 +7,7 @@ import (
 	"paxbank/docs/internal/shipped"
 )
 
-//go:embed protocol*.md midflight.md explore.md testsets.md
+//go:embed protocol*.md midflight.md traffic.md explore.md testsets.md
 var pages embed.FS
 
 func init() { shipped.Pages = pages }

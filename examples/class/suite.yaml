@@ -27,11 +27,16 @@ sections:
     passes: majority
     randomise: true
 
-  # A short selection. For real grades, leave out `sets` and ask for 50 schedules.
+  # Short selections. For real grades, leave out `sets` and ask for 50 schedules.
   - name: Midflight
     testset: ../../testsets/midflight.csv
     sets: 7-10
-    points: 10
+    points: 5
+
+  - name: Traffic
+    testset: ../../testsets/traffic.csv
+    sets: 1
+    points: 5
 
   # Choose your own seed: students who know it can generate the same list.
   - name: Generated

@@ -58,6 +58,7 @@ var pure = map[string]purity{
 	"client/internal/judge/states":               {durations: true},
 	"client/internal/nodes/progress":             {durations: true},
 	"client/internal/measuring/cost":             {durations: true, distant: true},
+	"client/internal/reading/traffic":            {distant: true},
 	"client/internal/reading/netdelay":           {durations: true},
 	"client/internal/measuring/pace":             {durations: true, distant: true},
 	"client/internal/consoles/handout":           {distant: true},

@@ -249,7 +249,7 @@ func TestExample(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if s.Leaderboard == nil || len(s.Sections) != 5 {
+	if s.Leaderboard == nil || len(s.Sections) != 6 {
 		t.Errorf("%+v", s)
 	}
 }

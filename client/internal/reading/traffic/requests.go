@@ -7,7 +7,7 @@ const (
 	hotShare    = .25 // transfers between the hotItems, which meet each other's locks
 	resendShare = .15
 	readShare   = .5
-	directShare = .15 // transfers to a leader that a fault has struck
+	directShare = .15 // transfers to the old leader of a cluster with a fault
 	hotItems    = 2
 )
 
@@ -51,7 +51,7 @@ func (s *script) startTransfer() (sender int64) {
 	tenths := pick[int64](s, 1, 1, 2, 2, 3, 4, 7)
 	amount := max(s.bank.Balance(sender)/10, 1) * tenths
 	options := pick(s, "", " by B", " by C")
-	if home.struck && s.chance(directShare) {
+	if home.disturbed && s.chance(directShare) {
 		options += " at " + home.id + ".leader"
 	}
 	deadline := pick(s, "500ms", "2s", "4s")
@@ -64,7 +64,7 @@ func (s *script) startRead() {
 	home := pick(s, s.shards...)
 	item := pick(s, home.latest, home.item(s.pool, s.rng.IntN(hotItems)))
 	at := ""
-	if home.struck && home.nodes > 1 {
+	if home.disturbed && home.nodes > 1 {
 		leader := " at " + home.id + ".leader"
 		at = pick(s, "", leader, leader, " at "+home.id+".follower1")
 	}

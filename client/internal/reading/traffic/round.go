@@ -13,7 +13,7 @@ func (s *script) round(strikes []strike, pace int) {
 	s.burst()
 	for _, f := range strikes {
 		s.addRows(f.begin, f.shard)
-		f.struck = true
+		f.disturbed = true
 	}
 	s.stream(22, pace)
 	for _, f := range strikes {
@@ -34,7 +34,7 @@ func (s *script) round(strikes []strike, pace int) {
 	}
 	s.stream(12, 20) // these meet nodes that have not caught up
 	for _, f := range strikes {
-		f.struck = false
+		f.disturbed = false
 	}
 	s.add(idle)
 }

@@ -33,8 +33,8 @@ type shard struct {
 	nodes int
 	items []int64
 	// latest is the item of this cluster that the latest transfer has named.
-	latest int64
-	struck bool // by a fault that has not ended long ago
+	latest    int64
+	disturbed bool // by a fault that has not ended long ago
 }
 
 func (s *shard) survivesOne() bool { return s.nodes >= 3 }

@@ -37,7 +37,7 @@ type banks struct {
 	// Both have room for a candidate of each bank.
 	waiting chan *candidate
 	ended   chan trial
-	// free tells whoever listens that a bank waits for a candidate.
+	// free gets a value, while it has room, whenever a bank waits for a candidate.
 	free   chan struct{}
 	cancel context.CancelCauseFunc
 	ctx    context.Context
