@@ -8,7 +8,6 @@ import (
 
 	"paxbank/client/outcome"
 	"paxbank/client/testset"
-	"paxbank/internal/topology"
 )
 
 // manyCommands is the number of transfers above which a common outcome is written as one
@@ -20,7 +19,7 @@ const manyCommands = 200
 // and commands with any result have no row. Every row is worth one point.
 //
 // A balance without a node applies to all live nodes of a cluster with a quorum that are
-// not cut off. All other nodes have rows of their own.
+// not cut off. All other nodes have rows of their own, by their role if the set names roles.
 func (e *Expectation) CSV(header bool) string {
 	var out strings.Builder
 	w := csv.NewWriter(&out) // into memory: it cannot fail
@@ -53,8 +52,12 @@ func (e *Expectation) CSV(header bool) string {
 		}
 		row(testset.CheckOutcome, target, join(x.Outcomes, "|", "|"))
 	}
+	names := map[string]string{}
+	for _, n := range e.topology.Nodes() {
+		names[n.ID] = e.nameOf(n.ID)
+	}
 	for _, item := range e.Items() {
-		e.balances(item, row)
+		e.balances(item, names, row)
 	}
 	w.Flush()
 	return out.String()
@@ -79,30 +82,43 @@ func (e *Expectation) commonOutcome() (outcome.Outcome, bool) {
 	return same, n > manyCommands
 }
 
-// balances writes the rows of one item.
-func (e *Expectation) balances(item int64, row func(check, target, expected string)) {
-	name := strconv.FormatInt(item, 10)
+// balances writes the rows of one item. names are those of the nodes in rows.
+func (e *Expectation) balances(item int64, names map[string]string, row func(check, target, expected string)) {
+	target := strconv.FormatInt(item, 10)
+	v, hasCurrent := e.underAllLeaders(func(e *Expectation) (Values, bool) { return e.onCurrentNodes(item) })
+	if hasCurrent {
+		row(testset.CheckBalance, target, v.condition())
+	}
+	for _, n := range e.topology.Clusters[e.owners.AtEnd(item)[0]].Nodes {
+		covered := hasCurrent
+		v, known := e.underAllLeaders(func(e *Expectation) (Values, bool) {
+			node := e.set.NodeNamed(names[n.ID], e.topology, e.opt.Leaders)
+			covered = covered && e.current(node)
+			return e.Balance(node, item)
+		})
+		if known && !covered {
+			row(testset.CheckBalance, target+"@"+names[n.ID], v.condition())
+		}
+	}
+}
+
+// onCurrentNodes returns the balances of an item on the nodes that must have all entries, if there are any.
+func (e *Expectation) onCurrentNodes(item int64) (Values, bool) {
 	places := e.owners.AtEnd(item)
 	if len(places) > 1 {
-		if v, ok := e.anywhere(item); ok {
-			row(testset.CheckBalance, name, v.condition())
-		}
-		return
+		return e.anywhere(item)
 	}
-	cluster := places[0]
-	nodes, quorum := e.topology.Clusters[cluster].Nodes, e.alwaysQuorum(cluster, e.last)
-	current := func(n topology.Node) bool {
-		live, certain := e.Live(n.ID)
-		_, known := e.Balance(n.ID, item)
-		return quorum && live && certain && known && !e.Behind(n.ID)
-	}
-	if at := slices.IndexFunc(nodes, current); at >= 0 {
-		v, _ := e.Balance(nodes[at].ID, item)
-		row(testset.CheckBalance, name, v.condition())
-	}
-	for _, n := range nodes {
-		if v, known := e.Balance(n.ID, item); known && !current(n) {
-			row(testset.CheckBalance, name+"@"+n.ID, v.condition())
+	for _, n := range e.topology.Clusters[places[0]].Nodes {
+		if v, known := e.Balance(n.ID, item); known && e.current(n.ID) {
+			return v, true
 		}
 	}
+	return Values{}, false
+}
+
+// current reports whether a node must have all entries of its cluster at the end.
+func (e *Expectation) current(node string) bool {
+	_, cluster, _ := e.node(node)
+	live, certain := e.Live(node)
+	return live && certain && e.alwaysQuorum(cluster, e.last) && !e.Behind(node)
 }

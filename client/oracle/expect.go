@@ -56,6 +56,8 @@ type Expectation struct {
 	merged bool
 	// lines of the transfers that name an item; Lines builds it on first use.
 	lines map[int64][]int
+	// others are the predictions for other leaders; see WithAnyLeaders.
+	others []*Expectation
 }
 
 // run is a simulation of the set with one variant of every cluster.
@@ -124,6 +126,11 @@ func (e *Expectation) predict() {
 	for _, variants := range combinations {
 		e.simulate(e.batches, variants)
 	}
+	e.listOutcomes()
+}
+
+// listOutcomes fills in Commands.
+func (e *Expectation) listOutcomes() {
 	e.Commands = make([]Expected, len(e.set.Commands))
 	var lists [1 << len(outcome.All)][]outcome.Outcome // commands share them
 	for i := range e.found {
@@ -234,8 +241,11 @@ func (e *Expectation) Final(item int64) Values { return e.atEnd(item) }
 func (e *Expectation) After() Options {
 	next := Options{Order: e.opt.Order, Semantics: e.opt.Semantics, DiskLags: e.opt.DiskLags, NoLockAborts: e.opt.NoLockAborts, Kept: true, Outdated: e.outdated(), Owners: e.owners, Start: map[int64]int64{}, May: map[int64]Values{}}
 	items := slices.Concat(e.Items(), slices.Collect(maps.Keys(e.opt.Start)), slices.Collect(maps.Keys(e.opt.May)))
+	for _, other := range e.others {
+		maps.Copy(next.Outdated, other.outdated())
+	}
 	for _, item := range items {
-		v := e.atEnd(item)
+		v, _ := e.underAllLeaders(func(e *Expectation) (Values, bool) { return e.atEnd(item), true })
 		if balance, certain := v.Single(); certain {
 			next.Start[item] = balance
 		} else {
@@ -263,6 +273,15 @@ func (e *Expectation) Items() []int64 {
 // set. It returns false if they are unknown, for example for a node that was not live
 // and still has the state of an earlier set, or if the item has moved and may be elsewhere.
 func (e *Expectation) Balance(node string, item int64) (v Values, known bool) {
+	return e.balance(node, item, true)
+}
+
+// BalanceSinceStart is Balance for a node that had caught up when the set began, and has forgotten nothing of earlier sets.
+func (e *Expectation) BalanceSinceStart(node string, item int64) (v Values, known bool) {
+	return e.balance(node, item, false)
+}
+
+func (e *Expectation) balance(node string, item int64, mayInherit bool) (v Values, known bool) {
 	at, cluster, ok := e.node(node)
 	if !ok {
 		return v, false
@@ -273,7 +292,7 @@ func (e *Expectation) Balance(node string, item int64) (v Values, known bool) {
 			h := life.state[at]
 			had, kept := e.opt.Down[node][item]
 			kept = kept && h.hi == 0 && !life.live[at] && life.since[at] == 0 // down for the whole set
-			if h.any && !kept || e.absent(item, cluster, h) {
+			if mayInherit && h.any && !kept || e.absent(item, cluster, h) {
 				return v, false
 			}
 			if seen[h] {

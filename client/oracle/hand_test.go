@@ -176,7 +176,7 @@ func TestCSVReadsBack(t *testing.T) {
 			e := expect(t, &file.Sets[i], top, Options{})
 			for j := range back {
 				if back[j].Applies(file.Sets[i].Number) {
-					agrees(t, e, &file.Sets[i], &back[j])
+					agrees(t, e, &file.Sets[i], new(back[j].Under(&file.Sets[i], top, nil)))
 				}
 			}
 		}

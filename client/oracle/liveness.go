@@ -125,8 +125,8 @@ func newLiveness(set *testset.Set, t *topology.Topology, at int, opt *Options, m
 	}
 	if l.quorum(first) == hasQuorum {
 		first.leader = anyLeader
-		if !opt.Kept && !(opt.Unsupervised && opt.Semantics == Course) {
-			elected := slices.IndexFunc(l.names, func(id string) bool { return slices.Contains(opt.Leaders, id) })
+		elected := slices.IndexFunc(l.names, func(id string) bool { return slices.Contains(opt.Leaders, id) })
+		if (!opt.Kept || elected >= 0) && !(opt.Unsupervised && opt.Semantics == Course) {
 			first.leader = max(elected, slices.Index(first.live, true))
 		}
 	}

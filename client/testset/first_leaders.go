@@ -3,6 +3,7 @@ package testset
 import (
 	"cmp"
 	"slices"
+	"strconv"
 	"strings"
 
 	"paxbank/internal/topology"
@@ -42,15 +43,82 @@ func holders(name string, t *topology.Topology, roles *Roles) []string {
 // ByRole reports whether a fault command names its nodes by their roles. Before a run, Node and Groups are then only assumed.
 func (c Command) ByRole() bool { return c.Role }
 
+// NodeNamed returns the node that has a role in a set at whose start these nodes lead. Any other name stays as it is.
+func (s *Set) NodeNamed(name string, t *topology.Topology, leaders []string) string {
+	if !strings.Contains(name, ".") {
+		return name
+	}
+	holder := cmp.Or(holders(name, t, s.rolesUnder(t, leaders))...)
+	return cmp.Or(holder, name)
+}
+
+// RoleOf is the inverse of NodeNamed. A node that is not live at the start has no role, and keeps its name.
+func (s *Set) RoleOf(node string, t *topology.Topology, leaders []string) string {
+	_, c, _ := t.Lookup(node)
+	cluster := &t.Clusters[c]
+	switch place := slices.Index(lineUp(cluster, s.rolesUnder(t, leaders).Live, leaders), node); place {
+	case -1:
+		return node
+	case 0:
+		return cluster.ID + "." + leaderRole
+	default:
+		return cluster.ID + "." + followerRole + strconv.Itoa(place)
+	}
+}
+
+// maxElections bounds the combinations of leaders. It is enough for three clusters of five nodes.
+const maxElections = 125
+
+// Elections returns the choices of first leaders that can make a difference to a set, beginning with the first live nodes.
+// If the combinations are too many, each node still leads in one.
+func (s *Set) Elections(t *topology.Topology) [][]string {
+	assumed := s.rolesUnder(t, nil)
+	elections := [][]string{assumed.Leaders}
+	for c := range t.Clusters {
+		cluster := &t.Clusters[c]
+		live := lineUp(cluster, assumed.Live, nil)
+		dependsOnLeader := func(c Command) bool {
+			return (c.ByRole() || c.Kind == LeaderFail || c.Kind == Partition) && c.Touches(cluster)
+		}
+		if len(live) <= len(cluster.Nodes)/2 || !slices.ContainsFunc(s.Commands, dependsOnLeader) {
+			continue
+		}
+		combined := elections
+		if len(elections)*len(live) > maxElections {
+			combined = elections[:1]
+		}
+		for _, others := range combined {
+			for _, id := range live[1:] {
+				leaders := slices.Clone(others)
+				leaders[c] = id
+				elections = append(elections, leaders)
+			}
+		}
+	}
+	return elections
+}
+
+// Touches reports whether a fault command acts on a node of a cluster.
+func (c Command) Touches(cluster *topology.Cluster) bool {
+	named := append(slices.Concat(c.Groups...), c.Node)
+	isNamed := func(n topology.Node) bool { return slices.Contains(named, n.ID) }
+	return c.Kind == LeaderFail && c.Concerns(cluster.ID) || slices.ContainsFunc(cluster.Nodes, isNamed)
+}
+
 // CommandsUnder returns the commands of a checked set as they are meant if these nodes lead at its start.
 func (s *Set) CommandsUnder(t *topology.Topology, leaders []string) []Command {
+	return s.Reelected(t, nil, leaders)
+}
+
+// Reelected is CommandsUnder for a set whose commands are already those under some leaders.
+func (s *Set) Reelected(t *topology.Topology, before, leaders []string) []Command {
 	if !slices.ContainsFunc(s.Commands, Command.ByRole) {
 		return s.Commands
 	}
 	live, elected := s.rolesUnder(t, nil).Live, map[string]string{}
 	for c := range t.Clusters {
 		actual := lineUp(&t.Clusters[c], live, leaders)
-		for i, assumed := range lineUp(&t.Clusters[c], live, nil) {
+		for i, assumed := range lineUp(&t.Clusters[c], live, before) {
 			elected[assumed] = actual[i]
 		}
 	}
@@ -78,8 +146,7 @@ func (c *Command) replaceNodes(by map[string]string) {
 // Under returns a checked row as it is meant in a set at whose start these nodes lead.
 func (e Expectation) Under(s *Set, t *topology.Topology, leaders []string) Expectation {
 	if name := cmp.Or(e.role, e.Node); strings.Contains(name, ".") {
-		holder := cmp.Or(holders(name, t, s.rolesUnder(t, leaders))...)
-		e.Node = cmp.Or(holder, name)
+		e.role, e.Node = name, s.NodeNamed(name, t, leaders)
 	}
 	return e
 }

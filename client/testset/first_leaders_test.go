@@ -47,3 +47,25 @@ func TestARoleWithTwoMeaningsIsRefused(t *testing.T) {
 		}
 	}
 }
+
+func TestRolesAndNamesAgreeUnderAllLeaders(t *testing.T) {
+	top := topology.Default()
+	set, _ := checkedSet(t, "1,F(c1.leader),\"[n1, n2, n3, n5, n6, n7, n8]\"\n,LF(c2)\n,F(n7)\n")
+	elections := set.Elections(top)
+	if got := fmt.Sprint(elections); got != "[[n1 n5 n7] [n2 n5 n7] [n3 n5 n7] [n1 n6 n7] [n2 n6 n7] [n3 n6 n7]]" {
+		t.Errorf("elections: %s", got)
+	}
+	for _, leaders := range elections {
+		for _, n := range top.Nodes() {
+			role := set.RoleOf(n.ID, top, leaders)
+			if back := set.NodeNamed(role, top, leaders); back != n.ID || (role != n.ID) != set.StartsLive(n.ID) {
+				t.Errorf("under %s, %s is %s, and that is %s", leaders, n.ID, role, back)
+			}
+		}
+		ran := *set
+		ran.Commands = set.CommandsUnder(top, leaders)
+		if assumed := ran.Reelected(top, leaders, nil)[0].Node; assumed != "n1" {
+			t.Errorf("from %s back to the first nodes, the leader is %s", leaders, assumed)
+		}
+	}
+}

@@ -2,13 +2,13 @@ package cli
 
 import (
 	"cmp"
-	"fmt"
 	"io"
 	"slices"
 	"strconv"
 	"strings"
 
 	"paxbank/client/check"
+	"paxbank/client/internal/judge/rows"
 	"paxbank/client/oracle"
 	"paxbank/client/outcome"
 	"paxbank/client/plan"
@@ -32,44 +32,56 @@ func (c *expectCommand) run(d *cli) (int, error) {
 	}
 	for _, p := range plans {
 		d.noteEach(p.Warnings...)
-		if i := slices.IndexFunc(p.Sets, func(s plan.Set) bool { return s.Midflight() }); i >= 0 {
-			return check.ExitUsage, usage("%s: set %d has mid-flight commands, whose results are not predicted: invariants judge them. Choose other sets with --sets", p.Path, p.Sets[i].Number)
-		}
-		err := eachExpectation(p, cmp.Or(c.Order, p.Order), cmp.Or(c.Semantics, p.Semantics), func(i int, e *oracle.Expectation) error {
-			if c.Why {
-				return c.reasons(d.stdout, &p.Sets[i], e)
-			}
-			_, err := io.WriteString(d.stdout, e.CSV(i == 0))
-			return err
-		})
-		if err != nil {
-			return check.ExitInternal, err
+		if code, err := c.print(d, p); err != nil {
+			return code, err
 		}
 	}
 	return check.ExitPass, nil
 }
 
-// eachExpectation calls do with what must come of every set.
-func eachExpectation(p *plan.Plan, order, semantics string, do func(i int, e *oracle.Expectation) error) error {
-	fresh := oracle.Options{Order: order, Semantics: semantics}
-	opt := fresh
-	for i := range p.Sets {
-		set := &p.Sets[i]
-		// A set with another topology runs on other nodes, which start with their
-		// initial balances.
-		if !p.KeepState || i > 0 && p.Sets[i-1].Topology != set.Topology {
-			opt = fresh
-		}
-		e, err := oracle.Expect(&set.Set, set.Topology, opt)
-		if err == nil {
-			opt = e.After()
-			err = do(i, e)
-		}
-		if err != nil {
-			return fmt.Errorf("%s, set %d: %w", p.Path, set.Number, err)
-		}
+// print prints the expected results of the selected sets of a plan.
+func (c *expectCommand) print(d *cli, selected *plan.Plan) (int, error) {
+	p, err := c.withEarlierSets(d, selected)
+	if err != nil {
+		return check.ExitUsage, err
 	}
-	return nil
+	if i := slices.IndexFunc(p.Sets, func(s plan.Set) bool { return s.Midflight() }); i >= 0 {
+		advice := "other sets"
+		if p.KeepState {
+			advice = "earlier sets"
+		}
+		return check.ExitUsage, usage("%s: set %d has mid-flight commands, whose results are not predicted: invariants judge them. Choose %s with --sets", p.Path, p.Sets[i].Number, advice)
+	}
+	printed := 0
+	return check.ExitInternal, rows.Predict(p, cmp.Or(c.Order, p.Order), cmp.Or(c.Semantics, p.Semantics), func(i int, e *oracle.Expectation) error {
+		if p.Sets[i].Number != selected.Sets[printed].Number {
+			return nil
+		}
+		printed++
+		if c.Why {
+			return c.reasons(d.stdout, &p.Sets[i], e)
+		}
+		_, err := io.WriteString(d.stdout, e.CSV(printed == 1))
+		return err
+	})
+}
+
+// withEarlierSets adds the sets whose kept balances the selected ones start from. So the rows of a set are the same in
+// every selection.
+func (c *expectCommand) withEarlierSets(d *cli, selected *plan.Plan) (*plan.Plan, error) {
+	last := &selected.Sets[len(selected.Sets)-1]
+	if last.Departure == "" {
+		return selected, nil
+	}
+	options := c.Options
+	options.Sets = ""
+	plans, err := d.plans(&options, []string{selected.Path})
+	if err != nil {
+		return nil, err
+	}
+	p := plans[0]
+	p.Sets = p.Sets[:1+slices.IndexFunc(p.Sets, func(s plan.Set) bool { return s.Number == last.Number })]
+	return p, nil
 }
 
 // reasons prints a line for each command: its position, its possible outcomes and the

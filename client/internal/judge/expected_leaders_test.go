@@ -54,3 +54,52 @@ func TestARowKeepsItsPointsWhicheverNodesAreElected(t *testing.T) {
 		t.Errorf("a bank that refuses although it has a majority gets %g points", v.Score)
 	}
 }
+
+// failsOneNode plays (1, 2, 3), a fault command that fails n3, and (2, 3, 5), on a bank that n3 leads.
+func failsOneNode(t *testing.T, fault testset.Command, kept bool) *record.Set {
+	top, err := topology.Uniform(2, 3, 6, 10)
+	if err != nil {
+		t.Fatal(err)
+	}
+	b := &tinyBank{set: &record.Set{Topology: top, Leaders: []string{"n3", "n4"}}}
+	transfer := func(from, to, amount int64) {
+		c := b.command(testset.Command{Kind: testset.Transfer, From: from, To: to, Amount: amount})
+		b.set.Calls = append(b.set.Calls, record.Call{Command: c, Kind: "intra"})
+		b.execute([]int{len(b.set.Calls) - 1})
+	}
+	transfer(1, 2, 3)
+	b.nodes[2].down = true
+	b.command(fault, "n3")
+	transfer(2, 3, 5)
+	b.end()
+	if kept {
+		b.set.StartBalances = map[int64]int64{}
+	}
+	return b.set
+}
+
+func TestARowMayNameANodeInAnotherWayThanTheFault(t *testing.T) {
+	byRole := testset.Command{Kind: testset.Fail, Node: "n3", Role: true}
+	byName := testset.Command{Kind: testset.Fail, Node: "n3"}
+	lf := testset.Command{Kind: testset.LeaderFail, Cluster: "c1"}
+	for _, c := range []struct {
+		fault testset.Command
+		row   string
+		want  Verdict
+	}{
+		{byRole, "2@n1,13", Pass}, {byName, "2@c1.leader,8", Pass}, {lf, "2@n1,13", Pass}, {lf, "2@c1.leader,13", Pass},
+		// No execution meets these.
+		{byRole, "2@c1.leader,8", Fail}, {byRole, "2@n1,10", Fail}, {byName, "2@n3,8", Fail},
+		{lf, "2@c1.leader,8", Fail}, {lf, "2@c1.follower1,13", Fail},
+	} {
+		rows, err := testset.ParseExpected("e.csv", []byte("Set Number,Check,Target,Expected,Points\n*,balance,"+c.row+",1\n"))
+		if err != nil {
+			t.Fatal(err)
+		}
+		for _, kept := range []bool{false, true} {
+			if v := Judge(failsOneNode(t, c.fault, kept), rows); v.Verdict != c.want {
+				t.Errorf("%s after %+v, kept %t: %s %q", c.row, c.fault, kept, v.Verdict, bad(v))
+			}
+		}
+	}
+}

@@ -14,16 +14,22 @@ import (
 // An expected file is written for certain leaders, but a bank may elect any node. A row then keeps its points if the bank
 // did right under its own leaders, and a right execution under the assumed ones meets the row.
 
-// assumedProspect returns what right banks can make of the set if nothing is known of their elections but that the first
-// live nodes lead at first. REQUIRES: the set was predicted.
-func (f *rowCheck) assumedProspect() *Prospect {
-	set, opt := *f.Set, f.Options()
-	opt.FailedNodes, opt.Commits = nil, nil
-	if !slices.ContainsFunc(set.Set.Commands, testset.Command.ByRole) { // roles already stand for the first leaders
-		set.Leaders, opt.Leaders = nil, nil
+// assumedProspects returns what right banks can make of the set under the leaders that a file can be written for: the first
+// live nodes of a new bank, and any nodes of one that is kept. REQUIRES: the set was predicted.
+func (f *rowCheck) assumedProspects() (prospects []*Prospect) {
+	elections := f.Set.Set.Elections(f.Top)
+	if f.Set.StartBalances == nil {
+		elections = elections[:1]
 	}
-	predicted, _ := oracle.Expect(&set.Set, f.Top, opt) // it has accepted the set before
-	return NewProspect(&set, predicted)
+	for _, leaders := range elections {
+		set, opt := *f.Set, f.Options()
+		set.Set.Commands = set.Set.Reelected(f.Top, set.Leaders, leaders)
+		set.Leaders, opt.Leaders = leaders, leaders
+		opt.FailedNodes, opt.Commits = nil, nil
+		predicted, _ := oracle.Expect(&set.Set, f.Top, opt) // it has accepted the set before
+		prospects = append(prospects, NewProspect(&set, predicted))
+	}
+	return prospects
 }
 
 // assumesOtherLeaders reports whether only the bank's choice of leaders keeps it from meeting a row.
@@ -33,11 +39,14 @@ func (f *rowCheck) assumesOtherLeaders(e *testset.Expectation) bool {
 		return false
 	}
 	if e.Check != testset.CheckViews {
-		return f.leftOpen(e) && f.assumed().meets(e) == witness.Found
+		meets := func(p *Prospect) bool {
+			return p.excuses(new(e.Under(p.set, p.top, p.record.Leaders))) == witness.Found
+		}
+		return f.leftOpen(e) && slices.ContainsFunc(f.assumed(), meets)
 	}
 	actual := f.prospect().possibleViews(e)
 	actual.Lo -= int64(f.unreportedViews(e))
-	return !f.Set.NoViews && f.assumed().views(e) == "" && f.prospect().views(e) != "" && actual.Contains(int64(f.views(e.Target)))
+	return !f.Set.NoViews && f.assumed()[0].views(e) == "" && f.prospect().views(e) != "" && actual.Contains(int64(f.views(e.Target)))
 }
 
 // stoppedLeaders reports whether every LF has found a leader. A bank gains nothing by naming none.

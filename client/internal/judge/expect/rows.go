@@ -26,7 +26,7 @@ type rowCheck struct {
 	*onnodes.Facts
 	// possible is the result of prospect, once that is needed.
 	possible *Prospect
-	assumed  func() *Prospect // assumedProspect, computed on first use
+	assumed  func() []*Prospect // assumedProspects, computed on first use
 	// byText and byLine have the positions of calls; callsOf builds them on first use.
 	byText map[string][]int
 	byLine map[int][]int
@@ -35,7 +35,7 @@ type rowCheck struct {
 // OnNodes checks rows against a set that ran on nodes.
 func OnNodes(known *onnodes.Facts, rows []testset.Expectation) (out []finding.Finding) {
 	f := &rowCheck{Facts: known}
-	f.assumed = lists.Lazy(f.assumedProspect)
+	f.assumed = lists.Lazy(f.assumedProspects)
 	for i := range rows {
 		out = append(out, f.expectation(&rows[i]))
 	}
@@ -64,7 +64,7 @@ func (f *rowCheck) expectation(e *testset.Expectation) finding.Finding {
 	}
 	switch {
 	case c.Verdict == finding.Pass:
-	case f.leftOpen(e) && excuseBy(&c, f.prospect().meets(e)):
+	case f.leftOpen(e) && excuseBy(&c, f.prospect().excuses(e)):
 	case f.assumesOtherLeaders(e):
 		c.Verdict, c.Remark, c.Excused = finding.Pass, true, true
 		c.Add("; the row assumes other leaders than the bank elected: %s", f.elected())
@@ -115,7 +115,8 @@ func (f *rowCheck) leftOpen(e *testset.Expectation) bool {
 			if e.Holds(float64(got)) {
 				continue
 			}
-			if allowed, known := f.Fair.Balance(s.ID, e.Item); !known || !allowed.Contains(got) {
+			// What is not predicted is up to the rule for states, whose failure costs all points.
+			if allowed, known := f.Fair.Balance(s.ID, e.Item); known && !allowed.Contains(got) {
 				return false
 			}
 		}

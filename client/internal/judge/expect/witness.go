@@ -41,6 +41,16 @@ func excuseBy(f *finding.Finding, search witness.Verdict) bool {
 	return search != witness.Refuted
 }
 
+// excuses is meets for a row that the bank has missed. That nothing is known of a node is no execution that meets it.
+func (p *Prospect) excuses(e *testset.Expectation) witness.Verdict {
+	if e.Check == testset.CheckBalance && e.Node != "" {
+		if possible, known := p.predicted.BalanceSinceStart(e.Node, e.Item); !known || !holdsOneOf(e, possible) {
+			return witness.Refuted
+		}
+	}
+	return p.meets(e)
+}
+
 // meets searches for a right execution that meets a row of outcomes, values or balances.
 func (p *Prospect) meets(e *testset.Expectation) witness.Verdict {
 	if p.against(e, p.predicted) != "" {

@@ -92,7 +92,7 @@ func (f *forecast) next(s *plan.Set) *judge.Prospect {
 	if f.plan.KeepState && f.bank != nil && f.bank.Hash() == s.Topology.Hash() {
 		f.lost = f.last == nil || f.plan.Rules.LateCommits && opt.Semantics == oracle.Course && lacksQuorum(f.last)
 		if !f.lost {
-			opt = f.last.After()
+			opt = after(f.last)
 		}
 	}
 	f.last, f.bank, blank.StartBalances = nil, s.Topology, opt.Start
@@ -100,6 +100,14 @@ func (f *forecast) next(s *plan.Set) *judge.Prospect {
 		f.last, _ = oracle.Expect(&s.Set, s.Topology, opt) // a run reports the error
 	}
 	return judge.NewProspect(blank, f.last)
+}
+
+// after returns what a set leaves to the next. The reference server elects the first live nodes only when it is new.
+func after(e *oracle.Expectation) oracle.Options {
+	if e.Options().Kept {
+		e = e.WithAnyLeaders()
+	}
+	return e.After()
 }
 
 func lacksQuorum(e *oracle.Expectation) bool {
