@@ -83,7 +83,7 @@ func TestNodesLoseOnlyTheirOwnUnknownSets(t *testing.T) {
 // Stored checks have only their words, so a judge with other words needs further rows.
 func TestTheJudgeStillUsesTheWordsOfTheReasons(t *testing.T) {
 	var source strings.Builder
-	for _, pattern := range []string{"../../judge/*.go", "../../../testset/*.go", "../../../harness/*.go"} {
+	for _, pattern := range []string{"../../judge/*.go", "../../judge/*/*.go", "../../../testset/*.go", "../../../harness/*.go"} {
 		files, _ := filepath.Glob(pattern)
 		for _, file := range files {
 			source.WriteString(testenv.ReadFile(t, file))
