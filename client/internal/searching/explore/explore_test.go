@@ -49,6 +49,7 @@ func TestFirstSetsRunFirst(t *testing.T) {
 	dir := t.TempDir()
 	rapid.Check(t, func(t *rapid.T) {
 		x := searchOf(dir, 1000)
+		x.drawn = firstTraffic + trafficRun
 		var banks [3]*batch
 		for i, free := range rapid.SliceOfN(rapid.IntRange(0, len(banks)-1), 1, 5).Draw(t, "free banks") {
 			if banks[free] == nil {
@@ -57,7 +58,7 @@ func TestFirstSetsRunFirst(t *testing.T) {
 				t.Fatal(err)
 			}
 			b := banks[free]
-			if want := fmt.Sprint("history ", i+1); len(b.sets) != b.done+1 || b.sets[b.done].Situation != want {
+			if want := fmt.Sprint("history ", firstTraffic+i+1); len(b.sets) != b.done+1 || b.sets[b.done].Situation != want {
 				t.Fatalf("bank %d has %v before it, want %s", free, b.sets[b.done:], want)
 			}
 		}
@@ -71,7 +72,7 @@ func TestASearchGoesOnWhereEachBankHasStopped(t *testing.T) {
 		t.Fatalf("an unknown set gives %v", err)
 	}
 	x.giveBack(stopped.sets[stopped.done:])
-	if err := end(other, judge.Pass); err != nil || other.sets[1].Situation != "history 3" {
+	if err := end(other, judge.Pass); err != nil || other.sets[1].Situation != "traffic 1" {
 		t.Fatalf("used processes get %s: %v", other.sets[1].Situation, err)
 	}
 	again := begin(t, x)
@@ -85,6 +86,8 @@ func TestASearchGoesOnWhereEachBankHasStopped(t *testing.T) {
 
 func TestAGrownBatchEqualsOneThatWasReadWhole(t *testing.T) {
 	x := searchOf(t.TempDir(), 1000)
+	x.Histories, x.Schedules = 0, 1000
+	x.generator = schedule.NewGenerator(referencePoints(x.bank), 1, false)
 	b := begin(t, x)
 	for b.done < len(b.sets) {
 		if err := end(b, judge.Pass); err != nil {

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"testing"
 
+	"paxbank/client/internal/judge"
 	"paxbank/internal/topology"
 )
 
@@ -24,5 +25,22 @@ func TestTrafficComesEarlyAndDisplacesNoStory(t *testing.T) {
 	}
 	if !slices.Equal(places, []int{2, 3, 22, 23}) {
 		t.Errorf("traffic is at %v", places)
+	}
+}
+
+func TestOnlyBatchesOfTrafficHaveADelay(t *testing.T) {
+	x := searchOf(t.TempDir(), 7)
+	var got []string
+	for b := begin(t, x); b != nil; b = begin(t, x) {
+		for b.done < len(b.plan.Sets) {
+			if err := end(b, judge.Pass); err != nil {
+				t.Fatal(err)
+			}
+		}
+		x.giveBack(b.sets[b.done:])
+		got = append(got, fmt.Sprintf("%d %t %s", b.done, b.plan.Sets[b.done-1].Traffic, b.plan.Rules.Delay))
+	}
+	if want := []string{"2 false ", "2 true 10ms", "3 false "}; !slices.Equal(got, want) {
+		t.Errorf("the batches are %q, want %q", got, want)
 	}
 }
