@@ -100,6 +100,7 @@ func (f *flight) barrier(ctx context.Context, c testset.Command, at int) {
 	f.endFaults(ctx)
 	if len(f.res.Crashed) == 0 { // otherwise the set has failed already
 		f.resolveOpen(ctx)
+		f.settleTraffic(ctx)
 		f.awaitIdle(ctx, stallBetween)
 		f.awaitRejoin(ctx, rejoinTimeout)
 	}

@@ -50,12 +50,16 @@ func (f *flight) sendAgain(ctx context.Context, q *request, step *testset.Step, 
 		return err
 	}
 	f.disturbed = true
-	if !slices.Contains(f.rec.Resent, q.call) {
-		f.rec.Resent = append(f.rec.Resent, q.call)
-	}
+	f.noteResent(q)
 	sent := f.send(ctx, q, step, at)
 	sent.owed = len(f.holds) == 0
 	return nil
+}
+
+func (f *flight) noteResent(q *request) {
+	if !slices.Contains(f.rec.Resent, q.call) {
+		f.rec.Resent = append(f.rec.Resent, q.call)
+	}
 }
 
 // watchResend insists on an answer to a resend that has timed out. A client that lost the first answer depends on it.

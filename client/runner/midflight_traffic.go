@@ -2,8 +2,11 @@ package runner
 
 import (
 	"cmp"
+	"context"
+	"slices"
 	"time"
 
+	"paxbank/client/outcome"
 	"paxbank/client/record"
 	"paxbank/client/testset"
 )
@@ -51,4 +54,32 @@ func (f *flight) awaitRoom(c *testset.Command) (leave func()) {
 	}
 	tokens <- struct{}{}
 	return func() { <-tokens }
+}
+
+// settleTraffic sends the transfers again whose outcomes Resolve has not told. A bank need not offer that call, but with
+// dozens of unknown outcomes the search for a serial order gives up.
+func (f *flight) settleTraffic(ctx context.Context) {
+	if !f.res.Set.Traffic {
+		return
+	}
+	var resent []*request
+	for _, q := range f.requests {
+		if c := &f.res.Calls[q.call]; q.transfer != nil && c.Outcome == outcome.Unknown {
+			f.send(ctx, q, nil, []string{f.knowsName(c)})
+			f.noteResent(q)
+			resent = append(resent, q)
+		}
+	}
+	for _, q := range resent {
+		answer := q.sends[0]
+		<-answer.done
+		if f.isFinal(&answer.Result) {
+			c := &f.res.Calls[q.call]
+			answer.Attempts += c.Attempts
+			answer.Asked = cmp.Or(c.Asked, c.Node)
+			f.conclude(q)
+			f.open = slices.DeleteFunc(f.open, func(o openCall) bool { return o.call == q.call })
+		}
+		q.sends = nil
+	}
 }

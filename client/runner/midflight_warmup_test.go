@@ -108,3 +108,21 @@ func TestASlowBankGetsLessTraffic(t *testing.T) {
 		})
 	}
 }
+
+func TestTrafficSettlesOutcomesWithoutResolve(t *testing.T) {
+	for traffic, want := range map[bool]outcome.Outcome{true: outcome.Committed, false: outcome.Unknown} {
+		b, r := bank(t, Options{})
+		b.NoResolve = true
+		b.Decide = func(_ string, q *pb.TransactionRequest) fakebank.Fate {
+			if q.GetDeadlineMs() <= 300 {
+				return fakebank.Swallow
+			}
+			return fakebank.Serve
+		}
+		set := setWithRows(t, "Start(1, 2, 3) by B within 300ms; Wait(idle)")
+		set.Traffic = traffic
+		if c := run(t, r, set).Calls[0]; c.Outcome != want || traffic && len(r.open) > 0 {
+			t.Errorf("traffic %t: %s, want %s; %d are open", traffic, c.Outcome, want, len(r.open))
+		}
+	}
+}
