@@ -1,6 +1,7 @@
 package traffic
 
 import (
+	"math/rand/v2"
 	"slices"
 	"strings"
 )
@@ -55,15 +56,24 @@ var withDisk = []fault{
 	},
 }
 
-// shuffle makes the deck. With restarts, every second fault needs a disk.
-func (s *script) shuffle(restarts bool) {
-	disk := s.rng.Perm(len(withDisk))
-	for i, nth := range s.rng.Perm(len(withoutDisk)) {
-		s.deck = append(s.deck, withoutDisk[nth])
+// dealtBefore counts the faults that the earlier sets of a cycle take from the deck. The last is that of a whole cycle.
+var dealtBefore = [cycle + 1]int{0, 2, 5, 7, 8}
+
+// deckOf returns the faults for a set. It goes on where the set before has stopped, so that a few sets have all kinds.
+// With restarts, every second fault needs a disk.
+func deckOf(seed uint64, number int, restarts bool) (deck []fault) {
+	rng := rand.New(rand.NewPCG(seed, 0))
+	disk := rng.Perm(len(withDisk))
+	for i, nth := range rng.Perm(len(withoutDisk)) {
 		if restarts {
-			s.deck = append(s.deck, withDisk[disk[i%len(disk)]])
+			deck = append(deck, withDisk[disk[i%len(disk)]])
 		}
+		deck = append(deck, withoutDisk[nth])
 	}
+	earlier := number - 1
+	dealt := earlier/cycle*dealtBefore[cycle] + dealtBefore[earlier%cycle]
+	top := dealt % len(deck)
+	return slices.Concat(deck[top:], deck[:top])
 }
 
 // strike is a fault in a cluster.

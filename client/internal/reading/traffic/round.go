@@ -17,8 +17,8 @@ func (s *script) round(strikes []strike, pace int) {
 	}
 	s.stream(22, pace)
 	for _, f := range strikes {
-		if f.replaces { // so that a bank with slow elections has them too
-			s.addRows("Wait(leader C.followers) within 8s", f.shard)
+		if f.replaces {
+			s.useSuccessor(f.shard)
 		}
 	}
 	s.stream(12, pace)
@@ -37,6 +37,14 @@ func (s *script) round(strikes []strike, pace int) {
 		f.disturbed = false
 	}
 	s.add(idle)
+}
+
+// useSuccessor lets a fault last until even a slow bank has elected. Then the old leader is asked for what only the new one
+// knows. The items of the stream would mostly be locked there.
+func (s *script) useSuccessor(one *shard) {
+	s.addRows("Wait(leader C.followers) within 8s", one)
+	s.demand(one.item(0, 4), one.item(0, 5))
+	s.add("Start(%s) at %s.leader within 2s", s.bank.ItemName(one.item(0, 4)), one.id)
 }
 
 // serveUnderCuts demands transfers of the majorities: first while a node of each cluster is out of reach, and then while a

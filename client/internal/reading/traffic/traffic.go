@@ -24,6 +24,8 @@ const (
 	poolSize = 24
 	// pools are those of two rounds, and of the transfers that the bank must execute.
 	pools = 3
+	// cycle is the number of kinds of set.
+	cycle = 4
 	idle  = "Wait(idle)"
 )
 
@@ -47,7 +49,7 @@ type script struct {
 	bank     *topology.Topology
 	rng      *rand.Rand
 	shards   []*shard
-	deck     []fault // are dealt in turn, so that few sets have all kinds
+	deck     []fault
 	pool     int     // of the present round
 	senders  []int64 // of the transfers that a fault has met
 	commands []string
@@ -56,13 +58,14 @@ type script struct {
 // Possible reports whether a bank has the two items that a transfer needs.
 func Possible(bank *topology.Topology) bool { return bank.ItemCount() >= 2 }
 
-// Set returns the title and the commands of a set. restarts adds faults that need a disk. REQUIRES: Possible(bank).
+// Set returns the title and the commands of a set, whose numbers begin at 1. restarts adds faults that need a disk.
+// REQUIRES: Possible(bank).
 func Set(bank *topology.Topology, seed uint64, number int, restarts bool) (title string, commands []string) {
 	s := &script{bank: bank, rng: rand.New(rand.NewPCG(seed, uint64(number)))}
 	s.chooseShards()
-	s.shuffle(restarts)
+	s.deck = deckOf(seed, number, restarts)
 	s.demandWithin()
-	switch number % 4 {
+	switch number % cycle {
 	case 1:
 		title = "faults under traffic, then leaders die"
 		s.round(s.deal(), usualPace)
