@@ -54,7 +54,7 @@ func TestTrafficFitsEveryBank(t *testing.T) {
 
 // Other sets would let the sections of every stored grade run again.
 func TestShippedTrafficStaysTheSame(t *testing.T) {
-	for name, want := range map[string]string{"traffic.csv": "6f76f1ba1a38", "traffic-restarts.csv": "53c60c51b16e"} {
+	for name, want := range map[string]string{"traffic.csv": "bc978517c83d", "traffic-restarts.csv": "71d6776311ff"} {
 		p, err := new(Options).Read(filepath.Join("..", "..", "testsets", name))
 		if err != nil {
 			t.Fatal(err)

@@ -22,7 +22,11 @@ func held(link string, replaces bool) fault {
 }
 
 var (
-	freeze  = fault{begin: "Freeze(C.leader)", end: "Thaw(C.leader)", replaces: true}
+	// freeze lets the old leader serve its waiting clients before it hears of the new one.
+	freeze = fault{
+		begin: "Hold(C > C.leader); Freeze(C.leader)", replaces: true,
+		end: "Thaw(C.leader); Wait(50ms); END(C > C.leader)",
+	}
 	silence = held("C > OTHERS", false)
 	// death lasts, since a node that comes back can finish what the others should have.
 	death   = fault{begin: "Kill(C.leader)", replaces: true}

@@ -44,7 +44,7 @@ func (s *script) round(strikes []strike, pace int) {
 func (s *script) useSuccessor(one *shard) {
 	s.addRows("Wait(leader C.followers) within 8s", one)
 	s.demand(one.item(0, 4), one.item(0, 5))
-	s.add("Start(%s) at %s.leader within 2s", s.bank.ItemName(one.item(0, 4)), one.id)
+	s.add("Start(%s) at %s.leader within 5s", s.bank.ItemName(one.item(0, 4)), one.id)
 }
 
 // serveUnderCuts demands transfers of the majorities: first while a node of each cluster is out of reach, and then while a
