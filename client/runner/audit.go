@@ -76,7 +76,7 @@ func (s *setRun) insistOnRead(ctx context.Context, item int64, tried outcome.Rep
 // readItems sends the reads of the audit that have no answer yet.
 func (s *setRun) readItems(ctx context.Context, bound time.Duration) {
 	until := time.Now().Add(auditRounds * bound)
-	slots := make(chan struct{}, auditReads)
+	slots := make(chan struct{}, s.auditWindow())
 	var wg sync.WaitGroup
 	for i := range s.res.Audit {
 		if s.res.Audit[i].Outcome == outcome.Value {

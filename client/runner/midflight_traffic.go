@@ -20,18 +20,21 @@ const (
 	minWindow, fullWindow, maxWindow = 2, 16, 48
 )
 
-// windowAfter returns the window for a bank that has answered some calls without faults.
+// windowAfter returns the window for a bank by the calls before the first Start, which had it to themselves.
 func windowAfter(calls []record.Call) int {
 	fastest := map[string]time.Duration{} // by kind; the others may have waited for a connection or a processor
 	for i := range calls {
 		c := &calls[i]
+		if c.Command.Step != nil {
+			break
+		}
 		fastest[c.Kind] = min(cmp.Or(fastest[c.Kind], c.Latency()), c.Latency())
 	}
 	usual := max(fastest["intra"], fastest["cross"], maxBacklog/maxWindow)
 	return max(int(maxBacklog/usual), minWindow)
 }
 
-// limitTraffic chooses the window by the calls before the first mid-flight command. Other sets run as they are written.
+// limitTraffic gives each cluster its window. Other sets run as they are written.
 func (f *flight) limitTraffic() {
 	if !f.res.Set.Traffic {
 		return
@@ -40,6 +43,15 @@ func (f *flight) limitTraffic() {
 	for range f.topology.Clusters {
 		f.underWay = append(f.underWay, make(chan struct{}, window))
 	}
+}
+
+// auditWindow returns how many reads of the audit are under way at a time. Traffic names many items, and these reads have
+// only half of maxBacklog.
+func (s *setRun) auditWindow() int {
+	if !s.res.Set.Traffic {
+		return auditReads
+	}
+	return max(windowAfter(s.res.Calls)/3, 1)
 }
 
 // awaitRoom waits until the cluster of a request may get another one. That ends, since each has a deadline.

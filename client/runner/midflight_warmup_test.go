@@ -102,6 +102,9 @@ func TestASlowBankGetsLessTraffic(t *testing.T) {
 			for ; time.Since(began) == 0; atOnce++ {
 				time.AfterFunc(time.Second, f.awaitRoom(new(transfer(1, 1, 2, 1))))
 			}
+			if reads := f.auditWindow(); reads > 1 && time.Duration(reads)*latency > auditTimeout {
+				t.Errorf("latency %s: the audit sends %d reads at once", latency, reads)
+			}
 			if atOnce != want.window || f.rec.Window != want.noted {
 				t.Errorf("latency %s: %d requests at once, noted %d, want %+v", latency, atOnce, f.rec.Window, want)
 			}
