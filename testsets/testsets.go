@@ -14,5 +14,6 @@ func LastSteps() map[string]string {
 		"steps/9-course.csv":          "course.csv",
 		"steps/9-course.expected.csv": "course.expected.csv",
 		"steps/10-midflight.csv":      "midflight.csv",
+		"steps/10-traffic.csv":        "traffic.csv",
 	}
 }

@@ -131,7 +131,12 @@ func renameClient(dir, program string) error {
 }
 
 // projectPaths gives the shipped test sets the names that they have in a project.
-var projectPaths = strings.NewReplacer("testsets/course.", "steps/9-course.", "testsets/midflight.csv", "steps/10-midflight.csv", "testsets/steps", "steps")
+var projectPaths = strings.NewReplacer(
+	"testsets/course.", "steps/9-course.",
+	"testsets/midflight.csv", "steps/10-midflight.csv",
+	"testsets/traffic.csv", "steps/10-traffic.csv",
+	"testsets/steps", "steps",
+)
 
 // writePages writes the pages about the contract and about test sets.
 func writePages(dir string) error {
