@@ -145,6 +145,9 @@ func TestGeneratedSection(t *testing.T) {
 	// The diagram is that of the reduced set, with the lines that the student has.
 	lines := strings.Split(reduced, "\n")
 	for _, command := range shown.Result.Set.Commands {
+		if command.WarmUp { // it has no row
+			continue
+		}
 		if command.Line > len(lines) || !strings.Contains(lines[command.Line-1], command.Text) {
 			t.Errorf("the report shows line %d, %s, for:\n%s", command.Line, command.Text, reduced)
 		}
