@@ -67,7 +67,8 @@ func (s *setRun) insistAfterRefusal(ctx context.Context, c *record.Call, attempt
 	if s.mayWatch() && s.connected(c) {
 		s.watchCommand(ctx, c, false, func(deadline time.Duration) bool { return attempt(deadline) && !s.owes(ctx, c) })
 	}
-	c.Disturbed = s.starved.Load() && s.mayRepeat(c)
+	// Under a partial cut, no watch can tell a slow election from a wrong one.
+	c.Disturbed = (s.starved.Load() || !s.connected(c)) && s.mayRepeat(c)
 }
 
 // insist watches the clusters of a command that they have failed to execute in time. attempt sends it again, and reports

@@ -175,6 +175,10 @@ func (f *flight) reboot(ctx context.Context, ids []string) error {
 		return err
 	}
 	for _, id := range ids {
+		if f.cutOff[id] { // a restart also ends an F, of whichever kind
+			f.opt.Links.Heal(id)
+			delete(f.cutOff, id)
+		}
 		f.setServing(id, true)
 		f.back[id] = comeback{}
 	}

@@ -25,7 +25,7 @@ func (s *setRun) blockedTransfers() []uint64 {
 	clusters := s.topology.Clusters
 	cut := s.clustersWhere(func(c int) bool {
 		apart := func(other topology.Cluster) bool { return s.cuts.Apart(&clusters[c], &other) }
-		return s.partlyCut(c) || slices.ContainsFunc(clusters[:c], apart)
+		return slices.ContainsFunc(clusters[:c], apart)
 	})
 	if s.allQuorum() && cut == nil {
 		return blocked
