@@ -1,6 +1,10 @@
 package console_test
 
 import (
+	"cmp"
+	"context"
+	"fmt"
+	"os"
 	"slices"
 	"strings"
 	"sync"
@@ -157,4 +161,24 @@ func TestFailureAfterOnTimeoutSaysSo(t *testing.T) {
 	if all := strings.Join(notices, "\n"); !strings.Contains(all, "set 2 did not end") || strings.Contains(all, "set 1") {
 		t.Errorf("notices: %q", notices)
 	}
+}
+
+func TestSavedStateThatOnlyItsItemOpens(t *testing.T) {
+	t.Parallel()
+	p := newVirtualProject(t, oneSet, func(p *process) {
+		for {
+			item := numbers(p.ask("> "))[0]
+			balance := cmp.Or(p.load(fmt.Sprint("item", item)), "10")
+			p.store(fmt.Sprint("item", item), balance)
+			p.printf("n%d: %s\n", owners(item)[0], balance)
+		}
+	})
+	p.virtual["rm"] = func(p *process) { must(0, os.Remove(p.path(p.args[len(p.args)-1]))) }
+	must(0, os.Chtimes(p.write("item21", "4"), time.Unix(1, 0), time.Unix(1, 0)))
+	o, calibration := p.options(tellerConsole), p.calibration()
+	p.inItsTime(func(ctx context.Context) {
+		if got := operator.SavedState(ctx, o, calibration, []int64{21}); !slices.Equal(got, []string{"item21"}) {
+			t.Errorf("got %q", got)
+		}
+	})
 }

@@ -77,7 +77,7 @@ func SavedState(ctx context.Context, o Options, c *transcript.Calibration, items
 	if answered && odd == nil {
 		return nil
 	}
-	written, read := openedInASet(ctx, o, c)
+	written, read := openedInASet(ctx, o, c, items)
 	if !answered {
 		return written
 	}
@@ -91,8 +91,9 @@ func SavedState(ctx context.Context, o Options, c *transcript.Calibration, items
 	return removalThatHelps(ctx, o, c, items, groups)
 }
 
-// openedInASet returns the openedFiles of a program that has run one set.
-func openedInASet(ctx context.Context, o Options, c *transcript.Calibration) (written, read []string) {
+// openedInASet returns the openedFiles of a program that has run one set, and was asked for some items. It may open
+// the file of an item only then.
+func openedInASet(ctx context.Context, o Options, c *transcript.Calibration, items []int64) (written, read []string) {
 	s, err := Start(ctx, Calibrating(o, c))
 	if s == nil {
 		return nil, nil
@@ -101,6 +102,7 @@ func openedInASet(ctx context.Context, o Options, c *transcript.Calibration) (wr
 	if err == nil { // only its files matter, however the set ends
 		_, _ = s.Give(ctx, &c.Sets[0], c.Topology, Position{First: true})
 		_ = sleep.For(ctx, cmp.Or(o.Console.Settle, transcript.DefaultSettle))
+		_, _ = s.Ask(ctx, c.Topology, items)
 	}
 	return s.openedFiles()
 }
