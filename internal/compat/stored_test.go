@@ -13,7 +13,7 @@ func TestStoredResultsOpen(t *testing.T) {
 	testenv.Long(t)
 	testenv.Need(t, "tar", "gzip")
 	client := filepath.Join(testenv.Programs(t, "client", "server"), "client")
-	for _, release := range []string{"987f075", "b363519", "a4a8ead", "043662d0", "fc0fe7e8", "7cc4e369", "a222d298"} {
+	for _, release := range []string{"987f075", "b363519", "a4a8ead", "043662d0", "fc0fe7e8", "7cc4e369", "a222d298", "d4720ebe"} {
 		t.Run(release, func(t *testing.T) {
 			t.Parallel()
 			dir := t.TempDir()
@@ -130,5 +130,19 @@ func TestAcceptedPointsAndSweepsOpen(t *testing.T) {
 	bench := strings.Fields("bench --clusters 1 --nodes-per-cluster 1 --transactions 50 --compare")
 	if out := testenv.Run(t, dir, slices.Concat([]string{client}, bench, values[:1])...); !strings.Contains(out, "before") {
 		t.Errorf("a value of the sweep is not compared:\n%s", out)
+	}
+}
+
+func TestAbridgedRunOpensWhole(t *testing.T) {
+	testenv.Long(t)
+	testenv.Need(t, "tar", "gzip")
+	t.Parallel()
+	client, dir := testenv.Program(t, "client"), t.TempDir()
+	testenv.Run(t, "testdata", "tar", "-xzf", "d4720ebe.tar.gz", "-C", dir)
+	for balance, want := range map[string]int{"13": 0, "10": 1} { // of an item that set 2 has left out
+		testenv.WriteFiles(t, dir, map[string]string{"rows.csv": "2,balance,1000," + balance + ",1\n"})
+		if out, code := testenv.Try(t, dir, client, "regrade", "results/long/latest", "--expected", "rows.csv"); code != want {
+			t.Errorf("a row that wants %s: exit code %d, want %d\n%s", balance, code, want, out)
+		}
 	}
 }

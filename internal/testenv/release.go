@@ -8,7 +8,7 @@ import (
 )
 
 // Release is the commit of the last release, which compatibility is checked against.
-const Release = "a222d298"
+const Release = "d4720ebe"
 
 // ReleasedSource returns a directory with the source of the last release. The test is long.
 func ReleasedSource(t testing.TB) string {

@@ -76,16 +76,26 @@ cp lab.yaml kept.yaml
 ./client grade eve --suite kept.yaml --slow-machine-ok
 ls results/.dependencies/builds/*
 
-# In a sixth, staff have accepted the certain points of all. Its second set cannot be judged in this course.
+# In a sixth, staff have accepted the certain points of all. Its second set cannot be judged in this course, so it waits.
 printf '%s\n' '1,"(1, 2, 3)",' '2,"(1, 2, 4)",' >e.csv
 cp -r lab.consoles local.consoles
 printf '%s\n' 'course: {bank: {clusters: 1, nodes_per_cluster: 1, items: 9}, execution: local}' 'overrides: local.scores.yaml' \
 	'sections: [{name: Basics, testset: e.csv, points: 6}]' >local.yaml
 echo 'all-waiting: {score: certain, reason: the output was read}' >local.scores.yaml
-./client grade c_young --suite local.yaml --sandbox none --slow-machine-ok
+./client grade c_young --suite local.yaml --sandbox none --slow-machine-ok || [ $? -eq 2 ]
 
 ./client bench --clusters 1 --nodes-per-cluster 1 --duration 1s --warmup 0s --sweep rate=20,50 --results swept
 
+./client bench cost --clusters 1 --delay 8ms
+
+# With kept balances, set 2 is stored without the many items that only set 1 names.
+{
+	for item in $(seq 1 2 1200); do echo "1,\"($item, $((item + 1)), 3)\","; done | sed '2,$s/^1//'
+	printf '%s\n' '2,"(1, 2, 1)",' '3,"(3, 4, 1)",'
+} >long.csv
+./client run long.csv --keep-state --clusters 1 --nodes-per-cluster 1 --trace 0 >/dev/null
+grep -q omitted_gain results/long/latest/history.jsonl
+
 # No command reads the pages, and they are large.
 tar -czf "$archive" --owner 0 --group 0 --exclude '*.html' --exclude .lock a.* suite.yaml bob c.csv lab.* staff.* c_young export.csv \
-	d.csv dee menu.* eve kept.* e.csv local.* swept results
+	d.csv dee menu.* eve kept.* e.csv local.* long.csv swept results
