@@ -8,7 +8,7 @@
 # make sim-consoles  its part for describe and the logs of consoles: SEEDS=20
 # make mutants    planted bugs, each hunted by the simulator: FIRST=n, SEEDS=n at most, MUTANTS='undo|fence'
 # make outside    planted bugs in real nodes, hunted by paxbank: MUTANTS='undo|fence', FOR=5m of explore
-# make lint       gofmt, vet, staticcheck, buf lint, generated code up to date
+# make lint       gofmt, vet, staticcheck, buf lint, actionlint, generated code up to date (needs npm)
 # make audit      known vulnerabilities in what the programs use (needs the network)
 # make notice     write NOTICE, the licences of what the programs contain
 # make e2e        ./run.sh on every test set, both kinds of fault, two runs at once
@@ -18,7 +18,7 @@
 # make profile    profiles of nodes and client under load, into results/profile
 # make release    bin/release, archives of paxbank for Linux, macOS and Windows; VERSION=v1.2.0
 # make gradescope bin/gradescope.zip, an autograder; SUITE=suite.yaml and more in docs/reference/autograders.md
-# make proto      regenerate proto/ (needs no protoc)
+# make proto      regenerate proto/ (needs npm, but no protoc)
 # make site       bin/site, the page that runs the bank in a browser (needs only Go)
 # make viewer     bundle the programs of report.html and of the site (needs only Go)
 # make clean      remove bin/ and the results of runs
@@ -27,6 +27,8 @@
 GO        ?= go
 # Tools live in a module of their own, so that they do not weigh on go.mod.
 TOOL       = $(GO) tool -modfile=internal/tools/go.mod
+# Its makers publish buf on npm. To compile it would take longer than all of paxbank.
+BUF        = internal/tools/node_modules/.bin/buf
 SOURCES    = client docs examples internal proto server site adapter testsets
 PREFIX    ?= /usr/local
 TESTFLAGS ?=
@@ -50,21 +52,15 @@ SANDBOX    =
 # Neither may one leave out tests.
 AFTER_QUICK =
 
-# The server does not compress with zstd. Without the tag, Pebble compiles its C sources all the same.
-export GOFLAGS := -tags=pebblegozstd $(shell $(GO) env GOFLAGS)
+setting = $(shell GO='$(GO)'; . internal/tools/env.sh; echo "$$$(1)")
+export GOFLAGS := $(call setting,GOFLAGS)
+export CGO_ENABLED := $(if $(filter -race,$(TESTFLAGS)),1,$(call setting,CGO_ENABLED))
 
 .DEFAULT_GOAL := build
 .PHONY: build install test test-all race sim sim-grade sim-consoles mutants outside fuzz bench bench-once profile release gradescope lint audit notice proto proto-check viewer viewer-check site e2e clean help
 
-# Built aside and renamed into place, like run.sh does: a run that uses the old
-# programs, or builds at the same time, is not disturbed. The copies let go build
-# see that nothing has changed.
 build:
-	@mkdir -p bin && tmp=$$(mktemp -d bin/.build.XXXXXX) && trap 'rm -rf "$$tmp"' EXIT && \
-		{ cp -p bin/client bin/server "$$tmp" 2>/dev/null || true; } && \
-		$(GO) build -o "$$tmp/" ./client ./server && \
-		mv -f "$$tmp/client" bin/client && mv -f "$$tmp/server" bin/server && \
-		ln -s client "$$tmp/paxbank" && ln -s server "$$tmp/paxbank-server" && mv -f "$$tmp/paxbank" "$$tmp/paxbank-server" bin/
+	@GO='$(GO)' bash internal/tools/build.sh
 
 # Some shells leave the ~ in PREFIX=~/.local to us.
 BINDIR = $(DESTDIR)$(if $(filter ~%,$(firstword $(PREFIX))),$(patsubst ~%,$(HOME)%,$(PREFIX)),$(PREFIX))/bin
@@ -94,7 +90,7 @@ test-all:
 
 # client/flood measures memory, which the race detector multiplies.
 race:
-	$(GO) test $(LONG) -race -count=1 -timeout $(TIMEOUT) $$($(GO) list ./... | grep -v /client/flood$$)
+	CGO_ENABLED=1 $(GO) test $(LONG) -race -count=1 -timeout $(TIMEOUT) $$($(GO) list ./... | grep -v /client/flood$$)
 
 sim:
 	$(GO) run ./server/sim/cmd/sim $(if $(SEED),-seed $(SEED),-seeds $(SEEDS) -first $(FIRST)) \
@@ -156,7 +152,10 @@ lint: proto-check viewer-check
 	$(GO) vet -C examples/raft-bank ./...
 	staticcheck=$$($(TOOL) -n staticcheck) && cd examples/raft-bank && "$$staticcheck" ./...
 	$(TOOL) staticcheck ./...
-	$(TOOL) buf lint
+	$(GO) vet -C internal/tools ./crossvet
+	cd internal/tools && $(GO) tool staticcheck ./crossvet
+	$(BUF) lint
+	$(TOOL) actionlint
 
 audit:
 	@GO="$(GO)" .ci/audit
@@ -164,17 +163,21 @@ audit:
 notice:
 	$(GO) run ./internal/gen/notice > NOTICE.new && mv NOTICE.new NOTICE
 
+$(BUF): internal/tools/package-lock.json
+	npm ci --prefix internal/tools --no-audit --no-fund
+	@touch $@
+
 # examples/starter-go is a module of its own, with a copy of the code that it needs.
 STARTER = examples/starter-go
-proto:
-	$(TOOL) buf generate
-	$(TOOL) buf generate $(STARTER)/proto --template buf.gen.yaml -o $(STARTER)
+proto: $(BUF)
+	$(BUF) generate
+	$(BUF) generate $(STARTER)/proto --template buf.gen.yaml -o $(STARTER)
 	cp $(foreach name,bank control inspect,proto/paxbank/v1/$(name).pb.go proto/paxbank/v1/$(name)_grpc.pb.go) $(STARTER)/proto/paxbank/v1/
 	$(GO) test ./client/starter -run TestArchive -update
 
-proto-check:
-	@tmp=$$(mktemp -d) && trap 'rm -rf "$$tmp"' EXIT && $(TOOL) buf generate -o "$$tmp" && \
-		$(TOOL) buf generate $(STARTER)/proto --template buf.gen.yaml -o "$$tmp/$(STARTER)" && \
+proto-check: $(BUF)
+	@tmp=$$(mktemp -d) && trap 'rm -rf "$$tmp"' EXIT && $(BUF) generate -o "$$tmp" && \
+		$(BUF) generate $(STARTER)/proto --template buf.gen.yaml -o "$$tmp/$(STARTER)" && \
 		for dir in proto/paxbank/v1 proto/peerpb $(STARTER)/proto/peer; do for f in $$dir/*.pb.go "$$tmp"/$$dir/*.pb.go; do \
 			name=$$dir/$$(basename "$$f"); \
 			cmp -s "$$name" "$$tmp/$$name" || { echo "$$name is not what make proto generates (run: make proto)"; exit 1; }; \

@@ -6,23 +6,7 @@ set -euo pipefail
 
 here=$(cd "$(dirname "${BASH_SOURCE[0]}")" && pwd)
 
-echo "building…" >&2
-# Two of these may run at once, so each builds into a directory of its own and
-# renames the finished programs, which also works while the old ones run. The
-# copies let go build see that nothing has changed.
-mkdir -p "$here/bin"
-build=$(mktemp -d "$here/bin/.build.XXXXXX")
-trap 'rm -rf "$build"' EXIT
-cp -p "$here/bin/client" "$here/bin/server" "$build/" 2>/dev/null || true
-# The tag spares compiling the C sources of zstd, which the server does not use.
-(cd "$here" && go build -tags=pebblegozstd -o "$build/" ./client ./server)
-mv -f "$build/client" "$here/bin/client"
-mv -f "$build/server" "$here/bin/server"
-ln -s client "$build/paxbank"
-ln -s server "$build/paxbank-server"
-mv -f "$build/paxbank" "$build/paxbank-server" "$here/bin/"
-rm -rf "$build"
-trap - EXIT
+bash "$here/internal/tools/build.sh"
 
 if [ "$PWD" != "$here" ]; then
 	export PAXBANK_RESULTS="${PAXBANK_RESULTS:-$here/results}"

@@ -20,7 +20,9 @@ func tool(t *testing.T, name string) string {
 
 func TestProtoIsCompatible(t *testing.T) {
 	old := testenv.ReleasedSource(t)
-	testenv.Run(t, testenv.ModuleRoot(t), tool(t, "buf"), "breaking", "--against", old)
+	testenv.NeedNodeModules(t, "internal/tools")
+	root := testenv.ModuleRoot(t)
+	testenv.Run(t, root, filepath.Join(root, "internal/tools/node_modules/.bin/buf"), "breaking", "--against", old)
 }
 
 // The types of these packages are aliases of types in internal ones. That breaks no program, but apidiff follows no
