@@ -38,10 +38,10 @@ func (f *Processes) socketsByNode() map[string][]openSocket {
 	children, _ := childrenOf()
 	f.mu.Lock()
 	defer f.mu.Unlock()
-	byNode := map[string][]openSocket{}
+	byNode, tables := map[string][]openSocket{}, socketTables{}
 	for id, n := range f.nodes {
 		if !hasEnded(n.process) {
-			byNode[id], _, _ = socketsOf(family(children, n.process.pid()))
+			byNode[id], _, _ = tables.of(family(children, n.process.pid()))
 		}
 	}
 	return byNode

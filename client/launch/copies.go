@@ -54,7 +54,7 @@ func (f *Processes) Copies() int {
 
 // listensElsewhere reports whether processes may listen on a port that was not reserved for them.
 func listensElsewhere(pids []int, address string) bool {
-	sockets, _, err := socketsOf(pids)
+	sockets, _, err := socketTables{}.of(pids)
 	return err != nil || len(furtherPorts(sockets, address)) > 0
 }
 

@@ -29,7 +29,8 @@ func (f *Processes) Elsewhere() string {
 		}
 	}
 	f.mu.Unlock()
-	here, _, err := socketsOf([]int{os.Getpid()})
+	tables := socketTables{}
+	here, _, err := tables.of([]int{os.Getpid()})
 	if err != nil {
 		return unknownSockets
 	}
@@ -42,7 +43,7 @@ func (f *Processes) Elsewhere() string {
 		return unknownSockets
 	}
 	for _, id := range slices.Sorted(maps.Keys(pids)) {
-		sockets, all, err := socketsOf(family(children, pids[id]))
+		sockets, all, err := tables.of(family(children, pids[id]))
 		if err != nil {
 			return unknownSockets
 		}
@@ -56,7 +57,7 @@ func (f *Processes) Elsewhere() string {
 
 // presentSockets returns the sockets of all programs in this network, or none where the system does not tell.
 func presentSockets() map[openSocket]bool {
-	_, all, _ := socketsOf([]int{os.Getpid()}) // Elsewhere reports the error
+	_, all, _ := socketTables{}.of([]int{os.Getpid()}) // Elsewhere reports the error
 	present := map[openSocket]bool{}
 	for _, s := range all {
 		present[s] = true
@@ -124,8 +125,26 @@ func childrenOf() (map[int][]int, error) {
 	return children, err
 }
 
-// socketsOf returns the sockets that processes have open, and all that are in their networks.
-func socketsOf(pids []int) (own, all []openSocket, err error) {
+// socketTables has the sockets of each network that was read. A table can take a tenth of a second, and most nodes
+// share one.
+type socketTables map[string][]sockets.Socket
+
+// read returns the sockets of a network, in which pid runs.
+func (t socketTables) read(network string, pid int) ([]sockets.Socket, error) {
+	if table, known := t[network]; known {
+		return table, nil
+	}
+	ip, ipErr := sockets.Of(pid).IP()
+	unix, unixErr := sockets.Of(pid).Unix()
+	if err := errors.Join(ipErr, unixErr); err != nil {
+		return nil, err
+	}
+	t[network] = append(ip, unix...)
+	return t[network], nil
+}
+
+// of returns the sockets that processes have open, and all that are in their networks.
+func (t socketTables) of(pids []int) (own, all []openSocket, err error) {
 	open := map[string]bool{}
 	networks := map[string]int{} // a process of each; a sandbox can have its own
 	for _, pid := range pids {
@@ -151,13 +170,12 @@ func socketsOf(pids []int) (own, all []openSocket, err error) {
 	if len(networks) == 0 {
 		return nil, nil, os.ErrNotExist
 	}
-	for _, pid := range networks {
-		ip, ipErr := sockets.Of(pid).IP()
-		unix, unixErr := sockets.Of(pid).Unix()
-		if err := errors.Join(ipErr, unixErr); err != nil {
+	for network, pid := range networks {
+		table, err := t.read(network, pid)
+		if err != nil {
 			return nil, nil, err
 		}
-		for _, listed := range append(ip, unix...) {
+		for _, listed := range table {
 			s := openSocket{protocol: listed.Protocol, port: listed.Port, peer: listed.Peer, listens: listed.Listens, path: listed.Path}
 			all = append(all, s)
 			if open[listed.Link()] {

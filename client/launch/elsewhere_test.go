@@ -56,7 +56,7 @@ func TestSocketsOf(t *testing.T) {
 		t.Fatal(err)
 	}
 	defer c.Close()
-	own, all, err := socketsOf([]int{os.Getpid()})
+	own, all, err := socketTables{}.of([]int{os.Getpid()})
 	if err != nil {
 		testenv.Unsupported(t, fmt.Sprintf("this system does not tell which sockets are open: %v", err))
 	}
@@ -147,5 +147,20 @@ func TestDirectConnection(t *testing.T) {
 	}
 	if got := directConnection(map[string][]openSocket{"n1": {calls}, "n2": {toDatabase, answers}}); !strings.Contains(got, "n1 and n2") {
 		t.Errorf("to another node: %q", got)
+	}
+}
+
+func TestANetworkIsReadOnce(t *testing.T) {
+	testenv.NeedLinux(t)
+	tables := socketTables{}
+	if _, err := tables.read("here", os.Getpid()); err != nil {
+		t.Fatal(err)
+	}
+	const noProcess = -1
+	if _, err := tables.read("here", noProcess); err != nil {
+		t.Errorf("the tables were read again: %v", err)
+	}
+	if _, err := tables.read("elsewhere", noProcess); err == nil {
+		t.Error("another network has the same tables")
 	}
 }
