@@ -2,12 +2,14 @@ package doctor
 
 import (
 	"context"
+	"slices"
 	"strings"
 	"sync/atomic"
 
 	"google.golang.org/grpc"
 	"google.golang.org/grpc/metadata"
 
+	"paxbank/client/rpc"
 	pb "paxbank/proto/paxbank/v1"
 )
 
@@ -66,36 +68,21 @@ func whose(f *Finding, header string) string {
 // setLive connects or disconnects nodes. Those that have asked for it are told who is live then, as at the
 // beginning of a set.
 func (s *suite) setLive(ctx context.Context, live bool, nodes ...*node) error {
-	if err := each(nodes, func(n *node) error { return n.setLive(ctx, live) }); err != nil {
+	limited, cancel := context.WithTimeout(ctx, callTimeout)
+	defer cancel()
+	err := rpc.Each(nodes, func(_ int, n *node) error {
+		n.live.Store(live)
+		return s.control.SetLive(limited, n.id, live)
+	})
+	if err != nil {
 		return err
 	}
 	s.standIns = nil
 	return s.sendRoster(ctx, &pb.Roster{BeginsSet: true})
 }
 
-// standIn lets requests reach the cluster of an adapter that elects no leader without them. It
-// reports whether the node is ready then.
-func (s *suite) standIn(ctx context.Context, n *node) bool {
-	s.standIns = append(s.standIns, n.id)
-	if !n.wantsRoster.Load() || s.sendRoster(ctx, &pb.Roster{StandIns: s.standIns}) != nil {
-		return false
-	}
-	return n.ready(ctx)
-}
-
-// sendRoster adds the live nodes to a roster and sends it to those that have asked for it.
+// sendRoster adds the live nodes to a roster, and sends it to them.
 func (s *suite) sendRoster(ctx context.Context, roster *pb.Roster) error {
-	for _, n := range s.nodes {
-		if n.live.Load() {
-			roster.Live = append(roster.Live, n.id)
-		}
-	}
-	ctx, cancel := context.WithTimeout(ctx, resetTimeout)
-	defer cancel()
-	return each(s.nodes, func(n *node) (err error) {
-		if n.live.Load() && n.wantsRoster.Load() {
-			_, err = n.control.SetLive(ctx, &pb.SetLiveRequest{Live: true, Roster: roster})
-		}
-		return err
-	})
+	roster.Live = idsOf(slices.DeleteFunc(slices.Clone(s.nodes), func(n *node) bool { return !n.live.Load() }))
+	return s.control.SendRoster(ctx, roster.Live, roster)
 }

@@ -11,6 +11,7 @@ import (
 
 	"google.golang.org/protobuf/proto"
 
+	"paxbank/client/internal/nodes/control"
 	"paxbank/client/internal/nodes/waiting"
 	"paxbank/internal/topologypb"
 	pb "paxbank/proto/paxbank/v1"
@@ -33,18 +34,14 @@ func (s *suite) setUp(ctx context.Context) error {
 			}
 		}
 	}
-	epoch := s.epoch
-	for _, n := range s.nodes {
-		st, err := n.status(ctx)
-		if err != nil {
-			s.callFailed(statusEarly, fmt.Sprintf("Status of node %s", n.id), err)
-			return fmt.Errorf("node %s: Status: %w", n.id, err)
-		}
-		epoch = max(epoch, st.GetEpoch())
+	s.control.Topology = s.top
+	epoch, _, err := s.control.NextEpoch(ctx, s.epoch)
+	if err != nil {
+		s.callFailed(statusEarly, "Status", err)
+		return err
 	}
-	epoch++
 	hashes := make([]uint64, len(s.nodes))
-	err := each(s.nodes, func(n *node) (err error) {
+	err = each(s.nodes, func(n *node) (err error) {
 		hashes[slices.Index(s.nodes, n)], err = s.configureOrReset(ctx, n, epoch)
 		return err
 	})
@@ -121,9 +118,8 @@ func (s *suite) connectAll(ctx context.Context, nodes []*node) error {
 	}
 	if err != nil {
 		s.callFailed(refuses, "SetLive(true)", err)
-		return fmt.Errorf("SetLive(true): %w", err)
 	}
-	return nil
+	return err
 }
 
 // restart restarts an ended node and connects to it.
@@ -155,13 +151,17 @@ func others(nodes []*node, without ...*node) []*node {
 	return slices.DeleteFunc(slices.Clone(nodes), func(n *node) bool { return slices.Contains(without, n) })
 }
 
-func names(nodes []*node) string {
-	var ids []string
+func names(nodes []*node) string { return strings.Join(idsOf(nodes), ", ") }
+
+func idsOf(nodes []*node) (ids []string) {
 	for _, n := range nodes {
 		ids = append(ids, n.id)
 	}
-	return strings.Join(ids, ", ")
+	return ids
 }
+
+// node returns the present connection to a node.
+func (s *suite) node(id string) *node { return s.nodes[slices.Index(idsOf(s.nodes), id)] }
 
 // leaders waits until every cluster has a ready leader.
 func (s *suite) leaders(ctx context.Context) error {
@@ -175,23 +175,35 @@ func (s *suite) leaders(ctx context.Context) error {
 	return nil
 }
 
-// leader waits until one of the given nodes of a cluster is its ready leader.
-func (s *suite) leader(ctx context.Context, among []*node) (leader *node, err error) {
-	elected := func(ctx context.Context) (bool, string) {
-		for _, n := range among {
-			if n.ready(ctx) {
-				leader = n
-				return true, ""
+// leader waits until one of the given nodes of a cluster is its ready leader. REQUIRES: there is a node.
+func (s *suite) leader(ctx context.Context, among []*node) (*node, error) {
+	cluster, nudges := among[0].cluster, control.NudgesAfter(control.NudgeTimeout)
+	var poll waiting.Poll
+	var err error
+	elected := s.control.AwaitLeaders(ctx, control.Election{
+		Clusters: []int{cluster},
+		Timeout:  leaderTimeout,
+		Purpose:  fmt.Sprintf(": one of %s to report ready", names(among)),
+		Able:     func(int) []string { return idsOf(among) },
+		Await: func(ctx context.Context, timeout time.Duration, p waiting.Poll) string {
+			poll = p
+			if err = await(ctx, timeout, poll); err != nil {
+				return err.Error()
 			}
-		}
-		return false, fmt.Sprintf("one of %s to report ready", names(among))
+			return ""
+		},
+		Nudge: func(ctx context.Context, _ []int) {
+			nudges.IfDue(func() { _, _ = s.readAt(ctx, among[0], s.items[cluster][0], control.NudgeTimeout) }) // only its arrival matters
+		},
+		StandIn: func(ctx context.Context, _ []int) error {
+			s.standIns = append(s.standIns, among[0].id)
+			return s.sendRoster(ctx, &pb.Roster{StandIns: s.standIns})
+		},
+	})
+	if err := s.orWatch(ctx, err, poll); err != nil {
+		return nil, err
 	}
-	err = await(ctx, leaderTimeout, elected)
-	if err != nil && len(among) > 0 && s.standIn(ctx, among[0]) {
-		return among[0], nil
-	}
-	err = s.orWatch(ctx, err, elected)
-	return leader, err
+	return s.node(elected.Leaders[cluster]), nil
 }
 
 // request returns a new transfer request.
@@ -323,31 +335,20 @@ func (s *suite) balanceError(ctx context.Context, cluster int, item, want int64)
 // idle: either they report quiet, or their indices are stable. reportedIdle is true when
 // every node reported quiet.
 func (s *suite) awaitIdle(ctx context.Context) (reportedIdle bool, err error) {
-	polls := map[*node]int{}
-	last := map[*node]string{}
+	rest := control.Rest{LogsSuffice: true} // a probe tells of nodes that do not report quiet
 	err = await(ctx, idleTimeout, func(ctx context.Context) (bool, string) {
 		reportedIdle = true
-		stable := true
-		for c := range s.top.Clusters {
-			var first *pb.StatusReply
-			for _, n := range s.nodesOf(c) {
-				st, err := n.status(ctx)
-				if err != nil {
-					return false, "the status of node " + n.id
-				}
-				first = cmp.Or(first, st)
-				if missing := waiting.Behind(s.top.Clusters[c].ID, st, first); missing != "" {
-					return false, missing
-				}
-				at := fmt.Sprint(st.GetLastIndex(), st.GetCommitIndex(), st.GetAppliedIndex())
-				if polls[n]++; at != last[n] {
-					polls[n], last[n] = 0, at
-				}
-				reportedIdle = reportedIdle && st.GetQuiet()
-				stable = stable && polls[n] >= stablePolls
+		missing := ""
+		for c, cluster := range s.top.Clusters {
+			replies, silent := s.control.Look(ctx, &rest, idsOf(s.nodesOf(c)))
+			if silent != "" {
+				return false, control.StatusOf + silent
 			}
+			what, _ := rest.Missing(cluster.ID, replies)
+			missing = cmp.Or(missing, what)
+			reportedIdle = reportedIdle && !slices.ContainsFunc(replies, func(st *pb.StatusReply) bool { return !st.GetQuiet() })
 		}
-		return reportedIdle || stable, "the nodes to be idle"
+		return missing == "", missing
 	})
 	return reportedIdle, err
 }

@@ -12,9 +12,11 @@ import (
 	"sync"
 	"sync/atomic"
 
+	"paxbank/client/internal/nodes/control"
 	"paxbank/client/launch"
 	"paxbank/internal/auth"
 	"paxbank/internal/topology"
+	pb "paxbank/proto/paxbank/v1"
 )
 
 // Options of a check suite.
@@ -72,6 +74,7 @@ type suite struct {
 	timestamp     uint64 // of the last request
 	transfersFail bool   // a first transfer did not commit
 
+	control  *control.Bank
 	standIns []string // as in the last roster
 }
 
@@ -119,6 +122,12 @@ func Examine(ctx context.Context, o Options) (*Report, error) {
 		o.Processes = func(*launch.Processes) {}
 	}
 	s := &suite{Options: o, top: o.Topology, findings: map[id]*Finding{}, shown: map[id]bool{}}
+	s.control = &control.Bank{
+		Topology:      o.Topology,
+		Node:          func(id string) pb.ControlClient { return s.node(id).control },
+		Told:          func(string) *topology.Topology { return s.top },
+		StatusTimeout: callTimeout,
+	}
 	for i := range probes {
 		s.findings[probes[i].id] = &Finding{}
 	}

@@ -186,7 +186,7 @@ func TestL0Alone(t *testing.T) {
 			if _, err := n.control.Configure(t.Context(), &pb.ConfigureRequest{NodeId: n.id, Topology: topologypb.ToProto(real), Epoch: 1}); err != nil {
 				t.Fatal(err)
 			}
-			if err := n.setLive(t.Context(), true); err != nil {
+			if _, err := n.control.SetLive(t.Context(), &pb.SetLiveRequest{Live: true}); err != nil {
 				t.Fatal(err)
 			}
 			direct[n.id] = n
@@ -196,7 +196,7 @@ func TestL0Alone(t *testing.T) {
 	interceptors["Reset"] = func(node string, q proto.Message, call func(proto.Message) (proto.Message, error)) (proto.Message, error) {
 		r, err := call(q)
 		if err == nil {
-			err = direct[node].setLive(context.Background(), true)
+			_, err = direct[node].control.SetLive(context.Background(), &pb.SetLiveRequest{Live: true})
 		}
 		return r, err
 	}

@@ -35,8 +35,8 @@ type node struct {
 	bank        pb.BankClient
 	inspect     pb.InspectClient
 	shards      pb.ShardsClient
-	// live is what the node was told last, and wantsRoster what it answered.
-	live, wantsRoster atomic.Bool
+	// live is what the node was told last.
+	live atomic.Bool
 }
 
 func connect(access *auth.Access, id, address string, cluster int, options ...grpc.DialOption) (*node, error) {
@@ -53,20 +53,6 @@ func (n *node) status(ctx context.Context) (*pb.StatusReply, error) {
 	ctx, cancel := context.WithTimeout(ctx, callTimeout)
 	defer cancel()
 	return waiting.Status(ctx, n.control, n.id, n.cluster)
-}
-
-// ready reports whether the node answers, and says that it is ready to lead.
-func (n *node) ready(ctx context.Context) bool {
-	st, _ := n.status(ctx) // nil with an error
-	return st.GetReady()
-}
-
-// setLive connects or disconnects a node.
-func (n *node) setLive(ctx context.Context, live bool) error {
-	reply, err := within(ctx, n.control.SetLive, &pb.SetLiveRequest{Live: live}, callTimeout)
-	n.live.Store(live)
-	n.wantsRoster.Store(reply.GetWantsRoster())
-	return err
 }
 
 // balance returns the balance of an item on this replica; ok is false when the answer does

@@ -15,9 +15,6 @@ const (
 	deadline = 5 * time.Second
 	// shortDeadline is the deadline_ms of a request that cannot succeed.
 	shortDeadline = time.Second
-	// stablePolls is the number of polls with unchanged indices after which a node that
-	// never reports quiet counts as idle, as in the runner.
-	stablePolls = 20
 )
 
 // Timeouts that tests lengthen, since their machine may stand still.
