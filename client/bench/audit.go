@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"slices"
 
+	"paxbank/client/internal/nodes/control"
 	"paxbank/client/rpc"
 	pb "paxbank/proto/paxbank/v1"
 )
@@ -178,7 +179,7 @@ func (e *engine) firstDifference(a, b map[int64]int64) (item int64, same bool) {
 
 // database returns the modified items of a node.
 func database(ctx context.Context, p *peer) (map[int64]int64, error) {
-	ctx, cancel := context.WithTimeout(ctx, resetTimeout)
+	ctx, cancel := context.WithTimeout(ctx, control.ResetTimeout)
 	defer cancel()
 	items := map[int64]int64{}
 	stream, err := pb.NewInspectClient(p.connection()).Database(ctx, &pb.DatabaseRequest{})

@@ -1,7 +1,6 @@
 package bench
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -15,7 +14,7 @@ import (
 	"google.golang.org/grpc/codes"
 	"google.golang.org/grpc/status"
 
-	"paxbank/client/internal/nodes/waiting"
+	"paxbank/client/internal/nodes/control"
 	"paxbank/client/links"
 	"paxbank/client/quota"
 	"paxbank/client/rpc"
@@ -35,19 +34,10 @@ const (
 	callersPerConnection = 1024
 	// callTimeout limits a Control or Inspect call that does little work.
 	callTimeout = 5 * time.Second
-	// resetTimeout limits a Configure, which replaces the contents of a disk.
-	resetTimeout = 30 * time.Second
-	// leaderTimeout limits the election of a leader in every cluster with a majority.
-	leaderTimeout = 15 * time.Second
 	// submitTimeout limits the time until leaders take transfers.
 	submitTimeout = 2 * time.Second
-	// idleTimeout limits the time from the last answer until all nodes are idle.
-	idleTimeout = 30 * time.Second
 	// pollInterval is the time between two polls of the nodes' status.
 	pollInterval = 10 * time.Millisecond
-	// stablePolls is the number of polls with an unchanged index after which a node that
-	// never reports quiet counts as idle.
-	stablePolls = 20
 	// answerBytesPerItem is the memory that the balance of an item takes in an answer.
 	answerBytesPerItem = 128
 )
@@ -111,6 +101,7 @@ type bank struct {
 	nodes       []*peer // all, in topology order
 	leaders     []atomic.Int32
 	epoch, hash uint64
+	control     *control.Bank
 	proxy       *links.Links // nil without a delay
 
 	mu   sync.Mutex
@@ -123,6 +114,12 @@ func connect(t *topology.Topology, access *auth.Access) (*bank, error) {
 	// The audit may receive every item.
 	answers := 16<<20 + 2*answerBytesPerItem*t.ItemCount()
 	b := &bank{topology: t, leaders: make([]atomic.Int32, len(t.Clusters)), live: map[string]bool{}}
+	b.control = &control.Bank{
+		Topology:      t,
+		Node:          func(id string) pb.ControlClient { return pb.NewControlClient(b.peer(id).connection()) },
+		Told:          b.told,
+		StatusTimeout: callTimeout,
+	}
 	for c, cl := range t.Clusters {
 		var peers []*peer
 		for _, n := range cl.Nodes {
@@ -139,6 +136,7 @@ func connect(t *topology.Topology, access *auth.Access) (*bank, error) {
 }
 
 func (b *bank) close() {
+	b.control.Failovers() // ends their polls
 	for _, p := range b.nodes {
 		p.close()
 	}
@@ -173,65 +171,6 @@ func nextToAsk(peers []*peer, asked int, named string) (next int, found bool) {
 	return next, true
 }
 
-// each calls do for all nodes concurrently and returns the first error in their order.
-func (b *bank) each(ctx context.Context, timeout time.Duration, do func(context.Context, *peer) error) error {
-	ctx, cancel := context.WithTimeout(ctx, timeout)
-	defer cancel()
-	return rpc.Each(b.nodes, func(_ int, p *peer) error {
-		if err := do(ctx, p); err != nil {
-			return fmt.Errorf("node %s: %w", p.id, err)
-		}
-		return nil
-	})
-}
-
-// reset configures all nodes with a fresh bank in a new epoch, makes them live and waits
-// for the leader of every cluster.
-func (b *bank) reset(ctx context.Context) error {
-	var hash atomic.Uint64
-	err := b.each(ctx, callTimeout, func(ctx context.Context, p *peer) error {
-		st, err := pb.NewControlClient(p.connection()).Status(ctx, &pb.StatusRequest{}, grpc.WaitForReady(true))
-		if err != nil {
-			return fmt.Errorf("no answer to Status: %w", err)
-		}
-		b.mu.Lock()
-		defer b.mu.Unlock()
-		b.epoch = max(b.epoch, st.GetEpoch())
-		return nil
-	})
-	if err != nil {
-		return err
-	}
-	b.epoch++
-	err = b.each(ctx, resetTimeout, func(ctx context.Context, p *peer) error {
-		r, err := pb.NewControlClient(p.connection()).Configure(ctx, &pb.ConfigureRequest{NodeId: p.id, Topology: b.told(p.id), Epoch: b.epoch})
-		if err != nil {
-			return fmt.Errorf("not configured: %w", err)
-		}
-		if !hash.CompareAndSwap(0, r.GetTopology()) && hash.Load() != r.GetTopology() {
-			return fmt.Errorf("its topology hash is %x, that of other nodes %x", r.GetTopology(), hash.Load())
-		}
-		return nil
-	})
-	if err != nil {
-		return err
-	}
-	b.hash = hash.Load()
-	if err := b.each(ctx, callTimeout, func(ctx context.Context, p *peer) error { return b.setLive(ctx, p, true) }); err != nil {
-		return err
-	}
-	if err := b.awaitLeaders(ctx); err != nil {
-		return err
-	}
-	if b.missesPorts() { // the proxy may have refused calls, so the bank begins again
-		if _, err := b.proxy.MirrorPorts(); err != nil {
-			return err
-		}
-		return b.reset(ctx)
-	}
-	return b.awaitSubmit(ctx)
-}
-
 // awaitSubmit returns an error if the leaders do not take transfers. Otherwise a bank that
 // is not built yet would be measured for the whole duration.
 func (b *bank) awaitSubmit(ctx context.Context) error {
@@ -253,15 +192,6 @@ func (b *bank) awaitSubmit(ctx context.Context) error {
 		}
 		return ""
 	})
-}
-
-// setLive connects or disconnects a node.
-func (b *bank) setLive(ctx context.Context, p *peer, live bool) error {
-	if _, err := pb.NewControlClient(p.connection()).SetLive(ctx, &pb.SetLiveRequest{Live: live}, grpc.WaitForReady(true)); err != nil {
-		return fmt.Errorf("SetLive: %w", err)
-	}
-	b.markLive(p, live)
-	return nil
 }
 
 func (b *bank) markLive(p *peer, live bool) {
@@ -290,74 +220,10 @@ func await(ctx context.Context, timeout time.Duration, poll func(context.Context
 	})
 }
 
-// awaitLeaders waits until every cluster with a majority has a leader, or the proxy turns out to be in their way.
-func (b *bank) awaitLeaders(ctx context.Context) error {
-	return await(ctx, leaderTimeout, func(ctx context.Context) string {
-		for c := range b.clusters {
-			if b.quorum(c) && b.findLeader(ctx, c) < 0 && !b.missesPorts() {
-				return "cluster " + b.topology.Clusters[c].ID + " to elect a leader"
-			}
-		}
-		return ""
-	})
-}
-
-// findLeader returns the position of the ready leader of a cluster, or -1.
-func (b *bank) findLeader(ctx context.Context, cluster int) int {
-	for i, p := range b.clusters[cluster] {
-		st, err := b.status(ctx, p)
-		if err == nil && st.GetReady() {
-			b.leaders[cluster].Store(int32(i))
-			return i
-		}
-	}
-	return -1
-}
-
 func (b *bank) status(ctx context.Context, p *peer) (*pb.StatusReply, error) {
 	ctx, cancel := context.WithTimeout(ctx, callTimeout)
 	defer cancel()
 	return pb.NewControlClient(p.connection()).Status(ctx, &pb.StatusRequest{})
-}
-
-// awaitIdle waits until the live nodes of every cluster with a quorum have applied the same
-// entries and are idle. If a cluster has no quorum, transfers with it may stay prepared or
-// decided, so awaitIdle does not wait for these.
-func (b *bank) awaitIdle(ctx context.Context) error {
-	polls, last, reported := map[string]int{}, map[string]uint64{}, false
-	all := true
-	for c := range b.clusters {
-		all = all && b.quorum(c)
-	}
-	return await(ctx, idleTimeout, func(ctx context.Context) string {
-		for c := range b.clusters {
-			if !b.quorum(c) {
-				continue
-			}
-			var first *pb.StatusReply
-			for _, p := range b.liveIn(c) {
-				st, err := b.status(ctx, p)
-				if err != nil {
-					return "the status of node " + p.id
-				}
-				first = cmp.Or(first, st)
-				if st.GetAppliedIndex() != last[p.id] {
-					polls[p.id], last[p.id] = 0, st.GetAppliedIndex()
-				}
-				polls[p.id]++
-				reported = reported || st.GetQuiet()
-				switch missing := waiting.Behind(b.topology.Clusters[c].ID, st, first); {
-				case missing != "":
-					return missing
-				case all && st.GetLocks()+st.GetUndoRecords()+st.GetPrepared()+st.GetDecided() > 0:
-					return fmt.Sprintf("node %s to finish two-phase commit", p.id)
-				case !st.GetQuiet() && (reported && all || polls[p.id] < stablePolls):
-					return fmt.Sprintf("node %s to be idle", p.id)
-				}
-			}
-		}
-		return ""
-	})
 }
 
 // supports reports whether the nodes implement a stream.

@@ -65,10 +65,10 @@ type Command struct {
 	Seed         uint64         `default:"1" help:"Seed of the random operations."`
 	Repeat       int            `default:"1" help:"Number of runs, each on a fresh bank. Prints the median and its 95 % interval."`
 	Sweep        string         `placeholder:"rate=1000,2000" help:"Measure once for each value of one flag: rate, clients, inflight, cross, read, skew, delay, clusters, nodes-per-cluster or items. Gives one table, sweep.csv, and latency against throughput in sweep.svg."`
-	Threshold    []string       `sep:"none" placeholder:"'p99 cross <=20ms'" help:"End with exit code 1 unless this holds. Written like a speed row of an expected file: throughput, mean, p50, p90, p95, p99, p99.9 or max; for a latency also intra, cross or read; a comparison. With the preset cost: delays, messages or bytes; intra or cross; a comparison. May be repeated."`
+	Threshold    []string       `sep:"none" placeholder:"'p99 cross <=20ms'" help:"End with exit code 1 unless this holds. Written like a speed row of an expected file: throughput, mean, p50, p90, p95, p99, p99.9 or max; for a latency also intra, cross or read; a comparison. Also 'failover <=1s' with --fail, and 'failed <=1%' for the operations that were aborted or got no answer. With the preset cost: delays, messages or bytes; intra or cross; a comparison. May be repeated."`
 	Serve        bool           `help:"Measure nothing: keep a fresh bank running for a client of your own until Ctrl-C. Prints the addresses and grpcurl commands."`
-	Fail         []string       `placeholder:"n1@5s" help:"Fail a node at this time of the measurement. May be repeated."`
-	Recover      []string       `placeholder:"n1@8s" help:"Recover a failed node."`
+	Fail         []string       `placeholder:"n1@5s" help:"Fail a node, or a role such as c1.leader, at this time of the measurement. May be repeated."`
+	Recover      []string       `placeholder:"n1@8s" help:"Recover a failed node, by the name that --fail has for it."`
 	Fault        string         `enum:"pause,kill" default:"pause" help:"How nodes fail: pause (disconnect) or kill (kill -9, restarted from its disk)."`
 	Deadline     time.Duration  `default:"5s" help:"Deadline of an operation, from when it is due."`
 	Delay        string         `placeholder:"20ms" help:"Delay every message between nodes by this time, one way. With 1ms,40ms the second time is that between clusters. The preset cost measures from a twentieth of it to twice as much (default there: 40ms)."`
@@ -89,6 +89,10 @@ type Env struct {
 	// Topology is the topology that the user chose, with addresses if Attach is set; nil
 	// selects that of the preset, or the default.
 	Topology *topology.Topology
+	// ShapedByCourse: Topology is that of a course and not of flags, so a preset's own shape comes first.
+	ShapedByCourse bool
+	// Program and Course name the nodes and the course for people. They may be empty.
+	Program, Course string
 	// Command starts a node, with {id}, {listen} and {data} in its arguments; empty
 	// for our own server. Name is the command as the user gave it.
 	Command []string

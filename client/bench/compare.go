@@ -225,6 +225,7 @@ func (c *comparison) settings() string {
 	}
 	read(c.before, before)
 	read(c.now, now)
+	before["program"] = cmp.Or(before["program"], now["program"]) // older versions stored only "nodes"
 	for _, name := range names {
 		if name != "" && name != "commit" && before[name] != now[name] {
 			all = append(all, fmt.Sprintf("%s (%s, now %s)", name, orNone(before[name]), orNone(now[name])))

@@ -156,12 +156,14 @@ func (p *costProbe) transfer(ctx context.Context, k kind) (latency time.Duration
 func (p *costProbe) watch(ctx context.Context, n int, k kind, pause time.Duration) cost.Window {
 	began := time.Now()
 	p.bank.proxy.Record(began)
+	var starts []time.Duration
 	for range n {
+		starts = append(starts, time.Since(began))
 		p.transfer(ctx, k)
 		p.pause(ctx, settleTime)
 	}
 	p.pause(ctx, pause)
-	return cost.Window{Sent: p.bank.proxy.Recorded().Sent, Length: time.Since(began)}
+	return cost.Window{Sent: p.bank.proxy.Recorded().Sent, Length: time.Since(began), Starts: starts}
 }
 
 // countMessages counts under a short delay. Without one, the speed of the machine decides which messages travel
@@ -183,8 +185,23 @@ func (p *costProbe) countMessages(ctx context.Context, delay time.Duration) {
 	}
 	p.result.Idle = idleAfter.PerSecond()
 	for k, window := range busy {
-		p.result.Transfers[k].Bank = cost.Traffic(window, countedTransfers, idleBefore, idleAfter)
+		p.result.Transfers[k].Bank = p.recount(ctx, kind(k), window, idleBefore, idleAfter)
 	}
+}
+
+// recounts is how often transfers are counted again if they have differed, since a busy moment may have passed.
+const recounts = 2
+
+// recount returns the traffic of a window, or of a further one that leaves less doubt.
+func (p *costProbe) recount(ctx context.Context, k kind, first cost.Window, idle ...cost.Window) cost.Figures {
+	best := cost.Traffic(first, countedTransfers, idle...)
+	for i := 0; i < recounts && best.Bytes.Width() > 0; i++ {
+		again := cost.Traffic(p.watch(ctx, countedTransfers, k, settleTime), countedTransfers, idle...)
+		if p.err == nil && again.Bytes.Width() < best.Bytes.Width() {
+			best = again
+		}
+	}
+	return best
 }
 
 // timeTransfers measures latencies in rounds over several delays, so that a busy moment spoils no delay alone.

@@ -12,20 +12,22 @@ import (
 
 	"paxbank/client/internal/measuring/cost"
 	"paxbank/client/internal/reading/condition"
+	"paxbank/client/internal/reading/setting"
 )
 
 // costResult is the result of the preset cost, and the content of cost.json.
 type costResult struct {
-	Schema       string         `json:"schema"`
-	Verdict      string         `json:"verdict"`
-	Problems     []string       `json:"problems,omitempty"`
-	Clusters     int            `json:"clusters"`
-	Nodes        int            `json:"nodes"`
-	NodeCommand  string         `json:"node_command,omitempty"`
-	EarlyRelease bool           `json:"early_release,omitempty"`
-	Transfers    []transferCost `json:"transfers"` // by kind
-	Idle         cost.Figures   `json:"idle_per_s"`
-	Thresholds   []threshold    `json:"thresholds,omitempty"`
+	Schema       string          `json:"schema"`
+	Verdict      string          `json:"verdict"`
+	Problems     []string        `json:"problems,omitempty"`
+	Setting      setting.Setting `json:"setting"`
+	Clusters     int             `json:"clusters"`
+	Nodes        int             `json:"nodes"`
+	NodeCommand  string          `json:"node_command,omitempty"`
+	EarlyRelease bool            `json:"early_release,omitempty"`
+	Transfers    []transferCost  `json:"transfers"` // by kind
+	Idle         cost.Figures    `json:"idle_per_s"`
+	Thresholds   []threshold     `json:"thresholds,omitempty"`
 }
 
 // transferCost is the cost of one kind of transfer, with the latencies from which its delays follow.
@@ -45,6 +47,8 @@ type timing struct {
 func newCostResult(p *plan) *costResult {
 	s := &p.settings
 	r := &costResult{Schema: "paxbank.cost/1", Clusters: s.Clusters, Nodes: s.Nodes, NodeCommand: s.NodeCommand, EarlyRelease: s.EarlyRelease}
+	r.Setting = s.setting()
+	r.Setting.Delay, r.Setting.Load = "", "cost of one transfer at a time" // the timings name their delays
 	var specified [2]cost.Figures
 	size := len(p.topology.Clusters[0].Nodes)
 	specified[intra], specified[cross] = cost.Specified(size)
@@ -167,7 +171,7 @@ func (r *costResult) print(w io.Writer) error {
 		}
 	}
 	p := &printer{w: w}
-	p.line("cost: one transfer at a time on %d nodes", r.Nodes)
+	p.line("%s", r.Setting)
 	p.table("Latency under a delay between the nodes", []string{"Kind", ">Delay", ">Transfers", ">Fastest"}, timings)
 	p.table("Cost of one transfer", []string{"Kind", ">Delays", ">Specified", ">Messages", ">Specified", ">Bytes"}, costs)
 	p.line("Delays are the messages between nodes that the answer waits for, one after the\nother. A range means that noise or the bank's timers leave a doubt.")

@@ -7,10 +7,10 @@ import (
 	"net"
 	"slices"
 
+	"paxbank/client/internal/nodes/control"
 	"paxbank/client/internal/reading/netdelay"
 	"paxbank/client/links"
-	"paxbank/internal/topologypb"
-	pb "paxbank/proto/paxbank/v1"
+	"paxbank/internal/topology"
 )
 
 // A delay needs the proxy of package links. Without one, the nodes of a benchmark call each other directly.
@@ -24,18 +24,28 @@ func (c *Command) checkDelay(env *Env, p *plan) (err error) {
 		return fmt.Errorf("--delay: %w", err)
 	case !p.proxied:
 	case env.Attach:
-		return errors.New("paxbank can delay only the messages of nodes that it starts: leave --attach out")
+		return errors.New("paxbank can delay only the messages of nodes that it starts: leave --attach out, or the delay")
 	case len(p.topology.Nodes()) > links.MaxNodes:
 		return fmt.Errorf("paxbank can delay the messages of at most %d nodes", links.MaxNodes)
 	default:
 		p.settings.Delay = p.delay.String()
 	}
-	return nil
+	if env.Name != "" {
+		return nil
+	}
+	longest, crossShard := p.delay, p.load.mix.has(kindNames[cross])
+	if c.Preset == costPreset { // it goes up to twice the delay
+		longest = netdelay.Delay{Within: 2 * p.delay.Within, Between: 2 * p.delay.Between}
+		crossShard = len(p.topology.Clusters) > 1
+	}
+	p.timeouts = control.ReferenceLimits(longest)
+	return control.CheckReference(longest, p.load.deadline, crossShard)
 }
 
 // startProxy puts the proxy between the nodes, from their next reset on.
 func (s *setup) startProxy() (err error) {
 	listen := func(_, _ string) (net.Listener, error) { return s.processes.Listen() }
+	s.bank.control.Limits = s.plan.timeouts
 	counts := s.plan.settings.Preset == costPreset
 	s.bank.proxy, err = links.New(s.bank.topology, links.Options{Listen: listen, Messages: counts, Opaque: counts})
 	if err == nil {
@@ -45,11 +55,11 @@ func (s *setup) startProxy() (err error) {
 }
 
 // told returns the topology as a node is to be told it.
-func (b *bank) told(id string) *pb.Topology {
+func (b *bank) told(id string) *topology.Topology {
 	if b.proxy == nil {
-		return topologypb.ToProto(b.topology)
+		return b.topology
 	}
-	return topologypb.ToProto(b.proxy.Topology(id))
+	return b.proxy.Topology(id)
 }
 
 // moved connects to a node that was restarted, perhaps at another address.
@@ -78,12 +88,12 @@ func (s *setup) undelayed(all *recorder) error {
 	return nil
 }
 
-// blameDelay adds the delay, if there is one, to the error of a wait for the bank.
+// blameDelay adds the delay, if there is one, to the error of an election.
 func (p *plan) blameDelay(err error) error {
-	if p.delay == (netdelay.Delay{}) {
+	if _, timedOut := errors.AsType[electionError](err); !timedOut || p.delay == (netdelay.Delay{}) {
 		return err
 	}
-	return fmt.Errorf("%w. %s", err, netdelay.LikelyCause(p.delay.String()))
+	return fmt.Errorf("%w. The bank's election timeout may be too short for the delay of %s between the nodes", err, p.delay)
 }
 
 // strainedByDelay reports whether a run under a delay has lost operations that no injected fault explains.

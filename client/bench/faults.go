@@ -3,19 +3,23 @@ package bench
 import (
 	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"slices"
 	"strings"
 	"time"
 
-	pb "paxbank/proto/paxbank/v1"
+	"paxbank/client/internal/nodes/control"
+	"paxbank/client/testset"
+	"paxbank/internal/topology"
 )
 
 // event is a requested fault or recovery.
 type event struct {
-	node    string
-	recover bool
-	at      time.Duration // into the measured window
+	node     string // or role
+	selector testset.Selector
+	recover  bool
+	at       time.Duration // into the measured window
 }
 
 func (e *event) what() string {
@@ -26,20 +30,21 @@ func (e *event) what() string {
 }
 
 // parseEvents parses the values NODE@TIME of --fail and --recover and sorts them by time.
-func parseEvents(fail, recover []string, known func(node string) bool) ([]event, error) {
+func parseEvents(fail, recover []string, t *topology.Topology) ([]event, error) {
 	var events []event
 	for i, list := range [][]string{fail, recover} {
 		flag := []string{"--fail", "--recover"}[i]
 		for _, text := range list {
 			node, after, ok := strings.Cut(text, "@")
 			at, err := time.ParseDuration(after)
+			selector, unknown := selectOne(node, t)
 			switch {
 			case !ok || err != nil || at < 0:
 				return nil, fmt.Errorf("%s %s: want NODE@TIME, as in n1@5s", flag, text)
-			case !known(node):
-				return nil, fmt.Errorf("%s %s: there is no node %s", flag, text, node)
+			case unknown != nil:
+				return nil, fmt.Errorf("%s %s: %w", flag, text, unknown)
 			}
-			events = append(events, event{node: node, recover: i == 1, at: at})
+			events = append(events, event{node: node, selector: selector, recover: i == 1, at: at})
 		}
 	}
 	slices.SortStableFunc(events, func(a, b event) int { return cmp.Compare(a.at, b.at) })
@@ -56,6 +61,22 @@ func parseEvents(fail, recover []string, known func(node string) bool) ([]event,
 	return events, nil
 }
 
+// selectOne reads the name or the role of one node.
+func selectOne(name string, t *topology.Topology) (testset.Selector, error) {
+	selector, err := testset.ParseSelector(name, t)
+	if err != nil {
+		return selector, err
+	}
+	usual := testset.Roles{Successors: make([]string, len(t.Clusters)), Live: topology.IDs(t.Nodes())}
+	for _, cluster := range t.Clusters {
+		usual.Leaders = append(usual.Leaders, cluster.Nodes[0].ID)
+	}
+	if len(selector.Nodes(&usual)) != 1 {
+		return selector, errors.New("name one node, such as n1, c1.leader or c1.follower1")
+	}
+	return selector, nil
+}
+
 // processes can kill and restart nodes.
 type processes interface {
 	Kill(id string) error
@@ -68,35 +89,72 @@ type nemesis struct {
 	events   []event
 	killer   processes // nil: nodes are disconnected
 	injected []fault
+	hit      []*peer // by event
 	err      error
 }
 
 // run injects each fault at its time. It returns after the last one, when ctx ends, or when
 // a fault could not be injected.
 func (n *nemesis) run(ctx context.Context) {
-	n.injected = make([]fault, len(n.events))
+	n.injected, n.hit = make([]fault, len(n.events)), make([]*peer, len(n.events))
 	for i := range n.events {
 		ev := &n.events[i]
 		if !n.engine.sleepUntil(ctx, n.engine.warmEnd+int64(ev.at), n.engine.drained) {
 			return
 		}
-		p := n.engine.bank.peer(ev.node)
-		if err := n.inject(ctx, ev, p); err != nil {
+		if err := n.execute(ctx, i); err != nil {
 			n.err = fmt.Errorf("node %s could not %s: %w", ev.node, ev.what(), err)
 			return
 		}
-		n.injected[i].at = n.engine.now()
-		n.engine.workers[p.cluster].watch(&n.injected[i])
 	}
+}
+
+// execute injects the event at a position, and times the failover that it causes.
+func (n *nemesis) execute(ctx context.Context, i int) error {
+	b := n.engine.bank
+	p, err := n.target(ctx, i)
+	if err != nil {
+		return err
+	}
+	if err := n.inject(ctx, &n.events[i], p); err != nil {
+		return err
+	}
+	b.control.Changed(ctx, n.engine.base, p.cluster, b.able(p.cluster), i)
+	n.hit[i], n.injected[i].at = p, n.engine.now()
+	n.engine.workers[p.cluster].watch(&n.injected[i])
+	var unled []int
+	if b.control.ElectsLazily {
+		unled = b.working()
+	}
+	return b.sendRoster(ctx, false, unled...)
+}
+
+// target returns the node of an event. A role fails the node that has it now, and recovers that same node.
+func (n *nemesis) target(ctx context.Context, i int) (*peer, error) {
+	b, ev := n.engine.bank, &n.events[i]
+	for earlier := i - 1; ev.recover; earlier-- { // parseEvents has seen that there is one
+		if n.events[earlier].node == ev.node {
+			return n.hit[earlier], nil
+		}
+	}
+	roles := testset.Roles{Successors: make([]string, len(b.clusters))}
+	for c := range b.clusters {
+		b.control.Changed(ctx, n.engine.base, c, b.able(c), i) // so that it is known who has led before the fault
+		roles.Leaders = append(roles.Leaders, b.control.Leader(ctx, b.able(c)))
+		roles.Live = append(roles.Live, b.liveIDs(c)...)
+	}
+	id := cmp.Or(ev.selector.Nodes(&roles)...)
+	if !slices.Contains(roles.Live, id) {
+		return nil, errors.New("no live node had this name or role at that time")
+	}
+	return b.peer(id), nil
 }
 
 func (n *nemesis) inject(ctx context.Context, ev *event, p *peer) error {
 	b := n.engine.bank
-	callCtx, cancel := context.WithTimeout(ctx, callTimeout)
-	defer cancel()
 	switch {
 	case n.killer == nil:
-		return b.setLive(callCtx, p, ev.recover)
+		return b.setLive(ctx, p, ev.recover)
 	case !ev.recover:
 		b.markLive(p, false)
 		return n.killer.Kill(p.id)
@@ -108,29 +166,47 @@ func (n *nemesis) inject(ctx context.Context, ev *event, p *peer) error {
 	if err := b.moved(p.id, address); err != nil {
 		return err
 	}
-	callCtx, cancel = context.WithTimeout(ctx, resetTimeout)
+	callCtx, cancel := context.WithTimeout(ctx, control.ResetTimeout)
 	defer cancel()
 	// With the epoch unchanged, the node continues with the state on its disk.
-	request := &pb.ConfigureRequest{NodeId: p.id, Topology: b.told(p.id), Epoch: b.epoch, Existing: true}
-	if _, err := pb.NewControlClient(p.connection()).Configure(callCtx, request); err != nil {
-		return fmt.Errorf("not configured: %w", err)
+	if _, err := b.control.Configure(callCtx, p.id, b.epoch, true); err != nil {
+		return err
 	}
-	return b.setLive(callCtx, p, true)
+	return b.setLive(ctx, p, true)
 }
 
 // results returns the injected faults. REQUIRES: run and the load have ended.
 func (n *nemesis) results() []FaultResult {
 	var all []FaultResult
+	b := n.engine.bank
 	for i := range n.injected {
 		f := &n.injected[i]
 		if f.at == 0 {
-			continue
+			break
 		}
-		r := FaultResult{What: n.events[i].what(), Node: n.events[i].node, AtSeconds: float64(f.at-n.engine.warmEnd) / float64(time.Second)}
+		r := FaultResult{What: n.events[i].what(), Node: n.hit[i].id, cluster: b.topology.Clusters[n.hit[i].cluster].ID}
+		r.AtSeconds = time.Duration(f.at - n.engine.warmEnd).Seconds()
 		if f.first != 0 {
 			r.FirstCommitMillis = new(float64(f.first-f.at) / float64(time.Millisecond))
 		}
 		all = append(all, r)
 	}
+	for _, span := range b.control.Failovers() {
+		r := &all[span.Cause]
+		r.FailoverMillis, r.FailoverUnfinished = new(float64(span.End-span.Start)/float64(time.Millisecond)), span.Unfinished
+		if r.FirstCommitMillis != nil { // it may have come before the next poll
+			*r.FailoverMillis = min(*r.FailoverMillis, *r.FirstCommitMillis)
+		}
+	}
 	return all
+}
+
+func (f *FaultResult) failoverText() string {
+	switch {
+	case f.FailoverMillis == nil:
+		return "-"
+	case f.FailoverUnfinished:
+		return ">" + duration(*f.FailoverMillis*1000)
+	}
+	return duration(*f.FailoverMillis * 1000)
 }

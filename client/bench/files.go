@@ -99,6 +99,7 @@ type csvRow struct {
 	NotStarted        string `csv:"not_started"`
 	Due               string `csv:"due"`
 	Delay             string `csv:"delay"`
+	Setting           string `csv:"setting"`
 }
 
 // csv writes performance.csv.
@@ -112,7 +113,7 @@ func (r *Result) csv(w io.Writer) error {
 				Seed: s.Seed, Clients: s.Clients, Inflight: s.Inflight, Loop: s.Loop, TargetPerS: fmt.Sprint(s.TargetPerS),
 				WarmupSeconds: fmt.Sprint(s.WarmupSeconds), Commit: s.Commit, Host: s.Host, Fsync: s.Fsync,
 				Clusters: s.Clusters, Nodes: s.Nodes, ReadPercent: fmt.Sprint(s.ReadPercent), Submission: s.Submission, Reads: s.Reads,
-				DurationSeconds: fmt.Sprint(s.DurationSeconds), Delay: s.Delay}
+				DurationSeconds: fmt.Sprint(s.DurationSeconds), Delay: s.Delay, Setting: s.setting().String()}
 			if c != nil {
 				row.Committed, row.Aborted, row.InsufficientFunds = fmt.Sprint(c.Committed), fmt.Sprint(c.Aborted), fmt.Sprint(c.InsufficientFunds)
 				row.Unavailable, row.Invalid, row.Unknown = fmt.Sprint(c.Unavailable), fmt.Sprint(c.Invalid), fmt.Sprint(c.Unknown)

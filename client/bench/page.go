@@ -43,7 +43,7 @@ type page struct {
 // or nil.
 func (r *Result) page(w io.Writer, before *Result) error {
 	p := page{
-		Result: r, Verdict: r.verdict(), Rate: "no rate", Brief: r.Settings.brief(), Remarks: append(r.remarks(), r.closing()),
+		Result: r, Verdict: r.verdict(), Rate: "no rate", Brief: r.Settings.setting().String(), Remarks: append(r.remarks(), r.closing()),
 		Tables: append(r.sections(), section{Title: "Settings", Header: settingsHeader, Rows: r.Settings.rows()}),
 		Script: template.JS(viewer.ChartsScript), Style: template.CSS(viewer.ChartsStyle), Source: viewer.SourceOf(viewer.ChartsScript),
 	}

@@ -18,7 +18,7 @@ func drawn(runs int, speed float64) *Result {
 		run := *r.Run
 		run.record, run.series, run.Baseline = newRecorder(2), nil, nil
 		run.CommittedPerS = ptr(speed * float64(10_000+100*n))
-		run.Faults = []FaultResult{{"fail", "n1", 4, ptr(500.0)}, {"recover", "n1", 7, ptr(2.0)}}
+		run.Faults = []FaultResult{{What: "fail", Node: "n1", AtSeconds: 4, FirstCommitMillis: ptr(500.0)}, {What: "recover", Node: "n1", AtSeconds: 7, FirstCommitMillis: ptr(2.0)}}
 		for i := range 120 {
 			at := float64(i-20) / 10
 			s := Sample{From: at, To: at + 0.1, Leaders: words{"n1", "n4"}}

@@ -8,13 +8,17 @@ import (
 	"math"
 	"slices"
 	"strings"
+
+	"paxbank/client/report"
 )
 
 // The size of the picture and the edges of its plot area, in pixels.
 const (
-	plotWidth, plotHeight = 760, 510
-	plotLeft, plotRight   = 84, 724
-	plotTop, plotBottom   = 76, 390
+	plotWidth            = 760
+	plotLeft, plotRight  = 84, 724
+	plotTop, plotBottom  = 76, 390
+	notesTop, noteHeight = plotBottom + 74, 17
+	noteLetters          = 120 // in a line
 )
 
 // curves are the lines of the plot. Their colours and dashes also tell them apart in grey.
@@ -117,12 +121,32 @@ func (s *sweep) plot(w io.Writer) error {
 	// A point without a rate, or with too few operations for a median, has no place.
 	points := slices.DeleteFunc(slices.Clone(s.Points), func(p sweepPoint) bool { return p.Result.median((*Run).p50) == nil })
 	title := "Latency against throughput, by --" + s.Flag
+	notes := s.caption(points)
+	plotHeight := notesTop + noteHeight*len(notes)
 	c := &canvas{printer: printer{w: w}}
 	c.line(`<svg xmlns="http://www.w3.org/2000/svg" viewBox="0 0 %d %d" width="%[1]d" height="%[2]d" role="img" font-family="sans-serif" font-size="13">`, plotWidth, plotHeight)
 	c.line(`<title>%s</title>`+"\n"+`<rect width="100%%" height="100%%" fill="#fff"/>`, title)
 	c.text(plotLeft, 30, `font-size="17"`, title)
 	if len(points) > 0 {
 		c.draw(points, s.Flag)
+	}
+	for i, note := range notes {
+		c.text(16, notesTop+noteHeight*i, `font-size="11" fill="#444"`, note)
+	}
+	c.line("</svg>")
+	return c.err
+}
+
+// caption returns the lines below the plot of some points.
+func (s *sweep) caption(points []sweepPoint) []string {
+	notes := s.conditions()
+	if s.loweredFrom() > 0 {
+		var loads []string
+		for _, p := range points {
+			t := &p.Result.Settings
+			loads = append(loads, count(int64(t.Clients*t.Inflight))+" at "+s.label(p.Value))
+		}
+		notes = append(notes, "the load was lowered; operations in flight: "+strings.Join(loads, "; "))
 	}
 	remarks := []string{orUnknown(s.Points[0].Result.Settings.Host)}
 	if slices.ContainsFunc(points, func(p sweepPoint) bool { runs, _ := p.Result.busyRuns(); return runs > 0 }) {
@@ -131,12 +155,11 @@ func (s *sweep) plot(w io.Writer) error {
 	if missing := len(s.Values) - len(points); missing > 0 {
 		remarks = append(remarks, fmt.Sprintf("%d of %d values are not drawn", missing, len(s.Values)))
 	}
-	notes := append(s.conditions(), strings.Join(remarks, "; "))
-	for i, note := range notes {
-		c.text(16, plotBottom+74+17*i, `font-size="11" fill="#444"`, note)
+	var lines []string
+	for _, note := range append(notes, strings.Join(remarks, "; ")) {
+		lines = append(lines, strings.Split(report.Wrap(note, noteLetters), "\n")...)
 	}
-	c.line("</svg>")
-	return c.err
+	return lines
 }
 
 // draw draws the axes, the curves with their legend, and the swept value beside each median.

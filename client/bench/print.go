@@ -32,7 +32,7 @@ func (r *Result) print(w io.Writer) error {
 // with an earlier one, if there is one.
 func (r *Result) printBrief(w io.Writer, before *Result) error {
 	p := &printer{w: w}
-	p.line("%s", r.Settings.brief())
+	p.line("%s", r.Settings.setting())
 	r.printResult(p, before)
 	return p.err
 }
@@ -118,9 +118,9 @@ func (r *Result) sections() []section {
 		if f.FirstCommitMillis != nil {
 			first = duration(*f.FirstCommitMillis * 1000)
 		}
-		rows = append(rows, []string{f.What, f.Node, fmt.Sprintf("%.2f s", f.AtSeconds), first})
+		rows = append(rows, []string{f.What, f.Node, fmt.Sprintf("%.2f s", f.AtSeconds), f.failoverText(), first})
 	}
-	add("Faults", []string{"Fault", "Node", ">At", ">First commit after"}, rows, "")
+	add("Faults", []string{"Fault", "Node", ">At", ">Failover", ">First commit after"}, rows, "")
 
 	if m := r.Resharding; m != nil {
 		phase := func(name string, from, to float64, p Phase) []string {
@@ -364,6 +364,8 @@ func (s *Settings) rows() [][]string {
 	add("deadline", "%g s", s.DeadlineSeconds)
 	addIfSet("delay", s.Delay)
 	add("bank", "%d clusters, %d nodes, %s items of %s", s.Clusters, s.Nodes, count(s.Items), count(s.InitialBalance))
+	addIfSet("program", s.Program)
+	addIfSet("course", s.Course)
 	addIfSet("nodes", s.NodeCommand)
 	addIfSet("faults by", s.FaultsBy)
 	if s.EarlyRelease {
@@ -378,8 +380,8 @@ func (s *Settings) rows() [][]string {
 	return rows
 }
 
-// brief returns the workload in one line.
-func (s *Settings) brief() string {
+// load returns the workload in one line.
+func (s *Settings) load() string {
 	text := s.Mix
 	if s.Preset != "" {
 		text = s.Preset + ": " + text
@@ -387,13 +389,10 @@ func (s *Settings) brief() string {
 	if s.CrossPercent > 0 {
 		text += fmt.Sprintf(", %g %% of the transfers cross-shard", s.CrossPercent)
 	}
-	if s.Delay != "" {
-		text += "; delay " + s.Delay
-	}
 	if s.TargetPerS > 0 {
-		return text + fmt.Sprintf("; %s operations/s on %d nodes", number(s.TargetPerS), s.Nodes)
+		return text + fmt.Sprintf(", %s operations/s", number(s.TargetPerS))
 	}
-	return text + fmt.Sprintf("; %s operations in flight on %d nodes", count(int64(s.Clients*s.Inflight)), s.Nodes)
+	return text + fmt.Sprintf(", %s operations in flight", count(int64(s.Clients*s.Inflight)))
 }
 
 func skew(theta float64) string {

@@ -57,7 +57,7 @@ func sample() *Result {
 		CPUMicrosPerCommit: ptr(9.87), DriverCPUMicrosPerCommit: ptr(0.61), FsyncsPerS: ptr(1200.0), Elections: ptr(uint64(1)),
 		MoneyOK: ptr(true), ReplicasEqual: ptr(true), BalancesOK: ptr(true), CommitsOK: ptr(true),
 		OverTime: []Period{{0, 1234.5, &Percentiles{Count: 74070, P50: ptr(812.0), P99: ptr(2345.0), Max: 9876}}, {60, 0, nil}},
-		Faults:   []FaultResult{{"fail", "n1", 5.001, ptr(612.5)}, {"recover", "n1", 8, nil}},
+		Faults:   []FaultResult{{What: "fail", Node: "n1", AtSeconds: 5.001, FirstCommitMillis: ptr(612.5)}, {What: "recover", Node: "n1", AtSeconds: 8, FirstCommitMillis: nil}},
 		Baseline: &Baseline{FsyncMicros: &Percentiles{Count: 4000, P50: ptr(210.0), Max: 900}, FsyncsPerS: 4000, Files: 9, FilesFsyncsPerS: 6000,
 			UnaryPerS: 15_000, StreamMessagesPerS: 900, StreamTransfersPerS: 450_000, Share: ptr(0.274), FsyncShare: ptr(0.2)},
 		record: record, begun: time.Unix(1_800_000_000, 0),

@@ -1,7 +1,10 @@
 package bench
 
 import (
+	"encoding/json"
 	"time"
+
+	"paxbank/client/internal/reading/setting"
 )
 
 // Schema identifies the format of the JSON output. It changes when a field is renamed or
@@ -69,6 +72,12 @@ type FaultResult struct {
 	// FirstCommitMillis is the time from then until the first commit of a transfer that
 	// was sent afterwards to the node's cluster. It is omitted if there was none.
 	FirstCommitMillis *float64 `json:"first_commit_ms,omitempty"`
+	// FailoverMillis is the time until the cluster could serve again, if this took its leader or gave it its majority
+	// back. With FailoverUnfinished it had no leader by then.
+	FailoverMillis     *float64 `json:"failover_ms,omitempty"`
+	FailoverUnfinished bool     `json:"failover_unfinished,omitempty"`
+
+	cluster string
 }
 
 // Period is a part of a long measured window.
@@ -190,6 +199,8 @@ type Settings struct {
 	FaultsBy        string   `json:"faults_by,omitempty"`
 	Commit          string   `json:"commit,omitempty"`
 	Host            string   `json:"host,omitempty"`
+	Program         string   `json:"program,omitempty"`
+	Course          string   `json:"course,omitempty"`
 	NodeCommand     string   `json:"node_command,omitempty"`
 	EarlyRelease    bool     `json:"early_release,omitempty"`
 	// Profiled reports that profiles were taken, which slows down nodes and driver.
@@ -219,4 +230,15 @@ type Result struct {
 	Runs []*Run `json:"runs"`
 	// Thresholds decide the exit code together with the verdicts of the runs.
 	Thresholds []threshold `json:"thresholds,omitempty"`
+}
+
+// MarshalJSON adds what was measured. The verdict at the top is that of the whole benchmark, as on the screen and in the
+// exit code.
+func (r *Result) MarshalJSON() ([]byte, error) {
+	type fields Result
+	return json.Marshal(struct {
+		*fields
+		Verdict string          `json:"verdict"`
+		Setting setting.Setting `json:"setting"`
+	}{(*fields)(r), r.verdict(), r.Settings.setting()})
 }

@@ -22,7 +22,7 @@ import (
 )
 
 // serveFlags choose the bank and its nodes. All other flags are about a load.
-var serveFlags = []string{"--serve", "--topology", "--clusters", "--nodes-per-cluster", "--items", "--initial-balance",
+var serveFlags = []string{"--serve", "--course", "--topology", "--clusters", "--nodes-per-cluster", "--items", "--initial-balance",
 	"--node-cmd", "--server", "--no-build", "--early-release", "--tls", "--results", "--delay"}
 
 // endedInterval is the time between two looks for nodes that have ended.

@@ -1,6 +1,7 @@
 package bench
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"slices"
@@ -8,8 +9,10 @@ import (
 	"time"
 
 	"paxbank/client/internal/reading/netdelay"
+	"paxbank/client/internal/reading/setting"
 	"paxbank/client/testset"
 	"paxbank/internal/topology"
+	pb "paxbank/proto/paxbank/v1"
 )
 
 // Defaults and limits of the flags.
@@ -39,6 +42,8 @@ type plan struct {
 	// proxied: the nodes talk through a proxy, which gives their messages the delay.
 	proxied bool
 	delay   netdelay.Delay
+	// timeouts fit the reference server to the delay.
+	timeouts *pb.Limits
 }
 
 // plan checks the flags against each other and against the topology.
@@ -47,11 +52,9 @@ func (c *Command) plan(env *Env) (*plan, error) {
 	if err != nil {
 		return nil, err
 	}
-	p := &plan{topology: env.Topology}
-	if p.topology == nil {
-		if p.topology, err = chosen.topology(); err != nil {
-			return nil, err
-		}
+	p := new(plan)
+	if p.topology, err = env.bank(chosen); err != nil {
+		return nil, err
 	}
 	if p.load, err = c.load(chosen); err != nil {
 		return nil, err
@@ -60,8 +63,7 @@ func (c *Command) plan(env *Env) (*plan, error) {
 	if err := p.load.mix.check(items); err != nil {
 		return nil, err
 	}
-	known := func(node string) bool { _, _, ok := p.topology.Lookup(node); return ok }
-	if p.events, err = parseEvents(c.Fail, c.Recover, known); err != nil {
+	if p.events, err = parseEvents(c.Fail, c.Recover, p.topology); err != nil {
 		return nil, err
 	}
 	if env.Attach {
@@ -82,6 +84,15 @@ func (c *Command) plan(env *Env) (*plan, error) {
 	}
 	p.settings = c.settings(env, p, chosen, items)
 	return p, c.checkDelay(env, p)
+}
+
+// bank returns the topology of the flags, or else of the preset, of the course, or the default.
+func (env *Env) bank(chosen *preset) (*topology.Topology, error) {
+	ownShape := chosen.clusters > 0 && env.ShapedByCourse
+	if env.Topology == nil || ownShape {
+		return chosen.topology()
+	}
+	return env.Topology, nil
 }
 
 // checkProfile checks that the other flags allow --profile.
@@ -111,6 +122,7 @@ func (c *Command) settings(env *Env, p *plan, chosen *preset, items *layout) Set
 		Transactions: l.transactions, DurationSeconds: l.duration.Seconds(), WarmupSeconds: l.warmup.Seconds(), DeadlineSeconds: l.deadline.Seconds(),
 		Clusters: len(p.topology.Clusters), Nodes: len(p.topology.Nodes()), Items: items.total, InitialBalance: p.topology.InitialBalance,
 		Repeat: c.Repeat, Commit: env.Commit, Host: env.Host, NodeCommand: env.Name, Profiled: c.Profile != "", Fsync: "not reported by the nodes",
+		Program: env.Program, Course: env.Course,
 		EarlyRelease: slices.Contains(env.Command, "--early-release"),
 	}
 	if l.rate > 0 {
@@ -129,6 +141,17 @@ func (c *Command) settings(env *Env, p *plan, chosen *preset, items *layout) Set
 		s.FaultsBy = c.Fault
 	}
 	return s
+}
+
+// setting returns what was measured. Results of older versions have only the command of the nodes.
+func (s *Settings) setting() setting.Setting {
+	return setting.Setting{
+		Program: cmp.Or(s.Program, s.NodeCommand),
+		Bank:    setting.Bank(s.Clusters, s.Nodes, s.Items, s.InitialBalance),
+		Course:  s.Course,
+		Delay:   s.Delay,
+		Load:    s.load(),
+	}
 }
 
 // round removes the rounding error of binary fractions from a percentage.

@@ -108,8 +108,7 @@ func TestWrongUsage(t *testing.T) {
 }
 
 func TestEventsComeInOrder(t *testing.T) {
-	known := func(string) bool { return true }
-	events, err := parseEvents([]string{"n1@5s", "n2@1s", "n1@9s"}, []string{"n1@7500ms"}, known)
+	events, err := parseEvents([]string{"n1@5s", "n2@1s", "n1@9s"}, []string{"n1@7500ms"}, topology.Default())
 	if err != nil {
 		t.Fatal(err)
 	}

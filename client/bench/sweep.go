@@ -16,6 +16,7 @@ import (
 	"time"
 
 	"paxbank/client/internal/reading/netdelay"
+	"paxbank/client/internal/reading/setting"
 	"paxbank/internal/topology"
 )
 
@@ -130,22 +131,24 @@ func (s *sweep) label(value float64) string { return number(value) + sweptUnits[
 // resized returns the bank of the command line with one of its sizes changed.
 func (p *point) resized(flag string, n int) (*topology.Topology, error) {
 	chosen, err := findPreset(p.command.Preset)
-	t := p.env.Topology
-	if err == nil && t == nil {
-		t, err = chosen.topology()
+	if err != nil {
+		return nil, err
 	}
+	t, err := p.env.bank(chosen)
 	if err != nil {
 		return nil, err
 	}
 	size := map[string]int{"clusters": len(t.Clusters), "nodes-per-cluster": len(t.Clusters[0].Nodes), "items": int(newLayout(t).total)}
 	size[flag] = n
+	p.env.ShapedByCourse = false
 	return topology.Uniform(size["clusters"], size["nodes-per-cluster"], int64(size["items"]), t.InitialBalance)
 }
 
 // sweep is the result of --sweep, and the content of sweep.json.
 type sweep struct {
-	Schema string `json:"schema"`
-	Flag   string `json:"flag"`
+	Schema  string `json:"schema"`
+	Flag    string `json:"flag"`
+	Verdict string `json:"verdict"` // as on the screen and in the exit code
 	// Values are all that were asked for. Points are fewer if the sweep was stopped early.
 	Values []float64    `json:"values"`
 	Points []sweepPoint `json:"points"`
@@ -186,6 +189,7 @@ func (c *Command) sweep(ctx context.Context, env Env, points []*point) (exitCode
 	if len(s.Points) == 0 {
 		return exitCode, err
 	}
+	s.Verdict = s.verdict()
 	show := s.print
 	if c.JSON {
 		show = s.json
@@ -204,18 +208,21 @@ func (s *sweep) json(w io.Writer) error { return writeJSON(w, s) }
 
 func (s *sweep) verdict() string {
 	worst := Pass
+	if len(s.Points) < len(s.Values) { // it was stopped
+		worst = Unknown
+	}
 	for _, p := range s.Points {
 		worst = worse(worst, p.Result.verdict())
 	}
 	return worst
 }
 
-// conditions says in two lines what all points have in common, and how each was measured.
+// conditions says in three lines which bank ran, what load all points have in common, and how each was measured.
 func (s *sweep) conditions() []string {
 	t := &s.Points[0].Result.Settings
 	workload := []string{cmp.Or(t.Preset, t.Mix)}
-	add := func(flags, text string) {
-		if !slices.Contains(strings.Fields(flags), s.Flag) {
+	add := func(flag, text string) {
+		if flag != s.Flag {
 			workload = append(workload, text)
 		}
 	}
@@ -230,8 +237,8 @@ func (s *sweep) conditions() []string {
 	}
 	if t.TargetPerS > 0 {
 		add("rate", number(t.TargetPerS)+" operations/s")
-	} else if t.LoweredFrom > 0 { // each row says to what
-		add("", "up to "+count(int64(t.LoweredFrom))+" in flight")
+	} else if from := s.loweredFrom(); from > 0 { // each row says to what
+		add("", "up to "+count(int64(from))+" in flight")
 	} else {
 		add("clients", count(int64(t.Clients))+" clients")
 		add("inflight", count(int64(t.Inflight))+" in flight per client")
@@ -239,13 +246,9 @@ func (s *sweep) conditions() []string {
 	if t.Submission != "stream" {
 		add("", "unary calls")
 	}
-	if t.Delay != "" {
-		add("delay", "delay "+t.Delay)
-	}
 	if t.FaultsBy != "" {
 		add("", "with faults")
 	}
-	add("clusters nodes-per-cluster", fmt.Sprintf("%d nodes", t.Nodes))
 	runs, length := "one run", fmt.Sprintf("%g s", t.DurationSeconds)
 	if t.Repeat > 1 {
 		runs = fmt.Sprintf("the median of %d runs", t.Repeat)
@@ -253,7 +256,27 @@ func (s *sweep) conditions() []string {
 	if t.Transactions > 0 {
 		length = count(t.Transactions) + " transactions"
 	}
-	return []string{strings.Join(workload, ", "), fmt.Sprintf("each value of --%s: %s of %s", s.Flag, runs, length)}
+	return []string{s.common().String(), strings.Join(workload, ", "), fmt.Sprintf("each value of --%s: %s of %s", s.Flag, runs, length)}
+}
+
+// common returns the setting without the load, and without what the sweep varies.
+func (s *sweep) common() setting.Setting {
+	common := s.Points[0].Result.Settings.setting()
+	common.Load = ""
+	if s.Flag == "delay" {
+		common.Delay = ""
+	} else if slices.Contains(sweptSizes, s.Flag) {
+		common.Bank += " at the first value"
+	}
+	return common
+}
+
+// loweredFrom returns the load that some point did not bear, or 0.
+func (s *sweep) loweredFrom() (from int) {
+	for _, p := range s.Points {
+		from = max(from, p.Result.Settings.LoweredFrom)
+	}
+	return from
 }
 
 // print writes one table with a row for each point, and below it what limits the figures.
@@ -301,7 +324,7 @@ func (s *sweep) csv(w io.Writer) error {
 	for _, q := range repeated {
 		header = append(header, q.name, q.name+"_low", q.name+"_high")
 	}
-	rows := [][]string{header}
+	rows := [][]string{append(header, "in_flight", "lowered_from", "setting")}
 	for _, p := range s.Points {
 		r := p.Result
 		busy, _ := r.busyRuns()
@@ -310,7 +333,8 @@ func (s *sweep) csv(w io.Writer) error {
 			interval := r.Repeated[q.name]
 			row = append(row, optional(r.median(q.of), tenths), optional(interval.Low, tenths), optional(interval.High, tenths))
 		}
-		rows = append(rows, row)
+		t := &r.Settings
+		rows = append(rows, append(row, strconv.Itoa(t.Clients*t.Inflight), strconv.Itoa(t.LoweredFrom), t.setting().String()))
 	}
 	return csv.NewWriter(w).WriteAll(rows)
 }

@@ -1,6 +1,8 @@
 package bench
 
 import (
+	"cmp"
+	"errors"
 	"fmt"
 	"math"
 	"strings"
@@ -35,8 +37,11 @@ func (c *Command) addThresholds(points []*point) error {
 		if costLimitForm.MatchString(text) {
 			return fmt.Errorf("--threshold %q limits the cost of one transfer: add the preset cost", text)
 		}
-		var e testset.Expectation
-		if err := e.ParseSpeed(text); err != nil {
+		e, err := parseThreshold(text)
+		if err == nil && e.Check == condition.Failover {
+			err = points[0].plan.checkFailover(e.Target)
+		}
+		if err != nil {
 			return fmt.Errorf("--threshold %q: %w", text, err)
 		}
 		applies := false
@@ -48,6 +53,34 @@ func (c *Command) addThresholds(points []*point) error {
 		if !applies {
 			return fmt.Errorf("--threshold %q: the workload has no operations of the kind %s; --cross and --read set the shares", text, e.Target)
 		}
+	}
+	return nil
+}
+
+// checkFailed is the threshold on the share of operations that fail.
+const checkFailed = "failed"
+
+func parseThreshold(text string) (e testset.Expectation, err error) {
+	limit, ofFailed := strings.CutPrefix(strings.ToLower(strings.TrimSpace(text)), checkFailed)
+	if !ofFailed {
+		err = e.ParseSpeed(text)
+		return e, err
+	}
+	if !strings.HasSuffix(limit, "%") { // 0.01 may be meant as a hundredth
+		return e, errors.New("write a share in percent, as in 'failed <=1%'")
+	}
+	limit = strings.TrimLeft(limit, " ,")
+	allowed, err := condition.Parse(limit, condition.Percent)
+	return testset.Expectation{Check: checkFailed, Expected: limit, Conditions: allowed.Alternatives, Negated: allowed.Negated}, err
+}
+
+// checkFailover returns why a benchmark can have no failover in a cluster, or in any for "".
+func (p *plan) checkFailover(cluster string) error {
+	switch {
+	case len(p.events) == 0:
+		return errors.New("no leader fails: add one, as in --fail c1.leader@2s")
+	case cluster != "" && p.topology.ClusterIndex(cluster) < 0:
+		return fmt.Errorf("there is no cluster %s", cluster)
 	}
 	return nil
 }
@@ -70,10 +103,7 @@ func (m *mix) has(kind string) bool {
 func (r *Result) checkThresholds(all []testset.Expectation) {
 	for _, e := range all {
 		t := threshold{Threshold: strings.Join(strings.Fields(e.Check+" "+e.Target+" "+e.Expected), " "), Verdict: Unknown}
-		value, show := r.median((*Run).committedPerS), func(v float64) string { return rate(v) + "/s" }
-		if e.Check != testset.CheckThroughput {
-			value, show = r.latency(e.Check, e.Target), duration
-		}
+		value, show := r.figure(&e)
 		t.Got = optional(value, show)
 		switch {
 		case value == nil:
@@ -89,6 +119,45 @@ func (r *Result) checkThresholds(all []testset.Expectation) {
 		}
 		r.Thresholds = append(r.Thresholds, t)
 	}
+}
+
+// figure returns what a threshold is about, or nil, and how it is shown.
+func (r *Result) figure(e *testset.Expectation) (*float64, func(float64) string) {
+	switch e.Check {
+	case testset.CheckThroughput:
+		return r.median((*Run).committedPerS), func(v float64) string { return rate(v) + "/s" }
+	case condition.Failover:
+		return r.longestFailover(e.Target), duration
+	case checkFailed:
+		return new(r.failedPercent()), func(v float64) string { return fmt.Sprintf("%.3g %%", v) }
+	}
+	return r.latency(e.Check, e.Target), duration
+}
+
+// failedPercent counts all operations that were due and did not commit. To refuse a sender without the money is no failure.
+func (r *Result) failedPercent() float64 {
+	var due, failed int64
+	for _, run := range r.Runs {
+		due += run.Due
+		failed += run.Due - run.Counts.Committed - run.Counts.InsufficientFunds
+	}
+	return 100 * float64(failed) / float64(max(due, 1))
+}
+
+// longestFailover is in microseconds, or nil if there was none. One that has not ended is the longest.
+func (r *Result) longestFailover(cluster string) (longest *float64) {
+	for _, run := range r.Runs {
+		for _, f := range run.Faults {
+			switch {
+			case f.FailoverMillis == nil || cmp.Or(cluster, f.cluster) != f.cluster:
+			case f.FailoverUnfinished:
+				return new(math.Inf(1))
+			case longest == nil || *longest < *f.FailoverMillis*1000:
+				longest = new(*f.FailoverMillis * 1000)
+			}
+		}
+	}
+	return longest
 }
 
 // latency returns a statistic of the operations of a kind, or of all for "", in microseconds; nil if

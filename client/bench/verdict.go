@@ -78,11 +78,29 @@ func (r *Run) behind(span, lead time.Duration) bool {
 	}
 	// Even a bank that keeps up has no answer before its shortest latency has passed. One that
 	// takes half of the window is in a queue already.
-	shortest := time.Duration(r.record.joint().Min()) * time.Microsecond
+	shortest, queued := r.record.serviceAndQueue()
+	// A window may last until the last answer. If a queue has made it longer, the median has waited for about half of
+	// that time. Otherwise it was only one slow operation.
+	overrun := r.Seconds - (span + shortest).Seconds()
+	if answeredAll := r.Counts.Unavailable+r.Counts.Unknown == 0; answeredAll && queued.Seconds() < overrun/4 {
+		return false
+	}
 	working := r.Seconds - min(max(shortest-lead, 0).Seconds(), r.Seconds/2)
 	due := float64(r.Counts.definite()+r.Counts.Unknown+r.NotStarted) * working / span.Seconds()
 	answered := float64(r.record.definiteInWindow - r.Counts.Unavailable)
 	return answered < minAnsweredShare*due && due-answered >= minBacklog
+}
+
+// serviceAndQueue returns the shortest latency, as a mean over the kinds of operations. queued is how much longer the
+// median of a kind is, at most.
+func (r *recorder) serviceAndQueue() (shortest, queued time.Duration) {
+	var sum, n int64
+	for _, h := range r.latency {
+		sum += h.Min() * h.TotalCount()
+		n += h.TotalCount()
+		queued = max(queued, time.Duration(h.ValueAtPercentile(50)-h.Min())*time.Microsecond)
+	}
+	return time.Duration(sum/max(n, 1)) * time.Microsecond, queued
 }
 
 // killed reports whether processes were killed during the run, which loses their CPU times.
@@ -197,6 +215,9 @@ func worse(a, b string) string {
 // verdict returns the most severe verdict of the runs and, if that allows a result, of the thresholds.
 func (r *Result) verdict() string {
 	worst := Pass
+	if len(r.Runs) < r.Settings.Repeat { // it was stopped
+		worst = Unknown
+	}
 	for _, run := range r.Runs {
 		worst = worse(worst, run.Verdict)
 	}

@@ -31,7 +31,7 @@ const (
 )
 
 var (
-	speedChecks = append([]string{CheckThroughput}, condition.Latencies...)
+	speedChecks = slices.Concat([]string{CheckThroughput}, condition.Latencies, []string{condition.Failover})
 	checkNames  = append([]string{CheckBalance, CheckOutcome, CheckValue, CheckViews}, speedChecks...)
 	itemTarget  = regexp.MustCompile(`^([0-9]+|\p{L}[\p{L}\p{N}_]*)(?:\s*@\s*(\S+))?$`)
 	lineTarget  = regexp.MustCompile(`^line\s*:?\s*([0-9]+)$`)
@@ -175,7 +175,7 @@ func (e *Expectation) parseTarget(s string) string {
 			return fmt.Sprintf("%q is not a read (only reads have a value)", s)
 		}
 		e.Target = cmd.Text
-	case CheckViews:
+	case CheckViews, condition.Failover:
 		if s == "" {
 			return ""
 		}

@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 
+	"paxbank/client/internal/reading/condition"
 	"paxbank/internal/topology"
 )
 
@@ -205,7 +206,7 @@ func (e *Expectation) missing(items resolver, moves bool) string {
 		if id != e.Node {
 			e.Node, e.Target = id, e.itemText()+"@"+id
 		}
-	case CheckViews:
+	case CheckViews, condition.Failover:
 		id, ok := clusterName(e.Target, t)
 		if e.Target != "" && !ok {
 			return "unknown cluster " + e.Target + " (clusters are " + clusterList(t) + ")"

@@ -10,7 +10,7 @@ import (
 )
 
 // speedRow matches the check, the target and the conditions of a row, between blanks or commas.
-var speedRow = regexp.MustCompile(`^\s*([a-zA-Z][\w.]*)[\s,]*([a-zA-Z]*)[\s,]*(.*?)\s*$`)
+var speedRow = regexp.MustCompile(`^\s*([a-zA-Z][\w.]*)[\s,]*([a-zA-Z]\w*|)[\s,]*(.*?)\s*$`)
 
 // ParseSpeed sets e to a row about speed that is written on one line, such as "p99 cross <=20ms".
 func (e *Expectation) ParseSpeed(text string) error {

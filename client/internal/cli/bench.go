@@ -12,6 +12,7 @@ import (
 
 	"paxbank/client/bench"
 	"paxbank/client/check"
+	"paxbank/client/course"
 	"paxbank/client/harness"
 	"paxbank/client/launch"
 	"paxbank/client/plan"
@@ -40,8 +41,8 @@ func (c *benchCommand) run(d *cli) (int, error) {
 	if c.Console != "" {
 		return c.measureConsole(ctx, d)
 	}
-	if c.TestSet != "" || c.Course != "" {
-		return check.ExitUsage, usage("--testset and --course are for a console: add --console FILE")
+	if c.TestSet != "" {
+		return check.ExitUsage, usage("--testset is for a console: add --console FILE")
 	}
 	env.Flags = d.givenFlags()
 	earlier, err := c.Earlier()
@@ -59,13 +60,16 @@ func (c *benchCommand) run(d *cli) (int, error) {
 		d.note("report: %s", harness.Shown(filepath.Join(dir, bench.PageFile)))
 		return check.ExitPass, nil
 	}
-	if env.Topology, err = c.Bank.Choose(bench.DefaultInitialBalance); err != nil {
+	if err := c.chooseBank(d, &env); err != nil {
 		return check.ExitUsage, usage("%w", err)
 	}
 	if err := c.nodeFlags.check(); err != nil {
 		return check.ExitUsage, err
 	}
 	env.Name, env.Attach = c.NodeCmd, c.Attach
+	if p, _ := findProject(); p != nil && !c.Server { // an error is reported when the bank is built
+		env.Name = cmp.Or(env.Name, p.Node)
+	}
 	if c.FaultCmd != "" {
 		if env.FaultCommand, err = launch.ParseFaultCommand(c.FaultCmd); err != nil {
 			return check.ExitUsage, usage("--fault-cmd: %w", err)
@@ -78,12 +82,29 @@ func (c *benchCommand) run(d *cli) (int, error) {
 	if err != nil {
 		return check.ExitUsage, err
 	}
-	env.WorkDir = impl.WorkDir
+	env.WorkDir, env.Program = impl.WorkDir, impl.Title()
 	env.Command, env.Name, env.Attach, env.Access = impl.Command, impl.Name, impl.Attach, impl.Access
 	if err := c.Command.Check(env); err != nil {
 		return check.ExitUsage, usage("%w", err)
 	}
 	return c.measureNodes(ctx, d, env)
+}
+
+// chooseBank sets the bank and the delay. The balances of a course would run dry under a load, so they are left out.
+func (c *benchCommand) chooseBank(d *cli, env *bench.Env) error {
+	chosen, err := chooseBank(c.Bank, c.Course, course.Bank{InitialBalance: new(int64(bench.DefaultInitialBalance))})
+	if err == nil && chosen.topology == nil {
+		chosen.topology, err = c.Bank.Choose(bench.DefaultInitialBalance)
+	}
+	env.Topology, env.Course, env.ShapedByCourse = chosen.topology, chosen.course, c.Bank == plan.Bank{}
+	switch {
+	case chosen.delay == "" || c.Preset == "cost": // which has delays of its own
+	case c.Attach:
+		d.note("The course's delay of %s is left out, since paxbank has not started the nodes.", chosen.delay)
+	default:
+		c.Delay = cmp.Or(c.Delay, chosen.delay)
+	}
+	return err
 }
 
 // measureNodes runs a checked benchmark in a new directory, and says where its results are.

@@ -2,7 +2,6 @@ package cli
 
 import (
 	"cmp"
-	"fmt"
 	"path/filepath"
 	"time"
 
@@ -106,27 +105,12 @@ func (c *doctorCommand) options(d *cli) (o doctor.Options, err error) {
 
 // bank returns the topology that the flags specify, with these defaults.
 func (c *doctorCommand) bank(clusters int, items int64) (*topology.Topology, error) {
-	numbers := course.Bank{Clusters: c.Clusters, NodesPerCluster: c.NodesPerCluster, Items: c.Items, InitialBalance: c.InitialBalance}
-	switch flags := c.bankFlags(); {
-	case c.Topology != "" && c.Course != "" && numbers.Empty():
-		return nil, fmt.Errorf("--topology %s and --course %s both describe the bank: remove one of them", c.Topology, c.Course)
-	case c.Topology != "":
-		return flags.Choose(topology.DefaultBalance)
+	flags := c.bankFlags()
+	if chosen, err := chooseBank(flags, c.Course, course.Bank{}); err != nil || chosen.topology != nil {
+		return chosen.topology, err
 	}
-	o := plan.Options{Default: c.Course, DefaultFrom: "--course"}
-	if c.Course == "" {
-		if err := ownCourse(&o); err != nil {
-			return nil, err
-		}
-	}
-	if o.Default == "" {
-		return new(course.Course).Topology(nil, numbers.Over(course.Bank{Clusters: &clusters, Items: &items}))
-	}
-	own, _, err := plan.ReadCourse(o.Default, o.DefaultFrom)
-	if err != nil {
-		return nil, err
-	}
-	return own.Topology(nil, numbers)
+	flags.Clusters, flags.Items = cmp.Or(flags.Clusters, &clusters), cmp.Or(flags.Items, &items)
+	return flags.Choose(topology.DefaultBalance)
 }
 
 func (c *doctorCommand) bankFlags() plan.Bank {

@@ -92,3 +92,24 @@ func TestOtherProtocolsHaveOnlyBytes(t *testing.T) {
 		t.Errorf("%v messages of %v bytes", got.Messages, got.Bytes)
 	}
 }
+
+func TestTransfersThatDifferGiveARange(t *testing.T) {
+	for calls, want := range map[[3]int]Range{
+		{5, 5, 5}: {10, 10},
+		{5, 6, 5}: {8, 13}, // one was sent again
+		{6, 7, 8}: {10, 18},
+	} {
+		w := Window{Length: 3 * time.Second}
+		for i, n := range calls {
+			start, first := time.Duration(i)*time.Second, len(w.Sent)
+			w = w.calls(n, "Append", 1)
+			w.Starts = append(w.Starts, start)
+			for k := first; k < len(w.Sent); k++ {
+				w.Sent[k].Time = start.Microseconds()
+			}
+		}
+		if got := Traffic(w, 3); *got.Messages != want || got.Bytes.Certain() != want.Certain() {
+			t.Errorf("%v calls: %v messages of %v bytes, want %v", calls, got.Messages, got.Bytes, want)
+		}
+	}
+}

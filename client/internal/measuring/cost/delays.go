@@ -18,6 +18,9 @@ type Range struct {
 // Certain reports whether the range is one number.
 func (r Range) Certain() bool { return r.Low == r.High }
 
+// Width returns the distance between the two values.
+func (r Range) Width() float64 { return r.High - r.Low }
+
 // Latencies are those of single transfers, by the delay that each message had.
 type Latencies map[time.Duration][]time.Duration
 

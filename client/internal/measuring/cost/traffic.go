@@ -3,6 +3,7 @@ package cost
 import (
 	"fmt"
 	"math"
+	"slices"
 	"time"
 
 	"google.golang.org/protobuf/encoding/protowire"
@@ -15,6 +16,8 @@ type Window struct {
 	Length time.Duration
 	// Sent are gRPC messages and, without a method, pieces of other protocols.
 	Sent []trace.Sent
+	// Starts are the times at which transfers began, ascending.
+	Starts []time.Duration
 }
 
 // Figures are the cost of one transfer, or of one idle second. What is not known is nil.
@@ -57,8 +60,9 @@ func fieldsOf(body []byte, depth int) (form string) {
 	return form
 }
 
-func (w Window) byKind() map[kind]tally {
-	kinds, asked := map[kind]tally{}, map[uint64]string{}
+// kinds returns the kind of each message.
+func (w Window) kinds() (kinds []kind) {
+	asked := map[uint64]string{}
 	inCall := map[uint64]int{}
 	for _, s := range w.Sent {
 		inCall[s.Call]++
@@ -69,14 +73,35 @@ func (w Window) byKind() map[kind]tally {
 		if unary := inCall[s.Call] == 2; unary {
 			k.asked, asked[s.Call] = asked[s.Call], k.form
 		}
-		kinds[k] = tally{kinds[k].messages + 1, kinds[k].bytes + float64(s.Size)}
+		kinds = append(kinds, k)
 	}
 	return kinds
 }
 
+func (w Window) byKind() map[kind]tally {
+	all := map[kind]tally{}
+	for i, k := range w.kinds() {
+		all[k] = tally{all[k].messages + 1, all[k].bytes + float64(w.Sent[i].Size)}
+	}
+	return all
+}
+
+// spread returns by how many messages the transfers of a window differ, other than heartbeats. A protocol sends the same
+// for each. A node that was held up makes others send again, or lets messages travel together.
+func (w Window) spread(heartbeats map[kind]float64) float64 {
+	counts := make([]float64, max(len(w.Starts), 1))
+	for i, k := range w.kinds() {
+		if heartbeats[k] == 0 {
+			begun, _ := slices.BinarySearch(w.Starts, time.Duration(w.Sent[i].Time+1)*time.Microsecond)
+			counts[max(begun-1, 0)]++
+		}
+	}
+	return slices.Max(counts) - slices.Min(counts)
+}
+
 // Traffic returns the mean messages and bytes of the transfers in a window, which all took the same way. Heartbeats
 // are what the bank also sends in the idle windows. They are taken out kind by kind, since many banks send fewer
-// of them while there is work.
+// of them while there is work. If the transfers differ, all of them may be off by as much, which gives a range.
 func Traffic(busy Window, transfers float64, idle ...Window) Figures {
 	heartbeats := map[kind]float64{} // that the busy window would have had without transfers
 	for _, w := range idle {
@@ -95,15 +120,21 @@ func Traffic(busy Window, transfers float64, idle ...Window) Figures {
 			sum.bytes += math.Round(further * seen.bytes / seen.messages)
 		}
 	}
-	f := Figures{Bytes: exactly(math.Round(sum.bytes / transfers))}
+	spread, size := busy.spread(heartbeats), sum.bytes/max(sum.messages, 1)
+	f := Figures{Bytes: around(math.Round(sum.bytes/transfers), spread*size)}
 	if grpc {
-		f.Messages = exactly(math.Round(10*sum.messages/transfers) / 10)
+		f.Messages = around(sum.messages/transfers, spread)
 	}
 	return f
 }
 
 // PerSecond returns all messages and bytes of a window, per second.
 func (w Window) PerSecond() Figures { return Traffic(w, w.Length.Seconds()) }
+
+// around returns the whole numbers within some doubt of a mean.
+func around(mean, doubt float64) *Range {
+	return &Range{max(0, math.Floor(mean-doubt)), math.Ceil(mean + doubt)}
+}
 
 func exactly(v float64) *Range { return &Range{v, v} }
 

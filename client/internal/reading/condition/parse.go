@@ -23,12 +23,14 @@ const (
 	Whole        // a balance or a count
 	Rate         // per second
 	Latency      // in microseconds; a number without a unit means milliseconds
+	Percent      // a share, from 0 to 100
 )
 
 // units has, for each kind of number, its units with the power of ten that converts them. Appending the power to
 // the digits is exact where multiplying is not: 1.1 × 1000 is more than 1100.
 var units = map[Kind]map[string]string{
 	Whole:   {"": ""},
+	Percent: {"": "", "%": ""},
 	Rate:    {"": "", "/s": "", "tps": ""},
 	Latency: {"": "e3", "us": "", "µs": "", "μs": "", "ms": "e3", "s": "e6"},
 }
@@ -44,7 +46,7 @@ var (
 	// sign does not pair with one that follows.
 	spellings  = strings.NewReplacer("≤", "<=", "≥", ">=", "≠", "!=", "<>", "!=", "!=", "!=", "==", "=")
 	comparison = regexp.MustCompile(`(?s)^(<=|>=|!=|=|<|>)?\s*(.*)$`)
-	quantity   = regexp.MustCompile(`^([+-]?[0-9]+(?:[.,][0-9]+)?)\s*(us|µs|μs|ms|s|/s|tps)?$`)
+	quantity   = regexp.MustCompile(`^([+-]?[0-9]+(?:[.,][0-9]+)?)\s*(us|µs|μs|ms|s|/s|tps|%)?$`)
 )
 
 // Ambiguous is the error for a text with two meanings. Stored runs may contain such a text, so Parse also returns

@@ -1,0 +1,173 @@
+package bench
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"slices"
+	"time"
+
+	"paxbank/client/internal/nodes/control"
+	"paxbank/client/internal/nodes/progress"
+	"paxbank/client/internal/nodes/waiting"
+	"paxbank/client/rpc"
+	pb "paxbank/proto/paxbank/v1"
+)
+
+const (
+	// leaderTimeout is how long a bank may take to elect its leaders before it gets stand-ins, as in a test set.
+	leaderTimeout = 10 * time.Second
+	// idleTimeout limits the time from the last answer until all nodes are idle.
+	idleTimeout = 30 * time.Second
+)
+
+// electionError reports that a cluster has found no leader.
+type electionError struct{ error }
+
+// reset gives all nodes a fresh bank in a new epoch, makes them live and waits for the leader of every cluster.
+func (b *bank) reset(ctx context.Context) error {
+	b.control.Topology = b.topology
+	epoch, err := b.control.Reset(ctx, control.Epoch{Number: b.epoch})
+	if err != nil {
+		return err
+	}
+	b.epoch, b.hash = epoch.Number, epoch.Fingerprint
+	if err := rpc.Each(b.nodes, func(_ int, p *peer) error { return b.setLive(ctx, p, true) }); err != nil {
+		return err
+	}
+	if err := b.sendRoster(ctx, true); err != nil {
+		return err
+	}
+	if err := b.awaitLeaders(ctx); err != nil {
+		return err
+	}
+	if b.missesPorts() { // the proxy may have refused calls, so the bank begins again
+		if _, err := b.proxy.MirrorPorts(); err != nil {
+			return err
+		}
+		return b.reset(ctx)
+	}
+	return b.awaitSubmit(ctx)
+}
+
+// setLive connects or disconnects a node.
+func (b *bank) setLive(ctx context.Context, p *peer, live bool) error {
+	ctx, cancel := context.WithTimeout(ctx, callTimeout)
+	defer cancel()
+	if err := b.control.SetLive(ctx, p.id, live); err != nil {
+		return err
+	}
+	b.markLive(p, live)
+	return nil
+}
+
+func (b *bank) liveIDs(cluster int) (ids []string) {
+	for _, p := range b.liveIn(cluster) {
+		ids = append(ids, p.id)
+	}
+	return ids
+}
+
+// able returns the live nodes of a cluster, if they are a majority.
+func (b *bank) able(cluster int) []string {
+	if !b.quorum(cluster) {
+		return nil
+	}
+	return b.liveIDs(cluster)
+}
+
+// working returns the clusters that have a majority.
+func (b *bank) working() (clusters []int) {
+	for c := range b.clusters {
+		if b.quorum(c) {
+			clusters = append(clusters, c)
+		}
+	}
+	return clusters
+}
+
+// sendRoster tells the live nodes who they are. The first of each unled cluster stands in for its leader.
+func (b *bank) sendRoster(ctx context.Context, beginsSet bool, unled ...int) error {
+	roster := &pb.Roster{BeginsSet: beginsSet}
+	for c := range b.clusters {
+		live := b.liveIDs(c)
+		roster.Live = append(roster.Live, live...)
+		if slices.Contains(unled, c) {
+			roster.StandIns = append(roster.StandIns, live[0])
+		}
+	}
+	return b.control.SendRoster(ctx, roster.Live, roster)
+}
+
+// awaitLeaders waits until every cluster with a majority has a leader, or the proxy turns out to be in their way. Some
+// banks work and name no leader, so after the first wait a cluster that answers a read will do.
+func (b *bank) awaitLeaders(ctx context.Context) error {
+	nudges := control.NudgesAfter(control.FirstNudge)
+	election := control.Election{
+		Clusters: b.working(),
+		Timeout:  leaderTimeout,
+		Able:     b.able,
+		Nudge:    func(ctx context.Context, missing []int) { nudges.IfDue(func() { b.unreadable(ctx, missing) }) },
+		StandIn:  func(ctx context.Context, missing []int) error { return b.sendRoster(ctx, false, missing...) },
+		Await: func(ctx context.Context, timeout time.Duration, poll waiting.Poll) string {
+			return waiting.Until(ctx, progress.Limits{Stall: timeout, Total: timeout}, func(ctx context.Context) (bool, string) {
+				done, missing := poll(ctx)
+				return done || b.missesPorts(), missing
+			}).Timeout()
+		},
+	}
+	elected := b.control.AwaitLeaders(ctx, election)
+	if elected.Timeout != "" {
+		election.Clusters, election.Timeout = b.unreadable(ctx, elected.Missing), progress.StuckAfter
+		elected = b.control.AwaitLeaders(ctx, election)
+	}
+	if elected.Timeout != "" {
+		return electionError{errors.New(elected.Timeout)}
+	}
+	for c, leader := range elected.Leaders {
+		b.leaders[c].Store(int32(max(0, slices.IndexFunc(b.clusters[c], func(p *peer) bool { return p.id == leader }))))
+	}
+	return ctx.Err()
+}
+
+// unreadable reads an item at the live nodes of some clusters, and returns the clusters that give no balance. Some banks
+// elect a leader, or catch up, only with such a request.
+func (b *bank) unreadable(ctx context.Context, clusters []int) []int {
+	items := newLayout(b.topology)
+	return slices.DeleteFunc(slices.Clone(clusters), func(c int) bool {
+		ctx, cancel := context.WithTimeout(ctx, control.NudgeTimeout)
+		defer cancel()
+		q := &pb.ReadRequest{Epoch: b.epoch, Topology: b.hash, Item: items.clusters[c].item(0), DeadlineMs: uint32(control.NudgeTimeout.Milliseconds())}
+		return slices.ContainsFunc(b.liveIn(c), func(p *peer) bool {
+			reply, _ := pb.NewBankClient(p.connection()).Read(ctx, q) // nil with an error
+			return reply.GetResult() == pb.Result_RESULT_COMMITTED
+		})
+	})
+}
+
+// awaitIdle waits until the live nodes of every cluster with a majority have applied the same entries and are idle. If a
+// cluster has none, transfers with it may stay prepared or decided, so awaitIdle does not wait for these.
+func (b *bank) awaitIdle(ctx context.Context) error {
+	working := b.working()
+	whole := len(working) == len(b.clusters)
+	rest, nudges := control.Rest{LogsSuffice: !whole}, control.NudgesAfter(control.FirstNudge)
+	return await(ctx, idleTimeout, func(ctx context.Context) (missing string) {
+		var lagging []int
+		for _, c := range working {
+			replies, silent := b.control.Look(ctx, &rest, b.liveIDs(c))
+			if silent != "" {
+				return control.StatusOf + silent
+			}
+			for i := 0; whole && i < len(replies); i++ {
+				missing = cmp.Or(missing, control.Unfinished(replies[i]))
+			}
+			what, behind := rest.Missing(b.topology.Clusters[c].ID, replies)
+			if behind {
+				lagging = append(lagging, c)
+			}
+			missing = cmp.Or(missing, what)
+		}
+		nudges.IfDue(func() { b.unreadable(ctx, lagging) })
+		return missing
+	})
+}

@@ -1,0 +1,74 @@
+// Package setting names what a result has measured, in the same words for runs and benchmarks. It is pure.
+package setting
+
+import (
+	"cmp"
+	"fmt"
+	"strings"
+)
+
+// Setting is what has to be equal for two figures to be comparable. A part is "" if there is none.
+type Setting struct {
+	Program string `json:"program,omitzero"`
+	Bank    string `json:"bank"`
+	Course  string `json:"course,omitzero"`
+	Rules   string `json:"rules,omitzero"`
+	Delay   string `json:"delay,omitzero"`
+	Load    string `json:"load,omitzero"`
+}
+
+// Bank describes the size of a bank.
+func Bank(clusters, nodes int, items, balance int64) string {
+	return fmt.Sprintf("%s in %s, %d items of %d", counted(nodes, "node"), counted(clusters, "cluster"), items, balance)
+}
+
+// Course names a course without its directory. One that is written out in braces stands for itself.
+func Course(given string) string {
+	if strings.Contains(given, "{") {
+		return strings.Join(strings.Fields(given), " ")
+	}
+	return given[strings.LastIndexAny(given, `/\`)+1:]
+}
+
+func counted(n int, noun string) string {
+	if n != 1 {
+		noun += "s"
+	}
+	return fmt.Sprint(n, " ", noun)
+}
+
+type part struct{ name, format, value string }
+
+// parts begins with the bank, so that no spreadsheet takes a user's text for a formula.
+func (s Setting) parts() []part {
+	return []part{
+		{"bank", "%s", s.Bank},
+		{"program", "%s", s.Program},
+		{"course", "course %s", s.Course},
+		{"rules", "%s rules", s.Rules},
+		{"delay", "delay %s", s.Delay},
+		{"load", "%s", s.Load},
+	}
+}
+
+// String returns all parts in one line.
+func (s Setting) String() string {
+	var all []string
+	for _, p := range s.parts() {
+		if p.value != "" {
+			all = append(all, fmt.Sprintf(p.format, p.value))
+		}
+	}
+	return strings.Join(all, "; ")
+}
+
+// Differences names the parts in which another setting differs.
+func (s Setting) Differences(other Setting) (all []string) {
+	others := other.parts()
+	for i, p := range s.parts() {
+		if p.value != others[i].value {
+			all = append(all, fmt.Sprintf("%s: %s → %s", p.name, cmp.Or(p.value, "none"), cmp.Or(others[i].value, "none")))
+		}
+	}
+	return all
+}

@@ -1,0 +1,22 @@
+package setting
+
+import (
+	"reflect"
+	"strings"
+	"testing"
+)
+
+func TestEveryPartIsNamedAndCompared(t *testing.T) {
+	plain := Setting{Bank: Bank(1, 5, 300, 10)}
+	if got := plain.String(); got != "5 nodes in 1 cluster, 300 items of 10" || plain.Differences(plain) != nil {
+		t.Errorf("%q, which differs from itself in %q", got, plain.Differences(plain))
+	}
+	for field := range reflect.TypeFor[Setting]().Fields() {
+		other := plain
+		reflect.ValueOf(&other).Elem().FieldByIndex(field.Index).SetString("100%d")
+		different := plain.Differences(other)
+		if len(different) != 1 || !strings.HasPrefix(different[0], strings.ToLower(field.Name)) || !strings.Contains(other.String(), "100%d") {
+			t.Errorf("another %s: %q differs in %q", field.Name, other, different)
+		}
+	}
+}
