@@ -28,6 +28,7 @@ import (
 	"paxbank/client/check"
 	"paxbank/client/internal/consoles/operator"
 	"paxbank/client/internal/judge"
+	"paxbank/client/internal/reading/setting"
 	"paxbank/client/internal/support/load"
 	"paxbank/client/launch"
 	"paxbank/client/plan"
@@ -242,7 +243,7 @@ func newRun(p *plan.Plan, o Options) *run {
 	x.res.Run = record.Run{
 		TestSet: Relative(p.Path), Started: time.Now(), Topology: x.notRun(&p.Sets[0]).Topology, Order: x.Order, Fault: x.Fault,
 		NodeCmd: strings.Join(Unplaced(strings.Fields(o.Name)), " "), Args: Unplaced(o.Args), Host: Host(), Commit: Commit(),
-		Bank: o.Title(), Containment: o.Containment(),
+		Bank: o.Title(), Course: setting.Course(p.Course), Containment: o.Containment(),
 	}
 	return x
 }

@@ -9,6 +9,7 @@ import (
 	"slices"
 	"time"
 
+	"paxbank/client/internal/nodes/control"
 	"paxbank/client/launch"
 	"paxbank/client/links"
 	"paxbank/client/oracle"
@@ -19,6 +20,7 @@ import (
 	"paxbank/client/session"
 	"paxbank/client/testset"
 	"paxbank/internal/topology"
+	pb "paxbank/proto/paxbank/v1"
 )
 
 // nodeSource runs sets on nodes that serve the contract, by themselves or through an adapter. It
@@ -131,6 +133,9 @@ func (x *nodeSource) open(ctx context.Context, i int) error {
 
 // start starts or connects to nodes. REQUIRES: there are none.
 func (x *nodeSource) start(ctx context.Context, t *topology.Topology) error {
+	if err := x.CheckDelay(x.plan); err != nil {
+		return &NodesError{err}
+	}
 	b := &bank{planned: t, topology: t}
 	var processes runner.Processes
 	access := x.Access
@@ -173,6 +178,10 @@ func (x *nodeSource) start(ctx context.Context, t *topology.Topology) error {
 			return err
 		}
 	}
+	var limits *pb.Limits
+	if delays && x.Name == "" {
+		limits = control.ReferenceLimits(delay)
+	}
 	if delays {
 		b.links.SetLatency(delay.Within, delay.Between)
 	}
@@ -182,6 +191,7 @@ func (x *nodeSource) start(ctx context.Context, t *topology.Topology) error {
 		StaysStuck: x.stuck.Load, KnownWrong: x.wrong.Load,
 		StuckAfter: time.Duration(x.plan.Rules.StuckAfterSeconds) * time.Second, FoundStuck: func() bool { return x.FoundStuck || x.leaderless.Load() },
 		Hasty:     x.Hasty,
+		Limits:    limits,
 		Latency:   max(delay.Within, delay.Between),
 		KeepState: x.plan.KeepState, KeepGoing: x.KeepGoing, Notice: x.voice.notice, Nudge: x.Semantics == oracle.Course, TraceLimit: x.TraceLimit, Schema: x.Schema.Clone(), Started: x.res.Run.Started, Progress: x.voice.progress,
 	})

@@ -10,6 +10,7 @@ import (
 	"sync"
 	"time"
 
+	"paxbank/client/internal/nodes/turns"
 	"paxbank/client/runner"
 )
 
@@ -37,6 +38,8 @@ type overlap struct {
 	tries  map[int]*try
 	jobs   int
 	done   chan func()
+	// machine lets healthy commands take turns with those of other groups, and with all heavy work.
+	machine turns.Machine
 	// cancels end the jobs.
 	cancels []context.CancelFunc
 	// panicked is the panic of a job, with its stack.
@@ -173,7 +176,8 @@ func (o *overlap) grow(ctx context.Context, i int) {
 		return
 	}
 	o.growing = true
-	o.start(ctx, func(context.Context) func() {
+	o.start(ctx, func(job context.Context) func() {
+		defer turns.Work(job)()
 		spare := o.x.contention() < spareMachine
 		return func() {
 			if o.growing = spare && !o.ended; o.growing {
@@ -192,6 +196,7 @@ func (o *overlap) addGroup(ctx context.Context) {
 	g := newGroup(o.x, len(o.logs)+2)
 	o.logs = append(o.logs, g.logs)
 	o.start(ctx, func(ctx context.Context) func() {
+		defer turns.Work(ctx)()
 		err := g.start(ctx, o.x.plan.Sets[0].Topology)
 		return func() {
 			if o.growing = false; err == nil {
@@ -206,7 +211,7 @@ func (o *overlap) addGroup(ctx context.Context) {
 
 // start runs a job. A panic is passed on to the set loop once all jobs have ended.
 func (o *overlap) start(ctx context.Context, job func(context.Context) (enter func())) {
-	ctx, cancel := context.WithCancel(ctx)
+	ctx, cancel := context.WithCancel(o.machine.Join(ctx))
 	o.jobs, o.cancels = o.jobs+1, append(o.cancels, cancel)
 	go func() {
 		var enter func()

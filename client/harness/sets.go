@@ -7,6 +7,7 @@ import (
 	"fmt"
 
 	"paxbank/client/internal/judge"
+	"paxbank/client/internal/nodes/turns"
 	"paxbank/client/plan"
 	"paxbank/client/record"
 	"paxbank/client/report"
@@ -159,6 +160,7 @@ func (x *run) try(ctx context.Context, i int) (*try, error) {
 // tryOn is try on any source. Several may run at a time.
 func (x *run) tryOn(ctx context.Context, s source, i int) *try {
 	set, failed := s.execute(ctx, i)
+	defer turns.Work(ctx)()
 	if ctx.Err() != nil {
 		set.Unfinished = record.Interrupted
 	}
@@ -238,6 +240,7 @@ func (x *run) report(ctx context.Context) (quit bool, err error) {
 		x.Progress(fmt.Sprintf("set %d: writing %d results", set.Set.Number, len(set.Calls)))
 		defer x.Progress("")
 	}
+	defer turns.Work(x.ahead.machine.Join(ctx))()
 	if err := x.recorder.Write(&x.res.Run, x.res.Verdicts); err != nil {
 		x.unwritten = true
 		return false, fmt.Errorf("writing results: %w", err)

@@ -104,7 +104,7 @@ func (s *Options) readCourse(p *Plan) (*course.Course, string, error) {
 	if err != nil {
 		return nil, "", err
 	}
-	p.Inputs = append(p.Inputs, Input{CourseInput, data})
+	p.Inputs, p.Course = append(p.Inputs, Input{CourseInput, data}), name
 	if name == s.Default || strings.Contains(name, "{") {
 		name = from
 	}

@@ -24,6 +24,8 @@ type Plan struct {
 	Expected []testset.Expectation
 	// Bank says on which bank the test set runs, and who said so.
 	Bank string
+	// Course is the name or the file of the course, or "".
+	Course string
 	// KeepState: balances carry over from set to set.
 	KeepState bool
 	// KeepStateAsked: the flag says so, and not only the course.

@@ -41,6 +41,7 @@ type runLine struct {
 	Order     string          `json:"order,omitzero"`
 	Fault     string          `json:"fault,omitzero"`
 	Bank      string          `json:"bank,omitzero"`
+	Course    string          `json:"course,omitzero"`
 	NodeCmd   string          `json:"node_cmd,omitzero"`
 	Args      []string        `json:"args,omitzero"`
 	Host      string          `json:"host,omitzero"`
@@ -52,7 +53,7 @@ type runLine struct {
 func runLineOf(run *Run) *runLine {
 	return &runLine{Type: typeRun, Schema: HistorySchema, TestSet: run.TestSet, Started: run.Started.UTC().Format(time.RFC3339Nano),
 		Order: run.Order, Fault: run.Fault, Bank: run.Bank, NodeCmd: run.NodeCmd, Args: run.Args, Host: run.Host, Commit: run.Commit,
-		Contained: run.Containment, Topology: storedTopologyOf(run.Topology)}
+		Course: run.Course, Contained: run.Containment, Topology: storedTopologyOf(run.Topology)}
 }
 
 func (l *runLine) run() (*Run, error) {
@@ -62,7 +63,7 @@ func (l *runLine) run() (*Run, error) {
 	}
 	t, err := l.Topology.topology()
 	return &Run{TestSet: l.TestSet, Started: started, Order: l.Order, Fault: l.Fault, Bank: l.Bank, NodeCmd: l.NodeCmd,
-		Args: l.Args, Host: l.Host, Commit: l.Commit, Containment: l.Contained, Topology: t}, err
+		Args: l.Args, Host: l.Host, Commit: l.Commit, Course: l.Course, Containment: l.Contained, Topology: t}, err
 }
 
 // runEndLine is the last line of a run that ended, however it ended.
@@ -110,6 +111,8 @@ type setLine struct {
 	Departure   string                     `json:"departure,omitzero"`
 	Overlapped  bool                       `json:"overlapped,omitzero"`
 	Delay       string                     `json:"delay,omitzero"`
+	Failovers   []failover                 `json:"failovers,omitzero"`
+	HealthKnown bool                       `json:"health_known,omitzero"`
 	Undelayed   string                     `json:"undelayed,omitzero"`
 	Carried     []callLine                 `json:"carried,omitzero"` // from earlier sets
 	Owners      map[int64]string           `json:"owners,omitzero"`  // at the start
@@ -143,6 +146,7 @@ func setLineOf(s *Set) *setLine {
 	l.Traffic = s.Set.Traffic
 	l.Carried, l.Owners = callLines(s.Set.Number, s.Carried), s.StartOwners
 	l.OmittedGain, l.Departure, l.Overlapped = s.OmittedGain, s.Departure, s.Overlapped
+	l.Failovers, l.HealthKnown = s.Failovers, s.HealthKnown
 	l.Delay, l.Undelayed = s.Delay, s.Undelayed
 	for i := range s.Reshards {
 		r := &s.Reshards[i]
@@ -166,8 +170,8 @@ func (l *setLine) set() (Set, error) {
 	}
 	return Set{
 		Set:       testset.Set{Number: l.Set, Line: l.Line, Live: l.Listed, LiveLine: l.ListedLine, LiveColumn: l.ListedCol, Contacts: l.Contacts, Prints: l.Prints, Title: l.Title, SafetyOnly: l.SafetyOnly, Traffic: l.Traffic},
-		Midflight: l.Midflight,
-		Started:   time.Duration(l.Start), Ended: time.Duration(l.End), Busy: time.Duration(l.Busy),
+		Midflight: l.Midflight, Failovers: l.Failovers, HealthKnown: l.HealthKnown,
+		Started: time.Duration(l.Start), Ended: time.Duration(l.End), Busy: time.Duration(l.Busy),
 		Skipped: l.Text == skippedText, Unfinished: l.Unfinished, Obstacle: l.Obstacle, Live: l.Live, Leaders: l.Leaders, LiveAtEnd: l.LiveAtEnd, QuorumAtEnd: l.Quorum,
 		OmittedGain: l.OmittedGain, Departure: l.Departure, Overlapped: l.Overlapped, Delay: l.Delay, Undelayed: l.Undelayed,
 		Order: l.Order, Fault: l.Fault, Deadline: time.Duration(l.Deadline), IdleReported: l.Quiet,
@@ -213,6 +217,8 @@ type callLine struct {
 	Attempts   int             `json:"attempts,omitzero"`
 	Settled    bool            `json:"resolved,omitzero"`
 	Resolved   Duration        `json:"resolved_us,omitzero"`
+	Held       Duration        `json:"held_us,omitzero"`
+	Hindered   bool            `json:"hindered,omitzero"`
 	Reached    int             `json:"reached,omitzero"`
 	Errored    bool            `json:"errored,omitzero"`
 	Disturbed  bool            `json:"disturbed,omitzero"`
@@ -227,7 +233,7 @@ type callLine struct {
 func callLineOf(set, number int, c *Call) callLine {
 	l := callLine{Type: typeCall, Set: set, Start: Duration(c.Start), End: Duration(c.End), Number: number,
 		Client: c.ClientID, Timestamp: c.Timestamp, Batch: c.Batch, Command: c.Command, Kind: c.Kind, Index: c.Index, PeerIndex: c.PeerIndex,
-		Errored: c.Errored, Disturbed: c.Disturbed, Asked: c.Asked,
+		Errored: c.Errored, Disturbed: c.Disturbed, Asked: c.Asked, Held: Duration(c.Held), Hindered: c.Hindered,
 		Outcome: c.Outcome, Node: c.Node, Attempts: c.Attempts, Settled: c.Resolved, Resolved: Duration(c.ResolvedAt), Reached: c.Reached, Message: c.Message, Reason: c.Reason, Unanswered: c.Unanswered}
 	if c.Outcome == outcome.Value || c.Value != 0 {
 		l.Value = &c.Value
@@ -239,6 +245,7 @@ func (l *callLine) call() Call {
 	c := Call{Command: l.Command, Batch: l.Batch, Kind: l.Kind, ClientID: l.Client, Timestamp: l.Timestamp,
 		Start: time.Duration(l.Start), End: time.Duration(l.End), Reply: outcome.Reply{Outcome: l.Outcome, Attempts: l.Attempts, Node: l.Node, Message: l.Message, Reason: l.Reason, Unanswered: l.Unanswered}, Resolved: l.Settled,
 		ResolvedAt: time.Duration(l.Resolved), Reached: l.Reached, Index: l.Index, PeerIndex: l.PeerIndex, Errored: l.Errored, Disturbed: l.Disturbed, Asked: l.Asked}
+	c.Held, c.Hindered = time.Duration(l.Held), l.Hindered
 	if l.Value != nil {
 		c.Value = *l.Value
 	}

@@ -38,6 +38,8 @@ type Run struct {
 	Order, Fault string
 	// Bank names what was run, for people: "./my-node (paxbank.yaml)".
 	Bank string
+	// Course is the name or the file of the course, or "".
+	Course string
 	// NodeCmd started the nodes; Args are the client's command line.
 	NodeCmd string
 	Args    []string
@@ -103,7 +105,7 @@ type Set struct {
 
 	// What happened.
 	Started, Ended time.Duration
-	Busy           time.Duration // with any command in flight
+	Busy           time.Duration // with any command in flight or held
 	Calls          []Call
 	Events         []Event
 	Reshards       []Reshard // one for each PrintReshard that was executed
@@ -153,6 +155,11 @@ type Set struct {
 
 	// Overlapped: other copies of the bank were starting or running meanwhile, which slows it down.
 	Overlapped bool
+
+	// Failovers are in the order in which they began.
+	Failovers []failover
+	// HealthKnown says that Call.Hindered and Failovers were recorded. That needs a bank that reports its leaders.
+	HealthKnown bool
 
 	// Earlier are the tries of this set that do not count. This record is that of the next one.
 	Earlier []Try
@@ -225,6 +232,11 @@ type Call struct {
 	ClientID   outcome.ClientID
 	Timestamp  uint64
 	Start, End time.Duration
+	// Held is for how long the command was due, and waited for a failover before it was sent.
+	Held time.Duration
+	// Hindered: one of its clusters lacked a leader or a connected majority, at some time from when it was due until its
+	// answer. So are all calls of a mid-flight set, whose commands set their pace.
+	Hindered bool
 	// Resolved: the outcome was unknown first and came from Resolve, at ResolvedAt.
 	Resolved bool
 	// Disturbed: it was refused, and the watch could not tell whether the bank is stuck.
@@ -246,6 +258,9 @@ type Call struct {
 
 // Latency is the time from the first send to the answer.
 func (c *Call) Latency() time.Duration { return c.End - c.Start }
+
+// SinceDue is Latency with the time for which the command was held. All figures use it, and deadlines use Latency.
+func (c *Call) SinceDue() time.Duration { return c.Held + c.Latency() }
 
 // Event is something that happened between transfers and reads: a fault command, a
 // reset, a process that ended.

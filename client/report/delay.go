@@ -27,10 +27,3 @@ func delayText(sets []*record.Set) string {
 	in := count(len(delays), "set", "sets")
 	return fmt.Sprintf("Messages between nodes had a delay of %s in %s.", strings.Join(slices.Compact(delays), " or "), in)
 }
-
-func appliedDelay(set *record.Set) string {
-	if set.Undelayed != "" {
-		return ""
-	}
-	return set.Delay
-}

@@ -54,13 +54,17 @@ func faultsText(sets []*record.Set) string {
 	return fmt.Sprintf("Failed nodes were out of reach in %s. In %d, paxbank did not cut their links (%s).%s", count(enforced, "set", "sets"), requested, why, remedy)
 }
 
-// faults prints delayText and faultsText for a run.
-func (p *printer) faults(run *record.Run) {
+// faults prints delayText for a run, and faultsText if the enforcement is of interest.
+func (p *printer) faults(run *record.Run, enforcement bool) {
 	sets := make([]*record.Set, len(run.Sets))
 	for i := range sets {
 		sets[i] = &run.Sets[i]
 	}
-	if text := strings.TrimSpace(delayText(sets) + " " + faultsText(sets)); text != "" {
+	text := delayText(sets)
+	if enforcement {
+		text = strings.TrimSpace(text + " " + faultsText(sets))
+	}
+	if text != "" {
 		p.text("", 0, 2, text)
 	}
 }

@@ -113,6 +113,7 @@ func text(w io.Writer, run *record.Run, verdicts []judge.SetVerdict) error {
 	if bank := bankOf(run); bank != "" {
 		p.printf("bank: %s\n", bank)
 	}
+	p.printf("setting: %s\n", run.Setting().String())
 	if run.Containment != "" {
 		p.printf("containment: %s\n", run.Containment)
 	}
@@ -128,7 +129,7 @@ func text(w io.Writer, run *record.Run, verdicts []judge.SetVerdict) error {
 }
 
 // perfRow is a row of performance.csv, for a set and a kind ("all", "intra", "cross", "read",
-// "lock hold"). Latencies are in microseconds.
+// "lock hold", "healthy", "failover"). Latencies are in microseconds.
 type perfRow struct {
 	Set           int     `csv:"set"`
 	Kind          string  `csv:"kind"`
@@ -146,16 +147,17 @@ type perfRow struct {
 	Reads         int     `csv:"reads"`
 	Overlapped    bool    `csv:"overlapped"`
 	Delay         string  `csv:"delay"` // if it was applied
+	Setting       string  `csv:"setting"`
 }
 
 // PerformanceCSV writes performance.csv.
 func PerformanceCSV(w io.Writer, run *record.Run) error {
-	rows := []perfRow{}
+	rows, measured := []perfRow{}, run.Setting().String()
 	for i := range run.Sets {
 		set := &run.Sets[i]
 		p := performanceOf(*set)
 		row := func(kind string, n, committed, reads int, tps string, l Latency) {
-			rows = append(rows, perfRow{set.Set.Number, kind, n, committed, p.WallMicros, tps, fmt.Sprintf("%.1f", l.Mean), l.P50, l.P95, l.P99, l.Max, l.Unanswered, p.MostlyWaiting, reads, p.Overlapped, appliedDelay(set)})
+			rows = append(rows, perfRow{set.Set.Number, kind, n, committed, p.WallMicros, tps, fmt.Sprintf("%.1f", l.Mean), l.P50, l.P95, l.P99, l.Max, l.Unanswered, p.MostlyWaiting, reads, p.Overlapped, set.AppliedDelay(), measured})
 		}
 		row("all", p.Transactions, p.Committed, p.Reads, fmt.Sprintf("%.1f", p.ThroughputTPS), p.LatencyMicros)
 		for _, kind := range kinds {
@@ -165,6 +167,13 @@ func PerformanceCSV(w io.Writer, run *record.Run) error {
 		}
 		if p.LockHold.Count > 0 {
 			row("lock hold", p.LockHold.Count, 0, 0, "", p.LockHold)
+		}
+		if p.Failover.Count > 0 {
+			row("failover", p.Failover.Count, 0, 0, "", p.Failover)
+		}
+		if p.Healthy != nil {
+			p = *p.Healthy // also for the time and the marks of its row
+			row("healthy", p.Transactions, p.Committed, p.Reads, fmt.Sprintf("%.1f", p.ThroughputTPS), p.LatencyMicros)
 		}
 	}
 	return gocsv.Marshal(rows, w)

@@ -229,7 +229,7 @@ func (g *Grade) measure(run *record.Run) {
 	if measured.MostlyWaiting() {
 		g.LeaderboardNote = "The throughput " + mostlyWaiting + ". "
 	}
-	if measured.Overlapped {
+	if measured.Shared {
 		g.LeaderboardNote += sentence(overlapped) + ". "
 	}
 	if _, atLeast := l.Statistic(testset.CheckP99); atLeast {

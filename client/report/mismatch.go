@@ -11,8 +11,33 @@ import (
 
 // mismatches prints every row of the expected file that a set did not pass.
 func (p *printer) mismatches(file string, sets []judge.SetVerdict) {
-	missed := func(c judge.Check) bool { return c.Source == judge.SourceExpected && c.Verdict != judge.Pass }
-	p.titled("Mismatches with "+file, rowTable(sets, missed))
+	p.titled("Mismatches with "+file, rowTable(sets, isMismatch))
+}
+
+func isMismatch(c judge.Check) bool {
+	return c.Source == judge.SourceExpected && c.Verdict != judge.Pass
+}
+
+// furtherMismatches leaves out the rows that the causes of their sets have quoted.
+func (p *printer) furtherMismatches(file string, sets []judge.SetVerdict) {
+	title, rest := "Mismatches", rowTable(untold(sets), isMismatch)
+	if len(rest.rows) < len(rowTable(sets, isMismatch).rows) {
+		title = "Further mismatches"
+	}
+	p.titled(title+" with "+file, rest)
+}
+
+// untold returns the verdicts without the checks that a Screen has printed below their sets.
+func untold(sets []judge.SetVerdict) []judge.SetVerdict {
+	sets = slices.Clone(sets)
+	for i := range sets {
+		findings := Findings(&sets[i])
+		printed := findings[:min(len(findings), maxCauses)]
+		sets[i].Checks = slices.DeleteFunc(slices.Clone(sets[i].Checks), func(c judge.Check) bool {
+			return c.Message != "" && slices.ContainsFunc(printed, func(f Finding) bool { return strings.Contains(f.Evidence, c.Message) })
+		})
+	}
+	return sets
 }
 
 func isExcused(c judge.Check) bool { return c.Excused }

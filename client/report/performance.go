@@ -56,6 +56,12 @@ func PrintPerformance(w io.Writer, set *record.Set) error {
 			row(kind, k.Transactions, committed, k.LatencyMicros)
 		}
 	}
+	if h := perf.Healthy; h != nil && h.Transactions < perf.Transactions {
+		row("healthy", h.Transactions, strconv.Itoa(h.Committed), h.LatencyMicros)
+	}
+	if perf.Failover.Count > 0 {
+		row("failover", perf.Failover.Count, "", perf.Failover)
+	}
 	if perf.LockHold.Count > 0 {
 		row("lock hold", perf.LockHold.Count, "", perf.LockHold)
 	}
@@ -99,7 +105,8 @@ func otherOutcomes(outcomes map[outcome.Outcome]int) string {
 }
 
 // performance prints the Performance table of a run: a row for each group of so many sets, for each kind of
-// command, and for the whole run. A console's commands are not seen, so it has none.
+// command, for the whole run, for its healthy commands and for its failovers.
+// A console's commands are not seen, so it has none.
 func (p *printer) performance(run *record.Run, group int) {
 	whole := speed.Measure(run.Sets...)
 	if whole.All.Calls == 0 {
@@ -107,13 +114,17 @@ func (p *printer) performance(run *record.Run, group int) {
 	}
 	full := newTable(">Set", ">Committed", ">Reads", ">Throughput", ">Mean", ">p50", ">p99", ">Max")
 	short := newTable(">Set", ">Committed", ">Throughput", ">Mean", ">p50", ">p99", ">Max")
+	marks := "" // that the rows have
 	row := func(name, throughput string, counted map[string]*speed.Tally, timed *speed.Tally) {
+		marks += throughput
 		committed, reads := shares(counted)
 		times := latencyCells(timed.Latency(), testset.CheckMean, testset.CheckP50, testset.CheckP99, testset.CheckMax)
 		full.add(append([]string{name, committed, reads, throughput}, times...)...)
+		if name == "read" {
+			committed = reads
+		}
 		short.add(append([]string{name, committed, throughput}, times...)...)
 	}
-	waited := whole.MostlyWaiting()
 	for sets := range slices.Chunk(run.Sets, group) {
 		measured := whole
 		if len(sets) < len(run.Sets) {
@@ -124,7 +135,6 @@ func (p *printer) performance(run *record.Run, group int) {
 			name += "-" + strconv.Itoa(sets[len(sets)-1].Set.Number)
 		}
 		row(name, throughputCell(measured), measured.ByKind, &measured.All)
-		waited = waited || measured.MostlyWaiting()
 	}
 	for _, kind := range kinds {
 		if calls := whole.ByKind[kind]; calls != nil && len(whole.ByKind) > 1 {
@@ -132,17 +142,36 @@ func (p *printer) performance(run *record.Run, group int) {
 		}
 	}
 	row("all", throughputCell(whole), whole.ByKind, &whole.All)
+	notes := []string{"No command is known to be healthy"}
+	if healthy := speed.Healthy(run.Sets...); healthy.All.Calls > 0 {
+		row("healthy", throughputCell(healthy), healthy.ByKind, &healthy.All)
+		notes[0] = "healthy: with a leader and a majority"
+	}
+	failovers := speed.Failovers("", run.Sets...)
+	if failovers.Calls > 0 {
+		row("failover", "", nil, failovers)
+		notes = append(notes, "failover: until a new leader ("+count(failovers.Calls, "time", "times")+")")
+	}
+	var warnings []string
+	for _, note := range []string{"* Mostly the wait for a fault or a timeout", "+ Beside other copies of the bank"} {
+		if strings.Contains(marks, note[:1]) {
+			warnings = append(warnings, note)
+		}
+	}
 	p.title("Performance")
 	p.oneOf(full, short)
-	p.text("", 0, 2, "Throughput is of committed transfers and answered reads. Times are latencies.")
-	p.footnote(waited, "* "+sentence(mostlyWaiting))
-	p.footnote(whole.Overlapped, "+ "+sentence(overlapped))
+	p.footnote(true, strings.Join(notes, ". "))
+	p.footnote(warnings != nil, strings.Join(warnings, ". "))
 	p.unanswered(whole.All.Latency().Unanswered)
+	p.footnote(failovers.Latency().Unanswered > 0, "> At least this long: a failover did not end")
+	if _, isPage := p.w.(*blocks); isPage { // the screen and summary.txt begin with it
+		p.footnote(true, "Measured: "+run.Setting().String())
+	}
 }
 
 // sharedMark marks a row whose figures other copies of the bank have influenced.
 func sharedMark(measured *speed.Speed) string {
-	if measured.Overlapped {
+	if measured.Shared {
 		return "+"
 	}
 	return ""

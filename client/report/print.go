@@ -191,7 +191,7 @@ func (p *printer) calls(set *record.Set, show func(int) bool, withFaults bool) {
 		if c.Attempts > 1 {
 			answer += fmt.Sprintf(" (%d sends)", c.Attempts)
 		}
-		latency := span(c.Latency())
+		latency := span(c.SinceDue())
 		if c.Attempts == 0 { // it was not sent
 			latency = "-"
 		}
@@ -377,11 +377,12 @@ func PrintRun(w io.Writer, run *record.Run, rv *judge.RunVerdict, opts Options) 
 		p.printf("\n%s: %s, no set was run\n", run.TestSet, opts.paint(rv.Verdict))
 		return p.err
 	}
-	p.printf("\n%s: %s, %s of %s points%s\n", run.TestSet, opts.paint(rv.Verdict), points(rv.Score), points(rv.MaxScore),
-		withoutFaults(rv.Sets, "set"))
+	p.printf("\n")
 	p.countExcused(rv.Sets)
-	p.faults(run)
+	p.faults(run, true)
 	p.notJudged(rv.NotJudged)
+	p.printf("%s: %s, %s of %s points%s\n", run.TestSet, opts.paint(rv.Verdict), points(rv.Score), points(rv.MaxScore),
+		withoutFaults(rv.Sets, "set"))
 	return p.err
 }
 

@@ -22,6 +22,10 @@ import (
 type Screen struct {
 	// Waited is the time for the last line, which End prints. If it is 0, that is the time up to the end of the last set.
 	Waited time.Duration
+	// Quiet leaves out all but the verdicts, their causes, and what they do not cover.
+	Quiet bool
+	// Reference says that the bank is the reference server, whose nodes are known to fail when they are asked to.
+	Reference bool
 
 	printer
 	opts Options
@@ -57,6 +61,9 @@ const (
 	maxViews  = 20
 )
 
+// screenful is the number of items up to which Screen prints all of PrintDB.
+const screenful = 20
+
 // maxBalances is the number of items for which Screen prints PrintBalance.
 const maxBalances = 5
 
@@ -83,6 +90,9 @@ func NewScreen(w io.Writer, p *plan.Plan, opts Options) *Screen {
 
 // Begin prints what is run: the name of the test set, the implementation and the semantics.
 func (s *Screen) Begin(testset, implementation, semantics string) error {
+	if s.Quiet {
+		return nil
+	}
 	least, most := 0, 0
 	for i := range s.plan.Sets {
 		n := len(s.plan.Sets[i].Topology.Nodes())
@@ -124,7 +134,9 @@ func (s *Screen) Set(set *record.Set, v *judge.SetVerdict) error {
 		s.text("", 0, 2, fmt.Sprintf("Set %d %s", v.Set, remark))
 	}
 	s.causes(set, v, maxCauses)
-	s.asked(set)
+	if !s.Quiet {
+		s.asked(set)
+	}
 	s.optional(set, s.opts)
 	return s.err
 }
@@ -254,13 +266,15 @@ func (s *Screen) End(run *record.Run, rv *judge.RunVerdict, repeat func(v *judge
 			s.causes(&run.Sets[i], &rv.Sets[i], maxCauses)
 		}
 	}
-	if i := s.chosen(run, rv); i >= 0 && !run.Interrupted && hasTables(&run.Sets[i]) {
-		s.tables(&run.Sets[i], &rv.Sets[i])
-	}
-	if !run.Interrupted {
+	if !run.Interrupted && !s.Quiet {
+		if i := s.chosen(run, rv); i >= 0 && hasTables(&run.Sets[i]) {
+			s.tables(&run.Sets[i], &rv.Sets[i])
+		}
 		s.performance(run, s.group)
 	}
-	s.mismatches(cmp.Or(s.plan.ExpectedPath, "the expected file"), rv.Sets)
+	if !s.Quiet {
+		s.furtherMismatches(cmp.Or(s.plan.ExpectedPath, "the expected file"), rv.Sets)
+	}
 	s.closing(run, rv)
 	if all := judge.OfRun(rv.Sets); len(all) > 1 && len(all[0].Sets) > 1 {
 		s.text("", 0, 2, fmt.Sprintf("Begin with this, which shows in %d sets: %s", len(all[0].Sets), all[0].Title))
@@ -314,7 +328,7 @@ func (s *Screen) tables(set *record.Set, v *judge.SetVerdict) {
 		s.call(func() error { return PrintBalance(s.w, set, item) })
 	}
 	s.call(func() error { return PrintReshards(s.w, set, s.opts) })
-	s.call(func() error { return printDB(s.w, set, s.opts.maxItems(), v.Checks) })
+	s.call(func() error { return printDB(s.w, set, screenful, v.Checks) })
 	s.call(func() error { return printViews(s.w, set, maxViews) })
 	if set.Console != nil { // what it says itself
 		s.call(func() error { return PrintPerformance(s.w, set) })
@@ -349,6 +363,9 @@ func balancesOf(set *record.Set, v *judge.SetVerdict) []int64 {
 // prints the reason, with the end of their logs.
 func (s *Screen) closing(run *record.Run, rv *judge.RunVerdict) {
 	s.printf("\n")
+	s.countExcused(rv.Sets)
+	s.faults(run, !s.Reference)
+	s.notJudged(rv.NotJudged)
 	verdict, plain := s.opts.paint(rv.Verdict), string(rv.Verdict)
 	if run.Interrupted && rv.Verdict != judge.Fail {
 		verdict, plain = "interrupted", "interrupted"
@@ -373,9 +390,6 @@ func (s *Screen) closing(run *record.Run, rv *judge.RunVerdict) {
 	}
 	s.text(head, used, 2, fmt.Sprintf("%s of %s points, %d of %s passed%s, %.1f s", points(rv.Score), points(rv.MaxScore),
 		passed, count(all, "set", "sets"), withoutFaults(rv.Sets, ""), cmp.Or(s.Waited, took).Seconds()))
-	s.countExcused(rv.Sets)
-	s.faults(run)
-	s.notJudged(rv.NotJudged)
 }
 
 // PrintContinued prints what happened between two states of a set: the outcome of each further
@@ -407,7 +421,7 @@ func PrintContinued(w io.Writer, before, after *record.Set) error {
 		if note := noteOf(c); note != "" {
 			text += ", " + note
 		}
-		list = append(list, entry{c.Start, text + " (" + span(c.Latency()) + ")"})
+		list = append(list, entry{c.Start, text + " (" + span(c.SinceDue()) + ")"})
 	}
 	slices.SortStableFunc(list, func(a, b entry) int { return cmp.Compare(a.at, b.at) })
 	for _, e := range list {

@@ -41,7 +41,7 @@ func printDB(w io.Writer, set *record.Set, limit int, checks []judge.Check) erro
 	at := set.Owners()
 	all, byCluster, want := len(items), nodesOf(set), wantedBalances(set, at, checks)
 	if all > limit {
-		items = excerpt(set, at, byCluster, items, limit)
+		items = excerpt(set, at, byCluster, items, want, limit)
 	}
 	if _, ok := w.(*blocks); ok {
 		t := itemTable(set, slices.Concat(byCluster...))
@@ -63,7 +63,7 @@ func printDB(w io.Writer, set *record.Set, limit int, checks []judge.Check) erro
 		p.printf("?: %s\n", notReported)
 	}
 	if len(items) < all {
-		p.text("", 0, 0, fmt.Sprintf("%d of %d modified items: the first ones, and those on which live replicas differ. All are in summary.txt.", len(items), all))
+		p.text("", 0, 0, fmt.Sprintf("%d of %d modified items: the first ones, and those that are wrong or differ. All are in summary.txt.", len(items), all))
 	}
 	return p.err
 }
@@ -76,16 +76,17 @@ func (p *printer) none(meaning string, reported bool) {
 	p.printf("%s\n", meaning)
 }
 
-// excerpt returns the first items of every cluster, and at most limit others on whose balance live
-// replicas differ.
-func excerpt(set *record.Set, at *owners.Map, byCluster [][]*record.Node, items []int64, limit int) []int64 {
+// excerpt returns the first items of every cluster, and at most limit others that are wrong, or on whose
+// balance live replicas differ.
+func excerpt(set *record.Set, at *owners.Map, byCluster [][]*record.Node, items []int64, want map[int64]string, limit int) []int64 {
+	first := min(excerptRows/2, max(limit/len(byCluster), 1))
 	seen, differing := make([]int, len(byCluster)), 0
 	return slices.DeleteFunc(items, func(item int64) bool {
 		c, _ := at.End(item)
-		if seen[c]++; seen[c] <= excerptRows/2 {
+		if seen[c]++; seen[c] <= first {
 			return false
 		}
-		if _, differs := dbRow(set, at, byCluster, item); differs {
+		if _, differs := dbRow(set, at, byCluster, item); differs || want[item] != "" {
 			differing++
 			return differing > limit
 		}

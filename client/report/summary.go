@@ -6,6 +6,7 @@ import (
 
 	"paxbank/client/internal/judge"
 	"paxbank/client/internal/judge/speed"
+	"paxbank/client/internal/reading/setting"
 	"paxbank/client/outcome"
 	"paxbank/client/record"
 	"paxbank/client/testset"
@@ -44,6 +45,8 @@ type Summary struct {
 	Args     []string      `json:"args,omitempty"`
 	Host     string        `json:"host,omitempty"`
 	Commit   string        `json:"commit,omitempty"`
+	// Setting is what was measured.
+	Setting setting.Setting `json:"setting"`
 	// Containment describes the sandbox of the nodes, or that there was none.
 	Containment string `json:"containment,omitempty"`
 	// Interrupted and NodesFailed are reasons why sets may be missing.
@@ -182,6 +185,10 @@ type Performance struct {
 	LatencyMicros Latency                 `json:"latency_us"`
 	ByKind        map[string]KindStats    `json:"by_kind"`
 	LockHold      Latency                 `json:"lock_hold_us"`
+	// Healthy is the same for the commands whose clusters had a leader and a majority throughout, if there are any.
+	Healthy *Performance `json:"healthy,omitempty"`
+	// Failover summarises the times until a cluster could serve again. Its Unanswered did not end.
+	Failover Latency `json:"failover_us,omitzero"`
 	// MostlyWaiting: a fault or a timeout held up commands for most of the time.
 	MostlyWaiting bool `json:"mostly_waiting,omitempty"`
 	// Overlapped: other copies of the bank were starting or running meanwhile.
@@ -217,7 +224,8 @@ func Summarize(run *record.Run, verdicts []judge.SetVerdict) *Summary {
 	s := &Summary{
 		Schema: Schema, TestSet: run.TestSet, Verdict: rv.Verdict, Score: rv.Score, MaxScore: rv.MaxScore,
 		Started: run.Started.UTC().Format("2006-01-02T15:04:05.000Z07:00"), Order: run.Order, Fault: run.Fault,
-		Bank: bankOf(run), Performance: performanceOf(run.Sets...), NodeCmd: run.NodeCmd, Args: run.Args, Host: run.Host, Commit: run.Commit, Containment: run.Containment,
+		Setting: run.Setting(),
+		Bank:    bankOf(run), Performance: performanceOf(run.Sets...), NodeCmd: run.NodeCmd, Args: run.Args, Host: run.Host, Commit: run.Commit, Containment: run.Containment,
 		Interrupted: run.Interrupted, NodesFailed: run.NodesFailed, Causes: judge.OfRun(verdicts), NotJudged: rv.NotJudged, Sets: []Set{},
 	}
 	if run.Topology != nil {
@@ -313,7 +321,7 @@ func list[T any](s []T) []T { return append([]T{}, s...) }
 
 func transactionOf(c *record.Call) Transaction {
 	t := Transaction{Line: c.Command.Line, Batch: c.Batch, Text: c.Command.Text, Kind: c.Kind, Outcome: c.Outcome,
-		LatencyUS: c.Latency().Microseconds(), Attempts: c.Attempts, Resolved: c.Resolved, Node: c.Node, Message: c.Message}
+		LatencyUS: c.SinceDue().Microseconds(), Attempts: c.Attempts, Resolved: c.Resolved, Node: c.Node, Message: c.Message}
 	if c.Command.Kind != testset.Transfer {
 		t.Item, t.Value = c.Command.Item, c.Value
 	} else {
@@ -355,7 +363,19 @@ func nodeOf(n *record.Node) Node {
 
 // performanceOf measures some sets together. How long locks were held is known only for single sets.
 func performanceOf(sets ...record.Set) Performance {
-	measured := speed.Measure(sets...)
+	p := performanceAt(speed.Measure(sets...))
+	if healthy := speed.Healthy(sets...); healthy.All.Calls > 0 {
+		p.Healthy = new(performanceAt(healthy))
+		p.Healthy.Overlapped = false // they have taken turns
+	}
+	p.Failover = Latency(speed.Failovers("", sets...).Latency())
+	if len(sets) == 1 {
+		p.LockHold = Latency(speed.HistogramLatency(&sets[0].LockHold))
+	}
+	return p
+}
+
+func performanceAt(measured *speed.Speed) Performance {
 	p := Performance{Outcomes: measured.Outcomes, WallMicros: measured.Busy.Microseconds(), MostlyWaiting: measured.MostlyWaiting(),
 		Reads: measured.All.Read, Overlapped: measured.Overlapped, LatencyMicros: Latency(measured.All.Latency()), ByKind: map[string]KindStats{}}
 	p.ThroughputTPS, _ = measured.Throughput()
@@ -363,9 +383,6 @@ func performanceOf(sets ...record.Set) Performance {
 		p.Transactions += t.Calls
 		p.Committed += t.Committed
 		p.ByKind[kind] = KindStats{Transactions: t.Calls, Committed: t.Committed, Reads: t.Read, LatencyMicros: Latency(t.Latency())}
-	}
-	if len(sets) == 1 {
-		p.LockHold = Latency(speed.HistogramLatency(&sets[0].LockHold))
 	}
 	return p
 }

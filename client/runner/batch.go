@@ -74,6 +74,7 @@ func (s *setRun) batch(ctx context.Context, number int, commands []testset.Comma
 			startable <- int32(i)
 		}
 	}
+	clock := s.newBatchClock(ctx)
 	var left atomic.Int64
 	left.Store(int64(len(commands)))
 	var mu sync.Mutex // guards s.open
@@ -81,7 +82,7 @@ func (s *setRun) batch(ctx context.Context, number int, commands []testset.Comma
 	for range min(s.opt.Outstanding, len(commands)) {
 		wg.Go(func() {
 			for i := range startable {
-				if open := s.call(ctx, &calls[i]); open != nil {
+				if open := clock.call(ctx, &calls[i]); open != nil {
 					open.call, open.carried, open.was = base+int(i), -1, calls[i]
 					mu.Lock()
 					s.open = append(s.open, *open)
@@ -106,6 +107,7 @@ func (s *setRun) batch(ctx context.Context, number int, commands []testset.Comma
 	})
 	wg.Wait()
 	stopReporting()
+	clock.charge(calls, after)
 	s.caughtUp(calls)
 }
 

@@ -49,7 +49,7 @@ func (s *setRun) collect(ctx context.Context) {
 	s.res.Nodes = states
 	s.res.Views = s.mergeViews(views)
 	s.res.NoViews = !slices.ContainsFunc(views, func(list []*pb.NewView) bool { return list != nil })
-	s.res.LockHold = mergeHistograms(lockHolds)
+	s.res.LockHold = s.lockHolds.ofSet(s.nodes, lockHolds)
 	for i := range states {
 		if st := &states[i]; st.Err != "" && !s.killed[st.ID] {
 			s.problem(record.Problem{Kind: record.NoState, Reason: reasons[i], Nodes: []string{st.ID}}, "node %s: %s", st.ID, st.Err)
@@ -215,24 +215,6 @@ func counter(ballot string) uint64 {
 		return 0
 	}
 	return n
-}
-
-func mergeHistograms(list []*pb.Histogram) record.Histogram {
-	var h record.Histogram
-	counts := map[uint64]uint64{}
-	for _, p := range list {
-		h.Count += p.GetCount()
-		h.SumMicros += p.GetSumUs()
-		h.MaxMicros = max(h.MaxMicros, p.GetMaxUs())
-		for _, b := range p.GetBuckets() {
-			counts[b.GetUpperUs()] += b.GetCount()
-		}
-	}
-	h.Upper = slices.Sorted(maps.Keys(counts))
-	for _, upper := range h.Upper {
-		h.Counts = append(h.Counts, counts[upper])
-	}
-	return h
 }
 
 // storeBalances stores the balances for a next set that continues with them. For each cluster it

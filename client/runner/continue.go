@@ -5,6 +5,7 @@ import (
 	"maps"
 	"slices"
 
+	"paxbank/client/internal/judge/speed"
 	"paxbank/client/record"
 	"paxbank/client/testset"
 )
@@ -20,7 +21,7 @@ func (r *Runner) Continue(ctx context.Context, set *record.Set, commands []tests
 	res := *set
 	res.Set.Commands, res.Set.Prints = commands, nil
 	res.Calls, res.Carried, res.Events = slices.Clone(set.Calls), slices.Clone(set.Carried), slices.Clone(set.Events)
-	res.Reshards = slices.Clone(set.Reshards)
+	res.Reshards, res.Failovers = slices.Clone(set.Reshards), slices.Clone(set.Failovers)
 	res.Crashed, res.Problems, res.Violations = maps.Clone(set.Crashed), nil, nil
 	run := r.newSetRun(&res)
 	defer r.opt.Progress("")
@@ -28,6 +29,7 @@ func (r *Runner) Continue(ctx context.Context, set *record.Set, commands []tests
 	run.addUnimplemented()
 	run.resolveOpen(ctx)
 	run.awaitIdle(ctx, stallAtEnd)
+	run.recordHealth()
 	run.recordExits()
 	run.recordLive()
 
@@ -46,7 +48,7 @@ func (r *Runner) Continue(ctx context.Context, set *record.Set, commands []tests
 	// These would otherwise be attributed to the next set.
 	run.addSessionViolations()
 	run.addExceededLimits()
-	res.Busy, res.Ended = busyTime(res.Calls), r.now()
+	res.Busy, res.Ended = speed.Busy(res.Calls), r.now()
 	return res
 }
 

@@ -85,30 +85,3 @@ func TestTimeoutNamesPreviousCondition(t *testing.T) {
 		t.Errorf("got %q", text)
 	}
 }
-
-// Without Status.quiet a node is idle if many fast polls, or a few slow ones, found the same
-// log indexes.
-func TestIdleDetector(t *testing.T) {
-	var s idleDetector
-	for range idlePolls {
-		if s.idle() {
-			t.Fatalf("%d polls are enough", s.polls)
-		}
-		s.observe("1/1/1")
-	}
-	if s.observe("1/1/1"); !s.idle() {
-		t.Errorf("%d polls are not enough", s.polls)
-	}
-	if s.observe("2/1/1"); s.idle() {
-		t.Error("idle after a change")
-	}
-	s.since = time.Now().Add(-idleTime)
-	for range minIdlePolls - 1 {
-		if s.observe("2/1/1"); s.idle() {
-			t.Fatalf("%d polls are enough in %s", s.polls, idleTime)
-		}
-	}
-	if s.observe("2/1/1"); !s.idle() {
-		t.Errorf("%d polls in %s are not enough", s.polls, idleTime)
-	}
-}

@@ -33,6 +33,7 @@
 //	continue.go   running further commands after a set
 //	schedule.go   which commands of a batch wait for earlier ones
 //	batch.go      running the commands of a batch concurrently
+//	clock.go      failovers, and what they cost each command
 //	resolve.go    resolving unknown outcomes
 //	fault.go      F, R and LF
 //	moves.go      M and PrintReshard, and which cluster has an item now

@@ -7,13 +7,14 @@ import (
 	"strings"
 	"time"
 
+	"paxbank/client/internal/nodes/turns"
 	"paxbank/client/record"
 	"paxbank/client/testset"
 )
 
 // barrier executes the command at a position that is a barrier. All earlier commands have ended.
 func (s *setRun) barrier(ctx context.Context, at int) {
-	s.lastBarrier = time.Now()
+	s.lastBarrier, s.due = time.Now(), s.now()
 	switch c := s.res.Set.Commands[at]; c.Kind {
 	case testset.Reshard:
 		s.reshard(ctx, c, at)
@@ -55,7 +56,7 @@ func (s *setRun) faultCommand(ctx context.Context, c testset.Command) {
 	}
 	s.updateRoster(ctx, c.Line)
 	s.awaitStepDown(ctx)
-	if s.opt.Nudge || s.electsLazily {
+	if s.opt.Nudge || s.control.ElectsLazily {
 		s.awaitElections(ctx)
 	}
 	s.askDeposed()
@@ -110,7 +111,9 @@ func (s *setRun) fail(ctx context.Context, c testset.Command, ids []string) {
 			s.notExecuted(c, []string{id}, err)
 		}
 	}
+	s.survey(ctx, c.Line)
 	if s.opt.Fault == record.FaultKill {
+		defer turns.Work(ctx)()
 		// Restart the nodes immediately, but disconnected, so that their state on disk can
 		// be read.
 		for _, id := range ids {

@@ -8,9 +8,9 @@ import (
 	"strings"
 	"time"
 
+	"paxbank/client/internal/nodes/control"
 	"paxbank/client/internal/nodes/waiting"
 	"paxbank/client/record"
-	"paxbank/client/rpc"
 )
 
 // awaitLeaders waits until every cluster with a majority has a ready leader. It returns the
@@ -35,38 +35,24 @@ func (s *setRun) awaitLeaders(ctx context.Context, timeout time.Duration) (other
 // findLeaders waits until the clusters have a ready leader and returns the leaders by
 // cluster, "" where there is none. purpose ends the message if it times out.
 func (s *setRun) findLeaders(ctx context.Context, clusters []int, timeout time.Duration, purpose string) map[int]string {
-	leaders := map[int]string{}
-	var missing []int
-	nudges, began := newNudges(), time.Now()
-	found := func(ctx context.Context) (bool, string) {
-		missing = missing[:0]
-		for _, c := range clusters {
-			if id := s.leaderOf(ctx, c); id != "" || !rpc.CutShort(ctx) { // the timeout deposes nobody
-				leaders[c] = id
-			}
-			if leaders[c] == "" {
-				missing = append(missing, c)
-			}
-		}
-		if len(missing) == 0 {
-			return true, ""
-		}
-		s.noticeMissingLeader(began, s.clusterIDs(missing...))
-		s.nudge(ctx, nudges, missing)
-		return false, "a leader in " + strings.Join(s.clusterIDs(missing...), ", ") + purpose
+	nudges, began := control.NudgesAfter(control.FirstNudge), time.Now()
+	elected := s.control.AwaitLeaders(ctx, control.Election{
+		Clusters: clusters,
+		Timeout:  timeout,
+		Purpose:  purpose,
+		Able:     s.able,
+		Await:    s.await,
+		StandIn:  s.appointStandIns,
+		Nudge: func(ctx context.Context, missing []int) {
+			s.noticeMissingLeader(began, s.clusterIDs(missing...))
+			s.nudge(ctx, nudges, missing)
+		},
+	})
+	if elected.Timeout != "" {
+		s.doubt(elected.Missing...)
+		s.problem(record.Problem{Kind: record.NoLeader, Clusters: s.clusterIDs(elected.Missing...)}, "%s", elected.Timeout)
 	}
-	if s.electsLazily {
-		timeout = lazyElectionTimeout
-	}
-	timedOut := s.await(ctx, timeout, found)
-	if timedOut != "" && s.appointStandIns(ctx, missing) && s.await(ctx, statusTimeout, found) == "" {
-		s.electsLazily, timedOut = true, ""
-	}
-	if timedOut != "" {
-		s.doubt(missing...)
-		s.problem(record.Problem{Kind: record.NoLeader, Clusters: s.clusterIDs(missing...)}, "%s", timedOut)
-	}
-	return leaders
+	return elected.Leaders
 }
 
 // awaitElections waits until all clusters with a majority have a leader again after a fault
@@ -109,14 +95,13 @@ func (s *setRun) contact(cluster int) string {
 // leaderOf returns the node of a cluster that reports to be its leader and ready, and reaches
 // a majority, or "" if there is none.
 func (r *Runner) leaderOf(ctx context.Context, cluster int) string {
+	return r.control.Leader(ctx, r.able(cluster))
+}
+
+// able returns the live nodes of a cluster that reach a majority.
+func (r *Runner) able(cluster int) []string {
 	hubs, _ := r.hubs(cluster)
-	for _, st := range r.statuses(ctx, hubs) {
-		if st.GetReady() {
-			r.led.Store(true)
-			return st.GetNodeId()
-		}
-	}
-	return ""
+	return hubs
 }
 
 // awaitStepDown waits until the live nodes of clusters without a majority have noticed that

@@ -2,7 +2,6 @@ package runner
 
 import (
 	"context"
-	"errors"
 	"slices"
 	"time"
 
@@ -12,9 +11,6 @@ import (
 	"paxbank/internal/topology"
 	"paxbank/internal/trace"
 )
-
-// errFingerprints: nodes report different fingerprints of the topology.
-var errFingerprints = errors.New("different fingerprints of the topology")
 
 // chooseLinks decides whether the nodes use their links in a set. Long sets measure the nodes,
 // which links would slow down.

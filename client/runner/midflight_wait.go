@@ -9,6 +9,7 @@ import (
 	"sync"
 	"time"
 
+	"paxbank/client/internal/nodes/control"
 	"paxbank/client/internal/nodes/progress"
 	"paxbank/client/internal/nodes/waiting"
 
@@ -172,8 +173,7 @@ func (f *flight) awaitSuccessor(ctx context.Context, ids []string, limit time.Du
 	}
 	f.unelected = slices.DeleteFunc(f.unelected, func(c int) bool { return slices.Contains(electing, c) })
 	var found []string
-	nudges := newNudges()
-	nudges.next = time.Now().Add(nudgeTimeout) // most banks elect by themselves
+	nudges := control.NudgesAfter(nudgeTimeout) // most banks elect by themselves
 	clusters := slices.Clone(electing)
 	stopNudging := f.keepNudging(ctx, nudges, clusters)
 	w := waiting.Until(ctx, exactly(limit), func(ctx context.Context) (bool, string) {

@@ -6,41 +6,24 @@ import (
 	"sync"
 	"time"
 
+	"paxbank/client/internal/nodes/control"
 	"paxbank/client/internal/nodes/waiting"
 
 	"paxbank/client/outcome"
 )
 
-// The times of nudges during one wait. The pause grows, so that a node that counts as idle
-// when its log stands still has time for it.
 const (
-	firstNudge   = 300 * time.Millisecond
-	nudgePause   = 700 * time.Millisecond
-	nudgeTimeout = time.Second
+	nudgeTimeout = control.NudgeTimeout
 	// maxNudges: a node that came back and has applied nothing during so many nudges is waiting
 	// for something else.
 	maxNudges = 2
 )
 
-// nudges has the time of the next nudge of a wait.
-type nudges struct {
-	next  time.Time
-	pause time.Duration
-}
-
-func newNudges() *nudges { return &nudges{next: time.Now().Add(firstNudge), pause: nudgePause} }
-
 // nudge reads an item of each cluster, if Options.Nudge is set and it is time for it, and
 // reports whether it did. These reads are no commands of the set, and their answers do not
 // matter.
-func (s *setRun) nudge(ctx context.Context, n *nudges, clusters []int) bool {
-	if !s.opt.Nudge || time.Now().Before(n.next) {
-		return false
-	}
-	s.readIn(ctx, clusters)
-	n.next = time.Now().Add(n.pause)
-	n.pause *= 2
-	return true
+func (s *setRun) nudge(ctx context.Context, n *control.Nudges, clusters []int) bool {
+	return s.opt.Nudge && n.IfDue(func() { s.readIn(ctx, clusters) })
 }
 
 // readIn reads an item of each cluster, and reports whether any has returned a balance.
@@ -58,9 +41,9 @@ func (s *setRun) readIn(ctx context.Context, clusters []int) bool {
 
 // keepNudging nudges clusters until stop is called. A nudge can take as long as an election, and the next step of a
 // mid-flight set must not wait for it: a deposed leader would have resigned by then.
-func (s *setRun) keepNudging(ctx context.Context, n *nudges, clusters []int) (stop func()) {
+func (s *setRun) keepNudging(ctx context.Context, n *control.Nudges, clusters []int) (stop func()) {
 	return inBackground(ctx, func(ctx context.Context) {
-		for s.opt.Nudge && waiting.Pause(ctx, time.Until(n.next)) {
+		for s.opt.Nudge && waiting.Pause(ctx, time.Until(n.Next)) {
 			s.nudge(ctx, n, clusters)
 		}
 	})

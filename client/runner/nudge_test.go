@@ -10,6 +10,7 @@ import (
 	"google.golang.org/grpc/codes"
 	"google.golang.org/grpc/status"
 
+	"paxbank/client/internal/nodes/control"
 	"paxbank/client/outcome"
 	"paxbank/client/record"
 	"paxbank/client/testset"
@@ -44,11 +45,11 @@ func TestNudgesGoOnBesideAWait(t *testing.T) {
 	res := run(t, r, testset.Set{Commands: []testset.Command{transfer(1, 1, 2, 1)}})
 	r.opt.Nodes.CloseStreams()
 	mute.Store(true)
-	due := &nudges{}
+	due := &control.Nudges{}
 	stop := r.newSetRun(&res).keepNudging(t.Context(), due, []int{0})
 	<-asked
 	stop()
-	if due.next.IsZero() {
+	if due.Next.IsZero() {
 		t.Error("the nudge is still under way")
 	}
 }

@@ -111,7 +111,7 @@ func (s *setRun) subject(all string, ids []string) string {
 
 // noticeMissingLeader mentions once that no cluster has a leader yet.
 func (s *setRun) noticeMissingLeader(since time.Time, clusters []string) {
-	if s.led.Load() || s.noticed || time.Since(since) < leaderNotice {
+	if s.control.Led.Load() || s.noticed || time.Since(since) < leaderNotice {
 		return
 	}
 	s.noticed = true
@@ -122,7 +122,7 @@ func (s *setRun) noticeMissingLeader(since time.Time, clusters []string) {
 // leader. Some banks elect one only when a request arrives, and some work but never report
 // ready, so a read is tried in every cluster.
 func (s *setRun) checkLeaders(ctx context.Context) {
-	if s.led.Load() || s.opt.KeepGoing || ctx.Err() != nil {
+	if s.control.Led.Load() || s.opt.KeepGoing || ctx.Err() != nil {
 		return
 	}
 	s.recordExits()

@@ -173,10 +173,12 @@ func (s *setRun) presentLeaders(ctx context.Context) []string {
 // askDeposed lets clients ask first the leaders that have just been cut off from their
 // majorities. Such a leader cannot know what is committed without it, so it must not answer.
 func (s *setRun) askDeposed() {
+	s.misled = nil
 	for c, id := range s.deposed {
 		if hubs, _ := s.hubs(c); id != "" && len(hubs) > 0 && !slices.Contains(hubs, id) {
 			s.session.SetLeader(c, id)
 			s.session.AskFirst(c, id)
+			s.misled = append(s.misled, c)
 			s.note(0, "clients ask %s first, which led %s", id, s.topology.Clusters[c].ID)
 		}
 	}

@@ -55,6 +55,7 @@ func (s *setRun) restart(ctx context.Context, ids ...string) error {
 
 func (s *setRun) reconnect(ctx context.Context, id, address string) error {
 	before := s.address(id)
+	s.lockHolds.forget(id)
 	delete(s.ended, id)
 	delete(s.killed, id)
 	if err := s.opt.Nodes.Renew(id, address); err != nil {

@@ -14,6 +14,9 @@ import (
 	"golang.org/x/sync/semaphore"
 	"google.golang.org/grpc/codes"
 
+	"paxbank/client/internal/judge/speed"
+	"paxbank/client/internal/nodes/control"
+	"paxbank/client/internal/nodes/turns"
 	"paxbank/client/links"
 	"paxbank/client/outcome"
 	"paxbank/client/partition"
@@ -23,14 +26,14 @@ import (
 	"paxbank/client/testset"
 	"paxbank/internal/topology"
 	"paxbank/internal/trace"
+	pb "paxbank/proto/paxbank/v1"
 )
 
 // Timeouts and intervals.
 const (
 	// statusTimeout bounds a call that does little work.
 	statusTimeout = 3 * time.Second
-	// resetTimeout bounds Configure and Reset, which replace the data on disk.
-	resetTimeout = 30 * time.Second
+	resetTimeout  = control.ResetTimeout
 	// startTimeout: after a reset, every cluster with a majority elects a leader.
 	startTimeout = 10 * time.Second
 	// slowStartTimeout follows it in a mid-flight set, whose faults are aimed at leaders.
@@ -86,6 +89,8 @@ type Options struct {
 	Links *links.Links
 	// Cuts: the run cuts or delays links. Otherwise they are removed if the nodes cannot cope with them.
 	Cuts bool
+	// Limits are sent with Configure. They may be nil.
+	Limits *pb.Limits
 	// Latency is the longest time for which the links delay a message.
 	Latency  time.Duration
 	Order    string        // "" means OrderConflict
@@ -141,9 +146,11 @@ func (e *NodesError) Unwrap() error { return e.err }
 
 // Runner runs sets on a bank, one after the other.
 type Runner struct {
-	opt      Options
-	topology *topology.Topology
-	session  *session.Session
+	opt       Options
+	topology  *topology.Topology
+	session   *session.Session
+	control   *control.Bank
+	lockHolds lockHolds
 	// cluster is the position of each node's cluster in the topology.
 	cluster map[string]int
 	nodes   []string // ids in topology order
@@ -179,11 +186,9 @@ type Runner struct {
 	// commands that are running.
 	history []record.Transferred
 	// wantsRoster: a node has asked to be told who is live.
-	wantsRoster atomic.Bool
+	wantsRoster *atomic.Bool
 	// electsAny: further resets have not made the first live nodes lead, so they are not tried again.
 	electsAny bool
-	// electsLazily: a cluster has needed a stand-in for its leader.
-	electsLazily bool
 	// keepsLeading: a wait for nodes to notice that their majority is gone has timed out.
 	keepsLeading bool
 	// disputed are the items on which live replicas have disagreed at the end of a set.
@@ -193,8 +198,7 @@ type Runner struct {
 	killed, frozen map[string]bool
 	// ended are the processes whose end was reported.
 	ended   map[string]bool
-	led     atomic.Bool // any cluster has had a leader
-	noticed bool        // that there is none yet
+	noticed bool // that no cluster has had a leader yet
 	// silenceLimit: if the bank answers no command of a set for this time, the others are not
 	// sent, since each would wait for its deadline.
 	silenceLimit time.Duration
@@ -259,6 +263,8 @@ func New(opt Options) (*Runner, error) {
 	r := &Runner{opt: opt, topology: t, session: s, cluster: map[string]int{}, live: map[string]bool{}, cutOff: map[string]bool{}, ended: map[string]bool{}, back: map[string]comeback{}, untraced: map[string]bool{},
 		killed: map[string]bool{}, frozen: map[string]bool{},
 		silenceLimit: max(silenceLimit, 6*opt.Deadline)}
+	r.control = &control.Bank{Topology: t, Node: opt.Nodes.Control, Told: r.told, Limits: opt.Limits, StatusTimeout: statusTimeout}
+	r.wantsRoster = &r.control.WantsRoster
 	for c, cl := range t.Clusters {
 		for _, n := range cl.Nodes {
 			r.cluster[n.ID] = c
@@ -298,6 +304,8 @@ func (r *Runner) runSet(ctx context.Context, set testset.Set) (record.Set, error
 	if ctx.Err() != nil {
 		run.problem(record.Problem{Kind: record.Stopped}, "interrupted")
 	}
+	run.recordHealth()
+	defer turns.Work(ctx)()
 	run.seen()
 	run.recordExits()
 	res.IdleReported = r.idleReported
@@ -312,7 +320,7 @@ func (r *Runner) runSet(ctx context.Context, set testset.Set) (record.Set, error
 	}
 	run.addSessionViolations()
 	run.addExceededLimits()
-	res.Busy = busyTime(res.OwnCalls())
+	res.Busy = speed.Busy(res.OwnCalls())
 	res.Ended = r.now()
 	run.packTrace(collectCtx)
 	r.remember(set.Commands)
@@ -404,6 +412,10 @@ type setRun struct {
 	hopeless atomic.Bool
 	// lastCommit is when a transfer was last committed, on the clock of the run.
 	lastCommit atomic.Int64
+	// due is when the next batch could have begun, if paxbank waited for nothing.
+	due time.Duration
+	// misled are the clusters whose clients ask a deposed leader first, until the next fault command.
+	misled []int
 	// deposed are the leaders, by cluster, before the cuts of the present fault command.
 	deposed []string
 	// silentSince is the start of the first command since the last answer that was not
@@ -415,6 +427,7 @@ func (r *Runner) newSetRun(res *record.Set) *setRun {
 	return &setRun{
 		Runner: r, res: res, unresponsive: map[string]bool{}, leading: map[string]bool{}, leaderless: map[int]bool{},
 		unled:    make([]atomic.Bool, len(r.cluster)), // there are no more clusters than nodes
+		due:      r.now(),
 		watching: semaphore.NewWeighted(1),
 		uses:     func() map[int64]int { return nil },
 	}
@@ -526,24 +539,4 @@ func (s *setRun) recordExits() {
 			s.note(0, "the process of node %s exited unexpectedly (%s)", id, ended[id])
 		}
 	}
-}
-
-// busyTime returns the total time with at least one call in flight.
-func busyTime(calls []record.Call) time.Duration {
-	type span struct{ start, end time.Duration }
-	spans := make([]span, 0, len(calls))
-	for i := range calls {
-		if calls[i].Attempts > 0 {
-			spans = append(spans, span{calls[i].Start, calls[i].End})
-		}
-	}
-	slices.SortFunc(spans, func(a, b span) int { return int(a.start - b.start) })
-	var total, until time.Duration
-	for _, sp := range spans {
-		if sp.end > until {
-			total += sp.end - max(sp.start, until)
-			until = sp.end
-		}
-	}
-	return total
 }

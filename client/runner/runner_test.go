@@ -12,6 +12,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 	"go.uber.org/goleak"
 
+	"paxbank/client/internal/judge/speed"
 	"paxbank/client/outcome"
 	"paxbank/client/record"
 	"paxbank/client/session"
@@ -430,7 +431,7 @@ func TestBusy(t *testing.T) {
 		return record.Call{Start: start, End: end, Reply: outcome.Reply{Attempts: 1}}
 	}
 	calls := []record.Call{call(10, 20), call(0, 5), call(12, 15), call(18, 30), {Start: 40, End: 90}}
-	if got := busyTime(calls); got != 25 {
+	if got := speed.Busy(calls); got != 25 {
 		t.Errorf("busy %d, want 25", got)
 	}
 }

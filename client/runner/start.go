@@ -9,8 +9,8 @@ import (
 	"strings"
 	"time"
 
+	"paxbank/client/internal/nodes/control"
 	"paxbank/client/record"
-	pb "paxbank/proto/paxbank/v1"
 )
 
 // start establishes the initial state of the set: a new bank, or the state of the previous set; the set's live nodes
@@ -31,6 +31,7 @@ func (s *setRun) start(ctx context.Context) error {
 
 func (s *setRun) startKept(ctx context.Context) error {
 	s.note(s.res.Set.Line, "the state of the previous set is kept")
+	s.lockHolds.beginSet()
 	s.res.StartBalances, s.res.StartOwners, s.res.Disputed = s.balances, s.elsewhere(), s.disputed
 	s.watch()
 	for i := range s.open {
@@ -106,7 +107,7 @@ func (s *setRun) electAnew(ctx context.Context) (others []string, err error) {
 // resetLinked resets the nodes, and removes their links if they cannot use them and the run cuts none.
 func (s *setRun) resetLinked(ctx context.Context) error {
 	err := s.reset(ctx)
-	switch differ := errors.Is(err, errFingerprints); {
+	switch differ := errors.Is(err, control.ErrFingerprints); {
 	case differ && s.opt.Cuts:
 		return fmt.Errorf("links between nodes can be cut or delayed only if the fingerprint does not depend on addresses, since each node gets others: %w", err)
 	case differ && s.firstLinked():
@@ -153,6 +154,7 @@ func (s *setRun) setLive(ctx context.Context) error {
 	for _, id := range change {
 		s.setServing(id, want(id))
 	}
+	s.survey(ctx, s.res.Set.Line)
 	s.opt.Nodes.CloseStreams()
 	for c, cl := range s.topology.Clusters {
 		firstLive := cmp.Or(s.liveIn(c)...)
@@ -176,30 +178,5 @@ func (r *Runner) setNodeLive(ctx context.Context, id string, live bool) error {
 	if live && r.opt.Links != nil {
 		r.opt.Links.Recover(id)
 	}
-	reply, err := r.opt.Nodes.Control(id).SetLive(ctx, &pb.SetLiveRequest{Live: live})
-	if err != nil {
-		return fmt.Errorf("node %s: SetLive(%t): %w", id, live, err)
-	}
-	if reply.GetWantsRoster() {
-		r.wantsRoster.Store(true)
-	}
-	return nil
-}
-
-// everyStatus returns the status of every node, or the error of the first node that does
-// not answer.
-func (s *setRun) everyStatus(ctx context.Context) ([]*pb.StatusReply, error) {
-	replies := make([]*pb.StatusReply, len(s.nodes))
-	err := s.each(ctx, s.nodes, statusTimeout, func(ctx context.Context, i int, id string) error {
-		st, err := s.opt.Nodes.Control(id).Status(ctx, &pb.StatusRequest{}, waitForReady)
-		if err != nil {
-			return fmt.Errorf("node %s at %s gives no status: %w", id, s.address(id), err)
-		}
-		if st.GetNodeId() != "" && st.GetNodeId() != id {
-			return fmt.Errorf("the node at %s reports the id %s, want %s", s.address(id), st.GetNodeId(), id)
-		}
-		replies[i] = st
-		return nil
-	})
-	return replies, err
+	return r.control.SetLive(ctx, id, live)
 }

@@ -5,6 +5,7 @@ import (
 	"math"
 	"slices"
 
+	"paxbank/client/internal/judge/speed"
 	"paxbank/client/record"
 	pb "paxbank/proto/paxbank/v1"
 )
@@ -26,7 +27,7 @@ func (s *setRun) printTables(ctx context.Context, at int) {
 	s.awaitIdle(ctx, stallBetween)
 	s.res.Problems = s.res.Problems[:known] // asking for a table excuses nothing
 	now := *s.res
-	now.Nodes, now.LiveAtEnd, now.Busy, now.Ended = make([]record.Node, len(s.nodes)), nil, busyTime(now.Calls), s.now()
+	now.Nodes, now.LiveAtEnd, now.Busy, now.Ended = make([]record.Node, len(s.nodes)), nil, speed.Busy(now.Calls), s.now()
 	named, views := s.namedItems(), make([][]*pb.NewView, len(s.nodes))
 	_ = s.each(ctx, s.nodes, collectTimeout, func(ctx context.Context, i int, id string) error {
 		now.Nodes[i] = record.Node{ID: id, Cluster: s.topology.Clusters[s.cluster[id]].ID, Live: s.live[id]}

@@ -10,6 +10,7 @@ import (
 	"strings"
 	"time"
 
+	"paxbank/client/internal/nodes/control"
 	"paxbank/client/internal/nodes/progress"
 	"paxbank/client/internal/nodes/waiting"
 
@@ -26,34 +27,6 @@ import (
 // waitForReady makes a call wait for the connection to be established. By default it would
 // fail with the error of the last attempt.
 var waitForReady = grpc.WaitForReady(true)
-
-// A node that does not implement Status.quiet counts as idle if its log indexes have not
-// changed for idlePolls polls. On a busy machine polls are slow and the wait could time
-// out, so minIdlePolls polls are sufficient if they took idleTime.
-const (
-	idlePolls    = 20
-	minIdlePolls = 5
-	idleTime     = time.Second
-)
-
-// idleDetector records for how long the log indexes of a node have not changed.
-type idleDetector struct {
-	at    string
-	polls int
-	since time.Time
-}
-
-// observe adds the result of a poll.
-func (s *idleDetector) observe(at string) {
-	if s.polls++; at != s.at {
-		*s = idleDetector{at: at, since: time.Now()}
-	}
-}
-
-// idle reports whether the node counts as idle.
-func (s *idleDetector) idle() bool {
-	return s.polls >= idlePolls || s.polls >= minIdlePolls && time.Since(s.since) >= idleTime
-}
 
 // each calls do for all ids concurrently and returns the first error in their order.
 func (r *Runner) each(ctx context.Context, ids []string, timeout time.Duration, do func(ctx context.Context, i int, id string) error) error {
@@ -101,19 +74,11 @@ func failedWith(err error, code codes.Code) bool {
 // statuses requests the status of several nodes concurrently. It is nil for a node that
 // does not answer.
 func (r *Runner) statuses(ctx context.Context, ids []string) []*pb.StatusReply {
-	replies := make([]*pb.StatusReply, len(ids))
-	_ = r.each(ctx, ids, statusTimeout, func(ctx context.Context, i int, id string) error {
-		replies[i], _ = waiting.Status(ctx, r.opt.Nodes.Control(id), id, r.cluster[id]) // nil with an error
-		if replies[i] != nil {
-			replies[i].NodeId = id // a node need not report it
-		}
-		return nil
-	})
-	return replies
+	return r.control.Statuses(ctx, ids)
 }
 
 // statusOf begins the condition that await reports if a node does not answer.
-const statusOf = "the status of node "
+const statusOf = control.StatusOf
 
 // limits returns those of a wait that goes on while the bank gets nearer. After one has used up its total time, the set
 // is unknown, and no other is extended.
@@ -164,19 +129,16 @@ func (s *setRun) awaitRest(ctx context.Context, stallLimit time.Duration) {
 		return
 	}
 	s.recordExits()
-	w := &idleWait{setRun: s, atEnd: stallLimit != stallBetween, detectors: map[string]*idleDetector{}, applied: map[string]uint64{}}
+	w := &idleWait{setRun: s, atEnd: stallLimit != stallBetween, rest: control.Rest{QuietOffered: s.idleReported}, applied: map[string]uint64{}}
 	w.blocked = s.blockedTransfers()
-	for _, id := range s.nodes {
-		w.detectors[id] = &idleDetector{}
-	}
-	nudges := newNudges()
+	nudges := control.NudgesAfter(control.FirstNudge)
 	nudged := 0
 	var late []int // clusters
 	stuck := ""    // why the wait was given up early
 	var reason outcome.Reason
 	roundTrip := 2 * s.opt.Latency
 	timedOut := s.await(ctx, s.waitLimit(idleTimeout)+roundTrip, func(ctx context.Context) (bool, string) {
-		late = late[:0]
+		late, w.needy = nil, nil
 		missing := ""
 		w.progress.Reset()
 		w.unfinished, w.electing, w.owing = "", false, false
@@ -189,7 +151,7 @@ func (s *setRun) awaitRest(ctx context.Context, stallLimit time.Duration) {
 				missing = cmp.Or(missing, text)
 			}
 		}
-		w.standstill.observe(w.progress.String())
+		w.standstill.Observe(w.progress.String())
 		if left := cmp.Or(missing, w.unfinished); left != "" && w.stillStuck() {
 			stuck = fmt.Sprintf("gave up after another %s without progress, waiting for %s", stallRestless, left)
 			return true, ""
@@ -198,7 +160,7 @@ func (s *setRun) awaitRest(ctx context.Context, stallLimit time.Duration) {
 			if w.noAnswer == "" && !rpc.CutShort(ctx) {
 				reason = ""
 			}
-			if s.nudge(ctx, nudges, late) {
+			if s.nudge(ctx, nudges, w.needy) {
 				if nudged++; nudged == maxNudges {
 					w.waive()
 				}
@@ -210,9 +172,9 @@ func (s *setRun) awaitRest(ctx context.Context, stallLimit time.Duration) {
 				s.finishedCalls = len(s.res.Calls)
 			}
 			// All nodes can look idle while a message that gives one of them work is still under way.
-			return time.Since(w.standstill.since) >= roundTrip, "the delayed messages to arrive"
+			return time.Since(w.standstill.Since) >= roundTrip, "the delayed messages to arrive"
 		}
-		if !w.owing && time.Since(w.standstill.since) >= stallLimit+roundTrip {
+		if !w.owing && time.Since(w.standstill.Since) >= stallLimit+roundTrip {
 			return true, ""
 		}
 		reason = outcome.OpenTransactions
@@ -238,15 +200,17 @@ func (s *setRun) awaitRest(ctx context.Context, stallLimit time.Duration) {
 // idleWait is the state of awaitRest.
 type idleWait struct {
 	*setRun
-	atEnd     bool
-	detectors map[string]*idleDetector
-	applied   map[string]uint64 // by node, as last reported
-	noAnswer  string            // a node that did not answer a poll
-	progress  strings.Builder   // changes as long as transactions make progress
+	atEnd bool
+	rest  control.Rest
+	// needy are the clusters that a read may help: they lack a leader, or a replica lacks entries.
+	needy    []int
+	applied  map[string]uint64 // by node, as last reported
+	noAnswer string            // a node that did not answer a poll
+	progress strings.Builder   // changes as long as transactions make progress
 	// unfinished describes a node with unfinished transactions.
 	unfinished string
 	// standstill is for how long progress has not changed, and electing whether a poll found no leader.
-	standstill idleDetector
+	standstill control.Standstill
 	electing   bool
 	// blocked is blockedTransfers. owing: a node has more unfinished transactions than that.
 	blocked []uint64
@@ -258,7 +222,7 @@ type idleWait struct {
 func (w *idleWait) stillStuck() bool {
 	waited := (w.restless && !w.atEnd || w.lost()) && !w.electing
 	watched := w.halted.Load() && (w.electing || w.unfinished == "") // the last request may still release its lock
-	return (waited || watched) && w.noAnswer == "" && w.standstill.idle() && time.Since(w.standstill.since) >= stallRestless
+	return (waited || watched) && w.noAnswer == "" && w.standstill.Idle() && time.Since(w.standstill.Since) >= stallRestless
 }
 
 // waive stops waiting for the nodes that came back and have not caught up.
@@ -276,53 +240,37 @@ func (w *idleWait) waive() {
 func (w *idleWait) poll(ctx context.Context, c int) string {
 	hubs, followers := w.hubs(c)
 	ids := slices.DeleteFunc(w.responding(c), func(id string) bool { return !slices.Contains(hubs, id) && !slices.Contains(followers, id) })
-	replies := w.statuses(ctx, ids)
-	ready := slices.ContainsFunc(replies, (*pb.StatusReply).GetReady)
-	for i, st := range replies {
-		if st == nil {
-			w.recordExits()
-			if !rpc.CutShort(ctx) {
-				w.noAnswer = ids[i]
-			}
-			return statusOf + ids[i]
+	replies, silent := w.control.Look(ctx, &w.rest, ids)
+	if silent != "" {
+		w.recordExits()
+		if !rpc.CutShort(ctx) {
+			w.noAnswer = silent
 		}
-		w.idleReported = w.idleReported || st.GetQuiet()
-		at := fmt.Sprintf("%d/%d/%d", st.GetLastIndex(), st.GetCommitIndex(), st.GetAppliedIndex())
-		w.detectors[ids[i]].observe(at)
-		w.applied[ids[i]] = st.GetAppliedIndex()
-		fmt.Fprint(&w.progress, at, " ", st.GetLocks(), " ", st.GetUndoRecords(), " ", st.GetPrepared(), " ", st.GetDecided(), ";")
+		return statusOf + silent
+	}
+	w.idleReported = w.rest.QuietOffered
+	for _, st := range replies {
+		w.applied[st.GetNodeId()] = st.GetAppliedIndex()
+		fmt.Fprintln(&w.progress, control.Indexes(st), control.Unfinished(st))
 		w.owing = w.owing || unfinished(st) > w.blocked[c]
-		if w.unfinished == "" && unfinished(st) > 0 {
-			w.unfinished = fmt.Sprintf("node %s to finish two-phase commit (%d locks, %d undo records, %d prepared, %d decided)",
-				ids[i], st.GetLocks(), st.GetUndoRecords(), st.GetPrepared(), st.GetDecided())
-		}
+		w.unfinished = cmp.Or(w.unfinished, control.Unfinished(st))
 	}
 	if slices.Contains(ids, w.noAnswer) {
 		w.noAnswer = "" // the node answers again
 	}
 	cluster := w.topology.Clusters[c].ID
-	if !ready {
-		w.electing = true
+	if !slices.ContainsFunc(replies, (*pb.StatusReply).GetReady) {
+		w.electing, w.needy = true, append(w.needy, c)
 		return "a leader in " + cluster
 	}
-	var first *pb.StatusReply // the node that the others are compared with
-	for i, st := range replies {
-		if !slices.Contains(followers, ids[i]) && !st.GetReady() {
-			continue // the leader may be unable to reach it
-		}
-		if b := w.back[ids[i]]; b.waived && b.applied == st.GetAppliedIndex() {
-			continue
-		}
-		first = cmp.Or(first, st)
-		if missing := waiting.Behind(cluster, st, first); missing != "" {
-			return missing
-		}
-		if !st.GetQuiet() && (w.idleReported || !w.detectors[ids[i]].idle()) {
-			return fmt.Sprintf("node %s to become idle (last %d, committed %d, applied %d, %d requests)", ids[i],
-				st.GetLastIndex(), st.GetCommitIndex(), st.GetAppliedIndex(), st.GetRequests())
-		}
+	missing, behind := w.rest.Missing(cluster, slices.DeleteFunc(replies, func(st *pb.StatusReply) bool {
+		mayBeOutOfReach := !slices.Contains(followers, st.GetNodeId()) && !st.GetReady()
+		return mayBeOutOfReach || w.back[st.GetNodeId()] == comeback{applied: st.GetAppliedIndex(), waived: true}
+	}))
+	if behind {
+		w.needy = append(w.needy, c)
 	}
-	return ""
+	return missing
 }
 
 // awaitRecovered waits until a recovered node has applied all committed entries of its
@@ -334,7 +282,7 @@ func (s *setRun) awaitRecovered(ctx context.Context, id string) {
 	}
 	hubs, _ := s.hubs(c)
 	began := time.Now()
-	nudges := newNudges()
+	nudges := control.NudgesAfter(control.FirstNudge)
 	var applied uint64 // by the node
 	still := 0         // nudges since then
 	timedOut := s.await(ctx, s.waitLimit(recoverTimeout), func(ctx context.Context) (bool, string) {

@@ -35,6 +35,7 @@ type runCommand struct {
 	Console string   `group:"Nodes:" placeholder:"FILE" help:"Operate the project's own client program as FILE describes, and check the balances that it prints (docs/reference/consoles.md). The nodes need no gRPC services of paxbank."`
 	Step    bool     `help:"Ask before each set, and accept commands after it."`
 	Print   []string `enum:"all,log,status,locks,timeline" placeholder:"all,log,status,locks,timeline" help:"Print more tables for every set: all of them, or the ones named. summary.txt always has all."`
+	Quiet   bool     `help:"Print only the verdicts and their causes. The report has the tables."`
 	JSON    bool     `name:"json" help:"Print only the summary, as JSON."`
 	Trace   int      `default:"1000" placeholder:"N" help:"Record the messages of sets with up to N commands, for the diagrams (default: 1000). With 0 nothing is recorded, and nodes call each other directly unless the test set cuts or holds links."`
 
@@ -95,6 +96,7 @@ func (c *runCommand) runPlan(ctx context.Context, d *cli, p *plan.Plan, impl har
 		x.out = io.Discard
 	}
 	x.screen = report.NewScreen(x.out, p, x.opts)
+	x.screen.Quiet, x.screen.Reference = c.Quiet, impl.Name == "" && !impl.Attach && impl.Console == nil
 	ended := false
 	defer func() {
 		if v := recover(); v != nil {
@@ -108,7 +110,11 @@ func (c *runCommand) runPlan(ctx context.Context, d *cli, p *plan.Plan, impl har
 	o := c.harnessFlags.options(impl, d)
 	o.Dir, o.TraceLimit, o.Direct = dir, c.Trace, c.Trace == 0
 	o.Progress = ticking(longProgress(d))
-	d.notes(p)
+	if c.Quiet {
+		d.noteEach(p.Warnings...)
+	} else {
+		d.notes(p)
+	}
 	if err := x.screen.Begin(filepath.Base(p.Path), impl.Title(), harness.SemanticsFor(&impl, o.Semantics, p.Semantics)); err != nil {
 		return check.ExitInternal, false, fmt.Errorf("printing: %w", err)
 	}

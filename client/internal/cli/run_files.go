@@ -39,6 +39,8 @@ func (r *runOfFiles) checkFlags() (err error) {
 		return usage("no test set given, for example: %s %s", invoked.Command(), examples["run"][0].here())
 	case r.Step && r.JSON:
 		return usage("--step and --json exclude each other: --json prints nothing but the summary")
+	case r.Quiet && (r.Step || len(r.Print) > 0):
+		return usage("--quiet prints no tables: leave --step and --print out")
 	case r.JSON && len(r.TestSets) > 1:
 		return usage("--json prints one summary: give one test set")
 	}
@@ -70,7 +72,16 @@ func (r *runOfFiles) readFiles() error {
 // chooseBank finds the nodes or the console to run, and builds them.
 func (r *runOfFiles) chooseBank() (err error) {
 	r.bank, err = r.nodesOrConsole(r.d, r.Console, r.plans)
-	return err
+	if err != nil {
+		return err
+	}
+	o := r.harnessFlags.options(r.bank, r.d)
+	for _, p := range r.plans {
+		if err := o.CheckDelay(p); err != nil {
+			return usage("%w", err)
+		}
+	}
+	return nil
 }
 
 // beginGitHubSummary begins the report of a step of GitHub Actions, if this is one.

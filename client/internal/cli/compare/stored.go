@@ -8,6 +8,7 @@ import (
 	"strconv"
 
 	"paxbank/client/diff"
+	"paxbank/client/escape"
 	"paxbank/client/internal/judge/speed"
 	"paxbank/client/record"
 	"paxbank/client/regrade"
@@ -32,6 +33,9 @@ func Stored(dirA, dirB string) (*Comparison, error) {
 	}
 	if !a.SameRows(b) {
 		x.Notes = append(x.Notes, "the expected files of the runs differ, so each verdict is by its own; a row that only one has shows no bug")
+	}
+	for _, difference := range a.Run.Setting().Differences(b.Run.Setting()) {
+		x.Notes = append(x.Notes, "the runs differ in their "+escape.Text(difference))
 	}
 	var numbers []int
 	for _, run := range []*record.Run{a.Run, b.Run} {

@@ -3,17 +3,16 @@ package expect
 import (
 	"cmp"
 	"fmt"
-	"math"
 	"slices"
 	"strconv"
 	"strings"
-	"time"
 
 	"paxbank/client/internal/judge/finding"
 	"paxbank/client/internal/judge/indexed"
 	"paxbank/client/internal/judge/lists"
 	"paxbank/client/internal/judge/onnodes"
 	"paxbank/client/internal/judge/speed"
+	"paxbank/client/internal/reading/condition"
 	"paxbank/client/oracle"
 	"paxbank/client/outcome"
 	"paxbank/client/record"
@@ -59,6 +58,8 @@ func (f *rowCheck) expectation(e *testset.Expectation) finding.Finding {
 			break
 		}
 		compareNumber(&c, e, tps, strconv.FormatFloat(tps, 'f', 0, 64), "throughput of the set (%s): %s committed transactions a second, want %s", "all kinds")
+	case condition.Failover:
+		f.expectFailover(e, &c)
 	default:
 		f.expectLatency(e, &c)
 	}
@@ -347,35 +348,6 @@ func (f *rowCheck) meanings(e *testset.Expectation, at int) []outcome.Outcome {
 		}
 	}
 	return []outcome.Outcome{outcome.Failed}
-}
-
-// expectLatency checks a latency statistic, in microseconds.
-func (f *rowCheck) expectLatency(e *testset.Expectation, c *finding.Finding) {
-	calls := speed.Measure(*f.Set).Of(e.Target)
-	l := calls.Latency()
-	if l.Count == 0 {
-		c.Unknown("the set has no such call, so there is no latency")
-		return
-	}
-	us, atLeast := calls.Statistic(e.Check)
-	kind := cmp.Or(e.Target, "all kinds")
-	shown := (time.Duration(us) * time.Microsecond).String()
-	if !atLeast {
-		compareNumber(c, e, us, shown, e.Check+" latency (%s): %s, want %s", kind)
-		return
-	}
-	// The true value lies between the time that was waited and never.
-	c.Seen = finding.Words(">%s", shown)
-	c.Message = finding.Say("%s latency (%s): more than %s, since %d of %d calls had no answer; want %s", e.Check, kind, shown, l.Unanswered, l.Count, e.Expected)
-	switch soonest, never := e.Holds(us), e.Holds(math.Inf(1)); {
-	case soonest && never:
-		c.Verdict, c.Message = finding.Pass, nil
-	case soonest || never:
-		c.Verdict = finding.Unknown
-		c.Add("; a longer --deadline would decide it")
-	default:
-		c.Verdict = finding.Fail
-	}
 }
 
 // callsOf returns the positions of the calls that an expectation of outcomes or values

@@ -51,16 +51,20 @@ type Tally struct {
 func newTally() *Tally { return &Tally{answers: make([][]int64, 1)} }
 
 func (t *Tally) add(c *record.Call) {
-	t.Calls++
 	switch c.Outcome {
 	case outcome.Committed:
 		t.Committed++
 	case outcome.Value:
 		t.Read++
 	}
-	us := waited(c).Microseconds()
+	t.addTime(waited(c), !unanswered(c))
+}
+
+func (t *Tally) addTime(took time.Duration, ended bool) {
+	t.Calls++
+	us := took.Microseconds()
 	t.longest = max(t.longest, us)
-	if unanswered(c) {
+	if !ended {
 		t.unanswered++
 		return
 	}
@@ -76,8 +80,8 @@ func (t *Tally) merge(other *Tally) {
 	t.answers = append(t.answers, other.answers...)
 }
 
-// waited returns the time until the outcome of a call was known, or until the client gave up.
-func waited(c *record.Call) time.Duration { return max(c.End, c.ResolvedAt) - c.Start }
+// waited returns the time from when a call was due until its outcome was known, or until the client gave up.
+func waited(c *record.Call) time.Duration { return c.Held + max(c.End, c.ResolvedAt) - c.Start }
 
 // unanswered reports whether the client gave up on a call. A read then counts as unavailable, although no node said so.
 func unanswered(c *record.Call) bool {
@@ -138,19 +142,33 @@ type Speed struct {
 	Busy, Waiting time.Duration
 	// Overlapped: a set ran beside other copies of the bank.
 	Overlapped bool
+	// Shared: those copies may have slowed a command down. Healthy commands take turns, so they do not count.
+	Shared bool
 }
 
 // Measure returns the speed of some sets together.
 func Measure(sets ...record.Set) *Speed {
+	s := measure(sets, func(*record.Set, *record.Call) bool { return true })
+	for i := range sets {
+		set := &sets[i]
+		s.Busy += set.Busy
+		s.Waiting += busy(set.OwnCalls(), func(c *record.Call) bool { return heldUp(set, c) })
+	}
+	return s
+}
+
+// measure tallies the calls that count.
+func measure(sets []record.Set, counts func(*record.Set, *record.Call) bool) *Speed {
 	s := &Speed{ByKind: map[string]*Tally{}, Outcomes: map[outcome.Outcome]int{}}
 	for i := range sets {
-		set := new(sets[i])
-		set.Calls = set.OwnCalls()
-		s.Busy += set.Busy
+		set, calls := &sets[i], sets[i].OwnCalls()
 		s.Overlapped = s.Overlapped || set.Overlapped
-		s.Waiting += waiting(set)
-		for k := range set.Calls {
-			c := &set.Calls[k]
+		for k := range calls {
+			c := &calls[k]
+			if !counts(set, c) {
+				continue
+			}
+			s.Shared = s.Shared || set.Overlapped && !healthy(set, c)
 			s.Outcomes[c.Outcome]++
 			kind := s.ByKind[c.Kind]
 			if kind == nil {
@@ -180,49 +198,6 @@ func (s *Speed) Throughput() (tps float64, ok bool) {
 
 // MostlyWaiting reports whether the figures say more about faults and timeouts than about the bank's speed.
 func (s *Speed) MostlyWaiting() bool { return s.Waiting > s.Busy/2 }
-
-const (
-	// leastWait is the latency from which a refusal or a resend has waited for something, such as an election.
-	leastWait = 100 * time.Millisecond
-	// outlier times the median latency shows a wait that the client cannot see, such as for the other cluster's election.
-	outlier = 10
-)
-
-func medianLatency(set *record.Set) time.Duration {
-	all := newTally()
-	for i := range set.Calls {
-		all.add(&set.Calls[i])
-	}
-	return time.Duration(all.Latency().P50) * time.Microsecond
-}
-
-// waiting returns for how long any call of a set was in flight that a timeout or a fault of the set held up.
-func waiting(set *record.Set) (sum time.Duration) {
-	faults := len(set.Live) < len(set.Nodes) || slices.ContainsFunc(set.Set.Commands, isFault)
-	var usual time.Duration
-	if faults {
-		usual = medianLatency(set)
-	}
-	var held []*record.Call
-	for i := range set.Calls {
-		c := &set.Calls[i]
-		timedOut := unanswered(c) || c.Resolved || set.Deadline > 0 && c.Latency() >= set.Deadline
-		refused := c.Outcome.WithoutEffect() && c.Outcome != outcome.InsufficientFunds
-		disturbed := refused || c.Attempts > 1 || set.Midflight != nil || c.Latency() > outlier*usual
-		if timedOut || faults && disturbed && c.Latency() >= leastWait {
-			held = append(held, c)
-		}
-	}
-	slices.SortFunc(held, func(a, b *record.Call) int { return cmp.Compare(a.Start, b.Start) })
-	var counted time.Duration // up to this time
-	for _, c := range held {
-		sum += max(0, c.End-max(c.Start, counted))
-		counted = max(counted, c.End)
-	}
-	return sum
-}
-
-func isFault(c testset.Command) bool { return c.Marker() && c.Kind != testset.Reshard }
 
 // Of returns the calls of one kind ("intra", "cross" or "read"), or of all kinds ("") but moves of items.
 func (s *Speed) Of(kind string) *Tally {

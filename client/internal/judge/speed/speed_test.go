@@ -6,30 +6,42 @@ import (
 
 	"paxbank/client/outcome"
 	"paxbank/client/record"
-	"paxbank/client/testset"
 )
 
 func timedCall(o outcome.Outcome, startMillis, endMillis int) record.Call {
 	return record.Call{Kind: "intra", Start: time.Duration(startMillis) * time.Millisecond, End: time.Duration(endMillis) * time.Millisecond, Reply: outcome.Reply{Outcome: o, Attempts: 1}}
 }
 
-func TestMostlyWaiting(t *testing.T) {
-	quick, aborted, slow := timedCall(outcome.Committed, 0, 2), timedCall(outcome.Aborted, 0, 900), timedCall(outcome.Committed, 0, 900)
-	fault := testset.Set{Commands: []testset.Command{{Kind: testset.Fail}}}
+func TestWaitingAndHealthyComeFromTheRecord(t *testing.T) {
+	hindered := func(c record.Call, heldMillis time.Duration) record.Call {
+		c.Hindered, c.Held = true, heldMillis*time.Millisecond
+		return c
+	}
+	quick, aborted, slow := timedCall(outcome.Committed, 900, 902), timedCall(outcome.Aborted, 0, 900), timedCall(outcome.Committed, 0, 900)
+	short := hindered(timedCall(outcome.Aborted, 0, 300), 0)
 	for name, c := range map[string]struct {
-		set  record.Set
-		want bool
+		calls   []record.Call
+		waiting bool
+		healthy int
 	}{
-		"a refusal after a fault":   {record.Set{Set: fault, Calls: []record.Call{aborted}}, true},
-		"a refusal without a fault": {record.Set{Calls: []record.Call{aborted}}, false},
-		"an election":               {record.Set{Set: fault, Calls: []record.Call{quick, quick, slow}}, true},
-		"a slow bank":               {record.Set{Set: fault, Calls: []record.Call{slow, slow, slow}}, false},
-		"no answer":                 {record.Set{Calls: []record.Call{timedCall(outcome.Unknown, 0, 900)}}, true},
-		"short waits side by side":  {record.Set{Set: fault, Calls: []record.Call{timedCall(outcome.Aborted, 0, 300), timedCall(outcome.Aborted, 100, 400)}}, false},
+		"a refusal after a fault":   {[]record.Call{hindered(aborted, 0)}, true, 0},
+		"a refusal without a fault": {[]record.Call{aborted}, false, 1},
+		"sent into an election":     {[]record.Call{quick, hindered(slow, 0)}, true, 1},
+		"held for an election":      {[]record.Call{quick, hindered(quick, 900)}, true, 1},
+		"one slow command":          {[]record.Call{quick, quick, slow}, false, 3},
+		"no answer":                 {[]record.Call{timedCall(outcome.Unknown, 0, 900)}, true, 1},
+		"short waits side by side":  {[]record.Call{short, short}, false, 0},
 	} {
-		c.set.Busy = time.Second
-		if speed := Measure(c.set); speed.MostlyWaiting() != c.want {
-			t.Errorf("%s: waited for %s of a second", name, speed.Waiting)
+		set := record.Set{Calls: c.calls, Busy: time.Second, HealthKnown: true, Overlapped: true}
+		all, healthy := Measure(set), Healthy(set)
+		if all.MostlyWaiting() != c.waiting || healthy.All.Calls != c.healthy {
+			t.Errorf("%s: waited for %s of a second, %d healthy", name, all.Waiting, healthy.All.Calls)
+		}
+		if healthy.Shared || all.Shared != (c.healthy < len(c.calls)) {
+			t.Errorf("%s: shared are all: %t, the healthy: %t", name, all.Shared, healthy.Shared)
+		}
+		if set.HealthKnown = false; Healthy(set).All.Calls > 0 {
+			t.Errorf("%s: healthy without a record of it", name)
 		}
 	}
 }

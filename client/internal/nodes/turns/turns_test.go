@@ -1,0 +1,46 @@
+package turns
+
+import (
+	"context"
+	"testing"
+	"testing/synctest"
+	"time"
+)
+
+func TestWhoWaitsForWhom(t *testing.T) {
+	const short = 10 * time.Millisecond
+	type turn = func(context.Context) func()
+	for name, c := range map[string]struct {
+		first, second turn
+		sameParty     bool
+		lasts, want   time.Duration
+	}{
+		"commands of one bank":  {Timed, Timed, true, short, 0},
+		"commands of two banks": {Timed, Timed, false, short, short + linger},
+		"work after a command":  {Timed, Work, false, short, short + linger},
+		"a command after work":  {Work, Timed, false, time.Minute, time.Minute},
+		"work beside work":      {Work, Work, false, short, 0},
+		"a command that hangs":  {Timed, Timed, false, time.Minute, longest},
+		"an interrupt":          {Work, Timed, false, 2 * time.Hour, time.Hour},
+	} {
+		synctest.Test(t, func(t *testing.T) {
+			var m Machine
+			ctx, cancel := context.WithTimeout(t.Context(), time.Hour)
+			defer cancel()
+			one, other := m.Join(ctx), m.Join(ctx)
+			if c.sameParty {
+				other = one
+			}
+			began := time.Now()
+			time.AfterFunc(c.lasts, c.first(one))
+			c.second(other)()
+			if waited := time.Since(began); waited != c.want {
+				t.Errorf("%s: waited %s, want %s", name, waited, c.want)
+			}
+			time.Sleep(3 * time.Hour)
+			if _, entered := m.enter(new(party)); !entered {
+				t.Errorf("%s: the machine is not free at the end", name)
+			}
+		})
+	}
+}
