@@ -1,6 +1,7 @@
 package compat
 
 import (
+	"os"
 	"path/filepath"
 	"regexp"
 	"slices"
@@ -28,8 +29,8 @@ func TestProtoIsCompatible(t *testing.T) {
 // The types of these packages are aliases of types in internal ones. That breaks no program, but apidiff follows no
 // alias into another package: it calls every use of such a type a change, and does not compare its fields.
 var aliasPackages = map[string][]string{
-	"client/check":   {"judge"},
-	"client/cause":   {"judge"},
+	"client/check":   {"judge", "judge/finding", "judge/onconsole"},
+	"client/cause":   {"judge", "judge/finding"},
 	"client/console": {"consoles/operator"},
 	"client/grade":   {"grading/gradebook", "grading/machine", "grading/score", "grading/store", "grading/suite"},
 }
@@ -47,11 +48,19 @@ func onlyMoved(complaint string) bool {
 	return m != nil && m[1] == m[2]
 }
 
+// releasedAs returns the package of a release that a package was split from, or the package itself.
+func releasedAs(source, path string) string {
+	if _, err := os.Stat(filepath.Join(source, strings.TrimPrefix(path, "paxbank"))); err != nil {
+		return path[:strings.LastIndexByte(path, '/')]
+	}
+	return path
+}
+
 func TestGoAPIIsCompatible(t *testing.T) {
 	old, apidiff := testenv.ReleasedSource(t), tool(t, "apidiff")
 	compare := func(path string, flags ...string) (complaints []string) {
 		api := filepath.Join(t.TempDir(), "api")
-		testenv.Run(t, old, slices.Concat([]string{apidiff}, flags, []string{"-w", api, path})...)
+		testenv.Run(t, old, slices.Concat([]string{apidiff}, flags, []string{"-w", api, releasedAs(old, path)})...)
 		out := testenv.Run(t, testenv.ModuleRoot(t), slices.Concat([]string{apidiff}, flags, []string{"-incompatible", api, path})...)
 		for line := range strings.Lines(out) {
 			if line = strings.TrimSpace(line); strings.HasPrefix(line, "- ") && !onlyMoved(line) {
