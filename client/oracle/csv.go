@@ -89,12 +89,14 @@ func (e *Expectation) balances(item int64, names map[string]string, row func(che
 	if hasCurrent {
 		row(testset.CheckBalance, target, v.condition())
 	}
-	for _, n := range e.topology.Clusters[e.owners.AtEnd(item)[0]].Nodes {
+	cluster := e.owners.AtEnd(item)[0]
+	for _, n := range e.topology.Clusters[cluster].Nodes {
 		covered := hasCurrent
 		v, known := e.underAllLeaders(func(e *Expectation) (Values, bool) {
 			node := e.set.NodeNamed(names[n.ID], e.topology, e.opt.Leaders)
 			covered = covered && e.current(node)
-			return e.Balance(node, item)
+			v, known := e.Balance(node, item)
+			return v, known && e.owners.AtEnd(item)[0] == cluster
 		})
 		if known && !covered {
 			row(testset.CheckBalance, target+"@"+names[n.ID], v.condition())

@@ -239,7 +239,7 @@ func (e *Expectation) Final(item int64) Values { return e.atEnd(item) }
 // balances at the end of this set, with the same order and semantics. Dependencies
 // between items are lost, so the next prediction may allow more than is possible.
 func (e *Expectation) After() Options {
-	next := Options{Order: e.opt.Order, Semantics: e.opt.Semantics, DiskLags: e.opt.DiskLags, NoLockAborts: e.opt.NoLockAborts, Kept: true, Outdated: e.outdated(), Owners: e.owners, Start: map[int64]int64{}, May: map[int64]Values{}}
+	next := Options{Order: e.opt.Order, Semantics: e.opt.Semantics, DiskLags: e.opt.DiskLags, NoLockAborts: e.opt.NoLockAborts, Kept: true, Outdated: e.outdated(), Owners: e.ownersUnderAllLeaders(), Start: map[int64]int64{}, May: map[int64]Values{}}
 	items := slices.Concat(e.Items(), slices.Collect(maps.Keys(e.opt.Start)), slices.Collect(maps.Keys(e.opt.May)))
 	for _, other := range e.others {
 		maps.Copy(next.Outdated, other.outdated())
@@ -276,12 +276,12 @@ func (e *Expectation) Balance(node string, item int64) (v Values, known bool) {
 	return e.balance(node, item, true)
 }
 
-// BalanceSinceStart is Balance for a node that had caught up when the set began, and has forgotten nothing of earlier sets.
+// BalanceSinceStart is Balance for a node that has all of the earlier sets, and all moves that it can have heard of.
 func (e *Expectation) BalanceSinceStart(node string, item int64) (v Values, known bool) {
 	return e.balance(node, item, false)
 }
 
-func (e *Expectation) balance(node string, item int64, mayInherit bool) (v Values, known bool) {
+func (e *Expectation) balance(node string, item int64, mayLag bool) (v Values, known bool) {
 	at, cluster, ok := e.node(node)
 	if !ok {
 		return v, false
@@ -292,7 +292,11 @@ func (e *Expectation) balance(node string, item int64, mayInherit bool) (v Value
 			h := life.state[at]
 			had, kept := e.opt.Down[node][item]
 			kept = kept && h.hi == 0 && !life.live[at] && life.since[at] == 0 // down for the whole set
-			if mayInherit && h.any && !kept || e.absent(item, cluster, h) {
+			reached := h
+			if !mayLag {
+				reached = replicaState{lo: h.hi}
+			}
+			if reached.any && !kept || e.absent(item, cluster, reached) {
 				return v, false
 			}
 			if seen[h] {

@@ -3,6 +3,7 @@ package oracle
 import (
 	"slices"
 
+	"paxbank/client/owners"
 	"paxbank/client/testset"
 )
 
@@ -36,6 +37,22 @@ func (e *Expectation) underAllLeaders(predict func(*Expectation) (Values, bool))
 		all, known = all.union(v), known && alsoKnown
 	}
 	return all, known
+}
+
+// ownersUnderAllLeaders returns where the items may be after the set.
+func (e *Expectation) ownersUnderAllLeaders() *owners.Map {
+	if e.others == nil {
+		return e.owners
+	}
+	all := e.owners.Next()
+	for _, other := range e.others {
+		for _, item := range slices.Concat(e.owners.Moved(), other.owners.Moved()) {
+			for _, cluster := range other.owners.AtEnd(item) {
+				all.MayMove(owners.Before, item, cluster)
+			}
+		}
+	}
+	return all
 }
 
 // nameOf returns how a row names a node: by its role, if the set names the nodes of its cluster so.

@@ -136,7 +136,8 @@ func newLiveness(set *testset.Set, t *topology.Topology, at int, opt *Options, m
 	for i := range first.state {
 		s := &first.state[i]
 		balances, outdated := opt.Outdated[l.names[i]]
-		s.any = opt.Kept && (!first.live[i] || l.quorum(first) != hasQuorum || outdated && balances == nil)
+		unknown := outdated && (balances == nil || slices.Contains(opt.Former, l.names[i]))
+		s.any = opt.Kept && (!first.live[i] || l.quorum(first) != hasQuorum || unknown)
 		s.late = opt.Kept && opt.Semantics == Course && (outdated || !first.live[i] && opt.Outdated == nil)
 	}
 	l.scenarios = []*scenario{first}
@@ -145,15 +146,27 @@ func newLiveness(set *testset.Set, t *topology.Topology, at int, opt *Options, m
 
 // look returns what the cut links leave of the cluster.
 func (l *liveness) look(w *scenario) partition.View {
-	return l.cuts.Look(l.names, func(i int) bool { return w.live[i] })
+	v, _ := l.lookFor(w)
+	return v
+}
+
+// lookFor is look, and also reports whether the hubs have to find a leader. Strict semantics demands that of nodes with
+// links both ways. Without these, a node that can call a majority may still lead, as the reference server does.
+func (l *liveness) lookFor(w *scenario) (v partition.View, demanded bool) {
+	live := func(i int) bool { return w.live[i] }
+	if v = l.cuts.Look(l.names, live); len(v.Hubs) > 0 && l.opt.Semantics != Course {
+		return v, true
+	}
+	v = l.cuts.Lenient().Look(l.names, live)
+	return v, v.Whole
 }
 
 // quorum reports whether the cluster has a quorum. Nodes that reach only some of the others
 // may find no leader, although one of them could lead: Strict requires that they do.
 func (l *liveness) quorum(w *scenario) quorum {
-	v := l.look(w)
+	v, demanded := l.lookFor(w)
 	switch {
-	case w.imprecise, len(v.Hubs) > 0 && !v.Whole && l.opt.Semantics == Course:
+	case w.imprecise, len(v.Hubs) > 0 && !demanded:
 		return maybeQuorum
 	case len(v.Hubs) > 0:
 		return hasQuorum

@@ -49,6 +49,9 @@ type Options struct {
 	// the other balances that they have, or nil if these are not known. If Outdated itself is nil,
 	// this can be any node that is not live at the start.
 	Outdated map[string]map[int64]int64
+	// Former are the nodes that end a run of the set with a state of an earlier one. While such a node may lag, nothing is
+	// predicted of it.
+	Former []string
 	// Down has, with Kept, what is known of the balances of nodes that are not live at the start.
 	Down map[string]map[int64]int64
 	// Commits are those of a run; nil: as predicted. Only Course semantics depends on them.

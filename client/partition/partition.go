@@ -21,7 +21,14 @@ import (
 type Link struct{ From, To string }
 
 // Cuts are the links that do not work. The zero value has none. Values are never changed.
-type Cuts struct{ links []Link }
+type Cuts struct {
+	links   []Link
+	lenient bool
+}
+
+// Lenient returns the same cuts, under which a call whose answer arrives is a working link. A node that can call a majority
+// is a hub then, since it cannot notice that they cannot call it.
+func (c Cuts) Lenient() Cuts { return Cuts{c.links, true} }
 
 // After returns the cuts after a command. Only P and H change them.
 func (c Cuts) After(cmd *testset.Command) Cuts {
@@ -33,11 +40,11 @@ func (c Cuts) After(cmd *testset.Command) Cuts {
 				links = append(links, l)
 			}
 		}
-		return Cuts{links}
+		return Cuts{links, c.lenient}
 	case testset.Heal:
 		return Cuts{slices.DeleteFunc(slices.Clone(c.links), func(l Link) bool {
 			return cmd.Node == "" || cmd.Node == l.From || cmd.Node == l.To
-		})}
+		}), c.lenient}
 	}
 	return c
 }
@@ -66,8 +73,10 @@ func (c Cuts) None() bool { return len(c.links) == 0 }
 // Cut reports whether one node cannot call another one.
 func (c Cuts) Cut(from, to string) bool { return slices.Contains(c.links, Link{from, to}) }
 
-// linked reports whether two nodes can call each other.
-func (c Cuts) linked(a, b string) bool { return !c.Cut(a, b) && !c.Cut(b, a) }
+// linked reports whether a node has a working link to another one.
+func (c Cuts) linked(from, to string) bool {
+	return !c.Cut(from, to) && (c.lenient || !c.Cut(to, from))
+}
 
 // Role is what a live node can do while links are cut.
 type Role uint8
@@ -78,13 +87,13 @@ const (
 	Apart Role = iota
 	// Near: the node may learn what the cluster does, or a part of it.
 	Near
-	// Member: the node is linked with every hub, so any leader can reach it.
+	// Member: the node is linked both ways with every hub, so any leader can reach it.
 	Member
 )
 
 // View is what cuts leave of a cluster.
 type View struct {
-	// Hubs are the positions of the live nodes with links both ways to enough others for a
+	// Hubs are the positions of the live nodes with working links to enough others for a
 	// majority with themselves. Without one the cluster has no quorum.
 	Hubs []int
 	// Whole: the links fall into groups without any link between them, so the cluster works as
@@ -110,16 +119,16 @@ func (c Cuts) Look(nodes []string, live func(i int) bool) View {
 		}
 		return v
 	}
-	both, near := make([][]bool, n), make([][]bool, n) // linked both ways; in one direction at least
+	works, near := make([][]bool, n), make([][]bool, n) // linked; not cut in both directions
 	for i := range nodes {
-		both[i], near[i] = make([]bool, n), make([]bool, n)
+		works[i], near[i] = make([]bool, n), make([]bool, n)
 		links := 0
 		for k := range nodes {
 			if live(i) && live(k) {
-				both[i][k] = i == k || c.linked(nodes[i], nodes[k])
+				works[i][k] = i == k || c.linked(nodes[i], nodes[k])
 				near[i][k] = i == k || !c.Cut(nodes[i], nodes[k]) || !c.Cut(nodes[k], nodes[i])
 			}
-			if both[i][k] {
+			if works[i][k] {
 				links++
 			}
 		}
@@ -142,12 +151,12 @@ func (c Cuts) Look(nodes []string, live func(i int) bool) View {
 	for _, i := range reached {
 		v.Roles[i] = Member
 		for _, hub := range v.Hubs {
-			if !both[i][hub] {
+			if !works[hub][i] || !works[i][hub] {
 				v.Roles[i] = Near
 			}
 		}
 		for _, k := range reached {
-			v.Whole = v.Whole && both[i][k]
+			v.Whole = v.Whole && works[i][k]
 		}
 	}
 	return v
@@ -160,14 +169,19 @@ func Behind(t *topology.Topology, commands []testset.Command, live []string) []s
 	for i := range commands {
 		cuts = cuts.After(&commands[i])
 	}
-	if cuts.None() {
+	return cuts.Behind(t, live)
+}
+
+// Behind returns the live nodes of a bank that may lack what their cluster has committed.
+func (c Cuts) Behind(t *topology.Topology, live []string) []string {
+	if c.None() {
 		return nil
 	}
 	var behind []string
 	for _, cl := range t.Clusters {
 		names := topology.IDs(cl.Nodes)
 		isLive := func(i int) bool { return slices.Contains(live, names[i]) }
-		view := cuts.Look(names, isLive)
+		view := c.Look(names, isLive)
 		for i := range names {
 			if isLive(i) && len(view.Hubs) > 0 && view.Roles[i] != Member {
 				behind = append(behind, names[i])

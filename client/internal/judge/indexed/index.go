@@ -30,10 +30,11 @@ type Index struct {
 	CutOff    []string         // the live nodes that their majority does not reach at the end
 }
 
+// New indexes a record.
 func New(set *record.Set) *Index {
 	commands := set.Set.Commands
 	x := &Index{Set: set, Top: set.Topology, Owners: set.Owners(), Call: make([]*record.Call, len(commands)), Batch: make([]int, len(commands)),
-		ClusterOf: map[string]int{}, Nodes: make([][]*record.Node, len(set.Topology.Clusters)), CutOff: partition.Behind(set.Topology, commands, set.LiveAtEnd)}
+		ClusterOf: map[string]int{}, Nodes: make([][]*record.Node, len(set.Topology.Clusters))}
 	x.Command = make([]int, 0, len(commands))
 	batch := 1
 	for i := range commands {
@@ -47,6 +48,10 @@ func New(set *record.Set) *Index {
 		}
 		x.Command = append(x.Command, i)
 	}
+	if x.Course() {
+		x.Cuts = x.Cuts.Lenient()
+	}
+	x.CutOff = x.Cuts.Behind(x.Top, set.LiveAtEnd)
 	for c := range x.Top.Clusters {
 		for _, n := range x.Top.Clusters[c].Nodes {
 			x.ClusterOf[n.ID] = c

@@ -22,8 +22,10 @@ func Predict(p *plan.Plan, order, semantics string, do func(i int, e *oracle.Exp
 		}
 		e, err := oracle.Expect(&set.Set, set.Topology, opt)
 		if err == nil {
-			// The judge excuses a row that assumes other leaders, but not what they have left to a later set.
-			if p.KeepState || slices.ContainsFunc(set.Commands, testset.Command.ByRole) {
+			// The judge excuses a row that assumes other leaders, but not where they have moved an item, or what
+			// they have left to a later set.
+			roleOrMove := func(c testset.Command) bool { return c.ByRole() || c.Kind.MovesItems() }
+			if p.KeepState || slices.ContainsFunc(set.Commands, roleOrMove) {
 				e = e.WithAnyLeaders()
 			}
 			opt = e.After()
