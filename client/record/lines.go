@@ -105,6 +105,7 @@ type setLine struct {
 	Balances    map[int64]int64            `json:"balances,omitzero"` // at the start
 	Outdated    nodeBalances               `json:"outdated,omitzero"` // at the start
 	Down        nodeBalances               `json:"down,omitzero"`     // at the start
+	Former      nodeBalances               `json:"former,omitzero"`
 	Disputed    []int64                    `json:"disputed,omitzero"` // at the start
 	Deviations  map[string]map[int64]int64 `json:"deviations,omitzero"`
 	OmittedGain map[int]int64              `json:"omitted_gain,omitzero"`
@@ -147,7 +148,7 @@ func setLineOf(s *Set) *setLine {
 	l.Carried, l.Owners = callLines(s.Set.Number, s.Carried), s.StartOwners
 	l.OmittedGain, l.Departure, l.Overlapped = s.OmittedGain, s.Departure, s.Overlapped
 	l.Failovers, l.HealthKnown = s.Failovers, s.HealthKnown
-	l.Delay, l.Undelayed = s.Delay, s.Undelayed
+	l.Delay, l.Undelayed, l.Former = s.Delay, s.Undelayed, s.Former
 	for i := range s.Reshards {
 		r := &s.Reshards[i]
 		l.Reshards = append(l.Reshards, reshardLine{*r, callLines(s.Set.Number, r.Moves)})
@@ -173,7 +174,7 @@ func (l *setLine) set() (Set, error) {
 		Midflight: l.Midflight, Failovers: l.Failovers, HealthKnown: l.HealthKnown,
 		Started: time.Duration(l.Start), Ended: time.Duration(l.End), Busy: time.Duration(l.Busy),
 		Skipped: l.Text == skippedText, Unfinished: l.Unfinished, Obstacle: l.Obstacle, Live: l.Live, Leaders: l.Leaders, LiveAtEnd: l.LiveAtEnd, QuorumAtEnd: l.Quorum,
-		OmittedGain: l.OmittedGain, Departure: l.Departure, Overlapped: l.Overlapped, Delay: l.Delay, Undelayed: l.Undelayed,
+		Former: l.Former, OmittedGain: l.OmittedGain, Departure: l.Departure, Overlapped: l.Overlapped, Delay: l.Delay, Undelayed: l.Undelayed,
 		Order: l.Order, Fault: l.Fault, Deadline: time.Duration(l.Deadline), IdleReported: l.Quiet,
 		LockHold: l.LockHold, Topology: t, StartBalances: l.Balances, Outdated: l.Outdated, Down: l.Down, Disputed: l.Disputed, Deviations: l.Deviations, Carried: carried, StartOwners: l.Owners, Reshards: reshards,
 		Semantics: l.Semantics, Rules: l.Rules, Tables: l.Tables, Crashed: l.Crashed, Violations: l.Violations, NoViews: l.NoViews, Unseen: l.Unseen, Enforcement: l.Enforcement, Console: l.Console, Earlier: l.Earlier,

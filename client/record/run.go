@@ -87,6 +87,10 @@ type Set struct {
 	// Outdated are the nodes that did not have all of StartBalances, since they were not live or had
 	// just come back: by item, the other balances that they had; nil if these are not known.
 	Outdated map[string]map[int64]int64
+	// Former has, with StartBalances, the nodes that end the set with a state from before it: by item, the balances of that
+	// state that differ from StartBalances; nil if the earlier sets do not tell whether there was such a state. Former itself
+	// is nil for consoles, and in the records of earlier releases.
+	Former map[string]map[int64]int64
 	// Down has, with StartBalances, the nodes that are not live at the start: what they had of the items
 	// of the set's transfers, as far as that is known.
 	Down map[string]map[int64]int64
@@ -98,9 +102,9 @@ type Set struct {
 	// StartOwners are the items that were not in their first cluster when the set began
 	// (--keep-state), with the id of the cluster that had them.
 	StartOwners map[int64]string
-	// Carried are the transfers of earlier sets (--keep-state) whose outcome was unknown
-	// when the set began: each may have taken effect before, or in this set, on either
-	// side. Their outcome is what was found out in this set.
+	// Carried are the transfers of earlier sets (--keep-state) whose outcome the client or one of their clusters did not
+	// know when the set began: each may have taken effect before, or in this set, on either side. Their outcome is what was
+	// found out in this set. StartBalances has none of them; if Former is nil, it may have any of their sides.
 	Carried []Call
 
 	// What happened.

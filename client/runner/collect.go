@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"context"
 	"fmt"
-	"maps"
 	"slices"
 	"strconv"
 	"strings"
@@ -55,7 +54,7 @@ func (s *setRun) collect(ctx context.Context) {
 			s.problem(record.Problem{Kind: record.NoState, Reason: reasons[i], Nodes: []string{st.ID}}, "node %s: %s", st.ID, st.Err)
 		}
 	}
-	s.storeBalances()
+	s.bequeath()
 }
 
 // namedItems returns the items that the set's commands name, by cluster.
@@ -215,70 +214,6 @@ func counter(ballot string) uint64 {
 		return 0
 	}
 	return n
-}
-
-// storeBalances stores the balances for a next set that continues with them. For each cluster it
-// uses the node with the highest applied index, preferably a live one that has not just come back.
-func (s *setRun) storeBalances() {
-	s.balances, s.differing = map[int64]int64{}, map[string]map[int64]int64{}
-	current := func(n *record.Node) bool {
-		_, back := s.back[n.ID]
-		return n.Live && !back
-	}
-	for _, cl := range s.topology.Clusters {
-		var best *record.Node
-		for i := range s.res.Nodes {
-			n := &s.res.Nodes[i]
-			if n.Cluster != cl.ID || !n.Reachable {
-				continue
-			}
-			if best == nil || n.AppliedIndex > best.AppliedIndex || n.AppliedIndex == best.AppliedIndex && current(n) && !current(best) {
-				best = n
-			}
-		}
-		if best != nil {
-			maps.Copy(s.balances, best.Balances)
-		}
-	}
-	s.disputed = nil
-	for i := range s.res.Nodes {
-		n := &s.res.Nodes[i]
-		s.compareWithCluster(n)
-		judged := current(n) && s.quorum(s.cluster[n.ID]) && s.follows(n.ID)
-		for item := range s.differing[n.ID] {
-			if _, before := slices.BinarySearch(s.res.Disputed, item); judged || before {
-				s.disputed = append(s.disputed, item)
-			}
-		}
-	}
-	slices.Sort(s.disputed)
-	s.disputed = slices.Compact(s.disputed)
-	s.uncertain = s.uncertainItems()
-}
-
-// compareWithCluster stores the balances of a node that are not those of its cluster.
-func (s *setRun) compareWithCluster(n *record.Node) {
-	if !n.Complete() {
-		s.differing[n.ID] = nil // not known
-		return
-	}
-	differing := map[int64]int64{}
-	compare := func(item int64) {
-		if own := s.res.BalanceIn(n.Balances, item); own != s.res.BalanceIn(s.balances, item) {
-			differing[item] = own
-		}
-	}
-	for item := range n.Balances {
-		compare(item)
-	}
-	for item := range s.balances {
-		if c, ok := s.clusterOf(item); ok && c == s.cluster[n.ID] {
-			compare(item)
-		}
-	}
-	if len(differing) > 0 {
-		s.differing[n.ID] = differing
-	}
 }
 
 // Timelines returns the lock timelines of a transfer from all nodes.

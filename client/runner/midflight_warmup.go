@@ -69,7 +69,7 @@ func (f *flight) spareItem(like int64) int64 {
 	uses := countUses(f.res.Set.Commands)
 	for item := range f.topology.Items.Of(cluster) {
 		home, _ := f.clusterOf(item)
-		inDoubt := f.uncertain[item] || slices.Contains(f.disputed, item)
+		inDoubt := f.carries(item) || slices.Contains(f.res.Disputed, item)
 		if uses[item] == 0 && home == cluster && !inDoubt && f.res.StartBalance(item) > 0 {
 			return item
 		}

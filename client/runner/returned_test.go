@@ -85,7 +85,7 @@ func TestDisputedItemCountsOnce(t *testing.T) {
 	b.Keep = true
 	first := run(t, r, testset.Set{Number: 1, Commands: []testset.Command{transfer(1, 1, 2, 1), transfer(2, 3, 4, 1)}})
 	first.Nodes[2].Balances[1], first.Nodes[2].Balances[3] = 77, 77
-	r.newSetRun(&first).storeBalances()
+	r.newSetRun(&first).bequeath()
 	res := run(t, r, testset.Set{Number: 2, Commands: []testset.Command{transfer(3, 3, 4, 1)}})
 	res.Semantics = record.SemanticsCourse
 	right := res.Nodes[2].Balances

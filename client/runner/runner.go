@@ -14,6 +14,7 @@ import (
 	"golang.org/x/sync/semaphore"
 	"google.golang.org/grpc/codes"
 
+	"paxbank/client/internal/judge/replicas"
 	"paxbank/client/internal/judge/speed"
 	"paxbank/client/internal/nodes/control"
 	"paxbank/client/internal/nodes/turns"
@@ -172,12 +173,8 @@ type Runner struct {
 	knownLogs map[string]uint64
 	// continued: Continue has run a command other than a read.
 	continued bool
-	// balances are the balances after the last set, for KeepState.
-	balances map[int64]int64
-	// uncertain are the items whose balance may have changed since then.
-	uncertain map[int64]bool
-	// differing are the nodes that then had others than these balances, with them.
-	differing map[string]map[int64]int64
+	// kept follows the balances from set to set, for KeepState.
+	kept replicas.History
 	// back are the live nodes that came back and whose cluster has committed nothing since. With
 	// Options.Nudge they may catch up only with the next transfer.
 	back  map[string]comeback
@@ -191,8 +188,6 @@ type Runner struct {
 	electsAny bool
 	// keepsLeading: a wait for nodes to notice that their majority is gone has timed out.
 	keepsLeading bool
-	// disputed are the items on which live replicas have disagreed at the end of a set.
-	disputed []int64
 	// killed and frozen are the nodes that mid-flight commands have stopped. Killed ones are in
 	// ended too.
 	killed, frozen map[string]bool

@@ -10,7 +10,6 @@ import (
 	"time"
 
 	"paxbank/client/internal/nodes/control"
-	"paxbank/client/record"
 )
 
 // start establishes the initial state of the set: a new bank, or the state of the previous set; the set's live nodes
@@ -26,32 +25,6 @@ func (s *setRun) start(ctx context.Context) error {
 	}
 	s.awaitStepDown(ctx)
 	s.res.Set.Commands = s.res.Set.CommandsUnder(s.topology, s.res.Leaders)
-	return nil
-}
-
-func (s *setRun) startKept(ctx context.Context) error {
-	s.note(s.res.Set.Line, "the state of the previous set is kept")
-	s.lockHolds.beginSet()
-	s.res.StartBalances, s.res.StartOwners, s.res.Disputed = s.balances, s.elsewhere(), s.disputed
-	s.watch()
-	for i := range s.open {
-		s.open[i].call, s.open[i].carried = -1, -1 // its set has ended
-	}
-	if err := s.restartEnded(ctx, true); err != nil {
-		return err
-	}
-	for _, id := range s.res.Live {
-		if !s.live[id] {
-			s.back[id] = comeback{}
-		}
-	}
-	s.res.Outdated, s.res.Down = s.outdated(), record.DownBalances(&s.res.Set, s.topology, s.collected)
-	s.noteDeviations()
-	if err := s.setLive(ctx); err != nil {
-		return err
-	}
-	s.awaitLeaders(ctx, startTimeout)
-	s.takeOverState(ctx)
 	return nil
 }
 

@@ -56,6 +56,7 @@ var pure = map[string]purity{
 	"client/internal/judge/examine":              {durations: true, distant: true},
 	"client/internal/judge/mistake":              {durations: true, distant: true},
 	"client/internal/judge/causes":               {durations: true, distant: true},
+	"client/internal/judge/replicas":             {durations: true, distant: true},
 	"client/internal/judge/lists":                {},
 	"client/internal/judge/states":               {durations: true},
 	"client/internal/nodes/progress":             {durations: true},

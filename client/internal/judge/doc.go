@@ -60,6 +60,7 @@
 //
 //	states, witness  the searches for the states of nodes, and for one execution
 //	indexed          the record, indexed; who was live when
+//	replicas         how far each node can have come; with kept balances, the history of a run
 //	finding          findings, what they leave out, and their text
 //	onnodes          checks of sets on nodes: invariants and the prediction
 //	onconsole        checks of sets on a submission's own console

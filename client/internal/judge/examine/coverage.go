@@ -1,13 +1,25 @@
 package examine
 
 import (
+	"maps"
+	"slices"
+
 	"paxbank/client/internal/judge/finding"
+	"paxbank/client/internal/judge/indexed"
+	"paxbank/client/internal/judge/lists"
+	"paxbank/client/record"
 	"paxbank/client/testset"
 )
 
 // coverDisputed notes the items that are left out because an earlier set has paid for them.
 func (j *Judgement) coverDisputed(expected []testset.Expectation) {
-	j.Skip(finding.GapDisputed, len(j.Set.Unjudged(expected)))
+	if j.Set.Semantics == record.SemanticsCourse {
+		j.Disputed = lists.Merged(j.Disputed, slices.Collect(maps.Keys(j.Set.Unjudged(expected))))
+		for node := range j.Set.Deviations {
+			j.Disputed = lists.Merged(j.Disputed, indexed.Unmeasured(j.Set, node))
+		}
+	}
+	j.Skip(finding.GapDisputed, len(j.Disputed))
 }
 
 // coverNodes notes what the findings of a set on nodes leave out.

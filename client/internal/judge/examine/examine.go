@@ -68,7 +68,7 @@ func Set(set *record.Set, expected []testset.Expectation, history int) *Judgemen
 	if ran && set.Rules.LocalExecution && set.Semantics == record.SemanticsCourse {
 		j.ApplyLocalExecution(Predict(j.Set))
 	}
-	if ran && set.Semantics == record.SemanticsCourse {
+	if ran {
 		j.coverDisputed(expected)
 	}
 	j.spareDeparted()

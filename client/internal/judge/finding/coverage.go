@@ -58,6 +58,7 @@ const (
 	GapLocked            GapKind = "excused-by-locks"
 	GapCrossShard        GapKind = "no-cross-shard-commit"
 	GapStates            GapKind = "states-not-decided"
+	GapForeign           GapKind = "items-of-other-clusters"
 	GapDisputed          GapKind = "disputed-items"
 )
 
@@ -107,8 +108,10 @@ var gapTexts = map[GapKind]gapText{
 		"none committed, and only locks excuse that", "add one that shares no item with another transfer"},
 	GapDisputed: {"item", "items",
 		"its replicas differed after an earlier set, which has paid for that; mend that set first", ""},
+	GapForeign: {"balance", "balances",
+		"a node lists it for an item that its cluster does not have", ""},
 	GapStates: {"node's state", "nodes' states",
-		"it is not known whether one execution gives all of these balances", "use a smaller set, without moves or kept balances"},
+		"it is not known whether one execution gives all of these balances", "use a smaller set"},
 	GapNotConfirmed: {"failure", "failures",
 		"it did not happen again; `explore` searches for longer", ""},
 }

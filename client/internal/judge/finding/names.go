@@ -30,9 +30,6 @@ const (
 // RuleCatchUp is the rule of a replica that differs from another which has applied more entries.
 const RuleCatchUp = "a live node must catch up"
 
-// This file applies the rule of package states to a record. The checks of money, agreement and single balances are its
-// plainest cases, and come first because they can name an item and a line.
-
 const stateRule = "every node shows a state that it could have reached in one execution of the set"
 
 // MaxNamed limits the items or transfers in a sentence.

@@ -16,6 +16,8 @@ type Sheet struct {
 	Rows     []testset.Expectation
 	Findings []Finding
 	Gaps     []Omission
+	// Disputed are the items that were not judged on some node, since an earlier set has paid for them.
+	Disputed []int64
 }
 
 // ProblemsOf reports what kept the set from running as written. A wait that timed out does not

@@ -43,7 +43,31 @@ func AsJudged(set *record.Set, expected []testset.Expectation) *record.Set {
 		}
 		forgive(set, item, shown)
 	}
+	for i := range out.Nodes {
+		mendUnmeasured(&out, &out.Nodes[i])
+	}
 	return &out
+}
+
+// Unmeasured returns the items that a node had wrong while it also lagged, so that the size of its error is not known.
+func Unmeasured(set *record.Set, node string) []int64 {
+	if _, lagged := set.Outdated[node]; !lagged || set.Console != nil {
+		return nil
+	}
+	return slices.Sorted(maps.Keys(set.Deviations[node]))
+}
+
+// mendUnmeasured gives these items the balances of a sound replica that has come as far.
+func mendUnmeasured(set *record.Set, n *record.Node) {
+	for _, item := range Unmeasured(set, n.ID) {
+		sound := slices.IndexFunc(set.Nodes, func(other record.Node) bool {
+			_, deviated := set.Deviations[other.ID][item]
+			return other.Cluster == n.Cluster && other.Live && other.AppliedIndex == n.AppliedIndex && !deviated
+		})
+		if _, listed := n.Balances[item]; listed && sound >= 0 {
+			n.Balances[item], n.Checksum = set.BalanceIn(set.Nodes[sound].Balances, item), 0
+		}
+	}
 }
 
 // shownBalance is the balance of an item on a node, with a way to replace it.

@@ -1,13 +1,13 @@
 package onnodes
 
 import (
-	"maps"
 	"math"
 	"slices"
 
 	"paxbank/client/internal/judge/finding"
 	"paxbank/client/internal/judge/indexed"
 	"paxbank/client/internal/judge/lists"
+	"paxbank/client/internal/judge/replicas"
 	"paxbank/client/oracle"
 	"paxbank/client/outcome"
 	"paxbank/client/record"
@@ -51,9 +51,9 @@ type Facts struct {
 	serial *finding.Finding
 	// historyBudget limits the search for a serial order.
 	historyBudget int
-	// items and progressed are namedItems and progression, computed on first use.
+	// items and progressed are namedItems and replicas.Follow, computed on first use.
 	items      func() []int64
-	progressed func() *progression
+	progressed func() *replicas.Progression
 }
 
 // doubt describes the prepared transfers of a replica. They change its balances and may
@@ -67,9 +67,10 @@ type doubt struct {
 	complete bool
 }
 
+// Gather returns the facts of a record.
 func Gather(set *record.Set) *Facts {
 	f := &Facts{Index: indexed.New(set)}
-	f.items, f.progressed = lists.Lazy(f.namedItems), lists.Lazy(func() *progression { return follow(f.Index) })
+	f.items, f.progressed = lists.Lazy(f.namedItems), lists.Lazy(func() *replicas.Progression { return replicas.Follow(f.Index) })
 	f.Late = append(f.cameBack(), f.starved()...)
 	n := len(f.Top.Clusters)
 	f.Quorum, f.available = make([]bool, n), make([]bool, n)
@@ -113,9 +114,9 @@ func (f *Facts) settle() {
 	for _, c := range f.Unknowns {
 		f.Settled[c] = outcome.Failed
 	}
-	for _, p := range f.accounts.explained.applied {
-		if _, ours := f.Settled[p.call]; ours { // and not of an earlier set
-			f.Settled[p.call] = outcome.Committed
+	for _, c := range f.accounts.explained.applied {
+		if _, ours := f.Settled[c]; ours { // and not of an earlier set
+			f.Settled[c] = outcome.Committed
 		}
 	}
 }
@@ -261,20 +262,9 @@ func effective(effect string) bool {
 	return effect == "applied" || effect == "prepared" || effect == ""
 }
 
-// namedItems returns all items that occur in calls or on replicas, ascending.
+// namedItems returns all items that occur in calls, at the start or on replicas, ascending.
 func (f *Facts) namedItems() []int64 {
-	seen := map[int64]bool{}
-	for i := range f.Set.Calls {
-		if c := &f.Set.Calls[i].Command; f.Set.Calls[i].Kind != "read" {
-			seen[c.From], seen[c.To], seen[c.Item] = true, true, true
-		}
-	}
-	for i := range f.Set.Nodes {
-		for item := range f.Set.Nodes[i].Balances {
-			seen[item] = true
-		}
-	}
-	return slices.DeleteFunc(slices.Sorted(maps.Keys(seen)), func(item int64) bool {
+	return slices.DeleteFunc(replicas.Items(f.Set), func(item int64) bool {
 		_, owned := f.Top.Items.Cluster(item)
 		return !owned
 	})

@@ -61,8 +61,8 @@ func (f *Facts) progress() []finding.Finding {
 func (f *Facts) mayLackFunds(call int) bool {
 	c := &f.Set.Calls[call].Command
 	least := f.Set.StartBalance(c.From)
-	for i := range f.Set.Calls[:call] {
-		if earlier := &f.Set.Calls[i]; earlier.Command.From == c.From && !earlier.Outcome.WithoutEffect() {
+	for _, earlier := range slices.Concat(f.Set.Carried, f.Set.Calls[:call]) {
+		if earlier.Command.From == c.From && !earlier.Outcome.WithoutEffect() {
 			least -= earlier.Command.Amount
 		}
 	}

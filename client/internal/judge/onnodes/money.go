@@ -3,38 +3,40 @@ package onnodes
 import (
 	"fmt"
 	"maps"
+	"slices"
 	"strings"
 
 	"paxbank/client/internal/judge/finding"
 	"paxbank/client/internal/judge/indexed"
 	"paxbank/client/internal/judge/lists"
+	"paxbank/client/internal/judge/states"
 	"paxbank/client/outcome"
 	"paxbank/client/record"
 )
 
-// money checks the balance of every item, the sum of every cluster and the total of the
-// bank against the committed transfers.
+// money says what is wrong if the rule of package states rejects the most advanced replicas of the working clusters: which
+// items, sums of clusters and total differ from the committed transfers.
 //
-// A committed call counts on both sides. Transfers that a replica has prepared and
-// cannot decide, because the other cluster lost its quorum, are excluded. A transfer
-// with an unknown outcome may have happened or not, but on both sides alike, so there
-// must be one choice of such transfers that explains every item. Transfers of earlier
-// sets may have been applied on one side already before this set.
+// A committed call counts on both sides. Transfers that a replica has prepared and cannot decide, because the other cluster
+// lost its quorum, are excluded.
 func (f *Facts) money() []finding.Finding {
 	a := &f.accounts
-	if a.explained.verdict != finding.Pass && f.onlyUndecided(a.off) {
-		return f.itemChecks(a.want, nil, reconciliation{verdict: finding.Pass})
+	out, want := f.itemChecks(a.want, a.off, a.explained), maps.Clone(a.want)
+	for _, c := range a.explained.applied {
+		f.addEffect(want, c)
 	}
-	out := f.itemChecks(a.want, a.off, a.explained)
-	return append(out, f.sums(maps.Clone(a.want), a.got, a.explained)...)
+	undecided := func(item int64) bool { return a.got[item] != want[item] }
+	if a.explained.verdict == finding.Pass && slices.ContainsFunc(a.off, undecided) { // the sums are not final
+		return out
+	}
+	return append(out, f.sums(want, a.got, a.explained)...)
 }
 
 // accounts has the changes of all items during the set.
 type accounts struct {
-	want map[int64]int64 // by committed calls
-	got  map[int64]int64 // the actual ones, on clusters that answered
-	off  []int64         // items for which they differ
-	// explained is the search for unknown transfers that explain the differences.
+	want      map[int64]int64 // by committed calls
+	got       map[int64]int64 // the actual ones, on clusters that answered
+	off       []int64         // items for which they differ
 	explained reconciliation
 }
 
@@ -55,7 +57,7 @@ func (f *Facts) reckon() accounts {
 			a.off = append(a.off, item)
 		}
 	}
-	a.explained = f.explain(a.want, a.got, a.off)
+	a.explained = f.explain(a.off)
 	return a
 }
 
@@ -70,99 +72,44 @@ func (f *Facts) addEffect(sum map[int64]int64, c *record.Call) {
 	}
 }
 
-// explanation is the result of the search for a choice of unknown transfers.
+// reconciliation is what the rule of package states makes of the differences.
 type reconciliation struct {
-	verdict finding.Verdict // Pass: some choice explains every item; Fail: none does
-	// applied are the unknown transfers that the choice takes as committed.
-	applied []choice
+	verdict finding.Verdict
+	// applied are the transfers of unknown outcome that have committed in the execution that it found.
+	applied []*record.Call
 	cause   string // why the verdict is Unknown
-	open    map[int64]bool
 }
 
-// choice is a transfer that may have happened, and its effect on the items that are
-// known.
-type choice struct {
-	call   *record.Call
-	effect map[int64]int64
-}
-
-// explain searches for a choice of unknown transfers that accounts for the wrong items.
-// Each unknown transfer touches two items, so the search is small.
-func (f *Facts) explain(want, got map[int64]int64, off []int64) reconciliation {
-	e := reconciliation{verdict: finding.Pass, open: map[int64]bool{}}
-	incomplete := false
-	for c := range f.doubt {
-		if f.Best[c] == nil || f.doubt[c].complete {
-			continue
-		}
-		incomplete = true
-		s := f.Best[c]
-		e.cause = fmt.Sprintf("%s has %d prepared transfers, but its log shows only %d", s.ID, s.Prepared, len(f.doubt[c].rows))
-		for _, item := range off {
-			if i, _ := f.Cluster(item); i == c {
-				e.open[item] = true
-			}
-		}
-	}
-	var choices []choice
-	effects := make([]map[int64]int64, 0, len(f.Unknowns))
-	for _, x := range f.carried() {
-		e.open[x.item] = true
-		if _, asked := got[x.item]; asked {
-			effect := map[int64]int64{x.item: x.change}
-			choices, effects = append(choices, choice{x.call, effect}), append(effects, effect)
-		}
-	}
-	for _, c := range f.Unknowns {
-		effect := map[int64]int64{}
-		f.addEffect(effect, c)
-		for item := range effect {
-			e.open[item] = true
-			if _, asked := got[item]; !asked {
-				delete(effect, item)
-			}
-		}
-		if len(effect) > 0 {
-			choices = append(choices, choice{c, effect})
-			effects = append(effects, effect)
-		}
-	}
-	if len(off) == 0 && len(choices) == 0 {
+// explain asks the rule whether unknown outcomes and undecided transfers account for the items that are off.
+func (f *Facts) explain(off []int64) reconciliation {
+	e := reconciliation{verdict: finding.Pass}
+	if len(off) == 0 {
 		return e
 	}
-	lack := map[int64]int64{} // differences that the choice must explain
-	for item := range got {
-		if d := got[item] - want[item]; d != 0 {
-			lack[item] = d
-		}
+	p := f.progressed()
+	var parts []states.Node
+	for _, n := range lists.Filtered(f.Best, func(n *record.Node) bool { return n != nil }) {
+		standing := f.current(n)
+		standing.WaitedFor = f.standing(n).WaitedFor
+		parts = append(parts, p.Show(n, standing).Parts...)
 	}
-	last := lists.LastEffects(effects)
-	for item := range lack {
-		if _, touched := last[item]; touched {
-			continue
-		}
-		if !e.open[item] {
-			e.verdict = finding.Fail
-			return e
-		}
-		e.verdict = finding.Unknown // the log is incomplete there
+	result := states.Explain(p.Transfers, parts)
+	for _, i := range result.Committed {
+		e.applied = append(e.applied, p.Call(i))
 	}
-	if e.verdict == finding.Unknown {
-		return e
+	logIncomplete := func(item int64) bool {
+		c, _ := f.Cluster(item)
+		return !f.doubt[c].complete
 	}
-	const most = 1 << 20
-	chosen, ok, exhausted := lists.ChooseAny(effects, lack, most)
 	switch {
-	case ok:
-		for i := range choices {
-			if chosen[i] {
-				e.applied = append(e.applied, choices[i])
-			}
-		}
-	case exhausted:
-		e.verdict, e.cause = finding.Unknown, fmt.Sprintf("the outcomes of %d transfers are unknown, too many to try all combinations", len(choices))
-	case incomplete:
+	case result.Verdict == states.Possible:
+	case result.Verdict == states.TooMany:
 		e.verdict = finding.Unknown
+		e.cause = fmt.Sprintf("the outcomes of %d transfers are unknown, too many to try all combinations", len(f.Unknowns)+len(f.Set.Carried))
+	case lists.All(off, logIncomplete):
+		c, _ := f.Cluster(off[0])
+		e.verdict = finding.Unknown
+		e.cause = fmt.Sprintf("%s has %d prepared transfers, but its log shows only %d", f.Best[c].ID, f.Best[c].Prepared, len(f.doubt[c].rows))
 	default:
 		e.verdict = finding.Fail
 	}
@@ -175,7 +122,7 @@ func (f *Facts) itemChecks(want map[int64]int64, off []int64, e reconciliation) 
 	if e.verdict == finding.Pass {
 		c := finding.New(finding.KindBalance, finding.Pass, finding.Words("what committed transfers give"), finding.Words("the same"), "").Titled("every item")
 		if len(e.applied) > 0 {
-			c.Message = finding.Say("if these transfers with unknown outcome committed: %s", finding.FirstFew(e.applied, finding.MaxListed, func(x choice) string { return x.call.Command.Text }))
+			c.Message = finding.Say("if these transfers with unknown outcome committed: %s", finding.FirstFew(e.applied, finding.MaxListed, func(x *record.Call) string { return x.Command.Text }))
 		}
 		return []finding.Finding{c}
 	}
@@ -192,8 +139,7 @@ func (f *Facts) itemChecks(want map[int64]int64, off []int64, e reconciliation) 
 		expected := finding.Number(start + want[item] + f.doubt[c].delta[item])
 		where := f.ValuesByNode(c, item)
 		verdict, note := e.verdict, ""
-		if verdict == finding.Fail && e.open[item] {
-			low, high := f.possibleChange(item, want[item])
+		if low, high := f.possibleChange(item, want[item]); verdict == finding.Fail && low < high {
 			note = fmt.Sprintf(", or %d to %d with transfers of unknown outcome, which must be applied on both sides or on neither", start+low, start+high)
 		}
 		if verdict == finding.Unknown {
@@ -209,9 +155,6 @@ func (f *Facts) itemChecks(want map[int64]int64, off []int64, e reconciliation) 
 		check.Rule = "every balance matches the committed transfers, each applied exactly once on both sides"
 		check.Difference = finding.Say("item %d on %s: want %s, got %s", item, f.Best[c].ID, expected, got)
 		out = append(out, check)
-	}
-	if e.verdict == finding.Unknown && len(out) == 0 {
-		out = append(out, finding.New(finding.KindBalance, finding.Unknown, finding.Words("what committed transfers give"), finding.Value{}, "%s", e.cause).Titled("every item"))
 	}
 	return out
 }
@@ -253,11 +196,6 @@ func (f *Facts) ValuesByNode(c int, item int64) string {
 // sums compares the total balance of every cluster, and of all together, with the
 // committed transfers.
 func (f *Facts) sums(want, got map[int64]int64, e reconciliation) []finding.Finding {
-	for _, p := range e.applied {
-		for item, d := range p.effect {
-			want[item] += d
-		}
-	}
 	wantSum, gotSum := make([]int64, len(f.Nodes)), make([]int64, len(f.Nodes))
 	for item, d := range want {
 		if c, ok := f.Cluster(item); ok {

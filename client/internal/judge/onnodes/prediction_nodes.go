@@ -64,7 +64,9 @@ func (w *wanted) item(cluster int, item int64) (looked int, off *finding.Finding
 			continue
 		}
 		allowed, known := w.Oracle.Balance(s.ID, item)
-		if !known {
+		_, deviated := f.Set.Deviations[s.ID][item]
+		paidFor := deviated && f.Course() && !f.standing(s).Current // no other replica shows what it should have
+		if !known || paidFor {
 			continue
 		}
 		looked++

@@ -16,7 +16,7 @@ import (
 func (f *Facts) agreement() []finding.Finding {
 	var out []finding.Finding
 	for c := range f.Nodes {
-		if !f.Quorum[c] {
+		if !f.Quorum[c] || f.available[c] && f.Best[c] == nil { // all of its nodes may lag
 			continue
 		}
 		id := f.Top.Clusters[c].ID

@@ -1,6 +1,7 @@
 package onnodes
 
 import (
+	"maps"
 	"slices"
 
 	"paxbank/client/oracle"
@@ -19,6 +20,7 @@ func (f *Facts) Options() oracle.Options {
 	if f.Course() {
 		opt.Outdated, opt.Commits, opt.Replaying = f.Set.Outdated, f.commits, f.replaying()
 	}
+	opt.Former = slices.Collect(maps.Keys(f.Set.Former))
 	return opt
 }
 

@@ -9,29 +9,76 @@ import (
 	"paxbank/client/internal/judge/finding"
 	"paxbank/client/internal/judge/indexed"
 	"paxbank/client/internal/judge/lists"
+	"paxbank/client/internal/judge/replicas"
 	"paxbank/client/internal/judge/states"
 	"paxbank/client/outcome"
 	"paxbank/client/record"
 )
 
+// This file applies the rule of package states to a record. The checks of money, agreement and single balances are its
+// plainest cases, and come first because they can name an item and a line.
+
 // judgeStates adds the finding of nodes whose balances no execution gives, or notes that the rule cannot decide.
 func judgeStates(j *finding.Sheet, f *Facts) {
-	if unfounded := f.progressed().unfounded; len(unfounded) > 0 && f.Predicted == nil && f.faultsExecuted() {
-		c := &unfounded[0].Command
+	p := f.progressed()
+	if len(p.Unfounded) > 0 && f.Predicted == nil && p.FaultsExecuted() {
+		c := &p.Unfounded[0].Command
 		commit := finding.New(finding.KindWithoutMajority, finding.Fail, finding.Words(finding.OneExecution), finding.Words(finding.WithoutMajority),
 			"line %d %s is committed, but one of its clusters had no majority", c.Line, c.Text)
 		j.Findings = append(j.Findings, commit.OnCommand(c))
 		return
 	}
-	nodes, undecided := f.observed()
-	result := states.Explain(f.progressed().transfers, nodes)
+	var all observation
+	for _, nodes := range f.Nodes {
+		f.observe(&all, nodes)
+	}
+	result := states.Explain(p.Transfers, all.parts)
 	switch result.Verdict {
 	case states.Impossible:
 		j.Findings = append(j.Findings, f.impossibleState(result.Nodes))
 	case states.TooMany:
-		undecided = len(nodes)
+		all.undecided += all.searched
 	}
-	j.Skip(finding.GapStates, undecided)
+	j.Skip(finding.GapStates, all.undecided)
+	j.Skip(finding.GapForeign, all.foreign)
+	j.Disputed = all.disputed
+}
+
+// observation accounts for all balances that were collected. Each is in a part that the rule decides, equals one that is
+// decided, or is counted as not judged.
+type observation struct {
+	parts               []states.Node
+	searched, undecided int // nodes
+	foreign             int // balances
+	disputed            []int64
+}
+
+// observe adds the nodes of a cluster.
+func (f *Facts) observe(all *observation, nodes []*record.Node) {
+	p := f.progressed()
+	var current *record.Node
+	for _, n := range nodes {
+		if !indexed.Usable(n) {
+			all.undecided += min(len(n.Balances), 1)
+			continue
+		}
+		standing := f.standing(n)
+		shown, former := p.Show(n, standing), p.Former(n, standing)
+		all.foreign += shown.Foreign
+		all.disputed = lists.Merged(all.disputed, shown.Disputed)
+		switch {
+		case standing.Current && current != nil && maps.Equal(n.Balances, current.Balances):
+		case former == states.Possible:
+		case former == states.TooMany && !p.Possible(shown):
+			all.undecided++
+		default:
+			all.parts = append(all.parts, shown.Parts...)
+			all.searched += min(len(shown.Parts), 1)
+		}
+		if standing.Current {
+			current = n
+		}
+	}
 }
 
 func (f *Facts) impossibleState(nodes []states.Node) finding.Finding {
@@ -43,7 +90,7 @@ func (f *Facts) impossibleState(nodes []states.Node) finding.Finding {
 			return fmt.Sprintf("item %s = %d", f.Top.ItemName(item), f.Balance(f.Node(n.ID), item))
 		}
 		shown = append(shown, n.ID+" has "+finding.FirstFew(items, finding.MaxNamed, balance))
-		c.Nodes, c.Items = append(c.Nodes, n.ID), lists.Merged(c.Items, items)
+		c.Nodes, c.Items = lists.Including(c.Nodes, n.ID), lists.Merged(c.Items, items)
 	}
 	c.Lines = f.callLines(f.CallsOn(c.Items, 0), finding.MaxListed)
 	c.Items = c.Items[:min(len(c.Items), finding.MaxListed)]
@@ -51,78 +98,36 @@ func (f *Facts) impossibleState(nodes []states.Node) finding.Finding {
 	return c.Titled("%s", strings.Join(c.Nodes, ","))
 }
 
-func (f *Facts) faultsExecuted() bool {
-	return !slices.ContainsFunc(f.Set.Problems, func(p record.Problem) bool { return p.Kind == record.NotExecuted })
-}
-
-// observed returns what the nodes show, and the number of those that cannot be judged whole.
-func (f *Facts) observed() (nodes []states.Node, undecided int) {
-	for cluster, replicas := range f.Nodes {
-		best := f.Best[cluster]
-		for _, n := range lists.Filtered(replicas, indexed.Usable) {
-			shown, whole := f.bounded(n)
-			sameAsBest := shown.Current && n != best && maps.Equal(n.Balances, best.Balances)
-			if len(shown.Changes) > 0 && !sameAsBest {
-				nodes = append(nodes, shown)
-			}
-			if !whole && f.Predicted == nil { // a prediction follows these items one by one
-				undecided++
-			}
-		}
-	}
-	return nodes, undecided
-}
-
-// bounded returns what a node shows, with the bounds that its faults give it.
-func (f *Facts) bounded(n *record.Node) (shown states.Node, whole bool) {
-	cluster, b := f.ClusterOf[n.ID], f.progressed().bounds[n.ID]
-	shown, whole = f.unbounded(n)
-	if f.faultsExecuted() {
-		shown.Until = b.until
-	}
+// standing says what the faults of a node and the problems of the run let the rule demand of it.
+func (f *Facts) standing(n *record.Node) replicas.Standing {
+	cluster, s := f.ClusterOf[n.ID], anywhere(n)
 	waitedFor := f.Excuse(cluster, n) == nil
-	if waitedFor && n.Prepared == 0 { // otherwise the bank was not at rest, by its own word
-		shown.Since = b.since
+	if waitedFor && f.Quorum[cluster] && f.isLive(n) {
+		s = f.current(n)
 	}
-	shown.Current = waitedFor && f.Quorum[cluster] && f.isLive(n)
-	if shown.Current {
-		shown.Until = len(f.progressed().transfers)
-		mayBePrepared := shown.Undecided
-		shown.Undecided = func(call int) bool { return n.Prepared > 0 || f.awaitsDecision(cluster, call) && mayBePrepared(call) }
-		return shown, true // the check of money has the items that are left out
-	}
-	if b.inherited || !waitedFor && f.Set.StartBalances != nil {
-		return states.Node{}, false
-	}
-	return shown, whole
+	s.Bounded, s.WaitedFor = f.progressed().FaultsExecuted(), waitedFor
+	return s
 }
 
-// unbounded returns what a node shows, as one that may be anywhere in its cluster's log. whole is false if items are left
-// out, because more than this set's transfers may have changed them.
-func (f *Facts) unbounded(n *record.Node) (shown states.Node, whole bool) {
+// anywhere is the standing of a node that may be anywhere in its cluster's log.
+func anywhere(n *record.Node) replicas.Standing {
 	mayBePrepared := lists.Lazy(func() bool { return n.Prepared > 0 || !showsNoPrepare(n) })
-	shown = states.Node{
-		ID: n.ID, Changes: map[int64]int64{}, Until: len(f.progressed().transfers),
-		Undecided: func(int) bool { return mayBePrepared() },
-		Repeated:  func(call int) bool { return n.Prepared > 0 || f.Set.Calls[call].Attempts > 1 },
+	return replicas.Standing{Undecided: func(int) bool { return mayBePrepared() }}
+}
+
+// current is the standing of a node that has all that its cluster has decided.
+func (f *Facts) current(n *record.Node) replicas.Standing {
+	cluster, mayBePrepared := f.ClusterOf[n.ID], anywhere(n).Undecided
+	undecided := func(transfer int) bool {
+		return n.Prepared > 0 || f.awaitsDecision(cluster, transfer) && mayBePrepared(transfer)
 	}
-	for _, item := range f.items() {
-		if home, ok := f.Cluster(item); ok && home == f.ClusterOf[n.ID] {
-			shown.Changes[item] = f.Balance(n, item) - f.Set.StartBalance(item)
-		}
-	}
-	all := len(shown.Changes)
-	for _, item := range slices.Concat(f.Owners.Moved(), f.Set.Disputed, slices.Collect(maps.Keys(f.possibleStart()))) {
-		delete(shown.Changes, item)
-	}
-	return shown, len(shown.Changes) == all
+	return replicas.Standing{Current: true, Undecided: undecided}
 }
 
 // awaitsDecision reports whether a cluster that works may be unable to finish its side of a cross-shard transfer.
-func (f *Facts) awaitsDecision(cluster, call int) bool {
-	c := &f.Set.Calls[call]
-	coordinator, _ := f.ClusterAt(c.Command.From, call)
-	participant, _ := f.ClusterAt(c.Command.To, call)
+func (f *Facts) awaitsDecision(cluster, transfer int) bool {
+	c := f.progressed().Call(transfer)
+	coordinator, participant := f.progressed().Clusters(transfer)
 	blocked := func(a record.AuditRead) bool { return a.Outcome != outcome.Value && indexed.Names(&c.Command, a.Item) }
 	switch {
 	case f.Set.Set.SafetyOnly && slices.ContainsFunc(f.Set.Audit, blocked):
@@ -135,29 +140,21 @@ func (f *Facts) awaitsDecision(cluster, call int) bool {
 
 // awaitsAnyDecision reports whether that holds for a transfer of an item, whose balance is then not final.
 func (f *Facts) awaitsAnyDecision(cluster int, item int64) bool {
-	awaits := func(call int) bool { return f.awaitsDecision(cluster, call) }
-	return !f.reachesAll(cluster) && slices.ContainsFunc(f.CallsOn([]int64{item}, 0), awaits)
-}
-
-// onlyUndecided reports whether prepared transfers explain why balances are not those of the committed ones. A bank need
-// not show them in its log, and may change a balance at the prepare or at the commit.
-func (f *Facts) onlyUndecided(off []int64) bool {
-	nodes, _ := f.observed()
-	notCovered := func(item int64) bool {
-		cluster, _ := f.Cluster(item)
-		judged := slices.ContainsFunc(nodes, func(n states.Node) bool { _, has := n.Changes[item]; return has && n.Current })
-		return !judged || f.reachesAll(cluster) && f.Best[cluster].Prepared > 0
+	if f.reachesAll(cluster) {
+		return false
 	}
-	return !slices.ContainsFunc(off, notCovered) && states.Explain(f.progressed().transfers, nodes).Verdict == states.Possible
+	for i, t := range f.progressed().Transfers {
+		if (t.From == item || t.To == item) && f.awaitsDecision(cluster, i) {
+			return true
+		}
+	}
+	return false
 }
 
 // HasPastState reports whether a node's cluster can have had its balances at some time. It errs only towards yes.
 func (f *Facts) HasPastState(n *record.Node) bool {
-	if f.Set.StartBalances != nil || !indexed.Usable(n) {
-		return true
-	}
-	shown, _ := f.unbounded(n)
-	return states.Explain(f.progressed().transfers, []states.Node{shown}).Verdict != states.Impossible
+	p, s := f.progressed(), anywhere(n)
+	return !indexed.Usable(n) || p.Former(n, s) != states.Impossible || p.Possible(p.Show(n, s))
 }
 
 // showsNoPrepare reports whether the log of a node proves that no undecided transfer is in its balances.

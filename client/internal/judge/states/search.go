@@ -23,6 +23,9 @@ type replica struct {
 	items map[int64]*account
 	total account
 	taken map[int]bool // by transfer
+	// turn says when its options are decided. The current nodes share the first, so that both sides of an open transfer are
+	// decided together.
+	turn int
 }
 
 // account is an item of a node, or the sum of its items.
@@ -54,22 +57,37 @@ type option struct {
 // maxAmount keeps the sum of all options within an int64.
 const maxAmount = 1 << 40
 
-func solve(transfers []Transfer, nodes []Node, steps *int) Verdict {
+func solve(transfers []Transfer, nodes []Node, steps *int) Result {
 	s := &search{transfers: transfers, fates: map[int]Fate{}, steps: steps}
 	for i := range nodes {
 		s.addNode(&nodes[i])
 	}
 	if slices.ContainsFunc(s.options, func(o option) bool { return transfers[o.transfer].Amount > maxAmount }) {
-		return TooMany
+		return Result{Verdict: TooMany}
 	}
 	for _, r := range s.replicas {
 		for _, a := range r.items {
 			if !a.fits() {
-				return Impossible
+				return Result{Verdict: Impossible}
 			}
 		}
 	}
-	return s.from(0)
+	slices.SortStableFunc(s.options, func(a, b option) int {
+		return cmp.Or(a.turn-b.turn, cmp.Compare(transfers[b.transfer].Start, transfers[a.transfer].Start), b.transfer-a.transfer)
+	})
+	verdict := s.from(0)
+	return Result{Verdict: verdict, Committed: s.committed()}
+}
+
+// committed returns the open transfers that the choices have let happen, ascending.
+func (s *search) committed() (transfers []int) {
+	for i, fate := range s.fates {
+		if fate == Committed && s.transfers[i].Fate == Open {
+			transfers = append(transfers, i)
+		}
+	}
+	slices.Sort(transfers)
+	return transfers
 }
 
 // addNode applies the transfers that a node must have, and makes options of those that it may have.
@@ -80,7 +98,9 @@ func (s *search) addNode(n *Node) {
 		r.items[item] = &account{rest: change}
 		r.total.rest += change
 	}
-	first := len(s.options)
+	if !n.Current {
+		r.turn = 1 + len(s.replicas)
+	}
 	var buffer [3]side
 	for i := range s.transfers[:n.Until] {
 		t := &s.transfers[i]
@@ -98,9 +118,6 @@ func (s *search) addNode(n *Node) {
 			s.offer(o)
 		}
 	}
-	slices.SortStableFunc(s.options[first:], func(a, b option) int {
-		return cmp.Or(cmp.Compare(s.transfers[b.transfer].Start, s.transfers[a.transfer].Start), b.transfer-a.transfer)
-	})
 	s.replicas = append(s.replicas, r)
 }
 
@@ -166,7 +183,7 @@ func (s *search) from(position int) Verdict {
 	return s.try(position, s.take)
 }
 
-// try makes one choice for an option, searches on, and undoes the choice.
+// try makes one choice for an option, searches on, and undoes the choice unless it has led to an execution.
 func (s *search) try(position int, choose func(*option) bool) Verdict {
 	o := &s.options[position]
 	var accounts [3]account
@@ -179,6 +196,9 @@ func (s *search) try(position int, choose func(*option) bool) Verdict {
 	o.widen(-1)
 	if choose(o) && !slices.ContainsFunc(o.sides, func(one side) bool { return !one.fits() }) {
 		verdict = s.from(position + 1)
+	}
+	if verdict == Possible {
+		return verdict
 	}
 
 	s.fates[o.transfer], o.taken[o.transfer] = fate, taken
@@ -199,7 +219,7 @@ func (s *search) fate(transfer int) Fate {
 func (s *search) conclude(transfer int, fate Fate) bool {
 	before := s.fate(transfer)
 	s.fates[transfer] = fate
-	return before == Open || before == fate
+	return before == Open || before == fate || s.transfers[transfer].Fate == loose
 }
 
 // take gives the node the transfer, and reports whether it can have it.

@@ -25,6 +25,8 @@ const (
 	Refused Fate = iota
 	Committed
 	Open // it may take effect at any time after its start, or never
+	// loose: each node may have it or not, whatever the others have.
+	loose
 )
 
 // Never is Transfer.Settled if the bank was not seen to finish the transfer.
@@ -39,6 +41,15 @@ type Transfer struct {
 	Fate    Fate
 	// Cross says that the sides are in two clusters. Each may then be applied after the answer.
 	Cross bool
+}
+
+// LooseSides stands in for a transfer of which any side may be in the balances that the changes count from. Each side may
+// then be applied or undone.
+func LooseSides(t Transfer) (sides []Transfer) {
+	for _, ends := range [][2]int64{{t.From, 0}, {0, t.From}, {t.To, 0}, {0, t.To}} { // there is no item 0
+		sides = append(sides, Transfer{From: ends[0], To: ends[1], Amount: t.Amount, Fate: loose, Cross: true})
+	}
+	return sides
 }
 
 // Node is what a replica shows, and how far it can have come.
@@ -70,6 +81,8 @@ const (
 type Result struct {
 	Verdict Verdict
 	Nodes   []Node
+	// Committed are the open transfers that have happened in the execution that was found, ascending.
+	Committed []int
 }
 
 // maxSteps limits a search to some tens of milliseconds.
@@ -78,18 +91,23 @@ const maxSteps = 1 << 19
 // Explain searches for one execution that gives all nodes their balances.
 func Explain(transfers []Transfer, nodes []Node) Result {
 	whole := solve(transfers, nodes, new(maxSteps))
-	if whole == Possible {
-		return Result{}
+	if whole.Verdict == Possible {
+		return whole
 	}
 	// A small part is easier to read, and may be refuted where the whole has too many combinations.
 	steps := 4 * maxSteps
 	for _, part := range parts(transfers, nodes) {
 		steps -= len(transfers)
-		if steps > 0 && solve(transfers, []Node{part}, &steps) == Impossible {
-			return Result{Impossible, []Node{part}}
+		if steps > 0 && solve(transfers, []Node{part}, &steps).Verdict == Impossible {
+			return Result{Verdict: Impossible, Nodes: []Node{part}}
 		}
 	}
-	return Result{whole, nodes}
+	return Result{Verdict: whole.Verdict, Nodes: nodes}
+}
+
+// Decide is Explain without the search for a small part.
+func Decide(transfers []Transfer, nodes []Node) Verdict {
+	return solve(transfers, nodes, new(maxSteps)).Verdict
 }
 
 // parts returns each node with each group of items that transfers connect, and then the whole nodes.
