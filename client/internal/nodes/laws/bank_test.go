@@ -2,17 +2,17 @@ package laws
 
 import (
 	"context"
-	"math/rand/v2"
+	"maps"
 	"net"
+	"path"
 	"slices"
 	"sync"
 	"time"
 
 	"google.golang.org/grpc"
-	"google.golang.org/grpc/codes"
-	"google.golang.org/grpc/status"
 	"google.golang.org/grpc/test/bufconn"
 
+	"paxbank/client/links"
 	"paxbank/internal/topology"
 	pb "paxbank/proto/paxbank/v1"
 )
@@ -25,64 +25,101 @@ type pace struct {
 	finish   time.Duration // until it forgets a decided transfer
 	status   time.Duration // of one node, for a while after the first transfer. It applies nothing meanwhile
 	stall    time.Duration // in which the second cluster commits nothing after its first transfer
+	queue    time.Duration // for each request, in the order of arrival, even if its client has given up
 	lateLock time.Duration // a mistake: so long after its first transfer, a cluster takes a lock for good
 }
 
-// modelBank is a right bank in memory, for virtual time. It elects any node, and offers only the required calls.
+// habits are those of right banks that the reference server does not have.
+type habits struct {
+	replays    bool // a node that was killed has index 0, and applies its log again when a leader reaches it
+	hidesIndex bool // a node that is not live reports index 0
+	logsReads  bool // and resends
+	// These are drawn only with the lenient rules.
+	lazy   bool // a node catches up only with the next transfer
+	oneWay bool // a leader needs only its own calls, since their answers arrive
+}
+
+// modelBank is a right bank in memory, for virtual time. It elects any node, and offers only the required calls and Move.
 type modelBank struct {
 	pace
+	habits
 	mu       sync.Mutex
-	rng      *rand.Rand
+	seed     uint64
 	top      *topology.Topology
+	links    *links.Links // nothing passes them; they only know what is cut
+	cuts     []links.Fault
 	nodes    map[string]*modelNode
 	clusters []*modelCluster
-	results  map[uint64]pb.Result // by timestamp
+	epoch    uint64
+	results  map[[2]uint64]pb.Result // by client and timestamp
 }
 
 type modelCluster struct {
-	nodes             []*modelNode
-	log               []*pb.Transfer
-	leader            *modelNode
-	elected, finished time.Time
-	firstUsed         time.Time
+	nodes []*modelNode
+	// log has the balances of the cluster's items at first, and after each entry.
+	log                       []map[int64]int64
+	leader                    *modelNode
+	elected, finished, queued time.Time
+	firstUsed                 time.Time
 }
 
 type modelNode struct {
 	pb.UnimplementedBankServer
 	pb.UnimplementedControlServer
 	pb.UnimplementedInspectServer
+	pb.UnimplementedShardsServer
 	bank      *modelBank
 	cluster   *modelCluster
 	id        string
 	listener  *bufconn.Listener
 	server    *grpc.Server
-	epoch     uint64
 	live      bool
+	ended     bool // its process
+	asleep    bool // it is lazy, and has seen no transfer since it was away
 	applied   int
 	appliedAt time.Time
+	errors    map[int64]int64 // a mistake: what it shows too much, by item
 }
 
-func startModelBank(top *topology.Topology, p pace, seed uint64) *modelBank {
-	b := &modelBank{pace: p, rng: rand.New(rand.NewPCG(seed, 2)), top: top, nodes: map[string]*modelNode{}, results: map[uint64]pb.Result{}}
+// address is no TCP address, so the links look for no further ports.
+func address(id string) string { return "unix:///" + id }
+
+func startModelBank(top *topology.Topology, p pace, h habits, seed uint64) *modelBank {
+	b := &modelBank{pace: p, habits: h, seed: seed, top: top, nodes: map[string]*modelNode{}}
 	for _, cluster := range top.Clusters {
 		c := &modelCluster{}
 		for i, member := range cluster.Nodes {
-			cluster.Nodes[i].Address = member.ID + ":1"
+			cluster.Nodes[i].Address = address(member.ID)
 			n := &modelNode{bank: b, cluster: c, id: member.ID, listener: bufconn.Listen(1 << 14), server: grpc.NewServer()}
 			pb.RegisterBankServer(n.server, n)
 			pb.RegisterControlServer(n.server, n)
 			pb.RegisterInspectServer(n.server, n)
+			pb.RegisterShardsServer(n.server, n)
 			go n.server.Serve(n.listener)
 			b.nodes[n.id], c.nodes = n, append(c.nodes, n)
 		}
 		b.clusters = append(b.clusters, c)
 	}
+	b.reset(0)
 	return b
 }
 
+func (b *modelBank) reset(epoch uint64) {
+	b.epoch, b.results = epoch, map[[2]uint64]pb.Result{}
+	for at, c := range b.clusters {
+		initial := map[int64]int64{}
+		for item := range b.top.Items.Of(at) {
+			initial[item] = b.top.Balance(item)
+		}
+		*c = modelCluster{nodes: c.nodes, log: []map[int64]int64{initial}}
+		for _, n := range c.nodes {
+			n.live, n.applied, n.errors = false, 0, nil
+		}
+	}
+}
+
 func (b *modelBank) dial(ctx context.Context, address string) (net.Conn, error) {
-	id, _, _ := net.SplitHostPort(address)
-	return b.nodes[id].listener.DialContext(ctx)
+	return b.nodes[path.Base(address)].listener.DialContext(ctx)
 }
 
 func (b *modelBank) stop() {
@@ -92,187 +129,137 @@ func (b *modelBank) stop() {
 }
 
 func (b *modelBank) Kill(id string) error {
-	_, err := b.nodes[id].SetLive(context.Background(), &pb.SetLiveRequest{})
-	return err
+	defer b.enter()()
+	n := b.nodes[id]
+	n.live, n.ended = false, true
+	if b.replays {
+		n.applied = 0
+	}
+	return nil
 }
 
-func (b *modelBank) Restart(_ context.Context, id string) (string, error) { return id + ":1", nil }
-func (b *modelBank) Ended() map[string]string                             { return nil }
-func (b *modelBank) Freeze(string, bool) error                            { return nil }
+func (b *modelBank) Restart(_ context.Context, id string) (string, error) {
+	defer b.enter()()
+	b.nodes[id].ended = false
+	return address(id), nil
+}
+
+func (b *modelBank) Ended() map[string]string {
+	defer b.enter()()
+	ended := map[string]string{}
+	for id, n := range b.nodes {
+		if n.ended {
+			ended[id] = "signal: killed"
+		}
+	}
+	return ended
+}
+
+func (b *modelBank) Freeze(string, bool) error { return nil }
 
 // enter locks the bank, and lets it do what the time has allowed.
 func (b *modelBank) enter() (leave func()) {
 	b.mu.Lock()
+	if b.links != nil {
+		b.cuts = b.links.Faults()
+	}
 	for _, c := range b.clusters {
 		b.elect(c)
 		for _, n := range c.nodes {
-			if !n.live || c.leader == nil || n.applied == len(c.log) || n.heldUp() {
-				n.appliedAt = time.Now()
-				continue
-			}
-			for n.applied < len(c.log) && time.Since(n.appliedAt) >= b.catchUp {
-				n.applied, n.appliedAt = n.applied+1, n.appliedAt.Add(b.catchUp)
-			}
+			n.follow()
 		}
 	}
 	return b.mu.Unlock
 }
 
-func (c *modelCluster) live() []*modelNode {
-	return slices.DeleteFunc(slices.Clone(c.nodes), func(n *modelNode) bool { return !n.live })
-}
-
-func (b *modelBank) elect(c *modelCluster) {
-	switch live := c.live(); {
-	case len(live) < 2 || c.leader != nil && !c.leader.live:
-		c.leader, c.elected = nil, time.Now().Add(b.election)
-	case c.leader == nil && (len(c.log) == 0 && len(live) == 3 || !time.Now().Before(c.elected)):
-		c.leader = live[b.rng.IntN(len(live))]
-		c.leader.applied = len(c.log)
+func (n *modelNode) follow() {
+	b, c := n.bank, n.cluster
+	reached := c.leader.reaches(n)
+	n.asleep = b.lazy && !n.current() && (n.asleep || !reached)
+	if !reached || n.asleep || n.current() || n.heldUp() {
+		n.appliedAt = time.Now()
+		return
+	}
+	for !n.current() {
+		if changes := !maps.Equal(c.log[n.applied], c.log[n.applied+1]); changes {
+			if time.Since(n.appliedAt) <= b.catchUp { // never at once, or the order of concurrent calls would count
+				return
+			}
+			n.appliedAt = n.appliedAt.Add(b.catchUp)
+		}
+		n.applied++
 	}
 }
+
+func (n *modelNode) current() bool { return n.applied == len(n.cluster.log)-1 }
+
+// reaches reports whether a node can lead another. Either may be nil.
+func (n *modelNode) reaches(other *modelNode) bool {
+	if n == nil || other == nil || !n.live || !other.live {
+		return false
+	}
+	return !slices.ContainsFunc(n.bank.cuts, func(f links.Fault) bool {
+		return f.From == n.id && f.To == other.id || !n.bank.oneWay && f.From == other.id && f.To == n.id
+	})
+}
+
+func (c *modelCluster) where(holds func(*modelNode) bool) []*modelNode {
+	return slices.DeleteFunc(slices.Clone(c.nodes), func(n *modelNode) bool { return !holds(n) })
+}
+
+func (n *modelNode) canLead() bool { return len(n.cluster.where(n.reaches)) >= 2 }
+
+// elect chooses by the seed and the log alone, so that the order of concurrent calls makes no difference.
+func (b *modelBank) elect(c *modelCluster) {
+	switch candidates := c.where((*modelNode).canLead); {
+	case len(candidates) == 0 || c.leader != nil && !c.leader.canLead():
+		c.leader, c.elected = nil, time.Now().Add(time.Millisecond)
+		if len(c.log) > 1 {
+			c.elected = c.elected.Add(b.election)
+		}
+	case c.leader == nil && !time.Now().Before(c.elected):
+		c.leader = candidates[(int(b.seed)+len(c.log))%len(candidates)]
+		c.leader.applied = len(c.log) - 1
+	}
+}
+
+// heldUpFor is the number of slow answers to Status.
+const heldUpFor = 5
 
 func (n *modelNode) heldUp() bool {
-	return n.id == "n3" && n.cluster.leader != n && time.Since(n.cluster.firstUsed) < 5*n.bank.status
+	return n.id == "n3" && n.cluster.leader != n && time.Since(n.cluster.firstUsed) < heldUpFor*n.bank.status
 }
 
-// works reports whether a majority can take the next entry.
+// works reports whether a majority can take the next entry. The attempt wakes the nodes that are lazy.
 func (b *modelBank) works(c *modelCluster) bool {
-	current := slices.DeleteFunc(c.live(), func(n *modelNode) bool { return n.applied < len(c.log) })
+	for _, n := range c.where(c.leader.reaches) {
+		n.asleep = false
+	}
+	current := c.where(func(n *modelNode) bool { return c.leader.reaches(n) && n.current() })
 	stalled := c == b.clusters[1] && time.Since(c.firstUsed) < b.stall
-	return c.leader != nil && len(current) >= 2 && !stalled
+	return len(current) >= 2 && !stalled
 }
 
-func (c *modelCluster) commit(t *pb.Transfer) {
-	if len(c.log) == 0 {
+// balances returns those after the last entry.
+func (c *modelCluster) balances() map[int64]int64 { return c.log[len(c.log)-1] }
+
+// append commits an entry, and returns its balances for the caller to change.
+func (c *modelCluster) append() map[int64]int64 {
+	if len(c.log) == 1 {
 		c.firstUsed = time.Now()
 	}
-	for _, n := range c.live() {
-		if n.applied == len(c.log) && !n.heldUp() {
+	for _, n := range c.where(c.leader.reaches) {
+		if n.current() && !n.heldUp() {
 			n.applied++
 		}
 	}
-	c.log = append(c.log, t)
+	c.log = append(c.log, maps.Clone(c.balances()))
+	return c.balances()
 }
 
-func (n *modelNode) balance(item int64) int64 {
-	balance := n.bank.top.Balance(item)
-	for _, t := range n.cluster.log[:n.applied] {
-		balance += map[int64]int64{t.From: -t.Amount, t.To: t.Amount}[item]
-	}
-	return balance
-}
-
-func (n *modelNode) Configure(_ context.Context, q *pb.ConfigureRequest) (*pb.ConfigureReply, error) {
-	defer n.bank.enter()()
-	n.live, n.epoch = false, q.Epoch // the bank is used for one set
-	return &pb.ConfigureReply{Topology: 1, Epoch: q.Epoch}, nil
-}
-
-func (n *modelNode) SetLive(_ context.Context, q *pb.SetLiveRequest) (*pb.SetLiveReply, error) {
-	defer n.bank.enter()()
-	n.live = q.Live
-	return &pb.SetLiveReply{}, nil
-}
-
-func (n *modelNode) leader() string {
-	if n.cluster.leader == nil || !n.live {
-		return ""
-	}
-	return n.cluster.leader.id
-}
-
-func (n *modelNode) Status(context.Context, *pb.StatusRequest) (*pb.StatusReply, error) {
-	leave := n.bank.enter()
-	index, heldUp := uint64(n.applied), n.heldUp()
-	st := &pb.StatusReply{
-		NodeId: n.id, Epoch: n.epoch, Live: n.live, Leader: n.leader(), Ready: n.leader() == n.id, Quiet: true,
-		LastIndex: index, CommitIndex: index, AppliedIndex: index,
-	}
-	if st.Ready && time.Now().Before(n.cluster.finished) {
-		st.Decided = 1
-	}
-	if late := n.bank.lateLock; late > 0 && index > 0 && time.Since(n.cluster.firstUsed) > late {
-		st.Locks = 1
-	}
-	leave()
-	if heldUp {
-		time.Sleep(n.bank.status)
-	}
-	return st, nil
-}
-
-// admit returns no result if the node may serve a request.
-func (n *modelNode) admit() (pb.Result, error) {
-	switch {
-	case !n.live:
-		return 0, status.Error(codes.Unavailable, "refused: disconnected")
-	case len(n.cluster.live()) < 2:
-		return pb.Result_RESULT_UNAVAILABLE, nil
-	case n.leader() != n.id:
-		return pb.Result_RESULT_NOT_LEADER, nil
-	}
-	return 0, nil
-}
-
-func (n *modelNode) Submit(_ context.Context, q *pb.TransactionRequest) (*pb.TransactionReply, error) {
-	for arrived := time.Now(); ; time.Sleep(50 * time.Millisecond) {
-		leave := n.bank.enter()
-		result, err := n.admit()
-		if result == 0 && err == nil {
-			result = n.execute(q, time.Since(arrived))
-		}
-		a := &pb.TransactionReply{ClientId: q.ClientId, Timestamp: q.Timestamp, Epoch: n.epoch, Leader: n.leader(), Result: result}
-		a.Success, a.Final = result == pb.Result_RESULT_COMMITTED, result == n.bank.results[q.Timestamp]
-		leave()
-		if result != 0 || err != nil {
-			return a, err
-		}
-	}
-}
-
-// execute returns no result while the transfer has to wait.
-func (n *modelNode) execute(q *pb.TransactionRequest, waited time.Duration) pb.Result {
-	b, t := n.bank, q.Transfer
-	at, _ := b.top.Items.Cluster(t.To)
-	own, other := n.cluster, b.clusters[at]
-	switch {
-	case b.results[q.Timestamp] != 0:
-	case n.balance(t.From) < t.Amount:
-		b.results[q.Timestamp] = pb.Result_RESULT_INSUFFICIENT_FUNDS
-	case b.works(own) && b.works(other):
-		b.results[q.Timestamp] = pb.Result_RESULT_COMMITTED
-		own.commit(t)
-		if other != own {
-			other.commit(t)
-			own.finished = time.Now().Add(b.finish)
-		}
-	case waited >= time.Duration(q.DeadlineMs)*time.Millisecond, other != own && waited >= b.vote:
-		return pb.Result_RESULT_ABORTED
-	}
-	return b.results[q.Timestamp]
-}
-
-func (n *modelNode) Read(_ context.Context, q *pb.ReadRequest) (*pb.ReadReply, error) {
-	defer n.bank.enter()()
-	result, err := n.admit()
-	if result != 0 || err != nil {
-		return &pb.ReadReply{Epoch: n.epoch, Result: result, Leader: n.leader()}, err
-	}
-	return &pb.ReadReply{Epoch: n.epoch, Result: pb.Result_RESULT_COMMITTED, Balance: n.balance(q.Item)}, nil
-}
-
-func (n *modelNode) Balance(_ context.Context, q *pb.BalanceRequest) (*pb.BalanceReply, error) {
-	defer n.bank.enter()()
-	a := &pb.BalanceReply{}
-	for _, item := range q.Items {
-		a.Items = append(a.Items, &pb.BalanceReply_Item{Item: item, Balance: n.balance(item)})
-	}
-	return a, nil
-}
-
-func (n *modelNode) Database(_ *pb.DatabaseRequest, out pb.Inspect_DatabaseServer) error {
-	own := n.bank.top.Items.Ranges[slices.Index(n.bank.clusters, n.cluster)]
-	a, _ := n.Balance(out.Context(), &pb.BalanceRequest{Items: []int64{own.First, own.First + 1, own.Last}})
-	return out.Send(&pb.DatabaseReply{Items: a.Items})
+func (b *modelBank) owner(item int64) *modelCluster {
+	return b.clusters[slices.IndexFunc(b.clusters, func(c *modelCluster) bool {
+		_, has := c.balances()[item]
+		return has
+	})]
 }

@@ -1,3 +1,3 @@
-// Package laws has only tests. They drive the runner and the judge through a model bank, in virtual time. Cut links need
-// sockets, so the laws in the tests of the judge cover those.
+// Package laws has only tests. They drive the runner and the judge through a model bank, in virtual time, with every pair
+// of the features that draw_test.go lists.
 package laws

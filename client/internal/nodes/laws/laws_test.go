@@ -1,153 +1,121 @@
 package laws
 
 import (
-	"flag"
+	"cmp"
 	"fmt"
-	"math/rand/v2"
+	"slices"
 	"strings"
 	"testing"
-	"testing/synctest"
 	"time"
-
-	"google.golang.org/grpc"
 
 	"paxbank/client/internal/judge"
 	"paxbank/client/record"
-	"paxbank/client/runner"
-	"paxbank/client/session"
-	"paxbank/client/testset"
-	"paxbank/internal/auth"
 	"paxbank/internal/testenv"
-	"paxbank/internal/topology"
 )
 
-var lawSeeds = flag.Uint64("seeds", 1, "how many sets the laws try for each order, rules and kind of fault")
-
-const midflight = "mid-flight"
-
-// trial is one set on one model bank.
-type trial struct {
-	order, rules, fault string
-	commands            []string
-	pace
-	seed     uint64
-	deadline time.Duration
-	latency  time.Duration
-}
-
-func (x trial) judged(t *testing.T) (v judge.SetVerdict) {
-	synctest.Test(t, func(t *testing.T) {
-		must := func(err error) {
-			if err != nil {
-				t.Fatal(err)
+// The laws share their runs, which take nearly all the time.
+func TestLaws(t *testing.T) {
+	for _, x := range trials() {
+		t.Run(fmt.Sprint("seed ", x.seed), func(t *testing.T) {
+			records := x.run(t)
+			aRightBankNeverFails(t, x, records)
+			for i := range records {
+				everyBalanceIsJudged(t, x, &records[i])
 			}
-		}
-		top, err := topology.Uniform(2, 3, 6, 10)
-		must(err)
-		file, err := testset.Parse("t.csv", []byte(`1,"`+strings.Join(x.commands, "\"\n,\"")+`"`))
-		must(err)
-		if errs := file.Check(&file.Sets[0], top); len(errs) > 0 {
-			t.Fatal(errs)
-		}
-		defer time.Sleep(time.Hour) // the handlers that are left end by themselves
-		bank := startModelBank(top, x.pace, x.seed)
-		defer bank.stop()
-		nodes, err := session.Connect(top, &auth.Access{Transport: []grpc.DialOption{grpc.WithContextDialer(bank.dial)}})
-		must(err)
-		defer nodes.Close()
-		r, err := runner.New(runner.Options{
-			Nodes: nodes, Processes: bank, Started: time.Now(), Order: x.order, Deadline: x.deadline, Latency: x.latency,
-			Fault: strings.TrimPrefix(x.fault, midflight), Nudge: x.rules == record.SemanticsCourse,
+			if x.kept && x.rules == record.SemanticsCourse && !x.slow {
+				aMistakeCostsOnlyItsSet(t, *x, records[1].Set.Number)
+			}
+			if x.slow && !testenv.Quick() {
+				for _, x.deadline = range []time.Duration{time.Second, 20 * time.Second} {
+					aRightBankNeverFails(t, x, x.run(t))
+				}
+			}
 		})
-		must(err)
-		set, err := r.RunSet(t.Context(), file.Sets[0])
-		must(err)
-		set.Semantics = x.rules
-		v = judge.Judge(&set, nil)
-	})
-	return v
-}
-
-func (x trial) report(v judge.SetVerdict) string {
-	text := fmt.Sprintf("%s with %+v", v.Verdict, x)
-	for _, c := range v.Checks {
-		if c.Verdict != judge.Pass || c.Remark {
-			text += fmt.Sprintf("\n%s %s: %s", c.Verdict, c.Check, c.Message)
-		}
 	}
-	return text
-}
-
-func oneOf[T any](rng *rand.Rand, choices ...T) T { return choices[rng.IntN(len(choices))] }
-
-// draw gives a trial its commands and its pace. No single step of the bank takes as long as a watch.
-func (x *trial) draw() {
-	const s = time.Second
-	rng := rand.New(rand.NewPCG(x.seed, 1))
-	x.pace = pace{
-		election: oneOf(rng, 0, s, 14*s), catchUp: oneOf(rng, 0, 3*s, 18*s), vote: oneOf(rng, s/3, s, 4600*time.Millisecond),
-		finish: oneOf(rng, 0, 0, 13*s), status: oneOf(rng, 0, 0, 4*s), stall: oneOf(rng, 0, 0, 7*s),
-	}
-	down, up := "F(n%d)", "R(n%d)"
-	if x.fault == midflight {
-		down, up = "Kill(n%d)", "Restart(n%d)"
-	}
-	first := 1 + rng.IntN(6)
-	last := oneOf(rng, fmt.Sprintf(down, 1+rng.IntN(6)), "LF")
-	faults := []string{fmt.Sprintf(down, first), fmt.Sprintf(up, first), last}
-	if rng.IntN(3) == 0 {
-		faults[1], faults[2] = faults[2], faults[1]
-	}
-	x.commands = nil
-	for _, fault := range append(faults[:1+rng.IntN(3)], "(1)") {
-		for range 1 + rng.IntN(4) {
-			items := rng.Perm(6)
-			x.commands = append(x.commands, fmt.Sprintf("(%d, %d, %d)", 1+items[0], 1+items[1], 1+rng.IntN(7)))
-		}
-		x.commands = append(x.commands, fault)
-		if x.fault == midflight {
-			x.commands = append(x.commands, "Wait(idle)")
-		}
-	}
-}
-
-func deadlines() []time.Duration {
-	if testenv.Quick() {
-		return []time.Duration{runner.DefaultDeadline}
-	}
-	return []time.Duration{time.Second, runner.DefaultDeadline, 20 * time.Second}
 }
 
 // A right bank never fails, whichever nodes it elects and however slowly it makes progress. That holds with every
-// deadline, so a longer one turns no pass or unknown into a fail.
-func TestARightBankFailsWithNoDeadline(t *testing.T) {
-	var x trial
-	passed, tried := 0, 0
-	for range *lawSeeds {
-		for _, x.order = range []string{record.OrderConflict, record.OrderFree, record.OrderSerial} {
-			for _, x.rules = range []string{record.SemanticsStrict, record.SemanticsCourse} {
-				for _, x.fault = range []string{record.FaultPause, record.FaultKill, midflight} {
-					x.seed++
-					if testenv.Quick() && x.seed%4 != 1 { // these still have every order, both rules and every fault
-						continue
-					}
-					tried++
-					x.draw()
-					var v judge.SetVerdict
-					for _, x.deadline = range deadlines() {
-						if v = x.judged(t); v.Verdict == judge.Fail {
-							t.Error(x.report(v))
-						}
-					}
-					if v.Verdict == judge.Pass {
-						passed++
-					}
-				}
+// deadline. Unless it is slow it passes, and gets all points of the file that expect writes.
+func aRightBankNeverFails(t *testing.T, x *trial, records []record.Set) {
+	expected := x.expected(t)
+	for i := range records {
+		set := &records[i]
+		v := judge.Judge(set, expected)
+		if v.Verdict == judge.Fail || v.Verdict == judge.Unknown && !x.slow && set.Departure == "" {
+			t.Error(x.report(v))
+		}
+		if v.Verdict != judge.Pass && x.kept { // the rows count on the balances that a set leaves in time
+			expected = nil
+		}
+	}
+}
+
+// Any one balance that is changed to an impossible value fails its set.
+func everyBalanceIsJudged(t *testing.T, x *trial, set *record.Set) {
+	const impossible = 777
+	foreign := func(g judge.Gap) bool { return g.Kind == "items-of-other-clusters" }
+	for _, n := range set.Nodes {
+		for item, balance := range n.Balances {
+			n.Balances[item] = impossible
+			v := judge.Quick(set, nil)
+			n.Balances[item] = balance
+			// A record does not say where an item has been between its first cluster and the start of the set.
+			covered := x.kept && strings.Contains(x.csv(), fmt.Sprint("M(", item)) && slices.ContainsFunc(v.NotJudged, foreign)
+			if v.Verdict != judge.Fail && !covered {
+				t.Fatalf("item %d on %s is not judged in %s", item, n.ID, x.report(v))
 			}
 		}
 	}
-	if t.Logf("%d of %d sets pass with the longest deadline", passed, tried); passed < tried*2/3 {
-		t.Error("too many are unknown")
+}
+
+// A node that shows a wrong balance from some set on fails the first set in which it is seen, and no other.
+func aMistakeCostsOnlyItsSet(t *testing.T, x trial, from int) {
+	node := int(x.seed % 3)
+	x.before = func(set int, b *modelBank) {
+		if set == from {
+			defer b.enter()()
+			b.clusters[0].nodes[node].errors = map[int64]int64{3: 700}
+		}
+	}
+	paid := false
+	for _, set := range x.run(t) {
+		seen := set.Nodes[node].Balances[3] >= 700
+		if v := judge.Judge(&set, nil); (v.Verdict == judge.Fail) != (seen && !paid) {
+			t.Errorf("n%d is wrong from set %d on; %s", node+1, from, x.report(v))
+		}
+		paid = paid || seen
+	}
+}
+
+// The draws find each of these only in some rounds.
+func TestWhereTwoFeaturesMeet(t *testing.T) {
+	live := func(ids ...string) []string { return append(ids, "n4", "n5", "n6") }
+	oneWay := oneSet("F(c1.follower2)", "P(c1.follower1 > c1.leader)", "(1, 2, 3)")
+	for name, x := range map[string]*trial{
+		"a stale node is live alone": {kept: true, habits: habits{hidesIndex: true}, sets: []drawnSet{
+			{live("n2", "n3"), []string{"(1, 2, 3)"}}, {live("n1"), []string{"(3, 2, 1)"}}, {nil, []string{"(3, 1, 1)"}},
+		}},
+		"a node replays its log in the next set": {kept: true, fault: record.FaultKill, habits: habits{replays: true, lazy: true}, sets: []drawnSet{
+			{nil, []string{"(1, 2, 3)", "F(n1)", "F(n2)", "F(n3)"}}, {nil, []string{"(1)"}}, {nil, []string{"(3, 1, 1)"}},
+		}},
+		"a leader cannot be called":         {habits: habits{oneWay: true}, sets: oneWay},
+		"under the strict rules":            {rules: record.SemanticsStrict, habits: habits{oneWay: true}, sets: oneWay},
+		"a leader needs both directions":    {sets: oneWay},
+		"another node has a role":           {sets: oneSet("(1, 2, 3)", "F(c1.leader)", "(2, 3, 5)")},
+		"a node restarts that is cut off":   {fault: record.FaultPartition, sets: oneSet("F(n3)", "Restart(n3)", "Wait(idle)", "(1, 2, 3)")},
+		"a slow commit under a partial cut": {pace: pace{finish: 5 * time.Second}, sets: oneSet("P(c1.follower1 | c1.follower2)", "(4, 1, 3)")},
+	} {
+		x.rules = cmp.Or(x.rules, record.SemanticsCourse)
+		t.Run(name, func(t *testing.T) { aRightBankNeverFails(t, x, x.run(t)) })
+	}
+}
+
+// Resends and reads join the queue of the transfers, so the bank answers none of them in time.
+func TestABankThatWorksOffItsQueueIsNotStuck(t *testing.T) {
+	x := trial{order: record.OrderFree, rules: record.SemanticsCourse, pace: pace{queue: 2 * time.Second}, habits: habits{logsReads: true}}
+	x.sets = oneSet(slices.Repeat([]string{"(1, 2, 1)", "(1)", "(2)", "(3)", "(1)"}, 10)...)
+	if v := x.judged(t); v.Verdict == judge.Fail {
+		t.Error(x.report(v))
 	}
 }
 
@@ -161,7 +129,7 @@ func TestABankThatGetsNoNearerFails(t *testing.T) {
 	}
 	for _, p := range []pace{{}, {election: never}, {catchUp: never}, {finish: never}, {stall: never, vote: time.Second}} {
 		for _, commands := range sets {
-			x := trial{rules: record.SemanticsCourse, commands: commands, pace: p}
+			x := trial{rules: record.SemanticsCourse, sets: oneSet(commands...), pace: p}
 			want := judge.Fail
 			if p == (pace{}) {
 				want = judge.Pass
@@ -175,11 +143,11 @@ func TestABankThatGetsNoNearerFails(t *testing.T) {
 
 func TestAWaitThatReachesItsUpperLimitLeavesTheSetUnknown(t *testing.T) {
 	testenv.Long(t)
-	x := trial{commands: []string{"F(c1.follower1)"}, pace: pace{catchUp: 30 * time.Second}}
+	commands := []string{"F(c1.follower1)"}
 	for range 20 {
-		x.commands = append(x.commands, "(1, 2, 2)", "(2, 1, 1)")
+		commands = append(commands, "(1, 2, 2)", "(2, 1, 1)")
 	}
-	x.commands = append(x.commands, "R(c1.follower1)")
+	x := trial{sets: oneSet(append(commands, "R(c1.follower1)")...), pace: pace{catchUp: 30 * time.Second}}
 	if v := x.judged(t); v.Verdict != judge.Unknown || !strings.Contains(x.report(v), "still made progress") {
 		t.Error(x.report(v))
 	}
@@ -187,7 +155,7 @@ func TestAWaitThatReachesItsUpperLimitLeavesTheSetUnknown(t *testing.T) {
 
 func TestABankIsNotIdleWhileAMessageMayBeUnderWay(t *testing.T) {
 	for late, want := range map[time.Duration]judge.Verdict{0: judge.Pass, 9 * time.Second: judge.Fail} {
-		x := trial{commands: []string{"(1, 4, 1)"}, pace: pace{lateLock: late}, latency: 10 * time.Second}
+		x := trial{sets: oneSet("(1, 4, 1)"), pace: pace{lateLock: late}, latency: 10 * time.Second}
 		if v := x.judged(t); v.Verdict != want {
 			t.Error(x.report(v))
 		}

@@ -112,3 +112,25 @@ func TestNewEntriesCountAsFarAsTheyCanBeTheBacklog(t *testing.T) {
 		}
 	}
 }
+
+func TestWhenAWaitEnds(t *testing.T) {
+	took := func(status, more time.Duration) func(*Look, uint64) {
+		return func(l *Look, _ uint64) { l.Nodes[1].Took, l.Elapsed = status, pause+more }
+	}
+	silent := took(time.Second, 0)
+	for name, tc := range map[string]struct {
+		limits Limits
+		change func(l *Look, n uint64)
+		want   Answer
+		after  time.Duration
+	}{
+		"nodes that are just prompt": {watch, took(promptWhileLed, 2*promptWhileLed), Stuck, StuckAfter},
+		"slow nodes":                 {watch, silent, CannotTell, StuckAfter},
+		"both limits at once":        {Limits{Stall: time.Second, Total: time.Second}, silent, CannotTell, time.Second},
+		"a step nearer":              {watch, func(l *Look, n uint64) { l.Executed = int64(min(n/3, 1)) }, Stuck, time.Second + StuckAfter},
+	} {
+		if got, w := play(tc.limits, tc.change); got != tc.want || w.Elapsed != tc.after || w.Outlasted() {
+			t.Errorf("%s: %d after %s, outlasted: %t", name, got, w.Elapsed, w.Outlasted())
+		}
+	}
+}

@@ -1,0 +1,151 @@
+package laws
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"google.golang.org/grpc"
+
+	"paxbank/client/internal/judge"
+	"paxbank/client/internal/judge/rows"
+	"paxbank/client/links"
+	"paxbank/client/oracle"
+	"paxbank/client/plan"
+	"paxbank/client/record"
+	"paxbank/client/runner"
+	"paxbank/client/session"
+	"paxbank/client/testset"
+	"paxbank/internal/auth"
+	"paxbank/internal/topology"
+)
+
+// trial is one run on one model bank.
+type trial struct {
+	order, rules, fault string
+	kept                bool
+	sets                []drawnSet
+	skipped             int // the number of a set that is not selected, or 0
+	pace
+	slow bool // the pace may exceed the usual waits
+	habits
+	seed     uint64
+	deadline time.Duration
+	latency  time.Duration
+	// before is called before each set, if it is not nil.
+	before func(set int, b *modelBank)
+}
+
+type drawnSet struct{ live, commands []string }
+
+func oneSet(commands ...string) []drawnSet { return []drawnSet{{commands: commands}} }
+
+func must(t *testing.T, err error) {
+	t.Helper()
+	if err != nil {
+		t.Fatal(err)
+	}
+}
+
+func (x *trial) csv() (text string) {
+	for i, s := range x.sets {
+		live := ""
+		if s.live != nil {
+			live = "[" + strings.Join(s.live, ", ") + "]"
+		}
+		text += fmt.Sprintf("%d,%q,%q\n", i+1, s.commands[0], live)
+		for _, command := range s.commands[1:] {
+			text += fmt.Sprintf(",%q,\n", command)
+		}
+	}
+	return text
+}
+
+func (x *trial) plan(t *testing.T) *plan.Plan {
+	top, err := topology.Uniform(2, 3, 6, 10)
+	must(t, err)
+	file, err := testset.Parse("t.csv", []byte(x.csv()))
+	must(t, err)
+	p := &plan.Plan{KeepState: x.kept}
+	for i := range file.Sets {
+		if errs := file.Check(&file.Sets[i], top); len(errs) > 0 {
+			t.Fatal(errs)
+		}
+		p.Sets = append(p.Sets, plan.Set{Set: file.Sets[i], Topology: top})
+	}
+	return p
+}
+
+// expected returns the rows that `paxbank expect` writes for the sets before the first mid-flight one.
+func (x *trial) expected(t *testing.T) []testset.Expectation {
+	p := x.plan(t)
+	if at := slices.IndexFunc(p.Sets, func(s plan.Set) bool { return s.Midflight() }); at >= 0 {
+		p.Sets = p.Sets[:at]
+	}
+	text := ""
+	must(t, rows.Predict(p, x.order, x.rules, func(i int, e *oracle.Expectation) error {
+		text += e.CSV(i == 0)
+		return nil
+	}))
+	if text == "" {
+		return nil
+	}
+	expected, err := testset.ParseExpected("e.csv", []byte(text))
+	must(t, err)
+	return expected
+}
+
+// run returns the records of the selected sets.
+func (x *trial) run(t *testing.T) (records []record.Set) {
+	synctest.Test(t, func(t *testing.T) {
+		p := x.plan(t)
+		top := p.Sets[0].Topology
+		defer time.Sleep(24 * time.Hour) // the handlers that are left end by themselves
+		bank := startModelBank(top, x.pace, x.habits, x.seed)
+		defer bank.stop()
+		nodes, err := session.Connect(top, &auth.Access{Transport: []grpc.DialOption{grpc.WithContextDialer(bank.dial)}})
+		must(t, err)
+		defer nodes.Close()
+		cuts := x.fault == record.FaultPartition || strings.Contains(x.csv(), "P(") || strings.Contains(x.csv(), `"H"`)
+		if cuts {
+			bank.links, err = links.New(top, links.Options{Only: func(string, string) bool { return false }})
+			must(t, err)
+			defer bank.links.Close()
+		}
+		r, err := runner.New(runner.Options{
+			Nodes: nodes, Processes: bank, Started: time.Now(), Order: x.order, Deadline: x.deadline, Latency: x.latency,
+			Fault: x.fault, Nudge: x.rules == record.SemanticsCourse, KeepState: x.kept, Links: bank.links, Cuts: cuts,
+		})
+		must(t, err)
+		for _, s := range slices.DeleteFunc(p.Sets, func(s plan.Set) bool { return s.Number == x.skipped }) {
+			if x.before != nil {
+				x.before(s.Number, bank)
+			}
+			set, err := r.RunSet(t.Context(), s.Set)
+			must(t, err)
+			set.Semantics = x.rules
+			if x.kept && 0 < x.skipped && x.skipped < s.Number {
+				set.Departure = "a set was not selected"
+			}
+			records = append(records, set)
+			time.Sleep(heldUpFor * x.status) // a node that gives no status cannot be reset
+		}
+	})
+	return records
+}
+
+// judged returns the verdict of the first set.
+func (x *trial) judged(t *testing.T) judge.SetVerdict { return judge.Judge(&x.run(t)[0], nil) }
+
+func (x *trial) report(v judge.SetVerdict) string {
+	text := fmt.Sprintf("set %d: %s with %+v", v.Set, v.Verdict, *x)
+	for _, c := range v.Checks {
+		if c.Verdict != judge.Pass || c.Remark {
+			text += fmt.Sprintf("\n%s %s: %s", c.Verdict, c.Check, c.Message)
+		}
+	}
+	return text
+}
