@@ -199,7 +199,7 @@ func (r *refutedGroup) withoutEarlierLag(node string, balances mistake.Change) m
 	for item := range since {
 		if span, lags := r.Set.Console.Stale[node][item]; lags && span[0] == span[1] {
 			since[item] += r.Start(item) - span[0]
-		} else if r.StaleSpan(node, item, since[item]) {
+		} else if r.MayBeStale(node, item, since[item]) {
 			delete(since, item)
 		}
 	}

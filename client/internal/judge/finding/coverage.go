@@ -35,6 +35,7 @@ func (g Gap) String() string {
 	return fmt.Sprintf("%s not judged%s: %s", g.What, where, g.Remedy)
 }
 
+// GapKind is Gap.Kind.
 type GapKind string
 
 const (
@@ -116,6 +117,7 @@ var gapTexts = map[GapKind]gapText{
 		"it did not happen again; `explore` searches for longer", ""},
 }
 
+// NewGap gives an omission its text.
 func NewGap(o Omission) Gap {
 	text := gapTexts[o.Kind]
 	g := Gap{Kind: string(o.Kind), Count: o.Count, Of: o.of, What: fmt.Sprintf("%d %s", o.Count, text.many)}

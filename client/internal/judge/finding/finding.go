@@ -103,7 +103,9 @@ const (
 	KindWithoutReason
 )
 
-func (k Kind) aboutMoves() bool   { return KindOneOwner <= k && k <= KindNoShards }
+func (k Kind) aboutMoves() bool { return KindOneOwner <= k && k <= KindNoShards }
+
+// AboutWitness reports whether the search for a witness makes such findings.
 func (k Kind) AboutWitness() bool { return k >= KindWitness }
 
 // Invariant reports whether no right bank fails such a check, however slow it is or far it lags.
@@ -128,8 +130,13 @@ type Value struct {
 	Words    Phrase
 }
 
-func Number[T int | int64](n T) Value        { return Value{number: int64(n), isNumber: true} }
-func Answered(o outcome.Outcome) Value       { return Value{Outcome: o} }
+// Number returns a number as a value.
+func Number[T int | int64](n T) Value { return Value{number: int64(n), isNumber: true} }
+
+// Answered returns an outcome as a value.
+func Answered(o outcome.Outcome) Value { return Value{Outcome: o} }
+
+// Words returns a value that only words describe.
 func Words(format string, args ...any) Value { return Value{Words: Say(format, args...)} }
 
 // New returns a finding with its message.
@@ -137,10 +144,16 @@ func New(k Kind, verdict Verdict, wanted, seen Value, format string, args ...any
 	return Finding{Kind: k, Verdict: verdict, Wanted: wanted, Seen: seen, Wording: Wording{Message: Say(format, args...)}}
 }
 
-func (f Finding) OnItem(item int64) Finding   { f.Item = item; return f }
-func (f Finding) OnNode(id string) Finding    { f.Node = id; return f }
+// OnItem returns the finding as one about an item.
+func (f Finding) OnItem(item int64) Finding { f.Item = item; return f }
+
+// OnNode returns the finding as one about a node.
+func (f Finding) OnNode(id string) Finding { f.Node = id; return f }
+
+// OnCluster returns the finding as one about a cluster.
 func (f Finding) OnCluster(id string) Finding { f.cluster = id; return f }
 
+// OnCommand returns the finding as one about a command and its line.
 func (f Finding) OnCommand(c *testset.Command) Finding {
 	f.Command, f.Lines = c, []int{c.Line}
 	return f
@@ -168,6 +181,7 @@ type Subject struct {
 	input         [2]string // the words of a row, problem or violation, as the judge got them
 }
 
+// Subject returns what the finding is about.
 func (f *Finding) Subject() Subject {
 	s := Subject{kind: f.Kind, item: f.Item, node: f.Node, cluster: f.cluster, leftover: f.Leftover, omitted: f.Omitted > 0}
 	if f.Kind == KindValue { // which of both depends on the answer
@@ -188,6 +202,7 @@ func (f *Finding) Subject() Subject {
 	return s
 }
 
+// Fails reports whether a finding has failed.
 func Fails(f Finding) bool { return f.Verdict == Fail }
 
 // VerdictOf returns the most severe verdict of some findings.

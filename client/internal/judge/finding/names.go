@@ -41,6 +41,7 @@ const CheckWitness = "witness"
 // Unsettled is the field Actual of a CheckWitness whose search reached its limit.
 const Unsettled = "not settled"
 
+// OneExecution is what the checks of witnesses and states want.
 const OneExecution = "one execution that explains all"
 
 // Why a group of items has no witness: the field Actual of a failed CheckWitness.

@@ -13,6 +13,7 @@ import (
 // Phrase is text that does not exist until a report needs it. So nothing can decide by it.
 type Phrase func() string
 
+// Say is fmt.Sprintf, put off until the text is needed.
 func Say(format string, args ...any) Phrase {
 	return func() string { return fmt.Sprintf(format, args...) }
 }
@@ -43,6 +44,7 @@ type Quote struct {
 	Text string
 }
 
+// Quoted quotes what a console has printed.
 func Quoted(text string) Quote { return Quote{Say("; the program printed: "), text} }
 
 // QuotedLine returns the line that shows a balance.
@@ -66,6 +68,7 @@ func (w *Wording) EndWithOutput(c *record.Console) {
 	w.Detail = Say("\n    %s", strings.ReplaceAll(c.End, "\n", "\n    "))
 }
 
+// Titled returns the finding with another target.
 func (f Finding) Titled(format string, args ...any) Finding {
 	f.title = Say(format, args...)
 	return f
@@ -211,6 +214,7 @@ func (f *Finding) Evidence() string {
 	return Clip(cmp.Or(f.Difference.String(), f.Message.String()+f.Quote.String()))
 }
 
+// Clip shortens a text to the length of evidence.
 func Clip(text string) string {
 	if r := []rune(text); len(r) > maxEvidence {
 		text = string(r[:maxEvidence]) + "…"
@@ -252,6 +256,7 @@ func Touched(lines []int) string {
 // InBrackets returns what a node said about its answer, as the end of a sentence.
 func InBrackets(message string) string { return Claimed(message != "", " (%s)", message) }
 
+// ReasonOr returns a node's reason, or says that it gave none.
 func ReasonOr(s string) string { return cmp.Or(s, "no reason given") }
 
 // Claimed returns a text if a condition holds, and otherwise "".

@@ -165,8 +165,10 @@ type Request struct {
 	Timestamp uint64
 }
 
+// RequestOf returns the identity of a call.
 func RequestOf(c *record.Call) Request { return Request{Client: c.ClientID, Timestamp: c.Timestamp} }
 
+// LockAborts reports whether the rules of a set let a transfer be aborted at a lock.
 func LockAborts(set *record.Set) bool {
 	return set.Semantics == record.SemanticsCourse && !set.Rules.NoLockAborts
 }

@@ -30,6 +30,7 @@ type Timeline struct {
 // the majority and the end of that, as numbers of commands before each.
 type Gap struct{ From, To int }
 
+// Timeline follows the events of the record.
 func (x *Index) Timeline() *Timeline {
 	set := x.Set
 	if set.Midflight != nil {

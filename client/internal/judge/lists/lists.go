@@ -5,6 +5,7 @@ import (
 	"slices"
 )
 
+// Filtered returns the elements that meet a condition, in a new list.
 func Filtered[T any](list []T, is func(T) bool) (found []T) {
 	for _, x := range list {
 		if is(x) {
@@ -14,6 +15,7 @@ func Filtered[T any](list []T, is func(T) bool) (found []T) {
 	return found
 }
 
+// Count returns how many elements meet a condition.
 func Count[T any](list []T, is func(T) bool) (n int) {
 	for _, x := range list {
 		if is(x) {
@@ -23,6 +25,7 @@ func Count[T any](list []T, is func(T) bool) (n int) {
 	return n
 }
 
+// All reports whether every element meets a condition.
 func All[T any](list []T, is func(T) bool) bool {
 	return !slices.ContainsFunc(list, func(x T) bool { return !is(x) })
 }
@@ -45,6 +48,7 @@ func Merged[T cmp.Ordered](a, b []T) []T {
 	return slices.Compact(out)
 }
 
+// Intersection returns the elements of a that b has too.
 func Intersection[T comparable](a, b []T) []T {
 	return slices.DeleteFunc(slices.Clone(a), func(x T) bool { return !slices.Contains(b, x) })
 }

@@ -21,6 +21,7 @@ func ChangeOf(c *record.Call, sender, receiver int64, among Change) Change {
 	return d
 }
 
+// Subtract takes one change out of another.
 func Subtract(from, d Change) {
 	for item, by := range d {
 		from[item] -= by
@@ -55,6 +56,7 @@ var Patterns = []Pattern{
 	{wrongSign, 2, 0, true},
 }
 
+// Fits reports whether a call is a transfer with the kind of answer that the pattern is about.
 func (p *Pattern) Fits(c *record.Call) bool {
 	return c.Kind != "read" && c.Command.From != c.Command.To && c.Outcome.Definite() && p.Committed == (c.Outcome == outcome.Committed)
 }

@@ -60,7 +60,7 @@ func (j *Inspection) Conduct() *record.Conduct {
 // unchanged reports whether balances were shown, and each is one that its node began the set with.
 func (p *Output) unchanged() bool {
 	return len(p.balances) > 0 && !slices.ContainsFunc(p.balances, func(b record.Printed) bool {
-		return b.Balance != p.Start(b.Item) && !p.StaleSpan(b.Node, b.Item, b.Balance)
+		return b.Balance != p.Start(b.Item) && !p.MayBeStale(b.Node, b.Item, b.Balance)
 	})
 }
 

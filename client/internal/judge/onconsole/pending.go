@@ -73,7 +73,7 @@ func (v *Evidence) underWay(h *Hypothesis) bool {
 			moving := named && o.Until > 0 && span[0] <= b.Value && b.Value <= span[1] &&
 				(lags || addsUp(touching[b.Item], b.Item, b.Value-v.Start(b.Item), o.Until))
 			catchingUp := lags && v.passed(b.Item, b.Value)
-			if !moving && !catchingUp && b.Value != v.Start(b.Item) && !v.StaleSpan(node, b.Item, b.Value) {
+			if !moving && !catchingUp && b.Value != v.Start(b.Item) && !v.MayBeStale(node, b.Item, b.Value) {
 				return false
 			}
 		}

@@ -164,6 +164,7 @@ func LeftOut(set *record.Set) (commands []int) {
 	return p.LeftOut()
 }
 
+// LeftOut is the function LeftOut for an output that has been searched.
 func (p *Output) LeftOut() (commands []int) {
 	if p == nil {
 		return nil

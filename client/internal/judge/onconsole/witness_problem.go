@@ -37,6 +37,7 @@ type Evidence struct {
 // plenty stands for a balance that is not known.
 const plenty = 1 << 44
 
+// NewEvidence indexes what was seen of a set that has a prediction.
 func NewEvidence(x *indexed.Index, e *oracle.Expectation, seen *record.Console) *Evidence {
 	set := x.Set
 	v := &Evidence{Index: x, Oracle: e, balances: seen.Balances, byNode: map[string][]*record.Printed{}, AnswerTo: map[int]record.Answer{},
@@ -87,8 +88,10 @@ func (v *Evidence) Sent(i int) int {
 	return 1
 }
 
+// LastPhase returns the phase in which the set ends.
 func (v *Evidence) LastPhase() int { return v.ends[len(v.ends)-1] }
 
+// Start returns the first balance of an item, or plenty if that is not known.
 func (v *Evidence) Start(item int64) int64 {
 	if v.OpenItems[item] {
 		return plenty
@@ -241,7 +244,7 @@ func (v *Evidence) inherited(r *Replica, b *record.Printed) bool {
 		}
 		return (lags || r.ID == "") && v.staleIn(r.Cluster, b.Item, b.Balance)
 	}
-	return v.StaleSpan(r.ID, b.Item, b.Balance)
+	return v.MayBeStale(r.ID, b.Item, b.Balance)
 }
 
 // stopped reports whether a node is down after the last command of the set.
@@ -255,11 +258,12 @@ func (v *Evidence) passed(item, balance int64) bool {
 	return changed && span[0] <= balance && balance <= span[1]
 }
 
-func (v *Evidence) StaleSpan(node string, item, balance int64) bool {
+// MayBeStale reports whether a node can have a balance from an earlier set.
+func (v *Evidence) MayBeStale(node string, item, balance int64) bool {
 	span, lags := v.Set.Console.Stale[node][item]
 	return lags && span[0] <= balance && balance <= span[1]
 }
 
 func (v *Evidence) staleIn(cluster int, item, balance int64) bool {
-	return slices.ContainsFunc(v.Set.Topology.Clusters[cluster].Nodes, func(n topology.Node) bool { return v.StaleSpan(n.ID, item, balance) })
+	return slices.ContainsFunc(v.Set.Topology.Clusters[cluster].Nodes, func(n topology.Node) bool { return v.MayBeStale(n.ID, item, balance) })
 }

@@ -42,6 +42,7 @@ func (v *Evidence) refutations(s *solution) (list []finding.Finding) {
 	return list
 }
 
+// Probe solves a changed problem with a small part of the budget.
 func (r *Refutation) Probe(p *witness.Problem) (witness.Verdict, []witness.Step) {
 	steps := min(probeSteps, max(*r.Budget, 0))
 	*r.Budget -= steps + 100*len(p.Transfers)

@@ -22,6 +22,7 @@ func FoundStuck(set *record.Set) bool {
 // more than any measurement afterwards.
 const LongWatch = 30 * time.Second
 
+// WatchedLong reports whether a set was watched for LongWatch or more.
 func WatchedLong(set *record.Set) bool {
 	return slices.ContainsFunc(set.Problems, func(p record.Problem) bool { return time.Duration(p.Watched) >= LongWatch })
 }
