@@ -104,3 +104,16 @@ func TestTheSearchPaysForEachOrderThatItTests(t *testing.T) {
 		t.Errorf("%d steps", used)
 	}
 }
+
+func TestTheSearchForASmallPartIsBounded(t *testing.T) {
+	const groups = 2000
+	var transfers []Transfer
+	n := Node{Changes: changes{}, Until: groups}
+	for item := range int64(groups) {
+		transfers, n.Changes[1+item] = append(transfers, Transfer{From: 1 + item, To: -1 - item}), 0
+	}
+	n.Changes[groups] = 1
+	if got := Explain(transfers, []Node{n}); got.Verdict != Impossible || len(got.Nodes[0].Changes) != groups {
+		t.Errorf("verdict %d on %d items", got.Verdict, len(got.Nodes[0].Changes))
+	}
+}
