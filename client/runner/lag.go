@@ -17,6 +17,7 @@ import (
 // stay unfinished.
 func (s *setRun) awaitIdle(ctx context.Context, stallLimit time.Duration) {
 	s.watched.Store(s.recordedStuck() || s.starved.Load()) // a lock may have excused a watch, but only until here
+	s.noteUnreached()
 	problems := len(s.res.Problems)
 	s.awaitRest(ctx, stallLimit)
 	var answers []progress.Answer
@@ -32,6 +33,15 @@ func (s *setRun) awaitIdle(ctx context.Context, stallLimit time.Duration) {
 		s.res.Problems = s.res.Problems[:problems]
 		s.pardon(ctx)
 		s.awaitRest(ctx, stallLimit)
+	}
+}
+
+// noteUnreached treats the nodes that cuts may keep from their leader as ones that have come back. Not only H can end that,
+// but also the failure of that leader.
+func (s *setRun) noteUnreached() {
+	unreached := func(id string) bool { return !s.cuts.None() && s.live[id] && !s.follows(id) }
+	for _, id := range s.nodesWhere(unreached) {
+		s.back[id] = comeback{}
 	}
 }
 

@@ -30,7 +30,7 @@ func (f *Facts) cameBack() []string {
 	if f.Set.Set.Midflight() {
 		return f.lagging()
 	}
-	returns := func(c testset.Command) bool { return c.Kind == testset.Recover || c.Kind == testset.Heal }
+	returns := func(c testset.Command) bool { return c.Kind == testset.Recover || c.Kind == testset.Partition } // a cut may end without H
 	if !f.Course() || len(f.Set.Outdated) == 0 && !slices.ContainsFunc(f.Set.Set.Commands, returns) {
 		return nil
 	}

@@ -103,6 +103,7 @@ func TestWhereTwoFeaturesMeet(t *testing.T) {
 		"a leader needs both directions":    {sets: oneWay},
 		"another node has a role":           {sets: oneSet("(1, 2, 3)", "F(c1.leader)", "(2, 3, 5)")},
 		"a node restarts that is cut off":   {fault: record.FaultPartition, sets: oneSet("F(n3)", "Restart(n3)", "Wait(idle)", "(1, 2, 3)")},
+		"a failure ends a partial cut":      {habits: habits{lazy: true}, seed: 2, sets: oneSet("(1, 2, 1)", "P(n1 | n2)", "(1, 2, 3)", "F(n1)")},
 		"a slow commit under a partial cut": {pace: pace{finish: 5 * time.Second}, sets: oneSet("P(c1.follower1 | c1.follower2)", "(4, 1, 3)")},
 	} {
 		x.rules = cmp.Or(x.rules, record.SemanticsCourse)
