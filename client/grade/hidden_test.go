@@ -181,7 +181,7 @@ func TestConsolesCannotTellHiddenCommands(t *testing.T) {
 // fixedTexts are the texts of a run that paxbank takes from its own lists.
 var fixedTexts = []string{
 	"Finding.Name", "Found.Title", "Check.Check", "Try.Verdict", "SetRun.Verdict", "Gap.Kind", "Gap.What", "Gap.Remedy",
-	"OtherAttempt.Name", "OtherAttempt.Why",
+	"OtherAttempt.Name", "OtherAttempt.Why", "Try.Reason",
 }
 
 // tell fills a value at random, with the secret in every text that is not fixed. So it covers new fields too.

@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"os"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -228,6 +229,7 @@ func (c *consoleRun) execute(ctx context.Context, i int) (record.Set, error) {
 			c.closeErr = nil
 			return s.record, failed
 		}
+		c.setAsideEarly(s, i)
 		if err := cmp.Or(c.stop(), c.open(ctx, i)); err != nil {
 			s.record.Console.Doubt = err.Error()
 			return s.record, err
@@ -310,11 +312,11 @@ func (c *consoleRun) inspector() *runner.Runner { return nil }
 func (c *consoleRun) close() error {
 	ahead := c.ahead.end()
 	err := c.stop()
-	for _, logs := range ahead {
-		_, moving := operator.MoveLogs(logs, filepath.Join(c.Scratch, c.logs))
-		err = errors.Join(err, moving)
+	for _, t := range ahead {
+		_, moving := operator.MoveLogs(t.logs, filepath.Join(c.Scratch, c.logs))
+		err = errors.Join(err, moving, os.RemoveAll(t.logs))
 	}
-	c.dropAhead()
+	c.ahead = nil
 	return err
 }
 

@@ -40,6 +40,8 @@ type aheadTry struct {
 	doing    string
 	ended    bool
 	set      *consoleSet // nil if the program did not start
+	position int
+	complete bool // the set was observed to its end
 	logs     string
 	panicked string // with its stack
 }
@@ -93,7 +95,7 @@ func (a *consoleAhead) startNext(ctx context.Context) {
 	}
 	i := a.waiting[0]
 	name := fmt.Sprintf("ahead-%d", a.model.twins.Add(1))
-	t := &aheadTry{logs: filepath.Join(a.model.Scratch, "nodes", name)}
+	t := &aheadTry{position: i, logs: filepath.Join(a.model.Scratch, "nodes", name)}
 	a.waiting, a.tries[i], a.running = a.waiting[1:], append(a.tries[i], t), a.running+1
 	c := a.model.twin(name, func(text string) {
 		a.mu.Lock()
@@ -112,6 +114,7 @@ func (a *consoleAhead) startNext(ctx context.Context) {
 			a.finish(i, t, again)
 		}()
 		if t.set = c.observeOnce(ctx, i); t.set != nil {
+			t.complete = ctx.Err() == nil
 			again = t.set.sharing == heldUp && c.verdict(&t.set.record).Void
 		}
 	})
@@ -197,17 +200,15 @@ func (a *consoleAhead) hold(ctx context.Context) (release func()) {
 	return func() { add(-1) }
 }
 
-// end stops all sets. It returns the directories with the logs of those that were not taken, in the plan's order.
-func (a *consoleAhead) end() (logs []string) {
+// end stops all sets. It returns the tries that were not taken, in the plan's order.
+func (a *consoleAhead) end() (left []*aheadTry) {
 	if a == nil {
 		return nil
 	}
 	a.cancel()
 	a.jobs.Wait()
 	for _, i := range slices.Sorted(maps.Keys(a.tries)) {
-		for _, t := range a.tries[i] {
-			logs = append(logs, t.logs)
-		}
+		left = append(left, a.tries[i]...)
 	}
-	return logs
+	return left
 }

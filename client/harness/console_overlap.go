@@ -76,14 +76,15 @@ func (c *consoleRun) measures(i int) bool {
 	return timed(c.plan, i) || c.Console.ShowsSpeed() && len(c.plan.Sets[i].Commands) > smallSet
 }
 
-// dropAhead forgets the sets that have run ahead. The next start of the program lets them run anew.
+// dropAhead sets aside the sets that have run ahead. The next start of the program lets them run anew.
 func (c *consoleRun) dropAhead() {
-	for _, logs := range c.ahead.end() {
-		_ = os.RemoveAll(logs) // what is left belongs to no set
+	for _, t := range c.ahead.end() {
+		if t.complete && t.position >= len(c.res.Verdicts) {
+			c.setAsideEarly(c.adopt(t), t.position)
+		}
+		_ = os.RemoveAll(t.logs) // what is left belongs to no verdict
 	}
-	if c.ahead != nil {
-		c.ahead, c.dropped = nil, time.Now()
-	}
+	c.ahead, c.dropped = nil, time.Now()
 }
 
 // twin returns a run for one set beside the others, with directories of that name.

@@ -265,7 +265,13 @@ func TestSetsAheadGetThePauseThatTheCalibrationFinds(t *testing.T) {
 	t.Parallel()
 	r := newShellRun(t, "(sleep 1; touch leader) &\npay() { [ -e leader ] && move $*; }", "deadline: 9s", "(1, 2, 1)", "(1, 2, 2)")
 	r.overlap()
-	r.expect("pass pass")
+	sets := r.expect("pass pass").Run.Sets
+	log := testenv.ReadFile(t, r.Dir, ConsoleFile)
+	for i, set := range sets {
+		if typed := strings.Count(log, fmt.Sprint("pay 1 2 ", i+1)); typed != len(set.Earlier)+1 || len(set.Earlier) != len(sets[0].Earlier) {
+			t.Errorf("set %d was typed %d times, and has the earlier tries %+v", i+1, typed, set.Earlier)
+		}
+	}
 }
 
 func TestHeldUpSetIsRepeated(t *testing.T) {

@@ -178,6 +178,9 @@ type run struct {
 	// known is the ledger of record.Set.Abridged, and departure is record.Set.Departure for the next set.
 	known     map[int64]int64
 	departure string
+	// aside has the tries that do not count, by the number of their set. asideErr says that one could not be written.
+	aside    map[int][]record.Try
+	asideErr error
 	// recorder writes the run directory.
 	recorder *report.Recorder
 	// unwritten: the results of a set could not be written, and the error says so.
@@ -238,6 +241,7 @@ func newRun(p *plan.Plan, o Options) *run {
 		o.Restore = func(set *record.Set) record.Set { return *set }
 	}
 	x := &run{Options: o, plan: p, atOnce: o.Order == record.OrderFree, known: map[int64]int64{}, res: &Result{Dir: o.Dir}, recorder: report.NewRecorder(o.Dir)}
+	x.aside = map[int][]record.Try{}
 	first := newNodeSource(x)
 	x.source, x.ahead = newSource(x, first), newOverlap(x, first)
 	x.res.Run = record.Run{

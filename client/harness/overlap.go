@@ -76,6 +76,7 @@ func (o *overlap) take(ctx context.Context, i int) *try {
 			delete(o.tries, i)
 			o.x.Progress("")
 			if t.overlapped && missedSituation(t) && !o.missesAlone { // it has tested nothing, perhaps for the load
+				o.x.setAside(t, withoutFault, 0)
 				o.clear()
 				return nil
 			}
@@ -157,6 +158,8 @@ func (o *overlap) execute(ctx context.Context, g *group, i int) {
 			}
 			if g == o.groups[0] || !void(t, newNodes) {
 				o.tries[i] = t
+			} else if ctx.Err() == nil {
+				o.x.setAside(t, onFurtherNodes, 0)
 			}
 			o.ended = o.ended || endsOverlap(t)
 			if t.failed != nil {

@@ -11,7 +11,6 @@ import (
 	"paxbank/client/launch"
 	"paxbank/client/outcome"
 	"paxbank/client/record"
-	"paxbank/client/report"
 )
 
 // retry runs the set at position i again while judge.Void says that its try does not count. It returns
@@ -31,16 +30,18 @@ func (x *run) retry(ctx context.Context, i int, t *try) (*try, error) {
 		if ctx.Err() != nil {
 			break
 		}
-		earlier, err := x.setAside(t, busy)
-		if err != nil {
-			return x.void(i, earlier, err), fmt.Errorf("writing results: %w", err)
+		// Only the tries that load has voided limit the further ones. The record gets all when it is added.
+		earlier := append(slices.Clip(t.set.Earlier), x.setAside(t, underLoad, busy))
+		if x.asideErr != nil {
+			return x.void(i, x.asideErr), nil // the caller ends the run
 		}
+		var err error
 		t, err = x.again(ctx, i, held)
 		if _, ofBank := errors.AsType[*NodesError](err); ofBank && i == len(x.plan.Sets)-1 {
-			return x.void(i, earlier, err), nil // no other set needs the bank
+			return x.void(i, err), nil // no other set needs the bank
 		}
 		if err != nil {
-			return x.void(i, earlier, err), err
+			return x.void(i, err), err
 		}
 		t.set.Earlier = earlier
 		if disturbed && t.verdict.Verdict == judge.Pass { // this bank needs the machine to itself
@@ -59,19 +60,6 @@ func hindrance(s sharing, disturbed bool, busy float64) judge.Hindrance {
 		return judge.BusyMachine
 	}
 	return judge.Unhindered
-}
-
-// setAside stores a void try and tells the user. It returns all void tries of the set, also with an error.
-func (x *run) setAside(t *try, busy float64) ([]record.Try, error) {
-	tried := t.set
-	tried.Earlier = nil
-	void := judge.TryOf(&tried, &t.verdict, busy)
-	void.Overlapped = t.overlapped || t.sharing == heldUp
-	earlier := append(slices.Clip(t.set.Earlier), void)
-	x.notice(fmt.Sprintf("set %d %s", tried.Set.Number, report.Tried(&void, "runs again")))
-	err := x.recorder.Try(&x.res.Run, len(earlier), &tried, &t.verdict)
-	x.unwritten = x.unwritten || err != nil
-	return earlier, err
 }
 
 // maxHeldUp is the number of tries that others may hold up before a set runs alone. That idles the machine for
@@ -93,10 +81,10 @@ func (x *run) again(ctx context.Context, i, held int) (*try, error) {
 }
 
 // void returns the result of a set whose last try does not count, and which cannot be tried again.
-func (x *run) void(i int, earlier []record.Try, err error) *try {
+func (x *run) void(i int, err error) *try {
 	r := x.notRun(&x.plan.Sets[i])
 	reason, _, _ := strings.Cut(err.Error(), "\n")
-	r.Skipped, r.Earlier, r.Unfinished = false, earlier, "its last attempt does not count, and it could not be run again: "+reason
+	r.Skipped, r.Unfinished = false, "its last attempt does not count, and it could not be run again: "+reason
 	return x.judged(&try{set: *r})
 }
 

@@ -106,10 +106,14 @@ func (x *run) runSet(ctx context.Context, i int) (quit bool, err error) {
 	}
 	t, retryErr := x.retry(ctx, i, t)
 	if endsOverlap(t) {
-		x.ahead.end()
+		x.setAsideAhead()
 	}
 	x.ahead.missesAlone = x.ahead.missesAlone || missedSituation(t) && !t.overlapped
 	x.add(t)
+	if x.asideErr != nil {
+		x.unwritten = true
+		retryErr = fmt.Errorf("writing results: %w", x.asideErr)
+	}
 	if quit, err = x.report(ctx); err != nil || retryErr != nil {
 		return false, cmp.Or(err, retryErr)
 	}
@@ -164,6 +168,11 @@ func (x *run) tryOn(ctx context.Context, s source, i int) *try {
 	if ctx.Err() != nil {
 		set.Unfinished = record.Interrupted
 	}
+	return x.tryOf(s, i, set, failed)
+}
+
+// tryOf completes and judges the record that a source has just made of the set at position i.
+func (x *run) tryOf(s source, i int, set record.Set, failed error) *try {
 	set.Semantics, set.Rules = x.Semantics, cmp.Or(set.Rules, x.plan.Rules)
 	x.recordDelay(&set, s)
 	set.Departure = cmp.Or(x.plan.Sets[i].Departure, x.departure)
@@ -209,6 +218,8 @@ func (x *run) withConduct(set *record.Set) *record.Set { return judge.With(x.con
 // add appends the try that counts to the result.
 func (x *run) add(t *try) {
 	t.set.Overlapped = t.overlapped
+	t.set.Earlier = x.aside[t.set.Set.Number]
+	delete(x.aside, t.set.Set.Number)
 	x.blameDelay(t)
 	t.set.Enter(x.known)
 	x.res.Run.Sets, x.res.Verdicts = append(x.res.Run.Sets, t.set), append(x.res.Verdicts, t.verdict)

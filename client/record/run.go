@@ -200,19 +200,24 @@ type Enforcement struct {
 	Why      string `json:"why,omitzero"` // it was not
 }
 
-// Try is one execution of a set that was executed again: it did not pass while the processors were
-// busy, and that alone can be the reason. Package cause decides it.
+// Try is one execution of a set that was judged, and executed again.
 type Try struct {
 	// Contention is how many times longer than alone a computation took right afterwards.
 	Contention float64 `json:"contention"`
-	Verdict    string  `json:"verdict"` // fail or unknown
+	Verdict    string  `json:"verdict"` // pass only with a Reason
 	// Overlapped: other sets of the run were executed at the same time.
 	Overlapped bool `json:"overlapped,omitzero"`
 	// Found is what did not pass, the most important first.
 	Found []Found `json:"found,omitzero"`
 	// Set is what happened. It has a run directory of its own, and is nil in a run that was read.
 	Set *Set `json:"-"`
+	// Reason says in fixed words why it does not count, as in "before its console was calibrated". With "" it did not
+	// pass while the processors were busy, and that alone can be the reason. Package cause decides that.
+	Reason string `json:"reason,omitzero"`
 }
+
+// Doubtful reports whether a rare mistake of the bank could look like the try.
+func (t Try) Doubtful() bool { return t.Reason == "" || t.Verdict == "fail" }
 
 // Found is a mistake that a try seemed to show. The JSON names are those of a cause in
 // summary.json.

@@ -1,6 +1,7 @@
 package report
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"io/fs"
@@ -73,16 +74,18 @@ func (r *Recorder) newTries(name string) error {
 	return nil
 }
 
+var verdictVerbs = map[judge.Verdict]string{judge.Pass: "passed", judge.Fail: "failed"}
+
 // Tried says what a try came to that does not count, as the end of a sentence. and is what follows
 // from it, such as "runs again".
 func Tried(t *record.Try, and string) string {
-	text := "had no clear result"
-	if t.Verdict == string(judge.Fail) {
-		text = "failed"
-	}
-	if t.Overlapped {
+	text := cmp.Or(verdictVerbs[judge.Verdict(t.Verdict)], "had no clear result")
+	switch {
+	case t.Reason != "":
+		text += " " + t.Reason + ", and " + and
+	case t.Overlapped:
 		text += " while other sets ran, and " + and
-	} else {
+	default:
 		text += fmt.Sprintf(" on a busy machine (a computation took %s times as long as alone) and %s", number(t.Contention), and)
 	}
 	for i, x := range t.Found {
@@ -106,10 +109,14 @@ func triedTexts(earlier []record.Try) (list []string) {
 // runAgain says which sets of a section were run again, or returns "".
 func (s *Section) runAgain() string {
 	var sets []string
+	text := "run again on a busy machine"
 	for i := range s.Sets {
 		if set := &s.Sets[i]; len(set.Earlier) > 0 {
+			if slices.ContainsFunc(set.Earlier, func(t record.Try) bool { return t.Reason != "" }) {
+				text = "run again"
+			}
 			if s.isSet(set) {
-				return "run again on a busy machine"
+				return text
 			}
 			sets = append(sets, strconv.Itoa(set.Set))
 		}
@@ -117,5 +124,5 @@ func (s *Section) runAgain() string {
 	if len(sets) == 0 {
 		return ""
 	}
-	return "run again on a busy machine: set " + strings.Join(slices.Compact(sets), ", ")
+	return text + ": set " + strings.Join(slices.Compact(sets), ", ")
 }

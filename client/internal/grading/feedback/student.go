@@ -122,7 +122,7 @@ func hiddenSet(set *reportedSet) report.GradedSet {
 		m.NotJudged = append(m.NotJudged, gap.ForStudents())
 	}
 	for _, try := range set.result.Earlier {
-		shown := record.Try{Contention: try.Contention, Verdict: try.Verdict, Overlapped: try.Overlapped}
+		shown := record.Try{Contention: try.Contention, Verdict: try.Verdict, Overlapped: try.Overlapped, Reason: try.Reason}
 		for _, found := range try.Found {
 			shown.Found = append(shown.Found, record.Found{Title: found.Title})
 		}

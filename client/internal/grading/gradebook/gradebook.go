@@ -16,6 +16,7 @@ import (
 	"paxbank/client/internal/grading/score"
 	"paxbank/client/internal/grading/wording"
 	"paxbank/client/internal/judge"
+	"paxbank/client/record"
 )
 
 // Files of a class, in its directory.
@@ -141,17 +142,18 @@ func setsOf(g *score.Grade) iter.Seq2[string, *score.SetRun] {
 	}
 }
 
-// runAgain names the first set that did not pass at its first try, and counts the others.
+// runAgain names the first set of which load has voided a try, and counts the others.
 func runAgain(g *score.Grade) string {
 	first, others := "", 0
 	for section, set := range setsOf(g) {
+		underLoad := slices.IndexFunc(set.Earlier, func(t record.Try) bool { return t.Reason == "" })
 		switch {
-		case len(set.Earlier) == 0:
+		case underLoad < 0:
 		case first != "":
 			others++
 		default:
 			first = fmt.Sprintf("run again on a busy machine: %s, set %d", section, set.Set)
-			if found := set.Earlier[0].Found; len(found) > 0 {
+			if found := set.Earlier[underLoad].Found; len(found) > 0 {
 				first += " (" + found[0].Title + ")"
 			}
 		}

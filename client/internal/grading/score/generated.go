@@ -8,6 +8,7 @@ import (
 
 	"paxbank/client/internal/grading/wording"
 	"paxbank/client/internal/judge"
+	"paxbank/client/record"
 )
 
 var (
@@ -77,7 +78,7 @@ func (r *SetRun) failedOnce() bool {
 
 // PassedLater reports whether a set passed, but not at its first try.
 func (r *SetRun) PassedLater() bool {
-	return r.Verdict == judge.Pass && (len(r.Earlier) > 0 || r.failedOnce())
+	return r.Verdict == judge.Pass && (slices.ContainsFunc(r.Earlier, record.Try.Doubtful) || r.failedOnce())
 }
 
 // holdUndecided withdraws the score of generated tests that would rest on a guess.

@@ -83,7 +83,7 @@ func (c *coverage) add(s schedule.Schedule, set *record.Set, v *judge.SetVerdict
 
 // passedLater reports whether a set passed after a void try, which may have shown a rare mistake.
 func passedLater(set *record.Set, v *judge.SetVerdict) bool {
-	return v.Verdict == judge.Pass && len(set.Earlier) > 0
+	return v.Verdict == judge.Pass && slices.ContainsFunc(set.Earlier, record.Try.Doubtful)
 }
 
 // tried says how many sets have run.

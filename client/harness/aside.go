@@ -1,0 +1,58 @@
+package harness
+
+import (
+	"fmt"
+	"maps"
+	"slices"
+
+	"paxbank/client/internal/judge"
+	"paxbank/client/record"
+	"paxbank/client/report"
+)
+
+// Whichever layer runs a set again gives the try that it has judged to setAside.
+
+// The values of record.Try.Reason.
+const (
+	underLoad      = ""
+	tooLittleKnown = "before paxbank had learned how to start and read the program"
+	withoutFault   = "without its fault while other sets ran"
+	onFurtherNodes = "ahead of its turn, on nodes that were given up"
+)
+
+// setAside stores a try that does not count, and tells the user unless it has passed. busy is the contention after
+// it, or 0. Only the goroutine of the set loop may call it.
+func (x *run) setAside(t *try, reason string, busy float64) record.Try {
+	tried, number := t.set, t.set.Set.Number
+	tried.Earlier = nil
+	void := judge.TryOf(&tried, &t.verdict, busy)
+	void.Reason, void.Overlapped = reason, t.overlapped || t.sharing == heldUp
+	x.aside[number] = append(x.aside[number], void)
+	if t.verdict.Verdict != judge.Pass {
+		x.notice(fmt.Sprintf("set %d %s", number, report.Tried(&void, "runs again")))
+	}
+	if x.asideErr == nil { // each directory of tries needs the one before
+		x.asideErr = x.recorder.Try(&x.res.Run, len(x.aside[number]), &tried, &t.verdict)
+	}
+	return void
+}
+
+// setAsideAhead ends the overlap of sets on nodes. Those that are still running come to no verdict.
+func (x *run) setAsideAhead() {
+	for _, i := range slices.Sorted(maps.Keys(x.ahead.tries)) {
+		x.setAside(x.ahead.tries[i], onFurtherNodes, 0)
+	}
+	x.ahead.end()
+}
+
+// setAsideEarly stores a try of the set at position i that a discovery of the operator has outdated.
+func (c *consoleRun) setAsideEarly(s *consoleSet, i int) {
+	if s.replay { // its verdict stands
+		return
+	}
+	tried := s.record
+	tried.Console = new(*tried.Console) // the caller may go on with its own
+	t := c.tryOf(c, i, tried, s.failed)
+	t.sharing = s.sharing
+	c.setAside(t, tooLittleKnown, 0)
+}

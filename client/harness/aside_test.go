@@ -1,0 +1,39 @@
+package harness
+
+import (
+	"fmt"
+	"path/filepath"
+	"strconv"
+	"strings"
+	"testing"
+	"time"
+
+	"paxbank/client/check"
+	"paxbank/client/internal/support/load"
+	"paxbank/client/report"
+	"paxbank/internal/testenv"
+)
+
+// The bank loses a credit twice: before a calibration finds that it needs a pause, and while others hold it up.
+func TestTriesOfAllLayersAreStored(t *testing.T) {
+	testenv.Long(t)
+	t.Parallel()
+	// Its third start is the first that can execute a calibration. It counts starts, so that no time matters.
+	const bank = `echo >>%s; start=$(($(wc -l <%[1]s)))
+pay() { case $start in 1|4) move $1 99 $3;; 2) ;; *) move $*;; esac; }`
+	r := newShellRun(t, fmt.Sprintf(bank, filepath.Join(t.TempDir(), "count")), "deadline: 2s\n", "(1, 2, 7)")
+	r.Console.Settle = 500 * time.Millisecond // so that no wait is given up before the deadline
+	r.Machine, r.delay = &roomyMachine{shared: true}, func(*load.Watch, time.Time) load.Delay { return load.ShortDelay }
+	r.expect("pass")
+	earlier := history(t, r.Dir).Sets[0].Earlier
+	if len(earlier) != 2 || earlier[0].Reason != tooLittleKnown || earlier[1].Reason != underLoad {
+		t.Fatalf("earlier tries: %+v", earlier)
+	}
+	text := testenv.ReadFile(t, r.Dir, report.MarkdownFile)
+	for i, try := range earlier {
+		stored := check.Set(&history(t, filepath.Join(r.Dir, report.TriesDir, strconv.Itoa(i+1))).Sets[0], nil)
+		if string(stored.Verdict) != try.Verdict || stored.Verdict == check.Pass || !strings.Contains(text, fmt.Sprint("Attempt ", i+1)) {
+			t.Errorf("try %d is %+v, and its history gives %s:\n%s", i+1, try, stored.Verdict, text)
+		}
+	}
+}
