@@ -73,7 +73,7 @@ func TestWrongUsage(t *testing.T) {
 		{func(c *Command) { c.Deadline = time.Microsecond }, "--deadline"},
 		{func(c *Command) { c.Preset, c.Read = "smallbank", ptr(5.0) }, "smallbank"},
 		{func(c *Command) { c.Fail = []string{"n1"} }, "NODE@TIME"},
-		{func(c *Command) { c.Fail = []string{"n99@1s"} }, "no node n99"},
+		{func(c *Command) { c.Fail = []string{"n99@1s"} }, "unknown node or cluster n99"},
 		{func(c *Command) { c.Recover = []string{"n1@1s"} }, "has not failed before"},
 		{func(c *Command) { c.Fail = []string{"n1@1s", "n1@2s"} }, "has failed already"},
 		{func(c *Command) { c.Fail = []string{"n1@10s"} }, "after the end of the run"},

@@ -51,7 +51,7 @@ func TestSweepFiles(t *testing.T) {
 		{Verdict: Void, Problems: []string{"void: 9 % got no answer in time."}}} {
 		run.Behind = i >= 2
 		r := resultOf(run)
-		r.Settings = Settings{Mix: "transfers", TargetPerS: s.Values[i], DurationSeconds: 1, Nodes: 9, Repeat: 1, Host: "<test>"}
+		r.Settings = Settings{Mix: "transfers", TargetPerS: s.Values[i], DurationSeconds: 1, Clusters: 3, Nodes: 9, Items: 90, InitialBalance: 10, Repeat: 1, Host: "<test>"}
 		s.Points = append(s.Points, sweepPoint{s.Values[i], r})
 	}
 	golden(t, "sweep.txt", s.print)

@@ -72,7 +72,8 @@ func (x *run) blameDelay(t *try) {
 // timedOut reports whether a wait or a command has timed out, or the bank has refused one for which no fault accounts.
 func timedOut(t *try) bool {
 	beyondSpeed := slices.ContainsFunc(t.verdict.Checks, func(c judge.Check) bool { return c.Verdict != judge.Pass && !testset.Measured(c.Check) })
-	return beyondSpeed && len(t.set.Problems) > 0 || slices.ContainsFunc(t.set.Calls, func(c record.Call) bool {
+	waitedOut := beyondSpeed && len(t.set.Problems) > 0 && t.set.Problems[0].Kind != record.Stopped
+	return waitedOut || slices.ContainsFunc(t.set.Calls, func(c record.Call) bool {
 		lost := c.Outcome.Refused() || !c.Outcome.Definite() || c.Resolved
 		return lost && (beyondSpeed || !c.Hindered)
 	})

@@ -7,7 +7,6 @@ import (
 	"fmt"
 
 	"paxbank/client/internal/judge"
-	"paxbank/client/internal/nodes/turns"
 	"paxbank/client/plan"
 	"paxbank/client/record"
 	"paxbank/client/report"
@@ -164,7 +163,6 @@ func (x *run) try(ctx context.Context, i int) (*try, error) {
 // tryOn is try on any source. Several may run at a time.
 func (x *run) tryOn(ctx context.Context, s source, i int) *try {
 	set, failed := s.execute(ctx, i)
-	defer turns.Work(ctx)()
 	if ctx.Err() != nil {
 		set.Unfinished = record.Interrupted
 	}
@@ -177,6 +175,7 @@ func (x *run) tryOf(s source, i int, set record.Set, failed error) *try {
 	x.recordDelay(&set, s)
 	set.Departure = cmp.Or(x.plan.Sets[i].Departure, x.departure)
 	t := &try{set: *x.withConduct(new(x.Restore(&set))), failed: failed, sharing: s.shared()}
+	defer x.ahead.machine.Work()()               // after the hook, which may wait for another set
 	if x.abridges(i) && i < len(x.plan.Sets)-1 { // a run ends with all balances
 		t.set = t.set.Abridged(x.known, x.plan.Expected)
 	}
@@ -251,7 +250,7 @@ func (x *run) report(ctx context.Context) (quit bool, err error) {
 		x.Progress(fmt.Sprintf("set %d: writing %d results", set.Set.Number, len(set.Calls)))
 		defer x.Progress("")
 	}
-	defer turns.Work(x.ahead.machine.Join(ctx))()
+	defer x.ahead.machine.Work()()
 	if err := x.recorder.Write(&x.res.Run, x.res.Verdicts); err != nil {
 		x.unwritten = true
 		return false, fmt.Errorf("writing results: %w", err)

@@ -104,6 +104,10 @@ func otherOutcomes(outcomes map[outcome.Outcome]int) string {
 	return strings.Join(list, ", ")
 }
 
+// widePerformance is the usual width of the table with the column Reads. Below it, that column must not come and go with
+// the figures.
+const widePerformance = 83
+
 // performance prints the Performance table of a run: a row for each group of so many sets, for each kind of
 // command, for the whole run, for its healthy commands and for its failovers.
 // A console's commands are not seen, so it has none.
@@ -159,6 +163,9 @@ func (p *printer) performance(run *record.Run, group int) {
 		}
 	}
 	p.title("Performance")
+	if columns := columnsOf(p.w); columns > 0 && columns < widePerformance {
+		full = short
+	}
 	p.oneOf(full, short)
 	p.footnote(true, strings.Join(notes, ". "))
 	p.footnote(warnings != nil, strings.Join(warnings, ". "))

@@ -30,7 +30,7 @@ func TestOneThroughput(t *testing.T) {
 		t.Fatal(err)
 	}
 	const all = `all \| +3/4 \| +3/3 \| +\* 2.4/s` // 6 in 2.5 s
-	if screen := onScreen(t, 80, run, verdicts, Options{}); !regexp.MustCompile(all).MatchString(screen) {
+	if screen := onScreen(t, 100, run, verdicts, Options{}); !regexp.MustCompile(all).MatchString(screen) {
 		t.Errorf("the screen is\n%s", screen)
 	}
 	for name, want := range map[string]string{

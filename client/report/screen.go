@@ -352,7 +352,7 @@ func balancesOf(set *record.Set, v *judge.SetVerdict) []int64 {
 		return items
 	}
 	for _, c := range set.Set.Commands {
-		if c.Kind == testset.Transfer {
+		if c.Kind == testset.Transfer && !c.WarmUp {
 			return []int64{c.From, c.To}
 		}
 	}

@@ -60,18 +60,12 @@ func TestMidflightCommands(t *testing.T) {
 	clientSays(t, dir, 64, []string{"expect", "f.csv"}, "set 1 has mid-flight commands")
 }
 
-func TestMidflightSetsPass(t *testing.T) {
+// make e2e runs all of these sets on the server as it is specified.
+func TestMidflightSetsPassWithEarlyRelease(t *testing.T) {
 	testenv.Long(t)
-	for name, flags := range map[string][]string{
-		"as specified": {"--server"},
-		// Only in these sets does a fault meet a transfer between clusters.
-		"early release": {"--early-release", "--sets", "2-15,25-27,29-33,35,37,39,42"},
-	} {
-		t.Run(name, func(t *testing.T) {
-			t.Parallel()
-			clientSays(t, t.TempDir(), 0, append([]string{"run", filepath.Join(testenv.ModuleRoot(t), "testsets", "midflight.csv")}, flags...))
-		})
-	}
+	const crossShard = "2-15,25-27,29-33,35,37,39,42" // only in these does a fault meet a transfer between clusters
+	file := filepath.Join(testenv.ModuleRoot(t), "testsets", "midflight.csv")
+	clientSays(t, t.TempDir(), 0, []string{"run", file, "--early-release", "--sets", crossShard})
 }
 
 func TestExploreCorrectBank(t *testing.T) {

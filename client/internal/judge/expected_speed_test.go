@@ -94,3 +94,19 @@ func TestASetThatSentNothingIsNotCalledUnanswered(t *testing.T) {
 		}
 	}
 }
+
+func TestARowLimitsTheLongestFailover(t *testing.T) {
+	set := &record.Set{HealthKnown: true}
+	set.AddFailover("c1", 2, time.Second, 3*time.Second, false)
+	set.AddFailover("c1", 4, 5*time.Second, 6*time.Second, false)
+	set.AddFailover("c2", 6, 0, 10*time.Second, true)
+	for row, want := range map[string]Verdict{"c1,<=2s": Pass, "c1,<2s": Fail, ",<=5s": Fail, ",<=20s": Unknown, "c3,<=1s": Unknown} {
+		rows, err := testset.ParseExpected("e.csv", []byte("1,failover,"+row+",1\n"))
+		if err != nil {
+			t.Fatal(err)
+		}
+		if got := expect.OnNodes(&onnodes.Facts{Index: &indexed.Index{Set: set}}, rows)[0]; got.Verdict != want {
+			t.Errorf("%s: %s (%s), want %s", row, got.Verdict, got.Message, want)
+		}
+	}
+}

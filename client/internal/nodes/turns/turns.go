@@ -52,6 +52,9 @@ func Work(ctx context.Context) (done func()) {
 	return func() {}
 }
 
+// Work is that of a caller that is no party. It needs no context, since an interrupt ends all commands.
+func (m *Machine) Work() (done func()) { return m.take(context.Background(), nil) }
+
 // take returns a function that may be called more than once. If ctx ends, the caller goes on without a turn.
 func (m *Machine) take(ctx context.Context, owner *party) (leave func()) {
 	for {
