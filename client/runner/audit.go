@@ -45,11 +45,11 @@ func (s *setRun) audit(ctx context.Context) {
 	// Those that are not answered in time are read once more.
 	for range 2 {
 		s.readItems(ctx, bound)
-		if s.anyStalled(ctx) || s.halted.Load() || s.opt.Hasty {
+		if s.anyStalled(ctx) || s.waits().Halted() || s.opt.Hasty {
 			break
 		}
 	}
-	until := time.Now().Add(s.watchLimit())
+	until := time.Now().Add(s.limits().Watch())
 	for i, a := range s.res.Audit { // they are the only requests after a fault that ends a set
 		if a.Outcome != outcome.Value && time.Now().Before(until) {
 			s.res.Audit[i].Reply = s.insistOnRead(ctx, a.Item, a.Reply)
@@ -57,7 +57,7 @@ func (s *setRun) audit(ctx context.Context) {
 	}
 	// A bank may write reads to its log, so wait until it is idle again, unless the wait
 	// before already timed out.
-	if !s.restless {
+	if s.waits().AtRest() {
 		s.awaitIdle(ctx, 0)
 	}
 }

@@ -10,6 +10,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"paxbank/client/internal/nodes/timeouts"
 	"paxbank/client/internal/nodes/waiting"
 
 	"paxbank/client/outcome"
@@ -118,7 +119,7 @@ const progressEvery = 500 * time.Millisecond
 // to bring them up to date.
 func (s *setRun) caughtUp(calls []record.Call) {
 	for i := range calls {
-		if len(s.back)+len(s.doubted) == 0 {
+		if len(s.back)+len(s.waits().Doubted()) == 0 {
 			return
 		}
 		c := &calls[i]
@@ -126,7 +127,7 @@ func (s *setRun) caughtUp(calls []record.Call) {
 			continue
 		}
 		clusters, _ := s.clustersOf(&c.Command)
-		s.doubted = slices.DeleteFunc(s.doubted, func(cluster int) bool { return slices.Contains(clusters, cluster) })
+		s.happened(timeouts.Ready, clusters...)
 		maps.DeleteFunc(s.back, func(id string, _ comeback) bool { return slices.Contains(clusters, s.cluster[id]) })
 	}
 }
@@ -144,7 +145,7 @@ func (s *setRun) call(ctx context.Context, c *record.Call) *openCall {
 		c.End, c.Outcome, c.Message = c.Start, outcome.Unknown, "interrupted before it was sent"
 		return nil
 	}
-	if silent := s.silentFor(); silent >= s.silenceLimit {
+	if silent := s.waits().IgnoredFor(c.Start); silent >= s.silenceLimit {
 		c.End, c.Outcome, c.Message = c.Start, outcome.Unknown, fmt.Sprintf("not sent: no command was answered for %s", silent.Round(time.Second))
 		return nil
 	}
@@ -157,7 +158,7 @@ func (s *setRun) call(ctx context.Context, c *record.Call) *openCall {
 	open, timedOut := s.attempts(ctx, c)
 	again := func(deadline time.Duration) bool {
 		began := s.now()
-		if open != nil && (s.resolve(ctx, &c.Command, c, open, resolveTimeout) || s.askAgain(ctx, c, open, deadline)) {
+		if open != nil && (s.resolve(ctx, &c.Command, c, open, timeouts.Resolve) || s.askAgain(ctx, c, open, deadline)) {
 			open = nil
 		}
 		if s.mayRepeat(c) {
@@ -193,9 +194,9 @@ func (s *setRun) attempts(ctx context.Context, c *record.Call) (open *openCall, 
 			futileTries++
 		}
 		if futileTries == maxTries {
-			s.hopeless.Store(true)
+			s.happened(timeouts.Exhausted)
 		}
-		if s.hopeless.Load() || s.lost() || s.futile(ctx, c) {
+		if !s.limits().Retries() || s.futile(ctx, c) {
 			return nil, true
 		}
 	}
@@ -209,30 +210,21 @@ const maxTries = 3
 // waited for its turn: commands share items, and the bank still committed others in the second half of that time.
 // This ends with the batch.
 func (s *setRun) queuedBehindOthers(began, took time.Duration) bool {
-	return s.opt.Order == record.OrderFree && time.Duration(s.lastCommit.Load()) > began+took/2
+	return s.opt.Order == record.OrderFree && s.waits().CommittedAfter(began+took/2)
 }
 
 // noteAnswer records whether the bank answered a command. Only commands count whose clusters
 // have a majority.
 func (s *setRun) noteAnswer(c *record.Call) {
 	if c.Outcome == outcome.Committed {
-		s.lastCommit.Store(int64(c.End))
+		s.enter(timeouts.Event{Kind: timeouts.Committed, At: c.End})
 		s.served.Add(1)
 	}
 	if c.Outcome.Definite() || !s.hasMajority(c) {
-		s.silentSince.Store(0)
+		s.happened(timeouts.Answered)
 	} else {
-		s.silentSince.CompareAndSwap(0, int64(c.Start))
+		s.enter(timeouts.Event{Kind: timeouts.Ignored, At: c.Start})
 	}
-}
-
-// silentFor returns for how long the bank has answered no command.
-func (s *setRun) silentFor() time.Duration {
-	since := s.silentSince.Load()
-	if since == 0 {
-		return 0
-	}
-	return s.now() - time.Duration(since)
 }
 
 // hasMajority reports whether the clusters of a command have a majority, and reach each other.
@@ -298,7 +290,7 @@ func (s *setRun) send(ctx context.Context, c *record.Call, deadline time.Duratio
 	q := session.Request{Client: r.Client, Timestamp: r.Timestamp, Epoch: r.Epoch, From: item}
 	cluster, _ := s.clusterOf(item)
 	open = &openCall{request: q, cluster: cluster}
-	if s.quorum(cluster) && s.resolve(ctx, cmd, c, open, resolveTimeout) {
+	if s.quorum(cluster) && s.resolve(ctx, cmd, c, open, timeouts.Resolve) {
 		return nil
 	}
 	return open

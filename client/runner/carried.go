@@ -4,6 +4,7 @@ import (
 	"context"
 	"slices"
 
+	"paxbank/client/internal/nodes/timeouts"
 	"paxbank/client/record"
 	"paxbank/client/testset"
 )
@@ -30,7 +31,7 @@ func (s *setRun) startKept(ctx context.Context) error {
 	if err := s.setLive(ctx); err != nil {
 		return err
 	}
-	s.awaitLeaders(ctx, startTimeout)
+	s.awaitLeaders(ctx, timeouts.Election)
 	s.awaitIdle(ctx, stallBetween)
 	before := len(s.open)
 	s.resolveOpen(ctx)

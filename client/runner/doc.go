@@ -38,6 +38,7 @@
 //	fault.go      F, R and LF
 //	moves.go      M and PrintReshard, and which cluster has an item now
 //	wait.go       waiting until nodes are idle or have recovered
+//	timeouts.go   the events from which package timeouts derives the limits of all waits
 //	stuck.go      not waiting again on a bank that stays stuck
 //	progress.go   watching whether a bank is stuck: on a command (insist.go), a follower (lag.go),
 //	              open transactions (unfinished.go) or an outcome (unsettled.go)

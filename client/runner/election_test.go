@@ -8,6 +8,7 @@ import (
 	"testing"
 	"time"
 
+	"paxbank/client/internal/nodes/timeouts"
 	"paxbank/client/outcome"
 	"paxbank/client/record"
 	"paxbank/client/testset"
@@ -70,17 +71,19 @@ func TestASlowElectionCostsNoTransferBehindAStandIn(t *testing.T) {
 			return fakebank.Serve
 		}
 		s := underWay(t, r)
-		s.doubted, s.opt.Deadline = standIns, time.Minute
+		s.doubt(standIns...)
+		s.opt.Deadline = time.Minute
 		s.batch(t.Context(), 1, []testset.Command{transfer(2, 3, 53, 1)})
-		if got := s.res.Calls[0].Outcome; got != want || len(s.doubted) > 0 {
-			t.Errorf("%s, want %s; stand-ins are left in %v", got, want, s.doubted)
+		if got := s.res.Calls[0].Outcome; got != want || len(s.waits().Doubted()) > 0 {
+			t.Errorf("%s, want %s; stand-ins are left in %v", got, want, s.waits().Doubted())
 		}
 	}
 }
 
 func TestASlowElectionCostsNoMidflightTransfer(t *testing.T) {
 	f := &flight{setRun: overdueElection(t, time.Hour, maxTries), rec: &record.Midflight{}}
-	f.res.Midflight, f.doubted = f.rec, nil // a node that comes back may cause an election after the wait
+	f.res.Midflight = f.rec
+	f.happened(timeouts.Ready, f.waits().Doubted()...) // a node that comes back may cause an election after the wait
 	f.request(t.Context(), transfer(2, 3, 53, 1))
 	if c := f.res.Calls[0]; c.Outcome != outcome.Committed {
 		t.Errorf("call: %+v", c)
@@ -101,8 +104,8 @@ func TestWhichRefusalsAreWatchedToTheEnd(t *testing.T) {
 		blamesOther := func(p record.Problem) bool {
 			return p.Kind != record.NoLeader || !slices.Equal(p.Clusters, []string{"c2"})
 		}
-		if s.watched.Load() != tc.watched || slices.ContainsFunc(s.res.Problems, blamesOther) {
-			t.Errorf("%s: watched %t, with %+v", name, s.watched.Load(), s.res.Problems)
+		if s.waits().Watched() != tc.watched || slices.ContainsFunc(s.res.Problems, blamesOther) {
+			t.Errorf("%s: watched %t, with %+v", name, s.waits().Watched(), s.res.Problems)
 		}
 	}
 }
@@ -115,10 +118,10 @@ func TestACourseCanAllowASlowFirstElection(t *testing.T) {
 		stuck            bool
 	}{
 		{nil, 0, 0, false}, {nil, time.Minute, 50 * time.Second, false}, {nil, time.Minute, 0, true},
-		{midflight, 0, slowStartTimeout, false}, {midflight, time.Minute, 50 * time.Second, false},
+		{midflight, 0, 20 * time.Second, false}, {midflight, time.Minute, 50 * time.Second, false},
 	} {
 		r := &Runner{opt: Options{StuckAfter: tc.stuckAfter, FoundStuck: func() bool { return tc.stuck }}}
-		if got := r.newSetRun(&record.Set{Set: testset.Set{Commands: tc.commands}}).slowStart(); got != tc.want {
+		if got := r.newSetRun(&record.Set{Set: testset.Set{Commands: tc.commands}}).limits().SlowElection(); got != tc.want {
 			t.Errorf("%+v: %s", tc, got)
 		}
 	}
@@ -127,8 +130,7 @@ func TestACourseCanAllowASlowFirstElection(t *testing.T) {
 func TestOnlyADisturbedWatchExcusesLaterRefusals(t *testing.T) {
 	for _, starved := range []bool{false, true} {
 		s := overdueElection(t, time.Hour, 1000)
-		s.watched.Store(true)
-		s.starved.Store(starved)
+		s.happened(map[bool]timeouts.Kind{false: timeouts.Stuck, true: timeouts.Starved}[starved])
 		s.batch(t.Context(), 1, []testset.Command{transfer(2, 3, 53, 1), transfer(3, 4, 5, 1)})
 		if electing, led := s.res.Calls[0], s.res.Calls[1]; electing.Disturbed != starved || led.Disturbed {
 			t.Errorf("starved %t: %+v", starved, s.res.Calls)

@@ -5,8 +5,8 @@ import (
 	"fmt"
 	"slices"
 	"strings"
-	"time"
 
+	"paxbank/client/internal/nodes/timeouts"
 	"paxbank/client/internal/nodes/turns"
 	"paxbank/client/record"
 	"paxbank/client/testset"
@@ -14,7 +14,8 @@ import (
 
 // barrier executes the command at a position that is a barrier. All earlier commands have ended.
 func (s *setRun) barrier(ctx context.Context, at int) {
-	s.lastBarrier, s.due = time.Now(), s.now()
+	s.due = s.now()
+	s.enter(timeouts.Event{Kind: timeouts.Fault, At: s.due})
 	switch c := s.res.Set.Commands[at]; c.Kind {
 	case testset.Reshard:
 		s.reshard(ctx, c, at)

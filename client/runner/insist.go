@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"paxbank/client/internal/nodes/progress"
+	"paxbank/client/internal/nodes/timeouts"
 	"paxbank/client/outcome"
 	"paxbank/client/record"
 	"paxbank/client/testset"
@@ -18,7 +19,7 @@ import (
 const slowRefusal = 250 * time.Millisecond
 
 // doubt notes clusters that a wait has not seen ready. What they refuse is watched, until they commit a transfer.
-func (s *setRun) doubt(clusters ...int) { s.doubted = append(s.doubted, clusters...) }
+func (s *setRun) doubt(clusters ...int) { s.happened(timeouts.NotReady, clusters...) }
 
 // refusedByDelay reports whether a command was refused with a sign that the bank was only not ready for it yet.
 func (s *setRun) refusedByDelay(ctx context.Context, c *record.Call) bool {
@@ -26,7 +27,7 @@ func (s *setRun) refusedByDelay(ctx context.Context, c *record.Call) bool {
 		return false
 	}
 	clusters, _ := s.clustersOf(&c.Command)
-	doubted := slices.ContainsFunc(clusters, func(cluster int) bool { return slices.Contains(s.doubted, cluster) })
+	doubted := slices.ContainsFunc(clusters, func(cluster int) bool { return slices.Contains(s.waits().Doubted(), cluster) })
 	slow := c.Latency() >= slowRefusal && !s.mayHaveLostLock(c)
 	return (doubted || slow) && s.owes(ctx, c)
 }
@@ -68,13 +69,13 @@ func (s *setRun) insistAfterRefusal(ctx context.Context, c *record.Call, attempt
 		s.watchCommand(ctx, c, false, func(deadline time.Duration) bool { return attempt(deadline) && !s.owes(ctx, c) })
 	}
 	// Under a partial cut, no watch can tell a slow election from a wrong one.
-	c.Disturbed = (s.starved.Load() || !s.connected(c)) && s.mayRepeat(c)
+	c.Disturbed = (s.waits().Starved() || !s.connected(c)) && s.mayRepeat(c)
 }
 
 // insist watches the clusters of a command that they have failed to execute in time. attempt sends it again, and reports
 // whether an answer came in time. A timeout fails no set, so one watch at a time is enough.
 func (s *setRun) insist(ctx context.Context, c *record.Call, attempt func(deadline time.Duration) bool) {
-	if !s.patient() || !s.mayWatch() || len(s.unresponsive) > 0 || !s.connected(c) {
+	if !s.patient() || !s.mayWatch() || len(s.waits().Silent()) > 0 || !s.connected(c) {
 		return
 	}
 	clusters, _ := s.clustersOf(&c.Command)
@@ -103,14 +104,15 @@ func (s *setRun) watchCommand(ctx context.Context, c *record.Call, unblocked boo
 	w := s.watchProgress(ctx, clusters, what, func(deadline time.Duration) bool {
 		tries++
 		if tries > 1 && s.withoutLeader(ctx, clusters) < 0 { // a slow leader gets the whole time for one answer
-			deadline = max(deadline, s.watchLimit())
+			deadline = max(deadline, s.limits().Watch())
 		}
 		return attempt(deadline)
 	})
 	if w.Answer != progress.Stuck {
 		return
 	}
-	s.silentSince.Store(int64(s.now())) // later commands are still sent, since a fault command may free the bank
+	// The silence begins anew. So later commands are still sent, since a fault command may free the bank.
+	s.enter(timeouts.Event{Kind: timeouts.Answered}, timeouts.Event{Kind: timeouts.Ignored, At: s.now()})
 	missing := "did not execute " + what
 	if c.Outcome == outcome.Unknown { // they may have executed it
 		missing = "gave no result for " + what

@@ -35,8 +35,8 @@ func wantWatched(t *testing.T, s *setRun, text string) {
 			said += p.Text
 		}
 	}
-	if !s.watched.Load() || strings.Contains(said, text) == s.starved.Load() {
-		t.Errorf("the watch has timed out: %t, with %q, want %q", s.watched.Load(), said, text)
+	if !s.waits().Watched() || strings.Contains(said, text) == s.waits().Starved() {
+		t.Errorf("the watch has timed out: %t, with %q, want %q", s.waits().Watched(), said, text)
 	}
 }
 
@@ -221,7 +221,7 @@ func TestANodeWithoutAStatusIsWatched(t *testing.T) {
 	s := underWay(t, r)
 	s.problem(record.Problem{Kind: record.NotIdleAtEnd}, "timed out")
 	deadlocked.Store(true)
-	if s.watchSilent(t.Context()); s.watched.Load() {
+	if s.watchSilent(t.Context()); s.waits().Watched() {
 		t.Error("a node on another machine is watched")
 	}
 	s.opt.Processes = startedHere{b}

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"paxbank/client/internal/nodes/progress"
+	"paxbank/client/internal/nodes/timeouts"
 
 	"paxbank/client/record"
 	pb "paxbank/proto/paxbank/v1"
@@ -16,15 +17,16 @@ import (
 // awaitIdle is awaitRest. If that times out, it watches what would fail the set: followers that lag, and transactions that
 // stay unfinished.
 func (s *setRun) awaitIdle(ctx context.Context, stallLimit time.Duration) {
-	s.watched.Store(s.recordedStuck() || s.starved.Load()) // a lock may have excused a watch, but only until here
+	if !s.recordedStuck() { // a lock may have excused a watch, but only until here
+		s.happened(timeouts.Excused)
+	}
 	s.noteUnreached()
 	problems := len(s.res.Problems)
 	s.awaitRest(ctx, stallLimit)
 	var answers []progress.Answer
 	for _, watch := range []func(context.Context, int) progress.Answer{s.watchFollowers, s.watchUnfinished} {
 		for c := range s.topology.Clusters {
-			decided := s.watched.Load() || s.outlasted.Load()
-			if s.restless && !decided && s.demandsProgress() && !s.partlyCut(c) {
+			if s.waits().WatchesRest() && s.demandsProgress() && !s.partlyCut(c) {
 				answers = append(answers, watch(ctx, c))
 			}
 		}

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"paxbank/client/internal/nodes/control"
+	"paxbank/client/internal/nodes/timeouts"
 	"paxbank/client/internal/nodes/waiting"
 	"paxbank/client/record"
 )
@@ -59,10 +60,13 @@ func (s *setRun) findLeaders(ctx context.Context, clusters []int, timeout time.D
 // command.
 func (s *setRun) awaitElections(ctx context.Context) {
 	s.recordExits()
-	wanted := s.clustersWhere(func(c int) bool { return s.quorumResponding(c) && !s.leaderless[c] })
-	for c, leader := range s.findLeaders(ctx, wanted, s.waitLimit(startTimeout), "") {
-		s.leaderless[c] = leader == "" && ctx.Err() == nil
-		s.unled[c].Store(s.leaderless[c])
+	wanted := s.clustersWhere(func(c int) bool { return s.quorumResponding(c) && s.waits().AwaitsLeader(c) })
+	for c, leader := range s.findLeaders(ctx, wanted, s.waitLimit(timeouts.Election), "") {
+		if leader == "" && ctx.Err() == nil {
+			s.happened(timeouts.NotElected, c)
+		} else {
+			s.happened(timeouts.Elected, c)
+		}
 	}
 }
 
@@ -111,16 +115,13 @@ func (s *setRun) awaitStepDown(ctx context.Context) {
 	var nodes []string
 	for c := range s.topology.Clusters {
 		if !s.quorum(c) {
-			nodes = append(nodes, slices.DeleteFunc(s.responding(c), func(id string) bool { return s.leading[id] })...)
+			nodes = append(nodes, slices.DeleteFunc(s.responding(c), func(id string) bool { return !s.waits().AwaitsStepDown(id) })...)
 		}
 	}
 	if len(nodes) == 0 {
 		return
 	}
-	timeout := stepDownTimeout
-	if s.keepsLeading && s.mayHurry() {
-		timeout = stalledGrace
-	}
+	timeout := s.limits().StepDown(s.keepsLeading)
 	timedOut := s.await(ctx, timeout, func(ctx context.Context) (bool, string) {
 		for i, st := range s.statuses(ctx, nodes) {
 			if st == nil {
@@ -135,8 +136,6 @@ func (s *setRun) awaitStepDown(ctx context.Context) {
 	s.keepsLeading = s.keepsLeading || timedOut != ""
 	if timedOut != "" {
 		s.problem(record.Problem{Kind: record.NoStepDown, Nodes: nodes}, "%s", timedOut)
-		for _, id := range nodes {
-			s.leading[id] = true
-		}
+		s.enter(timeouts.Event{Kind: timeouts.KeptLeading, Nodes: nodes})
 	}
 }

@@ -77,7 +77,7 @@ func (s *setRun) midflight(ctx context.Context) {
 			f.warmUp(ctx, at)
 			f.limitTraffic()
 		}
-		f.abandoned = f.abandoned || s.halted.Load()
+		f.abandoned = f.abandoned || s.waits().Halted()
 		f.quiet = f.quiet && c.Step != nil && c.Step.Until == testset.UntilHeld
 		switch {
 		case c.Marker() && ctx.Err() != nil:
@@ -126,7 +126,7 @@ func (f *flight) endFaults(ctx context.Context) {
 		}
 		f.checkFinal(q)
 	}
-	if f.disturbed && f.opt.Nudge && ctx.Err() == nil && !f.halted.Load() {
+	if f.disturbed && f.opt.Nudge && ctx.Err() == nil && !f.waits().Halted() {
 		f.awaitElections(ctx)
 	}
 	f.roles, f.latest, f.disturbed, f.unelected = nil, nil, false, nil
@@ -232,7 +232,7 @@ func (f *flight) assignRoles(ctx context.Context) {
 
 // running returns the live nodes that can answer.
 func (f *flight) running() []string {
-	return f.nodesWhere(func(id string) bool { return f.live[id] && !f.frozen[id] && !f.ended[id] && !f.unresponsive[id] })
+	return f.nodesWhere(func(id string) bool { return f.live[id] && !f.frozen[id] && !f.ended[id] && f.waits().AwaitsNode(id) })
 }
 
 // checkLinksUsed finds holds that cannot have had an effect, because the nodes bypass the links.

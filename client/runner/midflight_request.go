@@ -53,7 +53,7 @@ func (f *flight) request(ctx context.Context, c testset.Command) {
 	q.client = f.clientOf(c)
 	f.requests = append(f.requests, q)
 	f.res.Calls = append(f.res.Calls, record.Call{Command: c, Batch: f.batch, Kind: f.kindOf(&c), Start: f.now()})
-	due := !f.disturbed && f.allQuorum() && f.cuts.None() && len(f.res.Crashed) == 0 && !f.halted.Load()
+	due := !f.disturbed && f.allQuorum() && f.cuts.None() && len(f.res.Crashed) == 0 && !f.waits().Halted()
 	if due {
 		f.rec.Due = append(f.rec.Due, q.call)
 	}
@@ -73,7 +73,7 @@ func (f *flight) complete(ctx context.Context, q *request, due bool) {
 	took := f.attempt(ctx, q, f.firstDeadline(call))
 	again := func(deadline time.Duration) bool { return !f.stillOwed(ctx, call, f.attempt(ctx, q, deadline)) }
 	lacksStandIn := f.disturbed && f.wantsRoster.Load() // so the request may be unable to start an election
-	if len(f.holds) == 0 && !lacksStandIn && !f.halted.Load() && f.stillOwed(ctx, call, took) {
+	if len(f.holds) == 0 && !lacksStandIn && !f.waits().Halted() && f.stillOwed(ctx, call, took) {
 		f.insist(ctx, call, again)
 	} else if due && f.owes(ctx, call) {
 		f.insistAfterRefusal(ctx, call, again)
@@ -150,7 +150,7 @@ func (f *flight) send(ctx context.Context, q *request, step *testset.Step, at []
 		defer close(s.done)
 		defer leave()
 		switch {
-		case f.halted.Load():
+		case f.waits().Halted():
 			s.Outcome, s.Message = outcome.Unavailable, "not sent: the bank is stuck"
 		case transfer != nil:
 			s.Result = transfer.Send(ctx, node, limit)

@@ -11,6 +11,7 @@ import (
 
 	"paxbank/client/internal/nodes/control"
 	"paxbank/client/internal/nodes/progress"
+	"paxbank/client/internal/nodes/timeouts"
 	"paxbank/client/internal/nodes/waiting"
 
 	"paxbank/client/testset"
@@ -48,7 +49,7 @@ func (f *flight) wait(ctx context.Context, step *testset.Step, nodes, to []strin
 		return f.awaitHeld(ctx, nodes, to, step)
 	case testset.UntilLeader:
 		if step.Millis == 0 {
-			return f.awaitSuccessor(ctx, nodes, max(startTimeout, f.opt.Deadline))
+			return f.awaitSuccessor(ctx, nodes, max(timeouts.Election, f.opt.Deadline))
 		}
 		if nodes = slices.DeleteFunc(nodes, f.lacksMajority); len(nodes) == 0 {
 			return "", missedError("none of them reaches a majority")

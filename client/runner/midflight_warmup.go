@@ -81,7 +81,7 @@ func (f *flight) spareItem(like int64) int64 {
 // A refusal fails no set.
 func (f *flight) commitWarmUp(ctx context.Context, at int, from, to int64) bool {
 	for range warmUpTries {
-		if ctx.Err() != nil || f.halted.Load() || len(f.res.Crashed) > 0 {
+		if ctx.Err() != nil || f.waits().Halted() || len(f.res.Crashed) > 0 {
 			break
 		}
 		commands, position := f.res.Set.Commands, at+f.warmUps
@@ -106,7 +106,7 @@ func (f *flight) commitWarmUp(ctx context.Context, at int, from, to int64) bool 
 // has waited for, and a fault that is aimed at a leader would then be left out.
 func (f *flight) awaitPresentLeaders(ctx context.Context) []string {
 	leaders := f.presentLeaders(ctx)
-	electing := func(c int) bool { return leaders[c] == "" && f.quorumResponding(c) && !f.leaderless[c] }
+	electing := func(c int) bool { return leaders[c] == "" && f.quorumResponding(c) && f.waits().AwaitsLeader(c) }
 	waiting.Until(ctx, exactly(f.waitLimit(leaderTimeout)), func(ctx context.Context) (bool, string) {
 		for _, c := range f.clustersWhere(electing) {
 			leaders[c] = f.leaderOf(ctx, c)

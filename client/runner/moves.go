@@ -153,7 +153,7 @@ func (s *setRun) plan(ctx context.Context, r *record.Reshard, history []record.T
 	var without []string
 	var last error
 	for _, id := range s.nodes {
-		if !s.live[id] || s.ended[id] || s.unresponsive[id] {
+		if !s.live[id] || s.ended[id] || !s.waits().AwaitsNode(id) {
 			continue
 		}
 		reply, err := s.opt.Nodes.Shards(id).Plan(ctx, q)

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"paxbank/client/internal/nodes/progress"
+	"paxbank/client/internal/nodes/timeouts"
 	"paxbank/client/internal/nodes/waiting"
 
 	"paxbank/client/outcome"
@@ -115,7 +116,7 @@ func (s *setRun) noticeMissingLeader(since time.Time, clusters []string) {
 		return
 	}
 	s.noticed = true
-	s.opt.Notice(fmt.Sprintf("no leader in %s yet: Control.Status of no live node reports ready (waiting up to %s)", strings.Join(clusters, ", "), startTimeout+s.slowStart()))
+	s.opt.Notice(fmt.Sprintf("no leader in %s yet: Control.Status of no live node reports ready (waiting up to %s)", strings.Join(clusters, ", "), timeouts.Election+s.limits().SlowElection()))
 }
 
 // checkLeaders finds out whether the bank works at all after no cluster has elected a

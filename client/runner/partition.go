@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 
+	"paxbank/client/internal/nodes/timeouts"
 	"paxbank/client/partition"
 	"paxbank/client/testset"
 	"paxbank/internal/topology"
@@ -130,7 +131,7 @@ func (s *setRun) heal(ctx context.Context, c testset.Command) {
 // returned waits until a node that its cluster reaches again has caught up.
 func (s *setRun) returned(ctx context.Context, id string) {
 	s.session.AskFirst(s.cluster[id], "")
-	delete(s.leaderless, s.cluster[id])
+	s.happened(timeouts.Returned, s.cluster[id])
 	s.back[id] = comeback{}
 	s.awaitRecovered(ctx, id)
 }

@@ -1,7 +1,6 @@
 package runner
 
 import (
-	"cmp"
 	"context"
 	"fmt"
 	"slices"
@@ -9,6 +8,7 @@ import (
 	"time"
 
 	"paxbank/client/internal/nodes/progress"
+	"paxbank/client/internal/nodes/timeouts"
 	"paxbank/client/internal/nodes/waiting"
 
 	"paxbank/client/record"
@@ -16,9 +16,6 @@ import (
 
 // A wait that times out proves nothing, since a right bank may be slow or starved. So whatever would fail a set for lack of
 // progress is watched first, and package progress says whether the bank is stuck.
-
-// knownStuckAfter is enough for a bank that has been found stuck in an earlier set.
-const knownStuckAfter = 5 * time.Second
 
 // partlyCut reports whether some nodes of a cluster reach only a part of its majority, or reach it in one direction.
 func (s *setRun) partlyCut(cluster int) bool {
@@ -30,7 +27,7 @@ func (s *setRun) partlyCut(cluster int) bool {
 func (s *setRun) mayWatch() bool {
 	submit, read := s.opt.Nodes.Support("Submit", s.nodes), s.opt.Nodes.Support("Read", s.nodes)
 	built := submit.Unimplemented == nil && read.Unimplemented == nil
-	return s.demandsProgress() && built && !s.watched.Load()
+	return s.demandsProgress() && built && !s.waits().Watched()
 }
 
 // demandsProgress reports whether the course asks for progress in this set, and no other bug explains its lack.
@@ -41,17 +38,7 @@ func (s *setRun) demandsProgress() bool {
 
 // explained reports whether the bank has shown a bug that no delay excuses.
 func (s *setRun) explained() bool {
-	return len(s.res.Crashed) > 0 || s.opt.Nodes.HasViolations() || s.mayHurry()
-}
-
-func (s *setRun) foundStuck() bool { return s.opt.FoundStuck != nil && s.opt.FoundStuck() }
-
-func (s *setRun) watchLimit() time.Duration {
-	limit := cmp.Or(s.opt.StuckAfter, progress.StuckAfter)
-	if s.foundStuck() {
-		return min(limit, knownStuckAfter)
-	}
-	return limit
+	return len(s.res.Crashed) > 0 || s.opt.Nodes.HasViolations() || s.limits().MayHurry()
 }
 
 func (s *setRun) hubsOf(clusters []int) (ids []string) {
@@ -65,7 +52,7 @@ func (s *setRun) hubsOf(clusters []int) (ids []string) {
 // watchProgress repeats an attempt until it succeeds, or the watch of some clusters is given up. The deadline of an attempt is
 // long, for a slow bank.
 func (s *setRun) watchProgress(ctx context.Context, clusters []int, what string, attempt func(deadline time.Duration) bool) waiting.Result {
-	limits, ids := s.limits(s.watchLimit()), s.hubsOf(clusters)
+	limits, ids := s.limits().Extended(s.limits().Watch()), s.hubsOf(clusters)
 	limits.Watch, limits.Backlog = true, s.session.Backlog()
 	began, served := time.Now(), s.served.Load()
 	var w waiting.Result
@@ -90,8 +77,11 @@ func (s *setRun) watchProgress(ctx context.Context, clusters []int, what string,
 		w.Answer = progress.Done
 		return w
 	}
-	s.starved.Store(w.Answer != progress.Stuck)
-	s.watched.Store(true)
+	if w.Answer == progress.Stuck {
+		s.happened(timeouts.Stuck)
+	} else {
+		s.happened(timeouts.Starved)
+	}
 	return w
 }
 
@@ -117,7 +107,9 @@ func (s *setRun) firstLogged(ids []string) string {
 func (s *setRun) recordStuck(p record.Problem, w waiting.Result, clusters []int, missing string) {
 	p.Watched = record.Duration(w.Prompt)
 	p.Logged = s.firstLogged(slices.Concat(p.Nodes, s.hubsOf(clusters)))
-	s.halted.Store(s.res.Set.Midflight())
+	if s.res.Set.Midflight() {
+		s.happened(timeouts.Halted)
+	}
 	p.Clusters = s.clusterIDs(clusters...)
 	s.problem(p, "%s of %s were live and connected, and answered Status at once, but %s in a further %.0f s",
 		strings.Join(s.hubsOf(clusters), " "), strings.Join(p.Clusters, " and "), missing, w.Stall.Seconds())

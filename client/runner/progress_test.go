@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"paxbank/client/internal/nodes/progress"
+	"paxbank/client/internal/nodes/timeouts"
 	"paxbank/client/internal/nodes/waiting"
 	"paxbank/client/launch"
 	"paxbank/client/record"
@@ -31,7 +32,7 @@ func TestWatchThatTimedOutIsNotRepeated(t *testing.T) {
 		t.Error("a second watch has begun")
 		return true
 	})
-	if s.mayWatch() || s.starved.Load() == (w.Answer == progress.Stuck) {
+	if s.mayWatch() || s.waits().Starved() == (w.Answer == progress.Stuck) {
 		t.Errorf("watch: %+v", w)
 	}
 }
@@ -69,11 +70,11 @@ func TestWhichFollowersHaveToCatchUp(t *testing.T) {
 
 func TestOnlyHasteShortensWaits(t *testing.T) {
 	s := &setRun{Runner: &Runner{opt: Options{Deadline: 2 * time.Second}}, res: &record.Set{}}
-	usual := s.waitLimit(idleTimeout)
+	usual := s.waitLimit(timeouts.Rest)
 	s.opt.Hasty = true
-	first := s.waitLimit(idleTimeout)
+	first := s.waitLimit(timeouts.Rest)
 	s.problem(record.Problem{Kind: record.NoLeader}, "timed out")
-	if later := s.waitLimit(idleTimeout); usual != idleTimeout || first != 4*time.Second || later != stallBetween {
+	if later := s.waitLimit(timeouts.Rest); usual != timeouts.Rest || first != 4*time.Second || later != stallBetween {
 		t.Errorf("%s, in haste %s and then %s", usual, first, later)
 	}
 }
@@ -84,7 +85,9 @@ func TestOnlyHasteLeavesAStuckBankUnread(t *testing.T) {
 	for _, c := range []struct{ hasty, stuck, read bool }{{true, true, false}, {true, false, true}, {false, true, true}} {
 		res.Audit, r.opt.Hasty = nil, c.hasty
 		s := r.newSetRun(&res)
-		s.halted.Store(c.stuck)
+		if c.stuck {
+			s.happened(timeouts.Halted)
+		}
 		if s.settleAndAudit(t.Context()); (len(res.Audit) > 0) != c.read {
 			t.Errorf("%+v: %d reads", c, len(res.Audit))
 		}

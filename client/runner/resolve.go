@@ -7,6 +7,7 @@ import (
 
 	"golang.org/x/sync/errgroup"
 
+	"paxbank/client/internal/nodes/timeouts"
 	"paxbank/client/outcome"
 	"paxbank/client/record"
 	"paxbank/client/testset"
@@ -17,13 +18,13 @@ import (
 func (s *setRun) resolve(ctx context.Context, cmd *testset.Command, c *record.Call, o *openCall, timeout time.Duration) bool {
 	q := o.request
 	if cluster, known := s.topology.Items.Cluster(q.From); known && s.stalled(ctx, cluster) {
-		timeout = min(timeout, s.shortWait())
+		timeout = min(timeout, s.limits().Stalled())
 	}
 	began := time.Now()
 	r := cmp.Or(o.client, s.session).Resolve(ctx, q, timeout)
 	if r.Outcome == outcome.Unknown {
-		if time.Since(began) >= resolveTimeout*9/10 { // not a node that declines to tell
-			s.unresolved.Store(true)
+		if time.Since(began) >= timeouts.Resolve*9/10 { // not a node that declines to tell
+			s.happened(timeouts.Unresolved)
 		}
 		return false
 	}
@@ -65,10 +66,7 @@ func (s *setRun) resolveOpen(ctx context.Context) {
 	if ctx.Err() != nil || len(s.open) == 0 {
 		return
 	}
-	timeout := s.waitLimit(resolveTimeout)
-	if s.lost() || s.halted.Load() || s.opt.Hasty {
-		timeout = min(timeout, stallRestless)
-	}
+	timeout := s.limits().ResolveOpen(len(s.res.Problems) > 0)
 	resolved := make([]bool, len(s.open))
 	var calls errgroup.Group
 	calls.SetLimit(s.opt.Outstanding)

@@ -35,20 +35,11 @@ const (
 	// statusTimeout bounds a call that does little work.
 	statusTimeout = 3 * time.Second
 	resetTimeout  = control.ResetTimeout
-	// startTimeout: after a reset, every cluster with a majority elects a leader.
-	startTimeout = 10 * time.Second
-	// slowStartTimeout follows it in a mid-flight set, whose faults are aimed at leaders.
-	slowStartTimeout = 20 * time.Second
 	// maxResets is how often a bank is reset again because a cluster is not led by its first live node. A bank that
 	// needs more elects at random.
 	maxResets = 2
-	// idleTimeout: after the last command, the nodes become idle.
-	idleTimeout = 10 * time.Second
 	// recoverTimeout: a recovered node catches up.
 	recoverTimeout = 5 * time.Second
-	// stepDownTimeout: nodes of a cluster without a majority notice that they have no leader.
-	// Some never do. They are waited for once in a set.
-	stepDownTimeout = 5 * time.Second
 	// leaderTimeout: LF finds the leader that it fails.
 	leaderTimeout = 5 * time.Second
 	// While a cluster has no quorum, transactions in other clusters may be unable to
@@ -56,11 +47,6 @@ const (
 	// stallBetween before a fault command, stallAtEnd at the end of a set.
 	stallBetween = 500 * time.Millisecond
 	stallAtEnd   = 2 * time.Second
-	// stallRestless is the same before a fault command, once such a wait has timed out. The wait at
-	// the end of the set is shortened only if the set is lost.
-	stallRestless = time.Second
-	// resolveTimeout bounds one attempt to resolve an unknown outcome.
-	resolveTimeout = 5 * time.Second
 	// silenceLimit is the lowest value of Runner.silenceLimit.
 	silenceLimit = 30 * time.Second
 	// collectTimeout bounds collecting the state of all nodes.
@@ -336,7 +322,7 @@ func (r *Runner) runSet(ctx context.Context, set testset.Set) (record.Set, error
 }
 
 func (s *setRun) settleAndAudit(ctx context.Context) {
-	if s.opt.Hasty && s.halted.Load() {
+	if s.opt.Hasty && s.waits().Halted() {
 		return // the bank is stuck, and such a run looks for nothing else
 	}
 	s.opt.Progress(fmt.Sprintf("set %d: waiting until the nodes are idle", s.res.Set.Number))
@@ -358,24 +344,16 @@ func (s *setRun) recordLive() {
 // setRun is the execution of one set.
 type setRun struct {
 	*Runner
-	failedSome bool // a node was failed, or not live from the start
-	res        *record.Set
-	// unresponsive are live nodes that did not answer until a timeout. They are not waited for
-	// again, since every further wait would time out too.
-	unresponsive map[string]bool
+	failedSome  bool // a node was failed, or not live from the start
+	res         *record.Set
+	isMidflight bool // the set has such commands
+	waitState   waitState
 	// obstacle is why no set can pass on these nodes, or "".
 	obstacle  string
 	transfers bool // nodes execute transfers
 	// recordings are the events that nodes have recorded, and passed is what passed their links.
 	recordings []trace.Recording
 	passed     links.Recording
-	// leading are live nodes that still reported a leader when the wait for the contrary
-	// timed out, and leaderless the clusters for whose leader a wait timed out after a fault
-	// command. They are not waited for again either.
-	leading    map[string]bool
-	leaderless map[int]bool
-	// doubted are the clusters that a wait has not seen ready, and that have committed nothing since.
-	doubted []int
 	// watching is held during the watch of a command.
 	watching *semaphore.Weighted
 	// finishedCalls is the number of calls when all clusters were last seen without an open transaction.
@@ -384,44 +362,21 @@ type setRun struct {
 	served atomic.Int64
 	// uses counts the commands of the batch by item, on its first call.
 	uses func() map[int64]int
-	// unled is set for the leaderless clusters until they execute a command. unanswered: a command to one
-	// of them had no answer.
-	unled      []atomic.Bool
-	unanswered atomic.Bool
-	// restless: a wait until the nodes are idle has timed out in this set, and none has succeeded since.
-	restless bool
-	// unresolved: the same of an attempt to resolve an outcome.
-	unresolved atomic.Bool
-	// watched: a watch was given up. starved: it could not tell whether the bank is stuck. outlasted: a wait has used up
-	// its total time.
-	watched, starved, outlasted atomic.Bool
 	// loggedError is nil if the nodes have no logs here.
 	loggedError func(id string) string
 	// stepped: the set has come to its first mid-flight command.
 	stepped bool
-	// halted: a watch has failed this mid-flight set. Its further requests and mid-flight commands are left out.
-	halted atomic.Bool
-	// lastBarrier is when the last fault command was executed.
-	lastBarrier time.Time
-	// hopeless: a command failed maxTries times.
-	hopeless atomic.Bool
-	// lastCommit is when a transfer was last committed, on the clock of the run.
-	lastCommit atomic.Int64
 	// due is when the next batch could have begun, if paxbank waited for nothing.
 	due time.Duration
 	// misled are the clusters whose clients ask a deposed leader first, until the next fault command.
 	misled []int
 	// deposed are the leaders, by cluster, before the cuts of the present fault command.
 	deposed []string
-	// silentSince is the start of the first command since the last answer that was not
-	// answered, on the clock of the run, or 0.
-	silentSince atomic.Int64
 }
 
 func (r *Runner) newSetRun(res *record.Set) *setRun {
 	return &setRun{
-		Runner: r, res: res, unresponsive: map[string]bool{}, leading: map[string]bool{}, leaderless: map[int]bool{},
-		unled:    make([]atomic.Bool, len(r.cluster)), // there are no more clusters than nodes
+		Runner: r, res: res, isMidflight: res.Set.Midflight(),
 		due:      r.now(),
 		watching: semaphore.NewWeighted(1),
 		uses:     func() map[int64]int { return nil },
@@ -508,7 +463,7 @@ func (r *Runner) allQuorum() bool {
 // responding returns the live nodes of a cluster that can be waited for. Nodes whose process
 // exited and unresponsive nodes are excluded; they have been reported.
 func (s *setRun) responding(cluster int) []string {
-	return slices.DeleteFunc(s.liveIn(cluster), func(id string) bool { return s.ended[id] || s.unresponsive[id] })
+	return slices.DeleteFunc(s.liveIn(cluster), func(id string) bool { return s.ended[id] || !s.waits().AwaitsNode(id) })
 }
 
 // quorumResponding reports whether a majority of a cluster's nodes can be waited for.

@@ -5,6 +5,7 @@ import (
 	"testing"
 	"time"
 
+	"paxbank/client/internal/nodes/timeouts"
 	"paxbank/client/outcome"
 	"paxbank/client/record"
 	"paxbank/client/testset"
@@ -21,7 +22,7 @@ func TestWhenWaitsForAClusterAreShort(t *testing.T) {
 		"still no leader":         {true, func(*setRun) {}, true},
 		"it has one now":          {false, func(*setRun) {}, false},
 		"it works without one":    {true, func(s *setRun) { s.noteLife(&works) }, false},
-		"no wait has timed out":   {true, func(s *setRun) { s.unled[0].Store(false) }, false},
+		"no wait has timed out":   {true, func(s *setRun) { s.happened(timeouts.Elected, 0) }, false},
 		"the bank may be right":   {true, func(s *setRun) { s.opt.KnownWrong = func() bool { return false } }, false},
 		"all waits are asked for": {true, func(s *setRun) { s.opt.KnownWrong = nil }, false},
 		"later sets depend on it": {true, func(s *setRun) { s.opt.KeepState = true }, false},
@@ -31,7 +32,7 @@ func TestWhenWaitsForAClusterAreShort(t *testing.T) {
 			res := run(t, r, testset.Set{Number: 1})
 			b.SetElecting(c.electing, "n1", "n2", "n3")
 			s := r.newSetRun(&res)
-			s.unled[0].Store(true)
+			s.happened(timeouts.NotElected, 0)
 			c.change(s)
 			if s.futile(t.Context(), &works) {
 				t.Error("the first command does not get its deadline")

@@ -7,9 +7,9 @@ import (
 	"fmt"
 	"slices"
 	"strings"
-	"time"
 
 	"paxbank/client/internal/nodes/control"
+	"paxbank/client/internal/nodes/timeouts"
 )
 
 // start establishes the initial state of the set: a new bank, or the state of the previous set; the set's live nodes
@@ -62,8 +62,8 @@ func (s *setRun) electAnew(ctx context.Context) (others []string, err error) {
 	}
 	problems := len(s.res.Problems)
 	timedOut := func() bool { return len(s.res.Problems) > problems }
-	others = s.awaitLeaders(ctx, startTimeout)
-	if further := s.slowStart(); timedOut() && further > 0 {
+	others = s.awaitLeaders(ctx, timeouts.Election)
+	if further := s.limits().SlowElection(); timedOut() && further > 0 {
 		s.res.Problems, others = s.res.Problems[:problems], nil // another reset would take as long
 		s.awaitLeaders(ctx, further)
 	}
@@ -99,17 +99,6 @@ func (s *setRun) resetLinked(ctx context.Context) error {
 	}
 	s.hash = 0 // so that the nodes are configured, not reset
 	return s.resetLinked(ctx)
-}
-
-// slowStart returns how long the first election may go on after its wait has timed out.
-func (s *setRun) slowStart() time.Duration {
-	switch {
-	case s.foundStuck():
-		return 0
-	case s.res.Set.Midflight():
-		return max(slowStartTimeout, s.opt.StuckAfter-startTimeout)
-	}
-	return max(0, s.opt.StuckAfter-startTimeout)
 }
 
 // setLive connects the set's live nodes and disconnects all others.

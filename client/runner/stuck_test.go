@@ -3,33 +3,12 @@ package runner
 import (
 	"strings"
 	"testing"
-	"time"
 
+	"paxbank/client/internal/nodes/timeouts"
 	"paxbank/client/record"
 	"paxbank/client/testset"
 	"paxbank/internal/testenv"
 )
-
-func TestWhenASetIsLost(t *testing.T) {
-	for name, c := range map[string]struct {
-		change func(*setRun)
-		want   bool
-	}{
-		"not idle":                {func(*setRun) {}, true},
-		"not resolved":            {func(s *setRun) { s.restless = false; s.unresolved.Store(true) }, true},
-		"no wait has timed out":   {func(s *setRun) { s.restless = false }, false},
-		"the bank may be right":   {func(s *setRun) { s.opt.StaysStuck = func() bool { return false } }, false},
-		"nothing is known of it":  {func(s *setRun) { s.opt.StaysStuck = nil }, false},
-		"a fault may free it":     {func(s *setRun) { s.lastBarrier = time.Now().Add(time.Hour) }, false},
-		"later sets depend on it": {func(s *setRun) { s.opt.KeepState = true }, false},
-	} {
-		s := (&Runner{opt: Options{StaysStuck: func() bool { return true }}}).newSetRun(&record.Set{})
-		s.restless = true
-		if c.change(s); s.lost() != c.want {
-			t.Errorf("%s: lost is %t", name, s.lost())
-		}
-	}
-}
 
 // Also on a bank that stays stuck, a set gets one full wait. A short one names the same problem.
 func TestALostSetGetsOneFullWait(t *testing.T) {
@@ -44,7 +23,7 @@ func TestALostSetGetsOneFullWait(t *testing.T) {
 	}
 	res := run(t, r, testset.Set{Number: 1, Commands: []testset.Command{transfer(1, 1, 2, 1)}})
 	s := r.newSetRun(&res)
-	s.restless = true
+	s.happened(timeouts.NotIdle)
 	s.settle(t.Context())
 	if len(res.Problems) != 2 {
 		t.Fatalf("problems: %+v", res.Problems)

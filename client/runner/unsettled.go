@@ -16,7 +16,7 @@ import (
 // watchUnsettled watches a transfer whose outcome a bank at rest does not tell. A bank need not offer Resolve, so this
 // is a lack of progress only if it does settle another request of the same client.
 func (s *setRun) watchUnsettled(ctx context.Context) {
-	atRest := !s.restless && s.allQuorum() && s.cuts.None()
+	atRest := s.waits().AtRest() && s.allQuorum() && s.cuts.None()
 	at := slices.IndexFunc(s.open, func(o openCall) bool { return o.call >= 0 })
 	if at < 0 || !atRest || !s.res.Set.Midflight() || !s.patient() || !s.mayWatch() || s.wantsRoster.Load() {
 		return

@@ -46,8 +46,8 @@ func TestWhichUnsettledOutcomesAreWatched(t *testing.T) {
 			}
 			s := r.newSetRun(&res)
 			s.watchUnsettled(t.Context())
-			if got := res.Calls[0].Outcome; s.watched.Load() != tc.timedOut || got != tc.outcome {
-				t.Errorf("the watch has timed out: %t, the outcome is %s, problems: %+v", s.watched.Load(), got, res.Problems)
+			if got := res.Calls[0].Outcome; s.waits().Watched() != tc.timedOut || got != tc.outcome {
+				t.Errorf("the watch has timed out: %t, the outcome is %s, problems: %+v", s.waits().Watched(), got, res.Problems)
 			}
 		})
 	}

@@ -5,13 +5,13 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"maps"
 	"slices"
 	"strings"
 	"time"
 
 	"paxbank/client/internal/nodes/control"
 	"paxbank/client/internal/nodes/progress"
+	"paxbank/client/internal/nodes/timeouts"
 	"paxbank/client/internal/nodes/waiting"
 
 	"google.golang.org/grpc"
@@ -80,15 +80,6 @@ func (r *Runner) statuses(ctx context.Context, ids []string) []*pb.StatusReply {
 // statusOf begins the condition that await reports if a node does not answer.
 const statusOf = control.StatusOf
 
-// limits returns those of a wait that goes on while the bank gets nearer. After one has used up its total time, the set
-// is unknown, and no other is extended.
-func (s *setRun) limits(stall time.Duration) progress.Limits {
-	if s.outlasted.Load() {
-		return exactly(stall)
-	}
-	return progress.Limits{Stall: stall, Total: max(stall, progress.Extension*cmp.Or(s.opt.StuckAfter, progress.StuckAfter))}
-}
-
 // exactly returns the limits of a wait that times a step of a set, and is therefore not extended.
 func exactly(d time.Duration) progress.Limits { return progress.Limits{Stall: d, Total: d} }
 
@@ -97,7 +88,7 @@ func exactly(d time.Duration) progress.Limits { return progress.Limits{Stall: d,
 // ctx ends.
 func (s *setRun) awaitFully(ctx context.Context, stall time.Duration, poll waiting.Poll) string {
 	before, began := "", time.Now()
-	w := waiting.Until(ctx, s.limits(stall), func(ctx context.Context) (bool, string) {
+	w := waiting.Until(ctx, s.limits().Extended(stall), func(ctx context.Context) (bool, string) {
 		done, missing := poll(ctx)
 		if !strings.HasPrefix(missing, statusOf) && !rpc.CutShort(ctx) {
 			before = missing
@@ -111,7 +102,7 @@ func (s *setRun) awaitFully(ctx context.Context, stall time.Duration, poll waiti
 		return ""
 	}
 	if w.Outlasted() {
-		s.outlasted.Store(true)
+		s.happened(timeouts.Outlasted)
 		s.problem(record.Problem{Kind: record.NotIdle, Disturbed: true}, "%s", w.Timeout())
 	}
 	if cmp.Or(before, w.Missing) != w.Missing {
@@ -137,7 +128,7 @@ func (s *setRun) awaitRest(ctx context.Context, stallLimit time.Duration) {
 	stuck := ""    // why the wait was given up early
 	var reason outcome.Reason
 	roundTrip := 2 * s.opt.Latency
-	timedOut := s.await(ctx, s.waitLimit(idleTimeout)+roundTrip, func(ctx context.Context) (bool, string) {
+	timedOut := s.await(ctx, s.waitLimit(timeouts.Rest)+roundTrip, func(ctx context.Context) (bool, string) {
 		late, w.needy = nil, nil
 		missing := ""
 		w.progress.Reset()
@@ -153,7 +144,7 @@ func (s *setRun) awaitRest(ctx context.Context, stallLimit time.Duration) {
 		}
 		w.standstill.Observe(w.progress.String())
 		if left := cmp.Or(missing, w.unfinished); left != "" && w.stillStuck() {
-			stuck = fmt.Sprintf("gave up after another %s without progress, waiting for %s", stallRestless, left)
+			stuck = fmt.Sprintf("gave up after another %s without progress, waiting for %s", timeouts.Grace, left)
 			return true, ""
 		}
 		if missing != "" {
@@ -181,10 +172,11 @@ func (s *setRun) awaitRest(ctx context.Context, stallLimit time.Duration) {
 		return false, w.unfinished
 	})
 	timedOut = cmp.Or(timedOut, stuck)
-	if s.restless = timedOut != ""; !s.restless {
-		s.unresolved.Store(false)
+	if timedOut == "" {
+		s.happened(timeouts.Idle)
 		return
 	}
+	s.happened(timeouts.NotIdle)
 	p := record.Problem{Kind: record.NotIdle, Reason: reason, Inconclusive: !s.explained() && !s.opt.Hasty}
 	if w.atEnd {
 		p.Kind = record.NotIdleAtEnd
@@ -193,7 +185,7 @@ func (s *setRun) awaitRest(ctx context.Context, stallLimit time.Duration) {
 	s.doubt(late...)
 	s.problem(p, "%s", timedOut)
 	if w.noAnswer != "" {
-		s.unresponsive[w.noAnswer] = true
+		s.enter(timeouts.Event{Kind: timeouts.Silent, Nodes: []string{w.noAnswer}})
 	}
 }
 
@@ -217,12 +209,10 @@ type idleWait struct {
 	owing   bool
 }
 
-// stillStuck reports whether a bank that has used up an earlier wait of this set makes no progress in
-// this one either. An election shows no progress, so it is waited for, unless the set has halted.
+// stillStuck reports whether a bank that has used up an earlier wait of this set stands still in this one too.
 func (w *idleWait) stillStuck() bool {
-	waited := (w.restless && !w.atEnd || w.lost()) && !w.electing
-	watched := w.halted.Load() && (w.electing || w.unfinished == "") // the last request may still release its lock
-	return (waited || watched) && w.noAnswer == "" && w.standstill.Idle() && time.Since(w.standstill.Since) >= stallRestless
+	standsStill := w.noAnswer == "" && w.standstill.Idle() && time.Since(w.standstill.Since) >= timeouts.Grace
+	return standsStill && w.limits().RestEndsEarly(w.atEnd, w.electing, w.unfinished != "")
 }
 
 // waive stops waiting for the nodes that came back and have not caught up.
@@ -331,13 +321,13 @@ func (s *setRun) awaitRecovered(ctx context.Context, id string) {
 // pardon waits again for the unresponsive nodes that answer now. One of them may be the leader, without
 // which every wait for its cluster would time out. It reports whether there were any.
 func (s *setRun) pardon(ctx context.Context) bool {
-	ids := slices.Sorted(maps.Keys(s.unresponsive))
+	ids := s.waits().Silent()
 	ctx, cancel := context.WithTimeout(ctx, stallBetween)
 	defer cancel()
 	for i, st := range s.statuses(ctx, ids) {
 		if st != nil {
-			delete(s.unresponsive, ids[i])
+			s.enter(timeouts.Event{Kind: timeouts.Responsive, Nodes: ids[i : i+1]})
 		}
 	}
-	return len(s.unresponsive) < len(ids)
+	return len(s.waits().Silent()) < len(ids)
 }

@@ -33,6 +33,7 @@ var pure = map[string]purity{
 	"client/internal/judge/speed":                {durations: true, distant: true},
 	"client/internal/nodes/failover":             {durations: true},
 	"client/internal/reading/setting":            {},
+	"client/internal/nodes/timeouts":             {durations: true},
 	"client/check":                               {durations: true, distant: true},
 	"client/cause":                               {durations: true, distant: true},
 	"client/diff":                                {durations: true, distant: true},
