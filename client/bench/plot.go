@@ -9,7 +9,7 @@ import (
 	"slices"
 	"strings"
 
-	"paxbank/client/report"
+	"github.com/olekukonko/tablewriter/pkg/twwarp"
 )
 
 // The size of the picture and the edges of its plot area, in pixels.
@@ -157,7 +157,8 @@ func (s *sweep) caption(points []sweepPoint) []string {
 	}
 	var lines []string
 	for _, note := range append(notes, strings.Join(remarks, "; ")) {
-		lines = append(lines, strings.Split(report.Wrap(note, noteLetters), "\n")...)
+		wrapped, _ := twwarp.WrapString(note, noteLetters)
+		lines = append(lines, wrapped...)
 	}
 	return lines
 }
