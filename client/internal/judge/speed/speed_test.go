@@ -13,8 +13,8 @@ func timedCall(o outcome.Outcome, startMillis, endMillis int) record.Call {
 }
 
 func TestWaitingAndHealthyComeFromTheRecord(t *testing.T) {
-	hindered := func(c record.Call, heldMillis time.Duration) record.Call {
-		c.Hindered, c.Held = true, heldMillis*time.Millisecond
+	hindered := func(c record.Call, heldMillis int) record.Call {
+		c.Hindered, c.Held = true, time.Duration(heldMillis)*time.Millisecond
 		return c
 	}
 	quick, aborted, slow := timedCall(outcome.Committed, 900, 902), timedCall(outcome.Aborted, 0, 900), timedCall(outcome.Committed, 0, 900)
