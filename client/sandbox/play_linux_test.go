@@ -11,6 +11,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"runtime"
 	"slices"
 	"strconv"
 	"strings"
@@ -74,6 +75,7 @@ func play(role string, args []string) {
 			}
 		}
 	case "bomb": // processes, until it is stopped
+		reserveThreads()
 		for {
 			_ = exec.Command("sleep", args[0]).Start() // fails when there are too many
 		}
@@ -432,3 +434,20 @@ func contains(t *testing.T, what, text string, wants ...string) {
 }
 
 func quoted(n int64) string { return strconv.FormatInt(n, 10) }
+
+// reserveThreads leaves idle threads to the runtime, which ends the program if it cannot start one.
+func reserveThreads() {
+	const threads = 16
+	runtime.GOMAXPROCS(2)
+	var locked, ended sync.WaitGroup
+	locked.Add(threads)
+	for range threads {
+		ended.Go(func() {
+			runtime.LockOSThread()
+			defer runtime.UnlockOSThread()
+			locked.Done()
+			locked.Wait()
+		})
+	}
+	ended.Wait()
+}
