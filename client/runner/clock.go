@@ -111,10 +111,16 @@ func (b *batchClock) charge(calls []record.Call, after []successors) {
 	}
 }
 
+// chargeLatest is charge for commands that run one after the other. A request that is still under way holds up no other.
+func (s *setRun) chargeLatest() {
+	c := &s.res.Calls[len(s.res.Calls)-1]
+	s.due = s.hold(c, s.due) + max(0, c.Latency())
+}
+
 // hold sets Call.Held, and returns when the command could have been sent.
-func (b *batchClock) hold(c *record.Call, due time.Duration) (free time.Duration) {
-	clusters, _ := b.clustersOf(&c.Command)
-	b.control.Log(func(log *failover.Log) {
+func (s *setRun) hold(c *record.Call, due time.Duration) (free time.Duration) {
+	clusters, _ := s.clustersOf(&c.Command)
+	s.control.Log(func(log *failover.Log) {
 		for _, cluster := range clusters {
 			held, until := log.Held(cluster, due, c.Start)
 			c.Held, free = max(c.Held, held), max(free, until)

@@ -207,3 +207,19 @@ func (b *timedBank) checkFigures(t *testing.T, sets []record.Set) {
 	near("max", all.All.Latency().Max, b.election+b.service, resend)
 	near("time of the throughput", float64(sets[1].Busy.Microseconds()), b.election+2*b.service, resend)
 }
+
+func TestAMidflightSetTimesTheWaitsThatItDoesNotAskFor(t *testing.T) {
+	for row, want := range map[string]time.Duration{
+		`1,"F(c1.leader); (1, 2, 1); Wait(1ms)",`: 2 * time.Second,
+		`1,"F(c1.leader); Wait(3s); (1, 2, 1)",`:  0,
+	} {
+		for _, lenient := range []bool{false, true} {
+			synctest.Test(t, func(t *testing.T) {
+				b := &timedBank{service: time.Millisecond, election: 2 * time.Second}
+				if got := b.run(t, Options{Nudge: lenient}, row)[0].Calls[0].SinceDue(); got.Truncate(time.Second/4) != want {
+					t.Errorf("%s, lenient %t: %s, want %s", row, lenient, got, want)
+				}
+			})
+		}
+	}
+}

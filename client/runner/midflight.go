@@ -87,6 +87,10 @@ func (s *setRun) midflight(ctx context.Context) {
 			f.step(ctx, c)
 		default:
 			f.request(ctx, c)
+			f.chargeLatest()
+		}
+		if c.Marker() && c.Step != nil { // what follows is due when the step has ended
+			f.due = f.now()
 		}
 	}
 	f.endFaults(ctx)
