@@ -8,8 +8,11 @@ import (
 	"errors"
 	"fmt"
 	"os"
+	"os/exec"
+	"slices"
 	"strings"
 
+	"golang.org/x/tools/go/analysis"
 	"golang.org/x/tools/go/analysis/checker"
 	"golang.org/x/tools/go/analysis/suite/vet"
 	"golang.org/x/tools/go/packages"
@@ -46,7 +49,15 @@ func check(dir, system string) error {
 		return errors.New("the code does not compile")
 	}
 
-	graph, err := checker.Analyze(vet.Suite, all, nil)
+	// The library may be ahead of the installed go vet. Every system gets the same checks.
+	installed, err := exec.Command("go", "tool", "vet", "help").Output()
+	if err != nil {
+		return fmt.Errorf("go tool vet help: %w", err)
+	}
+	analyzers := slices.DeleteFunc(slices.Clone(vet.Suite), func(a *analysis.Analyzer) bool {
+		return !slices.Contains(strings.Fields(string(installed)), a.Name)
+	})
+	graph, err := checker.Analyze(analyzers, all, nil)
 	if err != nil {
 		return err
 	}
@@ -55,6 +66,6 @@ func check(dir, system string) error {
 			return errors.Join(errors.New("vet has findings"), graph.PrintText(os.Stderr, -1))
 		}
 	}
-	fmt.Printf("ok  %s, %d packages\n", system, len(all))
+	fmt.Printf("ok  %s, %d packages, %d analyzers\n", system, len(all), len(analyzers))
 	return nil
 }
