@@ -74,7 +74,7 @@ func prepareScript(script testing.TB, dir string) {
 	switch path.Base(script.Name()) {
 	case "smoke":
 		testenv.Install(script, "server", filepath.Join(dir, "server"))
-	case "delay":
+	case "delay", "setting":
 		testenv.Long(script)
 		testenv.Install(script, "server", filepath.Join(dir, "server"))
 	case "describe", "grade", "sandbox":
