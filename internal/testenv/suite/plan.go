@@ -28,6 +28,10 @@ var samples = map[string][]string{
 // overloaded machine. They run when the others have ended.
 var timed = []string{"client/chaos", "client/flood", "client/hosts", "client/interop"}
 
+// slowest are packages that take minutes. go test starts packages in the order given, and one of these at the end would
+// leave the machine idle.
+var slowest = []string{"client/grade", "client/internal/grading/deps", "client/interop", "client/runner", "internal/compat"}
+
 // batch is one call of go test.
 type batch struct {
 	race, timed bool
@@ -55,7 +59,12 @@ func plan(pkgs []pkg, race, afterQuick bool) []batch {
 }
 
 func (b *batch) add(p pkg, tests ...string) {
-	b.packages, b.tests = append(b.packages, p.name), append(b.tests, tests...)
+	at := len(b.packages)
+	if slices.Contains(slowest, p.name) {
+		at = 0
+	}
+	b.packages = slices.Insert(b.packages, at, p.name)
+	b.tests = append(b.tests, tests...)
 }
 
 // atOnce is the least number of packages, and of each one's tests, that run at a time. Most tests wait for other

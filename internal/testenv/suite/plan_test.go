@@ -48,6 +48,13 @@ func TestPlan(t *testing.T) {
 	}
 }
 
+func TestSlowPackagesStartFirst(t *testing.T) {
+	got := plan([]pkg{{name: "adapter"}, {name: "client/runner"}}, false, false)[0].packages
+	if want := []string{"client/runner", "adapter"}; !slices.Equal(got, want) {
+		t.Errorf("got %q, want %q", got, want)
+	}
+}
+
 func TestBatchNamesItsTestsWhole(t *testing.T) {
 	b := batch{timed: true, tests: []string{"TestB/(x|y)", "TestA", "TestA"}}
 	if got, want := b.flags(), []string{"-run=^TestA$|^TestB$/^(x|y)$"}; !slices.Equal(got, want) {
@@ -75,7 +82,7 @@ func TestWhatASourceShows(t *testing.T) {
 // A renamed test would otherwise lose the race detector without a word.
 func TestListedPackagesAndTestsExist(t *testing.T) {
 	root := testenv.ModuleRoot(t)
-	for _, name := range slices.Concat(onlyWait, timed, slices.Collect(maps.Keys(samples))) {
+	for _, name := range slices.Concat(onlyWait, timed, slowest, slices.Collect(maps.Keys(samples))) {
 		files, _ := filepath.Glob(filepath.Join(root, name, "*_test.go"))
 		if files == nil {
 			t.Errorf("%s has no tests", name)
