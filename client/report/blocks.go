@@ -152,10 +152,13 @@ func (g *Grade) ofRun() []block {
 		}
 	}
 	// Sets share rows where the table would be cut before its totals.
-	group := 1 + len(run.Sets)/(DefaultMaxRows-len(kinds)-1)
+	const totals = 3 // all, healthy and failover
+	group := 1 + len(run.Sets)/(DefaultMaxRows-len(kinds)-totals)
 	b := &blocks{}
 	p := &printer{w: b}
 	p.excused(verdicts)
 	p.performance(&run, group)
+	timed := slices.ContainsFunc(run.Sets, func(set record.Set) bool { return len(set.Calls) > 0 })
+	p.footnote(timed && g.Setting != "", "Measured: "+oneLine(g.Setting, maxMessage))
 	return b.trimmed()
 }

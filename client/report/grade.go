@@ -20,6 +20,7 @@ type Grade struct {
 	Submission string // "" for a run of a test set
 	Suite      string // the suite, or the test set of a single run
 	Bank       string // what was run, or ""
+	Setting    string // what a single run has measured, or ""
 	Started    time.Time
 	Duration   time.Duration
 	Verdict    judge.Verdict
@@ -148,7 +149,7 @@ func (g *Grade) Total() {
 // FromRun returns the grade of a run, with a section for each set. verdicts[i] is the verdict
 // of run.Sets[i]. Planned sets that have not been run are sections without points.
 func FromRun(run *record.Run, verdicts []judge.SetVerdict, planned ...Planned) *Grade {
-	g := &Grade{Suite: run.TestSet, Bank: bankOf(run), Started: run.Started, Containment: run.Containment}
+	g := &Grade{Suite: run.TestSet, Bank: bankOf(run), Setting: run.Setting().String(), Started: run.Started, Containment: run.Containment}
 	section := func(set, line int) Section {
 		return Section{Name: fmt.Sprintf("Set %d", set), Number: fmt.Sprint(set), TestSet: run.TestSet, Line: line, Verdict: judge.Unknown}
 	}

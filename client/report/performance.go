@@ -171,9 +171,6 @@ func (p *printer) performance(run *record.Run, group int) {
 	p.footnote(warnings != nil, strings.Join(warnings, ". "))
 	p.unanswered(whole.All.Latency().Unanswered)
 	p.footnote(failovers.Latency().Unanswered > 0, "> At least this long: a failover did not end")
-	if _, isPage := p.w.(*blocks); isPage { // the screen and summary.txt begin with it
-		p.footnote(true, "Measured: "+run.Setting().String())
-	}
 }
 
 // sharedMark marks a row whose figures other copies of the bank have influenced.

@@ -149,3 +149,17 @@ func TestOverlappedSetsAreMarkedEverywhere(t *testing.T) {
 		}
 	}
 }
+
+func TestEveryFileNamesTheSettingOfItsRun(t *testing.T) {
+	run, verdicts := sampleRun(t)
+	run.Course, run.Fault = "lab3", record.FaultKill
+	dir := t.TempDir()
+	if err := Write(dir, run, verdicts); err != nil {
+		t.Fatal(err)
+	}
+	for _, name := range []string{HTMLFile, "report.md", "summary.txt", SummaryFile, "performance.csv"} {
+		if text := testenv.ReadFile(t, dir, name); !strings.Contains(text, "lab3") || !strings.Contains(text, "fault kill") {
+			t.Errorf("%s lacks the course or the kind of fault", name)
+		}
+	}
+}
