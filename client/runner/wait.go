@@ -113,8 +113,8 @@ func (s *setRun) awaitFully(ctx context.Context, stall time.Duration, poll waiti
 
 // awaitRest waits until, in every cluster with a quorum, all live nodes are idle, have
 // applied the same entries and have finished all transactions. While another cluster has no
-// quorum, some transactions may be unable to finish. Then awaitRest returns once there was
-// no progress for stallLimit.
+// quorum, some transactions may be unable to finish. Then awaitRest returns once nothing has
+// changed for stallLimit.
 func (s *setRun) awaitRest(ctx context.Context, stallLimit time.Duration) {
 	if ctx.Err() != nil {
 		return
@@ -125,13 +125,11 @@ func (s *setRun) awaitRest(ctx context.Context, stallLimit time.Duration) {
 	nudges := control.NudgesAfter(control.FirstNudge)
 	nudged := 0
 	var late []int // clusters
-	stuck := ""    // why the wait was given up early
 	var reason outcome.Reason
 	roundTrip := 2 * s.opt.Latency
 	timedOut := s.await(ctx, s.waitLimit(timeouts.Rest)+roundTrip, func(ctx context.Context) (bool, string) {
 		late, w.needy = nil, nil
 		missing := ""
-		w.progress.Reset()
 		w.unfinished, w.electing, w.owing = "", false, false
 		for c := range s.topology.Clusters {
 			if !s.quorumResponding(c) {
@@ -142,10 +140,8 @@ func (s *setRun) awaitRest(ctx context.Context, stallLimit time.Duration) {
 				missing = cmp.Or(missing, text)
 			}
 		}
-		w.standstill.Observe(w.progress.String())
-		if left := cmp.Or(missing, w.unfinished); left != "" && w.stillStuck() {
-			stuck = fmt.Sprintf("gave up after another %s without progress, waiting for %s", timeouts.Grace, left)
-			return true, ""
+		if cmp.Or(missing, w.unfinished) != "" && w.endsEarly() {
+			waiting.Shorten(ctx, timeouts.Grace)
 		}
 		if missing != "" {
 			if w.noAnswer == "" && !rpc.CutShort(ctx) {
@@ -163,15 +159,14 @@ func (s *setRun) awaitRest(ctx context.Context, stallLimit time.Duration) {
 				s.finishedCalls = len(s.res.Calls)
 			}
 			// All nodes can look idle while a message that gives one of them work is still under way.
-			return time.Since(w.standstill.Since) >= roundTrip, "the delayed messages to arrive"
+			return w.rest.Lasted() >= roundTrip, "the delayed messages to arrive"
 		}
-		if !w.owing && time.Since(w.standstill.Since) >= stallLimit+roundTrip {
+		if !w.owing && w.rest.Lasted() >= stallLimit+roundTrip {
 			return true, ""
 		}
 		reason = outcome.OpenTransactions
 		return false, w.unfinished
 	})
-	timedOut = cmp.Or(timedOut, stuck)
 	if timedOut == "" {
 		s.happened(timeouts.Idle)
 		return
@@ -198,21 +193,17 @@ type idleWait struct {
 	needy    []int
 	applied  map[string]uint64 // by node, as last reported
 	noAnswer string            // a node that did not answer a poll
-	progress strings.Builder   // changes as long as transactions make progress
 	// unfinished describes a node with unfinished transactions.
 	unfinished string
-	// standstill is for how long progress has not changed, and electing whether a poll found no leader.
-	standstill control.Standstill
-	electing   bool
+	electing   bool // a poll has found no leader
 	// blocked is blockedTransfers. owing: a node has more unfinished transactions than that.
 	blocked []uint64
 	owing   bool
 }
 
-// stillStuck reports whether a bank that has used up an earlier wait of this set stands still in this one too.
-func (w *idleWait) stillStuck() bool {
-	standsStill := w.noAnswer == "" && w.standstill.Idle() && time.Since(w.standstill.Since) >= timeouts.Grace
-	return standsStill && w.limits().RestEndsEarly(w.atEnd, w.electing, w.unfinished != "")
+// endsEarly reports whether the bank has used up an earlier wait of this set for what the last poll misses.
+func (w *idleWait) endsEarly() bool {
+	return w.noAnswer == "" && w.limits().RestEndsEarly(w.atEnd, w.electing, w.unfinished != "")
 }
 
 // waive stops waiting for the nodes that came back and have not caught up.
@@ -241,7 +232,6 @@ func (w *idleWait) poll(ctx context.Context, c int) string {
 	w.idleReported = w.rest.QuietOffered
 	for _, st := range replies {
 		w.applied[st.GetNodeId()] = st.GetAppliedIndex()
-		fmt.Fprintln(&w.progress, control.Indexes(st), control.Unfinished(st))
 		w.owing = w.owing || unfinished(st) > w.blocked[c]
 		w.unfinished = cmp.Or(w.unfinished, control.Unfinished(st))
 	}

@@ -10,7 +10,7 @@ import (
 
 // Without Status.quiet a node is idle if many fast polls, or a few slow ones, found the same log indexes.
 func TestStandstill(t *testing.T) {
-	var s Standstill
+	var s standstill
 	for range idlePolls {
 		if s.Idle() {
 			t.Fatalf("%d polls are enough", s.polls)

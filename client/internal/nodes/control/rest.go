@@ -21,23 +21,23 @@ const (
 // StatusOf begins what a wait misses if a node does not answer.
 const StatusOf = "the status of node "
 
-// Standstill records for how long polls have found the same.
-type Standstill struct {
+// standstill records for how long polls have found the same.
+type standstill struct {
 	Since time.Time
 	at    string
 	polls int
 }
 
 // Observe adds the result of a poll.
-func (s *Standstill) Observe(at string) {
+func (s *standstill) Observe(at string) {
 	s.polls++
 	if at != s.at {
-		*s = Standstill{at: at, Since: time.Now()}
+		*s = standstill{at: at, Since: time.Now()}
 	}
 }
 
 // Idle reports whether it has lasted long enough.
-func (s Standstill) Idle() bool {
+func (s standstill) Idle() bool {
 	return s.polls >= idlePolls || s.polls >= minIdlePolls && time.Since(s.Since) >= idleTime
 }
 
@@ -48,19 +48,28 @@ type Rest struct {
 	// LogsSuffice lets a log that stands still count all the same.
 	LogsSuffice bool
 
-	logs map[string]Standstill
+	logs map[string]standstill
+	// states has the log and the open transactions of each node, and changed is when one of them last did.
+	states  map[string]string
+	changed time.Time
 }
 
 // Observe adds the status of a node.
 func (r *Rest) Observe(st *pb.StatusReply) {
 	if r.logs == nil {
-		r.logs = map[string]Standstill{}
+		r.logs, r.states = map[string]standstill{}, map[string]string{}
 	}
 	r.QuietOffered = r.QuietOffered || st.GetQuiet()
 	log := r.logs[st.GetNodeId()]
 	log.Observe(Indexes(st))
 	r.logs[st.GetNodeId()] = log
+	if state := Indexes(st) + Unfinished(st); state != r.states[st.GetNodeId()] {
+		r.states[st.GetNodeId()], r.changed = state, time.Now()
+	}
 }
+
+// Lasted returns for how long no log and no open transaction has changed.
+func (r *Rest) Lasted() time.Duration { return time.Since(r.changed) }
 
 // Missing names what is to be waited for, or is "" if the observed replicas of a cluster are equal and idle. behind says
 // that one of them lacks entries. Only then can a read help: otherwise it may add an entry, and prolong the wait.

@@ -38,6 +38,9 @@ const (
 	// backlogStep is the number of new entries that count as one step nearer. It is more than a bank writes that only logs
 	// the two long attempts of a watch, and never answers them.
 	backlogStep = 2*entriesPerRequest + 1
+
+	// graceLooks keeps one slow look from using up a Look.Grace.
+	graceLooks = 5
 )
 
 // Limits end a wait.
@@ -69,6 +72,8 @@ type Look struct {
 	Nodes           []Node
 	// Executed counts the commands of the set that the bank has executed so far.
 	Executed int64
+	// Grace, if not 0, is a shorter Limits.Stall: what is missing now has had a whole wait before.
+	Grace time.Duration
 }
 
 // Wait adds up the looks of one wait.
@@ -76,8 +81,11 @@ type Wait struct {
 	Limits
 	// Elapsed is the whole time. Of that since the bank last got nearer, all nodes answered at once for Prompt.
 	Elapsed, Prompt time.Duration
+	// Grace is that of the look that has ended the wait early, or 0.
+	Grace time.Duration
 
 	slow     time.Duration  // the rest of the time since then
+	looks    int            // since then
 	goals    map[int]uint64 // by cluster: the highest index in the first answers of its nodes
 	best     map[string]Node
 	executed int64
@@ -91,11 +99,12 @@ func Begin(limits Limits) *Wait {
 // Add takes the next look, and decides.
 func (w *Wait) Add(look Look) Answer {
 	w.Elapsed += look.Elapsed
+	w.looks++
 	switch {
 	case look.Done:
 		return Done
 	case w.nearer(look):
-		w.Prompt, w.slow = 0, 0
+		w.Prompt, w.slow, w.looks = 0, 0, 0
 	case w.Watch && prompt(look):
 		w.Prompt += look.Elapsed
 	default:
@@ -105,6 +114,9 @@ func (w *Wait) Add(look Look) Answer {
 	case w.Prompt >= w.Stall:
 		return Stuck
 	case w.Left() <= 0:
+		return CannotTell
+	case look.Grace > 0 && w.slow >= look.Grace && w.looks >= graceLooks:
+		w.Grace = look.Grace
 		return CannotTell
 	}
 	return Waiting

@@ -134,3 +134,25 @@ func TestWhenAWaitEnds(t *testing.T) {
 		}
 	}
 }
+
+func TestAGraceEndsOnlyAWaitWithoutProgress(t *testing.T) {
+	const grace, stall, total = 2 * time.Second, 10 * time.Second, time.Minute
+	for name, tc := range map[string]struct {
+		change func(l *Look, n uint64)
+		want   time.Duration
+	}{
+		"nothing changes":       {func(*Look, uint64) {}, grace},
+		"entries without end":   {func(l *Look, n uint64) { l.Nodes[0].Stored += n }, grace},
+		"a follower catches up": {func(l *Look, n uint64) { l.Nodes[1].Applied = n }, total},
+		"slow looks":            {func(l *Look, _ uint64) { l.Elapsed = time.Second }, graceLooks * time.Second},
+		"no grace":              {func(l *Look, _ uint64) { l.Grace = 0 }, stall},
+	} {
+		answer, w := play(Limits{Stall: stall, Total: total}, func(l *Look, n uint64) {
+			l.Grace = grace
+			tc.change(l, n)
+		})
+		if answer != CannotTell || w.Elapsed != tc.want {
+			t.Errorf("%s: answer %d after %s, want %s", name, answer, w.Elapsed, tc.want)
+		}
+	}
+}

@@ -129,7 +129,7 @@ func (l Limits) ResolveOpen(hasProblem bool) time.Duration {
 	return Resolve
 }
 
-// RestEndsEarly reports whether a wait until the nodes are idle is given up once they have stood still for Grace. An
+// RestEndsEarly reports whether a wait until the nodes are idle is given up once they have got no nearer for Grace. An
 // election shows no change, so it is waited for unless the set has halted. Then the last request may still release its lock.
 func (l Limits) RestEndsEarly(atEnd, electing, unfinished bool) bool {
 	if electing {

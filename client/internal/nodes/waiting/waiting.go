@@ -38,6 +38,8 @@ func (r Result) Timeout() string {
 	switch {
 	case r.Answer <= progress.Done:
 		return ""
+	case r.Grace > 0:
+		return fmt.Sprintf("gave up after another %s without progress, waiting for %s", r.Grace, r.Missing)
 	case r.Outlasted():
 		return fmt.Sprintf("reached the limit of %s waiting for %s, while the bank still made progress", r.Total, r.Missing)
 	case r.Watch && r.Answer == progress.CannotTell:
@@ -125,4 +127,9 @@ func Status(ctx context.Context, node pb.ControlClient, id string, cluster int) 
 // Executed tells the wait of a poll how many commands the bank has executed.
 func Executed(ctx context.Context, commands int64) {
 	observe(ctx, func(look *progress.Look) { look.Executed = commands })
+}
+
+// Shorten lets the wait of a poll end if the bank has got no nearer for the grace.
+func Shorten(ctx context.Context, grace time.Duration) {
+	observe(ctx, func(look *progress.Look) { look.Grace = grace })
 }
