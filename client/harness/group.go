@@ -28,9 +28,9 @@ func newGroup(x *run, number int) *group {
 	return &group{nodeSource: s}
 }
 
-// serves reports whether the nodes are running, with the topology of the set at position i.
+// serves reports whether the nodes are running, and can take the set at position i as they are.
 func (g *group) serves(i int) bool {
-	return g.bank != nil && g.bank.planned == g.plan.Sets[i].Topology
+	return g.bank != nil && !g.bank.backlogged && g.bank.planned == g.plan.Sets[i].Topology
 }
 
 // abandon removes a group that did not start. Its complaints would mislead the reader of the logs.

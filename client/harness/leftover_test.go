@@ -5,6 +5,7 @@ import (
 	"testing"
 
 	"paxbank/client/check"
+	"paxbank/client/launch"
 	"paxbank/client/plan"
 	"paxbank/client/record"
 	"paxbank/internal/testenv"
@@ -33,6 +34,25 @@ func TestOnlyADamagedBankIsReplacedForAnotherAttempt(t *testing.T) {
 		x := &nodeSource{run: &run{plan: &plan.Plan{}}, bank: &bank{damaged: damaged}}
 		if err := x.discard(); err != nil || (x.bank == nil) != damaged {
 			t.Errorf("damaged %t: %+v, %v", damaged, x.bank, err)
+		}
+	}
+}
+
+func TestNodesWithABacklogAreReplaced(t *testing.T) {
+	started := new(launch.Processes)
+	for name, c := range map[string]struct {
+		bank           bank
+		kept, replaced bool
+	}{
+		"idle nodes":     {bank{processes: started}, false, false},
+		"a backlog":      {bank{processes: started, backlogged: true}, false, true},
+		"kept balances":  {bank{processes: started, backlogged: true}, true, false},
+		"attached nodes": {bank{backlogged: true}, false, false},
+	} {
+		p := &plan.Plan{KeepState: c.kept, Sets: []plan.Set{{}}}
+		g := group{nodeSource: &nodeSource{run: &run{plan: p}, bank: &c.bank}}
+		if g.mustRestart() != c.replaced || g.serves(0) == c.bank.backlogged {
+			t.Errorf("%s: replaced %t, used ahead %t", name, g.mustRestart(), g.serves(0))
 		}
 	}
 }

@@ -57,6 +57,7 @@ func (x *nodeSource) execute(ctx context.Context, i int) (record.Set, error) {
 	}
 	silent := slices.ContainsFunc(set.Nodes, func(n record.Node) bool { return n.Err != "" })
 	x.bank.damaged = x.bank.processes != nil && (len(x.bank.processes.Ended()) > 0 || restartFailed(&set) || silent)
+	x.bank.backlogged = x.bank.runner.Backlogged()
 	return set, failed
 }
 
@@ -118,6 +119,8 @@ type bank struct {
 	startup   time.Duration // how long the processes took to start
 	// damaged: the last set has left a node that does not answer, has to be started from its disk, or has failed to.
 	damaged bool
+	// backlogged: the nodes may still have requests of the last set in a queue, which a reset need not empty.
+	backlogged bool
 }
 
 // open starts or connects to nodes with the topology of a set, unless they are running
@@ -205,13 +208,14 @@ func (x *nodeSource) cuts() bool {
 	})
 }
 
-// mustRestart reports whether the processes have to be replaced because the last set
-// could not be run on them. (The runner itself restarts processes that exited.) Nodes
-// that were not started here are not replaced, and neither are nodes whose state has to
-// be kept.
+// mustRestart reports whether the processes have to be replaced, because the last set could not be run on them or has left
+// them a backlog. The runner itself restarts processes that exited.
 func (x *nodeSource) mustRestart() bool {
-	return x.bank.processes != nil && x.failedSets > 0 && !x.plan.KeepState
+	return x.replaceable() && (x.failedSets > 0 || x.bank.backlogged)
 }
+
+// replaceable reports whether the nodes were started here, and have no state that has to be kept.
+func (x *nodeSource) replaceable() bool { return x.bank.processes != nil && !x.plan.KeepState }
 
 func (x *nodeSource) stop() {
 	b := x.bank

@@ -49,11 +49,20 @@ func (s *setRun) hubsOf(clusters []int) (ids []string) {
 	return ids
 }
 
+// Backlogged reports whether the last set has ended while the nodes may still have been working off its requests.
+func (r *Runner) Backlogged() bool { return r.backlogged }
+
+// behindOldRequests reports whether this set's requests may be queued behind those from before the reset. A bank refuses
+// those without an entry, so no watch could tell it from one that is stuck.
+func (s *setRun) behindOldRequests() bool {
+	return s.backlogged && !s.opt.KeepState
+}
+
 // watchProgress repeats an attempt until it succeeds, or the watch of some clusters is given up. The deadline of an attempt is
 // long, for a slow bank.
 func (s *setRun) watchProgress(ctx context.Context, clusters []int, what string, attempt func(deadline time.Duration) bool) waiting.Result {
 	limits, ids := s.limits().Extended(s.limits().Watch()), s.hubsOf(clusters)
-	limits.Watch, limits.Backlog = true, s.session.Backlog()
+	limits.Watch, limits.Backlog = !s.behindOldRequests(), s.session.Backlog()
 	began, served := time.Now(), s.served.Load()
 	var w waiting.Result
 	looking, givenUp := context.WithCancel(ctx)

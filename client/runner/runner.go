@@ -148,6 +148,8 @@ type Runner struct {
 	cuts   partition.Cuts
 	cutOff map[string]bool
 	ran    bool // a set has run, so that there is state to keep
+	// backlogged is the result of Backlogged.
+	backlogged bool
 	// idleReported: a node has reported Status.quiet, so the nodes implement it.
 	idleReported bool
 	// open contains the calls with an unknown outcome: of the current set, and with
@@ -306,6 +308,7 @@ func (r *Runner) runSet(ctx context.Context, set testset.Set) (record.Set, error
 	run.packTrace(collectCtx)
 	r.remember(set.Commands)
 	r.ran = true
+	r.backlogged = run.waits().Undecided() && r.session.Backlog() > 0
 	if nodes, ok := errors.AsType[*NodesError](err); ok {
 		p := record.Problem{Kind: record.Stopped}
 		if failedWith(nodes.err, codes.Unimplemented) {

@@ -25,7 +25,7 @@ type pace struct {
 	finish   time.Duration // until it forgets a decided transfer
 	status   time.Duration // of one node, for a while after the first transfer. It applies nothing meanwhile
 	stall    time.Duration // in which the second cluster commits nothing after its first transfer
-	queue    time.Duration // for each request, in the order of arrival, even if its client has given up
+	queue    time.Duration // for each request, in the order of arrival, even if its client has given up or a reset has come
 	lateLock time.Duration // a mistake: so long after its first transfer, a cluster takes a lock for good
 }
 
@@ -111,7 +111,7 @@ func (b *modelBank) reset(epoch uint64) {
 		for item := range b.top.Items.Of(at) {
 			initial[item] = b.top.Balance(item)
 		}
-		*c = modelCluster{nodes: c.nodes, log: []map[int64]int64{initial}}
+		*c = modelCluster{nodes: c.nodes, queued: c.queued, log: []map[int64]int64{initial}}
 		for _, n := range c.nodes {
 			n.live, n.applied, n.errors = false, 0, nil
 		}

@@ -146,6 +146,20 @@ func draw(seed uint64) *trial {
 	return x
 }
 
+// overload returns the trial of a seed with a bank that gets far more requests in its first set than it answers in time.
+func overload(seed uint64) *trial {
+	x := draw(seed)
+	d := &dice{Rand: rand.New(rand.NewPCG(seed, 2))}
+	x.order, x.skipped, x.slow, x.logsReads = record.OrderFree, 0, true, true
+	x.pace = pace{queue: oneOf[time.Duration](d, 2, 3, 4) * time.Second}
+	var crowd []string
+	for range 10 + d.IntN(10) {
+		crowd = append(crowd, oneOf(d, "(1, 2, 1)", "(2, 3, 1)"), "(1)", "(2)", "(3)", "(1)")
+	}
+	x.sets = append(oneSet(crowd...), x.sets[0])
+	return x
+}
+
 func (d *dice) set(midflight bool) (s drawnSet) {
 	cluster, faults := d.cluster, d.IntN(4)
 	all := []string{"n1", "n2", "n3", "n4", "n5", "n6"}

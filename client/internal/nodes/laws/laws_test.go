@@ -111,12 +111,17 @@ func TestWhereTwoFeaturesMeet(t *testing.T) {
 	}
 }
 
-// Resends and reads join the queue of the transfers, so the bank answers none of them in time.
+// Resends and reads join the queue of the transfers, so the bank answers none of them in time. The next set meets what
+// is left of that queue.
 func TestABankThatWorksOffItsQueueIsNotStuck(t *testing.T) {
-	x := trial{order: record.OrderFree, rules: record.SemanticsCourse, pace: pace{queue: 2 * time.Second}, habits: habits{logsReads: true}}
-	x.sets = oneSet(slices.Repeat([]string{"(1, 2, 1)", "(1)", "(2)", "(3)", "(1)"}, 10)...)
-	if v := x.judged(t); v.Verdict == judge.Fail {
-		t.Error(x.report(v))
+	for seed := range max(*lawSeeds, testenv.Seeds[uint64](2)) {
+		x := overload(seed)
+		x.kept = seed%2 == 1
+		for _, set := range x.run(t) {
+			if v := judge.Judge(&set, nil); v.Verdict == judge.Fail {
+				t.Error(x.report(v))
+			}
+		}
 	}
 }
 

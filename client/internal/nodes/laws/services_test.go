@@ -74,9 +74,10 @@ func (n *modelNode) admit() (pb.Result, error) {
 	return 0, nil
 }
 
-// awaitTurn queues a request at the leader.
-func (n *modelNode) awaitTurn() {
+// awaitTurn queues a request at the leader. It refuses one that a reset has overtaken.
+func (n *modelNode) awaitTurn() error {
 	leave := n.bank.enter()
+	epoch := n.bank.epoch
 	var wait time.Duration
 	if c := n.cluster; c.leader == n {
 		wait = max(0, time.Until(c.queued)) + n.bank.queue
@@ -84,6 +85,11 @@ func (n *modelNode) awaitTurn() {
 	}
 	leave()
 	time.Sleep(wait)
+	defer n.bank.enter()()
+	if n.bank.epoch != epoch {
+		return status.Error(codes.FailedPrecondition, "refused: an old epoch")
+	}
+	return nil
 }
 
 // operation is a transfer or a move.
@@ -121,7 +127,9 @@ func (n *modelNode) Move(_ context.Context, q *pb.MoveRequest) (*pb.TransactionR
 }
 
 func (n *modelNode) serve(op *operation) (*pb.TransactionReply, error) {
-	n.awaitTurn()
+	if err := n.awaitTurn(); err != nil {
+		return nil, err
+	}
 	for arrived := time.Now(); ; time.Sleep(50 * time.Millisecond) {
 		leave := n.bank.enter()
 		result, err := n.admit()
@@ -182,7 +190,9 @@ func (n *modelNode) logRead() {
 }
 
 func (n *modelNode) Read(_ context.Context, q *pb.ReadRequest) (*pb.ReadReply, error) {
-	n.awaitTurn()
+	if err := n.awaitTurn(); err != nil {
+		return nil, err
+	}
 	defer n.bank.enter()()
 	result, err := n.admit()
 	a := &pb.ReadReply{Epoch: n.bank.epoch, Result: result, Leader: n.leader()}

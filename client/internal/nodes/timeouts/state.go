@@ -143,6 +143,9 @@ func (s State) Watched() bool { return s.watch != "" }
 // Starved reports whether that watch could not tell if the bank is stuck.
 func (s State) Starved() bool { return s.watch == Starved }
 
+// Undecided reports whether a long wait has ended while the bank may still have been at work.
+func (s State) Undecided() bool { return s.outlasted || s.Starved() }
+
 // WatchesRest reports whether a watch can still explain why the nodes are not at rest.
 func (s State) WatchesRest() bool { return s.notIdle && !s.Watched() && !s.outlasted }
 
