@@ -392,6 +392,9 @@ func (s *Settings) load() string {
 	if s.TargetPerS > 0 {
 		return text + fmt.Sprintf(", %s operations/s", number(s.TargetPerS))
 	}
+	if s.Clients*s.Inflight == 1 {
+		return text + ", 1 operation in flight"
+	}
 	return text + fmt.Sprintf(", %s operations in flight", count(int64(s.Clients*s.Inflight)))
 }
 

@@ -1,9 +1,8 @@
 package plan
 
 import (
-	"fmt"
-
 	"paxbank/client/course"
+	"paxbank/client/testset"
 	"paxbank/internal/topology"
 )
 
@@ -16,26 +15,36 @@ type Bank struct {
 	InitialBalance  *int64 `placeholder:"N" help:"Initial balance of every item."`
 }
 
+// Options returns the flags as a command with a test set has them.
+func (b *Bank) Options() Options {
+	o := Options{Bank: course.Bank{Clusters: b.Clusters, NodesPerCluster: b.NodesPerCluster, Items: b.Items, InitialBalance: b.InitialBalance}}
+	if b.Topology != "" {
+		o.Topology = []string{b.Topology}
+	}
+	return o
+}
+
 // Choose returns the topology that the flags describe, or nil when no flag was given.
 // initialBalance applies unless a flag overrides it.
 func (b *Bank) Choose(initialBalance int64) (*topology.Topology, error) {
-	numbers := course.Bank{Clusters: b.Clusters, NodesPerCluster: b.NodesPerCluster, Items: b.Items, InitialBalance: b.InitialBalance}
-	byNumbers := !numbers.Empty()
-	switch {
-	case b.Topology != "" && byNumbers:
-		return nil, fmt.Errorf("--topology %s cannot be combined with --clusters, --nodes-per-cluster, --items or --initial-balance: the file specifies all of these", b.Topology)
-	case b.Topology != "":
-		data, err := readFile(b.Topology, "topology", MaxTopology)
-		if err != nil {
-			return nil, err
-		}
-		return topology.ParseYAML(b.Topology, data)
-	case !byNumbers:
+	if *b == (Bank{}) {
 		return nil, nil
 	}
-	t, err := new(course.Course).Topology(nil, numbers.Over(course.Bank{InitialBalance: &initialBalance}))
+	p, err := new(b.Options()).Blank(course.Bank{InitialBalance: &initialBalance})
 	if err != nil {
-		return nil, fmt.Errorf("the topology given by flags: %w", err)
+		return nil, err
 	}
-	return t, nil
+	return p.Sets[0].Topology, nil
+}
+
+// Blank returns the plan of a command without a test set: one empty set, whose bank, course and rules are chosen as
+// Read chooses them. The numbers in own come after the flags and before the course.
+func (s *Options) Blank(own course.Bank) (*Plan, error) {
+	p := &Plan{File: &testset.File{}}
+	c, err := s.choices(p, own)
+	if err != nil {
+		return nil, err
+	}
+	p.Sets = []Set{{Topology: c.common}}
+	return p, nil
 }

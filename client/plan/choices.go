@@ -42,8 +42,8 @@ type choices struct {
 // of returns the topology of a set.
 func (c *choices) of(set int) *topology.Topology { return cmp.Or(c.files[set], c.sets[set], c.common) }
 
-// choices reads the course and the topology files of a test set.
-func (s *Options) choices(p *Plan) (*choices, error) {
+// choices reads the course and the topology files of a test set. own is that of Blank.
+func (s *Options) choices(p *Plan, own course.Bank) (*choices, error) {
 	c := &choices{flags: s.Bank, files: map[int]*topology.Topology{}, sets: map[int]*topology.Topology{}}
 	var err error
 	if c.course, c.source, err = s.readCourse(p); err != nil {
@@ -63,7 +63,7 @@ func (s *Options) choices(p *Plan) (*choices, error) {
 		c.common, err = p.readTopology(c.file, TopologyInput)
 		return c, err
 	}
-	if c.common, err = c.course.Topology(nil, c.flags); err != nil {
+	if c.common, err = c.course.Topology(nil, c.flags.Over(own)); err != nil {
 		return nil, fmt.Errorf("bank (%s): %w", c.who(), err)
 	}
 	banks := []*topology.Topology{c.common}
@@ -92,7 +92,7 @@ func (s *Options) readCourse(p *Plan) (*course.Course, string, error) {
 	if name == "" {
 		beside := stem(p.Path) + ".course.yaml"
 		switch _, err := os.Stat(beside); {
-		case !errors.Is(err, fs.ErrNotExist):
+		case p.Path != "" && !errors.Is(err, fs.ErrNotExist):
 			name = beside
 		case s.Default != "" && len(s.Topology) == 0 && topologiesBeside(p) == nil:
 			name, from = s.Default, s.DefaultFrom
@@ -114,7 +114,7 @@ func (s *Options) readCourse(p *Plan) (*course.Course, string, error) {
 // faultBeside returns the kind of fault that the course beside a test set asks for. The test set needs it also when a
 // flag or a suite names another course, which is why errors in the file do not count here.
 func faultBeside(p *Plan) string {
-	if c, _, err := ReadCourse(stem(p.Path)+".course.yaml", ""); err == nil {
+	if c, _, err := ReadCourse(stem(p.Path)+".course.yaml", ""); p.Path != "" && err == nil {
 		return c.Fault
 	}
 	return ""
@@ -143,7 +143,7 @@ func ReadCourse(name, from string) (*course.Course, []byte, error) {
 // topologiesBeside returns the topology files beside a test set.
 func topologiesBeside(p *Plan) (files []string) {
 	for _, path := range []string{stem(p.Path) + ".yaml", stem(p.Path) + ".topology.yaml"} {
-		if _, err := os.Stat(path); err == nil && !isSuiteOrConsole(path) {
+		if _, err := os.Stat(path); p.Path != "" && err == nil && !isSuiteOrConsole(path) {
 			files = append(files, path)
 		}
 	}
@@ -167,7 +167,7 @@ func isSuiteOrConsole(path string) bool {
 // topologyFiles reads the topology files of single sets, and finds the one of all others.
 func (s *Options) topologyFiles(p *Plan, c *choices) error {
 	for _, arg := range s.Topology {
-		if m := setTopology.FindStringSubmatch(arg); m != nil {
+		if m := setTopology.FindStringSubmatch(arg); m != nil && p.Path != "" {
 			number, err := strconv.Atoi(m[1])
 			if err != nil {
 				return fmt.Errorf("--topology %s: bad set number", arg)

@@ -144,7 +144,7 @@ func (s *Options) Inline() string {
 // that are left.
 func (s *Options) try(p *Plan) (words string, bank *topology.Topology, left testset.Errors, err error) {
 	other := &Plan{Path: p.Path, File: p.File}
-	c, err := s.choices(other)
+	c, err := s.choices(other, course.Bank{})
 	if err != nil {
 		return "", nil, nil, err
 	}

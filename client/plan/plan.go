@@ -139,7 +139,7 @@ func (s *Options) read(path string, parse func(testset.Layout, string, []byte) (
 		return nil, err
 	}
 	p := &Plan{Path: path, Inputs: []Input{{TestSetInput, data}}}
-	c, err := s.choices(p)
+	c, err := s.choices(p, course.Bank{})
 	if err != nil {
 		return nil, err
 	}

@@ -25,7 +25,7 @@ func (r *Run) Setting() setting.Setting {
 		Program: cmp.Or(r.Bank, r.NodeCmd),
 		Bank:    cmp.Or(ofSets((*Set).bankText), "no set was run"),
 		Course:  r.Course,
-		Rules:   ofSets(func(set *Set) string { return cmp.Or(ruleNames[set.Semantics], SemanticsStrict) }),
+		Rules:   ofSets(func(set *Set) string { return setting.Rules(set.Semantics) }),
 		Delay:   ofSets((*Set).AppliedDelay),
 		Load:    fmt.Sprintf("order %s, fault %s", cmp.Or(r.Order, OrderConflict), cmp.Or(r.Fault, FaultPause)),
 	}
@@ -34,8 +34,6 @@ func (r *Run) Setting() setting.Setting {
 	}
 	return s
 }
-
-var ruleNames = map[string]string{SemanticsCourse: "lenient"}
 
 func (s *Set) bankText() string {
 	t := s.Topology

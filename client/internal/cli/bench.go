@@ -14,6 +14,7 @@ import (
 	"paxbank/client/check"
 	"paxbank/client/course"
 	"paxbank/client/harness"
+	"paxbank/client/internal/reading/setting"
 	"paxbank/client/launch"
 	"paxbank/client/plan"
 	"paxbank/client/report"
@@ -92,19 +93,22 @@ func (c *benchCommand) run(d *cli) (int, error) {
 
 // chooseBank sets the bank and the delay. The balances of a course would run dry under a load, so they are left out.
 func (c *benchCommand) chooseBank(d *cli, env *bench.Env) error {
-	chosen, err := chooseBank(c.Bank, c.Course, course.Bank{InitialBalance: new(int64(bench.DefaultInitialBalance))})
-	if err == nil && chosen.topology == nil {
-		chosen.topology, err = c.Bank.Choose(bench.DefaultInitialBalance)
+	p, err := blankPlan(c.Bank, c.Course, course.Bank{InitialBalance: new(int64(bench.DefaultInitialBalance))}, course.Bank{})
+	if err != nil {
+		return err
 	}
-	env.Topology, env.Course, env.ShapedByCourse = chosen.topology, chosen.course, c.Bank == plan.Bank{}
+	env.Course, env.ShapedByCourse = setting.Course(p.Course), c.Bank == plan.Bank{}
+	if chosen := p.Course != "" || !env.ShapedByCourse; chosen { // otherwise the preset decides
+		env.Topology = p.Sets[0].Topology
+	}
 	switch {
-	case chosen.delay == "" || c.Preset == "cost": // which has delays of its own
+	case p.Rules.Delay == "" || c.Preset == "cost": // which has delays of its own
 	case c.Attach:
-		d.note("The course's delay of %s is left out, since paxbank has not started the nodes.", chosen.delay)
+		d.note("The course's delay of %s is left out, since paxbank has not started the nodes.", p.Rules.Delay)
 	default:
-		c.Delay = cmp.Or(c.Delay, chosen.delay)
+		c.Delay = cmp.Or(c.Delay, p.Rules.Delay)
 	}
-	return err
+	return nil
 }
 
 // measureNodes runs a checked benchmark in a new directory, and says where its results are.

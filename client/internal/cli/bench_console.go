@@ -12,15 +12,15 @@ import (
 	"time"
 
 	"paxbank/client/check"
+	"paxbank/client/course"
+	"paxbank/client/escape"
 	"paxbank/client/harness"
 	"paxbank/client/internal/measuring/pace"
 	"paxbank/client/internal/measuring/stopwatch"
 	"paxbank/client/internal/support/format"
 	"paxbank/client/plan"
 	"paxbank/client/report"
-	"paxbank/client/testset"
 	"paxbank/client/transcript"
-	"paxbank/internal/topology"
 )
 
 // benchConsoleFlags are those of `client bench --console`.
@@ -70,6 +70,10 @@ func (c *benchCommand) measureConsole(ctx context.Context, d *cli) (int, error) 
 		}
 		fmt.Fprintln(out, stopwatch.Row(number, r))
 	}
+	if delay := o.Plan.Rules.Delay; delay != "" {
+		d.note("The course's delay of %s is left out, since paxbank has not started the nodes.", delay)
+	}
+	fmt.Fprintln(out, "Measuring:", escape.Text(o.Describe().String()))
 	result, err := stopwatch.Measure(ctx, *o)
 	progress("")
 	if err != nil {
@@ -152,10 +156,11 @@ func (c *benchCommand) consolePlan(d *cli, description *transcript.Console) (*pl
 	if c.Course != "" {
 		return nil, usage("--course needs a test set of that course, whose format the generated sets get: add --testset FILE")
 	}
-	t, err := c.Bank.Choose(topology.Default().InitialBalance)
+	p, err = blankPlan(c.Bank, "", course.Bank{}, course.Bank{})
 	if err != nil {
 		return nil, usage("%w", err)
 	}
 	d.note("Without --testset, the generated sets have the usual three columns.")
-	return &plan.Plan{Path: "sets.csv", File: &testset.File{}, Sets: []plan.Set{{Topology: cmp.Or(t, topology.Default())}}}, nil
+	p.Path = "sets.csv"
+	return p, nil
 }

@@ -35,11 +35,8 @@ func (d *cli) modelPlan(path, dir string, description *transcript.Console, cours
 	if path == "" {
 		return nil, nil
 	}
-	o := plan.Options{Course: course}
-	o.Clusters, o.NodesPerCluster, o.Items, o.InitialBalance = bank.Clusters, bank.NodesPerCluster, bank.Items, bank.InitialBalance
-	if bank.Topology != "" {
-		o.Topology = []string{bank.Topology}
-	}
+	o := bank.Options()
+	o.Course = course
 	plans, err := d.plans(&o, []string{path})
 	if err != nil {
 		return nil, err

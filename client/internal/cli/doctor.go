@@ -105,12 +105,11 @@ func (c *doctorCommand) options(d *cli) (o doctor.Options, err error) {
 
 // bank returns the topology that the flags specify, with these defaults.
 func (c *doctorCommand) bank(clusters int, items int64) (*topology.Topology, error) {
-	flags := c.bankFlags()
-	if chosen, err := chooseBank(flags, c.Course, course.Bank{}); err != nil || chosen.topology != nil {
-		return chosen.topology, err
+	p, err := blankPlan(c.bankFlags(), c.Course, course.Bank{}, course.Bank{Clusters: &clusters, Items: &items})
+	if err != nil {
+		return nil, err
 	}
-	flags.Clusters, flags.Items = cmp.Or(flags.Clusters, &clusters), cmp.Or(flags.Items, &items)
-	return flags.Choose(topology.DefaultBalance)
+	return p.Sets[0].Topology, nil
 }
 
 func (c *doctorCommand) bankFlags() plan.Bank {

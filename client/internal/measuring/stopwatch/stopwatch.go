@@ -20,6 +20,7 @@ import (
 	"paxbank/client/internal/judge"
 	"paxbank/client/internal/judge/speed"
 	"paxbank/client/internal/measuring/pace"
+	"paxbank/client/internal/reading/setting"
 	"paxbank/client/internal/support/load"
 	"paxbank/client/plan"
 	"paxbank/client/record"
@@ -52,8 +53,9 @@ type Options struct {
 
 // Result is a measurement.
 type Result struct {
-	Shares bench.Shares `json:"workload"`
-	Runs   []pace.Run   `json:"runs"`
+	Setting setting.Setting `json:"setting,omitzero"`
+	Shares  bench.Shares    `json:"workload"`
+	Runs    []pace.Run      `json:"runs"`
 	// Throughput is nil if there is none, and NoThroughput says why.
 	Throughput   *pace.Throughput `json:"throughput,omitempty"`
 	NoThroughput string           `json:"no_throughput,omitempty"`
@@ -182,7 +184,7 @@ func newMeasurement(o Options) (m *measurement, obstacle error) {
 	if o.Session.Progress == nil {
 		o.Session.Progress = func(string) {}
 	}
-	m = &measurement{Options: o, Result: Result{Shares: o.Shares, Typed: o.Session.Console.Type != nil}}
+	m = &measurement{Options: o, Result: Result{Setting: o.Describe(), Shares: o.Shares, Typed: o.Session.Console.Type != nil}}
 	if obstacle = cmp.Or(unfit(o.Session.Console), o.Check()); obstacle != nil {
 		return m, obstacle
 	}
@@ -233,7 +235,7 @@ func (m *measurement) run(ctx context.Context, r pace.Run, known []pace.Run) (*t
 		o.Progress("starting")
 		return errors.Join(os.MkdirAll(logs, 0o755), os.WriteFile(filepath.Join(logs, plan.TestSetInput), o.TestSet, 0o644))
 	}
-	bank := transcript.Bank{Order: record.OrderFree, Semantics: cmp.Or(m.Semantics, m.Plan.Semantics, record.SemanticsCourse), Rules: m.Plan.Rules}
+	bank := transcript.Bank{Order: record.OrderFree, Semantics: m.semantics(), Rules: m.Plan.Rules}
 	for {
 		t := &timed{Run: r, set: set, bank: bank, forgiving: m.BestEffort, leastWait: longestPass(known)}
 		again, err := t.run(ctx, m.operator, adjust)

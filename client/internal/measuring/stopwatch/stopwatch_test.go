@@ -169,6 +169,16 @@ func TestBudgetEndsAMeasurement(t *testing.T) {
 	}
 }
 
+func TestAResultNamesItsSetting(t *testing.T) {
+	o := Options{Plan: &plan.Plan{Course: "labs/third.yaml"}, Shares: bench.Shares{Cross: .2}}
+	o.Session.Console, o.Session.Topology = &transcript.Console{Start: "./bank"}, topology.Default()
+	const want = "9 nodes in 3 clusters, 9000 items of 10; ./bank; course third.yaml; lenient rules; " +
+		"0 % reads, 20 % of the transfers cross-shard"
+	if m, _ := newMeasurement(o); m.Setting.String() != want {
+		t.Error(m.Setting)
+	}
+}
+
 // BenchmarkKnownRate measures a toy that prints a false rate, and fails if a figure is more than 10 % off.
 func BenchmarkKnownRate(b *testing.B) {
 	toys := []struct {

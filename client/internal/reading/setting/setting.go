@@ -30,6 +30,14 @@ func Course(given string) string {
 	return given[strings.LastIndexAny(given, `/\`)+1:]
 }
 
+// Rules names the value of --semantics as the manual does.
+func Rules(semantics string) string {
+	if semantics == "course" {
+		return "lenient"
+	}
+	return "strict"
+}
+
 func counted(n int, noun string) string {
 	if n != 1 {
 		noun += "s"

@@ -1,0 +1,25 @@
+package stopwatch
+
+import (
+	"cmp"
+	"fmt"
+
+	"paxbank/client/internal/reading/setting"
+	"paxbank/client/record"
+)
+
+// Describe returns what is measured. It has no delay, since paxbank cannot apply one to the nodes of a console.
+func (o *Options) Describe() setting.Setting {
+	t := o.Session.Topology
+	return setting.Setting{
+		Program: o.Session.Console.Start,
+		Bank:    setting.Bank(len(t.Clusters), len(t.Nodes()), t.ItemCount(), t.InitialBalance),
+		Course:  setting.Course(o.Plan.Course),
+		Rules:   setting.Rules(o.semantics()),
+		Load:    fmt.Sprintf("%.3g %% reads, %.3g %% of the transfers cross-shard", 100*o.Shares.Reads, 100*o.Shares.Cross),
+	}
+}
+
+func (o *Options) semantics() string {
+	return cmp.Or(o.Semantics, o.Plan.Semantics, record.SemanticsCourse)
+}
