@@ -165,5 +165,6 @@ func (h *historyReader) endSet() error {
 
 func (h *historyReader) endRun(l *runEndLine) error {
 	h.run.Interrupted, h.run.NodesFailed, h.run.NotRun, h.over = l.Interrupted, l.NodesFailed, l.NotRun, true
+	h.run.Ahead = l.Ahead
 	return nil
 }

@@ -55,6 +55,8 @@ type Run struct {
 	Interrupted bool
 	// NodesFailed is the reason when nodes could not be started or reached.
 	NodesFailed string
+	// Ahead has the tries that sets of NotRun had ahead of their turn, by the number of the set.
+	Ahead map[int][]Try
 }
 
 // NotRun is a set that was planned and not run.

@@ -63,6 +63,7 @@ type Section struct {
 	Number     string
 	TestSet    string // file, as specified by the user
 	Line       int    // first line in the test set, or 0
+	Setting    string // what was measured, if the grade has no Setting for all sections
 	Visibility Visibility
 	Verdict    judge.Verdict
 	Score, Max float64 // points
@@ -181,6 +182,7 @@ func FromRun(run *record.Run, verdicts []judge.SetVerdict, planned ...Planned) *
 		if !done[p.Set] {
 			s := section(p.Set, p.Line)
 			s.Max, s.Note = p.Max, missing
+			s.Output = strings.Join(triedTexts(run.Ahead[p.Set]), "\n")
 			g.Sections = append(g.Sections, s)
 		}
 	}
@@ -207,6 +209,7 @@ func Join(grades []*Grade) *Grade {
 		all.Duration += g.Duration
 		for j, s := range g.Sections {
 			s.Name, s.Number = g.Suite+": "+s.Name, fmt.Sprintf("%d.%s", i+1, g.number(j))
+			s.Setting = cmp.Or(s.Setting, g.Setting)
 			all.Sections = append(all.Sections, s)
 		}
 		if g.Note != "" {

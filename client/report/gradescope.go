@@ -45,6 +45,7 @@ type gradescopeTest struct {
 
 type gradescopeVerdict struct {
 	Verdict judge.Verdict `json:"verdict"`
+	Setting string        `json:"setting,omitempty"`
 }
 
 type gradescopeRanking struct {
@@ -57,6 +58,7 @@ type gradescopeExtra struct {
 	Suite           string        `json:"suite"`
 	Verdict         judge.Verdict `json:"verdict"`
 	Bank            string        `json:"bank,omitempty"`
+	Setting         string        `json:"setting,omitempty"`
 	LeaderboardNote string        `json:"leaderboard_note,omitempty"`
 	Containment     string        `json:"containment,omitempty"`
 	MachineFactor   float64       `json:"machine_factor,omitempty"`
@@ -70,7 +72,7 @@ func Gradescope(w io.Writer, g *Grade) error {
 		ExecutionTime: math.Round(g.Duration.Seconds()*1000) / 1000, Output: lines(strings.TrimSpace(g.Note), maxOutput),
 		OutputFormat: "text", TestOutputFormat: "text", TestNameFormat: "text", Visibility: Visible, StdoutVisibility: Hidden,
 		ExtraData: gradescopeExtra{Suite: oneLine(g.Suite, maxName), Verdict: g.Verdict, Containment: oneLine(g.Containment, maxMessage), MachineFactor: g.MachineFactor,
-			Bank: oneLine(g.Bank, maxMessage), LeaderboardNote: oneLine(g.LeaderboardNote, maxMessage)},
+			Bank: oneLine(g.Bank, maxMessage), Setting: oneLine(g.Setting, maxMessage), LeaderboardNote: oneLine(g.LeaderboardNote, maxMessage)},
 		Tests: []gradescopeTest{}, Score: g.Override,
 	}
 	for i := range g.Sections {
@@ -78,7 +80,7 @@ func Gradescope(w io.Writer, g *Grade) error {
 		t := gradescopeTest{
 			Score: s.Score, MaxScore: s.Max, Status: "failed", Name: oneLine(s.Name, maxName), NameFormat: "text", Number: g.number(i),
 			Output: s.text(true), OutputFormat: "text", Visibility: cmp.Or(s.Visibility, Visible),
-			Tags: names(s.Tags), ExtraData: gradescopeVerdict{s.Verdict},
+			Tags: names(s.Tags), ExtraData: gradescopeVerdict{s.Verdict, oneLine(s.Setting, maxMessage)},
 		}
 		if s.Passed() {
 			t.Status = "passed"

@@ -1,6 +1,7 @@
 package report
 
 import (
+	"cmp"
 	"encoding/xml"
 	"fmt"
 	"io"
@@ -85,6 +86,9 @@ func (g *Grade) junitSuite(i int) junitSuite {
 		if p[1] != "" {
 			out.Properties = append(out.Properties, junitProperty{p[0], oneLine(p[1], maxName)})
 		}
+	}
+	if measured := cmp.Or(s.Setting, g.Setting); measured != "" {
+		out.Properties = append(out.Properties, junitProperty{"setting", oneLine(measured, maxMessage)})
 	}
 	class := out.Name
 	if g.Submission == "" && s.TestSet == g.Suite { // every test set has a "Set 1", and readers keep one test of a class and name

@@ -53,6 +53,8 @@ type Summary struct {
 	Interrupted bool            `json:"interrupted,omitempty"`
 	NodesFailed string          `json:"nodes_failed,omitempty"`
 	Topology    record.Topology `json:"topology"`
+	// TriesAhead are those of the missing sets, by their numbers. They do not count.
+	TriesAhead map[int][]record.Try `json:"tries_ahead,omitempty"`
 	// Causes are the mistakes that explain why sets did not pass.
 	Causes []judge.RunCause `json:"causes,omitempty"`
 	// NotJudged is what the verdicts do not cover.
@@ -224,8 +226,8 @@ func Summarize(run *record.Run, verdicts []judge.SetVerdict) *Summary {
 	s := &Summary{
 		Schema: Schema, TestSet: run.TestSet, Verdict: rv.Verdict, Score: rv.Score, MaxScore: rv.MaxScore,
 		Started: run.Started.UTC().Format("2006-01-02T15:04:05.000Z07:00"), Order: run.Order, Fault: run.Fault,
-		Setting: run.Setting(),
-		Bank:    bankOf(run), Performance: performanceOf(run.Sets...), NodeCmd: run.NodeCmd, Args: run.Args, Host: run.Host, Commit: run.Commit, Containment: run.Containment,
+		Setting: run.Setting(), TriesAhead: run.Ahead,
+		Bank: bankOf(run), Performance: performanceOf(run.Sets...), NodeCmd: run.NodeCmd, Args: run.Args, Host: run.Host, Commit: run.Commit, Containment: run.Containment,
 		Interrupted: run.Interrupted, NodesFailed: run.NodesFailed, Causes: judge.OfRun(verdicts), NotJudged: rv.NotJudged, Sets: []Set{},
 	}
 	if run.Topology != nil {
