@@ -18,17 +18,18 @@ const (
 	tooLittleKnown = "before paxbank had learned how to start and read the program"
 	withoutFault   = "without its fault while other sets ran"
 	onFurtherNodes = "ahead of its turn, on nodes that were given up"
+	endedEarly     = "ahead of its turn, in a run that ended early"
 )
 
-// setAside stores a try that does not count, and tells the user unless it has passed. busy is the contention after
-// it, or 0. Only the goroutine of the set loop may call it.
+// setAside stores a try that does not count, and tells the user if its set runs again without a pass. busy is the
+// contention after it, or 0. Only the goroutine of the set loop may call it.
 func (x *run) setAside(t *try, reason string, busy float64) record.Try {
 	tried, number := t.set, t.set.Set.Number
 	tried.Earlier = nil
 	void := judge.TryOf(&tried, &t.verdict, busy)
 	void.Reason, void.Overlapped = reason, t.overlapped || t.sharing == heldUp
 	x.aside[number] = append(x.aside[number], void)
-	if t.verdict.Verdict != judge.Pass {
+	if t.verdict.Verdict != judge.Pass && reason != endedEarly {
 		x.notice(fmt.Sprintf("set %d %s", number, report.Tried(&void, "runs again")))
 	}
 	if x.asideErr == nil { // each directory of tries needs the one before
@@ -38,15 +39,35 @@ func (x *run) setAside(t *try, reason string, busy float64) record.Try {
 }
 
 // setAsideAhead ends the overlap of sets on nodes. Those that are still running come to no verdict.
-func (x *run) setAsideAhead() {
-	for _, i := range slices.Sorted(maps.Keys(x.ahead.tries)) {
-		x.setAside(x.ahead.tries[i], onFurtherNodes, 0)
-	}
+func (x *run) setAsideAhead(reason string) {
 	x.ahead.end()
+	for _, i := range slices.Sorted(maps.Keys(x.ahead.tries)) {
+		if t := x.ahead.tries[i]; t.set.Unfinished != record.Interrupted {
+			x.setAside(t, reason, 0)
+		}
+	}
+	clear(x.ahead.tries)
 }
 
-// setAsideEarly stores a try of the set at position i that a discovery of the operator has outdated.
-func (c *consoleRun) setAsideEarly(s *consoleSet, i int) {
+// recordNotRun lists the sets that have not had their turn, with what they came to ahead of it. REQUIRES: the source
+// is closed.
+func (x *run) recordNotRun() {
+	run := &x.res.Run
+	for i := range run.Sets { // those that were skipped last have not been written yet
+		set := &run.Sets[i]
+		set.Earlier = append(set.Earlier, x.aside[set.Set.Number]...)
+		delete(x.aside, set.Set.Number)
+	}
+	for _, s := range x.res.planned[min(len(run.Sets), len(x.res.planned)):] {
+		run.NotRun = append(run.NotRun, record.NotRun{Set: s.Set, MaxScore: s.Max})
+	}
+	if len(x.aside) > 0 {
+		run.Ahead = x.aside
+	}
+}
+
+// setAsideEarly stores a try of the set at position i that the set loop has not got.
+func (c *consoleRun) setAsideEarly(s *consoleSet, i int, reason string) {
 	if s.replay { // its verdict stands
 		return
 	}
@@ -54,5 +75,5 @@ func (c *consoleRun) setAsideEarly(s *consoleSet, i int) {
 	tried.Console = new(*tried.Console) // the caller may go on with its own
 	t := c.tryOf(c, i, tried, s.failed)
 	t.sharing = s.sharing
-	c.setAside(t, tooLittleKnown, 0)
+	c.setAside(t, reason, 0)
 }

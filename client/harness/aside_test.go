@@ -1,6 +1,7 @@
 package harness
 
 import (
+	"context"
 	"fmt"
 	"path/filepath"
 	"strconv"
@@ -10,7 +11,9 @@ import (
 
 	"paxbank/client/check"
 	"paxbank/client/internal/support/load"
+	"paxbank/client/record"
 	"paxbank/client/report"
+	"paxbank/client/runner"
 	"paxbank/internal/testenv"
 )
 
@@ -34,6 +37,44 @@ pay() { case $start in 1|4) move $1 99 $3;; 2) ;; *) move $*;; esac; }`
 		stored := check.Set(&history(t, filepath.Join(r.Dir, report.TriesDir, strconv.Itoa(i+1))).Sets[0], nil)
 		if string(stored.Verdict) != try.Verdict || stored.Verdict == check.Pass || !strings.Contains(text, fmt.Sprint("Attempt ", i+1)) {
 			t.Errorf("try %d is %+v, and its history gives %s:\n%s", i+1, try, stored.Verdict, text)
+		}
+	}
+}
+
+// Set 3 has failed ahead of its turn when the run ends after set 2.
+func TestTriesAheadOfAnEarlyEndAreStored(t *testing.T) {
+	for _, answer := range []Answer{Quit, Go} {
+		r := newOverlapRun(t)
+		r.spoil = func(set *record.Set, _ int) {
+			if set.Set.Number == 3 {
+				setBalance(set, 31, 12)
+			}
+		}
+		ctx, interrupt := context.WithCancel(t.Context())
+		r.After = func(_ context.Context, _ *runner.Runner, set *record.Set, _ *check.SetVerdict) (Answer, error) {
+			if set.Set.Number != 2 {
+				return Go, nil
+			}
+			if answer == Go {
+				interrupt()
+			}
+			return answer, nil
+		}
+		res := r.want(ctx, "", 1, 1, 1, 1)
+		interrupt()
+		run := history(t, r.Dir)
+		tries := run.Ahead[3]
+		if answer == Quit {
+			tries = run.Sets[2].Earlier
+		}
+		stored := check.Set(&history(t, filepath.Join(r.Dir, report.TriesDir, "1")).Sets[0], nil)
+		if len(tries) != 1 || stored.Verdict != check.Fail || res.Verdict().Verdict != check.Unknown {
+			t.Errorf("tries %+v, stored as %s, in a run that is %s", tries, stored.Verdict, res.Verdict().Verdict)
+		}
+		for _, file := range []string{report.MarkdownFile, report.HTMLFile, report.GradescopeFile} {
+			if !strings.Contains(testenv.ReadFile(t, r.Dir, file), "Attempt 1 failed "+endedEarly) {
+				t.Errorf("answer %v: %s lacks the attempt", answer, file)
+			}
 		}
 	}
 }

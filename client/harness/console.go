@@ -229,7 +229,7 @@ func (c *consoleRun) execute(ctx context.Context, i int) (record.Set, error) {
 			c.closeErr = nil
 			return s.record, failed
 		}
-		c.setAsideEarly(s, i)
+		c.setAsideEarly(s, i, tooLittleKnown)
 		if err := cmp.Or(c.stop(), c.open(ctx, i)); err != nil {
 			s.record.Console.Doubt = err.Error()
 			return s.record, err
@@ -308,12 +308,17 @@ func (c *consoleRun) recover(i int, failed error, quit bool) error {
 
 func (c *consoleRun) inspector() *runner.Runner { return nil }
 
-// close keeps the output of the sets that were running ahead of a run that ends early.
+// close keeps the sets that have run ahead of a run that ends early. Of those that were still running it keeps the output.
 func (c *consoleRun) close() error {
 	ahead := c.ahead.end()
 	err := c.stop()
 	for _, t := range ahead {
-		_, moving := operator.MoveLogs(t.logs, filepath.Join(c.Scratch, c.logs))
+		var moving error
+		if c.awaitsTurn(t) {
+			c.setAsideEarly(c.adopt(t), t.position, endedEarly)
+		} else {
+			_, moving = operator.MoveLogs(t.logs, filepath.Join(c.Scratch, c.logs))
+		}
 		err = errors.Join(err, moving, os.RemoveAll(t.logs))
 	}
 	c.ahead = nil

@@ -79,12 +79,18 @@ func (c *consoleRun) measures(i int) bool {
 // dropAhead sets aside the sets that have run ahead. The next start of the program lets them run anew.
 func (c *consoleRun) dropAhead() {
 	for _, t := range c.ahead.end() {
-		if t.complete && t.position >= len(c.res.Verdicts) {
-			c.setAsideEarly(c.adopt(t), t.position)
+		if c.awaitsTurn(t) {
+			c.setAsideEarly(c.adopt(t), t.position, tooLittleKnown)
 		}
 		_ = os.RemoveAll(t.logs) // what is left belongs to no verdict
 	}
 	c.ahead, c.dropped = nil, time.Now()
+}
+
+// awaitsTurn reports whether a try was observed to its end, and no other of its set counts.
+func (c *consoleRun) awaitsTurn(t *aheadTry) bool {
+	sets := c.res.Run.Sets
+	return t.complete && (t.position >= len(sets) || sets[t.position].Skipped)
 }
 
 // twin returns a run for one set beside the others, with directories of that name.

@@ -197,7 +197,9 @@ func Run(ctx context.Context, p *plan.Plan, o Options) (res *Result, err error) 
 	defer func() {
 		x.Progress("writing the reports")
 		defer x.Progress("")
-		if writeErr := x.recorder.Finish(&x.res.Run, x.res.Verdicts); writeErr != nil && !x.unwritten {
+		x.recordNotRun()
+		writeErr := errors.Join(x.asideErr, x.recorder.Finish(&x.res.Run, x.res.Verdicts))
+		if writeErr != nil && !x.unwritten {
 			err = errors.Join(err, fmt.Errorf("the results cannot be written: %w", writeErr))
 		}
 	}()
@@ -205,9 +207,7 @@ func Run(ctx context.Context, p *plan.Plan, o Options) (res *Result, err error) 
 	defer func() { err = errors.Join(err, x.source.close(), x.ahead.mergeLogs()) }()
 	defer x.ahead.end()
 	err = x.sets(ctx)
-	for _, s := range x.res.planned[min(len(x.res.Run.Sets), len(x.res.planned)):] {
-		x.res.Run.NotRun = append(x.res.Run.NotRun, record.NotRun{Set: s.Set, MaxScore: s.Max})
-	}
+	x.setAsideAhead(endedEarly)
 	x.res.Run.Interrupted = ctx.Err() != nil
 	switch nodes, failed := errors.AsType[*NodesError](err); {
 	case x.res.Run.Interrupted:

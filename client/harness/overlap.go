@@ -261,14 +261,13 @@ func (o *overlap) clear() {
 	}
 }
 
-// end forgets all sets that have run ahead. The rest of the run is one set after the other.
+// end stops all sets that run ahead. The rest of the run is one set after the other.
 func (o *overlap) end() {
 	o.ended = true
 	for _, cancel := range o.cancels {
 		cancel()
 	}
 	o.clear()
-	clear(o.tries)
 }
 
 // mergeLogs leaves one log for each node. REQUIRES: all nodes have stopped.

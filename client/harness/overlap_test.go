@@ -176,6 +176,9 @@ func TestOverlapEndsWithoutReset(t *testing.T) {
 	if v := &res.Verdicts[2]; !judge.NeedsSetsBefore(v) {
 		t.Errorf("causes %+v", v.Causes)
 	}
+	if earlier := res.Run.Sets[2].Earlier; len(earlier) != 1 || earlier[0].Reason != onFurtherNodes {
+		t.Errorf("earlier tries: %+v", earlier)
+	}
 }
 
 // A right bank aborts a transfer when its timeouts expire. One that also does so alone is wrong.

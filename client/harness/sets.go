@@ -105,7 +105,7 @@ func (x *run) runSet(ctx context.Context, i int) (quit bool, err error) {
 	}
 	t, retryErr := x.retry(ctx, i, t)
 	if endsOverlap(t) {
-		x.setAsideAhead()
+		x.setAsideAhead(onFurtherNodes)
 	}
 	x.ahead.missesAlone = x.ahead.missesAlone || missedSituation(t) && !t.overlapped
 	x.add(t)
