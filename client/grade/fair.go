@@ -112,7 +112,7 @@ func (s *submission) confirm(ctx context.Context, events runEvents, sets []int, 
 			if err != nil {
 				return err
 			}
-			run.AddOther(path.Base(events.run.Dir), "to confirm a pass after a signal", events.run.Sets)
+			run.AddOther(path.Base(events.run.Dir), "to confirm a pass after a signal", events.run)
 			weighRepeat(run, events.only, events.run, s.pulse.StoodStillSince(events.began))
 		}
 	}
@@ -137,7 +137,7 @@ func (s *submission) setAside(run *SectionRun, why string) {
 	if len(run.Sets) > 0 {
 		dir := nextAttemptDir(run)
 		_ = disk.Duplicate(s.folder.Path(run.Dir), s.folder.Path(dir)) // the verdicts quote their evidence
-		run.AddOther(path.Base(dir), why, run.Sets)
+		run.AddOther(path.Base(dir), why, run)
 	}
 	*run = SectionRun{Dir: run.Dir, Others: run.Others}
 }

@@ -166,6 +166,19 @@ func TestGeneratedSection(t *testing.T) {
 		t.Errorf("regrade: exit code %d:\n%s", code, out)
 	}
 
+	// The rerun that has confirmed the failure is stored and reported.
+	const rerun = "run-1/explore-1-rerun-1"
+	if out, code := testenv.Try(t, student, client, "regrade", filepath.Join(results, "01-Generated", rerun)); code != check.ExitFail {
+		t.Errorf("regrade of the rerun: exit code %d:\n%s", code, out)
+	}
+	section := feedback.Model(find(t, c, "wrong"), c.Suite, results).Sections[0]
+	if !strings.Contains(section.Output, rerun+"), to confirm a failure: set 1 fail") {
+		t.Errorf("the report lacks the rerun:\n%s", section.Output)
+	}
+	if !strings.HasPrefix(section.Setting, "2 nodes in 2 clusters") {
+		t.Errorf("setting %q", section.Setting)
+	}
+
 	// Checking the stored runs again keeps the scores, and a hidden section shows no command.
 	for _, hidden := range []string{", commands: hidden", ", visibility: hidden"} {
 		file(hidden)

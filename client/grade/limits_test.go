@@ -1,14 +1,17 @@
 package grade
 
 import (
+	"context"
 	"fmt"
 	"slices"
 	"strings"
 	"testing"
+	"time"
 
 	"paxbank/client/check"
 	"paxbank/client/internal/grading/fixture"
 	"paxbank/client/internal/grading/score"
+	"paxbank/client/internal/grading/worker"
 	"paxbank/client/procgroup"
 	"paxbank/internal/testenv"
 )
@@ -95,5 +98,20 @@ func TestLimitsOfAConsole(t *testing.T) {
 				t.Errorf("the checks are %+v", set.Checks)
 			}
 		})
+	}
+}
+
+func TestSetsAfterTheTimeLimitOfAConsoleAreALimitOfPaxbank(t *testing.T) {
+	needSandbox(t)
+	k := votingClass(t, "", nil)
+	fixture.Write(t, k.dir, fixture.Files{"a.csv": "1,\"(5, 6, 2)\",\"[n1, n2, n3]\"\n2,\"(7, 8, 3)\",\"[n1, n2, n3]\"\n"})
+	k.add("ann", fixture.Files{"votes.sh": "", "client.sh": ""})
+	o := k.options()
+	o.contention = func() float64 { return 1 }
+	o.runWorker = func(context.Context, []string, *worker.Job, time.Duration, func(*worker.Event)) (*worker.End, error) {
+		return &worker.End{Stopped: true}, nil
+	}
+	if g := find(t, k.grade(t.Context(), o), "ann"); g.Score != nil || !g.MeetsLimit() {
+		t.Errorf("%+v", g.Sections)
 	}
 }

@@ -114,6 +114,7 @@ func (s *submission) execute(ctx context.Context, j *worker.Job, events *runEven
 		run.Measured, run.Order, run.Reference = end.Measured, end.Order, end.Reference
 		run.Note, run.NodesFailed = wording.OneLine(end.Nodes), end.Nodes != ""
 		run.NotSearched, run.Untested = end.NotSearched, end.Untested
+		run.Setting = wording.OneLine(end.Setting)
 		s.conditions.Containment = end.Containment
 	case outOfTime(ctx):
 		run.Note, run.OutOfTime = machine.ErrSubmissionTime.Error(), true
@@ -121,6 +122,9 @@ func (s *submission) execute(ctx context.Context, j *worker.Job, events *runEven
 		return end, errInterrupted
 	default:
 		run.Note, run.OutOfTime = fmt.Sprintf("not finished after %s", limit.Round(time.Second)), true
+	}
+	if run.OutOfTime { // most of a console's time goes into paxbank's own waits, so the limit is no evidence against it
+		run.Untested = j.Commands.Console != ""
 	}
 	return end, nil
 }
@@ -153,6 +157,8 @@ func (r *runEvents) receive(e *worker.Event) {
 		r.show(fmt.Sprintf("confirming set %d", e.Confirming))
 	case e.Confirmation != nil:
 		r.run.Confirm(*e.Confirmation)
+	case e.Inner != nil:
+		r.run.AddInner(*e.Inner)
 	case e.Set == nil:
 		r.show(escape.Text(e.Progress))
 	default:

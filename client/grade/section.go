@@ -57,7 +57,7 @@ func (s *submission) timeError(how source.Commands) error {
 		return err
 	}
 	if how.Console != "" { // a description that does not fit waits for every deadline
-		return &score.HeldError{Review: score.SlowRun, Detail: machine.ErrSubmissionTime.Error()}
+		return &score.HeldError{Review: score.NoTimeLeft, Detail: machine.ErrSubmissionTime.Error()}
 	}
 	return &score.RejectedError{Why: machine.ErrSubmissionTime.Error()}
 }

@@ -119,7 +119,7 @@ func (t *trial) verdicts(r *SectionResult) (lines []string, obstacle string) {
 		waits = waits || set.Verdict == judge.Unknown
 		lines = append(lines, wording.Joined(fmt.Sprintf("%s, set %d: %s", name, set.Set, set.Verdict), set.Note))
 	}
-	for _, other := range run.Others {
+	for _, other := range run.FurtherAttempts() {
 		lines = append(lines, other.String())
 	}
 	if !waits {

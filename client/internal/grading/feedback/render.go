@@ -1,6 +1,7 @@
 package feedback
 
 import (
+	"cmp"
 	"fmt"
 	"io"
 	"io/fs"
@@ -91,6 +92,10 @@ func sectionModel(r *score.SectionResult, s *suite.Suite, sec *suite.Section, di
 		if note := r.Runs[i].Note; note != "" {
 			output = append(output, fmt.Sprintf("Run %d: %s", i+1, note))
 		}
+		m.Setting = cmp.Or(m.Setting, r.Runs[i].Setting)
+	}
+	if len(r.Thresholds) > 0 && m.Setting != "" {
+		output = append(output, "Measured: "+m.Setting)
 	}
 	m.Output = strings.Join(append(output, otherAttempts(r)...), "\n")
 	details := setDetails{r: r, suite: s.WithConsole(r.Console), sec: sec, dir: dir, recorded: map[int]*record.Run{}}
@@ -103,7 +108,7 @@ func sectionModel(r *score.SectionResult, s *suite.Suite, sec *suite.Section, di
 // otherAttempts returns a line for each further attempt of a section's runs.
 func otherAttempts(r *score.SectionResult) (lines []string) {
 	for _, run := range r.Runs {
-		for _, other := range run.Others {
+		for _, other := range run.FurtherAttempts() {
 			lines = append(lines, other.String())
 		}
 	}

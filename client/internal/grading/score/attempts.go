@@ -2,6 +2,7 @@ package score
 
 import (
 	"fmt"
+	"path"
 	"slices"
 	"strings"
 
@@ -11,21 +12,40 @@ import (
 
 // OtherAttempt is an attempt of a run besides the one that its directory shows.
 type OtherAttempt struct {
-	// Name is that of its directory, which lies beside the run's.
+	// Name is the path of its directory from that of the section.
 	Name string `json:"name"`
 	// Why says in fixed words why it is not the only attempt.
 	Why  string   `json:"reason"`
 	Sets []SetRun `json:"sets"` // without their checks
 }
 
-// AddOther notes a further attempt of the run.
-func (r *SectionRun) AddOther(name, why string, sets []SetRun) {
+// NewOtherAttempt returns an attempt with the verdicts of some sets.
+func NewOtherAttempt(name, why string, sets []SetRun) OtherAttempt {
 	other := OtherAttempt{Name: name, Why: why, Sets: slices.Clone(sets)}
 	for i := range other.Sets {
 		other.Sets[i].Checks = nil
 	}
-	r.Others = append(r.Others, other)
+	return other
 }
+
+// AddOther notes a further attempt of the run, whose files are in the directory of that name.
+func (r *SectionRun) AddOther(name, why string, attempt *SectionRun) {
+	r.Others = append(r.Others, NewOtherAttempt(name, why, attempt.Sets))
+	for _, inner := range attempt.Inner {
+		_, within, _ := strings.Cut(inner.Name, "/")
+		inner.Name = path.Join(name, within)
+		r.Others = append(r.Others, inner)
+	}
+}
+
+// AddInner notes an attempt whose name is a path from the run's directory.
+func (r *SectionRun) AddInner(inner OtherAttempt) {
+	inner.Name = path.Join(path.Base(r.Dir), inner.Name)
+	r.Inner = append(r.Inner, inner)
+}
+
+// FurtherAttempts returns all besides the one that counts.
+func (r *SectionRun) FurtherAttempts() []OtherAttempt { return slices.Concat(r.Others, r.Inner) }
 
 // String returns the verdicts and the kinds of mistakes. It quotes no command and no output, so that students may
 // see it of any section.

@@ -30,7 +30,7 @@ func (r *SectionRun) Settle() {
 			set.Note = "it failed, and could not be repeated to confirm that: " + set.Note
 		case judge.Pass:
 			*set = SetRun{
-				Set: set.Set, Verdict: judge.Pass, Score: set.Max, Max: set.Max, Reached: set.Reached,
+				Set: set.Set, Verdict: judge.Pass, Score: set.Max, Max: set.Max, Reached: set.Reached, Earlier: set.Earlier,
 				NotJudged: []judge.Gap{judge.NotConfirmed()},
 			}
 			set.Note = set.WhyNoProof()

@@ -225,10 +225,14 @@ type SectionRun struct {
 	Reference bool     `json:"reference_server,omitempty"`
 	Sets      []SetRun `json:"sets"`
 	Measured  Measured `json:"measured"`
+	// Setting names what was measured.
+	Setting string `json:"setting,omitempty"`
 	// NotSearched: some of its processes could not be inspected, so Reference may be missing.
 	NotSearched bool `json:"reference_not_searched,omitempty"`
 	// Others are the further attempts of the run, in their order.
 	Others []OtherAttempt `json:"other_attempts,omitempty"`
+	// Inner are the reruns of generated tests, and the sets that ran ahead of an early end.
+	Inner []OtherAttempt `json:"inner_attempts,omitempty"`
 	// Confirmations are those of the generated tests that failed.
 	Confirmations []Confirmation `json:"confirmations,omitempty"`
 	// Tools is a hash of the machine's tools, if a program has ended by itself.

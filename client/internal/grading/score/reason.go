@@ -50,6 +50,7 @@ const (
 	leaderStop      Reason = "leader-stop-not-shown"
 	openStart       Reason = "open-start"
 	outOfTime       Reason = "time-limit"
+	noTimeLeft      Reason = "no-time-left"
 	endedEarly      Reason = "ended-early"
 )
 
@@ -72,6 +73,7 @@ var reasons = map[Reason]meaning{
 	localExecution:  {OfPaxbank, &Review{"paxbank cannot judge local execution", decideByHand}},
 	needsNodes:      {OfPaxbank, &NoMidflight},
 	notTested:       {OfPaxbank, &Review{"paxbank has not tested it", describeAgain}},
+	noTimeLeft:      {OfPaxbank, &NoTimeLeft},
 	searchLimit:     {OfPaxbank, &Review{"paxbank's search reached its limit", decideByHand}},
 	openEvidence:    {OfPaxbank, &OpenEvidence},
 	heldUp:          {OfMachine, &Review{"other programs held it up", gradeAgain}},
@@ -184,6 +186,8 @@ func (r *SectionResult) whyUnknown(run *SectionRun, number int, before Reason) R
 
 func whyNotRun(run *SectionRun, before Reason) Reason {
 	switch {
+	case run.OutOfTime && run.Untested: // releases up to d4720ebe never stored both, and their scores stay
+		return noTimeLeft
 	case run.OutOfTime:
 		return outOfTime
 	case run.Untested, run.refusedWholeFile():
@@ -241,7 +245,7 @@ func (r *SectionResult) waitsFor(p Party) bool {
 // MeetsLimit reports whether a limit of paxbank keeps some of a grade's points from being certain.
 func (g *Grade) MeetsLimit() bool {
 	return slices.ContainsFunc(g.Sections, func(r SectionResult) bool {
-		untested := r.Review != nil && slices.Contains([]Review{NoSchedules, unmeasured, undelayed, OddTestSet}, *r.Review)
+		untested := r.Review != nil && slices.Contains([]Review{NoTimeLeft, NoSchedules, unmeasured, undelayed, OddTestSet}, *r.Review)
 		return untested || slices.ContainsFunc(r.Sets, func(set SetScore) bool { return set.Party == OfPaxbank })
 	})
 }

@@ -109,7 +109,8 @@ func TestSetsThatPaxbankLeftOutAreItsLimit(t *testing.T) {
 		"it did not start":        {SectionRun{NodesFailed: true}, false, false},
 		"it was not started":      {SectionRun{NodesFailed: true, Untested: true}, true, false},
 		"by an earlier release":   {SectionRun{NodesFailed: true, Note: released}, true, true},
-		"it has used up its time": {SectionRun{OutOfTime: true}, false, false},
+		"no time was left":        {SectionRun{OutOfTime: true, Untested: true}, true, false},
+		"as d4720ebe stored that": {SectionRun{OutOfTime: true}, false, false},
 	} {
 		r := SectionResult{Status: Graded, Console: "start: x", Runs: []SectionRun{c.run}}
 		(&Rules{Points: 1, Passes: PassesAll, Sets: []Weight{{1, 1}}}).Apply(&r)

@@ -31,6 +31,7 @@ var (
 var (
 	SlowSet      = Review{"it outlasted `deadline`", "It may only be slow. Raise `deadline` in its console description, and grade again."}
 	SlowRun      = Review{"it reached the time limit", "Raise the section's `limit` or the suite's `limits.submission`, and grade again. If it only waits, " + supplyDescription + "."}
+	NoTimeLeft   = Review{"the time limit kept sets from running", SlowRun.Next}
 	EndedEarly   = Review{"it ended before its last set", "Read its report. If it met one of the suite's `limits`, raise that and grade again; or set a score in `overrides`."}
 	NoMidflight  = Review{"a console cannot run mid-flight faults", "Take these sets out of the section, or set a score in `overrides`."}
 	OpenEvidence = Review{"its balances allow no verdict", "Its report says what is open. Decide that from the output, and set a score in `overrides`."}

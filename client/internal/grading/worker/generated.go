@@ -3,6 +3,7 @@ package worker
 import (
 	"context"
 	"errors"
+	"fmt"
 	"os"
 	"path/filepath"
 
@@ -61,9 +62,14 @@ func (w *worker) rerun(ctx context.Context, f explore.Failure, bank plan.Options
 	if err := os.Mkdir(o.Dir, 0o711); err != nil {
 		return err
 	}
+	reruns := 0
 	verdict, reduced, err := explore.Rerun(ctx, w.plan, f, reduce.Options{
 		Harness: o, Bank: bank, Form: like, Attempts: confirmAttempts, Budget: w.Generated.ShrinkBudget,
 		Output: filepath.Join(w.Dir, name+".csv"),
+		RanOriginal: func(res *harness.Result) error {
+			reruns++
+			return w.keepRerun(fmt.Sprintf("%s-rerun-%d", name, reruns), res)
+		},
 		Command: func(path string, bank *plan.Options) []string {
 			return append([]string{suite.StudentsProgram, "run", filepath.Base(path)}, bank.Args()...)
 		},

@@ -87,11 +87,14 @@ type Event struct {
 	// Confirming is the set that is being repeated because it failed, after all have run.
 	Confirming   int
 	Confirmation *score.Confirmation
+	// Inner is an attempt besides those that count.
+	Inner *score.OtherAttempt
 }
 
 // End is the result of a run.
 type End struct {
 	Measured score.Measured
+	Setting  string
 	Order    []int  // order of the sets, if it was randomised
 	Nodes    string // why nodes could not be started or reached
 	Ended    bool   // they ended by themselves, so this was no timeout
@@ -257,6 +260,8 @@ func (w *worker) runSets(ctx context.Context, e *End) error {
 	seen := w.selected()
 	res, err := harness.Run(ctx, seen, w.options())
 	e.Measured, e.Nodes = score.MeasureRun(res.Run.Sets), res.Run.NodesFailed
+	e.Setting = settingOf(&res.Run)
+	w.sendAhead(res.Run.Ahead)
 	e.Reference = w.reference == reference.Found || reference.NamedBy(w.Command)
 	e.NotSearched = w.reference == reference.NotSearched
 	e.Faults = w.faultsOfConsole(res.Run.Sets, err)
@@ -287,6 +292,13 @@ func (w *worker) runSets(ctx context.Context, e *End) error {
 		return nil
 	}
 	return w.followUp(ctx, res, e)
+}
+
+// settingOf leaves out the program, since its command has paths of the grader, and the reports name the submission.
+func settingOf(run *record.Run) string {
+	measured := run.Setting()
+	measured.Program = ""
+	return measured.String()
 }
 
 // followUp starts the submission again where a whole run calls for that.

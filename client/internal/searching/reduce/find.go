@@ -2,6 +2,7 @@ package reduce
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"slices"
 
@@ -24,6 +25,9 @@ func (s *shrinking) find(ctx context.Context) (bool, error) {
 			}
 		}
 		res, err := s.runPlan(ctx, p, fmt.Sprintf("original-%d", len(s.original)+1), false)
+		if res != nil && s.RanOriginal != nil {
+			err = errors.Join(err, s.RanOriginal(res))
+		}
 		if err != nil {
 			return false, err
 		}

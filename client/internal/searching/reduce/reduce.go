@@ -45,6 +45,8 @@ type Options struct {
 	LastVerdict *judge.SetVerdict
 	// Repeated, if set, is called as soon as that failure has happened again, and tells the user of it.
 	Repeated func()
+	// RanOriginal, if set, gets each run of the plan as it was given.
+	RanOriginal func(*harness.Result) error
 	// Form, if set, is the form that all candidates and the result keep. A console needs it.
 	Form *form.Form
 	// Command returns the command line that runs a test set.
