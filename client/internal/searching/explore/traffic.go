@@ -13,8 +13,8 @@ import (
 const trafficKind = "traffic"
 
 // Traffic comes in runs of sets, since its delay needs a start of the bank. The first run follows the two stories that
-// find most. Later ones are far apart, so that every story is told early too.
-const firstTraffic, trafficRun, trafficPeriod = 2, 2, 20
+// find most. Later ones are far apart, since a set of traffic takes as long as several stories.
+const firstTraffic, trafficRun, trafficPeriod = 2, 2, 60
 
 // draw returns the nth random set, from 0.
 func (x *exploration) draw(nth int) schedule.Schedule {

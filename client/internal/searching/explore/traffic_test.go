@@ -12,7 +12,7 @@ import (
 func TestTrafficComesEarlyAndDisplacesNoStory(t *testing.T) {
 	x := &exploration{bank: topology.Default()}
 	var places []int
-	for nth := range 30 {
+	for nth := range 70 {
 		s := x.draw(nth)
 		want := fmt.Sprintf("history %d", nth-len(places)+1)
 		if isTraffic(s) {
@@ -23,7 +23,7 @@ func TestTrafficComesEarlyAndDisplacesNoStory(t *testing.T) {
 			t.Errorf("set %d is %s, want %s", nth, s.Situation, want)
 		}
 	}
-	if !slices.Equal(places, []int{2, 3, 22, 23}) {
+	if !slices.Equal(places, []int{2, 3, 62, 63}) {
 		t.Errorf("traffic is at %v", places)
 	}
 }

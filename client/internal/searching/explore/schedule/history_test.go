@@ -205,3 +205,18 @@ func TestEveryRareStoryComesBeforeACommonOneIsRepeated(t *testing.T) {
 		}
 	}
 }
+
+func TestStoriesWithRestartsAreToldTwice(t *testing.T) {
+	for restarts, want := range map[bool]int{false: 0, true: 2} {
+		powerCuts := 0
+		for at := range newHistory(topology.Default(), 1, 1, restarts).opening() {
+			rows := Extended(topology.Default(), 1, at+1, restarts).Commands
+			if slices.Contains(rows, "Kill(c1)") {
+				powerCuts++
+			}
+		}
+		if powerCuts != want {
+			t.Errorf("restarts %t: %d power cuts, want %d", restarts, powerCuts, want)
+		}
+	}
+}

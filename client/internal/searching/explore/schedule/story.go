@@ -54,14 +54,15 @@ func Extended(bank *topology.Topology, seed uint64, number int, restarts bool) S
 }
 
 // opening returns the first stories of a search: the rare ones, and as many common ones. Every kind comes once before the
-// common ones come again, since a first run finds most.
+// common ones come again, since a first run finds most. Those with restarts come twice: the start of a process races
+// with the timers of the other nodes, so one run often misses its situation.
 func (h *history) opening() []func() {
 	rare := h.rareStories()
 	var common []func()
 	for nth := range rare {
 		common = append(common, func() { h.commonStory(nth) })
 	}
-	return slices.Concat(common[:commonKinds], rare, common[commonKinds:])
+	return slices.Concat(common[:commonKinds], rare, common[commonKinds:], h.restartStories())
 }
 
 const commonKinds = 2
@@ -82,10 +83,16 @@ func (h *history) rareStories() []func() {
 		h.opposeTransfers, h.delayReplies, h.auditUnderCuts, h.refuseRivals, h.outlastDeadlines,
 		func() { h.leaveBareMajorities(0) }, func() { h.overlapLeaders(0) }, h.uniteUnequalLogs,
 	}
-	if h.restarts {
-		stories = append(stories, h.restartInCatchUp, h.restartVoters, h.cutPower, h.restartRepeatedly)
-	}
+	stories = append(stories, h.restartStories()...)
 	return append(stories, h.joinLate, func() { h.leaveBareMajorities(1) }, func() { h.overlapLeaders(1) }, h.fillLog)
+}
+
+// restartStories returns the rare stories that need a disk.
+func (h *history) restartStories() []func() {
+	if !h.restarts {
+		return nil
+	}
+	return []func(){h.restartInCatchUp, h.restartVoters, h.cutPower}
 }
 
 // lastingTransfer returns one that the audit does not cancel out. A replica that has missed both must differ.
@@ -209,20 +216,6 @@ func (h *history) delayReplies() {
 	}
 	h.add("Drop")
 	h.forgets = true // a resend would execute the lost transfer
-}
-
-// restartRepeatedly starts nodes from a disk that they have written after a restart.
-func (h *history) restartRepeatedly() {
-	var victims []string
-	for _, s := range h.shards {
-		victims = append(victims, pick(h, s.cluster, pick(h, s.ids...)))
-	}
-	for range pick(h, 2, 3) {
-		for i, s := range h.shards { // a row for each cluster, so that shrinking can keep one
-			h.add(fmt.Sprintf("(%s, %s, 1)", s.other, s.item), "Restart("+victims[i]+")")
-		}
-		h.add(idle)
-	}
 }
 
 // cutPower restarts all nodes while transfers wait for their decision, vote and prepare.
