@@ -4,9 +4,10 @@
 
 # With -trimpath the build cache serves a source in any directory, such as that of an earlier release.
 # The server does not compress with zstd. Without the tag, a build with cgo compiles its C sources all the same.
+# Only a debugger reads DWARF; stack traces and profiles do not. Your own GOFLAGS come last, so they can bring it back.
 case " ${GOFLAGS:-} " in
-*" -trimpath -tags=pebblegozstd "*) ;;
-*) GOFLAGS="-trimpath -tags=pebblegozstd $(${GO:-go} env GOFLAGS 2>/dev/null || true)" ;;
+*" -trimpath -tags=pebblegozstd -gcflags=all=-dwarf=false "*) ;;
+*) GOFLAGS="-trimpath -tags=pebblegozstd -gcflags=all=-dwarf=false $(${GO:-go} env GOFLAGS 2>/dev/null || true)" ;;
 esac
 export GOFLAGS
 
