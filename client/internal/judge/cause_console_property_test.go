@@ -8,7 +8,6 @@ import (
 	"testing"
 
 	"paxbank/client/internal/judge/lists"
-	"paxbank/client/internal/judge/mistake"
 	"paxbank/client/outcome"
 	"paxbank/internal/testenv"
 )
@@ -18,17 +17,17 @@ type toyFault struct {
 	name            string
 	aborted         bool // it happens to an aborted transfer, not to a committed one
 	debits, credits int
-	truths          []*mistake.Mistake // whose titles are true of it
+	truths          []string // whose titles are true of it
 }
 
 var toyFaults = []toyFault{
-	{"applied twice", false, 2, 2, []*mistake.Mistake{mistake.Twice, mistake.DebitedTwice, mistake.CreditedTwice}},
-	{"debited twice", false, 2, 1, []*mistake.Mistake{mistake.DebitedTwice}},
-	{"credited twice", false, 1, 2, []*mistake.Mistake{mistake.CreditedTwice}},
-	{"not credited", false, 1, 0, []*mistake.Mistake{mistake.NotCredited, mistake.LeftOut}},
-	{"not debited", false, 0, 1, []*mistake.Mistake{mistake.NotDebited, mistake.LeftOut}},
-	{"lost", false, 0, 0, []*mistake.Mistake{mistake.Lost, mistake.Dropped, mistake.LeftOut, mistake.NotCredited, mistake.NotDebited}},
-	{"abort not undone", true, 1, 0, []*mistake.Mistake{mistake.NotPaidBack, mistake.KeepsAbortedDebit}},
+	{"applied twice", false, 2, 2, []string{"applied-twice", "debited-twice", "credited-twice"}},
+	{"debited twice", false, 2, 1, []string{"debited-twice"}},
+	{"credited twice", false, 1, 2, []string{"credited-twice"}},
+	{"not credited", false, 1, 0, []string{"not-credited", "replica-left-out"}},
+	{"not debited", false, 0, 1, []string{"not-debited", "replica-left-out"}},
+	{"lost", false, 0, 0, []string{"acknowledged-and-lost", "left-out-without-reason", "replica-left-out", "not-credited", "not-debited"}},
+	{"abort not undone", true, 1, 0, []string{"not-paid-back", "replica-keeps-aborted-debit"}},
 }
 
 var toyNodes = []string{"n1", "n2", "n3", "n4", "n5", "n6"}
@@ -157,22 +156,22 @@ func (b toyBank) shown() string {
 
 // made reports whether the title of a mistake is true of the bank, read generously.
 func (b toyBank) made(name string) bool {
-	truths := slices.Concat(b.fault.truths, []*mistake.Mistake{mistake.WrongPrinted, mistake.ReplicasPart, mistake.ImpossibleState})
-	lacks := slices.Contains(truths, mistake.LeftOut)
+	truths := slices.Concat(b.fault.truths, []string{"wrong-balance", "replicas-differ", "impossible-state"})
+	lacks := slices.Contains(truths, "replica-left-out")
 	cross := b.script[b.line-1].cross()
 	if lacks && cross {
-		truths = append(truths, mistake.SkipsCrossShard)
+		truths = append(truths, "replica-skips-cross-shard")
 	}
 	if lacks && b.line < b.lineOf("F(n3)") {
-		truths = append(truths, mistake.FailedEarly)
+		truths = append(truths, "not-executed-before-failure")
 	}
 	if lacks && b.lineOf("F(n3)") < b.line && b.line < b.lineOf("R(n3)") {
-		truths = append(truths, mistake.NoCatchUp)
+		truths = append(truths, "no-catch-up")
 	}
 	if cross && len(b.nodes) == 1 && b.fault.debits+b.fault.credits > 2 { // a node has only one side
-		truths = append(truths, mistake.Twice)
+		truths = append(truths, "applied-twice")
 	}
-	return slices.ContainsFunc(truths, func(m *mistake.Mistake) bool { return m.Name == name })
+	return slices.Contains(truths, name)
 }
 
 // untruths returns what is wrong in a cause.

@@ -5,7 +5,6 @@ import (
 	"strings"
 	"testing"
 
-	"paxbank/client/internal/judge/mistake"
 	"paxbank/client/outcome"
 	"paxbank/client/record"
 )
@@ -121,7 +120,7 @@ func TestAMistakeInEveryTransferOfALargeGroupIsNamed(t *testing.T) {
 		commands += fmt.Sprintf("(%d,1,%d) ", item, 1+item%5)
 		balances += fmt.Sprintf(" %d=%d", item, 9-item%5)
 	}
-	if v := judgeKept(t, outcome.Rules{}, commands+"|| "+balances)[0]; len(v.Causes) != 1 || v.Causes[0].Name != mistake.NotCredited.Name {
+	if v := judgeKept(t, outcome.Rules{}, commands+"|| "+balances)[0]; len(v.Causes) != 1 || v.Causes[0].Name != "not-credited" {
 		t.Errorf("%+v", v.Causes)
 	}
 }

@@ -9,7 +9,6 @@ import (
 	"testing"
 	"time"
 
-	"paxbank/client/internal/judge/mistake"
 	"paxbank/client/outcome"
 	"paxbank/client/record"
 	"paxbank/client/testset"
@@ -88,7 +87,7 @@ func disproved(set *record.Set, v *SetVerdict, c *Cause) (compared int, wrong []
 	if m := onNodes.FindStringSubmatch(text); m != nil {
 		off := number(m[2]) - number(m[4])
 		is(off != 0, "%s is as it should be", m[2])
-		if c.Name == mistake.Swapped.Name { // the item has got what it should have paid
+		if c.Name == "swapped" { // the item has got what it should have paid
 			off /= 2
 		}
 		is(call == nil || max(off, -off) == call.Command.Amount || strings.Contains(text, "several transfers"), "the amount is not the difference")
@@ -131,7 +130,7 @@ func proved(t *testing.T, set *record.Set, v *SetVerdict) {
 	for i := range v.Causes {
 		c := &v.Causes[i]
 		compared, wrong := disproved(set, v, c)
-		exempt := c.Name == "other" || c.Name == mistake.Broken.Name || c.Name == mistake.Silent.Name || c.Name == mistake.Crashed.Name || c.Name == mistake.Ignored.Name ||
+		exempt := c.Name == "other" || c.Name == "broken-answer" || c.Name == "no-answer" || c.Name == "node-exits" || c.Name == "failure-ignored" ||
 			c.Line == 0 && someLocks.MatchString(c.Evidence)
 		if len(wrong) > 0 || compared == 0 && !exempt {
 			t.Errorf("set %d, %s: line %d %s %q: %d statements, wrong: %s", set.Set.Number, c.Name, c.Line, c.Command, c.Evidence, compared, strings.Join(wrong, "; "))
@@ -188,7 +187,7 @@ func TestWhoseLockIsLeft(t *testing.T) {
 		}
 		set.LiveAtEnd = set.Live
 		causes := Judge(set, nil).Causes
-		at := slices.IndexFunc(causes, func(c Cause) bool { return c.Name == mistake.Locked.Name })
+		at := slices.IndexFunc(causes, func(c Cause) bool { return c.Name == "lock-not-released" })
 		if at < 0 || causes[at].Line != c.want {
 			t.Errorf("%s: want line %d: %+v", c.name, c.want, causes)
 		}

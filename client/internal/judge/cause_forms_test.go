@@ -5,7 +5,6 @@ import (
 	"testing"
 	"time"
 
-	"paxbank/client/internal/judge/mistake"
 	"paxbank/client/outcome"
 	"paxbank/client/record"
 )
@@ -32,8 +31,8 @@ func withSuspects(c Cause) string {
 }
 
 // orRather is withSuspects of a mistake with a form that the record does not single out.
-func orRather(general, form *mistake.Mistake) string {
-	return general.Name + " or " + form.Name + " or " + general.Name
+func orRather(general, form string) string {
+	return general + " or " + form + " or " + general
 }
 
 // lostAtTakeover has a transfer that did not reach n2, and is missing once n2 leads.
@@ -59,20 +58,20 @@ func TestACircumstanceIsBlamedOnlyWithoutARival(t *testing.T) {
 
 	alone := partitioned(t, scene(t, `1,"(1, 2, 3)"`, "committed"), "P(n1 | n2, n3); (1, 2, 3)")
 	alone.Calls[0].Node = "n1"
-	node(alone, "n2").Balances, node(alone, "n3").Balances = mistake.Change{}, mistake.Change{}
+	node(alone, "n2").Balances, node(alone, "n3").Balances = change{}, change{}
 
 	for name, tc := range map[string]struct {
 		set  *record.Set
 		want string
 	}{
-		"a loss beside a control":               {withControl(lostAtTakeover(t)), mistake.LostByLeader.Name},
-		"a loss of the only transfer":           {lostAtTakeover(t), orRather(mistake.Lost, mistake.LostByLeader)},
-		"a loss that the new leader has logged": {logged, mistake.Lost.Name},
-		"a loss of what a node committed alone": {alone, orRather(mistake.Lost, mistake.EarlyAnswer)},
-		"the only credit":                       {interrupted(t, "n1", outcome.Committed, 9, 10), orRather(mistake.NotCredited, mistake.HalfDone)},
-		"a resend to the new leader":            {answeredBySuccessor, mistake.Twice.Name + " or " + mistake.TwiceResent.Name + " or " + mistake.TwiceReplayed.Name},
-		"a stale read after a right one":        {stale("(1, 2, 3); (1); F(n1); (1)"), mistake.StaleLeader.Name},
-		"the only read":                         {stale("(1, 2, 3); F(n1); (1)"), orRather(mistake.StaleRead, mistake.StaleLeader)},
+		"a loss beside a control":               {withControl(lostAtTakeover(t)), "lost-by-new-leader"},
+		"a loss of the only transfer":           {lostAtTakeover(t), orRather("acknowledged-and-lost", "lost-by-new-leader")},
+		"a loss that the new leader has logged": {logged, "acknowledged-and-lost"},
+		"a loss of what a node committed alone": {alone, orRather("acknowledged-and-lost", "answer-before-majority")},
+		"the only credit":                       {interrupted(t, "n1", outcome.Committed, 9, 10), orRather("not-credited", "decisions-differ")},
+		"a resend to the new leader":            {answeredBySuccessor, "applied-twice or applied-twice-after-resend or applied-twice-after-recovery"},
+		"a stale read after a right one":        {stale("(1, 2, 3); (1); F(n1); (1)"), "stale-read-after-leader-change"},
+		"the only read":                         {stale("(1, 2, 3); F(n1); (1)"), orRather("stale-read", "stale-read-after-leader-change")},
 	} {
 		v := Judge(tc.set, nil)
 		if len(v.Causes) == 0 || withSuspects(v.Causes[0]) != tc.want || v.Causes[0].Nodes != nil {
@@ -82,10 +81,10 @@ func TestACircumstanceIsBlamedOnlyWithoutARival(t *testing.T) {
 }
 
 func TestASetWithoutFailuresClearsTheNewLeader(t *testing.T) {
-	for commands, want := range map[string]*mistake.Mistake{"(1, 2, 3)": mistake.Lost, "(1, 2, 3); F(n1)": mistake.LostByLeader} {
-		other := endingWith(rightRun(t, commands), mistake.Change{1: 10, 2: 10})
+	for commands, want := range map[string]string{"(1, 2, 3)": "acknowledged-and-lost", "(1, 2, 3); F(n1)": "lost-by-new-leader"} {
+		other := endingWith(rightRun(t, commands), change{1: 10, 2: 10})
 		other.Audit = nil
-		if got := Run([]record.Set{*withControl(lostAtTakeover(t)), *other}, nil)[0].Causes[0]; withSuspects(got) != want.Name {
+		if got := Run([]record.Set{*withControl(lostAtTakeover(t)), *other}, nil)[0].Causes[0]; withSuspects(got) != want {
 			t.Errorf("beside a loss in %s: %+v", commands, got)
 		}
 	}
@@ -100,7 +99,7 @@ func TestALateRefusalIsNotWhatWasWanted(t *testing.T) {
 }
 
 func TestAControlIsOfTheSameKindAndMayBeInAnotherSet(t *testing.T) {
-	for commands, want := range map[string]string{"(1, 3001, 3)": mistake.LostByLeader.Name, "(1, 2, 3)": orRather(mistake.Lost, mistake.LostByLeader)} {
+	for commands, want := range map[string]string{"(1, 3001, 3)": "lost-by-new-leader", "(1, 2, 3)": orRather("acknowledged-and-lost", "lost-by-new-leader")} {
 		if got := Run([]record.Set{*rightRun(t, commands), *lostAtTakeover(t)}, nil)[1].Causes[0]; withSuspects(got) != want {
 			t.Errorf("after %s: %+v", commands, got)
 		}
@@ -110,15 +109,15 @@ func TestAControlIsOfTheSameKindAndMayBeInAnotherSet(t *testing.T) {
 // n3 has applied the second and the third transfer twice, and then lacked the money for the last.
 func TestARefusalOnOneNodeLetsNoLineFitByChance(t *testing.T) {
 	set := rightRun(t, "(1, 2, 1); (1, 2, 2); (1, 2, 3); (1, 2, 4)")
-	node(set, "n3").Balances = mistake.Change{1: -1, 2: 21}
-	if c := Judge(set, nil).Causes[0]; c.Line != 0 || withSuspects(c) != orRather(mistake.ReplicasPart, mistake.Twice) {
+	node(set, "n3").Balances = change{1: -1, 2: 21}
+	if c := Judge(set, nil).Causes[0]; c.Line != 0 || withSuspects(c) != orRather("replicas-differ", "applied-twice") {
 		t.Errorf("%+v", c)
 	}
 }
 
 func TestABalanceThatStopsAtZeroIsNoMissingDebit(t *testing.T) {
-	set := endingWith(scene(t, `1,"(1, 2, 6); (1, 3, 5); (1, 4, 4)"`, "committed", "committed", "committed"), mistake.Change{1: 0})
-	if c := Judge(set, nil).Causes[0]; c.Name != mistake.WrongBalance.Name && c.Name != mistake.Overdraft.Name {
+	set := endingWith(scene(t, `1,"(1, 2, 6); (1, 3, 5); (1, 4, 4)"`, "committed", "committed", "committed"), change{1: 0})
+	if c := Judge(set, nil).Causes[0]; c.Name != "wrong-balance" && c.Name != "overdraft" {
 		t.Errorf("%+v", c)
 	}
 }

@@ -7,7 +7,6 @@ import (
 	"testing"
 	"time"
 
-	"paxbank/client/internal/judge/mistake"
 	"paxbank/client/outcome"
 	"paxbank/client/record"
 	"paxbank/client/testset"
@@ -23,23 +22,47 @@ func addTransfer(s *record.Set, from, to, amount int64, answer outcome.Outcome) 
 	s.Calls, s.Set.Commands, s.Ended = append(s.Calls, c), append(s.Set.Commands, c.Command), s.Ended+2
 }
 
+// moneyMistakes are errors in both balances of a transfer with some answer, as multiples of its amount.
+var moneyMistakes = []struct {
+	name             string
+	sender, receiver int64
+	answer           outcome.Outcome
+}{
+	{"not-paid-back", -1, 0, outcome.Aborted},
+	{"credited-although-failed", 0, 1, outcome.Aborted},
+	{"executed-although-failed", -1, 1, outcome.Aborted},
+	{"applied-twice", -1, 1, outcome.Committed},
+	{"acknowledged-and-lost", 1, -1, outcome.Committed},
+	{"swapped", 2, -2, outcome.Committed},
+	{"not-credited", 0, -1, outcome.Committed},
+	{"not-debited", 1, 0, outcome.Committed},
+	{"debited-twice", -1, 0, outcome.Committed},
+	{"credited-twice", 0, 1, outcome.Committed},
+	{"undone-too-much", 1, 0, outcome.Aborted},
+	{"undone-too-much", 0, -1, outcome.Aborted},
+	{"wrong-sign", 0, -2, outcome.Committed},
+	{"wrong-sign", 2, 0, outcome.Committed},
+}
+
 func TestCauseOfRandomHistoriesIsNeverFalse(t *testing.T) {
 	rng, named := rand.New(rand.NewPCG(1, 1)), 0
 	const histories = 500
 	for range histories {
-		p := &mistake.Patterns[rng.IntN(len(mistake.Patterns))]
+		p := &moneyMistakes[rng.IntN(len(moneyMistakes))]
 		set := interrupted(t, "n7", outcome.Aborted, 10, 10)
 		set.Set.Commands = append(set.Set.Commands, testset.Command{Kind: testset.Heal}, set.Set.Commands[0])
-		balances := mistake.Change{1: 10, 3001: 10}
+		balances := change{1: 10, 3001: 10}
 		for range 1 + rng.IntN(4) {
 			from := []int64{1, 3001}[rng.IntN(2)]
 			addTransfer(set, from, 3002-from, 1+rng.Int64N(2), []outcome.Outcome{outcome.Committed, outcome.Aborted}[rng.IntN(2)])
 			c := &set.Calls[len(set.Calls)-1]
 			if c.Outcome == outcome.Committed {
-				mistake.Subtract(balances, mistake.ChangeOf(c, 1, -1, balances))
+				balances[c.Command.From] -= c.Command.Amount
+				balances[c.Command.To] += c.Command.Amount
 			}
-			if p.Fits(c) && p.Mistake != mistake.Swapped && rng.IntN(3) > 0 {
-				mistake.Subtract(balances, mistake.ChangeOf(c, -p.Sender, -p.Receiver, balances))
+			if c.Outcome == p.answer && p.name != "swapped" && rng.IntN(3) > 0 {
+				balances[c.Command.From] += p.sender * c.Command.Amount
+				balances[c.Command.To] += p.receiver * c.Command.Amount
 			}
 		}
 		for _, n := range set.Nodes {
@@ -48,10 +71,10 @@ func TestCauseOfRandomHistoriesIsNeverFalse(t *testing.T) {
 			}
 		}
 		for _, c := range Judge(set, nil).Causes {
-			if c.Name == p.Mistake.Name {
+			if c.Name == p.name {
 				named++
 			} else if !slices.Contains(vague, c.Name) {
-				t.Fatalf("%s is called %s: %+v", p.Mistake.Name, c.Name, set.Calls)
+				t.Fatalf("%s is called %s: %+v", p.name, c.Name, set.Calls)
 			}
 		}
 	}
@@ -65,7 +88,7 @@ func TestReadThatIsStaleOrDirty(t *testing.T) {
 	addTransfer(set, 3001, 1, 1, outcome.Aborted)
 	read := &set.Calls[1]
 	read.Outcome, read.Value, read.Start, read.End = outcome.Value, 10, time.Second, time.Second
-	if c := Judge(set, nil).Causes; len(c) != 1 || c[0].Name != mistake.WrongRead.Name || c[0].Line != read.Command.Line {
+	if c := Judge(set, nil).Causes; len(c) != 1 || c[0].Name != "wrong-read" || c[0].Line != read.Command.Line {
 		t.Errorf("%+v", c)
 	}
 }
@@ -124,7 +147,7 @@ func TestNoFaultIsNamedWithoutAClaim(t *testing.T) {
 func TestResendWithAnotherOutcomeBreaksTheProtocol(t *testing.T) {
 	s := interrupted(t, "n1", outcome.Committed, 9, 11)
 	s.Violations = []outcome.Violation{{Node: "n2", Call: "Submit", Field: "result", Got: "insufficient_funds for line 2"}}
-	if c := Judge(s, nil).Causes; len(c) != 1 || c[0].Name != mistake.Broken.Name {
+	if c := Judge(s, nil).Causes; len(c) != 1 || c[0].Name != "broken-answer" {
 		t.Errorf("%+v", c)
 	}
 }

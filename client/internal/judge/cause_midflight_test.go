@@ -5,7 +5,6 @@ import (
 	"testing"
 	"time"
 
-	"paxbank/client/internal/judge/mistake"
 	"paxbank/client/outcome"
 	"paxbank/client/record"
 	"paxbank/client/testset"
@@ -71,7 +70,7 @@ func TestMidflight(t *testing.T) {
 	}
 	locked := func(s *record.Set) { s.Nodes[3].Locks = 1 }
 	behind := func(s *record.Set) {
-		s.Nodes[0].AppliedIndex, s.Nodes[0].Balances, s.Midflight.Lagging = 1, mistake.Change{1: 10}, []string{s.Nodes[0].ID}
+		s.Nodes[0].AppliedIndex, s.Nodes[0].Balances, s.Midflight.Lagging = 1, change{1: 10}, []string{s.Nodes[0].ID}
 	}
 	for i, c := range []struct {
 		killed           string
@@ -84,42 +83,42 @@ func TestMidflight(t *testing.T) {
 		{"n1", outcome.Aborted, 10, 10, nil, "pass"},
 		{"n1", outcome.Unknown, 10, 10, nil, "pass"},
 		{"n1", outcome.Unknown, 9, 11, reads(10), "pass"},
-		{"n4", outcome.Committed, 9, 10, nil, mistake.HalfDone.Name + " or " + mistake.EarlyVote.Name + " or " + mistake.MissingVote.Name + " or " + mistake.HalfDone.Name},
-		{"n4", outcome.Committed, 9, 10, heldLater, mistake.HalfDone.Name},
+		{"n4", outcome.Committed, 9, 10, nil, "decisions-differ or vote-before-majority or commit-without-vote or decisions-differ"},
+		{"n4", outcome.Committed, 9, 10, heldLater, "decisions-differ"},
 		{"n4", outcome.Committed, 9, 10, func(s *record.Set) {
 			heldLater(s)
 			s.Midflight.Holds = append(s.Midflight.Holds, record.Hold{From: "n1", To: "n4", Start: 1, End: 3})
-		}, mistake.HalfDone.Name + " or " + mistake.EarlyVote.Name + " or " + mistake.MissingVote.Name + " or " + mistake.HalfDone.Name},
-		{"n1", outcome.Committed, 9, 10, nil, mistake.HalfDone.Name},
-		{"n1", outcome.Committed, 10, 10, nil, mistake.EarlyAnswer.Name},
-		{"n1", outcome.Committed, 10, 10, func(s *record.Set) { s.Midflight.Holds = s.Midflight.Holds[:1] }, mistake.LostByLeader.Name},
-		{"n1", outcome.Committed, 10, 10, otherFollower(record.Event{At: 1, Kind: "kill"}, record.Event{At: 6, Kind: "restart"}), mistake.EarlyAnswer.Name},
-		{"n1", outcome.Committed, 10, 10, otherFollower(record.Event{At: 1, Kind: "fail"}, record.Event{At: 6, Kind: "recover"}), mistake.EarlyAnswer.Name},
-		{"n1", outcome.Committed, 10, 10, otherFollower(record.Event{At: 1, Kind: "fail"}, record.Event{At: 1, Kind: "recover"}), mistake.LostByLeader.Name},
-		{"n1", outcome.Committed, 10, 10, func(s *record.Set) { s.Nodes[0].Ready = false }, mistake.Lost.Name},
-		{"n7", outcome.Committed, 10, 10, nil, mistake.Lost.Name},
-		{"n7", outcome.Committed, 10, 10, func(s *record.Set) { s.Nodes[1].Ready = true }, mistake.Lost.Name},
-		{"n7", outcome.Committed, 10, 10, unapplied, mistake.WrongBalance.Name + " or " + mistake.Lost.Name + " or " + mistake.NotApplied.Name},
-		{"n1", outcome.Unknown, 10, 11, nil, mistake.WrongBalance.Name + " or " + mistake.CreditedAnyway.Name + " or " + mistake.NotDebited.Name},
-		{"n1", outcome.Aborted, 10, 11, nil, mistake.CreditedAnyway.Name + " or " + mistake.EarlyCommit.Name + " or " + mistake.NotUndone.Name},
-		{"n1", outcome.Unavailable, 9, 11, nil, mistake.DoneAnyway.Name},
-		{"n1", outcome.Committed, 8, 12, func(s *record.Set) { s.Midflight.Resent = []int{0} }, mistake.Twice.Name + " or " + mistake.TwiceResent.Name + " or " + mistake.TwiceReplayed.Name},
-		{"n7", outcome.Committed, 8, 12, func(s *record.Set) { s.Midflight.Resent, s.Leaders = []int{0}, []string{"n1"} }, mistake.TwiceResent.Name},
-		{"n1", outcome.Committed, 9, 12, func(s *record.Set) { s.Midflight.Resent = []int{0} }, orRather(mistake.CreditedTwice, mistake.NotUndone)},
-		{"n1", outcome.Committed, 8, 11, nil, orRather(mistake.DebitedTwice, mistake.NotPaidBack)},
-		{"n1", outcome.Committed, 10, 11, nil, orRather(mistake.NotDebited, mistake.UndoneTwice)},
-		{"n1", outcome.Unknown, 10, 10, reads(11), mistake.DirtyRead.Name},
-		{"n1", outcome.Committed, 9, 11, reads(10), mistake.StaleRead.Name},
+		}, "decisions-differ or vote-before-majority or commit-without-vote or decisions-differ"},
+		{"n1", outcome.Committed, 9, 10, nil, "decisions-differ"},
+		{"n1", outcome.Committed, 10, 10, nil, "answer-before-majority"},
+		{"n1", outcome.Committed, 10, 10, func(s *record.Set) { s.Midflight.Holds = s.Midflight.Holds[:1] }, "lost-by-new-leader"},
+		{"n1", outcome.Committed, 10, 10, otherFollower(record.Event{At: 1, Kind: "kill"}, record.Event{At: 6, Kind: "restart"}), "answer-before-majority"},
+		{"n1", outcome.Committed, 10, 10, otherFollower(record.Event{At: 1, Kind: "fail"}, record.Event{At: 6, Kind: "recover"}), "answer-before-majority"},
+		{"n1", outcome.Committed, 10, 10, otherFollower(record.Event{At: 1, Kind: "fail"}, record.Event{At: 1, Kind: "recover"}), "lost-by-new-leader"},
+		{"n1", outcome.Committed, 10, 10, func(s *record.Set) { s.Nodes[0].Ready = false }, "acknowledged-and-lost"},
+		{"n7", outcome.Committed, 10, 10, nil, "acknowledged-and-lost"},
+		{"n7", outcome.Committed, 10, 10, func(s *record.Set) { s.Nodes[1].Ready = true }, "acknowledged-and-lost"},
+		{"n7", outcome.Committed, 10, 10, unapplied, "wrong-balance or acknowledged-and-lost or not-applied-yet"},
+		{"n1", outcome.Unknown, 10, 11, nil, "wrong-balance or credited-although-failed or not-debited"},
+		{"n1", outcome.Aborted, 10, 11, nil, "credited-although-failed or commit-before-decision or abort-not-undone"},
+		{"n1", outcome.Unavailable, 9, 11, nil, "executed-although-failed"},
+		{"n1", outcome.Committed, 8, 12, func(s *record.Set) { s.Midflight.Resent = []int{0} }, "applied-twice or applied-twice-after-resend or applied-twice-after-recovery"},
+		{"n7", outcome.Committed, 8, 12, func(s *record.Set) { s.Midflight.Resent, s.Leaders = []int{0}, []string{"n1"} }, "applied-twice-after-resend"},
+		{"n1", outcome.Committed, 9, 12, func(s *record.Set) { s.Midflight.Resent = []int{0} }, orRather("credited-twice", "abort-not-undone")},
+		{"n1", outcome.Committed, 8, 11, nil, orRather("debited-twice", "not-paid-back")},
+		{"n1", outcome.Committed, 10, 11, nil, orRather("not-debited", "undone-too-much")},
+		{"n1", outcome.Unknown, 10, 10, reads(11), "read-of-uncommitted"},
+		{"n1", outcome.Committed, 9, 11, reads(10), "stale-read"},
 		{"n1", outcome.Committed, 9, 11, readsAtEnd(11), "pass"},
-		{"n1", outcome.Committed, 9, 11, readsAtEnd(10), mistake.StaleRead.Name},
-		{"n1", outcome.Aborted, 10, 10, readsAtEnd(11), mistake.DirtyRead.Name},
-		{"n1", outcome.Committed, 9, 11, readsAtEnd(4), mistake.WrongRead.Name},
+		{"n1", outcome.Committed, 9, 11, readsAtEnd(10), "stale-read"},
+		{"n1", outcome.Aborted, 10, 10, readsAtEnd(11), "read-of-uncommitted"},
+		{"n1", outcome.Committed, 9, 11, readsAtEnd(4), "wrong-read"},
 		{"n1", outcome.Aborted, 10, 10, locked, "lock-not-released"},
-		{"n1", outcome.Aborted, 10, 10, func(s *record.Set) { locked(s); s.Nodes[3].Prepared = 1 }, mistake.Blocked.Name},
+		{"n1", outcome.Aborted, 10, 10, func(s *record.Set) { locked(s); s.Nodes[3].Prepared = 1 }, "never-finished"},
 		{"n1", outcome.Aborted, 10, 10, func(s *record.Set) { locked(s); s.Set.SafetyOnly = true }, "pass"},
-		{"n4", outcome.Committed, 9, 10, func(s *record.Set) { s.Set.SafetyOnly = true }, mistake.HalfDone.Name + " or " + mistake.EarlyVote.Name + " or " + mistake.MissingVote.Name + " or " + mistake.HalfDone.Name},
-		{"n1", outcome.Aborted, 10, 10, func(s *record.Set) { s.Midflight.Due = []int{1} }, mistake.Unavailable.Name},
-		{"n1", outcome.Committed, 9, 11, behind, mistake.ReplicasPart.Name},
+		{"n4", outcome.Committed, 9, 10, func(s *record.Set) { s.Set.SafetyOnly = true }, "decisions-differ or vote-before-majority or commit-without-vote or decisions-differ"},
+		{"n1", outcome.Aborted, 10, 10, func(s *record.Set) { s.Midflight.Due = []int{1} }, "unavailable-with-majority"},
+		{"n1", outcome.Committed, 9, 11, behind, "replicas-differ"},
 		{"n1", outcome.Committed, 9, 11, func(s *record.Set) { behind(s); s.Semantics = record.SemanticsCourse }, "pass"},
 		{"n1", outcome.Aborted, 10, 10, func(s *record.Set) { s.Problems = []record.Problem{{Kind: record.NotExecuted}} }, "unknown"},
 		{"n1", outcome.Aborted, 10, 10, func(s *record.Set) { s.Console = &record.Console{} }, "unknown"},

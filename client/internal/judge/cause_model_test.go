@@ -10,7 +10,6 @@ import (
 	"time"
 
 	"paxbank/client/internal/judge/lists"
-	"paxbank/client/internal/judge/mistake"
 	"paxbank/client/outcome"
 	"paxbank/client/record"
 	"paxbank/client/testset"
@@ -20,7 +19,7 @@ import (
 // modelBug is what a model bank does wrong, once.
 type modelBug struct {
 	// names are the causes that are true of it.
-	names []*mistake.Mistake
+	names []string
 	// sender and receiver are the errors of both sides, as multiples of the amount.
 	sender, receiver int64
 	hits             outcome.Outcome // the answer of the request that it hits
@@ -29,39 +28,39 @@ type modelBug struct {
 }
 
 var modelBugs = []modelBug{
-	{names: []*mistake.Mistake{mistake.NotPaidBack}, sender: -1, hits: outcome.Aborted},
-	{names: []*mistake.Mistake{mistake.CreditedAnyway}, receiver: 1, hits: outcome.Aborted},
-	{names: []*mistake.Mistake{mistake.DoneAnyway}, sender: -1, receiver: 1, hits: outcome.Aborted},
-	{names: []*mistake.Mistake{mistake.Twice}, sender: -1, receiver: 1, hits: outcome.Committed},
-	{names: []*mistake.Mistake{mistake.Lost}, sender: 1, receiver: -1, hits: outcome.Committed},
-	{names: []*mistake.Mistake{mistake.Swapped}, sender: 2, receiver: -2, hits: outcome.Committed},
-	{names: []*mistake.Mistake{mistake.NotCredited, mistake.HalfDone}, receiver: -1, hits: outcome.Committed},
-	{names: []*mistake.Mistake{mistake.NotDebited}, sender: 1, hits: outcome.Committed},
-	{names: []*mistake.Mistake{mistake.DebitedTwice}, sender: -1, hits: outcome.Committed},
-	{names: []*mistake.Mistake{mistake.CreditedTwice}, receiver: 1, hits: outcome.Committed},
-	{names: []*mistake.Mistake{mistake.LeftOut, mistake.SkipsCrossShard}, sender: 1, receiver: -1, hits: outcome.Committed, oneNode: true},
-	{names: []*mistake.Mistake{mistake.LeftOut, mistake.SkipsCrossShard}, receiver: -1, hits: outcome.Committed, oneNode: true},
-	{names: []*mistake.Mistake{mistake.LeftOut, mistake.SkipsCrossShard}, hits: outcome.Committed, oneNode: true, stops: true},
-	{names: []*mistake.Mistake{mistake.Twice}, sender: -1, receiver: 1, hits: outcome.Committed, oneNode: true},
-	{names: []*mistake.Mistake{mistake.KeepsAbortedDebit}, sender: -1, hits: outcome.Aborted, oneNode: true},
-	{names: []*mistake.Mistake{mistake.Locked}, hits: outcome.Aborted, locks: true},
-	{names: []*mistake.Mistake{mistake.Locked}, hits: outcome.Committed, locks: true},
-	{names: []*mistake.Mistake{mistake.StaleRead, mistake.WrongRead}, hits: outcome.Value},
-	{names: []*mistake.Mistake{mistake.DirtyRead, mistake.WrongRead}, hits: outcome.Value},
+	{names: []string{"not-paid-back"}, sender: -1, hits: outcome.Aborted},
+	{names: []string{"credited-although-failed"}, receiver: 1, hits: outcome.Aborted},
+	{names: []string{"executed-although-failed"}, sender: -1, receiver: 1, hits: outcome.Aborted},
+	{names: []string{"applied-twice"}, sender: -1, receiver: 1, hits: outcome.Committed},
+	{names: []string{"acknowledged-and-lost"}, sender: 1, receiver: -1, hits: outcome.Committed},
+	{names: []string{"swapped"}, sender: 2, receiver: -2, hits: outcome.Committed},
+	{names: []string{"not-credited", "decisions-differ"}, receiver: -1, hits: outcome.Committed},
+	{names: []string{"not-debited"}, sender: 1, hits: outcome.Committed},
+	{names: []string{"debited-twice"}, sender: -1, hits: outcome.Committed},
+	{names: []string{"credited-twice"}, receiver: 1, hits: outcome.Committed},
+	{names: []string{"replica-left-out", "replica-skips-cross-shard"}, sender: 1, receiver: -1, hits: outcome.Committed, oneNode: true},
+	{names: []string{"replica-left-out", "replica-skips-cross-shard"}, receiver: -1, hits: outcome.Committed, oneNode: true},
+	{names: []string{"replica-left-out", "replica-skips-cross-shard"}, hits: outcome.Committed, oneNode: true, stops: true},
+	{names: []string{"applied-twice"}, sender: -1, receiver: 1, hits: outcome.Committed, oneNode: true},
+	{names: []string{"replica-keeps-aborted-debit"}, sender: -1, hits: outcome.Aborted, oneNode: true},
+	{names: []string{"lock-not-released"}, hits: outcome.Aborted, locks: true},
+	{names: []string{"lock-not-released"}, hits: outcome.Committed, locks: true},
+	{names: []string{"stale-read", "wrong-read"}, hits: outcome.Value},
+	{names: []string{"read-of-uncommitted", "wrong-read"}, hits: outcome.Value},
 }
 
 // modelEntry is an entry of a cluster's log.
 type modelEntry struct {
 	line   int
-	change mistake.Change
+	change change
 	// wrong is what the nodes with the bug add.
-	wrong mistake.Change
+	wrong change
 }
 
 type modelNode struct {
 	id       string
 	cluster  int
-	balances mistake.Change
+	balances change
 	applied  int
 	down     bool
 	held     bool // its leader's messages do not arrive
@@ -86,7 +85,7 @@ type model struct {
 	// The truth: the lines that the bug has hit, the nodes that have it, and the causes that may be named.
 	lines   []int
 	culprit []string
-	names   []*mistake.Mistake
+	names   []string
 }
 
 func newModel(t *testing.T, seed uint64, bug *modelBug) *model {
@@ -99,7 +98,7 @@ func newModel(t *testing.T, seed uint64, bug *modelBug) *model {
 	m.set.Semantics = []string{record.SemanticsStrict, record.SemanticsCourse}[m.IntN(2)]
 	for c, cluster := range top.Clusters {
 		for _, n := range cluster.Nodes {
-			m.nodes = append(m.nodes, &modelNode{id: n.ID, cluster: c, balances: mistake.Change{}})
+			m.nodes = append(m.nodes, &modelNode{id: n.ID, cluster: c, balances: change{}})
 			m.set.Live = append(m.set.Live, n.ID)
 		}
 		m.leaders[c] = m.nodes[3*c]
@@ -247,9 +246,9 @@ func (m *model) read(item int64, hit bool) {
 		return
 	}
 	c.Outcome, c.Value = outcome.Value, 10+m.leaders[cluster].balances[item]
-	stale := hit && m.bug.names[0] == mistake.StaleRead
+	stale := hit && m.bug.names[0] == "stale-read"
 	for _, t := range slices.Backward(m.set.Calls) {
-		by := mistake.ChangeOf(&t, -1, 1, mistake.Change{item: 0})[item]
+		by := changeOf(&t, -1, 1)[item]
 		switch {
 		case !hit || by == 0:
 			continue
@@ -262,7 +261,7 @@ func (m *model) read(item int64, hit bool) {
 		}
 		m.lines, m.culprit, m.names = []int{c.Command.Line}, []string{c.Node}, m.bug.names
 		if stale && m.changed[cluster] {
-			m.names = append(slices.Clip(m.names), mistake.StaleLeader)
+			m.names = append(slices.Clip(m.names), "stale-read-after-leader-change")
 		}
 		return
 	}
@@ -283,13 +282,13 @@ func (m *model) transfer(from, to, amount int64, mayHit bool) {
 	default:
 		c.Outcome = outcome.Committed
 	}
-	sides, wrong := mistake.Change{from: 0, to: 0}, mistake.Change{}
+	sides, wrong := change{from: 0, to: 0}, change{}
 	if c.Outcome == outcome.Committed {
-		sides = mistake.ChangeOf(c, -1, 1, sides)
+		sides = changeOf(c, -1, 1)
 	}
 	hit := mayHit && m.bug.hits == c.Outcome
 	if hit {
-		wrong = mistake.ChangeOf(c, m.bug.sender, m.bug.receiver, sides)
+		wrong = changeOf(c, m.bug.sender, m.bug.receiver)
 		m.plant(c)
 	}
 	for _, cluster := range lists.Merged([]int{own}, []int{other}) {
@@ -322,8 +321,8 @@ func (m *model) plant(c *record.Call) {
 		for _, n := range slices.Concat(m.members(own), m.members(other)) {
 			m.culprit = append(m.culprit, n.id)
 		}
-		if m.names[0] == mistake.Lost && slices.ContainsFunc(m.members(own), func(n *modelNode) bool { return n.held }) {
-			m.names = append(m.names, mistake.LostByLeader) // a node that lacked it may come to lead
+		if m.names[0] == "acknowledged-and-lost" && slices.ContainsFunc(m.members(own), func(n *modelNode) bool { return n.held }) {
+			m.names = append(m.names, "lost-by-new-leader") // a node that lacked it may come to lead
 		}
 		return
 	}
@@ -331,9 +330,9 @@ func (m *model) plant(c *record.Call) {
 		own = other
 	}
 	n := m.members(own)[m.IntN(3)]
-	m.culprit, m.names = []string{n.id}, append(m.names, mistake.ReplicasPart)
-	if n.down && m.names[0] == mistake.LeftOut {
-		m.names = append(m.names, mistake.NoCatchUp)
+	m.culprit, m.names = []string{n.id}, append(m.names, "replicas-differ")
+	if n.down && m.names[0] == "replica-left-out" {
+		m.names = append(m.names, "no-catch-up")
 	}
 }
 
@@ -366,14 +365,14 @@ func (m *model) finish(t *testing.T) {
 		}
 		index := uint64(n.applied)
 		state := record.Node{ID: n.id, Cluster: set.Topology.Clusters[n.cluster].ID, Live: !n.down, Reachable: !n.down || !m.midflight,
-			Ready: n == m.leaders[n.cluster], LastIndex: index, CommitIndex: index, AppliedIndex: index, Balances: mistake.Change{}}
+			Ready: n == m.leaders[n.cluster], LastIndex: index, CommitIndex: index, AppliedIndex: index, Balances: change{}}
 		for _, call := range set.Calls {
 			for _, item := range call.Command.Items() {
 				if modelCluster(item) == n.cluster && state.Reachable {
 					state.Balances[item] = 10 + n.balances[item]
 				}
 				if state.Balances[item] < 0 { // a leader has decided by wrong balances
-					m.names = append(slices.Clip(m.names), mistake.Overdraft)
+					m.names = append(slices.Clip(m.names), "overdraft")
 				}
 			}
 		}
@@ -388,10 +387,21 @@ func (m *model) finish(t *testing.T) {
 
 // blameAnswersOf is for a node with the bug that was killed, or may lag. Only its answers show its wrong balances.
 func (m *model) blameAnswersOf(id string) {
-	m.names = append(slices.Clip(m.names), mistake.StaleRead, mistake.DirtyRead, mistake.WrongRead)
+	m.names = append(slices.Clip(m.names), "stale-read", "read-of-uncommitted", "wrong-read")
 	for _, c := range m.set.Calls {
 		if c.Node == id && c.Command.Line > m.lines[0] {
 			m.lines = append(m.lines, c.Command.Line)
 		}
 	}
+}
+
+// change is an amount by item.
+type change = map[int64]int64
+
+// changeOf returns multiples of a transfer's amount for its sender and receiver.
+func changeOf(c *record.Call, sender, receiver int64) change {
+	d := change{c.Command.From: sender * c.Command.Amount}
+	d[c.Command.To] += receiver * c.Command.Amount
+	maps.DeleteFunc(d, func(_, by int64) bool { return by == 0 })
+	return d
 }

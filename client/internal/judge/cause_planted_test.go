@@ -15,7 +15,6 @@ import (
 	"paxbank/client/internal/judge/causes"
 	"paxbank/client/internal/judge/examine"
 	"paxbank/client/internal/judge/finding"
-	"paxbank/client/internal/judge/mistake"
 	"paxbank/client/record"
 )
 
@@ -49,7 +48,7 @@ func planted(t *testing.T, visit func(bug string, truths []string, sets []record
 }
 
 // vague causes say only that a check failed, which is true of every bug.
-var vague = []string{"other", mistake.WrongBalance.Name, mistake.NoOrder.Name, mistake.NotSettled.Name}
+var vague = []string{"other", "wrong-balance", "no-serial-order", "not-settled"}
 
 // A vague cause is tolerable, and a false one is not. Suspects must include a true one.
 func TestFirstCauseIsTrueOfPlantedBugs(t *testing.T) {

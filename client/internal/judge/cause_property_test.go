@@ -6,8 +6,6 @@ import (
 	"slices"
 	"strings"
 	"testing"
-
-	"paxbank/client/internal/judge/mistake"
 )
 
 var modelRecords = flag.Int("records", 300, "records of the model bank whose causes are checked")
@@ -15,9 +13,9 @@ var modelRecords = flag.Int("records", 300, "records of the model bank whose cau
 // untrue returns what a cause names that is not true of the model's bug, or "".
 func (m *model) untrue(c *Cause) string {
 	isTrue := func(name string) bool {
-		return slices.ContainsFunc(m.names, func(known *mistake.Mistake) bool { return known.Name == name })
+		return slices.Contains(m.names, name)
 	}
-	general := slices.Contains(vague, c.Name) || c.Name == mistake.ReplicasPart.Name
+	general := slices.Contains(vague, c.Name) || c.Name == "replicas-differ"
 	switch {
 	case c.Line != 0 && !slices.Contains(m.lines, c.Line):
 		return "line"
@@ -71,7 +69,7 @@ func TestCausesOfAModelBankAreTrue(t *testing.T) {
 			c := &v.Causes[i]
 			if what := m.untrue(c); what != "" {
 				if wrong++; wrong <= 4 {
-					t.Errorf("seed %d: a wrong %s for %s in lines %v on %v: %+v%s", seed, what, m.bug.names[0].Name, m.lines, m.culprit, *c, m)
+					t.Errorf("seed %d: a wrong %s for %s in lines %v on %v: %+v%s", seed, what, m.bug.names[0], m.lines, m.culprit, *c, m)
 				}
 				break
 			}

@@ -8,7 +8,6 @@ import (
 	"strings"
 	"testing"
 
-	"paxbank/client/internal/judge/mistake"
 	"paxbank/client/internal/judge/onnodes"
 	"paxbank/client/outcome"
 	"paxbank/client/record"
@@ -149,7 +148,7 @@ func TestTheWordsOfAStuckBankComeFirst(t *testing.T) {
 	set := &recorded(t, "testdata/no-leader-in-time.participant.jsonl").Sets[0]
 	set.Problems[0].Watched, set.Problems[0].Logged = record.Duration(onnodes.LongWatch), words
 	v := Judge(set, nil)
-	if len(v.Causes) != 1 || v.Causes[0].Name != mistake.NoNewLeader.Name || !strings.HasPrefix(v.Causes[0].Evidence, words) {
+	if len(v.Causes) != 1 || v.Causes[0].Name != "no-new-leader" || !strings.HasPrefix(v.Causes[0].Evidence, words) {
 		t.Errorf("causes:%s", shown(&v))
 	}
 }

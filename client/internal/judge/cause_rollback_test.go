@@ -6,7 +6,6 @@ import (
 	"testing"
 	"time"
 
-	"paxbank/client/internal/judge/mistake"
 	"paxbank/client/outcome"
 	"paxbank/client/record"
 )
@@ -21,22 +20,22 @@ func TestAPaymentMayHaveBeenRolledBack(t *testing.T) {
 	}
 	for name, tc := range map[string]struct {
 		change func(*record.Set)
-		rival  *mistake.Mistake
+		rival  string
 	}{
-		"a later abort":            {transfer(1, outcome.Aborted), mistake.UndoesOthers},
-		"an abort of another item": {transfer(2, outcome.Aborted), nil},
-		"a lack of money":          {transfer(1, outcome.InsufficientFunds), nil},
-		"a later restart":          {restart(8, "n1", "n2", "n3"), mistake.MemoryLost},
-		"an earlier restart":       {restart(1, "n1", "n2", "n3"), nil},
-		"a restart of one node":    {restart(8, "n2"), nil},
+		"a later abort":            {transfer(1, outcome.Aborted), "abort-undoes-others"},
+		"an abort of another item": {transfer(2, outcome.Aborted), ""},
+		"a lack of money":          {transfer(1, outcome.InsufficientFunds), ""},
+		"a later restart":          {restart(8, "n1", "n2", "n3"), "state-lost"},
+		"an earlier restart":       {restart(1, "n1", "n2", "n3"), ""},
+		"a restart of one node":    {restart(8, "n2"), ""},
 	} {
 		set := interrupted(t, "n7", outcome.Committed, 10, 11)
 		tc.change(set)
 		c := Judge(set, nil).Causes[0]
-		right := c.Name == mistake.NotDebited.Name && c.Line == 2
-		if tc.rival != nil {
+		right := c.Name == "not-debited" && c.Line == 2
+		if tc.rival != "" {
 			blamesPayment := c.Line != 0 || strings.Contains(c.Evidence, "committed, but")
-			right = !blamesPayment && slices.Equal(c.Suspects, []string{mistake.NotDebited.Name, tc.rival.Name})
+			right = !blamesPayment && slices.Equal(c.Suspects, []string{"not-debited", tc.rival})
 		}
 		if !right {
 			t.Errorf("%s: %+v", name, c)
@@ -45,14 +44,14 @@ func TestAPaymentMayHaveBeenRolledBack(t *testing.T) {
 }
 
 func TestARestartLosesNoCreditWhoseDecisionWasHeld(t *testing.T) {
-	for released, want := range map[bool]*mistake.Mistake{false: mistake.HalfDone, true: mistake.WrongBalance} {
+	for released, want := range map[bool]string{false: "decisions-differ", true: "wrong-balance"} {
 		set := withControl(interrupted(t, "n7", outcome.Committed, 9, 10))
 		set.Midflight.Holds = append(set.Midflight.Holds, record.Hold{From: "n1", To: "n4", Start: 2, End: 6})
 		if released {
 			set.Events = append(set.Events, record.Event{At: 6, Kind: "release"})
 		}
 		set.Events = append(set.Events, record.Event{At: 8, Kind: "restart", Nodes: []string{"n4", "n5", "n6"}})
-		if c := Judge(set, nil).Causes[0]; c.Name != want.Name {
+		if c := Judge(set, nil).Causes[0]; c.Name != want {
 			t.Errorf("released %t: %+v", released, c)
 		}
 	}

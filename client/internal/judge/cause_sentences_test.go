@@ -7,7 +7,6 @@ import (
 	"testing"
 	"time"
 
-	"paxbank/client/internal/judge/mistake"
 	"paxbank/client/outcome"
 	"paxbank/client/record"
 	"paxbank/client/testset"
@@ -52,7 +51,7 @@ func TestACauseSaysOnlyWhatWasSeen(t *testing.T) {
 				set := scene(t, `1,"(1, 2, 5); (1, 2, 2); (2, 3, 16)"`, "committed", "committed", "committed")
 				return endingWith(set, map[int64]int64{1: 10, 2: 10, 3: 10})
 			},
-			mistake.Lost.Title, "committed, but item 1 is 10 on n1 n2 n3, want 3; several transfers make the difference",
+			"a committed transfer is missing from the balances", "committed, but item 1 is 10 on n1 n2 n3, want 3; several transfers make the difference",
 		},
 		"a commit without the money": {
 			func() *record.Set {
@@ -64,7 +63,7 @@ func TestACauseSaysOnlyWhatWasSeen(t *testing.T) {
 			func() *record.Set {
 				return endingWith(scene(t, `1,"(1, 2, 3)"`, "committed"), map[int64]int64{2: 10, 3: 13})
 			},
-			mistake.WrongItem.Title, "item 3 is 13 on n1 n2 n3, want 10",
+			"transfers change items that they do not name", "item 3 is 13 on n1 n2 n3, want 10",
 		},
 		"a debit without an abort": {
 			func() *record.Set {
@@ -76,13 +75,13 @@ func TestACauseSaysOnlyWhatWasSeen(t *testing.T) {
 			func() *record.Set {
 				return endingWith(scene(t, `1,"(1, 2, 3); (1); (1, 3, 7)"`, "committed", "value", "committed"), map[int64]int64{1: 10})
 			},
-			mistake.WrongBalance.Title, "item 1 is 10 on n1 n2 n3, want 0",
+			"balances do not match the committed transfers", "item 1 is 10 on n1 n2 n3, want 0",
 		},
 		"a pattern that fits one of two wrong items": {
 			func() *record.Set {
 				return endingWith(scene(t, `1,"(1, 2, 3); (4, 5, 2)"`, "committed", "committed"), map[int64]int64{2: 16, 5: 19})
 			},
-			mistake.WrongBalance.Title, "item 5 is 19 on n1 n2 n3, want 12",
+			"balances do not match the committed transfers", "item 5 is 19 on n1 n2 n3, want 12",
 		},
 		"either of two equal transfers, with money for one": {
 			func() *record.Set {
@@ -93,13 +92,13 @@ func TestACauseSaysOnlyWhatWasSeen(t *testing.T) {
 		},
 		"a refund of what was not paid": {
 			func() *record.Set { return endingWith(scene(t, `1,"(1, 11, 3)"`, "aborted"), map[int64]int64{1: 13}) },
-			mistake.UndoneTwice.Title, "aborted, but item 1 is 13 on n1 n2 n3, want 10",
+			"more is taken back than a failed transfer has changed", "aborted, but item 1 is 13 on n1 n2 n3, want 10",
 		},
 		"a transfer between the next items": {
 			func() *record.Set {
 				return endingWith(scene(t, `1,"(1, 5, 3)"`, "committed"), map[int64]int64{1: 10, 2: 7, 5: 10, 6: 13})
 			},
-			mistake.WrongItem.Title, "item 2 is 7 on n1 n2 n3, want 10",
+			"transfers change items that they do not name", "item 2 is 7 on n1 n2 n3, want 10",
 		},
 		"an error at the only command of a cluster": {
 			func() *record.Set {
@@ -145,7 +144,7 @@ func TestACauseSaysOnlyWhatWasSeen(t *testing.T) {
 func TestATitleCountsOnlyTheSetsThatHaveIt(t *testing.T) {
 	var verdicts []SetVerdict
 	for i, title := range []string{"after an abort", "after a commit", "after a commit"} {
-		verdicts = append(verdicts, SetVerdict{Set: i + 1, Causes: []Cause{{Name: mistake.Locked.Name, Title: title}}})
+		verdicts = append(verdicts, SetVerdict{Set: i + 1, Causes: []Cause{{Name: "lock-not-released", Title: title}}})
 	}
 	if got := OfRun(verdicts); len(got) != 2 || got[0].Title != "after a commit" || !slices.Equal(got[0].Sets, []int{2, 3}) {
 		t.Errorf("%+v", got)
@@ -163,12 +162,12 @@ func rightRun(t *testing.T, commands string) *record.Set {
 }
 
 func TestANodeThatFailedBeforeTheMistakeIsNotBlamed(t *testing.T) {
-	for want, balances := range map[*mistake.Mistake]map[int64]int64{mistake.Twice: {1: 4, 2: 16}, mistake.Lost: {}} {
+	for want, balances := range map[string]map[int64]int64{"applied-twice": {1: 4, 2: 16}, "acknowledged-and-lost": {}} {
 		set := rightRun(t, "(1, 2, 3); F(n1)")
 		node(set, "n2").Balances, node(set, "n3").Balances = balances, balances
 		set.Audit = nil
-		if v := Judge(set, nil); len(v.Causes) != 1 || v.Causes[0].Name != want.Name || strings.Contains(v.Causes[0].Evidence, "n1") {
-			t.Errorf("want only %s: %+v", want.Name, v.Causes)
+		if v := Judge(set, nil); len(v.Causes) != 1 || v.Causes[0].Name != want || strings.Contains(v.Causes[0].Evidence, "n1") {
+			t.Errorf("want only %s: %+v", want, v.Causes)
 		}
 	}
 }
@@ -185,13 +184,13 @@ func TestAReplicaIsNotBlamedForItsLeadersRefusal(t *testing.T) {
 func TestAChangeOfLeaderIsNotBlamedForReadsThatWereStaleBefore(t *testing.T) {
 	set := rightRun(t, "(1, 2, 3); (1); F(n1); (1)")
 	set.Calls[1].Value, set.Calls[2].Value = 10, 10
-	if v := Judge(set, nil); len(v.Causes) != 1 || v.Causes[0].Name != mistake.StaleRead.Name {
+	if v := Judge(set, nil); len(v.Causes) != 1 || v.Causes[0].Name != "stale-read" {
 		t.Errorf("%+v", v.Causes)
 	}
 }
 
 func TestTheTraceShowsWhomACoordinatorAsked(t *testing.T) {
-	for asked, want := range map[string]*mistake.Mistake{"n4": mistake.FirstNode, "n5": mistake.NoReason} {
+	for asked, want := range map[string]string{"n4": "first-node-asked", "n5": "aborted-without-reason"} {
 		set := rightRun(t, "(5, 6, 1); F(n4); (1, 3001, 2)")
 		set.Calls[1].Outcome, set.Audit = outcome.Aborted, nil
 		for _, n := range set.Nodes {
@@ -204,7 +203,7 @@ func TestTheTraceShowsWhomACoordinatorAsked(t *testing.T) {
 		if set.Trace, err = trace.Pack(seen); err != nil {
 			t.Fatal(err)
 		}
-		if v := Judge(set, nil); len(v.Causes) != 1 || v.Causes[0].Name != want.Name {
+		if v := Judge(set, nil); len(v.Causes) != 1 || v.Causes[0].Name != want {
 			t.Errorf("%s was asked: %+v", asked, v.Causes)
 		}
 	}
@@ -213,7 +212,7 @@ func TestTheTraceShowsWhomACoordinatorAsked(t *testing.T) {
 func TestARightReadIsNotHeldAgainstAWrongBalance(t *testing.T) {
 	v := Judge(endingWith(rightRun(t, "(1, 2, 3)"), map[int64]int64{1: 10, 2: 10}), nil)
 	const want = "n1 returned 7 for item 1 at the end, but its balance is 10"
-	if len(v.Causes) != 2 || v.Causes[1].Name != mistake.TwoSums.Name || v.Causes[1].Evidence != want {
+	if len(v.Causes) != 2 || v.Causes[1].Name != "reports-differ" || v.Causes[1].Evidence != want {
 		t.Errorf("%+v", v.Causes)
 	}
 }
@@ -222,7 +221,7 @@ func TestAFailedNodeDoesNotTellWhichTransferWasRepeatedLater(t *testing.T) {
 	set := rightRun(t, "(1, 2, 3); F(n1); (1, 2, 3)")
 	repeated := map[int64]int64{1: 1, 2: 19}
 	node(set, "n2").Balances, node(set, "n3").Balances, set.Audit = repeated, repeated, nil
-	if v := Judge(set, nil); len(v.Causes) != 1 || v.Causes[0].Name != mistake.Twice.Name || v.Causes[0].Line != 0 {
+	if v := Judge(set, nil); len(v.Causes) != 1 || v.Causes[0].Name != "applied-twice" || v.Causes[0].Line != 0 {
 		t.Errorf("%+v", v.Causes)
 	}
 }

@@ -4,7 +4,6 @@ import (
 	"testing"
 	"time"
 
-	"paxbank/client/internal/judge/mistake"
 	"paxbank/client/record"
 	"paxbank/client/testset"
 	"paxbank/internal/topology"
@@ -19,12 +18,12 @@ func TestOtherEvidenceDecides(t *testing.T) {
 		traced        bool
 		want          string
 	}{
-		{doubtful, mistake.FirstNode.Name, false, mistake.NoReason.Title},
-		{doubtful, mistake.FirstNode.Name, true, "a coordinator asks the first node of the other cluster instead of its leader"},
-		{doubtful + whole, mistake.FirstNode.Name, false, mistake.FirstNode.Title},
-		{whole + doubtful, mistake.FirstNode.Name, false, mistake.FirstNode.Title},
-		{doubtful + whole, mistake.RefusesAll.Name, false, mistake.RefusesFunded.Title},
-		{whole + ",\"(3, 3003, 1)\",\n", mistake.RefusesAll.Name, false, mistake.RefusesAll.Title},
+		{doubtful, "first-node-asked", false, "transfers are aborted although nothing prevents them"},
+		{doubtful, "first-node-asked", true, "a coordinator asks the first node of the other cluster instead of its leader"},
+		{doubtful + whole, "first-node-asked", false, "transfers into a cluster fail once it has lost its first node"},
+		{whole + doubtful, "first-node-asked", false, "transfers into a cluster fail once it has lost its first node"},
+		{doubtful + whole, "refuses-whole-balance", false, "transfers are refused although the sender has enough"},
+		{whole + ",\"(3, 3003, 1)\",\n", "refuses-whole-balance", false, "a sender cannot spend its whole balance"},
 	} {
 		file, err := testset.Parse("t.csv", []byte(c.text))
 		if err != nil {

@@ -7,7 +7,6 @@ import (
 	"strings"
 	"testing"
 
-	"paxbank/client/internal/judge/mistake"
 	"paxbank/client/outcome"
 	"paxbank/client/record"
 	"paxbank/internal/topology"
@@ -68,7 +67,7 @@ func TestLeaderThatIsBackIsNotBlamed(t *testing.T) {
 
 func TestReplicasThatDifferAreShownByTheirItem(t *testing.T) {
 	v := Judge(shownSet(t, outcome.Rules{}, "(1,2,1) (2,3,2) (3,2,4) || 1=15 2=11/13/11 3=10"), nil)
-	if len(v.Causes) != 1 || v.Causes[0].Name != mistake.ReplicasPart.Name || !strings.Contains(v.Causes[0].Evidence, "13 on n2") {
+	if len(v.Causes) != 1 || v.Causes[0].Name != "replicas-differ" || !strings.Contains(v.Causes[0].Evidence, "13 on n2") {
 		t.Errorf("%+v", v.Causes)
 	}
 }

@@ -5,7 +5,6 @@ import (
 	"testing"
 
 	"paxbank/client/internal/judge/finding"
-	"paxbank/client/internal/judge/mistake"
 	"paxbank/client/internal/judge/onconsole"
 	"paxbank/client/outcome"
 	"paxbank/client/record"
@@ -45,7 +44,7 @@ func TestAPassSaysWhenLocksExcuseMostOfASet(t *testing.T) {
 		if v.Verdict != c.want || locked != c.locked {
 			t.Errorf("%s: %s with %d excused, want %s with %d: %v", name, v.Verdict, locked, c.want, c.locked, bad(v))
 		}
-		if c.want == Fail && (v.Score != 0 || len(v.Causes) != 1 || v.Causes[0].Name != mistake.FewCommitted.Name) {
+		if c.want == Fail && (v.Score != 0 || len(v.Causes) != 1 || v.Causes[0].Name != "too-few-committed") {
 			t.Errorf("%s: %g points, causes %+v", name, v.Score, v.Causes)
 		}
 	}

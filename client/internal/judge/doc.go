@@ -66,8 +66,5 @@
 //	onconsole        checks of sets on a submission's own console
 //	expect           rows of the expected file
 //	examine          from a record to its findings, verdict and points
-//	mistake, causes  the known mistakes, and which of them explain the findings
-//
-// finding and mistake are vocabularies: they export a name for each kind of finding, gap and mistake, so that the compiler
-// checks every use.
+//	causes           the known mistakes, and which of them explain the findings
 package judge

@@ -7,7 +7,6 @@ import (
 
 	"paxbank/client/internal/judge/expect"
 	"paxbank/client/internal/judge/indexed"
-	"paxbank/client/internal/judge/mistake"
 	"paxbank/client/internal/judge/onnodes"
 	"paxbank/client/outcome"
 	"paxbank/client/record"
@@ -76,21 +75,21 @@ func TestWrongRowsDoNotFollowFromEachOther(t *testing.T) {
 func TestNodesThatDidNotStartAreNotSlow(t *testing.T) {
 	set := scene(t, "1,\"(1, 2, 3)\"\n", "committed")
 	set.Calls, set.Unfinished, set.Problems = nil, "node n1: Configure: the program has ended", []record.Problem{{Kind: record.Stopped}}
-	if v := Judge(set, nil); len(v.Causes) != 1 || v.Causes[0].Name != mistake.NotStarted.Name {
+	if v := Judge(set, nil); len(v.Causes) != 1 || v.Causes[0].Name != "not-started" {
 		t.Errorf("causes: %+v", v.Causes)
 	}
 }
 
 func TestASetThatSentNothingIsNotCalledUnanswered(t *testing.T) {
-	for want, problems := range map[*mistake.Mistake][]record.Problem{
-		mistake.LateLeader: {{Kind: record.NoLeader, Clusters: []string{"c1"}}},
-		mistake.NoCall:     {{Kind: record.NoLeader}, {Kind: record.Unimplemented}},
-		mistake.NotSettled: nil,
+	for want, problems := range map[string][]record.Problem{
+		"no-leader-in-time": {{Kind: record.NoLeader, Clusters: []string{"c1"}}},
+		"not-implemented":   {{Kind: record.NoLeader}, {Kind: record.Unimplemented}},
+		"not-settled":       nil,
 	} {
 		set := scene(t, "1,\"(1, 2, 3)\"\n", "committed")
 		set.Calls, set.Unfinished, set.Problems = nil, "the run has ended", problems
-		if v := Judge(set, nil); v.Verdict != Unknown || len(v.Causes) != 1 || v.Causes[0].Name != want.Name {
-			t.Errorf("%s with %+v, want %s", v.Verdict, v.Causes, want.Name)
+		if v := Judge(set, nil); v.Verdict != Unknown || len(v.Causes) != 1 || v.Causes[0].Name != want {
+			t.Errorf("%s with %+v, want %s", v.Verdict, v.Causes, want)
 		}
 	}
 }

@@ -6,7 +6,6 @@ import (
 	"paxbank/client/internal/judge/expect"
 	"paxbank/client/internal/judge/finding"
 	"paxbank/client/internal/judge/lists"
-	"paxbank/client/internal/judge/mistake"
 	"paxbank/client/internal/judge/onconsole"
 	"paxbank/client/internal/judge/onnodes"
 	"paxbank/client/oracle"
@@ -59,7 +58,7 @@ const (
 	WrongAnswer     = finding.WrongAnswer
 	WithoutMajority = finding.WithoutMajority
 	WithoutReason   = finding.WithoutReason
-	NotReset        = mistake.NotReset
+	NotReset        = causes.NotReset
 )
 
 // Predict is [examine.Predict].

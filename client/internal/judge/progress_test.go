@@ -6,7 +6,6 @@ import (
 	"testing"
 	"time"
 
-	"paxbank/client/internal/judge/mistake"
 	"paxbank/client/outcome"
 	"paxbank/client/record"
 	"paxbank/client/testset"
@@ -31,7 +30,7 @@ func TestWatchedClusterWithoutLeaderFails(t *testing.T) {
 			t.Errorf("%s: a wait that only timed out fails the set: %q", name, bad(v))
 		}
 		v := Judge(withoutLeader(set(), time.Minute), nil)
-		if v.Verdict != Fail || !slices.ContainsFunc(v.Causes, func(c Cause) bool { return c.Name == mistake.NoLeader.Name }) {
+		if v.Verdict != Fail || !slices.ContainsFunc(v.Causes, func(c Cause) bool { return c.Name == "no-leader" }) {
 			t.Errorf("%s: %s with %+v, want fail for a missing leader", name, v.Verdict, v.Causes)
 		}
 		if !Slowness(&v) {
@@ -41,10 +40,10 @@ func TestWatchedClusterWithoutLeaderFails(t *testing.T) {
 }
 
 func TestABankWithoutAFirstLeaderFailsOnlyAfterAWatch(t *testing.T) {
-	for watched, want := range map[time.Duration]*mistake.Mistake{0: mistake.LateLeader, time.Minute: mistake.NoLeader} {
+	for watched, want := range map[time.Duration]string{0: "no-leader-in-time", time.Minute: "no-leader"} {
 		set := withoutLeader(scene(t, "1,\"(1, 2, 3)\"\n", "unknown"), watched)
 		set.Calls, set.Unfinished = nil, "No leader in c1"
-		if v := Judge(set, nil); (v.Verdict == Fail) != (watched > 0) || len(v.Causes) != 1 || v.Causes[0].Name != want.Name {
+		if v := Judge(set, nil); (v.Verdict == Fail) != (watched > 0) || len(v.Causes) != 1 || v.Causes[0].Name != want {
 			t.Errorf("watched for %s: %s with %+v", watched, v.Verdict, v.Causes)
 		}
 	}
@@ -56,7 +55,7 @@ func TestANodeThatHangsAtAFaultCommandIsNamed(t *testing.T) {
 		{Kind: record.NotExecuted, Nodes: []string{"n3"}, Text: "SetLive: no answer in time"},
 		{Kind: record.NoAnswer, Nodes: []string{"n3"}, Reason: outcome.NoStatus, Text: "no status", Watched: record.Duration(time.Minute)},
 	}
-	if v := Judge(set, nil); v.Verdict != Fail || v.Causes[0].Name != mistake.Hangs.Name {
+	if v := Judge(set, nil); v.Verdict != Fail || v.Causes[0].Name != "node-hangs" {
 		t.Errorf("%s with %+v", v.Verdict, v.Causes)
 	}
 }
@@ -65,16 +64,16 @@ func TestABankThatOnlyDoesNotAnswerHasExecutedSomething(t *testing.T) {
 	set := scene(t, "1,\"(1, 2, 3)\"\n", "committed")
 	set.Calls[0].Outcome = outcome.Unknown
 	set.Problems = []record.Problem{{Kind: record.NoAnswer, Clusters: []string{"c1"}, Text: "no result", Watched: record.Duration(time.Minute)}}
-	if v := Judge(set, nil); len(v.Causes) != 1 || v.Causes[0].Name == mistake.Nothing.Name {
+	if v := Judge(set, nil); len(v.Causes) != 1 || v.Causes[0].Name == "nothing-executed" {
 		t.Errorf("%+v", v.Causes)
 	}
 }
 
 func TestSilenceOfALeaderIsNotBlamedOnTheElection(t *testing.T) {
-	for ready, want := range map[bool]*mistake.Mistake{true: mistake.Silent, false: mistake.NoLeader} {
+	for ready, want := range map[bool]string{true: "no-answer", false: "no-leader"} {
 		set := scene(t, "1,\"(1, 2, 3)\"\n,\"(11, 12, 3)\"\n", "unknown", "committed")
 		set.Calls[0].Asked, node(set, "n2").Ready = "n2", ready
-		if v := Judge(set, nil); len(v.Causes) != 1 || v.Causes[0].Name != want.Name {
+		if v := Judge(set, nil); len(v.Causes) != 1 || v.Causes[0].Name != want {
 			t.Errorf("ready %t: %+v", ready, v.Causes)
 		}
 	}
@@ -88,7 +87,7 @@ func TestLockWithoutALeaderIsNoSecondMistake(t *testing.T) {
 		}
 		node(set, holder).Locks = 1
 		v := Judge(set, nil)
-		if len(v.Causes) != want || !slices.ContainsFunc(v.Causes, func(c Cause) bool { return c.Name == mistake.NoLeader.Name }) {
+		if len(v.Causes) != want || !slices.ContainsFunc(v.Causes, func(c Cause) bool { return c.Name == "no-leader" }) {
 			t.Errorf("a lock on %s: %+v, want the missing leader among %d causes", holder, v.Causes, want)
 		}
 	}
@@ -145,7 +144,7 @@ func TestLockIsBlamedOnlyOnItsHolder(t *testing.T) {
 		set.Calls[1] = record.Call{Command: refused, Kind: "intra", Start: 6, End: 7, ClientID: 1, Timestamp: 2, Reply: outcome.Reply{Outcome: outcome.InsufficientFunds}}
 		n := node(set, "n4")
 		n.Locks, n.LockTable = 1, tc.table
-		if v := Judge(set, nil); len(v.Causes) != 1 || v.Causes[0].Name != mistake.Locked.Name || v.Causes[0].Line != tc.line {
+		if v := Judge(set, nil); len(v.Causes) != 1 || v.Causes[0].Name != "lock-not-released" || v.Causes[0].Line != tc.line {
 			t.Errorf("%s: %+v, want a lock of line %d", name, v.Causes, tc.line)
 		}
 	}
@@ -156,7 +155,7 @@ func TestMissingCreditIsNotBlamedOnAnAbort(t *testing.T) {
 	set.Semantics = record.SemanticsCourse
 	node(set, "n5").Balances[11] = 10
 	v := Judge(set, nil)
-	if len(v.Causes) != 1 || v.Causes[0].Name != mistake.ReplicasPart.Name || v.Causes[0].Line != 0 || !strings.Contains(v.Causes[0].Evidence, "item 11 is 10 on n5, want 12") {
+	if len(v.Causes) != 1 || v.Causes[0].Name != "replicas-differ" || v.Causes[0].Line != 0 || !strings.Contains(v.Causes[0].Evidence, "item 11 is 10 on n5, want 12") {
 		t.Errorf("%+v, want only the balance of n5", v.Causes)
 	}
 }
@@ -179,7 +178,7 @@ func TestWatchedRequestWithoutAnswerFails(t *testing.T) {
 	for _, set := range []*record.Set{scene(t, "1,\"(1, 2, 3)\"\n,\"(11, 12, 3)\"\n", "unknown", "committed"), interrupted(t, "n1", outcome.Unknown, 10, 10)} {
 		set.Problems = []record.Problem{{Kind: record.NoAnswer, Clusters: []string{"c1"}, Text: "they did not execute it", Watched: record.Duration(time.Minute)}}
 		v := Judge(set, nil)
-		if v.Verdict != Fail || !Slowness(&v) || !slices.ContainsFunc(v.Causes, func(c Cause) bool { return c.Name == mistake.Silent.Name }) {
+		if v.Verdict != Fail || !Slowness(&v) || !slices.ContainsFunc(v.Causes, func(c Cause) bool { return c.Name == "no-answer" }) {
 			t.Errorf("%s with %+v, want fail for a missing answer", v.Verdict, v.Causes)
 		}
 	}

@@ -3,13 +3,12 @@ package judge
 import (
 	"testing"
 
-	"paxbank/client/internal/judge/mistake"
 	"paxbank/client/record"
 )
 
 // showing returns a verdict with one check, which a mistake explains.
-func showing(verdict Verdict, m *mistake.Mistake) *SetVerdict {
-	return &SetVerdict{Verdict: verdict, Checks: []Check{{Verdict: verdict}}, Causes: []Cause{{Name: m.Name, Checks: []int{0}}}}
+func showing(verdict Verdict, mistake string) *SetVerdict {
+	return &SetVerdict{Verdict: verdict, Checks: []Check{{Verdict: verdict}}, Causes: []Cause{{Name: mistake, Checks: []int{0}}}}
 }
 
 func TestStayedStuck(t *testing.T) {
@@ -18,10 +17,10 @@ func TestStayedStuck(t *testing.T) {
 		verdict *SetVerdict
 		want    bool
 	}{
-		"a lock stays":       {record.Problem{Kind: record.NotIdleAtEnd}, showing(Fail, mistake.Locked), true},
-		"at rest in the end": {record.Problem{Kind: record.NotIdle}, showing(Fail, mistake.Locked), false},
-		"late":               {record.Problem{Kind: record.NotIdleAtEnd}, showing(Unknown, mistake.Silent), false},
-		"timeouts expire":    {record.Problem{Kind: record.NotIdleAtEnd}, showing(Fail, mistake.NoReason), false},
+		"a lock stays":       {record.Problem{Kind: record.NotIdleAtEnd}, showing(Fail, "lock-not-released"), true},
+		"at rest in the end": {record.Problem{Kind: record.NotIdle}, showing(Fail, "lock-not-released"), false},
+		"late":               {record.Problem{Kind: record.NotIdleAtEnd}, showing(Unknown, "no-answer"), false},
+		"timeouts expire":    {record.Problem{Kind: record.NotIdleAtEnd}, showing(Fail, "aborted-without-reason"), false},
 	} {
 		if got := StayedStuck(&record.Set{Problems: []record.Problem{c.problem}}, c.verdict); got != c.want {
 			t.Errorf("%s: %t", name, got)

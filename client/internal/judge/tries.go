@@ -4,8 +4,8 @@ import (
 	"math"
 	"slices"
 
+	"paxbank/client/internal/judge/causes"
 	"paxbank/client/internal/judge/examine"
-	"paxbank/client/internal/judge/mistake"
 	"paxbank/client/internal/judge/onconsole"
 	"paxbank/client/internal/judge/onnodes"
 	"paxbank/client/record"
@@ -92,16 +92,12 @@ func Known(v *SetVerdict, earlier []SetVerdict) bool {
 	for i := range earlier {
 		if e := &earlier[i]; e.Verdict == Fail || e.Verdict == v.Verdict {
 			for _, c := range e.Causes {
-				shown[c.Name] = shown[c.Name] || e.Verdict == Fail || c.Name != mistake.Silent.Name && c.Name != mistake.NotSettled.Name && c.Name != mistake.NotStarted.Name
+				shown[c.Name] = shown[c.Name] || e.Verdict == Fail || !causes.MerelyLate(&c)
 			}
 		}
 	}
 	return len(v.Causes) > 0 && !slices.ContainsFunc(v.Causes, func(c Cause) bool { return !shown[c.Name] })
 }
-
-// slowness are the mistakes that a right bank seems to make when it gets too little of the
-// processors: its timeouts expire.
-var slowness = []*mistake.Mistake{mistake.NoReason, mistake.Dropped, mistake.Unavailable, mistake.ReadRefused, mistake.FewCommitted, mistake.Nothing, mistake.TooSlow, mistake.LateLeader}
 
 // Slowness reports whether right nodes could have the same verdict if they got too little of the
 // processors. Their transfers may then be aborted, refused or late, and commands may have no answer,
@@ -110,10 +106,10 @@ var slowness = []*mistake.Mistake{mistake.NoReason, mistake.Dropped, mistake.Una
 func Slowness(v *SetVerdict) bool {
 	explained := map[int]bool{}
 	for i := range v.Causes {
-		if v.Causes[i].Name == mistake.NoCall.Name { // no other try finds it
+		if causes.LacksCall(&v.Causes[i]) { // no other try finds it
 			return false
 		}
-		if slices.ContainsFunc(slowness, func(m *mistake.Mistake) bool { return m.Name == v.Causes[i].Name }) {
+		if causes.FromTimeouts(&v.Causes[i]) {
 			for _, at := range v.Causes[i].Checks {
 				explained[at] = true
 			}

@@ -5,7 +5,6 @@ import (
 	"strings"
 	"testing"
 
-	"paxbank/client/internal/judge/mistake"
 	"paxbank/client/outcome"
 	"paxbank/client/record"
 	"paxbank/client/testset"
@@ -94,7 +93,7 @@ func TestSlownessOfMistakes(t *testing.T) {
 			set := &run.Sets[i]
 			v := Judge(set, nil)
 			name, _, _ := strings.Cut(filepath.Base(path), ".")
-			want := name == mistake.NoReason.Name || name == mistake.LateLeader.Name
+			want := name == "aborted-without-reason" || name == "no-leader-in-time"
 			if v.Verdict == Fail && Slowness(&v) != want {
 				t.Errorf("%s, set %d: a busy machine explains it: %v:%s", path, set.Set.Number, !want, shown(&v))
 			}
@@ -135,10 +134,10 @@ func TestKnown(t *testing.T) {
 		earlier, now *SetVerdict
 		want         bool
 	}{
-		"the same":        {showing(Fail, mistake.NoReason), showing(Fail, mistake.NoReason), true},
-		"another mistake": {showing(Fail, mistake.Dropped), showing(Fail, mistake.NoReason), false},
-		"worse":           {showing(Unknown, mistake.NoReason), showing(Fail, mistake.NoReason), false},
-		"late again":      {showing(Unknown, mistake.Silent), showing(Unknown, mistake.Silent), false},
+		"the same":        {showing(Fail, "aborted-without-reason"), showing(Fail, "aborted-without-reason"), true},
+		"another mistake": {showing(Fail, "left-out-without-reason"), showing(Fail, "aborted-without-reason"), false},
+		"worse":           {showing(Unknown, "aborted-without-reason"), showing(Fail, "aborted-without-reason"), false},
+		"late again":      {showing(Unknown, "no-answer"), showing(Unknown, "no-answer"), false},
 	} {
 		if got := Known(c.now, []SetVerdict{*c.earlier}); got != c.want {
 			t.Errorf("%s: %t", name, got)
@@ -148,7 +147,7 @@ func TestKnown(t *testing.T) {
 
 func TestAnOverlappedTryUsesUpNone(t *testing.T) {
 	for _, overlapped := range []bool{false, true} {
-		if Counts(showing(Fail, mistake.NoReason), []record.Try{{Verdict: string(Fail), Overlapped: overlapped}}) == overlapped {
+		if Counts(showing(Fail, "aborted-without-reason"), []record.Try{{Verdict: string(Fail), Overlapped: overlapped}}) == overlapped {
 			t.Errorf("after a failure with overlapped %t, the next one counts: %[1]t", overlapped)
 		}
 	}

@@ -7,7 +7,6 @@ import (
 	"slices"
 
 	"paxbank/client/internal/judge/indexed"
-	"paxbank/client/internal/judge/mistake"
 	"paxbank/client/oracle"
 	"paxbank/client/outcome"
 	"paxbank/client/record"
@@ -49,16 +48,16 @@ func (s *causeSearch) replies() {
 	s.stuck(w, stuck)
 	s.audits(w)
 	// What commits without a majority answers reads, too.
-	s.merge(mistake.NoMajority, mistake.ReadAlone)
-	s.merge(mistake.NoLeader, mistake.NoNewLeader)
-	s.generalise(mistake.StaleRead, mistake.StaleLeader, w.readsChanges)
-	s.generalise(mistake.RefusesFunded, mistake.RefusesAll, w.commitsLess)
-	s.merge(mistake.MissesOwn, mistake.WentBackwards)
+	s.merge(noMajority, readAlone)
+	s.merge(noLeader, noNewLeader)
+	s.generalise(staleRead, staleLeader, w.readsChanges)
+	s.generalise(refusesFunded, refusesAll, w.commitsLess)
+	s.merge(missesOwn, wentBackwards)
 }
 
 // idle returns the mistake of a bank that executed nothing at all, although it should have
 // from the start; nil if it did.
-func (s *causeSearch) idle(w *world) *mistake.Mistake {
+func (s *causeSearch) idle(w *world) *mistake {
 	early := false
 	for i := range s.Set.Calls {
 		switch c := &s.Set.Calls[i]; cmp.Or(s.facts().Settled[c], c.Outcome) {
@@ -69,18 +68,18 @@ func (s *causeSearch) idle(w *world) *mistake.Mistake {
 		early = early || s.BatchOf(i) == 1 && proper.Succeeded()
 	}
 	switch {
-	case !early || s.known(mistake.Broken) != nil || s.known(mistake.Crashed) != nil:
+	case !early || s.known(broken) != nil || s.known(crashed) != nil:
 		return nil
-	case s.known(mistake.NoCall) != nil:
-		return mistake.NoCall
-	case s.refuted[mistake.Nothing]:
+	case s.known(noCall) != nil:
+		return noCall
+	case s.refuted[nothing]:
 		return nil
 	}
-	return mistake.Nothing
+	return nothing
 }
 
 // merge makes the diagnosis of one mistake part of that of another, if there are both.
-func (s *causeSearch) merge(into, from *mistake.Mistake) {
+func (s *causeSearch) merge(into, from *mistake) {
 	f, part := s.known(into), s.known(from)
 	if f == nil || part == nil {
 		return
@@ -105,7 +104,7 @@ func (s *causeSearch) blame(f *diagnosis, i int) {
 // responsible returns an earlier diagnosis that explains the answer of a call as well: an
 // effect of the same transfer, or a node that answered from its own wrong state.
 func (s *causeSearch) responsible(w *world, i int) *diagnosis {
-	if list := s.effects[i]; len(list) > 0 && list[0].of.Mistake != mistake.WrongBalance {
+	if list := s.effects[i]; len(list) > 0 && list[0].of.mistake != wrongBalance {
 		return list[0].of
 	}
 	c := &s.Set.Calls[i]
@@ -141,46 +140,46 @@ func (w *world) spendsAll(i int) bool {
 
 // misjudged names the mistake behind an answer that should have been another one; nil if
 // the command should have been executed and was not.
-func (s *causeSearch) misjudged(w *world, i int) *mistake.Mistake {
+func (s *causeSearch) misjudged(w *world, i int) *mistake {
 	c, p, proper := &s.Set.Calls[i], s.parties(i), w.properAt(i)
 	if c.Kind == "move" && proper.outcome == outcome.Committed {
 		return s.immobile(i)
 	}
 	if c.Command.Level == testset.Eventual && c.Outcome != outcome.Value && c.Outcome != outcome.Invalid && !p.own {
-		return mistake.EventualAlone
+		return eventualAlone
 	}
 	switch c.Outcome {
 	case outcome.Value:
 		switch {
 		case s.cheated():
-			return mistake.Ignored
+			return ignored
 		case c.Command.Level.Local():
 			return s.misreadLocal(w, i, s.misread(w, c.Command.Item, c.Value, i, c.Node))
 		case !p.own:
-			return mistake.ReadAlone
+			return readAlone
 		}
 		return s.misread(w, c.Command.Item, c.Value, i, c.Node)
 	case outcome.Committed:
 		switch {
 		case !p.valid:
-			return mistake.InvalidDone
+			return invalidDone
 		case !p.own || !p.other:
 			if s.cheated() {
-				return mistake.Ignored
+				return ignored
 			}
-			return mistake.NoMajority
+			return noMajority
 		}
-		return mistake.Overdraft
+		return overdraft
 	case outcome.InsufficientFunds:
 		switch {
 		case !p.own || !p.valid:
-			return mistake.WrongWord
+			return wrongWord
 		case w.spendsAll(i):
-			return mistake.RefusesAll
+			return refusesAll
 		}
-		return mistake.RefusesFunded
+		return refusesFunded
 	case outcome.Invalid:
-		return mistake.ValidRefused
+		return validRefused
 	case outcome.Unknown, "":
 		return nil
 	}
@@ -188,19 +187,19 @@ func (s *causeSearch) misjudged(w *world, i int) *mistake.Mistake {
 		return nil // the cluster does not work at all
 	}
 	if !s.TimedOut(&s.Set.Calls[i]) && !proper.outcome.Succeeded() {
-		return mistake.WrongWord
+		return wrongWord
 	}
 	return nil
 }
 
 // cheated reports whether a failed node was seen working.
-func (s *causeSearch) cheated() bool { return s.known(mistake.Ignored) != nil }
+func (s *causeSearch) cheated() bool { return s.known(ignored) != nil }
 
 // misread names the mistake behind a wrong value of a read that was sent after a number of
 // commands.
-func (s *causeSearch) misread(w *world, item, value int64, after int, node string) *mistake.Mistake {
+func (s *causeSearch) misread(w *world, item, value int64, after int, node string) *mistake {
 	if s.doubtful[node] || s.errors[item].of != nil {
-		return mistake.TwoSums
+		return twoSums
 	}
 	past := w.past[item]
 	old := value == w.Set.StartBalance(item) && len(past) > 0
@@ -211,22 +210,22 @@ func (s *causeSearch) misread(w *world, item, value int64, after int, node strin
 	predecessor := func(id string) bool { return id != node && s.ClusterOf[id] == s.ClusterOf[node] }
 	switch {
 	case old && s.time.Apart[s.batchAfter(after)][node]:
-		return mistake.ReadAlone
-	case m == mistake.StaleRead && slices.ContainsFunc(s.leadersBefore(after), predecessor):
-		return mistake.StaleLeader
+		return readAlone
+	case m == staleRead && slices.ContainsFunc(s.leadersBefore(after), predecessor):
+		return staleLeader
 	}
 	return m
 }
 
 // staleOrDirty names a wrong read by whether missed transfers explain it, and whether failed ones do.
-func staleOrDirty(stale, dirty bool) *mistake.Mistake {
+func staleOrDirty(stale, dirty bool) *mistake {
 	switch {
 	case stale == dirty:
-		return mistake.WrongRead
+		return wrongRead
 	case dirty:
-		return mistake.DirtyRead
+		return dirtyRead
 	}
-	return mistake.StaleRead
+	return staleRead
 }
 
 // batchAfter returns the batch of the call at a position, the last one at the end of the set.
@@ -260,25 +259,25 @@ func unsent(c *record.Call) bool {
 
 // stuck explains commands that should have been executed and were not.
 func (s *causeSearch) stuck(w *world, calls []int) {
-	obstacles, clusters := make([]*mistake.Mistake, len(calls)), make([]int, len(calls))
-	whole := !s.refuted[mistake.RefusesAll] // only transfers of a whole balance failed, without a reason
+	obstacles, clusters := make([]*mistake, len(calls)), make([]int, len(calls))
+	whole := !s.refuted[refusesAll] // only transfers of a whole balance failed, without a reason
 	for k, i := range calls {
 		obstacles[k], clusters[k] = s.obstacle(i, calls)
 		c := &s.Set.Calls[i]
 		noWord := c.Outcome == outcome.Failed || c.Outcome == outcome.Aborted && s.Set.Semantics == oracle.Course
 		whole = whole && noWord && !s.TimedOut(c) && w.spendsAll(i) &&
-			slices.Contains([]*mistake.Mistake{mistake.NoLeader, mistake.NoNewLeader, mistake.FirstNode, mistake.NoReason, mistake.Unavailable}, obstacles[k])
+			slices.Contains([]*mistake{noLeader, noNewLeader, firstNode, noReason, unavailable}, obstacles[k])
 	}
 	askedFirst := s.reachedParticipant(calls)
 	whole = whole && !askedFirst
 	for k, i := range calls {
 		m := obstacles[k]
-		if m == mistake.FirstNode && len(s.Set.Trace) > 0 && !askedFirst {
-			m = mistake.NoReason
+		if m == firstNode && len(s.Set.Trace) > 0 && !askedFirst {
+			m = noReason
 		}
-		var suspects []*mistake.Mistake
+		var suspects []*mistake
 		if whole { // without a reason, that may be chance
-			m, suspects = mistake.NoReason, []*mistake.Mistake{mistake.RefusesAll, m}
+			m, suspects = noReason, []*mistake{refusesAll, m}
 		}
 		f := s.of(m)
 		f.suspects = suspects
@@ -291,50 +290,50 @@ func (s *causeSearch) stuck(w *world, calls []int) {
 
 // obstacle names what kept a command from being executed, and the cluster without a leader if
 // that is it, else -1.
-func (s *causeSearch) obstacle(i int, calls []int) (m *mistake.Mistake, cluster int) {
+func (s *causeSearch) obstacle(i int, calls []int) (m *mistake, cluster int) {
 	c := &s.Set.Calls[i]
 	clusters := s.clustersAt(i)
-	for _, m := range []*mistake.Mistake{mistake.NoCall, mistake.Nothing, mistake.Broken} {
-		if f := s.known(m); f != nil && (m == mistake.NoCall || !c.Outcome.Definite()) {
+	for _, m := range []*mistake{noCall, nothing, broken} {
+		if f := s.known(m); f != nil && (m == noCall || !c.Outcome.Definite()) {
 			return m, -1
 		}
 	}
 	needed := func(id string) bool { return slices.Contains(clusters, s.ClusterOf[id]) }
-	for _, m := range []*mistake.Mistake{mistake.Crashed, mistake.Hangs} {
+	for _, m := range []*mistake{crashed, hangs} {
 		if f := s.known(m); f != nil && slices.ContainsFunc(f.nodes, needed) {
 			return m, -1
 		}
 	}
 	if slices.ContainsFunc(c.Command.Items(), s.lockedItem) || saysLocked(c.Message) {
-		return mistake.Locked, -1
+		return locked, -1
 	}
 	if c.Errored {
-		return mistake.Silent, -1
+		return silent, -1
 	}
 	batch := s.BatchOf(i)
 	for _, at := range slices.DeleteFunc(clusters, s.seenLed) {
 		if timedOut, watched := s.awaitedLeader(at, i); !watched && !s.headless(at, batch, calls) {
 			if timedOut {
-				return mistake.LateLeader, at
+				return lateLeader, at
 			}
 			continue
 		}
 		if s.leaderFailed(at, i) {
-			return mistake.NoNewLeader, at
+			return noNewLeader, at
 		}
-		return mistake.NoLeader, at
+		return noLeader, at
 	}
 	switch {
 	case c.Disturbed:
-		return mistake.LateLeader, -1
+		return lateLeader, -1
 	case c.Kind == "cross" && s.asksFirst(i, calls):
-		return mistake.FirstNode, -1
+		return firstNode, -1
 	case s.TimedOut(&s.Set.Calls[i]):
-		return mistake.Silent, -1
+		return silent, -1
 	case c.Outcome == outcome.Aborted || c.Outcome == outcome.Failed && c.Kind != "read":
-		return mistake.NoReason, -1
+		return noReason, -1
 	}
-	return mistake.Unavailable, -1
+	return unavailable, -1
 }
 
 // clustersAt returns the clusters of a call's items, the sender's first.
@@ -420,11 +419,11 @@ func (s *causeSearch) asksFirst(call int, calls []int) bool {
 			return false
 		}
 	}
-	return !s.refuted[mistake.FirstNode]
+	return !s.refuted[firstNode]
 }
 
 // unresponsive are the mistakes that leave reads without an answer.
-var unresponsive = []*mistake.Mistake{mistake.NoCall, mistake.Broken, mistake.Crashed, mistake.Hangs, mistake.Locked, mistake.NoNewLeader, mistake.NoLeader, mistake.Silent}
+var unresponsive = []*mistake{noCall, broken, crashed, hangs, locked, noNewLeader, noLeader, silent}
 
 // audits explains reads at the end of the set that differ from the balances of the nodes.
 func (s *causeSearch) audits(w *world) {
@@ -435,13 +434,13 @@ func (s *causeSearch) audits(w *world) {
 			continue
 		}
 		if a.Outcome != outcome.Value {
-			i := slices.IndexFunc(unresponsive, func(m *mistake.Mistake) bool { return s.known(m) != nil })
+			i := slices.IndexFunc(unresponsive, func(m *mistake) bool { return s.known(m) != nil })
 			switch {
 			case i >= 0:
 				f := s.known(unresponsive[i])
 				f.audits = append(f.audits, k)
 			case saysLocked(a.Message):
-				f := s.of(mistake.Locked)
+				f := s.of(locked)
 				f.addItems([]int64{a.Item})
 				f.audits = append(f.audits, k)
 			}
@@ -456,7 +455,7 @@ func (s *causeSearch) audits(w *world) {
 		}
 		f := s.of(s.misread(w, a.Item, a.Value, len(s.Set.Calls), a.Node))
 		f.addItems([]int64{a.Item})
-		if f.Mistake == mistake.DirtyRead {
+		if f.mistake == dirtyRead {
 			f.addCalls(slices.DeleteFunc(s.CallsOn([]int64{a.Item}, 0), func(i int) bool { return s.Set.Calls[i].Outcome == outcome.Committed }))
 		}
 		f.audits = append(f.audits, k)

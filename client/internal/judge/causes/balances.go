@@ -7,7 +7,6 @@ import (
 
 	"paxbank/client/internal/judge/finding"
 	"paxbank/client/internal/judge/indexed"
-	"paxbank/client/internal/judge/mistake"
 	"paxbank/client/record"
 )
 
@@ -47,7 +46,7 @@ func balanceText(item int64, nodes []string, got, want int64) string {
 // did so with its item, so that its amount is the whole difference.
 func (s *causeSearch) effect(f *diagnosis) (int, string) {
 	calls := slices.DeleteFunc(slices.Clone(f.certain), func(i int) bool { return len(s.effects[i]) != 1 || s.effects[i][0].of != f })
-	if len(calls) == 0 || f.Mistake == mistake.WrongBalance {
+	if len(calls) == 0 || f.mistake == wrongBalance {
 		return -1, ""
 	}
 	itemOf := func(i int) int64 {
@@ -67,7 +66,7 @@ func (s *causeSearch) effect(f *diagnosis) (int, string) {
 		return -1, ""
 	}
 	seen += finding.Claimed(s.errors[item].transfers > 1, severalTransfers)
-	seen += finding.Claimed(p.Mistake == mistake.DoneAnyway, "%s", finding.InBrackets(s.sentAgain(call)))
+	seen += finding.Claimed(p.mistake == doneAnyway, "%s", finding.InBrackets(s.sentAgain(call)))
 	return call, answerOf(&s.Set.Calls[call]) + ", but " + seen
 }
 
@@ -83,7 +82,7 @@ func (s *causeSearch) errorsByItem() map[int64]balanceError {
 	for i, list := range s.effects {
 		for _, x := range list {
 			c := &s.Set.Calls[i].Command
-			for item, by := range (mistake.Change{c.From: x.sender, c.To: x.receiver}) {
+			for item, by := range (change{c.From: x.sender, c.To: x.receiver}) {
 				if by != 0 {
 					errors[item] = balanceError{x.of, errors[item].transfers + 1, errors[item].by + by}
 				}
@@ -95,7 +94,7 @@ func (s *causeSearch) errorsByItem() map[int64]balanceError {
 
 // unfunded reports whether a diagnosis is of missing transfers, none of which its sender could pay.
 func (s *causeSearch) unfunded(f *diagnosis) bool {
-	return f.Mistake == mistake.Lost && !s.interrupted() && !slices.ContainsFunc(s.wrongTransfers(f), s.asRecorded.funded)
+	return f.mistake == lost && !s.interrupted() && !slices.ContainsFunc(s.wrongTransfers(f), s.asRecorded.funded)
 }
 
 // wrongTransfers returns the calls whose changes of balances a diagnosis is responsible for.

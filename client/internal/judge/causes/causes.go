@@ -9,7 +9,6 @@ import (
 	"paxbank/client/internal/judge/finding"
 	"paxbank/client/internal/judge/indexed"
 	"paxbank/client/internal/judge/lists"
-	"paxbank/client/internal/judge/mistake"
 	"paxbank/client/internal/judge/onnodes"
 	"paxbank/client/oracle"
 	"paxbank/client/outcome"
@@ -28,7 +27,7 @@ type inquiry struct{ *examine.Judgement }
 func Of(j *examine.Judgement) []finding.Cause { return inquiry{j}.causes(nil) }
 
 // causes explains the findings that did not pass, without the mistakes that are refuted.
-func (j inquiry) causes(refuted map[*mistake.Mistake]bool) []finding.Cause {
+func (j inquiry) causes(refuted map[*mistake]bool) []finding.Cause {
 	var open []int
 	for i := range j.Findings {
 		if j.Findings[i].Verdict != finding.Pass {
@@ -40,7 +39,7 @@ func (j inquiry) causes(refuted map[*mistake.Mistake]bool) []finding.Cause {
 	case len(open) == 0, j.Findings[open[0]].Kind == finding.KindRules, set.Skipped, set.Unfinished == record.Interrupted:
 		return nil
 	case j.Findings[open[0]].Kind == finding.KindFewCommitted && finding.Fails(j.Findings[open[0]]):
-		return []finding.Cause{{Name: mistake.FewCommitted.Name, Title: mistake.FewCommitted.Title, Rule: mistake.FewCommitted.Rule, Evidence: j.Findings[open[0]].Evidence(), Checks: open}}
+		return []finding.Cause{{Name: fewCommitted.Name, Title: fewCommitted.Title, Rule: fewCommitted.Rule, Evidence: j.Findings[open[0]].Evidence(), Checks: open}}
 	case set.Set.Midflight() && j.Verdict != finding.Fail && len(set.Crashed) == 0:
 		return nil // the first check gives the reason
 	case set.Console != nil:
@@ -82,11 +81,11 @@ func (j inquiry) causes(refuted map[*mistake.Mistake]bool) []finding.Cause {
 // withoutGuesses withdraws the causes that explain no failed finding, unless they only say what was seen: that the
 // bank did not answer. A slow machine explains the others as well as the mistake does.
 func (j inquiry) withoutGuesses(causes []finding.Cause) (shown []finding.Cause) {
-	seen := slices.Concat(unresponsive, []*mistake.Mistake{mistake.LateLeader, mistake.KeepsLeading, mistake.Nothing, mistake.Unread, mistake.NoShards, mistake.NotStarted})
+	seen := slices.Concat(unresponsive, []*mistake{lateLeader, keepsLeading, nothing, unread, noShards, notStarted})
 	var rest []int
 	for _, c := range causes {
 		failed := slices.ContainsFunc(c.Checks, func(i int) bool { return finding.Fails(j.Findings[i]) })
-		if failed || slices.ContainsFunc(seen, func(m *mistake.Mistake) bool { return m.Name == c.Name }) {
+		if failed || slices.ContainsFunc(seen, func(m *mistake) bool { return m.Name == c.Name }) {
 			shown = append(shown, c)
 		} else {
 			rest = append(rest, c.Checks...)
@@ -95,7 +94,7 @@ func (j inquiry) withoutGuesses(causes []finding.Cause) (shown []finding.Cause) 
 	if len(shown) > 0 || len(rest) == 0 {
 		return shown
 	}
-	return []finding.Cause{{Name: mistake.NotSettled.Name, Title: mistake.NotSettled.Title, Evidence: finding.Clip(j.Findings[rest[0]].Message.String() + j.Findings[rest[0]].Quote.String()), Checks: rest}}
+	return []finding.Cause{{Name: notSettled.Name, Title: notSettled.Title, Evidence: finding.Clip(j.Findings[rest[0]].Message.String() + j.Findings[rest[0]].Quote.String()), Checks: rest}}
 }
 
 func (j inquiry) newCauseSearch(open []int) *causeSearch {
@@ -113,10 +112,10 @@ type causeSearch struct {
 	*indexed.Index
 	rows     []testset.Expectation
 	findings []finding.Finding
-	open     []int                     // positions of the findings that did not pass
-	passed   bool                      // the set did, and serves to refute the causes of others
-	anyOrder bool                      // commands may take effect in any order
-	refuted  map[*mistake.Mistake]bool // by the sets of the run
+	open     []int             // positions of the findings that did not pass
+	passed   bool              // the set did, and serves to refute the causes of others
+	anyOrder bool              // commands may take effect in any order
+	refuted  map[*mistake]bool // by the sets of the run
 
 	time    *indexed.Timeline
 	want    *oracle.Expectation
@@ -151,11 +150,11 @@ func (s *causeSearch) facts() *onnodes.Facts {
 
 // diagnosis is a mistake and where it shows.
 type diagnosis struct {
-	*mistake.Mistake
+	*mistake
 	// title and rule are used instead of the mistake's, if they are set.
 	title, rule string
 	// suspects are the mistakes that explain the balances equally well, if there are several.
-	suspects []*mistake.Mistake
+	suspects []*mistake
 	why      []claim // for the mistake or its suspects
 	// observed is the evidence if no command shows the mistake.
 	observed   string
@@ -225,16 +224,16 @@ func (s *causeSearch) prepare() bool {
 }
 
 // diagnosis returns a new diagnosis that does not count yet.
-func (s *causeSearch) diagnosis(m *mistake.Mistake) *diagnosis {
-	return &diagnosis{Mistake: m, lag: map[string]map[int64]int64{}, differ: map[string][]int{}, headless: map[int]int{}}
+func (s *causeSearch) diagnosis(m *mistake) *diagnosis {
+	return &diagnosis{mistake: m, lag: map[string]map[int64]int64{}, differ: map[string][]int{}, headless: map[int]int{}}
 }
 
 func (s *causeSearch) keep(f *diagnosis) { s.found = append(s.found, f) }
 
 // known returns the diagnosis of a mistake, or nil.
-func (s *causeSearch) known(m *mistake.Mistake) *diagnosis {
+func (s *causeSearch) known(m *mistake) *diagnosis {
 	for _, f := range s.found {
-		if f.Mistake == m {
+		if f.mistake == m {
 			return f
 		}
 	}
@@ -242,7 +241,7 @@ func (s *causeSearch) known(m *mistake.Mistake) *diagnosis {
 }
 
 // of returns the diagnosis of a mistake, new if there is none.
-func (s *causeSearch) of(m *mistake.Mistake) *diagnosis {
+func (s *causeSearch) of(m *mistake) *diagnosis {
 	f := s.known(m)
 	if f == nil {
 		f = s.diagnosis(m)
@@ -329,7 +328,7 @@ func (s *causeSearch) failing(checks []int, kept func(*diagnosis) bool) []int {
 func (s *causeSearch) follows(c *finding.Finding, from *finding.Cause) bool {
 	switch {
 	case c.Row != nil && c.Row.Check == testset.CheckViews: // they show elections, which these mistakes cause or prevent
-		return slices.ContainsFunc(slices.Concat(unresponsive, []*mistake.Mistake{mistake.Ignored, mistake.NoMajority, mistake.KeepsLeading}), func(m *mistake.Mistake) bool { return m.Name == from.Name })
+		return slices.ContainsFunc(slices.Concat(unresponsive, []*mistake{ignored, noMajority, keepsLeading}), func(m *mistake) bool { return m.Name == from.Name })
 	case c.Kind == finding.KindAgreement:
 		return s.excused[c.Node]
 	}

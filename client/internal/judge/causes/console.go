@@ -8,7 +8,6 @@ import (
 	"paxbank/client/internal/judge/finding"
 	"paxbank/client/internal/judge/indexed"
 	"paxbank/client/internal/judge/lists"
-	"paxbank/client/internal/judge/mistake"
 	"paxbank/client/internal/judge/onconsole"
 	"paxbank/client/internal/judge/witness"
 	"paxbank/client/outcome"
@@ -48,9 +47,9 @@ func (j inquiry) consoleCauses(open []int) (list []finding.Cause) {
 		case len(list) > 0: // a row, or the rest of a long list
 			list[0].Checks = append(list[0].Checks, i)
 		case f.Row != nil:
-			add(i, &explanation{mistake: mistake.ExpectedFile})
+			add(i, &explanation{mistake: expectedFile})
 		default:
-			add(i, &explanation{mistake: mistake.WrongPrinted})
+			add(i, &explanation{mistake: wrongPrinted})
 		}
 	}
 	return atMost(list, MaxCauses)
@@ -70,22 +69,22 @@ func asEvidence(f *finding.Finding) int {
 }
 
 // shownBy returns the mistake that a finding shows by itself, or nil.
-func (j inquiry) shownBy(f *finding.Finding) *mistake.Mistake {
+func (j inquiry) shownBy(f *finding.Finding) *mistake {
 	switch {
 	case f.Kind == finding.KindProcess && finding.KilledAtLimit(j.Set.Console.Exit):
-		return mistake.OverLimit
+		return overLimit
 	case f.Kind == finding.KindProcess && j.Set.Console.Crashed != "":
-		return mistake.Crashed
+		return crashed
 	case f.Kind == finding.KindProcess:
-		return mistake.Exits
+		return exits
 	case f.Kind == finding.KindOverdraft:
-		return mistake.Overdraft
+		return overdraft
 	case f.Kind == finding.KindTotal:
-		return mistake.MoneyCreated
+		return moneyCreated
 	case f.Kind == finding.KindOutcome && f.Wanted.Outcome == outcome.Invalid:
-		return mistake.InvalidDone
+		return invalidDone
 	case f.Kind == finding.KindOutcome:
-		return mistake.ReadRefused
+		return readRefused
 	}
 	return nil
 }
@@ -109,7 +108,7 @@ func (j inquiry) explainGroups() map[int64]*explanation {
 	for _, g := range p.Best.Refuted {
 		r := &refutedGroup{Refutation: p.RefutationOf(g, &budget), crossedRightly: crossed}
 		x := r.explain(p.Best.Reasons[g])
-		if reason := p.Best.Reasons[g]; x.mistake == mistake.ReplicasPart && reason.Kind == finding.KindReplicasDiffer {
+		if reason := p.Best.Reasons[g]; x.mistake == replicasPart && reason.Kind == finding.KindReplicasDiffer {
 			x.disagreement = reason
 		}
 		all = append(all, x)
@@ -140,7 +139,7 @@ func (j inquiry) consoleCause(f *finding.Finding, x *explanation) finding.Cause 
 	if len(x.nodes) > 0 || f.Kind == finding.KindReplicasDiffer { // its nodes are only the minority
 		out.Nodes = x.nodes
 	}
-	if x.mistake == mistake.NoMajority && f.Command != nil {
+	if x.mistake == noMajority && f.Command != nil {
 		out.Title = answeredWithoutMajority
 	}
 	if f.Command != nil {
@@ -153,7 +152,7 @@ func (j inquiry) consoleCause(f *finding.Finding, x *explanation) finding.Cause 
 			out.Evidence = quoting(j.Printed, k, f)
 		}
 	}
-	if x.mistake == mistake.ExpectedFile {
+	if x.mistake == expectedFile {
 		pointAtRow(&out, f.Row)
 	}
 	addSuspects(&out, x.suspects)

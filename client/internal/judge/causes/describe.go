@@ -7,7 +7,6 @@ import (
 	"strings"
 
 	"paxbank/client/internal/judge/finding"
-	"paxbank/client/internal/judge/mistake"
 	"paxbank/client/outcome"
 	"paxbank/client/record"
 	"paxbank/client/testset"
@@ -60,22 +59,22 @@ func (s *causeSearch) other(checks []int) finding.Cause {
 	if first.Kind == finding.KindNodeBalance && first.Difference != nil { // that begins with the node
 		out.Evidence = fmt.Sprintf("item %d on %s", first.Item, out.Evidence)
 	}
-	if m == mistake.Unread {
+	if m == unread {
 		if k := slices.IndexFunc(s.Set.Audit, func(a record.AuditRead) bool { return a.Outcome != outcome.Value }); k >= 0 {
 			out.Evidence = s.unread(k)
 		}
 	}
 	// The lines of these findings are all that name an item, and the nodes may only show a consequence.
-	ofBalances := m.Name == mistake.WrongBalance.Name || m == mistake.ReplicasPart
+	ofBalances := m.Name == wrongBalance.Name || m == replicasPart
 	// An answer may follow from a wrong balance, also one that a transfer without an outcome hides.
-	oneAnswer := m != mistake.NoOrder || len(first.Lines) == 1 && len(s.facts().Unknowns) == 0 && len(s.errors) == 0
+	oneAnswer := m != noOrder || len(first.Lines) == 1 && len(s.facts().Unknowns) == 0 && len(s.errors) == 0
 	if len(first.Lines) > 0 && !ofBalances && oneAnswer {
 		s.pointAtLine(&out, first.Lines[0])
 	}
 	if ofBalances && (first.Kind != finding.KindAgreement || len(first.Nodes) > 1) {
 		out.Nodes = nil
 	}
-	if m == mistake.ExpectedFile {
+	if m == expectedFile {
 		pointAtRow(&out, first.Row)
 	}
 	return out
@@ -97,7 +96,7 @@ func pointAtRow(c *finding.Cause, row *testset.Expectation) {
 }
 
 // whyUnfinished returns what has kept a set from running to its end.
-func whyUnfinished(set *record.Set) *mistake.Mistake {
+func whyUnfinished(set *record.Set) *mistake {
 	lacksCall := func(p record.Problem) bool {
 		return p.Reason == outcome.NotImplemented || p.LikelyKind() == record.Unimplemented
 	}
@@ -105,13 +104,13 @@ func whyUnfinished(set *record.Set) *mistake.Mistake {
 	lacksLeader := func(p record.Problem) bool { return p.LikelyKind() == record.NoLeader }
 	switch {
 	case slices.ContainsFunc(set.Problems, lacksCall):
-		return mistake.NoCall
+		return noCall
 	case slices.ContainsFunc(set.Problems, stopped) && len(set.Calls) == 0:
-		return mistake.NotStarted
+		return notStarted
 	case slices.ContainsFunc(set.Problems, lacksLeader):
-		return mistake.LateLeader
+		return lateLeader
 	}
-	return mistake.NotSettled
+	return notSettled
 }
 
 // unread says why an item could not be read at the end of the set.
@@ -121,32 +120,32 @@ func (s *causeSearch) unread(audit int) string {
 }
 
 // plainMistakes say what a finding of each kind shows, without a diagnosis.
-var plainMistakes = map[finding.Kind]*mistake.Mistake{
-	finding.KindContract: mistake.Broken, finding.KindUnusable: mistake.Unable, finding.KindSerialisable: mistake.NoOrder, finding.KindLevels: mistake.ReadOrder, finding.KindAuditUnanswered: mistake.Unread,
-	finding.KindNodeBalance: mistake.WrongPrinted, finding.KindBalance: mistake.WrongBalance, finding.KindTotal: mistake.WrongBalance, finding.KindOverdraft: mistake.Overdraft,
-	finding.KindAgreement: mistake.ReplicasPart, finding.KindState: mistake.ImpossibleState,
+var plainMistakes = map[finding.Kind]*mistake{
+	finding.KindContract: broken, finding.KindUnusable: unable, finding.KindSerialisable: noOrder, finding.KindLevels: readOrder, finding.KindAuditUnanswered: unread,
+	finding.KindNodeBalance: wrongPrinted, finding.KindBalance: wrongBalance, finding.KindTotal: wrongBalance, finding.KindOverdraft: overdraft,
+	finding.KindAgreement: replicasPart, finding.KindState: impossibleState,
 }
 
-func (s *causeSearch) plainMistake(f *finding.Finding) *mistake.Mistake {
+func (s *causeSearch) plainMistake(f *finding.Finding) *mistake {
 	switch {
 	case f.Kind == finding.KindUnfinished:
 		return whyUnfinished(s.Set)
 	case f.Kind == finding.KindStuck && f.Problem.Kind == record.NoLeader:
-		return mistake.NoLeader
+		return noLeader
 	case f.Kind == finding.KindStuck && f.Problem.Reason == outcome.NoStatus:
-		return mistake.Hangs
+		return hangs
 	case f.Kind == finding.KindReplication && finding.Fails(*f):
-		return mistake.NotReplicated
+		return notReplicated
 	case f.Row == nil:
-		return cmp.Or(plainMistakes[f.Kind], unwitnessed[f.Kind], &mistake.Mistake{Name: "other", Title: "other checks do not pass"})
+		return cmp.Or(plainMistakes[f.Kind], unwitnessed[f.Kind], &mistake{Name: "other", Title: "other checks do not pass"})
 	case testset.Measured(f.Row.Check):
-		return mistake.TooSlow
+		return tooSlow
 	}
-	return mistake.ExpectedFile // all that the test set itself implies is right
+	return expectedFile // all that the test set itself implies is right
 }
 
 // addSuspects adds the mistakes that would explain a cause.
-func addSuspects(c *finding.Cause, list []*mistake.Mistake) {
+func addSuspects(c *finding.Cause, list []*mistake) {
 	for i, m := range list {
 		joint := "; or "
 		if i == 0 {

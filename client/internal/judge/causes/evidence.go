@@ -8,7 +8,6 @@ import (
 	"paxbank/client/internal/judge/finding"
 	"paxbank/client/internal/judge/indexed"
 	"paxbank/client/internal/judge/lists"
-	"paxbank/client/internal/judge/mistake"
 	"paxbank/client/internal/judge/onnodes"
 	"paxbank/client/outcome"
 	"paxbank/client/record"
@@ -43,7 +42,7 @@ func (s *causeSearch) difference(f *diagnosis) (call int, text string) {
 	const partly, exactly = 1, 2
 	rank, node, item := 0, "", int64(0)
 	call = -1
-	missing := f.Mistake == mistake.NoCatchUp || f.Mistake == mistake.MemoryLost || f.Mistake == mistake.LeftOut || f.Mistake == mistake.SkipsCrossShard
+	missing := f.mistake == noCatchUp || f.mistake == memoryLost || f.mistake == leftOut || f.mistake == skipsCrossShard
 	for _, id := range f.nodes {
 		for _, i := range f.differ[id] {
 			c := &s.Set.Calls[i].Command
@@ -86,7 +85,7 @@ func (s *causeSearch) difference(f *diagnosis) (call int, text string) {
 	text = balanceText(item, same, held, held-off)
 	another := func(i int) bool { return i != call && indexed.Names(&s.Set.Calls[i].Command, item) }
 	text += finding.Claimed(rank == partly && slices.ContainsFunc(f.differ[node], another), severalTransfers)
-	if line := s.failedAt(node); f.Mistake == mistake.Ignored && line > 0 && !slices.Contains(s.Set.LiveAtEnd, node) {
+	if line := s.failedAt(node); f.mistake == ignored && line > 0 && !slices.Contains(s.Set.LiveAtEnd, node) {
 		return call, fmt.Sprintf("%s: %s failed at line %d", text, node, line)
 	}
 	if len(otherwise) > 0 {
@@ -114,17 +113,17 @@ func (s *causeSearch) lock(f *diagnosis) (int, string) {
 	if call, text := s.lockMet(f); text != "" && !listed {
 		return call, text
 	}
-	if len(f.left) == 0 || f.Mistake != mistake.Locked && f.Mistake != mistake.LeftBehind && f.Mistake != mistake.Blocked {
+	if len(f.left) == 0 || f.mistake != locked && f.mistake != leftBehind && f.mistake != blocked {
 		return -1, ""
 	}
 	n, nodes := s.Node(f.left[0]), f.left
 	var text string
 	switch {
-	case len(n.LockTable) > 0 && f.Mistake == mistake.Locked:
+	case len(n.LockTable) > 0 && f.mistake == locked:
 		item := n.LockTable[0].Item
 		nodes = slices.DeleteFunc(slices.Clone(nodes), func(id string) bool { return !listsLock(s.Node(id), item) })
 		text = fmt.Sprintf("item %d is still locked on %s at the end", item, strings.Join(nodes, " "))
-	case n.Locks > 0 && f.Mistake == mistake.Locked:
+	case n.Locks > 0 && f.mistake == locked:
 		nodes = slices.DeleteFunc(slices.Clone(nodes), func(id string) bool { return s.Node(id).Locks != n.Locks })
 		text = fmt.Sprintf("%s left on %s at the end", finding.Counted(n.Locks, "lock"), strings.Join(nodes, " "))
 	case n.UndoRecords == 0 && n.Prepared == 0:
@@ -158,7 +157,7 @@ func (s *causeSearch) lockMet(f *diagnosis) (int, string) {
 		var holders []int
 		var held int64
 		for _, item := range waits.Items() {
-			for i, free := k-1, false; i >= 0 && !free && f.Mistake == mistake.Locked; i-- {
+			for i, free := k-1, false; i >= 0 && !free && f.mistake == locked; i-- {
 				c := &s.Set.Calls[i]
 				if !indexed.Names(&c.Command, item) || s.turnedAway(i, f) {
 					continue
@@ -185,7 +184,7 @@ func (s *causeSearch) ownersOf(n *record.Node, f *diagnosis) []int {
 		if c.Command.Kind != testset.Transfer {
 			continue
 		}
-		holds := f.Mistake != mistake.Locked && prepared[indexed.RequestOf(c)]
+		holds := f.mistake != locked && prepared[indexed.RequestOf(c)]
 		if len(n.LockTable) > 0 {
 			l := n.LockTable[0]
 			mayOwn := indexed.Request{Client: l.ClientID, Timestamp: l.Timestamp} == indexed.RequestOf(c)
@@ -197,7 +196,7 @@ func (s *causeSearch) ownersOf(n *record.Node, f *diagnosis) []int {
 		to, _ := s.Cluster(c.Command.To)
 		if holds {
 			named = append(named, i)
-		} else if (s.reaches(n.ID, &c.Command) || to == s.ClusterOf[n.ID]) && (f.Mistake == mistake.Locked || c.Kind == "cross") {
+		} else if (s.reaches(n.ID, &c.Command) || to == s.ClusterOf[n.ID]) && (f.mistake == locked || c.Kind == "cross") {
 			possible = append(possible, i)
 		}
 	}
@@ -223,7 +222,7 @@ func (s *causeSearch) finalRead(f *diagnosis) (int, string) {
 			against = "but its balance is"
 		}
 		text := fmt.Sprintf("%s returned %d for item %d at the end, %s %d", a.Node, a.Value, a.Item, against, want)
-		if seen := s.visible(a.Item, a.Value-want, len(s.Set.Calls)); f.Mistake == mistake.DirtyRead && len(seen) == 1 {
+		if seen := s.visible(a.Item, a.Value-want, len(s.Set.Calls)); f.mistake == dirtyRead && len(seen) == 1 {
 			return seen[0], answerOf(&s.Set.Calls[seen[0]]) + ", but " + text
 		}
 		return -1, text
@@ -238,7 +237,7 @@ func (s *causeSearch) finalRead(f *diagnosis) (int, string) {
 func (s *causeSearch) visible(item, by int64, before int) []int {
 	return slices.DeleteFunc(s.CallsOn([]int64{item}, 0), func(i int) bool {
 		c := &s.Set.Calls[i]
-		return i >= before || c.Outcome == outcome.Committed || mistake.ChangeOf(c, -1, 1, mistake.Change{item: 0})[item] != by
+		return i >= before || c.Outcome == outcome.Committed || changeOf(c, -1, 1, change{item: 0})[item] != by
 	})
 }
 
@@ -255,11 +254,11 @@ func (s *causeSearch) observation(f *diagnosis) (int, string) {
 
 // contract shows an answer that breaks the protocol.
 func (s *causeSearch) contract(f *diagnosis) (int, string) {
-	if len(f.violations) == 0 || f.Mistake != mistake.Broken && f.Mistake != mistake.TwoSums {
+	if len(f.violations) == 0 || f.mistake != broken && f.mistake != twoSums {
 		return -1, ""
 	}
 	first := &s.Set.Violations[f.violations[0]]
-	if f.Mistake == mistake.TwoSums {
+	if f.mistake == twoSums {
 		return -1, first.Node + ": " + first.Got
 	}
 	answered := slices.ContainsFunc(s.Set.Calls, func(c record.Call) bool { return c.Outcome.Definite() })

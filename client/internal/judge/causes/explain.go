@@ -7,7 +7,6 @@ import (
 
 	"paxbank/client/internal/judge/indexed"
 	"paxbank/client/internal/judge/lists"
-	"paxbank/client/internal/judge/mistake"
 	"paxbank/client/internal/judge/onnodes"
 	"paxbank/client/outcome"
 	"paxbank/client/record"
@@ -28,7 +27,7 @@ const (
 
 // puzzle is a difference between balances and the model.
 type puzzle struct {
-	off   mistake.Change
+	off   change
 	known func(item int64) bool
 	// before: only the calls before this position can explain it.
 	before int
@@ -36,7 +35,7 @@ type puzzle struct {
 
 // trial is one explanation: some transfers follow a pattern, and some without an outcome have the other one.
 type trial struct {
-	p              *mistake.Pattern
+	p              *pattern
 	calls, flipped []int   // ascending; a call that went wrong several times is repeated
 	items          []int64 // that it explains, ascending
 	odd            []int   // the calls whose answers are wrong if it holds
@@ -46,13 +45,13 @@ type trial struct {
 type term struct {
 	call   int
 	flip   bool // of an unknown outcome
-	change mistake.Change
+	change change
 }
 
 // term returns the change of the known items by multiples of a transfer's amount.
 func (s *causeSearch) term(z *puzzle, call int, sender, receiver int64) term {
 	c := &s.Set.Calls[call]
-	d := mistake.ChangeOf(c, sender, receiver, mistake.Change{c.Command.From: 0, c.Command.To: 0})
+	d := changeOf(c, sender, receiver, change{c.Command.From: 0, c.Command.To: 0})
 	maps.DeleteFunc(d, func(item, _ int64) bool { return !z.known(item) })
 	return term{call: call, change: d}
 }
@@ -78,7 +77,7 @@ func (s *causeSearch) harmless(z *puzzle) bool {
 	return len(z.off) == 0 || mayAddUp(changesOf(s.flips(z)), z.off)
 }
 
-func changesOf(terms []term) (changes []mistake.Change) {
+func changesOf(terms []term) (changes []change) {
 	for _, t := range terms {
 		changes = append(changes, t.change)
 	}
@@ -86,11 +85,11 @@ func changesOf(terms []term) (changes []mistake.Change) {
 }
 
 // mayFollow reports whether a transfer can have followed a pattern. For one without an outcome the logs may tell.
-func (s *causeSearch) mayFollow(p *mistake.Pattern, c *record.Call) bool {
+func (s *causeSearch) mayFollow(p *pattern, c *record.Call) bool {
 	if c.Kind == "read" || c.Outcome.Definite() {
 		return p.Fits(c)
 	}
-	if p.Mistake == mistake.Lost || p.Mistake == mistake.DoneAnyway { // no answer is contradicted
+	if p.mistake == lost || p.mistake == doneAnyway { // no answer is contradicted
 		return false
 	}
 	decided := s.logsCommit(c, c.Command.From)
@@ -108,7 +107,7 @@ func (s *causeSearch) logsCommit(c *record.Call, item int64) bool {
 
 // explanations returns the trials that solve a puzzle, or else parts of it. They are not reliable if the search has
 // given up, and a rival is likely.
-func (s *causeSearch) explanations(z *puzzle, list []mistake.Pattern) (trials []trial, reliable bool) {
+func (s *causeSearch) explanations(z *puzzle, list []pattern) (trials []trial, reliable bool) {
 	complete := true
 	if len(s.Set.Calls) <= manyRivals {
 		trials, complete = s.solutions(z, list, 1)
@@ -132,7 +131,7 @@ func (s *causeSearch) explanations(z *puzzle, list []mistake.Pattern) (trials []
 }
 
 // solutions returns all trials that explain a whole puzzle. A transfer may follow its pattern so many times.
-func (s *causeSearch) solutions(z *puzzle, list []mistake.Pattern, times int) (trials []trial, complete bool) {
+func (s *causeSearch) solutions(z *puzzle, list []pattern, times int) (trials []trial, complete bool) {
 	flips, complete := s.flips(z), true
 	for k := range list {
 		p, terms := &list[k], slices.Clone(flips)
@@ -159,7 +158,7 @@ func (s *causeSearch) solutions(z *puzzle, list []mistake.Pattern, times int) (t
 
 // connected groups the terms that shared items link to a wrong one. Each group goes item by item: in this order a
 // search soon notices a wrong choice.
-func connected(terms []term, off mistake.Change) (groups [][]term) {
+func connected(terms []term, off change) (groups [][]term) {
 	byItem, taken := map[int64][]int{}, make([]bool, len(terms))
 	for k, t := range terms {
 		for item := range t.change {
@@ -184,7 +183,7 @@ func connected(terms []term, off mistake.Change) (groups [][]term) {
 	return groups
 }
 
-func trialOf(p *mistake.Pattern, terms []term, chosen []bool) trial {
+func trialOf(p *pattern, terms []term, chosen []bool) trial {
 	t := trial{p: p}
 	for k, x := range terms {
 		if chosen[k] && x.flip {
@@ -206,9 +205,9 @@ func (s *causeSearch) consistent(t *trial) bool {
 }
 
 // agreed returns the mistakes of some trials, and the calls that all of them blame.
-func agreed(trials []trial) (mistakes []*mistake.Mistake, calls []int) {
+func agreed(trials []trial) (mistakes []*mistake, calls []int) {
 	for k, t := range trials {
-		mistakes = lists.Including(mistakes, t.p.Mistake)
+		mistakes = lists.Including(mistakes, t.p.mistake)
 		if k == 0 {
 			calls = lists.Merged(nil, t.calls)
 		}
@@ -219,7 +218,7 @@ func agreed(trials []trial) (mistakes []*mistake.Mistake, calls []int) {
 
 // unapplied reports whether the nodes that have the wrong items also have entries that they have yet to apply. A ready
 // leader knows which of its entries are committed.
-func (s *causeSearch) unapplied(off mistake.Change) bool {
+func (s *causeSearch) unapplied(off change) bool {
 	for item := range off {
 		c, _ := s.Cluster(item)
 		if !lists.All(s.speakers(c), func(n *record.Node) bool {
@@ -250,13 +249,13 @@ func (s *causeSearch) contended(call int) bool {
 
 // rollbacks returns the mistakes that can have set all wrong items back to earlier balances. At the end of a set, that
 // looks as if the transfers in between had never changed them.
-func (s *causeSearch) rollbacks(off mistake.Change) (mistakes []*mistake.Mistake) {
+func (s *causeSearch) rollbacks(off change) (mistakes []*mistake) {
 	items := slices.Sorted(maps.Keys(off))
 	if lists.All(items, func(item int64) bool { return s.undoneByAbort(item, off[item]) }) {
-		mistakes = append(mistakes, mistake.UndoesOthers)
+		mistakes = append(mistakes, undoesOthers)
 	}
 	if lists.All(items, func(item int64) bool { return s.undoneByRestart(item, off[item]) }) {
-		mistakes = append(mistakes, mistake.MemoryLost)
+		mistakes = append(mistakes, memoryLost)
 	}
 	return mistakes
 }
@@ -280,7 +279,7 @@ func (s *causeSearch) undoneByRestart(item, off int64) bool {
 
 // lacksLatest reports whether an item is off by exactly the last few commits that can have reached it by some time.
 func (s *causeSearch) lacksLatest(item, off int64, by time.Duration) bool {
-	left := mistake.Change{item: off}
+	left := change{item: off}
 	cluster, _ := s.Cluster(item)
 	for _, c := range slices.Backward(transferCalls(s.Set)) {
 		decisionHeld := s.interrupted() && slices.ContainsFunc(s.Set.Midflight.Holds, func(h record.Hold) bool {
@@ -289,7 +288,7 @@ func (s *causeSearch) lacksLatest(item, off int64, by time.Duration) bool {
 			return toReceiver && time.Duration(h.Start) <= c.End && !slices.ContainsFunc(s.Set.Events, afterHold)
 		})
 		if c.Outcome == outcome.Committed && c.End <= by && !decisionHeld && left[item] != 0 {
-			mistake.Subtract(left, mistake.ChangeOf(c, 1, -1, left))
+			subtract(left, changeOf(c, 1, -1, left))
 		}
 	}
 	return left[item] == 0

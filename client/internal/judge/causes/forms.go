@@ -3,7 +3,6 @@ package causes
 import (
 	"slices"
 
-	"paxbank/client/internal/judge/mistake"
 	"paxbank/client/outcome"
 	"paxbank/client/record"
 	"paxbank/client/testset"
@@ -11,7 +10,7 @@ import (
 
 // special is a form of a mistake that says how it came about. That needs a claim which the record supports.
 type special struct {
-	general, form *mistake.Mistake
+	general, form *mistake
 	claim         claim
 	strength      strength
 }
@@ -32,28 +31,28 @@ const (
 )
 
 var specials = []special{
-	{mistake.NotCredited, mistake.ForeignItem, (*causeSearch).listedBySender, conclusive},
-	{mistake.DoneAnyway, mistake.NoMajority, (*causeSearch).withoutMajority, conclusive},
-	{mistake.Twice, mistake.TwiceResent, (*causeSearch).sentAgain, circumstantial},
-	{mistake.Twice, mistake.TwiceReplayed, (*causeSearch).failureFollowed, circumstantial},
-	{mistake.Lost, mistake.EarlyAnswer, (*causeSearch).answeredApart, suggestive},
-	{mistake.Lost, mistake.EarlyAnswer, inFlight((*causeSearch).answeredEarly), conclusive},
-	{mistake.Lost, mistake.MemoryLost, inFlight((*causeSearch).onlyOnDisks), circumstantial},
-	{mistake.Lost, mistake.LostByLeader, inFlight((*causeSearch).missedByFollower), circumstantial},
-	{mistake.NotCredited, mistake.HalfDone, inFlight((*causeSearch).committedByCoordinator), circumstantial},
+	{notCredited, foreignItem, (*causeSearch).listedBySender, conclusive},
+	{doneAnyway, noMajority, (*causeSearch).withoutMajority, conclusive},
+	{twice, twiceResent, (*causeSearch).sentAgain, circumstantial},
+	{twice, twiceReplayed, (*causeSearch).failureFollowed, circumstantial},
+	{lost, earlyAnswer, (*causeSearch).answeredApart, suggestive},
+	{lost, earlyAnswer, inFlight((*causeSearch).answeredEarly), conclusive},
+	{lost, memoryLost, inFlight((*causeSearch).onlyOnDisks), circumstantial},
+	{lost, lostByLeader, inFlight((*causeSearch).missedByFollower), circumstantial},
+	{notCredited, halfDone, inFlight((*causeSearch).committedByCoordinator), circumstantial},
 	// No vote is in the record, so these two cannot be told apart.
-	{mistake.HalfDone, mistake.EarlyVote, inFlight((*causeSearch).prepareWithoutMajority), suggestive},
-	{mistake.HalfDone, mistake.MissingVote, inFlight((*causeSearch).prepareWithoutMajority), suggestive},
-	{mistake.CreditedAnyway, mistake.EarlyCommit, inFlight((*causeSearch).abortedByCoordinator), conclusive},
-	{mistake.CreditedAnyway, mistake.NotUndone, inFlight((*causeSearch).noCommitLogged), suggestive},
-	{mistake.DebitedTwice, mistake.NotPaidBack, (*causeSearch).mayHaveAbortedFirst, suggestive},
-	{mistake.CreditedTwice, mistake.NotUndone, (*causeSearch).mayHaveAbortedFirst, suggestive},
-	{mistake.NotDebited, mistake.UndoneTwice, (*causeSearch).mayHaveAbortedFirst, suggestive},
+	{halfDone, earlyVote, inFlight((*causeSearch).prepareWithoutMajority), suggestive},
+	{halfDone, missingVote, inFlight((*causeSearch).prepareWithoutMajority), suggestive},
+	{creditedAnyway, earlyCommit, inFlight((*causeSearch).abortedByCoordinator), conclusive},
+	{creditedAnyway, notUndone, inFlight((*causeSearch).noCommitLogged), suggestive},
+	{debitedTwice, notPaidBack, (*causeSearch).mayHaveAbortedFirst, suggestive},
+	{creditedTwice, notUndone, (*causeSearch).mayHaveAbortedFirst, suggestive},
+	{notDebited, undoneTwice, (*causeSearch).mayHaveAbortedFirst, suggestive},
 }
 
 // refined returns the most special form of a mistake that the claims about some calls single out. If several forms
 // remain, they are the suspects. why has the claims.
-func (s *causeSearch) refined(m *mistake.Mistake, calls []int) (form *mistake.Mistake, suspects []*mistake.Mistake, why []claim) {
+func (s *causeSearch) refined(m *mistake, calls []int) (form *mistake, suspects []*mistake, why []claim) {
 	generalFits := true
 	for _, x := range specials {
 		spared := func(i int) bool { return x.claim(s, i) == "" }
@@ -62,7 +61,7 @@ func (s *causeSearch) refined(m *mistake.Mistake, calls []int) (form *mistake.Mi
 		}
 		suspects, why = append(suspects, x.form), append(why, x.claim)
 		// Failures follow most transfers, so one such transfer may be a coincidence.
-		coincidence := x.form == mistake.TwiceReplayed && len(calls) == 1
+		coincidence := x.form == twiceReplayed && len(calls) == 1
 		controlled := x.strength == circumstantial && !coincidence && (s.refuted[m] || s.hasControl(calls, spared))
 		generalFits = generalFits && x.strength != conclusive && !controlled
 	}
@@ -89,14 +88,14 @@ func (s *causeSearch) hasControl(wrong []int, spared func(call int) bool) bool {
 
 // generalise replaces the diagnosis of a form by that of its general mistake, if that was seen too, or if the form has
 // no control. In the second case the form remains a suspect.
-func (s *causeSearch) generalise(general, form *mistake.Mistake, controlled func(calls []int) bool) {
+func (s *causeSearch) generalise(general, form *mistake, controlled func(calls []int) bool) {
 	s.merge(general, form)
 	switch f := s.known(form); {
 	case f == nil:
 	case s.refuted[form]:
-		f.Mistake = general
+		f.mistake = general
 	case !controlled(f.calls):
-		f.Mistake, f.suspects = general, []*mistake.Mistake{form, general}
+		f.mistake, f.suspects = general, []*mistake{form, general}
 	}
 }
 

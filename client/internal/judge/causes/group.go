@@ -7,7 +7,6 @@ import (
 
 	"paxbank/client/internal/judge/finding"
 	"paxbank/client/internal/judge/lists"
-	"paxbank/client/internal/judge/mistake"
 	"paxbank/client/internal/judge/onconsole"
 	"paxbank/client/internal/judge/witness"
 	"paxbank/client/record"
@@ -19,11 +18,11 @@ import (
 
 // explanation is what a group of items shows.
 type explanation struct {
-	mistake *mistake.Mistake
+	mistake *mistake
 	// form is a special case of the mistake, or nil.
-	form *mistake.Mistake
+	form *mistake
 	// suspects are the mistakes that fit, if there are several. mistake then only says what was seen.
-	suspects  []*mistake.Mistake
+	suspects  []*mistake
 	transfers []int    // the positions of those that the mistake was made with
 	nodes     []string // that made it, unless all did
 	// fits are the explanations that agree on this one.
@@ -37,26 +36,26 @@ func (r *refutedGroup) explain(reason *finding.Finding) *explanation {
 	views := r.currentViews()
 	switch {
 	case reason == nil:
-		return &explanation{mistake: mistake.WrongPrinted}
+		return &explanation{mistake: wrongPrinted}
 	case reason.Kind == finding.KindReplicasDiffer:
-		return r.agreedBy(r.replicaMistakes(views), mistake.ReplicasPart)
+		return r.agreedBy(r.replicaMistakes(views), replicasPart)
 	case reason.Kind == finding.KindWrongLag:
 		return r.laggingMistake(reason, views)
 	case reason.Kind == finding.KindWithoutMajority && !slices.ContainsFunc(reason.Transfers, r.showsOneSide):
-		return &explanation{mistake: mistake.NoMajority, transfers: reason.Transfers}
+		return &explanation{mistake: noMajority, transfers: reason.Transfers}
 	case reason.Kind == finding.KindWrongAnswer && reason.Transfers == nil:
-		return &explanation{mistake: mistake.Contradicted}
+		return &explanation{mistake: contradicted}
 	}
 	var fits []explanation
-	if m := unwitnessed[reason.Kind]; m != mistake.WrongPrinted {
+	if m := unwitnessed[reason.Kind]; m != wrongPrinted {
 		fits = append(fits, explanation{mistake: m, transfers: reason.Transfers})
 	}
 	final := balancesOf(views, make([]int, len(views)))
 	fits = append(fits, r.clusterMistakes(final)...)
 	if slices.ContainsFunc(slices.Collect(maps.Keys(final)), func(item int64) bool { return final[item] < min(r.Start(item), 0) }) {
-		return r.agreedBy(fits, mistake.Overdraft)
+		return r.agreedBy(fits, overdraft)
 	}
-	return r.agreedBy(fits, mistake.WrongPrinted)
+	return r.agreedBy(fits, wrongPrinted)
 }
 
 // showsOneSide reports whether an item of a transfer is unchanged on every node. An abort that was not undone
@@ -70,22 +69,22 @@ func (r *refutedGroup) showsOneSide(transfer int) bool {
 }
 
 // unwitnessed has the mistakes by the reason why a group of items has no witness.
-var unwitnessed = map[finding.Kind]*mistake.Mistake{
-	finding.KindReplicasDiffer: mistake.ReplicasPart, finding.KindWrongTotal: mistake.WrongPrinted, finding.KindWrongBalances: mistake.WrongPrinted, finding.KindWrongLag: mistake.ImpossibleState,
-	finding.KindWrongAnswer: mistake.Contradicted, finding.KindWithoutMajority: mistake.NoMajority, finding.KindWithoutReason: mistake.Dropped,
+var unwitnessed = map[finding.Kind]*mistake{
+	finding.KindReplicasDiffer: replicasPart, finding.KindWrongTotal: wrongPrinted, finding.KindWrongBalances: wrongPrinted, finding.KindWrongLag: impossibleState,
+	finding.KindWrongAnswer: contradicted, finding.KindWithoutMajority: noMajority, finding.KindWithoutReason: dropped,
 }
 
 // agreedBy is consensus, unless a search has given up. An explanation by few transfers then likely has a rival.
-func (r *refutedGroup) agreedBy(fits []explanation, seen *mistake.Mistake) *explanation {
+func (r *refutedGroup) agreedBy(fits []explanation, seen *mistake) *explanation {
 	x := consensus(fits, seen)
-	if r.GaveUp && len(x.transfers) <= fewItems && x.mistake != mistake.Dropped {
+	if r.GaveUp && len(x.transfers) <= fewItems && x.mistake != dropped {
 		return &explanation{mistake: seen}
 	}
 	return x
 }
 
 // consensus returns what some explanations agree on. If that is no mistake, it returns what was seen.
-func consensus(fits []explanation, seen *mistake.Mistake) *explanation {
+func consensus(fits []explanation, seen *mistake) *explanation {
 	if len(fits) == 0 {
 		return &explanation{mistake: seen}
 	}
@@ -138,8 +137,8 @@ func (r *refutedGroup) currentViews() (views [][]view) {
 }
 
 // balancesOf joins one view of each cluster, given by its position.
-func balancesOf(views [][]view, at []int) mistake.Change {
-	balances := mistake.Change{}
+func balancesOf(views [][]view, at []int) change {
+	balances := change{}
 	for c, k := range at {
 		maps.Copy(balances, views[c][k].balances)
 	}
@@ -150,9 +149,9 @@ func balancesOf(views [][]view, at []int) mistake.Change {
 func (r *refutedGroup) laggingMistake(reason *finding.Finding, views [][]view) *explanation {
 	k := slices.IndexFunc(r.Replicas, func(n onconsole.Replica) bool { return slices.Contains(reason.Nodes, n.ID) })
 	if k < 0 {
-		return &explanation{mistake: mistake.ImpossibleState}
+		return &explanation{mistake: impossibleState}
 	}
-	node, balances := &r.Replicas[k], mistake.Change{}
+	node, balances := &r.Replicas[k], change{}
 	for _, item := range r.Group.Items() {
 		if b := r.By[item][node.ID]; b != nil {
 			balances[item] = b.Balance
@@ -161,18 +160,18 @@ func (r *refutedGroup) laggingMistake(reason *finding.Finding, views [][]view) *
 	current := slices.ContainsFunc(slices.Concat(views...), func(v view) bool { return maps.Equal(v.balances, balances) })
 	var fits []explanation
 	if reason.Behind {
-		fits = append(fits, explanation{mistake: mistake.FailedEarly})
+		fits = append(fits, explanation{mistake: failedEarly})
 	}
 	if current && !node.Live {
-		fits = append(fits, explanation{mistake: mistake.Ignored})
+		fits = append(fits, explanation{mistake: ignored})
 	}
 	if fits == nil {
-		return &explanation{mistake: mistake.ImpossibleState}
+		return &explanation{mistake: impossibleState}
 	}
 	for _, steps := range r.executions(balancesOf(views, make([]int, len(views)))) {
 		steps = slices.DeleteFunc(steps, func(s witness.Step) bool { return r.Sent(s.ID) > node.Until })
 		rivals := r.fitting(nodePatterns, steps, balances)
-		fits = append(fits, slices.DeleteFunc(rivals, func(x explanation) bool { return reason.Behind && x.mistake == mistake.LeftOut })...)
+		fits = append(fits, slices.DeleteFunc(rivals, func(x explanation) bool { return reason.Behind && x.mistake == leftOut })...)
 	}
-	return consensus(fits, mistake.ImpossibleState)
+	return consensus(fits, impossibleState)
 }

@@ -5,7 +5,6 @@ import (
 	"slices"
 
 	"paxbank/client/internal/judge/lists"
-	"paxbank/client/internal/judge/mistake"
 	"paxbank/client/internal/judge/onconsole"
 	"paxbank/client/internal/judge/witness"
 	"paxbank/client/outcome"
@@ -22,7 +21,7 @@ const (
 )
 
 // executions returns the right ones that end with some balances, one for each choice of committed transfers.
-func (r *refutedGroup) executions(final mistake.Change) (list [][]witness.Step) {
+func (r *refutedGroup) executions(final change) (list [][]witness.Step) {
 	end := witness.Observation{After: r.LastPhase(), Until: r.LastPhase()}
 	for _, item := range slices.Sorted(maps.Keys(final)) {
 		end.Balances = append(end.Balances, witness.Balance{Item: item, Value: final[item]})
@@ -64,22 +63,22 @@ func (r *refutedGroup) errorsOf(balances map[int64]int64, steps []witness.Step) 
 }
 
 // mayFollow reports whether a step of a right execution can have gone wrong by a pattern.
-func (r *refutedGroup) mayFollow(p *mistake.Pattern, s *witness.Step) bool {
+func (r *refutedGroup) mayFollow(p *pattern, s *witness.Step) bool {
 	switch {
 	case p.Committed != (s.Fate == witness.Committed):
 		return false
-	case p.Mistake == mistake.Overdraft:
+	case p.mistake == overdraft:
 		return s.Fate == witness.NoMoney
-	case p.Mistake == mistake.Dropped:
+	case p.mistake == dropped:
 		return r.AnswerTo[s.ID].Outcome != outcome.Committed
-	case p.Mistake == mistake.Lost || p.Mistake == mistake.DoneAnyway: // the reason of the refutation says so, if there is an answer
+	case p.mistake == lost || p.mistake == doneAnyway: // the reason of the refutation says so, if there is an answer
 		return false
 	}
 	return p.Committed || p.Whole() || s.Cross
 }
 
 // fitting returns all ways in which steps that follow one pattern turn the result of an execution into some balances.
-func (r *refutedGroup) fitting(list []mistake.Pattern, steps []witness.Step, balances mistake.Change) (fits []explanation) {
+func (r *refutedGroup) fitting(list []pattern, steps []witness.Step, balances change) (fits []explanation) {
 	off := r.errorsOf(balances, steps)
 	shown := func(item int64) bool { _, has := balances[item]; return has }
 	for k := range list {
@@ -93,25 +92,25 @@ func (r *refutedGroup) fitting(list []mistake.Pattern, steps []witness.Step, bal
 		terms := slices.Concat(connected(termsOf(p, transfers, shown), off)...)
 		choices, complete := lists.ChooseAll(changesOf(terms), maps.Clone(off), maxSteps, maxChoices)
 		for _, chosen := range choices {
-			fits = append(fits, explanation{mistake: p.Mistake, transfers: trialOf(p, terms, chosen).calls})
+			fits = append(fits, explanation{mistake: p.mistake, transfers: trialOf(p, terms, chosen).calls})
 		}
 		if complete {
 			continue
 		}
 		r.GaveUp = true
 		if calls, explained := explainBy(p, transfers, off, shown); len(explained) == len(off) {
-			fits = append(fits, explanation{mistake: p.Mistake, transfers: calls})
+			fits = append(fits, explanation{mistake: p.mistake, transfers: calls})
 		}
 	}
 	return slices.DeleteFunc(fits, func(x explanation) bool { return x.transfers == nil })
 }
 
 // clusterMistakes returns those that fit balances on which all current nodes agree.
-func (r *refutedGroup) clusterMistakes(final mistake.Change) (fits []explanation) {
-	list := append([]mistake.Pattern{
-		{Mistake: mistake.Overdraft, Sender: -1, Receiver: 1},
-		{Mistake: mistake.Dropped, Sender: 1, Receiver: -1, Committed: true},
-	}, mistake.Patterns...)
+func (r *refutedGroup) clusterMistakes(final change) (fits []explanation) {
+	list := append([]pattern{
+		{mistake: overdraft, Sender: -1, Receiver: 1},
+		{mistake: dropped, Sender: 1, Receiver: -1, Committed: true},
+	}, patterns...)
 	for _, steps := range r.executions(nil) {
 		fits = append(fits, r.fitting(list, steps, final)...)
 	}
@@ -162,18 +161,18 @@ func (r *refutedGroup) deviations(views [][]view, steps []witness.Step) (common 
 	// One cluster has one side of a transfer between clusters. The mistake that names the side says more.
 	return slices.DeleteFunc(slices.Clone(common), func(x explanation) bool {
 		sameTransfers := func(o explanation) bool { return o.mistake != x.mistake && slices.Equal(o.transfers, x.transfers) }
-		return (x.mistake == mistake.Twice || x.mistake == mistake.ExecutedAlone) && oneCluster && slices.ContainsFunc(common, sameTransfers)
+		return (x.mistake == twice || x.mistake == executedAlone) && oneCluster && slices.ContainsFunc(common, sameTransfers)
 	})
 }
 
 // nodeMistakes returns those that explain why one node differs from an execution.
-func (r *refutedGroup) nodeMistakes(node string, balances mistake.Change, steps []witness.Step) []explanation {
+func (r *refutedGroup) nodeMistakes(node string, balances change, steps []witness.Step) []explanation {
 	wasDown := func(transfer int) bool { return r.downFor(node, transfer) }
 	if r.Set.Console.Missed[node] > 0 || len(r.Set.Console.Stale[node]) > len(r.Set.Deviations[node]) {
 		since := r.withoutEarlierLag(node, balances)
 		missed := slices.DeleteFunc(r.fitting(nodePatterns[:1], steps, since), func(x explanation) bool { return !lists.All(x.transfers, wasDown) })
 		if !maps.Equal(since, balances) && (len(missed) > 0 || len(r.errorsOf(since, steps)) == 0) {
-			return append(r.fitting(nodePatterns, steps, balances), explanation{mistake: mistake.LeftOut, form: mistake.NoCatchUp})
+			return append(r.fitting(nodePatterns, steps, balances), explanation{mistake: leftOut, form: noCatchUp})
 		}
 	}
 	intra := slices.DeleteFunc(slices.Clone(steps), func(s witness.Step) bool { return s.Cross })
@@ -183,18 +182,18 @@ func (r *refutedGroup) nodeMistakes(node string, balances mistake.Change, steps 
 	fits := r.fitting(nodePatterns, steps, balances)
 	for i := range fits {
 		switch x := &fits[i]; {
-		case x.mistake != mistake.LeftOut:
+		case x.mistake != leftOut:
 		case lists.All(x.transfers, wasDown):
-			x.form = mistake.NoCatchUp
+			x.form = noCatchUp
 		case lists.All(x.transfers, crosses) && len(r.errorsOf(balances, intra)) == 0 && !r.crossedRightly:
-			x.form = mistake.SkipsCrossShard
+			x.form = skipsCrossShard
 		}
 	}
 	return fits
 }
 
 // withoutEarlierLag adds to the balances of a node what it lacked at the start. It leaves out those where that is not known.
-func (r *refutedGroup) withoutEarlierLag(node string, balances mistake.Change) mistake.Change {
+func (r *refutedGroup) withoutEarlierLag(node string, balances change) change {
 	since := maps.Clone(balances)
 	for item := range since {
 		if span, lags := r.Set.Console.Stale[node][item]; lags && span[0] == span[1] {

@@ -4,7 +4,6 @@ import (
 	"slices"
 
 	"paxbank/client/internal/judge/indexed"
-	"paxbank/client/internal/judge/mistake"
 	"paxbank/client/outcome"
 	"paxbank/client/testset"
 )
@@ -55,21 +54,21 @@ func (s *causeSearch) served(i int, a answer, balance func(int64) int64) answer 
 
 // misreadLocal names the mistake behind a wrong value of such a read. m is what it would be for a
 // linearisable one.
-func (s *causeSearch) misreadLocal(w *world, i int, m *mistake.Mistake) *mistake.Mistake {
+func (s *causeSearch) misreadLocal(w *world, i int, m *mistake) *mistake {
 	c := &s.Set.Calls[i]
 	switch m {
-	case mistake.StaleRead, mistake.StaleLeader, mistake.ReadAlone:
+	case staleRead, staleLeader, readAlone:
 	default:
 		return m
 	}
 	if c.Command.Level == testset.Eventual {
-		return mistake.Outdated
+		return outdated
 	}
 	for k := range s.Set.Calls[:i] {
 		r := &s.Set.Calls[k]
 		if r.Kind == "read" && r.Command.Item == c.Command.Item && r.Outcome == outcome.Value && r.Value != c.Value && r.Value == w.balanceAfter(c.Command.Item, i) {
-			return mistake.WentBackwards
+			return wentBackwards
 		}
 	}
-	return mistake.MissesOwn
+	return missesOwn
 }

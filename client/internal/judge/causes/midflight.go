@@ -4,7 +4,6 @@ import (
 	"slices"
 
 	"paxbank/client/internal/judge/finding"
-	"paxbank/client/internal/judge/mistake"
 	"paxbank/client/outcome"
 	"paxbank/client/record"
 	"paxbank/client/testset"
@@ -42,7 +41,7 @@ func (s *causeSearch) interruptedReplies() {
 	for i := range s.Set.Calls {
 		c := &s.Set.Calls[i]
 		if len(refused) > 0 && s.findings[refused[0]].Lines[0] == c.Command.Line {
-			s.showAt(mistake.Unavailable, c, refused, "%s, although nothing was held any more", c.Outcome)
+			s.showAt(unavailable, c, refused, "%s, although nothing was held any more", c.Outcome)
 			refused = nil
 		}
 		if len(serial) == 0 || c.Outcome != outcome.Value || c.Command.Level != testset.Linearizable {
@@ -72,27 +71,27 @@ func (s *causeSearch) misreadAtEnd(checks []int) {
 	}
 }
 
-func (s *causeSearch) showAt(m *mistake.Mistake, c *record.Call, checks []int, format string, args ...any) {
+func (s *causeSearch) showAt(m *mistake, c *record.Call, checks []int, format string, args ...any) {
 	f := s.of(m)
 	f.checks, f.line, f.items = checks, c.Command.Line, c.Command.Items()
 	f.tell(format, args...)
 }
 
 // misreadInTime says whether a read has transfers too few or too many. m is nil if the read may be right.
-func (s *causeSearch) misreadInTime(read *record.Call) (m *mistake.Mistake, want int64) {
+func (s *causeSearch) misreadInTime(read *record.Call) (m *mistake, want int64) {
 	item := read.Command.Item
-	excess := mistake.Change{item: read.Value - s.Set.StartBalance(item)}
-	var concurrent, missed, failed []mistake.Change
+	excess := change{item: read.Value - s.Set.StartBalance(item)}
+	var concurrent, missed, failed []change
 	for _, t := range transferCalls(s.Set) {
-		d, came := mistake.ChangeOf(t, -1, 1, excess), t.Outcome
+		d, came := changeOf(t, -1, 1, excess), t.Outcome
 		if len(s.facts().Unknowns) == 1 { // of several, the balances may not tell which have happened
 			came = s.facts().OutcomeOf(t)
 		}
 		switch {
 		case t.Start > read.End || len(d) == 0:
 		case t.Outcome == outcome.Committed && max(t.End, t.ResolvedAt) <= read.Start:
-			mistake.Subtract(excess, d)
-			missed = append(missed, mistake.ChangeOf(t, 1, -1, excess))
+			subtract(excess, d)
+			missed = append(missed, changeOf(t, 1, -1, excess))
 		case came.WithoutEffect():
 			failed = append(failed, d)
 		default:
@@ -103,8 +102,8 @@ func (s *causeSearch) misreadInTime(read *record.Call) (m *mistake.Mistake, want
 		return nil, 0
 	}
 	m = staleOrDirty(mayAddUp(slices.Concat(concurrent, missed), excess), mayAddUp(slices.Concat(concurrent, failed), excess))
-	if m == mistake.StaleRead && s.mute(read.Node, read.Start, read.End) && s.ledBefore(read) {
-		m = mistake.DeposedRead
+	if m == staleRead && s.Mute(read.Node, read.Start, read.End) && s.ledBefore(read) {
+		m = deposedRead
 	}
 	return m, read.Value - excess[item]
 }

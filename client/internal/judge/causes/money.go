@@ -7,7 +7,6 @@ import (
 
 	"paxbank/client/internal/judge/indexed"
 	"paxbank/client/internal/judge/lists"
-	"paxbank/client/internal/judge/mistake"
 	"paxbank/client/internal/judge/witness"
 	"paxbank/client/outcome"
 )
@@ -26,12 +25,12 @@ const (
 // effect is a change of both balances of a transfer beyond what its answer implies.
 type effect struct {
 	of               *diagnosis
-	pattern          *mistake.Pattern
+	pattern          *pattern
 	sender, receiver int64
 }
 
 // solve is pattern.explain for some calls of the set.
-func (s *causeSearch) solve(p *mistake.Pattern, off map[int64]int64, known func(item int64) bool, among func(call int) bool) (calls []int, explained []int64) {
+func (s *causeSearch) solve(p *pattern, off map[int64]int64, known func(item int64) bool, among func(call int) bool) (calls []int, explained []int64) {
 	var transfers []witness.Transfer
 	for i := range s.Set.Calls {
 		if c := &s.Set.Calls[i]; p.Fits(c) && among(i) {
@@ -42,9 +41,9 @@ func (s *causeSearch) solve(p *mistake.Pattern, off map[int64]int64, known func(
 }
 
 // termsOf returns the errors that transfers make in the known items if they follow the pattern.
-func termsOf(p *mistake.Pattern, transfers []witness.Transfer, known func(item int64) bool) (terms []term) {
+func termsOf(p *pattern, transfers []witness.Transfer, known func(item int64) bool) (terms []term) {
 	for _, t := range transfers {
-		d := mistake.Change{t.From: p.Sender * t.Amount, t.To: p.Receiver * t.Amount}
+		d := change{t.From: p.Sender * t.Amount, t.To: p.Receiver * t.Amount}
 		maps.DeleteFunc(d, func(item, by int64) bool { return by == 0 || !known(item) })
 		terms = append(terms, term{call: t.ID, change: d})
 	}
@@ -54,12 +53,12 @@ func termsOf(p *mistake.Pattern, transfers []witness.Transfer, known func(item i
 // explainBy finds the IDs of transfers that explain differences if they follow the pattern. known reports
 // whether the balance of an item is known: then a transfer must explain it too. Items that
 // transfers connect are solved together, so some items may remain unexplained.
-func explainBy(p *mistake.Pattern, transfers []witness.Transfer, off map[int64]int64, known func(item int64) bool) (calls []int, explained []int64) {
+func explainBy(p *pattern, transfers []witness.Transfer, off map[int64]int64, known func(item int64) bool) (calls []int, explained []int64) {
 	terms := slices.DeleteFunc(termsOf(p, transfers, known), func(t term) bool {
 		return !lists.All(slices.Collect(maps.Keys(t.change)), func(item int64) bool { return off[item] != 0 })
 	})
 	for _, group := range connected(terms, off) {
-		sum, lack := mistake.Change{}, mistake.Change{}
+		sum, lack := change{}, change{}
 		for _, t := range group {
 			for item, by := range t.change {
 				sum[item], lack[item] = sum[item]+by, off[item]
@@ -87,7 +86,7 @@ func (s *causeSearch) money() {
 		if s.harmless(z) {
 			return
 		}
-		trials, reliable := s.explanations(z, mistake.Patterns)
+		trials, reliable := s.explanations(z, patterns)
 		if (trials == nil || len(trials[0].items) < len(z.off) || len(z.off) > fewItems) && s.beginnings(w, z) {
 			continue
 		}
@@ -102,7 +101,7 @@ func (s *causeSearch) money() {
 		// Among wrong balances that it leaves unexplained, a pattern fits a few by chance.
 		byChance := partial && (len(t.items) <= fewItems || len(t.items) < len(t.calls)) && len(s.Set.Calls) <= manyRivals
 		// A bank that pays without the money may debit as much as there is.
-		overdrawn := t.p.Mistake == mistake.NotDebited && !s.interrupted() && !w.funded(t.calls[0])
+		overdrawn := t.p.mistake == notDebited && !s.interrupted() && !w.funded(t.calls[0])
 		f := s.conclude(w, z, trials, reliable && !overdrawn && !byChance && !t.refutedByAnswers(w))
 		if len(s.Set.Calls) > ManyCalls {
 			s.extend(f)
@@ -115,11 +114,11 @@ func (s *causeSearch) money() {
 // node that has failed does not decide between equals, since the mistake may have come after its failure.
 func (s *causeSearch) best(trials []trial, wrong int) (best []trial) {
 	for _, t := range trials {
-		f := s.diagnosis(t.p.Mistake)
+		f := s.diagnosis(t.p.mistake)
 		s.apply(f, &t)
 		after := s.replay(nil)
 		// To be answered as committed without the money, and to change nothing, is one mistake.
-		t.odd = slices.DeleteFunc(after.odd, func(i int) bool { return t.p.Mistake == mistake.Lost && len(s.effects[i]) > 0 && !after.funded(i) })
+		t.odd = slices.DeleteFunc(after.odd, func(i int) bool { return t.p.mistake == lost && len(s.effects[i]) > 0 && !after.funded(i) })
 		left := len(s.off(after).off) + len(t.odd)
 		s.withdraw(f, &t)
 		if left < wrong {
@@ -142,10 +141,10 @@ func (t *trial) refutedByAnswers(before *world) bool {
 }
 
 // shownBy returns the diagnosis that has given transfers a pattern, or nil.
-func (s *causeSearch) shownBy(p *mistake.Pattern) *diagnosis {
+func (s *causeSearch) shownBy(p *pattern) *diagnosis {
 	for _, list := range s.effects {
 		for _, x := range list {
-			if x.pattern == p && x.of.Mistake != mistake.WrongBalance {
+			if x.pattern == p && x.of.mistake != wrongBalance {
 				return x.of
 			}
 		}
@@ -158,35 +157,35 @@ func (s *causeSearch) conclude(w *world, z *puzzle, trials []trial, reliable boo
 	first := &trials[0]
 	suspects, certain := agreed(trials)
 	form, _, _ := s.refined(suspects[0], certain)
-	if !first.p.Repeats() && first.p.Mistake != mistake.Swapped && s.unapplied(z.off) {
-		suspects = slices.Concat([]*mistake.Mistake{form}, suspects[1:], []*mistake.Mistake{mistake.NotApplied})
+	if !first.p.Repeats() && first.p.mistake != swapped && s.unapplied(z.off) {
+		suspects = slices.Concat([]*mistake{form}, suspects[1:], []*mistake{notApplied})
 	}
-	if len(s.Set.Calls) <= manyRivals && s.shownBy(first.p) == nil && first.p.Mistake != mistake.Lost { // that includes a rollback
+	if len(s.Set.Calls) <= manyRivals && s.shownBy(first.p) == nil && first.p.mistake != lost { // that includes a rollback
 		if rivals := s.rollbacks(z.off); rivals != nil {
-			suspects, certain = slices.Concat([]*mistake.Mistake{form}, suspects[1:], rivals), nil
+			suspects, certain = slices.Concat([]*mistake{form}, suspects[1:], rivals), nil
 		}
 	}
-	m := mistake.WrongBalance
+	m := wrongBalance
 	var why []claim
 	switch earlier := s.shownBy(first.p); {
 	case !reliable || s.interrupted() && s.overwritten(first):
 		suspects, certain = nil, nil
 	case len(suspects) > 1:
 	case earlier != nil:
-		m, suspects = earlier.Mistake, nil
-	case first.p.Mistake == mistake.DoneAnyway && s.answeredAgain(w, first.calls):
-		m, suspects = s.either(mistake.DoneAnyway, mistake.Twice, mistake.TwiceResent, mistake.TwiceReplayed), []*mistake.Mistake{mistake.Twice, mistake.DoneAnyway}
+		m, suspects = earlier.mistake, nil
+	case first.p.mistake == doneAnyway && s.answeredAgain(w, first.calls):
+		m, suspects = s.either(doneAnyway, twice, twiceResent, twiceReplayed), []*mistake{twice, doneAnyway}
 	case slices.Equal(certain, lists.Merged(nil, first.calls)):
-		m, suspects, why = s.refined(first.p.Mistake, certain)
+		m, suspects, why = s.refined(first.p.mistake, certain)
 	default:
-		m, suspects = first.p.Mistake, nil
+		m, suspects = first.p.mistake, nil
 	}
 	f := s.of(m)
 	if len(f.calls) == 0 {
 		f.suspects, f.why = suspects, why
 	}
 	s.apply(f, first)
-	if first.p.Mistake == mistake.DoneAnyway {
+	if first.p.mistake == doneAnyway {
 		for _, i := range first.calls {
 			s.blamed[i] = f // also where another reason for the answer is possible
 		}
@@ -266,7 +265,7 @@ func (s *causeSearch) withdraw(f *diagnosis, t *trial) {
 // balances at the end.
 func (s *causeSearch) settleUnknown() {
 	z := s.off(s.replay(nil))
-	flips, lack := s.flips(z), mistake.Change{}
+	flips, lack := s.flips(z), change{}
 	for _, t := range flips {
 		for item := range t.change {
 			lack[item] = z.off[item]
@@ -275,8 +274,8 @@ func (s *causeSearch) settleUnknown() {
 	chosen, _ := lists.Choose(changesOf(flips), lack, maxSteps)
 	for k, happened := range chosen {
 		if i := flips[k].call; happened && s.withoutMajority(i) != "" {
-			f := s.of(mistake.NoMajority)
-			s.apply(f, &trial{p: &mistake.Pattern{Mistake: mistake.NoMajority, Sender: -1, Receiver: 1}, calls: []int{i}})
+			f := s.of(noMajority)
+			s.apply(f, &trial{p: &pattern{mistake: noMajority, Sender: -1, Receiver: 1}, calls: []int{i}})
 			f.certain, f.why = f.calls, []claim{(*causeSearch).withoutMajority}
 		} else {
 			s.happened[i] = happened
@@ -289,13 +288,13 @@ func (s *causeSearch) settleUnknown() {
 func (s *causeSearch) misdirected(off map[int64]int64, named map[int64]bool, known func(int64) bool) bool {
 	lack := maps.Clone(off)
 	maps.DeleteFunc(lack, func(item, _ int64) bool { return !named[item] })
-	return len(lack) > 0 && s.oneExplains(&puzzle{off: lack, known: known}, 0, mistake.NotCredited, mistake.NotDebited, mistake.Lost)
+	return len(lack) > 0 && s.oneExplains(&puzzle{off: lack, known: known}, 0, notCredited, notDebited, lost)
 }
 
 // oneExplains reports whether one of some mistakes solves a whole puzzle, by transfers from a position on.
-func (s *causeSearch) oneExplains(z *puzzle, from int, mistakes ...*mistake.Mistake) bool {
-	return slices.ContainsFunc(mistake.Patterns, func(p mistake.Pattern) bool {
-		if !slices.Contains(mistakes, p.Mistake) {
+func (s *causeSearch) oneExplains(z *puzzle, from int, mistakes ...*mistake) bool {
+	return slices.ContainsFunc(patterns, func(p pattern) bool {
+		if !slices.Contains(mistakes, p.mistake) {
 			return false
 		}
 		_, explained := s.solve(&p, z.off, z.known, func(i int) bool { return i >= from })
@@ -328,16 +327,16 @@ func (s *causeSearch) beginnings(w *world, z *puzzle) bool {
 	for item := range named {
 		all = all && (!known(item) || off[item] != 0)
 	}
-	var m *mistake.Mistake
+	var m *mistake
 	switch {
 	case all:
-		m = mistake.WrongStart
+		m = wrongStart
 	case !untouched:
 		return false
 	case sum == 0 && s.misdirected(off, named, known):
-		m = mistake.WrongItem
+		m = wrongItem
 	default:
-		m = mistake.ResetMissed
+		m = notReset
 	}
 	f := s.diagnosis(m)
 	for _, item := range items {

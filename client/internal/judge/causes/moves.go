@@ -7,7 +7,6 @@ import (
 
 	"paxbank/client/internal/judge/finding"
 	"paxbank/client/internal/judge/indexed"
-	"paxbank/client/internal/judge/mistake"
 	"paxbank/client/outcome"
 	"paxbank/client/record"
 )
@@ -20,9 +19,9 @@ type arrival struct {
 }
 
 // moveMistakes has the mistakes by the kind of finding that shows them.
-var moveMistakes = map[finding.Kind]*mistake.Mistake{
-	finding.KindOneOwner: mistake.InTwoClusters, finding.KindPlan: mistake.ImpossiblePlan, finding.KindPlanWorth: mistake.WorsePlan, finding.KindPlanEven: mistake.UnevenPlan,
-	finding.KindNoShards: mistake.NoShards, finding.KindMoveRefused: mistake.NotMoved,
+var moveMistakes = map[finding.Kind]*mistake{
+	finding.KindOneOwner: inTwoClusters, finding.KindPlan: impossiblePlan, finding.KindPlanWorth: worsePlan, finding.KindPlanEven: unevenPlan,
+	finding.KindNoShards: noShards, finding.KindMoveRefused: notMoved,
 }
 
 // moves explains checks of moved items and plans, and items that changed their balance when they
@@ -66,7 +65,7 @@ func (s *causeSearch) changed() {
 		if had+by != 0 && had+by != s.Top.Balance(item) {
 			continue
 		}
-		f := s.of(mistake.LostOnMove)
+		f := s.of(lostOnMove)
 		c := &s.Set.Set.Commands[last]
 		to, _ := s.Cluster(item)
 		f.tell("%s; it had %d before it moved to %s", s.mismatch(item, w.balance(item)+by, w.balance(item)), had, s.Top.Clusters[to].ID)
@@ -87,14 +86,14 @@ func (w *world) arrive(commands int, kept func(*diagnosis) bool) {
 
 // immobile names the mistake behind a move that should have been committed; nil if something else
 // kept the clusters from it.
-func (s *causeSearch) immobile(i int) *mistake.Mistake {
+func (s *causeSearch) immobile(i int) *mistake {
 	switch c := &s.Set.Calls[i]; {
 	case c.Reason == outcome.NotImplemented:
-		return mistake.NoShards
+		return noShards
 	case s.TimedOut(&s.Set.Calls[i]) || c.Outcome == outcome.Unavailable:
 		return nil
 	}
-	return mistake.NotMoved
+	return notMoved
 }
 
 // relocate changes the balances of nodes as if the moves of a repaired set had come out as they do

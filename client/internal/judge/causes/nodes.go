@@ -10,7 +10,6 @@ import (
 	"paxbank/client/internal/judge/finding"
 	"paxbank/client/internal/judge/indexed"
 	"paxbank/client/internal/judge/lists"
-	"paxbank/client/internal/judge/mistake"
 	"paxbank/client/outcome"
 	"paxbank/client/record"
 )
@@ -20,12 +19,12 @@ func (s *causeSearch) exits() *diagnosis {
 	if len(s.Set.Crashed) == 0 {
 		return nil
 	}
-	f := s.of(mistake.Crashed)
+	f := s.of(crashed)
 	for _, id := range slices.Sorted(maps.Keys(s.Set.Crashed)) {
 		f.addNode(id)
 		how := s.Set.Crashed[id]
 		if finding.KilledAtLimit(how) { // the other nodes may only have failed without it
-			f.title, f.rule = "a node exceeds a limit and is killed", mistake.LimitRule
+			f.title, f.rule = "a node exceeds a limit and is killed", limitRule
 		}
 		if strings.HasPrefix(how, "signal: ") || !strings.Contains(how, ": ") { // without its last words
 			how += fmt.Sprintf("; its output is in nodes/%s.log", id)
@@ -37,7 +36,7 @@ func (s *causeSearch) exits() *diagnosis {
 
 // silences explains live nodes that do not even answer Status at the end of the set.
 func (s *causeSearch) silences() {
-	if s.known(mistake.Crashed) != nil {
+	if s.known(crashed) != nil {
 		return
 	}
 	for i := range s.Set.Problems {
@@ -49,7 +48,7 @@ func (s *causeSearch) silences() {
 			if n := s.Node(id); n == nil || !s.isLive(n) && p.Watched == 0 {
 				continue
 			}
-			f := s.of(mistake.Hangs)
+			f := s.of(hangs)
 			f.addNode(id)
 			f.problems = append(f.problems, i)
 			f.evidence = strings.Join(f.nodes, " ") + ": not even Status was answered at the end. Do calls wait for each other (deadlock)?"
@@ -63,18 +62,18 @@ func (s *causeSearch) broke() {
 	s.silences()
 	for i := range s.Set.Problems {
 		if p := &s.Set.Problems[i]; p.LikelyKind() == record.Unimplemented {
-			s.of(mistake.NoCall).tell("%s", p.Text)
+			s.of(noCall).tell("%s", p.Text)
 		}
 	}
 	for i := range s.Set.Violations {
 		v := &s.Set.Violations[i]
-		m := mistake.Broken
+		m := broken
 		switch {
 		case v.Call == "Balance, Database":
-			m = mistake.TwoSums
+			m = twoSums
 			s.doubtful[v.Node] = true
 		case v.Call == "SetLive" || v.Call == "Read" && v.Rule == outcome.RuleDisconnected:
-			m = mistake.Ignored
+			m = ignored
 		}
 		f := s.of(m)
 		f.addNode(v.Node)
@@ -82,10 +81,10 @@ func (s *causeSearch) broke() {
 		if call := s.CallOf(v); call >= 0 {
 			f.addCalls([]int{call})
 		}
-		if m == mistake.Broken && f.rule == "" {
+		if m == broken && f.rule == "" {
 			f.rule, f.title = v.Rule, cmp.Or(brokenTitles[v.Rule], brokenTitles[v.Field])
 		}
-		if m == mistake.Ignored {
+		if m == ignored {
 			f.tell("%s: %s", v.Node, v.Got)
 		}
 	}
@@ -111,16 +110,16 @@ func (s *causeSearch) leftovers() {
 		if n == nil || slices.ContainsFunc(s.Set.Problems, func(p record.Problem) bool { return s.strands(&p, id) }) {
 			continue
 		}
-		m := mistake.LeftBehind
+		m := leftBehind
 		if n.Locks > 0 {
-			m = mistake.Locked
+			m = locked
 		}
 		if s.interrupted() && !lists.All(s.failed(finding.KindCleanEnd), func(i int) bool { return s.findings[i].Leftover == finding.LeftLocks }) {
-			m = mistake.Blocked // a lock alone does not show that a transfer is still open
+			m = blocked // a lock alone does not show that a transfer is still open
 		}
 		f := s.of(m)
 		for _, other := range s.found {
-			if other.Mistake == mistake.KeepsAbortedDebit && slices.Contains(other.nodes, n.ID) {
+			if other.mistake == keepsAbortedDebit && slices.Contains(other.nodes, n.ID) {
 				f = other // the same transfer was never undone
 			}
 		}
@@ -174,31 +173,31 @@ func (s *causeSearch) problems() {
 		if s.interrupted() && !finding.FailsAsStuck(p) { // any fault may let a wait time out
 			continue
 		}
-		m := mistake.Silent
+		m := silent
 		switch p.LikelyKind() {
 		case record.Unimplemented:
-			m = mistake.NoCall
+			m = noCall
 		case record.NoLeader:
 			// If no command failed because of it, the machine may have been slow.
-			if m = s.either(mistake.LateLeader, mistake.NoNewLeader, mistake.NoLeader); m == mistake.LateLeader && p.Watched > 0 {
-				m = mistake.NoLeader
+			if m = s.either(lateLeader, noNewLeader, noLeader); m == lateLeader && p.Watched > 0 {
+				m = noLeader
 			}
 		case record.NoAnswer:
-			m = s.either(mistake.Silent, mistake.Unavailable, mistake.NoReason, mistake.FirstNode, mistake.Locked)
+			m = s.either(silent, unavailable, noReason, firstNode, locked)
 		case record.NoStepDown:
-			m = s.either(mistake.KeepsLeading, mistake.Ignored, mistake.NoMajority)
+			m = s.either(keepsLeading, ignored, noMajority)
 		case record.NotCaughtUp:
 			m = s.whyBehind(p)
 		case record.NotIdle, record.NotIdleAtEnd:
-			if m = s.either(mistake.LeftOut, mistake.SkipsCrossShard, mistake.NoCatchUp, mistake.MemoryLost, mistake.ReplicasPart); p.Reason == outcome.OpenTransactions {
-				m = s.either(mistake.Locked, mistake.NotPaidBack, mistake.KeepsAbortedDebit)
+			if m = s.either(leftOut, skipsCrossShard, noCatchUp, memoryLost, replicasPart); p.Reason == outcome.OpenTransactions {
+				m = s.either(locked, notPaidBack, keepsAbortedDebit)
 			}
 		}
-		m = s.either(m, mistake.Ignored, mistake.Nothing, mistake.NoCall, mistake.Crashed, mistake.Hangs)
+		m = s.either(m, ignored, nothing, noCall, crashed, hangs)
 		f := s.of(m)
 		f.problems = append(f.problems, i)
 		f.left = append(f.left, lists.Filtered(s.unclean(), func(id string) bool { return s.strands(p, id) })...)
-		if m == mistake.StaysBehind {
+		if m == staysBehind {
 			f.nodes = lists.Merged(f.nodes, p.Nodes)
 		}
 		if len(f.calls) == 0 {
@@ -208,20 +207,20 @@ func (s *causeSearch) problems() {
 }
 
 // whyBehind returns the mistake of nodes that have not caught up. Those that were watched need not have failed before.
-func (s *causeSearch) whyBehind(p *record.Problem) *mistake.Mistake {
+func (s *causeSearch) whyBehind(p *record.Problem) *mistake {
 	if p.Watched == 0 && !p.Disturbed || len(p.Nodes) == 0 {
-		return mistake.NoCatchUp
+		return noCatchUp
 	}
 	for _, f := range s.found {
 		if len(f.lag[p.Nodes[0]]) > 0 {
-			return f.Mistake
+			return f.mistake
 		}
 	}
-	return mistake.StaysBehind
+	return staysBehind
 }
 
 // either returns the last of some mistakes that was found, or the first of them.
-func (s *causeSearch) either(list ...*mistake.Mistake) *mistake.Mistake {
+func (s *causeSearch) either(list ...*mistake) *mistake {
 	m := list[0]
 	for _, other := range list[1:] {
 		if s.known(other) != nil {

@@ -6,7 +6,6 @@ import (
 	"time"
 
 	"paxbank/client/internal/judge/indexed"
-	"paxbank/client/internal/judge/mistake"
 	"paxbank/client/outcome"
 	"paxbank/client/record"
 )
@@ -55,7 +54,7 @@ func (s *causeSearch) repaired(kept func(*diagnosis) bool) *record.Set {
 		for _, i := range f.problems {
 			set.Problems[i] = record.Problem{}
 		}
-		if f.Mistake == mistake.Crashed {
+		if f.mistake == crashed {
 			set.Crashed = nil
 		}
 	}

@@ -8,7 +8,6 @@ import (
 	"paxbank/client/internal/judge/finding"
 	"paxbank/client/internal/judge/indexed"
 	"paxbank/client/internal/judge/lists"
-	"paxbank/client/internal/judge/mistake"
 	"paxbank/client/internal/judge/onnodes"
 	"paxbank/client/outcome"
 	"paxbank/client/record"
@@ -45,9 +44,9 @@ func (s *causeSearch) differences(w *world, n *record.Node) map[int64]int64 {
 // off returns the differences that the replicas of each cluster share. An item on which they disagree is not known,
 // unless some of them may be right.
 func (s *causeSearch) off(w *world) *puzzle {
-	off, unclear, has := mistake.Change{}, map[int64]bool{}, make([]bool, len(s.Top.Clusters))
+	off, unclear, has := change{}, map[int64]bool{}, make([]bool, len(s.Top.Clusters))
 	for c := range s.Top.Clusters {
-		var diffs, right []mistake.Change
+		var diffs, right []change
 		for _, n := range s.speakers(c) {
 			z := s.puzzleOf(w, n)
 			if diffs = append(diffs, z.off); s.harmless(z) {
@@ -62,7 +61,7 @@ func (s *causeSearch) off(w *world) *puzzle {
 		for _, diff := range diffs {
 			for item, by := range diff {
 				off[item] = by
-				unclear[item] = slices.ContainsFunc(diffs, func(other mistake.Change) bool { return other[item] != by }) || ownMistake
+				unclear[item] = slices.ContainsFunc(diffs, func(other change) bool { return other[item] != by }) || ownMistake
 			}
 		}
 	}
@@ -128,8 +127,8 @@ func (s *causeSearch) recoveries() {
 		z := s.puzzleOf(w, n)
 		m, calls := s.returnedWith(w, n, z)
 		alike := lists.All(returned, func(other *record.Node) bool { return maps.Equal(s.differences(w, other), z.off) })
-		coincidence := alike && s.oneTransferExplains(z) || m != mistake.NoCatchUp && s.behind(n)
-		if m != nil && !coincidence && (m != mistake.NoCatchUp || !s.excused[n.ID]) {
+		coincidence := alike && s.oneTransferExplains(z) || m != noCatchUp && s.behind(n)
+		if m != nil && !coincidence && (m != noCatchUp || !s.excused[n.ID]) {
 			s.settled[n.ID] = true
 			s.lags(m, n, z.off, calls)
 		}
@@ -144,7 +143,7 @@ func (s *causeSearch) oneTransferExplains(z *puzzle) bool {
 // returnedWith names the mistake that explains the differences of a node by what happened
 // when it recovered. Transfers may have another outcome on this node, since it has other
 // balances.
-func (s *causeSearch) returnedWith(w *world, n *record.Node, z *puzzle) (m *mistake.Mistake, calls []int) {
+func (s *causeSearch) returnedWith(w *world, n *record.Node, z *puzzle) (m *mistake, calls []int) {
 	diff := z.off
 	items := lists.Merged(slices.Sorted(maps.Keys(diff)), s.named[s.ClusterOf[n.ID]])
 	gaps := s.time.Gaps[n.ID]
@@ -152,14 +151,14 @@ func (s *causeSearch) returnedWith(w *world, n *record.Node, z *puzzle) (m *mist
 	missed := false // the transfers concerned are those while it was down
 	least := len(diff)
 	for _, try := range []struct {
-		*mistake.Mistake
+		*mistake
 		// after returns the difference after a recovery: off is the one before, had and now
 		// are the balances of the model at the failure and at the recovery.
 		after func(off, start, had, now int64) int64
 	}{
-		{mistake.NoCatchUp, func(off, _, had, now int64) int64 { return off - (now - had) }},
-		{mistake.MemoryLost, func(_, start, had, _ int64) int64 { return start - had }},
-		{mistake.TwiceReplayed, func(off, start, had, _ int64) int64 { return 2*off + had - start }},
+		{noCatchUp, func(off, _, had, now int64) int64 { return off - (now - had) }},
+		{memoryLost, func(_, start, had, _ int64) int64 { return start - had }},
+		{twiceReplayed, func(off, start, had, _ int64) int64 { return 2*off + had - start }},
 	} {
 		rest, explained := map[int64]int64{}, 0
 		for _, item := range items {
@@ -174,16 +173,16 @@ func (s *causeSearch) returnedWith(w *world, n *record.Node, z *puzzle) (m *mist
 			}
 		}
 		// Later transfers may have been executed there and nowhere else, or everywhere else and not there.
-		if explained == 0 || len(rest) > least || !s.oneExplains(&puzzle{off: rest, known: z.known}, back, mistake.DoneAnyway, mistake.Lost) {
+		if explained == 0 || len(rest) > least || !s.oneExplains(&puzzle{off: rest, known: z.known}, back, doneAnyway, lost) {
 			continue
 		}
 		if len(rest) == least { // another one fits as well
 			m = nil
 			continue
 		}
-		m, least, missed = try.Mistake, len(rest), try.Mistake == mistake.NoCatchUp
+		m, least, missed = try.mistake, len(rest), try.mistake == noCatchUp
 	}
-	if m == nil || s.oneExplains(z, back, mistake.Lost) { // it may have come back rightly, and lack later transfers
+	if m == nil || s.oneExplains(z, back, lost) { // it may have come back rightly, and lack later transfers
 		return nil, nil
 	}
 	if least > 0 { // later transfers differ too, and may make up any part of the difference
@@ -199,7 +198,7 @@ func (s *causeSearch) returnedWith(w *world, n *record.Node, z *puzzle) (m *mist
 }
 
 // lags records that a node has other balances than its cluster because of a mistake.
-func (s *causeSearch) lags(m *mistake.Mistake, n *record.Node, diff map[int64]int64, calls []int) *diagnosis {
+func (s *causeSearch) lags(m *mistake, n *record.Node, diff map[int64]int64, calls []int) *diagnosis {
 	f := s.of(m)
 	f.addNode(n.ID)
 	f.addCalls(calls)
@@ -233,7 +232,7 @@ func (s *causeSearch) replicas() {
 				}
 			}
 			if len(common) > 0 {
-				s.lags(mistake.WrongBalance, n, common, nil)
+				s.lags(wrongBalance, n, common, nil)
 			}
 			if len(diff) > 0 && (len(s.differences(right, n)) == 0 || !s.isLive(n) && s.wrongAlready(diff)) {
 				blameless = append(blameless, n)
@@ -255,7 +254,7 @@ func (s *causeSearch) replicas() {
 }
 
 // wrongAlready reports whether the model has a guessed balance for one of some items.
-func (s *causeSearch) wrongAlready(off mistake.Change) bool {
+func (s *causeSearch) wrongAlready(off change) bool {
 	return slices.ContainsFunc(slices.Collect(maps.Keys(off)), func(item int64) bool { return s.errors[item].of != nil })
 }
 
@@ -286,15 +285,15 @@ func (s *causeSearch) replica(w *world, n *record.Node, diff map[int64]int64) {
 	committedAlone := slices.ContainsFunc(s.CallsOn(items, 0), func(i int) bool { return s.answeredApart(i) != "" })
 	switch {
 	case s.doubtful[n.ID]:
-		s.lags(mistake.TwoSums, n, diff, nil)
+		s.lags(twoSums, n, diff, nil)
 	case !s.Reached(n.ID) && current && (s.cheated() || !s.oneTransferExplains(z)):
-		s.lags(mistake.Ignored, n, diff, s.CallsOn(items, z.before))
+		s.lags(ignored, n, diff, s.CallsOn(items, z.before))
 	case s.harmless(z) || s.wrongAlready(diff) || committedAlone && s.disagree(s.ClusterOf[n.ID]): // it may be the others that are wrong
-		f := s.of(mistake.ReplicasPart)
+		f := s.of(replicasPart)
 		f.lag[n.ID] = diff
 		f.observed = fmt.Sprintf("item %d on %s", items[0], s.facts().ValuesByNode(s.ClusterOf[n.ID], items[0]))
 	case s.excused[n.ID] || slices.Contains(s.CutOff, n.ID): // what it has missed, or got alone, may be the reason too
-		s.lags(mistake.ReplicasPart, n, diff, nil)
+		s.lags(replicasPart, n, diff, nil)
 	default:
 		s.misapplied(n, z)
 	}
@@ -302,27 +301,27 @@ func (s *causeSearch) replica(w *world, n *record.Node, diff map[int64]int64) {
 
 // nodePatterns are the ways in which one replica applies transfers wrongly. It has only its side of a transfer between
 // clusters, so several may be the same. Then the first counts.
-var nodePatterns = []mistake.Pattern{
-	{Mistake: mistake.LeftOut, Sender: 1, Receiver: -1, Committed: true},
-	{Mistake: mistake.LeftOut, Sender: 0, Receiver: -1, Committed: true},
-	{Mistake: mistake.LeftOut, Sender: 1, Receiver: 0, Committed: true},
-	{Mistake: mistake.KeepsAbortedDebit, Sender: -1, Receiver: 0, Committed: false},
-	{Mistake: mistake.CreditedAnyway, Sender: 0, Receiver: 1, Committed: false},
-	{Mistake: mistake.ExecutedAlone, Sender: -1, Receiver: 1, Committed: false},
-	{Mistake: mistake.Twice, Sender: -1, Receiver: 1, Committed: true},
-	{Mistake: mistake.DebitedTwice, Sender: -1, Receiver: 0, Committed: true},
-	{Mistake: mistake.CreditedTwice, Sender: 0, Receiver: 1, Committed: true},
+var nodePatterns = []pattern{
+	{mistake: leftOut, Sender: 1, Receiver: -1, Committed: true},
+	{mistake: leftOut, Sender: 0, Receiver: -1, Committed: true},
+	{mistake: leftOut, Sender: 1, Receiver: 0, Committed: true},
+	{mistake: keepsAbortedDebit, Sender: -1, Receiver: 0, Committed: false},
+	{mistake: creditedAnyway, Sender: 0, Receiver: 1, Committed: false},
+	{mistake: executedAlone, Sender: -1, Receiver: 1, Committed: false},
+	{mistake: twice, Sender: -1, Receiver: 1, Committed: true},
+	{mistake: debitedTwice, Sender: -1, Receiver: 0, Committed: true},
+	{mistake: creditedTwice, Sender: 0, Receiver: 1, Committed: true},
 }
 
 // afterRecovery has the forms of mistakes that need a recovery of the node.
-var afterRecovery = map[*mistake.Mistake]*mistake.Mistake{mistake.LeftOut: mistake.MemoryLost, mistake.Twice: mistake.TwiceReplayed}
+var afterRecovery = map[*mistake]*mistake{leftOut: memoryLost, twice: twiceReplayed}
 
 // misapplied finds the transfers that a node has not applied like its cluster.
 func (s *causeSearch) misapplied(n *record.Node, z *puzzle) {
 	c, behind, list := s.ClusterOf[n.ID], s.behind(n), nodePatterns
 	untouched := !slices.ContainsFunc(s.named[c], func(item int64) bool { return s.held(n, item) != s.Set.StartBalance(item) })
 	if untouched && len(z.off) > fewItems && s.time.Gaps[n.ID] == nil && !s.interrupted() {
-		s.lags(mistake.LeftOut, n, z.off, nil).entitle("a replica lacks transfers, and has its initial balances")
+		s.lags(leftOut, n, z.off, nil).entitle("a replica lacks transfers, and has its initial balances")
 		return
 	}
 	if behind {
@@ -336,7 +335,7 @@ func (s *causeSearch) misapplied(n *record.Node, z *puzzle) {
 		}
 	}
 	suspects, certain := agreed(trials)
-	m, wasDown := mistake.ReplicasPart, func(i int) bool {
+	m, wasDown := replicasPart, func(i int) bool {
 		return slices.ContainsFunc(s.time.Gaps[n.ID], func(g indexed.Gap) bool { return g.From <= i && i < g.To })
 	}
 	switch {
@@ -345,31 +344,31 @@ func (s *causeSearch) misapplied(n *record.Node, z *puzzle) {
 	case s.interrupted(): // an entry of a deposed leader looks like any of these mistakes
 		suspects = nil
 	case len(suspects) != 1:
-	case suspects[0] != mistake.LeftOut:
+	case suspects[0] != leftOut:
 		m = suspects[0]
 	case lists.All(trials, func(t trial) bool { return t.p.Whole() && lists.All(t.calls, wasDown) }):
-		m = mistake.NoCatchUp
+		m = noCatchUp
 	case len(trials) == 1 && !untouched && slices.Equal(certain, s.committedAcross(c)):
-		m = mistake.SkipsCrossShard
+		m = skipsCrossShard
 	default:
-		m = mistake.LeftOut
+		m = leftOut
 	}
 	if gaps := s.time.Gaps[n.ID]; afterRecovery[m] != nil && trials[0].p.Whole() && gaps != nil && slices.Max(trials[0].calls) < gaps[len(gaps)-1].To {
-		suspects = []*mistake.Mistake{afterRecovery[m], m}
+		suspects = []*mistake{afterRecovery[m], m}
 	}
 	if !behind && s.mayHaveRefused(n, z.off, certain) {
-		m, suspects, certain = mistake.ReplicasPart, append(suspects, mistake.ReplicasPart), nil
+		m, suspects, certain = replicasPart, append(suspects, replicasPart), nil
 	}
 	f := s.lags(m, n, z.off, certain)
 	if len(suspects) > 1 && len(f.nodes) == 1 {
 		f.suspects = suspects
 	}
 	switch {
-	case behind && m == mistake.ReplicasPart:
+	case behind && m == replicasPart:
 		f.entitle("a replica is behind its cluster, with fewer entries applied")
-	case m == mistake.LeftOut && lists.All(trials, func(t trial) bool { return t.p.Sender == 0 }):
+	case m == leftOut && lists.All(trials, func(t trial) bool { return t.p.Sender == 0 }):
 		f.entitle("a replica has only the debit of transfers")
-	case m == mistake.LeftOut && lists.All(trials, func(t trial) bool { return t.p.Receiver == 0 }):
+	case m == leftOut && lists.All(trials, func(t trial) bool { return t.p.Receiver == 0 }):
 		f.entitle("a replica has only the credit of transfers")
 	default:
 		f.entitle("")
@@ -378,7 +377,7 @@ func (s *causeSearch) misapplied(n *record.Node, z *puzzle) {
 
 // mayHaveRefused reports whether a node has too little left to pay for a later commit than the first that is blamed.
 // It may have refused that, and the errors of other transfers then add up to the same difference.
-func (s *causeSearch) mayHaveRefused(n *record.Node, off mistake.Change, blamed []int) bool {
+func (s *causeSearch) mayHaveRefused(n *record.Node, off change, blamed []int) bool {
 	return len(blamed) > 0 && slices.ContainsFunc(s.CallsOn(s.named[s.ClusterOf[n.ID]], blamed[0]), func(i int) bool {
 		c := &s.Set.Calls[i]
 		unpayable := off[c.Command.From] < 0 && s.held(n, c.Command.From) < c.Command.Amount

@@ -46,7 +46,7 @@ func (s *causeSearch) sentAgain(i int) string {
 // mayHaveAbortedFirst claims that a committed transfer can have been prepared more than once.
 func (s *causeSearch) mayHaveAbortedFirst(i int) string {
 	c := &s.Set.Calls[i]
-	return finding.Claimed(c.Kind == "cross" && s.faultDuring(c.Start, c.End), "a first attempt may have been aborted")
+	return finding.Claimed(c.Kind == "cross" && s.FaultDuring(c.Start, c.End), "a first attempt may have been aborted")
 }
 
 // answeredApart claims that the node which answered had no majority of its own. It may still have asked a leader.
@@ -70,21 +70,8 @@ func (s *causeSearch) failureFollowed(i int) string {
 		return s.successor(c) + " led afterwards"
 	}
 	// A later send may have been answered by the node that took over.
-	tookOver := c.Node != "" && s.faultDuring(c.Start, c.End) && !s.ledBefore(c)
+	tookOver := c.Node != "" && s.FaultDuring(c.Start, c.End) && !s.ledBefore(c)
 	return finding.Claimed(tookOver, "%s may have taken over meanwhile", c.Node)
-}
-
-// faultDuring reports whether a message was held, or a node killed or restarted, at some time of a period.
-func (s *causeSearch) faultDuring(from, until time.Duration) bool {
-	held := func(h record.Hold) bool { return time.Duration(h.Start) <= until && from <= time.Duration(h.End) }
-	struck := func(e record.Event) bool {
-		return isEventOf(&e, testset.Kill, testset.Restart) && from <= e.At && e.At <= until
-	}
-	return s.interrupted() && (slices.ContainsFunc(s.Set.Midflight.Holds, held) || slices.ContainsFunc(s.Set.Events, struck))
-}
-
-func isEventOf(e *record.Event, kinds ...testset.Kind) bool {
-	return slices.ContainsFunc(kinds, func(k testset.Kind) bool { return e.Kind == record.EventOf(k) })
 }
 
 // inFlight limits a claim to sets with one mid-flight situation. Among more faults, some would fit any transfer.
@@ -101,9 +88,9 @@ func inFlight(about func(*causeSearch, *record.Call) string) claim {
 func (s *causeSearch) answeredEarly(c *record.Call) string {
 	switch next := s.successor(c); {
 	case next == "":
-	case s.mute(c.Node, c.Start, c.End):
+	case s.Mute(c.Node, c.Start, c.End):
 		return fmt.Sprintf("%s answered while its messages reached no majority of its cluster, and %s led afterwards", c.Node, next)
-	case c.Kind == "cross" && s.killedMute(c.Command.From, c) == c.Node || s.rivalled(c):
+	case c.Kind == "cross" && s.KilledMute(c.Command.From, c) == c.Node || s.rivalled(c):
 		return s.missedByFollower(c)
 	}
 	return ""
@@ -116,7 +103,7 @@ func (s *causeSearch) missedByFollower(c *record.Call) string {
 		return h.From == c.Node && within && time.Duration(h.Start) <= c.End && c.Start <= time.Duration(h.End)
 	})
 	dropped := next != "" && onnodes.TracesOf(s.Node(next), c.Command.From)[indexed.RequestOf(c)] == nil
-	return finding.Claimed(dropped && held && !s.mute(c.Node, c.Start, c.End), "messages of %s were held meanwhile, and %s led afterwards", c.Node, next)
+	return finding.Claimed(dropped && held && !s.Mute(c.Node, c.Start, c.End), "messages of %s were held meanwhile, and %s led afterwards", c.Node, next)
 }
 
 func (s *causeSearch) onlyOnDisks(c *record.Call) string {
@@ -126,7 +113,7 @@ func (s *causeSearch) onlyOnDisks(c *record.Call) string {
 
 // committedByCoordinator claims that a fault can have kept the participant from committing, and no log says that it did.
 func (s *causeSearch) committedByCoordinator(c *record.Call) string {
-	return finding.Claimed(s.noCommitLogged(c) != "" && s.faultDuring(c.Start, s.Set.Ended), "item %d ends with the debit", c.Command.From)
+	return finding.Claimed(s.noCommitLogged(c) != "" && s.FaultDuring(c.Start, s.Set.Ended), "item %d ends with the debit", c.Command.From)
 }
 
 func (s *causeSearch) abortedByCoordinator(c *record.Call) string {
@@ -140,13 +127,13 @@ func (s *causeSearch) noCommitLogged(c *record.Call) string {
 // prepareWithoutMajority claims that a participant was killed, and was mute already when the prepare could first reach
 // it. If it became mute later, a majority may have had the prepare.
 func (s *causeSearch) prepareWithoutMajority(c *record.Call) string {
-	node, arrival := s.killedMute(c.Command.To, c), c.Start
+	node, arrival := s.KilledMute(c.Command.To, c), c.Start
 	for _, h := range s.Set.Midflight.Holds {
 		if s.reaches(h.From, &c.Command) && h.To == node && time.Duration(h.Start) <= c.Start {
 			arrival = max(arrival, time.Duration(h.End))
 		}
 	}
-	return finding.Claimed(s.mute(node, arrival, arrival), "no majority had the prepare of %s when it failed", node)
+	return finding.Claimed(s.Mute(node, arrival, arrival), "no majority had the prepare of %s when it failed", node)
 }
 
 // successor returns another live node that the cluster of a call's node takes for its leader at the end, or "".
@@ -165,7 +152,7 @@ func (s *causeSearch) successor(c *record.Call) string {
 func (s *causeSearch) struckAfter(c *record.Call, kinds ...testset.Kind) string {
 	for _, e := range s.Set.Events {
 		for _, id := range e.Nodes {
-			if s.interrupted() && isEventOf(&e, kinds...) && e.At >= c.Start && s.reaches(id, &c.Command) {
+			if s.interrupted() && indexed.IsEventOf(&e, kinds...) && e.At >= c.Start && s.reaches(id, &c.Command) {
 				return id
 			}
 		}
@@ -179,58 +166,4 @@ func (s *causeSearch) rivalled(c *record.Call) bool {
 		overlaps := other.Start < c.End && c.Start < other.End
 		return s.reaches(other.Node, &c.Command) && other.Node != c.Node && other.Outcome == outcome.Committed && overlaps
 	})
-}
-
-// mute reports whether, for all of a period, what a node sent reached no majority of its cluster.
-func (s *causeSearch) mute(node string, from, until time.Duration) bool {
-	cluster, ok := s.ClusterOf[node]
-	if !ok {
-		return false
-	}
-	nodes, reached := s.Top.Clusters[cluster].Nodes, 0
-	for _, n := range nodes {
-		held := slices.ContainsFunc(s.Set.Midflight.Holds, func(h record.Hold) bool {
-			isLink := h.From == node && h.To == n.ID
-			isFrozen := h.From == n.ID && h.To == ""
-			return (isLink || isFrozen) && time.Duration(h.Start) <= from && until <= time.Duration(h.End)
-		})
-		if n.ID == node || !held && !s.staysDown(n.ID, from, until) {
-			reached++
-		}
-	}
-	return reached <= len(nodes)/2
-}
-
-// staysDown reports whether a command has failed a node before a period, and none has brought it back during that.
-func (s *causeSearch) staysDown(node string, from, until time.Duration) (down bool) {
-	for _, e := range s.Set.Events {
-		if !slices.Contains(e.Nodes, node) {
-			continue
-		}
-		switch e.Kind {
-		case record.EventOf(testset.Kill), record.Failed, record.LeaderFailed:
-			down = down || e.At <= from
-		case record.EventOf(testset.Restart), record.Recovered:
-			down = down && e.At > until
-		}
-	}
-	return down
-}
-
-// killedMute returns a node of an item's cluster that was killed after the start of a call, while
-// it was mute; or "".
-func (s *causeSearch) killedMute(item int64, c *record.Call) string {
-	home, _ := s.Cluster(item)
-	for i, e := range s.Set.Events {
-		if i == 0 || e.Kind != record.EventOf(testset.Kill) || e.At < c.Start {
-			continue
-		}
-		for _, id := range e.Nodes {
-			before := s.Set.Events[i-1].At // the kill itself ends the holds
-			if s.ClusterOf[id] == home && s.mute(id, before, before) {
-				return id
-			}
-		}
-	}
-	return ""
 }

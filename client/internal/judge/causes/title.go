@@ -7,7 +7,6 @@ import (
 
 	"paxbank/client/internal/judge/finding"
 	"paxbank/client/internal/judge/lists"
-	"paxbank/client/internal/judge/mistake"
 	"paxbank/client/internal/judge/onnodes"
 	"paxbank/client/outcome"
 )
@@ -17,11 +16,11 @@ const answeredWithoutMajority = "a transfer is answered as committed without a m
 // titleOf returns the sentence and the rule of a diagnosis, as precisely as the record allows.
 // call is the command that shows it, or -1.
 func (s *causeSearch) titleOf(f *diagnosis, call int) (title, rule string) {
-	title, rule = cmp.Or(f.title, f.Mistake.Title), cmp.Or(f.rule, f.Mistake.Rule)
+	title, rule = cmp.Or(f.title, f.mistake.Title), cmp.Or(f.rule, f.mistake.Rule)
 	wrong := s.wrongTransfers(f)
 	onlyCross := len(wrong) > 0 && lists.All(wrong, func(i int) bool { return s.Set.Calls[i].Kind == "cross" })
-	switch f.Mistake {
-	case mistake.Silent:
+	switch f.mistake {
+	case silent:
 		switch {
 		case call < 0 && onnodes.FoundStuck(s.Set):
 			title = "the bank does not finish a request"
@@ -32,11 +31,11 @@ func (s *causeSearch) titleOf(f *diagnosis, call int) (title, rule string) {
 		case refusedToTheEnd(&s.Set.Calls[call]):
 			title = "commands are not executed in time"
 		}
-	case mistake.NoMajority:
+	case noMajority:
 		if call >= 0 && s.Set.Calls[call].Outcome == outcome.Committed { // it need not have changed anything
 			title = answeredWithoutMajority
 		}
-	case mistake.Locked:
+	case locked:
 		switch {
 		case len(f.left)+len(f.audits) == 0: // it may have been released later
 			title = "a command fails at a lock that should be free"
@@ -48,23 +47,23 @@ func (s *causeSearch) titleOf(f *diagnosis, call int) (title, rule string) {
 		case s.Set.Calls[call].Outcome == outcome.Committed:
 			title = "a lock is not released after a commit"
 		}
-	case mistake.Lost:
+	case lost:
 		if s.unfunded(f) {
-			title, rule = "a transfer that the sender cannot pay is answered as committed", mistake.FundsRule
+			title, rule = "a transfer that the sender cannot pay is answered as committed", fundsRule
 		}
-	case mistake.NotPaidBack:
+	case notPaidBack:
 		if slices.ContainsFunc(wrong, func(i int) bool { return s.Set.Calls[i].Outcome != outcome.Aborted }) {
 			title = "the sender pays for a transfer that did not commit"
 		}
-	case mistake.NotCredited, mistake.NotDebited:
+	case notCredited, notDebited:
 		if onlyCross {
 			title = strings.Replace(title, "committed transfer", "transfer between clusters", 1)
 		}
-	case mistake.FirstNode:
+	case firstNode:
 		if call >= 0 && s.reachedParticipant([]int{call}) && s.otherLeader(call) != "" {
 			title = "a coordinator asks the first node of the other cluster instead of its leader"
 		}
-	case mistake.TwiceReplayed:
+	case twiceReplayed:
 		if len(f.nodes) > 0 {
 			title = "a recovered node applies transfers a second time"
 		}

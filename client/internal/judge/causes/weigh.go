@@ -6,7 +6,6 @@ import (
 	"paxbank/client/internal/judge/examine"
 	"paxbank/client/internal/judge/finding"
 	"paxbank/client/internal/judge/indexed"
-	"paxbank/client/internal/judge/mistake"
 	"paxbank/client/outcome"
 	"paxbank/client/record"
 	"paxbank/client/testset"
@@ -15,14 +14,14 @@ import (
 
 // counterexamples has the diagnoses that claim what a bank always does, each with a test whether a committed
 // transfer disproves that. doubted is the transfer that the diagnosis rests on.
-var counterexamples = map[*mistake.Mistake]func(s *causeSearch, w *world, i int, doubted *record.Call) bool{
-	mistake.Nothing: func(*causeSearch, *world, int, *record.Call) bool { return true },
-	mistake.RefusesAll: func(s *causeSearch, w *world, i int, doubted *record.Call) bool {
+var counterexamples = map[*mistake]func(s *causeSearch, w *world, i int, doubted *record.Call) bool{
+	nothing: func(*causeSearch, *world, int, *record.Call) bool { return true },
+	refusesAll: func(s *causeSearch, w *world, i int, doubted *record.Call) bool {
 		c := &s.Set.Calls[i]
 		return c.Kind == doubted.Kind && s.Set.Order != record.OrderFree && w.balanceAfter(c.Command.From, i) == c.Command.Amount ||
 			c.Kind == doubted.Kind && s.passed && w.balance(c.Command.From) == 0
 	},
-	mistake.FirstNode: func(s *causeSearch, _ *world, i int, _ *record.Call) bool {
+	firstNode: func(s *causeSearch, _ *world, i int, _ *record.Call) bool {
 		c := &s.Set.Calls[i]
 		at, ok := s.ClusterAt(c.Command.To, i)
 		return ok && c.Kind == "cross" && !s.time.Live[s.BatchOf(i)][s.Top.Clusters[at].Nodes[0].ID]
@@ -30,18 +29,18 @@ var counterexamples = map[*mistake.Mistake]func(s *causeSearch, w *world, i int,
 }
 
 // regardless has the diagnoses that blame a circumstance, each with what is seen if the bank does the same without it.
-var regardless = map[*mistake.Mistake][]*mistake.Mistake{
-	mistake.TwiceResent: {mistake.Twice}, mistake.TwiceReplayed: {mistake.Twice}, mistake.LostByLeader: {mistake.Lost}, mistake.HalfDone: {mistake.NotCredited},
-	mistake.StaleLeader: {mistake.StaleRead}, mistake.FirstNode: {mistake.NoReason}, mistake.RefusesAll: {mistake.RefusesFunded, mistake.NoReason},
+var regardless = map[*mistake][]*mistake{
+	twiceResent: {twice}, twiceReplayed: {twice}, lostByLeader: {lost}, halfDone: {notCredited},
+	staleLeader: {staleRead}, firstNode: {noReason}, refusesAll: {refusesFunded, noReason},
 }
 
 // showsRegardless reports whether a set in which no node failed has the general form of a mistake.
-func showsRegardless(m *mistake.Mistake, set *record.Set, v *finding.SetVerdict) bool {
+func showsRegardless(m *mistake, set *record.Set, v *finding.SetVerdict) bool {
 	general := func(c finding.Cause) bool {
-		return c.Suspects == nil && slices.ContainsFunc(regardless[m], func(form *mistake.Mistake) bool { return mentions(&c, form) })
+		return c.Suspects == nil && slices.ContainsFunc(regardless[m], func(form *mistake) bool { return mentions(&c, form) })
 	}
 	failure := func(e record.Event) bool {
-		return isEventOf(&e, testset.Fail, testset.LeaderFail, testset.Recover, testset.Partition, testset.Kill, testset.Restart)
+		return indexed.IsEventOf(&e, testset.Fail, testset.LeaderFail, testset.Recover, testset.Partition, testset.Kill, testset.Restart)
 	}
 	newLeader := func(c record.Call) bool {
 		return set.Midflight != nil && byLeader(&c) && !slices.Contains(set.Leaders, c.Node)
@@ -61,7 +60,7 @@ func callOnLine(set *record.Set, line int) int {
 	return slices.IndexFunc(set.Calls, func(c record.Call) bool { return c.Command.Line == line })
 }
 
-func mentions(c *finding.Cause, m *mistake.Mistake) bool {
+func mentions(c *finding.Cause, m *mistake) bool {
 	return c.Name == m.Name || slices.Contains(c.Suspects, m.Name)
 }
 
@@ -75,7 +74,7 @@ func Weigh(sets []record.Set, judged func(set int) *examine.Judgement, verdicts 
 		if i == last {
 			first = 0
 		}
-		refuted := map[*mistake.Mistake]bool{}
+		refuted := map[*mistake]bool{}
 		for w.refutesMore(i, first, refuted) {
 			verdicts[i].Causes = inquiry{judged(i)}.causes(refuted)
 			first = 0 // the new diagnosis has met no set yet
@@ -91,7 +90,7 @@ type weighing struct {
 }
 
 // refutesMore looks for a set, from first on, that refutes a further diagnosis of the doubted one, and adds what it refutes.
-func (w *weighing) refutesMore(doubted, first int, refuted map[*mistake.Mistake]bool) bool {
+func (w *weighing) refutesMore(doubted, first int, refuted map[*mistake]bool) bool {
 	before := len(refuted)
 	for other := first; other < len(w.sets) && len(refuted) == before; other++ {
 		for _, c := range w.verdicts[doubted].Causes {
@@ -102,7 +101,7 @@ func (w *weighing) refutesMore(doubted, first int, refuted map[*mistake.Mistake]
 }
 
 // refute adds the mistakes of a set's cause that another set disproves.
-func (w *weighing) refute(c *finding.Cause, set *record.Set, other int, refuted map[*mistake.Mistake]bool) {
+func (w *weighing) refute(c *finding.Cause, set *record.Set, other int, refuted map[*mistake]bool) {
 	for m, general := range regardless {
 		if !mentions(c, m) {
 			continue
@@ -136,7 +135,7 @@ func (w *weighing) replayed(at int) *causeSearch {
 }
 
 // hasCounterexample reports whether a replay refutes the diagnosis of a set's line. s is nil if there is no replay.
-func hasCounterexample(s *causeSearch, m *mistake.Mistake, set *record.Set, line int) bool {
+func hasCounterexample(s *causeSearch, m *mistake, set *record.Set, line int) bool {
 	doubted := callOnLine(set, line)
 	for i := 0; s != nil && doubted >= 0 && i < len(s.Set.Calls); i++ {
 		call := &s.Set.Calls[i]
@@ -151,7 +150,7 @@ func hasCounterexample(s *causeSearch, m *mistake.Mistake, set *record.Set, line
 // receiver's cluster, and there only a first node that had failed before. It had accepted the sender's
 // balance then, and the lookup of the leader is the better suspect.
 func (s *causeSearch) reachedParticipant(calls []int) bool {
-	if len(calls) == 0 || len(s.Set.Trace) == 0 || s.refuted[mistake.FirstNode] {
+	if len(calls) == 0 || len(s.Set.Trace) == 0 || s.refuted[firstNode] {
 		return false
 	}
 	t, err := trace.Unpack(s.Set.Trace)

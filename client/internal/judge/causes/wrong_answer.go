@@ -10,7 +10,6 @@ import (
 	"paxbank/client/internal/judge/finding"
 	"paxbank/client/internal/judge/indexed"
 	"paxbank/client/internal/judge/lists"
-	"paxbank/client/internal/judge/mistake"
 	"paxbank/client/outcome"
 	"paxbank/client/record"
 )
@@ -47,16 +46,16 @@ func (s *causeSearch) wrongAnswer(f *diagnosis, i int) string {
 		return "committed, but " + s.minority(to, i)
 	case c.Outcome == outcome.Committed && w.balanceAfter(from, i) < c.Command.Amount:
 		return fmt.Sprintf("committed, but item %d had only %d", from, w.balanceAfter(from, i))
-	case f.Mistake == mistake.RefusesAll || c.Outcome == outcome.InsufficientFunds && p.valid && p.own:
+	case f.mistake == refusesAll || c.Outcome == outcome.InsufficientFunds && p.valid && p.own:
 		return fmt.Sprintf("%s, but item %d had %d", answer, from, w.balanceAfter(from, i))
-	case f.Mistake == mistake.Nothing && c.Message != "":
+	case f.mistake == nothing && c.Message != "":
 		return answer + ": " + c.Message
-	case f.Mistake == mistake.FirstNode:
+	case f.mistake == firstNode:
 		participant, _ := s.ClusterAt(to, i)
 		return answer + finding.InBrackets(finding.Clip(c.Message)) + ", but " + cmp.Or(s.otherLeader(i), s.majorityOf(participant, i))
-	case p.valid && slices.Contains([]*mistake.Mistake{mistake.NoLeader, mistake.NoNewLeader, mistake.LateLeader, mistake.Unavailable, mistake.EventualAlone}, f.Mistake):
+	case p.valid && slices.Contains([]*mistake{noLeader, noNewLeader, lateLeader, unavailable, eventualAlone}, f.mistake):
 		return answer + ", but " + s.majorityOf(s.idleCluster(f, i), i)
-	case f.Mistake == mistake.Silent:
+	case f.mistake == silent:
 		return s.silence(i)
 	}
 	if s.TimedOut(&s.Set.Calls[i]) && c.Message != "" {

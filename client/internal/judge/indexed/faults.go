@@ -1,0 +1,79 @@
+package indexed
+
+import (
+	"slices"
+	"time"
+
+	"paxbank/client/record"
+	"paxbank/client/testset"
+)
+
+// This file says which faults of a mid-flight set were in effect when.
+
+// FaultDuring reports whether a message was held, or a node killed or restarted, at some time of a period.
+func (x *Index) FaultDuring(from, until time.Duration) bool {
+	held := func(h record.Hold) bool { return time.Duration(h.Start) <= until && from <= time.Duration(h.End) }
+	struck := func(e record.Event) bool {
+		return IsEventOf(&e, testset.Kill, testset.Restart) && from <= e.At && e.At <= until
+	}
+	return x.Set.Midflight != nil && (slices.ContainsFunc(x.Set.Midflight.Holds, held) || slices.ContainsFunc(x.Set.Events, struck))
+}
+
+// IsEventOf reports whether a command of one of some kinds has caused an event.
+func IsEventOf(e *record.Event, kinds ...testset.Kind) bool {
+	return slices.ContainsFunc(kinds, func(k testset.Kind) bool { return e.Kind == record.EventOf(k) })
+}
+
+// Mute reports whether, for all of a period, what a node sent reached no majority of its cluster.
+func (x *Index) Mute(node string, from, until time.Duration) bool {
+	cluster, ok := x.ClusterOf[node]
+	if !ok {
+		return false
+	}
+	nodes, reached := x.Top.Clusters[cluster].Nodes, 0
+	for _, n := range nodes {
+		held := slices.ContainsFunc(x.Set.Midflight.Holds, func(h record.Hold) bool {
+			isLink := h.From == node && h.To == n.ID
+			isFrozen := h.From == n.ID && h.To == ""
+			return (isLink || isFrozen) && time.Duration(h.Start) <= from && until <= time.Duration(h.End)
+		})
+		if n.ID == node || !held && !x.staysDown(n.ID, from, until) {
+			reached++
+		}
+	}
+	return reached <= len(nodes)/2
+}
+
+// staysDown reports whether a command has failed a node before a period, and none has brought it back during that.
+func (x *Index) staysDown(node string, from, until time.Duration) (down bool) {
+	for _, e := range x.Set.Events {
+		if !slices.Contains(e.Nodes, node) {
+			continue
+		}
+		switch e.Kind {
+		case record.EventOf(testset.Kill), record.Failed, record.LeaderFailed:
+			down = down || e.At <= from
+		case record.EventOf(testset.Restart), record.Recovered:
+			down = down && e.At > until
+		}
+	}
+	return down
+}
+
+// KilledMute returns a node of an item's cluster that was killed after the start of a call, while
+// it was mute; or "".
+func (x *Index) KilledMute(item int64, c *record.Call) string {
+	home, _ := x.Cluster(item)
+	for i, e := range x.Set.Events {
+		if i == 0 || e.Kind != record.EventOf(testset.Kill) || e.At < c.Start {
+			continue
+		}
+		for _, id := range e.Nodes {
+			before := x.Set.Events[i-1].At // the kill itself ends the holds
+			if x.ClusterOf[id] == home && x.Mute(id, before, before) {
+				return id
+			}
+		}
+	}
+	return ""
+}
