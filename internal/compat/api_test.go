@@ -29,8 +29,8 @@ func TestProtoIsCompatible(t *testing.T) {
 // The types of these packages are aliases of types in internal ones. That breaks no program, but apidiff follows no
 // alias into another package: it calls every use of such a type a change, and does not compare its fields.
 var aliasPackages = map[string][]string{
-	"client/check":   {"judge", "judge/finding", "judge/onconsole"},
-	"client/cause":   {"judge", "judge/finding"},
+	"client/check":   {"judge", "judge/gap", "judge/onconsole", "judge/result"},
+	"client/cause":   {"judge", "judge/result"},
 	"client/console": {"consoles/operator"},
 	"client/grade":   {"grading/gradebook", "grading/machine", "grading/score", "grading/store", "grading/suite"},
 }

@@ -7,8 +7,8 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"time"
 
-	"paxbank/client/internal/judge/onnodes"
 	"paxbank/client/outcome"
 	"paxbank/client/record"
 	"paxbank/internal/testenv"
@@ -146,7 +146,7 @@ func TestCommandsThatWereNotSentHaveNoCause(t *testing.T) {
 func TestTheWordsOfAStuckBankComeFirst(t *testing.T) {
 	const words = `n5 printed "KeyError: 'ballot'"`
 	set := &recorded(t, "testdata/no-leader-in-time.participant.jsonl").Sets[0]
-	set.Problems[0].Watched, set.Problems[0].Logged = record.Duration(onnodes.LongWatch), words
+	set.Problems[0].Watched, set.Problems[0].Logged = record.Duration(30*time.Second), words
 	v := Judge(set, nil)
 	if len(v.Causes) != 1 || v.Causes[0].Name != "no-new-leader" || !strings.HasPrefix(v.Causes[0].Evidence, words) {
 		t.Errorf("causes:%s", shown(&v))
@@ -154,7 +154,7 @@ func TestTheWordsOfAStuckBankComeFirst(t *testing.T) {
 }
 
 func TestABusyMachineExcusesALateLeaderUnlessItWasWatched(t *testing.T) {
-	for watched, want := range map[record.Duration]bool{0: true, record.Duration(onnodes.LongWatch): false} {
+	for watched, want := range map[record.Duration]bool{0: true, record.Duration(30 * time.Second): false} {
 		set := &recorded(t, "testdata/no-leader-in-time.participant.jsonl").Sets[0]
 		set.Problems[0].Watched = watched
 		if v := Judge(set, nil); Void(set, &v, BusyMachine) != want {

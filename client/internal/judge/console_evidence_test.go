@@ -6,8 +6,6 @@ import (
 	"testing"
 
 	"paxbank/client/internal/judge/examine"
-	"paxbank/client/internal/judge/finding"
-	"paxbank/client/internal/judge/onconsole"
 	"paxbank/client/outcome"
 	"paxbank/client/record"
 )
@@ -70,7 +68,7 @@ func TestTransfersThatCancel(t *testing.T) {
 		"no majority before":         {"(7,8,99) | n1 | 7=10 8=10;" + ring, unseen},
 		"answered":                   {dead + ring + " #0=committed #1=committed #2=committed", "pass"},
 		"a read sees it halfway":     {"(1,2,1) R(n1) (2) R(n1) (2,1,1) || 1=10 2=10 #2=11", "pass"},
-		"a large set":                {strings.Repeat("(1,2,1) (2,1,1) ", onconsole.MaxSearched) + "|| 1=10 2=10", "pass 1000 transfers-that-cancel"},
+		"a large set":                {strings.Repeat("(1,2,1) (2,1,1) ", 500) + "|| 1=10 2=10", "pass 1000 transfers-that-cancel"},
 		"unequal amounts":            {"(1,2,2) (2,1,1) (2,1,1) || 1=10 2=10", unseen},
 		"beside a transfer":          {"(1,2,1) (2,3,1) (3,1,1) (1,4,2) || 1=8 2=10 3=10 4=12", unseen},
 		"beside one with other line": {"(1,2,1) (2,3,1) (3,1,1) (1,4,2) || 1=8 2=10 3=10 4=12 @ lost lost lost ok", doubtful},
@@ -218,7 +216,7 @@ func TestPassWithoutCrossShardCommit(t *testing.T) {
 }
 
 func TestDisputedItemCountsOnce(t *testing.T) {
-	gaps := finding.Gaps(judgedRun(t, outcome.Rules{}, "(1,2,1) || 1=9 2=11/12/11;(3,4,1) || 3=9 4=11;(5,6,1) || 5=9 6=11"))
+	gaps := combineGaps(judgedRun(t, outcome.Rules{}, "(1,2,1) || 1=9 2=11/12/11;(3,4,1) || 3=9 4=11;(5,6,1) || 5=9 6=11"))
 	if len(gaps) != 1 || gaps[0].What != "1 item" {
 		t.Errorf("got %v", gaps)
 	}

@@ -4,8 +4,7 @@ import (
 	"slices"
 	"testing"
 
-	"paxbank/client/internal/judge/finding"
-	"paxbank/client/internal/judge/onconsole"
+	"paxbank/client/internal/judge/gap"
 	"paxbank/client/outcome"
 	"paxbank/client/record"
 )
@@ -37,7 +36,7 @@ func TestAPassSaysWhenLocksExcuseMostOfASet(t *testing.T) {
 	} {
 		v, locked := Judge(c.set, nil), 0
 		for _, g := range v.NotJudged {
-			if g.Kind == string(finding.GapLocked) {
+			if g.Kind == string(gap.Locked) {
 				locked = g.Count
 			}
 		}
@@ -51,16 +50,17 @@ func TestAPassSaysWhenLocksExcuseMostOfASet(t *testing.T) {
 }
 
 func TestWeaknesses(t *testing.T) {
+	const idle, twice = "does nothing", "executes every transfer twice"
 	for commands, want := range map[string][]Weakness{
 		"(1,2,1)":                  nil,
 		"(1) (2)":                  nil,
-		"(1,2,3) (2,1,3)":          {onconsole.PassesIdle},
+		"(1,2,3) (2,1,3)":          {idle},
 		"(1,2,3) (2,1,3) (4,5,1)":  nil,
-		"(1,2,11)":                 {onconsole.PassesIdle},
-		"F(n2) F(n3) (1,2,1)":      {onconsole.PassesIdle},
-		"(1,2,6)":                  {onconsole.PassesTwice},
+		"(1,2,11)":                 {idle},
+		"F(n2) F(n3) (1,2,1)":      {idle},
+		"(1,2,6)":                  {twice},
 		"(1,2,6) (3001,3002,2)":    nil,
-		"(1,2,6) F(n3) (3,3001,7)": {onconsole.PassesTwice},
+		"(1,2,6) F(n3) (3,3001,7)": {twice},
 	} {
 		if got, _ := Weaknesses(shownSet(t, outcome.Rules{}, commands+" ||")); !slices.Equal(got, want) {
 			t.Errorf("%s: %q, want %q", commands, got, want)

@@ -61,10 +61,16 @@
 //	states, witness  the searches for the states of nodes, and for one execution
 //	indexed          the record, indexed; who was live when
 //	replicas         how far each node can have come; with kept balances, the history of a run
-//	finding          findings, what they leave out, and their text
+//	sentence, gap    rules and parts of sentences; what a verdict can leave out
+//	result           the verdicts of checks, sets and runs, as they are stored
+//	finding          what a check produces, and how that becomes a result
+//	refutation       the reasons why no execution explains a group of items
+//	onboth           checks that nodes and consoles share
 //	onnodes          checks of sets on nodes: invariants and the prediction
 //	onconsole        checks of sets on a submission's own console
 //	expect           rows of the expected file
 //	examine          from a record to its findings, verdict and points
 //	causes           the known mistakes, and which of them explain the findings
+//
+// Each exports few names, and internal/arch tests that. A check declares its kind of finding in its own package.
 package judge

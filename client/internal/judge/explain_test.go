@@ -5,8 +5,8 @@ import (
 	"strings"
 	"testing"
 
-	"paxbank/client/internal/judge/finding"
 	"paxbank/client/internal/judge/onnodes"
+	"paxbank/client/internal/judge/result"
 	"paxbank/client/outcome"
 	"paxbank/client/record"
 )
@@ -194,7 +194,7 @@ func TestClaims(t *testing.T) {
 				if c.Check != "claims" {
 					continue
 				}
-				got = finding.MoreSevere(got, c.Verdict)
+				got = result.MoreSevere(got, c.Verdict)
 				if c.Verdict != Pass && (!strings.Contains(c.Message, tc.says) || strings.Join(c.Nodes, " ") != tc.nodes) {
 					t.Errorf("got %+v", c)
 				}

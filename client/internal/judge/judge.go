@@ -5,9 +5,9 @@ import (
 
 	"paxbank/client/internal/judge/causes"
 	"paxbank/client/internal/judge/examine"
-	"paxbank/client/internal/judge/finding"
 	"paxbank/client/internal/judge/lists"
 	"paxbank/client/internal/judge/onconsole"
+	"paxbank/client/internal/judge/onnodes"
 	"paxbank/client/record"
 	"paxbank/client/testset"
 )
@@ -59,7 +59,7 @@ func Quick(set *record.Set, expected []testset.Expectation) SetVerdict {
 // again when they are needed.
 func FindingsOf(set *record.Set, expected []testset.Expectation, v *SetVerdict) Findings {
 	return Findings{lists.Lazy(func() *examine.Judgement {
-		madeByQuick := !slices.ContainsFunc(v.Checks, func(c Check) bool { return c.Check == finding.CheckSerialisable })
+		madeByQuick := !slices.ContainsFunc(v.Checks, func(c Check) bool { return c.Check == onnodes.KindSerialisable.Name })
 		if madeByQuick {
 			return examine.Set(set, expected, 0)
 		}

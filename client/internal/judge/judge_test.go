@@ -10,7 +10,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 	"go.uber.org/goleak"
 
-	"paxbank/client/internal/judge/finding"
+	"paxbank/client/internal/judge/result"
 	"paxbank/client/outcome"
 	"paxbank/client/record"
 	"paxbank/client/testset"
@@ -121,7 +121,7 @@ func byInvariants(set *record.Set) SetVerdict {
 	v.Checks = slices.DeleteFunc(v.Checks, func(c Check) bool { return c.Source != SourceInvariant })
 	v.Verdict = Pass
 	for _, c := range v.Checks {
-		v.Verdict = finding.MoreSevere(v.Verdict, c.Verdict)
+		v.Verdict = result.MoreSevere(v.Verdict, c.Verdict)
 	}
 	return v
 }
@@ -402,7 +402,7 @@ func TestExpectations(t *testing.T) {
 			if len(got) != 1 || got[0].Verdict != tc.want || got[0].Actual != tc.actual || !strings.Contains(got[0].Message, tc.says) {
 				t.Errorf("got %+v", got)
 			}
-			if finding.MoreSevere(v.Verdict, tc.want) != v.Verdict {
+			if result.MoreSevere(v.Verdict, tc.want) != v.Verdict {
 				t.Errorf("set is %s although a check is %s", v.Verdict, tc.want)
 			}
 		})

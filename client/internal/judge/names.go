@@ -4,10 +4,13 @@ import (
 	"paxbank/client/internal/judge/causes"
 	"paxbank/client/internal/judge/examine"
 	"paxbank/client/internal/judge/expect"
-	"paxbank/client/internal/judge/finding"
+	"paxbank/client/internal/judge/gap"
 	"paxbank/client/internal/judge/lists"
 	"paxbank/client/internal/judge/onconsole"
 	"paxbank/client/internal/judge/onnodes"
+	"paxbank/client/internal/judge/refutation"
+	"paxbank/client/internal/judge/result"
+	"paxbank/client/internal/judge/sentence"
 	"paxbank/client/oracle"
 	"paxbank/client/record"
 )
@@ -17,13 +20,13 @@ import (
 // Types of results.
 type (
 	Prospect    = expect.Prospect
-	Gap         = finding.Gap
-	Verdict     = finding.Verdict
-	Check       = finding.Check
-	NodeBalance = finding.NodeBalance
-	SetVerdict  = finding.SetVerdict
-	Cause       = finding.Cause
-	RunVerdict  = finding.RunVerdict
+	Gap         = gap.Gap
+	Verdict     = result.Verdict
+	Check       = result.Check
+	NodeBalance = result.NodeBalance
+	SetVerdict  = result.SetVerdict
+	Cause       = result.Cause
+	RunVerdict  = result.RunVerdict
 	Carry       = onconsole.Carry
 	Weakness    = onconsole.Weakness
 )
@@ -31,33 +34,33 @@ type (
 // Verdicts, and the names of checks and rules.
 const (
 	MaxCauses       = causes.MaxCauses
-	CheckRules      = finding.CheckRules
-	CheckSituation  = finding.CheckSituation
-	CheckProgress   = finding.CheckProgress
-	RuleOneOwner    = finding.RuleOneOwner
-	RulePlan        = finding.RulePlan
-	RuleWorth       = finding.RuleWorth
-	RuleEven        = finding.RuleEven
-	RuleMoves       = finding.RuleMoves
-	RuleShards      = finding.RuleShards
-	RuleCatchUp     = finding.RuleCatchUp
-	CheckProcess    = finding.CheckProcess
-	CheckCleanEnd   = finding.CheckCleanEnd
-	Pass            = finding.Pass
-	Fail            = finding.Fail
-	Unknown         = finding.Unknown
-	SourceOracle    = finding.SourceOracle
-	SourceExpected  = finding.SourceExpected
-	SourceInvariant = finding.SourceInvariant
-	CheckWitness    = finding.CheckWitness
-	Unsettled       = finding.Unsettled
-	ReplicasDiffer  = finding.ReplicasDiffer
-	WrongTotal      = finding.WrongTotal
-	WrongBalances   = finding.WrongBalances
-	WrongLag        = finding.WrongLag
-	WrongAnswer     = finding.WrongAnswer
-	WithoutMajority = finding.WithoutMajority
-	WithoutReason   = finding.WithoutReason
+	CheckRules      = result.CheckRules
+	CheckSituation  = result.CheckSituation
+	CheckProgress   = result.CheckProgress
+	RuleOneOwner    = sentence.RuleOneOwner
+	RulePlan        = sentence.RulePlan
+	RuleWorth       = sentence.RuleWorth
+	RuleEven        = sentence.RuleEven
+	RuleMoves       = sentence.RuleMoves
+	RuleShards      = sentence.RuleShards
+	RuleCatchUp     = sentence.RuleCatchUp
+	CheckProcess    = result.CheckProcess
+	CheckCleanEnd   = result.CheckCleanEnd
+	Pass            = result.Pass
+	Fail            = result.Fail
+	Unknown         = result.Unknown
+	SourceOracle    = result.SourceOracle
+	SourceExpected  = result.SourceExpected
+	SourceInvariant = result.SourceInvariant
+	CheckWitness    = result.CheckWitness
+	Unsettled       = refutation.Unsettled
+	ReplicasDiffer  = refutation.ReplicasDiffer
+	WrongTotal      = refutation.WrongTotal
+	WrongBalances   = refutation.WrongBalances
+	WrongLag        = refutation.WrongLag
+	WrongAnswer     = refutation.WrongAnswer
+	WithoutMajority = refutation.WithoutMajority
+	WithoutReason   = refutation.WithoutReason
 	NotReset        = causes.NotReset
 )
 
@@ -68,15 +71,6 @@ func Predict(set *record.Set) *oracle.Expectation { return examine.Predict(set) 
 func NewProspect(set *record.Set, predicted *oracle.Expectation) *Prospect {
 	return expect.NewProspect(set, predicted)
 }
-
-// NoCrossShardCommit is [finding.NoCrossShardCommit].
-func NoCrossShardCommit(g Gap) bool { return finding.NoCrossShardCommit(g) }
-
-// WithoutFault is [finding.WithoutFault].
-func WithoutFault(g Gap) bool { return finding.WithoutFault(g) }
-
-// NotConfirmed is [finding.NotConfirmed].
-func NotConfirmed() Gap { return finding.NotConfirmed() }
 
 // Choose is [lists.Choose].
 func Choose(effects []map[int64]int64, lack map[int64]int64, most int) (chosen []bool, ok bool) {

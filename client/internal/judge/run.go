@@ -4,7 +4,8 @@ import (
 	"cmp"
 	"slices"
 
-	"paxbank/client/internal/judge/finding"
+	"paxbank/client/internal/judge/gap"
+	"paxbank/client/internal/judge/result"
 	"paxbank/client/record"
 )
 
@@ -49,16 +50,16 @@ func OfRun(verdicts []SetVerdict) []RunCause {
 // Combine combines the verdicts of sets into that of the run. A run without sets is
 // unknown.
 func Combine(sets []SetVerdict) RunVerdict {
-	rv := RunVerdict{Verdict: Pass, Sets: sets, NotJudged: finding.Gaps(sets)}
+	rv := RunVerdict{Verdict: Pass, Sets: sets, NotJudged: combineGaps(sets)}
 	if len(sets) == 0 {
 		rv.Verdict = Unknown
 	}
 	for i := range sets {
-		rv.Verdict = finding.MoreSevere(rv.Verdict, sets[i].Verdict)
+		rv.Verdict = result.MoreSevere(rv.Verdict, sets[i].Verdict)
 		rv.Score += sets[i].Score
 		rv.MaxScore += sets[i].MaxScore
 	}
-	rv.Score, rv.MaxScore = finding.RoundPoints(rv.Score), finding.RoundPoints(rv.MaxScore)
+	rv.Score, rv.MaxScore = result.RoundPoints(rv.Score), result.RoundPoints(rv.MaxScore)
 	return rv
 }
 
@@ -66,7 +67,7 @@ func Combine(sets []SetVerdict) RunVerdict {
 func Total(run *record.Run, sets []SetVerdict) RunVerdict {
 	all := slices.Clip(sets)
 	for _, s := range run.NotRun {
-		all = append(all, SetVerdict{Set: s.Set, Verdict: Unknown, MaxScore: s.MaxScore, NotJudged: []Gap{finding.NewGap(finding.Omission{Kind: finding.GapNotRun, Count: 1})}})
+		all = append(all, SetVerdict{Set: s.Set, Verdict: Unknown, MaxScore: s.MaxScore, NotJudged: []Gap{gap.NotRun.Count(1)}})
 	}
 	rv := Combine(all)
 	rv.Sets = sets

@@ -10,7 +10,7 @@ import (
 	"testing"
 	"time"
 
-	"paxbank/client/internal/judge/finding"
+	"paxbank/client/internal/judge/sentence"
 	"paxbank/client/outcome"
 	"paxbank/client/record"
 	"paxbank/client/testset"
@@ -255,7 +255,7 @@ func TestKeptSetsOfARightBankPass(t *testing.T) {
 		story := ""
 		for range 5 {
 			set := b.set()
-			story += fmt.Sprintln(set.Set.Live, finding.FirstFew(set.Set.Commands, 9, func(c testset.Command) string { return cmp.Or(c.Text, "LF") }), b.nodes, len(set.Console.Balances))
+			story += fmt.Sprintln(set.Set.Live, sentence.FirstFew(set.Set.Commands, 9, func(c testset.Command) string { return cmp.Or(c.Text, "LF") }), b.nodes, len(set.Console.Balances))
 			carry.Begin(set)
 			if v := Judge(set, nil); v.Verdict != Pass {
 				t.Errorf("seed %d: %s: %s\n%s", seed, v.Verdict, v.Checks[0].Message, story)
@@ -341,7 +341,7 @@ func TestFaultsAcrossKeptSets(t *testing.T) {
 		story, undecidable := "", false
 		for range 4 {
 			set := b.set()
-			story += fmt.Sprintln(set.Set.Live, finding.FirstFew(set.Set.Commands, 9, func(c testset.Command) string { return c.Kind.String() + c.Node + c.Text }), b.nodes, len(set.Console.Balances))
+			story += fmt.Sprintln(set.Set.Live, sentence.FirstFew(set.Set.Commands, 9, func(c testset.Command) string { return c.Kind.String() + c.Node + c.Text }), b.nodes, len(set.Console.Balances))
 			damaged, console := *set, *set.Console
 			console.Balances, damaged.Console = slices.Clone(console.Balances), &console
 			carry.Begin(set)

@@ -5,8 +5,8 @@ import (
 	"slices"
 	"strings"
 
-	"paxbank/client/internal/judge/finding"
 	"paxbank/client/internal/judge/indexed"
+	"paxbank/client/internal/judge/sentence"
 	"paxbank/client/record"
 )
 
@@ -65,8 +65,8 @@ func (s *causeSearch) effect(f *diagnosis) (int, string) {
 	if seen == "" {
 		return -1, ""
 	}
-	seen += finding.Claimed(s.errors[item].transfers > 1, severalTransfers)
-	seen += finding.Claimed(p.mistake == doneAnyway, "%s", finding.InBrackets(s.sentAgain(call)))
+	seen += sentence.Claimed(s.errors[item].transfers > 1, severalTransfers)
+	seen += sentence.Claimed(p.mistake == doneAnyway, "%s", sentence.InBrackets(s.sentAgain(call)))
 	return call, answerOf(&s.Set.Calls[call]) + ", but " + seen
 }
 

@@ -9,7 +9,11 @@ import (
 	"paxbank/client/internal/judge/finding"
 	"paxbank/client/internal/judge/indexed"
 	"paxbank/client/internal/judge/lists"
+	"paxbank/client/internal/judge/onboth"
+	"paxbank/client/internal/judge/onconsole"
 	"paxbank/client/internal/judge/onnodes"
+	"paxbank/client/internal/judge/result"
+	"paxbank/client/internal/judge/sentence"
 	"paxbank/client/oracle"
 	"paxbank/client/outcome"
 	"paxbank/client/record"
@@ -24,29 +28,29 @@ const MaxCauses = 3
 type inquiry struct{ *examine.Judgement }
 
 // Of explains the findings that did not pass.
-func Of(j *examine.Judgement) []finding.Cause { return inquiry{j}.causes(nil) }
+func Of(j *examine.Judgement) []result.Cause { return inquiry{j}.causes(nil) }
 
 // causes explains the findings that did not pass, without the mistakes that are refuted.
-func (j inquiry) causes(refuted map[*mistake]bool) []finding.Cause {
+func (j inquiry) causes(refuted map[*mistake]bool) []result.Cause {
 	var open []int
 	for i := range j.Findings {
-		if j.Findings[i].Verdict != finding.Pass {
+		if j.Findings[i].Verdict != result.Pass {
 			open = append(open, i)
 		}
 	}
 	set := j.Set
 	switch {
-	case len(open) == 0, j.Findings[open[0]].Kind == finding.KindRules, set.Skipped, set.Unfinished == record.Interrupted:
+	case len(open) == 0, j.Findings[open[0]].Kind == onconsole.KindRules, set.Skipped, set.Unfinished == record.Interrupted:
 		return nil
-	case j.Findings[open[0]].Kind == finding.KindFewCommitted && finding.Fails(j.Findings[open[0]]):
-		return []finding.Cause{{Name: fewCommitted.Name, Title: fewCommitted.Title, Rule: fewCommitted.Rule, Evidence: j.Findings[open[0]].Evidence(), Checks: open}}
-	case set.Set.Midflight() && j.Verdict != finding.Fail && len(set.Crashed) == 0:
+	case j.Findings[open[0]].Kind == onboth.KindFewCommitted && finding.Fails(j.Findings[open[0]]):
+		return []result.Cause{{Name: fewCommitted.Name, Title: fewCommitted.Title, Rule: fewCommitted.Rule, Evidence: j.Findings[open[0]].Evidence(), Checks: open}}
+	case set.Set.Midflight() && j.Verdict != result.Fail && len(set.Crashed) == 0:
 		return nil // the first check gives the reason
 	case set.Console != nil:
 		return j.consoleCauses(open)
 	}
 	var s *causeSearch
-	var causes []finding.Cause
+	var causes []result.Cause
 	left := open
 	// If commands may take effect in any order, first accept every answer that some order
 	// explains. If that leaves nothing to explain the failure, take the order of the file.
@@ -58,7 +62,7 @@ func (j inquiry) causes(refuted map[*mistake]bool) []finding.Cause {
 		s.anyOrder, s.refuted = anyOrder, refuted
 		if !s.prepare() {
 			if f := s.exits(); f != nil {
-				causes, left = []finding.Cause{s.cause(f, open)}, nil
+				causes, left = []result.Cause{s.cause(f, open)}, nil
 			}
 			break
 		}
@@ -80,7 +84,7 @@ func (j inquiry) causes(refuted map[*mistake]bool) []finding.Cause {
 
 // withoutGuesses withdraws the causes that explain no failed finding, unless they only say what was seen: that the
 // bank did not answer. A slow machine explains the others as well as the mistake does.
-func (j inquiry) withoutGuesses(causes []finding.Cause) (shown []finding.Cause) {
+func (j inquiry) withoutGuesses(causes []result.Cause) (shown []result.Cause) {
 	seen := slices.Concat(unresponsive, []*mistake{lateLeader, keepsLeading, nothing, unread, noShards, notStarted})
 	var rest []int
 	for _, c := range causes {
@@ -94,7 +98,7 @@ func (j inquiry) withoutGuesses(causes []finding.Cause) (shown []finding.Cause) 
 	if len(shown) > 0 || len(rest) == 0 {
 		return shown
 	}
-	return []finding.Cause{{Name: notSettled.Name, Title: notSettled.Title, Evidence: finding.Clip(j.Findings[rest[0]].Message.String() + j.Findings[rest[0]].Quote.String()), Checks: rest}}
+	return []result.Cause{{Name: notSettled.Name, Title: notSettled.Title, Evidence: sentence.Clip(j.Findings[rest[0]].Message.String() + j.Findings[rest[0]].Quote.String()), Checks: rest}}
 }
 
 func (j inquiry) newCauseSearch(open []int) *causeSearch {
@@ -261,7 +265,7 @@ const maxDiagnoses = 12
 
 // attribute finds out which checks follow from which diagnosis. It returns the causes, the one
 // that explains most first, and the checks that none explains.
-func (s *causeSearch) attribute() (causes []finding.Cause, open []int) {
+func (s *causeSearch) attribute() (causes []result.Cause, open []int) {
 	type ranked struct {
 		*diagnosis
 		gain, line int
@@ -296,13 +300,13 @@ func (s *causeSearch) attribute() (causes []finding.Cause, open []int) {
 		open = left
 	}
 	if s.interrupted() {
-		slices.SortStableFunc(causes, func(a, b finding.Cause) int { return cmp.Compare(s.harm(&b), s.harm(&a)) })
+		slices.SortStableFunc(causes, func(a, b result.Cause) int { return cmp.Compare(s.harm(&b), s.harm(&a)) })
 	}
-	if len(causes) == 0 && len(open) == 1 && s.findings[open[0]].Kind == finding.KindSerialisable {
+	if len(causes) == 0 && len(open) == 1 && s.findings[open[0]].Kind == onnodes.KindSerialisable {
 		// The prediction allows more than the answers of this run leave possible.
 		for _, r := range order {
 			if slices.ContainsFunc(r.calls, func(i int) bool { return slices.Contains(s.findings[open[0]].Lines, s.Set.Calls[i].Command.Line) }) {
-				return []finding.Cause{s.cause(r.diagnosis, open)}, nil
+				return []result.Cause{s.cause(r.diagnosis, open)}, nil
 			}
 		}
 	}
@@ -314,29 +318,29 @@ func (s *causeSearch) attribute() (causes []finding.Cause, open []int) {
 func (s *causeSearch) failing(checks []int, kept func(*diagnosis) bool) []int {
 	still := map[finding.Subject]bool{}
 	for _, f := range examine.Set(s.repaired(kept), s.rows, 0).Findings {
-		if f.Verdict != finding.Pass {
+		if f.Verdict != result.Pass {
 			still[f.Subject()] = true
 		}
 	}
 	return lists.Filtered(checks, func(i int) bool {
 		c := &s.findings[i]
-		return (still[c.Subject()] || c.Kind == finding.KindSerialisable) && !s.explained(i, kept)
+		return (still[c.Subject()] || c.Kind == onnodes.KindSerialisable) && !s.explained(i, kept)
 	})
 }
 
 // follows reports whether a check that no repair removes is a consequence of a cause all the same.
-func (s *causeSearch) follows(c *finding.Finding, from *finding.Cause) bool {
+func (s *causeSearch) follows(c *finding.Finding, from *result.Cause) bool {
 	switch {
 	case c.Row != nil && c.Row.Check == testset.CheckViews: // they show elections, which these mistakes cause or prevent
 		return slices.ContainsFunc(slices.Concat(unresponsive, []*mistake{ignored, noMajority, keepsLeading}), func(m *mistake) bool { return m.Name == from.Name })
-	case c.Kind == finding.KindAgreement:
+	case c.Kind == onnodes.KindAgreement:
 		return s.excused[c.Node]
 	}
-	return c.Kind == finding.KindSerialisable
+	return c.Kind == onnodes.KindSerialisable
 }
 
 // complete adds the checks that no diagnosis explains.
-func (s *causeSearch) complete(causes []finding.Cause, open []int) []finding.Cause {
+func (s *causeSearch) complete(causes []result.Cause, open []int) []result.Cause {
 	open = slices.DeleteFunc(slices.Clone(open), func(i int) bool {
 		if len(causes) == 0 || !s.follows(&s.findings[i], &causes[0]) {
 			return false
@@ -344,10 +348,10 @@ func (s *causeSearch) complete(causes []finding.Cause, open []int) []finding.Cau
 		causes[0].Checks = append(causes[0].Checks, i)
 		return true
 	})
-	failed := slices.ContainsFunc(open, func(i int) bool { return s.findings[i].Verdict == finding.Fail })
+	failed := slices.ContainsFunc(open, func(i int) bool { return s.findings[i].Verdict == result.Fail })
 	if len(open) > 0 && (failed || len(causes) == 0) {
 		rest := s.other(open)
-		if same := slices.IndexFunc(causes, func(c finding.Cause) bool { return c.Name == rest.Name }); same >= 0 {
+		if same := slices.IndexFunc(causes, func(c result.Cause) bool { return c.Name == rest.Name }); same >= 0 {
 			causes[same].Checks = append(causes[same].Checks, open...)
 		} else {
 			causes = append(causes, rest)
@@ -357,7 +361,7 @@ func (s *causeSearch) complete(causes []finding.Cause, open []int) []finding.Cau
 }
 
 // atMost joins the causes from the n-th on into one.
-func atMost(causes []finding.Cause, n int) []finding.Cause {
+func atMost(causes []result.Cause, n int) []result.Cause {
 	if len(causes) <= n {
 		return causes
 	}

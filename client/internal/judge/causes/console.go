@@ -8,7 +8,11 @@ import (
 	"paxbank/client/internal/judge/finding"
 	"paxbank/client/internal/judge/indexed"
 	"paxbank/client/internal/judge/lists"
+	"paxbank/client/internal/judge/onboth"
 	"paxbank/client/internal/judge/onconsole"
+	"paxbank/client/internal/judge/refutation"
+	"paxbank/client/internal/judge/result"
+	"paxbank/client/internal/judge/sentence"
 	"paxbank/client/internal/judge/witness"
 	"paxbank/client/outcome"
 	"paxbank/client/record"
@@ -17,11 +21,11 @@ import (
 // consoleCauses returns the causes of a set that was run with the submission's own console. Each group of
 // items without a witness is explained by itself, and groups with the same explanation share a cause. What
 // is unknown has no cause.
-func (j inquiry) consoleCauses(open []int) (list []finding.Cause) {
+func (j inquiry) consoleCauses(open []int) (list []result.Cause) {
 	groups := j.explainGroups()
 	add := func(i int, x *explanation) {
 		f := &j.Findings[i]
-		at := slices.IndexFunc(list, func(c finding.Cause) bool { return c.Name == x.mistake.Name })
+		at := slices.IndexFunc(list, func(c result.Cause) bool { return c.Name == x.mistake.Name })
 		if at < 0 {
 			at, list = len(list), append(list, j.consoleCause(f, x))
 		}
@@ -58,11 +62,11 @@ func (j inquiry) consoleCauses(open []int) (list []finding.Cause) {
 // asEvidence ranks a finding of a console's set: the lower, the better it shows a mistake.
 func asEvidence(f *finding.Finding) int {
 	switch {
-	case f.Kind == finding.KindProcess:
+	case f.Kind == onboth.KindProcess:
 		return 0
-	case slices.ContainsFunc(f.Balances, func(b finding.NodeBalance) bool { return b.Got < 0 }):
+	case slices.ContainsFunc(f.Balances, func(b result.NodeBalance) bool { return b.Got < 0 }):
 		return 1
-	case f.Kind == finding.KindNodeBalance && f.Omitted == 0:
+	case f.Kind == onboth.KindNodeBalance && f.Omitted == 0:
 		return 2
 	}
 	return 3
@@ -71,19 +75,19 @@ func asEvidence(f *finding.Finding) int {
 // shownBy returns the mistake that a finding shows by itself, or nil.
 func (j inquiry) shownBy(f *finding.Finding) *mistake {
 	switch {
-	case f.Kind == finding.KindProcess && finding.KilledAtLimit(j.Set.Console.Exit):
+	case f.Kind == onboth.KindProcess && onboth.KilledAtLimit(j.Set.Console.Exit):
 		return overLimit
-	case f.Kind == finding.KindProcess && j.Set.Console.Crashed != "":
+	case f.Kind == onboth.KindProcess && j.Set.Console.Crashed != "":
 		return crashed
-	case f.Kind == finding.KindProcess:
+	case f.Kind == onboth.KindProcess:
 		return exits
-	case f.Kind == finding.KindOverdraft:
+	case f.Kind == onboth.KindOverdraft:
 		return overdraft
-	case f.Kind == finding.KindTotal:
+	case f.Kind == onboth.KindTotal:
 		return moneyCreated
-	case f.Kind == finding.KindOutcome && f.Wanted.Outcome == outcome.Invalid:
+	case f.Kind == onboth.KindOutcome && f.Wanted.Outcome == outcome.Invalid:
 		return invalidDone
-	case f.Kind == finding.KindOutcome:
+	case f.Kind == onboth.KindOutcome:
 		return readRefused
 	}
 	return nil
@@ -108,7 +112,7 @@ func (j inquiry) explainGroups() map[int64]*explanation {
 	for _, g := range p.Best.Refuted {
 		r := &refutedGroup{Refutation: p.RefutationOf(g, &budget), crossedRightly: crossed}
 		x := r.explain(p.Best.Reasons[g])
-		if reason := p.Best.Reasons[g]; x.mistake == replicasPart && reason.Kind == finding.KindReplicasDiffer {
+		if reason := p.Best.Reasons[g]; x.mistake == replicasPart && reason.Kind.Reason == refutation.ReplicasDiffer {
 			x.disagreement = reason
 		}
 		all = append(all, x)
@@ -131,12 +135,12 @@ func (j inquiry) explainGroups() map[int64]*explanation {
 }
 
 // consoleCause describes an explanation by the first finding that follows from it.
-func (j inquiry) consoleCause(f *finding.Finding, x *explanation) finding.Cause {
+func (j inquiry) consoleCause(f *finding.Finding, x *explanation) result.Cause {
 	if x.disagreement != nil && !slices.Contains(x.disagreement.Items, f.Item) { // the replicas may agree on that item
 		f = x.disagreement
 	}
-	out := finding.Cause{Name: x.mistake.Name, Title: x.mistake.Title, Rule: x.mistake.Rule, Nodes: f.Nodes, Evidence: f.Evidence()}
-	if len(x.nodes) > 0 || f.Kind == finding.KindReplicasDiffer { // its nodes are only the minority
+	out := result.Cause{Name: x.mistake.Name, Title: x.mistake.Title, Rule: x.mistake.Rule, Nodes: f.Nodes, Evidence: f.Evidence()}
+	if len(x.nodes) > 0 || f.Kind.Reason == refutation.ReplicasDiffer { // its nodes are only the minority
 		out.Nodes = x.nodes
 	}
 	if x.mistake == noMajority && f.Command != nil {
@@ -172,7 +176,7 @@ func blamedTransfer(p *onconsole.Output, x *explanation, item int64) int {
 func quoting(p *onconsole.Output, transfer int, f *finding.Finding) string {
 	evidence := f.Evidence()
 	if k := slices.IndexFunc(p.Said, func(s record.Said) bool { return s.Command == transfer }); k >= 0 {
-		evidence = finding.Clip(f.Message.String()) + finding.Quoted(p.Said[k].Text).String()
+		evidence = sentence.Clip(f.Message.String()) + finding.Quoted(p.Said[k].Text).String()
 	}
 	owner, _ := p.Top.Items.Cluster(p.Commands[transfer].From)
 	for _, n := range p.Top.Clusters[owner].Nodes {

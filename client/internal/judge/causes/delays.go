@@ -3,7 +3,7 @@ package causes
 import (
 	"slices"
 
-	"paxbank/client/internal/judge/finding"
+	"paxbank/client/internal/judge/result"
 )
 
 // This file tells the rule for tries which causes a delay can explain.
@@ -13,14 +13,14 @@ import (
 var slowness = []*mistake{noReason, dropped, unavailable, readRefused, fewCommitted, nothing, tooSlow, lateLeader}
 
 // FromTimeouts reports whether a right bank seems to have a cause when its timeouts expire.
-func FromTimeouts(c *finding.Cause) bool { return isOneOf(c, slowness...) }
+func FromTimeouts(c *result.Cause) bool { return isOneOf(c, slowness...) }
 
 // MerelyLate reports whether a cause only says that something did not come in time.
-func MerelyLate(c *finding.Cause) bool { return isOneOf(c, silent, notSettled, notStarted) }
+func MerelyLate(c *result.Cause) bool { return isOneOf(c, silent, notSettled, notStarted) }
 
 // LacksCall reports whether a cause is a required call that the nodes do not implement.
-func LacksCall(c *finding.Cause) bool { return isOneOf(c, noCall) }
+func LacksCall(c *result.Cause) bool { return isOneOf(c, noCall) }
 
-func isOneOf(c *finding.Cause, list ...*mistake) bool {
+func isOneOf(c *result.Cause, list ...*mistake) bool {
 	return slices.ContainsFunc(list, func(m *mistake) bool { return m.Name == c.Name })
 }

@@ -6,7 +6,12 @@ import (
 	"slices"
 	"strings"
 
+	"paxbank/client/internal/judge/examine"
 	"paxbank/client/internal/judge/finding"
+	"paxbank/client/internal/judge/onboth"
+	"paxbank/client/internal/judge/onnodes"
+	"paxbank/client/internal/judge/result"
+	"paxbank/client/internal/judge/sentence"
 	"paxbank/client/outcome"
 	"paxbank/client/record"
 	"paxbank/client/testset"
@@ -21,7 +26,7 @@ func (s *causeSearch) firstLine(f *diagnosis) int {
 }
 
 // cause describes a diagnosis that explains checks.
-func (s *causeSearch) cause(f *diagnosis, checks []int) finding.Cause {
+func (s *causeSearch) cause(f *diagnosis, checks []int) result.Cause {
 	call, evidence := s.prove(f)
 	for _, i := range f.problems {
 		if words := s.Set.Problems[i].Logged; words != "" { // the bank's own words come first
@@ -29,7 +34,7 @@ func (s *causeSearch) cause(f *diagnosis, checks []int) finding.Cause {
 		}
 	}
 	title, rule := s.titleOf(f, call)
-	out := finding.Cause{Name: f.Name, Title: title, Rule: rule, Evidence: evidence, Nodes: f.nodes, Items: f.items, Checks: checks}
+	out := result.Cause{Name: f.Name, Title: title, Rule: rule, Evidence: evidence, Nodes: f.nodes, Items: f.items, Checks: checks}
 	for _, claim := range f.why {
 		if call >= 0 && !strings.Contains(out.Evidence, claim(s, call)) {
 			out.Evidence += "; " + claim(s, call)
@@ -52,11 +57,11 @@ func (s *causeSearch) cause(f *diagnosis, checks []int) finding.Cause {
 }
 
 // other describes checks that no diagnosis explains, by the first of them.
-func (s *causeSearch) other(checks []int) finding.Cause {
+func (s *causeSearch) other(checks []int) result.Cause {
 	first := &s.findings[checks[0]]
 	m := s.plainMistake(first)
-	out := finding.Cause{Name: m.Name, Title: m.Title, Rule: cmp.Or(first.Rule, m.Rule), Nodes: first.Nodes, Evidence: first.Evidence(), Checks: checks}
-	if first.Kind == finding.KindNodeBalance && first.Difference != nil { // that begins with the node
+	out := result.Cause{Name: m.Name, Title: m.Title, Rule: cmp.Or(first.Rule, m.Rule), Nodes: first.Nodes, Evidence: first.Evidence(), Checks: checks}
+	if first.Kind == onboth.KindNodeBalance && first.Difference != nil { // that begins with the node
 		out.Evidence = fmt.Sprintf("item %d on %s", first.Item, out.Evidence)
 	}
 	if m == unread {
@@ -71,7 +76,7 @@ func (s *causeSearch) other(checks []int) finding.Cause {
 	if len(first.Lines) > 0 && !ofBalances && oneAnswer {
 		s.pointAtLine(&out, first.Lines[0])
 	}
-	if ofBalances && (first.Kind != finding.KindAgreement || len(first.Nodes) > 1) {
+	if ofBalances && (first.Kind != onnodes.KindAgreement || len(first.Nodes) > 1) {
 		out.Nodes = nil
 	}
 	if m == expectedFile {
@@ -81,14 +86,14 @@ func (s *causeSearch) other(checks []int) finding.Cause {
 }
 
 // pointAtLine makes a cause name a line, unless that is 0.
-func (s *causeSearch) pointAtLine(c *finding.Cause, line int) {
+func (s *causeSearch) pointAtLine(c *result.Cause, line int) {
 	if i := s.CommandOnLine(line); i >= 0 && line > 0 {
 		c.Line, c.Command = line, s.Set.Set.Commands[i].Text
 	}
 }
 
 // pointAtRow makes a cause name the row of the expected file. Under its title, a bare line would be taken for that row's.
-func pointAtRow(c *finding.Cause, row *testset.Expectation) {
+func pointAtRow(c *result.Cause, row *testset.Expectation) {
 	if rest, ofCommand := strings.CutPrefix(c.Evidence, "line "); ofCommand {
 		c.Evidence = "the test set's line " + rest
 	}
@@ -116,28 +121,36 @@ func whyUnfinished(set *record.Set) *mistake {
 // unread says why an item could not be read at the end of the set.
 func (s *causeSearch) unread(audit int) string {
 	a := &s.Set.Audit[audit]
-	return finding.Clip(fmt.Sprintf("item %d cannot be read at the end: %s", a.Item, cmp.Or(a.Message, "no answer")))
+	return sentence.Clip(fmt.Sprintf("item %d cannot be read at the end: %s", a.Item, cmp.Or(a.Message, "no answer")))
 }
 
 // plainMistakes say what a finding of each kind shows, without a diagnosis.
-var plainMistakes = map[finding.Kind]*mistake{
-	finding.KindContract: broken, finding.KindUnusable: unable, finding.KindSerialisable: noOrder, finding.KindLevels: readOrder, finding.KindAuditUnanswered: unread,
-	finding.KindNodeBalance: wrongPrinted, finding.KindBalance: wrongBalance, finding.KindTotal: wrongBalance, finding.KindOverdraft: overdraft,
-	finding.KindAgreement: replicasPart, finding.KindState: impossibleState,
+var plainMistakes = map[*finding.Kind]*mistake{
+	onnodes.KindContract:        broken,
+	examine.KindUnusable:        unable,
+	onnodes.KindSerialisable:    noOrder,
+	onnodes.KindLevels:          readOrder,
+	onnodes.KindAuditUnanswered: unread,
+	onboth.KindNodeBalance:      wrongPrinted,
+	onnodes.KindBalance:         wrongBalance,
+	onboth.KindTotal:            wrongBalance,
+	onboth.KindOverdraft:        overdraft,
+	onnodes.KindAgreement:       replicasPart,
+	onnodes.KindState:           impossibleState,
 }
 
 func (s *causeSearch) plainMistake(f *finding.Finding) *mistake {
 	switch {
-	case f.Kind == finding.KindUnfinished:
+	case f.Kind == examine.KindUnfinished:
 		return whyUnfinished(s.Set)
-	case f.Kind == finding.KindStuck && f.Problem.Kind == record.NoLeader:
+	case f.Kind == onboth.KindStuck && f.Problem.Kind == record.NoLeader:
 		return noLeader
-	case f.Kind == finding.KindStuck && f.Problem.Reason == outcome.NoStatus:
+	case f.Kind == onboth.KindStuck && f.Problem.Reason == outcome.NoStatus:
 		return hangs
-	case f.Kind == finding.KindReplication && finding.Fails(*f):
+	case f.Kind == onnodes.KindReplication && finding.Fails(*f):
 		return notReplicated
 	case f.Row == nil:
-		return cmp.Or(plainMistakes[f.Kind], unwitnessed[f.Kind], &mistake{Name: "other", Title: "other checks do not pass"})
+		return cmp.Or(plainMistakes[f.Kind], unwitnessed[f.Kind.Reason], &mistake{Name: "other", Title: "other checks do not pass"})
 	case testset.Measured(f.Row.Check):
 		return tooSlow
 	}
@@ -145,7 +158,7 @@ func (s *causeSearch) plainMistake(f *finding.Finding) *mistake {
 }
 
 // addSuspects adds the mistakes that would explain a cause.
-func addSuspects(c *finding.Cause, list []*mistake) {
+func addSuspects(c *result.Cause, list []*mistake) {
 	for i, m := range list {
 		joint := "; or "
 		if i == 0 {

@@ -5,10 +5,10 @@ import (
 	"slices"
 	"strings"
 
-	"paxbank/client/internal/judge/finding"
 	"paxbank/client/internal/judge/indexed"
 	"paxbank/client/internal/judge/lists"
 	"paxbank/client/internal/judge/onnodes"
+	"paxbank/client/internal/judge/sentence"
 	"paxbank/client/outcome"
 	"paxbank/client/record"
 	"paxbank/client/testset"
@@ -84,7 +84,7 @@ func (s *causeSearch) difference(f *diagnosis) (call int, text string) {
 	}
 	text = balanceText(item, same, held, held-off)
 	another := func(i int) bool { return i != call && indexed.Names(&s.Set.Calls[i].Command, item) }
-	text += finding.Claimed(rank == partly && slices.ContainsFunc(f.differ[node], another), severalTransfers)
+	text += sentence.Claimed(rank == partly && slices.ContainsFunc(f.differ[node], another), severalTransfers)
 	if line := s.failedAt(node); f.mistake == ignored && line > 0 && !slices.Contains(s.Set.LiveAtEnd, node) {
 		return call, fmt.Sprintf("%s: %s failed at line %d", text, node, line)
 	}
@@ -125,13 +125,13 @@ func (s *causeSearch) lock(f *diagnosis) (int, string) {
 		text = fmt.Sprintf("item %d is still locked on %s at the end", item, strings.Join(nodes, " "))
 	case n.Locks > 0 && f.mistake == locked:
 		nodes = slices.DeleteFunc(slices.Clone(nodes), func(id string) bool { return s.Node(id).Locks != n.Locks })
-		text = fmt.Sprintf("%s left on %s at the end", finding.Counted(n.Locks, "lock"), strings.Join(nodes, " "))
+		text = fmt.Sprintf("%s left on %s at the end", sentence.Counted(n.Locks, "lock"), strings.Join(nodes, " "))
 	case n.UndoRecords == 0 && n.Prepared == 0:
-		text = fmt.Sprintf("%s still to be delivered on %s", finding.Counted(n.Decided, "decision"), n.ID)
+		text = fmt.Sprintf("%s still to be delivered on %s", sentence.Counted(n.Decided, "decision"), n.ID)
 	case n.UndoRecords == 0: // its bank may not report them
-		text = fmt.Sprintf("%s still prepared on %s at the end", finding.Counted(n.Prepared, "transfer"), n.ID)
+		text = fmt.Sprintf("%s still prepared on %s at the end", sentence.Counted(n.Prepared, "transfer"), n.ID)
 	default:
-		text = fmt.Sprintf("%s left on %s at the end", finding.Counted(n.UndoRecords, "undo record"), n.ID)
+		text = fmt.Sprintf("%s left on %s at the end", sentence.Counted(n.UndoRecords, "undo record"), n.ID)
 	}
 	if owners := s.ownersOf(n, f); len(owners) == 1 {
 		return owners[0], answerOf(&s.Set.Calls[owners[0]]) + ", but " + text

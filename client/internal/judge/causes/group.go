@@ -8,6 +8,7 @@ import (
 	"paxbank/client/internal/judge/finding"
 	"paxbank/client/internal/judge/lists"
 	"paxbank/client/internal/judge/onconsole"
+	"paxbank/client/internal/judge/refutation"
 	"paxbank/client/internal/judge/witness"
 	"paxbank/client/record"
 )
@@ -37,17 +38,17 @@ func (r *refutedGroup) explain(reason *finding.Finding) *explanation {
 	switch {
 	case reason == nil:
 		return &explanation{mistake: wrongPrinted}
-	case reason.Kind == finding.KindReplicasDiffer:
+	case reason.Kind.Reason == refutation.ReplicasDiffer:
 		return r.agreedBy(r.replicaMistakes(views), replicasPart)
-	case reason.Kind == finding.KindWrongLag:
+	case reason.Kind.Reason == refutation.WrongLag:
 		return r.laggingMistake(reason, views)
-	case reason.Kind == finding.KindWithoutMajority && !slices.ContainsFunc(reason.Transfers, r.showsOneSide):
+	case reason.Kind.Reason == refutation.WithoutMajority && !slices.ContainsFunc(reason.Transfers, r.showsOneSide):
 		return &explanation{mistake: noMajority, transfers: reason.Transfers}
-	case reason.Kind == finding.KindWrongAnswer && reason.Transfers == nil:
+	case reason.Kind.Reason == refutation.WrongAnswer && reason.Transfers == nil:
 		return &explanation{mistake: contradicted}
 	}
 	var fits []explanation
-	if m := unwitnessed[reason.Kind]; m != wrongPrinted {
+	if m := unwitnessed[reason.Kind.Reason]; m != wrongPrinted {
 		fits = append(fits, explanation{mistake: m, transfers: reason.Transfers})
 	}
 	final := balancesOf(views, make([]int, len(views)))
@@ -69,9 +70,14 @@ func (r *refutedGroup) showsOneSide(transfer int) bool {
 }
 
 // unwitnessed has the mistakes by the reason why a group of items has no witness.
-var unwitnessed = map[finding.Kind]*mistake{
-	finding.KindReplicasDiffer: replicasPart, finding.KindWrongTotal: wrongPrinted, finding.KindWrongBalances: wrongPrinted, finding.KindWrongLag: impossibleState,
-	finding.KindWrongAnswer: contradicted, finding.KindWithoutMajority: noMajority, finding.KindWithoutReason: dropped,
+var unwitnessed = map[string]*mistake{
+	refutation.ReplicasDiffer:  replicasPart,
+	refutation.WrongTotal:      wrongPrinted,
+	refutation.WrongBalances:   wrongPrinted,
+	refutation.WrongLag:        impossibleState,
+	refutation.WrongAnswer:     contradicted,
+	refutation.WithoutMajority: noMajority,
+	refutation.WithoutReason:   dropped,
 }
 
 // agreedBy is consensus, unless a search has given up. An explanation by few transfers then likely has a rival.

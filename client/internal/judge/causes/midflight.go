@@ -4,6 +4,9 @@ import (
 	"slices"
 
 	"paxbank/client/internal/judge/finding"
+	"paxbank/client/internal/judge/onboth"
+	"paxbank/client/internal/judge/onnodes"
+	"paxbank/client/internal/judge/result"
 	"paxbank/client/outcome"
 	"paxbank/client/record"
 	"paxbank/client/testset"
@@ -17,9 +20,9 @@ func (s *causeSearch) interrupted() bool { return s.Set.Midflight != nil }
 
 // harms are the kinds of finding in such a set, the worst last. Unfinished work fails most checks, but often only
 // follows from the damage.
-var harms = []finding.Kind{finding.KindProgress, finding.KindCleanEnd, finding.KindStuck, finding.KindSerialisable, finding.KindBalance, finding.KindAgreement}
+var harms = []*finding.Kind{onnodes.KindProgress, onnodes.KindCleanEnd, onboth.KindStuck, onnodes.KindSerialisable, onnodes.KindBalance, onnodes.KindAgreement}
 
-func (s *causeSearch) harm(c *finding.Cause) (worst int) {
+func (s *causeSearch) harm(c *result.Cause) (worst int) {
 	for _, i := range c.Checks {
 		worst = max(worst, 1+slices.Index(harms, s.findings[i].Kind))
 	}
@@ -27,15 +30,15 @@ func (s *causeSearch) harm(c *finding.Cause) (worst int) {
 }
 
 // failed returns the positions of the failed findings of a kind.
-func (s *causeSearch) failed(k finding.Kind) []int {
+func (s *causeSearch) failed(k *finding.Kind) []int {
 	return slices.DeleteFunc(slices.Clone(s.open), func(i int) bool { return s.findings[i].Kind != k || !finding.Fails(s.findings[i]) })
 }
 
 // interruptedReplies explains the first request that was refused although it was due, and the first read that no
 // choice of transfers explains.
 func (s *causeSearch) interruptedReplies() {
-	refused, serial := s.failed(finding.KindProgress), slices.Concat(s.failed(finding.KindSerialisable), s.failed(finding.KindAuditRead))
-	if len(s.failed(finding.KindBalance))+len(s.failed(finding.KindAgreement)) > 0 { // a read of a wrong balance is no second mistake
+	refused, serial := s.failed(onnodes.KindProgress), slices.Concat(s.failed(onnodes.KindSerialisable), s.failed(onnodes.KindAuditRead))
+	if len(s.failed(onnodes.KindBalance))+len(s.failed(onnodes.KindAgreement)) > 0 { // a read of a wrong balance is no second mistake
 		serial = nil
 	}
 	for i := range s.Set.Calls {

@@ -1,6 +1,8 @@
 package causes
 
-import "paxbank/client/internal/judge/finding"
+import (
+	"paxbank/client/internal/judge/sentence"
+)
 
 // mistake is a known mistake of a bank.
 type mistake struct {
@@ -26,8 +28,8 @@ var (
 	notStarted = &mistake{"not-started", "the nodes could not be started or reset", "Configure and Reset start a node with the initial balances"}
 	hangs      = &mistake{"node-hangs", "a node answers no call any more", "a node always answers Status, also while it waits for other nodes"}
 	noCall     = &mistake{"not-implemented", "the nodes do not implement all required calls yet", "docs/reference/protocol.md lists the calls that every node implements"}
-	unable     = &mistake{"no-set-can-pass", "no test set can pass on these nodes yet", finding.WorkRule}
-	nothing    = &mistake{"nothing-executed", "the bank executes no command", finding.WorkRule}
+	unable     = &mistake{"no-set-can-pass", "no test set can pass on these nodes yet", sentence.WorkRule}
+	nothing    = &mistake{"nothing-executed", "the bank executes no command", sentence.WorkRule}
 	silent     = &mistake{"no-answer", "commands are not answered in time", "a node answers every request before its deadline"}
 	broken     = &mistake{"broken-answer", "answers break the protocol", ""}
 	twoSums    = &mistake{"reports-differ", "a node reports two balances for the same item", "Balance, PrintDB and reads return the same balances"}
@@ -51,22 +53,22 @@ var (
 
 // Mistakes of consensus.
 var (
-	noLeader          = &mistake{"no-leader", "a cluster has no working leader", finding.ElectionRule}
+	noLeader          = &mistake{"no-leader", "a cluster has no working leader", sentence.ElectionRule}
 	lateLeader        = &mistake{"no-leader-in-time", "a cluster had no leader in time", "a cluster with a majority of live nodes elects a leader"}
 	noNewLeader       = &mistake{"no-new-leader", "after it has lost its leader, a cluster has no new one that works", "a cluster with a majority of live nodes elects a leader"}
 	notReplicated     = &mistake{"not-replicated", "transfers are answered before any majority can know of them", "a transfer is on the disks of a majority of its cluster before it is answered"}
 	noMajority        = &mistake{"commit-without-majority", "a transfer is executed without a majority", quorumRule}
 	keepsLeading      = &mistake{"keeps-leading", "a leader does not notice that its majority is gone", "a leader that hears from no majority steps down"}
 	readAlone         = &mistake{"read-without-majority", "reads are answered without a majority", "a read is answered only by a leader that is in contact with a majority"}
-	notApplied        = &mistake{"not-applied-yet", "the nodes have entries that they have not applied yet", finding.ReplicaRule}
-	leftOut           = &mistake{"replica-left-out", "a replica lacks credits or debits of committed transfers", finding.ReplicaRule}
-	noCatchUp         = &mistake{"no-catch-up", "a recovered or reconnected node lacks the transfers that it missed", finding.ReplicaRule}
-	staysBehind       = &mistake{"replica-stays-behind", "a live replica does not catch up with its cluster", finding.ReplicaRule}
+	notApplied        = &mistake{"not-applied-yet", "the nodes have entries that they have not applied yet", sentence.ReplicaRule}
+	leftOut           = &mistake{"replica-left-out", "a replica lacks credits or debits of committed transfers", sentence.ReplicaRule}
+	noCatchUp         = &mistake{"no-catch-up", "a recovered or reconnected node lacks the transfers that it missed", sentence.ReplicaRule}
+	staysBehind       = &mistake{"replica-stays-behind", "a live replica does not catch up with its cluster", sentence.ReplicaRule}
 	memoryLost        = &mistake{"state-lost", "a recovered node has lost the transfers that it had applied", "what a node has acknowledged is on its disk and survives a failure"}
-	skipsCrossShard   = &mistake{"replica-skips-cross-shard", "some replicas lack the transfers between clusters", finding.ReplicaRule}
+	skipsCrossShard   = &mistake{"replica-skips-cross-shard", "some replicas lack the transfers between clusters", sentence.ReplicaRule}
 	keepsAbortedDebit = &mistake{"replica-keeps-aborted-debit", "some replicas keep the debit of an aborted transfer", undoRule}
-	executedAlone     = &mistake{"replica-executes-uncommitted", "a replica has executed a transfer that did not commit", finding.ReplicaRule}
-	replicasPart      = &mistake{"replicas-differ", "a replica has other balances than the rest of its cluster", finding.ReplicaRule}
+	executedAlone     = &mistake{"replica-executes-uncommitted", "a replica has executed a transfer that did not commit", sentence.ReplicaRule}
+	replicasPart      = &mistake{"replicas-differ", "a replica has other balances than the rest of its cluster", sentence.ReplicaRule}
 )
 
 // Mistakes with money.
@@ -95,13 +97,13 @@ var (
 
 // Mistakes with items that move.
 var (
-	noShards       = &mistake{"moves-not-offered", "the bank does not offer to move items", finding.RuleShards}
-	notMoved       = &mistake{"item-not-moved", "items do not move although nothing prevents it", finding.RuleMoves}
-	inTwoClusters  = &mistake{"item-in-two-clusters", "an item that has moved is also in its old cluster", finding.RuleOneOwner}
+	noShards       = &mistake{"moves-not-offered", "the bank does not offer to move items", sentence.RuleShards}
+	notMoved       = &mistake{"item-not-moved", "items do not move although nothing prevents it", sentence.RuleMoves}
+	inTwoClusters  = &mistake{"item-in-two-clusters", "an item that has moved is also in its old cluster", sentence.RuleOneOwner}
 	lostOnMove     = &mistake{"balance-lost-by-move", "an item that has moved has lost its earlier balance", "an item has the same balance before and after a move"}
-	impossiblePlan = &mistake{"impossible-plan", "PrintReshard plans moves that are not possible", finding.RulePlan}
-	worsePlan      = &mistake{"worse-plan", "the plan of PrintReshard makes more transfers cross-shard", finding.RuleWorth}
-	unevenPlan     = &mistake{"uneven-plan", "the plan of PrintReshard gives a cluster too many items", finding.RuleEven}
+	impossiblePlan = &mistake{"impossible-plan", "PrintReshard plans moves that are not possible", sentence.RulePlan}
+	worsePlan      = &mistake{"worse-plan", "the plan of PrintReshard makes more transfers cross-shard", sentence.RuleWorth}
+	unevenPlan     = &mistake{"uneven-plan", "the plan of PrintReshard gives a cluster too many items", sentence.RuleEven}
 )
 
 // Mistakes in answers.
@@ -124,8 +126,8 @@ var (
 	unread        = &mistake{"reads-unanswered", "items cannot be read at the end of the set", "a cluster with a majority of live nodes answers reads"}
 	leftBehind    = &mistake{"left-behind", "finished transfers leave records behind", "commit and abort delete undo records and prepared state"}
 	firstNode     = &mistake{"first-node-asked", "transfers into a cluster fail once it has lost its first node", "a coordinator finds the leader of the other cluster, whichever node that is"}
-	noReason      = &mistake{"aborted-without-reason", "transfers are aborted although nothing prevents them", finding.WorkRule}
-	unavailable   = &mistake{"unavailable-with-majority", "a cluster refuses to work although it has a majority", finding.WorkRule}
+	noReason      = &mistake{"aborted-without-reason", "transfers are aborted although nothing prevents them", sentence.WorkRule}
+	unavailable   = &mistake{"unavailable-with-majority", "a cluster refuses to work although it has a majority", sentence.WorkRule}
 	wrongWord     = &mistake{"wrong-outcome", "a transfer that fails is answered with another reason", "the outcome names the reason why a transfer did not happen"}
 	expectedFile  = &mistake{"expected-file", "the expected file wants other results than the test set gives", "a row of an expected file agrees with what the command expect prints"}
 	tooSlow       = &mistake{"too-slow", "the bank is slower than the expected file demands", ""}

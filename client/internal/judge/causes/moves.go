@@ -5,8 +5,8 @@ import (
 	"math"
 	"slices"
 
-	"paxbank/client/internal/judge/finding"
 	"paxbank/client/internal/judge/indexed"
+	"paxbank/client/internal/judge/sentence"
 	"paxbank/client/outcome"
 	"paxbank/client/record"
 )
@@ -18,10 +18,10 @@ type arrival struct {
 	item, by int64
 }
 
-// moveMistakes has the mistakes by the kind of finding that shows them.
-var moveMistakes = map[finding.Kind]*mistake{
-	finding.KindOneOwner: inTwoClusters, finding.KindPlan: impossiblePlan, finding.KindPlanWorth: worsePlan, finding.KindPlanEven: unevenPlan,
-	finding.KindNoShards: noShards, finding.KindMoveRefused: notMoved,
+// moveMistakes has the mistakes by the rule of the kind of finding that shows them.
+var moveMistakes = map[string]*mistake{
+	sentence.RuleOneOwner: inTwoClusters, sentence.RulePlan: impossiblePlan, sentence.RuleWorth: worsePlan, sentence.RuleEven: unevenPlan,
+	sentence.RuleShards: noShards, sentence.RuleMoves: notMoved,
 }
 
 // moves explains checks of moved items and plans, and items that changed their balance when they
@@ -29,7 +29,7 @@ var moveMistakes = map[finding.Kind]*mistake{
 func (s *causeSearch) moves() {
 	for _, i := range s.open {
 		c := &s.findings[i]
-		m := moveMistakes[c.Kind]
+		m := moveMistakes[c.Kind.Rule]
 		if m == nil {
 			continue
 		}
@@ -38,7 +38,7 @@ func (s *causeSearch) moves() {
 		for _, id := range c.Nodes {
 			f.addNode(id)
 		}
-		f.tell("%s", finding.Clip(c.Message.String()))
+		f.tell("%s", sentence.Clip(c.Message.String()))
 		if f.line == 0 && len(c.Lines) > 0 {
 			f.line = c.Lines[0]
 		}

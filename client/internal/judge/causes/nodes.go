@@ -7,9 +7,10 @@ import (
 	"slices"
 	"strings"
 
-	"paxbank/client/internal/judge/finding"
 	"paxbank/client/internal/judge/indexed"
 	"paxbank/client/internal/judge/lists"
+	"paxbank/client/internal/judge/onboth"
+	"paxbank/client/internal/judge/onnodes"
 	"paxbank/client/outcome"
 	"paxbank/client/record"
 )
@@ -23,7 +24,7 @@ func (s *causeSearch) exits() *diagnosis {
 	for _, id := range slices.Sorted(maps.Keys(s.Set.Crashed)) {
 		f.addNode(id)
 		how := s.Set.Crashed[id]
-		if finding.KilledAtLimit(how) { // the other nodes may only have failed without it
+		if onboth.KilledAtLimit(how) { // the other nodes may only have failed without it
 			f.title, f.rule = "a node exceeds a limit and is killed", limitRule
 		}
 		if strings.HasPrefix(how, "signal: ") || !strings.Contains(how, ": ") { // without its last words
@@ -114,7 +115,7 @@ func (s *causeSearch) leftovers() {
 		if n.Locks > 0 {
 			m = locked
 		}
-		if s.interrupted() && !lists.All(s.failed(finding.KindCleanEnd), func(i int) bool { return s.findings[i].Leftover == finding.LeftLocks }) {
+		if s.interrupted() && !lists.All(s.failed(onnodes.KindCleanEnd), func(i int) bool { return s.findings[i].Leftover == onnodes.LeftLocks }) {
 			m = blocked // a lock alone does not show that a transfer is still open
 		}
 		f := s.of(m)
@@ -142,7 +143,7 @@ func (s *causeSearch) strands(p *record.Problem, id string) bool {
 // unclean returns the nodes on which a check found locks or records that should be gone.
 func (s *causeSearch) unclean() (nodes []string) {
 	for _, i := range s.open {
-		if c := &s.findings[i]; c.Kind == finding.KindCleanEnd {
+		if c := &s.findings[i]; c.Kind == onnodes.KindCleanEnd {
 			nodes = lists.Including(nodes, c.Node)
 		}
 	}
@@ -170,7 +171,7 @@ func listsLock(n *record.Node, item int64) bool {
 func (s *causeSearch) problems() {
 	for i := range s.Set.Problems {
 		p := &s.Set.Problems[i]
-		if s.interrupted() && !finding.FailsAsStuck(p) { // any fault may let a wait time out
+		if s.interrupted() && !onboth.FailsAsStuck(p) { // any fault may let a wait time out
 			continue
 		}
 		m := silent

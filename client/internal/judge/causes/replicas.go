@@ -5,7 +5,6 @@ import (
 	"maps"
 	"slices"
 
-	"paxbank/client/internal/judge/finding"
 	"paxbank/client/internal/judge/indexed"
 	"paxbank/client/internal/judge/lists"
 	"paxbank/client/internal/judge/onnodes"
@@ -274,7 +273,7 @@ func (s *causeSearch) downReplica(w *world, n *record.Node) {
 
 // disagree reports whether a check has found different replicas in a cluster.
 func (s *causeSearch) disagree(cluster int) bool {
-	return slices.ContainsFunc(s.failed(finding.KindAgreement), func(i int) bool { return s.ClusterOf[s.findings[i].Node] == cluster })
+	return slices.ContainsFunc(s.failed(onnodes.KindAgreement), func(i int) bool { return s.ClusterOf[s.findings[i].Node] == cluster })
 }
 
 // replica explains the differences of one node.

@@ -5,9 +5,9 @@ import (
 	"slices"
 	"time"
 
-	"paxbank/client/internal/judge/finding"
 	"paxbank/client/internal/judge/indexed"
 	"paxbank/client/internal/judge/onnodes"
+	"paxbank/client/internal/judge/sentence"
 	"paxbank/client/outcome"
 	"paxbank/client/record"
 	"paxbank/client/testset"
@@ -40,20 +40,20 @@ func (s *causeSearch) withoutMajority(i int) string {
 
 func (s *causeSearch) sentAgain(i int) string {
 	resent := s.interrupted() && slices.Contains(s.Set.Midflight.Resent, i) // Attempts lacks sends after a final outcome
-	return finding.Claimed((s.Set.Calls[i].Attempts > 1 || resent) && s.oneSituation(), "it was sent again")
+	return sentence.Claimed((s.Set.Calls[i].Attempts > 1 || resent) && s.oneSituation(), "it was sent again")
 }
 
 // mayHaveAbortedFirst claims that a committed transfer can have been prepared more than once.
 func (s *causeSearch) mayHaveAbortedFirst(i int) string {
 	c := &s.Set.Calls[i]
-	return finding.Claimed(c.Kind == "cross" && s.FaultDuring(c.Start, c.End), "a first attempt may have been aborted")
+	return sentence.Claimed(c.Kind == "cross" && s.FaultDuring(c.Start, c.End), "a first attempt may have been aborted")
 }
 
 // answeredApart claims that the node which answered had no majority of its own. It may still have asked a leader.
 func (s *causeSearch) answeredApart(i int) string {
 	c := &s.Set.Calls[i]
 	apart := !s.interrupted() && s.time.Apart[s.BatchOf(i)][c.Node]
-	return finding.Claimed(apart && c.Outcome == outcome.Committed && !c.Resolved, "%s answered while it was cut off from its majority", c.Node)
+	return sentence.Claimed(apart && c.Outcome == outcome.Committed && !c.Resolved, "%s answered while it was cut off from its majority", c.Node)
 }
 
 // failureFollowed claims that the sender's cluster had a reason to go through its log again.
@@ -71,7 +71,7 @@ func (s *causeSearch) failureFollowed(i int) string {
 	}
 	// A later send may have been answered by the node that took over.
 	tookOver := c.Node != "" && s.FaultDuring(c.Start, c.End) && !s.ledBefore(c)
-	return finding.Claimed(tookOver, "%s may have taken over meanwhile", c.Node)
+	return sentence.Claimed(tookOver, "%s may have taken over meanwhile", c.Node)
 }
 
 // inFlight limits a claim to sets with one mid-flight situation. Among more faults, some would fit any transfer.
@@ -103,25 +103,25 @@ func (s *causeSearch) missedByFollower(c *record.Call) string {
 		return h.From == c.Node && within && time.Duration(h.Start) <= c.End && c.Start <= time.Duration(h.End)
 	})
 	dropped := next != "" && onnodes.TracesOf(s.Node(next), c.Command.From)[indexed.RequestOf(c)] == nil
-	return finding.Claimed(dropped && held && !s.Mute(c.Node, c.Start, c.End), "messages of %s were held meanwhile, and %s led afterwards", c.Node, next)
+	return sentence.Claimed(dropped && held && !s.Mute(c.Node, c.Start, c.End), "messages of %s were held meanwhile, and %s led afterwards", c.Node, next)
 }
 
 func (s *causeSearch) onlyOnDisks(c *record.Call) string {
 	restarted := s.struckAfter(c, testset.Restart)
-	return finding.Claimed(restarted != "" && s.missedByFollower(c) != "", "%s restarted", restarted)
+	return sentence.Claimed(restarted != "" && s.missedByFollower(c) != "", "%s restarted", restarted)
 }
 
 // committedByCoordinator claims that a fault can have kept the participant from committing, and no log says that it did.
 func (s *causeSearch) committedByCoordinator(c *record.Call) string {
-	return finding.Claimed(s.noCommitLogged(c) != "" && s.FaultDuring(c.Start, s.Set.Ended), "item %d ends with the debit", c.Command.From)
+	return sentence.Claimed(s.noCommitLogged(c) != "" && s.FaultDuring(c.Start, s.Set.Ended), "item %d ends with the debit", c.Command.From)
 }
 
 func (s *causeSearch) abortedByCoordinator(c *record.Call) string {
-	return finding.Claimed(c.Kind == "cross" && !s.logsCommit(c, c.Command.From), "item %d ends without the debit", c.Command.From)
+	return sentence.Claimed(c.Kind == "cross" && !s.logsCommit(c, c.Command.From), "item %d ends without the debit", c.Command.From)
 }
 
 func (s *causeSearch) noCommitLogged(c *record.Call) string {
-	return finding.Claimed(c.Kind == "cross" && !s.logsCommit(c, c.Command.To), "the participant has not reported a commit")
+	return sentence.Claimed(c.Kind == "cross" && !s.logsCommit(c, c.Command.To), "the participant has not reported a commit")
 }
 
 // prepareWithoutMajority claims that a participant was killed, and was mute already when the prepare could first reach
@@ -133,7 +133,7 @@ func (s *causeSearch) prepareWithoutMajority(c *record.Call) string {
 			arrival = max(arrival, time.Duration(h.End))
 		}
 	}
-	return finding.Claimed(s.Mute(node, arrival, arrival), "no majority had the prepare of %s when it failed", node)
+	return sentence.Claimed(s.Mute(node, arrival, arrival), "no majority had the prepare of %s when it failed", node)
 }
 
 // successor returns another live node that the cluster of a call's node takes for its leader at the end, or "".

@@ -5,7 +5,6 @@ import (
 	"slices"
 	"strings"
 
-	"paxbank/client/internal/judge/finding"
 	"paxbank/client/internal/judge/lists"
 	"paxbank/client/internal/judge/onnodes"
 	"paxbank/client/outcome"
@@ -39,7 +38,7 @@ func (s *causeSearch) titleOf(f *diagnosis, call int) (title, rule string) {
 		switch {
 		case len(f.left)+len(f.audits) == 0: // it may have been released later
 			title = "a command fails at a lock that should be free"
-		case len(s.failed(finding.KindCleanEnd)) == 0: // it may wait for a cluster that is out of reach
+		case len(s.failed(onnodes.KindCleanEnd)) == 0: // it may wait for a cluster that is out of reach
 			title = "an item is still locked at the end"
 		case call < 0 || s.turnedAway(call, f):
 		case s.Set.Calls[call].Outcome == outcome.Aborted:

@@ -4,8 +4,8 @@ import (
 	"slices"
 
 	"paxbank/client/internal/judge/examine"
-	"paxbank/client/internal/judge/finding"
 	"paxbank/client/internal/judge/indexed"
+	"paxbank/client/internal/judge/result"
 	"paxbank/client/outcome"
 	"paxbank/client/record"
 	"paxbank/client/testset"
@@ -35,8 +35,8 @@ var regardless = map[*mistake][]*mistake{
 }
 
 // showsRegardless reports whether a set in which no node failed has the general form of a mistake.
-func showsRegardless(m *mistake, set *record.Set, v *finding.SetVerdict) bool {
-	general := func(c finding.Cause) bool {
+func showsRegardless(m *mistake, set *record.Set, v *result.SetVerdict) bool {
+	general := func(c result.Cause) bool {
 		return c.Suspects == nil && slices.ContainsFunc(regardless[m], func(form *mistake) bool { return mentions(&c, form) })
 	}
 	failure := func(e record.Event) bool {
@@ -50,23 +50,23 @@ func showsRegardless(m *mistake, set *record.Set, v *finding.SetVerdict) bool {
 
 // isControl reports whether a set has passed with a commit of the kind of transfer on a line of a mid-flight set. Such
 // sets are mostly too short for a control of their own.
-func isControl(other *record.Set, v *finding.SetVerdict, set *record.Set, line int) bool {
+func isControl(other *record.Set, v *result.SetVerdict, set *record.Set, line int) bool {
 	doubted := callOnLine(set, line)
 	alike := func(c record.Call) bool { return c.Outcome == outcome.Committed && c.Kind == set.Calls[doubted].Kind }
-	return set.Midflight != nil && v.Verdict == finding.Pass && doubted >= 0 && slices.ContainsFunc(other.Calls, alike)
+	return set.Midflight != nil && v.Verdict == result.Pass && doubted >= 0 && slices.ContainsFunc(other.Calls, alike)
 }
 
 func callOnLine(set *record.Set, line int) int {
 	return slices.IndexFunc(set.Calls, func(c record.Call) bool { return c.Command.Line == line })
 }
 
-func mentions(c *finding.Cause, m *mistake) bool {
+func mentions(c *result.Cause, m *mistake) bool {
 	return c.Name == m.Name || slices.Contains(c.Suspects, m.Name)
 }
 
 // Weigh revises the causes of a run after its last set was judged: a diagnosis that any set refutes is replaced
 // by the next best one. Verdicts and points do not change.
-func Weigh(sets []record.Set, judged func(set int) *examine.Judgement, verdicts []finding.SetVerdict) {
+func Weigh(sets []record.Set, judged func(set int) *examine.Judgement, verdicts []result.SetVerdict) {
 	w := &weighing{sets: sets, verdicts: verdicts, replays: map[int]*causeSearch{}}
 	last := len(sets) - 1
 	for i := range sets {
@@ -85,7 +85,7 @@ func Weigh(sets []record.Set, judged func(set int) *examine.Judgement, verdicts 
 // weighing tests the causes of a run's sets against its other sets.
 type weighing struct {
 	sets     []record.Set
-	verdicts []finding.SetVerdict
+	verdicts []result.SetVerdict
 	replays  map[int]*causeSearch
 }
 
@@ -101,7 +101,7 @@ func (w *weighing) refutesMore(doubted, first int, refuted map[*mistake]bool) bo
 }
 
 // refute adds the mistakes of a set's cause that another set disproves.
-func (w *weighing) refute(c *finding.Cause, set *record.Set, other int, refuted map[*mistake]bool) {
+func (w *weighing) refute(c *result.Cause, set *record.Set, other int, refuted map[*mistake]bool) {
 	for m, general := range regardless {
 		if !mentions(c, m) {
 			continue
@@ -126,7 +126,7 @@ func (w *weighing) replayed(at int) *causeSearch {
 		return s
 	}
 	w.replays[at] = nil
-	s := &causeSearch{Index: indexed.New(&w.sets[at]), passed: w.verdicts[at].Verdict == finding.Pass}
+	s := &causeSearch{Index: indexed.New(&w.sets[at]), passed: w.verdicts[at].Verdict == result.Pass}
 	predictable := s.Set.Console == nil && !s.Set.Skipped && !s.Set.Set.Midflight()
 	if predictable && s.prepare() {
 		s.asRecorded, w.replays[at] = s.replay(nil), s

@@ -7,9 +7,9 @@ import (
 	"strings"
 	"time"
 
-	"paxbank/client/internal/judge/finding"
 	"paxbank/client/internal/judge/indexed"
 	"paxbank/client/internal/judge/lists"
+	"paxbank/client/internal/judge/sentence"
 	"paxbank/client/outcome"
 	"paxbank/client/record"
 )
@@ -29,11 +29,11 @@ func (s *causeSearch) wrongAnswer(f *diagnosis, i int) string {
 	from, to, answer := c.Command.From, c.Command.To, answerOf(c)
 	switch {
 	case c.Errored && c.Outcome != outcome.Committed: // the bank's own words come first
-		return "error from " + finding.Clip(c.Message)
+		return "error from " + sentence.Clip(c.Message)
 	case c.Kind == "move" && c.Message != "" && c.Outcome.Definite():
-		return fmt.Sprintf("%s, with the message %q", answer, finding.Clip(c.Message))
+		return fmt.Sprintf("%s, with the message %q", answer, sentence.Clip(c.Message))
 	case c.Kind == "move" && c.Message != "":
-		return answer + ": " + finding.Clip(c.Message)
+		return answer + ": " + sentence.Clip(c.Message)
 	case c.Outcome == outcome.Value && !p.own && !c.Command.Level.Local():
 		return fmt.Sprintf("%s returned %d, but %s", c.Node, c.Value, s.minority(c.Command.Item, i))
 	case c.Outcome == outcome.Value:
@@ -52,7 +52,7 @@ func (s *causeSearch) wrongAnswer(f *diagnosis, i int) string {
 		return answer + ": " + c.Message
 	case f.mistake == firstNode:
 		participant, _ := s.ClusterAt(to, i)
-		return answer + finding.InBrackets(finding.Clip(c.Message)) + ", but " + cmp.Or(s.otherLeader(i), s.majorityOf(participant, i))
+		return answer + sentence.InBrackets(sentence.Clip(c.Message)) + ", but " + cmp.Or(s.otherLeader(i), s.majorityOf(participant, i))
 	case p.valid && slices.Contains([]*mistake{noLeader, noNewLeader, lateLeader, unavailable, eventualAlone}, f.mistake):
 		return answer + ", but " + s.majorityOf(s.idleCluster(f, i), i)
 	case f.mistake == silent:
@@ -62,7 +62,7 @@ func (s *causeSearch) wrongAnswer(f *diagnosis, i int) string {
 		return answer + ": " + c.Message
 	}
 	if proper.outcome == outcome.Committed {
-		return answer + finding.InBrackets(finding.Clip(c.Message)) + ", but " + s.unhindered(i)
+		return answer + sentence.InBrackets(sentence.Clip(c.Message)) + ", but " + s.unhindered(i)
 	}
 	if proper.outcome == outcome.Value {
 		return fmt.Sprintf("%s, want %d", answer, proper.value)
@@ -80,7 +80,7 @@ func (s *causeSearch) unhindered(i int) string {
 		}
 	}
 	text := fmt.Sprintf("item %d had %d, %s were live", c.Command.From, s.asRecorded.balanceAfter(c.Command.From, i), live)
-	return text + finding.Claimed(!s.contended(i), " and no other transfer used these items meanwhile")
+	return text + sentence.Claimed(!s.contended(i), " and no other transfer used these items meanwhile")
 }
 
 // refusedToTheEnd reports whether a call that has timed out had no effect, and no node was silent about it.
@@ -92,10 +92,10 @@ func (s *causeSearch) silence(i int) string {
 	c := &s.Set.Calls[i]
 	text := fmt.Sprintf("no answer for %.1f s", c.Latency().Seconds())
 	if c.Node != "" { // it has answered that it does not know
-		text += finding.InBrackets(finding.Clip(c.Message))
+		text += sentence.InBrackets(sentence.Clip(c.Message))
 	}
 	if refusedToTheEnd(c) {
-		text = fmt.Sprintf("%s after %.1f s%s", answerOf(c), c.Latency().Seconds(), finding.InBrackets(finding.Clip(c.Message)))
+		text = fmt.Sprintf("%s after %.1f s%s", answerOf(c), c.Latency().Seconds(), sentence.InBrackets(sentence.Clip(c.Message)))
 	} else if c.Unanswered != "" {
 		text = "no answer from " + c.Unanswered
 		if c.Outcome.Definite() { // it was sent again, or resolved
@@ -112,7 +112,7 @@ func (s *causeSearch) silence(i int) string {
 	if others == 0 {
 		return text
 	}
-	return fmt.Sprintf("%s; %s took at most %d ms", text, finding.Counted(others, "other command"), longest.Milliseconds()+1)
+	return fmt.Sprintf("%s; %s took at most %d ms", text, sentence.Counted(others, "other command"), longest.Milliseconds()+1)
 }
 
 // otherLeader claims that the first node of a receiver's cluster was not its leader in the batch of a transfer.
@@ -128,7 +128,7 @@ func (s *causeSearch) otherLeader(i int) string {
 	if len(leaders) == 1 && leaders[0] != first {
 		return fmt.Sprintf("%s leads %s, not %s", leaders[0], cluster, first)
 	}
-	return finding.Claimed(!s.time.Live[s.BatchOf(i)][first], "%s has a majority without %s", cluster, first)
+	return sentence.Claimed(!s.time.Live[s.BatchOf(i)][first], "%s has a majority without %s", cluster, first)
 }
 
 // idleCluster returns the cluster that did not execute a call.

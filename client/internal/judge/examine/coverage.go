@@ -5,8 +5,10 @@ import (
 	"slices"
 
 	"paxbank/client/internal/judge/finding"
+	"paxbank/client/internal/judge/gap"
 	"paxbank/client/internal/judge/indexed"
 	"paxbank/client/internal/judge/lists"
+	"paxbank/client/internal/judge/onnodes"
 	"paxbank/client/record"
 	"paxbank/client/testset"
 )
@@ -19,7 +21,7 @@ func (j *Judgement) coverDisputed(expected []testset.Expectation) {
 			j.Disputed = lists.Merged(j.Disputed, indexed.Unmeasured(j.Set, node))
 		}
 	}
-	j.Skip(finding.GapDisputed, len(j.Disputed))
+	j.Skip(gap.Disputed, len(j.Disputed))
 }
 
 // coverNodes notes what the findings of a set on nodes leave out.
@@ -27,18 +29,18 @@ func (j *Judgement) coverNodes() {
 	views := 0
 	for i := range j.Findings {
 		switch f := &j.Findings[i]; {
-		case f.Kind == finding.KindSituation && f.Remark:
-			j.Skip(finding.GapSituation, 1)
-		case f.Kind == finding.KindReplication && f.Remark:
-			j.Skip(finding.GapReplication, 1)
+		case f.Kind == onnodes.KindSituation && f.Remark:
+			j.Skip(gap.Situation, 1)
+		case f.Kind == onnodes.KindReplication && f.Remark:
+			j.Skip(gap.Replication, 1)
 		case f.Row != nil && f.Row.Check == testset.CheckViews && j.Set.NoViews:
 			views++
 		}
 	}
-	j.Skip(finding.GapViews, views)
+	j.Skip(gap.Views, views)
 	abandoned := j.Set.Midflight != nil && j.Set.Midflight.Missed != ""
 	if _, why := j.Set.MissedFault(); why != "" && !abandoned {
-		j.Skip(finding.GapNoEffect, 1)
+		j.Skip(gap.NoEffect, 1)
 	}
 }
 

@@ -5,9 +5,12 @@ import (
 
 	"paxbank/client/internal/judge/expect"
 	"paxbank/client/internal/judge/finding"
+	"paxbank/client/internal/judge/gap"
 	"paxbank/client/internal/judge/indexed"
+	"paxbank/client/internal/judge/onboth"
 	"paxbank/client/internal/judge/onconsole"
 	"paxbank/client/internal/judge/onnodes"
+	"paxbank/client/internal/judge/result"
 	"paxbank/client/oracle"
 	"paxbank/client/record"
 	"paxbank/client/testset"
@@ -29,7 +32,7 @@ const HistorySteps = 20_000_000
 // Judgement is what is known of a set before any text is made.
 type Judgement struct {
 	onconsole.Inspection
-	Verdict finding.Verdict
+	Verdict result.Verdict
 }
 
 // Set makes the findings of a set. history limits the search for a serial order; 0 leaves it out.
@@ -41,24 +44,24 @@ func Set(set *record.Set, expected []testset.Expectation, history int) *Judgemen
 			j.Rows = append(j.Rows, expected[i].Under(&set.Set, set.Topology, set.Leaders))
 		}
 	}
-	whole := func(k finding.Kind, verdict finding.Verdict, wanted, seen, message string) []finding.Finding {
+	whole := func(k *finding.Kind, verdict result.Verdict, wanted, seen, message string) []finding.Finding {
 		return []finding.Finding{finding.New(k, verdict, finding.Words("%s", wanted), finding.Words("%s", seen), "%s", message).Titled("set %d", set.Set.Number)}
 	}
 	switch {
 	case set.Skipped:
-		j.Findings = []finding.Finding{finding.New(finding.KindNotRun, finding.Unknown, finding.Words("run"), finding.Words("skipped"), "the set was skipped, so there is nothing to check")}
-		j.Skip(finding.GapNotRun, 1)
+		j.Findings = []finding.Finding{finding.New(onboth.KindNotRun, result.Unknown, finding.Words("run"), finding.Words("skipped"), "the set was skipped, so there is nothing to check")}
+		j.Skip(gap.NotRun, 1)
 	case set.Unfinished != "" && len(set.Calls) == 0 && onnodes.FoundStuck(set): // there was no first leader
-		j.Findings = finding.ProblemsOf(set)
+		j.Findings = onboth.ProblemsOf(set)
 	case set.Unfinished != "":
 		// The missing part may be the reason for any difference, so nothing fails.
-		j.Findings = whole(finding.KindUnfinished, finding.Unknown, "complete", "incomplete", set.Unfinished)
+		j.Findings = whole(KindUnfinished, result.Unknown, "complete", "incomplete", set.Unfinished)
 	case set.Obstacle != "":
-		j.Findings = whole(finding.KindUnusable, finding.Fail, "nodes that execute transfers", "none", set.Obstacle)
+		j.Findings = whole(KindUnusable, result.Fail, "nodes that execute transfers", "none", set.Obstacle)
 	case set.Console != nil && set.Set.Midflight():
-		j.Findings = []finding.Finding{onconsole.MidflightOnConsole()}
+		j.Findings = []finding.Finding{midflightOnConsole()}
 	case set.Console != nil && set.Console.Doubt != "":
-		j.Findings = whole(finding.KindDescription, finding.Unknown, "balances that can be judged", "none", set.Console.Doubt)
+		j.Findings = whole(kindDescription, result.Unknown, "balances that can be judged", "none", set.Console.Doubt)
 	case set.Console != nil:
 		j.Check(expected, expect.OnConsole)
 	default:
@@ -73,7 +76,7 @@ func Set(set *record.Set, expected []testset.Expectation, history int) *Judgemen
 	}
 	j.spareDeparted()
 	j.withdrawUndelayed()
-	finding.Arrange(j.Findings)
+	arrange(j.Findings)
 	j.Verdict = finding.VerdictOf(j.Findings)
 	return j
 }
@@ -81,27 +84,25 @@ func Set(set *record.Set, expected []testset.Expectation, history int) *Judgemen
 // examineNodes makes the findings of a set that ran on nodes which serve the contract.
 func (j *Judgement) examineNodes(history int) {
 	f := onnodes.Check(&j.Sheet, history)
-	if finding.VerdictOf(j.Findings) == finding.Pass {
+	if finding.VerdictOf(j.Findings) == result.Pass {
 		j.Findings = append(j.Findings, finding.Limited(j.reasons(f), "groups of items without a witness")...)
 	}
-	if indexed.LockAborts(j.Set) && finding.VerdictOf(j.Findings) == finding.Pass {
-		j.JudgeContention(f.Contention())
+	if indexed.LockAborts(j.Set) && finding.VerdictOf(j.Findings) == result.Pass {
+		f.Contention().Judge(&j.Sheet)
 	}
 	j.Findings = append(j.Findings, expect.OnNodes(f, j.Rows)...)
 	j.coverNodes()
 }
 
 // Report returns the judgement with its text, without causes.
-func (j *Judgement) Report() finding.SetVerdict {
-	v := finding.SetVerdict{Set: j.Set.Set.Number, Skipped: j.Set.Skipped, Verdict: j.Verdict, Conduct: j.Conduct()}
+func (j *Judgement) Report() result.SetVerdict {
+	v := result.SetVerdict{Set: j.Set.Set.Number, Skipped: j.Set.Skipped, Verdict: j.Verdict, Conduct: j.Conduct()}
 	score, most := j.points()
-	v.Score, v.MaxScore = finding.RoundPoints(score), finding.RoundPoints(most)
+	v.Score, v.MaxScore = result.RoundPoints(score), result.RoundPoints(most)
 	for i := range j.Findings {
 		v.Checks = append(v.Checks, j.Findings[i].Check())
 	}
-	for _, g := range j.Gaps {
-		v.NotJudged = append(v.NotJudged, finding.NewGap(g))
-	}
+	v.NotJudged = slices.Clone(j.Gaps)
 	return v
 }
 
@@ -111,16 +112,16 @@ func (j *Judgement) points() (score, most float64) {
 	for i := range j.Rows {
 		most += j.Rows[i].Points
 	}
-	if slices.ContainsFunc(j.Findings, func(f finding.Finding) bool { return f.Kind == finding.KindFewCommitted && finding.Fails(f) }) && len(j.Rows) > 0 {
+	if slices.ContainsFunc(j.Findings, func(f finding.Finding) bool { return f.Kind == onboth.KindFewCommitted && finding.Fails(f) }) && len(j.Rows) > 0 {
 		return 0, most // its rows have passed because locks excuse them
 	}
 	for i := range j.Findings {
-		if f := &j.Findings[i]; f.Row != nil && f.Verdict == finding.Pass {
+		if f := &j.Findings[i]; f.Row != nil && f.Verdict == result.Pass {
 			score += f.Row.Points
 		}
 	}
 	switch {
-	case len(j.Rows) == 0 && j.Verdict == finding.Pass:
+	case len(j.Rows) == 0 && j.Verdict == result.Pass:
 		return 1, 1
 	case len(j.Rows) == 0:
 		return 0, 1
@@ -128,4 +129,10 @@ func (j *Judgement) points() (score, most float64) {
 		return 0, most
 	}
 	return score, most
+}
+
+// midflightOnConsole is the only check of a set with mid-flight commands that a console was to run.
+func midflightOnConsole() finding.Finding {
+	return finding.New(onboth.KindNotRun, result.Unknown, finding.Words("run as written"), finding.Words("not run"),
+		"mid-flight commands need nodes that serve the contract, or an adapter: a console runs a set by itself, so paxbank cannot stop a transfer halfway")
 }

@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"paxbank/client/internal/judge/finding"
+	"paxbank/client/internal/judge/gap"
 	"paxbank/client/internal/judge/onconsole"
 	"paxbank/client/internal/judge/onnodes"
 	"paxbank/client/record"
@@ -30,7 +31,7 @@ func (j *Judgement) reasons(f *onnodes.Facts) []finding.Finding {
 		}
 	}
 	if refused == 0 || disturbed {
-		j.Skip(finding.GapReasons, refused)
+		j.Skip(gap.Reasons, refused)
 		return nil
 	}
 	slices.SortStableFunc(seen.Answers, func(a, b record.Answer) int { return cmp.Compare(f.Call[a.Command].End, f.Call[b.Command].End) })

@@ -9,12 +9,13 @@ import (
 	"paxbank/client/internal/judge/lists"
 	"paxbank/client/internal/judge/onconsole"
 	"paxbank/client/internal/judge/onnodes"
+	"paxbank/client/internal/judge/result"
 	"paxbank/client/testset"
 )
 
 // printedRow checks a row of the expected file for a balance.
 func printedRow(p *onconsole.Output, e *testset.Expectation, prospect *Prospect) finding.Finding {
-	c := finding.Finding{Kind: finding.KindRow, Row: e, Verdict: finding.Pass}
+	c := finding.Finding{Kind: kindRow, Row: e, Verdict: result.Pass}
 	nodes := p.Live(e.Item)
 	if e.Node != "" {
 		nodes = []string{e.Node}
@@ -38,11 +39,11 @@ func printedRow(p *onconsole.Output, e *testset.Expectation, prospect *Prospect)
 			c.Remark = true
 			continue
 		}
-		c.Verdict = finding.Fail
+		c.Verdict = result.Fail
 		c.Message, c.Quote = finding.Say("item %s is %d, want %s", p.Top.ItemName(e.Item), b.Balance, e.Expected), finding.QuotedLine(b)
 	}
 	switch c.Seen = finding.Words("%s", strings.Join(values, ", ")); {
-	case c.Verdict == finding.Fail:
+	case c.Verdict == result.Fail:
 	case values == nil:
 		c.Unknown("no balance of item %s was found", p.Top.ItemName(e.Item))
 	case lacking != nil:
@@ -50,7 +51,7 @@ func printedRow(p *onconsole.Output, e *testset.Expectation, prospect *Prospect)
 	case c.Remark && len(p.Best.Unsettled) > 0:
 		c.Unknown("item %s is %s, want %s; no witness for that was found", p.Top.ItemName(e.Item), c.Seen, e.Expected)
 	case c.Remark:
-		c.Verdict, c.Remark = finding.Fail, false
+		c.Verdict, c.Remark = result.Fail, false
 		c.Message = finding.Say("item %s is %s, want %s", p.Top.ItemName(e.Item), c.Seen, e.Expected)
 		excuseBy(&c, prospect.meets(e))
 	}
@@ -66,7 +67,7 @@ func OnConsole(p *onconsole.Output, rows []testset.Expectation) (out []finding.F
 			continue
 		}
 		c := (&rowCheck{Facts: &onnodes.Facts{Index: p.Index}}).expectation(&rows[i])
-		if c.Verdict == finding.Fail && len(p.Set.Views) == 0 {
+		if c.Verdict == result.Fail && len(p.Set.Views) == 0 {
 			c.Unknown("no new-view message was found, want %s", rows[i].Expected)
 		}
 		out = append(out, c)

@@ -8,9 +8,9 @@ import (
 	"strconv"
 	"strings"
 
-	"paxbank/client/internal/judge/finding"
 	"paxbank/client/internal/judge/lists"
 	"paxbank/client/internal/judge/onconsole"
+	"paxbank/client/internal/judge/sentence"
 	"paxbank/client/internal/judge/witness"
 	"paxbank/client/oracle"
 	"paxbank/client/outcome"
@@ -201,7 +201,7 @@ func (p *Prospect) possibleViews(e *testset.Expectation) oracle.Values {
 // views tests a row against these.
 func (p *Prospect) views(e *testset.Expectation) string {
 	possible := p.possibleViews(e)
-	count := strconv.FormatInt(possible.Lo, 10) + finding.Claimed(possible.Hi > possible.Lo, " or more")
+	count := strconv.FormatInt(possible.Lo, 10) + sentence.Claimed(possible.Hi > possible.Lo, " or more")
 	if !holdsOneOf(opposite(e), possible) {
 		return ""
 	}

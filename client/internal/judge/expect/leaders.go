@@ -4,7 +4,7 @@ import (
 	"slices"
 	"strings"
 
-	"paxbank/client/internal/judge/finding"
+	"paxbank/client/internal/judge/sentence"
 	"paxbank/client/internal/judge/witness"
 	"paxbank/client/oracle"
 	"paxbank/client/record"
@@ -58,7 +58,7 @@ func (f *rowCheck) stoppedLeaders() bool {
 func (f *rowCheck) elected() string {
 	text := strings.Join(f.Set.Leaders, " ") + " led at the start"
 	for _, e := range f.Set.Events {
-		text += finding.Claimed(e.Kind == record.LeaderFailed, ", LF in line %d stopped %s", e.Line, strings.Join(e.Nodes, " "))
+		text += sentence.Claimed(e.Kind == record.LeaderFailed, ", LF in line %d stopped %s", e.Line, strings.Join(e.Nodes, " "))
 	}
 	return text
 }

@@ -11,6 +11,8 @@ import (
 	"paxbank/client/internal/judge/indexed"
 	"paxbank/client/internal/judge/lists"
 	"paxbank/client/internal/judge/onnodes"
+	"paxbank/client/internal/judge/result"
+	"paxbank/client/internal/judge/sentence"
 	"paxbank/client/internal/judge/speed"
 	"paxbank/client/internal/reading/condition"
 	"paxbank/client/oracle"
@@ -43,7 +45,7 @@ func OnNodes(known *onnodes.Facts, rows []testset.Expectation) (out []finding.Fi
 
 // expectation checks one row of the expected file.
 func (f *rowCheck) expectation(e *testset.Expectation) finding.Finding {
-	c := finding.Finding{Kind: finding.KindRow, Row: e}
+	c := finding.Finding{Kind: kindRow, Row: e}
 	switch e.Check {
 	case testset.CheckBalance:
 		f.expectBalance(e, &c)
@@ -64,13 +66,13 @@ func (f *rowCheck) expectation(e *testset.Expectation) finding.Finding {
 		f.expectLatency(e, &c)
 	}
 	switch {
-	case c.Verdict == finding.Pass:
+	case c.Verdict == result.Pass:
 	case f.leftOpen(e) && excuseBy(&c, f.prospect().excuses(e)):
 	case f.assumesOtherLeaders(e):
-		c.Verdict, c.Remark, c.Excused = finding.Pass, true, true
+		c.Verdict, c.Remark, c.Excused = result.Pass, true, true
 		c.Add("; the row assumes other leaders than the bank elected: %s", f.elected())
-	case c.Verdict == finding.Fail && f.tooSlow(e):
-		c.Verdict = finding.Unknown
+	case c.Verdict == result.Fail && f.tooSlow(e):
+		c.Verdict = result.Unknown
 		c.Add(slowNote)
 	}
 	return c
@@ -89,7 +91,7 @@ func (f *rowCheck) leftOpen(e *testset.Expectation) bool {
 		calls := f.callsOf(e)
 		for _, at := range calls {
 			call := &f.Set.Calls[at]
-			if verdict, _, _ := f.checkCall(e, at); verdict == finding.Pass {
+			if verdict, _, _ := f.checkCall(e, at); verdict == result.Pass {
 				continue
 			}
 			if at >= len(f.Command) {
@@ -149,19 +151,19 @@ func holdsOneOf(e *testset.Expectation, v oracle.Values) bool {
 func (f *rowCheck) expectViews(e *testset.Expectation, c *finding.Finding) {
 	if f.Set.NoViews {
 		if c.Unknown("no node reports its new-view messages (Inspect.Views), so they cannot be counted"); e.Points == 0 {
-			c.Verdict, c.Remark = finding.Pass, true
+			c.Verdict, c.Remark = result.Pass, true
 		}
 		return
 	}
 	n := f.views(e.Target)
 	compareNumber(c, e, float64(n), strconv.Itoa(n), "new-view messages seen in %s: %s, want %s", cmp.Or(e.Target, "all clusters"))
 	switch {
-	case c.Verdict == finding.Pass:
+	case c.Verdict == result.Pass:
 	case holdsOneOf(e, oracle.Values{Lo: int64(n), Hi: int64(n + f.unreportedViews(e))}):
-		c.Verdict, c.Remark, c.Excused = finding.Pass, true, e.Points > 0
+		c.Verdict, c.Remark, c.Excused = result.Pass, true, e.Points > 0
 		c.Add("; a bank need not report its first election")
 	case e.Points == 0:
-		c.Verdict, c.Remark = finding.Pass, true
+		c.Verdict, c.Remark = result.Pass, true
 	}
 }
 
@@ -196,9 +198,9 @@ func (f *rowCheck) views(cluster string) int {
 // compareNumber sets the verdict and message for a numeric value. The arguments of format are
 // the target, the value and the expected value.
 func compareNumber(c *finding.Finding, e *testset.Expectation, value float64, shown, format, target string) {
-	c.Seen, c.Verdict = finding.Words("%s", shown), finding.Pass
+	c.Seen, c.Verdict = finding.Words("%s", shown), result.Pass
 	if !e.Holds(value) {
-		c.Verdict, c.Message = finding.Fail, finding.Say(format, target, shown, e.Expected)
+		c.Verdict, c.Message = result.Fail, finding.Say(format, target, shown, e.Expected)
 	}
 }
 
@@ -228,7 +230,7 @@ func (f *rowCheck) expectBalance(e *testset.Expectation, c *finding.Finding) {
 	from := f.replicasOf(e, cluster)
 	switch {
 	case len(from) == 0 && e.Node != "" && len(f.Owners.Moved()) > 0:
-		c.Verdict, c.Seen = finding.Fail, finding.Words("not there")
+		c.Verdict, c.Seen = result.Fail, finding.Words("not there")
 		c.Message = finding.Say("item %d is in %s at the end, not on %s", e.Item, f.Top.Clusters[cluster].ID, e.Node)
 		return
 	case len(from) == 0 && e.Node != "":
@@ -238,20 +240,20 @@ func (f *rowCheck) expectBalance(e *testset.Expectation, c *finding.Finding) {
 		c.Unknown("no replica of %s answered", f.Top.Clusters[cluster].ID)
 		return
 	case !indexed.Usable(from[0]):
-		c.Unknown("node %s did not answer: %s", e.Node, finding.ReasonOr(from[0].Err))
+		c.Unknown("node %s did not answer: %s", e.Node, sentence.ReasonOr(from[0].Err))
 		return
 	}
 	var values []string
-	c.Verdict = finding.Pass
+	c.Verdict = result.Pass
 	for _, s := range from {
 		b := f.Balance(s, e.Item)
 		values = lists.Including(values, strconv.FormatInt(b, 10))
 		if !e.Holds(float64(b)) {
-			c.Verdict = finding.Fail
+			c.Verdict = result.Fail
 		}
 	}
 	c.Seen = finding.Words("%s", strings.Join(values, ", "))
-	if c.Verdict == finding.Fail {
+	if c.Verdict == result.Fail {
 		var where []string
 		for _, s := range from {
 			where = append(where, fmt.Sprintf("%s: %d", s.ID, f.Balance(s, e.Item)))
@@ -278,20 +280,20 @@ func mostAdvanced(nodes []*record.Node) []*record.Node {
 // expectCalls checks the outcome or value of every call that the target names.
 func (f *rowCheck) expectCalls(e *testset.Expectation, c *finding.Finding) {
 	var seen []string
-	c.Verdict = finding.Pass
+	c.Verdict = result.Pass
 	bad := 0
 	for _, at := range f.callsOf(e) {
 		verdict, actual, message := f.checkCall(e, at)
 		if !slices.Contains(seen, actual) && len(seen) <= finding.MaxListed {
 			seen = append(seen, actual)
 		}
-		if verdict != finding.Pass {
+		if verdict != result.Pass {
 			bad++
 		}
-		if finding.MoreSevere(c.Verdict, verdict) != c.Verdict {
+		if result.MoreSevere(c.Verdict, verdict) != c.Verdict {
 			c.Message = message
 		}
-		c.Verdict = finding.MoreSevere(c.Verdict, verdict)
+		c.Verdict = result.MoreSevere(c.Verdict, verdict)
 	}
 	if len(seen) > finding.MaxListed {
 		seen[finding.MaxListed] = "…"
@@ -306,25 +308,25 @@ func (f *rowCheck) expectCalls(e *testset.Expectation, c *finding.Finding) {
 }
 
 // checkCall compares the call at a position with a row.
-func (f *rowCheck) checkCall(e *testset.Expectation, at int) (v finding.Verdict, actual string, message finding.Phrase) {
+func (f *rowCheck) checkCall(e *testset.Expectation, at int) (v result.Verdict, actual string, message finding.Phrase) {
 	call := &f.Set.Calls[at]
 	actual = string(call.Outcome)
 	where := finding.Say("line %d: %s", call.Command.Line, call.Command.Text)
 	if e.Check == testset.CheckValue && call.Outcome == outcome.Value {
 		actual = strconv.FormatInt(call.Value, 10)
 		if e.Holds(float64(call.Value)) {
-			return finding.Pass, actual, nil
+			return result.Pass, actual, nil
 		}
-		return finding.Fail, actual, finding.Say("%s read %s, want %s", where, actual, e.Expected)
+		return result.Fail, actual, finding.Say("%s read %s, want %s", where, actual, e.Expected)
 	}
 	if e.Check == testset.CheckOutcome && slices.ContainsFunc(f.meanings(e, at), e.HoldsOutcome) {
-		return finding.Pass, actual, nil
+		return result.Pass, actual, nil
 	}
-	message = finding.Say("%s: %s, want %s%s", where, actual, e.Expected, finding.InBrackets(call.Message))
+	message = finding.Say("%s: %s, want %s%s", where, actual, e.Expected, sentence.InBrackets(call.Message))
 	if !call.Outcome.Definite() {
-		return finding.Unknown, actual, message
+		return result.Unknown, actual, message
 	}
-	return finding.Fail, actual, message
+	return result.Fail, actual, message
 }
 
 // meanings returns the outcomes that the answer to a call stands for. A row that names the answer takes it at its
@@ -374,3 +376,6 @@ func (f *rowCheck) callsOf(e *testset.Expectation) []int {
 	}
 	return slices.DeleteFunc(slices.Clone(candidates), func(i int) bool { return !e.Matches(f.Set.Calls[i].Command) })
 }
+
+// kindRow has no name, since each row names its check.
+var kindRow = &finding.Kind{Source: result.SourceExpected}

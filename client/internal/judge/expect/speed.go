@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"paxbank/client/internal/judge/finding"
+	"paxbank/client/internal/judge/result"
 	"paxbank/client/internal/judge/speed"
 	"paxbank/client/testset"
 )
@@ -26,7 +27,7 @@ func (f *rowCheck) expectLatency(e *testset.Expectation, c *finding.Finding) {
 	}
 	c.Message = finding.Say("%s latency (%s): more than %s, since %d of %d calls had no answer; want %s", e.Check, kind, shown, l.Unanswered, l.Count, e.Expected)
 	compareLowerBound(c, e, us)
-	if c.Verdict == finding.Unknown {
+	if c.Verdict == result.Unknown {
 		c.Add("; a longer --deadline would decide it")
 	}
 }
@@ -54,10 +55,10 @@ func compareLowerBound(c *finding.Finding, e *testset.Expectation, us float64) {
 	c.Seen = finding.Words(">%s", shownTime(us))
 	switch soonest, never := e.Holds(us), e.Holds(math.Inf(1)); {
 	case soonest && never:
-		c.Verdict, c.Message = finding.Pass, nil
+		c.Verdict, c.Message = result.Pass, nil
 	case soonest || never:
-		c.Verdict = finding.Unknown
+		c.Verdict = result.Unknown
 	default:
-		c.Verdict = finding.Fail
+		c.Verdict = result.Fail
 	}
 }

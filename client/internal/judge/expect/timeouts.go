@@ -1,8 +1,8 @@
 package expect
 
 import (
-	"paxbank/client/internal/judge/finding"
 	"paxbank/client/internal/judge/indexed"
+	"paxbank/client/internal/judge/result"
 	"paxbank/client/testset"
 )
 
@@ -26,7 +26,7 @@ func (f *rowCheck) tooSlow(e *testset.Expectation) bool {
 			// The rules may also allow what it came to, as an abort at a lock, and the row what it would have come to in time.
 			delayed := len(f.Open) > 0 && mayCome(e, &f.Strict.Commands[i])
 			slow := f.Open[i] || f.Predicted.Allows(i) && (delayed || !f.AllowsCall(f.Strict, i, call))
-			if verdict, _, _ := f.checkCall(e, at); verdict == finding.Fail && !slow {
+			if verdict, _, _ := f.checkCall(e, at); verdict == result.Fail && !slow {
 				return false
 			}
 		}

@@ -9,6 +9,7 @@ import (
 	"paxbank/client/internal/judge/indexed"
 	"paxbank/client/internal/judge/lists"
 	"paxbank/client/internal/judge/onconsole"
+	"paxbank/client/internal/judge/result"
 	"paxbank/client/internal/judge/witness"
 	"paxbank/client/oracle"
 	"paxbank/client/outcome"
@@ -32,10 +33,10 @@ func (f *rowCheck) prospect() *Prospect {
 func excuseBy(f *finding.Finding, search witness.Verdict) bool {
 	switch search {
 	case witness.Found:
-		f.Verdict, f.Remark, f.Excused = finding.Pass, true, true
+		f.Verdict, f.Remark, f.Excused = result.Pass, true, true
 		f.Add("; both are right, since the set leaves it open")
 	case witness.Exhausted:
-		f.Verdict = finding.Unknown
+		f.Verdict = result.Unknown
 		f.Add("; the search for an execution that meets the row reached its limit of steps")
 	}
 	return search != witness.Refuted

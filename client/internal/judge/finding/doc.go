@@ -1,3 +1,3 @@
-// Package finding has what checks produce: typed findings, what they leave out, and the verdicts and texts that are made
-// of them. Text is made last, so a reworded message changes no verdict and no cause.
+// Package finding has what checks produce: typed findings, on a sheet with what they leave out. Their text is made last,
+// so a reworded message changes no verdict and no cause.
 package finding

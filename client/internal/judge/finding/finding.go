@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"slices"
 
+	"paxbank/client/internal/judge/result"
 	"paxbank/client/outcome"
 	"paxbank/client/record"
 	"paxbank/client/testset"
@@ -12,8 +13,8 @@ import (
 // Finding is the result of one check. Verdict, points and causes follow from its fields; its
 // wording is only for text.go.
 type Finding struct {
-	Kind    Kind
-	Verdict Verdict
+	Kind    *Kind
+	Verdict result.Verdict
 
 	// What was checked. Each kind sets those that apply to it.
 	Item      int64
@@ -26,11 +27,11 @@ type Finding struct {
 	Leftover  Leftover
 
 	Wanted, Seen Value
-	Items        []int64       // of a group without a witness
-	Nodes        []string      // that differ from what is wanted, or from each other
-	Balances     []NodeBalance // the wrong ones of item
-	Transfers    []int         // the positions of those that are certainly to blame for a group without a witness
-	Lines        []int         // of the test set, the most likely cause first
+	Items        []int64              // of a group without a witness
+	Nodes        []string             // that differ from what is wanted, or from each other
+	Balances     []result.NodeBalance // the wrong ones of item
+	Transfers    []int                // the positions of those that are certainly to blame for a group without a witness
+	Lines        []int                // of the test set, the most likely cause first
 	// Omitted is the number of findings that this one stands for, at the end of a long list.
 	Omitted int
 	// Behind: a node shows a state that its cluster had, but an earlier one than it must have.
@@ -43,84 +44,8 @@ type Finding struct {
 	Wording
 }
 
-// Kind says what a finding has checked. The table in text.go has its names in reports.
-type Kind int
-
-const (
-	// The set as a whole.
-	KindNotRun Kind = iota
-	KindProblem
-	KindUnfinished
-	KindUnusable
-	KindDescription
-	KindNotComparable
-	KindRules
-	KindSituation
-
-	// Invariants.
-	KindProcess
-	KindContract
-	KindReplication
-	KindReachable
-	KindResolved
-	KindBalance
-	KindTotal
-	KindAgreement
-	KindOverdraft
-	KindCleanEnd
-	KindAuditRead
-	KindAuditUnanswered
-	KindCounters
-	KindSerialisable
-	KindProgress
-	KindState
-
-	// Items that move.
-	KindOneOwner
-	KindPlan
-	KindPlanWorth
-	KindPlanEven
-	KindMoveRefused
-	KindNoShards
-
-	// Predictions, and rows of the expected file.
-	KindOutcome
-	KindValue
-	KindNodeBalance
-	KindLevels
-	KindFewCommitted
-	KindStuck
-	KindRow
-
-	// The search for a witness, and the reasons why a group of items has none.
-	KindWitness
-	KindReplicasDiffer
-	KindWrongTotal
-	KindWrongBalances
-	KindWrongLag
-	KindWrongAnswer
-	KindWithoutMajority
-	KindWithoutReason
-)
-
-func (k Kind) aboutMoves() bool { return KindOneOwner <= k && k <= KindNoShards }
-
-// AboutWitness reports whether the search for a witness makes such findings.
-func (k Kind) AboutWitness() bool { return k >= KindWitness }
-
-// Invariant reports whether no right bank fails such a check, however slow it is or far it lags.
-// A failure costs all points of the set.
-func (k Kind) Invariant() bool { return kinds[k].source == SourceInvariant }
-
 // Leftover is a counter of Status that an idle bank has at 0.
-type Leftover int
-
-const (
-	LeftUndoRecords Leftover = iota + 1
-	LeftPrepared
-	LeftDecided
-	LeftLocks
-)
+type Leftover string
 
 // Value is what was wanted or seen: a number, an outcome, or something that only words describe.
 type Value struct {
@@ -140,7 +65,7 @@ func Answered(o outcome.Outcome) Value { return Value{Outcome: o} }
 func Words(format string, args ...any) Value { return Value{Words: Say(format, args...)} }
 
 // New returns a finding with its message.
-func New(k Kind, verdict Verdict, wanted, seen Value, format string, args ...any) Finding {
+func New(k *Kind, verdict result.Verdict, wanted, seen Value, format string, args ...any) Finding {
 	return Finding{Kind: k, Verdict: verdict, Wanted: wanted, Seen: seen, Wording: Wording{Message: Say(format, args...)}}
 }
 
@@ -161,18 +86,18 @@ func (f Finding) OnCommand(c *testset.Command) Finding {
 
 // Unknown withdraws the verdict, and says why.
 func (f *Finding) Unknown(format string, args ...any) {
-	f.Verdict, f.Message, f.Quote = Unknown, Say(format, args...), Quote{}
+	f.Verdict, f.Message, f.Quote = result.Unknown, Say(format, args...), Quote{}
 }
 
 // Excuse makes a failure unknown, because a problem of the run may be its reason.
 func (f *Finding) Excuse(p *record.Problem) {
-	f.Verdict = Unknown
+	f.Verdict = result.Unknown
 	f.Add("; but the set was not run as written: %s", p.Text)
 }
 
 // Subject identifies what a finding is about, whatever it found.
 type Subject struct {
-	kind          Kind
+	kind          *Kind
 	item          int64
 	line          int
 	node, cluster string
@@ -183,10 +108,7 @@ type Subject struct {
 
 // Subject returns what the finding is about.
 func (f *Finding) Subject() Subject {
-	s := Subject{kind: f.Kind, item: f.Item, node: f.Node, cluster: f.cluster, leftover: f.Leftover, omitted: f.Omitted > 0}
-	if f.Kind == KindValue { // which of both depends on the answer
-		s.kind = KindOutcome
-	}
+	s := Subject{kind: cmp.Or(f.Kind.SameAs, f.Kind), item: f.Item, node: f.Node, cluster: f.cluster, leftover: f.Leftover, omitted: f.Omitted > 0}
 	switch {
 	case f.Row != nil:
 		s.input = [2]string{f.Row.Check, f.Row.Target}
@@ -203,13 +125,13 @@ func (f *Finding) Subject() Subject {
 }
 
 // Fails reports whether a finding has failed.
-func Fails(f Finding) bool { return f.Verdict == Fail }
+func Fails(f Finding) bool { return f.Verdict == result.Fail }
 
 // VerdictOf returns the most severe verdict of some findings.
-func VerdictOf(list []Finding) Verdict {
-	verdict := Pass
+func VerdictOf(list []Finding) result.Verdict {
+	verdict := result.Pass
 	for i := range list {
-		verdict = MoreSevere(verdict, list[i].Verdict)
+		verdict = result.MoreSevere(verdict, list[i].Verdict)
 	}
 	return verdict
 }
@@ -220,7 +142,7 @@ const MaxListed = 20
 // Limited returns the first MaxListed findings of a kind, the most severe first, and one
 // with the number of the others.
 func Limited(list []Finding, what string) []Finding {
-	slices.SortStableFunc(list, func(a, b Finding) int { return cmp.Compare(severity(a.Verdict), severity(b.Verdict)) })
+	slices.SortStableFunc(list, func(a, b Finding) int { return result.Compare(a.Verdict, b.Verdict) })
 	if len(list) <= MaxListed {
 		return list
 	}
@@ -228,40 +150,4 @@ func Limited(list []Finding, what string) []Finding {
 	more := New(next.Kind, next.Verdict, Value{}, Number(n), "%d more %s", n, what)
 	more.Omitted = n
 	return append(slices.Clip(list[:MaxListed]), more)
-}
-
-// fundamental are the invariants whose failure explains other failures, most fundamental
-// first. If a process exited or violated the protocol, later checks fail as a consequence;
-// so do later outcomes if money appeared from nowhere.
-var fundamental = []Kind{KindProcess, KindContract, KindReplication, KindOverdraft, KindCleanEnd, KindOneOwner, KindAgreement, KindBalance, KindTotal, KindAuditRead}
-
-// Arrange sorts findings for reading: failed ones first, causes before consequences,
-// then unknown ones, then the rest. Those of equal rank keep the order of the test set.
-func Arrange(list []Finding) {
-	slices.SortStableFunc(list, func(a, b Finding) int {
-		return cmp.Or(cmp.Compare(severity(a.Verdict), severity(b.Verdict)), cmp.Compare(a.rank(), b.rank()))
-	})
-}
-
-func (f *Finding) rank() int {
-	k := f.Kind
-	switch {
-	case f.Verdict == Pass:
-		return 0
-	case k.aboutMoves():
-		k = KindOneOwner
-	case k == KindAuditUnanswered:
-		k = KindAuditRead
-	}
-	switch at := slices.Index(fundamental, k); {
-	case at >= 0:
-		return at
-	case k.AboutWitness(): // a single wrong balance is easier to follow
-		return len(fundamental) + 2
-	case k.Invariant(): // a history without a serial order is always a consequence
-		return len(fundamental)
-	case k == KindRow:
-		return len(fundamental) + 3
-	}
-	return len(fundamental) + 1
 }

@@ -4,6 +4,9 @@ import (
 	"slices"
 
 	"paxbank/client/internal/judge/finding"
+	"paxbank/client/internal/judge/gap"
+	"paxbank/client/internal/judge/onboth"
+	"paxbank/client/internal/judge/result"
 	"paxbank/client/outcome"
 	"paxbank/client/record"
 	"paxbank/client/testset"
@@ -13,12 +16,12 @@ import (
 // answer, and invalid transfers. The witness explains the values of reads.
 func (j *Inspection) answerFindings(p *Output) (list []finding.Finding) {
 	equal, due := p.readsByItem()
-	unjudged := map[finding.GapKind]int{}
+	unjudged := map[gap.Kind]int{}
 	for i := range p.Set.Set.Commands {
 		command, a := &p.Set.Set.Commands[i], p.AnswerTo[i]
 		want, _ := p.Oracle.Commands[i].Must()
 		wrong := func(a record.Answer) finding.Finding {
-			f := finding.New(finding.KindOutcome, finding.Fail, finding.Answered(want), finding.Answered(a.Outcome), "%s: want %s (%s)", command.Text, want, p.Oracle.Why(i))
+			f := finding.New(onboth.KindOutcome, result.Fail, finding.Answered(want), finding.Answered(a.Outcome), "%s: want %s (%s)", command.Text, want, p.Oracle.Why(i))
 			f.Quote = finding.Quoted(a.Text)
 			return f.OnCommand(command)
 		}
@@ -31,27 +34,27 @@ func (j *Inspection) answerFindings(p *Output) (list []finding.Finding) {
 			if want == outcome.Value && a.Outcome != want {
 				f := wrong(a)
 				if !a.Outcome.Definite() {
-					f.Verdict = finding.Unknown
+					f.Verdict = result.Unknown
 				}
 				list = append(list, f)
 			}
 		case !p.ReadPattern:
-			unjudged[finding.GapReadPattern]++
+			unjudged[gap.ReadPattern]++
 		default:
 			switch lines := equal[command.Item]; {
 			case want == outcome.Value && len(lines) < due[command.Item]:
-				list = append(list, finding.New(finding.KindOutcome, finding.Unknown, finding.Answered(want), finding.Words("no answer"),
+				list = append(list, finding.New(onboth.KindOutcome, result.Unknown, finding.Answered(want), finding.Words("no answer"),
 					"%s had a majority, and `read` finds no answer to it in the output", command.Text).OnCommand(command))
 			case want == outcome.Value && !slices.ContainsFunc(lines, func(a record.Answer) bool { return !a.Outcome.WithoutEffect() }):
 				list = append(list, wrong(lines[0])) // whichever line is its answer
 			case len(lines) > 0:
-				unjudged[finding.GapReadsUnattributed]++
+				unjudged[gap.ReadsUnattributed]++
 			default:
-				unjudged[finding.GapReadsUnanswered]++
+				unjudged[gap.ReadsUnanswered]++
 			}
 		}
 	}
-	for _, kind := range [...]finding.GapKind{finding.GapReadPattern, finding.GapReadsUnanswered, finding.GapReadsUnattributed} {
+	for _, kind := range [...]gap.Kind{gap.ReadPattern, gap.ReadsUnanswered, gap.ReadsUnattributed} {
 		j.Skip(kind, unjudged[kind])
 	}
 	return finding.Limited(list, "commands with a wrong outcome")

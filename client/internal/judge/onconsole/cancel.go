@@ -5,6 +5,8 @@ import (
 	"slices"
 
 	"paxbank/client/internal/judge/finding"
+	"paxbank/client/internal/judge/gap"
+	"paxbank/client/internal/judge/result"
 	"paxbank/client/internal/judge/witness"
 	"paxbank/client/outcome"
 )
@@ -12,13 +14,13 @@ import (
 // Transfers that cancel each other leave the balances as they were. A witness may commit them, but a bank that
 // executed none would show the same. So a pass claims no commit for them, and other evidence is weighed.
 
-// MaxSearched is the number of transfers up to which a set is searched for some that cancel. In a larger one
+// maxSearched is the number of transfers up to which a set is searched for some that cancel. In a larger one
 // that would take as long as the witness, so it is only tested whether all do.
-const MaxSearched = 500
+const maxSearched = 500
 
 // cancelling returns the transfers that a witness commits although nothing shows that they ran.
 func (v *Evidence) cancelling(s *solution) map[int]bool {
-	if len(s.Steps) > MaxSearched && v.changesBalance(s) {
+	if len(s.Steps) > maxSearched && v.changesBalance(s) {
 		return nil
 	}
 	unanswered := make([]witness.Transfer, 0, len(s.Steps))
@@ -150,12 +152,12 @@ func rings(list []witness.Transfer) (found []witness.Transfer) {
 func (j *Inspection) judgeCancelling() {
 	p := j.Printed
 	cancelled := p.Best.cancelled
-	j.Skip(finding.GapCancelling, len(cancelled))
+	j.Skip(gap.Cancelling, len(cancelled))
 	if len(cancelled) == 0 {
 		return
 	}
 	doubt := func(format string, args ...any) finding.Finding {
-		f := finding.New(finding.KindWitness, finding.Unknown, finding.Words("transfers that are seen to run"), finding.Words("none"),
+		f := finding.New(kindWitness, result.Unknown, finding.Words("transfers that are seen to run"), finding.Words("none"),
 			"%d transfers cancel each other, so the balances cannot show that they ran, and ", len(cancelled))
 		f.Add(format, args...)
 		return f

@@ -9,6 +9,9 @@ import (
 
 	"paxbank/client/internal/judge/finding"
 	"paxbank/client/internal/judge/indexed"
+	"paxbank/client/internal/judge/onboth"
+	"paxbank/client/internal/judge/result"
+	"paxbank/client/internal/judge/sentence"
 	"paxbank/client/internal/judge/witness"
 	"paxbank/client/record"
 	"paxbank/client/testset"
@@ -364,8 +367,8 @@ func (j *Inspection) noteLateCommits() {
 	if late == nil {
 		return
 	}
-	f := finding.New(finding.KindProblem, finding.Pass, finding.Words("in its own set"), finding.Words("later"),
-		"committed late, from an earlier set: %s", finding.FirstFew(late, finding.MaxNamed, strings.Clone))
+	f := finding.New(onboth.KindProblem, result.Pass, finding.Words("in its own set"), finding.Words("later"),
+		"committed late, from an earlier set: %s", sentence.FirstFew(late, sentence.MaxNamed, strings.Clone))
 	f.Remark = true
 	j.Findings = append(j.Findings, f.Titled("late commit"))
 }

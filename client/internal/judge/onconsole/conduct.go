@@ -7,7 +7,7 @@ import (
 	"strings"
 	"unicode"
 
-	"paxbank/client/internal/judge/finding"
+	"paxbank/client/internal/judge/result"
 	"paxbank/client/record"
 	"paxbank/client/testset"
 )
@@ -20,7 +20,7 @@ const maxWordings = 64
 
 // After returns the set with what its console has shown in the sets before, which have these verdicts. A
 // record that has this already is returned as it is.
-func After(before []finding.SetVerdict, set *record.Set) *record.Set {
+func After(before []result.SetVerdict, set *record.Set) *record.Set {
 	for _, v := range slices.Backward(before) {
 		if v.Conduct != nil {
 			return With(v.Conduct, set)

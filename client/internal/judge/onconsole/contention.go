@@ -1,12 +1,12 @@
 package onconsole
 
 import (
-	"paxbank/client/internal/judge/finding"
+	"paxbank/client/internal/judge/onboth"
 	"paxbank/client/internal/judge/witness"
 )
 
 // contention counts by the witness of a console's set.
-func (p *Output) contention() (c finding.Contention) {
+func (p *Output) contention() (c onboth.Contention) {
 	locked := map[int]bool{}
 	for _, step := range p.Best.Steps {
 		switch step.Fate {

@@ -3,7 +3,7 @@ package onconsole
 import (
 	"slices"
 
-	"paxbank/client/internal/judge/finding"
+	"paxbank/client/internal/judge/gap"
 	"paxbank/client/testset"
 )
 
@@ -23,8 +23,8 @@ func (j *Inspection) coverRows(expected []testset.Expectation) {
 	if j.Set.NoViews && leaderFailures(j.Set) > 0 {
 		views = max(views, 1)
 	}
-	j.Skip(finding.GapViews, views)
-	j.Skip(finding.GapRows, others)
+	j.Skip(gap.Views, views)
+	j.Skip(gap.Rows, others)
 }
 
 // coverBalances notes the replicas and balances that the witness of a console's set did not have to explain.
@@ -54,9 +54,9 @@ func (j *Inspection) coverBalances(p *Output) {
 			moved++
 		}
 	}
-	j.Skip(finding.GapReplicas, silent)
-	j.Skip(finding.GapReplicasDown, down)
-	j.Skip(finding.GapMoved, moved)
+	j.Skip(gap.Replicas, silent)
+	j.Skip(gap.ReplicasDown, down)
+	j.Skip(gap.Moved, moved)
 }
 
 func (v *Evidence) movesItems() bool {

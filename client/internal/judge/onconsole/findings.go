@@ -2,6 +2,7 @@ package onconsole
 
 import (
 	"cmp"
+	"fmt"
 	"maps"
 	"slices"
 	"strconv"
@@ -9,6 +10,10 @@ import (
 
 	"paxbank/client/internal/judge/finding"
 	"paxbank/client/internal/judge/lists"
+	"paxbank/client/internal/judge/onboth"
+	"paxbank/client/internal/judge/refutation"
+	"paxbank/client/internal/judge/result"
+	"paxbank/client/internal/judge/sentence"
 	"paxbank/client/internal/judge/witness"
 	"paxbank/client/oracle"
 	"paxbank/client/record"
@@ -20,9 +25,9 @@ import (
 // explains all that it showed, and the rows of the expected file for balances and views.
 func (j *Inspection) consoleFindings(checkRows rowChecker) []finding.Finding {
 	set, rows := j.Set, j.Rows
-	out := finding.ProblemsOf(set)
+	out := onboth.ProblemsOf(set)
 	if set.Console.Exit != "" {
-		out = append(out, finding.New(finding.KindProcess, finding.Fail, finding.Words("runs"), finding.Words("%s", set.Console.Exit), "%s", finding.ExitMessage(set.Console)).Titled("console"))
+		out = append(out, finding.New(onboth.KindProcess, result.Fail, finding.Words("runs"), finding.Words("%s", set.Console.Exit), "%s", exitMessage(set.Console)).Titled("console"))
 	}
 	stopped := len(out) > 0
 	if stopped {
@@ -30,7 +35,7 @@ func (j *Inspection) consoleFindings(checkRows rowChecker) []finding.Finding {
 	}
 	p, err := searchPrinted(set, wholeBudget)
 	if err != nil {
-		return append(out, *finding.NotComparable("the oracle cannot evaluate the set: %v", err))
+		return append(out, *onboth.NotComparable("the oracle cannot evaluate the set: %v", err))
 	}
 	j.Printed = p
 	if p.Best.distance == 0 {
@@ -48,7 +53,7 @@ func (j *Inspection) consoleFindings(checkRows rowChecker) []finding.Finding {
 
 // unheard returns the check of a set that perhaps was not run.
 func unheard(set *record.Set) finding.Finding {
-	n, c := set.Console.NoEffect, finding.New(finding.KindNotRun, finding.Unknown, finding.Words("balances that change"), finding.Words("none"), "").Titled("set %d", set.Set.Number)
+	n, c := set.Console.NoEffect, finding.New(onboth.KindNotRun, result.Unknown, finding.Words("balances that change"), finding.Words("none"), "").Titled("set %d", set.Set.Number)
 	if n.Since != set.Set.Number {
 		c.Message = finding.Say("still no balance has changed, as in set %d", n.Since)
 		return c
@@ -90,7 +95,7 @@ func ShownByConsole(set *record.Set, row *testset.Expectation) bool {
 func (p *Output) verdict(explained bool) []finding.Finding {
 	s := p.Best
 	unknown := func(actual, format string, args ...any) finding.Finding {
-		return finding.New(finding.KindWitness, finding.Unknown, finding.Words(finding.OneExecution), finding.Words("%s", actual), format, args...)
+		return finding.New(kindWitness, result.Unknown, finding.Words(refutation.OneExecution), finding.Words("%s", actual), format, args...)
 	}
 	if s.incomplete {
 		return p.unsettled(s)
@@ -113,9 +118,9 @@ func (p *Output) verdict(explained bool) []finding.Finding {
 	case len(s.Unsettled) > 0:
 		return p.unsettled(s)
 	case len(unread) > 0:
-		return []finding.Finding{unknown("no known start", "the set before left open what item %s began with", finding.FirstFew(unread, finding.MaxNamed, p.Top.ItemName))}
+		return []finding.Finding{unknown("no known start", "the set before left open what item %s began with", sentence.FirstFew(unread, sentence.MaxNamed, p.Top.ItemName))}
 	case s.compared > 0:
-		return []finding.Finding{finding.New(finding.KindNodeBalance, finding.Pass, finding.Words("as predicted"), finding.Words("%d balances", s.compared), ""), p.witnessCheck(s)}
+		return []finding.Finding{finding.New(onboth.KindNodeBalance, result.Pass, finding.Words("as predicted"), finding.Words("%d balances", s.compared), ""), p.witnessCheck(s)}
 	case explained:
 		return nil
 	case len(p.Balances) > 0:
@@ -123,7 +128,7 @@ func (p *Output) verdict(explained bool) []finding.Finding {
 	case len(p.Oracle.Items()) == 0 && p.Read > 0: // only fault commands, and all balances are the initial ones
 		return []finding.Finding{p.witnessCheck(s)}
 	}
-	none := finding.New(finding.KindNodeBalance, finding.Unknown, finding.Words("balances"), finding.Words("none"), "no balance of an item of the set was found")
+	none := finding.New(onboth.KindNodeBalance, result.Unknown, finding.Words("balances"), finding.Words("none"), "no balance of an item of the set was found")
 	none.EndWithOutput(p.Console)
 	return []finding.Finding{none}
 }
@@ -182,7 +187,7 @@ func (p *Output) Live(item int64) (ids []string) {
 
 // item compares the balances of an item on some nodes with the prediction. It returns a failed check or nil.
 func (p *Output) item(item int64, nodes []string) (off *finding.Finding) {
-	var wrong []finding.Misshown
+	var wrong []onboth.Misshown
 	var whys []string
 	var first *record.Printed
 	for _, id := range nodes {
@@ -195,7 +200,7 @@ func (p *Output) item(item int64, nodes []string) (off *finding.Finding) {
 			continue
 		}
 		first = cmp.Or(first, b)
-		if wrong = append(wrong, finding.Misshown{Node: id, Got: b.Balance, Allowed: allowed}); id != "" {
+		if wrong = append(wrong, onboth.Misshown{Node: id, Got: b.Balance, Allowed: allowed}); id != "" {
 			whys = append(whys, p.Oracle.WhyBalance(id))
 		}
 	}
@@ -203,20 +208,20 @@ func (p *Output) item(item int64, nodes []string) (off *finding.Finding) {
 		return nil
 	}
 	lines := p.Oracle.Lines(item)
-	off = finding.WrongNodeBalance(item, wrong, lines)
+	off = onboth.WrongNodeBalance(item, wrong, lines)
 	live := p.Live(item)
 	if p.agree(item) && (first.Node == "" || slices.ContainsFunc(off.Nodes, func(id string) bool { return slices.Contains(live, id) })) {
-		off.Rule = finding.RulePrinted
+		off.Rule = rulePrinted
 	}
 	off.Add("item %s is %s", p.Top.ItemName(item), off.Seen)
 	if first.Node != "" {
 		off.Add(" on %s", strings.Join(off.Nodes, " "))
 	}
 	off.Add(", want %s", off.Balances[0].Want)
-	if slices.ContainsFunc(off.Balances, func(b finding.NodeBalance) bool { return b.Want != off.Balances[0].Want }) {
+	if slices.ContainsFunc(off.Balances, func(b result.NodeBalance) bool { return b.Want != off.Balances[0].Want }) {
 		off.Add(" on %s", first.Node)
 	}
-	off.Quote, off.Detail = finding.QuotedLine(first), finding.Say("%s", finding.Touched(lines))
+	off.Quote, off.Detail = finding.QuotedLine(first), finding.Say("%s", sentence.Touched(lines))
 	if whys = slices.Compact(whys); len(whys) > 0 {
 		off.Detail = finding.Say("\n%s%s", strings.Join(whys, "; "), off.Detail)
 	}
@@ -225,10 +230,18 @@ func (p *Output) item(item int64, nodes []string) (off *finding.Finding) {
 
 // missing returns the check of an item that has changed and was not found on these nodes.
 func (p *Output) missing(item int64, ids []string) finding.Finding {
-	c := finding.New(finding.KindNodeBalance, finding.Unknown, finding.Words("a balance"), finding.Words("none"), "no balance of item %s was found on %s", p.Top.ItemName(item), strings.Join(ids, " ")).OnItem(item)
+	c := finding.New(onboth.KindNodeBalance, result.Unknown, finding.Words("a balance"), finding.Words("none"), "no balance of item %s was found on %s", p.Top.ItemName(item), strings.Join(ids, " ")).OnItem(item)
 	c.Nodes = ids
 	if len(p.By[item]) == 1 && len(ids) == len(p.Live(item))-1 {
 		c.Add("; if the console shows one node of a cluster only, add `replicas: one` to its description")
 	}
 	return c
+}
+
+// exitMessage says how a console has ended in a set.
+func exitMessage(c *record.Console) string {
+	if onboth.KilledAtLimit(c.Exit) {
+		return fmt.Sprintf("the program exceeded a limit that all its processes share (%s)", c.Exit)
+	}
+	return c.ExitMessage()
 }

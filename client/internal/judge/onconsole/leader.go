@@ -5,7 +5,9 @@ import (
 	"strings"
 
 	"paxbank/client/internal/judge/finding"
+	"paxbank/client/internal/judge/gap"
 	"paxbank/client/internal/judge/lists"
+	"paxbank/client/internal/judge/result"
 	"paxbank/client/record"
 	"paxbank/client/testset"
 )
@@ -29,7 +31,7 @@ func (j *Inspection) judgeLeaderStops() {
 		return
 	}
 	if node, leaders := p.stoppedFollower(); node != "" {
-		j.withdraw(finding.New(finding.KindWitness, finding.Unknown, finding.Words("the leader stays behind"), finding.Words("%s", node),
+		j.withdraw(finding.New(kindWitness, result.Unknown, finding.Words("the leader stays behind"), finding.Words("%s", node),
 			"%s stays behind as if LF had stopped it, but the program's views name only %s as leader", node, strings.Join(leaders, " ")))
 		return
 	}
@@ -37,9 +39,9 @@ func (j *Inspection) judgeLeaderStops() {
 	if successors := p.successors(); successors < len(stops) {
 		unshown = min(needless(j.Set, stops), len(stops)-successors)
 	}
-	j.Skip(finding.GapLeaderStop, unshown)
+	j.Skip(gap.LeaderStop, unshown)
 	if unshown > 0 && j.Set.Rules.LeaderStopsShown {
-		j.withdraw(finding.New(finding.KindWitness, finding.Unknown, finding.Words("an LF that is shown"), finding.Words("not shown"),
+		j.withdraw(finding.New(kindWitness, result.Unknown, finding.Words("an LF that is shown"), finding.Words("not shown"),
 			"the course requires that LF is shown by a node that stays behind, a refused transfer or a new view; %d of %d are not", unshown, len(stops)))
 	}
 }

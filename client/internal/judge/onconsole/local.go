@@ -5,6 +5,9 @@ import (
 	"slices"
 
 	"paxbank/client/internal/judge/finding"
+	"paxbank/client/internal/judge/gap"
+	"paxbank/client/internal/judge/onboth"
+	"paxbank/client/internal/judge/result"
 	"paxbank/client/oracle"
 	"paxbank/client/record"
 	"paxbank/client/testset"
@@ -16,7 +19,7 @@ import (
 // know of them, or if none had one and the servers show their own transfers.
 func (j *Inspection) ApplyLocalExecution(e *oracle.Expectation) {
 	certain := slices.DeleteFunc(slices.Clone(j.Findings), func(f finding.Finding) bool {
-		return !finding.Fails(f) || !slices.Contains([]finding.Kind{finding.KindProcess, finding.KindContract, finding.KindOverdraft, finding.KindUnusable}, f.Kind)
+		return !finding.Fails(f) || !f.Kind.UnderAnyRules
 	})
 	if p := j.Printed; p != nil {
 		certain = slices.Concat(certain, p.overdrawn(), p.createdMoney())
@@ -40,7 +43,7 @@ func (j *Inspection) ApplyLocalExecution(e *oracle.Expectation) {
 	case alone == 0 && !slices.ContainsFunc(j.Findings, finding.Fails):
 	case alone > 0 && alone == transfers && j.Printed != nil && j.executedAlone():
 	default:
-		j.Findings = []finding.Finding{finding.New(finding.KindRules, finding.Unknown, finding.Words("a replicated state"), finding.Words("local states"),
+		j.Findings = []finding.Finding{finding.New(KindRules, result.Unknown, finding.Words("a replicated state"), finding.Words("local states"),
 			"in this course a covered transfer executes on the sender's server alone, and the receiver learns of it at the next consensus; the balances cannot be judged without knowing when that was").Titled("execution: local")}
 	}
 }
@@ -57,7 +60,7 @@ func (p *Output) had(node string, item int64) int64 {
 func (p *Output) overdrawn() []finding.Finding {
 	for _, b := range p.balances {
 		if b.Balance < min(p.had(b.Node, b.Item), 0) {
-			f := finding.New(finding.KindOverdraft, finding.Fail, finding.Words("at least 0"), finding.Number(b.Balance), "item %s is %d", p.Top.ItemName(b.Item), b.Balance)
+			f := finding.New(onboth.KindOverdraft, result.Fail, finding.Words("at least 0"), finding.Number(b.Balance), "item %s is %d", p.Top.ItemName(b.Item), b.Balance)
 			f.Quote = finding.Quote{Lead: finding.Say(": "), Text: b.Text}
 			return []finding.Finding{f.OnItem(b.Item)}
 		}
@@ -100,7 +103,7 @@ func (p *Output) createdMoney() []finding.Finding {
 	}
 	for _, view := range views {
 		if sum, total, created := exceeds(view); created {
-			f := finding.New(finding.KindTotal, finding.Fail, finding.Words("at most %d", total), finding.Number(sum), "the accounts add up to at least %d, and the bank has only %d", sum, total)
+			f := finding.New(onboth.KindTotal, result.Fail, finding.Words("at most %d", total), finding.Number(sum), "the accounts add up to at least %d, and the bank has only %d", sum, total)
 			return []finding.Finding{f.Titled("total")}
 		}
 	}
@@ -158,8 +161,8 @@ func (j *Inspection) executedAlone() bool {
 		}
 	}
 	// The rows and the reads are judged as they are; the witness of a replicated bank does not apply.
-	j.Findings = slices.DeleteFunc(j.Findings, func(f finding.Finding) bool { return f.Kind == finding.KindNodeBalance || f.Kind.AboutWitness() })
-	j.Findings = append(j.Findings, finding.New(finding.KindRules, finding.Pass, finding.Words("covered transfers, executed alone"), finding.Words("as the course says"), "").Titled("execution: local"))
-	j.Skip(finding.GapLocalCredits, uncredited)
+	j.Findings = slices.DeleteFunc(j.Findings, func(f finding.Finding) bool { return f.Kind == onboth.KindNodeBalance || f.Kind.AboutWitness() })
+	j.Findings = append(j.Findings, finding.New(KindRules, result.Pass, finding.Words("covered transfers, executed alone"), finding.Words("as the course says"), "").Titled("execution: local"))
+	j.Skip(gap.LocalCredits, uncredited)
 	return !slices.ContainsFunc(j.Findings, finding.Fails)
 }

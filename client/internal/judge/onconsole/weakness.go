@@ -3,8 +3,8 @@ package onconsole
 import (
 	"maps"
 
-	"paxbank/client/internal/judge/finding"
 	"paxbank/client/internal/judge/lists"
+	"paxbank/client/internal/judge/result"
 	"paxbank/client/record"
 	"paxbank/client/testset"
 )
@@ -14,13 +14,13 @@ type Weakness string
 
 // The weaknesses, as the end of a sentence.
 const (
-	PassesIdle  Weakness = "does nothing"
-	PassesTwice Weakness = "executes every transfer twice"
+	passesIdle  Weakness = "does nothing"
+	passesTwice Weakness = "executes every transfer twice"
 )
 
 // Weaknesses tests a set. blank is its record without results: the commands, the bank, the rules and any kept
 // balances. after are the balances that a right bank has then, as the next set's StartBalances.
-func Weaknesses(blank *record.Set, verdict func(*record.Set) finding.Verdict) (list []Weakness, after map[int64]int64) {
+func Weaknesses(blank *record.Set, verdict func(*record.Set) result.Verdict) (list []Weakness, after map[int64]int64) {
 	set := *blank
 	set.Console = &record.Console{OneReplica: true}
 	p, err := printedBy(&set)
@@ -49,16 +49,16 @@ func Weaknesses(blank *record.Set, verdict func(*record.Set) finding.Verdict) (l
 		if !set.Rules.LocalExecution && (err != nil || found.Best.distance > 0) {
 			return false
 		}
-		return verdict(&set) == finding.Pass
+		return verdict(&set) == result.Pass
 	}
 	transfers := lists.Count(set.Set.Commands, func(c testset.Command) bool { return c.Kind == testset.Transfer })
 	after = map[int64]int64{}
 	maps.Copy(after, blank.StartBalances)
 	maps.Copy(after, execute(1))
 	if idle := execute(0); transfers > 0 && passes(idle) {
-		list = append(list, PassesIdle)
+		list = append(list, passesIdle)
 	} else if transfers > 0 && passes(execute(2)) {
-		list = append(list, PassesTwice)
+		list = append(list, passesTwice)
 	}
 	return list, after
 }

@@ -8,6 +8,9 @@ import (
 	"paxbank/client/internal/judge/finding"
 	"paxbank/client/internal/judge/indexed"
 	"paxbank/client/internal/judge/lists"
+	"paxbank/client/internal/judge/refutation"
+	"paxbank/client/internal/judge/result"
+	"paxbank/client/internal/judge/sentence"
 	"paxbank/client/internal/judge/witness"
 	"paxbank/client/oracle"
 	"paxbank/client/record"
@@ -188,14 +191,14 @@ func (v *Evidence) witnessCheck(s *solution) finding.Finding {
 	var parts []string
 	for fate, list := range lines {
 		if len(list) > 0 {
-			parts = append(parts, labels[fate]+": line "+finding.FirstFew(list, maxWitnessed, strconv.Itoa))
+			parts = append(parts, labels[fate]+": line "+sentence.FirstFew(list, maxWitnessed, strconv.Itoa))
 		}
 	}
 	seen := finding.Words("%d of %d transfers committed", len(lines[witness.Committed]), len(s.Steps))
 	if n := len(lines[cancels]); n > 0 {
 		seen = finding.Words("%s, and %d cancel each other", seen, n)
 	}
-	return finding.New(finding.KindWitness, finding.Pass, finding.Words(finding.OneExecution), seen, "%s", strings.Join(parts, "; "))
+	return finding.New(kindWitness, result.Pass, finding.Words(refutation.OneExecution), seen, "%s", strings.Join(parts, "; "))
 }
 
 // RefuteAnswers returns the findings of answers that no single execution gives.
@@ -210,12 +213,12 @@ func RefuteAnswers(x *indexed.Index, e *oracle.Expectation, seen *record.Console
 
 // unsettled returns the finding of a search that reached its limit, or nil.
 func (v *Evidence) unsettled(s *solution) []finding.Finding {
-	f := finding.New(finding.KindWitness, finding.Unknown, finding.Words(finding.OneExecution), finding.Words(finding.Unsettled), "no witness was found, and there are too many ways in which LF can have failed nodes to try them all")
+	f := finding.New(kindWitness, result.Unknown, finding.Words(refutation.OneExecution), finding.Words(refutation.Unsettled), "no witness was found, and there are too many ways in which LF can have failed nodes to try them all")
 	switch {
 	case s.incomplete:
 	case len(s.Unsettled) > 0:
 		g := s.Unsettled[0]
-		f.Message = finding.Say("the search for an execution of the %d transfers of item %s reached its limit of steps", len(g.Transfers), finding.FirstFew(g.Items(), finding.MaxNamed, v.Top.ItemName))
+		f.Message = finding.Say("the search for an execution of the %d transfers of item %s reached its limit of steps", len(g.Transfers), sentence.FirstFew(g.Items(), sentence.MaxNamed, v.Top.ItemName))
 	default:
 		return nil
 	}

@@ -8,6 +8,8 @@ import (
 
 	"paxbank/client/internal/judge/finding"
 	"paxbank/client/internal/judge/lists"
+	"paxbank/client/internal/judge/refutation"
+	"paxbank/client/internal/judge/sentence"
 	"paxbank/client/internal/judge/witness"
 	"paxbank/client/outcome"
 	"paxbank/client/testset"
@@ -56,8 +58,8 @@ func (r *Refutation) solvable(p *witness.Problem) bool {
 }
 
 // fail returns the finding for a reason.
-func (r *Refutation) fail(reason finding.Kind, items []int64, format string, args ...any) finding.Finding {
-	c := finding.New(reason, finding.Fail, finding.Words(finding.OneExecution), finding.Words("%s", finding.RefutationNames[reason]), format, args...).Titled("%s", r.names(items))
+func (r *Refutation) fail(reason string, items []int64, format string, args ...any) finding.Finding {
+	c := refutation.New(reason, format, args...).Titled("%s", r.names(items))
 	c.Items = items[:min(len(items), finding.MaxListed)]
 	for _, t := range r.Group.Transfers {
 		if len(c.Lines) < finding.MaxListed && (slices.Contains(c.Items, t.From) || slices.Contains(c.Items, t.To)) {
@@ -68,11 +70,11 @@ func (r *Refutation) fail(reason finding.Kind, items []int64, format string, arg
 }
 
 func (r *Refutation) names(items []int64) string {
-	return finding.FirstFew(items, finding.MaxNamed, r.Set.Topology.ItemName)
+	return sentence.FirstFew(items, sentence.MaxNamed, r.Set.Topology.ItemName)
 }
 
 func (r *Refutation) state(balances []witness.Balance) string {
-	return finding.FirstFew(balances, finding.MaxNamed, func(b witness.Balance) string {
+	return sentence.FirstFew(balances, sentence.MaxNamed, func(b witness.Balance) string {
 		return fmt.Sprintf("item %s at %d", r.Set.Topology.ItemName(b.Item), b.Value)
 	})
 }
@@ -99,7 +101,7 @@ func (r *Refutation) check() finding.Finding {
 		}
 	}
 	if len(r.final) == len(items) && have != had {
-		return r.fail(finding.KindWrongTotal, items, "the total is %d, not %d, with %s", have, had, r.state(end.Balances))
+		return r.fail(refutation.WrongTotal, items, "the total is %d, not %d, with %s", have, had, r.state(end.Balances))
 	}
 	core.Observations = []witness.Observation{end}
 	if !r.solvable(core) {
@@ -124,8 +126,8 @@ func (r *Refutation) disagreement(item int64) finding.Finding {
 		}
 	}
 	slices.SortStableFunc(values, func(a, b int64) int { return len(nodes[b]) - len(nodes[a]) })
-	c := r.fail(finding.KindReplicasDiffer, []int64{item}, "live replicas differ: item %s is %s", r.Set.Topology.ItemName(item),
-		finding.FirstFew(values, finding.MaxNamed, func(v int64) string { return fmt.Sprintf("%d on %s", v, strings.Join(nodes[v], " ")) }))
+	c := r.fail(refutation.ReplicasDiffer, []int64{item}, "live replicas differ: item %s is %s", r.Set.Topology.ItemName(item),
+		sentence.FirstFew(values, sentence.MaxNamed, func(v int64) string { return fmt.Sprintf("%d on %s", v, strings.Join(nodes[v], " ")) }))
 	for k := 1; k < len(values); k++ {
 		c.Nodes = append(c.Nodes, nodes[values[k]]...)
 	}
@@ -153,7 +155,7 @@ func Deciding(p *witness.Problem, id int, commits bool) *witness.Problem {
 }
 
 // blame returns a check about the transfers of a witness for which wrong is true, if there is a witness.
-func (r *Refutation) blame(p *witness.Problem, reason finding.Kind, format string, wrong func(*witness.Step) bool) (finding.Finding, bool) {
+func (r *Refutation) blame(p *witness.Problem, reason, format string, wrong func(*witness.Step) bool) (finding.Finding, bool) {
 	_, steps := r.Probe(p)
 	if steps = slices.DeleteFunc(steps, func(s witness.Step) bool { return !wrong(&s) }); len(steps) == 0 {
 		return finding.Finding{}, false
@@ -168,7 +170,7 @@ func (r *Refutation) blame(p *witness.Problem, reason finding.Kind, format strin
 	if len(certain) < len(lines) {
 		format += ", unless that holds for other transfers of these items instead"
 	}
-	c := r.fail(reason, blamed.Items(), format, finding.FirstFew(steps, finding.MaxNamed, func(s witness.Step) string { return r.Commands[s.ID].Text }))
+	c := r.fail(reason, blamed.Items(), format, sentence.FirstFew(steps, sentence.MaxNamed, func(s witness.Step) string { return r.Commands[s.ID].Text }))
 	c.Lines, c.Transfers = lines, certain
 	return c, true
 }
@@ -180,7 +182,7 @@ func (r *Refutation) withoutMajority(p *witness.Problem) (finding.Finding, bool)
 			t.Known, t.First = witness.Undecided, t.Phase
 		}
 	})
-	return r.blame(p, finding.KindWithoutMajority, "%s took effect without a majority", func(s *witness.Step) bool {
+	return r.blame(p, refutation.WithoutMajority, "%s took effect without a majority", func(s *witness.Step) bool {
 		return s.Fate == witness.Committed && r.retried(r.Hypothesis, s.ID)
 	})
 }
@@ -192,7 +194,7 @@ func (r *Refutation) wrongResult(p *witness.Problem) finding.Finding {
 	for i := 0; i < len(p.Transfers) && len(alone) < 2 && *r.Budget > RefuteSteps/2; i++ {
 		one := p.Clone()
 		one.Transfers[i].Excused, one.Transfers[i].Known = true, cmp.Or(one.Transfers[i].Known, witness.Omit)
-		if c, ok := r.blame(one, finding.KindWithoutReason, "%s had money and a majority, and nothing else explains why it was left out",
+		if c, ok := r.blame(one, refutation.WithoutReason, "%s had money and a majority, and nothing else explains why it was left out",
 			func(s *witness.Step) bool { return s.ID == p.Transfers[i].ID && s.Fate != witness.Committed }); ok {
 			alone = append(alone, c)
 		}
@@ -200,14 +202,14 @@ func (r *Refutation) wrongResult(p *witness.Problem) finding.Finding {
 	if len(alone) == 1 {
 		return alone[0]
 	}
-	if c, ok := r.blame(relaxed(p, func(t *witness.Transfer) { t.Excused = true }), finding.KindWithoutReason, "%s left out: in no order does each have a reason that the course allows",
+	if c, ok := r.blame(relaxed(p, func(t *witness.Transfer) { t.Excused = true }), refutation.WithoutReason, "%s left out: in no order does each have a reason that the course allows",
 		func(s *witness.Step) bool { return s.Fate != witness.Committed && !r.retried(r.Hypothesis, s.ID) }); ok {
 		return c
 	}
 	if c, ok := r.withoutMajority(p); ok {
 		return c
 	}
-	if c, ok := r.blame(relaxed(p, func(t *witness.Transfer) { t.Known, t.Excused = witness.Undecided, true }), finding.KindWrongAnswer, "the balances contradict the answer to %s",
+	if c, ok := r.blame(relaxed(p, func(t *witness.Transfer) { t.Known, t.Excused = witness.Undecided, true }), refutation.WrongAnswer, "the balances contradict the answer to %s",
 		func(s *witness.Step) bool {
 			answer := r.AnswerTo[s.ID].Outcome
 			return answer.Definite() && (answer == outcome.Committed) != (s.Fate == witness.Committed)
@@ -216,9 +218,9 @@ func (r *Refutation) wrongResult(p *witness.Problem) finding.Finding {
 	}
 	balances, items := r.smallest(p)
 	if len(balances) == 0 {
-		return r.fail(finding.KindWrongAnswer, r.Group.Items(), "no execution gives the answers to the transfers of item %s", r.names(r.Group.Items()))
+		return r.fail(refutation.WrongAnswer, r.Group.Items(), "no execution gives the answers to the transfers of item %s", r.names(r.Group.Items()))
 	}
-	return r.fail(finding.KindWrongBalances, items, "no execution leaves %s", r.state(balances))
+	return r.fail(refutation.WrongBalances, items, "no execution leaves %s", r.state(balances))
 }
 
 // wrongObservation describes the last observation of p, which contradicts the others.
@@ -228,9 +230,9 @@ func (r *Refutation) wrongObservation(p *witness.Problem) finding.Finding {
 	balances, items := r.smallest(p)
 	if o.ID >= 0 {
 		a, command := r.AnswerTo[o.ID], &r.Commands[o.ID]
-		c := r.fail(finding.KindWrongAnswer, items, "%s returned %d, which no execution with these balances gives", command.Text, a.Value)
+		c := r.fail(refutation.WrongAnswer, items, "%s returned %d, which no execution with these balances gives", command.Text, a.Value)
 		if command.Kind == testset.Transfer {
-			c = r.fail(finding.KindWithoutMajority, items, "%s is reported as committed, but had no majority", command.Text)
+			c = r.fail(refutation.WithoutMajority, items, "%s is reported as committed, but had no majority", command.Text)
 		}
 		if c = c.OnCommand(command); a.Text != "" {
 			c.Quote = finding.Quoted(a.Text)
@@ -238,7 +240,7 @@ func (r *Refutation) wrongObservation(p *witness.Problem) finding.Finding {
 		return c
 	}
 	node := r.ReplicaOf(o)
-	c := r.fail(finding.KindWrongLag, items, "%s shows %s, a state that it cannot have had", cmp.Or(node.ID, "a node"), r.state(balances))
+	c := r.fail(refutation.WrongLag, items, "%s shows %s, a state that it cannot have had", cmp.Or(node.ID, "a node"), r.state(balances))
 	earlier := p.Clone()
 	earlier.Observations[last].After = 0
 	if c.Behind = o.After > 0 && r.solvable(earlier); c.Behind {

@@ -3,14 +3,14 @@ package onconsole
 import (
 	"testing"
 
-	"paxbank/client/internal/judge/finding"
 	"paxbank/client/internal/judge/indexed"
+	"paxbank/client/internal/judge/result"
 	"paxbank/client/internal/judge/witness"
 )
 
 func TestASearchThatRanOutIsUnknown(t *testing.T) {
 	v := &Evidence{Index: &indexed.Index{}}
-	if open := v.unsettled(&solution{Unsettled: []*witness.Problem{{}}}); len(open) != 1 || open[0].Verdict != finding.Unknown {
+	if open := v.unsettled(&solution{Unsettled: []*witness.Problem{{}}}); len(open) != 1 || open[0].Verdict != result.Unknown {
 		t.Errorf("a search that ran out gives %+v", open)
 	}
 }

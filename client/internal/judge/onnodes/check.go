@@ -4,6 +4,8 @@ import (
 	"slices"
 
 	"paxbank/client/internal/judge/finding"
+	"paxbank/client/internal/judge/onboth"
+	"paxbank/client/internal/judge/result"
 	"paxbank/client/oracle"
 	"paxbank/client/outcome"
 	"paxbank/client/record"
@@ -11,7 +13,7 @@ import (
 )
 
 // Contention counts by the answers of nodes.
-func (f *Facts) Contention() (c finding.Contention) {
+func (f *Facts) Contention() (c onboth.Contention) {
 	for i, call := range f.Call {
 		switch {
 		case call == nil || call.Command.Kind != testset.Transfer || f.Predicted == nil || f.Strict.LacksQuorum(i):
@@ -48,7 +50,7 @@ func Check(j *finding.Sheet, history int) *Facts {
 		j.Findings = slices.Concat(f.invariants(), predicted)
 		f.excuseDelay(j.Findings)
 	}
-	if finding.VerdictOf(j.Findings) != finding.Fail {
+	if finding.VerdictOf(j.Findings) != result.Fail {
 		judgeStates(j, f)
 	}
 	return f

@@ -5,6 +5,8 @@ import (
 	"strings"
 
 	"paxbank/client/internal/judge/finding"
+	"paxbank/client/internal/judge/result"
+	"paxbank/client/internal/judge/sentence"
 	"paxbank/client/outcome"
 	"paxbank/client/record"
 )
@@ -39,12 +41,12 @@ func (f *Facts) claims() []finding.Finding {
 		}
 	}
 	if unanswered > 0 {
-		off = append(off, finding.New(finding.KindAuditUnanswered, finding.Unknown, finding.Words("answered"), finding.Words("no answer"),
-			"reads without an answer at the end of the set, although their clusters have a quorum: %d; the first is of item %d: %s", unanswered, first.Item, finding.ReasonOr(first.Message)).Titled("reads"))
+		off = append(off, finding.New(KindAuditUnanswered, result.Unknown, finding.Words("answered"), finding.Words("no answer"),
+			"reads without an answer at the end of the set, although their clusters have a quorum: %d; the first is of item %d: %s", unanswered, first.Item, sentence.ReasonOr(first.Message)).Titled("reads"))
 	}
 	off = finding.Limited(off, "items where reads differ from the reported balance")
 	if agree > 0 && len(off) == 0 {
-		off = append(off, finding.New(finding.KindAuditRead, finding.Pass, finding.Words("what reads return"), finding.Words("the same for %d items", agree), "").Titled("nodes"))
+		off = append(off, finding.New(KindAuditRead, result.Pass, finding.Words("what reads return"), finding.Words("the same for %d items", agree), "").Titled("nodes"))
 	}
 	return off
 }
@@ -74,7 +76,7 @@ func (f *Facts) compareRead(c int, a *record.AuditRead, sum int64) *finding.Find
 	if len(wrong) == 0 {
 		return nil // if both are wrong, the balance check reports it
 	}
-	check := finding.New(finding.KindAuditRead, finding.Fail, finding.Number(a.Value), finding.Number(reported),
+	check := finding.New(KindAuditRead, result.Fail, finding.Number(a.Value), finding.Number(reported),
 		"item %d: a read answered by %s returned %d, but the balance on %s is %d", a.Item, a.Node, a.Value, strings.Join(wrong, ","), reported).OnItem(a.Item)
 	check.Nodes, check.Difference = wrong, finding.Say("%s, item %d: want %d as read, got %d", wrong[0], a.Item, a.Value, reported)
 	switch sum {
@@ -94,7 +96,7 @@ func (f *Facts) compareRead(c int, a *record.AuditRead, sum int64) *finding.Find
 	}
 	check.Rule = "a replica serves what it has applied"
 	if len(f.Unknowns)+len(f.Set.Carried) > 0 || f.Excuse(c, f.Best[c]) != nil {
-		check.Verdict = finding.Unknown
+		check.Verdict = result.Unknown
 		check.Add("; but some transfers were still undecided when it was read")
 	}
 	return &check

@@ -5,6 +5,8 @@ import (
 
 	"paxbank/client/internal/judge/finding"
 	"paxbank/client/internal/judge/lists"
+	"paxbank/client/internal/judge/result"
+	"paxbank/client/internal/judge/sentence"
 	"paxbank/client/outcome"
 )
 
@@ -34,8 +36,8 @@ func (f *Facts) contract() []finding.Finding {
 			nodes = lists.Including(nodes, one.Node)
 		}
 		ids := strings.Join(nodes, ",")
-		times := finding.Claimed(count > 1, " (%d times)", count)
-		c := finding.New(finding.KindContract, finding.Fail, finding.Words("as in docs/reference/protocol.md"), finding.Words("violated"), "%s of %s, field %s: %s%s", v.Call, ids, v.Field, v.Got, times).Titled("%s@%s", v.Call, ids)
+		times := sentence.Claimed(count > 1, " (%d times)", count)
+		c := finding.New(KindContract, result.Fail, finding.Words("as in docs/reference/protocol.md"), finding.Words("violated"), "%s of %s, field %s: %s%s", v.Call, ids, v.Field, v.Got, times).Titled("%s@%s", v.Call, ids)
 		c.Violation, c.Nodes, c.Rule, c.Difference = v, nodes, v.Rule, finding.Say("%s: %s: got %s", v.Node, v.Field, v.Got)
 		if i := f.CallOf(v); i >= 0 {
 			c = c.OnCommand(&f.Set.Calls[i].Command)

@@ -8,6 +8,7 @@ import (
 
 	"paxbank/client/internal/judge/finding"
 	"paxbank/client/internal/judge/indexed"
+	"paxbank/client/internal/judge/result"
 	"paxbank/client/outcome"
 	"paxbank/client/record"
 	"paxbank/client/testset"
@@ -51,7 +52,7 @@ func (f *Facts) counters() []finding.Finding {
 	}
 	var remarks []finding.Finding
 	remark := func(what, want, got, format string, args ...any) {
-		c := finding.New(finding.KindCounters, finding.Pass, finding.Words("%s", want), finding.Words("%s", got), format, args...).Titled("%s", what)
+		c := finding.New(kindCounters, result.Pass, finding.Words("%s", want), finding.Words("%s", got), format, args...).Titled("%s", what)
 		c.Remark = true
 		remarks = append(remarks, c)
 	}

@@ -8,6 +8,7 @@ import (
 	"paxbank/client/internal/judge/indexed"
 	"paxbank/client/internal/judge/lists"
 	"paxbank/client/internal/judge/replicas"
+	"paxbank/client/internal/judge/result"
 	"paxbank/client/oracle"
 	"paxbank/client/outcome"
 	"paxbank/client/record"
@@ -108,7 +109,7 @@ func Gather(set *record.Set) *Facts {
 // applied on both sides or on neither. Nothing is settled if no choice explains the balances.
 func (f *Facts) settle() {
 	f.Settled = map[*record.Call]outcome.Outcome{}
-	if f.accounts.explained.verdict != finding.Pass {
+	if f.accounts.explained.verdict != result.Pass {
 		return
 	}
 	for _, c := range f.Unknowns {

@@ -1,18 +1,22 @@
 package onnodes
 
 import (
+	"fmt"
 	"maps"
 	"slices"
 
 	"paxbank/client/internal/judge/finding"
 	"paxbank/client/internal/judge/indexed"
+	"paxbank/client/internal/judge/onboth"
+	"paxbank/client/internal/judge/result"
+	"paxbank/client/internal/judge/sentence"
 	"paxbank/client/outcome"
 )
 
 // invariants runs all invariant checks.
 func (f *Facts) invariants() []finding.Finding {
 	var out []finding.Finding
-	out = append(out, finding.ProblemsOf(f.Set)...)
+	out = append(out, onboth.ProblemsOf(f.Set)...)
 	out = append(out, f.crashed()...)
 	out = append(out, f.contract()...)
 	out = append(out, f.replication()...)
@@ -39,7 +43,7 @@ func (f *Facts) crashed() []finding.Finding {
 	var out []finding.Finding
 	for _, id := range slices.Sorted(maps.Keys(f.Set.Crashed)) {
 		how := f.Set.Crashed[id]
-		c := finding.New(finding.KindProcess, finding.Fail, finding.Words("runs"), finding.Words("%s", how), "%s", finding.NodeExitMessage(id, how)).OnNode(id)
+		c := finding.New(onboth.KindProcess, result.Fail, finding.Words("runs"), finding.Words("%s", how), "%s", nodeExitMessage(id, how)).OnNode(id)
 		c.Nodes = []string{id}
 		out = append(out, c)
 	}
@@ -54,13 +58,13 @@ func (f *Facts) reachable() []finding.Finding {
 		for _, s := range f.Nodes[c] {
 			listed[s.ID] = true
 			if (f.isLive(s) || slices.Contains(f.Late, s.ID)) && !indexed.Usable(s) {
-				out = append(out, finding.New(finding.KindReachable, finding.Unknown, finding.Words("answers"), finding.Words("no answer"),
-					"live node %s did not answer at the end of the set: %s", s.ID, finding.ReasonOr(s.Err)).OnNode(s.ID))
+				out = append(out, finding.New(kindReachable, result.Unknown, finding.Words("answers"), finding.Words("no answer"),
+					"live node %s did not answer at the end of the set: %s", s.ID, sentence.ReasonOr(s.Err)).OnNode(s.ID))
 			}
 		}
 		for _, n := range f.Top.Clusters[c].Nodes {
 			if slices.Contains(f.Set.LiveAtEnd, n.ID) && !listed[n.ID] {
-				out = append(out, finding.New(finding.KindReachable, finding.Unknown, finding.Words("answers"), finding.Words("not asked"),
+				out = append(out, finding.New(kindReachable, result.Unknown, finding.Words("answers"), finding.Words("not asked"),
 					"the state of live node %s at the end of the set was not recorded", n.ID).OnNode(n.ID))
 			}
 		}
@@ -77,11 +81,20 @@ func (f *Facts) resolved() []finding.Finding {
 			continue
 		}
 		if i, ok := f.Cluster(c.Command.From); ok && f.Quorum[i] {
-			open := finding.New(finding.KindResolved, finding.Unknown, finding.Words("a known outcome"), finding.Answered(outcome.Unknown),
-				"line %d: the outcome of %s is unknown although %s has a quorum: %s", c.Command.Line, c.Command.Text, f.Top.Clusters[i].ID, finding.ReasonOr(c.Message))
+			open := finding.New(kindResolved, result.Unknown, finding.Words("a known outcome"), finding.Answered(outcome.Unknown),
+				"line %d: the outcome of %s is unknown although %s has a quorum: %s", c.Command.Line, c.Command.Text, f.Top.Clusters[i].ID, sentence.ReasonOr(c.Message))
 			open.Command = &c.Command
 			out = append(out, open.Titled("%s", c.Command.Text))
 		}
 	}
 	return out
+}
+
+// nodeExitMessage says how the process of a node has ended in a set.
+func nodeExitMessage(id, how string) string {
+	what := fmt.Sprintf("exited on its own (%s), but a node must run until it is stopped", how)
+	if onboth.KilledAtLimit(how) {
+		what = fmt.Sprintf("exceeded a limit (%s)", how)
+	}
+	return fmt.Sprintf("the process of node %s %s; its output is in nodes/%s.log", id, what, id)
 }

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"paxbank/client/internal/judge/finding"
+	"paxbank/client/internal/judge/result"
 	"paxbank/client/outcome"
 	"paxbank/client/record"
 	"paxbank/client/testset"
@@ -43,9 +44,9 @@ func (f *Facts) levels() []finding.Finding {
 		if r.Verdict == history.Yes {
 			continue
 		}
-		c := finding.New(finding.KindLevels, finding.Unknown, finding.Words("one sequence of balances"), finding.Words("%s", r.Verdict), "item %d: %s%s", item, r.Reason, f.lines(r.Ops)).OnItem(item)
+		c := finding.New(KindLevels, result.Unknown, finding.Words("one sequence of balances"), finding.Words("%s", r.Verdict), "item %d: %s%s", item, r.Reason, f.lines(r.Ops)).OnItem(item)
 		if r.Verdict == history.No {
-			c.Verdict, c.Rule = finding.Fail, f.brokenLevel(r.Ops)
+			c.Verdict, c.Rule = result.Fail, f.brokenLevel(r.Ops)
 			c.Add(": %s", c.Rule)
 		}
 		c.Lines = f.callLines(r.Ops, finding.MaxListed)

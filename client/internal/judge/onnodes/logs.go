@@ -7,8 +7,8 @@ import (
 	"slices"
 	"strings"
 
-	"paxbank/client/internal/judge/finding"
 	"paxbank/client/internal/judge/indexed"
+	"paxbank/client/internal/judge/sentence"
 	"paxbank/client/outcome"
 	"paxbank/client/record"
 )
@@ -92,7 +92,7 @@ func (f *Facts) LogEvidence(s *record.Node, item int64) string {
 			parts = append(parts, fmt.Sprintf("%s was committed and is not in the log of %s", what, s.ID))
 		case t == nil:
 		case len(t.indexes) > 1:
-			indexes := finding.FirstFew(t.indexes, finding.MaxNamed, func(index uint64) string { return fmt.Sprint(index) })
+			indexes := sentence.FirstFew(t.indexes, sentence.MaxNamed, func(index uint64) string { return fmt.Sprint(index) })
 			parts = append(parts, fmt.Sprintf("%s was applied %d times on %s, at log indexes %s", what, len(t.indexes), s.ID, indexes))
 		case c.Outcome == outcome.Committed:
 		case t.Row.Phase == "P":

@@ -4,6 +4,9 @@ import (
 	"slices"
 
 	"paxbank/client/internal/judge/finding"
+	"paxbank/client/internal/judge/onboth"
+	"paxbank/client/internal/judge/result"
+	"paxbank/client/internal/judge/sentence"
 	"paxbank/client/outcome"
 	"paxbank/client/record"
 	"paxbank/client/testset"
@@ -16,16 +19,16 @@ func (f *Facts) midflight() []finding.Finding {
 	f.excuseDelay(out)
 	if f.Set.Set.SafetyOnly {
 		for i := range out {
-			if c := &out[i]; c.Verdict != finding.Pass && f.needsProgress(c) {
-				c.Verdict, c.Remark = finding.Pass, true
+			if c := &out[i]; c.Verdict != result.Pass && f.needsProgress(c) {
+				c.Verdict, c.Remark = result.Pass, true
 				c.Add("; the course does not demand progress after mid-flight faults")
 			}
 		}
 	}
 	if m := f.Set.Midflight; f.Set.Reached() {
-		out = append(out, finding.New(finding.KindSituation, finding.Pass, finding.Words("reached"), finding.Words("reached"), ""))
+		out = append(out, finding.New(KindSituation, result.Pass, finding.Words("reached"), finding.Words("reached"), ""))
 	} else if m != nil && m.Missed != "" {
-		c := finding.New(finding.KindSituation, finding.Pass, finding.Words("reached"), finding.Words("not reached"), "the situation was not reached, so the set does not cover it: line %d: %s", m.MissedLine, m.Missed)
+		c := finding.New(KindSituation, result.Pass, finding.Words("reached"), finding.Words("not reached"), "the situation was not reached, so the set does not cover it: line %d: %s", m.MissedLine, m.Missed)
 		c.Remark, c.Lines = true, []int{m.MissedLine}
 		out = append(out, c)
 	}
@@ -44,12 +47,12 @@ func (f *Facts) progress() []finding.Finding {
 		case o == outcome.Committed, o == outcome.Value, o == outcome.InsufficientFunds: // serialisable judges these
 		case call.Kind != "read" && (call.Command.From == call.Command.To || f.mayLackFunds(i)):
 		default:
-			c := finding.New(finding.KindProgress, finding.Fail, finding.Words("executed"), finding.Answered(call.Outcome),
-				"line %d: %s is %s, although nothing is held and every cluster has a majority: %s", call.Command.Line, call.Command.Text, call.Outcome, finding.ReasonOr(call.Message))
+			c := finding.New(KindProgress, result.Fail, finding.Words("executed"), finding.Answered(call.Outcome),
+				"line %d: %s is %s, although nothing is held and every cluster has a majority: %s", call.Command.Line, call.Command.Text, call.Outcome, sentence.ReasonOr(call.Message))
 			c = c.OnCommand(&call.Command).Titled("%s", call.Command.Text)
-			c.Rule = finding.WorkRule
+			c.Rule = sentence.WorkRule
 			if f.TimedOut(call) || call.Latency() >= f.Set.Deadline/2 || slices.Contains(f.available, false) {
-				c.Verdict = finding.Unknown
+				c.Verdict = result.Unknown
 			}
 			out = append(out, c)
 		}
@@ -72,18 +75,18 @@ func (f *Facts) mayLackFunds(call int) bool {
 // needsProgress reports whether a check cannot pass while a transfer stays undecided.
 func (f *Facts) needsProgress(c *finding.Finding) bool {
 	locked := func(a record.AuditRead) bool {
-		return a.Outcome != outcome.Value && (c.Kind == finding.KindTotal || c.Item == a.Item)
+		return a.Outcome != outcome.Value && (c.Kind == onboth.KindTotal || c.Item == a.Item)
 	}
 	switch c.Kind {
-	case finding.KindCleanEnd, finding.KindResolved:
+	case KindCleanEnd, kindResolved:
 		return true
-	case finding.KindProgress: // it is still demanded before the first fault
+	case KindProgress: // it is still demanded before the first fault
 		first := slices.IndexFunc(f.Set.Set.Commands, func(c testset.Command) bool { return c.Step != nil })
 		return c.Lines[0] >= f.Set.Set.Commands[first].Line
-	case finding.KindAuditRead, finding.KindAuditUnanswered:
-		return c.Verdict == finding.Unknown
-	case finding.KindBalance, finding.KindTotal:
-		return c.Verdict == finding.Unknown || slices.ContainsFunc(f.Set.Audit, locked)
+	case KindAuditRead, KindAuditUnanswered:
+		return c.Verdict == result.Unknown
+	case KindBalance, onboth.KindTotal:
+		return c.Verdict == result.Unknown || slices.ContainsFunc(f.Set.Audit, locked)
 	}
 	return false
 }

@@ -9,6 +9,9 @@ import (
 	"paxbank/client/internal/judge/finding"
 	"paxbank/client/internal/judge/indexed"
 	"paxbank/client/internal/judge/lists"
+	"paxbank/client/internal/judge/onboth"
+	"paxbank/client/internal/judge/result"
+	"paxbank/client/internal/judge/sentence"
 	"paxbank/client/internal/judge/states"
 	"paxbank/client/outcome"
 	"paxbank/client/record"
@@ -26,7 +29,7 @@ func (f *Facts) money() []finding.Finding {
 		f.addEffect(want, c)
 	}
 	undecided := func(item int64) bool { return a.got[item] != want[item] }
-	if a.explained.verdict == finding.Pass && slices.ContainsFunc(a.off, undecided) { // the sums are not final
+	if a.explained.verdict == result.Pass && slices.ContainsFunc(a.off, undecided) { // the sums are not final
 		return out
 	}
 	return append(out, f.sums(want, a.got, a.explained)...)
@@ -74,7 +77,7 @@ func (f *Facts) addEffect(sum map[int64]int64, c *record.Call) {
 
 // reconciliation is what the rule of package states makes of the differences.
 type reconciliation struct {
-	verdict finding.Verdict
+	verdict result.Verdict
 	// applied are the transfers of unknown outcome that have committed in the execution that it found.
 	applied []*record.Call
 	cause   string // why the verdict is Unknown
@@ -82,7 +85,7 @@ type reconciliation struct {
 
 // explain asks the rule whether unknown outcomes and undecided transfers account for the items that are off.
 func (f *Facts) explain(off []int64) reconciliation {
-	e := reconciliation{verdict: finding.Pass}
+	e := reconciliation{verdict: result.Pass}
 	if len(off) == 0 {
 		return e
 	}
@@ -93,8 +96,8 @@ func (f *Facts) explain(off []int64) reconciliation {
 		standing.WaitedFor = f.standing(n).WaitedFor
 		parts = append(parts, p.Show(n, standing).Parts...)
 	}
-	result := states.Explain(p.Transfers, parts)
-	for _, i := range result.Committed {
+	explained := states.Explain(p.Transfers, parts)
+	for _, i := range explained.Committed {
 		e.applied = append(e.applied, p.Call(i))
 	}
 	logIncomplete := func(item int64) bool {
@@ -102,16 +105,16 @@ func (f *Facts) explain(off []int64) reconciliation {
 		return !f.doubt[c].complete
 	}
 	switch {
-	case result.Verdict == states.Possible:
-	case result.Verdict == states.TooMany:
-		e.verdict = finding.Unknown
+	case explained.Verdict == states.Possible:
+	case explained.Verdict == states.TooMany:
+		e.verdict = result.Unknown
 		e.cause = fmt.Sprintf("the outcomes of %d transfers are unknown, too many to try all combinations", len(f.Unknowns)+len(f.Set.Carried))
 	case lists.All(off, logIncomplete):
 		c, _ := f.Cluster(off[0])
-		e.verdict = finding.Unknown
+		e.verdict = result.Unknown
 		e.cause = fmt.Sprintf("%s has %d prepared transfers, but its log shows only %d", f.Best[c].ID, f.Best[c].Prepared, len(f.doubt[c].rows))
 	default:
-		e.verdict = finding.Fail
+		e.verdict = result.Fail
 	}
 	return e
 }
@@ -119,17 +122,17 @@ func (f *Facts) explain(off []int64) reconciliation {
 // itemChecks reports every wrong item, or a single pass for all.
 func (f *Facts) itemChecks(want map[int64]int64, off []int64, e reconciliation) []finding.Finding {
 	items := len(f.items())
-	if e.verdict == finding.Pass {
-		c := finding.New(finding.KindBalance, finding.Pass, finding.Words("what committed transfers give"), finding.Words("the same"), "").Titled("every item")
+	if e.verdict == result.Pass {
+		c := finding.New(KindBalance, result.Pass, finding.Words("what committed transfers give"), finding.Words("the same"), "").Titled("every item")
 		if len(e.applied) > 0 {
-			c.Message = finding.Say("if these transfers with unknown outcome committed: %s", finding.FirstFew(e.applied, finding.MaxListed, func(x *record.Call) string { return x.Command.Text }))
+			c.Message = finding.Say("if these transfers with unknown outcome committed: %s", sentence.FirstFew(e.applied, finding.MaxListed, func(x *record.Call) string { return x.Command.Text }))
 		}
 		return []finding.Finding{c}
 	}
 	var out []finding.Finding
 	for n, item := range off {
 		if n == finding.MaxListed {
-			more := finding.New(finding.KindBalance, e.verdict, finding.Value{}, finding.Number(len(off)-n), "%d more of %d items do not match the committed transfers", len(off)-n, items)
+			more := finding.New(KindBalance, e.verdict, finding.Value{}, finding.Number(len(off)-n), "%d more of %d items do not match the committed transfers", len(off)-n, items)
 			more.Omitted = len(off) - n
 			out = append(out, more.Titled("more items"))
 			break
@@ -139,18 +142,18 @@ func (f *Facts) itemChecks(want map[int64]int64, off []int64, e reconciliation) 
 		expected := finding.Number(start + want[item] + f.doubt[c].delta[item])
 		where := f.ValuesByNode(c, item)
 		verdict, note := e.verdict, ""
-		if low, high := f.possibleChange(item, want[item]); verdict == finding.Fail && low < high {
+		if low, high := f.possibleChange(item, want[item]); verdict == result.Fail && low < high {
 			note = fmt.Sprintf(", or %d to %d with transfers of unknown outcome, which must be applied on both sides or on neither", start+low, start+high)
 		}
-		if verdict == finding.Unknown {
+		if verdict == result.Unknown {
 			note = "; " + e.cause
 		}
 		got := finding.Number(f.Balance(f.Best[c], item))
-		check := finding.New(finding.KindBalance, verdict, expected, got,
+		check := finding.New(KindBalance, verdict, expected, got,
 			"item %d on %s, want %s (%d at the start, %+d by committed transfers)%s: balances must match the committed transfers",
 			item, where, expected, start, want[item], note).OnItem(item)
 		check.Lines = f.callLines(f.CallsOn([]int64{item}, 0), len(f.Set.Calls))
-		check.Add("%s%s", finding.Touched(check.Lines), f.LogEvidence(f.Best[c], item))
+		check.Add("%s%s", sentence.Touched(check.Lines), f.LogEvidence(f.Best[c], item))
 		check.Lines = check.Lines[:min(len(check.Lines), finding.MaxListed)]
 		check.Rule = "every balance matches the committed transfers, each applied exactly once on both sides"
 		check.Difference = finding.Say("item %d on %s: want %s, got %s", item, f.Best[c].ID, expected, got)
@@ -227,16 +230,16 @@ func (f *Facts) sums(want, got map[int64]int64, e reconciliation) []finding.Find
 
 // total compares what some balances add up to with what the committed transfers give.
 func total(want, got int64, e reconciliation, what, where string) finding.Finding {
-	c := finding.New(finding.KindTotal, finding.Pass, finding.Number(want), finding.Number(got), "")
+	c := finding.New(onboth.KindTotal, result.Pass, finding.Number(want), finding.Number(got), "")
 	switch {
 	case want != got:
-		c.Verdict = finding.Fail
+		c.Verdict = result.Fail
 		c.Add("%s add up to %d%s, want %d (%+d): invariant money, balances with every committed transfer counted on both sides add up to the initial total", what, got, where, want, got-want)
-		if e.verdict == finding.Unknown {
-			c.Verdict = finding.Unknown
+		if e.verdict == result.Unknown {
+			c.Verdict = result.Unknown
 			c.Add("; %s", e.cause)
 		}
-	case e.verdict == finding.Unknown:
+	case e.verdict == result.Unknown:
 		c.Unknown("%s", e.cause)
 	}
 	return c

@@ -7,6 +7,8 @@ import (
 	"strings"
 
 	"paxbank/client/internal/judge/finding"
+	"paxbank/client/internal/judge/result"
+	"paxbank/client/internal/judge/sentence"
 	"paxbank/client/outcome"
 	"paxbank/client/record"
 	"paxbank/client/testset"
@@ -32,8 +34,8 @@ func (f *Facts) moves() []finding.Finding {
 		at++
 	}
 	out = finding.Limited(out, "mistakes with moved items")
-	if !slices.ContainsFunc(out, func(c finding.Finding) bool { return c.Verdict != finding.Pass }) {
-		out = append(out, finding.New(finding.KindOneOwner, finding.Pass, finding.Words("in one cluster"), finding.Words("%d items have moved", len(moved)), "").Titled("every item"))
+	if !slices.ContainsFunc(out, func(c finding.Finding) bool { return c.Verdict != result.Pass }) {
+		out = append(out, finding.New(KindOneOwner, result.Pass, finding.Words("in one cluster"), finding.Words("%d items have moved", len(moved)), "").Titled("every item"))
 	}
 	return out
 }
@@ -61,9 +63,9 @@ func (f *Facts) leftAt(item int64) (out []finding.Finding) {
 			continue
 		}
 		was := f.Top.Clusters[c].ID
-		check := finding.New(finding.KindOneOwner, finding.Fail, finding.Words("only in %s", now), finding.Words("also in %s", was),
+		check := finding.New(KindOneOwner, result.Fail, finding.Words("only in %s", now), finding.Words("also in %s", was),
 			"item %d has moved from %s to %s, but %s still list it, with %d", item, was, now, strings.Join(ids, " "), first.Balances[item]).OnItem(item)
-		check.Nodes, check.Detail = ids, finding.Say(": %s", finding.RuleOneOwner)
+		check.Nodes, check.Detail = ids, finding.Say(": %s", sentence.RuleOneOwner)
 		if last, _ := f.Owners.Last(item); last >= 0 {
 			check.Lines = []int{f.Set.Set.Commands[last].Line}
 		}
@@ -85,22 +87,22 @@ func (f *Facts) plan(r *record.Reshard, at int) (out []finding.Finding) {
 		if r.Node != "" {
 			c.Nodes = []string{r.Node}
 		}
-		c.Remark = c.Verdict == finding.Pass
+		c.Remark = c.Verdict == result.Pass
 		out = append(out, c)
 	}
 	if r.Failed {
-		verdict := finding.Unknown
+		verdict := result.Unknown
 		if r.Refused {
-			verdict = finding.Fail
+			verdict = result.Fail
 		}
-		add(finding.New(finding.KindNoShards, verdict, finding.Words("a plan"), finding.Words("none"), "%s", r.Message))
+		add(finding.New(kindNoShards, verdict, finding.Words("a plan"), finding.Words("none"), "%s", r.Message))
 		return out
 	}
 	seen, to := map[int64]bool{}, map[int64]int{}
 	for _, m := range r.Planned {
 		text := fmt.Sprintf("(%d, %s, %s)", m.Item, m.From, m.To)
 		impossible := func(wanted, format string, args ...any) {
-			add(finding.New(finding.KindPlan, finding.Fail, finding.Words("%s", wanted), finding.Words("%s", text), format, args...).OnItem(m.Item))
+			add(finding.New(kindPlan, result.Fail, finding.Words("%s", wanted), finding.Words("%s", text), format, args...).OnItem(m.Item))
 		}
 		owner, known := f.Owners.At(m.Item, at)
 		dest := f.Top.ClusterIndex(m.To)
@@ -127,11 +129,11 @@ func (f *Facts) plan(r *record.Reshard, at int) (out []finding.Finding) {
 		if f.Predicted == nil || f.permits(f.Strict.Reshard(at, from, f.Top.ClusterIndex(c.Command.Cluster)), c) {
 			continue
 		}
-		verdict := finding.Fail
+		verdict := result.Fail
 		if f.TimedOut(c) {
-			verdict = finding.Unknown
+			verdict = result.Unknown
 		}
-		add(finding.New(finding.KindMoveRefused, verdict, finding.Answered(outcome.Committed), finding.Answered(c.Outcome), "%s was answered %s (%s)", c.Command.Text, c.Outcome, finding.ReasonOr(c.Message)).OnItem(c.Command.Item))
+		add(finding.New(kindMoveRefused, verdict, finding.Answered(outcome.Committed), finding.Answered(c.Outcome), "%s was answered %s (%s)", c.Command.Text, c.Outcome, sentence.ReasonOr(c.Message)).OnItem(c.Command.Item))
 	}
 	return out
 }
@@ -153,7 +155,7 @@ func (f *Facts) worth(r *record.Reshard, at int, to map[int64]int, add func(find
 	}
 	before, after := p.Cross(nil), p.Cross(to)
 	if after > before {
-		add(finding.New(finding.KindPlanWorth, finding.Fail, finding.Words("at most %d cross-shard", before), finding.Number(after),
+		add(finding.New(kindPlanWorth, result.Fail, finding.Words("at most %d cross-shard", before), finding.Number(after),
 			"%d of the %d transfers before it were cross-shard, and would be %d with the plan of %s", before, len(p.Transfers), after, r.Node).Titled("transfers"))
 	}
 	items := slices.Clone(p.Items)
@@ -165,7 +167,7 @@ func (f *Facts) worth(r *record.Reshard, at int, to map[int64]int, add func(find
 	most := max((total*110+100*len(items)-1)/(100*len(items)), average+1, slices.Max(p.Items))
 	for c, n := range items {
 		if n > most {
-			add(finding.New(finding.KindPlanEven, finding.Fail, finding.Words("at most %d items", most), finding.Number(n), "%s would have %d items with the plan of %s, and the average is %d", f.Top.Clusters[c].ID, n, r.Node, average).OnCluster(f.Top.Clusters[c].ID))
+			add(finding.New(kindPlanEven, result.Fail, finding.Words("at most %d items", most), finding.Number(n), "%s would have %d items with the plan of %s, and the average is %d", f.Top.Clusters[c].ID, n, r.Node, average).OnCluster(f.Top.Clusters[c].ID))
 		}
 	}
 	if after < before || before == 0 {
@@ -176,7 +178,7 @@ func (f *Facts) worth(r *record.Reshard, at int, to map[int64]int, add func(find
 		best[m.Item] = m.To
 	}
 	if saves := before - p.Cross(best); saves*5 >= before {
-		add(finding.New(finding.KindPlanWorth, finding.Pass, finding.Words("%d cross-shard", before-saves), finding.Number(after),
+		add(finding.New(kindPlanWorth, result.Pass, finding.Words("%d cross-shard", before-saves), finding.Number(after),
 			"the plan of %s saves none of %d cross-shard transfers; moving %d items would save %d", r.Node, before, len(best), saves).Titled("transfers"))
 	}
 }

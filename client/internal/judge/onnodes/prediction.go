@@ -7,6 +7,9 @@ import (
 
 	"paxbank/client/internal/judge/finding"
 	"paxbank/client/internal/judge/lists"
+	"paxbank/client/internal/judge/onboth"
+	"paxbank/client/internal/judge/result"
+	"paxbank/client/internal/judge/sentence"
 	"paxbank/client/oracle"
 	"paxbank/client/outcome"
 	"paxbank/client/record"
@@ -29,12 +32,12 @@ type wanted struct {
 // predict asks the oracle about the set as it ran. If that is not possible, it returns the reason.
 func (f *Facts) predict() *finding.Finding {
 	if missing := f.Command[min(len(f.Set.Calls), len(f.Command)):]; len(missing) > 0 {
-		return finding.NotComparable("%d commands of the set were not run, the first on line %d", len(missing), f.Set.Set.Commands[missing[0]].Line)
+		return onboth.NotComparable("%d commands of the set were not run, the first on line %d", len(missing), f.Set.Set.Commands[missing[0]].Line)
 	}
 	w := &wanted{f: f, FirstWrong: map[int64]int{}}
 	opt := f.Options()
 	if err := w.predict(&opt); err != nil {
-		return finding.NotComparable("the oracle cannot evaluate the set: %v", err)
+		return onboth.NotComparable("the oracle cannot evaluate the set: %v", err)
 	}
 	// A transfer whose answer was unknown may have taken effect later than assumed. Leave
 	// its outcome open if that explains more of the run.
@@ -53,7 +56,7 @@ func (f *Facts) predict() *finding.Finding {
 	}
 	for _, id := range f.Top.Nodes() {
 		if live, sure := w.Oracle.Live(id.ID); sure && live != slices.Contains(f.Set.LiveAtEnd, id.ID) {
-			return finding.NotComparable("at the end node %s is %s according to the test set, but %s in the run", id.ID, liveText(live), liveText(!live))
+			return onboth.NotComparable("at the end node %s is %s according to the test set, but %s in the run", id.ID, liveText(live), liveText(!live))
 		}
 	}
 	f.Predicted, f.Open, f.Fair = w, opt.Open, w.Oracle
@@ -77,7 +80,7 @@ func (f *Facts) oracle() []finding.Finding {
 		opt.Open = excused
 		e, err := oracle.Expect(&f.Set.Set, f.Top, opt)
 		if err != nil {
-			return []finding.Finding{*finding.NotComparable("the oracle cannot evaluate the set: %v", err)}
+			return []finding.Finding{*onboth.NotComparable("the oracle cannot evaluate the set: %v", err)}
 		}
 		f.Fair = e
 	}
@@ -153,7 +156,7 @@ func (w *wanted) wrong() (n int) {
 			n++
 		}
 	}
-	return n + lists.Count(w.nodes(), func(c finding.Finding) bool { return c.Verdict != finding.Pass })
+	return n + lists.Count(w.nodes(), func(c finding.Finding) bool { return c.Verdict != result.Pass })
 }
 
 // Excused reports whether nobody could answer a command in time, since it needed a cluster
@@ -221,7 +224,7 @@ func (w *wanted) commands(open map[int]bool) []finding.Finding {
 	if total > maxSingle {
 		passed = nil
 		if good > 0 {
-			passed = []finding.Finding{finding.New(finding.KindOutcome, finding.Pass, finding.Words("as predicted"), finding.Words("%d of %d commands", good, total), "").Titled("*")}
+			passed = []finding.Finding{finding.New(onboth.KindOutcome, result.Pass, finding.Words("as predicted"), finding.Words("%d of %d commands", good, total), "").Titled("*")}
 		}
 	}
 	return append(finding.Limited(failed, "commands with a wrong outcome"), passed...)
@@ -243,13 +246,13 @@ func (w *wanted) settledText(c *record.Call) string {
 // check returns a check with the expected and the actual outcome of a command.
 func (w *wanted) check(i int) finding.Finding {
 	call, x := w.f.Call[i], &w.Oracle.Commands[i]
-	c := finding.Finding{Kind: finding.KindOutcome, Verdict: finding.Pass}.OnCommand(&call.Command)
+	c := finding.Finding{Kind: onboth.KindOutcome, Verdict: result.Pass}.OnCommand(&call.Command)
 	var wants []string
 	for _, o := range x.Outcomes {
 		switch {
 		case o == outcome.Unknown:
 		case o == outcome.Value:
-			c.Kind = finding.KindValue
+			c.Kind = kindValue
 			values := x.Values
 			if at, known := w.Oracle.At(i, call.Node); known {
 				values = at
@@ -261,7 +264,7 @@ func (w *wanted) check(i int) finding.Finding {
 	}
 	c.Wanted, c.Seen = finding.Words("%s", strings.Join(wants, " or ")), finding.Answered(call.Outcome)
 	if call.Outcome == outcome.Value {
-		c.Kind, c.Seen = finding.KindValue, finding.Number(call.Value)
+		c.Kind, c.Seen = kindValue, finding.Number(call.Value)
 	}
 	return c
 }
@@ -276,9 +279,9 @@ func (w *wanted) explain(c *finding.Finding, i int, open bool) {
 		c.Nodes = []string{call.Node}
 		c.Add(" from %s", call.Node)
 	}
-	c.Add("%s", finding.InBrackets(call.Message))
+	c.Add("%s", sentence.InBrackets(call.Message))
 	if open || !call.Outcome.Definite() {
-		c.Verdict = finding.Unknown
+		c.Verdict = result.Unknown
 		why, hint := "it reached its deadline", slowHint
 		if call.Errored {
 			why, hint = "a node answered with an error", ""
@@ -286,7 +289,7 @@ func (w *wanted) explain(c *finding.Finding, i int, open bool) {
 			why, hint = "a cluster was not ready yet", "; the nodes were slow, as on a busy machine"
 		}
 		c.Message = finding.Say("line %d %s: %s, because %s; its outcome and everything that depends on it are not checked", line, call.Command.Text, c.Seen, why)
-		c.Add("%s", finding.InBrackets(call.Message))
+		c.Add("%s", sentence.InBrackets(call.Message))
 		c.Add("%s", hint)
 		if call.Outcome.Definite() && w.Allows(i) { // the prediction has been widened to allow it
 			c.Wanted = finding.Words("a result in time")
@@ -294,9 +297,9 @@ func (w *wanted) explain(c *finding.Finding, i int, open bool) {
 		}
 		return
 	}
-	c.Verdict = finding.Fail
+	c.Verdict = result.Fail
 	if dead := w.clusterWithoutNodes(call); dead != "" && (call.Outcome == outcome.Aborted || call.Outcome == outcome.Unavailable) {
-		c.Verdict = finding.Unknown
+		c.Verdict = result.Unknown
 		c.Add("; nodes of %s failed unexpectedly", dead)
 		return
 	}

@@ -8,6 +8,9 @@ import (
 
 	"paxbank/client/internal/judge/finding"
 	"paxbank/client/internal/judge/indexed"
+	"paxbank/client/internal/judge/onboth"
+	"paxbank/client/internal/judge/result"
+	"paxbank/client/internal/judge/sentence"
 	"paxbank/client/record"
 )
 
@@ -45,7 +48,7 @@ func (w *wanted) nodes() []finding.Finding {
 		}
 		out = append(out, finding.Limited(off, "items with a wrong balance")...)
 		if len(off) == 0 && looked > 0 {
-			out = append(out, finding.New(finding.KindNodeBalance, finding.Pass, finding.Words("as predicted on every node"), finding.Words("%d balances", looked), "").OnCluster(f.Top.Clusters[c].ID))
+			out = append(out, finding.New(onboth.KindNodeBalance, result.Pass, finding.Words("as predicted on every node"), finding.Words("%d balances", looked), "").OnCluster(f.Top.Clusters[c].ID))
 		}
 	}
 	return out
@@ -55,7 +58,7 @@ func (w *wanted) nodes() []finding.Finding {
 // of balances that it compared, and a failed check or nil.
 func (w *wanted) item(cluster int, item int64) (looked int, off *finding.Finding) {
 	f := w.f
-	var wrong []finding.Misshown
+	var wrong []onboth.Misshown
 	var whys []string
 	var node *record.Node
 	var excuse *record.Problem // of every node that is wrong
@@ -79,19 +82,19 @@ func (w *wanted) item(cluster int, item int64) (looked int, off *finding.Finding
 		} else if p == nil {
 			excuse = nil
 		}
-		wrong = append(wrong, finding.Misshown{Node: s.ID, Got: got, Allowed: allowed})
+		wrong = append(wrong, onboth.Misshown{Node: s.ID, Got: got, Allowed: allowed})
 		whys = append(whys, fmt.Sprintf("%s: want %s (%s), got %d", s.ID, allowed, w.Oracle.WhyBalance(s.ID), got))
 	}
 	if node == nil {
 		return looked, nil
 	}
 	lines := w.Oracle.Lines(item)
-	off = finding.WrongNodeBalance(item, wrong, lines)
+	off = onboth.WrongNodeBalance(item, wrong, lines)
 	off.Difference = finding.Say("%s: want %s, got %d", node.ID, wrong[0].Allowed, wrong[0].Got)
-	off.Message = finding.Say("item %d on %s%s%s", item, strings.Join(whys, "; "), finding.Touched(lines), f.LogEvidence(node, item))
+	off.Message = finding.Say("item %d on %s%s%s", item, strings.Join(whys, "; "), sentence.Touched(lines), f.LogEvidence(node, item))
 	switch {
 	case f.Quorum[cluster] && !f.available[cluster]:
-		off.Verdict = finding.Unknown
+		off.Verdict = result.Unknown
 		off.Add("; but nodes of %s failed unexpectedly", f.Top.Clusters[cluster].ID)
 	case excuse != nil:
 		off.Excuse(excuse)

@@ -7,6 +7,9 @@ import (
 
 	"paxbank/client/internal/judge/finding"
 	"paxbank/client/internal/judge/lists"
+	"paxbank/client/internal/judge/onboth"
+	"paxbank/client/internal/judge/result"
+	"paxbank/client/internal/judge/sentence"
 	"paxbank/client/outcome"
 	"paxbank/client/record"
 	"paxbank/client/testset"
@@ -22,7 +25,7 @@ func (f *Facts) agreement() []finding.Finding {
 		id := f.Top.Clusters[c].ID
 		replicas := f.Responsive(c)
 		if len(replicas) == 0 {
-			out = append(out, finding.New(finding.KindAgreement, finding.Unknown, finding.Words("equal replicas"), finding.Words("no answer"), "no live replica of %s answered", id).OnCluster(id))
+			out = append(out, finding.New(KindAgreement, result.Unknown, finding.Words("equal replicas"), finding.Words("no answer"), "no live replica of %s answered", id).OnCluster(id))
 			continue
 		}
 		best := f.Best[c]
@@ -32,8 +35,8 @@ func (f *Facts) agreement() []finding.Finding {
 				continue
 			}
 			if diff := f.differing(best, s); len(diff) > 0 {
-				shown := finding.FirstFew(diff, finding.MaxNamed, func(item int64) string { return fmt.Sprintf("item %d on %s", item, f.ValuesByNode(c, item)) })
-				check := finding.New(finding.KindAgreement, finding.Fail, finding.Words("as on %s", best.ID), finding.Words("%d items differ", len(diff)),
+				shown := sentence.FirstFew(diff, sentence.MaxNamed, func(item int64) string { return fmt.Sprintf("item %d on %s", item, f.ValuesByNode(c, item)) })
+				check := finding.New(KindAgreement, result.Fail, finding.Words("as on %s", best.ID), finding.Words("%d items differ", len(diff)),
 					"live replicas %s (applied %d) and %s (applied %d) differ: %s: invariant agreement", best.ID, best.AppliedIndex, s.ID, s.AppliedIndex, shown).OnNode(s.ID)
 				if s.AppliedIndex == best.AppliedIndex {
 					check.Add(" and determinism")
@@ -43,22 +46,22 @@ func (f *Facts) agreement() []finding.Finding {
 				continue
 			}
 			if s.AppliedIndex < best.AppliedIndex && missesTransfers(best, s.AppliedIndex) {
-				check := finding.New(finding.KindAgreement, finding.Fail, finding.Words("applied %d", best.AppliedIndex), finding.Words("applied %d", s.AppliedIndex),
+				check := finding.New(KindAgreement, result.Fail, finding.Words("applied %d", best.AppliedIndex), finding.Words("applied %d", s.AppliedIndex),
 					"live replica %s has applied up to index %d, %s up to %d: a live node must catch up", s.ID, s.AppliedIndex, best.ID, best.AppliedIndex).OnNode(s.ID)
-				check.Nodes, check.Rule = []string{s.ID}, finding.RuleCatchUp
+				check.Nodes, check.Rule = []string{s.ID}, sentence.RuleCatchUp
 				check.Difference = finding.Say("%s: want applied %d, got %d", s.ID, best.AppliedIndex, s.AppliedIndex)
 				out = append(out, check)
 				continue
 			}
 			if s.AppliedIndex == best.AppliedIndex && s.Checksum != 0 && best.Checksum != 0 && s.Checksum != best.Checksum {
-				check := finding.New(finding.KindAgreement, finding.Fail, finding.Words("%016x", best.Checksum), finding.Words("%016x", s.Checksum),
+				check := finding.New(KindAgreement, result.Fail, finding.Words("%016x", best.Checksum), finding.Words("%016x", s.Checksum),
 					"%s and %s have applied the same index %d and have different state checksums: invariant determinism", best.ID, s.ID, s.AppliedIndex).OnNode(s.ID)
 				f.describeDivergence(&check, c, best, s, 0)
 				out = append(out, check)
 			}
 		}
 		if len(out) == bad {
-			out = append(out, finding.New(finding.KindAgreement, finding.Pass, finding.Words("equal replicas"), finding.Words("equal"), "").OnCluster(id))
+			out = append(out, finding.New(KindAgreement, result.Pass, finding.Words("equal replicas"), finding.Words("equal"), "").OnCluster(id))
 		}
 	}
 	return out
@@ -80,7 +83,7 @@ func (f *Facts) describeDivergence(check *finding.Finding, c int, a, b *record.N
 		check.Difference = finding.Say("item %d is %d on %s, but %d on %s", item, f.Balance(b, item), b.ID, f.Balance(a, item), a.ID)
 	}
 	if a.AppliedIndex != b.AppliedIndex {
-		check.Rule = finding.RuleCatchUp
+		check.Rule = sentence.RuleCatchUp
 	} else if len(a.Log) > 0 && len(b.Log) > 0 {
 		check.Add("; their logs agree up to index %d, so they applied the same entries with different results", min(a.AppliedIndex, b.AppliedIndex))
 	}
@@ -125,13 +128,13 @@ func (f *Facts) overdraft() []finding.Finding {
 			}
 			slices.Sort(items)
 			for _, item := range items[:min(len(items), finding.MaxListed)] {
-				out = append(out, finding.New(finding.KindOverdraft, finding.Fail, finding.Words(">=0"), finding.Number(s.Balances[item]),
+				out = append(out, finding.New(onboth.KindOverdraft, result.Fail, finding.Words(">=0"), finding.Number(s.Balances[item]),
 					"item %d on %s: %d, want 0 or more: invariant no overdraft", item, s.ID, s.Balances[item]).OnItem(item).OnNode(s.ID))
 			}
 		}
 	}
 	if len(out) == 0 {
-		out = append(out, finding.New(finding.KindOverdraft, finding.Pass, finding.Words(">=0"), finding.Words(">=0"), "").Titled("every item"))
+		out = append(out, finding.New(onboth.KindOverdraft, result.Pass, finding.Words(">=0"), finding.Words(">=0"), "").Titled("every item"))
 	}
 	return out
 }
@@ -154,7 +157,7 @@ func (f *Facts) cleanEnd() []finding.Finding {
 
 func (f *Facts) cleanNode(c int, s *record.Node) []finding.Finding {
 	if s.Locks == 0 && s.UndoRecords == 0 && s.Prepared == 0 && s.Decided == 0 {
-		return []finding.Finding{finding.New(finding.KindCleanEnd, finding.Pass, finding.Words("nothing left"), finding.Words("nothing left"), "").OnNode(s.ID)}
+		return []finding.Finding{finding.New(KindCleanEnd, result.Pass, finding.Words("nothing left"), finding.Words("nothing left"), "").OnNode(s.ID)}
 	}
 	waits := func(item int64) bool { i, ok := f.Cluster(item); return ok && !f.reaches(c, i) }
 	// Prepared transfers must wait if the other cluster has no quorum.
@@ -185,12 +188,12 @@ func (f *Facts) cleanNode(c int, s *record.Node) []finding.Finding {
 			if have > 0 {
 				why = "waits for a cluster without a quorum"
 			}
-			return finding.New(finding.KindCleanEnd, finding.Pass, finding.Words("<=%d", may), finding.Number(have), "%s", why)
+			return finding.New(KindCleanEnd, result.Pass, finding.Words("<=%d", may), finding.Number(have), "%s", why)
 		case anyLost && truncated && f.Set.StartBalances != nil:
-			return finding.New(finding.KindCleanEnd, finding.Unknown, finding.Words("<=%d", may), finding.Number(have),
+			return finding.New(KindCleanEnd, result.Unknown, finding.Words("<=%d", may), finding.Number(have),
 				"%s on %s: %d left, and its log does not show whether they belong to an earlier set and wait for a cluster without a quorum", what, s.ID, have)
 		}
-		return finding.New(finding.KindCleanEnd, finding.Fail, finding.Number(may), finding.Number(have),
+		return finding.New(KindCleanEnd, result.Fail, finding.Number(may), finding.Number(have),
 			"%s on %s: %d left, want %d: invariant clean end, a finished transfer leaves nothing behind", what, s.ID, have, may)
 	}
 	var out []finding.Finding
@@ -198,21 +201,21 @@ func (f *Facts) cleanNode(c int, s *record.Node) []finding.Finding {
 		what      finding.Leftover
 		have, may int
 	}{
-		{finding.LeftUndoRecords, s.UndoRecords, mayPrepare},
-		{finding.LeftPrepared, s.Prepared, mayPrepare},
-		{finding.LeftDecided, s.Decided, mayDecide},
-		{finding.LeftLocks, s.Locks, locks},
+		{leftUndoRecords, s.UndoRecords, mayPrepare},
+		{leftPrepared, s.Prepared, mayPrepare},
+		{leftDecided, s.Decided, mayDecide},
+		{LeftLocks, s.Locks, locks},
 	} {
 		if left.have == 0 {
 			continue
 		}
 		c := checkCount(left.what, left.have, left.may).OnNode(s.ID)
 		c.Leftover = left.what
-		if c.Verdict == finding.Fail {
+		if c.Verdict == result.Fail {
 			c.Nodes, c.Rule = []string{s.ID}, "C and A leave no undo record, and an idle bank has no locks and nothing prepared or decided"
-			if left.what == finding.LeftLocks {
-				items := finding.FirstFew(s.LockTable, finding.MaxListed, func(l record.Lock) string { return fmt.Sprint(l.Item) })
-				c.Add("%s", finding.Claimed(items != "", " (items %s)", items))
+			if left.what == LeftLocks {
+				items := sentence.FirstFew(s.LockTable, finding.MaxListed, func(l record.Lock) string { return fmt.Sprint(l.Item) })
+				c.Add("%s", sentence.Claimed(items != "", " (items %s)", items))
 			} else if rows := InDoubt(s).rows; len(rows) > 0 {
 				own := rows[0].To
 				if rows[0].Role == "coordinator" {

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"paxbank/client/internal/judge/finding"
+	"paxbank/client/internal/judge/result"
 	"paxbank/client/record"
 )
 
@@ -39,17 +40,17 @@ func (f *Facts) replication() []finding.Finding {
 	first := alone[0]
 	what := fmt.Sprintf("%d of %d committed transfers were answered before a majority of the sender's cluster can have known of them", len(alone), watched)
 	if systemIsBlind(f.Set.Unseen) {
-		c := finding.New(finding.KindReplication, finding.Unknown, finding.Words("known to a majority"), finding.Words("unknown"),
+		c := finding.New(KindReplication, result.Unknown, finding.Words("known to a majority"), finding.Words("unknown"),
 			"%s, unless the nodes have connections that bypass paxbank; %s, so run this set on Linux for a verdict", what, f.Set.Unseen)
 		return []finding.Finding{c.Titled("transfers")}
 	}
 	if f.Set.Unseen != "" {
-		c := finding.New(finding.KindReplication, finding.Pass, finding.Words("known to a majority"), finding.Words("unknown"),
+		c := finding.New(KindReplication, result.Pass, finding.Words("known to a majority"), finding.Words("unknown"),
 			"it is not known whether transfers reach a majority before they are answered: %s", f.Set.Unseen)
 		c.Remark = true
 		return []finding.Finding{c.Titled("transfers")}
 	}
-	c := finding.New(finding.KindReplication, finding.Fail, finding.Words("known to a majority"), finding.Words("known to fewer nodes"),
+	c := finding.New(KindReplication, result.Fail, finding.Words("known to a majority"), finding.Words("known to fewer nodes"),
 		"%s, first on line %d, %s: only %s, and %s needs %d", what, first.Command.Line, first.Command.Text, aware(first), sender, needs)
 	c.Rule = "a transfer is on the disks of a majority of its cluster before it is answered"
 	c.Difference = finding.Say("committed by %s after %s, when only %s", first.Node, first.Latency().Round(10*time.Microsecond), aware(first))

@@ -6,6 +6,8 @@ import (
 	"time"
 
 	"paxbank/client/internal/judge/finding"
+	"paxbank/client/internal/judge/result"
+	"paxbank/client/internal/judge/sentence"
 	"paxbank/client/outcome"
 	"paxbank/client/record"
 	"paxbank/client/testset"
@@ -77,15 +79,15 @@ func (f *Facts) serialisable() finding.Finding {
 	}
 	ops, start := f.carriedOps(ops)
 	r := history.CheckSteps(start, ops, f.historyBudget)
-	verdict := map[history.Verdict]finding.Verdict{history.Yes: finding.Pass, history.No: finding.Fail, history.Unknown: finding.Unknown}[r.Verdict]
-	check := finding.New(finding.KindSerialisable, verdict, finding.Words("one serial order"), finding.Words("%s", r.Verdict), "").Titled("history")
-	if verdict != finding.Pass {
+	verdict := map[history.Verdict]result.Verdict{history.Yes: result.Pass, history.No: result.Fail, history.Unknown: result.Unknown}[r.Verdict]
+	check := finding.New(KindSerialisable, verdict, finding.Words("one serial order"), finding.Words("%s", r.Verdict), "").Titled("history")
+	if verdict != result.Pass {
 		check.Add("%s%s", r.Reason, f.lines(r.Ops))
 	}
-	if verdict == finding.Unknown && f.Set.Order == record.OrderFree {
+	if verdict == result.Unknown && f.Set.Order == record.OrderFree {
 		check.Add("; `--order conflict` needs no search, and neither does a bank whose answers or logs give the true order")
 	}
-	if verdict == finding.Fail {
+	if verdict == result.Fail {
 		check.Add(": invariant strict serialisability, one serial order that respects real time must explain all answers")
 		check.Lines = f.callLines(r.Ops, finding.MaxListed)
 	}
@@ -138,7 +140,7 @@ func lastEnd(ops []history.Op) (end time.Duration) {
 // lines lists the lines of the test set that the calls come from.
 func (f *Facts) lines(calls []int) string {
 	lines := f.callLines(calls, len(calls))
-	return finding.Claimed(lines != nil, " (line %s)", finding.FirstFew(lines, finding.MaxNamed, strconv.Itoa))
+	return sentence.Claimed(lines != nil, " (line %s)", sentence.FirstFew(lines, sentence.MaxNamed, strconv.Itoa))
 }
 
 // callLines returns the lines of the first calls of a history. A negative number stands for no call.

@@ -7,9 +7,13 @@ import (
 	"strings"
 
 	"paxbank/client/internal/judge/finding"
+	"paxbank/client/internal/judge/gap"
 	"paxbank/client/internal/judge/indexed"
 	"paxbank/client/internal/judge/lists"
+	"paxbank/client/internal/judge/refutation"
 	"paxbank/client/internal/judge/replicas"
+	"paxbank/client/internal/judge/result"
+	"paxbank/client/internal/judge/sentence"
 	"paxbank/client/internal/judge/states"
 	"paxbank/client/outcome"
 	"paxbank/client/record"
@@ -23,7 +27,7 @@ func judgeStates(j *finding.Sheet, f *Facts) {
 	p := f.progressed()
 	if len(p.Unfounded) > 0 && f.Predicted == nil && p.FaultsExecuted() {
 		c := &p.Unfounded[0].Command
-		commit := finding.New(finding.KindWithoutMajority, finding.Fail, finding.Words(finding.OneExecution), finding.Words(finding.WithoutMajority),
+		commit := refutation.New(refutation.WithoutMajority,
 			"line %d %s is committed, but one of its clusters had no majority", c.Line, c.Text)
 		j.Findings = append(j.Findings, commit.OnCommand(c))
 		return
@@ -32,15 +36,15 @@ func judgeStates(j *finding.Sheet, f *Facts) {
 	for _, nodes := range f.Nodes {
 		f.observe(&all, nodes)
 	}
-	result := states.Explain(p.Transfers, all.parts)
-	switch result.Verdict {
+	explained := states.Explain(p.Transfers, all.parts)
+	switch explained.Verdict {
 	case states.Impossible:
-		j.Findings = append(j.Findings, f.impossibleState(result.Nodes))
+		j.Findings = append(j.Findings, f.impossibleState(explained.Nodes))
 	case states.TooMany:
 		all.undecided += all.searched
 	}
-	j.Skip(finding.GapStates, all.undecided)
-	j.Skip(finding.GapForeign, all.foreign)
+	j.Skip(gap.States, all.undecided)
+	j.Skip(gap.Foreign, all.foreign)
 	j.Disputed = all.disputed
 }
 
@@ -82,14 +86,14 @@ func (f *Facts) observe(all *observation, nodes []*record.Node) {
 }
 
 func (f *Facts) impossibleState(nodes []states.Node) finding.Finding {
-	c := finding.Finding{Kind: finding.KindState, Verdict: finding.Fail, Wanted: finding.Words(finding.OneExecution), Seen: finding.Words("none")}
+	c := finding.Finding{Kind: KindState, Verdict: result.Fail, Wanted: finding.Words(refutation.OneExecution), Seen: finding.Words("none")}
 	var shown []string
 	for _, n := range nodes {
 		items := slices.Sorted(maps.Keys(n.Changes))
 		balance := func(item int64) string {
 			return fmt.Sprintf("item %s = %d", f.Top.ItemName(item), f.Balance(f.Node(n.ID), item))
 		}
-		shown = append(shown, n.ID+" has "+finding.FirstFew(items, finding.MaxNamed, balance))
+		shown = append(shown, n.ID+" has "+sentence.FirstFew(items, sentence.MaxNamed, balance))
 		c.Nodes, c.Items = lists.Including(c.Nodes, n.ID), lists.Merged(c.Items, items)
 	}
 	c.Lines = f.callLines(f.CallsOn(c.Items, 0), finding.MaxListed)

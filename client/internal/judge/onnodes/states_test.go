@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	"paxbank/client/internal/judge/finding"
+	"paxbank/client/internal/judge/sentence"
 	"paxbank/client/outcome"
 	"paxbank/client/record"
 	"paxbank/client/testset"
@@ -110,7 +111,7 @@ func TestWhatTheRuleDemandsOfANode(t *testing.T) {
 		for _, g := range sheet.Gaps {
 			got += fmt.Sprintf("%d %s", g.Count, g.Kind)
 		}
-		if got += finding.Claimed(len(sheet.Disputed) > 0, "disputed %v", sheet.Disputed); got != want {
+		if got += sentence.Claimed(len(sheet.Disputed) > 0, "disputed %v", sheet.Disputed); got != want {
 			t.Errorf("%s: %q, want %q", words, got, want)
 		}
 	}

@@ -5,6 +5,8 @@ import (
 	"time"
 
 	"paxbank/client/internal/judge/finding"
+	"paxbank/client/internal/judge/onboth"
+	"paxbank/client/internal/judge/result"
 	"paxbank/client/record"
 )
 
@@ -18,13 +20,13 @@ func FoundStuck(set *record.Set) bool {
 	return slices.ContainsFunc(set.Problems, func(p record.Problem) bool { return p.Watched > 0 })
 }
 
-// LongWatch is far longer than an election. Such a watch has measured the machine while the bank was stuck, which says
+// longWatch is far longer than an election. Such a watch has measured the machine while the bank was stuck, which says
 // more than any measurement afterwards.
-const LongWatch = 30 * time.Second
+const longWatch = 30 * time.Second
 
-// WatchedLong reports whether a set was watched for LongWatch or more.
+// WatchedLong reports whether a set was watched for longWatch or more.
 func WatchedLong(set *record.Set) bool {
-	return slices.ContainsFunc(set.Problems, func(p record.Problem) bool { return time.Duration(p.Watched) >= LongWatch })
+	return slices.ContainsFunc(set.Problems, func(p record.Problem) bool { return time.Duration(p.Watched) >= longWatch })
 }
 
 // starved returns the nodes that only lag, and whose watch the machine has disturbed. The set is unknown then.
@@ -54,8 +56,8 @@ func (f *Facts) excuseDelay(findings []finding.Finding) {
 		for i := range findings {
 			x := &findings[i]
 			onlyBehind := func(n *record.Node) bool { return n.ID == x.Node && f.onlyLags(n) }
-			if finding.Fails(*x) && (x.Kind == finding.KindCleanEnd || x.Kind == finding.KindAgreement && slices.ContainsFunc(nodes, onlyBehind) || f.mayBeUnapplied(x, c)) {
-				x.Verdict = finding.Unknown
+			if finding.Fails(*x) && (x.Kind == KindCleanEnd || x.Kind == KindAgreement && slices.ContainsFunc(nodes, onlyBehind) || f.mayBeUnapplied(x, c)) {
+				x.Verdict = result.Unknown
 				x.Add("; but %s", why)
 			}
 		}
@@ -83,7 +85,7 @@ func (f *Facts) delayOf(cluster int) string {
 // and entries that they have not applied.
 func (f *Facts) mayBeUnapplied(x *finding.Finding, cluster int) bool {
 	at, _ := f.Cluster(x.Item)
-	concerned := x.Kind == finding.KindTotal || x.Kind == finding.KindBalance && (at == cluster || x.Omitted > 0)
+	concerned := x.Kind == onboth.KindTotal || x.Kind == KindBalance && (at == cluster || x.Omitted > 0)
 	pending := slices.ContainsFunc(f.Responsive(cluster), func(n *record.Node) bool { return n.LastIndex > n.AppliedIndex })
 	return concerned && pending && f.HasPastState(f.Best[cluster])
 }

@@ -1,8 +1,10 @@
-package finding
+package result
 
 import (
+	"cmp"
 	"math"
 
+	"paxbank/client/internal/judge/gap"
 	"paxbank/client/record"
 )
 
@@ -75,7 +77,7 @@ type SetVerdict struct {
 	// Causes explain the checks that did not pass, the most important first.
 	Causes []Cause
 	// NotJudged is what the verdict does not cover.
-	NotJudged []Gap
+	NotJudged []gap.Gap
 	// Conduct is what a console has shown up to the end of this set, or nil.
 	Conduct *record.Conduct `json:"-"`
 }
@@ -115,7 +117,7 @@ type RunVerdict struct {
 	Verdict         Verdict
 	Score, MaxScore float64
 	Sets            []SetVerdict
-	NotJudged       []Gap // of all sets
+	NotJudged       []gap.Gap // of all sets
 }
 
 // MoreSevere returns the more severe of two verdicts: fail > unknown > pass.
@@ -129,6 +131,12 @@ func MoreSevere(a, b Verdict) Verdict {
 	return Pass
 }
 
+// RoundPoints removes the rounding errors of adding fractions such as 0.1.
+func RoundPoints(points float64) float64 { return math.Round(points*1e6) / 1e6 }
+
+// Compare orders verdicts with the most severe first.
+func Compare(a, b Verdict) int { return cmp.Compare(severity(a), severity(b)) }
+
 func severity(v Verdict) int {
 	switch v {
 	case Fail:
@@ -138,6 +146,3 @@ func severity(v Verdict) int {
 	}
 	return 2
 }
-
-// RoundPoints removes the rounding errors of adding fractions such as 0.1.
-func RoundPoints(points float64) float64 { return math.Round(points*1e6) / 1e6 }

@@ -1,4 +1,4 @@
-package finding
+package gap
 
 import (
 	"strings"
@@ -7,7 +7,7 @@ import (
 
 func TestStudentsGetNoAdviceForStaff(t *testing.T) {
 	for kind, text := range gapTexts {
-		full := NewGap(Omission{Kind: kind, Count: 2})
+		full := kind.Count(2)
 		short := full.ForStudents().Remedy
 		if short == "" || !strings.Contains(full.Remedy, text.staff) || text.staff != "" && strings.Contains(short, text.staff) {
 			t.Errorf("%s: %q for staff, %q for students", kind, full.Remedy, short)

@@ -1,0 +1,2 @@
+// Package gap lists what a verdict can leave out. A stored gap finds its text here by its kind.
+package gap

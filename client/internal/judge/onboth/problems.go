@@ -1,0 +1,54 @@
+package onboth
+
+import (
+	"slices"
+	"strings"
+
+	"paxbank/client/internal/judge/finding"
+	"paxbank/client/internal/judge/result"
+	"paxbank/client/internal/judge/sentence"
+	"paxbank/client/record"
+)
+
+// ProblemsOf reports what kept the set from running as written. A wait that timed out does not
+// make the set unknown: the checks that depend on it are, unless the state at the end is
+// right anyway.
+func ProblemsOf(set *record.Set) []finding.Finding {
+	var out []finding.Finding
+	for i := range set.Problems {
+		p := &set.Problems[i]
+		c := finding.New(KindProblem, result.Unknown, finding.Words("run as written"), finding.Words("problem"), "%s", p.Text).Titled("%s", strings.Join(slices.Concat(p.Clusters, p.Nodes), ","))
+		c.Problem, c.Nodes = p, p.Nodes
+		switch p.Kind {
+		case record.NoLeader, record.NotIdle, record.NotIdleAtEnd, record.NotCaughtUp, record.NoStepDown, record.Unimplemented:
+			if !p.Disturbed {
+				c.Verdict, c.Remark = result.Pass, true
+			}
+		}
+		if FailsAsStuck(p) {
+			c.Kind, c.Verdict, c.Remark = KindStuck, result.Fail, false
+			c.Wanted, c.Seen = finding.Words("a leader"), finding.Words("none")
+		}
+		if p.Kind == record.NoAnswer {
+			c.Wanted, c.Rule = finding.Words("an answer"), sentence.WorkRule
+		}
+		if p.Kind == record.NotCaughtUp && p.Watched > 0 {
+			c.Wanted, c.Seen, c.Rule = finding.Words("caught up"), finding.Words("behind"), sentence.ReplicaRule
+		}
+		out = append(out, c)
+	}
+	return out
+}
+
+// FailsAsStuck reports whether a problem is a failure by itself. For transactions that stay open, the check of the clean end
+// decides, since a later fault may still end them.
+func FailsAsStuck(p *record.Problem) bool { return p.Watched > 0 && p.Kind != record.NotIdle }
+
+// NotComparable returns the finding of a set that has no prediction.
+func NotComparable(format string, args ...any) *finding.Finding {
+	return new(finding.New(kindNotComparable, result.Unknown, finding.Words("run as written"), finding.Words("not comparable"), format, args...))
+}
+
+// KilledAtLimit reports whether a process was ended by its sandbox. A record has only the words of its end, and only
+// the sandbox begins them so.
+func KilledAtLimit(how string) bool { return strings.HasPrefix(how, "killed: ") }

@@ -1,0 +1,67 @@
+package sentence
+
+import (
+	"cmp"
+	"fmt"
+	"strconv"
+	"strings"
+)
+
+// MaxNamed limits the items or transfers in a sentence.
+const MaxNamed = 6
+
+// maxEvidence bounds the length of evidence that is the text of a finding.
+const maxEvidence = 200
+
+// Clip shortens a text to the length of evidence.
+func Clip(text string) string {
+	if r := []rune(text); len(r) > maxEvidence {
+		text = string(r[:maxEvidence]) + "…"
+	}
+	return text
+}
+
+// FirstFew formats the beginning of a list.
+func FirstFew[T any](list []T, most int, format func(T) string) string {
+	var parts []string
+	for _, v := range list[:min(len(list), most)] {
+		parts = append(parts, format(v))
+	}
+	if len(list) > most {
+		return fmt.Sprintf("%s and %d more", strings.Join(parts, ", "), len(list)-most)
+	}
+	return strings.Join(parts, ", ")
+}
+
+// Counted returns "1 lock" or "2 locks".
+func Counted(n int, noun string) string {
+	if n == 1 {
+		return "1 " + noun
+	}
+	return fmt.Sprintf("%d %ss", n, noun)
+}
+
+// Touched lists the lines that change the balance of an item, as the end of a sentence.
+func Touched(lines []int) string {
+	switch len(lines) {
+	case 0:
+		return "; no transfer of the set touches it"
+	case 1:
+		return fmt.Sprintf("; touched by line %d", lines[0])
+	}
+	return "; touched by lines " + FirstFew(lines, MaxNamed, strconv.Itoa)
+}
+
+// InBrackets returns what a node said about its answer, as the end of a sentence.
+func InBrackets(message string) string { return Claimed(message != "", " (%s)", message) }
+
+// ReasonOr returns a node's reason, or says that it gave none.
+func ReasonOr(s string) string { return cmp.Or(s, "no reason given") }
+
+// Claimed returns a text if a condition holds, and otherwise "".
+func Claimed(holds bool, format string, args ...any) string {
+	if !holds {
+		return ""
+	}
+	return fmt.Sprintf(format, args...)
+}
