@@ -180,7 +180,8 @@ func (l *liveness) leaders(w *scenario) string {
 		return ""
 	}
 	may := make([]byte, len(w.live))
-	for _, hub := range l.look(w).Hubs {
+	// Under any rules, a leader that gets its answers cannot notice that the others cannot call it.
+	for _, hub := range l.cuts.Lenient().Look(l.names, func(i int) bool { return w.live[i] }).Hubs {
 		if w.leader == hub || w.leader == anyLeader {
 			may[hub] = 1
 		}

@@ -48,6 +48,8 @@ func TestPartitions(t *testing.T) {
 			map[string]string{"1@n1": "7 to 10", "1@n2": "7", "1@n3": "7"}, "", "n1: since line 1 n1 reaches only some nodes of c1, so it may lack what was committed since"},
 		{"course: it may go on trying to lead", course, []string{"P(n1 > n2, n3)", "(1, 2, 3)"}, []string{"", "committed|unavailable"},
 			map[string]string{"1@n1": "7 to 10", "1@n2": "7 to 10", "1@n3": "7 to 10"}, "since line 1 nodes reach different others", ""},
+		{"a leader that cannot be called may stay", Options{}, []string{"P(c1, n5, n6 > n4)", "(1, 11, 2)"},
+			[]string{"", "committed|aborted"}, nil, "", ""},
 		{"a bridge", Options{}, []string{"P(n1 | n3)", "(1, 2, 3)"}, []string{"", "committed"},
 			map[string]string{"1@n1": "7 to 10", "1@n2": "7", "1@n3": "7 to 10"}, "", ""},
 		{"a bridge that ends", Options{}, []string{"P(n1 | n3)", "(1, 2, 3)", "H", "(1)"}, []string{"", "committed", "", "value 7"},

@@ -18,7 +18,9 @@ import (
 // survey times the failovers that the fault command of a line has begun.
 func (s *setRun) survey(ctx context.Context, line int) {
 	for c := range s.topology.Clusters {
-		s.control.Changed(ctx, s.opt.Started, c, s.able(c), line)
+		hubs, _ := s.hubs(c)
+		uncallable := slices.DeleteFunc(s.able(c), func(id string) bool { return slices.Contains(hubs, id) })
+		s.control.Changed(ctx, s.opt.Started, c, s.able(c), line, uncallable...)
 	}
 }
 

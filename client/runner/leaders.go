@@ -102,12 +102,6 @@ func (r *Runner) leaderOf(ctx context.Context, cluster int) string {
 	return r.control.Leader(ctx, r.able(cluster))
 }
 
-// able returns the live nodes of a cluster that reach a majority.
-func (r *Runner) able(cluster int) []string {
-	hubs, _ := r.hubs(cluster)
-	return hubs
-}
-
 // awaitStepDown waits until the live nodes of clusters without a majority have noticed that
 // they have no leader.
 func (s *setRun) awaitStepDown(ctx context.Context) {

@@ -37,11 +37,25 @@ func (r *Runner) hubs(cluster int) (hubs, followers []string) {
 	return hubs, followers
 }
 
+// able returns the nodes that may lead a cluster with a majority. A leader that the others cannot call is among them: it
+// still gets their answers, so they need not elect another.
+func (r *Runner) able(cluster int) (ids []string) {
+	if hubs, _ := r.hubs(cluster); hubs == nil {
+		return nil
+	}
+	names := topology.IDs(r.topology.Clusters[cluster].Nodes)
+	view := r.cuts.Lenient().Look(names, func(i int) bool { return r.live[names[i]] })
+	for _, i := range view.Hubs {
+		ids = append(ids, names[i])
+	}
+	return ids
+}
+
 // apart reports whether a link between the majorities of two clusters is cut. The links of a minority do not count.
 func (r *Runner) apart(a, b int) bool {
 	majority := func(cluster int) *topology.Cluster {
-		hubs, _ := r.hubs(cluster)
-		outside := func(n topology.Node) bool { return !slices.Contains(hubs, n.ID) }
+		able := r.able(cluster)
+		outside := func(n topology.Node) bool { return !slices.Contains(able, n.ID) }
 		return &topology.Cluster{Nodes: slices.DeleteFunc(slices.Clone(r.topology.Clusters[cluster].Nodes), outside)}
 	}
 	return !r.cuts.None() && r.cuts.Apart(majority(a), majority(b))
@@ -176,7 +190,7 @@ func (s *setRun) presentLeaders(ctx context.Context) []string {
 func (s *setRun) askDeposed() {
 	s.misled = nil
 	for c, id := range s.deposed {
-		if hubs, _ := s.hubs(c); id != "" && len(hubs) > 0 && !slices.Contains(hubs, id) {
+		if able := s.able(c); id != "" && len(able) > 0 && !slices.Contains(able, id) {
 			s.session.SetLeader(c, id)
 			s.session.AskFirst(c, id)
 			s.misled = append(s.misled, c)

@@ -219,8 +219,9 @@ func (w *idleWait) waive() {
 // poll requests the status of a cluster's nodes. It returns what is to be waited for, or ""
 // if all nodes are idle and equal.
 func (w *idleWait) poll(ctx context.Context, c int) string {
-	hubs, followers := w.hubs(c)
-	ids := slices.DeleteFunc(w.responding(c), func(id string) bool { return !slices.Contains(hubs, id) && !slices.Contains(followers, id) })
+	able := w.able(c)
+	_, followers := w.hubs(c)
+	ids := slices.DeleteFunc(w.responding(c), func(id string) bool { return !slices.Contains(able, id) && !slices.Contains(followers, id) })
 	replies, silent := w.control.Look(ctx, &w.rest, ids)
 	if silent != "" {
 		w.recordExits()
@@ -260,7 +261,7 @@ func (s *setRun) awaitRecovered(ctx context.Context, id string) {
 	if s.recordExits(); !s.quorumResponding(c) || s.ended[id] || !s.follows(id) {
 		return
 	}
-	hubs, _ := s.hubs(c)
+	able := s.able(c)
 	began := time.Now()
 	nudges := control.NudgesAfter(control.FirstNudge)
 	var applied uint64 // by the node
@@ -270,7 +271,7 @@ func (s *setRun) awaitRecovered(ctx context.Context, id string) {
 		var leader, node *pb.StatusReply
 		replies := s.statuses(ctx, ids)
 		for i, st := range replies {
-			if st.GetReady() && slices.Contains(hubs, ids[i]) {
+			if st.GetReady() && slices.Contains(able, ids[i]) {
 				leader = st
 			}
 			if ids[i] == id {

@@ -35,6 +35,8 @@ type cluster struct {
 	leader  string
 	// latest is the last failover since the cluster has a majority, or nil.
 	latest *Span
+	// possible is the failover that has begun if the leader turns out not to stay, or nil.
+	possible *Span
 }
 
 func (c *cluster) electing() bool { return c.latest != nil && c.latest.Unfinished }
@@ -61,7 +63,7 @@ func (l *Log) Change(position int, able []string, now time.Duration, cause int) 
 	if same || slices.Contains(able, c.leader) {
 		return false
 	}
-	c.leader, c.changed = "", now
+	c.leader, c.changed, c.possible = "", now, nil
 	if len(able) == 0 {
 		c.latest = nil
 		return false
@@ -74,11 +76,33 @@ func (l *Log) Change(position int, able []string, now time.Duration, cause int) 
 	return true
 }
 
+// Doubt says which of the able nodes a majority cannot call. Such a leader stays in some banks, and is replaced in others.
+// It reports whether the cluster has to be watched from now on.
+func (l *Log) Doubt(position int, uncallable []string, now time.Duration, cause int) bool {
+	c := l.at(position)
+	if !slices.Contains(uncallable, c.leader) {
+		c.possible = nil
+		return false
+	}
+	if c.possible != nil {
+		return false
+	}
+	c.possible = &Span{Cluster: position, Cause: cause, Start: now, End: now, Unfinished: true}
+	return true
+}
+
 // Saw adds a node's answer to Status.
 func (l *Log) Saw(position int, node string, ready bool, asked, answered time.Duration) {
 	c := l.at(position)
+	if asked < c.changed || !slices.Contains(c.able, node) { // a deposed leader may not have noticed
+		return
+	}
+	leaderChanged := ready != (node == c.leader)
+	if c.possible != nil && leaderChanged {
+		c.latest, c.possible, c.leader = c.possible, nil, ""
+		l.spans = append(l.spans, c.latest)
+	}
 	switch {
-	case asked < c.changed || !slices.Contains(c.able, node): // a deposed leader may not have noticed
 	case ready:
 		c.leader, l.led = node, true
 		l.Served(position, answered)
@@ -95,10 +119,13 @@ func (l *Log) Served(position int, at time.Duration) {
 }
 
 // Electing returns the nodes that can end the failover of a cluster, and when one was last asked. It returns nil if there
-// is no failover.
+// is no failover, not even a possible one.
 func (l *Log) Electing(position int) (able []string, asked time.Duration) {
-	if c := l.at(position); c.electing() {
+	switch c := l.at(position); {
+	case c.electing():
 		return c.able, c.latest.End
+	case c.possible != nil:
+		return c.able, c.possible.Start
 	}
 	return nil, 0
 }
@@ -136,6 +163,9 @@ func (l *Log) Take() (all []Span) {
 			all = append(all, *span)
 		}
 		l.at(span.Cluster).latest = nil
+	}
+	for _, c := range l.clusters {
+		c.possible = nil
 	}
 	l.spans = nil
 	return all

@@ -167,3 +167,32 @@ func TestABankIsNotIdleWhileAMessageMayBeUnderWay(t *testing.T) {
 		}
 	}
 }
+
+// Its followers could elect another, but have no reason to while they hear from it.
+func TestALeaderThatCannotBeCalledIsNotWaitedFor(t *testing.T) {
+	for _, rules := range []string{record.SemanticsCourse, record.SemanticsStrict} {
+		for _, callers := range []string{"c1.followers", "*"} {
+			sets := oneSet("(1, 2, 1)", "P("+callers+" > c1.leader)", "(1, 2, 3)", "(4, 3, 1)")
+			x := &trial{rules: rules, habits: habits{oneWay: true}, sets: sets}
+			records := x.run(t)
+			aRightBankNeverFails(t, x, records)
+			if set := &records[0]; len(set.Problems) > 0 || len(set.Failovers) > 0 {
+				t.Errorf("%s, %s: problems %+v, failovers %+v", rules, callers, set.Problems, set.Failovers)
+			}
+		}
+	}
+}
+
+func TestTheFailoverIsTimedIfALeaderThatCannotBeCalledResigns(t *testing.T) {
+	const election, poll = time.Second, 60 * time.Millisecond
+	for _, rules := range []string{record.SemanticsCourse, record.SemanticsStrict} {
+		sets := oneSet("(1, 2, 1)", "P(c1.followers > c1.leader)", "(1, 2, 3)")
+		x := &trial{rules: rules, pace: pace{election: election}, sets: sets}
+		records := x.run(t)
+		aRightBankNeverFails(t, x, records)
+		spans := records[0].Failovers
+		if len(spans) != 1 || (time.Duration(spans[0].End-spans[0].Start)-election).Abs() > poll {
+			t.Errorf("%s: failovers %+v, want one of %s", rules, spans, election)
+		}
+	}
+}
