@@ -146,15 +146,6 @@ func TestStoriesRestartOneClusterInARow(t *testing.T) {
 	}
 }
 
-func TestACheckpointHasToCarryBalances(t *testing.T) {
-	h := newHistory(topology.Default(), 1, 1, true)
-	h.fillLog()
-	missed := h.commands[:slices.Index(h.commands, "R("+h.shards[0].ids[1]+")")]
-	if change := changes(missed); len(change) == 0 || slices.Contains(change, 0) {
-		t.Errorf("the follower misses changes of %v", change)
-	}
-}
-
 // changes returns what the awaited transfers among some commands add to each of their items.
 func changes(commands []string) []int {
 	change := map[int]int{}
@@ -179,15 +170,6 @@ func TestTwoTransfersWantEachOthersItem(t *testing.T) {
 	}
 	if from[0] != to[1] || from[1] != to[0] || h.commands[0] != hold(h.shards[0].cluster+" | "+h.shards[1].cluster) {
 		t.Errorf("the story begins with %v", h.commands[:3])
-	}
-}
-
-func TestADeadlinePassesBeforeTheCoordinatorHasPrepared(t *testing.T) {
-	h := newHistory(topology.Default(), 1, 1, false)
-	h.outlastDeadlines()
-	first := h.commands[:slices.Index(h.commands, "Wait(deadline)")]
-	if first[0] != hold(h.shards[0].replies()) || !strings.HasPrefix(first[1], "Start(") || strings.Contains(fmt.Sprint(first), "Release") {
-		t.Errorf("before the first deadline: %v", first)
 	}
 }
 

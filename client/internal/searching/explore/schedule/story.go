@@ -17,9 +17,6 @@ const withinFirstMessage = " within 600ms"
 // outlastsFaults is a deadline for a transfer that is to go on after them.
 const outlastsFaults = " within 5s"
 
-// logFill is above the 50 or 100 entries after which course projects take a checkpoint.
-const logFill = 120
-
 // Extended returns the random sets of a search: mostly stories, and a History in between. It depends only on its
 // arguments. Unlike those of History, its sets may change from release to release.
 func Extended(bank *topology.Topology, seed uint64, number int, restarts bool) Schedule {
@@ -80,11 +77,11 @@ func (h *history) commonStory(nth int) {
 // second forms of a story come late.
 func (h *history) rareStories() []func() {
 	stories := []func(){
-		h.opposeTransfers, h.delayReplies, h.auditUnderCuts, h.refuseRivals, h.outlastDeadlines,
+		h.opposeTransfers, h.delayReplies, h.auditUnderCuts, h.refuseRivals,
 		func() { h.leaveBareMajorities(0) }, func() { h.overlapLeaders(0) }, h.uniteUnequalLogs,
 	}
 	stories = append(stories, h.restartStories()...)
-	return append(stories, h.joinLate, func() { h.leaveBareMajorities(1) }, func() { h.overlapLeaders(1) }, h.fillLog)
+	return append(stories, h.joinLate, func() { h.leaveBareMajorities(1) }, func() { h.overlapLeaders(1) })
 }
 
 // restartStories returns the rare stories that need a disk.
@@ -112,19 +109,6 @@ func (h *history) joinLate() {
 			h.add("R(" + id + ")")
 		}
 	}
-}
-
-// fillLog lets a follower miss so much that it may need a checkpoint, before leaders change.
-func (h *history) fillLog() {
-	s := h.shards[0]
-	h.add("F(" + s.ids[1] + ")")
-	// The other transfers cancel out, so only this one shows a checkpoint that lacks the balances.
-	h.add(s.lastingTransfer())
-	for range logFill / 2 {
-		h.add(fmt.Sprintf("(%s, %s, 1)", s.item, s.other), fmt.Sprintf("(%s, %s, 1)", s.other, s.item))
-	}
-	h.add("R(" + s.ids[1] + ")")
-	h.changeTerms(h.rng.IntN(len(h.disruptions())))
 }
 
 // auditUnderCuts cuts one node off from each cluster, and demands transfers of the others.
@@ -172,24 +156,6 @@ func (h *history) opposeTransfers() {
 	h.add("Wait(quiet)", idle)
 	h.add(hold(s.cluster+" > "+s.firstFollower()), s.lastingTransfer())
 	h.add(read(s.item)+" at "+s.firstFollower()+" within 1s", "Wait(answer) within 1s")
-}
-
-// outlastDeadlines lets each step of a transfer wait for its majority until the client has given up. That is too short
-// for an election, so the same leader has to finish the transfer.
-func (h *history) outlastDeadlines() {
-	h.within = " within 700ms" // the coordinator's own prepare needs no time to get there
-	h.stopRing(func(from, _ *shard) []hop { return []hop{{from, from.replies(), from.replies()}} })
-	h.add("Wait(deadline)", idle)
-	h.episode = episode{}
-	for crossings := 1; crossings < maxCrossings; crossings++ {
-		h.within = " within 1500ms"
-		h.stopRing(func(from, to *shard) []hop {
-			reached := []*shard{from, to}[crossings%2]
-			return append(h.hopsAfter(crossings, from, to, 0), hop{reached, reached.replies(), reached.replies()})
-		})
-		h.add("Wait(deadline)", "Wait(300ms)", idle)
-		h.episode = episode{}
-	}
 }
 
 // spare returns an item that no request has named, as long as there are any.
