@@ -20,12 +20,12 @@ func (s *openSet) line(kind string, data []byte) error {
 		})
 	case typeCall:
 		return read(data, func(l *callLine) error {
-			s.calls = append(s.calls, numbered[Call]{l.Number, l.call()})
+			s.calls = append(s.calls, numbered[Call]{l.Number, new(l.call())})
 			return hasOp(&l.Command)
 		})
 	case typeEvent:
 		return read(data, func(l *eventLine) error {
-			s.events = append(s.events, numbered[Event]{l.Number, l.event()})
+			s.events = append(s.events, numbered[Event]{l.Number, new(l.event())})
 			return nil
 		})
 	case typeProblem:
@@ -76,18 +76,18 @@ func read[L any](data []byte, use func(*L) error) error {
 // the order of time instead.
 type numbered[V any] struct {
 	number int
-	value  V
+	value  *V // a call is too large to copy whenever the list grows or is sorted
 }
 
 // ordered returns the values in the order of their numbers. No number may be missing.
 func ordered[V any](kind string, list []numbered[V]) ([]V, error) {
 	slices.SortFunc(list, func(a, b numbered[V]) int { return cmp.Compare(a.number, b.number) })
-	var out []V
+	out := slices.Grow([]V(nil), len(list))
 	for i, n := range list {
 		if n.number != i+1 {
 			return nil, fmt.Errorf("there are %d lines of type %s, and none of them is number %d, or two are the same", len(list), kind, i+1)
 		}
-		out = append(out, n.value)
+		out = append(out, *n.value)
 	}
 	return out, nil
 }
