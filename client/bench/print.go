@@ -10,6 +10,7 @@ import (
 	"strings"
 
 	"paxbank/client/internal/reading/netdelay"
+	"paxbank/client/internal/reading/setting"
 )
 
 // section is a table of the result, with a title and a remark below it, which may be empty.
@@ -389,6 +390,7 @@ func (s *Settings) load() string {
 	if s.CrossPercent > 0 {
 		text += fmt.Sprintf(", %g %% of the transfers cross-shard", s.CrossPercent)
 	}
+	text += setting.Skew(s.Skew, s.Hot)
 	if s.TargetPerS > 0 {
 		return text + fmt.Sprintf(", %s operations/s", number(s.TargetPerS))
 	}

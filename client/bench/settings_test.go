@@ -120,3 +120,16 @@ func TestEventsComeInOrder(t *testing.T) {
 		t.Errorf("got %q, want %q", got, want)
 	}
 }
+
+func TestTheLoadNamesItsSkew(t *testing.T) {
+	for want, s := range map[string]Settings{
+		"transfers, 8 operations in flight":                  {},
+		"transfers, zipf 0.99, 8 operations in flight":       {Skew: .99},
+		"transfers, hot items 80:20, 8 operations in flight": {Hot: "80:20"},
+	} {
+		s.Mix, s.Clients, s.Inflight = "transfers", 2, 4
+		if got := s.setting().Load; got != want {
+			t.Errorf("got %q, want %q", got, want)
+		}
+	}
+}

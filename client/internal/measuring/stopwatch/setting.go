@@ -16,8 +16,17 @@ func (o *Options) Describe() setting.Setting {
 		Bank:    setting.Bank(len(t.Clusters), len(t.Nodes()), t.ItemCount(), t.InitialBalance),
 		Course:  setting.Course(o.Plan.Course),
 		Rules:   setting.Rules(o.semantics()),
-		Load:    fmt.Sprintf("%.3g %% reads, %.3g %% of the transfers cross-shard", 100*o.Shares.Reads, 100*o.Shares.Cross),
+		Load:    o.load(),
 	}
+}
+
+func (o *Options) load() string {
+	mix := fmt.Sprintf("%.3g %% reads, %.3g %% of the transfers cross-shard", 100*o.Shares.Reads, 100*o.Shares.Cross)
+	hot := ""
+	if o.Shares.HotItems > 0 {
+		hot = fmt.Sprintf("%.10g:%.10g", 100*o.Shares.HotAccess, 100*o.Shares.HotItems)
+	}
+	return mix + setting.Skew(o.Shares.Skew, hot)
 }
 
 func (o *Options) semantics() string {

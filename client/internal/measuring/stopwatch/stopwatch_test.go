@@ -179,6 +179,18 @@ func TestAResultNamesItsSetting(t *testing.T) {
 	}
 }
 
+func TestTheLoadNamesItsSkew(t *testing.T) {
+	for want, shares := range map[string]bench.Shares{
+		", zipf 0.99":      {Skew: .99},
+		", hot items 57:7": {HotAccess: .57, HotItems: .07},
+	} {
+		o := Options{Shares: shares}
+		if got := o.load(); got != "0 % reads, 0 % of the transfers cross-shard"+want {
+			t.Errorf("%+v: %q", shares, got)
+		}
+	}
+}
+
 // BenchmarkKnownRate measures a toy that prints a false rate, and fails if a figure is more than 10 % off.
 func BenchmarkKnownRate(b *testing.B) {
 	toys := []struct {

@@ -38,6 +38,17 @@ func Rules(semantics string) string {
 	return "strict"
 }
 
+// Skew continues a load with how it favours some items. It returns "" for a uniform load. hot is the value of --hot.
+func Skew(zipf float64, hot string) string {
+	switch {
+	case hot != "":
+		return ", hot items " + hot
+	case zipf > 0:
+		return fmt.Sprintf(", zipf %g", zipf)
+	}
+	return ""
+}
+
 func counted(n int, noun string) string {
 	if n != 1 {
 		noun += "s"
