@@ -30,7 +30,9 @@ var timed = []string{"client/chaos", "client/flood", "client/hosts", "client/int
 
 // slowest are packages that take minutes. go test starts packages in the order given, and one of these at the end would
 // leave the machine idle.
-var slowest = []string{"client/grade", "client/internal/grading/deps", "client/interop", "client/runner", "internal/compat"}
+var slowest = []string{
+	"client/grade", "client/internal/grading/deps", "client/interop", "client/runner", "internal/compat", "site/build",
+}
 
 // batch is one call of go test.
 type batch struct {
