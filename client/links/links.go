@@ -249,6 +249,14 @@ func stateOf(faults []Fault, from, to string) (cut bool, delay time.Duration) {
 	return cut, delay
 }
 
+// OnlyAnswers reports whether a peer has opened connections to a node, and the node none to the peer.
+func (l *Links) OnlyAnswers(node, peer string) bool {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	used := func(k *link) bool { return k != nil && k.opened > 0 }
+	return used(l.links[pair{peer, node}]) && !used(l.links[pair{node, peer}])
+}
+
 // Unused returns the nodes that have never opened a connection through their links, although
 // they have peers, sorted by name. They reach each other in another way, or not at all.
 func (l *Links) Unused() []string {

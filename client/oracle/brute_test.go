@@ -354,7 +354,7 @@ func (b *brute) command(w *world, i, begin, end int) []*world {
 		commits = false
 		for _, x := range b.leaders(w, from) {
 			for _, y := range b.leaders(w, to) {
-				commits = commits || !b.cut[[2]int{x, y}]
+				commits = commits || !b.cut[[2]int{x, y}] || !b.cut[[2]int{y, x}]
 				aborts = aborts || !b.linked(w, x, y)
 			}
 		}

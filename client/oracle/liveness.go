@@ -151,7 +151,7 @@ func (l *liveness) look(w *scenario) partition.View {
 }
 
 // lookFor is look, and also reports whether the hubs have to find a leader. Strict semantics demands that of nodes with
-// links both ways. Without these, a node that can call a majority may still lead, as the reference server does.
+// links both ways. Without these, a node with links in one direction may still lead, as in the reference server.
 func (l *liveness) lookFor(w *scenario) (v partition.View, demanded bool) {
 	live := func(i int) bool { return w.live[i] }
 	if v = l.cuts.Look(l.names, live); len(v.Hubs) > 0 && l.opt.Semantics != Course {
@@ -180,7 +180,7 @@ func (l *liveness) leaders(w *scenario) string {
 		return ""
 	}
 	may := make([]byte, len(w.live))
-	// Under any rules, a leader that gets its answers cannot notice that the others cannot call it.
+	// Under any rules, a leader may not notice a cut in one direction.
 	for _, hub := range l.cuts.Lenient().Look(l.names, func(i int) bool { return w.live[i] }).Hubs {
 		if w.leader == hub || w.leader == anyLeader {
 			may[hub] = 1

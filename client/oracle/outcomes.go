@@ -103,16 +103,16 @@ func (e *Expectation) joint(variants []variant, own, to, k int) (q quorum, cutOf
 }
 
 // reach reports whether the leaders of two clusters can call each other in a batch: hasQuorum
-// if all nodes that may lead can, noQuorum if none can. Where only the coordinator can call the
-// participant, it depends on whether an answer needs a connection of its own.
+// if all nodes that may lead can, noQuorum if none can. Where only one leader can call the
+// other, it depends on which of them opens the connections.
 func (e *Expectation) reach(variants []variant, own, to, batch int) quorum {
 	cuts := e.cuts[batch]
 	yes, no := false, false
 	for _, a := range variants[own].leaders[batch] {
 		for _, b := range variants[to].leaders[batch] {
 			from, other := e.topology.Clusters[own].Nodes[a].ID, e.topology.Clusters[to].Nodes[b].ID
-			yes = yes || !cuts.Cut(from, other)
-			no = no || cuts.Cut(from, other) || cuts.Cut(other, from)
+			yes = yes || !cuts.Severed(from, other)
+			no = no || !cuts.Intact(from, other)
 		}
 	}
 	switch {

@@ -26,8 +26,8 @@ type Cuts struct {
 	lenient bool
 }
 
-// Lenient returns the same cuts, under which a call whose answer arrives is a working link. A node that can call a majority
-// is a hub then, since it cannot notice that they cannot call it.
+// Lenient returns the same cuts, under which a link works unless it is cut in both directions. The node that can still
+// call gets its answers, and the other can send on a stream that the first has opened. So either may lead.
 func (c Cuts) Lenient() Cuts { return Cuts{c.links, true} }
 
 // After returns the cuts after a command. Only P and H change them.
@@ -73,10 +73,11 @@ func (c Cuts) None() bool { return len(c.links) == 0 }
 // Cut reports whether one node cannot call another one.
 func (c Cuts) Cut(from, to string) bool { return slices.Contains(c.links, Link{from, to}) }
 
-// linked reports whether a node has a working link to another one.
-func (c Cuts) linked(from, to string) bool {
-	return !c.Cut(from, to) && (c.lenient || !c.Cut(to, from))
-}
+// Severed reports whether neither of two nodes can call the other, so that nothing passes between them.
+func (c Cuts) Severed(a, b string) bool { return c.Cut(a, b) && c.Cut(b, a) }
+
+// Intact reports whether two nodes can call each other.
+func (c Cuts) Intact(a, b string) bool { return !c.Cut(a, b) && !c.Cut(b, a) }
 
 // Role is what a live node can do while links are cut.
 type Role uint8
@@ -119,16 +120,16 @@ func (c Cuts) Look(nodes []string, live func(i int) bool) View {
 		}
 		return v
 	}
-	works, near := make([][]bool, n), make([][]bool, n) // linked; not cut in both directions
+	works, near := make([][]bool, n), make([][]bool, n) // intact; not severed
 	for i := range nodes {
 		works[i], near[i] = make([]bool, n), make([]bool, n)
 		links := 0
 		for k := range nodes {
 			if live(i) && live(k) {
-				works[i][k] = i == k || c.linked(nodes[i], nodes[k])
-				near[i][k] = i == k || !c.Cut(nodes[i], nodes[k]) || !c.Cut(nodes[k], nodes[i])
+				works[i][k] = i == k || c.Intact(nodes[i], nodes[k])
+				near[i][k] = i == k || !c.Severed(nodes[i], nodes[k])
 			}
-			if works[i][k] {
+			if works[i][k] || c.lenient && near[i][k] {
 				links++
 			}
 		}
@@ -151,7 +152,7 @@ func (c Cuts) Look(nodes []string, live func(i int) bool) View {
 	for _, i := range reached {
 		v.Roles[i] = Member
 		for _, hub := range v.Hubs {
-			if !works[hub][i] || !works[i][hub] {
+			if !works[hub][i] {
 				v.Roles[i] = Near
 			}
 		}

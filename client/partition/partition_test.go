@@ -98,7 +98,7 @@ func TestLook(t *testing.T) {
 	}
 }
 
-func TestUnderLenientRulesANodeLeadsThoseThatItCanCall(t *testing.T) {
+func TestUnderLenientRulesEitherEndOfAOneWayCutMayLead(t *testing.T) {
 	cut := &testset.Command{Kind: testset.Partition, OneWay: true, Groups: [][]string{{"n2"}, {"n1"}}}
 	look := func(c Cuts) View {
 		return c.After(cut).Look([]string{"n1", "n2", "n3"}, func(i int) bool { return i < 2 })
@@ -107,7 +107,7 @@ func TestUnderLenientRulesANodeLeadsThoseThatItCanCall(t *testing.T) {
 		t.Errorf("strict: %+v", strict)
 	}
 	healed := Cuts{}.Lenient().After(&testset.Command{Kind: testset.Heal})
-	if v := look(healed); len(v.Hubs) != 1 || v.Hubs[0] != 0 || v.Whole || v.Roles[1] != Near {
+	if v := look(healed); len(v.Hubs) != 2 || v.Whole || v.Roles[1] != Near {
 		t.Errorf("lenient: %+v", v)
 	}
 }

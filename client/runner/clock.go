@@ -19,8 +19,8 @@ import (
 func (s *setRun) survey(ctx context.Context, line int) {
 	for c := range s.topology.Clusters {
 		hubs, _ := s.hubs(c)
-		uncallable := slices.DeleteFunc(s.able(c), func(id string) bool { return slices.Contains(hubs, id) })
-		s.control.Changed(ctx, s.opt.Started, c, s.able(c), line, uncallable...)
+		doubtful := slices.DeleteFunc(s.able(c), func(id string) bool { return slices.Contains(hubs, id) })
+		s.control.Changed(ctx, s.opt.Started, c, s.able(c), line, doubtful...)
 	}
 }
 

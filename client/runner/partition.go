@@ -40,15 +40,27 @@ func (r *Runner) hubs(cluster int) (hubs, followers []string) {
 // able returns the nodes that may lead a cluster with a majority. A leader that the others cannot call is among them: it
 // still gets their answers, so they need not elect another.
 func (r *Runner) able(cluster int) (ids []string) {
-	if hubs, _ := r.hubs(cluster); hubs == nil {
-		return nil
+	if hubs, _ := r.hubs(cluster); hubs == nil || r.cuts.None() {
+		return hubs
 	}
-	names := topology.IDs(r.topology.Clusters[cluster].Nodes)
-	view := r.cuts.Lenient().Look(names, func(i int) bool { return r.live[names[i]] })
-	for _, i := range view.Hubs {
-		ids = append(ids, names[i])
+	live := r.liveIn(cluster)
+	half := len(r.topology.Clusters[cluster].Nodes) / 2
+	for _, id := range live {
+		reached := slices.DeleteFunc(slices.Clone(live), func(peer string) bool { return !r.reaches(id, peer) })
+		if len(reached) > half {
+			ids = append(ids, id)
+		}
 	}
 	return ids
+}
+
+// reaches reports whether a leader's messages may get to a peer. One that has never called the peer sends them on a
+// stream that the peer has opened, so it loses nothing with its own calls.
+func (r *Runner) reaches(leader, peer string) bool {
+	if !r.cuts.Cut(leader, peer) {
+		return true
+	}
+	return !r.cuts.Cut(peer, leader) && r.opt.Links.OnlyAnswers(leader, peer)
 }
 
 // apart reports whether a link between the majorities of two clusters is cut. The links of a minority do not count.

@@ -103,12 +103,9 @@ func TestUnderWhichCutsProgressIsDemanded(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		_, r := bank(t, Options{})
+		r := linkedRunner(t)
 		if errs := file.Check(&file.Sets[0], r.topology); len(errs) > 0 {
 			t.Fatal(errs)
-		}
-		for _, id := range r.nodes {
-			r.live[id] = true
 		}
 		r.cuts = r.cuts.After(&file.Sets[0].Commands[0])
 		if got := r.newSetRun(&record.Set{}).connected(&record.Call{Command: transfer(1, 1, 51, 1)}); got != want {

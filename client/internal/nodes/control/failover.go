@@ -43,15 +43,15 @@ func (b *Bank) Log(use func(*failover.Log)) {
 
 // Changed says which nodes of a cluster reach a majority from now on. If that begins a failover, it is timed in the
 // background until Failovers is called. Times count from origin, and cause comes back with the failover.
-// uncallable are those of the able nodes that only get answers from a majority.
-func (b *Bank) Changed(ctx context.Context, origin time.Time, cluster int, able []string, cause int, uncallable ...string) {
+// doubtful are those of the able nodes that need links which are cut in one direction.
+func (b *Bank) Changed(ctx context.Context, origin time.Time, cluster int, able []string, cause int, doubtful ...string) {
 	w := &b.watch
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	w.origin = origin
 	now := time.Since(origin)
 	begun := w.log.Change(cluster, able, now, cause)
-	doubted := w.log.Doubt(cluster, uncallable, now, cause)
+	doubted := w.log.Doubt(cluster, doubtful, now, cause)
 	if begun || doubted {
 		ctx, cancel := context.WithCancel(ctx)
 		w.cancels = append(w.cancels, cancel)

@@ -76,11 +76,11 @@ func (l *Log) Change(position int, able []string, now time.Duration, cause int) 
 	return true
 }
 
-// Doubt says which of the able nodes a majority cannot call. Such a leader stays in some banks, and is replaced in others.
-// It reports whether the cluster has to be watched from now on.
-func (l *Log) Doubt(position int, uncallable []string, now time.Duration, cause int) bool {
+// Doubt says which of the able nodes need links that are cut in one direction. Such a leader stays in some banks, and is
+// replaced in others. It reports whether the cluster has to be watched from now on.
+func (l *Log) Doubt(position int, doubtful []string, now time.Duration, cause int) bool {
 	c := l.at(position)
-	if !slices.Contains(uncallable, c.leader) {
+	if !slices.Contains(doubtful, c.leader) {
 		c.possible = nil
 		return false
 	}

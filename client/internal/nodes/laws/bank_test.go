@@ -37,6 +37,8 @@ type habits struct {
 	// These are drawn only with the lenient rules.
 	lazy   bool // a node catches up only with the next transfer
 	oneWay bool // a leader needs only its own calls, since their answers arrive
+	// streams: two nodes talk over one stream, which the one with the lower number opens, as in the reference server.
+	streams bool
 }
 
 // modelBank is a right bank in memory, for virtual time. It elects any node, and offers only the required calls and Move.
@@ -199,6 +201,9 @@ func (n *modelNode) reaches(other *modelNode) bool {
 		return false
 	}
 	return !slices.ContainsFunc(n.bank.cuts, func(f links.Fault) bool {
+		if n.bank.streams {
+			return f.From == min(n.id, other.id) && f.To == max(n.id, other.id)
+		}
 		return f.From == n.id && f.To == other.id || !n.bank.oneWay && f.From == other.id && f.To == n.id
 	})
 }
