@@ -40,6 +40,11 @@ func TestEditingHistoryAndInterrupt(t *testing.T) {
 		}
 	}
 	if now, _ := term.GetState(int(terminal.Fd())); ctx.Err() == nil || !reflect.DeepEqual(now, e.usual) {
-		t.Errorf("after Ctrl-C: context %v, modes %v", ctx.Err(), now)
+		t.Fatalf("after Ctrl-C: context %v, modes %v", ctx.Err(), now)
+	}
+	// The read has outlasted its prompt, and must end before its terminal is closed.
+	person.Close()
+	if line, ok := receive(t.Context(), e.pending); ok {
+		t.Errorf("after the end of the input: %q", line)
 	}
 }
