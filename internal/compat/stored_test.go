@@ -13,7 +13,7 @@ func TestStoredResultsOpen(t *testing.T) {
 	testenv.Long(t)
 	testenv.Need(t, "tar", "gzip")
 	client := filepath.Join(testenv.Programs(t, "client", "server"), "client")
-	for _, release := range []string{"987f075", "b363519", "a4a8ead", "043662d0", "fc0fe7e8", "7cc4e369", "a222d298", "d4720ebe"} {
+	for _, release := range []string{"987f075", "b363519", "a4a8ead", "043662d0", "fc0fe7e8", "7cc4e369", "a222d298", "d4720ebe", "9f8e78d1"} {
 		t.Run(release, func(t *testing.T) {
 			t.Parallel()
 			dir := t.TempDir()
@@ -143,6 +143,22 @@ func TestAbridgedRunOpensWhole(t *testing.T) {
 		testenv.WriteFiles(t, dir, map[string]string{"rows.csv": "2,balance,1000," + balance + ",1\n"})
 		if out, code := testenv.Try(t, dir, client, "regrade", "results/long/latest", "--expected", "rows.csv"); code != want {
 			t.Errorf("a row that wants %s: exit code %d, want %d\n%s", balance, code, want, out)
+		}
+	}
+}
+
+func TestTrafficAndFailoverTimesOpen(t *testing.T) {
+	testenv.Long(t)
+	testenv.Need(t, "tar", "gzip")
+	t.Parallel()
+	client, dir := testenv.Program(t, "client"), t.TempDir()
+	testenv.Run(t, "testdata", "tar", "-xzf", "9f8e78d1.tar.gz", "-C", dir)
+	testenv.Run(t, dir, client, "check", "traffic.csv")
+	testenv.Run(t, dir, client, "regrade", "results/traffic/latest")
+	for limit, want := range map[string]int{"<=60s": 0, "<=1ms": 1} {
+		testenv.WriteFiles(t, dir, map[string]string{"rows.csv": "1,failover,," + limit + ",1\n"})
+		if out, code := testenv.Try(t, dir, client, "regrade", "results/failover/latest", "--expected", "rows.csv"); code != want {
+			t.Errorf("failover %s: exit code %d, want %d\n%s", limit, code, want, out)
 		}
 	}
 }

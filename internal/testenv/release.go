@@ -8,7 +8,7 @@ import (
 )
 
 // Release is the commit of the last release, which compatibility is checked against.
-const Release = "d4720ebe"
+const Release = "9f8e78d1"
 
 // ReleasedSource returns a directory with the source of the last release. The test is long.
 func ReleasedSource(t testing.TB) string {

@@ -96,6 +96,13 @@ echo 'all-waiting: {score: certain, reason: the output was read}' >local.scores.
 ./client run long.csv --keep-state --clusters 1 --nodes-per-cluster 1 --trace 0 >/dev/null
 grep -q omitted_gain results/long/latest/history.jsonl
 
+# A traffic file, and a run with the time of a failover.
+printf '%s\n' 'Traffic Sets,Seed,Restarts' 1,1,no >traffic.csv
+./client run traffic.csv --clusters 2 --trace 0 >/dev/null
+printf '%s\n' '1,"(1, 2, 3)",' ',F(c1.leader),' ',"(1, 2, 1)",' >failover.csv
+./client run failover.csv --clusters 1 --trace 0 >/dev/null
+grep -q failovers results/failover/latest/history.jsonl
+
 # No command reads the pages, and they are large.
 tar -czf "$archive" --owner 0 --group 0 --exclude '*.html' --exclude .lock a.* suite.yaml bob c.csv lab.* staff.* c_young export.csv \
-	d.csv dee menu.* eve kept.* e.csv local.* long.csv swept results
+	d.csv dee menu.* eve kept.* e.csv local.* long.csv traffic.csv failover.csv swept results
