@@ -1,10 +1,12 @@
 package oracle
 
 import (
+	"cmp"
 	"errors"
 	"maps"
 	"slices"
 
+	"paxbank/client/internal/reading/faults"
 	"paxbank/client/outcome"
 	"paxbank/client/owners"
 	"paxbank/client/partition"
@@ -67,12 +69,12 @@ type run struct {
 }
 
 // Expect predicts the results of a set. The set must have been checked against the
-// topology (testset.File.Check). An error names an invalid option.
+// topology (testset.File.Check). An error names an invalid option, or an unknown kind of command.
 func Expect(set *testset.Set, t *topology.Topology, opt Options) (*Expectation, error) {
 	if set.Midflight() {
 		return nil, errors.New("the results of mid-flight commands are not predicted: invariants judge them")
 	}
-	if err := opt.check(); err != nil {
+	if err := cmp.Or(opt.check(), faults.Check(set)); err != nil {
 		return nil, err
 	}
 	return expectWithin(set, t, opt, defaultLimits()), nil
@@ -102,7 +104,7 @@ func begin(set *testset.Set, t *topology.Topology, opt Options, most limits) *Ex
 	e.cuts = make([]partition.Cuts, len(batches)+1)
 	for k, batch := range batches {
 		if e.cuts[k+1] = e.cuts[k]; k > 0 {
-			e.cuts[k+1] = e.cuts[k].After(&set.Commands[batch.begin-1])
+			e.cuts[k+1] = faults.CutsAfter(e.cuts[k], &set.Commands[batch.begin-1])
 		}
 	}
 	for c := range t.Clusters {

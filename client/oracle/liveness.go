@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"slices"
 
+	"paxbank/client/internal/reading/faults"
 	"paxbank/client/partition"
 	"paxbank/client/testset"
 	"paxbank/internal/topology"
@@ -276,7 +277,8 @@ func (l *liveness) downNow() downNodes {
 
 // faultCommand applies a fault command. at is its position among the set's commands.
 func (l *liveness) faultCommand(at int, c *testset.Command) {
-	if l.cuts = l.cuts.After(c); slices.ContainsFunc(partition.Links(c), l.owns) {
+	l.cuts = faults.CutsAfter(l.cuts, c)
+	if slices.ContainsFunc(partition.Links(c), l.owns) {
 		l.cutAt = c.Line
 	} else if l.cuts.None() {
 		l.cutAt = 0
@@ -322,20 +324,21 @@ func (l *liveness) outcomes(w *scenario, at int, c *testset.Command) []*scenario
 	}
 	node := slices.Index(l.names, c.Node)
 	switch {
-	case c.Kind == testset.Fail && node >= 0 && w.live[node]:
+	case faults.Does(c.Kind, faults.Stops) && node >= 0 && w.live[node]:
 		return []*scenario{l.fail(w, node, c.Line)}
-	case c.Kind == testset.Recover && node >= 0 && !w.live[node]:
+	case faults.Does(c.Kind, faults.Starts) && node >= 0 && !w.live[node]:
 		return []*scenario{l.recover(w, node)}
-	case c.Kind == testset.Partition || c.Kind == testset.Heal:
+	case faults.Does(c.Kind, faults.Cuts|faults.Heals):
 		w = w.clone()
-		if l.elect(w); c.Kind == testset.Heal {
+		l.elect(w)
+		if faults.Does(c.Kind, faults.Heals) {
 			l.learn(w)
 		}
 		if l.opt.Semantics == Course && w.leader != noLeader {
 			w.leader = anyLeader // a node that was cut off may depose the leader when it returns
 		}
 		return []*scenario{w}
-	case c.Kind != testset.LeaderFail || !c.Concerns(l.cluster.ID) || l.quorum(w) == noQuorum:
+	case !faults.Does(c.Kind, faults.AtLeader) || !c.Concerns(l.cluster.ID) || l.quorum(w) == noQuorum:
 		return []*scenario{w}
 	}
 	return l.failLeader(w, at, c)

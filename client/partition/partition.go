@@ -34,19 +34,28 @@ func (c Cuts) Lenient() Cuts { return Cuts{c.links, true} }
 func (c Cuts) After(cmd *testset.Command) Cuts {
 	switch cmd.Kind {
 	case testset.Partition:
-		links := slices.Clone(c.links)
-		for _, l := range Links(cmd) {
-			if !slices.Contains(links, l) {
-				links = append(links, l)
-			}
-		}
-		return Cuts{links, c.lenient}
+		return c.With(Links(cmd))
 	case testset.Heal:
-		return Cuts{slices.DeleteFunc(slices.Clone(c.links), func(l Link) bool {
-			return cmd.Node == "" || cmd.Node == l.From || cmd.Node == l.To
-		}), c.lenient}
+		return c.Healed(cmd.Node)
 	}
 	return c
+}
+
+// With returns the cuts with further links that do not work.
+func (c Cuts) With(cut []Link) Cuts {
+	links := slices.Clone(c.links)
+	for _, l := range cut {
+		if !slices.Contains(links, l) {
+			links = append(links, l)
+		}
+	}
+	return Cuts{links, c.lenient}
+}
+
+// Healed returns the cuts without those at a node, or with "" without any.
+func (c Cuts) Healed(node string) Cuts {
+	healed := func(l Link) bool { return node == "" || node == l.From || node == l.To }
+	return Cuts{slices.DeleteFunc(slices.Clone(c.links), healed), c.lenient}
 }
 
 // Links returns the links that a command P cuts.

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"time"
 
+	"paxbank/client/internal/reading/faults"
 	"paxbank/internal/trace"
 )
 
@@ -53,7 +54,7 @@ func (s *Set) MissedFault() (line int, why string) {
 		return cmp.Or(m.MissedLine, m.SkippedLine), why
 	}
 	for _, e := range s.Events {
-		switchesNodes := slices.Contains([]EventKind{Failed, Recovered, LeaderFailed}, e.Kind)
+		switchesNodes := faults.Does(e.CommandKind(), faults.Switches) && !e.CommandKind().Midflight()
 		if switchesNodes && len(e.Nodes) == 0 && s.Console == nil {
 			return e.Line, e.Text
 		}

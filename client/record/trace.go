@@ -6,6 +6,7 @@ import (
 	"strings"
 	"time"
 
+	"paxbank/client/internal/reading/faults"
 	"paxbank/client/outcome"
 	"paxbank/client/partition"
 	"paxbank/client/testset"
@@ -37,8 +38,8 @@ func TraceOf(started time.Time, set *Set) *trace.Trace {
 		t.Clusters = append(t.Clusters, c)
 	}
 	defer addHolds(t, set)
-	calls, faults := set.Calls, slices.DeleteFunc(slices.Clone(set.Events), func(e Event) bool { return e.Kind == Noted || e.Kind == "" })
-	links := linkState{set: set, alone: map[string]bool{}, cut: map[partition.Link]bool{}}
+	calls, executed := set.Calls, set.Executed()
+	links := linkState{set: set, state: faults.AtStart(&set.Set), alone: map[string]bool{}, cut: map[partition.Link]bool{}}
 	last := int64(0)
 	owners, reshards := set.Owners(), set.Reshards
 	for i := range set.Set.Commands {
@@ -61,19 +62,20 @@ func TraceOf(started time.Time, set *Set) *trace.Trace {
 			reshards = reshards[1:]
 		}
 		switch {
-		case c.Marker() && len(faults) > 0:
-			if faults[0].Line != c.Line && faults[0].Line != 0 {
+		case c.Marker() && len(executed) > 0:
+			event := executed[i]
+			if event == nil {
 				break // it was not executed
 			}
-			out.Nodes, out.Start, out.End = faults[0].Nodes, micros(faults[0].At), micros(faults[0].At)
+			out.Nodes, out.Start, out.End = event.Nodes, micros(event.At), micros(event.At)
 			if c.Step != nil {
-				out.Message = strings.TrimPrefix(faults[0].Text, c.Text+": ")
+				out.Message = strings.TrimPrefix(event.Text, c.Text+": ")
 			}
-			for _, e := range links.after(c, faults[0].Nodes) {
+			for _, e := range links.after(c, event.Nodes) {
 				e.Time, e.Commands = out.End, []int{i + 1}
 				t.Events = append(t.Events, e)
 			}
-			faults = faults[1:]
+			delete(executed, i)
 		case !c.Marker() && len(calls) > 0:
 			setCall(&out, &calls[0])
 			out.Start, out.End = micros(calls[0].Start), micros(calls[0].End)
@@ -98,7 +100,7 @@ func TraceOf(started time.Time, set *Set) *trace.Trace {
 // linkState is which nodes cannot call each other.
 type linkState struct {
 	set   *Set
-	cuts  partition.Cuts
+	state *faults.State
 	alone map[string]bool // cut off by F or LF
 	cut   map[partition.Link]bool
 }
@@ -107,16 +109,13 @@ type linkState struct {
 // recovered.
 func (s *linkState) after(c *testset.Command, nodes []string) (changed []trace.Event) {
 	fresh := map[string]bool{}
-	switch {
-	case c.Kind == testset.Partition || c.Kind == testset.Heal:
-		s.cuts = s.cuts.After(c)
-	case s.set.Fault != FaultPartition || c.Step != nil:
-		return nil
-	default:
-		for _, id := range nodes {
+	switched := s.state.Apply(c, nodes)
+	if s.set.Fault == FaultPartition {
+		for _, id := range switched {
 			// A node without others in its cluster is disconnected instead.
 			_, cl, ok := s.set.Topology.Lookup(id)
-			fresh[id] = ok && c.Kind != testset.Recover && len(s.set.Topology.Clusters[cl].Nodes) > 1
+			isolated := !faults.Does(c.Kind, faults.Starts|faults.EndsProcess)
+			fresh[id] = ok && isolated && len(s.set.Topology.Clusters[cl].Nodes) > 1
 			s.alone[id] = fresh[id]
 		}
 	}
@@ -124,7 +123,7 @@ func (s *linkState) after(c *testset.Command, nodes []string) (changed []trace.E
 	for _, from := range all {
 		for _, to := range all {
 			l := partition.Link{From: from.ID, To: to.ID}
-			cut := from.ID != to.ID && (s.alone[l.From] || s.alone[l.To] || s.cuts.Cut(l.From, l.To))
+			cut := from.ID != to.ID && (s.alone[l.From] || s.alone[l.To] || s.state.Cuts.Cut(l.From, l.To))
 			if cut != s.cut[l] || cut && (fresh[l.From] || fresh[l.To]) {
 				s.cut[l] = cut
 				changed = append(changed, trace.Event{Kind: trace.Link, Node: l.From, To: l.To, On: !cut})

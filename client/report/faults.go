@@ -3,11 +3,10 @@ package report
 import (
 	"cmp"
 	"fmt"
-	"slices"
 	"strings"
 
+	"paxbank/client/internal/reading/faults"
 	"paxbank/client/record"
-	"paxbank/client/testset"
 )
 
 // enforcementOf returns how the nodes of a set were failed, or nil if none was or that is not recorded.
@@ -15,8 +14,7 @@ func enforcementOf(set *record.Set) *record.Enforcement {
 	if set == nil || set.Skipped {
 		return nil
 	}
-	fails := func(c testset.Command) bool { return c.Kind == testset.Fail || c.Kind == testset.LeaderFail }
-	if set.Console != nil && (slices.ContainsFunc(set.Set.Commands, fails) || len(set.Live) < len(set.Nodes)) {
+	if set.Console != nil && (faults.Stops.In(&set.Set) || len(set.Live) < len(set.Nodes)) {
 		return &record.Enforcement{Why: "a console fails its own nodes"}
 	}
 	return set.Enforcement

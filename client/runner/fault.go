@@ -2,6 +2,7 @@ package runner
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"slices"
 	"strings"
@@ -11,6 +12,8 @@ import (
 	"paxbank/client/record"
 	"paxbank/client/testset"
 )
+
+var errUnknownFault = errors.New("paxbank cannot execute this kind of command")
 
 // barrier executes the command at a position that is a barrier. All earlier commands have ended.
 func (s *setRun) barrier(ctx context.Context, at int) {
@@ -54,6 +57,8 @@ func (s *setRun) faultCommand(ctx context.Context, c testset.Command) {
 		} else {
 			s.executed(c, nil, "no cluster has a leader")
 		}
+	default:
+		s.notExecuted(c, nil, errUnknownFault)
 	}
 	s.updateRoster(ctx, c.Line)
 	s.awaitStepDown(ctx)

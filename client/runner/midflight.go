@@ -8,6 +8,7 @@ import (
 	"slices"
 	"time"
 
+	"paxbank/client/internal/reading/faults"
 	"paxbank/client/outcome"
 	"paxbank/client/record"
 	"paxbank/client/session"
@@ -169,7 +170,7 @@ func (f *flight) step(ctx context.Context, c testset.Command) {
 	for i := holds; i < len(f.rec.Holds); i++ { // a hold is in force at the time of its command
 		f.rec.Holds[i].Start = record.Duration(f.res.Events[len(f.res.Events)-1].At)
 	}
-	if err == nil && (c.Kind == testset.Kill || c.Kind == testset.Restart) {
+	if err == nil && faults.Does(c.Kind, faults.Switches) {
 		f.updateRoster(ctx, c.Line)
 	}
 }
@@ -182,8 +183,7 @@ func (f *flight) skips(err error) bool {
 
 // noteSkipped records the first fault that a set goes on without, or that comes without its moment.
 func (f *flight) noteSkipped(c testset.Command, err error) {
-	isFault := slices.Contains([]testset.Kind{testset.Hold, testset.Kill, testset.Restart, testset.Freeze}, c.Kind)
-	matters := isFault || c.Step.Until == testset.UntilHeld
+	matters := faults.Does(c.Kind, faults.Disturbs) || c.Step.Until == testset.UntilHeld
 	if matters && f.rec.Skipped == "" {
 		f.rec.Skipped, f.rec.SkippedLine = f.whyMissed(c, err), c.Line
 	}

@@ -139,18 +139,25 @@ func (f *flight) nodeFault(ctx context.Context, c testset.Command, ids []string)
 	case testset.Thaw:
 		f.endHolds(false, func(d direction) bool { return d.to == "" && slices.Contains(ids, d.from) })
 		return names + " thawed", nil
+	case testset.Freeze:
+		return names + " frozen", f.freeze(processes, ids)
 	}
+	return "", errUnknownFault
+}
+
+// freeze suspends the processes that still run.
+func (f *flight) freeze(processes freezer, ids []string) error {
 	for _, id := range ids {
 		if f.ended[id] {
 			continue
 		}
 		if err := processes.Freeze(id, true); err != nil {
-			return "", err
+			return err
 		}
 		f.frozen[id] = true
 		f.beginHolds(direction{from: id})
 	}
-	return names + " frozen", nil
+	return nil
 }
 
 // kill ends processes. What they had sent into a held link is lost with them.

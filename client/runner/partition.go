@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"paxbank/client/internal/nodes/timeouts"
+	"paxbank/client/internal/reading/faults"
 	"paxbank/client/partition"
 	"paxbank/client/testset"
 	"paxbank/internal/topology"
@@ -127,7 +128,7 @@ func (s *setRun) partition(ctx context.Context, c testset.Command) {
 	for _, l := range partition.Links(&c) {
 		s.opt.Links.Cut(l.From, l.To, byPartition)
 	}
-	s.cuts = s.cuts.After(&c)
+	s.cuts = faults.CutsAfter(s.cuts, &c)
 	s.session.SetLive(s.serving())
 	s.executed(c, slices.Concat(c.Groups...), "links cut")
 	s.deposed = leaders
@@ -141,7 +142,7 @@ func (s *setRun) heal(ctx context.Context, c testset.Command) {
 		nodes = []string{c.Node}
 	}
 	s.opt.Links.Heal(byPartition, nodes...)
-	s.cuts = s.cuts.After(&c)
+	s.cuts = faults.CutsAfter(s.cuts, &c)
 	s.session.SetLive(s.serving())
 	s.updateRoster(ctx, c.Line)
 	s.executed(c, nodes, "links healed")

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"paxbank/client/internal/reading/faults"
 	"paxbank/client/record"
 	"paxbank/client/testset"
 )
@@ -63,18 +64,13 @@ func (r *reading) withZeros(line string) string {
 // withoutErrorValues drops the balances of failed nodes that show -1 for every item, or 0 for every
 // one of several. Clients print these when a node does not answer.
 func withoutErrorValues(balances []record.Printed, set *testset.Set) []record.Printed {
-	values, switched := map[string][]int64{}, map[string]testset.Kind{}
+	values, atEnd := map[string][]int64{}, faults.Ordered(set)
 	for _, b := range balances {
 		values[b.Node] = append(values[b.Node], b.Balance)
 	}
-	for _, c := range set.Commands {
-		if c.Kind.SwitchesNode() {
-			switched[c.Node] = c.Kind
-		}
-	}
 	silent := map[string]bool{}
 	for node, v := range values {
-		down := switched[node] == testset.Fail || switched[node] == 0 && node != "" && !set.StartsLive(node)
+		down := node != "" && !atEnd.Live(node)
 		silent[node] = down && slices.Min(v) == slices.Max(v) && (v[0] == -1 || v[0] == 0 && len(v) > 1)
 	}
 	return slices.DeleteFunc(balances, func(b record.Printed) bool { return silent[b.Node] })

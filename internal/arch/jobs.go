@@ -17,9 +17,9 @@ type job struct {
 // others. A package belongs to the last job that names it.
 var jobs = []job{
 	{name: "support", packages: []string{"internal/support/...", "child", "escape", "netns", "ports", "procgroup", "sandbox", "yamlfile"}},
-	{name: "reading", packages: []string{"internal/reading/...", "course", "outcome", "plan", "testset"},
+	{name: "reading", packages: []string{"internal/reading/...", "course", "outcome", "partition", "plan", "testset"},
 		uses: []string{"support"}},
-	{name: "judging", packages: []string{"internal/judge/...", "cause", "check", "oracle", "owners", "partition", "record"},
+	{name: "judging", packages: []string{"internal/judge/...", "cause", "check", "oracle", "owners", "record"},
 		uses: []string{"reading"}},
 	{name: "nodes", packages: []string{"internal/nodes/...", "doctor", "launch", "links", "project", "quota", "rpc", "runner", "schema", "session"},
 		uses: []string{"support", "reading", "judging"}},

@@ -66,6 +66,7 @@ var pure = map[string]purity{
 	"client/internal/judge/states":               {durations: true},
 	"client/internal/nodes/progress":             {durations: true},
 	"client/internal/measuring/cost":             {durations: true, distant: true},
+	"client/internal/reading/faults":             {distant: true},
 	"client/internal/reading/traffic":            {distant: true},
 	"client/internal/reading/netdelay":           {durations: true},
 	"client/internal/measuring/pace":             {durations: true, distant: true},
@@ -96,7 +97,7 @@ var notReached = []string{"net/...", "google.golang.org/grpc/...", "github.com/c
 // offline are packages that read a recorded run and connect to nothing: they link
 // no gRPC, not even indirectly.
 var offline = []string{
-	"client/outcome", "client/testset", "client/internal/reading/table", "client/internal/reading/condition", "client/owners", "client/partition", "client/plan", "client/oracle", "client/record", "client/internal/judge", "client/check", "client/cause", "client/report",
+	"client/outcome", "client/testset", "client/internal/reading/table", "client/internal/reading/condition", "client/owners", "client/partition", "client/internal/reading/faults", "client/plan", "client/oracle", "client/record", "client/internal/judge", "client/check", "client/cause", "client/report",
 	"client/regrade", "client/diff", "client/shrink",
 }
 
@@ -244,7 +245,7 @@ var arrows = []arrow{
 		why: "a dialect follows from the text of a test set"},
 	{from: "client/internal/searching/form", never: []string{"client/harness", "client/runner"}, direct: true,
 		why: "generated sets are the same for every submission"},
-	{from: "client/transcript", only: []string{"client/internal/reading/setting", "client/internal/reading/dialect", "client/internal/support/brief", "client/internal/judge", "client/check", "client/oracle", "client/owners", "client/partition", "client/record", "client/testset", "client/internal/reading/table", "client/internal/reading/condition", "client/outcome", "client/yamlfile", "internal/topology", "client/internal/judge/...", "internal/disjoint", "internal/history", "internal/planner", "internal/trace"},
+	{from: "client/transcript", only: []string{"client/internal/reading/setting", "client/internal/reading/dialect", "client/internal/support/brief", "client/internal/judge", "client/check", "client/oracle", "client/owners", "client/partition", "client/internal/reading/faults", "client/record", "client/testset", "client/internal/reading/table", "client/internal/reading/condition", "client/outcome", "client/yamlfile", "internal/topology", "client/internal/judge/...", "internal/disjoint", "internal/history", "internal/planner", "internal/trace"},
 		why: "what a console printed is read without running it"},
 	{from: "client/internal/consoles/operator/supervisor", only: []string{"client/internal/support/sockets", "client/sandbox", "client/internal/support/denied", "client/internal/support/incident", "client/child", "client/netns", "client/procgroup"},
 		why: "processes share a sandbox without knowing what they are for"},
@@ -272,7 +273,7 @@ var arrows = []arrow{
 		why: "which links are cut follows from the commands alone"},
 	{from: "client/owners", only: []string{"internal/topology"},
 		why: "where an item is follows from its moves alone"},
-	{from: "client/oracle", only: []string{"client/testset", "client/internal/reading/table", "client/internal/reading/condition", "client/owners", "client/partition", "client/outcome", "internal/disjoint", "internal/topology"},
+	{from: "client/oracle", only: []string{"client/testset", "client/internal/reading/table", "client/internal/reading/condition", "client/owners", "client/partition", "client/internal/reading/faults", "client/outcome", "internal/disjoint", "internal/topology"},
 		why: "what must happen follows from the test set and the topology alone"},
 	{from: "client/doctor", only: []string{"client/internal/nodes/control", "client/internal/nodes/failover", "client/internal/reading/netdelay", "client/internal/nodes/progress", "client/internal/nodes/waiting", "docs/...", "client/rpc", "client/launch", "client/child", "client/ports", "client/sandbox", "client/internal/support/...", "client/netns", "client/procgroup", "client/escape", "client/quota", "internal/auth", "internal/grpcopts", "internal/topology", "internal/topologypb", "proto/..."},
 		why: "the doctor examines nodes by the contract alone"},
@@ -280,9 +281,9 @@ var arrows = []arrow{
 		why: "a bank client knows neither test sets nor processes"},
 	{from: "client/runner", never: []string{"client/internal/judge/result", "client/check"},
 		why: "running, checking and rendering are separate"},
-	{from: "client/record", only: []string{"client/internal/reading/setting", "client/testset", "client/internal/reading/table", "client/internal/reading/condition", "client/owners", "client/partition", "client/outcome", "internal/topology", "internal/trace"},
+	{from: "client/record", only: []string{"client/internal/reading/setting", "client/testset", "client/internal/reading/table", "client/internal/reading/condition", "client/owners", "client/partition", "client/internal/reading/faults", "client/outcome", "internal/topology", "internal/trace"},
 		why: "the record of a run holds facts; checking and rendering them is for others"},
-	{from: "client/internal/judge", only: []string{"client/internal/reading/setting", "client/record", "client/outcome", "client/oracle", "client/owners", "client/partition", "client/testset", "client/internal/reading/table", "client/internal/reading/condition", "internal/topology", "client/internal/judge/...", "internal/disjoint", "internal/history", "internal/planner", "internal/trace"},
+	{from: "client/internal/judge", only: []string{"client/internal/reading/setting", "client/record", "client/outcome", "client/oracle", "client/owners", "client/partition", "client/internal/reading/faults", "client/testset", "client/internal/reading/table", "client/internal/reading/condition", "internal/topology", "client/internal/judge/...", "internal/disjoint", "internal/history", "internal/planner", "internal/trace"},
 		why: "a verdict is a function of the record and the expected results"},
 	{from: "client/internal/judge/examine", never: []string{"client/internal/judge/causes"},
 		why: "no verdict depends on a cause"},

@@ -11,6 +11,7 @@ import (
 	"strings"
 	"time"
 
+	"paxbank/client/internal/reading/faults"
 	"paxbank/client/plan"
 	"paxbank/client/testset"
 	"paxbank/client/transcript"
@@ -56,9 +57,7 @@ func (s *Session) runAt(ctx context.Context, set *testset.Set, at Position) ([]t
 	s.set.sinceStart = time.Since(s.started)
 	if s.Console.Type == nil {
 		for _, id := range topology.IDs(s.Topology.Nodes()) {
-			s.down[id] = !set.StartsLive(id) || slices.ContainsFunc(set.Commands, func(c testset.Command) bool {
-				return c.Kind == testset.LeaderFail || c.Kind == testset.Fail && c.Node == id
-			})
+			s.down[id] = !set.StartsLive(id) || faults.MayStop(set, id)
 		}
 	}
 	position := slices.Index(at.Among, set.Number)
@@ -162,10 +161,8 @@ func (s *Session) awaitEnd(ctx context.Context, t *terminal, w wait) error {
 func toType(c *transcript.Console, set *testset.Set, bank *topology.Topology, down map[string]bool) ([]testset.Command, error) {
 	var commands []testset.Command
 	for _, id := range topology.IDs(bank.Nodes()) {
-		if live := set.StartsLive(id); live && down[id] {
-			commands = append(commands, testset.Command{Kind: testset.Recover, Node: id, Text: "R(" + id + ")"})
-		} else if !live && !down[id] {
-			commands = append(commands, testset.Command{Kind: testset.Fail, Node: id, Text: "F(" + id + ")"})
+		if live := set.StartsLive(id); live == down[id] {
+			commands = append(commands, faults.Switch(id, live))
 		}
 	}
 	for _, cmd := range set.Commands {
@@ -190,7 +187,7 @@ func CannotType(c *transcript.Console, p *plan.Plan) error {
 			return fmt.Errorf("set %d: %w", set.Number, err)
 		}
 		for _, cmd := range commands {
-			down[cmd.Node] = cmd.Kind == testset.Fail && (p.KeepState || !c.RestartEachSet)
+			down[cmd.Node] = faults.Does(cmd.Kind, faults.Stops) && (p.KeepState || !c.RestartEachSet)
 		}
 	}
 	return nil
@@ -239,7 +236,7 @@ func (s *Session) typeCommand(ctx context.Context, set *testset.Set, cmd *testse
 	places := s.Console.OfNode(s.Topology, cmp.Or(cmd.Node, s.contact(set, cmd)))
 	places["from"], places["to"], places["item"], places["amount"] = name(cmd.From), name(cmd.To), name(cmd.Item), strconv.FormatInt(cmd.Amount, 10)
 	if cmd.Node != "" {
-		s.down[cmd.Node] = cmd.Kind == testset.Fail
+		s.down[cmd.Node] = faults.Does(cmd.Kind, faults.Stops)
 	}
 	t, err := s.typeLines(ctx, s.Console.Type[cmd.Kind], places)
 	if s.typing(cmd.Line); err != nil || t == nil {

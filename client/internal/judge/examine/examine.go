@@ -11,6 +11,7 @@ import (
 	"paxbank/client/internal/judge/onconsole"
 	"paxbank/client/internal/judge/onnodes"
 	"paxbank/client/internal/judge/result"
+	"paxbank/client/internal/reading/faults"
 	"paxbank/client/oracle"
 	"paxbank/client/record"
 	"paxbank/client/testset"
@@ -47,10 +48,13 @@ func Set(set *record.Set, expected []testset.Expectation, history int) *Judgemen
 	whole := func(k *finding.Kind, verdict result.Verdict, wanted, seen, message string) []finding.Finding {
 		return []finding.Finding{finding.New(k, verdict, finding.Words("%s", wanted), finding.Words("%s", seen), "%s", message).Titled("set %d", set.Set.Number)}
 	}
+	unknownKind := faults.Check(&set.Set)
 	switch {
 	case set.Skipped:
 		j.Findings = []finding.Finding{finding.New(onboth.KindNotRun, result.Unknown, finding.Words("run"), finding.Words("skipped"), "the set was skipped, so there is nothing to check")}
 		j.Skip(gap.NotRun, 1)
+	case unknownKind != nil:
+		j.Findings = whole(KindUnfinished, result.Unknown, "complete", "incomplete", unknownKind.Error())
 	case set.Unfinished != "" && len(set.Calls) == 0 && onnodes.FoundStuck(set): // there was no first leader
 		j.Findings = onboth.ProblemsOf(set)
 	case set.Unfinished != "":

@@ -12,6 +12,7 @@ import (
 	"paxbank/client/internal/judge/onconsole"
 	"paxbank/client/internal/judge/sentence"
 	"paxbank/client/internal/judge/witness"
+	"paxbank/client/internal/reading/faults"
 	"paxbank/client/oracle"
 	"paxbank/client/outcome"
 	"paxbank/client/record"
@@ -212,11 +213,12 @@ func (p *Prospect) views(e *testset.Expectation) string {
 // fault makes the count a lower bound.
 func (p *Prospect) elections(cluster *topology.Cluster) (n int, exact bool) {
 	members := topology.IDs(cluster.Nodes)
-	live := lists.Filtered(members, func(id string) bool { return p.set.StartsLive(id) })
+	state := faults.AtStart(p.set)
+	live := lists.Filtered(members, state.Live)
 	elected := lists.Filtered(p.record.Leaders, func(id string) bool { return slices.Contains(members, id) })
 	leader, led := cmp.Or(append(elected, live...)...), false // "" once it is not known
 	elect := func() {
-		majority := len(live) > len(members)/2
+		majority := state.HasMajority(cluster)
 		if !majority {
 			leader = ""
 		} else if !led {
@@ -227,18 +229,19 @@ func (p *Prospect) elections(cluster *topology.Cluster) (n int, exact bool) {
 	elect()
 	for i := range p.set.Commands {
 		c := &p.set.Commands[i]
-		own := slices.Contains(members, c.Node)
-		fails := own && c.Kind == testset.Fail || c.Kind == testset.LeaderFail && cmp.Or(c.Cluster, cluster.ID) == cluster.ID
-		switch node := cmp.Or(c.Node, leader); {
-		case c.Kind == testset.Partition, fails && leader == "":
+		if faults.Does(c.Kind, faults.Cuts) {
 			return n, false
-		case fails:
-			live = lists.Filtered(live, func(id string) bool { return id != node })
-			if node == leader {
-				leader, led = "", false
-			}
-		case own && c.Kind == testset.Recover:
-			live = lists.Including(live, node)
+		}
+		atLeader := faults.Does(c.Kind, faults.AtLeader) && c.Concerns(cluster.ID)
+		if !atLeader && !slices.Contains(members, c.Node) {
+			continue
+		}
+		if faults.Does(c.Kind, faults.Stops) && leader == "" {
+			return n, false
+		}
+		state.Apply(c, []string{cmp.Or(c.Node, leader)})
+		if leader != "" && !state.Live(leader) {
+			leader, led = "", false
 		}
 		elect()
 	}

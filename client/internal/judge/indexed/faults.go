@@ -4,6 +4,7 @@ import (
 	"slices"
 	"time"
 
+	"paxbank/client/internal/reading/faults"
 	"paxbank/client/record"
 	"paxbank/client/testset"
 )
@@ -14,7 +15,7 @@ import (
 func (x *Index) FaultDuring(from, until time.Duration) bool {
 	held := func(h record.Hold) bool { return time.Duration(h.Start) <= until && from <= time.Duration(h.End) }
 	struck := func(e record.Event) bool {
-		return IsEventOf(&e, testset.Kill, testset.Restart) && from <= e.At && e.At <= until
+		return from <= e.At && e.At <= until && faults.Does(e.CommandKind(), faults.EndsProcess)
 	}
 	return x.Set.Midflight != nil && (slices.ContainsFunc(x.Set.Midflight.Holds, held) || slices.ContainsFunc(x.Set.Events, struck))
 }
@@ -50,10 +51,10 @@ func (x *Index) staysDown(node string, from, until time.Duration) (down bool) {
 		if !slices.Contains(e.Nodes, node) {
 			continue
 		}
-		switch e.Kind {
-		case record.EventOf(testset.Kill), record.Failed, record.LeaderFailed:
+		switch {
+		case faults.Does(e.CommandKind(), faults.Stops):
 			down = down || e.At <= from
-		case record.EventOf(testset.Restart), record.Recovered:
+		case faults.Does(e.CommandKind(), faults.Starts):
 			down = down && e.At > until
 		}
 	}

@@ -3,6 +3,7 @@ package indexed
 import (
 	"slices"
 
+	"paxbank/client/internal/reading/faults"
 	"paxbank/client/outcome"
 	"paxbank/client/owners"
 	"paxbank/client/partition"
@@ -38,8 +39,9 @@ func New(set *record.Set) *Index {
 	x.Command = make([]int, 0, len(commands))
 	batch := 1
 	for i := range commands {
-		x.Batch[i], x.Cuts = batch, x.Cuts.After(&commands[i])
+		x.Batch[i] = batch
 		if commands[i].Marker() {
+			x.Cuts = faults.CutsAfter(x.Cuts, &commands[i])
 			batch++
 			continue
 		}

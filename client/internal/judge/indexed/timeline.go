@@ -1,12 +1,12 @@
 package indexed
 
 import (
-	"maps"
+	"cmp"
 	"slices"
 
+	"paxbank/client/internal/reading/faults"
 	"paxbank/client/partition"
 	"paxbank/client/record"
-	"paxbank/client/testset"
 	"paxbank/internal/topology"
 )
 
@@ -38,24 +38,20 @@ func (x *Index) Timeline() *Timeline {
 	}
 	t := &Timeline{Span: map[string]Span{}, Gaps: map[string][]Gap{}}
 	failed := map[string]int{}
-	live := map[string]bool{}
-	for _, id := range set.Live {
-		live[id] = true
-	}
+	state := faults.AtStart(&set.Set)
 	for _, n := range set.Topology.Nodes() {
 		t.Span[n.ID] = Span{Unknown: set.StartBalances != nil}
 	}
-	calls, begin := 0, 0 // commands so far, and before this batch
-	var cuts partition.Cuts
+	calls, begin := 0, 0     // commands so far, and before this batch
 	away := map[string]int{} // live nodes that are cut off from the majority, with begin
 	end := func() {
-		quorum, reached, apart := make([]bool, len(set.Topology.Clusters)), maps.Clone(live), map[string]bool{}
+		quorum, reached, apart := make([]bool, len(set.Topology.Clusters)), map[string]bool{}, map[string]bool{}
 		for c, cl := range set.Topology.Clusters {
-			names := topology.IDs(cl.Nodes)
-			view := cuts.Look(names, func(i int) bool { return live[names[i]] })
+			view := state.View(&cl)
 			quorum[c] = len(view.Hubs) > 0
-			for i, id := range names {
-				if !live[id] {
+			for i, id := range topology.IDs(cl.Nodes) {
+				reached[id] = state.Live(id)
+				if !reached[id] {
 					_, hasFailed := failed[id]
 					apart[id] = hasFailed && set.Fault == record.FaultPartition
 					continue
@@ -87,7 +83,7 @@ func (x *Index) Timeline() *Timeline {
 		begin = calls
 	}
 	end()
-	events := slices.DeleteFunc(slices.Clone(set.Events), func(e record.Event) bool { return e.Kind == record.Noted || e.Kind == "" })
+	executed := set.Executed()
 	for i := range set.Set.Commands {
 		c := &set.Set.Commands[i]
 		if !c.Marker() {
@@ -95,26 +91,18 @@ func (x *Index) Timeline() *Timeline {
 			continue
 		}
 		end()
-		cuts = cuts.After(c)
-		if len(events) == 0 || events[0].Kind != record.EventOf(c.Kind) {
-			continue
-		}
-		for _, id := range events[0].Nodes {
-			if c.Kind == testset.Partition || c.Kind == testset.Heal {
+		event := cmp.Or(executed[i], &record.Event{})
+		for _, id := range state.Apply(c, event.Nodes) {
+			if state.Live(id) {
+				t.Gaps[id] = append(t.Gaps[id], Gap{failed[id], calls})
 				continue
 			}
-			live[id] = c.Kind == testset.Recover
-			if live[id] {
-				t.Gaps[id] = append(t.Gaps[id], Gap{failed[id], calls})
-			} else {
-				failed[id] = calls
-			}
-			if s := t.Span[id]; c.Kind != testset.Recover && set.Fault == record.FaultKill && !set.IdleReported {
+			failed[id] = calls
+			if s := t.Span[id]; set.Fault == record.FaultKill && !set.IdleReported {
 				s.From = 0 // its disk may lag behind
 				t.Span[id] = s
 			}
 		}
-		events = events[1:]
 	}
 	end()
 	return t

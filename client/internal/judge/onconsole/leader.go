@@ -8,6 +8,7 @@ import (
 	"paxbank/client/internal/judge/gap"
 	"paxbank/client/internal/judge/lists"
 	"paxbank/client/internal/judge/result"
+	"paxbank/client/internal/reading/faults"
 	"paxbank/client/record"
 	"paxbank/client/testset"
 )
@@ -160,9 +161,7 @@ func (p *Output) namedLeaders(cluster int) []string {
 // stoppedFollower returns a node that only LF excuses although it has not led, with the leaders of its cluster.
 func (p *Output) stoppedFollower() (node string, leaders []string) {
 	for _, r := range p.Best.Replicas {
-		failed := slices.ContainsFunc(p.Commands, func(c testset.Command) bool {
-			return c.Kind == testset.Fail && c.Node == r.ID || c.Kind == testset.Partition
-		})
+		failed := faults.StopsByName(&p.Set.Set, r.ID) || faults.Cuts.In(&p.Set.Set)
 		if r.ID == "" || failed || !p.liveAtStart(r.ID) || !p.stopped(&r) || !p.staysBehind(r.ID) {
 			continue
 		}

@@ -7,6 +7,7 @@ import (
 	"paxbank/client/internal/judge/indexed"
 	"paxbank/client/internal/judge/lists"
 	"paxbank/client/internal/judge/witness"
+	"paxbank/client/internal/reading/faults"
 	"paxbank/client/oracle"
 	"paxbank/client/record"
 	"paxbank/client/testset"
@@ -70,21 +71,15 @@ func withLeadersBack(set *record.Set) *record.Set {
 	out, last := *set, set.Set.Commands[len(set.Set.Commands)-1].Line
 	out.Set.Commands = slices.Clone(set.Set.Commands)
 	for _, id := range inOrderOfReturn(set) {
-		out.Set.Commands = append(out.Set.Commands, testset.Command{Kind: testset.Recover, Node: id, Line: last, Text: "R(" + id + ")"})
+		back := faults.Switch(id, true)
+		back.Line = last
+		out.Set.Commands = append(out.Set.Commands, back)
 	}
 	return &out
 }
 
 // liveWithoutLF reports whether a node is live at the end of a set, unless an LF has stopped it.
-func liveWithoutLF(set *testset.Set, node string) bool {
-	live := set.StartsLive(node)
-	for i := range set.Commands {
-		if c := &set.Commands[i]; c.Node == node && c.Kind.SwitchesNode() {
-			live = c.Kind == testset.Recover
-		}
-	}
-	return live
-}
+func liveWithoutLF(set *testset.Set, node string) bool { return faults.Ordered(set).Live(node) }
 
 // inOrderOfReturn returns the nodes that only an LF can have stopped. The first to return may restore a majority, and
 // must then have what that commits. So those come first whose balances most nodes share.

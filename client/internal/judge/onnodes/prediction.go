@@ -10,6 +10,7 @@ import (
 	"paxbank/client/internal/judge/onboth"
 	"paxbank/client/internal/judge/result"
 	"paxbank/client/internal/judge/sentence"
+	"paxbank/client/internal/reading/faults"
 	"paxbank/client/oracle"
 	"paxbank/client/outcome"
 	"paxbank/client/record"
@@ -177,16 +178,10 @@ func liveText(live bool) string {
 // the commands.
 func failedLeaders(set *record.Set) map[int][]string {
 	out := map[int][]string{}
-	events := set.Events
-	for i := range set.Set.Commands {
-		if set.Set.Commands[i].Kind != testset.LeaderFail {
-			continue
+	for i, e := range set.Executed() {
+		if faults.Does(e.CommandKind(), faults.AtLeader) {
+			out[i] = e.Nodes
 		}
-		at := slices.IndexFunc(events, func(e record.Event) bool { return e.Kind == record.LeaderFailed })
-		if at < 0 {
-			break // the set ended before this one
-		}
-		out[i], events = events[at].Nodes, events[at+1:]
 	}
 	return out
 }

@@ -4,10 +4,10 @@ import (
 	"maps"
 	"slices"
 
+	"paxbank/client/internal/reading/faults"
 	"paxbank/client/oracle"
 	"paxbank/client/outcome"
 	"paxbank/client/record"
-	"paxbank/client/testset"
 )
 
 // Options returns those of the oracle for the set as it ran.
@@ -30,8 +30,8 @@ func (f *Facts) cameBack() []string {
 	if f.Set.Set.Midflight() {
 		return f.lagging()
 	}
-	returns := func(c testset.Command) bool { return c.Kind == testset.Recover || c.Kind == testset.Partition } // a cut may end without H
-	if !f.Course() || len(f.Set.Outdated) == 0 && !slices.ContainsFunc(f.Set.Set.Commands, returns) {
+	const returns = faults.Starts | faults.Cuts // a cut may end without H
+	if !f.Course() || len(f.Set.Outdated) == 0 && !returns.In(&f.Set.Set) {
 		return nil
 	}
 	opt := f.Options()

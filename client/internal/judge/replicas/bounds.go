@@ -1,12 +1,13 @@
 package replicas
 
 import (
+	"cmp"
 	"math"
 	"slices"
 
 	"paxbank/client/internal/judge/indexed"
-	"paxbank/client/internal/judge/lists"
 	"paxbank/client/internal/judge/states"
+	"paxbank/client/internal/reading/faults"
 	"paxbank/client/outcome"
 	"paxbank/client/partition"
 	"paxbank/client/record"
@@ -29,7 +30,7 @@ type Progression struct {
 	bounds  map[string]*bounds
 	// executable is, by cluster, the number of calls that were sent before it last had a majority.
 	executable []int
-	severed    partition.Cuts
+	state      *faults.State
 	// batchStart is the number of calls before the last barrier. calm: no mid-flight fault has followed it.
 	batchStart int
 	calm       bool
@@ -37,8 +38,8 @@ type Progression struct {
 
 // bounds are those of states.Node, and what they depend on.
 type bounds struct {
-	since, until   int
-	live, everLive bool
+	since, until int
+	everLive     bool
 	// missed: the node may have missed entries, and may get them only with the next transfer.
 	missed bool
 	// inherited: with kept balances, it may show a state of an earlier set.
@@ -50,7 +51,8 @@ func Follow(x *indexed.Index) *Progression {
 	set := x.Set
 	p := &Progression{x: x, moved: map[int64]bool{}, bounds: map[string]*bounds{}, executable: make([]int, len(x.Nodes)), calm: true}
 	p.Transfers = make([]states.Transfer, 0, len(set.Calls))
-	p.severed = p.severed.Lenient() // the prediction has what the strict rules demand beyond that
+	p.state = faults.AtStart(&set.Set)
+	p.state.Cuts = p.state.Cuts.Lenient() // the prediction has what the strict rules demand beyond that
 	for _, item := range x.Owners.Moved() {
 		p.moved[item] = true
 	}
@@ -59,23 +61,18 @@ func Follow(x *indexed.Index) *Progression {
 	}
 	p.batchStart = len(p.carried)
 	for id := range x.ClusterOf {
-		live := set.Set.Live == nil || slices.Contains(set.Live, id)
 		_, outdated := set.Outdated[id]
-		p.bounds[id] = &bounds{until: len(p.carried), live: live, everLive: live, missed: outdated, inherited: set.StartBalances != nil}
+		p.bounds[id] = &bounds{until: len(p.carried), everLive: p.state.Live(id), missed: outdated, inherited: set.StartBalances != nil}
 	}
 	p.barrier()
-	events := lists.Filtered(set.Events, func(e record.Event) bool { return e.Kind != record.Noted })
+	executed := set.Executed()
 	for i := range set.Set.Commands {
 		c := &set.Set.Commands[i]
 		if x.Call[i] != nil {
 			p.Transfers = append(p.Transfers, asTransfer(x.Call[i]))
 			continue
 		}
-		affected := []string{c.Node}
-		if len(events) > 0 && events[0].Kind == record.EventOf(c.Kind) {
-			affected, events = events[0].Nodes, events[1:]
-		}
-		p.execute(c, affected)
+		p.execute(c, cmp.Or(executed[i], &record.Event{Nodes: faults.Named(c)}))
 	}
 	p.barrier()
 	return p
@@ -130,27 +127,21 @@ func asTransfer(c *record.Call) states.Transfer {
 	return t
 }
 
-// execute follows a command that is no request. affected are the nodes that it has acted on.
-func (p *Progression) execute(c *testset.Command, affected []string) {
+// execute follows a command that is no request.
+func (p *Progression) execute(c *testset.Command, event *record.Event) {
 	if c.EndsFaults() {
 		p.barrier()
 	} else {
 		p.spread()
 		p.calm = false
 	}
-	p.severed = p.severed.After(c)
-	for _, id := range affected {
+	for _, id := range p.state.Apply(c, event.Nodes) {
 		b, known := p.bounds[id]
 		if !known {
 			continue
 		}
-		restarted := false // it may then be rebuilding its state from its log
-		switch c.Kind {
-		case testset.Fail, testset.LeaderFail, testset.Kill:
-			b.live, restarted = false, p.x.Set.Fault == record.FaultKill
-		case testset.Recover, testset.Restart:
-			b.live, b.everLive, restarted = true, true, true
-		}
+		b.everLive = b.everLive || p.state.Live(id)
+		restarted := p.state.Live(id) || p.x.Set.Fault == record.FaultKill // it may then be rebuilding its state from its log
 		if restarted {
 			b.since, b.missed, b.inherited = 0, true, p.x.Set.StartBalances != nil
 		}
@@ -162,7 +153,7 @@ func (p *Progression) execute(c *testset.Command, affected []string) {
 func (p *Progression) spread() (views []partition.View) {
 	for cluster := range p.x.Top.Clusters {
 		ids := topology.IDs(p.x.Top.Clusters[cluster].Nodes)
-		view := p.severed.Look(ids, func(i int) bool { return p.bounds[ids[i]].live })
+		view := p.state.View(&p.x.Top.Clusters[cluster])
 		views = append(views, view)
 		var apart []*bounds
 		most := 0
@@ -170,7 +161,7 @@ func (p *Progression) spread() (views []partition.View) {
 			b := p.bounds[id]
 			if view.Roles[i] != partition.Apart {
 				b.until, p.executable[cluster] = len(p.Transfers), len(p.Transfers)
-			} else if b.live {
+			} else if p.state.Live(id) {
 				apart, most = append(apart, b), max(most, b.until)
 			}
 		}
@@ -201,7 +192,7 @@ func (p *Progression) barrier() {
 // settle marks the transfers of a batch that are finished at its barrier. It returns the clusters that have committed one.
 func (p *Progression) settle(views []partition.View) (committed []bool) {
 	committed = make([]bool, len(views))
-	undisturbed := p.calm && p.severed.None() && len(p.x.Set.Problems) == 0
+	undisturbed := p.calm && p.state.Cuts.None() && len(p.x.Set.Problems) == 0
 	for i := p.batchStart; i < len(p.Transfers); i++ {
 		t := &p.Transfers[i]
 		if t.Fate == states.Open || p.Call(i).Resolved {

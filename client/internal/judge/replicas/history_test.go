@@ -26,7 +26,7 @@ func (s step) collect(set *record.Set) {
 			}
 		}
 		set.Nodes = append(set.Nodes, node)
-		if p.bounds[n.ID].live {
+		if p.state.Live(n.ID) {
 			set.LiveAtEnd = append(set.LiveAtEnd, n.ID)
 		}
 	}

@@ -7,8 +7,8 @@ import (
 	"paxbank/client/internal/judge/indexed"
 	"paxbank/client/internal/judge/lists"
 	"paxbank/client/internal/judge/states"
+	"paxbank/client/internal/reading/faults"
 	"paxbank/client/record"
-	"paxbank/client/testset"
 )
 
 // This file finds out what a set leaves to the next.
@@ -142,7 +142,7 @@ func (p *Progression) connected(transfer int) bool {
 // batches leaves none behind, unless it cuts links.
 func (p *Progression) undecided() (calls []record.Call) {
 	set := p.x.Set
-	cut := slices.ContainsFunc(set.Set.Commands, func(c testset.Command) bool { return c.Kind == testset.Partition })
+	cut := faults.Cuts.In(&set.Set)
 	prepared := slices.ContainsFunc(set.Nodes, func(n record.Node) bool { return n.Prepared > 0 })
 	for i, t := range p.Transfers {
 		unsettled := t.Cross && t.Fate != states.Open && t.Settled == states.Never

@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"paxbank/client/internal/reading/dialect"
+	"paxbank/client/internal/reading/faults"
 	"paxbank/client/testset"
 	"paxbank/internal/topology"
 )
@@ -66,7 +67,7 @@ func (d *drawing) collectModels() {
 			switch {
 			case c.Kind == testset.Transfer && c.Amount > 0, c.Kind == testset.Read && c.Level == testset.Linearizable:
 				d.requests = append(d.requests, c)
-			case c.Kind == testset.Fail, c.Kind == testset.Recover, c.Kind == testset.LeaderFail:
+			case faults.Does(c.Kind, faults.Switches) && !c.Kind.Midflight():
 				d.faults = append(d.faults, c)
 			}
 		}
@@ -138,25 +139,14 @@ func (d *drawing) request() testset.Command {
 // fault fails a leader, or changes the state of a node.
 func (d *drawing) fault() testset.Command {
 	model := pick(d, d.faults)
-	if model.Kind == testset.LeaderFail {
+	if faults.Does(model.Kind, faults.AtLeader) {
 		return model
 	}
-	down := slices.DeleteFunc(slices.Clone(d.nodes), d.isUp)
+	state := faults.Ordered(&d.set)
+	down := slices.DeleteFunc(slices.Clone(d.nodes), state.Live)
 	node := pick(d, d.nodes)
-	if len(down) > 0 && model.Kind == testset.Recover {
+	if len(down) > 0 && faults.Does(model.Kind, faults.Starts) {
 		node = pick(d, down)
 	}
-	if d.isUp(node) {
-		return testset.Command{Kind: testset.Fail, Node: node, Text: "F(" + node + ")"}
-	}
-	return testset.Command{Kind: testset.Recover, Node: node, Text: "R(" + node + ")"}
-}
-
-func (d *drawing) isUp(node string) bool {
-	for _, c := range slices.Backward(d.set.Commands) {
-		if c.Node == node {
-			return c.Kind == testset.Recover
-		}
-	}
-	return d.set.StartsLive(node)
+	return faults.Switch(node, !state.Live(node))
 }

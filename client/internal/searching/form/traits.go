@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"slices"
 
+	"paxbank/client/internal/reading/faults"
 	"paxbank/client/testset"
 	"paxbank/internal/topology"
 )
@@ -15,7 +16,7 @@ type trait string
 type survey struct {
 	bank    *topology.Topology
 	traits  []trait
-	down    map[string]bool
+	state   *faults.State
 	deposed []int          // by cluster: leaders that LF has failed. Which nodes they are is not known
 	used    map[int64]bool // items since the last fault command
 	phase   phase
@@ -45,11 +46,11 @@ func endsStalled(set *testset.Set, bank *topology.Topology) bool {
 }
 
 func surveyOf(set *testset.Set, bank *topology.Topology) *survey {
-	s := &survey{bank: bank, down: map[string]bool{}, deposed: make([]int, len(bank.Clusters)), used: map[int64]bool{}}
+	s := &survey{bank: bank, state: faults.AtStart(set), deposed: make([]int, len(bank.Clusters)), used: map[int64]bool{}}
 	for _, n := range bank.Nodes() {
-		s.down[n.ID] = !set.StartsLive(n.ID)
-		s.note(s.down[n.ID], "a node is down at the start")
-		s.note(s.down[n.ID] && s.isFirst(n.ID), "the first node of a cluster is down at the start")
+		down := !set.StartsLive(n.ID)
+		s.note(down, "a node is down at the start")
+		s.note(down && s.isFirst(n.ID), "the first node of a cluster is down at the start")
 	}
 	s.countLive()
 	for i, c := range set.Commands {
@@ -61,7 +62,7 @@ func surveyOf(set *testset.Set, bank *topology.Topology) *survey {
 		}
 		s.note(i == len(set.Commands)-1, "ends with a fault command")
 		s.note(i > 0 && set.Commands[i-1].Marker(), "fault commands in a row")
-		s.note(c.Kind == testset.Recover && !set.StartsLive(c.Node), "a node joins that was down at the start")
+		s.note(faults.Does(c.Kind, faults.Starts) && !set.StartsLive(c.Node), "a node joins that was down at the start")
 		s.fault(&c)
 	}
 	return s
@@ -107,16 +108,16 @@ func (s *survey) fault(c *testset.Command) {
 		s.note(true, trait(c.Kind.String()+string(afterStall)))
 		s.phase = beyondBarrier
 	}
-	switch c.Kind {
-	case testset.Fail, testset.Recover:
-		fails := c.Kind == testset.Fail
-		s.note(s.down[c.Node] == fails, trait(c.Kind.String()+" changes nothing"))
+	switch {
+	case faults.Does(c.Kind, faults.Switches) && c.Node != "":
+		fails := faults.Does(c.Kind, faults.Stops)
+		s.note(s.state.Live(c.Node) != fails, trait(c.Kind.String()+" changes nothing"))
 		s.note(fails && s.isFirst(c.Node), "the first node of a cluster fails")
 		s.note(slices.Max(s.deposed) > 0, "a node is named after LF")
 		_, cluster, _ := s.bank.Lookup(c.Node)
 		s.note(!fails && !s.hasMajority(cluster), "a node returns to a cluster without a majority")
-		s.down[c.Node] = fails
-	case testset.LeaderFail:
+		s.state.Order(c)
+	case faults.Does(c.Kind, faults.AtLeader):
 		for i := range s.bank.Clusters {
 			if c.Concerns(s.bank.Clusters[i].ID) {
 				s.note(!s.hasMajority(i), "LF without a majority")
@@ -130,7 +131,7 @@ func (s *survey) fault(c *testset.Command) {
 
 func (s *survey) live(cluster int) (n int) {
 	for _, node := range s.bank.Clusters[cluster].Nodes {
-		if !s.down[node.ID] {
+		if s.state.Live(node.ID) {
 			n++
 		}
 	}

@@ -1,0 +1,28 @@
+package record
+
+import (
+	"cmp"
+	"slices"
+
+	"paxbank/client/testset"
+)
+
+// CommandKind returns the kind of the command that has caused an event, or 0 if none has.
+func (e *Event) CommandKind() (kind testset.Kind) {
+	_ = kind.UnmarshalText([]byte(e.Kind)) // a note leaves it 0
+	return kind
+}
+
+// Executed returns the events of the commands that are no requests, by the position of the command. One that was not
+// executed has none. The commands say what the set has ordered, and these events what the run has observed.
+func (s *Set) Executed() map[int]*Event {
+	events := slices.DeleteFunc(slices.Clone(s.Events), func(e Event) bool { return e.CommandKind() == 0 })
+	executed := map[int]*Event{}
+	for i := 0; i < len(s.Set.Commands) && len(events) > 0; i++ {
+		c, next := &s.Set.Commands[i], &events[0]
+		if next.Kind == EventOf(c.Kind) && cmp.Or(next.Line, c.Line) == c.Line {
+			executed[i], events = next, events[1:]
+		}
+	}
+	return executed
+}
