@@ -12,6 +12,10 @@ func TestLoggedErrorsAreOnlyNewOnes(t *testing.T) {
 		"":                          "",
 		"heartbeat without error\n": "",
 		"Exception in thread Thread-1:\nTraceback (most recent call last):\nKeyError: 'ballot'\nheartbeat\n": "KeyError: 'ballot'",
+		"NotImplementedError: Method not implemented!\n":                                                     "",
+		"KeyError: 3\nNotImplementedError: Method not implemented!\n":                                        "KeyError: 3",
+		"io.grpc.StatusRuntimeException: UNIMPLEMENTED: Method Log is unimplemented\n":                       "",
+		"NotImplementedError: elections\n":                                                                   "NotImplementedError: elections",
 	} {
 		log := filepath.Join(t.TempDir(), "n1.log")
 		if err := os.WriteFile(log, []byte(earlier), 0o600); err != nil {

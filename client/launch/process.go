@@ -20,14 +20,16 @@ import (
 	"paxbank/internal/topology"
 )
 
-// nodeVariables returns the environment variables that tune Go programs, for nodes that
+// nodeVariables returns the environment variables that tune programs, for nodes that
 // share a machine with this program. leaders is the number of nodes that are busy at the
 // same time, one for each cluster. The garbage collector runs less often, but the heap is
 // bounded. GOMAXPROCS is each leader's share of the processors: with more threads, every
-// message would wake one that finds no work.
+// message would wake one that finds no work. Python would keep what it prints to a file in a
+// buffer, so that its lines came late, and never after a kill.
 func nodeVariables(leaders int, memory int64) [][2]string {
 	return [][2]string{
 		{"GOGC", "400"},
+		{"PYTHONUNBUFFERED", "1"},
 		{"GOMEMLIMIT", fmt.Sprintf("%dMiB", memory>>20)},
 		{"GOMAXPROCS", strconv.Itoa(max(1, runtime.NumCPU()/leaders))},
 	}

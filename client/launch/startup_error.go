@@ -51,12 +51,18 @@ func lastBytes(path string, offset, most int64) []byte {
 // is often logged behind a name or a time.
 var complaint = regexp.MustCompile(`^((\S+ ){0,3}panic: |fatal error: |thread '.*' panicked |Exception in thread |terminate called |(Caused by: |Uncaught )?[\w.]*(Error|Exception)\b)`)
 
+// notOffered matches what the code that gRPC generates prints for a call that a bank leaves out. paxbank tries
+// optional calls on every bank, and itself names a missing one that it needs.
+var notOffered = regexp.MustCompile(`NotImplementedError.*Method not implemented!|\bUNIMPLEMENTED: |code = Unimplemented`)
+
 // lastWords returns the line of a log after offset that says why the program ended: the last
 // one with a panic or an exception, else the last one of all. It is "" if there is none.
 func lastWords(path string, offset int64) string {
 	last := ""
 	for l := range strings.Lines(string(lastBytes(path, offset, crashBytes))) {
-		if l = strings.TrimRight(l, " \t\r\n"); l != "" && (complaint.MatchString(l) || !complaint.MatchString(last)) {
+		l = strings.TrimRight(l, " \t\r\n")
+		telling := l != "" && !notOffered.MatchString(l)
+		if telling && (complaint.MatchString(l) || !complaint.MatchString(last)) {
 			last = l
 		}
 	}
