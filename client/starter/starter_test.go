@@ -291,6 +291,9 @@ func TestProjects(t *testing.T) {
 			if code != 0 || !strings.Contains(out, "2-two-nodes.csv: pass, 1 of 1 points") {
 				t.Errorf("exit code %d\n%s", code, out)
 			}
+			if log := testenv.ReadFile(t, dir, "results/2-two-nodes/latest/nodes/n1.log"); strings.Contains(strings.ToLower(log), "implemented") {
+				t.Errorf("optional calls are logged:\n%s", log)
+			}
 		})
 	}
 }

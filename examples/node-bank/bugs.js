@@ -13,7 +13,7 @@ import { thirdBugs } from './bugs-third.js';
 import { trialBugs } from './bugs-trial.js';
 import { grpc } from './grpc.js';
 import { levels, LocalReads } from './levels.js';
-import { override } from './override.js';
+import { afterOpen, override } from './override.js';
 import { Raft } from './raft.js';
 import { Replica } from './replica.js';
 import { State } from './state.js';
@@ -82,6 +82,29 @@ export const bugs = {
         // The bug shows only if the coordinator commits, so it waits for a vote that is held up.
         const answer = send(node, kind, body, kind === 'prepare' ? 5 * timeout : timeout);
         return kind === 'inquire' ? answer.catch(() => Object.fromEntries(body.transactions.map((name) => [name, false]))) : answer;
+      }),
+  },
+  'aborts-slow-commit': {
+    about: 'a coordinator sends abort when its commit is not chosen within 3 s',
+    plant: () =>
+      afterOpen((replica) => {
+        const propose = replica.raft.propose.bind(replica.raft);
+        const giveUp = ({ transaction }) => {
+          if (replica.bank.coordinated.get(transaction).commit !== undefined) return;
+          for (const node of replica.transactions.hints.values()) replica.send(node, 'finish', { transaction, commit: false }, 700).catch(() => {});
+        };
+        replica.raft.propose = (command) => {
+          if (command.op === 'decide' && command.commit) setTimeout(giveUp, 3000, command);
+          return propose(command);
+        };
+      }),
+  },
+  'forgets-refusal': {
+    about: 'a transfer that lacked the money is checked anew when it is sent again',
+    plant: () =>
+      override(Bank, 'known', (known, ...request) => {
+        const outcome = known(...request);
+        return outcome?.result === 'RESULT_INSUFFICIENT_FUNDS' ? undefined : outcome;
       }),
   },
   'successor-commits': {

@@ -10,9 +10,10 @@ import { channelOptions, peerService } from './peers.js';
 import { bankService, controlService, inspectService } from './services.js';
 import { State } from './state.js';
 import { variations } from './variations.js';
+import { printSteps } from './verbose.js';
 
 const list = (planted) => Object.entries(planted).map(([name, { about }]) => `  ${name.padEnd(33)} ${about}`).join('\n');
-const usage = `usage: node node.js --id ID --listen HOST:PORT --data DIRECTORY [--bug NAME | --variation NAME]
+const usage = `usage: node node.js --id ID --listen HOST:PORT --data DIRECTORY [--bug NAME | --variation NAME] [--verbose]
 
 Bugs, for trying what a grader makes of them:
 ${list(bugs)}
@@ -28,14 +29,15 @@ function fail(code, message) {
 
 function parse() {
   const text = { type: 'string' };
+  const flag = { type: 'boolean' };
   try {
-    return parseArgs({ options: { id: text, listen: text, data: text, bug: text, variation: text, help: { type: 'boolean' } } }).values;
+    return parseArgs({ options: { id: text, listen: text, data: text, bug: text, variation: text, verbose: flag, help: flag } }).values;
   } catch (error) {
     return fail(64, `${error.message}\n\n${usage}`);
   }
 }
 
-const { id, listen, data, bug, variation, help } = parse();
+const { id, listen, data, bug, variation, verbose, help } = parse();
 if (help) {
   console.log(usage);
   process.exit(0);
@@ -46,6 +48,7 @@ if (variation && !variations[variation]) fail(64, `no variation is named ${varia
 const different = variations[variation ?? bugs[bug]?.variation];
 different?.extend?.();
 if (bug) plant(bug, id);
+if (verbose) printSteps();
 
 const files = ['bank', 'control', 'inspect', 'shards'].map((name) => `paxbank/v1/${name}.proto`);
 const definition = protoLoader.loadSync(files, {

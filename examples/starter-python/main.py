@@ -17,6 +17,13 @@ from peer import peer_pb2_grpc
 from node import Node
 
 
+def worth_logging(record):
+    """Leaves out the traceback of a call that Node does not have. paxbank tries optional calls in every
+    set, and gRPC answers UNIMPLEMENTED."""
+    error = record.exc_info[1] if record.exc_info else None
+    return not (isinstance(error, NotImplementedError) and str(error) == "Method not implemented!")
+
+
 async def main():
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("--id", required=True, help="name of this node in the topology")
@@ -24,6 +31,7 @@ async def main():
     parser.add_argument("--data", required=True, help="directory for the files of this node")
     args = parser.parse_args()
     logging.basicConfig()  # gRPC logs the traceback of a handler that raises an exception
+    logging.getLogger("grpc._cython.cygrpc").addFilter(worth_logging)
     node = Node(args.id, args.data)
     # By default, gRPC cancels calls at random once 1,000 are waiting. paxbank keeps thousands in flight.
     server = grpc.aio.server(options=[

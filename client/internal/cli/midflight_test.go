@@ -63,7 +63,7 @@ func TestMidflightCommands(t *testing.T) {
 // make e2e runs all of these sets on the server as it is specified.
 func TestMidflightSetsPassWithEarlyRelease(t *testing.T) {
 	testenv.Long(t)
-	const crossShard = "2-15,25-27,29-33,35,37,39,42" // only in these does a fault meet a transfer between clusters
+	const crossShard = "2-15,25-27,29-33,35,37,39,42-45" // only in these does a fault meet a transfer between clusters
 	file := filepath.Join(testenv.ModuleRoot(t), "testsets", "midflight.csv")
 	clientSays(t, t.TempDir(), 0, []string{"run", file, "--early-release", "--sets", crossShard})
 }
