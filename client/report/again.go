@@ -14,7 +14,7 @@ import (
 // onlyOnce are flags of client run that are left out when a set is run again, with whether a
 // value follows.
 var onlyOnce = map[string]bool{"--sets": true, "--results": true, "--repeat": true, "--flake-budget": true, "--repeat-failed": false,
-	"--trace": true, "--print": true, "--json": false, "--step": false, "--watch": false}
+	"--trace": true, "--print": true, "--json": false, "--step": false, "--watch": false, "--failed": false}
 
 // again returns the command that runs the i-th set of a run again, or "" if the run was not
 // started by client run. It includes the sets before if the set started with

@@ -35,10 +35,11 @@ type runCommand struct {
 	Console string   `group:"Nodes:" placeholder:"FILE" help:"Operate the project's own client program as FILE describes, and check the balances that it prints (docs/reference/consoles.md). The nodes need no gRPC services of paxbank."`
 	Step    bool     `help:"Ask before each set, and accept commands after it."`
 	Print   []string `enum:"all,log,status,locks,timeline" placeholder:"all,log,status,locks,timeline" help:"Print more tables for every set: all of them, or the ones named. summary.txt always has all."`
-	Quiet   bool     `help:"Print only the verdicts and their causes. The report has the tables."`
+	Quiet   bool     `help:"Print only the verdicts and their causes. The report has the tables. Progress shows only on a terminal."`
 	JSON    bool     `name:"json" help:"Print only the summary, as JSON."`
 	Trace   int      `default:"1000" placeholder:"N" help:"Record the messages of sets with up to N commands, for the diagrams (default: 1000). With 0 nothing is recorded, and nodes call each other directly unless the test set cuts or holds links."`
 
+	Failed    bool `group:"How sets are run:" help:"Run only the sets that did not pass when they last ran, and those on which they depend. If there are none, run all."`
 	FailFast  bool `group:"How sets are run:" help:"Stop after the first set that does not pass. The sets that are left earn no points."`
 	NoOverlap bool `group:"How sets are run:" help:"Run one set after the other. By default, while a set waits, later sets may run on additional nodes (docs/reference/protocol-run.md) or copies of a console (docs/reference/consoles.md)."`
 	FullWaits bool `group:"How sets are run:" help:"Never shorten a wait, as in grade. By default, waits get shorter once the bank has failed a set and is stuck."`
@@ -64,7 +65,7 @@ func (c *runCommand) run(d *cli) (int, error) {
 		return c.watch(d)
 	}
 	r := &runOfFiles{runCommand: c, d: d, began: time.Now()}
-	for _, prepare := range []func() error{r.checkFlags, r.readFiles, r.chooseBank} {
+	for _, prepare := range []func() error{r.checkFlags, r.readFiles, r.selectFailed, r.chooseBank} {
 		if err := prepare(); err != nil {
 			return check.ExitUsage, err
 		}
@@ -111,6 +112,7 @@ func (c *runCommand) runPlan(ctx context.Context, d *cli, p *plan.Plan, impl har
 	o.Dir, o.TraceLimit, o.Direct = dir, c.Trace, c.Trace == 0
 	o.Progress = ticking(longProgress(d))
 	if c.Quiet {
+		o.Progress = ticking(progressTo(d.stderr, false))
 		d.noteEach(p.Warnings...)
 	} else {
 		d.notes(p)

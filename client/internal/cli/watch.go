@@ -23,7 +23,8 @@ const watchDir = "watch"
 
 // watch runs the command again after every change, until the user ends it.
 func (c *runCommand) watch(d *cli) (int, error) {
-	other := cmp.Or(when(c.Step, "--step"), when(c.JSON, "--json"), when(c.Repeat != nil, "--repeat"), when(c.Attach, "--attach"), when(c.contained(), "--sandbox"))
+	other := cmp.Or(when(c.Step, "--step"), when(c.JSON, "--json"), when(c.Repeat != nil, "--repeat"), when(c.Failed, "--failed"),
+		when(c.Attach, "--attach"), when(c.contained(), "--sandbox"))
 	if other != "" {
 		return check.ExitUsage, usage("--watch and %s exclude each other", other)
 	}
