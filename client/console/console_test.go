@@ -173,6 +173,9 @@ func TestCrashCostsOneSet(t *testing.T) {
 	t.Parallel()
 	p := newProject(t, twoSets)
 	p.expect(habits{where: "menu", restart: "after_crash"}.description("crash"), "fail pass", "n2 crashed (exit status 2)", `"panic: the log has a hole"`)
+	if log := testenv.ReadFile(t, p.results, "merged.log"); !strings.Contains(log, " n2  | goroutine") {
+		t.Errorf("merged log: %s", log)
+	}
 	if log := testenv.ReadFile(t, filepath.Join(p.results, "nodes", "n2.log")); !strings.Contains(log, "goroutine") {
 		t.Errorf("n2.log: %s", log)
 	}

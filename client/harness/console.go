@@ -16,6 +16,7 @@ import (
 	"paxbank/client/internal/consoles/operator"
 	"paxbank/client/internal/consoles/operator/trust"
 	"paxbank/client/internal/judge"
+	"paxbank/client/internal/reporting/mergedlog"
 	"paxbank/client/internal/support/format"
 	"paxbank/client/internal/support/load"
 	"paxbank/client/plan"
@@ -39,10 +40,11 @@ type consoleRun struct {
 	logs, data string       // directories below Scratch
 
 	operator    *operator.Operator
-	session     *operator.Session // or nil
-	first, last int               // positions of the sets that the session was given
-	given       []int             // their numbers in the test set
-	closeErr    error             // of a session that the operator has stopped
+	session     *operator.Session   // or nil
+	output      *mergedlog.Follower // of the session
+	first, last int                 // positions of the sets that the session was given
+	given       []int               // their numbers in the test set
+	closeErr    error               // of a session that the operator has stopped
 
 	bank    transcript.Bank
 	idle    int            // number of the first set, if no balance has changed since
@@ -162,6 +164,10 @@ func (c *consoleRun) adjust(o *operator.Options) (err error) {
 	c.do("starting for set %d", c.plan.Sets[c.first].Number)
 	c.since = time.Now()
 	o.Logs, o.Dir = filepath.Join(c.Scratch, c.logs), filepath.Join(c.Scratch, c.data)
+	c.output.Close()          // of a start that has failed
+	if c.ConsoleHost == nil { // which has a clock of its own
+		c.output = mergedlog.Follow(o.Logs)
+	}
 	o.Topology, o.Progress, o.Follow = c.plan.Sets[c.first].Topology, c.detail, c.watch.Follow
 	if o.Topology != c.plan.Sets[0].Topology { // other nodes have other ports
 		o.Ports = trust.Ports{}
@@ -279,6 +285,9 @@ func (c *consoleRun) conclude(ctx context.Context, s *consoleSet, i int, action 
 	}
 }
 
+// logTry has nothing left to do: a set that runs ahead is judged long after its end, so observe logs it.
+func (c *consoleRun) logTry(*record.Set, *judge.SetVerdict) {}
+
 func (c *consoleRun) shared() sharing { return c.executed }
 
 func (c *consoleRun) discard() error {
@@ -331,6 +340,8 @@ func (c *consoleRun) stop() error {
 		defer c.release()
 		c.release = nil
 	}
+	defer c.logRest(c.output)
+	c.output = nil
 	if c.session == nil {
 		return nil
 	}

@@ -65,6 +65,7 @@ func (c *consoleRun) observe(ctx context.Context, i int) *consoleSet {
 		s.record.Console.Outlasted = c.Console.Deadline
 	}
 	s.sharing, c.since = c.sharing(c.since, c.excuse()), time.Now()
+	c.logSet(c.output, &s.record, &judge.SetVerdict{Verdict: s.assessed().Verdict})
 	return s
 }
 

@@ -29,6 +29,7 @@ import (
 	"paxbank/client/internal/consoles/operator"
 	"paxbank/client/internal/judge"
 	"paxbank/client/internal/reading/setting"
+	"paxbank/client/internal/reporting/mergedlog"
 	"paxbank/client/internal/support/load"
 	"paxbank/client/launch"
 	"paxbank/client/plan"
@@ -183,6 +184,7 @@ type run struct {
 	asideErr error
 	// recorder writes the run directory.
 	recorder *report.Recorder
+	log      mergedlog.Writer
 	// unwritten: the results of a set could not be written, and the error says so.
 	unwritten bool
 	// findings are those of the sets in res.
@@ -198,7 +200,7 @@ func Run(ctx context.Context, p *plan.Plan, o Options) (res *Result, err error) 
 		x.Progress("writing the reports")
 		defer x.Progress("")
 		x.recordNotRun()
-		writeErr := errors.Join(x.asideErr, x.recorder.Finish(&x.res.Run, x.res.Verdicts))
+		writeErr := errors.Join(x.asideErr, x.log.Err(), x.recorder.Finish(&x.res.Run, x.res.Verdicts))
 		if writeErr != nil && !x.unwritten {
 			err = errors.Join(err, fmt.Errorf("the results cannot be written: %w", writeErr))
 		}
@@ -242,6 +244,7 @@ func newRun(p *plan.Plan, o Options) *run {
 	}
 	x := &run{Options: o, plan: p, atOnce: o.Order == record.OrderFree, known: map[int64]int64{}, res: &Result{Dir: o.Dir}, recorder: report.NewRecorder(o.Dir)}
 	x.aside = map[int][]record.Try{}
+	x.log.Dir = o.Dir
 	first := newNodeSource(x)
 	x.source, x.ahead = newSource(x, first), newOverlap(x, first)
 	x.res.Run = record.Run{

@@ -9,7 +9,9 @@ import (
 	"slices"
 	"time"
 
+	"paxbank/client/internal/judge"
 	"paxbank/client/internal/nodes/control"
+	"paxbank/client/internal/reporting/mergedlog"
 	"paxbank/client/launch"
 	"paxbank/client/links"
 	"paxbank/client/oracle"
@@ -78,6 +80,8 @@ func restartFailed(set *record.Set) bool {
 	return kills && slices.ContainsFunc(set.Problems, func(p record.Problem) bool { return p.Kind == record.NotExecuted })
 }
 
+func (x *nodeSource) logTry(set *record.Set, v *judge.SetVerdict) { x.logSet(x.bank.output, set, v) }
+
 func (x *nodeSource) shared() sharing { return unshared }
 
 func (x *nodeSource) repeat(context.Context, bool) func() { return func() {} }
@@ -112,8 +116,9 @@ func (x *nodeSource) close() error {
 type bank struct {
 	planned   *topology.Topology // as the plan has it, without addresses
 	topology  *topology.Topology
-	processes *launch.Processes // nil with Attach
-	links     *links.Links      // nil without
+	processes *launch.Processes   // nil with Attach
+	output    *mergedlog.Follower // nil with Attach
+	links     *links.Links        // nil without
 	nodes     *session.Nodes
 	runner    *runner.Runner
 	startup   time.Duration // how long the processes took to start
@@ -152,11 +157,13 @@ func (x *nodeSource) start(ctx context.Context, t *topology.Topology) error {
 	} else {
 		x.voice.progress(fmt.Sprintf("starting %d nodes", len(t.Nodes())))
 		began := time.Now()
+		b.output = mergedlog.Follow(x.logs)
 		started, err := launch.Start(ctx, launch.Config{
 			Topology: t, Command: x.Command, WorkDir: x.WorkDir, Listen: x.Listen, Sandbox: x.Sandbox, Access: x.Access,
 			LogDir: x.logs, DataDir: x.data, Notice: x.voice.notice,
 		})
 		if err != nil {
+			b.output.Close()
 			return &NodesError{err}
 		}
 		b.processes, b.topology, processes, access = started, started.Topology(), started, started.Access()
@@ -234,6 +241,7 @@ func (x *nodeSource) stop() {
 	if b.processes != nil {
 		x.voice.progress("stopping the nodes")
 		b.processes.Stop()
+		x.logRest(b.output)
 		x.Hooks.Processes(nil)
 	}
 	if b.links != nil {

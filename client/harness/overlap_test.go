@@ -13,6 +13,7 @@ import (
 
 	"paxbank/client/check"
 	"paxbank/client/internal/judge"
+	"paxbank/client/internal/reporting/mergedlog"
 	"paxbank/client/launch"
 	"paxbank/client/outcome"
 	"paxbank/client/plan"
@@ -113,6 +114,15 @@ func (r *overlapRun) want(ctx context.Context, reported string, executed ...int)
 		t.Fatalf("reported %q after %v executions, want %q after %v", got, r.executed[1:], reported, executed)
 	}
 	r.wantNothingLeft()
+	merged := testenv.ReadFile(t, r.Dir, mergedlog.File)
+	if strings.Count(merged, "born") < len(r.groups) {
+		t.Errorf("the merged log lacks one of %d groups:\n%s", len(r.groups), merged)
+	}
+	for _, set := range res.Run.Sets {
+		if mergedlog.Read(r.Dir, set.Started) == nil && !set.Skipped {
+			t.Errorf("the merged log lacks set %d", set.Set.Number)
+		}
+	}
 	return res
 }
 

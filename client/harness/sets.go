@@ -183,6 +183,7 @@ func (x *run) tryOf(s source, i int, set record.Set, failed error) *try {
 		x.Progress(fmt.Sprintf("set %d: checking %d results", set.Set.Number, len(set.Calls)))
 	}
 	x.judged(t)
+	s.logTry(&set, &t.verdict)
 	if x.ShortWaits && judge.StayedStuck(&t.set, &t.verdict) {
 		x.stuck.Store(true)
 	}

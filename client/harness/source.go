@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 
+	"paxbank/client/internal/judge"
 	"paxbank/client/plan"
 	"paxbank/client/record"
 	"paxbank/client/runner"
@@ -19,6 +20,8 @@ type source interface {
 	open(ctx context.Context, i int) error
 	// execute runs the set once. The error says why the bank cannot take the next set as it is.
 	execute(ctx context.Context, i int) (record.Set, error)
+	// logTry adds the set that it has just executed to the merged log.
+	logTry(set *record.Set, v *judge.SetVerdict)
 	// undelayed returns why the messages of the set that it has just executed may not have had the delay, or "".
 	undelayed(set *record.Set) string
 	// shared says what other sets and runs have done to the last set that was executed, where that is measured.

@@ -25,7 +25,7 @@ var jobs = []job{
 		uses: []string{"support", "reading", "judging"}},
 	{name: "consoles", packages: []string{"internal/consoles/...", "console", "transcript"},
 		uses: []string{"support", "reading", "judging", "nodes"}},
-	{name: "reporting", packages: []string{"internal/support/format", "diff", "regrade", "report"},
+	{name: "reporting", packages: []string{"internal/reporting/...", "internal/support/format", "diff", "regrade", "report"},
 		uses: []string{"support", "reading", "judging", "consoles"}},
 	{name: "measuring", packages: []string{"internal/measuring/...", "bench"},
 		uses: []string{"support", "reading", "judging", "nodes", "consoles"}},

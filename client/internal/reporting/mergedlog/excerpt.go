@@ -1,0 +1,118 @@
+package mergedlog
+
+import (
+	"cmp"
+	"slices"
+	"strconv"
+	"time"
+)
+
+// Bounds of an excerpt.
+const (
+	maxShown  = 80  // lines that are not folded
+	maxListed = 400 // with the folded ones
+	// maxAlike is how many lines of a node are shown that differ only in their numbers, as heartbeats do.
+	maxAlike = 3
+	// leadIn is how long before the first blamed request the excerpt begins.
+	leadIn = time.Second
+)
+
+// Passage is a run of lines that a report shows, or folds.
+type Passage struct {
+	Folded  bool
+	Lines   []Quoted
+	LeftOut int // further lines of a folded passage, which only the file has
+}
+
+// Len returns the number of lines that the passage stands for.
+func (p Passage) Len() int { return len(p.Lines) + p.LeftOut }
+
+// Quoted is a line of an excerpt.
+type Quoted struct {
+	Line
+	Blamed bool // it names a blamed request
+}
+
+// Excerpt folds the log of a set around the requests on the blamed lines of the test set. bystanders are the nodes that
+// have no part in them.
+func Excerpt(lines []Line, blamed []int, bystanders []string) []Passage {
+	subject := subjectOf(lines, blamed)
+	all := make([]*candidate, len(lines))
+	for i, l := range lines {
+		all[i] = &candidate{Line: l, relevance: unrelated}
+		if l.At >= subject.begins && !slices.Contains(bystanders, l.Node) {
+			all[i].relevance = subject.relevanceOf(l)
+		}
+	}
+	choose(all)
+	return passages(all)
+}
+
+type candidate struct {
+	Line
+	relevance     relevance
+	distance      time.Duration // from the nearest line that matters most
+	shown, listed bool
+}
+
+// choose shows the lines of the blamed requests, and then the others that are nearest to them.
+func choose(all []*candidate) {
+	moments := timesOf(all, ofBlamed)
+	if moments == nil {
+		moments = timesOf(all, related)
+	}
+	for _, c := range all {
+		c.distance = distance(c.At, moments)
+	}
+	nearest := slices.SortedStableFunc(slices.Values(all), func(a, b *candidate) int {
+		return cmp.Or(cmp.Compare(min(a.relevance, related), min(b.relevance, related)), cmp.Compare(a.distance, b.distance))
+	})
+	shown, alike := 0, map[string]int{}
+	for i, c := range nearest {
+		if c.relevance != unrelated && shown < maxShown {
+			shape := c.shape()
+			alike[shape]++
+			c.shown = alike[shape] <= maxAlike
+		}
+		if c.shown {
+			shown++
+		}
+		c.listed = c.shown || i < maxListed-maxShown
+	}
+}
+
+// shape is the same for lines that repeat each other. Marks never do.
+func (c *candidate) shape() string {
+	if c.Node == "" {
+		return c.String()
+	}
+	return c.Node + " " + strconv.Itoa(int(c.relevance)) + number.ReplaceAllString(c.Text, "")
+}
+
+// timesOf returns the times of the first and the last lines with a relevance.
+func timesOf(all []*candidate, r relevance) (times []time.Duration) {
+	for _, c := range all {
+		if c.relevance == r {
+			times = append(times, c.At)
+		}
+	}
+	if len(times) > 2*maxMoments {
+		times = slices.Delete(times, maxMoments, len(times)-maxMoments)
+	}
+	return times
+}
+
+func passages(all []*candidate) (list []Passage) {
+	for i, c := range all {
+		if i == 0 || c.shown != all[i-1].shown {
+			list = append(list, Passage{Folded: !c.shown})
+		}
+		p := &list[len(list)-1]
+		if c.listed {
+			p.Lines = append(p.Lines, Quoted{c.Line, c.relevance == ofBlamed})
+		} else {
+			p.LeftOut++
+		}
+	}
+	return list
+}
