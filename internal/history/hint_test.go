@@ -76,7 +76,7 @@ func TestHintsChangeNoVerdict(t *testing.T) {
 			t.Fatalf("with hints %v, by search %v, by brute force %v:\n%s", got.Verdict, searched.Verdict, want, listing(ops))
 		}
 		for item := range int64(3) {
-			if want == Yes && checkItem(item+1, ten, ops, budget).Verdict != Yes {
+			if want == Yes && checkItems(item+1, ten, ops, budget).Verdict != Yes {
 				t.Fatalf("item %d alone is refuted in a right history:\n%s", item+1, listing(ops))
 			}
 		}
@@ -103,6 +103,18 @@ func TestImpossibleReadAmongManyIsRefuted(t *testing.T) {
 	ops[wrong].Value = 1000
 	if got := CheckSteps(ten, ops, 200_000); got.Verdict != No || !slices.Contains(got.Ops, wrong) {
 		t.Errorf("got %v with %v (%s), want no with %d", got.Verdict, got.Ops, got.Reason, wrong)
+	}
+}
+
+func TestImpossibleReadIsRefutedWithoutHints(t *testing.T) {
+	ops := hinted(1500, 500, 400, 0, rand.New(rand.NewPCG(3, 3)))
+	for i := range ops {
+		ops[i].Hint = Hint{}
+	}
+	wrong := 1000 + slices.IndexFunc(ops[1000:], func(op Op) bool { return op.Read })
+	ops[wrong].Value = 1000
+	if got := CheckSteps(ten, ops, 200_000); got.Verdict != No || !slices.Contains(got.Ops, wrong) {
+		t.Errorf("got %v (%s), want no with %d", got.Verdict, got.Reason, wrong)
 	}
 }
 

@@ -36,6 +36,7 @@ package history
 
 import (
 	"fmt"
+	"maps"
 	"math"
 	"slices"
 	"strings"
@@ -128,9 +129,7 @@ func check(initial func(item int64) int64, ops []Op, budget limit) Result {
 	if result.Verdict != Unknown {
 		return result
 	}
-	// The operations of one item are few enough to be searched, and the likeliest mistake is
-	// where the bank's own order fails.
-	if alone := checkItem(unexplained.observed(), initial, ops, budget.share(itemShare)); alone.Verdict == No {
+	if alone := checkItems(unexplained.observed(), initial, ops, budget); alone.Verdict == No {
 		return alone
 	}
 	if slices.ContainsFunc(ops, func(op Op) bool { return op.Hint != Hint{} }) {
@@ -153,16 +152,28 @@ func reduceAndSearch(initial func(item int64) int64, ops []Op, budget limit) Res
 	return search(hard, budget)
 }
 
-// checkItem checks the operations of one item, as if all other items had enough money and were never
-// read. That only allows more orders, so No holds for the whole history.
-func checkItem(item int64, initial func(item int64) int64, ops []Op, budget limit) Result {
-	var own []Op
+// checkItems looks for an item whose operations have no order even alone. These are few enough to be searched. The
+// likeliest is the suspect, at which the bank's own order fails.
+func checkItems(suspect int64, initial func(item int64) int64, ops []Op, budget limit) Result {
+	byItem := map[int64][]Op{}
 	for _, op := range ops {
-		changes := !op.Read && op.To == item && op.Outcome != InsufficientFunds
-		if op.observed() == item || changes {
-			own = append(own, op)
+		byItem[op.observed()] = append(byItem[op.observed()], op)
+		if !op.Read && op.Outcome != InsufficientFunds {
+			byItem[op.To] = append(byItem[op.To], op)
 		}
 	}
+	result := checkItem(suspect, initial, byItem[suspect], budget.share(itemShare))
+	for _, item := range slices.Sorted(maps.Keys(byItem)) {
+		if result.Verdict != No && item != suspect {
+			result = checkItem(item, initial, byItem[item], budget.share(max(itemShare, len(byItem))))
+		}
+	}
+	return result
+}
+
+// checkItem checks the operations of one item, as if all other items had enough money and were never
+// read. That only allows more orders, so No holds for the whole history.
+func checkItem(item int64, initial func(item int64) int64, own []Op, budget limit) Result {
 	alone := func(other int64) int64 {
 		if other == item {
 			return initial(item)
