@@ -16,19 +16,21 @@ import (
 
 // Recipe is a file that stands for generated sets:
 //
-//	Traffic Sets,Seed,Restarts
-//	7,1,no
+//	Traffic Sets,Seed,Restarts,Version
+//	7,1,no,2
 type Recipe struct {
 	Sets     int
 	Seed     uint64
 	Restarts bool
+	// Version is that of the generator: 1 in a file without that column.
+	Version int
 }
 
 const (
 	maxSets = 200
 	// maxRecipe spares a large test set a second reading.
 	maxRecipe = 64 << 10
-	example   = "write the header Traffic Sets,Seed,Restarts and one row such as 7,1,no"
+	example   = "write the header Traffic Sets,Seed,Restarts,Version and one row such as 7,1,no,2"
 )
 
 // complaints collects the errors of a file.
@@ -45,10 +47,11 @@ func (*complaints) Warn(table.Place, string, ...any) {}
 
 // columns returns the position of each title in a row, or -1.
 func columns(row []table.Cell) (sets, seed, restarts int) {
-	find := func(title string) int {
-		return slices.IndexFunc(row, func(c table.Cell) bool { return table.Words(c.Text) == title })
-	}
-	return find("traffic sets"), find("seed"), find("restarts")
+	return find(row, "traffic sets"), find(row, "seed"), find(row, "restarts")
+}
+
+func find(row []table.Cell, title string) int {
+	return slices.IndexFunc(row, func(c table.Cell) bool { return table.Words(c.Text) == title })
 }
 
 // isHeader needs two titles, since one alone may be the heading of an ordinary test set.
@@ -82,6 +85,10 @@ func ReadRecipe(name string, data []byte) (*Recipe, error) {
 		Sets:     bad.number(cell(sets), "Traffic Sets", 1, maxSets),
 		Seed:     uint64(bad.number(cell(seed), "Seed", 0, math.MaxInt32)),
 		Restarts: bad.yes(cell(restarts), "Restarts"),
+		Version:  1,
+	}
+	if version := find(rows[0], "version"); version >= 0 {
+		r.Version = bad.number(cell(version), "Version", 1, latestVersion)
 	}
 	return r, errors.Join(bad.errs...)
 }
@@ -109,7 +116,7 @@ func (r *Recipe) Expand(on func(set int) *topology.Topology) ([]byte, error) {
 		if !Possible(on(number)) {
 			return nil, errors.New("traffic needs a bank with at least two items")
 		}
-		title, commands := Set(on(number), r.Seed, number, r.Restarts)
+		title, commands := r.set(on(number), number)
 		set := testset.Set{Number: number, Title: title}
 		for _, text := range commands {
 			set.Commands = append(set.Commands, testset.Command{Text: text})

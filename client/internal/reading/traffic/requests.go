@@ -4,11 +4,10 @@ import "slices"
 
 // The shares of the requests in a stream.
 const (
-	hotShare    = .25 // transfers between the hotItems, which meet each other's locks
+	hotShare    = .25 // transfers between hot items
 	resendShare = .15
 	readShare   = .5
 	directShare = .15 // transfers to the old leader of a cluster with a fault
-	hotItems    = 2
 )
 
 // burst starts transfers ever faster. When it ends, a quick bank has one at each step of its protocol, and so has a bank
@@ -35,21 +34,14 @@ func (s *script) stream(transfers, gap int) (senders []int64) {
 }
 
 func (s *script) startTransfer() (sender int64) {
-	among := poolSize
+	among := s.size
 	if s.chance(hotShare) {
-		among = hotItems
+		among = s.hot
 	}
-	var home, away *shard
-	var receiver int64
-	for sender == receiver {
-		home, away = pick(s, s.shards...), pick(s, s.shards...)
-		sender, receiver = home.item(s.pool, s.rng.IntN(among)), away.item(s.pool, s.rng.IntN(among))
-	}
+	home, away, sender, receiver := s.drawItems(among)
 	away.latest = receiver
 	home.latest = sender
-	// Two large amounts overdraw an item, unless the second transfer sees the first.
-	tenths := pick[int64](s, 1, 1, 2, 2, 3, 4, 7)
-	amount := max(s.bank.Balance(sender)/10, 1) * tenths
+	amount := s.drawAmount(sender, receiver)
 	options := pick(s, "", " by B", " by C")
 	if home.disturbed && s.chance(directShare) {
 		options += " at " + home.id + ".leader"
@@ -62,7 +54,7 @@ func (s *script) startTransfer() (sender int64) {
 // startRead reads what has just changed, often at a node that may not know of it.
 func (s *script) startRead() {
 	home := pick(s, s.shards...)
-	item := pick(s, home.latest, home.item(s.pool, s.rng.IntN(hotItems)))
+	item := pick(s, home.latest, home.item(s.pool, s.rng.IntN(s.hot)))
 	at := ""
 	if home.disturbed && home.nodes > 1 {
 		leader := " at " + home.id + ".leader"

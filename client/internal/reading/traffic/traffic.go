@@ -1,7 +1,8 @@
 // Package traffic generates sets in which faults strike a stream of transfers. Under a network delay some transfer is at
 // each step of the protocol when a fault comes, so these sets need no aim, and know nothing of a bank's messages.
 //
-// A set depends only on its arguments. Stored grades rest on the sets, so a change lets their sections run again.
+// A set depends only on its arguments. Stored grades rest on the sets, so a change needs a new version, and a file
+// keeps the sets of its own.
 package traffic
 
 import (
@@ -19,9 +20,8 @@ const Delay = "10ms"
 const (
 	// maxClusters take part in a set. With more, fewer transfers would meet each fault.
 	maxClusters = 3
-	// poolSize is the number of items of a cluster in one round. Few requests then share an item, so a failure is easy
-	// to read.
-	poolSize = 24
+	// latestVersion has the groups and amounts of groups.go. Version 1 draws both freely.
+	latestVersion = 2
 	// pools are those of two rounds, and of the transfers that the bank must execute.
 	pools = 3
 	// cycle is the number of kinds of set.
@@ -31,9 +31,10 @@ const (
 
 // shard is a cluster that a set uses.
 type shard struct {
-	id    string
-	nodes int
-	items []int64
+	id       string
+	nodes    int
+	items    []int64
+	poolSize int
 	// latest is the item of this cluster that the latest transfer has named.
 	latest    int64
 	disturbed bool // by a fault that has not ended long ago
@@ -42,10 +43,13 @@ type shard struct {
 func (s *shard) survivesOne() bool { return s.nodes >= 3 }
 
 // item returns the nth item of a pool. In a small cluster the pools overlap.
-func (s *shard) item(pool, nth int) int64 { return s.items[(pool*poolSize+nth)%len(s.items)] }
+func (s *shard) item(pool, nth int) int64 { return s.items[(pool*s.poolSize+nth)%len(s.items)] }
 
 // script is a set while it is drawn.
 type script struct {
+	layout
+	version  int
+	used     map[use]int
 	bank     *topology.Topology
 	rng      *rand.Rand
 	shards   []*shard
@@ -61,9 +65,13 @@ func Possible(bank *topology.Topology) bool { return bank.ItemCount() >= 2 }
 // Set returns the title and the commands of a set, whose numbers begin at 1. restarts adds faults that need a disk.
 // REQUIRES: Possible(bank).
 func Set(bank *topology.Topology, seed uint64, number int, restarts bool) (title string, commands []string) {
-	s := &script{bank: bank, rng: rand.New(rand.NewPCG(seed, uint64(number)))}
+	return (&Recipe{Seed: seed, Restarts: restarts, Version: latestVersion}).set(bank, number)
+}
+
+func (r *Recipe) set(bank *topology.Topology, number int) (title string, commands []string) {
+	s := &script{bank: bank, version: r.Version, used: map[use]int{}, rng: rand.New(rand.NewPCG(r.Seed, uint64(number)))}
 	s.chooseShards()
-	s.deck = deckOf(seed, number, restarts)
+	s.deck = deckOf(r.Seed, number, r.Restarts)
 	s.demandWithin()
 	switch number % cycle {
 	case 1:
@@ -91,11 +99,15 @@ func Set(bank *topology.Topology, seed uint64, number int, restarts bool) (title
 }
 
 func (s *script) chooseShards() {
+	s.layout = layouts[maxClusters]
+	if s.version > 1 {
+		s.layout = layouts[min(len(s.bank.Clusters), maxClusters)]
+	}
 	for _, c := range s.rng.Perm(len(s.bank.Clusters)) {
-		one := &shard{id: s.bank.Clusters[c].ID, nodes: len(s.bank.Clusters[c].Nodes)}
+		one := &shard{id: s.bank.Clusters[c].ID, nodes: len(s.bank.Clusters[c].Nodes), poolSize: s.size}
 		for item := range s.bank.Items.Of(c) {
 			one.items, one.latest = append(one.items, item), item
-			if len(one.items) == pools*poolSize {
+			if len(one.items) == pools*s.size {
 				break
 			}
 		}

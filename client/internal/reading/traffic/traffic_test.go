@@ -1,10 +1,14 @@
 package traffic
 
 import (
+	"fmt"
+	"maps"
 	"regexp"
+	"slices"
 	"strings"
 	"testing"
 
+	"paxbank/internal/disjoint"
 	"paxbank/internal/topology"
 )
 
@@ -24,6 +28,33 @@ func TestFiveSetsHaveEveryFault(t *testing.T) {
 					t.Errorf("seed %d lacks %+v", seed, f)
 				}
 			}
+		}
+	}
+}
+
+func TestTransfersStayInSmallGroups(t *testing.T) {
+	for clusters, most := range map[int]int{1: 3, 2: 6, 3: 6} {
+		bank := *topology.Default()
+		bank.Clusters = bank.Clusters[:clusters]
+		_, commands := Set(&bank, 1, 1, false)
+		groups, amounts, repeated := disjoint.Sets{}, map[int64][]int64{}, 0
+		for _, text := range commands {
+			var from, to, amount int64
+			if _, err := fmt.Sscanf(text, "Start(%d, %d, %d)", &from, &to, &amount); err != nil {
+				continue
+			}
+			groups.Union(from, to)
+			if had := slices.Concat(amounts[from], amounts[to]); len(had) < 5 && slices.Contains(had, amount) {
+				repeated++
+			}
+			amounts[from], amounts[to] = append(amounts[from], amount), append(amounts[to], amount)
+		}
+		sizes := map[int64]int{}
+		for item := range amounts {
+			sizes[groups.Find(item)]++
+		}
+		if largest := slices.Max(slices.Collect(maps.Values(sizes))); largest != most || repeated > 0 {
+			t.Errorf("%d clusters: the largest group has %d items, want %d; %d amounts are repeated needlessly", clusters, largest, most, repeated)
 		}
 	}
 }

@@ -1,0 +1,58 @@
+package traffic
+
+import (
+	"cmp"
+	"slices"
+)
+
+// A transfer stays within a small group of items, and takes an amount that its items have not had. So the judge can order
+// the requests of each group alone, and a wrong balance has few explanations.
+
+// layout divides the items that a cluster has in one round.
+type layout struct {
+	size  int // all of them
+	hot   int // the first ones, which meet each other's locks
+	group int // those of one group, which has as many in every other cluster
+}
+
+// layouts gives, by the number of clusters, an item about the same number of transfers. On one cluster a fault holds up
+// all of them, so its groups are half as large.
+var layouts = [maxClusters + 1]layout{1: {72, 6, 3}, 2: {36, 3, 3}, 3: {24, 2, 2}}
+
+// use is an amount of an item, in tenths of the sender's initial balance.
+type use struct{ item, tenths int64 }
+
+// drawItems returns two of the first items of the round.
+func (s *script) drawItems(among int) (home, away *shard, sender, receiver int64) {
+	for sender == receiver {
+		home, away = pick(s, s.shards...), pick(s, s.shards...)
+		from, to := s.rng.IntN(among), s.rng.IntN(among)
+		if s.version > 1 {
+			to = s.partner(from, to, home == away)
+		}
+		sender, receiver = home.item(s.pool, from), away.item(s.pool, to)
+	}
+	return home, away, sender, receiver
+}
+
+// partner moves the place of a receiver into the group of its sender.
+func (s *script) partner(from, to int, sameCluster bool) int {
+	first := from - from%s.group
+	if sameCluster && to%s.group == from%s.group {
+		to++
+	}
+	return first + to%s.group
+}
+
+// drawAmount returns the amount of a transfer.
+func (s *script) drawAmount(sender, receiver int64) int64 {
+	// Two large amounts overdraw an item, unless the second transfer sees the first.
+	tenths := pick[int64](s, 1, 1, 2, 2, 3, 4, 7)
+	if s.version > 1 {
+		uses := func(tenths int64) int { return s.used[use{sender, tenths}] + s.used[use{receiver, tenths}] }
+		tenths = slices.MinFunc([]int64{tenths, 1, 3, 2, 5, 4}, func(a, b int64) int { return cmp.Compare(uses(a), uses(b)) })
+		s.used[use{sender, tenths}]++
+		s.used[use{receiver, tenths}]++
+	}
+	return max(s.bank.Balance(sender)/10, 1) * tenths
+}
