@@ -60,6 +60,12 @@ func (m *markdown) set(s *Section, set *GradedSet) {
 			m.paragraph(escapeMarkdown(text))
 		}
 	}
+	if len(set.Statements) > 0 {
+		var text strings.Builder
+		(&printer{w: &text}).statements(set.Statements)
+		m.heading(4, "Statements")
+		m.fence(strings.TrimSpace(text.String()))
+	}
 	if set.Again != "" {
 		m.paragraph("Repeat it in the directory of your project:")
 		m.fence(lines(set.Again, maxOutput))

@@ -57,6 +57,10 @@ func PrintSet(w io.Writer, set *record.Set, v *judge.SetVerdict, opts Options) e
 		p.title("Causes")
 		p.causes(set, v, len(v.Causes))
 	}
+	if len(v.Statements) > 0 {
+		p.title("Statements")
+		p.statements(v.Statements)
+	}
 	p.call(func() error { return PrintChecks(w, set, v, opts) })
 	return p.err
 }

@@ -26,6 +26,8 @@ type Screen struct {
 	Quiet bool
 	// Reference says that the bank is the reference server, whose nodes are known to fail when they are asked to.
 	Reference bool
+	// Shrink returns the command that shrinks a set, or "" if there is none. It may be nil.
+	Shrink func(v *judge.SetVerdict) string
 
 	printer
 	opts Options
@@ -256,7 +258,7 @@ func late(set *record.Set) bool {
 		!slices.ContainsFunc(set.Problems, func(p record.Problem) bool { return p.Kind == record.Unimplemented })
 }
 
-// End prints the tables of the first set that failed, or of the last one if all passed, and then
+// End prints the tables of the set to begin with, or of the last one if all passed, and then
 // the verdict. repeat returns the command that runs a set again, and file the path of the report.
 func (s *Screen) End(run *record.Run, rv *judge.RunVerdict, repeat func(v *judge.SetVerdict) string, file string) error {
 	s.flush()
@@ -276,14 +278,35 @@ func (s *Screen) End(run *record.Run, rv *judge.RunVerdict, repeat func(v *judge
 		s.furtherMismatches(cmp.Or(s.plan.ExpectedPath, "the expected file"), rv.Sets)
 	}
 	s.closing(run, rv)
-	if all := judge.OfRun(rv.Sets); len(all) > 1 && len(all[0].Sets) > 1 {
-		s.text("", 0, 2, fmt.Sprintf("Begin with this, which shows in %d sets: %s", len(all[0].Sets), all[0].Title))
-	}
-	if i := worst(rv); i >= 0 && (!run.Interrupted || rv.Sets[i].Verdict == judge.Fail) {
-		s.printf("Repeat it with: %s\n", safe(oneLine(repeat(&rv.Sets[i]), maxMessage)))
+	if i := judge.Clearest(rv.Sets); i >= 0 && (!run.Interrupted || rv.Sets[i].Verdict == judge.Fail) {
+		s.beginWith(&run.Sets[i], rv, &rv.Sets[i], repeat)
 	}
 	s.printf("Report: %s\n", file)
 	return s.err
+}
+
+// longSet is the number of commands from which a set is worth shrinking.
+const longSet = 20
+
+// beginWith prints the set to begin with: its cause, its clearest statement, and what to run.
+func (s *Screen) beginWith(set *record.Set, rv *judge.RunVerdict, v *judge.SetVerdict, repeat func(v *judge.SetVerdict) string) {
+	others := slices.ContainsFunc(rv.Sets, func(o judge.SetVerdict) bool { return o.Set != v.Set && o.Verdict != judge.Pass && !o.Skipped })
+	if found := Findings(v); found != nil && (others || v.Statements != nil) {
+		s.text("", 0, 2, fmt.Sprintf("Begin with set %d: %s", v.Set, found[0].Title))
+	}
+	if v.Statements != nil {
+		s.statement(&v.Statements[0], screenRows, screenNotes)
+	}
+	if more := len(v.Statements) - 1; more > 0 {
+		s.printf("  The report has %s.\n", count(more, "more wrong item", "more wrong items"))
+	}
+	s.printf("Repeat it with: %s\n", safe(oneLine(repeat(v), maxMessage)))
+	if s.Shrink == nil || v.Verdict != judge.Fail || len(set.Set.Commands) < longSet {
+		return
+	}
+	if command := s.Shrink(v); command != "" {
+		s.printf("Shrink it with: %s\n", safe(oneLine(command, maxMessage)))
+	}
 }
 
 // hasTables reports whether the bank got far enough in a set to have anything to show.
@@ -291,20 +314,9 @@ func hasTables(set *record.Set) bool {
 	return set.Obstacle == "" && !neverBegan(set) && !set.Console.Silent()
 }
 
-// worst returns the first set that failed, else the first one that is unknown although it was
-// run, else -1.
-func worst(rv *judge.RunVerdict) int {
-	for _, verdict := range []judge.Verdict{judge.Fail, judge.Unknown} {
-		if i := slices.IndexFunc(rv.Sets, func(v judge.SetVerdict) bool { return v.Verdict == verdict && !v.Skipped }); i >= 0 {
-			return i
-		}
-	}
-	return -1
-}
-
 // chosen returns the set whose tables are printed, or -1 if no set was run.
 func (s *Screen) chosen(run *record.Run, rv *judge.RunVerdict) int {
-	if i := worst(rv); i >= 0 {
+	if i := judge.Clearest(rv.Sets); i >= 0 {
 		return i
 	}
 	for i := len(run.Sets) - 1; i >= 0; i-- {

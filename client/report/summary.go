@@ -102,8 +102,9 @@ type Set struct {
 	DurationMicros  int64         `json:"duration_us"`
 	Checks          []judge.Check `json:"checks"`
 	// Causes refer to Checks by position.
-	Causes    []judge.Cause `json:"causes,omitempty"`
-	NotJudged []judge.Gap   `json:"not_judged,omitempty"`
+	Causes     []judge.Cause     `json:"causes,omitempty"`
+	Statements []judge.Statement `json:"statements,omitempty"`
+	NotJudged  []judge.Gap       `json:"not_judged,omitempty"`
 }
 
 // Transaction is one transfer, read or move.
@@ -284,6 +285,7 @@ func summarizeSet(r *record.Set, v *judge.SetVerdict) Set {
 		Views: []View{}, Nodes: []Node{}, Performance: performanceOf(*r),
 		DurationMicros: (r.Ended - r.Started).Microseconds(), Checks: list(v.Checks), Causes: v.Causes, NotJudged: v.NotJudged,
 	}
+	s.Statements = v.Statements
 	s.Reshards, s.Abridged = reshardsOf(r), r.OmittedGain != nil
 	if large(r) {
 		s.TransactionsFile, s.LogFile = TransactionsFile, LogFile

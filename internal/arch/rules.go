@@ -61,6 +61,7 @@ var pure = map[string]purity{
 	"client/internal/judge/expect":               {durations: true, distant: true},
 	"client/internal/judge/examine":              {durations: true, distant: true},
 	"client/internal/judge/causes":               {durations: true, distant: true},
+	"client/internal/judge/statement":            {durations: true, distant: true},
 	"client/internal/judge/replicas":             {durations: true, distant: true},
 	"client/internal/judge/lists":                {},
 	"client/internal/judge/states":               {durations: true},

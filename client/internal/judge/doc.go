@@ -70,6 +70,7 @@
 //	onconsole        checks of sets on a submission's own console
 //	expect           rows of the expected file
 //	examine          from a record to its findings, verdict and points
+//	statement        the statements of the items that went wrong, with the transfers that explain them
 //	causes           the known mistakes, and which of them explain the findings
 //
 // Each exports few names, and internal/arch tests that. A check declares its kind of finding in its own package.

@@ -8,6 +8,7 @@ import (
 	"paxbank/client/internal/judge/lists"
 	"paxbank/client/internal/judge/onconsole"
 	"paxbank/client/internal/judge/onnodes"
+	"paxbank/client/internal/judge/statement"
 	"paxbank/client/record"
 	"paxbank/client/testset"
 )
@@ -20,6 +21,7 @@ type Findings struct{ judgement func() *examine.Judgement }
 func Examine(set *record.Set, expected []testset.Expectation) (SetVerdict, Findings) {
 	j := examine.Set(set, expected, examine.HistorySteps)
 	v := j.Report()
+	v.Statements = statement.Of(j)
 	v.Causes = causes.Of(j)
 	if v.Causes == nil { // nothing can be revised, and a large set need not stay in memory
 		return v, Findings{}

@@ -26,6 +26,9 @@ type (
 	NodeBalance = result.NodeBalance
 	SetVerdict  = result.SetVerdict
 	Cause       = result.Cause
+	Statement   = result.Statement
+	Row         = result.Row
+	Mark        = result.Mark
 	RunVerdict  = result.RunVerdict
 	Carry       = onconsole.Carry
 	Weakness    = onconsole.Weakness
@@ -75,6 +78,11 @@ func NewProspect(set *record.Set, predicted *oracle.Expectation) *Prospect {
 // Choose is [lists.Choose].
 func Choose(effects []map[int64]int64, lack map[int64]int64, most int) (chosen []bool, ok bool) {
 	return lists.Choose(effects, lack, most)
+}
+
+// Excerpt is [result.Excerpt] for rows that have their text.
+func Excerpt(rows []Row, most int) []Row {
+	return result.Excerpt(rows, most, func(i int) Row { return rows[i] })
 }
 
 // With is [onconsole.With].

@@ -47,6 +47,28 @@ func OfRun(verdicts []SetVerdict) []RunCause {
 	return out
 }
 
+// Clearest returns the position of the set to begin with: the failed one with the clearest statement, or else the first
+// that has failed, or else the first that is unknown although it was run. It is -1 if there is none.
+func Clearest(verdicts []SetVerdict) int {
+	best := -1
+	for i := range verdicts {
+		if v := &verdicts[i]; v.Verdict != Pass && !v.Skipped && (best < 0 || clearer(v, &verdicts[best])) {
+			best = i
+		}
+	}
+	return best
+}
+
+func clearer(v, than *SetVerdict) bool {
+	switch {
+	case v.Verdict != than.Verdict:
+		return v.Verdict == Fail
+	case len(v.Statements) == 0 || len(v.Statements[0].Marks) == 0:
+		return false
+	}
+	return len(than.Statements) == 0 || v.Statements[0].Compare(&than.Statements[0]) < 0
+}
+
 // Combine combines the verdicts of sets into that of the run. A run without sets is
 // unknown.
 func Combine(sets []SetVerdict) RunVerdict {

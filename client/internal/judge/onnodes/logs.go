@@ -39,6 +39,14 @@ type traces struct {
 	Prepared bool
 }
 
+// Times returns how often the change was applied. t may be nil.
+func (t *traces) Times() int {
+	if t == nil {
+		return 0
+	}
+	return len(t.indexes)
+}
+
 // TracesOf groups the changes of an item in the log of s by request.
 func TracesOf(s *record.Node, item int64) map[indexed.Request]*traces {
 	undone, decided := map[uint64]bool{}, map[uint64]bool{}

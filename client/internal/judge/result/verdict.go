@@ -76,6 +76,8 @@ type SetVerdict struct {
 	Checks          []Check
 	// Causes explain the checks that did not pass, the most important first.
 	Causes []Cause
+	// Statements are those of the items that went wrong, the clearest first.
+	Statements []Statement `json:",omitempty"`
 	// NotJudged is what the verdict does not cover.
 	NotJudged []gap.Gap
 	// Conduct is what a console has shown up to the end of this set, or nil.

@@ -1,0 +1,98 @@
+package statement
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+
+	"paxbank/client/internal/judge/indexed"
+	"paxbank/client/internal/judge/onnodes"
+	"paxbank/client/internal/judge/sentence"
+	"paxbank/client/record"
+	"paxbank/client/testset"
+)
+
+// logOf returns a node with only those rows of its log that name an item. It is nil unless the log covers the set, and
+// names the requests of these rows.
+func (l *ledger) logOf(id string, item int64) *record.Node {
+	n := l.Node(id)
+	if n == nil || n.LogErr != "" || n.CheckpointIndex > n.EarlierIndex || len(n.Log) == 0 {
+		return nil
+	}
+	if l.logs[id] == nil {
+		byItem := map[int64][]*record.LogRow{}
+		for i := range n.Log {
+			if r := &n.Log[i]; r.IsTransfer() && r.Amount != 0 {
+				byItem[r.From], byItem[r.To] = append(byItem[r.From], r), append(byItem[r.To], r)
+			}
+		}
+		l.logs[id] = byItem
+	}
+	if len(l.logs[id]) == 0 { // its rows may be mere text
+		return nil
+	}
+	part := &record.Node{ID: id, AppliedIndex: n.AppliedIndex}
+	for _, r := range l.logs[id][item] {
+		if r.ClientID == 0 {
+			return nil
+		}
+		part.Log = append(part.Log, *r)
+	}
+	return part
+}
+
+// fromLog returns how the log of the wrong node deviates from the answers, if that is the whole difference.
+func (s *search) fromLog() (x explanation) {
+	n := s.logOf(firstOf(s.wrong.nodes), s.own.item)
+	if n == nil || s.wrong.read != nil || s.wrong.from != atEnd {
+		return nil
+	}
+	traces, sum := onnodes.TracesOf(n, s.own.item), int64(0)
+	for _, e := range s.own.entries {
+		d := deviation{entry: e, extra: int64(traces[indexed.RequestOf(e.call)].Times()) - e.times}
+		if d.extra != 0 && !e.optional() {
+			x, sum = append(x, d), sum+d.amount()
+		}
+	}
+	if !s.explainedBy(sum) {
+		return nil
+	}
+	return x
+}
+
+// logNotes quotes what the logs have of the first transfer that is marked: one log for each state of its items.
+func (l *ledger) logNotes(d *draft) (notes []string) {
+	at := slices.IndexFunc(d.marks, func(m mark) bool { return m.Kind == testset.Transfer })
+	if at < 0 {
+		return nil
+	}
+	r, quoted := d.marks[at].request, map[string]bool{}
+	for _, item := range r.Items() {
+		for _, s := range l.account(item).sightings {
+			id := firstOf(s.nodes)
+			if s.read != nil || quoted[id] {
+				continue
+			}
+			if n := l.logOf(id, item); n != nil {
+				notes = append(notes, fmt.Sprintf("line %d in the log of %s: %s", r.Line, id, logged(n, r)))
+				quoted[id] = true
+			}
+		}
+	}
+	return notes
+}
+
+// logged lists the entries of a request: "P at 7 (ballot 1.n1), A at 9 (ballot 2.n2)".
+func logged(n *record.Node, r *request) string {
+	rows := slices.DeleteFunc(n.Log, func(row record.LogRow) bool {
+		return row.ClientID != r.call.ClientID || row.Timestamp != r.call.Timestamp
+	})
+	text := sentence.FirstFew(rows, sentence.MaxNamed, func(row record.LogRow) string {
+		unusual := !slices.Contains([]string{"", "applied", "prepared"}, row.Effect)
+		return fmt.Sprintf("%s at %d", cmp.Or(row.Phase, "entry"), row.Index) +
+			sentence.Claimed(row.Ballot != "", " (ballot %s)", row.Ballot) +
+			sentence.Claimed(unusual, " with effect %s", row.Effect) +
+			sentence.Claimed(row.Status != "" && row.Status != "E", " not executed")
+	})
+	return cmp.Or(text, "no entry")
+}

@@ -1,0 +1,125 @@
+package statement
+
+import (
+	"cmp"
+	"slices"
+
+	"paxbank/client/internal/judge/indexed"
+	"paxbank/client/internal/judge/onboth"
+	"paxbank/client/internal/judge/onnodes"
+	"paxbank/client/outcome"
+	"paxbank/client/record"
+	"paxbank/client/testset"
+)
+
+// readNodes fills the ledger from a set that ran on nodes.
+func (l *ledger) readNodes(f *onnodes.Facts) {
+	l.Index = f.Index
+	for i := range l.Set.Carried {
+		l.enter(-1, &record.Call{Command: l.Set.Carried[i].Command})
+	}
+	for position, c := range l.Call {
+		if c != nil {
+			l.enter(position, c)
+		}
+	}
+	for _, i := range cmp.Or(l.Set.Midflight, &record.Midflight{}).Resent {
+		if 0 <= i && i < len(l.requests) {
+			l.requests[i].resent = true
+		}
+	}
+	l.seeCurrentNodes(f)
+	l.seeFailedNodes()
+	l.seeReads()
+	l.findLocks(f)
+}
+
+// seeCurrentNodes adds the balances of the nodes that must have all transfers.
+func (l *ledger) seeCurrentNodes(f *onnodes.Facts) {
+	for i := range l.Set.Nodes {
+		for item := range l.Set.Nodes[i].Balances {
+			l.account(item)
+		}
+	}
+	judged := l.hasFailed(onnodes.KindBalance, onnodes.KindAgreement, onnodes.KindState, onboth.KindNodeBalance)
+	for _, a := range l.accounts {
+		cluster, exists := l.Cluster(a.item)
+		_, disputed := slices.BinarySearch(l.Set.Disputed, a.item)
+		if !exists || disputed || !f.Quorum[cluster] {
+			continue
+		}
+		prepared := false
+		for _, n := range f.Responsive(cluster) {
+			a.seeState(n.ID, sighting{value: l.Balance(n, a.item), from: atEnd, until: atEnd, judged: judged})
+			_, outdated := l.Set.Outdated[n.ID]
+			a.unsure = a.unsure || outdated
+			prepared = prepared || n.Prepared > 0
+		}
+		for i, e := range a.entries {
+			a.entries[i].waiting = prepared && mustWait(f, e.request)
+		}
+	}
+}
+
+// mustWait reports whether the clusters of a transfer cannot finish it at the end of the set.
+func mustWait(f *onnodes.Facts, r *request) bool {
+	from, _ := f.Cluster(r.From)
+	to, _ := f.Cluster(r.To)
+	return from != to && (!f.Quorum[from] || !f.Quorum[to] || f.Cuts.Apart(&f.Top.Clusters[from], &f.Top.Clusters[to]))
+}
+
+// seeFailedNodes adds the wrong balances of nodes that should have stopped at some point of the set.
+func (l *ledger) seeFailedNodes() {
+	spans := l.Timeline().Span
+	for _, f := range l.failed {
+		for _, b := range f.Balances {
+			span, a := spans[b.Node], l.account(f.Item)
+			if current := a.final(b.Node); span.Unknown || current != nil && slices.Contains(current.nodes, b.Node) {
+				continue
+			}
+			a.seeState(b.Node, l.during(span, b.Got))
+		}
+	}
+}
+
+// during returns the sighting of a node that has executed a span of the requests.
+func (l *ledger) during(span indexed.Span, value int64) sighting {
+	s := sighting{value: value, from: atEnd, until: atEnd, judged: true}
+	for i, r := range l.requests {
+		if i >= span.From {
+			s.from = min(s.from, r.start-1)
+		}
+		if i >= span.To {
+			s.until = min(s.until, r.start-1)
+		}
+	}
+	return s
+}
+
+// seeReads adds the reads of the set, and those with which the runner has ended it.
+func (l *ledger) seeReads() {
+	unordered := l.hasFailed(onnodes.KindSerialisable)
+	for _, r := range l.requests {
+		// A read of a weaker level may be old. Only its own check knows by how much.
+		if r.call.Outcome == outcome.Value && (r.Level == testset.Linearizable || l.blames(r)) {
+			l.seeRead(r, unordered || l.blames(r))
+		}
+	}
+	differs := l.hasFailed(onnodes.KindAuditRead)
+	for _, audit := range l.Set.Audit {
+		read := testset.Command{Kind: testset.Read, Item: audit.Item}
+		r := l.enter(-1, &record.Call{Command: read, Reply: audit.Reply, Start: atEnd, End: atEnd})
+		if audit.Outcome == outcome.Value {
+			l.seeRead(r, differs)
+		}
+	}
+}
+
+func (l *ledger) seeRead(r *request, judged bool) {
+	s := &sighting{value: r.call.Value, from: r.start, until: r.end, read: r, judged: judged}
+	if r.call.Node != "" {
+		s.nodes = []string{r.call.Node}
+	}
+	a := l.account(r.Item)
+	a.sightings = append(a.sightings, s)
+}

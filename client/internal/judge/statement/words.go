@@ -1,0 +1,223 @@
+package statement
+
+import (
+	"cmp"
+	"fmt"
+	"strconv"
+	"strings"
+
+	"paxbank/client/internal/judge/sentence"
+	"paxbank/client/outcome"
+	"paxbank/client/testset"
+)
+
+// maxDescribed marks get a sentence of their own.
+const maxDescribed = 3
+
+func (l *ledger) name(item int64) string { return "item " + l.Top.ItemName(item) }
+
+func on(nodes []string) string {
+	return sentence.Claimed(nodes != nil, " on %s", strings.Join(nodes, " "))
+}
+
+// plain returns a request without the options of a mid-flight command.
+func (l *ledger) plain(r *request) string {
+	if r.Kind == testset.Move {
+		return r.Text
+	}
+	if r.Kind == testset.Read {
+		return sentence.Claimed(r.Level != testset.Linearizable, "%s ", r.Level) + "read"
+	}
+	return fmt.Sprintf("(%s, %s, %d)", l.Top.ItemName(r.From), l.Top.ItemName(r.To), r.Amount)
+}
+
+// subject begins a sentence about a transfer: "line 7 (1, 3001, 2), from c1 to c2,".
+func (l *ledger) subject(r *request) string {
+	text := sentence.Claimed(r.WarmUp, "the warm-up before ") + fmt.Sprintf("line %d %s", r.Line, l.plain(r))
+	switch c := l.clustersOf(r); len(c) {
+	case 1:
+		text += fmt.Sprintf(", within %s,", l.Top.Clusters[c[0]].ID)
+	case 2:
+		text += fmt.Sprintf(", from %s to %s,", l.Top.Clusters[c[0]].ID, l.Top.Clusters[c[1]].ID)
+	}
+	return text
+}
+
+func (l *ledger) rowText(x row) string {
+	r, c := x.request, x.request.call
+	text := sentence.Claimed(r.WarmUp, "warm-up ") + l.plain(r)
+	switch {
+	case x.Kind == "sent":
+		return text + " is sent" + sentence.Claimed(c.Asked != "", " to %s", c.Asked)
+	case r.position < 0 && r.Kind == testset.Transfer:
+		return text + " of an earlier set is open"
+	case r.position < 0:
+		text = "last read"
+	}
+	text += ": " + answer(r) + sentence.Claimed(c.Node != "" && c.Outcome.Definite(), " by %s", c.Node)
+	if r.Kind == testset.Transfer {
+		text += sentence.Claimed(c.Attempts > 1, ", %d sends", c.Attempts)
+		text += sentence.Claimed(c.Attempts <= 1 && r.resent, ", resent later")
+	}
+	return text
+}
+
+func answer(r *request) string {
+	switch o := r.call.Outcome; {
+	case o == outcome.Value:
+		return strconv.FormatInt(r.call.Value, 10)
+	case o.Definite():
+		return strings.ReplaceAll(string(o), "_", " ")
+	}
+	return "no answer" + sentence.InBrackets(r.inferred)
+}
+
+// seen sets a wrong sighting against what it should be.
+func (l *ledger) seen(a *account, s *sighting) string {
+	text := fmt.Sprintf("%s is %d%s", l.name(a.item), s.value, on(s.nodes))
+	if s.read != nil {
+		text = fmt.Sprintf("a read of %s returns %d%s", l.name(a.item), s.value, on(s.nodes))
+	}
+	d := a.difference(s)
+	var wants []string
+	for _, slack := range d.slack {
+		if want := s.value - d.off + slack; want >= 0 {
+			wants = append(wants, strconv.FormatInt(want, 10))
+		}
+	}
+	if wants == nil { // no right bank has that either
+		return fmt.Sprintf("%s, and its committed transfers take %d more than it should have had", text, d.off-s.value)
+	}
+	if len(wants) > sentence.MaxNamed {
+		return text + ", which no choice of its undecided transfers gives"
+	}
+	return text + ", want " + strings.Join(wants, " or ")
+}
+
+// effect names a deviation for programs.
+func (s *search) effect(d deviation) string {
+	switch applied := d.times + d.extra; {
+	case s.wrong.read != nil && d.extra < 0:
+		return "unseen"
+	case s.wrong.read != nil:
+		return "seen"
+	case d.start > s.wrong.until:
+		return "applied-while-down"
+	case applied > 1:
+		return "doubled"
+	case applied < 0:
+		return "reversed"
+	case s.other(d).explainedBy(0) && !s.own.split:
+		return "half-applied"
+	case applied == 0:
+		return "lost"
+	}
+	return "wrongly-applied"
+}
+
+// describe returns the sentence of a deviation.
+func (s *search) describe(d deviation) string {
+	side, own := "credit", s.name(s.own.item)+sentence.Claimed(s.own.split, "%s", on(s.wrong.nodes))
+	if d.From == s.own.item {
+		side = "debit"
+	}
+	if s.wrong.read != nil {
+		own = "the read"
+	}
+	has := map[int64]string{-1: "has the opposite of its %s", 0: "lacks its %s", 1: "has its %s", 2: "has its %s twice"}[d.times+d.extra]
+	has = fmt.Sprintf(cmp.Or(has, "has its %s several times"), side)
+	if d.start > s.wrong.until {
+		return fmt.Sprintf("%s came while the node was down or cut off, but %s has its %s", s.subject(d.request), own, side)
+	}
+	if s.wrong.read != nil {
+		return fmt.Sprintf("%s %s, but %s %s", s.subject(d.request), ended(d.request), own, has)
+	}
+	text := fmt.Sprintf("%s is %s: it %s, but %s %s", s.subject(d.request), strings.ReplaceAll(s.effect(d), "-", " "), ended(d.request), own, has)
+	switch other, name := s.other(d), s.name(s.own.otherItem(d.request)); {
+	case other.explainedBy(0):
+		text += fmt.Sprintf("; %s is right", name)
+	case other.explainedBy(-d.amount()):
+		text += fmt.Sprintf("; %s is off by %+d to match", name, -d.amount())
+	case other.slack != nil:
+		text += fmt.Sprintf("; %s is off by %+d", name, other.off)
+	}
+	return text
+}
+
+// ended says how a transfer has ended, after its subject.
+func ended(r *request) string {
+	switch o := r.call.Outcome; {
+	case o == outcome.Committed || o == outcome.Aborted:
+		return "was " + string(o)
+	case o.Definite():
+		return "ended as " + answer(r)
+	}
+	return "has " + answer(r)
+}
+
+// conclusion returns the sentences about the deviations that are marked.
+func (s *search) conclusion(marked []deviation, certain bool) (notes []string) {
+	likely := sentence.Claimed(!certain, "most likely, but not certain: ")
+	switch {
+	case s.strayed && marked == nil:
+		return []string{"items are wrong that no transfer names, so no transfer is marked"}
+	case s.misreported() && marked == nil:
+		return []string{"the last read of the item is right, so the node reports another balance than it has"}
+	case marked == nil:
+		return []string{"no simple choice of its transfers explains the difference"}
+	case len(s.best) > 1:
+		notes = []string{"the record cannot decide; probably one of these: " + sentence.FirstFew(s.best, sentence.MaxNamed, linesOf)}
+	case len(marked) > 1:
+		notes = []string{fmt.Sprintf("%s%d transfers together make the difference: %s", likely, len(s.best[0]), linesOf(s.best[0]))}
+	default:
+		return []string{likely + s.describe(marked[0])}
+	}
+	for _, d := range marked[:min(len(marked), maxDescribed)] {
+		notes = append(notes, sentence.Claimed(!certain, "perhaps ")+s.describe(d))
+	}
+	return notes
+}
+
+func linesOf(x explanation) string {
+	text := sentence.FirstFew(x, sentence.MaxNamed, func(d deviation) string { return strconv.Itoa(d.Line) })
+	return "line" + sentence.Claimed(len(x) > 1, "s") + " " + strings.ReplaceAll(text, ", ", " + ")
+}
+
+func (l *ledger) listOf(marks []mark) string {
+	return sentence.FirstFew(marks, sentence.MaxNamed, func(m mark) string { return fmt.Sprintf("line %d %s", m.Line, l.plain(m.request)) })
+}
+
+func (l *ledger) describeLock(d *draft) {
+	switch {
+	case d.lock.state != "":
+		d.title = fmt.Sprintf("%s is still %s%s at the end", l.name(d.item), d.lock.state, on(d.nodes))
+	case d.unreadable():
+		d.title = fmt.Sprintf("locks are left%s at the end, and %s has stopped answering", on(d.nodes), l.name(d.item))
+	default:
+		d.title = fmt.Sprintf("locks are left%s at the end, perhaps on %s, whose last transfer has failed", on(d.nodes), l.name(d.item))
+	}
+	switch len(d.marks) {
+	case 0:
+		d.notes = []string{"no transfer of the set names the item"}
+	case 1:
+		m, side := d.marks[0], "receiver"
+		if m.From == d.item {
+			side = "sender"
+		}
+		likely := sentence.Claimed(!m.certain, "probably ")
+		d.notes = []string{fmt.Sprintf("%s %s, but %sstill holds its %s", l.subject(m.request), ended(m.request), likely, side)}
+	default:
+		d.notes = []string{"the record cannot decide; probably one of these holds the lock: " + l.listOf(d.marks)}
+	}
+	if s := d.toExplain(); s != nil {
+		d.notes = append(d.notes, l.seen(d.account, s))
+	}
+}
+
+func (l *ledger) describeAnswers(d *draft) {
+	d.title = fmt.Sprintf("no order of the requests for %s explains their answers", l.name(d.item))
+	d.notes = []string{"one of these answers is wrong: " + l.listOf(d.marks)}
+	if len(d.marks) == 1 {
+		d.notes = []string{fmt.Sprintf("the balance does not allow the answer to %s: %s", l.listOf(d.marks), answer(d.marks[0].request))}
+	}
+}

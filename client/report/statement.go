@@ -1,0 +1,93 @@
+package report
+
+import (
+	"fmt"
+	"slices"
+	"strconv"
+	"strings"
+	"time"
+
+	"paxbank/client/internal/judge"
+)
+
+const (
+	// screenRows of a statement, and screenNotes, are on the screen. The report has all.
+	screenRows, screenNotes = 8, 4
+	// rowWidth is that of a row in a file.
+	rowWidth = 160
+)
+
+// statement prints a statement with at most so many rows and notes.
+func (p *printer) statement(s *judge.Statement, rows, notes int) {
+	p.text("", 0, 2, capitalised(s.Title)+":")
+	shown := judge.Excerpt(s.Rows, rows)
+	columns := statementColumns(shown)
+	p.printf("%s\n", safe(strings.TrimRight(columns[0], " ")))
+	for i, r := range shown {
+		head := columns[i+1]
+		p.text(safe(head), widthOf(head), widthOf(head)+2, oneLine(r.Text, rowWidth))
+	}
+	for _, note := range s.Notes[:min(len(s.Notes), notes)] {
+		p.text("  ", 2, 4, capitalised(note)+".")
+	}
+}
+
+// capitalised begins a sentence of a statement. None begins with a name.
+func capitalised(s string) string { return strings.ToUpper(s[:1]) + s[1:] }
+
+// statementColumns returns the header, and what stands before the text of each row. Empty columns are left out.
+func statementColumns(rows []judge.Row) []string {
+	table := [][]string{{"", "time", "line", "", "want"}}
+	for _, r := range rows {
+		table = append(table, statementCells(r))
+	}
+	heads := slices.Repeat([]string{" "}, len(table))
+	for column, title := range table[0] {
+		width := 0
+		for _, cells := range table[1:] {
+			width = max(width, len(cells[column]))
+		}
+		for i := 0; i < len(table) && width > 0; i++ {
+			heads[i] += fmt.Sprintf(" %*s", max(width, len(title)), table[i][column])
+		}
+	}
+	for i := range heads {
+		heads[i] += "  "
+	}
+	return heads
+}
+
+func statementCells(r judge.Row) []string {
+	var sign, at, line, change, balance string
+	if r.Marked {
+		sign = ">"
+	} else if r.Wrong {
+		sign = "!"
+	}
+	if r.At > 0 {
+		at = fmt.Sprintf("%.3f", time.Duration(r.At).Seconds())
+	}
+	if r.Line > 0 {
+		line = strconv.Itoa(r.Line)
+	}
+	if r.Change != 0 {
+		change = fmt.Sprintf("%+d", r.Change)
+	}
+	if r.Balance != nil {
+		balance = strconv.FormatInt(*r.Balance, 10)
+	}
+	return []string{sign, at, line, change, balance}
+}
+
+// statementLegend explains the columns of a statement in a report.
+const statementLegend = "Times are seconds since the start of the set, and want is the balance that the answers give.\n" +
+	"> marks what explains the failure, and ! a wrong balance."
+
+// statements prints all statements of a set in full.
+func (p *printer) statements(list []judge.Statement) {
+	p.printf("%s\n", safe(statementLegend))
+	for i := range list {
+		p.printf("\n")
+		p.statement(&list[i], len(list[i].Rows), len(list[i].Notes))
+	}
+}
