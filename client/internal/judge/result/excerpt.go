@@ -54,6 +54,8 @@ func byImportance(rows []Row) []int {
 		switch {
 		case i == 0 || i == len(rows)-1 || i == firstWrong || r.Kind == "end":
 			distance[i] = -1
+		case r.Kind == "fault":
+			distance[i] = (distance[i] + 1) / 2
 		case !r.Marked && r.Balance != nil && r.Change == 0:
 			distance[i] += idle
 		}

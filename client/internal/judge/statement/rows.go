@@ -7,13 +7,11 @@ import (
 	"strings"
 	"time"
 
-	"paxbank/client/internal/judge/indexed"
 	"paxbank/client/internal/judge/lists"
 	"paxbank/client/internal/judge/result"
 	"paxbank/client/internal/judge/sentence"
 	"paxbank/client/outcome"
 	"paxbank/client/record"
-	"paxbank/client/testset"
 )
 
 // maxRows bounds a statement. Of a longer one, the rows near its marks are kept.
@@ -26,7 +24,7 @@ type row struct {
 	request *request
 }
 
-func byTime(a, b row) int { return cmp.Compare(a.at, b.at) }
+func byTime(a, b row) int { return cmp.Or(cmp.Compare(a.at, b.at), cmp.Compare(a.Command, b.Command)) }
 
 func note(kind string, at time.Duration, line int, text string) row {
 	return row{Row: result.Row{Kind: kind, Command: -1, Line: line, Text: text}, at: at}
@@ -44,62 +42,6 @@ func (l *ledger) shown(at time.Duration) record.Duration {
 	return record.Duration(max(at-l.Set.Started, 0))
 }
 
-// events returns the faults and changes of leader of each cluster.
-func (l *ledger) events() [][]row {
-	byCluster := make([][]row, len(l.Top.Clusters))
-	add := func(r row, nodes []string) {
-		for c := range byCluster {
-			if len(nodes) == 0 || slices.ContainsFunc(nodes, func(id string) bool { return l.ClusterOf[id] == c }) {
-				byCluster[c] = append(byCluster[c], r)
-			}
-		}
-	}
-	onLine := map[int]int{}
-	for position := range l.Set.Set.Commands {
-		c := &l.Set.Set.Commands[position]
-		if !c.Marker() {
-			continue
-		}
-		onLine[c.Line] = position
-		if l.Set.Console != nil {
-			add(note("fault", l.timeOfPhase(position), c.Line, c.Text), strings.Fields(c.Node))
-		}
-	}
-	for _, e := range l.Set.Events {
-		position, isCommand := onLine[e.Line]
-		if !isCommand || l.Set.Console != nil || e.Kind == record.Noted || indexed.IsEventOf(&e, testset.Wait) {
-			continue
-		}
-		c := &l.Set.Set.Commands[position]
-		if c.Kind == testset.Resend && (c.Step == nil || c.Step.To == nil) { // the row of its transfer counts it
-			continue
-		}
-		r := note("fault", e.At, e.Line, cmp.Or(e.Text, c.Text))
-		r.Command = position
-		add(r, e.Nodes)
-	}
-	l.addLeaders(add)
-	return byCluster
-}
-
-// addLeaders adds a row wherever another node of a cluster begins to commit transfers. Every bank shows that much.
-func (l *ledger) addLeaders(add func(row, []string)) {
-	leaders := map[int]string{}
-	for _, id := range l.Set.Leaders {
-		leaders[l.ClusterOf[id]] = id
-	}
-	commits := lists.Filtered(l.requests, func(r *request) bool { return r.call.Outcome == outcome.Committed && r.call.Node != "" })
-	slices.SortStableFunc(commits, func(a, b *request) int { return cmp.Compare(a.end, b.end) })
-	for _, r := range commits {
-		id := r.call.Node
-		cluster := l.ClusterOf[id]
-		if before := leaders[cluster]; before != id && before != "" {
-			add(note("leader", r.end-1, 0, fmt.Sprintf("%s now commits for %s, instead of %s", id, l.Top.Clusters[cluster].ID, before)), []string{id})
-		}
-		leaders[cluster] = id
-	}
-}
-
 // rows returns the rows of a statement.
 func (l *ledger) rows(d *draft, events [][]row) []result.Row {
 	home, _ := l.Cluster(d.item)
@@ -108,9 +50,8 @@ func (l *ledger) rows(d *draft, events [][]row) []result.Row {
 		clusters = lists.Merged(clusters, l.clustersOf(m.request))
 	}
 	rows := sinceLastRight(d, l.ownRows(d, clusters))
-	first, last := rows[0].at, rows[len(rows)-1].at
 	for _, c := range clusters {
-		rows = append(rows, lists.Filtered(events[c], func(r row) bool { return first <= r.at && r.at <= last })...)
+		rows = append(rows, l.since(events[c], rows[0].at)...)
 	}
 	for _, m := range d.marks {
 		interrupted := slices.ContainsFunc(rows, func(r row) bool { return m.start < r.at && r.at < m.end-1 })

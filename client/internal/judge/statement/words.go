@@ -6,6 +6,7 @@ import (
 	"strconv"
 	"strings"
 
+	"paxbank/client/internal/judge/lists"
 	"paxbank/client/internal/judge/sentence"
 	"paxbank/client/outcome"
 	"paxbank/client/testset"
@@ -115,24 +116,28 @@ func (s *search) effect(d deviation) string {
 	return "wrongly-applied"
 }
 
-// describe returns the sentence of a deviation.
-func (s *search) describe(d deviation) string {
-	side, own := "credit", s.name(s.own.item)+sentence.Claimed(s.own.split, "%s", on(s.wrong.nodes))
-	if d.From == s.own.item {
+// words says what a balance has of a transfer: "lacks its credit".
+func (d deviation) words() string {
+	side := "credit"
+	if d.change < 0 {
 		side = "debit"
 	}
-	if s.wrong.read != nil {
-		own = "the read"
+	forms := map[int64]string{-1: "has the opposite of its %s", 0: "lacks its %s", 1: "has its %s", 2: "has its %s twice"}
+	return fmt.Sprintf(cmp.Or(forms[d.times+d.extra], "has its %s several times"), side)
+}
+
+// describe returns the sentence of a deviation.
+func (s *search) describe(d deviation) string {
+	subject := s.subject(d.request)
+	own := s.name(s.own.item) + sentence.Claimed(s.own.split, "%s", on(s.wrong.nodes))
+	switch {
+	case d.start > s.wrong.until:
+		return fmt.Sprintf("%s came while the node was down or cut off, but has changed %s", subject, own)
+	case s.wrong.read != nil:
+		return fmt.Sprintf("%s %s, but the read %s", subject, ended(d.request), d.words())
 	}
-	has := map[int64]string{-1: "has the opposite of its %s", 0: "lacks its %s", 1: "has its %s", 2: "has its %s twice"}[d.times+d.extra]
-	has = fmt.Sprintf(cmp.Or(has, "has its %s several times"), side)
-	if d.start > s.wrong.until {
-		return fmt.Sprintf("%s came while the node was down or cut off, but %s has its %s", s.subject(d.request), own, side)
-	}
-	if s.wrong.read != nil {
-		return fmt.Sprintf("%s %s, but %s %s", s.subject(d.request), ended(d.request), own, has)
-	}
-	text := fmt.Sprintf("%s is %s: it %s, but %s %s", s.subject(d.request), strings.ReplaceAll(s.effect(d), "-", " "), ended(d.request), own, has)
+	effect := strings.ReplaceAll(s.effect(d), "-", " ")
+	text := fmt.Sprintf("%s is %s: it %s, but %s %s", subject, effect, ended(d.request), own, d.words())
 	switch other, name := s.other(d), s.name(s.own.otherItem(d.request)); {
 	case other.explainedBy(0):
 		text += fmt.Sprintf("; %s is right", name)
@@ -209,9 +214,32 @@ func (l *ledger) describeLock(d *draft) {
 	default:
 		d.notes = []string{"the record cannot decide; probably one of these holds the lock: " + l.listOf(d.marks)}
 	}
-	if s := d.toExplain(); s != nil {
-		d.notes = append(d.notes, l.seen(d.account, s))
+	s := d.final(d.nodes[0])
+	if s == nil || !s.wrong {
+		return
 	}
+	d.notes = append(d.notes, l.seen(d.account, s))
+	holders := l.holders(d.account)
+	for _, extra := range []int64{1, -1} {
+		if len(holders) == 1 && d.difference(s).explainedBy(extra*holders[0].change) {
+			d.notes[1] += ": the balance " + deviation{entry: holders[0], extra: extra}.words()
+		}
+	}
+}
+
+// rivalNotes names the transfers that used the item while the first marked one was under way. A lock should have kept
+// them apart.
+func (l *ledger) rivalNotes(d *draft) []string {
+	if len(d.marks) == 0 || d.kind != "balance" || l.Set.Console != nil {
+		return nil
+	}
+	r := d.marks[0].request
+	rivals := lists.Filtered(d.entries, func(e entry) bool { return e.request != r && e.start < r.end && r.start < e.end })
+	if rivals == nil {
+		return nil
+	}
+	list := sentence.FirstFew(rivals, maxDescribed, func(e entry) string { return l.subject(e.request) + " which " + ended(e.request) })
+	return []string{fmt.Sprintf("line %d ran at the same time as %s", r.Line, list)}
 }
 
 func (l *ledger) describeAnswers(d *draft) {

@@ -1,0 +1,100 @@
+package statement
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"paxbank/client/internal/judge/lists"
+	"paxbank/client/internal/reading/faults"
+	"paxbank/client/outcome"
+	"paxbank/client/record"
+	"paxbank/client/testset"
+	"paxbank/internal/topology"
+)
+
+// events returns the faults and changes of leader of each cluster.
+func (l *ledger) events() [][]row {
+	byCluster := make([][]row, len(l.Top.Clusters))
+	add := func(r row, nodes []string) {
+		for c := range byCluster {
+			if len(nodes) == 0 || slices.ContainsFunc(nodes, func(id string) bool { return l.ClusterOf[id] == c }) {
+				byCluster[c] = append(byCluster[c], r)
+			}
+		}
+	}
+	l.addFaults(add)
+	l.addLeaders(add)
+	return byCluster
+}
+
+func (l *ledger) addFaults(add func(row, []string)) {
+	executed, held := l.Set.Executed(), false
+	for position := range l.Set.Set.Commands {
+		c, e := &l.Set.Set.Commands[position], executed[position]
+		if l.Set.Console != nil && c.Marker() {
+			e = &record.Event{At: l.timeOfPhase(position), Nodes: strings.Fields(c.Node)}
+		}
+		if e == nil {
+			continue
+		}
+		step := cmp.Or(c.Step, &testset.Step{})
+		endsHolds := held && step.Until == testset.UntilIdle
+		resendsOne := c.Kind == testset.Resend && step.To == nil // the row of its transfer counts it
+		if c.Kind == testset.Wait && !endsHolds || resendsOne {
+			continue
+		}
+		held = faults.Does(c.Kind, faults.Holds)
+		r := note("fault", e.At, c.Line, l.brief(cmp.Or(e.Text, c.Text)))
+		r.Command = position
+		add(r, e.Nodes)
+	}
+}
+
+// brief shortens the text of an event: a cluster stands for all its nodes, and held links are not named twice.
+func (l *ledger) brief(text string) string {
+	for _, c := range l.Top.Clusters {
+		text = strings.ReplaceAll(text, " "+strings.Join(topology.IDs(c.Nodes), " ")+" ", " "+c.ID+" ")
+	}
+	if _, effect, _ := strings.Cut(text, ": "); strings.Contains(effect, "messages ") {
+		return effect
+	}
+	return text
+}
+
+// since returns the events of a cluster from some time on, and the latest faults before it if nothing has ended them.
+func (l *ledger) since(events []row, from time.Duration) []row {
+	var lasting, later []row
+	for _, r := range events {
+		switch {
+		case r.at >= from:
+			later = append(later, r)
+		case r.Kind != "fault":
+		case faults.Does(l.Set.Set.Commands[r.Command].Kind, faults.Stops|faults.Cuts|faults.Holds):
+			lasting = append(lasting, r)
+		default:
+			lasting = nil
+		}
+	}
+	return append(lasting, later...)
+}
+
+// addLeaders adds a row wherever another node of a cluster begins to commit transfers. Every bank shows that much.
+func (l *ledger) addLeaders(add func(row, []string)) {
+	leaders := map[int]string{}
+	for _, id := range l.Set.Leaders {
+		leaders[l.ClusterOf[id]] = id
+	}
+	commits := lists.Filtered(l.requests, func(r *request) bool { return r.call.Outcome == outcome.Committed && r.call.Node != "" })
+	slices.SortStableFunc(commits, func(a, b *request) int { return cmp.Compare(a.end, b.end) })
+	for _, r := range commits {
+		id := r.call.Node
+		cluster := l.ClusterOf[id]
+		if before := leaders[cluster]; before != id && before != "" {
+			add(note("leader", r.end-1, 0, fmt.Sprintf("%s now commits for %s, instead of %s", id, l.Top.Clusters[cluster].ID, before)), []string{id})
+		}
+		leaders[cluster] = id
+	}
+}
