@@ -44,6 +44,7 @@ func (s *setRun) startKept(ctx context.Context) error {
 // inherit records what the set starts from. Only the requests that it carries without an outcome stay open.
 func (s *setRun) inherit() {
 	s.res.StartOwners = s.elsewhere()
+	s.res.Departure = s.departure
 	s.kept.Begin(s.res, func(c *testset.Command) bool { return s.hasMajority(&record.Call{Command: *c}) })
 	for i := range s.open {
 		was := &s.open[i].was

@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"slices"
+	"time"
 
 	"paxbank/client/internal/nodes/waiting"
 	"paxbank/client/internal/reading/dialect"
@@ -14,7 +15,7 @@ import (
 
 // A coordinator may first ask who leads the other cluster. A Hold would catch that answer instead of the vote. So before
 // the first mid-flight command, one unit goes to the other cluster and back. These transfers are recorded and judged like
-// any others, since they are in the logs, but no row of an expected file is about them.
+// any others, since they are in the logs, but the rows of an expected file are judged as if they had not been sent.
 
 // warmUpTries allows for a coordinator that aborts once for each node of three that turns out not to lead.
 const warmUpTries = 3
@@ -59,11 +60,39 @@ func (f *flight) exchange(ctx context.Context, at int, like *testset.Command) bo
 		return false
 	}
 	a, b := f.spareItem(like.From), f.spareItem(like.To)
-	return f.commitWarmUp(ctx, at, a, b) && f.commitWarmUp(ctx, at, b, a)
+	if a == 0 || b == 0 {
+		return false
+	}
+	lent, open := false, len(f.open)
+	for tries, again := 0, true; again && tries < warmUpTries; tries++ {
+		lent, again = f.sendWarmUp(ctx, at, a, b)
+	}
+	returned := lent && f.giveBack(ctx, at, b, a)
+	if lent && !returned || len(f.open) > open {
+		f.departure = fmt.Sprintf("the bank may have kept the unit of the warm-up in set %d", f.res.Set.Number)
+	}
+	return returned
+}
+
+// firstWarmUpPause is doubled after each refusal of the unit's return.
+const firstWarmUpPause = 20 * time.Millisecond
+
+// giveBack returns the unit, and reports whether that has committed. Its way there may keep the items locked for some time
+// after the answer, and a bank need not report its locks.
+func (f *flight) giveBack(ctx context.Context, at int, from, to int64) bool {
+	until := f.now() + f.opt.Deadline
+	for tries, pause := 1, firstWarmUpPause; ; tries, pause = tries+1, 2*pause {
+		committed, again := f.sendWarmUp(ctx, at, from, to)
+		if !again || tries >= warmUpTries && f.now() > until {
+			return committed
+		}
+		f.awaitIdle(ctx, stallBetween)
+		waiting.Pause(ctx, pause)
+	}
 }
 
 // spareItem returns an item of the same cluster that has money, and that neither the set nor an open question of an earlier
-// set is about. If there is none, the item itself will do.
+// set is about; or 0.
 func (f *flight) spareItem(like int64) int64 {
 	cluster, _ := f.clusterOf(like)
 	uses := countUses(f.res.Set.Commands)
@@ -74,32 +103,28 @@ func (f *flight) spareItem(like int64) int64 {
 			return item
 		}
 	}
-	return like
+	return 0
 }
 
-// commitWarmUp adds a transfer before the command that had a position in the file, and reports whether it has committed.
-// A refusal fails no set.
-func (f *flight) commitWarmUp(ctx context.Context, at int, from, to int64) bool {
-	for range warmUpTries {
-		if ctx.Err() != nil || f.waits().Halted() || len(f.res.Crashed) > 0 {
-			break
-		}
-		commands, position := f.res.Set.Commands, at+f.warmUps
-		c := dialect.WarmUp(f.topology, commands[position].Line, from, to)
-		f.res.Set.Commands = slices.Insert(slices.Clone(commands), position, c)
-		f.warmUps++
-
-		// It is not among f.requests, so no Resend means it.
-		q := &request{call: len(f.res.Calls), client: f.session, transfer: f.session.NewTransfer(from, to, c.Amount)}
-		f.res.Calls = append(f.res.Calls, record.Call{Command: c, Batch: f.batch, Kind: f.kindOf(&c), Start: f.now()})
-		f.complete(ctx, q, false)
-		f.conclude(q)
-		f.resolveOpen(ctx)
-		if call := &f.res.Calls[q.call]; !f.mayRepeat(call) {
-			return call.Outcome == outcome.Committed
-		}
+// sendWarmUp adds a transfer before the command that had a position in the file. again says that it was refused, and may be
+// repeated. The bank is not watched for it, so neither a refusal nor a timeout fails the set.
+func (f *flight) sendWarmUp(ctx context.Context, at int, from, to int64) (committed, again bool) {
+	if ctx.Err() != nil || f.waits().Halted() || len(f.res.Crashed) > 0 {
+		return false, false
 	}
-	return false
+	commands, position := f.res.Set.Commands, at+f.warmUps
+	c := dialect.WarmUp(f.topology, commands[position].Line, from, to)
+	f.res.Set.Commands = slices.Insert(slices.Clone(commands), position, c)
+	f.warmUps++
+
+	// It is not among f.requests, so no Resend means it.
+	q := &request{call: len(f.res.Calls), client: f.session, transfer: f.session.NewTransfer(from, to, c.Amount)}
+	f.res.Calls = append(f.res.Calls, record.Call{Command: c, Batch: f.batch, Kind: f.kindOf(&c), Start: f.now()})
+	f.attempt(ctx, q, f.opt.Deadline)
+	f.conclude(q)
+	f.resolveOpen(ctx)
+	call := &f.res.Calls[q.call]
+	return call.Outcome == outcome.Committed, f.mayRepeat(call)
 }
 
 // awaitPresentLeaders returns the leader of each cluster, or "". A second election may have followed the one that the set

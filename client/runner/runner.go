@@ -161,6 +161,8 @@ type Runner struct {
 	knownLogs map[string]uint64
 	// continued: Continue has run a command other than a read.
 	continued bool
+	// departure is record.Set.Departure for the later sets, once a warm-up may have changed the balances.
+	departure string
 	// kept follows the balances from set to set, for KeepState.
 	kept replicas.History
 	// back are the live nodes that came back and whose cluster has committed nothing since. With

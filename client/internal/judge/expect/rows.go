@@ -246,7 +246,7 @@ func (f *rowCheck) expectBalance(e *testset.Expectation, c *finding.Finding) {
 	var values []string
 	c.Verdict = result.Pass
 	for _, s := range from {
-		b := f.Balance(s, e.Item)
+		b := f.balanceWithoutWarmUp(s, e.Item)
 		values = lists.Including(values, strconv.FormatInt(b, 10))
 		if !e.Holds(float64(b)) {
 			c.Verdict = result.Fail
@@ -256,7 +256,7 @@ func (f *rowCheck) expectBalance(e *testset.Expectation, c *finding.Finding) {
 	if c.Verdict == result.Fail {
 		var where []string
 		for _, s := range from {
-			where = append(where, fmt.Sprintf("%s: %d", s.ID, f.Balance(s, e.Item)))
+			where = append(where, fmt.Sprintf("%s: %d", s.ID, f.balanceWithoutWarmUp(s, e.Item)))
 		}
 		c.Message = finding.Say("item %d on %s, want %s", e.Item, strings.Join(where, ", "), e.Expected)
 	}
