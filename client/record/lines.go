@@ -302,6 +302,7 @@ type auditLine struct {
 	Type       string          `json:"type"`
 	Set        int             `json:"set"`
 	Item       int64           `json:"item"`
+	ByBank     bool            `json:"by_bank,omitzero"`
 	Outcome    outcome.Outcome `json:"outcome,omitzero"`
 	Value      int64           `json:"value"`
 	Attempts   int             `json:"attempts,omitzero"`
@@ -312,9 +313,9 @@ type auditLine struct {
 }
 
 func auditLineOf(set int, a AuditRead) *auditLine {
-	return &auditLine{Type: typeAudit, Set: set, Item: a.Item, Outcome: a.Outcome, Value: a.Value, Attempts: a.Attempts, Node: a.Node, Message: a.Message, Reason: a.Reason, Unanswered: a.Unanswered}
+	return &auditLine{Type: typeAudit, Set: set, Item: a.Item, ByBank: a.ByBank, Outcome: a.Outcome, Value: a.Value, Attempts: a.Attempts, Node: a.Node, Message: a.Message, Reason: a.Reason, Unanswered: a.Unanswered}
 }
 
 func (l *auditLine) read() AuditRead {
-	return AuditRead{Item: l.Item, Reply: outcome.Reply{Outcome: l.Outcome, Value: l.Value, Attempts: l.Attempts, Node: l.Node, Message: l.Message, Reason: l.Reason, Unanswered: l.Unanswered}}
+	return AuditRead{Item: l.Item, ByBank: l.ByBank, Reply: outcome.Reply{Outcome: l.Outcome, Value: l.Value, Attempts: l.Attempts, Node: l.Node, Message: l.Message, Reason: l.Reason, Unanswered: l.Unanswered}}
 }

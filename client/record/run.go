@@ -359,6 +359,9 @@ const (
 type AuditRead struct {
 	Item int64
 	outcome.Reply
+	// ByBank: the bank itself has answered. An adapter takes the balance that its node has stored. Releases up to 9f8e78d1
+	// did not record the difference.
+	ByBank bool
 }
 
 // Node is the state that one node reported at the end of a set. Missing parts are

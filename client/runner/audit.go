@@ -37,7 +37,7 @@ func (s *setRun) audit(ctx context.Context) {
 			continue
 		}
 		for _, item := range sample(items, auditItems) {
-			s.res.Audit = append(s.res.Audit, record.AuditRead{Item: item})
+			s.res.Audit = append(s.res.Audit, record.AuditRead{Item: item, ByBank: !s.wantsRoster.Load()})
 		}
 	}
 	slices.SortFunc(s.res.Audit, func(a, b record.AuditRead) int { return int(a.Item - b.Item) })

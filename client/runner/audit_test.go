@@ -18,7 +18,7 @@ func TestAudit(t *testing.T) {
 	}})
 	var want []record.AuditRead
 	for i, balance := range []int64{6, 14, 11} {
-		want = append(want, record.AuditRead{Item: int64(i + 1), Reply: outcome.Reply{Outcome: outcome.Value, Value: balance, Attempts: 1}})
+		want = append(want, record.AuditRead{Item: int64(i + 1), ByBank: true, Reply: outcome.Reply{Outcome: outcome.Value, Value: balance, Attempts: 1}})
 	}
 	for i := range res.Audit {
 		if res.Audit[i].Node == "" {

@@ -136,6 +136,7 @@ var plainMistakes = map[*finding.Kind]*mistake{
 	onboth.KindTotal:            wrongBalance,
 	onboth.KindOverdraft:        overdraft,
 	onnodes.KindAgreement:       replicasPart,
+	onnodes.KindLostCommit:      lost,
 	onnodes.KindState:           impossibleState,
 }
 

@@ -51,6 +51,9 @@ func Check(j *finding.Sheet, history int) *Facts {
 		f.excuseDelay(j.Findings)
 	}
 	if finding.VerdictOf(j.Findings) != result.Fail {
+		j.Findings = append(j.Findings, f.lostCommits()...)
+	}
+	if finding.VerdictOf(j.Findings) != result.Fail {
 		judgeStates(j, f)
 	}
 	return f

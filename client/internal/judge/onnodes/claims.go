@@ -21,7 +21,11 @@ func (f *Facts) claims() []finding.Finding {
 	for i := range f.Set.Audit {
 		a := &f.Set.Audit[i]
 		c, ok := f.Cluster(a.Item)
-		if !ok || f.Best[c] == nil || slices.Contains(f.Late, a.Node) {
+		if !ok || slices.Contains(f.Late, a.Node) {
+			continue
+		}
+		if f.Best[c] == nil {
+			off = append(off, f.compareWithCommits(a)...)
 			continue
 		}
 		if a.Outcome != outcome.Value {
@@ -50,6 +54,27 @@ func (f *Facts) claims() []finding.Finding {
 	}
 	return off
 }
+
+// compareWithCommits judges a read where all replicas may lag. It is wrong if it differs from a balance on which its node
+// and the committed transfers agree. A node that lacks them is found by lostCommits.
+func (f *Facts) compareWithCommits(a *record.AuditRead) []finding.Finding {
+	n := f.Node(a.Node)
+	if a.Outcome != outcome.Value || n == nil || !n.Complete() || n.Prepared+n.Locks > 0 {
+		return nil
+	}
+	start, stored := f.Set.StartBalance(a.Item), f.Balance(n, a.Item)
+	want := f.accounts.want[a.Item]
+	if low, high := f.possibleChange(a.Item, want); low < high || stored != start+want || a.Value == stored {
+		return nil
+	}
+	check := finding.New(KindAuditRead, result.Fail, finding.Number(stored), finding.Number(a.Value),
+		"item %d: a read answered by %s returned %d, but its balance and the committed transfers give %d", a.Item, a.Node, a.Value, stored)
+	check.Nodes, check.Rule = []string{a.Node}, servesApplied
+	check.Difference = finding.Say("%s, read of item %d: want %d, got %d", a.Node, a.Item, stored, a.Value)
+	return []finding.Finding{check.OnItem(a.Item)}
+}
+
+const servesApplied = "a replica serves what it has applied"
 
 // compareRead compares one read with the balances that the live replicas of its cluster
 // report, and with sum, the balance that follows from the committed transfers. It
@@ -94,7 +119,7 @@ func (f *Facts) compareRead(c int, a *record.AuditRead, sum int64) *finding.Find
 	if len(right) > 0 {
 		check.Add(" (%s: same value as the read)", strings.Join(right, ","))
 	}
-	check.Rule = "a replica serves what it has applied"
+	check.Rule = servesApplied
 	if len(f.Unknowns)+len(f.Set.Carried) > 0 || f.Excuse(c, f.Best[c]) != nil {
 		check.Verdict = result.Unknown
 		check.Add("; but some transfers were still undecided when it was read")

@@ -10,6 +10,8 @@ import (
 
 const stateRule = "every node shows a state that it could have reached in one execution of the set"
 
+const commitRule = "a fault can let nodes lag, but a committed transfer stays on the node that has executed it"
+
 // The checks of nodes.
 var (
 	KindSituation       = &finding.Kind{Source: result.SourceInvariant, Name: result.CheckSituation}
@@ -26,6 +28,7 @@ var (
 	KindSerialisable    = &finding.Kind{Source: result.SourceInvariant, Name: "serialisable"}
 	KindProgress        = &finding.Kind{Source: result.SourceInvariant, Name: result.CheckProgress}
 	KindState           = &finding.Kind{Source: result.SourceInvariant, Name: "state", Rule: stateRule}
+	KindLostCommit      = &finding.Kind{Source: result.SourceInvariant, Name: "state", Rule: commitRule}
 	kindValue           = &finding.Kind{Source: result.SourceOracle, Name: testset.CheckValue, SameAs: onboth.KindOutcome}
 	KindLevels          = &finding.Kind{Source: result.SourceOracle, Name: "levels"}
 )

@@ -39,7 +39,9 @@ type Progression struct {
 // bounds are those of states.Node, and what they depend on.
 type bounds struct {
 	since, until int
-	everLive     bool
+	// restarted: it may have begun to rebuild its state from its log, at last after restartedAt calls.
+	restarted   bool
+	restartedAt int
 	// missed: the node may have missed entries, and may get them only with the next transfer.
 	missed bool
 	// inherited: with kept balances, it may show a state of an earlier set.
@@ -62,7 +64,7 @@ func Follow(x *indexed.Index) *Progression {
 	p.batchStart = len(p.carried)
 	for id := range x.ClusterOf {
 		_, outdated := set.Outdated[id]
-		p.bounds[id] = &bounds{until: len(p.carried), everLive: p.state.Live(id), missed: outdated, inherited: set.StartBalances != nil}
+		p.bounds[id] = &bounds{until: len(p.carried), missed: outdated, inherited: set.StartBalances != nil}
 	}
 	p.barrier()
 	executed := set.Executed()
@@ -140,9 +142,8 @@ func (p *Progression) execute(c *testset.Command, event *record.Event) {
 		if !known {
 			continue
 		}
-		b.everLive = b.everLive || p.state.Live(id)
-		restarted := p.state.Live(id) || p.x.Set.Fault == record.FaultKill // it may then be rebuilding its state from its log
-		if restarted {
+		if faults.Does(c.Kind, faults.Starts) || p.x.Set.Fault == record.FaultKill {
+			b.restarted, b.restartedAt = true, len(p.Transfers)
 			b.since, b.missed, b.inherited = 0, true, p.x.Set.StartBalances != nil
 		}
 	}

@@ -38,8 +38,14 @@ type replica struct {
 	current bool
 	// wrong are the items on which it differs from its cluster by a mistake.
 	wrong []int64
-	// earliest is the first stage whose states it can show while it stays down.
+	// earliest is the first stage whose states it can show until it rebuilds its state.
 	earliest int
+	live     bool
+}
+
+// rebuilds reports whether a node may rebuild its state from its log in the next set.
+func (r *replica) rebuilds(next *Progression, id string) bool {
+	return next.bounds[id].restarted || !r.live && next.x.Set.Set.StartsLive(id)
 }
 
 // End notes the state that was collected after a set, and fills in record.Set.Former.

@@ -79,7 +79,7 @@ func equals(set *record.Set, shown Shown, listed map[int64]int64) bool {
 // search says whether the cluster of a node has had its balances.
 func (h *History) search(p *Progression, n *record.Node, shown Shown) states.Verdict {
 	earliest := h.nodes[n.ID].earliest
-	if p.bounds[n.ID].everLive { // it may have begun to rebuild its state
+	if h.nodes[n.ID].rebuilds(p, n.ID) {
 		earliest = 0
 	}
 	if earliest == 0 && equals(p.x.Set, shown, nil) { // the usual case, which would be found last

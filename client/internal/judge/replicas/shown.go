@@ -18,8 +18,8 @@ type Standing struct {
 	WaitedFor bool
 	// Current: it has all that its cluster has decided.
 	Current bool
-	// Undecided is that of states.Node.
-	Undecided func(transfer int) bool
+	// Has and Undecided are those of states.Node.
+	Has, Undecided func(transfer int) bool
 }
 
 // Shown has all balances of a node. Each is in one of the parts, or in one of the counts.
@@ -50,7 +50,8 @@ func (p *Progression) Show(n *record.Node, s Standing) (shown Shown) {
 		case !listed: // nothing was collected
 		case slices.Contains(p.x.Owners.Visited(item), cluster):
 			alone := whole
-			alone.Changes, alone.Since, alone.Current = map[int64]int64{item: change}, 0, false
+			alone.Changes = map[int64]int64{item: change}
+			alone.Since, alone.Current, alone.Has = 0, false, nil
 			shown.Parts = append(shown.Parts, alone)
 		case balance != p.x.Top.Balance(item):
 			shown.Foreign++
@@ -65,7 +66,7 @@ func (p *Progression) Show(n *record.Node, s Standing) (shown Shown) {
 // bounded returns a node without balances.
 func (p *Progression) bounded(n *record.Node, s Standing) states.Node {
 	node := states.Node{
-		ID: n.ID, Changes: map[int64]int64{}, Until: len(p.Transfers), Current: s.Current, Undecided: s.Undecided,
+		ID: n.ID, Changes: map[int64]int64{}, Until: len(p.Transfers), Current: s.Current, Has: s.Has, Undecided: s.Undecided,
 		Repeated: func(transfer int) bool { return n.Prepared > 0 || p.Call(transfer).Attempts > 1 },
 	}
 	if s.Bounded && !s.Current {

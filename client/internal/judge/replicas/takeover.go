@@ -31,7 +31,16 @@ func (h *History) takeOver(set *record.Set) {
 	h.nodes = map[string]*replica{}
 	for cluster, nodes := range p.x.Nodes {
 		mistaken := lists.Filtered(nodes, p.mistaken)
-		h.adopt(p, cluster, mistaken)
+		voters := p.voters(cluster, mistaken)
+		if loss := p.Lost(cluster); loss != nil {
+			mistaken = lists.Including(mistaken, loss.Nodes[0])
+			if voters == nil && loss.Reason == Acknowledged {
+				voters = loss.Nodes[:1]
+			}
+		}
+		if voters != nil {
+			h.adopt(p, cluster, voters)
+		}
 		for _, n := range nodes {
 			h.nodes[n.ID] = h.replicaAfter(p, n, before[n.ID], slices.Contains(mistaken, n))
 		}
@@ -43,7 +52,7 @@ func (h *History) replicaAfter(p *Progression, n *record.Node, before *replica, 
 	if !n.Complete() {
 		return &replica{wrong: slices.Sorted(maps.Keys(p.x.Set.Deviations[n.ID]))}
 	}
-	r := &replica{balances: map[int64]int64{}, current: p.due(n)}
+	r := &replica{balances: map[int64]int64{}, current: p.due(n), live: p.state.Live(n.ID)}
 	maps.Copy(r.balances, n.Balances)
 	r.wrong = slices.Sorted(maps.Keys(h.differing(p.x, n.ID, n.Balances)))
 	if !mistaken {
@@ -56,14 +65,14 @@ func (h *History) replicaAfter(p *Progression, n *record.Node, before *replica, 
 	switch {
 	case r.current && p.undisturbed():
 		r.earliest = len(h.stages)
-	case before != nil && !p.bounds[n.ID].everLive:
+	case before != nil && !before.rebuilds(p, n.ID):
 		r.earliest = before.earliest
 	}
 	return r
 }
 
-// adopt replaces the balances of a cluster by what its nodes show, if most of them are mistaken and no current one is right.
-func (h *History) adopt(p *Progression, cluster int, mistaken []*record.Node) {
+// voters returns the nodes whose balances replace those of a cluster, if most are mistaken and no current one is right.
+func (p *Progression) voters(cluster int, mistaken []*record.Node) []*record.Node {
 	due := lists.Filtered(p.x.Nodes[cluster], p.due)
 	answered := lists.Count(p.x.Nodes[cluster], indexed.Usable)
 	outweighed := 2*len(mistaken) <= answered || len(lists.Intersection(due, mistaken)) < len(due)
@@ -75,8 +84,13 @@ func (h *History) adopt(p *Progression, cluster int, mistaken []*record.Node) {
 		return !p.undisturbed() && p.Possible(p.Show(n, Standing{Undecided: anyTransfer}))
 	}
 	if outweighed || slices.ContainsFunc(voters, onlySlow) {
-		return
+		return nil
 	}
+	return voters
+}
+
+// adopt replaces the balances of a cluster by what some of its nodes show.
+func (h *History) adopt(p *Progression, cluster int, voters []*record.Node) {
 	h.unexplained = lists.Including(h.unexplained, cluster)
 	for item, right := range h.balances {
 		if home, _ := p.x.Cluster(item); home == cluster {

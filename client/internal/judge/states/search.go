@@ -134,8 +134,11 @@ func (r *replica) sidesOf(t *Transfer, sides []side) []side {
 
 func (s *search) undecided(r *replica, transfer int) bool {
 	t := &s.transfers[transfer]
-	return t.Cross && t.Settled > r.Since && r.Undecided(transfer)
+	finished := t.Settled <= r.Since || r.has(transfer) && !r.Repeated(transfer)
+	return t.Cross && !finished && r.Undecided(transfer)
 }
+
+func (r *replica) has(transfer int) bool { return r.Has != nil && r.Has(transfer) }
 
 // informed reports whether a node has a transfer exactly if it has happened.
 func (s *search) informed(r *replica, transfer int) bool {
@@ -143,7 +146,7 @@ func (s *search) informed(r *replica, transfer int) bool {
 }
 
 func (s *search) required(r *replica, transfer int) bool {
-	return s.transfers[transfer].Fate == Committed && s.informed(r, transfer)
+	return s.transfers[transfer].Fate == Committed && s.informed(r, transfer) || r.has(transfer)
 }
 
 func (s *search) offer(o option) {

@@ -61,6 +61,8 @@ type Node struct {
 	Since, Until int
 	// Current says that the node has to have all that its cluster has decided.
 	Current bool
+	// Has reports whether the node is known to have a committed transfer, wherever else it is. It may be nil.
+	Has func(transfer int) bool
 	// Undecided reports whether the node may have prepared a cross-shard transfer without knowing its outcome.
 	Undecided func(transfer int) bool
 	// Repeated reports whether that may be a second attempt at a transfer that has committed.

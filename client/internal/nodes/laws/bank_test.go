@@ -26,6 +26,7 @@ type pace struct {
 	status   time.Duration // of one node, for a while after the first transfer. It applies nothing meanwhile
 	stall    time.Duration // in which the second cluster commits nothing after its first transfer
 	queue    time.Duration // for each request, in the order of arrival, even if its client has given up or a reset has come
+	unlock   time.Duration // in which item 5 cannot send after the first transfer of its cluster. Status shows no lock
 	lateLock time.Duration // a mistake: so long after its first transfer, a cluster takes a lock for good
 }
 
@@ -53,7 +54,9 @@ type modelBank struct {
 	nodes    map[string]*modelNode
 	clusters []*modelCluster
 	epoch    uint64
-	results  map[[2]uint64]pb.Result // by client and timestamp
+	// drops is a mistake: the change of these items by a transfer of droppedAmount is acknowledged and left out.
+	drops   map[int64]bool
+	results map[[2]uint64]pb.Result // by client and timestamp
 }
 
 type modelCluster struct {

@@ -108,8 +108,12 @@ func (n *modelNode) Submit(_ context.Context, q *pb.TransactionRequest) (*pb.Tra
 		name: [2]uint64{q.ClientId, q.Timestamp}, deadlineMs: q.DeadlineMs, version: q.ItemVersion, item: t.From, cost: t.Amount,
 		other: func() *modelCluster { return n.bank.owner(t.To) },
 		apply: func(own, other map[int64]int64) {
-			own[t.From] -= t.Amount
-			other[t.To] += t.Amount
+			if t.Amount != droppedAmount || !n.bank.drops[t.From] {
+				own[t.From] -= t.Amount
+			}
+			if t.Amount != droppedAmount || !n.bank.drops[t.To] {
+				other[t.To] += t.Amount
+			}
 		},
 	})
 }
@@ -157,6 +161,8 @@ func (n *modelNode) execute(op *operation, waited time.Duration) pb.Result {
 		n.logRead()
 	case b.owner(op.item) != own:
 		return pb.Result_RESULT_MOVED
+	case op.item == 5 && time.Since(own.firstUsed) < b.unlock:
+		return pb.Result_RESULT_ABORTED
 	case own.balances()[op.item] < op.cost:
 		b.results[op.name] = pb.Result_RESULT_INSUFFICIENT_FUNDS
 	case b.works(own) && b.works(other) && n.reaches(other.leader):

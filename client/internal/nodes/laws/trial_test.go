@@ -109,7 +109,7 @@ func (x *trial) run(t *testing.T) (records []record.Set) {
 		nodes, err := session.Connect(top, &auth.Access{Transport: []grpc.DialOption{grpc.WithContextDialer(bank.dial)}})
 		must(t, err)
 		defer nodes.Close()
-		cuts := x.fault == record.FaultPartition || strings.Contains(x.csv(), "P(") || strings.Contains(x.csv(), `"H"`)
+		cuts := x.fault == record.FaultPartition || strings.Contains(x.csv(), "P(") || strings.Contains(x.csv(), `"H`)
 		if cuts {
 			bank.links, err = links.New(top, links.Options{Only: func(string, string) bool { return false }})
 			must(t, err)
