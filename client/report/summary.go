@@ -190,7 +190,7 @@ type Performance struct {
 	LockHold      Latency                 `json:"lock_hold_us"`
 	// Healthy is the same for the commands whose clusters had a leader and a majority throughout, if there are any.
 	Healthy *Performance `json:"healthy,omitempty"`
-	// Failover summarises the times until a cluster could serve again. Its Unanswered did not end.
+	// Failover summarises the times until a cluster could serve again. Its Unanswered were cut short.
 	Failover Latency `json:"failover_us,omitzero"`
 	// MostlyWaiting: a fault or a timeout held up commands for most of the time.
 	MostlyWaiting bool `json:"mostly_waiting,omitempty"`
@@ -207,7 +207,9 @@ type Latency struct {
 	P99   float64 `json:"p99"`
 	Max   float64 `json:"max"`
 	// Unanswered of the Count calls had no answer, and count as the slowest.
-	Unanswered int `json:"unanswered,omitempty"`
+	Unanswered int     `json:"unanswered,omitempty"`
+	P90        float64 `json:"p90,omitempty"`
+	P999       float64 `json:"p99_9,omitempty"`
 }
 
 // KindStats is the performance of one kind of call.

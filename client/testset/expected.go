@@ -22,7 +22,7 @@ const (
 	CheckValue      = "value"      // Target: the read's text, line:N, or * for every read
 	CheckViews      = "views"      // Target: cluster, or empty for all together
 	CheckThroughput = "throughput" // committed transactions per second
-	// Latencies; Target: empty, or a kind (intra, cross, read).
+	// Latencies; Target: empty, or a kind (intra, cross, read, healthy).
 	CheckMean = "mean"
 	CheckP50  = "p50"
 	CheckP95  = "p95"
@@ -31,10 +31,9 @@ const (
 )
 
 var (
-	speedChecks = slices.Concat([]string{CheckThroughput}, condition.Latencies, []string{condition.Failover})
-	checkNames  = append([]string{CheckBalance, CheckOutcome, CheckValue, CheckViews}, speedChecks...)
-	itemTarget  = regexp.MustCompile(`^([0-9]+|\p{L}[\p{L}\p{N}_]*)(?:\s*@\s*(\S+))?$`)
-	lineTarget  = regexp.MustCompile(`^line\s*:?\s*([0-9]+)$`)
+	checkNames = append([]string{CheckBalance, CheckOutcome, CheckValue, CheckViews}, condition.Measures...)
+	itemTarget = regexp.MustCompile(`^([0-9]+|\p{L}[\p{L}\p{N}_]*)(?:\s*@\s*(\S+))?$`)
+	lineTarget = regexp.MustCompile(`^line\s*:?\s*([0-9]+)$`)
 )
 
 // Condition is one alternative of an expectation: a comparison with a number,
@@ -73,6 +72,9 @@ func (e *Expectation) results() condition.Set {
 
 // Holds reports whether a number meets the row.
 func (e *Expectation) Holds(number float64) bool { return e.results().Has(number) }
+
+// Decide says whether a figure meets a row about speed.
+func (e *Expectation) Decide(f condition.Figure) condition.Answer { return e.results().Decide(f) }
 
 // HoldsOutcome is Holds for an outcome. Failed stands for any outcome without effect: in a row for all of them,
 // and in a run for one that is not known, so that it meets a row if any of them does.
@@ -184,13 +186,13 @@ func (e *Expectation) parseTarget(s string) string {
 			return fmt.Sprintf("%q is not a cluster (write e.g. c3)", s)
 		}
 		e.Target = cluster
-	case CheckThroughput:
-		if s != "" {
-			return fmt.Sprintf("throughput has no target, got %q (leave the cell empty)", s)
-		}
 	default:
-		if !slices.Contains([]string{"", "intra", "cross", "read"}, s) {
-			return fmt.Sprintf("%q is not a kind (leave the cell empty, or write intra, cross or read)", s)
+		switch targets := condition.TargetsOf(e.Check); {
+		case s == "" || slices.Contains(targets, s):
+		case targets == nil:
+			return fmt.Sprintf("%s has no target, got %q (leave the cell empty)", e.Check, s)
+		default:
+			return fmt.Sprintf("%q is not a kind for %s (leave the cell empty, or write %s)", s, e.Check, strings.Join(targets, ", "))
 		}
 	}
 	return ""
@@ -216,10 +218,8 @@ func (e *Expectation) parseConditions() error {
 	switch {
 	case e.Check == CheckOutcome:
 		kind = condition.Outcome
-	case e.Check == CheckThroughput:
-		kind = condition.Rate
 	case Measured(e.Check):
-		kind = condition.Latency
+		kind = condition.KindOf(e.Check)
 	}
 	results, err := condition.Parse(e.Expected, kind)
 	e.Conditions, e.Negated = results.Alternatives, results.Negated
@@ -229,5 +229,5 @@ func (e *Expectation) parseConditions() error {
 // Measured reports whether a check is about speed, so that its result does not follow from the
 // test set.
 func Measured(check string) bool {
-	return slices.Contains(speedChecks, check)
+	return slices.Contains(condition.Measures, check)
 }

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	"paxbank/client/internal/reading/condition"
 	"paxbank/client/internal/reading/table"
 )
 
@@ -174,7 +175,9 @@ func expectations(data []byte, diag *diagnostics) []Expectation {
 		if r.Set.Text != "" {
 			set = r.Set
 		}
-		if unit != nil && Measured(strings.ToLower(r.Check.Text)) && !strings.EqualFold(r.Check.Text, CheckThroughput) && !strings.HasSuffix(r.Expected.Text, "s") {
+		check := strings.ToLower(r.Check.Text)
+		isTime := Measured(check) && condition.KindOf(check) == condition.Latency
+		if unit != nil && isTime && !strings.HasSuffix(r.Expected.Text, "s") {
 			r.Expected.Text = strings.ReplaceAll(r.Expected.Text, "|", unit[1]+"|") + unit[1]
 		}
 		if e, ok := parseExpectation(r, set, diag); ok {

@@ -7,6 +7,8 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+
+	"paxbank/client/internal/reading/condition"
 )
 
 // speedRow matches the check, the target and the conditions of a row, between blanks or commas.
@@ -16,7 +18,7 @@ var speedRow = regexp.MustCompile(`^\s*([a-zA-Z][\w.]*)[\s,]*([a-zA-Z]\w*|)[\s,]
 func (e *Expectation) ParseSpeed(text string) error {
 	m := speedRow.FindStringSubmatch(text)
 	if m == nil || !Measured(strings.ToLower(m[1])) {
-		return fmt.Errorf("begin with %s", strings.Join(speedChecks, ", "))
+		return fmt.Errorf("begin with %s", strings.Join(condition.Measures, ", "))
 	}
 	*e = Expectation{AllSets: true, Check: strings.ToLower(m[1]), Expected: m[3]}
 	if why := e.parseTarget(m[2]); why != "" {
@@ -36,9 +38,9 @@ func (e *Expectation) Unmeasurable() string {
 	meets := func(measured float64) bool { return measured > 0 && e.Holds(measured) }
 	named, neighbours := e.results().Samples()
 	inRange := slices.ContainsFunc(append(neighbours, math.MaxFloat64), meets)
-	withoutCommits := e.Check == CheckThroughput && e.Holds(0)
+	byZero := condition.KindOf(e.Check) != condition.Latency && e.Holds(0)
 	switch {
-	case inRange || withoutCommits:
+	case inRange || byZero:
 		return ""
 	case slices.ContainsFunc(named, meets):
 		return "no measurement is exactly that; write <= or >= before it"

@@ -22,7 +22,7 @@ func TestParseSpeed(t *testing.T) {
 	}
 	for text, want := range map[string]string{
 		"": "begin with throughput", "balance 1 >=2": "begin with throughput", "p80 <1s": "begin with throughput", "p99": "nothing is expected",
-		"p99 far <1s": "is not a kind", "throughput cross >1": "has no target", "p99 20ms": "write <= or >=", "max <0": "above 0", "p99 <5/s": "not a duration",
+		"p99 far <1s": "is not a kind", "throughput cross >1": "not a kind for throughput", "p99 20ms": "write <= or >=", "max <0": "above 0", "p99 <5/s": "not a duration",
 	} {
 		if err := new(Expectation).ParseSpeed(text); err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("%q: error %v, want %q in it", text, err, want)

@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"paxbank/client/internal/judge"
+	"paxbank/client/internal/reading/condition"
 )
 
 // Rules is what a section of the suite says about points.
@@ -147,17 +148,13 @@ func (s *Rules) setScore(r *SectionResult, number int, max float64) SetScore {
 
 // threshold compares the median of the runs with the threshold.
 func (s *Rules) threshold(t *Threshold, runs []SectionRun, correct bool, factor float64) ThresholdResult {
-	r := ThresholdResult{Threshold: t.String(), Max: t.Points}
-	values := Values(runs, t.Measure, t.Kind)
-	if len(values) > 0 {
-		r.Value = Tidy(values[len(values)/2]) // for an even number the worse of the two
-	}
-	met := len(values) > 0 && compareMeasure(t.Measure, r.Value, t.adjusted(factor)) <= 0
+	median, answer := t.decide(runs, factor)
+	r := ThresholdResult{Threshold: t.String(), Value: Tidy(median.Value), Max: t.Points}
 	switch {
 	case !correct:
 		r.Note = OnlyIfCorrect
-	case !met:
-		r.Note = t.missed(r.Value, len(values) > 0, factor)
+	case answer != condition.Met:
+		r.Note = t.missed(median, factor)
 	default:
 		r.Met, r.Score = true, t.Points
 	}
@@ -168,8 +165,8 @@ func (s *Rules) threshold(t *Threshold, runs []SectionRun, correct bool, factor 
 func Values(runs []SectionRun, measure, kind string) []float64 {
 	var values []float64
 	for i := range runs {
-		if v, ok := runs[i].Measured.of(measure, kind); ok {
-			values = append(values, v)
+		if f := runs[i].Measured.of(measure, kind); f.Value > 0 {
+			values = append(values, f.Value)
 		}
 	}
 	slices.SortFunc(values, func(a, b float64) int { return compareMeasure(measure, a, b) })

@@ -4,28 +4,23 @@ import (
 	"cmp"
 	"fmt"
 	"math"
+	"slices"
 	"strconv"
-	"strings"
 	"time"
 
 	"paxbank/client/internal/grading/wording"
 	"paxbank/client/internal/judge/speed"
 	"paxbank/client/internal/measuring/stopwatch"
+	"paxbank/client/internal/reading/condition"
 	"paxbank/client/record"
 	"paxbank/client/testset"
 )
-
-// Measures are listed in this order in messages.
-var Measures = []string{testset.CheckThroughput, testset.CheckMean, testset.CheckP50, testset.CheckP95, testset.CheckP99, testset.CheckMax}
-
-// Kinds are the kinds of calls that a latency can be about.
-var Kinds = []string{"intra", "cross", "read"}
 
 // Column returns the heading of the leaderboard on Gradescope. Its values come from
 // shown.
 func (b *Leaderboard) Column() string {
 	if HigherIsBetter(b.Measure) {
-		return b.Measure + " (transactions/s)"
+		return MeasureName(b.Measure, b.Kind) + " (transactions/s)"
 	}
 	return MeasureName(b.Measure, b.Kind) + " (ms)"
 }
@@ -47,28 +42,36 @@ func HigherIsBetter(measure string) bool { return measure == testset.CheckThroug
 // adjusted returns the threshold for a machine that is slower than the reference by
 // factor.
 func (t *Threshold) adjusted(factor float64) float64 {
-	if HigherIsBetter(t.Measure) {
+	switch condition.KindOf(t.Measure) {
+	case condition.Rate:
 		return t.Want / factor
+	case condition.Latency:
+		return t.Want * factor
 	}
-	return t.Want * factor
+	return t.Want
+}
+
+// Comparison returns how a goal limits a measure.
+func Comparison(measure string) string {
+	if HigherIsBetter(measure) {
+		return ">="
+	}
+	return "<="
 }
 
 // String returns a text such as "p99 cross <= 20ms".
 func (t *Threshold) String() string {
-	op := " <= "
-	if HigherIsBetter(t.Measure) {
-		op = " >= "
-	}
-	return MeasureName(t.Measure, t.Kind) + op + Quantity(t.Measure, t.Want)
+	return MeasureName(t.Measure, t.Kind) + " " + Comparison(t.Measure) + " " + Quantity(t.Measure, t.Want)
 }
 
 // MeasureName returns a text such as "p99 cross".
-func MeasureName(measure, kind string) string { return strings.TrimSpace(measure + " " + kind) }
+func MeasureName(measure, kind string) string { return speed.Name(measure, kind) }
 
 // Quantity formats a value with its unit.
 func Quantity(measure string, v float64) string {
-	if HigherIsBetter(measure) {
-		return strconv.FormatFloat(v, 'f', -1, 64) + "/s"
+	units := map[condition.Kind]string{condition.Rate: "/s", condition.Percent: "%"}
+	if unit, isRate := units[condition.KindOf(measure)]; isRate {
+		return strconv.FormatFloat(v, 'f', -1, 64) + unit
 	}
 	return (time.Duration(v*1000) * time.Nanosecond).Round(time.Microsecond).String()
 }
@@ -83,38 +86,52 @@ type Measured struct {
 	Console *stopwatch.Result `json:"console,omitempty"`
 	// Undelayed says why there are no figures, if a set lacked the delay that its course asks for.
 	Undelayed string `json:"undelayed,omitzero"`
+	// Rates and WithoutFault are those of speed.Figures.
+	Rates        map[string]float64 `json:"rates,omitempty"`
+	WithoutFault bool               `json:"without_fault,omitzero"`
 }
 
 // MeasureRun combines all sets of a run. Goals that were written for a delay are easy to meet without it, so a run
 // has figures only if every set had its delay.
 func MeasureRun(sets []record.Set) Measured {
 	m := Measured{Latency: map[string]speed.Latency{}}
-	var all record.Set
 	for i := range sets {
 		if sets[i].Undelayed != "" {
 			m.Undelayed = wording.OneLine(fmt.Sprintf("the delay of %s could not be applied, since %s", sets[i].Delay, sets[i].Undelayed))
 			return m
 		}
-		all.Calls = append(all.Calls, sets[i].Calls...)
-		all.Busy += sets[i].Busy
 	}
-	m.Throughput, _ = speed.Throughput(&all)
-	for _, kind := range append([]string{""}, Kinds...) {
-		if l := speed.Latencies(&all, kind); l.Count > 0 {
-			m.Latency[kind] = l
-		}
-	}
-	return m
+	f := speed.FiguresOf(sets...)
+	return Measured{Throughput: f.Rates[condition.Throughput], Latency: f.Latency, Rates: f.Rates, WithoutFault: f.WithoutFault}
 }
 
-// of returns the value of a measure, or false if nothing was measured.
-func (m *Measured) of(measure, kind string) (float64, bool) {
-	if HigherIsBetter(measure) {
-		return m.Throughput, m.Throughput > 0
+// of returns the figure of a measure.
+func (m *Measured) of(measure, kind string) condition.Figure {
+	f := speed.Figures{Latency: m.Latency, Rates: m.Rates, WithoutFault: m.WithoutFault}
+	if f.Rates == nil && m.Throughput > 0 { // of a console, or of an earlier release
+		f.Rates = map[string]float64{condition.Throughput: m.Throughput}
 	}
-	l, ok := m.Latency[kind]
-	v, _ := l.Statistic(measure)
-	return v, ok && v > 0
+	return f.Of(measure, kind)
+}
+
+// decide returns the median of the runs that have the measure, and whether it meets the threshold. Of an even number, it
+// is the worse of the middle two.
+func (t *Threshold) decide(runs []SectionRun, factor float64) (condition.Figure, condition.Answer) {
+	limit := condition.Set{Alternatives: []condition.Condition{{Op: Comparison(t.Measure), Number: t.adjusted(factor)}}}
+	var figures []condition.Figure
+	for i := range runs {
+		if f := runs[i].Measured.of(t.Measure, t.Kind); f.Measured {
+			figures = append(figures, f)
+		}
+	}
+	if figures == nil {
+		return condition.Figure{}, condition.NotKnown
+	}
+	slices.SortStableFunc(figures, func(a, b condition.Figure) int {
+		return cmp.Or(cmp.Compare(limit.Decide(a), limit.Decide(b)), compareMeasure(t.Measure, a.Value, b.Value))
+	})
+	median := figures[len(figures)/2]
+	return median, limit.Decide(median)
 }
 
 // compareMeasure orders values, best first.
@@ -126,10 +143,10 @@ func compareMeasure(measure string, a, b float64) int {
 }
 
 // missed describes a threshold and the value that missed it.
-func (t *Threshold) missed(value float64, known bool, factor float64) string {
+func (t *Threshold) missed(f condition.Figure, factor float64) string {
 	got := "nothing was measured"
-	if known {
-		got = "got " + Quantity(t.Measure, value)
+	if f.Measured {
+		got = "got " + f.Mark() + Quantity(t.Measure, Tidy(f.Value))
 	}
 	wanted := t.String()
 	if factor > 1 {
@@ -140,9 +157,9 @@ func (t *Threshold) missed(value float64, known bool, factor float64) string {
 
 // Threshold is a performance goal with points. It counts only if the section is correct.
 type Threshold struct {
-	Measure string // throughput, mean, p50, p95, p99 or max
-	Kind    string // of calls: intra, cross or read; "" means all
-	// Want is the minimum of committed transactions per second, or the maximum in microseconds.
+	Measure string // one of condition.Measures
+	Kind    string // of calls: intra, cross, read or healthy; "" means all
+	// Want is the minimum of committed transactions per second, or the maximum in microseconds or percent.
 	Want   float64
 	Points float64
 }

@@ -2,6 +2,7 @@ package suite
 
 import (
 	"errors"
+	"slices"
 	"strings"
 
 	"go.yaml.in/yaml/v4"
@@ -12,34 +13,40 @@ import (
 	"paxbank/client/yamlfile"
 )
 
+var wantForms = map[condition.Kind]string{
+	condition.Rate:    "a throughput must be written as >=500 (committed transactions per second)",
+	condition.Latency: "a latency must be written as <=20ms, with us, ms or s",
+	condition.Percent: "a share must be written as <=1%",
+}
+
+// takesKind reports whether a measure can be limited to a kind of commands. An unknown measure is "", and has its own error.
+func takesKind(measure, kind string) bool {
+	return measure == "" || kind == "" || slices.Contains(condition.TargetsOf(measure), kind)
+}
+
 // threshold reads a row of performance.
 func (r *suiteReader) threshold(n *yaml.Node) score.Threshold {
 	f := r.Mapping(n, "a row of performance", "measure", "kind", "want", "points")
 	t := score.Threshold{Points: 1}
 	var want string
-	r.Choice(f, "measure", &t.Measure, score.Measures...)
-	r.Choice(f, "kind", &t.Kind, score.Kinds...)
+	r.Choice(f, "measure", &t.Measure, condition.Measures...)
+	r.Choice(f, "kind", &t.Kind, condition.Targets...)
 	r.Text(f, "want", &want)
 	r.points(f, "points", &t.Points)
 	if f["measure"] == nil || f["want"] == nil {
 		r.Bad(n.Line, "a row of performance needs measure and want")
 		return t
 	}
-	rate := t.Measure == testset.CheckThroughput
-	kind, op := condition.Latency, "<="
-	if rate {
-		kind, op = condition.Rate, ">="
-	}
-	limit, err := condition.Limit(want, kind, op)
+	kind := condition.KindOf(t.Measure)
+	limit, err := condition.Limit(want, kind, score.Comparison(t.Measure))
+	lacksUnit := kind == condition.Latency && !strings.HasSuffix(want, "s")
 	switch {
-	case rate && t.Kind != "":
-		r.Bad(n.Line, "throughput covers all commands: remove kind")
+	case !takesKind(t.Measure, t.Kind):
+		r.Bad(n.Line, "%s covers all commands: remove kind", t.Measure)
 	case errors.As(err, new(condition.Ambiguous)):
 		r.Bad(f["want"].Line, "want: %v", err)
-	case rate && err != nil:
-		r.Bad(f["want"].Line, "want: a throughput must be written as >=500 (committed transactions per second), got %q", want)
-	case !rate && (err != nil || !strings.HasSuffix(want, "s")):
-		r.Bad(f["want"].Line, "want: a latency must be written as <=20ms, with us, ms or s, got %q", want)
+	case err != nil || lacksUnit:
+		r.Bad(f["want"].Line, "want: %s, got %q", wantForms[kind], want)
 	}
 	t.Want = limit
 	return t
@@ -53,9 +60,9 @@ func (r *suiteReader) leaderboard(f yamlfile.Fields, s *Suite) {
 	l := r.Mapping(n, "leaderboard", "section", "measure", "kind")
 	b := &score.Leaderboard{Measure: testset.CheckThroughput}
 	r.Text(l, "section", &b.Section)
-	r.Choice(l, "measure", &b.Measure, score.Measures...)
-	r.Choice(l, "kind", &b.Kind, score.Kinds...)
-	if b.Kind != "" && b.Measure == testset.CheckThroughput {
+	r.Choice(l, "measure", &b.Measure, append([]string{condition.Throughput}, condition.Latencies...)...)
+	r.Choice(l, "kind", &b.Kind, condition.Targets...)
+	if !takesKind(b.Measure, b.Kind) {
 		r.Bad(n.Line, "leaderboard: throughput covers all commands: remove kind")
 	}
 	for i := range s.Sections {

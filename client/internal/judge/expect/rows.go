@@ -14,7 +14,6 @@ import (
 	"paxbank/client/internal/judge/result"
 	"paxbank/client/internal/judge/sentence"
 	"paxbank/client/internal/judge/speed"
-	"paxbank/client/internal/reading/condition"
 	"paxbank/client/oracle"
 	"paxbank/client/outcome"
 	"paxbank/client/record"
@@ -27,7 +26,8 @@ type rowCheck struct {
 	*onnodes.Facts
 	// possible is the result of prospect, once that is needed.
 	possible *Prospect
-	assumed  func() []*Prospect // assumedProspects, computed on first use
+	assumed  func() []*Prospect   // assumedProspects, computed on first use
+	figures  func() speed.Figures // computed on first use
 	// byText and byLine have the positions of calls; callsOf builds them on first use.
 	byText map[string][]int
 	byLine map[int][]int
@@ -37,6 +37,7 @@ type rowCheck struct {
 func OnNodes(known *onnodes.Facts, rows []testset.Expectation) (out []finding.Finding) {
 	f := &rowCheck{Facts: known}
 	f.assumed = lists.Lazy(f.assumedProspects)
+	f.figures = lists.Lazy(func() speed.Figures { return speed.FiguresOf(*f.Set) })
 	for i := range rows {
 		out = append(out, f.expectation(&rows[i]))
 	}
@@ -53,17 +54,8 @@ func (f *rowCheck) expectation(e *testset.Expectation) finding.Finding {
 		f.expectCalls(e, &c)
 	case testset.CheckViews:
 		f.expectViews(e, &c)
-	case testset.CheckThroughput:
-		tps, ok := speed.Throughput(f.Set)
-		if !ok {
-			c.Unknown("no command was in flight, so there is no throughput")
-			break
-		}
-		compareNumber(&c, e, tps, strconv.FormatFloat(tps, 'f', 0, 64), "throughput of the set (%s): %s committed transactions a second, want %s", "all kinds")
-	case condition.Failover:
-		f.expectFailover(e, &c)
 	default:
-		f.expectLatency(e, &c)
+		f.expectSpeed(e, &c)
 	}
 	switch {
 	case c.Verdict == result.Pass:

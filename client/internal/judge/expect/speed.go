@@ -2,63 +2,65 @@ package expect
 
 import (
 	"cmp"
-	"math"
+	"fmt"
 	"time"
 
 	"paxbank/client/internal/judge/finding"
 	"paxbank/client/internal/judge/result"
-	"paxbank/client/internal/judge/speed"
+	"paxbank/client/internal/reading/condition"
 	"paxbank/client/testset"
 )
 
-// expectLatency checks a latency statistic, in microseconds.
-func (f *rowCheck) expectLatency(e *testset.Expectation, c *finding.Finding) {
-	calls := speed.Measure(*f.Set).Of(e.Target)
-	l := calls.Latency()
-	if l.Count == 0 {
-		c.Unknown("the set has no such call, so there is no latency")
-		return
-	}
-	us, atLeast := calls.Statistic(e.Check)
-	kind, shown := cmp.Or(e.Target, "all kinds"), shownTime(us)
-	if !atLeast {
-		compareNumber(c, e, us, shown, e.Check+" latency (%s): %s, want %s", kind)
-		return
-	}
-	c.Message = finding.Say("%s latency (%s): more than %s, since %d of %d calls had no answer; want %s", e.Check, kind, shown, l.Unanswered, l.Count, e.Expected)
-	compareLowerBound(c, e, us)
-	if c.Verdict == result.Unknown {
-		c.Add("; a longer --deadline would decide it")
-	}
+var verdictOf = map[condition.Answer]result.Verdict{condition.Met: result.Pass, condition.NotKnown: result.Unknown, condition.Missed: result.Fail}
+
+// speedWords are those of a row about one measure.
+type speedWords struct {
+	// differs has the arguments target, figure and limit.
+	differs, everything string
+	// absent says why there is no figure, and cutShort why it is only a bound.
+	absent, cutShort string
+	show             func(float64) string
 }
 
-// expectFailover checks the longest failover.
-func (f *rowCheck) expectFailover(e *testset.Expectation, c *finding.Finding) {
-	l, where := speed.Failovers(e.Target, *f.Set).Latency(), cmp.Or(e.Target, "all clusters")
-	switch {
-	case !f.Set.HealthKnown:
-		c.Unknown("failovers were not timed: that needs nodes that report their leaders, and a run of this version")
-	case l.Count == 0:
-		c.Unknown("no leader was lost and no majority returned, so there is no failover; F(c1.leader) causes one in every bank")
-	case l.Unanswered == 0:
-		compareNumber(c, e, l.Max, shownTime(l.Max), "longest failover (%s): %s, want %s", where)
-	default:
-		c.Message = finding.Say("longest failover (%s): more than %s, since no leader was found; want %s", where, shownTime(l.Max), e.Expected)
-		compareLowerBound(c, e, l.Max)
+func wordsFor(measure string) speedWords {
+	words := speedWords{
+		differs: measure + " latency (%s): %s, want %s", everything: "all kinds",
+		absent:   "the set has no such call, so there is nothing to measure",
+		cutShort: "some calls had no answer within the --deadline",
+		show:     func(us float64) string { return (time.Duration(us) * time.Microsecond).String() },
 	}
+	switch measure {
+	case condition.Throughput:
+		words.differs = "throughput of the set (%s): %s committed transactions a second, want %s"
+		words.absent = "no command was in flight, so there is no throughput"
+		words.show = func(tps float64) string { return fmt.Sprintf("%.0f", tps) }
+	case condition.Failed:
+		words.differs = "failed commands (%s): %s, want %s"
+		words.show = func(percent float64) string { return fmt.Sprintf("%.3g %%", percent) }
+	case condition.Failover:
+		words.differs, words.everything = "longest failover (%s): %s, want %s", "all clusters"
+		words.absent = "no failover was timed: that needs nodes that report their leaders, and a fault such as F(c1.leader)"
+		words.cutShort = "a failover was cut short"
+	}
+	return words
 }
 
-func shownTime(us float64) string { return (time.Duration(us) * time.Microsecond).String() }
-
-// compareLowerBound decides a row whose true value lies between the time that was waited and never.
-func compareLowerBound(c *finding.Finding, e *testset.Expectation, us float64) {
-	c.Seen = finding.Words(">%s", shownTime(us))
-	switch soonest, never := e.Holds(us), e.Holds(math.Inf(1)); {
-	case soonest && never:
-		c.Verdict, c.Message = result.Pass, nil
-	case soonest || never:
-		c.Verdict = result.Unknown
-	default:
-		c.Verdict = result.Fail
+// expectSpeed checks a row about one of condition.Measures.
+func (f *rowCheck) expectSpeed(e *testset.Expectation, c *finding.Finding) {
+	figure, words := f.figures().Of(e.Check, e.Target), wordsFor(e.Check)
+	if !figure.Measured {
+		c.Unknown(words.absent)
+		return
+	}
+	shown := figure.Mark() + words.show(figure.Value)
+	c.Seen, c.Verdict = finding.Words("%s", shown), verdictOf[e.Decide(figure)]
+	if c.Verdict == result.Pass {
+		return
+	}
+	c.Message = finding.Say(words.differs, cmp.Or(e.Target, words.everything), shown, e.Expected)
+	if f.figures().WithoutFault {
+		c.Add("; the set ran without its fault")
+	} else if figure.Mark() != "" {
+		c.Add("; %s", words.cutShort)
 	}
 }

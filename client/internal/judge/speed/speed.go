@@ -13,7 +13,6 @@ import (
 	"paxbank/client/internal/reading/condition"
 	"paxbank/client/outcome"
 	"paxbank/client/record"
-	"paxbank/client/testset"
 )
 
 // Latency summarises latencies, in microseconds.
@@ -23,17 +22,15 @@ type Latency struct {
 	// Unanswered of the Count calls had no answer. They are the slowest, and count with the longest time
 	// that any call was waited for.
 	Unanswered int `json:",omitempty"`
+	// P90 and P999 are 0 in the grades of earlier releases.
+	P90, P999 float64 `json:",omitempty"`
 }
 
 // Statistic returns the field with a name such as p99. atLeast: it depends on a call without an
 // answer, so the true value is higher, and not known.
 func (l Latency) Statistic(name string) (us float64, atLeast bool) {
-	fields := map[string]float64{testset.CheckP50: l.P50, testset.CheckP95: l.P95, testset.CheckP99: l.P99, testset.CheckMax: l.Max}
-	us, ranked := fields[name]
-	if !ranked {
-		return l.Mean, l.Unanswered > 0
-	}
-	return us, condition.Rank(name, l.Count) > l.Count-l.Unanswered
+	fields := map[string]float64{"mean": l.Mean, "p50": l.P50, "p90": l.P90, "p95": l.P95, "p99": l.P99, "p99.9": l.P999, "max": l.Max}
+	return fields[name], condition.Rank(name, l.Count) > l.Count-l.Unanswered
 }
 
 // Tally is what calls of one kind, or of all kinds, have come to.
@@ -103,17 +100,8 @@ func (t *Tally) Latency() Latency {
 	}
 	return Latency{
 		Count: t.Calls, Unanswered: t.unanswered, Mean: float64(sum) / float64(t.Calls), Max: float64(t.longest),
-		P50: t.percentile(testset.CheckP50), P95: t.percentile(testset.CheckP95), P99: t.percentile(testset.CheckP99),
+		P50: t.percentile("p50"), P90: t.percentile("p90"), P95: t.percentile("p95"), P99: t.percentile("p99"), P999: t.percentile("p99.9"),
 	}
-}
-
-// Statistic is that of Latency, for any of condition.Latencies.
-func (t *Tally) Statistic(name string) (us float64, atLeast bool) {
-	us = t.Latency().Mean
-	if name != testset.CheckMean {
-		us = t.percentile(name)
-	}
-	return us, condition.Rank(name, t.Calls) > t.Calls-t.unanswered
 }
 
 // percentile returns the latency at the nearest rank. REQUIRES: the lists of answers are sorted.

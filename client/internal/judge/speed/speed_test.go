@@ -51,13 +51,13 @@ func TestLatencyAndHistogram(t *testing.T) {
 	for i := 1; i <= 100; i++ {
 		set.Calls = append(set.Calls, record.Call{Kind: "intra", Reply: outcome.Reply{Outcome: outcome.Committed}, End: time.Duration(i) * time.Microsecond})
 	}
-	want := Latency{Count: 100, Mean: 50.5, P50: 50, P95: 95, P99: 99, Max: 100}
+	want := Latency{Count: 100, Mean: 50.5, P50: 50, P90: 90, P95: 95, P999: 100, P99: 99, Max: 100}
 	if got := Latencies(set, "intra"); got != want {
 		t.Errorf("got %+v, want %+v", got, want)
 	}
 	// Without an answer it is as slow as the slowest, however soon the client gave up.
 	set.Calls = append(set.Calls, record.Call{Kind: "cross", Reply: outcome.Reply{Outcome: outcome.Unknown}, End: time.Microsecond})
-	want = Latency{Count: 101, Mean: 5150.0 / 101, P50: 51, P95: 96, P99: 100, Max: 100, Unanswered: 1}
+	want = Latency{Count: 101, Mean: 5150.0 / 101, P50: 51, P90: 91, P95: 96, P999: 100, P99: 100, Max: 100, Unanswered: 1}
 	if got := Latencies(set, ""); got != want {
 		t.Errorf("got %+v, want %+v", got, want)
 	}

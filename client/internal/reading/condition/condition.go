@@ -1,5 +1,6 @@
 // Package condition reads what a result must be, such as "committed|aborted", "!=failed" or "<=20ms". The rows
-// of expected files, the thresholds of benchmarks and the goals of suites are all read here.
+// of expected files, the thresholds of benchmarks and the goals of suites are all read here, and
+// [Set.Decide] says for each of them whether a limit on speed is met.
 //
 // A text denotes a [Set] of results. "|" separates alternatives, and "!=" in front is the complement of all that
 // follows it. A text with two meanings is refused. The package is pure.

@@ -30,13 +30,14 @@ const (
 // the digits is exact where multiplying is not: 1.1 × 1000 is more than 1100.
 var units = map[Kind]map[string]string{
 	Whole:   {"": ""},
-	Percent: {"": "", "%": ""},
+	Percent: {"%": ""}, // 0.01 alone may be meant as a hundredth
 	Rate:    {"": "", "/s": "", "tps": ""},
 	Latency: {"": "e3", "us": "", "µs": "", "μs": "", "ms": "e3", "s": "e6"},
 }
 
 var wrongUnit = map[Kind]string{
 	Whole:   "unexpected unit in %q",
+	Percent: "%q is not a share in percent (write e.g. <=1%%)",
 	Rate:    "unexpected unit in %q",
 	Latency: "%q is not a duration (write e.g. <=20ms)",
 }

@@ -1,0 +1,74 @@
+package condition
+
+import (
+	"math"
+	"slices"
+)
+
+// Figure is what is known of a measure. The zero value says that nothing was measured.
+type Figure struct {
+	Measured bool
+	// Value is what was seen. The true value lies between low and high.
+	Value     float64
+	low, high float64
+}
+
+// Between returns a figure of which only a range is known.
+func Between(low, high float64) Figure {
+	return Figure{Measured: true, Value: low, low: low, high: high}
+}
+
+// Exactly returns a figure that was measured to its end.
+func Exactly(value float64) Figure { return Between(value, value) }
+
+// Waited returns a time. If the wait was cut short, the time is a lower bound.
+func Waited(micros float64, cutShort bool) Figure {
+	if cutShort {
+		return Between(micros, math.Inf(1))
+	}
+	return Exactly(micros)
+}
+
+// OrWorse is for a measurement that was easier than ordered, such as one without its fault.
+func (f Figure) OrWorse(measure string) Figure {
+	if measure == Throughput {
+		f.low = 0
+	} else {
+		f.high = math.Inf(1)
+	}
+	return f
+}
+
+// Mark returns what stands before the value: ">" for a lower bound, "<" for an upper bound, or "".
+func (f Figure) Mark() string {
+	switch {
+	case f.high > f.Value:
+		return ">"
+	case f.low < f.Value:
+		return "<"
+	}
+	return ""
+}
+
+// Answer says whether a limit is met. A better answer is lower.
+type Answer int
+
+// The answers.
+const (
+	Met Answer = iota
+	NotKnown
+	Missed
+)
+
+// Decide compares a figure with a limit. It is met if all values that the figure allows meet it, and missed if none does.
+func (s Set) Decide(f Figure) Answer {
+	met := s.Has(f.low)
+	differs := func(value float64) bool { return f.low <= value && value <= f.high && s.Has(value) != met }
+	switch {
+	case !f.Measured || slices.ContainsFunc(slices.Concat(s.Samples()), differs):
+		return NotKnown
+	case met:
+		return Met
+	}
+	return Missed
+}
