@@ -2,10 +2,12 @@ package harness
 
 import (
 	"cmp"
+	"slices"
 	"strings"
 
 	"paxbank/client/escape"
 	"paxbank/client/internal/consoles/operator"
+	"paxbank/client/internal/reading/setting"
 	"paxbank/client/launch"
 	"paxbank/client/oracle"
 	"paxbank/client/sandbox"
@@ -82,7 +84,7 @@ func (i *Implementation) Title() string {
 	case len(i.Command) == 0:
 		return "reference server"
 	case i.Name == "":
-		return "reference server (" + Relative(i.Command[0]) + ")"
+		return setting.Program("reference server ("+Relative(i.Command[0])+")", slices.Contains(i.Command, setting.EarlyRelease))
 	}
 	return i.titleOf(i.Command)
 }

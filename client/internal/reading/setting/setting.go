@@ -4,6 +4,8 @@ package setting
 import (
 	"cmp"
 	"fmt"
+	"maps"
+	"slices"
 	"strings"
 )
 
@@ -15,6 +17,19 @@ type Setting struct {
 	Rules   string `json:"rules,omitzero"`
 	Delay   string `json:"delay,omitzero"`
 	Load    string `json:"load,omitzero"`
+	// Details has the further parts by their names, such as "deadline". They are compared, but too many for one line.
+	Details map[string]string `json:"details,omitempty"`
+}
+
+// EarlyRelease is the flag that changes the protocol of the reference server.
+const EarlyRelease = "--early-release"
+
+// Program adds the early release to the title of a program, unless the title names it.
+func Program(title string, earlyRelease bool) string {
+	if earlyRelease && !strings.Contains(title, EarlyRelease) {
+		return strings.TrimSpace(title + " " + EarlyRelease)
+	}
+	return title
 }
 
 // Bank describes the size of a bank.
@@ -81,13 +96,48 @@ func (s Setting) String() string {
 	return strings.Join(all, "; ")
 }
 
-// Differences names the parts in which another setting differs.
+// Rows returns the name and the value of each part and detail that there is.
+func (s Setting) Rows() (rows [][]string) {
+	for _, p := range s.whole(s.Details) {
+		if p.value != "" {
+			rows = append(rows, []string{p.name, p.value})
+		}
+	}
+	return rows
+}
+
+// whole returns the parts, and then the details with the names of a map.
+func (s Setting) whole(named map[string]string) []part {
+	all := s.parts()
+	for _, name := range slices.Sorted(maps.Keys(named)) {
+		all = append(all, part{name: name, value: s.Details[name]})
+	}
+	return all
+}
+
+// Differences names the parts and details in which another setting differs.
 func (s Setting) Differences(other Setting) (all []string) {
-	others := other.parts()
-	for i, p := range s.parts() {
+	named := maps.Collect(maps.All(s.Details))
+	maps.Copy(named, other.Details)
+	others := other.whole(named)
+	for i, p := range s.whole(named) {
 		if p.value != others[i].value {
 			all = append(all, fmt.Sprintf("%s: %s → %s", p.name, cmp.Or(p.value, "none"), cmp.Or(others[i].value, "none")))
 		}
 	}
 	return all
+}
+
+// Details returns those of some details that have a value.
+func Details(all map[string]string) map[string]string {
+	maps.DeleteFunc(all, func(_, value string) bool { return value == "" })
+	return all
+}
+
+// Yes is the value of a detail that applies or does not.
+func Yes(applies bool) string {
+	if applies {
+		return "yes"
+	}
+	return ""
 }
