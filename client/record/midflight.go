@@ -2,10 +2,13 @@ package record
 
 import (
 	"cmp"
+	"fmt"
 	"slices"
 	"time"
 
+	"paxbank/client/internal/reading/condition"
 	"paxbank/client/internal/reading/faults"
+	"paxbank/client/outcome"
 	"paxbank/internal/trace"
 )
 
@@ -49,6 +52,9 @@ func (s *Set) Reached() bool {
 // MissedFault returns the first command of a set that did not have its effect, with the reason. why is "" if all
 // faults have happened.
 func (s *Set) MissedFault() (line int, why string) {
+	if why := s.RefusedTraffic(); why != "" {
+		return s.Set.Line, why
+	}
 	m := cmp.Or(s.Midflight, &Midflight{})
 	if why := cmp.Or(m.Missed, m.Skipped); why != "" {
 		return cmp.Or(m.MissedLine, m.SkippedLine), why
@@ -60,6 +66,31 @@ func (s *Set) MissedFault() (line int, why string) {
 		}
 	}
 	return 0, ""
+}
+
+// RefusedTraffic says how the bank has refused nearly all generated transfers of a kind, so that the faults had none to
+// meet. It returns "" if it has not.
+func (s *Set) RefusedTraffic() string {
+	if !s.Set.Traffic {
+		return ""
+	}
+	sent, executed := map[string]int64{}, map[string]int64{}
+	for i := range s.Calls {
+		c := &s.Calls[i]
+		if c.Command.Step == nil {
+			continue
+		}
+		sent[c.Kind]++
+		if c.Outcome == outcome.Committed || c.Outcome == outcome.InsufficientFunds {
+			executed[c.Kind]++
+		}
+	}
+	for _, kind := range []string{"intra", "cross"} {
+		if condition.MostlyRefused(executed[kind], sent[kind]) {
+			return fmt.Sprintf("the bank refused the traffic, and executed %d of its %d %s-shard transfers", executed[kind], sent[kind], kind)
+		}
+	}
+	return ""
 }
 
 // OwnCalls returns the calls of the set's own rows, without the warm-up. The caller must not change them.

@@ -10,9 +10,9 @@ import (
 // NoCrossShardCommit reports whether a gap is that of a pass which a bank without two-phase commit gets too.
 func NoCrossShardCommit(g Gap) bool { return gap.Kind(g.Kind) == gap.CrossShard }
 
-// WithoutFault reports whether a gap is that of a set in which a fault did not happen.
+// WithoutFault reports whether a gap is that of a set in which a fault did not happen, or had no transfer to meet.
 func WithoutFault(g Gap) bool {
-	return gap.Kind(g.Kind) == gap.Situation || gap.Kind(g.Kind) == gap.NoEffect
+	return slices.Contains([]gap.Kind{gap.Situation, gap.NoEffect, gap.Refused}, gap.Kind(g.Kind))
 }
 
 // NotConfirmed is the gap of a generated test whose failure is void.

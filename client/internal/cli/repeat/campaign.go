@@ -62,6 +62,9 @@ type repeatedSet struct {
 	Verdict  judge.Verdict  `json:"verdict"`
 	// Tolerated is how many runs of the set may fail.
 	Tolerated int `json:"tolerated"`
+	// WithoutFault counts the passes in which a fault did not happen, and WhyWithoutFault has the reason of the last.
+	WithoutFault    int    `json:"without_fault,omitempty"`
+	WhyWithoutFault string `json:"why_without_fault,omitempty"`
 	// NotPassed lists the runs that did not pass, each with the first check that
 	// explains it.
 	NotPassed []notPassed `json:"not_passed,omitempty"`
@@ -105,6 +108,10 @@ func (k *Campaign) add(res *harness.Result, repeat func(v *judge.SetVerdict) []s
 		s.Tally.Add(v.Verdict)
 		if v.Verdict == judge.Pass {
 			passed = append(passed, v.Set)
+			if line, why := r.Sets[i].MissedFault(); why != "" {
+				s.WithoutFault++
+				s.WhyWithoutFault = fmt.Sprintf("line %d: %s", line, why)
+			}
 			continue
 		}
 		s.NotPassed = append(s.NotPassed, notPassed{k.Runs[len(k.Runs)-1], v.Verdict, decisiveCheck(v)})
@@ -166,10 +173,21 @@ func (k *Campaign) Print(w io.Writer) error {
 	if k.RepeatFailed {
 		fmt.Fprintln(w, "\nOnly the sets that did not pass in run 1 were repeated: rates and intervals are for these sets only, and include run 1.")
 	}
+	withoutFault := k.printWithoutFault(w)
 	k.printNotPassed(w)
 	passing := slices.DeleteFunc(slices.Clone(k.Sets), func(s repeatedSet) bool { return s.Verdict != judge.Pass })
-	_, err := fmt.Fprintf(w, "\n%s: %s, %d of %d sets pass, flake budget %s\n", k.TestSet, k.Verdict, len(passing), len(k.Sets), k.FlakeBudget)
+	_, err := fmt.Fprintf(w, "\n%s: %s, %d of %d sets pass%s, flake budget %s\n", k.TestSet, k.Verdict, len(passing), len(k.Sets), withoutFault, k.FlakeBudget)
 	return err
+}
+
+// printWithoutFault names the sets that passed without their fault. It returns what the last line says of them.
+func (k *Campaign) printWithoutFault(w io.Writer) (tally string) {
+	sets := slices.DeleteFunc(slices.Clone(k.Sets), func(s repeatedSet) bool { return s.WithoutFault == 0 })
+	for _, s := range sets {
+		fmt.Fprintf(w, "\nSet %d was without its fault in %d of %d passes:\n  %s\n", s.Set, s.WithoutFault, s.Pass, escape.Text(s.WhyWithoutFault))
+		tally = fmt.Sprintf(", %d without the fault", len(sets))
+	}
+	return tally
 }
 
 func (k *Campaign) printNotPassed(w io.Writer) {

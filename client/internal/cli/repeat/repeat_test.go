@@ -1,10 +1,13 @@
 package repeat
 
 import (
+	"strings"
 	"testing"
 
 	"paxbank/client/check"
+	"paxbank/client/harness"
 	"paxbank/client/internal/support/plantest"
+	"paxbank/client/record"
 )
 
 // Set 1 always passes, and set 2 fails the first time only.
@@ -39,5 +42,20 @@ func TestSeries(t *testing.T) {
 				t.Errorf("exit code %d, set 1 %+v, set 2 %+v", k.ExitCode(), first, second)
 			}
 		})
+	}
+}
+
+func TestPassesWithoutTheirFaultAreCounted(t *testing.T) {
+	k := &Campaign{Sets: []repeatedSet{{Set: 1}}}
+	for _, missed := range []string{"", "nothing was sent", ""} {
+		set := record.Set{Midflight: &record.Midflight{Missed: missed, MissedLine: 4}}
+		k.add(&harness.Result{Run: record.Run{Sets: []record.Set{set}}, Verdicts: []check.SetVerdict{{Set: 1, Verdict: check.Pass}}}, nil)
+	}
+	var screen strings.Builder
+	err := k.Print(&screen)
+	for _, want := range []string{"without its fault in 1 of 3 passes", "line 4: nothing was sent", "1 of 1 sets pass, 1 without the fault"} {
+		if err != nil || !strings.Contains(screen.String(), want) {
+			t.Errorf("want %q (%v):\n%s", want, err, &screen)
+		}
 	}
 }

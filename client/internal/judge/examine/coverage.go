@@ -39,7 +39,9 @@ func (j *Judgement) coverNodes() {
 	}
 	j.Skip(gap.Views, views)
 	abandoned := j.Set.Midflight != nil && j.Set.Midflight.Missed != ""
-	if _, why := j.Set.MissedFault(); why != "" && !abandoned {
+	if j.Set.RefusedTraffic() != "" {
+		j.Skip(gap.Refused, 1)
+	} else if _, why := j.Set.MissedFault(); why != "" && !abandoned {
 		j.Skip(gap.NoEffect, 1)
 	}
 }

@@ -54,6 +54,7 @@ const (
 	LocalCredits      Kind = "local-credits"
 	Situation         Kind = "situation-not-reached"
 	NoEffect          Kind = "fault-without-effect"
+	Refused           Kind = "traffic-refused"
 	Replication       Kind = "replication-not-seen"
 	Reasons           Kind = "reasons-of-refusals"
 	Locked            Kind = "excused-by-locks"
@@ -99,6 +100,8 @@ var gapTexts = map[Kind]gapText{
 		"the bank did not reach it", "the set's remark names the line, and `explore` derives faults from this bank's messages"},
 	NoEffect: {"fault", "faults",
 		"its command found no node or message to act on", "a role such as c1.leader names the node that is elected"},
+	Refused: {"set of faults", "sets of faults",
+		"the bank refused the traffic that they were to meet", ""},
 	Replication: {"check of replication", "checks of replication",
 		"not all messages between the nodes could be seen; let the nodes use the addresses of Configure", ""},
 	Reasons: {"refusal", "refusals",
