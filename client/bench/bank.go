@@ -136,7 +136,7 @@ func connect(t *topology.Topology, access *auth.Access) (*bank, error) {
 }
 
 func (b *bank) close() {
-	b.control.Failovers() // ends their polls
+	b.control.StopTiming(nil)
 	for _, p := range b.nodes {
 		p.close()
 	}

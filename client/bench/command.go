@@ -65,7 +65,7 @@ type Command struct {
 	Seed         uint64         `default:"1" help:"Seed of the random operations."`
 	Repeat       int            `default:"1" help:"Number of runs, each on a fresh bank. Prints the median and its 95 % interval."`
 	Sweep        string         `placeholder:"rate=1000,2000" help:"Measure once for each value of one flag: rate, clients, inflight, cross, read, skew, delay, clusters, nodes-per-cluster or items. Gives one table, sweep.csv, and latency against throughput in sweep.svg."`
-	Threshold    []string       `sep:"none" placeholder:"'p99 cross <=20ms'" help:"End with exit code 1 unless this holds. Written like a speed row of an expected file: throughput, mean, p50, p90, p95, p99, p99.9 or max; for a latency also intra, cross or read; a comparison. Also 'failover <=1s' with --fail, and 'failed <=1%' for the operations that were aborted or got no answer. With the preset cost: delays, messages or bytes; intra or cross; a comparison. May be repeated."`
+	Threshold    []string       `sep:"none" placeholder:"'p99 cross <=20ms'" help:"End with exit code 1 unless this holds. Written like a speed row of an expected file: throughput, mean, p50, p90, p95, p99, p99.9, max, healthy, failover or failed; for a latency also intra, cross, read or healthy; a comparison. Examples: 'failover <=1s' with --fail, and 'failed <=1%' for the operations that were aborted or got no answer. With the preset cost: delays, messages or bytes; intra or cross; a comparison. May be repeated."`
 	Serve        bool           `help:"Measure nothing: keep a fresh bank running for a client of your own until Ctrl-C. Prints the addresses and grpcurl commands."`
 	Fail         []string       `placeholder:"n1@5s" help:"Fail a node, or a role such as c1.leader, at this time of the measurement. May be repeated."`
 	Recover      []string       `placeholder:"n1@8s" help:"Recover a failed node, by the name that --fail has for it."`
@@ -355,6 +355,11 @@ func (s *setup) repetition(ctx context.Context, c *Command, n int) (*Run, error)
 	s.env.Progress("resetting the nodes")
 	if err := s.bank.reset(ctx); err != nil {
 		return nil, s.plan.blameDelay(err)
+	}
+	if n == 0 && len(s.plan.events) > 0 {
+		if err := s.bank.rehearseElection(ctx); err != nil {
+			return nil, err
+		}
 	}
 	l := s.plan.load
 	if err := s.chooseStreams(ctx, &l); err != nil {

@@ -2,7 +2,6 @@ package bench
 
 import (
 	"bytes"
-	"cmp"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -10,7 +9,6 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
-	"slices"
 	"strings"
 
 	"github.com/HdrHistogram/hdrhistogram-go"
@@ -212,26 +210,11 @@ func runsOf(before, now int) string {
 	return fmt.Sprintf("%d and %d runs", before, now)
 }
 
-// settings lists the settings that differ, other than the commit.
+// settings lists the settings that differ.
 func (c *comparison) settings() string {
-	var names, all []string
-	before, now := map[string]string{}, map[string]string{}
-	read := func(r *Result, values map[string]string) {
-		for _, row := range r.Settings.rows() {
-			if values[row[0]] = row[1]; !slices.Contains(names, row[0]) {
-				names = append(names, row[0])
-			}
-		}
+	before, now := c.before.Settings, c.now.Settings
+	if before.Program == "" { // older versions stored only the command of the nodes
+		now.Program = ""
 	}
-	read(c.before, before)
-	read(c.now, now)
-	before["program"] = cmp.Or(before["program"], now["program"]) // older versions stored only "nodes"
-	for _, name := range names {
-		if name != "" && name != "commit" && before[name] != now[name] {
-			all = append(all, fmt.Sprintf("%s (%s, now %s)", name, orNone(before[name]), orNone(now[name])))
-		}
-	}
-	return strings.Join(all, ", ")
+	return strings.Join(before.setting().Differences(now.setting()), "; ")
 }
-
-func orNone(s string) string { return cmp.Or(s, "none") }

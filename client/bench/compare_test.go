@@ -38,7 +38,7 @@ func TestComparisonIsHonest(t *testing.T) {
 		{"too few runs on one side", measured(six...), measured(200, 201), "not known", "6 and 2 runs cannot"},
 		{"far apart", measured(six...), measured(higher...), "yes", "95 % intervals"},
 		{"the same", measured(six...), measured(six...), "no", "may be too few"},
-		{"another load", loaded, measured(higher...), "yes", "Other settings: clients (32, each with 256 operations in flight, now 16, each"},
+		{"another load", loaded, measured(higher...), "yes", "clients: 32, each with 256 operations in flight → 16, each"},
 		{"a failed run", failed, measured(100), "", "before fail, now pass"},
 	} {
 		s := (&comparison{c.before, c.now}).section()

@@ -50,6 +50,19 @@ func (b *bank) reset(ctx context.Context) error {
 	return b.awaitSubmit(ctx)
 }
 
+// rehearseElection finds out whether a bank behind adapters needs stand-ins to replace a leader, and resets it. That takes
+// leaderTimeout, which must not fall into the measurement.
+func (b *bank) rehearseElection(ctx context.Context) error {
+	if !b.control.WantsRoster.Load() || b.control.ElectsLazily {
+		return nil
+	}
+	// A bank that cannot do this shows it in the measurement.
+	_ = b.setLive(ctx, b.clusters[0][b.leader(0)], false)
+	_ = b.sendRoster(ctx, false)
+	_ = b.awaitLeaders(ctx)
+	return b.reset(ctx)
+}
+
 // setLive connects or disconnects a node.
 func (b *bank) setLive(ctx context.Context, p *peer, live bool) error {
 	ctx, cancel := context.WithTimeout(ctx, callTimeout)

@@ -49,6 +49,7 @@ func newCostResult(p *plan) *costResult {
 	r := &costResult{Schema: "paxbank.cost/1", Clusters: s.Clusters, Nodes: s.Nodes, NodeCommand: s.NodeCommand, EarlyRelease: s.EarlyRelease}
 	r.Setting = s.setting()
 	r.Setting.Delay, r.Setting.Load = "", "cost of one transfer at a time" // the timings name their delays
+	r.Setting.Details = nil                                                // they are those of a load
 	var specified [2]cost.Figures
 	size := len(p.topology.Clusters[0].Nodes)
 	specified[intra], specified[cross] = cost.Specified(size)
@@ -121,16 +122,7 @@ func (l *costLimit) verdict(got *cost.Range) string {
 	if got == nil {
 		return Unknown
 	}
-	met := l.allowed.Has(got.Low)
-	for v := got.Low; v <= got.High; v++ {
-		if l.allowed.Has(v) != met {
-			return Unknown
-		}
-	}
-	if met {
-		return Pass
-	}
-	return Fail
+	return verdictOf[l.allowed.Decide(condition.Between(got.Low, got.High))]
 }
 
 // check adds the thresholds to the result and its verdict.

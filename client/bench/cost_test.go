@@ -93,7 +93,7 @@ func TestResultsNameTheDelay(t *testing.T) {
 			t.Errorf("file %d: %v\n%s", i, err, &out)
 		}
 	}
-	if got := (&comparison{before, now}).settings(); got != "delay (none, now 20ms)" {
+	if got := (&comparison{before, now}).settings(); got != "delay: none → 20ms" {
 		t.Errorf("the comparison says %q", got)
 	}
 	passed := now.strainedByDelay()

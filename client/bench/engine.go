@@ -84,6 +84,7 @@ type engine struct {
 	resolver  *resolver
 	reads     *readCheck
 	series    *sampler
+	outages   *outages
 
 	base            time.Time // of the clock
 	warmEnd, finish int64     // the measured window; finish is far away with transactions
@@ -149,7 +150,10 @@ func newEngine(l load, b *bank) *engine {
 		// Their client_ids follow those of the workers.
 		e.callers = append(e.callers, &caller{engine: e, number: i, id: first + uint64(len(b.clusters)*l.clients+i), record: records[i%len(records)]})
 	}
-	e.resolver, e.series = newResolver(e), newSampler(e)
+	e.resolver, e.series, e.outages = newResolver(e), newSampler(e), newOutages(e)
+	for _, r := range e.recorders {
+		r.outages = e.outages
+	}
 	return e
 }
 

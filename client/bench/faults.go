@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"paxbank/client/internal/nodes/control"
+	"paxbank/client/internal/nodes/failover"
 	"paxbank/client/testset"
 	"paxbank/internal/topology"
 )
@@ -27,6 +28,16 @@ func (e *event) what() string {
 		return "recover"
 	}
 	return "fail"
+}
+
+// flag returns the event as the user gives it.
+func (e *event) flag() string { return fmt.Sprintf("--%s %s@%s", e.what(), e.node, e.at) }
+
+func flagsOf(events []event) (flags []string) {
+	for i := range events {
+		flags = append(flags, events[i].flag())
+	}
+	return flags
 }
 
 // parseEvents parses the values NODE@TIME of --fail and --recover and sorts them by time.
@@ -119,7 +130,7 @@ func (n *nemesis) execute(ctx context.Context, i int) error {
 	if err := n.inject(ctx, &n.events[i], p); err != nil {
 		return err
 	}
-	b.control.Changed(ctx, n.engine.base, p.cluster, b.able(p.cluster), i)
+	n.engine.outages.changed(p.cluster, i)
 	n.hit[i], n.injected[i].at = p, n.engine.now()
 	n.engine.workers[p.cluster].watch(&n.injected[i])
 	var unled []int
@@ -139,7 +150,6 @@ func (n *nemesis) target(ctx context.Context, i int) (*peer, error) {
 	}
 	roles := testset.Roles{Successors: make([]string, len(b.clusters))}
 	for c := range b.clusters {
-		b.control.Changed(ctx, n.engine.base, c, b.able(c), i) // so that it is known who has led before the fault
 		roles.Leaders = append(roles.Leaders, b.control.Leader(ctx, b.able(c)))
 		roles.Live = append(roles.Live, b.liveIDs(c)...)
 	}
@@ -175,30 +185,44 @@ func (n *nemesis) inject(ctx context.Context, ev *event, p *peer) error {
 	return b.setLive(ctx, p, true)
 }
 
-// results returns the injected faults. REQUIRES: run and the load have ended.
-func (n *nemesis) results() []FaultResult {
-	var all []FaultResult
-	b := n.engine.bank
-	for i := range n.injected {
-		f := &n.injected[i]
+// report adds the faults to a run, and the failovers. REQUIRES: run and the load have ended.
+func (n *nemesis) report(r *Run) *failover.Service {
+	e := n.engine
+	millis := func(d time.Duration) *float64 { return new(float64(d) / float64(time.Millisecond)) }
+	result := func(what, node string, cluster int, at time.Duration) FaultResult {
+		inWindow := at - time.Duration(e.warmEnd)
+		return FaultResult{What: what, Node: node, AtSeconds: inWindow.Seconds(), cluster: e.bank.topology.Clusters[cluster].ID}
+	}
+	var firstCommits []failover.Request
+	for i, f := range n.injected {
 		if f.at == 0 {
+			r.MissedFaults = flagsOf(n.events[i:])
 			break
 		}
-		r := FaultResult{What: n.events[i].what(), Node: n.hit[i].id, cluster: b.topology.Clusters[n.hit[i].cluster].ID}
-		r.AtSeconds = time.Duration(f.at - n.engine.warmEnd).Seconds()
-		if f.first != 0 {
-			r.FirstCommitMillis = new(float64(f.first-f.at) / float64(time.Millisecond))
-		}
-		all = append(all, r)
-	}
-	for _, span := range b.control.Failovers() {
-		r := &all[span.Cause]
-		r.FailoverMillis, r.FailoverUnfinished = new(float64(span.End-span.Start)/float64(time.Millisecond)), span.Unfinished
-		if r.FirstCommitMillis != nil { // it may have come before the next poll
-			*r.FailoverMillis = min(*r.FailoverMillis, *r.FirstCommitMillis)
+		cluster, at, first := n.hit[i].cluster, time.Duration(f.at), time.Duration(f.first)
+		r.Faults = append(r.Faults, result(n.events[i].what(), n.hit[i].id, cluster, at))
+		if first != 0 {
+			r.Faults[i].FirstCommitMillis = millis(first - at)
+			firstCommits = append(firstCommits, failover.Request{From: cluster, To: cluster, Sent: at, End: first, Executed: true, Excused: true})
 		}
 	}
-	return all
+	service := e.outages.settle(r.record, firstCommits)
+	for _, span := range service.Failovers {
+		if span.Cause != failover.Unprovoked {
+			f := &r.Faults[span.Cause]
+			f.FailoverMillis, f.FailoverUnfinished = millis(span.Took()), span.Unfinished
+		} else if measured := int64(span.End) > e.warmEnd && int64(span.Start) < e.ended; measured {
+			f := result("leader lost", span.Lost, span.Cluster, span.Start)
+			f.FailoverMillis, f.FailoverUnfinished = millis(span.Took()), span.Unfinished
+			r.LostLeaders = append(r.LostLeaders, f)
+		}
+	}
+	return service
+}
+
+// withoutFault reports whether a run has ended before one of its faults.
+func (r *Result) withoutFault() bool {
+	return slices.ContainsFunc(r.Runs, func(run *Run) bool { return len(run.MissedFaults) > 0 })
 }
 
 func (f *FaultResult) failoverText() string {

@@ -14,7 +14,8 @@ func TestScreenExitCodeAndJSONAgree(t *testing.T) {
 	for text, want := range map[string]string{
 		"p50 <=2ms": Pass, "p50 <=1us": Fail,
 		"failed <=0.5%": Pass, "failed <0.5 %": Fail, "failed 0%": Fail,
-		"failover c1 <=600ms": Pass, "failover c1 <=599ms": Fail, "failover <=9s": Fail, "failover c3 <=1s": Unknown,
+		"failover c1 <=600ms": Pass, "failover c1 <=599ms": Fail, "failover <=9s": Unknown, "failover <=599ms": Fail,
+		"failover c2 <=4ms": Fail, "failover c2 <=5ms": Unknown, "healthy <=2ms": Pass, "p50 healthy <1ms": Fail, "failover c3 <=1s": Unknown,
 	} {
 		run := answered(intra, 990, time.Millisecond)
 		run.Counts.Aborted, run.Counts.InsufficientFunds, run.Due = 5, 5, 1000
@@ -22,8 +23,8 @@ func TestScreenExitCodeAndJSONAgree(t *testing.T) {
 			{cluster: "c1", FailoverMillis: ptr(600.0)}, {cluster: "c1", FailoverMillis: ptr(20.0)},
 			{cluster: "c2", FailoverMillis: ptr(5.0), FailoverUnfinished: true}, {cluster: "c3"},
 		}
-		e, err := parseThreshold(text)
-		if err != nil {
+		var e testset.Expectation
+		if err := e.ParseSpeed(text); err != nil {
 			t.Fatal(err)
 		}
 		r, read := resultOf(run), new(Result)
@@ -36,8 +37,8 @@ func TestScreenExitCodeAndJSONAgree(t *testing.T) {
 			t.Errorf("%s: JSON %s, exit code %d, screen %q; want %s", text, read.Verdict, r.exitCode(), r.closing(), want)
 		}
 	}
-	for _, text := range []string{"failed <=0.01", "failed <=1s", "p50 <=1%", "failed"} {
-		if _, err := parseThreshold(text); err == nil {
+	for _, text := range []string{"failed <=0.01", "failed <=1s", "p50 <=1%", "failed", "healthy cross <=1s", "throughput read >=1"} {
+		if err := new(testset.Expectation).ParseSpeed(text); err == nil {
 			t.Errorf("%s is accepted", text)
 		}
 	}

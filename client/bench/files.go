@@ -163,7 +163,7 @@ func (r *Result) goBench(w io.Writer) error {
 	p := &printer{w: w}
 	p.line("goos: %s\ngoarch: %s\npkg: paxbank/client/bench", runtime.GOOS, runtime.GOARCH)
 	// benchstat keeps results apart whose configuration lines differ.
-	p.line("mix: %s\nhot: %s\nread-level: %s\nfaults: %s", s.Mix, orNone(s.Hot), cmp.Or(s.ReadLevel, "linearizable"), orNone(s.FaultsBy))
+	p.line("mix: %s\nhot: %s\nread-level: %s\nfaults: %s", s.Mix, cmp.Or(s.Hot, "none"), cmp.Or(s.ReadLevel, "linearizable"), cmp.Or(s.FaultsBy, "none"))
 	p.line("rate: %s\nclients: %d\ninflight: %d", exact(s.TargetPerS), s.Clients, s.Inflight)
 	p.line("clusters: %d\nnodes: %d\nitems: %d\ninitial-balance: %d", s.Clusters, s.Nodes, s.Items, s.InitialBalance)
 	if s.Delay != "" { // so that results without one still compare with those of earlier releases

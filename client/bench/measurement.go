@@ -38,6 +38,7 @@ func (m *measurement) run(ctx context.Context, title string) error {
 	defer cancel()
 	err := m.engine.run(ctx, hooks{
 		started: func() {
+			m.engine.outages.begin()
 			wg.Go(func() { m.show(sideCtx, title) })
 			wg.Go(func() { m.nemesis.run(sideCtx) })
 			wg.Go(func() { m.resharding.run(sideCtx) })

@@ -17,6 +17,7 @@ import (
 	"google.golang.org/grpc/status"
 	"google.golang.org/grpc/test/bufconn"
 
+	"paxbank/client/internal/nodes/control"
 	"paxbank/internal/testenv"
 	"paxbank/internal/topology"
 	pb "paxbank/proto/paxbank/v1"
@@ -133,7 +134,7 @@ func bankInMemory(t *testing.T, n pb.BankServer) *bank {
 		t.Fatal(err)
 	}
 	nodes := []*peer{{id: "n1", conns: []*grpc.ClientConn{conn}}}
-	return &bank{topology: one, nodes: nodes, clusters: [][]*peer{nodes}, leaders: make([]atomic.Int32, 1)}
+	return &bank{topology: one, nodes: nodes, clusters: [][]*peer{nodes}, leaders: make([]atomic.Int32, 1), control: new(control.Bank)}
 }
 
 // dueOf counts the operations that a load has to measure.

@@ -100,6 +100,10 @@ func (r *Result) sections() []section {
 	for _, kind := range kindNames {
 		row(kind, r.LatencyMicrosByKind[kind])
 	}
+	faults := slices.Concat(r.Faults, r.LostLeaders)
+	if len(faults) > 0 {
+		row("healthy", r.HealthyLatencyMicros)
+	}
 	row("lock hold", r.LockHoldMicros)
 	add(title, []string{"Kind", ">Count", ">p50", ">p90", ">p95", ">p99", ">p99.9", ">Max"}, rows, "")
 
@@ -113,15 +117,18 @@ func (r *Result) sections() []section {
 	}
 	add("Over time", []string{">From", ">Committed/s", ">p50", ">p99", ">p99.9", ">Max"}, rows, "")
 
-	rows = nil
-	for _, f := range r.Faults {
-		first := "none"
+	rows, remark = nil, ""
+	for _, f := range faults {
+		if f.FailoverUnfinished {
+			remark = "> At least this long: a failover was cut short."
+		}
+		first := "-"
 		if f.FirstCommitMillis != nil {
 			first = duration(*f.FirstCommitMillis * 1000)
 		}
 		rows = append(rows, []string{f.What, f.Node, fmt.Sprintf("%.2f s", f.AtSeconds), f.failoverText(), first})
 	}
-	add("Faults", []string{"Fault", "Node", ">At", ">Failover", ">First commit after"}, rows, "")
+	add("Faults", []string{"Fault", "Node", ">At", ">Failover", ">First commit after"}, rows, remark)
 
 	if m := r.Resharding; m != nil {
 		phase := func(name string, from, to float64, p Phase) []string {
@@ -164,6 +171,9 @@ func (r *Result) remarks() []string {
 		all = append(all, count(r.NotStarted)+" scheduled operations had not started at the end of the window: the bank is slower than the schedule")
 	}
 	for i, run := range r.Runs {
+		for _, flag := range run.MissedFaults {
+			all = append(all, fmt.Sprintf("run %d: %s did not happen before the run ended", i+1, flag))
+		}
 		for _, text := range run.Problems {
 			if inClosing := run == r.Run && run.Verdict == Void; !inClosing {
 				all = append(all, fmt.Sprintf("run %d: %s", i+1, text))
@@ -221,6 +231,12 @@ func (r *Result) cautions() (all []string) {
 	}
 	if slices.ContainsFunc(r.Thresholds, func(t threshold) bool { return t.Verdict == Fail }) {
 		all = append(all, "threshold missed")
+	}
+	if r.withoutFault() {
+		all = append(all, "without its fault")
+	}
+	if slices.ContainsFunc(r.Runs, (*Run).refused) {
+		all = append(all, "the bank refused most transfers")
 	}
 	if s := &r.Settings; s.LoweredFrom > 0 {
 		all = append(all, "load lowered to "+count(int64(s.Clients*s.Inflight))+" in flight")
@@ -327,57 +343,10 @@ func (p *printer) table(title string, header []string, rows [][]string) {
 }
 
 func (s *Settings) rows() [][]string {
-	rows := [][]string{}
-	add := func(name, format string, args ...any) {
-		rows = append(rows, []string{name, fmt.Sprintf(format, args...)})
-	}
-	addIfSet := func(name, value string) {
-		if value != "" {
-			add(name, "%s", value)
-		}
-	}
-	addIfSet("preset", s.Preset)
-	add("mix", "%s", s.Mix)
+	rows := append(s.setting().Rows(), []string{"commit", orUnknown(s.Commit)})
 	for _, line := range s.Mapping {
-		add("", "%s", line)
+		rows = append(rows, []string{"mix", line})
 	}
-	add("cross-shard", "%g %% of the transfers", s.CrossPercent)
-	if s.Hot != "" {
-		add("hot items", "%s", s.Hot)
-	} else {
-		add("skew", "%s", skew(s.Skew))
-	}
-	add("seed", "%d", s.Seed)
-	add("clients", "%d, each with %d operations in flight", s.Clients, s.Inflight)
-	add("loop", "%s", s.Loop)
-	if s.TargetPerS > 0 {
-		add("target", "%s/s", number(s.TargetPerS))
-	}
-	add("submission", "%s", s.Submission)
-	addIfSet("reads", s.Reads)
-	addIfSet("read level", s.ReadLevel)
-	if s.Transactions > 0 {
-		add("transactions", "%s", count(s.Transactions))
-	} else {
-		add("duration", "%g s", s.DurationSeconds)
-	}
-	add("warm-up", "%g s", s.WarmupSeconds)
-	add("deadline", "%g s", s.DeadlineSeconds)
-	addIfSet("delay", s.Delay)
-	add("bank", "%d clusters, %d nodes, %s items of %s", s.Clusters, s.Nodes, count(s.Items), count(s.InitialBalance))
-	addIfSet("program", s.Program)
-	addIfSet("course", s.Course)
-	addIfSet("nodes", s.NodeCommand)
-	addIfSet("faults by", s.FaultsBy)
-	if s.EarlyRelease {
-		add("locks", "released early, before the acknowledgement")
-	}
-	if s.Profiled {
-		add("profiled", "yes, which slows down nodes and client")
-	}
-	add("commit", "%s", orUnknown(s.Commit))
-	add("host", "%s", orUnknown(s.Host))
-	add("fsync", "%s", s.Fsync)
 	return rows
 }
 

@@ -75,6 +75,7 @@ func (w *readWorker) ensureStream(ctx context.Context, wg *sync.WaitGroup) *stre
 // tryNext changes to another node. named is the leader that peer named, or empty.
 // REQUIRES: w.mu is held.
 func (w *readWorker) tryNext(peer int, named string) {
+	w.engine.outages.unserved(w.cluster, peer, w.engine.now())
 	w.stream = nil // reads in flight on it may still be answered
 	if w.node != anyLeader || !w.engine.bank.redirect(w.cluster, peer, named) {
 		w.resumeAt = w.engine.now() + int64(retryPause)

@@ -51,8 +51,13 @@ const (
 type recorder struct {
 	// latency of measured operations that committed, by kind, in microseconds.
 	latency [kinds]*hdrhistogram.Histogram
-	// refused is the same for those that the bank answered otherwise.
-	refused [kinds]*hdrhistogram.Histogram
+	// failed has the other measured operations.
+	failed [kinds]*waits
+	// healthy has the measured operations that met no outage, and healthyInWindow counts such commits in the window.
+	healthy         *waits
+	healthyInWindow int64
+	// outages keeps the operations that may have met one. It is nil outside of an engine.
+	outages *outages
 	// counts of measured operations.
 	counts [kinds][outcomes]int64
 	// Operations that ended in the measured window, whenever they started: those with a
@@ -66,10 +71,10 @@ type recorder struct {
 }
 
 func newRecorder(clusters int) *recorder {
-	r := &recorder{commits: make([]int64, clusters), recent: newInterval(clusters)}
+	r := &recorder{commits: make([]int64, clusters), recent: newInterval(clusters), healthy: newWaits()}
 	for k := range r.latency {
 		r.latency[k] = hdrhistogram.New(1, maxLatency, latencyDigits)
-		r.refused[k] = hdrhistogram.New(1, maxLatency, latencyDigits)
+		r.failed[k] = newWaits()
 	}
 	return r
 }
@@ -97,15 +102,28 @@ func (r *recorder) end(o *op, out outcome, now int64, inWindow bool) {
 	}
 	if o.measured {
 		r.counts[o.kind][out]++
-		switch out { // latencies are in range, so the errors are always nil
-		case committed:
-			_ = r.latency[o.kind].RecordValue(latencyOf(o.start, now))
-		case aborted, insufficientFunds, invalid:
-			_ = r.refused[o.kind].RecordValue(latencyOf(o.start, now))
+		if out == committed {
+			_ = r.latency[o.kind].RecordValue(latencyOf(o.start, now)) // in range
+		} else {
+			r.failed[o.kind].add(out, latencyOf(o.start, now))
 		}
 	}
 	if out == committed {
 		r.commit(o)
+	}
+	if r.outages.mayHaveMet(o) {
+		r.outages.keep(endedOp{*o, out, now, inWindow})
+	} else {
+		r.endHealthy(o, out, now, inWindow)
+	}
+}
+
+func (r *recorder) endHealthy(o *op, out outcome, now int64, inWindow bool) {
+	if o.measured {
+		r.healthy.add(out, latencyOf(o.start, now))
+	}
+	if inWindow && out == committed {
+		r.healthyInWindow++
 	}
 }
 
@@ -136,7 +154,7 @@ func (r *recorder) joint() *hdrhistogram.Histogram {
 func (r *recorder) merge(other *recorder) {
 	for k := range r.latency {
 		r.latency[k].Merge(other.latency[k])
-		r.refused[k].Merge(other.refused[k])
+		r.failed[k].merge(other.failed[k])
 		for o := range r.counts[k] {
 			r.counts[k][o] += other.counts[k][o]
 		}
@@ -144,6 +162,8 @@ func (r *recorder) merge(other *recorder) {
 	for c := range r.commits {
 		r.commits[c] += other.commits[c]
 	}
+	r.healthy.merge(other.healthy)
+	r.healthyInWindow += other.healthyInWindow
 	r.definiteInWindow += other.definiteInWindow
 	r.committedInWindow += other.committedInWindow
 }

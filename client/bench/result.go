@@ -65,7 +65,7 @@ func (c *Counts) definite() int64 {
 
 // FaultResult is a fault that was injected during a run.
 type FaultResult struct {
-	What string `json:"what"` // "fail" or "recover"
+	What string `json:"what"` // "fail" or "recover"; "leader lost" in Run.LostLeaders
 	Node string `json:"node"`
 	// AtSeconds is the time in the measured window at which it had taken effect.
 	AtSeconds float64 `json:"at_s"`
@@ -73,7 +73,7 @@ type FaultResult struct {
 	// was sent afterwards to the node's cluster. It is omitted if there was none.
 	FirstCommitMillis *float64 `json:"first_commit_ms,omitempty"`
 	// FailoverMillis is the time until the cluster could serve again, if this took its leader or gave it its majority
-	// back. With FailoverUnfinished it had no leader by then.
+	// back. With FailoverUnfinished it was cut short, and is a lower bound.
 	FailoverMillis     *float64 `json:"failover_ms,omitempty"`
 	FailoverUnfinished bool     `json:"failover_unfinished,omitempty"`
 
@@ -142,6 +142,13 @@ type Run struct {
 	Baseline      *Baseline     `json:"floor,omitempty"`
 	// OverTime contains the periods of a long window.
 	OverTime []Period `json:"over_time,omitempty"`
+	// MissedFaults are the flags of the faults that did not happen.
+	MissedFaults []string `json:"missed_faults,omitempty"`
+	// LostLeaders are the failovers that no fault has caused.
+	LostLeaders []FaultResult `json:"lost_leaders,omitempty"`
+	// The commits and the answers of the operations whose clusters served throughout.
+	HealthyPerS          *float64     `json:"healthy_per_s,omitempty"`
+	HealthyLatencyMicros *Percentiles `json:"healthy_latency_us,omitempty"`
 
 	record *recorder
 	series []Sample
@@ -206,6 +213,10 @@ type Settings struct {
 	// Profiled reports that profiles were taken, which slows down nodes and driver.
 	Profiled bool   `json:"profiled,omitempty"`
 	Fsync    string `json:"fsync"`
+	// Faults are the flags --fail and --recover, by their times.
+	Faults         []string `json:"faults,omitempty"`
+	ReshardSeconds float64  `json:"reshard_s,omitempty"`
+	TLS            bool     `json:"tls,omitempty"`
 }
 
 // Repetition is the median of a quantity over all runs.

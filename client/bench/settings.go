@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"slices"
 	"strconv"
+	"strings"
 	"time"
 
 	"paxbank/client/internal/reading/netdelay"
@@ -77,7 +78,7 @@ func (c *Command) plan(env *Env) (*plan, error) {
 		}
 	}
 	if last := len(p.events) - 1; last >= 0 && p.load.duration > 0 && p.events[last].at >= p.load.duration {
-		return nil, fmt.Errorf("--%s %s@%s is after the end of the run, which takes %s", p.events[last].what(), p.events[last].node, p.events[last].at, p.load.duration)
+		return nil, fmt.Errorf("%s is after the end of the run, which takes %s", p.events[last].flag(), p.load.duration)
 	}
 	if err := c.checkProfile(env, p); err != nil {
 		return nil, err
@@ -123,7 +124,8 @@ func (c *Command) settings(env *Env, p *plan, chosen *preset, items *layout) Set
 		Clusters: len(p.topology.Clusters), Nodes: len(p.topology.Nodes()), Items: items.total, InitialBalance: p.topology.InitialBalance,
 		Repeat: c.Repeat, Commit: env.Commit, Host: env.Host, NodeCommand: env.Name, Profiled: c.Profile != "", Fsync: "not reported by the nodes",
 		Program: env.Program, Course: env.Course,
-		EarlyRelease: slices.Contains(env.Command, "--early-release"),
+		EarlyRelease: slices.Contains(env.Command, setting.EarlyRelease),
+		Faults:       flagsOf(p.events), ReshardSeconds: l.reshard.Seconds(), TLS: env.Access != nil && env.Access.TLS != nil,
 	}
 	if l.rate > 0 {
 		s.Loop = "open (" + c.Arrivals + ")"
@@ -145,12 +147,38 @@ func (c *Command) settings(env *Env, p *plan, chosen *preset, items *layout) Set
 
 // setting returns what was measured. Results of older versions have only the command of the nodes.
 func (s *Settings) setting() setting.Setting {
+	unlessZero := func(v float64, unit string) string {
+		if v == 0 {
+			return ""
+		}
+		return number(v) + unit
+	}
 	return setting.Setting{
-		Program: cmp.Or(s.Program, s.NodeCommand),
+		Program: setting.Program(cmp.Or(s.Program, s.NodeCommand), s.EarlyRelease),
 		Bank:    setting.Bank(s.Clusters, s.Nodes, s.Items, s.InitialBalance),
 		Course:  s.Course,
 		Delay:   s.Delay,
 		Load:    s.load(),
+		Details: setting.Details(map[string]string{
+			"seed":         fmt.Sprint(s.Seed),
+			"clients":      fmt.Sprintf("%d, each with %d operations in flight", s.Clients, s.Inflight),
+			"loop":         s.Loop,
+			"submission":   s.Submission,
+			"reads":        s.Reads,
+			"read level":   s.ReadLevel,
+			"transactions": unlessZero(float64(s.Transactions), ""),
+			"duration":     unlessZero(s.DurationSeconds, " s"),
+			"warm-up":      unlessZero(s.WarmupSeconds, " s"),
+			"deadline":     unlessZero(s.DeadlineSeconds, " s"),
+			"reshard":      unlessZero(s.ReshardSeconds, " s"),
+			"nodes":        s.NodeCommand,
+			"faults":       strings.Join(s.Faults, " "),
+			"faults by":    s.FaultsBy,
+			"tls":          setting.Yes(s.TLS),
+			"profiled":     setting.Yes(s.Profiled),
+			"host":         s.Host,
+			"fsync":        s.Fsync,
+		}),
 	}
 }
 

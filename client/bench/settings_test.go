@@ -2,6 +2,8 @@ package bench
 
 import (
 	"os"
+	"reflect"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -130,6 +132,23 @@ func TestTheLoadNamesItsSkew(t *testing.T) {
 		s.Mix, s.Clients, s.Inflight = "transfers", 2, 4
 		if got := s.setting().Load; got != want {
 			t.Errorf("got %q, want %q", got, want)
+		}
+	}
+}
+
+func TestEverySettingIsCompared(t *testing.T) {
+	// These follow from others, or do not change what is measured.
+	exempt := []string{"Mapping", "ReadPercent", "LoweredFrom", "Repeat", "Commit"}
+	samples := map[reflect.Kind]any{reflect.String: "x", reflect.Bool: true, reflect.Slice: []string{"x"}}
+	for field := range reflect.TypeFor[Settings]().Fields() {
+		var plain, other Settings
+		sample, listed := samples[field.Type.Kind()]
+		if !listed {
+			sample = 2
+		}
+		reflect.ValueOf(&other).Elem().FieldByIndex(field.Index).Set(reflect.ValueOf(sample).Convert(field.Type))
+		if differ := plain.setting().Differences(other.setting()) != nil; differ == slices.Contains(exempt, field.Name) {
+			t.Errorf("another %s is a difference: %t", field.Name, differ)
 		}
 	}
 }

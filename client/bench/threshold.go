@@ -5,9 +5,8 @@ import (
 	"errors"
 	"fmt"
 	"math"
+	"slices"
 	"strings"
-
-	"github.com/HdrHistogram/hdrhistogram-go"
 
 	"paxbank/client/internal/reading/condition"
 	"paxbank/client/testset"
@@ -19,6 +18,8 @@ type threshold struct {
 	Got       string `json:"got"`
 	Verdict   string `json:"verdict"` // Pass, Fail or Unknown
 }
+
+var verdictOf = map[condition.Answer]string{condition.Met: Pass, condition.NotKnown: Unknown, condition.Missed: Fail}
 
 var thresholdWords = map[string]string{Pass: "met", Fail: "MISSED", Unknown: "not known"}
 
@@ -37,7 +38,8 @@ func (c *Command) addThresholds(points []*point) error {
 		if costLimitForm.MatchString(text) {
 			return fmt.Errorf("--threshold %q limits the cost of one transfer: add the preset cost", text)
 		}
-		e, err := parseThreshold(text)
+		var e testset.Expectation
+		err := e.ParseSpeed(text)
 		if err == nil && e.Check == condition.Failover {
 			err = points[0].plan.checkFailover(e.Target)
 		}
@@ -55,23 +57,6 @@ func (c *Command) addThresholds(points []*point) error {
 		}
 	}
 	return nil
-}
-
-// checkFailed is the threshold on the share of operations that fail.
-const checkFailed = "failed"
-
-func parseThreshold(text string) (e testset.Expectation, err error) {
-	limit, ofFailed := strings.CutPrefix(strings.ToLower(strings.TrimSpace(text)), checkFailed)
-	if !ofFailed {
-		err = e.ParseSpeed(text)
-		return e, err
-	}
-	if !strings.HasSuffix(limit, "%") { // 0.01 may be meant as a hundredth
-		return e, errors.New("write a share in percent, as in 'failed <=1%'")
-	}
-	limit = strings.TrimLeft(limit, " ,")
-	allowed, err := condition.Parse(limit, condition.Percent)
-	return testset.Expectation{Check: checkFailed, Expected: limit, Conditions: allowed.Alternatives, Negated: allowed.Negated}, err
 }
 
 // checkFailover returns why a benchmark can have no failover in a cluster, or in any for "".
@@ -98,40 +83,48 @@ func (m *mix) has(kind string) bool {
 	return true
 }
 
-// checkThresholds compares the median throughput, and the latencies of all runs together. A run that
-// has not passed can miss a threshold, but cannot meet one. REQUIRES: summarise was called.
+var showFigure = map[condition.Kind]func(float64) string{
+	condition.Rate:    func(v float64) string { return rate(v) + "/s" },
+	condition.Percent: func(v float64) string { return fmt.Sprintf("%.3g %%", v) },
+	condition.Latency: duration,
+}
+
+// checkThresholds compares the median throughput, and the latencies of all runs together. A run that has not passed, or
+// lacked a fault, can miss a threshold, but cannot meet one. REQUIRES: summarise was called.
 func (r *Result) checkThresholds(all []testset.Expectation) {
 	for _, e := range all {
-		t := threshold{Threshold: strings.Join(strings.Fields(e.Check+" "+e.Target+" "+e.Expected), " "), Verdict: Unknown}
-		value, show := r.figure(&e)
-		t.Got = optional(value, show)
-		switch {
-		case value == nil:
-			t.Got = "nothing measured"
-		case math.IsInf(*value, 1):
-			t.Got = "no answer"
+		t := threshold{Threshold: strings.Join(strings.Fields(e.Check+" "+e.Target+" "+e.Expected), " "), Got: "nothing measured"}
+		figure := r.figure(condition.Expand(e.Check, e.Target))
+		if figure.Measured {
+			t.Got = figure.Mark() + showFigure[condition.KindOf(e.Check)](figure.Value)
 		}
-		switch {
-		case value != nil && !e.Holds(*value):
-			t.Verdict = Fail
-		case value != nil && r.Verdict == Pass:
-			t.Verdict = Pass
+		if r.Verdict != Pass || r.withoutFault() {
+			figure = figure.OrWorse(e.Check)
 		}
+		t.Verdict = verdictOf[e.Decide(figure)]
 		r.Thresholds = append(r.Thresholds, t)
 	}
 }
 
-// figure returns what a threshold is about, or nil, and how it is shown.
-func (r *Result) figure(e *testset.Expectation) (*float64, func(float64) string) {
-	switch e.Check {
-	case testset.CheckThroughput:
-		return r.median((*Run).committedPerS), func(v float64) string { return rate(v) + "/s" }
+// figure returns one of condition.Measures.
+func (r *Result) figure(measure, target string) condition.Figure {
+	switch measure {
+	case condition.Throughput:
+		return r.throughput(target)
 	case condition.Failover:
-		return r.longestFailover(e.Target), duration
-	case checkFailed:
-		return new(r.failedPercent()), func(v float64) string { return fmt.Sprintf("%.3g %%", v) }
+		return r.longestFailover(target)
+	case condition.Failed:
+		return condition.Exactly(r.failedPercent())
 	}
-	return r.latency(e.Check, e.Target), duration
+	return r.latency(measure, target)
+}
+
+func (r *Result) throughput(target string) condition.Figure {
+	rates := map[string]func(*Run) *float64{"": (*Run).committedPerS, condition.Healthy: (*Run).healthyPerS}
+	if median := r.median(rates[target]); median != nil {
+		return condition.Exactly(*median)
+	}
+	return condition.Figure{}
 }
 
 // failedPercent counts all operations that were due and did not commit. To refuse a sender without the money is no failure.
@@ -144,52 +137,39 @@ func (r *Result) failedPercent() float64 {
 	return 100 * float64(failed) / float64(max(due, 1))
 }
 
-// longestFailover is in microseconds, or nil if there was none. One that has not ended is the longest.
-func (r *Result) longestFailover(cluster string) (longest *float64) {
+// longestFailover is a lower bound if any failover was cut short.
+func (r *Result) longestFailover(cluster string) (longest condition.Figure) {
+	cutShort := false
 	for _, run := range r.Runs {
-		for _, f := range run.Faults {
-			switch {
-			case f.FailoverMillis == nil || cmp.Or(cluster, f.cluster) != f.cluster:
-			case f.FailoverUnfinished:
-				return new(math.Inf(1))
-			case longest == nil || *longest < *f.FailoverMillis*1000:
-				longest = new(*f.FailoverMillis * 1000)
+		for _, f := range slices.Concat(run.Faults, run.LostLeaders) {
+			if f.FailoverMillis != nil && cmp.Or(cluster, f.cluster) == f.cluster {
+				cutShort = cutShort || f.FailoverUnfinished
+				longest = condition.Waited(max(longest.Value, *f.FailoverMillis*1000), cutShort)
 			}
 		}
 	}
 	return longest
 }
 
-// latency returns a statistic of the operations of a kind, or of all for "", in microseconds; nil if
-// there were none. As in an expected file, every answer counts, and no answer is the slowest one.
-func (r *Result) latency(check, kind string) *float64 {
-	answers := hdrhistogram.New(1, maxLatency, latencyDigits)
-	unanswered := 0.0
+// latency returns a statistic of the operations that a target selects.
+func (r *Result) latency(statistic, target string) condition.Figure {
+	all := newWaits()
 	for _, run := range r.Runs {
+		if target == condition.Healthy {
+			all.merge(run.record.healthy)
+		}
 		started := float64(max(run.Counts.definite()+run.Counts.Unknown, 1))
 		for k, name := range kindNames {
-			if kind != "" && kind != name {
+			if cmp.Or(target, name) != name {
 				continue
 			}
-			answers.Merge(run.record.latency[k])
-			answers.Merge(run.record.refused[k])
+			all.answers.Merge(run.record.latency[k])
+			all.merge(run.record.failed[k])
 			c := run.CountsByKind[name]
 			// Operations that never started have no kind yet: each kind gets its share.
 			notStarted := float64(run.NotStarted) * float64(c.definite()+c.Unknown) / started
-			unanswered += float64(c.Unavailable+c.Unknown) + math.Ceil(notStarted)
+			all.unanswered += int64(math.Ceil(notStarted))
 		}
 	}
-	answered := float64(answers.TotalCount())
-	rank := float64(condition.Rank(check, int(answered+unanswered)))
-	value := math.Inf(1)
-	switch {
-	case answered+unanswered == 0:
-		return nil
-	case rank > answered:
-	case check == testset.CheckMean:
-		value = answers.Mean()
-	default:
-		value = float64(answers.ValueAtPercentile(100 * rank / answered))
-	}
-	return &value
+	return all.figure(statistic)
 }

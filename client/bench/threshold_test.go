@@ -9,7 +9,8 @@ import (
 )
 
 func TestThresholds(t *testing.T) {
-	lose := func(r *Run) { r.CountsByKind["cross"] = Counts{Unknown: 1} }
+	lose := func(r *Run) { r.record.end(&op{kind: cross, measured: true}, unknown, int64(5*time.Second), true) }
+	missFault := func(r *Run) { r.MissedFaults = []string{"--fail n1@9s"} }
 	refuseLate := func(r *Run) { r.record.end(&op{kind: intra, measured: true}, aborted, int64(2*time.Second), true) }
 	for _, c := range []struct {
 		threshold string
@@ -21,29 +22,36 @@ func TestThresholds(t *testing.T) {
 		{"throughput >100", nil, "100/s", exitFail},
 		{"mean <=1ms", nil, "1.00 ms", exitPass},
 		{"p99 <1ms", nil, "1.00 ms", exitFail},
-		{"max <=1s", lose, "no answer", exitFail},
-		{"mean <=1s", lose, "no answer", exitFail},
+		{"max <=1s", lose, ">5.00 s", exitFail},
+		{"max <=9s", lose, ">5.00 s", exitUnknown},
+		{"mean <=1s", lose, ">50.50 ms", exitUnknown},
+		{"mean <=50ms", lose, ">50.50 ms", exitFail},
+		{"max <=1s", missFault, "1.00 ms", exitUnknown},
+		{"max <1ms", missFault, "1.00 ms", exitFail},
+		{"failed <=1%", missFault, "0 %", exitUnknown},
+		{"throughput >=100", missFault, "100/s", exitUnknown},
 		{"p99 <=1s", lose, "1.00 ms", exitPass},
 		{"p90 <=1s", lose, "1.00 ms", exitPass},
-		{"p99.9 <=1s", lose, "no answer", exitFail},
+		{"p99.9 <=1s", lose, ">5.00 s", exitFail},
 		{"max intra <=1s", lose, "1.00 ms", exitPass},
 		{"max <=1s", refuseLate, "2.00 s", exitFail},
-		{"p95 <=1s", func(r *Run) { r.NotStarted = 10 }, "no answer", exitFail},
+		{"p95 <=1s", func(r *Run) { r.NotStarted = 10 }, ">1.00 ms", exitUnknown},
 		{"p50 read <=1s", nil, "nothing measured", exitUnknown},
 		{"max <=1s", func(r *Run) { r.Verdict = Void }, "1.00 ms", exitUnknown},
-		{"max <=1s", func(r *Run) { r.Verdict = Void; lose(r) }, "no answer", exitFail},
+		{"max <=1s", func(r *Run) { r.Verdict = Void; lose(r) }, ">5.00 s", exitFail},
 	} {
 		var e testset.Expectation
 		if err := e.ParseSpeed(c.threshold); err != nil {
 			t.Fatal(err)
 		}
 		run := answered(intra, 100, time.Millisecond)
+		run.Due = 100
 		if c.change != nil {
 			c.change(run)
 		}
 		r := resultOf(run)
 		r.checkThresholds([]testset.Expectation{e})
-		if got := r.Thresholds[0]; got.Got != c.got || r.exitCode() != c.code {
+		if got := r.Thresholds[0]; got.Got != c.got || exitCodes[got.Verdict] != c.code || r.exitCode() != c.code {
 			t.Errorf("%+v, exit code %d; want %s and %d", got, r.exitCode(), c.got, c.code)
 		}
 	}

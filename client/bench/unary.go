@@ -116,6 +116,7 @@ func (p *unaryCall) sendWithRetry(ctx context.Context) outcome {
 		}
 		_, refused := rpc.Refused(a.err)
 		p.unclear = p.unclear || a.MayTakeEffect() && !refused
+		e.outages.unserved(int(p.op.cluster), at, p.sent)
 		if !e.bank.redirect(int(p.op.cluster), at, a.leader) {
 			e.sleepUntil(ctx, min(e.now()+int64(retryPause), until), nil)
 		}

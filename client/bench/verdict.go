@@ -5,6 +5,8 @@ import (
 	"math"
 	"slices"
 	"time"
+
+	"paxbank/client/internal/reading/condition"
 )
 
 // minCommittedShare is the share of a uniform workload that must commit. Below it, the
@@ -27,8 +29,9 @@ func (m *measurement) result(all *recorder, a *audit) *Run {
 	e := m.engine
 	r := &Run{record: all, series: e.series.samples, begun: m.begun, NotStarted: e.notStarted, Problems: a.problems,
 		SettledCommitted: len(e.resolver.committed), SettledAborted: e.resolver.ended, Unsettled: e.resolver.left(),
-		MoneyOK: a.money, ReplicasEqual: a.replicas, BalancesOK: a.balances, CommitsOK: a.commits, Faults: m.nemesis.results(),
+		MoneyOK: a.money, ReplicasEqual: a.replicas, BalancesOK: a.balances, CommitsOK: a.commits,
 		CountsByKind: map[string]Counts{}, LatencyMicrosByKind: map[string]*Percentiles{}}
+	service := m.nemesis.report(r)
 	var sum [outcomes]int64
 	for k := range kinds {
 		counts := countsOf(&all.counts[k])
@@ -65,6 +68,7 @@ func (m *measurement) result(all *recorder, a *audit) *Run {
 	r.setVerdict(a, e.load.mix.uniform())
 	if r.Verdict == Pass {
 		r.setRates(e)
+		r.setHealthy(e, service)
 		r.setUsage(&m.before, &m.after, !m.killed())
 	}
 	return r
@@ -132,6 +136,13 @@ func (r *Run) setVerdict(a *audit, uniform bool) {
 	}
 }
 
+// refused reports whether the bank has executed next to none of the transfers of a run that has a rate.
+func (r *Run) refused() bool {
+	reads := r.CountsByKind[kindNames[read]]
+	executed := r.Counts.Committed + r.Counts.InsufficientFunds - reads.Committed
+	return r.Verdict == Pass && condition.MostlyRefused(executed, r.Counts.definite()+r.Counts.Unknown-reads.definite())
+}
+
 // voidPrefix begins the problem that makes a run void.
 const voidPrefix = "void: "
 
@@ -180,6 +191,7 @@ var repeated = []quantity{
 }
 
 func (r *Run) committedPerS() *float64 { return r.CommittedPerS }
+func (r *Run) healthyPerS() *float64   { return r.HealthyPerS }
 func (r *Run) p50() *float64           { return cmp.Or(r.LatencyMicros, &Percentiles{}).P50 }
 func (r *Run) p99() *float64           { return cmp.Or(r.LatencyMicros, &Percentiles{}).P99 }
 
@@ -215,7 +227,7 @@ func worse(a, b string) string {
 // verdict returns the most severe verdict of the runs and, if that allows a result, of the thresholds.
 func (r *Result) verdict() string {
 	worst := Pass
-	if len(r.Runs) < r.Settings.Repeat { // it was stopped
+	if stopped := len(r.Runs) < r.Settings.Repeat; stopped || r.withoutFault() {
 		worst = Unknown
 	}
 	for _, run := range r.Runs {

@@ -105,3 +105,17 @@ func TestRunWithoutACommitIsVoid(t *testing.T) {
 		}
 	}
 }
+
+func TestTheLastLineSaysWhatWasNotTested(t *testing.T) {
+	for want, change := range map[string]func(*Run){
+		"unknown (without its fault): ":            func(r *Run) { r.MissedFaults = []string{"--fail n1@9s"} },
+		"pass (the bank refused most transfers): ": func(r *Run) { r.Counts.Aborted = 1000 },
+		"pass: ": func(r *Run) { r.Counts.Aborted, r.Counts.InsufficientFunds = 100, 1000 },
+	} {
+		second := answered(intra, 42, time.Millisecond)
+		change(second)
+		if got := resultOf(answered(intra, 42, time.Millisecond), second).closing(); !strings.HasPrefix(got, want) {
+			t.Errorf("%q, want %q", got, want)
+		}
+	}
+}

@@ -175,6 +175,7 @@ func (w *worker) appendTransfer(b []byte, s *stream, ring *ring, timestamp uint6
 // tryNext probes the node that was named as the leader, or the one after asked. REQUIRES:
 // w.mu is held.
 func (w *worker) tryNext(asked int, named string) {
+	w.engine.outages.unserved(w.cluster, asked, w.engine.now())
 	w.probing, w.probeInFlight = true, false
 	if w.stream != nil && w.stream.peer == asked {
 		w.stream = nil // transfers in flight on it may still be answered

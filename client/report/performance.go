@@ -21,6 +21,8 @@ const mostlyWaiting = "mostly measures the wait for a failed node or a timeout, 
 // overlapped is said of figures that other copies of the bank have influenced.
 const overlapped = "measured beside other copies of the bank; --no-overlap measures it alone"
 
+const cutShort = "> At least this long: a failover was cut short"
+
 // PrintPerformance prints the throughput of a set, the latencies by kind, and the time for which locks
 // were held.
 func PrintPerformance(w io.Writer, set *record.Set) error {
@@ -68,6 +70,7 @@ func PrintPerformance(w io.Writer, set *record.Set) error {
 	p.oneOf(full, short)
 	p.footnote(perf.Overlapped, sentence(overlapped))
 	p.unanswered(perf.LatencyMicros.Unanswered)
+	p.footnote(perf.Failover.Unanswered > 0, cutShort)
 	return p.err
 }
 
@@ -154,7 +157,7 @@ func (p *printer) performance(run *record.Run, group int) {
 	failovers := speed.Failovers("", run.Sets...)
 	if failovers.Calls > 0 {
 		row("failover", "", nil, failovers)
-		notes = append(notes, "failover: until a new leader ("+count(failovers.Calls, "time", "times")+")")
+		notes = append(notes, "failover: until it serves ("+count(failovers.Calls, "time", "times")+")")
 	}
 	var warnings []string
 	for _, note := range []string{"* Mostly the wait for a fault or a timeout", "+ Beside other copies of the bank"} {
@@ -170,7 +173,7 @@ func (p *printer) performance(run *record.Run, group int) {
 	p.footnote(true, strings.Join(notes, ". "))
 	p.footnote(warnings != nil, strings.Join(warnings, ". "))
 	p.unanswered(whole.All.Latency().Unanswered)
-	p.footnote(failovers.Latency().Unanswered > 0, "> At least this long: a failover did not end")
+	p.footnote(failovers.Latency().Unanswered > 0, cutShort)
 }
 
 // sharedMark marks a row whose figures other copies of the bank have influenced.

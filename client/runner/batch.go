@@ -109,6 +109,7 @@ func (s *setRun) batch(ctx context.Context, number int, commands []testset.Comma
 	wg.Wait()
 	stopReporting()
 	clock.charge(calls, after)
+	s.noteRoutes(base)
 	s.caughtUp(calls)
 }
 

@@ -30,6 +30,10 @@ import (
 // timedBank has known times, and no balances. The last live node of a cluster wins each election.
 type timedBank struct {
 	service, election, restart time.Duration
+	// pause is the time from a claim to lead until the first transfer is executed.
+	pause time.Duration
+	// onRequest: the election after the loss of a leader begins with the next request.
+	onRequest bool
 
 	mu    sync.Mutex
 	nodes map[string]*timedNode
@@ -39,6 +43,8 @@ type timedCluster struct {
 	live    []string
 	leader  string
 	elected time.Time
+	// unasked: the election waits for a request. resigned: a leader has stepped down.
+	unasked, resigned bool
 }
 
 type timedNode struct {
@@ -107,6 +113,7 @@ func (n *timedNode) SetLive(_ context.Context, q *pb.SetLiveRequest) (*pb.SetLiv
 		c.live = append(c.live, n.id)
 	}
 	if min(before, len(c.live)) < 2 || !q.Live && c.leader == n.id {
+		c.unasked = n.bank.onRequest && !q.Live
 		c.leader, c.elected = "", time.Now().Add(n.bank.election)
 	}
 	return &pb.SetLiveReply{}, nil
@@ -120,7 +127,7 @@ func (n *timedNode) leader() (string, error) {
 	if !slices.Contains(c.live, n.id) {
 		return "", status.Error(codes.Unavailable, "refused: disconnected")
 	}
-	if c.leader == "" && len(c.live) > 1 && !time.Now().Before(c.elected) {
+	if c.leader == "" && len(c.live) > 1 && !c.unasked && !time.Now().Before(c.elected) {
 		c.leader = slices.Max(c.live)
 	}
 	return c.leader, nil
@@ -131,11 +138,38 @@ func (n *timedNode) Status(context.Context, *pb.StatusRequest) (*pb.StatusReply,
 	return &pb.StatusReply{Live: err == nil, Leader: leader, Ready: leader == n.id, Quiet: true}, nil
 }
 
+// resignAmount is that of a transfer at which the first leader steps down.
+const resignAmount = 5
+
+// receive returns the time from which the cluster executes requests.
+func (n *timedNode) receive(amount int64) time.Time {
+	n.bank.mu.Lock()
+	defer n.bank.mu.Unlock()
+	c := n.cluster
+	if c.unasked || amount == resignAmount && !c.resigned {
+		c.leader, c.elected, c.unasked, c.resigned = "", time.Now().Add(n.bank.election), false, true
+	}
+	return c.elected.Add(n.bank.pause)
+}
+
+func (n *timedNode) Read(_ context.Context, q *pb.ReadRequest) (*pb.ReadReply, error) {
+	n.receive(0)
+	leader, err := n.leader()
+	a := &pb.ReadReply{Epoch: q.Epoch, Leader: leader, Result: pb.Result_RESULT_NOT_LEADER}
+	if leader == n.id {
+		a.Result = pb.Result_RESULT_COMMITTED
+	}
+	return a, err
+}
+
+func (b *timedBank) Freeze(string, bool) error { return nil }
+
 func (n *timedNode) Submit(_ context.Context, q *pb.TransactionRequest) (*pb.TransactionReply, error) {
+	serves := n.receive(q.Transfer.GetAmount())
 	leader, err := n.leader()
 	a := &pb.TransactionReply{ClientId: q.ClientId, Timestamp: q.Timestamp, Epoch: q.Epoch, Leader: leader, Result: pb.Result_RESULT_NOT_LEADER}
 	if leader == n.id {
-		time.Sleep(n.bank.service)
+		time.Sleep(max(0, time.Until(serves)) + n.bank.service)
 		a.Result, a.Success, a.Final = pb.Result_RESULT_COMMITTED, true, true
 	}
 	return a, err
@@ -191,7 +225,7 @@ func (b *timedBank) run(t *testing.T, opt Options, rows string) (sets []record.S
 
 func (b *timedBank) checkFigures(t *testing.T, sets []record.Set) {
 	// A leader is found by the next poll, or by the client's next resend.
-	const poll, resend = 50 * time.Millisecond, 110 * time.Millisecond
+	const resend = 110 * time.Millisecond
 	near := func(what string, micros float64, want, late time.Duration) {
 		if got := time.Duration(micros) * time.Microsecond; got < want || got > want+late {
 			t.Errorf("%s: %s, want %s", what, got, want)
@@ -201,7 +235,7 @@ func (b *timedBank) checkFigures(t *testing.T, sets []record.Set) {
 	if all.Outcomes[outcome.Committed] != 6 || healthy.All.Calls != 5 || speed.Failovers("", sets...).Calls != 1 {
 		t.Fatalf("outcomes %v, %d healthy, failovers %+v", all.Outcomes, healthy.All.Calls, sets[1].Failovers)
 	}
-	near("failover", failovers.Latency().Max, b.election, poll)
+	near("failover", failovers.Latency().Max, b.election+b.service, resend)
 	near("healthy p50", healthy.All.Latency().P50, b.service, 0)
 	near("healthy max", healthy.All.Latency().Max, b.service, 0)
 	near("max", all.All.Latency().Max, b.election+b.service, resend)
@@ -218,6 +252,33 @@ func TestAMidflightSetTimesTheWaitsThatItDoesNotAskFor(t *testing.T) {
 				b := &timedBank{service: time.Millisecond, election: 2 * time.Second}
 				if got := b.run(t, Options{Nudge: lenient}, row)[0].Calls[0].SinceDue(); got.Truncate(time.Second/4) != want {
 					t.Errorf("%s, lenient %t: %s, want %s", row, lenient, got, want)
+				}
+			})
+		}
+	}
+}
+
+func TestEveryLossOfALeaderIsTimed(t *testing.T) {
+	const election, tolerance = 2 * time.Second, 110 * time.Millisecond
+	for name, c := range map[string]struct {
+		rows    string
+		bank    *timedBank
+		healthy int
+	}{
+		"an empty claim":  {"F(c1.leader); (2, 3, 1)", &timedBank{pause: 2 * time.Second}, 2},
+		"on request":      {"F(c1.leader); (2, 3, 1)", &timedBank{onRequest: true}, 2},
+		"without a fault": {"(2, 3, 5)", &timedBank{}, 2},
+		"killed":          {"Kill(c1.leader); (2, 3, 1)", &timedBank{}, 0},
+		"restarted":       {"Restart(c1.leader); (2, 3, 1)", &timedBank{restart: time.Second}, 0},
+	} {
+		for _, lenient := range []bool{false, true} {
+			synctest.Test(t, func(t *testing.T) {
+				c.bank.service, c.bank.election = time.Millisecond, election
+				sets := c.bank.run(t, Options{Nudge: lenient}, `1,"(1, 2, 1); `+c.rows+`; (3, 4, 1)",`)
+				got, healthy := speed.Failovers("", sets...).Latency(), speed.Healthy(sets...).All.Calls
+				off := time.Duration(got.Max)*time.Microsecond - election - c.bank.pause
+				if got.Count != 1 || got.Unanswered > 0 || off.Abs() > tolerance || healthy != c.healthy {
+					t.Errorf("%s, lenient %t: %+v, %d healthy", name, lenient, sets[0].Failovers, healthy)
 				}
 			})
 		}

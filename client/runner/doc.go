@@ -33,7 +33,8 @@
 //	continue.go   running further commands after a set
 //	schedule.go   which commands of a batch wait for earlier ones
 //	batch.go      running the commands of a batch concurrently
-//	clock.go      failovers, and what they cost each command
+//	clock.go      for how long failovers hold each command back
+//	health.go     failovers, and the commands that they hinder
 //	resolve.go    resolving unknown outcomes
 //	fault.go      F, R and LF
 //	moves.go      M and PrintReshard, and which cluster has an item now

@@ -36,6 +36,7 @@ func (s *setRun) awaitLeaders(ctx context.Context, timeout time.Duration) (other
 // findLeaders waits until the clusters have a ready leader and returns the leaders by
 // cluster, "" where there is none. purpose ends the message if it times out.
 func (s *setRun) findLeaders(ctx context.Context, clusters []int, timeout time.Duration, purpose string) map[int]string {
+	s.asking.Wait()
 	nudges, began := control.NudgesAfter(control.FirstNudge), time.Now()
 	elected := s.control.AwaitLeaders(ctx, control.Election{
 		Clusters: clusters,

@@ -124,6 +124,7 @@ func (f *flight) barrier(ctx context.Context, c testset.Command, at int) {
 // interrupt. Killed nodes stay down.
 func (f *flight) endFaults(ctx context.Context) {
 	f.endHolds(false, func(direction) bool { return true })
+	f.survey(f.res.Set.Line)
 	for _, q := range f.requests {
 		f.watchResend(ctx, q)
 		if !q.concluded {
@@ -170,8 +171,9 @@ func (f *flight) step(ctx context.Context, c testset.Command) {
 	for i := holds; i < len(f.rec.Holds); i++ { // a hold is in force at the time of its command
 		f.rec.Holds[i].Start = record.Duration(f.res.Events[len(f.res.Events)-1].At)
 	}
+	f.survey(c.Line)
 	if err == nil && faults.Does(c.Kind, faults.Switches) {
-		f.updateRoster(ctx, c.Line)
+		f.tellRoster(ctx, c.Line)
 	}
 }
 

@@ -135,7 +135,7 @@ func (f *flight) nodeFault(ctx context.Context, c testset.Command, ids []string)
 	case testset.Kill:
 		return names + " killed", f.kill(ctx, ids)
 	case testset.Restart:
-		return names + " restarted from disk", f.reboot(ctx, ids)
+		return names + " restarted from disk", f.reboot(ctx, c.Line, ids)
 	case testset.Thaw:
 		f.endHolds(false, func(d direction) bool { return d.to == "" && slices.Contains(ids, d.from) })
 		return names + " thawed", nil
@@ -174,10 +174,11 @@ func (f *flight) kill(ctx context.Context, ids []string) error {
 }
 
 // reboot kills the nodes that still run, and connects all with what their disks have.
-func (f *flight) reboot(ctx context.Context, ids []string) error {
+func (f *flight) reboot(ctx context.Context, line int, ids []string) error {
 	if err := f.kill(ctx, slices.DeleteFunc(slices.Clone(ids), func(id string) bool { return f.killed[id] })); err != nil {
 		return err
 	}
+	f.survey(line)
 	if err := f.revive(ctx, ids...); err != nil {
 		return err
 	}

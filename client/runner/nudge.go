@@ -7,8 +7,8 @@ import (
 	"time"
 
 	"paxbank/client/internal/nodes/control"
+	"paxbank/client/internal/nodes/failover"
 	"paxbank/client/internal/nodes/waiting"
-
 	"paxbank/client/outcome"
 )
 
@@ -26,13 +26,26 @@ func (s *setRun) nudge(ctx context.Context, n *control.Nudges, clusters []int) b
 	return s.opt.Nudge && n.IfDue(func() { s.readIn(ctx, clusters) })
 }
 
+// askForElection nudges a cluster as soon as it has lost its leader. A bank that elects only on a request would otherwise
+// wait for the rest of the fault command, such as a restart. A read does not get past an adapter.
+func (s *setRun) askForElection(ctx context.Context, cluster int, state failover.State) {
+	if s.opt.Nudge && !s.wantsRoster.Load() && len(state.Doubtful) == 0 {
+		s.session.SetLeader(cluster, state.Able[0])
+		s.asking.Go(func() { s.readIn(ctx, []int{cluster}) })
+	}
+}
+
 // readIn reads an item of each cluster, and reports whether any has returned a balance.
 func (s *setRun) readIn(ctx context.Context, clusters []int) bool {
 	outcomes := make([]outcome.Outcome, len(clusters))
 	var wg sync.WaitGroup
 	for i, c := range clusters {
 		if item, ok := s.otherItem(c); ok {
-			wg.Go(func() { outcomes[i] = s.session.Read(ctx, item, nudgeTimeout).Outcome })
+			wg.Go(func() {
+				sent := s.now()
+				outcomes[i] = s.session.Read(ctx, item, nudgeTimeout).Outcome
+				s.control.Log(func(log *failover.Log) { log.Nudged(c, sent, s.now()) })
+			})
 		}
 	}
 	wg.Wait()

@@ -23,6 +23,10 @@ func (s *setRun) sendRoster(ctx context.Context, beginsSet bool, standIns ...str
 // updateRoster follows the fault command of a line: it tells the nodes who is live now, and times a failover.
 func (s *setRun) updateRoster(ctx context.Context, line int) {
 	s.survey(ctx, line)
+	s.tellRoster(ctx, line)
+}
+
+func (s *setRun) tellRoster(ctx context.Context, line int) {
 	if err := s.sendRoster(ctx, false); err != nil {
 		s.note(line, "%v", err) // a node that does not answer shows in what follows
 	}

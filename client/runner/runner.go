@@ -8,6 +8,7 @@ import (
 	"maps"
 	"slices"
 	"strings"
+	"sync"
 	"sync/atomic"
 	"time"
 
@@ -249,6 +250,7 @@ func New(opt Options) (*Runner, error) {
 		killed: map[string]bool{}, frozen: map[string]bool{},
 		silenceLimit: max(silenceLimit, 6*opt.Deadline)}
 	r.control = &control.Bank{Topology: t, Node: opt.Nodes.Control, Told: r.told, Limits: opt.Limits, StatusTimeout: statusTimeout}
+	opt.Nodes.OnUnserved = r.control.Unserved
 	r.wantsRoster = &r.control.WantsRoster
 	for c, cl := range t.Clusters {
 		for _, n := range cl.Nodes {
@@ -373,6 +375,10 @@ type setRun struct {
 	stepped bool
 	// due is when the next batch could have begun, if paxbank waited for nothing.
 	due time.Duration
+	// routes has those of the commands so far.
+	routes []route
+	// asking are the reads of askForElection.
+	asking sync.WaitGroup
 	// misled are the clusters whose clients ask a deposed leader first, until the next fault command.
 	misled []int
 	// deposed are the leaders, by cluster, before the cuts of the present fault command.

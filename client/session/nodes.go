@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"sync/atomic"
+	"time"
 
 	"google.golang.org/grpc"
 
@@ -36,6 +37,9 @@ type Nodes struct {
 	answers    answers
 	// abandoned counts the attempts of all sessions that have timed out in this epoch.
 	abandoned atomic.Uint64
+	// OnUnserved, if it is set before the first request, is called whenever a request goes on from a node that has turned it
+	// away or has been silent since asked. It is called concurrently.
+	OnUnserved func(cluster int, node string, asked time.Time)
 }
 
 // Connect prepares the connections to the nodes of t, which must all have an address.

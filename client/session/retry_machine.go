@@ -160,7 +160,7 @@ func (r *retry) onAnswer(p phase, a *answer) phase {
 	if time.Since(r.since[a.at]) >= longEnoughToQueue {
 		r.s.nodes.abandoned.Add(1)
 	}
-	r.states[a.at] = stateAfter(a)
+	r.leave(a.at, stateAfter(a))
 	if p == pausing {
 		return pausing // the pass has ended; a late answer counts for the next one
 	}
@@ -234,8 +234,16 @@ func (r *retry) onTimeout(p phase) phase {
 	case r.conns[r.at].answeredSince(now.Add(-silenceTimeout)):
 		return asking // it answers other requests; asking other nodes would only add load
 	}
-	r.states[r.at] = unresponsive
+	r.leave(r.at, unresponsive)
 	return r.moveTo(nextNode(r.conns, r.states, "", r.at))
+}
+
+// leave notes why a node has not served the request in this pass.
+func (r *retry) leave(at int, state uint8) {
+	r.states[at] = state
+	if tell := r.s.nodes.OnUnserved; tell != nil {
+		tell(r.op.cluster, r.conns[at].id, r.since[at])
+	}
 }
 
 // moveTo goes on to a node. -1 means that the pass has tried all.

@@ -20,7 +20,7 @@ func heldUp(set *record.Set, c *record.Call) bool {
 func Healthy(sets ...record.Set) *Speed {
 	s := measure(sets, healthy)
 	for i := range sets {
-		s.Busy += busy(sets[i].Calls, func(c *record.Call) bool { return healthy(&sets[i], c) })
+		s.Busy += busy(sets[i].OwnCalls(), func(c *record.Call) bool { return healthy(&sets[i], c) })
 	}
 	return s
 }
@@ -31,7 +31,7 @@ func Failovers(cluster string, sets ...record.Set) *Tally {
 	for i := range sets {
 		for _, f := range sets[i].Failovers {
 			if cmp.Or(cluster, f.Cluster) == f.Cluster {
-				all.addTime(time.Duration(f.End-f.Start), !f.Unfinished)
+				all.addTime(time.Duration(f.End-f.Start-f.Idle), !f.Unfinished)
 			}
 		}
 	}

@@ -69,7 +69,9 @@ func (b *Bank) Statuses(ctx context.Context, ids []string) []*pb.StatusReply {
 		replies[i], _ = waiting.Status(ctx, b.Node(id), id, cluster) // nil with an error
 		if replies[i] != nil {
 			replies[i].NodeId = id // a node need not report it
-			b.watch.saw(asked, cluster, replies[i])
+		}
+		if !rpc.CutShort(ctx) { // a node that cannot be reached does not lead, but a slow one may
+			b.saw(asked, id, cluster, replies[i].GetReady())
 		}
 		return nil
 	})
@@ -166,6 +168,7 @@ func (b *Bank) SendRoster(ctx context.Context, to []string, roster *pb.Roster) e
 	if !b.WantsRoster.Load() {
 		return nil
 	}
+	b.noteStandIns(roster.GetStandIns())
 	return each(ctx, to, ResetTimeout, func(ctx context.Context, _ int, id string) error {
 		if _, err := b.Node(id).SetLive(ctx, &pb.SetLiveRequest{Live: true, Roster: roster}); err != nil {
 			return fmt.Errorf("node %s: SetLive with the roster: %w", id, err)

@@ -52,6 +52,7 @@ type Elected struct {
 func (b *Bank) AwaitLeaders(ctx context.Context, e Election) Elected {
 	r := Elected{Leaders: map[int]string{}}
 	poll := func(ctx context.Context) (bool, string) {
+		waiting.PollAgainOn(ctx, b.watch.nextClaim())
 		r.Missing = nil
 		var names []string
 		for _, c := range e.Clusters {

@@ -68,7 +68,14 @@ func Until(ctx context.Context, limits progress.Limits, poll Poll) Result {
 		last = now
 		r.Answer = r.Add(look)
 		paused = pauseAfter(r.Wait, look, now.Sub(began))
-		if r.Answer != progress.Waiting || !Pause(ctx, paused) {
+		if r.Answer != progress.Waiting || ctx.Err() != nil {
+			return r
+		}
+		select {
+		case <-time.After(paused):
+		case <-seen.news:
+			paused = min(paused, time.Since(now))
+		case <-ctx.Done():
 			return r
 		}
 	}
@@ -101,6 +108,14 @@ type observerKey struct{}
 type observer struct {
 	mu   sync.Mutex
 	look progress.Look
+	news <-chan struct{}
+}
+
+// PollAgainOn ends the pause after a poll as soon as there is news. The poll itself has to call it.
+func PollAgainOn(ctx context.Context, news <-chan struct{}) {
+	if o, polling := ctx.Value(observerKey{}).(*observer); polling {
+		o.news = news
+	}
 }
 
 func observe(ctx context.Context, note func(*progress.Look)) {

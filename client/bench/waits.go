@@ -1,0 +1,50 @@
+package bench
+
+import (
+	"github.com/HdrHistogram/hdrhistogram-go"
+
+	"paxbank/client/internal/reading/condition"
+	"paxbank/client/testset"
+)
+
+// waits has the latencies of operations with any outcome, in microseconds.
+type waits struct {
+	answers    *hdrhistogram.Histogram
+	unanswered int64
+	longest    int64 // of the unanswered ones
+}
+
+func newWaits() *waits { return &waits{answers: hdrhistogram.New(1, maxLatency, latencyDigits)} }
+
+func (w *waits) add(out outcome, latency int64) {
+	if out == unavailable || out == unknown {
+		w.unanswered++
+		w.longest = max(w.longest, latency)
+		return
+	}
+	_ = w.answers.RecordValue(latency) // in range
+}
+
+func (w *waits) merge(other *waits) {
+	w.answers.Merge(other.answers)
+	w.unanswered += other.unanswered
+	w.longest = max(w.longest, other.longest)
+}
+
+// figure returns one of condition.Latencies. As in a test set, operations without an answer are the slowest, and count with
+// the longest time that any was waited for.
+func (w *waits) figure(statistic string) condition.Figure {
+	answered := float64(w.answers.TotalCount())
+	all := answered + float64(w.unanswered)
+	rank := float64(condition.Rank(statistic, int(all)))
+	value := float64(max(w.longest, w.answers.Max()))
+	switch {
+	case all == 0:
+		return condition.Figure{}
+	case statistic == testset.CheckMean:
+		value = (w.answers.Mean()*answered + value*float64(w.unanswered)) / all
+	case rank <= answered:
+		value = float64(w.answers.ValueAtPercentile(100 * rank / answered))
+	}
+	return condition.Waited(value, rank > answered)
+}
