@@ -12,7 +12,7 @@ import (
 
 // lossTexts take the nodes.
 var lossTexts = map[replicas.Reason]string{
-	replicas.Acknowledged: "none of %s has all transfers that were answered as committed",
+	replicas.Acknowledged: "a transfer that was answered as committed is missing on %s",
 	replicas.Served:       "%s has gone back behind what it has itself served, without a restart",
 	replicas.Applied:      "%s lacks a committed transfer, although it reports the applied index of a node that has it",
 }

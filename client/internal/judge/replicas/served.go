@@ -98,11 +98,11 @@ func (p *Progression) auditedItems() map[int64]string {
 	return answerers
 }
 
-// addAudit notes a transfer both of whose items were read at the end, at nodes that reach each other.
+// addAudit notes a transfer both of whose items were read at the end, at nodes between which a decision can pass.
 func (s *service) addAudit(transfer int, answerers map[int64]string) {
 	t := &s.p.Transfers[transfer]
 	ends := []string{answerers[t.From], answerers[t.To]}
-	if slices.Contains(ends, "") || !s.p.x.Cuts.Intact(ends[0], ends[1]) {
+	if slices.Contains(ends, "") || s.p.x.Cuts.Severed(ends[0], ends[1]) {
 		return
 	}
 	for _, answerer := range ends {
