@@ -205,6 +205,7 @@ func (x *execution) end(res *harness.Result) error {
 	file := harness.Shown(filepath.Join(res.Dir, report.HTMLFile))
 	if !x.prints("all") {
 		x.screen.Waited = time.Since(x.began)
+		x.screen.Shrink = x.shrinkLine
 		return x.screen.End(&res.Run, &verdict, x.repeatLine, file)
 	}
 	err := report.PrintRun(x.out, &res.Run, &verdict, x.opts)
@@ -217,6 +218,17 @@ func (x *execution) end(res *harness.Result) error {
 // repeatLine returns the command that runs the set again.
 func (x *execution) repeatLine(v *judge.SetVerdict) string {
 	return escape.CommandLine(x.repeatArgs(x.plan, v))
+}
+
+// shrinkLine returns the command that shrinks the set, or "" if it cannot fail alone.
+func (x *execution) shrinkLine(v *judge.SetVerdict) string {
+	refused := x.Console != "" && x.Expected != ""
+	if refused || x.plan.KeepState || judge.NeedsSetsBefore(v) {
+		return ""
+	}
+	args := x.repeatArgs(x.plan, v)
+	args[1] = "shrink"
+	return escape.CommandLine(args)
 }
 
 func (c *runCommand) options(out *os.File) report.Options {
