@@ -193,7 +193,7 @@ func (b toyBank) untruths(c Cause) (kinds []string) {
 
 func TestCausesOfAModelBanksConsoleAreTrue(t *testing.T) {
 	random := rand.New(rand.NewPCG(1, 2))
-	failed, located := 0, 0
+	failed, located, marked := 0, 0, 0
 	for failed < testenv.Seeds(max(*modelRecords, 2000)) {
 		script := toyScript(random)
 		right := toyBank{script: script}.shown()
@@ -209,6 +209,12 @@ func TestCausesOfAModelBanksConsoleAreTrue(t *testing.T) {
 			if v.Causes[0].Line != 0 || len(v.Causes[0].Nodes) > 0 {
 				located++
 			}
+			if line := falselyCertain(&v, []int{bank.line}); line != 0 {
+				t.Fatalf("%s: line %d is %s on %v, but line %d is certain", bank.shown(), bank.line, bank.fault.name, bank.nodes, line)
+			}
+			if pointsAt(&v, []int{bank.line}) {
+				marked++
+			}
 			for _, c := range v.Causes {
 				if what := bank.untruths(c); what != nil {
 					t.Fatalf("%s: line %d is %s on %v; %v in %+v", bank.shown(), bank.line, bank.fault.name, bank.nodes, what, c)
@@ -216,7 +222,10 @@ func TestCausesOfAModelBanksConsoleAreTrue(t *testing.T) {
 			}
 		}
 	}
-	t.Logf("%d records: %d with a line or node", failed, located)
+	t.Logf("%d records: %d with a line or node, %d with the line marked", failed, located, marked)
+	if marked < failed*70/100 {
+		t.Errorf("only %d of %d statements mark the line", marked, failed)
+	}
 	if located < failed*80/100 {
 		t.Errorf("only %d of %d causes name a line or node", located, failed)
 	}

@@ -28,6 +28,7 @@ var (
 	twoValues = regexp.MustCompile(`Balance returned (-?\d+), Database returned (-?\d+)`)
 	foreign   = regexp.MustCompile(`^(\w+) has item (\d+) with (-?\d+), but it belongs to (\w+)`)
 	someLocks = regexp.MustCompile(`^\d+ locks? left on`)
+	lockedOn  = regexp.MustCompile(`item (\d+) is still locked on ([\w ]+) at the end`)
 	nodesDown = regexp.MustCompile(`([\w ]+) of \w+ are (down|live)`)
 )
 
@@ -117,6 +118,13 @@ func disproved(set *record.Set, v *SetVerdict, c *Cause) (compared int, wrong []
 	if m := foreign.FindStringSubmatch(text); m != nil {
 		at, _ := set.Topology.Items.Cluster(number(m[2]))
 		is(balance(m[1], number(m[2])) == number(m[3]) && set.Topology.Clusters[at].ID == m[4], "%s has %d", m[1], balance(m[1], number(m[2])))
+	}
+	if m := lockedOn.FindStringSubmatch(text); m != nil {
+		unreadable := slices.ContainsFunc(set.Audit, func(a record.AuditRead) bool { return a.Item == number(m[1]) && a.Outcome != outcome.Value })
+		for _, id := range strings.Fields(m[2]) {
+			listed := slices.ContainsFunc(node(set, id).LockTable, func(l record.Lock) bool { return l.Item == number(m[1]) })
+			is(listed || unreadable && node(set, id).Locks > 0, "%s has no such lock", id)
+		}
 	}
 	if m := nodesDown.FindStringSubmatch(text); m != nil {
 		is(strings.TrimSpace(strings.TrimPrefix(m[1], "but")) != "", "no node is named")

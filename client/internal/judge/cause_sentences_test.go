@@ -81,7 +81,7 @@ func TestACauseSaysOnlyWhatWasSeen(t *testing.T) {
 			func() *record.Set {
 				return endingWith(scene(t, `1,"(1, 2, 3); (4, 5, 2)"`, "committed", "committed"), map[int64]int64{2: 16, 5: 19})
 			},
-			"balances do not match the committed transfers", "item 5 is 19 on n1 n2 n3, want 12",
+			"balances do not match the committed transfers", "item 2 is 16 on n1 n2 n3, want 13",
 		},
 		"either of two equal transfers, with money for one": {
 			func() *record.Set {

@@ -46,7 +46,7 @@ func TestExplanations(t *testing.T) {
 		name  string
 		spoil func(*record.Set)
 		check string // the failed check that is examined
-		says  string
+		says  string // the check or a statement
 		rule  string
 		nodes string
 		lines int // how many
@@ -57,29 +57,29 @@ func TestExplanations(t *testing.T) {
 				n.Log = append(n.Log, row(6, 6, "", "", "applied", 1, 1, 2, 3))
 				n.Balances[1], n.Balances[2], n.AppliedIndex = 0, 16, 6
 			}, "n1", "n2", "n3")
-		}, "balance", "; touched by lines 1, 2, 4; line 1 (1, 2, 3) was applied 2 times on n1, at log indexes 2, 6", "exactly once", "", 3, "item 1 on n1: want 3, got 0"},
+		}, "balance", "line 1 in the log of n1: entry at 2, entry at 6", "exactly once", "", 3, "item 1 on n1: want 3, got 0"},
 		{"not applied at all", func(s *record.Set) {
 			onAll(s, func(n *record.Node) { n.Log, n.Balances[11] = n.Log[:1], 10 }, "n4", "n5", "n6")
-		}, "balance", "line 2 (1, 11, 4) was committed and is not in the log of n4", "", "", 1, "item 11 on n4: want 14, got 10"},
+		}, "balance", "line 2 in the log of n4: no entry", "", "", 1, "item 11 on n4: want 14, got 10"},
 		{"committed on one side only", func(s *record.Set) {
 			s.Calls[1].Outcome = outcome.Aborted
 			onAll(s, func(n *record.Node) { n.Log[3].Phase, n.Balances[1] = "A", 7 }, "n1", "n2", "n3")
-		}, "balance", "line 2 (1, 11, 4) ended as aborted, but its P at log index 2 of n4 was committed there", "", "", 1, "item 11 on n4: want 10, got 14"},
+		}, "balance", "n1: P at 3, A at 4; line 2 in the log of n4: P at 2, C at 3", "", "", 1, "item 11 on n4: want 10, got 14"},
 		{"undone on one side only", func(s *record.Set) {
 			s.Calls[1].Outcome = outcome.Aborted
 			onAll(s, func(n *record.Node) { n.Log[3].Phase, n.Balances[1] = "A", 7 }, "n1", "n2", "n3")
 			onAll(s, func(n *record.Node) { n.Log, n.Prepared, n.UndoRecords = n.Log[:2], 1, 1 }, "n4", "n5", "n6")
-		}, "clean end", "; line 2 (1, 11, 4) ended as aborted, but its P at log index 2 of n4 was never undone there", "", "n4", 0, ""},
+		}, "clean end", "line 2 (1, 11, 4), from c1 to c2, was aborted, but still holds its receiver", "", "n4", 0, ""},
 		{"aborted and committed", func(s *record.Set) { s.Calls[1].Outcome = outcome.Aborted }, "balance",
-			"line 2 (1, 11, 4) ended as aborted, but its P at log index 3 of n1 was committed there", "", "", 3, ""},
+			"line 2 in the log of n1: P at 3, C at 4", "", "", 3, ""},
 		{"refused and applied", func(s *record.Set) { s.Calls[0].Outcome = outcome.InsufficientFunds }, "balance",
-			"line 1 (1, 2, 3) ended as insufficient_funds, but was applied on n1 at log index 2", "", "", 3, ""},
+			"line 1 (1, 2, 3), within c1, is wrongly applied: it ended as insufficient funds", "", "", 3, ""},
 		{"an entry without a request", func(s *record.Set) {
 			onAll(s, func(n *record.Node) {
 				n.Log = append(n.Log, row(6, 6, "", "", "applied", 77, 2, 3, 1))
 				n.Balances[2], n.Balances[3], n.AppliedIndex = 12, 11, 6
 			}, "n1", "n2", "n3")
-		}, "balance", "; touched by line 1; the log of n1 has (2, 3, 1) at index 6, which no client sent", "", "", 1, ""},
+		}, "balance", "the log of n1 has (2, 3, 1) at 6, which no client sent", "", "", 1, ""},
 		{"a log that begins with a checkpoint explains nothing", func(s *record.Set) {
 			onAll(s, func(n *record.Node) { n.CheckpointIndex, n.Balances[11] = 2, 10 }, "n4", "n5", "n6")
 		}, "balance", "; touched by line 2", "", "", 1, ""},
@@ -107,13 +107,17 @@ func TestExplanations(t *testing.T) {
 		t.Run(tc.name, func(t *testing.T) {
 			set := logged(t)
 			tc.spoil(set)
-			for _, c := range Judge(set, nil).Checks {
+			v, notes := Judge(set, nil), ""
+			for _, s := range v.Statements {
+				notes += strings.Join(s.Notes, "; ")
+			}
+			for _, c := range v.Checks {
 				if c.Source != SourceInvariant || c.Check != tc.check || c.Verdict != Fail {
 					continue
 				}
-				if !strings.Contains(c.Message, tc.says) || !strings.Contains(c.Rule, tc.rule) || tc.nodes != "" && strings.Join(c.Nodes, " ") != tc.nodes ||
+				if !strings.Contains(c.Message+notes, tc.says) || !strings.Contains(c.Rule, tc.rule) || tc.nodes != "" && strings.Join(c.Nodes, " ") != tc.nodes ||
 					len(c.Lines) != tc.lines || tc.first != "" && c.FirstDifference != tc.first {
-					t.Errorf("got %+v", c)
+					t.Errorf("got %+v with %q", c, notes)
 				}
 				return
 			}
@@ -128,12 +132,6 @@ func TestGoodLogsSayNothing(t *testing.T) {
 		t.Errorf("%q", bad(v))
 	}
 	f := onnodes.Gather(set)
-	for _, item := range []int64{1, 2, 11, 21} {
-		c, _ := f.Cluster(item)
-		if story := f.LogEvidence(f.Best[c], item); story != "" {
-			t.Errorf("item %d: %s", item, story)
-		}
-	}
 	if d, found := f.FirstDivergence(1); found {
 		t.Errorf("divergence in c2: %+v", d)
 	}

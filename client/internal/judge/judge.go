@@ -19,14 +19,24 @@ type Findings struct{ judgement func() *examine.Judgement }
 // Examine returns the verdict of a set with its causes. Every source of records goes through it: nodes, adapters,
 // consoles, transcripts, stored runs and the browser. It does not modify the set.
 func Examine(set *record.Set, expected []testset.Expectation) (SetVerdict, Findings) {
-	j := examine.Set(set, expected, examine.HistorySteps)
+	j := withStatements(examine.Set(set, expected, examine.HistorySteps))
 	v := j.Report()
-	v.Statements = statement.Of(j)
+	v.Statements = j.Statements
 	v.Causes = causes.Of(j)
 	if v.Causes == nil { // nothing can be revised, and a large set need not stay in memory
 		return v, Findings{}
 	}
 	return v, Findings{func() *examine.Judgement { return j }}
+}
+
+func withStatements(j *examine.Judgement) *examine.Judgement {
+	j.Statements = statement.Of(j)
+	return j
+}
+
+// Statements returns those of a stored set, whose verdict and causes are known.
+func Statements(set *record.Set, expected []testset.Expectation) []Statement {
+	return statement.Of(examine.Set(set, expected, examine.HistorySteps))
 }
 
 // Judge is Examine for a set that is not weighed against others.
@@ -63,9 +73,9 @@ func FindingsOf(set *record.Set, expected []testset.Expectation, v *SetVerdict) 
 	return Findings{lists.Lazy(func() *examine.Judgement {
 		madeByQuick := !slices.ContainsFunc(v.Checks, func(c Check) bool { return c.Check == onnodes.KindSerialisable.Name })
 		if madeByQuick {
-			return examine.Set(set, expected, 0)
+			return withStatements(examine.Set(set, expected, 0))
 		}
-		return examine.Set(set, expected, examine.HistorySteps)
+		return withStatements(examine.Set(set, expected, examine.HistorySteps))
 	})}
 }
 

@@ -6,6 +6,7 @@ import (
 	"regexp"
 	"slices"
 
+	"paxbank/client/internal/judge/finding"
 	"paxbank/client/internal/judge/indexed"
 	"paxbank/client/oracle"
 	"paxbank/client/outcome"
@@ -201,6 +202,16 @@ func (s *causeSearch) misread(w *world, item, value int64, after int, node strin
 	if s.doubtful[node] || s.errors[item].of != nil {
 		return twoSums
 	}
+	// Each takes a pass over the set, so in a large one the first few stand for all.
+	if len(s.Set.Calls) > ManyCalls && len(s.misreads) >= finding.MaxListed {
+		return s.misreads[0]
+	}
+	m := s.diagnoseRead(w, item, value, after, node)
+	s.misreads = append(s.misreads, m)
+	return m
+}
+
+func (s *causeSearch) diagnoseRead(w *world, item, value int64, after int, node string) *mistake {
 	past := w.past[item]
 	old := value == w.Set.StartBalance(item) && len(past) > 0
 	for _, p := range past {

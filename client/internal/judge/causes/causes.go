@@ -79,7 +79,7 @@ func (j inquiry) causes(refuted map[*mistake]bool) []result.Cause {
 			break
 		}
 	}
-	return j.withoutGuesses(s.complete(causes, left))
+	return j.withoutGuesses(s.restate(s.complete(causes, left)))
 }
 
 // withoutGuesses withdraws the causes that explain no failed finding, unless they only say what was seen: that the
@@ -102,7 +102,7 @@ func (j inquiry) withoutGuesses(causes []result.Cause) (shown []result.Cause) {
 }
 
 func (j inquiry) newCauseSearch(open []int) *causeSearch {
-	return &causeSearch{Index: indexed.New(j.Set), rows: j.Rows, findings: j.Findings, open: open}
+	return &causeSearch{Index: indexed.New(j.Set), rows: j.Rows, findings: j.Findings, statements: j.Statements, open: open}
 }
 
 // causeSearch explains the findings of a set that ran on nodes. It replays the commands on a simple
@@ -114,12 +114,13 @@ func (j inquiry) newCauseSearch(open []int) *causeSearch {
 // happened, and examined again.
 type causeSearch struct {
 	*indexed.Index
-	rows     []testset.Expectation
-	findings []finding.Finding
-	open     []int             // positions of the findings that did not pass
-	passed   bool              // the set did, and serves to refute the causes of others
-	anyOrder bool              // commands may take effect in any order
-	refuted  map[*mistake]bool // by the sets of the run
+	rows       []testset.Expectation
+	findings   []finding.Finding
+	statements []result.Statement
+	open       []int             // positions of the findings that did not pass
+	passed     bool              // the set did, and serves to refute the causes of others
+	anyOrder   bool              // commands may take effect in any order
+	refuted    map[*mistake]bool // by the sets of the run
 
 	time    *indexed.Timeline
 	want    *oracle.Expectation
@@ -139,6 +140,7 @@ type causeSearch struct {
 	doubtful map[string]bool        // nodes that report two balances for an item
 	settled  map[string]bool        // nodes whose balances are explained
 	began    bool                   // beginnings was tried
+	misreads []*mistake             // the answers of misread
 	idleIn   map[[2]int]bool        // the answers of headless
 
 	asRecorded *world // the model with all mistakes

@@ -6,9 +6,8 @@ import (
 	"strings"
 
 	"paxbank/client/internal/judge/indexed"
-	"paxbank/client/internal/judge/lists"
-	"paxbank/client/internal/judge/onnodes"
 	"paxbank/client/internal/judge/sentence"
+	"paxbank/client/internal/reading/faults"
 	"paxbank/client/outcome"
 	"paxbank/client/record"
 	"paxbank/client/testset"
@@ -100,110 +99,11 @@ func (s *causeSearch) difference(f *diagnosis) (call int, text string) {
 // failedAt returns the line at which a node failed last, or 0.
 func (s *causeSearch) failedAt(id string) (line int) {
 	for i := range s.Set.Events {
-		if e := &s.Set.Events[i]; slices.Contains(e.Nodes, id) && (e.Kind == record.Failed || e.Kind == record.LeaderFailed) {
+		if e := &s.Set.Events[i]; slices.Contains(e.Nodes, id) && faults.Does(e.CommandKind(), faults.Stops) {
 			line = e.Line
 		}
 	}
 	return line
-}
-
-// lock shows what is left of a transfer on a node, and the transfer if only one can have left it.
-func (s *causeSearch) lock(f *diagnosis) (int, string) {
-	listed := slices.ContainsFunc(f.left, func(id string) bool { return len(s.Node(id).LockTable) > 0 })
-	if call, text := s.lockMet(f); text != "" && !listed {
-		return call, text
-	}
-	if len(f.left) == 0 || f.mistake != locked && f.mistake != leftBehind && f.mistake != blocked {
-		return -1, ""
-	}
-	n, nodes := s.Node(f.left[0]), f.left
-	var text string
-	switch {
-	case len(n.LockTable) > 0 && f.mistake == locked:
-		item := n.LockTable[0].Item
-		nodes = slices.DeleteFunc(slices.Clone(nodes), func(id string) bool { return !listsLock(s.Node(id), item) })
-		text = fmt.Sprintf("item %d is still locked on %s at the end", item, strings.Join(nodes, " "))
-	case n.Locks > 0 && f.mistake == locked:
-		nodes = slices.DeleteFunc(slices.Clone(nodes), func(id string) bool { return s.Node(id).Locks != n.Locks })
-		text = fmt.Sprintf("%s left on %s at the end", sentence.Counted(n.Locks, "lock"), strings.Join(nodes, " "))
-	case n.UndoRecords == 0 && n.Prepared == 0:
-		text = fmt.Sprintf("%s still to be delivered on %s", sentence.Counted(n.Decided, "decision"), n.ID)
-	case n.UndoRecords == 0: // its bank may not report them
-		text = fmt.Sprintf("%s still prepared on %s at the end", sentence.Counted(n.Prepared, "transfer"), n.ID)
-	default:
-		text = fmt.Sprintf("%s left on %s at the end", sentence.Counted(n.UndoRecords, "undo record"), n.ID)
-	}
-	if owners := s.ownersOf(n, f); len(owners) == 1 {
-		return owners[0], answerOf(&s.Set.Calls[owners[0]]) + ", but " + text
-	}
-	return -1, text
-}
-
-// turnedAway reports whether a command has failed at a lock that it does not hold. A transfer without an answer may
-// just as well be stuck with a lock of its own.
-func (s *causeSearch) turnedAway(i int, f *diagnosis) bool {
-	c := &s.Set.Calls[i]
-	return s.blamed[i] == f && (c.Kind == "read" || c.Outcome.Definite() || saysLocked(c.Message))
-}
-
-// lockMet shows a command that has failed at a lock, if only one transfer can have left that: no other has used its
-// items since they were last seen to be free.
-func (s *causeSearch) lockMet(f *diagnosis) (int, string) {
-	for _, k := range f.calls {
-		if !s.turnedAway(k, f) {
-			continue
-		}
-		waits := &s.Set.Calls[k].Command
-		var holders []int
-		var held int64
-		for _, item := range waits.Items() {
-			for i, free := k-1, false; i >= 0 && !free && f.mistake == locked; i-- {
-				c := &s.Set.Calls[i]
-				if !indexed.Names(&c.Command, item) || s.turnedAway(i, f) {
-					continue
-				}
-				if free = c.Outcome.Succeeded(); c.Kind != "read" {
-					holders, held = lists.Merged(holders, []int{i}), item
-				}
-			}
-		}
-		if len(holders) == 1 {
-			return holders[0], fmt.Sprintf("%s, but item %d stays locked: line %d %s fails", answerOf(&s.Set.Calls[holders[0]]), held, waits.Line, waits.Text)
-		}
-	}
-	return -1, ""
-}
-
-// ownersOf returns the transfers to which the first leftover of a node may belong: those that the node names, or else
-// all that can leave one. Any transfer may take a lock, also one that then fails, but only one between clusters is prepared.
-func (s *causeSearch) ownersOf(n *record.Node, f *diagnosis) []int {
-	var named, possible []int
-	prepared := onnodes.InDoubt(n).Requests
-	for i := range s.Set.Calls {
-		c := &s.Set.Calls[i]
-		if c.Command.Kind != testset.Transfer {
-			continue
-		}
-		holds := f.mistake != locked && prepared[indexed.RequestOf(c)]
-		if len(n.LockTable) > 0 {
-			l := n.LockTable[0]
-			mayOwn := indexed.Request{Client: l.ClientID, Timestamp: l.Timestamp} == indexed.RequestOf(c)
-			if l.ClientID == 0 { // the node does not say whose lock it is
-				mayOwn = !s.turnedAway(i, f)
-			}
-			holds = mayOwn && indexed.Names(&c.Command, l.Item)
-		}
-		to, _ := s.Cluster(c.Command.To)
-		if holds {
-			named = append(named, i)
-		} else if (s.reaches(n.ID, &c.Command) || to == s.ClusterOf[n.ID]) && (f.mistake == locked || c.Kind == "cross") {
-			possible = append(possible, i)
-		}
-	}
-	if named != nil {
-		return named
-	}
-	return possible
 }
 
 // finalRead shows a read at the end of the set, if no command of the set shows the mistake.

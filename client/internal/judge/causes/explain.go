@@ -10,7 +10,6 @@ import (
 	"paxbank/client/internal/judge/onnodes"
 	"paxbank/client/outcome"
 	"paxbank/client/record"
-	"paxbank/client/testset"
 )
 
 // With several transfers on few items, different mistakes give the same numbers. This file collects all explanations
@@ -272,7 +271,7 @@ func (s *causeSearch) undoneByRestart(item, off int64) bool {
 	cluster, _ := s.Cluster(item)
 	return lists.All(s.speakers(cluster), func(n *record.Node) bool {
 		return slices.ContainsFunc(s.Set.Events, func(e record.Event) bool {
-			return e.Kind == record.EventOf(testset.Restart) && slices.Contains(e.Nodes, n.ID) && s.lacksLatest(item, off, e.At)
+			return restarts(&e) && slices.Contains(e.Nodes, n.ID) && s.lacksLatest(item, off, e.At)
 		})
 	})
 }

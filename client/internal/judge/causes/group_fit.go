@@ -7,8 +7,8 @@ import (
 	"paxbank/client/internal/judge/lists"
 	"paxbank/client/internal/judge/onconsole"
 	"paxbank/client/internal/judge/witness"
+	"paxbank/client/internal/reading/faults"
 	"paxbank/client/outcome"
-	"paxbank/client/testset"
 )
 
 // This file collects the explanations that fit the balances which a console has shown of a group of items.
@@ -210,8 +210,8 @@ func (r *refutedGroup) downFor(node string, transfer int) bool {
 	down := !r.Set.Set.StartsLive(node)
 	for i := range r.Set.Set.Commands {
 		c := &r.Set.Set.Commands[i]
-		if c.Node == node && r.Batch[i] < r.Sent(transfer) && c.Kind.SwitchesNode() {
-			down = c.Kind == testset.Fail
+		if c.Node == node && r.Batch[i] < r.Sent(transfer) && faults.Does(c.Kind, faults.Switches) {
+			down = faults.Does(c.Kind, faults.Stops)
 		}
 	}
 	return down

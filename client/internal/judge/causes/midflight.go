@@ -7,6 +7,7 @@ import (
 	"paxbank/client/internal/judge/onboth"
 	"paxbank/client/internal/judge/onnodes"
 	"paxbank/client/internal/judge/result"
+	"paxbank/client/internal/reading/faults"
 	"paxbank/client/outcome"
 	"paxbank/client/record"
 	"paxbank/client/testset"
@@ -125,7 +126,7 @@ func (s *causeSearch) oneSituation() bool {
 	}
 	begun, ended := false, false
 	for _, c := range s.Set.Set.Commands {
-		isFault := slices.Contains([]testset.Kind{testset.Hold, testset.Kill, testset.Restart, testset.Freeze}, c.Kind)
+		isFault := faults.Does(c.Kind, faults.Holds|faults.EndsProcess)
 		if isFault && ended {
 			return false
 		}

@@ -8,9 +8,9 @@ import (
 	"paxbank/client/internal/judge/indexed"
 	"paxbank/client/internal/judge/onnodes"
 	"paxbank/client/internal/judge/sentence"
+	"paxbank/client/internal/reading/faults"
 	"paxbank/client/outcome"
 	"paxbank/client/record"
-	"paxbank/client/testset"
 )
 
 // This file has the claims that the special forms of mistakes rest on.
@@ -64,7 +64,7 @@ func (s *causeSearch) failureFollowed(i int) string {
 	switch {
 	case !s.oneSituation():
 		return ""
-	case s.time.ChangedAfter(cluster.Nodes, s.BatchOf(i)) || s.struckAfter(c, testset.Kill, testset.Restart, testset.Fail, testset.Recover) != "":
+	case s.time.ChangedAfter(cluster.Nodes, s.BatchOf(i)) || s.struckAfter(c, switches) != "":
 		return fmt.Sprintf("a node of %s was lost or came back after it was sent", cluster.ID)
 	case s.successor(c) != "":
 		return s.successor(c) + " led afterwards"
@@ -107,7 +107,7 @@ func (s *causeSearch) missedByFollower(c *record.Call) string {
 }
 
 func (s *causeSearch) onlyOnDisks(c *record.Call) string {
-	restarted := s.struckAfter(c, testset.Restart)
+	restarted := s.struckAfter(c, restarts)
 	return sentence.Claimed(restarted != "" && s.missedByFollower(c) != "", "%s restarted", restarted)
 }
 
@@ -147,12 +147,19 @@ func (s *causeSearch) successor(c *record.Call) string {
 	return ""
 }
 
+func switches(e *record.Event) bool { return faults.Does(e.CommandKind(), faults.Switches) }
+
+// restarts reports whether the nodes of an event have started from their disks.
+func restarts(e *record.Event) bool {
+	return faults.Does(e.CommandKind(), faults.Starts) && faults.Does(e.CommandKind(), faults.EndsProcess)
+}
+
 // struckAfter returns a node of the sender's cluster that a command of a mid-flight set has named since the start of a
 // call, or "".
-func (s *causeSearch) struckAfter(c *record.Call, kinds ...testset.Kind) string {
+func (s *causeSearch) struckAfter(c *record.Call, strikes func(*record.Event) bool) string {
 	for _, e := range s.Set.Events {
 		for _, id := range e.Nodes {
-			if s.interrupted() && indexed.IsEventOf(&e, kinds...) && e.At >= c.Start && s.reaches(id, &c.Command) {
+			if s.interrupted() && strikes(&e) && e.At >= c.Start && s.reaches(id, &c.Command) {
 				return id
 			}
 		}

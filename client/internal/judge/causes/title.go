@@ -40,7 +40,7 @@ func (s *causeSearch) titleOf(f *diagnosis, call int) (title, rule string) {
 			title = "a command fails at a lock that should be free"
 		case len(s.failed(onnodes.KindCleanEnd)) == 0: // it may wait for a cluster that is out of reach
 			title = "an item is still locked at the end"
-		case call < 0 || s.turnedAway(call, f):
+		case call < 0 || s.blamed[call] == f: // it has only met the lock
 		case s.Set.Calls[call].Outcome == outcome.Aborted:
 			title = "a lock is not released after an abort"
 		case s.Set.Calls[call].Outcome == outcome.Committed:

@@ -6,9 +6,9 @@ import (
 	"paxbank/client/internal/judge/examine"
 	"paxbank/client/internal/judge/indexed"
 	"paxbank/client/internal/judge/result"
+	"paxbank/client/internal/reading/faults"
 	"paxbank/client/outcome"
 	"paxbank/client/record"
-	"paxbank/client/testset"
 	"paxbank/internal/trace"
 )
 
@@ -40,7 +40,7 @@ func showsRegardless(m *mistake, set *record.Set, v *result.SetVerdict) bool {
 		return c.Suspects == nil && slices.ContainsFunc(regardless[m], func(form *mistake) bool { return mentions(&c, form) })
 	}
 	failure := func(e record.Event) bool {
-		return indexed.IsEventOf(&e, testset.Fail, testset.LeaderFail, testset.Recover, testset.Partition, testset.Kill, testset.Restart)
+		return faults.Does(e.CommandKind(), faults.Switches|faults.Cuts)
 	}
 	newLeader := func(c record.Call) bool {
 		return set.Midflight != nil && byLeader(&c) && !slices.Contains(set.Leaders, c.Node)

@@ -34,6 +34,8 @@ const HistorySteps = 20_000_000
 type Judgement struct {
 	onconsole.Inspection
 	Verdict result.Verdict
+	// Statements are added afterwards, for the causes.
+	Statements []result.Statement
 }
 
 // Set makes the findings of a set. history limits the search for a serial order; 0 leaves it out.

@@ -20,11 +20,6 @@ func (x *Index) FaultDuring(from, until time.Duration) bool {
 	return x.Set.Midflight != nil && (slices.ContainsFunc(x.Set.Midflight.Holds, held) || slices.ContainsFunc(x.Set.Events, struck))
 }
 
-// IsEventOf reports whether a command of one of some kinds has caused an event.
-func IsEventOf(e *record.Event, kinds ...testset.Kind) bool {
-	return slices.ContainsFunc(kinds, func(k testset.Kind) bool { return e.Kind == record.EventOf(k) })
-}
-
 // Mute reports whether, for all of a period, what a node sent reached no majority of its cluster.
 func (x *Index) Mute(node string, from, until time.Duration) bool {
 	cluster, ok := x.ClusterOf[node]

@@ -1,25 +1,15 @@
 package onnodes
 
 import (
-	"cmp"
 	"fmt"
-	"maps"
 	"slices"
-	"strings"
 
 	"paxbank/client/internal/judge/indexed"
-	"paxbank/client/internal/judge/sentence"
-	"paxbank/client/outcome"
 	"paxbank/client/record"
 )
 
 // The functions of this file search logs for the reason of a failure that another check
 // found. Implementations need not return a log, so no failure depends on one.
-
-// hasFullLog reports whether a node returned its log from the beginning.
-func hasFullLog(s *record.Node) bool {
-	return s.LogErr == "" && s.CheckpointIndex == 0 && len(s.Log) > 0
-}
 
 // applied reports whether a row is a transfer that s has executed with effect.
 func applied(s *record.Node, r *record.LogRow) bool {
@@ -71,64 +61,6 @@ func TracesOf(s *record.Node, item int64) map[indexed.Request]*traces {
 		out[q].Prepared = r.Phase == "P" && !decided[r.Seq]
 	}
 	return out
-}
-
-// LogEvidence searches the log of a node for the transfer that explains a wrong balance
-// of an item: one that was applied twice, not at all, or although it did not commit. It
-// returns "" if the log shows no reason, and a text that begins with "; " otherwise.
-func (f *Facts) LogEvidence(s *record.Node, item int64) string {
-	if !hasFullLog(s) {
-		return ""
-	}
-	found := TracesOf(s, item)
-	if _, nameless := found[indexed.Request{}]; nameless {
-		return "" // the rows have no request identity
-	}
-	var parts []string
-	sent := map[indexed.Request]bool{}
-	for i := range f.Set.Calls {
-		c := &f.Set.Calls[i]
-		q := indexed.RequestOf(c)
-		sent[q] = true
-		if c.Kind == "read" || c.Command.From != item && c.Command.To != item || !c.Outcome.Definite() {
-			continue
-		}
-		what := fmt.Sprintf("line %d %s", c.Command.Line, c.Command.Text)
-		t := found[q]
-		switch {
-		case t == nil && c.Outcome == outcome.Committed && f.isLive(s):
-			parts = append(parts, fmt.Sprintf("%s was committed and is not in the log of %s", what, s.ID))
-		case t == nil:
-		case len(t.indexes) > 1:
-			indexes := sentence.FirstFew(t.indexes, sentence.MaxNamed, func(index uint64) string { return fmt.Sprint(index) })
-			parts = append(parts, fmt.Sprintf("%s was applied %d times on %s, at log indexes %s", what, len(t.indexes), s.ID, indexes))
-		case c.Outcome == outcome.Committed:
-		case t.Row.Phase == "P":
-			state := "was committed there"
-			if t.Prepared {
-				state = "was never undone there"
-			}
-			parts = append(parts, fmt.Sprintf("%s ended as %s, but its P at log index %d of %s %s", what, c.Outcome, t.indexes[0], s.ID, state))
-		default:
-			parts = append(parts, fmt.Sprintf("%s ended as %s, but was applied on %s at log index %d", what, c.Outcome, s.ID, t.indexes[0]))
-		}
-	}
-	if f.Set.StartBalances == nil {
-		for _, q := range slices.SortedFunc(maps.Keys(found), func(a, b indexed.Request) int {
-			return cmp.Compare(found[a].indexes[0], found[b].indexes[0])
-		}) {
-			if t := found[q]; !sent[q] {
-				parts = append(parts, fmt.Sprintf("the log of %s has (%d, %d, %d) at index %d, which no client sent", s.ID, t.Row.From, t.Row.To, t.Row.Amount, t.indexes[0]))
-			}
-		}
-	}
-	if len(parts) > 3 {
-		parts = append(parts[:3], "and more")
-	}
-	if len(parts) == 0 {
-		return ""
-	}
-	return "; " + strings.Join(parts, "; ")
 }
 
 // divergence is the first difference between the logs of a cluster's live replicas.

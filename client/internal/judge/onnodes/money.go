@@ -153,7 +153,7 @@ func (f *Facts) itemChecks(want map[int64]int64, off []int64, e reconciliation) 
 			"item %d on %s, want %s (%d at the start, %+d by committed transfers)%s: balances must match the committed transfers",
 			item, where, expected, start, want[item], note).OnItem(item)
 		check.Lines = f.callLines(f.CallsOn([]int64{item}, 0), len(f.Set.Calls))
-		check.Add("%s%s", sentence.Touched(check.Lines), f.LogEvidence(f.Best[c], item))
+		check.Add("%s", sentence.Touched(check.Lines))
 		check.Lines = check.Lines[:min(len(check.Lines), finding.MaxListed)]
 		check.Rule = "every balance matches the committed transfers, each applied exactly once on both sides"
 		check.Difference = finding.Say("item %d on %s: want %s, got %s", item, f.Best[c].ID, expected, got)

@@ -91,7 +91,7 @@ func (w *wanted) item(cluster int, item int64) (looked int, off *finding.Finding
 	lines := w.Oracle.Lines(item)
 	off = onboth.WrongNodeBalance(item, wrong, lines)
 	off.Difference = finding.Say("%s: want %s, got %d", node.ID, wrong[0].Allowed, wrong[0].Got)
-	off.Message = finding.Say("item %d on %s%s%s", item, strings.Join(whys, "; "), sentence.Touched(lines), f.LogEvidence(node, item))
+	off.Message = finding.Say("item %d on %s%s", item, strings.Join(whys, "; "), sentence.Touched(lines))
 	switch {
 	case f.Quorum[cluster] && !f.available[cluster]:
 		off.Verdict = result.Unknown

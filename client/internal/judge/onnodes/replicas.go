@@ -216,12 +216,6 @@ func (f *Facts) cleanNode(c int, s *record.Node) []finding.Finding {
 			if left.what == LeftLocks {
 				items := sentence.FirstFew(s.LockTable, finding.MaxListed, func(l record.Lock) string { return fmt.Sprint(l.Item) })
 				c.Add("%s", sentence.Claimed(items != "", " (items %s)", items))
-			} else if rows := InDoubt(s).rows; len(rows) > 0 {
-				own := rows[0].To
-				if rows[0].Role == "coordinator" {
-					own = rows[0].From
-				}
-				c.Add("%s", f.LogEvidence(s, own))
 			}
 		}
 		out = append(out, c)

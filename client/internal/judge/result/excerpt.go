@@ -45,17 +45,26 @@ func byImportance(rows []Row) []int {
 		}
 	}
 	firstWrong := slices.IndexFunc(rows, func(r Row) bool { return r.Wrong })
+	underWay := 0 // of the marked requests
 	order, distance := make([]int, len(rows)), make([]int, len(rows))
 	for i, r := range rows {
 		order[i], distance[i] = i, len(rows)
 		for _, anchor := range anchors {
 			distance[i] = min(distance[i], max(i-anchor, anchor-i))
 		}
+		if r.Kind == "sent" {
+			underWay++
+		} else if r.Marked {
+			underWay = max(underWay-1, 0)
+		}
+		isEvent := r.Kind == "fault" || r.Kind == "leader"
 		switch {
 		case i == 0 || i == len(rows)-1 || i == firstWrong || r.Kind == "end":
 			distance[i] = -1
-		case r.Kind == "fault":
-			distance[i] = (distance[i] + 1) / 2
+		case isEvent && underWay > 0:
+			distance[i] = 1
+		case isEvent:
+			distance[i] = 1 + distance[i]/2
 		case !r.Marked && r.Balance != nil && r.Change == 0:
 			distance[i] += idle
 		}

@@ -15,6 +15,9 @@ import (
 	"paxbank/internal/topology"
 )
 
+// maxLasting faults from before the first row of a statement are shown.
+const maxLasting = 6
+
 // events returns the faults and changes of leader of each cluster.
 func (l *ledger) events() [][]row {
 	byCluster := make([][]row, len(l.Top.Clusters))
@@ -46,9 +49,9 @@ func (l *ledger) addFaults(add func(row, []string)) {
 		if c.Kind == testset.Wait && !endsHolds || resendsOne {
 			continue
 		}
-		held = faults.Does(c.Kind, faults.Holds)
+		held = faults.Does(c.Kind, faults.Holds) || held && !endsHolds
 		r := note("fault", e.At, c.Line, l.brief(cmp.Or(e.Text, c.Text)))
-		r.Command = position
+		r.Command, r.event = position, e
 		add(r, e.Nodes)
 	}
 }
@@ -64,21 +67,32 @@ func (l *ledger) brief(text string) string {
 	return text
 }
 
-// since returns the events of a cluster from some time on, and the latest faults before it if nothing has ended them.
+// since returns the events of a cluster from some time on, after the earlier faults that still last.
 func (l *ledger) since(events []row, from time.Duration) []row {
 	var lasting, later []row
 	for _, r := range events {
-		switch {
-		case r.at >= from:
+		if r.at >= from {
 			later = append(later, r)
-		case r.Kind != "fault":
-		case faults.Does(l.Set.Set.Commands[r.Command].Kind, faults.Stops|faults.Cuts|faults.Holds):
-			lasting = append(lasting, r)
-		default:
-			lasting = nil
+		} else if r.Kind == "fault" {
+			lasting = slices.DeleteFunc(append(lasting, r), func(earlier row) bool { return !l.outlasts(earlier, r) })
+			lasting = lasting[max(len(lasting)-maxLasting, 0):]
 		}
 	}
 	return append(lasting, later...)
+}
+
+// outlasts reports whether a row begins a fault that a later one does not end.
+func (l *ledger) outlasts(fault, later row) bool {
+	begun, next := l.Set.Set.Commands[fault.Command].Kind, &l.Set.Set.Commands[later.Command]
+	concerned := func(id string) bool { return slices.Contains(later.event.Nodes, id) }
+	sameNodes := lists.All(fault.event.Nodes, concerned)
+	switch {
+	case faults.Does(begun, faults.Stops):
+		return !(faults.Does(next.Kind, faults.Starts) && sameNodes)
+	case faults.Does(begun, faults.Holds):
+		return !(faults.Does(next.Kind, faults.Releases) && sameNodes) && !next.EndsFaults()
+	}
+	return faults.Does(begun, faults.Cuts) && !faults.Does(next.Kind, faults.Heals)
 }
 
 // addLeaders adds a row wherever another node of a cluster begins to commit transfers. Every bank shows that much.

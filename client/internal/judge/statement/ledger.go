@@ -25,11 +25,14 @@ const (
 // ledger has the accounts of a set.
 type ledger struct {
 	*indexed.Index
+	timeline *indexed.Timeline // of nodes
 	failed   []finding.Finding
 	requests []*request
 	accounts map[int64]*account
 	phases   []int                                 // of a console, by command
 	logs     map[string]map[int64][]*record.LogRow // by node and item, made on demand
+	// orderly: the transfers of an item ran one after the other, and their messages arrived.
+	orderly bool
 	// strayed: an item is wrong that no transfer names. Then an amount that fits is likely a coincidence. It may be one
 	// if the set is puzzling: the transfers of some wrong item cannot explain it.
 	strayed, puzzling bool

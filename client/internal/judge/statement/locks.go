@@ -1,6 +1,7 @@
 package statement
 
 import (
+	"cmp"
 	"slices"
 	"time"
 
@@ -8,6 +9,7 @@ import (
 	"paxbank/client/internal/judge/indexed"
 	"paxbank/client/internal/judge/lists"
 	"paxbank/client/internal/judge/onnodes"
+	"paxbank/client/internal/reading/faults"
 	"paxbank/client/outcome"
 	"paxbank/client/record"
 )
@@ -15,7 +17,8 @@ import (
 // lock is what a transfer has left on an item.
 type lock struct {
 	nodes []string
-	// state is "locked" or "prepared" if a node names the item, and "" if it has only stopped answering.
+	// state is "locked" or "prepared" if a node names the item, or counts a lock for each that has stopped answering.
+	// Otherwise it is "".
 	state string
 	// owner is zero unless a node names it.
 	owner indexed.Request
@@ -23,6 +26,7 @@ type lock struct {
 
 // findLocks finds the items that stay locked on the nodes that should have nothing left.
 func (l *ledger) findLocks(f *onnodes.Facts) {
+	l.orderly = l.Set.Midflight == nil && l.Set.Order != record.OrderFree && !faults.Cuts.In(&l.Set.Set)
 	for i := range l.Set.Nodes {
 		n := &l.Set.Nodes[i]
 		unclean := func(c finding.Finding) bool { return c.Kind == onnodes.KindCleanEnd && c.Node == n.ID }
@@ -30,7 +34,7 @@ func (l *ledger) findLocks(f *onnodes.Facts) {
 			l.findLocksOn(n)
 		}
 	}
-	for _, a := range l.accounts {
+	for _, a := range l.sorted() {
 		excused := func(e entry) bool {
 			abortedHere := e.From == a.item && e.call.Outcome.WithoutEffect()
 			return e.position < 0 || mustWait(f, e.request) && !abortedHere
@@ -69,8 +73,12 @@ func (l *ledger) findLocksOn(n *record.Node) {
 	if len(named) >= max(n.Locks, n.Prepared) {
 		return
 	}
-	for _, a := range l.stoppedAnswering(l.ClusterOf[n.ID]) {
-		add(a.item, "", indexed.Request{})
+	stopped, state := l.stoppedAnswering(l.ClusterOf[n.ID]), ""
+	if len(stopped) == n.Locks && lists.All(stopped, (*account).unreadable) {
+		state = "locked"
+	}
+	for _, a := range stopped {
+		add(a.item, state, indexed.Request{})
 	}
 }
 
@@ -119,6 +127,7 @@ func (l *ledger) holders(a *account) []entry {
 		a.lock.names,
 		func(e entry) bool { return !off.explainedBy(0) && off.explainedBy((1-2*e.times)*e.change) }, // the balance is halfway
 		func(e entry) bool { return e.end >= free },
+		func(e entry) bool { return !l.metLock(a, e) },
 		func(e entry) bool { return e.call.Attempts > 0 },
 	} {
 		if narrowed := lists.Filtered(holders, clue); narrowed != nil {
@@ -132,6 +141,28 @@ func (l *ledger) holders(a *account) []entry {
 	return holders
 }
 
+// metLock reports whether a transfer was refused, and nothing but the lock of the item can be the reason.
+func (l *ledger) metLock(a *account, e entry) bool {
+	if !l.orderly || e.position < 0 || !e.call.Outcome.Refused() || l.account(a.otherItem(e.request)).lock != nil {
+		return false
+	}
+	return lists.All(l.clustersOf(e.request), func(c int) bool { return l.timeline.Quorum[l.Batch[e.position]][c] })
+}
+
+// soleHolder returns the only transfer that can have locked an item, or nil.
+func (l *ledger) soleHolder(a *account) *request {
+	if len(a.entries) == 1 && a.lock.state != "" && l.Set.StartBalances == nil {
+		return a.entries[0].request
+	}
+	free := a.lastFree()
+	since := lists.Filtered(a.entries, func(e entry) bool { return e.end >= free })
+	met := func(e entry) bool { return l.metLock(a, e) }
+	if len(since) > 1 && !met(since[0]) && lists.All(since[1:], met) {
+		return since[0].request
+	}
+	return nil
+}
+
 func (k *lock) names(e entry) bool {
 	return k.owner != (indexed.Request{}) && indexed.RequestOf(e.call) == k.owner
 }
@@ -139,10 +170,12 @@ func (k *lock) names(e entry) bool {
 // ofLock marks the transfers that can hold the lock of an item.
 func (l *ledger) ofLock(a *account) *draft {
 	d := &draft{account: a, kind: "lock", nodes: a.lock.nodes}
-	// An item that does not answer may have another reason than a lock.
-	alone := len(a.entries) == 1 && a.lock.state != "" && l.Set.StartBalances == nil
+	sole := l.soleHolder(a)
+	if sole != nil {
+		a.lock.state = cmp.Or(a.lock.state, "locked")
+	}
 	for _, e := range l.holders(a) {
-		d.marks = append(d.marks, mark{e.request, "holds-lock", alone || a.lock.names(e)})
+		d.marks = append(d.marks, mark{e.request, "holds-lock", e.request == sole || a.lock.names(e)})
 	}
 	l.describeLock(d)
 	return d

@@ -19,16 +19,10 @@ func (l *ledger) logOf(id string, item int64) *record.Node {
 	if n == nil || n.LogErr != "" || n.CheckpointIndex > n.EarlierIndex || len(n.Log) == 0 {
 		return nil
 	}
-	if l.logs[id] == nil {
-		byItem := map[int64][]*record.LogRow{}
-		for i := range n.Log {
-			if r := &n.Log[i]; r.IsTransfer() && r.Amount != 0 {
-				byItem[r.From], byItem[r.To] = append(byItem[r.From], r), append(byItem[r.To], r)
-			}
-		}
-		l.logs[id] = byItem
+	if _, made := l.logs[id]; !made {
+		l.logs[id] = rowsByItem(n.Log)
 	}
-	if len(l.logs[id]) == 0 { // its rows may be mere text
+	if l.logs[id] == nil {
 		return nil
 	}
 	part := &record.Node{ID: id, AppliedIndex: n.AppliedIndex}
@@ -39,6 +33,23 @@ func (l *ledger) logOf(id string, item int64) *record.Node {
 		part.Log = append(part.Log, *r)
 	}
 	return part
+}
+
+// rowsByItem indexes a log. It returns nil if the log has transfers, but none with its items.
+func rowsByItem(log []record.LogRow) map[int64][]*record.LogRow {
+	byItem, transfers := map[int64][]*record.LogRow{}, false
+	for i := range log {
+		r := &log[i]
+		transfers = transfers || r.IsTransfer()
+		if r.IsTransfer() && r.Amount != 0 {
+			byItem[r.From] = append(byItem[r.From], r)
+			byItem[r.To] = append(byItem[r.To], r)
+		}
+	}
+	if transfers && len(byItem) == 0 {
+		return nil
+	}
+	return byItem
 }
 
 // fromLog returns how the log of the wrong node deviates from the answers, if that is the whole difference.
@@ -80,6 +91,24 @@ func (l *ledger) logNotes(d *draft) (notes []string) {
 		}
 	}
 	return notes
+}
+
+// unsentNotes names an entry that has changed the item on the wrong node, and belongs to no request.
+func (l *ledger) unsentNotes(d *draft) []string {
+	n := l.logOf(firstOf(d.nodes), d.item)
+	if n == nil || l.Set.StartBalances != nil {
+		return nil
+	}
+	unsent := onnodes.TracesOf(n, d.item)
+	for _, e := range d.entries {
+		delete(unsent, indexed.RequestOf(e.call))
+	}
+	for _, r := range n.Log {
+		if unsent[indexed.Request{Client: r.ClientID, Timestamp: r.Timestamp}] != nil {
+			return []string{fmt.Sprintf("the log of %s has (%d, %d, %d) at %d, which no client sent", n.ID, r.From, r.To, r.Amount, r.Index)}
+		}
+	}
+	return nil
 }
 
 // logged lists the entries of a request: "P at 7 (ballot 1.n1), A at 9 (ballot 2.n2)".

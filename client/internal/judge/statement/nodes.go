@@ -14,7 +14,7 @@ import (
 
 // readNodes fills the ledger from a set that ran on nodes.
 func (l *ledger) readNodes(f *onnodes.Facts) {
-	l.Index = f.Index
+	l.Index, l.timeline = f.Index, f.Timeline()
 	for i := range l.Set.Carried {
 		l.enter(-1, &record.Call{Command: l.Set.Carried[i].Command})
 	}
@@ -42,6 +42,10 @@ func (l *ledger) seeCurrentNodes(f *onnodes.Facts) {
 		}
 	}
 	judged := l.hasFailed(onnodes.KindBalance, onnodes.KindAgreement, onnodes.KindState, onboth.KindNodeBalance)
+	current := make([][]*record.Node, len(l.Nodes))
+	for cluster := range current {
+		current[cluster] = slices.DeleteFunc(f.Responsive(cluster), func(n *record.Node) bool { return l.mayLag(n.ID) && f.HasPastState(n) })
+	}
 	for _, a := range l.accounts {
 		cluster, exists := l.Cluster(a.item)
 		_, disputed := slices.BinarySearch(l.Set.Disputed, a.item)
@@ -49,7 +53,7 @@ func (l *ledger) seeCurrentNodes(f *onnodes.Facts) {
 			continue
 		}
 		prepared := false
-		for _, n := range f.Responsive(cluster) {
+		for _, n := range current[cluster] {
 			a.seeState(n.ID, sighting{value: l.Balance(n, a.item), from: atEnd, until: atEnd, judged: judged})
 			_, outdated := l.Set.Outdated[n.ID]
 			a.unsure = a.unsure || outdated
@@ -61,6 +65,17 @@ func (l *ledger) seeCurrentNodes(f *onnodes.Facts) {
 	}
 }
 
+// mayLag reports whether a node has come back under lenient rules, and its cluster has committed nothing since. The
+// checks also count what should have committed, but then the transfers that the node has missed are not to blame.
+func (l *ledger) mayLag(node string) bool {
+	gaps := l.timeline.Gaps[node]
+	if gaps == nil || !l.Course() {
+		return false
+	}
+	since := l.requests[min(gaps[len(gaps)-1].To, len(l.requests)):]
+	return !slices.ContainsFunc(since, func(r *request) bool { return r.times > 0 && slices.Contains(l.clustersOf(r), l.ClusterOf[node]) })
+}
+
 // mustWait reports whether the clusters of a transfer cannot finish it at the end of the set.
 func mustWait(f *onnodes.Facts, r *request) bool {
 	from, _ := f.Cluster(r.From)
@@ -70,12 +85,14 @@ func mustWait(f *onnodes.Facts, r *request) bool {
 
 // seeFailedNodes adds the wrong balances of nodes that should have stopped at some point of the set.
 func (l *ledger) seeFailedNodes() {
-	spans := l.Timeline().Span
 	for _, f := range l.failed {
 		for _, b := range f.Balances {
-			span, a := spans[b.Node], l.account(f.Item)
+			span, a := l.timeline.Span[b.Node], l.account(f.Item)
 			if current := a.final(b.Node); span.Unknown || current != nil && slices.Contains(current.nodes, b.Node) {
 				continue
+			}
+			if gaps := l.timeline.Gaps[b.Node]; gaps != nil && l.Course() { // it need not have caught up
+				span.From = min(span.From, gaps[0].From)
 			}
 			a.seeState(b.Node, l.during(span, b.Got))
 		}

@@ -22,6 +22,7 @@ type row struct {
 	result.Row
 	at      time.Duration
 	request *request
+	event   *record.Event
 }
 
 func byTime(a, b row) int { return cmp.Or(cmp.Compare(a.at, b.at), cmp.Compare(a.Command, b.Command)) }
@@ -50,8 +51,12 @@ func (l *ledger) rows(d *draft, events [][]row) []result.Row {
 		clusters = lists.Merged(clusters, l.clustersOf(m.request))
 	}
 	rows := sinceLastRight(d, l.ownRows(d, clusters))
+	from := rows[0].at
+	if l.Set.Set.Traffic && d.entries != nil { // each round has items of its own
+		from = max(from, d.entries[0].start)
+	}
 	for _, c := range clusters {
-		rows = append(rows, l.since(events[c], rows[0].at)...)
+		rows = append(rows, l.since(events[c], from)...)
 	}
 	for _, m := range d.marks {
 		interrupted := slices.ContainsFunc(rows, func(r row) bool { return m.start < r.at && r.at < m.end-1 })
