@@ -166,6 +166,7 @@ func (d *setDetails) addRecord(m *report.GradedSet, set *reportedSet) {
 	if set.result.Verdict == judge.Pass || m.Result == nil || d.r.Inputs != d.sec.Inputs {
 		return
 	}
+	m.Statements = judge.Statements(m.Result, d.sec.Plan.Expected)
 	planned := d.sec.Set(m.Set)
 	notReset := slices.ContainsFunc(m.Findings, func(f report.Finding) bool { return f.Name == judge.NotReset })
 	earlier := (notReset || d.sec.Plan.KeepState) && !suite.Midflight(d.sec.Generated) // a schedule is confirmed alone
@@ -189,6 +190,7 @@ func showReduced(m *report.GradedSet) {
 	if verdict := judge.Judge(reduced, nil); verdict.Verdict == judge.Fail {
 		result := score.SetRunOf(reduced, &verdict)
 		m.Result, m.Line, m.Findings, m.Checks = reduced, reduced.Set.Line, result.Causes, result.Checks
+		m.Statements = verdict.Statements
 	}
 }
 
