@@ -12,7 +12,7 @@ import (
 
 const (
 	// screenRows of a statement, and screenNotes, are on the screen. The report has all.
-	screenRows, screenNotes = 8, 4
+	screenRows, screenNotes = 10, 4
 	// rowWidth is that of a row in a file.
 	rowWidth = 160
 )
@@ -21,6 +21,9 @@ const (
 func (p *printer) statement(s *judge.Statement, rows, notes int) {
 	p.text("", 0, 2, capitalised(s.Title)+":")
 	shown := judge.Excerpt(s.Rows, rows)
+	for kept := rows - 1; len(shown) > rows; kept-- { // gaps take rows too
+		shown = judge.Excerpt(s.Rows, kept)
+	}
 	columns := statementColumns(shown)
 	p.printf("%s\n", safe(strings.TrimRight(columns[0], " ")))
 	for i, r := range shown {

@@ -57,7 +57,7 @@ func TestExplanations(t *testing.T) {
 				n.Log = append(n.Log, row(6, 6, "", "", "applied", 1, 1, 2, 3))
 				n.Balances[1], n.Balances[2], n.AppliedIndex = 0, 16, 6
 			}, "n1", "n2", "n3")
-		}, "balance", "line 1 in the log of n1: entry at 2, entry at 6", "exactly once", "", 3, "item 1 on n1: want 3, got 0"},
+		}, "balance", "line 1 in the log of n1: entry at 2, entry at 6; item 1 in the log of n1: (1, 2, 3) at 2, P of (1, 11, 4) at 3", "exactly once", "", 3, "item 1 on n1: want 3, got 0"},
 		{"not applied at all", func(s *record.Set) {
 			onAll(s, func(n *record.Node) { n.Log, n.Balances[11] = n.Log[:1], 10 }, "n4", "n5", "n6")
 		}, "balance", "line 2 in the log of n4: no entry", "", "", 1, "item 11 on n4: want 14, got 10"},

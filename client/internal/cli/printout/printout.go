@@ -24,12 +24,13 @@ type Verdict struct {
 }
 
 type judgedSet struct {
-	Set       int           `json:"set"`
-	Verdict   judge.Verdict `json:"verdict"`
-	Checks    []judge.Check `json:"checks"`
-	Causes    []judge.Cause `json:"causes,omitempty"`
-	NotJudged []judge.Gap   `json:"not_judged,omitempty"`
-	record    record.Set
+	Set        int               `json:"set"`
+	Verdict    judge.Verdict     `json:"verdict"`
+	Checks     []judge.Check     `json:"checks"`
+	Causes     []judge.Cause     `json:"causes,omitempty"`
+	Statements []judge.Statement `json:"statements,omitempty"`
+	NotJudged  []judge.Gap       `json:"not_judged,omitempty"`
+	record     record.Set
 }
 
 // Judge checks the balances of an output.
@@ -39,7 +40,7 @@ func Judge(path string, sets []record.Set) Verdict {
 		if v.Verdict == judge.Pass {
 			r.Passed++
 		}
-		r.Sets = append(r.Sets, judgedSet{v.Set, v.Verdict, v.Checks, v.Causes, v.NotJudged, sets[i]})
+		r.Sets = append(r.Sets, judgedSet{v.Set, v.Verdict, v.Checks, v.Causes, v.Statements, v.NotJudged, sets[i]})
 	}
 	all := judge.Combine(verdicts)
 	r.Verdict, r.NotJudged = all.Verdict, all.NotJudged

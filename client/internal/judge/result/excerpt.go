@@ -44,6 +44,7 @@ func byImportance(rows []Row) []int {
 			anchors = append(anchors, i)
 		}
 	}
+	firstMarked := slices.IndexFunc(rows, func(r Row) bool { return r.Marked })
 	firstWrong := slices.IndexFunc(rows, func(r Row) bool { return r.Wrong })
 	underWay := 0 // of the marked requests
 	order, distance := make([]int, len(rows)), make([]int, len(rows))
@@ -59,7 +60,9 @@ func byImportance(rows []Row) []int {
 		}
 		isEvent := r.Kind == "fault" || r.Kind == "leader"
 		switch {
-		case i == 0 || i == len(rows)-1 || i == firstWrong || r.Kind == "end":
+		case i == 0 || i == len(rows)-1 || i == firstMarked || i == firstWrong:
+			distance[i] = -2
+		case r.Marked || r.Kind == "end":
 			distance[i] = -1
 		case isEvent && underWay > 0:
 			distance[i] = 1

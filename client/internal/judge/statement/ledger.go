@@ -207,7 +207,7 @@ func (l *ledger) reconcile() {
 		a.check()
 		if s := a.toExplain(); s != nil && s.read == nil && !a.unsure {
 			l.strayed = l.strayed || a.entries == nil
-			l.puzzling = l.puzzling || a.needs(nil, s)
+			l.puzzling = l.puzzling || len(a.entries) <= maxTogether && a.needs(nil, s) // more explain nearly anything
 		}
 	}
 }

@@ -67,7 +67,7 @@ func (l *ledger) findLocksOn(n *record.Node) {
 			if row.Role == "coordinator" {
 				item = row.From
 			}
-			add(item, "prepared", indexed.Request{Client: row.ClientID, Timestamp: row.Timestamp})
+			add(item, "prepared", requestOf(row))
 		}
 	}
 	if len(named) >= max(n.Locks, n.Prepared) {

@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"paxbank/client/internal/judge/indexed"
+	"paxbank/client/internal/judge/lists"
 	"paxbank/client/internal/judge/onnodes"
 	"paxbank/client/internal/judge/sentence"
 	"paxbank/client/record"
@@ -93,6 +94,30 @@ func (l *ledger) logNotes(d *draft) (notes []string) {
 	return notes
 }
 
+// orderNotes quotes the wrong node's log around the first marked transfer, if others have used the item too. That shows
+// an entry between another's prepare and its decision.
+func (l *ledger) orderNotes(d *draft) []string {
+	const around = 4
+	n := l.logOf(firstOf(d.nodes), d.item)
+	if n == nil || len(d.marks) == 0 {
+		return nil
+	}
+	marked := func(row record.LogRow) bool { return requestOf(row) == indexed.RequestOf(d.marks[0].call) }
+	at := slices.IndexFunc(n.Log, marked)
+	near := n.Log[max(at-around, 0):min(at+1+around, len(n.Log))]
+	if at < 0 || lists.All(near, marked) {
+		return nil
+	}
+	list := sentence.FirstFew(near, len(near), func(row record.LogRow) string {
+		return sentence.Claimed(row.Phase != "", "%s of ", row.Phase) + l.transfer(row.From, row.To, row.Amount) + placeOf(row)
+	})
+	return []string{fmt.Sprintf("%s in the log of %s: %s", l.name(d.item), n.ID, list)}
+}
+
+func requestOf(row record.LogRow) indexed.Request {
+	return indexed.Request{Client: row.ClientID, Timestamp: row.Timestamp}
+}
+
 // unsentNotes names an entry that has changed the item on the wrong node, and belongs to no request.
 func (l *ledger) unsentNotes(d *draft) []string {
 	n := l.logOf(firstOf(d.nodes), d.item)
@@ -104,8 +129,8 @@ func (l *ledger) unsentNotes(d *draft) []string {
 		delete(unsent, indexed.RequestOf(e.call))
 	}
 	for _, r := range n.Log {
-		if unsent[indexed.Request{Client: r.ClientID, Timestamp: r.Timestamp}] != nil {
-			return []string{fmt.Sprintf("the log of %s has (%d, %d, %d) at %d, which no client sent", n.ID, r.From, r.To, r.Amount, r.Index)}
+		if unsent[requestOf(r)] != nil {
+			return []string{fmt.Sprintf("the log of %s has %s at %d, which no client sent", n.ID, l.transfer(r.From, r.To, r.Amount), r.Index)}
 		}
 	}
 	return nil
@@ -113,15 +138,17 @@ func (l *ledger) unsentNotes(d *draft) []string {
 
 // logged lists the entries of a request: "P at 7 (ballot 1.n1), A at 9 (ballot 2.n2)".
 func logged(n *record.Node, r *request) string {
-	rows := slices.DeleteFunc(n.Log, func(row record.LogRow) bool {
-		return row.ClientID != r.call.ClientID || row.Timestamp != r.call.Timestamp
-	})
+	rows := lists.Filtered(n.Log, func(row record.LogRow) bool { return requestOf(row) == indexed.RequestOf(r.call) })
 	text := sentence.FirstFew(rows, sentence.MaxNamed, func(row record.LogRow) string {
-		unusual := !slices.Contains([]string{"", "applied", "prepared"}, row.Effect)
-		return fmt.Sprintf("%s at %d", cmp.Or(row.Phase, "entry"), row.Index) +
-			sentence.Claimed(row.Ballot != "", " (ballot %s)", row.Ballot) +
-			sentence.Claimed(unusual, " with effect %s", row.Effect) +
-			sentence.Claimed(row.Status != "" && row.Status != "E", " not executed")
+		return cmp.Or(row.Phase, "entry") + placeOf(row) + sentence.Claimed(row.Ballot != "", " (ballot %s)", row.Ballot)
 	})
 	return cmp.Or(text, "no entry")
+}
+
+// placeOf returns the index of an entry, and says if it had no effect.
+func placeOf(row record.LogRow) string {
+	unusual := !slices.Contains([]string{"", "applied", "prepared"}, row.Effect)
+	return fmt.Sprintf(" at %d", row.Index) +
+		sentence.Claimed(unusual, " with effect %s", row.Effect) +
+		sentence.Claimed(row.Status != "" && row.Status != "E", " not executed")
 }

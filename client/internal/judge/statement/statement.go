@@ -114,7 +114,7 @@ func (l *ledger) ofAnswers() (drafts []*draft) {
 func (l *ledger) statement(d *draft, events [][]row) result.Statement {
 	d.marks = d.marks[:min(len(d.marks), maxMarks)]
 	s := result.Statement{Item: d.item, Kind: d.kind, Title: d.title, Nodes: d.nodes, Rows: l.rows(d, events)}
-	s.Notes = slices.Concat(d.notes, l.unsentNotes(d), l.logNotes(d), l.rivalNotes(d))
+	s.Notes = slices.Concat(d.notes, l.unsentNotes(d), l.logNotes(d), l.orderNotes(d), l.rivalNotes(d))
 	for _, m := range d.marks {
 		s.Marks = append(s.Marks, result.Mark{Command: m.position, Line: m.Line, Text: l.plain(m.request),
 			Start: l.shown(m.start), End: l.shown(m.end), Effect: m.effect, Certain: m.certain})

@@ -29,7 +29,11 @@ func (l *ledger) plain(r *request) string {
 	if r.Kind == testset.Read {
 		return sentence.Claimed(r.Level != testset.Linearizable, "%s ", r.Level) + "read"
 	}
-	return fmt.Sprintf("(%s, %s, %d)", l.Top.ItemName(r.From), l.Top.ItemName(r.To), r.Amount)
+	return l.transfer(r.From, r.To, r.Amount)
+}
+
+func (l *ledger) transfer(from, to, amount int64) string {
+	return fmt.Sprintf("(%s, %s, %d)", l.Top.ItemName(from), l.Top.ItemName(to), amount)
 }
 
 // subject begins a sentence about a transfer: "line 7 (1, 3001, 2), from c1 to c2,".
