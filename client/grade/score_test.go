@@ -61,7 +61,7 @@ func TestScore(t *testing.T) {
 		{"fast and wrong", PassesAll, fast, 1, []SectionRun{ran(0, 1, speed(1000, 1))}, 2, check.Fail},
 		{"a slow machine", PassesAll, fast, 2, []SectionRun{ran(3, 1, speed(50, 10_000))}, 11, check.Pass},
 		{"the median", PassesAll, fast, 1, []SectionRun{ran(3, 1, speed(10, 90_000)), ran(3, 1, speed(200, 100)), ran(3, 1, speed(150, 100))}, 11, check.Pass},
-		{"nothing measured", PassesAll, fast, 1, []SectionRun{ran(3, 1, Measured{})}, 8, check.Pass},
+		{"nothing measured", PassesAll, fast, 1, []SectionRun{ran(3, 1, Measured{})}, -1, check.Pass},
 	} {
 		s := twoSets(c.passes, c.thresholds...)
 		r := SectionResult{Name: "A", Status: Graded, Factor: c.factor, Runs: c.runs}
