@@ -90,6 +90,7 @@ func (u *outages) request(o *endedOp) failover.Request {
 	return failover.Request{
 		From: int(o.cluster), To: int(o.peer), Sent: time.Duration(o.start), End: time.Duration(o.end),
 		Executed: (o.out == committed || o.out == insufficientFunds) && !needsNoLeader, Excused: needsNoLeader,
+		Unfunded: o.out == insufficientFunds,
 	}
 }
 

@@ -94,6 +94,7 @@ func (s *setRun) requestOn(r route) failover.Request {
 	return failover.Request{
 		From: r.from, To: r.to, Sent: c.Start, End: max(c.End, c.ResolvedAt), Node: c.Node,
 		Executed: slices.Contains(executedOutcomes, c.Outcome) && !needsNoLeader,
+		Unfunded: c.Outcome == outcome.InsufficientFunds || c.Outcome == outcome.Failed,
 		Excused:  needsNoLeader || r.apart || s.paced(r),
 	}
 }

@@ -17,6 +17,8 @@ type Request struct {
 	// Executed: the bank has decided it by its balances. Node is the one that said so, if that is known.
 	Executed bool
 	Node     string
+	// Unfunded: the sender lacked the money, which its cluster can tell without the other.
+	Unfunded bool
 	// Excused: its time says nothing about a leader, since it needs none or something else has kept it waiting.
 	Excused bool
 }
@@ -102,7 +104,9 @@ func (l *Log) settle(o *outage, requests []Request) (span Span, serves time.Dura
 	return span, serves
 }
 
-func (o *outage) concerns(q *Request) bool { return q.From == o.Cluster || q.To == o.Cluster }
+func (o *outage) concerns(q *Request) bool {
+	return q.From == o.Cluster || q.To == o.Cluster && !q.Unfunded
+}
 
 // skipService moves the start behind what the lost leader still executed, as one may whose links are cut in one direction.
 func (o *outage) skipService(requests []Request) {
@@ -118,8 +122,10 @@ func (o *outage) firstExecuted(requests []Request) time.Duration {
 	first := Never
 	for i := range requests {
 		q := &requests[i]
-		// A request from before a fault may have been executed by the lost leader.
-		afterLoss := q.End > o.certain && (q.Sent >= o.Start || o.Cause == Unprovoked)
+		// A request from before a fault may have been executed by the lost leader, which may also answer later ones
+		// from what it has.
+		byLost := q.Node != "" && q.Node == o.Lost
+		afterLoss := q.End > o.certain && (q.Sent >= o.Start && !byLost || o.Cause == Unprovoked)
 		bySuccessor := q.End > o.Start && q.From == o.Cluster && cmp.Or(q.Node, o.Lost) != o.Lost
 		afterElection := q.End >= o.claimed && (q.From == o.Cluster || !o.standIn)
 		fresh := afterLoss || bySuccessor || afterElection

@@ -50,6 +50,8 @@ func TestAFailoverLastsUntilARequestIsExecuted(t *testing.T) {
 			[]Request{{Sent: 11, End: 15, Executed: true, Node: "n1"}, executed(15, 90)}, "75",
 		},
 		"and serves before the next poll": {story{leaves(11, 12), says("n1", false, 13)}, []Request{executed(10, 90), executed(90, 99)}, "79"},
+		"no money in the other cluster":   {story{fail, claim}, []Request{{From: 1, Sent: 11, End: 12, Executed: true, Unfunded: true}}, "20"},
+		"a read at the lost leader":       {story{fail, claim}, []Request{{Sent: 11, End: 12, Executed: true, Node: "n1"}}, "20"},
 		"a leader refuses, and stays":     {story{leaves(11, 12), says("n1", true, 13)}, []Request{executed(11, 90)}, ""},
 		"an idle leader steps down":       {story{says("n1", false, 10), says("n2", true, 1e9+10)}, nil, "1000000000"},
 		"a former leader has not noticed": {story{claim, says("n2", false, 40)}, nil, ""},
