@@ -91,7 +91,7 @@ func Gather(set *record.Set) *Facts {
 			}
 		}
 		if f.Best[c] != nil {
-			f.doubt[c] = InDoubt(f.Best[c])
+			f.doubt[c] = inDoubt(f.Best[c])
 		}
 	}
 	for i := range set.Calls {
@@ -226,9 +226,9 @@ func (f *Facts) locate(item int64) {
 	}
 }
 
-// InDoubt finds the prepared transfers of a replica: (seq, P) was applied with effect
+// inDoubt finds the prepared transfers of a replica: (seq, P) was applied with effect
 // and neither (seq, C) nor (seq, A) has been applied.
-func InDoubt(s *record.Node) doubt {
+func inDoubt(s *record.Node) doubt {
 	d := doubt{delta: map[int64]int64{}, Requests: map[indexed.Request]bool{}}
 	decided := map[uint64]bool{}
 	for i := range s.Log {
@@ -255,7 +255,7 @@ func InDoubt(s *record.Node) doubt {
 
 // Prepared returns the prepare entries in the log of a node that are neither committed
 // nor aborted. Their changes are part of its balances.
-func Prepared(n *record.Node) []record.LogRow { return InDoubt(n).rows }
+func Prepared(n *record.Node) []record.LogRow { return inDoubt(n).rows }
 
 // effective reports whether an executed entry changed the state. Refused and void
 // entries do not. An entry without a reported effect is taken as applied.

@@ -162,7 +162,7 @@ func (f *Facts) cleanNode(c int, s *record.Node) []finding.Finding {
 	waits := func(item int64) bool { i, ok := f.Cluster(item); return ok && !f.reaches(c, i) }
 	// Prepared transfers must wait if the other cluster has no quorum.
 	mayPrepare, mayLock := 0, map[int64]bool{}
-	for _, r := range InDoubt(s).rows {
+	for _, r := range inDoubt(s).rows {
 		own, other := r.To, r.From
 		if r.Role == "coordinator" {
 			own, other = r.From, r.To
