@@ -75,6 +75,9 @@ func AfterReruns(set *record.Set, failed *SetVerdict, reruns []Verdict) Verdict 
 
 // delayExplains reports whether a right bank can give this record if it is held up.
 func delayExplains(set *record.Set, v *SetVerdict) bool {
+	if onlyGaveUp(v) {
+		return false
+	}
 	if set.Console == nil {
 		return Slowness(v) && !onnodes.WatchedLong(set)
 	}
@@ -82,6 +85,17 @@ func delayExplains(set *record.Set, v *SetVerdict) bool {
 		return false
 	}
 	return v.Verdict == Unknown || onconsole.DelayExplainsReading(set)
+}
+
+// onlyGaveUp reports whether nothing keeps a set from passing but a search that has reached its limit. That limit counts
+// steps, which no load changes.
+func onlyGaveUp(v *SetVerdict) bool {
+	gaveUp := func(c Check) bool {
+		searches := c.Check == onnodes.KindSerialisable.Name || c.Check == onnodes.KindLevels.Name || c.Actual == Unsettled
+		return c.Verdict == Unknown && searches
+	}
+	other := func(c Check) bool { return c.Verdict != Pass && c.Source != SourceExpected && !gaveUp(c) }
+	return v.Verdict == Unknown && slices.ContainsFunc(v.Checks, gaveUp) && !slices.ContainsFunc(v.Checks, other)
 }
 
 // Known reports whether a set shows only mistakes that the bank has shown in earlier sets that count,
