@@ -16,7 +16,8 @@ const (
 	maxName    = 200
 	maxCell    = 1_000
 	maxMessage = 4_000
-	maxOutput  = 16_000 // of one section
+	maxOutput  = 16_000  // of one section
+	maxAgain   = 100_000 // the commands that repeat a set. They may have all rows of generated traffic
 )
 
 // safe is trusted text that is printed unchanged, such as colour codes.

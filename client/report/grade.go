@@ -370,6 +370,7 @@ func (s *Section) text(tables bool) string {
 		parts = append(parts, "The result could not be determined. There are no points for this section, but the implementation is not necessarily wrong.")
 	}
 	parts = append(parts, s.Output)
+	again := 0 // commands are of use only whole, so they get further room
 	for i := range s.Sets {
 		set := &s.Sets[i]
 		text := strings.Join(append([]string{set.headline()}, triedTexts(set.Earlier)...), "\n  ")
@@ -378,6 +379,7 @@ func (s *Section) text(tables bool) string {
 		}
 		if set.Again != "" {
 			text += "\n\nRepeat it in the directory of your project:\n\n" + set.Again
+			again += len(set.Again)
 		}
 		parts = append(parts, text)
 	}
@@ -392,7 +394,7 @@ func (s *Section) text(tables bool) string {
 		}
 		parts = append(parts, set.failures())
 	}
-	return lines(strings.Join(nonEmpty(parts...), "\n\n"), maxOutput)
+	return lines(strings.Join(nonEmpty(parts...), "\n\n"), maxOutput+min(again, maxAgain))
 }
 
 // headline returns the heading of a set within its section: "Set 3: fail, 0 of 2 points".

@@ -68,7 +68,7 @@ func (m *markdown) set(s *Section, set *GradedSet) {
 	}
 	if set.Again != "" {
 		m.paragraph("Repeat it in the directory of your project:")
-		m.fence(lines(set.Again, maxOutput))
+		m.fence(lines(set.Again, maxAgain))
 	}
 	for _, b := range set.blocks() {
 		m.block(&b)

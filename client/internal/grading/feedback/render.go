@@ -169,7 +169,8 @@ func (d *setDetails) addRecord(m *report.GradedSet, set *reportedSet) {
 	m.Statements = judge.Statements(m.Result, d.sec.Plan.Expected)
 	planned := d.sec.Set(m.Set)
 	notReset := slices.ContainsFunc(m.Findings, func(f report.Finding) bool { return f.Name == judge.NotReset })
-	earlier := (notReset || d.sec.Plan.KeepState) && !suite.Midflight(d.sec.Generated) // a schedule is confirmed alone
+	standsAlone := suite.Midflight(d.sec.Generated) || planned.Traffic // the student has no file with the sets before it
+	earlier := (notReset || d.sec.Plan.KeepState) && !standsAlone
 	m.Line = planned.Line
 	sec := withRepeated(d.sec, run, m.Set)
 	m.Again = again(d.suite, sec, toRepeat(run, planned), set.score, len(d.r.Runs), m.Checks, d.recorded[at].NodeCmd, earlier)

@@ -25,6 +25,11 @@ const MaxPasted = 100
 // flakyRuns is how often a set is repeated that passed in some runs.
 const flakyRuns = 10
 
+// aboutTraffic stands between the rows of a set of traffic and the command that runs them.
+const aboutTraffic = `# A race may not show in every run: add --repeat 10 if this one passes.
+# To get a small set that fails in the same way, write shrink in place of run.
+`
+
 // again returns the commands for a shell that repeat a set in the directory of the
 // submission: they write the set to a file and run it. The set has the items of the test
 // set, also if the section is randomised. node is the command that started the nodes.
@@ -63,6 +68,10 @@ func again(s *suite.Suite, sec *suite.Section, set *plan.Set, score *score.SetSc
 	}
 	if sec.Deadline != runner.DefaultDeadline && s.Console == "" {
 		args = append(args, "--deadline", sec.Deadline.String())
+	}
+	if set.Traffic { // its rows are an ordinary file, which brings no delay
+		args = append(args, "--delay", sec.Plan.Rules.Delay)
+		b.WriteString(aboutTraffic)
 	}
 	if score.Passed > 0 && score.Passed < runs {
 		args = append(args, "--repeat", strconv.Itoa(flakyRuns))
@@ -110,7 +119,7 @@ func writeFile(b *strings.Builder, name string, data []byte) {
 // paste writes the commands that create the files of a set. It reports false if the set is
 // too long for that.
 func paste(s *suite.Suite, b *strings.Builder, sec *suite.Section, set *plan.Set, checks []judge.Check, name string) bool {
-	if len(set.Commands) > MaxPasted && sec.Generated == nil { // the student has no file with a generated set
+	if len(set.Commands) > MaxPasted && sec.Generated == nil && !set.Traffic { // the student has no file with a generated set
 		return false
 	}
 	// What must happen follows from the set. The expected file is necessary only if nothing
