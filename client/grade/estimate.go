@@ -24,10 +24,6 @@ const (
 	buildEstimate        = 40 * time.Second
 	fetchedBuildEstimate = 20 * time.Second
 	consoleSetEstimate   = 15 * time.Second // with the wait for stable balances
-	startEstimate        = 2 * time.Second  // starting and stopping nine nodes
-	setEstimate          = 400 * time.Millisecond
-	faultEstimate        = 300 * time.Millisecond
-	commandEstimate      = 2 * time.Millisecond
 )
 
 // Estimate is the expected duration of grading a class.
@@ -102,24 +98,15 @@ func estimate(s *Suite, fetch bool) (likely, most time.Duration) {
 	console := s.Console != "" || s.Consoles != ""
 	for i := range s.Sections {
 		sec := &s.Sections[i]
-		run := startEstimate
-		for _, set := range sec.Plan.Sets {
-			run += setEstimate
-			if console {
-				run += consoleSetEstimate
-			}
-			for _, c := range set.Commands {
-				if c.Marker() {
-					run += faultEstimate
-				} else {
-					run += commandEstimate
-				}
-			}
+		run := suite.UsualTime(sec)
+		if console {
+			run += consoleSetEstimate * time.Duration(len(sec.Plan.Sets))
 		}
 		likely += run * time.Duration(sec.Repeats)
 		most += (sec.TimeFor(console) + worker.StopGrace) * time.Duration(sec.Repeats)
 	}
-	return min(likely, s.Limits.Submission), min(most, s.Limits.Submission+worker.StopGrace)
+	allowed := suite.SubmissionTime(s, console)
+	return min(likely, allowed), min(most, allowed+worker.StopGrace)
 }
 
 // estimateBuild returns the expected time for one build on the reference machine.

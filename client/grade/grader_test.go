@@ -352,7 +352,8 @@ func TestHanging(t *testing.T) {
 	o.Suite.Limits.Submission, o.Suite.Sections[0].Limit = 5*time.Second, time.Minute
 	g = k.grade(t.Context(), o).Grades[0]
 	a, b := g.Sections[0], g.Sections[1]
-	if a.Status != Graded || fixture.Points(a.Score) != 0 || b.Status != Failed || b.Note != machine.ErrSubmissionTime.Error() || !g.Status.Final() {
+	// Both sections have shared that limit, so their order would decide the score.
+	if a.Score != nil || b.Score != nil || !strings.HasSuffix(b.Note, machine.ErrSubmissionTime.Error()) || !g.MeetsLimit() {
 		t.Errorf("%s; A: %s, %q; B: %s, %q", g.Status, a.Status, a.Note, b.Status, b.Note)
 	}
 }

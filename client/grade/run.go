@@ -94,7 +94,9 @@ func (s *submission) outcomeOfRun(run *SectionRun, j *worker.Job, end *worker.En
 func (s *submission) execute(ctx context.Context, j *worker.Job, events *runEvents) (*worker.End, error) {
 	events.show("")
 	run, start := events.run, time.Now()
-	limit := machine.Scaled(s.Suite.Sections[events.section].TimeFor(j.Commands.Console != ""), s.factor)
+	sec, console := &s.Suite.Sections[events.section], j.Commands.Console != ""
+	limit := machine.Scaled(sec.TimeFor(console), s.factor)
+	j.EachSet, j.LimitName = suite.LimitsEachSet(sec), s.nearestLimit(limit, console)
 	end, err := s.runWorker(ctx, s.Worker, j, limit, events.receive)
 	if j.Only == 0 {
 		s.saved = cmp.Or(end, &worker.End{}).Saved
@@ -123,10 +125,29 @@ func (s *submission) execute(ctx context.Context, j *worker.Job, events *runEven
 	default:
 		run.Note, run.OutOfTime = fmt.Sprintf("not finished after %s", limit.Round(time.Second)), true
 	}
-	if run.OutOfTime { // most of a console's time goes into paxbank's own waits, so the limit is no evidence against it
-		run.Untested = j.Commands.Console != ""
+	if run.OutOfTime {
+		// A limit is evidence against a bank only if staff have written it, and no other section has shared it. Most of a
+		// console's time goes into paxbank's own waits.
+		ownLimit := !j.EachSet
+		if outOfTime(ctx) {
+			ownLimit = len(s.Suite.Sections) == 1
+		}
+		run.Untested = console || !ownLimit
 	}
 	return end, nil
+}
+
+// nearestLimit names the limit that would end a run which begins now. ofRun is that of its section.
+func (s *submission) nearestLimit(ofRun time.Duration, console bool) string {
+	if s.time.Left() < ofRun {
+		return fmt.Sprintf("the submission's time limit of %s", s.allowed(console).Round(time.Second))
+	}
+	return fmt.Sprintf("the section's time limit of %s", ofRun.Round(time.Second))
+}
+
+// allowed returns the time for the build and all sections.
+func (s *submission) allowed(console bool) time.Duration {
+	return machine.Scaled(suite.SubmissionTime(s.Suite, console), s.factor)
 }
 
 // outOfTime reports whether a submission has used up its own time.

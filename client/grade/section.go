@@ -30,7 +30,7 @@ func (s *submission) sections(ctx context.Context, how source.Commands) error {
 	}
 	for _, i := range s.open() {
 		if outOfTime(ctx) {
-			return s.timeError(how)
+			return s.timeError()
 		}
 		if s.stopped(ctx) {
 			return nil
@@ -51,15 +51,12 @@ func (s *submission) sections(ctx context.Context, how source.Commands) error {
 	return nil
 }
 
-// timeError returns the error for the sections that a submission has no time left for.
-func (s *submission) timeError(how source.Commands) error {
+// timeError returns the error for the sections that a submission has no time left for. They wait for staff.
+func (s *submission) timeError() error {
 	if err := s.delayed(); err != nil {
 		return err
 	}
-	if how.Console != "" { // a description that does not fit waits for every deadline
-		return &score.HeldError{Review: score.NoTimeLeft, Detail: machine.ErrSubmissionTime.Error()}
-	}
-	return &score.RejectedError{Why: machine.ErrSubmissionTime.Error()}
+	return &score.HeldError{Review: score.NoTimeLeft, Detail: machine.ErrSubmissionTime.Error()}
 }
 
 // section runs one section as often as the suite specifies, and reports whether its attempt has got a status. If it

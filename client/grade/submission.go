@@ -114,7 +114,7 @@ func (s *submission) grading(ctx context.Context) error {
 	}
 	ctx, cancel := context.WithCancelCause(ctx)
 	defer cancel(nil)
-	s.time = machine.NewAllowance(machine.Scaled(s.Suite.Limits.Submission, s.factor), func() { cancel(machine.ErrSubmissionTime) })
+	s.time = machine.NewAllowance(s.allowed(how.Console != ""), func() { cancel(machine.ErrSubmissionTime) })
 	defer s.time.Stop()
 	if s.built, err = s.buildAside(ctx, s.fingerprint(&s.Suite.Sections[0], how).BuildKey()); !s.built {
 		return err

@@ -42,7 +42,7 @@ func (x *run) setAside(t *try, reason string, busy float64) record.Try {
 func (x *run) setAsideAhead(reason string) {
 	x.ahead.end()
 	for _, i := range slices.Sorted(maps.Keys(x.ahead.tries)) {
-		if t := x.ahead.tries[i]; t.set.Unfinished != record.Interrupted {
+		if t := x.ahead.tries[i]; !t.set.CutShort() {
 			x.setAside(t, reason, 0)
 		}
 	}

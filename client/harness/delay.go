@@ -64,7 +64,7 @@ func (x *run) recordDelay(set *record.Set, s source) {
 // blameDelay tells the user if the delay can explain why a set has not passed.
 func (x *run) blameDelay(t *try) {
 	delayed := t.set.Delay != "" && t.set.Undelayed == ""
-	if delayed && t.verdict.Verdict != judge.Pass && t.set.Unfinished != record.Interrupted && judge.Slowness(&t.verdict) && timedOut(t) {
+	if delayed && t.verdict.Verdict != judge.Pass && !t.set.CutShort() && judge.Slowness(&t.verdict) && timedOut(t) {
 		x.notice(fmt.Sprintf("Set %d did not pass. %s", t.set.Set.Number, netdelay.LikelyCause(t.set.Delay)))
 	}
 }

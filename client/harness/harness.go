@@ -73,6 +73,10 @@ type Options struct {
 	// Limit is the time after which the caller ends the run, or 0. With kept balances, a console's slow
 	// set is awaited within it.
 	Limit time.Duration
+	// LimitName names that limit in the record of the set which it ends. With "", the user is taken to have ended it.
+	LimitName string
+	// SetLimit returns the time after which an attempt of a set on nodes is ended. The run goes on. Optional.
+	SetLimit func(*plan.Set) time.Duration
 	// Graded: a console that is busy at its deadline gets much more time, and the records say whether it has hung.
 	Graded bool
 	// FoundStuck: an earlier run has watched this bank make no progress, so this one watches it only briefly.

@@ -1,6 +1,7 @@
 package harness
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -11,6 +12,7 @@ import (
 
 	"paxbank/client/internal/judge"
 	"paxbank/client/internal/nodes/control"
+	"paxbank/client/internal/reading/faults"
 	"paxbank/client/internal/reporting/mergedlog"
 	"paxbank/client/launch"
 	"paxbank/client/links"
@@ -46,20 +48,35 @@ func (x *nodeSource) execute(ctx context.Context, i int) (record.Set, error) {
 	if !x.abridges(i) {
 		x.bank.runner.OmitLogs(nil)
 	}
-	set, failed := x.bank.runner.RunSet(ctx, x.plan.Sets[i].Set)
+	set, failed := x.runWithinLimit(ctx, &x.plan.Sets[i])
 	if x.abridges(i) {
 		x.bank.runner.OmitLogs(set.SettledLogs())
 	}
 	obstacle, stop := errors.AsType[*runner.ObstacleError](failed)
 	if failed != nil && (!stop || obstacle.Cut && set.Obstacle == "") {
-		set.Unfinished = failed.Error()
+		set.Unfinished = cmp.Or(set.Unfinished, failed.Error())
 	}
 	if _, unusable := errors.AsType[*runner.NodesError](failed); unusable && x.bank.damaged && !x.plan.KeepState {
 		return set, &leftoverError{failed}
 	}
 	silent := slices.ContainsFunc(set.Nodes, func(n record.Node) bool { return n.Err != "" })
 	x.bank.damaged = x.bank.processes != nil && (len(x.bank.processes.Ended()) > 0 || restartFailed(&set) || silent)
-	x.bank.backlogged = x.bank.runner.Backlogged()
+	x.bank.backlogged = x.bank.runner.Backlogged() || set.CutShort()
+	return set, failed
+}
+
+// runWithinLimit runs a set, and ends it at Options.SetLimit.
+func (x *nodeSource) runWithinLimit(ctx context.Context, planned *plan.Set) (record.Set, error) {
+	if x.SetLimit == nil {
+		return x.bank.runner.RunSet(ctx, planned.Set)
+	}
+	limit := x.SetLimit(planned)
+	ctx, cancel := context.WithTimeout(ctx, limit)
+	defer cancel()
+	set, failed := x.bank.runner.RunSet(ctx, planned.Set)
+	if errors.Is(ctx.Err(), context.DeadlineExceeded) {
+		set.EndAtLimit(fmt.Sprintf("its own time limit of %s", limit.Round(time.Second)))
+	}
 	return set, failed
 }
 
@@ -211,7 +228,7 @@ func (x *nodeSource) start(ctx context.Context, t *topology.Topology) error {
 // cuts reports whether the run cuts links between nodes.
 func (x *nodeSource) cuts() bool {
 	return x.Fault == record.FaultPartition || slices.ContainsFunc(x.plan.Sets, func(s plan.Set) bool {
-		return slices.ContainsFunc(s.Commands, func(c testset.Command) bool { return c.Kind == testset.Partition })
+		return faults.Cuts.In(&s.Set)
 	})
 }
 

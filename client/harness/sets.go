@@ -165,6 +165,9 @@ func (x *run) tryOn(ctx context.Context, s source, i int) *try {
 	set, failed := s.execute(ctx, i)
 	if ctx.Err() != nil {
 		set.Unfinished = record.Interrupted
+		if x.LimitName != "" {
+			set.EndAtLimit(x.LimitName)
+		}
 	}
 	return x.tryOf(s, i, set, failed)
 }

@@ -1,6 +1,7 @@
 package record
 
 import (
+	"strings"
 	"time"
 
 	"paxbank/client/outcome"
@@ -232,6 +233,17 @@ type Found struct {
 
 // Interrupted is Set.Unfinished after Ctrl-C.
 const Interrupted = "the user interrupted it"
+
+// atLimit begins Set.Unfinished after a time limit.
+const atLimit = "it was ended by "
+
+// EndAtLimit notes that a time limit has ended the set. limit names it, as in "the section's limit of 3m0s".
+func (s *Set) EndAtLimit(limit string) { s.Unfinished = atLimit + limit }
+
+// CutShort reports whether the user or a time limit has ended the set.
+func (s *Set) CutShort() bool {
+	return s.Unfinished == Interrupted || strings.HasPrefix(s.Unfinished, atLimit)
+}
 
 // Call is one command and what the bank answered.
 type Call struct {

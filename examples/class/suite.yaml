@@ -8,9 +8,9 @@ manifest: required
 provide:
   proto/paxbank: ../../proto/paxbank
 
+# Without a limit for a section or the submission, each set has its own.
 limits:
   build: 3m
-  submission: 15m
   bytes: 100MiB
 
 sections:
@@ -33,9 +33,11 @@ sections:
     sets: 7-10
     points: 5
 
+  # One test: luck decides in how many sets a race shows.
   - name: Traffic
     testset: ../../testsets/traffic.csv
     sets: 1
+    one_test: true
     points: 5
 
   # Choose your own seed: students who know it can generate the same list.

@@ -95,6 +95,9 @@ func (c *gradeCommand) run(d *cli) (int, error) {
 		return check.ExitPass, nil
 	}
 	noteCautions(d, suite)
+	if c.Check {
+		noteAdvice(d, suite)
+	}
 	if err := c.checkMachine(ctx, d, &o); err != nil {
 		return codeOf(err), err
 	}
@@ -140,6 +143,12 @@ func (c *gradeCommand) checkFlags(jobs, submissions int, fetches bool) error {
 func noteCautions(d *cli, s *grade.Suite) {
 	for _, caution := range suite.Cautions(s) {
 		d.note("%s", caution)
+	}
+}
+
+func noteAdvice(d *cli, s *grade.Suite) {
+	for _, advice := range suite.Advice(s) {
+		d.note("%s", advice)
 	}
 }
 

@@ -71,6 +71,8 @@ func reportedSets(r *score.SectionResult, sec *suite.Section) (list []reportedSe
 			Set: got.Set, Verdict: got.Verdict, Score: score.Round(got.Score * unit), MaxScore: score.Round(got.Max * unit),
 		}
 		switch {
+		case sec.OneTest && got.Verdict == judge.Pass && r.Verdict != judge.Pass:
+			set.outline.Note = "the section is one test, and earns points only if all its sets pass"
 		case len(r.Runs) > 1:
 			set.outline.Note = fmt.Sprintf("passed in %d of %d runs; this is run %d", got.Passed, len(r.Runs), got.Run+1)
 		case suite.Midflight(sec.Generated) && set.result != nil:

@@ -40,6 +40,7 @@ type Fingerprint struct {
 	Fault     string           `part:"fault"`
 	Semantics string           `part:"semantics"`
 	Randomise bool             `part:"randomise"`
+	OneTest   bool             `part:"one_test"`
 	AtOnce    bool             `part:"whether transfers are typed at once"`
 	// Timed runs have the machine to themselves, and record no messages.
 	Timed bool `part:"whether speed counts"`
@@ -50,6 +51,7 @@ type Fingerprint struct {
 // The parts that callers tell apart.
 const (
 	commandsPart = "the commands"
+	oneTestPart  = "one_test"
 	// TestSetPart is the part without which stored runs cannot even be judged again.
 	TestSetPart = "the test set"
 	// TimedPart is the part without which the speed of stored runs means nothing.
@@ -79,6 +81,7 @@ func (s Suite) Of(sec *suite.Section, content string, how source.Commands) Finge
 		Repeats: sec.Repeats, Order: sec.OrderFor(console), Fault: sec.Fault, Semantics: sec.Semantics,
 		Randomise: sec.Randomise, Timed: s.suite.Measures(sec), AtOnce: suite.TypesAtOnce(sec, how.Console),
 	}
+	f.OneTest = sec.OneTest
 	f.Alone = !f.Timed && suite.ExpectsSpeed(sec)
 	for _, tool := range s.suite.Tools {
 		f.Tools = append(f.Tools, filepath.Base(tool))

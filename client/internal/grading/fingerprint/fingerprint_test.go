@@ -155,6 +155,8 @@ var changes = []struct {
 	{"sections.fault", setup{}, section("fault", "kill"), runsAgain},
 	{"sections.semantics", setup{}, section("semantics", "strict"), runsAgain},
 	{"sections.randomise", setup{}, section("randomise", "true"), runsAgain},
+	{"sections.one_test", setup{}, section("one_test", "true"), independent},
+	{"no longer one test", section("one_test", "true"), section("one_test", ""), runsAgain},
 	{"sections.performance", setup{}, section("performance", "[{measure: throughput, want: '>=5'}]"), runsAgain},
 
 	{"a higher limit", setup{}, section("limit", "17m"), independent},

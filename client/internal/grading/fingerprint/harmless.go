@@ -44,6 +44,7 @@ func (f *Fingerprint) bounds() *score.Bounds {
 // asRun returns f without the changes that cannot alter a result.
 func (f Fingerprint) asRun(r *score.SectionResult) *Fingerprint {
 	f.Commands.Console = describedAsRun(r, f.Commands.Console)
+	f.OneTest = f.OneTest && r.Fingerprint[oneTestPart] != "" // runs with all sets can be scored as one test
 	was, l := r.Bounds, &f.Limits
 	if was == nil || r.Status != score.Graded && r.Tools == "" { // its build may have met one
 		return &f

@@ -7,7 +7,9 @@ import (
 
 	"paxbank/client/escape"
 	"paxbank/client/internal/grading/gradebook/overview"
+	"paxbank/client/internal/grading/machine"
 	"paxbank/client/internal/grading/score"
+	"paxbank/client/internal/grading/suite"
 	"paxbank/client/internal/grading/wording"
 )
 
@@ -24,7 +26,30 @@ func (c *Class) limits() []string {
 			"A person has to give each its score: %s"),
 		c.naming((*score.Grade).LostToLimit, "Warning: all-waiting has counted as lost what paxbank cannot judge. "+
 			"These scores stay, and are probably too low. Read the reports, and set each score in the overrides: %s"),
+		c.naming(c.lostToSharedTime, "Warning: an earlier release has counted sets as lost because other sets had used up their time. "+
+			"These scores stay, and may be too low. Grade them with --again: %s"),
 	)
+}
+
+// lostToSharedTime reports whether a release up to 9f8e78d1 has made a loss final at a default limit, or at one that
+// several sections share.
+func (c *Class) lostToSharedTime(g *score.Grade) bool {
+	ofSubmission := machine.ErrSubmissionTime.Error()
+	for i := range min(len(g.Sections), len(c.Suite.Sections)) {
+		r := &g.Sections[i]
+		cutOff := func(run score.SectionRun) bool {
+			shared := suite.LimitsEachSet(&c.Suite.Sections[i])
+			if run.Note == ofSubmission {
+				shared = len(g.Sections) > 1 || !suite.LimitsSubmission(c.Suite)
+			}
+			return run.OutOfTime && !run.Untested && shared
+		}
+		lost := g.Override == nil && r.Score != nil && *r.Score < r.Max
+		if lost && (r.Note == ofSubmission || slices.ContainsFunc(r.Runs, cutOff)) {
+			return true
+		}
+	}
+	return false
 }
 
 // naming returns a paragraph that ends with the names of some submissions, or nil if there are none.

@@ -33,6 +33,9 @@ func (a *Allowance) Start() {
 	}
 }
 
+// Left returns what remains of a running allowance.
+func (a *Allowance) Left() time.Duration { return a.left - time.Since(a.started) }
+
 // Spend takes time from a stopped allowance. If that uses it up, start says so at once.
 func (a *Allowance) Spend(d time.Duration) { a.left = max(a.left-d, time.Nanosecond) }
 

@@ -171,6 +171,8 @@ func (r *SectionResult) whyUnknown(run *SectionRun, number int, before Reason) R
 	switch {
 	case set == nil:
 		return whyNotRun(run, before)
+	case set.Reason == outOfTime && run.OutOfTime:
+		return whyNotRun(run, before)
 	case r.Console == "": // releases up to a222d298 stored none, and their scores stay
 		return set.Reason
 	}

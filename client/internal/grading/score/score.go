@@ -17,6 +17,7 @@ type Rules struct {
 	Sets        []Weight
 	Generated   bool // the sets are generated schedules
 	Kept        bool // each set begins with the balances of the one before
+	OneTest     bool // all sets together earn Points, or nothing
 	// Visibility and Commands are only stored with the result.
 	Visibility, Commands string
 }
@@ -52,14 +53,10 @@ func (s *Rules) Apply(r *SectionResult) {
 		return
 	}
 	var earned, possible float64
-	r.Verdict = judge.Pass
-	for _, weight := range s.Sets {
-		set := s.setScore(r, weight.Number, weight.Max)
+	r.Sets = s.setScores(r)
+	r.Verdict = worstOf(r.Sets)
+	for _, set := range r.Sets {
 		earned, possible = earned+set.Score, possible+set.Max
-		if severity(set.Verdict) >= severity(r.Verdict) {
-			r.Verdict = set.Verdict
-		}
-		r.Sets = append(r.Sets, set)
 	}
 	share := 0.0
 	if possible > 0 {
@@ -75,6 +72,9 @@ func (s *Rules) Apply(r *SectionResult) {
 		r.Thresholds = append(r.Thresholds, t)
 	}
 	r.Score, r.Review, r.Note = Points(score), nil, ""
+	if s.OneTest && r.Verdict == judge.Fail { // no other set can change that
+		return
+	}
 	r.holdUnknown(score)
 	s.holdUnmeasured(r)
 	if s.Generated {
@@ -128,7 +128,7 @@ func (s *Rules) setScore(r *SectionResult, number int, max float64) SetScore {
 	slices.SortStableFunc(all, func(a, b attempt) int {
 		return cmp.Or(cmp.Compare(b.share, a.share), severity(a.verdict)-severity(b.verdict))
 	})
-	o := all[map[string]int{PassesAny: 0, PassesMajority: len(all) / 2, PassesAll: len(all) - 1}[s.Passes]]
+	o := all[s.counting(len(all))]
 	score := SetScore{Set: number, Verdict: o.verdict, Share: Tidy(o.share), Score: Tidy(max * o.share), Max: max, Note: o.note, Run: o.run}
 	for _, a := range all {
 		if a.verdict == judge.Pass {
@@ -144,6 +144,11 @@ func (s *Rules) setScore(r *SectionResult, number int, max float64) SetScore {
 	}
 	score.Note = fmt.Sprintf("passed in %d of %d runs; %s", score.Passed, len(all), o.note)
 	return score
+}
+
+// counting returns which of so many runs counts, if the best comes first.
+func (s *Rules) counting(runs int) int {
+	return map[string]int{PassesAny: 0, PassesMajority: runs / 2, PassesAll: runs - 1}[s.Passes]
 }
 
 // threshold compares the median of the runs with the threshold.

@@ -33,6 +33,12 @@ func SetRunOf(set *record.Set, v *judge.SetVerdict) *SetRun {
 		}
 	} else if v.Verdict == judge.Unknown {
 		r.Reason = r.reasonOnNodes()
+		if set.CutShort() {
+			r.Reason = outOfTime
+		}
+	}
+	if set.Skipped {
+		r.Reason = notTested
 	}
 	for _, t := range set.Earlier {
 		t.Set, t.Found = nil, slices.Clone(t.Found)

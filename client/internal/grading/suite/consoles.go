@@ -84,33 +84,6 @@ func TypesAtOnce(s *Section, description string) bool {
 	return err == nil && c.Type != nil
 }
 
-// consoleSetLimit covers the default deadline of a description, for which a wrong state is awaited.
-const consoleSetLimit = 90 * time.Second
-
-// calibrationLimit covers the starts with which paxbank tests a description, and when its bank is ready.
-const calibrationLimit = 5 * time.Minute
-
-// TimeFor returns the time after which a run is stopped. A default limit is meant for the sets, so paxbank's own tests
-// of a console come on top.
-func (s *Section) TimeFor(console bool) time.Duration {
-	if !console || s.limitGiven {
-		return s.Limit
-	}
-	return s.LimitFor(console) + calibrationLimit
-}
-
-// LimitFor returns the time limit for the work of a submission in one run. Stored scores depend on it.
-func (s *Section) LimitFor(console bool) time.Duration {
-	if !console || s.limitGiven {
-		return s.Limit
-	}
-	limit := s.Limit + time.Duration(len(s.Plan.Sets))*consoleSetLimit
-	if s.Timed {
-		limit += timingLimit
-	}
-	return limit
-}
-
 // NeedsTestSet holds a randomised section if the description gives the program no test set: it would run its own
 // file, with other items.
 func (s *Section) NeedsTestSet(description string) *score.HeldError {

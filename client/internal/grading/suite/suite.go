@@ -71,6 +71,8 @@ type Suite struct {
 
 	OwnConsoleGiven bool // OwnConsole is no default
 
+	submissionLimitGiven bool // Limits.Submission is no default; see SubmissionTime
+
 	scaleTo float64 // see RosterMax
 }
 
@@ -108,6 +110,8 @@ type Section struct {
 	// Randomise permutes the items and the order of the sets.
 	Randomise   bool
 	Performance []score.Threshold
+	// OneTest: the section earns all of Points or none, and a run ends at its first failure.
+	OneTest bool
 
 	Plan *plan.Plan
 	line int
@@ -223,7 +227,7 @@ var (
 		[]string{"limits", "course", "semantics", "sections", "leaderboard"})
 	SectionFields = []string{
 		"name", "testset", "explore", "sets", "course", "topology", "points", "visibility", "commands",
-		"deadline", "limit", "repeats", "passes", "order", "fault", "semantics", "randomise", "performance",
+		"deadline", "limit", "repeats", "passes", "order", "fault", "semantics", "randomise", "one_test", "performance",
 	}
 )
 
@@ -256,6 +260,7 @@ func (r *suiteReader) suite(data []byte) *Suite {
 	l := r.Mapping(f["limits"], "limits", "build", "submission", "bytes", "files", "memory")
 	r.duration(l, "build", &s.Limits.Build, time.Second, maxLimit)
 	r.duration(l, "submission", &s.Limits.Submission, time.Second, maxLimit)
+	s.submissionLimitGiven = l["submission"] != nil
 	r.size(l, "bytes", &s.Limits.Bytes)
 	r.Number(l, "files", &s.Limits.Files, 1, 10_000_000)
 	r.size(l, "memory", &s.Limits.Memory)
@@ -409,6 +414,7 @@ func (r *suiteReader) section(n *yaml.Node, number int) (Section, bool) {
 	r.Choice(f, "fault", &s.Fault, record.FaultPause, record.FaultKill)
 	r.Choice(f, "semantics", &s.Semantics, record.SemanticsStrict, record.SemanticsCourse)
 	r.boolean(f, "randomise", &s.Randomise)
+	r.boolean(f, "one_test", &s.OneTest)
 	for _, t := range r.List(f["performance"], "performance") {
 		s.Performance = append(s.Performance, r.threshold(t))
 	}

@@ -70,7 +70,7 @@ leaderboard: {section: Fast, measure: p50}
 				Repeats: 3, Passes: score.PassesMajority, Order: "serial", Fault: "kill", Semantics: "course", Randomise: true,
 				Performance: []score.Threshold{{Measure: "throughput", Want: 500, Points: 3}, {Measure: "p99", Kind: "intra", Want: 20_000, Points: 1}}},
 		},
-		Leaderboard: &score.Leaderboard{Section: "Fast", Measure: "p50"}, Semantics: "strict",
+		Leaderboard: &score.Leaderboard{Section: "Fast", Measure: "p50"}, Semantics: "strict", submissionLimitGiven: true,
 	}
 	if diff := cmp.Diff(want, s, cmp.AllowUnexported(Suite{}, Section{})); diff != "" {
 		t.Errorf("-want +got:\n%s", diff)
@@ -95,8 +95,8 @@ func TestCalibrationDoesNotUseUpADefaultLimit(t *testing.T) {
 	if stored, whole := usual.LimitFor(true), usual.TimeFor(true); stored != forSets || whole != forSets+5*time.Minute {
 		t.Errorf("a console has %s for its sets and %s in all", stored, whole)
 	}
-	if nodes, console := usual.TimeFor(false), given.TimeFor(true); nodes != 3*time.Minute || console != time.Minute {
-		t.Errorf("nodes have %s, and a console with a limit of 1m has %s", nodes, console)
+	if nodes, console := given.TimeFor(false), given.TimeFor(true); nodes != time.Minute || console != time.Minute {
+		t.Errorf("with a limit of 1m, nodes have %s, and a console has %s", nodes, console)
 	}
 }
 

@@ -73,6 +73,9 @@ type Job struct {
 	Timing        *timing      // or nil, unless a console is measured after the sets
 	Trial         *suite.Trial // or nil, unless only that part of the section runs
 	Overlap       bool         // as in package harness
+	// EachSet: every set on nodes has its own time limit. LimitName names the one at which the grader stops the run.
+	EachSet   bool
+	LimitName string
 	// Asks: the worker asks the grader about the other runs, and responder replies.
 	Asks      bool
 	Responder *Responder `json:"-"`
@@ -265,7 +268,8 @@ func (w *worker) runSets(ctx context.Context, e *End) error {
 	e.Reference = w.reference == reference.Found || reference.NamedBy(w.Command)
 	e.NotSearched = w.reference == reference.NotSearched
 	e.Faults = w.faultsOfConsole(res.Run.Sets, err)
-	_, e.Untested = errors.AsType[*operator.LimitError](err)
+	_, limited := errors.AsType[*operator.LimitError](err)
+	e.Untested = limited || res.Quit
 	for i := range res.Verdicts {
 		e.InSets += res.Run.Sets[i].Ended - res.Run.Sets[i].Started
 		if v := &res.Verdicts[i]; i < len(w.sent) && !reflect.DeepEqual(w.sent[i], v.Causes) { // a later set has refuted a diagnosis
@@ -360,10 +364,17 @@ func (w *worker) options() harness.Options {
 	if w.console != nil && w.console.Type != nil && order == record.OrderFree && !w.AtOnce {
 		order = "" // it is only the default
 	}
+	var setLimit func(*plan.Set) time.Duration
+	if w.EachSet {
+		setLimit = func(set *plan.Set) time.Duration {
+			return machine.Scaled(suite.SetLimit(w.plan, set, w.Deadline), w.Factor)
+		}
+	}
 	return harness.Options{
 		Implementation: w.implementation(), Overlap: w.Overlap, Machine: shared, Graded: true,
 		Order: order, Fault: w.Fault, Semantics: w.Semantics, TraceLimit: traceLimit, KeepGoing: true,
 		Deadline: machine.Scaled(w.Deadline, w.Factor), Limit: machine.Scaled(w.Limit, w.Factor),
+		SetLimit: setLimit, LimitName: w.LimitName,
 		Dir: w.Dir, Scratch: w.Scratch, Restore: w.variant.Restore,
 		Progress: func(text string) { w.send(Event{Progress: text}) },
 		Hooks: harness.Hooks{
@@ -382,10 +393,19 @@ func (w *worker) options() harness.Options {
 					w.killed = append(w.killed, v.Set)
 				}
 				w.sendSet(set, v)
-				return harness.Go, nil
+				return w.afterVerdict(v), nil
 			},
 		},
 	}
+}
+
+// afterVerdict ends a section that is one test at its first failure. That of a generated test counts only once its
+// reruns have confirmed it, and these follow the last set.
+func (w *worker) afterVerdict(v *judge.SetVerdict) harness.Answer {
+	if w.OneTest && v.Verdict == judge.Fail && !suite.Midflight(w.Generated) && w.Only == 0 {
+		return harness.Quit
+	}
+	return harness.Go
 }
 
 // renamedItem is a row of items.csv.

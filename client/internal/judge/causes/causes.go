@@ -40,7 +40,7 @@ func (j inquiry) causes(refuted map[*mistake]bool) []result.Cause {
 	}
 	set := j.Set
 	switch {
-	case len(open) == 0, j.Findings[open[0]].Kind == onconsole.KindRules, set.Skipped, set.Unfinished == record.Interrupted:
+	case len(open) == 0, j.Findings[open[0]].Kind == onconsole.KindRules, set.Skipped, set.CutShort():
 		return nil
 	case j.Findings[open[0]].Kind == onboth.KindFewCommitted && finding.Fails(j.Findings[open[0]]):
 		return []result.Cause{{Name: fewCommitted.Name, Title: fewCommitted.Title, Rule: fewCommitted.Rule, Evidence: j.Findings[open[0]].Evidence(), Checks: open}}
