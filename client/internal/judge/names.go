@@ -11,6 +11,7 @@ import (
 	"paxbank/client/internal/judge/refutation"
 	"paxbank/client/internal/judge/result"
 	"paxbank/client/internal/judge/sentence"
+	"paxbank/client/internal/judge/statement"
 	"paxbank/client/oracle"
 	"paxbank/client/record"
 )
@@ -80,9 +81,9 @@ func Choose(effects []map[int64]int64, lack map[int64]int64, most int) (chosen [
 	return lists.Choose(effects, lack, most)
 }
 
-// Excerpt is [result.Excerpt] for rows that have their text.
+// Excerpt is [statement.Excerpt] for rows that have their text.
 func Excerpt(rows []Row, most int) []Row {
-	return result.Excerpt(rows, most, func(i int) Row { return rows[i] })
+	return statement.Excerpt(rows, most, func(i int) Row { return rows[i] })
 }
 
 // With is [onconsole.With].

@@ -171,9 +171,9 @@ func TestTheClearestSetIsTheOneToBeginWith(t *testing.T) {
 	}
 }
 
-// crowded returns a set of one cluster in which one row in every so many is a transfer that is applied twice. No other
+// largeSet returns a set of one cluster in which one row in every so many is a transfer that is applied twice. No other
 // has their amount.
-func crowded(tb testing.TB, rows, every int, items int64) *record.Set {
+func largeSet(tb testing.TB, rows, every int, items int64) *record.Set {
 	const plenty = 1 << 40
 	top, err := topology.Uniform(1, 1, items, plenty)
 	if err != nil {
@@ -202,7 +202,7 @@ func crowded(tb testing.TB, rows, every int, items int64) *record.Set {
 }
 
 func TestALongStatementKeepsItsMarkAndItsSum(t *testing.T) {
-	s := Statements(crowded(t, 2000, 2000, 3), nil)[0]
+	s := Statements(largeSet(t, 2000, 2000, 3), nil)[0]
 	for _, rows := range [][]Row{s.Rows, Excerpt(s.Rows, 8)} {
 		balance := *rows[0].Balance
 		for _, r := range rows {
@@ -221,7 +221,7 @@ func BenchmarkStatements(b *testing.B) {
 		for _, rows := range testenv.Sizes(10_000, 100_000, 1_000_000) {
 			items, hurt := shape[0], shape[1]
 			b.Run(fmt.Sprintf("items=%d,hurt=%d/rows=%d", items, hurt, rows), func(b *testing.B) {
-				set := crowded(b, rows, rows/hurt, int64(items))
+				set := largeSet(b, rows, rows/hurt, int64(items))
 				for b.Loop() {
 					if first := Judge(set, nil).Statements[0].Marks[0]; set.Set.Commands[first.Command].Amount != 1000 {
 						b.Fatalf("line %d is marked, and was not doubled", first.Line)

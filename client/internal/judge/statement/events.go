@@ -34,7 +34,7 @@ func (l *ledger) events() [][]row {
 }
 
 func (l *ledger) addFaults(add func(row, []string)) {
-	executed, held := l.Set.Executed(), false
+	executed, previous := l.Set.Executed(), time.Duration(0)
 	for position := range l.Set.Set.Commands {
 		c, e := &l.Set.Set.Commands[position], executed[position]
 		if l.Set.Console != nil && c.Marker() {
@@ -44,16 +44,29 @@ func (l *ledger) addFaults(add func(row, []string)) {
 			continue
 		}
 		step := cmp.Or(c.Step, &testset.Step{})
-		endsHolds := held && step.Until == testset.UntilIdle
+		at, endsHolds := e.At, false
+		if step.Until == testset.UntilIdle { // it ends the holds first, and may then wait for long
+			at, endsHolds = l.holdEnded(previous, e.At)
+		}
+		previous = e.At
 		resendsOne := c.Kind == testset.Resend && step.To == nil // the row of its transfer counts it
 		if c.Kind == testset.Wait && !endsHolds || resendsOne {
 			continue
 		}
-		held = faults.Does(c.Kind, faults.Holds) || held && !endsHolds
-		r := note("fault", e.At, c.Line, l.brief(cmp.Or(e.Text, c.Text)))
+		r := note("fault", at, c.Line, l.brief(cmp.Or(e.Text, c.Text)))
 		r.Command, r.event = position, e
 		add(r, e.Nodes)
 	}
+}
+
+// holdEnded returns when a hold has ended between two events, if one has.
+func (l *ledger) holdEnded(after, until time.Duration) (at time.Duration, found bool) {
+	for _, h := range cmp.Or(l.Set.Midflight, &record.Midflight{}).Holds {
+		if end := time.Duration(h.End); after < end && end <= until {
+			return end, true
+		}
+	}
+	return 0, false
 }
 
 // brief shortens the text of an event: a cluster stands for all its nodes, and held links are not named twice.

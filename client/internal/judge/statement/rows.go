@@ -70,7 +70,7 @@ func (l *ledger) rows(d *draft, events [][]row) []result.Row {
 	for i, r := range rows {
 		shown[i] = r.Row
 	}
-	return result.Excerpt(shown, maxRows, func(i int) result.Row {
+	return Excerpt(shown, maxRows, func(i int) result.Row {
 		r := rows[i]
 		if r.At = l.shown(r.at); r.request != nil {
 			r.Text = l.rowText(r)

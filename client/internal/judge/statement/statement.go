@@ -8,6 +8,7 @@
 //	logs.go                 what the logs of the nodes say
 //	events.go               faults and changes of leader
 //	rows.go, words.go       the text
+//	excerpt.go              the most telling rows
 //
 // Apart from sorting, the work is linear in the size of the set: all searches have constant bounds.
 package statement

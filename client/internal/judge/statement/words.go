@@ -74,7 +74,7 @@ func answer(r *request) string {
 	case o.Definite():
 		return strings.ReplaceAll(string(o), "_", " ")
 	}
-	return "no answer" + sentence.InBrackets(r.inferred)
+	return "no known outcome" + sentence.InBrackets(r.inferred)
 }
 
 // seen sets a wrong sighting against what it should be.
@@ -175,9 +175,9 @@ func (s *search) conclusion(marked []deviation, certain bool) (notes []string) {
 	case marked == nil:
 		return []string{"no simple choice of its transfers explains the difference"}
 	case len(s.best) > 1:
-		notes = []string{"the record cannot decide; probably one of these: " + sentence.FirstFew(s.best, sentence.MaxNamed, linesOf)}
+		notes = []string{"the record cannot decide; probably one of these: " + sentence.FirstFew(s.best, sentence.MaxNamed, s.linesOf)}
 	case len(marked) > 1:
-		notes = []string{fmt.Sprintf("%s%d transfers together make the difference: %s", likely, len(s.best[0]), linesOf(s.best[0]))}
+		notes = []string{fmt.Sprintf("%s%d transfers together make the difference: %s", likely, len(s.best[0]), s.linesOf(s.best[0]))}
 	default:
 		return []string{likely + s.describe(marked[0])}
 	}
@@ -187,9 +187,12 @@ func (s *search) conclusion(marked []deviation, certain bool) (notes []string) {
 	return notes
 }
 
-func linesOf(x explanation) string {
-	text := sentence.FirstFew(x, sentence.MaxNamed, func(d deviation) string { return strconv.Itoa(d.Line) })
-	return "line" + sentence.Claimed(len(x) > 1, "s") + " " + strings.ReplaceAll(text, ", ", " + ")
+func (l *ledger) linesOf(x explanation) string {
+	var parts []string
+	for _, d := range x[:min(len(x), maxDescribed)] {
+		parts = append(parts, fmt.Sprintf("line %d %s", d.Line, l.plain(d.request)))
+	}
+	return strings.Join(parts, " + ") + sentence.Claimed(len(x) > len(parts), " + %d more", len(x)-len(parts))
 }
 
 func (l *ledger) listOf(marks []mark) string {

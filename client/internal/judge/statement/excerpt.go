@@ -1,14 +1,16 @@
-package result
+package statement
 
 import (
 	"cmp"
 	"fmt"
 	"slices"
+
+	"paxbank/client/internal/judge/result"
 )
 
 // Excerpt returns at most so many rows of a statement, and a gap wherever others are left out. It keeps the marks, the
 // beginning and the end, and then what is nearest to a mark. finish returns the i-th row as it is to be shown.
-func Excerpt(rows []Row, most int, finish func(i int) Row) (shown []Row) {
+func Excerpt(rows []result.Row, most int, finish func(i int) result.Row) (shown []result.Row) {
 	kept := byImportance(rows)[:min(len(rows), most)]
 	slices.Sort(kept)
 	next := 0
@@ -23,8 +25,8 @@ func Excerpt(rows []Row, most int, finish func(i int) Row) (shown []Row) {
 	return shown
 }
 
-func gapFor(rows []Row) Row {
-	gap := Row{Kind: "gap", Command: -1}
+func gapFor(rows []result.Row) result.Row {
+	gap := result.Row{Kind: "gap", Command: -1}
 	for _, r := range rows {
 		gap.Change += r.Change
 		gap.Omitted += max(r.Omitted, 1)
@@ -35,7 +37,7 @@ func gapFor(rows []Row) Row {
 }
 
 // byImportance returns the positions of rows, the most telling first.
-func byImportance(rows []Row) []int {
+func byImportance(rows []result.Row) []int {
 	// A request without an effect tells as little as a row that is so much further from a mark.
 	const idle = 4
 	var anchors []int
@@ -44,8 +46,8 @@ func byImportance(rows []Row) []int {
 			anchors = append(anchors, i)
 		}
 	}
-	firstMarked := slices.IndexFunc(rows, func(r Row) bool { return r.Marked })
-	firstWrong := slices.IndexFunc(rows, func(r Row) bool { return r.Wrong })
+	firstMarked := slices.IndexFunc(rows, func(r result.Row) bool { return r.Marked })
+	firstWrong := slices.IndexFunc(rows, func(r result.Row) bool { return r.Wrong })
 	underWay := 0 // of the marked requests
 	order, distance := make([]int, len(rows)), make([]int, len(rows))
 	for i, r := range rows {
