@@ -85,17 +85,17 @@ export const bugs = {
       }),
   },
   'aborts-slow-commit': {
-    about: 'a coordinator sends abort when its commit is not chosen within 3 s',
+    about: 'a coordinator sends abort when it hears no majority for its commit',
     plant: () =>
       afterOpen((replica) => {
         const propose = replica.raft.propose.bind(replica.raft);
-        const giveUp = ({ transaction }) => {
-          if (replica.bank.coordinated.get(transaction).commit !== undefined) return;
+        const abort = ({ transaction }) => {
           for (const node of replica.transactions.hints.values()) replica.send(node, 'finish', { transaction, commit: false }, 700).catch(() => {});
         };
         replica.raft.propose = (command) => {
-          if (command.op === 'decide' && command.commit) setTimeout(giveUp, 3000, command);
-          return propose(command);
+          const chosen = propose(command);
+          if (command.op === 'decide') chosen.catch(() => abort(command));
+          return chosen;
         };
       }),
   },
