@@ -106,7 +106,7 @@ func (b *banks) await() (*candidate, bool, error) {
 	select {
 	case t := <-b.ended:
 		b.runs++
-		_, failed := b.failureIn(&t.verdict)
+		_, failed := b.shows(t.Set, &t.verdict)
 		return t.candidate, failed, nil
 	case <-b.ctx.Done():
 		return nil, false, context.Cause(b.ctx)

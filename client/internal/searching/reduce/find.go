@@ -60,7 +60,7 @@ func (s *shrinking) find(ctx context.Context) (bool, error) {
 
 // choose returns the failure of a verdict that candidates have to show, and spares them the watches that it has had.
 func (s *shrinking) choose(v *judge.SetVerdict) (failure shrink.Failure, seen judge.Check, failed bool) {
-	if failure, seen, failed = shrink.FailureOf(v, s.Check); !failed {
+	if failure, seen, failed = shrink.FailureOf(withEvidenceFirst(v), s.Check); !failed {
 		return failure, seen, false
 	}
 	stuck := shrink.Failure{Source: judge.SourceOracle, Check: judge.CheckProgress}

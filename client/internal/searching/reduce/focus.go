@@ -14,10 +14,25 @@ import (
 // Halving needs a dozen runs to find the few commands that matter, and each run of a console takes a start. But a
 // failed check mostly names an item, and so says where to look first.
 
+// maxFocused bounds the commands of a set on nodes that focus takes, since its time grows with their square.
+const maxFocused = 2000
+
+// isWorthFocus reports whether focus is a shortcut for a set on nodes. Mid-flight sets have their own, and an
+// expected row may fail just because its commands are gone.
+func (s *shrinking) isWorthFocus() bool {
+	size := len(s.set.Commands)
+	return size > longSet && size <= maxFocused && len(s.before) == 0 && !s.set.Midflight() && !s.failure.Expected()
+}
+
 // focus keeps the first of the focused candidates that fails.
 func (s *shrinking) focus(ctx context.Context, better func(testset.Set)) error {
 	whole := append(slices.Clip(s.before), plan.Set{Set: s.best, Topology: s.set.Topology})
-	for _, sets := range focused(whole, itemsOfCheck(&s.seen), s.Form.Allows) {
+	_, items := evidence(s.verdict)
+	if items == nil || s.Check != "" {
+		items = itemsOfCheck(&s.seen)
+	}
+	allowed := func(set *testset.Set) bool { return s.Form == nil || s.Form.Allows(set) }
+	for _, sets := range focused(whole, items, allowed) {
 		before, last := sets[:len(sets)-1], sets[len(sets)-1].Set
 		failed, err := s.fails(ctx, before, last, 1)
 		if err != nil {
@@ -75,14 +90,20 @@ func aroundContradiction(all []testset.Command, seen *judge.Check, causes []judg
 	if seen.Check == judge.CheckProgress {
 		cuts = append(cuts, faultsAlone(all, elsewhere))
 	}
-	if kept := withFaults(all, naming(items), bank); slices.ContainsFunc(all, naming(items)) {
-		cuts = append(cuts, func(c testset.Command) bool { return !kept(c) && c.Kind != testset.Resend })
+	if slices.ContainsFunc(all, naming(items)) {
+		cuts = append(cuts, otherItems(all, items, bank))
 	}
 	cuts = append(cuts, elsewhere)
 	for _, cluster := range clustersOfAll(all, within(concerned, bank), bank) { // another's fault may leave a lock here
 		cuts = append(cuts, asParty(all, cluster, sender, bank), asParty(all, cluster, receiver, bank))
 	}
 	return append(cuts, endingEarly(all, elsewhere, bank)...)
+}
+
+// otherItems cuts all but the requests with some items, their resends and the faults of their clusters.
+func otherItems(all []testset.Command, items []int64, bank *topology.Topology) cut {
+	kept := withFaults(all, naming(items), bank)
+	return func(c testset.Command) bool { return !kept(c) && c.Kind != testset.Resend }
 }
 
 // endingEarly extends a cut by all that follows an election, the first one first. Such candidates soon have a result.

@@ -74,6 +74,7 @@ type shrinking struct {
 	verifications int               // runs of results
 	best          testset.Set
 	larger        []testset.Set // have failed on the way to best, in case that does not fail again
+	withFaults    testset.Set   // the smallest of all that have failed with a fault
 	started       time.Time     // start of the search
 	// original are the verdicts of the runs of the plan as it was given.
 	original []judge.Verdict
@@ -171,11 +172,14 @@ func (s *shrinking) search(parent context.Context) error {
 		// Low items and equal amounts would make a console's output harder to read.
 		Simplify: !s.failure.Expected() && s.Form == nil,
 		Better: func(set testset.Set) {
+			if hasFault(set) {
+				s.withFaults = set
+			}
 			s.Note("%s: %s", time.Since(s.started).Round(time.Second), sizeOf(&set, &s.set))
 		},
 	}
-	s.best = s.set.Set
-	if s.Form != nil {
+	s.best, s.withFaults = s.set.Set, s.set.Set
+	if s.Form != nil || s.isWorthFocus() {
 		if err := s.focus(ctx, o.Better); err != nil {
 			return err
 		}
@@ -219,6 +223,9 @@ func (s *shrinking) isLongMidflight() bool { return s.set.Midflight() && len(s.s
 // prune is search for a history.
 func (s *shrinking) prune(ctx context.Context, better func(testset.Set)) error {
 	p := &pruning{bank: s.set.Topology, width: 1, first: aroundContradiction(s.best.Commands, &s.seen, s.verdict.Causes, s.set.Topology)}
+	if _, items := evidence(s.verdict); items != nil {
+		p.first = slices.Insert(p.first, 0, otherItems(s.best.Commands, items, s.set.Topology))
+	}
 	s.larger = []testset.Set{s.best}
 	p.better = func(set testset.Set) {
 		s.improve(set)
@@ -311,28 +318,12 @@ func (s *shrinking) fails(ctx context.Context, before []plan.Set, candidate test
 		if err != nil {
 			return false, err
 		}
-		if seen, ok := s.failureIn(lastVerdict(p, res)); ok {
+		if seen, ok := s.shows(candidate, lastVerdict(p, res)); ok {
 			s.seen = seen
 			return true, nil
 		}
 	}
 	return false, nil
-}
-
-// failureIn returns the check of a verdict that shows the failure. With mid-flight faults, it depends on the timing
-// and the other requests which invariant a bug breaks, so any will do that no delay explains.
-func (s *shrinking) failureIn(v *judge.SetVerdict) (judge.Check, bool) {
-	seen, ok := s.failure.In(v)
-	anyInvariant := s.set.Midflight() && s.Check == "" && s.failure.Source == judge.SourceInvariant
-	if ok || !anyInvariant {
-		return seen, ok
-	}
-	for _, c := range v.Checks {
-		if c.Verdict == judge.Fail && c.Source == judge.SourceInvariant && c.Check != judge.CheckProgress {
-			return c, true
-		}
-	}
-	return seen, false
 }
 
 // lastVerdict returns the verdict of a plan's last set, which is unknown if the run did not get there.

@@ -53,6 +53,11 @@ func (s *shrinking) finish(ctx context.Context, how string) (check.Tally, error)
 	}
 	// The file stays, even if it could not be verified.
 	err = r.verify(ctx)
+	if r.needsFaultsBack() {
+		s.best, s.shown = s.withFaults, ""
+		s.larger = slices.DeleteFunc(s.larger, func(set testset.Set) bool { return len(set.Commands) <= len(s.best.Commands) })
+		return s.finish(ctx, "sets without a fault failed too rarely")
+	}
 	passes := err == nil && ctx.Err() == nil && r.tally.Fail == 0
 	if last := len(s.larger) - 1; passes && last >= 0 && len(s.larger[last].Commands) > len(s.best.Commands) {
 		s.best, s.larger = s.larger[last], s.larger[:last]
@@ -194,7 +199,7 @@ func (r *reproduction) runSideBySide(ctx context.Context, p *plan.Plan) ([]*harn
 
 // count adds a run of the result to the tally.
 func (r *reproduction) count(v *judge.SetVerdict, dir string) {
-	switch seen, failed := r.failureIn(v); {
+	switch seen, failed := r.shows(r.best, v); {
 	case failed && r.Harness.Hasty:
 		r.tally.Add(judge.Fail)
 	case failed:

@@ -110,11 +110,13 @@ func around(set testset.Set, wanted cut, bank *topology.Topology) testset.Set {
 const maxLeads = 12
 
 // leads selects the requests that each finding of a verdict is about: those of its lines, and those of its items.
+// The first two are those of its clearest statement.
 func leads(v *judge.SetVerdict) (all []cut) {
 	follow := func(lines []int, items []int64) {
 		onLine := func(c testset.Command) bool { return !c.Marker() && slices.Contains(lines, c.Line) }
 		all = append(all, onLine, func(c testset.Command) bool { return onLine(c) || naming(items)(c) })
 	}
+	follow(evidence(v))
 	for _, c := range v.Causes {
 		follow([]int{c.Line}, c.Items[:min(2, len(c.Items))])
 	}
@@ -126,21 +128,26 @@ func leads(v *judge.SetVerdict) (all []cut) {
 	return all
 }
 
-// focusedStreams returns the parts of a stream that its failure points to. Readable ones come first, and of these the
-// largest, which is the likeliest to have all that the failure needs.
+// focusedStreams returns the parts of a stream that its failure points to. Readable ones come first, and of these
+// those of the statement and then the largest, which is the likeliest to have all that the failure needs.
 func focusedStreams(set testset.Set, v *judge.SetVerdict, bank *topology.Topology) (parts []testset.Set) {
-	for _, wanted := range leads(v) {
+	ofStatement := map[string]bool{}
+	for i, wanted := range leads(v) {
 		part := around(set, wanted, bank)
 		known := slices.ContainsFunc(parts, func(other testset.Set) bool { return textOf(other) == textOf(part) })
 		if slices.ContainsFunc(set.Commands, wanted) && !known {
-			parts = append(parts, part)
+			parts, ofStatement[textOf(part)] = append(parts, part), i < 2
 		}
 	}
 	rank := func(part testset.Set) int {
-		if len(part.Commands) <= readableStream {
-			return -len(part.Commands)
+		size := len(part.Commands)
+		switch {
+		case size > readableStream:
+			return size
+		case ofStatement[textOf(part)]:
+			return -size - readableStream
 		}
-		return len(part.Commands)
+		return -size
 	}
 	slices.SortStableFunc(parts, func(a, b testset.Set) int { return rank(a) - rank(b) })
 	return parts

@@ -134,7 +134,7 @@ func (s *shrinking) thin(ctx context.Context, better func(testset.Set)) error {
 		case ended := <-banks.ended:
 			s.runs++
 			running--
-			if _, failed := s.failureIn(&ended.verdict); failed && t.learn(ended.Set, &ended.verdict) {
+			if _, failed := s.shows(ended.Set, &ended.verdict); failed && t.learn(ended.Set, &ended.verdict) {
 				s.improve(t.best)
 				better(t.best)
 			}

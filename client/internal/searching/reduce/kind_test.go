@@ -1,0 +1,59 @@
+package reduce
+
+import (
+	"testing"
+
+	"paxbank/client/check"
+	"paxbank/client/internal/judge"
+	"paxbank/client/plan"
+	"paxbank/internal/topology"
+)
+
+func failing(names ...string) *judge.SetVerdict {
+	v := &judge.SetVerdict{}
+	for _, name := range names {
+		v.Checks = append(v.Checks, judge.Check{Source: judge.SourceInvariant, Check: name, Verdict: judge.Fail})
+	}
+	return v
+}
+
+func TestTheKindOfTheStatementIsKept(t *testing.T) {
+	faulty, plain := withRows(t, "Start(1, 2, 1); Kill(n1)"), withRows(t, "Start(1, 2, 1)")
+	for kind, lock := range map[string]bool{"lock": true, "balance": false} {
+		first := failing(judge.CheckCleanEnd, "balance")
+		first.Statements = []judge.Statement{{Kind: kind, Rows: []judge.Row{{Kind: "leader"}}}}
+		s := shrinking{plan: &plan.Plan{}, set: plan.Set{Set: faulty}}
+		s.failure, s.seen, _ = s.choose(first)
+		for name, want := range map[string]bool{judge.CheckCleanEnd: lock, "agreement": !lock} {
+			if _, got := s.shows(plain, failing(name)); got != want {
+				t.Errorf("%s shows a wrong %s: %v", name, kind, got)
+			}
+		}
+		_, byFault := s.shows(faulty, first)
+		_, byLoad := s.shows(plain, first)
+		if !byFault || byLoad {
+			t.Errorf("%s: a new leader counts with a fault: %v, without: %v", kind, byFault, byLoad)
+		}
+	}
+}
+
+func TestARareResultGetsItsFaultsBack(t *testing.T) {
+	s := &shrinking{withFaults: withRows(t, "(1, 2, 1); LF"), best: withRows(t, "(1, 2, 1)")}
+	for failures, want := range map[int]bool{0: true, 2: true, 3: false} {
+		r := reproduction{shrinking: s, tally: check.Tally{Fail: failures, Pass: verifyRuns - failures}}
+		if r.needsFaultsBack() != want {
+			t.Errorf("after %d failures: want %v", failures, want)
+		}
+	}
+}
+
+func TestThinningBeginsFromTheStatement(t *testing.T) {
+	set := withRows(t, "Start(1, 2, 1)", "Start(2, 3, 1)", "Start(7, 8, 1)", "Kill(c1.leader)")
+	v := &judge.SetVerdict{
+		Causes:     []judge.Cause{{Line: 1, Items: []int64{2}}},
+		Statements: []judge.Statement{{Item: 8, Marks: []judge.Mark{{Line: 3}}}},
+	}
+	if first, _ := newThinning(set, v, topology.Default(), 1).next(); textOf(first) != "Start(7, 8, 1);Kill(c1.leader);" {
+		t.Error(textOf(first))
+	}
+}
