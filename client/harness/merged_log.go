@@ -13,7 +13,7 @@ import (
 func (x *run) logSet(output *mergedlog.Follower, set *record.Set, v *judge.SetVerdict) {
 	began := x.res.Run.Started.Add(set.Started)
 	budget := x.log.Budget(v.Verdict == judge.Pass)
-	blamed := blamedLines(v)
+	blamed := mergedlog.Blamed(v)
 	lines := output.Take(began, budget, mergedlog.Moments(set, blamed))
 	if budget > 0 {
 		lines = append(mergedlog.Marks(set, blamed), lines...)
@@ -29,11 +29,4 @@ func (x *run) logRest(output *mergedlog.Follower) {
 		x.log.Append(now.Sub(x.res.Run.Started), "the nodes have stopped", lines)
 	}
 	output.Close()
-}
-
-func blamedLines(v *judge.SetVerdict) (lines []int) {
-	for _, c := range v.Causes {
-		lines = append(lines, c.Line)
-	}
-	return lines
 }

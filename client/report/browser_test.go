@@ -116,8 +116,7 @@ func TestViewer(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	// A run of examples/node-bank with the bug loses-money-on-abort.
-	failed := fromRun(judged(t, "testdata/browser/failed.jsonl", "../../testsets/course.expected.csv"))
+	failed := loggedGrade(t)
 	for i := range failed.Sections {
 		failed.Sections[i].Sets[0].Again = "cd bank\n" + failed.Sections[i].Sets[0].Again
 	}

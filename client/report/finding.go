@@ -26,14 +26,14 @@ type Finding struct {
 // maxEvidence bounds the text of a check that takes the place of a cause.
 const maxEvidence = 400
 
-// Findings returns the mistakes of a set, the most important first, or nil if it passed.
+// Findings returns the mistakes of a set, the most important first, or nil if it passed or was skipped.
 func Findings(v *judge.SetVerdict) []Finding {
 	var list []Finding
 	for i := range v.Causes {
 		c := &v.Causes[i]
 		list = append(list, Finding{c.Name, c.Title, c.Line, c.Command, c.Evidence, c.Rule, max(0, len(c.Checks)-1), max(0, c.Consequences-1)})
 	}
-	if len(list) > 0 || v.Verdict == judge.Pass {
+	if len(list) > 0 || v.Verdict == judge.Pass || v.Skipped {
 		return list
 	}
 	first := slices.IndexFunc(v.Checks, func(c judge.Check) bool { return c.Verdict == v.Verdict })
@@ -114,7 +114,8 @@ const maxMistakes = 12
 func (g *Grade) mistakes() (list []mistake, more int) {
 	for i := range g.Sections {
 		s := &g.Sections[i]
-		if s.Passed() && s.Score >= s.Max {
+		skipped := len(s.Sets) == 1 && s.Sets[0].Skipped
+		if skipped || s.Passed() && s.Score >= s.Max {
 			continue
 		}
 		before := len(list)

@@ -18,7 +18,10 @@ import (
 //go:embed report.html.tmpl
 var htmlSource string
 
-var htmlTemplate = template.Must(template.New("report").Funcs(template.FuncMap{"code": markup.Code, "sentence": sentence}).Parse(htmlSource))
+var htmlTemplate = template.Must(template.New("report").Funcs(template.FuncMap{
+	"code": markup.Code, "sentence": sentence, "logLine": logLine,
+	"legend": func() string { return statementLegend },
+}).Parse(htmlSource))
 
 // The data of report.html. The template escapes all strings.
 type (
@@ -49,6 +52,9 @@ type (
 		Row                    htmlRow
 		Open                   bool
 		Findings               []Finding
+		First                  bool // the page opens on its evidence
+		Statements             []htmlStatement
+		Log                    *htmlLog
 		Differing              []balanceTable
 		Excerpts               []outputExcerpt
 		Tried                  []string
@@ -109,12 +115,19 @@ func htmlPageOf(g *Grade) *htmlPage {
 	for _, b := range g.ofRun() {
 		page.OfRun = append(page.OfRun, htmlOf(b))
 	}
-	diagrams := 0
+	diagrams, logs, clearest := 0, 1, g.clearest()
 	for i := range g.Sections {
 		s := &g.Sections[i]
 		section := htmlSection{Position: i, Output: lines(s.Output, maxOutput), Note: lines(s.Note, maxMessage), rank: s.rank()}
 		for j := range s.Sets {
 			set := htmlSetOf(&s.Sets[j])
+			if set.First = &s.Sets[j] == clearest; set.First {
+				set.Log = clearest.log()
+				set.rank, section.rank = rankClearest, rankClearest
+			} else if set.Open && logs < maxLogged {
+				set.Log = s.Sets[j].log()
+				logs++
+			}
 			if set.Drawn = s.Sets[j].drawn(); set.Drawn {
 				set.Diagram = diagrams
 				diagrams++
@@ -135,7 +148,8 @@ func htmlPageOf(g *Grade) *htmlPage {
 
 // The ranks of sections and sets on the page. What needs attention comes first.
 const (
-	rankFailed = iota
+	rankClearest = iota
+	rankFailed
 	rankUnknown
 	rankPassed
 	rankNotRun
@@ -174,9 +188,11 @@ func htmlSetOf(s *GradedSet) htmlSet {
 	}
 	if s.Skipped {
 		set.Row.Verdict, set.rank = "skipped", rankNotRun
+		set.Failures = ""
 	}
 	if set.Open {
 		set.Differing, set.Excerpts = s.differing(), s.excerpts()
+		set.Statements = htmlStatements(s.Statements)
 	}
 	for _, b := range s.blocks() {
 		set.Blocks = append(set.Blocks, htmlOf(b))

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"paxbank/client/internal/judge"
+	"paxbank/client/internal/reporting/mergedlog"
 	"paxbank/client/internal/support/invoked"
 	"paxbank/client/record"
 	"paxbank/internal/trace"
@@ -46,6 +47,7 @@ func (s *GradedSet) drawn() bool {
 // interactiveOf returns the data for the viewer: every set that has a diagram, with at
 // most limit bytes of traces in the page.
 func interactiveOf(g *Grade, limit int) (interactive, error) {
+	clearest := g.clearest()
 	var page viewer.Page
 	var out interactive
 	var sets []*record.Set
@@ -54,6 +56,7 @@ func interactiveOf(g *Grade, limit int) (interactive, error) {
 			if set := &g.Sections[i].Sets[j]; set.drawn() {
 				sets = append(sets, set.Result)
 				page.Sets = append(page.Sets, viewerSet(g, i, set))
+				page.Sets[len(sets)-1].First = set == clearest
 			}
 		}
 	}
@@ -102,7 +105,12 @@ func fitTraces(started time.Time, shown []viewer.Set, sets []*record.Set, left i
 	for i := range order {
 		order[i] = i
 	}
-	rank := func(i int) int { return rankOf(judge.Verdict(shown[i].Verdict)) }
+	rank := func(i int) int {
+		if shown[i].First {
+			return rankClearest
+		}
+		return rankOf(judge.Verdict(shown[i].Verdict))
+	}
 	slices.SortStableFunc(order, func(a, b int) int { return cmp.Compare(rank(a), rank(b)) })
 	full := slices.Clone(traces)
 	for _, i := range order {
@@ -141,6 +149,9 @@ func viewerSet(g *Grade, section int, set *GradedSet) viewer.Set {
 	out := viewer.Set{
 		Name: oneLine(s.Name, maxName), Number: g.number(section), TestSet: oneLine(s.TestSet, maxName),
 		Verdict: string(set.Verdict), Score: set.Score, Max: set.MaxScore,
+	}
+	if len(set.Statements) > 0 {
+		out.Marked = mergedlog.Blamed(&set.SetVerdict)
 	}
 	if !s.isSet(set) {
 		out.Name, out.Number = fmt.Sprintf("%s, set %d", out.Name, set.Set), fmt.Sprintf("%s.%d", out.Number, set.Set)

@@ -56,6 +56,10 @@ type Set struct {
 	Max     float64 `json:"max"`
 	// Causes are what went wrong, the most important first.
 	Causes []Cause `json:"causes,omitzero"`
+	// Marked are the lines of the test set that its clearest statement points to.
+	Marked []int `json:"marked,omitzero"`
+	// First: the page opens on this set.
+	First bool `json:"-"`
 	// Checks that did not pass, and how many there are in all.
 	Checks []Check `json:"checks,omitzero"`
 	Failed int     `json:"failed,omitzero"`

@@ -1,12 +1,12 @@
 // The page: which set, which command, which moment.
 import type {Set as SetInfo, Trace} from './types.gen';
 import {closedRow, crownIcon, foldedLanes, hand, openRow, tone} from './draw';
-import {findings, missing, type Finding, type Missing} from './findings';
+import {blamedLines, findings, missing, type Finding, type Missing} from './findings';
 import {keepingFocus} from './focus';
-import {fold, type Fold} from './fold';
+import {between, fold, type Fold} from './fold';
 import {layout, narrow, type Layout} from './layout';
 import {isStep} from './holds';
-import {isFault, Model, type Story} from './model';
+import {isFault, isWarmUp, Model, type Story} from './model';
 import {balances, panel, verdict} from './panel';
 import {Scale} from './scale';
 import {tell, type Sentence} from './tell';
@@ -156,13 +156,25 @@ export class App {
     this.el['picture']!.hidden = !this.model?.trace.commands.length;
     this.note(set, problem);
     const commands = this.model?.trace.commands ?? [];
-    const blamed = [...this.found].find(([, f]) => f.cause)?.[0], wanted = line ?? blamed;
-    const index = wanted === undefined && commands.length > 1 ? -1 : Math.max(0, commands.findIndex(c => c.line === wanted));
+    const blamed = set.marked?.[0] ?? [...this.found].find(([, f]) => f.cause)?.[0], wanted = line ?? blamed;
+    const index = wanted === undefined && commands.length > 1 ? -1 : Math.max(0, this.indexOf(wanted));
     const texts = (m: Model | undefined) => m?.trace.commands.map(c => c.text).join('\n');
-    if (blamed === undefined) this.folds = [];
+    if (blamed === undefined) this.folds = between(commands.length, new Set(commands.flatMap((c, k) => isWarmUp(c) ? [] : [k])));
+    else if (this.options.diagramOnly) this.folds = this.allBut([index, ...blamedLines(set).map(n => this.indexOf(n))]);
     else if (texts(before) !== texts(this.model)) this.folds = this.folded(index, set);
     this.open(index, t);
     this.root.dataset['ready'] = set.number;
+  }
+
+  /** The position of the command on a line of the test set, or -1. */
+  private indexOf(line: number | undefined): number {
+    return this.model?.trace.commands.findIndex(c => c.line === line && !isWarmUp(c)) ?? -1;
+  }
+
+  /** Folds all but some commands and the first wrong answers. The page around the diagram tells of the others. */
+  private allBut(shown: number[]): Fold[] {
+    const wrong = [...this.found.keys()].slice(0, 3).map(line => this.indexOf(line));
+    return between(this.model!.trace.commands.length, new Set([...shown, ...wrong]));
   }
 
   /** What is folded so that a command is on the first screen. */
@@ -307,13 +319,15 @@ export class App {
   /** Several commands in one row. */
   private foldedRow({first, last}: Fold): HTMLElement {
     const {commands} = this.model!.trace, row = this.item(first, foldHeight, ' folded');
+    const from = commands[first]!.line, to = commands[last]!.line, lines = from === to ? `Line ${from}` : `Lines ${from} to ${to}`;
+    const name = commands.slice(first, last + 1).every(isWarmUp) ? 'Warm-up' : lines;
     row.innerHTML = `<svg class="lanes" width="${this.l.width}" height="${foldHeight}" aria-hidden="true">${foldedLanes(this.model!, this.l, first, last, foldHeight)}</svg>
-<button type="button" class="line" aria-expanded="false"><span class="number" aria-hidden="true">${icons.unfold}</span> <span class="text">Lines ${commands[first]!.line} to ${commands[last]!.line}: ${count(last - first + 1, 'command')}</span></button>`;
+<button type="button" class="line" aria-expanded="false"><span class="number" aria-hidden="true">${icons.unfold}</span> <span class="text">${name}: ${count(last - first + 1, 'command')}</span></button>`;
     return row;
   }
 
   private row(i: number, height: number): HTMLElement {
-    const m = this.model!, c = m.trace.commands[i]!, o = this.opened?.index === i ? this.opened : undefined, finding = this.found.get(c.line);
+    const m = this.model!, c = m.trace.commands[i]!, o = this.opened?.index === i ? this.opened : undefined, finding = isWarmUp(c) ? undefined : this.found.get(c.line);
     const row = this.item(i, height, (o ? ' open' : '') + (finding ? (finding.cause ? ' at-fault' : ' follows') : ''));
     let picture: string;
     if (o) {
@@ -486,7 +500,7 @@ ${d.background}<g fill="none" mask="url(#past)">${d.ink}</g>${d.text}<g class="h
 
   /** Opens the command on a line and shows it. */
   goto(line: number): void {
-    const i = this.model?.trace.commands.findIndex(c => c.line === line) ?? -1;
+    const i = this.indexOf(line);
     if (i < 0) return;
     this.stop();
     if (this.opened?.index !== i) this.open(i);

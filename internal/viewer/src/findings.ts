@@ -9,9 +9,9 @@ export interface Finding {
   wanted?: string;
 }
 
-/** The lines that explain what failed: those of the causes, or else the first of the first check. */
+/** The lines that explain what failed: those of the statement and of the causes, or else the first of the first check. */
 export function blamedLines(set: SetInfo): number[] {
-  const lines = (set.causes ?? []).flatMap(c => c.line ?? []);
+  const lines = [...new Set([...set.marked ?? [], ...(set.causes ?? []).flatMap(c => c.line ?? [])])];
   if (lines.length > 0 || set.verdict !== 'fail') return lines;
   return (set.checks ?? []).find(c => c.verdict === 'fail' && c.lines?.length)?.lines?.slice(0, 1) ?? [];
 }

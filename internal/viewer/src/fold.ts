@@ -1,4 +1,4 @@
-// Commands before the one at fault that are shown as one row, so that it is on the first screen.
+// Commands that are shown as one row, so that the one at fault stands out.
 
 /** Commands by position; last is one of them. */
 export interface Fold {
@@ -30,7 +30,7 @@ export function fold(related: readonly boolean[], room: Room): Fold[] {
 }
 
 /** The commands between those that are kept. A single one is not worth a fold. */
-function between(count: number, kept: ReadonlySet<number>): Fold[] {
+export function between(count: number, kept: ReadonlySet<number>): Fold[] {
   const folds: Fold[] = [];
   for (let first = 0, i = 0; i <= count; i++) {
     if (i < count && !kept.has(i)) continue;

@@ -35,6 +35,8 @@ export interface Story {
 }
 
 export const groupOf = (e: TraceEvent): string => groups[e.message ?? ''] ?? 'other';
+/** A transfer that is not in the test set. It has the line of the command after it. */
+export const isWarmUp = (c: Command): boolean => c.text.startsWith('warm-up ');
 export const isFault = (c: Command): boolean => ['fail', 'recover', 'leader_fail', 'partition', 'heal'].includes(c.kind) || isStep(c);
 
 /** Whether a command makes its nodes fail, or brings them back. */
@@ -201,7 +203,8 @@ export class Model {
     // What becomes of a started request depends on the faults after its answer, too.
     const idle = this.trace.commands.findIndex((d, k) => k > i && (d.text === 'Wait(idle)' || isFault(d) && !isStep(d)));
     const later = c.text.startsWith('Start') ? this.trace.commands.slice(i + 1, idle < 0 ? undefined : idle) : [];
-    const steps = later.filter(d => isStep(d) && d.kind !== 'wait'), stepped = steps.at(-1)?.end ?? c.end;
+    const resendsOther = (d: Command) => Number(/the transfer of line (\d+)/.exec(d.message ?? '')?.[1] ?? c.line) !== c.line;
+    const steps = later.filter(d => isStep(d) && d.kind !== 'wait' && !resendsOther(d)), stepped = steps.at(-1)?.end ?? c.end;
     const until = fault ? next?.start ?? this.trace.end : Math.min(barrier, Math.max(c.end, stepped, ...events.map(arrival)));
     const near = (t: number) => t >= c.start - (fault ? 2000 : 0) && t <= until;
     const marks = this.marks.filter(m => near(m.t) && !m.concluded && (m.what === 'lead' || !fault || m.node !== '' && c.nodes?.includes(m.node)));

@@ -43,7 +43,7 @@ export class Report {
   private extend(set: HTMLDetailsElement): Place {
     const diagram = Object.assign(document.createElement('details'), {className: 'diagram', innerHTML: '<summary>Diagram</summary>'});
     const place = {index: Number(set.dataset['diagram']), set, diagram}, tables = set.querySelector<HTMLDetailsElement>('.tables');
-    set.insertBefore(diagram, tables);
+    set.insertBefore(diagram, set.querySelector('.log, .others') ?? tables);
     if (tables && this.sets[place.index]!.traced) tables.open = false; // the diagram says it better
     diagram.firstElementChild!.addEventListener('click', e => {
       e.preventDefault();
@@ -60,7 +60,7 @@ export class Report {
 
   /** Adds to a cause the buttons that lead to its lines in the diagram. */
   private buttons(place: Place): void {
-    const info = this.sets[place.index]!, lines = info.traced ? [...new Set(blamedLines(info))].slice(0, 5) : [];
+    const info = this.sets[place.index]!, lines = info.traced ? blamedLines(info).slice(0, 5) : [];
     if (lines.length === 0) return;
     const row = Object.assign(document.createElement('p'), {className: 'goto'});
     for (const line of lines) {
@@ -68,14 +68,23 @@ export class Report {
       button.addEventListener('click', () => void this.choose(place).then(() => { this.app.goto(line); }));
       row.append(button);
     }
+    const log = place.set.querySelector<HTMLDetailsElement>('.log');
+    if (log) {
+      const button = Object.assign(document.createElement('button'), {type: 'button', textContent: 'Show what the nodes printed'});
+      button.addEventListener('click', () => {
+        log.open = true;
+        log.scrollIntoView();
+      });
+      row.append(button);
+    }
     place.set.querySelector('.cause > div')?.append(row);
   }
 
-  /** Draws beside a cause how the wrong balance came about. */
+  /** Draws how the wrong balance came about. */
   private async chart({index, set}: Place): Promise<void> {
     const info = this.sets[index]!, data = await trace(index).catch(() => undefined); // the diagram says why
     const figure = data && balances(info, new Model(data), findings(info));
-    if (figure) set.querySelector('.cause')?.append(Object.assign(document.createElement('div'), {className: 'chart', innerHTML: figure}));
+    if (figure) (set.querySelector('.others') ?? set.querySelector('.cause'))?.append(Object.assign(document.createElement('div'), {className: 'chart', innerHTML: figure}));
   }
 
   private hide(): void {

@@ -63,6 +63,7 @@ export function tell(model: Model, i: number, story: Story, gone: readonly Missi
   let tries = 0;
   for (const e of [...story.events].sort((a, b) => a.t - b.t || order(a) - order(b))) {
     const node = e.node ?? 'the client', group = groupOf(e);
+    const onlyNamed = group === 'other' || group === '2pc' && model.trace.linked;
     if (e.kind === 'send' && group === 'client') {
       if (!e.node) {
         if (e.message === 'resolve') say(e.t, `The client asks ${e.to} for the final outcome.`);
@@ -72,6 +73,8 @@ export function tell(model: Model, i: number, story: Story, gone: readonly Missi
       } else if (e.arrived === undefined && e.text !== c.outcome) {
         say(e.t, `${node} answers: ${words(e.text ?? '')}.`);
       }
+    } else if (e.kind === 'send' && onlyNamed) {
+      other(e);
     } else if (e.kind === 'send' && group === '2pc') {
       if (e.lost) say(e.t, `${node} sends ${e.message} to ${e.to}, which does not answer.`);
       else if (e.message === 'TwoPCPrepareReply' && e.text === 'prepared') {
@@ -79,8 +82,6 @@ export function tell(model: Model, i: number, story: Story, gone: readonly Missi
       } else if (e.message === 'TwoPCPrepareReply' && e.text !== 'waiting') say(arrival(e), `${cluster(home(e.node))} cannot prepare: ${e.text}.`);
       else if (e.message === 'TwoPCPrepareReply' && first('waiting')) say(arrival(e), `${cluster(home(e.node))} waits for the lock on ${model.itemName(c.to ?? c.item ?? 0)}.`);
       else if (e.message === 'TwoPCInquiry' && first('inquiry')) say(e.t, `${node} has received no decision, and asks for it.`);
-    } else if (e.kind === 'send' && group === 'other') {
-      other(e);
     } else if (e.kind === 'lock') {
       const item = model.itemName(e.item ?? 0);
       if (!first(`lock${e.item}${moves ? home(e.node) : ''}`)) say(e.t, `${node} takes over the lock on ${item}.`);

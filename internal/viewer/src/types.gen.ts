@@ -91,6 +91,7 @@ export interface Set {
   score: number;
   max: number;
   causes?: Cause[];
+  marked?: number[];
   checks?: Check[];
   failed?: number;
   note?: string;

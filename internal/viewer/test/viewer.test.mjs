@@ -18,8 +18,10 @@ const text = (page, selector) => page.locator(selector).first().innerText();
 test('the first thing in a failed run is its mistake', () => report('failed.html', wide, '', async page => {
   assert.match(await text(page, 'h1'), /^[\d.]+ of [\d.]+ points$/);
   assert.match(await text(page, '.set > summary'), /^Set 4\s.*0 of [\d.]+/s);
-  assert.match(await text(page, '.cause .differing'), /1001.*4\s+4\s+4/s);
-  assert.match(await text(page, '.cause figure'), /Balance of 1001/);
+  assert.match(await text(page, '.statement tr.blamed'), /45.*\(1001, 3008, 4\)/s);
+  await page.locator('.others > summary').first().click();
+  assert.match(await text(page, '.others .differing'), /1001.*4\s+4\s+4/s);
+  assert.match(await text(page, '.others figure'), /Balance of 1001/);
   assert.equal(await page.locator('.again').first().isVisible(), false);
   assert.match(await page.locator('.again').first().textContent(), /^cd bank\npaxbank run .*--sets 4$/, 'commands are on lines of their own');
   assert.match(await text(page, open), /45\s*\(1001, 3008, 4\)/, 'the line at fault is open');
@@ -28,12 +30,20 @@ test('the first thing in a failed run is its mistake', () => report('failed.html
   assert.match(await text(page, '.row.follows'), /insufficient funds, want committed/);
   const top = await page.locator('.cause').first().boundingBox();
   assert.ok(top.y < 400, `the mistake begins at ${top.y} px`);
-  const button = page.locator('.cause').first().locator('button').last(), line = /\d+/.exec(await button.innerText())[0];
+  const button = page.locator('.cause').first().locator('button').first(), line = /\d+/.exec(await button.innerText())[0];
   await button.click();
   await page.waitForFunction(line => location.hash.endsWith(`line=${line}`), line);
   assert.equal(await text(page, `${open} .number`), line);
   const row = await page.locator(open).boundingBox();
   assert.ok(row.y > 0 && row.y < 700, `the line is shown at ${row.y} px`);
+}));
+
+test('the log shows the transfer, and the rest on request', () => report('failed.html', wide, '', async page => {
+  await page.getByText('Show what the nodes printed').first().click();
+  assert.match(await text(page, '.printed'), /aborting 1001 -> 3008 <img/);
+  assert.doesNotMatch(await text(page, '.printed'), /bystander/);
+  await page.locator('.log input').first().check();
+  assert.match(await text(page, '.printed'), /bystander/);
 }));
 
 test('a set that passed shows its diagram when it is opened', () => report('recorded.html', wide, '', async page => {
@@ -46,7 +56,9 @@ test('a set that passed shows its diagram when it is opened', () => report('reco
 }));
 
 test('without JavaScript only the diagrams are missing', () => browse('failed.html', {...wide, javaScriptEnabled: false}, '', '.cause', async page => {
-  assert.match(await text(page, '.cause'), /money back.*Balances that differ/s);
+  assert.match(await text(page, '.cause'), /money back/);
+  assert.match(await text(page, '.statement'), /Item 1001/);
+  assert.match(await text(page, '.printed'), /n1 +\| aborting 1001/);
   assert.doesNotMatch(await text(page, 'body'), /diagram/i);
   await page.locator('.tables > summary').first().click();
   assert.match(await text(page, '.tables'), /PrintDB/);
@@ -55,23 +67,28 @@ test('without JavaScript only the diagrams are missing', () => browse('failed.ht
 test('what would push the mistake off the screen is folded', async () => {
   const folded = '.row.folded .line';
   const unfold = async (page, act) => {
-    const folds = await page.locator(folded).count(), line = /Lines (\d+) to \d+: \d+ commands/.exec(await text(page, folded))[1];
+    const line = /Lines (\d+) to \d+: \d+ commands/.exec(await text(page, folded))[1];
     await act(page.locator(folded).first());
-    assert.equal(await page.locator(folded).count(), folds - 1);
+    assert.equal(await page.locator(folded, {hasText: `Lines ${line} to`}).count(), 0);
     assert.equal(await page.evaluate(() => document.activeElement.querySelector('.number').textContent), line);
   };
   await report('failed.html', wide, '', async page => {
-    const {y} = await page.locator(open).boundingBox();
+    const {y} = await page.locator('.statement tr.blamed').first().boundingBox();
     assert.ok(y < 900 - 150, `line 45 begins at ${y} px`);
+    await page.locator('.goto button').first().click();
+    assert.match(await page.locator('.row').nth(1).getAttribute('class'), /open/, 'one fold is above it');
     await unfold(page, fold => fold.click());
     await page.reload();
+    await page.locator('.goto button').first().click();
     await page.locator(`${open} .line`).focus();
     for (let i = 0; i < 14; i++) await page.keyboard.press('ArrowUp');
     await unfold(page, () => page.keyboard.press('Enter'));
   });
   await report('failed.html', phone, '', async page => {
+    await page.locator('.goto button').first().tap();
     await unfold(page, fold => fold.tap());
     await page.reload();
+    await page.locator('.goto button').first().tap();
     await page.waitForSelector(folded);
     await page.emulateMedia({media: 'print'});
     await page.waitForFunction(() => !document.querySelector('.row.folded') && document.querySelector('.row'));

@@ -28,6 +28,9 @@ func forStudents(g *score.Grade, s *suite.Suite, all *report.Grade) *report.Grad
 	}
 	for i := range g.Sections {
 		r, sec, view := &g.Sections[i], &s.Sections[i], all.Sections[i]
+		if sec.Randomise {
+			view.Sets = withoutNodeLogs(view.Sets)
+		}
 		otherTestSet := r.Runs != nil && r.Inputs != "" && r.Inputs != sec.Inputs // which may have been a hidden one
 		if sec.Commands == suite.CommandsHidden || otherTestSet {
 			view = hiddenSection(r, sec)
@@ -38,6 +41,18 @@ func forStudents(g *score.Grade, s *suite.Suite, all *report.Grade) *report.Grad
 		m.Sections = append(m.Sections, view)
 	}
 	return &m
+}
+
+// withoutNodeLogs keeps the merged log out of a report. It shows how the items were renumbered, and the next version
+// of the submission gets the same numbers.
+func withoutNodeLogs(sets []report.GradedSet) []report.GradedSet {
+	sets = slices.Clone(sets)
+	for i := range sets {
+		if r := sets[i].Result; r != nil && r.Console == nil {
+			sets[i].Dir = ""
+		}
+	}
+	return sets
 }
 
 const graderFailed = "the grader failed"

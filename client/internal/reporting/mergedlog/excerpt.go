@@ -10,32 +10,25 @@ import (
 // Bounds of an excerpt.
 const (
 	maxShown  = 80  // lines that are not folded
-	maxListed = 400 // with the folded ones
+	maxListed = 300 // with the folded ones
 	// maxAlike is how many lines of a node are shown that differ only in their numbers, as heartbeats do.
 	maxAlike = 3
+	// relatedReach is how many times further away than a general line a related one is still shown.
+	relatedReach = 8
 	// leadIn is how long before the first blamed request the excerpt begins.
 	leadIn = time.Second
 )
-
-// Passage is a run of lines that a report shows, or folds.
-type Passage struct {
-	Folded  bool
-	Lines   []Quoted
-	LeftOut int // further lines of a folded passage, which only the file has
-}
-
-// Len returns the number of lines that the passage stands for.
-func (p Passage) Len() int { return len(p.Lines) + p.LeftOut }
 
 // Quoted is a line of an excerpt.
 type Quoted struct {
 	Line
 	Blamed bool // it names a blamed request
+	Folded bool // it is shown only on request
 }
 
-// Excerpt folds the log of a set around the requests on the blamed lines of the test set. bystanders are the nodes that
+// Excerpt returns the log of a set around the requests on the blamed lines of the test set. bystanders are the nodes that
 // have no part in them.
-func Excerpt(lines []Line, blamed []int, bystanders []string) []Passage {
+func Excerpt(lines []Line, blamed []int, bystanders []string) (list []Quoted) {
 	subject := subjectOf(lines, blamed)
 	all := make([]*candidate, len(lines))
 	for i, l := range lines {
@@ -45,7 +38,12 @@ func Excerpt(lines []Line, blamed []int, bystanders []string) []Passage {
 		}
 	}
 	choose(all)
-	return passages(all)
+	for _, c := range all {
+		if c.listed {
+			list = append(list, Quoted{Line: c.Line, Blamed: c.relevance == ofBlamed, Folded: !c.shown})
+		}
+	}
+	return list
 }
 
 type candidate struct {
@@ -63,6 +61,9 @@ func choose(all []*candidate) {
 	}
 	for _, c := range all {
 		c.distance = distance(c.At, moments)
+		if c.relevance == related {
+			c.distance /= relatedReach
+		}
 	}
 	nearest := slices.SortedStableFunc(slices.Values(all), func(a, b *candidate) int {
 		return cmp.Or(cmp.Compare(min(a.relevance, related), min(b.relevance, related)), cmp.Compare(a.distance, b.distance))
@@ -100,19 +101,4 @@ func timesOf(all []*candidate, r relevance) (times []time.Duration) {
 		times = slices.Delete(times, maxMoments, len(times)-maxMoments)
 	}
 	return times
-}
-
-func passages(all []*candidate) (list []Passage) {
-	for i, c := range all {
-		if i == 0 || c.shown != all[i-1].shown {
-			list = append(list, Passage{Folded: !c.shown})
-		}
-		p := &list[len(list)-1]
-		if c.listed {
-			p.Lines = append(p.Lines, Quoted{c.Line, c.relevance == ofBlamed})
-		} else {
-			p.LeftOut++
-		}
-	}
-	return list
 }

@@ -1,0 +1,54 @@
+package report
+
+import (
+	"slices"
+	"strings"
+	"testing"
+
+	"paxbank/client/internal/judge"
+	"paxbank/client/internal/reporting/mergedlog"
+	"paxbank/client/record"
+	"paxbank/client/testset"
+	"paxbank/internal/topology"
+)
+
+// loggedGrade returns a run of examples/node-bank with the bug loses-money-on-abort, and gives it a merged log.
+func loggedGrade(t *testing.T) *Grade {
+	t.Helper()
+	g := fromRun(judged(t, "testdata/browser/failed.jsonl", "../../testsets/course.expected.csv"))
+	failed := g.clearest()
+	slices.SortStableFunc(failed.Statements, func(a, b judge.Statement) int { return int(a.Item - b.Item) }) // 1001 is as clear as 6001
+	set, log := failed.Result, mergedlog.Writer{Dir: t.TempDir()}
+	end := set.Ended - set.Started
+	printed := []mergedlog.Line{{At: end, Node: "n1", Text: "aborting 1001 -> 3008 <img src=x>"}, {At: end, Node: "n9", Text: "bystander"}}
+	log.Append(set.Started, "set", append(mergedlog.Marks(set, nil), printed...))
+	return g.ReadOutputFrom(log.Dir)
+}
+
+func TestPageOpensOnTheClearestEvidence(t *testing.T) {
+	g := loggedGrade(t)
+	vague := Section{Name: "Set 99", Verdict: judge.Fail, Sets: []GradedSet{{SetVerdict: judge.SetVerdict{Set: 99, Verdict: judge.Fail}}}}
+	g.Sections = slices.Insert(g.Sections, 0, vague)
+	rest := rendered(t, HTML, g)
+	for _, want := range []string{`"name">Set 4<`, `"statement" open>`, `<tr class="blamed">`, `"log" open>`, `<span class="blamed">`,
+		"aborting 1001 -&gt; 3008 &lt;img", "<span hidden>", "bystander", `"name">Set 99<`} {
+		var found bool
+		if _, rest, found = strings.Cut(rest, want); !found {
+			t.Fatalf("%q is missing or too early", want)
+		}
+	}
+	for i := range g.Sections {
+		g.Sections[i].Visibility = Hidden
+	}
+	if strings.Contains(rendered(t, HTML, g.Public()), "3008") {
+		t.Error("a hidden section shows its evidence")
+	}
+}
+
+func TestSkippedSetIsNoMistake(t *testing.T) {
+	set := record.Set{Set: testset.Set{Number: 1}, Topology: topology.Default(), Skipped: true}
+	g := FromRun(&record.Run{Sets: []record.Set{set}}, []judge.SetVerdict{judge.Judge(&set, nil)})
+	if list, _ := g.mistakes(); list != nil || strings.Contains(rendered(t, HTML, g), "got skipped") {
+		t.Errorf("it is shown as one: %v", list)
+	}
+}
