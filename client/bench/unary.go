@@ -2,6 +2,7 @@ package bench
 
 import (
 	"context"
+	"math/rand/v2"
 	"time"
 
 	"paxbank/client/internal/nodes/replies"
@@ -118,13 +119,23 @@ func (p *unaryCall) sendWithRetry(ctx context.Context) outcome {
 		p.unclear = p.unclear || a.MayTakeEffect() && !refused
 		e.outages.unserved(int(p.op.cluster), at, p.sent)
 		if !e.bank.redirect(int(p.op.cluster), at, a.leader) {
-			e.sleepUntil(ctx, min(e.now()+int64(retryPause), until), nil)
+			e.sleepUntil(ctx, min(e.now()+int64(p.pause()), until), nil)
 		}
 	}
 	if p.unclear && p.op.kind != read {
 		return unknown
 	}
 	return unavailable
+}
+
+// maxPauses is the longest pause of a call, in units of retryPause.
+const maxPauses = 30
+
+// pause grows while many calls look for a leader, since they would otherwise slow down the election that they wait for. It is
+// random, so that one of them still finds the leader soon.
+func (p *unaryCall) pause() time.Duration {
+	pauses := min(p.engine.active.Load(), int64(p.attempts*p.attempts), maxPauses)
+	return retryPause * time.Duration(1+rand.Int64N(max(pauses, 1)))
 }
 
 // conclude takes in the answer that has decided the operation.
