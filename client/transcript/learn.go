@@ -305,11 +305,7 @@ var (
 
 // label returns a command or, for a choice, its entry in the menu.
 func (s *step) label() string {
-	entry := regexp.MustCompile(`(?m)(?:^|\s)\W?` + regexp.QuoteMeta(strings.ToValidUTF8(s.typed[0], "")) + `\s*[.):\]-]\s*(\pL[^\d\n]*)`)
-	if all := entry.FindAllStringSubmatch(s.before, -1); all != nil && s.typed[0] != "" {
-		return all[len(all)-1][1]
-	}
-	return placeholder.ReplaceAllString(s.typed[0], "") // the key {down} fails no node
+	return cmp.Or(s.menuEntry(), placeholder.ReplaceAllString(s.typed[0], "")) // the key {down} fails no node
 }
 
 // promptOf returns the client's prompt: where balances are asked for, or else the most frequent one.

@@ -141,6 +141,7 @@ type step struct {
 	question  string // the pattern of its prompt or question there, or ""
 	typed     Command
 	asked     []string // the question of each further line
+	picks     []bool   // picksEntry of each further line
 	output    []Part   // of all processes, until the next step
 	timing    Timing
 	waited    time.Duration // until the next step
@@ -302,24 +303,25 @@ func (l *learner) commandsOf(steps []step) (commands []step) {
 
 func (s *step) extend(next *step) {
 	s.typed, s.asked, s.output = slices.Concat(s.typed, next.typed), append(s.asked, lastLine(next.before)), slices.Concat(s.output, next.output)
+	s.picks = append(s.picks, next.picksEntry())
 	s.timing.Blocked = next.timing.Blocked
 	s.timing.Output, s.timing.Silence, s.waited, s.last = next.timing.Output, next.timing.Silence, next.waited, next.last
 }
 
-// roundTrips joins the steps from the first prompt back to it, through submenus and loops. What is typed
+// roundTrips joins the steps from the main menu back to it, through submenus and loops. What is typed
 // again on the way, such as a second item, is left out.
 func (l *learner) roundTrips(steps []step) (commands []step) {
-	home, seen := map[string]string{}, map[[2]string]bool{}
+	home, seen := map[string]int{}, map[[2]string]bool{}
 	for i, s := range steps {
 		if _, known := home[s.process]; !known {
-			home[s.process] = s.question
+			home[s.process] = homeOf(steps, s.process)
 		}
 		again := [2]string{s.question, s.typed[0]}
 		if item, _ := l.names.itemOf(s.typed[0]); l.run.names(item) && argumentWords.MatchString(lastLine(s.before)) {
 			again[1] = ItemPlace
 		}
 		switch {
-		case i == 0 || s.process != steps[i-1].process || s.question == "" || s.question == home[s.process]:
+		case i <= home[s.process] || s.process != steps[i-1].process || s.question == "" || s.question == steps[home[s.process]].question:
 			commands = append(commands, s)
 			clear(seen)
 		case !seen[again]:
@@ -371,7 +373,7 @@ func (l *learner) isArgument(steps []step, i int) bool {
 
 // generalise replaces the transfer, or the item and the node, of a command by placeholders.
 func (l *learner) generalise(s *step) {
-	s.lines = l.asTransfer(s.typed)
+	s.lines = l.asTransfer(s)
 	if s.lines == nil {
 		s.lines = l.withNames(s)
 	}
@@ -405,7 +407,7 @@ func (l *learner) withNames(s *step) (lines Command) {
 			switch first = false; {
 			case w == line && isNumber(w) && setWords.MatchString(asked):
 				return setPlace
-			case opens && !(w == line && isNumber(w) && item > maxChoice && l.run.names(item)):
+			case s.isKey(i), opens && !(w == line && isNumber(w) && item > maxChoice && l.run.names(item)):
 			case clusterName.MatchString(w) && !namesItem:
 				return w[:1] + "{cluster}"
 			case namesNode && !port && strings.Contains(strings.ToLower(context), "cluster"):
@@ -429,12 +431,15 @@ func (l *learner) withNames(s *step) (lines Command) {
 	return lines
 }
 
-// asTransfer returns a command with placeholders if it ends with two items and an amount, or nil.
-func (l *learner) asTransfer(typed Command) Command {
+// asTransfer returns a command with placeholders if it ends with two items and an amount, or nil. The keys of
+// submenus do not count.
+func (l *learner) asTransfer(s *step) Command {
+	typed := s.typed
 	text := strings.Join(typed, "\n")
 	spans := slices.DeleteFunc(word.FindAllStringIndex(text, -1), func(at []int) bool {
 		_, item := l.names.itemOf(text[at[0]:at[1]])
-		return !item && !isNumber(text[at[0]:at[1]])
+		line := min(strings.Count(text[:at[0]], "\n"), len(typed)-1)
+		return !item && !isNumber(text[at[0]:at[1]]) || s.isKey(line)
 	})
 	if len(spans) < 3 {
 		return nil
