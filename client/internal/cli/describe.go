@@ -167,6 +167,7 @@ func (x *describing) one(ctx context.Context, name string, later []string) (int,
 	if err := s.Resume(suite.HidesSets(x.options.Suite)); err != nil {
 		return check.ExitUsage, &exitError{check.ExitUsage, err}
 	}
+	s.FromSaved()
 	if err := s.Hold(ctx); err != nil {
 		code, err := s.failure(ctx, x.cli, err)
 		if ctx.Err() == nil && !x.keyboard.Person { // its next input begins at the questions

@@ -8,8 +8,10 @@ import (
 	"fmt"
 	"io/fs"
 	"os"
+	"strings"
 
 	"paxbank/client/escape"
+	"paxbank/client/transcript"
 )
 
 // A person's work is never overwritten: a description, a draft that was edited and a recording get a copy first.
@@ -88,6 +90,26 @@ func (s *Sitting) Resume(hidesSets bool) error {
 	s.Draft, earlier.TestSet = earlier, testSet
 	s.say(s.Out, "Going on from the last recording. `@ restart` forgets what was typed.")
 	return err
+}
+
+// FromSaved gives a sitting the fields of its saved description, unless the flags or a draft say how the program starts.
+func (s *Sitting) FromSaved() {
+	saved, _ := os.ReadFile(s.Path) // it need not exist
+	if len(saved) == 0 || s.Draft.given().Start != "" {
+		return
+	}
+	// A trial run decides anew whether it is confirmed, and what was given replaces what was saved.
+	replaced := []transcript.Field{{Text: "confirmed:"}}
+	for line := range strings.SplitSeq(s.Draft.Base, "\n") {
+		if field := fieldChange.FindStringSubmatch(line); field != nil {
+			replaced = append(replaced, transcript.Field{Text: field[1] + ":"})
+		}
+	}
+	if err := s.Draft.setBase(transcript.WithFields(string(saved), replaced...) + s.Draft.Base); err != nil {
+		s.say(s.Out, "The saved description has errors, so this begins anew: %s", escape.Text(err.Error()))
+		return
+	}
+	s.say(s.Out, "Going on from the saved description. `@ FIELD: VALUE` corrects a field. To begin anew, give --start.")
 }
 
 // SaveDraft saves the draft, and a text as the description so far.

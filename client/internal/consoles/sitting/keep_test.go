@@ -83,3 +83,21 @@ func TestRecordingGetsACopyUnlessItIsContinued(t *testing.T) {
 		t.Errorf("the copies are %q", copies)
 	}
 }
+
+func TestSittingGoesOnFromASavedDescription(t *testing.T) {
+	const saved = "start: ./bank {testset}\nask: [db]\n"
+	for flags, want := range map[string]string{
+		"":                 saved,
+		"build: make\n":    saved + "build: make\n",
+		"start: ./other\n": "start: ./other\n",
+	} {
+		path := filepath.Join(t.TempDir(), "ann.yaml")
+		s := &Sitting{Draft: &Draft{Flags: flags, Base: flags}, Path: path, Out: io.Discard, Wrap: strings.Clone}
+		if err := WriteFile(path, saved+"confirmed: no\n"); err != nil {
+			t.Fatal(err)
+		}
+		if s.FromSaved(); s.Draft.Base != want {
+			t.Errorf("with the flags %q: %q, want %q", flags, s.Draft.Base, want)
+		}
+	}
+}
