@@ -182,7 +182,8 @@ func (d *setDetails) addRecord(m *report.GradedSet, set *reportedSet) {
 // showReduced takes the cause, the checks and the diagram of a set from the run of its reduced set, where fewer
 // mistakes fit. Gradings up to fc0fe7e8 have kept none.
 func showReduced(m *report.GradedSet) {
-	sets := readRun(filepath.Join(m.Dir, suite.ReducedName(m.Set))).Sets
+	dir := filepath.Join(m.Dir, suite.ReducedName(m.Set))
+	sets := readRun(dir).Sets
 	if len(sets) != 1 {
 		return
 	}
@@ -191,7 +192,7 @@ func showReduced(m *report.GradedSet) {
 	if verdict := judge.Judge(reduced, nil); verdict.Verdict == judge.Fail {
 		result := score.SetRunOf(reduced, &verdict)
 		m.Result, m.Line, m.Findings, m.Checks = reduced, reduced.Set.Line, result.Causes, result.Checks
-		m.Statements = verdict.Statements
+		m.Statements, m.Dir = verdict.Statements, dir
 	}
 }
 

@@ -12,6 +12,7 @@ import (
 	"paxbank/client/internal/grading/score"
 	"paxbank/client/internal/grading/suite"
 	"paxbank/client/internal/judge"
+	"paxbank/client/internal/reporting/mergedlog"
 	"paxbank/client/internal/searching/explore"
 	"paxbank/client/internal/searching/form"
 	"paxbank/client/internal/searching/reduce"
@@ -77,7 +78,7 @@ func (w *worker) rerun(ctx context.Context, f explore.Failure, bank plan.Options
 	if like != nil {
 		verdict = judge.Fail
 	} else if reduced.Run != "" {
-		for _, file := range []string{record.HistoryFile, trace.File} { // for the report's cause and diagram
+		for _, file := range []string{record.HistoryFile, trace.File, mergedlog.File} { // for the report
 			err = errors.Join(err, disk.Duplicate(filepath.Join(reduced.Run, file), filepath.Join(w.Dir, name, file)))
 		}
 	}
