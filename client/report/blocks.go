@@ -115,7 +115,7 @@ func (p *printer) balances(set *record.Set) {
 // failures returns the checks that did not pass and the verdict line, as printed; "" if the
 // set has no checks.
 func (s *GradedSet) failures() string {
-	if len(s.Checks) == 0 {
+	if len(s.Checks) == 0 || s.Skipped {
 		return ""
 	}
 	var b strings.Builder

@@ -188,7 +188,6 @@ func htmlSetOf(s *GradedSet) htmlSet {
 	}
 	if s.Skipped {
 		set.Row.Verdict, set.rank = "skipped", rankNotRun
-		set.Failures = ""
 	}
 	if set.Open {
 		set.Differing, set.Excerpts = s.differing(), s.excerpts()

@@ -31,7 +31,7 @@ func TestPageOpensOnTheClearestEvidence(t *testing.T) {
 	g.Sections = slices.Insert(g.Sections, 0, vague)
 	rest := rendered(t, HTML, g)
 	for _, want := range []string{`"name">Set 4<`, `"statement" open>`, `<tr class="blamed">`, `"log" open>`, `<span class="blamed">`,
-		"aborting 1001 -&gt; 3008 &lt;img", "<span hidden>", "bystander", `"name">Set 99<`} {
+		"aborting 1001 -&gt; 3008 &lt;img", "<span data-folded>", "bystander", `"name">Set 99<`} {
 		var found bool
 		if _, rest, found = strings.Cut(rest, want); !found {
 			t.Fatalf("%q is missing or too early", want)
