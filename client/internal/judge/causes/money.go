@@ -17,6 +17,8 @@ const (
 	maxPatterns = 4
 	// maxSteps limits the search for a subset of connected transfers.
 	maxSteps = 1 << 14
+	// fullSearches get maxSteps each. More groups share these, or a large set would take minutes.
+	fullSearches = 16
 	// ManyCalls is the size of a set from which only the pattern that explains most balances
 	// is tried on the model.
 	ManyCalls = 5000
@@ -57,7 +59,8 @@ func explainBy(p *pattern, transfers []witness.Transfer, off map[int64]int64, kn
 	terms := slices.DeleteFunc(termsOf(p, transfers, known), func(t term) bool {
 		return !lists.All(slices.Collect(maps.Keys(t.change)), func(item int64) bool { return off[item] != 0 })
 	})
-	for _, group := range connected(terms, off) {
+	groups := connected(terms, off)
+	for _, group := range groups {
 		sum, lack := change{}, change{}
 		for _, t := range group {
 			for item, by := range t.change {
@@ -66,7 +69,8 @@ func explainBy(p *pattern, transfers []witness.Transfer, off map[int64]int64, kn
 		}
 		chosen, ok := slices.Repeat([]bool{true}, len(group)), maps.Equal(sum, lack) // most mistakes are made every time
 		if !ok {
-			chosen, ok = lists.Choose(changesOf(group), lack, maxSteps)
+			steps := max(maxSteps*fullSearches/len(groups), 4*len(group))
+			chosen, ok = lists.Choose(changesOf(group), lack, min(steps, maxSteps))
 		}
 		if ok {
 			calls, explained = append(calls, trialOf(p, group, chosen).calls...), slices.AppendSeq(explained, maps.Keys(sum))

@@ -50,7 +50,11 @@ func Merged[T cmp.Ordered](a, b []T) []T {
 
 // Intersection returns the elements of a that b has too.
 func Intersection[T comparable](a, b []T) []T {
-	return slices.DeleteFunc(slices.Clone(a), func(x T) bool { return !slices.Contains(b, x) })
+	inB := make(map[T]bool, len(b))
+	for _, x := range b {
+		inB[x] = true
+	}
+	return slices.DeleteFunc(slices.Clone(a), func(x T) bool { return !inB[x] })
 }
 
 // NextCombination advances positions in lists, the first one fastest. It returns false after the last combination.
