@@ -15,9 +15,9 @@ type layout struct {
 	group int // those of one group, which has as many in every other cluster
 }
 
-// layouts gives, by the number of clusters, an item about the same number of transfers. On one cluster a fault holds up
-// all of them, so its groups are half as large.
-var layouts = [maxClusters + 1]layout{1: {72, 6, 3}, 2: {36, 3, 3}, 3: {24, 2, 2}}
+// layouts gives a round 72 items and one hot group, by the number of clusters. On one cluster a fault holds up
+// all transfers, so its groups are half as large.
+var layouts = [maxClusters + 1]layout{1: {72, 3, 3}, 2: {36, 3, 3}, 3: {24, 2, 2}}
 
 // use is an amount of an item, in tenths of the sender's initial balance.
 type use struct{ item, tenths int64 }
