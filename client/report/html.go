@@ -183,7 +183,7 @@ func (s *Section) row() *htmlRow {
 func htmlSetOf(s *GradedSet) htmlSet {
 	set := htmlSet{
 		Row: s.row(), Open: s.Verdict != judge.Pass && !s.Skipped, rank: rankOf(s.Verdict),
-		About: s.about(), Again: lines(s.Again, maxOutput), Failures: lines(s.failures(), maxOutput),
+		About: s.about(), Again: lines(s.Again, maxAgain), Failures: lines(s.failures(), maxOutput),
 		Tried: triedTexts(s.Earlier), Findings: s.findings(),
 	}
 	if s.Skipped {
