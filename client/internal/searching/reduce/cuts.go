@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"paxbank/client/internal/reading/faults"
 	"paxbank/client/testset"
 	"paxbank/internal/topology"
 )
@@ -106,7 +107,12 @@ func anyCommand(testset.Command) bool { return true }
 
 func isRequest(c testset.Command) bool { return !c.Marker() || c.Kind == testset.Resend }
 
-var isEnding = is(testset.Release, testset.Drop, testset.Thaw)
+var isEnding = stepThat(faults.Releases)
+
+// stepThat selects the mid-flight commands with one of some effects.
+func stepThat(effects faults.Effect) cut {
+	return func(c testset.Command) bool { return c.Kind.Midflight() && faults.Does(c.Kind, effects) }
+}
 
 func is(kinds ...testset.Kind) cut {
 	return func(c testset.Command) bool { return slices.Contains(kinds, c.Kind) }

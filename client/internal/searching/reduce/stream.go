@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"paxbank/client/internal/judge"
+	"paxbank/client/internal/reading/faults"
 	"paxbank/client/testset"
 	"paxbank/internal/topology"
 )
@@ -21,7 +22,7 @@ func isStream(set *testset.Set) bool {
 
 func isPause(c testset.Command) bool { return waitsFor(c, testset.UntilElapsed) }
 
-var beginsFault = is(testset.Hold, testset.Kill, testset.Restart, testset.Freeze)
+var beginsFault = stepThat(faults.Disturbs)
 
 // lasting returns a pause with another length.
 func lasting(pause testset.Command, millis int64) testset.Command {
