@@ -49,7 +49,7 @@ func wordsFor(measure string) speedWords {
 func (f *rowCheck) expectSpeed(e *testset.Expectation, c *finding.Finding) {
 	figure, words := f.figures().Of(e.Check, e.Target), wordsFor(e.Check)
 	if !figure.Measured {
-		c.Unknown(words.absent)
+		c.Unknown("%s", words.absent)
 		return
 	}
 	shown := figure.Mark() + words.show(figure.Value)
