@@ -203,6 +203,8 @@ func (s *standIns) play(ctx context.Context, now trouble, j *worker.Job, file st
 		return nil, worker.ErrCutShort
 	case now == workersEnded:
 		return nil, worker.ErrCutShort
+	case ctx.Err() == nil && s.reachesLimit(j, 2):
+		return end, s.endSet(j, file, 2, true, each)
 	case ctx.Err() != nil, s.work.flaw == hangsInSet2, now == machineBusy:
 		return &worker.End{Stopped: true}, nil
 	case now == noSecondSandbox:
@@ -213,6 +215,11 @@ func (s *standIns) play(ctx context.Context, now trouble, j *worker.Job, file st
 	hindered := lacks(forSet2) || now == tempFull || now == tempFills || now == noSecondSandbox
 	right := s.work.flaw == flawless || s.work.flaw == flaky && filepath.Base(j.Dir) != "run-2"
 	return end, s.endSet(j, file, 2, hindered || !right, each)
+}
+
+// reachesLimit reports whether a set hangs until its own limit ends it. A console's set hangs until the run is stopped.
+func (s *standIns) reachesLimit(j *worker.Job, number int) bool {
+	return s.work.flaw == hangsInSet2 && number == 2 && j.EachSet && j.Commands.Console == ""
 }
 
 // crashCounts asks the real rule whether a set counts in which the servers crash, as they do in the calibration.
@@ -237,13 +244,15 @@ func (s *standIns) fill(dir string) {
 // endSet stores the reference server's record up to a set, with a wrong balance if that set fails, and reports what the
 // real judge makes of it.
 func (s *standIns) endSet(j *worker.Job, file string, number int, fails bool, each func(*worker.Event)) error {
-	name := fmt.Sprint(file, number, fails, j.Expected)
+	name := fmt.Sprint(file, number, fails, s.reachesLimit(j, number), j.Expected)
 	judged, known := s.w.judged[name]
 	if !known {
 		run := *s.w.records[file]
 		run.Sets = slices.Clone(run.Sets[:number])
 		set := &run.Sets[number-1]
-		if fails {
+		if s.reachesLimit(j, number) {
+			set.EndAtLimit("its own time limit")
+		} else if fails {
 			set.Nodes = slices.Clone(set.Nodes)
 			set.Nodes[0].Balances = maps.Clone(set.Nodes[0].Balances)
 			set.Nodes[0].Balances[int64(simFiles[file][number-1])]++
