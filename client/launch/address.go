@@ -104,9 +104,16 @@ func (p port) clear()          {}
 func (p port) free() bool      { return p.Free() }
 func (p port) release()        { p.Release() }
 
+// portSpacing divides none of the constants that nodes usually add to their port for a second server, such as 100 or 1000.
+// So that server does not meet the port of another node.
+const portSpacing = 6
+
 // freePort reserves an even port. Adapters use the odd ones.
 func freePort(first, last int) (endpoint, error) {
-	p, err := ports.Range{First: first, Last: last, Step: 2}.Reserve()
+	p, err := ports.Range{First: first, Last: last, Step: portSpacing}.Reserve()
+	if err != nil { // a bank of hundreds of nodes needs them all
+		p, err = ports.Range{First: first, Last: last, Step: 2}.Reserve()
+	}
 	if err != nil {
 		return nil, err
 	}
