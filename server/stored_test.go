@@ -11,6 +11,7 @@ import (
 	"testing"
 	"time"
 
+	"paxbank/internal/testenv"
 	pb "paxbank/proto/paxbank/v1"
 )
 
@@ -124,7 +125,7 @@ func TestStoredDirectories(t *testing.T) {
 		writeStored(t, program, os.Getenv("STORED_RELEASE"))
 		return
 	}
-	for _, release := range []string{"987f075", "b363519", "a4a8ead", "043662d0", "fc0fe7e8", "7cc4e369", "a222d298", "d4720ebe", "9f8e78d1"} {
+	for _, release := range testenv.Releases(t) {
 		t.Run(release, func(t *testing.T) {
 			stored, err := zip.OpenReader(filepath.Join("testdata", release+".zip"))
 			if err != nil {

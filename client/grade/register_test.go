@@ -87,7 +87,7 @@ func TestWhichSubmissionAFileIs(t *testing.T) {
 	}
 }
 
-// Release a4a8ead stored neither identities nor sources, and cut Blackboard's accounts at an underscore.
+// Release 0.3.0 stored neither identities nor sources, and cut Blackboard's accounts at an underscore.
 func TestClassWithoutIdentities(t *testing.T) {
 	t.Parallel()
 	dir, o := t.TempDir(), Options{Suite: bareSuite(), Dir: t.TempDir()}

@@ -371,7 +371,7 @@ const (
 type AuditRead struct {
 	Item int64
 	outcome.Reply
-	// ByBank: the bank itself has answered. An adapter takes the balance that its node has stored. Releases up to 9f8e78d1
+	// ByBank: the bank itself has answered. An adapter takes the balance that its node has stored. Releases up to 0.9.0
 	// did not record the difference.
 	ByBank bool
 }

@@ -14,7 +14,7 @@ import (
 	"paxbank/client/testset"
 )
 
-// testdata/corpus has the histories of runs by 9f8e78d1: of the reference server, and of examples/node-bank with the bug or
+// testdata/corpus has the histories of runs by 0.9.0: of the reference server, and of examples/node-bank with the bug or
 // variation in the file's name. The sets end under every kind of fault. Those of "cross" have a cross-shard transfer under
 // cuts. A change of the rules that changes a letter here needs a reason.
 var corpus = map[string]string{

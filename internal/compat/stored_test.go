@@ -13,7 +13,7 @@ func TestStoredResultsOpen(t *testing.T) {
 	testenv.Long(t)
 	testenv.Need(t, "tar", "gzip")
 	client := filepath.Join(testenv.Programs(t, "client", "server"), "client")
-	for _, release := range []string{"987f075", "b363519", "a4a8ead", "043662d0", "fc0fe7e8", "7cc4e369", "a222d298", "d4720ebe", "9f8e78d1"} {
+	for _, release := range testenv.Releases(t) {
 		t.Run(release, func(t *testing.T) {
 			t.Parallel()
 			dir := t.TempDir()
@@ -38,7 +38,7 @@ func TestStoredResultsOpen(t *testing.T) {
 				}
 			}
 			expect(1, "regrade results/a/latest", "3 of 4")
-			if release != "987f075" { // which had no traces
+			if release != "0.1.0" { // which had no traces
 				expect(0, "view results/a/latest --export trace.json")
 				if trace := testenv.ReadFile(t, dir, "trace.json"); !strings.Contains(trace, "(3, 11, 4)") {
 					t.Error("the exported trace lacks the cross-shard transfer")
@@ -60,11 +60,11 @@ func TestStoredResultsOpen(t *testing.T) {
 			expect(0, "grade --suite suite.yaml --again")
 			scores("8")
 
-			if slices.Contains([]string{"987f075", "b363519", "a4a8ead"}, release) { // which stored no roster
+			if slices.Contains([]string{"0.1.0", "0.2.0", "0.3.0"}, release) { // which stored no roster
 				return
 			}
 			expect(0, "grade c_young --suite lab.yaml --sandbox none --slow-machine-ok", "(unchanged)")
-			if release != "043662d0" {
+			if release != "0.4.0" {
 				expect(0, "grade --suite staff.yaml", "has changed since staff set its score", "score set to 3")
 			}
 			for _, line := range []string{"grade --suite lab.yaml", "grade c_young --suite lab.yaml --sandbox none --slow-machine-ok --again"} {
@@ -74,7 +74,7 @@ func TestStoredResultsOpen(t *testing.T) {
 				}
 			}
 
-			if release == "043662d0" || release == "fc0fe7e8" { // which set no results aside
+			if release == "0.4.0" || release == "0.5.0" { // which set no results aside
 				return
 			}
 			// The section that returns gets its result back, and a new run uses every field of the description.
@@ -98,7 +98,7 @@ func TestClassWithAKeptBuildIsGraded(t *testing.T) {
 	if out, code := testenv.Try(t, dir, "bwrap", "--unshare-all", "--ro-bind", "/", "/", "true"); code != 0 {
 		testenv.Unsupported(t, out)
 	}
-	testenv.Run(t, "testdata", "tar", "-xzf", "7cc4e369.tar.gz", "-C", dir)
+	testenv.Run(t, "testdata", "tar", "-xzf", "0.6.0.tar.gz", "-C", dir)
 	testenv.WriteFiles(t, dir, map[string]string{"kept.yaml": testenv.ReadFile(t, dir, "menu.after.yaml")})
 	out := testenv.Run(t, dir, client, "grade", "eve", "--suite", "kept.yaml", "--slow-machine-ok")
 	if book := testenv.ReadFile(t, dir, "results/class/kept/gradebook.csv"); !strings.Contains(book, ",graded,4,4,") {
@@ -111,7 +111,7 @@ func TestAcceptedPointsAndSweepsOpen(t *testing.T) {
 	testenv.Need(t, "tar", "gzip")
 	t.Parallel()
 	client, dir := filepath.Join(testenv.Programs(t, "client", "server"), "client"), t.TempDir()
-	testenv.Run(t, "testdata", "tar", "-xzf", "a222d298.tar.gz", "-C", dir)
+	testenv.Run(t, "testdata", "tar", "-xzf", "0.7.0.tar.gz", "-C", dir)
 	for range 2 { // the second reads what the first has stored
 		out := testenv.Run(t, dir, client, "grade", "--suite", "local.yaml")
 		book := testenv.ReadFile(t, dir, "results/class/local/gradebook.csv")
@@ -138,7 +138,7 @@ func TestAbridgedRunOpensWhole(t *testing.T) {
 	testenv.Need(t, "tar", "gzip")
 	t.Parallel()
 	client, dir := testenv.Program(t, "client"), t.TempDir()
-	testenv.Run(t, "testdata", "tar", "-xzf", "d4720ebe.tar.gz", "-C", dir)
+	testenv.Run(t, "testdata", "tar", "-xzf", "0.8.0.tar.gz", "-C", dir)
 	for balance, want := range map[string]int{"13": 0, "10": 1} { // of an item that set 2 has left out
 		testenv.WriteFiles(t, dir, map[string]string{"rows.csv": "2,balance,1000," + balance + ",1\n"})
 		if out, code := testenv.Try(t, dir, client, "regrade", "results/long/latest", "--expected", "rows.csv"); code != want {
@@ -152,7 +152,7 @@ func TestTrafficAndFailoverTimesOpen(t *testing.T) {
 	testenv.Need(t, "tar", "gzip")
 	t.Parallel()
 	client, dir := testenv.Program(t, "client"), t.TempDir()
-	testenv.Run(t, "testdata", "tar", "-xzf", "9f8e78d1.tar.gz", "-C", dir)
+	testenv.Run(t, "testdata", "tar", "-xzf", "0.9.0.tar.gz", "-C", dir)
 	testenv.Run(t, dir, client, "check", "traffic.csv")
 	testenv.Run(t, dir, client, "regrade", "results/traffic/latest")
 	for limit, want := range map[string]int{"<=60s": 0, "<=1ms": 1} {

@@ -4,22 +4,57 @@ import (
 	"os/exec"
 	"path"
 	"path/filepath"
+	"regexp"
 	"testing"
 )
 
-// Release is the commit of the last release, which compatibility is checked against.
-const Release = "9f8e78d1"
+// releaseRow matches a version and its commit in the table of releases.
+var releaseRow = regexp.MustCompile(`(?m)^\| (\d+\.\d+\.\d+) \| ([0-9a-f]{7,}) \|`)
+
+// readReleases returns the released versions, from the oldest, and their commits.
+func readReleases(t testing.TB) (versions []string, commits map[string]string) {
+	t.Helper()
+	const page = "docs/internals/compatibility.md"
+	commits = map[string]string{}
+	for _, row := range releaseRow.FindAllStringSubmatch(ReadFile(t, ModuleRoot(t), page), -1) {
+		versions = append(versions, row[1])
+		commits[row[1]] = row[2]
+	}
+	if len(versions) == 0 {
+		t.Fatalf("%s has no table of releases", page)
+	}
+	return versions, commits
+}
+
+// Releases returns the released versions, from the oldest.
+func Releases(t testing.TB) []string {
+	t.Helper()
+	versions, _ := readReleases(t)
+	return versions
+}
+
+// lastRelease is the version that compatibility is checked against.
+func lastRelease(t testing.TB) string {
+	t.Helper()
+	versions := Releases(t)
+	return versions[len(versions)-1]
+}
 
 // ReleasedSource returns a directory with the source of the last release. The test is long.
 func ReleasedSource(t testing.TB) string {
 	t.Helper()
-	return sourceAt(t, Release)
+	return sourceAt(t, lastRelease(t))
 }
 
-func sourceAt(t testing.TB, commit string) string {
+func sourceAt(t testing.TB, version string) string {
 	t.Helper()
 	Long(t)
 	Need(t, "git", "tar")
+	_, commits := readReleases(t)
+	commit, released := commits[version]
+	if !released {
+		t.Fatalf("%s is no release", version)
+	}
 	if exec.Command("git", "-C", ModuleRoot(t), "cat-file", "-e", commit+"^{commit}").Run() != nil {
 		t.Skipf("needs commit %s (git fetch --unshallow)", commit)
 	}
@@ -32,13 +67,13 @@ func sourceAt(t testing.TB, commit string) string {
 // ReleasedPrograms is Programs for the last release.
 func ReleasedPrograms(t testing.TB, pkgs ...string) string {
 	t.Helper()
-	return ProgramsAt(t, Release, pkgs...)
+	return ProgramsAt(t, lastRelease(t), pkgs...)
 }
 
-// ProgramsAt is Programs for an earlier commit.
-func ProgramsAt(t testing.TB, commit string, pkgs ...string) string {
+// ProgramsAt is Programs for an earlier release.
+func ProgramsAt(t testing.TB, version string, pkgs ...string) string {
 	t.Helper()
-	source, dir := sourceAt(t, commit), t.TempDir()
+	source, dir := sourceAt(t, version), t.TempDir()
 	for _, pkg := range pkgs {
 		// With -trimpath the build cache serves a source in any directory.
 		Run(t, source, "go", "run", "-trimpath", "-exec", "cp", "./"+pkg, filepath.Join(dir, path.Base(pkg)))

@@ -143,6 +143,6 @@ func TestPebbleFormatStays(t *testing.T) {
 	s := open(t, t.TempDir(), Options{})
 	defer s.Close()
 	if got := s.db.FormatMajorVersion(); got != 24 {
-		t.Errorf("Pebble's format is %d, and the release a4a8ead reads up to 24", got)
+		t.Errorf("Pebble's format is %d, and the release 0.3.0 reads up to 24", got)
 	}
 }

@@ -51,7 +51,7 @@ func TestNewSittingKeepsEarlierWork(t *testing.T) {
 	}
 }
 
-// testdata/released.yaml.session was written by fc0fe7e8, which left its replays to the next grading.
+// testdata/released.yaml.session was written by 0.5.0, which left its replays to the next grading.
 func TestSittingOfTheReleaseGoesOnWithItsTry(t *testing.T) {
 	released, err := ReadDraft("testdata/released.yaml")
 	if err != nil {

@@ -199,7 +199,7 @@ func (c *Copy) diagnoseStart(output string) *score.HeldError {
 	return &score.HeldError{Review: score.CompileError, Detail: cmp.Or(compiler, "its interpreter") + " refuses " + e.String()}
 }
 
-// FailedUnfairly recognises a zero that a release before a4a8ead gave for something missing. All other stored zeros stay.
+// FailedUnfairly recognises a zero that a release before 0.3.0 gave for something missing. All other stored zeros stay.
 func FailedUnfairly(r *score.SectionResult) bool {
 	return r.Status == score.Failed && r.Fingerprint == nil && (toolSigns.MatchString(r.Note) || dependencySigns.MatchString(r.Note) || managerSigns.MatchString(r.Note))
 }

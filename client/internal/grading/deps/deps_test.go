@@ -401,7 +401,7 @@ func (c *class) fetchWith(programs string, projects ...files) {
 const nodeLine = "node: ./bank {id} {listen} {data}\n"
 
 func TestStoreFromBeforeTheChecks(t *testing.T) {
-	released := testenv.ProgramsAt(t, "fc0fe7e8", "client")
+	released := testenv.ProgramsAt(t, "0.5.0", "client")
 	c := newClass(t, "npm", "python3")
 	golang, node, python := c.goProxy(), c.npmRegistry(), c.pythonIndex()
 	c.fault.Store(&fault{kind: "page", files: "/simple/answer/", isLasting: true})
@@ -417,7 +417,7 @@ func TestStoreFromBeforeTheChecks(t *testing.T) {
 }
 
 func TestStoreFromBeforeTheGate(t *testing.T) {
-	released := testenv.ProgramsAt(t, "043662d0", "client")
+	released := testenv.ProgramsAt(t, "0.4.0", "client")
 	c := newClass(t, "npm", "python3", "mvn")
 	projects := map[string]files{
 		"go run .": c.goProxy(), "npm install; " + showNpm: c.npmRegistry(),

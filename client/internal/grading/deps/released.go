@@ -21,7 +21,7 @@ import (
 	"paxbank/client/internal/grading/deps/gate"
 )
 
-// Releases up to 043662d0 kept what each package manager had written, in directories such as npm-HASH. They do not
+// Releases up to 0.4.0 kept what each package manager had written, in directories such as npm-HASH. They do not
 // say whose they are, so their files serve every submission. The directories themselves stay as they are.
 
 // importedFile, in the store of the gates, lists the directories that have been imported.

@@ -180,7 +180,7 @@ func (d *setDetails) addRecord(m *report.GradedSet, set *reportedSet) {
 }
 
 // showReduced takes the cause, the checks and the diagram of a set from the run of its reduced set, where fewer
-// mistakes fit. Gradings up to fc0fe7e8 have kept none.
+// mistakes fit. Gradings up to 0.5.0 have kept none.
 func showReduced(m *report.GradedSet) {
 	dir := filepath.Join(m.Dir, suite.ReducedName(m.Set))
 	sets := readRun(dir).Sets

@@ -248,7 +248,7 @@ func TestALimitThatWasMetOutdatesItsResult(t *testing.T) {
 	}
 }
 
-// The keys are those that release 043662d0 stored for this suite.
+// The keys are those that release 0.4.0 stored for this suite.
 func TestResultsOfAReleaseStayCurrent(t *testing.T) {
 	for name, c := range map[string]struct {
 		setup      setup

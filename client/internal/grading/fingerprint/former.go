@@ -12,7 +12,7 @@ import (
 	"paxbank/client/transcript"
 )
 
-// Releases up to 043662d0 stored one key for a section, and no parts. Such a result is current as long as that key
+// Releases up to 0.4.0 stored one key for a section, and no parts. Such a result is current as long as that key
 // is, so an upgrade runs nothing again.
 
 // formerKey returns the key that those releases stored.

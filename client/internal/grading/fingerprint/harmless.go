@@ -17,7 +17,7 @@ import (
 // A change that cannot alter a result does not outdate it. Such changes are undone before fingerprints are compared,
 // so the hashes are those that earlier releases have stored.
 
-// The forms in which descriptions are hashed. Release 7cc4e369 used the second.
+// The forms in which descriptions are hashed. Release 0.6.0 used the second.
 func gist(description string) string     { return suite.Gist(description, "") }
 func verbatim(description string) string { return description }
 
@@ -60,7 +60,7 @@ func (f Fingerprint) asRun(r *score.SectionResult) *Fingerprint {
 	return &f
 }
 
-// Adopt prepares a stored result for comparisons. It records what release 7cc4e369 has not, as long as that is
+// Adopt prepares a stored result for comparisons. It records what release 0.6.0 has not, as long as that is
 // unchanged, and it takes over files of the test set that differ only in their comments.
 func (s Suite) Adopt(r *score.SectionResult, sec *suite.Section) {
 	if r == nil || r.Fingerprint == nil {

@@ -31,7 +31,7 @@ func (c *Class) limits() []string {
 	)
 }
 
-// lostToSharedTime reports whether a release up to 9f8e78d1 has made a loss final at a default limit, or at one that
+// lostToSharedTime reports whether a release up to 0.9.0 has made a loss final at a default limit, or at one that
 // several sections share.
 func (c *Class) lostToSharedTime(g *score.Grade) bool {
 	ofSubmission := machine.ErrSubmissionTime.Error()

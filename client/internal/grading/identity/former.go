@@ -5,7 +5,7 @@ import (
 	"strings"
 )
 
-// formerNames are the patterns by which release a4a8ead named submissions. Their groups, joined, are the names
+// formerNames are the patterns by which release 0.3.0 named submissions. Their groups, joined, are the names
 // under which its classes keep scores, pseudonyms and overrides.
 var formerNames = []*regexp.Regexp{
 	regexp.MustCompile(`^(.+_\d+)_assignsubmission_`),

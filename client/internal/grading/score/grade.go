@@ -67,7 +67,7 @@ type Grade struct {
 	Repairs []string `json:"repairs,omitempty"`
 	// Override is set if Score is that of the staff.
 	Override *Override `json:"override,omitempty"`
-	// Identity is whose the submission is. Grades of release a4a8ead and before have none.
+	// Identity is whose the submission is. Grades of release 0.3.0 and before have none.
 	Identity *Identity `json:"identity,omitempty"`
 	// Sources are all places that the submission was read from, the most recent last.
 	Sources []Source `json:"sources,omitempty"`
@@ -102,7 +102,7 @@ type SectionResult struct {
 	Name string `json:"name"`
 	Key  string `json:"key"` // hash of everything that the runs depend on
 	// Fingerprint has a hash for each of these things, by name. Offered is a hash of the commands that the suite had
-	// for the submission. Releases up to 043662d0 stored neither.
+	// for the submission. Releases up to 0.4.0 stored neither.
 	Fingerprint map[string]string `json:"fingerprint,omitempty"`
 	Offered     string            `json:"offered,omitempty"`
 	// Outdated names what has changed in the suite since the runs. The score stays until the section runs again.
@@ -137,11 +137,11 @@ type SectionResult struct {
 	Failure *Failure `json:"build_failure,omitempty"`
 	// Faults are what went wrong on the side of others, in the build and in the runs.
 	Faults []Fault `json:"faults,omitempty"`
-	// Conditions are those of the grading that made this result. Releases up to fc0fe7e8 stored them only for the grade.
+	// Conditions are those of the grading that made this result. Releases up to 0.5.0 stored them only for the grade.
 	Conditions *Conditions `json:"conditions,omitempty"`
 	// Tools is a hash of the machine's tools, if the build has failed by itself.
 	Tools string `json:"tools,omitempty"`
-	// Bounds are the limits of its runs, and Gist is Inputs without comments. Release 7cc4e369 stored neither.
+	// Bounds are the limits of its runs, and Gist is Inputs without comments. Release 0.6.0 stored neither.
 	Bounds *Bounds `json:"limits,omitempty"`
 	Gist   string  `json:"inputs_gist,omitempty"`
 	// Certain are the points that its runs have earned for good, while it has no Score.
@@ -248,7 +248,7 @@ type SetRun struct {
 	Score   float64       `json:"score"` // points of the expected file, or at most 1 without one
 	Max     float64       `json:"max_score"`
 	Note    string        `json:"note,omitempty"` // the first mistake
-	// Reason says why the set is unknown, as far as it shows that itself. Releases up to a222d298 stored none.
+	// Reason says why the set is unknown, as far as it shows that itself. Releases up to 0.7.0 stored none.
 	Reason Reason `json:"reason,omitempty"`
 	// Reached: a set with mid-flight commands came to its situation.
 	Reached bool `json:"reached,omitempty"`
@@ -320,7 +320,7 @@ func (g *Grade) BuildFailure() *Failure {
 // Confirmation says what came of repeating a generated test that failed.
 type Confirmation struct {
 	Set int `json:"set"`
-	// Verdict is that of the test with its reruns. Releases up to 043662d0 stored none.
+	// Verdict is that of the test with its reruns. Releases up to 0.4.0 stored none.
 	Verdict judge.Verdict `json:"verdict,omitempty"`
 	// Reduced is the text of a smaller test set that fails in the same way, or "".
 	Reduced string `json:"reduced,omitempty"`

@@ -15,7 +15,7 @@ type Override struct {
 	Reason string  `json:"reason"`
 	// Certain: staff have accepted the points that are certain, so Score follows the runs and the suite.
 	Certain bool `json:"certain,omitempty"`
-	// Line is the name in the overrides by which certain points were accepted. Release a222d298 stored none.
+	// Line is the name in the overrides by which certain points were accepted. Release 0.7.0 stored none.
 	Line string `json:"line,omitempty"`
 }
 

@@ -173,7 +173,7 @@ func (r *SectionResult) whyUnknown(run *SectionRun, number int, before Reason) R
 		return whyNotRun(run, before)
 	case set.Reason == outOfTime && run.OutOfTime:
 		return whyNotRun(run, before)
-	case r.Console == "": // releases up to a222d298 stored none, and their scores stay
+	case r.Console == "": // releases up to 0.7.0 stored none, and their scores stay
 		return set.Reason
 	}
 	reason := cmp.Or(set.Reason, set.reasonOnConsole())
@@ -188,7 +188,7 @@ func (r *SectionResult) whyUnknown(run *SectionRun, number int, before Reason) R
 
 func whyNotRun(run *SectionRun, before Reason) Reason {
 	switch {
-	case run.OutOfTime && run.Untested: // releases up to d4720ebe never stored both, and their scores stay
+	case run.OutOfTime && run.Untested: // releases up to 0.8.0 never stored both, and their scores stay
 		return noTimeLeft
 	case run.OutOfTime:
 		return outOfTime
@@ -202,7 +202,7 @@ func whyNotRun(run *SectionRun, before Reason) Reason {
 	return notStarted
 }
 
-// refusedWholeFile reports whether a release up to d4720ebe has not started a program that runs its whole file.
+// refusedWholeFile reports whether a release up to 0.8.0 has not started a program that runs its whole file.
 func (r *SectionRun) refusedWholeFile() bool {
 	return strings.HasPrefix(r.Note, "`next: None` starts the program for each set")
 }

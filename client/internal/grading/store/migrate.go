@@ -10,7 +10,7 @@ import (
 	"paxbank/client/plan"
 )
 
-// AdoptInputs completes a result of release 987f075, which stored no hash of its inputs. If the copies in
+// AdoptInputs completes a result of release 0.1.0, which stored no hash of its inputs. If the copies in
 // its run directory equal the section's files, its runs can be checked and scored by the current suite.
 func AdoptInputs(r *score.SectionResult, sec *suite.Section, dir string) {
 	if r == nil || r.Inputs != "" {

@@ -409,7 +409,7 @@ func TestOnlyUnusedIndexesAreRenewedForAnInstallation(t *testing.T) {
 	}
 }
 
-// storeUnchecked writes what release fc0fe7e8 has stored for a download of Ann's.
+// storeUnchecked writes what release 0.5.0 has stored for a download of Ann's.
 func (c *class) storeUnchecked(path, content string) {
 	url, _ := Normal(public + path)
 	hash := func(text string) string { return fmt.Sprintf("%x", sha256.Sum256([]byte(text))) }

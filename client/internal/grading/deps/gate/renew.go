@@ -92,7 +92,7 @@ func (g *Gate) HasNews() bool {
 	return g.renew(isOpen)
 }
 
-// Releases up to fc0fe7e8 stored answers without a check, and some with a login. Each is mended when it is next used.
+// Releases up to 0.5.0 stored answers without a check, and some with a login. Each is mended when it is next used.
 
 // mendRecorded checks an answer in the record of the submission. ok is false if it must not be used.
 func (g *Gate) mendRecorded(r request, old answer) (a answer, ok bool) {

@@ -19,7 +19,7 @@ type answer struct {
 	Type string `json:"type,omitempty"`
 	// From is the URL that gave an index, after redirects. Its links are relative to that.
 	From string `json:"from,omitempty"`
-	// Check and Size are missing in the answers of releases up to fc0fe7e8.
+	// Check and Size are missing in the answers of releases up to 0.5.0.
 	Check check `json:"check,omitempty"`
 	Size  int64 `json:"size,omitempty"`
 }
