@@ -33,6 +33,7 @@ import (
 
 	"paxbank/internal/auth"
 	"paxbank/internal/topology"
+	"paxbank/internal/version"
 	"paxbank/server/service"
 	"paxbank/server/storage"
 	"paxbank/server/transport"
@@ -88,6 +89,7 @@ type options struct {
 	earlyRelease      bool
 	logLevel          slog.Level
 	logJSON           bool
+	version           bool
 }
 
 const usage = `usage: server --id n1 --listen ADDR --data DIR [flags]
@@ -114,6 +116,7 @@ One node of the bank. Without --topology it waits until it is configured over gR
   --pprof           serve profiles beside the metrics
   --log-level LEVEL debug, info, warn (default) or error
   --log-json        log JSON lines
+  --version         print the version
 
 Calls of Control need the token in PAXBANK_CONTROL_TOKEN, if it is set.
 server certificates creates a test authority in DIR, and below it a directory for
@@ -138,6 +141,7 @@ func parse(args []string, stderr io.Writer) (options, error) {
 	fs.BoolVar(&o.earlyRelease, "early-release", false, "")
 	fs.StringVar(&level, "log-level", level, "")
 	fs.BoolVar(&o.logJSON, "log-json", false, "")
+	fs.BoolVar(&o.version, "version", false, "")
 	err := fs.Parse(args)
 	switch {
 	case errors.Is(err, flag.ErrHelp):
@@ -147,6 +151,8 @@ func parse(args []string, stderr io.Writer) (options, error) {
 		return o, fail(exitUsage, "%v; see server --help", err)
 	case fs.NArg() > 0:
 		return o, fail(exitUsage, "unexpected argument %q; see server --help", fs.Arg(0))
+	case o.version:
+		return o, nil
 	}
 	for _, f := range []struct{ name, value string }{{"id", o.id}, {"listen", o.listen}, {"data", o.data}} {
 		if f.value == "" {
@@ -272,6 +278,10 @@ func run(args []string, stderr io.Writer) (err error) {
 	o, err := parse(args, stderr)
 	if err != nil {
 		return err
+	}
+	if o.version {
+		fmt.Println(version.Line("server"))
+		return nil
 	}
 	identity, err := identityOf(&o)
 	if err != nil {

@@ -22,6 +22,7 @@ import (
 	"google.golang.org/grpc/credentials/insecure"
 
 	"paxbank/internal/grpcopts"
+	"paxbank/internal/version"
 	pb "paxbank/proto/paxbank/v1"
 )
 
@@ -191,6 +192,13 @@ func TestErrors(t *testing.T) {
 	out, err := command(t, "--help").CombinedOutput()
 	if err != nil || !bytes.HasPrefix(out, []byte("usage: server --id")) {
 		t.Errorf("--help: %v, %q", err, out)
+	}
+}
+
+func TestVersion(t *testing.T) {
+	out, err := command(t, "--version").Output()
+	if err != nil || !bytes.HasPrefix(out, []byte("paxbank server "+version.Number+", commit ")) {
+		t.Errorf("--version: %v, %q", err, out)
 	}
 }
 

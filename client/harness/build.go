@@ -3,7 +3,8 @@ package harness
 import (
 	"fmt"
 	"runtime"
-	"runtime/debug"
+
+	"paxbank/internal/version"
 )
 
 // Host describes the kind of machine: operating system, architecture, CPUs and Go
@@ -14,18 +15,4 @@ func Host() string {
 
 // Commit returns the commit that this program was built from, with a + if files were
 // modified, or "" if it is unknown.
-func Commit() string {
-	info, ok := debug.ReadBuildInfo()
-	if !ok {
-		return ""
-	}
-	settings := map[string]string{}
-	for _, s := range info.Settings {
-		settings[s.Key] = s.Value
-	}
-	revision := settings["vcs.revision"]
-	if revision != "" && settings["vcs.modified"] == "true" {
-		return revision + "+"
-	}
-	return revision
-}
+func Commit() string { return version.Commit() }
