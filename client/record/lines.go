@@ -46,6 +46,7 @@ type runLine struct {
 	Args      []string        `json:"args,omitzero"`
 	Host      string          `json:"host,omitzero"`
 	Commit    string          `json:"commit,omitzero"`
+	Version   string          `json:"version,omitzero"`
 	Contained string          `json:"containment,omitzero"`
 	Topology  *storedTopology `json:"topology,omitzero"`
 }
@@ -53,7 +54,7 @@ type runLine struct {
 func runLineOf(run *Run) *runLine {
 	return &runLine{Type: typeRun, Schema: HistorySchema, TestSet: run.TestSet, Started: run.Started.UTC().Format(time.RFC3339Nano),
 		Order: run.Order, Fault: run.Fault, Bank: run.Bank, NodeCmd: run.NodeCmd, Args: run.Args, Host: run.Host, Commit: run.Commit,
-		Course: run.Course, Contained: run.Containment, Topology: storedTopologyOf(run.Topology)}
+		Version: run.Version, Course: run.Course, Contained: run.Containment, Topology: storedTopologyOf(run.Topology)}
 }
 
 func (l *runLine) run() (*Run, error) {
@@ -63,7 +64,7 @@ func (l *runLine) run() (*Run, error) {
 	}
 	t, err := l.Topology.topology()
 	return &Run{TestSet: l.TestSet, Started: started, Order: l.Order, Fault: l.Fault, Bank: l.Bank, NodeCmd: l.NodeCmd,
-		Args: l.Args, Host: l.Host, Commit: l.Commit, Course: l.Course, Containment: l.Contained, Topology: t}, err
+		Args: l.Args, Host: l.Host, Commit: l.Commit, Version: l.Version, Course: l.Course, Containment: l.Contained, Topology: t}, err
 }
 
 // runEndLine is the last line of a run that ended, however it ended.

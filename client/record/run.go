@@ -46,6 +46,7 @@ type Run struct {
 	Args    []string
 	Host    string // operating system and processor
 	Commit  string // of the client
+	Version string // of the client; releases up to 0.9.0 stored none
 	// Containment describes what contained the nodes, or that nothing did; "" when it
 	// is not known.
 	Containment string
@@ -201,6 +202,8 @@ func (s *Set) BalanceIn(modified map[int64]int64, item int64) int64 {
 type Enforcement struct {
 	Enforced bool   `json:"enforced"`
 	Why      string `json:"why,omitzero"` // it was not
+	// Cut: it is not known to be enforced although the links were cut, since the nodes may have other connections.
+	Cut bool `json:"cut,omitzero"`
 }
 
 // Try is one execution of a set that was judged, and executed again.

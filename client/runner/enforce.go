@@ -40,7 +40,7 @@ func (s *setRun) enforcement() *record.Enforcement {
 		return &record.Enforcement{Why: "the nodes do not use the addresses that Configure gave them"}
 	case s.opt.Elsewhere != nil:
 		if why := s.opt.Elsewhere(); why != "" {
-			return &record.Enforcement{Why: clipText(why)}
+			return &record.Enforcement{Cut: true, Why: clipText(why)}
 		}
 	}
 	return &record.Enforcement{Enforced: true}
