@@ -31,11 +31,13 @@ import (
 	"paxbank/client/internal/reading/setting"
 	"paxbank/client/internal/reporting/mergedlog"
 	"paxbank/client/internal/support/load"
+	"paxbank/client/internal/support/stamp"
 	"paxbank/client/launch"
 	"paxbank/client/plan"
 	"paxbank/client/record"
 	"paxbank/client/report"
 	"paxbank/client/runner"
+	"paxbank/internal/version"
 )
 
 // Answer is the reply of a hook: what to do next.
@@ -252,9 +254,10 @@ func newRun(p *plan.Plan, o Options) *run {
 	first := newNodeSource(x)
 	x.source, x.ahead = newSource(x, first), newOverlap(x, first)
 	x.res.Run = record.Run{
-		TestSet: Relative(p.Path), Started: time.Now(), Topology: x.notRun(&p.Sets[0]).Topology, Order: x.Order, Fault: x.Fault,
+		TestSet: Relative(p.Path), Started: stamp.Now(), Topology: x.notRun(&p.Sets[0]).Topology, Order: x.Order, Fault: x.Fault,
 		NodeCmd: strings.Join(Unplaced(strings.Fields(o.Name)), " "), Args: Unplaced(o.Args), Host: Host(), Commit: Commit(),
-		Bank: o.Title(), Course: setting.Course(p.Course), Containment: o.Containment(),
+		Version: version.Number,
+		Bank:    o.Title(), Course: setting.Course(p.Course), Containment: o.Containment(),
 	}
 	return x
 }

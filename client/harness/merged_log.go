@@ -6,6 +6,7 @@ import (
 
 	"paxbank/client/internal/judge"
 	"paxbank/client/internal/reporting/mergedlog"
+	"paxbank/client/internal/support/stamp"
 	"paxbank/client/record"
 )
 
@@ -24,7 +25,7 @@ func (x *run) logSet(output *mergedlog.Follower, set *record.Set, v *judge.SetVe
 
 // logRest adds what processes have printed outside of any set, and stops following them.
 func (x *run) logRest(output *mergedlog.Follower) {
-	now := time.Now()
+	now := stamp.Now()
 	if lines := output.Take(now, x.log.Budget(true), []time.Duration{0}); lines != nil {
 		x.log.Append(now.Sub(x.res.Run.Started), "the nodes have stopped", lines)
 	}

@@ -3,6 +3,8 @@ package links
 import (
 	"sync/atomic"
 	"time"
+
+	"paxbank/client/internal/support/stamp"
 )
 
 // gate stops what one node sends to another, on all connections between the two.
@@ -18,7 +20,7 @@ func (l *Links) Hold(from, to string) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	if p := (pair{from, to}); l.gates[p] == nil {
-		l.gates[p] = &gate{opened: make(chan struct{}), since: time.Now()}
+		l.gates[p] = &gate{opened: make(chan struct{}), since: stamp.Now()}
 		l.eachOutlet(p, func(_ *conn, o *outlet) { o.gate.Store(l.gates[p]) })
 	}
 }
@@ -82,7 +84,7 @@ func (l *Links) eachOutlet(p pair, do func(*conn, *outlet)) {
 func (r *recorder) held(p pair, since time.Time, lost bool) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	from, now := since.Sub(r.since).Microseconds(), time.Since(r.since).Microseconds()
+	from, now := since.Sub(r.since).Microseconds(), stamp.Since(r.since).Microseconds()
 	for i := len(r.Sent) - 1; i >= 0 && r.Sent[i].Time >= from; i-- {
 		if s := &r.Sent[i]; s.From == p.from && s.To == p.to {
 			s.Arrived, s.Lost = max(s.Arrived, now), s.Lost || lost

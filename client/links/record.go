@@ -10,6 +10,7 @@ import (
 
 	"golang.org/x/net/http2/hpack"
 
+	"paxbank/client/internal/support/stamp"
 	"paxbank/internal/trace"
 )
 
@@ -74,7 +75,7 @@ func (r *recorder) pass(from, to string) {
 	case len(r.Passes) == maxPasses:
 		r.Incomplete = true
 	default:
-		r.Passes = append(r.Passes, trace.Pass{Time: time.Since(r.since).Microseconds(), From: from, To: to})
+		r.Passes = append(r.Passes, trace.Pass{Time: stamp.Since(r.since).Microseconds(), From: from, To: to})
 	}
 }
 
@@ -99,7 +100,7 @@ func (r *recorder) sent(s trace.Sent, delay time.Duration) {
 		s.Body = nil
 	}
 	r.kept += len(s.Body)
-	s.Time = time.Since(r.since).Microseconds()
+	s.Time = stamp.Since(r.since).Microseconds()
 	s.Arrived = s.Time + delay.Microseconds()
 	r.Sent = append(r.Sent, s)
 }

@@ -19,6 +19,7 @@ import (
 	"paxbank/client/internal/judge/speed"
 	"paxbank/client/internal/nodes/control"
 	"paxbank/client/internal/nodes/turns"
+	"paxbank/client/internal/support/stamp"
 	"paxbank/client/links"
 	"paxbank/client/outcome"
 	"paxbank/client/partition"
@@ -394,7 +395,7 @@ func (r *Runner) newSetRun(res *record.Set) *setRun {
 	}
 }
 
-func (r *Runner) now() time.Duration { return time.Since(r.opt.Started) }
+func (r *Runner) now() time.Duration { return stamp.Since(r.opt.Started) }
 
 // problem records why the set was not executed as specified. The text of p is formatted
 // from the other arguments.

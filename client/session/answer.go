@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"paxbank/client/internal/nodes/replies"
+	"paxbank/client/internal/support/stamp"
 	pb "paxbank/proto/paxbank/v1"
 )
 
@@ -95,7 +96,7 @@ func (c *call) awaitOthers(e *conclusion, asked []bool, decides func(*answer) bo
 			switch {
 			case a.kind == replied && decides(&a):
 				if !tentative(&a) {
-					e.answer, e.message, e.answered = a, a.message, time.Now()
+					e.answer, e.message, e.answered = a, a.message, stamp.Now()
 					return came
 				}
 			case a.leavesOpen(replies.Transfer):

@@ -8,6 +8,7 @@ import (
 	"strings"
 	"time"
 
+	"paxbank/client/internal/support/stamp"
 	pb "paxbank/proto/paxbank/v1"
 )
 
@@ -136,7 +137,7 @@ func (r *retry) enter(ctx context.Context, p phase) (wait time.Duration, pending
 		wait, r.busy = recheck, -1
 	case !r.asked[r.at] && left > 0 && ctx.Err() == nil:
 		r.op.send(r.call, r.conns[r.at], r.at, left)
-		r.asked[r.at], r.since[r.at] = true, now
+		r.asked[r.at], r.since[r.at] = true, stamp.Now()
 		r.attempts++
 		r.outstanding++
 	}
@@ -157,7 +158,7 @@ func (r *retry) onAnswer(p phase, a *answer) phase {
 	if r.settledBy(a) || r.op.once {
 		return ended
 	}
-	if time.Since(r.since[a.at]) >= longEnoughToQueue {
+	if stamp.Since(r.since[a.at]) >= longEnoughToQueue {
 		r.s.nodes.abandoned.Add(1)
 	}
 	r.leave(a.at, stateAfter(a))
@@ -212,7 +213,7 @@ func (r *retry) settledBy(a *answer) bool {
 }
 
 func (r *retry) decide(a *answer) {
-	r.decided, r.answer, r.message, r.answered = true, *a, a.message, time.Now()
+	r.decided, r.answer, r.message, r.answered = true, *a, a.message, stamp.Now()
 	if a.at != r.op.first-1 && r.op.members == nil {
 		r.s.leader[r.op.cluster].Store(int32(a.at))
 	}

@@ -12,6 +12,7 @@ import (
 	"google.golang.org/grpc"
 
 	"paxbank/client/internal/nodes/waiting"
+	"paxbank/client/internal/support/stamp"
 	"paxbank/client/rpc"
 	"paxbank/internal/topology"
 	"paxbank/internal/topologypb"
@@ -63,7 +64,7 @@ func each(ctx context.Context, ids []string, timeout time.Duration, do func(ctx 
 // Statuses asks several nodes at once. The status of a node that does not answer is nil.
 func (b *Bank) Statuses(ctx context.Context, ids []string) []*pb.StatusReply {
 	replies := make([]*pb.StatusReply, len(ids))
-	asked := time.Now()
+	asked := stamp.Now()
 	_ = each(ctx, ids, b.StatusTimeout, func(ctx context.Context, i int, id string) error {
 		_, cluster, _ := b.Topology.Lookup(id)
 		replies[i], _ = waiting.Status(ctx, b.Node(id), id, cluster) // nil with an error

@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"paxbank/client/internal/support/sleep"
+	"paxbank/client/internal/support/stamp"
 )
 
 const (
@@ -47,7 +48,7 @@ func Follow(dir string) *Follower {
 	}
 	f.running.Go(func() {
 		for ctx.Err() == nil {
-			chunks := f.look(written(), time.Now)
+			chunks := f.look(written(), stamp.Now)
 			sleep.For(ctx, time.Duration(chunks)*pausePerChunk)
 		}
 	})
@@ -62,7 +63,7 @@ func newFollower(dir string) *Follower {
 		return nil
 	}
 	f := &Follower{dir: root, stop: func() {}, logs: map[string]*nodeLog{}}
-	f.look(f.names(), time.Now)
+	f.look(f.names(), stamp.Now)
 	for _, log := range f.logs {
 		log.chunks = nil // of earlier processes
 	}
@@ -117,7 +118,7 @@ func (f *Follower) Take(zero time.Time, budget int, moments []time.Duration) (li
 	if f == nil {
 		return nil
 	}
-	f.look(f.names(), time.Now)
+	f.look(f.names(), stamp.Now)
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	for _, name := range slices.Sorted(maps.Keys(f.logs)) {
