@@ -92,7 +92,7 @@ func TestCalibrationDoesNotUseUpADefaultLimit(t *testing.T) {
 	}
 	usual, given := &s.Sections[0], &s.Sections[1]
 	forSets := 3*time.Minute + time.Duration(len(usual.Plan.Sets))*90*time.Second
-	if stored, whole := usual.LimitFor(true), usual.TimeFor(true); stored != forSets || whole != forSets+5*time.Minute {
+	if stored, whole := usual.LimitFor(true), usual.TimeFor(true); stored != forSets || whole != forSets+5*time.Minute+usual.TimeFor(false)-usual.Limit {
 		t.Errorf("a console has %s for its sets and %s in all", stored, whole)
 	}
 	if nodes, console := given.TimeFor(false), given.TimeFor(true); nodes != time.Minute || console != time.Minute {

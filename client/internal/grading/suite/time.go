@@ -86,24 +86,23 @@ const consoleSetLimit = 90 * time.Second
 // calibrationLimit covers the starts with which paxbank tests a description, and when its bank is ready.
 const calibrationLimit = 5 * time.Minute
 
-// TimeFor returns the time after which a run is stopped. By default it leaves room for all attempts of all sets on nodes,
+// TimeFor returns the time after which a run is stopped. By default it leaves room for all attempts of all sets,
 // and for paxbank's own tests of a console.
 func (s *Section) TimeFor(console bool) time.Duration {
-	switch {
-	case s.limitGiven:
+	if s.limitGiven {
 		return s.Limit
-	case console:
-		return s.LimitFor(console) + calibrationLimit
 	}
-	total := s.Limit
+	total := s.LimitFor(console)
+	if console {
+		total += calibrationLimit
+	}
 	for i := range s.Plan.Sets {
 		total += judge.MaxTries * SetLimit(s.Plan, &s.Plan.Sets[i], s.Deadline)
 	}
 	return total
 }
 
-// LimitFor returns the limit that is part of a run's fingerprint, so stored scores depend on it. A console's sets have
-// that time together.
+// LimitFor returns the limit that is part of a run's fingerprint, so stored scores depend on it.
 func (s *Section) LimitFor(console bool) time.Duration {
 	if !console || s.limitGiven {
 		return s.Limit
