@@ -284,3 +284,38 @@ func TestEveryLossOfALeaderIsTimed(t *testing.T) {
 		}
 	}
 }
+
+func TestOurOwnWaitingIsNoFailover(t *testing.T) {
+	const election, tolerance = 2 * time.Second, 160 * time.Millisecond
+	for rows, rules := range map[string][]bool{
+		"Restart(c1.leader)":               {false, true},
+		"Kill(c1.leader); Wait(1s)":        {false, true},
+		"Kill(c1.leader); Wait(9s)":        {false, true},
+		"F(n4); F(c1.leader); R(n4)":       {false, true},
+		"Kill(c1.leader); Wait(leader c1)": {true},
+	} {
+		for _, lenient := range rules {
+			for _, onRequest := range []bool{false, true} {
+				synctest.Test(t, func(t *testing.T) {
+					b := &timedBank{service: time.Millisecond, election: election, restart: 1500 * time.Millisecond, onRequest: onRequest}
+					sets := b.run(t, Options{Nudge: lenient, Fault: record.FaultKill}, `1,"(1, 2, 1); `+rows+`; (3, 4, 1)",`)
+					got := speed.Failovers("c1", sets...).Latency()
+					off := time.Duration(got.Max)*time.Microsecond - election
+					if got.Count != 1 || got.Unanswered > 0 || off.Abs() > tolerance {
+						t.Errorf("%s, lenient %t, on request %t: %+v %v", rows, lenient, onRequest, sets[0].Failovers, sets[0].Problems)
+					}
+				})
+			}
+		}
+	}
+}
+
+func TestTheStrictRulesStartNoElectionThatTheSetWouldNot(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		b := &timedBank{service: time.Millisecond, election: time.Second, onRequest: true}
+		sets := b.run(t, Options{}, `1,"(1, 2, 1); Kill(c1.leader); Wait(3s); (51, 52, 1)",`)
+		if got := speed.Failovers("c1", sets...).Latency(); got.Max < 3e6 {
+			t.Errorf("failovers: %+v", sets[0].Failovers)
+		}
+	})
+}

@@ -116,6 +116,7 @@ func (s *setRun) awaitStepDown(ctx context.Context) {
 	if len(nodes) == 0 {
 		return
 	}
+	defer s.askMeanwhile(ctx, s.running())()
 	timeout := s.limits().StepDown(s.keepsLeading)
 	timedOut := s.await(ctx, timeout, func(ctx context.Context) (bool, string) {
 		for i, st := range s.statuses(ctx, nodes) {

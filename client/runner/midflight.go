@@ -237,8 +237,8 @@ func (f *flight) assignRoles(ctx context.Context) {
 }
 
 // running returns the live nodes that can answer.
-func (f *flight) running() []string {
-	return f.nodesWhere(func(id string) bool { return f.live[id] && !f.frozen[id] && !f.ended[id] && f.waits().AwaitsNode(id) })
+func (s *setRun) running() []string {
+	return s.nodesWhere(func(id string) bool { return s.live[id] && !s.frozen[id] && !s.ended[id] && s.waits().AwaitsNode(id) })
 }
 
 // checkLinksUsed finds holds that cannot have had an effect, because the nodes bypass the links.

@@ -58,7 +58,10 @@ func (f *flight) wait(ctx context.Context, step *testset.Step, nodes, to []strin
 	case testset.UntilQuiet:
 		f.awaitQuiet(ctx)
 		return "the logs stand still", nil
-	case testset.UntilElapsed:
+	}
+	// The waits above look at messages and logs, which a read would change.
+	defer f.askMeanwhile(ctx, f.running())()
+	if step.Until == testset.UntilElapsed {
 		waiting.Pause(ctx, step.Duration())
 		return "the time has passed", nil
 	}
@@ -173,6 +176,9 @@ func (f *flight) awaitSuccessor(ctx context.Context, ids []string, limit time.Du
 		}
 	}
 	f.unelected = slices.DeleteFunc(f.unelected, func(c int) bool { return slices.Contains(electing, c) })
+	if f.opt.Nudge { // the strict rules want this election without a request
+		defer f.askMeanwhile(ctx, ids)()
+	}
 	var found []string
 	nudges := control.NudgesAfter(nudgeTimeout) // most banks elect by themselves
 	clusters := slices.Clone(electing)

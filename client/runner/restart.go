@@ -36,6 +36,7 @@ func (s *setRun) restartEnded(ctx context.Context, keepState bool) error {
 
 // restart restarts the processes of nodes and connects to them. They start side by side, as at first.
 func (s *setRun) restart(ctx context.Context, ids ...string) error {
+	defer s.askMeanwhile(ctx, s.nodesWhere(func(id string) bool { return !slices.Contains(ids, id) }))()
 	addresses := make([]string, len(ids))
 	err := rpc.Each(ids, func(i int, id string) (err error) {
 		addresses[i], err = s.opt.Processes.Restart(ctx, id)
