@@ -219,6 +219,7 @@ func (x *nodeSource) start(ctx context.Context, t *topology.Topology) error {
 		StuckAfter: time.Duration(x.plan.Rules.StuckAfterSeconds) * time.Second, FoundStuck: func() bool { return x.FoundStuck || x.leaderless.Load() },
 		Hasty:     x.Hasty,
 		Limits:    limits,
+		KeptSets:  x.plan.KeptSets(),
 		Latency:   max(delay.Within, delay.Between),
 		KeepState: x.plan.KeepState, KeepGoing: x.KeepGoing, Notice: x.voice.notice, Nudge: x.Semantics == oracle.Course, TraceLimit: x.TraceLimit, Schema: x.Schema.Clone(), Started: x.res.Run.Started, Progress: x.voice.progress,
 	})

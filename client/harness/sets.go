@@ -176,7 +176,7 @@ func (x *run) tryOn(ctx context.Context, s source, i int) *try {
 func (x *run) tryOf(s source, i int, set record.Set, failed error) *try {
 	set.Semantics, set.Rules = x.Semantics, cmp.Or(set.Rules, x.plan.Rules)
 	x.recordDelay(&set, s)
-	set.Departure = cmp.Or(x.plan.Sets[i].Departure, x.departure, set.Departure)
+	set.Departure = cmp.Or(x.plan.Sets[i].Departure, x.departure)
 	t := &try{set: *x.withConduct(new(x.Restore(&set))), failed: failed, sharing: s.shared()}
 	defer x.ahead.machine.Work()()               // after the hook, which may wait for another set
 	if x.abridges(i) && i < len(x.plan.Sets)-1 { // a run ends with all balances

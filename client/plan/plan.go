@@ -311,3 +311,14 @@ func (p *Plan) Warn(warnings []string) {
 	}
 	p.Warned += len(warnings)
 }
+
+// KeptSets returns the sets that continue each other's balances, which is all or none.
+func (p *Plan) KeptSets() (sets []testset.Set) {
+	if !p.KeepState {
+		return nil
+	}
+	for i := range p.Sets {
+		sets = append(sets, p.Sets[i].Set)
+	}
+	return sets
+}

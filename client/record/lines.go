@@ -112,6 +112,7 @@ type setLine struct {
 	Deviations  map[string]map[int64]int64 `json:"deviations,omitzero"`
 	OmittedGain map[int]int64              `json:"omitted_gain,omitzero"`
 	Departure   string                     `json:"departure,omitzero"`
+	Borrowed    map[int64]int64            `json:"borrowed,omitzero"`
 	Overlapped  bool                       `json:"overlapped,omitzero"`
 	Delay       string                     `json:"delay,omitzero"`
 	Failovers   []failover                 `json:"failovers,omitzero"`
@@ -148,6 +149,7 @@ func setLineOf(s *Set) *setLine {
 	l.Title, l.SafetyOnly, l.Midflight = s.Set.Title, s.Set.SafetyOnly, s.Midflight
 	l.Traffic = s.Set.Traffic
 	l.Carried, l.Owners = callLines(s.Set.Number, s.Carried), s.StartOwners
+	l.Borrowed = s.Borrowed
 	l.OmittedGain, l.Departure, l.Overlapped = s.OmittedGain, s.Departure, s.Overlapped
 	l.Failovers, l.HealthKnown = s.Failovers, s.HealthKnown
 	l.Delay, l.Undelayed, l.Former = s.Delay, s.Undelayed, s.Former
@@ -176,7 +178,8 @@ func (l *setLine) set() (Set, error) {
 		Midflight: l.Midflight, Failovers: l.Failovers, HealthKnown: l.HealthKnown,
 		Started: time.Duration(l.Start), Ended: time.Duration(l.End), Busy: time.Duration(l.Busy),
 		Skipped: l.Text == skippedText, Unfinished: l.Unfinished, Obstacle: l.Obstacle, Live: l.Live, Leaders: l.Leaders, LiveAtEnd: l.LiveAtEnd, QuorumAtEnd: l.Quorum,
-		Former: l.Former, OmittedGain: l.OmittedGain, Departure: l.Departure, Overlapped: l.Overlapped, Delay: l.Delay, Undelayed: l.Undelayed,
+		Borrowed: l.Borrowed,
+		Former:   l.Former, OmittedGain: l.OmittedGain, Departure: l.Departure, Overlapped: l.Overlapped, Delay: l.Delay, Undelayed: l.Undelayed,
 		Order: l.Order, Fault: l.Fault, Deadline: time.Duration(l.Deadline), IdleReported: l.Quiet,
 		LockHold: l.LockHold, Topology: t, StartBalances: l.Balances, Outdated: l.Outdated, Down: l.Down, Disputed: l.Disputed, Deviations: l.Deviations, Carried: carried, StartOwners: l.Owners, Reshards: reshards,
 		Semantics: l.Semantics, Rules: l.Rules, Tables: l.Tables, Crashed: l.Crashed, Violations: l.Violations, NoViews: l.NoViews, Unseen: l.Unseen, Enforcement: l.Enforcement, Console: l.Console, Earlier: l.Earlier,

@@ -88,6 +88,9 @@ type Set struct {
 	OmittedGain map[int]int64
 	// Departure says why, with kept balances, the set did not begin where the file leads to: "set 1 was not run".
 	Departure string
+	// Borrowed has the items whose unit the warm-up of an earlier set may not have got back, with their balances before
+	// it. No command of the run names them.
+	Borrowed map[int64]int64
 	// Outdated are the nodes that did not have all of StartBalances, since they were not live or had
 	// just come back: by item, the other balances that they had; nil if these are not known.
 	Outdated map[string]map[int64]int64

@@ -2,6 +2,7 @@ package runner
 
 import (
 	"context"
+	"maps"
 	"slices"
 
 	"paxbank/client/internal/nodes/timeouts"
@@ -44,7 +45,9 @@ func (s *setRun) startKept(ctx context.Context) error {
 // inherit records what the set starts from. Only the requests that it carries without an outcome stay open.
 func (s *setRun) inherit() {
 	s.res.StartOwners = s.elsewhere()
-	s.res.Departure = s.departure
+	if len(s.borrowed) > 0 {
+		s.res.Borrowed = maps.Clone(s.borrowed)
+	}
 	s.kept.Begin(s.res, func(c *testset.Command) bool { return s.hasMajority(&record.Call{Command: *c}) })
 	for i := range s.open {
 		was := &s.open[i].was

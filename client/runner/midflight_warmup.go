@@ -24,7 +24,7 @@ const warmUpTries = 3
 func (f *flight) warmUp(ctx context.Context, at int) {
 	commands := f.res.Set.Commands
 	// The plan of a bank depends on the transfers that it has seen.
-	reshards := slices.ContainsFunc(commands, func(c testset.Command) bool { return c.Kind == testset.Reshard })
+	reshards := slices.ContainsFunc(f.affected(), func(c testset.Command) bool { return c.Kind == testset.Reshard })
 	for _, c := range f.firstCrossings(commands[at:]) {
 		if reshards || !f.exchange(ctx, at, &c) {
 			there, back := dialect.Transfer(f.topology, c.From, c.To, 1), dialect.Transfer(f.topology, c.To, c.From, 1)
@@ -35,6 +35,15 @@ func (f *flight) warmUp(ctx context.Context, at int) {
 	if f.warmUps > 0 && len(f.res.Crashed) == 0 {
 		f.awaitIdle(ctx, stallBetween)
 	}
+}
+
+// affected returns the commands whose results a warm-up must not change.
+func (f *flight) affected() []testset.Command {
+	commands := slices.Clone(f.res.Set.Commands)
+	for i := range f.opt.KeptSets {
+		commands = append(commands, f.opt.KeptSets[i].Commands...)
+	}
+	return commands
 }
 
 // firstCrossings returns the first transfer between each two clusters.
@@ -69,7 +78,7 @@ func (f *flight) exchange(ctx context.Context, at int, like *testset.Command) bo
 	}
 	returned := lent && f.giveBack(ctx, at, b, a)
 	if lent && !returned || len(f.open) > open {
-		f.departure = fmt.Sprintf("the bank may have kept the unit of the warm-up in set %d", f.res.Set.Number)
+		f.borrowed[a], f.borrowed[b] = f.res.StartBalance(a), f.res.StartBalance(b)
 	}
 	return returned
 }
@@ -91,14 +100,15 @@ func (f *flight) giveBack(ctx context.Context, at int, from, to int64) bool {
 	}
 }
 
-// spareItem returns an item of the same cluster that has money, and that neither the set nor an open question of an earlier
+// spareItem returns an item of the same cluster that has money, and that neither a command nor an open question of an earlier
 // set is about; or 0.
 func (f *flight) spareItem(like int64) int64 {
 	cluster, _ := f.clusterOf(like)
-	uses := countUses(f.res.Set.Commands)
+	uses := countUses(f.affected())
 	for item := range f.topology.Items.Of(cluster) {
 		home, _ := f.clusterOf(item)
-		inDoubt := f.carries(item) || slices.Contains(f.res.Disputed, item)
+		_, borrowed := f.res.Borrowed[item]
+		inDoubt := borrowed || f.carries(item) || slices.Contains(f.res.Disputed, item)
 		if uses[item] == 0 && home == cluster && !inDoubt && f.res.StartBalance(item) > 0 {
 			return item
 		}

@@ -94,6 +94,8 @@ type Options struct {
 	Render func(now *record.Set, p testset.Print) string
 	// KeepState: a set continues with the state of the previous one, without a reset.
 	KeepState bool
+	// KeptSets are all sets that share that state. The warm-up of a mid-flight set leaves their items alone.
+	KeptSets []testset.Set
 	// Started is the start of the run. All recorded times are relative to it.
 	Started time.Time
 	// Elsewhere, when set, returns why nodes can have told each other something that does not
@@ -163,8 +165,8 @@ type Runner struct {
 	knownLogs map[string]uint64
 	// continued: Continue has run a command other than a read.
 	continued bool
-	// departure is record.Set.Departure for the later sets, once a warm-up may have changed the balances.
-	departure string
+	// borrowed is record.Set.Borrowed for the next set, if balances are kept.
+	borrowed map[int64]int64
 	// kept follows the balances from set to set, for KeepState.
 	kept replicas.History
 	// back are the live nodes that came back and whose cluster has committed nothing since. With
@@ -248,7 +250,7 @@ func New(opt Options) (*Runner, error) {
 	opt.Schema = cmp.Or(opt.Schema, new(schema.Schema))
 	t := opt.Nodes.Topology()
 	r := &Runner{opt: opt, topology: t, session: s, cluster: map[string]int{}, live: map[string]bool{}, cutOff: map[string]bool{}, ended: map[string]bool{}, back: map[string]comeback{}, untraced: map[string]bool{},
-		killed: map[string]bool{}, frozen: map[string]bool{},
+		killed: map[string]bool{}, frozen: map[string]bool{}, borrowed: map[int64]int64{},
 		silenceLimit: max(silenceLimit, 6*opt.Deadline)}
 	r.control = &control.Bank{Topology: t, Node: opt.Nodes.Control, Told: r.told, Limits: opt.Limits, StatusTimeout: statusTimeout}
 	opt.Nodes.OnUnserved = r.control.Unserved

@@ -136,6 +136,7 @@ func (d *Variant) Restore(r *record.Set) record.Set {
 	}
 	perm.calls(&out, set)
 	out.StartBalances, out.StartOwners = renameKeys(r.StartBalances, perm.inverse), renameKeys(r.StartOwners, perm.inverse)
+	out.Borrowed = renameKeys(r.Borrowed, perm.inverse)
 	if r.Console != nil {
 		out.Console = perm.console(r.Console)
 	}

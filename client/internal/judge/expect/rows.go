@@ -59,6 +59,7 @@ func (f *rowCheck) expectation(e *testset.Expectation) finding.Finding {
 	}
 	switch {
 	case c.Verdict == result.Pass:
+	case f.aboutBorrowedItem(e):
 	case f.leftOpen(e) && excuseBy(&c, f.prospect().excuses(e)):
 	case f.assumesOtherLeaders(e):
 		c.Verdict, c.Remark, c.Excused = result.Pass, true, true

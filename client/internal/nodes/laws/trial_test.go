@@ -118,6 +118,7 @@ func (x *trial) run(t *testing.T) (records []record.Set) {
 		r, err := runner.New(runner.Options{
 			Nodes: nodes, Processes: bank, Started: time.Now(), Order: x.order, Deadline: x.deadline, Latency: x.latency,
 			Fault: x.fault, Nudge: x.rules == record.SemanticsCourse, KeepState: x.kept, Links: bank.links, Cuts: cuts,
+			KeptSets: p.KeptSets(),
 		})
 		must(t, err)
 		for _, s := range slices.DeleteFunc(p.Sets, func(s plan.Set) bool { return s.Number == x.skipped }) {
