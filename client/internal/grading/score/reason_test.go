@@ -106,11 +106,11 @@ func TestSetsThatPaxbankLeftOutAreItsLimit(t *testing.T) {
 		run          SectionRun
 		limit, stays bool
 	}{
-		"it did not start":        {SectionRun{NodesFailed: true}, false, false},
-		"it was not started":      {SectionRun{NodesFailed: true, Untested: true}, true, false},
-		"by an earlier release":   {SectionRun{NodesFailed: true, Note: released}, true, true},
-		"no time was left":        {SectionRun{OutOfTime: true, Untested: true}, true, false},
-		"as 0.8.0 stored that": {SectionRun{OutOfTime: true}, false, false},
+		"it did not start":      {SectionRun{NodesFailed: true}, false, false},
+		"it was not started":    {SectionRun{NodesFailed: true, Untested: true}, true, false},
+		"by an earlier release": {SectionRun{NodesFailed: true, Note: released}, true, true},
+		"no time was left":      {SectionRun{OutOfTime: true, Untested: true}, true, false},
+		"as 0.8.0 stored that":  {SectionRun{OutOfTime: true}, false, false},
 	} {
 		r := SectionResult{Status: Graded, Console: "start: x", Runs: []SectionRun{c.run}}
 		(&Rules{Points: 1, Passes: PassesAll, Sets: []Weight{{1, 1}}}).Apply(&r)
