@@ -3,17 +3,23 @@ package child
 import (
 	"errors"
 	"fmt"
+	"path/filepath"
 	"runtime"
 	"sync"
 	"syscall"
 	"unsafe"
 
 	"golang.org/x/sys/windows"
+
+	"paxbank/client/internal/support/executable"
 )
 
 // job is a job object: Windows ends all its processes at once, also when this program ends
 // without having done so.
-type job struct{ handle windows.Handle }
+type job struct {
+	handle    windows.Handle
+	suspended suspended
+}
 
 func attributes() *syscall.SysProcAttr {
 	return &syscall.SysProcAttr{CreationFlags: windows.CREATE_NEW_PROCESS_GROUP}
@@ -51,16 +57,30 @@ func (p *Process) Start() error {
 	if err := own(); err != nil {
 		return fmt.Errorf("this program cannot be put into a job object: %w", err)
 	}
+	p.findProgram()
+	p.suspended.processes = map[uint32]windows.Handle{}
+	// It runs only once it is in its job. A launcher, such as the python of a virtual environment, starts another at once.
+	p.cmd.SysProcAttr.CreationFlags |= windows.CREATE_SUSPENDED
 	if err := p.cmd.Start(); err != nil {
 		return err
 	}
 	var failed error
-	err := p.cmd.Process.WithHandle(func(h uintptr) { p.handle, failed = newJob(windows.Handle(h)) })
+	err := p.cmd.Process.WithHandle(func(h uintptr) {
+		p.handle, failed = newJob(windows.Handle(h))
+		failed = errors.Join(failed, apply(resumeProcess, windows.Handle(h)))
+	})
 	if err = errors.Join(err, failed); err != nil {
 		return errors.Join(fmt.Errorf("the program cannot be put into a job object: %w", err), p.cmd.Process.Kill())
 	}
 	runtime.AddCleanup(p, func(h windows.Handle) { _ = windows.CloseHandle(h) }, p.handle)
 	return nil
+}
+
+// findProgram replaces the search of package exec, which also refuses ./node in the directory ".".
+func (p *Process) findProgram() {
+	name := p.cmd.Args[0]
+	p.cmd.Path, p.cmd.Err = executable.Find(p.cmd.Dir, name)
+	p.cmd.Args[0] = filepath.FromSlash(name) // cmd, which runs batch files, takes a slash for an option
 }
 
 // StartBound is Start: no process of a job outlives this one.
@@ -74,7 +94,8 @@ func (p *Process) StartInTerminal() error { return errors.ErrUnsupported }
 func (p *Process) Signal(sig syscall.Signal) error {
 	switch sig {
 	case syscall.SIGKILL:
-		return windows.TerminateJobObject(p.handle, 1)
+		err := windows.TerminateJobObject(p.handle, 1)
+		return errors.Join(err, p.Freeze(false)) // which closes the handles
 	case syscall.SIGTERM, syscall.SIGINT:
 		return windows.GenerateConsoleCtrlEvent(windows.CTRL_BREAK_EVENT, uint32(p.cmd.Process.Pid))
 	}

@@ -3,13 +3,13 @@ package launch
 import (
 	"errors"
 	"fmt"
-	"io/fs"
 	"os/exec"
 	"path/filepath"
 	"runtime"
 	"strings"
 
 	"paxbank/client/internal/support/brief"
+	"paxbank/client/internal/support/executable"
 )
 
 // Split splits a command line into words like a shell: at blanks, with single quotes,
@@ -91,16 +91,13 @@ func LookUp(command []string) error {
 	if len(command) == 0 {
 		return errors.New("the node command is empty")
 	}
-	_, err := exec.LookPath(command[0])
+	_, err := executable.Find("", command[0])
 	if errors.Is(err, exec.ErrDot) {
 		return fmt.Errorf("the program %s is in this directory, not in your PATH: start it as .%c%[1]s", command[0], filepath.Separator)
 	}
 	if err != nil {
 		if bad, ok := errors.AsType[*exec.Error](err); ok {
 			err = bad.Err
-		}
-		if errors.Is(err, exec.ErrNotFound) && filepath.Base(command[0]) != command[0] {
-			err = fs.ErrNotExist // Windows says for a path, too, that it is not in PATH
 		}
 		return fmt.Errorf("the program %s cannot be started: %w", command[0], brief.Reason(err))
 	}

@@ -6,6 +6,7 @@ import (
 	"maps"
 	"os"
 	"path/filepath"
+	"runtime"
 	"slices"
 
 	"github.com/prometheus/procfs"
@@ -115,6 +116,9 @@ func family(children map[int][]int, pid int) []int {
 
 // childrenOf returns the children of every process.
 func childrenOf() (map[int][]int, error) {
+	if runtime.GOOS != "linux" { // Wine shows the /proc of its host, where the IDs are those of other processes
+		return nil, errors.ErrUnsupported
+	}
 	processes, err := procfs.AllProcs()
 	children := map[int][]int{}
 	for _, p := range processes {

@@ -7,7 +7,6 @@ import (
 	"fmt"
 	"maps"
 	"os"
-	"os/exec"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -16,6 +15,7 @@ import (
 	"syscall"
 	"time"
 
+	"paxbank/client/internal/support/executable"
 	"paxbank/client/sandbox"
 	"paxbank/internal/auth"
 	"paxbank/internal/topology"
@@ -132,7 +132,7 @@ func DefaultCommand() ([]string, error) {
 	if strings.TrimSuffix(filepath.Base(self), ".exe") == "paxbank" {
 		name = "paxbank-server" // installed, where "server" may be any program
 	}
-	server, err := exec.LookPath(filepath.Join(filepath.Dir(self), name))
+	server, err := executable.Find("", filepath.Join(filepath.Dir(self), name))
 	if err != nil {
 		return nil, errors.New("there is no bank to test: write a paxbank.yaml in the directory of your bank, which says how it is built and how a node is started, and start paxbank there; or give --node-cmd \"./my-node --id {id} --listen {listen} --data {data}\". The reference server is not beside this program (make build)")
 	}
@@ -145,7 +145,7 @@ func isOwn(command []string) bool {
 	if err != nil {
 		return false
 	}
-	path, err := exec.LookPath(command[0])
+	path, err := executable.Find("", command[0])
 	if err != nil {
 		return false
 	}
@@ -301,15 +301,33 @@ func (f *Processes) Kill(id string) error {
 // Signal sends a signal to a node and its children: SIGSTOP suspends them, SIGCONT
 // resumes them.
 func (f *Processes) Signal(id string, sig syscall.Signal) error {
-	n, err := f.node(id)
+	p, err := f.running(id)
 	if err != nil {
 		return err
 	}
-	if hasEnded(n.process) {
-		return fmt.Errorf("node %s has ended: %s", id, n.process.exitReason())
-	}
-	_ = n.process.signal(sig) // it may have ended now
+	_ = p.signal(sig) // it may have ended now
 	return nil
+}
+
+// Freeze suspends a node and its children, or resumes them.
+func (f *Processes) Freeze(id string, frozen bool) error {
+	p, err := f.running(id)
+	if err != nil {
+		return err
+	}
+	return freeze(p, frozen)
+}
+
+// running returns the process of a node, unless it has ended.
+func (f *Processes) running(id string) (process, error) {
+	n, err := f.node(id)
+	if err != nil {
+		return nil, err
+	}
+	if hasEnded(n.process) {
+		return nil, fmt.Errorf("node %s has ended: %s", id, n.process.exitReason())
+	}
+	return n.process, nil
 }
 
 // Restart starts a killed node again with its data directory. It returns the address that

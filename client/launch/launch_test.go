@@ -440,9 +440,7 @@ func TestProgramIsMissing(t *testing.T) {
 
 // TestDriverIsKilled: nodes end with a client that was killed before it stopped them.
 func TestDriverIsKilled(t *testing.T) {
-	if runtime.GOOS != "linux" {
-		testenv.Unsupported(t, "only Linux signals children when their parent ends")
-	}
+	testenv.NeedLinux(t) // for /proc; internal/platforms tests the other systems
 	dir := t.TempDir()
 	self, err := os.Executable()
 	if err != nil {

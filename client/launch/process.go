@@ -73,6 +73,8 @@ type plain struct {
 	all  *child.Process
 	done chan struct{}
 	err  error // how it ended; valid once done is closed
+	// killed keeps a second kill from a group that has got the same ID since.
+	killed sync.Once
 }
 
 // spawner starts processes from one OS thread that lives as long as they do. The kernel
@@ -119,20 +121,19 @@ func (s *spawner) start(args []string, log string) (process, error) {
 	cmd.Env, cmd.Dir = s.env, s.dir
 	// With its own process group, a node does not receive Ctrl-C from the terminal: this
 	// program does, and stops the nodes in order. Children of a node are killed with it.
-	all := child.New(cmd)
-	endWithParent(cmd)
+	p := &plain{cmd: cmd, all: child.New(cmd), done: make(chan struct{})}
 	started := make(chan error, 1)
 	select {
-	case s.work <- func() { started <- all.Start() }:
+	case s.work <- func() { started <- p.startBound() }:
 	case <-s.done:
 		return nil, fmt.Errorf("the nodes are being stopped")
 	}
 	if err := <-started; err != nil {
 		return nil, err
 	}
-	p := &plain{cmd: cmd, all: all, done: make(chan struct{})}
 	go func() {
 		p.err = cmd.Wait()
+		p.killed.Do(p.all.Kill) // what it leaves behind, as a sandbox does
 		close(p.done)
 	}()
 	return p, nil
@@ -178,7 +179,7 @@ func (p *plain) exitReason() string {
 func (p *plain) signal(sig syscall.Signal) error { return p.all.Signal(sig) }
 
 func (p *plain) kill() {
-	p.all.Kill()
+	p.killed.Do(p.all.Kill)
 	<-p.done
 }
 

@@ -38,5 +38,5 @@ func (p *Process) begin() error {
 	if p.terminal != nil {
 		return p.all.StartInTerminal()
 	}
-	return p.all.Start()
+	return p.all.StartBound()
 }

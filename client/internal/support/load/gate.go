@@ -2,6 +2,7 @@ package load
 
 import (
 	"context"
+	"runtime"
 	"time"
 
 	"paxbank/client/internal/support/sleep"
@@ -44,7 +45,7 @@ func newGate(r Resources) *Gate {
 // Measurable reports whether the system tells what a Gate and a Watch need.
 func Measurable() bool {
 	r := machine()
-	return r.used() > 0 && readText(r.root, "proc/self/schedstat") != ""
+	return runtime.GOOS == "linux" && r.used() > 0 && readText(r.root, "proc/self/schedstat") != ""
 }
 
 // Admit waits until the machine has room, or returns the error of ctx.

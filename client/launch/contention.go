@@ -5,8 +5,6 @@ import (
 	"runtime"
 	"sync"
 	"time"
-
-	"golang.org/x/sys/unix"
 )
 
 // measuring keeps measurements from slowing down each other.
@@ -19,19 +17,12 @@ func Contention() float64 {
 	defer measuring.Unlock()
 	runtime.LockOSThread()
 	defer runtime.UnlockOSThread()
-	used := func() time.Duration {
-		var u unix.Rusage
-		if unix.Getrusage(unix.RUSAGE_THREAD, &u) != nil {
-			return 0
-		}
-		return time.Duration(u.Utime.Nano() + u.Stime.Nano())
-	}
 	block := make([]byte, 64<<10)
-	start, before := time.Now(), used()
+	start, before := time.Now(), threadTime()
 	for time.Since(start) < 200*time.Millisecond {
 		sha256.Sum256(block)
 	}
-	cpu := used() - before
+	cpu := threadTime() - before
 	if cpu <= 0 {
 		return 1
 	}
