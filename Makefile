@@ -16,7 +16,7 @@
 # make bench      Go benchmarks; BENCH=Apply for some of them
 # make bench-once  every benchmark once at its smallest size, to see that it works
 # make profile    profiles of nodes and client under load, into results/profile
-# make release    bin/release, archives of paxbank for Linux, macOS and Windows; VERSION=v1.2.0
+# make release    bin/release, archives of paxbank for Linux, macOS and Windows; VERSION=x renames them
 # make gradescope bin/gradescope.zip, an autograder; SUITE=suite.yaml and more in docs/reference/autograders.md
 # make proto      regenerate proto/ (needs npm, but no protoc)
 # make site       bin/site, the page that runs the bank in a browser (needs only Go)

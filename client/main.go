@@ -4,7 +4,4 @@ package main
 
 import "paxbank/client/internal/cli"
 
-// release is the version of a released program. The linker sets it (make release).
-var release string
-
-func main() { cli.Main(release) }
+func main() { cli.Main() }

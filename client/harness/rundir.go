@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"paxbank/client/internal/support/brief"
+	"paxbank/client/internal/support/latest"
 )
 
 // Stem returns the name of a file without its extension, for use as the name of a
@@ -23,7 +24,7 @@ func Stem(path string) string {
 	return name
 }
 
-// RunDir creates the directory RESULTS/NAME/TIME for a new run, and points the link
+// RunDir creates the directory RESULTS/NAME/TIME for a new run, and points
 // RESULTS/NAME/latest to it. NAME is the name of the test set without its extension.
 func RunDir(results, testset string, now time.Time) (string, error) {
 	parent := filepath.Join(results, Stem(testset))
@@ -44,24 +45,8 @@ func RunDir(results, testset string, now time.Time) (string, error) {
 		if err != nil {
 			return "", noResults(results, err)
 		}
-		link(base, filepath.Join(parent, "latest"))
+		latest.Point(parent, base)
 		return dir, nil
-	}
-}
-
-// link replaces a link by renaming a new one over it, so that there always is one. There is none
-// on file systems without links, and on Windows without the right to make them.
-func link(target, path string) {
-	temporary := filepath.Join(filepath.Dir(path), ".latest-"+target)
-	if os.Symlink(target, temporary) != nil {
-		return
-	}
-	if os.Rename(temporary, path) == nil {
-		return
-	}
-	_ = os.Remove(path) // Windows renames nothing over a link to a directory
-	if os.Rename(temporary, path) != nil {
-		os.Remove(temporary)
 	}
 }
 

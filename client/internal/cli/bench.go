@@ -3,7 +3,6 @@ package cli
 import (
 	"cmp"
 	"context"
-	"errors"
 	"os"
 	"path/filepath"
 	"time"
@@ -15,6 +14,7 @@ import (
 	"paxbank/client/course"
 	"paxbank/client/harness"
 	"paxbank/client/internal/reading/setting"
+	"paxbank/client/internal/support/latest"
 	"paxbank/client/launch"
 	"paxbank/client/plan"
 	"paxbank/client/report"
@@ -119,8 +119,8 @@ func (c *benchCommand) measureNodes(ctx context.Context, d *cli, env bench.Env) 
 	} else if c.Preset == "cost" { // --compare cannot use its result
 		name = "cost"
 	}
-	latest := filepath.Join(c.Results, name, "latest")
-	previous, _ := os.Readlink(latest) // "" if there is none
+	parent := filepath.Join(c.Results, name)
+	previous := latest.Run(parent)
 	if env.Dir, err = harness.RunDir(c.Results, name, time.Now()); err != nil {
 		return check.ExitUsage, usage("%w", err)
 	}
@@ -137,8 +137,8 @@ func (c *benchCommand) measureNodes(ctx context.Context, d *cli, env bench.Env) 
 	default:
 		d.note("logs of the nodes in %s", harness.Shown(env.Dir))
 		// Without a result, --compare needs the link to stay with the last benchmark.
-		if previous != "" && !c.Serve && os.Remove(latest) == nil {
-			err = errors.Join(err, os.Symlink(previous, latest))
+		if previous != "" && !c.Serve {
+			latest.Point(parent, previous)
 		}
 	}
 	if err != nil {

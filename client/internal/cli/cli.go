@@ -18,6 +18,7 @@ import (
 	"paxbank/client/grade"
 	"paxbank/client/harness"
 	"paxbank/client/internal/support/invoked"
+	"paxbank/client/internal/support/latest"
 	"paxbank/client/sandbox"
 )
 
@@ -63,16 +64,16 @@ func usage(format string, args ...any) error {
 	return &exitError{check.ExitUsage, fmt.Errorf(format, args...)}
 }
 
-// Main runs the command line of this process and exits. version is that of a release, or empty.
-func Main(version string) {
-	release = version
+// Main runs the command line of this process and exits.
+func Main() {
 	invoked.As(harness.Program())
 	sandbox.Early()
 	if len(os.Args) == 2 && os.Args[1] == grade.WorkerCommand {
 		os.Exit(grade.Worker(os.Stdin, os.Stdout))
 	}
 	prepare(os.Stdout, os.Stderr)
-	os.Exit(execute(arguments(os.Args[1:]), os.Stdin, os.Stdout, os.Stderr))
+	args := arguments(latest.ResolveArguments(os.Args[1:]))
+	os.Exit(execute(args, os.Stdin, os.Stdout, os.Stderr))
 }
 
 // execute runs the command line and returns the exit code.

@@ -1,19 +1,17 @@
 package cli
 
 import (
-	"cmp"
 	"fmt"
 	"io"
 	"path/filepath"
 	"regexp"
-	"runtime"
 	"slices"
 	"strings"
 
 	"github.com/alecthomas/kong"
 
-	"paxbank/client/harness"
 	"paxbank/client/internal/support/invoked"
+	"paxbank/internal/version"
 )
 
 // helpCommand is `client help`.
@@ -43,7 +41,7 @@ var commandGroups = []struct {
 func newParser(cl *commandLine, program string, stdout, stderr io.Writer, exited func()) (*kong.Kong, error) {
 	parser, err := kong.New(cl,
 		kong.Name(strings.TrimSuffix(filepath.Base(program), ".exe")),
-		kong.Vars{"version": version()},
+		kong.Vars{"version": version.Line("client")},
 		kong.Writers(stdout, stderr),
 		kong.Exit(func(int) { exited() }),
 		kong.Help(func(o kong.HelpOptions, ctx *kong.Context) error {
@@ -69,14 +67,6 @@ func newParser(cl *commandLine, program string, stdout, stderr io.Writer, exited
 		}
 	}
 	return parser, nil
-}
-
-// release is the version of a released program, as Main got it.
-var release string
-
-func version() string {
-	name := strings.TrimSpace("paxbank client " + release)
-	return fmt.Sprintf("%s, commit %s, %s, %s/%s", name, cmp.Or(harness.Commit(), "unknown"), runtime.Version(), runtime.GOOS, runtime.GOARCH)
 }
 
 // introduction returns what the program is for, and the first commands to type.
@@ -114,6 +104,7 @@ paxbank.yaml, here or further up, says how to build and start your bank:
 
 %[1]s COMMAND -h    shows examples and the usual flags
 %[1]s help COMMAND  shows all flags
+%[1]s --version     shows the version
 `, program)
 	_, err := io.WriteString(w, b.String())
 	return err

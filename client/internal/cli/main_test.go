@@ -32,7 +32,7 @@ func TestMain(m *testing.M) {
 	// Most commands are short, and would spend a third of their time on collections.
 	os.Setenv("GOGC", "400")
 	machine.SampleTime /= 10 // every grading measures the machine
-	testscript.Main(m, map[string]func(){"client": func() { Main("") }})
+	testscript.Main(m, map[string]func(){"client": Main})
 }
 
 // The scripts in testdata/script document the command line. Besides client they use two

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"paxbank/client/internal/judge"
+	"paxbank/client/internal/support/latest"
 	"paxbank/client/record"
 	"paxbank/client/report"
 )
@@ -39,8 +40,8 @@ func runIn(dir string) string {
 	if _, ok := writtenAt(dir); ok {
 		return dir
 	}
-	if latest := filepath.Join(dir, "latest"); exists(latest) {
-		return runIn(latest)
+	if newest := latest.Resolve(filepath.Join(dir, "latest")); exists(newest) {
+		return runIn(newest)
 	}
 	var runs []string
 	for _, sub := range subdirectories(dir) {

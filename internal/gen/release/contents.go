@@ -10,6 +10,8 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+
+	"paxbank/internal/version"
 )
 
 // contents are the files and directories of the repository that every archive has.
@@ -28,7 +30,7 @@ var contents = []string{
 var readme string
 
 func (r *release) readFiles() error {
-	r.files = []file{{"README.md", []byte(strings.Replace(readme, "VERSION", r.version, 1)), 0o644}}
+	r.files = []file{{"README.md", []byte(strings.Replace(readme, "VERSION", version.Number, 1)), 0o644}}
 	for _, root := range contents {
 		err := filepath.WalkDir(root, func(name string, d fs.DirEntry, err error) error {
 			if err != nil || d.IsDir() || name != root && filepath.Ext(name) == ".go" {
@@ -78,10 +80,14 @@ func (r *release) unlinkMissing() {
 // addKit adds package adapter and what it imports as a module, so that authors of adapters need no copy of
 // the repository, which has the solution.
 func (r *release) addKit() error {
-	listed, err := command([]string{"GOOS=linux"}, "go", "list", "-deps", "-f",
-		`{{with .Module}}{{if .Main}}{{$.ImportPath}} {{.GoVersion}}{{else}}{{.Path}} {{.Version}}{{end}}{{end}}`, "./adapter")
-	if err != nil {
-		return err
+	var listed string
+	for _, goos := range []string{"linux", "windows"} { // each imports packages that the other does not
+		imported, err := command([]string{"GOOS=" + goos}, "go", "list", "-deps", "-f",
+			`{{with .Module}}{{if .Main}}{{$.ImportPath}} {{.GoVersion}}{{else}}{{.Path}} {{.Version}}{{end}}{{end}}`, "./adapter")
+		if err != nil {
+			return err
+		}
+		listed += imported
 	}
 	var goVersion, required string
 	for _, line := range slices.Compact(slices.Sorted(strings.Lines(listed))) {

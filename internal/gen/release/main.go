@@ -1,7 +1,7 @@
 // Command release builds the archives of a release of the client: one for each system, with
 // checksums. The same commit gives the same bytes.
 //
-//	go run ./internal/gen/release -version v1.2.0 -o bin/release
+//	go run ./internal/gen/release -o bin/release
 //
 // An archive has the program under both of its names, the documents that its users need, the contract, the test sets,
 // the adapter kit, the licences of what the program contains (NOTICE) and a list of it (sbom.cdx.json, in the
@@ -26,6 +26,8 @@ import (
 	"strconv"
 	"strings"
 	"time"
+
+	"paxbank/internal/version"
 )
 
 // systems for which there are archives.
@@ -33,7 +35,7 @@ const systems = "linux/amd64 linux/arm64 darwin/amd64 darwin/arm64 windows/amd64
 
 func main() {
 	r := release{}
-	flag.StringVar(&r.version, "version", "", "version in the names of the archives (default: git describe)")
+	flag.StringVar(&r.label, "version", version.Number, "what stands for the version in the names of the archives")
 	flag.StringVar(&r.out, "o", "bin/release", "directory of the archives, emptied first")
 	wanted := flag.String("systems", systems, "systems to build for, as GOOS/GOARCH")
 	flag.Parse()
@@ -44,9 +46,9 @@ func main() {
 }
 
 type release struct {
-	version, out string
-	time         time.Time // of the commit
-	files        []file
+	label, out string
+	time       time.Time // of the commit
+	files      []file
 }
 
 // file of an archive.
@@ -88,15 +90,8 @@ func (r *release) run(systems []string) error {
 	return os.WriteFile(filepath.Join(r.out, "SHA256SUMS"), []byte(sums.String()), 0o644)
 }
 
-// identify finds the version and the time of the commit, which all files of an archive get.
+// identify finds the time of the commit, which all files of an archive get.
 func (r *release) identify() error {
-	if r.version == "" {
-		described, err := command(nil, "git", "describe", "--tags", "--always", "--dirty")
-		if err != nil {
-			return err
-		}
-		r.version = strings.TrimSpace(described)
-	}
 	committed, err := command(nil, "git", "log", "-1", "--format=%ct")
 	if err != nil {
 		return err
@@ -119,7 +114,7 @@ func (r *release) archive(goos, arch string) (name string, archive []byte, err e
 	}
 	system := []string{"GOOS=" + goos, "GOARCH=" + arch, "CGO_ENABLED=0"}
 	binary := filepath.Join(dir, program)
-	if _, err := command(system, "go", "build", "-trimpath", "-ldflags=-s -w -buildid= -X main.release="+r.version, "-o", binary, "./client"); err != nil {
+	if _, err := command(system, "go", "build", "-trimpath", "-ldflags=-s -w -buildid=", "-o", binary, "./client"); err != nil {
 		return "", nil, err
 	}
 	data, err := os.ReadFile(binary)
@@ -130,12 +125,12 @@ func (r *release) archive(goos, arch string) (name string, archive []byte, err e
 	if err != nil {
 		return "", nil, err
 	}
-	bom, err := billOfMaterials(binary, r.version, r.time)
+	bom, err := billOfMaterials(binary, version.Number, r.time)
 	if err != nil {
 		return "", nil, err
 	}
 	files := append([]file{{program, data, 0o755}, {alias, data, 0o755}, {"NOTICE", []byte(notice), 0o644}, {"sbom.cdx.json", bom, 0o644}}, r.files...)
-	top := fmt.Sprintf("paxbank-client_%s_%s_%s", strings.TrimPrefix(r.version, "v"), goos, arch)
+	top := fmt.Sprintf("paxbank-client_%s_%s_%s", strings.TrimPrefix(r.label, "v"), goos, arch)
 	for i := range files {
 		files[i].name = path.Join(top, files[i].name)
 	}

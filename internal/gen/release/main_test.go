@@ -17,13 +17,14 @@ import (
 	"time"
 
 	"paxbank/internal/testenv"
+	"paxbank/internal/version"
 )
 
 // The archive for this system has a program that runs alone, and nothing of the server.
 func TestArchive(t *testing.T) {
 	testenv.Long(t)
 	t.Chdir("../../..")
-	r := release{version: "v1.2.3", time: time.Unix(1_700_000_000, 0).UTC()}
+	r := release{label: "v1.2.3", time: time.Unix(1_700_000_000, 0).UTC()}
 	if err := r.readFiles(); err != nil {
 		t.Fatal(err)
 	}
@@ -55,7 +56,7 @@ func TestArchive(t *testing.T) {
 		t.Error("NOTICE is not that of the client alone")
 	}
 	var list bom
-	if err := json.Unmarshal(files["sbom.cdx.json"], &list); err != nil || list.Metadata.Component.Version != "v1.2.3" ||
+	if err := json.Unmarshal(files["sbom.cdx.json"], &list); err != nil || list.Metadata.Component.Version != version.Number ||
 		!strings.Contains(string(files["sbom.cdx.json"]), `"pkg:golang/google.golang.org/grpc@v`) {
 		t.Errorf("sbom.cdx.json: %v\n%s", err, files["sbom.cdx.json"])
 	}
@@ -71,7 +72,7 @@ func TestArchive(t *testing.T) {
 		}
 		return string(out), cmd.ProcessState.ExitCode()
 	}
-	if out, code := run("--version"); code != 0 || !strings.HasPrefix(out, "paxbank client v1.2.3, ") {
+	if out, code := run("--version"); code != 0 || !strings.HasPrefix(out, "paxbank client "+version.Number+", ") {
 		t.Errorf("--version: exit code %d: %s", code, out)
 	}
 	if out, code := run("check", "testsets/course.csv", "--quiet"); code != 0 {

@@ -37,6 +37,7 @@ type Campaign struct {
 	Args         []string      `json:"args,omitempty"`
 	Host         string        `json:"host,omitempty"`
 	Commit       string        `json:"commit,omitempty"`
+	Version      string        `json:"version,omitempty"`
 	Interrupted  bool          `json:"interrupted,omitempty"`
 	NodesFailed  string        `json:"nodes_failed,omitempty"`
 	Runs         []string      `json:"runs"` // directories next to repeat.json
@@ -97,6 +98,7 @@ func (k *Campaign) newRun(i int) (string, error) {
 func (k *Campaign) add(res *harness.Result, repeat func(v *judge.SetVerdict) []string) (passed []int) {
 	r := &res.Run
 	k.NodeCmd, k.Args, k.Host, k.Commit = r.NodeCmd, r.Args, r.Host, r.Commit
+	k.Version = r.Version
 	k.Interrupted, k.NodesFailed = r.Interrupted, r.NodesFailed
 	for i := range res.Verdicts {
 		v := &res.Verdicts[i]

@@ -49,3 +49,17 @@ func TestVirtualTimeStaysExact(t *testing.T) {
 		}
 	})
 }
+
+// A busy machine stretches some steps, but not the smallest of many.
+func TestTheClockIsFine(t *testing.T) {
+	smallest, last := time.Hour, time.Duration(0)
+	for steps := 0; steps < 200; {
+		if reading := refine(time.Since(origin)); reading != last {
+			smallest, last = min(smallest, reading-last), reading
+			steps++
+		}
+	}
+	if smallest <= 0 || smallest > 50*time.Microsecond {
+		t.Errorf("the smallest step of the clock is %s", smallest)
+	}
+}

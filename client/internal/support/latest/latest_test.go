@@ -1,0 +1,48 @@
+package latest
+
+import (
+	"os"
+	"slices"
+	"strings"
+	"testing"
+
+	"paxbank/internal/testenv"
+)
+
+const first, second = "20270101T120000Z", "20270101T120000Z-2"
+
+func twoRuns(t *testing.T) {
+	t.Chdir(t.TempDir())
+	testenv.WriteFiles(t, "r", map[string]string{first + "/name": first, second + "/name": second})
+}
+
+func TestEachKindReplacesTheOthers(t *testing.T) {
+	twoRuns(t)
+	refuses := func(string, string) error { return os.ErrPermission }
+	pretends := func(string, string) error { return nil }
+	for i, link := range []maker{os.Symlink, os.Symlink, refuses, pretends, junction, junction, os.Symlink} {
+		run := []string{first, second}[i%2]
+		point("r", run, link, pointerFile)
+		if read := testenv.ReadFile(t, Resolve("r/latest/name")); read != run || Run("r") != run {
+			t.Errorf("step %d: latest leads to %s and names %s, want %s", i, read, Run("r"), run)
+		}
+		if entries, _ := os.ReadDir("r"); len(entries) != 3 {
+			t.Errorf("step %d has left %v", i, entries)
+		}
+	}
+}
+
+func TestResolveArguments(t *testing.T) {
+	twoRuns(t)
+	point("r", first, pointerFile)
+	for _, arg := range []string{"r/latest", "./r/latest/", "r/latest/*.csv", "--compare=r/latest/a,r/latest/b"} {
+		if got, want := ResolveArguments([]string{arg})[0], strings.ReplaceAll(arg, name, first); got != want {
+			t.Errorf("%s becomes %s, want %s", arg, got, want)
+		}
+	}
+	testenv.WriteFiles(t, ".", map[string]string{"own/latest": "../r/" + first, "empty/latest": "", "dir/latest/a": ""})
+	others := []string{"", "latest", "r/latest.csv", "own/latest", "empty/latest", "dir/latest/a", "rate=1,,2"}
+	if got := ResolveArguments(others); !slices.Equal(got, others) {
+		t.Errorf("%q become %q", others, got)
+	}
+}
