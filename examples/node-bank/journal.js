@@ -86,6 +86,7 @@ export async function replaceFile(path, value) {
 }
 
 async function syncDirectory(path) {
+  if (process.platform === 'win32') return; // which refuses to sync a directory
   const directory = await open(path, 'r');
   await directory.sync();
   await directory.close();

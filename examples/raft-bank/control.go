@@ -7,6 +7,7 @@ import (
 	"log"
 	"os"
 	"path/filepath"
+	"runtime"
 	"sync"
 	"sync/atomic"
 
@@ -81,6 +82,9 @@ func writeSynced(path string, data []byte) error {
 	_, err = f.Write(data)
 	if err := errors.Join(err, f.Sync(), f.Close()); err != nil {
 		return err
+	}
+	if runtime.GOOS == "windows" { // which refuses to sync a directory
+		return os.Rename(f.Name(), path)
 	}
 	dir, err := os.Open(filepath.Dir(path))
 	if err != nil {
