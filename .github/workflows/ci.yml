@@ -1,4 +1,5 @@
 # Runs each step of .ci/run as a job. The steps and what they need are only in that script.
+# Two more jobs run on real Windows and macOS what its steps wine and macos imitate.
 name: CI
 
 on:
@@ -70,3 +71,24 @@ jobs:
       - run: .ci/run install "$STEP"
         env:
           STEP: ${{ matrix.step }}
+
+  laptop:
+    name: ${{ matrix.system }}
+    runs-on: ${{ matrix.system }}
+    timeout-minutes: 20
+    strategy:
+      fail-fast: false
+      matrix:
+        system: [windows-latest, macos-latest]
+    steps:
+      - uses: actions/checkout@v6
+        with:
+          persist-credentials: false
+      - uses: actions/setup-go@v6
+        with:
+          go-version-file: internal/tools/go.mod
+      - run: |
+          . internal/tools/env.sh
+          go test -vet=off -count=1 -timeout 15m -v ./internal/platforms
+        env:
+          PAXBANK_PLATFORM: native
