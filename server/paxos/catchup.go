@@ -21,23 +21,32 @@ func (n *Node) repair(now ids.Time, p *peer) {
 
 // catchUp is the state of sending a follower chosen entries.
 type catchUp struct {
-	from uint64   // what it lacked at its last progress
-	next uint64   // next index to send
-	at   ids.Time // last progress, or when it began again
+	from  uint64   // what it lacked at its last progress
+	next  uint64   // next index to send
+	at    ids.Time // last progress, or when it began again
+	retry retry
 }
 
-// repairByCatchUp sends a follower the entries up to the leader's view, at most MaxInFlight
+// repairByCatchUp sends a follower the entries up to the leader's view, at most a window
 // ahead of its answers.
 func (n *Node) repairByCatchUp(now ids.Time, p *peer) {
 	c, from := &p.catchUp, p.commit+1
+	if c.from == 0 && n.accepted.first-from > burstEntries {
+		p.window.startSlowly()
+	}
 	switch {
 	case from > c.from:
-		*c = catchUp{from: from, next: max(c.next, from), at: now}
-	case now >= c.at+ids.Time(catchUpRetry):
-		*c = catchUp{from: from, next: from, at: now}
+		c.from, c.next, c.at = from, max(c.next, from), now
+		c.retry.acknowledged(now, p.commit, &p.window)
+	case now >= c.at+c.retry.delay(catchUpRetry, &p.window):
+		c.from, c.next, c.at = from, from, now
+		c.retry.repeat()
 	}
-	for c.next < n.accepted.first && c.next < from+n.cfg.MaxInFlight {
-		c.next = n.sendCatchUp(p.id, n.ballot, c.next, n.accepted.first-1) + 1
+	for c.next < n.accepted.first && c.next < from+n.entriesInFlight(p) {
+		end := min(n.accepted.first, c.next+n.frameEntries(p))
+		last := n.sendCatchUp(p.id, n.ballot, c.next, end-1)
+		c.retry.sent(now, last)
+		c.next = last + 1
 	}
 }
 
@@ -51,13 +60,14 @@ func (n *Node) sendCatchUp(to ids.Node, b ids.Ballot, from, last uint64) uint64 
 
 // onFetch answers a candidate that this node has promised to follow and that lacks
 // chosen entries.
-func (n *Node) onFetch(p *peer, m *Fetch) {
+func (n *Node) onFetch(now ids.Time, p *peer, m *Fetch) {
 	switch {
 	case m.Ballot.Node != p.id || m.Ballot != n.promised || m.FromIndex == 0 || m.FromIndex > n.commit:
 	case m.FromIndex < n.log.base:
-		n.sendChunk(p.id, m.Ballot, n.checkpoint, 0)
+		n.sendFetchedChunk(now, p, m.Ballot, 0)
 	default:
-		n.sendCatchUp(p.id, m.Ballot, m.FromIndex, n.commit)
+		entries := p.fetched.next(now) / entryBytes
+		n.sendCatchUp(p.id, m.Ballot, m.FromIndex, min(n.commit, m.FromIndex+entries-1))
 	}
 }
 

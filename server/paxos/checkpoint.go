@@ -62,8 +62,9 @@ type transfer struct {
 	of        *checkpoint // nil: none
 	sent      uint64      // offset up to which it was sent
 	requested uint64      // offset up to which it was received
-	at        ids.Time    // last progress, or when it was repeated
+	at        ids.Time    // last answer to a chunk, or when one was repeated
 	repeated  bool        // without progress since
+	retry     retry
 }
 
 // repairByCheckpoint starts the transfer of the checkpoint, or continues it where it has
@@ -73,36 +74,48 @@ func (n *Node) repairByCheckpoint(now ids.Time, p *peer) {
 	switch {
 	case t.of == nil || t.of.index+1 < n.log.base:
 		*t = transfer{of: n.checkpoint, at: now}
-		n.sendChunks(p)
-	case now >= t.at+ids.Time(chunkRetry):
+		p.window.startSlowly()
+		n.sendChunks(now, p)
+	case now >= t.at+t.retry.delay(chunkRetry, &p.window):
 		// One chunk is enough: the follower answers with what it has. It can also be late,
 		// because its disk is slow.
 		t.sent, t.repeated, t.at = t.requested, true, now
-		n.sendNextChunk(p)
+		t.retry.repeat()
+		n.sendNextChunk(now, p)
 	}
 }
 
 // sendChunks sends a follower the next chunks, as many as may be under way.
-func (n *Node) sendChunks(p *peer) {
-	t := &p.transfer
-	n.sendNextChunk(p)
-	for t.sent < t.of.total() && t.sent < t.requested+chunksAhead*n.cfg.ChunkBytes {
-		n.sendNextChunk(p)
+func (n *Node) sendChunks(now ids.Time, p *peer) {
+	n.sendNextChunk(now, p)
+	for n.maySendChunk(p) {
+		n.sendNextChunk(now, p)
 	}
 }
 
-func (n *Node) sendNextChunk(p *peer) {
+func (n *Node) maySendChunk(p *peer) bool {
 	t := &p.transfer
-	n.sendChunk(p.id, n.ballot, t.of, t.sent)
-	t.sent = min(t.sent+n.cfg.ChunkBytes, t.of.total())
+	return t.sent < t.of.total() && t.sent < t.requested+chunksAhead*n.chunkBytes(p)
 }
 
-func (n *Node) sendChunk(to ids.Node, b ids.Ballot, c *checkpoint, offset uint64) {
+func (n *Node) sendNextChunk(now ids.Time, p *peer) {
+	t, size := &p.transfer, n.chunkBytes(p)
+	n.sendChunk(p.id, n.ballot, t.of, t.sent, size)
+	t.sent = min(t.sent+size, t.of.total())
+	t.retry.sent(now, t.sent)
+}
+
+// sendFetchedChunk sends a candidate the chunk that it has asked for.
+func (n *Node) sendFetchedChunk(now ids.Time, p *peer, b ids.Ballot, offset uint64) {
+	n.sendChunk(p.id, b, n.checkpoint, offset, min(n.cfg.ChunkBytes, p.fetched.next(now)))
+}
+
+func (n *Node) sendChunk(to ids.Node, b ids.Ballot, c *checkpoint, offset, size uint64) {
 	total := c.total()
 	if offset > total || offset == total && total > 0 {
 		return
 	}
-	n.send(to, &CheckpointChunk{Ballot: b, Index: c.index, Offset: offset, Total: total, Data: c.slice(offset, n.cfg.ChunkBytes)}, 0)
+	n.send(to, &CheckpointChunk{Ballot: b, Index: c.index, Offset: offset, Total: total, Data: c.slice(offset, size)}, 0)
 }
 
 // onChunkRequest sends the next chunks: to a follower of this leader, or to the
@@ -118,17 +131,19 @@ func (n *Node) onChunkRequest(now ids.Time, p *peer, m *CheckpointChunk) {
 		case m.Offset < t.requested && t.repeated:
 			t.sent = m.Offset // the follower has restarted, and begins again
 		case m.Offset <= t.requested:
-			return // no progress; repair repeats what was lost
+			t.at = now // no progress, but chunks still arrive; then repair repeats what was lost
+			return
 		}
 		t.requested, t.sent, t.at, t.repeated = m.Offset, max(t.sent, m.Offset), now, false
-		if t.sent < t.requested+chunksAhead*n.cfg.ChunkBytes && t.sent < t.of.total() {
-			n.sendChunks(p)
+		t.retry.acknowledged(now, m.Offset, &p.window)
+		if n.maySendChunk(p) {
+			n.sendChunks(now, p)
 		}
 	case m.Ballot.Node == p.id && m.Ballot == n.promised && n.Checkpointed() > 0:
 		if m.Index == n.Checkpointed() {
-			n.sendChunk(p.id, m.Ballot, n.checkpoint, m.Offset)
+			n.sendFetchedChunk(now, p, m.Ballot, m.Offset)
 		} else {
-			n.sendChunk(p.id, m.Ballot, n.checkpoint, 0)
+			n.sendFetchedChunk(now, p, m.Ballot, 0)
 		}
 	}
 }
@@ -186,7 +201,7 @@ func (n *Node) onChunk(now ids.Time, p *peer, m *CheckpointChunk) {
 		// A candidate paces its own transfer and requests only what follows. A leader
 		// paces the transfer to a follower, and needs an answer to every chunk.
 		if progressed && own {
-			n.fetch.at, n.electionDeadline = now, now+ids.Time(n.cfg.ElectionMin)
+			n.fetch.at, n.electionDeadline = now, now+n.backedOff(n.cfg.ElectionMin)
 		}
 		if progressed || !own {
 			n.requestChunk(p.id, m.Ballot)
@@ -292,8 +307,9 @@ func (n *Node) neededAfter(now ids.Time, c *checkpoint) uint64 {
 	worth := min(max(c.index-n.Checkpointed(), c.total()/entryBytes), maxKept)
 	keep := c.index
 	for _, p := range n.peers {
+		overdue := now-p.heardAt >= p.transfer.retry.delay(0, &p.window)
 		switch {
-		case n.silent(now, p) && !n.installs(now, p):
+		case n.silent(now, p) && overdue && !n.installs(now, p):
 			p.transfer = transfer{}
 		case p.transfer.of != nil && c.index-p.transfer.of.index <= maxKept:
 			keep = min(keep, p.transfer.of.index)

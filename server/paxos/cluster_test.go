@@ -41,7 +41,8 @@ type cluster struct {
 	count      map[string]int // messages delivered, by type
 	drop       func(from, to ids.Node, m Message) bool
 	trace      func(from, to ids.Node, m Message)
-	notes      []string // what a node would log
+	link       func(to ids.Node, m Message) ids.Time // further delay of a message; may be nil
+	notes      []string                              // what a node would log
 }
 
 type simNode struct {
@@ -409,6 +410,9 @@ func (c *cluster) transmit(from, to ids.Node, m Message) {
 	}
 	for range copies {
 		d := c.between(c.delay)
+		if c.link != nil {
+			d += c.link(to, m)
+		}
 		dst := c.node(to)
 		if c.loss == 0 && c.dup == 0 && dst.queued != nil { // a connection without loss is FIFO
 			d = max(d, dst.queued[from]-c.now)

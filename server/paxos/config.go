@@ -39,7 +39,8 @@ type Config struct {
 	BatchDelay ids.Duration
 	// ElectionMin is the election timeout. A follower that has heard no leader for a
 	// random time in [ElectionMin, 1.5·ElectionMin) starts an election; a leader
-	// that has heard no quorum for ElectionMin steps down.
+	// that has heard no quorum for ElectionMin steps down. It grows while elections
+	// fail (backoff.go).
 	ElectionMin ids.Duration
 	// FirstElection: on an empty log the node of rank r starts an election after
 	// (r+1)·FirstElection, so that the lowest node becomes the first leader.
@@ -51,7 +52,7 @@ type Config struct {
 	// MaxInFlight bounds the entries sent to a follower and not yet acknowledged.
 	// The message that reaches the bound may exceed it.
 	MaxInFlight uint64
-	// ChunkBytes is the size of the data in one CHECKPOINT chunk.
+	// ChunkBytes bounds the data in one CHECKPOINT chunk.
 	ChunkBytes uint64
 	// MaxGap is the largest gap above the last stored entry that an acceptor
 	// accepts. A frame that continues the log must always be accepted, so it is at

@@ -57,7 +57,7 @@ func TestScenarios(t *testing.T) {
 				d.MaybeScanArgs(t, "nodes", &nodes)
 				d.MaybeScanArgs(t, "checkpoint", &checkpoint)
 				c = newCluster(t, nodes, 1)
-				c.checkpoint = uint64(checkpoint)
+				c.checkpoint, c.pad = uint64(checkpoint), 6000 // two of the smallest chunks
 				if d.HasArg("frame") {
 					c.resize(func(b *Config) { d.ScanArgs(t, "frame", &b.MaxFrameEntries) })
 				}

@@ -65,6 +65,7 @@
 //
 //	node.go        Node: its state, and the methods that the caller drives it with
 //	election.go    election timeout, pre-vote, phase 1, becoming leader or follower
+//	backoff.go     longer timeouts for elections that fail, and for slow disks
 //	quorum.go      what a quorum has reached: rounds, contact
 //	commit.go      advancing the commit index
 //	leader.go      proposals, heartbeats, leadership rounds, answers of followers
@@ -73,6 +74,7 @@
 //	acceptloss.go  going on when a majority of the disks is lost
 //	progress.go    what a leader knows of a follower, and the follower's state
 //	thrifty.go     active and deferred followers
+//	window.go      how much is sent to a follower at once, and when again
 //	follower.go    accepting entries and acknowledging them
 //	catchup.go     sending missing entries again
 //	checkpoint.go  taking and transferring checkpoints

@@ -7,6 +7,9 @@ type fetch struct {
 	from   ids.Node // 0: none in progress
 	target uint64   // commit index of from
 	at     ids.Time // last request
+	// every is the delay before a request is repeated. It doubles each time, and stays so for
+	// the candidacy.
+	every ids.Time
 }
 
 // vote is what a candidate knows of another node.
@@ -28,6 +31,10 @@ func (n *Node) tickFollower(now ids.Time) {
 		n.resetElectionTimer(now)
 		return
 	}
+	if n.leader == 0 && n.promiseWrite > n.durable {
+		n.resetElectionTimer(now) // the candidate is still waiting for this node
+		return
+	}
 	if now > n.electionDeadline+ids.Time(n.cfg.ElectionMin/2) && !n.extended {
 		// This node was not scheduled in time. Messages of the leader may be waiting
 		// to be processed, so it extends the deadline once.
@@ -40,15 +47,21 @@ func (n *Node) tickFollower(now ids.Time) {
 
 func (n *Node) tickCandidate(now ids.Time) {
 	if n.role == roleCandidate && now < n.electionDeadline {
-		if n.fetch.from != 0 && now >= n.fetch.at+ids.Time(catchUpRetry) {
+		if n.fetch.from != 0 && now >= n.fetch.at+n.fetch.every {
+			n.fetch.every *= 2
 			n.continueFetch(now)
 		}
-		if n.promiseWrite <= n.durable && now >= n.prepareAt+ids.Time(prepareRetry) {
+		if n.promiseWrite <= n.durable && now >= n.prepareAt+n.backedOff(prepareRetry) {
 			n.sendPrepare(now)
 		}
 		return
 	}
 	if now < n.electionDeadline {
+		return
+	}
+	if n.role == roleCandidate && n.promiseWrite > n.durable {
+		// Nobody was asked yet, and another ballot would wait for the same disk.
+		n.electionDeadline = now + n.backedOff(n.cfg.ElectionMin)
 		return
 	}
 	n.heardQuorum = n.count(func(p *peer) bool { return p.vote.answered }) >= n.quorum
@@ -222,9 +235,10 @@ func (n *Node) startPrepare(now ids.Time) {
 		return
 	}
 	n.role = roleCandidate
+	n.beginBallot(now)
 	n.persistPromise(n.ballot)
 	n.fetch, n.incoming = fetch{}, incomingCheckpoint{}
-	n.electionDeadline = now + ids.Time(n.cfg.ElectionMin)
+	n.electionDeadline = now + n.backedOff(n.cfg.ElectionMin)
 	for _, p := range n.peers {
 		p.vote.promised, p.vote.tail = false, nil
 	}
@@ -258,7 +272,9 @@ func (n *Node) onPrepare(now ids.Time, p *peer, m *Prepare) {
 	}
 	if n.promised.Less(m.Ballot) {
 		n.becomeFollower(now)
+		n.beginBallot(now)
 		n.persistPromise(m.Ballot)
+		n.electionDeadline = now + n.backedOff(n.electionTimeout)
 		n.firstElection, n.leaderReset, n.extended = false, false, false
 	}
 	accepted := n.log.stored(max(m.FirstIndex, n.commit+1))
@@ -296,7 +312,7 @@ func (n *Node) onReject(now ids.Time, p *peer, m *Reject) {
 	if wasLeader {
 		n.startPreVote(now)
 	} else {
-		n.electionDeadline = now + ids.Time(resetDelayMin+n.random(resetDelaySpread))
+		n.electionDeadline = now + n.backedOff(resetDelayMin+n.random(resetDelaySpread))
 	}
 }
 
@@ -320,7 +336,7 @@ func (n *Node) tryBecomeLeader(now ids.Time) {
 			n.becomeLeader(now, tail)
 		}
 	case n.fetch.from == 0:
-		n.fetch = fetch{from: ahead.id, target: ahead.vote.commit}
+		n.fetch = fetch{from: ahead.id, target: ahead.vote.commit, every: n.backedOff(catchUpRetry)}
 		n.incoming = incomingCheckpoint{}
 		n.continueFetch(now)
 	}
@@ -343,7 +359,7 @@ func (n *Node) continueFetch(now ids.Time) {
 // contained anything new.
 func (n *Node) fetchAnswered(now ids.Time, progressed bool) {
 	if progressed {
-		n.electionDeadline = now + ids.Time(n.cfg.ElectionMin)
+		n.electionDeadline = now + n.backedOff(n.cfg.ElectionMin)
 	}
 	switch {
 	case n.commit >= n.fetch.target:
@@ -448,11 +464,17 @@ func (n *Node) becomeFollower(now ids.Time) {
 	}
 	n.role = roleFollower
 	n.leader = 0
+	wasBehind := n.fetch.from != 0
 	n.fetch = fetch{}
 	for _, p := range n.peers {
 		p.vote.tail = nil
 	}
 	n.resetElectionTimer(now)
+	if wasBehind {
+		// A node that has the entries can lead sooner, so it gets the next turn.
+		n.backOff()
+		n.electionDeadline = now + n.backedOff(n.electionTimeout)
+	}
 }
 
 // resetElectionTimer draws a new random election timeout and starts it.

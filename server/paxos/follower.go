@@ -20,7 +20,7 @@ func (n *Node) heardLeader(now ids.Time, from ids.Node, b ids.Ballot) bool {
 	n.leader, n.heardAt = from, now
 	n.leaderReset, n.extended, n.firstElection = false, false, false
 	n.heardQuorum = true
-	n.electionDeadline = now + ids.Time(n.electionTimeout)
+	n.electionDeadline = now + n.backedOff(n.electionTimeout)
 	return true
 }
 

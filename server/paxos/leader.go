@@ -121,8 +121,11 @@ func (n *Node) frame(now ids.Time) {
 		n.keepFrame(first, last, m.Entries)
 		n.extendAcceptedTo(last)
 		for _, p := range n.peers {
-			if p.next == first && n.maySend(now, p) && (!p.deferred || m.NewView) {
+			due := p.next == first && n.maySend(now, p) && (!p.deferred || m.NewView)
+			if due && last-first < n.frameEntries(p) {
 				n.sendAccept(now, p, m, last)
+			} else if due {
+				n.sendEntries(now, p) // in smaller frames
 			}
 		}
 	}
@@ -211,6 +214,7 @@ func (n *Node) onReply(now ids.Time, p *peer, r reply) {
 	p.disk, p.joining, p.before, p.format = r.voter.Disk, r.voter.Joining, r.voter.Before, r.voter.Format
 	// Below the view no range is acknowledged.
 	upTo := max(r.upTo, n.accepted.first-1)
+	wasAway := p.reset || n.silent(now, p)
 	p.heardAt = now
 	// The commit index may decrease: after a crash of the machine its last record
 	// can be missing.
@@ -225,10 +229,20 @@ func (n *Node) onReply(now ids.Time, p *peer, r reply) {
 	}
 	p.next = max(p.next, upTo+1)
 	// A report of an earlier gap has been overtaken. Repairing that again would cause more such reports.
-	due := p.gapAt == 0 || upTo > p.gapEnd || now >= p.gapAt+ids.Time(gapRetry)
+	newGap := p.gapAt == 0 || upTo > p.gapEnd
+	due := newGap || now >= p.gapAt+p.gap.delay(gapRetry, &p.window)
 	rewound := p.reset || r.gap && due
 	if p.timedIndex != 0 && upTo >= p.timedIndex {
+		p.window.answered(ids.Duration(now - p.timedAt))
 		p.recordLatency(now)
+	}
+	if wasAway && n.framed-upTo > burstEntries {
+		p.window.startSlowly()
+	}
+	if newGap {
+		p.gap = retry{}
+	} else if rewound {
+		p.gap.repeat()
 	}
 	if rewound {
 		p.next, p.reset, p.timedIndex = upTo+1, false, 0
@@ -251,10 +265,10 @@ func (n *Node) onReply(now ids.Time, p *peer, r reply) {
 func (n *Node) leadsUntil() ids.Time {
 	limit := ids.Time(math.MaxInt64)
 	if len(n.peers) > 0 {
-		limit = n.quorumHeard() + ids.Time(n.cfg.ElectionMin)
+		limit = n.quorumHeard() + n.backedOff(n.cfg.ElectionMin)
 	}
 	if n.writeSince != 0 {
-		limit = min(limit, n.writeSince+ids.Time(2*n.cfg.ElectionMin))
+		limit = min(limit, n.writeSince+n.writeTimeout())
 	}
 	return limit
 }
@@ -263,7 +277,7 @@ func (n *Node) leadsUntil() ids.Time {
 // would step down. Such a node starts no election, because it could not write its own
 // promise.
 func (n *Node) diskHangs(now ids.Time) bool {
-	return n.writeSince != 0 && now-n.writeSince >= ids.Time(2*n.cfg.ElectionMin)
+	return n.writeSince != 0 && now-n.writeSince >= n.writeTimeout()
 }
 
 // heartbeatAt returns when a follower is sent the next heartbeat: when it was sent nothing

@@ -16,6 +16,28 @@ const (
 	// chunksAhead is how many chunks of a checkpoint are sent before the first one is
 	// acknowledged, so that a transfer does not wait for every round trip.
 	chunksAhead = 8
+	// minWindow and maxWindow bound a window that is not fully open. An eighth of the smallest
+	// passes a link of 100 kbit/s within an election timeout. The largest is what the
+	// default Config lets be under way.
+	minWindow = 32 << 10
+	maxWindow = 4 << 20
+	// queueDelay is how long messages may queue while a window still grows: well below an
+	// election timeout, and above the pauses of a busy machine.
+	queueDelay = 150 * millisecond
+	// burstEntries is how many entries a follower may lack and still be sent them at once,
+	// over a link whose rate is not known.
+	burstEntries = 512
+	// A candidate is first sent minFetched bytes, and twice as many each time that it asks
+	// for more within quickFetch, which is before it would repeat a request.
+	minFetched = 16 << 10
+	quickFetch = catchUpRetry * 3 / 4
+	// maxBackoff bounds the timeouts that double, and so the wait after a long trouble. The
+	// shortest delay of a repair comes close to it after maxRepeats.
+	maxBackoff = 16_000 * millisecond
+	maxRepeats = 8
+	// slowWriteFactor is how many slow writes a timeout allows for: the one in progress, the
+	// one that is waited for, and one to spare.
+	slowWriteFactor = 3
 	// installTimeout is how long a follower may be silent while it installs a checkpoint.
 	// 300 MB take about a second, more on a busy machine.
 	installTimeout = 20_000 * millisecond
@@ -51,17 +73,17 @@ const (
 	// yieldRounds is how many times Config.FirstElection a node waits for a lower one to
 	// become the first leader: long enough for the nodes of a bank that is being started.
 	yieldRounds = 10
-	// gapRetry is the delay before the same gap is repaired again. Every ACCEPT in
+	// gapRetry is the first delay before the same gap is repaired again. Every ACCEPT in
 	// flight behind a lost one reports the same gap.
 	gapRetry = 50 * millisecond
 	// A joining node asks the others whether there is a bank: at first often, because a
 	// new bank waits for it, and later rarely.
 	minMeetInterval = 50 * millisecond
 	maxMeetInterval = 1000 * millisecond
-	// prepareRetry is the delay before a PREPARE that was not answered is sent again.
+	// prepareRetry is the first delay before a PREPARE that was not answered is sent again.
 	// Without it a lost one costs the rest of the candidacy.
 	prepareRetry = 100 * millisecond
-	// catchUpRetry and chunkRetry are the delays before the same CATCH-UP or chunk
+	// catchUpRetry and chunkRetry are the first delays before the same CATCH-UP or chunk
 	// is sent again when the follower has made no progress.
 	catchUpRetry = 100 * millisecond
 	chunkRetry   = 200 * millisecond

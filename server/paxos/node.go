@@ -88,7 +88,8 @@ type Node struct {
 	write        uint64   // number of the last batch that the caller has taken
 	durable      uint64   // number of the last batch on disk
 	writeSince   ids.Time // how long the disk has not finished a write; 0: it has nothing to write
-	diskHung     bool     // this node has stopped leading because of that
+	slowWrite    ids.Time // how long the slowest of the recent writes took
+	diskHung     bool     // this node has stopped leading because a write hangs
 
 	commitRecorded uint64   // commit index in the latest record
 	commitDue      ids.Time // when it is recorded on its own; 0: nothing to record
@@ -111,6 +112,7 @@ type Node struct {
 	ballot           ids.Ballot // of the candidacy or the leadership
 	prepareAt        ids.Time   // when PREPARE was last sent
 	fetch            fetch
+	backoff          backoff
 
 	// Replication state, as a follower and as a leader.
 	accepted     acceptedRange
@@ -151,9 +153,10 @@ type mark struct{ write, end uint64 }
 // peer is another node of the cluster: its vote while this node is a candidate, and
 // its progress while this node leads.
 type peer struct {
-	id   ids.Node
-	vote vote
-	met  met
+	id      ids.Node
+	vote    vote
+	met     met
+	fetched fetched
 	progress
 }
 
@@ -223,7 +226,7 @@ func (n *Node) SetLive(now ids.Time, live bool) {
 	n.live = live
 	n.becomeFollower(now)
 	n.leader, n.heardAt, n.leaderReset, n.extended = 0, 0, false, false
-	n.heardQuorum = false
+	n.heardQuorum, n.backoff = false, backoff{}
 	n.incoming = incomingCheckpoint{}
 	n.highestSeen, n.meeting = n.promised, meeting{}
 	for _, p := range n.peers {
@@ -290,7 +293,7 @@ func (n *Node) Step(now ids.Time, from ids.Node, m Message) {
 	case *MeetReply:
 		n.onMeetReply(now, p, m)
 	case *Fetch:
-		n.onFetch(p, m)
+		n.onFetch(now, p, m)
 	case *CatchUp:
 		n.onCatchUp(now, p, m)
 	case *CheckpointChunk:
@@ -307,6 +310,11 @@ func (n *Node) PeerReset(now ids.Time, from ids.Node) {
 	}
 	p.reset, p.met = true, met{}
 	p.catchUp, p.transfer = catchUp{}, transfer{of: p.transfer.of}
+	p.gap, p.window.latest = retry{}, 0
+	if n.role == roleFollower && n.backoff.doublings > 0 && n.promised.Node == from {
+		// The candidate may have crashed, and is not worth a long wait.
+		n.electionDeadline = min(n.electionDeadline, now+ids.Time(n.electionTimeout))
+	}
 	if n.role == rolePreCandidate && !p.vote.answered {
 		n.send(p.id, &PreVote{Ballot: n.ballot}, 0)
 	}
@@ -323,6 +331,10 @@ func (n *Node) Durable(now ids.Time, write uint64) {
 			"write %d reported, %d is durable and %d the last", write, n.durable, n.write))
 	}
 	if write > n.durable {
+		if n.durable < n.promiseWrite && n.promiseWrite <= write {
+			n.promiseWritten(now)
+		}
+		n.timeWrite(now)
 		if n.diskHung && n.quorum == 1 {
 			n.electionDeadline = now // there is no other node to wait for
 		}
@@ -405,10 +417,10 @@ func (n *Node) Wake() ids.Time {
 	case roleCandidate:
 		sooner(n.electionDeadline)
 		if n.promiseWrite <= n.durable {
-			sooner(n.prepareAt + ids.Time(prepareRetry))
+			sooner(n.prepareAt + n.backedOff(prepareRetry))
 		}
 		if n.fetch.from != 0 {
-			sooner(n.fetch.at + ids.Time(catchUpRetry))
+			sooner(n.fetch.at + n.fetch.every)
 		}
 	default:
 		sooner(n.electionDeadline)
@@ -423,6 +435,7 @@ func (n *Node) Flush(now ids.Time) {
 	if n.role == roleLeader {
 		n.flushLeader(now)
 	}
+	n.endBackoff(now)
 	n.recordCommit(false)
 	if n.writeSince == 0 && n.lastWrite() > n.durable {
 		n.writeSince = now

@@ -23,6 +23,7 @@ type progress struct {
 	sentRound uint64   // highest round that it was asked to confirm
 	backlog   bool     // not all recorded entries could be sent
 	reset     bool     // its connection broke: resume from its next answer
+	window    window
 
 	// Thrifty sending (thrifty.go).
 	deferred   bool     // a quorum exists without it, so it is sent entries later
@@ -35,6 +36,7 @@ type progress struct {
 	// soon.
 	gapEnd   uint64 // the last gap repaired, and when
 	gapAt    ids.Time
+	gap      retry
 	catchUp  catchUp
 	transfer transfer
 }
@@ -86,14 +88,14 @@ func (n *Node) needsCheckpoint(p *peer) bool {
 // maySend reports whether a follower can be sent entries from p.next on. After a
 // broken connection it can: it reports a gap if it is missing earlier ones.
 func (n *Node) maySend(now ids.Time, p *peer) bool {
-	return !n.silent(now, p) && !n.needsCheckpoint(p) && p.next < p.match+1+n.cfg.MaxInFlight
+	return !n.silent(now, p) && !n.needsCheckpoint(p) && p.next < p.match+1+n.entriesInFlight(p)
 }
 
 // sendEntries sends a follower all recorded entries that it was not sent yet, as
 // far as maySend permits.
 func (n *Node) sendEntries(now ids.Time, p *peer) {
 	for p.next <= n.framed && n.maySend(now, p) {
-		m, last := n.makeAccept(p.next, n.framed)
+		m, last := n.makeAccept(p.next, min(n.framed, p.next+n.frameEntries(p)-1))
 		n.sendAccept(now, p, m, last)
 	}
 	p.backlog = p.next <= n.framed

@@ -47,6 +47,10 @@ func (n *Node) LastIndex() uint64 {
 // CommitIndex returns the index up to which entries are known to be chosen.
 func (n *Node) CommitIndex() uint64 { return n.commit }
 
+// LeaderCommit returns the highest index that this node has heard to be chosen. It may lack
+// the entries.
+func (n *Node) LeaderCommit() uint64 { return max(n.commit, n.leaderCommit, n.incoming.index) }
+
 // FirstIndex returns the first index that the log can contain: checkpoint + 1, or less
 // while a leader keeps earlier entries for a follower.
 func (n *Node) FirstIndex() uint64 { return n.log.base }

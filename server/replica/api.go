@@ -138,6 +138,8 @@ type Status struct {
 	Quiet     bool
 	Checksum  uint64
 	Elections uint64
+	// LeaderCommit is the highest index that the node has heard to be chosen.
+	LeaderCommit uint64
 	// Joining describes a node that does not vote; nil: it does.
 	Joining *paxos.Joining
 }

@@ -18,7 +18,7 @@ func (r *Replica) Status() Status {
 		Ballot: r.px.Ballot(), LastIndex: r.px.LastIndex(), CommitIndex: r.px.CommitIndex(), Applied: r.bank.Applied(),
 		Requests: r.lead.requests.Len() + len(r.lead.reads), Locks: r.lead.locks.Held(),
 		UndoRecords: undo, Prepared: prepared, Decided: decided,
-		Checksum: r.bank.Checksum(), Elections: r.px.Elections(),
+		Checksum: r.bank.Checksum(), Elections: r.px.Elections(), LeaderCommit: r.px.LeaderCommit(),
 	}
 	if r.live {
 		s.Leader = r.px.Leader()

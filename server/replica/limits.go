@@ -28,9 +28,8 @@ type Limits struct {
 	// MaxInFlight bounds the entries sent to a follower and not yet acknowledged,
 	// and so the memory that a slow follower can use.
 	MaxInFlight uint64
-	// ChunkBytes is the size of the data in one CHECKPOINT chunk. Few chunks are in flight
-	// at a time, so that a transfer does not delay the heartbeats on the same connection
-	// for long.
+	// ChunkBytes bounds the data in one CHECKPOINT chunk. Chunks are smaller on a narrow
+	// link, so that they do not delay the heartbeats on the same connection for long.
 	ChunkBytes uint64
 	// MaxGap is the largest gap above the last stored entry that an acceptor
 	// accepts. A node that is further behind waits for CATCH-UP or a checkpoint

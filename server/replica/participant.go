@@ -65,6 +65,8 @@ func (r *Replica) prepare(from ids.Node, m *participation, remaining ids.Duratio
 		case p.waiter != nil:
 			p.waitUntil = r.waitDeadline(remaining)
 			no(twopc.ReasonWaiting, 0)
+		case r.preparesSlowly(p):
+			no(twopc.ReasonWaiting, 0)
 		}
 		return
 	}
@@ -100,6 +102,14 @@ func (r *Replica) prepare(from ids.Node, m *participation, remaining ids.Duratio
 		r.watchLockWait(p)
 		no(twopc.ReasonWaiting, 0)
 	}
+}
+
+// preparesSlowly reports whether P takes so long to be chosen, as on slow disks, that the
+// coordinator would soon take this cluster for dead.
+func (r *Replica) preparesSlowly(p *participation) bool {
+	lock, held := r.lead.locks.Holder(p.item)
+	preparing := held && lock.Txn == p.Txn && p.Decision == twopc.Undecided
+	return preparing && r.now-lock.Since >= ids.Time(r.lim.PrepareTimeout/2)
 }
 
 // waitDeadline returns until when a TwoPCPrepare may wait for its lock.

@@ -137,12 +137,53 @@ func (n *node) check(f *replica.Effects) {
 	if len(f.Records) > 0 && f.Write == 0 || len(f.Records) == 0 && f.Write != 0 {
 		w.fail("effects", "%d records in write %d", len(f.Records), f.Write)
 	}
+	n.noteLeadership(f)
 	n.checkOwnDisk(f)
-	n.checkQuorumHeard(f)
+	n.checkQuorumHeard()
 	if !n.observed && w.steps%16 != 0 {
 		return
 	}
 	n.checkState()
+}
+
+// noteLeadership records when the node becomes leader, and when it begins to serve.
+func (n *node) noteLeadership(f *replica.Effects) {
+	for i := range f.Records {
+		if f.Records[i].NewView && f.Records[i].Ballot.Node == n.id {
+			n.leadsSince, n.readySince = n.w.now, 0
+		}
+	}
+	if n.leadsSince != 0 && n.readySince == 0 && n.core.Status().Ready {
+		n.readySince = n.w.now
+	}
+}
+
+// overstays reports whether the node leads although it has a reason to step down. Until it
+// serves, its election may have backed off.
+func (n *node) overstays() bool {
+	l := &n.w.plan.limits
+	due := n.readySince + ids.Time(2*l.HeartbeatEvery)
+	if n.readySince == 0 {
+		due = n.leadsSince + ids.Time(2*maxBackoff+l.ElectionMin)
+	}
+	return n.w.now > due && n.core.Status().Leader == n.id
+}
+
+// writeTimes measures the writes of a process on its own clock.
+type writeTimes struct {
+	last, durable uint64
+	since         ids.Time // of the wait for the next write to finish
+	longest       ids.Duration
+}
+
+func (t *writeTimes) step(now ids.Time, durable, write uint64) {
+	if durable > t.durable {
+		t.longest = max(t.longest, ids.Duration(now-t.since))
+	}
+	if durable > t.durable || durable == t.last {
+		t.since = now
+	}
+	t.last, t.durable = max(t.last, write), durable
 }
 
 // checkOwnDisk checks that a leader does not rely on a disk that hangs: its queue is
@@ -160,28 +201,23 @@ func (n *node) checkOwnDisk(f *replica.Effects) {
 				n.name, r.First, n.disk.last, l.MaxInFlight)
 		}
 	}
-	// Twice the election timeout, on a clock that may be slow; and what a node gets that
-	// was not scheduled in time.
-	limit := 2*l.ElectionMin + l.ElectionMin/2 + l.HeartbeatEvery + 100*millisecond
+	// Twice the election timeout or three slow writes, on a clock that may be slow; and what a
+	// node gets that was not scheduled in time.
+	limit := max(2*l.ElectionMin, 3*n.writes.longest) + l.ElectionMin/2 + l.HeartbeatEvery + 100*millisecond
 	since := max(n.disk.since, n.stalledUntil)
 	if w.now-since < ids.Time(limit) {
 		return
 	}
 	w.cov.add("disk", "hung for long")
-	if n.core.Status().Leader == n.id {
+	if n.overstays() {
 		w.fail("hung disk", "%s still leads, but its disk has not finished a write for %s", n.name, seconds(ids.Duration(w.now-since)))
 	}
 }
 
 // checkQuorumHeard checks that a leader to which no majority has sent anything for long
 // steps down.
-func (n *node) checkQuorumHeard(f *replica.Effects) {
+func (n *node) checkQuorumHeard() {
 	w, l := n.w, &n.w.plan.limits
-	for i := range f.Records {
-		if f.Records[i].NewView && f.Records[i].Ballot.Node == n.id {
-			n.leadsSince = w.now
-		}
-	}
 	// A node that was not scheduled in time waits for one more answer.
 	limit := ids.Time(2*l.ElectionMin + l.HeartbeatEvery)
 	if w.now-max(n.leadsSince, n.stalledUntil) < limit {
@@ -193,7 +229,7 @@ func (n *node) checkQuorumHeard(f *replica.Effects) {
 			heard++
 		}
 	}
-	if 2*heard <= len(members) && n.core.Status().Leader == n.id {
+	if 2*heard <= len(members) && n.overstays() {
 		w.fail("leadership", "%s still leads, but only %d of %d nodes have sent it anything for %s", n.name, heard-1, len(members), seconds(ids.Duration(limit)))
 	}
 }

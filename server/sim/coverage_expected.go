@@ -18,13 +18,13 @@ func Expected() []string {
 		add("fault", "crash after "+m)
 	}
 	add("disk", crashFates...)
-	add("disk", "hung for long", "replaced by an empty one", "went back", "went back to nothing chosen", "votes again",
+	add("disk", "always slow", "hung for long", "replaced by an empty one", "went back", "went back to nothing chosen", "votes again",
 		"lost while its node joins", "lost when its node had just joined",
 		"all lost but one", "loss accepted", "loss refused", "given up and back")
 	add("bound", bounds...)
 	add("bound", "a checkpoint in several pieces", "a checkpoint that takes time", "sessions")
 	add("history", "explained")
-	add("network", "lost", "duplicated", "held back", "repeated late", "repeated after a restart", "old vote repeated", "receiver down", "other epoch")
+	add("network", "narrow", "lost", "duplicated", "held back", "repeated late", "repeated after a restart", "old vote repeated", "receiver down", "other epoch")
 	add("message", "PRE-VOTE", "PRE-VOTE-REPLY", "PREPARE", "PROMISE", "REJECT", "NEW-VIEW", "ACCEPT", "ACCEPTED", "COMMIT",
 		"HEARTBEAT", "HEARTBEAT-REPLY", "MEET", "MEET-REPLY", "FETCH", "CATCH-UP", "CHECKPOINT",
 		"TwoPCPrepare", "TwoPCPrepareReply", "TwoPCCommit", "TwoPCCommitReply",

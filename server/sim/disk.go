@@ -21,6 +21,7 @@ type disk struct {
 	unsynced  []write          // in progress or only buffered; in write order
 	busyUntil ids.Time         // when the last accepted write completes
 	slowUntil ids.Time         // until then every write takes much longer
+	slowSync  ids.Duration     // what every sync takes; 0: as the plan says
 	hungUntil ids.Time         // no write that begins before is finished before
 	since     ids.Time         // how long it has not finished a write; 0: none is in progress
 	life      int              // number of crashes: writes of an earlier life never complete
@@ -57,6 +58,12 @@ func (d *disk) write(number uint64, records []paxos.Record, done func(number uin
 	latency := p.min + d.w.expo(p.mean)
 	if d.w.now < d.slowUntil {
 		latency = 20*latency + d.w.upTo(50*millisecond)
+	}
+	if d.slowSync > 0 {
+		latency = d.slowSync
+		if d.busyUntil > d.w.now+ids.Time(d.slowSync) {
+			latency = 0 // it shares the sync that has not begun yet, as in server/service
+		}
 	}
 	d.unsynced = append(d.unsynced, w)
 	d.busyUntil = max(d.busyUntil, d.w.now, d.hungUntil) + ids.Time(latency)

@@ -21,6 +21,7 @@
 //	plan.go      the decisions of a seed
 //	world.go     the event loop and virtual time
 //	liveness.go  the liveness phase, and the checks at the end of a run
+//	slow.go      progress with slow disks and narrow links
 //	shrink.go    reducing a failing run
 //	trace.go     the trace and its hash
 //

@@ -29,6 +29,7 @@ func (w *world) checkLiveness() {
 	w.awaitIdle("the end of the faults", recoveryTime)
 	w.probe()
 	w.checkIdle()
+	w.checkSlowMachines()
 	for _, e := range w.epochs {
 		w.checkOutcomes(e)
 		if w.opt.sabotage != sabotageReads {

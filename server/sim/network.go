@@ -145,6 +145,9 @@ func (t *network) deliver(from, to *node, m any, digest uint64, link int, late i
 	w := t.w
 	p := &w.plan.net
 	at := w.now + ids.Time(p.min+w.expo(p.mean))
+	if to.narrow != nil {
+		at += to.narrow.queue(w.now, m)
+	}
 	fifo := p.fifo && late == 0
 	if late > 0 {
 		at += ids.Time(late)

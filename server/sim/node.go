@@ -19,6 +19,7 @@ type node struct {
 	name    string
 	disk    *disk
 	clock   clock
+	narrow  *narrowLink // nil: its link has no limit
 
 	up, live bool
 	epoch    *epoch
@@ -44,6 +45,8 @@ type node struct {
 
 	heard      []ids.Time // last message of each node, by number - 1
 	leadsSince ids.Time   // when it last became leader
+	readySince ids.Time   // when it was first seen to serve since; 0: not yet
+	writes     writeTimes
 
 	lastApplied uint64 // last index that this process has applied
 	observed    bool   // observe was called in this step
@@ -97,7 +100,7 @@ func (n *node) boot(e *epoch) {
 	n.up, n.live, n.epoch = true, false, e
 	n.logCoverage = newLogCoverage(&st)
 	n.process++
-	n.lastApplied = 0
+	n.lastApplied, n.writes = 0, writeTimes{}
 	n.prepares = map[ids.Request]firstPrepare{}
 	n.pieces = map[uint64][]byte{}
 	n.heard, n.leadsSince = make([]ids.Time, len(w.nodes)), 0
@@ -269,6 +272,7 @@ func (n *node) step() {
 		n.lossSettled(effects.Loss)
 	}
 	n.setVotes(!effects.Joining)
+	n.writes.step(now, n.durable, effects.Write)
 	n.check(effects)
 	n.countLogCoverage(events, effects)
 	n.execute(effects)
