@@ -22,8 +22,8 @@ const (
 	// disables gRPC's bandwidth estimator, which would send a ping with every burst.
 	Window = 4 << 20
 	// PingAfter and PingTimeout: a silent connection is tested with a ping after
-	// PingAfter and closed if no answer arrives within PingTimeout. This detects
-	// machines that disappear; the sockets of a killed process are closed at once.
+	// PingAfter and closed if no answer arrives within PingTimeout. This detects a
+	// process or a proxy that hangs; CloseWhenDead is quicker for machines and networks.
 	PingAfter   = 20 * time.Second
 	PingTimeout = 5 * time.Second
 	// streamWorkers goroutines serve calls one after the other; more calls get a new

@@ -1,13 +1,11 @@
 package service
 
 import (
-	"errors"
 	"fmt"
 	"net"
 	"runtime"
 	"sync"
 	"sync/atomic"
-	"syscall"
 	"time"
 	"weak"
 
@@ -16,6 +14,7 @@ import (
 	"google.golang.org/grpc/experimental"
 	"google.golang.org/grpc/mem"
 
+	"paxbank/internal/grpcopts"
 	"paxbank/server/transport"
 )
 
@@ -134,6 +133,7 @@ func (l *boundedListener) Accept() (net.Conn, error) {
 	if err != nil {
 		return nil, err
 	}
+	grpcopts.CloseWhenDead(conn) // gRPC sets no options on a connection that is wrapped
 	return &boundedConn{conn, l.pool}, nil
 }
 
@@ -147,12 +147,4 @@ func (c *boundedConn) Read(b []byte) (int, error) {
 		return 0, err
 	}
 	return c.Conn.Read(b)
-}
-
-// SyscallConn implements syscall.Conn, which gRPC uses to set TCP timeouts.
-func (c *boundedConn) SyscallConn() (syscall.RawConn, error) {
-	if s, ok := c.Conn.(syscall.Conn); ok {
-		return s.SyscallConn()
-	}
-	return nil, errors.New("the connection has no file descriptor")
 }

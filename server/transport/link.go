@@ -2,18 +2,12 @@ package transport
 
 import (
 	"context"
-	"errors"
-	"fmt"
-	"math/rand/v2"
 	"slices"
 	"sync"
 	"time"
 
 	"google.golang.org/grpc"
-	"google.golang.org/grpc/backoff"
 	"google.golang.org/grpc/codes"
-	"google.golang.org/grpc/credentials/insecure"
-	"google.golang.org/grpc/keepalive"
 	"google.golang.org/grpc/mem"
 	"google.golang.org/grpc/status"
 
@@ -34,16 +28,12 @@ const (
 	// firstBuffer.
 	maxEnvelope = 1 << 20
 	firstBuffer = 4 << 10
-	// retryMin and retryMax bound the pause between two attempts to connect. A
-	// restarted node must be reached quickly, and a refused connection on the same
-	// machine is cheap.
-	retryMin = 20 * time.Millisecond
-	retryMax = 100 * time.Millisecond
+	// bulkBytes: a message with this much data does not join an envelope that has as much.
+	// Nothing is delivered until an envelope is complete, which takes long on a narrow link.
+	bulkBytes = 2 << 10
 	// helloTimeout bounds the wait for a hello, including that of a node that is not
 	// configured yet.
 	helloTimeout = 5 * time.Second
-	// connectTimeout bounds one attempt to connect.
-	connectTimeout = 2 * time.Second
 	// maxPart bounds the part of an envelope in one gRPC message, maxPartedEnvelope an
 	// envelope that arrives in parts, such as a PROMISE with many entries.
 	maxPart           = grpcopts.MaxRequestBytes - 1024
@@ -53,32 +43,16 @@ const (
 // ServerOptions returns the options of a gRPC server that serves Peer.
 func ServerOptions() []grpc.ServerOption { return grpcopts.Server() }
 
-func (l *link) dialOptions() []grpc.DialOption {
-	creds := insecure.NewCredentials()
-	if l.t.identity != nil {
-		creds = l.t.identity.Client(l.peer.ID, l.refused)
-	}
-	return []grpc.DialOption{
-		grpc.WithTransportCredentials(creds),
-		grpc.WithNoProxy(),
-		grpc.WithDisableServiceConfig(),
-		grpc.WithInitialWindowSize(grpcopts.Window),
-		grpc.WithInitialConnWindowSize(grpcopts.Window),
-		grpc.WithIdleTimeout(0),
-		grpc.WithDefaultCallOptions(grpc.ForceCodecV2(grpcopts.Codec{}), grpc.MaxCallRecvMsgSize(grpcopts.MaxMessageBytes), grpc.MaxCallSendMsgSize(grpcopts.MaxMessageBytes)),
-		grpc.WithKeepaliveParams(keepalive.ClientParameters{Time: grpcopts.PingAfter, Timeout: grpcopts.PingTimeout}),
-		grpc.WithConnectParams(grpc.ConnectParams{
-			Backoff:           backoff.Config{BaseDelay: retryMin, Multiplier: 1.6, Jitter: 0.3, MaxDelay: retryMax},
-			MinConnectTimeout: connectTimeout,
-		}),
-	}
-}
-
 // batch is an unfinished Envelope of one session.
 type batch struct {
 	session  *session
 	bytes    *[]byte
 	messages int
+}
+
+func (b *batch) hasRoom(size int) bool {
+	used := len(*b.bytes)
+	return used+size <= maxEnvelope && min(used, size) < bulkBytes
 }
 
 // buffers are reused for envelopes. gRPC returns them.
@@ -91,12 +65,15 @@ type link struct {
 	ctx    context.Context
 	cancel context.CancelFunc
 
-	refused func(error) // logs that the nodes do not accept each other's certificates
+	refused func(error) // logs that the nodes do not accept each other
+	garbled func(error) // logs what cannot be decoded
+
+	unreachable, otherEpoch trouble
 
 	signal chan struct{} // has a token while the queue is not empty
 
 	mu    sync.Mutex
-	queue []batch // all but the last are full
+	queue []batch // only the last takes more messages
 	count int     // messages in the queue
 	bytes int     // bytes in the queue
 	// end ends the current stream; nil if there is none. number identifies it, so that
@@ -109,6 +86,7 @@ func newLink(t *Transport, p Peer) *link {
 	l := &link{t: t, peer: p, signal: make(chan struct{}, 1)}
 	l.ctx, l.cancel = context.WithCancel(t.ctx)
 	l.refused = auth.OncePerMinute(func(err error) { t.log.Warn("no connection", "peer", p.ID, "error", err) })
+	l.garbled = auth.OncePerMinute(func(err error) { t.log.Warn("message dropped", "from", p.ID, "error", err) })
 	return l
 }
 
@@ -122,7 +100,7 @@ func (l *link) push(s *session, m any) (err error) {
 		return nil
 	}
 	n := len(l.queue)
-	if n == 0 || l.queue[n-1].session != s || len(*l.queue[n-1].bytes)+size > maxEnvelope {
+	if n == 0 || l.queue[n-1].session != s || !l.queue[n-1].hasRoom(size) {
 		b := buffers.Empty(max(size, firstBuffer))
 		l.queue = append(l.queue, batch{session: s, bytes: b})
 		n++
@@ -235,7 +213,7 @@ func (l *link) serve(ctx context.Context, s stream) {
 			if isPart(envelope) {
 				if envelope, err = parts.add(envelope); err != nil {
 					l.t.malformed.Add(1)
-					l.t.log.Warn("envelope dropped", "from", l.peer.ID, "error", err)
+					l.garbled(err)
 					return
 				}
 				if envelope == nil {
@@ -291,69 +269,6 @@ func (l *link) write(ctx context.Context, s stream) {
 	}
 }
 
-// dial keeps a stream to the peer open until the link is closed.
-func (l *link) dial() {
-	conn, err := grpc.NewClient(grpcopts.Target(l.peer.Address), l.dialOptions()...)
-	if err != nil {
-		l.t.log.Error("invalid address of a peer", "peer", l.peer.ID, "address", l.peer.Address, "error", err)
-		return
-	}
-	defer conn.Close()
-	client := peerpb.NewPeerClient(conn)
-	pause := retryMin
-	for l.ctx.Err() == nil {
-		start := time.Now()
-		if err := l.connect(client); err != nil {
-			if c := status.Code(err); c == codes.PermissionDenied || c == codes.Unauthenticated {
-				l.refused(errors.New(status.Convert(err).Message()))
-			}
-			l.t.log.Debug("no connection", "peer", l.peer.ID, "error", err)
-		}
-		if time.Since(start) > time.Second {
-			pause = retryMin // the connection worked, so the next attempt may succeed at once
-		}
-		timer := time.NewTimer(pause/2 + rand.N(pause))
-		select {
-		case <-timer.C:
-		case <-l.ctx.Done():
-			timer.Stop()
-		}
-		pause = min(2*pause, retryMax)
-	}
-}
-
-// connect opens one stream, exchanges hellos and serves the stream until it breaks.
-func (l *link) connect(client peerpb.PeerClient) error {
-	ctx, cancel := context.WithCancel(l.ctx)
-	defer cancel()
-	s, err := client.Exchange(ctx, grpc.WaitForReady(true))
-	if err != nil {
-		return err
-	}
-	late := time.AfterFunc(helloTimeout, cancel)
-	defer late.Stop()
-	if err := sendHello(s, l.t.session.Load().header()); err != nil {
-		_, err = receive(s) // returns the reason
-		return err
-	}
-	envelope, err := receive(s)
-	if err != nil {
-		return err
-	}
-	hello, _, err := readHeader(envelope)
-	if err != nil {
-		return fmt.Errorf("%s sent no valid hello: %w", l.peer.Address, err)
-	}
-	if mine := l.t.session.Load().Topology; hello.topology != mine || hello.from != uint32(l.peer.Number) {
-		return fmt.Errorf("%s answers as node number %d of topology %016x", l.peer.Address, hello.from, hello.topology)
-	}
-	if !late.Stop() {
-		return fmt.Errorf("timed out after %v waiting for a hello", helloTimeout)
-	}
-	l.serve(ctx, s)
-	return nil
-}
-
 // Exchange serves a stream that a node with a lower number opened.
 func (t *Transport) Exchange(s peerpb.Peer_ExchangeServer) error {
 	t.mu.Lock()
@@ -405,10 +320,11 @@ func (t *Transport) Exchange(s peerpb.Peer_ExchangeServer) error {
 	}
 	session := t.session.Load()
 	l, err := t.linkOf(session, *hello)
-	if err != nil {
-		return err
+	if err == nil {
+		err = l.checkCertificate(s.Context())
 	}
-	if err := l.checkCertificate(s.Context()); err != nil {
+	if err != nil {
+		t.logRefusal(*hello, err)
 		return err
 	}
 	if err := sendHello(s, session.header()); err != nil {

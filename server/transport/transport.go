@@ -13,6 +13,8 @@
 //
 //	transport.go  configuration, sending and receiving
 //	link.go       the queue and the stream of one peer
+//	dial.go       connecting, and trying again
+//	trouble.go    when a lasting trouble is logged
 //	envelope.go   encoding of envelopes
 //	wire.go       encoding of messages
 //	parts.go      envelopes that are too large for one gRPC message
@@ -21,10 +23,13 @@ package transport
 
 import (
 	"context"
+	"errors"
+	"fmt"
 	"log/slog"
 	"slices"
 	"sync"
 	"sync/atomic"
+	"time"
 
 	"google.golang.org/grpc/codes"
 	"google.golang.org/grpc/status"
@@ -80,6 +85,7 @@ type Transport struct {
 	peerpb.UnimplementedPeerServer
 	log      *slog.Logger
 	identity *auth.Identity // nil: no TLS
+	refused  func(error)    // logs the refusal of a node that is no peer
 	ctx      context.Context
 	cancel   context.CancelFunc
 	wg       sync.WaitGroup
@@ -103,6 +109,7 @@ func New(log *slog.Logger, identity *auth.Identity) *Transport {
 	}
 	ctx, cancel := context.WithCancel(context.Background())
 	t := &Transport{log: log, identity: identity, ctx: ctx, cancel: cancel, configured: make(chan struct{})}
+	t.refused = auth.OncePerMinute(func(err error) { log.Warn("no connection", "error", err) })
 	t.links.Store(new([]*link))
 	return t
 }
@@ -131,6 +138,7 @@ func (t *Transport) Configure(cfg Config) {
 		if i := int(p.Number); keep && i < len(old) && old[i] != nil && old[i].peer == p {
 			links[i] = old[i]
 			links[i].clear()
+			links[i].otherEpoch.end()
 			continue
 		}
 		l := newLink(t, p)
@@ -208,17 +216,22 @@ func (t *Transport) receive(l *link, envelope []byte) {
 	h, messages, err := readHeader(envelope)
 	if err != nil {
 		t.malformed.Add(1)
-		t.log.Warn("envelope dropped", "from", l.peer.ID, "error", err)
+		l.garbled(err)
 		return
 	}
 	if h.topology != s.Topology || h.epoch != s.Epoch || h.from != uint32(l.peer.Number) {
 		t.mismatched.Add(uint64(messages))
+		if h.epoch != s.Epoch && l.otherEpoch.lasts(time.Now()) {
+			t.log.Warn("messages dropped: the peer is in another epoch, so a reset has not reached all nodes",
+				"peer", l.peer.ID, "its_epoch", h.epoch, "own_epoch", s.Epoch)
+		}
 		if h.topology == s.Topology && h.from == uint32(l.peer.Number) && h.epoch > s.Epoch &&
 			s.NewerEpoch != nil && t.live.Load() && hasBank(envelope) {
 			s.NewerEpoch(h.epoch)
 		}
 		return
 	}
+	l.otherEpoch.end()
 	if !t.live.Load() || messages == 0 {
 		return
 	}
@@ -227,7 +240,7 @@ func (t *Transport) receive(l *link, envelope []byte) {
 	eachMessage(envelope, func(m any, err error) {
 		if err != nil {
 			t.malformed.Add(1)
-			t.log.Warn("message dropped", "from", l.peer.ID, "error", err)
+			l.garbled(err)
 			return
 		}
 		events = append(events, replica.Event{Kind: replica.EventMessage, From: l.peer.Number, Message: m})
@@ -281,6 +294,20 @@ func (t *Transport) linkOf(s *session, hello header) (*link, error) {
 		return nil, status.Errorf(codes.InvalidArgument, "node number %d may not open a stream to node number %d", from, s.Self)
 	}
 	return links[from], nil
+}
+
+// logRefusal says why this node has refused a hello.
+func (t *Transport) logRefusal(hello header, err error) {
+	reason := errors.New(status.Convert(err).Message())
+	if status.Code(err) == codes.FailedPrecondition {
+		t.mismatched.Add(1)
+		reason = fmt.Errorf("%s (%w)", otherTopology, reason)
+	}
+	if links := *t.links.Load(); uint64(hello.from) < uint64(len(links)) && links[hello.from] != nil {
+		links[hello.from].refused(reason)
+	} else {
+		t.refused(reason)
+	}
 }
 
 // checkCertificate refuses a stream whose certificate does not name the node in the

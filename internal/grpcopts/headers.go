@@ -1,0 +1,11 @@
+package grpcopts
+
+import "fmt"
+
+// OwnTopology is a header of the answer to Control.Status. A node that was started with a
+// topology file sends the Fingerprint of that file in it. Such a node takes a Configure
+// without a topology for one with that of its file.
+const OwnTopology = "paxbank-own-topology"
+
+// Fingerprint formats that of a topology for a header.
+func Fingerprint(hash uint64) string { return fmt.Sprintf("%016x", hash) }
