@@ -46,8 +46,14 @@ const (
 	exitSoftware    = 70
 )
 
-// stopTimeout bounds how long calls in progress may take once the node is stopping.
-const stopTimeout = time.Second
+const (
+	// stopTimeout is the time from a signal to the end of the process, of which the system
+	// gets exitTime.
+	stopTimeout = time.Second
+	exitTime    = 100 * time.Millisecond
+	// drainTimeout is the part of it for the calls in progress.
+	drainTimeout = stopTimeout / 2
+)
 
 // failure is an error with its exit code.
 type failure struct {
@@ -341,6 +347,12 @@ func run(args []string, stderr io.Writer) (err error) {
 
 	ctx, cancel := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM)
 	defer cancel()
+	// A disk that hangs would hold up the cleanup. Nothing acknowledged depends on that.
+	disarm := context.AfterFunc(ctx, func() {
+		time.Sleep(stopTimeout - exitTime)
+		os.Exit(0)
+	})
+	defer disarm()
 	if o.metrics != "" {
 		address, stop, err := serveMetrics(o.metrics, node, o.pprof)
 		if err != nil {
@@ -364,6 +376,7 @@ func run(args []string, stderr io.Writer) (err error) {
 		address = a.String()
 	}
 	fmt.Fprintf(stderr, "%s listening on %s\n", o.id, address)
+	go node.LogTroubles(ctx)
 
 	select {
 	case err := <-served:
@@ -372,8 +385,20 @@ func run(args []string, stderr io.Writer) (err error) {
 	}
 	cancel()     // a second signal kills the process
 	node.Close() // closes the streams between nodes and fails the pending calls
-	force := time.AfterFunc(stopTimeout, server.Stop)
-	server.GracefulStop()
-	force.Stop()
+	drain(server)
 	return nil
+}
+
+// drain waits for the calls in progress. It leaves late ones to the end of the process, because
+// even server.Stop waits for a connection that has sent nothing yet.
+func drain(server *grpc.Server) {
+	done := make(chan struct{})
+	go func() {
+		server.GracefulStop()
+		close(done)
+	}()
+	select {
+	case <-done:
+	case <-time.After(drainTimeout):
+	}
 }

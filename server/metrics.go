@@ -1,7 +1,6 @@
 package main
 
 import (
-	"context"
 	"fmt"
 	"net/http"
 	"net/http/pprof"
@@ -13,7 +12,6 @@ import (
 	"github.com/prometheus/client_golang/prometheus/collectors"
 	"github.com/prometheus/client_golang/prometheus/promhttp"
 
-	pb "paxbank/proto/paxbank/v1"
 	"paxbank/server/service"
 )
 
@@ -39,7 +37,7 @@ func serveMetrics(address string, node *service.Node, profiles bool) (listening 
 		collectors.NewProcessCollector(collectors.ProcessCollectorOpts{}))
 	mux := http.NewServeMux()
 	mux.Handle("/metrics", promhttp.HandlerFor(registry, promhttp.HandlerOpts{}))
-	mux.HandleFunc("/ready", func(w http.ResponseWriter, r *http.Request) { ready(r.Context(), w, node) })
+	mux.HandleFunc("/ready", func(w http.ResponseWriter, r *http.Request) { ready(w, node.Ready(r.Context())) })
 	if profiles {
 		serveProfiles(mux)
 	}
@@ -48,40 +46,11 @@ func serveMetrics(address string, node *service.Node, profiles bool) (listening 
 	return l.Addr().String(), func() { _ = server.Close() }, nil
 }
 
-// readyTimeout bounds how long /ready waits for the event loop.
-const readyTimeout = 2 * time.Second
-
-// maxBehind is how many entries a node that is ready may have to apply. Under load there are
-// always some.
-const maxBehind = 10_000
-
-type statusReader interface {
-	Status(context.Context, *pb.StatusRequest) (*pb.StatusReply, error)
-}
-
-// ready answers whether the next node of a cluster may be stopped: this one votes, hears a
-// majority, and has nearly all that its cluster committed. Otherwise the status is 503, and the
-// text says why.
-func ready(ctx context.Context, w http.ResponseWriter, node statusReader) {
-	ctx, cancel := context.WithTimeout(ctx, readyTimeout)
-	defer cancel()
-	why := ""
-	switch st, err := node.Status(ctx, &pb.StatusRequest{}); {
-	case err != nil:
-		why = "the node does not answer: " + err.Error()
-	case !st.GetConfigured():
-		why = "the node is not configured"
-	case !st.GetLive():
-		why = "the node is disconnected"
-	case st.GetJoining() != "":
-		why = st.GetJoining()
-	case !st.GetQuorum() || st.GetLeader() == "":
-		why = "the node knows no leader with a majority"
-	case st.GetCommitIndex()-st.GetAppliedIndex() > maxBehind:
-		why = "the node is still catching up"
-	}
-	if why != "" {
-		http.Error(w, why, http.StatusServiceUnavailable)
+// ready answers whether the next node of a cluster may be stopped. If not, the status is 503,
+// and the text says why.
+func ready(w http.ResponseWriter, whyNot error) {
+	if whyNot != nil {
+		http.Error(w, whyNot.Error(), http.StatusServiceUnavailable)
 		return
 	}
 	fmt.Fprintln(w, "ready")

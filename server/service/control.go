@@ -4,10 +4,13 @@ import (
 	"context"
 	"math"
 
+	"google.golang.org/grpc"
 	"google.golang.org/grpc/codes"
+	"google.golang.org/grpc/metadata"
 	"google.golang.org/grpc/status"
 	"google.golang.org/protobuf/proto"
 
+	"paxbank/internal/grpcopts"
 	pb "paxbank/proto/paxbank/v1"
 	"paxbank/server/replica"
 )
@@ -41,8 +44,12 @@ func (n *Node) checkEpoch(before *incarnation, epoch uint64) error {
 }
 
 // Configure implements Control. With the same node, topology and epoch the node keeps
-// its data; a higher epoch replaces everything.
+// its data; a higher epoch replaces everything. No topology means that of Standalone.
 func (n *Node) Configure(ctx context.Context, req *pb.ConfigureRequest) (*pb.ConfigureReply, error) {
+	if own := n.own.Load(); own != nil && req.GetTopology() == nil {
+		req = proto.CloneOf(req)
+		req.Topology = own.message
+	}
 	founds := !req.GetExisting()
 	if _, configured := n.opts.Store.Identity(); !configured && n.opts.Store.WentBack() {
 		founds = false // it has lost everything, even that it was configured
@@ -141,6 +148,9 @@ func (n *Node) Status(ctx context.Context, _ *pb.StatusRequest) (*pb.StatusReply
 	inc := n.current.Load()
 	if inc == nil {
 		return &pb.StatusReply{NodeId: n.opts.ID}, nil
+	}
+	if own := n.own.Load(); own != nil {
+		_ = grpc.SetHeader(ctx, metadata.Pairs(grpcopts.OwnTopology, grpcopts.Fingerprint(own.hash))) // fails only outside a call
 	}
 	var s replica.Status
 	if err := inc.loop.do(ctx, "its status", func() {

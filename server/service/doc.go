@@ -18,6 +18,10 @@
 //	sendafterwrite.go   messages wait until the write that they rely on is on disk
 //	writer.go           group commit
 //	node.go             starting, configuring and stopping a node
+//	standalone.go       a node that is started with a topology
+//	ready.go            whether a node can serve, and another may be stopped
+//	echo.go             a round trip to the leader
+//	troublelog.go       logging of why a node cannot serve
 //	bank.go             Submit, Read and Resolve
 //	stream.go           SubmitStream and ReadStream
 //	control.go          Configure, Reset, SetLive and Status

@@ -92,6 +92,7 @@ type eventLoop struct {
 	ready   []replica.Send
 	calls   callTable
 	toFlush []sink
+	echoes  []pendingEcho
 	wakeAt  ids.Time
 	steps   replica.Histogram // how long they took
 	// recorder records events for Inspect.Trace; nil unless that asked for it.
@@ -379,6 +380,7 @@ func (e *eventLoop) step(events []replica.Event) {
 	if e.recorder != nil {
 		e.recorder.Step(now, events)
 	}
+	e.endEchoes(events)
 	e.core.Step(now, events)
 	e.steps.Record(ids.Duration(e.now() - now))
 	out := e.core.Effects()

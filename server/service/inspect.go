@@ -2,12 +2,14 @@ package service
 
 import (
 	"context"
+	"errors"
 	"iter"
 	"slices"
 	"sort"
 
 	"google.golang.org/grpc"
 	"google.golang.org/grpc/codes"
+	"google.golang.org/grpc/status"
 
 	"paxbank/internal/trace"
 	"paxbank/internal/tracepb"
@@ -67,6 +69,11 @@ func (n *Node) Database(req *pb.DatabaseRequest, s grpc.ServerStreamingServer[pb
 }
 
 func (n *Node) database(req *pb.DatabaseRequest, s grpc.ServerStreamingServer[pb.DatabaseReply]) error {
+	if req.GetAll() {
+		if err := n.checkBackup(s.Context()); err != nil {
+			return err
+		}
+	}
 	var items []replica.ItemBalance
 	if _, err := n.inspect(s.Context(), "the database", func(c core) { items = c.Balances(req.GetAll()) }); err != nil {
 		return err
@@ -81,6 +88,24 @@ func (n *Node) database(req *pb.DatabaseRequest, s grpc.ServerStreamingServer[pb
 		}
 	}
 	return nil
+}
+
+// checkBackup refuses to list all balances if they may be outdated. Nothing in the list would
+// show that: even the initial balances have the right total.
+func (n *Node) checkBackup(ctx context.Context) error {
+	inc, err := n.configured(codes.FailedPrecondition)
+	if err != nil {
+		return err
+	}
+	ctx, cancel := context.WithTimeout(ctx, readyTimeout)
+	defer cancel()
+	err = inc.awaitCaughtUp(ctx)
+	// A client that drives the node inspects it also while it has failed it, or its cluster.
+	underTest := n.own.Load() == nil && (errors.Is(err, errDisconnected) || errors.Is(err, errNoLeader))
+	if err == nil || underTest {
+		return nil
+	}
+	return status.Errorf(codes.FailedPrecondition, "%s may lack transfers, so ask a node that is ready for a backup: %v", n.opts.ID, err)
 }
 
 // Log implements Inspect. An empty log is one message without entries.

@@ -66,6 +66,9 @@ type Node struct {
 	current atomic.Pointer[incarnation] // nil: not configured
 
 	adopting atomic.Bool // adopt is running
+
+	own    atomic.Pointer[ownTopology] // nil: it was started without one
+	prober prober
 }
 
 // incarnation is a node in one epoch, from one Configure or Reset to the next.
@@ -295,6 +298,12 @@ func (n *Node) replace(inc *incarnation, founds bool) error {
 	if err != nil {
 		return err
 	}
+	if own := n.own.Load(); own != nil && own.hash != inc.hash {
+		// The node has to start again with its command line, even if the client never returns.
+		if err := n.opts.Store.SetOwnTopology(own.hash); err != nil {
+			return err
+		}
+	}
 	n.stop()
 	if err := n.opts.Store.Configure(id, first...); err != nil {
 		n.fatal(err)
@@ -338,28 +347,6 @@ func (n *Node) resume(ctx context.Context, inc, before *incarnation) error {
 	if err := n.start(inc); err != nil {
 		n.fatal(err)
 		return err
-	}
-	return nil
-}
-
-// Standalone configures the node from a topology and connects it, as --topology does. A
-// data directory that is already configured must have the same topology; it keeps its
-// epoch. With an empty one the node asks the others whether there is a bank, unless founds
-// is set.
-func (n *Node) Standalone(ctx context.Context, topo *topology.Topology, founds bool) error {
-	epoch := uint64(1)
-	if inc := n.current.Load(); inc != nil {
-		if inc.hash != topo.Hash() {
-			return fmt.Errorf("data directory %s has another topology than --topology; choose another --data or remove it", n.opts.Store.Dir())
-		}
-		epoch = inc.epoch
-	}
-	req := &pb.ConfigureRequest{NodeId: n.opts.ID, Topology: topologypb.ToProto(topo), Epoch: epoch}
-	if _, err := n.configure(ctx, req, founds); err != nil {
-		return errors.New(status.Convert(err).Message())
-	}
-	if _, err := n.SetLive(ctx, &pb.SetLiveRequest{Live: true}); err != nil {
-		return errors.New(status.Convert(err).Message())
 	}
 	return nil
 }

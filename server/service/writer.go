@@ -3,6 +3,7 @@ package service
 import (
 	"runtime"
 	"sync"
+	"time"
 
 	"paxbank/server/paxos"
 )
@@ -23,6 +24,7 @@ type writer struct {
 	pending []paxos.Record
 	last    uint64 // number of the last write in pending
 	busy    bool
+	began   time.Time // if busy
 }
 
 func newWriter(d disk, written func(uint64), fatal func(error)) *writer {
@@ -47,6 +49,16 @@ func (w *writer) idle() bool {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	return w.last == 0 && !w.busy
+}
+
+// busyFor returns how long the write in progress has taken, or 0.
+func (w *writer) busyFor() time.Duration {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	if !w.busy {
+		return 0
+	}
+	return time.Since(w.began)
 }
 
 // close waits for the write in progress. Queued records are dropped: nothing that
@@ -79,6 +91,7 @@ func (w *writer) run() {
 		w.mu.Lock()
 		records, last := w.pending, w.last
 		w.pending, w.last, w.busy = spare[:0], 0, last != 0
+		w.began = time.Now()
 		w.mu.Unlock()
 		if last == 0 {
 			// A signal without records. The buffers were exchanged all the same;

@@ -83,6 +83,7 @@ type Options struct {
 // concurrently. The other methods are safe for concurrent use.
 type Store struct {
 	dir   string
+	fs    vfs.FS
 	db    *pebble.DB
 	lock  *pebble.Lock
 	wo    *pebble.WriteOptions
@@ -142,7 +143,7 @@ func Open(dir string, opts Options) (*Store, error) {
 	if err != nil {
 		return nil, lockError(dir, err)
 	}
-	s := &Store{dir: dir, lock: lock, onFatal: opts.OnFatal, wo: pebble.Sync}
+	s := &Store{dir: dir, fs: opts.FS, lock: lock, onFatal: opts.OnFatal, wo: pebble.Sync}
 	if opts.Unsynced {
 		s.wo = pebble.NoSync
 	}
@@ -184,7 +185,7 @@ func (s *Store) open(fsys vfs.FS) error {
 		return failure // not damage: nobody should replace a directory because its disk is full
 	}
 	if err != nil {
-		return s.damaged(rootCause(err))
+		return openError(s.dir, err)
 	}
 	s.db = db
 	if err := s.readIdentity(); err != nil {
@@ -261,7 +262,7 @@ func lastWriteInLogs(dir string, fsys vfs.FS) (last uint64, err error) {
 func checkForeign(dir string, fsys vfs.FS) error {
 	desc, err := pebble.Peek(dir, fsys)
 	if err != nil {
-		return damaged(dir, rootCause(err))
+		return openError(dir, err)
 	}
 	if desc.Exists {
 		return nil
@@ -278,6 +279,8 @@ func checkForeign(dir string, fsys vfs.FS) error {
 		case name == "LOCK" || strings.HasPrefix(name, "marker.") || strings.HasPrefix(name, "MANIFEST-") ||
 			strings.HasPrefix(name, "OPTIONS-") || strings.HasSuffix(name, ".dbtmp"):
 			// Left by a process that stopped while it created the directory.
+		case name == probeName || name == ownTopologyName:
+			// They hold nothing of a bank.
 		case name == "lost+found":
 			// The directory is the root of a new file system.
 		default:
@@ -291,6 +294,14 @@ func (s *Store) damaged(err error) error { return damaged(s.dir, err) }
 
 func damaged(dir string, err error) error {
 	return fmt.Errorf("data directory %s is damaged and cannot be used: %w; %s", dir, err, Replace)
+}
+
+// openError tells damage from what an operator can mend without giving up the data.
+func openError(dir string, err error) error {
+	if errors.Is(err, fs.ErrPermission) || errors.Is(err, syscall.EMFILE) || errors.Is(err, syscall.ENFILE) {
+		return fmt.Errorf("data directory %s cannot be read: %w", dir, rootCause(err))
+	}
+	return damaged(dir, rootCause(err))
 }
 
 // Replace is what to do about a damaged directory.
