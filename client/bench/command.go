@@ -12,6 +12,7 @@ import (
 	"runtime/pprof"
 	"time"
 
+	"paxbank/client/internal/nodes/control"
 	"paxbank/client/launch"
 	"paxbank/internal/auth"
 	"paxbank/internal/topology"
@@ -327,6 +328,7 @@ func open(ctx context.Context, p *plan, env Env) (s *setup, err error) {
 // close stops what open started.
 func (s *setup) close() {
 	if s.bank != nil {
+		s.release()
 		s.bank.close()
 	}
 	if s.processes != nil {
@@ -337,6 +339,21 @@ func (s *setup) close() {
 	}
 	if s.temp != "" {
 		os.RemoveAll(s.temp)
+	}
+}
+
+// release leaves attached nodes as a working bank.
+func (s *setup) release() {
+	if !s.env.Attach {
+		return
+	}
+	var hosts control.Restarter
+	if len(s.env.FaultCommand) > 0 {
+		hosts = launch.NewHosts(s.env.FaultCommand, s.plan.topology, s.env.Access)
+	}
+	if err := s.bank.control.Release(hosts, false); err != nil {
+		s.env.Progress("")
+		fmt.Fprintln(cmp.Or(s.env.Stderr, io.Discard), err)
 	}
 }
 

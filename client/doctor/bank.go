@@ -40,6 +40,7 @@ func (s *suite) setUp(ctx context.Context) error {
 		s.callFailed(statusEarly, "Status", err)
 		return err
 	}
+	s.control.Begun = epoch
 	hashes := make([]uint64, len(s.nodes))
 	err = each(s.nodes, func(n *node) (err error) {
 		hashes[slices.Index(s.nodes, n)], err = s.configureOrReset(ctx, n, epoch)

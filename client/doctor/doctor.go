@@ -264,6 +264,11 @@ func (s *suite) open(ctx context.Context) error {
 }
 
 func (s *suite) close() {
+	if s.Attach {
+		if err := s.control.Release(nil, false); err != nil && s.Notice != nil {
+			s.Notice(err.Error())
+		}
+	}
 	for _, n := range s.nodes {
 		n.conn.Close()
 	}

@@ -248,9 +248,9 @@ func (x *nodeSource) stop() {
 		return
 	}
 	x.bank = nil
-	if b.links != nil && b.processes == nil && b.runner != nil {
-		if err := b.runner.Unlink(context.Background()); err != nil {
-			x.voice.notice(fmt.Sprintf("the nodes could not be given each other's addresses again, so configure them before you use them: %v", err))
+	if x.Attach && b.runner != nil {
+		if err := b.runner.Release(); err != nil {
+			x.voice.notice(err.Error())
 		}
 	}
 	if b.nodes != nil {

@@ -127,6 +127,9 @@ func (r *Runner) Unlink(ctx context.Context) error {
 	return r.reconfigure(ctx, r.nodes)
 }
 
+// Release leaves nodes that this program has not started as a working bank, whatever the sets have done to them.
+func (r *Runner) Release() error { return r.control.Release(r.opt.Processes, r.opt.Links != nil) }
+
 // reconfigure tells nodes the present addresses. That disconnects them, so the live ones are connected again.
 func (r *Runner) reconfigure(ctx context.Context, ids []string) error {
 	return r.each(ctx, ids, resetTimeout, func(ctx context.Context, _ int, id string) error {

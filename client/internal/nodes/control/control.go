@@ -35,6 +35,8 @@ type Bank struct {
 	// StatusTimeout bounds a call of Status.
 	StatusTimeout time.Duration
 
+	// Begun is the last epoch that some node may have been reset to, or 0.
+	Begun uint64
 	// WantsRoster is set once a node has asked to be told who is live.
 	WantsRoster atomic.Bool
 	// Led is set once a cluster has had a leader.
@@ -111,6 +113,7 @@ func (b *Bank) Reset(ctx context.Context, last Epoch) (Epoch, error) {
 			return last, fmt.Errorf("the node at %s reports the id %s, want %s", n.Address, id, n.ID)
 		}
 	}
+	b.Begun = epoch
 	ids := topology.IDs(nodes)
 	prints := make([]uint64, len(ids))
 	err = each(ctx, ids, ResetTimeout, func(ctx context.Context, i int, id string) error {
