@@ -13,6 +13,8 @@ import (
 // audit contains the checks of the nodes' state after a run. A check is nil when it could
 // not be determined.
 type audit struct {
+	cutOff []string // nodes that the load could not reach
+
 	money    *bool // the balances add up to the initial total
 	replicas *bool // live replicas of a cluster are equal
 	balances *bool // every balance matches the committed transfers

@@ -48,6 +48,8 @@ type peer struct {
 	cluster int
 	quota   *quota.Node
 	access  *auth.Access
+	// unreachable: a connection has failed because of the network.
+	unreachable atomic.Bool
 
 	mu    sync.Mutex
 	conns []*grpc.ClientConn
@@ -68,7 +70,7 @@ func (p *peer) dial(address string) error {
 	var conns []*grpc.ClientConn
 	for range connections {
 		c, err := rpc.Dial(p.id, address, p.quota, p.access,
-			grpc.WithDisableServiceConfig(), grpc.WithIdleTimeout(0),
+			grpc.WithDisableServiceConfig(), grpc.WithIdleTimeout(0), grpc.WithContextDialer(p.connect),
 			grpc.WithInitialWindowSize(grpcopts.Window), grpc.WithInitialConnWindowSize(grpcopts.Window),
 			grpc.WithDefaultCallOptions(grpc.MaxCallSendMsgSize(grpcopts.MaxMessageBytes)))
 		if err != nil {

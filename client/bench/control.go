@@ -71,6 +71,7 @@ func (b *bank) setLive(ctx context.Context, p *peer, live bool) error {
 		return err
 	}
 	b.markLive(p, live)
+	p.unreachable.Store(false)
 	return nil
 }
 

@@ -47,7 +47,7 @@ func (r *Run) lowered(l *load) int {
 func (p *point) lowerLoad(run *Run) bool {
 	l, s := &p.plan.load, &p.plan.settings
 	slots := run.lowered(l)
-	if slots == 0 || !p.command.choosesLoad() {
+	if slots == 0 || run.cutOff || !p.command.choosesLoad() {
 		return false
 	}
 	before := l.slots()

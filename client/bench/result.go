@@ -153,6 +153,8 @@ type Run struct {
 	record *recorder
 	series []Sample
 	begun  time.Time
+	// cutOff: the network has kept a part of the load from the bank.
+	cutOff bool
 }
 
 // Baseline is the best that the machine could do right before the run.

@@ -65,6 +65,9 @@ func (m *measurement) result(all *recorder, a *audit) *Run {
 		percent := math.Round(100 * share)
 		r.OtherCPUPercent, r.Busy = &percent, percent >= busyPercent
 	}
+	if m.env.Attach {
+		a.cutOff = e.bank.cutOff()
+	}
 	r.setVerdict(a, e.load.mix.uniform())
 	if r.Verdict == Pass {
 		r.setRates(e)
@@ -120,6 +123,10 @@ func (r *Run) setVerdict(a *audit, uniform bool) {
 	switch {
 	case a.failed():
 		r.Verdict = Fail
+	case len(a.cutOff) > 0:
+		r.Verdict, r.cutOff = Void, true
+		r.Behind, r.LostLeaders = false, nil
+		r.Problems = append(r.Problems, cutOffProblem(a.cutOff))
 	case !a.passed():
 		r.Verdict = Unknown
 	case all == 0:

@@ -22,7 +22,7 @@ import (
 	"google.golang.org/grpc/metadata"
 	"google.golang.org/grpc/status"
 
-	"paxbank/client/ports"
+	"paxbank/client/internal/nodes/reach"
 	"paxbank/client/quota"
 	"paxbank/internal/auth"
 	"paxbank/internal/grpcopts"
@@ -40,7 +40,7 @@ func Dial(id, address string, q *quota.Node, access *auth.Access, options ...grp
 			MinConnectTimeout: 2 * time.Second,
 		}),
 		grpc.WithNoProxy(),
-		grpc.WithContextDialer(ports.Dial), // so that it is not taken for a connection between nodes
+		grpc.WithContextDialer(reach.Dial),
 		grpc.WithChainUnaryInterceptor(markAnswers),
 	}
 	conn, err := grpc.NewClient(grpcopts.Target(address), slices.Concat(q.DialOptions(), common, access.DialOptions(id), options)...)

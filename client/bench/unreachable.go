@@ -1,0 +1,62 @@
+package bench
+
+import (
+	"context"
+	"net"
+	"slices"
+	"strings"
+
+	"paxbank/client/internal/nodes/reach"
+)
+
+// connect opens a connection to the node, and notes if its machine cannot be reached. A node that is down does not
+// count, since its machine refuses the connection.
+func (p *peer) connect(ctx context.Context, address string) (net.Conn, error) {
+	conn, err := reach.Dial(ctx, address)
+	if err != nil {
+		return nil, p.note(err)
+	}
+	return notingConn{conn, p}, nil
+}
+
+func (p *peer) note(err error) error {
+	if reach.Unreachable(err) {
+		p.unreachable.Store(true)
+	}
+	return err
+}
+
+// notingConn notes when the system gives up a connection. It tells only the first call that it has.
+type notingConn struct {
+	net.Conn
+	peer *peer
+}
+
+func (c notingConn) Read(b []byte) (int, error) {
+	n, err := c.Conn.Read(b)
+	return n, c.peer.note(err)
+}
+
+func (c notingConn) Write(b []byte) (int, error) {
+	n, err := c.Conn.Write(b)
+	return n, c.peer.note(err)
+}
+
+// cutOff returns the nodes that could not be reached since they were made live, of clusters in which they are a majority. The load
+// has not arrived there, whatever the bank did meanwhile.
+func (b *bank) cutOff() (ids []string) {
+	for _, peers := range b.clusters {
+		lost := slices.DeleteFunc(slices.Clone(peers), func(p *peer) bool { return !p.unreachable.Load() })
+		if 2*len(lost) > len(peers) {
+			for _, p := range lost {
+				ids = append(ids, p.id)
+			}
+		}
+	}
+	return ids
+}
+
+func cutOffProblem(ids []string) string {
+	return voidPrefix + "this machine could not reach " + strings.Join(ids, ", ") +
+		" for a part of the run, so the figures say nothing about the bank. Check the network, and measure again."
+}
