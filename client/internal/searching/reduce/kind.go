@@ -75,9 +75,3 @@ func (s *shrinking) failureIn(v *judge.SetVerdict) (judge.Check, bool) {
 	}
 	return judge.Check{}, false
 }
-
-// needsFaultsBack reports whether the result has lost all faults, and has failed in few of its runs.
-func (r *reproduction) needsFaultsBack() bool {
-	rare := r.tally.Runs() == verifyRuns && 2*r.tally.Fail < verifyRuns
-	return rare && !hasFault(r.best) && hasFault(r.withFaults)
-}

@@ -3,7 +3,6 @@ package reduce
 import (
 	"testing"
 
-	"paxbank/client/check"
 	"paxbank/client/internal/judge"
 	"paxbank/client/plan"
 	"paxbank/internal/topology"
@@ -33,16 +32,6 @@ func TestTheKindOfTheStatementIsKept(t *testing.T) {
 		_, byLoad := s.shows(plain, first)
 		if !byFault || byLoad {
 			t.Errorf("%s: a new leader counts with a fault: %v, without: %v", kind, byFault, byLoad)
-		}
-	}
-}
-
-func TestARareResultGetsItsFaultsBack(t *testing.T) {
-	s := &shrinking{withFaults: withRows(t, "(1, 2, 1); LF"), best: withRows(t, "(1, 2, 1)")}
-	for failures, want := range map[int]bool{0: true, 2: true, 3: false} {
-		r := reproduction{shrinking: s, tally: check.Tally{Fail: failures, Pass: verifyRuns - failures}}
-		if r.needsFaultsBack() != want {
-			t.Errorf("after %d failures: want %v", failures, want)
 		}
 	}
 }

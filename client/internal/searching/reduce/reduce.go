@@ -73,9 +73,8 @@ type shrinking struct {
 	runs          int               // number of candidate runs
 	verifications int               // runs of results
 	best          testset.Set
-	larger        []testset.Set // have failed on the way to best, in case that does not fail again
-	withFaults    testset.Set   // the smallest of all that have failed with a fault
-	started       time.Time     // start of the search
+	failed        []finalist // the whole set, and those on the way to best
+	started       time.Time  // start of the search
 	// original are the verdicts of the runs of the plan as it was given.
 	original []judge.Verdict
 	shown    string // see Result
@@ -172,13 +171,16 @@ func (s *shrinking) search(parent context.Context) error {
 		// Low items and equal amounts would make a console's output harder to read.
 		Simplify: !s.failure.Expected() && s.Form == nil,
 		Better: func(set testset.Set) {
-			if hasFault(set) {
-				s.withFaults = set
-			}
+			s.best = set
+			s.failed = append(s.failed, finalist{set, s.before})
 			s.Note("%s: %s", time.Since(s.started).Round(time.Second), sizeOf(&set, &s.set))
 		},
 	}
-	s.best, s.withFaults = s.set.Set, s.set.Set
+	s.best = s.set.Set
+	s.failed = []finalist{{s.best, s.before}}
+	if s.haste > 0 { // without the earlier sets, it may only have been slow
+		s.failed[0].before = s.plan.Sets[:s.position()]
+	}
 	if s.Form != nil || s.isWorthFocus() {
 		if err := s.focus(ctx, o.Better); err != nil {
 			return err
@@ -226,11 +228,7 @@ func (s *shrinking) prune(ctx context.Context, better func(testset.Set)) error {
 	if _, items := evidence(s.verdict); items != nil {
 		p.first = slices.Insert(p.first, 0, otherItems(s.best.Commands, items, s.set.Topology))
 	}
-	s.larger = []testset.Set{s.best}
-	p.better = func(set testset.Set) {
-		s.improve(set)
-		better(set)
-	}
+	p.better = better
 	if len(s.before) == 0 {
 		p.width = max(1, s.Jobs)
 		banks := s.startBanks(ctx, p.width)
@@ -245,14 +243,6 @@ func (s *shrinking) prune(ctx context.Context, better func(testset.Set)) error {
 		}
 	}
 	return p.run(s.best, s.Attempts)
-}
-
-// improve replaces the best set, and keeps a few of the earlier ones.
-func (s *shrinking) improve(set testset.Set) {
-	if halved := 2*len(s.best.Commands) <= len(s.larger[len(s.larger)-1].Commands); halved {
-		s.larger = append(s.larger, s.best)
-	}
-	s.best = set
 }
 
 // passes returns how often each pass of the search runs a candidate. Most candidates do not fail, so where a run

@@ -31,47 +31,63 @@ type reproduction struct {
 	how   string // how the set was found
 	cause string // of the run that is shown, as run prints it
 	tally check.Tally
+	// otherwise counts the runs with another failure, which are passes in tally.
+	otherwise int
 }
 
-// finish writes the smallest set, runs the written file several times and prints the
-// result.
+// finish measures the smallest set, and larger ones until one fails dependably. It writes and prints the result.
 func (s *shrinking) finish(ctx context.Context, how string) (check.Tally, error) {
-	r := &reproduction{shrinking: s, path: filepath.Join(s.dir, "shrunk.csv")}
-	if s.Output != "" && s.Output != "-" {
-		r.path = s.Output
+	var measured []*reproduction
+	var tallies []check.Tally
+	var r *reproduction
+	var verifyErr error
+	for _, f := range finalists(append(s.failed, finalist{s.best, s.before})) {
+		next := s.reproductionOf(f, how)
+		if _, err := next.write(); err != nil {
+			return check.Tally{}, err
+		}
+		verifyErr = next.verify(ctx) // the file stays, even if it could not be verified
+		s.verifications = next.verifications
+		measured, tallies = append(measured, next), append(tallies, next.tally)
+		r = measured[preferred(tallies)]
+		if verifyErr != nil || ctx.Err() != nil || r.isConfirmed() {
+			break
+		}
+		s.Note("%s: %s", sizeOf(&f.set, &s.set), next.rate())
+		how = "smaller sets failed too rarely"
 	}
-	r.how = fmt.Sprintf("%s, of %s; %s", sizeOf(&s.best, &s.set), sizeOf(&s.set.Set, &s.set), how)
-	if len(s.before) > 0 {
-		r.how += "; it needs " + format.Count(len(s.before), "earlier set")
-	}
+	s.shown = r.shown
 	files, err := r.write()
 	if err != nil {
-		return r.tally, err
+		return r.tally, errors.Join(verifyErr, err)
 	}
 	for _, row := range files.Dropped {
 		s.Note("the expectation %s is dropped: its command was removed", row)
 	}
-	// The file stays, even if it could not be verified.
-	err = r.verify(ctx)
-	if r.needsFaultsBack() {
-		s.best, s.shown = s.withFaults, ""
-		s.larger = slices.DeleteFunc(s.larger, func(set testset.Set) bool { return len(set.Commands) <= len(s.best.Commands) })
-		return s.finish(ctx, "sets without a fault failed too rarely")
+	if r.tally.Fail > 0 && !r.isConfirmed() {
+		s.Note("the result does not fail dependably: run it with --repeat 10")
 	}
-	passes := err == nil && ctx.Err() == nil && r.tally.Fail == 0
-	if last := len(s.larger) - 1; passes && last >= 0 && len(s.larger[last].Commands) > len(s.best.Commands) {
-		s.best, s.larger = s.larger[last], s.larger[:last]
-		return s.finish(ctx, "smaller sets failed too rarely")
+	return r.tally, errors.Join(verifyErr, r.print(files))
+}
+
+// reproductionOf gives a finalist a copy of the search's state, which its runs change.
+func (s *shrinking) reproductionOf(f finalist, how string) *reproduction {
+	own := *s
+	own.best, own.before = f.set, f.before
+	r := &reproduction{shrinking: &own, path: filepath.Join(s.dir, "shrunk.csv")}
+	if s.Output != "" && s.Output != "-" {
+		r.path = s.Output
 	}
-	if passes && s.haste > 0 { // the candidates were only slow
-		s.haste, s.best, s.before = 0, s.set.Set, s.plan.Sets[:s.position()]
-		return s.finish(ctx, "no smaller set failed within the whole deadline")
+	r.how = fmt.Sprintf("%s, of %s; %s", sizeOf(&f.set, &s.set), sizeOf(&s.set.Set, &s.set), how)
+	if len(f.before) > 0 {
+		r.how += "; it needs " + format.Count(len(f.before), "earlier set")
 	}
-	files, writeErr := r.write()
-	if writeErr == nil {
-		writeErr = r.print(files)
-	}
-	return r.tally, errors.Join(err, writeErr)
+	return r
+}
+
+// isConfirmed reports whether no larger set is needed. The runs of a console end with the first failure.
+func (r *reproduction) isConfirmed() bool {
+	return isDependable(r.tally) || r.Harness.Console != nil && r.tally.Fail > 0
 }
 
 // position returns that of the failed set in the plan.
@@ -207,7 +223,10 @@ func (r *reproduction) count(v *judge.SetVerdict, dir string) {
 		r.tally.Add(judge.Fail)
 	case v.Verdict == judge.Unknown:
 		r.tally.Add(judge.Unknown)
-	default: // includes failures of other checks
+	case v.Verdict == judge.Fail:
+		r.otherwise++
+		r.tally.Add(judge.Pass)
+	default:
 		r.tally.Add(judge.Pass)
 	}
 }
@@ -241,9 +260,12 @@ func (r *reproduction) rate() string {
 	if r.tally.Runs() == 0 {
 		return "not verified"
 	}
-	rate := fmt.Sprintf("fails in %d of %d runs (95 %% interval %s)", r.tally.Fail, r.tally.Definite(), check.Wilson(r.tally.Fail, r.tally.Definite()))
+	rate := fmt.Sprintf("fails in %d of %d runs (95 %% interval %s)", r.tally.Fail, r.tally.Runs(), check.Wilson(r.tally.Fail, r.tally.Runs()))
+	if r.otherwise > 0 {
+		rate += fmt.Sprintf("; %d failed in another way", r.otherwise)
+	}
 	if r.tally.Unknown > 0 {
-		rate += fmt.Sprintf(", %d more runs are unknown", r.tally.Unknown)
+		rate += fmt.Sprintf("; %d had no verdict", r.tally.Unknown)
 	}
 	return rate
 }

@@ -100,7 +100,9 @@ func (t *thinning) learn(set testset.Set, v *judge.SetVerdict) bool {
 	case len(set.Commands) >= len(t.best.Commands):
 		return false
 	case len(set.Commands) <= readableStream && t.failed[textOf(set)] == 1:
-		t.again = append(t.again, set, set)
+		t.again = append(t.again, slices.Repeat([]testset.Set{set}, steadyRuns)...) // one of these may pass
+		return false
+	case len(set.Commands) <= readableStream && t.failed[textOf(set)] < steadyRuns:
 		return false
 	}
 	t.best, t.verdict, t.pass = set, v, 0
@@ -113,7 +115,6 @@ func (s *shrinking) thin(ctx context.Context, better func(testset.Set)) error {
 	t := newThinning(s.best, s.verdict, s.set.Topology, s.Attempts)
 	banks := s.startBanks(ctx, max(1, s.Jobs))
 	defer banks.stop()
-	s.larger = []testset.Set{s.best}
 	running, free := 0, 0
 	for len(t.best.Commands) > readableStream {
 		// A candidate is chosen only when a bank is free for it, since every failure changes the choice.
@@ -135,7 +136,6 @@ func (s *shrinking) thin(ctx context.Context, better func(testset.Set)) error {
 			s.runs++
 			running--
 			if _, failed := s.shows(ended.Set, &ended.verdict); failed && t.learn(ended.Set, &ended.verdict) {
-				s.improve(t.best)
 				better(t.best)
 			}
 		case <-banks.ctx.Done():

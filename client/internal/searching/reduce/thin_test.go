@@ -88,3 +88,13 @@ func TestOnlyTrafficIsAStream(t *testing.T) {
 		}
 	}
 }
+
+func TestAReadableStreamHasToFailThreeTimes(t *testing.T) {
+	short := withRows(t, "Start(1, 2, 1)")
+	search := newThinning(withRows(t, "Start(1, 2, 1)", "Start(3, 4, 1)"), &judge.SetVerdict{}, topology.Default(), 1)
+	for i, want := range []bool{false, false, true} {
+		if got := search.learn(short, &judge.SetVerdict{}); got != want {
+			t.Errorf("accepted after %d failures: %v", i+1, got)
+		}
+	}
+}
