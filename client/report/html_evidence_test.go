@@ -51,4 +51,8 @@ func TestSkippedSetIsNoMistake(t *testing.T) {
 	if list, _ := g.mistakes(); list != nil || strings.Contains(rendered(t, HTML, g), "got skipped") {
 		t.Errorf("it is shown as one: %v", list)
 	}
+	// Nor may it count as a success.
+	if text := rendered(t, JUnit, g); strings.Contains(text, "got skipped") || !strings.Contains(text, `<error message="skipped"`) {
+		t.Error(text)
+	}
 }

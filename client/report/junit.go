@@ -116,6 +116,9 @@ func (g *Grade) junitSuite(i int) junitSuite {
 	explained := false
 	for j := range s.Sets {
 		set := &s.Sets[j]
+		if set.Skipped { // it has no check to report
+			continue
+		}
 		prefix := ""
 		if len(s.Sets) > 1 {
 			prefix = fmt.Sprintf("set %d ", set.Set)

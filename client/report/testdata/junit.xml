@@ -45,8 +45,8 @@
    <property name="containment" value="user 60000, a /proc of its own; missing: a network namespace (it was refused)"></property>
    <property name="setting" value="4 nodes in 2 clusters, 20 items of 10; strict rules; order conflict, fault pause"></property>
   </properties>
-  <testcase name="invariant run" classname="sample.csv: Set 7" time="0.000">
-   <error message="want run, got skipped" type="invariant run">the set was skipped, so there is nothing to check</error>
+  <testcase name="Set 7" classname="sample.csv: Set 7" time="0.000">
+   <error message="skipped" type="unknown">Set 7: unknown, 0 of 1 points&#xA;&#xA;skipped</error>
   </testcase>
  </testsuite>
 </testsuites>
