@@ -61,6 +61,9 @@ func TestFirstCauseIsTrueOfPlantedBugs(t *testing.T) {
 				t.Errorf("%s, set %d: %s without a cause", bug, v.Set, v.Verdict)
 				continue
 			}
+			if bug == "node-bank.moves-without-balance" && falselyCertain(&v, nil) != 0 {
+				t.Errorf("%s: a transfer is blamed for what a move has done", bug)
+			}
 			isTrue := func(name string) bool { return slices.Contains(truths, name) }
 			c := v.Causes[0]
 			if !isTrue(c.Name) && !slices.Contains(vague, c.Name) || c.Suspects != nil && !slices.ContainsFunc(c.Suspects, isTrue) {

@@ -51,6 +51,14 @@ func TestModelWithoutABugPasses(t *testing.T) {
 	}
 }
 
+// leavesItsStatement reports whether the first cause names a line, and the clearest statement marks only others.
+func leavesItsStatement(v *SetVerdict) bool {
+	if v.Causes[0].Line == 0 || v.Statements == nil || v.Statements[0].Marks == nil {
+		return false
+	}
+	return !slices.ContainsFunc(v.Statements[0].Marks, func(m Mark) bool { return m.Line == v.Causes[0].Line })
+}
+
 // No cause names a wrong node, line or mistake, and most name the right line or node.
 func TestCausesOfAModelBankAreTrue(t *testing.T) {
 	records := *modelRecords
@@ -64,6 +72,9 @@ func TestCausesOfAModelBankAreTrue(t *testing.T) {
 		failed++
 		if len(v.Causes) > 0 && (v.Causes[0].Line != 0 || len(v.Causes[0].Nodes) > 0) {
 			located++
+		}
+		if len(v.Causes) == 1 && leavesItsStatement(&v) {
+			t.Errorf("seed %d: the cause names line %d, and the statement %+v%s", seed, v.Causes[0].Line, v.Statements[0].Marks, m)
 		}
 		for i := range v.Causes {
 			c := &v.Causes[i]

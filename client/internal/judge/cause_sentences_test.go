@@ -51,7 +51,7 @@ func TestACauseSaysOnlyWhatWasSeen(t *testing.T) {
 				set := scene(t, `1,"(1, 2, 5); (1, 2, 2); (2, 3, 16)"`, "committed", "committed", "committed")
 				return endingWith(set, map[int64]int64{1: 10, 2: 10, 3: 10})
 			},
-			"a committed transfer is missing from the balances", "committed, but item 1 is 10 on n1 n2 n3, want 3; several transfers make the difference",
+			"a committed transfer is missing from the balances", "committed, but item 3 is 10 on n1 n2 n3, want 26",
 		},
 		"a commit without the money": {
 			func() *record.Set {

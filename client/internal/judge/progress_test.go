@@ -97,7 +97,7 @@ func TestOnlyHoldersOfAnItemDifferInIt(t *testing.T) {
 	set := interrupted(t, "n1", outcome.Committed, 9, 11)
 	node(set, "n3").Balances = map[int64]int64{1: 10}
 	node(set, "n6").Balances = map[int64]int64{3001: 10}
-	const want = "item 1 is 10 on n3, want 9; other items differ on n6"
+	const want = "item 1 is 10 on n3, want 9; balances are also wrong on n6"
 	if v := Judge(set, nil); len(v.Causes) != 1 || !strings.Contains(v.Causes[0].Evidence, want) {
 		t.Errorf("%+v, want %q", v.Causes, want)
 	}

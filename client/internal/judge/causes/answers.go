@@ -113,7 +113,7 @@ func (s *causeSearch) responsible(w *world, i int) *diagnosis {
 	// The record does not show since when a balance is wrong.
 	item := c.Command.Items()[0]
 	changedBefore := len(w.past[item]) > 0 && w.past[item][0].after <= i
-	if f := s.errors[item].of; f != nil && byBalance && (changedBefore || c.Outcome != outcome.Committed) {
+	if f := s.errors[item]; f != nil && byBalance && (changedBefore || c.Outcome != outcome.Committed) {
 		return f
 	}
 	for _, f := range s.found {
@@ -199,7 +199,7 @@ func (s *causeSearch) cheated() bool { return s.known(ignored) != nil }
 // misread names the mistake behind a wrong value of a read that was sent after a number of
 // commands.
 func (s *causeSearch) misread(w *world, item, value int64, after int, node string) *mistake {
-	if s.doubtful[node] || s.errors[item].of != nil {
+	if s.doubtful[node] || s.errors[item] != nil {
 		return twoSums
 	}
 	// Each takes a pass over the set, so in a large one the first few stand for all.

@@ -79,7 +79,7 @@ func (j inquiry) causes(refuted map[*mistake]bool) []result.Cause {
 			break
 		}
 	}
-	return j.withoutGuesses(s.restate(s.complete(causes, left)))
+	return j.withoutGuesses(s.complete(causes, left))
 }
 
 // withoutGuesses withdraws the causes that explain no failed finding, unless they only say what was seen: that the
@@ -131,17 +131,17 @@ type causeSearch struct {
 
 	found []*diagnosis
 	// What the diagnoses are responsible for.
-	blamed   []*diagnosis           // by call: for its answer
-	effects  [][]effect             // by call: for changes of balances
-	start    map[int64][]effect     // by item: for its balance at the start; only sender is used
-	errors   map[int64]balanceError // the same by item
-	arrivals []arrival              // balances that changed when items moved
-	happened []bool                 // by call with an unknown outcome: it took effect
-	doubtful map[string]bool        // nodes that report two balances for an item
-	settled  map[string]bool        // nodes whose balances are explained
-	began    bool                   // beginnings was tried
-	misreads []*mistake             // the answers of misread
-	idleIn   map[[2]int]bool        // the answers of headless
+	blamed   []*diagnosis         // by call: for its answer
+	effects  [][]effect           // by call: for changes of balances
+	start    map[int64][]effect   // by item: for its balance at the start; only sender is used
+	errors   map[int64]*diagnosis // the same by item
+	arrivals []arrival            // balances that changed when items moved
+	happened []bool               // by call with an unknown outcome: it took effect
+	doubtful map[string]bool      // nodes that report two balances for an item
+	settled  map[string]bool      // nodes whose balances are explained
+	began    bool                 // beginnings was tried
+	misreads []*mistake           // the answers of misread
+	idleIn   map[[2]int]bool      // the answers of headless
 
 	asRecorded *world // the model with all mistakes
 	gathered   *onnodes.Facts
@@ -160,16 +160,13 @@ type diagnosis struct {
 	// title and rule are used instead of the mistake's, if they are set.
 	title, rule string
 	// suspects are the mistakes that explain the balances equally well, if there are several.
-	suspects []*mistake
-	why      []claim // for the mistake or its suspects
-	// observed is the evidence if no command shows the mistake.
-	observed   string
-	certain    []int // the calls that every explanation blames
-	calls      []int // ascending
+	suspects   []*mistake
+	why        []claim // for the mistake or its suspects
+	certain    []int   // the calls that every explanation blames
+	calls      []int   // ascending
 	nodes      []string
 	items      []int64                    // ascending
 	lag        map[string]map[int64]int64 // by node and item: differences from its cluster
-	differ     map[string][]int           // by node: transfers that made the differences
 	left       []string                   // nodes on which locks or records remain
 	violations []int
 	problems   []int
@@ -231,7 +228,7 @@ func (s *causeSearch) prepare() bool {
 
 // diagnosis returns a new diagnosis that does not count yet.
 func (s *causeSearch) diagnosis(m *mistake) *diagnosis {
-	return &diagnosis{mistake: m, lag: map[string]map[int64]int64{}, differ: map[string][]int{}, headless: map[int]int{}}
+	return &diagnosis{mistake: m, lag: map[string]map[int64]int64{}, headless: map[int]int{}}
 }
 
 func (s *causeSearch) keep(f *diagnosis) { s.found = append(s.found, f) }

@@ -35,8 +35,12 @@ func (j inquiry) consoleCauses(open []int) (list []result.Cause) {
 		}
 	}
 	failed := slices.DeleteFunc(slices.Clone(open), func(i int) bool { return !finding.Fails(j.Findings[i]) })
-	// A single balance is the best evidence, and that of the sender shows an overdraft best.
-	slices.SortStableFunc(failed, func(a, b int) int { return cmp.Compare(asEvidence(&j.Findings[a]), asEvidence(&j.Findings[b])) })
+	// A single balance is the best evidence, and that of the sender shows an overdraft best. Among equals, the
+	// clearest statement decides.
+	slices.SortStableFunc(failed, func(a, b int) int {
+		x, y := &j.Findings[a], &j.Findings[b]
+		return cmp.Or(asEvidence(x)-asEvidence(y), rankOf(j.Statements, x.Item)-rankOf(j.Statements, y.Item))
+	})
 	for _, i := range failed {
 		f := &j.Findings[i]
 		item := f.Item

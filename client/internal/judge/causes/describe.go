@@ -28,6 +28,7 @@ func (s *causeSearch) firstLine(f *diagnosis) int {
 // cause describes a diagnosis that explains checks.
 func (s *causeSearch) cause(f *diagnosis, checks []int) result.Cause {
 	call, evidence := s.prove(f)
+	evidence = cmp.Or(evidence, evidenceOf(&s.findings[checks[0]]))
 	for _, i := range f.problems {
 		if words := s.Set.Problems[i].Logged; words != "" { // the bank's own words come first
 			evidence = words + "; " + evidence
@@ -41,29 +42,46 @@ func (s *causeSearch) cause(f *diagnosis, checks []int) result.Cause {
 		}
 	}
 	addSuspects(&out, f.suspects)
+	s.pointAtLine(&out, f.line)
+	s.pointAtCall(&out, call)
+	if found := s.balanceOf(f); found != nil {
+		out.Items = inFront([]int64{found.Item}, out.Items)
+	}
+	return out
+}
+
+// pointAtCall makes a cause name a call, unless that is -1.
+func (s *causeSearch) pointAtCall(out *result.Cause, call int) {
 	if call < 0 {
-		s.pointAtLine(&out, f.line)
-		return out
+		return
 	}
 	c := &s.Set.Calls[call].Command
 	out.Line, out.Command = c.Line, c.Text
 	// The items of the command come first: their balances are printed.
 	own := c.Items()
-	if len(f.items) > 0 {
-		own = slices.DeleteFunc(own, func(item int64) bool { return !slices.Contains(f.items, item) })
+	if len(out.Items) > 0 {
+		own = slices.DeleteFunc(own, func(item int64) bool { return !slices.Contains(out.Items, item) })
 	}
-	out.Items = slices.Concat(own, slices.DeleteFunc(slices.Clone(f.items), func(item int64) bool { return slices.Contains(own, item) }))
-	return out
+	out.Items = inFront(own, out.Items)
+}
+
+func inFront(first, items []int64) []int64 {
+	return slices.Concat(first, slices.DeleteFunc(slices.Clone(items), func(item int64) bool { return slices.Contains(first, item) }))
+}
+
+// evidenceOf returns what a finding has seen, for want of a statement.
+func evidenceOf(f *finding.Finding) string {
+	if f.Kind == onboth.KindNodeBalance && f.Difference != nil { // that begins with the node
+		return fmt.Sprintf("item %d on %s", f.Item, f.Evidence())
+	}
+	return f.Evidence()
 }
 
 // other describes checks that no diagnosis explains, by the first of them.
 func (s *causeSearch) other(checks []int) result.Cause {
 	first := &s.findings[checks[0]]
 	m := s.plainMistake(first)
-	out := result.Cause{Name: m.Name, Title: m.Title, Rule: cmp.Or(first.Rule, m.Rule), Nodes: first.Nodes, Evidence: first.Evidence(), Checks: checks}
-	if first.Kind == onboth.KindNodeBalance && first.Difference != nil { // that begins with the node
-		out.Evidence = fmt.Sprintf("item %d on %s", first.Item, out.Evidence)
-	}
+	out := result.Cause{Name: m.Name, Title: m.Title, Rule: cmp.Or(first.Rule, m.Rule), Nodes: first.Nodes, Evidence: evidenceOf(first), Checks: checks}
 	if m == unread {
 		if k := slices.IndexFunc(s.Set.Audit, func(a record.AuditRead) bool { return a.Outcome != outcome.Value }); k >= 0 {
 			out.Evidence = s.unread(k)
@@ -78,6 +96,11 @@ func (s *causeSearch) other(checks []int) result.Cause {
 	}
 	if ofBalances && (first.Kind != onnodes.KindAgreement || len(first.Nodes) > 1) {
 		out.Nodes = nil
+	}
+	if found := s.statementOf(isOfBalance); ofBalances && found != nil {
+		call := s.blamedBy(found, nil)
+		out.Evidence, out.Items = s.headline(found, call), []int64{found.Item}
+		s.pointAtCall(&out, call)
 	}
 	if m == expectedFile {
 		pointAtRow(&out, first.Row)

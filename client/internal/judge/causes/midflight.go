@@ -1,12 +1,14 @@
 package causes
 
 import (
+	"cmp"
 	"slices"
 
 	"paxbank/client/internal/judge/finding"
 	"paxbank/client/internal/judge/onboth"
 	"paxbank/client/internal/judge/onnodes"
 	"paxbank/client/internal/judge/result"
+	"paxbank/client/internal/judge/sentence"
 	"paxbank/client/internal/reading/faults"
 	"paxbank/client/outcome"
 	"paxbank/client/record"
@@ -35,81 +37,40 @@ func (s *causeSearch) failed(k *finding.Kind) []int {
 	return slices.DeleteFunc(slices.Clone(s.open), func(i int) bool { return s.findings[i].Kind != k || !finding.Fails(s.findings[i]) })
 }
 
-// interruptedReplies explains the first request that was refused although it was due, and the first read that no
-// choice of transfers explains.
+// interruptedReplies explains the first request that was refused although it was due, and the clearest wrong read.
 func (s *causeSearch) interruptedReplies() {
-	refused, serial := s.failed(onnodes.KindProgress), slices.Concat(s.failed(onnodes.KindSerialisable), s.failed(onnodes.KindAuditRead))
-	if len(s.failed(onnodes.KindBalance))+len(s.failed(onnodes.KindAgreement)) > 0 { // a read of a wrong balance is no second mistake
-		serial = nil
-	}
-	for i := range s.Set.Calls {
-		c := &s.Set.Calls[i]
-		if len(refused) > 0 && s.findings[refused[0]].Lines[0] == c.Command.Line {
-			s.showAt(unavailable, c, refused, "%s, although nothing was held any more", c.Outcome)
-			refused = nil
-		}
-		if len(serial) == 0 || c.Outcome != outcome.Value || c.Command.Level != testset.Linearizable {
-			continue
-		}
-		if m, want := s.misreadInTime(c); m != nil {
-			s.showAt(m, c, serial, "%s answered %d, but the transfers that had committed by then give %d", c.Node, c.Value, want)
-			serial = nil
+	if refused := s.failed(onnodes.KindProgress); len(refused) > 0 {
+		if i := callOnLine(s.Set, s.findings[refused[0]].Lines[0]); i >= 0 {
+			s.showAt(unavailable, &s.Set.Calls[i], refused, "%s, although nothing was held any more", s.Set.Calls[i].Outcome)
 		}
 	}
-	if len(serial) > 0 {
-		s.misreadAtEnd(serial)
+	checks := slices.Concat(s.failed(onnodes.KindSerialisable), s.failed(onnodes.KindAuditRead))
+	ofWrongBalance := len(s.failed(onnodes.KindBalance))+len(s.failed(onnodes.KindAgreement)) > 0 // that is no second mistake
+	found := s.statementOf(func(x result.Statement) bool { return x.Read.Proven })
+	if found == nil || ofWrongBalance {
+		return
 	}
+	read := s.readOf(found)
+	m := staleOrDirty(found.Read.Stale, found.Read.Dirty)
+	if m == staleRead && s.Mute(read.Node, read.Start, read.End) && s.ledBefore(read) {
+		m = deposedRead
+	}
+	s.showAt(m, read, checks, "%s%s", sentence.Claimed(read.Command.Line == 0, "at the end, "), found.Title)
 }
 
-// misreadAtEnd explains checks by the first read of the audit that no choice of transfers explains.
-func (s *causeSearch) misreadAtEnd(checks []int) {
-	for _, a := range s.Set.Audit {
-		read := record.Call{Command: testset.Command{Kind: testset.Read, Item: a.Item}, Reply: a.Reply, Start: s.Set.Ended, End: s.Set.Ended}
-		if a.Outcome != outcome.Value {
-			continue
-		}
-		if m, want := s.misreadInTime(&read); m != nil {
-			s.showAt(m, &read, checks, "%s returned %d for item %d at the end, want %d", a.Node, a.Value, a.Item, want)
-			return
-		}
+// readOf returns the wrong read of a statement. One of the audit has no mark, and no line.
+func (s *causeSearch) readOf(x *result.Statement) *record.Call {
+	if marked := s.markedCalls(*x); len(marked) > 0 && s.Set.Calls[marked[0]].Kind == "read" {
+		return &s.Set.Calls[marked[0]]
 	}
+	read := testset.Command{Kind: testset.Read, Item: x.Item}
+	return &record.Call{Command: read, Reply: outcome.Reply{Node: cmp.Or(x.Nodes...)}, Start: s.Set.Ended, End: s.Set.Ended}
 }
 
 func (s *causeSearch) showAt(m *mistake, c *record.Call, checks []int, format string, args ...any) {
 	f := s.of(m)
 	f.checks, f.line, f.items = checks, c.Command.Line, c.Command.Items()
 	f.tell(format, args...)
-}
-
-// misreadInTime says whether a read has transfers too few or too many. m is nil if the read may be right.
-func (s *causeSearch) misreadInTime(read *record.Call) (m *mistake, want int64) {
-	item := read.Command.Item
-	excess := change{item: read.Value - s.Set.StartBalance(item)}
-	var concurrent, missed, failed []change
-	for _, t := range transferCalls(s.Set) {
-		d, came := changeOf(t, -1, 1, excess), t.Outcome
-		if len(s.facts().Unknowns) == 1 { // of several, the balances may not tell which have happened
-			came = s.facts().OutcomeOf(t)
-		}
-		switch {
-		case t.Start > read.End || len(d) == 0:
-		case t.Outcome == outcome.Committed && max(t.End, t.ResolvedAt) <= read.Start:
-			subtract(excess, d)
-			missed = append(missed, changeOf(t, 1, -1, excess))
-		case came.WithoutEffect():
-			failed = append(failed, d)
-		default:
-			concurrent = append(concurrent, d)
-		}
-	}
-	if mayAddUp(concurrent, excess) {
-		return nil, 0
-	}
-	m = staleOrDirty(mayAddUp(slices.Concat(concurrent, missed), excess), mayAddUp(slices.Concat(concurrent, failed), excess))
-	if m == staleRead && s.Mute(read.Node, read.Start, read.End) && s.ledBefore(read) {
-		m = deposedRead
-	}
-	return m, read.Value - excess[item]
 }
 
 // ledBefore reports whether the node that answered a call is known to have led before that.

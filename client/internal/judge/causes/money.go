@@ -5,7 +5,6 @@ import (
 	"maps"
 	"slices"
 
-	"paxbank/client/internal/judge/indexed"
 	"paxbank/client/internal/judge/lists"
 	"paxbank/client/internal/judge/witness"
 	"paxbank/client/outcome"
@@ -195,13 +194,6 @@ func (s *causeSearch) conclude(w *world, z *puzzle, trials []trial, reliable boo
 		}
 	}
 	f.certain = lists.Merged(f.certain, certain)
-	if f.observed == "" {
-		ofLine := func(item int64) bool {
-			return len(certain) > 0 && indexed.Names(&s.Set.Calls[certain[0]].Command, item)
-		}
-		item := first.items[max(0, slices.IndexFunc(first.items, ofLine))]
-		f.observed = s.mismatch(item, w.balance(item)+z.off[item], w.balance(item))
-	}
 	return f
 }
 

@@ -51,7 +51,8 @@ func (s *causeSearch) moves() {
 func (s *causeSearch) changed() {
 	w := s.replay(nil)
 	z := s.off(w)
-	for _, item := range s.Owners.Moved() {
+	byClarity := func(a, b int64) int { return rankOf(s.statements, a) - rankOf(s.statements, b) }
+	for _, item := range slices.SortedStableFunc(slices.Values(s.Owners.Moved()), byClarity) {
 		last, _ := s.Owners.Last(item)
 		by := z.off[item]
 		if by == 0 || !z.known(item) || last < 0 {

@@ -1,7 +1,6 @@
 package causes
 
 import (
-	"fmt"
 	"maps"
 	"slices"
 
@@ -202,7 +201,7 @@ func (s *causeSearch) lags(m *mistake, n *record.Node, diff map[int64]int64, cal
 	f.addNode(n.ID)
 	f.addCalls(calls)
 	f.addItems(slices.Sorted(maps.Keys(diff)))
-	f.lag[n.ID], f.differ[n.ID] = diff, calls
+	f.lag[n.ID], f.certain = diff, lists.Merged(f.certain, calls)
 	return f
 }
 
@@ -254,7 +253,7 @@ func (s *causeSearch) replicas() {
 
 // wrongAlready reports whether the model has a guessed balance for one of some items.
 func (s *causeSearch) wrongAlready(off change) bool {
-	return slices.ContainsFunc(slices.Collect(maps.Keys(off)), func(item int64) bool { return s.errors[item].of != nil })
+	return slices.ContainsFunc(slices.Collect(maps.Keys(off)), func(item int64) bool { return s.errors[item] != nil })
 }
 
 // downReplica explains a node that has changed although it was down for the whole set. Only some of its
@@ -288,9 +287,7 @@ func (s *causeSearch) replica(w *world, n *record.Node, diff map[int64]int64) {
 	case !s.Reached(n.ID) && current && (s.cheated() || !s.oneTransferExplains(z)):
 		s.lags(ignored, n, diff, s.CallsOn(items, z.before))
 	case s.harmless(z) || s.wrongAlready(diff) || committedAlone && s.disagree(s.ClusterOf[n.ID]): // it may be the others that are wrong
-		f := s.of(replicasPart)
-		f.lag[n.ID] = diff
-		f.observed = fmt.Sprintf("item %d on %s", items[0], s.facts().ValuesByNode(s.ClusterOf[n.ID], items[0]))
+		s.of(replicasPart).lag[n.ID] = diff
 	case s.excused[n.ID] || slices.Contains(s.CutOff, n.ID): // what it has missed, or got alone, may be the reason too
 		s.lags(replicasPart, n, diff, nil)
 	default:

@@ -1,26 +1,123 @@
 package causes
 
 import (
+	"cmp"
+	"fmt"
 	"slices"
+	"strings"
 
+	"paxbank/client/internal/judge/lists"
 	"paxbank/client/internal/judge/result"
 	"paxbank/client/internal/judge/sentence"
 	"paxbank/client/record"
 )
 
-// A cause names a mistake. Where it does not know the item or the transfer, the clearest statement says them.
+// A cause names a mistake. Its item and its transfer are those of the clearest statement that the mistake explains.
+// The marks cannot give the name too: they are the likeliest explanation of one item, and a name has to hold for
+// every explanation of all items (explain.go).
 
-// statementOf returns the clearest statement of some kinds, or nil. call is the one that it marks as certain, or -1.
-func (s *causeSearch) statementOf(kinds ...string) (found *result.Statement, call int) {
-	at := slices.IndexFunc(s.statements, func(x result.Statement) bool { return slices.Contains(kinds, x.Kind) })
+// statementOf returns the clearest statement that matches, or nil.
+func (s *causeSearch) statementOf(matches func(result.Statement) bool) *result.Statement {
+	if at := slices.IndexFunc(s.statements, matches); at >= 0 {
+		return &s.statements[at]
+	}
+	return nil
+}
+
+func isOfBalance(x result.Statement) bool { return x.Kind == "balance" || x.Kind == "replica" }
+
+// rankOf returns the position of an item's statement. An item without one comes last.
+func rankOf(statements []result.Statement, item int64) int {
+	if at := slices.IndexFunc(statements, func(x result.Statement) bool { return x.Item == item }); at >= 0 {
+		return at
+	}
+	return len(statements)
+}
+
+// balanceOf returns the clearest statement of a balance that a diagnosis explains, or nil.
+func (s *causeSearch) balanceOf(f *diagnosis) *result.Statement {
+	return s.statementOf(func(x result.Statement) bool {
+		lags := func(node string) bool { return f.lag[node][x.Item] != 0 }
+		return isOfBalance(x) && (s.errors[x.Item] == f || slices.ContainsFunc(x.Nodes, lags))
+	})
+}
+
+// callOf returns the position of a marked command among the calls, or -1.
+func (s *causeSearch) callOf(m result.Mark) int {
+	if call, found := slices.BinarySearch(s.Command, m.Command); found {
+		return call
+	}
+	return -1
+}
+
+func (s *causeSearch) markedCalls(statements ...result.Statement) (calls []int) {
+	for i := range statements {
+		for _, m := range statements[i].Marks {
+			calls = append(calls, s.callOf(m))
+		}
+	}
+	return lists.Filtered(calls, func(call int) bool { return call >= 0 })
+}
+
+// blamedBy returns the first marked call that a diagnosis has proven wrong, or else that is certain by itself, or -1.
+func (s *causeSearch) blamedBy(x *result.Statement, proven []int) int {
+	at := slices.IndexFunc(x.Marks, func(m result.Mark) bool { return slices.Contains(proven, s.callOf(m)) })
+	if at < 0 && len(x.Marks) == 1 && x.Marks[0].Certain {
+		at = 0
+	}
 	if at < 0 {
-		return nil, -1
+		return -1
 	}
-	found = &s.statements[at]
-	if len(found.Marks) != 1 || !found.Marks[0].Certain {
-		return found, -1
+	return s.callOf(x.Marks[at])
+}
+
+// headline sets what a statement has seen against the answer of a call, unless that is -1.
+func (s *causeSearch) headline(x *result.Statement, call int) string {
+	if call < 0 {
+		return x.Title
 	}
-	return found, slices.Index(s.Command, found.Marks[0].Command)
+	return answerOf(&s.Set.Calls[call]) + ", but " + x.Title
+}
+
+// unstated stands in for the statement of a replica whose balances no check has judged, or returns nil.
+func (s *causeSearch) unstated(f *diagnosis) *result.Statement {
+	for _, call := range f.certain {
+		for _, item := range s.Set.Calls[call].Command.Items() {
+			if nodes := lists.Filtered(f.nodes, func(id string) bool { return f.lag[id][item] != 0 }); nodes != nil {
+				held := s.Balance(s.Node(nodes[0]), item)
+				title := balanceText(item, nodes[:1], held, held-f.lag[nodes[0]][item])
+				return &result.Statement{Item: item, Nodes: nodes[:1], Title: title, Marks: []result.Mark{{Command: s.Command[call]}}}
+			}
+		}
+	}
+	return nil
+}
+
+// stated shows a wrong balance, of a cluster or of some replicas.
+func (s *causeSearch) stated(f *diagnosis) (call int, text string) {
+	found := cmp.Or(s.balanceOf(f), s.unstated(f))
+	if found == nil {
+		return -1, ""
+	}
+	call = s.blamedBy(found, f.certain)
+	if f.suspects != nil && !slices.Contains(f.certain, call) { // it may have been right, and was undone by another
+		call = -1
+	}
+	ofItem := lists.Intersection(f.certain, s.CallsOn([]int64{found.Item}, 0))
+	several := sentence.Claimed(len(ofItem) > 1, "; several transfers make the difference")
+	node := found.Nodes[0]
+	if line := s.failedAt(node); f.mistake == ignored && line > 0 && !slices.Contains(s.Set.LiveAtEnd, node) {
+		return call, fmt.Sprintf("%s: %s failed at line %d", found.Title+several, node, line)
+	}
+	text = s.headline(found, call) + several
+	if call >= 0 {
+		if sender := s.Set.Calls[call].Command.From; s.unfunded(f) {
+			return call, fmt.Sprintf("committed, but item %d had only %d", sender, s.asRecorded.balanceAfter(sender, call))
+		}
+		text += sentence.Claimed(s.blamed[call] == f, "%s", sentence.InBrackets(s.sentAgain(call)))
+	}
+	others := lists.Filtered(f.nodes, func(id string) bool { return len(f.lag[id]) > 0 && !slices.Contains(found.Nodes, id) })
+	return call, text + sentence.Claimed(len(others) > 0, "; balances are also wrong on %s", strings.Join(others, " "))
 }
 
 // lock shows what is left of a transfer on a node.
@@ -28,11 +125,9 @@ func (s *causeSearch) lock(f *diagnosis) (int, string) {
 	if len(f.left) == 0 || f.mistake != locked && f.mistake != leftBehind && f.mistake != blocked {
 		return -1, ""
 	}
-	switch found, call := s.statementOf("lock"); {
-	case call >= 0:
-		return call, answerOf(&s.Set.Calls[call]) + ", but " + found.Title
-	case found != nil:
-		return -1, found.Title
+	if found := s.statementOf(func(x result.Statement) bool { return x.Kind == "lock" }); found != nil {
+		call := s.blamedBy(found, nil)
+		return call, s.headline(found, call)
 	}
 	return -1, leftOn(s.Node(f.left[0]))
 }
@@ -48,23 +143,4 @@ func leftOn(n *record.Node) string {
 		return sentence.Counted(n.Prepared, "transfer") + " still prepared on " + n.ID + " at the end"
 	}
 	return sentence.Counted(n.Decided, "decision") + " still to be delivered on " + n.ID
-}
-
-// restate gives the causes that only say that balances are wrong the clearest of these balances.
-func (s *causeSearch) restate(causes []result.Cause) []result.Cause {
-	kinds := map[string][]string{wrongBalance.Name: {"balance", "replica"}, replicasPart.Name: {"replica"}}
-	for i := range causes {
-		c := &causes[i]
-		found, call := s.statementOf(kinds[c.Name]...)
-		if found == nil || c.Line != 0 || c.Suspects != nil {
-			continue
-		}
-		c.Evidence = found.Title
-		c.Items = slices.Insert(slices.DeleteFunc(slices.Clone(c.Items), func(item int64) bool { return item == found.Item }), 0, found.Item)
-		if call >= 0 {
-			c.Line, c.Command = s.Set.Calls[call].Command.Line, s.Set.Calls[call].Command.Text
-			c.Evidence = answerOf(&s.Set.Calls[call]) + ", but " + c.Evidence
-		}
-	}
-	return causes
 }

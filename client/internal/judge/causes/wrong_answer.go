@@ -14,13 +14,13 @@ import (
 	"paxbank/client/record"
 )
 
-// reply shows an answer that a correct bank would not give.
+// reply shows an answer that a correct bank would not give, if possible one that a statement marks.
 func (s *causeSearch) reply(f *diagnosis) (int, string) {
-	if len(f.calls) == 0 {
+	wrong := lists.Filtered(slices.Concat(s.markedCalls(s.statements...), f.calls), func(i int) bool { return s.blamed[i] == f })
+	if len(wrong) == 0 {
 		return -1, ""
 	}
-	i := f.calls[max(0, slices.IndexFunc(f.calls, func(i int) bool { return s.blamed[i] == f }))]
-	return i, s.wrongAnswer(f, i)
+	return wrong[0], s.wrongAnswer(f, wrong[0])
 }
 
 func (s *causeSearch) wrongAnswer(f *diagnosis, i int) string {

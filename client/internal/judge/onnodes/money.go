@@ -140,7 +140,7 @@ func (f *Facts) itemChecks(want map[int64]int64, off []int64, e reconciliation) 
 		c, _ := f.Cluster(item)
 		start := f.Set.StartBalance(item)
 		expected := finding.Number(start + want[item] + f.doubt[c].delta[item])
-		where := f.ValuesByNode(c, item)
+		where := f.valuesByNode(c, item)
 		verdict, note := e.verdict, ""
 		if low, high := f.possibleChange(item, want[item]); verdict == result.Fail && low < high {
 			note = fmt.Sprintf(", or %d to %d with transfers of unknown outcome, which must be applied on both sides or on neither", start+low, start+high)
@@ -180,8 +180,8 @@ func (f *Facts) possibleChange(item, want int64) (low, high int64) {
 	return low, high
 }
 
-// ValuesByNode lists the balances of an item on the live replicas: "n1,n2,n3: 9".
-func (f *Facts) ValuesByNode(c int, item int64) string {
+// valuesByNode lists the balances of an item on the live replicas: "n1,n2,n3: 9".
+func (f *Facts) valuesByNode(c int, item int64) string {
 	var parts []string
 	byValue := map[int64][]string{}
 	var order []int64

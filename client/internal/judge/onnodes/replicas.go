@@ -35,7 +35,7 @@ func (f *Facts) agreement() []finding.Finding {
 				continue
 			}
 			if diff := f.differing(best, s); len(diff) > 0 {
-				shown := sentence.FirstFew(diff, sentence.MaxNamed, func(item int64) string { return fmt.Sprintf("item %d on %s", item, f.ValuesByNode(c, item)) })
+				shown := sentence.FirstFew(diff, sentence.MaxNamed, func(item int64) string { return fmt.Sprintf("item %d on %s", item, f.valuesByNode(c, item)) })
 				check := finding.New(KindAgreement, result.Fail, finding.Words("as on %s", best.ID), finding.Words("%d items differ", len(diff)),
 					"live replicas %s (applied %d) and %s (applied %d) differ: %s: invariant agreement", best.ID, best.AppliedIndex, s.ID, s.AppliedIndex, shown).OnNode(s.ID)
 				if s.AppliedIndex == best.AppliedIndex {

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"paxbank/client/internal/judge/lists"
+	"paxbank/client/internal/judge/result"
 	"paxbank/client/outcome"
 )
 
@@ -111,7 +112,8 @@ func (l *ledger) ofDifference(a *account, wrong *sighting) *draft {
 		if slices.ContainsFunc(shown, func(y deviation) bool { return y.request == x.request }) {
 			continue
 		}
-		needed := x.inferred == "" && !a.unsure && (logged || !l.puzzling && a.needs(x.request, wrong))
+		byAmount := !l.puzzling && a.moves == nil // a move can change a balance by any amount
+		needed := x.inferred == "" && !a.unsure && (logged || byAmount && a.needs(x.request, wrong))
 		// If only a read is wrong, nothing need be wrong with the transfer that it misses.
 		d.marks = append(d.marks, mark{x.request, s.effect(x), needed && wrong.read == nil})
 		shown, certain = append(shown, x), certain && needed
@@ -302,21 +304,40 @@ func (s *search) explainsFirstRead(x explanation) bool {
 
 // needs reports whether a sighting has no explanation without a transfer, however many others went wrong.
 func (a *account) needs(r *request, wrong *sighting) bool {
+	return !a.mayExplain(wrong, func(e entry, _ int64) bool { return e.request != r })
+}
+
+// misreading tries the ways in which a wrong read can have come about.
+func (l *ledger) misreading(a *account, read *sighting) result.Misreading {
+	// inverting takes transfers for which the read should have one of these counts, and gives them the other outcome.
+	inverting := func(times ...int64) bool {
+		return a.mayExplain(read, func(e entry, extra int64) bool {
+			decided := e.due() < read.from || !e.mayCount()
+			doubted := slices.Contains(times, e.times) || l.guessed && e.inferred != ""
+			return decided && doubted && e.times+extra == 1-e.times
+		})
+	}
+	return result.Misreading{Proven: !inverting(), Stale: inverting(1), Dirty: inverting(0)}
+}
+
+// mayExplain reports whether some of the allowed deviations add up to a sighting, or there are too many to tell.
+func (a *account) mayExplain(wrong *sighting, allowed func(e entry, extra int64) bool) bool {
 	reached, work := []int64{0}, 0
 	for _, e := range a.entries {
-		if e.request == r || e.start > wrong.until && wrong.read != nil {
+		ways := lists.Filtered(extras[e.times], func(extra int64) bool { return allowed(e, extra) })
+		if len(ways) == 0 || e.start > wrong.until && wrong.read != nil {
 			continue
 		}
 		var more []int64
 		for _, sum := range reached {
-			for _, extra := range extras[e.times] {
+			for _, extra := range ways {
 				more = append(more, sum+extra*e.change)
 			}
 		}
 		reached = lists.Merged(reached, more)
 		if work += len(reached); work > maxSums {
-			return false
+			return true
 		}
 	}
-	return !slices.ContainsFunc(reached, a.difference(wrong).explainedBy)
+	return slices.ContainsFunc(reached, a.difference(wrong).explainedBy)
 }

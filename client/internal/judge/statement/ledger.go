@@ -36,6 +36,8 @@ type ledger struct {
 	// strayed: an item is wrong that no transfer names. Then an amount that fits is likely a coincidence. It may be one
 	// if the set is puzzling: the transfers of some wrong item cannot explain it.
 	strayed, puzzling bool
+	// guessed: several outcomes are unknown, so the balances may not tell which of them have happened.
+	guessed bool
 }
 
 // request is a transfer or a read.
@@ -92,7 +94,7 @@ type account struct {
 	reads, moves []*request
 	sightings    []*sighting // by from
 	lock         *lock
-	// unsure: a node may have begun with another balance.
+	// unsure: a node may have begun with another balance, or may lag.
 	unsure bool
 	// split: its replicas differ.
 	split bool

@@ -15,6 +15,7 @@ import (
 // readNodes fills the ledger from a set that ran on nodes.
 func (l *ledger) readNodes(f *onnodes.Facts) {
 	l.Index, l.timeline = f.Index, f.Timeline()
+	l.guessed = len(f.Unknowns) > 1
 	for i := range l.Set.Carried {
 		l.enter(-1, &record.Call{Command: l.Set.Carried[i].Command})
 	}
@@ -30,6 +31,7 @@ func (l *ledger) readNodes(f *onnodes.Facts) {
 	}
 	l.seeCurrentNodes(f)
 	l.seeFailedNodes()
+	l.seeLosses()
 	l.seeReads()
 	l.findLocks(f)
 }
@@ -95,6 +97,26 @@ func (l *ledger) seeFailedNodes() {
 				span.From = min(span.From, gaps[0].From)
 			}
 			a.seeState(b.Node, l.during(span, b.Got))
+		}
+	}
+}
+
+// seeLosses adds the balances that lack a commit, although faults let each node lag.
+func (l *ledger) seeLosses() {
+	for _, f := range l.failed {
+		if f.Kind != onnodes.KindLostCommit || f.Items == nil {
+			continue
+		}
+		a := l.account(f.Items[0])
+		if slices.ContainsFunc(a.sightings, func(s *sighting) bool { return s.judged }) {
+			continue
+		}
+		a.unsure = true // it may rightly lack other transfers
+		value := l.Balance(l.Node(f.Nodes[0]), a.item)
+		for _, id := range f.Nodes {
+			if l.Balance(l.Node(id), a.item) == value {
+				a.seeState(id, sighting{value: value, from: atEnd, until: atEnd, judged: true})
+			}
 		}
 	}
 }

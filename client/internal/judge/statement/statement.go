@@ -116,6 +116,9 @@ func (l *ledger) statement(d *draft, events [][]row) result.Statement {
 	d.marks = d.marks[:min(len(d.marks), maxMarks)]
 	s := result.Statement{Item: d.item, Kind: d.kind, Title: d.title, Nodes: d.nodes, Rows: l.rows(d, events)}
 	s.Notes = slices.Concat(d.notes, l.unsentNotes(d), l.logNotes(d), l.orderNotes(d), l.rivalNotes(d))
+	if d.kind == "read" {
+		s.Read = l.misreading(d.account, d.wrong)
+	}
 	for _, m := range d.marks {
 		s.Marks = append(s.Marks, result.Mark{Command: m.position, Line: m.Line, Text: l.plain(m.request),
 			Start: l.shown(m.start), End: l.shown(m.end), Effect: m.effect, Certain: m.certain})
