@@ -3,11 +3,13 @@ package regrade
 import (
 	"fmt"
 	"io"
+	"os"
 	"strconv"
 	"strings"
 
 	"paxbank/client/internal/judge"
 	"paxbank/client/internal/support/format"
+	"paxbank/client/plan"
 	"paxbank/client/report"
 )
 
@@ -15,8 +17,11 @@ import (
 const Schema = "paxbank.regrade/1"
 
 // Print prints for each run whether its verdict or points changed, with a table of the
-// checks that changed. For several runs a table of all of them follows.
+// checks that changed, and its clearest statement. For several runs a table of all of them follows.
 func Print(w io.Writer, runs []*Regrade) error {
+	file, _ := w.(*os.File) // any other writer gets the default width
+	columns, _ := report.Size(file)
+	screen := report.NewScreen(report.Fit(w, columns), &plan.Plan{}, report.Options{})
 	for i, r := range runs {
 		if i > 0 {
 			if _, err := fmt.Fprintln(w); err != nil {
@@ -24,6 +29,9 @@ func Print(w io.Writer, runs []*Regrade) error {
 			}
 		}
 		if err := r.print(w); err != nil {
+			return err
+		}
+		if err := screen.Statement(r.Verdicts); err != nil {
 			return err
 		}
 	}
@@ -140,7 +148,7 @@ type jsonRun struct {
 	Sets       []SetChange `json:"sets"`
 }
 
-// PrintJSON prints the same as Print, and all changes, as one JSON object.
+// PrintJSON prints the scores and all changes as one JSON object.
 func PrintJSON(w io.Writer, runs []*Regrade) error {
 	out := struct {
 		Schema string    `json:"schema"`

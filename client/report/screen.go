@@ -208,6 +208,14 @@ func (s *Screen) Cause(v *judge.SetVerdict) error {
 	return s.err
 }
 
+// Statement prints the clearest statement of some sets, with its set and cause. Without one it prints nothing.
+func (s *Screen) Statement(sets []judge.SetVerdict) error {
+	if i := judge.Clearest(sets); i >= 0 && sets[i].Statements != nil {
+		s.advise(&sets[i])
+	}
+	return s.err
+}
+
 // causes prints why a set did not pass: at most limit mistakes.
 func (p *printer) causes(set *record.Set, v *judge.SetVerdict, limit int) {
 	list := Findings(v)
@@ -288,14 +296,21 @@ func (s *Screen) End(run *record.Run, rv *judge.RunVerdict, repeat func(v *judge
 // longSet is the number of commands from which a set is worth shrinking.
 const longSet = 20
 
-// beginWith prints the set to begin with: its cause, its clearest statement, and what to run.
-func (s *Screen) beginWith(set *record.Set, rv *judge.RunVerdict, v *judge.SetVerdict, repeat func(v *judge.SetVerdict) string) {
-	others := slices.ContainsFunc(rv.Sets, func(o judge.SetVerdict) bool { return o.Set != v.Set && o.Verdict != judge.Pass && !o.Skipped })
-	if found := Findings(v); found != nil && (others || v.Statements != nil) {
+// advise names a set as the one to begin with, and prints its clearest statement.
+func (s *Screen) advise(v *judge.SetVerdict) {
+	if found := Findings(v); found != nil {
 		s.text("", 0, 2, fmt.Sprintf("Begin with set %d: %s", v.Set, found[0].Title))
 	}
 	if v.Statements != nil {
 		s.statement(&v.Statements[0], screenRows, screenNotes)
+	}
+}
+
+// beginWith prints the set to begin with: its cause, its clearest statement, and what to run.
+func (s *Screen) beginWith(set *record.Set, rv *judge.RunVerdict, v *judge.SetVerdict, repeat func(v *judge.SetVerdict) string) {
+	others := slices.ContainsFunc(rv.Sets, func(o judge.SetVerdict) bool { return o.Set != v.Set && o.Verdict != judge.Pass && !o.Skipped })
+	if others || v.Statements != nil {
+		s.advise(v)
 	}
 	if more := len(v.Statements) - 1; more > 0 {
 		s.printf("  The report has %s.\n", count(more, "more wrong item", "more wrong items"))

@@ -3,6 +3,7 @@
 package printout
 
 import (
+	"cmp"
 	"fmt"
 	"io"
 	"slices"
@@ -11,7 +12,9 @@ import (
 
 	"paxbank/client/escape"
 	"paxbank/client/internal/judge"
+	"paxbank/client/plan"
 	"paxbank/client/record"
+	"paxbank/client/report"
 )
 
 // Verdict is the verdict on an output.
@@ -21,6 +24,7 @@ type Verdict struct {
 	Passed    int           `json:"passed"`
 	NotJudged []judge.Gap   `json:"not_judged,omitempty"`
 	Sets      []judgedSet   `json:"sets"`
+	verdicts  []judge.SetVerdict
 }
 
 type judgedSet struct {
@@ -35,7 +39,8 @@ type judgedSet struct {
 
 // Judge checks the balances of an output.
 func Judge(path string, sets []record.Set) Verdict {
-	r, verdicts := Verdict{Output: path}, judge.Run(sets, nil)
+	verdicts := judge.Run(sets, nil)
+	r := Verdict{Output: path, verdicts: verdicts}
 	for i, v := range verdicts {
 		if v.Verdict == judge.Pass {
 			r.Passed++
@@ -60,7 +65,7 @@ func (r *Verdict) Silent() (sets []string) {
 // maxMistakes is the number of wrong or missing balances that are printed for a set.
 const maxMistakes = 5
 
-// Print prints what is wrong or missing, and the verdict.
+// Print prints what is wrong or missing, the clearest statement, and the verdict.
 func (r *Verdict) Print(w io.Writer) error {
 	var b strings.Builder
 	for i := range r.Sets {
@@ -98,9 +103,10 @@ func (r *Verdict) Print(w io.Writer) error {
 	for _, gap := range r.NotJudged {
 		fmt.Fprintf(&b, "%s: %s\n", r.Output, gap)
 	}
-	fmt.Fprintf(&b, "%s: %s, %d of %d sets passed\n", r.Output, r.Verdict, r.Passed, len(r.Sets))
-	_, err := io.WriteString(w, b.String())
-	return err
+	_, listErr := io.WriteString(w, b.String())
+	statementErr := report.NewScreen(w, &plan.Plan{}, report.Options{}).Statement(r.verdicts)
+	_, err := fmt.Fprintf(w, "%s: %s, %d of %d sets passed\n", r.Output, r.Verdict, r.Passed, len(r.Sets))
+	return cmp.Or(listErr, statementErr, err)
 }
 
 // mistake prints a check that did not pass: with the line of the output, if a balance is wrong.
