@@ -27,8 +27,8 @@ var (
 // usualFlags are the flags that most users of a command need.
 var usualFlags = map[string][]usualFlag{
 	"init": {{"--lang LANGUAGE", "go, node, python or java."}},
-	"run": {setsFlag, {"--watch", "Build and run again whenever a file changes."}, {"--step", "Stop after each set, and accept commands."},
-		{"--fail-fast", "Stop after the first set that does not pass."},
+	"run": {setsFlag, {"--failed", "Only the sets that did not pass last time."},
+		{"--watch", "Build and run again whenever a file changes."}, {"--step", "Stop after each set, and accept commands."},
 		killFlag, {"--repeat N", "Run N times, and say how often each set passes."}, courseFlag, nodeFlag},
 	"doctor": {courseFlag, {"--clusters N", "Number of clusters (default 2)."}, {"--nodes-per-cluster N", "Nodes in a cluster (default 3)."},
 		{"--console FILE", "Test the description of a console instead."}},
