@@ -23,5 +23,9 @@ func (p *Plan) expand(data []byte, c *choices) ([]byte, error) {
 	c.course.Sets, c.course.Columns = course.Fresh, nil
 	p.Rules.Delay = cmp.Or(p.Rules.Delay, traffic.Delay)
 	p.Notes = append(p.Notes, fmt.Sprintf("The sets are generated. Line numbers are those of %s in the results.", TestSetInput))
+	if need, lacks := traffic.LacksItems(c.of(1)); lacks {
+		p.Notes = append(p.Notes, fmt.Sprintf("Traffic is made for %d items in each cluster. With fewer, more transfers meet a lock, "+
+			"so a set may miss its fault or stay unknown. If the bank allows it, raise --items.", need))
+	}
 	return data, nil
 }

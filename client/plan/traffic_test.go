@@ -98,3 +98,15 @@ func TestBadRecipes(t *testing.T) {
 		t.Errorf("a bank with one item: %v", err)
 	}
 }
+
+func TestTrafficSaysWhenABankIsTooSmall(t *testing.T) {
+	for items, want := range map[int]bool{213: true, 216: false} {
+		p, err := readRecipe(t, "Traffic Sets,Seed,Restarts,Version\n1,1,no,2\n", Options{Course: fmt.Sprintf("{bank: {clusters: 3, items: %d}}", items)})
+		if err != nil {
+			t.Fatal(err)
+		}
+		if strings.Contains(strings.Join(p.Notes, " "), "72 items in each cluster") != want {
+			t.Errorf("%d items: %q", items, p.Notes)
+		}
+	}
+}

@@ -3,6 +3,8 @@ package traffic
 import (
 	"cmp"
 	"slices"
+
+	"paxbank/internal/topology"
 )
 
 // A transfer stays within a small group of items, and takes an amount that its items have not had. So the judge can order
@@ -18,6 +20,12 @@ type layout struct {
 // layouts gives a round 72 items and one hot group, by the number of clusters. On one cluster a fault holds up
 // all transfers, so its groups are half as large.
 var layouts = [maxClusters + 1]layout{1: {72, 3, 3}, 2: {36, 3, 3}, 3: {24, 2, 2}}
+
+// LacksItems reports whether the groups of a bank overlap for lack of items. need is what each cluster should have.
+func LacksItems(bank *topology.Topology) (need int, lacks bool) {
+	need = pools * layouts[min(len(bank.Clusters), maxClusters)].size
+	return need, int(bank.ItemCount()) < need*len(bank.Clusters)
+}
 
 // use is an amount of an item, in tenths of the sender's initial balance.
 type use struct{ item, tenths int64 }
