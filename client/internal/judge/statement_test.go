@@ -147,6 +147,16 @@ func TestWhatAStatementMarks(t *testing.T) {
 	}
 }
 
+// No pattern fits all items, since the second transfer has gone wrong in another way.
+func TestMarksNameAMistakeThatBothItemsShow(t *testing.T) {
+	for receiver, want := range map[int64]string{14: "applied-twice", 10: "wrong-balance"} {
+		set := endingWith(played(t, "(1, 2, 2); (3, 4, 3)"), change{1: 6, 2: receiver, 4: 19})
+		if c := Judge(set, nil).Causes[0]; c.Name != want {
+			t.Errorf("want %s: %+v", want, c)
+		}
+	}
+}
+
 func TestAStatementBeginsWhereItsItemWasLastRight(t *testing.T) {
 	set := endingWith(rightRun(t, "(2, 1, 5); (1); F(n7); F(n1); (3, 1, 2); R(n1)"), change{1: 15})
 	set.Audit = nil

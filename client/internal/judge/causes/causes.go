@@ -79,7 +79,7 @@ func (j inquiry) causes(refuted map[*mistake]bool) []result.Cause {
 			break
 		}
 	}
-	return j.withoutGuesses(s.complete(causes, left))
+	return j.withoutGuesses(s.namedByMarks(s.complete(causes, left)))
 }
 
 // withoutGuesses withdraws the causes that explain no failed finding, unless they only say what was seen: that the

@@ -13,7 +13,7 @@ import (
 )
 
 // A cause names a mistake. Its item and its transfer are those of the clearest statement that the mistake explains.
-// The marks cannot give the name too: they are the likeliest explanation of one item, and a name has to hold for
+// The marks seldom give the name too: they are the likeliest explanation of one item, and a name has to hold for
 // every explanation of all items (explain.go).
 
 // statementOf returns the clearest statement that matches, or nil.
@@ -143,4 +143,32 @@ func leftOn(n *record.Node) string {
 		return sentence.Counted(n.Prepared, "transfer") + " still prepared on " + n.ID + " at the end"
 	}
 	return sentence.Counted(n.Decided, "decision") + " still to be delivered on " + n.ID
+}
+
+// byEffect has the mistakes that a mark shows if both items of its transfer have it.
+var byEffect = map[string]*mistake{"doubled": twice, "lost": lost, "wrongly-applied": doneAnyway}
+
+// namedByMarks names the cause that only says that balances are wrong. In a long set no single pattern may fit
+// all items, although one transfer is clear.
+func (s *causeSearch) namedByMarks(causes []result.Cause) []result.Cause {
+	at := slices.IndexFunc(causes, func(c result.Cause) bool { return c.Name == wrongBalance.Name && c.Suspects == nil })
+	if at < 0 {
+		return causes
+	}
+	c := &causes[at]
+	var sides []result.Mark
+	for _, x := range s.statements {
+		if x.Kind == "balance" && len(x.Marks) == 1 && x.Marks[0].Line == c.Line {
+			sides = append(sides, x.Marks[0])
+		}
+	}
+	agree := len(sides) == 2 && sides[0].Command == sides[1].Command && sides[0].Effect == sides[1].Effect
+	if !agree || !sides[0].Certain {
+		return causes
+	}
+	m := byEffect[sides[0].Effect]
+	if m != nil && !slices.ContainsFunc(causes, func(other result.Cause) bool { return other.Name == m.Name }) {
+		c.Name, c.Title, c.Rule, c.Consequences = m.Name, m.Title, m.Rule, 0
+	}
+	return causes
 }

@@ -20,15 +20,12 @@ type Statement struct {
 	Marks []Mark `json:"marks,omitempty"`
 	// Notes are sentences about the marks. The first is the conclusion.
 	Notes []string `json:"notes"`
-	// Read is set for that kind, and serves to name the mistake.
-	Read Misreading `json:"-"`
-}
-
-// Misreading has all that can explain a wrong read. The marks have only the likeliest.
-type Misreading struct {
-	Proven bool // unknown outcomes cannot
-	Stale  bool // commits that it misses can
-	Dirty  bool // failed transfers that it shows can
+	// Read has all that can explain a wrong read, and so names the mistake. The marks have only the likeliest.
+	Read struct {
+		Proven bool // unknown outcomes cannot
+		Stale  bool // commits that it misses can
+		Dirty  bool // failed transfers that it shows can
+	} `json:"-"`
 }
 
 // Row is a line of a statement.

@@ -6,7 +6,6 @@ import (
 	"time"
 
 	"paxbank/client/internal/judge/lists"
-	"paxbank/client/internal/judge/result"
 	"paxbank/client/outcome"
 )
 
@@ -106,14 +105,15 @@ func (l *ledger) ofDifference(a *account, wrong *sighting) *draft {
 	s := l.newSearch(a, wrong)
 	logged := s.run()
 	blamed := slices.Concat(s.best...)
+	_, moved := l.Owners.Last(a.item)
 	var shown []deviation
 	certain := len(s.best) == 1
 	for _, x := range blamed[:min(len(blamed), maxMarks)] {
 		if slices.ContainsFunc(shown, func(y deviation) bool { return y.request == x.request }) {
 			continue
 		}
-		byAmount := !l.puzzling && a.moves == nil // a move can change a balance by any amount
-		needed := x.inferred == "" && !a.unsure && (logged || byAmount && a.needs(x.request, wrong))
+		doubtful := a.unsure || moved // a move can change a balance by any amount, and leaves the log behind
+		needed := x.inferred == "" && !doubtful && (logged || !l.puzzling && a.needs(x.request, wrong))
 		// If only a read is wrong, nothing need be wrong with the transfer that it misses.
 		d.marks = append(d.marks, mark{x.request, s.effect(x), needed && wrong.read == nil})
 		shown, certain = append(shown, x), certain && needed
@@ -307,17 +307,14 @@ func (a *account) needs(r *request, wrong *sighting) bool {
 	return !a.mayExplain(wrong, func(e entry, _ int64) bool { return e.request != r })
 }
 
-// misreading tries the ways in which a wrong read can have come about.
-func (l *ledger) misreading(a *account, read *sighting) result.Misreading {
-	// inverting takes transfers for which the read should have one of these counts, and gives them the other outcome.
-	inverting := func(times ...int64) bool {
-		return a.mayExplain(read, func(e entry, extra int64) bool {
-			decided := e.due() < read.from || !e.mayCount()
-			doubted := slices.Contains(times, e.times) || l.guessed && e.inferred != ""
-			return decided && doubted && e.times+extra == 1-e.times
-		})
-	}
-	return result.Misreading{Proven: !inverting(), Stale: inverting(1), Dirty: inverting(0)}
+// mayInvert reports whether a wrong read is explained if some transfers had the other outcome: those that were
+// guessed, or that it should have one of these numbers of times.
+func (l *ledger) mayInvert(d *draft, times ...int64) bool {
+	return d.mayExplain(d.wrong, func(e entry, extra int64) bool {
+		decided := e.due() < d.wrong.from || !e.mayCount()
+		doubted := slices.Contains(times, e.times) || l.guessed && e.inferred != ""
+		return decided && doubted && e.times+extra == 1-e.times
+	})
 }
 
 // mayExplain reports whether some of the allowed deviations add up to a sighting, or there are too many to tell.

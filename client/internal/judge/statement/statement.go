@@ -117,7 +117,9 @@ func (l *ledger) statement(d *draft, events [][]row) result.Statement {
 	s := result.Statement{Item: d.item, Kind: d.kind, Title: d.title, Nodes: d.nodes, Rows: l.rows(d, events)}
 	s.Notes = slices.Concat(d.notes, l.unsentNotes(d), l.logNotes(d), l.orderNotes(d), l.rivalNotes(d))
 	if d.kind == "read" {
-		s.Read = l.misreading(d.account, d.wrong)
+		s.Read.Proven = !l.mayInvert(d)
+		s.Read.Stale = l.mayInvert(d, 1)
+		s.Read.Dirty = l.mayInvert(d, 0)
 	}
 	for _, m := range d.marks {
 		s.Marks = append(s.Marks, result.Mark{Command: m.position, Line: m.Line, Text: l.plain(m.request),
