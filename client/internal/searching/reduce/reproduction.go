@@ -210,7 +210,9 @@ func (r *reproduction) runSideBySide(ctx context.Context, p *plan.Plan) ([]*harn
 	SideBySide(ctx, 1, width, func(i int) {
 		results[i], errs[i] = r.runPlan(ctx, p, fmt.Sprintf("verify-%d", first+i), false)
 	})
-	return slices.DeleteFunc(results, func(res *harness.Result) bool { return res == nil }), cmp.Or(errs...)
+	results = slices.DeleteFunc(results, func(res *harness.Result) bool { return res == nil })
+	r.verifications -= width - len(results) // the last ones had no room
+	return results, cmp.Or(errs...)
 }
 
 // count adds a run of the result to the tally.
