@@ -436,6 +436,9 @@ func TestSlowDisksKeepTheirLeader(t *testing.T) {
 	if c.px(leader).CommitIndex() < 5 { // these disks write one batch at a time
 		t.Errorf("only %d entries are committed", c.px(leader).CommitIndex())
 	}
+	// However long the disk has been busy, a few of its writes are the measure for one that hangs.
+	c.node(leader).hung = true
+	c.until("the leader to step down", (slowWriteFactor+1)*c.disk[1], func() bool { return !c.px(leader).IsLeader() })
 }
 
 // A node ignores answers while the reason for its vote is being written. Two such nodes must not

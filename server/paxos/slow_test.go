@@ -165,3 +165,15 @@ func TestRetry(t *testing.T) {
 	}
 	want("at most", maxBackoff)
 }
+
+// TestCheckpointsAreNotMixed: a long transfer can be overtaken by that of a newer checkpoint.
+func TestCheckpointsAreNotMixed(t *testing.T) {
+	c := newCluster(t, 3, 1)
+	c.live(true, 3)
+	n, ballot := c.px(3), ids.Ballot{Counter: 1, Node: 1}
+	n.Step(c.now, 1, &CheckpointChunk{Ballot: ballot, Index: 5, Total: 9, Data: []byte("old")})
+	n.Step(c.now, 1, &CheckpointChunk{Ballot: ballot, Index: 8, Offset: 3, Total: 9, Data: []byte("new")})
+	if got := n.incoming.total(); got != 0 {
+		t.Errorf("it has %d bytes of a checkpoint whose beginning has not arrived", got)
+	}
+}
