@@ -49,6 +49,9 @@ func (b *Bank) Release(hosts Restarter, proxied bool) error {
 		nodes[i], err = b.revive(ctx, id, hosts)
 		return err
 	})
+	if missing == nil && !slices.ContainsFunc(nodes, standing.GetConfigured) {
+		return nil // there never was a bank
+	}
 	epoch, told := b.Begun, topologypb.ToProto(b.Topology)
 	for _, n := range nodes {
 		epoch = max(epoch, n.GetEpoch())

@@ -33,7 +33,7 @@ func (n *leftNode) Status(_ context.Context, _ *pb.StatusRequest, options ...grp
 			*h.HeaderAddr = metadata.Pairs(grpcopts.OwnTopology, grpcopts.Fingerprint(n.own))
 		}
 	}
-	return &pb.StatusReply{Epoch: n.epoch, Topology: n.topology}, nil
+	return &pb.StatusReply{Configured: true, Epoch: n.epoch, Topology: n.topology}, nil
 }
 
 func (n *leftNode) Configure(_ context.Context, q *pb.ConfigureRequest, _ ...grpc.CallOption) (*pb.ConfigureReply, error) {
