@@ -1,6 +1,7 @@
 package launch
 
 import (
+	"cmp"
 	"crypto/sha256"
 	"runtime"
 	"sync"
@@ -22,9 +23,14 @@ func Contention() float64 {
 	for time.Since(start) < 200*time.Millisecond {
 		sha256.Sum256(block)
 	}
-	cpu := threadTime() - before
-	if cpu <= 0 {
-		return 1
-	}
-	return float64(time.Since(start)) / float64(cpu)
+	return slowdown(time.Since(start), threadTime()-before)
+}
+
+// timeSlice is the step in which Windows counts the processor time of a thread.
+const timeSlice = time.Second / 64
+
+// slowdown divides the time that has passed by the processor time. On a very busy machine, a thread may not be charged
+// a single step.
+func slowdown(passed, used time.Duration) float64 {
+	return float64(passed) / float64(cmp.Or(used, timeSlice))
 }

@@ -19,7 +19,7 @@ func freeze(p process, frozen bool) error {
 	return nil
 }
 
-// threadTime returns the processor time that this thread has used, or 0 if the system does not tell.
+// threadTime returns the processor time that this thread has used. A thread may always ask that.
 func threadTime() time.Duration {
 	var used unix.Timespec
 	_ = unix.ClockGettime(unix.CLOCK_THREAD_CPUTIME_ID, &used)

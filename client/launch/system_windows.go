@@ -18,7 +18,7 @@ func (p *plain) Freeze(frozen bool) error { return p.all.Freeze(frozen) }
 
 var getThreadTimes = windows.NewLazySystemDLL("kernel32.dll").NewProc("GetThreadTimes")
 
-// threadTime returns the processor time that this thread has used, or 0 if the system does not tell.
+// threadTime returns the processor time that this thread has used. A thread may always ask that.
 func threadTime() time.Duration {
 	var created, exited, kernel, user int64 // in units of 100 ns
 	_, _, _ = getThreadTimes.Call(uintptr(windows.CurrentThread()),
