@@ -34,9 +34,9 @@ func System(t testing.TB) {
 // Quick reports whether long tests are left out.
 func Quick() bool { return !currentRequest().includes(longTag) }
 
-// Seeds returns how many random cases a slow test tries: all, or in the quick suite a tenth.
+// Seeds returns how many random cases a slow test tries: all, or a tenth in the quick suite and with the race detector.
 func Seeds[N int | uint64](all N) N {
-	if Quick() {
+	if Quick() || buildSetting("-race") == "true" {
 		return max(all/10, 1)
 	}
 	return all
@@ -61,15 +61,18 @@ func currentRequest() request {
 
 // buildTags returns the tags of the test binary. With build constraints instead, each tag would compile the tests
 // again, and linters would see only one side.
-func buildTags() []string {
+func buildTags() []string { return strings.Split(buildSetting("-tags"), ",") }
+
+// buildSetting returns a flag with which the test binary was built, or "".
+func buildSetting(key string) string {
 	info, ok := debug.ReadBuildInfo()
 	if !ok {
-		return nil
+		return ""
 	}
 	for _, setting := range info.Settings {
-		if setting.Key == "-tags" {
-			return strings.Split(setting.Value, ",")
+		if setting.Key == key {
+			return setting.Value
 		}
 	}
-	return nil
+	return ""
 }

@@ -24,6 +24,13 @@ var samples = map[string][]string{
 	"client/sandbox":                    {"TestProgramEnds", "TestOutputIsCut", "TestTimeUp", "TestLimits", "TestOutletLeadsToThisProcess"},
 }
 
+// seeded has the tests that call testenv.Seeds in packages that get the race detector. With it they play a tenth of their
+// cases, so they run again without it.
+var seeded = map[string][]string{
+	"client/bench":  {"TestCountsAddUpUnderAnyOutage"},
+	"client/runner": {"TestKnownTimesComeBack"},
+}
+
 // timed are packages with tests of how long something takes, or of timeouts, which paxbank does not count on an
 // overloaded machine. They run when the others have ended.
 var timed = []string{"client/chaos", "client/flood", "client/hosts", "client/interop"}
@@ -44,7 +51,11 @@ type batch struct {
 // plan returns the batches of a run, in their order.
 func plan(pkgs []pkg, race, afterQuick bool) []batch {
 	plain, raced, sampled, alone := batch{}, batch{race: true}, batch{race: true}, batch{timed: true}
+	var allSeeds batch
 	for _, p := range pkgs {
+		if race && seeded[p.name] != nil {
+			allSeeds.add(p, seeded[p.name]...)
+		}
 		if race && samples[p.name] != nil {
 			sampled.add(p, samples[p.name]...)
 		}
@@ -57,7 +68,7 @@ func plan(pkgs []pkg, race, afterQuick bool) []batch {
 			plain.add(p)
 		}
 	}
-	return slices.DeleteFunc([]batch{plain, raced, sampled, alone}, func(b batch) bool { return b.packages == nil })
+	return slices.DeleteFunc([]batch{plain, allSeeds, raced, sampled, alone}, func(b batch) bool { return b.packages == nil })
 }
 
 func (b *batch) add(p pkg, tests ...string) {

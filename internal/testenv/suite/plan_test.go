@@ -48,6 +48,13 @@ func TestPlan(t *testing.T) {
 	}
 }
 
+func TestAllSeedsArePlayedWithoutTheDetector(t *testing.T) {
+	got := plan([]pkg{{name: "client/runner", concurrent: true}}, true, true)
+	if len(got) != 2 || got[0].race || !slices.Equal(got[0].tests, seeded["client/runner"]) || !got[1].race || got[1].tests != nil {
+		t.Errorf("got %+v", got)
+	}
+}
+
 func TestSlowPackagesStartFirst(t *testing.T) {
 	got := plan([]pkg{{name: "adapter"}, {name: "client/runner"}}, false, false)[0].packages
 	if want := []string{"client/runner", "adapter"}; !slices.Equal(got, want) {
@@ -82,12 +89,12 @@ func TestWhatASourceShows(t *testing.T) {
 // A renamed test would otherwise lose the race detector without a word.
 func TestListedPackagesAndTestsExist(t *testing.T) {
 	root := testenv.ModuleRoot(t)
-	for _, name := range slices.Concat(onlyWait, timed, slowest, slices.Collect(maps.Keys(samples))) {
+	for _, name := range slices.Concat(onlyWait, timed, slowest, slices.Collect(maps.Keys(samples)), slices.Collect(maps.Keys(seeded))) {
 		files, _ := filepath.Glob(filepath.Join(root, name, "*_test.go"))
 		if files == nil {
 			t.Errorf("%s has no tests", name)
 		}
-		for _, sample := range samples[name] {
+		for _, sample := range slices.Concat(samples[name], seeded[name]) {
 			test, _, _ := strings.Cut(sample, "/")
 			declares := func(file string) bool { return strings.Contains(testenv.ReadFile(t, file), "func "+test+"(") }
 			if !slices.ContainsFunc(files, declares) {
