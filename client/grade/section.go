@@ -63,6 +63,7 @@ func (s *submission) timeError() error {
 // is interrupted, a later grading goes on with the run that was cut short.
 func (s *submission) section(ctx context.Context, i int, f *fingerprint.Fingerprint, node []string) (ended bool, err error) {
 	attempt := s.attempts[i]
+	s.progress(s.grade.Submission, s.Suite.Sections[i].Name+", waiting for its turn")
 	s.time.Stop() // waiting for other submissions costs no time of this one
 	defer s.machine.Hold(use(f))()
 	s.time.Start()
