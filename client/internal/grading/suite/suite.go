@@ -156,7 +156,7 @@ const (
 
 // sectionName restricts names so that they can be used as column headings and
 // directories.
-var sectionName = regexp.MustCompile(`^[\p{L}\p{N}][\p{L}\p{N} ._()+/-]{0,59}$`)
+var sectionName = regexp.MustCompile(`^[\p{L}\p{N}][\p{L}\p{M}\p{N} ._()+/-]{0,59}$`)
 
 // Read reads a suite and the test sets, topologies and expected files that it
 // names. The error lists everything that is wrong, with positions.
