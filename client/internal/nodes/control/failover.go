@@ -8,6 +8,7 @@ import (
 
 	"paxbank/client/internal/nodes/failover"
 	"paxbank/client/internal/nodes/waiting"
+	"paxbank/client/internal/support/stamp"
 )
 
 // During a failover, the pause between two polls is a tenth of its time so far, within these bounds.
@@ -48,7 +49,7 @@ func (b *Bank) tell(cluster int, pause time.Duration, event func(w *watch) bool)
 func (b *Bank) saw(asked time.Time, node string, cluster int, ready bool) {
 	b.tell(cluster, 0, func(w *watch) bool {
 		before := w.log.Led(cluster)
-		begun := w.log.Saw(cluster, node, ready, asked.Sub(w.origin), time.Since(w.origin))
+		begun := w.log.Saw(cluster, node, ready, asked.Sub(w.origin), stamp.Since(w.origin))
 		if w.claim != nil && w.log.Led(cluster) < before {
 			close(w.claim)
 			w.claim = nil
@@ -68,14 +69,14 @@ func (w *watch) nextClaim() <-chan struct{} {
 // Unserved says that a request leaves a node without being served. A leader may be lost without any fault.
 func (b *Bank) Unserved(cluster int, node string, asked time.Time) {
 	b.tell(cluster, refusalPause, func(w *watch) bool {
-		return w.log.Unserved(cluster, node, asked.Sub(w.origin), time.Since(w.origin))
+		return w.log.Unserved(cluster, node, asked.Sub(w.origin), stamp.Since(w.origin))
 	})
 }
 
 func (b *Bank) noteStandIns(ids []string) {
 	for _, id := range ids {
 		_, cluster, _ := b.Topology.Lookup(id)
-		b.Log(func(log *failover.Log) { log.StandIn(cluster, time.Since(b.watch.origin)) })
+		b.Log(func(log *failover.Log) { log.StandIn(cluster, stamp.Since(b.watch.origin)) })
 	}
 }
 
@@ -100,13 +101,13 @@ func (b *Bank) Changed(origin time.Time, cluster int, state failover.State, caus
 			w.followers = slices.Repeat([]context.CancelFunc{func() {}}, len(b.Topology.Clusters))
 		}
 		w.origin = origin
-		return w.log.Change(cluster, state, time.Since(origin), cause)
+		return w.log.Change(cluster, state, stamp.Since(origin), cause)
 	})
 }
 
 // follow polls a cluster until its failover has ended, unless another wait does so often enough.
 func (b *Bank) follow(ctx context.Context, origin time.Time, cluster int, pause time.Duration) {
-	began := time.Now()
+	began := stamp.Now()
 	var took time.Duration
 	for waiting.Pause(ctx, pause) {
 		var able []string
@@ -115,12 +116,12 @@ func (b *Bank) follow(ctx context.Context, origin time.Time, cluster int, pause 
 		if able == nil {
 			return
 		}
-		if now := time.Now(); now.Sub(origin)-asked >= pause {
+		if now := stamp.Now(); now.Sub(origin)-asked >= pause {
 			b.Statuses(ctx, able)
-			took = time.Since(now)
+			took = stamp.Since(now)
 		}
 		// Nodes in a slow language must have time for more than answering.
-		pause = min(max(time.Since(began)/10, 4*took, shortestPause), longestPause)
+		pause = min(max(stamp.Since(began)/10, 4*took, shortestPause), longestPause)
 	}
 }
 
