@@ -9,6 +9,7 @@ import (
 
 	"golang.org/x/sync/errgroup"
 
+	"paxbank/client/internal/support/stamp"
 	"paxbank/internal/topology"
 )
 
@@ -72,7 +73,7 @@ func syncFiles(ctx context.Context, dir string, n int, each time.Duration) (late
 	defer os.RemoveAll(tmp)
 	ctx, cancel := context.WithTimeout(ctx, each)
 	defer cancel()
-	records, began := make([]*recorder, n), time.Now()
+	records, began := make([]*recorder, n), stamp.Now()
 	var files errgroup.Group
 	for i := range records {
 		records[i] = newRecorder(0)
@@ -81,7 +82,7 @@ func syncFiles(ctx context.Context, dir string, n int, each time.Duration) (late
 	if err := files.Wait(); err != nil {
 		return nil, 0, fmt.Errorf("--floor: %w", err)
 	}
-	took, all := time.Since(began), records[0]
+	took, all := stamp.Since(began), records[0]
 	for _, r := range records[1:] {
 		all.merge(r)
 	}
@@ -96,14 +97,14 @@ func syncFile(ctx context.Context, path string, r *recorder) error {
 	defer file.Close()
 	page := make([]byte, syncBytes)
 	for ctx.Err() == nil {
-		began := time.Now()
+		began := stamp.Now()
 		if _, err := file.Write(page); err != nil {
 			return err
 		}
 		if err := syncData(file); err != nil {
 			return err
 		}
-		_ = r.latency[intra].RecordValue(latencyOf(0, int64(time.Since(began)))) // in range
+		_ = r.latency[intra].RecordValue(latencyOf(0, int64(stamp.Since(began)))) // in range
 	}
 	return nil
 }

@@ -11,6 +11,7 @@ import (
 
 	"paxbank/client/internal/measuring/cost"
 	"paxbank/client/internal/reading/netdelay"
+	"paxbank/client/internal/support/stamp"
 )
 
 // costPreset runs no load. It sends one transfer at a time, and finds what that costs the protocol.
@@ -77,7 +78,7 @@ func (c *Command) cost(ctx context.Context, env Env, p *plan) (int, error) {
 
 // measureCost starts the bank, and observes its transfers. As after any benchmark, only a bank that passes the audit has figures.
 func measureCost(ctx context.Context, p *plan, env Env) (*costResult, error) {
-	began := time.Now()
+	began := stamp.Now()
 	s, err := open(ctx, p, env)
 	if err != nil {
 		return nil, err
@@ -92,7 +93,7 @@ func measureCost(ctx context.Context, p *plan, env Env) (*costResult, error) {
 		return nil, err
 	}
 	e := newEngine(load{clients: 1, inflight: 1, unary: true, deadline: p.load.deadline}, s.bank)
-	e.base = time.Now()
+	e.base = stamp.Now()
 	probe := &costProbe{setup: s, engine: e, result: newCostResult(p)}
 	delay := cmp.Or(p.delay.Within, costDelay)
 	probe.countMessages(ctx, min(delay, costDelay)/4)
@@ -154,16 +155,16 @@ func (p *costProbe) transfer(ctx context.Context, k kind) (latency time.Duration
 
 // watch returns what the nodes send each other during n transfers of a kind, and a pause after them.
 func (p *costProbe) watch(ctx context.Context, n int, k kind, pause time.Duration) cost.Window {
-	began := time.Now()
+	began := stamp.Now()
 	p.bank.proxy.Record(began)
 	var starts []time.Duration
 	for range n {
-		starts = append(starts, time.Since(began))
+		starts = append(starts, stamp.Since(began))
 		p.transfer(ctx, k)
 		p.pause(ctx, settleTime)
 	}
 	p.pause(ctx, pause)
-	return cost.Window{Sent: p.bank.proxy.Recorded().Sent, Length: time.Since(began), Starts: starts}
+	return cost.Window{Sent: p.bank.proxy.Recorded().Sent, Length: stamp.Since(began), Starts: starts}
 }
 
 // countMessages counts under a short delay. Without one, the speed of the machine decides which messages travel
@@ -210,7 +211,7 @@ func (p *costProbe) timeTransfers(ctx context.Context, longest time.Duration, be
 	latencies := []cost.Latencies{intra: {}, cross: {}}
 	open := p.plan.transferKinds()
 	budget := costBudget * max(1, longest/costDelay)
-	for round := 1; len(open) > 0 && p.err == nil && (round <= cost.MinSamples || time.Since(began) < budget); round++ {
+	for round := 1; len(open) > 0 && p.err == nil && (round <= cost.MinSamples || stamp.Since(began) < budget); round++ {
 		p.env.Progress(fmt.Sprintf("timing transfers under delays, round %d", round))
 		for _, k := range open {
 			p.timeRound(ctx, k, cost.Round(round, longest), latencies[k])

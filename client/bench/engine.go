@@ -9,6 +9,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"paxbank/client/internal/support/stamp"
 	pb "paxbank/proto/paxbank/v1"
 )
 
@@ -158,7 +159,7 @@ func newEngine(l load, b *bank) *engine {
 }
 
 // now returns the time of the engine's clock: nanoseconds since the start of the load.
-func (e *engine) now() int64 { return int64(time.Since(e.base)) }
+func (e *engine) now() int64 { return int64(stamp.Since(e.base)) }
 
 // deadlineOf returns the time after which an operation is not sent any more.
 func (e *engine) deadlineOf(o *op) int64 { return o.start + int64(e.load.deadline) }
@@ -206,7 +207,7 @@ func (e *engine) run(ctx context.Context, h hooks) error {
 	if e.warmEnd == 0 {
 		h.begin()
 	}
-	e.base = time.Now()
+	e.base = stamp.Now()
 	if h.started != nil {
 		h.started()
 	}

@@ -207,6 +207,7 @@ type Settings struct {
 	Repeat          int      `json:"repeat"`
 	FaultsBy        string   `json:"faults_by,omitempty"`
 	Commit          string   `json:"commit,omitempty"`
+	Version         string   `json:"version,omitempty"`
 	Host            string   `json:"host,omitempty"`
 	Program         string   `json:"program,omitempty"`
 	Course          string   `json:"course,omitempty"`

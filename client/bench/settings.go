@@ -13,6 +13,7 @@ import (
 	"paxbank/client/internal/reading/setting"
 	"paxbank/client/testset"
 	"paxbank/internal/topology"
+	"paxbank/internal/version"
 	pb "paxbank/proto/paxbank/v1"
 )
 
@@ -122,7 +123,8 @@ func (c *Command) settings(env *Env, p *plan, chosen *preset, items *layout) Set
 		Clients: l.clients, Inflight: l.inflight, Loop: "closed", TargetPerS: l.rate, Submission: "stream",
 		Transactions: l.transactions, DurationSeconds: l.duration.Seconds(), WarmupSeconds: l.warmup.Seconds(), DeadlineSeconds: l.deadline.Seconds(),
 		Clusters: len(p.topology.Clusters), Nodes: len(p.topology.Nodes()), Items: items.total, InitialBalance: p.topology.InitialBalance,
-		Repeat: c.Repeat, Commit: env.Commit, Host: env.Host, NodeCommand: env.Name, Profiled: c.Profile != "", Fsync: "not reported by the nodes",
+		Version: version.Number,
+		Repeat:  c.Repeat, Commit: env.Commit, Host: env.Host, NodeCommand: env.Name, Profiled: c.Profile != "", Fsync: "not reported by the nodes",
 		Program: env.Program, Course: env.Course,
 		EarlyRelease: slices.Contains(env.Command, setting.EarlyRelease),
 		Faults:       flagsOf(p.events), ReshardSeconds: l.reshard.Seconds(), TLS: env.Access != nil && env.Access.TLS != nil,

@@ -138,7 +138,7 @@ func TestTheLoadNamesItsSkew(t *testing.T) {
 
 func TestEverySettingIsCompared(t *testing.T) {
 	// These follow from others, or do not change what is measured.
-	exempt := []string{"Mapping", "ReadPercent", "LoweredFrom", "Repeat", "Commit"}
+	exempt := []string{"Mapping", "ReadPercent", "LoweredFrom", "Repeat", "Commit", "Version"}
 	samples := map[reflect.Kind]any{reflect.String: "x", reflect.Bool: true, reflect.Slice: []string{"x"}}
 	for field := range reflect.TypeFor[Settings]().Fields() {
 		var plain, other Settings
