@@ -23,12 +23,16 @@ func enforcementOf(set *record.Set) *record.Enforcement {
 // faultsText says whether the failures of nodes in some sets were enforced or only requested, or is "".
 func faultsText(sets []*record.Set) string {
 	enforced, requested, why := 0, 0, ""
+	cut, doubt := 0, ""
 	how, remedy := "asked to disconnect", ""
 	for _, set := range sets {
 		switch e := enforcementOf(set); {
 		case e == nil:
 		case e.Enforced:
 			enforced++
+		case e.Cut:
+			cut++
+			doubt = cmp.Or(doubt, e.Why)
 		default:
 			requested++
 			why = cmp.Or(why, e.Why)
@@ -41,15 +45,21 @@ func faultsText(sets []*record.Set) string {
 			}
 		}
 	}
+	achieved := "Failed nodes were out of reach"
+	if cut > 0 {
+		achieved = "The links of failed nodes were cut"
+	}
 	switch {
-	case enforced+requested == 0:
+	case enforced+cut+requested == 0:
 		return ""
+	case requested == 0 && cut > 0:
+		return fmt.Sprintf("%s, but %s.", achieved, doubt)
 	case requested == 0:
 		return "Failed nodes were out of reach of the others."
-	case enforced == 0:
+	case enforced+cut == 0:
 		return fmt.Sprintf("Failed nodes were %s; paxbank did not cut their links (%s).%s", how, why, remedy)
 	}
-	return fmt.Sprintf("Failed nodes were out of reach in %s. In %d, paxbank did not cut their links (%s).%s", count(enforced, "set", "sets"), requested, why, remedy)
+	return fmt.Sprintf("%s in %s. In %d, paxbank did not cut their links (%s).%s", achieved, count(enforced+cut, "set", "sets"), requested, why, remedy)
 }
 
 // faults prints delayText for a run, and faultsText if the enforcement is of interest.
