@@ -15,6 +15,7 @@ import (
 	"paxbank/client/internal/grading/source"
 	"paxbank/client/internal/grading/store"
 	"paxbank/client/report"
+	"paxbank/internal/version"
 )
 
 // expectedPart marks a result whose runs have not been judged by the present expected file.
@@ -32,7 +33,7 @@ func (g *grader) load(dir string) (s *submission, err error) {
 
 // newGrade returns a grade by the current suite, with the results of the last grading. old may be nil.
 func (g *grader) newGrade(name string, old *Grade) *Grade {
-	grade := &Grade{Schema: score.Schema, Factor: score.Tidy(g.factor), Started: g.started.UTC()}
+	grade := &Grade{Schema: score.Schema, Factor: score.Tidy(g.factor), Started: g.started.UTC(), Version: version.Number}
 	if old != nil {
 		grade = retain.Clone(old)
 	}

@@ -14,6 +14,7 @@ import (
 	"paxbank/client/internal/grading/source"
 	"paxbank/client/internal/grading/store"
 	"paxbank/client/sandbox"
+	"paxbank/internal/version"
 )
 
 // submission is the state of grading one submission.
@@ -96,6 +97,7 @@ func (s *submission) grading(ctx context.Context) error {
 		return nil
 	}
 	s.grade.Started, s.grade.Seconds = time.Now().UTC(), 0
+	s.grade.Version = version.Number
 	if s.stopped(ctx) {
 		return nil
 	}

@@ -114,6 +114,9 @@ func text(w io.Writer, run *record.Run, verdicts []judge.SetVerdict) error {
 		p.printf("bank: %s\n", bank)
 	}
 	p.printf("setting: %s\n", run.Setting().String())
+	if run.Version != "" {
+		p.printf("version: %s\n", run.Version)
+	}
 	if run.Containment != "" {
 		p.printf("containment: %s\n", run.Containment)
 	}

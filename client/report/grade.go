@@ -21,6 +21,7 @@ type Grade struct {
 	Suite      string // the suite, or the test set of a single run
 	Bank       string // what was run, or ""
 	Setting    string // what a single run has measured, or ""
+	Version    string // of the paxbank that ran it, or ""
 	Started    time.Time
 	Duration   time.Duration
 	Verdict    judge.Verdict
@@ -151,6 +152,7 @@ func (g *Grade) Total() {
 // of run.Sets[i]. Planned sets that have not been run are sections without points.
 func FromRun(run *record.Run, verdicts []judge.SetVerdict, planned ...Planned) *Grade {
 	g := &Grade{Suite: run.TestSet, Bank: bankOf(run), Setting: run.Setting().String(), Started: run.Started, Containment: run.Containment}
+	g.Version = run.Version
 	section := func(set, line int) Section {
 		return Section{Name: fmt.Sprintf("Set %d", set), Number: fmt.Sprint(set), TestSet: run.TestSet, Line: line, Verdict: judge.Unknown}
 	}
@@ -205,6 +207,7 @@ func Join(grades []*Grade) *Grade {
 	for i, g := range grades {
 		if i == 0 {
 			all.Submission, all.Bank, all.Started, all.Containment, all.MachineFactor = g.Submission, g.Bank, g.Started, g.Containment, g.MachineFactor
+			all.Version = g.Version
 		}
 		all.Duration += g.Duration
 		for j, s := range g.Sections {
@@ -325,6 +328,7 @@ func (g *Grade) facts() [][2]string {
 	if g.Duration > 0 {
 		add("Took", span(g.Duration))
 	}
+	add("Version of paxbank", g.Version)
 	add("Containment", g.Containment)
 	add("Faults", faultsText(g.records()))
 	add("Delay", delayText(g.records()))

@@ -55,7 +55,7 @@ func Write(g *score.Grade, s *suite.Suite, dir string) error {
 func Model(g *score.Grade, s *suite.Suite, dir string) *report.Grade {
 	m := &report.Grade{
 		Submission: g.Submission, Suite: g.Suite, Started: g.Started, Duration: Seconds(g.Seconds),
-		Containment: g.Containment, MachineFactor: g.Factor,
+		Containment: g.Containment, MachineFactor: g.Factor, Version: g.Version,
 		Note: strings.Join(slices.Concat(g.Marks(), g.Notices, g.Repairs, []string{g.Note}), "\n"),
 	}
 	for i := range g.Sections {

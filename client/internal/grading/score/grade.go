@@ -81,6 +81,8 @@ type Grade struct {
 	Reports int `json:"reports,omitempty"`
 	// Beside is a hash of the files around its source folder, if it uses any of them.
 	Beside string `json:"beside,omitempty"`
+	// Version is that of paxbank in the last grading that ran anything. Releases up to 0.9.0 stored none.
+	Version string `json:"version,omitempty"`
 	// Fetched: it was graded with --fetch.
 	Fetched bool `json:"fetched,omitempty"`
 	// Kept are the results that no section shows at present. They come back if an edit is undone.
