@@ -124,9 +124,9 @@ func (g *Gate) fetch(r request, w *watch, isGoodEnough func(answer) bool) (answe
 		return a, nil
 	}
 	const why = "the downloads of this submission exceed the limit of %s; grade again with --fetch to get the rest"
+	defer g.waiting.run()() // before the timeout begins, so that all of it counts
 	ctx, cancel := context.WithTimeoutCause(g.ctx, g.Limits.Time-g.Waited(), refusal(Failed, why, g.Limits.Time))
 	defer cancel()
-	defer g.waiting.run()()
 	select {
 	case g.slots <- struct{}{}:
 		defer func() { <-g.slots }()
