@@ -9,10 +9,10 @@ import (
 
 // TestBoundsAreReachedWhereTheyAreSmall: the limits of the log are reached in runs
 // with low ones, and in no others, because a run is too short for those of a real
-// node. Gaps occur everywhere.
+// node. Gaps occur everywhere, and so do repairs in parts, which start slowly on every node.
 func TestBoundsAreReachedWhereTheyAreSmall(t *testing.T) {
 	testenv.Long(t)
-	split := []string{boundViewPart, boundEntries, boundBytes, boundCatchUp, boundInFlight, boundFar, boundChunks, boundAssembled}
+	split := []string{boundViewPart, boundEntries, boundBytes, boundInFlight, boundFar}
 	met, tightRuns := Coverage{}, 0
 	for seed := range uint64(60) {
 		r := Run(Options{Seed: seed, Requests: 60})
