@@ -17,10 +17,9 @@ func loggedGrade(t *testing.T) *Grade {
 	t.Helper()
 	g := fromRun(judged(t, "testdata/browser/failed.jsonl", "../../testsets/course.expected.csv"))
 	failed := g.clearest()
-	slices.SortStableFunc(failed.Statements, func(a, b judge.Statement) int { return int(a.Item - b.Item) }) // 1001 is as clear as 6001
 	set, log := failed.Result, mergedlog.Writer{Dir: t.TempDir()}
 	end := set.Ended - set.Started
-	printed := []mergedlog.Line{{At: end, Node: "n1", Text: "aborting 1001 -> 3008 <img src=x>"}, {At: end, Node: "n9", Text: "bystander"}}
+	printed := []mergedlog.Line{{At: end, Node: "n7", Text: "aborting 6001 -> 3009 <img src=x>"}, {At: end, Node: "n3", Text: "bystander"}}
 	log.Append(set.Started, "set", append(mergedlog.Marks(set, nil), printed...))
 	return g.ReadOutputFrom(log.Dir)
 }
@@ -31,7 +30,7 @@ func TestPageOpensOnTheClearestEvidence(t *testing.T) {
 	g.Sections = slices.Insert(g.Sections, 0, vague)
 	rest := rendered(t, HTML, g)
 	for _, want := range []string{`"name">Set 4<`, `"statement" open>`, `<tr class="blamed">`, `"log" open>`, `<span class="blamed">`,
-		"aborting 1001 -&gt; 3008 &lt;img", "<span data-folded>", "bystander", `"name">Set 99<`} {
+		"aborting 6001 -&gt; 3009 &lt;img", "<span data-folded>", "bystander", `"name">Set 99<`} {
 		var found bool
 		if _, rest, found = strings.Cut(rest, want); !found {
 			t.Fatalf("%q is missing or too early", want)
@@ -40,7 +39,7 @@ func TestPageOpensOnTheClearestEvidence(t *testing.T) {
 	for i := range g.Sections {
 		g.Sections[i].Visibility = Hidden
 	}
-	if strings.Contains(rendered(t, HTML, g.Public()), "3008") {
+	if strings.Contains(rendered(t, HTML, g.Public()), "3009") {
 		t.Error("a hidden section shows its evidence")
 	}
 }

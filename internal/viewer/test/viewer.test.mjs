@@ -18,14 +18,14 @@ const text = (page, selector) => page.locator(selector).first().innerText();
 test('the first thing in a failed run is its mistake', () => report('failed.html', wide, '', async page => {
   assert.match(await text(page, 'h1'), /^[\d.]+ of [\d.]+ points$/);
   assert.match(await text(page, '.set > summary'), /^Set 4\s.*0 of [\d.]+/s);
-  assert.match(await text(page, '.statement tr.blamed'), /45.*\(1001, 3008, 4\)/s);
+  assert.match(await text(page, '.statement tr.blamed'), /46.*\(6001, 3009, 4\)/s);
   await page.locator('.others > summary').first().click();
   assert.match(await text(page, '.others .differing'), /1001.*4\s+4\s+4/s);
-  assert.match(await text(page, '.others figure'), /Balance of 1001/);
+  assert.match(await text(page, '.others figure'), /Balance of 6001/);
   assert.equal(await page.locator('.again').first().isVisible(), false);
   assert.match(await page.locator('.again').first().textContent(), /^cd bank\npaxbank run .*--sets 4$/, 'commands are on lines of their own');
-  assert.match(await text(page, open), /45\s*\(1001, 3008, 4\)/, 'the line at fault is open');
-  assert.match(await page.locator(`${open} .absent`).textContent(), /missing: abort1001 gets 4 back/);
+  assert.match(await text(page, open), /46\s*\(6001, 3009, 4\)/, 'the line at fault is open');
+  assert.match(await page.locator(`${open} .absent`).textContent(), /missing: abort6001 gets 4 back/);
   assert.match(await page.locator(`${open} .story`).textContent(), /receives: aborted\. But a step is missing/);
   assert.match(await text(page, '.row.follows'), /insufficient funds, want committed/);
   const top = await page.locator('.cause').first().boundingBox();
@@ -40,7 +40,7 @@ test('the first thing in a failed run is its mistake', () => report('failed.html
 
 test('the log shows the transfer, and the rest on request', () => report('failed.html', wide, '', async page => {
   await page.getByText('Show what the nodes printed').first().click();
-  assert.match(await text(page, '.printed'), /aborting 1001 -> 3008 <img/);
+  assert.match(await text(page, '.printed'), /aborting 6001 -> 3009 <img/);
   assert.doesNotMatch(await text(page, '.printed'), /bystander/);
   await page.locator('.log input').first().check();
   assert.match(await text(page, '.printed'), /bystander/);
@@ -57,8 +57,8 @@ test('a set that passed shows its diagram when it is opened', () => report('reco
 
 test('without JavaScript only the diagrams are missing', () => browse('failed.html', {...wide, javaScriptEnabled: false}, '', '.cause', async page => {
   assert.match(await text(page, '.cause'), /money back/);
-  assert.match(await text(page, '.statement'), /Item 1001/);
-  assert.match(await text(page, '.printed'), /n1 +\| aborting 1001/);
+  assert.match(await text(page, '.statement'), /Item 6001/);
+  assert.match(await text(page, '.printed'), /n7 +\| aborting 6001/);
   assert.doesNotMatch(await text(page, 'body'), /diagram/i);
   await page.locator('.tables > summary').first().click();
   assert.match(await text(page, '.tables'), /PrintDB/);
@@ -74,7 +74,7 @@ test('what would push the mistake off the screen is folded', async () => {
   };
   await report('failed.html', wide, '', async page => {
     const {y} = await page.locator('.statement tr.blamed').first().boundingBox();
-    assert.ok(y < 900 - 150, `line 45 begins at ${y} px`);
+    assert.ok(y < 900 - 150, `line 46 begins at ${y} px`);
     await page.locator('.goto button').first().click();
     assert.match(await page.locator('.row').nth(1).getAttribute('class'), /open/, 'one fold is above it');
     await unfold(page, fold => fold.click());
