@@ -53,6 +53,11 @@ func TestStatementsOfAModelBankMarkItsBug(t *testing.T) {
 		if line := falselyCertain(v, m.lines); line != 0 {
 			t.Errorf("seed %d: line %d is certain, but %s hit %v on %v%s", seed, line, m.bug.names[0], m.lines, m.culprit, m)
 		}
+		for _, f := range j.Findings {
+			if f.Verdict == Fail && f.Item != 0 && v.Statements == nil {
+				t.Errorf("seed %d: item %d fails the check %q, and there is no statement%s", seed, f.Item, f.Kind.Name, m)
+			}
+		}
 		if pointsAt(v, m.lines) {
 			marked++
 		}
@@ -129,6 +134,7 @@ func TestWhatAStatementMarks(t *testing.T) {
 		{"a stale read", "(2, 1, 2); (1)", nil, reading(1, 10), "2 wrong-read, 1 unseen?"},
 		{"a dirty read", "(1, 11, 2) aborted; (1)", nil, reading(1, 8), "2 wrong-read, 1 seen?"},
 		{"one replica", "(2, 1, 2); (3, 1, 3)", nil, func(s *record.Set) { node(s, "n3").Balances[1] = 12 }, "2 lost"},
+		{"a wrong refusal", "(2, 1, 2); (3, 1, 3) aborted", nil, nil, "2 contradicts?"},
 		{"kept balances", "(2, 1, 2)", change{1: 20}, func(s *record.Set) { s.StartBalances = change{1: 20} }, "1 half-applied"},
 		{"a lock that is only counted", "(11, 1, 2); (12, 2, 2)", nil, func(s *record.Set) {
 			node(s, "n1").Locks = 1
@@ -144,6 +150,17 @@ func TestWhatAStatementMarks(t *testing.T) {
 				t.Errorf("got %q, want %q", got, tc.want)
 			}
 		})
+	}
+}
+
+func TestATransferWithoutAMajorityIsMarked(t *testing.T) {
+	for answer, want := range map[outcome.Outcome]string{outcome.Unknown: "wrongly-applied", outcome.Committed: "contradicts"} {
+		set := rightRun(t, "(1, 2, 3); F(n2); F(n3); (1, 2, 4)")
+		set.Calls[1].Outcome = answer
+		node(set, "n1").Balances = change{1: 3, 2: 17}
+		if marks := Judge(set, nil).Statements[0].Marks; len(marks) != 1 || marks[0].Text != "(1, 2, 4)" || marks[0].Effect != want {
+			t.Errorf("%s: got %+v, want the second transfer as %s", answer, marks, want)
+		}
 	}
 }
 

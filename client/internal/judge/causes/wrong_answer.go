@@ -17,9 +17,6 @@ import (
 // reply shows an answer that a correct bank would not give, if possible one that a statement marks.
 func (s *causeSearch) reply(f *diagnosis) (int, string) {
 	wrong := lists.Filtered(slices.Concat(s.markedCalls(s.statements...), f.calls), func(i int) bool { return s.blamed[i] == f })
-	// A transfer without an answer is wrong by its effect.
-	unanswered := func(i int) bool { return !s.Set.Calls[i].Outcome.Definite() }
-	wrong = append(wrong, lists.Filtered(f.certain, unanswered)...)
 	if len(wrong) == 0 {
 		return -1, ""
 	}

@@ -50,7 +50,7 @@ func (l *ledger) enterPrinted(p *onconsole.Output, position int) {
 	if must, _ := p.Oracle.Commands[position].Must(); must == outcome.Committed {
 		r.open, r.times, r.inferred = false, 1, "it must commit"
 	} else if !p.Oracle.MayCommit(position) {
-		r.open, r.inferred = false, "it cannot commit"
+		r.open, r.inferred = false, cannotCommit
 	}
 }
 

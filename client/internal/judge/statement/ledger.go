@@ -20,6 +20,8 @@ const (
 	atEnd = time.Duration(math.MaxInt64 - 1)
 	// maxOptional transfers may be undecided when an item is seen. With more, nearly any balance is possible.
 	maxOptional = 10
+	// cannotCommit is why a transfer without a majority counts as not applied.
+	cannotCommit = "it cannot commit"
 )
 
 // ledger has the accounts of a set.
@@ -289,6 +291,11 @@ func (l *ledger) clustersOf(r *request) (clusters []int) {
 
 func (l *ledger) hasFailed(kinds ...*finding.Kind) bool {
 	return slices.ContainsFunc(l.failed, func(f finding.Finding) bool { return slices.Contains(kinds, f.Kind) })
+}
+
+// wrongBalances returns the failed checks that compare an item with what the test set predicts.
+func (l *ledger) wrongBalances() []finding.Finding {
+	return lists.Filtered(l.failed, func(f finding.Finding) bool { return f.Balances != nil })
 }
 
 // blames reports whether a failed check is about a request.

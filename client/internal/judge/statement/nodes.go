@@ -5,8 +5,10 @@ import (
 	"slices"
 
 	"paxbank/client/internal/judge/indexed"
+	"paxbank/client/internal/judge/lists"
 	"paxbank/client/internal/judge/onboth"
 	"paxbank/client/internal/judge/onnodes"
+	"paxbank/client/oracle"
 	"paxbank/client/outcome"
 	"paxbank/client/record"
 	"paxbank/client/testset"
@@ -29,11 +31,25 @@ func (l *ledger) readNodes(f *onnodes.Facts) {
 			l.requests[i].resent = true
 		}
 	}
+	l.ruleOutCommits(f)
 	l.seeCurrentNodes(f)
 	l.seeFailedNodes()
 	l.seeLosses()
 	l.seeReads()
 	l.findLocks(f)
+}
+
+// ruleOutCommits closes the open transfers of wrong items that never had a majority. Otherwise they would excuse the
+// very balances that they have made wrong.
+func (l *ledger) ruleOutCommits(f *onnodes.Facts) {
+	predicted := lists.Lazy(func() *oracle.Expectation { return onnodes.Predict(f.Set) })
+	for _, wrong := range l.wrongBalances() {
+		for _, e := range l.account(wrong.Item).entries {
+			if e.open && e.position >= 0 && !predicted().MayCommit(e.position) {
+				e.open, e.inferred = false, cannotCommit
+			}
+		}
+	}
 }
 
 // seeCurrentNodes adds the balances of the nodes that must have all transfers.

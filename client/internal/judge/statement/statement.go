@@ -86,7 +86,10 @@ func (l *ledger) drafts() (drafts []*draft) {
 		}
 	}
 	if drafts == nil {
-		return l.ofAnswers()
+		drafts = l.ofAnswers()
+	}
+	if drafts == nil {
+		drafts = l.ofPrediction()
 	}
 	return drafts
 }
@@ -107,6 +110,21 @@ func (l *ledger) ofAnswers() (drafts []*draft) {
 			d.marks = append(d.marks, mark{request: r, effect: "contradicts"})
 		}
 		l.describeAnswers(d)
+		drafts = append(drafts, d)
+	}
+	return drafts
+}
+
+// ofPrediction shows the balances that the answers allow and the test set does not, as after a wrong refusal.
+func (l *ledger) ofPrediction() (drafts []*draft) {
+	for _, f := range l.wrongBalances() {
+		d := &draft{account: l.account(f.Item), kind: "answer", nodes: f.Nodes}
+		for _, e := range d.entries {
+			if e.position >= 0 && l.blames(e.request) {
+				d.marks = append(d.marks, mark{request: e.request, effect: "contradicts"})
+			}
+		}
+		l.describePrediction(d, f.Balances[0])
 		drafts = append(drafts, d)
 	}
 	return drafts

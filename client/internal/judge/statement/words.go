@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"paxbank/client/internal/judge/lists"
+	"paxbank/client/internal/judge/result"
 	"paxbank/client/internal/judge/sentence"
 	"paxbank/client/outcome"
 	"paxbank/client/testset"
@@ -254,5 +255,16 @@ func (l *ledger) describeAnswers(d *draft) {
 	d.notes = []string{"one of these answers is wrong: " + l.listOf(d.marks)}
 	if len(d.marks) == 1 {
 		d.notes = []string{fmt.Sprintf("the balance does not allow the answer to %s: %s", l.listOf(d.marks), answer(d.marks[0].request))}
+	}
+}
+
+func (l *ledger) describePrediction(d *draft, b result.NodeBalance) {
+	where := sentence.Claimed(b.Node != "", " on %s", b.Node)
+	d.title = fmt.Sprintf("%s is %d%s, but the test set gives %s", l.name(d.item), b.Got, where, b.Want)
+	for _, m := range d.marks[:min(len(d.marks), maxDescribed)] {
+		d.notes = append(d.notes, fmt.Sprintf("%s %s, which the test set does not allow", l.subject(m.request), ended(m.request)))
+	}
+	if d.notes == nil {
+		d.notes = []string{"the answers do not show which transfer makes the difference"}
 	}
 }
