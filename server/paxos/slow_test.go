@@ -124,6 +124,26 @@ func TestNarrowLink(t *testing.T) {
 	}
 }
 
+// TestDistantCandidate: a candidate fetches slowly over a long distance, so a node that has the entries takes over.
+func TestDistantCandidate(t *testing.T) {
+	for _, checkpoint := range []bool{false, true} {
+		for _, delay := range []ids.Duration{45 * ms, 100 * ms} {
+			c := behindBy(t, 2_000_000, checkpoint)
+			c.live(false, 1)
+			c.run(1000 * ms)
+			c.delay = [2]ids.Duration{delay, delay + ms}
+			c.live(true, 3)
+			c.px(3).ballot = ids.Ballot{Counter: 2, Node: 3}
+			c.px(3).startPrepare(c.now)
+			c.after(c.node(3))
+			c.awaitView(50 * delay)
+			if c.count["Fetch"] == 0 {
+				c.fatalf("n3 has not asked for what it lacks")
+			}
+		}
+	}
+}
+
 func TestWindow(t *testing.T) {
 	var w window
 	answer := func(times int, took ids.Duration, want uint64) {
