@@ -37,7 +37,7 @@ func Dial(id, address string, q *quota.Node, access *auth.Access, options ...grp
 		// minutes, which is too long for that.
 		grpc.WithConnectParams(grpc.ConnectParams{
 			Backoff:           backoff.Config{BaseDelay: 10 * time.Millisecond, Multiplier: 1.5, Jitter: 0.2, MaxDelay: 100 * time.Millisecond},
-			MinConnectTimeout: 2 * time.Second,
+			MinConnectTimeout: reach.ConnectTimeout,
 		}),
 		grpc.WithNoProxy(),
 		grpc.WithContextDialer(reach.Dial),

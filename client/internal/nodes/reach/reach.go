@@ -6,16 +6,40 @@ import (
 	"errors"
 	"net"
 	"syscall"
+	"time"
 
 	"paxbank/client/ports"
 	"paxbank/internal/grpcopts"
 )
 
+const (
+	// firstTimeout bounds the wait for a machine. TCP itself would repeat a lost first packet ever more rarely.
+	firstTimeout = 2 * time.Second
+	// ConnectTimeout bounds a whole attempt, with slow name servers and the handshakes of TLS and gRPC.
+	ConnectTimeout = 32 * time.Second
+)
+
 // Dial returns a connection that ends within seconds if the network drops its packets.
 func Dial(ctx context.Context, address string) (net.Conn, error) {
-	conn, err := ports.Dial(ctx, address) // so that it is not taken for a connection between nodes
+	conn, err := backOff(ctx, func(ctx context.Context) (net.Conn, error) {
+		return ports.Dial(ctx, address) // so that it is not taken for a connection between nodes
+	})
 	grpcopts.CloseWhenDead(conn)
 	return conn, err
+}
+
+// backOff dials again with twice the time for as long as looking up the name has used it all.
+func backOff(ctx context.Context, dial func(context.Context) (net.Conn, error)) (net.Conn, error) {
+	for timeout := firstTimeout; ; timeout *= 2 {
+		attempt, cancel := context.WithTimeout(ctx, timeout)
+		conn, err := dial(attempt)
+		cancel()
+		lookup, failed := errors.AsType[*net.DNSError](err)
+		slowLookup := failed && lookup.IsTimeout
+		if !slowLookup || timeout >= ConnectTimeout {
+			return conn, err
+		}
+	}
 }
 
 // Unreachable reports whether Dial or its connection has failed because not even the machine of the node answers.
