@@ -26,6 +26,13 @@ const (
 	consoleSetEstimate   = 15 * time.Second // with the wait for stable balances
 )
 
+// computing is the part of a run on nodes that takes longer on a slow machine. In the rest, they wait for timers.
+const computing = 0.25
+
+// tellingBound is how many times the expected time a bound may be, and still help to plan. The default limits of all
+// sets add up to days.
+const tellingBound = 10
+
 // Estimate is the expected duration of grading a class.
 type Estimate struct {
 	Submissions, Left int           // all, and those that are not completely graded
@@ -58,8 +65,7 @@ func (o *Options) Estimate() (Estimate, error) {
 		}
 	}
 	e.Left = e.Submissions - done
-	one, most := estimate(o.Suite, o.Fetch)
-	one, most = machine.Scaled(one, factor), machine.Scaled(most, factor)
+	one, most := estimate(o.Suite, o.Fetch, factor)
 	if done >= 3 {
 		one, e.Measured = spent/time.Duration(done), true
 	}
@@ -89,24 +95,25 @@ func (g *grader) suiteChanged(stored *Grade) bool {
 	})
 }
 
-// estimate returns the expected and the maximum time for one submission on the reference
-// machine.
-func estimate(s *Suite, fetch bool) (likely, most time.Duration) {
-	if likely = estimateBuild(s, fetch); likely > 0 {
+// estimate returns the expected and the maximum time for one submission, on a machine that is slower than the
+// reference by a factor.
+func estimate(s *Suite, fetch bool, factor float64) (likely, most time.Duration) {
+	if likely = machine.Scaled(estimateBuild(s, fetch), factor); likely > 0 {
 		most = s.Limits.Build
 	}
 	console := s.Console != "" || s.Consoles != ""
 	for i := range s.Sections {
 		sec := &s.Sections[i]
-		run := suite.UsualTime(sec)
+		run := machine.Scaled(suite.UsualTime(sec), 1+computing*(factor-1))
 		if console {
-			run += consoleSetEstimate * time.Duration(len(sec.Plan.Sets))
+			run += machine.Scaled(consoleSetEstimate, factor) * time.Duration(len(sec.Plan.Sets))
 		}
 		likely += run * time.Duration(sec.Repeats)
 		most += (sec.TimeFor(console) + worker.StopGrace) * time.Duration(sec.Repeats)
 	}
 	allowed := suite.SubmissionTime(s, console)
-	return min(likely, allowed), min(most, allowed+worker.StopGrace)
+	most = min(most, allowed+worker.StopGrace)
+	return min(likely, machine.Scaled(allowed, factor)), machine.Scaled(most, factor)
 }
 
 // estimateBuild returns the expected time for one build on the reference machine.
@@ -138,5 +145,9 @@ func (e Estimate) String() string {
 	if e.Measured {
 		how = "estimated from the others"
 	}
-	return fmt.Sprintf("%s: about %s (%s), at most %s", text, wording.Words(e.Likely), how, wording.Words(e.Most))
+	text += fmt.Sprintf(": about %s (%s)", wording.Words(e.Likely), how)
+	if e.Most <= tellingBound*e.Likely {
+		text += ", at most " + wording.Words(e.Most)
+	}
+	return text
 }

@@ -5,6 +5,7 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
+	"time"
 
 	"paxbank/client/internal/grading/store"
 )
@@ -34,14 +35,35 @@ func TestEstimate(t *testing.T) {
 		change func()
 		want   string
 	}{
-		{func() {}, "5 submissions, 3 of them already graded: about 40 s (estimated from the others), at most "},
-		{func() { o.Jobs = 2 }, "5 submissions, 3 of them already graded: about 20 s (estimated from the others), at most "},
+		{func() {}, "5 submissions, 3 of them already graded: about 40 s (estimated from the others)"},
+		{func() { o.Jobs = 2 }, "5 submissions, 3 of them already graded: about 20 s (estimated from the others)"},
 		{func() { o.Again = true }, "5 submissions: about "},
 		{func() { o.Again, o.Submissions = false, o.Submissions[:3] }, "3 submissions, 3 of them already graded"},
 	} {
 		c.change()
 		if e, err := o.Estimate(); err != nil || !strings.HasPrefix(e.String(), c.want) {
 			t.Errorf("%s, %v; want %s…", e, err, c.want)
+		}
+	}
+}
+
+func TestASlowMachineDoesNotProlongTheWaitsOfABank(t *testing.T) {
+	s, err := ReadSuite(filepath.Join("..", "..", "examples", "class", "suite.yaml"))
+	if err != nil {
+		t.Fatal(err)
+	}
+	quick, quickBound := estimate(s, false, 1)
+	slow, slowBound := estimate(s, false, 5)
+	if (slow-5*buildEstimate != 2*(quick-buildEstimate)) || slowBound != 5*quickBound {
+		t.Errorf("%s of at most %s become %s of %s", quick, quickBound, slow, slowBound)
+	}
+}
+
+func TestABoundIsShownIfItHelpsToPlan(t *testing.T) {
+	for most, want := range map[time.Duration]bool{2 * time.Hour: true, 200 * time.Hour: false} {
+		text := Estimate{Submissions: 7, Left: 7, Likely: time.Hour, Most: most}.String()
+		if strings.Contains(text, "at most") != want {
+			t.Errorf("with a bound of %s: %s", most, text)
 		}
 	}
 }
