@@ -212,6 +212,9 @@ func TestCausesOfAModelBanksConsoleAreTrue(t *testing.T) {
 			if line := falselyCertain(&v, []int{bank.line}); line != 0 {
 				t.Fatalf("%s: line %d is %s on %v, but line %d is certain", bank.shown(), bank.line, bank.fault.name, bank.nodes, line)
 			}
+			if v.Statements == nil {
+				t.Fatalf("%s has no statement: %q", bank.shown(), bad(v))
+			}
 			if pointsAt(&v, []int{bank.line}) {
 				marked++
 			}

@@ -164,6 +164,18 @@ func TestATransferWithoutAMajorityIsMarked(t *testing.T) {
 	}
 }
 
+func TestAConsolesStatementAfterALeaderHasFailed(t *testing.T) {
+	for shown, want := range map[string]string{
+		"LF (1,2,3) || 1=10 2=10":     "lost",
+		"LF (1,2,3) || 1=10/7/7 2=10": "half-applied",
+	} {
+		s := judgeKept(t, outcome.Rules{}, shown)[0].Statements[0]
+		if len(s.Marks) != 1 || s.Marks[0].Effect != want || s.Marks[0].Certain || !s.Rows[len(s.Rows)-1].Wrong {
+			t.Errorf("%s: want %s, got %+v", shown, want, s)
+		}
+	}
+}
+
 // No pattern fits all items, since the second transfer has gone wrong in another way.
 func TestMarksNameAMistakeThatBothItemsShow(t *testing.T) {
 	for receiver, want := range map[int64]string{14: "applied-twice", 10: "wrong-balance"} {

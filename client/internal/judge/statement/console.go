@@ -3,6 +3,7 @@ package statement
 import (
 	"time"
 
+	"paxbank/client/internal/judge/lists"
 	"paxbank/client/internal/judge/onconsole"
 	"paxbank/client/outcome"
 	"paxbank/client/record"
@@ -32,9 +33,32 @@ func (l *ledger) readConsole(p *onconsole.Output) {
 			l.account(b.Item).seeState(b.Node, sighting{value: b.Balance, from: atEnd, until: atEnd, judged: judged[b.Item]})
 		}
 	}
+	l.seeMajorities(p, judged)
 	for _, r := range l.requests {
 		if r.call.Outcome == outcome.Value && r.Level == testset.Linearizable && !p.OpenItems[r.Item] {
 			l.seeRead(r, judged[r.Item] || l.blames(r))
+		}
+	}
+}
+
+// seeMajorities adds the balance that most nodes show of a judged item, if no node is known to be current. That is so
+// after LF, since a console does not tell which node it has failed.
+func (l *ledger) seeMajorities(p *onconsole.Output, judged map[int64]bool) {
+	type balance struct{ item, value int64 }
+	showing := map[balance][]string{}
+	for _, b := range p.Console.Balances {
+		if judged[b.Item] && !p.OpenItems[b.Item] && l.account(b.Item).sightings == nil {
+			shown := balance{b.Item, b.Balance}
+			showing[shown] = lists.Including(showing[shown], b.Node)
+		}
+	}
+	for _, b := range p.Console.Balances {
+		nodes := showing[balance{b.Item, b.Balance}]
+		cluster, exists := l.Cluster(b.Item)
+		if exists && 2*len(nodes) > len(l.Top.Clusters[cluster].Nodes) {
+			a := l.account(b.Item)
+			a.unsure = true
+			a.sightings = []*sighting{{value: b.Balance, from: atEnd, until: atEnd, nodes: nodes, judged: true}}
 		}
 	}
 }

@@ -4,6 +4,7 @@
 //	ledger.go               accounts, their transfers, and what was seen of them
 //	nodes.go, console.go    the ledger of a record
 //	explain.go              which transfers make a difference
+//	answers.go              failures in which every balance fits the answers
 //	locks.go                which items stay locked, and by what
 //	logs.go                 what the logs of the nodes say
 //	events.go               faults and changes of leader
@@ -85,47 +86,10 @@ func (l *ledger) drafts() (drafts []*draft) {
 			drafts = append(drafts, l.ofDifference(a, a.toExplain()))
 		}
 	}
-	if drafts == nil {
-		drafts = l.ofAnswers()
-	}
-	if drafts == nil {
-		drafts = l.ofPrediction()
-	}
-	return drafts
-}
-
-// ofAnswers shows the answers that no order explains, although each balance that was seen is possible by itself.
-func (l *ledger) ofAnswers() (drafts []*draft) {
-	for _, f := range l.failed {
-		if f.Kind != onnodes.KindSerialisable && f.Kind != onnodes.KindLevels {
-			continue
+	for _, weaker := range []func() []*draft{l.ofAnswers, l.ofPrediction, l.ofGroups} {
+		if drafts == nil {
+			drafts = weaker()
 		}
-		named := lists.Filtered(l.requests, func(r *request) bool { return !r.WarmUp && slices.Contains(f.Lines, r.Line) })
-		if named == nil {
-			continue
-		}
-		last := slices.MaxFunc(named, func(a, b *request) int { return cmp.Compare(a.end, b.end) })
-		d := &draft{account: l.account(last.Items()[0]), kind: "answer"}
-		for _, r := range named {
-			d.marks = append(d.marks, mark{request: r, effect: "contradicts"})
-		}
-		l.describeAnswers(d)
-		drafts = append(drafts, d)
-	}
-	return drafts
-}
-
-// ofPrediction shows the balances that the answers allow and the test set does not, as after a wrong refusal.
-func (l *ledger) ofPrediction() (drafts []*draft) {
-	for _, f := range l.wrongBalances() {
-		d := &draft{account: l.account(f.Item), kind: "answer", nodes: f.Nodes}
-		for _, e := range d.entries {
-			if e.position >= 0 && l.blames(e.request) {
-				d.marks = append(d.marks, mark{request: e.request, effect: "contradicts"})
-			}
-		}
-		l.describePrediction(d, f.Balances[0])
-		drafts = append(drafts, d)
 	}
 	return drafts
 }
