@@ -1,6 +1,6 @@
 <?xml version="1.0" encoding="UTF-8"?>
-<testsuites name="testsets/walkthrough.csv" time="1.137" tests="109" failures="0" errors="0">
- <testsuite name="Set 1" tests="33" failures="0" errors="0" skipped="0" time="0.247" timestamp="2027-01-02T01:32:46">
+<testsuites name="testsets/walkthrough.csv" time="1.404" tests="109" failures="0" errors="0">
+ <testsuite name="Set 1" tests="33" failures="0" errors="0" skipped="0" time="0.278" timestamp="2027-01-03T04:41:41">
   <properties>
    <property name="testset" value="testsets/walkthrough.csv"></property>
    <property name="verdict" value="pass"></property>
@@ -44,7 +44,7 @@
   <testcase name="expected views c2" classname="testsets/walkthrough.csv: Set 1" time="0.000"></testcase>
   <testcase name="expected views c3" classname="testsets/walkthrough.csv: Set 1" time="0.000"></testcase>
  </testsuite>
- <testsuite name="Set 2" tests="36" failures="0" errors="0" skipped="0" time="0.554" timestamp="2027-01-02T01:32:46">
+ <testsuite name="Set 2" tests="36" failures="0" errors="0" skipped="0" time="0.635" timestamp="2027-01-03T04:41:41">
   <properties>
    <property name="testset" value="testsets/walkthrough.csv"></property>
    <property name="verdict" value="pass"></property>
@@ -91,7 +91,7 @@
   <testcase name="expected views c1" classname="testsets/walkthrough.csv: Set 2" time="0.000"></testcase>
   <testcase name="expected views c3" classname="testsets/walkthrough.csv: Set 2" time="0.000"></testcase>
  </testsuite>
- <testsuite name="Set 3" tests="40" failures="0" errors="0" skipped="0" time="0.262" timestamp="2027-01-02T01:32:46">
+ <testsuite name="Set 3" tests="40" failures="0" errors="0" skipped="0" time="0.332" timestamp="2027-01-03T04:41:41">
   <properties>
    <property name="testset" value="testsets/walkthrough.csv"></property>
    <property name="verdict" value="pass"></property>
