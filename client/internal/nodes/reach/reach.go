@@ -5,7 +5,7 @@ import (
 	"context"
 	"errors"
 	"net"
-	"syscall"
+	"slices"
 	"time"
 
 	"paxbank/client/ports"
@@ -49,5 +49,5 @@ func Unreachable(err error) bool {
 		return true
 	}
 	// A deadline of a read or write does not count: gRPC sets one when it closes a connection.
-	return errors.Is(err, syscall.ETIMEDOUT) || errors.Is(err, syscall.EHOSTUNREACH) || errors.Is(err, syscall.ENETUNREACH)
+	return slices.ContainsFunc(networkFaults, func(fault error) bool { return errors.Is(err, fault) })
 }

@@ -1,0 +1,7 @@
+//go:build !windows
+
+package reach
+
+import "syscall"
+
+var networkFaults = []error{syscall.ETIMEDOUT, syscall.EHOSTUNREACH, syscall.ENETUNREACH}
