@@ -72,8 +72,10 @@ install: build
 # By default, every program with the race detector waits for a second at its end.
 export GORACE ?= atexit_sleep_ms=10
 
-# These flags only save time. make lint runs all of vet, and with fewer collections the compiler needs a fifth less.
-GO_TEST_FLAGS = -vet=off -toolexec='env GOGC=400' -timeout $(TIMEOUT)
+# These settings only save time. make lint runs all of vet. With fewer collections the compiler needs a fifth less, and
+# tests with small heaps a third.
+test test-all: export GOGC ?= 400
+GO_TEST_FLAGS = -vet=off -timeout $(TIMEOUT)
 LONG = -tags=pebblegozstd,long
 # Many tests wait, so Go's default of one for each processor would leave a small machine idle.
 AT_ONCE = $(if $(filter-out 1 2 3,$(shell getconf _NPROCESSORS_ONLN 2>/dev/null)),,-p 4 -parallel 4)

@@ -24,6 +24,8 @@ import (
 	pb "paxbank/proto/paxbank/v1"
 )
 
+func init() { testenv.MeasuresMemory() }
+
 // raw is a codec that sends bytes unchanged and accepts any reply.
 type raw struct{}
 

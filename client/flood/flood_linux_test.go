@@ -17,6 +17,8 @@ import (
 	"paxbank/internal/topology"
 )
 
+func init() { testenv.MeasuresMemory() }
+
 // mostMemory of a driver whose nodes answer with as much as they can.
 const mostMemory = 300 << 20
 

@@ -17,6 +17,8 @@ import (
 	"paxbank/internal/testenv"
 )
 
+func init() { testenv.MeasuresMemory() }
+
 const signIn = `<!DOCTYPE html><html><body><a href="/login">Please sign in</a></body></html>`
 
 // reply answers with a status, a text, and pairs of a header and its value.
