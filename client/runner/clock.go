@@ -59,6 +59,7 @@ func (b *batchClock) charge(calls []record.Call, after []successors) {
 	for i := 0; i < len(calls) && room > 0; i++ {
 		c := &calls[i]
 		end := b.hold(c, due[i]) + c.Latency()
+		b.noteService(c)
 		for _, next := range after[i] {
 			due[next] = max(due[next], end)
 		}
@@ -85,4 +86,12 @@ func (s *setRun) hold(c *record.Call, due time.Duration) (free time.Duration) {
 		}
 	})
 	return free
+}
+
+// noteService ends the wait of later commands if this one has shown that its clusters serve.
+func (s *setRun) noteService(c *record.Call) {
+	if clusters, ok := s.clustersOf(&c.Command); ok {
+		q := s.requestOf(c, clusters[0], clusters[len(clusters)-1])
+		s.control.Log(func(log *failover.Log) { log.Answered(q) })
+	}
 }

@@ -87,15 +87,21 @@ var executedOutcomes = []outcome.Outcome{outcome.Committed, outcome.Value, outco
 
 // requestOn returns what a command says about the service of its clusters.
 func (s *setRun) requestOn(r route) failover.Request {
-	c := &s.res.Calls[r.call]
+	q := s.requestOf(&s.res.Calls[r.call], r.from, r.to)
+	q.Excused = q.Excused || r.apart || s.paced(r)
+	return q
+}
+
+// requestOf is requestOn without regard to cuts and mid-flight commands.
+func (s *setRun) requestOf(c *record.Call, from, to int) failover.Request {
 	// An adapter answers reads itself, and the weaker levels need no leader.
 	_, weaker := readLevels[c.Command.Level]
 	needsNoLeader := c.Kind == "read" && (weaker || s.wantsRoster.Load()) || c.Outcome == outcome.Invalid
 	return failover.Request{
-		From: r.from, To: r.to, Sent: c.Start, End: max(c.End, c.ResolvedAt), Node: c.Node,
+		From: from, To: to, Sent: c.Start, End: max(c.End, c.ResolvedAt), Node: c.Node,
 		Executed: slices.Contains(executedOutcomes, c.Outcome) && !needsNoLeader,
 		Unfunded: c.Outcome == outcome.InsufficientFunds || c.Outcome == outcome.Failed,
-		Excused:  needsNoLeader || r.apart || s.paced(r),
+		Excused:  needsNoLeader,
 	}
 }
 

@@ -44,6 +44,8 @@ type outage struct {
 	certain time.Duration
 	// claimed is when a node reported to lead, and until when the next fault began another outage.
 	claimed, until time.Duration
+	// executed is when a request showed that the cluster serves, which may be before a poll does.
+	executed time.Duration
 	// standIn: paxbank has named that node, so only a request can end the outage.
 	standIn bool
 	// suspended is that of the State that began it. resumed: the fault was then lifted, and Lost still led.
@@ -100,7 +102,7 @@ func (l *Log) at(position int) *cluster {
 func (l *Log) begin(span Span, timed bool) *outage {
 	c := l.at(span.Cluster)
 	span.Lost, span.End = c.leader, span.Start
-	c.latest = &outage{Span: span, timed: timed, certain: span.Start, claimed: Never, until: Never}
+	c.latest = &outage{Span: span, timed: timed, certain: span.Start, claimed: Never, until: Never, executed: Never}
 	c.leader, c.doubted, c.refused = "", nil, nil
 	l.outages = append(l.outages, c.latest)
 	return c.latest
@@ -216,6 +218,14 @@ func (l *Log) Watched(position int) (able []string, asked time.Duration) {
 // Led returns the time since which a cluster has had a majority and a node that claims to lead, or Never.
 func (l *Log) Led(position int) time.Duration { return l.at(position).latest.claimed }
 
+// Answered adds a request that has ended. If it was executed, no later command has waited for the failover.
+func (l *Log) Answered(q Request) {
+	for _, position := range [...]int{q.From, q.To} {
+		o := l.at(position).latest
+		o.executed = min(o.executed, o.firstExecuted([]Request{q}))
+	}
+}
+
 // Held returns for how long a command has waited for the failover of a cluster, between the time when it was due and that
 // when it was sent. free is when it could have been sent. The rest of that wait was for paxbank's own work.
 func (l *Log) Held(position int, due, sent time.Duration) (held, free time.Duration) {
@@ -223,6 +233,6 @@ func (l *Log) Held(position int, due, sent time.Duration) (held, free time.Durat
 	if !o.timed || !l.led {
 		return 0, due
 	}
-	free = max(due, min(o.claimed, sent))
+	free = max(due, min(o.claimed, o.executed, sent))
 	return max(0, free-max(due, o.Start)), free
 }
