@@ -1,7 +1,6 @@
 package report
 
 import (
-	"cmp"
 	"fmt"
 	"io"
 	"math"
@@ -19,9 +18,19 @@ import (
 const mostlyWaiting = "mostly measures the wait for a failed node or a timeout, not the bank's speed"
 
 // overlapped is said of figures that other copies of the bank have influenced.
-const overlapped = "measured beside other copies of the bank; --no-overlap measures it alone"
+const overlapped = "some sets ran at the same time, on extra nodes; --no-overlap measures each set alone"
 
-const cutShort = "> At least this long: a failover was cut short"
+// widePerformance is the width from which the tables have the column p95. It is fixed, so that the
+// column does not come and go with the figures.
+const widePerformance = 100
+
+// kindLabels name the kinds of commands in the table.
+var kindLabels = map[string]string{
+	"intra": "within a cluster",
+	"cross": "across clusters",
+	"read":  "reads",
+	"move":  "moves of items",
+}
 
 // PrintPerformance prints the throughput of a set, the latencies by kind, and the time for which locks
 // were held.
@@ -34,66 +43,141 @@ func PrintPerformance(w io.Writer, set *record.Set) error {
 		}
 		return p.err
 	}
-	perf := performanceOf(*set)
-	p.title("Performance")
-	if perf.Transactions == 0 {
-		p.printf("no transactions\n")
+
+	if !sentCommands(*set) {
+		p.title("Performance")
+		p.printf("The set sent no transfers or reads.\n")
 		return p.err
 	}
-	p.text("", 0, 2, throughput(set, &perf))
-	full := newTable("Latency", ">Count", ">Committed", ">Mean", ">p50", ">p95", ">p99", ">Max")
-	short := newTable("Latency", ">Count", ">Mean", ">p50", ">p95", ">p99", ">Max")
-	row := func(name string, count int, committed string, l Latency) {
-		cells := latencyCells(speed.Latency(l), testset.CheckMean, testset.CheckP50, testset.CheckP95, testset.CheckP99, testset.CheckMax)
-		full.add(append([]string{name, strconv.Itoa(count), committed}, cells...)...)
-		short.add(append([]string{name, strconv.Itoa(count)}, cells...)...)
-	}
-	row("all", perf.Transactions, strconv.Itoa(perf.Committed), perf.LatencyMicros)
-	for _, kind := range kinds {
-		if k, ok := perf.ByKind[kind]; ok {
-			committed := strconv.Itoa(k.Committed)
-			if kind == "read" {
-				committed = ""
-			}
-			row(kind, k.Transactions, committed, k.LatencyMicros)
-		}
-	}
-	if h := perf.Healthy; h != nil && h.Transactions < perf.Transactions {
-		row("healthy", h.Transactions, strconv.Itoa(h.Committed), h.LatencyMicros)
-	}
-	if perf.Failover.Count > 0 {
-		row("failover", perf.Failover.Count, "", perf.Failover)
-	}
-	if perf.LockHold.Count > 0 {
-		row("lock hold", perf.LockHold.Count, "", perf.LockHold)
-	}
-	p.oneOf(full, short)
-	p.footnote(perf.Overlapped, sentence(overlapped))
-	p.unanswered(perf.LatencyMicros.Unanswered)
-	p.footnote(perf.Failover.Unanswered > 0, cutShort)
+
+	p.performance(&record.Run{Sets: []record.Set{*set}}, 1)
+	locks := speed.HistogramLatency(&set.LockHold)
+	p.footnote(locks.Count > 0, fmt.Sprintf("Items were locked %s, for %s on average and %s at most",
+		count(locks.Count, "time", "times"), micros(locks.Mean), micros(locks.Max)))
 	return p.err
 }
 
-// throughput returns a text with the committed transfers and answered reads per second, and what else was answered.
-func throughput(set *record.Set, perf *Performance) string {
-	var counted []string
-	if n := perf.Committed - perf.ByKind["move"].Committed; n > 0 {
-		counted = append(counted, count(n, "transfer", "transfers"))
+// sentCommands is false for a set that did not run, and for a console, whose commands are not seen.
+func sentCommands(set record.Set) bool { return len(set.OwnCalls()) > 0 }
+
+// speedRow is a row of the table of sets.
+type speedRow struct {
+	name     string
+	measured *speed.Speed
+}
+
+// performance prints the Performance of a run: a table with a row for each group of so many sets, a table with a row
+// for each kind of command, and notes that say how to read them. A row that would repeat another is left out.
+func (p *printer) performance(run *record.Run, group int) {
+	whole := speed.Measure(run.Sets...)
+	if len(whole.ByKind) == 0 {
+		return
 	}
-	if n := perf.Outcomes[outcome.Value]; n > 0 {
-		counted = append(counted, count(n, "read", "reads"))
+
+	rows := setRows(run.Sets, group, whole)
+	if len(rows) > 1 {
+		rows = append(rows, speedRow{"all", whole})
 	}
-	text := "nothing was committed"
-	if len(counted) > 0 {
-		text = fmt.Sprintf("throughput %s transactions/s (%s in %s)", rate(perf.ThroughputTPS), strings.Join(counted, ", "), span(set.Busy))
+	healthy := speed.Healthy(run.Sets...)
+	partlyHealthy := healthy.All.Calls > 0 && healthy.All.Calls < whole.All.Calls
+	if partlyHealthy {
+		rows = append(rows, speedRow{"healthy", healthy})
 	}
-	if others := otherOutcomes(perf.Outcomes); others != "" {
-		text += "; not counted: " + others
+
+	p.title("Performance")
+	p.setTable(rows)
+	p.kindTable(whole)
+
+	marked := slices.ContainsFunc(rows, func(r speedRow) bool { return r.measured.MostlyWaiting() })
+	unanswered := whole.All.Latency().Unanswered
+	others := otherOutcomes(whole.Outcomes)
+	p.footnote(others != "", "Did not succeed, and not counted in the throughput: "+others)
+	p.footnote(marked, "* Mostly time spent waiting for a failed node or a timeout")
+	p.footnote(unanswered > 0, "> At least this long: "+count(unanswered, "command had", "commands had")+" no answer")
+	p.footnote(whole.Shared, sentence(overlapped))
+	p.failovers(speed.Failovers("", run.Sets...).Latency())
+
+	switch {
+	case partlyHealthy:
+		p.footnote(true, `For the bank's speed, quote the row "healthy". It counts only the commands `+
+			"whose clusters had a leader and a majority all the time")
+	case len(rows) > 1 && !whole.MostlyWaiting():
+		p.footnote(true, `For the bank's speed, quote the row "all"`)
 	}
-	if perf.MostlyWaiting {
-		text += ". This " + mostlyWaiting + "."
+}
+
+// setRows returns a row for each group of sets that sent commands. whole is the speed of all sets.
+func setRows(all []record.Set, group int, whole *speed.Speed) (rows []speedRow) {
+	for chunk := range slices.Chunk(all, group) {
+		sets := slices.DeleteFunc(slices.Clone(chunk), func(set record.Set) bool { return !sentCommands(set) })
+		if len(sets) == 0 {
+			continue
+		}
+
+		row := speedRow{strconv.Itoa(sets[0].Set.Number), whole}
+		if len(sets) > 1 {
+			row.name += "-" + strconv.Itoa(sets[len(sets)-1].Set.Number)
+		}
+		if len(chunk) < len(all) { // measuring millions of commands again would take seconds
+			row.measured = speed.Measure(sets...)
+		}
+		rows = append(rows, row)
 	}
-	return text
+	return rows
+}
+
+func (p *printer) setTable(rows []speedRow) {
+	header, statistics := p.latencyColumns()
+	t := newTable(append([]string{">Set", ">Succeeded", ">Throughput"}, header...)...)
+	for _, r := range rows {
+		all := &r.measured.All
+		cells := []string{r.name, succeeded(all), throughputCell(r.measured)}
+		t.add(append(cells, latencyCells(all.Latency(), statistics)...)...)
+	}
+	p.table(t)
+}
+
+func (p *printer) kindTable(whole *speed.Speed) {
+	onlyMoves := whole.All.Calls == 0 // which the table of sets does not count
+	if len(whole.ByKind) == 1 && !onlyMoves {
+		return
+	}
+
+	header, statistics := p.latencyColumns()
+	t := newTable(append([]string{"Kind of command", ">Succeeded"}, header...)...)
+	for _, kind := range kinds {
+		if calls := whole.ByKind[kind]; calls != nil {
+			cells := []string{kindLabels[kind], succeeded(calls)}
+			t.add(append(cells, latencyCells(calls.Latency(), statistics)...)...)
+		}
+	}
+	p.printf("\n")
+	p.table(t)
+}
+
+// latencyColumns returns the header of the latencies that fit the width, and the statistic of each column.
+func (p *printer) latencyColumns() (header, statistics []string) {
+	if columns := columnsOf(p.w); columns > 0 && columns < widePerformance {
+		return []string{">Latency: mean", ">p50", ">p99", ">max"},
+			[]string{testset.CheckMean, testset.CheckP50, testset.CheckP99, testset.CheckMax}
+	}
+	return []string{">Latency: mean", ">p50", ">p95", ">p99", ">max"},
+		[]string{testset.CheckMean, testset.CheckP50, testset.CheckP95, testset.CheckP99, testset.CheckMax}
+}
+
+// failovers says how long clusters had no leader.
+func (p *printer) failovers(times speed.Latency) {
+	text := micros(times.Max)
+	if times.Count > 1 {
+		text = fmt.Sprintf("%d times, %s on average, longest %s", times.Count, micros(times.Mean), micros(times.Max))
+	}
+	p.footnote(times.Count > 0, "Failover (time without a working leader): "+text)
+	p.footnote(times.Unanswered > 0, "The true time is longer: paxbank stopped timing before a new leader worked")
+}
+
+// succeeded returns a cell such as 3/4: the transfers that committed and the reads that returned a balance.
+func succeeded(calls *speed.Tally) string {
+	return fmt.Sprintf("%d/%d", calls.Committed+calls.Read, calls.Calls)
 }
 
 // otherOutcomes lists the calls that throughput does not count: "2 aborted, 1 unknown".
@@ -105,101 +189,6 @@ func otherOutcomes(outcomes map[outcome.Outcome]int) string {
 		}
 	}
 	return strings.Join(list, ", ")
-}
-
-// widePerformance is the usual width of the table with the column Reads. Below it, that column must not come and go with
-// the figures.
-const widePerformance = 83
-
-// performance prints the Performance table of a run: a row for each group of so many sets, for each kind of
-// command, for the whole run, for its healthy commands and for its failovers.
-// A console's commands are not seen, so it has none.
-func (p *printer) performance(run *record.Run, group int) {
-	whole := speed.Measure(run.Sets...)
-	if whole.All.Calls == 0 {
-		return
-	}
-	full := newTable(">Set", ">Committed", ">Reads", ">Throughput", ">Mean", ">p50", ">p99", ">Max")
-	short := newTable(">Set", ">Committed", ">Throughput", ">Mean", ">p50", ">p99", ">Max")
-	marks := "" // that the rows have
-	row := func(name, throughput string, counted map[string]*speed.Tally, timed *speed.Tally) {
-		marks += throughput
-		committed, reads := shares(counted)
-		times := latencyCells(timed.Latency(), testset.CheckMean, testset.CheckP50, testset.CheckP99, testset.CheckMax)
-		full.add(append([]string{name, committed, reads, throughput}, times...)...)
-		if name == "read" {
-			committed = reads
-		}
-		short.add(append([]string{name, committed, throughput}, times...)...)
-	}
-	for sets := range slices.Chunk(run.Sets, group) {
-		measured := whole
-		if len(sets) < len(run.Sets) {
-			measured = speed.Measure(sets...)
-		}
-		name := strconv.Itoa(sets[0].Set.Number)
-		if len(sets) > 1 {
-			name += "-" + strconv.Itoa(sets[len(sets)-1].Set.Number)
-		}
-		row(name, throughputCell(measured), measured.ByKind, &measured.All)
-	}
-	for _, kind := range kinds {
-		if calls := whole.ByKind[kind]; calls != nil && len(whole.ByKind) > 1 {
-			row(kind, sharedMark(whole), map[string]*speed.Tally{kind: calls}, calls)
-		}
-	}
-	row("all", throughputCell(whole), whole.ByKind, &whole.All)
-	notes := []string{"No command is known to be healthy"}
-	if healthy := speed.Healthy(run.Sets...); healthy.All.Calls > 0 {
-		row("healthy", throughputCell(healthy), healthy.ByKind, &healthy.All)
-		notes[0] = "healthy: with a leader and a majority"
-	}
-	failovers := speed.Failovers("", run.Sets...)
-	if failovers.Calls > 0 {
-		row("failover", "", nil, failovers)
-		notes = append(notes, "failover: until it serves ("+count(failovers.Calls, "time", "times")+")")
-	}
-	var warnings []string
-	for _, note := range []string{"* Mostly the wait for a fault or a timeout", "+ Beside other copies of the bank"} {
-		if strings.Contains(marks, note[:1]) {
-			warnings = append(warnings, note)
-		}
-	}
-	p.title("Performance")
-	if columns := columnsOf(p.w); columns > 0 && columns < widePerformance {
-		full = short
-	}
-	p.oneOf(full, short)
-	p.footnote(true, strings.Join(notes, ". "))
-	p.footnote(warnings != nil, strings.Join(warnings, ". "))
-	p.unanswered(whole.All.Latency().Unanswered)
-	p.footnote(failovers.Latency().Unanswered > 0, cutShort)
-}
-
-// sharedMark marks a row whose figures other copies of the bank have influenced.
-func sharedMark(measured *speed.Speed) string {
-	if measured.Shared {
-		return "+"
-	}
-	return ""
-}
-
-// shares returns the cells Committed and Reads, such as 3/4.
-func shares(byKind map[string]*speed.Tally) (committed, answered string) {
-	var commits, calls int
-	for _, t := range byKind {
-		commits += t.Committed
-		calls += t.Calls
-	}
-	reads := cmp.Or(byKind["read"], &speed.Tally{})
-	return share(commits, calls-reads.Calls), share(reads.Read, reads.Calls)
-}
-
-func share(part, all int) string {
-	if all == 0 {
-		return "-"
-	}
-	return fmt.Sprintf("%d/%d", part, all)
 }
 
 func (p *printer) footnote(applies bool, text string) {
@@ -214,13 +203,13 @@ func throughputCell(measured *speed.Speed) string {
 	case !ok:
 		return "-"
 	case measured.MostlyWaiting():
-		return "*" + sharedMark(measured) + " " + rate(tps) + "/s"
+		return "* " + rate(tps) + "/s"
 	}
-	return strings.TrimSpace(sharedMark(measured) + " " + rate(tps) + "/s")
+	return rate(tps) + "/s"
 }
 
 // latencyCells formats some statistics. Those that depend on a call without an answer begin with ">".
-func latencyCells(l speed.Latency, statistics ...string) (cells []string) {
+func latencyCells(l speed.Latency, statistics []string) (cells []string) {
 	for _, name := range statistics {
 		switch us, atLeast := l.Statistic(name); {
 		case l.Count == 0:
@@ -232,11 +221,6 @@ func latencyCells(l speed.Latency, statistics ...string) (cells []string) {
 		}
 	}
 	return cells
-}
-
-// unanswered explains the ">" of latencyCells.
-func (p *printer) unanswered(calls int) {
-	p.footnote(calls > 0, fmt.Sprintf("> At least this long: %s no answer", count(calls, "command had", "commands had")))
 }
 
 // rate formats a throughput, with a decimal place if it is low.

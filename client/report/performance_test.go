@@ -29,7 +29,7 @@ func TestOneThroughput(t *testing.T) {
 	if err := Write(dir, run, verdicts); err != nil {
 		t.Fatal(err)
 	}
-	const all = `all \| +3/4 \| +3/3 \| +\* 2.4/s` // 6 in 2.5 s
+	const all = `all \| +6/7 \| +\* 2.4/s` // 6 in 2.5 s
 	if screen := onScreen(t, 100, run, verdicts, Options{}); !regexp.MustCompile(all).MatchString(screen) {
 		t.Errorf("the screen is\n%s", screen)
 	}
@@ -47,11 +47,42 @@ func TestOneThroughput(t *testing.T) {
 	}
 }
 
+func TestPerformanceHasNoRowThatRepeatsAnother(t *testing.T) {
+	healthy := sampleResult(t).Sets[0]
+	healthy.HealthKnown = true
+	second, hindered, oneKind := healthy, healthy, healthy
+	second.Set.Number = 2
+	hindered.Calls = slices.Clone(healthy.Calls)
+	hindered.Calls[3].Hindered = true
+	oneKind.Calls = healthy.Calls[:1]
+	skipped := record.Set{Set: testset.Set{Number: 3}, Skipped: true}
+
+	const kinds = ", within a cluster, across clusters, reads"
+	for want, sets := range map[string][]record.Set{
+		"1":                  {oneKind},
+		"1" + kinds:          {healthy, skipped},
+		"1, 2, all" + kinds:  {healthy, second},
+		"1, healthy" + kinds: {hindered},
+	} {
+		var out strings.Builder
+		(&printer{w: Fit(&out, 80)}).performance(&record.Run{Sets: sets}, 1)
+
+		var names []string
+		for _, row := range regexp.MustCompile(`(?m)^ *(.*?) +\| +\d+/\d+ `).FindAllStringSubmatch(out.String(), -1) {
+			names = append(names, row[1])
+		}
+		advised := strings.Contains(out.String(), `quote the row "healthy"`)
+		if strings.Join(names, ", ") != want || advised != slices.Contains(names, "healthy") {
+			t.Errorf("want the rows %s, got\n%s", want, &out)
+		}
+	}
+}
+
 func TestUnansweredLatenciesAreMarked(t *testing.T) {
 	set := sampleResult(t).Sets[0]
 	set.Calls[3].Outcome = outcome.Unknown
 	got := Table(&set, testset.Print{Table: testset.Performance})
-	if !regexp.MustCompile(`all .* >481 ms \| +812 µs \| +>2.40 s`).MatchString(got) || !strings.Contains(got, "1 command had no answer") {
+	if !regexp.MustCompile(`1 .* >481 ms \| +812 µs \| +>2.40 s`).MatchString(got) || !strings.Contains(got, "1 command had no answer") {
 		t.Errorf("got\n%s", got)
 	}
 }
@@ -141,7 +172,7 @@ func TestOverlappedSetsAreMarkedEverywhere(t *testing.T) {
 		run, verdicts := sampleRun(t)
 		run.Sets[0].Overlapped = beside
 		for _, f := range files("", run, verdicts, nil) {
-			mark, shows := map[string]string{"summary.txt": "*+ 1.7/s", HTMLFile: "*&#43; 1.7/s", SummaryFile: `"overlapped"`, "performance.csv": ",2,true"}[f.name]
+			mark, shows := map[string]string{"summary.txt": "ran at the same time", HTMLFile: "ran at the same time", SummaryFile: `"overlapped"`, "performance.csv": ",2,true"}[f.name]
 			var out strings.Builder
 			if err := f.write(&out); err != nil || shows && strings.Contains(out.String(), mark) != beside {
 				t.Errorf("overlapped %t: %s is wrong about %s (%v)", beside, f.name, mark, err)
