@@ -48,7 +48,7 @@ type peer struct {
 	cluster int
 	quota   *quota.Node
 	access  *auth.Access
-	// unreachable: a connection has failed because of the network.
+	// unreachable: an attempt to connect has failed because of the network.
 	unreachable atomic.Bool
 
 	mu    sync.Mutex

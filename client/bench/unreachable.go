@@ -11,35 +11,15 @@ import (
 
 // connect opens a connection to the node, and notes if its machine cannot be reached. A node that is down does not
 // count, since its machine refuses the connection.
+//
+// An open connection that times out does not count either: Linux also ends the connection to a stalled process whose
+// receive buffer is full. gRPC then connects again, and that attempt shows whether the machine answers.
 func (p *peer) connect(ctx context.Context, address string) (net.Conn, error) {
 	conn, err := reach.Dial(ctx, address)
-	if err != nil {
-		return nil, p.note(err)
-	}
-	return notingConn{conn, p}, nil
-}
-
-func (p *peer) note(err error) error {
 	if reach.Unreachable(err) {
 		p.unreachable.Store(true)
 	}
-	return err
-}
-
-// notingConn notes when the system gives up a connection. It tells only the first call that it has.
-type notingConn struct {
-	net.Conn
-	peer *peer
-}
-
-func (c notingConn) Read(b []byte) (int, error) {
-	n, err := c.Conn.Read(b)
-	return n, c.peer.note(err)
-}
-
-func (c notingConn) Write(b []byte) (int, error) {
-	n, err := c.Conn.Write(b)
-	return n, c.peer.note(err)
+	return conn, err
 }
 
 // cutOff returns the nodes that could not be reached since they were made live, of clusters in which they are a majority. The load

@@ -2,6 +2,7 @@ package bench
 
 import (
 	"context"
+	"net"
 	"path/filepath"
 	"strings"
 	"testing"
@@ -30,5 +31,25 @@ func TestBankIsNotBlamedForTheNetwork(t *testing.T) {
 	}
 	if got := judge(false).Verdict; got != Fail {
 		t.Errorf("a bank that has lost money gets %s", got)
+	}
+}
+
+// What happens to an open connection says nothing about the network, so bench must not watch it.
+func TestMachineThatAcceptsAConnectionIsReached(t *testing.T) {
+	stalled, err := net.Listen("tcp", "127.0.0.1:0") // the system accepts, and no process reads
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer stalled.Close()
+
+	node := &peer{id: "n1"}
+	conn, err := node.connect(t.Context(), stalled.Addr().String())
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer conn.Close()
+
+	if _, unwatched := conn.(*net.TCPConn); !unwatched || node.unreachable.Load() {
+		t.Errorf("the connection is a %T, and unreachable is %t", conn, node.unreachable.Load())
 	}
 }
