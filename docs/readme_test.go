@@ -17,6 +17,7 @@ var varying = []struct {
 	pattern *regexp.Regexp
 	with    string
 }{
+	{regexp.MustCompile(`(?m)^set \d+: .*\(Ctrl-C stops the run\)\n`), ""}, // a long wait on a busy machine
 	{regexp.MustCompile(`[\d.]+( µs| ms| s\b|/s)`), "MEASURED"},
 	{regexp.MustCompile(`\d{8}T\d{6}Z(-\d+)?`), "TIME"},
 	// If a cluster's first node is late, another one wins the first ballot, and the first node takes over from it.

@@ -11,7 +11,6 @@ import (
 	"time"
 
 	"paxbank/client/internal/nodes/timeouts"
-	"paxbank/client/internal/nodes/waiting"
 
 	"paxbank/client/outcome"
 	"paxbank/client/record"
@@ -100,12 +99,7 @@ func (s *setRun) batch(ctx context.Context, number int, commands []testset.Comma
 			}
 		})
 	}
-	stopReporting := inBackground(ctx, func(ctx context.Context) {
-		for waiting.Pause(ctx, progressEvery) {
-			ended := len(commands) - int(left.Load())
-			s.opt.Progress(fmt.Sprintf("set %d: batch %d, %d of %d commands", s.res.Set.Number, number, ended, len(commands)))
-		}
-	})
+	stopReporting := inBackground(ctx, func(ctx context.Context) { s.showBatch(ctx, commands, &left) })
 	wg.Wait()
 	stopReporting()
 	clock.charge(calls, after)

@@ -43,6 +43,7 @@
 //	stuck.go      not waiting again on a bank that stays stuck
 //	progress.go   watching whether a bank is stuck: on a command (insist.go), a follower (lag.go),
 //	              open transactions (unfinished.go) or an outcome (unsettled.go)
+//	longwait.go   telling the user what a long wait is missing
 //	nudge.go      reads during a wait
 //	collect*.go   collecting balances, logs, views and counters
 //	obstacle.go   finding out that no set can pass, and not waiting for what cannot succeed

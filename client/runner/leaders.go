@@ -47,9 +47,11 @@ func (s *setRun) findLeaders(ctx context.Context, clusters []int, timeout time.D
 		StandIn:  s.appointStandIns,
 		Nudge: func(ctx context.Context, missing []int) {
 			s.noticeMissingLeader(began, s.clusterIDs(missing...))
+			s.teller.noteLeaderless(s.clusterIDs(missing...))
 			s.nudge(ctx, nudges, missing)
 		},
 	})
+	s.teller.noteLeaderless(s.clusterIDs(elected.Missing...))
 	if elected.Timeout != "" {
 		s.doubt(elected.Missing...)
 		s.problem(record.Problem{Kind: record.NoLeader, Clusters: s.clusterIDs(elected.Missing...)}, "%s", elected.Timeout)

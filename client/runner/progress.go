@@ -12,6 +12,7 @@ import (
 	"paxbank/client/internal/nodes/waiting"
 
 	"paxbank/client/record"
+	pb "paxbank/proto/paxbank/v1"
 )
 
 // A wait that times out proves nothing, since a right bank may be slow or starved. So whatever would fail a set for lack of
@@ -63,14 +64,17 @@ func (s *setRun) behindOldRequests() bool {
 func (s *setRun) watchProgress(ctx context.Context, clusters []int, what string, attempt func(deadline time.Duration) bool) waiting.Result {
 	limits, ids := s.limits().Extended(s.limits().Watch()), s.hubsOf(clusters)
 	limits.Watch, limits.Backlog = !s.behindOldRequests(), s.session.Backlog()
-	began, served := time.Now(), s.served.Load()
+	began, served := s.now(), s.served.Load()
+	s.watches.Add(1)
+	defer s.watches.Add(-1)
+
 	var w waiting.Result
 	looking, givenUp := context.WithCancel(ctx)
 	stop := inBackground(ctx, func(ctx context.Context) {
 		defer givenUp()
 		w = waiting.Until(ctx, limits, func(ctx context.Context) (bool, string) {
-			s.opt.Progress(fmt.Sprintf("set %d: waiting for %s, %.0f s so far", s.res.Set.Number, what, time.Since(began).Seconds()))
-			s.statuses(ctx, ids)
+			s.teller.noteLeaderless(s.leaderlessIn(clusters, s.statuses(ctx, ids)))
+			s.showWait(what, began, limits)
 			waiting.Executed(ctx, s.served.Load()-served)
 			return false, what
 		})
@@ -92,6 +96,17 @@ func (s *setRun) watchProgress(ctx context.Context, clusters []int, what string,
 		s.happened(timeouts.Starved)
 	}
 	return w
+}
+
+// leaderlessIn returns the ids of the clusters in which no node has answered that it is a ready leader.
+func (s *setRun) leaderlessIn(clusters []int, replies []*pb.StatusReply) []string {
+	led := map[int]bool{}
+	for _, st := range replies {
+		if st.GetReady() {
+			led[s.cluster[st.GetNodeId()]] = true
+		}
+	}
+	return s.clusterIDs(slices.DeleteFunc(slices.Clone(clusters), func(c int) bool { return led[c] })...)
 }
 
 // errorLogs is implemented by Processes that this program has started.

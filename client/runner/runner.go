@@ -358,6 +358,8 @@ type setRun struct {
 	res         *record.Set
 	isMidflight bool // the set has such commands
 	waitState   waitState
+	teller      waitTeller
+	watches     atomic.Int32 // calls of watchProgress that have not returned
 	// obstacle is why no set can pass on these nodes, or "".
 	obstacle  string
 	transfers bool // nodes execute transfers
@@ -425,6 +427,12 @@ func (s *setRun) note(line int, format string, args ...any) {
 // executed records what a fault command did, and to which nodes.
 func (s *setRun) executed(c testset.Command, nodes []string, what string) {
 	s.event(record.Event{Line: c.Line, Kind: record.EventOf(c.Kind), Nodes: nodes, Text: c.Text + ": " + what})
+
+	var clusters []string
+	for _, id := range nodes {
+		clusters = append(clusters, s.topology.Clusters[s.cluster[id]].ID)
+	}
+	s.teller.noteFault(withLine(&c), clusters)
 }
 
 func (s *setRun) event(e record.Event) {

@@ -87,14 +87,14 @@ func exactly(d time.Duration) progress.Limits { return progress.Limits{Stall: d,
 // node stopped answering, the message also has the condition before that, which is more informative. It returns "" if
 // ctx ends.
 func (s *setRun) awaitFully(ctx context.Context, stall time.Duration, poll waiting.Poll) string {
-	before, began := "", time.Now()
-	w := waiting.Until(ctx, s.limits().Extended(stall), func(ctx context.Context) (bool, string) {
+	before, began, limits := "", s.now(), s.limits().Extended(stall)
+	w := waiting.Until(ctx, limits, func(ctx context.Context) (bool, string) {
 		done, missing := poll(ctx)
 		if !strings.HasPrefix(missing, statusOf) && !rpc.CutShort(ctx) {
 			before = missing
 		}
-		if time.Since(began) > stall {
-			s.opt.Progress(fmt.Sprintf("set %d: waiting for %s", s.res.Set.Number, missing))
+		if !done {
+			s.showWait(missing, began, limits)
 		}
 		return done, missing
 	})

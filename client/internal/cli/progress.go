@@ -3,11 +3,13 @@ package cli
 import (
 	"fmt"
 	"os"
+	"strings"
 	"sync"
 	"time"
 
 	"github.com/mattn/go-isatty"
 
+	"paxbank/client/internal/nodes/progress"
 	"paxbank/client/report"
 )
 
@@ -25,12 +27,30 @@ func progressTo(f *os.File, step bool) func(string) {
 	}
 	return func(text string) {
 		columns, _ := report.Size(f)
-		fmt.Fprintf(f, "\r\033[K%s", report.Clip(text, columns-1)) // a line that wraps cannot be erased
+		fmt.Fprint(f, redrawn(text, columns))
 	}
 }
 
-// logInterval is the least time between two lines of progress in a file or pipe.
-const logInterval = 30 * time.Second
+// isLongWait reports whether a message has the form "what is missing; how long the wait may last".
+func isLongWait(text string) bool { return strings.HasSuffix(text, progress.HowToStop) }
+
+// redrawn returns what replaces the last message on a terminal. Lines are clipped, since a line that wraps cannot be
+// erased. A long wait takes two lines, and the cursor goes back up to the first, where the next message begins.
+func redrawn(text string, columns int) string {
+	const eraseBelow, cursorUp = "\r\033[J", "\033[A"
+	if !isLongWait(text) {
+		return eraseBelow + report.Clip(text, columns-1)
+	}
+
+	missing, howLong, _ := strings.Cut(text, "; ")
+	return eraseBelow + report.Clip(missing, columns-1) + "\n" + report.Clip("  "+howLong, columns-1) + cursorUp + "\r"
+}
+
+// The least time between two lines of progress in a file or pipe. A new long wait is worth a line sooner.
+const (
+	logInterval     = 30 * time.Second
+	newWaitInterval = 5 * time.Second
+)
 
 // longProgress shows the progress of work that takes minutes: on a terminal in one line that changes, elsewhere in a line now and then.
 func longProgress(d *cli) func(string) {
@@ -42,12 +62,18 @@ func longProgress(d *cli) func(string) {
 
 func nowAndThen(f *os.File) func(string) {
 	var mu sync.Mutex
-	last := time.Now()
+	last, lastMissing := time.Now(), ""
 	return func(text string) {
 		mu.Lock()
 		defer mu.Unlock()
-		if text != "" && time.Since(last) >= logInterval {
-			last = time.Now()
+
+		interval := logInterval
+		missing, _, _ := strings.Cut(text, "; ")
+		if isLongWait(text) && missing != lastMissing {
+			interval = newWaitInterval
+		}
+		if text != "" && time.Since(last) >= interval {
+			last, lastMissing = time.Now(), missing
 			fmt.Fprintln(f, text)
 		}
 	}
@@ -65,7 +91,8 @@ func ticking(show func(string)) func(string) {
 			next.Stop()
 		}
 		next = nil
-		if show(text); text == "" {
+		show(text)
+		if text == "" || isLongWait(text) { // a long wait has its own countdown
 			return
 		}
 		since := time.Now()

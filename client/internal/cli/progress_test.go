@@ -31,6 +31,31 @@ func TestLongWorkLeavesALineInALogNowAndThen(t *testing.T) {
 	}
 }
 
+func TestALongWaitIsToldAtOnce(t *testing.T) {
+	const wait = "set 1: no leader in c1; waiting up to %d s more (Ctrl-C stops the run)"
+	log, err := os.Create(filepath.Join(t.TempDir(), "log"))
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer log.Close()
+
+	synctest.Test(t, func(*testing.T) {
+		show := ticking(longProgress(&cli{stderr: log}))
+		for left := 74; left > 30; left-- {
+			time.Sleep(time.Second)
+			show(fmt.Sprintf(wait, left))
+		}
+	})
+	if got, want := testenv.ReadFile(t, log.Name()), fmt.Sprintf(wait+"\n"+wait+"\n", 70, 40); got != want {
+		t.Errorf("in a file: got %q, want %q", got, want)
+	}
+
+	want := "\r\033[Jset 1: no leader in c1\n  waiting up to 70 s more (Ctrl-C stops the run)\033[A\r"
+	if got := redrawn(fmt.Sprintf(wait, 70), 60); got != want {
+		t.Errorf("on a terminal: got %q, want %q", got, want)
+	}
+}
+
 func TestLongStepShowsItsAge(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		shown := make(chan string, 10)

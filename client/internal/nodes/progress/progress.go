@@ -43,6 +43,9 @@ const (
 	graceLooks = 5
 )
 
+// HowToStop ends the progress line of a long wait. The command line recognises such a line by it.
+const HowToStop = "(Ctrl-C stops the run)"
+
 // Limits end a wait.
 type Limits struct {
 	// Stall is how long the bank may get no nearer, and Total how long the wait may last in any case.
