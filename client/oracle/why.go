@@ -24,7 +24,7 @@ func (e *Expectation) Why(i int) string {
 	}
 	_, single := e.Commands[i].Values.Single()
 	if len(e.Commands[i].Outcomes) > 1 || slices.Contains(e.Commands[i].Outcomes, outcome.Value) && !single {
-		return "open: " + e.whyOpen(i, f) + "; " + strings.Join(parts, "; ")
+		return "several results are right, since " + e.whyOpen(i, f) + "; " + strings.Join(parts, "; ")
 	}
 	return strings.Join(parts, "; ")
 }
@@ -52,14 +52,14 @@ func (e *Expectation) reason(i int, o outcome.Outcome, f *prediction) string {
 		}
 	case outcome.Aborted:
 		if f.other >= 0 && f.other != f.cluster && !e.alwaysQuorum(f.other, f.batch) {
-			return e.whyNoQuorum(f.other, f.batch) + ", so two-phase commit undoes it"
+			return e.whyNoQuorum(f.other, f.batch) + ", so two-phase commit undoes the transfer"
 		}
 		if f.cutOff {
 			do := "do not"
 			if len(e.Commands[i].Outcomes) > 1 {
 				do = "may not"
 			}
-			return fmt.Sprintf("the leaders of %s and %s %s reach each other since line %d, so two-phase commit undoes it", e.id(f.cluster), e.id(f.other), do, e.cutAt(f))
+			return fmt.Sprintf("the leaders of %s and %s %s reach each other since line %d, so two-phase commit undoes the transfer", e.id(f.cluster), e.id(f.other), do, e.cutAt(f))
 		}
 		return "one of its items may be locked"
 	case outcome.Committed:
@@ -67,13 +67,13 @@ func (e *Expectation) reason(i int, o outcome.Outcome, f *prediction) string {
 		case c.Kind == testset.Move && f.other == f.cluster:
 			return fmt.Sprintf("item %d is in %s", c.Item, e.id(f.cluster))
 		case c.Kind == testset.Move:
-			return fmt.Sprintf("%s and %s have a quorum", e.id(f.cluster), e.id(f.other))
+			return fmt.Sprintf("%s and %s have a majority", e.id(f.cluster), e.id(f.other))
 		}
 		if f.balanceRead && f.other == f.cluster {
-			return fmt.Sprintf("item %d has %s, and %s has a quorum", c.From, f.values, e.id(f.cluster))
+			return fmt.Sprintf("item %d has %s, and %s has a majority", c.From, f.values, e.id(f.cluster))
 		}
 		if f.balanceRead {
-			return fmt.Sprintf("item %d has %s, and %s and %s have a quorum", c.From, f.values, e.id(f.cluster), e.id(f.other))
+			return fmt.Sprintf("item %d has %s, and %s and %s have a majority", c.From, f.values, e.id(f.cluster), e.id(f.other))
 		}
 	case outcome.Value:
 		if c.Level == testset.Eventual {
@@ -92,7 +92,7 @@ func (e *Expectation) whyOpen(i int, f *prediction) string {
 	case e.set.Commands[i].Level == testset.Eventual:
 		return "any live node answers it, whatever it has applied"
 	case e.set.Commands[i].Level == testset.Session && len(e.Commands[i].Outcomes) > 1:
-		return "without a quorum, only a node that has the client's transfers can answer it"
+		return "without a majority, only a node that has the client's transfers can answer it"
 	case e.Commands[i].Outcomes[len(e.Commands[i].Outcomes)-1] == outcome.Invalid:
 		return "any node may reject an invalid transfer"
 	case f.cutOff || e.broken(f.cluster, f.batch) || e.broken(f.other, f.batch):
@@ -100,11 +100,11 @@ func (e *Expectation) whyOpen(i int, f *prediction) string {
 	case f.cluster >= 0 && e.uncertainQuorum(f.cluster, f.batch) || f.other >= 0 && e.uncertainQuorum(f.other, f.batch):
 		return "it is not known which nodes LF failed"
 	case e.opt.Semantics == Course:
-		return "course semantics leaves the result to the implementation"
+		return "the lenient rules leave the result to the bank"
 	case f.cluster >= 0 && e.scattered(i):
 		return "it is not known where its items are"
 	case e.opt.Order == Free:
-		return "other commands of the batch that share its items may take effect before or after it"
+		return "other commands on the same items may take effect before or after this one"
 	}
 	return "an earlier command has several possible results"
 }
@@ -168,7 +168,7 @@ func (e *Expectation) id(cluster int) string { return e.topology.Clusters[cluste
 // down.
 func (e *Expectation) whyNoQuorum(cluster, batch int) string {
 	d := e.clusters[cluster].downByBatch[batch]
-	text := e.id(cluster) + " has no quorum: "
+	text := e.id(cluster) + " has no majority: "
 	if nodes := len(e.topology.Clusters[cluster].Nodes); d.cutAt > 0 && len(d.nodes) < nodes-nodes/2 {
 		if len(d.nodes) == 0 {
 			return text + fmt.Sprintf("since line %d no node reaches a majority", d.cutAt)
@@ -236,7 +236,7 @@ func (e *Expectation) WhyBalance(node string) string {
 	case w.live[at] && l.quorum(w) == hasQuorum && w.state[at].late:
 		return fmt.Sprintf("%s came back, and %s has committed nothing since, so it may have what it had before", node, e.id(cluster))
 	case w.live[at] && l.quorum(w) == hasQuorum:
-		return fmt.Sprintf("%s is live and %s has a quorum, so it has applied everything", node, e.id(cluster))
+		return fmt.Sprintf("%s is live and %s has a majority, so it has applied everything", node, e.id(cluster))
 	case w.live[at]:
 		return fmt.Sprintf("%s, so %s keeps its earlier state", e.whyNoQuorum(cluster, e.last), node)
 	case w.since[at] > 0:

@@ -39,7 +39,7 @@ func wrongBalances(set *record.Set, checks []judge.Check) map[int64]wrongBalance
 	wrong := map[int64]wrongBalance{}
 	for i := range checks {
 		c := &checks[i]
-		if c.Verdict != judge.Fail || c.Check != testset.CheckBalance {
+		if c.Verdict != judge.Fail || c.Check != testset.CheckBalance || isWrongRow(c) {
 			continue
 		}
 		item := c.Item

@@ -44,6 +44,9 @@ func Findings(v *judge.SetVerdict) []Finding {
 	f := Finding{Title: fmt.Sprintf("%s: want %s, got %s", strings.TrimSpace(c.Check+" "+c.Target), orDash(c.Expected), orDash(c.Actual))}
 	f.Evidence, _, _ = strings.Cut(c.Message, "\n")
 	f.Evidence = cut(f.Evidence, maxEvidence)
+	if c.Missed != nil {
+		f.Evidence = placeOfRow(c) + ": " + f.Evidence
+	}
 	f.More = len(notPassed(v.Checks)) - 1
 	return []Finding{f}
 }

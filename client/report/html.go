@@ -21,7 +21,7 @@ var htmlSource string
 var htmlTemplate = template.Must(template.New("report").Funcs(template.FuncMap{
 	"code": markup.Code, "sentence": sentence, "logLine": logLine,
 	"legend": func() string { return statementLegend },
-}).Parse(htmlSource))
+}).Parse(expectedRowsSource + htmlSource))
 
 // The data of report.html. The template escapes all strings.
 type (
@@ -33,6 +33,7 @@ type (
 		More                      int // mistakes that are not listed
 		NotJudged                 []string
 		OfRun                     []htmlBlock
+		ExpectedRows              *htmlExpectedRows
 		Facts                     [][2]string
 		Sections                  []htmlSection // those that did not pass come first
 	}
@@ -101,6 +102,7 @@ func writeHTML(w io.Writer, g *Grade, limit int) error {
 func htmlPageOf(g *Grade) *htmlPage {
 	page := &htmlPage{Title: g.title(), Bank: oneLine(g.Bank, maxMessage), NotJudged: g.notJudged(), Note: lines(strings.TrimSpace(g.Note), maxOutput)}
 	page.Score, page.Tally = g.heading()
+	page.ExpectedRows = g.expectedRows()
 	// A single mistake needs no index: it is the first thing below.
 	if list, more := g.mistakes(); len(list) > 1 {
 		page.Mistakes, page.More = list, more

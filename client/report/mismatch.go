@@ -11,7 +11,7 @@ import (
 
 // mismatches prints every row of the expected file that a set did not pass.
 func (p *printer) mismatches(file string, sets []judge.SetVerdict) {
-	p.titled("Mismatches with "+file, rowTable(sets, isMismatch))
+	p.titled("Missed rows of "+file, rowTable(sets, isMismatch))
 }
 
 func isMismatch(c judge.Check) bool {
@@ -20,11 +20,11 @@ func isMismatch(c judge.Check) bool {
 
 // furtherMismatches leaves out the rows that the causes of their sets have quoted.
 func (p *printer) furtherMismatches(file string, sets []judge.SetVerdict) {
-	title, rest := "Mismatches", rowTable(untold(sets), isMismatch)
+	title, rest := "Missed rows", rowTable(untold(sets), isMismatch)
 	if len(rest.rows) < len(rowTable(sets, isMismatch).rows) {
-		title = "Further mismatches"
+		title = "Further missed rows"
 	}
-	p.titled(title+" with "+file, rest)
+	p.titled(title+" of "+file, rest)
 }
 
 // untold returns the verdicts without the checks that a Screen has printed below their sets.
@@ -33,8 +33,16 @@ func untold(sets []judge.SetVerdict) []judge.SetVerdict {
 	for i := range sets {
 		findings := Findings(&sets[i])
 		printed := findings[:min(len(findings), maxCauses)]
+		var inFull []*judge.Check
+		for k := range printed {
+			rows := rowsOfCause(&sets[i], k)
+			inFull = append(inFull, rows[:min(len(rows), maxMissedRows)]...)
+		}
+
 		sets[i].Checks = slices.DeleteFunc(slices.Clone(sets[i].Checks), func(c judge.Check) bool {
-			return c.Message != "" && slices.ContainsFunc(printed, func(f Finding) bool { return strings.Contains(f.Evidence, c.Message) })
+			quotes := func(f Finding) bool { return c.Message != "" && strings.Contains(f.Evidence, c.Message) }
+			same := func(row *judge.Check) bool { return row.ExpectedLine == c.ExpectedLine }
+			return slices.ContainsFunc(printed, quotes) || slices.ContainsFunc(inFull, same)
 		})
 	}
 	return sets
@@ -63,16 +71,14 @@ func (p *printer) titled(title string, t *table) {
 
 // rowTable lists some rows of the expected file with what the bank gave.
 func rowTable(sets []judge.SetVerdict, listed func(judge.Check) bool) *table {
-	t := newTable(">Set", "Check", "Expected", "Got", "In the file")
+	t := newTable(">Set", ">Line", "Row", "Expected", "Got", "Result")
 	for i := range sets {
 		rows := slices.DeleteFunc(slices.Clone(sets[i].Checks), func(c judge.Check) bool { return !listed(c) })
 		slices.SortStableFunc(rows, func(a, b judge.Check) int { return cmp.Compare(a.ExpectedLine, b.ExpectedLine) })
+		bankFailed := breaksRules(&sets[i])
 		for _, c := range rows {
-			got := c.Actual
-			if c.Verdict == judge.Unknown {
-				got += " (no verdict)"
-			}
-			t.add(strconv.Itoa(sets[i].Set), strings.TrimSpace(c.Check+" "+c.Target), c.Expected, strings.TrimSpace(got), "line "+strconv.Itoa(c.ExpectedLine))
+			t.add(strconv.Itoa(sets[i].Set), strconv.Itoa(c.ExpectedLine), judge.RowSubject(c.Check, c.Target),
+				c.Expected, c.Actual, resultOfRow(&c, bankFailed))
 		}
 	}
 	return t

@@ -28,6 +28,8 @@ type Screen struct {
 	Reference bool
 	// Shrink returns the command that shrinks a set, or "" if there is none. It may be nil.
 	Shrink func(v *judge.SetVerdict) string
+	// Update is the command that corrects the expected file, or "".
+	Update string
 
 	printer
 	opts Options
@@ -226,6 +228,9 @@ func (p *printer) causes(set *record.Set, v *judge.SetVerdict, limit int) {
 	for i := range list[:min(len(list), limit)] {
 		f := &list[i]
 		p.text("", 0, 2, fmt.Sprintf("Set %d: %s", v.Set, f.Title))
+		if p.missedRows(v, i) {
+			continue
+		}
 		where := "  "
 		if f.Line > 0 {
 			where = fmt.Sprintf("  line %d  ", f.Line)
@@ -308,6 +313,10 @@ func (s *Screen) advise(v *judge.SetVerdict) {
 
 // beginWith prints the set to begin with: its cause, its clearest statement, and what to run.
 func (s *Screen) beginWith(set *record.Set, rv *judge.RunVerdict, v *judge.SetVerdict, repeat func(v *judge.SetVerdict) string) {
+	if onlyRowsAreWrong(v) {
+		s.correctRows(v)
+		return
+	}
 	others := slices.ContainsFunc(rv.Sets, func(o judge.SetVerdict) bool { return o.Set != v.Set && o.Verdict != judge.Pass && !o.Skipped })
 	if others || v.Statements != nil {
 		s.advise(v)

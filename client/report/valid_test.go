@@ -160,7 +160,7 @@ func validMarkdown(t tester, g *Grade, text string) {
 
 // htmlAttributes are the attributes of the template and their allowed values.
 var htmlAttributes = map[string]*regexp.Regexp{
-	"id": regexp.MustCompile(`^section-\d+$`), "href": regexp.MustCompile(`^#section-\d+$`), "class": regexp.MustCompile(`^(r|wide|figures|(set )?(pass|fail|unknown)?|cause|again|heading|name|about|points|differing|output|line|repeat|tables|facts)$`),
+	"id": regexp.MustCompile(`^section-\d+$`), "href": regexp.MustCompile(`^#section-\d+$`), "class": regexp.MustCompile(`^(r|wide|figures|(set )?(pass|fail|unknown)?|cause|again|heading|name|about|points|differing|output|line|repeat|tables|facts|expected)$`),
 	"open": regexp.MustCompile(`^$`), "tabindex": regexp.MustCompile(`^0$`), "data-diagram": regexp.MustCompile(`^\d+$`),
 	"scope": regexp.MustCompile(`^row$`), "lang": regexp.MustCompile(`^en$`),
 }

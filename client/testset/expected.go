@@ -42,7 +42,8 @@ type Condition = condition.Condition
 
 // Expectation is one row of an expected file.
 type Expectation struct {
-	Line, Column int // of the check
+	File         string // the name of the expected file, without its directory
+	Line, Column int    // of the check
 	// TargetRow and TargetColumn are the position of the target, for messages.
 	TargetRow, TargetColumn int
 	AllSets                 bool // the set number is *
@@ -58,6 +59,8 @@ type Expectation struct {
 	Conditions []Condition // one of them must hold; latencies in microseconds
 	Negated    bool        // none of the conditions may hold, as in !=a|b
 	Points     float64
+	// Impossible is set before a run if no correct bank meets the row after right results in all earlier sets.
+	Impossible bool
 
 	role     string // that Node stands for, or ""
 	itemName string // name of the item; "" if it is given by number
@@ -88,7 +91,8 @@ func (e *Expectation) HoldsOutcome(o outcome.Outcome) bool {
 
 func parseExpectation(r expectedRow, set cell, diag *diagnostics) (Expectation, bool) {
 	before := diag.wrong
-	e := Expectation{Line: r.Check.Line, Column: r.Check.Column, TargetRow: r.Target.Line, TargetColumn: r.Target.Column, Expected: r.Expected.Text, Points: 1}
+	e := Expectation{File: diag.file, Line: r.Check.Line, Column: r.Check.Column,
+		TargetRow: r.Target.Line, TargetColumn: r.Target.Column, Expected: r.Expected.Text, Points: 1}
 	switch digits, ok := setNumberOf(set.Text); {
 	case set.Text == "*":
 		e.AllSets = true

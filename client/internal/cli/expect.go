@@ -8,7 +8,10 @@ import (
 	"strings"
 
 	"paxbank/client/check"
+	"paxbank/client/escape"
+	"paxbank/client/harness"
 	"paxbank/client/internal/judge/rows"
+	"paxbank/client/internal/support/invoked"
 	"paxbank/client/oracle"
 	"paxbank/client/outcome"
 	"paxbank/client/plan"
@@ -114,4 +117,10 @@ func possibleOutcomes(x *oracle.Expected) string {
 		}
 	}
 	return strings.Join(outcomes, " | ")
+}
+
+// updateLine returns the command that brings the expected file of a run up to date.
+func updateLine(path string, o *plan.Options, order, semantics string) string {
+	return escape.CommandLine(slices.Concat([]string{invoked.Command(), "expect", harness.Shown(path), "--update"},
+		o.Args(), option("--order", order), option("--semantics", semantics)))
 }

@@ -206,6 +206,7 @@ func (x *execution) end(res *harness.Result) error {
 	if !x.prints("all") {
 		x.screen.Waited = time.Since(x.began)
 		x.screen.Shrink = x.shrinkLine
+		x.screen.Update = updateLine(x.plan.Path, &x.Options, x.Order, x.Semantics)
 		return x.screen.End(&res.Run, &verdict, x.repeatLine, file)
 	}
 	err := report.PrintRun(x.out, &res.Run, &verdict, x.opts)

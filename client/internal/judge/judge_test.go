@@ -355,7 +355,7 @@ func TestExpectations(t *testing.T) {
 		says   string
 	}{
 		{"1,balance,1,3", nil, Pass, "3", ""},
-		{"1,balance,1,4|5", nil, Fail, "3", "item 1 on n1: 3, n2: 3, n3: 3, want 4|5"},
+		{"1,balance,1,4|5", nil, Fail, "3", "balance of item 1: expected 4|5, got 3 on n1, n2 and n3"},
 		{"1,balance,1@n2,3", nil, Pass, "3", ""},
 		{"1,balance,1@n4,3", nil, Unknown, "", "n4 is not a node of c1"},
 		{"1,balance,99,3", nil, Unknown, "", "no cluster owns item 99"},
@@ -365,20 +365,20 @@ func TestExpectations(t *testing.T) {
 			node(s, "n3").Balances[1], node(s, "n3").AppliedIndex = 8, 1
 		}, Pass, "3", ""},
 		{"1,outcome,\"(1, 2, 3)\",committed", nil, Pass, "committed", ""},
-		{"1,outcome,line:4,committed|aborted", nil, Fail, "insufficient_funds", "line 4: (1, 21, 9): insufficient_funds, want committed|aborted"},
-		{"1,outcome,line:1,aborted", func(s *record.Set) { s.Calls[0].Outcome = outcome.Unknown }, Unknown, "unknown", "line 1: (1, 2, 3): unknown, want aborted"},
+		{"1,outcome,line:4,committed|aborted", nil, Fail, "insufficient_funds", "outcome of (1, 21, 9) in line 4: expected committed|aborted, got insufficient_funds"},
+		{"1,outcome,line:1,aborted", func(s *record.Set) { s.Calls[0].Outcome = outcome.Unknown }, Unknown, "unknown", "outcome of (1, 2, 3) in line 1: expected aborted, got unknown"},
 		{"1,outcome,line:1,unknown|committed", func(s *record.Set) { s.Calls[0].Outcome = outcome.Unknown }, Pass, "unknown", ""},
-		{"1,outcome,line:9,committed", nil, Unknown, "", "no call of the set matches"},
+		{"1,outcome,line:9,committed", nil, Unknown, "", "no command of the set matches"},
 		{"1,value,(1),3", nil, Pass, "3", ""},
-		{"1,value,(1),>3", nil, Fail, "3", "line 3: (1) read 3, want >3"},
-		{"1,value,(1),3", func(s *record.Set) { s.Calls[2].Outcome = outcome.Unavailable }, Fail, "unavailable", "want 3"},
-		{"1,views,c1,>=1", nil, Fail, "0", "new-view messages seen in c1: 0, want >=1"},
+		{"1,value,(1),>3", nil, Fail, "3", "value of (1) in line 3: expected >3, got 3"},
+		{"1,value,(1),3", func(s *record.Set) { s.Calls[2].Outcome = outcome.Unavailable }, Fail, "unavailable", "expected 3, got unavailable"},
+		{"1,views,c1,>=1", nil, Fail, "0", "number of views (elections) in c1: expected >=1, got 0"},
 		{"*,views,,1", func(s *record.Set) { s.Views = []record.View{{Cluster: "c2"}} }, Pass, "1", ""},
 		{"*,throughput,,>=3", nil, Pass, "3", ""}, // a refused transfer does not count
-		{"*,throughput,,>3", nil, Fail, "3", "want >3"},
-		{"*,throughput,,>3", func(s *record.Set) { s.Busy = 0 }, Unknown, "", "no command was in flight"},
+		{"*,throughput,,>3", nil, Fail, "3", "expected >3, got 3"},
+		{"*,throughput,,>3", func(s *record.Set) { s.Busy = 0 }, Unknown, "", "the set sent no command"},
 		{"*,p99,,<=1ms", nil, Pass, "1ms", ""},
-		{"*,mean,cross,<1", nil, Fail, "1ms", "mean latency (cross): 1ms, want <1"},
+		{"*,mean,cross,<1", nil, Fail, "1ms", "mean latency of transfers across clusters: expected <1, got 1ms"},
 		{"2,balance,1,99", nil, "", "", ""},
 	} {
 		t.Run(tc.row, func(t *testing.T) {
@@ -422,8 +422,8 @@ func TestExpectationsOfAll(t *testing.T) {
 		}
 	}
 	want := []string{
-		"fail outcome *: committed, insufficient_funds (line 1: (1, 2, 3): committed, want aborted; and 2 more)",
-		"fail value *: 3 (line 3: (1) read 3, want 4)",
+		"fail outcome *: committed, insufficient_funds (outcome of (1, 2, 3) in line 1: expected aborted, got committed; 2 more commands missed this row too)",
+		"fail value *: 3 (value of (1) in line 3: expected 4, got 3)",
 		"pass outcome *: committed, insufficient_funds ()",
 		"pass value *: 3 ()",
 	}

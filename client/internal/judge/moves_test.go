@@ -77,7 +77,7 @@ func TestMovedItems(t *testing.T) {
 			set.Calls[1].Outcome = outcome.Failed
 			set.Calls[1].Message = "not offered: n1: not implemented"
 			relocate(set, 1, "c2", "c1")
-		}, []string{"fail outcome line:2:", "M(1, c2): want committed (c1 and c2 have a quorum), got failed (not offered: n1: not implemented)"}},
+		}, []string{"fail outcome line:2:", "M(1, c2): want committed (c1 and c2 have a majority), got failed (not offered: n1: not implemented)"}},
 		{"a plan", resharded, func(*record.Set) {}, nil},
 		{"no plan", resharded, func(set *record.Set) {
 			set.Reshards[0] = record.Reshard{Failed: true, Refused: true, Message: "not offered: Shards.Plan is not implemented by n1"}

@@ -24,6 +24,7 @@ type (
 	Gap         = gap.Gap
 	Verdict     = result.Verdict
 	Check       = result.Check
+	MissedRow   = result.MissedRow
 	NodeBalance = result.NodeBalance
 	SetVerdict  = result.SetVerdict
 	Cause       = result.Cause
@@ -106,3 +107,6 @@ func EndedRestless(set *record.Set) bool { return onnodes.EndedRestless(set) }
 
 // FoundStuck is [onnodes.FoundStuck].
 func FoundStuck(set *record.Set) bool { return onnodes.FoundStuck(set) }
+
+// RowSubject says in words what a row of an expected file is about, such as "balance of item 3 on n1".
+func RowSubject(check, target string) string { return expect.Subject(check, target) }

@@ -45,17 +45,17 @@ func TestOracleMessages(t *testing.T) {
 			failing(s, 0, "n5")
 			s.QuorumAtEnd = []string{"c1", "c3"}
 		}, []string{
-			"fail outcome line:2: line 2 (1, 11, 4): want aborted (c2 has no quorum: n4 and n5 failed at line 100, so two-phase commit undoes it), got committed: a transfer commits only with a majority in every cluster involved",
+			"fail outcome line:2: line 2 (1, 11, 4): want aborted (c2 has no majority: n4 and n5 failed at line 100, so two-phase commit undoes the transfer), got committed: a transfer commits only with a majority in every cluster involved",
 			"fail value line:3: line 3 (1): want 7 (item 1 has 7 at that point), got 3: a read reflects every transfer that was acknowledged before the read was sent, and no undecided one",
-			"fail balance 1@n1,n2,n3: item 1 on n1: want 7 (n1 is live and c1 has a quorum, so it has applied everything), got 3;",
+			"fail balance 1@n1,n2,n3: item 1 on n1: want 7 (n1 is live and c1 has a majority, so it has applied everything), got 3;",
 			"fail balance 11@n4,n5,n6: item 11 on n4: want 10 (n4 failed at line 100 and keeps its state), got 14;",
 		}, "want aborted, got committed"},
 		{"refused although funded", func(s *record.Set) { s.Calls[0].Outcome = outcome.InsufficientFunds }, []string{
-			"fail outcome line:1: line 1 (1, 2, 3): want committed (item 1 has 10, and c1 has a quorum), got insufficient_funds: insufficient_funds requires that the balance is too low"}, "want committed, got insufficient_funds"},
+			"fail outcome line:1: line 1 (1, 2, 3): want committed (item 1 has 10, and c1 has a majority), got insufficient_funds: insufficient_funds requires that the balance is too low"}, "want committed, got insufficient_funds"},
 		{"overdrawn", func(s *record.Set) { s.Calls[3].Outcome = outcome.Committed }, []string{
 			"fail outcome line:4: line 4 (1, 21, 9): want insufficient_funds (item 1 has 3 at that point), got committed: a transfer is committed only if the sender has the money"}, "want insufficient_funds, got committed"},
 		{"aborted without a reason", func(s *record.Set) { s.Calls[1].Outcome, s.Calls[1].Message = outcome.Aborted, "no vote" }, []string{
-			"fail outcome line:2: line 2 (1, 11, 4): want committed (item 1 has 7, and c1 and c2 have a quorum), got aborted (no vote): two-phase commit aborts only if"}, "want committed, got aborted"},
+			"fail outcome line:2: line 2 (1, 11, 4): want committed (item 1 has 7, and c1 and c2 have a majority), got aborted (no vote): two-phase commit aborts only if"}, "want committed, got aborted"},
 		{"aborted at its deadline", func(s *record.Set) {
 			s.Deadline = time.Millisecond
 			s.Calls[1].Outcome = outcome.Aborted
@@ -72,7 +72,7 @@ func TestOracleMessages(t *testing.T) {
 		{"unavailable, but its nodes are dead", func(s *record.Set) {
 			s.Calls[0].Outcome = outcome.Unavailable
 			node(s, "n1").Reachable, node(s, "n2").Reachable = false, false
-		}, []string{"unknown outcome line:1: line 1 (1, 2, 3): want committed (item 1 has 10, and c1 has a quorum), got unavailable; nodes of c1 failed unexpectedly"}, "want committed, got unavailable"},
+		}, []string{"unknown outcome line:1: line 1 (1, 2, 3): want committed (item 1 has 10, and c1 has a majority), got unavailable; nodes of c1 failed unexpectedly"}, "want committed, got unavailable"},
 		{"unavailable without a reason", func(s *record.Set) { s.Calls[0].Outcome = outcome.Unavailable }, []string{"fail outcome line:1: "}, "want committed, got unavailable"},
 		{"refused as malformed", func(s *record.Set) { s.Calls[0].Outcome = outcome.Invalid }, []string{"fail outcome line:1: "}, "want committed, got invalid"},
 		{"a failed node changed", func(s *record.Set) {
@@ -81,11 +81,11 @@ func TestOracleMessages(t *testing.T) {
 			node(s, "n3").Balances[1] = 7
 		}, []string{"fail balance 2@n3: item 2 on n3: want 13 (n3 failed at line 101 and keeps its state), got 12; touched by line 1"}, "n3: want 13, got 12"},
 		{"an item without transfers", func(s *record.Set) { node(s, "n8").Balances[25] = 11 }, []string{
-			"fail balance 25@n8: item 25 on n8: want 10 (n8 is live and c3 has a quorum, so it has applied everything), got 11; no transfer of the set touches it"}, "n8: want 10, got 11"},
+			"fail balance 25@n8: item 25 on n8: want 10 (n8 is live and c3 has a majority, so it has applied everything), got 11; no transfer of the set touches it"}, "n8: want 10, got 11"},
 		{"not run as written", func(s *record.Set) {
 			s.Problems = []record.Problem{{Text: "timed out after 10s waiting for node n8 to be quiet"}}
 			node(s, "n8").Balances[25] = 11
-		}, []string{"unknown balance 25@n8: item 25 on n8: want 10 (n8 is live and c3 has a quorum, so it has applied everything), got 11; no transfer of the set touches it; but the set was not run as written: timed out after 10s"}, ""},
+		}, []string{"unknown balance 25@n8: item 25 on n8: want 10 (n8 is live and c3 has a majority, so it has applied everything), got 11; no transfer of the set touches it; but the set was not run as written: timed out after 10s"}, ""},
 		{"fault command without effect", func(s *record.Set) { s.LiveAtEnd = s.LiveAtEnd[1:] }, []string{"unknown set : at the end node n1 is live according to the test set, but not live in the run"}, ""},
 		{"broken off", func(s *record.Set) { s.Calls = s.Calls[:2] }, []string{"unknown set : 2 commands of the set were not run, the first on line 3"}, ""},
 		{"an order that does not exist", func(s *record.Set) { s.Order = "random" }, []string{"unknown set : the oracle cannot evaluate the set: order \"random\""}, ""},

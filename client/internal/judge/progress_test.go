@@ -229,7 +229,7 @@ func TestCauseOfAWrongRowNamesBothFiles(t *testing.T) {
 		t.Fatal(err)
 	}
 	v := Judge(scene(t, "1,\"(1, 2, 3)\"\n", "committed"), rows)
-	const want = "line 4 of the expected file: the test set's line 1"
+	const want = "e.csv:4: outcome of (1, 2, 3) in line 1: expected aborted, got committed"
 	if len(v.Causes) != 1 || v.Causes[0].Line != 0 || !strings.HasPrefix(v.Causes[0].Evidence, want) {
 		t.Errorf("%+v, want %q", v.Causes, want)
 	}

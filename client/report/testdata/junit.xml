@@ -19,10 +19,10 @@
    <failure message="want 170, got 169" type="invariant money">the items of c1 add up to 169 on n1, want 170 (-1): invariant money, balances with every committed transfer counted on both sides add up to the initial total</failure>
   </testcase>
   <testcase name="oracle balance 3@n1,n2" classname="sample.csv: Set 1" time="0.000">
-   <failure message="want 80, got 79" type="oracle balance">item 3 on n1: want 80 (n1 is live and c1 has a quorum, so it has applied everything), got 79; n2: want 80 (n2 is live and c1 has a quorum, so it has applied everything), got 79; touched by lines 3, 5&#xA;first difference: n1: want 80, got 79</failure>
+   <failure message="want 80, got 79" type="oracle balance">item 3 on n1: want 80 (n1 is live and c1 has a majority, so it has applied everything), got 79; n2: want 80 (n2 is live and c1 has a majority, so it has applied everything), got 79; touched by lines 3, 5&#xA;first difference: n1: want 80, got 79</failure>
   </testcase>
   <testcase name="expected balance 3" classname="sample.csv: Set 1" time="0.000">
-   <failure message="want 80, got 79" type="expected balance">item 3 on n1: 79, n2: 79, want 80</failure>
+   <failure message="want 80, got 79" type="expected balance">balance of item 3: expected 80, got 79 on n1 and n2</failure>
   </testcase>
   <testcase name="invariant agreement c1" classname="sample.csv: Set 1" time="0.000"></testcase>
   <testcase name="invariant overdraft every item" classname="sample.csv: Set 1" time="0.000"></testcase>

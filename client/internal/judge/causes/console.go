@@ -161,7 +161,7 @@ func (j inquiry) consoleCause(f *finding.Finding, x *explanation) result.Cause {
 		}
 	}
 	if x.mistake == expectedFile {
-		pointAtRow(&out, f.Row)
+		pointAtRow(&out, f, j.Findings)
 	}
 	addSuspects(&out, x.suspects)
 	return out

@@ -102,8 +102,8 @@ func (s *causeSearch) other(checks []int) result.Cause {
 		out.Evidence, out.Items = s.headline(found, call), []int64{found.Item}
 		s.pointAtCall(&out, call)
 	}
-	if m == expectedFile {
-		pointAtRow(&out, first.Row)
+	if first.Row != nil {
+		pointAtRow(&out, first, s.findings)
 	}
 	return out
 }
@@ -115,12 +115,19 @@ func (s *causeSearch) pointAtLine(c *result.Cause, line int) {
 	}
 }
 
-// pointAtRow makes a cause name the row of the expected file. Under its title, a bare line would be taken for that row's.
-func pointAtRow(c *result.Cause, row *testset.Expectation) {
-	if rest, ofCommand := strings.CutPrefix(c.Evidence, "line "); ofCommand {
-		c.Evidence = "the test set's line " + rest
+// pointAtRow makes a cause name the row of the expected file, as file:line.
+func pointAtRow(c *result.Cause, f *finding.Finding, all []finding.Finding) {
+	c.Line, c.Command, c.Evidence = 0, "", fmt.Sprintf("%s:%d: %s", f.Row.File, f.Row.Line, c.Evidence)
+	if !f.WrongRow {
+		return
 	}
-	c.Line, c.Command, c.Evidence = 0, "", fmt.Sprintf("line %d of the expected file: %s", row.Line, c.Evidence)
+
+	c.Title = wrongRow
+	c.Evidence += ". The row is wrong: " + f.WhyWrong.String()
+	againstBank := func(other finding.Finding) bool { return other.Verdict != result.Pass && !other.WrongRow }
+	if !slices.ContainsFunc(all, againstBank) {
+		c.Title = "the bank is right, and " + wrongRow
+	}
 }
 
 // whyUnfinished returns what has kept a set from running to its end.

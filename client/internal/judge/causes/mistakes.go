@@ -129,7 +129,7 @@ var (
 	noReason      = &mistake{"aborted-without-reason", "transfers are aborted although nothing prevents them", sentence.WorkRule}
 	unavailable   = &mistake{"unavailable-with-majority", "a cluster refuses to work although it has a majority", sentence.WorkRule}
 	wrongWord     = &mistake{"wrong-outcome", "a transfer that fails is answered with another reason", "the outcome names the reason why a transfer did not happen"}
-	expectedFile  = &mistake{"expected-file", "the expected file wants other results than the test set gives", "a row of an expected file agrees with what the command expect prints"}
+	expectedFile  = &mistake{"expected-file", "a result differs from its row in the expected file", ""}
 	tooSlow       = &mistake{"too-slow", "the bank is slower than the expected file demands", ""}
 	notSettled    = &mistake{"not-settled", "no verdict: what was seen neither confirms nor refutes the results", ""}
 	fewCommitted  = &mistake{"too-few-committed", "too few transfers commit under contention", "a transfer that meets a lock waits or is tried again"}
@@ -159,3 +159,6 @@ var (
 
 // NotReset is the name of the cause that needs the sets before: alone such a set passes.
 const NotReset = "not-reset"
+
+// wrongRow is the title of expectedFile if no correct bank meets the row.
+const wrongRow = "a row of the expected file is wrong"

@@ -15,7 +15,7 @@ import (
 
 // printedRow checks a row of the expected file for a balance.
 func printedRow(p *onconsole.Output, e *testset.Expectation, prospect *Prospect) finding.Finding {
-	c := finding.Finding{Kind: kindRow, Row: e, Verdict: result.Pass}
+	c := findingOf(e)
 	nodes := p.Live(e.Item)
 	if e.Node != "" {
 		nodes = []string{e.Node}
@@ -40,19 +40,21 @@ func printedRow(p *onconsole.Output, e *testset.Expectation, prospect *Prospect)
 			continue
 		}
 		c.Verdict = result.Fail
-		c.Message, c.Quote = finding.Say("item %s is %d, want %s", p.Top.ItemName(e.Item), b.Balance, e.Expected), finding.QuotedLine(b)
+		c.Quote = finding.QuotedLine(b)
+		differs(&c, finding.Say("%d", b.Balance))
 	}
 	switch c.Seen = finding.Words("%s", strings.Join(values, ", ")); {
 	case c.Verdict == result.Fail:
+		prospect.blameRow(&c)
 	case values == nil:
 		c.Unknown("no balance of item %s was found", p.Top.ItemName(e.Item))
 	case lacking != nil:
 		c.Unknown("no balance of item %s was found on %s", p.Top.ItemName(e.Item), strings.Join(lacking, " "))
 	case c.Remark && len(p.Best.Unsettled) > 0:
-		c.Unknown("item %s is %s, want %s; no witness for that was found", p.Top.ItemName(e.Item), c.Seen, e.Expected)
+		c.Unknown("%s: expected %s, got %s; no execution that explains it was found", c.About, e.Expected, c.Seen)
 	case c.Remark:
 		c.Verdict, c.Remark = result.Fail, false
-		c.Message = finding.Say("item %s is %s, want %s", p.Top.ItemName(e.Item), c.Seen, e.Expected)
+		differs(&c, c.Seen.Words)
 		excuseBy(&c, prospect.meets(e))
 	}
 	return c
@@ -68,7 +70,7 @@ func OnConsole(p *onconsole.Output, rows []testset.Expectation) (out []finding.F
 		}
 		c := (&rowCheck{Facts: &onnodes.Facts{Index: p.Index}}).expectation(&rows[i])
 		if c.Verdict == result.Fail && len(p.Set.Views) == 0 {
-			c.Unknown("no new-view message was found, want %s", rows[i].Expected)
+			c.Unknown("no new-view message was found, expected %s", rows[i].Expected)
 		}
 		out = append(out, c)
 	}

@@ -66,7 +66,7 @@ func (p *Prospect) Impossible(e *testset.Expectation) string {
 	case p.predicted == nil || e.Check == testset.CheckViews || p.meets(e) != witness.Refuted:
 		return ""
 	}
-	return cmp.Or(p.against(e, p.predicted), "no single execution of the set gives all that it asks for")
+	return p.whyWrong(e)
 }
 
 // Uncertain returns why a bank that elects only when it has to may miss a row that is not Impossible, or "".
@@ -79,9 +79,9 @@ func (p *Prospect) Uncertain(e *testset.Expectation) string {
 	case e.Check == testset.CheckViews:
 		return p.views(e)
 	case p.settledByRun(e) && p.against(opposite(e), p.predicted) == "":
-		return "it depends on who is elected, or on how an earlier set ends"
+		return "the result depends on who is elected, or on how an earlier set ends"
 	case p.meets(e) == witness.Exhausted:
-		return "the search for an execution that meets it reached its limit of steps"
+		return "the search for an execution that meets the row reached its limit of steps"
 	}
 	return ""
 }
@@ -99,13 +99,13 @@ func (p *Prospect) speed(e *testset.Expectation) string {
 		return why
 	}
 	if !p.has(e.Target) {
-		return "it has no " + map[string]string{"": "transfer or read", "intra": "intra-shard transfer", "cross": "cross-shard transfer", "read": "read"}[e.Target]
+		return "the set has no " + commandsMeant[e.Target]
 	}
 	succeeds := func(x oracle.Expected) bool {
 		return slices.Contains(x.Outcomes, outcome.Committed) || slices.Contains(x.Outcomes, outcome.Value)
 	}
 	if e.Check == testset.CheckThroughput && p.predicted != nil && !e.Holds(0) && !slices.ContainsFunc(p.predicted.Commands, succeeds) {
-		return "none of its commands can commit, so its throughput is 0"
+		return "no command of the set can commit, so the throughput is 0"
 	}
 	return ""
 }
@@ -134,22 +134,12 @@ func (p *Prospect) has(kind string) bool {
 func (p *Prospect) calls(e *testset.Expectation, predicted *oracle.Expectation) string {
 	named := p.named(e)
 	if len(named) == 0 {
-		return "it has no such command"
+		return "the set has no such command"
 	}
 	for _, i := range named {
-		c, x := &p.set.Commands[i], &predicted.Commands[i]
-		if mayCome(e, x) {
-			continue
+		if x := &predicted.Commands[i]; !mayCome(e, x) {
+			return fate(&p.set.Commands[i], x)
 		}
-		var results []string
-		for _, o := range x.Outcomes {
-			result := string(o)
-			if o == outcome.Value {
-				result += " " + x.Values.String()
-			}
-			results = append(results, result)
-		}
-		return fmt.Sprintf("%s gives %s", c.Text, strings.Join(results, " or "))
 	}
 	return ""
 }
@@ -163,7 +153,7 @@ func (p *Prospect) balance(e *testset.Expectation, predicted *oracle.Expectation
 	if !known || holdsOneOf(e, possible) {
 		return ""
 	}
-	return fmt.Sprintf("item %s ends with %s", e.Target, possible.String())
+	return fmt.Sprintf("item %s ends with %s", strings.Replace(e.Target, "@", " on ", 1), possible.String())
 }
 
 // opposite returns the row that is met by all other results.

@@ -2,7 +2,6 @@ package expect
 
 import (
 	"cmp"
-	"fmt"
 	"slices"
 	"strconv"
 	"strings"
@@ -46,7 +45,7 @@ func OnNodes(known *onnodes.Facts, rows []testset.Expectation) (out []finding.Fi
 
 // expectation checks one row of the expected file.
 func (f *rowCheck) expectation(e *testset.Expectation) finding.Finding {
-	c := finding.Finding{Kind: kindRow, Row: e}
+	c := findingOf(e)
 	switch e.Check {
 	case testset.CheckBalance:
 		f.expectBalance(e, &c)
@@ -67,6 +66,8 @@ func (f *rowCheck) expectation(e *testset.Expectation) finding.Finding {
 	case c.Verdict == result.Fail && f.tooSlow(e):
 		c.Verdict = result.Unknown
 		c.Add(slowNote)
+	case c.Verdict == result.Fail:
+		f.prospect().blameRow(&c)
 	}
 	return c
 }
@@ -84,7 +85,7 @@ func (f *rowCheck) leftOpen(e *testset.Expectation) bool {
 		calls := f.callsOf(e)
 		for _, at := range calls {
 			call := &f.Set.Calls[at]
-			if verdict, _, _ := f.checkCall(e, at); verdict == result.Pass {
+			if verdict, _ := f.checkCall(e, at); verdict == result.Pass {
 				continue
 			}
 			if at >= len(f.Command) {
@@ -149,9 +150,14 @@ func (f *rowCheck) expectViews(e *testset.Expectation, c *finding.Finding) {
 		return
 	}
 	n := f.views(e.Target)
-	compareNumber(c, e, float64(n), strconv.Itoa(n), "new-view messages seen in %s: %s, want %s", cmp.Or(e.Target, "all clusters"))
+	c.Seen = finding.Number(n)
+	if e.Holds(float64(n)) {
+		return
+	}
+
+	c.Verdict = result.Fail
+	differs(c, finding.Say("%d", n))
 	switch {
-	case c.Verdict == result.Pass:
 	case holdsOneOf(e, oracle.Values{Lo: int64(n), Hi: int64(n + f.unreportedViews(e))}):
 		c.Verdict, c.Remark, c.Excused = result.Pass, true, e.Points > 0
 		c.Add("; a bank need not report its first election")
@@ -188,15 +194,6 @@ func (f *rowCheck) views(cluster string) int {
 	return lists.Count(f.Set.Views, func(v record.View) bool { return cluster == "" || v.Cluster == cluster })
 }
 
-// compareNumber sets the verdict and message for a numeric value. The arguments of format are
-// the target, the value and the expected value.
-func compareNumber(c *finding.Finding, e *testset.Expectation, value float64, shown, format, target string) {
-	c.Seen, c.Verdict = finding.Words("%s", shown), result.Pass
-	if !e.Holds(value) {
-		c.Verdict, c.Message = result.Fail, finding.Say(format, target, shown, e.Expected)
-	}
-}
-
 // replicasOf returns the replicas that a row of balances is about: the named node, or every
 // live replica of the item's cluster, also if PrintReshard has moved the item away from the node. If the cluster has no quorum, these are the replicas
 // with the highest applied index.
@@ -224,13 +221,13 @@ func (f *rowCheck) expectBalance(e *testset.Expectation, c *finding.Finding) {
 	switch {
 	case len(from) == 0 && e.Node != "" && len(f.Owners.Moved()) > 0:
 		c.Verdict, c.Seen = result.Fail, finding.Words("not there")
-		c.Message = finding.Say("item %d is in %s at the end, not on %s", e.Item, f.Top.Clusters[cluster].ID, e.Node)
+		differs(c, finding.Say("nothing: item %d is in %s at the end, not on %s", e.Item, f.Top.Clusters[cluster].ID, e.Node))
 		return
 	case len(from) == 0 && e.Node != "":
 		c.Unknown("%s is not a node of %s, which owns item %d (correct the expected file)", e.Node, f.Top.Clusters[cluster].ID, e.Item)
 		return
 	case len(from) == 0:
-		c.Unknown("no replica of %s answered", f.Top.Clusters[cluster].ID)
+		c.Unknown("no node of %s answered", f.Top.Clusters[cluster].ID)
 		return
 	case !indexed.Usable(from[0]):
 		c.Unknown("node %s did not answer: %s", e.Node, sentence.ReasonOr(from[0].Err))
@@ -247,11 +244,8 @@ func (f *rowCheck) expectBalance(e *testset.Expectation, c *finding.Finding) {
 	}
 	c.Seen = finding.Words("%s", strings.Join(values, ", "))
 	if c.Verdict == result.Fail {
-		var where []string
-		for _, s := range from {
-			where = append(where, fmt.Sprintf("%s: %d", s.ID, f.balanceWithoutWarmUp(s, e.Item)))
-		}
-		c.Message = finding.Say("item %d on %s, want %s", e.Item, strings.Join(where, ", "), e.Expected)
+		got := onNodes(from, func(n *record.Node) int64 { return f.balanceWithoutWarmUp(n, e.Item) })
+		differs(c, finding.Say("%s", got))
 	}
 }
 
@@ -274,9 +268,10 @@ func mostAdvanced(nodes []*record.Node) []*record.Node {
 func (f *rowCheck) expectCalls(e *testset.Expectation, c *finding.Finding) {
 	var seen []string
 	c.Verdict = result.Pass
-	bad := 0
+	var worst *record.Call
+	bad, got := 0, ""
 	for _, at := range f.callsOf(e) {
-		verdict, actual, message := f.checkCall(e, at)
+		verdict, actual := f.checkCall(e, at)
 		if !slices.Contains(seen, actual) && len(seen) <= finding.MaxListed {
 			seen = append(seen, actual)
 		}
@@ -284,7 +279,7 @@ func (f *rowCheck) expectCalls(e *testset.Expectation, c *finding.Finding) {
 			bad++
 		}
 		if result.MoreSevere(c.Verdict, verdict) != c.Verdict {
-			c.Message = message
+			worst, got = &f.Set.Calls[at], actual
 		}
 		c.Verdict = result.MoreSevere(c.Verdict, verdict)
 	}
@@ -292,34 +287,34 @@ func (f *rowCheck) expectCalls(e *testset.Expectation, c *finding.Finding) {
 		seen[finding.MaxListed] = "…"
 	}
 	c.Seen = finding.Words("%s", strings.Join(seen, ", "))
-	if bad > 1 {
-		c.Add("; and %d more", bad-1)
+	if worst != nil {
+		c.About = aboutCall(e, worst)
+		others := sentence.Claimed(bad > 1, "; %s missed this row too", sentence.Counted(bad-1, "more command"))
+		differs(c, finding.Say("%s%s%s", got, sentence.Claimed(worst.Message != "", ", and the bank said %q", worst.Message), others))
 	}
 	if seen == nil {
-		c.Unknown("no call of the set matches %q", e.Target)
+		c.Unknown("no command of the set matches %q", e.Target)
 	}
 }
 
 // checkCall compares the call at a position with a row.
-func (f *rowCheck) checkCall(e *testset.Expectation, at int) (v result.Verdict, actual string, message finding.Phrase) {
+func (f *rowCheck) checkCall(e *testset.Expectation, at int) (v result.Verdict, actual string) {
 	call := &f.Set.Calls[at]
 	actual = string(call.Outcome)
-	where := finding.Say("line %d: %s", call.Command.Line, call.Command.Text)
 	if e.Check == testset.CheckValue && call.Outcome == outcome.Value {
 		actual = strconv.FormatInt(call.Value, 10)
 		if e.Holds(float64(call.Value)) {
-			return result.Pass, actual, nil
+			return result.Pass, actual
 		}
-		return result.Fail, actual, finding.Say("%s read %s, want %s", where, actual, e.Expected)
+		return result.Fail, actual
 	}
 	if e.Check == testset.CheckOutcome && slices.ContainsFunc(f.meanings(e, at), e.HoldsOutcome) {
-		return result.Pass, actual, nil
+		return result.Pass, actual
 	}
-	message = finding.Say("%s: %s, want %s%s", where, actual, e.Expected, sentence.InBrackets(call.Message))
 	if !call.Outcome.Definite() {
-		return result.Unknown, actual, message
+		return result.Unknown, actual
 	}
-	return result.Fail, actual, message
+	return result.Fail, actual
 }
 
 // meanings returns the outcomes that the answer to a call stands for. A row that names the answer takes it at its

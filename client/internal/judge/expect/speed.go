@@ -1,7 +1,6 @@
 package expect
 
 import (
-	"cmp"
 	"fmt"
 	"time"
 
@@ -15,8 +14,6 @@ var verdictOf = map[condition.Answer]result.Verdict{condition.Met: result.Pass, 
 
 // speedWords are those of a row about one measure.
 type speedWords struct {
-	// differs has the arguments target, figure and limit.
-	differs, everything string
 	// absent says why there is no figure, and cutShort why it is only a bound.
 	absent, cutShort string
 	show             func(float64) string
@@ -24,21 +21,17 @@ type speedWords struct {
 
 func wordsFor(measure string) speedWords {
 	words := speedWords{
-		differs: measure + " latency (%s): %s, want %s", everything: "all kinds",
-		absent:   "the set has no such call, so there is nothing to measure",
-		cutShort: "some calls had no answer within the --deadline",
+		absent:   "the set has no such command, so there is nothing to measure",
+		cutShort: "some commands had no answer within the --deadline",
 		show:     func(us float64) string { return (time.Duration(us) * time.Microsecond).String() },
 	}
 	switch measure {
 	case condition.Throughput:
-		words.differs = "throughput of the set (%s): %s committed transactions a second, want %s"
-		words.absent = "no command was in flight, so there is no throughput"
+		words.absent = "the set sent no command, so there is no throughput"
 		words.show = func(tps float64) string { return fmt.Sprintf("%.0f", tps) }
 	case condition.Failed:
-		words.differs = "failed commands (%s): %s, want %s"
 		words.show = func(percent float64) string { return fmt.Sprintf("%.3g %%", percent) }
 	case condition.Failover:
-		words.differs, words.everything = "longest failover (%s): %s, want %s", "all clusters"
 		words.absent = "no failover was timed: that needs nodes that report their leaders, and a fault such as F(c1.leader)"
 		words.cutShort = "a failover was cut short"
 	}
@@ -49,7 +42,7 @@ func wordsFor(measure string) speedWords {
 func (f *rowCheck) expectSpeed(e *testset.Expectation, c *finding.Finding) {
 	figure, words := f.figures().Of(e.Check, e.Target), wordsFor(e.Check)
 	if !figure.Measured {
-		c.Unknown("%s", words.absent)
+		c.Unknown("%s: %s", c.About, words.absent)
 		return
 	}
 	shown := figure.Mark() + words.show(figure.Value)
@@ -57,10 +50,11 @@ func (f *rowCheck) expectSpeed(e *testset.Expectation, c *finding.Finding) {
 	if c.Verdict == result.Pass {
 		return
 	}
-	c.Message = finding.Say(words.differs, cmp.Or(e.Target, words.everything), shown, e.Expected)
+
 	if f.figures().WithoutFault {
-		c.Add("; the set ran without its fault")
+		shown += "; the set ran without its fault"
 	} else if figure.Mark() != "" {
-		c.Add("; %s", words.cutShort)
+		shown += "; " + words.cutShort
 	}
+	differs(c, finding.Say("%s", shown))
 }

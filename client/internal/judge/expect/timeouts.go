@@ -7,7 +7,7 @@ import (
 )
 
 // slowNote is appended to the message of a row that failed only because of a timeout.
-const slowNote = "; but a command reached its deadline or a wait timed out, so this may be the consequence of a slow machine"
+const slowNote = "; but a command reached its deadline or a wait timed out, so a slow machine may be the reason"
 
 // TooSlow reports whether a row of outcomes, values, balances or views failed only
 // because of a timeout: a correct bank could produce the result if it is slow, but not
@@ -26,7 +26,7 @@ func (f *rowCheck) tooSlow(e *testset.Expectation) bool {
 			// The rules may also allow what it came to, as an abort at a lock, and the row what it would have come to in time.
 			delayed := len(f.Open) > 0 && mayCome(e, &f.Strict.Commands[i])
 			slow := f.Open[i] || f.Predicted.Allows(i) && (delayed || !f.AllowsCall(f.Strict, i, call))
-			if verdict, _, _ := f.checkCall(e, at); verdict == result.Fail && !slow {
+			if verdict, _ := f.checkCall(e, at); verdict == result.Fail && !slow {
 				return false
 			}
 		}

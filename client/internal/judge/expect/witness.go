@@ -42,6 +42,17 @@ func excuseBy(f *finding.Finding, search witness.Verdict) bool {
 	return search != witness.Refuted
 }
 
+// blameRow marks a failed row as the mistake of its author, if the prediction rules out what the row asks for. It does
+// not search, since the steps of the search are for the rows that can earn points by it.
+func (p *Prospect) blameRow(f *finding.Finding) {
+	predictable := !testset.Measured(f.Row.Check) && f.Row.Check != testset.CheckViews
+	// With kept balances, a right row also fails after a mistake of the bank in an earlier set.
+	independent := len(p.record.StartBalances) == 0 || f.Row.Impossible
+	if predictable && independent && p.predicted != nil && p.against(f.Row, p.predicted) != "" {
+		f.WrongRow, f.WhyWrong = true, finding.Say("%s", p.whyWrong(f.Row))
+	}
+}
+
 // excuses is meets for a row that the bank has missed. That nothing is known of a node is no execution that meets it.
 func (p *Prospect) excuses(e *testset.Expectation) witness.Verdict {
 	if e.Check == testset.CheckBalance && e.Node != "" {

@@ -40,6 +40,8 @@ type Finding struct {
 	Remark bool
 	// Excused: it is a row that the bank did not meet, and that earns its points.
 	Excused bool
+	// WrongRow: it is a row that no correct bank meets.
+	WrongRow bool
 
 	Wording
 }

@@ -38,6 +38,8 @@ type Wording struct {
 	// Difference is "want X, got Y" at the first point of difference.
 	Difference Phrase
 	Rule       string // of the protocol, which was broken
+	// About, Got and WhyWrong are the parts of a result.MissedRow.
+	About, Got, WhyWrong Phrase
 }
 
 // Quote is what a console has printed. It stays a value of its own until a report needs a sentence.
@@ -100,8 +102,21 @@ func (f *Finding) Check() result.Check {
 		if f.Row.Check == testset.CheckBalance {
 			c.Item = f.Row.Item
 		}
+		c.Missed = f.missedRow()
 	}
 	return c
+}
+
+// missedRow returns the parts of a row that did not pass, or nil.
+func (f *Finding) missedRow() *result.MissedRow {
+	row := &result.MissedRow{File: f.Row.File, Subject: f.About.String()}
+	switch f.Verdict {
+	case result.Pass:
+		return nil
+	case result.Fail:
+		row.Got, row.Wrong = f.Got.String(), f.WhyWrong.String()
+	}
+	return row
 }
 
 // target names what a finding is about.

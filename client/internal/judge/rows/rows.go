@@ -19,13 +19,17 @@ import (
 )
 
 // Warnings returns one for each row of a plan that the reference server misses, or may miss. order is that of the
-// run, or "" for that of the plan.
+// run, or "" for that of the plan. It also marks the rows of the plan that are Impossible.
 func Warnings(p *plan.Plan, order string) []string {
 	order = cmp.Or(order, p.Order)
 	ofReference := doubts(p, order, cmp.Or(p.Semantics, oracle.Strict))
 	if len(ofReference) == 0 {
 		return nil
 	}
+	for i := range p.Expected {
+		p.Expected[i].Impossible = ofReference[p.Expected[i].Line].impossible
+	}
+
 	ofAny := doubts(p, order, cmp.Or(p.Semantics, oracle.Course))
 	var warnings []string
 	for _, line := range slices.Sorted(maps.Keys(ofReference)) {

@@ -1,0 +1,107 @@
+package report
+
+import (
+	"fmt"
+	"slices"
+
+	"paxbank/client/internal/judge"
+	"paxbank/client/testset"
+)
+
+// maxMissedRows is the number of rows that are printed in full for a set. A table has the others.
+const maxMissedRows = 3
+
+// isWrongRow reports whether a check is a row of the expected file that no correct bank meets.
+func isWrongRow(c *judge.Check) bool { return c.Missed != nil && c.Missed.Wrong != "" }
+
+// onlyRowsAreWrong reports whether a set has failed through the fault of its expected file alone.
+func onlyRowsAreWrong(v *judge.SetVerdict) bool {
+	againstBank := func(c *judge.Check) bool { return !isWrongRow(c) }
+	missed := notPassed(v.Checks)
+	return len(missed) > 0 && !slices.ContainsFunc(missed, againstBank)
+}
+
+// breaksRules reports whether the bank has failed a check that does not come from the expected file.
+func breaksRules(v *judge.SetVerdict) bool {
+	return slices.ContainsFunc(v.Checks, func(c judge.Check) bool {
+		return c.Verdict == judge.Fail && c.Source != judge.SourceExpected
+	})
+}
+
+// placeOfRow returns the file and line of a missed row, in the form that editors follow.
+func placeOfRow(c *judge.Check) string { return fmt.Sprintf("%s:%d", c.Missed.File, c.ExpectedLine) }
+
+// resultOfRow returns the verdict of a row for a table, with whose mistake it is if that is known.
+func resultOfRow(c *judge.Check, bankFailed bool) string {
+	switch {
+	case c.Excused:
+		return "pass: both results are right"
+	case c.Verdict != judge.Fail:
+		return string(c.Verdict)
+	case isWrongRow(c):
+		return "fail: the row is wrong"
+	case testset.Measured(c.Check):
+		return "fail: the bank misses this limit"
+	case bankFailed:
+		return "fail: the bank is wrong"
+	}
+	return "fail"
+}
+
+// rowsOfCause returns the failed rows of the i-th cause of a set, if that cause is about rows.
+func rowsOfCause(v *judge.SetVerdict, i int) (rows []*judge.Check) {
+	if i >= len(v.Causes) {
+		return nil
+	}
+	for _, at := range v.Causes[i].Checks {
+		switch c := &v.Checks[at]; {
+		case c.Missed == nil:
+			return nil
+		case c.Verdict == judge.Fail:
+			rows = append(rows, c)
+		}
+	}
+	return rows
+}
+
+// missedRows prints the i-th cause of a set like failed tests. It returns false, and prints nothing, if the cause is
+// not about rows of the expected file.
+func (p *printer) missedRows(v *judge.SetVerdict, i int) bool {
+	rows := rowsOfCause(v, i)
+	for _, c := range rows[:min(len(rows), maxMissedRows)] {
+		p.missedRow(c)
+	}
+	if more := len(rows) - maxMissedRows; more > 0 {
+		p.printf("  %s missed too.\n", count(more, "more row was", "more rows were"))
+	}
+	return len(rows) > 0
+}
+
+// missedRow prints one failed row:
+//
+//	pay.expected.csv:4: balance of item 3001
+//	  expected 65
+//	  got      15 on n4, n5 and n6
+//	  This row is wrong: item 3001 ends with 15, because ...
+func (p *printer) missedRow(c *judge.Check) {
+	const got = "    got      "
+	p.text("  ", 2, 6, placeOfRow(c)+": "+c.Missed.Subject)
+	p.text("    expected ", len(got), len(got), c.Expected)
+	p.text(got, len(got), len(got), c.Missed.Got)
+
+	switch {
+	case isWrongRow(c):
+		p.text("    ", 4, 4, "This row is wrong: "+c.Missed.Wrong+".")
+	case !testset.Measured(c.Check):
+		p.text("    ", 4, 4, "Either the bank or this row is wrong: the commands of this set alone do not settle the result.")
+	}
+}
+
+// correctRows ends a run whose first set to look at has only wrong rows. Running that set again would not help.
+func (s *Screen) correctRows(v *judge.SetVerdict) {
+	s.text("", 0, 2, fmt.Sprintf("In set %d the bank is right, and the expected file is wrong:", v.Set))
+	s.missedRow(notPassed(v.Checks)[0])
+	if s.Update != "" {
+		s.printf("To correct the file: %s\n", safe(oneLine(s.Update, maxMessage)))
+	}
+}
