@@ -98,7 +98,7 @@ func (e *engine) audit(ctx context.Context, before map[string]uint64, commits []
 				applied += got / int64(len(live)) // which cluster took part changes when items move
 				continue
 			}
-			a.note(&a.commits, got >= commits[c], "node %s applied %d entries, but its cluster took part in %d committed transfers", p.id, got, commits[c])
+			a.note(&a.commits, got >= commits[c], "node %s applied %d log entries, but its cluster took part in %d committed transfers", p.id, got, commits[c])
 		}
 	}
 	if e.places != nil {
@@ -106,10 +106,10 @@ func (e *engine) audit(ctx context.Context, before map[string]uint64, commits []
 		for _, n := range commits {
 			want += n
 		}
-		a.note(&a.commits, applied >= want, "the clusters applied %d entries, but %d transfers were committed", applied, want)
+		a.note(&a.commits, applied >= want, "the clusters applied %d log entries, but %d transfers were committed", applied, want)
 	}
 	if want := e.bank.topology.Total(); complete {
-		a.note(&a.money, total == want, "the balances add up to %d, want %d", total, want)
+		a.note(&a.money, total == want, "the balances add up to %d, expected %d", total, want)
 	}
 	return a
 }
@@ -144,7 +144,7 @@ func (e *engine) auditCluster(ctx context.Context, a *audit, cluster int, live [
 			want := e.bank.topology.Balance(item) + e.delta[ordinal].Load()
 			if exact && balance != want {
 				if wrong++; wrong == 1 {
-					a.note(&a.balances, false, "item %d on node %s has the balance %d, want %d after the committed transfers", item, p.id, balance, want)
+					a.note(&a.balances, false, "item %d on node %s has the balance %d, expected %d after the committed transfers", item, p.id, balance, want)
 				}
 			}
 		}

@@ -309,7 +309,7 @@ func TestRepeatAndFiles(t *testing.T) {
 	if code != exitPass || err != nil {
 		t.Fatalf("exit code %d: %v", code, err)
 	}
-	for _, want := range []string{"Over all runs", "latency, p50", "Latency of committed operations, run "} {
+	for _, want := range []string{"Over all runs", "latency, p50", "Latency with 32 operations in flight, run "} {
 		if !strings.Contains(out.String(), want) {
 			t.Errorf("the output lacks %q:\n%s", want, out.String())
 		}

@@ -47,37 +47,37 @@ const (
 
 // Command is `client bench`, filled in by the command line.
 type Command struct {
-	Preset       string         `arg:"" optional:"" placeholder:"PRESET" help:"A workload with a name: course-200, course-2000, course-30000, course-5x5, smallbank, ycsb-a, ycsb-b, ycsb-c. Flags override it. The preset cost runs no load, and gives the message delays, messages and bytes of one transfer. Default: intra-shard transfers, uniform."`
-	Transactions *int64         `placeholder:"N" help:"Measure N transactions."`
-	Duration     *time.Duration `placeholder:"10s" help:"Measured time (default 10s)."`
-	Warmup       *time.Duration `placeholder:"2s" help:"Time under load before the measurement (default 2s, with --transactions 0s)."`
-	Clients      *int           `placeholder:"N" help:"Logical clients (default 16)."`
-	Inflight     *int           `placeholder:"N" help:"Operations that a client has in flight (default 256; unary 8; open loop: 16,384 for all clients together). Without --clients, --inflight, --rate and --fail, a load that the bank does not bear is lowered."`
-	Rate         float64        `placeholder:"N" help:"Open loop: start N operations per second, however slow the bank is. Latency counts from the intended start. Default: closed loop."`
-	Arrivals     string         `enum:"poisson,constant" default:"poisson" help:"Open loop: random (poisson) or equal (constant) gaps between operations."`
-	Unary        bool           `help:"Send every transfer and read as a unary call instead of on a stream."`
-	Read         *float64       `placeholder:"%" help:"Share of reads, in percent."`
-	ReadLevel    string         `enum:"linearizable,quorum,session,eventual" default:"linearizable" help:"Consistency level of reads: linearizable, quorum, session or eventual. All nodes share the reads of the last two."`
-	Cross        *float64       `placeholder:"%" help:"Share of the transfers that are cross-shard, in percent."`
-	Skew         *float64       `placeholder:"0…1" help:"Zipf exponent of the choice of items in a cluster; 0 is uniform."`
+	Preset       string         `arg:"" optional:"" placeholder:"PRESET" help:"A named workload: course-200, course-2000, course-30000, course-5x5, smallbank, ycsb-a, ycsb-b or ycsb-c. Flags override its settings. The preset cost runs no load, and counts the message delays, messages and bytes of one transfer. Default: transfers between random items of one cluster."`
+	Transactions *int64         `placeholder:"N" help:"Measure N operations (transfers and reads), instead of for a --duration."`
+	Duration     *time.Duration `placeholder:"10s" help:"How long to measure (default 10s)."`
+	Warmup       *time.Duration `placeholder:"2s" help:"How long the load runs before the measurement begins (default 2s; 0s with --transactions)."`
+	Clients      *int           `placeholder:"N" help:"Number of simulated clients (default 16)."`
+	Inflight     *int           `placeholder:"N" help:"How many operations each client has in flight, that is, sent and not yet answered (default 256; 8 with --unary; with --rate, 16,384 for all clients together). Without --clients, --inflight, --rate and --fail, paxbank chooses the load: it lowers the load if the bank is overloaded, and also measures the latency of one operation at a time."`
+	Rate         float64        `placeholder:"N" help:"Start N operations per second, however slow the bank is (an open loop). Latency counts from the scheduled start. Default: a client starts an operation whenever one of its operations has ended (a closed loop)."`
+	Arrivals     string         `enum:"poisson,constant" default:"poisson" help:"With --rate: the gaps between operations are random (poisson) or equal (constant)."`
+	Unary        bool           `help:"Send each transfer and read as a gRPC call of its own, instead of on a stream."`
+	Read         *float64       `placeholder:"%" help:"Percentage of the operations that are reads, such as 20."`
+	ReadLevel    string         `enum:"linearizable,quorum,session,eventual" default:"linearizable" help:"Consistency level of reads: linearizable, quorum, session or eventual. Session and eventual reads are spread over all nodes."`
+	Cross        *float64       `placeholder:"%" help:"Percentage of the transfers that go across clusters (cross-shard), such as 20. The others stay within a cluster (intra-shard)."`
+	Skew         *float64       `placeholder:"0…1" help:"How strongly operations favour a few items of each cluster: the exponent of a Zipf distribution. 0 favours none, and 0.99 is strongly skewed."`
 	Hot          string         `placeholder:"80:20" help:"Hot items: 80:20 sends 80 % of the accesses to 20 % of the items."`
-	Groups       *int           `placeholder:"N" help:"Divide the items at random into N hidden groups. 90 % of the transfers stay within a group."`
-	Reshard      time.Duration  `placeholder:"10s" help:"At this time of the measurement, move items so that fewer transfers are cross-shard, and report what it changes. Default workload: --groups 300."`
+	Groups       *int           `placeholder:"N" help:"Divide the items at random into N groups that the bank is not told about. 90 % of the transfers stay within a group, so resharding can make them cheaper."`
+	Reshard      time.Duration  `placeholder:"10s" help:"This long after the measurement begins, move items so that fewer transfers go across clusters, and report the throughput before and after. Default workload: --groups 300."`
 	Seed         uint64         `default:"1" help:"Seed of the random operations."`
-	Repeat       int            `default:"1" help:"Number of runs, each on a fresh bank. Prints the median and its 95 % interval."`
-	Sweep        string         `placeholder:"rate=1000,2000" help:"Measure once for each value of one flag: rate, clients, inflight, cross, read, skew, delay, clusters, nodes-per-cluster or items. Gives one table, sweep.csv, and latency against throughput in sweep.svg."`
-	Threshold    []string       `sep:"none" placeholder:"'p99 cross <=20ms'" help:"End with exit code 1 unless this holds. Written like a speed row of an expected file: throughput, mean, p50, p90, p95, p99, p99.9, max, healthy, failover or failed; for a latency also intra, cross, read or healthy; a comparison. Examples: 'failover <=1s' with --fail, and 'failed <=1%' for the operations that were aborted or got no answer. With the preset cost: delays, messages or bytes; intra or cross; a comparison. May be repeated."`
+	Repeat       int            `default:"1" help:"Number of runs, each on a fresh bank. Prints the medians, and from 6 runs on their 95 % confidence intervals."`
+	Sweep        string         `placeholder:"rate=1000,2000" help:"Measure once for each value of one flag: rate, clients, inflight, cross, read, skew, delay, clusters, nodes-per-cluster or items. Prints a row for each value, and writes report.html, sweep.csv and the plot sweep.svg."`
+	Threshold    []string       `sep:"none" placeholder:"'p99 cross <=20ms'" help:"End with exit code 1 unless this limit is met. Write a measure and a comparison, as in 'throughput >=1000'. The measures are throughput, the latencies mean, p50, p90, p95, p99, p99.9 and max, failover (with --fail), and failed (the share of operations that were aborted or got no answer, as in 'failed <=1%'). After a latency, intra, cross, read or healthy selects operations; healthy alone means max healthy. Limits apply to the main load, not to the light load after it. With the preset cost, write delays, messages or bytes, then intra or cross, as in 'delays cross <=10'. May be repeated."`
 	Serve        bool           `help:"Measure nothing: keep a fresh bank running for a client of your own until Ctrl-C. Prints the addresses and grpcurl commands."`
-	Fail         []string       `placeholder:"n1@5s" help:"Fail a node, or a role such as c1.leader, at this time of the measurement. May be repeated."`
-	Recover      []string       `placeholder:"n1@8s" help:"Recover a failed node, by the name that --fail has for it."`
+	Fail         []string       `placeholder:"n1@5s" help:"Fail a node, or a role such as c1.leader, this long after the measurement begins. May be repeated."`
+	Recover      []string       `placeholder:"n1@8s" help:"Recover a failed node at this time. Name the node as in --fail."`
 	Fault        string         `enum:"pause,kill" default:"pause" help:"How nodes fail: pause (disconnect) or kill (kill -9, restarted from its disk)."`
-	Deadline     time.Duration  `default:"5s" help:"Deadline of an operation, from when it is due."`
-	Delay        string         `placeholder:"20ms" help:"Delay every message between nodes by this time, one way. With 1ms,40ms the second time is that between clusters. The preset cost measures from a twentieth of it to twice as much (default there: 40ms)."`
-	Compare      []string       `placeholder:"RUN_DIR" help:"Compare with this earlier benchmark, and draw both. With two directories, compare these and measure nothing."`
-	Floor        bool           `help:"Also measure the baseline, the best that this machine can do: fsync, unary calls and streamed messages between two processes."`
+	Deadline     time.Duration  `default:"5s" help:"How long an operation may take, counted from its scheduled start."`
+	Delay        string         `placeholder:"20ms" help:"Delay every message between nodes by this time, one way. 1ms,40ms means 1ms within a cluster and 40ms between clusters. The preset cost tries delays from a twentieth of this time to twice this time (default there: 40ms)."`
+	Compare      []string       `placeholder:"RUN_DIR" help:"Compare the result with the earlier benchmark in this directory, and draw both in the report. Given twice, it compares two stored benchmarks and measures nothing."`
+	Floor        bool           `help:"Also measure a baseline without any bank: how many disk syncs, gRPC calls and streamed messages this machine can do."`
 	JSON         bool           `name:"json" help:"Print only the result, as JSON."`
-	CPUProfile   string         `name:"cpuprofile" placeholder:"FILE" help:"Write a CPU profile of the client."`
-	Profile      string         `placeholder:"DIR" help:"Write CPU, allocation, mutex and block profiles of every node and the client over the measured time, such as n1.cpu.pprof. Reference server only."`
+	CPUProfile   string         `name:"cpuprofile" placeholder:"FILE" help:"Write a CPU profile of paxbank itself."`
+	Profile      string         `placeholder:"DIR" help:"Write CPU, allocation, mutex and block profiles of every node and of paxbank for the measured time, such as n1.cpu.pprof. Reference server only."`
 	EchoServer   bool           `hidden:"" help:"Serve as the echo process of --floor."`
 }
 
@@ -231,7 +231,7 @@ func (p *point) measure(ctx context.Context) (result *Result, exitCode int, err 
 	}
 	p.env.Progress("")
 	switch {
-	case err != nil && ctx.Err() != nil:
+	case ctx.Err() != nil:
 		exitCode, err = exitInterrupted, nil
 	case err != nil:
 		exitCode = exitNodes
@@ -404,7 +404,8 @@ func (s *setup) repetition(ctx context.Context, c *Command, n int) (*Run, error)
 		}
 		defer m.profiler.stop()
 	}
-	runErr := m.run(ctx, fmt.Sprintf("run %d of %d", n+1, c.Repeat))
+	title := fmt.Sprintf("run %d of %d", n+1, c.Repeat)
+	runErr := m.run(ctx, title)
 	if ctx.Err() != nil {
 		return nil, ctx.Err()
 	}
@@ -421,6 +422,14 @@ func (s *setup) repetition(ctx context.Context, c *Command, n int) (*Run, error)
 		a.problems = append(a.problems, runErr.Error())
 	}
 	run := m.result(all, a)
+	if run.Verdict == Pass && c.measuresLightLoad() && run.lowered(&l) == 0 {
+		light, checks := s.measureLightLoad(ctx, e, run.Seconds, title)
+		if checks.failed() {
+			run = m.result(all, checks) // a wrong bank has no rates, whichever load has shown the mistake
+		} else {
+			run.LightLoad = light
+		}
+	}
 	if baseline != nil {
 		baseline.compare(run, &l)
 		run.Baseline = baseline

@@ -21,7 +21,7 @@ type comparison struct{ before, now *Result }
 // Earlier reads the benchmarks of --compare.
 func (c *Command) Earlier() ([]*Result, error) {
 	if len(c.Compare) > 2 {
-		return nil, errors.New("--compare takes one directory, or two to measure nothing")
+		return nil, errors.New("--compare takes one directory, to compare a new benchmark with it, or is given twice, to compare two stored benchmarks")
 	}
 	if len(c.Compare) > 0 && c.Sweep != "" {
 		return nil, errors.New("--compare and --sweep exclude each other: compare two values of finished sweeps, such as results/bench/latest/rate-1000")
@@ -64,7 +64,7 @@ func readResult(dir string) (*Result, error) {
 		return nil, fmt.Errorf("--compare %s: bench.json: %w", dir, err)
 	}
 	if r.Schema != Schema || len(r.Runs) == 0 {
-		return nil, fmt.Errorf("--compare %s: bench.json has the format %q and %d runs, want %q and at least one", dir, r.Schema, len(r.Runs), Schema)
+		return nil, fmt.Errorf("--compare %s: bench.json has the format %q and %d runs; expected the format %q and at least one run", dir, r.Schema, len(r.Runs), Schema)
 	}
 	for _, run := range r.Runs {
 		run.record = newRecorder(0)
@@ -159,7 +159,7 @@ func (c *comparison) section() section {
 			beyond++
 			noise = "yes"
 		}
-		difference := ""
+		difference := noValue
 		if a.Median > 0 {
 			difference = fmt.Sprintf("%+.1f %%", 100*(b.Median/a.Median-1))
 		}
@@ -168,13 +168,13 @@ func (c *comparison) section() section {
 	for _, q := range repeated {
 		add(q)
 	}
-	add(quantity{title: "baseline transfers/s", show: rate, of: func(r *Run) *float64 {
+	add(quantity{title: "baseline (--floor), transfers/s", show: rate, of: func(r *Run) *float64 {
 		if r.Baseline == nil {
 			return nil
 		}
 		return &r.Baseline.StreamTransfersPerS
 	}})
-	return section{Title: "Compared with " + c.before.name(), Header: []string{"Quantity", ">Before", ">Now", ">Difference", "Beyond noise"}, Rows: rows,
+	return section{Title: "Compared with " + c.before.name(), Header: []string{"Figure", ">Before", ">Now", ">Difference", "Beyond noise"}, Rows: rows,
 		Remark: strings.Join(c.remarks(few, beyond, len(rows)), "\n")}
 }
 
@@ -182,25 +182,25 @@ func (c *comparison) section() section {
 func (c *comparison) remarks(few bool, beyond, rows int) []string {
 	var all []string
 	if c.before.Verdict != Pass || c.now.Verdict != Pass {
-		all = append(all, fmt.Sprintf("A run that does not pass has no rates: before %s, now %s.", c.before.Verdict, c.now.Verdict))
+		all = append(all, fmt.Sprintf("A run that did not pass has no throughput. Verdicts: before %s, now %s.", c.before.Verdict, c.now.Verdict))
 	}
 	if rows == 0 {
 		return append(all, "There is nothing to compare.")
 	}
 	if few {
-		all = append(all, fmt.Sprintf("Runs of the same program differ, too, and %s cannot show by how much.", runsOf(len(c.before.Runs), len(c.now.Runs))),
-			fmt.Sprintf("Measure both with --repeat %d or more.", minRepetitions))
+		all = append(all, fmt.Sprintf("Even runs of the same bank differ (noise), and %s cannot show by how much.", runsOf(len(c.before.Runs), len(c.now.Runs))),
+			fmt.Sprintf("To tell a real difference from noise, measure both with --repeat %d or more.", minRepetitions))
 	} else {
-		all = append(all, "Beyond noise: the 95 % intervals of the two medians do not overlap.")
+		all = append(all, "A difference is beyond noise if the 95 % intervals of the two medians do not overlap.")
 		if beyond < rows {
-			all = append(all, "Where they do, these runs may be too few to show a difference.")
+			all = append(all, `"no" does not prove that nothing changed: the runs may be too few to show it.`)
 		}
 	}
 	if different := c.settings(); different != "" {
-		all = append(all, "Other settings: "+different+".")
+		all = append(all, "The settings differ (before → now): "+different+".")
 	}
-	return append(all, "The machine may have changed its speed in between: before you rely on this,",
-		"measure the first one again.")
+	return append(all, "The speed of the machine may have changed between the two benchmarks. "+
+		"Before you rely on a difference, repeat the earlier benchmark.")
 }
 
 func runsOf(before, now int) string {

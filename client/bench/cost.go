@@ -146,9 +146,9 @@ func (p *costProbe) transfer(ctx context.Context, k kind) (latency time.Duration
 	case out == insufficientFunds:
 		p.err = errors.New("a transfer lacked funds: raise --initial-balance")
 	case p.delay == 0:
-		p.err = fmt.Errorf("a transfer (%s) did not commit, even without a delay: check the bank with the command doctor", kindNames[k])
+		p.err = fmt.Errorf("a transfer %s did not commit, even without a delay: check the bank with paxbank doctor", kindLabels[kindNames[k]])
 	default:
-		p.err = fmt.Errorf("a transfer (%s) did not commit. %s", kindNames[k], netdelay.LikelyCause(p.delay.String()))
+		p.err = fmt.Errorf("a transfer %s did not commit. %s", kindLabels[kindNames[k]], netdelay.LikelyCause(p.delay.String()))
 	}
 	return 0, false
 }

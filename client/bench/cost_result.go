@@ -151,32 +151,36 @@ func (r *costResult) print(w io.Writer) error {
 	var costs, timings [][]string
 	var closing []string
 	for _, t := range r.Transfers {
-		costs = append(costs, []string{t.Kind, rangeText(t.Bank.Delays), rangeText(t.Specified.Delays),
+		costs = append(costs, []string{kindLabels[t.Kind], rangeText(t.Bank.Delays), rangeText(t.Specified.Delays),
 			rangeText(t.Bank.Messages), rangeText(t.Specified.Messages), rangeText(t.Bank.Bytes)})
-		closing = append(closing, t.Kind+" "+rangeText(t.Bank.Delays))
+		closing = append(closing, rangeText(t.Bank.Delays)+" "+kindLabels[t.Kind])
 		for _, at := range t.Timings {
 			if at.Transfers < cost.MinSamples {
 				continue
 			}
 			delay := time.Duration(at.DelayMicros) * time.Microsecond
-			timings = append(timings, []string{t.Kind, delay.String(), count(int64(at.Transfers)), duration(float64(at.FastestMicros))})
+			timings = append(timings, []string{kindLabels[t.Kind], delay.String(), count(int64(at.Transfers)), duration(float64(at.FastestMicros))})
 		}
 	}
 	p := &printer{w: w}
 	p.line("%s", r.Setting)
-	p.table("Latency under a delay between the nodes", []string{"Kind", ">Delay", ">Transfers", ">Fastest"}, timings)
-	p.table("Cost of one transfer", []string{"Kind", ">Delays", ">Specified", ">Messages", ">Specified", ">Bytes"}, costs)
-	p.line("Delays are the messages between nodes that the answer waits for, one after the\nother. A range means that noise or the bank's timers leave a doubt.")
+	p.table("Latency when each message between nodes is delayed",
+		[]string{"Transfer", ">Added delay", ">Transfers timed", ">Lowest latency"}, timings)
+	p.table("Cost of one transfer",
+		[]string{"Transfer", ">Message delays", ">Specified", ">Messages", ">Specified", ">Bytes"}, costs)
+	p.line("Message delays: how many messages between nodes the answer waits for, one after the other.")
+	p.line("Specified: what the specified protocol needs, for the column to its left.")
+	p.line("A range such as 9 to 10 means that the timings varied too much to tell.")
 	switch {
 	case r.Idle.Messages != nil:
-		p.line("Not counted: %.0f heartbeat messages and %s bytes a second.", r.Idle.Messages.Low, rangeText(r.Idle.Bytes))
+		p.line("Heartbeats are not counted above: %.0f messages and %s bytes a second.", r.Idle.Messages.Low, rangeText(r.Idle.Bytes))
 	case r.Idle.Bytes != nil:
-		p.line("Not counted: %s bytes of heartbeats a second.\nMessages are known only where the nodes speak gRPC without TLS.", rangeText(r.Idle.Bytes))
+		p.line("Heartbeats are not counted above: %s bytes a second.\nMessages can be counted only if the nodes speak gRPC without TLS.", rangeText(r.Idle.Bytes))
 	}
 	p.table("Thresholds", thresholdHeader, thresholdRows(r.Thresholds))
 	for _, text := range r.Problems {
 		p.line("\n%s", text)
 	}
-	p.line("\n%s: message delays: %s", r.Verdict, strings.Join(closing, ", "))
+	p.line("\n%s: message delays per transfer: %s", r.Verdict, strings.Join(closing, ", "))
 	return p.err
 }

@@ -69,13 +69,14 @@ func TestDelayThatCannotBeUsed(t *testing.T) {
 		Command
 		Env
 	}{
-		"with its unit":       {Command{Delay: "20"}, Env{}},
-		"--sweep delay=5:":    {Command{Sweep: "delay=0,5"}, Env{}},
-		"leave --attach out":  {Command{Delay: "20ms"}, Env{Attach: true, Topology: fake(t).Topology()}},
-		"leave --rate out":    {Command{Preset: costPreset}, Env{Flags: []string{"--rate"}}},
-		"one time":            {Command{Preset: costPreset, Delay: "10ms,20ms"}, Env{}},
-		"then intra or cross": {Command{Preset: costPreset, Threshold: []string{"delays <=10"}}, Env{}},
-		"add the preset cost": {Command{Threshold: []string{"delays cross <=10"}}, Env{}},
+		"with its unit":           {Command{Delay: "20"}, Env{}},
+		"--sweep delay=5:":        {Command{Sweep: "delay=0,5"}, Env{}},
+		"leave --attach out":      {Command{Delay: "20ms"}, Env{Attach: true, Topology: fake(t).Topology()}},
+		"leave --rate out":        {Command{Preset: costPreset}, Env{Flags: []string{"--rate"}}},
+		"--sweep delay=0,5ms,9ms": {Command{Delay: "0,5ms,9ms"}, Env{}},
+		"one time":                {Command{Preset: costPreset, Delay: "10ms,20ms"}, Env{}},
+		"then intra or cross":     {Command{Preset: costPreset, Threshold: []string{"delays <=10"}}, Env{}},
+		"add the preset cost":     {Command{Threshold: []string{"delays cross <=10"}}, Env{}},
 	} {
 		c.Repeat, c.Deadline = 1, time.Second
 		if err := c.Check(c.Env); err == nil || !strings.Contains(err.Error(), want) {

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"net"
 	"slices"
+	"strings"
 
 	"paxbank/client/internal/nodes/control"
 	"paxbank/client/internal/reading/netdelay"
@@ -20,6 +21,8 @@ func (c *Command) checkDelay(env *Env, p *plan) (err error) {
 	p.delay, err = netdelay.Parse(c.Delay)
 	p.proxied = c.Delay != "" || c.Preset == costPreset
 	switch {
+	case err != nil && strings.Count(c.Delay, ",") > 1:
+		return fmt.Errorf("--delay takes one time, or two. To measure each of several delays, write --sweep delay=%s", c.Delay)
 	case err != nil:
 		return fmt.Errorf("--delay: %w", err)
 	case !p.proxied:

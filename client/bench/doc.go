@@ -13,6 +13,9 @@
 // scheduled during it; leaving these out is known as coordinated omission. The deadline
 // runs from that time too, and every operation that was due ends in exactly one count.
 //
+// If the user names no load, each run is followed by a light load of one operation at a time,
+// whose latency has no queueing in it (light.go).
+//
 // The load generator shares the machine with the nodes, so its own cost lowers the result.
 // One worker for each cluster sends the transfers over one stream, in batches: one
 // goroutine sends, another one receives. The path of a transfer has no allocation, no map

@@ -51,7 +51,7 @@ func parseEvents(fail, recover []string, t *topology.Topology) ([]event, error) 
 			selector, unknown := selectOne(node, t)
 			switch {
 			case !ok || err != nil || at < 0:
-				return nil, fmt.Errorf("%s %s: want NODE@TIME, as in n1@5s", flag, text)
+				return nil, fmt.Errorf("%s %s: write NODE@TIME, as in n1@5s or c1.leader@5s", flag, text)
 			case unknown != nil:
 				return nil, fmt.Errorf("%s %s: %w", flag, text, unknown)
 			}
@@ -228,9 +228,9 @@ func (r *Result) withoutFault() bool {
 func (f *FaultResult) failoverText() string {
 	switch {
 	case f.FailoverMillis == nil:
-		return "-"
+		return noValue
 	case f.FailoverUnfinished:
-		return ">" + duration(*f.FailoverMillis*1000)
+		return ">" + latencyText(*f.FailoverMillis*1000)
 	}
-	return duration(*f.FailoverMillis * 1000)
+	return latencyText(*f.FailoverMillis * 1000)
 }

@@ -77,7 +77,7 @@ func TestTheFilesOfASweepGiveEachLoad(t *testing.T) {
 	if s.csv(&table) != nil || !strings.Contains(table.String(), ",4096,0,") || !strings.Contains(table.String(), ",16,4096,") {
 		t.Errorf("sweep.csv:\n%s", &table)
 	}
-	if s.plot(&plot) != nil || !strings.Contains(plot.String(), "4,096 at 0; 16 at 100") || strings.Contains(plot.String(), "per client") {
+	if s.plot(&plot) != nil || !strings.Contains(plot.String(), "4,096 at 0 %; 16 at 100 %") || strings.Contains(plot.String(), "per client") {
 		t.Errorf("sweep.svg:\n%s", &plot)
 	}
 }

@@ -100,6 +100,10 @@ type csvRow struct {
 	Due               string `csv:"due"`
 	Delay             string `csv:"delay"`
 	Setting           string `csv:"setting"`
+	Mean              string `csv:"mean_us"`
+	LightMean         string `csv:"light_mean_us"`
+	LightP50          string `csv:"light_p50_us"`
+	LightP99          string `csv:"light_p99_us"`
 }
 
 // csv writes performance.csv.
@@ -119,9 +123,11 @@ func (r *Result) csv(w io.Writer) error {
 				row.Unavailable, row.Invalid, row.Unknown = fmt.Sprint(c.Unavailable), fmt.Sprint(c.Invalid), fmt.Sprint(c.Unknown)
 			}
 			if p != nil {
-				row.Count, row.Max = fmt.Sprint(p.Count), number(&p.Max)
+				row.Count, row.Mean, row.Max = fmt.Sprint(p.Count), number(p.Mean), number(&p.Max)
 				row.P50, row.P90, row.P95, row.P99, row.P99_9 = number(p.P50), number(p.P90), number(p.P95), number(p.P99), number(p.P99_9)
 			}
+			light := run.lightLatency(kind)
+			row.LightMean, row.LightP50, row.LightP99 = number(light.Mean), number(light.P50), number(light.P99)
 			rows = append(rows, row)
 			return &rows[len(rows)-1]
 		}

@@ -37,9 +37,9 @@ func (c *Command) setConcurrency(l *load) error {
 	case min(l.clients, l.inflight) < 1:
 		return errors.New("--clients and --inflight must be at least 1")
 	case l.clients > maxSlots/l.inflight: // their product could overflow
-		return fmt.Errorf("%d clients with %d operations each are more than %d at once", l.clients, l.inflight, maxSlots)
+		return fmt.Errorf("%d clients with %d operations each are more than the limit of %d at once: lower --clients or --inflight", l.clients, l.inflight, maxSlots)
 	case l.rate < 0 || l.rate > 1e7 || math.IsNaN(l.rate):
-		return fmt.Errorf("--rate %g: want operations a second, at most 10,000,000; 0 is a closed loop", l.rate)
+		return fmt.Errorf("--rate %g: give the operations per second, at most 10,000,000, or leave --rate out to find the peak", l.rate)
 	}
 	return nil
 }
@@ -66,9 +66,9 @@ func (c *Command) setLength(l *load) error {
 	case l.transactions < 0 || l.transactions == 0 && l.duration < 100*time.Millisecond:
 		return errors.New("--transactions must be positive, and --duration 100ms or more")
 	case l.warmup < 0:
-		return errors.New("--warmup is negative")
+		return errors.New("--warmup must be 0s or more")
 	case l.deadline < 10*time.Millisecond:
-		return fmt.Errorf("--deadline %s is too short", l.deadline)
+		return fmt.Errorf("--deadline %s is too short: it must be 10ms or more", l.deadline)
 	}
 	return nil
 }
@@ -97,7 +97,7 @@ func (c *Command) setHotItems(l *load) error {
 		access, accessErr := strconv.ParseFloat(accessText, 64)
 		items, itemsErr := strconv.ParseFloat(itemsText, 64)
 		if errors.Join(accessErr, itemsErr) != nil || items == 0 {
-			return fmt.Errorf("--hot %s: want ACCESSES:ITEMS in percent, as in 80:20", c.Hot)
+			return fmt.Errorf("--hot %s: write two percentages, as in 80:20 for 80 %% of the accesses on 20 %% of the items", c.Hot)
 		}
 		l.mix.HotAccess, l.mix.HotItems, l.mix.Theta = access/100, items/100, 0
 	}
@@ -124,7 +124,7 @@ func (c *Command) setResharding(l *load) error {
 	switch {
 	case l.reshard == 0:
 	case l.unary || l.mix.reads() || l.transactions > 0:
-		return errors.New("--reshard is for transfers on streams over a --duration: leave --unary, --read, --transactions and presets with reads out")
+		return errors.New("--reshard needs a workload of transfers only, sent on streams for a --duration: leave --unary, --read, --transactions and presets with reads out")
 	case l.reshard < 0 || l.reshard >= l.duration:
 		return fmt.Errorf("--reshard %s is not within the run, which takes %s", l.reshard, l.duration)
 	}

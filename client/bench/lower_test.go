@@ -38,7 +38,7 @@ func TestLoadIsLowered(t *testing.T) {
 		if points[0].lowerLoad(&Run{Verdict: c.verdict, Counts: c.counts, Due: 100}) {
 			got = s.Clients * s.Inflight
 		}
-		told := strings.Contains(said.String(), "did not bear 4,096") && s.LoweredFrom == 4096
+		told := strings.Contains(said.String(), "4,096 operations in flight overloaded") && s.LoweredFrom == 4096
 		if got != c.want || told != (c.want > 0) {
 			t.Errorf("%s: lowered to %d, want %d; it says %q", name, got, c.want, said.String())
 		}

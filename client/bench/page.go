@@ -1,12 +1,15 @@
 package bench
 
 import (
+	"bytes"
 	_ "embed" // of the template
+	"encoding/base64"
 	"encoding/json"
 	"fmt"
 	"html/template"
 	"io"
 	"math"
+	"slices"
 	"strings"
 
 	"github.com/HdrHistogram/hdrhistogram-go"
@@ -25,30 +28,74 @@ var pageTemplate = template.Must(template.New("page").Funcs(template.FuncMap{
 	"title": func(header string) string { return strings.TrimPrefix(header, ">") },
 }).Parse(pageSource))
 
-// page is the data of page.html.tmpl.
+// page is the data of page.html.tmpl, for a benchmark or for a sweep.
 type page struct {
-	*Result
-	Verdict     string // with the thresholds
-	Rate, Brief string
-	Comparison  *section
-	Tables      []section
-	Remarks     []string
-	Script      template.JS
-	Style       template.CSS
-	Source      string // of the script, for the Content-Security-Policy
-	Data        template.JS
+	Headline, Subline string
+	Verdict           string // with the thresholds
+	Lead              string // follows the verdict
+	Comparison        *section
+	Tables            []section
+	Remarks           []string
+	Style             template.CSS
+
+	// The charts of a benchmark.
+	Script template.JS
+	Source string // of the script, for the Content-Security-Policy
+	Data   template.JS
+
+	// The plot of a sweep, and the pages of its values.
+	Plot   template.URL
+	Values []pageLink
+}
+
+type pageLink struct{ Text, Path string }
+
+// origin says when and by what a result was measured.
+func (r *Result) origin() string {
+	s := &r.Settings
+	return r.Started.Format("2006-01-02 15:04 UTC") + when(s.Version != "", " · paxbank "+s.Version) +
+		when(s.Commit != "", " · commit "+s.Commit)
+}
+
+// page writes the page of a sweep, with the figures to report first.
+func (s *sweep) page(w io.Writer) error {
+	var plot bytes.Buffer
+	if err := s.plot(&plot); err != nil {
+		return err
+	}
+
+	p := page{
+		Headline: "Throughput and latency for each value of --" + s.Flag,
+		Verdict:  s.verdict(),
+		Lead:     s.afterVerdict() + " · " + strings.Join(s.conditions(), " · ") + " · " + s.Points[0].Result.origin(),
+		Tables:   s.sections(),
+		Remarks:  s.remarks(),
+		Style:    template.CSS(viewer.ChartsStyle),
+		Source:   "'none'",
+		Plot:     template.URL("data:image/svg+xml;base64," + base64.StdEncoding.EncodeToString(plot.Bytes())),
+	}
+	slices.Reverse(p.Tables)
+	for _, point := range s.Points {
+		link := pageLink{Text: "--" + s.Flag + " " + s.label(point.Value), Path: s.dirOf(point.Value) + "/" + PageFile}
+		p.Values = append(p.Values, link)
+	}
+	return pageTemplate.Execute(w, &p)
 }
 
 // page writes one page without external resources. before is a benchmark to compare with,
 // or nil.
 func (r *Result) page(w io.Writer, before *Result) error {
+	figures, cautions := r.figures(), strings.TrimPrefix(r.cautionedVerdict(), r.verdict())
 	p := page{
-		Result: r, Verdict: r.verdict(), Rate: "no rate", Brief: r.Settings.setting().String(), Remarks: append(r.remarks(), r.closing()),
-		Tables: append(r.sections(), section{Title: "Settings", Header: settingsHeader, Rows: r.Settings.rows()}),
-		Script: template.JS(viewer.ChartsScript), Style: template.CSS(viewer.ChartsStyle), Source: viewer.SourceOf(viewer.ChartsScript),
-	}
-	if v := r.values((*Run).committedPerS); r.Verdict == Pass {
-		p.Rate = rate(repetition(v).Median) + " committed/s"
+		Headline: capitalized(figures[0]),
+		Subline:  capitalized(strings.Join(figures[1:], ", ")),
+		Verdict:  r.verdict(),
+		Lead:     cautions + " · " + r.Settings.setting().String() + " · " + r.origin(),
+		Tables:   append(r.sections(allPercentiles), section{Title: "Settings", Header: settingsHeader, Rows: r.Settings.rows()}),
+		Remarks:  r.remarks(),
+		Style:    template.CSS(viewer.ChartsStyle),
+		Script:   template.JS(viewer.ChartsScript),
+		Source:   viewer.SourceOf(viewer.ChartsScript),
 	}
 	charts := viewer.Charts{Loads: []viewer.Load{r.charts("now")}}
 	if before != nil {
@@ -155,7 +202,7 @@ func (r *Run) distribution() []viewer.Distribution {
 	add("all", r.record.joint())
 	for k, h := range r.record.latency {
 		if h.TotalCount() > 0 && h.TotalCount() < r.record.joint().TotalCount() {
-			add(kindNames[k], h)
+			add(kindLabels[kindNames[k]], h)
 		}
 	}
 	return all

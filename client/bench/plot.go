@@ -146,9 +146,12 @@ func (s *sweep) caption(points []sweepPoint) []string {
 			t := &p.Result.Settings
 			loads = append(loads, count(int64(t.Clients*t.Inflight))+" at "+s.label(p.Value))
 		}
-		notes = append(notes, "the load was lowered; operations in flight: "+strings.Join(loads, "; "))
+		notes = append(notes, "The load was lowered. Operations in flight: "+strings.Join(loads, "; "))
 	}
-	remarks := []string{orUnknown(s.Points[0].Result.Settings.Host)}
+	if slices.ContainsFunc(points, func(p sweepPoint) bool { return p.Result.LightLoad != nil && s.queued(p) }) {
+		notes = append(notes, "These latencies are mostly time in a queue. sweep.txt also has the latencies under a light load.")
+	}
+	remarks := []string{"Machine: " + orUnknown(s.Points[0].Result.Settings.Host)}
 	if slices.ContainsFunc(points, func(p sweepPoint) bool { runs, _ := p.Result.busyRuns(); return runs > 0 }) {
 		remarks = append(remarks, "the machine was busy")
 	}
@@ -203,7 +206,7 @@ func (c *canvas) draw(points []sweepPoint, flag string) {
 		c.dot(image.Pt(legendX+5, legendY), "#444", true)
 		c.text(legendX+16, legendY+4, "", "did not keep up")
 	}
-	c.text(plotRight, legendY+4, `text-anchor="end" fill="#444"`, "labels: --"+flag)
+	c.text(plotRight, legendY+4, `text-anchor="end" fill="#444"`, "each point is a value of --"+flag)
 	for i, p := range points {
 		c.label(place(i, p.Result.median((*Run).p50)), number(p.Value)+sweptUnits[flag])
 	}

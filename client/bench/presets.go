@@ -3,6 +3,7 @@ package bench
 import (
 	"fmt"
 	"strings"
+	"unicode"
 
 	"paxbank/internal/topology"
 )
@@ -56,6 +57,11 @@ func findPreset(name string) (*preset, error) {
 	if name == "" {
 		return &preset{}, nil
 	}
+	if !strings.ContainsFunc(name, unicode.IsLetter) { // as in --cross 0 50, or --cross 50 %
+		return nil, fmt.Errorf("unexpected argument %s: a flag takes one plain number, as in --cross 50; "+
+			"for several values, write --sweep cross=0,50,100", name)
+	}
+
 	var names []string
 	for i := range presets {
 		if presets[i].name == name {

@@ -62,7 +62,7 @@ func sample() *Result {
 			UnaryPerS: 15_000, StreamMessagesPerS: 900, StreamTransfersPerS: 450_000, Share: ptr(0.274), FsyncShare: ptr(0.2)},
 		record: record, begun: time.Unix(1_800_000_000, 0),
 	}
-	bad := &Run{Verdict: Fail, Seconds: 10, Problems: []string{"item 7 on node n1 has the balance 12, want 11 after the committed transfers"},
+	bad := &Run{Verdict: Fail, Seconds: 10, Problems: []string{"item 7 on node n1 has the balance 12, expected 11 after the committed transfers"},
 		Due: 10, Counts: Counts{Committed: 10}, CountsByKind: map[string]Counts{"intra": {Committed: 10}}, MoneyOK: ptr(true), ReplicasEqual: ptr(true), BalancesOK: ptr(false), record: newRecorder(3)}
 	return &Result{
 		Schema: Schema, Started: time.Unix(1_800_000_000, 0).UTC(), Run: good, Runs: []*Run{good, bad},

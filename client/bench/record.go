@@ -151,6 +151,17 @@ func (r *recorder) joint() *hdrhistogram.Histogram {
 	return all
 }
 
+// latencyByKind returns the latencies of the kinds of which an operation has committed.
+func (r *recorder) latencyByKind() map[string]*Percentiles {
+	byKind := map[string]*Percentiles{}
+	for k, h := range r.latency {
+		if p := percentiles(h); p != nil {
+			byKind[kindNames[k]] = p
+		}
+	}
+	return byKind
+}
+
 func (r *recorder) merge(other *recorder) {
 	for k := range r.latency {
 		r.latency[k].Merge(other.latency[k])
@@ -185,7 +196,7 @@ func percentiles(h *hdrhistogram.Histogram) *Percentiles {
 	if n == 0 {
 		return nil
 	}
-	p := &Percentiles{Count: n, Max: float64(h.Max())}
+	p := &Percentiles{Count: n, Max: float64(h.Max()), Mean: new(min(math.Round(10*h.Mean())/10, float64(h.Max())))}
 	for _, f := range p.fields() {
 		if supported(n, f.percentile) {
 			*f.value = new(float64(h.ValueAtPercentile(f.percentile)))

@@ -29,6 +29,8 @@ type Percentiles struct {
 	P99   *float64 `json:"p99,omitempty"`
 	P99_9 *float64 `json:"p99_9,omitempty"`
 	Max   float64  `json:"max"`
+	// Mean is omitted for the hold times of locks, and in the results of earlier releases.
+	Mean *float64 `json:"mean,omitempty"`
 }
 
 type percentileField struct {
@@ -149,6 +151,8 @@ type Run struct {
 	// The commits and the answers of the operations whose clusters served throughout.
 	HealthyPerS          *float64     `json:"healthy_per_s,omitempty"`
 	HealthyLatencyMicros *Percentiles `json:"healthy_latency_us,omitempty"`
+	// LightLoad follows a run that has passed, if the load was left to paxbank.
+	LightLoad *lightLoad `json:"light_load,omitempty"`
 
 	record *recorder
 	series []Sample

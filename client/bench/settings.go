@@ -102,7 +102,7 @@ func (c *Command) checkProfile(env *Env, p *plan) error {
 	switch {
 	case c.Profile == "":
 	case env.Attach || env.Name != "":
-		return errors.New("--profile works with our own server only: leave --node-cmd and --attach out")
+		return errors.New("--profile works with the reference server only: leave --node-cmd and --attach out")
 	case c.CPUProfile != "":
 		return errors.New("--profile and --cpuprofile exclude each other: --profile includes the CPU profile of the client")
 	case c.Repeat > 1:

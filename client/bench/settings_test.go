@@ -61,6 +61,7 @@ func TestWrongUsage(t *testing.T) {
 		change func(*Command)
 		want   string
 	}{
+		{func(c *Command) { c.Preset = "50" }, "write --sweep"},
 		{func(c *Command) { c.Preset = "course" }, "there are course-200, course-2000"},
 		{func(c *Command) { c.Transactions, c.Duration = ptr(int64(1)), ptr(time.Second) }, "exclude each other"},
 		{func(c *Command) { c.Transactions = ptr(int64(-1)) }, "--transactions"},
@@ -104,7 +105,7 @@ func TestWrongUsage(t *testing.T) {
 		command.Fault = faultPause
 	}
 	command = &Command{Arrivals: "poisson", Fault: faultPause, Deadline: time.Second, Repeat: 1, Profile: "d"}
-	if code, err := command.Run(t.Context(), Env{Command: []string{"bank"}, Name: "bank"}); code != exitUsage || err == nil || !strings.Contains(err.Error(), "our own server only") {
+	if code, err := command.Run(t.Context(), Env{Command: []string{"bank"}, Name: "bank"}); code != exitUsage || err == nil || !strings.Contains(err.Error(), "our reference server only") {
 		t.Errorf("--profile of another server: exit code %d, %v", code, err)
 	}
 }

@@ -3,7 +3,6 @@ package bench
 import (
 	"cmp"
 	"context"
-	"encoding/csv"
 	"errors"
 	"fmt"
 	"io"
@@ -15,8 +14,6 @@ import (
 	"strings"
 	"time"
 
-	"paxbank/client/internal/reading/netdelay"
-	"paxbank/client/internal/reading/setting"
 	"paxbank/internal/topology"
 )
 
@@ -45,8 +42,8 @@ func (c *Command) points(env Env) ([]*point, error) {
 	laterFlags := env.Flags[slices.Index(env.Flags, "--sweep")+1:]
 	switch {
 	case slices.Contains(laterFlags, "--sweep"):
-		return nil, errors.New("--sweep is given twice, and varies one flag: run one sweep for each value of the other flag")
-	case !slices.Contains(known, flag) || list == "":
+		return nil, errors.New("--sweep is given twice, but a sweep varies only one flag: run one sweep for each value of the other flag")
+	case !c.Sweeps(flag) || list == "":
 		return nil, fmt.Errorf("--sweep %s: write a flag and its values, as in rate=1000,2000,4000; the flags are %s", c.Sweep, strings.Join(known, ", "))
 	case slices.Contains(env.Flags, "--"+flag):
 		return nil, fmt.Errorf("--sweep sets --%s: leave --%[1]s out", flag)
@@ -79,7 +76,7 @@ func (p *point) set(flag, text string) (err error) {
 	n := int(v)
 	switch {
 	case err != nil || math.IsNaN(v):
-		return errors.New("that is not a number")
+		return errors.New("that is not a number; write numbers without a unit, as in cross=0,50,100")
 	case len(text) > 1 && text[0] == '0' && text[1] != '.':
 		return errors.New("commas separate the values: write 1000 for 1,000")
 	case !slices.Contains(sweptNumbers, flag) && v != float64(n):
@@ -126,7 +123,17 @@ func (p *point) setDelay(text string) (err error) {
 var sweptUnits = map[string]string{"delay": "ms"}
 
 // label returns a value as it is shown.
-func (s *sweep) label(value float64) string { return number(value) + sweptUnits[s.Flag] }
+func (s *sweep) label(value float64) string {
+	return number(value) + sweptUnits[s.Flag] + when(s.Flag == "cross" || s.Flag == "read", " %")
+}
+
+// dirOf returns the subdirectory with the files of a value.
+func (s *sweep) dirOf(value float64) string { return s.Flag + "-" + exact(value) + sweptUnits[s.Flag] }
+
+// Sweeps reports whether --sweep can vary a flag, which is named without its dashes.
+func (*Command) Sweeps(flag string) bool {
+	return slices.Contains(slices.Concat(sweptNumbers, sweptCounts, sweptSizes), flag)
+}
 
 // resized returns the bank of the command line with one of its sizes changed.
 func (p *point) resized(flag string, n int) (*topology.Topology, error) {
@@ -175,7 +182,7 @@ func (c *Command) sweep(ctx context.Context, env Env, points []*point) (exitCode
 			env.Progress(text)
 		}
 		if env.Dir != "" {
-			p.env.Dir = filepath.Join(env.Dir, s.Flag+"-"+exact(p.value)+sweptUnits[s.Flag])
+			p.env.Dir = filepath.Join(env.Dir, s.dirOf(p.value))
 			if err = os.Mkdir(p.env.Dir, 0o755); err != nil {
 				exitCode = exitInternal
 				break
@@ -196,7 +203,9 @@ func (c *Command) sweep(ctx context.Context, env Env, points []*point) (exitCode
 	}
 	var writing error
 	if env.Dir != "" {
-		writing = writeFiles(env.Dir, []file{{"sweep.csv", s.csv}, {"sweep.json", s.json}, {"sweep.txt", s.print}, {"sweep.svg", s.plot}})
+		writing = writeFiles(env.Dir, []file{
+			{"sweep.csv", s.csv}, {"sweep.json", s.json}, {"sweep.txt", s.print}, {"sweep.svg", s.plot}, {PageFile, s.page},
+		})
 	}
 	if writing = errors.Join(writing, show(env.Stdout)); writing != nil {
 		return exitInternal, errors.Join(err, writing)
@@ -215,126 +224,4 @@ func (s *sweep) verdict() string {
 		worst = worse(worst, p.Result.verdict())
 	}
 	return worst
-}
-
-// conditions says in three lines which bank ran, what load all points have in common, and how each was measured.
-func (s *sweep) conditions() []string {
-	t := &s.Points[0].Result.Settings
-	workload := []string{cmp.Or(t.Preset, t.Mix)}
-	add := func(flag, text string) {
-		if flag != s.Flag {
-			workload = append(workload, text)
-		}
-	}
-	if s.Flag == "read" {
-		workload[0] = "reads and transfers"
-	}
-	add("cross", fmt.Sprintf("%g %% cross-shard", t.CrossPercent))
-	if t.Hot != "" {
-		add("", "hot items "+t.Hot)
-	} else {
-		add("skew", skew(t.Skew))
-	}
-	if t.TargetPerS > 0 {
-		add("rate", number(t.TargetPerS)+" operations/s")
-	} else if from := s.loweredFrom(); from > 0 { // each row says to what
-		add("", "up to "+count(int64(from))+" in flight")
-	} else {
-		add("clients", count(int64(t.Clients))+" clients")
-		add("inflight", count(int64(t.Inflight))+" in flight per client")
-	}
-	if t.Submission != "stream" {
-		add("", "unary calls")
-	}
-	if t.FaultsBy != "" {
-		add("", "with faults")
-	}
-	runs, length := "one run", fmt.Sprintf("%g s", t.DurationSeconds)
-	if t.Repeat > 1 {
-		runs = fmt.Sprintf("the median of %d runs", t.Repeat)
-	}
-	if t.Transactions > 0 {
-		length = count(t.Transactions) + " transactions"
-	}
-	return []string{s.common().String(), strings.Join(workload, ", "), fmt.Sprintf("each value of --%s: %s of %s", s.Flag, runs, length)}
-}
-
-// common returns the setting without the load, and without what the sweep varies.
-func (s *sweep) common() setting.Setting {
-	common := s.Points[0].Result.Settings.setting()
-	common.Load = ""
-	if s.Flag == "delay" {
-		common.Delay = ""
-	} else if slices.Contains(sweptSizes, s.Flag) {
-		common.Bank += " at the first value"
-	}
-	return common
-}
-
-// loweredFrom returns the load that some point did not bear, or 0.
-func (s *sweep) loweredFrom() (from int) {
-	for _, p := range s.Points {
-		from = max(from, p.Result.Settings.LoweredFrom)
-	}
-	return from
-}
-
-// print writes one table with a row for each point, and below it what limits the figures.
-func (s *sweep) print(w io.Writer) error {
-	var rows [][]string
-	var remarks []string
-	behind, busy := false, 0.0
-	for _, p := range s.Points {
-		r, name := p.Result, s.Flag+" "+s.label(p.Value)
-		rows = append(rows, []string{s.label(p.Value), optional(r.median((*Run).committedPerS), rate), optional(r.median((*Run).p50), duration),
-			optional(r.median((*Run).p99), duration), strings.Join(append([]string{r.verdict()}, r.cautions()...), ", ")})
-		if r.Verdict != Pass {
-			remarks = append(remarks, name+": "+strings.Join(r.Problems, "; "))
-		}
-		if r.strainedByDelay() {
-			remarks = append(remarks, netdelay.LikelyCause(r.Settings.Delay))
-		}
-		for _, t := range r.Thresholds {
-			if t.Verdict != Pass {
-				remarks = append(remarks, fmt.Sprintf("%s: threshold %s: %s, got %s", name, t.Threshold, thresholdWords[t.Verdict], t.Got))
-			}
-		}
-		_, percent := r.busyRuns()
-		behind, busy = behind || r.behindRuns() > 0, max(busy, percent)
-	}
-	if behind {
-		remarks = append(remarks, "Where the bank did not keep up, the latencies are those of a growing queue.")
-	}
-	if busy > 0 {
-		remarks = append(remarks, busyRemark("", busy))
-	}
-	p := &printer{w: w}
-	p.line("%s\n", strings.Join(s.conditions(), "\n"))
-	p.table("", []string{">--" + s.Flag, ">Committed/s", ">p50", ">p99", "Verdict"}, rows)
-	if len(remarks) > 0 {
-		p.line("\n%s", strings.Join(remarks, "\n"))
-	}
-	p.line("\n%s: %d of %d values measured", s.verdict(), len(s.Points), len(s.Values))
-	return p.err
-}
-
-// csv writes a row for each point: the medians, each with its 95 % interval if there is one.
-func (s *sweep) csv(w io.Writer) error {
-	header := []string{strings.TrimSuffix(s.Flag+"_"+sweptUnits[s.Flag], "_"), "verdict", "runs", "runs_behind_schedule", "runs_machine_busy"}
-	for _, q := range repeated {
-		header = append(header, q.name, q.name+"_low", q.name+"_high")
-	}
-	rows := [][]string{append(header, "in_flight", "lowered_from", "setting")}
-	for _, p := range s.Points {
-		r := p.Result
-		busy, _ := r.busyRuns()
-		row := []string{exact(p.Value), r.verdict(), strconv.Itoa(len(r.Runs)), strconv.Itoa(r.behindRuns()), strconv.Itoa(busy)}
-		for _, q := range repeated {
-			interval := r.Repeated[q.name]
-			row = append(row, optional(r.median(q.of), tenths), optional(interval.Low, tenths), optional(interval.High, tenths))
-		}
-		t := &r.Settings
-		rows = append(rows, append(row, strconv.Itoa(t.Clients*t.Inflight), strconv.Itoa(t.LoweredFrom), t.setting().String()))
-	}
-	return csv.NewWriter(w).WriteAll(rows)
 }

@@ -103,6 +103,7 @@ func lockHold(before, after *usage) *Percentiles {
 	}
 	p := percentiles(held)
 	if p != nil {
+		p.Mean = nil // the upper ends of the buckets would overstate it
 		// Buckets are wide; no lock was held longer than the longest.
 		p.Max = min(p.Max, float64(after.longestLock))
 		for _, f := range p.fields() {

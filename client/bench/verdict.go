@@ -30,7 +30,7 @@ func (m *measurement) result(all *recorder, a *audit) *Run {
 	r := &Run{record: all, series: e.series.samples, begun: m.begun, NotStarted: e.notStarted, Problems: a.problems,
 		SettledCommitted: len(e.resolver.committed), SettledAborted: e.resolver.ended, Unsettled: e.resolver.left(),
 		MoneyOK: a.money, ReplicasEqual: a.replicas, BalancesOK: a.balances, CommitsOK: a.commits,
-		CountsByKind: map[string]Counts{}, LatencyMicrosByKind: map[string]*Percentiles{}}
+		CountsByKind: map[string]Counts{}, LatencyMicrosByKind: all.latencyByKind()}
 	service := m.nemesis.report(r)
 	var sum [outcomes]int64
 	for k := range kinds {
@@ -39,9 +39,6 @@ func (m *measurement) result(all *recorder, a *audit) *Run {
 			continue
 		}
 		r.CountsByKind[kindNames[k]] = counts
-		if p := percentiles(all.latency[k]); p != nil {
-			r.LatencyMicrosByKind[kindNames[k]] = p
-		}
 		for o, n := range all.counts[k] {
 			sum[o] += n
 		}
@@ -131,13 +128,13 @@ func (r *Run) setVerdict(a *audit, uniform bool) {
 		r.Verdict = Unknown
 	case all == 0:
 		r.Verdict = Void
-		r.Problems = append(r.Problems, voidPrefix+"no operation ended in the measured window. Raise --duration or --rate.")
+		r.Problems = append(r.Problems, voidPrefix+"no operation ended in the measured time. Raise --duration or --rate.")
 	case committedNothing || tooFew:
 		r.Verdict = Void
 		r.Problems = append(r.Problems, voidPrefix+r.Counts.shortfall())
 	case r.record.committedInWindow == 0:
 		r.Verdict = Void
-		r.Problems = append(r.Problems, voidPrefix+"no operation committed before the measured window ended. Raise --duration.")
+		r.Problems = append(r.Problems, voidPrefix+"no operation committed before the measured time ended. Raise --duration.")
 	default:
 		r.Verdict = Pass
 	}
@@ -166,7 +163,7 @@ func (c *Counts) shortfall() string {
 	case unanswered:
 		what = "got no answer in time. Lower --inflight or --rate, or raise --deadline."
 	default:
-		what = "were refused as invalid. Check the bank with the command doctor."
+		what = "were refused as invalid. Check the bank with paxbank doctor."
 	}
 	return percent(float64(most)/float64(c.definite()+c.Unknown)) + " of the operations " + what
 }
@@ -188,17 +185,30 @@ type quantity struct {
 	of          func(*Run) *float64
 }
 
+var (
+	throughputQuantity = quantity{"committed_per_s", "committed/s", rate, (*Run).committedPerS}
+	meanQuantity       = quantity{"latency_mean_us", "latency, mean", latencyText, (*Run).mean}
+	percentileFigures  = []quantity{
+		{"latency_p50_us", "latency, p50", latencyText, (*Run).p50},
+		{"latency_p99_us", "latency, p99", latencyText, (*Run).p99},
+	}
+	lightFigures = []quantity{
+		{"light_latency_mean_us", "light-load latency, mean", latencyText, (*Run).lightMean},
+		{"light_latency_p50_us", "light-load latency, p50", latencyText, (*Run).lightP50},
+		{"light_latency_p99_us", "light-load latency, p99", latencyText, (*Run).lightP99},
+	}
+	usageFigures = []quantity{
+		{"cpu_us_per_commit", "CPU time per commit", latencyText, func(r *Run) *float64 { return r.CPUMicrosPerCommit }},
+		{"fsyncs_per_s", "disk syncs/s", rate, func(r *Run) *float64 { return r.FsyncsPerS }},
+	}
+)
+
 // repeated are the quantities that are reported over all runs.
-var repeated = []quantity{
-	{"committed_per_s", "committed/s", rate, (*Run).committedPerS},
-	{"latency_p50_us", "latency, p50", duration, (*Run).p50},
-	{"latency_p99_us", "latency, p99", duration, (*Run).p99},
-	{"cpu_us_per_commit", "CPU time/commit", duration, func(r *Run) *float64 { return r.CPUMicrosPerCommit }},
-	{"fsyncs_per_s", "fsyncs/s", rate, func(r *Run) *float64 { return r.FsyncsPerS }},
-}
+var repeated = slices.Concat([]quantity{throughputQuantity, meanQuantity}, percentileFigures, lightFigures, usageFigures)
 
 func (r *Run) committedPerS() *float64 { return r.CommittedPerS }
 func (r *Run) healthyPerS() *float64   { return r.HealthyPerS }
+func (r *Run) mean() *float64          { return cmp.Or(r.LatencyMicros, &Percentiles{}).Mean }
 func (r *Run) p50() *float64           { return cmp.Or(r.LatencyMicros, &Percentiles{}).P50 }
 func (r *Run) p99() *float64           { return cmp.Or(r.LatencyMicros, &Percentiles{}).P99 }
 

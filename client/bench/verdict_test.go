@@ -47,14 +47,14 @@ func TestBehindTheSchedule(t *testing.T) {
 
 func TestCautionsStandBesideTheFigures(t *testing.T) {
 	run := answered(intra, 42, time.Millisecond)
-	if got := resultOf(run).closing(); got != "pass: 42 committed/s" {
+	if got := resultOf(run).closing(); got != "pass: throughput 42 committed/s,\n  mean latency 1.00 ms (p50 1.00 ms)" {
 		t.Errorf("an ordinary run ends with %q", got)
 	}
 	run.Behind, run.Busy, run.OtherCPUPercent = true, true, ptr(80.0)
 	r := resultOf(run)
 	r.Settings.TargetPerS = 0.5
 	text := strings.Join(append(r.remarks(), r.closing()), "\n")
-	for _, want := range []string{"keep up with 0.5 operations/s", "growing queue", "used up to 80 %", "pass (did not keep up, machine busy): 42"} {
+	for _, want := range []string{"keep up with 0.5 operations/s", "growing queue", "used up to 80 %", "pass (the bank did not keep up, machine busy): throughput 42"} {
 		if !strings.Contains(text, want) {
 			t.Errorf("%q is missing in:\n%s", want, text)
 		}
@@ -71,7 +71,7 @@ func TestVoidRunSaysWhatToDo(t *testing.T) {
 	} {
 		run := &Run{Counts: counts}
 		run.setVerdict(ok, true)
-		if got := resultOf(run).closing(); !strings.HasPrefix(got, "void: no rate, since ") || !strings.Contains(got, want) {
+		if got := resultOf(run).closing(); !strings.HasPrefix(got, "void: no throughput, because ") || !strings.Contains(got, want) {
 			t.Errorf("%+v ends with %q, want %q in it", counts, got, want)
 		}
 	}
@@ -108,8 +108,8 @@ func TestRunWithoutACommitIsVoid(t *testing.T) {
 
 func TestTheLastLineSaysWhatWasNotTested(t *testing.T) {
 	for want, change := range map[string]func(*Run){
-		"unknown (without its fault): ":            func(r *Run) { r.MissedFaults = []string{"--fail n1@9s"} },
-		"pass (the bank refused most transfers): ": func(r *Run) { r.Counts.Aborted = 1000 },
+		"unknown (a --fail or --recover did not happen): ": func(r *Run) { r.MissedFaults = []string{"--fail n1@9s"} },
+		"pass (the bank refused most transfers): ":         func(r *Run) { r.Counts.Aborted = 1000 },
 		"pass: ": func(r *Run) { r.Counts.Aborted, r.Counts.InsufficientFunds = 100, 1000 },
 	} {
 		second := answered(intra, 42, time.Millisecond)

@@ -100,11 +100,11 @@ func (m *mix) check(l *layout) error {
 		least = smallBankItems
 	}
 	if m.Groups < 0 || int64(m.Groups) > l.total/2 {
-		return fmt.Errorf("--groups %d: %d items make up to %d groups", m.Groups, l.total, l.total/2)
+		return fmt.Errorf("--groups %d: %d items make up to %d groups, since a group needs two items", m.Groups, l.total, l.total/2)
 	}
 	for c := range l.clusters {
 		if l.clusters[c].n < least {
-			return fmt.Errorf("cluster %d has %d items; this mix needs %d in every cluster", c+1, l.clusters[c].n, least)
+			return fmt.Errorf("cluster %d has %d items; this workload needs %d in every cluster", c+1, l.clusters[c].n, least)
 		}
 	}
 	return nil

@@ -58,7 +58,7 @@ func (c *benchCommand) run(d *cli) (int, error) {
 		if err := bench.Compare(env.Stdout, dir, earlier[0], earlier[1]); err != nil {
 			return check.ExitUsage, err
 		}
-		d.note("report: %s", harness.Shown(filepath.Join(dir, bench.PageFile)))
+		d.note("Report: %s", harness.Shown(filepath.Join(dir, bench.PageFile)))
 		return check.ExitPass, nil
 	}
 	if err := c.chooseBank(d, &env); err != nil {
@@ -126,16 +126,14 @@ func (c *benchCommand) measureNodes(ctx context.Context, d *cli, env bench.Env) 
 	}
 	env.Progress, env.Processes = longProgress(d), d.setProcesses
 	code, err = c.Command.Run(ctx, env)
-	page, plot := filepath.Join(env.Dir, bench.PageFile), filepath.Join(env.Dir, "sweep.svg")
+	page := filepath.Join(env.Dir, bench.PageFile)
 	switch {
 	case exists(page):
-		d.note("report: %s", harness.Shown(page))
-	case exists(plot):
-		d.note("plot: %s, with its figures in sweep.csv", harness.Shown(plot))
+		d.note("Report: %s", harness.Shown(page))
 	case exists(filepath.Join(env.Dir, "cost.json")):
-		d.note("results in %s", harness.Shown(env.Dir))
+		d.note("Results: %s", harness.Shown(env.Dir))
 	default:
-		d.note("logs of the nodes in %s", harness.Shown(env.Dir))
+		d.note("Logs of the nodes: %s", harness.Shown(env.Dir))
 		// Without a result, --compare needs the link to stay with the last benchmark.
 		if previous != "" && !c.Serve {
 			latest.Point(parent, previous)

@@ -89,8 +89,9 @@ var examples = map[string][]example{
 		{"completion fish", "in ~/.config/fish/config.fish: paxbank completion fish | source"},
 	},
 	"bench": {
-		{"bench --duration 20s", "transfers within clusters, as many as possible"},
-		{"bench --sweep clients=1,4,16,64 --inflight 16", "a table, and a plot of latency against throughput"},
+		{"bench --duration 20s", "peak throughput, and latency under a light load"},
+		{"bench --sweep cross=0,50,100", "the same for 0, 50 and 100 % of transfers across clusters"},
+		{"bench --sweep clients=1,4,16,64 --inflight 16", "how latency grows with the load, as a table and a plot"},
 		{"bench smallbank --rate 2000 --threshold 'p99 <=50ms'", "a known workload at a given load, with a limit"},
 		{"bench --serve", "keep a bank running for a client of your own"},
 		{"bench --reshard 10s", "throughput before, while and after items move"},

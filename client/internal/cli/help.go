@@ -130,6 +130,9 @@ var (
 // flag that comes closest to an unknown one.
 func plainUsage(err error, model *kong.Node, args []string) string {
 	s := err.Error()
+	if args[0] == "bench" {
+		s = benchNumberAdvice(s)
+	}
 	s = valueMissing.ReplaceAllString(s, "$1 needs a value")
 	s = noDuration.ReplaceAllString(s, "$1: $2 is not a duration such as 5s or 500ms")
 	s = noNumber.ReplaceAllString(s, "$1: $2 is not a whole number")

@@ -48,10 +48,14 @@ var usualFlags = map[string][]usualFlag{
 	"describe": {{"--suite FILE", "The suite that the class is graded by."}, {"--build CMD", "The command that builds the submission."},
 		{"--servers CMD", "Start this for each node first."}, {"--start CMD", "Start the client with this (default: ask)."}},
 	"check": {{"--quiet", "Print only errors and warnings."}, courseFlag},
-	"bench": {{"--duration 10s", "How long to measure."}, {"--rate N", "Start N operations a second (default: all it can take)."},
-		{"--cross PERCENT", "Share of the transfers that are cross-shard."}, {"--read PERCENT", "Share of reads."}, {"--repeat N", "Measure N times, and print the median."}, nodeFlag,
-		{"--sweep rate=100,200", "Measure for each value, and draw the plot."},
-		{"--console FILE", "Measure a project by its own console."}},
+	"bench": {{"--duration 10s", "How long to measure."},
+		{"--cross 20", "Percentage of transfers across clusters (cross-shard)."},
+		{"--read 20", "Percentage of operations that are reads."},
+		{"--rate N", "Start N operations a second (default: find the peak)."},
+		{"--clients N", "Number of clients (default 16)."},
+		{"--inflight N", "Unanswered operations per client (default 256)."},
+		{"--repeat N", "Measure N times, and print the median."}, nodeFlag,
+		{"--sweep cross=0,50", "Measure once for each value of a flag."}},
 }
 
 // maxShortExamples keeps -h on one screen.

@@ -51,6 +51,7 @@ export class Chart {
   readonly plot: uPlot;
   private readonly values: HTMLElement[] = [];
   private readonly size: ResizeObserver;
+  private readonly position = document.createElement('li'); // of the values in the legend
 
   constructor(private readonly root: HTMLElement, private readonly o: Options) {
     const legend = document.createElement('ul'), canvas = document.createElement('div');
@@ -58,6 +59,8 @@ export class Chart {
     canvas.className = 'plot';
     canvas.setAttribute('role', 'img');
     canvas.setAttribute('aria-label', o.label);
+    this.position.className = 'position';
+    legend.append(this.position);
     for (const l of o.lines) {
       const item = document.createElement('li'), value = document.createElement('b');
       item.style.setProperty('--line', `var(${l.colour})`);
@@ -104,6 +107,7 @@ export class Chart {
 
   /** Shows the values at x. */
   show(x: number, byMouse: boolean): void {
+    this.position.textContent = `At ${this.o.x(x)}:`;
     this.o.lines.forEach((l, i) => {
       const y = l.y[nearest(l.x, x)];
       this.values[i]!.textContent = y === null || y === undefined ? '–' : this.o.y(y);

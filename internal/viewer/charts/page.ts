@@ -47,14 +47,15 @@ export class Page {
 
   start(): void {
     this.root.innerHTML = `<div data-el="runs" class="runs"></div>
-<section data-el="time"><h2>Throughput</h2><div data-el="rate"></div><div data-el="leaders" class="leaders" role="group" aria-label="Leaders"></div>
-<h2>Latency</h2><div data-el="latency"></div>
+<section data-el="time"><h2>Throughput over time</h2><div data-el="rate"></div>
+<p class="remark">The bars below name the leader of each cluster over time. A hatched bar means that the cluster committed nothing.</p><div data-el="leaders" class="leaders" role="group" aria-label="Leaders"></div>
+<h2>Latency over time, including queueing</h2><div data-el="latency"></div>
 <div class="moment"><input data-el="slider" type="range" min="0" step="1" aria-label="Moment"><output data-el="clock"></output>
 <button type="button" data-zoom="in">Zoom in</button><button type="button" data-zoom="out" hidden>Whole run</button></div></section>
-<section data-el="all"><h2>Latency distribution</h2><div data-el="distribution"></div></section>`;
+<section data-el="all"><h2>Latency by percentile</h2><div data-el="distribution"></div></section>`;
     for (const e of this.root.querySelectorAll<HTMLElement>('[data-el]')) this.el[e.dataset['el']!] = e;
     this.data.loads.forEach((l, i) => this.choice(l, i));
-    this.slider.addEventListener('input', () => this.show(this.current(0).times[this.slider.valueAsNumber]!, false));
+    this.slider.addEventListener('input', () => this.show(this.current(0).times[this.slider.valueAsNumber]!));
     for (const b of this.root.querySelectorAll<HTMLElement>('[data-zoom]')) b.addEventListener('click', () => this.zoomBy(b.dataset['zoom'] === 'in'));
     const redraw = (): void => { for (const c of this.everyChart()) c.plot.redraw(false, true); };
     matchMedia('(prefers-color-scheme: dark)').addEventListener('change', redraw);
@@ -94,7 +95,7 @@ export class Page {
       this.slider.max = String(all[0]!.times.length - 1);
       this.overTime('rate', 'Operations per second over time', this.rates(all), count, false);
       this.overTime('latency', 'Latency over time', this.latencies(all), duration, true);
-      this.show(all[0]!.times[all[0]!.times.length >> 1]!, false);
+      this.show(all[0]!.times[all[0]!.times.length >> 1]!);
       this.zoomed(...this.whole);
     }
     this.drawDistribution(all);
@@ -103,7 +104,7 @@ export class Page {
   private overTime(el: string, label: string, lines: Line[], y: (v: number) => string, logarithmic: boolean): void {
     this.charts.push(new Chart(this.el[el]!, {
       label, lines, y, logarithmic, x: seconds, range: this.whole, shades: this.shades(),
-      moved: x => this.show(x, true), zoomed: (from, to) => this.zoomed(from, to), ...(el === 'rate' && {drawn: () => this.leaders()}),
+      moved: x => this.show(x), zoomed: (from, to) => this.zoomed(from, to), ...(el === 'rate' && {drawn: () => this.leaders()}),
     }));
   }
 
@@ -195,12 +196,12 @@ export class Page {
     chart.show(Math.min(nines(99), end), false);
   }
 
-  private show(x: number, byMouse: boolean): void {
+  private show(x: number): void {
     const s = this.current(0), at = nearest(s.times, x);
     this.moment = s.times[at]!;
     for (const c of this.charts) c.show(this.moment, false);
     this.el['clock']!.textContent = seconds(this.moment);
-    if (byMouse) this.slider.valueAsNumber = at;
+    this.slider.valueAsNumber = at;
     const p50 = s.percentiles.find(p => p.name === 'p50')?.values[at];
     const led = s.leaders.filter(l => l.from <= this.moment && l.to >= this.moment).map(l => l.node);
     this.slider.setAttribute('aria-valuetext', `${seconds(this.moment)}: ${count(s.committed[at]!)} committed per second${p50 ? `, median latency ${duration(p50)}` : ''}${led.length ? `, led by ${led.join(', ')}` : ''}`);

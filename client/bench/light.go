@@ -1,0 +1,129 @@
+package bench
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"time"
+)
+
+// The default load finds the peak throughput, but its operations queue behind each other, so their latency says
+// little about the bank. Each such run is therefore followed by a light load: one operation at a time.
+
+// The light load lasts a fifth as long as the run before it, within these limits.
+const (
+	lightFraction = 5
+	shortestLight = 500 * time.Millisecond
+	longestLight  = 10 * time.Second
+)
+
+// lightFlags ask for a whole benchmark under the light load.
+const lightFlags = "--clients 1 --inflight 1"
+
+const longerLightAdvice = "For a whole benchmark under the light load, add " + lightFlags + "."
+
+// queueFactor is the ratio to the latency under a light load above which a latency is mostly queueing.
+const queueFactor = 2
+
+// lightLoad is what was measured with one operation at a time. The latencies are those of committed operations.
+type lightLoad struct {
+	Seconds             float64                 `json:"seconds"`
+	LatencyMicros       *Percentiles            `json:"latency_us,omitempty"`
+	LatencyMicrosByKind map[string]*Percentiles `json:"latency_us_by_kind,omitempty"`
+	// Problems say why there are no latencies.
+	Problems []string `json:"problems,omitempty"`
+}
+
+// measuresLightLoad reports whether runs are followed by a light load. Moving items changes the workload during the
+// run, and a profile should show one load only.
+func (c *Command) measuresLightLoad() bool {
+	return c.choosesLoad() && c.Reshard == 0 && c.Profile == "" && c.CPUProfile == ""
+}
+
+// lightened returns the same workload with one operation at a time, to follow a run that took so many seconds.
+func (l load) lightened(seconds float64) load {
+	l.clients, l.inflight, l.transactions, l.warmup = 1, 1, 0, 0
+	share := time.Duration(seconds * float64(time.Second) / lightFraction).Round(100 * time.Millisecond)
+	l.duration = min(max(share, shortestLight), longestLight)
+	return l
+}
+
+// measureLightLoad runs the light load on the bank that a run has left idle, and checks the bank again. If the light
+// load cannot be measured, the run before it still stands.
+func (s *setup) measureLightLoad(ctx context.Context, after *engine, seconds float64, title string) (*lightLoad, *audit) {
+	e := newEngine(after.load.lightened(seconds), s.bank)
+	e.delta = after.delta // the bank is not reset, so the balances continue from that run
+	light := &lightLoad{Seconds: e.load.duration.Seconds()}
+	applied, err := s.bank.applied(ctx)
+	if err != nil {
+		light.Problems = []string{err.Error()}
+		return light, &audit{}
+	}
+
+	m := &measurement{setup: s, engine: e, nemesis: &nemesis{engine: e}, resharding: &resharding{engine: e}}
+	runErr := m.run(ctx, title+", light load")
+	all := e.result()
+	checks := e.audit(ctx, applied, all.commits)
+	if ctx.Err() != nil { // the checks were cut short
+		light.Problems = []string{"interrupted"}
+		return light, &audit{}
+	}
+
+	latency := percentiles(all.joint())
+	switch {
+	case runErr != nil:
+		light.Problems = []string{runErr.Error()}
+	case !checks.passed():
+		light.Problems = checks.problems
+	case latency == nil:
+		light.Problems = []string{"no operation committed"}
+	default:
+		light.LatencyMicros, light.LatencyMicrosByKind = latency, all.latencyByKind()
+	}
+	return light, checks
+}
+
+// lightLatency returns the latencies of a kind, or of "all", under the light load. They are empty if there are none.
+func (r *Run) lightLatency(kind string) *Percentiles {
+	light := cmp.Or(r.LightLoad, &lightLoad{})
+	if kind == "all" {
+		return cmp.Or(light.LatencyMicros, &Percentiles{})
+	}
+	return cmp.Or(light.LatencyMicrosByKind[kind], &Percentiles{})
+}
+
+func (r *Run) lightMean() *float64 { return r.lightLatency("all").Mean }
+func (r *Run) lightP50() *float64  { return r.lightLatency("all").P50 }
+func (r *Run) lightP99() *float64  { return r.lightLatency("all").P99 }
+
+// mostlyQueueing reports whether a latency is known to be far above the latency under a light load.
+func mostlyQueueing(loaded, light *float64) bool {
+	return loaded != nil && light != nil && *loaded > queueFactor**light
+}
+
+// queueRemark says how much of the latency under the main load is queueing, or how to find that out.
+func (r *Result) queueRemark() string {
+	s := &r.Settings
+	switch {
+	case mostlyQueueing(r.mean(), r.lightMean()):
+		return fmt.Sprintf("This is mostly time in a queue: the mean is %.0f times the mean under a light load.",
+			*r.mean() / *r.lightMean())
+	case r.lightMean() == nil && s.queues():
+		return queueAdvice
+	}
+	return ""
+}
+
+const queueAdvice = "These latencies include the time that operations queue behind each other. " +
+	"For the latency without a queue, use " + lightFlags + "."
+
+// queues reports whether the load keeps several operations in flight, however slow the bank is.
+func (s *Settings) queues() bool { return s.TargetPerS == 0 && s.Clients*s.Inflight > 1 }
+
+// throughputName says "peak" if paxbank chose the load, and kept it up for a time rather than for one burst.
+func (r *Result) throughputName() string {
+	if r.LightLoad != nil && r.Settings.Transactions == 0 {
+		return "peak throughput"
+	}
+	return "throughput"
+}

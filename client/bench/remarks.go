@@ -1,0 +1,204 @@
+package bench
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+
+	"paxbank/client/internal/reading/netdelay"
+)
+
+// remarks returns what the run has used, what the checks found, and what limits the result.
+func (r *Result) remarks() []string {
+	all := slices.Concat(r.usageRemarks(), r.checkRemarks())
+	if n := r.SettledCommitted + r.SettledAborted + r.Unsettled; n > 0 {
+		all = append(all, fmt.Sprintf("paxbank asked the bank about the transfers without an answer: "+
+			"%d had committed, %d had not, and %d are still unknown.", r.SettledCommitted, r.SettledAborted, r.Unsettled))
+	}
+
+	for i, run := range r.Runs {
+		say := func(text string) { all = append(all, fmt.Sprintf("run %d: %s", i+1, text)) }
+		if run.Elections != nil && *run.Elections > 0 {
+			say(fmt.Sprintf("leader elections during the measurement: %d", *run.Elections))
+		}
+		for _, flag := range run.MissedFaults {
+			say(flag + " did not happen before the run ended")
+		}
+		if inClosing := run == r.Run && run.Verdict == Void; !inClosing {
+			for _, text := range run.Problems {
+				say(text)
+			}
+		}
+		for _, text := range cmp.Or(run.LightLoad, &lightLoad{}).Problems {
+			say("no latency under a light load: " + text)
+		}
+	}
+
+	if r.strainedByDelay() {
+		all = append(all, netdelay.LikelyCause(r.Settings.Delay))
+	}
+	if r.behindRuns() > 0 {
+		all = append(all, fmt.Sprintf("The bank did not keep up with %s operations/s%s, so the latencies are mostly time "+
+			"in a growing queue. Lower --rate.", number(r.Settings.TargetPerS), r.inRuns(r.behindRuns())))
+	}
+	if runs, most := r.busyRuns(); runs > 0 {
+		all = append(all, busyRemark(r.inRuns(runs), most))
+	}
+	return all
+}
+
+// usageRemarks say what the shown run has used of processors, disks and locks.
+func (r *Result) usageRemarks() (all []string) {
+	if cpu := r.CPUMicrosPerCommit; cpu != nil {
+		all = append(all, fmt.Sprintf("CPU time per committed operation: %s, of which paxbank itself used %s.",
+			latencyText(*cpu), cell(r.DriverCPUMicrosPerCommit, latencyText)))
+	}
+	if r.FsyncsPerS != nil {
+		all = append(all, "Disk syncs of all nodes together: "+rate(*r.FsyncsPerS)+" a second.")
+	}
+	if held := r.LockHoldMicros; held != nil {
+		median := optional(held.P50, func(us float64) string { return latencyText(us) + " at the median and " })
+		all = append(all, "An item stayed locked for "+median+latencyText(held.Max)+" at most.")
+	}
+	return all
+}
+
+// checkRemarks say which checks of the bank's state have passed, failed, or could not be made.
+func (r *Result) checkRemarks() (all []string) {
+	byResult := map[string][]string{}
+	add := func(ok *bool, what string) { byResult[checkResult(ok)] = append(byResult[checkResult(ok)], what) }
+	add(r.MoneyOK, "the total money")
+	add(r.BalancesOK, "each balance")
+	add(r.ReplicasEqual, "that the replicas agree")
+	add(r.CommitsOK, "that the nodes applied every commit")
+
+	for _, result := range []string{checkPassed, checkFailed, checkUnknown} {
+		if checks := byResult[result]; checks != nil {
+			all = append(all, result+": "+strings.Join(checks, ", ")+".")
+		}
+	}
+	return all
+}
+
+const (
+	checkPassed  = "Checks passed"
+	checkFailed  = "Checks FAILED"
+	checkUnknown = "Could not check"
+)
+
+func checkResult(ok *bool) string {
+	switch {
+	case ok == nil:
+		return checkUnknown
+	case *ok:
+		return checkPassed
+	}
+	return checkFailed
+}
+
+func busyRemark(inRuns string, percent float64) string {
+	return fmt.Sprintf("The machine was busy%s: other programs used up to %g %% of its processors. Measure again when it is idle.", inRuns, percent)
+}
+
+// behindRuns counts the runs in which the bank did not keep up.
+func (r *Result) behindRuns() (runs int) {
+	for _, run := range r.Runs {
+		if run.Behind {
+			runs++
+		}
+	}
+	return runs
+}
+
+// busyRuns counts the runs on a busy machine, and returns the largest share of other programs.
+func (r *Result) busyRuns() (runs int, percent float64) {
+	for _, run := range r.Runs {
+		if run.Busy {
+			runs, percent = runs+1, max(percent, *run.OtherCPUPercent)
+		}
+	}
+	return runs, percent
+}
+
+func (r *Result) inRuns(n int) string {
+	if len(r.Runs) == 1 {
+		return ""
+	}
+	return fmt.Sprintf(" in %d of %d runs", n, len(r.Runs))
+}
+
+// cautions returns in a few words each what a reader of the figures has to know.
+func (r *Result) cautions() (all []string) {
+	if len(r.Runs) < r.Settings.Repeat {
+		all = append(all, fmt.Sprintf("stopped after %d of %d runs", len(r.Runs), r.Settings.Repeat))
+	}
+	if slices.ContainsFunc(r.Thresholds, func(t threshold) bool { return t.Verdict == Fail }) {
+		all = append(all, "threshold missed")
+	}
+	if r.withoutFault() {
+		all = append(all, "a --fail or --recover did not happen")
+	}
+	if slices.ContainsFunc(r.Runs, (*Run).refused) {
+		all = append(all, "the bank refused most transfers")
+	}
+	if s := &r.Settings; s.LoweredFrom > 0 {
+		all = append(all, "load lowered to "+count(int64(s.Clients*s.Inflight))+" operations in flight")
+	}
+	if r.behindRuns() > 0 {
+		all = append(all, "the bank did not keep up")
+	}
+	if runs, _ := r.busyRuns(); runs > 0 {
+		all = append(all, "machine busy")
+	}
+	return all
+}
+
+// figures returns the throughput and the latency to report, or why there are none.
+func (r *Result) figures() []string {
+	switch r.Verdict {
+	case Fail:
+		return []string{"no throughput, because a check failed"}
+	case Unknown:
+		return []string{"no throughput, because the bank's state could not be checked"}
+	case Void:
+		return []string{"no throughput, because " + strings.TrimPrefix(strings.Join(r.Problems, " "), voidPrefix)}
+	}
+
+	throughput := r.throughputName() + " " + cell(r.typical((*Run).committedPerS), rate) + " committed/s" +
+		when(len(r.Runs) > 1, fmt.Sprintf(" (median of %d runs)", len(r.Runs)))
+	switch {
+	case r.lightMean() != nil:
+		latency := r.latencyFigures((*Run).lightMean, (*Run).lightP50, (*Run).lightP99)
+		return []string{throughput, "mean latency under a light load " + latency}
+	case r.mean() != nil:
+		latency := r.latencyFigures((*Run).mean, (*Run).p50, (*Run).p99)
+		return []string{throughput, "mean latency " + latency + when(r.Settings.queues(), ", including queueing")}
+	}
+	return []string{throughput}
+}
+
+// typical returns the median of a figure over the runs, or the figure of the shown run if some runs lack it.
+func (r *Result) typical(of func(*Run) *float64) *float64 { return cmp.Or(r.median(of), of(r.Run)) }
+
+// latencyFigures returns a mean, followed by the percentiles that are known.
+func (r *Result) latencyFigures(mean, p50, p99 func(*Run) *float64) string {
+	var known []string
+	for i, of := range []func(*Run) *float64{p50, p99} {
+		if us := r.typical(of); us != nil {
+			known = append(known, []string{"p50 ", "p99 "}[i]+latencyText(*us))
+		}
+	}
+	return cell(r.typical(mean), latencyText) + when(known != nil, " ("+strings.Join(known, ", ")+")")
+}
+
+// cautionedVerdict returns the verdict, with what a reader of the figures has to know.
+func (r *Result) cautionedVerdict() string {
+	cautions := r.cautions()
+	return r.verdict() + when(cautions != nil, " ("+strings.Join(cautions, ", ")+")")
+}
+
+// closing returns the verdict and the figures to report.
+func (r *Result) closing() string {
+	return r.cautionedVerdict() + ": " + strings.Join(r.figures(), ",\n  ")
+}

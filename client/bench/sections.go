@@ -1,0 +1,273 @@
+package bench
+
+import (
+	"cmp"
+	"fmt"
+	"maps"
+	"math"
+	"slices"
+	"strconv"
+	"strings"
+)
+
+// section is a table of the result, with a title and a remark below it, which may be empty.
+type section struct {
+	Title  string
+	Header []string // ">" marks a column that is aligned to the right
+	Rows   [][]string
+	Remark string
+}
+
+// noValue stands in a cell without a figure. The remark below its table says why.
+const noValue = "-"
+
+// kindLabels name the kinds of operations for people.
+var kindLabels = map[string]string{"intra": "within a cluster", "cross": "across clusters", "read": "reads"}
+
+// The percentiles in the latency tables of the files, and those that fit a terminal of 80 columns.
+var (
+	allPercentiles    = []string{"p50", "p90", "p95", "p99", "p99.9"}
+	screenPercentiles = []string{"p50", "p95", "p99"}
+)
+
+// sections returns the tables that are not empty. Latency tables get the named percentiles.
+func (r *Result) sections(percentiles []string) []section {
+	all := []section{
+		r.runsSection(), r.mediansSection(), r.latencySection(percentiles), r.lightSection(percentiles),
+		r.overTimeSection(), r.faultsSection(), r.reshardingSection(), r.baselineSection(),
+		{Title: "Thresholds", Header: thresholdHeader, Rows: thresholdRows(r.Thresholds)},
+	}
+	return slices.DeleteFunc(all, func(s section) bool { return len(s.Rows) == 0 })
+}
+
+// cell formats a figure that may be missing.
+func cell(v *float64, show func(float64) string) string { return cmp.Or(optional(v, show), noValue) }
+
+// paragraphs joins the texts that are not empty, each on a line of its own.
+func paragraphs(texts ...string) string {
+	return strings.Join(slices.DeleteFunc(texts, func(text string) bool { return text == "" }), "\n")
+}
+
+// when returns a text if it applies, and otherwise "".
+func when(applies bool, text string) string {
+	if applies {
+		return text
+	}
+	return ""
+}
+
+// outcomeColumns are the counts of the table of runs. A column is shown only if some run has such operations.
+var outcomeColumns = []struct {
+	name, meaning string
+	of            func(*Run) int64
+}{
+	{"Committed", "", func(r *Run) int64 { return r.Counts.Committed }},
+	{"Aborted", "", func(r *Run) int64 { return r.Counts.Aborted }},
+	{"No money", "the sender's balance was too low", func(r *Run) int64 { return r.Counts.InsufficientFunds }},
+	{"Unavailable", "not served in time, and had no effect", func(r *Run) int64 { return r.Counts.Unavailable }},
+	{"Invalid", "the bank refused the request as malformed", func(r *Run) int64 { return r.Counts.Invalid }},
+	{"Unknown", "no answer in time, and may have taken effect", func(r *Run) int64 { return r.Counts.Unknown }},
+	{"Not started", "still waiting to be sent when the run ended", func(r *Run) int64 { return r.NotStarted }},
+}
+
+func (r *Result) runsSection() section {
+	s := section{Title: "Operations (transfers and reads) by outcome", Header: []string{">Run", "Verdict", ">Committed/s"}}
+	for i, run := range r.Runs {
+		s.Rows = append(s.Rows, []string{strconv.Itoa(i + 1), run.Verdict, cell(run.CommittedPerS, rate)})
+	}
+
+	notes := []string{
+		when(r.Settings.Reads != "", "A read that returned a balance counts as committed."),
+		when(hasEmptyCell(s.Rows), "A run that did not pass has no throughput."),
+	}
+	for _, column := range outcomeColumns {
+		if !slices.ContainsFunc(r.Runs, func(run *Run) bool { return column.of(run) > 0 }) {
+			continue
+		}
+		s.Header = append(s.Header, ">"+column.name)
+		for i, run := range r.Runs {
+			s.Rows[i] = append(s.Rows[i], count(column.of(run)))
+		}
+		notes = append(notes, when(column.meaning != "", column.name+": "+column.meaning+"."))
+	}
+	s.Remark = paragraphs(notes...)
+	return s
+}
+
+func hasEmptyCell(rows [][]string) bool { return slices.Contains(slices.Concat(rows...), noValue) }
+
+func (r *Result) mediansSection() section {
+	s := section{Title: "Over all runs", Header: []string{"Figure", ">Median", ">95 % interval: from", ">to"}}
+	for _, q := range repeated {
+		if v, ok := r.Repeated[q.name]; ok {
+			s.Rows = append(s.Rows, []string{q.title, q.show(v.Median), cell(v.Low, q.show), cell(v.High, q.show)})
+		}
+	}
+	s.Remark = when(len(r.Runs) < minRepetitions,
+		fmt.Sprintf("The 95 %% confidence interval of a median needs --repeat %d or more.", minRepetitions))
+	return s
+}
+
+// latencyRow is a row of a latency table. latency is nil if no such operation committed.
+type latencyRow struct {
+	name    string
+	latency *Percentiles
+}
+
+// kindRows returns a row for each kind of operation, after one for all of them if there are several kinds.
+func kindRows(all *Percentiles, byKind map[string]*Percentiles) (rows []latencyRow) {
+	if len(byKind) != 1 {
+		rows = append(rows, latencyRow{"all", all})
+	}
+	for _, kind := range kindNames {
+		rows = append(rows, latencyRow{kindLabels[kind], byKind[kind]})
+	}
+	return rows
+}
+
+func latencyTable(title string, rows []latencyRow, percentiles []string) section {
+	s := section{Title: title, Header: []string{"Kind", ">Committed", ">Mean"}}
+	for _, name := range percentiles {
+		s.Header = append(s.Header, ">"+name)
+	}
+	s.Header = append(s.Header, ">Max")
+
+	for _, row := range rows {
+		if row.latency == nil {
+			continue
+		}
+		cells := []string{row.name, count(row.latency.Count), cell(row.latency.Mean, latencyText)}
+		for _, f := range row.latency.fields() {
+			if slices.Contains(percentiles, f.name) {
+				cells = append(cells, cell(*f.value, latencyText))
+			}
+		}
+		s.Rows = append(s.Rows, append(cells, latencyText(row.latency.Max)))
+	}
+	s.Remark = s.tooFewRemark()
+	return s
+}
+
+// tooFewRemark says how many operations are needed for the percentiles that have an empty cell.
+func (s *section) tooFewRemark() string {
+	var needs []string
+	for _, f := range (&Percentiles{}).fields() {
+		column := slices.Index(s.Header, ">"+f.name)
+		if column >= 0 && slices.ContainsFunc(s.Rows, func(row []string) bool { return row[column] == noValue }) {
+			samples := math.Round(100 * minSamplesBeyond / (100 - f.percentile))
+			needs = append(needs, f.name+" needs "+number(samples))
+		}
+	}
+	return when(needs != nil, `"-" means too few committed operations: `+strings.Join(needs, ", ")+".")
+}
+
+// ofShownRun names the run that a table is about, if there are several.
+func (r *Result) ofShownRun() string {
+	return when(len(r.Runs) > 1, fmt.Sprintf(", run %d", r.shown()+1))
+}
+
+func (r *Result) latencySection(percentiles []string) section {
+	hadOutage := len(r.Faults)+len(r.LostLeaders) > 0 && r.HealthyLatencyMicros != nil
+	rows := kindRows(r.LatencyMicros, r.LatencyMicrosByKind)
+	if hadOutage {
+		rows = append(rows, latencyRow{"healthy", r.HealthyLatencyMicros})
+	}
+
+	s := latencyTable("Latency with "+r.Settings.pressure()+r.ofShownRun(), rows, percentiles)
+	s.Remark = paragraphs(r.queueRemark(),
+		when(r.Settings.TargetPerS > 0, "Latency counts from the time at which --rate scheduled an operation."),
+		when(hadOutage, "healthy: the operations whose clusters had a leader and a majority all the time."),
+		s.Remark)
+	return s
+}
+
+func (r *Result) lightSection(percentiles []string) section {
+	light := r.LightLoad
+	if light == nil {
+		return section{}
+	}
+	title := fmt.Sprintf("Latency under a light load (one operation at a time, for %g s)", light.Seconds)
+	s := latencyTable(title+r.ofShownRun(), kindRows(light.LatencyMicros, light.LatencyMicrosByKind), percentiles)
+	s.Remark = paragraphs(s.Remark, when(hasEmptyCell(s.Rows), longerLightAdvice))
+	return s
+}
+
+func (r *Result) overTimeSection() section {
+	s := section{
+		Title:  "Throughput and latency over time" + r.ofShownRun(),
+		Header: []string{">From", ">Committed/s", ">p50", ">p99", ">p99.9", ">Max"},
+	}
+	for _, period := range r.OverTime {
+		l, longest := cmp.Or(period.LatencyMicros, &Percentiles{}), noValue
+		if l.Count > 0 {
+			longest = latencyText(l.Max)
+		}
+		s.Rows = append(s.Rows, []string{fmt.Sprintf("%g s", period.FromSeconds), rate(period.CommittedPerS),
+			cell(l.P50, latencyText), cell(l.P99, latencyText), cell(l.P99_9, latencyText), longest})
+	}
+	s.Remark = s.tooFewRemark()
+	return s
+}
+
+func (r *Result) faultsSection() section {
+	s := section{Title: "Faults" + r.ofShownRun(), Header: []string{"Fault", "Node", ">At", ">Failover", ">Next commit after"}}
+	notes := map[string]bool{"Failover is the time without a working leader.": true}
+	for _, f := range slices.Concat(r.Faults, r.LostLeaders) {
+		next := cell(f.FirstCommitMillis, func(ms float64) string { return latencyText(ms * 1000) })
+		s.Rows = append(s.Rows, []string{f.What, f.Node, fmt.Sprintf("%.2f s", f.AtSeconds), f.failoverText(), next})
+
+		notes[when(f.FailoverUnfinished, `Failover with ">": at least this long, since no new leader worked in time.`)] = true
+		notes[when(f.FailoverMillis == nil, `Failover with "-": the fault did not start a failover.`)] = true
+		notes[when(next == noValue, `Next commit with "-": no commit of that cluster was timed after the fault.`)] = true
+	}
+	s.Remark = paragraphs(slices.Sorted(maps.Keys(notes))...)
+	return s
+}
+
+func (r *Result) reshardingSection() section {
+	m := r.Resharding
+	if m == nil {
+		return section{}
+	}
+
+	phase := func(name string, from, to float64, p Phase) []string {
+		return []string{name, fmt.Sprintf("%.1f s", from), fmt.Sprintf("%.1f s", to), rate(p.CommittedPerS), tenths(p.CrossPercent) + " %"}
+	}
+	return section{
+		Title:  "Resharding" + r.ofShownRun(),
+		Header: []string{"Part", ">From", ">To", ">Committed/s", ">Across clusters"},
+		Rows: [][]string{
+			phase("before", 0, m.AtSeconds, m.Before),
+			phase("while items move", m.AtSeconds, m.UntilSeconds, m.During),
+			phase("after", m.UntilSeconds, r.Seconds, m.After),
+		},
+		Remark: when(m.Planned > 0, fmt.Sprintf("The bank planned to move %s items, and moved %s. It says of its plan: %s.",
+			count(int64(m.Planned)), count(int64(m.Moved)), m.Message)),
+	}
+}
+
+func (r *Result) baselineSection() section {
+	b := r.Baseline
+	if b == nil {
+		return section{}
+	}
+
+	shareIf := func(submission string) string {
+		return cmp.Or(when(strings.HasPrefix(r.Settings.Submission, submission), optional(b.Share, percent)), noValue)
+	}
+	return section{
+		Title:  "Baseline: the best that this machine can do, measured before the run",
+		Header: []string{"Work without a bank", ">Rate", ">The bank reached"},
+		Rows: [][]string{
+			{"disk syncs, one file", rate(b.FsyncsPerS) + "/s", noValue},
+			{fmt.Sprintf("disk syncs, %d files", b.Files), rate(b.FilesFsyncsPerS) + "/s", cell(b.FsyncShare, percent)},
+			{"single gRPC calls", rate(b.UnaryPerS) + "/s", shareIf("unary")},
+			{"messages on a gRPC stream", rate(b.StreamMessagesPerS) + "/s", noValue},
+			{"transfers in those messages", rate(b.StreamTransfersPerS) + "/s", shareIf("stream")},
+		},
+		Remark: paragraphs(`"-" means that the run has no figure to compare with that row.`,
+			optional(b.FsyncMicros.P50, func(us float64) string {
+				return "One disk sync (fsync) of 4 KiB takes " + latencyText(us) + " at the median."
+			})),
+	}
+}
