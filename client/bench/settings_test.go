@@ -105,7 +105,7 @@ func TestWrongUsage(t *testing.T) {
 		command.Fault = faultPause
 	}
 	command = &Command{Arrivals: "poisson", Fault: faultPause, Deadline: time.Second, Repeat: 1, Profile: "d"}
-	if code, err := command.Run(t.Context(), Env{Command: []string{"bank"}, Name: "bank"}); code != exitUsage || err == nil || !strings.Contains(err.Error(), "our reference server only") {
+	if code, err := command.Run(t.Context(), Env{Command: []string{"bank"}, Name: "bank"}); code != exitUsage || err == nil || !strings.Contains(err.Error(), "reference server only") {
 		t.Errorf("--profile of another server: exit code %d, %v", code, err)
 	}
 }

@@ -91,7 +91,7 @@ var examples = map[string][]example{
 	"bench": {
 		{"bench --duration 20s", "peak throughput, and latency under a light load"},
 		{"bench --sweep cross=0,50,100", "the same for 0, 50 and 100 % of transfers across clusters"},
-		{"bench --sweep clients=1,4,16,64 --inflight 16", "how latency grows with the load, as a table and a plot"},
+		{"bench --sweep inflight=1,4,16,64", "how latency grows with the load, as a table and a plot"},
 		{"bench smallbank --rate 2000 --threshold 'p99 <=50ms'", "a known workload at a given load, with a limit"},
 		{"bench --serve", "keep a bank running for a client of your own"},
 		{"bench --reshard 10s", "throughput before, while and after items move"},

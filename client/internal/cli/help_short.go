@@ -52,8 +52,7 @@ var usualFlags = map[string][]usualFlag{
 		{"--cross 20", "Percentage of transfers across clusters (cross-shard)."},
 		{"--read 20", "Percentage of operations that are reads."},
 		{"--rate N", "Start N operations a second (default: find the peak)."},
-		{"--clients N", "Number of clients (default 16)."},
-		{"--inflight N", "Unanswered operations per client (default 256)."},
+		{"--inflight N", "Operations under way for each of 16 clients (256)."},
 		{"--repeat N", "Measure N times, and print the median."}, nodeFlag,
 		{"--sweep cross=0,50", "Measure once for each value of a flag."}},
 }

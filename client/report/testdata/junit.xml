@@ -7,7 +7,7 @@
    <property name="score" value="0"></property>
    <property name="max_score" value="3"></property>
    <property name="containment" value="user 60000, a /proc of its own; missing: a network namespace (it was refused)"></property>
-   <property name="setting" value="4 nodes in 2 clusters, 20 items of 10; strict rules; order conflict, fault pause"></property>
+   <property name="setting" value="4 nodes in 2 clusters, 20 items with a balance of 10; strict rules; order conflict, fault pause"></property>
   </properties>
   <testcase name="invariant clean end locks@n1" classname="sample.csv: Set 1" time="0.000">
    <failure message="want 0, got 1" type="invariant clean end">locks on n1: 1 left, want 0: invariant clean end, a finished transfer leaves nothing behind (items 3)</failure>
@@ -43,7 +43,7 @@
    <property name="score" value="0"></property>
    <property name="max_score" value="1"></property>
    <property name="containment" value="user 60000, a /proc of its own; missing: a network namespace (it was refused)"></property>
-   <property name="setting" value="4 nodes in 2 clusters, 20 items of 10; strict rules; order conflict, fault pause"></property>
+   <property name="setting" value="4 nodes in 2 clusters, 20 items with a balance of 10; strict rules; order conflict, fault pause"></property>
   </properties>
   <testcase name="Set 7" classname="sample.csv: Set 7" time="0.000">
    <error message="skipped" type="unknown">Set 7: unknown, 0 of 1 points&#xA;&#xA;skipped</error>

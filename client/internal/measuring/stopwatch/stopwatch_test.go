@@ -172,7 +172,7 @@ func TestBudgetEndsAMeasurement(t *testing.T) {
 func TestAResultNamesItsSetting(t *testing.T) {
 	o := Options{Plan: &plan.Plan{Course: "labs/third.yaml"}, Shares: bench.Shares{Cross: .2}}
 	o.Session.Console, o.Session.Topology = &transcript.Console{Start: "./bank"}, topology.Default()
-	const want = "9 nodes in 3 clusters, 9000 items of 10; ./bank; course third.yaml; lenient rules; " +
+	const want = "9 nodes in 3 clusters, 9000 items with a balance of 10; ./bank; course third.yaml; lenient rules; " +
 		"0 % reads, 20 % of the transfers cross-shard"
 	if m, _ := newMeasurement(o); m.Setting.String() != want {
 		t.Error(m.Setting)

@@ -34,7 +34,7 @@ func Program(title string, earlyRelease bool) string {
 
 // Bank describes the size of a bank.
 func Bank(clusters, nodes int, items, balance int64) string {
-	return fmt.Sprintf("%s in %s, %d items of %d", counted(nodes, "node"), counted(clusters, "cluster"), items, balance)
+	return fmt.Sprintf("%s in %s, %d items with a balance of %d", counted(nodes, "node"), counted(clusters, "cluster"), items, balance)
 }
 
 // Course names a course without its directory. One that is written out in braces stands for itself.

@@ -8,7 +8,7 @@ import (
 
 func TestEveryPartIsNamedAndCompared(t *testing.T) {
 	plain := Setting{Bank: Bank(1, 5, 300, 10)}
-	if got := plain.String(); got != "5 nodes in 1 cluster, 300 items of 10" || plain.Differences(plain) != nil {
+	if got := plain.String(); got != "5 nodes in 1 cluster, 300 items with a balance of 10" || plain.Differences(plain) != nil {
 		t.Errorf("%q, which differs from itself in %q", got, plain.Differences(plain))
 	}
 	for field := range reflect.TypeFor[Setting]().Fields() {
