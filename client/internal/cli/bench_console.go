@@ -25,7 +25,7 @@ import (
 
 // benchConsoleFlags are those of `client bench --console`.
 type benchConsoleFlags struct {
-	Console string        `placeholder:"FILE" help:"Measure the project's own client program, operated as FILE describes (docs/reference/console-speed.md). Sets of two sizes are timed until their balances are right. --repeat is then the number of runs of each size (default: 3 to 6)."`
+	Console string        `placeholder:"FILE" help:"Measure the project's own client program, operated as FILE describes (docs/reference/console-speed.md). paxbank runs a small and a large set, and times each until its balances are right. --repeat is then the number of runs of each size (default: 3 to 6)."`
 	TestSet string        `name:"testset" placeholder:"FILE" help:"With --console: a test set of the course. The generated sets get its format and its bank."`
 	Budget  time.Duration `placeholder:"TIME" help:"With --console: end after this time with the best estimate (default: 2m45s, or no limit with --repeat)."`
 	Course  string        `group:"Bank:" placeholder:"NAME|FILE" help:"The bank and delay of a course (docs/reference/courses.md), and for a console its rules. Default: the course of paxbank.yaml."`
@@ -57,7 +57,7 @@ func (c *benchCommand) measureConsole(ctx context.Context, d *cli) (int, error) 
 	if err != nil {
 		return check.ExitUsage, usage("%w", err)
 	}
-	defer d.note("results in %s", harness.Shown(dir))
+	defer d.note("Results: %s", harness.Shown(dir))
 	columns, _ := report.Size(d.stdout)
 	out, progress := report.Fit(d.stdout, columns), progressTo(d.stderr, false)
 	if c.JSON {

@@ -39,9 +39,9 @@ func (r *Result) Summary() string {
 		if t.High > 0 {
 			fmt.Fprintf(&b, " (95 %% interval: %s to %s)", rate(t.Low), rate(t.High))
 		}
-		fmt.Fprintf(&b, "\n  from sets of %d and %d transfers, without %s of fixed time in each\n", t.Small, t.Large, t.Fixed.Round(10*time.Millisecond))
+		fmt.Fprintf(&b, "\n  from sets of %d and %d transfers; %s that every set takes is not counted\n", t.Small, t.Large, t.Fixed.Round(10*time.Millisecond))
 		if r.Typed {
-			b.WriteString("  each transfer was typed after the prompt\n")
+			b.WriteString("  paxbank typed each transfer after the program's prompt\n")
 		}
 	}
 	if r.Throughput != nil && r.Stopped != "" {
@@ -55,7 +55,7 @@ func (r *Result) Summary() string {
 	} else if r.Typed {
 		fmt.Fprintf(&b, "Latency: %s\n  from typing a transfer to its outcome, for %d transfers\n", summary(l), l.Count)
 	} else {
-		fmt.Fprintf(&b, "Latency: %s\n  from the start of a set of %d transfers to their outcomes, sleeps included\n", summary(l), r.Runs[0].Size)
+		fmt.Fprintf(&b, "Latency: %s\n  from the start of a set of %d transfers to their outcomes, with any sleeps\n", summary(l), r.Runs[0].Size)
 	}
 	if l := r.Announced; l != nil {
 		fmt.Fprintf(&b, "Latency under load: %s\n  from the line that announces a transfer to its outcome, for %d transfers\n", summary(*l), l.Count)
@@ -76,10 +76,10 @@ func (r *Result) roughly() string {
 	case e.High > 0:
 		text += fmt.Sprintf(" (95 %% interval: %s to %s)", rate(e.Low), rate(e.High))
 	default:
-		text += fmt.Sprintf(" (at least %s; no upper end)", rate(e.Low))
+		text += fmt.Sprintf(" (at least %s; the runs give no upper limit)", rate(e.Low))
 	}
 	if e.Mistakes > 0 {
-		return text + fmt.Sprintf("\n  WITH MISTAKES: %d of its %d runs did not pass, so it earns no points\n", e.Mistakes, e.Runs)
+		return text + fmt.Sprintf("\n  WITH MISTAKES: %d of %d runs did not pass, so this figure earns no points\n", e.Mistakes, e.Runs)
 	}
 	return text + fmt.Sprintf("\n  an estimate from %d runs: %s\n", e.Runs, escape.Text(r.NoThroughput))
 }

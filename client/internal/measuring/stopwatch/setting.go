@@ -21,7 +21,7 @@ func (o *Options) Describe() setting.Setting {
 }
 
 func (o *Options) load() string {
-	mix := fmt.Sprintf("%.3g %% reads, %.3g %% of the transfers cross-shard", 100*o.Shares.Reads, 100*o.Shares.Cross)
+	mix := fmt.Sprintf("%.3g %% reads, %.3g %% of the transfers across clusters", 100*o.Shares.Reads, 100*o.Shares.Cross)
 	hot := ""
 	if o.Shares.HotItems > 0 {
 		hot = fmt.Sprintf("%.10g:%.10g", 100*o.Shares.HotAccess, 100*o.Shares.HotItems)

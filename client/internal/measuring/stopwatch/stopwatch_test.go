@@ -173,7 +173,7 @@ func TestAResultNamesItsSetting(t *testing.T) {
 	o := Options{Plan: &plan.Plan{Course: "labs/third.yaml"}, Shares: bench.Shares{Cross: .2}}
 	o.Session.Console, o.Session.Topology = &transcript.Console{Start: "./bank"}, topology.Default()
 	const want = "9 nodes in 3 clusters, 9000 items with a balance of 10; ./bank; course third.yaml; lenient rules; " +
-		"0 % reads, 20 % of the transfers cross-shard"
+		"0 % reads, 20 % of the transfers across clusters"
 	if m, _ := newMeasurement(o); m.Setting.String() != want {
 		t.Error(m.Setting)
 	}
@@ -185,7 +185,7 @@ func TestTheLoadNamesItsSkew(t *testing.T) {
 		", hot items 57:7": {HotAccess: .57, HotItems: .07},
 	} {
 		o := Options{Shares: shares}
-		if got := o.load(); got != "0 % reads, 0 % of the transfers cross-shard"+want {
+		if got := o.load(); got != "0 % reads, 0 % of the transfers across clusters"+want {
 			t.Errorf("%+v: %q", shares, got)
 		}
 	}
