@@ -22,8 +22,8 @@ func (c *comparison) checks() {
 		absent := string(judge.Pass)
 		if n.source == judge.SourceExpected && slices.Contains(shown[:], "") {
 			absent = "no such row"
-			a = finding{verdict: judge.Unknown, message: cmp.Or(a.message, "its expected file lacks the row")}
-			b = finding{verdict: judge.Unknown, message: cmp.Or(b.message, "its expected file lacks the row")}
+			a = finding{verdict: judge.Unknown, message: cmp.Or(a.message, "the expected file of this run has no such row")}
+			b = finding{verdict: judge.Unknown, message: cmp.Or(b.message, "the expected file of this run has no such row")}
 		}
 		c.add(KindCheck, n.String(), cmp.Or(shown[0], absent), cmp.Or(shown[1], absent), a, b, locationOf(n, c.a.set.Topology, slices.Concat(a.lines, b.lines)), "")
 		delete(c.a.rest, n)

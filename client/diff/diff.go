@@ -53,7 +53,7 @@ type Difference struct {
 func Sets(a, b Side) []Difference {
 	if !a.completed() || !b.completed() {
 		return []Difference{{Kind: KindSet, Target: "the set", A: a.state(), B: b.state(), Class: Undecidable, Cause: 1,
-			Why: "only sets that both sides ran completely can be compared"}}
+			Why: "a set is compared only if both A and B ran it to its end"}}
 	}
 	c := &comparison{a: newView(a), b: newView(b)}
 	c.calls()
@@ -140,6 +140,9 @@ func (c *comparison) add(kind, target, a, b string, ja, jb finding, at location,
 		}
 	}
 	d.Why = strings.Join(why, "; ")
+	if len(why) == 2 && ja.message == jb.message {
+		d.Why = "A and B: " + cmp.Or(ja.message, "unknown")
+	}
 	if d.Class == Freedom {
 		d.Why = freedom
 	}

@@ -47,7 +47,7 @@ func (c *comparison) nodes() {
 // reachability returns whether a node has answered, in words and as a finding.
 func reachability(s *record.Node) (string, finding) {
 	if s == nil {
-		return "no answer", finding{verdict: judge.Unknown, message: "its state is unknown"}
+		return "no answer", finding{verdict: judge.Unknown, message: "the node did not report its balances"}
 	}
 	return "answers", finding{verdict: judge.Pass}
 }
@@ -99,7 +99,7 @@ func (c *comparison) live() {
 	if slices.ContainsFunc(c.a.set.Set.Commands, func(cmd testset.Command) bool { return cmd.Kind == testset.LeaderFail || cmd.Role }) {
 		said = finding{verdict: judge.Pass}
 	}
-	c.add(KindLive, "live at the end", strings.Join(a, " "), strings.Join(b, " "), said, said, location{}, "LF fails the current leader, and a role names an elected node")
+	c.add(KindLive, "live at the end", strings.Join(a, " "), strings.Join(b, " "), said, said, location{}, "the set fails a leader, and A and B had elected different leaders")
 }
 
 // views compares the leaders of each cluster. Their number is checked only by rows of
@@ -123,6 +123,11 @@ func leaders(set *record.Set, cluster string) string {
 	}
 	if len(ids) == 0 {
 		return "none seen"
+	}
+	for i := len(ids) - 1; i > 0; i-- {
+		if ids[i] == ids[i-1] {
+			ids[i] += " again"
+		}
 	}
 	return strings.Join(ids, ", then ")
 }

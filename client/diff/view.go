@@ -22,7 +22,7 @@ type view struct {
 	order []name
 	// moreLines, moreItems: only some of the failed checks are listed.
 	moreLines, moreItems bool
-	// notChecked is why the oracle did not evaluate the set; "" if it did.
+	// notChecked is why the results of this set cannot be predicted; "" if it did.
 	notChecked string
 }
 
@@ -40,7 +40,7 @@ func (n name) String() string {
 
 func newView(s Side) *view {
 	v := &view{set: s.Result, lines: map[int]finding{}, items: map[itemAt]finding{}, rest: map[name]finding{},
-		notChecked: "the oracle did not evaluate the set"}
+		notChecked: "the results of this set cannot be predicted"}
 	for i := range s.Verdict.Checks {
 		c := &s.Verdict.Checks[i]
 		if c.Source == judge.SourceOracle && v.addOracleCheck(c) {
@@ -50,10 +50,14 @@ func newView(s Side) *view {
 		if c.Source == judge.SourceExpected {
 			n.want = c.Expected
 		}
+		message := c.Message
+		if c.Missed != nil && c.Missed.Wrong != "" {
+			message += ". The mistake is in the row, not in the bank: " + c.Missed.Wrong
+		}
 		if _, known := v.rest[n]; !known {
 			v.order = append(v.order, n)
 		}
-		v.rest[n] = moreSevere(v.rest[n], finding{c.Verdict, c.Message, c.Lines})
+		v.rest[n] = moreSevere(v.rest[n], finding{c.Verdict, message, c.Lines})
 	}
 	return v
 }

@@ -245,11 +245,11 @@ func TestMemoryOfCheck(t *testing.T) {
 		code int
 		want string
 	}{
-		"bulk":                 {bulk, 0, " commands, 0 expectations, 0 warnings"},
-		"UTF-16":               {string(utf16), 0, " commands, 0 expectations, 0 warnings"},
+		"bulk":                 {bulk, 0, " commands, 0 expected rows, 0 warnings"},
+		"UTF-16":               {string(utf16), 0, " commands, 0 expected rows, 0 warnings"},
 		"one cell":             {"1,\"" + fill("x") + "\"\n", 64, ":1:4: "},
 		"commands in one cell": {"1,\"" + fill("(1234);") + "\"\n", 0, " commands"},
-		"a long list":          {"1,(1),\"[" + fill("n1,") + "n1]\"\n", 64, "is too long for a live list"},
+		"a long list":          {"1,(1),\"[" + fill("n1,") + "n1]\"\n", 64, "is too long for a list of live nodes"},
 		"brackets":             {"1,\"" + fill("(") + fill(")") + "\"\n", 64, ":1:4: "},
 		"errors":               {"1,(1)\n" + fill(",(x!)\n"), 64, " more errors"},
 		"sets": {func() string {

@@ -33,21 +33,15 @@ func (e *Expectation) CSV(header bool) string {
 	if all {
 		row(testset.CheckOutcome, "*", string(same))
 	}
-	texts := map[string]int{}
-	for i := range e.set.Commands {
-		texts[e.set.Commands[i].Text]++
-	}
+	targets := e.set.Targets()
 	for i := range e.set.Commands {
 		c, x := &e.set.Commands[i], &e.Commands[i]
 		if c.Marker() || all && c.Kind == testset.Transfer || slices.Contains(x.Outcomes, outcome.Unknown) {
 			continue
 		}
-		target := c.Text
-		if texts[target] > 1 {
-			target = "line:" + strconv.Itoa(c.Line)
-		}
+		target := targets[i]
 		if must, ok := x.Must(); ok && must == outcome.Value {
-			row(testset.CheckValue, target, x.Values.condition())
+			row(testset.CheckValue, target, x.Values.Condition())
 			continue
 		}
 		row(testset.CheckOutcome, target, join(x.Outcomes, "|", "|"))
@@ -87,7 +81,7 @@ func (e *Expectation) balances(item int64, names map[string]string, row func(che
 	target := strconv.FormatInt(item, 10)
 	v, hasCurrent := e.underAllLeaders(func(e *Expectation) (Values, bool) { return e.onCurrentNodes(item) })
 	if hasCurrent {
-		row(testset.CheckBalance, target, v.condition())
+		row(testset.CheckBalance, target, v.Condition())
 	}
 	cluster := e.owners.AtEnd(item)[0]
 	for _, n := range e.topology.Clusters[cluster].Nodes {
@@ -99,7 +93,7 @@ func (e *Expectation) balances(item int64, names map[string]string, row func(che
 			return v, known && e.owners.AtEnd(item)[0] == cluster
 		})
 		if known && !covered {
-			row(testset.CheckBalance, target+"@"+names[n.ID], v.condition())
+			row(testset.CheckBalance, target+"@"+names[n.ID], v.Condition())
 		}
 	}
 }

@@ -69,9 +69,9 @@ func (s Values) String() string {
 	return join(s.List, ", ", " or ")
 }
 
-// condition formats the set for an expected file, with | between alternatives. A range
+// Condition formats the set for an expected file, with | between alternatives. A range
 // that is too wide to list becomes its lower bound, which allows more.
-func (s Values) condition() string {
+func (s Values) Condition() string {
 	list := s.List
 	if list == nil {
 		if s.Hi-s.Lo >= maxValues || s.Hi-s.Lo < 0 {

@@ -1,6 +1,7 @@
 package plan
 
 import (
+	"bytes"
 	"cmp"
 	"errors"
 	"fmt"
@@ -12,6 +13,7 @@ import (
 	"strings"
 
 	"paxbank/client/escape"
+	"paxbank/client/internal/support/invoked"
 	"paxbank/client/testset"
 	"paxbank/internal/topology"
 )
@@ -105,7 +107,30 @@ func (p *Plan) checkExpected(label string) error {
 		banks[p.Sets[i].Number] = p.Sets[i].Topology
 	}
 	if errs := p.File.CheckExpected(label, p.Expected, func(set int) *topology.Topology { return banks[set] }); len(errs) > 0 {
-		return testset.Errors(errs)
+		return staleRows{errs}
 	}
 	return nil
+}
+
+// staleRows are rows of an expected file whose targets the test set does not have.
+type staleRows struct{ rows testset.Errors }
+
+func (e staleRows) Error() string { return e.rows.Error() }
+func (e staleRows) Unwrap() error { return e.rows }
+
+// withRemedy adds the command that mends stale rows to an error about them.
+func (s *Options) withRemedy(err error, testSet string) error {
+	if !errors.As(err, new(staleRows)) {
+		return err
+	}
+	update := escape.CommandLine(append([]string{invoked.Command(), "expect", testSet, "--update"}, s.Args()...))
+	return fmt.Errorf("%w\n  If you have edited the test set, bring its expected file up to date:\n    %s", err, update)
+}
+
+// isExpectedFile reports whether a table begins with the rows of an expected file.
+func isExpectedFile(data []byte) bool {
+	const sampleLines = 20
+	lines := bytes.SplitAfterN(data, []byte("\n"), sampleLines+1)
+	rows, _ := testset.ParseExpected("", bytes.Join(lines[:min(len(lines), sampleLines)], nil))
+	return len(rows) > 0
 }

@@ -120,7 +120,7 @@ func TestWhatFilesSay(t *testing.T) {
 		{"2:1: #REF! is an error value", one + "#REF!,(2,3,4)\n"},
 		{"separator of thousands", "1,(1,3.000,3)\n"},
 		{`both "Live" and "Active"`, "Set,Transactions,Live,Active\n" + one},
-		{`"Up/Down" may name the live or the failed`, "Set,Transactions,Up/Down\n" + one},
+		{`"Up/Down" may mean the live or the failed`, "Set,Transactions,Up/Down\n" + one},
 		{`the header "Chosen" does not say which`, "Set,Transactions,Chosen\n1,(1),[n1]\n"},
 		{"n1 is listed as live and as failed", "Set,Transactions,Live,Inactive\n1,(1),[n1],[n1]\n"},
 		{"another protocol", "1,(A,B,1)," + seven + ",[]\n2,(B,C,1)," + seven + ",[S2,S5]\n"},
@@ -160,12 +160,12 @@ func TestHeadersMeanWhatTheySay(t *testing.T) {
 		}
 	}
 	for _, c := range [][]string{ // the error or a warning has, the test set, the expected file
-		{"may name the live or the failed", "Set,Transactions,Live nodes except\n" + down},
+		{"may mean the live or the failed", "Set,Transactions,Live nodes except\n" + down},
 		{`"Failed" is in another row than "Nodes"`, ",,Failed\nSet,Transactions,Nodes\n" + down},
 		{"another order than", "Set,\"Transfer (to, from, amount)\"\n1,(1,2,3)\n"},
 		{"another order than", "receiver sender amount\n1 2 3\n"},
 		{`command "F(n1)" is in the column "Events"`, "Set,Transactions,Events\n1,(1),first\n,(2),F(n1)\n"},
-		{"2:7: 5 stands behind the last column", "From,To,Amount\n1,2,3,5\n"},
+		{"2:7: 5 stands after the last column", "From,To,Amount\n1,2,3,5\n"},
 		{"line 3 would join the set above", "1,(1)\n# 2,(2)\n,(3)\n"},
 		{"2:1: #Н/Д is an error value", "1,(1)\n#Н/Д,(2)\n"},
 		{"is #FOO an error value", "1,(1)\n#FOO,(2)\n"},
@@ -177,7 +177,7 @@ func TestHeadersMeanWhatTheySay(t *testing.T) {
 		{"1 balance 1 7 1", up, "Set,Check,Target,Expected,ID\n1,balance,1,7,99\n"},
 		{"1 p99  2e+06 1", up, "Set,Check,Target,Expected (s)\n1,p99,,<=2\n"},
 		{`"Actual" may name the points`, up, "Set,Check,Target,Expected,Actual\n1,balance,1,7,7\n"},
-		{`"Punkte" is not known, so its column is taken for Expected`, up, "Set,Check,Target,Punkte,Soll\n1,balance,1,2,7\n"},
+		{`"Punkte" is not known, so its column is read as Expected`, up, "Set,Check,Target,Punkte,Soll\n1,balance,1,2,7\n"},
 		{`the column "Node" is not read`, up, "Set,Check,Item,Node,Expected\n1,balance,1,n1,7\n"},
 		{`unknown check "balanse"`, up, "one,balanse,1,7\n1,balance,2,13\n"},
 		{"is a single cell", up, "1|balance|1|7\n"},

@@ -74,6 +74,8 @@ type Options struct {
 	// ExpectedFile is the expected file; "" selects NAME.expected.csv beside NAME.csv,
 	// if it exists. Not every command has a flag for it.
 	ExpectedFile string `kong:"-"`
+	// SkipExpected: the expected file is not read. ExpectedPath is where it is, or where it would belong.
+	SkipExpected bool `kong:"-"`
 	// Unattended: a test set that is probably for another bank is refused, not only warned
 	// about.
 	Unattended bool `kong:"-"`
@@ -160,6 +162,10 @@ func (s *Options) read(path string, parse func(testset.Layout, string, []byte) (
 	var errs []error
 	var rows testset.Errors // errors in rows of the test set
 	p.File, err = parse(c.course.Layout(), path, data)
+	if err != nil && isExpectedFile(data) {
+		return nil, fmt.Errorf("%s is an expected file, not a test set. Name the test set: paxbank reads NAME.expected.csv "+
+			"beside NAME.csv by itself, and any other expected file with --expected", path)
+	}
 	if err != nil && !errors.As(err, &rows) {
 		errs = append(errs, err)
 	}
@@ -177,8 +183,10 @@ func (s *Options) read(path string, parse func(testset.Layout, string, []byte) (
 	if len(rows) > 0 {
 		errs = slices.Insert(errs, 0, error(rows))
 	}
-	if err := p.readExpected(read, expected, own, len(errs) == 0); err != nil {
-		errs = append(errs, err)
+	if s.SkipExpected {
+		p.ExpectedPath = cmp.Or(expected, expectedBeside(path), stem(path)+".expected.csv")
+	} else if err := p.readExpected(read, expected, own, len(errs) == 0); err != nil {
+		errs = append(errs, s.withRemedy(err, path))
 	}
 	if len(errs) > 0 && len(read) > 0 {
 		return nil, errors.New(read.addressed(errors.Join(errs...).Error()))

@@ -158,7 +158,7 @@ func TestExpectedFile(t *testing.T) {
 	}
 	for _, c := range []struct{ rows, want string }{
 		{"3,balance,1,1,1\n", "the test set has no set 3"},
-		{"1,value,(4),1,1\n", "the set has no command (4)"},
+		{"1,value,(4),1,1\n", "set 1 has no command (4)"},
 		{"1,balance,1,x,1\n", "bad.csv:2:"},
 	} {
 		if _, err := Open(dir, write(t, t.TempDir(), "bad.csv", header+c.rows)); err == nil || !strings.Contains(err.Error(), c.want) {

@@ -65,7 +65,7 @@ func Write(name string, head []string, set testset.Set, expected []testset.Expec
 		}
 		what := fmt.Sprintf("%s %s, %s", e.Check, e.Target, e.Expected)
 		if e.TargetLine > 0 {
-			e.TargetLine = lines[e.TargetLine] // 0 if the command was removed
+			e.TargetLine, e.TargetNth = lines[e.TargetLine], 0 // line 0 if the command was removed
 			e.Target = "line:" + strconv.Itoa(e.TargetLine)
 		}
 		gone := e.Target == "line:0"

@@ -120,6 +120,8 @@ func checkNodes(diag *diagnostics, set *Set, what string, nodes []string, at []p
 		}
 		id, ok := nodeName(node, t)
 		switch {
+		case !ok && noNodes.MatchString(node):
+			diag.Error(where, "set %d: %q is not a node (%s)", set.Number, node, outageTip)
 		case !ok:
 			diag.Error(where, "set %d: unknown node %s in the %s (nodes are %s)", set.Number, node, what, namesOfNodes(t))
 		case seen[id]:

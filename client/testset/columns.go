@@ -29,7 +29,7 @@ func (p *parser) open(data []byte) *table.Scanner {
 	if header == nil && commented != nil {
 		header = commented
 		if !slices.IsSortedFunc(rolesOf(header), byUsualPlace) || slices.Contains(rolesOf(header), failedColumn) {
-			p.diag.Warn(header[0].Place(), "this comment is taken for the header")
+			p.diag.Warn(header[0].Place(), "this comment is read as the header")
 		}
 	}
 	var roles []role
@@ -132,7 +132,7 @@ func (p *parser) bind(roles []role, header []table.Cell, s *table.Scanner) {
 		case byzantine.MatchString(header[i].Text):
 			p.otherProtocol(p.header[i])
 		default:
-			p.diag.Error(header[i].Place(), "the header is ambiguous: %q may name the live or the failed nodes (write Live Nodes or Failed Nodes)", header[i].Text)
+			p.diag.Error(header[i].Place(), "the header is ambiguous: %q may mean the live or the failed nodes (write Live Nodes or Failed Nodes)", header[i].Text)
 		}
 	}
 }
@@ -164,7 +164,7 @@ func (p *parser) complete(roles []role, s *table.Scanner) {
 	if end := at + len(transferParts); end <= len(p.header) && roles[at+1] == byContent && roles[at+2] == byContent && filled(p.header[at:end]) == len(transferParts) {
 		if r := firstRow(s); end <= len(r) && isTriple(r[at:end]) {
 			copy(roles[at:], []role{senderColumn, receiverColumn, amountColumn})
-			p.diag.Warn(p.header[at].Place(), "%q, %q and %q are taken for Sender, Receiver and Amount, in this order", p.header[at].Text, p.header[at+1].Text, p.header[at+2].Text)
+			p.diag.Warn(p.header[at].Place(), "%q, %q and %q are read as Sender, Receiver and Amount, in this order", p.header[at].Text, p.header[at+1].Text, p.header[at+2].Text)
 		}
 	}
 }
@@ -195,7 +195,7 @@ func (p *parser) firstColumn(s *table.Scanner, column int, roles []role, triple 
 			return byContent
 		}
 	}
-	p.diag.Warn(p.header[column].Place(), "the column %q is taken for the set numbers (write Set Number, or Notes)", p.header[column].Text)
+	p.diag.Warn(p.header[column].Place(), "the column %q is read as the set numbers (write Set Number, or Notes)", p.header[column].Text)
 	return setColumn
 }
 
@@ -244,7 +244,7 @@ func (p *parser) contradicts(r []cell) bool {
 		}
 	}
 	if p.bound.Sender != 0 && len(r) > p.width && int(p.bound.Amount) == p.width && allDigits(r[p.width].Text) {
-		p.diag.Error(r[p.width].Place(), "%s stands behind the last column of the header (write whole numbers, without a decimal comma or separators of thousands)", r[p.width].Text)
+		p.diag.Error(r[p.width].Place(), "%s stands after the last column of the header (write whole numbers, without a decimal comma or separators of thousands)", r[p.width].Text)
 		return true
 	}
 	for k, i := range p.rest {
@@ -272,7 +272,7 @@ func (p *parser) inOrder(r []cell) []cell {
 		switch transfer := p.joined([]cell{in(r, b.Sender), in(r, b.Receiver), in(r, b.Amount)}); {
 		case transfer.Text == "":
 		case isCommand(command.Text):
-			p.diag.Error(transfer.Place(), "the row has both a transfer and the command %q (one command a row)", command.Text)
+			p.diag.Error(transfer.Place(), "the row has both a transfer and the command %q (one command per row)", command.Text)
 		default: // the other column has a number or a word for the transfer
 			command = transfer
 		}

@@ -17,10 +17,34 @@ var (
 	damagedRead    = regexp.MustCompile(`^-([0-9]+)(?:\.0*)?$`)
 	numberPattern  = regexp.MustCompile(`^[+-]?[0-9]+(?:\.[0-9]*)?$`)
 	numberedGroup  = regexp.MustCompile(`^[cC]?0*([1-9][0-9]*)$`)
-	wholeNumberTip = "write whole numbers, e.g. (21, 700, 2)"
+	wholeNumberTip = "write whole numbers, such as (21, 700, 2)"
 )
 
-const commandTip = "write (s, r, amt), (s), F(n3), R(n3) or LF"
+const commandTip = "write a transfer as (sender, receiver, amount) and a read as (item); " +
+	"F(n3) fails a node, R(n3) recovers it, and F(c1.leader) fails a leader"
+
+// guessedCommands are words that users try for a command that has another name.
+var guessedCommands = []struct {
+	words *regexp.Regexp
+	tip   string
+}{
+	{regexp.MustCompile(`^(?i:sleep|pause|delay)`),
+		"a pause is written Wait(2s); F, R and LF need none, since paxbank waits for the election by itself"},
+	{regexp.MustCompile(`^(?i:(?:fail|kill|crash|stop)[ _]?leader|leader|elect)`),
+		"F(c1.leader) fails the leader of c1, and LF the leader of every cluster"},
+	{regexp.MustCompile(`^(?i:crash|stop|down|disconnect)`), "F(n3) fails a node"},
+	{regexp.MustCompile(`^(?i:up|revive|resume|reconnect|restore)`), "R(n3) recovers a node"},
+}
+
+// tipFor returns advice for a text that is no command.
+func tipFor(text string) string {
+	for _, guess := range guessedCommands {
+		if guess.words.MatchString(text) {
+			return guess.tip
+		}
+	}
+	return commandTip
+}
 
 // commandReader parses the commands of a cell and reports errors.
 type commandReader struct {
@@ -53,15 +77,15 @@ func (r *commandReader) command(p piece) []Command {
 			break
 		}
 		all = []Command{{Kind: Read, Item: item, Text: fmt.Sprintf("(%d)", item), written: writtenAs(part{place: r.at(p.offset)})}}
-		r.warn(p.offset, "%s is taken for %s, which spreadsheets turn into a negative number", s, all[0].Text)
+		r.warn(p.offset, "%s is read as %s, which spreadsheets turn into a negative number", s, all[0].Text)
 	case numberPattern.MatchString(s):
-		r.bad(p.offset, "%q is not a command (a read is written (%s), a transfer \"(s, r, amt)\" in one cell)", s, s)
+		r.bad(p.offset, "%q is not a command (a read is written (%s), a transfer \"(sender, receiver, amount)\" in one cell)", s, s)
 	case s != "" && strings.IndexByte("[{", s[0]) >= 0:
-		r.bad(p.offset, "%q is not a command (put commands in round brackets; live nodes belong in the column behind the command)", s)
+		r.bad(p.offset, "%q is not a command (put commands in round brackets; live nodes belong in the column after the command)", s)
 	case !strings.ContainsAny(s, "()[]{}") && (len(p.split(",")) == len(transferParts) || spacedTriple.MatchString(s)):
 		if all = r.tuple(piece{"(" + s + ")", p.offset - 1}); len(all) == 1 && !r.diag.bare {
 			r.diag.bare = true
-			r.warn(p.offset, "%q is taken for %s, and so are others like it (write the parentheses)", s, all[0].Text)
+			r.warn(p.offset, "%q is read as %s, and so are others like it (write the parentheses)", s, all[0].Text)
 		}
 	default:
 		all = r.fault(p)
@@ -85,7 +109,7 @@ func (r *commandReader) fault(p piece) []Command {
 	m := faultPattern.FindStringSubmatchIndex(s)
 	if m == nil || m[4] < 0 {
 		if sp := spacedFault.FindStringSubmatchIndex(s); sp != nil && faultWords[strings.ToLower(s[sp[2]:sp[3]])] != 0 {
-			r.warn(p.offset, "%q is taken for %s(%s) (write the parentheses)", s, s[sp[2]:sp[3]], s[sp[4]:sp[5]])
+			r.warn(p.offset, "%q is read as %s(%s) (write the parentheses)", s, s[sp[2]:sp[3]], s[sp[4]:sp[5]])
 			m = []int{0, len(s), sp[2], sp[3], sp[4], sp[4], sp[4], sp[5]}
 		}
 	}
@@ -94,13 +118,13 @@ func (r *commandReader) fault(p piece) []Command {
 			r.trailing(p, end)
 			return nil
 		}
-		r.bad(p.offset, "%q is not a command (%s)", s, commandTip)
+		r.bad(p.offset, "%q is not a command (%s)", s, tipFor(s))
 		return nil
 	}
 	word := s[m[2]:m[3]]
 	kind := faultWords[strings.ToLower(strings.NewReplacer(" ", "", "_", "").Replace(word))]
 	if kind == 0 {
-		r.bad(p.offset, "unknown command %q (%s)", word, commandTip)
+		r.bad(p.offset, "unknown command %q (%s)", word, tipFor(word))
 		return nil
 	}
 	arg := piece{"", p.offset + len(s)}
@@ -132,7 +156,7 @@ func (r *commandReader) each(kind Kind, letter string, p, arg piece) []Command {
 		one = one.unquote()
 		node, ok := canonicalNode(one.text)
 		if !ok {
-			r.bad(one.offset, "%q is not a node (write %s(n3))", one.text, letter)
+			r.bad(one.offset, "%q is not a node (write %[2]s(n3), or %[2]s(c1.leader) for a leader)", one.text, letter)
 			continue
 		}
 		at := r.at(one.offset)
@@ -143,7 +167,7 @@ func (r *commandReader) each(kind Kind, letter string, p, arg piece) []Command {
 		all = append(all, c)
 	}
 	if len(all) > 1 {
-		r.warn(p.offset, "%q is taken for %d commands, one for each node", p.text, len(all))
+		r.warn(p.offset, "%q is read as %d commands, one for each node", p.text, len(all))
 	}
 	return all
 }
@@ -167,7 +191,7 @@ func (r *commandReader) trailing(p piece, end int) {
 	if next := strings.TrimLeft(rest.text, ", "); next != "" {
 		rest = piece{next, rest.offset + len(rest.text) - len(next)}
 	}
-	r.bad(rest.offset, "%q after a command (one command a row, or separate them with ;)", rest.text)
+	r.bad(rest.offset, "%q after a command (one command per row, or separate them with ;)", rest.text)
 }
 
 // clusterName returns the topology's name of a cluster. A test set is read before its topology is

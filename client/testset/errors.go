@@ -50,6 +50,8 @@ type diagnostics struct {
 	bare         bool  // there was a warning about transfers without parentheses
 	levelled     bool  // and one about transfers with a consistency level
 	stored       bool  // the file was accepted once, so what is ambiguous is only warned of
+	// scan is set by ScanExpected.
+	scan *expectedScan
 }
 
 // Error and Warn make diagnostics a table.Reporter.

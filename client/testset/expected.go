@@ -18,7 +18,7 @@ import (
 // The checks, with their targets.
 const (
 	CheckBalance    = "balance"    // Target: item, or item@node
-	CheckOutcome    = "outcome"    // Target: the command's text, line:N, or * for every transfer
+	CheckOutcome    = "outcome"    // Target: the command's text, with #2 for the second such command, line:N, or * for every transfer
 	CheckValue      = "value"      // Target: the read's text, line:N, or * for every read
 	CheckViews      = "views"      // Target: cluster, or empty for all together
 	CheckThroughput = "throughput" // committed transactions per second
@@ -33,6 +33,7 @@ const (
 var (
 	checkNames = append([]string{CheckBalance, CheckOutcome, CheckValue, CheckViews}, condition.Measures...)
 	itemTarget = regexp.MustCompile(`^([0-9]+|\p{L}[\p{L}\p{N}_]*)(?:\s*@\s*(\S+))?$`)
+	nthTarget  = regexp.MustCompile(`^(.*\))\s*#\s*([1-9][0-9]{0,8})$`)
 	lineTarget = regexp.MustCompile(`^line\s*:?\s*([0-9]+)$`)
 )
 
@@ -55,12 +56,16 @@ type Expectation struct {
 	Node       string
 	TargetLine int  // of the command in the test set
 	TargetAll  bool // every transfer (outcome) or every read (value) of the set
+	// TargetNth is 2 for a target such as (1)#2, the second (1) of the set. File.CheckExpected finds its TargetLine.
+	TargetNth  int
 	Expected   string
 	Conditions []Condition // one of them must hold; latencies in microseconds
 	Negated    bool        // none of the conditions may hold, as in !=a|b
 	Points     float64
 	// Impossible is set before a run if no correct bank meets the row after right results in all earlier sets.
 	Impossible bool
+
+	commandColumn int // of the command that TargetNth names, since a line may have several
 
 	role     string // that Node stands for, or ""
 	itemName string // name of the item; "" if it is given by number
@@ -89,7 +94,7 @@ func (e *Expectation) HoldsOutcome(o outcome.Outcome) bool {
 	return e.results().HasOutcome(o)
 }
 
-func parseExpectation(r expectedRow, set cell, diag *diagnostics) (Expectation, bool) {
+func parseExpectation(r expectedRow, set cell, resultOptional bool, diag *diagnostics) (Expectation, bool) {
 	before := diag.wrong
 	e := Expectation{File: diag.file, Line: r.Check.Line, Column: r.Check.Column,
 		TargetRow: r.Target.Line, TargetColumn: r.Target.Column, Expected: r.Expected.Text, Points: 1}
@@ -115,13 +120,15 @@ func parseExpectation(r expectedRow, set cell, diag *diagnostics) (Expectation, 
 	}
 	if err := e.parseConditions(); diag.stored && errors.As(err, new(condition.Ambiguous)) {
 		diag.Warn(r.Expected.Place(), "%v", err)
+	} else if err != nil && resultOptional {
+		e.Conditions, e.Negated = nil, false
 	} else if err != nil {
 		diag.Error(r.Expected.Place(), "%v", err)
 	}
 	if r.Points.Text != "" {
 		v, err := strconv.ParseFloat(table.DecimalPoint(r.Points.Text), 64)
 		if err != nil || v < 0 || math.IsInf(v, 0) || math.IsNaN(v) {
-			diag.Error(r.Points.Place(), "%q is not a number of points (write e.g. 1, or 0.5)", r.Points.Text)
+			diag.Error(r.Points.Place(), "%q is not a number of points (write, for example, 1, or 0.5)", r.Points.Text)
 		}
 		e.Points = v
 	}
@@ -136,7 +143,7 @@ func (e *Expectation) parseTarget(s string) string {
 		s = withoutDecimals(s)
 		m := itemTarget.FindStringSubmatch(s)
 		if m == nil {
-			return fmt.Sprintf("%q is not an item (write e.g. 1002, or 1002@n3)", s)
+			return fmt.Sprintf("%q is not an item (write, for example, 1002, or 1002@n3)", s)
 		}
 		if topology.ValidItemName(m[1]) {
 			e.itemName, e.Target = m[1], m[1]
@@ -150,7 +157,7 @@ func (e *Expectation) parseTarget(s string) string {
 		if m[2] != "" {
 			node, ok := canonicalNode(m[2])
 			if !ok {
-				return fmt.Sprintf("%q is not a node (write e.g. 1002@n3)", m[2])
+				return fmt.Sprintf("%q is not a node (write, for example, 1002@n3)", m[2])
 			}
 			e.Node = node
 			e.Target += "@" + node
@@ -168,26 +175,37 @@ func (e *Expectation) parseTarget(s string) string {
 			e.TargetLine, e.Target = n, "line:"+strconv.Itoa(n)
 			return ""
 		}
+		nth := ""
+		if strings.Contains(s, "#") {
+			if m := nthTarget.FindStringSubmatch(s); m != nil {
+				s, nth = m[1], "#"+m[2]
+				e.TargetNth, _ = strconv.Atoi(m[2]) // the pattern has bounded it
+			}
+		}
+		if nth != "" && e.AllSets {
+			return fmt.Sprintf("%s counts the commands of one set (write a set number instead of *)", nth)
+		}
+
 		reader := &commandReader{&diagnostics{}, newCursor(s, place{Line: 1, Column: 1})}
 		cmd, plain := reader.plain(s)
 		if !plain {
 			read := reader.command(piece{s, 0})
 			if len(read) != 1 || read[0].Marker() {
-				return fmt.Sprintf("%q is not a command (write it as in the test set, e.g. \"(1005, 1006, 1)\", or line:12, or * for all)", s)
+				return fmt.Sprintf("%q is not a command (write it as in the test set, such as \"(1, 2, 3)\"; (1)#2 is the second (1) of the set, and * means all)", s)
 			}
 			cmd = read[0]
 		}
 		if e.Check == CheckValue && cmd.Kind != Read {
 			return fmt.Sprintf("%q is not a read (only reads have a value)", s)
 		}
-		e.Target = cmd.Text
+		e.Target = cmd.Text + nth
 	case CheckViews, condition.Failover:
 		if s == "" {
 			return ""
 		}
 		cluster, ok := canonicalCluster(s)
 		if !ok {
-			return fmt.Sprintf("%q is not a cluster (write e.g. c3)", s)
+			return fmt.Sprintf("%q is not a cluster (write, for example, c3)", s)
 		}
 		e.Target = cluster
 	default:
@@ -196,7 +214,7 @@ func (e *Expectation) parseTarget(s string) string {
 		case targets == nil:
 			return fmt.Sprintf("%s has no target, got %q (leave the cell empty)", e.Check, s)
 		default:
-			return fmt.Sprintf("%q is not a kind for %s (leave the cell empty, or write %s)", s, e.Check, strings.Join(targets, ", "))
+			return fmt.Sprintf("%q is not a kind of command for %s (leave the cell empty, or write %s)", s, e.Check, strings.Join(targets, ", "))
 		}
 	}
 	return ""

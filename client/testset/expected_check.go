@@ -23,35 +23,44 @@ func (f *File) CheckExpected(name string, expected []Expectation, on func(set in
 	diag := diagnostics{file: filepath.Base(name)}
 	x := f.index(expected, on)
 	for i := range expected {
-		e := &expected[i]
-		sets := x.sets
-		if !e.AllSets {
-			sets = x.byNumber[e.Set]
-		}
-		matched := false
-		var topologies []*topology.Topology // of the sets that e applies to, without duplicates
-		unknown := false                    // a set of e does not run
-		for _, s := range sets {
-			matched = matched || s.matches(e)
-			if s.topology == nil {
-				unknown = true
-			} else if !slices.Contains(topologies, s.topology) {
-				topologies = append(topologies, s.topology)
-			}
-		}
-		switch {
-		case !e.AllSets && len(sets) == 0:
-			diag.Error(place{Line: e.Line, Column: e.Column}, "the test set has no set %d", e.Set)
-		case (e.Check == CheckOutcome || e.Check == CheckValue) && !matched:
-			diag.Error(place{Line: e.TargetRow, Column: e.TargetColumn}, "%s", e.unmatched())
-		default:
-			// The target may exist in a set that does not run.
-			if why := e.checkTarget(x, topologies); why != "" && !unknown {
-				diag.Error(place{Line: e.TargetRow, Column: e.TargetColumn}, "%s", why)
-			}
+		if at, why := x.resolve(&expected[i]); why != "" {
+			diag.Error(at, "%s", why)
 		}
 	}
 	return diag.errors
+}
+
+// resolve finds the target of a row in the test set. If it is not there, resolve says why, and where in the row.
+func (x *expectedIndex) resolve(e *Expectation) (at place, why string) {
+	sets := x.sets
+	if !e.AllSets {
+		sets = x.byNumber[e.Set]
+	}
+
+	matched := false
+	var topologies []*topology.Topology // of the sets that e applies to, without duplicates
+	unknown := false                    // a set of e does not run
+	for _, s := range sets {
+		matched = matched || s.matches(e)
+		if s.topology == nil {
+			unknown = true
+		} else if !slices.Contains(topologies, s.topology) {
+			topologies = append(topologies, s.topology)
+		}
+	}
+
+	at = place{Line: e.TargetRow, Column: e.TargetColumn}
+	ofCommands := e.Check == CheckOutcome || e.Check == CheckValue
+	switch {
+	case !e.AllSets && len(sets) == 0:
+		return place{Line: e.Line, Column: e.Column}, fmt.Sprintf("the test set has no set %d", e.Set)
+	case ofCommands && !matched:
+		return at, e.unmatched()
+	}
+	if why = e.checkTarget(x, topologies); unknown { // the target may exist in a set that does not run
+		why = ""
+	}
+	return at, why
 }
 
 // expectedIndex finds sets and commands for the rows of an expected file.
@@ -70,6 +79,8 @@ type indexedSet struct {
 	all      kinds
 	byText   map[string]kinds
 	byLine   []lineKinds // ascending
+	// places are those of the commands with one text, in file order, if a target such as (1)#2 counts them.
+	places map[string][]place
 }
 
 type lineKinds struct {
@@ -85,19 +96,22 @@ func (k kinds) or(other kinds) kinds {
 }
 
 func (f *File) index(expected []Expectation, on func(set int) *topology.Topology) *expectedIndex {
-	texts := map[string]bool{}
+	texts, counted := map[string]bool{}, map[string]bool{}
 	var lines []int
 	for i := range expected {
-		if e := &expected[i]; e.TargetLine > 0 {
+		switch e := &expected[i]; {
+		case e.TargetNth > 0:
+			counted[e.commandText()] = true
+		case e.TargetLine > 0:
 			lines = append(lines, e.TargetLine)
-		} else {
+		default:
 			texts[e.Target] = true
 		}
 	}
 	slices.Sort(lines)
 	x := &expectedIndex{byNumber: map[int][]*indexedSet{}, resolvers: map[*topology.Topology]resolver{}}
 	for i := range f.Sets {
-		s := &indexedSet{topology: on(f.Sets[i].Number), byText: map[string]kinds{}}
+		s := &indexedSet{topology: on(f.Sets[i].Number), byText: map[string]kinds{}, places: map[string][]place{}}
 		f.Each(&f.Sets[i], func(c *Command) {
 			k := kinds{c.Kind == Transfer, c.Kind == Read}
 			x.moves = x.moves || c.Kind.MovesItems()
@@ -108,6 +122,9 @@ func (f *File) index(expected []Expectation, on func(set int) *topology.Topology
 			k.transfer = k.transfer || c.Kind == Move // a target of its own, and not part of *
 			if texts[c.Text] {
 				s.byText[c.Text] = s.byText[c.Text].or(k)
+			}
+			if counted[c.Text] {
+				s.places[c.Text] = append(s.places[c.Text], place{Line: c.Line, Column: c.Column})
 			}
 			if n := len(s.byLine); n > 0 && s.byLine[n-1].line == c.Line {
 				s.byLine[n-1].kinds = s.byLine[n-1].or(k)
@@ -123,13 +140,20 @@ func (f *File) index(expected []Expectation, on func(set int) *topology.Topology
 	return x
 }
 
-// matches reports whether e matches a command of the set.
+// matches reports whether e matches a command of the set. It gives a target such as (1)#2 its place.
 func (s *indexedSet) matches(e *Expectation) bool {
 	var k kinds
 	switch {
 	case e.TargetAll:
 		k = s.all
 		k.read = k.read && e.Check == CheckValue
+	case e.TargetNth > 0:
+		places := s.places[e.commandText()]
+		if e.TargetNth > len(places) {
+			return false
+		}
+		e.TargetLine, e.commandColumn = places[e.TargetNth-1].Line, places[e.TargetNth-1].Column
+		return true
 	case e.TargetLine > 0:
 		if at, found := slices.BinarySearchFunc(s.byLine, e.TargetLine, func(l lineKinds, line int) int { return l.line - line }); found {
 			k = s.byLine[at].kinds
@@ -162,7 +186,7 @@ func (e *Expectation) checkTarget(x *expectedIndex, topologies []*topology.Topol
 }
 
 func (e *Expectation) unmatched() string {
-	set := "the set has no"
+	set := fmt.Sprintf("set %d has no", e.Set)
 	if e.AllSets {
 		set = "no set has a"
 	}
@@ -172,11 +196,11 @@ func (e *Expectation) unmatched() string {
 	case e.TargetAll:
 		return set + " transfer"
 	case e.TargetLine > 0 && e.Check == CheckValue:
-		return set + " read on that line"
+		return fmt.Sprintf("%s read in line %d of the test set", set, e.TargetLine)
 	case e.TargetLine > 0:
-		return set + " transfer or read on that line (fault commands have no outcome)"
+		return fmt.Sprintf("%s transfer or read in line %d of the test set", set, e.TargetLine)
 	}
-	return set + " command " + e.Target + " (write it as in the test set, or line:N)"
+	return set + " command " + e.Target
 }
 
 // missing returns which part of the target does not exist in the resolver's topology; ""
@@ -228,8 +252,35 @@ func (e *Expectation) Matches(c Command) bool {
 		return false
 	case e.TargetAll:
 		return e.Check == CheckValue || c.Kind == Transfer
+	case e.TargetNth > 0:
+		return c.Line == e.TargetLine && c.Column == e.commandColumn
 	case e.TargetLine > 0:
 		return c.Line == e.TargetLine
 	}
 	return c.Text == e.Target
+}
+
+// commandText returns the target without its number: (1) for (1)#2.
+func (e *Expectation) commandText() string {
+	text, _, _ := strings.Cut(e.Target, "#")
+	return text
+}
+
+// Targets returns the name of each command in an expected file. Where the set has a command more than once, the name
+// counts them, as in (1)#2. Unlike a line number, such a name survives edits elsewhere in the file.
+func (s *Set) Targets() []string {
+	total, seen := map[string]int{}, map[string]int{}
+	for i := range s.Commands {
+		total[s.Commands[i].Text]++
+	}
+
+	names := make([]string, len(s.Commands))
+	for i := range s.Commands {
+		text := s.Commands[i].Text
+		names[i] = text
+		if seen[text]++; total[text] > 1 {
+			names[i] = fmt.Sprintf("%s#%d", text, seen[text])
+		}
+	}
+	return names
 }

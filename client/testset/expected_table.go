@@ -83,7 +83,7 @@ func bindExpected(header []table.Cell, diag *diagnostics) expectedColumns {
 			names[i] = name
 		case names[i] == "" && !noteTitle.MatchString(table.Words(header[i].Text)) && !(titled && name == "Points"):
 			names[i] = name
-			diag.Warn(header[i].Place(), "the title %q is not known, so its column is taken for %s", header[i].Text, name)
+			diag.Warn(header[i].Place(), "the title %q is not known, so its column is read as %s", header[i].Text, name)
 		}
 	}
 	for _, name := range []string{"Set Number", "Check", "Expected"} {
@@ -128,7 +128,7 @@ func skipExpectedTitle(row []table.Cell, diag *diagnostics) {
 	case cells == 1 && checkInText.MatchString(row[0].Text):
 		diag.Error(row[0].Place(), "the row %q is a single cell (separate the columns with commas, semicolons or tabs)", row[0].Text)
 	case cells > 2:
-		diag.Warn(row[0].Place(), "row taken for a title (put # in front of what is no check)")
+		diag.Warn(row[0].Place(), "this row is skipped as a title (put # in front of what is no check)")
 	}
 }
 
@@ -153,9 +153,14 @@ func expectations(data []byte, diag *diagnostics) []Expectation {
 	}
 	s.Comment = func(at table.Place, marker string, row []table.Cell) {
 		if columns.Set != 1 && len(row) > 0 && row[0].Text != "" && isCheck(columns.Check.Of(row)) {
-			diag.Warn(at, "row taken for a comment, as its %q begins with %s", header[0].Text, marker)
+			diag.Warn(at, "this row is skipped as a comment, since its %q begins with %s", header[0].Text, marker)
 		}
 	}
+	if diag.scan != nil {
+		diag.scan.layout = table.Layout{Delimiter: s.Delimiter(), Set: columns.Set, Check: columns.Check,
+			Target: columns.Target, Expected: columns.Expected, Points: columns.Points}
+	}
+
 	var unit []string
 	if header != nil {
 		unit = unitInTitle.FindStringSubmatch(columns.Expected.Of(header).Text)
@@ -180,11 +185,16 @@ func expectations(data []byte, diag *diagnostics) []Expectation {
 		if unit != nil && isTime && !strings.HasSuffix(r.Expected.Text, "s") {
 			r.Expected.Text = strings.ReplaceAll(r.Expected.Text, "|", unit[1]+"|") + unit[1]
 		}
-		if e, ok := parseExpectation(r, set, diag); ok {
+		// --update fills in a result that follows from the test set, if the row has a cell for it.
+		fills := diag.scan != nil && !Measured(check) && check != CheckViews && int(columns.Expected) <= len(cells)
+		if e, ok := parseExpectation(r, set, fills, diag); ok {
 			if len(out) == cap(out) { // rows are large, and append would copy them five times over
 				out = slices.Grow(out, len(out))
 			}
 			out = append(out, e)
+			if diag.scan != nil {
+				diag.scan.cells = append(diag.scan.cells, cells)
+			}
 		}
 	}
 	return out
@@ -209,7 +219,7 @@ func (x *expectedColumns) fit(row, header []table.Cell, diag *diagnostics) bool 
 		case title == "" && i > 0:
 			diag.Error(c.Place(), "unexpected text %q in a further column (a row is: set number, check, target, expected, points)", c.Text)
 		case NodeNumber(c.Text) > 0 && nodesTitle.MatchString(table.Words(title)):
-			diag.Error(c.Place(), "the column %q is not read (write the node behind the item, as in 1002@n3)", title)
+			diag.Error(c.Place(), "the column %q is not read (write the node after the item, as in 1002@n3)", title)
 		case x.Points == 0 && i > 0 && isNumber(c.Text) && roleOf(title) == byContent && !numberTitle.MatchString(table.Words(title)):
 			diag.Error(c.Place(), "the header is ambiguous: %q may name the points (write Points, or Notes)", title)
 		}

@@ -141,13 +141,13 @@ func TestCheckExpected(t *testing.T) {
 		}
 		return top
 	})))
-	want := `e.csv:2:11: the set has no command (4) (write it as in the test set, or line:N)
-e.csv:6:9: the set has no read
-e.csv:7:11: the set has no transfer
-e.csv:9:11: the set has no transfer or read on that line (fault commands have no outcome)
-e.csv:10:9: the set has no read on that line
+	want := `e.csv:2:11: set 1 has no command (4)
+e.csv:6:9: set 1 has no read
+e.csv:7:11: set 2 has no transfer
+e.csv:9:11: set 1 has no transfer or read in line 2 of the test set
+e.csv:10:9: set 1 has no read in line 1 of the test set
 e.csv:11:3: the test set has no set 9
-e.csv:13:11: no set has a command (5) (write it as in the test set, or line:N)
+e.csv:13:11: no set has a command (5)
 e.csv:16:11: unknown item 11 (items are 1 to 10)
 e.csv:18:11: node n3 does not store item 1 (n1, n2 do)
 e.csv:19:11: unknown node n9 (nodes are n1, n2, n3, n4)

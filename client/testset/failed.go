@@ -27,6 +27,9 @@ func (p *parser) failedCell(c cell) {
 	}
 }
 
+// Failed returns the nodes that a column of failed nodes lists for the start of the set. File.Check derives Live from them.
+func (s *Set) Failed() []string { return cmp.Or(s.failed, &listed{}).nodes }
+
 // checkLive checks the live nodes of a set, or derives them from its failed ones.
 func checkLive(diag *diagnostics, set *Set, t *topology.Topology) {
 	if set.failed == nil || set.failed.nodes == nil || set.liveAt != nil {

@@ -2,6 +2,7 @@ package testset
 
 import (
 	"cmp"
+	"fmt"
 	"slices"
 	"strconv"
 	"strings"
@@ -155,6 +156,9 @@ func (e Expectation) Under(s *Set, t *topology.Topology, leaders []string) Expec
 func unknownNode(name string, t *topology.Topology) string {
 	if selector, _ := ParseSelector(name, t); selector.role != "" {
 		return name + " is not one live node at the start of a set (write a role such as c1.leader or c1.follower1)"
+	}
+	if role := strings.ToLower(name); strings.Contains(role, "leader") || strings.Contains(role, "follower") {
+		return fmt.Sprintf("unknown node %s (name the cluster and the role, as in %[2]s.leader or %[2]s.follower1)", name, t.Clusters[0].ID)
 	}
 	return "unknown node " + name + " (nodes are " + namesOfNodes(t) + ")"
 }

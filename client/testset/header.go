@@ -172,7 +172,7 @@ func (p *parser) columns(r []cell) row {
 			failed, i = p.joinUnquoted(r, i)
 		case liveColumn:
 			if live.Text != "" {
-				p.diag.Error(c.Place(), "%q is a second live list in its row (a row is: set number, command, live nodes)", c.Text)
+				p.diag.Error(c.Place(), "%q is a second list of live nodes in its row (a row is: set number, command, live nodes)", c.Text)
 				continue
 			}
 			live, i = p.joinUnquoted(r, i)
@@ -184,7 +184,7 @@ func (p *parser) columns(r []cell) row {
 			contacts = c
 			if p.roleFor(i) == byContent && !p.notedContacts {
 				p.notedContacts = true
-				p.diag.Warn(c.Place(), "%s is taken for contact nodes, as no header names this column", c.Text)
+				p.diag.Warn(c.Place(), "%s is read as contact nodes, as no header names this column", c.Text)
 			}
 		case noteColumn, unknownColumn:
 			p.note(i, c, filled(r) == 1 || r[1].Text == "" && isCommand(c.Text))
@@ -260,7 +260,7 @@ func (p *parser) note(i int, c cell, only bool) {
 	case !named && (attack.MatchString(c.Text) || strings.HasPrefix(c.Text, "[") && isNodeList(c)): // a third list of nodes
 		p.otherProtocol(c)
 	case !named && isCommand(c.Text):
-		p.diag.Error(c.Place(), "command %q in a further column (one command a row, or several in one quoted cell with ; between)", c.Text)
+		p.diag.Error(c.Place(), "command %q in a further column (one command per row, or several in one quoted cell with ; between)", c.Text)
 	case only || !p.notedColumns[i]:
 		p.notedColumns[i] = true
 		p.diag.Warn(c.Place(), "text %q in a further column is ignored (a row is: set number, command, live nodes, contact nodes)", c.Text)

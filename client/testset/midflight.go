@@ -142,7 +142,7 @@ func (r *stepReader) client(p piece) piece {
 	}
 	name, rest := rest.firstWord()
 	if len(name) != 1 || r.Kind != Transfer {
-		r.fail(p, "by takes one letter, which names the client of a transfer")
+		r.fail(p, "write one letter after by, as in by B: it names the client that sends the transfer")
 	}
 	r.Step.To = []string{strings.ToUpper(name)}
 	return rest
@@ -172,7 +172,7 @@ func (r *stepReader) limit(p piece) {
 	case word != "within":
 		r.fail(p, "%q after a command", p.text)
 	case r.Step.Until != UntilHeld && r.Step.Until != UntilLeader && r.Step.Until != UntilAnswer:
-		r.fail(p, "only a wait for a held message, a leader or an answer takes within")
+		r.fail(p, "only a wait for a held message, a leader or an answer can have a time limit (within)")
 	default:
 		r.duration(rest)
 	}

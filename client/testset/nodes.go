@@ -23,11 +23,13 @@ const maxWord = table.MaxWord
 
 const listTip = `write "[n1, n2, n3]"`
 
+const outageTip = "to test an outage, fail the nodes with commands such as F(n1), or list only the live nodes of other clusters"
+
 // Names of the lists in messages.
 const (
-	liveList    = "live list"
+	liveList    = "list of live nodes"
 	failedList  = "list of failed nodes"
-	contactList = "contact list"
+	contactList = "list of contact nodes"
 )
 
 // canonicalNode returns n3 for n3, N3, S3 and 3, and other names unchanged. File.Check
@@ -85,7 +87,7 @@ func nodeList(c cell, what string, diag *diagnostics) (list listed, ok bool) {
 	}
 	if round && !slices.ContainsFunc(parts, letteredNode) {
 		// (1, 2, 3) is ambiguous, and usually a transfer.
-		diag.Error(positions.at(p.offset-1), "%q is not a %s (%s; one command a row)", c.Text, what, listTip)
+		diag.Error(positions.at(p.offset-1), "%q is not a %s (%s; one command per row)", c.Text, what, listTip)
 		return list, false
 	}
 	before := diag.wrong
@@ -158,7 +160,7 @@ func (l *listed) span(at place, p piece, diag *diagnostics) {
 		diag.Error(at, "%q is not a range of nodes (write [n1-n3], or name them one by one)", p.text)
 		return
 	}
-	diag.Warn(at, "%q is taken for n%d to n%d", p.text, first, last)
+	diag.Warn(at, "%q is read as n%d to n%d", p.text, first, last)
 	for n := first; n <= last; n++ {
 		l.add("n"+strconv.Itoa(n), at)
 	}
@@ -177,7 +179,7 @@ func (l *listed) gap(at place, p piece, following []piece, diag *diagnostics) {
 		diag.Error(at, "%q does not stand between two numbered nodes (name the nodes one by one)", p.text)
 		return
 	}
-	diag.Warn(at, "%q is taken for the nodes between n%d and n%d", p.text, before, after)
+	diag.Warn(at, "%q is read as the nodes between n%d and n%d", p.text, before, after)
 	for n := before + 1; n < after; n++ {
 		l.add("n"+strconv.Itoa(n), at)
 	}

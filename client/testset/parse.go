@@ -250,6 +250,9 @@ func (p *parser) liveCell(c cell) {
 	switch {
 	case !ok || set == nil:
 	case set.LiveLine == 0 && set.count == 0:
+		if list.nodes == nil && noNodes.MatchString(c.Text) {
+			p.cellDiag.Warn(c.Place(), "%s is read as all nodes alive, like an empty cell (%s)", c.Text, outageTip)
+		}
 		set.Live, set.liveAt = list.nodes, list.at
 		set.LiveLine, set.LiveColumn = c.Line, c.Column
 	case !list.equal(set.Live):
@@ -399,15 +402,15 @@ func (p *parser) finish() (*File, error) {
 	switch hidden := p.diag.commentedSet; {
 	case p.firstOrphan == place{} || len(p.diag.errors) > 0: // an error may have hidden the set
 	case hidden != place{}:
-		p.cellDiag.Error(hidden, "row taken for a comment, as it begins with #, but the rows below it belong to no set (write the number without #)")
+		p.cellDiag.Error(hidden, "this row is skipped as a comment, since it begins with #, but the rows below it belong to no set (write the number without #)")
 	case p.numbered:
-		p.cellDiag.Error(p.firstOrphan, "command before the first set (begin with a set number, e.g. 1,\"(21, 700, 2)\",\"[n1, n2, n3]\")")
+		p.cellDiag.Error(p.firstOrphan, "command before the first set (begin with a set number, such as 1,\"(21, 700, 2)\",\"[n1, n2, n3]\")")
 	case p.layout.One:
 	case p.gaps:
 		p.file.Unnumbered = true
 		p.cellDiag.Error(p.firstOrphan, "no set has a number, and blank rows may separate sets (write a number in front of each set)")
 	default:
-		p.cellDiag.Warn(p.firstOrphan, "no set has a number: all commands are taken for set 1")
+		p.cellDiag.Warn(p.firstOrphan, "no set has a number: all commands are read as set 1")
 	}
 	if len(p.file.Sets) == 0 && len(p.diag.errors)+len(p.cellDiag.errors) == 0 {
 		switch {

@@ -61,7 +61,8 @@ func TestParse(t *testing.T) {
 		{"blanks everywhere", " 1 ,  \" ( 21 ,700,  2 ) \"  ,  \" [ n1 , n2 ] \"  \n  , ( 100,501 , 8 ) , \n , F( n3 ) ,\n",
 			"set 1 line 1 live n1 n2: 1:9 (21, 700, 2); 2:5 (100, 501, 8); 3:4 F(n3);\n"},
 		{"unquoted", "1,(17,164,5),[n1, n2]\n,(3,4,5)\n,(6)\n", "set 1 line 1 live n1 n2: 1:3 (17, 164, 5); 2:2 (3, 4, 5); 3:2 (6);\n"},
-		{"bare live lists", "1,(1),n1,n2,n3\n2,(1),\"n4, n5\"\n3,(1),[]\n", "set 1 line 1 live n1 n2 n3: 1:3 (1);\nset 2 line 2 live n4 n5: 2:3 (1);\nset 3 line 3 live all: 3:3 (1);\n"},
+		{"bare live lists", "1,(1),n1,n2,n3\n2,(1),\"n4, n5\"\n3,(1),[]\n", "set 1 line 1 live n1 n2 n3: 1:3 (1);\nset 2 line 2 live n4 n5: 2:3 (1);\nset 3 line 3 live all: 3:3 (1);\n" +
+			"f.csv:3:7: warning: [] is read as all nodes alive, like an empty cell (" + outageTip + ")\n"},
 		{"node spellings", "1,F(S3),\"[S1, 2, N3]\"\n,f(3)\n,r( s3 )\n,lf(3)\n", "set 1 line 1 live n1 n2 n3: 1:3 F(n3); 2:2 F(n3); 3:2 R(n3); 4:2 LF(c3);\n"},
 		{"repeated set number and list", "1,(1),\"[n1, n2]\"\n1,(2),\"[n2,n1]\"\n1,(3)\n", "set 1 line 1 live n1 n2: 1:3 (1); 2:3 (2); 3:3 (3);\n"},
 		{"levels", "1,\"(1, linearizable)\"\n,\"(1, 2, 3, Linearizable)\"\n,\"(44,)\"\n", "set 1 line 1 live all: 1:4 (1); 2:3 (1, 2, 3); 3:3 (44);\n"},
@@ -70,7 +71,7 @@ func TestParse(t *testing.T) {
 				"f.csv:5:3: warning: \"(1, 2, 3, session)\" has a consistency level, which only reads have: all transfers are strictly serialisable\n"},
 		{"several in a cell", "1,\"(1, 2, 3)\n(4);F(n3)\n\"\n", "set 1 line 1 live all: 1:4 (1, 2, 3); 2:1 (4); 2:5 F(n3);\n"},
 		{"command first", "1,(1)\n\"(2, 3, 4)\"\nF(n1)\n", "set 1 line 1 live all: 1:3 (1); 2:2 (2, 3, 4); 3:1 F(n1);\n"},
-		{"damaged read", "1,-1002\n", "set 1 line 1 live all: 1:3 (1002);\nf.csv:1:3: warning: -1002 is taken for (1002), which spreadsheets turn into a negative number\n"},
+		{"damaged read", "1,-1002\n", "set 1 line 1 live all: 1:3 (1002);\nf.csv:1:3: warning: -1002 is read as (1002), which spreadsheets turn into a negative number\n"},
 		{"gaps", "9,(1)\n3,LF\n", "set 9 line 1 live all: 1:3 (1);\nset 3 line 2 live all: 2:3 LF;\n"},
 		{"empty set", "1,,\"[n1]\"\n", "set 1 line 1 live n1:\nf.csv:1:1: warning: set 1 has no commands\n"},
 		{"negative amounts parse", "1,\"(1, 2, -3)\"\n", "set 1 line 1 live all: 1:4 (1, 2, -3);\n"},
@@ -110,7 +111,7 @@ func TestParseErrors(t *testing.T) {
 		{"open quote", "1,(1)\n,\"(1, 2, 3)\n,(4)\n", `f.csv:2:2: a quoted cell begins here and is never closed`},
 		{"orphan", ",(1)\n2,(2)\n", `f.csv:1:2: command before the first set`},
 		{"duplicate set", "1,(1)\n2,(1)\n1,(1)\n", `f.csv:3:1: set 1 was already begun on line 1`},
-		{"bracket", "1,(1),\"[n1, n2\"\n", `f.csv:1:8: live list "[n1, n2" lacks a bracket`},
+		{"bracket", "1,(1),\"[n1, n2\"\n", `f.csv:1:8: list of live nodes "[n1, n2" lacks a bracket`},
 		{"live gap", "1,(1),\"[n1,, n2]\"\n", `f.csv:1:12: a node is missing`},
 		{"live word", "1,(1),\"[n1, n 2x]\"\n", `f.csv:1:13: "n 2x" is not a node`},
 		{"live changes", "1,(1),\"[n1, n2]\"\n,(2),[n1]\n", `f.csv:2:6: live nodes [n1] in the middle of set 1`},
@@ -169,8 +170,8 @@ func TestCheck(t *testing.T) {
 	nodes := "(nodes are n1, n2, n3, n4, n5, n6, n7, n8, n9)"
 	want := []string{
 		"f.csv:1:8: (1, 9001, 2): unknown item 9001 (items are 1 to 9000)",
-		"f.csv:1:24: set 1: unknown node n10 in the live list " + nodes,
-		"f.csv:1:29: set 1: node n1 is twice in the live list (name it once)",
+		"f.csv:1:24: set 1: unknown node n10 in the list of live nodes " + nodes,
+		"f.csv:1:29: set 1: node n1 is twice in the list of live nodes (name it once)",
 		"f.csv:2:10: (1, 2, 0): amount 0 is not positive (amounts start at 1)",
 		"f.csv:3:3: warning: sender and receiver of (5, 5, 1) are the same item; its outcome will be invalid",
 		"f.csv:4:4: F(n11): unknown node n11 " + nodes,

@@ -23,7 +23,7 @@ var someTuple = regexp.MustCompile(`[0-9]\s*,\s*[0-9]+\s*,\s*[0-9]|\([0-9]+\)`)
 
 // skipTitle warns of a title, and reports one that changes what the columns mean.
 func (p *parser) skipTitle(r []cell) {
-	p.diag.Warn(r[0].Place(), "row taken for a title (put # in front of what is not part of the test set)")
+	p.diag.Warn(r[0].Place(), "this row is skipped as a title (put # in front of what is not part of the test set)")
 	if filled(r) == 1 && p.unsplit.Text == "" && someTuple.MatchString(r[0].Text) {
 		p.unsplit = r[0]
 	}
@@ -54,17 +54,17 @@ func (p *parser) comment(at table.Place, marker string, r []cell) {
 	case p.width > 0 && p.bound.Set != 1 && p.bound.Command != 1 && p.bound.Sender != 1 && p.bound.Receiver != 1 && p.bound.Amount != 1:
 		if r[0].Text != "" && (command || p.bound.Sender != 0 && isNumber(in(r, p.bound.Amount).Text)) {
 			p.diag.commentedSet = cmp.Or(p.diag.commentedSet, at)
-			p.diag.Warn(at, "row taken for a comment, as its %q begins with %s", p.header[0].Text, marker)
+			p.diag.Warn(at, "this row is skipped as a comment, since its %q begins with %s", p.header[0].Text, marker)
 		}
 	case allDigits(r[0].Text) && (attached || command):
 		if marker == "#" && attached {
 			p.diag.commentedSet = cmp.Or(p.diag.commentedSet, at)
 		}
-		p.diag.Warn(at, "row taken for a comment, as it begins with %s (write %s if it is a set)", marker, r[0].Text)
+		p.diag.Warn(at, "this row is skipped as a comment, since it begins with %s (write %s if it is a set)", marker, r[0].Text)
 		if number, _ := strconv.Atoi(r[0].Text); p.numbered && command && p.current() != nil && p.current().Number != number {
 			p.lostStart = at
 		}
 	case attached && command && !isCommand(r[0].Text) && !strings.Contains(r[0].Text, " "):
-		p.diag.Warn(at, "row taken for a comment, as it begins with %s (is %s%s an error value of a spreadsheet?)", marker, marker, r[0].Text)
+		p.diag.Warn(at, "this row is skipped as a comment, since it begins with %s (is %s%s an error value of a spreadsheet?)", marker, marker, r[0].Text)
 	}
 }

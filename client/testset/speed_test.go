@@ -21,8 +21,8 @@ func TestParseSpeed(t *testing.T) {
 		}
 	}
 	for text, want := range map[string]string{
-		"": "begin with throughput", "balance 1 >=2": "begin with throughput", "p80 <1s": "begin with throughput", "p99": "nothing is expected",
-		"p99 far <1s": "is not a kind", "throughput cross >1": "not a kind for throughput", "p99 20ms": "write <= or >=", "max <0": "above 0", "p99 <5/s": "not a duration",
+		"": "begin with throughput", "balance 1 >=2": "begin with throughput", "p80 <1s": "begin with throughput", "p99": "the expected result is missing",
+		"p99 far <1s": "is not a kind", "throughput cross >1": "not a kind of command for throughput", "p99 20ms": "write <= or >=", "max <0": "above 0", "p99 <5/s": "not a duration",
 	} {
 		if err := new(Expectation).ParseSpeed(text); err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("%q: error %v, want %q in it", text, err, want)

@@ -11,7 +11,7 @@ import (
 type Command struct {
 	Line    int    `json:"line"` // of the command in the file, from 1
 	Column  int    `json:"column,omitzero"`
-	Text    string `json:"command"` // canonical form, e.g. "(1001, 3001, 10)", "(A, J, 3)", "F(n3)"
+	Text    string `json:"command"` // canonical form, such as "(1001, 3001, 10)", "(A, J, 3)", "F(n3)"
 	Kind    Kind   `json:"op"`
 	From    int64  `json:"from,omitzero"`
 	To      int64  `json:"to,omitzero"`

@@ -79,7 +79,7 @@ func (r *commandReader) tuple(p piece) []Command {
 	s := p.text
 	end := strings.IndexByte(s, ')')
 	if end < 0 {
-		r.bad(p.offset, "%q has no closing parenthesis (write (s, r, amt))", s)
+		r.bad(p.offset, "%q has no closing parenthesis (write (sender, receiver, amount))", s)
 		return nil
 	}
 	if end+1 < len(s) {
@@ -87,7 +87,7 @@ func (r *commandReader) tuple(p piece) []Command {
 		return nil
 	}
 	if i := strings.IndexAny(s[1:end], "([{]}"); i >= 0 {
-		r.bad(p.offset+1+i, "unexpected %s in %q (write (s, r, amt))", s[1+i:2+i], s)
+		r.bad(p.offset+1+i, "unexpected %s in %q (write (sender, receiver, amount))", s[1+i:2+i], s)
 		return nil
 	}
 	parts, level, ok := r.level(r.cut(piece{s[1:end], p.offset + 1}))
@@ -115,9 +115,9 @@ func (r *commandReader) tuple(p piece) []Command {
 		return []Command{{Kind: Transfer, From: from.number, To: to.number, Amount: amount.number,
 			Text: fmt.Sprintf("(%s, %s, %d)", from, to, amount.number), written: writtenAs(r.part(from), r.part(to), r.part(amount))}}
 	}
-	tip := "a transfer has three, (s, r, amt); a read has one, (s)"
+	tip := "a transfer has three, (sender, receiver, amount); a read has one, (item)"
 	if len(values) > len(transferParts) {
-		tip = "a transfer has three, (s, r, amt), without separators of thousands"
+		tip = "a transfer has three, (sender, receiver, amount), without separators of thousands"
 	}
 	r.bad(p.offset, "%q has %d numbers (%s)", s, len(values), tip)
 	return nil
@@ -147,7 +147,7 @@ func (r *commandReader) cut(inside piece) []piece {
 	}
 	first := parts[0]
 	if m := arrow.FindStringIndex(first.text); m != nil && m[0] > 0 {
-		r.warn(first.offset, "%q is taken for %q (write (s, r, amt))", first.text, first.text[:m[0]]+", "+first.text[m[1]:])
+		r.warn(first.offset, "%q is read as %q (write (sender, receiver, amount))", first.text, first.text[:m[0]]+", "+first.text[m[1]:])
 		parts = slices.Insert(parts, 1, piece{first.text[m[1]:], first.offset + m[1]})
 		parts[0] = piece{first.text[:m[0]], first.offset}
 	}
@@ -171,7 +171,7 @@ func (r *commandReader) level(parts []piece) ([]piece, Level, bool) {
 		r.bad(last.offset, "there is no consistency level %q (%s)", last.text, levelTip)
 		return nil, Linearizable, false
 	case n == 2 && wordPattern.MatchString(word):
-		r.bad(last.offset, "%q is not a consistency level (%s), and an amount is missing if it is a receiver (write (s, r, amt))", last.text, levelTip)
+		r.bad(last.offset, "%q is not a consistency level (%s), and an amount is missing if it is a receiver (write (sender, receiver, amount))", last.text, levelTip)
 		return nil, Linearizable, false
 	}
 	return parts, Linearizable, true
@@ -194,7 +194,7 @@ func (r *commandReader) values(p piece, parts []piece) (values []value, ok bool)
 		number, err := strconv.ParseInt(text, 10, 64)
 		switch {
 		case text == "":
-			r.bad(one.offset, "a number is missing in %q (write (s, r, amt) or (s))", p.text)
+			r.bad(one.offset, "a number is missing in %q (write (sender, receiver, amount) or (item))", p.text)
 		case errors.Is(err, strconv.ErrRange):
 			r.bad(one.offset, "number %s is too large (%s)", text, wholeNumberTip)
 		case table.Grouped(text):

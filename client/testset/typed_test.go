@@ -24,7 +24,7 @@ func TestParseCommands(t *testing.T) {
 		"(1, 99, 2); (98)": {"(1, 99, 2): unknown item 99 (items are 1 to 20)\n(98): unknown item 98 (items are 1 to 20)"},
 		"(A, 2, 3)":        {"(A, 2, 3): unknown item A: the items of this bank have no names (they are 1 to 20)"},
 		"LF(c7)":           {"LF(c7): unknown cluster c7 (clusters are c1, c2)"},
-		"(1, 2":            {`"(1, 2" has no closing parenthesis (write (s, r, amt))`},
+		"(1, 2":            {`"(1, 2" has no closing parenthesis (write (sender, receiver, amount))`},
 	} {
 		commands, err := ParseCommands(text, top)
 		var got []string

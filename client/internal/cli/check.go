@@ -14,7 +14,8 @@ type checkCommand struct {
 	TestSets     []string `arg:"" name:"testset" placeholder:"TESTSET.csv" help:"Test sets (CSV)."`
 	plan.Options `group:"Test set and bank:"`
 	expectedFlag `group:"Test set and bank:"`
-	Quiet        bool `short:"q" help:"Print only errors and warnings, not the parsed test set."`
+	Quiet        bool `short:"q" help:"Print only errors and warnings, not the test set as paxbank reads it."`
+	ForConsoles  bool `help:"Also warn of sets that a wrong bank can pass if it is tested through its own console, which shows only final balances. This is the default if paxbank.yaml names a console."`
 }
 
 // run parses the test sets and prints them in normal form: one command per row, nodes
@@ -32,8 +33,11 @@ func (c *checkCommand) run(d *cli) (int, error) {
 	if err != nil {
 		return check.ExitUsage, err
 	}
+	forConsoles := c.ForConsoles || new(nodeFlags).ownConsole() != ""
 	for _, p := range plans {
-		p.Warn(weaknesses(p))
+		if forConsoles {
+			p.Warn(weaknesses(p))
+		}
 		if len(p.Expected) > 0 { // predictions need the commands, which a skimmed plan does not keep
 			whole, err := topologyFlags.Read(p.Path)
 			if err != nil {
@@ -46,7 +50,7 @@ func (c *checkCommand) run(d *cli) (int, error) {
 		for _, s := range p.Sets {
 			commands += s.Len()
 		}
-		d.note("%s: %s, %s, %s, %s", p.Path, format.Count(len(p.Sets), "set"), format.Count(commands, "command"), format.Count(len(p.Expected), "expectation"), format.Count(p.Warned, "warning"))
+		d.note("%s: %s, %s, %s, %s", p.Path, format.Count(len(p.Sets), "set"), format.Count(commands, "command"), format.Count(len(p.Expected), "expected row"), format.Count(p.Warned, "warning"))
 		if c.Quiet {
 			continue
 		}

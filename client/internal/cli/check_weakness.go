@@ -38,7 +38,7 @@ func weaknesses(p *plan.Plan) (warnings []string) {
 			kept = after
 		}
 		for _, w := range found {
-			warnings = append(warnings, fmt.Sprintf("%s:%d: warning: a console that %s passes set %d, since its final balances are allowed; add a transfer on items of its own", filepath.Base(p.Path), s.Line, w, s.Number))
+			warnings = append(warnings, fmt.Sprintf("%s:%d: warning: a console that %s passes set %d, since the final balances would still be right; add a transfer between items that no other command names", filepath.Base(p.Path), s.Line, w, s.Number))
 		}
 	}
 	return warnings

@@ -5,7 +5,6 @@ package cli
 import (
 	"errors"
 	"fmt"
-	"io"
 	"io/fs"
 	"os"
 	"regexp"
@@ -35,15 +34,15 @@ type commandLine struct {
 	Doctor     doctorCommand     `cmd:"" help:"Try every call of a bank, and say what to build next."`
 	Shrink     shrinkCommand     `cmd:"" help:"Make a failing test set as small as it can be and still fail."`
 	Explore    exploreCommand    `cmd:"" help:"Search for faults in the middle of a transfer that break a bank."`
-	Expect     expectCommand     `cmd:"" help:"Print the results that a test set must have, and the reasons."`
+	Expect     expectCommand     `cmd:"" help:"Print the right results of a test set, or save them (--update)."`
 	View       viewCommand       `cmd:"" help:"Show the report of a run in the browser, with its diagrams."`
-	Diff       diffCommand       `cmd:"" help:"Compare two banks or two runs, and say which differences are bugs."`
+	Diff       diffCommand       `cmd:"" help:"Compare two runs or two banks, and say which differences are bugs."`
 	Grade      gradeCommand      `cmd:"" help:"Build, run and grade submissions, unattended."`
 	Regrade    regradeCommand    `cmd:"" help:"Judge stored runs again, and say which scores change."`
 	Adapter    adapterCommand    `cmd:"" help:"Run a node that speaks lines of JSON instead of gRPC."`
 	Console    consoleCommand    `cmd:"" help:"Learn how to operate a program's console, by watching you."`
 	Describe   describeCommand   `cmd:"" help:"Learn the console of a submission, in the sandbox, for its suite."`
-	Check      checkCommand      `cmd:"" help:"Check test sets and their files for errors, without a run."`
+	Check      checkCommand      `cmd:"" help:"Find errors in test sets and expected files, without a run."`
 	Transcript transcriptCommand `cmd:"" help:"Judge the balances that a program printed, without running it."`
 	Bench      benchCommand      `cmd:"" help:"Measure throughput and latency, then check the balances."`
 	Completion completionCommand `cmd:"" help:"Print the script that completes commands and flags in a shell."`
@@ -102,7 +101,7 @@ func execute(args []string, stdin *os.File, stdout, stderr *os.File) (code int) 
 		return check.ExitPass
 	}
 	if err != nil {
-		fmt.Fprintf(stderr, "%s: %s\n", invoked.Name(), plainUsage(err, parser.Model.Node, args))
+		printError(stderr, errors.New(plainUsage(err, parser.Model.Node, args)))
 		return check.ExitUsage
 	}
 	d := &cli{stdin: stdin, stdout: stdout, stderr: stderr, args: args}
@@ -146,14 +145,16 @@ func withoutClosedPipe(err error, stdout *os.File) error {
 
 // printError prints each line of an error after the name of the program, except for
 // lines that start with a position in a file and indented lines, which come from a log.
-func printError(w io.Writer, err error) {
+func printError(w *os.File, err error) {
 	for line := range strings.Lines(err.Error()) {
 		line = strings.TrimRight(line, "\n")
 		switch {
-		case strings.HasPrefix(line, " ") || hasPosition(line):
+		case strings.HasPrefix(line, " "): // also a command to copy, which must stay on one line
 			fmt.Fprintln(w, line)
+		case hasPosition(line):
+			fmt.Fprintln(w, fitting{w}.Wrap(line))
 		default:
-			fmt.Fprintf(w, "%s: %s\n", invoked.Name(), line)
+			fmt.Fprintln(w, fitting{w}.Wrap(invoked.Name()+": "+line))
 		}
 	}
 }

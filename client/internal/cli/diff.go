@@ -3,6 +3,7 @@ package cli
 import (
 	"cmp"
 	"errors"
+	"fmt"
 	"os"
 	"path/filepath"
 	"strings"
@@ -13,19 +14,23 @@ import (
 	"paxbank/client/internal/cli/compare"
 	"paxbank/client/internal/judge/rows"
 	"paxbank/client/internal/support/format"
+	"paxbank/client/internal/support/invoked"
 	"paxbank/client/plan"
 	"paxbank/client/project"
+	"paxbank/client/record"
+	"paxbank/client/regrade"
+	"paxbank/client/report"
 )
 
 // diffCommand is `client diff`.
 type diffCommand struct {
-	TestSet      string `arg:"" name:"testset" placeholder:"TESTSET.csv" help:"Test set (CSV) to run on both; or the first of two run directories."`
-	Second       string `arg:"" optional:"" name:"run_dir" placeholder:"RUN_DIR" help:"The second run directory. Nothing is run then: the verdicts, outcomes, balances and speed of the two stored runs are compared."`
+	TestSet      string `arg:"" name:"testset" placeholder:"TESTSET.csv" help:"Test set (CSV) to run, or the first of two stored runs."`
+	Second       string `arg:"" optional:"" name:"run_dir" placeholder:"RUN_DIR" help:"A stored run, such as results/NAME/latest. After a test set: run the test set, and compare with this run. After another stored run: compare the two. Without it, the test set runs on two banks."`
 	plan.Options `group:"Test set and bank:"`
 	runFlags     `group:"How sets are run:"`
 	tlsFlag
-	A    string `name:"a" placeholder:"\"CMD {id} {listen} {data}\"" help:"First implementation; attach:FILE uses running nodes at the addresses in a topology file. Default: the reference server."`
-	B    string `name:"b" placeholder:"\"CMD {id} {listen} {data}\"" help:"Second implementation, in the same form. Default: the one that paxbank.yaml in the working directory names."`
+	A    string `name:"a" placeholder:"\"CMD {id} {listen} {data}\"" help:"The command that starts a node of bank A. attach:FILE uses running nodes at the addresses in a topology file. Default: the reference server."`
+	B    string `name:"b" placeholder:"\"CMD {id} {listen} {data}\"" help:"The same for bank B. Default: the command in paxbank.yaml. With a stored run, B is the bank that runs now; without paxbank.yaml that is the reference server."`
 	JSON bool   `name:"json" help:"Print the comparison as JSON."`
 }
 
@@ -33,14 +38,34 @@ type diffCommand struct {
 const attachPrefix = "attach:"
 
 func (c *diffCommand) run(d *cli) (int, error) {
-	if c.Second != "" {
+	switch stored := isDirectory(c.TestSet); {
+	case stored && c.Second == "":
+		return check.ExitUsage, usage("%s is a directory, and there is nothing to compare it with.\n%s", c.TestSet, diffForms())
+	case stored && exists(c.Second) && !isDirectory(c.Second):
+		c.TestSet, c.Second = c.Second, c.TestSet
+		return c.againstStored(d)
+	case stored:
 		return c.stored(d)
+	case c.Second != "":
+		return c.againstStored(d)
 	}
-	if info, err := os.Stat(c.TestSet); err == nil && info.IsDir() {
-		return check.ExitUsage, usage("%s is a directory: name a test set, or two run directories", c.TestSet)
-	}
+	return c.twoBanks(d)
+}
+
+// diffForms lists what diff can compare.
+func diffForms() string {
+	return fmt.Sprintf(`  To run a test set, and compare with a stored run:
+    %[1]s diff TESTSET.csv results/TESTSET/latest
+  To compare two stored runs:
+    %[1]s diff RUN_DIR RUN_DIR
+  To run a test set on the reference server and on another bank:
+    %[1]s diff TESTSET.csv --b "CMD {id} {listen} {data}"`, invoked.Command())
+}
+
+// twoBanks runs the test set on two banks.
+func (c *diffCommand) twoBanks(d *cli) (int, error) {
 	if _, err := os.Stat(project.File); c.A == "" && c.B == "" && err != nil {
-		return check.ExitUsage, usage(`no implementation to compare with: give --b "CMD {id} {listen} {data}", or --a and --b, or write %s`, project.File)
+		return check.ExitUsage, usage("there is nothing to compare with: no stored run, no --b and no %s.\n%s", project.File, diffForms())
 	}
 	if err := c.runFlags.check(); err != nil {
 		return check.ExitUsage, err
@@ -80,18 +105,84 @@ func (c *diffCommand) stored(d *cli) (int, error) {
 			return check.ExitUsage, usage("two stored runs are compared as they are: leave %s out", flag)
 		}
 	}
-	for _, dir := range []string{c.TestSet, c.Second} {
-		if info, err := os.Stat(dir); err == nil && !info.IsDir() {
-			return check.ExitUsage, usage("%s is a file: name one test set, or two run directories", dir)
-		}
-		if exists(filepath.Join(dir, "bench.json")) {
-			return check.ExitUsage, usage("%s is a benchmark: compare two of them with bench --compare DIR --compare DIR", dir)
-		}
+	a, errA := openRun(c.TestSet)
+	b, errB := openRun(c.Second)
+	if err := errors.Join(errA, errB); err != nil {
+		return check.ExitUsage, err
 	}
-	x, err := compare.Stored(c.TestSet, c.Second)
+
+	x := compare.Stored(a, b, nil)
+	d.noteEach(x.Notes...)
+	return x.ExitCode(), c.print(d, x)
+}
+
+// openRun reads a stored run, and judges it again.
+func openRun(dir string) (*regrade.Regrade, error) {
+	switch {
+	case exists(dir) && !isDirectory(dir):
+		return nil, usage("%s is a file, not a stored run.\n%s", dir, diffForms())
+	case exists(filepath.Join(dir, "bench.json")):
+		return nil, usage("%s is a benchmark: compare two of them with bench --compare DIR --compare DIR", dir)
+	case isDirectory(filepath.Join(dir, "latest")):
+		return nil, usage("%s has several runs: name one, such as %s", dir, filepath.Join(dir, "latest"))
+	}
+	run, err := regrade.Open(dir, "")
 	if err != nil {
+		return nil, usage("%w", err)
+	}
+	return run, nil
+}
+
+// againstStored runs the test set, and compares the new run (B) with a stored one (A).
+func (c *diffCommand) againstStored(d *cli) (int, error) {
+	if c.A != "" {
+		return check.ExitUsage, usage("the stored run is A: leave --a out, and name the bank that runs now with --b")
+	}
+	if err := c.runFlags.check(); err != nil {
+		return check.ExitUsage, err
+	}
+	stored, err := openRun(c.Second)
+	if err != nil {
+		return check.ExitUsage, err
+	}
+	// The new run becomes the latest, so the stored one goes by its own name.
+	if target, err := filepath.EvalSymlinks(stored.Dir); err == nil {
+		stored.Dir = harness.Shown(target)
+	}
+
+	side := &compare.Side{Flag: "--b", Spec: c.B}
+	if err := c.prepare(d, side); err != nil {
+		return check.ExitUsage, err
+	}
+	if err := compare.SameBank(stored, side.Plan); err != nil {
 		return check.ExitUsage, usage("%w", err)
 	}
+	side.Plan.Warn(rows.Warnings(side.Plan, c.Order))
+	d.notes(side.Plan)
+
+	ctx, stop := d.interruptible()
+	defer stop()
+	o := c.runFlags.options(side.Implementation, d)
+	o.TraceLimit, o.Progress = record.TraceLimit, progressTo(d.stderr, false)
+	if o.Dir, err = harness.RunDir(c.Results, c.TestSet, time.Now()); err != nil {
+		return check.ExitUsage, usage("%w", err)
+	}
+	defer d.note("Report of the new run: %s", harness.Shown(filepath.Join(o.Dir, report.HTMLFile)))
+	_, err = harness.Run(ctx, side.Plan, o)
+	if ctx.Err() != nil {
+		return check.ExitInterrupted, err
+	}
+	if err != nil {
+		return codeOf(err), err
+	}
+
+	fresh, err := regrade.Open(o.Dir, "")
+	if err != nil {
+		return check.ExitInternal, err
+	}
+	fresh.Dir, fresh.Notes = harness.Shown(o.Dir), nil // its warnings were printed before it ran
+	selected, _ := plan.ParseSets(c.Sets)              // the plan has checked them
+	x := compare.Stored(stored, fresh, selected)
 	d.noteEach(x.Notes...)
 	return x.ExitCode(), c.print(d, x)
 }
@@ -100,7 +191,7 @@ func (c *diffCommand) print(d *cli, x *compare.Comparison) error {
 	if c.JSON {
 		return format.JSON(d.stdout, x)
 	}
-	return x.Print(d.stdout)
+	return x.Print(d.stdout, fitting{d.stdout}.Wrap)
 }
 
 // prepare reads the test set for a side and selects its nodes.

@@ -40,17 +40,19 @@ var examples = map[string][]example{
 		{"explore --histories 20 --write more.csv", "write twenty random sets to a file"},
 	},
 	"expect": {
-		{"expect testsets/course.csv", "as an expected file"},
-		{"expect testsets/course.csv --sets 4 --why", "with the reasons"},
+		{"expect testsets/course.csv --sets 4 --why", "explain the right outcome of each command in set 4"},
+		{"expect testsets/course.csv --update", "write testsets/course.expected.csv, or correct its rows"},
+		{"expect testsets/course.csv", "only print the rows of an expected file"},
 	},
 	"view": {
 		{"view", "the last run"},
 		{"view results/sample --export trace.json", "for ui.perfetto.dev"},
 	},
 	"diff": {
+		{"diff testsets/course.csv results/course/latest", "run a test set again, and compare with its last run"},
+		{"diff before/course/latest results/course/latest", "compare two stored runs; the first was run with --results before"},
 		{"diff testsets/course.csv", "compare your bank with the reference server"},
-		{`diff testsets/course.csv --b "bin/server --id {id} --listen {listen} --data {data}"`, "compare another program with it"},
-		{"diff results/sample results/walkthrough/latest", "what changed between two stored runs"},
+		{`diff testsets/course.csv --b "bin/server --id {id} --listen {listen} --data {data}"`, "compare another program with the reference server"},
 	},
 	"adapter": {
 		{"adapter --id {id} --listen {listen} --data {data} python3 node.py", "as the node command in paxbank.yaml"},
@@ -80,7 +82,7 @@ var examples = map[string][]example{
 		{"describe late-ed --suite lab3.suite.yaml --start './bank-client {testset}'", "one that is not graded yet"},
 	},
 	"check": {
-		{"check testsets/course.csv", "print the test set as it is understood"},
+		{"check testsets/course.csv", "find errors, and print the test set as paxbank reads it"},
 		{"check testsets/course.csv testsets/walkthrough.csv --quiet", "only errors and warnings"},
 	},
 	"completion": {

@@ -90,8 +90,9 @@ func runExample(t *testing.T, dir, args string) {
 		args += " --slow-machine-ok" // other tests are running
 	case strings.HasPrefix(args, "regrade results/course") || args == "view": // the last run may have been interrupted
 		testenv.Try(t, dir, "bin/client", "run", "testsets/course.csv", "--sets", "1")
-	case strings.HasPrefix(args, "diff results"):
-		testenv.Try(t, dir, "bin/client", "run", "testsets/walkthrough.csv", "--sets", "1")
+	case strings.HasPrefix(args, "diff ") && strings.Contains(args, "results/course"):
+		testenv.Try(t, dir, "bin/client", "run", "testsets/course.csv", "--sets", "1", "--results", "before")
+		testenv.Try(t, dir, "bin/client", "run", "testsets/course.csv", "--sets", "1")
 	case strings.Contains(args, "--compare"):
 		testenv.Run(t, dir, "bin/client", "bench", "--transactions", "100")
 	case strings.HasPrefix(args, "describe"):

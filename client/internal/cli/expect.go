@@ -22,51 +22,103 @@ import (
 type expectCommand struct {
 	TestSets     []string `arg:"" name:"testset" placeholder:"TESTSET.csv" help:"Test sets (CSV)."`
 	plan.Options `group:"Test set and bank:"`
-	Order        string `enum:"conflict,free,serial," default:"" placeholder:"conflict|free|serial" help:"When the commands of a batch start, as for run."`
-	Semantics    string `enum:"strict,course," default:"" placeholder:"strict|course" help:"Which outcomes are permitted: strict follows the protocol; course also permits aborts on locked items and reads without a quorum. Default: that of the course, else strict."`
-	Why          bool   `help:"Print a table with the possible outcomes of every command and the reasons."`
+	Order        string `enum:"conflict,free,serial," default:"" placeholder:"conflict|free|serial" help:"The order in which the commands between two faults may take effect: conflict (each waits for earlier ones that share an item), free (any order) or serial (one after the other). Default: that of the course file, else conflict."`
+	Semantics    string `enum:"strict,course," default:"" placeholder:"strict|course" help:"Which outcomes count as right. strict follows the protocol. course has lenient rules: a bank may also abort a transfer whose item is locked, and answer a read without a majority. Default: what the course file says, else strict."`
+	Why          bool   `help:"Print a table with the right outcome of every command and the reason for it."`
+	Update       bool   `help:"Write the expected file, or bring it up to date, and show what changed. Your points, comments, speed limits and choice of rows stay."`
+	AllRows      bool   `help:"With --update: also add a row for every result that has none."`
+	Expected     string `placeholder:"FILE" help:"With --update: the expected file to write (default: NAME.expected.csv beside NAME.csv)."`
 }
 
-// run prints the expected results of the test sets, as expected files.
+// run prints the right results of the test sets, or writes them to their expected files.
 func (c *expectCommand) run(d *cli) (int, error) {
+	if err := c.checkFlags(); err != nil {
+		return check.ExitUsage, err
+	}
+	options, err := (&expectedFlag{c.Expected}).addTo(c.Options, c.TestSets)
+	if err != nil {
+		return check.ExitUsage, err
+	}
+
+	// The results follow from the test set alone, and are needed most when the old expected file is wrong.
+	c.Options, c.SkipExpected = *options, true
 	plans, err := d.plans(&c.Options, c.TestSets)
 	if err != nil {
 		return check.ExitUsage, err
 	}
+
+	step := c.print
+	if c.Update {
+		step = c.update
+	}
 	for _, p := range plans {
 		d.noteEach(p.Warnings...)
-		if code, err := c.print(d, p); err != nil {
+		if code, err := step(d, p); err != nil {
 			return code, err
 		}
 	}
 	return check.ExitPass, nil
 }
 
-// print prints the expected results of the selected sets of a plan.
-func (c *expectCommand) print(d *cli, selected *plan.Plan) (int, error) {
+func (c *expectCommand) checkFlags() error {
+	switch {
+	case c.Update && c.Why:
+		return usage("--why prints the reasons, and --update writes the expected file: give one of them")
+	case !c.Update && c.AllRows, !c.Update && c.Expected != "":
+		return usage("--all-rows and --expected are about the file that --update writes: add --update")
+	}
+	if at := slices.IndexFunc(c.TestSets, isDirectory); at >= 0 {
+		return usage("%s is a directory. The right results follow from the test set, so expect needs no run.\n%s",
+			c.TestSets[at], waysToCompare())
+	}
+	return nil
+}
+
+// print prints the right results of the selected sets of a plan.
+func (c *expectCommand) print(d *cli, p *plan.Plan) (int, error) {
+	header := rows.Header
+	return c.predict(d, p, func(set *plan.Set, e *oracle.Expectation) error {
+		if c.Why {
+			return c.reasons(d.stdout, set, e)
+		}
+		_, err := io.WriteString(d.stdout, header+e.CSV(false))
+		header = ""
+		return err
+	})
+}
+
+// predict calls do for each selected set that can be predicted, and then says what stops it in the others.
+func (c *expectCommand) predict(d *cli, selected *plan.Plan, do func(*plan.Set, *oracle.Expectation) error) (int, error) {
 	p, err := c.withEarlierSets(d, selected)
 	if err != nil {
 		return check.ExitUsage, err
 	}
-	if i := slices.IndexFunc(p.Sets, func(s plan.Set) bool { return s.Midflight() }); i >= 0 {
-		advice := "other sets"
-		if p.KeepState {
-			advice = "earlier sets"
-		}
-		return check.ExitUsage, usage("%s: set %d has mid-flight commands, whose results are not predicted: invariants judge them. Choose %s with --sets", p.Path, p.Sets[i].Number, advice)
+	wanted := map[int]bool{}
+	for i := range selected.Sets {
+		wanted[selected.Sets[i].Number] = true
 	}
-	printed := 0
-	return check.ExitInternal, rows.Predict(p, cmp.Or(c.Order, p.Order), cmp.Or(c.Semantics, p.Semantics), func(i int, e *oracle.Expectation) error {
-		if p.Sets[i].Number != selected.Sets[printed].Number {
+
+	err = rows.Predict(p, cmp.Or(c.Order, p.Order), cmp.Or(c.Semantics, p.Semantics), func(i int, e *oracle.Expectation) error {
+		if !wanted[p.Sets[i].Number] {
 			return nil
 		}
-		printed++
-		if c.Why {
-			return c.reasons(d.stdout, &p.Sets[i], e)
-		}
-		_, err := io.WriteString(d.stdout, e.CSV(printed == 1))
-		return err
+		return do(&p.Sets[i], e)
 	})
+	if err != nil {
+		return check.ExitInternal, err
+	}
+
+	var obstacles []string
+	for i := range p.Sets {
+		if why := rows.Unpredictable(p, i); why != "" && wanted[p.Sets[i].Number] {
+			obstacles = append(obstacles, why)
+		}
+	}
+	d.noteEach(obstacles...)
+	if len(obstacles) == len(selected.Sets) {
+		return check.ExitUsage, usage("no set can be predicted. A run still checks that no money is lost and that the nodes agree")
+	}
+	return check.ExitPass, nil
 }
 
 // withEarlierSets adds the sets whose kept balances the selected ones start from. So the rows of a set are the same in
@@ -102,7 +154,7 @@ func (c *expectCommand) reasons(w io.Writer, set *plan.Set, e *oracle.Expectatio
 	if len(rows) == 0 {
 		return nil
 	}
-	return report.PrintTable(w, []string{">Set", ">Line", "Command", "Possible outcomes", "Why"}, rows)
+	return report.PrintTable(w, []string{">Set", ">Line", "Command", "Right result", "Why"}, rows)
 }
 
 // possibleOutcomes lists the possible outcomes of a command, in the notation of expected

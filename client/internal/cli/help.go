@@ -133,6 +133,9 @@ func plainUsage(err error, model *kong.Node, args []string) string {
 	if args[0] == "bench" {
 		s = benchNumberAdvice(s)
 	}
+	if advice := adviceFor(s, model, args[0]); advice != "" {
+		return advice
+	}
 	s = valueMissing.ReplaceAllString(s, "$1 needs a value")
 	s = noDuration.ReplaceAllString(s, "$1: $2 is not a duration such as 5s or 500ms")
 	s = noNumber.ReplaceAllString(s, "$1: $2 is not a whole number")

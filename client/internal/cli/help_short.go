@@ -27,7 +27,7 @@ var (
 // usualFlags are the flags that most users of a command need.
 var usualFlags = map[string][]usualFlag{
 	"init": {{"--lang LANGUAGE", "go, node, python or java."}},
-	"run": {setsFlag, {"--failed", "Only the sets that did not pass last time."},
+	"run": {setsFlag, {"--failed", "Only the sets that failed, changed or never ran."},
 		{"--watch", "Build and run again whenever a file changes."}, {"--step", "Stop after each set, and accept commands."},
 		killFlag, {"--repeat N", "Run N times, and say how often each set passes."}, courseFlag, nodeFlag},
 	"doctor": {courseFlag, {"--clusters N", "Number of clusters (default 2)."}, {"--nodes-per-cluster N", "Nodes in a cluster (default 3)."},
@@ -35,9 +35,10 @@ var usualFlags = map[string][]usualFlag{
 	"shrink": {setsFlag, {"--budget 5m", "Time limit of the search."}, {"--output FILE", "Write the reduced test set to this file."}, killFlag},
 	"explore": {{"--budget 5m", "Time limit of the search."}, {"--seed N", "Try other faults."},
 		{"--restarts", "Also restart nodes."}, {"--like FILE", "Only sets like those of the course's test file."}, courseFlag},
-	"view":    {{"--export FILE", "Write the traces to a file instead."}},
-	"expect":  {setsFlag, {"--why", "Give the reason for each result."}, courseFlag},
-	"diff":    {{"--a CMD", "Node of the first bank (default: the reference server)."}, {"--b CMD", "Node of the second bank (default: paxbank.yaml)."}, setsFlag},
+	"view": {{"--export FILE", "Write the traces to a file instead."}},
+	"expect": {{"--update", "Write the expected file, or bring it up to date."}, {"--all-rows", "With --update: add the rows that the file lacks."},
+		{"--why", "Give the reason for each result."}, setsFlag},
+	"diff":    {{"--a CMD", "Starts a node of bank A (default: reference server)."}, {"--b CMD", "Starts a node of bank B (default: as in paxbank.yaml)."}, setsFlag},
 	"adapter": {{"--id ID", "Which node of the bank this is."}, {"--listen ADDRESS", "Address to serve on."}, {"--data DIR", "Directory for the node's files."}},
 	"grade": {{"--suite FILE", "The test sets and their points."}, {"--fetch", "Let builds download their dependencies."},
 		{"--roster FILE", "Fill the scores into a table from your course site."}, {"--jobs N", "Grade N submissions at a time."}, {"--check", "Only check the suite and this machine."}},

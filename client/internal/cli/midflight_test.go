@@ -57,7 +57,7 @@ func TestMidflightCommands(t *testing.T) {
 		t.Errorf("B and C are one client: %+v, %+v", b, c)
 	}
 	clientSays(t, dir, 0, []string{"regrade", "results/f/latest"})
-	clientSays(t, dir, 64, []string{"expect", "f.csv"}, "set 1 has mid-flight commands")
+	clientSays(t, dir, 64, []string{"expect", "f.csv"}, "set 1 is not predicted: Hold(c2 > c1)")
 }
 
 // make e2e runs all of these sets on the server as it is specified.
@@ -111,7 +111,7 @@ func TestExploreWritesSets(t *testing.T) {
 	dir, write := t.TempDir(), strings.Fields("explore --histories 3 --schedules 2 --write sets.csv")
 	clientSays(t, dir, 0, write, "5 sets written")
 	clientSays(t, dir, 64, write, "the file exists")
-	clientSays(t, dir, 64, strings.Fields("explore --like sets.csv"), "set 1 has mid-flight commands")
+	clientSays(t, dir, 64, strings.Fields("explore --like sets.csv"), "set 1 is not predicted: Hold(c2 > c1)")
 	clientSays(t, dir, 64, strings.Fields("explore --write more.csv"), "needs a number of sets")
 	clientSays(t, dir, 64, strings.Fields("explore --console c.yaml"), "--like")
 }

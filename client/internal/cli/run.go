@@ -39,7 +39,7 @@ type runCommand struct {
 	JSON    bool     `name:"json" help:"Print only the summary, as JSON."`
 	Trace   int      `default:"1000" placeholder:"N" help:"Record the messages of sets with up to N commands, for the diagrams (default: 1000). With 0 nothing is recorded, and nodes call each other directly unless the test set cuts or holds links."`
 
-	Failed    bool `group:"How sets are run:" help:"Run only the sets that did not pass when they last ran, and those on which they depend. If there are none, run all."`
+	Failed    bool `group:"How sets are run:" help:"Run only the sets that failed last time, have changed since they passed, or never ran, and the sets on which they depend. If there are none, run all."`
 	FailFast  bool `group:"How sets are run:" help:"Stop after the first set that does not pass. The sets that are left earn no points."`
 	NoOverlap bool `group:"How sets are run:" help:"Run one set after the other. By default, while a set waits, later sets may run on additional nodes (docs/reference/protocol-run.md) or copies of a console (docs/reference/consoles.md)."`
 	FullWaits bool `group:"How sets are run:" help:"Never shorten a wait, as in grade. By default, waits get shorter once the bank has failed a set and is stuck."`

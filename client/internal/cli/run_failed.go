@@ -1,6 +1,7 @@
 package cli
 
 import (
+	"cmp"
 	"encoding/json"
 	"os"
 	"path/filepath"
@@ -16,35 +17,35 @@ import (
 // maxEarlierRuns bounds how far --failed looks back for a set that has not run of late.
 const maxEarlierRuns = 50
 
-// selectFailed leaves the sets that --failed asks for. If there are none it leaves all, since a run of nothing would
-// look like a pass.
+// selectFailed leaves the sets that have not passed as they are now. If there are none it leaves all, since a run of
+// nothing would look like a pass.
 func (r *runOfFiles) selectFailed() error {
 	if !r.Failed {
 		return nil
 	}
 	var left []*plan.Plan
 	for _, p := range r.plans {
-		if sets := failedSets(p, lastVerdicts(r.Results, p)); len(sets) > 0 {
-			r.d.note("--failed: %d of %s of %s", len(sets), format.Count(len(p.Sets), "set"), p.Path)
+		if sets := failedSets(p, lastVerdicts(r.Results, p, r.d.args)); len(sets) > 0 {
+			r.d.note("--failed: running %d of %s of %s: those that failed, have changed or never ran, and any that they depend on",
+				len(sets), format.Count(len(p.Sets), "set"), p.Path)
 			p.Sets = sets
 			left = append(left, p)
 		}
 	}
 	if left == nil {
-		r.d.note("--failed: no set failed last time, so all sets run")
+		r.d.note("--failed: every set has passed as it is now, so all sets run")
 		return nil
 	}
 	r.plans = left
 	return nil
 }
 
-// failedSets returns the sets whose last verdict is no pass, and the earlier ones on which they depend.
+// failedSets returns the sets whose last verdict is missing or no pass, and the earlier ones on which they depend.
 func failedSets(p *plan.Plan, last map[int]*judge.SetVerdict) (sets []plan.Set) {
 	needed := false
 	for _, set := range slices.Backward(p.Sets) {
-		v := last[set.Number]
-		failed := v != nil && v.Verdict != judge.Pass
-		if failed || needed {
+		v := cmp.Or(last[set.Number], &judge.SetVerdict{Verdict: judge.Unknown})
+		if v.Verdict != judge.Pass || needed {
 			sets = append(sets, set)
 			needed = needed || p.KeepState || judge.NeedsSetsBefore(v)
 		}
@@ -53,12 +54,14 @@ func failedSets(p *plan.Plan, last map[int]*judge.SetVerdict) (sets []plan.Set) 
 	return sets
 }
 
-// lastVerdicts returns the verdict that each set of a plan got when it last ran, by its number.
-func lastVerdicts(results string, p *plan.Plan) map[int]*judge.SetVerdict {
+// lastVerdicts returns the verdict that each set of a plan got when it last ran, by its number. The verdict of a set
+// that has changed since is unknown. args are those of this run.
+func lastVerdicts(results string, p *plan.Plan, args []string) map[int]*judge.SetVerdict {
+	now := describeSets(p.Inputs, args, p.KeepState)
 	last := map[int]*judge.SetVerdict{}
 	runs := subdirectories(filepath.Join(results, harness.Stem(p.Path))) // their names are their times
 	for _, dir := range slices.Backward(runs[max(0, len(runs)-maxEarlierRuns):]) {
-		for number, v := range worstVerdicts(dir, p.Path) {
+		for number, v := range worstVerdicts(dir, p, now) {
 			if last[number] == nil {
 				last[number] = v
 			}
@@ -70,21 +73,44 @@ func lastVerdicts(results string, p *plan.Plan) map[int]*judge.SetVerdict {
 	return last
 }
 
-// worstVerdicts returns the verdicts of a run directory. After --repeat, a set has passed only if it always has.
-func worstVerdicts(dir, testSet string) map[int]*judge.SetVerdict {
+// worstVerdicts returns the verdicts of a run directory. After --repeat, a set has passed only if it always has. now
+// is the result of describeSets for the plan.
+func worstVerdicts(dir string, p *plan.Plan, now map[int]string) map[int]*judge.SetVerdict {
 	runs := []string{dir}
 	if exists(filepath.Join(dir, "repeat.json")) {
 		runs = subdirectories(dir)
 	}
+
 	worst := map[int]*judge.SetVerdict{}
 	for _, run := range runs {
-		for _, s := range storedSets(run, testSet) {
+		summary := readSummary(run, p.Path)
+		if len(summary.Sets) == 0 {
+			continue
+		}
+		then := describeSets(storedInputs(run), summary.Args, p.KeepState)
+		for _, s := range summary.Sets {
+			if then[s.Set] == "" || then[s.Set] != now[s.Set] {
+				s.Verdict = judge.Unknown
+			}
 			if !s.Skipped && (worst[s.Set] == nil || s.Verdict != judge.Pass) {
 				worst[s.Set] = &judge.SetVerdict{Verdict: s.Verdict, Causes: s.Causes}
 			}
 		}
 	}
 	return worst
+}
+
+// storedInputs returns the copies of the files that a run has read.
+func storedInputs(run string) (inputs []plan.Input) {
+	entries, _ := os.ReadDir(run) // without its files, no set of the run counts as passed
+	for _, entry := range entries {
+		name := entry.Name()
+		if name == plan.TestSetInput || name == plan.ExpectedInput || filepath.Ext(name) == ".yaml" {
+			data, _ := plan.ReadFile(filepath.Join(run, name), plan.MaxTestSet)
+			inputs = append(inputs, plan.Input{Name: name, Data: data})
+		}
+	}
+	return inputs
 }
 
 // storedSet is the part of report.Set that --failed reads.
@@ -95,15 +121,18 @@ type storedSet struct {
 	Causes  []judge.Cause
 }
 
-// storedSets returns nil if the directory has no summary, or that of another file with the same name.
-func storedSets(run, testSet string) []storedSet {
-	var summary struct {
-		TestSet string
-		Sets    []storedSet
-	}
+// storedSummary is the part of summary.json that --failed reads.
+type storedSummary struct {
+	TestSet string
+	Args    []string
+	Sets    []storedSet
+}
+
+// readSummary returns an empty summary if the directory has none, or that of another file with the same name.
+func readSummary(run, testSet string) (summary storedSummary) {
 	data, _ := os.ReadFile(filepath.Join(run, report.SummaryFile)) // no data is no JSON
 	if json.Unmarshal(data, &summary) != nil || filepath.Clean(summary.TestSet) != filepath.Clean(harness.Relative(testSet)) {
-		return nil
+		return storedSummary{}
 	}
-	return summary.Sets
+	return summary
 }

@@ -24,7 +24,7 @@ type (
 	Gap         = gap.Gap
 	Verdict     = result.Verdict
 	Check       = result.Check
-	MissedRow   = result.MissedRow
+	MissedRow   = sentence.MissedRow
 	NodeBalance = result.NodeBalance
 	SetVerdict  = result.SetVerdict
 	Cause       = result.Cause

@@ -1,41 +1,38 @@
 package compare
 
 import (
-	"errors"
 	"fmt"
 	"io"
 	"slices"
 	"strconv"
+	"strings"
 
 	"paxbank/client/diff"
 	"paxbank/client/escape"
 	"paxbank/client/internal/judge/speed"
+	"paxbank/client/plan"
 	"paxbank/client/record"
 	"paxbank/client/regrade"
 	"paxbank/client/report"
 	"paxbank/client/testset"
 )
 
-// Stored compares two stored runs, set by set. Both are judged again, each with its own expected file.
-func Stored(dirA, dirB string) (*Comparison, error) {
-	a, errA := regrade.Open(dirA, "")
-	b, errB := regrade.Open(dirB, "")
-	if err := errors.Join(errA, errB); err != nil {
-		return nil, err
-	}
+// Stored compares two stored runs, set by set. Each has been judged with its own expected file. selected says which
+// sets are compared; nil means all.
+func Stored(a, b *regrade.Regrade, selected func(set int) bool) *Comparison {
 	x := newComparison(a.Run.TestSet, a.Run.Order, a.Run.Fault)
-	x.A = comparedSide{Name: dirA, Verdict: a.Verdict().Verdict}
-	x.B = comparedSide{Name: dirB, Verdict: b.Verdict().Verdict}
+	x.A = comparedSide{Name: a.Dir, Verdict: a.Verdict().Verdict}
+	x.B = comparedSide{Name: b.Dir, Verdict: b.Verdict().Verdict}
 	x.Interrupted = a.Run.Interrupted || b.Run.Interrupted
 	x.Notes = a.Notes
 	if !slices.Equal(a.Notes, b.Notes) {
 		x.Notes = slices.Concat(a.Notes, b.Notes)
 	}
 	if !a.SameRows(b) {
-		x.Notes = append(x.Notes, "the expected files of the runs differ, so each verdict is by its own; a row that only one has shows no bug")
+		x.Notes = append(x.Notes, "The runs had different expected files. Each run is judged by its own file, and a row that only one file has is not counted as a bug.")
 	}
 	for _, difference := range a.Run.Setting().Differences(b.Run.Setting()) {
-		x.Notes = append(x.Notes, "the runs differ in their "+escape.Text(difference))
+		x.Notes = append(x.Notes, settingNote(difference))
 	}
 	var numbers []int
 	for _, run := range []*record.Run{a.Run, b.Run} {
@@ -43,19 +40,43 @@ func Stored(dirA, dirB string) (*Comparison, error) {
 			numbers = append(numbers, run.Sets[i].Set.Number)
 		}
 	}
+	if selected != nil {
+		numbers = slices.DeleteFunc(numbers, func(number int) bool { return !selected(number) })
+	}
 	slices.Sort(numbers)
 	for _, number := range slices.Compact(numbers) {
 		sideA, sideB := storedSet(a, number), storedSet(b, number)
 		if sideA.Result != nil && sideB.Result != nil && !sameSet(sideA.Result, sideB.Result) {
 			x.add(number, sideA, sideB, []diff.Difference{{Kind: diff.KindSet, Target: "itself", A: a.Run.TestSet, B: b.Run.TestSet, Class: diff.Undecidable, Cause: 1,
-				Why: "the runs have other commands, live nodes or topologies in this set, so its outcomes and balances are not compared"}})
+				Why: "the commands, the live nodes or the bank of this set differ between the runs, so outcomes and balances are not compared"}})
 		} else {
 			x.add(number, sideA, sideB, diff.Sets(sideA, sideB))
 		}
 		set := &x.Sets[len(x.Sets)-1]
 		set.SpeedA, set.SpeedB = speedOf(sideA.Result), speedOf(sideB.Result)
 	}
-	return x, nil
+	return x
+}
+
+// settingNote explains a difference in how two runs were made, such as "delay: 3ms → none".
+func settingNote(difference string) string {
+	if strings.HasPrefix(difference, "overlap:") {
+		return "In one of the runs some sets ran at the same time, on extra nodes. That affects only the speed."
+	}
+	return "The runs differ in their " + escape.Text(difference) + " (A → B)"
+}
+
+// SameBank returns an error if a plan would run a set on another bank than a stored run did.
+func SameBank(stored *regrade.Regrade, p *plan.Plan) error {
+	for i := range p.Sets {
+		set := &p.Sets[i]
+		if was := storedSet(stored, set.Number).Result; was != nil && was.Topology.Hash() != set.Topology.Hash() {
+			return fmt.Errorf("the stored run had other clusters, items or initial balances in set %d, so the results cannot "+
+				"be compared. Give diff the same flags for the bank as that run had:\n    %s",
+				set.Number, escape.Text(escape.CommandLine(stored.Run.Args)))
+		}
+	}
+	return nil
 }
 
 func storedSet(r *regrade.Regrade, number int) diff.Side {
@@ -111,6 +132,6 @@ func (x *Comparison) printSpeed(w io.Writer) error {
 	if len(rows) == 0 {
 		return nil
 	}
-	fmt.Fprintln(w, "\nSpeed, A → B. One run of each cannot tell a change from noise.")
-	return report.PrintTable(w, []string{">Set", ">Throughput", ">Change", ">p50, ms", ">p99, ms"}, rows)
+	fmt.Fprintln(w, "\nSpeed, A → B. Small changes may be noise, since each side ran once.")
+	return report.PrintTable(w, []string{">Set", ">Throughput (/s)", ">Change", ">p50 latency (ms)", ">p99 latency (ms)"}, rows)
 }

@@ -1,12 +1,14 @@
 package compare
 
 import (
+	"errors"
 	"strings"
 	"testing"
 
 	"paxbank/client/check"
 	"paxbank/client/harness"
 	"paxbank/client/internal/support/plantest"
+	"paxbank/client/regrade"
 )
 
 func TestStored(t *testing.T) {
@@ -26,16 +28,18 @@ func TestStored(t *testing.T) {
 		code  int
 		want  []string
 	}{
-		{right, check.ExitPass, []string{"0 bugs", "+0 %"}},
-		{store(sets, true), check.ExitFail, []string{"bug of B", "item 2", "A pass, B fail", "Speed"}},
-		{store("1,\"(5, 6, 1)\"\n", false), check.ExitUnknown, []string{"other commands", "not run"}},
+		{right, check.ExitPass, []string{"same outcomes, balances and leaders", "+0 %"}},
+		{store(sets, true), check.ExitFail, []string{"Bug in B", "item 2", "A pass, B fail", "Speed"}},
+		{store("1,\"(5, 6, 1)\"\n", false), check.ExitUnknown, []string{"differ between the runs", "not run"}},
 	} {
-		x, err := Stored(right, c.other)
-		if err != nil {
+		a, errA := regrade.Open(right, "")
+		b, errB := regrade.Open(c.other, "")
+		if err := errors.Join(errA, errB); err != nil {
 			t.Fatal(err)
 		}
+		x := Stored(a, b, nil)
 		var out strings.Builder
-		if err := x.Print(&out); err != nil || x.ExitCode() != c.code {
+		if err := x.Print(&out, strings.Clone); err != nil || x.ExitCode() != c.code {
 			t.Errorf("exit code %d (%v), want %d:\n%s", x.ExitCode(), err, c.code, &out)
 		}
 		for _, want := range c.want {

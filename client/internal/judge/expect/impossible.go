@@ -36,6 +36,8 @@ type Prospect struct {
 	blank  *onconsole.Evidence
 	byLine map[int][]int
 	byText map[string][]int
+	// targets are the results of testset.Set.Targets, made on first use.
+	targets []string
 }
 
 // NewProspect returns the prospect of a set. predicted may be nil.
@@ -56,6 +58,44 @@ func (p *Prospect) named(e *testset.Expectation) []int {
 	}
 	candidates := slices.Concat(p.byText[e.Target], p.byLine[e.TargetLine])
 	return lists.Filtered(candidates, func(i int) bool { return e.Matches(p.set.Commands[i]) })
+}
+
+// Targets returns the names that `paxbank expect` gives to the commands that a row is about.
+func (p *Prospect) Targets(e *testset.Expectation) (names []string) {
+	if p.targets == nil {
+		p.targets = p.set.Targets()
+	}
+	for _, i := range p.named(e) {
+		names = append(names, p.targets[i])
+	}
+	return names
+}
+
+// Results returns all results that a correct bank may give for a row of balances, outcomes or values, as they are
+// written in an expected file. REQUIRES: the set was predicted.
+func (p *Prospect) Results(e *testset.Expectation) (results []string) {
+	if e.Check == testset.CheckBalance {
+		possible, known := p.predicted.Final(e.Item), true
+		if e.Node != "" {
+			possible, known = p.predicted.Balance(e.Node, e.Item)
+		}
+		if !known {
+			return []string{">=0"}
+		}
+		return strings.Split(possible.Condition(), "|")
+	}
+
+	for _, i := range p.named(e) {
+		x := &p.predicted.Commands[i]
+		if e.Check == testset.CheckOutcome {
+			for _, o := range x.Outcomes {
+				results = lists.Including(results, string(o))
+			}
+		} else if slices.Contains(x.Outcomes, outcome.Value) {
+			results = lists.Including(results, x.Values.Condition())
+		}
+	}
+	return results
 }
 
 // Impossible returns why no correct bank meets a row, or "". Where it is not certain, it says nothing.

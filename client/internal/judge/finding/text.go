@@ -38,7 +38,7 @@ type Wording struct {
 	// Difference is "want X, got Y" at the first point of difference.
 	Difference Phrase
 	Rule       string // of the protocol, which was broken
-	// About, Got and WhyWrong are the parts of a result.MissedRow.
+	// About, Got and WhyWrong are the parts of a sentence.MissedRow.
 	About, Got, WhyWrong Phrase
 }
 
@@ -108,8 +108,8 @@ func (f *Finding) Check() result.Check {
 }
 
 // missedRow returns the parts of a row that did not pass, or nil.
-func (f *Finding) missedRow() *result.MissedRow {
-	row := &result.MissedRow{File: f.Row.File, Subject: f.About.String()}
+func (f *Finding) missedRow() *sentence.MissedRow {
+	row := &sentence.MissedRow{File: f.Row.File, Subject: f.About.String()}
 	switch f.Verdict {
 	case result.Pass:
 		return nil

@@ -5,6 +5,7 @@ import (
 	"math"
 
 	"paxbank/client/internal/judge/gap"
+	"paxbank/client/internal/judge/sentence"
 	"paxbank/client/record"
 )
 
@@ -43,7 +44,7 @@ type Check struct {
 	// ExpectedLine is the line of the row in the expected file.
 	ExpectedLine int `json:"expected_line,omitempty"`
 	// Missed describes a row of the expected file that did not pass.
-	Missed *MissedRow `json:"missed,omitempty"`
+	Missed *sentence.MissedRow `json:"missed,omitempty"`
 	// Nodes that differ from the expected state or from each other.
 	Nodes []string `json:"nodes,omitempty"`
 	// Item is the one that the check is about, and Balances are its wrong ones.
@@ -60,15 +61,6 @@ type Check struct {
 	Remark bool `json:"remark,omitempty"`
 	// Excused marks a row of the expected file that the bank did not meet, and that passes since both are right.
 	Excused bool `json:"excused,omitempty"`
-}
-
-// MissedRow has the parts from which reports show a row of the expected file like a failed test.
-type MissedRow struct {
-	File    string `json:"file"`          // the expected file, without its directory
-	Subject string `json:"subject"`       // such as "balance of item 3001"
-	Got     string `json:"got,omitempty"` // such as "15 on n4, n5 and n6"; "" if the verdict is unknown
-	// Wrong says why no correct bank meets the row. It is "" unless the row itself is certainly wrong.
-	Wrong string `json:"wrong,omitempty"`
 }
 
 // NodeBalance is a wrong balance on one node.

@@ -57,11 +57,7 @@ func doubts(p *plan.Plan, order, semantics string) map[int]doubt {
 	bySet := map[int][]*testset.Expectation{}
 	for i := range p.Expected {
 		e := &p.Expected[i]
-		set := e.Set
-		if e.AllSets {
-			set = everySet
-		}
-		bySet[set] = append(bySet[set], e)
+		bySet[setOf(e)] = append(bySet[setOf(e)], e)
 	}
 	fresh := oracle.Options{Order: order, Semantics: semantics, NoLockAborts: p.Rules.NoLockAborts}
 	needed := slices.ContainsFunc(p.Expected, func(e testset.Expectation) bool { return !slices.Contains(condition.Latencies, e.Check) })

@@ -37,9 +37,9 @@ var units = map[Kind]map[string]string{
 
 var wrongUnit = map[Kind]string{
 	Whole:   "unexpected unit in %q",
-	Percent: "%q is not a share in percent (write e.g. <=1%%)",
+	Percent: "%q is not a share in percent (write, for example, <=1%%)",
 	Rate:    "unexpected unit in %q",
-	Latency: "%q is not a duration (write e.g. <=20ms)",
+	Latency: "%q is not a duration (write, for example, <=20ms)",
 }
 
 var (
@@ -111,7 +111,7 @@ func (r *reader) alternative(text string) (Condition, error) {
 	parts := comparison.FindStringSubmatch(text)
 	op, operand := cmp.Or(parts[1], "="), parts[2]
 	if operand == "" {
-		return Condition{}, errors.New("nothing is expected (write a value, alternatives with |, or a comparison such as >=2)")
+		return Condition{}, errors.New("the expected result is missing (write a value, alternatives with |, or a comparison such as >=2)")
 	}
 	if r.kind == Outcome {
 		return outcomeCondition(op, operand)
@@ -135,13 +135,13 @@ func outcomeCondition(op, word string) (Condition, error) {
 	return c, nil
 }
 
-const twoMarks = "%q may have a decimal mark or a separator of thousands (write e.g. 3000, or 2.5)"
+const twoMarks = "%q may have a decimal mark or a separator of thousands (write, for example, 3000, or 2.5)"
 
 // number reads a number with its unit.
 func (r *reader) number(text string) (float64, error) {
 	parts := quantity.FindStringSubmatch(strings.ToLower(text))
 	if parts == nil {
-		return 0, fmt.Errorf("%q is not a number (write e.g. 10, >=2 or <=20ms)", text)
+		return 0, fmt.Errorf("%q is not a number (write, for example, 10, >=2 or <=20ms)", text)
 	}
 	digits, unit := parts[1], parts[2]
 	power, known := units[r.kind][unit]

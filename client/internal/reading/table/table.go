@@ -40,10 +40,7 @@ func Open(data []byte, diag Reporter, good func([]Cell) bool) *Scanner {
 
 func open(data []byte, diag Reporter, good func([]Cell) bool, verbatim bool) *Scanner {
 	text, _ := decode(data, diag)
-	// An editor may have added a last line end of its own to a file with those of old Macs.
-	if !strings.Contains(strings.TrimRight(text, "\r\n"), "\n") {
-		text = strings.ReplaceAll(text, "\r", "\n")
-	}
+	text = withLineFeeds(text)
 	if !verbatim {
 		text = plainText(text, diag)
 	}
@@ -52,6 +49,14 @@ func open(data []byte, diag Reporter, good func([]Cell) bool, verbatim bool) *Sc
 		s.delimiter = s.chooseDelimiter(good)
 	}
 	return s
+}
+
+// withLineFeeds replaces the line ends of old Macs. An editor may have added a last line end of its own.
+func withLineFeeds(text string) string {
+	if strings.Contains(strings.TrimRight(text, "\r\n"), "\n") {
+		return text
+	}
+	return strings.ReplaceAll(text, "\r", "\n")
 }
 
 // Records reads a table whose text is to be written again, such as a roster: characters stay as they are, and

@@ -1,0 +1,99 @@
+package cli
+
+import (
+	"crypto/sha256"
+	"fmt"
+	"io"
+	"maps"
+	"slices"
+	"strings"
+
+	"paxbank/client/course"
+	"paxbank/client/plan"
+	"paxbank/client/testset"
+	"paxbank/internal/topology"
+)
+
+// ruleFlags change the bank of a set or what it must do, with whether a value follows.
+var ruleFlags = map[string]bool{"--clusters": true, "--nodes-per-cluster": true, "--items": true, "--initial-balance": true,
+	"--order": true, "--fault": true, "--semantics": true, "--delay": true, "--keep-state": false, "--no-keep-state": false}
+
+// describeSets returns a fingerprint of each set, by its number. It changes with the commands, the live nodes, the
+// expected rows, the bank and the rules, but not with comments, points or line numbers. With kept balances it also
+// covers the earlier sets. The result is empty if the inputs cannot be read.
+func describeSets(inputs []plan.Input, args []string, kept bool) map[int]string {
+	files := map[string][]byte{}
+	for _, in := range inputs {
+		files[in.Name] = in.Data
+	}
+	c, err := course.Parse(plan.CourseInput, course.Upgrade(files[plan.CourseInput]))
+	if err != nil {
+		c = &course.Course{}
+	}
+	file, err := c.Layout().Parse(plan.TestSetInput, files[plan.TestSetInput])
+	if err != nil {
+		return nil
+	}
+
+	rows := map[int][]testset.Expectation{}
+	var ofAllSets []testset.Expectation
+	all, _ := testset.ParseExpected(plan.ExpectedInput, files[plan.ExpectedInput]) // a run may have none
+	for _, e := range all {
+		if e.AllSets {
+			ofAllSets = append(ofAllSets, e)
+		} else {
+			rows[e.Set] = append(rows[e.Set], e)
+		}
+	}
+
+	prints, start := map[int]string{}, describeBank(files, args)
+	for i := range file.Sets {
+		set, sum := &file.Sets[i], sha256.New()
+		fmt.Fprintln(sum, start)
+		describeCommands(sum, set)
+		if kept {
+			start = fmt.Sprintf("%x", sum.Sum(nil))
+		}
+
+		for _, e := range slices.Concat(rows[set.Number], ofAllSets) {
+			// A row such as line:12 means another command once the lines of its set have moved.
+			named, _ := slices.BinarySearchFunc(set.Commands, e.TargetLine, func(c testset.Command, line int) int { return c.Line - line })
+			fmt.Fprintln(sum, e.Check, e.Target, named, e.Expected)
+		}
+		prints[set.Number] = fmt.Sprintf("%x", sum.Sum(nil))
+	}
+	return prints
+}
+
+func describeCommands(w io.Writer, set *testset.Set) {
+	fmt.Fprintln(w, set.Live, set.Failed(), set.Contacts)
+	for i := range set.Commands {
+		fmt.Fprintln(w, set.Commands[i].Text)
+	}
+}
+
+// describeBank returns the course, the topologies without their addresses, and the flags that change either.
+func describeBank(files map[string][]byte, args []string) string {
+	parts := []string{string(files[plan.CourseInput])}
+	for _, name := range slices.Sorted(maps.Keys(files)) {
+		if !strings.HasPrefix(name, "topology") {
+			continue
+		}
+		if t, err := topology.ParseYAML(name, files[name]); err == nil {
+			parts = append(parts, fmt.Sprint(name, t.Hash()))
+		}
+	}
+
+	for i, word := range args {
+		flag, value, attached := strings.Cut(word, "=")
+		takesValue, matters := ruleFlags[flag]
+		if takesValue && !attached && i+1 < len(args) {
+			value = args[i+1]
+		}
+		if matters {
+			parts = append(parts, flag+"="+value)
+		}
+	}
+	slices.Sort(parts)
+	return strings.Join(parts, "\n")
+}

@@ -1,0 +1,45 @@
+package cli
+
+import (
+	"slices"
+	"strings"
+	"testing"
+
+	"paxbank/client/plan"
+)
+
+func TestWhichEditsChangeASet(t *testing.T) {
+	const sets, rows = "1,\"(1, 2, 3)\",\n2,(1),\n,(2),\n3,(3),\n", "1,balance,1,7,1\n2,value,line:3,10,1\n"
+	describe := func(sets, rows, args string, kept bool) map[int]string {
+		inputs := []plan.Input{{Name: plan.TestSetInput, Data: []byte(sets)}, {Name: plan.ExpectedInput, Data: []byte(rows)}}
+		return describeSets(inputs, strings.Fields(args), kept)
+	}
+
+	for name, c := range map[string]struct {
+		from, to, args string
+		kept           bool
+		changed        []int
+	}{
+		"a comment":              {from: "3,(3)", to: "# a note\n3,(3)"},
+		"points":                 {from: "7,1", to: "7,5"},
+		"another flag":           {args: "--quiet --items=90"},
+		"an amount":              {from: "2, 3)", to: "2, 4)", changed: []int{1}},
+		"an amount, kept":        {from: "2, 3)", to: "2, 4)", kept: true, changed: []int{1, 2, 3}},
+		"a row, kept":            {from: "1,7", to: "1,8", kept: true, changed: []int{1}},
+		"live nodes":             {from: "3,(3),", to: "3,(3),[n1]", changed: []int{3}},
+		"the command of a line:": {from: "2,(1)", to: "# a note\n2,(1)", changed: []int{2}},
+		"the bank":               {args: "--items 91", changed: []int{1, 2, 3}},
+	} {
+		args := "--items 90"
+		before := describe(sets, rows, args, c.kept)
+		if c.args != "" {
+			args = c.args
+		}
+		after := describe(strings.Replace(sets, c.from, c.to, 1), strings.Replace(rows, c.from, c.to, 1), args, c.kept)
+
+		changed := slices.DeleteFunc([]int{1, 2, 3}, func(set int) bool { return before[set] == after[set] })
+		if !slices.Equal(changed, c.changed) {
+			t.Errorf("%s changes the sets %v, want %v", name, changed, c.changed)
+		}
+	}
+}
