@@ -12,6 +12,7 @@
 package regrade
 
 import (
+	"cmp"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -263,8 +264,25 @@ func (r *Regrade) readExpected(path string) ([]testset.Expectation, error) {
 	r.Notes = append(r.Notes, p.Warnings...)
 	if named {
 		r.expected = p.Inputs[0].Data
+		return p.Expected, nil
+	}
+
+	name := r.originalExpectedName()
+	for i := range p.Expected {
+		p.Expected[i].File = name
 	}
 	return p.Expected, nil
+}
+
+// originalExpectedName returns the name by which the old verdict knew the expected file. Missed rows keep pointing to
+// that file, which is the one to correct, and not to its copy in the run directory.
+func (r *Regrade) originalExpectedName() string {
+	for _, set := range cmp.Or(r.Old, &report.Summary{}).Sets {
+		if at := slices.IndexFunc(set.Checks, func(c judge.Check) bool { return c.Missed != nil }); at >= 0 {
+			return set.Checks[at].Missed.File
+		}
+	}
+	return plan.ExpectedInput
 }
 
 // SameRows reports whether two runs were checked against the same expected results.
