@@ -25,6 +25,8 @@ type htmlExpectedRows struct {
 	Passed, Total int
 	Open          bool
 	Rows          []htmlExpectedRow
+	// WrongRows: some rows are the mistakes of their author.
+	WrongRows bool
 }
 
 type htmlExpectedRow struct {
@@ -72,6 +74,7 @@ func (t *htmlExpectedRows) add(v *judge.SetVerdict) {
 		}
 		switch {
 		case isWrongRow(c):
+			t.WrongRows = true
 			row.MarkExpected, row.Why = true, oneLine(c.Missed.Wrong, maxMessage)
 		case c.Verdict == judge.Fail:
 			row.MarkGot = true

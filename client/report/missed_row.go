@@ -92,7 +92,9 @@ func (p *printer) missedRow(c *judge.Check) {
 	switch {
 	case isWrongRow(c):
 		p.text("    ", 4, 4, "This row is wrong: "+c.Missed.Wrong+".")
-	case !testset.Measured(c.Check):
+	case testset.Measured(c.Check):
+		p.text("    ", 4, 4, "The bank misses this limit. A busy machine can be the reason.")
+	default:
 		p.text("    ", 4, 4, "Either the bank or this row is wrong: the commands of this set alone do not settle the result.")
 	}
 }
@@ -100,7 +102,11 @@ func (p *printer) missedRow(c *judge.Check) {
 // correctRows ends a run whose first set to look at has only wrong rows. Running that set again would not help.
 func (s *Screen) correctRows(v *judge.SetVerdict) {
 	s.text("", 0, 2, fmt.Sprintf("In set %d the bank is right, and the expected file is wrong:", v.Set))
-	s.missedRow(notPassed(v.Checks)[0])
+	wrong := notPassed(v.Checks)
+	s.missedRow(wrong[0])
+	if more := len(wrong) - 1; more > 0 {
+		s.printf("  %s wrong too.\n", count(more, "more row of this set is", "more rows of this set are"))
+	}
 	if s.Update != "" {
 		s.printf("To correct the file: %s\n", safe(oneLine(s.Update, maxMessage)))
 	}

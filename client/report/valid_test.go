@@ -162,7 +162,7 @@ func validMarkdown(t tester, g *Grade, text string) {
 var htmlAttributes = map[string]*regexp.Regexp{
 	"id": regexp.MustCompile(`^section-\d+$`), "href": regexp.MustCompile(`^#section-\d+$`), "class": regexp.MustCompile(`^(r|wide|figures|(set )?(pass|fail|unknown)?|cause|again|heading|name|about|points|differing|output|line|repeat|tables|facts|expected)$`),
 	"open": regexp.MustCompile(`^$`), "tabindex": regexp.MustCompile(`^0$`), "data-diagram": regexp.MustCompile(`^\d+$`),
-	"scope": regexp.MustCompile(`^row$`), "lang": regexp.MustCompile(`^en$`),
+	"colspan": regexp.MustCompile(`^4$`), "scope": regexp.MustCompile(`^row$`), "lang": regexp.MustCompile(`^en$`),
 }
 
 // htmlScripts are the scripts of the page: the data of the viewer, and its program.

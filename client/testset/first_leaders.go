@@ -3,6 +3,7 @@ package testset
 import (
 	"cmp"
 	"fmt"
+	"regexp"
 	"slices"
 	"strconv"
 	"strings"
@@ -152,12 +153,15 @@ func (e Expectation) Under(s *Set, t *topology.Topology, leaders []string) Expec
 	return e
 }
 
+// roleWithoutCluster matches guesses such as leader, Leader1 and c1_leader.
+var roleWithoutCluster = regexp.MustCompile(`^(?i:[^.]*(?:leader|follower|primary)[^.]*)$`)
+
 // unknownNode says why a name does not stand for one node.
 func unknownNode(name string, t *topology.Topology) string {
 	if selector, _ := ParseSelector(name, t); selector.role != "" {
 		return name + " is not one live node at the start of a set (write a role such as c1.leader or c1.follower1)"
 	}
-	if role := strings.ToLower(name); strings.Contains(role, "leader") || strings.Contains(role, "follower") {
+	if roleWithoutCluster.MatchString(name) {
 		return fmt.Sprintf("unknown node %s (name the cluster and the role, as in %[2]s.leader or %[2]s.follower1)", name, t.Clusters[0].ID)
 	}
 	return "unknown node " + name + " (nodes are " + namesOfNodes(t) + ")"

@@ -42,6 +42,10 @@ var commandsMeant = map[string]string{
 // Subject says in words what a row with this check and target is about, such as "balance of item 3 on n1".
 func Subject(check, target string) string {
 	commands := cmp.Or(commandsMeant[target], target)
+	if command, nth, counted := strings.Cut(target, "#"); counted {
+		target = "the " + ordinal(nth) + " " + command
+	}
+
 	switch check {
 	case testset.CheckBalance:
 		return "balance of item " + strings.Replace(target, "@", " on ", 1)
@@ -59,6 +63,15 @@ func Subject(check, target string) string {
 		return "longest failover in " + cmp.Or(target, "any cluster")
 	}
 	return check + " latency of " + commands
+}
+
+// ordinal returns "2nd" for "2".
+func ordinal(digits string) string {
+	n, _ := strconv.Atoi(digits) // the reader of expected files has checked them
+	if teens := n%100/10 == 1; teens {
+		return digits + "th"
+	}
+	return digits + cmp.Or(map[int]string{1: "st", 2: "nd", 3: "rd"}[n%10], "th")
 }
 
 // aboutCall names the one command that has missed a row which may name many.

@@ -35,7 +35,11 @@ func Warnings(p *plan.Plan, order string) []string {
 	for _, line := range slices.Sorted(maps.Keys(ofReference)) {
 		d, claim := ofReference[line], "a correct bank may miss"
 		if ofAny[line].impossible {
-			d, claim = ofAny[line], "no correct bank meets"
+			claim = "no correct bank meets"
+		}
+		// The reason under the strict rules names the one right result, where the lenient rules may list several.
+		if ofAny[line].impossible && !d.impossible {
+			d = ofAny[line]
 		}
 		warnings = append(warnings, fmt.Sprintf("%s:%d: warning: %s this row in set %d: %s", filepath.Base(p.ExpectedPath), line, claim, d.set, d.why))
 	}

@@ -122,6 +122,11 @@ func (u *Updater) Apply(name string, old []byte) (*Update, error) {
 	wanted := u.AllRows || len(rows) == 0 || u.listsEverything()
 	u.addRows(editor, layout, update, wanted && layout.Target != 0)
 	update.Text = editor.Bytes()
+
+	// What replaces the user's file must be readable, whatever form that file had.
+	if _, err := testset.ParseExpected(name, update.Text); err != nil {
+		return nil, err
+	}
 	return update, nil
 }
 

@@ -55,13 +55,15 @@ func (e *Editor) Replace(row []Cell, texts map[Column]string) {
 			text = e.quote(text)
 		}
 
-		line := []rune(e.lines[c.Line-1])
+		lines := e.lines[c.Line-1 : c.Line+strings.Count(c.Text, "\n")]
+		line := []rune(strings.Join(lines, ""))
 		start := min(c.Column-1, len(line))
 		if c.Text == "" && strings.HasSuffix(string(line[:start]), "\r") { // the scanner has skipped the \r as a blank
 			start--
 		}
 		end := min(start+utf8.RuneCountInString(c.Text), len(line))
-		e.lines[c.Line-1] = string(line[:start]) + text + string(line[end:])
+		clear(lines)
+		lines[0] = string(line[:start]) + text + string(line[end:])
 	}
 }
 
