@@ -260,6 +260,22 @@ func (e *Expectation) Matches(c Command) bool {
 	return c.Text == e.Target
 }
 
+// findNth gives a target such as (1)#2 its place. It serves programs that judge the rows of a prediction without
+// CheckExpected, which does the same for all rows in one pass.
+func (e *Expectation) findNth(s *Set) {
+	text, seen := e.commandText(), 0
+	for i := range s.Commands {
+		c := &s.Commands[i]
+		if c.Text != text || c.WarmUp {
+			continue
+		}
+		if seen++; seen == e.TargetNth {
+			e.TargetLine, e.commandColumn = c.Line, c.Column
+			return
+		}
+	}
+}
+
 // commandText returns the target without its number: (1) for (1)#2.
 func (e *Expectation) commandText() string {
 	text, _, _ := strings.Cut(e.Target, "#")

@@ -150,6 +150,9 @@ func (e Expectation) Under(s *Set, t *topology.Topology, leaders []string) Expec
 	if name := cmp.Or(e.role, e.Node); strings.Contains(name, ".") {
 		e.role, e.Node = name, s.NodeNamed(name, t, leaders)
 	}
+	if e.TargetNth > 0 && e.TargetLine == 0 {
+		e.findNth(s)
+	}
 	return e
 }
 
