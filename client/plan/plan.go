@@ -35,6 +35,8 @@ type Plan struct {
 	Rules            outcome.Rules // of the course
 	// Fault is kill if the test set needs --fault kill, else "".
 	Fault string
+	// Generated: the file only says how to generate the sets. Their lines are those of TestSetInput.
+	Generated bool
 	// ExpectedPath is the expected file; "" when there is none.
 	ExpectedPath string
 	// Notes tell the user which files were found beside the test set and read.

@@ -21,6 +21,7 @@ func (p *Plan) expand(data []byte, c *choices) ([]byte, error) {
 	// What a course says about its own files does not hold here. With kept balances, a killed node would need a disk.
 	c.traffic, c.kept, p.KeepState = true, p.KeepStateAsked, p.KeepStateAsked
 	c.course.Sets, c.course.Columns = course.Fresh, nil
+	p.Generated = true
 	p.Rules.Delay = cmp.Or(p.Rules.Delay, traffic.Delay)
 	p.Notes = append(p.Notes, fmt.Sprintf("The sets are generated. Line numbers are those of %s in the results.", TestSetInput))
 	if need, lacks := traffic.LacksItems(c.of(1)); lacks {

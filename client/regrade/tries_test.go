@@ -41,7 +41,7 @@ func TestEarlierTries(t *testing.T) {
 		t.Fatal(err)
 	}
 	for _, name := range []string{report.SummaryFile, "summary.txt", report.HTMLFile, report.MarkdownFile} {
-		want := "Attempt 1 failed on a busy machine (a computation took 3.1 times as long as alone) and does not count: " + first.Causes[0].Title
+		want := "Attempt 1 failed on a busy machine (3.1 times slower than when idle), and does not count: " + first.Causes[0].Title
 		if name == report.SummaryFile {
 			want = `"title": "` + first.Causes[0].Title
 		}

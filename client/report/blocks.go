@@ -67,7 +67,7 @@ func (s *GradedSet) blocks() []block {
 	p := &printer{w: b}
 	p.call(func() error { return PrintTransactions(b, set, Options{}) })
 	p.balances(set)
-	p.call(func() error { return printDB(b, set, DefaultMaxRows, s.Checks) })
+	p.call(func() error { return printDB(b, set, DefaultMaxRows, wrongItemsOf(set, &s.SetVerdict)) })
 	if len(set.Calls) <= logCalls {
 		b.long = true
 		if slices.ContainsFunc(set.Nodes, func(n record.Node) bool { return len(n.Log) > 0 }) {
@@ -135,7 +135,7 @@ func (s *GradedSet) printed() string {
 	p.printf("Tables of set %d\n", s.Set)
 	p.call(func() error { return PrintTransactions(&b, set, Options{}) })
 	p.balances(set)
-	p.call(func() error { return printDB(&b, set, DefaultMaxRows, s.Checks) })
+	p.call(func() error { return printDB(&b, set, DefaultMaxRows, wrongItemsOf(set, &s.SetVerdict)) })
 	p.call(func() error { return PrintViews(&b, set) })
 	p.call(func() error { return PrintPerformance(&b, set) })
 	return strings.TrimSpace(b.String())

@@ -82,7 +82,7 @@ func (s *GradedSet) differing() (tables []balanceTable) {
 	shown := items[:min(len(items), maxDiffering)]
 	slices.Sort(shown)
 	for c, nodes := range byCluster {
-		t := balanceTable{Header: []htmlCell{{Text: "Item", Right: true}, {Text: "Should be", Right: true}}}
+		t := balanceTable{Header: []htmlCell{{Text: "Item", Right: true}, {Text: "Expected", Right: true}}}
 		for _, n := range nodes {
 			t.Header = append(t.Header, htmlCell{Text: oneLine(label(set, n), maxName), Right: true})
 		}

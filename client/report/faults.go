@@ -45,21 +45,19 @@ func faultsText(sets []*record.Set) string {
 			}
 		}
 	}
-	achieved := "Failed nodes were out of reach"
-	if cut > 0 {
-		achieved = "The links of failed nodes were cut"
-	}
+	const achieved = "paxbank cut the links of failed nodes"
 	switch {
 	case enforced+cut+requested == 0:
 		return ""
 	case requested == 0 && cut > 0:
-		return fmt.Sprintf("%s, but %s.", achieved, doubt)
+		return fmt.Sprintf("%s, but they may have had other connections: %s.", achieved, doubt)
 	case requested == 0:
-		return "Failed nodes were out of reach of the others."
+		return achieved + ", so no other node could reach them."
 	case enforced+cut == 0:
 		return fmt.Sprintf("Failed nodes were %s; paxbank did not cut their links (%s).%s", how, why, remedy)
 	}
-	return fmt.Sprintf("%s in %s. In %d, paxbank did not cut their links (%s).%s", achieved, count(enforced+cut, "set", "sets"), requested, why, remedy)
+	return fmt.Sprintf("%s in %s. In %s, paxbank did not cut their links (%s).%s", achieved, count(enforced+cut, "set", "sets"),
+		count(requested, "other set", "other sets"), why, remedy)
 }
 
 // faults prints delayText for a run, and faultsText if the enforcement is of interest.

@@ -41,7 +41,7 @@ func Findings(v *judge.SetVerdict) []Finding {
 		return nil
 	}
 	c := &v.Checks[first]
-	f := Finding{Title: fmt.Sprintf("%s: want %s, got %s", strings.TrimSpace(c.Check+" "+c.Target), orDash(c.Expected), orDash(c.Actual))}
+	f := Finding{Title: fmt.Sprintf("%s: expected %s, got %s", strings.TrimSpace(c.Check+" "+c.Target), orDash(c.Expected), orDash(c.Actual))}
 	f.Evidence, _, _ = strings.Cut(c.Message, "\n")
 	f.Evidence = cut(f.Evidence, maxEvidence)
 	if c.Missed != nil {
@@ -86,7 +86,7 @@ func (f Finding) Where() string {
 func (f Finding) Rest() string {
 	var parts []string
 	if f.Following > 0 {
-		parts = append(parts, count(f.Following, "more check follows from this", "more checks follow from this"))
+		parts = append(parts, count(f.Following, "more check failed because of this", "more checks failed because of this"))
 	}
 	if others := f.More - f.Following; others > 0 {
 		parts = append(parts, count(others, "more check did not pass", "more checks did not pass"))

@@ -63,7 +63,7 @@ func (m *markdown) set(s *Section, set *GradedSet) {
 	if len(set.Statements) > 0 {
 		var text strings.Builder
 		(&printer{w: &text}).statements(set.Statements)
-		m.heading(4, "Statements")
+		m.heading(4, "History of each wrong item")
 		m.fence(strings.TrimSpace(text.String()))
 	}
 	if set.Again != "" {

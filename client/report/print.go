@@ -38,7 +38,7 @@ func PrintSet(w io.Writer, set *record.Set, v *judge.SetVerdict, opts Options) e
 	p.call(func() error { return PrintTransactions(w, set, opts) })
 	p.asked(set)
 	p.call(func() error { return PrintReshards(w, set, opts) })
-	p.call(func() error { return printDB(w, set, opts.maxItems(), v.Checks) })
+	p.call(func() error { return printDB(w, set, opts.maxItems(), wrongItemsOf(set, v)) })
 	read := readItems(set)
 	for i, item := range read {
 		if len(read) > opts.maxRows() && i == excerptRows {
@@ -58,7 +58,7 @@ func PrintSet(w io.Writer, set *record.Set, v *judge.SetVerdict, opts Options) e
 		p.causes(set, v, len(v.Causes))
 	}
 	if len(v.Statements) > 0 {
-		p.title("Statements")
+		p.title("History of each wrong item")
 		p.statements(v.Statements)
 	}
 	p.call(func() error { return PrintChecks(w, set, v, opts) })
@@ -269,7 +269,7 @@ func printChecks(w io.Writer, set int, v *judge.SetVerdict, opts Options) error 
 		if c.Target != "" {
 			p.printf(" %s", c.Target)
 		}
-		p.printf(": want %s, got %s", orDash(c.Expected), orDash(c.Actual))
+		p.printf(": expected %s, got %s", orDash(c.Expected), orDash(c.Actual))
 		if c.ExpectedLine > 0 {
 			p.printf(", line %d of the expected file", c.ExpectedLine)
 		}
@@ -325,7 +325,7 @@ func printRemarks(p *printer, v *judge.SetVerdict) {
 			p.title("Remarks")
 			first = false
 		}
-		p.printf("%s %s %s: want %s, got %s; this does not affect the verdict\n", c.Source, c.Check, c.Target, orDash(c.Expected), orDash(c.Actual))
+		p.printf("%s %s %s: expected %s, got %s; this does not affect the verdict\n", c.Source, c.Check, c.Target, orDash(c.Expected), orDash(c.Actual))
 		p.message(c.Message)
 	}
 }
@@ -414,8 +414,8 @@ func nodesOf(set *record.Set) [][]*record.Node {
 
 // label returns a node's id, with "(down)" if it was not live at the end of the set.
 func label(set *record.Set, n *record.Node) string {
-	if slices.Contains(set.LiveAtEnd, n.ID) || n.ID == n.Cluster && set.Console != nil {
-		return n.ID
+	if isDown(set, n) {
+		return n.ID + " (down)"
 	}
-	return n.ID + " (down)"
+	return n.ID
 }

@@ -14,7 +14,6 @@ import (
 	"paxbank/client/outcome"
 	"paxbank/client/plan"
 	"paxbank/client/record"
-	"paxbank/client/testset"
 )
 
 // Screen prints a run while it is in progress: a line for each set, below it why a set did not
@@ -40,6 +39,7 @@ type Screen struct {
 	passed []line
 	label  int               // width of the first column
 	said   map[int][]Finding // by number of a set that has ended
+	headed bool              // the names of the columns were printed
 }
 
 // line is what Screen prints about a set.
@@ -58,18 +58,8 @@ type line struct {
 // screenSets is the number of sets above which passing sets share lines.
 const screenSets = 30
 
-// maxCauses is the number of causes that are printed for a set, and maxViews that of rows in
-// PrintView.
-const (
-	maxCauses = 3
-	maxViews  = 20
-)
-
-// screenful is the number of items up to which Screen prints all of PrintDB.
-const screenful = 20
-
-// maxBalances is the number of items for which Screen prints PrintBalance.
-const maxBalances = 5
+// maxCauses is the number of causes that are printed for a set.
+const maxCauses = 3
 
 // NewScreen returns a Screen for a run of p. w should be a writer of Fit.
 func NewScreen(w io.Writer, p *plan.Plan, opts Options) *Screen {
@@ -92,6 +82,9 @@ func NewScreen(w io.Writer, p *plan.Plan, opts Options) *Screen {
 	return s
 }
 
+// LinesAreIn names the file that has the lines of the sets, so that a mistake is shown as file:line.
+func (s *Screen) LinesAreIn(path string) { s.source = path }
+
 // Begin prints what is run: the name of the test set, the implementation and the semantics.
 func (s *Screen) Begin(testset, implementation, semantics string) error {
 	if s.Quiet {
@@ -109,11 +102,11 @@ func (s *Screen) Begin(testset, implementation, semantics string) error {
 	if least < most {
 		nodes = fmt.Sprintf("%d to %s", least, nodes)
 	}
-	rules := "strict rules"
+	text := fmt.Sprintf("%s: %s on %s, %s", testset, count(len(s.plan.Sets), "set", "sets"), nodes, implementation)
 	if semantics == oracle.Course {
-		rules = "lenient rules"
+		text += ", lenient rules (see --semantics)"
 	}
-	s.text("", 0, 2, fmt.Sprintf("%s: %s on %s, %s, %s", testset, count(len(s.plan.Sets), "set", "sets"), nodes, implementation, rules))
+	s.text("", 0, 2, text)
 	return s.err
 }
 
@@ -164,6 +157,12 @@ func (s *Screen) flush() {
 }
 
 func (s *Screen) line(l *line) {
+	const layout = "%*s  %-7s  %9s  "
+	if !s.headed {
+		s.headed = true
+		s.printf(layout+"Contents\n", s.label, "Set", "Result", "Points")
+	}
+
 	label := strconv.Itoa(l.set)
 	if l.firstOfMany > 0 {
 		label = fmt.Sprintf("%d-%d", l.firstOfMany, l.set)
@@ -172,7 +171,7 @@ func (s *Screen) line(l *line) {
 	if l.verdict == judge.Fail {
 		verdict = "FAIL"
 	}
-	head := fmt.Sprintf("%*s  %-7s  %9s  ", s.label, label, verdict, points(l.score)+"/"+points(l.max))
+	head := fmt.Sprintf(layout, s.label, label, verdict, points(l.score)+"/"+points(l.max))
 	if l.missed { // in front, since the rest may be cut
 		head += withoutItsFault + ": "
 	}
@@ -210,44 +209,56 @@ func (s *Screen) Cause(v *judge.SetVerdict) error {
 	return s.err
 }
 
-// Statement prints the clearest statement of some sets, with its set and cause. Without one it prints nothing.
-func (s *Screen) Statement(sets []judge.SetVerdict) error {
-	if i := judge.Clearest(sets); i >= 0 && sets[i].Statements != nil {
-		s.advise(&sets[i])
+// cause prints the i-th mistake of a set, with the place where it shows. It returns the words on the further checks that
+// the mistake has failed, or "".
+func (p *printer) cause(v *judge.SetVerdict, i int) (further string) {
+	list := Findings(v)
+	if i >= len(list) {
+		return ""
 	}
-	return s.err
+	f := &list[i]
+	if len(v.Causes) == 0 && v.Verdict == judge.Unknown {
+		p.text("", 0, 2, fmt.Sprintf("Set %d is unknown: %s", v.Set, f.Evidence))
+		return ""
+	}
+
+	p.text("", 0, 2, fmt.Sprintf("Set %d: %s", v.Set, f.Title))
+	if p.missedRows(v, i) {
+		return ""
+	}
+	p.text("  ", 2, 4, strings.Join(nonEmpty(p.place(f.Line), oneLine(f.Command, maxName), f.Evidence), ": "))
+	return f.Rest()
+}
+
+// place returns "pay.csv:4" for a line of the test set, or "line 4" if the file is not known.
+func (p *printer) place(line int) string {
+	switch {
+	case line == 0:
+		return ""
+	case p.source == "":
+		return fmt.Sprintf("line %d", line)
+	}
+	return fmt.Sprintf("%s:%d", p.source, line)
 }
 
 // causes prints why a set did not pass: at most limit mistakes.
 func (p *printer) causes(set *record.Set, v *judge.SetVerdict, limit int) {
-	list := Findings(v)
-	if len(list) > 0 && len(v.Causes) == 0 && v.Verdict == judge.Unknown {
-		p.text("", 0, 2, fmt.Sprintf("Set %d is unknown: %s", v.Set, list[0].Evidence))
+	all := len(Findings(v))
+	for i := range min(all, limit) {
+		if further := p.cause(v, i); further != "" {
+			p.text("  ", 2, 4, further)
+		}
+	}
+	if len(v.Causes) == 0 {
 		return
 	}
-	for i := range list[:min(len(list), limit)] {
-		f := &list[i]
-		p.text("", 0, 2, fmt.Sprintf("Set %d: %s", v.Set, f.Title))
-		if p.missedRows(v, i) {
-			continue
-		}
-		where := "  "
-		if f.Line > 0 {
-			where = fmt.Sprintf("  line %d  ", f.Line)
-		}
-		if f.Command != "" {
-			where += oneLine(f.Command, maxName) + "  "
-		}
-		p.text(safe(where), widthOf(where), 4, f.Evidence)
-		if rest := f.Rest(); rest != "" {
-			p.printf("  %s\n", safe(rest))
-		}
-	}
+
 	if v.Verdict == judge.Unknown && late(set) {
-		p.printf("  unknown, not fail: commands reached their deadline, which alone is no bug\n")
+		p.text("  ", 2, 4, "unknown, not fail: commands reached their deadline, but a correct bank can be that slow; "+
+			"--deadline gives them more time")
 	}
-	if more := len(list) - limit; more > 0 {
-		p.printf("  %s in summary.txt\n", count(more, "more cause is", "more causes are"))
+	if more := all - limit; more > 0 {
+		p.printf("  %s in the report\n", count(more, "more cause is", "more causes are"))
 	}
 	explained, others := map[int]bool{}, 0
 	for i := range v.Causes {
@@ -260,7 +271,7 @@ func (p *printer) causes(set *record.Set, v *judge.SetVerdict, limit int) {
 			others++
 		}
 	}
-	if others > 0 && len(v.Causes) > 0 {
+	if others > 0 {
 		p.printf("  %s\n", count(others, "other check failed too", "other checks failed too"))
 	}
 }
@@ -277,122 +288,19 @@ func (s *Screen) End(run *record.Run, rv *judge.RunVerdict, repeat func(v *judge
 	s.flush()
 	for i := range rv.Sets {
 		if said := s.said[rv.Sets[i].Set]; said != nil && !slices.Equal(said, Findings(&rv.Sets[i])) {
-			s.printf("Later sets correct the cause of set %d:\n", rv.Sets[i].Set)
+			s.printf("Later sets have shown a better explanation for set %d:\n", rv.Sets[i].Set)
 			s.causes(&run.Sets[i], &rv.Sets[i], maxCauses)
 		}
 	}
 	if !run.Interrupted && !s.Quiet {
-		if i := s.chosen(run, rv); i >= 0 && hasTables(&run.Sets[i]) {
-			s.tables(&run.Sets[i], &rv.Sets[i])
-		}
+		s.tables(run, rv, file)
 		s.performance(run, s.group)
 	}
 	if !s.Quiet {
 		s.furtherMismatches(cmp.Or(s.plan.ExpectedPath, "the expected file"), rv.Sets)
 	}
 	s.closing(run, rv)
-	if i := judge.Clearest(rv.Sets); i >= 0 && (!run.Interrupted || rv.Sets[i].Verdict == judge.Fail) {
-		s.beginWith(&run.Sets[i], rv, &rv.Sets[i], repeat)
-	}
-	s.printf("Report: %s\n", file)
-	return s.err
-}
-
-// longSet is the number of commands from which a set is worth shrinking.
-const longSet = 20
-
-// advise names a set as the one to begin with, and prints its clearest statement.
-func (s *Screen) advise(v *judge.SetVerdict) {
-	if found := Findings(v); found != nil {
-		s.text("", 0, 2, fmt.Sprintf("Begin with set %d: %s", v.Set, found[0].Title))
-	}
-	if v.Statements != nil {
-		s.statement(&v.Statements[0], screenRows, screenNotes)
-	}
-}
-
-// beginWith prints the set to begin with: its cause, its clearest statement, and what to run.
-func (s *Screen) beginWith(set *record.Set, rv *judge.RunVerdict, v *judge.SetVerdict, repeat func(v *judge.SetVerdict) string) {
-	if onlyRowsAreWrong(v) {
-		s.correctRows(v)
-		return
-	}
-	others := slices.ContainsFunc(rv.Sets, func(o judge.SetVerdict) bool { return o.Set != v.Set && o.Verdict != judge.Pass && !o.Skipped })
-	if others || v.Statements != nil {
-		s.advise(v)
-	}
-	if more := len(v.Statements) - 1; more > 0 {
-		s.printf("  The report has %s.\n", count(more, "more wrong item", "more wrong items"))
-	}
-	s.printf("Repeat it with: %s\n", safe(oneLine(repeat(v), maxMessage)))
-	if s.Shrink == nil || v.Verdict != judge.Fail || len(set.Set.Commands) < longSet {
-		return
-	}
-	if command := s.Shrink(v); command != "" {
-		s.printf("Shrink it with: %s\n", safe(oneLine(command, maxMessage)))
-	}
-}
-
-// hasTables reports whether the bank got far enough in a set to have anything to show.
-func hasTables(set *record.Set) bool {
-	return set.Obstacle == "" && !neverBegan(set) && !set.Console.Silent()
-}
-
-// chosen returns the set whose tables are printed, or -1 if no set was run.
-func (s *Screen) chosen(run *record.Run, rv *judge.RunVerdict) int {
-	if i := judge.Clearest(rv.Sets); i >= 0 {
-		return i
-	}
-	for i := len(run.Sets) - 1; i >= 0; i-- {
-		if !run.Sets[i].Skipped {
-			return i
-		}
-	}
-	return -1
-}
-
-// tables prints the tables that courses ask for.
-func (s *Screen) tables(set *record.Set, v *judge.SetVerdict) {
-	s.printf("\n=== Set %d (line %d) ===\n", set.Set.Number, set.Set.Line)
-	items := balancesOf(set, v)
-	for i, item := range items {
-		if i == maxBalances {
-			s.printf("PrintBalance: %s in summary.txt\n", count(len(items)-i, "more item is", "more items are"))
-			break
-		}
-		s.printf("PrintBalance(%s)  ", set.Topology.ItemName(item))
-		s.call(func() error { return PrintBalance(s.w, set, item) })
-	}
-	s.call(func() error { return PrintReshards(s.w, set, s.opts) })
-	s.call(func() error { return printDB(s.w, set, screenful, v.Checks) })
-	s.call(func() error { return printViews(s.w, set, maxViews) })
-	if set.Console != nil { // what it says itself
-		s.call(func() error { return PrintPerformance(s.w, set) })
-	}
-}
-
-// balancesOf returns the items for PrintBalance: those of the first cause and those that the set
-// reads, or the items of its first transfer.
-func balancesOf(set *record.Set, v *judge.SetVerdict) []int64 {
-	var items []int64
-	if len(v.Causes) > 0 {
-		items = append(items, v.Causes[0].Items...)
-	}
-	ofCause := len(items)
-	for _, item := range readItems(set) {
-		if !slices.Contains(items[:ofCause], item) {
-			items = append(items, item)
-		}
-	}
-	if len(items) > 0 {
-		return items
-	}
-	for _, c := range set.Set.Commands {
-		if c.Kind == testset.Transfer && !c.WarmUp {
-			return []int64{c.From, c.To}
-		}
-	}
-	return nil
+	return s.Advise(run, rv, repeat, file)
 }
 
 // closing prints the verdict, points and duration of the run. If nodes failed, the caller
@@ -400,7 +308,7 @@ func balancesOf(set *record.Set, v *judge.SetVerdict) []int64 {
 func (s *Screen) closing(run *record.Run, rv *judge.RunVerdict) {
 	s.printf("\n")
 	s.countExcused(rv.Sets)
-	s.faults(run, !s.Reference)
+	s.faults(run, !s.Reference && !s.Quiet)
 	s.notJudged(rv.NotJudged)
 	verdict, plain := s.opts.paint(rv.Verdict), string(rv.Verdict)
 	if run.Interrupted && rv.Verdict != judge.Fail {
@@ -424,8 +332,13 @@ func (s *Screen) closing(run *record.Run, rv *judge.RunVerdict) {
 		s.text(head, used, 2, "no set was run")
 		return
 	}
-	s.text(head, used, 2, fmt.Sprintf("%s of %s points, %d of %s passed%s, %.1f s", points(rv.Score), points(rv.MaxScore),
-		passed, count(all, "set", "sets"), withoutFaults(rv.Sets, ""), cmp.Or(s.Waited, took).Seconds()))
+
+	tally := fmt.Sprintf("%d of %s passed%s", passed, count(all, "set", "sets"), withoutFaults(rv.Sets, ""))
+	if ran < all {
+		tally += fmt.Sprintf(", %d not run", all-ran)
+	}
+	seconds := cmp.Or(s.Waited, took).Seconds()
+	s.text(head, used, 2, fmt.Sprintf("%s of %s points, %s, %.1f s", points(rv.Score), points(rv.MaxScore), tally, seconds))
 }
 
 // PrintContinued prints what happened between two states of a set: the outcome of each further

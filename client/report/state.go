@@ -23,25 +23,27 @@ const notReported = "not reported"
 
 // PrintDB prints the balance of every modified item on the nodes of its cluster: a table for each
 // cluster, next to each other. A cell contains a question mark if the node could not be reached.
-func PrintDB(w io.Writer, set *record.Set) error { return printDB(w, set, math.MaxInt, nil) }
+func PrintDB(w io.Writer, set *record.Set) error { return printDB(w, set, math.MaxInt, wrongItems{}) }
 
-// printDB prints at most about limit items. Of more it prints the first ones, and those on whose
-// balance live replicas differ. Where checks want other balances, a column contains these.
-func printDB(w io.Writer, set *record.Set, limit int, checks []judge.Check) error {
+// printDB prints the modified items and the wrong ones, with a column for the balances that were expected. If these are
+// more than limit items, it prints an excerpt.
+func printDB(w io.Writer, set *record.Set, limit int, wrong wrongItems) error {
 	p := &printer{w: w}
 	p.title("PrintDB")
-	if set.OmittedGain != nil {
-		p.text("", 0, 0, "Without the items that are as the earlier sets left them.")
-	}
-	items := modifiedItems(set)
+	p.footnote(set.OmittedGain != nil, "Items that have not changed since the earlier sets are left out")
+
+	items := append(modifiedItems(set), slices.Collect(maps.Keys(wrong.expected))...)
+	slices.Sort(items)
+	items = slices.Compact(items)
 	if len(items) == 0 {
 		p.none("no item was modified", slices.ContainsFunc(set.Nodes, func(n record.Node) bool { return n.Complete() }))
 		return p.err
 	}
-	at := set.Owners()
-	all, byCluster, want := len(items), nodesOf(set), wantedBalances(set, at, checks)
+
+	at, byCluster, want := set.Owners(), nodesOf(set), wrong.expected
+	all, shown := len(items), ""
 	if all > limit {
-		items = excerpt(set, at, byCluster, items, want, limit)
+		items, shown = excerpt(set, at, byCluster, items, wrong.items, limit)
 	}
 	if _, ok := w.(*blocks); ok {
 		t := itemTable(set, slices.Concat(byCluster...))
@@ -51,7 +53,7 @@ func printDB(w io.Writer, set *record.Set, limit int, checks []judge.Check) erro
 			t.add(row...)
 			wants = append(wants, want[item])
 		}
-		t.addColumn("Want", wants)
+		t.addColumn("Expected", wants)
 		p.table(t)
 	} else {
 		p.beside(divide(clusterTables(set, at, byCluster, items, want), columnsOf(w)))
@@ -60,11 +62,10 @@ func printDB(w io.Writer, set *record.Set, limit int, checks []judge.Check) erro
 		row, _ := dbRow(set, at, byCluster, item)
 		return slices.Contains(row[1:], "?")
 	}) {
-		p.printf("?: %s\n", notReported)
+		p.footnote(true, "? means that the node did not report the balance")
 	}
-	if len(items) < all {
-		p.text("", 0, 0, fmt.Sprintf("%d of %d modified items: the first ones, and those that are wrong or differ. All are in summary.txt.", len(items), all))
-	}
+	p.footnote(len(items) < all, fmt.Sprintf("Of %d modified items, this shows %d: %s. All are in summary.txt, beside the report",
+		all, len(items), shown))
 	return p.err
 }
 
@@ -76,22 +77,31 @@ func (p *printer) none(meaning string, reported bool) {
 	p.printf("%s\n", meaning)
 }
 
-// excerpt returns the first items of every cluster, and at most limit others that are wrong, or on whose
-// balance live replicas differ.
-func excerpt(set *record.Set, at *owners.Map, byCluster [][]*record.Node, items []int64, want map[int64]string, limit int) []int64 {
+// excerpt chooses among too many items, and says how. It takes at most limit items that went wrong or on which live
+// nodes disagree. If none went wrong, it adds the first items of every cluster.
+func excerpt(set *record.Set, at *owners.Map, byCluster [][]*record.Node, items, wrong []int64, limit int) ([]int64, string) {
+	chosen := map[int64]bool{}
+	for _, item := range wrong[:min(len(wrong), limit)] {
+		chosen[item] = true
+	}
+	for _, item := range items {
+		if _, differs := dbRow(set, at, byCluster, item); differs && len(chosen) < limit {
+			chosen[item] = true
+		}
+	}
+	if len(wrong) > 0 {
+		return slices.Sorted(maps.Keys(chosen)), "items involved in the failure"
+	}
+
 	first := min(excerptRows/2, max(limit/len(byCluster), 1))
-	seen, differing := make([]int, len(byCluster)), 0
-	return slices.DeleteFunc(items, func(item int64) bool {
+	seen := make([]int, len(byCluster))
+	for _, item := range items {
 		c, _ := at.End(item)
 		if seen[c]++; seen[c] <= first {
-			return false
+			chosen[item] = true
 		}
-		if _, differs := dbRow(set, at, byCluster, item); differs || want[item] != "" {
-			differing++
-			return differing > limit
-		}
-		return true
-	})
+	}
+	return slices.Sorted(maps.Keys(chosen)), "the first ones of each cluster, and any on which live nodes disagree"
 }
 
 // modifiedItems returns the items that were modified, ascending: those that a committed transfer
@@ -127,22 +137,6 @@ func modifiedItems(set *record.Set) []int64 {
 		return !owned
 	})
 	return slices.Sorted(maps.Keys(modified))
-}
-
-// wantedBalances returns what PrintDB says about items with a wrong balance: the right one, after
-// the nodes that it is for if the others are right: "12" or "n3: 12".
-func wantedBalances(set *record.Set, at *owners.Map, checks []judge.Check) map[int64]string {
-	want := map[int64]string{}
-	for i := range checks {
-		c := &checks[i]
-		if c.Verdict != judge.Fail || c.Source != judge.SourceOracle || c.Check != testset.CheckBalance {
-			continue
-		}
-		if owner, ok := at.End(c.Item); ok && len(c.Balances) > 0 {
-			want[c.Item] = wantedBalance(c, len(set.Topology.Clusters[owner].Nodes))
-		}
-	}
-	return want
 }
 
 // wantedBalance returns what a check wants of one item. If it wants another balance on every node,
@@ -182,7 +176,7 @@ func clusterTables(set *record.Set, at *owners.Map, byCluster [][]*record.Node, 
 		wants[c] = append(wants[c], want[item])
 	}
 	for c, t := range tables {
-		t.addColumn("Want", wants[c])
+		t.addColumn("Expected", wants[c])
 	}
 	return slices.DeleteFunc(tables, func(t *table) bool { return len(t.rows) == 0 })
 }
@@ -236,17 +230,21 @@ func neverBegan(set *record.Set) bool {
 // PrintBalance prints one item on the nodes of its cluster: n4 : 8, n5 : 8, n6 : 10.
 func PrintBalance(w io.Writer, set *record.Set, item int64) error {
 	p := &printer{w: w}
+	p.text("", 0, 2, balanceText(set, item))
+	return p.err
+}
+
+func balanceText(set *record.Set, item int64) string {
 	owner, ok := set.Owners().End(item)
 	if !ok {
-		p.printf("no cluster owns item %d\n", item)
-		return p.err
+		return fmt.Sprintf("no cluster owns item %d", item)
 	}
+
 	var parts []string
 	for _, n := range nodesOf(set)[owner] {
 		parts = append(parts, n.ID+" : "+balanceOn(set, n, item))
 	}
-	p.text("", 0, 2, strings.Join(parts, ", "))
-	return p.err
+	return strings.Join(parts, ", ")
 }
 
 // PrintViews prints every NEW-VIEW message with all its parameters, and a row for each of its
@@ -285,9 +283,50 @@ func printViews(w io.Writer, set *record.Set, limit int) error {
 	t.rows, short.rows = t.rows[:min(len(t.rows), limit)], short.rows[:min(len(short.rows), limit)]
 	p.oneOf(t, short)
 	if more > 0 {
-		p.printf("%s in summary.txt\n", count(more, "more row is", "more rows are"))
+		p.printf("%s in summary.txt, beside the report.\n", count(more, "more row is", "more rows are"))
 	}
+	p.footnote(true, viewLegend)
+	p.footnote(set.Console == nil && (columnsOf(w) == 0 || t.width() <= columnsOf(w)), wideViewLegend)
+	failed := failedLeaders(set)
+	p.footnote(failed != "", failed)
 	return p.err
+}
+
+// The legends of the tables that have the protocol's abbreviations.
+const (
+	viewLegend = `Each ballot is an election that a node won: 2.n5 is round 2, won by n5. ` +
+		`"Seen by" lists the nodes that heard of the new leader`
+	wideViewLegend = `The new leader proposes its entries from "First index" on, and knows that those up to "Commit index" ` +
+		`are committed. "Accepted" is the ballot in which an entry was last accepted, and "Origin" the ballot in which it ` +
+		`was first proposed`
+	phaseLegend  = "Phase of a transfer across clusters: P prepare, C commit, A abort"
+	statusLegend = "A accepted, C committed, E executed"
+	logLegend    = "Index is the position in the log. Seq is the transfer's number in this cluster, and Peer seq is its " +
+		"number in the other cluster. " + phaseLegend + ". Status: " + statusLegend
+)
+
+// maxFailedLeaders is the number of fault commands that PrintView names.
+const maxFailedLeaders = 3
+
+// failedLeaders says which commands failed the leaders of PrintView, or returns "".
+func failedLeaders(set *record.Set) string {
+	kinds := []record.EventKind{record.Failed, record.LeaderFailed, record.EventOf(testset.Kill)}
+	neverLed := func(id string) bool {
+		return !slices.ContainsFunc(set.Views, func(v record.View) bool { return v.Leader == id })
+	}
+
+	var faults []string
+	for _, e := range set.Events {
+		leaders := slices.DeleteFunc(slices.Clone(e.Nodes), neverLed)
+		if slices.Contains(kinds, e.Kind) && len(leaders) > 0 && e.Line > 0 {
+			command, _, _ := strings.Cut(e.Text, ": ")
+			faults = append(faults, fmt.Sprintf("%s in line %d failed %s", command, e.Line, strings.Join(leaders, ", ")))
+		}
+	}
+	if more := len(faults) - maxFailedLeaders; more > 0 {
+		faults = append(faults[:maxFailedLeaders], "and "+count(more, "more fault", "more faults"))
+	}
+	return strings.Join(faults, "; ")
 }
 
 // printedViews returns what is read of the NEW-VIEW messages of a console. Their entries and indexes are not.
@@ -302,7 +341,7 @@ func printedViews(set *record.Set) *table {
 // shortViews returns the NEW-VIEW messages with fewer columns. An entry is its index, phase and
 // transfer, and the ballot in which it was accepted if that is an earlier one.
 func shortViews(set *record.Set) *table {
-	t := newTable("Cluster", "Ballot", "Leader", "Seen by", "Log entries")
+	t := newTable("Cluster", "Ballot", "Leader", "Seen by", "First log entries")
 	for i := range set.Views {
 		v := &set.Views[i]
 		head := []string{v.Cluster, v.Ballot, v.Leader, strings.Join(v.SeenBy, " ")}
@@ -311,7 +350,7 @@ func shortViews(set *record.Set) *table {
 		}
 		for j := range v.Entries {
 			e := &v.Entries[j]
-			text := fmt.Sprintf("#%d %s", e.Index, entryInWords(e))
+			text := fmt.Sprintf("entry %d: %s", e.Index, entryInWords(e))
 			if e.Ballot != "" && e.Ballot != v.Ballot {
 				text += " from ballot " + e.Ballot
 			}
@@ -328,7 +367,7 @@ var phaseNames = map[string]string{"P": "prepare", "C": "commit", "A": "abort"}
 func entryInWords(e *record.LogRow) string {
 	text := logText(e)
 	if text == "view" {
-		return "the leader takes over"
+		return "marks the new leader"
 	}
 	return strings.TrimSpace(cmp.Or(phaseNames[e.Phase], e.Phase) + " " + text)
 }
@@ -345,7 +384,7 @@ func uintText(v uint64) string {
 // entries are omitted.
 func PrintLog(w io.Writer, set *record.Set, node string) error {
 	p := &printer{w: w}
-	found := false
+	found, hasRows := false, false
 	for i := range set.Nodes {
 		n := &set.Nodes[i]
 		if node != "" && n.ID != node {
@@ -381,7 +420,7 @@ func PrintLog(w io.Writer, set *record.Set, node string) error {
 			t.add(uintText(r.Index), uintText(r.Seq), r.Phase, r.Role, text, r.Status, r.Effect, r.Ballot, r.Origin, uintText(r.PeerSeq))
 			ballot := r.Ballot
 			if r.Origin != r.Ballot {
-				ballot += ", first " + orDash(r.Origin)
+				ballot += ", first in " + orDash(r.Origin)
 			}
 			short.add(uintText(r.Index), uintText(r.Seq), r.Phase, text, r.Status, r.Effect, ballot, uintText(r.PeerSeq))
 		}
@@ -390,7 +429,9 @@ func PrintLog(w io.Writer, set *record.Set, node string) error {
 			continue
 		}
 		p.oneOf(t, short)
+		hasRows = true
 	}
+	p.footnote(hasRows, logLegend)
 	if !found {
 		p.printf("unknown node %s\n", node)
 	}
@@ -401,6 +442,7 @@ func PrintLog(w io.Writer, set *record.Set, node string) error {
 // number: A accepted, C committed, E executed, X none. If seq is 0 it prints all transactions.
 func PrintStatus(w io.Writer, set *record.Set, seq uint64) error {
 	p := &printer{w: w}
+	hasRows := false
 	for c, nodes := range nodesOf(set) {
 		if len(nodes) == 0 {
 			continue
@@ -426,7 +468,7 @@ func PrintStatus(w io.Writer, set *record.Set, seq uint64) error {
 		seqs = slices.Compact(seqs)
 		p.title("PrintStatus, cluster %s", set.Topology.Clusters[c].ID)
 		if len(seqs) == 0 {
-			p.none("no transactions", slices.ContainsFunc(nodes, func(n *record.Node) bool { return n.Reachable && !n.NoStatuses }))
+			p.none("no transfers", slices.ContainsFunc(nodes, func(n *record.Node) bool { return n.Reachable && !n.NoStatuses }))
 			continue
 		}
 		t := newTable(append(header, "Phase", "Transfer")...)
@@ -447,7 +489,10 @@ func PrintStatus(w io.Writer, set *record.Set, seq uint64) error {
 			t.add(append(row, phase, text)...)
 		}
 		p.table(t)
+		hasRows = true
 	}
+	p.footnote(hasRows, "Seq is the transfer's number in its cluster. On each node it is "+statusLegend+
+		", or X not known to the node; ? means that the node did not say. "+phaseLegend)
 	return p.err
 }
 
@@ -464,7 +509,7 @@ func later(a, b string) string {
 func PrintLocks(w io.Writer, set *record.Set) error {
 	p := &printer{w: w}
 	p.title("Locks")
-	t := newTable("Node", ">Item", "Transaction", ">Held", ">Waiters")
+	t := newTable("Node", ">Item", "Transaction", ">Held for", ">Waiting for it")
 	for i := range set.Nodes {
 		n := &set.Nodes[i]
 		for _, l := range n.LockTable {

@@ -10,16 +10,12 @@ import (
 	"paxbank/client/internal/judge"
 )
 
-const (
-	// screenRows of a statement, and screenNotes, are on the screen. The report has all.
-	screenRows, screenNotes = 10, 4
-	// rowWidth is that of a row in a file.
-	rowWidth = 160
-)
+// rowWidth limits the text of a row.
+const rowWidth = 160
 
 // statement prints a statement with at most so many rows and notes.
 func (p *printer) statement(s *judge.Statement, rows, notes int) {
-	p.text("", 0, 2, capitalised(s.Title)+":")
+	p.text("", 0, 2, capitalised(s.Title)+". Its history:")
 	shown := judge.Excerpt(s.Rows, rows)
 	for kept := rows - 1; len(shown) > rows; kept-- { // gaps take rows too
 		shown = judge.Excerpt(s.Rows, kept)
@@ -40,7 +36,7 @@ func capitalised(s string) string { return strings.ToUpper(s[:1]) + s[1:] }
 
 // statementColumns returns the header, and what stands before the text of each row. Empty columns are left out.
 func statementColumns(rows []judge.Row) []string {
-	table := [][]string{{"", "time", "line", "", "want"}}
+	table := [][]string{{"", "time (s)", "line", "", "expected"}}
 	for _, r := range rows {
 		table = append(table, statementCells(r))
 	}
@@ -83,8 +79,11 @@ func statementCells(r judge.Row) []string {
 }
 
 // statementLegend explains the columns of a statement in a report.
-const statementLegend = "Times are seconds since the start of the set, and want is the balance that the answers give.\n" +
-	"> marks what explains the failure, and ! a wrong balance."
+const statementLegend = "Times are seconds since the start of the set. The column \"expected\" is the balance that\n" +
+	"follows from the bank's answers so far. " + markLegend
+
+// markLegend explains the first column.
+const markLegend = "> marks the command to look at, and ! marks a wrong balance."
 
 // statements prints all statements of a set in full.
 func (p *printer) statements(list []judge.Statement) {

@@ -134,6 +134,8 @@ func (t *table) draw(w io.Writer) error { return grid.Draw(w, t.header, t.rows, 
 type printer struct {
 	w   io.Writer
 	err error
+	// source is the file that has the lines of the sets, or "" if that is not known.
+	source string
 }
 
 // printf sanitizes all arguments of type string and puts them on one line. Arguments of type

@@ -86,7 +86,7 @@ func Tried(t *record.Try, and string) string {
 	case t.Overlapped:
 		text += " while other sets ran, and " + and
 	default:
-		text += fmt.Sprintf(" on a busy machine (a computation took %s times as long as alone) and %s", number(t.Contention), and)
+		text += fmt.Sprintf(" on a busy machine (%s times slower than when idle), and %s", number(t.Contention), and)
 	}
 	for i, x := range t.Found {
 		f := Finding{Title: x.Title, Line: x.Line, Command: x.Command, Evidence: x.Evidence}

@@ -98,6 +98,10 @@ func (c *runCommand) runPlan(ctx context.Context, d *cli, p *plan.Plan, impl har
 	}
 	x.screen = report.NewScreen(x.out, p, x.opts)
 	x.screen.Quiet, x.screen.Reference = c.Quiet, impl.Name == "" && !impl.Attach && impl.Console == nil
+	x.screen.LinesAreIn(harness.Shown(p.Path))
+	if p.Generated {
+		x.screen.LinesAreIn(harness.Shown(filepath.Join(dir, plan.TestSetInput)))
+	}
 	ended := false
 	defer func() {
 		if v := recover(); v != nil {
@@ -192,28 +196,24 @@ func (x *execution) printSet(set *record.Set, v *judge.SetVerdict) error {
 	if !x.prints("all") {
 		return x.screen.Set(set, v)
 	}
-	if err := report.PrintSet(x.out, set, v, x.opts); err != nil || v.Verdict == judge.Pass {
-		return err
-	}
-	_, err := fmt.Fprintf(x.out, "Repeat it with: %s\n", x.repeatLine(v))
-	return err
+	return report.PrintSet(x.out, set, v, x.opts)
 }
 
 // end prints the verdict of the run.
 func (x *execution) end(res *harness.Result) error {
 	verdict := res.Verdict()
 	file := harness.Shown(filepath.Join(res.Dir, report.HTMLFile))
+	x.screen.Waited = time.Since(x.began)
+	x.screen.Shrink = x.shrinkLine
+	x.screen.Update = updateLine(x.plan.Path, &x.Options, x.Order, x.Semantics)
 	if !x.prints("all") {
-		x.screen.Waited = time.Since(x.began)
-		x.screen.Shrink = x.shrinkLine
-		x.screen.Update = updateLine(x.plan.Path, &x.Options, x.Order, x.Semantics)
 		return x.screen.End(&res.Run, &verdict, x.repeatLine, file)
 	}
-	err := report.PrintRun(x.out, &res.Run, &verdict, x.opts)
-	if err == nil {
-		_, err = fmt.Fprintf(x.out, "Report: %s\n", file)
+
+	if err := report.PrintRun(x.out, &res.Run, &verdict, x.opts); err != nil {
+		return err
 	}
-	return err
+	return x.screen.Advise(&res.Run, &verdict, x.repeatLine, file)
 }
 
 // repeatLine returns the command that runs the set again.

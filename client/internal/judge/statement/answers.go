@@ -52,7 +52,7 @@ func (l *ledger) ofGroups() (drafts []*draft) {
 			d.account = l.account(l.requests[at].Items()[0])
 		}
 		d.markAnswers(isBlamed)
-		d.title = "no right execution gives what is shown of " + l.name(d.item)
+		d.title = "no correct bank could give these results for " + l.name(d.item)
 		drafts = append(drafts, d)
 	}
 	return drafts

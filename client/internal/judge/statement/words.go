@@ -56,13 +56,13 @@ func (l *ledger) rowText(x row) string {
 	case x.Kind == "sent":
 		return text + " is sent" + sentence.Claimed(c.Asked != "", " to %s", c.Asked)
 	case r.position < 0 && r.Kind == testset.Transfer:
-		return text + " of an earlier set is open"
+		return text + " of an earlier set has no outcome yet"
 	case r.position < 0:
 		text = "last read"
 	}
-	text += ": " + answer(r) + sentence.Claimed(c.Node != "" && c.Outcome.Definite(), " by %s", c.Node)
+	text += ": " + answer(r) + sentence.Claimed(c.Node != "" && c.Outcome.Definite(), ", answered by %s", c.Node)
 	if r.Kind == testset.Transfer {
-		text += sentence.Claimed(c.Attempts > 1, ", %d sends", c.Attempts)
+		text += sentence.Claimed(c.Attempts > 1, ", sent %d times", c.Attempts)
 		text += sentence.Claimed(c.Attempts <= 1 && r.resent, ", resent later")
 	}
 	return text
@@ -95,9 +95,9 @@ func (l *ledger) seen(a *account, s *sighting) string {
 		return fmt.Sprintf("%s, and its committed transfers take %d more than it should have had", text, d.off-s.value)
 	}
 	if len(wants) > sentence.MaxNamed {
-		return text + ", which no choice of its undecided transfers gives"
+		return text + ", which is wrong whether or not its unanswered transfers committed"
 	}
-	return text + ", want " + strings.Join(wants, " or ")
+	return text + ", expected " + strings.Join(wants, " or ")
 }
 
 // effect names a deviation for programs.
@@ -147,7 +147,7 @@ func (s *search) describe(d deviation) string {
 	case other.explainedBy(0):
 		text += fmt.Sprintf("; %s is right", name)
 	case other.explainedBy(-d.amount()):
-		text += fmt.Sprintf("; %s is off by %+d to match", name, -d.amount())
+		text += fmt.Sprintf("; %s is off by the matching %+d", name, -d.amount())
 	case other.slack != nil:
 		text += fmt.Sprintf("; %s is off by %+d", name, other.off)
 	}
@@ -170,13 +170,13 @@ func (s *search) conclusion(marked []deviation, certain bool) (notes []string) {
 	likely := sentence.Claimed(!certain, "most likely, but not certain: ")
 	switch {
 	case s.strayed && marked == nil:
-		return []string{"items are wrong that no transfer names, so no transfer is marked"}
+		return []string{"some wrong items are in no transfer of the set, so no transfer is marked"}
 	case s.misreported() && marked == nil:
 		return []string{"the last read of the item is right, so the node reports another balance than it has"}
 	case marked == nil:
-		return []string{"no simple choice of its transfers explains the difference"}
+		return []string{"no small group of lost or repeated transfers explains the difference"}
 	case len(s.best) > 1:
-		notes = []string{"the record cannot decide; probably one of these: " + sentence.FirstFew(s.best, sentence.MaxNamed, s.linesOf)}
+		notes = []string{"the run does not show which transfer is at fault; probably one of these: " + sentence.FirstFew(s.best, sentence.MaxNamed, s.linesOf)}
 	case len(marked) > 1:
 		notes = []string{fmt.Sprintf("%s%d transfers together make the difference: %s", likely, len(s.best[0]), s.linesOf(s.best[0]))}
 	default:
@@ -218,9 +218,9 @@ func (l *ledger) describeLock(d *draft) {
 			side = "sender"
 		}
 		likely := sentence.Claimed(!m.certain, "probably ")
-		d.notes = []string{fmt.Sprintf("%s %s, but %sstill holds its %s", l.subject(m.request), ended(m.request), likely, side)}
+		d.notes = []string{fmt.Sprintf("%s %s, but %sstill holds the lock on its %s", l.subject(m.request), ended(m.request), likely, side)}
 	default:
-		d.notes = []string{"the record cannot decide; probably one of these holds the lock: " + l.listOf(d.marks)}
+		d.notes = []string{"the run does not show which transfer is at fault; probably one of these holds the lock: " + l.listOf(d.marks)}
 	}
 	s := d.final(d.nodes[0])
 	if s == nil || !s.wrong {
@@ -260,7 +260,7 @@ func (l *ledger) describeAnswers(d *draft) {
 
 func (l *ledger) describePrediction(d *draft, b result.NodeBalance) {
 	where := sentence.Claimed(b.Node != "", " on %s", b.Node)
-	d.title = fmt.Sprintf("%s is %d%s, but the test set gives %s", l.name(d.item), b.Got, where, b.Want)
+	d.title = fmt.Sprintf("%s is %d%s, but by the test set it must be %s", l.name(d.item), b.Got, where, b.Want)
 	for _, m := range d.marks[:min(len(d.marks), maxDescribed)] {
 		d.notes = append(d.notes, fmt.Sprintf("%s %s, which the test set does not allow", l.subject(m.request), ended(m.request)))
 	}

@@ -1,0 +1,119 @@
+package report
+
+import (
+	"fmt"
+	"strings"
+
+	"paxbank/client/internal/judge"
+	"paxbank/client/record"
+)
+
+// adviceLines is the room for the end of a run on a terminal of 24 lines. The verdict above may take two lines, and the
+// shell's prompt takes one.
+const adviceLines = defaultLines - 3
+
+// longSet is the number of commands from which a set is worth shrinking.
+const longSet = 20
+
+// statementSize is how much of a statement is printed. The report has all of it.
+type statementSize struct{ rows, notes int }
+
+// statementSizes are tried in this order, until the end of the run fits on the screen.
+var statementSizes = []statementSize{{10, 4}, {10, 2}, {8, 2}, {8, 1}, {6, 1}, {4, 1}, {4, 0}, {0, 0}}
+
+// Advise prints the last lines of a run. After a failure they say, without the lines above, what went wrong, where, and
+// what to type next. repeat returns the command that runs a set again, and file is the path of the report.
+func (s *Screen) Advise(run *record.Run, rv *judge.RunVerdict, repeat func(v *judge.SetVerdict) string, file string) error {
+	columns := columnsOf(s.w)
+
+	var text strings.Builder
+	for _, size := range statementSizes {
+		text.Reset()
+		draft := *s
+		draft.w = Fit(&text, columns)
+		draft.firstMistake(run, rv, repeat, size)
+		draft.printf("Report: %s\n", file)
+
+		if linesOnScreen(text.String(), columns) <= adviceLines {
+			break
+		}
+	}
+	s.printf("%s", safe(text.String()))
+	return s.err
+}
+
+// linesOnScreen counts the lines that a text takes. A command is printed whole, so the terminal may wrap it.
+func linesOnScreen(text string, columns int) int {
+	n := 0
+	for line := range strings.Lines(text) {
+		n++
+		if columns > 0 {
+			n += (widthOf(strings.TrimSuffix(line, "\n")) - 1) / columns
+		}
+	}
+	return n
+}
+
+// firstMistake prints the set to begin with: its first cause, the history of a wrong item, and the next commands.
+func (s *Screen) firstMistake(run *record.Run, rv *judge.RunVerdict, repeat func(v *judge.SetVerdict) string, size statementSize) {
+	i := judge.Clearest(rv.Sets)
+	if i < 0 {
+		return
+	}
+	set, v := &run.Sets[i], &rv.Sets[i]
+	if run.Interrupted && v.Verdict != judge.Fail {
+		return
+	}
+	if onlyRowsAreWrong(v) {
+		s.correctRows(v)
+		return
+	}
+
+	bad := 0
+	for i := range rv.Sets {
+		if rv.Sets[i].Verdict != judge.Pass && !rv.Sets[i].Skipped {
+			bad++
+		}
+	}
+	if bad > 1 {
+		s.printf("%d sets did not pass. Begin with this one:\n", bad)
+	}
+	s.cause(v, 0)
+	s.clearestStatement(v, size)
+
+	s.printf("Run this set again: %s\n", safe(oneLine(repeat(v), maxMessage)))
+	if s.Shrink == nil || v.Verdict != judge.Fail || len(set.Set.Commands) < longSet {
+		return
+	}
+	if command := s.Shrink(v); command != "" {
+		s.printf("Find a smaller set that fails: %s\n", safe(oneLine(command, maxMessage)))
+	}
+}
+
+// clearestStatement prints the history of the item that shows the mistake of a set best, if there is one.
+func (p *printer) clearestStatement(v *judge.SetVerdict, size statementSize) {
+	if len(v.Statements) == 0 || size.rows == 0 {
+		return
+	}
+
+	p.statement(&v.Statements[0], size.rows, size.notes)
+	legend := markLegend
+	if more := len(v.Statements) - 1; more > 0 {
+		legend += fmt.Sprintf(" The report has %s.", count(more, "more wrong item", "more wrong items"))
+	}
+	p.text("  ", 2, 2, legend)
+}
+
+// Statement prints the clearest statement of some sets, with its set and cause. Without one it prints nothing.
+func (s *Screen) Statement(sets []judge.SetVerdict) error {
+	i := judge.Clearest(sets)
+	if i < 0 || sets[i].Statements == nil {
+		return s.err
+	}
+
+	if found := Findings(&sets[i]); found != nil {
+		s.text("", 0, 2, fmt.Sprintf("Begin with set %d: %s", sets[i].Set, found[0].Title))
+	}
+	s.clearestStatement(&sets[i], statementSizes[0])
+	return s.err
+}

@@ -1,0 +1,131 @@
+package report
+
+import (
+	"fmt"
+	"path/filepath"
+	"slices"
+	"strings"
+
+	"paxbank/client/internal/judge"
+	"paxbank/client/record"
+	"paxbank/client/testset"
+)
+
+// screenful is the number of items up to which Screen prints all of PrintDB.
+const screenful = 20
+
+// maxBalances is the number of items for which Screen prints PrintBalance, and maxViews the number of rows in PrintView.
+const (
+	maxBalances = 5
+	maxViews    = 20
+)
+
+// tables prints PrintBalance, PrintDB and PrintView of one set: the set to begin with, or the last one if all passed.
+// file is the path of the report.
+func (s *Screen) tables(run *record.Run, rv *judge.RunVerdict, file string) {
+	var ran []int
+	for i := range run.Sets {
+		if !run.Sets[i].Skipped {
+			ran = append(ran, i)
+		}
+	}
+	if len(ran) == 0 {
+		return
+	}
+
+	chosen, why := ran[len(ran)-1], "the last set"
+	if i := judge.Clearest(rv.Sets); i >= 0 {
+		chosen, why = i, "which did not pass"
+	}
+	set, v := &run.Sets[chosen], &rv.Sets[chosen]
+	if !hasTables(set) {
+		return
+	}
+
+	s.printf("\n=== Set %d (line %d) ===\n", set.Set.Number, set.Set.Line)
+	if len(ran) > 1 {
+		s.text("", 0, 2, fmt.Sprintf("These tables show set %d, %s. For all sets, add --print all or read %s",
+			set.Set.Number, why, filepath.Join(filepath.Dir(file), "summary.txt")))
+		s.printf("\n")
+	}
+
+	wrong := wrongItemsOf(set, v)
+	s.balanceLines(set, wrong)
+	s.call(func() error { return PrintReshards(s.w, set, s.opts) })
+	s.call(func() error { return printDB(s.w, set, screenful, wrong) })
+	s.call(func() error { return printViews(s.w, set, maxViews) })
+	if set.Console != nil { // what it says itself
+		s.call(func() error { return PrintPerformance(s.w, set) })
+	}
+}
+
+// hasTables reports whether the bank got far enough in a set to have anything to show.
+func hasTables(set *record.Set) bool {
+	return set.Obstacle == "" && !neverBegan(set) && !set.Console.Silent()
+}
+
+// balanceLines prints PrintBalance for a few items, and says why it shows these.
+func (p *printer) balanceLines(set *record.Set, wrong wrongItems) {
+	items, which := balancesOf(set, wrong)
+	if len(items) == 0 {
+		return
+	}
+	if len(items) > maxBalances {
+		items, which = items[:maxBalances], fmt.Sprintf("%d of the %d %s", maxBalances, len(items), which)
+	} else {
+		which = "the " + which
+	}
+
+	p.printf("Balances of %s:\n", which)
+	for _, item := range items {
+		head := fmt.Sprintf("PrintBalance(%s)  ", oneLine(set.Topology.ItemName(item), maxName))
+		p.text(safe(head), widthOf(head), 2, balanceText(set, item)+balanceRemark(set, item, wrong.expected[item]))
+	}
+}
+
+// balancesOf chooses the items for PrintBalance, and describes them.
+func balancesOf(set *record.Set, wrong wrongItems) (items []int64, which string) {
+	if len(wrong.items) > 0 {
+		return wrong.items, "items involved in the failure"
+	}
+	if read := readItems(set); len(read) > 0 {
+		return read, "items that the set reads"
+	}
+	for _, c := range set.Set.Commands {
+		if c.Kind == testset.Transfer && !c.WarmUp {
+			return []int64{c.From, c.To}, "items of the set's first transfer"
+		}
+	}
+	return nil, ""
+}
+
+// balanceRemark explains a line of PrintBalance: " (expected 12; down: n3)". A node that is down may rightly be behind.
+func balanceRemark(set *record.Set, item int64, expected string) string {
+	var remarks, down []string
+	if expected != "" {
+		remarks = append(remarks, "expected "+expected)
+	}
+
+	if owner, owned := set.Owners().End(item); owned {
+		for _, n := range nodesOf(set)[owner] {
+			if isDown(set, n) {
+				down = append(down, n.ID)
+			}
+		}
+	}
+	if len(down) > 0 {
+		remarks = append(remarks, "down: "+strings.Join(down, ", "))
+	}
+
+	if len(remarks) == 0 {
+		return ""
+	}
+	return " (" + strings.Join(remarks, "; ") + ")"
+}
+
+// isDown reports whether a node was not live at the end of the set. A column that stands for all nodes of a console's
+// cluster is never down.
+func isDown(set *record.Set, n *record.Node) bool {
+	wholeCluster := set.Console != nil && n.ID == n.Cluster
+	return !wholeCluster && !slices.Contains(set.LiveAtEnd, n.ID)
+}
