@@ -16,10 +16,16 @@ const adviceLines = defaultLines - 3
 const longSet = 20
 
 // statementSize is how much of a statement is printed. The report has all of it.
-type statementSize struct{ rows, notes int }
+type statementSize struct {
+	rows, notes int
+	// evidence also prints the line below the cause, which the statement mostly repeats.
+	evidence bool
+}
 
 // statementSizes are tried in this order, until the end of the run fits on the screen.
-var statementSizes = []statementSize{{10, 4}, {10, 2}, {8, 2}, {8, 1}, {6, 1}, {4, 1}, {4, 0}, {0, 0}}
+var statementSizes = []statementSize{
+	{10, 4, true}, {10, 2, true}, {10, 2, false}, {8, 1, false}, {6, 1, false}, {4, 1, false}, {0, 0, true},
+}
 
 // Advise prints the last lines of a run. After a failure they say, without the lines above, what went wrong, where, and
 // what to type next. repeat returns the command that runs a set again, and file is the path of the report.
@@ -78,15 +84,26 @@ func (s *Screen) firstMistake(run *record.Run, rv *judge.RunVerdict, repeat func
 	if bad > 1 {
 		s.printf("%d sets did not pass. Begin with this one:\n", bad)
 	}
-	s.cause(v, 0)
+	if size.evidence || v.Statements == nil {
+		s.cause(v, 0)
+	} else {
+		s.causeTitle(v)
+	}
 	s.clearestStatement(v, size)
 
 	s.printf("Run this set again: %s\n", safe(oneLine(repeat(v), maxMessage)))
-	if s.Shrink == nil || v.Verdict != judge.Fail || len(set.Set.Commands) < longSet {
+	if s.Shrink == nil || !breaksRules(v) || len(set.Set.Commands) < longSet {
 		return
 	}
 	if command := s.Shrink(v); command != "" {
 		s.printf("Find a smaller set that fails: %s\n", safe(oneLine(command, maxMessage)))
+	}
+}
+
+// causeTitle names the first mistake of a set.
+func (p *printer) causeTitle(v *judge.SetVerdict) {
+	if found := Findings(v); found != nil {
+		p.text("", 0, 2, fmt.Sprintf("Set %d: %s", v.Set, found[0].Title))
 	}
 }
 
@@ -97,7 +114,11 @@ func (p *printer) clearestStatement(v *judge.SetVerdict, size statementSize) {
 	}
 
 	p.statement(&v.Statements[0], size.rows, size.notes)
-	legend := markLegend
+
+	legend := "! marks a wrong balance."
+	if marks := v.Statements[0].Marks; len(marks) > 0 && marks[0].Line > 0 {
+		legend = fmt.Sprintf("> marks the command to look at, %s. %s", p.place(marks[0].Line), legend)
+	}
 	if more := len(v.Statements) - 1; more > 0 {
 		legend += fmt.Sprintf(" The report has %s.", count(more, "more wrong item", "more wrong items"))
 	}
@@ -111,9 +132,7 @@ func (s *Screen) Statement(sets []judge.SetVerdict) error {
 		return s.err
 	}
 
-	if found := Findings(&sets[i]); found != nil {
-		s.text("", 0, 2, fmt.Sprintf("Begin with set %d: %s", sets[i].Set, found[0].Title))
-	}
+	s.causeTitle(&sets[i])
 	s.clearestStatement(&sets[i], statementSizes[0])
 	return s.err
 }

@@ -158,7 +158,5 @@ func (g *Grade) ofRun() []block {
 	p := &printer{w: b}
 	p.excused(verdicts)
 	p.performance(&run, group)
-	timed := slices.ContainsFunc(run.Sets, func(set record.Set) bool { return len(set.Calls) > 0 })
-	p.footnote(timed && g.Setting != "", "Measured: "+oneLine(g.Setting, maxMessage))
 	return b.trimmed()
 }

@@ -8,6 +8,7 @@ import (
 	"strings"
 	"time"
 
+	"paxbank/client/escape"
 	"paxbank/client/internal/judge"
 	"paxbank/client/internal/judge/speed"
 	"paxbank/client/record"
@@ -21,6 +22,8 @@ type Grade struct {
 	Suite      string // the suite, or the test set of a single run
 	Bank       string // what was run, or ""
 	Setting    string // what a single run has measured, or ""
+	Command    string // the command line of a single run, or ""
+	Course     string // the course of a single run, or ""
 	Version    string // of the paxbank that ran it, or ""
 	Started    time.Time
 	Duration   time.Duration
@@ -152,7 +155,10 @@ func (g *Grade) Total() {
 // of run.Sets[i]. Planned sets that have not been run are sections without points.
 func FromRun(run *record.Run, verdicts []judge.SetVerdict, planned ...Planned) *Grade {
 	g := &Grade{Suite: run.TestSet, Bank: bankOf(run), Setting: run.Setting().String(), Started: run.Started, Containment: run.Containment}
-	g.Version = run.Version
+	g.Version, g.Course = run.Version, run.Course
+	if len(run.Args) > 0 {
+		g.Command = escape.CommandLine(append([]string{"paxbank"}, run.Args...))
+	}
 	section := func(set, line int) Section {
 		return Section{Name: fmt.Sprintf("Set %d", set), Number: fmt.Sprint(set), TestSet: run.TestSet, Line: line, Verdict: judge.Unknown}
 	}
@@ -321,6 +327,12 @@ func (g *Grade) facts() [][2]string {
 	}
 	if g.Submission != "" {
 		add("Suite", g.Suite)
+	} else {
+		add("Command", g.Command)
+		add("Course", g.Course)
+		for _, fact := range settingFacts(g.records()) {
+			add(fact[0], fact[1])
+		}
 	}
 	if !g.Started.IsZero() {
 		add("Started", g.Started.UTC().Format(time.RFC3339))
@@ -329,7 +341,7 @@ func (g *Grade) facts() [][2]string {
 		add("Took", span(g.Duration))
 	}
 	add("Version of paxbank", g.Version)
-	add("Containment", g.Containment)
+	add("Sandbox", g.Containment)
 	add("Faults", faultsText(g.records()))
 	add("Delay", delayText(g.records()))
 	if g.MachineFactor > 0 {

@@ -383,7 +383,7 @@ func TestFindings(t *testing.T) {
 		{Check: "views", Verdict: check.Unknown}, {Check: "balance", Target: "3", Expected: "80", Actual: "79", Verdict: check.Fail, Message: "item 3 on n1: 79\nmore"},
 		{Check: "money", Verdict: check.Fail}, {Check: "locks", Verdict: check.Pass},
 	}}
-	want := []Finding{{Title: "balance 3: want 80, got 79", Evidence: "item 3 on n1: 79", More: 2}}
+	want := []Finding{{Title: "balance 3: expected 80, got 79", Evidence: "item 3 on n1: 79", More: 2}}
 	if diff := cmp.Diff(want, Findings(&v)); diff != "" {
 		t.Errorf("-want +got:\n%s", diff)
 	}
@@ -392,7 +392,7 @@ func TestFindings(t *testing.T) {
 	}
 	v.Causes = []check.Cause{{Name: "applied-twice", Title: "a transfer is applied twice", Line: 4, Command: "(1, 3, 1)", Evidence: "item 3 has 79", Checks: []int{2, 1, 0}, Consequences: 3}}
 	f := Findings(&v)
-	if len(f) != 1 || f[0].Where() != "line 4 (1, 3, 1): item 3 has 79" || f[0].Rest() != "2 more checks follow from this" {
+	if len(f) != 1 || f[0].Where() != "line 4 (1, 3, 1): item 3 has 79" || f[0].Rest() != "2 more checks failed because of this" {
 		t.Errorf("%+v", f)
 	}
 	if v.Verdict, v.Causes = check.Pass, nil; Findings(&v) != nil {

@@ -27,6 +27,7 @@ var htmlTemplate = template.Must(template.New("report").Funcs(template.FuncMap{
 type (
 	htmlPage struct {
 		Title, Bank, Score, Tally string
+		Verdict                   judge.Verdict // of a run; "" for a graded submission, whose result is its score
 		Viewer                    interactive
 		Note                      string
 		Mistakes                  []mistake
@@ -107,11 +108,10 @@ func htmlPageOf(g *Grade) *htmlPage {
 	if list, more := g.mistakes(); len(list) > 1 {
 		page.Mistakes, page.More = list, more
 	}
-	for _, m := range g.measured() {
-		page.Facts = append(page.Facts, [2]string{oneLine(m.Name, maxName), number(m.Value)})
-	}
-	if g.LeaderboardNote != "" {
-		page.Facts = append(page.Facts, [2]string{"Note", oneLine(g.LeaderboardNote, maxMessage)})
+	if g.Submission == "" { // a run has the table Performance
+		page.Verdict = g.Verdict
+	} else {
+		page.Facts = g.leaderboardFacts()
 	}
 	page.Facts = append(page.Facts, g.facts()...)
 	for _, b := range g.ofRun() {
@@ -146,6 +146,16 @@ func htmlPageOf(g *Grade) *htmlPage {
 	}
 	slices.SortStableFunc(page.Sections, func(a, b htmlSection) int { return cmp.Compare(a.rank, b.rank) })
 	return page
+}
+
+func (g *Grade) leaderboardFacts() (facts [][2]string) {
+	for _, m := range g.measured() {
+		facts = append(facts, [2]string{oneLine(m.Name, maxName), number(m.Value)})
+	}
+	if g.LeaderboardNote != "" {
+		facts = append(facts, [2]string{"Note", oneLine(g.LeaderboardNote, maxMessage)})
+	}
+	return facts
 }
 
 // The ranks of sections and sets on the page. What needs attention comes first.

@@ -34,7 +34,7 @@ func consoleGrade() *Grade {
 func TestFailedSetComesFirst(t *testing.T) {
 	page := rendered(t, HTML, consoleGrade())
 	rest := page
-	for _, want := range []string{"<h1>90 of 100 points</h1>", "1 of 2 sets passed, 1 failed", ">Set 2<", "<code>ask</code>", "Balances that differ",
+	for _, want := range []string{`<h1>lab.csv: <b class="fail">fail</b></h1>`, "90 of 100 points; 1 of 2 sets passed, 1 failed", ">Set 2<", "<code>ask</code>", "Balances that differ",
 		`>21</td><td class="r">7</td><td class="r">7</td><td class="r"><mark>10</mark></td><td class="r">7<`, ">Set 1<"} {
 		var found bool
 		if _, rest, found = strings.Cut(rest, want); !found {

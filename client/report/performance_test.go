@@ -38,7 +38,7 @@ func TestOneThroughput(t *testing.T) {
 		SummaryFile:    `(?s)"throughput_tps": 2.4,.*"mostly_waiting": true.*"sets"`,
 		GradescopeFile: `(?s)mostly measures.*"value": 2.4\n`,
 		MarkdownFile:   `(?s)\| 2.4 \|.*The throughput mostly measures`,
-		HTMLFile:       `(?s)>2.4<.*The throughput mostly measures`,
+		HTMLFile:       `(?s)>\* 2.4/s<.*\* Mostly time spent waiting`,
 		JUnitFile:      `classname="sample.csv: Set 1"`,
 	} {
 		if text := testenv.ReadFile(t, dir, name); !regexp.MustCompile(want).MatchString(text) || !strings.Contains(text, run.Bank) {
@@ -184,6 +184,7 @@ func TestOverlappedSetsAreMarkedEverywhere(t *testing.T) {
 func TestEveryFileNamesTheSettingOfItsRun(t *testing.T) {
 	run, verdicts := sampleRun(t)
 	run.Course, run.Fault = "lab3", record.FaultKill
+	run.Sets[0].Fault = run.Fault
 	dir := t.TempDir()
 	if err := Write(dir, run, verdicts); err != nil {
 		t.Fatal(err)

@@ -279,6 +279,8 @@ func printChecks(w io.Writer, set int, v *judge.SetVerdict, opts Options) error 
 		p.printf("\n")
 		p.message(c.Message)
 	}
+	p.footnote(len(bad) > 0, "The second word is the source of a check. oracle: what the commands of the test set must give. "+
+		"invariant: a rule that holds in every run. expected: a row of the expected file")
 	printRemarks(p, v)
 	if len(v.NotJudged) > 0 {
 		p.title("Not judged")
@@ -287,6 +289,7 @@ func printChecks(w io.Writer, set int, v *judge.SetVerdict, opts Options) error 
 	for i := range v.Checks {
 		if c := &v.Checks[i]; c.Check == judge.CheckWitness && c.Verdict == judge.Pass {
 			p.title("Witness")
+			p.footnote(true, "A witness is an order of the commands that explains all the results")
 			p.printf("%s\n", c.Actual)
 			p.message(c.Message)
 		}

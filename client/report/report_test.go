@@ -307,7 +307,7 @@ func TestLongTablesAreShortened(t *testing.T) {
 		return db, reads
 	}
 	db, reads := table(Options{})
-	for _, want := range []string{"\n    1 |  7 |  7", "\n  250 |  8 |  7", "Of 1500 modified items, this shows 21: the first ones", "in summary.txt"} {
+	for _, want := range []string{"\n    1 |  7 |  7", "\n  250 |  8 |  7", "Only 21 of 1500 items are shown: the", "in summary.txt"} {
 		if !strings.Contains(db, want) {
 			t.Errorf("PrintDB does not contain %q:\n%s", want, db)
 		}

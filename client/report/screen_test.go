@@ -89,7 +89,7 @@ func TestScreenOfTitledSets(t *testing.T) {
 	if err := NewScreen(Fit(&out, 40), p, Options{}).Set(&record.Set{Set: p.Sets[0].Set}, &check.SetVerdict{Verdict: check.Pass}); err != nil {
 		t.Fatal(err)
 	}
-	if want := "  1  pass           0/0  a title that i…\n"; out.String() != want {
+	if want := "Set  Result      Points  Contents\n  1  pass           0/0  a title that i…\n"; out.String() != want {
 		t.Errorf("%q, want %q", out.String(), want)
 	}
 }
@@ -200,6 +200,35 @@ func TestScreenOfWrongBanks(t *testing.T) {
 	}
 }
 
+// Of many items the tables show those of the missed rows, even one that no transfer has changed.
+func TestTablesShowTheItemsThatWentWrong(t *testing.T) {
+	top := topology.Default()
+	set := record.Set{Topology: top}
+	set.Set.Number = 1
+	for _, n := range top.Clusters[0].Nodes {
+		node := record.Node{ID: n.ID, Cluster: "c1", Reachable: true, Balances: map[int64]int64{}}
+		for item := int64(1); item <= 60; item++ {
+			node.Balances[item] = 11
+		}
+		set.Nodes, set.LiveAtEnd = append(set.Nodes, node), append(set.LiveAtEnd, n.ID)
+	}
+	v := check.SetVerdict{Set: 1, Verdict: check.Fail}
+	for _, item := range []int64{60, 99} {
+		v.Checks = append(v.Checks,
+			check.Check{Source: check.SourceExpected, Check: "balance", Verdict: check.Fail, Item: item, Expected: "12"})
+	}
+
+	got := onScreen(t, 80, &record.Run{TestSet: "t.csv", Sets: []record.Set{set}}, []check.SetVerdict{v}, Options{})
+	for _, want := range []string{
+		"\nPrintBalance(60)  n1 : 11, n2 : 11, n3 : 11 (expected 12)\n",
+		"\n   60 | 11 | 11 | 11 | 12\n   99 | 10 | 10 | 10 | 12\nOnly 2 of 61 items are shown",
+	} {
+		if !strings.Contains(got, want) {
+			t.Errorf("%q is missing in\n%s", want, got)
+		}
+	}
+}
+
 func TestShortenList(t *testing.T) {
 	for _, n := range []int{-3, 0, 5, 30, 1000} {
 		got := shortenList(strings.Fields("9 commands, F(n1) F(n2) F(n3) F(n4)"), n)
@@ -230,7 +259,7 @@ func TestTheScreenCorrectsACause(t *testing.T) {
 			rv := check.Combine([]check.SetVerdict{v})
 			return s.End(run, &rv, func(*check.SetVerdict) string { return "" }, "")
 		})
-		if strings.Contains(got, "Later sets correct the cause of set 7:\nSet 7: "+title) != corrected {
+		if strings.Contains(got, "Later sets have shown a better explanation for set 7:\nSet 7: "+title) != corrected {
 			t.Errorf("%s:\n%s", title, got)
 		}
 	}

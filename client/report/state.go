@@ -64,8 +64,8 @@ func printDB(w io.Writer, set *record.Set, limit int, wrong wrongItems) error {
 	}) {
 		p.footnote(true, "? means that the node did not report the balance")
 	}
-	p.footnote(len(items) < all, fmt.Sprintf("Of %d modified items, this shows %d: %s. All are in summary.txt, beside the report",
-		all, len(items), shown))
+	p.footnote(len(items) < all,
+		fmt.Sprintf("Only %d of %d items are shown: %s. All are in summary.txt, beside the report", len(items), all, shown))
 	return p.err
 }
 
@@ -90,7 +90,7 @@ func excerpt(set *record.Set, at *owners.Map, byCluster [][]*record.Node, items,
 		}
 	}
 	if len(wrong) > 0 {
-		return slices.Sorted(maps.Keys(chosen)), "items involved in the failure"
+		return slices.Sorted(maps.Keys(chosen)), "those involved in the failure"
 	}
 
 	first := min(excerptRows/2, max(limit/len(byCluster), 1))
@@ -294,7 +294,7 @@ func printViews(w io.Writer, set *record.Set, limit int) error {
 
 // The legends of the tables that have the protocol's abbreviations.
 const (
-	viewLegend = `Each ballot is an election that a node won: 2.n5 is round 2, won by n5. ` +
+	viewLegend = `A row is an election that a node won. A ballot such as 2.n2 is the election's round and its winner. ` +
 		`"Seen by" lists the nodes that heard of the new leader`
 	wideViewLegend = `The new leader proposes its entries from "First index" on, and knows that those up to "Commit index" ` +
 		`are committed. "Accepted" is the ballot in which an entry was last accepted, and "Origin" the ballot in which it ` +

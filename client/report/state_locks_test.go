@@ -33,7 +33,7 @@ func TestEmptyTablesSayWhetherNodesHaveReported(t *testing.T) {
 		{PrintDB, record.Node{ID: "n1", Reachable: true}, "no item was modified"},
 		{PrintDB, record.Node{ID: "n1"}, notReported},
 		{PrintDB, record.Node{ID: "n1", Reachable: true, Err: "Database: no answer"}, notReported},
-		{status, record.Node{ID: "n1", Reachable: true}, "no transactions"},
+		{status, record.Node{ID: "n1", Reachable: true}, "no transfers"},
 		{status, record.Node{ID: "n1", Reachable: true, NoStatuses: true}, notReported},
 	} {
 		var out strings.Builder

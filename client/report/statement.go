@@ -80,10 +80,7 @@ func statementCells(r judge.Row) []string {
 
 // statementLegend explains the columns of a statement in a report.
 const statementLegend = "Times are seconds since the start of the set. The column \"expected\" is the balance that\n" +
-	"follows from the bank's answers so far. " + markLegend
-
-// markLegend explains the first column.
-const markLegend = "> marks the command to look at, and ! marks a wrong balance."
+	"follows from the bank's answers so far. > marks the command to look at, and ! marks a wrong balance."
 
 // statements prints all statements of a set in full.
 func (p *printer) statements(list []judge.Statement) {

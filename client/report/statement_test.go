@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"io"
 	"os"
+	"path/filepath"
 	"slices"
 	"strings"
 	"testing"
@@ -48,14 +49,46 @@ func lastLines(t *testing.T, run *record.Run, rv *judge.RunVerdict) string {
 func TestTheLastLinesAreAboutOneSet(t *testing.T) {
 	run, rv := runOfBugs(t, "node-bank.refuses-last-unit", "server.vote-before-applied")
 	clearest := &run.Sets[1].Set
-	tables, advice, _ := strings.Cut(lastLines(t, run, &rv), "Begin with")
-	golden(t, "last-lines.txt", "Begin with"+advice)
+	tables, advice, _ := strings.Cut(lastLines(t, run, &rv), "2 sets did not pass")
+	golden(t, "last-lines.txt", "2 sets did not pass"+advice)
 	if want := fmt.Sprintf("=== Set %d ", clearest.Number); !strings.Contains(tables, want) {
 		t.Errorf("want %q in:\n%s", want, tables)
 	}
 	clearest.Commands = slices.Repeat(clearest.Commands, longSet)
-	if got := lastLines(t, run, &rv); !strings.Contains(got, fmt.Sprint("Shrink it with: shrink --sets ", clearest.Number)) {
+	if got := lastLines(t, run, &rv); !strings.Contains(got, fmt.Sprint("Find a smaller set that fails: shrink --sets ", clearest.Number)) {
 		t.Errorf("a long set is not shrunk:\n%s", got)
+	}
+}
+
+// Whatever the bug and however long the commands, the last screen has the verdict, the mistake and what to type.
+func TestTheLast24LinesAreEnough(t *testing.T) {
+	files, _ := filepath.Glob("../internal/judge/testdata/planted/*.jsonl.gz")
+	if len(files) < 10 {
+		t.Fatalf("only %d stored runs", len(files))
+	}
+	flags := " --node-cmd '" + strings.Repeat("x", 150) + "'"
+
+	for _, file := range files {
+		run, rv := runOfBugs(t, strings.TrimSuffix(filepath.Base(file), ".jsonl.gz"))
+		if rv.Verdict != judge.Fail {
+			continue
+		}
+		got := printed(t, func(w io.Writer) error {
+			s := NewScreen(Fit(w, 80), &plan.Plan{}, Options{})
+			s.LinesAreIn("results/traffic/20270103T100701Z/testset.csv")
+			s.Shrink = func(*judge.SetVerdict) string { return "shrink" + flags }
+			return s.End(run, &rv, func(*judge.SetVerdict) string { return "run" + flags }, "report.html")
+		})
+
+		end := got[strings.LastIndex(got, "bugs.csv: fail"):]
+		if n := linesOnScreen(end, 80); n > 23 {
+			t.Errorf("%s: the end takes %d lines:\n%s", file, n, end)
+		}
+		for _, want := range []string{Findings(&rv.Sets[0])[0].Title, "Run this set again: run", "Report: report.html"} {
+			if !strings.Contains(strings.Join(strings.Fields(end), " "), want) {
+				t.Errorf("%s: %q is missing in:\n%s", file, want, end)
+			}
+		}
 	}
 }
 

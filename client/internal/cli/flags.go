@@ -71,9 +71,9 @@ type harnessFlags struct {
 type runFlags struct {
 	Order     string        `enum:"conflict,free,serial," default:"" placeholder:"conflict|free|serial" help:"When the commands between two faults start: conflict (each waits for earlier ones that share an item), free (all at once) or serial (one after the other). Default: the order of the course, else conflict. With --console it is free, because the program decides."`
 	Fault     string        `enum:"pause,kill,partition," default:"" placeholder:"pause|kill|partition" help:"How the fault commands F and LF fail a node: pause (disconnect), kill (kill -9, later restarted from its disk) or partition (cut it off from the other nodes, while clients still reach it). Default: kill if the course of the test set says so, else pause."`
-	Semantics string        `enum:"strict,course," default:"" placeholder:"strict|course" help:"Which outcomes are permitted. strict follows the protocol. course has lenient rules: it also permits what course projects commonly do, such as aborting a transfer whose item is locked. Default: what the course says, else strict for the reference server and course for all others."`
+	Semantics string        `enum:"strict,course," default:"" placeholder:"strict|course" help:"The rules by which outcomes are judged. With strict, only the outcomes that the protocol gives pass. With course, the rules are lenient: the bank may also do what course projects commonly do, such as abort a transfer whose item is locked. Default: what the course file says, else strict for the reference server and course for any other bank."`
 	KeepGoing bool          `help:"Run the remaining sets even when none can pass, because the nodes lack a necessary call or never elect a leader."`
-	Deadline  time.Duration `default:"5s" help:"Time limit of a command, including retries."`
+	Deadline  time.Duration `default:"5s" help:"Time limit of each transfer or read, including retries."`
 	Delay     string        `placeholder:"20ms" help:"Delay every message between nodes by this time, one way. With 1ms,40ms the second time is that between clusters (docs/reference/delay.md). Default: the delay of the course, else none."`
 	Results   string        `default:"results" env:"PAXBANK_RESULTS" placeholder:"DIR" help:"Directory for the results (default: results)."`
 }

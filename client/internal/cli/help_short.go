@@ -21,15 +21,16 @@ var (
 	setsFlag   = usualFlag{"--sets 1,4-6", "Only these sets."}
 	courseFlag = usualFlag{"--course NAME", "Use the bank and the rules of a course."}
 	killFlag   = usualFlag{"--fault kill", "Fail nodes with kill -9, not by disconnecting them."}
-	nodeFlag   = usualFlag{"--node-cmd CMD", "Start this as a node, not what paxbank.yaml names."}
+	nodeFlag   = usualFlag{"--node-cmd CMD", "Test your own bank: this command starts a node."}
 )
 
 // usualFlags are the flags that most users of a command need.
 var usualFlags = map[string][]usualFlag{
 	"init": {{"--lang LANGUAGE", "go, node, python or java."}},
-	"run": {setsFlag, {"--failed", "Only the sets that failed, changed or never ran."},
+	"run": {setsFlag, {"--failed", "Only the sets that have not passed yet."},
+		{"--print all", "Print the tables of every set, not only of one."},
 		{"--watch", "Build and run again whenever a file changes."}, {"--step", "Stop after each set, and accept commands."},
-		killFlag, {"--repeat N", "Run N times, and say how often each set passes."}, courseFlag, nodeFlag},
+		killFlag, {"--repeat N", "Run N times, and say how often each set passes."}, nodeFlag},
 	"doctor": {courseFlag, {"--clusters N", "Number of clusters (default 2)."}, {"--nodes-per-cluster N", "Nodes in a cluster (default 3)."},
 		{"--console FILE", "Test the description of a console instead."}},
 	"shrink": {setsFlag, {"--budget 5m", "Time limit of the search."}, {"--output FILE", "Write the reduced test set to this file."}, killFlag},
@@ -56,6 +57,12 @@ var usualFlags = map[string][]usualFlag{
 		{"--inflight N", "Operations under way for each of 16 clients (256)."},
 		{"--repeat N", "Measure N times, and print the median."}, nodeFlag,
 		{"--sweep cross=0,50", "Measure once for each value of a flag."}},
+}
+
+// shortNotes follow the examples of a command in -h.
+var shortNotes = map[string]string{
+	"run": "In a set, (1, 2, 3) moves 3 from item 1 to item 2, and (2) reads item 2.\n" +
+		"F(n1) fails a node, F(c1.leader) the leader of c1, and R(n1) recovers a node.\n",
 }
 
 // maxShortExamples keeps -h on one screen.
@@ -92,6 +99,7 @@ func shortHelp(w io.Writer, c *kong.Node, program string) error {
 	for _, e := range examples[c.Name][:min(len(examples[c.Name]), maxShortExamples)] {
 		fmt.Fprintf(&b, "  # %s\n%s\n", e.what, continued("  "+program+" "+e.here()))
 	}
+	b.WriteString(shortNotes[c.Name])
 	if flags := usualFlags[c.Name]; flags != nil {
 		b.WriteString("\nUsual flags:\n")
 		for _, f := range flags {

@@ -16,7 +16,7 @@ import (
 // repeatFlags run a test set several times to measure pass rates.
 type repeatFlags struct {
 	Repeat       *int    `placeholder:"N" help:"Run the test set N times and print how often each set passes."`
-	FlakeBudget  *string `placeholder:"K|P%" help:"With --repeat: tolerate K failed runs of a set, or P% of its runs, and report the set as flaky (default 0). A set that never passes still fails."`
+	FlakeBudget  *string `placeholder:"K|P%" help:"With --repeat: let a set pass, marked as flaky, if it fails in at most K runs, or in P% of its runs (default 0). A set that never passes still fails."`
 	RepeatFailed bool    `help:"With --repeat: after the first run, repeat only the sets that did not pass."`
 }
 

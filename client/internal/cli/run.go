@@ -33,16 +33,16 @@ type runCommand struct {
 	repeatFlags `group:"Repeated runs:"`
 	watchFlag
 	Console string   `group:"Nodes:" placeholder:"FILE" help:"Operate the project's own client program as FILE describes, and check the balances that it prints (docs/reference/consoles.md). The nodes need no gRPC services of paxbank."`
-	Step    bool     `help:"Ask before each set, and accept commands after it."`
-	Print   []string `enum:"all,log,status,locks,timeline" placeholder:"all,log,status,locks,timeline" help:"Print more tables for every set: all of them, or the ones named. summary.txt always has all."`
-	Quiet   bool     `help:"Print only the verdicts and their causes. The report has the tables. Progress shows only on a terminal."`
+	Step    bool     `help:"Stop after each set, so that you can type commands such as PrintDB, PrintBalance(2) or F(n1)."`
+	Print   []string `enum:"all,log,status,locks,timeline" placeholder:"all,log,status,locks,timeline" help:"Print tables for every set, not only for one: all tables, or only the nodes' logs, the status of each transfer, the locks, or the timeline of each transfer across clusters. The file summary.txt in the results has the tables of every set."`
+	Quiet   bool     `help:"Print only whether each set passed, and if not, why. The report still has the tables. Progress shows only on a terminal."`
 	JSON    bool     `name:"json" help:"Print only the summary, as JSON."`
-	Trace   int      `default:"1000" placeholder:"N" help:"Record the messages of sets with up to N commands, for the diagrams (default: 1000). With 0 nothing is recorded, and nodes call each other directly unless the test set cuts or holds links."`
+	Trace   int      `default:"1000" placeholder:"N" help:"Record the messages between nodes in sets of up to N commands, for the report's diagrams (default: 1000). With 0 nothing is recorded, and nodes call each other directly unless the test set cuts or holds links."`
 
 	Failed    bool `group:"How sets are run:" help:"Run only the sets that failed last time, have changed since they passed, or never ran, and the sets on which they depend. If there are none, run all."`
 	FailFast  bool `group:"How sets are run:" help:"Stop after the first set that does not pass. The sets that are left earn no points."`
 	NoOverlap bool `group:"How sets are run:" help:"Run one set after the other. By default, while a set waits, later sets may run on additional nodes (docs/reference/protocol-run.md) or copies of a console (docs/reference/consoles.md)."`
-	FullWaits bool `group:"How sets are run:" help:"Never shorten a wait, as in grade. By default, waits get shorter once the bank has failed a set and is stuck."`
+	FullWaits bool `group:"How sets are run:" help:"Always wait for the full timeouts, as paxbank grade does. By default, paxbank waits less once the bank has failed a set and is stuck."`
 }
 
 // execution is a run of one test set.
@@ -255,7 +255,7 @@ func (x *execution) printTimelines(ctx context.Context, r *runner.Runner, set *r
 			continue
 		}
 		if printed++; printed > maxTimelines {
-			fmt.Fprintf(x.out, "… timelines of the first %d cross-shard transfers only\n", maxTimelines)
+			fmt.Fprintf(x.out, "… only the first %d transfers across clusters have a timeline here\n", maxTimelines)
 			return
 		}
 		if err := dialogue.Timeline(ctx, r, x.out, c); err != nil {

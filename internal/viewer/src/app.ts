@@ -352,7 +352,7 @@ ${d.background}<g fill="none" mask="url(#past)">${d.ink}</g>${d.text}<g class="h
     if (c.kind === 'reshard') return esc(c.message ?? '');
     const apart = network.whole ? '' : `<span class="hidden">. ${esc(network.text)}</span>`;
     const got = c.outcome === 'value' ? `returns ${c.value ?? 0}` : words(c.outcome ?? '');
-    if (finding?.wanted) return esc(`${got}, want ${words(finding.wanted)}`) + apart;
+    if (finding?.wanted) return esc(`${got}, expected ${words(finding.wanted)}`) + apart;
     return `${esc(got)}<span class="latency">, ${duration(c.end - c.start)}</span>${apart}`;
   }
 
@@ -360,10 +360,10 @@ ${d.background}<g fill="none" mask="url(#past)">${d.ink}</g>${d.text}<g class="h
   private legend(): string {
     const {trace, networks} = this.model!, events = trace.events ?? [], phases = new Set([...events, ...trace.logs ?? []].map(e => e.phase));
     const outcomes = new Set(trace.commands.map(c => c.outcome)), entries = !!trace.logs?.length || events.some(e => e.kind === 'log');
-    const steps = (phases.has('P') ? key('var(--P)', 'prepare: for now') : '') + (phases.has('C') || outcomes.has('committed') ? key('var(--C)', 'commit: final') : '') +
-      (phases.has('A') || outcomes.has('aborted') ? key('var(--A)', 'abort: undone') : '');
-    const others = (trace.linked ? key('var(--muted)', 'other message') : '') + (trace.linked && events.some(e => e.by !== undefined) ? key('var(--muted)', 'concluded', true) : '') +
-      (entries ? chip(false, 'entry 2 on disk') + chip(true, 'applied') : '') + (networks.length > 1 ? cutKey : '') + (this.model!.holds.length ? holdKey : '');
+    const steps = (phases.has('P') ? key('var(--P)', 'P: prepare, can still be undone') : '') + (phases.has('C') || outcomes.has('committed') ? key('var(--C)', 'C: commit, final') : '') +
+      (phases.has('A') || outcomes.has('aborted') ? key('var(--A)', 'A: abort, undoes the prepare') : '');
+    const others = (trace.linked ? key('var(--muted)', 'other message') : '') + (trace.linked && events.some(e => e.by !== undefined) ? key('var(--muted)', 'inferred, not seen', true) : '') +
+      (entries ? chip(false, 'log entry 2 is on disk') + chip(true, 'the entry is applied') : '') + (networks.length > 1 ? cutKey : '') + (this.model!.holds.length ? holdKey : '');
     return `<div class="legend">${[steps, others].filter(Boolean).map(s => `<div>${s}</div>`).join('')}</div>`;
   }
 

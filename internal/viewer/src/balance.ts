@@ -80,12 +80,12 @@ export function chart(model: Model, s: Series): string {
   const end = x(points.length + 1) + 6, apart = s.end !== undefined && Math.abs(y(wanted) - y(s.end)) < 14 ? (wanted > s.end ? -7 : 7) : 0;
   const name = esc(model.itemName(s.item));
   return `<figure><figcaption>Balance of ${name} on ${esc(s.node)}</figcaption>
-<svg viewBox="0 0 ${width} ${height}" role="img" aria-label="Balance of ${name}: wanted ${wanted}, found ${s.end ?? 'not reported'}">
+<svg viewBox="0 0 ${width} ${height}" role="img" aria-label="Balance of ${name}: expected ${wanted}, found ${s.end ?? 'not reported'}">
 ${ticks.map(v => `<path d="M${left} ${y(v)}H${x(points.length + 1)}" stroke="var(--hair)"/><text x="${left - 8}" y="${y(v) + 4}" text-anchor="end">${v}</text>`).join('')}
 <text x="${x(0)}" y="${height - bottom + 17}" text-anchor="middle">start</text>${lines}
 <path d="${path(p => p.wanted, start.wanted)}" fill="none" stroke="var(--muted)" stroke-width="2" stroke-dasharray="5 4"/>
 ${known ? `<path d="${path(p => p.found, start.found)}" fill="none" stroke="var(--A)" stroke-width="2.6"/>` : s.end === undefined ? '' : `<circle cx="${x(points.length + 1)}" cy="${y(s.end)}" r="4.5" fill="var(--A)"/>`}
-<text x="${end}" y="${y(wanted) + 4 + apart}">wanted ${wanted}</text>
+<text x="${end}" y="${y(wanted) + 4 + apart}">expected ${wanted}</text>
 ${s.end === undefined ? '' : `<text x="${end}" y="${y(s.end) + 4 - apart}" style="fill:var(--A);font-weight:650">found ${s.end}</text>`}
 </svg></figure>`;
 }

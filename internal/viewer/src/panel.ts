@@ -36,7 +36,7 @@ export function panel(set: SetInfo, model: Model | undefined, findings: Readonly
   s += `${balances(set, model, findings)}</div>`;
   const rest = (set.checks ?? []).length;
   if (rest > 1) {
-    s += `<details class="checks"><summary>All checks that did not pass</summary><ul>${set.checks!.map(c => `<li><b class="${esc(c.verdict)}">${esc(c.verdict)}</b> ${esc(c.message || `${c.check} ${c.target}: want ${c.expected}, got ${c.actual}`)}</li>`).join('')}` +
+    s += `<details class="checks"><summary>All checks that did not pass</summary><ul>${set.checks!.map(c => `<li><b class="${esc(c.verdict)}">${esc(c.verdict)}</b> ${esc(c.message || `${c.check} ${c.target}: expected ${c.expected}, got ${c.actual}`)}</li>`).join('')}` +
       `${(set.failed ?? 0) > rest ? `<li>and ${set.failed! - rest} more</li>` : ''}</ul></details>`;
   }
   return s;

@@ -16,7 +16,7 @@ const open = '.row.open', clock = '#viewer output';
 const text = (page, selector) => page.locator(selector).first().innerText();
 
 test('the first thing in a failed run is its mistake', () => report('failed.html', wide, '', async page => {
-  assert.match(await text(page, 'h1'), /^[\d.]+ of [\d.]+ points$/);
+  assert.match(await text(page, 'h1'), /: (pass|fail|unknown)$/);
   assert.match(await text(page, '.set > summary'), /^Set 4\s.*0 of [\d.]+/s);
   assert.match(await text(page, '.statement tr.blamed'), /46.*\(6001, 3009, 4\)/s);
   await page.locator('.others > summary').first().click();
@@ -27,7 +27,7 @@ test('the first thing in a failed run is its mistake', () => report('failed.html
   assert.match(await text(page, open), /46\s*\(6001, 3009, 4\)/, 'the line at fault is open');
   assert.match(await page.locator(`${open} .absent`).textContent(), /missing: abort6001 gets 4 back/);
   assert.match(await page.locator(`${open} .story`).textContent(), /receives: aborted\. But a step is missing/);
-  assert.match(await text(page, '.row.follows'), /insufficient funds, want committed/);
+  assert.match(await text(page, '.row.follows'), /insufficient funds, expected committed/);
   const top = await page.locator('.cause').first().boundingBox();
   assert.ok(top.y < 400, `the mistake begins at ${top.y} px`);
   const button = page.locator('.cause').first().locator('button').first(), line = /\d+/.exec(await button.innerText())[0];

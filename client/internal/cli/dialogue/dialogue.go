@@ -22,6 +22,8 @@ type Dialogue struct {
 	// readLine shows a prompt to a person, and returns the next line; false at the end of the input or of ctx.
 	readLine  func(ctx context.Context, prompt string) (string, bool)
 	explained bool // the user was told about the commands
+	// next is what the user has already said about the next set, or nil.
+	next *harness.Answer
 }
 
 // New begins to read stdin. Tables go to stdout, prompts to stderr, and messages to note.
@@ -60,6 +62,11 @@ func (d *Dialogue) ask(ctx context.Context, prompt string) (string, bool) {
 
 // Before asks what to do with the next set. The end of the input ends the run.
 func (d *Dialogue) Before(ctx context.Context, number, commands int) harness.Answer {
+	if answer := d.next; answer != nil {
+		d.next = nil
+		return *answer
+	}
+
 	for {
 		line, ok := d.ask(ctx, fmt.Sprintf("set %d, %s: press Enter to run, or type skip or quit > ", number, format.Count(commands, "command")))
 		if !ok {

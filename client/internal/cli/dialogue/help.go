@@ -44,7 +44,7 @@ func samplesOf(set *record.Set) samples {
 // hint returns the line that introduces the commands.
 func hint(set *record.Set) string {
 	s := samplesOf(set)
-	return fmt.Sprintf("Try PrintDB, PrintBalance(%s) or F(%s); help lists all commands", s.item, s.node)
+	return fmt.Sprintf("Try PrintDB, PrintBalance(%s) or F(%s); help lists all commands. Enter runs the next set.", s.item, s.node)
 }
 
 // help lists the commands that work on the bank of a set, with its own items and nodes.
@@ -60,9 +60,9 @@ func help(set *record.Set) string {
 	row(true, "PrintBalance("+s.item+")", "an item on every node of its cluster (balance "+s.item+")")
 	row(true, "PrintDB", "modified items on all nodes (db)")
 	row(true, "PrintPerformance", "throughput and latency (performance)")
-	row(!set.NoViews, "PrintView", "NEW-VIEW messages (view)")
+	row(!set.NoViews, "PrintView", "the elections, with their NEW-VIEW messages (view)")
 	row(s.offersOptionals, "PrintLog("+s.node+")", "a node's log; without a node, every log (log "+s.node+")")
-	row(s.offersOptionals, "PrintStatus(2)", "sequence number 2 on all nodes, or all (status 2)")
+	row(s.offersOptionals, "PrintStatus(2)", "how far transfer number 2 is on each node (status 2)")
 	row(s.offersOptionals, "PrintLocks", "locks that are held (locks)")
 	row(s.offersOptionals && s.crossShardLine > 0, fmt.Sprintf("PrintTimeline(%d)", s.crossShardLine), fmt.Sprintf("the locks of the transfer on that line (timeline %d)", s.crossShardLine))
 	b.WriteString("Act on the bank; this changes neither the verdict nor the files:\n")
@@ -71,10 +71,11 @@ func help(set *record.Set) string {
 	row(true, "F("+s.node+"); R("+s.node+")", "fail a node, then recover it")
 	row(s.cut != "", "P("+s.cut+"); H", "cut the links between nodes, then heal all links")
 	row(s.offersOptionals && s.otherCluster != "", "M("+s.item+", "+s.otherCluster+")", "move an item to another cluster")
-	row(s.offersOptionals && s.otherCluster != "", "PrintReshard", "move items so that fewer transfers are cross-shard")
+	row(s.offersOptionals && s.otherCluster != "", "PrintReshard", "move items so that fewer transfers cross clusters")
 	row(true, "LF("+s.cluster+")", "fail the leader of a cluster; LF fails every leader")
 	b.WriteString("Go on:\n")
 	row(true, "next", "continue with the next set; Enter does the same")
+	row(true, "skip", "leave out the next set")
 	row(true, "quit", "end the run and skip the remaining sets")
 	if !s.offersOptionals {
 		b.WriteString("Nodes with the optional calls (docs/reference/protocol.md) have more commands.\n")

@@ -46,13 +46,19 @@ func (d *Dialogue) After(ctx context.Context, r *runner.Runner, set *record.Set)
 	for {
 		line, ok := i.typed, true
 		if i.typed = ""; line == "" {
-			line, ok = d.ask(ctx, fmt.Sprintf("set %d > ", set.Set.Number))
+			line, ok = d.ask(ctx, fmt.Sprintf("after set %d > ", set.Set.Number))
 		}
 		if !ok {
 			return harness.Go
 		}
 		switch strings.ToLower(line) {
 		case "", "next", "run":
+			if isatty.IsTerminal(d.stdin.Fd()) { // a script answers both prompts, but one Enter is enough for a person
+				d.next = new(harness.Go)
+			}
+			return harness.Go
+		case "skip":
+			d.next = new(harness.Skip)
 			return harness.Go
 		case "quit", "q", "exit":
 			return harness.Quit
@@ -124,6 +130,12 @@ func parseStep(line string) (name, arg string, ok bool) {
 	return name, arg, true
 }
 
+// takesNoArgument has the tables that always show the whole bank, by the names that the user may type.
+var takesNoArgument = map[string]string{
+	"db": "PrintDB", "database": "PrintDB", "datastore": "PrintDB", "view": "PrintView", "views": "PrintView",
+	"performance": "PrintPerformance", "lock": "PrintLocks", "locks": "PrintLocks",
+}
+
 func (i *inspection) execute(ctx context.Context, out io.Writer, line string) error {
 	name, arg, ok := parseStep(line)
 	if strings.HasPrefix(line, "(") || testset.IsFault(name) {
@@ -132,6 +144,10 @@ func (i *inspection) execute(ctx context.Context, out io.Writer, line string) er
 	if !ok {
 		return fmt.Errorf("%q is not a command; help lists them", line)
 	}
+	if table := takesNoArgument[name]; table != "" && arg != "" {
+		i.note("%s takes no argument, so %q is ignored", table, arg)
+	}
+
 	set := i.now
 	switch name {
 	case "help":
@@ -139,8 +155,9 @@ func (i *inspection) execute(ctx context.Context, out io.Writer, line string) er
 		return err
 	case "balance":
 		asked := testset.Print{Table: testset.PrintBalance, Of: arg}
-		if arg == "" {
-			return fmt.Errorf("balance: no item given, for example: balance %s", samplesOf(set).item)
+		if arg == "" || strings.Contains(arg, ",") {
+			return fmt.Errorf("PrintBalance takes one item, and shows it on every node of its cluster: PrintBalance(%s)",
+				samplesOf(set).item)
 		}
 		if why := asked.Resolve(set.Topology); why != "" {
 			return fmt.Errorf("balance %s: %s", arg, why)

@@ -118,7 +118,7 @@ func (r *Verdict) mistake(b *strings.Builder, set *record.Set, c *judge.Check) {
 			if len(c.Nodes) > 0 {
 				text += " on " + strings.Join(c.Nodes, " ")
 			}
-			text += ", want " + c.Expected
+			text += ", expected " + c.Expected
 			fmt.Fprintf(b, "%s:%d: set %d: %s\n    %s\n", r.Output, p.Line, set.Set.Number, escape.Text(text), escape.Text(p.Text))
 			return
 		}
