@@ -21,7 +21,7 @@ var varying = []struct {
 	{regexp.MustCompile(`[\d.]+( µs| ms| s\b|/s)`), "MEASURED"},
 	{regexp.MustCompile(`\d{8}T\d{6}Z(-\d+)?`), "TIME"},
 	// If a cluster's first node is late, another one wins the first ballot, and the first node takes over from it.
-	{regexp.MustCompile(`(?m)^ c\d +\| 1\.n[235689] .*\n( c\d +\| )\d+(\.n[147] .*#)\d+(.*\n)( +\|.*\n)*`), "${1}1${2}1${3}"},
+	{regexp.MustCompile(`(?m)^ c\d +\| 1\.n[235689] .*\n( c\d +\| )\d+(\.n[147] .*entry )\d+(.*\n)( +\|.*\n)*`), "${1}1${2}1${3}"},
 	// A busy machine causes further elections, whose wait gets a mark and a footnote.
 	{regexp.MustCompile(`(?m)^ c\d +\| ([2-9]|\d\d+)\.n.*\n( +\|.*\n)*|^\* Mostly.*\n|\* `), ""},
 	{regexp.MustCompile(`-{2,}`), "-"}, // columns are as wide as their figures
@@ -37,9 +37,9 @@ func steady(output string) string {
 
 func TestTheFirstNodeHasToLeadButMayBeLate(t *testing.T) {
 	const (
-		shown    = " c2 | 1.n4 | n4 | n4 n5 n6 | #1 the leader takes over\n"
-		early    = " c2 | 1.n5 | n5 | n5 n6 | #1 the leader takes over\n"
-		takeover = " c2 | 2.n4 | n4 | n4 n5 n6 | #1 the leader takes over\n    | | | | #2 the leader takes over\n"
+		shown    = " c2 | 1.n4 | n4 | n4 n5 n6 | entry 1: marks the new leader\n"
+		early    = " c2 | 1.n5 | n5 | n5 n6 | entry 1: marks the new leader\n"
+		takeover = " c2 | 2.n4 | n4 | n4 n5 n6 | entry 1: marks the new leader\n    | | | | entry 2: marks the new leader\n"
 	)
 	for output, want := range map[string]bool{early + takeover: true, early: false, takeover: false} {
 		if got := steady(output) == steady(shown); got != want {

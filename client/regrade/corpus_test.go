@@ -114,7 +114,7 @@ func TestAStoredLossIsPrintedWithItsStatement(t *testing.T) {
 	sets := readCorpus(t, "cross-forgets-receiver")[2:3]
 	var out strings.Builder
 	err := Print(&out, []*Regrade{{Run: &record.Run{Sets: sets}, Verdicts: judge.Run(sets, nil)}})
-	if err != nil || !strings.Contains(out.String(), "\nItem 4501 is 10 on n4 n5 n6, want 12:\n") {
+	if err != nil || !strings.Contains(out.String(), "\nItem 4501 is 10 on n4 n5 n6, expected 12. Its history:\n") {
 		t.Errorf("%v:\n%s", err, &out)
 	}
 }

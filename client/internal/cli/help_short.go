@@ -28,9 +28,7 @@ var (
 var usualFlags = map[string][]usualFlag{
 	"init": {{"--lang LANGUAGE", "go, node, python or java."}},
 	"run": {setsFlag, {"--failed", "Only the sets that have not passed yet."},
-		{"--print all", "Print the tables of every set, not only of one."},
-		{"--watch", "Build and run again whenever a file changes."}, {"--step", "Stop after each set, and accept commands."},
-		killFlag, {"--repeat N", "Run N times, and say how often each set passes."}, nodeFlag},
+		{"--print all", "Print the tables of every set, not only of one."}, killFlag, nodeFlag},
 	"doctor": {courseFlag, {"--clusters N", "Number of clusters (default 2)."}, {"--nodes-per-cluster N", "Nodes in a cluster (default 3)."},
 		{"--console FILE", "Test the description of a console instead."}},
 	"shrink": {setsFlag, {"--budget 5m", "Time limit of the search."}, {"--output FILE", "Write the reduced test set to this file."}, killFlag},
@@ -61,7 +59,7 @@ var usualFlags = map[string][]usualFlag{
 
 // shortNotes follow the examples of a command in -h.
 var shortNotes = map[string]string{
-	"run": "In a set, (1, 2, 3) moves 3 from item 1 to item 2, and (2) reads item 2.\n" +
+	"run": "\nIn a set, (1, 2, 3) moves 3 from item 1 to item 2, and (2) reads item 2.\n" +
 		"F(n1) fails a node, F(c1.leader) the leader of c1, and R(n1) recovers a node.\n",
 }
 

@@ -190,8 +190,9 @@ export class App {
 
   private note(set: SetInfo, problem: string): void {
     const notes = [problem, set.note ?? ''], m = this.model;
-    if (m?.trace.linked) notes.push('These nodes do not record what they do. Messages between them were seen on their way, which takes a little time, so do not compare latencies with those of other runs. Dashed arrows are conclusions: their messages do not name the command.');
+    if (m?.trace.linked) notes.push('These nodes do not record what they do, so paxbank watched the messages between them. Watching takes a little time: do not compare these latencies with other runs. A dashed arrow is a message that does not name its transfer, so paxbank inferred to which transfer it belongs.');
     else if (m && m.recorded.size === 0) notes.push('These nodes do not record what they do (Inspect.Trace). The diagram shows what the client knows: commands, outcomes, failures, and the log entries that nodes reported at the end, without times.');
+    else if (m) notes.push('A box such as "2 P" is a log entry: the transfer has number 2 in that cluster, and P is its phase. P prepares a transfer and can still be undone, C commits it, and A aborts it. A crown marks a leader.');
     if (m?.trace.dropped) notes.push(`${m.trace.dropped} events are missing, because nodes recorded too many.`);
     this.el['note']!.textContent = notes.filter(Boolean).join(' ');
   }
@@ -360,10 +361,10 @@ ${d.background}<g fill="none" mask="url(#past)">${d.ink}</g>${d.text}<g class="h
   private legend(): string {
     const {trace, networks} = this.model!, events = trace.events ?? [], phases = new Set([...events, ...trace.logs ?? []].map(e => e.phase));
     const outcomes = new Set(trace.commands.map(c => c.outcome)), entries = !!trace.logs?.length || events.some(e => e.kind === 'log');
-    const steps = (phases.has('P') ? key('var(--P)', 'P: prepare, can still be undone') : '') + (phases.has('C') || outcomes.has('committed') ? key('var(--C)', 'C: commit, final') : '') +
-      (phases.has('A') || outcomes.has('aborted') ? key('var(--A)', 'A: abort, undoes the prepare') : '');
-    const others = (trace.linked ? key('var(--muted)', 'other message') : '') + (trace.linked && events.some(e => e.by !== undefined) ? key('var(--muted)', 'inferred, not seen', true) : '') +
-      (entries ? chip(false, 'log entry 2 is on disk') + chip(true, 'the entry is applied') : '') + (networks.length > 1 ? cutKey : '') + (this.model!.holds.length ? holdKey : '');
+    const steps = (phases.has('P') ? key('var(--P)', 'P: prepare') : '') + (phases.has('C') || outcomes.has('committed') ? key('var(--C)', 'C: commit') : '') +
+      (phases.has('A') || outcomes.has('aborted') ? key('var(--A)', 'A: abort') : '');
+    const others = (trace.linked ? key('var(--muted)', 'other message') : '') + (trace.linked && events.some(e => e.by !== undefined) ? key('var(--muted)', 'inferred', true) : '') +
+      (entries ? chip(false, 'log entry on disk') + chip(true, 'entry applied') : '') + (networks.length > 1 ? cutKey : '') + (this.model!.holds.length ? holdKey : '');
     return `<div class="legend">${[steps, others].filter(Boolean).map(s => `<div>${s}</div>`).join('')}</div>`;
   }
 

@@ -70,7 +70,7 @@ export class Report {
     }
     const log = place.set.querySelector<HTMLDetailsElement>('.log');
     if (log) {
-      const button = Object.assign(document.createElement('button'), {type: 'button', textContent: 'Show what the nodes printed'});
+      const button = Object.assign(document.createElement('button'), {type: 'button', textContent: 'Show the log'});
       button.addEventListener('click', () => {
         log.open = true;
         log.scrollIntoView();

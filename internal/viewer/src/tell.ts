@@ -93,8 +93,8 @@ export function tell(model: Model, i: number, story: Story, gone: readonly Missi
         if (first(`applied${e.index}`)) say(e.t, e.text === 'applied' ? `A majority has the entry: ${model.itemName(c.from ?? 0)} pays ${c.amount}, ${model.itemName(c.to ?? 0)} receives it.`
           : `A majority has the entry, but ${model.itemName(c.from ?? 0)} has only ${e.after ?? 0}.`);
       } else if (e.phase === 'P') {
-        if (moves) say(e.t, `${cluster(home(e.node))} has a majority for P: ${model.itemName(c.item ?? 0)} ${own ? 'leaves' : 'arrives'}, for now.`);
-        else say(e.t, e.text === 'prepared' ? `${cluster(home(e.node))} has a majority for P: ${goes(e)}, for now.` : `${cluster(home(e.node))} has a majority for P, but ${model.itemName(e.item ?? 0)} has only ${e.after ?? 0}.`);
+        if (moves) say(e.t, `${cluster(home(e.node))} has a majority for P: ${model.itemName(c.item ?? 0)} ${own ? 'leaves' : 'arrives'}, which an abort can undo.`);
+        else say(e.t, e.text === 'prepared' ? `${cluster(home(e.node))} has a majority for P: ${goes(e)}, which an abort can undo.` : `${cluster(home(e.node))} has a majority for P, but ${model.itemName(e.item ?? 0)} has only ${e.after ?? 0}.`);
       } else if (e.phase === 'C') {
         say(e.t, own ? `C has a majority in ${cluster(from)}. The ${moves ? 'move' : 'transfer'} is committed, whatever fails from now on.` : `${cluster(home(e.node))} has logged C too.`);
       } else {
@@ -106,7 +106,7 @@ export function tell(model: Model, i: number, story: Story, gone: readonly Missi
       say(e.t, `${node} makes sure that it still leads.`);
     }
   }
-  for (const r of story.repeated) say(r.t, `${r.event.node ?? 'The client'} sends ${r.event.message} ${r.times} times in all.`);
+  for (const r of story.repeated) say(r.t, `${r.event.node ?? 'The client'} sends the message "${r.event.message}" ${r.times} times in all.`);
   for (const m of story.marks) {
     if (m.what === 'lead') {
       say(m.t, m.on ? `${m.node} leads ${cluster(home(m.node))} now.` : `${m.node} no longer leads.`);

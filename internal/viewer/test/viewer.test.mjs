@@ -39,7 +39,7 @@ test('the first thing in a failed run is its mistake', () => report('failed.html
 }));
 
 test('the log shows the transfer, and the rest on request', () => report('failed.html', wide, '', async page => {
-  await page.getByText('Show what the nodes printed').first().click();
+  await page.getByText('Show the log').first().click();
   assert.match(await text(page, '.printed'), /aborting 6001 -> 3009 <img/);
   assert.doesNotMatch(await text(page, '.printed'), /bystander/);
   await page.locator('.log input').first().check();
