@@ -27,7 +27,7 @@ var (
 // usualFlags are the flags that most users of a command need.
 var usualFlags = map[string][]usualFlag{
 	"init": {{"--lang LANGUAGE", "go, node, python or java."}},
-	"run": {setsFlag, {"--failed", "Only the sets that have not passed yet."},
+	"run": {setsFlag, {"--failed", "Only the sets that failed, changed or never ran."},
 		{"--print all", "Print the tables of every set, not only of one."}, killFlag, nodeFlag},
 	"doctor": {courseFlag, {"--clusters N", "Number of clusters (default 2)."}, {"--nodes-per-cluster N", "Nodes in a cluster (default 3)."},
 		{"--console FILE", "Test the description of a console instead."}},
