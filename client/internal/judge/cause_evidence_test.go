@@ -20,7 +20,7 @@ var (
 	anItem    = regexp.MustCompile(`item (\d+)(?: to (\d+))?`)
 	aLine     = regexp.MustCompile(`line (\d+) (\([^)]*\))`)
 	anAnswer  = regexp.MustCompile(`^(committed|aborted|unavailable|insufficient funds|invalid|failed)(?: \(.*\))?, `)
-	onNodes   = regexp.MustCompile(`item (\d+) is (-?\d+) on ([\w ]+), want (-?\d+)`)
+	onNodes   = regexp.MustCompile(`item (\d+) is (-?\d+) on ([\w ]+), (?:want|expected) (-?\d+)`)
 	overdrawn = regexp.MustCompile(`and its committed transfers take (\d+) more than it should have had`)
 	had       = regexp.MustCompile(`item (\d+) had (only )?(-?\d+)`)
 	returned  = regexp.MustCompile(`^(\w+) returned (-?\d+), (?:want|but line .* left) (-?\d+)$`)

@@ -141,7 +141,7 @@ func TestMidflight(t *testing.T) {
 func TestEvidenceNamesNoFaultOfAnotherCluster(t *testing.T) {
 	set := interrupted(t, "n7", outcome.Committed, 9, 11)
 	set.Calls[1].Outcome, set.Calls[1].Value = outcome.Value, 10
-	const want = "a read of item 3001 returns 10 on n5, want 11"
+	const want = "a read of item 3001 returns 10 on n5, expected 11"
 	if got := Judge(set, nil).Causes[0].Evidence; got != want {
 		t.Errorf("evidence: %s", got)
 	}

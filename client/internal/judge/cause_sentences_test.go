@@ -44,14 +44,14 @@ func TestACauseSaysOnlyWhatWasSeen(t *testing.T) {
 				set.Calls[1].Outcome, set.Calls[1].Value = outcome.Value, 11
 				return set
 			},
-			"a committed transfer is missing from the balances", "committed, but item 1 is 10 on n1 n2 n3, want 9",
+			"a committed transfer is missing from the balances", "committed, but item 1 is 10 on n1 n2 n3, expected 9",
 		},
 		"a lost transfer that another lost one has funded": {
 			func() *record.Set {
 				set := scene(t, `1,"(1, 2, 5); (1, 2, 2); (2, 3, 16)"`, "committed", "committed", "committed")
 				return endingWith(set, map[int64]int64{1: 10, 2: 10, 3: 10})
 			},
-			"a committed transfer is missing from the balances", "committed, but item 3 is 10 on n1 n2 n3, want 26",
+			"a committed transfer is missing from the balances", "committed, but item 3 is 10 on n1 n2 n3, expected 26",
 		},
 		"a commit without the money": {
 			func() *record.Set {
@@ -63,25 +63,25 @@ func TestACauseSaysOnlyWhatWasSeen(t *testing.T) {
 			func() *record.Set {
 				return endingWith(scene(t, `1,"(1, 2, 3)"`, "committed"), map[int64]int64{2: 10, 3: 13})
 			},
-			"transfers change items that they do not name", "item 3 is 13 on n1 n2 n3, want 10",
+			"transfers change items that they do not name", "item 3 is 13 on n1 n2 n3, expected 10",
 		},
 		"a debit without an abort": {
 			func() *record.Set {
 				return endingWith(scene(t, `1,"(1, 2, 11)"`, "insufficient_funds"), map[int64]int64{1: -1})
 			},
-			"the sender pays for a transfer that did not commit", "insufficient funds, but item 1 is -1 on n1 n2 n3, want 10",
+			"the sender pays for a transfer that did not commit", "insufficient funds, but item 1 is -1 on n1 n2 n3, expected 10",
 		},
 		"a debit that a read has shown": {
 			func() *record.Set {
 				return endingWith(scene(t, `1,"(1, 2, 3); (1); (1, 3, 7)"`, "committed", "value", "committed"), map[int64]int64{1: 10})
 			},
-			"balances do not match the committed transfers", "item 1 is 10 on n1 n2 n3, want 0",
+			"balances do not match the committed transfers", "item 1 is 10 on n1 n2 n3, expected 0",
 		},
 		"a pattern that fits one of two wrong items": {
 			func() *record.Set {
 				return endingWith(scene(t, `1,"(1, 2, 3); (4, 5, 2)"`, "committed", "committed"), map[int64]int64{2: 16, 5: 19})
 			},
-			"balances do not match the committed transfers", "item 2 is 16 on n1 n2 n3, want 13",
+			"balances do not match the committed transfers", "item 2 is 16 on n1 n2 n3, expected 13",
 		},
 		"either of two equal transfers, with money for one": {
 			func() *record.Set {
@@ -92,13 +92,13 @@ func TestACauseSaysOnlyWhatWasSeen(t *testing.T) {
 		},
 		"a refund of what was not paid": {
 			func() *record.Set { return endingWith(scene(t, `1,"(1, 11, 3)"`, "aborted"), map[int64]int64{1: 13}) },
-			"more is taken back than a failed transfer has changed", "aborted, but item 1 is 13 on n1 n2 n3, want 10",
+			"more is taken back than a failed transfer has changed", "aborted, but item 1 is 13 on n1 n2 n3, expected 10",
 		},
 		"a transfer between the next items": {
 			func() *record.Set {
 				return endingWith(scene(t, `1,"(1, 5, 3)"`, "committed"), map[int64]int64{1: 10, 2: 7, 5: 10, 6: 13})
 			},
-			"transfers change items that they do not name", "item 2 is 7 on n1 n2 n3, want 10",
+			"transfers change items that they do not name", "item 2 is 7 on n1 n2 n3, expected 10",
 		},
 		"an error at the only command of a cluster": {
 			func() *record.Set {
@@ -250,7 +250,7 @@ func TestWhichStatesANodeThatCameBackMayHave(t *testing.T) {
 func TestANodeThatIsCutOffMayHaveMishandledALaterTransfer(t *testing.T) {
 	set := partitioned(t, scene(t, `1,"(1, 2, 3); (1, 2, 3)"`, "committed", "committed"), "(1, 2, 3); P(n1 | n2, n3); (1, 2, 3)")
 	node(set, "n1").Balances = map[int64]int64{1: 10, 2: 13}
-	if v := Judge(set, nil); len(v.Causes) != 1 || v.Causes[0].Line != 0 || v.Causes[0].Evidence != "item 1 is 10 on n1, want 7" {
+	if v := Judge(set, nil); len(v.Causes) != 1 || v.Causes[0].Line != 0 || v.Causes[0].Evidence != "item 1 is 10 on n1, expected 7" {
 		t.Errorf("%+v", v.Causes)
 	}
 }

@@ -97,7 +97,7 @@ func TestOnlyHoldersOfAnItemDifferInIt(t *testing.T) {
 	set := interrupted(t, "n1", outcome.Committed, 9, 11)
 	node(set, "n3").Balances = map[int64]int64{1: 10}
 	node(set, "n6").Balances = map[int64]int64{3001: 10}
-	const want = "item 1 is 10 on n3, want 9; balances are also wrong on n6"
+	const want = "item 1 is 10 on n3, expected 9; balances are also wrong on n6"
 	if v := Judge(set, nil); len(v.Causes) != 1 || !strings.Contains(v.Causes[0].Evidence, want) {
 		t.Errorf("%+v, want %q", v.Causes, want)
 	}
@@ -117,7 +117,7 @@ func TestCommitThatNoLeaderHasAppliedIsNotLost(t *testing.T) {
 }
 
 func TestReplicaThatOnlyLagsIsCalledBehind(t *testing.T) {
-	for balance, want := range map[int64]string{10: "behind", 12: "item 1 is 12 on n3, want 9"} {
+	for balance, want := range map[int64]string{10: "behind", 12: "item 1 is 12 on n3, expected 9"} {
 		set := interrupted(t, "n1", outcome.Committed, 9, 11)
 		n := node(set, "n3")
 		n.AppliedIndex, n.Balances = 1, map[int64]int64{1: balance}
@@ -155,7 +155,7 @@ func TestMissingCreditIsNotBlamedOnAnAbort(t *testing.T) {
 	set.Semantics = record.SemanticsCourse
 	node(set, "n5").Balances[11] = 10
 	v := Judge(set, nil)
-	if len(v.Causes) != 1 || v.Causes[0].Name != "replicas-differ" || v.Causes[0].Line != 0 || !strings.Contains(v.Causes[0].Evidence, "item 11 is 10 on n5, want 12") {
+	if len(v.Causes) != 1 || v.Causes[0].Name != "replicas-differ" || v.Causes[0].Line != 0 || !strings.Contains(v.Causes[0].Evidence, "item 11 is 10 on n5, expected 12") {
 		t.Errorf("%+v, want only the balance of n5", v.Causes)
 	}
 }

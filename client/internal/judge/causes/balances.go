@@ -36,7 +36,7 @@ func balanceText(item int64, nodes []string, got, want int64) string {
 	if want < 0 { // no right bank has that either
 		return fmt.Sprintf("%s, and its committed transfers take %d more than it should have had", seen, -want)
 	}
-	return fmt.Sprintf("%s, want %d", seen, want)
+	return fmt.Sprintf("%s, expected %d", seen, want)
 }
 
 // errorsByItem returns the diagnosis of each item's last wrong transfer.
