@@ -66,6 +66,7 @@ func (c *consoleRun) observe(ctx context.Context, i int) *consoleSet {
 	}
 	s.sharing, c.since = c.sharing(c.since, c.excuse()), time.Now()
 	c.logSet(c.output, &s.record, &judge.SetVerdict{Verdict: s.assessed().Verdict})
+	s.keepProjectLogs()
 	return s
 }
 
@@ -242,10 +243,12 @@ func (s *consoleSet) facts(i int) trust.Set {
 	c, r := s.c, &s.record
 	c.operator.Prove(s.reading.Proves())
 	judged := c.verdict(r)
+	// A calibration tells whether the nodes were misnamed, or the bank has put a balance on the wrong node.
+	misnamed := judged.Verdict != judge.Pass && c.operator.Console.MayMisnameNodes(s.Parts(), r.Topology)
 	return trust.Set{
 		Passed: judged.Verdict == judge.Pass, Failed: judged.Verdict == judge.Fail, Mendable: judged.Mendable,
 		Crashed: r.Console.Crashed != "", ShowsItRan: transcript.ShowsItRan(r), Read: r.Console.Read > 0, Unchanged: c.bank.Unchanged(r),
-		First: i == c.first, Announced: c.Console.Announces(s.Log, r.Set.Number), Suspects: s.suspects() != nil,
+		First: i == c.first, Announced: c.Console.Announces(s.Log, r.Set.Number), Suspects: misnamed || s.suspects() != nil,
 	}
 }
 

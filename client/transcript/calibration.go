@@ -163,7 +163,10 @@ func (c *Calibration) Compare(d *Console, i int, parts []Part) (result Compariso
 	if stray == nil && c.incomplete(d, want, nodes) == nil {
 		result.Mistake = mistakeOf(set, t, shown.Balances)
 	}
+	misnamed := c.misnamed(d, set, parts, &shown)
 	switch {
+	case misnamed != nil:
+		result.Fault, result.Mistake = misnamed, ""
 	case result.Mistake != "":
 	case result.Read == 0:
 		result.Fault = &Fault{Field: "ask", Reason: fmt.Sprintf("no balance of the set is in the answer %q", shown.End)}

@@ -51,20 +51,33 @@ func (c *Calibration) Rereading(d *Console, parts [][]Part) *Change {
 	if d.nodePart != nil {
 		changes.add("node", "no node", func(d *Console) { d.nodePart = nil })
 	}
+	c.addNumbering(changes, parts[0])
 	c.addDerived(changes, parts[0])
 	changes.add("replicas", "replicas: one", func(d *Console) { d.OneReplica = true })
 	return c.bestThatPasses(changes.all, parts)
 }
 
-// Derived returns patterns that follow from where the known balances appear, and under which the output passes the
-// calibration. It returns nil if there are none, or if the description has its own.
+// Derived returns a numbering or patterns that follow from where the known balances appear, and under which the output
+// passes the calibration. It replaces nothing that the description states, and returns nil if it finds nothing else.
 func (c *Calibration) Derived(d *Console, parts [][]Part) *Change {
-	if len(parts) == 0 || d.balance != nil {
+	if len(parts) == 0 {
 		return nil
 	}
+
 	changes := &changer{of: d}
-	c.addDerived(changes, parts[0])
+	if !d.StatesNumbering() {
+		c.addNumbering(changes, parts[0])
+	}
+	if d.balance == nil {
+		c.addDerived(changes, parts[0])
+	}
 	return c.bestThatPasses(changes.all, parts)
+}
+
+func (c *Calibration) addNumbering(changes *changer, parts []Part) {
+	if better := changes.of.betterNumbering(parts, c.Topology); better != "" {
+		changes.add("numbering", "numbering: "+string(better), func(d *Console) { d.numbering = better })
+	}
 }
 
 func (c *Calibration) addDerived(changes *changer, parts []Part) {

@@ -85,6 +85,7 @@ type Console struct {
 	// Unconfirmed: no replay has tested the description, so a run calibrates it before its first set.
 	Unconfirmed bool
 
+	numbering                    numbering
 	setPart, itemPart, nodePart  *regexp.Regexp // nil: the built-in pattern
 	balance, view                *regexp.Regexp
 	reads, outcomes, performance []*regexp.Regexp
@@ -124,7 +125,7 @@ func ParseConsole(name string, data []byte) (*Console, error) {
 	}
 	r.f = r.Mapping(root, "the console", "build", "start", "prompt", "next", "first_set", "ask", "answers", "deadline", "replicas", "set", "item", "node", "balance", "view",
 		"dir", "env", "setup", "processes", "servers", "port", "open_ports", "testset", "restart", "ready", "load", "type", "read_from",
-		"done", "silence", "on_timeout", "timeout", "settle", "tables", "read", "outcome", "performance", "listening", "forms", "confirmed")
+		"done", "silence", "on_timeout", "timeout", "settle", "tables", "read", "outcome", "performance", "listening", "forms", "confirmed", "numbering")
 	r.Text(r.f, "build", &c.Build)
 	r.Text(r.f, "start", &c.Start)
 	c.Prompt = r.pattern("prompt", false)
@@ -136,6 +137,8 @@ func ParseConsole(name string, data []byte) (*Console, error) {
 	r.Choice(r.f, "first_set", &first, "typed", "runs")
 	r.Choice(r.f, "replicas", &replicas, "all", "one")
 	c.RunsFirst, c.OneReplica = c.RunsFirst || first == "runs", replicas == "one"
+	r.Choice(r.f, "numbering", (*string)(&c.numbering),
+		string(fromOne), string(fromZero), string(perClusterFromOne), string(perClusterFromZero))
 	r.ask(c)
 	r.answers(c)
 	r.restart(c)

@@ -13,7 +13,9 @@ import (
 // Glance is what a proposal reads in the last answer of its session.
 type Glance struct {
 	// Set is the number of the set that has run last, or 0 before the first.
-	Set      int
+	Set int
+	// Typed: the balances are compared with the transfers that were typed, and Set counts the groups of these.
+	Typed    bool
 	Balances []Compared
 }
 
@@ -38,6 +40,7 @@ func (p *Proposal) Glance() (g Glance) {
 	if last.runsSet {
 		return g
 	}
+	g.Typed = p.Console.Type != nil
 	ran := &Run{Sets: run.Sets[:at+1]}
 	if at >= 0 {
 		g.Set = run.Sets[at].Number

@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"regexp"
 	"slices"
-	"strconv"
 	"strings"
 	"time"
 
@@ -21,6 +20,10 @@ func Learn(r *Recording, run *Run) *Proposal { return Proposals(r, run, "")[0] }
 func Proposals(r *Recording, run *Run, base string) []*Proposal {
 	given, l := (&Proposal{base: base}).with(), newLearner(run, base)
 	steps := l.withoutStartup(stepsOf(r, l.base, l.names))
+	if !given.given("numbering") {
+		l = l.withSessionNumbering(steps)
+		given = given.withNumbering(l.base.numbering)
+	}
 	if r.Pause > 0 {
 		given = cmp.Or(given.pausedBeforeClient(r.Pause), given)
 	}
@@ -58,6 +61,12 @@ func merged(a, b []*Proposal) []*Proposal {
 
 // proposals returns those that follow from the learner's commands.
 func (l *learner) proposals(r *Recording, given *Proposal) []*Proposal {
+	if typed := l.typedRun(); typed != nil {
+		withTyped := *l
+		withTyped.run = typed
+		l = &withTyped
+	}
+
 	var rounds [][]*Proposal
 	asks := l.asks()
 	// One command may show too little to tell how sets are run, so the answers to all of them count.
@@ -377,7 +386,7 @@ func (l *learner) waysToRun(ask *step) (ways []way) {
 	if runsItsSet := ask.lines.Has(setPlace) && commands == nil; runsItsSet { // every question would run it again
 		return nil
 	}
-	if typed := typedFields(commands); typed != nil {
+	if typed := l.typedFields(commands); typed != nil {
 		transfer := slices.IndexFunc(commands, func(s *step) bool { return s.lines.Has("{from}") })
 		return []way{{fields: append(common, typed...), next: commands[transfer], typed: true, runsFirst: true, commands: commands}}
 	}
@@ -417,10 +426,10 @@ func (l *learner) position(s *step) int {
 }
 
 // typedFields returns `type` if transfers were typed.
-func typedFields(commands []*step) []Field {
+func (l *learner) typedFields(commands []*step) []Field {
 	kinds := map[string]string{}
 	for _, s := range commands {
-		lines := strings.ReplaceAll(s.lines.yaml(), ItemPlace, NumberPlace)
+		lines := strings.ReplaceAll(s.lines.yaml(), ItemPlace, l.base.numbering.placeholder())
 		switch named := s.item != "" || s.node != ""; {
 		case s.lines.Has("{from}"):
 			kinds["transfer"] = "transfer: " + lines
@@ -443,12 +452,14 @@ func (l *learner) partsBySet(w way, ask *step) ([][]Part, *sessionEnd) {
 	}
 	parts, at, servers := make([][]Part, len(l.run.Sets)), points(w.runsFirst, 1)-1, l.readsServers(ask)
 	var last step
-	var typed []string // the transfers of the present set so far
+	if w.typed {
+		at = -1
+	}
 	for _, s := range l.commands {
 		s.runsSet = w.runsSet(&s)
 		switch {
-		case s.runsSet && w.typed:
-			at, typed = l.setOfTyped(&s, at, typed)
+		case w.typed && s.transfer != nil:
+			at = s.set
 		case s.runsSet:
 			at++
 		case s.same(ask) && at >= 0 && at < len(parts):
@@ -457,27 +468,6 @@ func (l *learner) partsBySet(w way, ask *step) ([][]Part, *sessionEnd) {
 		last = s
 	}
 	return parts, &sessionEnd{run: l.run, last: last, set: min(at, len(parts)-1)}
-}
-
-// setOfTyped returns the position of the set that a typed transfer belongs to: the present one, unless the transfer
-// is not left in that and is in the next one.
-func (l *learner) setOfTyped(s *step, at int, typed []string) (int, []string) {
-	text := strings.Join(s.typed, "\n")
-	count := func(at int) (n int) {
-		for _, c := range l.run.Sets[at].Commands {
-			places := Placeholders{"from": l.names.t.ItemName(c.From), "to": l.names.t.ItemName(c.To), "amount": strconv.FormatInt(c.Amount, 10)}
-			n += points(c.Kind == testset.Transfer && strings.HasSuffix(places.Fill(strings.Join(s.lines, "\n")), text), 1)
-		}
-		return n
-	}
-	before := 0
-	for _, earlier := range typed {
-		before += points(earlier == text, 1)
-	}
-	if before >= count(at) && at+1 < len(l.run.Sets) && count(at+1) > 0 {
-		return at + 1, []string{text}
-	}
-	return at, append(typed, text)
 }
 
 // partsByHeading divides an output in which nothing was typed.

@@ -56,7 +56,7 @@ func (l *learner) scriptOf(w way, ask *step, asks []*step) (s script) {
 	if w.next != nil && !w.typed {
 		var lines Command
 		for _, line := range w.next.lines {
-			lines = append(lines, strings.NewReplacer(ItemPlace, setPlace, NumberPlace, setPlace).Replace(line))
+			lines = append(lines, strings.NewReplacer(ItemPlace, setPlace, l.base.numbering.placeholder(), setPlace).Replace(line))
 		}
 		s.next = append(s.next, entry{lines: lines})
 	} else {

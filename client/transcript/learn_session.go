@@ -9,6 +9,7 @@ import (
 	"strings"
 	"time"
 
+	"paxbank/client/internal/reading/dialect"
 	"paxbank/client/testset"
 )
 
@@ -142,6 +143,7 @@ type step struct {
 	typed     Command
 	asked     []string // the question of each further line
 	picks     []bool   // picksEntry of each further line
+	setLines  []int    // the positions in typed that have the number of a set
 	output    []Part   // of all processes, until the next step
 	timing    Timing
 	waited    time.Duration // until the next step
@@ -151,6 +153,9 @@ type step struct {
 	lines      Command // with placeholders
 	item, node string  // that these stand for
 	runsSet    bool    // by one proposal
+
+	transfer *testset.Command // that was typed, or nil
+	set      int              // the position of that transfer's set in the typedRun
 }
 
 // file returns the Part.File of the step's terminal.
@@ -179,7 +184,7 @@ func stepsOf(r *Recording, base *Console, names *reading) (steps []step) {
 		if process == "client" {
 			process = ""
 		}
-		node, _ := names.nodeOf(process)
+		node, _ := names.nodeNamed(process, fromOne)
 		s := step{process: cmp.Or(node, process), typed: Command{fileName.ReplaceAllString(line, TestSetPlace)}}
 		s.before, screens[s.file()] = screens[s.file()], ""
 		if i < len(r.Timings) {
@@ -192,6 +197,7 @@ func stepsOf(r *Recording, base *Console, names *reading) (steps []step) {
 		}
 		steps = append(steps, s)
 	}
+	markSetNumbers(steps)
 	findQuestions(steps)
 	if steps = steps[:len(steps)-1]; len(steps) > 0 {
 		s := &steps[len(steps)-1]
@@ -221,7 +227,7 @@ func findQuestions(steps []step) {
 			line := strings.TrimRight(s.before, " \r\n")
 			line = line[strings.LastIndexAny(line, "\r\n")+1:]
 			asksForSet := setWords.MatchString(line) && !setPattern.MatchString(line)
-			requests := request.MatchString(line) || hinted.MatchString(line) || asksForSet
+			requests := request.MatchString(line) || hinted.MatchString(line) || asksForSet || s.setLines != nil
 			if !strings.HasSuffix(line, ":") {
 				line = lastLine(line) // a long message may have any word
 			}
@@ -302,6 +308,9 @@ func (l *learner) commandsOf(steps []step) (commands []step) {
 }
 
 func (s *step) extend(next *step) {
+	if next.setLines != nil {
+		s.setLines = append(slices.Clone(s.setLines), len(s.typed))
+	}
 	s.typed, s.asked, s.output = slices.Concat(s.typed, next.typed), append(s.asked, lastLine(next.before)), slices.Concat(s.output, next.output)
 	s.picks = append(s.picks, next.picksEntry())
 	s.timing.Blocked = next.timing.Blocked
@@ -336,10 +345,12 @@ func (l *learner) roundTrips(steps []step) (commands []step) {
 // its cluster in all, stands for the cluster.
 func (l *learner) generalised(commands []step) []step {
 	notNode, notCluster := map[string]bool{}, map[string]bool{}
+	number := l.base.numbering.placeholder()
+	cluster := strings.Replace(number, "number", "cluster", 1)
 	for i := range commands {
 		s := &commands[i]
 		l.generalise(s)
-		if item, named := l.names.itemOf(s.item); named && s.node != "" && s.process == "" && s.lines.Has(NumberPlace) {
+		if item, named := l.names.itemOf(s.item); named && s.node != "" && s.process == "" && s.lines.Has(number) {
 			owner, _ := l.names.t.Items.Cluster(item)
 			key := s.lines.yaml()
 			notNode[key], notCluster[key] = notNode[key] || !l.names.holds(s.node, item), notCluster[key] || testset.NodeNumber(s.node) != owner+1
@@ -347,7 +358,7 @@ func (l *learner) generalised(commands []step) []step {
 	}
 	for i := range commands {
 		if s := &commands[i]; notNode[s.lines.yaml()] && !notCluster[s.lines.yaml()] {
-			s.lines, s.node = strings.Split(strings.ReplaceAll(strings.Join(s.lines, "\n"), NumberPlace, "{cluster}"), "\n"), ""
+			s.lines, s.node = strings.Split(strings.ReplaceAll(strings.Join(s.lines, "\n"), number, cluster), "\n"), ""
 		}
 	}
 	return commands
@@ -358,6 +369,9 @@ func (l *learner) isArgument(steps []step, i int) bool {
 	if s.process != steps[i-1].process || s.typed[0] == "" || s.question != "" && (s.question == steps[i-1].question || s.question == steps[0].question) {
 		return false
 	}
+	if s.setLines != nil && isShort(s.before) {
+		return true
+	}
 	if len(l.base.Read([]Part{{Text: s.before, Item: s.typed[0]}}, l.names.t).Balances) > 0 || menuWords.MatchString(shown) {
 		return false
 	}
@@ -365,11 +379,14 @@ func (l *learner) isArgument(steps []step, i int) bool {
 		return false
 	}
 	item, _ := l.names.itemOf(s.typed[0])
-	short := strings.Count(strings.TrimSpace(s.before), "\n") < 3 && (s.question != "" || strings.HasSuffix(strings.TrimSpace(shown), ":"))
+	short := isShort(s.before) && (s.question != "" || strings.HasSuffix(strings.TrimSpace(shown), ":"))
 	asksForOne := argumentWords.MatchString(shown) || setWords.MatchString(shown) && isNumber(s.typed[0])
 	isItem := l.run.names(item) && (item > 9 || !isNumber(s.typed[0]))
 	return short && (asksForOne || isItem) || asksForOne && isItem
 }
+
+// isShort reports whether a text is no more than a question with a line or two above it.
+func isShort(text string) bool { return strings.Count(strings.TrimSpace(text), "\n") < 3 }
 
 // generalise replaces the transfer, or the item and the node, of a command by placeholders.
 func (l *learner) generalise(s *step) {
@@ -377,7 +394,7 @@ func (l *learner) generalise(s *step) {
 	if s.lines == nil {
 		s.lines = l.withNames(s)
 	}
-	if node, ok := l.names.nodeOf(s.process); ok {
+	if node, ok := l.names.nodeNamed(s.process, fromOne); ok {
 		s.node, s.lines[0] = node, "@"+NodePlace+" "+s.lines[0]
 	} else if s.process != "" {
 		s.lines[0] = "@" + s.process + " " + s.lines[0]
@@ -405,7 +422,7 @@ func (l *learner) withNames(s *step) (lines Command) {
 			arguments--
 			opens := first
 			switch first = false; {
-			case w == line && isNumber(w) && setWords.MatchString(asked):
+			case slices.Contains(s.setLines, i), w == line && isNumber(w) && setWords.MatchString(asked):
 				return setPlace
 			case s.isKey(i), opens && !(w == line && isNumber(w) && item > maxChoice && l.run.names(item)):
 			case clusterName.MatchString(w) && !namesItem:
@@ -420,7 +437,7 @@ func (l *learner) withNames(s *step) (lines Command) {
 				if s.node = node; w == node {
 					return NodePlace
 				}
-				return strings.TrimRight(w, "0123456789") + NumberPlace
+				return strings.TrimRight(w, "0123456789") + l.base.numbering.placeholder()
 			case namesItem:
 				s.item = w
 				return ItemPlace
@@ -432,7 +449,7 @@ func (l *learner) withNames(s *step) (lines Command) {
 }
 
 // asTransfer returns a command with placeholders if it ends with two items and an amount, or nil. The keys of
-// submenus do not count.
+// submenus do not count. It notes the transfer in the step.
 func (l *learner) asTransfer(s *step) Command {
 	typed := s.typed
 	text := strings.Join(typed, "\n")
@@ -448,10 +465,13 @@ func (l *learner) asTransfer(s *step) Command {
 	for i, at := range slices.Backward(spans[len(spans)-3:]) {
 		words[i], text = text[at[0]:at[1]], text[:at[0]]+[]string{"{from}", "{to}", "{amount}"}[i]+text[at[1]:]
 	}
-	_, from := l.names.itemOf(words[0])
-	if _, to := l.names.itemOf(words[1]); !from || !to || !isNumber(words[2]) || spans[len(spans)-3][1] == len(typed[0]) && len(typed) > 1 {
+	sender, from := l.names.itemOf(words[0])
+	receiver, to := l.names.itemOf(words[1])
+	if !from || !to || !isNumber(words[2]) || spans[len(spans)-3][1] == len(typed[0]) && len(typed) > 1 {
 		return nil // the latter is a choice in a menu with two arguments
 	}
+	amount, _ := strconv.ParseInt(words[2], 10, 64) // one that is too large is refused like the largest
+	s.transfer = new(dialect.Transfer(l.names.t, sender, receiver, amount))
 	return strings.Split(text, "\n")
 }
 

@@ -99,19 +99,24 @@ func (p *Proposal) fitsByChance() bool {
 
 // Agreement says how many of the balances that were read are what the test set gives.
 func (p *Proposal) Agreement() string {
+	gives := "the test set gives"
+	if p.Console.Type != nil {
+		gives = "the typed transfers give"
+	}
+
 	switch right, wrong, _ := p.agreed(); {
 	case p.fitsByChance():
 		return "by a pattern that may fit by chance"
 	case wrong == 0 && p.moved != nil && len(p.moved) == 0:
 		return "but none has moved, so they confirm nothing"
 	case wrong == 0:
-		return "all as the test set gives"
+		return "all as " + gives
 	case p.local:
 		return fmt.Sprintf("%d of them left open by local execution", wrong)
 	case right == 0:
-		return "none as the test set gives"
+		return "none as " + gives
 	default:
-		return fmt.Sprintf("%d of them not as the test set gives", wrong)
+		return fmt.Sprintf("%d of them not as %s", wrong, gives)
 	}
 }
 
@@ -154,7 +159,7 @@ func (p *Proposal) given(key string) bool { return strings.Contains("\n"+p.base,
 // fieldOrder is that of a learned description.
 var fieldOrder = strings.Fields(`confirmed testset restart prompt answers listening ready load next first_set type
 	done on_timeout timeout silence deadline
-	ask read_from balance node item forms replicas tables read outcome view performance`)
+	ask read_from balance node item numbering forms replicas tables read outcome view performance`)
 
 // without returns the proposal without some of the learned fields. Its Console is outdated until with is called.
 func (p *Proposal) without(keys ...string) *Proposal {
@@ -201,6 +206,10 @@ func (p *Proposal) readings(t *topology.Topology, parts []Part, want map[int64]i
 		if next := plain.with(found.fields("where the known balances appear")...); next != nil {
 			all = append(all, next)
 		}
+	}
+	// With local execution no receiver may be credited yet, so only the session's own pattern can read the answers.
+	if p.Console.balance != nil && want != nil {
+		all = append(all, p.without("replicas", "tables").with())
 	}
 	for _, each := range all {
 		all = append(all, each.with(guess("replicas", "one", "no item was shown on several nodes")))

@@ -1,6 +1,7 @@
 package transcript
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -88,6 +89,7 @@ func (r *replay) sources(state func(*Console, int) ownState) (all []*source) {
 			s.table = !slices.ContainsFunc(r.of.Console.Ask, func(c Command) bool { return c.Has(ItemPlace) })
 		}
 		for _, reading := range r.of.readings(r.Topology, answers, serialBalances(&r.Sets[0], r.Topology)) {
+			reading = r.numbered(reading, k)
 			if right, sets := r.rightBalances(reading.Console, []int{k}); sets >= r.Needed(reading.Console) && right > most {
 				s.reading, most = reading, right
 			}
@@ -103,6 +105,14 @@ func (r *replay) sources(state func(*Console, int) ownState) (all []*source) {
 		all = append(all, s)
 	}
 	return all
+}
+
+// numbered returns a reading with the numbering that fits the answers to a command best. A confirmed description always
+// states its numbering, which tells it from one whose numbering was never tested.
+func (r *replay) numbered(reading *Proposal, command int) *Proposal {
+	d := reading.Console
+	better := d.betterNumbering(r.answers(r.parts[0], command), r.Topology)
+	return reading.withNumbering(cmp.Or(better, d.numbering, fromOne))
 }
 
 // answers returns the parts without the answers to all but some commands of `ask`, in the order of these. An
@@ -182,7 +192,7 @@ func (p *Proposal) replayed(key string, sets int, parts []Part) bool {
 			return a.Type != TestSetPlace && !slices.ContainsFunc(parts, func(p Part) bool { return a.Question.MatchString(Plain(p.Text)) })
 		})
 	}
-	return slices.Contains(strings.Fields("testset prompt first_set load ask read_from balance node item"), key)
+	return slices.Contains(strings.Fields("testset prompt first_set load ask read_from balance node item numbering"), key)
 }
 
 // Resets reports whether the bank of a confirmed proposal was new for each set of the replay, where it has to be.

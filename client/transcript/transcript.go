@@ -38,6 +38,9 @@ type Part struct {
 	File, Process string
 }
 
+// node returns the node that has printed the part or was asked for it, or "".
+func (p *Part) node() string { return cmp.Or(p.Process, p.Node) }
+
 // Shown is what was read of a set.
 type Shown struct {
 	Balances []record.Printed // the last of each item on each node, in the order of their lines
@@ -47,6 +50,7 @@ type Shown struct {
 	// End is the end of the text that was not understood, or else of all.
 	End string
 
+	foreign   []record.Printed // on nodes outside the cluster of their item
 	forms     map[place]lazyForm
 	omissions []string // the forms of items that the tables lack, or would lack
 }
@@ -220,7 +224,7 @@ func (r *reading) readPart(p *Part, balances bool) {
 	if !balances && r.view == nil {
 		return
 	}
-	r.node, _ = r.nodeOf(cmp.Or(p.Process, p.Node))
+	r.node, _ = r.nodeNamed(p.node(), fromOne)
 	r.asked, _ = r.itemOf(p.Item)
 	r.item = r.asked
 	clear(r.block)
@@ -267,6 +271,7 @@ func (r *reading) keepFound() {
 		switch at := (place{b.Node, b.Item}); {
 		case !r.holds(b.Node, b.Item):
 			r.stray = true
+			r.shown.foreign = append(r.shown.foreign, b.Printed)
 		case r.asked != 0 && b.Item != r.asked && r.answered[at]: // a late message, such as the result of a read
 		case b.valid:
 			r.balances[at], r.answered[at], r.shown.forms[at] = b.Printed, b.Item == r.asked, b.form
@@ -352,6 +357,8 @@ func (r *reading) byPattern(rows []row) {
 // add notes a balance. Two different ones under one heading mean that the output of several nodes
 // is interleaved, so neither counts.
 func (r *reading) add(node string, item int64, number string, form lazyForm) {
+	owner, _ := r.t.Items.Cluster(item)
+	node = r.inCluster(node, owner)
 	if item == 0 || node == "" && !r.OneReplica || r.Forms.refutes(form) {
 		return
 	}
@@ -396,6 +403,11 @@ func (r *reading) readViews() {
 		if !known {
 			by = r.node
 		}
+		cluster := slices.IndexFunc(r.t.Clusters, func(c topology.Cluster) bool { return c.ID == v.Cluster })
+		v.Leader, by = r.inCluster(v.Leader, cluster), r.inCluster(by, cluster)
+		if r.numbering == fromZero && v.Leader != "" { // its clusters may count from 0 or from 1
+			v.Cluster = ""
+		}
 		for _, id := range []string{v.Leader, by} {
 			if _, c, ok := r.t.Lookup(id); ok && v.Cluster == "" {
 				v.Cluster = r.t.Clusters[c].ID
@@ -416,7 +428,10 @@ func (r *reading) readViews() {
 
 // clusterOf returns the cluster with this name or number, or "".
 func (r *reading) clusterOf(name string) string {
-	number, _ := strconv.Atoi(strings.TrimLeft(name, "cC"))
+	number, err := strconv.Atoi(strings.TrimLeft(name, "cC"))
+	if err == nil && r.numbering == perClusterFromZero {
+		name, number = "", number+1
+	}
 	for i, c := range r.t.Clusters {
 		if strings.EqualFold(c.ID, name) || number == i+1 {
 			return c.ID
@@ -425,19 +440,23 @@ func (r *reading) clusterOf(name string) string {
 	return ""
 }
 
-// nodeOf returns the node with this name: n3 for n3, S3 and 3.
+// nodeOf returns the node that the program calls by this name.
 func (r *reading) nodeOf(name string) (string, bool) {
-	if name == "" {
-		return "", false
+	id, cached := r.nodes[name]
+	if !cached {
+		id, _ = r.nodeNamed(name, r.numbering)
+		r.nodes[name] = id
 	}
-	if id, cached := r.nodes[name]; cached {
-		return id, id != ""
-	}
-	r.nodes[name] = ""
-	number := testset.NodeNumber(strings.TrimSpace(name))
+	return id, id != ""
+}
+
+// nodeNamed returns the node with a name in some numbering. paxbank's own is fromOne: n3, S3 and 3 are all n3.
+func (r *reading) nodeNamed(name string, in numbering) (string, bool) {
+	number := in.position(name)
 	for i, n := range r.t.Nodes() {
-		if strings.EqualFold(n.ID, name) || number > 0 && (testset.NodeNumber(n.ID) == number || testset.NodeNumber(n.ID) == 0 && i+1 == number) {
-			r.nodes[name] = n.ID
+		hasNumber := number == cmp.Or(testset.NodeNumber(n.ID), i+1)
+		hasName := number == 0 && strings.EqualFold(n.ID, name)
+		if hasNumber || hasName {
 			return n.ID, true
 		}
 	}

@@ -71,7 +71,7 @@ func (t *Trial) Notes() (notes []string) {
 		notes = append(notes, t.WarmUpNote())
 	}
 	if t.Derived != nil {
-		notes = append(notes, fmt.Sprintf("the balances are read where the calibration has found its own: `%s`", t.Derived.Text))
+		notes = append(notes, fmt.Sprintf("the calibration has shown how to read the balances: `%s`", t.Derived.Text))
 	}
 	return notes
 }

@@ -35,7 +35,7 @@ type Remark func(out io.Writer)
 
 // Guide accompanies a session.
 type Guide interface {
-	// Answered is called when the program has answered a line. files returns those of the project that it has opened.
+	// Answered is called when the program has answered a line. files returns the files of the project that it has written to.
 	// It returns at once. Its remark is made later, unless the person has typed on by then.
 	Answered(r *transcript.Recording, files func() []string) <-chan Remark
 	// MayEnd is called at a person's Ctrl-D. It must agree at the second time.
@@ -280,7 +280,11 @@ func (r *recorder) tellGuide() {
 		return
 	}
 	r.answered = size
-	r.remark, r.overtaken = r.Guide.Answered(r.snapshot(), func() []string { return slices.Concat(r.openedFiles()) }), false
+	writtenFiles := func() []string {
+		written, _ := r.openedFiles() // a file that is only read may be the program's configuration
+		return written
+	}
+	r.remark, r.overtaken = r.Guide.Answered(r.snapshot(), writtenFiles), false
 }
 
 func (r *recorder) mayEnd() bool {

@@ -148,6 +148,9 @@ func (g *guide) tell(out io.Writer, glance *transcript.Glance, files func() []st
 		}
 	}
 	when, agreement := fmt.Sprintf("set %d gives", glance.Set), "all as"
+	if glance.Typed {
+		when = "the typed transfers give"
+	}
 	if glance.Set == 0 {
 		when = "the bank begins"
 	}
@@ -190,12 +193,12 @@ func (g *guide) line(r *row) string {
 	return fmt.Sprintf("    %-44s want %s", text, r.Want)
 }
 
-func (g *guide) tellSavedState(out io.Writer, opened []string) {
-	groups := operator.SimilarFiles(opened)
+func (g *guide) tellSavedState(out io.Writer, written []string) {
+	groups := operator.SimilarFiles(written)
 	if groups == nil {
 		return
 	}
 	g.say(out, "[paxbank] Items that no set names have other balances than the initial ones. The bank may start from saved state: "+
-		"it has opened %s, which came with it. To start without that:", escape.Text(operator.Listed(groups[0])))
+		"it has written to %s, which came with the project. To start without that:", escape.Text(operator.Listed(groups[0])))
 	fmt.Fprintf(out, "@ setup: %s\n", escape.Text(operator.RemoveCommand(groups[0])))
 }

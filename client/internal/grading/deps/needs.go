@@ -30,6 +30,9 @@ func (s *source) needsOf(start string) string {
 	for _, command := range mavenCommand.FindAllString(start, maxProjects) {
 		needs = append(needs, "mvn"+strings.Join(mavenGoal.FindAllString(command, maxProjects), ""))
 	}
+	if len(s.pythonFiles()) > 0 && s.mayStartPython(start) {
+		needs = append(needs, "python")
+	}
 	words := word.FindAllString(start, -1)
 	for _, file := range s.files {
 		folder := path.Base(path.Dir(file))

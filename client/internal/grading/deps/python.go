@@ -8,6 +8,8 @@ import (
 	"strings"
 
 	"github.com/BurntSushi/toml"
+
+	"paxbank/client/internal/support/sourcefile"
 )
 
 var (
@@ -37,14 +39,51 @@ func (s *source) usesPython() bool {
 	return len(s.find("*.py")) > 0 || strings.Contains(s.build, "pip")
 }
 
+// pythonCommand matches a command that runs Python, and the first line of a Python script.
+var pythonCommand = regexp.MustCompile(`(?i)python|\b(pip[\d.x]*|pipenv|py|pypy3?|pytest|poetry|uv|uvicorn|gunicorn|flask)\b`)
+
+// mayStartPython reports whether the text that starts a project runs Python. A project can be built before that text is
+// known. It is then taken to be in Python if at least half of its own source files are.
+func (s *source) mayStartPython(start string) bool {
+	if strings.TrimSpace(start) != "" {
+		return pythonCommand.MatchString(start)
+	}
+
+	python, other := 0, 0
+	for _, file := range s.files {
+		switch {
+		case isThirdParty(file):
+		case path.Ext(file) == ".py":
+			python++
+		case sourcefile.Is(path.Base(file)):
+			other++
+		}
+	}
+	return python > 0 && python >= other
+}
+
+// pythonFiles returns the files that declare Python packages, whether the project needs them or not.
+func (s *source) pythonFiles() []string {
+	return slices.Concat(s.find(requirementFiles), s.find("pyproject.toml"))
+}
+
+const requirementFiles = "[Rr]equirement*.[Tt][Xx][Tt]"
+
+// neededPythonFiles returns the files whose packages are installed. A project in C++ needs none for its plotting script.
+func (s *source) neededPythonFiles() []string {
+	if !pythonCommand.MatchString(s.build + s.start) {
+		return nil
+	}
+	declaresNothing := func(file string) bool { return len(s.requirements(file)) == 0 }
+	return slices.DeleteFunc(s.projects(requirementFiles, "pyproject.toml"), declaresNothing)
+}
+
 // providePython installs what the project declares, before its build: that may need it and not install it.
 func (s *Supplier) providePython(ctx context.Context) {
 	if !s.copy.usesPython() {
 		return
 	}
-	files := s.copy.projects("[Rr]equirement*.[Tt][Xx][Tt]", "pyproject.toml")
-	declares := func(file string) bool { return len(s.copy.requirements(file)) > 0 }
-	files = slices.DeleteFunc(files, func(file string) bool { return !declares(file) })
+	files := s.copy.neededPythonFiles()
 	tries := maxPipTries
 	// A file deep inside may be that of a library which the student has copied.
 	if !slices.ContainsFunc(files, func(file string) bool { return strings.Count(file, "/") <= 1 }) {

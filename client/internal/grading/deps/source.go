@@ -27,6 +27,12 @@ type source struct {
 // foreignDirs have no project of the student's.
 var foreignDirs = []string{"node_modules", "vendor", "target", "testdata", "site-packages"}
 
+// thirdPartyDir matches the usual folders for copies of other people's code.
+var thirdPartyDir = regexp.MustCompile(
+	`(?i)(^|/)((third|3rd)[_-]?party|vendored|_?vendor|extern|externals?|_?deps|submodules|subprojects|contrib)/`)
+
+func isThirdParty(file string) bool { return thirdPartyDir.MatchString(file) }
+
 func newSource(root *os.Root, build, start string) *source {
 	s := &source{root: root}
 	_ = fs.WalkDir(root.FS(), ".", func(name string, d fs.DirEntry, err error) error {
@@ -92,7 +98,8 @@ func (s *source) withScripts(commands string) string {
 const maxProjects = 10
 
 // projects returns the files whose base name matches a pattern, those that the commands most likely mean first:
-// the files in a directory that they name, and then the outermost.
+// the files in a directory that they name, and then the outermost. It leaves out the files of copied libraries, unless
+// the commands name their directory.
 func (s *source) projects(patterns ...string) []string {
 	named := map[string]bool{}
 	for _, name := range word.FindAllString(s.build+"\n"+s.start, -1) {
@@ -108,6 +115,9 @@ func (s *source) projects(patterns ...string) []string {
 	for _, pattern := range patterns {
 		files = append(files, s.find(pattern)...)
 	}
+	files = slices.DeleteFunc(files, func(file string) bool {
+		return isThirdParty(file) && !named[path.Base(path.Dir(file))]
+	})
 	slices.SortStableFunc(files, func(a, b string) int { return rank(a) - rank(b) })
 	return files[:min(len(files), maxProjects)]
 }

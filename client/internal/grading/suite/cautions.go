@@ -1,17 +1,52 @@
 package suite
 
 import (
+	"bytes"
 	"fmt"
+	"os"
 	"path/filepath"
 	"slices"
 	"strings"
 
+	"paxbank/client/escape"
 	"paxbank/client/harness"
 	"paxbank/client/internal/consoles/handout"
+	"paxbank/client/plan"
+	"paxbank/client/transcript"
 )
 
 const needsPerson = "this course needs a person: with `execution: local`, paxbank can judge only some sets. " +
 	"Most submissions get no score until you have read the balances in their reports (docs/reference/grading.md)"
+
+const untestedNumbering = "warning: these descriptions do not say how their program numbers its servers: %s. " +
+	"If a program counts from 0, its earlier grade may blame the wrong node. " +
+	"`paxbank describe NAME` learns the numbering (docs/reference/console-output.md)"
+
+// withUntestedNumbering returns the descriptions in a directory that may read servers under wrong names. They state no
+// numbering, and either a trial run has confirmed them, which marks fields with "# sure:", or they have `replicas: one`,
+// with which a server 0 is read without a name.
+func withUntestedNumbering(dir string) (names []string) {
+	entries, _ := os.ReadDir(dir) // a suite need not have descriptions
+	for _, entry := range entries {
+		if !slices.Contains([]string{".yaml", ".yml"}, filepath.Ext(entry.Name())) {
+			continue
+		}
+
+		// What is wrong with a file is said when its submission is graded.
+		text, _ := plan.ReadFile(filepath.Join(dir, entry.Name()), plan.MaxCourse)
+		console, err := transcript.ParseConsole(entry.Name(), text)
+		if err != nil || console == nil {
+			continue
+		}
+
+		confirmed := !console.Unconfirmed && bytes.Contains(text, []byte("# sure:"))
+		mayHideNodes := confirmed || console.OneReplica
+		if mayHideNodes && !console.StatesNumbering() {
+			names = append(names, entry.Name())
+		}
+	}
+	return names
+}
 
 // Cautions returns what staff should know of a suite before anything is graded.
 func Cautions(s *Suite) (cautions []string) {
@@ -20,6 +55,9 @@ func Cautions(s *Suite) (cautions []string) {
 	}
 	if !s.TakesConsoles() {
 		return cautions
+	}
+	if names := withUntestedNumbering(s.Consoles); names != nil {
+		cautions = append(cautions, fmt.Sprintf(untestedNumbering, escape.Text(strings.Join(names, ", "))))
 	}
 	for i := range s.Sections {
 		sec := &s.Sections[i]

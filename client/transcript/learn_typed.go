@@ -1,0 +1,68 @@
+package transcript
+
+import (
+	"slices"
+
+	"paxbank/client/testset"
+)
+
+// typedRun returns what a person has made the program do, if the transfers were typed. Otherwise it returns nil.
+//
+// A person types some transfers of the test set, or quite other ones, and asks for balances whenever they like. So the
+// answers are compared with what was typed before them, and not with the test set. Transfers that were typed in a row
+// form one set, and balances are kept from each such set to the next. typedRun notes the set of each transfer in its step.
+func (l *learner) typedRun() *Run {
+	run := *l.run
+	run.Sets, run.On, run.Only, run.Keep = nil, nil, nil, true
+
+	down := map[string]bool{}
+	inRow := false
+	for i := range l.commands {
+		s := &l.commands[i]
+		if s.transfer == nil {
+			inRow = false
+			l.noteFault(s, down)
+			continue
+		}
+
+		if !inRow {
+			run.Sets = append(run.Sets, &testset.Set{Number: len(run.Sets) + 1, Live: l.nodesWithout(down)})
+			run.On = append(run.On, l.names.t)
+		}
+		inRow = true
+
+		s.set = len(run.Sets) - 1
+		run.Sets[s.set].Commands = append(run.Sets[s.set].Commands, *s.transfer)
+	}
+
+	if run.Sets == nil {
+		return nil
+	}
+	return &run
+}
+
+// noteFault notes in down that a command has failed or recovered a node.
+func (l *learner) noteFault(s *step, down map[string]bool) {
+	node := s.node
+	if node == "" { // the 2 of "fail 2" may have been taken for an item
+		node, _ = l.names.nodeOf(s.item)
+	}
+
+	switch {
+	case recoverWords.MatchString(s.label()):
+		delete(down, node)
+	case failWords.MatchString(s.label()) && node != "":
+		down[node] = true
+	}
+}
+
+// nodesWithout returns the Live of a set in which some nodes are down.
+func (l *learner) nodesWithout(down map[string]bool) (live []string) {
+	if len(down) == 0 {
+		return nil
+	}
+	for _, n := range l.names.t.Nodes() {
+		live = append(live, n.ID)
+	}
+	return slices.DeleteFunc(live, func(node string) bool { return down[node] })
+}

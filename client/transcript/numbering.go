@@ -1,0 +1,190 @@
+package transcript
+
+import (
+	"fmt"
+	"regexp"
+	"slices"
+	"strings"
+
+	"paxbank/client/record"
+	"paxbank/client/testset"
+	"paxbank/internal/topology"
+)
+
+// numbering says by which numbers a program calls its servers. It is "" if the description does not say: the numbers
+// are then read as with fromOne, until a calibration shows another numbering.
+type numbering string
+
+// The comments give the numbers of n1 to n6, in two clusters of three nodes.
+const (
+	fromOne            numbering = "from_1"             // 1 2 3, 4 5 6
+	fromZero           numbering = "from_0"             // 0 1 2, 3 4 5
+	perClusterFromOne  numbering = "per_cluster_from_1" // 1 2 3, 1 2 3
+	perClusterFromZero numbering = "per_cluster_from_0" // 0 1 2, 0 1 2
+)
+
+// numberings has the most common one first, because the first wins a tie.
+var numberings = []numbering{fromOne, fromZero, perClusterFromOne, perClusterFromZero}
+
+func (n numbering) startsAtZero() bool { return n == fromZero || n == perClusterFromZero }
+func (n numbering) perCluster() bool   { return n == perClusterFromOne || n == perClusterFromZero }
+
+// placeholder returns what stands for a server's number in a typed command.
+func (n numbering) placeholder() string {
+	if n.startsAtZero() {
+		return "{number-1}"
+	}
+	return NumberPlace
+}
+
+// serverZero matches the names that testset.NodeNumber would accept, if it had a node 0.
+var serverZero = regexp.MustCompile(`^(?i:node|server|replica|n|s)?[ _-]?0$`)
+
+// position returns the number of a printed name, counted from 1. It returns 0 if the name has no number.
+func (n numbering) position(name string) int {
+	name = strings.TrimSpace(name)
+	number := testset.NodeNumber(name)
+
+	isNumbered := number > 0 || serverZero.MatchString(name)
+	if n.startsAtZero() && isNumbered {
+		return number + 1
+	}
+	return number
+}
+
+// inCluster returns the node that a printed name means. If every cluster counts its servers anew, "server 2" has been
+// read as the second node of the first cluster. It means the second node of the cluster whose node was asked, or else of
+// the cluster at a position that the caller knows from the item or the view.
+func (r *reading) inCluster(node string, cluster int) string {
+	if !r.numbering.perCluster() {
+		return node
+	}
+	member := slices.IndexFunc(r.t.Clusters[0].Nodes, func(n topology.Node) bool { return n.ID == node })
+	if member < 0 {
+		return node
+	}
+
+	if _, own, wasAsked := r.t.Lookup(r.part.node()); wasAsked {
+		cluster = own
+	}
+	if cluster < 0 || member >= len(r.t.Clusters[cluster].Nodes) {
+		return ""
+	}
+	return r.t.Clusters[cluster].Nodes[member].ID
+}
+
+func (c *Console) withNumbering(n numbering) *Console {
+	other := *c
+	other.numbering = n
+	return &other
+}
+
+// StatesNumbering reports whether the description says by which numbers the program calls its servers.
+func (c *Console) StatesNumbering() bool { return c.numbering != "" }
+
+// changedReplicas counts the balances that were read on a node of their item's cluster, and are not the initial ones.
+// An initial balance says nothing about names, since many servers print it for the items of other clusters too.
+func (c *Console) changedReplicas(parts []Part, t *topology.Topology) (count int) {
+	for _, b := range c.Read(parts, t).Balances {
+		if b.Node != "" && b.Balance != t.Balance(b.Item) {
+			count++
+		}
+	}
+	return count
+}
+
+// betterNumbering returns the numbering by which an output shows the most replicas, or "" if the description's own
+// numbering shows as many.
+func (c *Console) betterNumbering(parts []Part, t *topology.Topology) (better numbering) {
+	most := c.changedReplicas(parts, t)
+	for _, n := range numberings {
+		if count := c.withNumbering(n).changedReplicas(parts, t); count > most {
+			better, most = n, count
+		}
+	}
+	return better
+}
+
+// MayMisnameNodes reports whether another numbering of the servers fits an output better than the description's.
+func (c *Console) MayMisnameNodes(parts []Part, t *topology.Topology) bool {
+	return c.betterNumbering(parts, t) != ""
+}
+
+// withSessionNumbering returns the learner with the numbering that fits a session best. The numbering is learned first,
+// because it decides which typed numbers are servers.
+func (l *learner) withSessionNumbering(steps []step) *learner {
+	best, most := l, l.replicasShown(steps)
+	for _, n := range numberings[1:] {
+		other := *l
+		other.base = l.base.withNumbering(n)
+		other.names = other.base.newReading(l.names.t)
+
+		if count := other.replicasShown(steps); count > most {
+			best, most = &other, count
+		}
+	}
+	return best
+}
+
+// withNumbering returns the proposal with a numbering, unless that is "" or the user gave one.
+func (p *Proposal) withNumbering(n numbering) *Proposal {
+	if n == "" {
+		return p
+	}
+	return p.with(guess("numbering", string(n), "it puts most servers into their clusters"))
+}
+
+func (l *learner) replicasShown(steps []step) (count int) {
+	for _, command := range l.commandsOf(steps) {
+		count += l.base.changedReplicas(command.answer(false), l.names.t)
+	}
+	return count
+}
+
+// misnamed returns a fault if the names of the nodes, as they are read, contradict the clusters. That is so if an item
+// is missing on a node of its own cluster, and either another numbering finds it there, or a node of another cluster
+// shows the item in that node's place.
+func (c *Calibration) misnamed(d *Console, set *testset.Set, parts []Part, shown *Shown) *Fault {
+	t := c.Topology
+	want := serialBalances(set, t)
+
+	complete := true
+	for _, item := range Items(set, t) {
+		owner, _ := t.Items.Cluster(item)
+		members := t.Clusters[owner].Nodes
+		isDown := func(n topology.Node) bool { return !set.StartsLive(n.ID) }
+		own := nodesShowing(shown.Balances, item)
+		if len(own) == len(members) || slices.ContainsFunc(members, isDown) {
+			continue
+		}
+		complete = false
+
+		isOld := func(b record.Printed) bool { return b.Balance != want[item] || b.Balance == 0 }
+		foreign := nodesShowing(slices.DeleteFunc(slices.Clone(shown.foreign), isOld), item)
+
+		// A single node may have forwarded the question. More nodes than a cluster has may share one database.
+		all := len(own) + len(foreign)
+		if len(foreign) > 0 && all > 1 && all <= len(members) {
+			const format = "item %s was read on %s, outside of its cluster %s"
+			reason := fmt.Sprintf(format, t.ItemName(item), strings.Join(foreign, ", "), t.Clusters[owner].ID)
+			return &Fault{Field: "numbering", Reason: reason}
+		}
+	}
+	if complete {
+		return nil
+	}
+
+	if better := d.betterNumbering(parts, t); better != "" {
+		return &Fault{Field: "numbering", Reason: fmt.Sprintf("more replicas are read with `numbering: %s`", better)}
+	}
+	return nil
+}
+
+func nodesShowing(balances []record.Printed, item int64) (nodes []string) {
+	for _, b := range balances {
+		if b.Item == item && b.Node != "" && !slices.Contains(nodes, b.Node) {
+			nodes = append(nodes, b.Node)
+		}
+	}
+	return nodes
+}
