@@ -57,6 +57,8 @@ type Hooks struct {
 	Notice func(string)
 	// Processes is called with the started processes, and with nil once they have stopped.
 	Processes func(*launch.Processes)
+	// ProcessIDs, unless nil, is called before each set with the process id of every node, as in "n1=4711 n2=4712".
+	ProcessIDs func(string)
 	// Before is called before a set: run it, skip it, or end the run.
 	Before func(ctx context.Context, set *plan.Set) Answer
 	// After is called after a set was checked. It may query the nodes through r. Quit

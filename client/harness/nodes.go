@@ -48,6 +48,7 @@ func (x *nodeSource) execute(ctx context.Context, i int) (record.Set, error) {
 	if !x.abridges(i) {
 		x.bank.runner.OmitLogs(nil)
 	}
+	x.tellProcessIDs(&x.plan.Sets[i])
 	set, failed := x.runWithinLimit(ctx, &x.plan.Sets[i])
 	if x.abridges(i) {
 		x.bank.runner.OmitLogs(set.SettledLogs())

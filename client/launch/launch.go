@@ -369,6 +369,16 @@ func (f *Processes) Restart(ctx context.Context, id string) (address string, err
 	return f.nodes[id].address, nil
 }
 
+// PID returns the process id of a node as PIDs does, or 0 if the node is not running.
+func (f *Processes) PID(id string) int {
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	if n := f.nodes[id]; n != nil && !hasEnded(n.process) {
+		return n.process.pid()
+	}
+	return 0
+}
+
 // PIDs returns the process ids of the running nodes. If the node command is a wrapper
 // that starts another program, it is the id of the wrapper; in a sandbox, that of the
 // sandbox.

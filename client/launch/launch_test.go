@@ -562,7 +562,7 @@ func TestEnvironment(t *testing.T) {
 		{10 * runtime.NumCPU(), ownServerMemory, "GOMEMLIMIT=112MiB GOMAXPROCS=1"},
 	} {
 		got := strings.Join(environment([]string{"A=1", "GOGC=50"}, c.leaders, c.memory), " ")
-		if want := "A=1 GOGC=50 PYTHONUNBUFFERED=1 " + c.want; got != want {
+		if want := "A=1 GOGC=50 PYTHONIOENCODING=utf-8:backslashreplace " + c.want; got != want {
 			t.Errorf("environment for %d leaders is %q, want %q", c.leaders, got, want)
 		}
 	}

@@ -2,7 +2,6 @@ package launch
 
 import (
 	"fmt"
-	"os"
 	"os/exec"
 	"runtime"
 	"slices"
@@ -24,12 +23,12 @@ import (
 // share a machine with this program. leaders is the number of nodes that are busy at the
 // same time, one for each cluster. The garbage collector runs less often, but the heap is
 // bounded. GOMAXPROCS is each leader's share of the processors: with more threads, every
-// message would wake one that finds no work. Python would keep what it prints to a file in a
-// buffer, so that its lines came late, and never after a kill.
+// message would wake one that finds no work. Python would print in the system's code page, and
+// raise an error for a character such as → that the code page lacks.
 func nodeVariables(leaders int, memory int64) [][2]string {
 	return [][2]string{
 		{"GOGC", "400"},
-		{"PYTHONUNBUFFERED", "1"},
+		{"PYTHONIOENCODING", "utf-8:backslashreplace"},
 		{"GOMEMLIMIT", fmt.Sprintf("%dMiB", memory>>20)},
 		{"GOMAXPROCS", strconv.Itoa(max(1, runtime.NumCPU()/leaders))},
 	}
@@ -111,14 +110,14 @@ func (s *spawner) close() { s.once.Do(func() { close(s.done) }) }
 
 // start starts a program in its own process group and appends its output to the file log.
 func (s *spawner) start(args []string, log string) (process, error) {
-	out, err := os.OpenFile(log, os.O_CREATE|os.O_APPEND|os.O_WRONLY, 0o644)
+	out, err := openOutput(log, !isOwn(args)) // our own server writes each line at once anyway
 	if err != nil {
 		return nil, err
 	}
-	defer out.Close() // the child has its own copy
+	defer out.file.Close() // the child has its own copy
 	cmd := exec.Command(args[0], args[1:]...)
-	cmd.Stdout, cmd.Stderr = out, out
-	cmd.Env, cmd.Dir = s.env, s.dir
+	cmd.Stdout, cmd.Stderr = out.file, out.file
+	cmd.Env, cmd.Dir = slices.Concat(s.env, out.env), s.dir
 	// With its own process group, a node does not receive Ctrl-C from the terminal: this
 	// program does, and stops the nodes in order. Children of a node are killed with it.
 	p := &plain{cmd: cmd, all: child.New(cmd), done: make(chan struct{})}
@@ -134,6 +133,7 @@ func (s *spawner) start(args []string, log string) (process, error) {
 	go func() {
 		p.err = cmd.Wait()
 		p.killed.Do(p.all.Kill) // what it leaves behind, as a sandbox does
+		out.drain()
 		close(p.done)
 	}()
 	return p, nil

@@ -59,9 +59,10 @@ func (f *Processes) startSandboxed(id, address, data, log string) (process, erro
 	for i := range args {
 		args[i] = f.cfg.Sandbox.Inside(args[i])
 	}
+	env := nodeEnvironment(os.Environ(), len(f.cfg.Topology.Clusters), memoryLimit(f.cfg.Command, f.cfg.Topology))
 	p, err := sandbox.Start(sandbox.Step{
 		Policy: f.cfg.Sandbox, Args: args, Log: log, Data: data, Sockets: f.sockets,
-		Env:        append(nodeEnvironment(os.Environ(), len(f.cfg.Topology.Clusters), memoryLimit(f.cfg.Command, f.cfg.Topology)), auth.TokenVariable+"="+f.token),
+		Env:        slices.Concat(env, withoutTerminal, []string{auth.TokenVariable + "=" + f.token}),
 		OwnNetwork: f.cfg.Listen == ListenUnix,
 	})
 	if err != nil {

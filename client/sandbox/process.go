@@ -16,6 +16,7 @@ import (
 	"syscall"
 	"time"
 
+	"paxbank/client/internal/support/childlog"
 	"paxbank/client/internal/support/incident"
 )
 
@@ -148,7 +149,7 @@ func (e *Error) Error() string { return e.err.Error() }
 func (e *Error) Unwrap() error { return e.err }
 
 func start(k kind, s *Step) (*Process, error) {
-	log, err := os.OpenFile(s.Log, os.O_CREATE|os.O_APPEND|os.O_RDWR|noFollow, 0o644)
+	log, err := childlog.Open(s.Log, os.O_RDWR|noFollow)
 	if err != nil {
 		return nil, err
 	}
@@ -288,6 +289,9 @@ func shorten(log *os.File) error {
 		return err
 	}
 	if err := log.Truncate(keep - keep/4); err != nil {
+		return err
+	}
+	if _, err := log.Seek(0, io.SeekEnd); err != nil { // on Windows, a log is not opened for appending
 		return err
 	}
 	_, err = fmt.Fprintf(log, "\n[%d bytes of output are left out here]\n%s", info.Size()-keep, last)

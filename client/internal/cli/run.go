@@ -128,6 +128,7 @@ func (c *runCommand) runPlan(ctx context.Context, d *cli, p *plan.Plan, impl har
 	if c.Step {
 		o.Links = true // the user may cut them
 		o.Before = x.before
+		o.ProcessIDs = func(ids string) { d.note("Process ids, for a debugger: %s", ids) }
 		o.Progress = progressTo(d.stderr, false) // nothing may overwrite a prompt
 	}
 	o.After = x.after
