@@ -5,6 +5,7 @@
 //	server --id n1 --listen 127.0.0.1:7001 --data DIR
 //	       [--topology FILE [--new | --accept-loss]] [--early-release]
 //	       [--tls DIR] [--metrics ADDR [--pprof]] [--log-level warn] [--log-json]
+//	server --check --topology FILE
 //	server certificates DIR [--topology FILE]
 //
 // Without --topology it waits to be configured over gRPC. The exit code is 0 after a
@@ -96,6 +97,7 @@ type options struct {
 	logLevel          slog.Level
 	logJSON           bool
 	version           bool
+	check             bool
 }
 
 const usage = `usage: server --id n1 --listen ADDR --data DIR [flags]
@@ -108,6 +110,7 @@ One node of the bank. Without --topology it waits until it is configured over gR
                     only with --tls
   --data DIR        data directory; created if it does not exist
   --topology FILE   configure the node from this file and connect it at once
+  --check           only check the file of --topology, and start no node
   --new             there is no bank yet: with an empty data directory, do not wait
                     for all other nodes of the cluster to say so. Never use it to
                     replace a disk
@@ -148,6 +151,7 @@ func parse(args []string, stderr io.Writer) (options, error) {
 	fs.StringVar(&level, "log-level", level, "")
 	fs.BoolVar(&o.logJSON, "log-json", false, "")
 	fs.BoolVar(&o.version, "version", false, "")
+	fs.BoolVar(&o.check, "check", false, "")
 	err := fs.Parse(args)
 	switch {
 	case errors.Is(err, flag.ErrHelp):
@@ -157,7 +161,9 @@ func parse(args []string, stderr io.Writer) (options, error) {
 		return o, fail(exitUsage, "%v; see server --help", err)
 	case fs.NArg() > 0:
 		return o, fail(exitUsage, "unexpected argument %q; see server --help", fs.Arg(0))
-	case o.version:
+	case o.check && o.topology == "":
+		return o, fail(exitUsage, "--check needs --topology FILE")
+	case o.version, o.check:
 		return o, nil
 	}
 	for _, f := range []struct{ name, value string }{{"id", o.id}, {"listen", o.listen}, {"data", o.data}} {
@@ -265,18 +271,6 @@ func identityOf(o *options) (*auth.Identity, error) {
 	return identity, nil
 }
 
-func readTopology(path string) (*topology.Topology, error) {
-	data, err := os.ReadFile(path)
-	if err != nil {
-		return nil, fail(exitUsage, "--topology: %v", err)
-	}
-	t, err := topology.ParseYAML(path, data)
-	if err != nil {
-		return nil, fail(exitUsage, "%v", err)
-	}
-	return t, nil
-}
-
 func run(args []string, stderr io.Writer) (err error) {
 	if len(args) > 0 && args[0] == "certificates" {
 		return certificates(args[1:], stderr)
@@ -288,6 +282,9 @@ func run(args []string, stderr io.Writer) (err error) {
 	if o.version {
 		fmt.Println(version.Line("server"))
 		return nil
+	}
+	if o.check {
+		return checkTopology(o.topology)
 	}
 	identity, err := identityOf(&o)
 	if err != nil {

@@ -11,6 +11,7 @@ import (
 	"os/exec"
 	"path/filepath"
 	"regexp"
+	"strings"
 	"syscall"
 	"testing"
 
@@ -75,18 +76,23 @@ func TestBackUpAndRestore(t *testing.T) {
 		t.Fatal(r, err)
 	}
 	backup := backUp(ctx, t, p)
-	if err := os.WriteFile(filepath.Join(dir, fromPage(t, `Inspect/Database > (\S+)`)), []byte(backup), 0o644); err != nil {
+	if err := os.WriteFile(filepath.Join(dir, fromPage(t, `mv \S+ (backup\S+)`)), []byte(backup), 0o644); err != nil {
 		t.Fatal(err)
 	}
 	p.signal(syscall.SIGTERM)
 	p.end()
 
-	restore := exec.CommandContext(ctx, "sh", "-ec", fromPage(t, `(?s)## Restore.*?\n\n(    .*?)\n\n`))
-	restore.Dir = dir
+	self, err := os.Executable()
+	if err != nil {
+		t.Fatal(err)
+	}
+	steps := strings.ReplaceAll(fromPage(t, `(?s)## Restore.*?\n\n(    .*?)\n\n`), "paxbank-server", `"$0"`)
+	restore := exec.CommandContext(ctx, "sh", "-ec", steps+"\ngzip restored.yaml", self)
+	restore.Dir, restore.Env = dir, append(os.Environ(), "PAXBANK_TEST_SERVER=1")
 	if out, err := restore.CombinedOutput(); err != nil {
 		t.Fatalf("%v: %s", err, out)
 	}
-	p = serve(filepath.Join(dir, "restored.yaml"))
+	p = serve(filepath.Join(dir, "restored.yaml.gz"))
 	if got := backUp(ctx, t, p); got != backup {
 		t.Errorf("the restored bank has\n%s\nwant\n%s", got, backup)
 	}

@@ -51,6 +51,8 @@ spec:
   serviceName: bank
   replicas: 9
   podManagementPolicy: Parallel # a new bank begins once all nodes are there
+  # With Parallel, a rolling update would stop a pod while another one of its cluster is down. README.md has safe steps.
+  updateStrategy: {type: OnDelete}
   selector:
     matchLabels: {app: bank}
   template:
@@ -88,7 +90,7 @@ spec:
           ports:
             - {name: grpc, containerPort: 7000}
             - {name: metrics, containerPort: 9090}
-          # An upgrade goes on to the next node only when this one votes and has caught up.
+          # A pod is ready when its node votes and has caught up. The steps of an upgrade wait for that.
           readinessProbe: {httpGet: {path: /ready, port: metrics}, periodSeconds: 2, timeoutSeconds: 3}
           livenessProbe: {httpGet: {path: /metrics, port: metrics}, periodSeconds: 10, timeoutSeconds: 5, failureThreshold: 6}
           volumeMounts:

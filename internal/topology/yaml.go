@@ -141,7 +141,8 @@ func (p yamlFile) text(n *yaml.Node, what string) (string, error) {
 }
 
 func (p yamlFile) topology(root *yaml.Node) (*Topology, error) {
-	fields, err := p.fields(root, "the topology", "clusters", "initial_balance", "balances", "item_names")
+	fields, err := p.fields(root, "the topology", "clusters", "initial_balance", "balances", "item_names",
+		"restored_balances")
 	if err != nil {
 		return nil, err
 	}
@@ -163,6 +164,11 @@ func (p yamlFile) topology(root *yaml.Node) (*Topology, error) {
 	}
 	if f, ok := fields["balances"]; ok && f.value.Tag != "!!null" {
 		if err := p.balances(t, f.value); err != nil {
+			return nil, err
+		}
+	}
+	if f, ok := fields["restored_balances"]; ok {
+		if err := p.restoredBalances(t, f); err != nil {
 			return nil, err
 		}
 	}

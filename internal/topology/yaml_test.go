@@ -46,7 +46,7 @@ func TestParseYAMLErrors(t *testing.T) {
 		{"clusters: [\n", "f.yaml:2: not YAML"},
 		{"- 1\n", "f.yaml:1: the topology must be a mapping"},
 		{"initial_balance: 3\n", "f.yaml:1: the topology has no `clusters`"},
-		{good + "colour: red\n", `f.yaml:2: the topology has no field "colour"; it may have clusters, initial_balance, balances, item_names`},
+		{good + "colour: red\n", `f.yaml:2: the topology has no field "colour"; it may have clusters, initial_balance, balances, item_names, restored_balances`},
 		{good + "initial_balance: ten\n", `f.yaml:2: initial_balance must be a whole number, got "ten"`},
 		{good + "initial_balance: 1.5\n", `f.yaml:2: initial_balance must be a whole number`},
 		{good + "initial_balance: -1\n", `f.yaml:2: initial_balance is negative: -1`},

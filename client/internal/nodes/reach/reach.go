@@ -12,12 +12,8 @@ import (
 	"paxbank/internal/grpcopts"
 )
 
-const (
-	// firstTimeout bounds the wait for a machine. TCP itself would repeat a lost first packet ever more rarely.
-	firstTimeout = 2 * time.Second
-	// ConnectTimeout bounds a whole attempt, with slow name servers and the handshakes of TLS and gRPC.
-	ConnectTimeout = 32 * time.Second
-)
+// ConnectTimeout bounds a whole attempt, with slow name servers and the handshakes of TLS and gRPC.
+const ConnectTimeout = 32 * time.Second
 
 // Dial returns a connection that ends within seconds if the network drops its packets.
 func Dial(ctx context.Context, address string) (net.Conn, error) {

@@ -15,7 +15,7 @@ func TestOnlyASlowLookupGetsMoreTime(t *testing.T) {
 		late        error
 		connects    bool
 	}{
-		"slow lookup":    {5 * time.Second, (2 + 4 + 5) * time.Second, &net.DNSError{IsTimeout: true}, true},
+		"slow lookup":    {3 * firstTimeout, (1 + 2 + 3) * firstTimeout, &net.DNSError{IsTimeout: true}, true},
 		"no name server": {time.Hour, ConnectTimeout, &net.DNSError{IsTimeout: true}, false},
 		"black hole":     {time.Hour, firstTimeout, os.ErrDeadlineExceeded, false},
 	} {
