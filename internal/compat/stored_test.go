@@ -162,3 +162,20 @@ func TestTrafficAndFailoverTimesOpen(t *testing.T) {
 		}
 	}
 }
+
+func TestStatementsAndVersionedTrafficOpen(t *testing.T) {
+	testenv.Long(t)
+	testenv.Need(t, "tar", "gzip")
+	t.Parallel()
+	client, dir := testenv.Program(t, "client"), t.TempDir()
+	testenv.Run(t, "testdata", "tar", "-xzf", "0.10.0.tar.gz", "-C", dir)
+
+	testenv.Run(t, dir, client, "check", "versioned.csv")
+	testenv.Run(t, dir, client, "regrade", "results/versioned/latest")
+
+	// The bank has applied (1, 2, 4) twice.
+	out, code := testenv.Try(t, dir, client, "regrade", "results/wrong/latest")
+	if code != 1 || !strings.Contains(out, "twice") {
+		t.Errorf("exit code %d, want 1 and the transfer that was applied twice:\n%s", code, out)
+	}
+}

@@ -103,6 +103,24 @@ printf '%s\n' '1,"(1, 2, 3)",' ',F(c1.leader),' ',"(1, 2, 1)",' >failover.csv
 ./client run failover.csv --clusters 1 --trace 0 >/dev/null
 grep -q failovers results/failover/latest/history.jsonl
 
+# A traffic file that names its version, the merged log of the nodes, and the statement of a wrong balance.
+printf '%s\n' 'Traffic Sets,Seed,Restarts,Version' 1,1,no,2 >versioned.csv
+./client run versioned.csv --clusters 2 --trace 0 >/dev/null
+test -f results/versioned/latest/merged.log
+echo '1,"(1, 2, 4)",' >wrong.csv
+cat >twice.py <<'END'
+import json, sys
+balances = {}
+for line in sys.stdin:
+    call = json.loads(line)
+    if call["call"] == "transfer":
+        balances = {"1": 2, "2": 18}
+    print(json.dumps({"id": call["id"], "committed": True, "balances": balances, "leader": "n1"}), flush=True)
+END
+./client run wrong.csv --clusters 1 --nodes-per-cluster 1 --items 9 \
+	--node-cmd './client adapter --id {id} --listen {listen} --data {data} python3 twice.py' >/dev/null || [ $? -eq 1 ]
+grep -q '"statements"' results/wrong/latest/summary.json
+
 # No command reads the pages, and they are large.
 tar -czf "$archive" --owner 0 --group 0 --exclude '*.html' --exclude .lock a.* suite.yaml bob c.csv lab.* staff.* c_young export.csv \
-	d.csv dee menu.* eve kept.* e.csv local.* long.csv traffic.csv failover.csv swept results
+	d.csv dee menu.* eve kept.* e.csv local.* long.csv traffic.csv failover.csv versioned.csv wrong.csv swept results
