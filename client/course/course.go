@@ -62,7 +62,8 @@ func Parse(name string, data []byte) (*Course, error) {
 		return nil, r.Err()
 	}
 	f := r.Mapping(root, "the course", "bank", "topologies", "item_names", "sets", "columns", "order", "semantics", "fault",
-		"lock_aborts", "late_commits", "min_committed", "leader_stops", "execution", "progress", "stuck_after", "sheet", "delay")
+		"lock_aborts", "late_commits", "min_committed", "leader_stops", "execution", "progress", "stuck_after", "sheet", "delay",
+		"coordinator")
 	c.Bank = readBank(r, f["bank"], "bank")
 	r.Pairs(f["topologies"], "topologies", "a mapping of set numbers to banks", func(key, value *yaml.Node) {
 		number, err := strconv.Atoi(key.Value)

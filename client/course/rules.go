@@ -12,11 +12,12 @@ import (
 )
 
 func readRules(r *yamlfile.Reader, f yamlfile.Fields) outcome.Rules {
-	var lockAborts, lateCommits, execution, leaderStops string
+	var lockAborts, lateCommits, execution, leaderStops, coordinator string
 	r.Choice(f, "lock_aborts", &lockAborts, "true", "false")
 	r.Choice(f, "late_commits", &lateCommits, "true", "false")
 	r.Choice(f, "execution", &execution, "replicated", "local")
 	r.Choice(f, "leader_stops", &leaderStops, "assumed", "shown")
+	r.Choice(f, "coordinator", &coordinator, "must-abort", "may-block")
 	percent := 0
 	if n := f["min_committed"]; n != nil {
 		text, marked := strings.CutSuffix(n.Value, "%")
@@ -28,6 +29,7 @@ func readRules(r *yamlfile.Reader, f yamlfile.Fields) outcome.Rules {
 	return outcome.Rules{
 		StuckAfterSeconds: readStuckAfter(r, f), MinCommitted: percent, NoLockAborts: lockAborts == "false", LateCommits: lateCommits == "true",
 		LocalExecution: execution == "local", LeaderStopsShown: leaderStops == "shown", Delay: readDelay(r, f),
+		CoordinatorMayBlock: coordinator == "may-block",
 	}
 }
 
@@ -77,6 +79,9 @@ func inlineRules(rules outcome.Rules, add func(name, value string)) {
 	}
 	if rules.LeaderStopsShown {
 		add("leader_stops", "shown")
+	}
+	if rules.CoordinatorMayBlock {
+		add("coordinator", "may-block")
 	}
 }
 

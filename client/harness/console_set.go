@@ -188,6 +188,8 @@ func (s *consoleSet) settle(ctx context.Context) error {
 		return err
 	case crash != "":
 		return &operator.CrashError{Process: "a server", How: "it no longer shows balances", End: crash}
+	case end == rest.Restless && s.wrongAfterAnyDelay():
+		// The last reading counts, and fails the set.
 	case end == rest.Restless:
 		s.record.Console.Doubt = fmt.Sprintf("the balances were still changing after %s; if the set needs more time, raise `deadline`", deadline)
 	case end == rest.Abandoned && !s.replay:
@@ -198,15 +200,27 @@ func (s *consoleSet) settle(ctx context.Context) error {
 	return nil
 }
 
-// outlook says what more time can do to a reading that has come twice.
-func (s *consoleSet) outlook(balances map[rest.Balance]bool, waited time.Duration) rest.Outlook {
-	c, judged := s.c, s.assessed()
+// assessedWithoutSuspects judges the last reading. If no delay explains it, the numbers that may be no balances are left
+// out: such a number must not end the wait for those that are.
+func (s *consoleSet) assessedWithoutSuspects() judge.Reading {
+	judged := s.assessed()
 	if judged.Verdict == judge.Fail && !judged.Mendable {
-		// A number that is no balance must not end the wait for those that are.
 		if suspects := s.reading.Suspects(); suspects != nil {
-			judged = c.assess(&s.reading.Without(suspects).Record)
+			return s.c.assess(&s.reading.Without(suspects).Record)
 		}
 	}
+	return judged
+}
+
+// wrongAfterAnyDelay reports whether the last reading has a balance that no right bank shows, however slow it is.
+func (s *consoleSet) wrongAfterAnyDelay() bool {
+	judged := s.assessedWithoutSuspects()
+	return judged.Verdict == judge.Fail && !judged.Mendable
+}
+
+// outlook says what more time can do to a reading that has come twice.
+func (s *consoleSet) outlook(balances map[rest.Balance]bool, waited time.Duration) rest.Outlook {
+	c, judged := s.c, s.assessedWithoutSuspects()
 	cannotChange := c.unfit() || s.hung || s.WentOn() || s.Ended() && !c.Console.HasProcesses()
 	// The verdict of a replayed set stands, so it only has to get as far as it did.
 	asBefore := s.before != nil && maps.Equal(balances, s.before.balances)

@@ -218,11 +218,12 @@ func (x *nodeSource) start(ctx context.Context, t *topology.Topology) error {
 		Nodes:  b.nodes, Processes: processes, Links: b.links, Cuts: needed, Elsewhere: b.elsewhere(), Order: x.Order, Fault: x.Fault, Deadline: x.Deadline,
 		StaysStuck: x.stuck.Load, KnownWrong: x.wrong.Load,
 		StuckAfter: time.Duration(x.plan.Rules.StuckAfterSeconds) * time.Second, FoundStuck: func() bool { return x.FoundStuck || x.leaderless.Load() },
-		Hasty:     x.Hasty,
-		Limits:    limits,
-		KeptSets:  x.plan.KeptSets(),
-		Latency:   max(delay.Within, delay.Between),
-		KeepState: x.plan.KeepState, KeepGoing: x.KeepGoing, Notice: x.voice.notice, Nudge: x.Semantics == oracle.Course, TraceLimit: x.TraceLimit, Schema: x.Schema.Clone(), Started: x.res.Run.Started, Progress: x.voice.progress,
+		Hasty:               x.Hasty,
+		Limits:              limits,
+		KeptSets:            x.plan.KeptSets(),
+		Latency:             max(delay.Within, delay.Between),
+		CoordinatorMayBlock: x.plan.Rules.CoordinatorMayBlock,
+		KeepState:           x.plan.KeepState, KeepGoing: x.KeepGoing, Notice: x.voice.notice, Nudge: x.Semantics == oracle.Course, TraceLimit: x.TraceLimit, Schema: x.Schema.Clone(), Started: x.res.Run.Started, Progress: x.voice.progress,
 	})
 	return err
 }

@@ -69,6 +69,7 @@ const (
 	NotImplemented   Reason = "not_implemented"   // a node lacks the call
 	NoStatus         Reason = "no_status"         // a node did not even answer Status in time
 	OpenTransactions Reason = "open_transactions" // two-phase commit did not finish
+	NoDecision       Reason = "no_decision"       // a coordinator did not abort a transfer that cannot commit
 	LinksBypassed    Reason = "links_bypassed"    // no node uses the addresses that it was given
 )
 

@@ -1,7 +1,7 @@
 package outcome
 
 // Rules are what a course allows beside, or instead of, the usual course semantics. With strict semantics only
-// LeaderStopsShown, Delay and StuckAfterSeconds have an effect.
+// LeaderStopsShown, CoordinatorMayBlock, Delay and StuckAfterSeconds have an effect.
 type Rules struct {
 	// NoLockAborts: the bank has one log and no locks, so a conflict is no reason to give up a transfer.
 	NoLockAborts bool `json:"no_lock_aborts,omitzero"`
@@ -17,6 +17,8 @@ type Rules struct {
 	StuckAfterSeconds int `json:"stuck_after_s,omitzero"`
 	// LeaderStopsShown: a console's set is unknown if nothing shows that one of its LFs has stopped a leader.
 	LeaderStopsShown bool `json:"leader_stops_shown,omitzero"`
+	// CoordinatorMayBlock: a coordinator need not abort a transfer whose receiver's cluster is out of reach.
+	CoordinatorMayBlock bool `json:"coordinator_may_block,omitzero"`
 	// Delay is that of messages between nodes, as --delay takes it.
 	Delay string `json:"delay,omitzero"`
 }

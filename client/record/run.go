@@ -337,6 +337,8 @@ type Problem struct {
 	// Disturbed: a watch or wait has ended without a result, because the nodes were slow to answer or still made progress.
 	Disturbed bool   `json:"disturbed,omitzero"`
 	Text      string `json:"text"` // for people
+	// Line is, with the reason NoDecision, the line of the transfer in the test set.
+	Line int `json:"line,omitzero"`
 	// Logged is, with Watched, a sentence with an error that one of the nodes has printed during the set.
 	Logged string `json:"logged,omitzero"`
 }

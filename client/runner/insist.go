@@ -11,7 +11,6 @@ import (
 	"paxbank/client/outcome"
 	"paxbank/client/record"
 	"paxbank/client/testset"
-	pb "paxbank/proto/paxbank/v1"
 )
 
 // slowRefusal is about the least time that banks allow for a message. A refusal that took as long may be a timeout of the
@@ -65,7 +64,7 @@ func (s *setRun) insistAfterRefusal(ctx context.Context, c *record.Call, attempt
 		return
 	}
 	defer s.watching.Release(1)
-	if s.mayWatch() && s.connected(c) {
+	if s.mayWatch() && s.connected(c) && !s.mayBlock(ctx, c) {
 		s.watchCommand(ctx, c, false, func(deadline time.Duration) bool { return attempt(deadline) && !s.owes(ctx, c) })
 	}
 	// Under a partial cut, no watch can tell a slow election from a wrong one.
@@ -81,7 +80,7 @@ func (s *setRun) insist(ctx context.Context, c *record.Call, attempt func(deadli
 	clusters, _ := s.clustersOf(&c.Command)
 	led := func() bool { return s.withoutLeader(ctx, clusters) < 0 }
 	ledAtFirst := led()
-	if ledAtFirst && s.mayBlock(ctx, c, clusters) || !s.watching.TryAcquire(1) {
+	if ledAtFirst && s.mayBlock(ctx, c) || !s.watching.TryAcquire(1) {
 		return
 	}
 	defer s.watching.Release(1)
@@ -119,7 +118,7 @@ func (s *setRun) watchCommand(ctx context.Context, c *record.Call, unblocked boo
 	}
 	if at := s.withoutLeader(ctx, clusters); at >= 0 {
 		s.recordStuck(record.Problem{Kind: record.NoLeader}, w, clusters[at:at+1], "they ended without a ready leader, and "+missing)
-	} else if unblocked || !s.mayBlock(ctx, c, clusters) {
+	} else if unblocked || !s.mayBlock(ctx, c) {
 		s.recordStuck(record.Problem{Kind: record.NoAnswer}, w, clusters, "they "+missing)
 	}
 }
@@ -133,31 +132,6 @@ func (s *setRun) connected(c *record.Call) bool {
 
 // patient reports whether timeouts are watched. A user who shortens the deadline wants a quick run, and accepts unknown sets.
 func (s *setRun) patient() bool { return s.opt.Deadline >= DefaultDeadline || s.opt.StuckAfter > 0 }
-
-// mayBlock reports whether clusters that have leaders may rightly keep a command waiting. A lock may wait for another
-// cluster. If not, it fails the set at its end, or ends with the cut.
-func (s *setRun) mayBlock(ctx context.Context, c *record.Call, clusters []int) bool {
-	locks := slices.ContainsFunc(s.statuses(ctx, s.hubsOf(clusters)), func(st *pb.StatusReply) bool { return st.GetLocks() > 0 })
-	lost := s.clustersWhere(func(other int) bool {
-		apart := slices.ContainsFunc(clusters, func(own int) bool { return s.apart(own, other) })
-		return apart || s.partlyCut(other) || s.leaderOf(ctx, other) == ""
-	})
-	onlyCutWithin := c.Kind == "cross" && !s.cuts.None() && lost == nil
-	return locks && !onlyCutWithin || lost != nil && s.mayHideLock(ctx, c, lost)
-}
-
-// mayHideLock reports whether a command may wait for a lock that only lost clusters can release, and that Status does
-// not count. A bank that fills other optional fields is believed, if it lets the items be read.
-func (s *setRun) mayHideLock(ctx context.Context, c *record.Call, lost []int) bool {
-	mayHaveLocked := func(other testset.Command) bool {
-		parties, _ := s.clustersOf(&other)
-		withLost := slices.ContainsFunc(parties, func(party int) bool { return slices.Contains(lost, party) })
-		return other.Kind == testset.Move || len(parties) > 1 && withLost
-	}
-	unreadable := func(item int64) bool { return s.session.Read(ctx, item, nudgeTimeout).Outcome != outcome.Value }
-	possible := s.opt.KeepState || slices.ContainsFunc(s.res.Set.Commands, mayHaveLocked)
-	return possible && (!s.idleReported || s.wantsRoster.Load() || c.Kind == "read" || slices.ContainsFunc(c.Command.Items(), unreadable))
-}
 
 // unpayable reports whether a command is a transfer that any bank has to refuse.
 func (s *setRun) unpayable(ctx context.Context, c *testset.Command) bool {

@@ -107,25 +107,26 @@ func TestALateReadOfTheAuditGetsItsBalance(t *testing.T) {
 	}
 }
 
-func TestWhenALockThatIsNotCountedMayBlock(t *testing.T) {
+func TestWhenACommandMayWaitForALock(t *testing.T) {
 	cross, within := transfer(1, 1, 51, 1), transfer(1, 1, 2, 1)
 	move := testset.Command{Kind: testset.Move, Item: 51, Cluster: "c2"}
 	for name, tc := range map[string]struct {
-		earlier                      testset.Command
-		lost, kept, fullStatus, want bool
+		earlier          testset.Command
+		lost, kept, want bool
 	}{
-		"the coordinator is lost":     {earlier: cross, lost: true, want: true},
-		"an item has come from there": {earlier: move, lost: true, want: true},
-		"an earlier set may have":     {earlier: within, lost: true, kept: true, want: true},
-		"the coordinator works":       {earlier: cross, kept: true},
-		"nothing has crossed":         {earlier: within, lost: true},
-		"the items can be read":       {earlier: cross, lost: true, fullStatus: true},
+		"the coordinator is lost":       {earlier: cross, lost: true, want: true},
+		"an item has come from there":   {earlier: move, lost: true, want: true},
+		"an earlier set may have":       {earlier: within, lost: true, kept: true, want: true},
+		"the coordinator works":         {earlier: cross, kept: true},
+		"nothing has crossed":           {earlier: within, lost: true},
+		"only another item has to wait": {earlier: transfer(1, 1, 53, 1), lost: true},
 	} {
 		b, r := bank(t, Options{})
 		s := underWay(t, r)
-		s.res.Set.Commands, s.opt.KeepState, s.idleReported = []testset.Command{tc.earlier}, tc.kept, tc.fullStatus
+		s.res.Set.Commands, s.res.Calls = []testset.Command{tc.earlier}, []record.Call{{Command: tc.earlier}}
+		s.opt.KeepState = tc.kept
 		b.SetElecting(tc.lost, "n1", "n2", "n3")
-		if got := s.mayBlock(t.Context(), &record.Call{Command: transfer(2, 52, 51, 1)}, []int{1}); got != tc.want {
+		if got := s.mayBlock(t.Context(), &record.Call{Command: transfer(2, 52, 51, 1)}); got != tc.want {
 			t.Errorf("%s: %t", name, got)
 		}
 	}
@@ -241,16 +242,32 @@ func TestATransferWithAFinalAbortIsSentAsANewRequest(t *testing.T) {
 	}
 }
 
-func TestOnlyALostClusterExcusesOpenTransactions(t *testing.T) {
+func TestOnlyALostCoordinatorExcusesAPreparedTransfer(t *testing.T) {
+	const c1, c2 = 0, 1
+	prepared := &pb.StatusReply{Prepared: 1, Locks: 1}
 	_, r := bank(t, Options{})
 	s := underWay(t, r)
-	s.res.Calls = []record.Call{{Command: transfer(2, 1, 51, 1), Reply: outcome.Reply{Attempts: 1}}}
+	s.res.Calls = []record.Call{{Command: transfer(2, 1, 51, 1), Kind: "cross", Reply: outcome.Reply{Attempts: 1}}}
+
 	s.cuts = s.cuts.After(&testset.Command{Kind: testset.Partition, Groups: [][]string{{"n3"}, {"n1", "n2"}}})
-	followerCut := s.blockedTransfers()[0]
-	s.live["n4"], s.live["n5"] = false, false
-	lost := s.blockedTransfers()[0]
-	s.finishedCalls = 1
-	if lostLater := s.blockedTransfers()[0]; followerCut != 0 || lost != 1 || lostLater != 0 {
-		t.Errorf("with a follower cut off %d, with c2 lost %d, and lost after the transfer %d", followerCut, lost, lostLater)
+	if !s.keepsTooMuch()(c2, prepared) {
+		t.Error("a follower that is cut off excuses the participant")
+	}
+
+	s.cuts, s.live["n4"], s.live["n5"] = s.cuts.Healed(""), false, false
+	if !s.keepsTooMuch()(c1, prepared) {
+		t.Error("a lost participant excuses the coordinator")
+	}
+
+	s.live["n1"], s.live["n2"], s.live["n4"] = false, false, true
+	if s.noteFinished(); s.keepsTooMuch()(c2, prepared) {
+		t.Error("a lost coordinator does not excuse the participant")
+	}
+
+	s.live["n1"] = true
+	s.noteFinished()
+	s.live["n1"] = false
+	if !s.keepsTooMuch()(c2, prepared) {
+		t.Error("a coordinator that is lost after the transfer excuses the participant")
 	}
 }

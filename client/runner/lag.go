@@ -21,6 +21,7 @@ func (s *setRun) awaitIdle(ctx context.Context, stallLimit time.Duration) {
 		s.happened(timeouts.Excused)
 	}
 	s.noteUnreached()
+	s.awaitDecisions(ctx)
 	problems := len(s.res.Problems)
 	s.awaitRest(ctx, stallLimit)
 	var answers []progress.Answer

@@ -10,6 +10,7 @@ import (
 	"paxbank/client/internal/nodes/timeouts"
 	"paxbank/client/outcome"
 	"paxbank/client/record"
+	"paxbank/client/session"
 	"paxbank/client/testset"
 )
 
@@ -51,14 +52,30 @@ func (s *setRun) askAgain(ctx context.Context, c *record.Call, o *openCall, dead
 		}
 		return c.Outcome == outcome.Committed
 	}
+	answer := s.resendOpen(ctx, c, o, deadline)
+	return s.isFinal(&answer)
+}
+
+// resendOpen sends a transfer again under the same name. If the answer is final, it becomes the outcome of the call.
+func (s *setRun) resendOpen(ctx context.Context, c *record.Call, o *openCall, deadline time.Duration) session.Result {
 	r := s.session.Resend(ctx, o.request, s.knowsName(c), c.Command.To, c.Command.Amount, deadline)
-	settled := s.isFinal(&r)
-	if settled {
+	if s.isFinal(&r) {
 		r.Attempts += c.Attempts
 		c.Reply, c.Errored, c.End = r.Reply, false, s.now()
 		c.Index, c.PeerIndex = r.Indexes()
 	}
-	return settled
+	return r
+}
+
+// callOf returns the record of an open call, or nil if the set has none.
+func (s *setRun) callOf(o *openCall) *record.Call {
+	switch {
+	case o.call >= 0:
+		return &s.res.Calls[o.call]
+	case o.carried >= 0:
+		return &s.res.Carried[o.carried]
+	}
+	return nil
 }
 
 // resolveOpen resolves the outcomes that are still unknown, in clusters with a quorum.
@@ -75,15 +92,8 @@ func (s *setRun) resolveOpen(ctx context.Context) {
 		if !s.quorum(o.cluster) {
 			continue
 		}
-		var c *record.Call
-		switch {
-		case o.call >= 0:
-			c = &s.res.Calls[o.call]
-		case o.carried >= 0:
-			c = &s.res.Carried[o.carried]
-		}
 		calls.Go(func() error {
-			resolved[i] = s.resolve(ctx, &o.was.Command, c, o, timeout)
+			resolved[i] = s.resolve(ctx, &o.was.Command, s.callOf(o), o, timeout)
 			return nil
 		})
 	}

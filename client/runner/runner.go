@@ -90,6 +90,8 @@ type Options struct {
 	// Nudge: nodes may do some things only with the next request, such as catching up after
 	// a recovery or electing a leader. While it waits for these, the runner reads items.
 	Nudge bool
+	// CoordinatorMayBlock: the course lets a coordinator wait for a vote without a time limit.
+	CoordinatorMayBlock bool
 	// Render returns the table that a row of the test set asks for, from the state at that row. Optional.
 	Render func(now *record.Set, p testset.Print) string
 	// KeepState: a set continues with the state of the previous one, without a reset.
@@ -217,6 +219,7 @@ type openCall struct {
 	call    int // index in Calls of the current set; -1 for a call of an earlier set
 	carried int // index in Carried of the current set, or -1
 	was     record.Call
+	watched bool // its coordinator has had a whole watch to decide it
 }
 
 // New returns a runner. The nodes need not be configured.
@@ -368,8 +371,10 @@ type setRun struct {
 	passed     links.Recording
 	// watching is held during the watch of a command.
 	watching *semaphore.Weighted
-	// finishedCalls is the number of calls when all clusters were last seen without an open transaction.
-	finishedCalls int
+	// checkedCalls is the number of calls when the bank was last idle. blockedCalls has the positions of the transfers
+	// among them that the bank could not finish then.
+	checkedCalls int
+	blockedCalls []int
 	// served counts the transfers that the bank has committed.
 	served atomic.Int64
 	// uses counts the commands of the batch by item, on its first call.

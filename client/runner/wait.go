@@ -121,7 +121,7 @@ func (s *setRun) awaitRest(ctx context.Context, stallLimit time.Duration) {
 	}
 	s.recordExits()
 	w := &idleWait{setRun: s, atEnd: stallLimit != stallBetween, rest: control.Rest{QuietOffered: s.idleReported}, applied: map[string]uint64{}}
-	w.blocked = s.blockedTransfers()
+	w.keepsTooMuch = s.keepsTooMuch()
 	nudges := control.NudgesAfter(control.FirstNudge)
 	nudged := 0
 	var late []int // clusters
@@ -155,9 +155,6 @@ func (s *setRun) awaitRest(ctx context.Context, stallLimit time.Duration) {
 			return false, missing
 		}
 		if w.unfinished == "" {
-			if s.allQuorum() {
-				s.finishedCalls = len(s.res.Calls)
-			}
 			// All nodes can look idle while a message that gives one of them work is still under way.
 			return w.rest.Lasted() >= roundTrip, "the delayed messages to arrive"
 		}
@@ -169,6 +166,7 @@ func (s *setRun) awaitRest(ctx context.Context, stallLimit time.Duration) {
 	})
 	if timedOut == "" {
 		s.happened(timeouts.Idle)
+		s.noteFinished()
 		return
 	}
 	s.happened(timeouts.NotIdle)
@@ -196,9 +194,9 @@ type idleWait struct {
 	// unfinished describes a node with unfinished transactions.
 	unfinished string
 	electing   bool // a poll has found no leader
-	// blocked is blockedTransfers. owing: a node has more unfinished transactions than that.
-	blocked []uint64
-	owing   bool
+	// owing: a node keeps more of two-phase commits than its cluster may leave open. keepsTooMuch tests that.
+	owing        bool
+	keepsTooMuch func(cluster int, st *pb.StatusReply) bool
 }
 
 // endsEarly reports whether the bank has used up an earlier wait of this set for what the last poll misses.
@@ -233,7 +231,7 @@ func (w *idleWait) poll(ctx context.Context, c int) string {
 	w.idleReported = w.rest.QuietOffered
 	for _, st := range replies {
 		w.applied[st.GetNodeId()] = st.GetAppliedIndex()
-		w.owing = w.owing || unfinished(st) > w.blocked[c]
+		w.owing = w.owing || w.keepsTooMuch(c, st)
 		w.unfinished = cmp.Or(w.unfinished, control.Unfinished(st))
 	}
 	if slices.Contains(ids, w.noAnswer) {

@@ -9,6 +9,7 @@ import { commitBugs } from './bugs-commit.js';
 import { consensusBugs } from './bugs-consensus.js';
 import { fourthBugs } from './bugs-fourth.js';
 import { historyBugs } from './bugs-history.js';
+import { promiseBugs } from './bugs-promises.js';
 import { thirdBugs } from './bugs-third.js';
 import { trialBugs } from './bugs-trial.js';
 import { grpc } from './grpc.js';
@@ -66,6 +67,7 @@ export const bugs = {
   ...trialBugs,
   ...thirdBugs,
   ...fourthBugs,
+  ...promiseBugs,
   'votes-before-majority': {
     about: 'a participant votes yes as soon as it has proposed its prepare',
     plant: () =>

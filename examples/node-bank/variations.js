@@ -2,6 +2,7 @@
 // has to treat them alike. --variation NAME plants one, from here as in bugs.js.
 
 import { Bank } from './bank.js';
+import { waitForVote } from './bugs-promises.js';
 import { serveLevels } from './levels.js';
 import { override } from './override.js';
 import { call } from './peers.js';
@@ -190,6 +191,10 @@ export const variations = {
   levels: {
     about: 'any node answers session and eventual reads',
     plant: ({ bank }, state) => serveLevels(bank, state, changeReplies),
+  },
+  'long-vote-timeout': {
+    about: 'a coordinator waits 20 seconds for a vote before it aborts',
+    plant: () => waitForVote(20_000),
   },
   'aborts-at-locks': {
     about: 'a transfer that meets a locked item is aborted at once',

@@ -52,6 +52,7 @@ var pure = map[string]purity{
 	"client/internal/judge/indexed":              {durations: true, distant: true},
 	"client/internal/judge/finding":              {durations: true, distant: true},
 	"client/internal/judge/sentence":             {},
+	"client/internal/judge/blocking":             {},
 	"client/internal/judge/gap":                  {},
 	"client/internal/judge/result":               {distant: true},
 	"client/internal/judge/refutation":           {distant: true},

@@ -59,6 +59,7 @@
 // count.
 //
 //	states, witness  the searches for the states of nodes, and for one execution
+//	blocking         the rule for what a transfer across clusters may leave open
 //	indexed          the record, indexed; who was live when
 //	replicas         how far each node can have come; with kept balances, the history of a run
 //	sentence, gap    rules and parts of sentences; what a verdict can leave out

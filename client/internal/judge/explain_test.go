@@ -176,7 +176,6 @@ func TestClaims(t *testing.T) {
 		}, Pass, "", ""}, // reported by the balance check
 		{"undecided transfers", record.AuditRead{Item: 11, Reply: outcome.Reply{Outcome: outcome.Value, Value: 10, Node: "n4"}}, func(s *record.Set) { s.Calls[1].Outcome = outcome.Unknown }, Unknown, "but some transfers were still undecided when it was read", "n4 n5 n6"},
 		{"no answer", record.AuditRead{Item: 11, Reply: outcome.Reply{Outcome: outcome.Unavailable, Message: "c2 has no quorum"}}, nil, Unknown, "have a quorum: 1; the first is of item 11: c2 has no quorum", ""},
-		{"no answer for a locked item", record.AuditRead{Item: 11, Reply: outcome.Reply{Outcome: outcome.Unavailable}}, func(s *record.Set) { node(s, "n4").Locks = 1 }, Pass, "", ""},
 		{"a replica that is behind", record.AuditRead{Item: 11, Reply: outcome.Reply{Outcome: outcome.Value, Value: 14, Node: "n4"}}, func(s *record.Set) {
 			node(s, "n5").AppliedIndex, node(s, "n5").Balances[11] = 4, 10
 		}, Pass, "", ""}, // reported by the agreement check

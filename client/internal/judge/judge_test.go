@@ -92,8 +92,11 @@ func failing(set *record.Set, at int, id string) {
 	set.LiveAtEnd = slices.DeleteFunc(slices.Clone(set.LiveAtEnd), func(n string) bool { return n == id })
 }
 
-// losing removes the quorum of a cluster: its last two nodes are not live.
-func losing(set *record.Set, cluster string) {
+// losing removes the quorum of a cluster at the end of the set: its last two nodes are not live.
+func losing(set *record.Set, cluster string) { losingAt(set, len(set.Set.Commands), cluster) }
+
+// losingAt removes it before the command at a position.
+func losingAt(set *record.Set, at int, cluster string) {
 	var live, quorum []string
 	n := 0
 	for i := range set.Nodes {
@@ -101,7 +104,7 @@ func losing(set *record.Set, cluster string) {
 		if s.Cluster == cluster {
 			if n++; n > 1 {
 				s.Live = false
-				failing(set, len(set.Set.Commands), s.ID)
+				failing(set, at+n-2, s.ID)
 				continue
 			}
 		}
@@ -249,9 +252,9 @@ func TestInvariants(t *testing.T) {
 }
 
 func TestWaitingForAClusterWithoutQuorum(t *testing.T) {
-	// (1, 11, 4) was prepared in c2; then c1 lost its quorum before it decided.
+	// The leader of c1 had lost its quorum, and still asked c2 to prepare (1, 11, 4).
 	set := scene(t, "1,\"(1, 11, 4)\"\n", "unknown")
-	losing(set, "c1")
+	losingAt(set, 0, "c1")
 	for _, id := range []string{"n4", "n5", "n6"} {
 		n := node(set, id)
 		n.Balances[11], n.Prepared, n.UndoRecords = 14, 1, 1
@@ -275,7 +278,7 @@ func TestWaitingForAClusterWithoutQuorum(t *testing.T) {
 	}
 	// If c1 should have a quorum but two of its nodes exited on their own,
 	// transfers that wait for it are not an error of c2.
-	set.QuorumAtEnd, set.LiveAtEnd = []string{"c1", "c2", "c3"}, set.Live
+	set.QuorumAtEnd, set.LiveAtEnd, set.Set.Commands = []string{"c1", "c2", "c3"}, set.Live, set.Set.Commands[2:]
 	node(set, "n1").Reachable, node(set, "n2").Reachable = false, false
 	if v := byInvariants(set); v.Verdict != Unknown {
 		t.Errorf("got %s %q, want unknown", v.Verdict, bad(v))
@@ -288,10 +291,9 @@ func TestWaitingForAClusterWithoutQuorum(t *testing.T) {
 		t.Errorf("got %s %s", v.Verdict, got)
 	}
 
-	// c1 committed (1, 11, 4), and c2 lost its quorum before it received the decision.
-	set = scene(t, "1,\"(1, 11, 4)\"\n", "committed")
-	losing(set, "c2")
-	node(set, "n4").Balances[11] = 10
+	// c1 aborted (1, 11, 4), and c2 has no quorum to acknowledge that.
+	set = scene(t, "1,\"(1, 11, 4)\"\n", "aborted")
+	losingAt(set, 0, "c2")
 	node(set, "n1").Decided = 1
 	if v := byInvariants(set); v.Verdict != Pass {
 		t.Errorf("an undelivered decision must pass without a log, got %q", bad(v))
@@ -301,7 +303,7 @@ func TestWaitingForAClusterWithoutQuorum(t *testing.T) {
 		t.Errorf("two decisions of one transfer are %s, want fail", v.Verdict)
 	}
 	node(set, "n1").Decided = 1
-	node(set, "n1").Log = []record.LogRow{{Index: 3, Seq: 2, Phase: "C", Role: "coordinator", Status: "E", From: 1, To: 11, Amount: 4}}
+	node(set, "n1").Log = []record.LogRow{{Index: 3, Seq: 2, Phase: "A", Role: "coordinator", Status: "E", From: 1, To: 11, Amount: 4}}
 	if v := byInvariants(set); v.Verdict != Pass {
 		t.Errorf("an undelivered decision is in order, got %q", bad(v))
 	}

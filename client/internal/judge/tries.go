@@ -6,6 +6,7 @@ import (
 
 	"paxbank/client/internal/judge/causes"
 	"paxbank/client/internal/judge/examine"
+	"paxbank/client/internal/judge/lists"
 	"paxbank/client/internal/judge/onconsole"
 	"paxbank/client/internal/judge/onnodes"
 	"paxbank/client/record"
@@ -75,7 +76,7 @@ func AfterReruns(set *record.Set, failed *SetVerdict, reruns []Verdict) Verdict 
 
 // delayExplains reports whether a right bank can give this record if it is held up.
 func delayExplains(set *record.Set, v *SetVerdict) bool {
-	if onlyGaveUp(v) {
+	if unknownOnAnyMachine(v) {
 		return false
 	}
 	if set.Console == nil {
@@ -87,15 +88,21 @@ func delayExplains(set *record.Set, v *SetVerdict) bool {
 	return v.Verdict == Unknown || onconsole.DelayExplainsReading(set)
 }
 
-// onlyGaveUp reports whether nothing keeps a set from passing but a search that has reached its limit. That limit counts
-// steps, which no load changes.
-func onlyGaveUp(v *SetVerdict) bool {
+// unknownOnAnyMachine reports whether a set is unknown only for reasons that no load changes. One of them is a search
+// that has reached its limit, because that limit counts steps.
+func unknownOnAnyMachine(v *SetVerdict) bool {
 	gaveUp := func(c Check) bool {
 		searches := c.Check == onnodes.KindSerialisable.Name || c.Check == onnodes.KindLevels.Name || c.Actual == Unsettled
 		return c.Verdict == Unknown && searches
 	}
-	other := func(c Check) bool { return c.Verdict != Pass && c.Source != SourceExpected && !gaveUp(c) }
-	return v.Verdict == Unknown && slices.ContainsFunc(v.Checks, gaveUp) && !slices.ContainsFunc(v.Checks, other)
+	searchGaveUp := slices.ContainsFunc(v.Checks, gaveUp)
+
+	open := lists.Filtered(v.Checks, func(c Check) bool { return c.Verdict != Pass })
+	permanent := func(c Check) bool {
+		restsOnSearch := searchGaveUp && c.Source == SourceExpected
+		return c.Permanent || gaveUp(c) || restsOnSearch
+	}
+	return v.Verdict == Unknown && len(open) > 0 && lists.All(open, permanent)
 }
 
 // Known reports whether a set shows only mistakes that the bank has shown in earlier sets that count,

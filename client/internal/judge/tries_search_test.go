@@ -3,7 +3,9 @@ package judge
 import (
 	"testing"
 
+	"paxbank/client/outcome"
 	"paxbank/client/record"
+	"paxbank/client/testset"
 )
 
 func TestASearchThatWasGivenUpVoidsNoAttempt(t *testing.T) {
@@ -16,5 +18,25 @@ func TestASearchThatWasGivenUpVoidsNoAttempt(t *testing.T) {
 		if !Void(&record.Set{}, &SetVerdict{Verdict: Unknown, Checks: []Check{search, timeout}}, by) {
 			t.Error("a timeout beside it does not")
 		}
+	}
+}
+
+func TestASetIsNotRepeatedForWhatNoMachineCanShow(t *testing.T) {
+	file, err := testset.ParseExpected("t.expected.csv", []byte("1,failover,,<=1s,1\n"))
+	if err != nil {
+		t.Fatal(err)
+	}
+	withoutFault := scene(t, `1,"(1, 2, 3)"`, "committed")
+	if v := Judge(withoutFault, file); v.Verdict != Unknown || Void(withoutFault, &v, BusyMachine) {
+		t.Errorf("a row about failover in a set without a fault: %s, or repeated", v.Verdict)
+	}
+
+	// Only the transfer within c1 has a majority, so no balances can confirm this set.
+	local := printedSet(outcome.Rules{LocalExecution: true})
+	local.Set.Live = []string{"n1", "n2", "n3", "n4"}
+	local.Set.Commands = []testset.Command{transferCommand(1, 2, 1), transferCommand(3001, 3002, 1)}
+	local.Console.Balances = []record.Printed{{Node: "n1", Item: 1, Balance: 9}}
+	if v := Judge(local, nil); v.Verdict != Unknown || Void(local, &v, BusyMachine) {
+		t.Errorf("local execution: %s, or repeated", v.Verdict)
 	}
 }

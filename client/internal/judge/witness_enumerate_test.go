@@ -122,9 +122,10 @@ func (s *smallSet) states(path []smallState, node int) (list [][2]int64) {
 	since := slices.ContainsFunc(path[barrier:], func(at smallState) bool {
 		return [2]int64(at.balances[2*c:]) != [2]int64(path[barrier].balances[2*c:])
 	})
-	moments, batches := path[:1], 0 // batches: those whose transfers it may have prepared
+	moments, batches := path[:1], 0                    // batches: those whose transfers it may have prepared
+	current := member(1) && (s.live[0][node] || since) // a node that never failed has missed nothing
 	switch {
-	case member(1) && (s.live[0][node] || since): // a node that never failed has missed nothing
+	case current:
 		moments = path[end:]
 	case member(1):
 		moments, batches = path, 2
@@ -134,13 +135,25 @@ func (s *smallSet) states(path []smallState, node int) (list [][2]int64) {
 		moments, batches = path[:barrier], 1
 	}
 	for _, at := range moments {
-		for _, a := range s.inDoubt(at, 2*c, batches) {
-			for _, b := range s.inDoubt(at, 2*c+1, batches) {
+		for _, a := range s.inDoubt(at, 2*c, s.doubtedBatches(2*c, batches, current)) {
+			for _, b := range s.inDoubt(at, 2*c+1, s.doubtedBatches(2*c+1, batches, current)) {
 				list = append(list, [2]int64{a, b})
 			}
 		}
 	}
 	return list
+}
+
+// doubtedBatches returns the number of batches whose transfers may be prepared in the balance of an item. That is the usual
+// number, unless the item receives a transfer whose coordinator its cluster has never been able to reach.
+func (s *smallSet) doubtedBatches(item, usual int, current bool) int {
+	for _, t := range s.transfers {
+		blocked := !s.majorities(t, t.batch) && !s.majorities(t, 1)
+		if current && blocked && t.to == item && s.liveIn(t.batch, item/2) >= 2 {
+			return 2
+		}
+	}
+	return usual
 }
 
 // InDoubt returns the balances of an item with at most one prepared transfer of the first batches.

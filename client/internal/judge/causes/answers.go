@@ -315,8 +315,8 @@ func (s *causeSearch) obstacle(i int, calls []int) (m *mistake, cluster int) {
 			return m, -1
 		}
 	}
-	if slices.ContainsFunc(c.Command.Items(), s.lockedItem) || saysLocked(c.Message) {
-		return locked, -1
+	if slices.ContainsFunc(c.Command.Items(), s.lockedItem) || saysLocked(c.Message) || s.facts().MetLock(c) {
+		return s.either(locked, noAbort), -1
 	}
 	if c.Errored {
 		return silent, -1
@@ -434,7 +434,7 @@ func (s *causeSearch) asksFirst(call int, calls []int) bool {
 }
 
 // unresponsive are the mistakes that leave reads without an answer.
-var unresponsive = []*mistake{noCall, broken, crashed, hangs, locked, noNewLeader, noLeader, silent}
+var unresponsive = []*mistake{noCall, broken, crashed, hangs, noAbort, locked, noNewLeader, noLeader, silent}
 
 // audits explains reads at the end of the set that differ from the balances of the nodes.
 func (s *causeSearch) audits(w *world) {

@@ -67,6 +67,7 @@ func (j inquiry) causes(refuted map[*mistake]bool) []result.Cause {
 			break
 		}
 		s.broke()
+		s.missingAborts()
 		s.recoveries()
 		s.moves()
 		s.money()
@@ -85,7 +86,7 @@ func (j inquiry) causes(refuted map[*mistake]bool) []result.Cause {
 // withoutGuesses withdraws the causes that explain no failed finding, unless they only say what was seen: that the
 // bank did not answer. A slow machine explains the others as well as the mistake does.
 func (j inquiry) withoutGuesses(causes []result.Cause) (shown []result.Cause) {
-	seen := slices.Concat(unresponsive, []*mistake{lateLeader, keepsLeading, nothing, unread, noShards, notStarted})
+	seen := slices.Concat(unresponsive, []*mistake{lateLeader, keepsLeading, nothing, unread, noShards, notStarted, noState})
 	var rest []int
 	for _, c := range causes {
 		failed := slices.ContainsFunc(c.Checks, func(i int) bool { return finding.Fails(j.Findings[i]) })

@@ -16,7 +16,7 @@ var slowness = []*mistake{noReason, dropped, unavailable, readRefused, fewCommit
 func FromTimeouts(c *result.Cause) bool { return isOneOf(c, slowness...) }
 
 // MerelyLate reports whether a cause only says that something did not come in time.
-func MerelyLate(c *result.Cause) bool { return isOneOf(c, silent, notSettled, notStarted) }
+func MerelyLate(c *result.Cause) bool { return isOneOf(c, silent, noState, notSettled, notStarted) }
 
 // LacksCall reports whether a cause is a required call that the nodes do not implement.
 func LacksCall(c *result.Cause) bool { return isOneOf(c, noCall) }

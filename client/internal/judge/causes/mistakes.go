@@ -31,6 +31,7 @@ var (
 	unable     = &mistake{"no-set-can-pass", "no test set can pass on these nodes yet", sentence.WorkRule}
 	nothing    = &mistake{"nothing-executed", "the bank executes no command", sentence.WorkRule}
 	silent     = &mistake{"no-answer", "commands are not answered in time", "a node answers every request before its deadline"}
+	noState    = &mistake{"state-not-reported", "a node does not report its balances", "every node answers the calls of Inspect, also while it is disconnected"}
 	broken     = &mistake{"broken-answer", "answers break the protocol", ""}
 	twoSums    = &mistake{"reports-differ", "a node reports two balances for the same item", "Balance, PrintDB and reads return the same balances"}
 	ignored    = &mistake{"failure-ignored", "a node that has failed or is cut off goes on working", "a node that was failed refuses all requests and takes no part in its cluster until it recovers"}
@@ -73,6 +74,7 @@ var (
 
 // Mistakes with money.
 var (
+	noAbort        = &mistake{"coordinator-does-not-abort", "the coordinator does not abort a transfer that gets no vote", sentence.RuleAbort}
 	notPaidBack    = &mistake{"not-paid-back", "after an abort the sender does not get its money back", undoRule}
 	undoesOthers   = &mistake{"abort-undoes-others", "an abort restores an outdated balance", undoRule}
 	undoneTwice    = &mistake{"undone-too-much", "more is taken back than a failed transfer has changed", undoRule}
@@ -154,7 +156,7 @@ var (
 	deposedRead = &mistake{"read-by-deposed-leader", "a leader that is cut off answers reads with old balances",
 		"a leader confirms with a majority that it still leads before it answers a read"}
 	blocked = &mistake{"never-finished", "a transfer between clusters is never finished",
-		"a new leader finishes what is prepared, a decision is sent until it is acknowledged, and a participant without one asks for it"}
+		sentence.RuleFinish}
 )
 
 // NotReset is the name of the cause that needs the sets before: alone such a set passes.

@@ -111,6 +111,9 @@ func (s *causeSearch) leftovers() {
 		if n == nil || slices.ContainsFunc(s.Set.Problems, func(p record.Problem) bool { return s.strands(&p, id) }) {
 			continue
 		}
+		if f := s.known(noAbort); f != nil && slices.Contains(f.left, id) {
+			continue
+		}
 		m := leftBehind
 		if n.Locks > 0 {
 			m = locked
@@ -174,10 +177,15 @@ func (s *causeSearch) problems() {
 		if s.interrupted() && !onboth.FailsAsStuck(p) { // any fault may let a wait time out
 			continue
 		}
+		if p.Reason == outcome.NoDecision {
+			continue // missingAborts has it
+		}
 		m := silent
 		switch p.LikelyKind() {
 		case record.Unimplemented:
 			m = noCall
+		case record.NoState:
+			m = s.either(noState, silent)
 		case record.NoLeader:
 			// If no command failed because of it, the machine may have been slow.
 			if m = s.either(lateLeader, noNewLeader, noLeader); m == lateLeader && p.Watched > 0 {
@@ -191,7 +199,7 @@ func (s *causeSearch) problems() {
 			m = s.whyBehind(p)
 		case record.NotIdle, record.NotIdleAtEnd:
 			if m = s.either(leftOut, skipsCrossShard, noCatchUp, memoryLost, replicasPart); p.Reason == outcome.OpenTransactions {
-				m = s.either(locked, notPaidBack, keepsAbortedDebit)
+				m = s.either(s.openTransfer(), locked, leftBehind, blocked, notPaidBack, keepsAbortedDebit, noAbort)
 			}
 		}
 		m = s.either(m, ignored, nothing, noCall, crashed, hangs)
@@ -205,6 +213,14 @@ func (s *causeSearch) problems() {
 			f.tell("%s", p.Text)
 		}
 	}
+}
+
+// openTransfer returns the mistake of a two-phase commit that stays open, if no node shows more of it at the end.
+func (s *causeSearch) openTransfer() *mistake {
+	if s.interrupted() {
+		return blocked
+	}
+	return locked
 }
 
 // whyBehind returns the mistake of nodes that have not caught up. Those that were watched need not have failed before.

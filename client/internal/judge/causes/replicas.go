@@ -421,13 +421,18 @@ func (s *causeSearch) isLive(n *record.Node) bool {
 	return s.Reached(n.ID) && !s.excused[n.ID]
 }
 
-// undecided returns the changes on a node by prepared transfers whose coordinator has no
-// majority. They have to wait.
+// undecided returns the changes on a node by prepared transfers that may wait for a cluster out of reach.
 func (s *causeSearch) undecided(n *record.Node) map[int64]int64 {
 	out := map[int64]int64{}
-	end := s.time.Quorum[len(s.time.Quorum)-1]
 	for _, r := range onnodes.Prepared(n) {
-		if c, ok := s.Cluster(r.From); ok && !end[c] && r.Role != "coordinator" {
+		// A cluster without a majority cannot decide, so it may keep whatever it has prepared.
+		cluster := s.ClusterOf[n.ID]
+		if s.facts().Quorum[cluster] && !s.facts().MayStayPrepared(cluster, r) {
+			continue
+		}
+		if r.Role == "coordinator" {
+			out[r.From] -= r.Amount
+		} else {
 			out[r.To] += r.Amount
 		}
 	}

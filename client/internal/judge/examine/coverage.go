@@ -50,7 +50,7 @@ func (j *Judgement) coverNodes() {
 func (j *Judgement) spareDeparted() {
 	for i := range j.Findings {
 		if f := &j.Findings[i]; j.Set.Departure != "" && f.Row != nil && finding.Fails(*f) && !testset.Measured(f.Row.Check) {
-			f.Unknown("the row is not judged: it counts on the balances that the earlier sets leave, but %s", j.Set.Departure)
+			f.AlwaysUnknown("the row is not judged: it counts on the balances that the earlier sets leave, but %s", j.Set.Departure)
 		}
 	}
 }
@@ -59,7 +59,7 @@ func (j *Judgement) spareDeparted() {
 func (j *Judgement) withdrawUndelayed() {
 	for i := range j.Findings {
 		if f := &j.Findings[i]; j.Set.Undelayed != "" && f.Row != nil && testset.Measured(f.Row.Check) {
-			f.Unknown("the row is not judged: the delay of %s could not be applied, since %s", j.Set.Delay, j.Set.Undelayed)
+			f.AlwaysUnknown("the row is not judged: the delay of %s could not be applied, since %s", j.Set.Delay, j.Set.Undelayed)
 		}
 	}
 }

@@ -98,6 +98,10 @@ func (j *Judgement) examineNodes(history int) {
 	}
 	j.Findings = append(j.Findings, expect.OnNodes(f, j.Rows)...)
 	j.coverNodes()
+	if finding.VerdictOf(j.Findings) == result.Pass {
+		j.Skip(gap.BlockedCoordinator, f.BlockedCoordinators())
+		j.Skip(gap.HeldUp, f.HeldUpByLocks())
+	}
 }
 
 // Report returns the judgement with its text, without causes.

@@ -144,7 +144,7 @@ func holdsOneOf(e *testset.Expectation, v oracle.Values) bool {
 // row without points is only remarked upon.
 func (f *rowCheck) expectViews(e *testset.Expectation, c *finding.Finding) {
 	if f.Set.NoViews {
-		if c.Unknown("no node reports its new-view messages (Inspect.Views), so they cannot be counted"); e.Points == 0 {
+		if c.AlwaysUnknown("no node reports its new-view messages (Inspect.Views), so they cannot be counted"); e.Points == 0 {
 			c.Verdict, c.Remark = result.Pass, true
 		}
 		return
@@ -214,7 +214,7 @@ func (f *rowCheck) replicasOf(e *testset.Expectation, cluster int) (from []*reco
 func (f *rowCheck) expectBalance(e *testset.Expectation, c *finding.Finding) {
 	cluster, ok := f.Cluster(e.Item)
 	if !ok {
-		c.Unknown("no cluster owns item %d (correct the expected file)", e.Item)
+		c.AlwaysUnknown("no cluster owns item %d (correct the expected file)", e.Item)
 		return
 	}
 	from := f.replicasOf(e, cluster)
@@ -224,7 +224,7 @@ func (f *rowCheck) expectBalance(e *testset.Expectation, c *finding.Finding) {
 		differs(c, finding.Say("nothing: item %d is in %s at the end, not on %s", e.Item, f.Top.Clusters[cluster].ID, e.Node))
 		return
 	case len(from) == 0 && e.Node != "":
-		c.Unknown("%s is not a node of %s, which owns item %d (correct the expected file)", e.Node, f.Top.Clusters[cluster].ID, e.Item)
+		c.AlwaysUnknown("%s is not a node of %s, which owns item %d (correct the expected file)", e.Node, f.Top.Clusters[cluster].ID, e.Item)
 		return
 	case len(from) == 0:
 		c.Unknown("no node of %s answered", f.Top.Clusters[cluster].ID)
@@ -293,7 +293,7 @@ func (f *rowCheck) expectCalls(e *testset.Expectation, c *finding.Finding) {
 		differs(c, finding.Say("%s%s%s", got, sentence.Claimed(worst.Message != "", ", and the bank said %q", worst.Message), others))
 	}
 	if seen == nil {
-		c.Unknown("no command of the set matches %q", e.Target)
+		c.AlwaysUnknown("no command of the set matches %q", e.Target)
 	}
 }
 

@@ -43,6 +43,7 @@ func (f *rowCheck) expectSpeed(e *testset.Expectation, c *finding.Finding) {
 	figure, words := f.figures().Of(e.Check, e.Target), wordsFor(e.Check)
 	if !figure.Measured {
 		c.Unknown("%s: %s", c.About, words.absent)
+		c.Permanent = !f.figures().WithoutFault // another attempt may reach the fault
 		return
 	}
 	shown := figure.Mark() + words.show(figure.Value)

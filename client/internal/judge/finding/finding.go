@@ -42,6 +42,8 @@ type Finding struct {
 	Excused bool
 	// WrongRow: it is a row that no correct bank meets.
 	WrongRow bool
+	// Permanent: it is unknown, and would be so on any machine.
+	Permanent bool
 
 	Wording
 }
@@ -89,6 +91,12 @@ func (f Finding) OnCommand(c *testset.Command) Finding {
 // Unknown withdraws the verdict, and says why.
 func (f *Finding) Unknown(format string, args ...any) {
 	f.Verdict, f.Message, f.Quote = result.Unknown, Say(format, args...), Quote{}
+}
+
+// AlwaysUnknown withdraws the verdict for a reason that no further attempt at the set can remove.
+func (f *Finding) AlwaysUnknown(format string, args ...any) {
+	f.Unknown(format, args...)
+	f.Permanent = true
 }
 
 // Excuse makes a failure unknown, because a problem of the run may be its reason.

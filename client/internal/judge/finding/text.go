@@ -93,7 +93,8 @@ func (f *Finding) Check() result.Check {
 	k := f.Kind
 	c := result.Check{Source: k.Source, Check: k.Name, Target: f.target(), Expected: f.Wanted.String(), Actual: f.Seen.String(), Verdict: f.Verdict,
 		Message: f.Place.String() + f.Message.String() + f.Quote.String() + f.Detail.String(), Rule: f.Rule, FirstDifference: f.Difference.String(),
-		Lines: f.Lines, Nodes: f.Nodes, Item: f.Item, Items: f.Items, Balances: f.Balances, Remark: f.Remark, Excused: f.Excused && f.Verdict == result.Pass, Printed: f.Quote.Text}
+		Lines: f.Lines, Nodes: f.Nodes, Item: f.Item, Items: f.Items, Balances: f.Balances, Remark: f.Remark, Excused: f.Excused && f.Verdict == result.Pass,
+		Permanent: f.Permanent, Printed: f.Quote.Text}
 	if f.Verdict != result.Pass || f.Remark {
 		c.Rule = cmp.Or(f.Rule, k.Rule)
 	}

@@ -39,29 +39,32 @@ type Kind string
 
 // The kinds. gapTexts says what each means.
 const (
-	NotRun            Kind = "sets-not-run"
-	ReadPattern       Kind = "reads-without-pattern"
-	ReadsUnanswered   Kind = "reads-without-answer"
-	ReadsUnattributed Kind = "reads-not-attributed"
-	Replicas          Kind = "replicas-not-shown"
-	ReplicasDown      Kind = "down-replicas-not-shown"
-	Cancelling        Kind = "transfers-that-cancel"
-	NotConfirmed      Kind = "failure-not-confirmed"
-	Views             Kind = "views-not-shown"
-	Rows              Kind = "rows-not-shown"
-	LeaderStop        Kind = "leader-stop-not-shown"
-	Moved             Kind = "moved-items"
-	LocalCredits      Kind = "local-credits"
-	Situation         Kind = "situation-not-reached"
-	NoEffect          Kind = "fault-without-effect"
-	Refused           Kind = "traffic-refused"
-	Replication       Kind = "replication-not-seen"
-	Reasons           Kind = "reasons-of-refusals"
-	Locked            Kind = "excused-by-locks"
-	CrossShard        Kind = "no-cross-shard-commit"
-	States            Kind = "states-not-decided"
-	Foreign           Kind = "items-of-other-clusters"
-	Disputed          Kind = "disputed-items"
+	NotRun             Kind = "sets-not-run"
+	ReadPattern        Kind = "reads-without-pattern"
+	ReadsUnanswered    Kind = "reads-without-answer"
+	ReadsUnattributed  Kind = "reads-not-attributed"
+	Replicas           Kind = "replicas-not-shown"
+	ReplicasDown       Kind = "down-replicas-not-shown"
+	Cancelling         Kind = "transfers-that-cancel"
+	NotConfirmed       Kind = "failure-not-confirmed"
+	Views              Kind = "views-not-shown"
+	Rows               Kind = "rows-not-shown"
+	LeaderStop         Kind = "leader-stop-not-shown"
+	Moved              Kind = "moved-items"
+	LocalCredits       Kind = "local-credits"
+	Situation          Kind = "situation-not-reached"
+	NoEffect           Kind = "fault-without-effect"
+	Refused            Kind = "traffic-refused"
+	Replication        Kind = "replication-not-seen"
+	Reasons            Kind = "reasons-of-refusals"
+	Locked             Kind = "excused-by-locks"
+	CrossShard         Kind = "no-cross-shard-commit"
+	States             Kind = "states-not-decided"
+	Foreign            Kind = "items-of-other-clusters"
+	Disputed           Kind = "disputed-items"
+	BlockedCoordinator Kind = "coordinator-blocks"
+	BlockedParticipant Kind = "participant-blocks"
+	HeldUp             Kind = "held-up-by-lock"
 )
 
 // gapText is how a kind of gap is told. It holds nothing of a test set or of a program's output.
@@ -112,6 +115,12 @@ var gapTexts = map[Kind]gapText{
 		"none committed, and only locks excuse that", "add one that shares no item with another transfer"},
 	Disputed: {"item", "items",
 		"its replicas differed after an earlier set, which has paid for that; mend that set first", ""},
+	BlockedCoordinator: {"transfer", "transfers",
+		"the coordinator did not abort when it got no vote, which the course allows", "without `coordinator: may-block` in the course file, that fails the set"},
+	BlockedParticipant: {"credit", "credits",
+		"the transfer has not committed, but the receiver's cluster cannot learn that while the sender's cluster is out of reach", "let the sender's cluster recover before the set ends"},
+	HeldUp: {"command", "commands",
+		"an item may have been locked by a transfer that waits for a cluster out of reach", "let that cluster recover in the set, and the lock must be released"},
 	Foreign: {"balance", "balances",
 		"a node lists it for an item that its cluster does not have", ""},
 	States: {"node's state", "nodes' states",

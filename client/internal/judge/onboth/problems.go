@@ -7,6 +7,7 @@ import (
 	"paxbank/client/internal/judge/finding"
 	"paxbank/client/internal/judge/result"
 	"paxbank/client/internal/judge/sentence"
+	"paxbank/client/outcome"
 	"paxbank/client/record"
 )
 
@@ -32,6 +33,12 @@ func ProblemsOf(set *record.Set) []finding.Finding {
 		if p.Kind == record.NoAnswer {
 			c.Wanted, c.Rule = finding.Words("an answer"), sentence.WorkRule
 		}
+		if p.Reason == outcome.NoDecision {
+			c.Wanted, c.Rule = finding.Words("an abort"), sentence.RuleAbort
+		}
+		if p.Reason == outcome.OpenTransactions && p.Watched > 0 {
+			c.Wanted, c.Seen, c.Rule = finding.Words("finished"), finding.Words("still open"), sentence.RuleFinish
+		}
 		if p.Kind == record.NotCaughtUp && p.Watched > 0 {
 			c.Wanted, c.Seen, c.Rule = finding.Words("caught up"), finding.Words("behind"), sentence.ReplicaRule
 		}
@@ -40,9 +47,9 @@ func ProblemsOf(set *record.Set) []finding.Finding {
 	return out
 }
 
-// FailsAsStuck reports whether a problem is a failure by itself. For transactions that stay open, the check of the clean end
-// decides, since a later fault may still end them.
-func FailsAsStuck(p *record.Problem) bool { return p.Watched > 0 && p.Kind != record.NotIdle }
+// FailsAsStuck reports whether a problem is a failure by itself: the bank was stuck with nothing in its way. That holds
+// also if a later fault happens to free the bank.
+func FailsAsStuck(p *record.Problem) bool { return p.Watched > 0 }
 
 // NotComparable returns the finding of a set that has no prediction.
 func NotComparable(format string, args ...any) *finding.Finding {

@@ -35,6 +35,7 @@ func (j *Inspection) Check(expected []testset.Expectation, checkRows rowChecker)
 	if passes() {
 		j.judgeLeaderStops()
 		j.noteLateCommits()
+		j.coverUndecided(j.Printed)
 	}
 	if deadline := j.Set.Console.Outlasted; deadline > 0 && passes() {
 		late := finding.New(onboth.KindProblem, result.Pass, finding.Words("within %s", deadline), finding.Words("later"), "the set took longer than its `deadline` of %s", deadline)

@@ -45,6 +45,8 @@ func (j *Inspection) ApplyLocalExecution(e *oracle.Expectation) {
 	default:
 		j.Findings = []finding.Finding{finding.New(KindRules, result.Unknown, finding.Words("a replicated state"), finding.Words("local states"),
 			"in this course a covered transfer executes on the sender's server alone, and the receiver learns of it at the next consensus; the balances cannot be judged without knowing when that was").Titled("execution: local")}
+		// More time can bring only a set to pass in which all transfers have a majority, or none has.
+		j.Findings[0].Permanent = 0 < alone && alone < transfers
 	}
 }
 

@@ -119,8 +119,9 @@ func (v *Evidence) Problem(h *Hypothesis) *witness.Problem {
 			p.Observations = append(p.Observations, v.read(h, i)...)
 		}
 	}
+	undecided := v.undecidedItems(h)
 	for k := range h.Replicas {
-		p.Observations = append(p.Observations, v.observe(h, k)...)
+		p.Observations = append(p.Observations, v.observe(h, k, undecided)...)
 	}
 	p.Observations = append(p.Observations, v.together(witness.Observation{Balances: v.sometime, Until: v.LastPhase(), InDoubt: true}, true)...)
 	v.inOrderOfAnswers(p.Transfers)
@@ -202,16 +203,23 @@ func (v *Evidence) read(h *Hypothesis, i int) []witness.Observation {
 	return []witness.Observation{o}
 }
 
-// observe returns the observations that the balances of a replica make.
-func (v *Evidence) observe(h *Hypothesis, k int) []witness.Observation {
+// observe returns the observations that the balances of a replica make. undecided is undecidedItems.
+func (v *Evidence) observe(h *Hypothesis, k int, undecided map[int64]int) (list []witness.Observation) {
 	r := &h.Replicas[k]
 	o := witness.Observation{ID: -1 - k, After: v.ends[r.After], Until: v.ends[r.Until], InDoubt: !v.Current(r.Replica)}
 	for _, b := range v.byNode[r.ID] {
-		if v.Oracle.Holds(r.Cluster, r.Replica, b.Item) && !v.OpenItems[b.Item] && !v.inherited(r, b) {
-			o.Balances = append(o.Balances, witness.Balance{Item: b.Item, Value: b.Balance})
+		if !v.Oracle.Holds(r.Cluster, r.Replica, b.Item) || v.OpenItems[b.Item] || v.inherited(r, b) {
+			continue
+		}
+
+		shown := witness.Balance{Item: b.Item, Value: b.Balance}
+		if _, mayBePrepared := undecided[b.Item]; mayBePrepared && !o.InDoubt {
+			list = append(list, witness.Observation{ID: o.ID, After: o.After, Until: o.Until, InDoubt: true, Balances: []witness.Balance{shown}})
+		} else {
+			o.Balances = append(o.Balances, shown)
 		}
 	}
-	return v.together(o, r.ID != "")
+	return append(v.together(o, r.ID != ""), list...)
 }
 
 // together returns an observation of one node, divided into the balances that it had at the same moment.

@@ -50,6 +50,9 @@ func Check(j *finding.Sheet, history int) *Facts {
 		j.Findings = slices.Concat(f.invariants(), predicted)
 		f.excuseDelay(j.Findings)
 	}
+	if FoundStuck(j.Set) {
+		f.Fair = nil // the timeouts were the bank's fault, so they excuse no row of the expected file
+	}
 	if finding.VerdictOf(j.Findings) != result.Fail {
 		j.Findings = append(j.Findings, f.lostCommits()...)
 	}

@@ -1,6 +1,7 @@
 package onnodes
 
 import (
+	"cmp"
 	"slices"
 	"strings"
 
@@ -18,6 +19,8 @@ func (f *Facts) claims() []finding.Finding {
 	var off []finding.Finding
 	agree, unanswered := 0, 0
 	var first *record.AuditRead
+	// A read may wait for a lock that only a cluster out of reach can release.
+	mayBeLocked := func(cluster int, item int64) bool { return f.hidesTransfers(cluster) || f.limits(cluster).Locked[item] }
 	for i := range f.Set.Audit {
 		a := &f.Set.Audit[i]
 		c, ok := f.Cluster(a.Item)
@@ -29,12 +32,9 @@ func (f *Facts) claims() []finding.Finding {
 			continue
 		}
 		if a.Outcome != outcome.Value {
-			// A read waits while its item is locked for another cluster, so it may time
-			// out.
-			if f.Best[c].Prepared == 0 && f.Best[c].Locks == 0 {
-				if unanswered++; first == nil {
-					first = a
-				}
+			if !mayBeLocked(c, a.Item) {
+				unanswered++
+				first = cmp.Or(first, a)
 			}
 			continue
 		}

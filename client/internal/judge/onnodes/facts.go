@@ -55,6 +55,8 @@ type Facts struct {
 	// items and progressed are namedItems and replicas.Follow, computed on first use.
 	items      func() []int64
 	progressed func() *replicas.Progression
+	// waits is followWaits, computed on first use.
+	waits func() *waits
 }
 
 // doubt describes the prepared transfers of a replica. They change its balances and may
@@ -72,6 +74,7 @@ type doubt struct {
 func Gather(set *record.Set) *Facts {
 	f := &Facts{Index: indexed.New(set)}
 	f.items, f.progressed = lists.Lazy(f.namedItems), lists.Lazy(func() *replicas.Progression { return replicas.Follow(f.Index) })
+	f.waits = lists.Lazy(f.followWaits)
 	f.Late = append(f.cameBack(), f.starved()...)
 	n := len(f.Top.Clusters)
 	f.Quorum, f.available = make([]bool, n), make([]bool, n)
@@ -113,7 +116,9 @@ func (f *Facts) settle() {
 		return
 	}
 	for _, c := range f.Unknowns {
-		f.Settled[c] = outcome.Failed
+		if !f.leftUndecided(c) {
+			f.Settled[c] = outcome.Failed
+		}
 	}
 	for _, c := range f.accounts.explained.applied {
 		if _, ours := f.Settled[c]; ours { // and not of an earlier set
@@ -193,21 +198,6 @@ func (f *Facts) possibleStart() map[int64]oracle.Values {
 // committed.
 func (f *Facts) isLive(s *record.Node) bool {
 	return f.Reached(s.ID) && !slices.Contains(f.Late, s.ID)
-}
-
-// reaches reports whether transfers between two clusters can end: both are available, and no
-// link between them is cut.
-func (f *Facts) reaches(own, other int) bool {
-	return f.available[other] && !f.Cuts.Apart(&f.Top.Clusters[own], &f.Top.Clusters[other])
-}
-
-func (f *Facts) reachesAll(own int) bool {
-	for other := range f.available {
-		if !f.reaches(own, other) {
-			return false
-		}
-	}
-	return true
 }
 
 // Responsive returns the live replicas of a cluster that answered.

@@ -40,18 +40,18 @@ func (f *Facts) predict() *finding.Finding {
 	if err := w.predict(&opt); err != nil {
 		return onboth.NotComparable("the oracle cannot evaluate the set: %v", err)
 	}
-	// A transfer whose answer was unknown may have taken effect later than assumed. Leave
-	// its outcome open if that explains more of the run.
-	if len(f.Unknowns) > 0 && w.wrong() > 0 {
-		wider := *w
-		options := opt
-		options.Open = maps.Clone(opt.Open)
-		for i, call := range w.f.Call {
-			if call != nil && call.Kind != "read" && !call.Outcome.Definite() {
-				options.Open[i] = true
-			}
+	// A transfer whose answer was unknown may have taken effect later than assumed, and the receiver may still show one
+	// whose abort it cannot learn. Leave their outcomes open if that explains more of the run.
+	options := opt
+	options.Open = maps.Clone(opt.Open)
+	for i, call := range f.Call {
+		if call != nil && call.Kind != "read" && (!call.Outcome.Definite() || f.mayShowOnReceiver(call)) {
+			options.Open[i] = true
 		}
-		if len(options.Open) > len(opt.Open) && wider.predict(&options) == nil && wider.wrong() < w.wrong() {
+	}
+	if len(options.Open) > len(opt.Open) && w.wrong() > 0 {
+		wider := *w
+		if wider.predict(&options) == nil && wider.wrong() < w.wrong() {
 			w, opt = &wider, options
 		}
 	}
@@ -127,7 +127,7 @@ func (w *wanted) unanswered() {
 	open, definite := map[string][]*record.Call{}, map[string]int{}
 	for i, call := range w.f.Call {
 		switch {
-		case call == nil || call.Kind == "read" || w.f.Strict.LacksQuorum(i):
+		case call == nil || call.Kind == "read" || w.f.Strict.LacksQuorum(i) || w.f.MetLock(call):
 		case call.Outcome.Definite():
 			definite[call.Kind]++
 		default:
@@ -143,10 +143,13 @@ func (w *wanted) unanswered() {
 	}
 }
 
-// late reports whether the outcome of a command may be the consequence of its deadline. A
+// late reports whether the outcome of a command may be the consequence of its deadline, or of a lock that has to stay. A
 // commit is not if the clusters never had a quorum from then on.
 func (w *wanted) late(i int) bool {
 	call := w.f.Call[i]
+	if w.f.MetLock(call) {
+		return true
+	}
 	return w.f.TimedOut(call) && (call.Outcome != outcome.Committed || w.f.Strict.MayCommit(i))
 }
 
@@ -160,11 +163,18 @@ func (w *wanted) wrong() (n int) {
 	return n + lists.Count(w.nodes(), func(c finding.Finding) bool { return c.Verdict != result.Pass })
 }
 
-// Excused reports whether nobody could answer a command in time, since it needed a cluster
-// without a quorum. Unknown is then an honest answer, whatever became of the command.
+// Excused reports whether nobody could execute a command in time: it needed a cluster without a quorum, or an item that
+// has to stay locked. Unknown is then an honest answer, whatever became of the command.
 func (w *wanted) Excused(i int) bool {
 	c := w.f.Call[i]
-	return c != nil && (!c.Outcome.Definite() || c.Resolved && w.late(i)) && w.f.Strict.LacksQuorum(i)
+	if c == nil {
+		return false
+	}
+	notInTime := !c.Outcome.Definite() || c.Resolved && w.late(i)
+	if notInTime && w.f.Strict.LacksQuorum(i) {
+		return true
+	}
+	return w.f.MetLock(c) || w.f.mayShowOnReceiver(c)
 }
 
 func liveText(live bool) string {

@@ -10,9 +10,7 @@ import (
 	"paxbank/client/internal/judge/onboth"
 	"paxbank/client/internal/judge/result"
 	"paxbank/client/internal/judge/sentence"
-	"paxbank/client/outcome"
 	"paxbank/client/record"
-	"paxbank/client/testset"
 )
 
 // agreement checks that the live replicas of a cluster with a quorum have equal state.
@@ -137,117 +135,4 @@ func (f *Facts) overdraft() []finding.Finding {
 		out = append(out, finding.New(onboth.KindOverdraft, result.Pass, finding.Words(">=0"), finding.Words(">=0"), "").Titled("every item"))
 	}
 	return out
-}
-
-// cleanEnd checks that live replicas of clusters with a quorum have no locks, undo
-// records or unfinished transfers left, except those that wait for a cluster without a
-// quorum.
-func (f *Facts) cleanEnd() []finding.Finding {
-	var out []finding.Finding
-	for c := range f.Nodes {
-		if !f.Quorum[c] {
-			continue
-		}
-		for _, s := range f.Responsive(c) {
-			out = append(out, f.cleanNode(c, s)...)
-		}
-	}
-	return out
-}
-
-func (f *Facts) cleanNode(c int, s *record.Node) []finding.Finding {
-	if s.Locks == 0 && s.UndoRecords == 0 && s.Prepared == 0 && s.Decided == 0 {
-		return []finding.Finding{finding.New(KindCleanEnd, result.Pass, finding.Words("nothing left"), finding.Words("nothing left"), "").OnNode(s.ID)}
-	}
-	waits := func(item int64) bool { i, ok := f.Cluster(item); return ok && !f.reaches(c, i) }
-	// Prepared transfers must wait if the other cluster has no quorum.
-	mayPrepare, mayLock := 0, map[int64]bool{}
-	for _, r := range inDoubt(s).rows {
-		own, other := r.To, r.From
-		if r.Role == "coordinator" {
-			own, other = r.From, r.To
-		}
-		if waits(other) {
-			mayPrepare++
-			mayLock[own] = true
-		}
-	}
-	// So must decisions that the participant cannot acknowledge.
-	mayDecide := lists.Count(s.Log, func(r record.LogRow) bool { return r.Phase == "C" && r.Role == "coordinator" && waits(r.To) })
-	anyLost := !f.reachesAll(c)
-	truncated := s.LogStart() > 0 || s.LogErr != "" || len(s.Log) == 0
-	locks := len(mayLock)
-	if truncated {
-		// Without a complete log, an upper bound follows from the outcomes of the calls.
-		mayPrepare, mayDecide, locks = f.maxWaiting(c)
-	}
-	checkCount := func(what finding.Leftover, have, may int) finding.Finding {
-		switch {
-		case have <= may:
-			why := ""
-			if have > 0 {
-				why = "waits for a cluster without a quorum"
-			}
-			return finding.New(KindCleanEnd, result.Pass, finding.Words("<=%d", may), finding.Number(have), "%s", why)
-		case anyLost && truncated && f.Set.StartBalances != nil:
-			return finding.New(KindCleanEnd, result.Unknown, finding.Words("<=%d", may), finding.Number(have),
-				"%s on %s: %d left, and its log does not show whether they belong to an earlier set and wait for a cluster without a quorum", what, s.ID, have)
-		}
-		return finding.New(KindCleanEnd, result.Fail, finding.Number(may), finding.Number(have),
-			"%s on %s: %d left, want %d: invariant clean end, a finished transfer leaves nothing behind", what, s.ID, have, may)
-	}
-	var out []finding.Finding
-	for _, left := range []struct {
-		what      finding.Leftover
-		have, may int
-	}{
-		{leftUndoRecords, s.UndoRecords, mayPrepare},
-		{leftPrepared, s.Prepared, mayPrepare},
-		{leftDecided, s.Decided, mayDecide},
-		{LeftLocks, s.Locks, locks},
-	} {
-		if left.have == 0 {
-			continue
-		}
-		c := checkCount(left.what, left.have, left.may).OnNode(s.ID)
-		c.Leftover = left.what
-		if c.Verdict == result.Fail {
-			c.Nodes, c.Rule = []string{s.ID}, "C and A leave no undo record, and an idle bank has no locks and nothing prepared or decided"
-			if left.what == LeftLocks {
-				items := sentence.FirstFew(s.LockTable, finding.MaxListed, func(l record.Lock) string { return fmt.Sprint(l.Item) })
-				c.Add("%s", sentence.Claimed(items != "", " (items %s)", items))
-			}
-		}
-		out = append(out, c)
-	}
-	return out
-}
-
-// maxWaiting returns an upper bound for what may wait, at a cluster, for clusters that
-// are not available: prepared transfers, decided transfers and locked items. It needs no
-// log. A transfer that the cluster itself aborted is neither prepared nor locked there
-// any more. A transfer that another cluster coordinates waits for the decision, whatever
-// outcome clients received.
-func (f *Facts) maxWaiting(cluster int) (prepared, decided, locks int) {
-	locked := map[int64]bool{}
-	for i := range f.Set.Calls {
-		call := &f.Set.Calls[i]
-		if call.Command.Kind != testset.Transfer || call.Outcome == outcome.Invalid || call.Outcome == outcome.Unavailable {
-			continue
-		}
-		from, _ := f.ClusterAt(call.Command.From, i)
-		to, _ := f.ClusterAt(call.Command.To, i)
-		switch {
-		case from == cluster && to != cluster && !f.reaches(cluster, to):
-			decided++
-			if !call.Outcome.WithoutEffect() {
-				prepared++
-				locked[call.Command.From] = true
-			}
-		case to == cluster && from != cluster && !f.reaches(cluster, from):
-			prepared++
-			locked[call.Command.To] = true
-		}
-	}
-	return prepared, decided, len(locked)
 }

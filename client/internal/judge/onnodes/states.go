@@ -131,15 +131,11 @@ func (f *Facts) current(n *record.Node) replicas.Standing {
 // awaitsDecision reports whether a cluster that works may be unable to finish its side of a cross-shard transfer.
 func (f *Facts) awaitsDecision(cluster, transfer int) bool {
 	c := f.progressed().Call(transfer)
-	coordinator, participant := f.progressed().Clusters(transfer)
-	blocked := func(a record.AuditRead) bool { return a.Outcome != outcome.Value && indexed.Names(&c.Command, a.Item) }
-	switch {
-	case f.Set.Set.SafetyOnly && slices.ContainsFunc(f.Set.Audit, blocked):
+	unreadable := func(a record.AuditRead) bool { return a.Outcome != outcome.Value && indexed.Names(&c.Command, a.Item) }
+	if f.Set.Set.SafetyOnly && slices.ContainsFunc(f.Set.Audit, unreadable) {
 		return true
-	case cluster == coordinator:
-		return !c.Outcome.Definite() && !f.reaches(cluster, participant)
 	}
-	return c.Outcome != outcome.Unavailable && !f.reaches(cluster, coordinator)
+	return f.Allowed(cluster, c).Balance
 }
 
 // awaitsAnyDecision reports whether that holds for a transfer of an item, whose balance is then not final.

@@ -64,6 +64,7 @@ var changes = map[string]func(*record.Set){
 	"P": logs("P", "E"), "A": logs("A", "E"), "applied": logs("", "E"), "accepted": logs("P", "A"),
 	"4-blocked": audits(4, outcome.Unknown), "5-blocked": audits(5, outcome.Unknown), "4-read": audits(4, outcome.Value),
 	"safety-only":  func(s *record.Set) { s.Set.SafetyOnly = true },
+	"may-block":    func(s *record.Set) { s.Rules.CoordinatorMayBlock = true },
 	"log-error":    func(s *record.Set) { s.Nodes[3].LogErr = "too long" },
 	"prepared":     func(s *record.Set) { s.Nodes[3].Prepared = 1 },
 	"n4-error":     func(s *record.Set) { s.Nodes[3].Err = "Balance: timeout" },
@@ -88,7 +89,8 @@ func TestWhatTheRuleDemandsOfANode(t *testing.T) {
 		"n4:4=13 safety-only 4-blocked": "", "n4:4=13 4-blocked": rejected,
 		"n4:4=13 safety-only 5-blocked": rejected, "n4:4=13 safety-only 4-read": rejected,
 		// The coordinator knows what it has answered.
-		"n1:1=7 c2-lost unknown": "", "n1:1=7 c2-lost": "state [n1] [1] [1]", "n1:1=7 unknown": "state [n1 n2 n4] [1 4] [1]",
+		"n1:1=7 c2-lost unknown may-block": "", "n1:1=7 c2-lost unknown": "state [n1 n2 n4 n5 n6] [1 4] [1]",
+		"n1:1=7 c2-lost": "state [n1] [1] [1]", "n1:1=7 unknown": "state [n1 n2 n4] [1 4] [1]",
 		// A whole log with phases shows what is prepared.
 		"n4:4=13 c1-lost P A": rejected, "n4:4=13 c1-lost P A accepted": rejected, "n4:4=13 c2-lost P A prepared": "",
 		"n4:4=13 c1-lost P": "", "n4:4=13 c1-lost applied accepted": "", "n4:4=13 c1-lost P A applied": "", "n4:4=13 c1-lost P A log-error": "",
@@ -133,7 +135,7 @@ func TestWhichBalancesAreNotFinal(t *testing.T) {
 		words string
 		item  int64
 		want  bool
-	}{{"c1-lost", 4, true}, {"c1-lost", 5, false}, {"", 4, false}, {"c2-lost unknown", 1, true}, {"c2-lost", 1, false}} {
+	}{{"c1-lost", 4, true}, {"c1-lost", 5, false}, {"", 4, false}, {"c2-lost unknown may-block", 1, true}, {"c2-lost unknown", 1, false}, {"c2-lost", 1, false}} {
 		if got := Gather(oneTransfer(t, c.words)).awaitsAnyDecision(int(c.item-1)/3, c.item); got != c.want {
 			t.Errorf("%+v: %t", c, got)
 		}

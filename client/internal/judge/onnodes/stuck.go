@@ -75,6 +75,8 @@ func (f *Facts) delayOf(cluster int) string {
 	case !f.Quorum[cluster]:
 	case f.Set.Midflight != nil && slices.ContainsFunc(f.Set.Problems, unsteady):
 		return f.Top.Clusters[cluster].ID + " had no steady leader when the wait at the end of the set timed out"
+	case f.lackedTimeToDecide(cluster):
+		return f.Top.Clusters[cluster].ID + " may only have a long timeout, and paxbank did not wait long enough to tell: run the set again with the usual --deadline"
 	case !FoundStuck(f.Set) && slices.ContainsFunc(f.Set.Problems, func(p record.Problem) bool { return p.Inconclusive }):
 		return "a wait for the nodes timed out, and they were not seen to be stuck"
 	}

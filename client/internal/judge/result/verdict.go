@@ -61,6 +61,8 @@ type Check struct {
 	Remark bool `json:"remark,omitempty"`
 	// Excused marks a row of the expected file that the bank did not meet, and that passes since both are right.
 	Excused bool `json:"excused,omitempty"`
+	// Permanent marks an unknown check that would be unknown on any machine, so the set is not run again for it.
+	Permanent bool `json:"permanent,omitempty"`
 }
 
 // NodeBalance is a wrong balance on one node.

@@ -2,6 +2,8 @@ package sentence
 
 // The rules that checks and causes share.
 const (
+	RuleFinish   = "a new leader finishes what is prepared, a decision is sent until it is acknowledged, and a participant without one asks for it"
+	RuleAbort    = "a coordinator that gets no vote aborts after a timeout, and the sender gets its money back; only a participant may wait"
 	ReplicaRule  = "every live replica applies all entries that its cluster committed, in the same order"
 	WorkRule     = "a cluster with a majority of live nodes executes valid transfers"
 	ElectionRule = "a cluster with a majority of live nodes elects a leader"

@@ -37,6 +37,9 @@ func FiguresOf(sets ...record.Set) Figures {
 	}
 	if calls := all.All.Calls; calls > 0 {
 		executed := all.All.Committed + all.All.Read + all.Outcomes[outcome.InsufficientFunds]
+		for i := range sets {
+			executed += refusedForLackOfMoney(&sets[i])
+		}
 		f.Rates[condition.Failed] = 100 * float64(calls-executed) / float64(calls)
 	}
 	f.Latency[condition.Failover] = Failovers("", sets...).Latency()

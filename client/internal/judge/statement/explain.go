@@ -137,7 +137,27 @@ func (s *search) run() (logged bool) {
 		s.combine(all, nil, 0, size, &steps)
 	}
 	s.trySeries(all)
+	if s.best == nil {
+		s.tryRunaway()
+	}
 	return false
+}
+
+// tryRunaway tries that a committed transfer was applied again and again. Both of its items must then have run off in
+// its direction. They need not match, since a console shows one after the other.
+func (s *search) tryRunaway() {
+	for _, e := range s.own.entries {
+		if e.times != 1 || e.change == 0 {
+			continue
+		}
+
+		repeats := s.off / e.change
+		d := deviation{entry: e, extra: repeats, cost: costOfTransfer}
+		otherRepeats := s.other(d).off / -e.change
+		if s.explainedBy(d.amount()) && min(repeats, otherRepeats) > 2 {
+			s.offer(explanation{d}, 1)
+		}
+	}
 }
 
 // misreported reports whether the last read is right on a node that reports a wrong balance. No transfer does that.

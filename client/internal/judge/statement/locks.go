@@ -36,8 +36,7 @@ func (l *ledger) findLocks(f *onnodes.Facts) {
 	}
 	for _, a := range l.sorted() {
 		excused := func(e entry) bool {
-			abortedHere := e.From == a.item && e.call.Outcome.WithoutEffect()
-			return e.position < 0 || mustWait(f, e.request) && !abortedHere
+			return e.position < 0 || mayKeep(f, a.item, e.request).Lock
 		}
 		if a.lock != nil && slices.ContainsFunc(l.holders(a), excused) {
 			a.lock = nil // it may be held rightly, or be the mistake of an earlier set

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"slices"
 
+	"paxbank/client/internal/judge/blocking"
 	"paxbank/client/internal/judge/indexed"
 	"paxbank/client/internal/judge/lists"
 	"paxbank/client/internal/judge/onboth"
@@ -78,7 +79,7 @@ func (l *ledger) seeCurrentNodes(f *onnodes.Facts) {
 			prepared = prepared || n.Prepared > 0
 		}
 		for i, e := range a.entries {
-			a.entries[i].waiting = prepared && mustWait(f, e.request)
+			a.entries[i].waiting = prepared && mayKeep(f, a.item, e.request).Prepared
 		}
 	}
 }
@@ -94,11 +95,10 @@ func (l *ledger) mayLag(node string) bool {
 	return !slices.ContainsFunc(since, func(r *request) bool { return r.times > 0 && slices.Contains(l.clustersOf(r), l.ClusterOf[node]) })
 }
 
-// mustWait reports whether the clusters of a transfer cannot finish it at the end of the set.
-func mustWait(f *onnodes.Facts, r *request) bool {
-	from, _ := f.Cluster(r.From)
-	to, _ := f.Cluster(r.To)
-	return from != to && (!f.Quorum[from] || !f.Quorum[to] || f.Cuts.Apart(&f.Top.Clusters[from], &f.Top.Clusters[to]))
+// mayKeep returns what the cluster of an item may keep of one of the item's transfers at the end of the set.
+func mayKeep(f *onnodes.Facts, item int64, r *request) blocking.Allowance {
+	cluster, _ := f.Cluster(item)
+	return f.Allowed(cluster, r.call)
 }
 
 // seeFailedNodes adds the wrong balances of nodes that should have stopped at some point of the set.
