@@ -123,7 +123,7 @@ func TestACauseSaysOnlyWhatWasSeen(t *testing.T) {
 				return set
 			},
 			"a command fails at a lock that should be free",
-			"aborted (locked), but item 1 had 9, all nodes were live and no other transfer used these items meanwhile",
+			"aborted (locked), but item 1 had 9, all nodes of the clusters involved were live and no other transfer used these items meanwhile",
 		},
 		"a commit while all nodes are live, but apart": {
 			func() *record.Set {

@@ -447,6 +447,7 @@ func (s *causeSearch) audits(w *world) {
 		if a.Outcome != outcome.Value {
 			i := slices.IndexFunc(unresponsive, func(m *mistake) bool { return s.known(m) != nil })
 			switch {
+			case s.facts().MayStayLocked(a.Item):
 			case i >= 0:
 				f := s.known(unresponsive[i])
 				f.audits = append(f.audits, k)

@@ -86,7 +86,7 @@ func (j inquiry) causes(refuted map[*mistake]bool) []result.Cause {
 // withoutGuesses withdraws the causes that explain no failed finding, unless they only say what was seen: that the
 // bank did not answer. A slow machine explains the others as well as the mistake does.
 func (j inquiry) withoutGuesses(causes []result.Cause) (shown []result.Cause) {
-	seen := slices.Concat(unresponsive, []*mistake{lateLeader, keepsLeading, nothing, unread, noShards, notStarted, noState})
+	seen := slices.Concat(unresponsive, []*mistake{lateLeader, nothing, unread, noShards, notStarted, noState})
 	var rest []int
 	for _, c := range causes {
 		failed := slices.ContainsFunc(c.Checks, func(i int) bool { return finding.Fails(j.Findings[i]) })
@@ -332,7 +332,7 @@ func (s *causeSearch) failing(checks []int, kept func(*diagnosis) bool) []int {
 func (s *causeSearch) follows(c *finding.Finding, from *result.Cause) bool {
 	switch {
 	case c.Row != nil && c.Row.Check == testset.CheckViews: // they show elections, which these mistakes cause or prevent
-		return slices.ContainsFunc(slices.Concat(unresponsive, []*mistake{ignored, noMajority, keepsLeading}), func(m *mistake) bool { return m.Name == from.Name })
+		return slices.ContainsFunc(slices.Concat(unresponsive, []*mistake{ignored, noMajority}), func(m *mistake) bool { return m.Name == from.Name })
 	case c.Kind == onnodes.KindAgreement:
 		return s.excused[c.Node]
 	}

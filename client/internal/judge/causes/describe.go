@@ -83,7 +83,8 @@ func (s *causeSearch) other(checks []int) result.Cause {
 	m := s.plainMistake(first)
 	out := result.Cause{Name: m.Name, Title: m.Title, Rule: cmp.Or(first.Rule, m.Rule), Nodes: first.Nodes, Evidence: evidenceOf(first), Checks: checks}
 	if m == unread {
-		if k := slices.IndexFunc(s.Set.Audit, func(a record.AuditRead) bool { return a.Outcome != outcome.Value }); k >= 0 {
+		owed := func(a record.AuditRead) bool { return a.Outcome != outcome.Value && !s.facts().MayStayLocked(a.Item) }
+		if k := slices.IndexFunc(s.Set.Audit, owed); k >= 0 {
 			out.Evidence = s.unread(k)
 		}
 	}

@@ -59,7 +59,6 @@ var (
 	noNewLeader       = &mistake{"no-new-leader", "after it has lost its leader, a cluster has no new one that works", "a cluster with a majority of live nodes elects a leader"}
 	notReplicated     = &mistake{"not-replicated", "transfers are answered before any majority can know of them", "a transfer is on the disks of a majority of its cluster before it is answered"}
 	noMajority        = &mistake{"commit-without-majority", "a transfer is executed without a majority", quorumRule}
-	keepsLeading      = &mistake{"keeps-leading", "a leader does not notice that its majority is gone", "a leader that hears from no majority steps down"}
 	readAlone         = &mistake{"read-without-majority", "reads are answered without a majority", "a read is answered only by a leader that is in contact with a majority"}
 	notApplied        = &mistake{"not-applied-yet", "the nodes have entries that they have not applied yet", sentence.ReplicaRule}
 	leftOut           = &mistake{"replica-left-out", "a replica lacks credits or debits of committed transfers", sentence.ReplicaRule}

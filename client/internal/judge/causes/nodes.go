@@ -177,8 +177,9 @@ func (s *causeSearch) problems() {
 		if s.interrupted() && !onboth.FailsAsStuck(p) { // any fault may let a wait time out
 			continue
 		}
-		if p.Reason == outcome.NoDecision {
-			continue // missingAborts has it
+		// missingAborts explains the first. The second is no mistake: a cluster without a majority need not notice that.
+		if p.Reason == outcome.NoDecision || p.LikelyKind() == record.NoStepDown {
+			continue
 		}
 		m := silent
 		switch p.LikelyKind() {
@@ -193,8 +194,6 @@ func (s *causeSearch) problems() {
 			}
 		case record.NoAnswer:
 			m = s.either(silent, unavailable, noReason, firstNode, locked)
-		case record.NoStepDown:
-			m = s.either(keepsLeading, ignored, noMajority)
 		case record.NotCaughtUp:
 			m = s.whyBehind(p)
 		case record.NotIdle, record.NotIdleAtEnd:

@@ -73,7 +73,7 @@ func (s *causeSearch) wrongAnswer(f *diagnosis, i int) string {
 // unhindered says why a transfer should have been committed.
 func (s *causeSearch) unhindered(i int) string {
 	c := &s.Set.Calls[i]
-	live := "all nodes"
+	live := "all nodes of the clusters involved"
 	for _, at := range s.clustersAt(i) {
 		if _, down := s.liveAt(at, i); down != nil {
 			live = "majorities"

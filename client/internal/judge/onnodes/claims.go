@@ -19,8 +19,6 @@ func (f *Facts) claims() []finding.Finding {
 	var off []finding.Finding
 	agree, unanswered := 0, 0
 	var first *record.AuditRead
-	// A read may wait for a lock that only a cluster out of reach can release.
-	mayBeLocked := func(cluster int, item int64) bool { return f.hidesTransfers(cluster) || f.limits(cluster).Locked[item] }
 	for i := range f.Set.Audit {
 		a := &f.Set.Audit[i]
 		c, ok := f.Cluster(a.Item)
@@ -32,7 +30,7 @@ func (f *Facts) claims() []finding.Finding {
 			continue
 		}
 		if a.Outcome != outcome.Value {
-			if !mayBeLocked(c, a.Item) {
+			if !f.MayStayLocked(a.Item) {
 				unanswered++
 				first = cmp.Or(first, a)
 			}

@@ -141,6 +141,13 @@ func (f *Facts) limits(cluster int) blocking.Limits {
 	return w.atEnd.Limits(cluster, slices.Collect(maps.Values(w.unfinished)))
 }
 
+// MayStayLocked reports whether an item may keep a lock that only a cluster out of reach can release. A read of such an
+// item may go unanswered.
+func (f *Facts) MayStayLocked(item int64) bool {
+	cluster, _ := f.Cluster(item)
+	return f.hidesTransfers(cluster) || f.limits(cluster).Locked[item]
+}
+
 // MayStayPrepared reports whether an entry that is prepared in a cluster's log may stay undecided. The entry may be from
 // an earlier set, or belong to a move.
 func (f *Facts) MayStayPrepared(cluster int, row record.LogRow) bool {
