@@ -15,6 +15,7 @@
 # make fuzz       every fuzz target for FUZZTIME each
 # make bench      Go benchmarks; BENCH=Apply for some of them
 # make bench-once  every benchmark once at its smallest size, to see that it works
+# make peers      the reference server beside two banks on Raft libraries: CLIENTS=1,64 FOR=2s REPEAT=3
 # make profile    profiles of nodes and client under load, into results/profile
 # make release    bin/release, archives of paxbank for Linux, macOS and Windows; VERSION=x renames them
 # make gradescope bin/gradescope.zip, an autograder; SUITE=suite.yaml and more in docs/reference/autograders.md
@@ -41,6 +42,8 @@ MUTANTS   ?=
 SHAPE     ?=
 FOR       ?=
 V         ?=
+CLIENTS   ?=
+REPEAT    ?=
 FUZZTIME  ?= 30s
 BENCH     ?= .
 SUITE     ?= examples/gradescope/suite.yaml
@@ -57,7 +60,7 @@ export GOFLAGS := $(call setting,GOFLAGS)
 export CGO_ENABLED := $(if $(filter -race,$(TESTFLAGS)),1,$(call setting,CGO_ENABLED))
 
 .DEFAULT_GOAL := build
-.PHONY: build install test test-all race sim sim-grade sim-consoles mutants outside fuzz bench bench-once profile release gradescope lint audit notice proto proto-check viewer viewer-check site e2e clean help
+.PHONY: build install test test-all race sim sim-grade sim-consoles mutants outside fuzz bench bench-once peers profile release gradescope lint audit notice proto proto-check viewer viewer-check site e2e clean help
 
 build:
 	@GO='$(GO)' bash internal/tools/build.sh
@@ -135,6 +138,13 @@ bench-once:
 	grep -rl --include='*_test.go' '^func Benchmark' $(addprefix ./,$(SOURCES)) | sed 's,/[^/]*$$,,' | sort -u | \
 		PAXBANK_SMALLEST=1 xargs -P 3 -n 1 $(GO) test -vet=off -run '^$$' -bench . -benchtime 1x
 
+# The two banks are modules of their own, which no other target builds.
+peers: build
+	$(GO) build -C examples/peers/hashicorp-raft -o ../../../bin/peer-hashicorp-raft .
+	$(GO) build -C examples/peers/dragonboat -o ../../../bin/peer-dragonboat .
+	$(GO) build -C examples/peers/common -o ../../../bin/peer-table ./table
+	@bin/peer-table $(if $(CLIENTS),-clients $(CLIENTS)) $(if $(FOR),-duration $(FOR)) $(if $(REPEAT),-repeat $(REPEAT))
+
 profile: build
 	bin/paxbank bench --duration 10s --profile results/profile
 
@@ -151,8 +161,9 @@ lint: proto-check viewer-check
 	$(GO) mod tidy -diff
 	$(GO) vet ./...
 	$(GO) vet -C examples/starter-go ./...
-	$(GO) vet -C examples/raft-bank ./...
-	staticcheck=$$($(TOOL) -n staticcheck) && cd examples/raft-bank && "$$staticcheck" ./...
+	staticcheck=$$($(TOOL) -n staticcheck) && for module in examples/raft-bank examples/peers/*/; do \
+		(cd "$$module" && $(GO) vet ./... && "$$staticcheck" ./...) || exit; \
+	done
 	$(TOOL) staticcheck ./...
 	$(GO) vet -C internal/tools ./crossvet
 	cd internal/tools && $(GO) tool staticcheck ./crossvet
