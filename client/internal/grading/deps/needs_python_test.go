@@ -13,6 +13,7 @@ func TestOnlyThePythonPackagesOfTheCommandsAreNeeded(t *testing.T) {
 		{"client.cc store.cc lib/plot.py lib/requirements.txt", "", ""},
 		{"main.py requirements.txt", "", "requirements.txt"},
 		{"main.py requirements.txt", "./main.py", "requirements.txt"},
+		{"main.py requirements.txt", "celery worker", "requirements.txt"},
 		{"main.py requirements.txt kv/third_party/t/requirements.txt", "python3 main.py", "requirements.txt"},
 		{"external/main.py external/requirements.txt", "python3 external/main.py", "external/requirements.txt"},
 	} {

@@ -42,11 +42,11 @@ func (s *source) usesPython() bool {
 // pythonCommand matches a command that runs Python, and the first line of a Python script.
 var pythonCommand = regexp.MustCompile(`(?i)python|\b(pip[\d.x]*|pipenv|py|pypy3?|pytest|poetry|uv|uvicorn|gunicorn|flask)\b`)
 
-// mayStartPython reports whether the text that starts a project runs Python. A project can be built before that text is
-// known. It is then taken to be in Python if at least half of its own source files are.
+// mayStartPython reports whether the text that starts a project may run Python. Any text may do so if most of the
+// project's own source files are Python: it can name a program that a package installs, or not be known yet.
 func (s *source) mayStartPython(start string) bool {
-	if strings.TrimSpace(start) != "" {
-		return pythonCommand.MatchString(start)
+	if pythonCommand.MatchString(start) {
+		return true
 	}
 
 	python, other := 0, 0
@@ -59,7 +59,7 @@ func (s *source) mayStartPython(start string) bool {
 			other++
 		}
 	}
-	return python > 0 && python >= other
+	return python > other
 }
 
 // pythonFiles returns the files that declare Python packages, whether the project needs them or not.
