@@ -20,7 +20,8 @@ const (
 // lightFlags ask for a whole benchmark under the light load.
 const lightFlags = "--clients 1 --inflight 1"
 
-const longerLightAdvice = "For a whole benchmark under the light load, add " + lightFlags + "."
+const longerLightAdvice = "To measure enough operations under the light load, run bench again with\n" +
+	lightFlags + " --transactions 2000, and without --duration."
 
 // queueFactor is the ratio to the latency under a light load above which a latency is mostly queueing.
 const queueFactor = 2

@@ -55,7 +55,7 @@ func (p *point) lowerLoad(run *Run) bool {
 	l.inflight = slots / l.clients
 	s.Clients, s.Inflight, s.LoweredFrom = l.clients, l.inflight, cmp.Or(s.LoweredFrom, before)
 	p.env.Progress("")
-	fmt.Fprintf(p.env.Stderr, "%s operations in flight overloaded the bank: only %s of %s committed.\nMeasuring again with %s in flight.\n",
-		count(int64(before)), count(run.Counts.Committed), count(run.Due), count(int64(l.slots())))
+	fmt.Fprintf(p.env.Stderr, "%s operations in flight overloaded the bank: only %s committed in time.\nMeasuring again with %s in flight.\n",
+		count(int64(before)), count(run.Counts.Committed), count(int64(l.slots())))
 	return true
 }

@@ -131,7 +131,8 @@ func (s *sweep) loadSection(title string) section {
 	t.Remark = paragraphs(
 		when(slices.ContainsFunc(s.Points, s.queued), "* Mostly time in a queue, not the time that one operation alone takes."),
 		when(unknownQueue(s.Points[0]), queueAdvice),
-		s.emptyCellsRemark(t))
+		s.emptyCellsRemark(t),
+		`"pass" means that paxbank checked the balances afterwards, and they were right.`)
 	return t
 }
 

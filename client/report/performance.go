@@ -91,7 +91,8 @@ func (p *printer) performance(run *record.Run, group int) {
 	marked := slices.ContainsFunc(rows, func(r speedRow) bool { return r.measured.MostlyWaiting() })
 	unanswered := whole.All.Latency().Unanswered
 	others := otherOutcomes(whole.Outcomes)
-	p.footnote(others != "", "Did not succeed, and not counted in the throughput: "+others)
+	p.footnote(others != "", "Did not succeed, and not counted in the throughput: "+others+
+		". Such a result can be the right one")
 	p.footnote(marked, "* Mostly time spent waiting for a failed node or a timeout")
 	p.footnote(unanswered > 0, "> At least this long: "+count(unanswered, "command had", "commands had")+" no answer")
 	p.footnote(whole.Shared, sentence(overlapped))
@@ -99,10 +100,10 @@ func (p *printer) performance(run *record.Run, group int) {
 
 	switch {
 	case partlyHealthy:
-		p.footnote(true, `For the bank's speed, quote the row "healthy". It counts only the commands `+
-			"whose clusters had a leader and a majority all the time")
+		p.footnote(true, `For the speed of this run, quote the row "healthy". It counts only the commands `+
+			"whose clusters had a leader and a majority all the time. The command bench measures the peak throughput")
 	case len(rows) > 1 && !whole.MostlyWaiting():
-		p.footnote(true, `For the bank's speed, quote the row "all"`)
+		p.footnote(true, `For the speed of this run, quote the row "all". The command bench measures the peak throughput`)
 	}
 }
 

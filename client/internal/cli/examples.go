@@ -21,7 +21,7 @@ var examples = map[string][]example{
 	},
 	"run": {
 		{"run testsets/course.csv", "run all sets"},
-		{"run testsets/course.csv --sets 4 --step", "run set 4, then ask for balances and logs"},
+		{"run testsets/course.csv --sets 4 --step", "run set 4, then open a prompt at which you can print balances and logs"},
 		{"run testsets/steps/1-one-node.csv --watch", "build and run again when a file changes"},
 		{"run lab3.csv --console lab3.console.yaml", "a program with a console of its own"},
 	},

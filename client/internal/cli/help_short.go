@@ -51,8 +51,8 @@ var usualFlags = map[string][]usualFlag{
 	"bench": {{"--duration 10s", "How long to measure."},
 		{"--cross 20", "Percentage of transfers across clusters (cross-shard)."},
 		{"--read 20", "Percentage of operations that are reads."},
-		{"--rate N", "Start N operations a second (default: find the peak)."},
-		{"--inflight N", "Operations under way for each of 16 clients (256)."},
+		{"--rate N", "Start N operations a second (default: a full load)."},
+		{"--inflight N", "Operations at a time per client (default 256)."},
 		{"--repeat N", "Measure N times, and print the median."}, nodeFlag,
 		{"--sweep cross=0,50", "Measure once for each value of a flag."}},
 }

@@ -57,7 +57,7 @@ func (s *causeSearch) finalRead(f *diagnosis) (int, string) {
 		if a.Outcome != outcome.Value || a.Value == want {
 			continue
 		}
-		against := "want"
+		against := "expected"
 		if s.errors[a.Item] != nil { // the read may be the right one
 			against = "but its balance is"
 		}

@@ -65,9 +65,9 @@ func (s *causeSearch) wrongAnswer(f *diagnosis, i int) string {
 		return answer + sentence.InBrackets(sentence.Clip(c.Message)) + ", but " + s.unhindered(i)
 	}
 	if proper.outcome == outcome.Value {
-		return fmt.Sprintf("%s, want %d", answer, proper.value)
+		return fmt.Sprintf("%s, expected %d", answer, proper.value)
 	}
-	return fmt.Sprintf("%s, want %s", answer, strings.ReplaceAll(string(proper.outcome), "_", " "))
+	return fmt.Sprintf("%s, expected %s", answer, strings.ReplaceAll(string(proper.outcome), "_", " "))
 }
 
 // unhindered says why a transfer should have been committed.
@@ -189,5 +189,5 @@ func (s *causeSearch) lastChange(item int64, i int, want int64) string {
 		}
 		break
 	}
-	return fmt.Sprintf("want %d", want)
+	return fmt.Sprintf("expected %d", want)
 }

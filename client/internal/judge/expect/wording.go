@@ -151,6 +151,7 @@ func (p *Prospect) whyBalance(e *testset.Expectation) string {
 	fates := sentence.FirstFew(append(refused, committed...), maxFates, func(i int) string {
 		return fate(&p.set.Commands[i], &p.predicted.Commands[i])
 	})
+	fates = strings.ReplaceAll(fates, ", (", ", and (") // each transfer begins with its bracket
 	why := cmp.Or(fates, "no transfer of the set names the item")
 	if e.Node != "" {
 		why = p.predicted.WhyBalance(e.Node) + "; " + why

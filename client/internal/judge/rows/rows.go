@@ -33,15 +33,15 @@ func Warnings(p *plan.Plan, order string) []string {
 	ofAny := doubts(p, order, cmp.Or(p.Semantics, oracle.Course))
 	var warnings []string
 	for _, line := range slices.Sorted(maps.Keys(ofReference)) {
-		d, claim := ofReference[line], "a correct bank may miss"
+		d, claim := ofReference[line], "a correct bank may give another result"
 		if ofAny[line].impossible {
-			claim = "no correct bank meets"
+			claim = "this row is wrong"
 		}
 		// The reason under the strict rules names the one right result, where the lenient rules may list several.
 		if ofAny[line].impossible && !d.impossible {
 			d = ofAny[line]
 		}
-		warnings = append(warnings, fmt.Sprintf("%s:%d: warning: %s this row in set %d: %s", filepath.Base(p.ExpectedPath), line, claim, d.set, d.why))
+		warnings = append(warnings, fmt.Sprintf("%s:%d: warning: in set %d, %s: %s", filepath.Base(p.ExpectedPath), line, d.set, claim, d.why))
 	}
 	return warnings
 }
