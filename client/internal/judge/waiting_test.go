@@ -207,3 +207,25 @@ func TestATransferThatRunsAwayIsMarked(t *testing.T) {
 		t.Errorf("%+v", v.Statements[0])
 	}
 }
+
+func TestNodesWithoutAMajorityAreNotToldToHaveATransfer(t *testing.T) {
+	set := printedSet(outcome.Rules{})
+	set.Set.Live = []string{"n1", "n4", "n5", "n6"}
+	set.Set.Commands = append(set.Set.Commands, transferCommand(1, 3001, 1))
+	set.Console.Answers = []record.Answer{{Command: 0, Outcome: outcome.Committed}}
+	for n, balance := range []int64{9, 10, 10} {
+		sender := record.Printed{Node: nodeName(n), Item: 1, Balance: balance}
+		receiver := record.Printed{Node: nodeName(n + 3), Item: 3001, Balance: 11}
+		set.Console.Balances = append(set.Console.Balances, sender, receiver)
+	}
+
+	v := Judge(set, nil)
+	if v.Verdict != Fail || v.Causes[0].Name != "commit-without-majority" {
+		t.Fatalf("%s%s", v.Verdict, shown(&v))
+	}
+	for _, s := range v.Statements {
+		if slices.Contains(s.Nodes, "n2") {
+			t.Errorf("a node that was down is blamed: %s", s.Title)
+		}
+	}
+}

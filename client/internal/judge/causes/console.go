@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
+	"strings"
 
 	"paxbank/client/internal/judge/finding"
 	"paxbank/client/internal/judge/indexed"
@@ -160,6 +161,7 @@ func (j inquiry) consoleCause(f *finding.Finding, x *explanation) result.Cause {
 			out.Evidence = quoting(j.Printed, k, f)
 		}
 	}
+	out.Evidence = strings.TrimPrefix(out.Evidence, out.Command+" is ") // the command stands before the evidence
 	if x.mistake == expectedFile {
 		pointAtRow(&out, f, j.Findings)
 	}

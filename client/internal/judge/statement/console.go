@@ -68,6 +68,11 @@ func (l *ledger) enterPrinted(p *onconsole.Output, position int) {
 	answer, at := p.AnswerTo[position], l.timeOfPhase(position)
 	reply := outcome.Reply{Outcome: answer.Outcome, Value: answer.Value}
 	r := l.enter(position, &record.Call{Command: p.Commands[position], Reply: reply, Start: at, End: at})
+	if r.Kind == testset.Transfer && r.times > 0 && !p.Oracle.MayCommit(position) {
+		// The answer "committed" is the mistake. A node that lacks the transfer has not lost it.
+		r.open, r.times = true, 0
+		return
+	}
 	if !r.open || r.Kind != testset.Transfer {
 		return
 	}
