@@ -115,9 +115,9 @@ func (p *printer) clearestStatement(v *judge.SetVerdict, size statementSize) {
 
 	p.statement(&v.Statements[0], size.rows, size.notes)
 
-	legend := "! marks a wrong balance."
+	legend := "A wrong balance is marked with !."
 	if marks := v.Statements[0].Marks; len(marks) > 0 && marks[0].Line > 0 {
-		legend = fmt.Sprintf("> marks the command to look at, %s. %s", p.place(marks[0].Line), legend)
+		legend = fmt.Sprintf("Look at the command marked >, in %s. %s", p.place(marks[0].Line), legend)
 	}
 	if more := len(v.Statements) - 1; more > 0 {
 		legend += fmt.Sprintf(" The report has %s.", count(more, "more wrong item", "more wrong items"))

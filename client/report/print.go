@@ -193,7 +193,7 @@ func (p *printer) calls(set *record.Set, show func(int) bool, withFaults bool) {
 			answer += ": " + note
 		}
 		if c.Attempts > 1 {
-			answer += fmt.Sprintf(" (%d sends)", c.Attempts)
+			answer += fmt.Sprintf("; sent %d times", c.Attempts)
 		}
 		latency := span(c.SinceDue())
 		if c.Attempts == 0 { // it was not sent
@@ -209,7 +209,7 @@ func (p *printer) calls(set *record.Set, show func(int) bool, withFaults bool) {
 func noteOf(c *record.Call) string {
 	note := ""
 	if !c.Outcome.Succeeded() {
-		note = Clip(oneLine(c.Message, maxCell), 60)
+		note = Clip(oneLine(c.Message, maxCell), 100)
 	}
 	if c.Resolved {
 		note = strings.TrimSpace("resolved after " + span(c.ResolvedAt-c.Start) + " " + note)

@@ -104,7 +104,7 @@ func (s *Screen) Begin(testset, implementation, semantics string) error {
 	}
 	text := fmt.Sprintf("%s: %s on %s, %s", testset, count(len(s.plan.Sets), "set", "sets"), nodes, implementation)
 	if semantics == oracle.Course {
-		text += ", lenient rules (see --semantics)"
+		text += ", lenient rules (a lock may abort a transfer; see --semantics)"
 	}
 	s.text("", 0, 2, text)
 	return s.err

@@ -296,14 +296,15 @@ func printViews(w io.Writer, set *record.Set, limit int) error {
 const (
 	viewLegend = `A row is an election that a node won. A ballot such as 2.n2 is the election's round and its winner. ` +
 		`"Seen by" lists the nodes that heard of the new leader. The last column shows what the new leader first ` +
-		`wrote to its log, and at which position`
+		`wrote to its log, as far as the nodes report it`
 	wideViewLegend = `The new leader proposes its entries from "First index" on, and knows that those up to "Commit index" ` +
 		`are committed. "Accepted" is the ballot in which an entry was last accepted, and "Origin" the ballot in which it ` +
 		`was first proposed`
 	phaseLegend  = "Phase of a transfer across clusters: P prepare, C commit, A abort"
 	statusLegend = "A accepted, C committed, E executed"
 	logLegend    = "Index is the position in the log. Seq is the transfer's number in this cluster, and Peer seq is its " +
-		"number in the other cluster. " + phaseLegend + ". Status: " + statusLegend
+		"number in the other cluster. " + phaseLegend + ". Status: " + statusLegend +
+		". Effect is the node's own word for what the entry did; an abort that was applied has undone its prepare"
 )
 
 // maxFailedLeaders is the number of fault commands that PrintView names.

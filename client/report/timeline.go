@@ -69,7 +69,7 @@ func (p *printer) attempt(attempt []*record.Timeline) {
 			start = t.Locked
 		}
 	}
-	p.printf("attempt %s\n", attempt[0].TxnID)
+	p.printf("attempt %s (the bank's own name for it)\n", attempt[0].TxnID)
 	header := []string{"Step"}
 	for _, t := range attempt {
 		header = append(header, ">"+t.Node+" "+t.Role)

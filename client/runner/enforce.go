@@ -31,9 +31,9 @@ func (s *setRun) enforcement() *record.Enforcement {
 	case !s.failedSome:
 		return nil
 	case !s.linked && s.opt.Links != nil:
-		return &record.Enforcement{Why: "the set is so long that its nodes connect directly"}
+		return &record.Enforcement{Why: "the set is so long that the messages between nodes do not pass through paxbank"}
 	case !s.linked:
-		return &record.Enforcement{Why: "the nodes connect directly"}
+		return &record.Enforcement{Why: "the messages between nodes do not pass through paxbank"}
 	case leaked:
 		return &record.Enforcement{Why: "the nodes use TLS or another protocol than gRPC, whose messages cannot be taken out one by one"}
 	case len(s.nodes) > 1 && !s.usesLinks():

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"time"
 
+	"paxbank/client/internal/judge/sentence"
 	"paxbank/client/outcome"
 	"paxbank/client/record"
 	"paxbank/client/session"
@@ -42,7 +43,7 @@ func (f *flight) resendAll(ctx context.Context, step *testset.Step, at, of []str
 		}
 		count++
 	}
-	return fmt.Sprintf("transfers that are sent again: %d", count), nil
+	return fmt.Sprintf("paxbank sends %s again", sentence.Counted(count, "transfer")), nil
 }
 
 func (f *flight) sendAgain(ctx context.Context, q *request, step *testset.Step, at []string) error {

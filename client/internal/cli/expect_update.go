@@ -111,8 +111,8 @@ func describeUpdate(path string, update *rows.Update, isNew bool) string {
 			path, format.Count(changed, "row"), removed, len(added)))
 	}
 	if update.Unlisted > 0 {
-		lines = append(lines, fmt.Sprintf("The file need not list every result: a run also checks the %s (outcomes and balances) without a row. "+
-			"To add rows with points for them, use --update --all-rows.", format.Count(update.Unlisted, "result")))
+		lines = append(lines, fmt.Sprintf("The test set has %s (outcomes and balances) that this file does not list. That is fine: "+
+			"every run checks them anyway. To list them and give them points, add --all-rows.", format.Count(update.Unlisted, "result")))
 	}
 
 	for i := range lines {

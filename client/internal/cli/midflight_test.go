@@ -44,7 +44,7 @@ func TestMidflightCommands(t *testing.T) {
 		t.Error(out)
 	}
 	history := testenv.ReadFile(t, dir, "results/f/latest/history.jsonl")
-	for _, event := range []string{"skipped: no link", "are sent again: 2", "are sent again: 0", "none of them reaches"} {
+	for _, event := range []string{"skipped: no link", "sends 2 transfers again", "sends 0 transfers again", "none of them reaches"} {
 		if !strings.Contains(history, event) {
 			t.Errorf("no event %q", event)
 		}

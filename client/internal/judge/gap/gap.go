@@ -76,7 +76,7 @@ type gapText struct {
 
 var gapTexts = map[Kind]gapText{
 	NotRun: {"set", "sets",
-		"a set that does not run earns no points", "use --sets to run and count only some sets"},
+		"a set that does not run earns no points", ""},
 	ReadPattern: {"read", "reads",
 		"the answers were not looked for", "add `read` to the description of the console, and to its `type` if it has one"},
 	ReadsUnanswered: {"read without an answer", "reads without an answer",

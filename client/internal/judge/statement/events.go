@@ -120,7 +120,7 @@ func (l *ledger) addLeaders(add func(row, []string)) {
 		id := r.call.Node
 		cluster := l.ClusterOf[id]
 		if before := leaders[cluster]; before != id && before != "" {
-			add(note("leader", r.end-1, 0, fmt.Sprintf("%s now commits for %s, instead of %s", id, l.Top.Clusters[cluster].ID, before)), []string{id})
+			add(note("leader", r.end-1, 0, fmt.Sprintf("%s now answers as the leader of %s, instead of %s", id, l.Top.Clusters[cluster].ID, before)), []string{id})
 		}
 		leaders[cluster] = id
 	}

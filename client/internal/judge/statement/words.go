@@ -63,7 +63,7 @@ func (l *ledger) rowText(x row) string {
 	text += ": " + answer(r) + sentence.Claimed(c.Node != "" && c.Outcome.Definite(), ", answered by %s", c.Node)
 	if r.Kind == testset.Transfer {
 		text += sentence.Claimed(c.Attempts > 1, ", sent %d times", c.Attempts)
-		text += sentence.Claimed(c.Attempts <= 1 && r.resent, ", resent later")
+		text += sentence.Claimed(c.Attempts <= 1 && r.resent, ", sent again later")
 	}
 	return text
 }
