@@ -92,7 +92,7 @@ func (p *printer) performance(run *record.Run, group int) {
 	unanswered := whole.All.Latency().Unanswered
 	others := otherOutcomes(whole.Outcomes)
 	p.footnote(others != "", "Did not succeed, and not counted in the throughput: "+others+
-		". Any of these can be the right result")
+		". That need not be a mistake of the bank")
 	p.footnote(marked, "* Mostly time spent waiting for a failed node or a timeout")
 	p.footnote(unanswered > 0, "> At least this long: "+count(unanswered, "command had", "commands had")+" no answer")
 	p.footnote(whole.Shared, sentence(overlapped))

@@ -44,7 +44,7 @@ func (s *Screen) tables(run *record.Run, rv *judge.RunVerdict, file string) {
 
 	s.printf("\n=== Set %d (line %d) ===\n", set.Set.Number, set.Set.Line)
 	if len(ran) > 1 {
-		s.text("", 0, 2, fmt.Sprintf("These tables show set %d, %s. For all sets, add --print all or read %s",
+		s.text("", 0, 2, fmt.Sprintf("These tables show set %d, %s; Performance has all sets. For the others, add --print all or read %s",
 			set.Set.Number, why, filepath.Join(filepath.Dir(file), "summary.txt")))
 		s.printf("\n")
 	}

@@ -295,8 +295,8 @@ func printViews(w io.Writer, set *record.Set, limit int) error {
 // The legends of the tables that have the protocol's abbreviations.
 const (
 	viewLegend = `A row is an election that a node won. A ballot such as 2.n2 is the election's round and its winner. ` +
-		`"Seen by" lists the nodes that heard of the new leader. The last column shows what the new leader first ` +
-		`wrote to its log, as far as the nodes report it`
+		`"Seen by" lists the nodes that heard of the new leader. The last column has the first entries that the new ` +
+		`leader proposed; one that "marks the new leader" is a no-op`
 	wideViewLegend = `The new leader proposes its entries from "First index" on, and knows that those up to "Commit index" ` +
 		`are committed. "Accepted" is the ballot in which an entry was last accepted, and "Origin" the ballot in which it ` +
 		`was first proposed`

@@ -25,7 +25,7 @@ type expectCommand struct {
 	Order        string `enum:"conflict,free,serial," default:"" placeholder:"conflict|free|serial" help:"The commands of a set run concurrently, up to the next fault command such as F(n1). This flag says in which order they may take effect: conflict (each waits for earlier ones that share an item), free (any order) or serial (one after the other). Default: that of the course file, else conflict."`
 	Semantics    string `enum:"strict,course," default:"" placeholder:"strict|course" help:"Which outcomes count as right. strict follows the protocol. course has lenient rules: a bank may also abort a transfer whose item is locked, and answer a read without a majority. Default: what the course file says, else strict."`
 	Why          bool   `help:"Print a table with the right outcome of every command and the reason for it."`
-	Update       bool   `help:"Write the expected file, or bring it up to date, and show what changed. It keeps your points, comments and rows about speed. If you list only some of the results, it adds no others."`
+	Update       bool   `help:"Write the expected file, or bring it up to date, and show what changed. It keeps your points, comments and rows about speed. If the file has rows for only some of the results, no rows are added for the others."`
 	AllRows      bool   `help:"With --update: also add a row for every result that has none."`
 	Expected     string `placeholder:"FILE" help:"With --update: the expected file to write (default: NAME.expected.csv beside NAME.csv)."`
 }

@@ -100,6 +100,10 @@ func describeUpdate(path string, update *rows.Update, isNew bool) string {
 	if more := len(added) - maxAddedShown; more > 0 {
 		lines = append(lines, fmt.Sprintf("  and %d more", more))
 	}
+	if strings.ContainsAny(strings.Join(added, ""), "@|") {
+		lines = append(lines, "3@n1 is item 3 on node n1, and 7|9 accepts either value. A role such as c1.leader or c1.follower1 "+
+			"is the node that has this role when the set begins; followers are counted in the order of the nodes.")
+	}
 
 	switch {
 	case isNew:
@@ -111,7 +115,7 @@ func describeUpdate(path string, update *rows.Update, isNew bool) string {
 			path, format.Count(changed, "row"), removed, len(added)))
 	}
 	if update.Unlisted > 0 {
-		lines = append(lines, fmt.Sprintf("The test set has %s (outcomes and balances) that this file does not list. That is fine: "+
+		lines = append(lines, fmt.Sprintf("The test set has %s that this file does not list, such as outcomes, reads and the balances on failed nodes. That is fine: "+
 			"every run checks them anyway. To list them and give them points, add --all-rows.", format.Count(update.Unlisted, "result")))
 	}
 

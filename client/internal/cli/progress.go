@@ -37,13 +37,15 @@ func isLongWait(text string) bool { return strings.HasSuffix(text, progress.HowT
 // redrawn returns what replaces the last message on a terminal. Lines are clipped, since a line that wraps cannot be
 // erased. A long wait takes two lines, and the cursor goes back up to the first, where the next message begins.
 func redrawn(text string, columns int) string {
-	const eraseBelow, cursorUp = "\r\033[J", "\033[A"
+	// The text comes before eraseBelow. From the top left corner, tmux would move the whole screen into its history.
+	const eraseLine, eraseBelow, cursorUp = "\r\033[K", "\033[J", "\033[A"
 	if !isLongWait(text) {
-		return eraseBelow + report.Clip(text, columns-1)
+		return eraseLine + report.Clip(text, columns-1) + eraseBelow
 	}
 
 	missing, howLong, _ := strings.Cut(text, "; ")
-	return eraseBelow + report.Clip(missing, columns-1) + "\n" + report.Clip("  "+howLong, columns-1) + cursorUp + "\r"
+	first, second := report.Clip(missing, columns-1), report.Clip("  "+howLong, columns-1)
+	return eraseLine + first + eraseBelow + "\n" + second + cursorUp + "\r"
 }
 
 // The least time between two lines of progress in a file or pipe. A new long wait is worth a line sooner.
