@@ -29,6 +29,9 @@
 // # Files
 //
 //	session.go   Session: transfers and reads, and the identity of requests
+//	aimed.go     requests that go to one chosen node, and resends under the same name
+//	levels.go    session and eventual reads
+//	backlog.go   how many requests the bank may still have in a queue
 //	moves.go     moving items, and following them
 //	resolve.go   resolving unknown outcomes
 //	retry*.go    finding the node that answers a request, and repeating it

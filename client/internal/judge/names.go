@@ -16,7 +16,8 @@ import (
 	"paxbank/client/record"
 )
 
-// Other packages import only this one. These are the names that they need of the packages below it.
+// Other packages reach verdicts and causes through this package. These are the names that they need of the packages
+// below it. They import speed, rows, replicas and blocking directly.
 
 // Types of results.
 type (
