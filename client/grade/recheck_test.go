@@ -94,7 +94,7 @@ func TestCorrectedExpectedFile(t *testing.T) {
 func (k *class) studentReport(name, command string) {
 	k.t.Helper()
 	for _, file := range []string{report.HTMLFile, report.MarkdownFile, report.GradescopeFile} {
-		words := []string{"(1, 2, 3)", "committed", "PrintDB", "PrintBalance", "PrintView", "Performance", command, "balance 2: want 14, got 13"}
+		words := []string{"(1, 2, 3)", "committed", "PrintDB", "PrintBalance", "PrintView", "Performance", command, "balance of item 2: expected 14, got 13"}
 		path := filepath.Join(k.dir, "class", "submissions", name, file)
 		if found := shows(k.t, path, words); len(found) != len(words) {
 			k.t.Errorf("%s shows only %q", path, found)

@@ -41,7 +41,7 @@ type commandLine struct {
 	Regrade    regradeCommand    `cmd:"" help:"Judge stored runs again, and say which scores change."`
 	Adapter    adapterCommand    `cmd:"" help:"Run a node that speaks lines of JSON instead of gRPC."`
 	Console    consoleCommand    `cmd:"" help:"Learn how to operate a program's console, by watching you."`
-	Describe   describeCommand   `cmd:"" help:"Show paxbank how to operate a submission's own client, to grade it."`
+	Describe   describeCommand   `cmd:"" help:"Show paxbank how to operate a submission's own client."`
 	Check      checkCommand      `cmd:"" help:"Find errors in test sets and expected files, without a run."`
 	Transcript transcriptCommand `cmd:"" help:"Judge the balances that a program printed, without running it."`
 	Bench      benchCommand      `cmd:"" help:"Measure throughput and latency, then check the balances."`

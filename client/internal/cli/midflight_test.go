@@ -111,7 +111,7 @@ func TestExploreWritesSets(t *testing.T) {
 	dir, write := t.TempDir(), strings.Fields("explore --histories 3 --schedules 2 --write sets.csv")
 	clientSays(t, dir, 0, write, "5 sets written")
 	clientSays(t, dir, 64, write, "the file exists")
-	clientSays(t, dir, 64, strings.Fields("explore --like sets.csv"), "set 1 is not predicted: Hold(c2 > c1)")
+	clientSays(t, dir, 64, strings.Fields("explore --like sets.csv"), "set 1 has mid-flight commands")
 	clientSays(t, dir, 64, strings.Fields("explore --write more.csv"), "needs a number of sets")
 	clientSays(t, dir, 64, strings.Fields("explore --console c.yaml"), "--like")
 }
