@@ -27,9 +27,9 @@ import (
 	"paxbank/internal/testenv"
 )
 
-// runTimeout is the timeout of one run of the client. It is more than ten times the usual
-// duration.
-const runTimeout = 3 * time.Minute
+// runTimeout ends a run of the client that hangs. Most runs take seconds. A bank whose coordinator
+// never aborts takes minutes, because the client waits out each of its own limits first.
+const runTimeout = 10 * time.Minute
 
 // variant is a row of variants.csv.
 type variant struct {
