@@ -55,7 +55,6 @@ var pure = map[string]purity{
 	"client/internal/judge/blocking":             {},
 	"client/internal/judge/gap":                  {},
 	"client/internal/judge/result":               {distant: true},
-	"client/internal/judge/refutation":           {distant: true},
 	"client/internal/judge/onboth":               {distant: true},
 	"client/internal/judge/onnodes":              {durations: true, distant: true},
 	"client/internal/judge/onconsole":            {durations: true, distant: true},

@@ -171,7 +171,7 @@ func TestProgramTextIsAValueOfItsOwn(t *testing.T) {
 			if strings.Contains(f.Message.String(), printed) {
 				t.Errorf("%s: the sentence %q has the program's text", text, f.Message)
 			}
-			quotes += strings.Count(f.Check().Printed, printed)
+			quotes += strings.Count(f.Result().Printed, printed)
 		}
 		if quotes == 0 {
 			t.Errorf("%s: nothing quotes the program", text)

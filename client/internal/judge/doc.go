@@ -65,7 +65,6 @@
 //	sentence, gap    rules and parts of sentences; what a verdict can leave out
 //	result           the verdicts of checks, sets and runs, as they are stored
 //	finding          what a check produces, and how that becomes a result
-//	refutation       the reasons why no execution explains a group of items
 //	onboth           checks that nodes and consoles share
 //	onnodes          checks of sets on nodes: invariants and the prediction
 //	onconsole        checks of sets on a submission's own console

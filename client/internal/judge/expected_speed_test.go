@@ -6,7 +6,6 @@ import (
 	"time"
 
 	"paxbank/client/internal/judge/expect"
-	"paxbank/client/internal/judge/indexed"
 	"paxbank/client/internal/judge/onnodes"
 	"paxbank/client/outcome"
 	"paxbank/client/record"
@@ -54,7 +53,7 @@ func TestNoAnswerIsTheSlowestAnswer(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		known := &onnodes.Facts{Index: &indexed.Index{Set: &record.Set{Calls: c.calls}}}
+		known := &onnodes.Evidence{Set: &record.Set{Calls: c.calls}}
 		if got := expect.OnNodes(known, rows)[0]; got.Verdict != c.want {
 			t.Errorf("%s of %v: %s (%s), want %s", c.row, c.calls, got.Verdict, got.Message, c.want)
 		}
@@ -107,7 +106,7 @@ func TestARowLimitsTheLongestFailover(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		if got := expect.OnNodes(&onnodes.Facts{Index: &indexed.Index{Set: set}}, rows)[0]; got.Verdict != want {
+		if got := expect.OnNodes(&onnodes.Evidence{Set: set}, rows)[0]; got.Verdict != want {
 			t.Errorf("%s: %s (%s), want %s", row, got.Verdict, got.Message, want)
 		}
 	}

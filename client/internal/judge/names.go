@@ -5,10 +5,11 @@ import (
 	"paxbank/client/internal/judge/examine"
 	"paxbank/client/internal/judge/expect"
 	"paxbank/client/internal/judge/gap"
+	"paxbank/client/internal/judge/indexed"
 	"paxbank/client/internal/judge/lists"
+	"paxbank/client/internal/judge/onboth"
 	"paxbank/client/internal/judge/onconsole"
 	"paxbank/client/internal/judge/onnodes"
-	"paxbank/client/internal/judge/refutation"
 	"paxbank/client/internal/judge/result"
 	"paxbank/client/internal/judge/sentence"
 	"paxbank/client/internal/judge/statement"
@@ -59,14 +60,14 @@ const (
 	SourceExpected  = result.SourceExpected
 	SourceInvariant = result.SourceInvariant
 	CheckWitness    = result.CheckWitness
-	Unsettled       = refutation.Unsettled
-	ReplicasDiffer  = refutation.ReplicasDiffer
-	WrongTotal      = refutation.WrongTotal
-	WrongBalances   = refutation.WrongBalances
-	WrongLag        = refutation.WrongLag
-	WrongAnswer     = refutation.WrongAnswer
-	WithoutMajority = refutation.WithoutMajority
-	WithoutReason   = refutation.WithoutReason
+	Unsettled       = onboth.Unsettled
+	ReplicasDiffer  = onboth.ReplicasDiffer
+	WrongTotal      = onboth.WrongTotal
+	WrongBalances   = onboth.WrongBalances
+	WrongLag        = onboth.WrongLag
+	WrongAnswer     = onboth.WrongAnswer
+	WithoutMajority = onboth.WithoutMajority
+	WithoutReason   = onboth.WithoutReason
 	NotReset        = causes.NotReset
 )
 
@@ -101,13 +102,13 @@ func Printed(set *record.Set) (right, wrong int) { return onconsole.Printed(set)
 func LeftOut(set *record.Set) (commands []int) { return onconsole.LeftOut(set) }
 
 // Prepared is [onnodes.Prepared].
-func Prepared(n *record.Node) []record.LogRow { return onnodes.Prepared(n) }
+func Prepared(n *record.Node) []record.LogRow { return onnodes.PreparedEntries(n) }
 
-// EndedRestless is [onnodes.EndedRestless].
-func EndedRestless(set *record.Set) bool { return onnodes.EndedRestless(set) }
+// EndedRestless is [indexed.NotIdleAtEnd].
+func EndedRestless(set *record.Set) bool { return indexed.NotIdleAtEnd(set) }
 
-// FoundStuck is [onnodes.FoundStuck].
-func FoundStuck(set *record.Set) bool { return onnodes.FoundStuck(set) }
+// FoundStuck is [indexed.FoundStuck].
+func FoundStuck(set *record.Set) bool { return indexed.FoundStuck(set) }
 
 // RowSubject says in words what a row of an expected file is about, such as "balance of item 3 on n1".
 func RowSubject(check, target string) string { return expect.Subject(check, target) }

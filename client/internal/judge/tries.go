@@ -6,6 +6,7 @@ import (
 
 	"paxbank/client/internal/judge/causes"
 	"paxbank/client/internal/judge/examine"
+	"paxbank/client/internal/judge/indexed"
 	"paxbank/client/internal/judge/lists"
 	"paxbank/client/internal/judge/onconsole"
 	"paxbank/client/internal/judge/onnodes"
@@ -80,7 +81,7 @@ func delayExplains(set *record.Set, v *SetVerdict) bool {
 		return false
 	}
 	if set.Console == nil {
-		return Slowness(v) && !onnodes.WatchedLong(set)
+		return Slowness(v) && !indexed.WatchedLong(set)
 	}
 	if set.Console.Exit != "" {
 		return false
@@ -181,5 +182,5 @@ func Read(set *record.Set, expected []testset.Expectation) Reading {
 		void := Void(set, &SetVerdict{Verdict: j.Verdict}, OwnLoad)
 		return Reading{Verdict: j.Verdict, Mendable: MayStillPass(set), Void: void}
 	}
-	return Reading{Verdict: Pass, LeftOut: j.Printed.LeftOut()}
+	return Reading{Verdict: Pass, LeftOut: j.Console.LeftOut()}
 }

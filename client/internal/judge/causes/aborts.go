@@ -21,11 +21,11 @@ func (s *causeSearch) missingAborts() {
 		}
 	}
 
-	for cluster := range s.Nodes {
-		undecided := s.facts().Undecided(cluster)
+	for cluster := range s.NodesOfCluster {
+		undecided := s.facts().MustDecide(cluster)
 		leftovers := lists.Filtered(s.open, func(i int) bool {
 			c := &s.findings[i]
-			return c.Kind == onnodes.KindCleanEnd && finding.Fails(*c) && s.ClusterOf[c.Node] == cluster
+			return c.Kind == onnodes.KindCleanEnd && finding.Fails(*c) && s.ClusterOfNode[c.Node] == cluster
 		})
 		if len(undecided) == 0 || len(leftovers) == 0 {
 			continue
@@ -50,7 +50,7 @@ func (s *causeSearch) blameMissingAbort(f *diagnosis, line int) {
 	}
 
 	clusters := s.clustersAt(at)
-	coordinator, participant := s.Top.Clusters[clusters[0]].ID, s.Top.Clusters[clusters[len(clusters)-1]].ID
+	coordinator, participant := s.Topology.Clusters[clusters[0]].ID, s.Topology.Clusters[clusters[len(clusters)-1]].ID
 	f.addCalls([]int{at})
 	f.line, f.items = line, []int64{s.Set.Calls[at].Command.From}
 	f.tell("%s could not reach a majority of %s, and kept waiting for its vote instead of aborting", coordinator, participant)

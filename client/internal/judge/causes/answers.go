@@ -7,7 +7,6 @@ import (
 	"slices"
 
 	"paxbank/client/internal/judge/finding"
-	"paxbank/client/internal/judge/indexed"
 	"paxbank/client/oracle"
 	"paxbank/client/outcome"
 	"paxbank/client/record"
@@ -61,12 +60,12 @@ func (s *causeSearch) replies() {
 func (s *causeSearch) idle(w *world) *mistake {
 	early := false
 	for i := range s.Set.Calls {
-		switch c := &s.Set.Calls[i]; cmp.Or(s.facts().Settled[c], c.Outcome) {
+		switch c := &s.Set.Calls[i]; cmp.Or(s.facts().InferredOutcomes[c], c.Outcome) {
 		case outcome.Committed, outcome.Value, outcome.InsufficientFunds:
 			return nil
 		}
 		proper := w.properAt(i).outcome
-		early = early || s.BatchOf(i) == 1 && proper.Succeeded()
+		early = early || s.BatchOfCall(i) == 1 && proper.Succeeded()
 	}
 	switch {
 	case !early || s.known(broken) != nil || s.known(crashed) != nil:
@@ -218,9 +217,9 @@ func (s *causeSearch) diagnoseRead(w *world, item, value int64, after int, node 
 		old = old || p.after < after && p.balance == value
 	}
 	m := staleOrDirty(old, len(s.visible(item, value-w.balanceAfter(item, after), after)) > 0)
-	predecessor := func(id string) bool { return id != node && s.ClusterOf[id] == s.ClusterOf[node] }
+	predecessor := func(id string) bool { return id != node && s.ClusterOfNode[id] == s.ClusterOfNode[node] }
 	switch {
-	case old && s.time.Apart[s.batchAfter(after)][node]:
+	case old && s.time.CutOff[s.batchAfter(after)][node]:
 		return readAlone
 	case m == staleRead && slices.ContainsFunc(s.leadersBefore(after), predecessor):
 		return staleLeader
@@ -241,10 +240,10 @@ func staleOrDirty(stale, dirty bool) *mistake {
 
 // batchAfter returns the batch of the call at a position, the last one at the end of the set.
 func (s *causeSearch) batchAfter(calls int) int {
-	if calls < len(s.Command) {
-		return s.BatchOf(calls)
+	if calls < len(s.CommandOfCall) {
+		return s.BatchOfCall(calls)
 	}
-	return len(s.time.Apart) - 1
+	return len(s.time.CutOff) - 1
 }
 
 // leadersBefore returns the nodes that have led before a position, by their own word or their answers.
@@ -309,19 +308,19 @@ func (s *causeSearch) obstacle(i int, calls []int) (m *mistake, cluster int) {
 			return m, -1
 		}
 	}
-	needed := func(id string) bool { return slices.Contains(clusters, s.ClusterOf[id]) }
+	needed := func(id string) bool { return slices.Contains(clusters, s.ClusterOfNode[id]) }
 	for _, m := range []*mistake{crashed, hangs} {
 		if f := s.known(m); f != nil && slices.ContainsFunc(f.nodes, needed) {
 			return m, -1
 		}
 	}
-	if slices.ContainsFunc(c.Command.Items(), s.lockedItem) || saysLocked(c.Message) || s.facts().MetLock(c) {
+	if slices.ContainsFunc(c.Command.Items(), s.lockedItem) || saysLocked(c.Message) || s.facts().MayHaveMetLock(c) {
 		return s.either(locked, noAbort), -1
 	}
 	if c.Errored {
 		return silent, -1
 	}
-	batch := s.BatchOf(i)
+	batch := s.BatchOfCall(i)
 	for _, at := range slices.DeleteFunc(clusters, s.seenLed) {
 		if timedOut, watched := s.awaitedLeader(at, i); !watched && !s.headless(at, batch, calls) {
 			if timedOut {
@@ -350,7 +349,7 @@ func (s *causeSearch) obstacle(i int, calls []int) (m *mistake, cluster int) {
 // clustersAt returns the clusters of a call's items, the sender's first.
 func (s *causeSearch) clustersAt(call int) (clusters []int) {
 	for _, item := range s.Set.Calls[call].Command.Items() {
-		if at, ok := s.ClusterAt(item, call); ok {
+		if at, ok := s.OwnerAtCall(item, call); ok {
 			clusters = append(clusters, at)
 		}
 	}
@@ -360,16 +359,16 @@ func (s *causeSearch) clustersAt(call int) (clusters []int) {
 // seenLed reports whether a cluster had a leader while it was watched not to execute a request.
 func (s *causeSearch) seenLed(cluster int) bool {
 	return slices.ContainsFunc(s.Set.Problems, func(p record.Problem) bool {
-		return p.Kind == record.NoAnswer && slices.Contains(p.Clusters, s.Top.Clusters[cluster].ID)
+		return p.Kind == record.NoAnswer && slices.Contains(p.Clusters, s.Topology.Clusters[cluster].ID)
 	})
 }
 
 // awaitedLeader reports whether a wait for a cluster's leader has timed out that can concern a call, and whether a
 // watch has too.
 func (s *causeSearch) awaitedLeader(cluster, call int) (timedOut, watched bool) {
-	hadLeader := slices.ContainsFunc(s.Set.Leaders, func(id string) bool { return s.ClusterOf[id] == cluster })
+	hadLeader := slices.ContainsFunc(s.Set.Leaders, func(id string) bool { return s.ClusterOfNode[id] == cluster })
 	for _, p := range s.Set.Problems {
-		ofCluster := p.Kind == record.NoLeader && slices.Contains(p.Clusters, s.Top.Clusters[cluster].ID)
+		ofCluster := p.Kind == record.NoLeader && slices.Contains(p.Clusters, s.Topology.Clusters[cluster].ID)
 		if ofCluster && (!hadLeader || s.leaderFailed(cluster, call)) {
 			timedOut, watched = true, watched || p.Watched > 0
 		}
@@ -380,7 +379,7 @@ func (s *causeSearch) awaitedLeader(cluster, call int) (timedOut, watched bool) 
 // leaderFailed reports whether a node that had led a cluster was down or cut off before a call.
 func (s *causeSearch) leaderFailed(cluster, call int) bool {
 	return slices.ContainsFunc(s.leadersBefore(call), func(id string) bool {
-		return s.ClusterOf[id] == cluster && s.time.FailedBefore(id, s.BatchOf(call))
+		return s.ClusterOfNode[id] == cluster && s.time.FailedBefore(id, s.BatchOfCall(call))
 	})
 }
 
@@ -396,10 +395,10 @@ func (s *causeSearch) headless(cluster, batch int, calls []int) bool {
 	if _, answered := s.idleIn[key]; answered { // the calls are always the same
 		return s.idleIn[key]
 	}
-	sentThere := func(i int) bool { return s.BatchOf(i) == batch && slices.Index(s.clustersAt(i), cluster) == 0 }
+	sentThere := func(i int) bool { return s.BatchOfCall(i) == batch && slices.Index(s.clustersAt(i), cluster) == 0 }
 	idle := slices.ContainsFunc(calls, func(i int) bool {
 		c := &s.Set.Calls[i]
-		atLeader := slices.ContainsFunc(s.Nodes[cluster], func(n *record.Node) bool { return n.ID == c.Asked && s.isLive(n) && n.Ready })
+		atLeader := slices.ContainsFunc(s.NodesOfCluster[cluster], func(n *record.Node) bool { return n.ID == c.Asked && s.isLive(n) && n.Ready })
 		return sentThere(i) && !atLeader && (c.Outcome != outcome.Failed || s.TimedOut(c)) // a prompt "failed" may be a leader's
 	})
 	for i := range s.Set.Calls {
@@ -415,14 +414,14 @@ func (s *causeSearch) headless(cluster, batch int, calls []int) bool {
 // asksFirst reports whether transfers into the cluster of a call's receiver fail exactly since its first node is
 // not its leader any more.
 func (s *causeSearch) asksFirst(call int, calls []int) bool {
-	cluster, _ := s.ClusterAt(s.Set.Calls[call].Command.To, call)
+	cluster, _ := s.OwnerAtCall(s.Set.Calls[call].Command.To, call)
 	for i := range s.Set.Calls {
 		c := &s.Set.Calls[i]
-		at, ok := s.ClusterAt(c.Command.To, i)
+		at, ok := s.OwnerAtCall(c.Command.To, i)
 		if c.Kind != "cross" || !ok {
 			continue
 		}
-		first, batch := s.Top.Clusters[at].Nodes[0].ID, s.BatchOf(i)
+		first, batch := s.Topology.Clusters[at].Nodes[0].ID, s.BatchOfCall(i)
 		if c.Outcome == outcome.Committed && !s.time.Live[batch][first] {
 			return false // in whichever cluster: the coordinators found another node
 		}
@@ -440,7 +439,7 @@ var unresponsive = []*mistake{noCall, broken, crashed, hangs, noAbort, locked, n
 func (s *causeSearch) audits(w *world) {
 	for k := range s.Set.Audit {
 		a := &s.Set.Audit[k]
-		c, ok := s.Cluster(a.Item)
+		c, ok := s.OwnerAtEnd(a.Item)
 		if !ok {
 			continue
 		}
@@ -458,7 +457,7 @@ func (s *causeSearch) audits(w *world) {
 			}
 			continue
 		}
-		if a.Value == w.balance(a.Item) || !slices.ContainsFunc(s.Nodes[c], func(n *record.Node) bool { return s.isLive(n) && indexed.Usable(n) && s.held(n, a.Item) != a.Value }) {
+		if a.Value == w.balance(a.Item) || !slices.ContainsFunc(s.NodesOfCluster[c], func(n *record.Node) bool { return s.isLive(n) && n.Complete() && s.held(n, a.Item) != a.Value }) {
 			continue
 		}
 		if at := slices.IndexFunc(s.found, func(f *diagnosis) bool { return f.lag[a.Node][a.Item] != 0 }); at >= 0 {
@@ -468,7 +467,7 @@ func (s *causeSearch) audits(w *world) {
 		f := s.of(s.misread(w, a.Item, a.Value, len(s.Set.Calls), a.Node))
 		f.addItems([]int64{a.Item})
 		if f.mistake == dirtyRead {
-			f.addCalls(slices.DeleteFunc(s.CallsOn([]int64{a.Item}, 0), func(i int) bool { return s.Set.Calls[i].Outcome == outcome.Committed }))
+			f.addCalls(slices.DeleteFunc(s.TransfersOf([]int64{a.Item}, 0), func(i int) bool { return s.Set.Calls[i].Outcome == outcome.Committed }))
 		}
 		f.audits = append(f.audits, k)
 	}

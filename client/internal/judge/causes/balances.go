@@ -5,7 +5,6 @@ import (
 	"slices"
 	"strings"
 
-	"paxbank/client/internal/judge/indexed"
 	"paxbank/client/record"
 )
 
@@ -14,11 +13,11 @@ import (
 
 // mismatch names the nodes that have a wrong balance: the live ones, if there are any. It returns "" if none has it.
 func (s *causeSearch) mismatch(item, got, want int64) string {
-	cluster, _ := s.Cluster(item)
-	hasIt := func(n *record.Node) bool { return indexed.Usable(n) && s.held(n, item) == got }
-	anyLive := slices.ContainsFunc(s.Nodes[cluster], func(n *record.Node) bool { return hasIt(n) && s.isLive(n) })
+	cluster, _ := s.OwnerAtEnd(item)
+	hasIt := func(n *record.Node) bool { return n.Complete() && s.held(n, item) == got }
+	anyLive := slices.ContainsFunc(s.NodesOfCluster[cluster], func(n *record.Node) bool { return hasIt(n) && s.isLive(n) })
 	var ids []string
-	for _, n := range s.Nodes[cluster] {
+	for _, n := range s.NodesOfCluster[cluster] {
 		likeFirst := ids == nil || s.Balance(n, item) == s.Balance(s.Node(ids[0]), item)
 		if hasIt(n) && s.isLive(n) == anyLive && likeFirst {
 			ids = append(ids, n.ID)

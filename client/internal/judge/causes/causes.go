@@ -40,10 +40,10 @@ func (j inquiry) causes(refuted map[*mistake]bool) []result.Cause {
 	}
 	set := j.Set
 	switch {
-	case len(open) == 0, j.Findings[open[0]].Kind == onconsole.KindRules, set.Skipped, set.CutShort():
+	case len(open) == 0, j.Findings[open[0]].Kind == onconsole.KindLocalExecution, set.Skipped, set.CutShort():
 		return nil
 	case j.Findings[open[0]].Kind == onboth.KindFewCommitted && finding.Fails(j.Findings[open[0]]):
-		return []result.Cause{{Name: fewCommitted.Name, Title: fewCommitted.Title, Rule: fewCommitted.Rule, Evidence: j.Findings[open[0]].Evidence(), Checks: open}}
+		return []result.Cause{{Name: fewCommitted.Name, Title: fewCommitted.Title, Rule: fewCommitted.Rule, Evidence: j.Findings[open[0]].ShortText(), Checks: open}}
 	case set.Set.Midflight() && j.Verdict != result.Fail && len(set.Crashed) == 0:
 		return nil // the first check gives the reason
 	case set.Console != nil:
@@ -145,10 +145,10 @@ type causeSearch struct {
 	idleIn   map[[2]int]bool      // the answers of headless
 
 	asRecorded *world // the model with all mistakes
-	gathered   *onnodes.Facts
+	gathered   *onnodes.Evidence
 }
 
-func (s *causeSearch) facts() *onnodes.Facts {
+func (s *causeSearch) facts() *onnodes.Evidence {
 	if s.gathered == nil {
 		s.gathered = onnodes.Gather(s.Set)
 	}
@@ -184,18 +184,18 @@ func (s *causeSearch) prepare() bool {
 	if set.Unfinished != "" {
 		return false
 	}
-	if len(s.Command) != len(set.Calls) {
+	if len(s.CommandOfCall) != len(set.Calls) {
 		return false
 	}
 	s.time, s.excused, s.waiting = s.Timeline(), map[string]bool{}, map[string]map[int64]int64{}
-	s.named, s.isNamed = make([][]int64, len(s.Top.Clusters)), map[int64]bool{}
+	s.named, s.isNamed = make([][]int64, len(s.Topology.Clusters)), map[int64]bool{}
 	for i := range set.Calls {
 		for _, item := range set.Calls[i].Command.Items() {
 			s.isNamed[item] = true
 		}
 	}
 	for _, item := range slices.Sorted(maps.Keys(s.isNamed)) {
-		if c, ok := s.Cluster(item); ok {
+		if c, ok := s.OwnerAtEnd(item); ok {
 			s.named[c] = append(s.named[c], item)
 		}
 	}
@@ -206,8 +206,8 @@ func (s *causeSearch) prepare() bool {
 	if s.want == nil && (!s.interrupted() || len(set.Crashed) > 0) {
 		return false
 	}
-	for id := range s.ClusterOf {
-		if slices.Contains(s.facts().Late, id) || s.keptWaiting(id) {
+	for id := range s.ClusterOfNode {
+		if slices.Contains(s.facts().MayLag, id) || s.keptWaiting(id) {
 			wrong := slices.ContainsFunc(s.open, func(i int) bool { return slices.Contains(s.findings[i].Nodes, id) })
 			s.excused[id], s.time.Span[id] = true, indexed.Span{To: s.time.Span[id].To, Unknown: !wrong}
 		}

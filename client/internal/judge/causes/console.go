@@ -11,7 +11,6 @@ import (
 	"paxbank/client/internal/judge/lists"
 	"paxbank/client/internal/judge/onboth"
 	"paxbank/client/internal/judge/onconsole"
-	"paxbank/client/internal/judge/refutation"
 	"paxbank/client/internal/judge/result"
 	"paxbank/client/internal/judge/sentence"
 	"paxbank/client/internal/judge/witness"
@@ -71,7 +70,7 @@ func asEvidence(f *finding.Finding) int {
 		return 0
 	case slices.ContainsFunc(f.Balances, func(b result.NodeBalance) bool { return b.Got < 0 }):
 		return 1
-	case f.Kind == onboth.KindNodeBalance && f.Omitted == 0:
+	case f.Kind == onboth.KindPredictedBalance && f.Omitted == 0:
 		return 2
 	}
 	return 3
@@ -80,7 +79,7 @@ func asEvidence(f *finding.Finding) int {
 // shownBy returns the mistake that a finding shows by itself, or nil.
 func (j inquiry) shownBy(f *finding.Finding) *mistake {
 	switch {
-	case f.Kind == onboth.KindProcess && onboth.KilledAtLimit(j.Set.Console.Exit):
+	case f.Kind == onboth.KindProcess && indexed.KilledAtLimit(j.Set.Console.Exit):
 		return overLimit
 	case f.Kind == onboth.KindProcess && j.Set.Console.Crashed != "":
 		return crashed
@@ -108,16 +107,16 @@ type refutedGroup struct {
 // explainGroups returns, by item, the explanations of the groups without a witness.
 func (j inquiry) explainGroups() map[int64]*explanation {
 	byItem := map[int64]*explanation{}
-	if j.Printed == nil {
+	if j.Console == nil {
 		return byItem
 	}
-	p, budget := j.Printed, onconsole.RefuteSteps
+	p, budget := j.Console, onconsole.RefutationSteps
 	crossed := slices.ContainsFunc(p.Best.Steps, func(s witness.Step) bool { return s.Cross && s.Fate == witness.Committed })
 	var all []*explanation
 	for _, g := range p.Best.Refuted {
 		r := &refutedGroup{Refutation: p.RefutationOf(g, &budget), crossedRightly: crossed}
 		x := r.explain(p.Best.Reasons[g])
-		if reason := p.Best.Reasons[g]; x.mistake == replicasPart && reason.Kind.Reason == refutation.ReplicasDiffer {
+		if reason := p.Best.Reasons[g]; x.mistake == replicasPart && reason.Kind.Reason == onboth.ReplicasDiffer {
 			x.disagreement = reason
 		}
 		all = append(all, x)
@@ -144,8 +143,8 @@ func (j inquiry) consoleCause(f *finding.Finding, x *explanation) result.Cause {
 	if x.disagreement != nil && !slices.Contains(x.disagreement.Items, f.Item) { // the replicas may agree on that item
 		f = x.disagreement
 	}
-	out := result.Cause{Name: x.mistake.Name, Title: x.mistake.Title, Rule: x.mistake.Rule, Nodes: f.Nodes, Evidence: f.Evidence()}
-	if len(x.nodes) > 0 || f.Kind.Reason == refutation.ReplicasDiffer { // its nodes are only the minority
+	out := result.Cause{Name: x.mistake.Name, Title: x.mistake.Title, Rule: x.mistake.Rule, Nodes: f.Nodes, Evidence: f.ShortText()}
+	if len(x.nodes) > 0 || f.Kind.Reason == onboth.ReplicasDiffer { // its nodes are only the minority
 		out.Nodes = x.nodes
 	}
 	if x.mistake == noMajority && f.Command != nil {
@@ -154,11 +153,11 @@ func (j inquiry) consoleCause(f *finding.Finding, x *explanation) result.Cause {
 	if f.Command != nil {
 		out.Line, out.Command = f.Command.Line, f.Command.Text
 	}
-	if k := blamedTransfer(j.Printed, x, f.Item); k >= 0 {
-		c := &j.Printed.Commands[k]
+	if k := blamedTransfer(j.Console, x, f.Item); k >= 0 {
+		c := &j.Console.Commands[k]
 		out.Line, out.Command = c.Line, c.Text
 		if x.nodes == nil {
-			out.Evidence = quoting(j.Printed, k, f)
+			out.Evidence = quoting(j.Console, k, f)
 		}
 	}
 	out.Evidence = strings.TrimPrefix(out.Evidence, out.Command+" is ") // the command stands before the evidence
@@ -170,23 +169,23 @@ func (j inquiry) consoleCause(f *finding.Finding, x *explanation) result.Cause {
 }
 
 // blamedTransfer returns the position of a transfer that an explanation blames, if possible one of an item; or -1.
-func blamedTransfer(p *onconsole.Output, x *explanation, item int64) int {
+func blamedTransfer(p *onconsole.Evidence, x *explanation, item int64) int {
 	if len(x.transfers) == 0 {
 		return -1
 	}
-	return x.transfers[max(0, slices.IndexFunc(x.transfers, func(i int) bool { return indexed.Names(&p.Commands[i], item) }))]
+	return x.transfers[max(0, slices.IndexFunc(x.transfers, func(i int) bool { return indexed.NamesItem(&p.Commands[i], item) }))]
 }
 
 // quoting returns the evidence of a finding with what the program printed about a transfer, which says more
 // than the line with the balance, and whether the server that was asked had been down.
-func quoting(p *onconsole.Output, transfer int, f *finding.Finding) string {
-	evidence := f.Evidence()
-	if k := slices.IndexFunc(p.Said, func(s record.Said) bool { return s.Command == transfer }); k >= 0 {
-		evidence = sentence.Clip(f.Message.String()) + finding.Quoted(p.Said[k].Text).String()
+func quoting(p *onconsole.Evidence, transfer int, f *finding.Finding) string {
+	evidence := f.ShortText()
+	if k := slices.IndexFunc(p.Set.Console.Said, func(s record.Said) bool { return s.Command == transfer }); k >= 0 {
+		evidence = sentence.Clip(f.Message.String()) + finding.Quoted(p.Set.Console.Said[k].Text).String()
 	}
-	owner, _ := p.Top.Items.Cluster(p.Commands[transfer].From)
-	for _, n := range p.Top.Clusters[owner].Nodes {
-		if missed := p.Missed[n.ID]; missed > 0 && slices.Contains(p.Set.Set.Contacts, n.ID) {
+	owner, _ := p.Index.Topology.Items.Cluster(p.Commands[transfer].From)
+	for _, n := range p.Index.Topology.Clusters[owner].Nodes {
+		if missed := p.Set.Console.Missed[n.ID]; missed > 0 && slices.Contains(p.Set.Set.Contacts, n.ID) {
 			evidence += fmt.Sprintf("; %s, which the client asks, was down in set %d", n.ID, missed)
 		}
 	}

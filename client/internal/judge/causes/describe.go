@@ -71,10 +71,10 @@ func inFront(first, items []int64) []int64 {
 
 // evidenceOf returns what a finding has seen, for want of a statement.
 func evidenceOf(f *finding.Finding) string {
-	if f.Kind == onboth.KindNodeBalance && f.Difference != nil { // that begins with the node
-		return fmt.Sprintf("item %d on %s", f.Item, f.Evidence())
+	if f.Kind == onboth.KindPredictedBalance && f.Difference != nil { // that begins with the node
+		return fmt.Sprintf("item %d on %s", f.Item, f.ShortText())
 	}
-	return f.Evidence()
+	return f.ShortText()
 }
 
 // other describes checks that no diagnosis explains, by the first of them.
@@ -91,7 +91,7 @@ func (s *causeSearch) other(checks []int) result.Cause {
 	// The lines of these findings are all that name an item, and the nodes may only show a consequence.
 	ofBalances := m.Name == wrongBalance.Name || m == replicasPart
 	// An answer may follow from a wrong balance, also one that a transfer without an outcome hides.
-	oneAnswer := m != noOrder || len(first.Lines) == 1 && len(s.facts().Unknowns) == 0 && len(s.errors) == 0
+	oneAnswer := m != noOrder || len(first.Lines) == 1 && len(s.facts().UnknownTransfers) == 0 && len(s.errors) == 0
 	if len(first.Lines) > 0 && !ofBalances && oneAnswer {
 		s.pointAtLine(&out, first.Lines[0])
 	}
@@ -157,18 +157,18 @@ func (s *causeSearch) unread(audit int) string {
 
 // plainMistakes say what a finding of each kind shows, without a diagnosis.
 var plainMistakes = map[*finding.Kind]*mistake{
-	onnodes.KindContract:        broken,
-	examine.KindUnusable:        unable,
-	onnodes.KindSerialisable:    noOrder,
-	onnodes.KindLevels:          readOrder,
-	onnodes.KindAuditUnanswered: unread,
-	onboth.KindNodeBalance:      wrongPrinted,
-	onnodes.KindBalance:         wrongBalance,
-	onboth.KindTotal:            wrongBalance,
-	onboth.KindOverdraft:        overdraft,
-	onnodes.KindAgreement:       replicasPart,
-	onnodes.KindLostCommit:      lost,
-	onnodes.KindState:           impossibleState,
+	onnodes.KindContract:         broken,
+	examine.KindUnusable:         unable,
+	onnodes.KindSerialisable:     noOrder,
+	onnodes.KindLevels:           readOrder,
+	onnodes.KindAuditUnanswered:  unread,
+	onboth.KindPredictedBalance:  wrongPrinted,
+	onnodes.KindCommittedBalance: wrongBalance,
+	onboth.KindTotal:             wrongBalance,
+	onboth.KindOverdraft:         overdraft,
+	onnodes.KindAgreement:        replicasPart,
+	onnodes.KindLostCommit:       lost,
+	onnodes.KindState:            impossibleState,
 }
 
 func (s *causeSearch) plainMistake(f *finding.Finding) *mistake {

@@ -75,7 +75,7 @@ func (s *causeSearch) finalRead(f *diagnosis) (int, string) {
 
 // visible returns the transfers before a position that did not commit and would change an item by an amount.
 func (s *causeSearch) visible(item, by int64, before int) []int {
-	return slices.DeleteFunc(s.CallsOn([]int64{item}, 0), func(i int) bool {
+	return slices.DeleteFunc(s.TransfersOf([]int64{item}, 0), func(i int) bool {
 		c := &s.Set.Calls[i]
 		return i >= before || c.Outcome == outcome.Committed || changeOf(c, -1, 1, change{item: 0})[item] != by
 	})
@@ -99,7 +99,7 @@ func (s *causeSearch) contract(f *diagnosis) (int, string) {
 	}
 	for _, k := range f.violations {
 		v := &s.Set.Violations[k]
-		if i := s.CallOf(v); i >= 0 && v.Field == first.Field {
+		if i := s.CallOfViolation(v); i >= 0 && v.Field == first.Field {
 			return i, fmt.Sprintf("%s of %s: %s is %s", v.Call, v.Node, v.Field, v.Got)
 		}
 	}
@@ -108,7 +108,7 @@ func (s *causeSearch) contract(f *diagnosis) (int, string) {
 
 // reaches reports whether a node belongs to the cluster that a transfer is sent to.
 func (s *causeSearch) reaches(id string, c *testset.Command) bool {
-	at, ok := s.Cluster(c.From)
-	own, known := s.ClusterOf[id]
+	at, ok := s.OwnerAtEnd(c.From)
+	own, known := s.ClusterOfNode[id]
 	return ok && known && own == at
 }

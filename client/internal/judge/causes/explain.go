@@ -97,9 +97,9 @@ func (s *causeSearch) mayFollow(p *pattern, c *record.Call) bool {
 
 // logsCommit reports whether a log of an item's cluster shows that it committed its side of a transfer.
 func (s *causeSearch) logsCommit(c *record.Call, item int64) bool {
-	home, ok := s.Cluster(item)
-	return ok && slices.ContainsFunc(s.Nodes[home], func(n *record.Node) bool {
-		t := onnodes.TracesOf(n, item)[indexed.RequestOf(c)]
+	home, ok := s.OwnerAtEnd(item)
+	return ok && slices.ContainsFunc(s.NodesOfCluster[home], func(n *record.Node) bool {
+		t := onnodes.LoggedChanges(n, item)[indexed.RequestOf(c)]
 		return t != nil && t.Row.Phase == "P" && !t.Prepared
 	})
 }
@@ -219,7 +219,7 @@ func agreed(trials []trial) (mistakes []*mistake, calls []int) {
 // leader knows which of its entries are committed.
 func (s *causeSearch) unapplied(off change) bool {
 	for item := range off {
-		c, _ := s.Cluster(item)
+		c, _ := s.OwnerAtEnd(item)
 		if !lists.All(s.speakers(c), func(n *record.Node) bool {
 			pending := n.CommitIndex > n.AppliedIndex || !n.Ready && n.LastIndex > n.AppliedIndex
 			return pending && len(s.Set.Calls) <= manyRivals && s.facts().HasPastState(n)
@@ -241,7 +241,7 @@ func (s *causeSearch) overwritten(t *trial) bool {
 // contended reports whether another transfer used an item of one while it was under way.
 func (s *causeSearch) contended(call int) bool {
 	c := &s.Set.Calls[call]
-	return slices.ContainsFunc(s.CallsOn(lists.Merged(nil, c.Command.Items()), 0), func(k int) bool {
+	return slices.ContainsFunc(s.TransfersOf(lists.Merged(nil, c.Command.Items()), 0), func(k int) bool {
 		return k != call && s.Set.Calls[k].Start < c.End && c.Start < s.Set.Calls[k].End
 	})
 }
@@ -262,13 +262,13 @@ func (s *causeSearch) rollbacks(off change) (mistakes []*mistake) {
 func (s *causeSearch) undoneByAbort(item, off int64) bool {
 	return slices.ContainsFunc(transferCalls(s.Set), func(c *record.Call) bool {
 		aborted := c.Kind == "cross" && c.Outcome.GivenUp()
-		return aborted && indexed.Names(&c.Command, item) && (s.lacksLatest(item, off, c.Start) || s.lacksLatest(item, off, c.End))
+		return aborted && indexed.NamesItem(&c.Command, item) && (s.lacksLatest(item, off, c.Start) || s.lacksLatest(item, off, c.End))
 	})
 }
 
 // undoneByRestart needs a restart of every node that shows the wrong balance.
 func (s *causeSearch) undoneByRestart(item, off int64) bool {
-	cluster, _ := s.Cluster(item)
+	cluster, _ := s.OwnerAtEnd(item)
 	return lists.All(s.speakers(cluster), func(n *record.Node) bool {
 		return slices.ContainsFunc(s.Set.Events, func(e record.Event) bool {
 			return restarts(&e) && slices.Contains(e.Nodes, n.ID) && s.lacksLatest(item, off, e.At)
@@ -279,10 +279,10 @@ func (s *causeSearch) undoneByRestart(item, off int64) bool {
 // lacksLatest reports whether an item is off by exactly the last few commits that can have reached it by some time.
 func (s *causeSearch) lacksLatest(item, off int64, by time.Duration) bool {
 	left := change{item: off}
-	cluster, _ := s.Cluster(item)
+	cluster, _ := s.OwnerAtEnd(item)
 	for _, c := range slices.Backward(transferCalls(s.Set)) {
 		decisionHeld := s.interrupted() && slices.ContainsFunc(s.Set.Midflight.Holds, func(h record.Hold) bool {
-			toReceiver := c.Kind == "cross" && c.Command.To == item && h.From == c.Node && s.ClusterOf[h.To] == cluster
+			toReceiver := c.Kind == "cross" && c.Command.To == item && h.From == c.Node && s.ClusterOfNode[h.To] == cluster
 			afterHold := func(e record.Event) bool { return time.Duration(h.End) <= e.At && e.At < by } // a restart itself ends it
 			return toReceiver && time.Duration(h.Start) <= c.End && !slices.ContainsFunc(s.Set.Events, afterHold)
 		})

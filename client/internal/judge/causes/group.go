@@ -7,8 +7,8 @@ import (
 
 	"paxbank/client/internal/judge/finding"
 	"paxbank/client/internal/judge/lists"
+	"paxbank/client/internal/judge/onboth"
 	"paxbank/client/internal/judge/onconsole"
-	"paxbank/client/internal/judge/refutation"
 	"paxbank/client/internal/judge/witness"
 	"paxbank/client/record"
 )
@@ -38,13 +38,13 @@ func (r *refutedGroup) explain(reason *finding.Finding) *explanation {
 	switch {
 	case reason == nil:
 		return &explanation{mistake: wrongPrinted}
-	case reason.Kind.Reason == refutation.ReplicasDiffer:
+	case reason.Kind.Reason == onboth.ReplicasDiffer:
 		return r.agreedBy(r.replicaMistakes(views), replicasPart)
-	case reason.Kind.Reason == refutation.WrongLag:
+	case reason.Kind.Reason == onboth.WrongLag:
 		return r.laggingMistake(reason, views)
-	case reason.Kind.Reason == refutation.WithoutMajority && !slices.ContainsFunc(reason.Transfers, r.showsOneSide):
+	case reason.Kind.Reason == onboth.WithoutMajority && !slices.ContainsFunc(reason.Transfers, r.showsOneSide):
 		return &explanation{mistake: noMajority, transfers: reason.Transfers}
-	case reason.Kind.Reason == refutation.WrongAnswer && reason.Transfers == nil:
+	case reason.Kind.Reason == onboth.WrongAnswer && reason.Transfers == nil:
 		return &explanation{mistake: contradicted}
 	}
 	var fits []explanation
@@ -53,7 +53,7 @@ func (r *refutedGroup) explain(reason *finding.Finding) *explanation {
 	}
 	final := balancesOf(views, make([]int, len(views)))
 	fits = append(fits, r.clusterMistakes(final)...)
-	if slices.ContainsFunc(slices.Collect(maps.Keys(final)), func(item int64) bool { return final[item] < min(r.Start(item), 0) }) {
+	if slices.ContainsFunc(slices.Collect(maps.Keys(final)), func(item int64) bool { return final[item] < min(r.Evidence.StartBalance(item), 0) }) {
 		return r.agreedBy(fits, overdraft)
 	}
 	return r.agreedBy(fits, wrongPrinted)
@@ -62,22 +62,22 @@ func (r *refutedGroup) explain(reason *finding.Finding) *explanation {
 // showsOneSide reports whether an item of a transfer is unchanged on every node. An abort that was not undone
 // looks like that too.
 func (r *refutedGroup) showsOneSide(transfer int) bool {
-	t := &r.Commands[transfer]
+	t := &r.Evidence.Commands[transfer]
 	unchanged := func(item int64) bool {
-		return !slices.ContainsFunc(slices.Collect(maps.Values(r.By[item])), func(b *record.Printed) bool { return b.Balance != r.Start(item) })
+		return !slices.ContainsFunc(slices.Collect(maps.Values(r.Evidence.Printed[item])), func(b *record.Printed) bool { return b.Balance != r.Evidence.StartBalance(item) })
 	}
 	return unchanged(t.From) || unchanged(t.To)
 }
 
 // unwitnessed has the mistakes by the reason why a group of items has no witness.
 var unwitnessed = map[string]*mistake{
-	refutation.ReplicasDiffer:  replicasPart,
-	refutation.WrongTotal:      wrongPrinted,
-	refutation.WrongBalances:   wrongPrinted,
-	refutation.WrongLag:        impossibleState,
-	refutation.WrongAnswer:     contradicted,
-	refutation.WithoutMajority: noMajority,
-	refutation.WithoutReason:   dropped,
+	onboth.ReplicasDiffer:  replicasPart,
+	onboth.WrongTotal:      wrongPrinted,
+	onboth.WrongBalances:   wrongPrinted,
+	onboth.WrongLag:        impossibleState,
+	onboth.WrongAnswer:     contradicted,
+	onboth.WithoutMajority: noMajority,
+	onboth.WithoutReason:   dropped,
 }
 
 // agreedBy is consensus, unless a search has given up. An explanation by few transfers then likely has a rival.
@@ -118,12 +118,12 @@ type view struct {
 
 // currentViews returns the different ones of each cluster that has any, the most frequent first.
 func (r *refutedGroup) currentViews() (views [][]view) {
-	byCluster := make([][]view, len(r.Top.Clusters))
+	byCluster := make([][]view, len(r.Evidence.Index.Topology.Clusters))
 	for _, o := range r.Group.Observations {
 		if o.ID >= 0 || o.InDoubt {
 			continue
 		}
-		node, balances := r.ReplicaOf(&o), map[int64]int64{}
+		node, balances := r.Hypothesis.ReplicaOf(&o), map[int64]int64{}
 		for _, b := range o.Balances {
 			balances[b.Item] = b.Value
 		}
@@ -153,13 +153,13 @@ func balancesOf(views [][]view, at []int) change {
 
 // laggingMistake explains a node that need not be current, and shows a state that it cannot have had.
 func (r *refutedGroup) laggingMistake(reason *finding.Finding, views [][]view) *explanation {
-	k := slices.IndexFunc(r.Replicas, func(n onconsole.Replica) bool { return slices.Contains(reason.Nodes, n.ID) })
+	k := slices.IndexFunc(r.Hypothesis.Replicas, func(n onconsole.Replica) bool { return slices.Contains(reason.Nodes, n.ID) })
 	if k < 0 {
 		return &explanation{mistake: impossibleState}
 	}
-	node, balances := &r.Replicas[k], change{}
+	node, balances := &r.Hypothesis.Replicas[k], change{}
 	for _, item := range r.Group.Items() {
-		if b := r.By[item][node.ID]; b != nil {
+		if b := r.Evidence.Printed[item][node.ID]; b != nil {
 			balances[item] = b.Balance
 		}
 	}
@@ -175,7 +175,7 @@ func (r *refutedGroup) laggingMistake(reason *finding.Finding, views [][]view) *
 		return &explanation{mistake: impossibleState}
 	}
 	for _, steps := range r.executions(balancesOf(views, make([]int, len(views)))) {
-		steps = slices.DeleteFunc(steps, func(s witness.Step) bool { return r.Sent(s.ID) > node.Until })
+		steps = slices.DeleteFunc(steps, func(s witness.Step) bool { return r.Evidence.BatchOf(s.ID) > node.Until })
 		rivals := r.fitting(nodePatterns, steps, balances)
 		fits = append(fits, slices.DeleteFunc(rivals, func(x explanation) bool { return reason.Behind && x.mistake == leftOut })...)
 	}

@@ -22,7 +22,7 @@ const (
 
 // executions returns the right ones that end with some balances, one for each choice of committed transfers.
 func (r *refutedGroup) executions(final change) (list [][]witness.Step) {
-	end := witness.Observation{After: r.LastPhase(), Until: r.LastPhase()}
+	end := witness.Observation{After: r.Evidence.LastPhase(), Until: r.Evidence.LastPhase()}
 	for _, item := range slices.Sorted(maps.Keys(final)) {
 		end.Balances = append(end.Balances, witness.Balance{Item: item, Value: final[item]})
 	}
@@ -39,12 +39,12 @@ func (r *refutedGroup) executions(final change) (list [][]witness.Step) {
 			if s.Known != witness.Undecided {
 				continue
 			}
-			if len(list) >= maxExecutions || *r.Budget < onconsole.RefuteSteps/2 {
+			if len(list) >= maxExecutions || *r.Budget < onconsole.RefutationSteps/2 {
 				r.GaveUp = true
 				return
 			}
-			search(onconsole.Deciding(p, s.ID, s.Fate != witness.Committed))
-			p = onconsole.Deciding(p, s.ID, s.Fate == witness.Committed)
+			search(onconsole.WithOutcome(p, s.ID, s.Fate != witness.Committed))
+			p = onconsole.WithOutcome(p, s.ID, s.Fate == witness.Committed)
 		}
 	}
 	search(&witness.Problem{Start: r.Group.Start, Transfers: r.Group.Transfers, Observations: []witness.Observation{end}})
@@ -53,9 +53,9 @@ func (r *refutedGroup) executions(final change) (list [][]witness.Step) {
 
 // errorsOf returns by how much balances differ from the result of an execution.
 func (r *refutedGroup) errorsOf(balances map[int64]int64, steps []witness.Step) map[int64]int64 {
-	off, change := map[int64]int64{}, r.Replay(steps)
+	off, change := map[int64]int64{}, r.Evidence.Replay(steps)
 	for item, balance := range balances {
-		if by := balance - r.Start(item) - change[item]; by != 0 {
+		if by := balance - r.Evidence.StartBalance(item) - change[item]; by != 0 {
 			off[item] = by
 		}
 	}
@@ -70,7 +70,7 @@ func (r *refutedGroup) mayFollow(p *pattern, s *witness.Step) bool {
 	case p.mistake == overdraft:
 		return s.Fate == witness.NoMoney
 	case p.mistake == dropped:
-		return r.AnswerTo[s.ID].Outcome != outcome.Committed
+		return r.Evidence.AnswerTo[s.ID].Outcome != outcome.Committed
 	case p.mistake == lost || p.mistake == doneAnyway: // the reason of the refutation says so, if there is an answer
 		return false
 	}
@@ -148,7 +148,9 @@ func (r *refutedGroup) deviations(views [][]view, steps []witness.Step) (common 
 	everyNodeHas := func(match func(explanation) bool) bool {
 		return lists.All(byNode, func(own []explanation) bool { return slices.ContainsFunc(own, match) })
 	}
-	oneCluster := lists.All(nodes, func(id string) bool { return r.ClusterOf[id] == r.ClusterOf[nodes[0]] })
+	oneCluster := lists.All(nodes, func(id string) bool {
+		return r.Evidence.Index.ClusterOfNode[id] == r.Evidence.Index.ClusterOfNode[nodes[0]]
+	})
 	for _, x := range byNode[0] {
 		if !everyNodeHas(func(o explanation) bool { return o.form == x.form }) {
 			x.form = nil
@@ -168,7 +170,7 @@ func (r *refutedGroup) deviations(views [][]view, steps []witness.Step) (common 
 // nodeMistakes returns those that explain why one node differs from an execution.
 func (r *refutedGroup) nodeMistakes(node string, balances change, steps []witness.Step) []explanation {
 	wasDown := func(transfer int) bool { return r.downFor(node, transfer) }
-	if r.Set.Console.Missed[node] > 0 || len(r.Set.Console.Stale[node]) > len(r.Set.Deviations[node]) {
+	if r.Evidence.Set.Console.Missed[node] > 0 || len(r.Evidence.Set.Console.Stale[node]) > len(r.Evidence.Set.Deviations[node]) {
 		since := r.withoutEarlierLag(node, balances)
 		missed := slices.DeleteFunc(r.fitting(nodePatterns[:1], steps, since), func(x explanation) bool { return !lists.All(x.transfers, wasDown) })
 		if !maps.Equal(since, balances) && (len(missed) > 0 || len(r.errorsOf(since, steps)) == 0) {
@@ -196,9 +198,9 @@ func (r *refutedGroup) nodeMistakes(node string, balances change, steps []witnes
 func (r *refutedGroup) withoutEarlierLag(node string, balances change) change {
 	since := maps.Clone(balances)
 	for item := range since {
-		if span, lags := r.Set.Console.Stale[node][item]; lags && span[0] == span[1] {
-			since[item] += r.Start(item) - span[0]
-		} else if r.MayBeStale(node, item, since[item]) {
+		if span, lags := r.Evidence.Set.Console.Stale[node][item]; lags && span[0] == span[1] {
+			since[item] += r.Evidence.StartBalance(item) - span[0]
+		} else if r.Evidence.MayBeStale(node, item, since[item]) {
 			delete(since, item)
 		}
 	}
@@ -207,10 +209,10 @@ func (r *refutedGroup) withoutEarlierLag(node string, balances change) change {
 
 // downFor reports whether a node was down when a transfer was sent.
 func (r *refutedGroup) downFor(node string, transfer int) bool {
-	down := !r.Set.Set.StartsLive(node)
-	for i := range r.Set.Set.Commands {
-		c := &r.Set.Set.Commands[i]
-		if c.Node == node && r.Batch[i] < r.Sent(transfer) && faults.Does(c.Kind, faults.Switches) {
+	down := !r.Evidence.Set.Set.StartsLive(node)
+	for i := range r.Evidence.Set.Set.Commands {
+		c := &r.Evidence.Set.Set.Commands[i]
+		if c.Node == node && r.Evidence.Index.BatchOfCommand[i] < r.Evidence.BatchOf(transfer) && faults.Does(c.Kind, faults.Switches) {
 			down = faults.Does(c.Kind, faults.Stops)
 		}
 	}

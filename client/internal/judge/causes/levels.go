@@ -13,8 +13,8 @@ import (
 // allowsLocal reports whether such a read may return a value in the current state.
 func (w *world) allowsLocal(i int, value int64) bool {
 	c := &w.Set.Calls[i].Command
-	allowed := w.want.Commands[w.Command[i]].Allows(outcome.Value, value)
-	if at, known := w.want.At(w.Command[i], w.Set.Calls[i].Node); known {
+	allowed := w.want.Commands[w.CommandOfCall[i]].Allows(outcome.Value, value)
+	if at, known := w.want.At(w.CommandOfCall[i], w.Set.Calls[i].Node); known {
 		allowed = at.Contains(value)
 	}
 	if allowed {
@@ -26,7 +26,7 @@ func (w *world) allowsLocal(i int, value int64) bool {
 // recently reports whether an item had a balance since the batch of a call began.
 func (w *world) recently(item int64, i int, value int64) bool {
 	first := i
-	for first > 0 && w.BatchOf(first-1) == w.BatchOf(i) {
+	for first > 0 && w.BatchOfCall(first-1) == w.BatchOfCall(i) {
 		first--
 	}
 	return w.hadDuring(item, value, indexed.Span{From: first, To: i})
@@ -39,14 +39,14 @@ func (s *causeSearch) served(i int, a answer, balance func(int64) int64) answer 
 	if c.Level != testset.Eventual || a.outcome == outcome.Invalid || s.interrupted() {
 		return a
 	}
-	x := &s.want.Commands[s.Command[i]]
+	x := &s.want.Commands[s.CommandOfCall[i]]
 	switch now := balance(c.Item); {
 	case !slices.Contains(x.Outcomes, outcome.Value):
 		return answer{outcome: outcome.Unavailable}
 	case s.parties(i).own || x.Allows(outcome.Value, now):
 		return answer{outcome.Value, now}
 	}
-	if at, known := s.want.At(s.Command[i], s.Set.Calls[i].Node); known {
+	if at, known := s.want.At(s.CommandOfCall[i], s.Set.Calls[i].Node); known {
 		return answer{outcome.Value, at.Lo}
 	}
 	return answer{outcome.Value, x.Values.Lo}

@@ -23,7 +23,7 @@ func (s *causeSearch) interrupted() bool { return s.Set.Midflight != nil }
 
 // harms are the kinds of finding in such a set, the worst last. Unfinished work fails most checks, but often only
 // follows from the damage.
-var harms = []*finding.Kind{onnodes.KindProgress, onnodes.KindCleanEnd, onboth.KindStuck, onnodes.KindSerialisable, onnodes.KindBalance, onnodes.KindAgreement}
+var harms = []*finding.Kind{onnodes.KindProgress, onnodes.KindCleanEnd, onboth.KindStuck, onnodes.KindSerialisable, onnodes.KindCommittedBalance, onnodes.KindAgreement}
 
 func (s *causeSearch) harm(c *result.Cause) (worst int) {
 	for _, i := range c.Checks {
@@ -45,14 +45,14 @@ func (s *causeSearch) interruptedReplies() {
 		}
 	}
 	checks := slices.Concat(s.failed(onnodes.KindSerialisable), s.failed(onnodes.KindAuditRead))
-	ofWrongBalance := len(s.failed(onnodes.KindBalance))+len(s.failed(onnodes.KindAgreement)) > 0 // that is no second mistake
+	ofWrongBalance := len(s.failed(onnodes.KindCommittedBalance))+len(s.failed(onnodes.KindAgreement)) > 0 // that is no second mistake
 	found := s.statementOf(func(x result.Statement) bool { return x.Read.Proven })
 	if found == nil || ofWrongBalance {
 		return
 	}
 	read := s.readOf(found)
 	m := staleOrDirty(found.Read.Stale, found.Read.Dirty)
-	if m == staleRead && s.Mute(read.Node, read.Start, read.End) && s.ledBefore(read) {
+	if m == staleRead && s.IsolatedDuring(read.Node, read.Start, read.End) && s.ledBefore(read) {
 		m = deposedRead
 	}
 	s.showAt(m, read, checks, "%s%s", sentence.Claimed(read.Command.Line == 0, "at the end, "), found.Title)

@@ -223,7 +223,7 @@ func likeliest(trials []trial, off map[int64]int64) trial {
 // search for transfers cannot explain each of them.
 func (s *causeSearch) extend(f *diagnosis) {
 	w := s.replay(nil)
-	for c := range s.Top.Clusters {
+	for c := range s.Topology.Clusters {
 		for _, n := range s.speakers(c) {
 			if diff := s.differences(w, n); len(diff) > 0 {
 				s.settled[n.ID] = true

@@ -5,7 +5,6 @@ import (
 	"math"
 	"slices"
 
-	"paxbank/client/internal/judge/indexed"
 	"paxbank/client/internal/judge/sentence"
 	"paxbank/client/outcome"
 	"paxbank/client/record"
@@ -59,17 +58,17 @@ func (s *causeSearch) changed() {
 			continue
 		}
 		after := 0
-		for after < len(s.Command) && s.Command[after] <= last {
+		for after < len(s.CommandOfCall) && s.CommandOfCall[after] <= last {
 			after++
 		}
 		had := w.balanceAfter(item, after)
-		if had+by != 0 && had+by != s.Top.Balance(item) {
+		if had+by != 0 && had+by != s.Topology.Balance(item) {
 			continue
 		}
 		f := s.of(lostOnMove)
 		c := &s.Set.Set.Commands[last]
-		to, _ := s.Cluster(item)
-		f.tell("%s; it had %d before it moved to %s", s.mismatch(item, w.balance(item)+by, w.balance(item)), had, s.Top.Clusters[to].ID)
+		to, _ := s.OwnerAtEnd(item)
+		f.tell("%s; it had %d before it moved to %s", s.mismatch(item, w.balance(item)+by, w.balance(item)), had, s.Topology.Clusters[to].ID)
 		f.line = cmp.Or(f.line, c.Line)
 		f.addItems([]int64{item})
 		s.arrivals = append(s.arrivals, arrival{f, after, item, by})
@@ -102,15 +101,15 @@ func (s *causeSearch) immobile(i int) *mistake {
 func (s *causeSearch) relocate(set *record.Set, now *world) {
 	after := set.Owners()
 	for _, item := range after.Moved() {
-		was, _ := s.Cluster(item)
+		was, _ := s.OwnerAtEnd(item)
 		is, _ := after.End(item)
 		if was == is {
 			continue
 		}
 		for i := range set.Nodes {
 			n := &set.Nodes[i]
-			c, known := s.ClusterOf[n.ID]
-			if !known || !indexed.Usable(n) || c != was && c != is {
+			c, known := s.ClusterOfNode[n.ID]
+			if !known || !n.Complete() || c != was && c != is {
 				continue
 			}
 			if delete(n.Balances, item); c == is {

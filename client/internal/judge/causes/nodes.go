@@ -9,7 +9,6 @@ import (
 
 	"paxbank/client/internal/judge/indexed"
 	"paxbank/client/internal/judge/lists"
-	"paxbank/client/internal/judge/onboth"
 	"paxbank/client/internal/judge/onnodes"
 	"paxbank/client/outcome"
 	"paxbank/client/record"
@@ -24,7 +23,7 @@ func (s *causeSearch) exits() *diagnosis {
 	for _, id := range slices.Sorted(maps.Keys(s.Set.Crashed)) {
 		f.addNode(id)
 		how := s.Set.Crashed[id]
-		if onboth.KilledAtLimit(how) { // the other nodes may only have failed without it
+		if indexed.KilledAtLimit(how) { // the other nodes may only have failed without it
 			f.title, f.rule = "a node exceeds a limit and is killed", limitRule
 		}
 		if strings.HasPrefix(how, "signal: ") || !strings.Contains(how, ": ") { // without its last words
@@ -79,7 +78,7 @@ func (s *causeSearch) broke() {
 		f := s.of(m)
 		f.addNode(v.Node)
 		f.violations = append(f.violations, i)
-		if call := s.CallOf(v); call >= 0 {
+		if call := s.CallOfViolation(v); call >= 0 {
 			f.addCalls([]int{call})
 		}
 		if m == broken && f.rule == "" {
@@ -138,9 +137,9 @@ func (s *causeSearch) leftovers() {
 // strands reports whether a problem is that a node's cluster stays without a leader. Only a leader can release what a
 // transfer has left there, so that shows no further mistake.
 func (s *causeSearch) strands(p *record.Problem, id string) bool {
-	c := s.ClusterOf[id]
-	led := slices.ContainsFunc(s.Nodes[c], func(n *record.Node) bool { return n.Live && n.Ready })
-	return p.Kind == record.NoLeader && p.Watched > 0 && slices.Contains(p.Clusters, s.Top.Clusters[c].ID) && !led
+	c := s.ClusterOfNode[id]
+	led := slices.ContainsFunc(s.NodesOfCluster[c], func(n *record.Node) bool { return n.Live && n.Ready })
+	return p.Kind == record.NoLeader && p.Watched > 0 && slices.Contains(p.Clusters, s.Topology.Clusters[c].ID) && !led
 }
 
 // unclean returns the nodes on which a check found locks or records that should be gone.
@@ -156,9 +155,9 @@ func (s *causeSearch) unclean() (nodes []string) {
 // lockedItem reports whether an item is still locked at the end, or may be: its node reports
 // locks but does not list them, and a transfer to or from another cluster used the item.
 func (s *causeSearch) lockedItem(item int64) bool {
-	cluster, known := s.Cluster(item)
-	crosses := func(c record.Call) bool { return c.Kind == "cross" && indexed.Names(&c.Command, item) }
-	return known && slices.ContainsFunc(s.Nodes[cluster], func(n *record.Node) bool {
+	cluster, known := s.OwnerAtEnd(item)
+	crosses := func(c record.Call) bool { return c.Kind == "cross" && indexed.NamesItem(&c.Command, item) }
+	return known && slices.ContainsFunc(s.NodesOfCluster[cluster], func(n *record.Node) bool {
 		if !s.isLive(n) || n.Locks == 0 {
 			return false
 		}
@@ -174,7 +173,7 @@ func listsLock(n *record.Node, item int64) bool {
 func (s *causeSearch) problems() {
 	for i := range s.Set.Problems {
 		p := &s.Set.Problems[i]
-		if s.interrupted() && !onboth.FailsAsStuck(p) { // any fault may let a wait time out
+		if s.interrupted() && !indexed.ShowsStuck(p) { // any fault may let a wait time out
 			continue
 		}
 		// missingAborts explains the first. The second is no mistake: a cluster without a majority need not notice that.

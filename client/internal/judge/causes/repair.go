@@ -5,7 +5,6 @@ import (
 	"slices"
 	"time"
 
-	"paxbank/client/internal/judge/indexed"
 	"paxbank/client/outcome"
 	"paxbank/client/record"
 )
@@ -66,12 +65,12 @@ func (s *causeSearch) repaired(kept func(*diagnosis) bool) *record.Set {
 func (s *causeSearch) repairedNode(n *record.Node, before, now *world, fixed func(*diagnosis) bool) record.Node {
 	out := *n
 	changed := false
-	if !indexed.Usable(n) {
+	if !n.Complete() {
 		if !slices.ContainsFunc(s.found, func(f *diagnosis) bool { return fixed(f) && slices.Contains(f.nodes, n.ID) }) {
 			return out
 		}
 		out = record.Node{ID: n.ID, Cluster: n.Cluster, Live: n.Live, Reachable: true, Balances: map[int64]int64{}}
-		for _, item := range s.named[s.ClusterOf[n.ID]] {
+		for _, item := range s.named[s.ClusterOfNode[n.ID]] {
 			out.Balances[item] = now.balanceAfter(item, s.time.Span[n.ID].To)
 		}
 		return out
@@ -79,9 +78,9 @@ func (s *causeSearch) repairedNode(n *record.Node, before, now *world, fixed fun
 	out.Balances = map[int64]int64{}
 	maps.Copy(out.Balances, n.Balances)
 	at := s.time.Span[n.ID].To
-	for _, item := range s.named[s.ClusterOf[n.ID]] {
+	for _, item := range s.named[s.ClusterOfNode[n.ID]] {
 		if _, listed := out.Balances[item]; !listed {
-			out.Balances[item] = s.Top.Balance(item)
+			out.Balances[item] = s.Topology.Balance(item)
 		}
 	}
 	for item := range out.Balances {
@@ -109,7 +108,7 @@ func (s *causeSearch) repairedNode(n *record.Node, before, now *world, fixed fun
 	if changed {
 		// The log and the checksum describe the balances as they were.
 		out.Log, out.Checksum = nil, 0
-		for _, other := range s.Nodes[s.ClusterOf[n.ID]] {
+		for _, other := range s.NodesOfCluster[s.ClusterOfNode[n.ID]] {
 			if s.isLive(n) && s.isLive(other) {
 				out.AppliedIndex = max(out.AppliedIndex, other.AppliedIndex)
 			}

@@ -114,9 +114,9 @@ type parties struct {
 
 func (s *causeSearch) parties(i int) parties {
 	c := &s.Set.Calls[i]
-	quorum := s.time.Quorum[s.BatchOf(i)]
+	quorum := s.time.Quorum[s.BatchOfCall(i)]
 	has := func(item int64) (known, majority bool) {
-		at, ok := s.ClusterAt(item, i)
+		at, ok := s.OwnerAtCall(item, i)
 		return ok, ok && quorum[at]
 	}
 	if c.Kind == "read" {
@@ -125,12 +125,12 @@ func (s *causeSearch) parties(i int) parties {
 	}
 	if c.Command.Kind == testset.Move {
 		known, own := has(c.Command.Item)
-		to := s.Top.ClusterIndex(c.Command.Cluster)
+		to := s.Topology.ClusterIndex(c.Command.Cluster)
 		return parties{known && to >= 0, own, to >= 0 && quorum[to]}
 	}
 	_, own := has(c.Command.From)
 	_, other := has(c.Command.To)
-	return parties{c.Command.ValidTransfer(s.Top), own, other}
+	return parties{c.Command.ValidTransfer(s.Topology), own, other}
 }
 
 // allows reports whether a correct bank may give this answer to a call in the current
@@ -139,7 +139,7 @@ func (w *world) allows(i int, a answer) bool {
 	if w.interrupted() { // see interruptedReplies
 		return true
 	}
-	c, p, x := &w.Set.Calls[i], w.parties(i), &w.want.Commands[w.Command[i]]
+	c, p, x := &w.Set.Calls[i], w.parties(i), &w.want.Commands[w.CommandOfCall[i]]
 	if w.TimedOut(&w.Set.Calls[i]) {
 		x = &oracle.Expected{} // the prediction allows everything then
 	}
@@ -159,7 +159,7 @@ func (w *world) allows(i int, a answer) bool {
 		return free || p.valid && p.own && w.balance(c.Command.From) < c.Command.Amount
 	case outcome.Unknown, "":
 		if c.Command.Level == testset.Eventual {
-			return w.want.Commands[w.Command[i]].Allows(outcome.Unavailable, 0)
+			return w.want.Commands[w.CommandOfCall[i]].Allows(outcome.Unavailable, 0)
 		}
 		return !p.own || !p.other // nobody could answer in time
 	}

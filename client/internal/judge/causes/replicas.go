@@ -27,12 +27,12 @@ func (s *causeSearch) differences(w *world, n *record.Node) map[int64]int64 {
 			off[item] = held - w.balanceAfter(item, sp.To)
 		}
 	}
-	c := s.ClusterOf[n.ID]
+	c := s.ClusterOfNode[n.ID]
 	for _, item := range s.named[c] {
 		look(item)
 	}
 	for item := range n.Balances {
-		if at, ok := s.Cluster(item); ok && at == c && !s.isNamed[item] {
+		if at, ok := s.OwnerAtEnd(item); ok && at == c && !s.isNamed[item] {
 			look(item)
 		}
 	}
@@ -42,8 +42,8 @@ func (s *causeSearch) differences(w *world, n *record.Node) map[int64]int64 {
 // off returns the differences that the replicas of each cluster share. An item on which they disagree is not known,
 // unless some of them may be right.
 func (s *causeSearch) off(w *world) *puzzle {
-	off, unclear, has := change{}, map[int64]bool{}, make([]bool, len(s.Top.Clusters))
-	for c := range s.Top.Clusters {
+	off, unclear, has := change{}, map[int64]bool{}, make([]bool, len(s.Topology.Clusters))
+	for c := range s.Topology.Clusters {
 		var diffs, right []change
 		for _, n := range s.speakers(c) {
 			z := s.puzzleOf(w, n)
@@ -65,7 +65,7 @@ func (s *causeSearch) off(w *world) *puzzle {
 	}
 	maps.DeleteFunc(off, func(item, _ int64) bool { return unclear[item] })
 	return &puzzle{off: off, before: len(s.Set.Calls), known: func(item int64) bool {
-		c, ok := s.Cluster(item)
+		c, ok := s.OwnerAtEnd(item)
 		return ok && has[c] && !unclear[item]
 	}}
 }
@@ -74,27 +74,27 @@ func (s *causeSearch) off(w *world) *puzzle {
 func (s *causeSearch) contradicted(w *world, cluster int, item int64) bool {
 	unprepared := func(i int) bool {
 		o := s.Set.Calls[i].Outcome
-		return o.WithoutEffect() && (o != outcome.Aborted || !s.time.Quorum[s.BatchOf(i)][cluster])
+		return o.WithoutEffect() && (o != outcome.Aborted || !s.time.Quorum[s.BatchOfCall(i)][cluster])
 	}
-	return slices.ContainsFunc(s.Nodes[cluster], func(n *record.Node) bool {
+	return slices.ContainsFunc(s.NodesOfCluster[cluster], func(n *record.Node) bool {
 		sp := s.time.Span[n.ID]
-		return indexed.Usable(n) && !sp.Unknown && s.held(n, item) == w.balance(item) && lists.All(s.CallsOn([]int64{item}, sp.From), unprepared)
+		return n.Complete() && !sp.Unknown && s.held(n, item) == w.balance(item) && lists.All(s.TransfersOf([]int64{item}, sp.From), unprepared)
 	})
 }
 
 func (s *causeSearch) puzzleOf(w *world, n *record.Node) *puzzle {
 	return &puzzle{off: s.differences(w, n), before: s.time.Span[n.ID].To, known: func(item int64) bool {
-		c, ok := s.Cluster(item)
-		return ok && c == s.ClusterOf[n.ID]
+		c, ok := s.OwnerAtEnd(item)
+		return ok && c == s.ClusterOfNode[n.ID]
 	}}
 }
 
 // speakers returns the nodes whose balances are those of their cluster: the last in a majority, if possible live ones.
 func (s *causeSearch) speakers(c int) []*record.Node {
 	list, latest := []*record.Node{}, 0
-	for _, n := range s.Nodes[c] {
+	for _, n := range s.NodesOfCluster[c] {
 		undecided := s.interrupted() && n.Prepared > 0
-		if indexed.Usable(n) && !s.time.Span[n.ID].Unknown && !s.doubtful[n.ID] && !s.settled[n.ID] && !undecided {
+		if n.Complete() && !s.time.Span[n.ID].Unknown && !s.doubtful[n.ID] && !s.settled[n.ID] && !undecided {
 			list, latest = append(list, n), max(latest, s.time.Span[n.ID].From)
 		}
 	}
@@ -107,15 +107,15 @@ func (s *causeSearch) speakers(c int) []*record.Node {
 // cluster may have done so, so this comes before what its replicas share.
 func (s *causeSearch) recoveries() {
 	w := s.replay(nil)
-	examined := func(n *record.Node) bool { return indexed.Usable(n) && !s.time.Span[n.ID].Unknown && !s.doubtful[n.ID] }
+	examined := func(n *record.Node) bool { return n.Complete() && !s.time.Span[n.ID].Unknown && !s.doubtful[n.ID] }
 	var returned []*record.Node
-	for _, n := range slices.Concat(s.Nodes...) {
-		if !examined(n) || len(s.time.Gaps[n.ID]) == 0 {
+	for _, n := range slices.Concat(s.NodesOfCluster...) {
+		if !examined(n) || len(s.time.Absences[n.ID]) == 0 {
 			continue
 		}
 		diff := s.differences(w, n)
-		shared := slices.ContainsFunc(s.Nodes[s.ClusterOf[n.ID]], func(steady *record.Node) bool {
-			return examined(steady) && len(s.time.Gaps[steady.ID]) == 0 && s.isLive(steady) && maps.Equal(s.differences(w, steady), diff)
+		shared := slices.ContainsFunc(s.NodesOfCluster[s.ClusterOfNode[n.ID]], func(steady *record.Node) bool {
+			return examined(steady) && len(s.time.Absences[steady.ID]) == 0 && s.isLive(steady) && maps.Equal(s.differences(w, steady), diff)
 		})
 		if len(diff) > 0 && !shared {
 			returned = append(returned, n)
@@ -143,8 +143,8 @@ func (s *causeSearch) oneTransferExplains(z *puzzle) bool {
 // balances.
 func (s *causeSearch) returnedWith(w *world, n *record.Node, z *puzzle) (m *mistake, calls []int) {
 	diff := z.off
-	items := lists.Merged(slices.Sorted(maps.Keys(diff)), s.named[s.ClusterOf[n.ID]])
-	gaps := s.time.Gaps[n.ID]
+	items := lists.Merged(slices.Sorted(maps.Keys(diff)), s.named[s.ClusterOfNode[n.ID]])
+	gaps := s.time.Absences[n.ID]
 	back := gaps[len(gaps)-1].To
 	missed := false // the transfers concerned are those while it was down
 	least := len(diff)
@@ -186,8 +186,8 @@ func (s *causeSearch) returnedWith(w *world, n *record.Node, z *puzzle) (m *mist
 	if least > 0 { // later transfers differ too, and may make up any part of the difference
 		return m, nil
 	}
-	for _, i := range s.CallsOn(slices.Sorted(maps.Keys(diff)), 0) {
-		down := slices.ContainsFunc(gaps, func(g indexed.Gap) bool { return g.From <= i && i < g.To })
+	for _, i := range s.TransfersOf(slices.Sorted(maps.Keys(diff)), 0) {
+		down := slices.ContainsFunc(gaps, func(g indexed.Absence) bool { return g.From <= i && i < g.To })
 		if s.Set.Calls[i].Outcome == outcome.Committed && i < back && down == missed {
 			calls = append(calls, i)
 		}
@@ -211,11 +211,11 @@ func (s *causeSearch) replicas() {
 	shared := s.off(w).off // what no pattern explains
 	right := s.replay(func(*diagnosis) bool { return false })
 	var blameless []*record.Node
-	for c := range s.Top.Clusters {
+	for c := range s.Topology.Clusters {
 		speakers := s.speakers(c)
-		for _, n := range s.Nodes[c] {
+		for _, n := range s.NodesOfCluster[c] {
 			// After mid-flight faults, replicas that agree may share a transfer that is still undecided.
-			if !indexed.Usable(n) || s.settled[n.ID] || s.interrupted() && !s.disagree(c) {
+			if !n.Complete() || s.settled[n.ID] || s.interrupted() && !s.disagree(c) {
 				continue
 			}
 			if s.time.Span[n.ID].Unknown {
@@ -265,14 +265,14 @@ func (s *causeSearch) downReplica(w *world, n *record.Node) {
 			diff[item] = held - had
 		}
 	}
-	if len(diff) > 0 && len(s.time.Gaps[n.ID]) == 0 {
+	if len(diff) > 0 && len(s.time.Absences[n.ID]) == 0 {
 		s.replica(w, n, diff)
 	}
 }
 
 // disagree reports whether a check has found different replicas in a cluster.
 func (s *causeSearch) disagree(cluster int) bool {
-	return slices.ContainsFunc(s.failed(onnodes.KindAgreement), func(i int) bool { return s.ClusterOf[s.findings[i].Node] == cluster })
+	return slices.ContainsFunc(s.failed(onnodes.KindAgreement), func(i int) bool { return s.ClusterOfNode[s.findings[i].Node] == cluster })
 }
 
 // replica explains the differences of one node.
@@ -280,13 +280,13 @@ func (s *causeSearch) replica(w *world, n *record.Node, diff map[int64]int64) {
 	z, items := s.puzzleOf(w, n), slices.Sorted(maps.Keys(diff))
 	z.off = diff
 	current := !slices.ContainsFunc(items, func(item int64) bool { return s.held(n, item) != w.balance(item) })
-	committedAlone := slices.ContainsFunc(s.CallsOn(items, 0), func(i int) bool { return s.answeredApart(i) != "" })
+	committedAlone := slices.ContainsFunc(s.TransfersOf(items, 0), func(i int) bool { return s.answeredApart(i) != "" })
 	switch {
 	case s.doubtful[n.ID]:
 		s.lags(twoSums, n, diff, nil)
-	case !s.Reached(n.ID) && current && (s.cheated() || !s.oneTransferExplains(z)):
-		s.lags(ignored, n, diff, s.CallsOn(items, z.before))
-	case s.harmless(z) || s.wrongAlready(diff) || committedAlone && s.disagree(s.ClusterOf[n.ID]): // it may be the others that are wrong
+	case !s.LiveAndConnected(n.ID) && current && (s.cheated() || !s.oneTransferExplains(z)):
+		s.lags(ignored, n, diff, s.TransfersOf(items, z.before))
+	case s.harmless(z) || s.wrongAlready(diff) || committedAlone && s.disagree(s.ClusterOfNode[n.ID]): // it may be the others that are wrong
 		s.of(replicasPart).lag[n.ID] = diff
 	case s.excused[n.ID] || slices.Contains(s.CutOff, n.ID): // what it has missed, or got alone, may be the reason too
 		s.lags(replicasPart, n, diff, nil)
@@ -314,9 +314,9 @@ var afterRecovery = map[*mistake]*mistake{leftOut: memoryLost, twice: twiceRepla
 
 // misapplied finds the transfers that a node has not applied like its cluster.
 func (s *causeSearch) misapplied(n *record.Node, z *puzzle) {
-	c, behind, list := s.ClusterOf[n.ID], s.behind(n), nodePatterns
+	c, behind, list := s.ClusterOfNode[n.ID], s.behind(n), nodePatterns
 	untouched := !slices.ContainsFunc(s.named[c], func(item int64) bool { return s.held(n, item) != s.Set.StartBalance(item) })
-	if untouched && len(z.off) > fewItems && s.time.Gaps[n.ID] == nil && !s.interrupted() {
+	if untouched && len(z.off) > fewItems && s.time.Absences[n.ID] == nil && !s.interrupted() {
 		s.lags(leftOut, n, z.off, nil).entitle("a replica lacks transfers, and has its initial balances")
 		return
 	}
@@ -332,7 +332,7 @@ func (s *causeSearch) misapplied(n *record.Node, z *puzzle) {
 	}
 	suspects, certain := agreed(trials)
 	m, wasDown := replicasPart, func(i int) bool {
-		return slices.ContainsFunc(s.time.Gaps[n.ID], func(g indexed.Gap) bool { return g.From <= i && i < g.To })
+		return slices.ContainsFunc(s.time.Absences[n.ID], func(g indexed.Absence) bool { return g.From <= i && i < g.To })
 	}
 	switch {
 	case !reliable:
@@ -349,7 +349,7 @@ func (s *causeSearch) misapplied(n *record.Node, z *puzzle) {
 	default:
 		m = leftOut
 	}
-	if gaps := s.time.Gaps[n.ID]; afterRecovery[m] != nil && trials[0].p.Whole() && gaps != nil && slices.Max(trials[0].calls) < gaps[len(gaps)-1].To {
+	if gaps := s.time.Absences[n.ID]; afterRecovery[m] != nil && trials[0].p.Whole() && gaps != nil && slices.Max(trials[0].calls) < gaps[len(gaps)-1].To {
 		suspects = []*mistake{afterRecovery[m], m}
 	}
 	if !behind && s.mayHaveRefused(n, z.off, certain) {
@@ -374,7 +374,7 @@ func (s *causeSearch) misapplied(n *record.Node, z *puzzle) {
 // mayHaveRefused reports whether a node has too little left to pay for a later commit than the first that is blamed.
 // It may have refused that, and the errors of other transfers then add up to the same difference.
 func (s *causeSearch) mayHaveRefused(n *record.Node, off change, blamed []int) bool {
-	return len(blamed) > 0 && slices.ContainsFunc(s.CallsOn(s.named[s.ClusterOf[n.ID]], blamed[0]), func(i int) bool {
+	return len(blamed) > 0 && slices.ContainsFunc(s.TransfersOf(s.named[s.ClusterOfNode[n.ID]], blamed[0]), func(i int) bool {
 		c := &s.Set.Calls[i]
 		unpayable := off[c.Command.From] < 0 && s.held(n, c.Command.From) < c.Command.Amount
 		return c.Outcome == outcome.Committed && unpayable && !slices.Contains(blamed, i)
@@ -391,43 +391,43 @@ func (f *diagnosis) entitle(title string) {
 
 // behind reports whether a node has applied fewer entries than another, and has a state that its cluster can have had.
 func (s *causeSearch) behind(n *record.Node) bool {
-	best := s.facts().Best[s.ClusterOf[n.ID]]
+	best := s.facts().MostAdvanced[s.ClusterOfNode[n.ID]]
 	return best != nil && s.isLive(n) && n.AppliedIndex < best.AppliedIndex && len(s.Set.Calls) <= manyRivals && s.facts().HasPastState(n)
 }
 
 // committedAcross returns the committed transfers between a cluster and another.
 func (s *causeSearch) committedAcross(cluster int) []int {
-	return slices.DeleteFunc(s.CallsOn(s.named[cluster], 0), func(i int) bool {
+	return slices.DeleteFunc(s.TransfersOf(s.named[cluster], 0), func(i int) bool {
 		return s.Set.Calls[i].Kind != "cross" || s.Set.Calls[i].Outcome != outcome.Committed
 	})
 }
 
 // keptWaiting reports whether a node has come back by the lenient rules, and has seen no commit since.
 func (s *causeSearch) keptWaiting(id string) bool {
-	gaps := s.time.Gaps[id]
+	gaps := s.time.Absences[id]
 	n := s.Node(id)
-	if gaps == nil || !s.Course() || n == nil {
+	if gaps == nil || !s.Lenient() || n == nil {
 		return false
 	}
-	caughtUp := n.AppliedIndex > 0 && lists.All(s.Nodes[s.ClusterOf[id]], func(other *record.Node) bool { return other.AppliedIndex <= n.AppliedIndex })
-	return !caughtUp && lists.All(s.CallsOn(s.named[s.ClusterOf[id]], gaps[len(gaps)-1].To), func(i int) bool {
+	caughtUp := n.AppliedIndex > 0 && lists.All(s.NodesOfCluster[s.ClusterOfNode[id]], func(other *record.Node) bool { return other.AppliedIndex <= n.AppliedIndex })
+	return !caughtUp && lists.All(s.TransfersOf(s.named[s.ClusterOfNode[id]], gaps[len(gaps)-1].To), func(i int) bool {
 		c := &s.Set.Calls[i]
-		return !s.time.Live[s.BatchOf(i)][id] || c.Outcome.WithoutEffect() && c.Node != id // a leader must have caught up
+		return !s.time.Live[s.BatchOfCall(i)][id] || c.Outcome.WithoutEffect() && c.Node != id // a leader must have caught up
 	})
 }
 
 // isLive reports whether a node must have all that its cluster has committed.
 func (s *causeSearch) isLive(n *record.Node) bool {
-	return s.Reached(n.ID) && !s.excused[n.ID]
+	return s.LiveAndConnected(n.ID) && !s.excused[n.ID]
 }
 
 // undecided returns the changes on a node by prepared transfers that may wait for a cluster out of reach.
 func (s *causeSearch) undecided(n *record.Node) map[int64]int64 {
 	out := map[int64]int64{}
-	for _, r := range onnodes.Prepared(n) {
+	for _, r := range onnodes.PreparedEntries(n) {
 		// A cluster without a majority cannot decide, so it may keep whatever it has prepared.
-		cluster := s.ClusterOf[n.ID]
-		if s.facts().Quorum[cluster] && !s.facts().MayStayPrepared(cluster, r) {
+		cluster := s.ClusterOfNode[n.ID]
+		if s.facts().HasQuorum[cluster] && !s.facts().MayStayPrepared(cluster, r) {
 			continue
 		}
 		if r.Role == "coordinator" {

@@ -17,11 +17,11 @@ import (
 
 func (s *causeSearch) listedBySender(i int) string {
 	c := &s.Set.Calls[i].Command
-	own, _ := s.ClusterAt(c.From, i)
-	other, _ := s.ClusterAt(c.To, i)
-	for _, n := range s.Nodes[own] {
+	own, _ := s.OwnerAtCall(c.From, i)
+	other, _ := s.OwnerAtCall(c.To, i)
+	for _, n := range s.NodesOfCluster[own] {
 		if balance, has := n.Balances[c.To]; has && own != other {
-			return fmt.Sprintf("%s has item %d with %d, but it belongs to %s", n.ID, c.To, balance, s.Top.Clusters[other].ID)
+			return fmt.Sprintf("%s has item %d with %d, but it belongs to %s", n.ID, c.To, balance, s.Topology.Clusters[other].ID)
 		}
 	}
 	return ""
@@ -30,8 +30,8 @@ func (s *causeSearch) listedBySender(i int) string {
 // withoutMajority claims that a cluster of a transfer lacked one from its batch to the end of the set.
 func (s *causeSearch) withoutMajority(i int) string {
 	for _, item := range s.Set.Calls[i].Command.Items() {
-		c, ok := s.ClusterAt(item, i)
-		if ok && !s.interrupted() && !slices.ContainsFunc(s.time.Quorum[s.BatchOf(i):], func(quorum []bool) bool { return quorum[c] }) {
+		c, ok := s.OwnerAtCall(item, i)
+		if ok && !s.interrupted() && !slices.ContainsFunc(s.time.Quorum[s.BatchOfCall(i):], func(quorum []bool) bool { return quorum[c] }) {
 			return s.minority(item, i)
 		}
 	}
@@ -52,19 +52,19 @@ func (s *causeSearch) mayHaveAbortedFirst(i int) string {
 // answeredApart claims that the node which answered had no majority of its own. It may still have asked a leader.
 func (s *causeSearch) answeredApart(i int) string {
 	c := &s.Set.Calls[i]
-	apart := !s.interrupted() && s.time.Apart[s.BatchOf(i)][c.Node]
+	apart := !s.interrupted() && s.time.CutOff[s.BatchOfCall(i)][c.Node]
 	return sentence.Claimed(apart && c.Outcome == outcome.Committed && !c.Resolved, "%s answered while it was cut off from its majority", c.Node)
 }
 
 // failureFollowed claims that the sender's cluster had a reason to go through its log again.
 func (s *causeSearch) failureFollowed(i int) string {
 	c := &s.Set.Calls[i]
-	own, _ := s.ClusterAt(c.Command.From, i)
-	cluster := &s.Top.Clusters[own]
+	own, _ := s.OwnerAtCall(c.Command.From, i)
+	cluster := &s.Topology.Clusters[own]
 	switch {
 	case !s.oneSituation():
 		return ""
-	case s.time.ChangedAfter(cluster.Nodes, s.BatchOf(i)) || s.struckAfter(c, switches) != "":
+	case s.time.ChangedAfter(cluster.Nodes, s.BatchOfCall(i)) || s.struckAfter(c, switches) != "":
 		return fmt.Sprintf("a node of %s was lost or came back after it was sent", cluster.ID)
 	case s.successor(c) != "":
 		return s.successor(c) + " led afterwards"
@@ -88,9 +88,9 @@ func inFlight(about func(*causeSearch, *record.Call) string) claim {
 func (s *causeSearch) answeredEarly(c *record.Call) string {
 	switch next := s.successor(c); {
 	case next == "":
-	case s.Mute(c.Node, c.Start, c.End):
+	case s.IsolatedDuring(c.Node, c.Start, c.End):
 		return fmt.Sprintf("%s answered while its messages reached no majority of its cluster, and %s led afterwards", c.Node, next)
-	case c.Kind == "cross" && s.KilledMute(c.Command.From, c) == c.Node || s.rivalled(c):
+	case c.Kind == "cross" && s.KilledWhileIsolated(c.Command.From, c) == c.Node || s.rivalled(c):
 		return s.missedByFollower(c)
 	}
 	return ""
@@ -99,11 +99,11 @@ func (s *causeSearch) answeredEarly(c *record.Call) string {
 // missedByFollower claims that a transfer did not reach all nodes, and that another node led afterwards.
 func (s *causeSearch) missedByFollower(c *record.Call) string {
 	next, held := s.successor(c), slices.ContainsFunc(s.Set.Midflight.Holds, func(h record.Hold) bool {
-		within := h.To == "" || s.ClusterOf[h.To] == s.ClusterOf[c.Node]
+		within := h.To == "" || s.ClusterOfNode[h.To] == s.ClusterOfNode[c.Node]
 		return h.From == c.Node && within && time.Duration(h.Start) <= c.End && c.Start <= time.Duration(h.End)
 	})
-	dropped := next != "" && onnodes.TracesOf(s.Node(next), c.Command.From)[indexed.RequestOf(c)] == nil
-	return sentence.Claimed(dropped && held && !s.Mute(c.Node, c.Start, c.End), "messages of %s were held meanwhile, and %s led afterwards", c.Node, next)
+	dropped := next != "" && onnodes.LoggedChanges(s.Node(next), c.Command.From)[indexed.RequestOf(c)] == nil
+	return sentence.Claimed(dropped && held && !s.IsolatedDuring(c.Node, c.Start, c.End), "messages of %s were held meanwhile, and %s led afterwards", c.Node, next)
 }
 
 func (s *causeSearch) onlyOnDisks(c *record.Call) string {
@@ -127,20 +127,20 @@ func (s *causeSearch) noCommitLogged(c *record.Call) string {
 // prepareWithoutMajority claims that a participant was killed, and was mute already when the prepare could first reach
 // it. If it became mute later, a majority may have had the prepare.
 func (s *causeSearch) prepareWithoutMajority(c *record.Call) string {
-	node, arrival := s.KilledMute(c.Command.To, c), c.Start
+	node, arrival := s.KilledWhileIsolated(c.Command.To, c), c.Start
 	for _, h := range s.Set.Midflight.Holds {
 		if s.reaches(h.From, &c.Command) && h.To == node && time.Duration(h.Start) <= c.Start {
 			arrival = max(arrival, time.Duration(h.End))
 		}
 	}
-	return sentence.Claimed(s.Mute(node, arrival, arrival), "no majority had the prepare of %s when it failed", node)
+	return sentence.Claimed(s.IsolatedDuring(node, arrival, arrival), "no majority had the prepare of %s when it failed", node)
 }
 
 // successor returns another live node that the cluster of a call's node takes for its leader at the end, or "".
 func (s *causeSearch) successor(c *record.Call) string {
-	cluster, known := s.ClusterOf[c.Node]
-	for _, n := range s.Nodes[cluster] {
-		if known && s.Reached(n.ID) && (n.Ready || n.Leader == n.ID) && n.ID != c.Node {
+	cluster, known := s.ClusterOfNode[c.Node]
+	for _, n := range s.NodesOfCluster[cluster] {
+		if known && s.LiveAndConnected(n.ID) && (n.Ready || n.Leader == n.ID) && n.ID != c.Node {
 			return n.ID
 		}
 	}

@@ -44,7 +44,7 @@ func (s *causeSearch) balanceOf(f *diagnosis) *result.Statement {
 
 // callOf returns the position of a marked command among the calls, or -1.
 func (s *causeSearch) callOf(m result.Mark) int {
-	if call, found := slices.BinarySearch(s.Command, m.Command); found {
+	if call, found := slices.BinarySearch(s.CommandOfCall, m.Command); found {
 		return call
 	}
 	return -1
@@ -86,7 +86,7 @@ func (s *causeSearch) unstated(f *diagnosis) *result.Statement {
 			if nodes := lists.Filtered(f.nodes, func(id string) bool { return f.lag[id][item] != 0 }); nodes != nil {
 				held := s.Balance(s.Node(nodes[0]), item)
 				title := balanceText(item, nodes[:1], held, held-f.lag[nodes[0]][item])
-				return &result.Statement{Item: item, Nodes: nodes[:1], Title: title, Marks: []result.Mark{{Command: s.Command[call]}}}
+				return &result.Statement{Item: item, Nodes: nodes[:1], Title: title, Marks: []result.Mark{{Command: s.CommandOfCall[call]}}}
 			}
 		}
 	}
@@ -103,7 +103,7 @@ func (s *causeSearch) stated(f *diagnosis) (call int, text string) {
 	if f.suspects != nil && !slices.Contains(f.certain, call) { // it may have been right, and was undone by another
 		call = -1
 	}
-	ofItem := lists.Intersection(f.certain, s.CallsOn([]int64{found.Item}, 0))
+	ofItem := lists.Intersection(f.certain, s.TransfersOf([]int64{found.Item}, 0))
 	several := sentence.Claimed(len(ofItem) > 1, "; several transfers make the difference")
 	node := found.Nodes[0]
 	if line := s.failedAt(node); f.mistake == ignored && line > 0 && !slices.Contains(s.Set.LiveAtEnd, node) {

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"paxbank/client/internal/judge/indexed"
 	"paxbank/client/internal/judge/lists"
 	"paxbank/client/internal/judge/onnodes"
 	"paxbank/client/outcome"
@@ -21,7 +22,7 @@ func (s *causeSearch) titleOf(f *diagnosis, call int) (title, rule string) {
 	switch f.mistake {
 	case silent:
 		switch {
-		case call < 0 && onnodes.FoundStuck(s.Set):
+		case call < 0 && indexed.FoundStuck(s.Set):
 			title = "the bank does not finish a request"
 		case call < 0:
 			title = "a node gives no usable answer"

@@ -23,8 +23,8 @@ var counterexamples = map[*mistake]func(s *causeSearch, w *world, i int, doubted
 	},
 	firstNode: func(s *causeSearch, _ *world, i int, _ *record.Call) bool {
 		c := &s.Set.Calls[i]
-		at, ok := s.ClusterAt(c.Command.To, i)
-		return ok && c.Kind == "cross" && !s.time.Live[s.BatchOf(i)][s.Top.Clusters[at].Nodes[0].ID]
+		at, ok := s.OwnerAtCall(c.Command.To, i)
+		return ok && c.Kind == "cross" && !s.time.Live[s.BatchOfCall(i)][s.Topology.Clusters[at].Nodes[0].ID]
 	},
 }
 
@@ -159,14 +159,14 @@ func (s *causeSearch) reachedParticipant(calls []int) bool {
 	}
 	return slices.ContainsFunc(calls, func(i int) bool {
 		c := &s.Set.Calls[i]
-		own, _ := s.ClusterAt(c.Command.From, i)
-		other, _ := s.ClusterAt(c.Command.To, i)
-		first, called := s.Top.Clusters[other].Nodes[0].ID, map[string]bool{}
+		own, _ := s.OwnerAtCall(c.Command.From, i)
+		other, _ := s.OwnerAtCall(c.Command.To, i)
+		first, called := s.Topology.Clusters[other].Nodes[0].ID, map[string]bool{}
 		for k := range t.Events {
-			if e := &t.Events[k]; e.Node != "" && e.To != "" && s.ClusterOf[e.Node] == own && s.ClusterOf[e.To] == other && slices.Contains(e.Commands, s.Command[i]+1) {
+			if e := &t.Events[k]; e.Node != "" && e.To != "" && s.ClusterOfNode[e.Node] == own && s.ClusterOfNode[e.To] == other && slices.Contains(e.Commands, s.CommandOfCall[i]+1) {
 				called[e.To] = true
 			}
 		}
-		return own != other && len(called) == 1 && called[first] && s.time.FailedBefore(first, s.BatchOf(i))
+		return own != other && len(called) == 1 && called[first] && s.time.FailedBefore(first, s.BatchOfCall(i))
 	})
 }

@@ -51,7 +51,7 @@ func (s *causeSearch) wrongAnswer(f *diagnosis, i int) string {
 	case f.mistake == nothing && c.Message != "":
 		return answer + ": " + c.Message
 	case f.mistake == firstNode:
-		participant, _ := s.ClusterAt(to, i)
+		participant, _ := s.OwnerAtCall(to, i)
 		return answer + sentence.InBrackets(sentence.Clip(c.Message)) + ", but " + cmp.Or(s.otherLeader(i), s.majorityOf(participant, i))
 	case p.valid && slices.Contains([]*mistake{noLeader, noNewLeader, lateLeader, unavailable, eventualAlone}, f.mistake):
 		return answer + ", but " + s.majorityOf(s.idleCluster(f, i), i)
@@ -117,18 +117,18 @@ func (s *causeSearch) silence(i int) string {
 
 // otherLeader claims that the first node of a receiver's cluster was not its leader in the batch of a transfer.
 func (s *causeSearch) otherLeader(i int) string {
-	at, _ := s.ClusterAt(s.Set.Calls[i].Command.To, i)
-	cluster, first := s.Top.Clusters[at].ID, s.Top.Clusters[at].Nodes[0].ID
+	at, _ := s.OwnerAtCall(s.Set.Calls[i].Command.To, i)
+	cluster, first := s.Topology.Clusters[at].ID, s.Topology.Clusters[at].Nodes[0].ID
 	var leaders []string
 	for k := range s.Set.Calls {
-		if c := &s.Set.Calls[k]; s.BatchOf(k) == s.BatchOf(i) && byLeader(c) && s.ClusterOf[c.Node] == at {
+		if c := &s.Set.Calls[k]; s.BatchOfCall(k) == s.BatchOfCall(i) && byLeader(c) && s.ClusterOfNode[c.Node] == at {
 			leaders = lists.Merged(leaders, []string{c.Node})
 		}
 	}
 	if len(leaders) == 1 && leaders[0] != first {
 		return fmt.Sprintf("%s leads %s, not %s", leaders[0], cluster, first)
 	}
-	return sentence.Claimed(!s.time.Live[s.BatchOf(i)][first], "%s has a majority without %s", cluster, first)
+	return sentence.Claimed(!s.time.Live[s.BatchOfCall(i)][first], "%s has a majority without %s", cluster, first)
 }
 
 // idleCluster returns the cluster that did not execute a call.
@@ -141,8 +141,8 @@ func (s *causeSearch) idleCluster(f *diagnosis, i int) int {
 
 // liveAt divides the nodes of a cluster at the time of a call. One that its majority does not reach counts as down.
 func (s *causeSearch) liveAt(cluster, call int) (live, down []string) {
-	for _, n := range s.Top.Clusters[cluster].Nodes {
-		if s.time.Live[s.BatchOf(call)][n.ID] {
+	for _, n := range s.Topology.Clusters[cluster].Nodes {
+		if s.time.Live[s.BatchOfCall(call)][n.ID] {
 			live = append(live, n.ID)
 		} else {
 			down = append(down, n.ID)
@@ -161,18 +161,18 @@ func (s *causeSearch) nodesAre(ids []string, cluster int, state string) string {
 	if len(ids) > 1 {
 		verb = "are"
 	}
-	return fmt.Sprintf("%s of %s %s %s", cmp.Or(strings.Join(ids, " "), "no node"), s.Top.Clusters[cluster].ID, verb, state)
+	return fmt.Sprintf("%s of %s %s %s", cmp.Or(strings.Join(ids, " "), "no node"), s.Topology.Clusters[cluster].ID, verb, state)
 }
 
 // minority says why a cluster had no majority at the time of a call.
 func (s *causeSearch) minority(item int64, i int) string {
-	c, ok := s.ClusterAt(item, i)
+	c, ok := s.OwnerAtCall(item, i)
 	if !ok {
 		return "it has no cluster"
 	}
 	live, down := s.liveAt(c, i)
 	if len(live) > len(down) {
-		return fmt.Sprintf("a partition leaves %s without a majority", s.Top.Clusters[c].ID)
+		return fmt.Sprintf("a partition leaves %s without a majority", s.Topology.Clusters[c].ID)
 	}
 	return s.nodesAre(down, c, "down")
 }
@@ -181,7 +181,7 @@ func (s *causeSearch) minority(item int64, i int) string {
 func (s *causeSearch) lastChange(item int64, i int, want int64) string {
 	for k := i - 1; k >= 0; k-- {
 		c := &s.Set.Calls[k]
-		if c.Kind == "read" || !indexed.Names(&c.Command, item) || c.Outcome != outcome.Committed {
+		if c.Kind == "read" || !indexed.NamesItem(&c.Command, item) || c.Outcome != outcome.Committed {
 			continue
 		}
 		if s.asRecorded.balanceAfter(item, k+1) == want {

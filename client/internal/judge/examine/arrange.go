@@ -15,7 +15,7 @@ import (
 // so do later outcomes if money appeared from nowhere.
 var fundamental = []*finding.Kind{
 	onboth.KindProcess, onnodes.KindContract, onnodes.KindReplication, onboth.KindOverdraft, onnodes.KindCleanEnd,
-	onnodes.KindOneOwner, onnodes.KindAgreement, onnodes.KindBalance, onboth.KindTotal, onnodes.KindAuditRead,
+	onnodes.KindOneOwner, onnodes.KindAgreement, onnodes.KindCommittedBalance, onboth.KindTotal, onnodes.KindAuditRead,
 }
 
 // arrange sorts findings for reading: failed ones first, causes before consequences,

@@ -14,18 +14,18 @@ import (
 )
 
 // coverDisputed notes the items that are left out because an earlier set has paid for them.
-func (j *Judgement) coverDisputed(expected []testset.Expectation) {
+func (j *examination) coverDisputed(expected []testset.Expectation) {
 	if j.Set.Semantics == record.SemanticsCourse {
 		j.Disputed = lists.Merged(j.Disputed, slices.Collect(maps.Keys(j.Set.Unjudged(expected))))
 		for node := range j.Set.Deviations {
-			j.Disputed = lists.Merged(j.Disputed, indexed.Unmeasured(j.Set, node))
+			j.Disputed = lists.Merged(j.Disputed, indexed.ErrorsOfUnknownSize(j.Set, node))
 		}
 	}
 	j.Skip(gap.Disputed, len(j.Disputed))
 }
 
 // coverNodes notes what the findings of a set on nodes leave out.
-func (j *Judgement) coverNodes() {
+func (j *examination) coverNodes() {
 	views := 0
 	for i := range j.Findings {
 		switch f := &j.Findings[i]; {
@@ -47,7 +47,7 @@ func (j *Judgement) coverNodes() {
 }
 
 // spareDeparted withdraws the failures of rows that were written for other balances than the set began with.
-func (j *Judgement) spareDeparted() {
+func (j *examination) spareDeparted() {
 	for i := range j.Findings {
 		if f := &j.Findings[i]; j.Set.Departure != "" && f.Row != nil && finding.Fails(*f) && !testset.Measured(f.Row.Check) {
 			f.AlwaysUnknown("the row is not judged: it counts on the balances that the earlier sets leave, but %s", j.Set.Departure)
@@ -56,7 +56,7 @@ func (j *Judgement) spareDeparted() {
 }
 
 // withdrawUndelayed leaves the rows about speed open if they were written for a delay that the set did not have.
-func (j *Judgement) withdrawUndelayed() {
+func (j *examination) withdrawUndelayed() {
 	for i := range j.Findings {
 		if f := &j.Findings[i]; j.Set.Undelayed != "" && f.Row != nil && testset.Measured(f.Row.Check) {
 			f.AlwaysUnknown("the row is not judged: the delay of %s could not be applied, since %s", j.Set.Delay, j.Set.Undelayed)

@@ -32,16 +32,34 @@ const HistorySteps = 20_000_000
 
 // Judgement is what is known of a set before any text is made.
 type Judgement struct {
-	onconsole.Inspection
-	Verdict result.Verdict
+	// Set is the record, without the errors that earlier sets have already been failed for.
+	Set *record.Set
+	// Rows are the rows of the expected file that apply to the set.
+	Rows []testset.Expectation
+
+	// Nodes is the evidence of a set that ran on nodes, and Console is the evidence of a set that ran on a console.
+	// Both are nil if the set has no results that can be judged.
+	Nodes   *onnodes.Evidence
+	Console *onconsole.Evidence
+
+	Findings []finding.Finding // the most important first
+	Gaps     []gap.Gap         // what the verdict does not cover
+	Verdict  result.Verdict
+
 	// Statements are added afterwards, for the causes.
 	Statements []result.Statement
 }
 
+// examination collects the findings of a set.
+type examination struct {
+	onconsole.Inspection
+	nodes *onnodes.Evidence
+}
+
 // Set makes the findings of a set. history limits the search for a serial order; 0 leaves it out.
 func Set(set *record.Set, expected []testset.Expectation, history int) *Judgement {
-	j := new(Judgement)
-	j.Set = indexed.AsJudged(set, expected)
+	j := new(examination)
+	j.Set = indexed.WithoutEarlierErrors(set, expected)
 	for i := range expected {
 		if expected[i].Applies(set.Set.Number) && (set.Console == nil || onconsole.ShownByConsole(set, &expected[i])) {
 			j.Rows = append(j.Rows, expected[i].Under(&set.Set, set.Topology, set.Leaders))
@@ -57,8 +75,8 @@ func Set(set *record.Set, expected []testset.Expectation, history int) *Judgemen
 		j.Skip(gap.NotRun, 1)
 	case unknownKind != nil:
 		j.Findings = whole(KindUnfinished, result.Unknown, "complete", "incomplete", unknownKind.Error())
-	case set.Unfinished != "" && len(set.Calls) == 0 && onnodes.FoundStuck(set): // there was no first leader
-		j.Findings = onboth.ProblemsOf(set)
+	case set.Unfinished != "" && len(set.Calls) == 0 && indexed.FoundStuck(set): // there was no first leader
+		j.Findings = onboth.CheckProblems(set)
 	case set.Unfinished != "":
 		// The missing part may be the reason for any difference, so nothing fails.
 		j.Findings = whole(KindUnfinished, result.Unknown, "complete", "incomplete", set.Unfinished)
@@ -83,17 +101,20 @@ func Set(set *record.Set, expected []testset.Expectation, history int) *Judgemen
 	j.spareDeparted()
 	j.withdrawUndelayed()
 	arrange(j.Findings)
-	j.Verdict = finding.VerdictOf(j.Findings)
-	return j
+	return &Judgement{
+		Set: j.Set, Rows: j.Rows, Nodes: j.nodes, Console: j.Console,
+		Findings: j.Findings, Gaps: j.Gaps, Verdict: finding.VerdictOf(j.Findings),
+	}
 }
 
 // examineNodes makes the findings of a set that ran on nodes which serve the contract.
-func (j *Judgement) examineNodes(history int) {
+func (j *examination) examineNodes(history int) {
 	f := onnodes.Check(&j.Sheet, history)
+	j.nodes = f
 	if finding.VerdictOf(j.Findings) == result.Pass {
-		j.Findings = append(j.Findings, finding.Limited(j.reasons(f), "groups of items without a witness")...)
+		j.Findings = append(j.Findings, finding.Limit(j.reasons(f), "groups of items without a witness")...)
 	}
-	if indexed.LockAborts(j.Set) && finding.VerdictOf(j.Findings) == result.Pass {
+	if indexed.AllowsLockAborts(j.Set) && finding.VerdictOf(j.Findings) == result.Pass {
 		f.Contention().Judge(&j.Sheet)
 	}
 	j.Findings = append(j.Findings, expect.OnNodes(f, j.Rows)...)
@@ -106,11 +127,11 @@ func (j *Judgement) examineNodes(history int) {
 
 // Report returns the judgement with its text, without causes.
 func (j *Judgement) Report() result.SetVerdict {
-	v := result.SetVerdict{Set: j.Set.Set.Number, Skipped: j.Set.Skipped, Verdict: j.Verdict, Conduct: j.Conduct()}
+	v := result.SetVerdict{Set: j.Set.Set.Number, Skipped: j.Set.Skipped, Verdict: j.Verdict, Conduct: j.Console.Conduct()}
 	score, most := j.points()
 	v.Score, v.MaxScore = result.RoundPoints(score), result.RoundPoints(most)
 	for i := range j.Findings {
-		v.Checks = append(v.Checks, j.Findings[i].Check())
+		v.Checks = append(v.Checks, j.Findings[i].Result())
 	}
 	v.NotJudged = slices.Clone(j.Gaps)
 	return v

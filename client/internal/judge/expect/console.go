@@ -14,18 +14,18 @@ import (
 )
 
 // printedRow checks a row of the expected file for a balance.
-func printedRow(p *onconsole.Output, e *testset.Expectation, prospect *Prospect) finding.Finding {
+func printedRow(p *onconsole.Evidence, e *testset.Expectation, prospect *Prospect) finding.Finding {
 	c := findingOf(e)
 	nodes := p.Live(e.Item)
 	if e.Node != "" {
 		nodes = []string{e.Node}
 	}
-	if p.OneReplica || p.By[e.Item][""] != nil {
-		nodes = slices.DeleteFunc(append(nodes, ""), func(id string) bool { return p.By[e.Item][id] == nil })
+	if p.Set.Console.OneReplica || p.Printed[e.Item][""] != nil {
+		nodes = slices.DeleteFunc(append(nodes, ""), func(id string) bool { return p.Printed[e.Item][id] == nil })
 	}
 	var values, lacking []string
 	for _, id := range nodes {
-		b := p.By[e.Item][id]
+		b := p.Printed[e.Item][id]
 		if b == nil {
 			lacking = append(lacking, id)
 			continue
@@ -47,9 +47,9 @@ func printedRow(p *onconsole.Output, e *testset.Expectation, prospect *Prospect)
 	case c.Verdict == result.Fail:
 		prospect.blameRow(&c)
 	case values == nil:
-		c.Unknown("no balance of item %s was found", p.Top.ItemName(e.Item))
+		c.Unknown("no balance of item %s was found", p.Index.Topology.ItemName(e.Item))
 	case lacking != nil:
-		c.Unknown("no balance of item %s was found on %s", p.Top.ItemName(e.Item), strings.Join(lacking, " "))
+		c.Unknown("no balance of item %s was found on %s", p.Index.Topology.ItemName(e.Item), strings.Join(lacking, " "))
 	case c.Remark && len(p.Best.Unsettled) > 0:
 		c.Unknown("%s: expected %s, got %s; no execution that explains it was found", c.About, e.Expected, c.Seen)
 	case c.Remark:
@@ -61,14 +61,14 @@ func printedRow(p *onconsole.Output, e *testset.Expectation, prospect *Prospect)
 }
 
 // OnConsole checks rows of balances and views against what a console has printed.
-func OnConsole(p *onconsole.Output, rows []testset.Expectation) (out []finding.Finding) {
+func OnConsole(p *onconsole.Evidence, rows []testset.Expectation) (out []finding.Finding) {
 	prospect := NewProspect(p.Set, p.Oracle)
 	for i := range rows {
 		if rows[i].Check == testset.CheckBalance {
 			out = append(out, printedRow(p, &rows[i], prospect))
 			continue
 		}
-		c := (&rowCheck{Facts: &onnodes.Facts{Index: p.Index}}).expectation(&rows[i])
+		c := (&rowCheck{Evidence: &onnodes.Evidence{Set: p.Set, Index: p.Index}}).expectation(&rows[i])
 		if c.Verdict == result.Fail && len(p.Set.Views) == 0 {
 			c.Unknown("no new-view message was found, expected %s", rows[i].Expected)
 		}

@@ -17,16 +17,16 @@ import (
 // assumedProspects returns what right banks can make of the set under the leaders that a file can be written for: the first
 // live nodes of a new bank, and any nodes of one that is kept. REQUIRES: the set was predicted.
 func (f *rowCheck) assumedProspects() (prospects []*Prospect) {
-	elections := f.Set.Set.Elections(f.Top)
+	elections := f.Set.Set.Elections(f.Index.Topology)
 	if f.Set.StartBalances == nil {
 		elections = elections[:1]
 	}
 	for _, leaders := range elections {
 		set, opt := *f.Set, f.Options()
-		set.Set.Commands = set.Set.Reelected(f.Top, set.Leaders, leaders)
+		set.Set.Commands = set.Set.Reelected(f.Index.Topology, set.Leaders, leaders)
 		set.Leaders, opt.Leaders = leaders, leaders
 		opt.FailedNodes, opt.Commits = nil, nil
-		predicted, _ := oracle.Expect(&set.Set, f.Top, opt) // it has accepted the set before
+		predicted, _ := oracle.Expect(&set.Set, f.Index.Topology, opt) // it has accepted the set before
 		prospects = append(prospects, NewProspect(&set, predicted))
 	}
 	return prospects

@@ -7,7 +7,6 @@ import (
 	"strings"
 
 	"paxbank/client/internal/judge/finding"
-	"paxbank/client/internal/judge/indexed"
 	"paxbank/client/internal/judge/lists"
 	"paxbank/client/internal/judge/onnodes"
 	"paxbank/client/internal/judge/result"
@@ -22,7 +21,7 @@ import (
 
 // rowCheck compares rows with a set that ran on nodes.
 type rowCheck struct {
-	*onnodes.Facts
+	*onnodes.Evidence
 	// possible is the result of prospect, once that is needed.
 	possible *Prospect
 	assumed  func() []*Prospect   // assumedProspects, computed on first use
@@ -33,8 +32,8 @@ type rowCheck struct {
 }
 
 // OnNodes checks rows against a set that ran on nodes.
-func OnNodes(known *onnodes.Facts, rows []testset.Expectation) (out []finding.Finding) {
-	f := &rowCheck{Facts: known}
+func OnNodes(known *onnodes.Evidence, rows []testset.Expectation) (out []finding.Finding) {
+	f := &rowCheck{Evidence: known}
 	f.assumed = lists.Lazy(f.assumedProspects)
 	f.figures = lists.Lazy(func() speed.Figures { return speed.FiguresOf(*f.Set) })
 	for i := range rows {
@@ -88,10 +87,10 @@ func (f *rowCheck) leftOpen(e *testset.Expectation) bool {
 			if verdict, _ := f.checkCall(e, at); verdict == result.Pass {
 				continue
 			}
-			if at >= len(f.Command) {
+			if at >= len(f.Index.CommandOfCall) {
 				return false // a call without a command
 			}
-			i := f.Command[at]
+			i := f.Index.CommandOfCall[at]
 			if f.Predicted.AfterWrong(call) || !f.AllowsCall(f.Fair, i, call) && !f.Predicted.Excused(i) {
 				return false
 			}
@@ -101,11 +100,11 @@ func (f *rowCheck) leftOpen(e *testset.Expectation) bool {
 		if _, wrong := f.Predicted.FirstWrong[e.Item]; wrong {
 			return false // the balance follows from a wrong outcome
 		}
-		cluster, _ := f.Cluster(e.Item)
+		cluster, _ := f.Index.OwnerAtEnd(e.Item)
 		compared := false
 		for _, s := range f.replicasOf(e, cluster) {
-			got := f.Balance(s, e.Item)
-			if !indexed.Usable(s) {
+			got := f.Index.Balance(s, e.Item)
+			if !s.Complete() {
 				continue
 			}
 			compared = true
@@ -168,8 +167,8 @@ func (f *rowCheck) expectViews(e *testset.Expectation, c *finding.Finding) {
 
 // unreportedViews counts the clusters of a row whose first election the rules allow to be missing.
 func (f *rowCheck) unreportedViews(e *testset.Expectation) int {
-	return lists.Count(f.Top.Clusters, func(cluster topology.Cluster) bool {
-		return f.Course() && cmp.Or(e.Target, cluster.ID) == cluster.ID && !f.reportsFirstElection(&cluster)
+	return lists.Count(f.Index.Topology.Clusters, func(cluster topology.Cluster) bool {
+		return f.Index.Lenient() && cmp.Or(e.Target, cluster.ID) == cluster.ID && !f.reportsFirstElection(&cluster)
 	})
 }
 
@@ -199,37 +198,37 @@ func (f *rowCheck) views(cluster string) int {
 // with the highest applied index.
 func (f *rowCheck) replicasOf(e *testset.Expectation, cluster int) (from []*record.Node) {
 	if e.Node != "" {
-		from = lists.Filtered(f.Nodes[cluster], func(s *record.Node) bool { return s.ID == e.Node })
+		from = lists.Filtered(f.Index.NodesOfCluster[cluster], func(s *record.Node) bool { return s.ID == e.Node })
 		if len(from) > 0 || len(f.Set.Reshards) == 0 {
 			return from
 		}
 	}
-	if from = f.Responsive(cluster); !f.Quorum[cluster] || len(from) == 0 {
-		from = mostAdvanced(f.Nodes[cluster])
+	if from = f.CurrentNodes(cluster); !f.HasQuorum[cluster] || len(from) == 0 {
+		from = mostAdvanced(f.Index.NodesOfCluster[cluster])
 	}
 	return from
 }
 
 // expectBalance checks an item on the replicas that the row is about.
 func (f *rowCheck) expectBalance(e *testset.Expectation, c *finding.Finding) {
-	cluster, ok := f.Cluster(e.Item)
+	cluster, ok := f.Index.OwnerAtEnd(e.Item)
 	if !ok {
 		c.AlwaysUnknown("no cluster owns item %d (correct the expected file)", e.Item)
 		return
 	}
 	from := f.replicasOf(e, cluster)
 	switch {
-	case len(from) == 0 && e.Node != "" && len(f.Owners.Moved()) > 0:
+	case len(from) == 0 && e.Node != "" && len(f.Index.Owners.Moved()) > 0:
 		c.Verdict, c.Seen = result.Fail, finding.Words("not there")
-		differs(c, finding.Say("nothing: item %d is in %s at the end, not on %s", e.Item, f.Top.Clusters[cluster].ID, e.Node))
+		differs(c, finding.Say("nothing: item %d is in %s at the end, not on %s", e.Item, f.Index.Topology.Clusters[cluster].ID, e.Node))
 		return
 	case len(from) == 0 && e.Node != "":
-		c.AlwaysUnknown("%s is not a node of %s, which owns item %d (correct the expected file)", e.Node, f.Top.Clusters[cluster].ID, e.Item)
+		c.AlwaysUnknown("%s is not a node of %s, which owns item %d (correct the expected file)", e.Node, f.Index.Topology.Clusters[cluster].ID, e.Item)
 		return
 	case len(from) == 0:
-		c.Unknown("no node of %s answered", f.Top.Clusters[cluster].ID)
+		c.Unknown("no node of %s answered", f.Index.Topology.Clusters[cluster].ID)
 		return
-	case !indexed.Usable(from[0]):
+	case !from[0].Complete():
 		c.Unknown("node %s did not answer: %s", e.Node, sentence.ReasonOr(from[0].Err))
 		return
 	}
@@ -254,7 +253,7 @@ func mostAdvanced(nodes []*record.Node) []*record.Node {
 	var out []*record.Node
 	for _, s := range nodes {
 		switch {
-		case !indexed.Usable(s):
+		case !s.Complete():
 		case len(out) == 0 || s.AppliedIndex > out[0].AppliedIndex:
 			out = []*record.Node{s}
 		case s.AppliedIndex == out[0].AppliedIndex:
@@ -324,7 +323,7 @@ func (f *rowCheck) meanings(e *testset.Expectation, at int) []outcome.Outcome {
 	call := &f.Set.Calls[at]
 	o := f.OutcomeOf(call)
 	named := slices.ContainsFunc(e.Conditions, func(c testset.Condition) bool { return c.Outcome == call.Outcome })
-	withoutReason := o == outcome.Failed || f.Course() && o == outcome.Aborted
+	withoutReason := o == outcome.Failed || f.Index.Lenient() && o == outcome.Aborted
 	switch {
 	case named:
 		return []outcome.Outcome{call.Outcome}
@@ -332,8 +331,8 @@ func (f *rowCheck) meanings(e *testset.Expectation, at int) []outcome.Outcome {
 		return nil
 	case !withoutReason:
 		return []outcome.Outcome{o}
-	case f.Strict != nil && at < len(f.Command):
-		if reasons := lists.Filtered(f.Strict.Commands[f.Command[at]].Outcomes, outcome.Outcome.WithoutEffect); len(reasons) > 0 {
+	case f.Strict != nil && at < len(f.Index.CommandOfCall):
+		if reasons := lists.Filtered(f.Strict.Commands[f.Index.CommandOfCall[at]].Outcomes, outcome.Outcome.WithoutEffect); len(reasons) > 0 {
 			return reasons
 		}
 	}

@@ -1,7 +1,6 @@
 package expect
 
 import (
-	"paxbank/client/internal/judge/indexed"
 	"paxbank/client/internal/judge/result"
 	"paxbank/client/testset"
 )
@@ -19,10 +18,10 @@ func (f *rowCheck) tooSlow(e *testset.Expectation) bool {
 	switch e.Check {
 	case testset.CheckOutcome, testset.CheckValue:
 		for _, at := range f.callsOf(e) {
-			if at >= len(f.Command) {
+			if at >= len(f.Index.CommandOfCall) {
 				return false // a call without a command
 			}
-			i, call := f.Command[at], &f.Set.Calls[at]
+			i, call := f.Index.CommandOfCall[at], &f.Set.Calls[at]
 			// The rules may also allow what it came to, as an abort at a lock, and the row what it would have come to in time.
 			delayed := len(f.Open) > 0 && mayCome(e, &f.Strict.Commands[i])
 			slow := f.Open[i] || f.Predicted.Allows(i) && (delayed || !f.AllowsCall(f.Strict, i, call))
@@ -41,10 +40,10 @@ func (f *rowCheck) tooSlow(e *testset.Expectation) bool {
 		}
 		return false
 	case testset.CheckBalance:
-		cluster, _ := f.Cluster(e.Item)
+		cluster, _ := f.Index.OwnerAtEnd(e.Item)
 		for _, s := range f.replicasOf(e, cluster) {
-			got := f.Balance(s, e.Item)
-			if !indexed.Usable(s) || e.Holds(float64(got)) {
+			got := f.Index.Balance(s, e.Item)
+			if !s.Complete() || e.Holds(float64(got)) {
 				continue
 			}
 			timely, known := f.Strict.Balance(s.ID, e.Item)

@@ -11,7 +11,7 @@ import (
 // balanceWithoutWarmUp returns what a node would have of an item if paxbank had sent no transfers of its own. A bank may
 // refuse the return of their unit, and a node may lag between the two. The invariants judge the real balance.
 func (f *rowCheck) balanceWithoutWarmUp(n *record.Node, item int64) int64 {
-	shown := f.Balance(n, item)
+	shown := f.Index.Balance(n, item)
 	start, borrowed := f.Set.Borrowed[item]
 	if !borrowed {
 		start = f.Set.StartBalance(item)
@@ -20,7 +20,7 @@ func (f *rowCheck) balanceWithoutWarmUp(n *record.Node, item int64) int64 {
 	if f.Set.Midflight == nil && !borrowed || !offByTheUnit {
 		return shown
 	}
-	names := func(c record.Call) bool { return indexed.Names(&c.Command, item) }
+	names := func(c record.Call) bool { return indexed.NamesItem(&c.Command, item) }
 	warmedUp := borrowed || slices.ContainsFunc(f.Set.Calls, names)
 	if warmedUp && !slices.ContainsFunc(f.Set.OwnCalls(), names) {
 		return start

@@ -125,7 +125,7 @@ func (p *Prospect) demandOutcomes(e *testset.Expectation, problem *witness.Probl
 			t.Known = witness.Commit
 		}
 		if slices.Equal(refusals, []outcome.Outcome{outcome.InsufficientFunds}) { // no lock may be the reason
-			t.Excused, t.Lockable, t.First, t.Last = p.blank.OpenItems[t.From], false, t.Phase, t.Phase
+			t.Excused, t.Lockable, t.First, t.Last = p.blank.UnknownStart[t.From], false, t.Phase, t.Phase
 		}
 	}
 }
@@ -146,7 +146,7 @@ func (p *Prospect) demandedBalances(e *testset.Expectation, h *onconsole.Hypothe
 	case testset.CheckValue:
 		for _, i := range p.named(e) {
 			if c := &p.set.Commands[i]; c.Level != testset.Eventual && !p.predicted.LacksQuorum(i) {
-				list = append(list, demand{e, c.Item, p.predicted.Commands[i].Values, v.Phase[i] - 1, v.Phase[i]})
+				list = append(list, demand{e, c.Item, p.predicted.Commands[i].Values, v.PhaseOf[i] - 1, v.PhaseOf[i]})
 			}
 		}
 	case testset.CheckBalance:
@@ -155,7 +155,7 @@ func (p *Prospect) demandedBalances(e *testset.Expectation, h *onconsole.Hypothe
 			list = []demand{{e, e.Item, p.predicted.Final(e.Item), v.LastPhase(), v.LastPhase()}}
 		}
 	}
-	return slices.DeleteFunc(list, func(d demand) bool { return v.OpenItems[d.item] })
+	return slices.DeleteFunc(list, func(d demand) bool { return v.UnknownStart[d.item] })
 }
 
 // stepsPerTransfer is what it costs to set up a search, in its steps.

@@ -149,9 +149,9 @@ func VerdictOf(list []Finding) result.Verdict {
 // MaxListed limits how many findings of one kind are reported individually.
 const MaxListed = 20
 
-// Limited returns the first MaxListed findings of a kind, the most severe first, and one
+// Limit returns the first MaxListed findings of a kind, the most severe first, and one
 // with the number of the others.
-func Limited(list []Finding, what string) []Finding {
+func Limit(list []Finding, what string) []Finding {
 	slices.SortStableFunc(list, func(a, b Finding) int { return result.Compare(a.Verdict, b.Verdict) })
 	if len(list) <= MaxListed {
 		return list

@@ -88,8 +88,8 @@ func (v Value) String() string {
 	return string(v.Outcome)
 }
 
-// Check returns a finding as reports show it.
-func (f *Finding) Check() result.Check {
+// Result returns a finding as reports show it.
+func (f *Finding) Result() result.Check {
 	k := f.Kind
 	c := result.Check{Source: k.Source, Check: k.Name, Target: f.target(), Expected: f.Wanted.String(), Actual: f.Seen.String(), Verdict: f.Verdict,
 		Message: f.Place.String() + f.Message.String() + f.Quote.String() + f.Detail.String(), Rule: f.Rule, FirstDifference: f.Difference.String(),
@@ -145,7 +145,7 @@ func (f *Finding) target() string {
 	return f.Node
 }
 
-// Evidence returns the short form of a finding, for a cause.
-func (f *Finding) Evidence() string {
+// ShortText returns the short form of a finding, for a cause.
+func (f *Finding) ShortText() string {
 	return sentence.Clip(cmp.Or(f.Difference.String(), f.Message.String()+f.Quote.String()))
 }

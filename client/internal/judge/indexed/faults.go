@@ -20,13 +20,13 @@ func (x *Index) FaultDuring(from, until time.Duration) bool {
 	return x.Set.Midflight != nil && (slices.ContainsFunc(x.Set.Midflight.Holds, held) || slices.ContainsFunc(x.Set.Events, struck))
 }
 
-// Mute reports whether, for all of a period, what a node sent reached no majority of its cluster.
-func (x *Index) Mute(node string, from, until time.Duration) bool {
-	cluster, ok := x.ClusterOf[node]
+// IsolatedDuring reports whether, for all of a period, what a node sent reached no majority of its cluster.
+func (x *Index) IsolatedDuring(node string, from, until time.Duration) bool {
+	cluster, ok := x.ClusterOfNode[node]
 	if !ok {
 		return false
 	}
-	nodes, reached := x.Top.Clusters[cluster].Nodes, 0
+	nodes, reached := x.Topology.Clusters[cluster].Nodes, 0
 	for _, n := range nodes {
 		held := slices.ContainsFunc(x.Set.Midflight.Holds, func(h record.Hold) bool {
 			isLink := h.From == node && h.To == n.ID
@@ -56,17 +56,17 @@ func (x *Index) staysDown(node string, from, until time.Duration) (down bool) {
 	return down
 }
 
-// KilledMute returns a node of an item's cluster that was killed after the start of a call, while
+// KilledWhileIsolated returns a node of an item's cluster that was killed after the start of a call, while
 // it was mute; or "".
-func (x *Index) KilledMute(item int64, c *record.Call) string {
-	home, _ := x.Cluster(item)
+func (x *Index) KilledWhileIsolated(item int64, c *record.Call) string {
+	home, _ := x.OwnerAtEnd(item)
 	for i, e := range x.Set.Events {
 		if i == 0 || e.Kind != record.EventOf(testset.Kill) || e.At < c.Start {
 			continue
 		}
 		for _, id := range e.Nodes {
 			before := x.Set.Events[i-1].At // the kill itself ends the holds
-			if x.ClusterOf[id] == home && x.Mute(id, before, before) {
+			if x.ClusterOfNode[id] == home && x.IsolatedDuring(id, before, before) {
 				return id
 			}
 		}

@@ -8,9 +8,9 @@ import (
 	"paxbank/client/testset"
 )
 
-// AsJudged returns a set without the errors that earlier sets have paid for. An item on which replicas
+// WithoutEarlierErrors returns a set without the errors that earlier sets have paid for. An item on which replicas
 // disagreed is left out unless the set names it. If it does, a replica may be off by as much as before.
-func AsJudged(set *record.Set, expected []testset.Expectation) *record.Set {
+func WithoutEarlierErrors(set *record.Set, expected []testset.Expectation) *record.Set {
 	set = set.Undisputed(expected)
 	if len(set.Disputed) == 0 || set.Semantics != record.SemanticsCourse {
 		return set
@@ -49,8 +49,8 @@ func AsJudged(set *record.Set, expected []testset.Expectation) *record.Set {
 	return &out
 }
 
-// Unmeasured returns the items that a node had wrong while it also lagged, so that the size of its error is not known.
-func Unmeasured(set *record.Set, node string) []int64 {
+// ErrorsOfUnknownSize returns the items that a node had wrong while it also lagged, so that the size of its error is not known.
+func ErrorsOfUnknownSize(set *record.Set, node string) []int64 {
 	if _, lagged := set.Outdated[node]; !lagged || set.Console != nil {
 		return nil
 	}
@@ -59,7 +59,7 @@ func Unmeasured(set *record.Set, node string) []int64 {
 
 // mendUnmeasured gives these items the balances of a sound replica that has come as far.
 func mendUnmeasured(set *record.Set, n *record.Node) {
-	for _, item := range Unmeasured(set, n.ID) {
+	for _, item := range ErrorsOfUnknownSize(set, n.ID) {
 		sound := slices.IndexFunc(set.Nodes, func(other record.Node) bool {
 			_, deviated := set.Deviations[other.ID][item]
 			return other.Cluster == n.Cluster && other.Live && other.AppliedIndex == n.AppliedIndex && !deviated

@@ -17,66 +17,66 @@ import (
 // Commands are numbered by their position in the set, and calls by theirs in the record. A fault
 // command has no call.
 type Index struct {
-	Set    *record.Set
-	Top    *topology.Topology
-	Owners *owners.Map // which cluster has an item when
+	Set      *record.Set
+	Topology *topology.Topology
+	Owners   *owners.Map // which cluster has an item when
 
-	Command []int          // by call, also for calls that were never made
-	Call    []*record.Call // by command; nil if it has none
-	Batch   []int          // by command, from 1. A fault command ends its batch
+	CommandOfCall  []int          // by call, also for calls that were never made
+	CallOfCommand  []*record.Call // by command; nil if it has none
+	BatchOfCommand []int          // by command, from 1. A fault command ends its batch
 
-	ClusterOf map[string]int   // by node
-	Nodes     [][]*record.Node // by cluster, in topology order
-	Cuts      partition.Cuts   // the links that do not work at the end
-	CutOff    []string         // the live nodes that their majority does not reach at the end
+	ClusterOfNode  map[string]int   // by node
+	NodesOfCluster [][]*record.Node // by cluster, in topology order
+	Cuts           partition.Cuts   // the links that do not work at the end
+	CutOff         []string         // the live nodes that their majority does not reach at the end
 }
 
 // New indexes a record.
 func New(set *record.Set) *Index {
 	commands := set.Set.Commands
-	x := &Index{Set: set, Top: set.Topology, Owners: set.Owners(), Call: make([]*record.Call, len(commands)), Batch: make([]int, len(commands)),
-		ClusterOf: map[string]int{}, Nodes: make([][]*record.Node, len(set.Topology.Clusters))}
-	x.Command = make([]int, 0, len(commands))
+	x := &Index{Set: set, Topology: set.Topology, Owners: set.Owners(), CallOfCommand: make([]*record.Call, len(commands)), BatchOfCommand: make([]int, len(commands)),
+		ClusterOfNode: map[string]int{}, NodesOfCluster: make([][]*record.Node, len(set.Topology.Clusters))}
+	x.CommandOfCall = make([]int, 0, len(commands))
 	batch := 1
 	for i := range commands {
-		x.Batch[i] = batch
+		x.BatchOfCommand[i] = batch
 		if commands[i].Marker() {
 			x.Cuts = faults.CutsAfter(x.Cuts, &commands[i])
 			batch++
 			continue
 		}
-		if next := len(x.Command); next < len(set.Calls) {
-			x.Call[i] = &set.Calls[next]
+		if next := len(x.CommandOfCall); next < len(set.Calls) {
+			x.CallOfCommand[i] = &set.Calls[next]
 		}
-		x.Command = append(x.Command, i)
+		x.CommandOfCall = append(x.CommandOfCall, i)
 	}
-	if x.Course() {
+	if x.Lenient() {
 		x.Cuts = x.Cuts.Lenient()
 	}
-	x.CutOff = x.Cuts.Behind(x.Top, set.LiveAtEnd)
-	for c := range x.Top.Clusters {
-		for _, n := range x.Top.Clusters[c].Nodes {
-			x.ClusterOf[n.ID] = c
+	x.CutOff = x.Cuts.Behind(x.Topology, set.LiveAtEnd)
+	for c := range x.Topology.Clusters {
+		for _, n := range x.Topology.Clusters[c].Nodes {
+			x.ClusterOfNode[n.ID] = c
 		}
 	}
 	for i := range set.Nodes {
-		if c, ok := x.ClusterOf[set.Nodes[i].ID]; ok {
-			x.Nodes[c] = append(x.Nodes[c], &set.Nodes[i])
+		if c, ok := x.ClusterOfNode[set.Nodes[i].ID]; ok {
+			x.NodesOfCluster[c] = append(x.NodesOfCluster[c], &set.Nodes[i])
 		}
 	}
 	return x
 }
 
-// BatchOf returns the batch of a call.
-func (x *Index) BatchOf(call int) int { return x.Batch[x.Command[call]] }
+// BatchOfCall returns the batch of a call.
+func (x *Index) BatchOfCall(call int) int { return x.BatchOfCommand[x.CommandOfCall[call]] }
 
 // CommandOnLine returns the position of the first command on a line of the test set, or -1.
 func (x *Index) CommandOnLine(line int) int {
 	return slices.IndexFunc(x.Set.Set.Commands, func(c testset.Command) bool { return c.Line == line })
 }
 
-// CallOf returns the position of the transfer that a violation names, or -1.
-func (x *Index) CallOf(v *outcome.Violation) int {
+// CallOfViolation returns the position of the transfer that a violation names, or -1.
+func (x *Index) CallOfViolation(v *outcome.Violation) int {
 	q := Request{Client: v.Client, Timestamp: v.Timestamp}
 	if q == (Request{}) {
 		return -1
@@ -84,8 +84,8 @@ func (x *Index) CallOf(v *outcome.Violation) int {
 	return slices.IndexFunc(x.Set.Calls, func(c record.Call) bool { return c.Kind != "read" && RequestOf(&c) == q })
 }
 
-// CallsOn returns the transfers from a position on that name one of the items.
-func (x *Index) CallsOn(items []int64, from int) (calls []int) {
+// TransfersOf returns the transfers from a position on that name one of the items.
+func (x *Index) TransfersOf(items []int64, from int) (calls []int) {
 	for i := from; i < len(x.Set.Calls); i++ {
 		c := &x.Set.Calls[i]
 		if c.Kind == "read" {
@@ -114,15 +114,15 @@ func (x *Index) TimedOut(c *record.Call) bool {
 	return false
 }
 
-// Cluster returns the cluster that has an item at the end of the set.
-func (x *Index) Cluster(item int64) (int, bool) { return x.Owners.End(item) }
+// OwnerAtEnd returns the cluster that has an item at the end of the set.
+func (x *Index) OwnerAtEnd(item int64) (int, bool) { return x.Owners.End(item) }
 
-// ClusterAt returns the cluster that had an item when a call was made.
-func (x *Index) ClusterAt(item int64, call int) (int, bool) {
-	if call >= len(x.Command) {
-		return x.Cluster(item) // a call without a command
+// OwnerAtCall returns the cluster that had an item when a call was made.
+func (x *Index) OwnerAtCall(item int64, call int) (int, bool) {
+	if call >= len(x.CommandOfCall) {
+		return x.OwnerAtEnd(item) // a call without a command
 	}
-	return x.Owners.At(item, x.Command[call])
+	return x.Owners.At(item, x.CommandOfCall[call])
 }
 
 // Node returns what a node reported at the end, or nil.
@@ -143,23 +143,20 @@ func (x *Index) NodesWhere(meets func(*record.Node) bool) (ids []string) {
 	return ids
 }
 
-// Reached reports whether a node is live at the end, and not cut off from its majority.
-func (x *Index) Reached(id string) bool {
+// LiveAndConnected reports whether a node is live at the end, and not cut off from its majority.
+func (x *Index) LiveAndConnected(id string) bool {
 	return slices.Contains(x.Set.LiveAtEnd, id) && !slices.Contains(x.CutOff, id)
 }
-
-// Usable reports whether the complete state of a node is known.
-func Usable(n *record.Node) bool { return n.Complete() }
 
 // Balance returns the balance of an item on a node. Nodes list modified items only; all
 // others have their initial balance.
 func (x *Index) Balance(n *record.Node, item int64) int64 { return x.Set.BalanceIn(n.Balances, item) }
 
-// Course reports whether the set has the semantics of courses.
-func (x *Index) Course() bool { return x.Set.Semantics == record.SemanticsCourse }
+// Lenient reports whether the set has the semantics of courses.
+func (x *Index) Lenient() bool { return x.Set.Semantics == record.SemanticsCourse }
 
-// Names reports whether a command names an item.
-func Names(c *testset.Command, item int64) bool { return slices.Contains(c.Items(), item) }
+// NamesItem reports whether a command names an item.
+func NamesItem(c *testset.Command, item int64) bool { return slices.Contains(c.Items(), item) }
 
 // Request identifies a transfer.
 type Request struct {
@@ -170,7 +167,7 @@ type Request struct {
 // RequestOf returns the identity of a call.
 func RequestOf(c *record.Call) Request { return Request{Client: c.ClientID, Timestamp: c.Timestamp} }
 
-// LockAborts reports whether the rules of a set let a transfer be aborted at a lock.
-func LockAborts(set *record.Set) bool {
+// AllowsLockAborts reports whether the rules of a set let a transfer be aborted at a lock.
+func AllowsLockAborts(set *record.Set) bool {
 	return set.Semantics == record.SemanticsCourse && !set.Rules.NoLockAborts
 }

@@ -19,16 +19,16 @@ type Span struct {
 
 // Timeline says who was live when, by the events of a record. Batch 0 is the start of the set.
 type Timeline struct {
-	Quorum [][]bool          // by batch and cluster
-	Live   []map[string]bool // by batch: the live nodes that the majority of their cluster reaches
-	Apart  []map[string]bool // by batch: the nodes that are cut off from the majority and still reached by clients
-	Span   map[string]Span   // by node, at the end of the set
-	Gaps   map[string][]Gap  // by node: when it was not live, if it recovered
+	Quorum   [][]bool             // by batch and cluster
+	Live     []map[string]bool    // by batch: the live nodes that the majority of their cluster reaches
+	CutOff   []map[string]bool    // by batch: the nodes that are cut off from the majority and still reached by clients
+	Span     map[string]Span      // by node, at the end of the set
+	Absences map[string][]Absence // by node: when it was not live, if it recovered
 }
 
-// Gap is the time between a failure of a node and its recovery, or between its separation from
+// Absence is the time between a failure of a node and its recovery, or between its separation from
 // the majority and the end of that, as numbers of commands before each.
-type Gap struct{ From, To int }
+type Absence struct{ From, To int }
 
 // Timeline follows the events of the record.
 func (x *Index) Timeline() *Timeline {
@@ -36,7 +36,7 @@ func (x *Index) Timeline() *Timeline {
 	if set.Midflight != nil {
 		return x.timelineAtEnd()
 	}
-	t := &Timeline{Span: map[string]Span{}, Gaps: map[string][]Gap{}}
+	t := &Timeline{Span: map[string]Span{}, Absences: map[string][]Absence{}}
 	failed := map[string]int{}
 	state := faults.AtStart(&set.Set)
 	for _, n := range set.Topology.Nodes() {
@@ -60,7 +60,7 @@ func (x *Index) Timeline() *Timeline {
 				if quorum[c] && view.Roles[i] == partition.Member {
 					t.Span[id] = Span{From: calls, To: calls}
 					if wasAway {
-						t.Gaps[id] = append(t.Gaps[id], Gap{since, begin})
+						t.Absences[id] = append(t.Absences[id], Absence{since, begin})
 						delete(away, id)
 					}
 					continue
@@ -79,7 +79,7 @@ func (x *Index) Timeline() *Timeline {
 				}
 			}
 		}
-		t.Quorum, t.Live, t.Apart = append(t.Quorum, quorum), append(t.Live, reached), append(t.Apart, apart)
+		t.Quorum, t.Live, t.CutOff = append(t.Quorum, quorum), append(t.Live, reached), append(t.CutOff, apart)
 		begin = calls
 	}
 	end()
@@ -94,7 +94,7 @@ func (x *Index) Timeline() *Timeline {
 		event := cmp.Or(executed[i], &record.Event{})
 		for _, id := range state.Apply(c, event.Nodes) {
 			if state.Live(id) {
-				t.Gaps[id] = append(t.Gaps[id], Gap{failed[id], calls})
+				t.Absences[id] = append(t.Absences[id], Absence{failed[id], calls})
 				continue
 			}
 			failed[id] = calls
@@ -112,9 +112,9 @@ func (x *Index) Timeline() *Timeline {
 // knows only the end.
 func (x *Index) timelineAtEnd() *Timeline {
 	t, batches := &Timeline{Span: map[string]Span{}}, len(x.Set.Set.Commands)+2
-	quorum, live := make([]bool, len(x.Top.Clusters)), map[string]bool{}
-	for id, c := range x.ClusterOf {
-		quorum[c], live[id] = slices.Contains(x.Set.QuorumAtEnd, x.Top.Clusters[c].ID), x.Reached(id)
+	quorum, live := make([]bool, len(x.Topology.Clusters)), map[string]bool{}
+	for id, c := range x.ClusterOfNode {
+		quorum[c], live[id] = slices.Contains(x.Set.QuorumAtEnd, x.Topology.Clusters[c].ID), x.LiveAndConnected(id)
 		t.Span[id] = Span{From: len(x.Set.Calls), To: len(x.Set.Calls), Unknown: !quorum[c] || !live[id]}
 	}
 	t.Quorum, t.Live = slices.Repeat([][]bool{quorum}, batches), slices.Repeat([]map[string]bool{live}, batches)

@@ -12,17 +12,17 @@ import (
 
 const ruleReplicas = "a live replica has applied everything that its cluster committed, and a failed node keeps its state"
 
-// Misshown is a balance on a node that the prediction does not allow.
-type Misshown struct {
+// WrongBalance is a balance on a node that the prediction does not allow.
+type WrongBalance struct {
 	Node    string // "" if a console does not name it
 	Got     int64
 	Allowed oracle.Values
 }
 
-// WrongNodeBalance returns the finding of such balances of an item, without a message. lines are those of
+// UnpredictedBalances returns the finding of such balances of an item, without a message. lines are those of
 // its transfers.
-func WrongNodeBalance(item int64, wrong []Misshown, lines []int) *finding.Finding {
-	f := &finding.Finding{Kind: KindNodeBalance, Verdict: result.Fail, Item: item, Lines: lines[:min(len(lines), finding.MaxListed)], Wording: finding.Wording{Rule: ruleReplicas}}
+func UnpredictedBalances(item int64, wrong []WrongBalance, lines []int) *finding.Finding {
+	f := &finding.Finding{Kind: KindPredictedBalance, Verdict: result.Fail, Item: item, Lines: lines[:min(len(lines), finding.MaxListed)], Wording: finding.Wording{Rule: ruleReplicas}}
 	var wants, gots []string
 	for _, m := range wrong {
 		if m.Node != "" {

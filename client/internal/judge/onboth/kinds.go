@@ -9,14 +9,14 @@ import (
 
 // The checks of both nodes and consoles.
 var (
-	KindNotRun        = &finding.Kind{Source: result.SourceInvariant, Name: "run"}
-	KindProblem       = &finding.Kind{Source: result.SourceInvariant, Name: "run"}
-	kindNotComparable = &finding.Kind{Source: result.SourceOracle, Name: "set"}
-	KindProcess       = &finding.Kind{Source: result.SourceInvariant, Name: result.CheckProcess, UnderAnyRules: true}
-	KindTotal         = &finding.Kind{Source: result.SourceInvariant, Name: "money"}
-	KindOverdraft     = &finding.Kind{Source: result.SourceInvariant, Name: "overdraft", UnderAnyRules: true}
-	KindOutcome       = &finding.Kind{Source: result.SourceOracle, Name: testset.CheckOutcome}
-	KindNodeBalance   = &finding.Kind{Source: result.SourceOracle, Name: testset.CheckBalance, NamesNodes: true}
-	KindFewCommitted  = &finding.Kind{Source: result.SourceOracle, Name: "committed"}
-	KindStuck         = &finding.Kind{Source: result.SourceOracle, Name: result.CheckProgress, Rule: sentence.ElectionRule}
+	KindNotRun           = &finding.Kind{Source: result.SourceInvariant, Name: "run"}
+	KindProblem          = &finding.Kind{Source: result.SourceInvariant, Name: "run"}
+	kindNotComparable    = &finding.Kind{Source: result.SourceOracle, Name: "set"}
+	KindProcess          = &finding.Kind{Source: result.SourceInvariant, Name: result.CheckProcess, UnderAnyRules: true}
+	KindTotal            = &finding.Kind{Source: result.SourceInvariant, Name: "money"}
+	KindOverdraft        = &finding.Kind{Source: result.SourceInvariant, Name: "overdraft", UnderAnyRules: true}
+	KindOutcome          = &finding.Kind{Source: result.SourceOracle, Name: testset.CheckOutcome}
+	KindPredictedBalance = &finding.Kind{Source: result.SourceOracle, Name: testset.CheckBalance, NamesNodes: true}
+	KindFewCommitted     = &finding.Kind{Source: result.SourceOracle, Name: "committed"}
+	KindStuck            = &finding.Kind{Source: result.SourceOracle, Name: result.CheckProgress, Rule: sentence.ElectionRule}
 )

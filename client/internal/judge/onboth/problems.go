@@ -5,16 +5,17 @@ import (
 	"strings"
 
 	"paxbank/client/internal/judge/finding"
+	"paxbank/client/internal/judge/indexed"
 	"paxbank/client/internal/judge/result"
 	"paxbank/client/internal/judge/sentence"
 	"paxbank/client/outcome"
 	"paxbank/client/record"
 )
 
-// ProblemsOf reports what kept the set from running as written. A wait that timed out does not
+// CheckProblems reports what kept the set from running as written. A wait that timed out does not
 // make the set unknown: the checks that depend on it are, unless the state at the end is
 // right anyway.
-func ProblemsOf(set *record.Set) []finding.Finding {
+func CheckProblems(set *record.Set) []finding.Finding {
 	var out []finding.Finding
 	for i := range set.Problems {
 		p := &set.Problems[i]
@@ -26,7 +27,7 @@ func ProblemsOf(set *record.Set) []finding.Finding {
 				c.Verdict, c.Remark = result.Pass, true
 			}
 		}
-		if FailsAsStuck(p) {
+		if indexed.ShowsStuck(p) {
 			c.Kind, c.Verdict, c.Remark = KindStuck, result.Fail, false
 			c.Wanted, c.Seen = finding.Words("a leader"), finding.Words("none")
 		}
@@ -47,15 +48,7 @@ func ProblemsOf(set *record.Set) []finding.Finding {
 	return out
 }
 
-// FailsAsStuck reports whether a problem is a failure by itself: the bank was stuck with nothing in its way. That holds
-// also if a later fault happens to free the bank.
-func FailsAsStuck(p *record.Problem) bool { return p.Watched > 0 }
-
 // NotComparable returns the finding of a set that has no prediction.
 func NotComparable(format string, args ...any) *finding.Finding {
 	return new(finding.New(kindNotComparable, result.Unknown, finding.Words("run as written"), finding.Words("not comparable"), format, args...))
 }
-
-// KilledAtLimit reports whether a process was ended by its sandbox. A record has only the words of its end, and only
-// the sandbox begins them so.
-func KilledAtLimit(how string) bool { return strings.HasPrefix(how, "killed: ") }

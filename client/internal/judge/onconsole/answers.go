@@ -14,7 +14,7 @@ import (
 
 // answerFindings checks the answers that balances say nothing about: reads that were refused or have no
 // answer, and invalid transfers. The witness explains the values of reads.
-func (j *Inspection) answerFindings(p *Output) (list []finding.Finding) {
+func (j *Inspection) answerFindings(p *Evidence) (list []finding.Finding) {
 	equal, due := p.readsByItem()
 	unjudged := map[gap.Kind]int{}
 	for i := range p.Set.Set.Commands {
@@ -38,7 +38,7 @@ func (j *Inspection) answerFindings(p *Output) (list []finding.Finding) {
 				}
 				list = append(list, f)
 			}
-		case !p.ReadPattern:
+		case !p.Set.Console.ReadPattern:
 			unjudged[gap.ReadPattern]++
 		default:
 			switch lines := equal[command.Item]; {
@@ -57,13 +57,13 @@ func (j *Inspection) answerFindings(p *Output) (list []finding.Finding) {
 	for _, kind := range [...]gap.Kind{gap.ReadPattern, gap.ReadsUnanswered, gap.ReadsUnattributed} {
 		j.Skip(kind, unjudged[kind])
 	}
-	return finding.Limited(list, "commands with a wrong outcome")
+	return finding.Limit(list, "commands with a wrong outcome")
 }
 
 // readsByItem returns the answers that belong to any of several equal reads, and how many reads must be answered.
-func (p *Output) readsByItem() (equal map[int64][]record.Answer, due map[int64]int) {
+func (p *Evidence) readsByItem() (equal map[int64][]record.Answer, due map[int64]int) {
 	equal, due = map[int64][]record.Answer{}, map[int64]int{}
-	for _, a := range p.Unattributed {
+	for _, a := range p.Set.Console.Unattributed {
 		if a.Command >= 0 && a.Command < len(p.Commands) {
 			item := p.Commands[a.Command].Item
 			equal[item] = append(equal[item], a)

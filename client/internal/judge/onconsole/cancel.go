@@ -19,7 +19,7 @@ import (
 const maxSearched = 500
 
 // cancelling returns the transfers that a witness commits although nothing shows that they ran.
-func (v *Evidence) cancelling(s *solution) map[int]bool {
+func (v *Evidence) cancelling(s *Solution) map[int]bool {
 	if len(s.Steps) > maxSearched && v.changesBalance(s) {
 		return nil
 	}
@@ -34,7 +34,7 @@ func (v *Evidence) cancelling(s *solution) map[int]bool {
 		return nil
 	}
 	// A read or a stopped node may have seen them halfway, and another transfer may have needed their money.
-	committed, budget := s.committed(), RefuteSteps
+	committed, budget := s.committed(), RefutationSteps
 	for _, group := range v.Problem(s.Hypothesis).Groups() {
 		if !slices.ContainsFunc(group.Transfers, func(t witness.Transfer) bool { return ids[t.ID] }) {
 			continue
@@ -59,9 +59,9 @@ func (v *Evidence) cancelling(s *solution) map[int]bool {
 }
 
 // changesBalance reports whether an item ends with another balance than it began with.
-func (v *Evidence) changesBalance(s *solution) bool {
+func (v *Evidence) changesBalance(s *Solution) bool {
 	for item, balance := range s.result {
-		if balance != v.Start(item) {
+		if balance != v.StartBalance(item) {
 			return true
 		}
 	}
@@ -69,7 +69,7 @@ func (v *Evidence) changesBalance(s *solution) bool {
 }
 
 // committed returns the transfers that the witness commits.
-func (s *solution) committed() map[int]bool {
+func (s *Solution) committed() map[int]bool {
 	ids := map[int]bool{}
 	for i := range s.Steps {
 		if s.Steps[i].Fate == witness.Committed {
@@ -150,7 +150,7 @@ func rings(list []witness.Transfer) (found []witness.Transfer) {
 // judgeCancelling says that transfers of a set that passes were not seen to run, and withdraws the pass if
 // something speaks against them.
 func (j *Inspection) judgeCancelling() {
-	p := j.Printed
+	p := j.Console
 	cancelled := p.Best.cancelled
 	j.Skip(gap.Cancelling, len(cancelled))
 	if len(cancelled) == 0 {
@@ -180,7 +180,7 @@ func (j *Inspection) judgeCancelling() {
 
 // unlikeCommits counts the cancelling transfers whose last line does not look like that of a commit, and returns
 // the first of these lines.
-func (p *Output) unlikeCommits() (n int, example string) {
+func (p *Evidence) unlikeCommits() (n int, example string) {
 	known, lines := p.commitLines(), p.lastLines()
 	for _, id := range slices.Sorted(maps.Keys(p.Best.cancelled)) {
 		c, answer := &p.Commands[id], p.AnswerTo[id]
@@ -199,8 +199,8 @@ func (p *Output) unlikeCommits() (n int, example string) {
 }
 
 // passesWithout reports whether a right bank may leave out all of some transfers.
-func (p *Output) passesWithout(ids map[int]bool) bool {
-	without := *p.Evidence
+func (p *Evidence) passesWithout(ids map[int]bool) bool {
+	without := *p
 	without.withheld = ids
-	return without.solve(RefuteSteps).distance == 0
+	return without.solve(RefutationSteps).distance == 0
 }

@@ -81,7 +81,7 @@ func (k *Carry) Begin(set *record.Set) {
 
 // End takes over what a set has left.
 func (k *Carry) End(set *record.Set) {
-	judged, err := searchPrinted(indexed.AsJudged(set, nil), (*Evidence).plainest)
+	judged, err := searchPrinted(indexed.WithoutEarlierErrors(set, nil), (*Evidence).plainest)
 	if err != nil {
 		return
 	}
@@ -105,21 +105,21 @@ func (k *Carry) End(set *record.Set) {
 	}
 	p, predicted := all.Problem(s.Hypothesis), e.After()
 	reach, ambiguous := reachable(p), judged.ambiguous(s)
-	for _, r := range s.Replicas {
+	for _, r := range s.Hypothesis.Replicas {
 		if all.Current(r.Replica) {
 			maps.DeleteFunc(k.stale[r.ID], func(item int64, _ [2]int64) bool { return !k.disputed[item] })
 		}
 	}
-	items := slices.AppendSeq(p.Items(), maps.Keys(all.By))
+	items := slices.AppendSeq(p.Items(), maps.Keys(all.Printed))
 	slices.Sort(items)
 	for _, item := range slices.Compact(items) {
 		span, named := reach[item]
 		if !named {
-			span = [2]int64{all.Start(item), all.Start(item)}
+			span = [2]int64{all.StartBalance(item), all.StartBalance(item)}
 		}
 		balance, known := k.vote(all, s, item)
 		switch {
-		case known || all.OpenItems[item]:
+		case known || all.UnknownStart[item]:
 		case span[0] == span[1]:
 			balance, known = span[0], true
 		case s.distance == 0 && s.compared > 0:
@@ -136,11 +136,11 @@ func (k *Carry) End(set *record.Set) {
 		}
 		k.lag(all, s.Hypothesis, item, span)
 	}
-	k.remember(indexed.AsJudged(set, nil), explained, reach)
+	k.remember(indexed.WithoutEarlierErrors(set, nil), explained, reach)
 }
 
 // plainest returns a solution without late commits if one passes, and else the best.
-func (v *Evidence) plainest() *solution {
+func (v *Evidence) plainest() *Solution {
 	without := *v
 	without.withheld = map[int]bool{}
 	for i := len(v.Set.Set.Commands); i < len(v.Commands); i++ {
@@ -150,10 +150,10 @@ func (v *Evidence) plainest() *solution {
 	if len(without.withheld) == 0 {
 		return best
 	}
-	anchored := func(s *solution) bool { // by a node that shows the final state
-		return slices.ContainsFunc(s.Replicas, func(r Replica) bool { return v.Current(r.Replica) })
+	anchored := func(s *Solution) bool { // by a node that shows the final state
+		return slices.ContainsFunc(s.Hypothesis.Replicas, func(r Replica) bool { return v.Current(r.Replica) })
 	}
-	if s := without.solve(RefuteSteps); s.distance == 0 && (anchored(s) || !anchored(best)) {
+	if s := without.solve(RefutationSteps); s.distance == 0 && (anchored(s) || !anchored(best)) {
 		return s
 	}
 	return best
@@ -161,12 +161,12 @@ func (v *Evidence) plainest() *solution {
 
 // ambiguous returns the items that end with another balance in another witness, because their cluster has no
 // node that must show the final one.
-func (v *Evidence) ambiguous(s *solution) map[int64]bool {
+func (v *Evidence) ambiguous(s *Solution) map[int64]bool {
 	unseen := func(item int64) bool {
 		home, _ := v.Oracle.Cluster(item)
-		return !slices.ContainsFunc(s.scenarios[home].Replicas, v.Current)
+		return !slices.ContainsFunc(s.Hypothesis.scenarios[home].Replicas, v.Current)
 	}
-	items, budget, committed := map[int64]bool{}, RefuteSteps, s.committed()
+	items, budget, committed := map[int64]bool{}, RefutationSteps, s.committed()
 	for _, g := range v.Problem(s.Hypothesis).Groups() {
 		if s.distance > 0 || !slices.ContainsFunc(g.Items(), unseen) {
 			continue
@@ -185,7 +185,7 @@ func (v *Evidence) ambiguous(s *solution) map[int64]bool {
 			if verdict, steps := witness.Solve(other, &budget); verdict == witness.Found {
 				change := v.Replay(steps)
 				for _, item := range g.Items() {
-					items[item] = items[item] || unseen(item) && v.Start(item)+change[item] != s.result[item]
+					items[item] = items[item] || unseen(item) && v.StartBalance(item)+change[item] != s.result[item]
 				}
 			}
 		}
@@ -195,7 +195,7 @@ func (v *Evidence) ambiguous(s *solution) map[int64]bool {
 
 // withoutStale returns a solution for a failed set that explains all nodes but one, or else one live node of a
 // cluster; or nil. Stale nodes could otherwise hand their state to the next set, in which they catch up.
-func (v *Evidence) withoutStale() *solution {
+func (v *Evidence) withoutStale() *Solution {
 	set, console := *v.Set, *v.Set.Console
 	set.Console, console.OneReplica = &console, true
 	x := indexed.New(&set)
@@ -203,14 +203,14 @@ func (v *Evidence) withoutStale() *solution {
 		for _, id := range slices.Sorted(maps.Keys(v.byNode)) {
 			_, home, _ := set.Topology.Lookup(id)
 			rest := *v
-			rest.Index, rest.byNode = x, maps.Clone(v.byNode)
+			rest.Set, rest.Index, rest.byNode = &set, x, maps.Clone(v.byNode)
 			for _, n := range set.Topology.Clusters[home].Nodes {
 				if (n.ID == id) != alone {
 					delete(rest.byNode, n.ID)
 				}
 			}
 			s := rest.solve(probeSteps)
-			if s.distance == 0 && slices.ContainsFunc(s.Replicas, func(r Replica) bool {
+			if s.distance == 0 && slices.ContainsFunc(s.Hypothesis.Replicas, func(r Replica) bool {
 				return r.Cluster == home && v.Current(r.Replica) && rest.byNode[r.ID] != nil
 			}) {
 				return s
@@ -222,10 +222,10 @@ func (v *Evidence) withoutStale() *solution {
 
 // vote returns the balance of an item on the nodes with the final state: that of the witness if one shows
 // it, else that of most.
-func (k *Carry) vote(v *Evidence, h *solution, item int64) (balance int64, known bool) {
+func (k *Carry) vote(v *Evidence, h *Solution, item int64) (balance int64, known bool) {
 	votes, most, differs := map[int64]int{}, 0, false
-	for _, r := range h.Replicas {
-		b := v.By[item][r.ID]
+	for _, r := range h.Hypothesis.Replicas {
+		b := v.Printed[item][r.ID]
 		if b == nil || !v.Current(r.Replica) || !v.Oracle.Holds(r.Cluster, r.Replica, item) {
 			continue
 		}
@@ -234,10 +234,10 @@ func (k *Carry) vote(v *Evidence, h *solution, item int64) (balance int64, known
 			continue
 		}
 		// In a tie, the node that has not changed is the one that lags.
-		if votes[b.Balance]++; votes[b.Balance] > most || votes[b.Balance] == most && balance == v.Start(item) {
+		if votes[b.Balance]++; votes[b.Balance] > most || votes[b.Balance] == most && balance == v.StartBalance(item) {
 			balance, most = b.Balance, votes[b.Balance]
 		}
-		if most == len(h.scenarios[r.Cluster].Replicas) {
+		if most == len(h.Hypothesis.scenarios[r.Cluster].Replicas) {
 			delete(k.disputed, item)
 		}
 	}
@@ -255,7 +255,7 @@ func (v *Evidence) judgedBalance(node string, item int64) int64 {
 	if k := slices.IndexFunc(v.Set.Console.Balances, func(b record.Printed) bool { return b.Node == node && b.Item == item }); k >= 0 {
 		return v.Set.Console.Balances[k].Balance
 	}
-	return v.By[item][node].Balance
+	return v.Printed[item][node].Balance
 }
 
 // lag notes which nodes may have another balance of an item than their cluster. span has all that the item
@@ -268,13 +268,13 @@ func (k *Carry) lag(v *Evidence, h *Hypothesis, item int64, span [2]int64) {
 	for _, r := range h.scenarios[home].Replicas {
 		has := span
 		switch {
-		case v.OpenItems[item]:
+		case v.UnknownStart[item]:
 			has = [2]int64{0, plenty}
 		case r.Until == 0:
-			has = [2]int64{v.Start(item), v.Start(item)}
+			has = [2]int64{v.StartBalance(item), v.StartBalance(item)}
 		}
 		old, lagged := k.stale[r.ID][item]
-		switch b := v.By[item][r.ID]; {
+		switch b := v.Printed[item][r.ID]; {
 		case b != nil:
 			has = [2]int64{b.Balance, b.Balance}
 			k.deviated[r.ID][item] = b.Balance != k.start[item] && (v.Current(r) || k.deviated[r.ID][item])
@@ -314,9 +314,9 @@ func reachable(p *witness.Problem) map[int64][2]int64 {
 // stillPending returns the transfers without a majority that may not have committed yet. The witness is only
 // one of several, so a transfer is used up only if no witness does without it. Equal transfers are tested
 // together, since each could stand in for the other.
-func (v *Evidence) stillPending(s *solution) (pending []testset.Command) {
+func (v *Evidence) stillPending(s *Solution) (pending []testset.Command) {
 	committed, spared := s.committed(), map[[3]int64]map[int]bool{}
-	budget := RefuteSteps
+	budget := RefutationSteps
 	for i := range v.Commands {
 		c := &v.Commands[i]
 		inherited := i >= len(v.Set.Set.Commands)
@@ -341,8 +341,8 @@ const maxOverdue = 24
 
 // overdue returns the transfers that a set has failed by leaving out, unless the program has refused them. The set has
 // paid for them, so they may commit in a later one.
-func (v *Evidence) overdue(s *solution) (transfers []testset.Command) {
-	budget := RefuteSteps
+func (v *Evidence) overdue(s *Solution) (transfers []testset.Command) {
+	budget := RefutationSteps
 	for _, g := range s.Refuted {
 		_, steps := witness.Solve(relaxed(g, func(t *witness.Transfer) { t.Excused = true }), &budget)
 		for _, step := range steps {
@@ -357,7 +357,7 @@ func (v *Evidence) overdue(s *solution) (transfers []testset.Command) {
 
 // noteLateCommits adds a remark to a pass that needs transfers of earlier sets.
 func (j *Inspection) noteLateCommits() {
-	p := j.Printed
+	p := j.Console
 	var late []string
 	for _, step := range p.Best.Steps {
 		if c := &p.Commands[step.ID]; step.ID >= len(p.Set.Set.Commands) && step.Fate == witness.Committed {

@@ -67,8 +67,8 @@ func (k *Carry) neverHad(set *record.Set) (nodes []string) {
 
 // mayHaveHad reports whether items can have had these balances at some moment of a set.
 func mayHaveHad(set *record.Set, balances []witness.Balance) bool {
-	p, err := searchPrinted(set, func(v *Evidence) *solution {
-		v.sometime = slices.DeleteFunc(slices.Clone(balances), func(b witness.Balance) bool { return v.OpenItems[b.Item] })
+	p, err := searchPrinted(set, func(v *Evidence) *Solution {
+		v.sometime = slices.DeleteFunc(slices.Clone(balances), func(b witness.Balance) bool { return v.UnknownStart[b.Item] })
 		return v.solve(probeSteps)
 	})
 	return err != nil || len(p.Best.Refuted) == 0 || p.Best.incomplete

@@ -12,22 +12,22 @@ import (
 )
 
 // rowChecker compares the rows of an expected file with what a console has printed.
-type rowChecker func(*Output, []testset.Expectation) []finding.Finding
+type rowChecker func(*Evidence, []testset.Expectation) []finding.Finding
 
 // Inspection is a sheet with what a console has printed.
 type Inspection struct {
 	finding.Sheet
-	Printed *Output // nil unless the balances of a console were judged
+	Console *Evidence // nil unless the balances of a console were judged
 }
 
 // Check makes the findings of a set that ran with the submission's own console.
 func (j *Inspection) Check(expected []testset.Expectation, checkRows rowChecker) {
 	j.Findings = j.consoleFindings(checkRows)
 	j.coverRows(expected)
-	passes := func() bool { return j.Printed != nil && finding.VerdictOf(j.Findings) == result.Pass }
-	if passes() && indexed.LockAborts(j.Set) {
-		j.Printed.contention().Judge(&j.Sheet)
-		j.Skip(gap.CrossShard, j.Printed.lockedCrossShard())
+	passes := func() bool { return j.Console != nil && finding.VerdictOf(j.Findings) == result.Pass }
+	if passes() && indexed.AllowsLockAborts(j.Set) {
+		j.Console.contention().Judge(&j.Sheet)
+		j.Skip(gap.CrossShard, j.Console.lockedCrossShard())
 	}
 	if passes() {
 		j.judgeCancelling()
@@ -35,7 +35,7 @@ func (j *Inspection) Check(expected []testset.Expectation, checkRows rowChecker)
 	if passes() {
 		j.judgeLeaderStops()
 		j.noteLateCommits()
-		j.coverUndecided(j.Printed)
+		j.coverUndecided(j.Console)
 	}
 	if deadline := j.Set.Console.Outlasted; deadline > 0 && passes() {
 		late := finding.New(onboth.KindProblem, result.Pass, finding.Words("within %s", deadline), finding.Words("later"), "the set took longer than its `deadline` of %s", deadline)

@@ -39,16 +39,15 @@ func With(conduct *record.Conduct, set *record.Set) *record.Set {
 	return &out
 }
 
-func (p *Output) before() record.Conduct {
-	if p.Before == nil {
+func (p *Evidence) before() record.Conduct {
+	if p.Set.Console.Before == nil {
 		return record.Conduct{}
 	}
-	return *p.Before
+	return *p.Set.Console.Before
 }
 
 // Conduct returns what the console has shown up to the end of this set, or nil if the set adds nothing.
-func (j *Inspection) Conduct() *record.Conduct {
-	p := j.Printed
+func (p *Evidence) Conduct() *record.Conduct {
 	if p == nil {
 		return nil
 	}
@@ -58,9 +57,9 @@ func (j *Inspection) Conduct() *record.Conduct {
 }
 
 // unchanged reports whether balances were shown, and each is one that its node began the set with.
-func (p *Output) unchanged() bool {
+func (p *Evidence) unchanged() bool {
 	return len(p.balances) > 0 && !slices.ContainsFunc(p.balances, func(b record.Printed) bool {
-		return b.Balance != p.Start(b.Item) && !p.MayBeStale(b.Node, b.Item, b.Balance)
+		return b.Balance != p.StartBalance(b.Item) && !p.MayBeStale(b.Node, b.Item, b.Balance)
 	})
 }
 
@@ -70,9 +69,9 @@ type transferKey struct{ from, to, amount int64 }
 func transferOf(c *testset.Command) transferKey { return transferKey{c.From, c.To, c.Amount} }
 
 // lastLines returns the program's last line about each transfer.
-func (p *Output) lastLines() map[transferKey]string {
+func (p *Evidence) lastLines() map[transferKey]string {
 	lines := map[transferKey]string{}
-	for _, said := range slices.Concat(p.Said, p.SaidOfEqual) {
+	for _, said := range slices.Concat(p.Set.Console.Said, p.Set.Console.SaidOfEqual) {
 		if said.Command >= 0 && said.Command < len(p.Commands) {
 			lines[transferOf(&p.Commands[said.Command])] = said.Text
 		}
@@ -81,7 +80,7 @@ func (p *Output) lastLines() map[transferKey]string {
 }
 
 // commitLines returns the wordings of the last lines about all transfers that were seen to commit so far.
-func (p *Output) commitLines() []uint32 {
+func (p *Evidence) commitLines() []uint32 {
 	known := slices.Clone(p.before().CommitLines)
 	lines := p.lastLines()
 	if len(lines) == 0 || p.Best.distance > 0 {
@@ -103,7 +102,7 @@ func (p *Output) commitLines() []uint32 {
 }
 
 // unlike reports whether a line about a transfer differs from all known lines about such transfers.
-func (p *Output) unlike(known []uint32, c *testset.Command, text string) bool {
+func (p *Evidence) unlike(known []uint32, c *testset.Command, text string) bool {
 	wording := p.wordingOf(c, text)
 	comparable := slices.ContainsFunc(known, func(other uint32) bool { return other&crossBit == wording&crossBit })
 	return comparable && len(known) < maxWordings && !slices.Contains(known, wording)
@@ -113,23 +112,23 @@ func (p *Output) unlike(known []uint32, c *testset.Command, text string) bool {
 const crossBit = 1
 
 // wordingOf returns a hash of the words of a line, without numbers and names. Single letters are items, or nodes.
-func (p *Output) wordingOf(c *testset.Command, text string) uint32 {
+func (p *Evidence) wordingOf(c *testset.Command, text string) uint32 {
 	separates := func(r rune) bool { return !unicode.IsLetter(r) && !unicode.IsDigit(r) }
-	from, to := p.Top.ItemName(c.From), p.Top.ItemName(c.To)
+	from, to := p.Index.Topology.ItemName(c.From), p.Index.Topology.ItemName(c.To)
 	list := slices.DeleteFunc(strings.FieldsFunc(text, separates), func(word string) bool {
 		return len(word) == 1 || word == from || word == to || strings.ContainsFunc(word, unicode.IsDigit)
 	})
 	slices.Sort(list)
 	wording := hashOf(strings.Join(slices.Compact(list), " ")) &^ crossBit
-	sender, _ := p.Top.Items.Cluster(c.From)
-	if receiver, _ := p.Top.Items.Cluster(c.To); receiver != sender {
+	sender, _ := p.Index.Topology.Items.Cluster(c.From)
+	if receiver, _ := p.Index.Topology.Items.Cluster(c.To); receiver != sender {
 		wording |= crossBit
 	}
 	return wording
 }
 
 // newViews returns the views that the program has not printed in an earlier set of the same bank.
-func (p *Output) newViews() []record.View {
+func (p *Evidence) newViews() []record.View {
 	if p.Set.StartBalances == nil {
 		return p.Set.Views
 	}
@@ -139,7 +138,7 @@ func (p *Output) newViews() []record.View {
 }
 
 // viewsSoFar returns record.Conduct.Views and Leaders at the end of the set.
-func (p *Output) viewsSoFar() (views []uint32, leaders []string) {
+func (p *Evidence) viewsSoFar() (views []uint32, leaders []string) {
 	if p.Set.StartBalances != nil {
 		views, leaders = slices.Clone(p.before().Views), slices.Clone(p.before().Leaders)
 	}
@@ -156,7 +155,9 @@ func (p *Output) viewsSoFar() (views []uint32, leaders []string) {
 	return views, leaders
 }
 
-func (p *Output) clusterName(node string) string { return p.Top.Clusters[p.ClusterOf[node]].ID }
+func (p *Evidence) clusterName(node string) string {
+	return p.Index.Topology.Clusters[p.Index.ClusterOfNode[node]].ID
+}
 
 func viewHash(v *record.View) uint32 {
 	return hashOf(fmt.Sprintln(v.Cluster, v.Ballot, v.Leader))

@@ -6,7 +6,7 @@ import (
 )
 
 // contention counts by the witness of a console's set.
-func (p *Output) contention() (c onboth.Contention) {
+func (p *Evidence) contention() (c onboth.Contention) {
 	locked := map[int]bool{}
 	for _, step := range p.Best.Steps {
 		switch step.Fate {
@@ -19,7 +19,7 @@ func (p *Output) contention() (c onboth.Contention) {
 	if c.Committed*100 >= p.Set.Rules.MinCommitted*(c.Committed+c.Locked) {
 		return c
 	}
-	budget := RefuteSteps
+	budget := RefutationSteps
 	for _, g := range p.Problem(p.Best.Hypothesis).Groups() {
 		for i, t := range g.Transfers {
 			if !locked[t.ID] || budget <= 0 {
@@ -37,7 +37,7 @@ func (p *Output) contention() (c onboth.Contention) {
 }
 
 // lockedCrossShard returns how many cross-shard transfers only a lock excuses, or 0 if one has committed.
-func (p *Output) lockedCrossShard() (locked int) {
+func (p *Evidence) lockedCrossShard() (locked int) {
 	for _, step := range p.Best.Steps {
 		switch {
 		case !step.Cross:

@@ -28,7 +28,7 @@ func (j *Inspection) coverRows(expected []testset.Expectation) {
 }
 
 // coverBalances notes the replicas and balances that the witness of a console's set did not have to explain.
-func (j *Inspection) coverBalances(p *Output) {
+func (j *Inspection) coverBalances(p *Evidence) {
 	if crashed := j.Set.Console.Exit != ""; crashed && len(p.balances) == 0 {
 		return // no better `ask` would show them
 	}
@@ -38,7 +38,7 @@ func (j *Inspection) coverBalances(p *Output) {
 		used[c] = true
 	}
 	silent, down, moved, movesItems := 0, 0, 0, p.movesItems()
-	for _, r := range p.Best.Replicas {
+	for _, r := range p.Best.Hypothesis.Replicas {
 		switch {
 		case r.ID == "" || !used[r.Cluster] || len(p.byNode[r.ID]) > 0:
 		case r.Live:
@@ -50,7 +50,7 @@ func (j *Inspection) coverBalances(p *Output) {
 	for i := range p.balances {
 		b := &p.balances[i]
 		held := func(r Replica) bool { return r.ID == b.Node && p.Oracle.Holds(r.Cluster, r.Replica, b.Item) }
-		if movesItems && !slices.ContainsFunc(p.Best.Replicas, held) {
+		if movesItems && !slices.ContainsFunc(p.Best.Hypothesis.Replicas, held) {
 			moved++
 		}
 	}

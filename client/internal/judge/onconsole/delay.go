@@ -20,7 +20,7 @@ func DelayExplainsReading(set *record.Set) bool {
 
 // committedInvalid reports whether the program says that it has committed a transfer which no bank accepts.
 func committedInvalid(set *record.Set) bool {
-	v := &Evidence{Index: indexed.New(set)}
+	v := &Evidence{Set: set, Index: indexed.New(set)}
 	return slices.ContainsFunc(set.Console.Answers, func(a record.Answer) bool {
 		known := a.Command >= 0 && a.Command < len(set.Set.Commands)
 		return known && a.Outcome == outcome.Committed && !v.valid(&set.Set.Commands[a.Command])
@@ -32,7 +32,7 @@ func committedInvalid(set *record.Set) bool {
 func (v *Evidence) partlyExecuted(h *Hypothesis) bool {
 	whole := v.Problem(h)
 	halves := inHalves(whole)
-	budget := RefuteSteps
+	budget := RefutationSteps
 	for _, o := range whole.Observations {
 		if o.ID >= 0 { // not of a node
 			continue

@@ -7,8 +7,8 @@ import (
 
 // The checks of consoles.
 var (
-	KindRules   = &finding.Kind{Source: result.SourceInvariant, Name: result.CheckRules}
-	kindWitness = &finding.Kind{Source: result.SourceOracle, Name: result.CheckWitness}
+	KindLocalExecution = &finding.Kind{Source: result.SourceInvariant, Name: result.CheckRules}
+	kindWitness        = &finding.Kind{Source: result.SourceOracle, Name: result.CheckWitness}
 )
 
 // rulePrinted is the rule that a wrong balance of a console breaks.

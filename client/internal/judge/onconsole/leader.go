@@ -26,7 +26,7 @@ const maxProbedStops = 16
 // judgeLeaderStops says which LFs of a set that passes are not shown, and withdraws the pass if the course
 // requires that they are, or if another node than the leader was stopped.
 func (j *Inspection) judgeLeaderStops() {
-	p := j.Printed
+	p := j.Console
 	stops := p.leaderStops()
 	if len(stops) == 0 {
 		return
@@ -48,7 +48,7 @@ func (j *Inspection) judgeLeaderStops() {
 }
 
 // leaderStops returns the positions of the LFs at which a cluster of the set's items had a majority, and so a leader.
-func (p *Output) leaderStops() (positions []int) {
+func (p *Evidence) leaderStops() (positions []int) {
 	for i := range p.Set.Set.Commands {
 		c := &p.Set.Set.Commands[i]
 		if c.Kind != testset.LeaderFail {
@@ -56,8 +56,8 @@ func (p *Output) leaderStops() (positions []int) {
 		}
 		led := func(item int64) bool {
 			home, exists := p.Oracle.Cluster(item)
-			meant := exists && c.Concerns(p.Top.Clusters[home].ID)
-			return meant && p.Oracle.Access(p.Best.scenarios, item, item, p.Batch[i]).Possible
+			meant := exists && c.Concerns(p.Index.Topology.Clusters[home].ID)
+			return meant && p.Oracle.Access(p.Best.Hypothesis.scenarios, item, item, p.Index.BatchOfCommand[i]).Possible
 		}
 		if slices.ContainsFunc(p.Oracle.Items(), led) {
 			positions = append(positions, i)
@@ -82,13 +82,13 @@ func needless(set *record.Set, stops []int) (n int) {
 }
 
 func mayHaveWitness(set *record.Set) bool {
-	p, err := searchPrinted(set, func(v *Evidence) *solution { return v.solve(probeSteps) })
+	p, err := searchPrinted(set, func(v *Evidence) *Solution { return v.solve(probeSteps) })
 	return err != nil || p.Best.incomplete || len(p.Best.Refuted)+len(p.Best.missing) == 0
 }
 
 // successors returns how many new views a cluster has at most, besides the one that the set began with.
-func (p *Output) successors() (most int) {
-	for c := range p.Top.Clusters {
+func (p *Evidence) successors() (most int) {
+	for c := range p.Index.Topology.Clusters {
 		views := p.newViewsOf(c)
 		n := len(views)
 		if n > 0 && p.beginsWithElection(c, &views[0]) {
@@ -100,15 +100,15 @@ func (p *Output) successors() (most int) {
 }
 
 // newViewsOf returns the new views of a cluster. Those that name none are the first cluster's.
-func (p *Output) newViewsOf(cluster int) []record.View {
+func (p *Evidence) newViewsOf(cluster int) []record.View {
 	return slices.DeleteFunc(slices.Clone(p.newViews()), func(v record.View) bool {
-		return v.Cluster != p.Top.Clusters[cluster].ID && (v.Cluster != "" || cluster > 0)
+		return v.Cluster != p.Index.Topology.Clusters[cluster].ID && (v.Cluster != "" || cluster > 0)
 	})
 }
 
 // beginsWithElection reports whether the first new view of a cluster may be that of the leader at the start of the
 // set. Some programs print that view, and in others the first node leads without one.
-func (p *Output) beginsWithElection(cluster int, first *record.View) bool {
+func (p *Evidence) beginsWithElection(cluster int, first *record.View) bool {
 	if p.Set.StartBalances != nil {
 		earlier := p.earlierLeaders(cluster)
 		return len(earlier) > 0 && !slices.ContainsFunc(earlier, p.liveAtStart)
@@ -116,19 +116,19 @@ func (p *Output) beginsWithElection(cluster int, first *record.View) bool {
 	return first.Leader == "" || first.Leader == p.firstLive(cluster)
 }
 
-func (p *Output) earlierLeaders(cluster int) []string {
+func (p *Evidence) earlierLeaders(cluster int) []string {
 	if p.Set.StartBalances == nil {
 		return nil
 	}
-	return slices.DeleteFunc(slices.Clone(p.before().Leaders), func(id string) bool { return p.ClusterOf[id] != cluster })
+	return slices.DeleteFunc(slices.Clone(p.before().Leaders), func(id string) bool { return p.Index.ClusterOfNode[id] != cluster })
 }
 
-func (p *Output) liveAtStart(node string) bool {
+func (p *Evidence) liveAtStart(node string) bool {
 	return p.Set.Set.StartsLive(node)
 }
 
-func (p *Output) firstLive(cluster int) string {
-	for _, n := range p.Top.Clusters[cluster].Nodes {
+func (p *Evidence) firstLive(cluster int) string {
+	for _, n := range p.Index.Topology.Clusters[cluster].Nodes {
 		if p.liveAtStart(n.ID) {
 			return n.ID
 		}
@@ -137,7 +137,7 @@ func (p *Output) firstLive(cluster int) string {
 }
 
 // namedLeaders returns the nodes that have led a cluster during the set, or nil unless the views name them all.
-func (p *Output) namedLeaders(cluster int) []string {
+func (p *Evidence) namedLeaders(cluster int) []string {
 	views := p.newViewsOf(cluster)
 	leaders := slices.DeleteFunc(p.earlierLeaders(cluster), func(id string) bool { return !p.liveAtStart(id) })
 	firstNamed := len(leaders) > 0 || len(views) > leaderFailures(p.Set) || len(views) > 0 && p.beginsWithElection(cluster, &views[0])
@@ -159,8 +159,8 @@ func (p *Output) namedLeaders(cluster int) []string {
 }
 
 // stoppedFollower returns a node that only LF excuses although it has not led, with the leaders of its cluster.
-func (p *Output) stoppedFollower() (node string, leaders []string) {
-	for _, r := range p.Best.Replicas {
+func (p *Evidence) stoppedFollower() (node string, leaders []string) {
+	for _, r := range p.Best.Hypothesis.Replicas {
 		failed := faults.StopsByName(&p.Set.Set, r.ID) || faults.Cuts.In(&p.Set.Set)
 		if r.ID == "" || failed || !p.liveAtStart(r.ID) || !p.stopped(&r) || !p.staysBehind(r.ID) {
 			continue
@@ -173,11 +173,11 @@ func (p *Output) stoppedFollower() (node string, leaders []string) {
 	return "", nil
 }
 
-// StaysBehind reports whether a node lacks a change of this set.
-func (p *Output) staysBehind(node string) bool {
+// staysBehind reports whether a node lacks a change of this set.
+func (p *Evidence) staysBehind(node string) bool {
 	return slices.ContainsFunc(p.byNode[node], func(b *record.Printed) bool {
 		result, known := p.Best.result[b.Item]
-		return known && result != p.Start(b.Item) && result != b.Balance
+		return known && result != p.StartBalance(b.Item) && result != b.Balance
 	})
 }
 

@@ -21,7 +21,7 @@ func (j *Inspection) ApplyLocalExecution(e *oracle.Expectation) {
 	certain := slices.DeleteFunc(slices.Clone(j.Findings), func(f finding.Finding) bool {
 		return !finding.Fails(f) || !f.Kind.UnderAnyRules
 	})
-	if p := j.Printed; p != nil {
+	if p := j.Console; p != nil {
 		certain = slices.Concat(certain, p.overdrawn(), p.createdMoney())
 	}
 	if len(certain) > 0 {
@@ -41,9 +41,9 @@ func (j *Inspection) ApplyLocalExecution(e *oracle.Expectation) {
 	}
 	switch {
 	case alone == 0 && !slices.ContainsFunc(j.Findings, finding.Fails):
-	case alone > 0 && alone == transfers && j.Printed != nil && j.executedAlone():
+	case alone > 0 && alone == transfers && j.Console != nil && j.executedAlone():
 	default:
-		j.Findings = []finding.Finding{finding.New(KindRules, result.Unknown, finding.Words("a replicated state"), finding.Words("local states"),
+		j.Findings = []finding.Finding{finding.New(KindLocalExecution, result.Unknown, finding.Words("a replicated state"), finding.Words("local states"),
 			"in this course a covered transfer executes on the sender's server alone, and the receiver learns of it at the next consensus; the balances cannot be judged without knowing when that was").Titled("execution: local")}
 		// More time can bring only a set to pass in which all transfers have a majority, or none has.
 		j.Findings[0].Permanent = 0 < alone && alone < transfers
@@ -51,18 +51,18 @@ func (j *Inspection) ApplyLocalExecution(e *oracle.Expectation) {
 }
 
 // had returns what a node showed of an item after the set before, or else what its cluster had.
-func (p *Output) had(node string, item int64) int64 {
-	if span, lags := p.Stale[node][item]; lags && span[0] == span[1] {
+func (p *Evidence) had(node string, item int64) int64 {
+	if span, lags := p.Set.Console.Stale[node][item]; lags && span[0] == span[1] {
 		return span[0]
 	}
 	return p.Set.StartBalance(item)
 }
 
 // overdrawn returns a balance that has become negative, or more negative, in this set.
-func (p *Output) overdrawn() []finding.Finding {
+func (p *Evidence) overdrawn() []finding.Finding {
 	for _, b := range p.balances {
 		if b.Balance < min(p.had(b.Node, b.Item), 0) {
-			f := finding.New(onboth.KindOverdraft, result.Fail, finding.Words("at least 0"), finding.Number(b.Balance), "item %s is %d", p.Top.ItemName(b.Item), b.Balance)
+			f := finding.New(onboth.KindOverdraft, result.Fail, finding.Words("at least 0"), finding.Number(b.Balance), "item %s is %d", p.Index.Topology.ItemName(b.Item), b.Balance)
 			f.Quote = finding.Quote{Lead: finding.Say(": "), Text: b.Text}
 			return []finding.Finding{f.OnItem(b.Item)}
 		}
@@ -72,14 +72,14 @@ func (p *Output) overdrawn() []finding.Finding {
 
 // createdMoney returns a view of all accounts that adds up to more than the bank has. A receiver that learns
 // late makes the sum too small, never too large. A sum that was too large before the set is not judged again.
-func (p *Output) createdMoney() []finding.Finding {
+func (p *Evidence) createdMoney() []finding.Finding {
 	spent := map[int64]int64{}
 	for i := range p.Commands {
 		if c := &p.Commands[i]; p.valid(c) {
 			spent[c.From] += min(c.Amount, plenty)
 		}
 	}
-	items := slices.Concat(p.Oracle.Items(), slices.Collect(maps.Keys(p.By)), slices.Collect(maps.Keys(p.Set.StartBalances)), p.Open)
+	items := slices.Concat(p.Oracle.Items(), slices.Collect(maps.Keys(p.Printed)), slices.Collect(maps.Keys(p.Set.StartBalances)), p.Set.Console.Open)
 	slices.Sort(items)
 	items = slices.Compact(items)
 	exceeds := func(balance func(item int64) (node string, shown *record.Printed)) (sum, total int64, created bool) {
@@ -89,18 +89,18 @@ func (p *Output) createdMoney() []finding.Finding {
 			least := max(p.had(node, item)-spent[item], 0)
 			if b != nil {
 				least = b.Balance
-			} else if p.OpenItems[item] {
+			} else if p.UnknownStart[item] {
 				least = 0
 			}
-			sum, total, before = sum+least, total+p.Top.Balance(item), before+p.had(node, item)
+			sum, total, before = sum+least, total+p.Index.Topology.Balance(item), before+p.had(node, item)
 		}
 		return sum, total, sum > total && before <= total
 	}
 	// Each account as its own server sees it, and then each server's copy of all accounts.
 	views := []func(int64) (string, *record.Printed){p.ownView}
-	for _, n := range p.Top.Nodes() {
+	for _, n := range p.Index.Topology.Nodes() {
 		if len(p.byNode[n.ID]) == len(items) {
-			views = append(views, func(item int64) (string, *record.Printed) { return n.ID, p.By[item][n.ID] })
+			views = append(views, func(item int64) (string, *record.Printed) { return n.ID, p.Printed[item][n.ID] })
 		}
 	}
 	for _, view := range views {
@@ -113,26 +113,26 @@ func (p *Output) createdMoney() []finding.Finding {
 }
 
 // serverOf returns the server of an item's client: the items and the nodes of a cluster are in the same order.
-func (p *Output) serverOf(item int64) string {
-	c, ok := p.Top.Items.Cluster(item)
-	if k := item - p.Top.Items.Ranges[0].First; ok && len(p.Top.Clusters) == 1 && k < int64(len(p.Top.Clusters[c].Nodes)) {
-		return p.Top.Clusters[c].Nodes[k].ID
+func (p *Evidence) serverOf(item int64) string {
+	c, ok := p.Index.Topology.Items.Cluster(item)
+	if k := item - p.Index.Topology.Items.Ranges[0].First; ok && len(p.Index.Topology.Clusters) == 1 && k < int64(len(p.Index.Topology.Clusters[c].Nodes)) {
+		return p.Index.Topology.Clusters[c].Nodes[k].ID
 	}
 	return ""
 }
 
 // ownView returns the balance of an item on the server of its client, or where the console names no node.
-func (p *Output) ownView(item int64) (node string, shown *record.Printed) {
-	if b := p.By[item][""]; b != nil {
+func (p *Evidence) ownView(item int64) (node string, shown *record.Printed) {
+	if b := p.Printed[item][""]; b != nil {
 		return "", b
 	}
-	return p.serverOf(item), p.By[item][p.serverOf(item)]
+	return p.serverOf(item), p.Printed[item][p.serverOf(item)]
 }
 
 // ExecutedAlone passes a set without any majority if its covered transfers were executed, and no others. A
 // receiver may know of its credits or not; it cannot spend them without a consensus.
 func (j *Inspection) executedAlone() bool {
-	p := j.Printed
+	p := j.Console
 	if slices.ContainsFunc(p.Commands, func(c testset.Command) bool { return c.Marker() }) || len(p.Set.Problems) > 0 {
 		return false
 	}
@@ -152,7 +152,7 @@ func (j *Inspection) executedAlone() bool {
 		switch own := p.had(node, item) - paid[item]; {
 		case b == nil && down, b != nil && b.Balance == own:
 			uncredited += int(min(credits[item], 1))
-		case b == nil, p.OpenItems[item], b.Balance != own+credits[item]:
+		case b == nil, p.UnknownStart[item], b.Balance != own+credits[item]:
 			return false
 		}
 	}
@@ -163,8 +163,8 @@ func (j *Inspection) executedAlone() bool {
 		}
 	}
 	// The rows and the reads are judged as they are; the witness of a replicated bank does not apply.
-	j.Findings = slices.DeleteFunc(j.Findings, func(f finding.Finding) bool { return f.Kind == onboth.KindNodeBalance || f.Kind.AboutWitness() })
-	j.Findings = append(j.Findings, finding.New(KindRules, result.Pass, finding.Words("covered transfers, executed alone"), finding.Words("as the course says"), "").Titled("execution: local"))
+	j.Findings = slices.DeleteFunc(j.Findings, func(f finding.Finding) bool { return f.Kind == onboth.KindPredictedBalance || f.Kind.AboutWitness() })
+	j.Findings = append(j.Findings, finding.New(KindLocalExecution, result.Pass, finding.Words("covered transfers, executed alone"), finding.Words("as the course says"), "").Titled("execution: local"))
 	j.Skip(gap.LocalCredits, uncredited)
 	return !slices.ContainsFunc(j.Findings, finding.Fails)
 }

@@ -18,7 +18,7 @@ func MayStillPass(set *record.Set) bool { return onTheWay(set, (*Evidence).under
 
 // onTheWay reports whether a test holds for the balances of a set under some hypothesis, and no read is wrong.
 func onTheWay(set *record.Set, holds func(*Evidence, *Hypothesis) bool) bool {
-	set = indexed.AsJudged(set, nil)
+	set = indexed.WithoutEarlierErrors(set, nil)
 	if readsRefuted(set) {
 		return false
 	}
@@ -71,9 +71,9 @@ func (v *Evidence) underWay(h *Hypothesis) bool {
 			lags := len(stale[node]) > 0 || node == "" && len(stale) > 0
 			span, named := spans[b.Item]
 			moving := named && o.Until > 0 && span[0] <= b.Value && b.Value <= span[1] &&
-				(lags || addsUp(touching[b.Item], b.Item, b.Value-v.Start(b.Item), o.Until))
+				(lags || addsUp(touching[b.Item], b.Item, b.Value-v.StartBalance(b.Item), o.Until))
 			catchingUp := lags && v.passed(b.Item, b.Value)
-			if !moving && !catchingUp && b.Value != v.Start(b.Item) && !v.MayBeStale(node, b.Item, b.Value) {
+			if !moving && !catchingUp && b.Value != v.StartBalance(b.Item) && !v.MayBeStale(node, b.Item, b.Value) {
 				return false
 			}
 		}

@@ -14,13 +14,6 @@ import (
 	"paxbank/internal/topology"
 )
 
-// Output is what a console showed of a set, with what is possible.
-type Output struct {
-	*record.Console
-	*Evidence
-	Best *solution
-}
-
 // Predict predicts a set that was run with a console. Which leaders failed is not known.
 func Predict(set *record.Set) (*oracle.Expectation, error) {
 	may := map[int64]oracle.Values{}
@@ -33,22 +26,22 @@ func Predict(set *record.Set) (*oracle.Expectation, error) {
 }
 
 // printedBy indexes what a console showed, without a search.
-func printedBy(set *record.Set) (*Output, error) {
+func printedBy(set *record.Set) (*Evidence, error) {
 	e, err := Predict(set)
 	if err != nil {
 		return nil, err
 	}
-	return &Output{Console: set.Console, Evidence: NewEvidence(indexed.New(set), e, set.Console)}, nil
+	return NewEvidence(indexed.New(set), e, set.Console), nil
 }
 
 // searchPrinted searches for the witness of a console's set. A leader that LF stopped may be back when the
 // set has ended, so that is tried if nothing else explains the balances.
-func searchPrinted(set *record.Set, solve func(*Evidence) *solution) (*Output, error) {
+func searchPrinted(set *record.Set, solve func(*Evidence) *Solution) (*Evidence, error) {
 	p, err := printedBy(set)
 	if err != nil {
 		return nil, err
 	}
-	if p.Best = solve(p.Evidence); p.Best.distance == 0 || !p.Course() || leaderFailures(set) == 0 {
+	if p.Best = solve(p); p.Best.distance == 0 || !p.Index.Lenient() || leaderFailures(set) == 0 {
 		return p, nil
 	}
 	back, err := printedBy(withLeadersBack(set))
@@ -56,7 +49,7 @@ func searchPrinted(set *record.Set, solve func(*Evidence) *solution) (*Output, e
 		return nil, err
 	}
 	back.leadersBackAfter = p.Oracle.Batches()
-	back.Best = solve(back.Evidence)
+	back.Best = solve(back)
 	evidentlyBack := p.allEqual() || p.stoppedLeaderIsCurrent()
 	if back.Best.distance < p.Best.distance || back.Best.distance == p.Best.distance && evidentlyBack {
 		return back, nil
@@ -64,7 +57,7 @@ func searchPrinted(set *record.Set, solve func(*Evidence) *solution) (*Output, e
 	return p, nil
 }
 
-func wholeBudget(v *Evidence) *solution { return v.solve(WitnessSteps) }
+func wholeBudget(v *Evidence) *Solution { return v.solve(WitnessSteps) }
 
 // withLeadersBack returns the set with an R at its end for each node that only an LF can have stopped.
 func withLeadersBack(set *record.Set) *record.Set {
@@ -97,13 +90,13 @@ func inOrderOfReturn(set *record.Set) (ids []string) {
 }
 
 // stoppedLeaderIsCurrent reports whether a node that the best hypothesis lets an LF stop shows the final state.
-func (p *Output) stoppedLeaderIsCurrent() bool {
-	for _, stopped := range p.Best.Replicas {
+func (p *Evidence) stoppedLeaderIsCurrent() bool {
+	for _, stopped := range p.Best.Hypothesis.Replicas {
 		if stopped.Live || !liveWithoutLF(&p.Set.Set, stopped.ID) {
 			continue
 		}
 		isModel := func(r Replica) bool { return p.Current(r.Replica) && p.showTheSame(stopped.ID, r.ID) }
-		if slices.ContainsFunc(p.Best.Replicas, isModel) {
+		if slices.ContainsFunc(p.Best.Hypothesis.Replicas, isModel) {
 			return true
 		}
 	}
@@ -111,9 +104,9 @@ func (p *Output) stoppedLeaderIsCurrent() bool {
 }
 
 // showTheSame reports whether two nodes show balances, and the same ones.
-func (p *Output) showTheSame(node, other string) bool {
+func (p *Evidence) showTheSame(node, other string) bool {
 	differs := func(b *record.Printed) bool {
-		theirs := p.By[b.Item][other]
+		theirs := p.Printed[b.Item][other]
 		return theirs == nil || theirs.Balance != b.Balance
 	}
 	shown := p.byNode[node]
@@ -121,7 +114,7 @@ func (p *Output) showTheSame(node, other string) bool {
 }
 
 // allEqual reports whether every node that was live at the start shows the same balances.
-func (p *Output) allEqual() bool {
+func (p *Evidence) allEqual() bool {
 	shown := map[int64]int64{}
 	for _, b := range p.balances {
 		if !p.Set.Set.StartsLive(b.Node) {
@@ -142,8 +135,8 @@ func Printed(set *record.Set) (right, wrong int) {
 	if err != nil {
 		return 0, 0
 	}
-	for i := range p.Balances {
-		b := &p.Balances[i]
+	for i := range p.Set.Console.Balances {
+		b := &p.Set.Console.Balances[i]
 		if allowed, known := p.Possible(b.Node, b.Item); known && allowed.Contains(b.Balance) {
 			right++
 		} else if known {
@@ -155,12 +148,12 @@ func Printed(set *record.Set) (right, wrong int) {
 
 // LeftOut returns the positions of the transfers that the witness of a console's set does not commit.
 func LeftOut(set *record.Set) (commands []int) {
-	p, _ := searchPrinted(indexed.AsJudged(set, nil), wholeBudget) // nil with an error
+	p, _ := searchPrinted(indexed.WithoutEarlierErrors(set, nil), wholeBudget) // nil with an error
 	return p.LeftOut()
 }
 
 // LeftOut is the function LeftOut for an output that has been searched.
-func (p *Output) LeftOut() (commands []int) {
+func (p *Evidence) LeftOut() (commands []int) {
 	if p == nil {
 		return nil
 	}

@@ -27,7 +27,7 @@ func (v *Evidence) undecidedItems(h *Hypothesis) map[int64]int {
 		}
 
 		// A cluster has prepared the transfer only if it had a majority when the transfer was sent.
-		access := v.Oracle.Access(h.scenarios, c.From, c.To, v.Sent(i))
+		access := v.Oracle.Access(h.scenarios, c.From, c.To, v.BatchOf(i))
 		t := blocking.Transfer{Sender: c.From, Receiver: c.To, Coordinator: coordinator, Participant: participant, Outcome: v.AnswerTo[i].Outcome}
 		for _, side := range []int{coordinator, participant} {
 			if allowed := situation.Allowed(side, t); allowed.Balance && access.Cross && access.Quorum[side] {
@@ -41,7 +41,7 @@ func (v *Evidence) undecidedItems(h *Hypothesis) map[int64]int {
 // couldFinish reports whether the clusters of a transfer certainly worked together, in its batch or in a later one.
 func (v *Evidence) couldFinish(h *Hypothesis, i int) bool {
 	c := &v.Commands[i]
-	for batch := v.Sent(i); batch <= v.Oracle.Batches(); batch++ {
+	for batch := v.BatchOf(i); batch <= v.Oracle.Batches(); batch++ {
 		if v.Oracle.Access(h.scenarios, c.From, c.To, batch).Certain {
 			return true
 		}
@@ -50,11 +50,11 @@ func (v *Evidence) couldFinish(h *Hypothesis, i int) bool {
 }
 
 // coverUndecided notes the balances of a pass that only an undecided transfer explains.
-func (j *Inspection) coverUndecided(p *Output) {
+func (j *Inspection) coverUndecided(p *Evidence) {
 	var counts [2]int // by side
 	for item, side := range p.undecidedItems(p.Best.Hypothesis) {
-		for _, r := range p.Best.Replicas {
-			if shown := p.By[item][r.ID]; p.Current(r.Replica) && differs(shown, p.Best.result[item]) {
+		for _, r := range p.Best.Hypothesis.Replicas {
+			if shown := p.Printed[item][r.ID]; p.Current(r.Replica) && differs(shown, p.Best.result[item]) {
 				counts[side]++
 				break
 			}

@@ -45,7 +45,7 @@ func Weaknesses(blank *record.Set, verdict func(*record.Set) result.Verdict) (li
 			set.Console.Balances = append(set.Console.Balances, record.Printed{Item: item, Balance: balances[item]})
 		}
 		// Mostly there is no witness. To say why, or to try every way in which LF can fail nodes, takes seconds.
-		found, err := searchPrinted(&set, func(v *Evidence) *solution { return v.solve(probeSteps) })
+		found, err := searchPrinted(&set, func(v *Evidence) *Solution { return v.solve(probeSteps) })
 		if !set.Rules.LocalExecution && (err != nil || found.Best.distance > 0) {
 			return false
 		}

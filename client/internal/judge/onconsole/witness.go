@@ -8,7 +8,7 @@ import (
 	"paxbank/client/internal/judge/finding"
 	"paxbank/client/internal/judge/indexed"
 	"paxbank/client/internal/judge/lists"
-	"paxbank/client/internal/judge/refutation"
+	"paxbank/client/internal/judge/onboth"
 	"paxbank/client/internal/judge/result"
 	"paxbank/client/internal/judge/sentence"
 	"paxbank/client/internal/judge/witness"
@@ -19,9 +19,9 @@ import (
 // WitnessSteps limits the search for the witness of one set, to about a second.
 const WitnessSteps = 70_000_000
 
-// solution is the result of the search under one hypothesis.
-type solution struct {
-	*Hypothesis
+// Solution is the result of the search under one hypothesis.
+type Solution struct {
+	Hypothesis         *Hypothesis
 	Steps              []witness.Step
 	Refuted, Unsettled []*witness.Problem                    // groups
 	Reasons            map[*witness.Problem]*finding.Finding // by refuted group, once refutations has found them
@@ -45,7 +45,7 @@ const (
 )
 
 // solve returns the solution that explains most.
-func (v *Evidence) solve(budget int) (best *solution) {
+func (v *Evidence) solve(budget int) (best *Solution) {
 	for h := range v.Hypotheses {
 		if best != nil && budget <= 0 {
 			best.incomplete = len(best.Refuted) > 0
@@ -64,8 +64,8 @@ func (v *Evidence) solve(budget int) (best *solution) {
 	return best
 }
 
-func (v *Evidence) solveWith(h *Hypothesis, budget *int) *solution {
-	s := &solution{Hypothesis: h, result: map[int64]int64{}, missing: map[int64][]string{}}
+func (v *Evidence) solveWith(h *Hypothesis, budget *int) *Solution {
+	s := &Solution{Hypothesis: h, result: map[int64]int64{}, missing: map[int64][]string{}}
 	for _, r := range h.Replicas {
 		for _, b := range v.byNode[r.ID] {
 			if v.Oracle.Holds(r.Cluster, r.Replica, b.Item) && (!r.Inherited || v.Set.Console.Stale != nil) {
@@ -85,7 +85,7 @@ func (v *Evidence) solveWith(h *Hypothesis, budget *int) *solution {
 			s.Unsettled = append(s.Unsettled, g)
 		case witness.Refuted:
 			s.Refuted = append(s.Refuted, g)
-			if slices.ContainsFunc(g.Transfers, func(t witness.Transfer) bool { return h.idle(v.Oracle, &v.Commands[t.ID], v.Sent(t.ID)) }) {
+			if slices.ContainsFunc(g.Transfers, func(t witness.Transfer) bool { return h.idle(v.Oracle, &v.Commands[t.ID], v.BatchOf(t.ID)) }) {
 				s.distance = weightIdle
 			}
 		}
@@ -96,13 +96,13 @@ func (v *Evidence) solveWith(h *Hypothesis, budget *int) *solution {
 
 // complete adds the witness of a group. Consoles leave out items that have not changed, so a witness that
 // changes an item which is not shown is replaced by one that does not, if there is one.
-func (v *Evidence) complete(s *solution, g *witness.Problem, steps []witness.Step, budget *int) {
+func (v *Evidence) complete(s *Solution, g *witness.Problem, steps []witness.Step, budget *int) {
 	unchanged, changes := witness.Observation{After: v.LastPhase(), Until: v.LastPhase()}, false
 	items, result, lacking := g.Items(), v.Replay(steps), map[int64][]string{}
 	for _, item := range items {
 		if nodes := v.lacking(s.Hypothesis, item); nodes != nil {
 			lacking[item], changes = nodes, changes || result[item] != 0
-			unchanged.Balances = append(unchanged.Balances, witness.Balance{Item: item, Value: v.Start(item)})
+			unchanged.Balances = append(unchanged.Balances, witness.Balance{Item: item, Value: v.StartBalance(item)})
 		}
 	}
 	if changes {
@@ -114,7 +114,7 @@ func (v *Evidence) complete(s *solution, g *witness.Problem, steps []witness.Ste
 	}
 	s.Steps = append(s.Steps, steps...)
 	for _, item := range items {
-		if s.result[item] = v.Start(item) + result[item]; lacking[item] != nil && (result[item] != 0 || v.unread(item, lacking[item])) {
+		if s.result[item] = v.StartBalance(item) + result[item]; lacking[item] != nil && (result[item] != 0 || v.unread(item, lacking[item])) {
 			s.missing[item] = lacking[item]
 		}
 	}
@@ -158,7 +158,7 @@ func (v *Evidence) required(h *Hypothesis, item int64) (ids []string) {
 
 // lacking returns the required nodes that do not show an item, or nil.
 func (v *Evidence) lacking(h *Hypothesis, item int64) (ids []string) {
-	shown := v.By[item]
+	shown := v.Printed[item]
 	if v.Set.Console == nil || shown[""] != nil || v.Set.Console.OneReplica && len(shown) > 0 {
 		return nil
 	}
@@ -169,7 +169,7 @@ func (v *Evidence) lacking(h *Hypothesis, item int64) (ids []string) {
 const maxWitnessed = 400
 
 // witnessCheck shows the witness of a set that passed.
-func (v *Evidence) witnessCheck(s *solution) finding.Finding {
+func (v *Evidence) witnessCheck(s *Solution) finding.Finding {
 	const noMajority, cancels = witness.Locked + 1, witness.Locked + 2
 	labels := [...]string{
 		witness.Committed: "committed, in this order", witness.NoMoney: "no money", witness.Locked: "locked by another transfer",
@@ -198,7 +198,7 @@ func (v *Evidence) witnessCheck(s *solution) finding.Finding {
 	if n := len(lines[cancels]); n > 0 {
 		seen = finding.Words("%s, and %d cancel each other", seen, n)
 	}
-	return finding.New(kindWitness, result.Pass, finding.Words(refutation.OneExecution), seen, "%s", strings.Join(parts, "; "))
+	return finding.New(kindWitness, result.Pass, finding.Words(onboth.OneExecution), seen, "%s", strings.Join(parts, "; "))
 }
 
 // RefuteAnswers returns the findings of answers that no single execution gives.
@@ -212,13 +212,13 @@ func RefuteAnswers(x *indexed.Index, e *oracle.Expectation, seen *record.Console
 }
 
 // unsettled returns the finding of a search that reached its limit, or nil.
-func (v *Evidence) unsettled(s *solution) []finding.Finding {
-	f := finding.New(kindWitness, result.Unknown, finding.Words(refutation.OneExecution), finding.Words(refutation.Unsettled), "no witness was found, and there are too many ways in which LF can have failed nodes to try them all")
+func (v *Evidence) unsettled(s *Solution) []finding.Finding {
+	f := finding.New(kindWitness, result.Unknown, finding.Words(onboth.OneExecution), finding.Words(onboth.Unsettled), "no witness was found, and there are too many ways in which LF can have failed nodes to try them all")
 	switch {
 	case s.incomplete:
 	case len(s.Unsettled) > 0:
 		g := s.Unsettled[0]
-		f.Message = finding.Say("the search for an execution of the %d transfers of item %s reached its limit of steps", len(g.Transfers), sentence.FirstFew(g.Items(), sentence.MaxNamed, v.Top.ItemName))
+		f.Message = finding.Say("the search for an execution of the %d transfers of item %s reached its limit of steps", len(g.Transfers), sentence.FirstFew(g.Items(), sentence.MaxNamed, v.Index.Topology.ItemName))
 	default:
 		return nil
 	}

@@ -119,7 +119,7 @@ func (v *Evidence) guess(cluster int, s oracle.Scenario, idleFrom int) guess {
 		for _, b := range v.byNode[r.ID] {
 			if other, ok := shown[b.Item]; !ok {
 				shown[b.Item] = b.Balance
-			} else if other != b.Balance && v.Oracle.Holds(cluster, *r, b.Item) && !v.OpenItems[b.Item] {
+			} else if other != b.Balance && v.Oracle.Holds(cluster, *r, b.Item) && !v.UnknownStart[b.Item] {
 				g.conflicts++
 			}
 		}

@@ -15,18 +15,21 @@ import (
 
 // Evidence is what was seen of a set, ready to be stated as a problem of package witness.
 type Evidence struct {
-	*indexed.Index
+	Set   *record.Set
+	Index *indexed.Index
+	// Best is the solution that explains most. It is nil before the search.
+	Best     *Solution
 	Oracle   *oracle.Expectation
 	balances []record.Printed
 	byNode   map[string][]*record.Printed
-	By       map[int64]map[string]*record.Printed // by item and node
+	Printed  map[int64]map[string]*record.Printed // by item and node
 	AnswerTo map[int]record.Answer                // by command
 	// Commands are those of the set, followed by the pending transfers of earlier sets.
-	Commands  []testset.Command
-	Phase     []int // by command. In file order every command is a phase, else every batch
-	ends      []int // the last phase of each batch, from batch 0
-	OpenItems map[int64]bool
-	moved     map[int64]bool
+	Commands     []testset.Command
+	PhaseOf      []int // by command. In file order every command is a phase, else every batch
+	ends         []int // the last phase of each batch, from batch 0
+	UnknownStart map[int64]bool
+	moved        map[int64]bool
 	// sometime are further balances that the items must have had at some moment.
 	sometime []witness.Balance
 	withheld map[int]bool // commands that are taken not to have committed
@@ -40,27 +43,27 @@ const plenty = 1 << 44
 // NewEvidence indexes what was seen of a set that has a prediction.
 func NewEvidence(x *indexed.Index, e *oracle.Expectation, seen *record.Console) *Evidence {
 	set := x.Set
-	v := &Evidence{Index: x, Oracle: e, balances: seen.Balances, byNode: map[string][]*record.Printed{}, AnswerTo: map[int]record.Answer{},
-		By:       map[int64]map[string]*record.Printed{},
-		Commands: slices.Concat(set.Set.Commands, seen.Pending), ends: []int{0}, OpenItems: map[int64]bool{}, moved: map[int64]bool{}}
+	v := &Evidence{Set: set, Index: x, Oracle: e, balances: seen.Balances, byNode: map[string][]*record.Printed{}, AnswerTo: map[int]record.Answer{},
+		Printed:  map[int64]map[string]*record.Printed{},
+		Commands: slices.Concat(set.Set.Commands, seen.Pending), ends: []int{0}, UnknownStart: map[int64]bool{}, moved: map[int64]bool{}}
 	for i := range v.balances {
 		b := &v.balances[i]
 		v.byNode[b.Node] = append(v.byNode[b.Node], b)
-		if v.By[b.Item] == nil {
-			v.By[b.Item] = map[string]*record.Printed{}
+		if v.Printed[b.Item] == nil {
+			v.Printed[b.Item] = map[string]*record.Printed{}
 		}
-		v.By[b.Item][b.Node] = b
+		v.Printed[b.Item][b.Node] = b
 	}
 	for _, a := range seen.Answers {
 		v.AnswerTo[a.Command] = a
 	}
 	for _, item := range seen.Open {
-		v.OpenItems[item] = true
+		v.UnknownStart[item] = true
 	}
 	phase := 1
 	for i := range set.Set.Commands {
 		c := &set.Set.Commands[i]
-		v.Phase = append(v.Phase, phase)
+		v.PhaseOf = append(v.PhaseOf, phase)
 		if c.Marker() {
 			v.ends = append(v.ends, phase)
 		}
@@ -73,17 +76,17 @@ func NewEvidence(x *indexed.Index, e *oracle.Expectation, seen *record.Console) 
 	}
 	v.ends = append(v.ends, phase)
 	for range seen.Pending {
-		v.Phase = append(v.Phase, 1)
+		v.PhaseOf = append(v.PhaseOf, 1)
 	}
 	return v
 }
 
 func (v *Evidence) anyOrder() bool { return v.Set.Order == record.OrderFree }
 
-// Sent returns the batch of a command. Pending transfers are there from the first.
-func (v *Evidence) Sent(i int) int {
-	if i < len(v.Batch) {
-		return v.Batch[i]
+// BatchOf returns the batch of a command. Pending transfers are there from the first.
+func (v *Evidence) BatchOf(i int) int {
+	if i < len(v.Index.BatchOfCommand) {
+		return v.Index.BatchOfCommand[i]
 	}
 	return 1
 }
@@ -91,9 +94,9 @@ func (v *Evidence) Sent(i int) int {
 // LastPhase returns the phase in which the set ends.
 func (v *Evidence) LastPhase() int { return v.ends[len(v.ends)-1] }
 
-// Start returns the first balance of an item, or plenty if that is not known.
-func (v *Evidence) Start(item int64) int64 {
-	if v.OpenItems[item] {
+// StartBalance returns the first balance of an item, or plenty if that is not known.
+func (v *Evidence) StartBalance(item int64) int64 {
+	if v.UnknownStart[item] {
 		return plenty
 	}
 	return v.Set.StartBalance(item)
@@ -104,7 +107,7 @@ func (v *Evidence) valid(c *testset.Command) bool { return c.ValidTransfer(v.Set
 // Problem states what has to be explained under a hypothesis. The ID of a transfer or a read is the position
 // of its command; that of a node's balances is negative, see hypothesis.replica.
 func (v *Evidence) Problem(h *Hypothesis) *witness.Problem {
-	p := &witness.Problem{Start: v.Start}
+	p := &witness.Problem{Start: v.StartBalance}
 	own := len(v.Set.Set.Commands)
 	for k := range v.Commands {
 		i := (k + own) % len(v.Commands) // pending transfers were sent first
@@ -141,9 +144,9 @@ func (v *Evidence) inOrderOfAnswers(list []witness.Transfer) {
 // transfer returns command i with what the majorities and its answer say. possible is false if these
 // contradict each other.
 func (v *Evidence) transfer(h *Hypothesis, i int) (t witness.Transfer, possible bool) {
-	c, sent := &v.Commands[i], v.Sent(i)
+	c, sent := &v.Commands[i], v.BatchOf(i)
 	a := v.Oracle.Access(h.scenarios, c.From, c.To, sent)
-	t = witness.Transfer{ID: i, From: c.From, To: c.To, Amount: c.Amount, Phase: v.Phase[i], First: v.Phase[i], Last: v.Phase[i],
+	t = witness.Transfer{ID: i, From: c.From, To: c.To, Amount: c.Amount, Phase: v.PhaseOf[i], First: v.PhaseOf[i], Last: v.PhaseOf[i],
 		Cross: a.Cross, Prepares: [2]bool{a.Cross && a.Quorum[0], a.Cross && a.Quorum[1]}}
 	last, retried := sent, v.retried(h, i)
 	if retried {
@@ -163,8 +166,8 @@ func (v *Evidence) transfer(h *Hypothesis, i int) (t witness.Transfer, possible 
 	}
 	locked := i < len(v.Set.Set.Commands) && v.Oracle.MayBeLocked(i)
 	// In file order the holder of the lock is an earlier command, and a move is no part of the problem.
-	t.Excused = retried || v.OpenItems[c.From] || locked && (!v.anyOrder() || v.moved[c.From] || v.moved[c.To])
-	t.Lockable = v.anyOrder() && indexed.LockAborts(v.Set)
+	t.Excused = retried || v.UnknownStart[c.From] || locked && (!v.anyOrder() || v.moved[c.From] || v.moved[c.To])
+	t.Lockable = v.anyOrder() && indexed.AllowsLockAborts(v.Set)
 	switch answer := v.AnswerTo[i].Outcome; {
 	case !possible || v.withheld[i]:
 		t.Known = witness.Omit
@@ -181,18 +184,18 @@ func (v *Evidence) transfer(h *Hypothesis, i int) (t witness.Transfer, possible 
 // one: its client sends it again, or a new leader finds it accepted.
 func (v *Evidence) retried(h *Hypothesis, i int) bool {
 	c := &v.Commands[i]
-	return i >= len(v.Set.Set.Commands) || !v.Oracle.Access(h.scenarios, c.From, c.To, v.Sent(i)).Certain
+	return i >= len(v.Set.Set.Commands) || !v.Oracle.Access(h.scenarios, c.From, c.To, v.BatchOf(i)).Certain
 }
 
 // read returns the observation that the answer to a read makes, if it makes one.
 func (v *Evidence) read(h *Hypothesis, i int) []witness.Observation {
 	c, value := &v.Commands[i], v.AnswerTo[i].Value
-	o := witness.Observation{ID: i, Balances: []witness.Balance{{Item: c.Item, Value: value}}, After: v.Phase[i] - 1, Until: v.Phase[i]}
+	o := witness.Observation{ID: i, Balances: []witness.Balance{{Item: c.Item, Value: value}}, After: v.PhaseOf[i] - 1, Until: v.PhaseOf[i]}
 	home, exists := v.Set.Topology.Items.Cluster(c.Item)
-	if !exists || v.OpenItems[c.Item] {
+	if !exists || v.UnknownStart[c.Item] {
 		return nil
 	}
-	if majority := v.Oracle.Access(h.scenarios, c.Item, c.Item, v.Sent(i)).Certain; !majority || c.Level == testset.Eventual {
+	if majority := v.Oracle.Access(h.scenarios, c.Item, c.Item, v.BatchOf(i)).Certain; !majority || c.Level == testset.Eventual {
 		if v.staleIn(home, c.Item, value) {
 			return nil
 		}
@@ -208,7 +211,7 @@ func (v *Evidence) observe(h *Hypothesis, k int, undecided map[int64]int) (list 
 	r := &h.Replicas[k]
 	o := witness.Observation{ID: -1 - k, After: v.ends[r.After], Until: v.ends[r.Until], InDoubt: !v.Current(r.Replica)}
 	for _, b := range v.byNode[r.ID] {
-		if !v.Oracle.Holds(r.Cluster, r.Replica, b.Item) || v.OpenItems[b.Item] || v.inherited(r, b) {
+		if !v.Oracle.Holds(r.Cluster, r.Replica, b.Item) || v.UnknownStart[b.Item] || v.inherited(r, b) {
 			continue
 		}
 

@@ -8,7 +8,7 @@ import (
 
 	"paxbank/client/internal/judge/finding"
 	"paxbank/client/internal/judge/lists"
-	"paxbank/client/internal/judge/refutation"
+	"paxbank/client/internal/judge/onboth"
 	"paxbank/client/internal/judge/sentence"
 	"paxbank/client/internal/judge/witness"
 	"paxbank/client/outcome"
@@ -17,24 +17,24 @@ import (
 
 const (
 	// probeSteps limits each search that only serves to word a failure, and RefuteSteps all those of a set.
-	probeSteps  = 300_000
-	RefuteSteps = 10_000_000
+	probeSteps      = 300_000
+	RefutationSteps = 10_000_000
 )
 
 // Refutation finds out why a group has no witness, by solving it again with weaker rules.
 type Refutation struct {
-	*Evidence
-	*Hypothesis
-	Group  *witness.Problem
-	final  map[int64]int64 // as the current nodes show it
-	Budget *int
+	Evidence   *Evidence
+	Hypothesis *Hypothesis
+	Group      *witness.Problem
+	final      map[int64]int64 // as the current nodes show it
+	Budget     *int
 	// GaveUp: a search for explanations has reached its limit.
 	GaveUp bool
 }
 
 // refutations returns a check for each of the smallest groups without a witness.
-func (v *Evidence) refutations(s *solution) (list []finding.Finding) {
-	budget := RefuteSteps
+func (v *Evidence) refutations(s *Solution) (list []finding.Finding) {
+	budget := RefutationSteps
 	s.Reasons = map[*witness.Problem]*finding.Finding{}
 	for _, g := range s.Refuted {
 		r := &Refutation{Evidence: v, Hypothesis: s.Hypothesis, Group: g, final: map[int64]int64{}, Budget: &budget}
@@ -59,23 +59,23 @@ func (r *Refutation) solvable(p *witness.Problem) bool {
 
 // fail returns the finding for a reason.
 func (r *Refutation) fail(reason string, items []int64, format string, args ...any) finding.Finding {
-	c := refutation.New(reason, format, args...).Titled("%s", r.names(items))
+	c := onboth.NoWitness(reason, format, args...).Titled("%s", r.names(items))
 	c.Items = items[:min(len(items), finding.MaxListed)]
 	for _, t := range r.Group.Transfers {
 		if len(c.Lines) < finding.MaxListed && (slices.Contains(c.Items, t.From) || slices.Contains(c.Items, t.To)) {
-			c.Lines = append(c.Lines, r.Commands[t.ID].Line)
+			c.Lines = append(c.Lines, r.Evidence.Commands[t.ID].Line)
 		}
 	}
 	return c
 }
 
 func (r *Refutation) names(items []int64) string {
-	return sentence.FirstFew(items, sentence.MaxNamed, r.Set.Topology.ItemName)
+	return sentence.FirstFew(items, sentence.MaxNamed, r.Evidence.Set.Topology.ItemName)
 }
 
 func (r *Refutation) state(balances []witness.Balance) string {
 	return sentence.FirstFew(balances, sentence.MaxNamed, func(b witness.Balance) string {
-		return fmt.Sprintf("item %s at %d", r.Set.Topology.ItemName(b.Item), b.Value)
+		return fmt.Sprintf("item %s at %d", r.Evidence.Set.Topology.ItemName(b.Item), b.Value)
 	})
 }
 
@@ -93,15 +93,15 @@ func (r *Refutation) check() finding.Finding {
 			r.final[b.Item] = b.Value
 		}
 	}
-	items, end := r.Group.Items(), witness.Observation{After: r.LastPhase(), Until: r.LastPhase()}
+	items, end := r.Group.Items(), witness.Observation{After: r.Evidence.LastPhase(), Until: r.Evidence.LastPhase()}
 	var have, had int64
 	for _, item := range items {
 		if value, shown := r.final[item]; shown {
-			have, had, end.Balances = have+value, had+r.Start(item), append(end.Balances, witness.Balance{Item: item, Value: value})
+			have, had, end.Balances = have+value, had+r.Evidence.StartBalance(item), append(end.Balances, witness.Balance{Item: item, Value: value})
 		}
 	}
 	if len(r.final) == len(items) && have != had {
-		return r.fail(refutation.WrongTotal, items, "the total is %d, not %d, with %s", have, had, r.state(end.Balances))
+		return r.fail(onboth.WrongTotal, items, "the total is %d, not %d, with %s", have, had, r.state(end.Balances))
 	}
 	core.Observations = []witness.Observation{end}
 	if !r.solvable(core) {
@@ -119,14 +119,14 @@ func (r *Refutation) check() finding.Finding {
 func (r *Refutation) disagreement(item int64) finding.Finding {
 	var values []int64
 	nodes := map[int64][]string{}
-	for _, id := range append(r.required(r.Hypothesis, item), "") {
-		if b := r.By[item][id]; b != nil {
+	for _, id := range append(r.Evidence.required(r.Hypothesis, item), "") {
+		if b := r.Evidence.Printed[item][id]; b != nil {
 			values = lists.Including(values, b.Balance)
 			nodes[b.Balance] = append(nodes[b.Balance], cmp.Or(id, "an unnamed node"))
 		}
 	}
 	slices.SortStableFunc(values, func(a, b int64) int { return len(nodes[b]) - len(nodes[a]) })
-	c := r.fail(refutation.ReplicasDiffer, []int64{item}, "live replicas differ: item %s is %s", r.Set.Topology.ItemName(item),
+	c := r.fail(onboth.ReplicasDiffer, []int64{item}, "live replicas differ: item %s is %s", r.Evidence.Set.Topology.ItemName(item),
 		sentence.FirstFew(values, sentence.MaxNamed, func(v int64) string { return fmt.Sprintf("%d on %s", v, strings.Join(nodes[v], " ")) }))
 	for k := 1; k < len(values); k++ {
 		c.Nodes = append(c.Nodes, nodes[values[k]]...)
@@ -143,8 +143,8 @@ func relaxed(p *witness.Problem, change func(*witness.Transfer)) *witness.Proble
 	return p
 }
 
-// Deciding returns a problem in which it is known whether a transfer commits.
-func Deciding(p *witness.Problem, id int, commits bool) *witness.Problem {
+// WithOutcome returns a problem in which it is known whether a transfer commits.
+func WithOutcome(p *witness.Problem, id int, commits bool) *witness.Problem {
 	return relaxed(p, func(t *witness.Transfer) {
 		if t.ID == id && commits {
 			t.Known = witness.Commit
@@ -162,15 +162,15 @@ func (r *Refutation) blame(p *witness.Problem, reason, format string, wrong func
 	}
 	blamed, lines, certain := witness.Problem{}, []int{}, []int{}
 	for _, s := range steps[:min(len(steps), finding.MaxListed)] {
-		blamed.Transfers, lines = append(blamed.Transfers, s.Transfer), append(lines, r.Commands[s.ID].Line)
-		if s.Known != witness.Undecided || !r.solvable(Deciding(p, s.ID, s.Fate != witness.Committed)) {
+		blamed.Transfers, lines = append(blamed.Transfers, s.Transfer), append(lines, r.Evidence.Commands[s.ID].Line)
+		if s.Known != witness.Undecided || !r.solvable(WithOutcome(p, s.ID, s.Fate != witness.Committed)) {
 			certain = append(certain, s.ID)
 		}
 	}
 	if len(certain) < len(lines) {
 		format += ", unless that holds for other transfers of these items instead"
 	}
-	c := r.fail(reason, blamed.Items(), format, sentence.FirstFew(steps, sentence.MaxNamed, func(s witness.Step) string { return r.Commands[s.ID].Text }))
+	c := r.fail(reason, blamed.Items(), format, sentence.FirstFew(steps, sentence.MaxNamed, func(s witness.Step) string { return r.Evidence.Commands[s.ID].Text }))
 	c.Lines, c.Transfers = lines, certain
 	return c, true
 }
@@ -178,12 +178,12 @@ func (r *Refutation) blame(p *witness.Problem, reason, format string, wrong func
 // withoutMajority tests whether commits without a majority explain a problem.
 func (r *Refutation) withoutMajority(p *witness.Problem) (finding.Finding, bool) {
 	p = relaxed(p, func(t *witness.Transfer) {
-		if r.retried(r.Hypothesis, t.ID) {
+		if r.Evidence.retried(r.Hypothesis, t.ID) {
 			t.Known, t.First = witness.Undecided, t.Phase
 		}
 	})
-	return r.blame(p, refutation.WithoutMajority, "%s took effect without a majority", func(s *witness.Step) bool {
-		return s.Fate == witness.Committed && r.retried(r.Hypothesis, s.ID)
+	return r.blame(p, onboth.WithoutMajority, "%s took effect without a majority", func(s *witness.Step) bool {
+		return s.Fate == witness.Committed && r.Evidence.retried(r.Hypothesis, s.ID)
 	})
 }
 
@@ -191,10 +191,10 @@ func (r *Refutation) withoutMajority(p *witness.Problem) (finding.Finding, bool)
 func (r *Refutation) wrongResult(p *witness.Problem) finding.Finding {
 	// Where one transfer alone lacks a reason, only that one is named.
 	var alone []finding.Finding
-	for i := 0; i < len(p.Transfers) && len(alone) < 2 && *r.Budget > RefuteSteps/2; i++ {
+	for i := 0; i < len(p.Transfers) && len(alone) < 2 && *r.Budget > RefutationSteps/2; i++ {
 		one := p.Clone()
 		one.Transfers[i].Excused, one.Transfers[i].Known = true, cmp.Or(one.Transfers[i].Known, witness.Omit)
-		if c, ok := r.blame(one, refutation.WithoutReason, "%s had money and a majority, and nothing else explains why it was left out",
+		if c, ok := r.blame(one, onboth.WithoutReason, "%s had money and a majority, and nothing else explains why it was left out",
 			func(s *witness.Step) bool { return s.ID == p.Transfers[i].ID && s.Fate != witness.Committed }); ok {
 			alone = append(alone, c)
 		}
@@ -202,25 +202,27 @@ func (r *Refutation) wrongResult(p *witness.Problem) finding.Finding {
 	if len(alone) == 1 {
 		return alone[0]
 	}
-	if c, ok := r.blame(relaxed(p, func(t *witness.Transfer) { t.Excused = true }), refutation.WithoutReason, "%s left out: in no order does each have a reason that the course allows",
-		func(s *witness.Step) bool { return s.Fate != witness.Committed && !r.retried(r.Hypothesis, s.ID) }); ok {
+	if c, ok := r.blame(relaxed(p, func(t *witness.Transfer) { t.Excused = true }), onboth.WithoutReason, "%s left out: in no order does each have a reason that the course allows",
+		func(s *witness.Step) bool {
+			return s.Fate != witness.Committed && !r.Evidence.retried(r.Hypothesis, s.ID)
+		}); ok {
 		return c
 	}
 	if c, ok := r.withoutMajority(p); ok {
 		return c
 	}
-	if c, ok := r.blame(relaxed(p, func(t *witness.Transfer) { t.Known, t.Excused = witness.Undecided, true }), refutation.WrongAnswer, "the balances contradict the answer to %s",
+	if c, ok := r.blame(relaxed(p, func(t *witness.Transfer) { t.Known, t.Excused = witness.Undecided, true }), onboth.WrongAnswer, "the balances contradict the answer to %s",
 		func(s *witness.Step) bool {
-			answer := r.AnswerTo[s.ID].Outcome
+			answer := r.Evidence.AnswerTo[s.ID].Outcome
 			return answer.Definite() && (answer == outcome.Committed) != (s.Fate == witness.Committed)
 		}); ok {
 		return c
 	}
 	balances, items := r.smallest(p)
 	if len(balances) == 0 {
-		return r.fail(refutation.WrongAnswer, r.Group.Items(), "no execution gives the answers to the transfers of item %s", r.names(r.Group.Items()))
+		return r.fail(onboth.WrongAnswer, r.Group.Items(), "no execution gives the answers to the transfers of item %s", r.names(r.Group.Items()))
 	}
-	return r.fail(refutation.WrongBalances, items, "no execution leaves %s", r.state(balances))
+	return r.fail(onboth.WrongBalances, items, "no execution leaves %s", r.state(balances))
 }
 
 // wrongObservation describes the last observation of p, which contradicts the others.
@@ -229,32 +231,32 @@ func (r *Refutation) wrongObservation(p *witness.Problem) finding.Finding {
 	o := &p.Observations[last]
 	balances, items := r.smallest(p)
 	if o.ID >= 0 {
-		a, command := r.AnswerTo[o.ID], &r.Commands[o.ID]
-		c := r.fail(refutation.WrongAnswer, items, "%s returned %d, which no execution with these balances gives", command.Text, a.Value)
+		a, command := r.Evidence.AnswerTo[o.ID], &r.Evidence.Commands[o.ID]
+		c := r.fail(onboth.WrongAnswer, items, "%s returned %d, which no execution with these balances gives", command.Text, a.Value)
 		if command.Kind == testset.Transfer {
-			c = r.fail(refutation.WithoutMajority, items, "%s is reported as committed, but had no majority", command.Text)
+			c = r.fail(onboth.WithoutMajority, items, "%s is reported as committed, but had no majority", command.Text)
 		}
 		if c = c.OnCommand(command); a.Text != "" {
 			c.Quote = finding.Quoted(a.Text)
 		}
 		return c
 	}
-	node := r.ReplicaOf(o)
-	c := r.fail(refutation.WrongLag, items, "%s shows %s, a state that it cannot have had", cmp.Or(node.ID, "a node"), r.state(balances))
+	node := r.Hypothesis.ReplicaOf(o)
+	c := r.fail(onboth.WrongLag, items, "%s shows %s, a state that it cannot have had", cmp.Or(node.ID, "a node"), r.state(balances))
 	earlier := p.Clone()
 	earlier.Observations[last].After = 0
 	if c.Behind = o.After > 0 && r.solvable(earlier); c.Behind {
 		c.Message = finding.Say("%s shows %s: it has not executed all transfers before the failure",
 			cmp.Or(node.ID, "a node"), r.state(balances))
 	} else if node.Live {
-		alone := &witness.Problem{Start: p.Start, Transfers: p.Transfers, Observations: []witness.Observation{{Balances: o.Balances, After: r.LastPhase(), Until: r.LastPhase()}}}
-		if executed, ok := r.withoutMajority(alone); ok && node.Until < r.Oracle.Batches() {
+		alone := &witness.Problem{Start: p.Start, Transfers: p.Transfers, Observations: []witness.Observation{{Balances: o.Balances, After: r.Evidence.LastPhase(), Until: r.Evidence.LastPhase()}}}
+		if executed, ok := r.withoutMajority(alone); ok && node.Until < r.Evidence.Oracle.Batches() {
 			executed.Add(": %s", c.Message)
 			c = executed
 		}
 	}
 	if node.ID != "" {
-		c.Nodes, c.Detail = []string{node.ID}, finding.Say("\n%s", r.Oracle.WhyBalance(node.ID))
+		c.Nodes, c.Detail = []string{node.ID}, finding.Say("\n%s", r.Evidence.Oracle.WhyBalance(node.ID))
 	}
 	return c
 }
@@ -281,6 +283,6 @@ func (r *Refutation) smallest(p *witness.Problem) (balances []witness.Balance, i
 }
 
 // RefutationOf returns the means to probe a group that the best solution has refuted.
-func (p *Output) RefutationOf(g *witness.Problem, budget *int) *Refutation {
-	return &Refutation{Evidence: p.Evidence, Hypothesis: p.Best.Hypothesis, Group: g, Budget: budget}
+func (p *Evidence) RefutationOf(g *witness.Problem, budget *int) *Refutation {
+	return &Refutation{Evidence: p, Hypothesis: p.Best.Hypothesis, Group: g, Budget: budget}
 }

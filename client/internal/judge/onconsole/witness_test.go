@@ -6,11 +6,12 @@ import (
 	"paxbank/client/internal/judge/indexed"
 	"paxbank/client/internal/judge/result"
 	"paxbank/client/internal/judge/witness"
+	"paxbank/client/record"
 )
 
 func TestASearchThatRanOutIsUnknown(t *testing.T) {
-	v := &Evidence{Index: &indexed.Index{}}
-	if open := v.unsettled(&solution{Unsettled: []*witness.Problem{{}}}); len(open) != 1 || open[0].Verdict != result.Unknown {
+	v := &Evidence{Set: &record.Set{}, Index: &indexed.Index{}}
+	if open := v.unsettled(&Solution{Unsettled: []*witness.Problem{{}}}); len(open) != 1 || open[0].Verdict != result.Unknown {
 		t.Errorf("a search that ran out gives %+v", open)
 	}
 }

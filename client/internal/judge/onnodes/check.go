@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"paxbank/client/internal/judge/finding"
+	"paxbank/client/internal/judge/indexed"
 	"paxbank/client/internal/judge/onboth"
 	"paxbank/client/internal/judge/result"
 	"paxbank/client/oracle"
@@ -13,8 +14,8 @@ import (
 )
 
 // Contention counts by the answers of nodes.
-func (f *Facts) Contention() (c onboth.Contention) {
-	for i, call := range f.Call {
+func (f *Evidence) Contention() (c onboth.Contention) {
+	for i, call := range f.Index.CallOfCommand {
 		switch {
 		case call == nil || call.Command.Kind != testset.Transfer || f.Predicted == nil || f.Strict.LacksQuorum(i):
 		case call.Outcome == outcome.Committed:
@@ -39,7 +40,7 @@ func Predict(set *record.Set) *oracle.Expectation {
 }
 
 // Check enters the findings of the invariants and of the prediction. history limits the search for a serial order.
-func Check(j *finding.Sheet, history int) *Facts {
+func Check(j *finding.Sheet, history int) *Evidence {
 	f := Gather(j.Set)
 	f.historyBudget = history
 	if j.Set.Set.Midflight() {
@@ -50,7 +51,7 @@ func Check(j *finding.Sheet, history int) *Facts {
 		j.Findings = slices.Concat(f.invariants(), predicted)
 		f.excuseDelay(j.Findings)
 	}
-	if FoundStuck(j.Set) {
+	if indexed.FoundStuck(j.Set) {
 		f.Fair = nil // the timeouts were the bank's fault, so they excuse no row of the expected file
 	}
 	if finding.VerdictOf(j.Findings) != result.Fail {

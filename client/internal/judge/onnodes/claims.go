@@ -15,17 +15,17 @@ import (
 // claims checks that reads return the balances that nodes report (PrintDB). At the end
 // of a set the runner reads a sample of items like any other client. The value read, the
 // reported balance and the committed transfers must agree.
-func (f *Facts) claims() []finding.Finding {
+func (f *Evidence) claims() []finding.Finding {
 	var off []finding.Finding
 	agree, unanswered := 0, 0
 	var first *record.AuditRead
 	for i := range f.Set.Audit {
 		a := &f.Set.Audit[i]
-		c, ok := f.Cluster(a.Item)
-		if !ok || slices.Contains(f.Late, a.Node) {
+		c, ok := f.Index.OwnerAtEnd(a.Item)
+		if !ok || slices.Contains(f.MayLag, a.Node) {
 			continue
 		}
-		if f.Best[c] == nil {
+		if f.MostAdvanced[c] == nil {
 			off = append(off, f.compareWithCommits(a)...)
 			continue
 		}
@@ -46,7 +46,7 @@ func (f *Facts) claims() []finding.Finding {
 		off = append(off, finding.New(KindAuditUnanswered, result.Unknown, finding.Words("answered"), finding.Words("no answer"),
 			"reads without an answer at the end of the set, although their clusters have a quorum: %d; the first is of item %d: %s", unanswered, first.Item, sentence.ReasonOr(first.Message)).Titled("reads"))
 	}
-	off = finding.Limited(off, "items where reads differ from the reported balance")
+	off = finding.Limit(off, "items where reads differ from the reported balance")
 	if agree > 0 && len(off) == 0 {
 		off = append(off, finding.New(KindAuditRead, result.Pass, finding.Words("what reads return"), finding.Words("the same for %d items", agree), "").Titled("nodes"))
 	}
@@ -55,12 +55,12 @@ func (f *Facts) claims() []finding.Finding {
 
 // compareWithCommits judges a read where all replicas may lag. It is wrong if it differs from a balance on which its node
 // and the committed transfers agree. A node that lacks them is found by lostCommits.
-func (f *Facts) compareWithCommits(a *record.AuditRead) []finding.Finding {
-	n := f.Node(a.Node)
+func (f *Evidence) compareWithCommits(a *record.AuditRead) []finding.Finding {
+	n := f.Index.Node(a.Node)
 	if a.Outcome != outcome.Value || n == nil || !n.Complete() || n.Prepared+n.Locks > 0 {
 		return nil
 	}
-	start, stored := f.Set.StartBalance(a.Item), f.Balance(n, a.Item)
+	start, stored := f.Set.StartBalance(a.Item), f.Index.Balance(n, a.Item)
 	want := f.accounts.want[a.Item]
 	if low, high := f.possibleChange(a.Item, want); low < high || stored != start+want || a.Value == stored {
 		return nil
@@ -77,17 +77,17 @@ const servesApplied = "a replica serves what it has applied"
 // compareRead compares one read with the balances that the live replicas of its cluster
 // report, and with sum, the balance that follows from the committed transfers. It
 // returns nil if they agree.
-func (f *Facts) compareRead(c int, a *record.AuditRead, sum int64) *finding.Finding {
+func (f *Evidence) compareRead(c int, a *record.AuditRead, sum int64) *finding.Finding {
 	if !f.doubt[c].complete {
 		return nil // the balances may contain undecided transfers
 	}
 	var wrong, right []string
 	reported := int64(0)
-	for _, s := range f.Responsive(c) {
-		if s.AppliedIndex != f.Best[c].AppliedIndex {
+	for _, s := range f.CurrentNodes(c) {
+		if s.AppliedIndex != f.MostAdvanced[c].AppliedIndex {
 			continue // reported by the agreement check
 		}
-		b := f.Balance(s, a.Item) - f.doubt[c].delta[a.Item]
+		b := f.Index.Balance(s, a.Item) - f.doubt[c].delta[a.Item]
 		if b == a.Value {
 			right = append(right, s.ID)
 			continue
@@ -118,7 +118,7 @@ func (f *Facts) compareRead(c int, a *record.AuditRead, sum int64) *finding.Find
 		check.Add(" (%s: same value as the read)", strings.Join(right, ","))
 	}
 	check.Rule = servesApplied
-	if len(f.Unknowns)+len(f.Set.Carried) > 0 || f.Excuse(c, f.Best[c]) != nil {
+	if len(f.UnknownTransfers)+len(f.Set.Carried) > 0 || f.Excuse(c, f.MostAdvanced[c]) != nil {
 		check.Verdict = result.Unknown
 		check.Add("; but some transfers were still undecided when it was read")
 	}

@@ -14,13 +14,13 @@ import (
 
 // cleanEnd checks that the live replicas of clusters with a majority keep no more of two-phase commits than the rule of
 // package blocking allows.
-func (f *Facts) cleanEnd() []finding.Finding {
+func (f *Evidence) cleanEnd() []finding.Finding {
 	var out []finding.Finding
-	for c := range f.Nodes {
-		if !f.Quorum[c] {
+	for c := range f.Index.NodesOfCluster {
+		if !f.HasQuorum[c] {
 			continue
 		}
-		for _, n := range f.Responsive(c) {
+		for _, n := range f.CurrentNodes(c) {
 			out = append(out, f.cleanNode(c, n)...)
 		}
 	}
@@ -33,7 +33,7 @@ type leftover struct {
 	count, most int
 }
 
-func (f *Facts) cleanNode(cluster int, n *record.Node) []finding.Finding {
+func (f *Evidence) cleanNode(cluster int, n *record.Node) []finding.Finding {
 	if max(n.Locks, n.UndoRecords, n.Prepared, n.Decided) == 0 {
 		nothing := finding.Words("nothing left")
 		return []finding.Finding{finding.New(KindCleanEnd, result.Pass, nothing, nothing, "").OnNode(n.ID)}
@@ -50,7 +50,7 @@ func (f *Facts) cleanNode(cluster int, n *record.Node) []finding.Finding {
 
 // leftovers returns the counts of a node with their limits. Where the node names all that it counts, the names decide:
 // one lock that may stay on item 1 does not excuse a lock on item 2.
-func (f *Facts) leftovers(cluster int, n *record.Node) []leftover {
+func (f *Evidence) leftovers(cluster int, n *record.Node) []leftover {
 	limits := f.limits(cluster)
 	locks := len(limits.Locked)
 	if len(n.LockTable) == n.Locks {
@@ -62,7 +62,7 @@ func (f *Facts) leftovers(cluster int, n *record.Node) []leftover {
 	if f.hidesTransfers(cluster) {
 		// The calls of this set give no limit. Under the strict rules only a prepared transfer keeps a lock, so the log does.
 		locks, limits = math.MaxInt, blocking.Limits{Prepared: math.MaxInt, UndoRecords: math.MaxInt, Decided: math.MaxInt}
-		if !f.Course() && logged.complete && len(n.Log) > 0 {
+		if !f.Index.Lenient() && logged.complete && len(n.Log) > 0 {
 			locks, limits.UndoRecords = waiting, waiting
 		}
 	}

@@ -13,7 +13,7 @@ import (
 // contract reports answers and behaviour of nodes that docs/reference/protocol.md forbids. The
 // runner records each violation, since a client that retries would hide most of them.
 // Nodes with the same violation share one check.
-func (f *Facts) contract() []finding.Finding {
+func (f *Evidence) contract() []finding.Finding {
 	var out []finding.Finding
 	type key struct{ call, field, rule string }
 	at := map[key]int{}
@@ -39,12 +39,12 @@ func (f *Facts) contract() []finding.Finding {
 		times := sentence.Claimed(count > 1, " (%d times)", count)
 		c := finding.New(KindContract, result.Fail, finding.Words("as in docs/reference/protocol.md"), finding.Words("violated"), "%s of %s, field %s: %s%s", v.Call, ids, v.Field, v.Got, times).Titled("%s@%s", v.Call, ids)
 		c.Violation, c.Nodes, c.Rule, c.Difference = v, nodes, v.Rule, finding.Say("%s: %s: got %s", v.Node, v.Field, v.Got)
-		if i := f.CallOf(v); i >= 0 {
+		if i := f.Index.CallOfViolation(v); i >= 0 {
 			c = c.OnCommand(&f.Set.Calls[i].Command)
 			c.Add(", first on line %d, %s", c.Command.Line, c.Command.Text)
 		}
 		c.Add("; docs/reference/protocol.md: %s", v.Rule)
 		out = append(out, c)
 	}
-	return finding.Limited(out, "kinds of protocol violations")
+	return finding.Limit(out, "kinds of protocol violations")
 }

@@ -7,7 +7,6 @@ import (
 	"time"
 
 	"paxbank/client/internal/judge/finding"
-	"paxbank/client/internal/judge/indexed"
 	"paxbank/client/internal/judge/result"
 	"paxbank/client/outcome"
 	"paxbank/client/record"
@@ -24,7 +23,7 @@ import (
 // answered and reports counters; and they are not all zero. Nodes may count more answers
 // than the driver received, because an answer can be lost and requested again, but never
 // more than the driver sent.
-func (f *Facts) counters() []finding.Finding {
+func (f *Evidence) counters() []finding.Finding {
 	if f.Set.StartBalances != nil || len(f.Set.Crashed) > 0 || len(f.Set.Problems) > 0 {
 		return nil
 	}
@@ -34,9 +33,9 @@ func (f *Facts) counters() []finding.Finding {
 	}
 	var reported record.Counters
 	counted := map[outcome.Outcome]*uint64{outcome.Committed: &reported.Committed, outcome.InsufficientFunds: &reported.InsufficientFunds, outcome.Aborted: &reported.Aborted}
-	for _, nodes := range f.Nodes {
+	for _, nodes := range f.Index.NodesOfCluster {
 		for _, s := range nodes {
-			if s.Counters == nil || !indexed.Usable(s) {
+			if s.Counters == nil || !s.Complete() {
 				return nil
 			}
 			for o, sum := range counted {
@@ -88,7 +87,7 @@ const clockSlack = 100 * time.Millisecond
 // answered counts the calls that were answered with an outcome, and the requests that
 // were sent for them. sure is false if more requests may have been sent than are
 // recorded.
-func (f *Facts) answered(o outcome.Outcome) (received, sent uint64, sure bool) {
+func (f *Evidence) answered(o outcome.Outcome) (received, sent uint64, sure bool) {
 	sure = true
 	for i := range f.Set.Calls {
 		c := &f.Set.Calls[i]
@@ -120,9 +119,9 @@ func count(s *record.Node, o outcome.Outcome) uint64 {
 
 // countsByNode lists how many answers with an outcome each node counts: "; n1: 3, n4:
 // 2".
-func (f *Facts) countsByNode(o outcome.Outcome) string {
+func (f *Evidence) countsByNode(o outcome.Outcome) string {
 	var parts []string
-	for _, nodes := range f.Nodes {
+	for _, nodes := range f.Index.NodesOfCluster {
 		for _, s := range nodes {
 			if n := count(s, o); n > 0 {
 				parts = append(parts, fmt.Sprintf("%s: %d", s.ID, n))

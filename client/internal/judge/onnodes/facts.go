@@ -16,23 +16,24 @@ import (
 	"paxbank/internal/history"
 )
 
-// Facts are what follows from the index for a set that ran on nodes, and what several checks need.
-type Facts struct {
-	*indexed.Index
-	Late    []string       // live nodes that may lag: they came back, and nothing was committed since
-	commits oracle.Commits // nil if no node came back
-	Quorum  []bool         // by cluster: a majority is live at the end, and reaches each other
+// Evidence are what follows from the index for a set that ran on nodes, and what several checks need.
+type Evidence struct {
+	Set       *record.Set
+	Index     *indexed.Index
+	MayLag    []string       // live nodes that may lag: they came back, and nothing was committed since
+	commits   oracle.Commits // nil if no node came back
+	HasQuorum []bool         // by cluster: a majority is live at the end, and reaches each other
 	// available reports for each cluster whether a majority of its replicas answered. A
 	// cluster has a quorum by the test set, yet is not available, if nodes failed
 	// unexpectedly.
 	available []bool
-	// Best is, by cluster with a quorum, the live and reachable replica with the highest
+	// MostAdvanced is, by cluster with a quorum, the live and reachable replica with the highest
 	// applied index; nil if none answered.
-	Best []*record.Node
+	MostAdvanced []*record.Node
 	// doubt has, by cluster, the transfers that best has prepared and not decided.
 	doubt []doubt
-	// Unknowns are the transfers with an unknown outcome.
-	Unknowns []*record.Call
+	// UnknownTransfers are the transfers with an unknown outcome.
+	UnknownTransfers []*record.Call
 	// Predicted is the oracle's prediction for the set; nil before the oracle ran, and
 	// if the record cannot be compared with it. Open has the positions of the commands
 	// that reached their deadline. Strict is the prediction without any open command.
@@ -44,8 +45,8 @@ type Facts struct {
 	Fair *oracle.Expectation
 	// accounts has the balances compared with the committed transfers, and settled the
 	// outcomes of unknown transfers that follow from them.
-	accounts accounts
-	Settled  map[*record.Call]outcome.Outcome
+	accounts         accounts
+	InferredOutcomes map[*record.Call]outcome.Outcome
 	// logged has the places of transfers in the logs; hint builds it on first use.
 	logged map[indexed.Request]history.Hint
 	// serial is the result of serialisable, once that is known.
@@ -71,36 +72,36 @@ type doubt struct {
 }
 
 // Gather returns the facts of a record.
-func Gather(set *record.Set) *Facts {
-	f := &Facts{Index: indexed.New(set)}
+func Gather(set *record.Set) *Evidence {
+	f := &Evidence{Set: set, Index: indexed.New(set)}
 	f.items, f.progressed = lists.Lazy(f.namedItems), lists.Lazy(func() *replicas.Progression { return replicas.Follow(f.Index) })
 	f.waits = lists.Lazy(f.followWaits)
-	f.Late = append(f.cameBack(), f.starved()...)
-	n := len(f.Top.Clusters)
-	f.Quorum, f.available = make([]bool, n), make([]bool, n)
-	f.Best, f.doubt = make([]*record.Node, n), make([]doubt, n)
-	for c := range f.Top.Clusters {
-		f.Quorum[c] = slices.Contains(set.QuorumAtEnd, f.Top.Clusters[c].ID)
+	f.MayLag = append(f.cameBack(), f.starved()...)
+	n := len(f.Index.Topology.Clusters)
+	f.HasQuorum, f.available = make([]bool, n), make([]bool, n)
+	f.MostAdvanced, f.doubt = make([]*record.Node, n), make([]doubt, n)
+	for c := range f.Index.Topology.Clusters {
+		f.HasQuorum[c] = slices.Contains(set.QuorumAtEnd, f.Index.Topology.Clusters[c].ID)
 	}
-	for _, item := range f.Owners.Moved() {
+	for _, item := range f.Index.Owners.Moved() {
 		f.locate(item)
 	}
-	for c := range f.Nodes {
-		answered := lists.Count(f.Nodes[c], func(s *record.Node) bool { return slices.Contains(set.LiveAtEnd, s.ID) && indexed.Usable(s) })
-		f.available[c] = f.Quorum[c] && answered > len(f.Top.Clusters[c].Nodes)/2
-		for _, s := range f.Nodes[c] {
-			if f.Quorum[c] && f.isLive(s) && indexed.Usable(s) && (f.Best[c] == nil || s.AppliedIndex > f.Best[c].AppliedIndex) {
-				f.Best[c] = s
+	for c := range f.Index.NodesOfCluster {
+		answered := lists.Count(f.Index.NodesOfCluster[c], func(s *record.Node) bool { return slices.Contains(set.LiveAtEnd, s.ID) && s.Complete() })
+		f.available[c] = f.HasQuorum[c] && answered > len(f.Index.Topology.Clusters[c].Nodes)/2
+		for _, s := range f.Index.NodesOfCluster[c] {
+			if f.HasQuorum[c] && f.isLive(s) && s.Complete() && (f.MostAdvanced[c] == nil || s.AppliedIndex > f.MostAdvanced[c].AppliedIndex) {
+				f.MostAdvanced[c] = s
 			}
 		}
-		if f.Best[c] != nil {
-			f.doubt[c] = inDoubt(f.Best[c])
+		if f.MostAdvanced[c] != nil {
+			f.doubt[c] = inDoubt(f.MostAdvanced[c])
 		}
 	}
 	for i := range set.Calls {
 		c := &set.Calls[i]
 		if c.Command.Kind == testset.Transfer && !c.Outcome.Definite() {
-			f.Unknowns = append(f.Unknowns, c)
+			f.UnknownTransfers = append(f.UnknownTransfers, c)
 		}
 	}
 	f.accounts = f.reckon()
@@ -110,19 +111,19 @@ func Gather(set *record.Set) *Facts {
 
 // settle determines the outcomes of unknown transfers from the final balances: each was
 // applied on both sides or on neither. Nothing is settled if no choice explains the balances.
-func (f *Facts) settle() {
-	f.Settled = map[*record.Call]outcome.Outcome{}
+func (f *Evidence) settle() {
+	f.InferredOutcomes = map[*record.Call]outcome.Outcome{}
 	if f.accounts.explained.verdict != result.Pass {
 		return
 	}
-	for _, c := range f.Unknowns {
+	for _, c := range f.UnknownTransfers {
 		if !f.leftUndecided(c) {
-			f.Settled[c] = outcome.Failed
+			f.InferredOutcomes[c] = outcome.Failed
 		}
 	}
 	for _, c := range f.accounts.explained.applied {
-		if _, ours := f.Settled[c]; ours { // and not of an earlier set
-			f.Settled[c] = outcome.Committed
+		if _, ours := f.InferredOutcomes[c]; ours { // and not of an earlier set
+			f.InferredOutcomes[c] = outcome.Committed
 		}
 	}
 }
@@ -130,8 +131,8 @@ func (f *Facts) settle() {
 // OutcomeOf returns the outcome of a call, and for a transfer without a known one what the
 // final balances show: Committed, or Failed if it did not happen. A read without an answer
 // has failed.
-func (f *Facts) OutcomeOf(c *record.Call) outcome.Outcome {
-	if o, ok := f.Settled[c]; ok {
+func (f *Evidence) OutcomeOf(c *record.Call) outcome.Outcome {
+	if o, ok := f.InferredOutcomes[c]; ok {
 		return o
 	}
 	if c.Kind == "read" && !c.Outcome.Definite() {
@@ -142,7 +143,7 @@ func (f *Facts) OutcomeOf(c *record.Call) outcome.Outcome {
 
 // AllowsCall reports whether a prediction allows what the i-th command came to, at the node that
 // answered.
-func (f *Facts) AllowsCall(e *oracle.Expectation, i int, c *record.Call) bool {
+func (f *Evidence) AllowsCall(e *oracle.Expectation, i int, c *record.Call) bool {
 	if at, known := e.At(i, c.Node); known && c.Outcome == outcome.Value && !at.Contains(c.Value) {
 		return false
 	}
@@ -151,14 +152,14 @@ func (f *Facts) AllowsCall(e *oracle.Expectation, i int, c *record.Call) bool {
 
 // permits reports whether a prediction allows what a call came to. With Course semantics,
 // aborted stands for any outcome without effect.
-func (f *Facts) permits(x *oracle.Expected, c *record.Call) bool {
+func (f *Evidence) permits(x *oracle.Expected, c *record.Call) bool {
 	o := f.OutcomeOf(c)
-	return x.Allows(o, c.Value) || f.Course() && o == outcome.Aborted && x.Allows(outcome.Failed, 0)
+	return x.Allows(o, c.Value) || f.Index.Lenient() && o == outcome.Aborted && x.Allows(outcome.Failed, 0)
 }
 
 // carried returns the changes that transfers of earlier sets may still make to single
 // items. Each side of such a transfer may be applied or undone during this set.
-func (f *Facts) carried() (list []carriedChange) {
+func (f *Evidence) carried() (list []carriedChange) {
 	for i := range f.Set.Carried {
 		c := &f.Set.Carried[i]
 		for _, item := range c.Command.Items() {
@@ -176,7 +177,7 @@ type carriedChange struct {
 
 // possibleStart returns the possible initial balances of the items that carried
 // transfers may change.
-func (f *Facts) possibleStart() map[int64]oracle.Values {
+func (f *Evidence) possibleStart() map[int64]oracle.Values {
 	may := map[int64]oracle.Values{}
 	for _, x := range f.carried() {
 		v, known := may[x.item]
@@ -196,23 +197,23 @@ func (f *Facts) possibleStart() map[int64]oracle.Values {
 
 // isLive reports whether a node is live at the end and must have all that its cluster has
 // committed.
-func (f *Facts) isLive(s *record.Node) bool {
-	return f.Reached(s.ID) && !slices.Contains(f.Late, s.ID)
+func (f *Evidence) isLive(s *record.Node) bool {
+	return f.Index.LiveAndConnected(s.ID) && !slices.Contains(f.MayLag, s.ID)
 }
 
-// Responsive returns the live replicas of a cluster that answered.
-func (f *Facts) Responsive(c int) []*record.Node {
-	return lists.Filtered(f.Nodes[c], func(s *record.Node) bool { return f.isLive(s) && indexed.Usable(s) })
+// CurrentNodes returns the live replicas of a cluster that answered.
+func (f *Evidence) CurrentNodes(c int) []*record.Node {
+	return lists.Filtered(f.Index.NodesOfCluster[c], func(s *record.Node) bool { return f.isLive(s) && s.Complete() })
 }
 
 // locate finds out which cluster has an item at the end after a move of unknown outcome: the only
 // one whose live nodes list it.
-func (f *Facts) locate(item int64) {
-	places := slices.DeleteFunc(slices.Clone(f.Owners.AtEnd(item)), func(c int) bool {
-		return !slices.ContainsFunc(f.Responsive(c), func(s *record.Node) bool { _, listed := s.Balances[item]; return listed })
+func (f *Evidence) locate(item int64) {
+	places := slices.DeleteFunc(slices.Clone(f.Index.Owners.AtEnd(item)), func(c int) bool {
+		return !slices.ContainsFunc(f.CurrentNodes(c), func(s *record.Node) bool { _, listed := s.Balances[item]; return listed })
 	})
 	if len(places) == 1 {
-		f.Owners.Seen(item, places[0])
+		f.Index.Owners.Seen(item, places[0])
 	}
 }
 
@@ -243,9 +244,9 @@ func inDoubt(s *record.Node) doubt {
 	return d
 }
 
-// Prepared returns the prepare entries in the log of a node that are neither committed
+// PreparedEntries returns the prepare entries in the log of a node that are neither committed
 // nor aborted. Their changes are part of its balances.
-func Prepared(n *record.Node) []record.LogRow { return inDoubt(n).rows }
+func PreparedEntries(n *record.Node) []record.LogRow { return inDoubt(n).rows }
 
 // effective reports whether an executed entry changed the state. Refused and void
 // entries do not. An entry without a reported effect is taken as applied.
@@ -254,9 +255,9 @@ func effective(effect string) bool {
 }
 
 // namedItems returns all items that occur in calls, at the start or on replicas, ascending.
-func (f *Facts) namedItems() []int64 {
+func (f *Evidence) namedItems() []int64 {
 	return slices.DeleteFunc(replicas.Items(f.Set), func(item int64) bool {
-		_, owned := f.Top.Items.Cluster(item)
+		_, owned := f.Index.Topology.Items.Cluster(item)
 		return !owned
 	})
 }

@@ -14,23 +14,23 @@ const commitRule = "a fault can let nodes lag, but a committed transfer stays on
 
 // The checks of nodes.
 var (
-	KindSituation       = &finding.Kind{Source: result.SourceInvariant, Name: result.CheckSituation}
-	KindContract        = &finding.Kind{Source: result.SourceInvariant, Name: "contract", UnderAnyRules: true}
-	KindReplication     = &finding.Kind{Source: result.SourceInvariant, Name: "replication"}
-	kindReachable       = &finding.Kind{Source: result.SourceInvariant, Name: "reachable"}
-	kindResolved        = &finding.Kind{Source: result.SourceInvariant, Name: "resolved"}
-	KindBalance         = &finding.Kind{Source: result.SourceInvariant, Name: "balance"}
-	KindAgreement       = &finding.Kind{Source: result.SourceInvariant, Name: "agreement"}
-	KindCleanEnd        = &finding.Kind{Source: result.SourceInvariant, Name: result.CheckCleanEnd}
-	KindAuditRead       = &finding.Kind{Source: result.SourceInvariant, Name: "claims"}
-	KindAuditUnanswered = &finding.Kind{Source: result.SourceInvariant, Name: "claims"}
-	kindCounters        = &finding.Kind{Source: result.SourceInvariant, Name: "claims"}
-	KindSerialisable    = &finding.Kind{Source: result.SourceInvariant, Name: "serialisable"}
-	KindProgress        = &finding.Kind{Source: result.SourceInvariant, Name: result.CheckProgress}
-	KindState           = &finding.Kind{Source: result.SourceInvariant, Name: "state", Rule: stateRule}
-	KindLostCommit      = &finding.Kind{Source: result.SourceInvariant, Name: "state", Rule: commitRule}
-	kindValue           = &finding.Kind{Source: result.SourceOracle, Name: testset.CheckValue, SameAs: onboth.KindOutcome}
-	KindLevels          = &finding.Kind{Source: result.SourceOracle, Name: "levels"}
+	KindSituation        = &finding.Kind{Source: result.SourceInvariant, Name: result.CheckSituation}
+	KindContract         = &finding.Kind{Source: result.SourceInvariant, Name: "contract", UnderAnyRules: true}
+	KindReplication      = &finding.Kind{Source: result.SourceInvariant, Name: "replication"}
+	kindReachable        = &finding.Kind{Source: result.SourceInvariant, Name: "reachable"}
+	kindResolved         = &finding.Kind{Source: result.SourceInvariant, Name: "resolved"}
+	KindCommittedBalance = &finding.Kind{Source: result.SourceInvariant, Name: "balance"}
+	KindAgreement        = &finding.Kind{Source: result.SourceInvariant, Name: "agreement"}
+	KindCleanEnd         = &finding.Kind{Source: result.SourceInvariant, Name: result.CheckCleanEnd}
+	KindAuditRead        = &finding.Kind{Source: result.SourceInvariant, Name: "claims"}
+	KindAuditUnanswered  = &finding.Kind{Source: result.SourceInvariant, Name: "claims"}
+	kindCounters         = &finding.Kind{Source: result.SourceInvariant, Name: "claims"}
+	KindSerialisable     = &finding.Kind{Source: result.SourceInvariant, Name: "serialisable"}
+	KindProgress         = &finding.Kind{Source: result.SourceInvariant, Name: result.CheckProgress}
+	KindState            = &finding.Kind{Source: result.SourceInvariant, Name: "state", Rule: stateRule}
+	KindLostCommit       = &finding.Kind{Source: result.SourceInvariant, Name: "state", Rule: commitRule}
+	kindValue            = &finding.Kind{Source: result.SourceOracle, Name: testset.CheckValue, SameAs: onboth.KindOutcome}
+	KindLevels           = &finding.Kind{Source: result.SourceOracle, Name: "levels"}
 )
 
 // The checks of items that move. They share a name, and differ in their rule.

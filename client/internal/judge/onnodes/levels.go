@@ -28,7 +28,7 @@ var levelRules = map[testset.Level]string{
 // the sequence of the item's balances: a session read one between its start and its end; a
 // quorum read one after the last transfer that had ended when it began; an eventual read any
 // since its batch began. A balance that occurs several times counts for each of its places.
-func (f *Facts) levels() []finding.Finding {
+func (f *Evidence) levels() []finding.Finding {
 	if f.Set.Order != record.OrderFree || f.historyBudget == 0 {
 		return nil
 	}
@@ -52,12 +52,12 @@ func (f *Facts) levels() []finding.Finding {
 		c.Lines = f.callLines(r.Ops, finding.MaxListed)
 		out = append(out, c)
 	}
-	return finding.Limited(out, "items with reads that no order explains")
+	return finding.Limit(out, "items with reads that no order explains")
 }
 
 // brokenLevel returns the rule of the weakest level among the reads of a refutation: the others
 // would be right without them.
-func (f *Facts) brokenLevel(calls []int) string {
+func (f *Evidence) brokenLevel(calls []int) string {
 	weakest := testset.Linearizable
 	order := []testset.Level{testset.Linearizable, testset.Quorum, testset.Session, testset.Eventual}
 	for _, i := range calls {
@@ -69,7 +69,7 @@ func (f *Facts) brokenLevel(calls []int) string {
 }
 
 // callsOfWeaklyReadItems returns the positions of all calls of each item that was read at a weaker level.
-func (f *Facts) callsOfWeaklyReadItems() map[int64][]int {
+func (f *Evidence) callsOfWeaklyReadItems() map[int64][]int {
 	calls := map[int64][]int{}
 	for i := range f.Set.Calls {
 		if c := &f.Set.Calls[i]; c.Command.Level != testset.Linearizable && c.Outcome == outcome.Value {
@@ -87,7 +87,7 @@ func (f *Facts) callsOfWeaklyReadItems() map[int64][]int {
 }
 
 // batchStarts returns when the first call of each batch began.
-func (f *Facts) batchStarts() map[int]time.Duration {
+func (f *Evidence) batchStarts() map[int]time.Duration {
 	began := map[int]time.Duration{}
 	for i := range f.Set.Calls {
 		c := &f.Set.Calls[i]
@@ -100,7 +100,7 @@ func (f *Facts) batchStarts() map[int]time.Duration {
 
 // itemHistory returns the operations of one item's calls. A transfer moves money between the item and
 // an artificial one that no other operation uses, since other items constrain nothing here.
-func (f *Facts) itemHistory(item int64, calls []int, began map[int]time.Duration) (ops []history.Op, start func(int64) int64) {
+func (f *Evidence) itemHistory(item int64, calls []int, began map[int]time.Duration) (ops []history.Op, start func(int64) int64) {
 	funds := map[int64]int64{item: f.Set.StartBalance(item)}
 	var ended []time.Duration // of the transfers of the item
 	for _, i := range calls {
@@ -148,22 +148,22 @@ func (f *Facts) itemHistory(item int64, calls []int, began map[int]time.Duration
 }
 
 // mayLag reports whether a node that may have answered a call can be behind its cluster.
-func (f *Facts) mayLag(call int) bool {
-	return f.Predicted == nil || call >= len(f.Command) || f.Strict.MayLag(f.Command[call])
+func (f *Evidence) mayLag(call int) bool {
+	return f.Predicted == nil || call >= len(f.Index.CommandOfCall) || f.Strict.MayLag(f.Index.CommandOfCall[call])
 }
 
 // behindAtBarrier returns the problem of the run because of which a session or eventual read may
 // have reached a node that was behind, although the test set implies that there was none.
-func (f *Facts) behindAtBarrier(c *record.Call) *record.Problem {
+func (f *Evidence) behindAtBarrier(c *record.Call) *record.Problem {
 	if !c.Command.Level.Local() || c.Outcome != outcome.Value {
 		return nil
 	}
-	at, _ := f.Cluster(c.Command.Item)
+	at, _ := f.Index.OwnerAtEnd(c.Command.Item)
 	for i := range f.Set.Problems {
 		p := &f.Set.Problems[i]
 		switch p.Kind {
 		case record.NoLeader, record.NotIdle, record.NotCaughtUp, record.NotExecuted:
-			if len(p.Nodes) > 0 && slices.Contains(p.Nodes, c.Node) || len(p.Nodes) == 0 && (len(p.Clusters) == 0 || slices.Contains(p.Clusters, f.Top.Clusters[at].ID)) {
+			if len(p.Nodes) > 0 && slices.Contains(p.Nodes, c.Node) || len(p.Nodes) == 0 && (len(p.Clusters) == 0 || slices.Contains(p.Clusters, f.Index.Topology.Clusters[at].ID)) {
 				return p
 			}
 		}

@@ -20,9 +20,9 @@ func transferRow(r *record.LogRow) bool {
 	return r.IsTransfer() && r.Amount != 0
 }
 
-// traces are the log indexes at which a node applied a change of an item for one
+// LoggedChange are the log indexes at which a node applied a change of an item for one
 // request, without undoing it later.
-type traces struct {
+type LoggedChange struct {
 	indexes []uint64
 	Row     *record.LogRow
 	// Prepared: the change is a P without C or A.
@@ -30,15 +30,15 @@ type traces struct {
 }
 
 // Times returns how often the change was applied. t may be nil.
-func (t *traces) Times() int {
+func (t *LoggedChange) Times() int {
 	if t == nil {
 		return 0
 	}
 	return len(t.indexes)
 }
 
-// TracesOf groups the changes of an item in the log of s by request.
-func TracesOf(s *record.Node, item int64) map[indexed.Request]*traces {
+// LoggedChanges groups the changes of an item in the log of s by request.
+func LoggedChanges(s *record.Node, item int64) map[indexed.Request]*LoggedChange {
 	undone, decided := map[uint64]bool{}, map[uint64]bool{}
 	for i := range s.Log {
 		if r := &s.Log[i]; applied(s, r) {
@@ -46,7 +46,7 @@ func TracesOf(s *record.Node, item int64) map[indexed.Request]*traces {
 			decided[r.Seq] = decided[r.Seq] || r.Phase == "C"
 		}
 	}
-	out := map[indexed.Request]*traces{}
+	out := map[indexed.Request]*LoggedChange{}
 	for i := range s.Log {
 		r := &s.Log[i]
 		touches := r.From == item && r.Role != "participant" || r.To == item && r.Role != "coordinator"
@@ -55,7 +55,7 @@ func TracesOf(s *record.Node, item int64) map[indexed.Request]*traces {
 		}
 		q := indexed.Request{Client: r.ClientID, Timestamp: r.Timestamp}
 		if out[q] == nil {
-			out[q] = &traces{Row: r}
+			out[q] = &LoggedChange{Row: r}
 		}
 		out[q].indexes = append(out[q].indexes, r.Index)
 		out[q].Prepared = r.Phase == "P" && !decided[r.Seq]
@@ -71,8 +71,8 @@ type divergence struct {
 
 // FirstDivergence compares the logs of a cluster's live replicas up to the lowest
 // applied index. It returns false if they agree or if a log is missing.
-func (f *Facts) FirstDivergence(c int) (d divergence, found bool) {
-	replicas := f.Responsive(c)
+func (f *Evidence) FirstDivergence(c int) (d divergence, found bool) {
+	replicas := f.CurrentNodes(c)
 	if len(replicas) < 2 {
 		return d, false
 	}

@@ -18,8 +18,8 @@ var lossTexts = map[replicas.Reason]string{
 }
 
 // lostCommits returns a finding for each cluster that lacks a commit, although faults let each of its nodes lag.
-func (f *Facts) lostCommits() (out []finding.Finding) {
-	for cluster := range f.Nodes {
+func (f *Evidence) lostCommits() (out []finding.Finding) {
+	for cluster := range f.Index.NodesOfCluster {
 		if loss := f.progressed().Lost(cluster); loss != nil {
 			out = append(out, f.lostCommit(loss))
 		}
@@ -27,11 +27,11 @@ func (f *Facts) lostCommits() (out []finding.Finding) {
 	return out
 }
 
-func (f *Facts) lostCommit(loss *replicas.Loss) finding.Finding {
+func (f *Evidence) lostCommit(loss *replicas.Loss) finding.Finding {
 	var ids, balances []string
 	for _, n := range loss.Nodes {
 		ids = append(ids, n.ID)
-		balances = append(balances, fmt.Sprintf("%d on %s", f.Balance(n, loss.Item), n.ID))
+		balances = append(balances, fmt.Sprintf("%d on %s", f.Index.Balance(n, loss.Item), n.ID))
 	}
 	names := strings.Join(ids, " ")
 	c := finding.New(KindLostCommit, result.Fail, finding.Words("every commit"), finding.Words("fewer"), lossTexts[loss.Reason], names)
@@ -40,11 +40,11 @@ func (f *Facts) lostCommit(loss *replicas.Loss) finding.Finding {
 		return c.Titled("%s", names)
 	}
 	c.Wanted = finding.Number(f.Set.StartBalance(loss.Item) + f.accounts.want[loss.Item])
-	c.Seen = finding.Number(f.Balance(loss.Nodes[0], loss.Item))
+	c.Seen = finding.Number(f.Index.Balance(loss.Nodes[0], loss.Item))
 	c.Items = []int64{loss.Item}
-	lines := f.callLines(f.CallsOn(c.Items, 0), len(f.Set.Calls))
+	lines := f.callLines(f.Index.TransfersOf(c.Items, 0), len(f.Set.Calls))
 	c.Lines = lines[:min(len(lines), finding.MaxListed)]
 	c.Add(": item %s is %s, and the committed transfers give %s%s",
-		f.Top.ItemName(loss.Item), strings.Join(balances, ", "), c.Wanted, sentence.Touched(lines))
+		f.Index.Topology.ItemName(loss.Item), strings.Join(balances, ", "), c.Wanted, sentence.Touched(lines))
 	return c.OnItem(loss.Item)
 }

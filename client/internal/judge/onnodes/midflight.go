@@ -14,7 +14,7 @@ import (
 
 // midflight checks a set with mid-flight commands. Any request may fail during a fault, so
 // nothing is predicted: the invariants decide, and what the bank does without faults.
-func (f *Facts) midflight() []finding.Finding {
+func (f *Evidence) midflight() []finding.Finding {
 	out := slices.Concat(f.invariants(), f.levels(), f.progress())
 	f.excuseDelay(out)
 	if f.Set.Set.SafetyOnly {
@@ -36,7 +36,7 @@ func (f *Facts) midflight() []finding.Finding {
 }
 
 // progress checks that the bank executed the commands that nothing hindered.
-func (f *Facts) progress() []finding.Finding {
+func (f *Evidence) progress() []finding.Finding {
 	var out []finding.Finding
 	for i := range f.Set.Calls {
 		call := &f.Set.Calls[i]
@@ -51,7 +51,7 @@ func (f *Facts) progress() []finding.Finding {
 				"line %d: %s is %s, although nothing is held and every cluster has a majority: %s", call.Command.Line, call.Command.Text, call.Outcome, sentence.ReasonOr(call.Message))
 			c = c.OnCommand(&call.Command).Titled("%s", call.Command.Text)
 			c.Rule = sentence.WorkRule
-			if f.TimedOut(call) || call.Latency() >= f.Set.Deadline/2 || slices.Contains(f.available, false) {
+			if f.Index.TimedOut(call) || call.Latency() >= f.Set.Deadline/2 || slices.Contains(f.available, false) {
 				c.Verdict = result.Unknown
 			}
 			out = append(out, c)
@@ -61,7 +61,7 @@ func (f *Facts) progress() []finding.Finding {
 }
 
 // mayLackFunds reports whether a transfer that failed without a reason can have lacked the money.
-func (f *Facts) mayLackFunds(call int) bool {
+func (f *Evidence) mayLackFunds(call int) bool {
 	c := &f.Set.Calls[call].Command
 	least := f.Set.StartBalance(c.From)
 	for _, earlier := range slices.Concat(f.Set.Carried, f.Set.Calls[:call]) {
@@ -73,7 +73,7 @@ func (f *Facts) mayLackFunds(call int) bool {
 }
 
 // needsProgress reports whether a check cannot pass while a transfer stays undecided.
-func (f *Facts) needsProgress(c *finding.Finding) bool {
+func (f *Evidence) needsProgress(c *finding.Finding) bool {
 	locked := func(a record.AuditRead) bool {
 		return a.Outcome != outcome.Value && (c.Kind == onboth.KindTotal || c.Item == a.Item)
 	}
@@ -85,7 +85,7 @@ func (f *Facts) needsProgress(c *finding.Finding) bool {
 		return c.Lines[0] >= f.Set.Set.Commands[first].Line
 	case KindAuditRead, KindAuditUnanswered:
 		return c.Verdict == result.Unknown
-	case KindBalance, onboth.KindTotal:
+	case KindCommittedBalance, onboth.KindTotal:
 		return c.Verdict == result.Unknown || slices.ContainsFunc(f.Set.Audit, locked)
 	}
 	return false
@@ -93,9 +93,9 @@ func (f *Facts) needsProgress(c *finding.Finding) bool {
 
 // lagging is cameBack for a set with mid-flight commands: the nodes that missed messages, are
 // in an earlier state of their cluster, and may catch up with the next transfer.
-func (f *Facts) lagging() (ids []string) {
-	if !f.Course() || f.Set.Midflight == nil {
+func (f *Evidence) lagging() (ids []string) {
+	if !f.Index.Lenient() || f.Set.Midflight == nil {
 		return nil
 	}
-	return f.NodesWhere(func(n *record.Node) bool { return slices.Contains(f.Set.Midflight.Lagging, n.ID) && f.onlyLags(n) })
+	return f.Index.NodesWhere(func(n *record.Node) bool { return slices.Contains(f.Set.Midflight.Lagging, n.ID) && f.onlyLags(n) })
 }

@@ -16,8 +16,8 @@ import (
 )
 
 // moves checks that items are only where they moved to, and what PrintReshard planned.
-func (f *Facts) moves() []finding.Finding {
-	moved := f.Owners.Moved()
+func (f *Evidence) moves() []finding.Finding {
+	moved := f.Index.Owners.Moved()
 	if len(moved) == 0 && len(f.Set.Reshards) == 0 {
 		return nil
 	}
@@ -33,7 +33,7 @@ func (f *Facts) moves() []finding.Finding {
 		out = append(out, f.plan(&f.Set.Reshards[i], at)...)
 		at++
 	}
-	out = finding.Limited(out, "mistakes with moved items")
+	out = finding.Limit(out, "mistakes with moved items")
 	if !slices.ContainsFunc(out, func(c finding.Finding) bool { return c.Verdict != result.Pass }) {
 		out = append(out, finding.New(KindOneOwner, result.Pass, finding.Words("in one cluster"), finding.Words("%d items have moved", len(moved)), "").Titled("every item"))
 	}
@@ -41,19 +41,19 @@ func (f *Facts) moves() []finding.Finding {
 }
 
 // leftAt reports the live replicas of clusters that gave an item away and still list it.
-func (f *Facts) leftAt(item int64) (out []finding.Finding) {
-	places := f.Owners.AtEnd(item)
+func (f *Evidence) leftAt(item int64) (out []finding.Finding) {
+	places := f.Index.Owners.AtEnd(item)
 	if len(places) != 1 {
 		return nil // it is not known where it is
 	}
-	now := f.Top.Clusters[places[0]].ID
-	for _, c := range f.Owners.Visited(item) {
-		if c == places[0] || !f.Quorum[c] {
+	now := f.Index.Topology.Clusters[places[0]].ID
+	for _, c := range f.Index.Owners.Visited(item) {
+		if c == places[0] || !f.HasQuorum[c] {
 			continue
 		}
 		var ids []string
 		var first *record.Node
-		for _, s := range f.Responsive(c) {
+		for _, s := range f.CurrentNodes(c) {
 			if _, listed := s.Balances[item]; listed {
 				first = cmp.Or(first, s)
 				ids = append(ids, s.ID)
@@ -62,11 +62,11 @@ func (f *Facts) leftAt(item int64) (out []finding.Finding) {
 		if first == nil {
 			continue
 		}
-		was := f.Top.Clusters[c].ID
+		was := f.Index.Topology.Clusters[c].ID
 		check := finding.New(KindOneOwner, result.Fail, finding.Words("only in %s", now), finding.Words("also in %s", was),
 			"item %d has moved from %s to %s, but %s still list it, with %d", item, was, now, strings.Join(ids, " "), first.Balances[item]).OnItem(item)
 		check.Nodes, check.Detail = ids, finding.Say(": %s", sentence.RuleOneOwner)
-		if last, _ := f.Owners.Last(item); last >= 0 {
+		if last, _ := f.Index.Owners.Last(item); last >= 0 {
 			check.Lines = []int{f.Set.Set.Commands[last].Line}
 		}
 		check.Difference = finding.Say("%s: want no item %d, got %d", first.ID, item, first.Balances[item])
@@ -79,7 +79,7 @@ func (f *Facts) leftAt(item int64) (out []finding.Finding) {
 }
 
 // plan checks a PrintReshard, which is the command at a position.
-func (f *Facts) plan(r *record.Reshard, at int) (out []finding.Finding) {
+func (f *Evidence) plan(r *record.Reshard, at int) (out []finding.Finding) {
 	command := &f.Set.Set.Commands[at]
 	add := func(c finding.Finding) {
 		c = c.OnCommand(command)
@@ -104,8 +104,8 @@ func (f *Facts) plan(r *record.Reshard, at int) (out []finding.Finding) {
 		impossible := func(wanted, format string, args ...any) {
 			add(finding.New(kindPlan, result.Fail, finding.Words("%s", wanted), finding.Words("%s", text), format, args...).OnItem(m.Item))
 		}
-		owner, known := f.Owners.At(m.Item, at)
-		dest := f.Top.ClusterIndex(m.To)
+		owner, known := f.Index.Owners.At(m.Item, at)
+		dest := f.Index.Topology.ClusterIndex(m.To)
 		switch {
 		case !known || dest < 0:
 			impossible("an item and a cluster that exist", "%s planned %s, and there is no such item or cluster", r.Node, text)
@@ -113,8 +113,8 @@ func (f *Facts) plan(r *record.Reshard, at int) (out []finding.Finding) {
 		case seen[m.Item]:
 			impossible("each item once", "%s named item %d twice, the second time as %s", r.Node, m.Item, text)
 			continue
-		case m.From != f.Top.Clusters[owner].ID:
-			impossible("from "+f.Top.Clusters[owner].ID, "%s planned %s, but item %d is in %s", r.Node, text, m.Item, f.Top.Clusters[owner].ID)
+		case m.From != f.Index.Topology.Clusters[owner].ID:
+			impossible("from "+f.Index.Topology.Clusters[owner].ID, "%s planned %s, but item %d is in %s", r.Node, text, m.Item, f.Index.Topology.Clusters[owner].ID)
 		case dest == owner:
 			impossible("another cluster", "%s planned %s, which moves nothing", r.Node, text)
 		}
@@ -125,12 +125,12 @@ func (f *Facts) plan(r *record.Reshard, at int) (out []finding.Finding) {
 	}
 	for i := range r.Moves {
 		c := &r.Moves[i]
-		from, _ := f.Owners.At(c.Command.Item, at)
-		if f.Predicted == nil || f.permits(f.Strict.Reshard(at, from, f.Top.ClusterIndex(c.Command.Cluster)), c) {
+		from, _ := f.Index.Owners.At(c.Command.Item, at)
+		if f.Predicted == nil || f.permits(f.Strict.Reshard(at, from, f.Index.Topology.ClusterIndex(c.Command.Cluster)), c) {
 			continue
 		}
 		verdict := result.Fail
-		if f.TimedOut(c) {
+		if f.Index.TimedOut(c) {
 			verdict = result.Unknown
 		}
 		add(finding.New(kindMoveRefused, verdict, finding.Answered(outcome.Committed), finding.Answered(c.Outcome), "%s was answered %s (%s)", c.Command.Text, c.Outcome, sentence.ReasonOr(c.Message)).OnItem(c.Command.Item))
@@ -139,17 +139,17 @@ func (f *Facts) plan(r *record.Reshard, at int) (out []finding.Finding) {
 }
 
 // worth checks what a plan that can be executed does to the transfers that it was made from, and to the clusters.
-func (f *Facts) worth(r *record.Reshard, at int, to map[int64]int, add func(finding.Finding)) {
-	p := planner.Problem{Items: make([]int, len(f.Top.Clusters)), Cluster: func(item int64) int { c, _ := f.Owners.At(item, at); return c }}
-	for _, t := range record.History(f.Top, f.Set.Set.Commands, at, r.Earlier) {
+func (f *Evidence) worth(r *record.Reshard, at int, to map[int64]int, add func(finding.Finding)) {
+	p := planner.Problem{Items: make([]int, len(f.Index.Topology.Clusters)), Cluster: func(item int64) int { c, _ := f.Index.Owners.At(item, at); return c }}
+	for _, t := range record.History(f.Index.Topology, f.Set.Set.Commands, at, r.Earlier) {
 		p.Transfers = append(p.Transfers, [2]int64{t[0], t[1]})
 	}
-	total := int(f.Top.ItemCount())
-	for c, size := range f.Top.ClusterSizes() {
+	total := int(f.Index.Topology.ItemCount())
+	for c, size := range f.Index.Topology.ClusterSizes() {
 		p.Items[c] = int(size)
 	}
-	for _, item := range f.Owners.Moved() {
-		home, _ := f.Top.Items.Cluster(item)
+	for _, item := range f.Index.Owners.Moved() {
+		home, _ := f.Index.Topology.Items.Cluster(item)
 		p.Items[home]--
 		p.Items[p.Cluster(item)]++
 	}
@@ -167,7 +167,7 @@ func (f *Facts) worth(r *record.Reshard, at int, to map[int64]int, add func(find
 	most := max((total*110+100*len(items)-1)/(100*len(items)), average+1, slices.Max(p.Items))
 	for c, n := range items {
 		if n > most {
-			add(finding.New(kindPlanEven, result.Fail, finding.Words("at most %d items", most), finding.Number(n), "%s would have %d items with the plan of %s, and the average is %d", f.Top.Clusters[c].ID, n, r.Node, average).OnCluster(f.Top.Clusters[c].ID))
+			add(finding.New(kindPlanEven, result.Fail, finding.Words("at most %d items", most), finding.Number(n), "%s would have %d items with the plan of %s, and the average is %d", f.Index.Topology.Clusters[c].ID, n, r.Node, average).OnCluster(f.Index.Topology.Clusters[c].ID))
 		}
 	}
 	if after < before || before == 0 {

@@ -23,7 +23,7 @@ const maxSingle = 50
 
 // wanted is the oracle's prediction for a set, matched with the calls of the set.
 type wanted struct {
-	f      *Facts
+	f      *Evidence
 	Oracle *oracle.Expectation
 	// FirstWrong is, by item, the first line with a wrong outcome that may have changed
 	// it.
@@ -31,8 +31,8 @@ type wanted struct {
 }
 
 // predict asks the oracle about the set as it ran. If that is not possible, it returns the reason.
-func (f *Facts) predict() *finding.Finding {
-	if missing := f.Command[min(len(f.Set.Calls), len(f.Command)):]; len(missing) > 0 {
+func (f *Evidence) predict() *finding.Finding {
+	if missing := f.Index.CommandOfCall[min(len(f.Set.Calls), len(f.Index.CommandOfCall)):]; len(missing) > 0 {
 		return onboth.NotComparable("%d commands of the set were not run, the first on line %d", len(missing), f.Set.Set.Commands[missing[0]].Line)
 	}
 	w := &wanted{f: f, FirstWrong: map[int64]int{}}
@@ -44,7 +44,7 @@ func (f *Facts) predict() *finding.Finding {
 	// whose abort it cannot learn. Leave their outcomes open if that explains more of the run.
 	options := opt
 	options.Open = maps.Clone(opt.Open)
-	for i, call := range f.Call {
+	for i, call := range f.Index.CallOfCommand {
 		if call != nil && call.Kind != "read" && (!call.Outcome.Definite() || f.mayShowOnReceiver(call)) {
 			options.Open[i] = true
 		}
@@ -55,7 +55,7 @@ func (f *Facts) predict() *finding.Finding {
 			w, opt = &wider, options
 		}
 	}
-	for _, id := range f.Top.Nodes() {
+	for _, id := range f.Index.Topology.Nodes() {
 		if live, sure := w.Oracle.Live(id.ID); sure && live != slices.Contains(f.Set.LiveAtEnd, id.ID) {
 			return onboth.NotComparable("at the end node %s is %s according to the test set, but %s in the run", id.ID, liveText(live), liveText(!live))
 		}
@@ -65,7 +65,7 @@ func (f *Facts) predict() *finding.Finding {
 }
 
 // oracle compares the set with the outcomes that the oracle predicts from the test set.
-func (f *Facts) oracle() []finding.Finding {
+func (f *Evidence) oracle() []finding.Finding {
 	if reason := f.predict(); reason != nil {
 		return []finding.Finding{*reason}
 	}
@@ -79,7 +79,7 @@ func (f *Facts) oracle() []finding.Finding {
 	}
 	if len(excused) < len(opt.Open) {
 		opt.Open = excused
-		e, err := oracle.Expect(&f.Set.Set, f.Top, opt)
+		e, err := oracle.Expect(&f.Set.Set, f.Index.Topology, opt)
 		if err != nil {
 			return []finding.Finding{*onboth.NotComparable("the oracle cannot evaluate the set: %v", err)}
 		}
@@ -93,7 +93,7 @@ func (f *Facts) oracle() []finding.Finding {
 // predict repeats until nothing changes.
 func (w *wanted) predict(opt *oracle.Options) error {
 	for {
-		e, err := oracle.Expect(&w.f.Set.Set, w.f.Top, *opt)
+		e, err := oracle.Expect(&w.f.Set.Set, w.f.Index.Topology, *opt)
 		if err != nil {
 			return err
 		}
@@ -102,7 +102,7 @@ func (w *wanted) predict(opt *oracle.Options) error {
 			w.unanswered()
 		}
 		before := len(opt.Open)
-		for i, call := range w.f.Call {
+		for i, call := range w.f.Index.CallOfCommand {
 			if call != nil && w.late(i) && !w.Allows(i) {
 				opt.Open[i] = true
 			}
@@ -111,7 +111,7 @@ func (w *wanted) predict(opt *oracle.Options) error {
 			return nil
 		}
 		if before > 0 { // still changing: open all commands that reached their deadline
-			for i, call := range w.f.Call {
+			for i, call := range w.f.Index.CallOfCommand {
 				if call != nil && w.late(i) {
 					opt.Open[i] = true
 				}
@@ -125,9 +125,9 @@ func (w *wanted) predict(opt *oracle.Options) error {
 // with a quorum executed, several have no outcome, and more than have one.
 func (w *wanted) unanswered() {
 	open, definite := map[string][]*record.Call{}, map[string]int{}
-	for i, call := range w.f.Call {
+	for i, call := range w.f.Index.CallOfCommand {
 		switch {
-		case call == nil || call.Kind == "read" || w.f.Strict.LacksQuorum(i) || w.f.MetLock(call):
+		case call == nil || call.Kind == "read" || w.f.Strict.LacksQuorum(i) || w.f.MayHaveMetLock(call):
 		case call.Outcome.Definite():
 			definite[call.Kind]++
 		default:
@@ -137,7 +137,7 @@ func (w *wanted) unanswered() {
 	for kind, calls := range open {
 		if len(calls) > max(definite[kind], 1) {
 			for _, call := range calls {
-				delete(w.f.Settled, call)
+				delete(w.f.InferredOutcomes, call)
 			}
 		}
 	}
@@ -146,16 +146,16 @@ func (w *wanted) unanswered() {
 // late reports whether the outcome of a command may be the consequence of its deadline, or of a lock that has to stay. A
 // commit is not if the clusters never had a quorum from then on.
 func (w *wanted) late(i int) bool {
-	call := w.f.Call[i]
-	if w.f.MetLock(call) {
+	call := w.f.Index.CallOfCommand[i]
+	if w.f.MayHaveMetLock(call) {
 		return true
 	}
-	return w.f.TimedOut(call) && (call.Outcome != outcome.Committed || w.f.Strict.MayCommit(i))
+	return w.f.Index.TimedOut(call) && (call.Outcome != outcome.Committed || w.f.Strict.MayCommit(i))
 }
 
 // wrong returns the number of results that the prediction does not allow.
 func (w *wanted) wrong() (n int) {
-	for i, call := range w.f.Call {
+	for i, call := range w.f.Index.CallOfCommand {
 		if call != nil && !w.late(i) && !w.Allows(i) {
 			n++
 		}
@@ -166,7 +166,7 @@ func (w *wanted) wrong() (n int) {
 // Excused reports whether nobody could execute a command in time: it needed a cluster without a quorum, or an item that
 // has to stay locked. Unknown is then an honest answer, whatever became of the command.
 func (w *wanted) Excused(i int) bool {
-	c := w.f.Call[i]
+	c := w.f.Index.CallOfCommand[i]
 	if c == nil {
 		return false
 	}
@@ -174,7 +174,7 @@ func (w *wanted) Excused(i int) bool {
 	if notInTime && w.f.Strict.LacksQuorum(i) {
 		return true
 	}
-	return w.f.MetLock(c) || w.f.mayShowOnReceiver(c)
+	return w.f.MayHaveMetLock(c) || w.f.mayShowOnReceiver(c)
 }
 
 func liveText(live bool) string {
@@ -197,14 +197,14 @@ func failedLeaders(set *record.Set) map[int][]string {
 }
 
 func (w *wanted) Allows(i int) bool {
-	return w.f.AllowsCall(w.Oracle, i, w.f.Call[i])
+	return w.f.AllowsCall(w.Oracle, i, w.f.Index.CallOfCommand[i])
 }
 
 // commands checks every command. open has the commands that reached their deadline.
 func (w *wanted) commands(open map[int]bool) []finding.Finding {
 	var passed, failed []finding.Finding
 	good, total := 0, 0
-	for i, call := range w.f.Call {
+	for i, call := range w.f.Index.CallOfCommand {
 		if call == nil {
 			continue
 		}
@@ -232,7 +232,7 @@ func (w *wanted) commands(open map[int]bool) []finding.Finding {
 			passed = []finding.Finding{finding.New(onboth.KindOutcome, result.Pass, finding.Words("as predicted"), finding.Words("%d of %d commands", good, total), "").Titled("*")}
 		}
 	}
-	return append(finding.Limited(failed, "commands with a wrong outcome"), passed...)
+	return append(finding.Limit(failed, "commands with a wrong outcome"), passed...)
 }
 
 // settledText says what became of a command without a known outcome.
@@ -240,9 +240,9 @@ func (w *wanted) settledText(c *record.Call) string {
 	switch {
 	case c.Kind == "read":
 		return "it was not answered, and could not be"
-	case w.f.Settled[c] == outcome.Committed:
+	case w.f.InferredOutcomes[c] == outcome.Committed:
 		return "by the final balances it was committed"
-	case w.f.Settled[c] == outcome.Failed:
+	case w.f.InferredOutcomes[c] == outcome.Failed:
 		return "by the final balances it did not happen"
 	}
 	return "its cluster had no quorum, so nobody could know"
@@ -250,7 +250,7 @@ func (w *wanted) settledText(c *record.Call) string {
 
 // check returns a check with the expected and the actual outcome of a command.
 func (w *wanted) check(i int) finding.Finding {
-	call, x := w.f.Call[i], &w.Oracle.Commands[i]
+	call, x := w.f.Index.CallOfCommand[i], &w.Oracle.Commands[i]
 	c := finding.Finding{Kind: onboth.KindOutcome, Verdict: result.Pass}.OnCommand(&call.Command)
 	var wants []string
 	for _, o := range x.Outcomes {
@@ -276,7 +276,7 @@ func (w *wanted) check(i int) finding.Finding {
 
 // explain adds to a check why the outcome of a command is wrong, or why that is unknown.
 func (w *wanted) explain(c *finding.Finding, i int, open bool) {
-	call := w.f.Call[i]
+	call := w.f.Index.CallOfCommand[i]
 	line := call.Command.Line
 	c.Difference = finding.Say("want %s, got %s", c.Wanted, c.Seen)
 	c.Message = finding.Say("line %d %s: want %s (%s), got %s", line, call.Command.Text, c.Wanted, w.Oracle.Why(i), c.Seen)
@@ -326,7 +326,7 @@ func (w *wanted) explain(c *finding.Finding, i int, open bool) {
 // propagate marks the second item of a transfer as possibly wrong if the first one is. A transfer
 // that did not commit may have had to, but changed nothing for its sender.
 func (w *wanted) propagate(i int) {
-	call := w.f.Call[i]
+	call := w.f.Index.CallOfCommand[i]
 	if call.Command.Kind != testset.Transfer {
 		return
 	}
@@ -352,8 +352,8 @@ func (w *wanted) AfterWrong(c *record.Call) bool {
 // whose nodes do not answer.
 func (w *wanted) clusterWithoutNodes(c *record.Call) string {
 	for _, item := range c.Command.Items() {
-		if at, ok := w.f.Cluster(item); ok && w.f.Quorum[at] && !w.f.available[at] {
-			return w.f.Top.Clusters[at].ID
+		if at, ok := w.f.Index.OwnerAtEnd(item); ok && w.f.HasQuorum[at] && !w.f.available[at] {
+			return w.f.Index.Topology.Clusters[at].ID
 		}
 	}
 	return ""

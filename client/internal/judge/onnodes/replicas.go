@@ -14,19 +14,19 @@ import (
 )
 
 // agreement checks that the live replicas of a cluster with a quorum have equal state.
-func (f *Facts) agreement() []finding.Finding {
+func (f *Evidence) agreement() []finding.Finding {
 	var out []finding.Finding
-	for c := range f.Nodes {
-		if !f.Quorum[c] || f.available[c] && f.Best[c] == nil { // all of its nodes may lag
+	for c := range f.Index.NodesOfCluster {
+		if !f.HasQuorum[c] || f.available[c] && f.MostAdvanced[c] == nil { // all of its nodes may lag
 			continue
 		}
-		id := f.Top.Clusters[c].ID
-		replicas := f.Responsive(c)
+		id := f.Index.Topology.Clusters[c].ID
+		replicas := f.CurrentNodes(c)
 		if len(replicas) == 0 {
 			out = append(out, finding.New(KindAgreement, result.Unknown, finding.Words("equal replicas"), finding.Words("no answer"), "no live replica of %s answered", id).OnCluster(id))
 			continue
 		}
-		best := f.Best[c]
+		best := f.MostAdvanced[c]
 		bad := len(out)
 		for _, s := range replicas {
 			if s == best {
@@ -67,7 +67,7 @@ func (f *Facts) agreement() []finding.Finding {
 
 // describeDivergence adds to a check where two replicas of a cluster differ: at the
 // first log index with different entries or, if the logs agree, at the first item.
-func (f *Facts) describeDivergence(check *finding.Finding, c int, a, b *record.Node, item int64) {
+func (f *Evidence) describeDivergence(check *finding.Finding, c int, a, b *record.Node, item int64) {
 	check.Nodes = []string{a.ID, b.ID}
 	check.Rule = "replicas that have applied the same index have the same state"
 	if d, ok := f.FirstDivergence(c); ok {
@@ -78,7 +78,7 @@ func (f *Facts) describeDivergence(check *finding.Finding, c int, a, b *record.N
 		return
 	}
 	if item != 0 {
-		check.Difference = finding.Say("item %d is %d on %s, but %d on %s", item, f.Balance(b, item), b.ID, f.Balance(a, item), a.ID)
+		check.Difference = finding.Say("item %d is %d on %s, but %d on %s", item, f.Index.Balance(b, item), b.ID, f.Index.Balance(a, item), a.ID)
 	}
 	if a.AppliedIndex != b.AppliedIndex {
 		check.Rule = sentence.RuleCatchUp
@@ -88,9 +88,9 @@ func (f *Facts) describeDivergence(check *finding.Finding, c int, a, b *record.N
 }
 
 // differing returns the items on which two replicas differ, ascending.
-func (f *Facts) differing(a, b *record.Node) []int64 {
+func (f *Evidence) differing(a, b *record.Node) []int64 {
 	listed := slices.AppendSeq(slices.Collect(maps.Keys(a.Balances)), maps.Keys(b.Balances))
-	out := lists.Filtered(listed, func(item int64) bool { return f.Balance(a, item) != f.Balance(b, item) })
+	out := lists.Filtered(listed, func(item int64) bool { return f.Index.Balance(a, item) != f.Index.Balance(b, item) })
 	slices.Sort(out)
 	return slices.Compact(out)
 }
@@ -110,10 +110,10 @@ func missesTransfers(s *record.Node, index uint64) bool {
 
 // overdraft checks that no balance is negative on any replica, live or not. One that was negative when
 // the set began counts only if it has become lower.
-func (f *Facts) overdraft() []finding.Finding {
+func (f *Evidence) overdraft() []finding.Finding {
 	var out []finding.Finding
-	for c := range f.Nodes {
-		for _, s := range f.Nodes[c] {
+	for c := range f.Index.NodesOfCluster {
+		for _, s := range f.Index.NodesOfCluster[c] {
 			var items []int64
 			for item, b := range s.Balances {
 				had, differs := f.Set.Outdated[s.ID][item]

@@ -16,20 +16,20 @@ import (
 //
 // It takes more than half of the transfers. Something can pass at the right moment by chance, and
 // a bank may have one log for several clusters, whose majority is sometimes elsewhere.
-func (f *Facts) replication() []finding.Finding {
+func (f *Evidence) replication() []finding.Finding {
 	watched := 0
 	var alone []*record.Call
 	sender, needs := "", 0 // of the first of them
 	for i := range f.Set.Calls {
 		c := &f.Set.Calls[i]
-		cluster, ok := f.ClusterAt(c.Command.From, i)
+		cluster, ok := f.Index.OwnerAtCall(c.Command.From, i)
 		if c.Reached == 0 || !ok {
 			continue
 		}
 		watched++
-		if majority := len(f.Top.Clusters[cluster].Nodes)/2 + 1; c.Reached < majority {
+		if majority := len(f.Index.Topology.Clusters[cluster].Nodes)/2 + 1; c.Reached < majority {
 			if len(alone) == 0 {
-				sender, needs = f.Top.Clusters[cluster].ID, majority
+				sender, needs = f.Index.Topology.Clusters[cluster].ID, majority
 			}
 			alone = append(alone, c)
 		}

@@ -16,8 +16,8 @@ import (
 
 // checkOrderEarly checks for a serial order before the prediction is made, so that a large set does not need
 // the memory of both at once. Only failures without a reason and unknown outcomes need the prediction for that.
-func (f *Facts) checkOrderEarly() {
-	unexplained := f.Unknowns != nil
+func (f *Evidence) checkOrderEarly() {
+	unexplained := f.UnknownTransfers != nil
 	for i := range f.Set.Calls {
 		unexplained = unexplained || f.Set.Calls[i].Outcome == outcome.Failed
 	}
@@ -28,7 +28,7 @@ func (f *Facts) checkOrderEarly() {
 
 // serialisable checks that one serial order that respects real time explains all
 // answers, except those to reads of weaker levels.
-func (f *Facts) serialisable() finding.Finding {
+func (f *Evidence) serialisable() finding.Finding {
 	ops := make([]history.Op, 0, len(f.Set.Calls))
 	var unknownItems []int64
 	for i := range f.Set.Calls {
@@ -71,11 +71,11 @@ func (f *Facts) serialisable() finding.Finding {
 	slices.Sort(unknownItems)
 	end := max(f.Set.Ended, lastEnd(ops)) + 1
 	for _, item := range slices.Compact(unknownItems) {
-		c, ok := f.Cluster(item)
-		if !ok || f.Best[c] == nil || f.Best[c].Prepared > 0 || !f.doubt[c].complete || f.awaitsAnyDecision(c, item) {
+		c, ok := f.Index.OwnerAtEnd(item)
+		if !ok || f.MostAdvanced[c] == nil || f.MostAdvanced[c].Prepared > 0 || !f.doubt[c].complete || f.awaitsAnyDecision(c, item) {
 			continue
 		}
-		ops = append(ops, history.Op{ID: -1, Read: true, Item: item, Value: f.Balance(f.Best[c], item), Call: end, Return: end, Outcome: history.Value})
+		ops = append(ops, history.Op{ID: -1, Read: true, Item: item, Value: f.Index.Balance(f.MostAdvanced[c], item), Call: end, Return: end, Outcome: history.Value})
 	}
 	ops, start := f.carriedOps(ops)
 	r := history.CheckSteps(start, ops, f.historyBudget)
@@ -96,11 +96,11 @@ func (f *Facts) serialisable() finding.Finding {
 
 // failedForMoney reports whether a call that failed without a reason is right if the sender
 // lacked the money, and only then.
-func (f *Facts) failedForMoney(call int) bool {
-	if f.Predicted == nil || call >= len(f.Command) || f.TimedOut(&f.Set.Calls[call]) {
+func (f *Evidence) failedForMoney(call int) bool {
+	if f.Predicted == nil || call >= len(f.Index.CommandOfCall) || f.Index.TimedOut(&f.Set.Calls[call]) {
 		return false
 	}
-	i := f.Command[call]
+	i := f.Index.CommandOfCall[call]
 	return f.Predicted.Allows(i) && !f.Strict.LacksQuorum(i) && !slices.ContainsFunc(f.Strict.Commands[i].Outcomes, func(o outcome.Outcome) bool {
 		return o.WithoutEffect() && o != outcome.InsufficientFunds
 	})
@@ -110,7 +110,7 @@ func (f *Facts) failedForMoney(call int) bool {
 // this one, at any time or never. Each moves money between one of their items and an
 // artificial item that no other operation uses. start returns the initial balances,
 // including those of the artificial items.
-func (f *Facts) carriedOps(ops []history.Op) (all []history.Op, start func(int64) int64) {
+func (f *Evidence) carriedOps(ops []history.Op) (all []history.Op, start func(int64) int64) {
 	funds := map[int64]int64{}
 	for i, x := range f.carried() {
 		outside := -int64(i) - 1
@@ -138,13 +138,13 @@ func lastEnd(ops []history.Op) (end time.Duration) {
 }
 
 // lines lists the lines of the test set that the calls come from.
-func (f *Facts) lines(calls []int) string {
+func (f *Evidence) lines(calls []int) string {
 	lines := f.callLines(calls, len(calls))
 	return sentence.Claimed(lines != nil, " (line %s)", sentence.FirstFew(lines, sentence.MaxNamed, strconv.Itoa))
 }
 
 // callLines returns the lines of the first calls of a history. A negative number stands for no call.
-func (f *Facts) callLines(calls []int, most int) (lines []int) {
+func (f *Evidence) callLines(calls []int, most int) (lines []int) {
 	for _, i := range calls {
 		if i >= 0 && len(lines) < most {
 			lines = append(lines, f.Set.Calls[i].Command.Line)

@@ -15,7 +15,7 @@ import (
 //
 // A log names the very entry, but a checkpoint may have cut it off. An answer always arrives, but names only
 // an index that includes the transfer, and after a resend that may be a much later one.
-func (f *Facts) hint(c *record.Call) (h history.Hint, likely bool) {
+func (f *Evidence) hint(c *record.Call) (h history.Hint, likely bool) {
 	if c.Kind == "read" || c.Outcome.Definite() && c.Outcome != outcome.Committed {
 		return h, false
 	}
@@ -30,12 +30,12 @@ func (f *Facts) hint(c *record.Call) (h history.Hint, likely bool) {
 	}
 	h.From = f.placeOfItem(c.Command.From, h.From)
 	h.To = f.placeOfItem(c.Command.To, h.To)
-	return h, f.Settled[c] == outcome.Committed
+	return h, f.InferredOutcomes[c] == outcome.Committed
 }
 
 // placeOfItem returns index, or 0 for an item that has moved: the indexes of two logs have no order.
-func (f *Facts) placeOfItem(item int64, index uint64) uint64 {
-	if last, _ := f.Owners.Last(item); last > owners.Before {
+func (f *Evidence) placeOfItem(item int64, index uint64) uint64 {
+	if last, _ := f.Index.Owners.Last(item); last > owners.Before {
 		return 0
 	}
 	return index
@@ -43,14 +43,14 @@ func (f *Facts) placeOfItem(item int64, index uint64) uint64 {
 
 // placesInLogs returns the indexes at which the most advanced replicas have applied each transfer. Of several
 // attempts, the last one has committed.
-func (f *Facts) placesInLogs() map[indexed.Request]history.Hint {
+func (f *Evidence) placesInLogs() map[indexed.Request]history.Hint {
 	places := map[indexed.Request]history.Hint{}
-	for cluster, node := range f.Best {
+	for cluster, node := range f.MostAdvanced {
 		if node == nil {
 			continue
 		}
 		has := func(item int64) bool {
-			at, known := f.Cluster(item)
+			at, known := f.Index.OwnerAtEnd(item)
 			return known && at == cluster
 		}
 		for i := range node.Log {

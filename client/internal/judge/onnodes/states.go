@@ -10,7 +10,7 @@ import (
 	"paxbank/client/internal/judge/gap"
 	"paxbank/client/internal/judge/indexed"
 	"paxbank/client/internal/judge/lists"
-	"paxbank/client/internal/judge/refutation"
+	"paxbank/client/internal/judge/onboth"
 	"paxbank/client/internal/judge/replicas"
 	"paxbank/client/internal/judge/result"
 	"paxbank/client/internal/judge/sentence"
@@ -23,17 +23,17 @@ import (
 // plainest cases, and come first because they can name an item and a line.
 
 // judgeStates adds the finding of nodes whose balances no execution gives, or notes that the rule cannot decide.
-func judgeStates(j *finding.Sheet, f *Facts) {
+func judgeStates(j *finding.Sheet, f *Evidence) {
 	p := f.progressed()
 	if len(p.Unfounded) > 0 && f.Predicted == nil && p.FaultsExecuted() {
 		c := &p.Unfounded[0].Command
-		commit := refutation.New(refutation.WithoutMajority,
+		commit := onboth.NoWitness(onboth.WithoutMajority,
 			"line %d %s is committed, but one of its clusters had no majority", c.Line, c.Text)
 		j.Findings = append(j.Findings, commit.OnCommand(c))
 		return
 	}
 	var all observation
-	for _, nodes := range f.Nodes {
+	for _, nodes := range f.Index.NodesOfCluster {
 		f.observe(&all, nodes)
 	}
 	explained := states.Explain(p.Transfers, all.parts)
@@ -58,11 +58,11 @@ type observation struct {
 }
 
 // observe adds the nodes of a cluster.
-func (f *Facts) observe(all *observation, nodes []*record.Node) {
+func (f *Evidence) observe(all *observation, nodes []*record.Node) {
 	p := f.progressed()
 	var current *record.Node
 	for _, n := range nodes {
-		if !indexed.Usable(n) {
+		if !n.Complete() {
 			all.undecided += min(len(n.Balances), 1)
 			continue
 		}
@@ -85,28 +85,28 @@ func (f *Facts) observe(all *observation, nodes []*record.Node) {
 	}
 }
 
-func (f *Facts) impossibleState(nodes []states.Node) finding.Finding {
-	c := finding.Finding{Kind: KindState, Verdict: result.Fail, Wanted: finding.Words(refutation.OneExecution), Seen: finding.Words("none")}
+func (f *Evidence) impossibleState(nodes []states.Node) finding.Finding {
+	c := finding.Finding{Kind: KindState, Verdict: result.Fail, Wanted: finding.Words(onboth.OneExecution), Seen: finding.Words("none")}
 	var shown []string
 	for _, n := range nodes {
 		items := slices.Sorted(maps.Keys(n.Changes))
 		balance := func(item int64) string {
-			return fmt.Sprintf("item %s = %d", f.Top.ItemName(item), f.Balance(f.Node(n.ID), item))
+			return fmt.Sprintf("item %s = %d", f.Index.Topology.ItemName(item), f.Index.Balance(f.Index.Node(n.ID), item))
 		}
 		shown = append(shown, n.ID+" has "+sentence.FirstFew(items, sentence.MaxNamed, balance))
 		c.Nodes, c.Items = lists.Including(c.Nodes, n.ID), lists.Merged(c.Items, items)
 	}
-	c.Lines = f.callLines(f.CallsOn(c.Items, 0), finding.MaxListed)
+	c.Lines = f.callLines(f.Index.TransfersOf(c.Items, 0), finding.MaxListed)
 	c.Items = c.Items[:min(len(c.Items), finding.MaxListed)]
 	c.Message = finding.Say("%s; no execution with these answers and faults gives that", strings.Join(shown, "; "))
 	return c.Titled("%s", strings.Join(c.Nodes, ","))
 }
 
 // standing says what the faults of a node and the problems of the run let the rule demand of it.
-func (f *Facts) standing(n *record.Node) replicas.Standing {
-	cluster, s := f.ClusterOf[n.ID], anywhere(n)
+func (f *Evidence) standing(n *record.Node) replicas.Standing {
+	cluster, s := f.Index.ClusterOfNode[n.ID], anywhere(n)
 	waitedFor := f.Excuse(cluster, n) == nil
-	if waitedFor && f.Quorum[cluster] && f.isLive(n) {
+	if waitedFor && f.HasQuorum[cluster] && f.isLive(n) {
 		s = f.current(n)
 	}
 	s.Bounded, s.WaitedFor = f.progressed().FaultsExecuted(), waitedFor
@@ -120,8 +120,8 @@ func anywhere(n *record.Node) replicas.Standing {
 }
 
 // current is the standing of a node that has all that its cluster has decided.
-func (f *Facts) current(n *record.Node) replicas.Standing {
-	cluster, mayBePrepared := f.ClusterOf[n.ID], anywhere(n).Undecided
+func (f *Evidence) current(n *record.Node) replicas.Standing {
+	cluster, mayBePrepared := f.Index.ClusterOfNode[n.ID], anywhere(n).Undecided
 	undecided := func(transfer int) bool {
 		return n.Prepared > 0 || f.awaitsDecision(cluster, transfer) && mayBePrepared(transfer)
 	}
@@ -129,17 +129,19 @@ func (f *Facts) current(n *record.Node) replicas.Standing {
 }
 
 // awaitsDecision reports whether a cluster that works may be unable to finish its side of a cross-shard transfer.
-func (f *Facts) awaitsDecision(cluster, transfer int) bool {
+func (f *Evidence) awaitsDecision(cluster, transfer int) bool {
 	c := f.progressed().Call(transfer)
-	unreadable := func(a record.AuditRead) bool { return a.Outcome != outcome.Value && indexed.Names(&c.Command, a.Item) }
+	unreadable := func(a record.AuditRead) bool {
+		return a.Outcome != outcome.Value && indexed.NamesItem(&c.Command, a.Item)
+	}
 	if f.Set.Set.SafetyOnly && slices.ContainsFunc(f.Set.Audit, unreadable) {
 		return true
 	}
-	return f.Allowed(cluster, c).Balance
+	return f.MayKeep(cluster, c).Balance
 }
 
 // awaitsAnyDecision reports whether that holds for a transfer of an item, whose balance is then not final.
-func (f *Facts) awaitsAnyDecision(cluster int, item int64) bool {
+func (f *Evidence) awaitsAnyDecision(cluster int, item int64) bool {
 	if f.reachesAll(cluster) {
 		return false
 	}
@@ -152,14 +154,14 @@ func (f *Facts) awaitsAnyDecision(cluster int, item int64) bool {
 }
 
 // HasPastState reports whether a node's cluster can have had its balances at some time. It errs only towards yes.
-func (f *Facts) HasPastState(n *record.Node) bool {
+func (f *Evidence) HasPastState(n *record.Node) bool {
 	p, s := f.progressed(), anywhere(n)
-	return !indexed.Usable(n) || p.Former(n, s) != states.Impossible || p.Possible(p.Show(n, s))
+	return !n.Complete() || p.Former(n, s) != states.Impossible || p.Possible(p.Show(n, s))
 }
 
 // showsNoPrepare reports whether the log of a node proves that no undecided transfer is in its balances.
 func showsNoPrepare(n *record.Node) bool {
 	logsPhases := slices.ContainsFunc(n.Log, func(r record.LogRow) bool { return r.Phase == "P" && r.Status == "E" })
 	movedOn := slices.ContainsFunc(n.Log, func(r record.LogRow) bool { return r.Status == "E" && r.Index > n.AppliedIndex })
-	return logsPhases && !movedOn && n.LogErr == "" && len(Prepared(n)) == 0
+	return logsPhases && !movedOn && n.LogErr == "" && len(PreparedEntries(n)) == 0
 }

@@ -105,8 +105,8 @@ func TestWhatTheRuleDemandsOfANode(t *testing.T) {
 		sheet, got := &finding.Sheet{Set: oneTransfer(t, words)}, ""
 		judgeStates(sheet, Gather(sheet.Set))
 		for _, f := range sheet.Findings {
-			got += fmt.Sprintf("%s %v %v %v", f.Check().Check, f.Nodes, f.Items, f.Lines)
-			if f.Check().Message == "" {
+			got += fmt.Sprintf("%s %v %v %v", f.Result().Check, f.Nodes, f.Items, f.Lines)
+			if f.Result().Message == "" {
 				t.Errorf("%s: no message", words)
 			}
 		}

@@ -12,11 +12,11 @@ const slowHint = "; if the machine was busy, try again with a longer --deadline,
 // Excuse returns the problem of the run that may be the reason for a wrong balance of a
 // replica, or nil. What was not finished in time before a fault command shows only in
 // replicas that could not catch up afterwards.
-func (f *Facts) Excuse(cluster int, s *record.Node) *record.Problem {
-	current := f.isLive(s) && f.Quorum[cluster]
+func (f *Evidence) Excuse(cluster int, s *record.Node) *record.Problem {
+	current := f.isLive(s) && f.HasQuorum[cluster]
 	for i := range f.Set.Problems {
 		p := &f.Set.Problems[i]
-		concerned := len(p.Clusters)+len(p.Nodes) == 0 || slices.Contains(p.Clusters, f.Top.Clusters[cluster].ID) || slices.Contains(p.Nodes, s.ID)
+		concerned := len(p.Clusters)+len(p.Nodes) == 0 || slices.Contains(p.Clusters, f.Index.Topology.Clusters[cluster].ID) || slices.Contains(p.Nodes, s.ID)
 		switch p.Kind {
 		case record.NoStepDown, record.Unimplemented:
 			continue

@@ -31,7 +31,7 @@ type waits struct {
 }
 
 // followWaits goes through the batches of the set.
-func (f *Facts) followWaits() *waits {
+func (f *Evidence) followWaits() *waits {
 	w := &waits{unfinished: map[*record.Call]blocking.Transfer{}, metLock: map[*record.Call]bool{}}
 	for i := range f.Set.Carried {
 		w.unfinished[&f.Set.Carried[i]] = f.transferOf(&f.Set.Carried[i], 0)
@@ -41,14 +41,14 @@ func (f *Facts) followWaits() *waits {
 	midflight := f.Set.Set.Midflight()
 	begin, end := 0, 0 // the calls of the present batch
 	for i := range f.Set.Set.Commands {
-		if f.Call[i] != nil {
+		if f.Index.CallOfCommand[i] != nil {
 			end++
 			continue
 		}
 
 		// Mid-flight commands do not wait for the bank, so such a set counts as one batch.
 		if !midflight {
-			situation := f.situation(state, slices.Repeat([]bool{true}, len(f.Nodes)))
+			situation := f.situation(state, slices.Repeat([]bool{true}, len(f.Index.NodesOfCluster)))
 			f.followBatch(w, situation, begin, end)
 			w.finish(situation)
 			begin = end
@@ -63,8 +63,8 @@ func (f *Facts) followWaits() *waits {
 }
 
 // situation returns the situation after some fault commands. answers says, by cluster, whether a majority answers.
-func (f *Facts) situation(state *faults.State, answers []bool) blocking.Situation {
-	clusters, cuts := f.Top.Clusters, state.Cuts
+func (f *Evidence) situation(state *faults.State, answers []bool) blocking.Situation {
+	clusters, cuts := f.Index.Topology.Clusters, state.Cuts
 	works := make([]bool, len(clusters))
 	for c := range clusters {
 		// A cluster whose nodes reach only a part of each other need not find a leader.
@@ -74,21 +74,21 @@ func (f *Facts) situation(state *faults.State, answers []bool) blocking.Situatio
 
 	return blocking.Situation{
 		Reaches:             func(own, other int) bool { return works[other] && !cuts.Apart(&clusters[own], &clusters[other]) },
-		Lenient:             f.Course(),
+		Lenient:             f.Index.Lenient(),
 		CoordinatorMayBlock: f.Set.Rules.CoordinatorMayBlock,
 	}
 }
 
 // transferOf returns a call as a transfer. If the call is no transfer across clusters, the result has the same cluster
 // twice, which the rule allows nothing.
-func (f *Facts) transferOf(call *record.Call, position int) blocking.Transfer {
+func (f *Evidence) transferOf(call *record.Call, position int) blocking.Transfer {
 	c := &call.Command
-	if !c.ValidTransfer(f.Top) {
+	if !c.ValidTransfer(f.Index.Topology) {
 		return blocking.Transfer{}
 	}
 
-	coordinator, _ := f.ClusterAt(c.From, position)
-	participant, _ := f.ClusterAt(c.To, position)
+	coordinator, _ := f.Index.OwnerAtCall(c.From, position)
+	participant, _ := f.Index.OwnerAtCall(c.To, position)
 	return blocking.Transfer{
 		Sender: c.From, Receiver: c.To, Coordinator: coordinator, Participant: participant,
 		Outcome: call.Outcome, Sends: call.Attempts,
@@ -96,7 +96,7 @@ func (f *Facts) transferOf(call *record.Call, position int) blocking.Transfer {
 }
 
 // followBatch notes the transfers of one batch, and the calls that may have met a lock which has to stay.
-func (f *Facts) followBatch(w *waits, situation blocking.Situation, begin, end int) {
+func (f *Evidence) followBatch(w *waits, situation blocking.Situation, begin, end int) {
 	for i := begin; i < end; i++ {
 		if transfer := f.transferOf(&f.Set.Calls[i], i); !situation.CanFinish(transfer) {
 			w.unfinished[&f.Set.Calls[i]] = transfer
@@ -129,96 +129,96 @@ func (w *waits) finish(situation blocking.Situation) {
 	}
 }
 
-// Allowed returns what a cluster may keep of a call at the end of the set.
-func (f *Facts) Allowed(cluster int, call *record.Call) blocking.Allowance {
+// MayKeep returns what a cluster may keep of a call at the end of the set.
+func (f *Evidence) MayKeep(cluster int, call *record.Call) blocking.Allowance {
 	w := f.waits()
 	return w.atEnd.Allowed(cluster, w.unfinished[call])
 }
 
 // limits returns the counts that a node of a cluster may report at the end of the set.
-func (f *Facts) limits(cluster int) blocking.Limits {
+func (f *Evidence) limits(cluster int) blocking.Limits {
 	w := f.waits()
 	return w.atEnd.Limits(cluster, slices.Collect(maps.Values(w.unfinished)))
 }
 
 // MayStayLocked reports whether an item may keep a lock that only a cluster out of reach can release. A read of such an
 // item may go unanswered.
-func (f *Facts) MayStayLocked(item int64) bool {
-	cluster, _ := f.Cluster(item)
+func (f *Evidence) MayStayLocked(item int64) bool {
+	cluster, _ := f.Index.OwnerAtEnd(item)
 	return f.hidesTransfers(cluster) || f.limits(cluster).Locked[item]
 }
 
 // MayStayPrepared reports whether an entry that is prepared in a cluster's log may stay undecided. The entry may be from
 // an earlier set, or belong to a move.
-func (f *Facts) MayStayPrepared(cluster int, row record.LogRow) bool {
+func (f *Evidence) MayStayPrepared(cluster int, row record.LogRow) bool {
 	t := blocking.Transfer{Sender: row.From, Receiver: row.To, Coordinator: cluster, Participant: cluster}
 	known := false
 	if row.Role == "coordinator" {
-		t.Participant, known = f.Cluster(row.To)
+		t.Participant, known = f.Index.OwnerAtEnd(row.To)
 	} else {
-		t.Coordinator, known = f.Cluster(row.From)
+		t.Coordinator, known = f.Index.OwnerAtEnd(row.From)
 	}
 	return known && f.waits().atEnd.Allowed(cluster, t).Prepared
 }
 
 // reachesAll reports whether a cluster can work with every other cluster at the end of the set.
-func (f *Facts) reachesAll(cluster int) bool {
-	return f.waits().atEnd.ReachesAll(cluster, len(f.Nodes))
+func (f *Evidence) reachesAll(cluster int) bool {
+	return f.waits().atEnd.ReachesAll(cluster, len(f.Index.NodesOfCluster))
 }
 
 // hidesTransfers reports whether a cluster may keep something of two-phase commits that are no transfers of this set:
 // of earlier sets with kept balances, or of moves.
-func (f *Facts) hidesTransfers(cluster int) bool {
+func (f *Evidence) hidesTransfers(cluster int) bool {
 	movesItems := slices.ContainsFunc(f.Set.Set.Commands, func(c testset.Command) bool { return c.Kind.MovesItems() })
 	hasOthers := f.Set.StartBalances != nil || movesItems
 	return hasOthers && !f.reachesAll(cluster)
 }
 
-// MetLock reports whether a call had no effect or no answer, and may have waited for a lock that has to stay.
-func (f *Facts) MetLock(call *record.Call) bool {
+// MayHaveMetLock reports whether a call had no effect or no answer, and may have waited for a lock that has to stay.
+func (f *Evidence) MayHaveMetLock(call *record.Call) bool {
 	heldUp := call.Outcome.Refused() || !call.Outcome.Definite()
 	return heldUp && f.waits().metLock[call]
 }
 
 // mayShowOnReceiver reports whether the receiver may still have the money of a transfer that was given up, because the
 // receiver's cluster cannot learn of the abort.
-func (f *Facts) mayShowOnReceiver(call *record.Call) bool {
-	if !f.Course() || !call.Outcome.GivenUp() {
+func (f *Evidence) mayShowOnReceiver(call *record.Call) bool {
+	if !f.Index.Lenient() || !call.Outcome.GivenUp() {
 		return false
 	}
-	participant, _ := f.Cluster(call.Command.To)
-	if !f.Allowed(participant, call).Balance {
+	participant, _ := f.Index.OwnerAtEnd(call.Command.To)
+	if !f.MayKeep(participant, call).Balance {
 		return false
 	}
 	loggedAsPrepared := f.doubt[participant].Requests[indexed.RequestOf(call)]
 	return loggedAsPrepared || slices.Contains(f.accounts.off, call.Command.To)
 }
 
-// Undecided returns the transfers without an outcome that a cluster has to decide by itself.
-func (f *Facts) Undecided(cluster int) []*record.Call {
-	return lists.Filtered(f.Unknowns, func(call *record.Call) bool { return f.Allowed(cluster, call).MustDecide })
+// MustDecide returns the transfers without an outcome that a cluster has to decide by itself.
+func (f *Evidence) MustDecide(cluster int) []*record.Call {
+	return lists.Filtered(f.UnknownTransfers, func(call *record.Call) bool { return f.MayKeep(cluster, call).MustDecide })
 }
 
 // leftUndecided reports whether the runner has found a coordinator stuck on a transfer. Whatever the balances are,
 // such a transfer has no outcome yet.
-func (f *Facts) leftUndecided(call *record.Call) bool {
+func (f *Evidence) leftUndecided(call *record.Call) bool {
 	return slices.ContainsFunc(f.Set.Problems, func(p record.Problem) bool {
 		return p.Reason == outcome.NoDecision && p.Line == call.Command.Line
 	})
 }
 
 // BlockedCoordinators counts the transfers that only the course's rule lets their coordinator leave undecided.
-func (f *Facts) BlockedCoordinators() int {
-	return lists.Count(f.Unknowns, func(call *record.Call) bool {
-		coordinator, _ := f.Cluster(call.Command.From)
-		return f.Quorum[coordinator] && f.Allowed(coordinator, call).Prepared
+func (f *Evidence) BlockedCoordinators() int {
+	return lists.Count(f.UnknownTransfers, func(call *record.Call) bool {
+		coordinator, _ := f.Index.OwnerAtEnd(call.Command.From)
+		return f.HasQuorum[coordinator] && f.MayKeep(coordinator, call).Prepared
 	})
 }
 
 // HeldUpByLocks counts the commands that had their majorities, and that only a lock which may stay excuses.
-func (f *Facts) HeldUpByLocks() (count int) {
-	for i, call := range f.Call {
-		if call != nil && f.Strict != nil && f.MetLock(call) && !f.Strict.LacksQuorum(i) {
+func (f *Evidence) HeldUpByLocks() (count int) {
+	for i, call := range f.Index.CallOfCommand {
+		if call != nil && f.Strict != nil && f.MayHaveMetLock(call) && !f.Strict.LacksQuorum(i) {
 			count++
 		}
 	}
@@ -227,29 +227,29 @@ func (f *Facts) HeldUpByLocks() (count int) {
 
 // keptDebits finds the senders that still lack the money of a transfer which cannot have committed. That shows a
 // coordinator that has not aborted, also if its nodes report no counts.
-func (f *Facts) keptDebits() (found []finding.Finding) {
+func (f *Evidence) keptDebits() (found []finding.Finding) {
 	if f.Strict == nil {
 		return nil // in a mid-flight set, the participant may have voted before it failed
 	}
 
-	for i, call := range f.Call {
-		if f.Settled[call] != outcome.Committed || f.Strict.MayCommit(i) {
+	for i, call := range f.Index.CallOfCommand {
+		if f.InferredOutcomes[call] != outcome.Committed || f.Strict.MayCommit(i) {
 			continue
 		}
-		coordinator, _ := f.Cluster(call.Command.From)
-		node := f.Best[coordinator]
-		if node == nil || !f.Allowed(coordinator, call).MustDecide {
+		coordinator, _ := f.Index.OwnerAtEnd(call.Command.From)
+		node := f.MostAdvanced[coordinator]
+		if node == nil || !f.MayKeep(coordinator, call).MustDecide {
 			continue
 		}
 
 		c := &call.Command
 		debit := finding.New(KindCleanEnd, result.Fail, finding.Words("aborted"), finding.Words("debited"),
 			"line %d %s cannot commit, but item %s on %s still lacks the money: the transfer must be aborted",
-			c.Line, c.Text, f.Top.ItemName(c.From), node.ID).OnNode(node.ID)
+			c.Line, c.Text, f.Index.Topology.ItemName(c.From), node.ID).OnNode(node.ID)
 		debit.Nodes, debit.Rule, debit.Leftover = []string{node.ID}, sentence.RuleAbort, leftPrepared
 		found = append(found, debit)
 	}
-	return finding.Limited(found, "senders without their money")
+	return finding.Limit(found, "senders without their money")
 }
 
 // usualWatch is how long the runner watches a bank that makes no progress, unless the course sets another time.
@@ -257,11 +257,11 @@ const usualWatch = 45 * time.Second
 
 // lackedTimeToDecide reports whether a cluster has a transfer to decide, and was not given the time that any slow bank
 // gets. The runner gives less with a short --deadline, and releases up to 0.10.0 always did.
-func (f *Facts) lackedTimeToDecide(cluster int) bool {
+func (f *Evidence) lackedTimeToDecide(cluster int) bool {
 	watch := cmp.Or(time.Duration(f.Set.Rules.StuckAfterSeconds)*time.Second, usualWatch)
 	disturbed := slices.ContainsFunc(f.Set.Problems, func(p record.Problem) bool { return p.Disturbed })
 	hadTime := func(call *record.Call) bool { return f.Set.Ended-call.Start >= watch && !disturbed }
 
-	undecided := f.Undecided(cluster)
-	return len(undecided) > 0 && !slices.ContainsFunc(undecided, hadTime) && !FoundStuck(f.Set)
+	undecided := f.MustDecide(cluster)
+	return len(undecided) > 0 && !slices.ContainsFunc(undecided, hadTime) && !indexed.FoundStuck(f.Set)
 }

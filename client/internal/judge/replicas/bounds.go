@@ -51,7 +51,7 @@ type bounds struct {
 // Follow returns the progression of a set.
 func Follow(x *indexed.Index) *Progression {
 	set := x.Set
-	p := &Progression{x: x, moved: map[int64]bool{}, bounds: map[string]*bounds{}, executable: make([]int, len(x.Nodes)), calm: true}
+	p := &Progression{x: x, moved: map[int64]bool{}, bounds: map[string]*bounds{}, executable: make([]int, len(x.NodesOfCluster)), calm: true}
 	p.Transfers = make([]states.Transfer, 0, len(set.Calls))
 	p.state = faults.AtStart(&set.Set)
 	p.state.Cuts = p.state.Cuts.Lenient() // the prediction has what the strict rules demand beyond that
@@ -62,7 +62,7 @@ func Follow(x *indexed.Index) *Progression {
 		p.carry(&set.Carried[i])
 	}
 	p.batchStart = len(p.carried)
-	for id := range x.ClusterOf {
+	for id := range x.ClusterOfNode {
 		_, outdated := set.Outdated[id]
 		p.bounds[id] = &bounds{until: len(p.carried), missed: outdated, inherited: set.StartBalances != nil}
 	}
@@ -70,8 +70,8 @@ func Follow(x *indexed.Index) *Progression {
 	executed := set.Executed()
 	for i := range set.Set.Commands {
 		c := &set.Set.Commands[i]
-		if x.Call[i] != nil {
-			p.Transfers = append(p.Transfers, asTransfer(x.Call[i]))
+		if x.CallOfCommand[i] != nil {
+			p.Transfers = append(p.Transfers, asTransfer(x.CallOfCommand[i]))
 			continue
 		}
 		p.execute(c, cmp.Or(executed[i], &record.Event{Nodes: faults.Named(c)}))
@@ -106,8 +106,8 @@ func (p *Progression) Call(transfer int) *record.Call {
 // Clusters returns those that had the sender and the receiver of a transfer.
 func (p *Progression) Clusters(transfer int) (from, to int) {
 	c, call := &p.Call(transfer).Command, max(0, transfer-len(p.carried))
-	from, _ = p.x.ClusterAt(c.From, call)
-	to, _ = p.x.ClusterAt(c.To, call)
+	from, _ = p.x.OwnerAtCall(c.From, call)
+	to, _ = p.x.OwnerAtCall(c.To, call)
 	return from, to
 }
 
@@ -152,9 +152,9 @@ func (p *Progression) execute(c *testset.Command, event *record.Event) {
 // spread raises the upper bounds. A node in contact with a majority can have all that was sent. The other live nodes
 // execute nothing new, but may learn from each other. It returns what the faults leave of each cluster.
 func (p *Progression) spread() (views []partition.View) {
-	for cluster := range p.x.Top.Clusters {
-		ids := topology.IDs(p.x.Top.Clusters[cluster].Nodes)
-		view := p.state.View(&p.x.Top.Clusters[cluster])
+	for cluster := range p.x.Topology.Clusters {
+		ids := topology.IDs(p.x.Topology.Clusters[cluster].Nodes)
+		view := p.state.View(&p.x.Topology.Clusters[cluster])
 		views = append(views, view)
 		var apart []*bounds
 		most := 0
@@ -178,7 +178,7 @@ func (p *Progression) barrier() {
 	views := p.spread()
 	committed := p.settle(views)
 	for cluster, view := range views {
-		for i, n := range p.x.Top.Clusters[cluster].Nodes {
+		for i, n := range p.x.Topology.Clusters[cluster].Nodes {
 			b := p.bounds[n.ID]
 			reached := p.calm && view.Whole && view.Roles[i] == partition.Member
 			b.missed = !reached || b.missed && !committed[cluster]

@@ -114,9 +114,9 @@ func (h *History) describeNodes(set *record.Set) {
 func (h *History) differing(x *indexed.Index, id string, listed map[int64]int64) map[int64]int64 {
 	other := maps.Clone(h.balances)
 	for item, right := range other {
-		home, _ := x.Cluster(item)
+		home, _ := x.OwnerAtEnd(item)
 		other[item] = x.Set.BalanceIn(listed, item)
-		if home != x.ClusterOf[id] || other[item] == right {
+		if home != x.ClusterOfNode[id] || other[item] == right {
 			delete(other, item)
 		}
 	}

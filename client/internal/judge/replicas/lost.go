@@ -4,7 +4,6 @@ import (
 	"maps"
 	"slices"
 
-	"paxbank/client/internal/judge/indexed"
 	"paxbank/client/internal/judge/lists"
 	"paxbank/client/internal/judge/states"
 	"paxbank/client/internal/reading/faults"
@@ -36,7 +35,7 @@ type Loss struct {
 
 // Lost returns the loss of a cluster, or nil.
 func (p *Progression) Lost(cluster int) *Loss {
-	nodes := lists.Filtered(p.x.Nodes[cluster], indexed.Usable)
+	nodes := lists.Filtered(p.x.NodesOfCluster[cluster], (*record.Node).Complete)
 	// Without faults every node has to have everything.
 	if len(nodes) == 0 || !faults.Disturbs.In(&p.x.Set.Set) || slices.ContainsFunc(p.x.Set.Problems, notAtRest) {
 		return nil

@@ -44,7 +44,7 @@ func (h *History) recall(set *record.Set) {
 	p, withMoves := Follow(indexed.New(set)), Follow(indexed.New(set))
 	maps.Copy(withMoves.moved, h.moved)
 	lagging := Standing{Bounded: p.FaultsExecuted(), Undecided: anyTransfer}
-	for _, id := range p.x.NodesWhere(indexed.Usable) {
+	for _, id := range p.x.NodesWhere((*record.Node).Complete) {
 		n := p.x.Node(id)
 		shown := p.Show(n, lagging)
 		balances := p.differences(shown)
@@ -58,7 +58,7 @@ func (h *History) recall(set *record.Set) {
 		}
 		if verdict == states.Possible {
 			set.Former[id] = balances
-		} else if verdict == states.TooMany || slices.Contains(h.unexplained, p.x.ClusterOf[id]) {
+		} else if verdict == states.TooMany || slices.Contains(h.unexplained, p.x.ClusterOfNode[id]) {
 			set.Former[id] = nil
 		}
 	}

@@ -3,7 +3,6 @@ package replicas
 import (
 	"slices"
 
-	"paxbank/client/internal/judge/indexed"
 	"paxbank/client/internal/judge/lists"
 	"paxbank/client/internal/judge/states"
 	"paxbank/client/outcome"
@@ -30,7 +29,7 @@ type service struct {
 
 func (p *Progression) serviceOf(cluster int) *service {
 	s := &service{p: p, cluster: cluster, leaders: map[string]bool{}, byAny: vouched{}, byNode: map[string]vouched{}}
-	for _, n := range p.x.Nodes[cluster] {
+	for _, n := range p.x.NodesOfCluster[cluster] {
 		s.leaders[n.ID] = n.Ready || p.ledThroughout(n)
 		s.byNode[n.ID] = vouched{}
 	}
@@ -54,13 +53,13 @@ func (p *Progression) ledThroughout(n *record.Node) bool {
 		}
 	}
 	namesAnother := func(peer *record.Node) bool { return peer.Live && peer.Leader != "" && peer.Leader != n.ID }
-	return slices.Contains(set.Leaders, n.ID) && !slices.ContainsFunc(p.x.Nodes[p.x.ClusterOf[n.ID]], namesAnother)
+	return slices.Contains(set.Leaders, n.ID) && !slices.ContainsFunc(p.x.NodesOfCluster[p.x.ClusterOfNode[n.ID]], namesAnother)
 }
 
 // keeps reports whether a node shows all that it has executed of the requests from a position on.
 func (p *Progression) keeps(n *record.Node, position int) bool {
 	wasDown := !p.state.Live(n.ID) && p.bounds[n.ID].until <= position
-	return wasDown || indexed.Usable(n) && p.bounds[n.ID].restartedAt <= position
+	return wasDown || n.Complete() && p.bounds[n.ID].restartedAt <= position
 }
 
 // add notes that a transfer was applied when a node answered the request at a position.
@@ -69,7 +68,7 @@ func (s *service) add(transfer int, answerer string, position int) {
 	if s.leaders[answerer] && keeps(s.p.x.Node(answerer)) {
 		s.byNode[answerer][transfer] = true
 		s.byAny[transfer] = true
-	} else if lists.All(s.p.x.Nodes[s.cluster], keeps) {
+	} else if lists.All(s.p.x.NodesOfCluster[s.cluster], keeps) {
 		s.byAny[transfer] = true
 	}
 }
@@ -106,7 +105,7 @@ func (s *service) addAudit(transfer int, answerers map[int64]string) {
 		return
 	}
 	for _, answerer := range ends {
-		if s.p.x.ClusterOf[answerer] == s.cluster {
+		if s.p.x.ClusterOfNode[answerer] == s.cluster {
 			s.add(transfer, answerer, len(s.p.Transfers))
 		}
 	}

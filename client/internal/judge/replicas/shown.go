@@ -34,11 +34,11 @@ type Shown struct {
 
 // Show sorts the balances of a node, and gives them the bounds that follow from its standing.
 func (p *Progression) Show(n *record.Node, s Standing) (shown Shown) {
-	cluster, whole := p.x.ClusterOf[n.ID], p.bounded(n, s)
+	cluster, whole := p.x.ClusterOfNode[n.ID], p.bounded(n, s)
 	for _, item := range p.Items() {
 		balance := p.x.Balance(n, item)
 		change := balance - p.x.Set.StartBalance(item)
-		home, exists := p.x.Cluster(item)
+		home, exists := p.x.OwnerAtEnd(item)
 		own := exists && home == cluster
 		_, listed := n.Balances[item]
 		_, disputed := slices.BinarySearch(p.x.Set.Disputed, item)
@@ -53,7 +53,7 @@ func (p *Progression) Show(n *record.Node, s Standing) (shown Shown) {
 			alone.Changes = map[int64]int64{item: change}
 			alone.Since, alone.Current, alone.Has = 0, false, nil
 			shown.Parts = append(shown.Parts, alone)
-		case balance != p.x.Top.Balance(item):
+		case balance != p.x.Topology.Balance(item):
 			shown.Foreign++
 		}
 	}

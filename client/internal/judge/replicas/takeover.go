@@ -18,7 +18,7 @@ func (h *History) takeOver(set *record.Set) {
 	p := Follow(indexed.New(set))
 	h.balances = map[int64]int64{}
 	for _, item := range p.Items() {
-		if _, exists := p.x.Cluster(item); exists {
+		if _, exists := p.x.OwnerAtEnd(item); exists {
 			h.balances[item] = set.StartBalance(item)
 		}
 	}
@@ -29,7 +29,7 @@ func (h *History) takeOver(set *record.Set) {
 
 	before := h.nodes
 	h.nodes = map[string]*replica{}
-	for cluster, nodes := range p.x.Nodes {
+	for cluster, nodes := range p.x.NodesOfCluster {
 		mistaken := lists.Filtered(nodes, p.mistaken)
 		voters := p.voters(cluster, mistaken)
 		if loss := p.Lost(cluster); loss != nil {
@@ -73,8 +73,8 @@ func (h *History) replicaAfter(p *Progression, n *record.Node, before *replica, 
 
 // voters returns the nodes whose balances replace those of a cluster, if most are mistaken and no current one is right.
 func (p *Progression) voters(cluster int, mistaken []*record.Node) []*record.Node {
-	due := lists.Filtered(p.x.Nodes[cluster], p.due)
-	answered := lists.Count(p.x.Nodes[cluster], indexed.Usable)
+	due := lists.Filtered(p.x.NodesOfCluster[cluster], p.due)
+	answered := lists.Count(p.x.NodesOfCluster[cluster], (*record.Node).Complete)
 	outweighed := 2*len(mistaken) <= answered || len(lists.Intersection(due, mistaken)) < len(due)
 	voters := mistaken
 	if len(due) > 0 {
@@ -93,7 +93,7 @@ func (p *Progression) voters(cluster int, mistaken []*record.Node) []*record.Nod
 func (h *History) adopt(p *Progression, cluster int, voters []*record.Node) {
 	h.unexplained = lists.Including(h.unexplained, cluster)
 	for item, right := range h.balances {
-		if home, _ := p.x.Cluster(item); home == cluster {
+		if home, _ := p.x.OwnerAtEnd(item); home == cluster {
 			h.balances[item] = p.vote(voters, item, right)
 		}
 	}
@@ -137,7 +137,7 @@ func (p *Progression) due(n *record.Node) bool {
 		_, outdated := p.x.Set.Outdated[n.ID]
 		missed = slices.Contains(m.Lagging, n.ID) || missed && outdated
 	}
-	return n.Complete() && p.x.Reached(n.ID) && slices.Contains(p.x.Set.QuorumAtEnd, n.Cluster) && !missed
+	return n.Complete() && p.x.LiveAndConnected(n.ID) && slices.Contains(p.x.Set.QuorumAtEnd, n.Cluster) && !missed
 }
 
 // undisturbed reports whether all nodes have had the time to apply what they had to.
@@ -148,7 +148,7 @@ func (p *Progression) undisturbed() bool {
 // connected reports whether the clusters of a transfer can work together at the end.
 func (p *Progression) connected(transfer int) bool {
 	from, to := p.Clusters(transfer)
-	a, b, working := &p.x.Top.Clusters[from], &p.x.Top.Clusters[to], p.x.Set.QuorumAtEnd
+	a, b, working := &p.x.Topology.Clusters[from], &p.x.Topology.Clusters[to], p.x.Set.QuorumAtEnd
 	return slices.Contains(working, a.ID) && slices.Contains(working, b.ID) && !p.x.Cuts.Apart(a, b)
 }
 

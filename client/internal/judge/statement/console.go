@@ -12,9 +12,9 @@ import (
 
 // readConsole fills the ledger from what a console has printed. It has no times, so the phases of its commands stand
 // for them.
-func (l *ledger) readConsole(p *onconsole.Output) {
-	l.Index, l.phases = p.Index, p.Phase
-	for _, c := range p.Pending {
+func (l *ledger) readConsole(p *onconsole.Evidence) {
+	l.Index, l.phases = p.Index, p.PhaseOf
+	for _, c := range p.Set.Console.Pending {
 		l.enter(-1, &record.Call{Command: c})
 	}
 	for position, c := range l.Set.Set.Commands {
@@ -28,14 +28,14 @@ func (l *ledger) readConsole(p *onconsole.Output) {
 			judged[item] = true
 		}
 	}
-	for _, b := range p.Console.Balances {
-		if !p.OpenItems[b.Item] && isCurrent(p, &b) {
+	for _, b := range p.Set.Console.Balances {
+		if !p.UnknownStart[b.Item] && isCurrent(p, &b) {
 			l.account(b.Item).seeState(b.Node, sighting{value: b.Balance, from: atEnd, until: atEnd, judged: judged[b.Item]})
 		}
 	}
 	l.seeMajorities(p, judged)
 	for _, r := range l.requests {
-		if r.call.Outcome == outcome.Value && r.Level == testset.Linearizable && !p.OpenItems[r.Item] {
+		if r.call.Outcome == outcome.Value && r.Level == testset.Linearizable && !p.UnknownStart[r.Item] {
 			l.seeRead(r, judged[r.Item] || l.blames(r))
 		}
 	}
@@ -43,19 +43,19 @@ func (l *ledger) readConsole(p *onconsole.Output) {
 
 // seeMajorities adds the balance that most nodes show of a judged item, if no node is known to be current. That is so
 // after LF, since a console does not tell which node it has failed.
-func (l *ledger) seeMajorities(p *onconsole.Output, judged map[int64]bool) {
+func (l *ledger) seeMajorities(p *onconsole.Evidence, judged map[int64]bool) {
 	type balance struct{ item, value int64 }
 	showing := map[balance][]string{}
-	for _, b := range p.Console.Balances {
-		if judged[b.Item] && !p.OpenItems[b.Item] && l.account(b.Item).sightings == nil {
+	for _, b := range p.Set.Console.Balances {
+		if judged[b.Item] && !p.UnknownStart[b.Item] && l.account(b.Item).sightings == nil {
 			shown := balance{b.Item, b.Balance}
 			showing[shown] = lists.Including(showing[shown], b.Node)
 		}
 	}
-	for _, b := range p.Console.Balances {
+	for _, b := range p.Set.Console.Balances {
 		nodes := showing[balance{b.Item, b.Balance}]
-		cluster, exists := l.Cluster(b.Item)
-		if exists && 2*len(nodes) > len(l.Top.Clusters[cluster].Nodes) {
+		cluster, exists := l.OwnerAtEnd(b.Item)
+		if exists && 2*len(nodes) > len(l.Topology.Clusters[cluster].Nodes) {
 			a := l.account(b.Item)
 			a.unsure = true
 			a.sightings = []*sighting{{value: b.Balance, from: atEnd, until: atEnd, nodes: nodes, judged: true}}
@@ -64,7 +64,7 @@ func (l *ledger) seeMajorities(p *onconsole.Output, judged map[int64]bool) {
 }
 
 // enterPrinted adds a command with the answer that was printed, or else with the outcome that it must have.
-func (l *ledger) enterPrinted(p *onconsole.Output, position int) {
+func (l *ledger) enterPrinted(p *onconsole.Evidence, position int) {
 	answer, at := p.AnswerTo[position], l.timeOfPhase(position)
 	reply := outcome.Reply{Outcome: answer.Outcome, Value: answer.Value}
 	r := l.enter(position, &record.Call{Command: p.Commands[position], Reply: reply, Start: at, End: at})
@@ -88,11 +88,11 @@ func (l *ledger) timeOfPhase(position int) time.Duration {
 }
 
 // isCurrent reports whether a balance is from a node that must have all transfers of its item.
-func isCurrent(p *onconsole.Output, b *record.Printed) bool {
+func isCurrent(p *onconsole.Evidence, b *record.Printed) bool {
 	if b.Node == "" {
 		return true
 	}
-	_, stale := p.Stale[b.Node][b.Item]
+	_, stale := p.Set.Console.Stale[b.Node][b.Item]
 	own, known := p.Oracle.Balance(b.Node, b.Item)
 	if stale || !known || own.String() != p.Oracle.Final(b.Item).String() {
 		return false

@@ -20,10 +20,10 @@ const maxLasting = 6
 
 // events returns the faults and changes of leader of each cluster.
 func (l *ledger) events() [][]row {
-	byCluster := make([][]row, len(l.Top.Clusters))
+	byCluster := make([][]row, len(l.Topology.Clusters))
 	add := func(r row, nodes []string) {
 		for c := range byCluster {
-			if len(nodes) == 0 || slices.ContainsFunc(nodes, func(id string) bool { return l.ClusterOf[id] == c }) {
+			if len(nodes) == 0 || slices.ContainsFunc(nodes, func(id string) bool { return l.ClusterOfNode[id] == c }) {
 				byCluster[c] = append(byCluster[c], r)
 			}
 		}
@@ -71,7 +71,7 @@ func (l *ledger) holdEnded(after, until time.Duration) (at time.Duration, found 
 
 // brief shortens the text of an event: a cluster stands for all its nodes, and held links are not named twice.
 func (l *ledger) brief(text string) string {
-	for _, c := range l.Top.Clusters {
+	for _, c := range l.Topology.Clusters {
 		text = strings.ReplaceAll(text, " "+strings.Join(topology.IDs(c.Nodes), " ")+" ", " "+c.ID+" ")
 	}
 	if _, effect, _ := strings.Cut(text, ": "); strings.Contains(effect, "messages ") {
@@ -112,15 +112,15 @@ func (l *ledger) outlasts(fault, later row) bool {
 func (l *ledger) addLeaders(add func(row, []string)) {
 	leaders := map[int]string{}
 	for _, id := range l.Set.Leaders {
-		leaders[l.ClusterOf[id]] = id
+		leaders[l.ClusterOfNode[id]] = id
 	}
 	commits := lists.Filtered(l.requests, func(r *request) bool { return r.call.Outcome == outcome.Committed && r.call.Node != "" })
 	slices.SortStableFunc(commits, func(a, b *request) int { return cmp.Compare(a.end, b.end) })
 	for _, r := range commits {
 		id := r.call.Node
-		cluster := l.ClusterOf[id]
+		cluster := l.ClusterOfNode[id]
 		if before := leaders[cluster]; before != id && before != "" {
-			add(note("leader", r.end-1, 0, fmt.Sprintf("%s now answers as the leader of %s, instead of %s", id, l.Top.Clusters[cluster].ID, before)), []string{id})
+			add(note("leader", r.end-1, 0, fmt.Sprintf("%s now answers as the leader of %s, instead of %s", id, l.Topology.Clusters[cluster].ID, before)), []string{id})
 		}
 		leaders[cluster] = id
 	}

@@ -25,7 +25,7 @@ type lock struct {
 }
 
 // findLocks finds the items that stay locked on the nodes that should have nothing left.
-func (l *ledger) findLocks(f *onnodes.Facts) {
+func (l *ledger) findLocks(f *onnodes.Evidence) {
 	l.orderly = l.Set.Midflight == nil && l.Set.Order != record.OrderFree && !faults.Cuts.In(&l.Set.Set)
 	for i := range l.Set.Nodes {
 		n := &l.Set.Nodes[i]
@@ -60,7 +60,7 @@ func (l *ledger) findLocksOn(n *record.Node) {
 		add(held.Item, "locked", indexed.Request{Client: held.ClientID, Timestamp: held.Timestamp})
 	}
 	// A log that shows more than the node counts has decisions that were not recognised.
-	if prepared := onnodes.Prepared(n); len(prepared) <= max(n.Prepared, n.UndoRecords) {
+	if prepared := onnodes.PreparedEntries(n); len(prepared) <= max(n.Prepared, n.UndoRecords) {
 		for _, row := range prepared {
 			item := row.To
 			if row.Role == "coordinator" {
@@ -72,7 +72,7 @@ func (l *ledger) findLocksOn(n *record.Node) {
 	if len(named) >= max(n.Locks, n.Prepared) {
 		return
 	}
-	stopped, state := l.stoppedAnswering(l.ClusterOf[n.ID]), ""
+	stopped, state := l.stoppedAnswering(l.ClusterOfNode[n.ID]), ""
 	if len(stopped) == n.Locks && lists.All(stopped, (*account).unreadable) {
 		state = "locked"
 	}
@@ -85,7 +85,7 @@ func (l *ledger) findLocksOn(n *record.Node) {
 // turned away without a fault.
 func (l *ledger) stoppedAnswering(cluster int) []*account {
 	used := lists.Filtered(l.sorted(), func(a *account) bool {
-		home, exists := l.Cluster(a.item)
+		home, exists := l.OwnerAtEnd(a.item)
 		return exists && home == cluster && a.entries != nil
 	})
 	if unreadable := lists.Filtered(used, (*account).unreadable); unreadable != nil {
@@ -145,7 +145,7 @@ func (l *ledger) metLock(a *account, e entry) bool {
 	if !l.orderly || e.position < 0 || !e.call.Outcome.Refused() || l.account(a.otherItem(e.request)).lock != nil {
 		return false
 	}
-	return lists.All(l.clustersOf(e.request), func(c int) bool { return l.timeline.Quorum[l.Batch[e.position]][c] })
+	return lists.All(l.clustersOf(e.request), func(c int) bool { return l.timeline.Quorum[l.BatchOfCommand[e.position]][c] })
 }
 
 // soleHolder returns the only transfer that can have locked an item, or nil.

@@ -59,7 +59,7 @@ func (s *search) fromLog() (x explanation) {
 	if n == nil || s.wrong.read != nil || s.wrong.from != atEnd {
 		return nil
 	}
-	traces, sum := onnodes.TracesOf(n, s.own.item), int64(0)
+	traces, sum := onnodes.LoggedChanges(n, s.own.item), int64(0)
 	for _, e := range s.own.entries {
 		d := deviation{entry: e, extra: int64(traces[indexed.RequestOf(e.call)].Times()) - e.times}
 		if d.extra != 0 && !e.optional() {
@@ -124,7 +124,7 @@ func (l *ledger) unsentNotes(d *draft) []string {
 	if n == nil || l.Set.StartBalances != nil {
 		return nil
 	}
-	unsent := onnodes.TracesOf(n, d.item)
+	unsent := onnodes.LoggedChanges(n, d.item)
 	for _, e := range d.entries {
 		delete(unsent, indexed.RequestOf(e.call))
 	}

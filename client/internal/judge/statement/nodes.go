@@ -16,13 +16,13 @@ import (
 )
 
 // readNodes fills the ledger from a set that ran on nodes.
-func (l *ledger) readNodes(f *onnodes.Facts) {
-	l.Index, l.timeline = f.Index, f.Timeline()
-	l.guessed = len(f.Unknowns) > 1
+func (l *ledger) readNodes(f *onnodes.Evidence) {
+	l.Index, l.timeline = f.Index, f.Index.Timeline()
+	l.guessed = len(f.UnknownTransfers) > 1
 	for i := range l.Set.Carried {
 		l.enter(-1, &record.Call{Command: l.Set.Carried[i].Command})
 	}
-	for position, c := range l.Call {
+	for position, c := range l.CallOfCommand {
 		if c != nil {
 			l.enter(position, c)
 		}
@@ -42,7 +42,7 @@ func (l *ledger) readNodes(f *onnodes.Facts) {
 
 // ruleOutCommits closes the open transfers of wrong items that never had a majority. Otherwise they would excuse the
 // very balances that they have made wrong.
-func (l *ledger) ruleOutCommits(f *onnodes.Facts) {
+func (l *ledger) ruleOutCommits(f *onnodes.Evidence) {
 	predicted := lists.Lazy(func() *oracle.Expectation { return onnodes.Predict(f.Set) })
 	for _, wrong := range l.wrongBalances() {
 		for _, e := range l.account(wrong.Item).entries {
@@ -54,21 +54,21 @@ func (l *ledger) ruleOutCommits(f *onnodes.Facts) {
 }
 
 // seeCurrentNodes adds the balances of the nodes that must have all transfers.
-func (l *ledger) seeCurrentNodes(f *onnodes.Facts) {
+func (l *ledger) seeCurrentNodes(f *onnodes.Evidence) {
 	for i := range l.Set.Nodes {
 		for item := range l.Set.Nodes[i].Balances {
 			l.account(item)
 		}
 	}
-	judged := l.hasFailed(onnodes.KindBalance, onnodes.KindAgreement, onnodes.KindState, onboth.KindNodeBalance)
-	current := make([][]*record.Node, len(l.Nodes))
+	judged := l.hasFailed(onnodes.KindCommittedBalance, onnodes.KindAgreement, onnodes.KindState, onboth.KindPredictedBalance)
+	current := make([][]*record.Node, len(l.NodesOfCluster))
 	for cluster := range current {
-		current[cluster] = slices.DeleteFunc(f.Responsive(cluster), func(n *record.Node) bool { return l.mayLag(n.ID) && f.HasPastState(n) })
+		current[cluster] = slices.DeleteFunc(f.CurrentNodes(cluster), func(n *record.Node) bool { return l.mayLag(n.ID) && f.HasPastState(n) })
 	}
 	for _, a := range l.accounts {
-		cluster, exists := l.Cluster(a.item)
+		cluster, exists := l.OwnerAtEnd(a.item)
 		_, disputed := slices.BinarySearch(l.Set.Disputed, a.item)
-		if !exists || disputed || !f.Quorum[cluster] {
+		if !exists || disputed || !f.HasQuorum[cluster] {
 			continue
 		}
 		prepared := false
@@ -87,18 +87,18 @@ func (l *ledger) seeCurrentNodes(f *onnodes.Facts) {
 // mayLag reports whether a node has come back under lenient rules, and its cluster has committed nothing since. The
 // checks also count what should have committed, but then the transfers that the node has missed are not to blame.
 func (l *ledger) mayLag(node string) bool {
-	gaps := l.timeline.Gaps[node]
-	if gaps == nil || !l.Course() {
+	gaps := l.timeline.Absences[node]
+	if gaps == nil || !l.Lenient() {
 		return false
 	}
 	since := l.requests[min(gaps[len(gaps)-1].To, len(l.requests)):]
-	return !slices.ContainsFunc(since, func(r *request) bool { return r.times > 0 && slices.Contains(l.clustersOf(r), l.ClusterOf[node]) })
+	return !slices.ContainsFunc(since, func(r *request) bool { return r.times > 0 && slices.Contains(l.clustersOf(r), l.ClusterOfNode[node]) })
 }
 
 // mayKeep returns what the cluster of an item may keep of one of the item's transfers at the end of the set.
-func mayKeep(f *onnodes.Facts, item int64, r *request) blocking.Allowance {
-	cluster, _ := f.Cluster(item)
-	return f.Allowed(cluster, r.call)
+func mayKeep(f *onnodes.Evidence, item int64, r *request) blocking.Allowance {
+	cluster, _ := f.Index.OwnerAtEnd(item)
+	return f.MayKeep(cluster, r.call)
 }
 
 // seeFailedNodes adds the wrong balances of nodes that should have stopped at some point of the set.
@@ -109,7 +109,7 @@ func (l *ledger) seeFailedNodes() {
 			if current := a.final(b.Node); span.Unknown || current != nil && slices.Contains(current.nodes, b.Node) {
 				continue
 			}
-			if gaps := l.timeline.Gaps[b.Node]; gaps != nil && l.Course() { // it need not have caught up
+			if gaps := l.timeline.Absences[b.Node]; gaps != nil && l.Lenient() { // it need not have caught up
 				span.From = min(span.From, gaps[0].From)
 			}
 			a.seeState(b.Node, l.during(span, b.Got))

@@ -45,7 +45,7 @@ func (l *ledger) shown(at time.Duration) record.Duration {
 
 // rows returns the rows of a statement.
 func (l *ledger) rows(d *draft, events [][]row) []result.Row {
-	home, _ := l.Cluster(d.item)
+	home, _ := l.OwnerAtEnd(d.item)
 	clusters := []int{home}
 	for _, m := range d.marks {
 		clusters = lists.Merged(clusters, l.clustersOf(m.request))
@@ -82,8 +82,8 @@ func (l *ledger) rows(d *draft, events [][]row) []result.Row {
 // ownRows returns all that has happened to the item, with its running balance.
 func (l *ledger) ownRows(d *draft, clusters []int) []row {
 	var down []string
-	for _, n := range l.Top.Nodes() {
-		if slices.Contains(clusters, l.ClusterOf[n.ID]) && !l.Set.Set.StartsLive(n.ID) {
+	for _, n := range l.Topology.Nodes() {
+		if slices.Contains(clusters, l.ClusterOfNode[n.ID]) && !l.Set.Set.StartsLive(n.ID) {
 			down = append(down, n.ID)
 		}
 	}

@@ -59,8 +59,8 @@ func Of(j *examine.Judgement) (list []result.Statement) {
 	l := &ledger{accounts: map[int64]*account{}, logs: map[string]map[int64][]*record.LogRow{}}
 	l.failed = lists.Filtered(j.Findings, finding.Fails)
 	switch {
-	case j.Printed != nil:
-		l.readConsole(j.Printed)
+	case j.Console != nil:
+		l.readConsole(j.Console)
 	case j.Set.Console == nil:
 		l.readNodes(onnodes.Gather(j.Set))
 	default:

@@ -16,7 +16,7 @@ import (
 // maxDescribed marks get a sentence of their own.
 const maxDescribed = 3
 
-func (l *ledger) name(item int64) string { return "item " + l.Top.ItemName(item) }
+func (l *ledger) name(item int64) string { return "item " + l.Topology.ItemName(item) }
 
 func on(nodes []string) string {
 	return sentence.Claimed(nodes != nil, " on %s", strings.Join(nodes, " "))
@@ -34,7 +34,7 @@ func (l *ledger) plain(r *request) string {
 }
 
 func (l *ledger) transfer(from, to, amount int64) string {
-	return fmt.Sprintf("(%s, %s, %d)", l.Top.ItemName(from), l.Top.ItemName(to), amount)
+	return fmt.Sprintf("(%s, %s, %d)", l.Topology.ItemName(from), l.Topology.ItemName(to), amount)
 }
 
 // subject begins a sentence about a transfer: "line 7 (1, 3001, 2), from c1 to c2,".
@@ -42,9 +42,9 @@ func (l *ledger) subject(r *request) string {
 	text := sentence.Claimed(r.WarmUp, "the warm-up before ") + fmt.Sprintf("line %d %s", r.Line, l.plain(r))
 	switch c := l.clustersOf(r); len(c) {
 	case 1:
-		text += fmt.Sprintf(", within %s,", l.Top.Clusters[c[0]].ID)
+		text += fmt.Sprintf(", within %s,", l.Topology.Clusters[c[0]].ID)
 	case 2:
-		text += fmt.Sprintf(", from %s to %s,", l.Top.Clusters[c[0]].ID, l.Top.Clusters[c[1]].ID)
+		text += fmt.Sprintf(", from %s to %s,", l.Topology.Clusters[c[0]].ID, l.Topology.Clusters[c[1]].ID)
 	}
 	return text
 }

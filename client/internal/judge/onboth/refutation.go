@@ -1,4 +1,4 @@
-package refutation
+package onboth
 
 import (
 	"paxbank/client/internal/judge/finding"
@@ -33,7 +33,7 @@ var kinds = map[string]*finding.Kind{
 	WithoutReason:   {Source: result.SourceOracle, Name: result.CheckWitness, Reason: WithoutReason},
 }
 
-// New returns the failed finding for one of the reasons.
-func New(reason, format string, args ...any) finding.Finding {
+// NoWitness returns the failed finding for one of the reasons.
+func NoWitness(reason, format string, args ...any) finding.Finding {
 	return finding.New(kinds[reason], result.Fail, finding.Words(OneExecution), finding.Words("%s", reason), format, args...)
 }
