@@ -125,8 +125,10 @@ type Options struct {
 	Hooks
 
 	contention func() float64                          // replaces launch.Contention, for tests
-	copies     func(*launch.Processes) int             // replaces their Copies, for tests
+	copies     func(nodeProcesses) int                 // replaces their Copies, for tests
 	delay      func(*load.Watch, time.Time) load.Delay // replaces its Delay, for tests
+	// startScripted replaces the start of nodes and their runner, for tests.
+	startScripted func(ctx context.Context, logDir string, o runner.Options) (nodeProcesses, setRunner, error)
 }
 
 // Result is the outcome of a run.
@@ -237,7 +239,7 @@ func newRun(p *plan.Plan, o Options) *run {
 		o.contention = launch.Contention
 	}
 	if o.copies == nil {
-		o.copies = (*launch.Processes).Copies
+		o.copies = nodeProcesses.Copies
 	}
 	if o.delay == nil {
 		o.delay = (*load.Watch).Delay

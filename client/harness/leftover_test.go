@@ -39,7 +39,7 @@ func TestOnlyADamagedBankIsReplacedForAnotherAttempt(t *testing.T) {
 }
 
 func TestNodesWithABacklogAreReplaced(t *testing.T) {
-	started := new(launch.Processes)
+	var started nodeProcesses = new(launch.Processes)
 	for name, c := range map[string]struct {
 		bank           bank
 		kept, replaced bool

@@ -122,7 +122,8 @@ func (x *nodeSource) inspector() *runner.Runner {
 	if x.bank == nil || x.overlaps(x.plan) { // the nodes may be running another set
 		return nil
 	}
-	return x.bank.runner
+	r, _ := x.bank.runner.(*runner.Runner)
+	return r
 }
 
 func (x *nodeSource) close() error {
@@ -130,15 +131,34 @@ func (x *nodeSource) close() error {
 	return nil
 }
 
+// setRunner is the part of *runner.Runner that executes sets.
+type setRunner interface {
+	RunSet(context.Context, testset.Set) (record.Set, error)
+	OmitLogs(known map[string]uint64)
+	Backlogged() bool
+	Release() error
+}
+
+// nodeProcesses is the part of *launch.Processes that is needed once the nodes run.
+type nodeProcesses interface {
+	Ended() map[string]string
+	PID(node string) int
+	Copies() int
+	DirectConnection() string
+	Elsewhere() string
+	Listen() (net.Listener, error)
+	Stop()
+}
+
 // bank is a set of running nodes and the runner that uses them.
 type bank struct {
 	planned   *topology.Topology // as the plan has it, without addresses
 	topology  *topology.Topology
-	processes *launch.Processes   // nil with Attach
+	processes nodeProcesses       // nil with Attach
 	output    *mergedlog.Follower // nil with Attach
 	links     *links.Links        // nil without
 	nodes     *session.Nodes
-	runner    *runner.Runner
+	runner    setRunner
 	startup   time.Duration // how long the processes took to start
 	// damaged: the last set has left a node that does not answer, has to be started from its disk, or has failed to.
 	damaged bool
@@ -163,6 +183,16 @@ func (x *nodeSource) start(ctx context.Context, t *topology.Topology) error {
 		return &NodesError{err}
 	}
 	b := &bank{planned: t, topology: t}
+	if x.startScripted != nil {
+		began := time.Now()
+		processes, r, err := x.startScripted(ctx, x.logs, x.runnerOptions())
+		if err != nil {
+			return &NodesError{err}
+		}
+		b.processes, b.runner, b.startup = processes, r, time.Since(began)
+		x.bank = b
+		return nil
+	}
 	var processes runner.Processes
 	access := x.Access
 	if x.Attach {
@@ -213,19 +243,29 @@ func (x *nodeSource) start(ctx context.Context, t *topology.Topology) error {
 	if delays {
 		b.links.SetLatency(delay.Within, delay.Between)
 	}
-	b.runner, err = runner.New(runner.Options{
+	o := x.runnerOptions()
+	o.Nodes, o.Processes, o.Links, o.Cuts, o.Elsewhere, o.Limits = b.nodes, processes, b.links, needed, b.elsewhere(), limits
+	r, err := runner.New(o)
+	if err == nil {
+		b.runner = r
+	}
+	return err
+}
+
+// runnerOptions returns the options of a runner that do not depend on its nodes.
+func (x *nodeSource) runnerOptions() runner.Options {
+	delay, _ := x.networkDelay()
+	return runner.Options{
 		Render: func(now *record.Set, p testset.Print) string { return report.Table(new(x.Restore(now)), p) },
-		Nodes:  b.nodes, Processes: processes, Links: b.links, Cuts: needed, Elsewhere: b.elsewhere(), Order: x.Order, Fault: x.Fault, Deadline: x.Deadline,
+		Order:  x.Order, Fault: x.Fault, Deadline: x.Deadline,
 		StaysStuck: x.stuck.Load, KnownWrong: x.wrong.Load,
 		StuckAfter: time.Duration(x.plan.Rules.StuckAfterSeconds) * time.Second, FoundStuck: func() bool { return x.FoundStuck || x.leaderless.Load() },
 		Hasty:               x.Hasty,
-		Limits:              limits,
 		KeptSets:            x.plan.KeptSets(),
 		Latency:             max(delay.Within, delay.Between),
 		CoordinatorMayBlock: x.plan.Rules.CoordinatorMayBlock,
 		KeepState:           x.plan.KeepState, KeepGoing: x.KeepGoing, Notice: x.voice.notice, Nudge: x.Semantics == oracle.Course, TraceLimit: x.TraceLimit, Schema: x.Schema.Clone(), Started: x.res.Run.Started, Progress: x.voice.progress,
-	})
-	return err
+	}
 }
 
 // cuts reports whether the run cuts links between nodes.

@@ -1,0 +1,178 @@
+package harness
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"maps"
+	"time"
+
+	"paxbank/client/internal/support/sleep"
+	"paxbank/client/outcome"
+	"paxbank/client/record"
+	"paxbank/client/runner"
+	"paxbank/client/testset"
+	"paxbank/internal/topology"
+)
+
+// scriptedNodes stands in for the processes of a bank and for their runner. It does what a script says.
+type scriptedNodes struct {
+	nodeProcesses // nil: the methods that are missing below must not be called
+
+	run     *scriptedRun
+	number  int // of this start, from 1
+	options runner.Options
+
+	balances   map[int64]int64 // of the items that transfers have changed
+	backlogged bool
+}
+
+// startNodes takes 200 ms to start nodes, or to fail.
+func (r *scriptedRun) startNodes(ctx context.Context, _ string, o runner.Options) (nodeProcesses, setRunner, error) {
+	nodes := &scriptedNodes{run: r, number: r.count("start"), options: o, balances: map[int64]int64{}}
+	o.Progress("starting")
+	nodes.spend(ctx, 200*time.Millisecond)
+	if r.script.nth("starts", nodes.number, "works") == "fails" {
+		nodes.log("fail to start")
+		return nil, nil, errors.New("n1 exited at once")
+	}
+
+	nodes.log("have started")
+	if r.script.has("options", "attach") {
+		return nil, nodes, nil
+	}
+	return nodes, nodes, nil
+}
+
+func (n *scriptedNodes) log(format string, args ...any) {
+	n.run.log(fmt.Sprint("nodes ", n.number), format, args...)
+}
+
+// spend lets time pass. It adds a few microseconds that differ from bank to bank, so that no two banks act at the
+// same instant, which would leave their order to the scheduler.
+func (n *scriptedNodes) spend(ctx context.Context, d time.Duration) {
+	_ = sleep.For(ctx, d) // the caller looks at ctx
+	time.Sleep(time.Duration(n.number*n.number) * 1009 * time.Nanosecond)
+}
+
+func (n *scriptedNodes) Ended() map[string]string { return nil }
+func (n *scriptedNodes) PID(string) int           { return 1000 + n.number }
+func (n *scriptedNodes) Copies() int              { return n.run.script.number("room for copies", 1) }
+func (n *scriptedNodes) Backlogged() bool         { return n.backlogged }
+
+func (n *scriptedNodes) OmitLogs(known map[string]uint64) {
+	n.run.logDetail(fmt.Sprint("nodes ", n.number), "omit logs %v", known)
+}
+
+func (n *scriptedNodes) Release() error {
+	n.log("are released")
+	return nil
+}
+
+func (n *scriptedNodes) Stop() {
+	n.spend(context.Background(), 0)
+	n.log("have stopped")
+}
+
+// runnerError has a message of its own, and wraps one of the runner's errors, whose fields are private.
+type runnerError struct {
+	message string
+	kind    error
+}
+
+func (e runnerError) Error() string { return e.message }
+func (e runnerError) Unwrap() error { return e.kind }
+
+// RunSet returns the record that the script asks for.
+func (n *scriptedNodes) RunSet(ctx context.Context, set testset.Set) (record.Set, error) {
+	o := &n.options
+	behavior, takes := n.run.script.execution(set.Number, n.run.count(fmt.Sprint("set ", set.Number)))
+	n.run.logDetail(fmt.Sprint("nodes ", n.number), "begin set %d; known of the bank: stuck %t, wrong %t, no progress %t",
+		set.Number, o.StaysStuck(), o.KnownWrong(), o.FoundStuck())
+	o.Progress(fmt.Sprint("running set ", set.Number))
+
+	started := time.Since(o.Started)
+	n.spend(ctx, takes+time.Duration(set.Number)*17*time.Microsecond)
+	if ctx.Err() != nil {
+		behavior = "is cancelled"
+	}
+	n.log("set %d %s", set.Number, behavior)
+
+	r := n.committed(set, n.run.plan.Sets[set.Number-1].Topology, started, behavior == "keeps old balances")
+	err := n.misbehave(&r, behavior)
+	r.Nodes[0].Balances = maps.Clone(n.balances)
+	return r, err
+}
+
+// committed executes the transfer of a set, and returns the record of a right bank, without its final balances.
+func (n *scriptedNodes) committed(set testset.Set, t *topology.Topology, started time.Duration, skipsReset bool) record.Set {
+	o := &n.options
+	ended := time.Since(o.Started)
+	transfer := set.Commands[0]
+	r := record.Set{
+		Set: set, Topology: t, Order: o.Order, Fault: o.Fault, Started: started, Ended: ended, Busy: ended - started,
+		Live: []string{"n1"}, LiveAtEnd: []string{"n1"}, QuorumAtEnd: []string{"c1"}, Leaders: []string{"n1"},
+		Nodes: []record.Node{{ID: "n1", Cluster: "c1", Live: true, Reachable: true, Leader: "n1", Epoch: uint64(set.Number)}},
+		Calls: []record.Call{{
+			Command: transfer, Batch: 1, Kind: "intra", Start: started, End: ended,
+			Reply: outcome.Reply{Outcome: outcome.Committed, Attempts: 1, Node: "n1"},
+		}},
+	}
+	if set.Midflight() {
+		r.Midflight = &record.Midflight{}
+		r.Events = []record.Event{{Line: set.Commands[1].Line, Text: set.Commands[1].Text}}
+	}
+
+	switch {
+	case o.KeepState:
+		r.StartBalances = maps.Clone(n.balances)
+	case skipsReset:
+		n.balances = map[int64]int64{10: 10 - scriptedAmount, 11: 10 + scriptedAmount}
+	default:
+		clear(n.balances)
+	}
+	n.balances[transfer.From] = 10 - scriptedAmount
+	n.balances[transfer.To] = 10 + scriptedAmount
+	return r
+}
+
+// misbehave changes the record of a right bank, and the balances, to fit a behavior. It returns the runner's error.
+func (n *scriptedNodes) misbehave(r *record.Set, behavior string) error {
+	call := &r.Calls[0]
+	undoTransfer := func(reply outcome.Outcome) {
+		call.Outcome = reply
+		n.balances[call.Command.From] = 10
+		n.balances[call.Command.To] = 10
+	}
+
+	n.backlogged = false
+	switch behavior {
+	case "commits", "keeps old balances":
+	case "aborts":
+		undoTransfer(outcome.Aborted)
+	case "gives no answer", "is cancelled":
+		undoTransfer(outcome.Unknown)
+	case "creates money":
+		n.balances[call.Command.To]++
+	case "stays stuck":
+		n.balances[call.Command.To]++
+		r.Problems = []record.Problem{{Kind: record.NotIdleAtEnd, Watched: record.Duration(time.Second), Text: "not idle"}}
+	case "misses its fault":
+		r.Midflight = &record.Midflight{Missed: "nothing was sent"}
+	case "loses a node":
+		r.Nodes[0].Err = "it does not answer"
+	case "leaves a backlog":
+		n.backlogged = true
+	case "gives a notice":
+		n.options.Notice("the nodes offer no views")
+	case "cannot be reset":
+		undoTransfer(outcome.Unknown)
+		return runnerError{"n1 cannot be reset", &runner.NodesError{}}
+	case "lacks a call":
+		undoTransfer(outcome.Unknown)
+		return runnerError{"no node implements Transaction", &runner.ObstacleError{Cut: true}}
+	default: // "panics", or a mistake in the script
+		panic("the bank " + behavior)
+	}
+	return nil
+}
