@@ -29,7 +29,7 @@ pay() { case $start in 1|4) move $1 99 $3;; 2) ;; *) move $*;; esac; }`
 	r.Machine, r.delay = &roomyMachine{shared: true}, func(*load.Watch, time.Time) load.Delay { return load.ShortDelay }
 	r.expect("pass")
 	earlier := history(t, r.Dir).Sets[0].Earlier
-	if len(earlier) != 2 || earlier[0].Reason != tooLittleKnown || earlier[1].Reason != underLoad {
+	if len(earlier) != 2 || earlier[0].Reason != discardedBeforeCalibration || earlier[1].Reason != discardedUnderLoad {
 		t.Fatalf("earlier tries: %+v", earlier)
 	}
 	text := testenv.ReadFile(t, r.Dir, report.MarkdownFile)
@@ -72,7 +72,7 @@ func TestTriesAheadOfAnEarlyEndAreStored(t *testing.T) {
 			t.Errorf("tries %+v, stored as %s, in a run that is %s", tries, stored.Verdict, res.Verdict().Verdict)
 		}
 		for _, file := range []string{report.MarkdownFile, report.HTMLFile, report.GradescopeFile} {
-			if !strings.Contains(testenv.ReadFile(t, r.Dir, file), "Attempt 1 failed "+endedEarly) {
+			if !strings.Contains(testenv.ReadFile(t, r.Dir, file), "Attempt 1 failed "+discardedAtEarlyEnd) {
 				t.Errorf("answer %v: %s lacks the attempt", answer, file)
 			}
 		}

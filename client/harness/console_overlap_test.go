@@ -112,7 +112,7 @@ func TestConsoleSetsOverlapAndShareNothing(t *testing.T) {
 	r.overlap()
 	r.Console.Env = []string{"TESTSET={testset}"}
 	go func() {
-		for ; t.Context().Err() == nil; time.Sleep(lookEvery) {
+		for ; t.Context().Err() == nil; time.Sleep(pollInterval) {
 			log, _ := os.ReadFile(filepath.Join(r.Dir, "nodes", "ahead-1", "console.log"))
 			if strings.Contains(string(log), "n1: 12") && os.WriteFile(filepath.Join(r.Dir, "data", "files", "t.csv.go"), nil, 0o644) == nil {
 				return
@@ -223,7 +223,7 @@ func TestLogsOfOverlappingSetsSurviveAnInterruption(t *testing.T) {
 	ctx, interrupt := context.WithCancel(t.Context())
 	go func() {
 		defer interrupt()
-		for log := []byte{}; ctx.Err() == nil && !bytes.Contains(log, []byte("paying 2")); time.Sleep(lookEvery) {
+		for log := []byte{}; ctx.Err() == nil && !bytes.Contains(log, []byte("paying 2")); time.Sleep(pollInterval) {
 			log, _ = os.ReadFile(filepath.Join(r.Dir, "nodes", "ahead-1", "console.log"))
 		}
 	}()
@@ -334,7 +334,7 @@ func TestHeldUpSetAheadEndsAlone(t *testing.T) {
 	r.overlap()
 	r.Machine, r.delay = &roomyMachine{shared: true}, func(*load.Watch, time.Time) load.Delay { return load.LongDelay }
 	sets := r.expect("pass fail pass").Run.Sets
-	if beside := sets[2].Started < sets[1].Ended && sets[1].Started < sets[2].Ended; len(sets[1].Earlier) != maxHeldUp || beside {
+	if beside := sets[2].Started < sets[1].Ended && sets[1].Started < sets[2].Ended; len(sets[1].Earlier) != heldUpLimit || beside {
 		t.Errorf("%+v", sets)
 	}
 }

@@ -16,49 +16,51 @@ import (
 	"paxbank/internal/auth"
 )
 
-// Implementation selects the nodes under test.
+// Implementation selects the bank under test. It is one of three things: nodes that paxbank starts with Command, nodes
+// that are already running (Attach), or a project that is operated through its Console.
 type Implementation struct {
-	// Command is the program to start as a node. Its arguments contain {id}, {listen}
-	// and {data}. It is empty if Attach is set.
+	// Command starts one node. Its arguments contain {id}, {listen} and {data}. It is empty if Attach is set.
 	Command []string
-	// WorkDir is the directory in which they start; "" is the working directory.
+	// WorkDir is the directory in which the nodes start. "" is the working directory.
 	WorkDir string
 	// Attach uses nodes that are already running, at the addresses of the topology.
 	Attach bool
-	// FaultCommand stops and starts these; see launch.Hosts. It may be empty.
+	// FaultCommand stops and starts attached nodes; see launch.Hosts. It may be empty.
 	FaultCommand []string
-	// Access has the client's certificate and control token. It may be nil. Nodes that
-	// are started here also get a generated control token.
+	// Access has the client's certificate and control token. It may be nil. Nodes that paxbank starts also get a
+	// generated control token.
 	Access *auth.Access
-	// Console, when set, is the console of the submission, which runs the test set in place of
-	// nodes that this program starts. The hook After gets no runner then.
+	// Console, unless nil, describes the submission's own client program. That program then runs the test set, and
+	// the hook After gets no runner.
 	Console *transcript.Console
-	// Name is the command as the user entered it, or "" for the server of this
-	// repository.
+	// Name is the command as the user entered it. It is "" for the reference server.
 	Name string
-	// Source is the file that the command was read from, such as paxbank.yaml. It is empty
-	// if the command was given on the command line.
+	// Source is the file that the command was read from, such as paxbank.yaml. It is "" if the command was given on
+	// the command line.
 	Source string
-	// Schema knows the messages between the nodes; nil: only what the nodes say about them.
+	// Schema decodes the messages between the nodes. If it is nil, paxbank knows only what the nodes say about them.
 	Schema *schema.Schema
-	// Listen and Sandbox are those of launch.Config.
-	Listen  string
+	// Listen says where the nodes listen, such as launch.ListenUnix. "" is the default of package launch.
+	Listen string
+	// Sandbox limits what the nodes may do. If it is nil, they have the rights of the user.
 	Sandbox *sandbox.Policy
 }
 
-// SemanticsFor returns the semantics of package oracle for an implementation: the first of
-// given that is not empty, which are the settings of the user, the most specific first.
-// Otherwise it is strict for the server of this repository, and course for all other nodes.
+// isReferenceServer reports whether the nodes are the server of this repository, started by paxbank.
+func (i *Implementation) isReferenceServer() bool { return i.Name == "" && !i.Attach }
+
+// SemanticsFor returns the rules by which an implementation is judged. given are the user's settings, the most specific
+// first, and the first one that is not empty wins. The default is oracle.Strict for the reference server, and the
+// lenient oracle.Course for every other bank.
 func SemanticsFor(i *Implementation, given ...string) string {
-	own := oracle.Course
-	if i.Name == "" && !i.Attach {
-		own = oracle.Strict
+	fallback := oracle.Course
+	if i.isReferenceServer() {
+		fallback = oracle.Strict
 	}
-	return cmp.Or(append(given, own)...)
+	return cmp.Or(cmp.Or(given...), fallback)
 }
 
-// OwnNetwork reports whether each sandboxed node has a network namespace of its own,
-// with a loopback only.
+// OwnNetwork reports whether each sandboxed node has a network namespace of its own, with only a loopback interface.
 func (i *Implementation) OwnNetwork() bool { return i.Listen == launch.ListenUnix || i.Console != nil }
 
 // Containment describes in one line how the nodes are sandboxed.
@@ -80,25 +82,33 @@ func (i *Implementation) Title() string {
 	case i.Attach:
 		return "running nodes (--attach)"
 	case i.Console != nil:
-		return i.titleOf(strings.Fields(i.Name))
+		return commandTitle(strings.Fields(i.Name), i.Source)
 	case len(i.Command) == 0:
 		return "reference server"
-	case i.Name == "":
-		return setting.Program("reference server ("+Relative(i.Command[0])+")", slices.Contains(i.Command, setting.EarlyRelease))
+	case i.isReferenceServer():
+		title := "reference server (" + Relative(i.Command[0]) + ")"
+		return setting.Program(title, slices.Contains(i.Command, setting.EarlyRelease))
 	}
-	return i.titleOf(i.Command)
+	return commandTitle(i.Command, i.Source)
 }
 
-func (i *Implementation) titleOf(command []string) string {
-	source := cmp.Or(i.Source, "--node-cmd")
-	// Without the arguments that every node gets, such as --id {id}.
-	var words []string
-	for _, w := range Unplaced(command) {
-		if !strings.Contains(w, "{") {
-			words = append(words, w)
-		} else if n := len(words) - 1; n > 0 && strings.HasPrefix(words[n], "-") && !strings.HasPrefix(w, "-") {
-			words = words[:n]
+// commandTitle returns a command without the arguments that every node gets, followed by the file that it was read
+// from. "./my-node --id {id} --fast" from no file becomes "./my-node --fast (--node-cmd)".
+func commandTitle(command []string, sourceFile string) string {
+	var kept []string
+	for _, word := range Unplaced(command) {
+		if hasPlaceholder := strings.Contains(word, "{"); !hasPlaceholder {
+			kept = append(kept, word)
+			continue
+		}
+
+		// In "--id {id}", the flag goes with its value.
+		last := len(kept) - 1
+		followsFlag := last > 0 && strings.HasPrefix(kept[last], "-")
+		if followsFlag && !strings.HasPrefix(word, "-") {
+			kept = kept[:last]
 		}
 	}
-	return escape.CommandLine(words) + " (" + source + ")"
+
+	return escape.CommandLine(kept) + " (" + cmp.Or(sourceFile, "--node-cmd") + ")"
 }

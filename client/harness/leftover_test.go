@@ -31,9 +31,9 @@ func TestNodeThatCannotRestartCostsOneSet(t *testing.T) {
 
 func TestOnlyADamagedBankIsReplacedForAnotherAttempt(t *testing.T) {
 	for _, damaged := range []bool{false, true} {
-		x := &nodeSource{run: &run{plan: &plan.Plan{}}, bank: &bank{damaged: damaged}}
-		if err := x.discard(); err != nil || (x.bank == nil) != damaged {
-			t.Errorf("damaged %t: %+v, %v", damaged, x.bank, err)
+		source := &nodeSource{plan: &plan.Plan{}, bank: &bank{damaged: damaged}}
+		if replaced := source.repetitionNeedsNewNodes(); replaced != damaged {
+			t.Errorf("damaged %t: replaced %t", damaged, replaced)
 		}
 	}
 }
@@ -50,9 +50,9 @@ func TestNodesWithABacklogAreReplaced(t *testing.T) {
 		"attached nodes": {bank{backlogged: true}, false, false},
 	} {
 		p := &plan.Plan{KeepState: c.kept, Sets: []plan.Set{{}}}
-		g := group{nodeSource: &nodeSource{run: &run{plan: p}, bank: &c.bank}}
-		if g.mustRestart() != c.replaced || g.serves(0) == c.bank.backlogged {
-			t.Errorf("%s: replaced %t, used ahead %t", name, g.mustRestart(), g.serves(0))
+		w := worker{nodes: &nodeSource{plan: p, bank: &c.bank}}
+		if w.nodes.mustReplaceProcesses() != c.replaced || w.isReadyFor(0) == c.bank.backlogged {
+			t.Errorf("%s: replaced %t, used ahead %t", name, w.nodes.mustReplaceProcesses(), w.isReadyFor(0))
 		}
 	}
 }

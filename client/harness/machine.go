@@ -7,28 +7,27 @@ import (
 	"paxbank/client/internal/support/load"
 )
 
-// Machine coordinates a console's run with other runs on the same machine. Its methods are called concurrently.
+// Machine coordinates the run of a console with other runs on the same machine, as when a class is graded. Its methods
+// are called concurrently.
 type Machine interface {
 	// Admit waits until there is room for another copy of the project, or returns the error of ctx.
 	Admit(ctx context.Context) error
-	// Shared reports whether another run has been in progress at any moment since then.
+	// Shared reports whether another run has been in progress at any time since a moment.
 	Shared(since time.Time) bool
-	// Repeat is called before work is repeated that others have held up, and done after it. That time is not the
-	// submission's own. With alone, Repeat waits until no other run is in progress, and none starts before done.
+	// Repeat is called before paxbank repeats work that others have held up, and done is called after that work. The
+	// time in between is not charged to the submission. With alone, Repeat waits until no other run is in progress,
+	// and no run starts before done.
 	Repeat(ctx context.Context, alone bool) (done func())
 }
 
-// onlyRun is the Machine of a run that knows of no other.
-type onlyRun struct{ *load.Gate }
+// unsharedMachine is the Machine of a run that knows of no other runs.
+type unsharedMachine struct{ gate *load.Gate }
 
-func (onlyRun) Shared(time.Time) bool               { return false }
-func (onlyRun) Repeat(context.Context, bool) func() { return func() {} }
+// Admit waits until enough processors and memory are free for another copy of the project.
+func (m unsharedMachine) Admit(ctx context.Context) error { return m.gate.Admit(ctx) }
 
-// sharing says what running beside other sets or runs has done to a console's try.
-type sharing int
+// Shared returns false, since there are no other runs.
+func (unsharedMachine) Shared(time.Time) bool { return false }
 
-const (
-	unshared   sharing = iota
-	unhindered         // its processes got a processor when they needed one, so the try counts
-	heldUp
-)
+// Repeat returns at once, since there are no other runs to wait for.
+func (unsharedMachine) Repeat(context.Context, bool) (done func()) { return func() {} }

@@ -5,29 +5,57 @@ import (
 	"time"
 
 	"paxbank/client/internal/judge"
+	"paxbank/client/internal/nodes/turns"
 	"paxbank/client/internal/reporting/mergedlog"
 	"paxbank/client/internal/support/stamp"
 	"paxbank/client/record"
 )
 
-// logSet adds a set that has just ended to the merged log. Its record has the items as the nodes got them.
-func (x *run) logSet(output *mergedlog.Follower, set *record.Set, v *judge.SetVerdict) {
-	began := x.res.Run.Started.Add(set.Started)
-	budget := x.log.Budget(v.Verdict == judge.Pass)
-	blamed := mergedlog.Blamed(v)
-	lines := output.Take(began, budget, mergedlog.Moments(set, blamed))
-	if budget > 0 {
-		lines = append(mergedlog.Marks(set, blamed), lines...)
-	}
-	title := fmt.Sprintf("set %d begins, %s UTC", set.Set.Number, began.UTC().Format("15:04:05.000"))
-	x.log.Append(set.Started, title, lines)
+// mergedLog writes the file merged.log, which has the output of all nodes and paxbank's own actions in order of time.
+// Sets that run ahead use it concurrently.
+type mergedLog struct {
+	writer     mergedlog.Writer
+	runStarted time.Time
+	cpuTurns   *turns.Machine
 }
 
-// logRest adds what processes have printed outside of any set, and stops following them.
-func (x *run) logRest(output *mergedlog.Follower) {
-	now := stamp.Now()
-	if lines := output.Take(now, x.log.Budget(true), []time.Duration{0}); lines != nil {
-		x.log.Append(now.Sub(x.res.Run.Started), "the nodes have stopped", lines)
-	}
-	output.Close()
+// newMergedLog returns the merged log of the run directory dir.
+func newMergedLog(dir string, runStarted time.Time, cpuTurns *turns.Machine) *mergedLog {
+	return &mergedLog{writer: mergedlog.Writer{Dir: dir}, runStarted: runStarted, cpuTurns: cpuTurns}
 }
+
+// addSet appends what the nodes have printed during a set that has just ended, and what paxbank did in that set. The
+// record must name the items as the nodes know them, so it is the one from before Options.Restore.
+func (l *mergedLog) addSet(nodeLogs *mergedlog.Follower, set *record.Set, verdict *judge.SetVerdict) {
+	// Reading logs is heavy work, so it waits while commands of other sets are being timed.
+	endTurn := l.cpuTurns.Work()
+	defer endTurn()
+
+	// If the nodes have printed too much, the output near the commands that went wrong is kept.
+	began := l.runStarted.Add(set.Started)
+	maxBytes := l.writer.Budget(verdict.Verdict == judge.Pass)
+	blamedLines := mergedlog.Blamed(verdict)
+	lines := nodeLogs.Take(began, maxBytes, mergedlog.Moments(set, blamedLines))
+	if maxBytes > 0 {
+		ownActions := mergedlog.Marks(set, blamedLines)
+		lines = append(ownActions, lines...)
+	}
+
+	title := fmt.Sprintf("set %d begins, %s UTC", set.Set.Number, began.UTC().Format("15:04:05.000"))
+	l.writer.Append(set.Started, title, lines)
+}
+
+// addFinalOutput appends what stopped nodes have printed since their last set, and closes nodeLogs, which may be nil.
+func (l *mergedLog) addFinalOutput(nodeLogs *mergedlog.Follower) {
+	defer nodeLogs.Close()
+
+	now := stamp.Now()
+	maxBytes := l.writer.Budget(true) // as little as for a set that has passed
+	lines := nodeLogs.Take(now, maxBytes, []time.Duration{0})
+	if lines != nil {
+		l.writer.Append(now.Sub(l.runStarted), "the nodes have stopped", lines)
+	}
+}
+
+// err returns the first error from writing the log.
+func (l *mergedLog) err() error { return l.writer.Err() }

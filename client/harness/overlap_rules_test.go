@@ -35,8 +35,8 @@ func TestWhichRunsOverlap(t *testing.T) {
 		"sandbox":       func(o *Options, _ *plan.Plan) { o.Sandbox = &sandbox.Policy{} },
 	} {
 		o, p := &Options{Overlap: true}, fourSets(t)
-		if change(o, p); o.overlaps(p) != (name == "usual") {
-			t.Errorf("%s: overlaps is %t", name, o.overlaps(p))
+		if change(o, p); mayRunAhead(p, o) != (name == "usual") {
+			t.Errorf("%s: overlaps is %t", name, mayRunAhead(p, o))
 		}
 	}
 }
@@ -49,8 +49,8 @@ func TestWhichSetsRunAlone(t *testing.T) {
 		change         func(*plan.Plan)
 		alone, stalled bool // the latter: also on a bank that has stalled
 	}{
-		"small":                {commands(smallSet), false, false},
-		"larger":               {commands(smallSet + 1), true, false},
+		"small":                {commands(smallSetCommands), false, false},
+		"larger":               {commands(smallSetCommands + 1), true, false},
 		"long":                 {commands(record.TraceLimit + 1), true, true},
 		"measured":             {func(p *plan.Plan) { p.Expected = throughputOf(t, 3) }, true, true},
 		"another one measured": {func(p *plan.Plan) { p.Expected = throughputOf(t, 4) }, false, false},
@@ -59,7 +59,7 @@ func TestWhichSetsRunAlone(t *testing.T) {
 	} {
 		p := fourSets(t)
 		c.change(p)
-		if alone, stalled := runsAlone(p, 2, false), runsAlone(p, 2, true); alone != c.alone || stalled != c.stalled {
+		if alone, stalled := mustRunAlone(p, 2, false), mustRunAlone(p, 2, true); alone != c.alone || stalled != c.stalled {
 			t.Errorf("%s: %t and %t, want %t and %t", name, alone, stalled, c.alone, c.stalled)
 		}
 	}

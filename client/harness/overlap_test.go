@@ -186,7 +186,7 @@ func TestOverlapEndsWithoutReset(t *testing.T) {
 	if v := &res.Verdicts[2]; !judge.NeedsSetsBefore(v) {
 		t.Errorf("causes %+v", v.Causes)
 	}
-	if earlier := res.Run.Sets[2].Earlier; len(earlier) != 1 || earlier[0].Reason != onFurtherNodes {
+	if earlier := res.Run.Sets[2].Earlier; len(earlier) != 1 || earlier[0].Reason != discardedWithItsNodes {
 		t.Errorf("earlier tries: %+v", earlier)
 	}
 }

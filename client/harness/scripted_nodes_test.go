@@ -28,7 +28,7 @@ type scriptedNodes struct {
 }
 
 // startNodes takes 200 ms to start nodes, or to fail.
-func (r *scriptedRun) startNodes(ctx context.Context, _ string, o runner.Options) (nodeProcesses, setRunner, error) {
+func (r *scriptedRun) startNodes(ctx context.Context, o runner.Options) (nodeProcesses, setRunner, error) {
 	nodes := &scriptedNodes{run: r, number: r.count("start"), options: o, balances: map[int64]int64{}}
 	o.Progress("starting")
 	nodes.spend(ctx, 200*time.Millisecond)

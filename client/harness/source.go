@@ -1,50 +1,99 @@
 package harness
 
 import (
-	"cmp"
 	"context"
+	"fmt"
 
-	"paxbank/client/internal/judge"
 	"paxbank/client/plan"
-	"paxbank/client/record"
 	"paxbank/client/runner"
 )
 
-// source executes the sets of a plan, given by position, and returns their records. It does not judge.
+// A source gives the loop its attempts. It starts the bank when a set needs it, executes sets, and has their records
+// judged. Sets are named by their position in the plan.
+//
+// The sources are nodeSource, aheadSource and consoleSource.
 type source interface {
-	// takes reports whether it can execute a set at all. If not, the judge gives the reason.
-	takes(set *plan.Set) bool
-	// label marks the record of a set that was not run with what this source could have shown of it.
-	label(blank *record.Set)
-	// open starts what the set needs, unless that is running.
-	open(ctx context.Context, i int) error
-	// execute runs the set once. The error says why the bank cannot take the next set as it is.
-	execute(ctx context.Context, i int) (record.Set, error)
-	// logTry adds the set that it has just executed to the merged log.
-	logTry(set *record.Set, v *judge.SetVerdict)
-	// undelayed returns why the messages of the set that it has just executed may not have had the delay, or "".
-	undelayed(set *record.Set) string
-	// shared says what other sets and runs have done to the last set that was executed, where that is measured.
-	shared() sharing
-	// repeat is called before a set runs again that was held up, and done after it.
-	repeat(ctx context.Context, alone bool) (done func())
-	// discard forgets all executed sets, so that the next one runs on a new bank.
-	discard() error
-	// recover prepares for the next set after execute has failed, or says why the run must end. quit: it
-	// ends anyway.
-	recover(i int, failed error, quit bool) error
-	// inspector gives hooks access to the nodes. It is nil if they do not serve the contract.
-	inspector() *runner.Runner
+	// canExecute reports whether the source supports all commands of a set.
+	canExecute(set *plan.Set) bool
+	// executeAndJudge returns the first attempt of a set. After an error there is no attempt, and the run ends.
+	executeAndJudge(ctx context.Context, position int) (*attempt, error)
+
+	// waitForOtherSets returns once no other set can take processor time from a repetition.
+	waitForOtherSets()
+	// repeat executes and judges a set again, from the same starting state.
+	repeat(ctx context.Context, r repetition) (*attempt, error)
+
+	// noteCounted tells the source which attempt counts for the current set.
+	noteCounted(a *attempt)
+	// runnerForHooks returns the runner through which a hook can query the nodes, or nil if that is not possible.
+	runnerForHooks() *runner.Runner
+	// recoverFrom is called when the attempt that counts has left the bank unusable. It returns an error if the run
+	// must end. quitting says that a hook ends the run anyway.
+	recoverFrom(failure error, position int, quitting bool) error
+
+	// abandonRemainingSets is called when the loop has ended. It ends any work on sets that will not be reported.
+	abandonRemainingSets()
+	// close stops the bank.
 	close() error
 }
 
-// newSource returns the source of a run's records. It settles the order and the kind of fault, unless the user
-// has named them. Nothing else in a run asks which source it has.
-func newSource(x *run, nodes *nodeSource) source {
-	if x.Console != nil {
-		return newConsoleSource(x)
+// repetition says which set is to be executed again, and why.
+type repetition struct {
+	position int
+	// timesHeldUp is the number of attempts in which other sets or runs have held up a console.
+	timesHeldUp int
+	// blamesOtherSets says that sets which ran beside the last attempt may be why it did not pass.
+	blamesOtherSets bool
+}
+
+// failureStreak is the number of sets in a row that have left the bank unusable.
+type failureStreak int
+
+// maxFailureStreak is the streak after which a run gives up on a bank, because the next set would only time out too.
+const maxFailureStreak failureStreak = 2
+
+// update lengthens the streak if the attempt that counts for a set has left the bank unusable, and else ends it.
+func (s *failureStreak) update(counted *attempt) {
+	if counted.leftBankUnusable() {
+		*s++
+	} else {
+		*s = 0
 	}
-	x.Order = cmp.Or(x.Order, record.OrderConflict)
-	x.Fault = cmp.Or(x.Fault, x.plan.Fault, record.FaultPause)
-	return nodes
+}
+
+// A replayer is a source that can execute a set for its effect on the balances alone.
+type replayer interface {
+	// canExecute reports whether the source supports all commands of a set.
+	canExecute(set *plan.Set) bool
+	// prepareBank starts a bank for a set, unless a suitable one is running.
+	prepareBank(ctx context.Context, position int) error
+	// replay executes a set without judging it. The error says why the bank cannot go on.
+	replay(ctx context.Context, position int) error
+}
+
+// restoreStartingState brings a new bank to the state in which the set at a position began. With kept balances, it
+// replays the earlier sets that ran on the same bank. Their verdicts do not change.
+func restoreStartingState(ctx context.Context, p *plan.Plan, source replayer, position int) error {
+	set := &p.Sets[position]
+
+	// A change of the topology has started a new bank, so sets before that change have left no balances.
+	first := position
+	for p.KeepState && first > 0 && p.Sets[first-1].Topology == set.Topology {
+		first--
+	}
+
+	for earlier := first; earlier < position; earlier++ {
+		if !source.canExecute(&p.Sets[earlier]) {
+			continue
+		}
+		if err := source.prepareBank(ctx, earlier); err != nil {
+			return err
+		}
+		if err := source.replay(ctx, earlier); err != nil {
+			replayed := p.Sets[earlier].Number
+			return &NodesError{fmt.Errorf("replaying set %d to run set %d again: %w", replayed, set.Number, err)}
+		}
+	}
+
+	return source.prepareBank(ctx, position)
 }

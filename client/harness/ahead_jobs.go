@@ -1,0 +1,78 @@
+package harness
+
+import (
+	"context"
+	"fmt"
+	"runtime/debug"
+
+	"paxbank/client/internal/nodes/turns"
+)
+
+// A job does slow work in a goroutine of its own, such as starting nodes or executing a set. It changes no shared
+// state itself. It returns a function that does so, which is called in the goroutine of the loop. So that state needs
+// no lock.
+type job func(ctx context.Context) (applyResult func())
+
+// jobRunner runs jobs in the background. Only the goroutine of the loop may call its methods.
+type jobRunner struct {
+	cpuTurns *turns.Machine
+
+	// results receives one function from each job that has ended. The receiver must call it.
+	results chan func()
+	// pending is the number of jobs whose result has not been applied yet.
+	pending int
+	cancels []context.CancelFunc
+	// panicText is the value and the stack of a panic in a job, or "".
+	panicText string
+}
+
+// start begins a job. The commands that the job sends take turns with the commands of other jobs.
+func (r *jobRunner) start(ctx context.Context, work job) {
+	ctx, cancel := context.WithCancel(r.cpuTurns.Join(ctx))
+	r.cancels = append(r.cancels, cancel)
+	r.pending++
+
+	go func() {
+		var applyResult func()
+		defer func() {
+			if value := recover(); value != nil {
+				text := describePanic(value)
+				applyResult = func() { r.panicText = text }
+			}
+			r.results <- func() {
+				r.pending--
+				applyResult()
+			}
+		}()
+		applyResult = work(ctx)
+	}()
+}
+
+// waitForAll waits until all jobs have ended, and applies their results.
+func (r *jobRunner) waitForAll() {
+	for r.pending > 0 {
+		applyResult := <-r.results
+		applyResult()
+	}
+}
+
+// cancelAll cancels the contexts of all jobs. It does not wait for them.
+func (r *jobRunner) cancelAll() {
+	for _, cancel := range r.cancels {
+		cancel()
+	}
+}
+
+// hasPanicked reports whether a job has panicked, and that panic has not been passed on yet.
+func (r *jobRunner) hasPanicked() bool { return r.panicText != "" }
+
+// passOnPanic panics in the calling goroutine if a job has panicked. It does so only once.
+func (r *jobRunner) passOnPanic() {
+	if text := r.panicText; text != "" {
+		r.panicText = ""
+		panic(text)
+	}
+}
+
+// describePanic returns the value of a recovered panic and the stack of the calling goroutine.
+func describePanic(value any) string { return fmt.Sprintf("%v\n%s", value, debug.Stack()) }

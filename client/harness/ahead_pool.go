@@ -1,0 +1,191 @@
+package harness
+
+import (
+	"context"
+	"errors"
+	"os"
+	"slices"
+	"sync"
+	"time"
+
+	"paxbank/client/internal/nodes/turns"
+)
+
+const (
+	// maxContentionToGrow is the slowdown of the machine from which no further bank is started. At 1.5, a computation
+	// takes half as long again as on an idle machine.
+	maxContentionToGrow = 1.5
+	// pauseWhenBusy is the time after which a machine that was too busy is measured again.
+	pauseWhenBusy = time.Second
+)
+
+// worker is one copy of the bank, with the set that it is executing.
+type worker struct {
+	nodes *nodeSource
+
+	busy     bool
+	position int       // of the current or last set
+	began    time.Time // when that set began; zero before the first set
+	// overlapped says that other workers were starting or running during that set.
+	overlapped bool
+}
+
+// isReadyFor reports whether the worker's nodes are running, and can take the set at a position without a restart.
+func (w *worker) isReadyFor(position int) bool {
+	return w.nodes.hasBankFor(position) && !w.nodes.bank.backlogged
+}
+
+// workerPool has the copies of the bank on which sets run ahead. It grows while the machine has idle processors. Only
+// the goroutine of the loop may call its methods.
+type workerPool struct {
+	jobs *jobRunner
+	// newExtraSource returns the source of a further worker, with nodes that are not started yet.
+	newExtraSource func(number int) *nodeSource
+	// measureContention returns how many times longer a computation takes now than on an idle machine.
+	measureContention func() float64
+
+	// workers begins with the worker that has the run's first nodes. That one is never removed.
+	workers []*worker
+	// maxExtraWorkers is how many more the machine has room for.
+	maxExtraWorkers int
+	// extraLogDirs are the log directories of all extra workers that were ever started.
+	extraLogDirs []string
+
+	growing       bool      // the machine is being measured, or a worker is being started
+	noGrowthUntil time.Time // set when the machine was found busy
+	closed        bool      // no further set may start ahead, so no worker is added either
+}
+
+// first returns the worker that has the run's first nodes.
+func (p *workerPool) first() *worker { return p.workers[0] }
+
+// idleWorker returns the first worker that is not executing a set, or nil.
+func (p *workerPool) idleWorker() *worker {
+	for _, w := range p.workers {
+		if !w.busy {
+			return w
+		}
+	}
+	return nil
+}
+
+// busyWorkers returns the workers that are executing a set.
+func (p *workerPool) busyWorkers() []*worker {
+	return slices.DeleteFunc(slices.Clone(p.workers), func(w *worker) bool { return !w.busy })
+}
+
+// isExecuting reports whether a worker is executing the set at a position.
+func (p *workerPool) isExecuting(position int) bool {
+	return slices.ContainsFunc(p.busyWorkers(), func(w *worker) bool { return w.position == position })
+}
+
+// hasSetLongerThan reports whether a running set has already taken longer than a limit.
+func (p *workerPool) hasSetLongerThan(limit time.Duration) bool {
+	return slices.ContainsFunc(p.busyWorkers(), func(w *worker) bool { return time.Since(w.began) > limit })
+}
+
+// hasSetLongerThanStartup reports whether a running set has already taken longer than its nodes took to start.
+func (p *workerPool) hasSetLongerThanStartup() bool {
+	return slices.ContainsFunc(p.busyWorkers(), func(w *worker) bool {
+		return time.Since(w.began) > w.nodes.bank.startupTime
+	})
+}
+
+// progressOfEarliestSet returns the progress message of the running set that comes first in the plan, or "".
+func (p *workerPool) progressOfEarliestSet() string {
+	busy := p.busyWorkers()
+	if len(busy) == 0 {
+		return ""
+	}
+
+	earliest := slices.MinFunc(busy, func(a, b *worker) int { return a.position - b.position })
+	return earliest.nodes.bankOutput.latestProgress()
+}
+
+// growIfMachineIsIdle measures the machine in the background, and adds a worker if processors are idle. Workers are
+// added one at a time, so that each measurement sees the load of the worker before.
+func (p *workerPool) growIfMachineIsIdle(ctx context.Context) {
+	isFull := len(p.workers)-1 >= p.maxExtraWorkers
+	if p.growing || isFull || time.Now().Before(p.noGrowthUntil) {
+		return
+	}
+
+	p.growing = true
+	p.jobs.start(ctx, func(jobCtx context.Context) (applyResult func()) {
+		endTurn := turns.Work(jobCtx)
+		defer endTurn()
+		machineIsIdle := p.measureContention() < maxContentionToGrow
+
+		return func() {
+			if machineIsIdle && !p.closed {
+				p.addWorker(ctx)
+				return
+			}
+			p.growing = false
+			p.noGrowthUntil = time.Now().Add(pauseWhenBusy)
+		}
+	})
+}
+
+// addWorker starts a further copy of the bank in the background, and adds it to the pool once it runs. If it does not
+// start, the run goes on without it, and the pool stops growing.
+func (p *workerPool) addWorker(ctx context.Context) {
+	for _, w := range p.workers {
+		w.overlapped = true
+	}
+
+	nodes := p.newExtraSource(len(p.extraLogDirs) + 2) // the first nodes are number 1
+	nodes.bankOutput.hold()
+	logDir := nodes.launcher.dirs.logs
+	p.extraLogDirs = append(p.extraLogDirs, logDir)
+
+	p.jobs.start(ctx, func(ctx context.Context) (applyResult func()) {
+		endTurn := turns.Work(ctx)
+		defer endTurn()
+		err := nodes.startBank(ctx, 0) // every set that runs ahead has the topology of the first set
+
+		return func() {
+			p.growing = false
+			if err == nil {
+				p.workers = append(p.workers, &worker{nodes: nodes})
+				return
+			}
+
+			p.maxExtraWorkers = 0
+			nodes.stopBank()
+			_ = os.RemoveAll(logDir) // the complaints of these nodes would only mislead a reader of the logs
+		}
+	})
+}
+
+// shrink waits for all running sets, and then stops all workers but the first. If a job has panicked, it then panics.
+func (p *workerPool) shrink() {
+	p.jobs.waitForAll()
+
+	var stopping sync.WaitGroup
+	for _, w := range p.workers[1:] {
+		w.nodes.bankOutput.hold() // the user need not see these nodes stop
+		stopping.Go(w.nodes.stopBank)
+	}
+	stopping.Wait()
+	p.workers = p.workers[:1]
+
+	p.jobs.passOnPanic()
+}
+
+// close cancels all running sets, stops all workers but the first, and lets no further set start ahead.
+func (p *workerPool) close() {
+	p.closed = true
+	p.jobs.cancelAll()
+	p.shrink()
+}
+
+// mergeLogs appends the logs of all extra workers to the logs of the first, which leaves one file for each node. All
+// nodes must have stopped.
+func (p *workerPool) mergeLogs() (err error) {
+	target := p.first().nodes.launcher.dirs.logs
+	for _, dir := range p.extraLogDirs {
+		err = errors.Join(err, moveLogs(dir, target))
+	}
+	return err
+}

@@ -1,0 +1,88 @@
+package harness
+
+import (
+	"paxbank/client/internal/judge"
+	"paxbank/client/internal/measuring/pace"
+	"paxbank/client/plan"
+	"paxbank/client/record"
+)
+
+// This file decides which sets may run ahead, and whether to trust the results.
+
+const (
+	// maxSetsAhead limits how far a set may be ahead of the set that is reported next.
+	maxSetsAhead = 16
+	// maxRunningWithMidflight limits the sets that are running once a mid-flight set has started. Such a set injects
+	// its faults while a transfer is in progress, and on a loaded machine they miss that moment.
+	maxRunningWithMidflight = 3
+	// smallSetCommands is the number of commands up to which the throughput of a set says nothing about a bank.
+	smallSetCommands = 100
+)
+
+// mayRunAhead reports whether a run on nodes may execute later sets on further copies of the bank.
+func mayRunAhead(p *plan.Plan, o *Options) bool {
+	// The first two sets always follow each other on the same nodes, which tests the reset.
+	hasSetsToRunAhead := len(p.Sets) > 2
+	setsAreIndependent := !p.KeepState && !o.asksBeforeEachSet()
+	canStartCopies := !o.Attach && o.Sandbox == nil
+	canRepeatDisturbedSets := !o.Once
+
+	return o.Overlap && hasSetsToRunAhead && setsAreIndependent && canStartCopies && canRepeatDisturbedSets
+}
+
+// mustRunAlone reports whether the set at a position must run on the first nodes, with the machine to itself.
+//
+// A set of more than 100 commands does, because its throughput is shown. But if the bank has let a set wait for
+// timeouts (bankIsSlow), saving time matters more than that figure, and only far larger sets run alone.
+func mustRunAlone(p *plan.Plan, position int, bankIsSlow bool) bool {
+	maxCommands := smallSetCommands
+	if bankIsSlow {
+		maxCommands = record.TraceLimit
+	}
+
+	set := &p.Sets[position]
+	needsOtherNodes := set.Topology != p.Sets[0].Topology
+	return position == 0 || needsOtherNodes || len(set.Commands) > maxCommands || hasExpectedSpeed(p, position)
+}
+
+// hasExpectedSpeed reports whether the expected file demands a throughput or a latency of the set at a position.
+func hasExpectedSpeed(p *plan.Plan, position int) bool {
+	return pace.Expected(p.Expected, p.Sets[position].Number)
+}
+
+// hasManyMidflightSets reports whether more of the sets have mid-flight commands than may run at the same time.
+func hasManyMidflightSets(sets []plan.Set) bool {
+	count := 0
+	for i := range sets {
+		if sets[i].Midflight() {
+			count++
+		}
+		if count > maxRunningWithMidflight {
+			return true
+		}
+	}
+	return false
+}
+
+// showsThatSetsInteract reports whether an attempt shows that a set's result depends on what its nodes ran before: the
+// bank broke down, or its reset has left old balances. Running sets on new nodes would hide that.
+func showsThatSetsInteract(a *attempt) bool {
+	return a.failure != nil || judge.NeedsSetsBefore(&a.verdict)
+}
+
+// passedWithoutItsFault reports whether a mid-flight set has passed although its fault missed the intended moment. It
+// has then tested nothing.
+func passedWithoutItsFault(a *attempt) bool {
+	midflight := a.record.Midflight
+	return a.passed() && midflight != nil && midflight.Missed != ""
+}
+
+// isUnreliableOnExtraNodes reports whether an attempt that did not run on the first nodes must be discarded.
+// nodesWereNew says that it was the first set on its nodes.
+func isUnreliableOnExtraNodes(a *attempt, nodesWereNew bool) bool {
+	// New nodes may fail only because other copies are running, for example over a fixed port.
+	failedAtOnce := nodesWereNew && a.failure != nil
+
+	// Only the first nodes have been through enough sets to show that none can pass.
+	return failedAtOnce || a.showsThatNoSetCanPass()
+}

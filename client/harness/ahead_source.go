@@ -1,0 +1,296 @@
+package harness
+
+import (
+	"context"
+	"errors"
+	"maps"
+	"slices"
+	"time"
+
+	"paxbank/client/plan"
+	"paxbank/client/runner"
+)
+
+// pollInterval is how often a wait for sets that run ahead updates the progress message and looks for more work.
+const pollInterval = 25 * time.Millisecond
+
+// aheadSource wraps a nodeSource to save time. Most sets mostly wait, for an election or a timeout. Meanwhile this
+// source executes later sets on further copies of the bank. It keeps their attempts until the loop asks for them, so
+// the loop sees the same order as without it.
+//
+// Sets that cannot run ahead, and all repetitions, run on the wrapped source with the machine to themselves.
+type aheadSource struct {
+	plan    *plan.Plan
+	options *Options
+	results *resultStore
+	output  *userOutput
+
+	wrapped *nodeSource // has the run's first nodes, which are also the pool's first worker
+	pool    *workerPool
+	jobs    *jobRunner
+
+	// finished has the attempts that have run ahead and that the loop has not asked for yet, by position.
+	finished map[int]*finishedSet
+	// poolIsSized says that the first nodes have shown how many copies fit on the machine.
+	poolIsSized bool
+	// bankIsSlow says that a set has taken more than twice the deadline of a command.
+	bankIsSlow bool
+	// faultsMissEvenAlone says that a mid-flight fault has missed its moment although no other set was running.
+	faultsMissEvenAlone bool
+}
+
+// finishedSet is an attempt that has run ahead, with the notices that were held back while it ran.
+type finishedSet struct {
+	attempt *attempt
+	notices []string
+}
+
+// newAheadSource returns a source for nodes that runs sets ahead. It starts nothing yet.
+func newAheadSource(parts *sharedParts) *aheadSource {
+	scratch := parts.options.Scratch
+	wrapped := newNodeSource(parts, firstBankDirs(scratch))
+	jobs := &jobRunner{cpuTurns: parts.cpuTurns, results: make(chan func())}
+	pool := &workerPool{
+		jobs:              jobs,
+		newExtraSource:    func(number int) *nodeSource { return newNodeSource(parts, extraNodesDirs(scratch, number)) },
+		measureContention: parts.options.contention,
+		workers:           []*worker{{nodes: wrapped}},
+	}
+
+	return &aheadSource{
+		plan:     parts.plan,
+		options:  parts.options,
+		results:  parts.results,
+		output:   parts.output,
+		wrapped:  wrapped,
+		pool:     pool,
+		jobs:     jobs,
+		finished: map[int]*finishedSet{},
+	}
+}
+
+// executeAndJudge returns the first attempt of the set at a position: the one that has run ahead if it is usable, and
+// otherwise a new one that runs alone.
+func (s *aheadSource) executeAndJudge(ctx context.Context, position int) (*attempt, error) {
+	s.sizePoolOnce()
+
+	if set := s.waitForSet(ctx, position); set != nil {
+		s.output.clearProgress()
+
+		a := set.attempt
+		loadMayHaveSpoiledFault := a.overlapped && passedWithoutItsFault(a) && !s.faultsMissEvenAlone
+		if !loadMayHaveSpoiledFault {
+			for _, text := range set.notices {
+				s.output.noticeOnce(text) // every copy of the bank gives the same notices
+			}
+			return a, nil
+		}
+		s.results.discard(a, discardedForMissedFault, 0)
+	}
+
+	s.pool.shrink()
+	return s.wrapped.executeAndJudge(ctx, position)
+}
+
+// sizePoolOnce finds out how many further copies of the bank fit on the machine, as soon as the first nodes are
+// running. If none fits, it closes the pool.
+func (s *aheadSource) sizePoolOnce() {
+	if s.poolIsSized || s.pool.closed || s.wrapped.bank == nil {
+		return
+	}
+
+	s.poolIsSized = true
+	s.pool.maxExtraWorkers = s.options.copies(s.wrapped.bank.processes)
+	s.pool.closed = s.pool.maxExtraWorkers == 0
+}
+
+// waitForSet keeps the workers busy until the set at a position has finished, and returns that set. It returns nil if
+// the set has not run and nothing is running any more.
+func (s *aheadSource) waitForSet(ctx context.Context, position int) *finishedSet {
+	ticker := time.NewTicker(pollInterval)
+	defer ticker.Stop()
+
+	shownProgress := ""
+	for {
+		s.startSetsFrom(ctx, position)
+		if set := s.finished[position]; set != nil {
+			delete(s.finished, position)
+			return set
+		}
+		if s.jobs.pending == 0 {
+			return nil
+		}
+
+		select {
+		case applyResult := <-s.jobs.results:
+			applyResult()
+			if s.jobs.hasPanicked() {
+				s.pool.close() // passes the panic on, once the other nodes have stopped
+			}
+		case <-ticker.C:
+			if progress := s.pool.progressOfEarliestSet(); progress != shownProgress {
+				shownProgress = progress
+				s.output.progress(progress)
+			}
+		}
+	}
+}
+
+// startSetsFrom gives idle workers the sets from the position next on, in the order of the plan. If sets are left
+// over, it lets the pool grow.
+func (s *aheadSource) startSetsFrom(ctx context.Context, next int) {
+	// The second set tests the reset of the first nodes. If it needs the machine to itself, nothing may overtake it.
+	waitsForSecondSet := next == 1 && mustRunAlone(s.plan, 1, false)
+	if s.pool.closed || !s.poolIsSized || waitsForSecondSet || ctx.Err() != nil {
+		return
+	}
+	if s.pool.hasSetLongerThan(2 * s.options.commandDeadline()) {
+		s.bankIsSlow = true
+	}
+
+	end := min(next+maxSetsAhead, len(s.plan.Sets))
+	for position := next; position < end; position++ {
+		if goOn := s.startSetIfPossible(ctx, position); !goOn {
+			return
+		}
+	}
+}
+
+// startSetIfPossible starts the set at a position on an idle worker, unless the set has started already or has to
+// wait. It reports whether later sets may be started now.
+func (s *aheadSource) startSetIfPossible(ctx context.Context, position int) (goOn bool) {
+	if s.finished[position] != nil || s.pool.isExecuting(position) {
+		return true
+	}
+
+	running := len(s.pool.busyWorkers())
+	if mustRunAlone(s.plan, position, s.bankIsSlow) {
+		// While this set has to wait for others anyway, later sets may overtake it.
+		return running > 0
+	}
+	if s.plan.Sets[position].Midflight() && running >= maxRunningWithMidflight {
+		return false
+	}
+
+	w := s.pool.idleWorker()
+	if w == nil {
+		// New nodes pay off if a set takes longer than their start, or if many sets will wait for elections.
+		if hasManyMidflightSets(s.plan.Sets[position:]) || s.pool.hasSetLongerThanStartup() {
+			s.pool.growIfMachineIsIdle(ctx)
+		}
+		return false
+	}
+	if !w.isReadyFor(position) {
+		return false // the set will run alone, on new nodes
+	}
+
+	s.startSet(ctx, w, position)
+	return true
+}
+
+// startSet executes and judges the set at a position on an idle worker, in the background.
+func (s *aheadSource) startSet(ctx context.Context, w *worker, position int) {
+	nodesAreNew := w.began.IsZero()
+	w.busy = true
+	w.position = position
+	w.began = time.Now()
+	w.overlapped = s.pool.growing || len(s.pool.workers) > 1
+	w.nodes.bankOutput.hold()
+
+	s.jobs.start(ctx, func(ctx context.Context) (applyResult func()) {
+		a := w.nodes.attemptOnce(ctx, position)
+		return func() { s.collect(ctx, w, a, nodesAreNew) }
+	})
+}
+
+// collect takes the attempt that a worker has finished, and keeps it for the loop if it is reliable. nodesWereNew says
+// that it was the worker's first set.
+func (s *aheadSource) collect(ctx context.Context, w *worker, a *attempt, nodesWereNew bool) {
+	w.busy = false
+	a.overlapped = w.overlapped
+	notices := w.nodes.bankOutput.release()
+
+	if isError[*damagedBankError](a.failure) {
+		w.nodes.stopBank() // the set has not begun, and will get other nodes
+		return
+	}
+
+	if w == s.pool.first() || !isUnreliableOnExtraNodes(a, nodesWereNew) {
+		s.finished[w.position] = &finishedSet{attempt: a, notices: notices}
+	} else if ctx.Err() == nil {
+		s.results.discard(a, discardedWithItsNodes, 0)
+	}
+
+	if showsThatSetsInteract(a) {
+		s.pool.closed = true
+	}
+	if a.failure != nil {
+		w.nodes.stopBank()
+	}
+}
+
+// waitForOtherSets lets the sets that are running ahead finish, and then stops all nodes but the first.
+func (s *aheadSource) waitForOtherSets() { s.pool.shrink() }
+
+// repeat executes and judges a set again on the first nodes. If the set passes only now that it runs alone, this bank
+// needs the machine to itself, and no further set runs ahead.
+func (s *aheadSource) repeat(ctx context.Context, r repetition) (*attempt, error) {
+	a, err := s.wrapped.repeat(ctx, r)
+	if err != nil {
+		return nil, err
+	}
+
+	if r.blamesOtherSets && a.passed() {
+		s.pool.closed = true
+	}
+	return a, nil
+}
+
+// noteCounted learns from the attempt that counts for a set. If it shows that sets affect each other on this bank, the
+// later sets that have run ahead are discarded, and will run in order on the first nodes.
+func (s *aheadSource) noteCounted(a *attempt) {
+	if showsThatSetsInteract(a) {
+		s.stopRunningAhead(discardedWithItsNodes)
+	}
+	if passedWithoutItsFault(a) && !a.overlapped {
+		s.faultsMissEvenAlone = true
+	}
+	s.wrapped.noteCounted(a)
+}
+
+// abandonRemainingSets cancels the sets that are running ahead, and stores the finished ones as discarded.
+func (s *aheadSource) abandonRemainingSets() { s.stopRunningAhead(discardedAtEarlyEnd) }
+
+// stopRunningAhead cancels the sets that are running ahead, and discards the finished ones for a reason. No further
+// set runs ahead afterwards.
+func (s *aheadSource) stopRunningAhead(reason discardReason) {
+	s.pool.close()
+
+	for _, position := range slices.Sorted(maps.Keys(s.finished)) {
+		// A cancelled set has no verdict that is worth storing.
+		if a := s.finished[position].attempt; !a.record.CutShort() {
+			s.results.discard(a, reason, 0)
+		}
+	}
+	clear(s.finished)
+}
+
+// canExecute reports whether the wrapped source supports all commands of a set.
+func (s *aheadSource) canExecute(set *plan.Set) bool { return s.wrapped.canExecute(set) }
+
+// runnerForHooks returns nil, because the nodes may already be running another set.
+func (s *aheadSource) runnerForHooks() *runner.Runner { return nil }
+
+// recoverFrom lets the wrapped source decide whether the run must end after a set has left its nodes unusable.
+func (s *aheadSource) recoverFrom(failure error, position int, quitting bool) error {
+	return s.wrapped.recoverFrom(failure, position, quitting)
+}
+
+// close stops all copies of the bank, and merges their logs into one file for each node.
+func (s *aheadSource) close() (err error) {
+	// This is deferred because closing the pool passes on the panic of a job.
+	defer func() { err = errors.Join(s.wrapped.close(), s.pool.mergeLogs()) }()
+
+	s.pool.close()
+	return nil
+}

@@ -1,0 +1,58 @@
+package harness
+
+import (
+	"time"
+
+	"paxbank/client/internal/support/load"
+)
+
+// attemptMode says why a console is executing its current set.
+type attemptMode int
+
+// The modes, in the order in which a set goes through them.
+const (
+	firstAttempt   attemptMode = iota
+	repeating                  // others have held up the attempt before
+	repeatingAlone             // others have done so again, and now nothing else may run
+)
+
+// loadMonitor tells whether other sets or runs have held up one copy of a console.
+type loadMonitor struct {
+	machine Machine
+	// watch follows the copy's processes, and measureDelay says how long they have waited for processors.
+	watch        *load.Watch
+	measureDelay func(watch *load.Watch, since time.Time) load.Delay
+	// otherSetsRanSince reports whether another set of this run has been running at any time since a moment.
+	otherSetsRanSince func(time.Time) bool
+
+	mode attemptMode
+	// periodBegan is when the program was started, or its last set ended.
+	periodBegan time.Time
+}
+
+// beginPeriod begins the time that is attributed to the next set.
+func (m *loadMonitor) beginPeriod() { m.periodBegan = time.Now() }
+
+// interferenceInPeriod says what others have done to the current set so far. A short delay excuses a first attempt. A
+// repetition needs a long one, so that a wrong bank does not get attempt after attempt.
+func (m *loadMonitor) interferenceInPeriod() interference {
+	threshold := load.LongDelay
+	if m.mode == firstAttempt {
+		threshold = load.ShortDelay
+	}
+	return m.interferenceSince(m.periodBegan, threshold)
+}
+
+// interferenceSince says what others have done to the copy since a moment. It counts as held up if others were running
+// and its delay reached a threshold.
+func (m *loadMonitor) interferenceSince(since time.Time, threshold load.Delay) interference {
+	othersRan := m.otherSetsRanSince(since) || m.machine.Shared(since)
+	switch {
+	case !othersRan || m.mode == repeatingAlone || !load.Measurable():
+		return ranAlone
+	case m.measureDelay(m.watch, since) >= threshold:
+		return wasHeldUp
+	default:
+		return ranUnhindered
+	}
+}

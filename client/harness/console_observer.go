@@ -1,0 +1,282 @@
+package harness
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"os"
+	"path/filepath"
+	"slices"
+	"time"
+
+	"paxbank/client/internal/consoles/operator"
+	"paxbank/client/internal/judge"
+	"paxbank/client/plan"
+	"paxbank/client/testset"
+)
+
+// consoleObserver runs sets on one copy of a project, and makes their records from what the program prints. It does
+// not decide whether a set counts.
+type consoleObserver struct {
+	plan       *plan.Plan
+	options    *Options
+	runStarted time.Time
+	// freeOrderRequested says that the user or the plan wants all transfers to be typed at once.
+	freeOrderRequested bool
+	setJudge           *setJudge
+	mergedLog          *mergedLog
+	machine            Machine
+	notice             func(string) // tells the user something
+
+	program *consoleProgram
+	bank    *consoleBank
+	load    *loadMonitor
+}
+
+// observe runs the set at a position on the running program, and returns it with its record. isReplay says that the
+// set already has its verdict, and only runs to rebuild kept balances.
+func (o *consoleObserver) observe(ctx context.Context, position int, isReplay bool) *consoleSet {
+	set := &consoleSet{
+		plan:        o.plan,
+		description: o.options.Console,
+		setJudge:    o.setJudge,
+		operator:    o.program.operator,
+		bank:        o.bank,
+		position:    position,
+		planned:     &o.plan.Sets[position],
+		isReplay:    isReplay,
+	}
+	step := fmt.Sprintf("set %d", set.planned.Number)
+	if isReplay {
+		step = "replaying " + step
+	}
+	o.program.progress.beginStep(step)
+
+	began := time.Since(o.runStarted)
+	set.failure = o.runAndRead(ctx, set)
+	if o.options.Graded {
+		o.recordHangOrExit(set)
+	}
+	set.record.Started = began
+	set.record.Ended = time.Since(o.runStarted)
+	if set.run.Outlasted() {
+		set.record.Console.Outlasted = o.options.Console.Deadline
+	}
+
+	set.interference = o.load.interferenceInPeriod()
+	o.load.beginPeriod()
+
+	// A set that runs ahead gets its final verdict much later, so the log goes by a preliminary one.
+	o.mergedLog.addSet(o.program.nodeLogs, &set.record, &judge.SetVerdict{Verdict: set.assessment().Verdict})
+	o.keepProjectLogs(set)
+	return set
+}
+
+// runAndRead gives the program a set, waits for the final balances, and makes the set's record. The error says why the
+// program cannot go on.
+func (o *consoleObserver) runAndRead(ctx context.Context, set *consoleSet) error {
+	description := o.options.Console
+	session := o.program.session
+	wait := o.newBalanceWait(set)
+
+	// A client may wait forever for a cluster that has no majority. That is allowed if paxbank can get the balances
+	// from the servers, and no later set needs this client. Extra time would then be wasted.
+	clientMayHang := !description.AsksClient() && !o.plan.KeepState
+	session.Grace = o.graceForKeptBalances()
+	session.Extension = nil
+	if !clientMayHang {
+		o.allowExtraTimeIfGraded(ctx)
+	}
+
+	err := o.giveSet(ctx, set)
+	wait.clientHangs = isError[*operator.TimeoutError](err)
+	o.allowExtraTimeIfGraded(ctx)
+
+	switch {
+	case err == nil:
+		err = wait.untilSettled(ctx)
+	case wait.clientHangs && clientMayHang:
+		// If the servers show a final result, the set counts, and the next set gets a new program.
+		if wait.untilSettled(ctx) == nil && !set.assessment().Mendable {
+			return o.program.stop()
+		}
+
+		readsSetFromFile := description.Type == nil
+		if o.options.Graded && readsSetFromFile {
+			err = wait.forClientAgain(ctx)
+		}
+	}
+
+	if err != nil {
+		set.readWithoutBalances()
+		if ctx.Err() == nil {
+			set.recordFailure(err)
+		}
+	}
+	return err
+}
+
+// giveSet types a set into the program, or tells the program to run it from its file. It returns when the program has
+// shown that the set has ended. It always fills in set.run.
+func (o *consoleObserver) giveSet(ctx context.Context, set *consoleSet) (err error) {
+	program := o.program
+	numbersInFile := program.numbersInFile()
+	place := operator.Position{
+		First: set.position == program.firstPosition,
+		Last:  set.position == program.lastPosition,
+		Among: numbersInFile,
+	}
+
+	// A set that a hook has appended since the start is not in the program's file, and keeps its number.
+	given := set.planned.Set
+	if i := slices.Index(program.givenNumbers, given.Number); i >= 0 {
+		given.Number = numbersInFile[i]
+	}
+
+	topology := set.planned.Topology
+	if !o.typesTransfersInOrder(set.position) {
+		set.run, err = program.session.Give(ctx, &given, topology, place)
+		return err
+	}
+
+	// The record of an empty set has the balances that the earlier sets have left.
+	startBalances := o.bank.reader.Record(o.options.Console, &testset.Set{}, topology, nil).StartBalances
+	set.run, set.noLockConflicts, err = operator.GiveInTurn(ctx, program.session, &given, topology, place, startBalances)
+	return err
+}
+
+// typesTransfersInOrder reports whether paxbank types each transfer of the set at a position only after the earlier
+// transfers on the same items have ended.
+func (o *consoleObserver) typesTransfersInOrder(position int) bool {
+	paxbankTypes := o.options.Console.Type != nil
+	wantsFullSpeed := o.freeOrderRequested || hasExpectedSpeed(o.plan, position)
+	balancesShowWhenTransferEnds := !o.plan.Rules.LocalExecution
+	return paxbankTypes && !wantsFullSpeed && balancesShowWhenTransferEnds
+}
+
+// newBalanceWait returns the wait for the final balances of a set.
+func (o *consoleObserver) newBalanceWait(set *consoleSet) *balanceWait {
+	wait := &balanceWait{
+		set:           set,
+		load:          o.load,
+		mayBeRepeated: !set.isReplay && !o.options.Once && !o.options.asksBeforeEachSet(),
+	}
+	if set.isReplay {
+		wait.earlierEnd = o.bank.failedSets[set.position]
+	}
+	return wait
+}
+
+const (
+	// maxExtraDeadlines is how many further deadlines a slow set gets at most, where much depends on it.
+	maxExtraDeadlines = 9
+	// maxExtraTimeIfGraded limits that time in a graded run, unless the deadline itself is long.
+	maxExtraTimeIfGraded = 3 * time.Minute
+)
+
+// graceForKeptBalances returns how long paxbank waits for a set beyond its deadline because the later sets need its
+// balances. It is 0 without kept balances.
+func (o *consoleObserver) graceForKeptBalances() time.Duration {
+	deadline := o.options.Console.Deadline
+	if !o.plan.KeepState || descriptionIsUnfit(o.program.operator) {
+		return 0
+	}
+	if o.options.Limit == 0 {
+		return maxExtraDeadlines * deadline
+	}
+
+	// A fifth of the run's limit is left, so that a program that hangs still gets its results. With a limit of 10
+	// minutes and a deadline of 1, a set that begins after 2 minutes gets 8 - 2 - 1 = 5 more.
+	remaining := o.options.Limit*4/5 - time.Since(o.runStarted) - deadline
+	return max(remaining, 0).Round(time.Second)
+}
+
+// allowExtraTimeIfGraded lets a graded program that is still busy at its deadline go on for longer. That is fairer than
+// a second attempt, which would give a rare deadlock a second chance.
+func (o *consoleObserver) allowExtraTimeIfGraded(ctx context.Context) {
+	if !o.options.Graded {
+		return
+	}
+
+	// A deadline of 10 s gets 90 s more, one of 1 minute gets 3 minutes, and one of 5 minutes gets 10.
+	deadline := o.options.Console.Deadline
+	extraTime := max(2*deadline, min(maxExtraDeadlines*deadline, maxExtraTimeIfGraded))
+	o.program.session.Extension = func() (time.Duration, func()) {
+		return extraTime, o.machine.Repeat(ctx, false) // so that the later sets lose none of their time
+	}
+}
+
+// recordHangOrExit notes in the record of a set if the program hung, or exited before it had shown the balances. A
+// grader needs this to tell a bank that hangs from a description that does not fit.
+func (o *consoleObserver) recordHangOrExit(set *consoleSet) {
+	console := set.record.Console
+	if console.Exit != "" {
+		return // a crash, which the record already has
+	}
+
+	timeout, timedOut := errors.AsType[*operator.TimeoutError](set.failure)
+	if timedOut && set.run.Hung() {
+		console.Unanswered = timeout.Reason()
+		return
+	}
+
+	exitedDuringSet := isError[*operator.EndedError](set.failure)
+	exitedWithoutBalances := console.Read == 0 && o.program.session != nil && set.run.Ended()
+	exitedBeforeNextSet := exitedWithoutBalances && o.program.hasSetAfter(set.position)
+	if exitedDuringSet || exitedBeforeNextSet {
+		console.Unanswered = "it ended before it had shown the balances"
+		console.Quit = true
+	}
+}
+
+// projectLogsDir is a directory in the run directory. It has a folder for each set that did not pass.
+const projectLogsDir = "project-logs"
+
+// keepProjectLogs copies the log files that the project has written to the run directory, if a set did not pass. They
+// replace the files of an earlier attempt. A failure to keep them changes no verdict, so it only gives a notice.
+func (o *consoleObserver) keepProjectLogs(set *consoleSet) {
+	if set.isReplay || o.options.Dir == "" {
+		return
+	}
+
+	number := set.planned.Number
+	dir := filepath.Join(o.options.Dir, projectLogsDir, fmt.Sprintf("set-%d", number))
+	err := os.RemoveAll(dir)
+	if err == nil && set.assessment().Verdict != judge.Pass {
+		err = o.program.session.KeepProjectLogs(dir)
+	}
+	if err != nil {
+		o.notice(fmt.Sprintf("the project's log files of set %d could not be kept: %v", number, err))
+	}
+}
+
+// startObserveAndStop starts the program, runs the set at a position, and stops the program again. It returns nil if
+// the program does not start.
+func (o *consoleObserver) startObserveAndStop(ctx context.Context, position int) (set *consoleSet) {
+	defer func() {
+		stopErr := o.program.stop()
+		if set != nil {
+			set.failure = errors.Join(set.failure, stopErr)
+		}
+	}()
+
+	o.program.chooseSetsFrom(position)
+	if err := o.program.startWithoutRetry(ctx); err != nil {
+		return nil
+	}
+	return o.observe(ctx, position, false)
+}
+
+// adopt takes over a set that has run on another copy, as if it had just run on this one. It moves that copy's logs
+// from logDir to the end of its own, and reads the output again with all that is known about the console by now.
+func (o *consoleObserver) adopt(set *consoleSet, logDir string) *consoleSet {
+	shiftLineNumbers, moveErr := operator.MoveLogs(logDir, o.program.dirs.logs)
+	shiftLineNumbers(set.run.Log)
+	shiftLineNumbers(set.run.Answers)
+	set.failure = errors.Join(set.failure, moveErr)
+
+	set.operator = o.program.operator
+	set.bank = o.bank
+	set.readOutputAgain()
+	return set
+}

@@ -1,0 +1,43 @@
+package harness
+
+import (
+	"path/filepath"
+	"strings"
+
+	"paxbank/client/console"
+	"paxbank/client/internal/consoles/handout"
+	"paxbank/client/plan"
+	"paxbank/client/transcript"
+)
+
+// ConsoleFile is the file in the run directory that has what the submission's own console printed.
+const ConsoleFile = "nodes/console.log"
+
+// GivenInput is the name of an optional input file of a plan. It has the test set with renamed items, and a console
+// gets it in place of the original.
+const GivenInput = "given.csv"
+
+// ConsoleOptions returns the options with which the console c is started for a plan. Its files and logs go below dir.
+func ConsoleOptions(p *plan.Plan, c *transcript.Console, dir string) console.Options {
+	dirs := firstBankDirs(dir)
+	o := console.Options{
+		Console:  c,
+		Topology: p.Sets[0].Topology,
+		Name:     filepath.Base(p.Path),
+		Dir:      dirs.data,
+		Logs:     dirs.logs,
+	}
+
+	// The program gets the sheet of a workbook as a CSV file.
+	if stem, isWorkbook := strings.CutSuffix(o.Name, ".xlsx"); isWorkbook {
+		o.Name = stem + ".csv"
+	}
+
+	for _, input := range p.Inputs {
+		isOriginal := input.Name == plan.TestSetInput && o.TestSet == nil
+		if isOriginal || input.Name == GivenInput {
+			o.TestSet = handout.Mend(p.File, input.Data)
+		}
+	}
+	return o
+}

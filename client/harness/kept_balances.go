@@ -1,0 +1,60 @@
+package harness
+
+import (
+	"cmp"
+
+	"paxbank/client/plan"
+	"paxbank/client/record"
+)
+
+// keptBalances follows a run in which each set continues with the balances of the set before. In other runs it has no
+// effect.
+type keptBalances struct {
+	plan *plan.Plan
+	// userMayAskForTables says that a user can look at all balances between the sets.
+	userMayAskForTables bool
+
+	// recorded has the balance of each item as the records so far give it.
+	recorded map[int64]int64
+	// deviation is the first reason why the balances may no longer be the ones that the test set leads to, or "".
+	deviation string
+}
+
+// newKeptBalances returns the state before the first set.
+func newKeptBalances(p *plan.Plan, o *Options) *keptBalances {
+	return &keptBalances{plan: p, userMayAskForTables: o.asksBeforeEachSet(), recorded: map[int64]int64{}}
+}
+
+// update takes the final balances from the record of a set that counts.
+func (k *keptBalances) update(counted *record.Set) { counted.Enter(k.recorded) }
+
+// noteDeviation remembers why later sets will not begin with the balances that the test set leads to, such as "set 2
+// was skipped". Only the first reason is kept.
+func (k *keptBalances) noteDeviation(reason string) {
+	if k.plan.KeepState {
+		k.deviation = cmp.Or(k.deviation, reason)
+	}
+}
+
+// deviationBefore returns why the set at a position does not begin with the balances that the test set leads to, or ""
+// if it does.
+func (k *keptBalances) deviationBefore(position int) string {
+	return cmp.Or(k.plan.Sets[position].Departure, k.deviation)
+}
+
+// mayOmitEarlierData reports whether the record of the set at a position may leave out the balances and log entries
+// that earlier records have. It may not if the set or a user can ask for the whole tables.
+func (k *keptBalances) mayOmitEarlierData(position int) bool {
+	setPrintsTables := k.plan.Sets[position].Prints != nil
+	return k.plan.KeepState && !setPrintsTables && !k.userMayAskForTables
+}
+
+// shortenRecord returns the record of the set at a position without the items that the set has nothing to do with, if
+// that is allowed. Otherwise set 500 would repeat the balances of all items that 499 sets have touched.
+func (k *keptBalances) shortenRecord(position int, set record.Set) record.Set {
+	isLastSet := position >= len(k.plan.Sets)-1 // a run ends with all balances
+	if isLastSet || !k.mayOmitEarlierData(position) {
+		return set
+	}
+	return set.Abridged(k.recorded, k.plan.Expected)
+}

@@ -1,0 +1,28 @@
+package harness
+
+import (
+	"sync/atomic"
+
+	"paxbank/client/internal/judge"
+)
+
+// knownDefects is what earlier sets have shown to be wrong with the bank. The runner shortens its waits for a bank
+// that is known to be wrong, since more patience would not help it. Sets that run ahead use it concurrently.
+type knownDefects struct {
+	// failedRegardlessOfSpeed says that a set has failed in a way that no delay explains, such as by creating money.
+	failedRegardlessOfSpeed atomic.Bool
+	// failedAndNeverIdle says that a set has failed in such a way, and the nodes were still not idle at its end.
+	failedAndNeverIdle atomic.Bool
+	// madeNoProgress says that in a set that counts, the runner has confirmed that the bank was stuck.
+	madeNoProgress atomic.Bool
+}
+
+// noteFailure remembers if an attempt has failed in a way that no delay explains. The attempt need not count.
+func (d *knownDefects) noteFailure(a *attempt) {
+	if judge.StayedStuck(&a.record, &a.verdict) {
+		d.failedAndNeverIdle.Store(true)
+	}
+	if a.verdict.Verdict == judge.Fail && !judge.Slowness(&a.verdict) {
+		d.failedRegardlessOfSpeed.Store(true)
+	}
+}

@@ -1,0 +1,183 @@
+package harness
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+
+	"paxbank/client/internal/reading/netdelay"
+	"paxbank/client/plan"
+)
+
+// setLoop takes the sets of a plan through their steps, one set after the other: execute, judge, repeat if load may
+// be the cause, report.
+type setLoop struct {
+	plan  *plan.Plan
+	hooks Hooks
+
+	source       source
+	setJudge     *setJudge
+	repeater     *repeater
+	results      *resultStore
+	keptBalances *keptBalances
+	output       *userOutput
+}
+
+// newSetLoop returns a loop that gets its attempts from source.
+func newSetLoop(parts *sharedParts, source source) *setLoop {
+	return &setLoop{
+		plan:         parts.plan,
+		hooks:        parts.options.Hooks,
+		source:       source,
+		setJudge:     parts.setJudge,
+		repeater:     newRepeater(parts, source),
+		results:      parts.results,
+		keptBalances: parts.keptBalances,
+		output:       parts.output,
+	}
+}
+
+// run goes through the plan until its last set, an error, an interrupt, or a hook's wish to quit.
+func (l *setLoop) run(ctx context.Context) error {
+	// The length is read anew each time, because the hook After may append sets.
+	for position := 0; position < len(l.plan.Sets); position++ {
+		if err := l.results.registerNewSets(l.plan, l.setJudge.maxScore); err != nil {
+			return err
+		}
+		if ctx.Err() != nil {
+			return nil
+		}
+
+		goOn, err := l.handleSet(ctx, position)
+		if !goOn {
+			return err
+		}
+	}
+	return nil
+}
+
+// handleSet runs the set at a position, unless the hook Before declines it or the source cannot execute it. It
+// reports whether the run goes on.
+func (l *setLoop) handleSet(ctx context.Context, position int) (goOn bool, err error) {
+	set := &l.plan.Sets[position]
+	answer := Go
+	if l.hooks.Before != nil {
+		answer = l.hooks.Before(ctx, set)
+	}
+
+	switch {
+	case answer == Quit:
+		if ctx.Err() == nil { // otherwise the hook only passes on an interrupt
+			l.quitBefore(position)
+		}
+		return false, nil
+	case answer == Skip:
+		l.skip(set)
+		return true, nil
+	case !l.source.canExecute(set):
+		return l.reportUnsupportedSet(ctx, position)
+	default:
+		return l.runSet(ctx, position)
+	}
+}
+
+// runSet executes, judges and reports the set at a position. It reports whether the run goes on.
+func (l *setLoop) runSet(ctx context.Context, position int) (goOn bool, err error) {
+	first, err := l.source.executeAndJudge(ctx, position)
+	if err != nil {
+		return false, err
+	}
+
+	// Even after an error there is an attempt that counts. It is reported before the error ends the run.
+	counted, repeatErr := l.repeater.repeatIfLoadMayBeTheCause(ctx, position, first)
+	l.source.noteCounted(counted)
+	l.count(counted)
+
+	storeErr := l.results.checkDiscardedAttempts()
+	quit, reportErr := l.reportLastSet(ctx)
+	if err := cmp.Or(reportErr, storeErr, repeatErr); err != nil {
+		return false, err
+	}
+
+	if counted.showsThatNoSetCanPass() && ctx.Err() == nil {
+		l.stopAfter(position)
+		return false, nil
+	}
+	if counted.leftBankUnusable() {
+		if err := l.source.recoverFrom(counted.failure, position, quit); err != nil {
+			return false, err
+		}
+	}
+	if quit {
+		l.quitBefore(position + 1)
+	}
+	return !quit, nil
+}
+
+// reportUnsupportedSet reports a set that the source cannot execute. Its verdict is unknown, and says why. The result
+// is whether the run goes on.
+func (l *setLoop) reportUnsupportedSet(ctx context.Context, position int) (goOn bool, err error) {
+	set := &l.plan.Sets[position]
+	l.keptBalances.noteDeviation(fmt.Sprintf("set %d was not run", set.Number))
+	l.count(l.setJudge.judgeUnexecuted(set, ""))
+
+	_, err = l.reportLastSet(ctx)
+	return err == nil, err
+}
+
+// count adds an attempt to the results as the one that counts for its set. Later sets are judged in its light.
+func (l *setLoop) count(a *attempt) {
+	if delayMayBeTheCause(a) {
+		l.output.notice(fmt.Sprintf("Set %d did not pass. %s", a.setNumber(), netdelay.LikelyCause(a.record.Delay)))
+	}
+
+	l.setJudge.learnFrom(a)
+	l.results.add(a)
+}
+
+// reportLastSet passes the set that was counted last to the hook After, and then writes it to the run directory. It
+// reports whether the hook wants to end the run.
+func (l *setLoop) reportLastSet(ctx context.Context) (quit bool, err error) {
+	if l.hooks.After != nil {
+		set, verdict := l.results.lastSet()
+		nodes := l.source.runnerForHooks()
+		answer, err := l.hooks.After(ctx, nodes, set, verdict)
+		if err != nil {
+			return false, err
+		}
+
+		userSentCommands := nodes != nil && nodes.Continued()
+		if userSentCommands {
+			l.keptBalances.noteDeviation(fmt.Sprintf("commands were typed after set %d", set.Set.Number))
+		}
+		quit = answer == Quit && ctx.Err() == nil
+	}
+
+	return quit, l.results.write()
+}
+
+// skip records a set as skipped. Its verdict is unknown, so a run that leaves out a set does not pass.
+func (l *setLoop) skip(set *plan.Set) {
+	l.keptBalances.noteDeviation(fmt.Sprintf("set %d was skipped", set.Number))
+	l.count(l.setJudge.judgeSkipped(set))
+}
+
+// quitBefore records that a hook has ended the run, and records the sets from a position on as skipped.
+func (l *setLoop) quitBefore(position int) {
+	l.results.result.Quit = true
+	for ; position < len(l.plan.Sets); position++ {
+		l.skip(&l.plan.Sets[position])
+	}
+}
+
+// stopAfter records that the run ends after the set at a position because no set can pass. It tells the user how to
+// run the remaining sets all the same.
+func (l *setLoop) stopAfter(position int) {
+	l.results.result.Stopped = true
+
+	remaining := len(l.plan.Sets) - position - 1
+	if remaining > 0 {
+		number := l.plan.Sets[position].Number
+		l.output.notice(fmt.Sprintf("stopped after set %d; --keep-going also runs the other %d", number, remaining))
+	}
+}

@@ -1,0 +1,131 @@
+package harness
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"net"
+	"slices"
+	"strings"
+	"time"
+
+	"paxbank/client/internal/judge/speed"
+	"paxbank/client/internal/reporting/mergedlog"
+	"paxbank/client/links"
+	"paxbank/client/record"
+	"paxbank/client/session"
+	"paxbank/client/testset"
+	"paxbank/internal/topology"
+)
+
+// bank is one running copy of the bank under test: its nodes, and everything through which paxbank uses them.
+type bank struct {
+	plannedTopology *topology.Topology // as the plan has it
+	topology        *topology.Topology // with the addresses at which the nodes listen
+
+	processes   nodeProcesses       // nil for attached nodes
+	nodeLogs    *mergedlog.Follower // reads what the processes print; nil for attached nodes
+	proxy       *links.Links        // carries the messages between the nodes; nil if they talk directly
+	connections *session.Nodes      // from paxbank to the nodes
+	runner      setRunner
+
+	// startupTime is how long the processes took to start.
+	startupTime time.Duration
+	// damaged says that after the last set a node had exited, did not answer, or had failed to restart from its disk.
+	damaged bool
+	// backlogged says that the nodes may still have requests of the last set in a queue, which a reset need not empty.
+	backlogged bool
+}
+
+// setRunner executes sets on a bank. It is a *runner.Runner, except in tests.
+type setRunner interface {
+	// RunSet executes a set, and returns all that was observed. The error says why the nodes cannot go on.
+	RunSet(context.Context, testset.Set) (record.Set, error)
+	// OmitLogs lets the next record leave out each node's log entries up to an index. With nil it has all entries.
+	OmitLogs(known map[string]uint64)
+	// Backlogged reports whether the nodes may still have requests of the last set in a queue.
+	Backlogged() bool
+	// Release leaves attached nodes running and connected to each other, whatever faults the last set had.
+	Release() error
+}
+
+// nodeProcesses are the processes that paxbank has started for a bank. They are a *launch.Processes, except in tests.
+type nodeProcesses interface {
+	// Ended says, by node, how the processes have ended that no longer run.
+	Ended() map[string]string
+	// PID returns the process id of a node, or 0.
+	PID(node string) int
+	// Copies returns how many further banks like this one the machine has room for.
+	Copies() int
+	// DirectConnection describes a connection between two nodes that does not go through the proxy, or returns "".
+	DirectConnection() string
+	// Elsewhere says how the nodes may have communicated without the proxy, or returns "".
+	Elsewhere() string
+	// Listen opens a port that the nodes can reach, even from a sandbox.
+	Listen() (net.Listener, error)
+	// Stop ends all processes.
+	Stop()
+}
+
+// startedByPaxbank reports whether paxbank has started the nodes, rather than attached to running ones.
+func (b *bank) startedByPaxbank() bool { return b.processes != nil }
+
+// noteConditionAfter sets damaged and backlogged from the set that the bank has just executed.
+func (b *bank) noteConditionAfter(set *record.Set) {
+	b.backlogged = b.runner.Backlogged() || set.CutShort()
+	if !b.startedByPaxbank() {
+		return // paxbank could not replace damaged nodes anyway
+	}
+
+	nodeExited := len(b.processes.Ended()) > 0
+	nodeSilent := slices.ContainsFunc(set.Nodes, func(n record.Node) bool { return n.Err != "" })
+	mayKillNodes := set.Fault == record.FaultKill || set.Set.Midflight()
+	restartFailed := mayKillNodes && hasProblem(set, record.NotExecuted)
+	b.damaged = nodeExited || nodeSilent || restartFailed
+}
+
+// listProcessIDs returns the process id of each running node, as in "n1=4711 n2=4712", so that a user can attach a
+// debugger. The nodes must have been started by paxbank.
+func (b *bank) listProcessIDs() string {
+	var entries []string
+	for _, node := range b.plannedTopology.Nodes() {
+		if pid := b.processes.PID(node.ID); pid != 0 {
+			entries = append(entries, fmt.Sprintf("%s=%d", node.ID, pid))
+		}
+	}
+	return strings.Join(entries, " ")
+}
+
+// listenForProxy opens a port for the proxy's link between two nodes, at an address that the nodes can reach.
+func (b *bank) listenForProxy(_, _ string) (net.Listener, error) {
+	if b.startedByPaxbank() {
+		return b.processes.Listen()
+	}
+	return net.Listen("tcp", "127.0.0.1:0")
+}
+
+// whyCannotDelay returns why paxbank cannot delay the messages between the nodes, or "" if it can.
+func (b *bank) whyCannotDelay() string {
+	if !b.startedByPaxbank() {
+		return "paxbank has not started the nodes"
+	}
+	if err := links.Possible(b.topology); err != nil {
+		return err.Error()
+	}
+	return ""
+}
+
+// whyNotDelayed returns why the messages of the set that has just ended may have escaped the requested network delay,
+// or "" if they were delayed.
+func (b *bank) whyNotDelayed(set *record.Set) string {
+	if reason := b.whyCannotDelay(); reason != "" {
+		return reason
+	}
+
+	// A commit needs messages. If the proxy has seen none, the nodes have sent them in another way.
+	measured := speed.Measure(*set)
+	anyCommitted := measured.All.Committed > 0
+	crossShardCommitted := measured.Of("cross").Committed > 0
+	proxyUnused := b.proxy.Bypassed(anyCommitted, crossShardCommitted)
+	return cmp.Or(proxyUnused, b.processes.DirectConnection())
+}

@@ -1,0 +1,262 @@
+package harness
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"time"
+
+	"paxbank/client/internal/nodes/control"
+	"paxbank/client/internal/reading/faults"
+	"paxbank/client/internal/reporting/mergedlog"
+	"paxbank/client/launch"
+	"paxbank/client/links"
+	"paxbank/client/oracle"
+	"paxbank/client/plan"
+	"paxbank/client/record"
+	"paxbank/client/report"
+	"paxbank/client/runner"
+	"paxbank/client/session"
+	"paxbank/client/testset"
+	"paxbank/internal/auth"
+	"paxbank/internal/topology"
+)
+
+// bankLauncher starts and stops banks of nodes. A start has three steps: start the processes or attach to running
+// nodes, put the proxy between the nodes, and create the runner.
+type bankLauncher struct {
+	plan         *plan.Plan
+	options      *Options
+	runStarted   time.Time
+	knownDefects *knownDefects
+	mergedLog    *mergedLog
+	output       *bankOutput
+	dirs         bankDirs
+}
+
+// newBankLauncher returns a launcher whose nodes keep their files in dirs, and whose messages go to output.
+func newBankLauncher(parts *sharedParts, dirs bankDirs, output *bankOutput) *bankLauncher {
+	return &bankLauncher{
+		plan:         parts.plan,
+		options:      parts.options,
+		runStarted:   parts.started,
+		knownDefects: parts.knownDefects,
+		mergedLog:    parts.mergedLog,
+		output:       output,
+		dirs:         dirs,
+	}
+}
+
+// start returns a running bank with a topology. If it fails halfway, it returns the error together with the
+// incomplete bank, which the caller must still stop.
+func (l *bankLauncher) start(ctx context.Context, t *topology.Topology) (*bank, error) {
+	if err := l.options.CheckDelay(l.plan); err != nil {
+		return nil, &NodesError{err}
+	}
+
+	switch {
+	case l.options.startScripted != nil:
+		return l.startStandIns(ctx, t)
+	case l.options.Attach:
+		return l.attach(ctx, t)
+	default:
+		return l.startProcesses(ctx, t)
+	}
+}
+
+// startProcesses starts one process for each node of a topology, and connects to them.
+func (l *bankLauncher) startProcesses(ctx context.Context, t *topology.Topology) (*bank, error) {
+	l.output.progress(fmt.Sprintf("starting %d nodes", len(t.Nodes())))
+	began := time.Now()
+	nodeLogs := mergedlog.Follow(l.dirs.logs)
+
+	processes, err := launch.Start(ctx, launch.Config{
+		Topology: t,
+		Command:  l.options.Command,
+		WorkDir:  l.options.WorkDir,
+		Listen:   l.options.Listen,
+		Sandbox:  l.options.Sandbox,
+		Access:   l.options.Access,
+		LogDir:   l.dirs.logs,
+		DataDir:  l.dirs.data,
+		Notice:   l.output.notice,
+	})
+	if err != nil {
+		nodeLogs.Close()
+		return nil, &NodesError{err}
+	}
+
+	b := &bank{
+		plannedTopology: t,
+		topology:        processes.Topology(),
+		processes:       processes,
+		nodeLogs:        nodeLogs,
+		startupTime:     time.Since(began),
+	}
+	l.options.Hooks.Processes(processes)
+	return b, l.connect(b, processes.Access(), processes)
+}
+
+// attach connects to nodes that are already running at the addresses of a topology.
+func (l *bankLauncher) attach(ctx context.Context, t *topology.Topology) (*bank, error) {
+	access := l.options.Access
+	if err := access.Check(ctx, t.Nodes()); err != nil {
+		return nil, &NodesError{err}
+	}
+
+	// The runner can kill and restart such nodes only if the user has given a command for that.
+	var processControl runner.Processes
+	if len(l.options.FaultCommand) > 0 {
+		processControl = launch.NewHosts(l.options.FaultCommand, t, access)
+	}
+
+	b := &bank{plannedTopology: t, topology: t}
+	return b, l.connect(b, access, processControl)
+}
+
+// startStandIns returns a bank whose processes and runner are the stand-ins of a test.
+func (l *bankLauncher) startStandIns(ctx context.Context, t *topology.Topology) (*bank, error) {
+	began := time.Now()
+	processes, standIn, err := l.options.startScripted(ctx, l.runnerOptions())
+	if err != nil {
+		return nil, &NodesError{err}
+	}
+
+	b := &bank{plannedTopology: t, topology: t, processes: processes, runner: standIn, startupTime: time.Since(began)}
+	return b, nil
+}
+
+// connect gives a bank whose nodes are running its connections, its proxy and its runner. processControl lets the
+// runner kill and restart nodes, and may be nil.
+func (l *bankLauncher) connect(b *bank, access *auth.Access, processControl runner.Processes) (err error) {
+	b.connections, err = session.Connect(b.topology, access)
+	if err != nil {
+		return &NodesError{err}
+	}
+
+	delay, delayRequested := requestedDelay(l.plan, l.options)
+	delaysMessages := delayRequested && b.whyCannotDelay() == ""
+	b.proxy, err = l.startProxy(b, delaysMessages)
+	if err != nil {
+		return err
+	}
+
+	o := l.runnerOptions()
+	o.Nodes = b.connections
+	o.Processes = processControl
+	o.Links = b.proxy
+	o.Cuts = delaysMessages || l.cutsLinks() // otherwise the runner may remove a proxy that the nodes cannot cope with
+	if b.startedByPaxbank() {
+		o.Elsewhere = b.processes.Elsewhere
+	}
+	if delaysMessages {
+		b.proxy.SetLatency(delay.Within, delay.Between)
+		if l.options.isReferenceServer() {
+			o.Limits = control.ReferenceLimits(delay) // longer timeouts
+		}
+	}
+
+	created, err := runner.New(o)
+	if err != nil {
+		return err
+	}
+	b.runner = created
+	return nil
+}
+
+// startProxy starts the proxy through which the nodes of a bank will talk to each other. It returns nil if the run
+// does not want one, or can do without one that is not possible.
+func (l *bankLauncher) startProxy(b *bank, delaysMessages bool) (*links.Links, error) {
+	if impossible := links.Possible(b.topology); impossible != nil {
+		if l.cutsLinks() {
+			return nil, &NodesError{fmt.Errorf("the links between the nodes cannot be cut: %w", impossible)}
+		}
+		return nil, nil
+	}
+
+	if !l.wantsProxy(delaysMessages) {
+		return nil, nil
+	}
+	return links.New(b.topology, links.Options{Listen: b.listenForProxy, Messages: l.options.TraceLimit > 0})
+}
+
+// wantsProxy reports whether the nodes should talk to each other through paxbank's proxy.
+func (l *bankLauncher) wantsProxy(delaysMessages bool) bool {
+	holdsMessages := slices.ContainsFunc(l.plan.Sets, func(s plan.Set) bool { return s.Midflight() })
+	if l.options.Links || delaysMessages || holdsMessages || l.cutsLinks() {
+		return true // only the proxy can delay, hold or cut messages
+	}
+
+	// The proxy also shows whether a student's nodes replicate at all.
+	return !l.options.isReferenceServer() && !l.options.Direct
+}
+
+// cutsLinks reports whether any set of the run cuts links between nodes.
+func (l *bankLauncher) cutsLinks() bool {
+	if l.options.Fault == record.FaultPartition {
+		return true
+	}
+	return slices.ContainsFunc(l.plan.Sets, func(s plan.Set) bool { return faults.Cuts.In(&s.Set) })
+}
+
+// runnerOptions returns the options for a runner, without the ones that depend on a particular bank.
+func (l *bankLauncher) runnerOptions() runner.Options {
+	o := l.options
+	delay, _ := requestedDelay(l.plan, o)
+	lenientRules := o.Semantics == oracle.Course
+
+	return runner.Options{
+		Started:    l.runStarted,
+		Order:      o.Order,
+		Fault:      o.Fault,
+		Deadline:   o.Deadline,
+		Latency:    max(delay.Within, delay.Between),
+		KeepGoing:  o.KeepGoing,
+		KeepState:  l.plan.KeepState,
+		KeptSets:   l.plan.KeptSets(),
+		TraceLimit: o.TraceLimit,
+		Schema:     o.Schema.Clone(),
+
+		// What the bank is allowed to do.
+		Nudge:               lenientRules,
+		CoordinatorMayBlock: l.plan.Rules.CoordinatorMayBlock,
+
+		// How patient the runner is with a bank that makes no progress.
+		StuckAfter: time.Duration(l.plan.Rules.StuckAfterSeconds) * time.Second,
+		Hasty:      o.Hasty,
+		StaysStuck: l.knownDefects.failedAndNeverIdle.Load,
+		KnownWrong: l.knownDefects.failedRegardlessOfSpeed.Load,
+		FoundStuck: func() bool { return o.FoundStuck || l.knownDefects.madeNoProgress.Load() },
+
+		// What the user sees.
+		Progress: l.output.progress,
+		Notice:   l.output.notice,
+		Render: func(current *record.Set, table testset.Print) string {
+			restored := o.Restore(current)
+			return report.Table(&restored, table)
+		},
+	}
+}
+
+// stop ends the processes of a bank and closes its connections. Attached nodes are left running as a working bank.
+// The bank may be incomplete.
+func (l *bankLauncher) stop(b *bank) {
+	if l.options.Attach && b.runner != nil {
+		if err := b.runner.Release(); err != nil {
+			l.output.notice(err.Error())
+		}
+	}
+	if b.connections != nil {
+		b.connections.Close()
+	}
+
+	if b.startedByPaxbank() {
+		l.output.progress("stopping the nodes")
+		b.processes.Stop()
+		l.mergedLog.addFinalOutput(b.nodeLogs)
+		l.options.Hooks.Processes(nil)
+	}
+	if b.proxy != nil {
+		b.proxy.Close() // an error has no consequence now
+	}
+}

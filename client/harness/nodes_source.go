@@ -1,0 +1,258 @@
+package harness
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"time"
+
+	"paxbank/client/plan"
+	"paxbank/client/record"
+	"paxbank/client/runner"
+)
+
+// nodeSource is the source for nodes that serve paxbank's gRPC contract, by themselves or through an adapter. It uses
+// the same nodes for as long as the topology stays the same and they can be reset.
+type nodeSource struct {
+	plan         *plan.Plan
+	options      *Options
+	setJudge     *setJudge
+	mergedLog    *mergedLog
+	keptBalances *keptBalances
+	userOutput   *userOutput
+	bankOutput   *bankOutput // for messages of the nodes and their runner
+	launcher     *bankLauncher
+
+	bank     *bank // nil while no nodes are running
+	failures failureStreak
+}
+
+// newNodeSource returns a source whose nodes keep their files in dirs. It starts the nodes when a set needs them.
+func newNodeSource(parts *sharedParts, dirs bankDirs) *nodeSource {
+	output := &bankOutput{user: parts.output}
+	return &nodeSource{
+		plan:         parts.plan,
+		options:      parts.options,
+		setJudge:     parts.setJudge,
+		mergedLog:    parts.mergedLog,
+		keptBalances: parts.keptBalances,
+		userOutput:   parts.output,
+		bankOutput:   output,
+		launcher:     newBankLauncher(parts, dirs, output),
+	}
+}
+
+// canExecute returns true, since nodes support every command.
+func (s *nodeSource) canExecute(*plan.Set) bool { return true }
+
+// executeAndJudge starts nodes if necessary, and returns the first attempt of the set at a position.
+func (s *nodeSource) executeAndJudge(ctx context.Context, position int) (*attempt, error) {
+	if err := ctx.Err(); err != nil {
+		return nil, err
+	}
+	if err := s.prepareBank(ctx, position); err != nil {
+		return nil, err
+	}
+	return s.attemptOnUsableBank(ctx, position)
+}
+
+// attemptOnUsableBank executes and judges the set at a position on the running nodes. If the set cannot even begin,
+// because the set before has damaged the nodes, it is executed on new nodes instead.
+func (s *nodeSource) attemptOnUsableBank(ctx context.Context, position int) (*attempt, error) {
+	defer s.userOutput.clearProgress()
+
+	a := s.attemptOnce(ctx, position)
+	if !isError[*damagedBankError](a.failure) || ctx.Err() != nil {
+		return a, nil
+	}
+
+	s.stopBank()
+	if err := s.startBank(ctx, position); err != nil {
+		return nil, err
+	}
+	return s.attemptOnce(ctx, position), nil
+}
+
+// attemptOnce executes the set at a position on the running nodes, judges it, and adds it to the merged log.
+func (s *nodeSource) attemptOnce(ctx context.Context, position int) *attempt {
+	set, failure := s.execute(ctx, position)
+
+	s.setJudge.markIfInterrupted(ctx, &set)
+	if delay, requested := requestedDelay(s.plan, s.options); requested {
+		set.Delay = delay.String()
+		set.Undelayed = s.bank.whyNotDelayed(&set)
+	}
+
+	a := s.setJudge.judgeExecuted(position, &set, failure)
+	s.mergedLog.addSet(s.bank.nodeLogs, &set, &a.verdict)
+	return a
+}
+
+// execute has the runner run the set at a position, and returns its record. The error says why the nodes cannot take
+// the next set as they are.
+func (s *nodeSource) execute(ctx context.Context, position int) (record.Set, error) {
+	planned := &s.plan.Sets[position]
+	if s.options.ProcessIDs != nil && s.bank.startedByPaxbank() {
+		s.options.ProcessIDs(s.bank.listProcessIDs())
+	}
+
+	// With kept balances the logs of the nodes only grow, so a record can leave out what earlier records have.
+	mayOmitLogs := s.keptBalances.mayOmitEarlierData(position)
+	if !mayOmitLogs {
+		s.bank.runner.OmitLogs(nil)
+	}
+	set, failure := s.runWithinTimeLimit(ctx, planned)
+	if mayOmitLogs {
+		s.bank.runner.OmitLogs(set.SettledLogs())
+	}
+
+	set.Unfinished = cmp.Or(set.Unfinished, whyUnfinished(&set, failure))
+
+	couldNotBegin := isError[*runner.NodesError](failure)
+	if couldNotBegin && s.bank.damaged && !s.plan.KeepState {
+		return set, &damagedBankError{failure}
+	}
+	s.bank.noteConditionAfter(&set)
+	return set, failure
+}
+
+// runWithinTimeLimit has the runner run a set, and cancels the set when Options.SetLimit has passed.
+func (s *nodeSource) runWithinTimeLimit(ctx context.Context, planned *plan.Set) (record.Set, error) {
+	if s.options.SetLimit == nil {
+		return s.bank.runner.RunSet(ctx, planned.Set)
+	}
+
+	limit := s.options.SetLimit(planned)
+	ctx, cancel := context.WithTimeout(ctx, limit)
+	defer cancel()
+
+	set, failure := s.bank.runner.RunSet(ctx, planned.Set)
+	if errors.Is(ctx.Err(), context.DeadlineExceeded) {
+		set.EndAtLimit(fmt.Sprintf("its own time limit of %s", limit.Round(time.Second)))
+	}
+	return set, failure
+}
+
+// whyUnfinished returns the message of the runner's error if that error has cut a set short and the record does not
+// say so already. Otherwise it returns "".
+func whyUnfinished(set *record.Set, failure error) string {
+	if failure == nil {
+		return ""
+	}
+
+	// An obstacle is something that keeps every set from passing, such as a call that no node implements.
+	if obstacle, ok := errors.AsType[*runner.ObstacleError](failure); ok {
+		ranToItsEnd := !obstacle.Cut
+		alreadyRecorded := set.Obstacle != ""
+		if ranToItsEnd || alreadyRecorded {
+			return ""
+		}
+	}
+	return failure.Error()
+}
+
+// damagedBankError reports that a set could not begin because of what the set before has left behind, such as a disk
+// from which a node cannot start. That is not held against the set.
+type damagedBankError struct{ cause error }
+
+// Error returns the message of the runner's error.
+func (e *damagedBankError) Error() string { return e.cause.Error() }
+
+// Unwrap returns the runner's error.
+func (e *damagedBankError) Unwrap() error { return e.cause }
+
+// waitForOtherSets returns at once, since this source runs one set at a time.
+func (s *nodeSource) waitForOtherSets() {}
+
+// repeat executes and judges a set again, from the same starting state.
+func (s *nodeSource) repeat(ctx context.Context, r repetition) (*attempt, error) {
+	if s.repetitionNeedsNewNodes() {
+		s.stopBank()
+	}
+	if err := restoreStartingState(ctx, s.plan, s, r.position); err != nil {
+		return nil, err
+	}
+	return s.attemptOnUsableBank(ctx, r.position)
+}
+
+// repetitionNeedsNewNodes reports whether the running nodes must be replaced before a set is repeated. Usually the
+// reset at the start of the set is enough. With kept balances there is no such reset.
+func (s *nodeSource) repetitionNeedsNewNodes() bool {
+	damaged := s.bank != nil && s.bank.damaged
+	return s.plan.KeepState || damaged
+}
+
+// replay executes the set at a position only to rebuild its balances. The error says why the nodes cannot go on.
+func (s *nodeSource) replay(ctx context.Context, position int) error {
+	_, failure := s.execute(ctx, position)
+	return failure
+}
+
+// noteCounted keeps track of how many sets in a row have left the nodes unusable.
+func (s *nodeSource) noteCounted(a *attempt) { s.failures.update(a) }
+
+// runnerForHooks returns the runner of the running nodes, or nil if there are none.
+func (s *nodeSource) runnerForHooks() *runner.Runner {
+	if s.bank == nil {
+		return nil
+	}
+
+	real, _ := s.bank.runner.(*runner.Runner) // nil for the stand-in of a test
+	return real
+}
+
+// recoverFrom returns an error if the run must end after a set has left the nodes unusable. It must if paxbank cannot
+// replace the nodes, or new nodes have not helped. Otherwise prepareBank replaces them before the next set.
+func (s *nodeSource) recoverFrom(failure error, _ int, _ bool) error {
+	if s.options.Attach || s.failures >= maxFailureStreak {
+		return &NodesError{failure}
+	}
+	return nil
+}
+
+// abandonRemainingSets does nothing, since this source begins no set before the loop asks for it.
+func (s *nodeSource) abandonRemainingSets() {}
+
+// close stops the nodes. It never fails.
+func (s *nodeSource) close() error {
+	s.stopBank()
+	return nil
+}
+
+// prepareBank starts nodes for the set at a position, unless the running nodes can take it.
+func (s *nodeSource) prepareBank(ctx context.Context, position int) error {
+	if s.hasBankFor(position) && !s.mustReplaceProcesses() {
+		return nil
+	}
+
+	s.stopBank()
+	return s.startBank(ctx, position)
+}
+
+// hasBankFor reports whether nodes are running that have the topology of the set at a position.
+func (s *nodeSource) hasBankFor(position int) bool {
+	return s.bank != nil && s.bank.plannedTopology == s.plan.Sets[position].Topology
+}
+
+// mustReplaceProcesses reports whether the last set has left the running nodes unusable or with queued requests, and
+// paxbank can replace them without losing kept balances. A process that has merely exited is restarted by the runner.
+func (s *nodeSource) mustReplaceProcesses() bool {
+	replaceable := s.bank.startedByPaxbank() && !s.plan.KeepState
+	impaired := s.failures > 0 || s.bank.backlogged
+	return replaceable && impaired
+}
+
+// startBank starts or attaches to nodes with the topology of the set at a position. No nodes may be running.
+func (s *nodeSource) startBank(ctx context.Context, position int) (err error) {
+	s.bank, err = s.launcher.start(ctx, s.plan.Sets[position].Topology)
+	return err
+}
+
+// stopBank stops or detaches from the running nodes, if there are any.
+func (s *nodeSource) stopBank() {
+	if running := s.bank; running != nil {
+		s.bank = nil
+		s.launcher.stop(running)
+	}
+}

@@ -1,0 +1,167 @@
+package harness
+
+import (
+	"cmp"
+	"context"
+	"time"
+
+	"paxbank/client/internal/consoles/operator"
+	"paxbank/client/internal/judge"
+	"paxbank/client/internal/support/load"
+	"paxbank/client/launch"
+	"paxbank/client/plan"
+	"paxbank/client/record"
+	"paxbank/client/runner"
+)
+
+// Options configure a run. Only Implementation and Dir are required.
+type Options struct {
+	// Implementation selects the bank under test.
+	Implementation
+
+	// Order says which commands of a set may be in flight together, such as record.OrderConflict. Fault says how the
+	// command F fails a node, such as record.FaultPause. "" means the value in the plan, or else the default.
+	Order, Fault string
+	// Deadline is how long one command may take. 0 means runner.DefaultDeadline.
+	Deadline time.Duration
+	// KeepGoing runs all sets, even after one has shown that no set can pass on these nodes.
+	KeepGoing bool
+	// Semantics names the rules by which the bank is judged: oracle.Strict, or the lenient oracle.Course. "" means the
+	// value in the plan, or else the default of SemanticsFor.
+	Semantics string
+	// TraceLimit is the largest number of commands for which the messages of a set are traced. 0 traces no set.
+	TraceLimit int
+
+	// Limit is the time after which the caller will cancel the run, or 0. With kept balances, a slow set of a console
+	// may use most of that time.
+	Limit time.Duration
+	// LimitName is what the record of a cancelled set calls that limit. With "", it says that the user interrupted it.
+	LimitName string
+	// SetLimit returns the time after which one attempt of a set on nodes is ended. The run then goes on. Optional.
+	SetLimit func(*plan.Set) time.Duration
+
+	// Graded gives a console that is busy at its deadline much more time, and records whether it has hung.
+	Graded bool
+	// FoundStuck says that an earlier run has seen this bank make no progress for a long time. This run then needs
+	// only a short time to confirm that it is stuck.
+	FoundStuck bool
+	// Hasty cuts all waits to a few seconds, so a failure proves nothing. It is for the search for a smaller set on
+	// which a stuck bank is still stuck.
+	Hasty bool
+	// Once lets the first attempt of every set count, however busy the machine is.
+	Once bool
+	// Overlap lets later sets run ahead on further copies of the bank while a set waits, where that is safe. Sets are
+	// still reported in order. The hook After then gets no runner, and Processes and Restore are called concurrently.
+	Overlap bool
+
+	// Machine coordinates the run of a console with other runs on the same machine. It is nil if there are none.
+	Machine Machine
+	// Memory lets several runs of one console on one bank share a calibration. Optional.
+	Memory *operator.Memory
+	// ConsoleHost replaces the processes and terminals of a console, for tests. Optional.
+	ConsoleHost operator.StartHost
+	// StartDeadline, unless 0, replaces a console's deadline while it starts.
+	StartDeadline time.Duration
+
+	// ShortWaits saves time on a bank that has already failed a set in a way that no delay explains. Later sets that
+	// are stuck then do not repeat their waits.
+	ShortWaits bool
+	// Links and Direct override whether the nodes talk to each other through paxbank's proxy, which can count, delay,
+	// hold and cut their messages. By default a student's nodes do, and the reference server does only if the sets
+	// need it. Links makes the reference server use the proxy too. Direct treats a student's nodes like the reference
+	// server. Nodes that may be on other machines never use the proxy.
+	Links, Direct bool
+	// NetworkDelay is a valid value of --delay. It overrides the delay of the course.
+	NetworkDelay string
+
+	// Dir is the run directory. It must exist; see RunDir. Nodes keep their data and logs in it.
+	Dir string
+	// Scratch takes the data and logs of the nodes in place of Dir, so that the nodes need no access to Dir. Optional.
+	Scratch string
+	// Restore is for plans whose items were renamed. It returns a record with the original names, which is the one
+	// that is judged and stored. Optional.
+	Restore func(*record.Set) record.Set
+	// Args is the command line. It is stored with the results.
+	Args []string
+	// Progress is called with short progress messages, and with "" to clear the last one. Optional.
+	Progress func(string)
+	Hooks
+
+	// Tests replace the following functions.
+
+	// contention measures how many times longer a computation takes now than on an idle machine.
+	contention func() float64
+	// copies returns how many further banks like this one the machine has room for.
+	copies func(nodeProcesses) int
+	// delay returns how badly the watched processes have been held up since a moment.
+	delay func(*load.Watch, time.Time) load.Delay
+	// startScripted, unless nil, returns stand-ins for the processes of a bank and for their runner.
+	startScripted func(context.Context, runner.Options) (nodeProcesses, setRunner, error)
+}
+
+// Hooks are called during a run. All are optional.
+type Hooks struct {
+	// Notice is called with a sentence that the user should read now, such as why no set can pass.
+	Notice func(string)
+	// Processes is called with the started processes, and with nil once they have stopped.
+	Processes func(*launch.Processes)
+	// ProcessIDs is called before each set with the process id of every node, as in "n1=4711 n2=4712".
+	ProcessIDs func(string)
+	// Before is called before a set. It answers whether to run the set, skip it, or end the run.
+	Before func(ctx context.Context, set *plan.Set) Answer
+	// After is called after a set was judged. It may query the nodes through r. Quit ends the run. On nodes without
+	// Overlap it may append sets to the plan, and update the plan's Inputs.
+	After func(ctx context.Context, r *runner.Runner, set *record.Set, v *judge.SetVerdict) (Answer, error)
+}
+
+// Answer is the reply of a hook: what to do next.
+type Answer int
+
+// The answers.
+const (
+	Go   Answer = iota // go on
+	Skip               // leave out this set
+	Quit               // end the run
+)
+
+// withDefaults returns the options with every empty value replaced by the plan's value or by its default.
+func (o Options) withDefaults(p *plan.Plan) *Options {
+	o.Semantics = SemanticsFor(&o.Implementation, o.Semantics, p.Semantics)
+	o.Scratch = cmp.Or(o.Scratch, o.Dir)
+	if o.Console != nil {
+		// A console decides by itself in which order it sends commands, and how it fails a node.
+		o.Order = cmp.Or(o.Order, p.Order, record.OrderFree)
+		o.Fault = cmp.Or(o.Fault, record.FaultPause)
+	} else {
+		o.Order = cmp.Or(o.Order, p.Order, record.OrderConflict)
+		o.Fault = cmp.Or(o.Fault, p.Fault, record.FaultPause)
+	}
+
+	if o.Progress == nil {
+		o.Progress = func(string) {}
+	}
+	if o.Processes == nil {
+		o.Processes = func(*launch.Processes) {}
+	}
+	if o.Restore == nil {
+		o.Restore = func(set *record.Set) record.Set { return *set }
+	}
+
+	if o.contention == nil {
+		o.contention = launch.Contention
+	}
+	if o.copies == nil {
+		o.copies = nodeProcesses.Copies
+	}
+	if o.delay == nil {
+		o.delay = (*load.Watch).Delay
+	}
+	return &o
+}
+
+// commandDeadline returns how long one command on nodes may take.
+func (o *Options) commandDeadline() time.Duration { return cmp.Or(o.Deadline, runner.DefaultDeadline) }
+
+// asksBeforeEachSet reports whether the caller decides before each set whether it runs, as with --step. A user may
+// then also type commands between the sets.
+func (o *Options) asksBeforeEachSet() bool { return o.Before != nil }

@@ -1,0 +1,143 @@
+package harness
+
+import (
+	"context"
+	"slices"
+	"strings"
+
+	"paxbank/client/internal/judge"
+	"paxbank/client/launch"
+	"paxbank/client/outcome"
+	"paxbank/client/plan"
+	"paxbank/client/record"
+)
+
+// repeater runs a set again if load on the machine may be why it did not pass. A right bank that gets too little
+// processor time aborts transfers or answers late, and that must not cost points.
+//
+// judge.Void decides whether load explains a verdict, and limits the number of attempts.
+type repeater struct {
+	plan         *plan.Plan
+	options      *Options
+	source       source
+	setJudge     *setJudge
+	results      *resultStore
+	knownDefects *knownDefects
+}
+
+// newRepeater returns a repeater that gets further attempts from source.
+func newRepeater(parts *sharedParts, source source) *repeater {
+	return &repeater{
+		plan:         parts.plan,
+		options:      parts.options,
+		source:       source,
+		setJudge:     parts.setJudge,
+		results:      parts.results,
+		knownDefects: parts.knownDefects,
+	}
+}
+
+// repeatIfLoadMayBeTheCause takes the first attempt of the set at a position, and repeats the set for as long as load
+// may explain the latest verdict. It returns the attempt that counts, also with an error.
+func (r *repeater) repeatIfLoadMayBeTheCause(ctx context.Context, position int, latest *attempt) (*attempt, error) {
+	next := repetition{position: position}
+	var discarded []record.Try
+
+	for ctx.Err() == nil && r.canRepeat(latest) && heavyLoadWouldExplain(latest) {
+		contention := r.options.contention() // measured only now, because that takes time
+		next.blamesOtherSets = r.otherSetsMayBeTheCause(latest)
+		actualLoad := classifyLoad(latest.interference, next.blamesOtherSets, contention)
+		if !judge.Void(&latest.record, &latest.verdict, actualLoad) {
+			break
+		}
+
+		r.source.waitForOtherSets()
+		if ctx.Err() != nil {
+			break
+		}
+
+		discarded = append(discarded, r.results.discard(latest, discardedUnderLoad, contention))
+		if err := r.results.discardErr; err != nil {
+			return r.withoutVerdict(position, err), nil // the loop ends the run with this error
+		}
+
+		if latest.interference == wasHeldUp {
+			next.timesHeldUp++
+		}
+		repeated, err := r.source.repeat(ctx, next)
+		if err != nil {
+			return r.giveUp(position, err)
+		}
+
+		latest = repeated
+		latest.record.Earlier = discarded // judge.Void counts them
+	}
+	return latest, nil
+}
+
+// heavyLoadWouldExplain reports whether an attempt did not pass, and a right bank could have fared the same under the
+// worst load. It does not look at the actual load.
+func heavyLoadWouldExplain(a *attempt) bool { return judge.Void(&a.record, &a.verdict, judge.OwnLoad) }
+
+// canRepeat reports whether the set of an attempt may be executed again, and whether that could give another result.
+func (r *repeater) canRepeat(a *attempt) bool {
+	if r.options.Once {
+		return false
+	}
+
+	// Commands that a user has typed between the sets cannot be replayed.
+	if r.options.asksBeforeEachSet() && r.plan.KeepState {
+		return false
+	}
+
+	// Nodes that do not use paxbank's proxy would not use it the next time either.
+	isBypass := func(p record.Problem) bool { return p.Reason == outcome.LinksBypassed }
+	if a.verdict.Verdict == judge.Unknown && slices.ContainsFunc(a.record.Problems, isBypass) {
+		return false
+	}
+
+	// Load can break down a bank only in these two ways.
+	consoleWasLate := hasProblem(&a.record, record.NoPrompt)
+	return a.failure == nil || consoleWasLate || a.interference == wasHeldUp
+}
+
+// otherSetsMayBeTheCause reports whether an attempt ran beside other sets, and went wrong in a way that the bank has
+// not shown before.
+func (r *repeater) otherSetsMayBeTheCause(a *attempt) bool {
+	sameMistakesAsBefore := judge.Known(&a.verdict, r.results.result.Verdicts)
+	neverIdleAsBefore := r.knownDefects.failedAndNeverIdle.Load() && judge.EndedRestless(&a.record)
+	return a.overlapped && !sameMistakesAsBefore && !neverIdleAsBefore
+}
+
+// classifyLoad says who has slowed down an attempt: paxbank's own sets and runs, other programs, or nobody. contention
+// is how many times longer than usual a computation took right after the attempt.
+func classifyLoad(measured interference, blamesOtherSets bool, contention float64) judge.Hindrance {
+	switch {
+	case measured == wasHeldUp || blamesOtherSets:
+		return judge.OwnLoad
+	case measured == ranAlone && contention >= launch.BusyMachine:
+		return judge.BusyMachine
+	default:
+		return judge.Unhindered
+	}
+}
+
+// giveUp handles an error that has prevented the repetition of the set at a position. It returns an attempt with the
+// verdict unknown, and the error if that must end the run.
+func (r *repeater) giveUp(position int, err error) (*attempt, error) {
+	unknown := r.withoutVerdict(position, err)
+
+	isLastSet := position == len(r.plan.Sets)-1
+	if isLastSet && isError[*NodesError](err) {
+		return unknown, nil // no other set needs the bank
+	}
+	return unknown, err
+}
+
+// withoutVerdict returns an attempt with the verdict unknown for the set at a position. It stands for a set whose last
+// attempt was discarded, and which err keeps from being executed again.
+func (r *repeater) withoutVerdict(position int, err error) *attempt {
+	firstLine, _, _ := strings.Cut(err.Error(), "\n")
+	reason := "its last attempt does not count, and it could not be run again: " + firstLine
+	return r.setJudge.judgeUnexecuted(&r.plan.Sets[position], reason)
+}

@@ -1,0 +1,42 @@
+package harness
+
+import (
+	"paxbank/client/check"
+	"paxbank/client/internal/judge"
+	"paxbank/client/record"
+	"paxbank/client/report"
+)
+
+// Result is the outcome of a run.
+type Result struct {
+	// Run has the records of the sets, and Verdicts has their verdicts in the same order.
+	Run      record.Run
+	Verdicts []judge.SetVerdict
+	// Dir is the run directory.
+	Dir string
+	// Quit says that a hook ended the run.
+	Quit bool
+	// Stopped says that the run ended early, because no set can pass on these nodes.
+	Stopped bool
+
+	// planned has the maximum score of every set in the plan, also of sets that were not run.
+	planned []report.Planned
+}
+
+// Grade returns the score of the run, with a section for each planned set.
+func (r *Result) Grade() *report.Grade { return report.FromRun(&r.Run, r.Verdicts, r.planned...) }
+
+// Verdict returns the verdict of the whole run.
+func (r *Result) Verdict() judge.RunVerdict { return judge.Total(&r.Run, r.Verdicts) }
+
+// ExitCode returns the exit code of the process for this run.
+func (r *Result) ExitCode() int { return check.ExitCode(&r.Run, r.Verdict()) }
+
+// NodesError reports that nodes could not be started or reached.
+type NodesError struct{ err error }
+
+// Error returns the message of the cause.
+func (e *NodesError) Error() string { return e.err.Error() }
+
+// Unwrap returns the cause.
+func (e *NodesError) Unwrap() error { return e.err }

@@ -1,0 +1,195 @@
+package harness
+
+import (
+	"errors"
+	"fmt"
+	"os"
+	"path/filepath"
+
+	"paxbank/client/internal/judge"
+	"paxbank/client/internal/nodes/turns"
+	"paxbank/client/plan"
+	"paxbank/client/record"
+	"paxbank/client/report"
+)
+
+// discardReason says why an attempt does not count. Its text is stored as record.Try.Reason, and shown to the user.
+type discardReason = string
+
+const (
+	discardedUnderLoad         discardReason = "" // reports describe the load from the other fields of record.Try
+	discardedBeforeCalibration discardReason = "before paxbank had learned how to start and read the program"
+	discardedForMissedFault    discardReason = "without its fault while other sets ran"
+	discardedWithItsNodes      discardReason = "ahead of its turn, on nodes that were given up"
+	discardedAtEarlyEnd        discardReason = "ahead of its turn, in a run that ended early"
+)
+
+// resultStore collects all attempts of a run, and writes them to the run directory. Only the goroutine of the loop
+// may use it.
+type resultStore struct {
+	output   *userOutput
+	cpuTurns *turns.Machine
+	recorder *report.Recorder // writes the files
+
+	// result has the attempts that count, and findings has the evidence for each of their verdicts.
+	result   *Result
+	findings []judge.Findings
+	// discarded has the discarded attempts of sets for which no attempt counts yet, by the number of the set.
+	discarded map[int][]record.Try
+
+	// discardErr is the first error from writing a discarded attempt.
+	discardErr error
+	// writeErrReturned says that the run already ends with an error from writing, so finish adds no second one.
+	writeErrReturned bool
+}
+
+// newResultStore returns an empty store for the run directory dir. header describes the run.
+func newResultStore(dir string, header record.Run, output *userOutput, cpuTurns *turns.Machine) *resultStore {
+	return &resultStore{
+		output:    output,
+		cpuTurns:  cpuTurns,
+		recorder:  report.NewRecorder(dir),
+		result:    &Result{Run: header, Dir: dir},
+		discarded: map[int][]record.Try{},
+	}
+}
+
+// registerNewSets writes a grade of zero points for the sets of a plan that the store does not know yet. That grade is
+// the result if paxbank is killed before the next set has ended. It also copies the plan's input files to the run
+// directory, so that the run can be repeated from there.
+func (s *resultStore) registerNewSets(p *plan.Plan, maxScore func(*plan.Set) float64) error {
+	newSets := p.Sets[len(s.result.planned):]
+	if len(newSets) == 0 {
+		return nil
+	}
+
+	for _, input := range p.Inputs {
+		if err := os.WriteFile(filepath.Join(s.result.Dir, input.Name), input.Data, 0o644); err != nil {
+			return fmt.Errorf("writing results: %w", err)
+		}
+	}
+
+	for _, set := range newSets {
+		planned := report.Planned{Set: set.Number, Line: set.Line, Max: maxScore(&set)}
+		s.result.planned = append(s.result.planned, planned)
+	}
+	if err := s.recorder.Begin(&s.result.Run, s.result.planned); err != nil {
+		return fmt.Errorf("writing results: %w", err)
+	}
+	return nil
+}
+
+// add appends the attempt that counts for the next set to the result. It writes no file.
+func (s *resultStore) add(counted *attempt) {
+	set := counted.record
+	set.Overlapped = counted.overlapped
+	set.Earlier = s.takeDiscarded(counted.setNumber())
+
+	s.result.Run.Sets = append(s.result.Run.Sets, set)
+	s.result.Verdicts = append(s.result.Verdicts, counted.verdict)
+	s.findings = append(s.findings, counted.findings)
+
+	// The new set may shed light on why earlier sets failed. Their verdicts and points do not change.
+	judge.Weigh(s.result.Run.Sets, s.findings, s.result.Verdicts)
+}
+
+// lastSet returns the record and the verdict of the set that was added last.
+func (s *resultStore) lastSet() (*record.Set, *judge.SetVerdict) {
+	last := len(s.result.Run.Sets) - 1
+	return &s.result.Run.Sets[last], &s.result.Verdicts[last]
+}
+
+// write brings the files of the run directory up to date with the sets that were added.
+func (s *resultStore) write() error {
+	if set, _ := s.lastSet(); isLarge(set) {
+		s.output.progress(fmt.Sprintf("set %d: writing %d results", set.Set.Number, len(set.Calls)))
+		defer s.output.clearProgress()
+	}
+
+	// Writing is heavy work, so it waits while commands of other sets are being timed.
+	endTurn := s.cpuTurns.Work()
+	defer endTurn()
+
+	return s.asRunError(s.recorder.Write(&s.result.Run, s.result.Verdicts))
+}
+
+// discard stores an attempt that does not count, and returns its summary. If the attempt did not pass and its set will
+// run again, the user is told. contention is the machine's slowdown after the attempt, or 0 if it was not measured.
+//
+// An error from writing the attempt is kept in discardErr.
+func (s *resultStore) discard(a *attempt, reason discardReason, contention float64) record.Try {
+	number := a.setNumber()
+	set := a.record
+	set.Earlier = nil // each attempt is stored by itself
+
+	summary := judge.TryOf(&set, &a.verdict, contention)
+	summary.Reason = reason
+	summary.Overlapped = a.overlapped || a.interference == wasHeldUp
+	s.discarded[number] = append(s.discarded[number], summary)
+
+	if !a.passed() && reason != discardedAtEarlyEnd {
+		s.output.notice(fmt.Sprintf("set %d %s", number, report.Tried(&summary, "runs again")))
+	}
+
+	// Attempt n goes to the directory tries/n, which needs tries/n-1. So nothing more is written after an error.
+	if s.discardErr == nil {
+		s.discardErr = s.recorder.Try(&s.result.Run, len(s.discarded[number]), &set, &a.verdict)
+	}
+	return summary
+}
+
+// checkDiscardedAttempts returns an error that ends the run if a discarded attempt could not be written.
+func (s *resultStore) checkDiscardedAttempts() error { return s.asRunError(s.discardErr) }
+
+// asRunError wraps an error from writing as the error with which the run ends. It returns nil for nil.
+func (s *resultStore) asRunError(writeErr error) error {
+	if writeErr == nil {
+		return nil
+	}
+
+	s.writeErrReturned = true
+	return fmt.Errorf("writing results: %w", writeErr)
+}
+
+// takeDiscarded removes the discarded attempts of the set with some number from the store, and returns them.
+func (s *resultStore) takeDiscarded(number int) []record.Try {
+	attempts := s.discarded[number]
+	delete(s.discarded, number)
+	return attempts
+}
+
+// finish completes the result and writes the final files, after the source was closed. logErr is the error from
+// writing the merged log, if any. finish returns nil if the run already ends with an error from writing.
+func (s *resultStore) finish(logErr error) error {
+	s.output.progress("writing the reports")
+	defer s.output.clearProgress()
+
+	s.recordSetsNotReached()
+	finishErr := s.recorder.Finish(&s.result.Run, s.result.Verdicts)
+
+	err := errors.Join(s.discardErr, logErr, finishErr)
+	if err == nil || s.writeErrReturned {
+		return nil
+	}
+	return fmt.Errorf("the results cannot be written: %w", err)
+}
+
+// recordSetsNotReached lists the planned sets that the loop has not reached in the result. It also adds the attempts
+// that have run ahead of a run that ended early.
+func (s *resultStore) recordSetsNotReached() {
+	run := &s.result.Run
+
+	// After a hook has quit, the remaining sets were added as skipped before their attempts were discarded.
+	for i := range run.Sets {
+		set := &run.Sets[i]
+		set.Earlier = append(set.Earlier, s.takeDiscarded(set.Set.Number)...)
+	}
+
+	reached := min(len(run.Sets), len(s.result.planned))
+	for _, planned := range s.result.planned[reached:] {
+		run.NotRun = append(run.NotRun, record.NotRun{Set: planned.Set, MaxScore: planned.Max})
+	}
+	if len(s.discarded) > 0 {
+		run.Ahead = s.discarded
+	}
+}

@@ -1,0 +1,100 @@
+package harness
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"time"
+
+	"paxbank/client/internal/nodes/turns"
+	"paxbank/client/internal/support/stamp"
+	"paxbank/client/plan"
+	"paxbank/client/record"
+)
+
+// Run executes the sets of a plan, judges them, and writes the results to o.Dir.
+//
+// The result is never nil. The error is a *NodesError if nodes could not be started or reached. Other errors are
+// local, such as a full disk or a failed hook. Cancelling ctx is not an error: the result reports it.
+func Run(ctx context.Context, p *plan.Plan, o Options) (res *Result, err error) {
+	parts := newSharedParts(p, o)
+	source := newSource(parts)
+	loop := newSetLoop(parts, source)
+
+	// These two steps are deferred so that they also follow a panic. The bank is stopped first, because the files
+	// include its last output.
+	defer func() { err = errors.Join(err, parts.results.finish(parts.mergedLog.err())) }()
+	defer func() { err = errors.Join(err, source.close()) }()
+
+	err = loop.run(ctx)
+	source.abandonRemainingSets()
+
+	res = parts.results.result
+	if ctx.Err() != nil {
+		res.Run.Interrupted = true
+		return res, nil
+	}
+	if nodesErr, ok := errors.AsType[*NodesError](err); ok {
+		res.Run.NodesFailed = nodesErr.Error()
+	}
+	return res, err
+}
+
+// sharedParts are the things of which a run has exactly one. Constructors copy the ones that they need.
+type sharedParts struct {
+	plan    *plan.Plan
+	options *Options  // with all defaults filled in
+	started time.Time // all recorded times count from here
+	// freeOrderRequested says that the user or the plan wants all transfers to be sent at once.
+	freeOrderRequested bool
+
+	output       *userOutput    // shows progress and notices
+	setJudge     *setJudge      // gives records their verdicts
+	results      *resultStore   // collects the attempts, and writes them to the run directory
+	mergedLog    *mergedLog     // collects what the bank prints
+	keptBalances *keptBalances  // follows the balances from set to set
+	knownDefects *knownDefects  // what earlier sets have shown to be wrong with the bank
+	cpuTurns     *turns.Machine // keeps heavy work away from commands that are being timed
+}
+
+// newSharedParts creates the parts of a run, and takes its start time. It starts no process and writes no file.
+func newSharedParts(p *plan.Plan, given Options) *sharedParts {
+	options := given.withDefaults(p)
+	started := stamp.Now()
+	output := &userOutput{showProgress: options.Progress, showNotice: options.Notice}
+	kept := newKeptBalances(p, options)
+	defects := &knownDefects{}
+	cpuTurns := &turns.Machine{}
+
+	setJudge := &setJudge{
+		plan: p, options: options, output: output, keptBalances: kept, knownDefects: defects, cpuTurns: cpuTurns,
+	}
+	topology := setJudge.skippedRecord(&p.Sets[0]).Topology // as Options.Restore translates it
+	header := describeRun(p, options, started, topology)
+
+	return &sharedParts{
+		plan:               p,
+		options:            options,
+		started:            started,
+		freeOrderRequested: cmp.Or(given.Order, p.Order) == record.OrderFree,
+		output:             output,
+		setJudge:           setJudge,
+		results:            newResultStore(options.Dir, header, output, cpuTurns),
+		mergedLog:          newMergedLog(options.Dir, started, cpuTurns),
+		keptBalances:       kept,
+		knownDefects:       defects,
+		cpuTurns:           cpuTurns,
+	}
+}
+
+// newSource returns the source that fits the bank under test and the options. It starts nothing.
+func newSource(parts *sharedParts) source {
+	switch {
+	case parts.options.Console != nil:
+		return newConsoleSource(parts)
+	case mayRunAhead(parts.plan, parts.options):
+		return newAheadSource(parts)
+	default:
+		return newNodeSource(parts, firstBankDirs(parts.options.Scratch))
+	}
+}

@@ -1,0 +1,43 @@
+package harness
+
+import (
+	"fmt"
+	"runtime"
+	"strings"
+	"time"
+
+	"paxbank/client/internal/reading/setting"
+	"paxbank/client/plan"
+	"paxbank/client/record"
+	"paxbank/internal/topology"
+	"paxbank/internal/version"
+)
+
+// describeRun returns the record of a run that has no sets yet: what is tested, how, and on which kind of machine. It
+// has no absolute paths, so that results can be shared.
+func describeRun(p *plan.Plan, o *Options, started time.Time, t *topology.Topology) record.Run {
+	return record.Run{
+		TestSet:     Relative(p.Path),
+		Course:      setting.Course(p.Course),
+		Topology:    t,
+		Bank:        o.Title(),
+		NodeCmd:     strings.Join(Unplaced(strings.Fields(o.Name)), " "),
+		Containment: o.Containment(),
+		Order:       o.Order,
+		Fault:       o.Fault,
+		Args:        Unplaced(o.Args),
+		Started:     started,
+		Host:        Host(),
+		Commit:      Commit(),
+		Version:     version.Number,
+	}
+}
+
+// Host describes the kind of machine: operating system, architecture, CPUs and Go version. It does not identify the
+// machine.
+func Host() string {
+	return fmt.Sprintf("%s/%s, %d CPUs, %s", runtime.GOOS, runtime.GOARCH, runtime.NumCPU(), runtime.Version())
+}
+
+// Commit returns the commit that this program was built from, with a + if files were modified, or "" if it is unknown.
+func Commit() string { return version.Commit() }

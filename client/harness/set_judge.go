@@ -1,0 +1,136 @@
+package harness
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"sync/atomic"
+
+	"paxbank/client/internal/judge"
+	"paxbank/client/internal/nodes/turns"
+	"paxbank/client/plan"
+	"paxbank/client/record"
+	"paxbank/client/report"
+)
+
+// setJudge turns the record of a set into an attempt. It adds what the run knows to the record, and gets the verdict
+// from package judge. Sets that run ahead use it concurrently.
+type setJudge struct {
+	plan         *plan.Plan
+	options      *Options
+	output       *userOutput
+	keptBalances *keptBalances
+	knownDefects *knownDefects
+	cpuTurns     *turns.Machine
+
+	// consoleHistory is what a console has printed in the sets that count so far, as far as later verdicts depend on
+	// it: its views, for example. It stays nil for nodes.
+	consoleHistory atomic.Pointer[record.Conduct]
+}
+
+// judgeExecuted judges the record that a source has made of the set at a position. failure says why the bank cannot
+// take the next set, or is nil. It also fills in the rules and the semantics of raw.
+func (j *setJudge) judgeExecuted(position int, raw *record.Set, failure error) *attempt {
+	raw.Semantics = j.options.Semantics
+	raw.Rules = cmp.Or(raw.Rules, j.plan.Rules)
+	raw.Departure = j.keptBalances.deviationBefore(position)
+	set := *j.asJudged(raw)
+
+	// Judging is heavy work, so it waits while commands of other sets are being timed. The turn begins only here,
+	// because Options.Restore may have waited for another set.
+	endTurn := j.cpuTurns.Work()
+	defer endTurn()
+
+	set = j.keptBalances.shortenRecord(position, set)
+	if isLarge(&set) {
+		j.output.progress(fmt.Sprintf("set %d: checking %d results", raw.Set.Number, len(raw.Calls)))
+	}
+
+	a := j.examine(set)
+	a.failure = failure
+	if j.options.ShortWaits {
+		j.knownDefects.noteFailure(a)
+	}
+	return a
+}
+
+// markIfInterrupted notes in a record that the set was cut short, if ctx has been cancelled.
+func (j *setJudge) markIfInterrupted(ctx context.Context, set *record.Set) {
+	if ctx.Err() == nil {
+		return
+	}
+
+	set.Unfinished = record.Interrupted
+	if j.options.LimitName != "" {
+		set.EndAtLimit(j.options.LimitName)
+	}
+}
+
+// judgeSkipped returns the attempt that stands for a set which the user has left out. Its verdict is unknown.
+func (j *setJudge) judgeSkipped(set *plan.Set) *attempt { return j.examine(j.skippedRecord(set)) }
+
+// judgeUnexecuted returns the attempt that stands for a set which paxbank could not execute. Its verdict is unknown.
+// With an empty reason, package judge works out the reason from the commands of the set.
+func (j *setJudge) judgeUnexecuted(set *plan.Set, reason string) *attempt {
+	blank := j.skippedRecord(set)
+	blank.Skipped = false
+	blank.Unfinished = reason
+	return j.examine(blank)
+}
+
+// maxScore returns the points that a set can earn. They do not depend on what the bank does.
+func (j *setJudge) maxScore(set *plan.Set) float64 {
+	blank := j.skippedRecord(set)
+	return judge.Set(&blank, j.plan.Expected).MaxScore
+}
+
+// skippedRecord returns the record of a set that was skipped.
+func (j *setJudge) skippedRecord(set *plan.Set) record.Set {
+	blank := record.Set{Set: set.Set, Topology: set.Topology, Semantics: j.options.Semantics, Skipped: true}
+	blank = j.options.Restore(&blank)
+
+	// A console cannot show everything that nodes can, so other checks apply to it.
+	if console := j.options.Console; console != nil {
+		blank.Console = &record.Console{}
+		blank.NoViews = !console.ShowsViews()
+	}
+	return blank
+}
+
+// examine returns an attempt that has a record and its verdict.
+func (j *setJudge) examine(set record.Set) *attempt {
+	a := &attempt{record: set}
+	a.verdict, a.findings = judge.Examine(&a.record, j.plan.Expected)
+	return a
+}
+
+// assessProgress judges what a console has shown so far, without the expected file. The result says whether more time
+// can still change the verdict.
+func (j *setJudge) assessProgress(partial *record.Set) judge.Reading {
+	return judge.Read(judge.With(j.consoleHistory.Load(), partial), nil)
+}
+
+// previewVerdict returns the verdict that a console's record would get if it were final.
+func (j *setJudge) previewVerdict(raw *record.Set) judge.Reading {
+	return judge.Read(j.asJudged(raw), j.plan.Expected)
+}
+
+// asJudged returns a copy of a record with the original names of its items, and with the console's history.
+func (j *setJudge) asJudged(raw *record.Set) *record.Set {
+	restored := j.options.Restore(raw)
+	return judge.With(j.consoleHistory.Load(), &restored)
+}
+
+// learnFrom takes from an attempt that counts what is needed to execute and judge later sets.
+func (j *setJudge) learnFrom(counted *attempt) {
+	j.keptBalances.update(&counted.record)
+	if history := counted.verdict.Conduct; history != nil {
+		j.consoleHistory.Store(history)
+	}
+	if judge.FoundStuck(&counted.record) {
+		j.knownDefects.madeNoProgress.Store(true)
+	}
+}
+
+// isLarge reports whether a set has so many results that judging and writing them deserves a progress message.
+func isLarge(set *record.Set) bool { return len(set.Calls) > report.SideFileThreshold }
