@@ -1,15 +1,20 @@
-// Package control brings a bank into service and to rest: it resets the nodes, makes them live, finds their leaders, and
-// tells when they are idle. The commands run, bench and doctor all use it, so each can start the banks of the others.
+// Package control prepares the nodes of a bank for commands, through their gRPC service Control. The commands run, bench
+// and doctor all use it, so a bank that works with one of them starts with the others too.
+//
+//	control.go   the calls to single nodes: status, configure, connect
+//	reset.go     returning all nodes to the initial balances
+//	leaders.go   waiting until each cluster has a leader
+//	idle.go      telling when the nodes have finished their work
+//	timing.go    polling during failovers, to measure them
+//	release.go   leaving attached nodes as a working bank
+//	delay.go     the reference server's timeouts under a network delay
 package control
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"sync/atomic"
 	"time"
-
-	"google.golang.org/grpc"
 
 	"paxbank/client/internal/nodes/waiting"
 	"paxbank/client/internal/support/stamp"
@@ -19,134 +24,81 @@ import (
 	pb "paxbank/proto/paxbank/v1"
 )
 
-// ResetTimeout bounds Configure and Reset, which replace the data on disk, and a roster, which may begin a set.
+// ResetTimeout limits the slow calls: Configure and Reset, which replace the data on disk, and the call that sends a
+// roster, at which an adapter may begin a set.
 const ResetTimeout = 30 * time.Second
 
-// Bank controls the nodes of one bank.
+// Bank controls the nodes of one bank. Clusters are named by their index in the topology.
 type Bank struct {
-	// Topology says which nodes there are. Its addresses are only for messages.
+	// Topology says which nodes there are. Its addresses are used only in messages.
 	Topology *topology.Topology
-	// Node returns the present connection to a node.
+	// Node returns the current connection to a node.
 	Node func(id string) pb.ControlClient
-	// Told returns the topology as a node is to be told it.
+	// Told returns the topology that a node is given. With a proxy, it has the proxy's addresses for the other nodes.
 	Told func(id string) *topology.Topology
-	// Limits are sent with every Configure. They may be nil.
+	// Limits are timeouts and sizes that are sent with every Configure. They may be nil.
 	Limits *pb.Limits
-	// StatusTimeout bounds a call of Status.
+	// StatusTimeout limits one call of Status.
 	StatusTimeout time.Duration
 
-	// Begun is the last epoch that some node may have been reset to, or 0.
+	// Begun is the last epoch that some node may have been reset to. It is 0 while the bank is untouched.
 	Begun uint64
-	// WantsRoster is set once a node has asked to be told who is live.
+	// WantsRoster is set once a node has asked for a roster, which is the list of the live nodes. Adapters do that.
 	WantsRoster atomic.Bool
-	// Led is set once a cluster has had a leader.
+	// Led is set once some cluster has had a leader.
 	Led atomic.Bool
-	// ElectsLazily is set once a cluster has needed a stand-in for its leader.
+	// ElectsLazily is set once the bank has turned out to elect a leader only when a transfer arrives.
 	ElectsLazily bool
 
-	watch watch
+	timer failoverTimer
 }
 
-// Epoch names a bank from one reset to the next.
-type Epoch struct {
-	Number uint64
-	// Fingerprint is that of the topology, as the nodes compute it.
-	Fingerprint uint64
-}
-
-// ErrFingerprints reports that the nodes disagree about their topology.
-var ErrFingerprints = errors.New("different fingerprints of the topology")
-
-func each(ctx context.Context, ids []string, timeout time.Duration, do func(ctx context.Context, i int, id string) error) error {
+// forEachNode calls do for all nodes concurrently, with one timeout for all, and returns an error if any call fails. do
+// gets the id of a node and its index in ids.
+func forEachNode(
+	ctx context.Context, ids []string, timeout time.Duration, do func(ctx context.Context, i int, id string) error,
+) error {
 	ctx, cancel := context.WithTimeout(ctx, timeout)
 	defer cancel()
 	return rpc.Each(ids, func(i int, id string) error { return do(ctx, i, id) })
 }
 
-// Statuses asks several nodes at once. The status of a node that does not answer is nil.
+// Statuses asks several nodes for their status concurrently, and returns the replies in the order of ids. The reply of
+// a node that does not answer is nil. The replies also serve to time failovers.
 func (b *Bank) Statuses(ctx context.Context, ids []string) []*pb.StatusReply {
 	replies := make([]*pb.StatusReply, len(ids))
 	asked := stamp.Now()
-	_ = each(ctx, ids, b.StatusTimeout, func(ctx context.Context, i int, id string) error {
+
+	// Errors are dropped, because the nil reply says all that callers need.
+	_ = forEachNode(ctx, ids, b.StatusTimeout, func(ctx context.Context, i int, id string) error {
 		_, cluster, _ := b.Topology.Lookup(id)
-		replies[i], _ = waiting.Status(ctx, b.Node(id), id, cluster) // nil with an error
-		if replies[i] != nil {
-			replies[i].NodeId = id // a node need not report it
+		reply, _ := waiting.Status(ctx, b.Node(id), id, cluster)
+		if reply != nil {
+			reply.NodeId = id // a node need not report it
 		}
-		if !rpc.CutShort(ctx) { // a node that cannot be reached does not lead, but a slow one may
-			b.saw(asked, id, cluster, replies[i].GetReady())
+		replies[i] = reply
+
+		// A node that cannot be reached does not lead. One that is merely too slow for this call may.
+		if !rpc.CutShort(ctx) {
+			b.noteStatus(cluster, id, reply.GetReady(), asked)
 		}
 		return nil
 	})
 	return replies
 }
 
-// NextEpoch returns an epoch above last and above that of every node, and the status of the nodes.
-func (b *Bank) NextEpoch(ctx context.Context, last uint64) (uint64, []*pb.StatusReply, error) {
-	nodes := b.Topology.Nodes()
-	replies := make([]*pb.StatusReply, len(nodes))
-	err := each(ctx, topology.IDs(nodes), b.StatusTimeout, func(ctx context.Context, i int, id string) error {
-		st, err := b.Node(id).Status(ctx, &pb.StatusRequest{}, grpc.WaitForReady(true))
-		if err != nil {
-			return fmt.Errorf("node %s at %s gives no status: %w", id, nodes[i].Address, err)
-		}
-		replies[i] = st
-		return nil
-	})
-	for _, st := range replies {
-		last = max(last, st.GetEpoch())
-	}
-	return last + 1, replies, err
-}
-
-// Reset begins a new epoch with the initial balances, and leaves all nodes disconnected. Nodes that have the fingerprint
-// of the last epoch keep their configuration, so a fingerprint of 0 configures all.
-func (b *Bank) Reset(ctx context.Context, last Epoch) (Epoch, error) {
-	b.watch.reset()
-	epoch, replies, err := b.NextEpoch(ctx, last.Number)
-	if err != nil {
-		return last, err
-	}
-	nodes := b.Topology.Nodes()
-	for i, n := range nodes {
-		if id := replies[i].GetNodeId(); id != "" && id != n.ID {
-			return last, fmt.Errorf("the node at %s reports the id %s, want %s", n.Address, id, n.ID)
-		}
-	}
-	b.Begun = epoch
-	ids := topology.IDs(nodes)
-	prints := make([]uint64, len(ids))
-	err = each(ctx, ids, ResetTimeout, func(ctx context.Context, i int, id string) error {
-		prints[i] = replies[i].GetTopology()
-		if !replies[i].GetConfigured() || prints[i] != last.Fingerprint || prints[i] == 0 {
-			reply, err := b.Configure(ctx, id, epoch, false)
-			prints[i] = reply.GetTopology()
-			return err
-		}
-		if _, err := b.Node(id).Reset(ctx, &pb.ResetRequest{Epoch: epoch}); err != nil {
-			return fmt.Errorf("node %s: Reset to epoch %d: %w", id, epoch, err)
-		}
-		return nil
-	})
-	if err != nil {
-		return last, err
-	}
-	for i, other := range prints {
-		if other != prints[0] {
-			return last, fmt.Errorf("nodes %s and %s report %w (%x, %x)", ids[0], ids[i], ErrFingerprints, prints[0], other)
-		}
-	}
-	return Epoch{Number: epoch, Fingerprint: prints[0]}, nil
-}
-
-// Configure sends a node its id, the topology and the epoch. If it has these already, it continues with the state on its
-// disk. It is disconnected afterwards.
+// Configure sends a node its id, the topology and the epoch. If it has these already, it continues with the state on
+// its disk. Afterwards the node is disconnected from the others, until SetLive.
 //
-// existing says that the node was configured in this epoch before. If its disk is empty then, it must not vote as if the
-// bank were new.
+// existing says that the node was configured in this epoch before. If it then finds its disk empty, it has lost its
+// promises, and must not vote as if the bank were new.
 func (b *Bank) Configure(ctx context.Context, id string, epoch uint64, existing bool) (*pb.ConfigureReply, error) {
 	reply, err := b.Node(id).Configure(ctx, &pb.ConfigureRequest{
-		NodeId: id, Topology: topologypb.ToProto(b.Told(id)), Epoch: epoch, Existing: existing, Limits: b.Limits,
+		NodeId:   id,
+		Topology: topologypb.ToProto(b.Told(id)),
+		Epoch:    epoch,
+		Existing: existing,
+		Limits:   b.Limits,
 	})
 	if err != nil {
 		return nil, fmt.Errorf("node %s: Configure: %w", id, err)
@@ -154,26 +106,28 @@ func (b *Bank) Configure(ctx context.Context, id string, epoch uint64, existing 
 	return reply, nil
 }
 
-// SetLive connects or disconnects a node.
+// SetLive connects a node to the other nodes and the clients, or disconnects it. It notes if the node wants a roster.
 func (b *Bank) SetLive(ctx context.Context, id string, live bool) error {
 	reply, err := b.Node(id).SetLive(ctx, &pb.SetLiveRequest{Live: live})
 	if err != nil {
 		return fmt.Errorf("node %s: SetLive(%t): %w", id, live, err)
 	}
+
 	if reply.GetWantsRoster() {
 		b.WantsRoster.Store(true)
 	}
 	return nil
 }
 
-// SendRoster tells connected nodes who is live, if the bank has asked for it. The driver of a course project does so, and
-// its nodes rely on it.
+// SendRoster tells some connected nodes which nodes are live. It does nothing unless the bank has asked for that. In
+// many course projects the client sends such a list, and the nodes rely on it.
 func (b *Bank) SendRoster(ctx context.Context, to []string, roster *pb.Roster) error {
 	if !b.WantsRoster.Load() {
 		return nil
 	}
+
 	b.noteStandIns(roster.GetStandIns())
-	return each(ctx, to, ResetTimeout, func(ctx context.Context, _ int, id string) error {
+	return forEachNode(ctx, to, ResetTimeout, func(ctx context.Context, _ int, id string) error {
 		if _, err := b.Node(id).SetLive(ctx, &pb.SetLiveRequest{Live: true, Roster: roster}); err != nil {
 			return fmt.Errorf("node %s: SetLive with the roster: %w", id, err)
 		}

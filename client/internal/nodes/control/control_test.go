@@ -12,24 +12,24 @@ import (
 func TestStandstill(t *testing.T) {
 	var s standstill
 	for range idlePolls {
-		if s.Idle() {
+		if s.isLongEnough() {
 			t.Fatalf("%d polls are enough", s.polls)
 		}
-		s.Observe("1/1/1")
+		s.observe("1/1/1")
 	}
-	if s.Observe("1/1/1"); !s.Idle() {
+	if s.observe("1/1/1"); !s.isLongEnough() {
 		t.Errorf("%d polls are not enough", s.polls)
 	}
-	if s.Observe("2/1/1"); s.Idle() {
+	if s.observe("2/1/1"); s.isLongEnough() {
 		t.Error("idle after a change")
 	}
-	s.Since = time.Now().Add(-idleTime)
+	s.since = time.Now().Add(-idleTime)
 	for range minIdlePolls - 1 {
-		if s.Observe("2/1/1"); s.Idle() {
+		if s.observe("2/1/1"); s.isLongEnough() {
 			t.Fatalf("%d polls are enough in %s", s.polls, idleTime)
 		}
 	}
-	if s.Observe("2/1/1"); !s.Idle() {
+	if s.observe("2/1/1"); !s.isLongEnough() {
 		t.Errorf("%d polls in %s are not enough", s.polls, idleTime)
 	}
 }

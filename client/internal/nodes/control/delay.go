@@ -8,39 +8,55 @@ import (
 	pb "paxbank/proto/paxbank/v1"
 )
 
+// The timeouts that the reference server has by default.
 const (
-	// The reference server's own timeouts.
-	electionTimeout, prepareTimeout = 480 * time.Millisecond, 2 * time.Second
-	// electionDelays is the election timeout in delays. An election takes three round trips.
-	electionDelays = 8
-	// longestWithin is the delay with which such a failover still ends within the waits of a set.
-	longestWithin = 300 * time.Millisecond
+	defaultElectionTimeout = 480 * time.Millisecond
+	defaultPrepareTimeout  = 2 * time.Second
 )
 
-// ReferenceLimits returns timeouts with which the reference server works under a delay, or nil if its own do.
+const (
+	// delaysPerElectionTimeout is the election timeout as a multiple of the delay of one message. An election takes
+	// three round trips, which are six delays.
+	delaysPerElectionTimeout = 8
+	// maxDelayWithinCluster is the longest delay at which a failover still ends within the time that a set waits.
+	maxDelayWithinCluster = 300 * time.Millisecond
+)
+
+// ReferenceLimits returns the timeouts that the reference server needs under a network delay, or nil if its defaults
+// are long enough. A delay of 100 ms everywhere gives 800 ms for an election, and 3 s for a vote in two-phase commit.
 func ReferenceLimits(d netdelay.Delay) *pb.Limits {
-	election := max(electionTimeout, electionDelays*d.Within)
-	// A vote may wait for an election, and the coordinator may first ask two nodes that do not lead.
-	prepare := max(prepareTimeout, 3*election+6*d.Between)
-	if election == electionTimeout && prepare == prepareTimeout {
+	election := max(defaultElectionTimeout, delaysPerElectionTimeout*d.Within)
+
+	// A vote may have to wait for an election. And the coordinator may ask two nodes that do not lead before the one
+	// that does, which makes three round trips between the clusters.
+	prepare := max(defaultPrepareTimeout, 3*election+6*d.Between)
+
+	if election == defaultElectionTimeout && prepare == defaultPrepareTimeout {
 		return nil
 	}
-	return &pb.Limits{ElectionTimeoutMs: uint32(election.Milliseconds()), PrepareTimeoutMs: uint32(prepare.Milliseconds())}
+	return &pb.Limits{
+		ElectionTimeoutMs: uint32(election.Milliseconds()),
+		PrepareTimeoutMs:  uint32(prepare.Milliseconds()),
+	}
 }
 
-// CheckReference returns an error if no timeouts let the reference server work under a delay.
+// CheckReference returns an error if a network delay is too long for the reference server, whatever its timeouts are.
+// deadline is the time that one command may take. crossShard says that transfers may involve two clusters.
 func CheckReference(d netdelay.Delay, deadline time.Duration, crossShard bool) error {
-	if d.Within > longestWithin {
-		return fmt.Errorf("the reference server elects its leaders in time with a delay of up to %s within a cluster, not %s: "+
-			"shorten the delay", longestWithin, d.Within)
+	if d.Within > maxDelayWithinCluster {
+		return fmt.Errorf("the reference server elects its leaders in time with a delay of up to %s within a cluster, "+
+			"not %s: shorten the delay", maxDelayWithinCluster, d.Within)
 	}
-	transfer := 2 * d.Within
-	if crossShard { // the wait for the acknowledgement has a limit of its own
-		transfer = 4*d.Within + 2*d.Between
+
+	// A transfer takes one round trip within its cluster. Across clusters it takes two, and one between the clusters.
+	// The wait for the last acknowledgement is left out, because the server limits it separately.
+	fastestTransfer := 2 * d.Within
+	if crossShard {
+		fastestTransfer = 4*d.Within + 2*d.Between
 	}
-	if transfer >= deadline {
-		return fmt.Errorf("with a delay of %s, a transfer of the reference server takes at least %s, and the deadline is %s: "+
-			"raise --deadline, or shorten the delay", d, transfer, deadline)
+	if fastestTransfer >= deadline {
+		return fmt.Errorf("with a delay of %s, a transfer of the reference server takes at least %s, "+
+			"and the deadline is %s: raise --deadline, or shorten the delay", d, fastestTransfer, deadline)
 	}
 	return nil
 }

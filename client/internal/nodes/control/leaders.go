@@ -9,103 +9,144 @@ import (
 	"paxbank/client/rpc"
 )
 
-// lazyElectionTimeout replaces the wait for a leader once a bank has needed stand-ins.
+// lazyElectionTimeout is the wait for a leader on a bank that is known to elect one only when a transfer arrives. A
+// longer wait would bring no leader either.
 const lazyElectionTimeout = time.Second
 
-// Leader returns the one of some nodes that reports to be a ready leader, or "".
+// Leader asks some nodes for their status, and returns the first one that claims to be a ready leader, or "".
 func (b *Bank) Leader(ctx context.Context, among []string) string {
-	for _, st := range b.Statuses(ctx, among) {
-		if st.GetReady() {
+	for _, status := range b.Statuses(ctx, among) {
+		if status.GetReady() {
 			b.Led.Store(true)
-			return st.GetNodeId()
+			return status.GetNodeId()
 		}
 	}
 	return ""
 }
 
-// Election is a wait for the leaders of some clusters. Many banks elect one only when a request arrives, so it has two
-// ways to bring that about.
+// Election describes a wait for the leaders of some clusters.
+//
+// Many banks elect a leader only when a request arrives. So the wait prompts them in two ways: first by reads (Nudge),
+// and after the timeout by naming a node that takes transfers until there is a leader (StandIn).
 type Election struct {
 	Clusters []int
 	Timeout  time.Duration
-	// Able returns the nodes of a cluster that reach a majority.
+	// Able returns the nodes of a cluster that can reach a majority, and so could lead.
 	Able func(cluster int) []string
-	// Await polls. It returns why it has given up, or "".
+	// Await calls poll until that succeeds or the timeout has passed. It returns why it has given up, or "".
 	Await func(ctx context.Context, timeout time.Duration, poll waiting.Poll) string
-	// Nudge is called after each poll that has not found all leaders. It may read an item of these clusters.
+	// Nudge is called after each poll with the clusters that still lack a leader. It may read one of their items.
 	Nudge func(ctx context.Context, missing []int)
-	// StandIn sends a roster that lets transfers reach the adapters of clusters without a leader.
+	// StandIn lets transfers reach the clusters that lack a leader. It is called only for banks behind an adapter.
 	StandIn func(ctx context.Context, missing []int) error
-	// Purpose ends the message of a timeout.
+	// Purpose is appended to "a leader in c1" in the message of a timeout.
 	Purpose string
 }
 
 // Elected is the result of an Election.
 type Elected struct {
-	Leaders map[int]string // by cluster; "" for those of Missing
+	// Leaders has the leader of each cluster, or "" if it has none.
+	Leaders map[int]string
+	// Missing are the clusters without a leader.
 	Missing []int
-	// Timeout says why the wait was given up, or is "".
+	// Timeout says why the wait was given up. It is "" after a success.
 	Timeout string
 }
 
-// AwaitLeaders waits until each cluster has a ready leader.
+// AwaitLeaders waits until each cluster of an election has a ready leader, or the wait times out.
 func (b *Bank) AwaitLeaders(ctx context.Context, e Election) Elected {
-	r := Elected{Leaders: map[int]string{}}
-	poll := func(ctx context.Context) (bool, string) {
-		waiting.PollAgainOn(ctx, b.watch.nextClaim())
-		r.Missing = nil
-		var names []string
-		for _, c := range e.Clusters {
-			if id := b.Leader(ctx, e.Able(c)); id != "" || !rpc.CutShort(ctx) { // the timeout deposes nobody
-				r.Leaders[c] = id
-			}
-			if r.Leaders[c] == "" {
-				r.Missing = append(r.Missing, c)
-				names = append(names, b.Topology.Clusters[c].ID)
-			}
-		}
-		if r.Missing == nil {
+	result := Elected{Leaders: map[int]string{}}
+	poll := func(ctx context.Context) (done bool, awaited string) {
+		// The polls that time a failover are more frequent than these, so they may find a leader first.
+		waiting.PollAgainOn(ctx, b.timer.signalNextLeader())
+
+		result.Missing = b.updateLeaders(ctx, &e, result.Leaders)
+		if result.Missing == nil {
 			return true, ""
 		}
-		e.Nudge(ctx, r.Missing)
-		return false, "a leader in " + strings.Join(names, ", ") + e.Purpose
+		e.Nudge(ctx, result.Missing)
+		return false, "a leader in " + b.clusterNames(result.Missing) + e.Purpose
 	}
+
+	timeout := e.Timeout
 	if b.ElectsLazily {
-		e.Timeout = lazyElectionTimeout
+		timeout = lazyElectionTimeout
 	}
-	r.Timeout = e.Await(ctx, e.Timeout, poll)
-	needsStandIns := r.Timeout != "" && b.WantsRoster.Load() && ctx.Err() == nil
-	if needsStandIns && e.StandIn(ctx, r.Missing) == nil && e.Await(ctx, b.StatusTimeout, poll) == "" {
+	result.Timeout = e.Await(ctx, timeout, poll)
+
+	canUseStandIns := b.WantsRoster.Load() && ctx.Err() == nil
+	if result.Timeout == "" || !canUseStandIns {
+		return result
+	}
+
+	// A stand-in claims to lead at once, so one status call is time enough.
+	if err := e.StandIn(ctx, result.Missing); err != nil {
+		return result
+	}
+	if gaveUp := e.Await(ctx, b.StatusTimeout, poll); gaveUp == "" {
 		b.ElectsLazily = true
-		r.Timeout = ""
+		result.Timeout = ""
 	}
-	return r
+	return result
 }
 
-// The times of nudges during one wait. The pause grows, so that a node that counts as idle when its log stands still has
-// time for it.
+// updateLeaders asks each cluster of an election for its leader, and stores the answers in leaders. It returns the
+// clusters that have none.
+func (b *Bank) updateLeaders(ctx context.Context, e *Election, leaders map[int]string) (missing []int) {
+	for _, cluster := range e.Clusters {
+		// If the end of the wait has cut the question short, the answer of the poll before still holds.
+		leader := b.Leader(ctx, e.Able(cluster))
+		if leader != "" || !rpc.CutShort(ctx) {
+			leaders[cluster] = leader
+		}
+
+		if leaders[cluster] == "" {
+			missing = append(missing, cluster)
+		}
+	}
+	return missing
+}
+
+// clusterNames returns the ids of some clusters for a message, such as "c1, c3".
+func (b *Bank) clusterNames(clusters []int) string {
+	var names []string
+	for _, cluster := range clusters {
+		names = append(names, b.Topology.Clusters[cluster].ID)
+	}
+	return strings.Join(names, ", ")
+}
+
 const (
-	FirstNudge   = 300 * time.Millisecond
+	// FirstNudge is how long a wait usually lasts before its first nudge.
+	FirstNudge = 300 * time.Millisecond
+	// NudgeTimeout limits the read of one nudge.
 	NudgeTimeout = time.Second
-	nudgePause   = 700 * time.Millisecond
+	// firstNudgePause is the time between the first nudge and the second.
+	firstNudgePause = 700 * time.Millisecond
 )
 
-// Nudges times the reads of one wait. Some banks elect a leader, or catch up, only with the next request.
+// Nudges is the schedule of the nudges in one wait. A nudge is a read that paxbank sends because some banks elect a
+// leader, or catch up, only with the next request.
+//
+// The pauses double: 0.7 s, 1.4 s, 2.8 s and so on. A read may add a log entry, and some nodes count as idle only when
+// their log has stood still for a while.
 type Nudges struct {
+	// Next is when the next nudge is due.
 	Next  time.Time
 	pause time.Duration
 }
 
-// NudgesAfter returns nudges of which the first is due after some time.
+// NudgesAfter returns a schedule whose first nudge is due after some time.
 func NudgesAfter(first time.Duration) *Nudges {
-	return &Nudges{Next: time.Now().Add(first), pause: nudgePause}
+	return &Nudges{Next: time.Now().Add(first), pause: firstNudgePause}
 }
 
-// IfDue calls read if it is time for it, and reports whether it did.
+// IfDue calls read if the next nudge is due, and schedules the one after. It reports whether it has called read.
 func (n *Nudges) IfDue(read func()) bool {
 	if time.Now().Before(n.Next) {
 		return false
 	}
+
 	read()
 	n.Next = time.Now().Add(n.pause)
 	n.pause *= 2

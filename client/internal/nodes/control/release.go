@@ -22,83 +22,113 @@ type Restarter interface {
 	Restart(ctx context.Context, id string) (address string, err error)
 }
 
-// standing is what a node says of itself when it is released.
-type standing struct {
-	*pb.StatusReply // nil: it does not answer
-	// own has the fingerprint of the topology that it was started with, if it can return to that.
-	own []string
+// nodeReport is what a node says about itself before it is released.
+type nodeReport struct {
+	status *pb.StatusReply // nil if the node does not answer
+	// ownFingerprint has the fingerprint of the topology that the node was started with. It is empty if the node cannot
+	// return to that topology.
+	ownFingerprint []string
 }
 
-func (s standing) hasOtherTopology() bool {
-	return !slices.Contains(s.own, grpcopts.Fingerprint(s.GetTopology()))
+// isConfigured reports whether the node has been given a topology.
+func (r nodeReport) isConfigured() bool { return r.status.GetConfigured() }
+
+// lacksOwnTopology reports whether the node has no topology of its own to return to.
+func (r nodeReport) lacksOwnTopology() bool { return len(r.ownFingerprint) == 0 }
+
+// usesOtherTopology reports whether the node's current topology differs from the one that it was started with.
+func (r nodeReport) usesOtherTopology() bool {
+	return !slices.Contains(r.ownFingerprint, grpcopts.Fingerprint(r.status.GetTopology()))
 }
 
-func (s standing) cannotReturn() bool { return len(s.own) == 0 }
-
-// Release leaves nodes that paxbank has not started as a working bank: running, connected, in one epoch, and with the
-// topology that they were started with. It takes no context, since it also follows an interrupt, even one in the middle of
-// a reset. hosts may be nil. proxied says that the nodes were told the addresses of a proxy.
+// Release leaves nodes that paxbank has not started as a working bank: running, connected, in one epoch, and if
+// possible with the topology that they were started with.
+//
+// hosts restarts nodes that do not answer, and may be nil. proxied says that the nodes were given the addresses of a
+// proxy. Release takes no context, since it must also work after an interrupt, even in the middle of a reset.
 func (b *Bank) Release(hosts Restarter, proxied bool) error {
 	if b.Begun == 0 {
 		return nil // the bank is untouched, and may have balances to keep
 	}
+
 	ctx := context.Background()
 	ids := topology.IDs(b.Topology.Nodes())
-	nodes := make([]standing, len(ids))
-	missing := rpc.Each(ids, func(i int, id string) (err error) {
-		nodes[i], err = b.revive(ctx, id, hosts)
+	reports := make([]nodeReport, len(ids))
+	unreachableErr := rpc.Each(ids, func(i int, id string) (err error) {
+		reports[i], err = b.askOrRestart(ctx, id, hosts)
 		return err
 	})
-	if missing == nil && !slices.ContainsFunc(nodes, standing.GetConfigured) {
+	if unreachableErr == nil && !slices.ContainsFunc(reports, nodeReport.isConfigured) {
 		return nil // there never was a bank
 	}
-	epoch, told := b.Begun, topologypb.ToProto(b.Topology)
-	for _, n := range nodes {
-		epoch = max(epoch, n.GetEpoch())
+
+	reconnectErr := b.reconnect(ctx, ids, reports, proxied)
+	rosterErr := b.SendRoster(ctx, ids, &pb.Roster{Live: ids})
+	if err := cmp.Or(unreachableErr, reconnectErr, rosterErr); err != nil {
+		const message = "not all nodes could be connected again, so restart them before you use the bank: %s"
+		return fmt.Errorf(message, escape.Text(err.Error()))
 	}
-	// Either all nodes return to their own topology or none, so that they stay one bank.
-	returns := !slices.ContainsFunc(nodes, standing.cannotReturn)
-	resets := returns && slices.ContainsFunc(nodes, standing.hasOtherTopology)
-	if returns {
-		told = nil
+	return nil
+}
+
+// reconnect brings all nodes to one epoch and one topology without a proxy, and makes them live. reports has what each
+// node has said about itself. proxied says that the nodes were given the addresses of a proxy.
+func (b *Bank) reconnect(ctx context.Context, ids []string, reports []nodeReport, proxied bool) error {
+	epoch := b.Begun
+	for _, report := range reports {
+		epoch = max(epoch, report.status.GetEpoch())
 	}
-	if resets {
+
+	// Either all nodes return to their own topology or none does, so that they stay one bank.
+	returnToOwn := !slices.ContainsFunc(reports, nodeReport.lacksOwnTopology)
+	var newTopology *pb.Topology // nil tells a node to use its own
+	if !returnToOwn {
+		newTopology = topologypb.ToProto(b.Topology)
+	}
+
+	// The data of one topology does not fit another, so a change needs a new epoch.
+	topologyChanges := returnToOwn && slices.ContainsFunc(reports, nodeReport.usesOtherTopology)
+	if topologyChanges {
 		epoch++
 	}
-	failed := each(ctx, ids, ResetTimeout, func(ctx context.Context, i int, id string) error {
-		if proxied || returns || nodes[i].GetEpoch() != epoch {
-			q := &pb.ConfigureRequest{NodeId: id, Topology: told, Epoch: epoch, Existing: !resets}
-			if _, err := b.Node(id).Configure(ctx, q); err != nil {
+
+	return forEachNode(ctx, ids, ResetTimeout, func(ctx context.Context, i int, id string) error {
+		if proxied || returnToOwn || reports[i].status.GetEpoch() != epoch {
+			request := &pb.ConfigureRequest{NodeId: id, Topology: newTopology, Epoch: epoch, Existing: !topologyChanges}
+			if _, err := b.Node(id).Configure(ctx, request); err != nil {
 				return fmt.Errorf("node %s: Configure: %w", id, err)
 			}
 		}
 		return b.SetLive(ctx, id, true)
 	})
-	if err := cmp.Or(missing, failed, b.SendRoster(ctx, ids, &pb.Roster{Live: ids})); err != nil {
-		return fmt.Errorf("not all nodes could be connected again, so restart them before you use the bank: %s", escape.Text(err.Error()))
-	}
-	return nil
 }
 
-// revive asks a node for its status, and starts it if it does not answer.
-func (b *Bank) revive(ctx context.Context, id string, hosts Restarter) (standing, error) {
-	s, err := b.standing(ctx, id, hosts == nil)
-	if err == nil || hosts == nil {
-		return s, err
+// askOrRestart returns what a node says about itself. If the node does not answer and hosts is not nil, it restarts the
+// node and asks again.
+func (b *Bank) askOrRestart(ctx context.Context, id string, hosts Restarter) (nodeReport, error) {
+	if hosts == nil {
+		return b.askForReport(ctx, id, true)
+	}
+
+	if report, err := b.askForReport(ctx, id, false); err == nil {
+		return report, nil
 	}
 	if _, err := hosts.Restart(ctx, id); err != nil {
-		return s, err
+		return nodeReport{}, err
 	}
-	return b.standing(ctx, id, true)
+	return b.askForReport(ctx, id, true)
 }
 
-func (b *Bank) standing(ctx context.Context, id string, wait bool) (standing, error) {
+// askForReport asks a node for its status and its own topology. With waitForConnection, a refused connection is tried
+// again until StatusTimeout has passed.
+func (b *Bank) askForReport(ctx context.Context, id string, waitForConnection bool) (nodeReport, error) {
 	ctx, cancel := context.WithTimeout(ctx, b.StatusTimeout)
 	defer cancel()
+
 	var header metadata.MD
-	status, err := b.Node(id).Status(ctx, &pb.StatusRequest{}, grpc.WaitForReady(wait), grpc.Header(&header))
+	status, err := b.Node(id).Status(ctx, &pb.StatusRequest{}, grpc.WaitForReady(waitForConnection), grpc.Header(&header))
 	if err != nil {
-		return standing{}, fmt.Errorf("node %s: Status: %w", id, err)
+		return nodeReport{}, fmt.Errorf("node %s: Status: %w", id, err)
 	}
-	return standing{status, header.Get(grpcopts.OwnTopology)}, nil
+	return nodeReport{status: status, ownFingerprint: header.Get(grpcopts.OwnTopology)}, nil
 }

@@ -6,154 +6,130 @@ import (
 	"time"
 )
 
-// Resolution is the longest pause between two polls.
-const Resolution = 50 * time.Millisecond
-
-// Request is a transfer or a read.
-type Request struct {
-	// From and To are its clusters, and equal if it has one.
-	From, To  int
-	Sent, End time.Duration
-	// Executed: the bank has decided it by its balances. Node is the one that said so, if that is known.
-	Executed bool
-	Node     string
-	// Unfunded: the sender lacked the money, which its cluster can tell without the other.
-	Unfunded bool
-	// Excused: its time says nothing about a leader, since it needs none or something else has kept it waiting.
-	Excused bool
-}
-
-// Service says when the clusters of a bank did not serve.
+// Service says when the clusters of a bank did not serve requests.
 type Service struct {
 	// Failovers are in the order in which they began.
 	Failovers []Span
-	outages   map[int][]interval // by cluster
+	// outages has all times without service, by cluster. It includes first elections and times without a majority.
+	outages map[int][]interval
 }
 
 // Out returns for how long a cluster did not serve between two times.
 func (s *Service) Out(cluster int, from, to time.Duration) (total time.Duration) {
-	for _, o := range s.outages[cluster] {
-		total += o.overlap(interval{from, to})
+	for _, outage := range s.outages[cluster] {
+		total += outage.overlap(interval{from, to})
 	}
 	return total
 }
 
-// Healthy reports whether the clusters of a request served from when it was sent until its answer.
+// Healthy reports whether the clusters of a request served all the time from its sending to its answer.
 func (s *Service) Healthy(q *Request) bool {
 	end := max(q.End, q.Sent+1) // a coarse clock may not have advanced
-	return s.Out(q.From, q.Sent, end)+s.Out(q.To, q.Sent, end) == 0
+	return s.Out(q.From, q.Sent, end) == 0 && s.Out(q.To, q.Sent, end) == 0
 }
 
-// Take returns the service since its last call. requests must include all that may have met an outage.
+// Take returns the outages since its last call, corrected by what became of the requests, and removes them from the
+// log. requests must include every request that may have met an outage.
 func (l *Log) Take(requests []Request) *Service {
-	s := &Service{outages: map[int][]interval{}}
-	serves := map[int]time.Duration{} // by cluster, since when
+	service := &Service{outages: map[int][]interval{}}
+	servesSince := map[int]time.Duration{} // by cluster
+
 	for _, o := range l.outages {
+		cluster := o.span.Cluster
+
 		// Several nodes may claim to lead and give up again within one failover.
-		continued := o.Cause == Unprovoked && o.Start < serves[o.Cluster]
-		handedOver := o.unfelt && o.claimed-o.Start <= Resolution
-		if continued || handedOver {
+		isPartOfPrevious := o.span.Cause == Unprovoked && o.span.Start < servesSince[cluster]
+		// If the next poll already found a new leader and no request noticed, the lead was simply handed over.
+		isHandover := o.seenOnlyByPoll && o.claimedAt-o.span.Start <= Resolution
+		if isPartOfPrevious || isHandover {
 			continue
 		}
-		span, end := l.settle(o, requests)
-		serves[o.Cluster] = end
-		s.outages[o.Cluster] = append(s.outages[o.Cluster], interval{o.Start, end})
-		neverAsked := o.standIn && span.End <= o.claimed && span.Unfinished
-		if l.led && o.timed && !neverAsked {
-			s.Failovers = append(s.Failovers, span)
+
+		span, servesAgain := l.correctByRequests(o, requests)
+		servesSince[cluster] = servesAgain
+		service.outages[cluster] = append(service.outages[cluster], interval{o.span.Start, servesAgain})
+
+		// A bank that elects only on a request has not even begun its failover if it got none.
+		neverGotRequest := o.hasStandIn && span.Unfinished && span.End <= o.claimedAt
+		if o.isFailover && l.anyNodeClaimed && !neverGotRequest {
+			service.Failovers = append(service.Failovers, span)
 		}
 	}
+
+	l.forgetOutages()
+	return service
+}
+
+// forgetOutages removes all outages. A cluster that still has no leader begins a new outage, which is no failover.
+func (l *Log) forgetOutages() {
 	l.outages = nil
-	for position := range len(l.clusters) {
-		c := l.at(position)
-		c.latest, c.doubted, c.refused = new(outage), nil, nil
+	for index := range len(l.clusters) {
+		c := l.cluster(index)
+		c.latestOutage = new(outage)
+		c.clearSuspicions()
 		if c.leader == "" {
-			l.begin(Span{Cluster: position}, false)
-		}
-	}
-	return s
-}
-
-// settle corrects an outage by the requests. serves is the time from which the outage hinders no request.
-func (l *Log) settle(o *outage, requests []Request) (span Span, serves time.Duration) {
-	if !o.timed && !o.standIn {
-		return o.Span, min(o.claimed, o.until)
-	}
-	o.skipService(requests)
-	executed := o.firstExecuted(requests)
-	span, serves = o.Span, min(executed, o.until)
-	if executed < o.claimed { // the next poll would have told it
-		span.End = executed
-		return span, serves
-	}
-	waits := l.waits(o, requests, serves)
-	for _, wait := range waits {
-		reached := wait.from
-		if wait.overlap(o.detour) > 0 {
-			reached = min(o.detour.to, wait.to)
-		}
-		span.Idle += max(0, reached-max(span.End, o.claimed))
-		span.End = max(span.End, wait.to)
-	}
-	// A claim stands if no request has put it to the test.
-	if untested := span.End == o.claimed; untested {
-		span.Unfinished = o.standIn || o.resumed
-		return span, o.claimed
-	}
-	span.Unfinished = executed == Never || o.resumed
-	return span, serves
-}
-
-func (o *outage) concerns(q *Request) bool {
-	return q.From == o.Cluster || q.To == o.Cluster && !q.Unfunded
-}
-
-// skipService moves the start behind what the lost leader still executed, as one may whose links are cut in one direction.
-func (o *outage) skipService(requests []Request) {
-	for i := range requests {
-		if q := &requests[i]; q.Executed && q.Node == o.Lost && q.End <= o.certain {
-			o.Start = max(o.Start, q.End)
+			l.beginOutage(Span{Cluster: index}, false)
 		}
 	}
 }
 
-// firstExecuted returns when the cluster first executed a request after the outage began, or Never.
-func (o *outage) firstExecuted(requests []Request) time.Duration {
-	first := Never
+// correctByRequests returns the span of an outage as the requests show it, and the time from which the outage hinders
+// no request any more.
+func (l *Log) correctByRequests(o *outage, requests []Request) (span Span, servesAgain time.Duration) {
+	if !o.isFailover && !o.hasStandIn {
+		return o.span, min(o.claimedAt, o.supersededAt)
+	}
+
+	o.startAfterOldLeadersLastAnswer(requests)
+	span = o.span
+	firstExecution := o.firstExecution(requests)
+	servesAgain = min(firstExecution, o.supersededAt)
+
+	// The cluster served before a poll saw its new leader.
+	if firstExecution < o.claimedAt {
+		span.End = firstExecution
+		return span, servesAgain
+	}
+
+	o.extendByWaits(&span, l.waitsFor(o, requests, servesAgain))
+
+	// A claim to lead is believed if no request has put it to the test.
+	if claimIsUntested := span.End == o.claimedAt; claimIsUntested {
+		span.Unfinished = o.hasStandIn || o.leaderSurvived
+		return span, o.claimedAt
+	}
+
+	span.Unfinished = firstExecution == Never || o.leaderSurvived
+	return span, servesAgain
+}
+
+// waitsFor returns the intervals, between the start of an outage and end, in which requests have waited for its
+// cluster. They are sorted by their beginning.
+func (l *Log) waitsFor(o *outage, requests []Request, end time.Duration) (waits []interval) {
 	for i := range requests {
 		q := &requests[i]
-		// A request from before a fault may have been executed by the lost leader, which may also answer later ones
-		// from what it has.
-		byLost := q.Node != "" && q.Node == o.Lost
-		afterLoss := q.End > o.certain && (q.Sent >= o.Start && !byLost || o.Cause == Unprovoked)
-		bySuccessor := q.End > o.Start && q.From == o.Cluster && cmp.Or(q.Node, o.Lost) != o.Lost
-		afterElection := q.End >= o.claimed && (q.From == o.Cluster || !o.standIn)
-		fresh := afterLoss || bySuccessor || afterElection
-		if o.concerns(q) && q.Executed && fresh && q.End <= o.until {
-			first = min(first, q.End)
+		if q.Excused || !q.needs(o.span.Cluster) {
+			continue
+		}
+
+		wait := interval{max(q.Sent, o.span.Start), min(q.End, end)}
+		if wait.from < wait.to && !l.waitedForOtherCluster(q, o) {
+			waits = append(waits, wait)
 		}
 	}
-	return first
+
+	slices.SortFunc(waits, func(a, b interval) int { return cmp.Compare(a.from, b.from) })
+	return waits
 }
 
-// waits returns the times before end in which requests have waited for the cluster of an outage, by their beginning.
-func (l *Log) waits(o *outage, requests []Request, end time.Duration) (all []interval) {
-	for i := range requests {
-		q := &requests[i]
-		wait := interval{max(q.Sent, o.Start), min(q.End, end)}
-		if o.concerns(q) && wait.from < wait.to && !q.Excused && !l.waitsElsewhere(q, o) {
-			all = append(all, wait)
-		}
-	}
-	slices.SortFunc(all, func(a, b interval) int { return cmp.Compare(a.from, b.from) })
-	return all
-}
+// waitedForOtherCluster reports whether a cross-shard request still lacked a leader in its other cluster when the
+// cluster of an outage had one again. Its wait then says nothing about that outage.
+func (l *Log) waitedForOtherCluster(q *Request, o *outage) bool {
+	waitAfterClaim := interval{max(q.Sent, o.claimedAt), q.End}
 
-// waitsElsewhere reports whether the other cluster of a request has lacked a leader for longer than that of an outage.
-func (l *Log) waitsElsewhere(q *Request, o *outage) bool {
-	afterClaim := interval{max(q.Sent, o.claimed), q.End}
 	return slices.ContainsFunc(l.outages, func(other *outage) bool {
-		unled := interval{other.Start, min(other.claimed, other.until)}
-		return other.Cluster != o.Cluster && other.concerns(q) && unled.overlap(afterClaim) > 0
+		isOtherCluster := other.span.Cluster != o.span.Cluster && q.needs(other.span.Cluster)
+		withoutLeader := interval{other.span.Start, min(other.claimedAt, other.supersededAt)}
+		return isOtherCluster && withoutLeader.overlap(waitAfterClaim) > 0
 	})
 }

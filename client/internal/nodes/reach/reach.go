@@ -1,4 +1,5 @@
-// Package reach opens paxbank's own connections to nodes, and tells a fault of the network from a node that is down.
+// Package reach opens paxbank's own connections to nodes. It also tells a broken network from a node that is down: the
+// machine of such a node refuses the connection, while a broken network gives no answer at all.
 package reach
 
 import (
@@ -12,38 +13,42 @@ import (
 	"paxbank/internal/grpcopts"
 )
 
-// ConnectTimeout bounds a whole attempt, with slow name servers and the handshakes of TLS and gRPC.
+// ConnectTimeout limits one whole attempt to connect, including a slow name server and the handshakes of TLS and gRPC.
 const ConnectTimeout = 32 * time.Second
 
-// Dial returns a connection that ends within seconds if the network drops its packets.
+// Dial connects to the node at an address. If the network later drops all packets, the connection fails within seconds.
 func Dial(ctx context.Context, address string) (net.Conn, error) {
-	conn, err := backOff(ctx, func(ctx context.Context) (net.Conn, error) {
-		return ports.Dial(ctx, address) // so that it is not taken for a connection between nodes
-	})
+	// ports.Dial marks the connection as paxbank's own, so that it is not mistaken for one between two nodes.
+	dial := func(ctx context.Context) (net.Conn, error) { return ports.Dial(ctx, address) }
+
+	conn, err := retrySlowLookups(ctx, dial)
 	grpcopts.CloseWhenDead(conn)
 	return conn, err
 }
 
-// backOff dials again with twice the time for as long as looking up the name has used it all.
-func backOff(ctx context.Context, dial func(context.Context) (net.Conn, error)) (net.Conn, error) {
+// retrySlowLookups calls dial with a short timeout. If looking up the host name has used up that time, it calls dial
+// again with twice the timeout: 2 s, 4 s, 8 s and so on, up to ConnectTimeout.
+func retrySlowLookups(ctx context.Context, dial func(context.Context) (net.Conn, error)) (net.Conn, error) {
 	for timeout := firstTimeout; ; timeout *= 2 {
-		attempt, cancel := context.WithTimeout(ctx, timeout)
-		conn, err := dial(attempt)
+		attemptCtx, cancel := context.WithTimeout(ctx, timeout)
+		conn, err := dial(attemptCtx)
 		cancel()
-		lookup, failed := errors.AsType[*net.DNSError](err)
-		slowLookup := failed && lookup.IsTimeout
-		if !slowLookup || timeout >= ConnectTimeout {
+
+		lookupErr, lookupFailed := errors.AsType[*net.DNSError](err)
+		lookupTimedOut := lookupFailed && lookupErr.IsTimeout
+		if !lookupTimedOut || timeout >= ConnectTimeout {
 			return conn, err
 		}
 	}
 }
 
-// Unreachable reports whether Dial or its connection has failed because not even the machine of the node answers.
+// Unreachable reports whether an error of Dial, or of its connection, means that not even the node's machine answers.
 func Unreachable(err error) bool {
-	failure, ok := errors.AsType[*net.OpError](err)
-	if ok && failure.Op == "dial" && failure.Timeout() {
+	// Only a timeout while dialing counts. gRPC also sets a deadline for reads and writes when it closes a connection.
+	opErr, isOpErr := errors.AsType[*net.OpError](err)
+	if isOpErr && opErr.Op == "dial" && opErr.Timeout() {
 		return true
 	}
-	// A deadline of a read or write does not count: gRPC sets one when it closes a connection.
+
 	return slices.ContainsFunc(networkFaults, func(fault error) bool { return errors.Is(err, fault) })
 }

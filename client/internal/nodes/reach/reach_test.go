@@ -23,7 +23,7 @@ func TestOnlyASlowLookupGetsMoreTime(t *testing.T) {
 			ctx, cancel := context.WithTimeout(t.Context(), ConnectTimeout)
 			defer cancel()
 			start := time.Now()
-			_, err := backOff(ctx, func(ctx context.Context) (net.Conn, error) {
+			_, err := retrySlowLookups(ctx, func(ctx context.Context) (net.Conn, error) {
 				select {
 				case <-time.After(tc.needs):
 					return nil, nil

@@ -1,5 +1,8 @@
-// Package replies says what the reply of a node means for its request, as bank.proto defines it. The session
-// and the benchmark retry in their own ways, but both take the meaning from here.
+// Package replies says what a node's reply means for a request, as bank.proto defines it. Package session and the
+// benchmark each have their own way to resend a request, but both take the meaning of a reply from here.
+//
+// A request may be sent several times, and each sending is an attempt. Some replies speak only of their own attempt.
+// For example, if attempt 1 timed out and attempt 2 is aborted, attempt 1 may still commit.
 package replies
 
 import (
@@ -7,31 +10,34 @@ import (
 	pb "paxbank/proto/paxbank/v1"
 )
 
-// Call is what was asked, as a call or on a stream.
+// Call is the kind of request that a reply answers.
 type Call uint8
 
 // The calls.
 const (
-	Transfer Call = iota
-	Read
-	Resolve
+	Transfer Call = iota // move money between two items
+	Read                 // return the balance of an item
+	Resolve              // say what became of an earlier transfer
 )
 
-// Kind is how much a reply says.
+// Kind says how much a reply tells about its request.
 type Kind uint8
 
 const (
-	// Unclear: this attempt may take effect, or may have. So it is with every result that is not defined for the call.
+	// Unclear means that this attempt may have taken effect, or may still do so. Every result that bank.proto does not
+	// define for the call is unclear.
 	Unclear Kind = iota
-	// Declined: this attempt has no effect, and another node or a later attempt may succeed.
+	// Declined means that this attempt has no effect, and another node or a later attempt may succeed.
 	Declined
-	// GaveUp: this attempt has no effect. That is the outcome of the request, unless another attempt is unclear.
+	// GaveUp means that this attempt has no effect, and the request should not be sent again. That is the outcome of
+	// the request, unless another attempt is unclear.
 	GaveUp
-	// Settled: the outcome holds for all attempts.
+	// Settled means that the outcome holds for all attempts.
 	Settled
-	// Forgotten: the bank cannot say whether it has executed the request, and never will.
+	// Forgotten means that the bank cannot say whether it has executed the request, and never will.
 	Forgotten
-	// Moved: the item is in another cluster. A client that cannot follow it must take the attempt for unclear.
+	// Moved means that the item is now in another cluster. A client that cannot follow it there must treat the attempt
+	// as unclear.
 	Moved
 )
 
@@ -44,14 +50,41 @@ type Meaning struct {
 // Ends reports whether there is no use in sending the request again.
 func (m Meaning) Ends() bool { return m.Kind == Settled || m.Kind == GaveUp || m.Kind == Forgotten }
 
-// Decides reports whether Outcome is that of the request. unclear says that another attempt may take effect.
-func (m Meaning) Decides(unclear bool) bool { return m.Kind == Settled || m.Kind == GaveUp && !unclear }
+// Decides reports whether m.Outcome is the outcome of the whole request. otherAttemptUnclear says that another attempt
+// may take effect.
+func (m Meaning) Decides(otherAttemptUnclear bool) bool {
+	if m.Kind == GaveUp {
+		return !otherAttemptUnclear
+	}
+	return m.Kind == Settled
+}
 
-// MayTakeEffect reports whether a reply that has not decided its request leaves this attempt open.
+// MayTakeEffect reports whether the reply leaves it open if this attempt changes any balance.
 func (m Meaning) MayTakeEffect() bool { return m.Outcome == outcome.Unknown }
 
-// row is what a result means for a transfer, without and with the field final, and for a read.
-type row struct{ transfer, final, read Meaning }
+// Of returns the meaning of a reply to a call. result and final are the reply's fields of those names. With final, a
+// node promises that the result holds for all attempts of a transfer.
+func Of(call Call, result pb.Result, final bool) Meaning {
+	if isDefined := uint(result) < uint(len(meaningsByResult)); !isDefined {
+		return unclear
+	}
+
+	meanings := meaningsByResult[result]
+	switch {
+	case call == Read:
+		return meanings.read
+	case call == Resolve && result == pb.Result_RESULT_UNAVAILABLE:
+		return declined // the node cannot answer the question, which says nothing about the transfer
+	case final:
+		return meanings.finalTransfer
+	default:
+		return meanings.transfer
+	}
+}
+
+// meanings is what one result means in the reply to a transfer, in such a reply with the field final, and in the reply
+// to a read.
+type meanings struct{ transfer, finalTransfer, read Meaning }
 
 var (
 	unclear   = Meaning{Unclear, outcome.Unknown}
@@ -62,7 +95,8 @@ var (
 	invalid   = Meaning{Settled, outcome.Invalid}
 )
 
-var rows = [...]row{
+// meaningsByResult has a row for every result. Its columns are: transfer, final transfer, read.
+var meaningsByResult = [...]meanings{
 	pb.Result_RESULT_UNSPECIFIED:        {unclear, unclear, unclear},
 	pb.Result_RESULT_COMMITTED:          {committed, committed, Meaning{Settled, outcome.Value}},
 	pb.Result_RESULT_INSUFFICIENT_FUNDS: {noFunds, noFunds, unclear},
@@ -74,19 +108,4 @@ var rows = [...]row{
 	pb.Result_RESULT_NOT_LEADER:         {declined, declined, declined},
 	pb.Result_RESULT_WRONG_EPOCH:        {declined, declined, declined},
 	pb.Result_RESULT_MOVED:              {moved, moved, moved},
-}
-
-// Of returns the meaning of a reply with these values of the fields result and final.
-func Of(call Call, result pb.Result, final bool) Meaning {
-	switch {
-	case uint(result) >= uint(len(rows)):
-		return unclear
-	case call == Read:
-		return rows[result].read
-	case call == Resolve && result == pb.Result_RESULT_UNAVAILABLE:
-		return declined // it is about this call, and says nothing of the transfer
-	case final:
-		return rows[result].final
-	}
-	return rows[result].transfer
 }

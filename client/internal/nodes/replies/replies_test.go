@@ -9,7 +9,7 @@ import (
 
 func TestEveryResultHasARow(t *testing.T) {
 	for number, name := range pb.Result_name {
-		if int(number) >= len(rows) || rows[number] == (row{}) {
+		if int(number) >= len(meaningsByResult) || meaningsByResult[number] == (meanings{}) {
 			t.Errorf("%s has no meaning", name)
 		}
 	}

@@ -1,6 +1,8 @@
-// Package turns lets copies of a bank share a machine without slowing each other's commands down. While one copy is timed,
-// no other is timed and no heavy work is done, such as starting nodes or judging a set. Waiting needs no turn, and that
-// is what most sets do most of the time.
+// Package turns lets several copies of a bank share a machine without spoiling each other's measurements.
+//
+// A copy takes a turn while one of its commands is being timed. During that turn, no other copy is timed, and no heavy
+// work is done, such as starting nodes or judging a set. A copy that only waits needs no turn, and most sets wait most
+// of the time.
 package turns
 
 import (
@@ -10,84 +12,106 @@ import (
 )
 
 const (
-	// linger keeps a turn for what nodes do after an answer, and for the next command.
-	linger = 3 * time.Millisecond
-	// longest ends the turn of a command that waits for a timer and not for the processors.
-	longest = 250 * time.Millisecond
+	// holdAfterCommand is how long a turn goes on after its command has ended. That covers what the nodes do after
+	// their answer, and lets the copy's next command join the same turn.
+	holdAfterCommand = 3 * time.Millisecond
+	// maxTimedTurn is the time after which a command loses its turn. Such a slow command is waiting for a timer, and
+	// does not need the processors.
+	maxTimedTurn = 250 * time.Millisecond
 )
 
-// Machine hands out turns. The zero value is ready.
+// Machine hands out turns. The zero value is ready to use.
 type Machine struct {
-	mu      sync.Mutex
-	owner   *party // nil for work
+	mu sync.Mutex
+	// owner is the copy that has the current turn, or nil if the turn is for heavy work.
+	owner *bankCopy
+	// holders is the number of commands or pieces of work that share the current turn. With 0, the machine is free.
 	holders int
-	free    chan struct{} // closed when the last holder leaves
+	// turnEnded is closed when the last holder leaves.
+	turnEnded chan struct{}
 }
 
-// party is one copy of the bank.
-type party struct{ machine *Machine }
+// bankCopy identifies one copy of the bank, by its address.
+type bankCopy struct{ machine *Machine }
 
-type partyKey struct{}
+// bankCopyKey is the key under which a context carries its *bankCopy.
+type bankCopyKey struct{}
 
-// Join returns the context of one more party. Without one, Timed and Work never wait.
+// Join returns a context that stands for one more copy of the bank. Calls of Timed and Work with that context take
+// turns with the machine's other copies.
 func (m *Machine) Join(ctx context.Context) context.Context {
-	return context.WithValue(ctx, partyKey{}, &party{m})
+	return context.WithValue(ctx, bankCopyKey{}, &bankCopy{machine: m})
 }
 
-// Shared reports whether ctx is that of a party.
-func Shared(ctx context.Context) bool { return ctx.Value(partyKey{}) != nil }
+// Shared reports whether ctx comes from Join, so that its commands have to take turns.
+func Shared(ctx context.Context) bool { return ctx.Value(bankCopyKey{}) != nil }
 
-// Timed waits until the party has the machine to itself. Its commands share a turn. REQUIRES: Shared(ctx).
+// Timed waits until the copy that ctx stands for has the machine to itself, so that one of its commands can be timed.
+// Call done when the command has ended. Commands of the same copy share a turn. ctx must come from Join.
 func Timed(ctx context.Context) (done func()) {
-	p := ctx.Value(partyKey{}).(*party)
-	end := time.AfterFunc(longest, p.machine.take(ctx, p))
-	return func() { end.Reset(linger) }
+	caller := ctx.Value(bankCopyKey{}).(*bankCopy)
+	leave := caller.machine.waitForTurn(ctx, caller)
+
+	leaveTimer := time.AfterFunc(maxTimedTurn, leave)
+	return func() { leaveTimer.Reset(holdAfterCommand) }
 }
 
-// Work waits until no party is timed. All work shares a turn.
+// Work waits until no command is being timed, so that heavy work can begin. Call done when the work has ended. All heavy
+// work shares a turn. If ctx does not come from Join, Work returns at once.
 func Work(ctx context.Context) (done func()) {
-	if p, shared := ctx.Value(partyKey{}).(*party); shared {
-		return p.machine.take(ctx, nil)
+	caller, joined := ctx.Value(bankCopyKey{}).(*bankCopy)
+	if !joined {
+		return func() {}
 	}
-	return func() {}
+	return caller.machine.waitForTurn(ctx, nil)
 }
 
-// Work is that of a caller that is no party. It needs no context, since an interrupt ends all commands.
-func (m *Machine) Work() (done func()) { return m.take(context.Background(), nil) }
+// Work waits until no command is being timed, for heavy work that belongs to no copy of the bank. Call done when the
+// work has ended. It needs no context, since an interrupt ends all commands and so frees the machine.
+func (m *Machine) Work() (done func()) { return m.waitForTurn(context.Background(), nil) }
 
-// take returns a function that may be called more than once. If ctx ends, the caller goes on without a turn.
-func (m *Machine) take(ctx context.Context, owner *party) (leave func()) {
+// waitForTurn waits until the turn belongs to owner, which is nil for heavy work. leave gives the turn up, and may be
+// called more than once. If ctx ends first, the caller goes on without a turn.
+func (m *Machine) waitForTurn(ctx context.Context, owner *bankCopy) (leave func()) {
 	for {
-		free, entered := m.enter(owner)
+		entered, turnEnded := m.enterIfPossible(owner)
 		if entered {
 			return sync.OnceFunc(m.leave)
 		}
+
 		select {
-		case <-free:
+		case <-turnEnded:
 		case <-ctx.Done():
 			return func() {}
 		}
 	}
 }
 
-func (m *Machine) enter(owner *party) (free <-chan struct{}, entered bool) {
+// enterIfPossible adds a holder if the machine is free or the turn already belongs to owner. Otherwise it returns a
+// channel that is closed when the current turn ends.
+func (m *Machine) enterIfPossible(owner *bankCopy) (entered bool, turnEnded <-chan struct{}) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
+
 	if m.holders == 0 {
-		m.owner, m.free = owner, make(chan struct{})
+		m.owner = owner
+		m.turnEnded = make(chan struct{})
 	}
 	if m.owner != owner {
-		return m.free, false
+		return false, m.turnEnded
 	}
+
 	m.holders++
-	return nil, true
+	return true, nil
 }
 
+// leave removes one holder from the current turn. The last one ends the turn.
 func (m *Machine) leave() {
 	m.mu.Lock()
 	defer m.mu.Unlock()
+
 	m.holders--
 	if m.holders == 0 {
-		close(m.free)
+		close(m.turnEnded)
 	}
 }

@@ -16,11 +16,11 @@ func TestWhoWaitsForWhom(t *testing.T) {
 		lasts, want   time.Duration
 	}{
 		"commands of one bank":  {Timed, Timed, true, short, 0},
-		"commands of two banks": {Timed, Timed, false, short, short + linger},
-		"work after a command":  {Timed, Work, false, short, short + linger},
+		"commands of two banks": {Timed, Timed, false, short, short + holdAfterCommand},
+		"work after a command":  {Timed, Work, false, short, short + holdAfterCommand},
 		"a command after work":  {Work, Timed, false, time.Minute, time.Minute},
 		"work beside work":      {Work, Work, false, short, 0},
-		"a command that hangs":  {Timed, Timed, false, time.Minute, longest},
+		"a command that hangs":  {Timed, Timed, false, time.Minute, maxTimedTurn},
 		"an interrupt":          {Work, Timed, false, 2 * time.Hour, time.Hour},
 	} {
 		synctest.Test(t, func(t *testing.T) {
@@ -38,7 +38,7 @@ func TestWhoWaitsForWhom(t *testing.T) {
 				t.Errorf("%s: waited %s, want %s", name, waited, c.want)
 			}
 			time.Sleep(3 * time.Hour)
-			if _, entered := m.enter(new(party)); !entered {
+			if entered, _ := m.enterIfPossible(new(bankCopy)); !entered {
 				t.Errorf("%s: the machine is not free at the end", name)
 			}
 		})

@@ -1,0 +1,274 @@
+package failover
+
+import (
+	"cmp"
+	"slices"
+	"time"
+)
+
+// Log has what is known about the leaders of one bank since its reset. The zero value is ready to use.
+type Log struct {
+	clusters map[int]*clusterState
+	outages  []*outage // in the order in which they began
+	// anyNodeClaimed says that some node has claimed to lead. Some banks work and never do so. Their failovers cannot
+	// be timed.
+	anyNodeClaimed bool
+}
+
+// clusterState is what is known about one cluster now.
+type clusterState struct {
+	able   []string // the nodes that can reach a majority
+	leader string   // "" during an outage
+	// leaderChanged is when the cluster last lost or gained a leader. Answers to earlier polls are out of date.
+	leaderChanged time.Duration
+	latestOutage  *outage
+
+	// The next two are failovers that may have begun. They become real if the leader turns out not to lead any more.
+
+	suspectedSinceCut     *Span // a link that the leader needs was cut in one direction
+	suspectedSinceRefusal *Span // the leader did not serve a request
+}
+
+// isElecting reports whether a failover is in progress: the cluster has lost its leader, and has a majority.
+func (c *clusterState) isElecting() bool { return c.leader == "" && c.latestOutage.isFailover }
+
+// suspectedFailover returns the failover that may have begun although the cluster still has a leader, or nil.
+func (c *clusterState) suspectedFailover() *Span {
+	return cmp.Or(c.suspectedSinceCut, c.suspectedSinceRefusal)
+}
+
+// clearSuspicions forgets the failovers that may have begun.
+func (c *clusterState) clearSuspicions() {
+	c.suspectedSinceCut = nil
+	c.suspectedSinceRefusal = nil
+}
+
+// cluster returns the state of the cluster with an index. For a cluster that Change has not named yet, it returns an
+// empty state that is not kept.
+func (l *Log) cluster(index int) *clusterState {
+	if c := l.clusters[index]; c != nil {
+		return c
+	}
+	return &clusterState{latestOutage: new(outage)}
+}
+
+// beginOutage records that a cluster has no leader from span.Start on, and returns the new outage. isFailover says
+// that its duration is to be reported.
+func (l *Log) beginOutage(span Span, isFailover bool) *outage {
+	c := l.cluster(span.Cluster)
+	span.Lost = c.leader
+	span.End = span.Start
+	o := &outage{
+		span:          span,
+		isFailover:    isFailover,
+		lostForSureAt: span.Start,
+		claimedAt:     Never,
+		executedAt:    Never,
+		supersededAt:  Never,
+	}
+
+	c.leader = ""
+	c.latestOutage = o
+	c.clearSuspicions()
+	l.outages = append(l.outages, o)
+	return o
+}
+
+// Change records the state of a cluster from now on, after a fault or a recovery. cause is any number by which the
+// caller will recognize the resulting failover. Change reports whether the cluster may have lost its leader, so that
+// the caller must poll it.
+func (l *Log) Change(cluster int, state State, now time.Duration, cause int) (mustPoll bool) {
+	span := Span{Cluster: cluster, Cause: cause, Start: now}
+	c, known := l.clusters[cluster]
+	if !known {
+		l.addCluster(state, span)
+		return false
+	}
+
+	ableChanged := !slices.Equal(state.Able, c.able)
+	c.able = state.Able
+
+	// A leader that is cut off in one direction may stay. Polls will tell.
+	if slices.Contains(state.Doubtful, c.leader) {
+		if c.suspectedSinceCut != nil {
+			return false
+		}
+		c.suspectedSinceCut = &span
+		return true
+	}
+
+	c.suspectedSinceCut = nil
+	leaderIsAble := slices.Contains(state.Able, c.leader)
+	if !ableChanged || leaderIsAble {
+		return false
+	}
+	c.leaderChanged = now
+
+	// A failover that is in progress simply goes on.
+	hasMajority := len(state.Able) > 0
+	if hasMajority && c.isElecting() {
+		if o := c.latestOutage; o.span.Cause == Unprovoked { // a request met this fault before it was reported here
+			o.span.Cause = cause
+			o.seenOnlyByPoll = false
+		}
+		return true
+	}
+
+	// Without a majority no bank can elect a leader, so that time is an outage, but no failover.
+	l.supersedeOutages(cluster, now)
+	o := l.beginOutage(span, hasMajority)
+	o.bySuspension = state.Suspended
+	return hasMajority
+}
+
+// addCluster records the first state of a cluster. The wait for its first leader is an outage, but no failover.
+func (l *Log) addCluster(state State, firstElection Span) {
+	if l.clusters == nil {
+		l.clusters = map[int]*clusterState{}
+	}
+
+	l.clusters[firstElection.Cluster] = &clusterState{able: state.Able, leaderChanged: firstElection.Start}
+	l.beginOutage(firstElection, false)
+}
+
+// supersedeOutages ends all earlier outages of a cluster at the latest now, because a fault begins a new one.
+func (l *Log) supersedeOutages(cluster int, now time.Duration) {
+	for _, o := range l.outages {
+		if o.span.Cluster == cluster {
+			o.supersededAt = min(o.supersededAt, now)
+		}
+	}
+}
+
+// Saw records a node's answer to a poll. ready says that the node claims to be a leader that can serve. Saw reports
+// whether the answer shows that a new failover has begun.
+func (l *Log) Saw(cluster int, node string, ready bool, asked, answered time.Duration) (begun bool) {
+	c := l.cluster(cluster)
+
+	// A leader that has lost its majority may not have noticed yet, so only able nodes are believed.
+	if asked < c.leaderChanged || !slices.Contains(c.able, node) {
+		return false
+	}
+
+	leaderResigned := node == c.leader && !ready
+	leaderReplaced := node != c.leader && ready && c.suspectedSinceCut != nil
+	begun = leaderResigned || leaderReplaced
+	if begun {
+		l.beginFailoverSeenByPoll(cluster, asked)
+	}
+
+	o := c.latestOutage
+	switch {
+	case node == c.leader:
+		c.suspectedSinceRefusal = nil // it still leads
+	case c.leader != "":
+		// Another node leads, so this answer changes nothing.
+	case ready:
+		o.span.End = answered
+		o.claimedAt = answered
+		o.leaderSurvived = o.bySuspension && node == o.span.Lost
+		c.leader = node
+		c.leaderChanged = answered
+		l.anyNodeClaimed = true
+	default:
+		o.span.End = max(o.span.End, asked) // the outage has lasted at least until now
+	}
+	return begun
+}
+
+// beginFailoverSeenByPoll records that the poll sent at asked has found the leader of a cluster gone. If a failover
+// was suspected, it counts from when the suspicion arose.
+func (l *Log) beginFailoverSeenByPoll(cluster int, asked time.Duration) {
+	c := l.cluster(cluster)
+	suspected := c.suspectedFailover()
+	span := Span{Cluster: cluster, Cause: Unprovoked, Start: asked}
+	if suspected != nil {
+		span = *suspected
+	}
+
+	o := l.beginOutage(span, true)
+	o.lostForSureAt = asked
+	o.seenOnlyByPoll = suspected == nil
+	c.leaderChanged = asked
+}
+
+// Unserved records that a node got a request at asked, and had not served it when the client moved on at left. It
+// reports whether that casts a new doubt on the cluster's leader, so that the caller must poll the cluster.
+func (l *Log) Unserved(cluster int, node string, asked, left time.Duration) (mustPoll bool) {
+	c := l.cluster(cluster)
+
+	o := c.latestOutage
+	wentToLostLeader := node == o.span.Lost && !slices.Contains(c.able, node)
+	if wentToLostLeader && o.detour.to == 0 {
+		o.detour = interval{asked, left}
+	}
+
+	if node != c.leader || c.suspectedSinceRefusal != nil {
+		return false
+	}
+	c.suspectedSinceRefusal = &Span{Cluster: cluster, Cause: Unprovoked, Start: max(asked, c.leaderChanged)}
+	return true
+}
+
+// Nudged records a read that paxbank has sent to prompt an election, while it held the commands of the set back. The
+// read waits in place of these commands. So if a node claimed to lead during the read, the claim counts from its end.
+func (l *Log) Nudged(cluster int, sent, ended time.Duration) {
+	o := l.cluster(cluster).latestOutage
+	if sent <= o.claimedAt && o.claimedAt < ended {
+		o.span.End = ended
+		o.claimedAt = ended
+	}
+}
+
+// StandIn records that from now on, requests can reach a cluster that has no leader. It is for banks that elect a
+// leader only when a request arrives. Their outage counts from now, since until now they were waiting for paxbank.
+func (l *Log) StandIn(cluster int, now time.Duration) {
+	c := l.cluster(cluster)
+	if c.leader != "" {
+		return
+	}
+
+	o := c.latestOutage
+	o.span.Start = now
+	o.span.End = now
+	o.hasStandIn = true
+}
+
+// Watched returns the nodes that the caller should poll to see the end of a cluster's failover, and when one of them
+// was last polled. It returns nil if no failover is in progress or suspected.
+func (l *Log) Watched(cluster int) (able []string, asked time.Duration) {
+	c := l.cluster(cluster)
+	if !c.isElecting() && c.suspectedFailover() == nil {
+		return nil, 0
+	}
+	return c.able, c.latestOutage.span.End
+}
+
+// Led returns the time since which a cluster has had a majority and a node that claims to lead, or Never.
+func (l *Log) Led(cluster int) time.Duration { return l.cluster(cluster).latestOutage.claimedAt }
+
+// Answered records a request that has ended. If it shows that its clusters serve again, Held counts their failovers as
+// over, even before a poll has seen a leader.
+func (l *Log) Answered(q Request) {
+	for _, cluster := range []int{q.From, q.To} {
+		if o := l.cluster(cluster).latestOutage; o.isEndedBy(&q) {
+			o.executedAt = min(o.executedAt, q.End)
+		}
+	}
+}
+
+// Held takes a command that was due at one time and sent at a later one. It returns how much of that wait was for the
+// failover of a cluster, and from when the command was free to be sent. The rest of the wait was paxbank's own.
+//
+// For example, a command is due at 1.0 s, when a failover begins. A node claims to lead at 1.5 s, and the command is
+// sent at 1.6 s. It was held for 0.5 s, and free at 1.5 s.
+func (l *Log) Held(cluster int, due, sent time.Duration) (held, free time.Duration) {
+	o := l.cluster(cluster).latestOutage
+	if !o.isFailover || !l.anyNodeClaimed {
+		return 0, due
+	}
+
+	heldFrom := max(due, o.span.Start)
+	free = max(due, min(o.claimedAt, o.executedAt, sent))
+	return max(0, free-heldFrom), free
+}
