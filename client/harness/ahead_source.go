@@ -50,9 +50,10 @@ func newAheadSource(parts *sharedParts) *aheadSource {
 	scratch := parts.options.Scratch
 	wrapped := newNodeSource(parts, firstBankDirs(scratch))
 	jobs := &jobRunner{cpuTurns: parts.cpuTurns, results: make(chan func())}
+	newExtraSource := func(number int) *nodeSource { return newNodeSource(parts, extraNodesDirs(scratch, number)) }
 	pool := &workerPool{
 		jobs:              jobs,
-		newExtraSource:    func(number int) *nodeSource { return newNodeSource(parts, extraNodesDirs(scratch, number)) },
+		newExtraSource:    newExtraSource,
 		measureContention: parts.options.contention,
 		workers:           []*worker{{nodes: wrapped}},
 	}

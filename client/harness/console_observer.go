@@ -140,8 +140,8 @@ func (o *consoleObserver) giveSet(ctx context.Context, set *consoleSet) (err err
 	}
 
 	// The record of an empty set has the balances that the earlier sets have left.
-	startBalances := o.bank.reader.Record(o.options.Console, &testset.Set{}, topology, nil).StartBalances
-	set.run, set.noLockConflicts, err = operator.GiveInTurn(ctx, program.session, &given, topology, place, startBalances)
+	balances := o.bank.reader.Record(o.options.Console, &testset.Set{}, topology, nil).StartBalances
+	set.run, set.noLockConflicts, err = operator.GiveInTurn(ctx, program.session, &given, topology, place, balances)
 	return err
 }
 

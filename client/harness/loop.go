@@ -56,8 +56,8 @@ func (l *setLoop) run(ctx context.Context) error {
 	return nil
 }
 
-// handleSet runs the set at a position, unless the hook Before declines it or the source cannot execute it. It
-// reports whether the run goes on.
+// handleSet runs the set at a position, unless the hook Before declines it or the source cannot execute it. goOn says
+// whether the loop continues with the next set.
 func (l *setLoop) handleSet(ctx context.Context, position int) (goOn bool, err error) {
 	set := &l.plan.Sets[position]
 	answer := Go
@@ -81,7 +81,8 @@ func (l *setLoop) handleSet(ctx context.Context, position int) (goOn bool, err e
 	}
 }
 
-// runSet executes, judges and reports the set at a position. It reports whether the run goes on.
+// runSet executes and judges the set at a position, repeats it if necessary, and reports it. goOn says whether the loop
+// continues with the next set.
 func (l *setLoop) runSet(ctx context.Context, position int) (goOn bool, err error) {
 	first, err := l.source.executeAndJudge(ctx, position)
 	if err != nil {
@@ -93,12 +94,14 @@ func (l *setLoop) runSet(ctx context.Context, position int) (goOn bool, err erro
 	l.source.noteCounted(counted)
 	l.count(counted)
 
+	// A full disk may show in two places: when a discarded attempt was written, and when this one is.
 	storeErr := l.results.checkDiscardedAttempts()
 	quit, reportErr := l.reportLastSet(ctx)
 	if err := cmp.Or(reportErr, storeErr, repeatErr); err != nil {
 		return false, err
 	}
 
+	// Decide whether the next set is worth running.
 	if counted.showsThatNoSetCanPass() && ctx.Err() == nil {
 		l.stopAfter(position)
 		return false, nil
@@ -114,14 +117,14 @@ func (l *setLoop) runSet(ctx context.Context, position int) (goOn bool, err erro
 	return !quit, nil
 }
 
-// reportUnsupportedSet reports a set that the source cannot execute. Its verdict is unknown, and says why. The result
-// is whether the run goes on.
+// reportUnsupportedSet reports a set that the source cannot execute, such as a mid-flight set on a console. Its verdict
+// is unknown, and says why. goOn is false after an error.
 func (l *setLoop) reportUnsupportedSet(ctx context.Context, position int) (goOn bool, err error) {
 	set := &l.plan.Sets[position]
 	l.keptBalances.noteDeviation(fmt.Sprintf("set %d was not run", set.Number))
-	l.count(l.setJudge.judgeUnexecuted(set, ""))
+	l.count(l.setJudge.judgeUnexecuted(set, "")) // the judge knows the reason
 
-	_, err = l.reportLastSet(ctx)
+	_, err = l.reportLastSet(ctx) // a hook cannot end the run at a set that was never executed
 	return err == nil, err
 }
 
@@ -135,8 +138,8 @@ func (l *setLoop) count(a *attempt) {
 	l.results.add(a)
 }
 
-// reportLastSet passes the set that was counted last to the hook After, and then writes it to the run directory. It
-// reports whether the hook wants to end the run.
+// reportLastSet passes the set that was counted last to the hook After, and then writes it to the run directory.
+// quit says that the hook wants to end the run.
 func (l *setLoop) reportLastSet(ctx context.Context) (quit bool, err error) {
 	if l.hooks.After != nil {
 		set, verdict := l.results.lastSet()

@@ -145,9 +145,13 @@ func (l *bankLauncher) connect(b *bank, access *auth.Access, processControl runn
 	o.Nodes = b.connections
 	o.Processes = processControl
 	o.Links = b.proxy
-	o.Cuts = delaysMessages || l.cutsLinks() // otherwise the runner may remove a proxy that the nodes cannot cope with
+
+	// Unless the proxy is essential, the runner removes it if the nodes cannot cope with it.
+	proxyIsEssential := delaysMessages || l.cutsLinks()
+	o.Cuts = proxyIsEssential
+
 	if b.startedByPaxbank() {
-		o.Elsewhere = b.processes.Elsewhere
+		o.Elsewhere = b.processes.Elsewhere // tells whether the nodes have talked without the proxy
 	}
 	if delaysMessages {
 		b.proxy.SetLatency(delay.Within, delay.Between)
@@ -167,9 +171,10 @@ func (l *bankLauncher) connect(b *bank, access *auth.Access, processControl runn
 // startProxy starts the proxy through which the nodes of a bank will talk to each other. It returns nil if the run
 // does not want one, or can do without one that is not possible.
 func (l *bankLauncher) startProxy(b *bank, delaysMessages bool) (*links.Links, error) {
-	if impossible := links.Possible(b.topology); impossible != nil {
+	// A proxy is not possible if the nodes may be on other machines, for example.
+	if whyImpossible := links.Possible(b.topology); whyImpossible != nil {
 		if l.cutsLinks() {
-			return nil, &NodesError{fmt.Errorf("the links between the nodes cannot be cut: %w", impossible)}
+			return nil, &NodesError{fmt.Errorf("the links between the nodes cannot be cut: %w", whyImpossible)}
 		}
 		return nil, nil
 	}
@@ -177,11 +182,14 @@ func (l *bankLauncher) startProxy(b *bank, delaysMessages bool) (*links.Links, e
 	if !l.wantsProxy(delaysMessages) {
 		return nil, nil
 	}
-	return links.New(b.topology, links.Options{Listen: b.listenForProxy, Messages: l.options.TraceLimit > 0})
+
+	tracesMessages := l.options.TraceLimit > 0
+	return links.New(b.topology, links.Options{Listen: b.listenForProxy, Messages: tracesMessages})
 }
 
 // wantsProxy reports whether the nodes should talk to each other through paxbank's proxy.
 func (l *bankLauncher) wantsProxy(delaysMessages bool) bool {
+	// Mid-flight commands, such as Hold and Kill, act while a transfer is in progress.
 	holdsMessages := slices.ContainsFunc(l.plan.Sets, func(s plan.Set) bool { return s.Midflight() })
 	if l.options.Links || delaysMessages || holdsMessages || l.cutsLinks() {
 		return true // only the proxy can delay, hold or cut messages
@@ -218,7 +226,7 @@ func (l *bankLauncher) runnerOptions() runner.Options {
 		Schema:     o.Schema.Clone(),
 
 		// What the bank is allowed to do.
-		Nudge:               lenientRules,
+		Nudge:               lenientRules, // it may then need a read to prompt an election or a catch-up
 		CoordinatorMayBlock: l.plan.Rules.CoordinatorMayBlock,
 
 		// How patient the runner is with a bank that makes no progress.

@@ -81,7 +81,7 @@ func (s *nodeSource) attemptOnce(ctx context.Context, position int) *attempt {
 	s.setJudge.markIfInterrupted(ctx, &set)
 	if delay, requested := requestedDelay(s.plan, s.options); requested {
 		set.Delay = delay.String()
-		set.Undelayed = s.bank.whyNotDelayed(&set)
+		set.Undelayed = s.bank.whyNotDelayed(&set) // "" if the messages had that delay
 	}
 
 	a := s.setJudge.judgeExecuted(position, &set, failure)
@@ -100,15 +100,16 @@ func (s *nodeSource) execute(ctx context.Context, position int) (record.Set, err
 	// With kept balances the logs of the nodes only grow, so a record can leave out what earlier records have.
 	mayOmitLogs := s.keptBalances.mayOmitEarlierData(position)
 	if !mayOmitLogs {
-		s.bank.runner.OmitLogs(nil)
+		s.bank.runner.OmitLogs(nil) // this record gets the whole logs
 	}
 	set, failure := s.runWithinTimeLimit(ctx, planned)
 	if mayOmitLogs {
-		s.bank.runner.OmitLogs(set.SettledLogs())
+		s.bank.runner.OmitLogs(set.SettledLogs()) // the next record skips the entries that can no longer change
 	}
 
 	set.Unfinished = cmp.Or(set.Unfinished, whyUnfinished(&set, failure))
 
+	// If the set before has damaged the nodes and they cannot be reset, this set is not to blame.
 	couldNotBegin := isError[*runner.NodesError](failure)
 	if couldNotBegin && s.bank.damaged && !s.plan.KeepState {
 		return set, &damagedBankError{failure}
@@ -143,7 +144,7 @@ func whyUnfinished(set *record.Set, failure error) string {
 
 	// An obstacle is something that keeps every set from passing, such as a call that no node implements.
 	if obstacle, ok := errors.AsType[*runner.ObstacleError](failure); ok {
-		ranToItsEnd := !obstacle.Cut
+		ranToItsEnd := !obstacle.Cut // Cut means that the runner left out the rest of the set
 		alreadyRecorded := set.Obstacle != ""
 		if ranToItsEnd || alreadyRecorded {
 			return ""
@@ -198,8 +199,8 @@ func (s *nodeSource) runnerForHooks() *runner.Runner {
 		return nil
 	}
 
-	real, _ := s.bank.runner.(*runner.Runner) // nil for the stand-in of a test
-	return real
+	realRunner, _ := s.bank.runner.(*runner.Runner) // nil for the stand-in of a test
+	return realRunner
 }
 
 // recoverFrom returns an error if the run must end after a set has left the nodes unusable. It must if paxbank cannot

@@ -23,7 +23,7 @@ func Shown(dir string) string {
 }
 
 // Relative returns a path as results store it. An absolute path inside the working directory becomes relative. Of one
-// outside, only the last element is left: "/home/ann/node.jar" becomes "node.jar".
+// outside, only the last element is left: "/opt/bank/node.jar" becomes "node.jar".
 func Relative(path string) string {
 	if !filepath.IsAbs(path) {
 		return path

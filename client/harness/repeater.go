@@ -14,8 +14,6 @@ import (
 
 // repeater runs a set again if load on the machine may be why it did not pass. A right bank that gets too little
 // processor time aborts transfers or answers late, and that must not cost points.
-//
-// judge.Void decides whether load explains a verdict, and limits the number of attempts.
 type repeater struct {
 	plan         *plan.Plan
 	options      *Options
@@ -40,14 +38,16 @@ func newRepeater(parts *sharedParts, source source) *repeater {
 // repeatIfLoadMayBeTheCause takes the first attempt of the set at a position, and repeats the set for as long as load
 // may explain the latest verdict. It returns the attempt that counts, also with an error.
 func (r *repeater) repeatIfLoadMayBeTheCause(ctx context.Context, position int, latest *attempt) (*attempt, error) {
-	next := repetition{position: position}
+	next := repetition{position: position} // what the source is asked to do
 	var discarded []record.Try
 
-	for ctx.Err() == nil && r.canRepeat(latest) && heavyLoadWouldExplain(latest) {
-		contention := r.options.contention() // measured only now, because that takes time
+	// Measuring the machine takes time, so first see whether even the worst load would explain the verdict.
+	const worstLoad = judge.OwnLoad
+	for ctx.Err() == nil && r.canRepeat(latest) && loadExplains(latest, worstLoad) {
+		contention := r.options.contention() // how many times slower than usual the machine is now
 		next.blamesOtherSets = r.otherSetsMayBeTheCause(latest)
 		actualLoad := classifyLoad(latest.interference, next.blamesOtherSets, contention)
-		if !judge.Void(&latest.record, &latest.verdict, actualLoad) {
+		if !loadExplains(latest, actualLoad) {
 			break
 		}
 
@@ -70,14 +70,16 @@ func (r *repeater) repeatIfLoadMayBeTheCause(ctx context.Context, position int, 
 		}
 
 		latest = repeated
-		latest.record.Earlier = discarded // judge.Void counts them
+		latest.record.Earlier = discarded // so that loadExplains can limit the number of attempts
 	}
 	return latest, nil
 }
 
-// heavyLoadWouldExplain reports whether an attempt did not pass, and a right bank could have fared the same under the
-// worst load. It does not look at the actual load.
-func heavyLoadWouldExplain(a *attempt) bool { return judge.Void(&a.record, &a.verdict, judge.OwnLoad) }
+// loadExplains reports whether an attempt did not pass, and a right bank could have fared the same under some kind of
+// load. If other programs cause the load, it is false for the last attempt that a set may have.
+func loadExplains(a *attempt, load judge.Hindrance) bool {
+	return judge.Void(&a.record, &a.verdict, load)
+}
 
 // canRepeat reports whether the set of an attempt may be executed again, and whether that could give another result.
 func (r *repeater) canRepeat(a *attempt) bool {
@@ -105,7 +107,7 @@ func (r *repeater) canRepeat(a *attempt) bool {
 // not shown before.
 func (r *repeater) otherSetsMayBeTheCause(a *attempt) bool {
 	sameMistakesAsBefore := judge.Known(&a.verdict, r.results.result.Verdicts)
-	neverIdleAsBefore := r.knownDefects.failedAndNeverIdle.Load() && judge.EndedRestless(&a.record)
+	neverIdleAsBefore := r.knownDefects.failedAndNeverIdle.Load() && hasProblem(&a.record, record.NotIdleAtEnd)
 	return a.overlapped && !sameMistakesAsBefore && !neverIdleAsBefore
 }
 

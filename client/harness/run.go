@@ -21,8 +21,8 @@ func Run(ctx context.Context, p *plan.Plan, o Options) (res *Result, err error) 
 	source := newSource(parts)
 	loop := newSetLoop(parts, source)
 
-	// These two steps are deferred so that they also follow a panic. The bank is stopped first, because the files
-	// include its last output.
+	// Stopping the bank and writing the final files are deferred, so that they also follow a panic. The bank is
+	// stopped first, because the files include its last output.
 	defer func() { err = errors.Join(err, parts.results.finish(parts.mergedLog.err())) }()
 	defer func() { err = errors.Join(err, source.close()) }()
 
@@ -45,7 +45,7 @@ type sharedParts struct {
 	plan    *plan.Plan
 	options *Options  // with all defaults filled in
 	started time.Time // all recorded times count from here
-	// freeOrderRequested says that the user or the plan wants all transfers to be sent at once.
+	// freeOrderRequested says that the user or the plan wants a console to get all transfers of a set at once.
 	freeOrderRequested bool
 
 	output       *userOutput    // shows progress and notices
@@ -69,7 +69,9 @@ func newSharedParts(p *plan.Plan, given Options) *sharedParts {
 	setJudge := &setJudge{
 		plan: p, options: options, output: output, keptBalances: kept, knownDefects: defects, cpuTurns: cpuTurns,
 	}
-	topology := setJudge.skippedRecord(&p.Sets[0]).Topology // as Options.Restore translates it
+
+	// If items were renamed, the header needs the topology with the original names, which every record has.
+	topology := setJudge.skippedRecord(&p.Sets[0]).Topology
 	header := describeRun(p, options, started, topology)
 
 	return &sharedParts{

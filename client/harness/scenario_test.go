@@ -59,7 +59,8 @@ func TestTranscriptsRepeat(t *testing.T) {
 		text := drawScript(seed)
 		first := runScript(t, text, true)
 		if *transcriptDir != "" {
-			testenv.WriteFiles(t, *transcriptDir, map[string]string{fmt.Sprintf("%03d.txt", seed): text + "----\n" + first})
+			name := fmt.Sprintf("%03d.txt", seed)
+			testenv.WriteFiles(t, *transcriptDir, map[string]string{name: text + "----\n" + first})
 			continue
 		}
 		if second := runScript(t, text, true); second != first {
@@ -323,9 +324,12 @@ func (r *scriptedRun) describe(res *Result, err error) string {
 // hashStoredFiles returns a line for each file of the run that has records or logs.
 func (r *scriptedRun) hashStoredFiles() string {
 	// These differ from one build or machine to the next.
-	variable := regexp.MustCompile(`"(host|commit|version|test_?set)":"[^"]*"|` + regexp.QuoteMeta(filepath.Dir(filepath.Dir(r.dir))) + `/\d+`)
+	temporaryDir := regexp.QuoteMeta(filepath.Dir(filepath.Dir(r.dir))) + `/\d+`
+	variable := regexp.MustCompile(`"(host|commit|version|test_?set)":"[^"]*"|` + temporaryDir)
+
+	patterns := []string{record.HistoryFile, report.TriesDir + "/*/" + record.HistoryFile, "merged.log", "nodes/*.log"}
 	var out strings.Builder
-	for _, pattern := range []string{record.HistoryFile, report.TriesDir + "/*/" + record.HistoryFile, "merged.log", "nodes/*.log"} {
+	for _, pattern := range patterns {
 		files, _ := filepath.Glob(filepath.Join(r.dir, pattern))
 		for _, file := range files {
 			data, _ := os.ReadFile(file)

@@ -12,7 +12,6 @@ import (
 	"paxbank/client/record"
 	"paxbank/client/runner"
 	"paxbank/client/testset"
-	"paxbank/internal/topology"
 )
 
 // scriptedNodes stands in for the processes of a bank and for their runner. It does what a script says.
@@ -87,7 +86,8 @@ func (e runnerError) Unwrap() error { return e.kind }
 func (n *scriptedNodes) RunSet(ctx context.Context, set testset.Set) (record.Set, error) {
 	o := &n.options
 	behavior, takes := n.run.script.execution(set.Number, n.run.count(fmt.Sprint("set ", set.Number)))
-	n.run.logDetail(fmt.Sprint("nodes ", n.number), "begin set %d; known of the bank: stuck %t, wrong %t, no progress %t",
+	n.run.logDetail(fmt.Sprint("nodes ", n.number),
+		"begin set %d; known of the bank: stuck %t, wrong %t, no progress %t",
 		set.Number, o.StaysStuck(), o.KnownWrong(), o.FoundStuck())
 	o.Progress(fmt.Sprint("running set ", set.Number))
 
@@ -98,21 +98,24 @@ func (n *scriptedNodes) RunSet(ctx context.Context, set testset.Set) (record.Set
 	}
 	n.log("set %d %s", set.Number, behavior)
 
-	r := n.committed(set, n.run.plan.Sets[set.Number-1].Topology, started, behavior == "keeps old balances")
+	r := n.committed(set, started, behavior == "keeps old balances")
 	err := n.misbehave(&r, behavior)
 	r.Nodes[0].Balances = maps.Clone(n.balances)
 	return r, err
 }
 
 // committed executes the transfer of a set, and returns the record of a right bank, without its final balances.
-func (n *scriptedNodes) committed(set testset.Set, t *topology.Topology, started time.Duration, skipsReset bool) record.Set {
+func (n *scriptedNodes) committed(set testset.Set, started time.Duration, skipsReset bool) record.Set {
 	o := &n.options
+	t := n.run.plan.Sets[set.Number-1].Topology
 	ended := time.Since(o.Started)
 	transfer := set.Commands[0]
 	r := record.Set{
 		Set: set, Topology: t, Order: o.Order, Fault: o.Fault, Started: started, Ended: ended, Busy: ended - started,
 		Live: []string{"n1"}, LiveAtEnd: []string{"n1"}, QuorumAtEnd: []string{"c1"}, Leaders: []string{"n1"},
-		Nodes: []record.Node{{ID: "n1", Cluster: "c1", Live: true, Reachable: true, Leader: "n1", Epoch: uint64(set.Number)}},
+		Nodes: []record.Node{{
+			ID: "n1", Cluster: "c1", Live: true, Reachable: true, Leader: "n1", Epoch: uint64(set.Number),
+		}},
 		Calls: []record.Call{{
 			Command: transfer, Batch: 1, Kind: "intra", Start: started, End: ended,
 			Reply: outcome.Reply{Outcome: outcome.Committed, Attempts: 1, Node: "n1"},
@@ -156,7 +159,8 @@ func (n *scriptedNodes) misbehave(r *record.Set, behavior string) error {
 		n.balances[call.Command.To]++
 	case "stays stuck":
 		n.balances[call.Command.To]++
-		r.Problems = []record.Problem{{Kind: record.NotIdleAtEnd, Watched: record.Duration(time.Second), Text: "not idle"}}
+		watched := record.Duration(time.Second)
+		r.Problems = []record.Problem{{Kind: record.NotIdleAtEnd, Watched: watched, Text: "not idle"}}
 	case "misses its fault":
 		r.Midflight = &record.Midflight{Missed: "nothing was sent"}
 	case "loses a node":

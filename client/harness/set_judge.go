@@ -29,12 +29,12 @@ type setJudge struct {
 }
 
 // judgeExecuted judges the record that a source has made of the set at a position. failure says why the bank cannot
-// take the next set, or is nil. It also fills in the rules and the semantics of raw.
+// take the next set, or is nil. It also notes in raw by which rules the set is judged.
 func (j *setJudge) judgeExecuted(position int, raw *record.Set, failure error) *attempt {
-	raw.Semantics = j.options.Semantics
-	raw.Rules = cmp.Or(raw.Rules, j.plan.Rules)
-	raw.Departure = j.keptBalances.deviationBefore(position)
-	set := *j.asJudged(raw)
+	raw.Semantics = j.options.Semantics                      // strict or lenient
+	raw.Rules = cmp.Or(raw.Rules, j.plan.Rules)              // the course's own rules
+	raw.Departure = j.keptBalances.deviationBefore(position) // why the set began with unplanned balances, or ""
+	set := *j.withOriginalItemsAndHistory(raw)
 
 	// Judging is heavy work, so it waits while commands of other sets are being timed. The turn begins only here,
 	// because Options.Restore may have waited for another set.
@@ -48,7 +48,7 @@ func (j *setJudge) judgeExecuted(position int, raw *record.Set, failure error) *
 
 	a := j.examine(set)
 	a.failure = failure
-	if j.options.ShortWaits {
+	if j.options.ShortWaits { // later sets are to wait less on a bank that is known to be wrong
 		j.knownDefects.noteFailure(a)
 	}
 	return a
@@ -112,11 +112,12 @@ func (j *setJudge) assessProgress(partial *record.Set) judge.Reading {
 
 // previewVerdict returns the verdict that a console's record would get if it were final.
 func (j *setJudge) previewVerdict(raw *record.Set) judge.Reading {
-	return judge.Read(j.asJudged(raw), j.plan.Expected)
+	return judge.Read(j.withOriginalItemsAndHistory(raw), j.plan.Expected)
 }
 
-// asJudged returns a copy of a record with the original names of its items, and with the console's history.
-func (j *setJudge) asJudged(raw *record.Set) *record.Set {
+// withOriginalItemsAndHistory returns a copy of a record in which renamed items have their original names. For a
+// console, the copy also has what the console printed in earlier sets.
+func (j *setJudge) withOriginalItemsAndHistory(raw *record.Set) *record.Set {
 	restored := j.options.Restore(raw)
 	return judge.With(j.consoleHistory.Load(), &restored)
 }

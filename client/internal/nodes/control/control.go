@@ -1,5 +1,5 @@
-// Package control prepares the nodes of a bank for commands, through their gRPC service Control. The commands run, bench
-// and doctor all use it, so a bank that works with one of them starts with the others too.
+// Package control prepares the nodes of a bank for transfers, through their gRPC service Control. The commands run,
+// bench and doctor all use it, so a bank that works with one of them starts with the others too.
 //
 //	control.go   the calls to single nodes: status, configure, connect
 //	reset.go     returning all nodes to the initial balances

@@ -126,7 +126,8 @@ func (b *Bank) askForReport(ctx context.Context, id string, waitForConnection bo
 	defer cancel()
 
 	var header metadata.MD
-	status, err := b.Node(id).Status(ctx, &pb.StatusRequest{}, grpc.WaitForReady(waitForConnection), grpc.Header(&header))
+	options := []grpc.CallOption{grpc.WaitForReady(waitForConnection), grpc.Header(&header)}
+	status, err := b.Node(id).Status(ctx, &pb.StatusRequest{}, options...)
 	if err != nil {
 		return nodeReport{}, fmt.Errorf("node %s: Status: %w", id, err)
 	}

@@ -56,8 +56,8 @@ func Timed(ctx context.Context) (done func()) {
 	return func() { leaveTimer.Reset(holdAfterCommand) }
 }
 
-// Work waits until no command is being timed, so that heavy work can begin. Call done when the work has ended. All heavy
-// work shares a turn. If ctx does not come from Join, Work returns at once.
+// Work waits until no command is being timed, so that heavy work can begin. Call done when the work has ended. All
+// heavy work shares a turn. If ctx does not come from Join, Work returns at once.
 func Work(ctx context.Context) (done func()) {
 	caller, joined := ctx.Value(bankCopyKey{}).(*bankCopy)
 	if !joined {
