@@ -488,3 +488,10 @@ func TestNodesAreAskedWhileTheClientHangs(t *testing.T) {
 	description, _, _ := strings.Cut(habits{where: "menu", end: "hangs"}.description(""), "on_timeout")
 	newVirtualProject(t, oneSet, nil).expect(description+"deadline: 5s", "pass")
 }
+
+// The program is stopped as soon as the nodes have shown the mistake, and so before the set has been recorded.
+func TestWrongBankFailsWhileItsClientHangs(t *testing.T) {
+	t.Parallel()
+	description, _, _ := strings.Cut(habits{where: "menu", end: "hangs"}.description("twice"), "on_timeout")
+	newVirtualProject(t, oneSet, nil).expect(description+"deadline: 5s", "fail")
+}

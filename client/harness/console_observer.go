@@ -98,6 +98,7 @@ func (o *consoleObserver) runAndRead(ctx context.Context, set *consoleSet) error
 	case wait.clientHangs && clientMayHang:
 		// If the servers show a final result, the set counts, and the next set gets a new program.
 		if wait.untilSettled(ctx) == nil && !set.assessment().Mendable {
+			o.keepProjectLogs(set) // stopping the program removes its files
 			return o.program.stop()
 		}
 
@@ -235,7 +236,8 @@ const projectLogsDir = "project-logs"
 // keepProjectLogs copies the log files that the project has written to the run directory, if a set did not pass. They
 // replace the files of an earlier attempt. A failure to keep them changes no verdict, so it only gives a notice.
 func (o *consoleObserver) keepProjectLogs(set *consoleSet) {
-	if set.isReplay || o.options.Dir == "" {
+	alreadyStopped := o.program.session == nil // its files were kept before that
+	if set.isReplay || alreadyStopped || o.options.Dir == "" {
 		return
 	}
 
