@@ -261,10 +261,14 @@ func (r *scriptedRun) measureContention() float64 {
 }
 
 func (r *scriptedRun) measureDelay(*load.Watch, time.Time) load.Delay {
-	if r.machineIsBusy() {
+	switch {
+	case r.script.has("console is held up", "briefly"):
+		return load.ShortDelay
+	case r.script.has("console is held up", "for long") || r.machineIsBusy():
 		return load.LongDelay
+	default:
+		return load.NoDelay
 	}
-	return load.NoDelay
 }
 
 // scriptedMachine is the Machine of a scriptedRun.

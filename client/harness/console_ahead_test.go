@@ -30,21 +30,12 @@ pay() { move $*; }
 %s
 while printf '> '; read a b; do case $a in pay) pay $b;; *) v=$(get $a); echo "n1: $v, n2: $v, n3: $v";; esac; done`
 
-// roomyMachine always has room, and counts the repetitions.
-type roomyMachine struct {
-	shared  bool
-	mu      sync.Mutex
-	repeats []bool
-}
+// roomyMachine always has room.
+type roomyMachine struct{ shared bool }
 
-func (m *roomyMachine) Admit(ctx context.Context) error { return ctx.Err() }
-func (m *roomyMachine) Shared(time.Time) bool           { return m.shared }
-func (m *roomyMachine) Repeat(_ context.Context, alone bool) func() {
-	m.mu.Lock()
-	defer m.mu.Unlock()
-	m.repeats = append(m.repeats, alone)
-	return func() {}
-}
+func (m *roomyMachine) Admit(ctx context.Context) error     { return ctx.Err() }
+func (m *roomyMachine) Shared(time.Time) bool               { return m.shared }
+func (m *roomyMachine) Repeat(context.Context, bool) func() { return func() {} }
 
 // shellRun is a run of shellBank.
 type shellRun struct {
@@ -140,6 +131,7 @@ func TestConsoleSetsOverlapAndShareNothing(t *testing.T) {
 type watchfulMachine struct {
 	roomyMachine
 	started func() int
+	mu      sync.Mutex
 	seen    []int
 }
 
@@ -271,47 +263,6 @@ func TestSetsAheadGetThePauseThatTheCalibrationFinds(t *testing.T) {
 		if typed := strings.Count(log, fmt.Sprint("pay 1 2 ", i+1)); typed != len(set.Earlier)+1 || len(set.Earlier) != len(sets[0].Earlier) {
 			t.Errorf("set %d was typed %d times, and has the earlier tries %+v", i+1, typed, set.Earlier)
 		}
-	}
-}
-
-func TestHeldUpSetIsRepeated(t *testing.T) {
-	testenv.Long(t)
-	t.Parallel()
-	for name, c := range map[string]struct {
-		shared     bool
-		held       load.Delay
-		wrongTries int
-		want       string
-		repeats    []bool // whether each was alone
-	}{
-		"not held up":              {true, load.NoDelay, 1, "fail", nil},
-		"briefly, and passes then": {true, load.ShortDelay, 1, "pass", []bool{false}},
-		"briefly, and fails again": {true, load.ShortDelay, 2, "fail", []bool{false}},
-		"nothing of ours ran":      {false, load.LongDelay, 1, "fail", nil},
-		"passes":                   {true, load.LongDelay, 0, "pass", nil},
-		"passes the next time":     {true, load.LongDelay, 1, "pass", []bool{false}},
-		"passes alone":             {true, load.LongDelay, 2, "pass", []bool{false, true}},
-		"fails also when alone":    {true, load.LongDelay, 9, "fail", []bool{false, true}},
-	} {
-		t.Run(name, func(t *testing.T) {
-			t.Parallel()
-			tries := filepath.Join(t.TempDir(), "tries")
-			r := newShellRun(t, fmt.Sprintf("pay() { [ $1$3 = 17 ] && echo >>%s && [ $(wc -l <%[1]s) -le %d ] || move $*; }", tries, c.wrongTries), "deadline: 1s", "(1, 2, 7)")
-			machine := &roomyMachine{shared: c.shared}
-			r.Machine, r.delay = machine, func(*load.Watch, time.Time) load.Delay { return c.held }
-			if earlier := r.expect(c.want).Run.Sets[0].Earlier; len(earlier) != len(c.repeats) || !slices.Equal(machine.repeats, c.repeats) {
-				t.Errorf("repeated as %v after %+v", machine.repeats, earlier)
-			}
-		})
-	}
-}
-
-func TestHeldUpTryCountsIfNoDelayExplainsIt(t *testing.T) {
-	t.Parallel()
-	r := newShellRun(t, "pay() { move $*; [ $1$3 = 17 ] && move $*; }", "", "(1, 2, 7)")
-	r.Machine, r.delay = &roomyMachine{shared: true}, func(*load.Watch, time.Time) load.Delay { return load.LongDelay }
-	if earlier := r.expect("fail").Run.Sets[0].Earlier; len(earlier) > 0 {
-		t.Errorf("earlier tries: %+v", earlier)
 	}
 }
 

@@ -3,6 +3,7 @@ package harness
 import (
 	"context"
 	"fmt"
+	"os"
 	"path/filepath"
 	"strconv"
 	"strings"
@@ -77,4 +78,19 @@ func TestTriesAheadOfAnEarlyEndAreStored(t *testing.T) {
 			}
 		}
 	}
+}
+
+// history reads the history of a run that has ended.
+func history(t *testing.T, dir string) *record.Run {
+	t.Helper()
+	f, err := os.Open(filepath.Join(dir, record.HistoryFile))
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer f.Close()
+	run, err := record.Read(f)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return run
 }

@@ -12,10 +12,8 @@ import (
 	"time"
 
 	"paxbank/client/check"
-	"paxbank/client/internal/judge"
 	"paxbank/client/internal/reporting/mergedlog"
 	"paxbank/client/launch"
-	"paxbank/client/outcome"
 	"paxbank/client/plan"
 	"paxbank/client/record"
 	"paxbank/client/runner"
@@ -160,89 +158,6 @@ func TestOverlapKeepsTheOrder(t *testing.T) {
 		if set.Set.Number != i+1 {
 			t.Errorf("set %d is stored at position %d", set.Set.Number, i)
 		}
-	}
-}
-
-func TestOverlapGivesWrongWorkNoSecondTry(t *testing.T) {
-	r := newOverlapRun(t)
-	r.spoil = func(set *record.Set, _ int) {
-		if set.Set.Number == 3 {
-			setBalance(set, 31, 12)
-		}
-	}
-	r.want(t.Context(), "1 pass, 2 pass, 3 fail, 4 pass", 1, 1, 1, 1)
-}
-
-// New nodes would hide that a bank does not reset.
-func TestOverlapEndsWithoutReset(t *testing.T) {
-	r := newOverlapRun(t)
-	r.spoil = func(set *record.Set, _ int) {
-		if set.Nodes[0].Epoch > 1 {
-			setBalance(set, 10, 9)
-			setBalance(set, 11, 11)
-		}
-	}
-	res := r.want(t.Context(), "1 pass, 2 fail, 3 fail, 4 fail", 1, 1, 2, 2)
-	if v := &res.Verdicts[2]; !judge.NeedsSetsBefore(v) {
-		t.Errorf("causes %+v", v.Causes)
-	}
-	if earlier := res.Run.Sets[2].Earlier; len(earlier) != 1 || earlier[0].Reason != discardedWithItsNodes {
-		t.Errorf("earlier tries: %+v", earlier)
-	}
-}
-
-// A right bank aborts a transfer when its timeouts expire. One that also does so alone is wrong.
-func TestLateSetRunsAgainAlone(t *testing.T) {
-	for late, want := range map[int]string{1: allPass, 2: "1 pass, 2 pass, 3 fail, 4 pass"} {
-		r := newOverlapRun(t)
-		r.spoil = func(set *record.Set, n int) {
-			if set.Set.Number == 3 && n <= late {
-				set.Calls[0].Outcome = outcome.Aborted
-				setBalance(set, 30, 10)
-				setBalance(set, 31, 10)
-			}
-			if n == 2 && len(r.groups[1].PIDs()) > 0 {
-				t.Error("the second try is not alone")
-			}
-		}
-		r.want(t.Context(), want, 1, 1, 2, 1)
-		if earlier := history(t, r.Dir).Sets[2].Earlier; len(earlier) != 1 || !earlier[0].Overlapped {
-			t.Errorf("earlier tries: %+v", earlier)
-		}
-	}
-}
-
-func TestMissedSituationRunsAgainAlone(t *testing.T) {
-	r := newOverlapRun(t)
-	r.spoil = func(set *record.Set, n int) {
-		if set.Set.Number == 3 && n == 1 {
-			set.Midflight = &record.Midflight{Missed: "nothing was sent"}
-		}
-	}
-	if res := r.want(t.Context(), allPass, 1, 1, 2, 1); res.Run.Sets[2].Midflight != nil {
-		t.Error("the try that missed its situation counts")
-	}
-}
-
-func TestMeasuredSetRunsAlone(t *testing.T) {
-	r := newOverlapRun(t)
-	r.plan.Expected = throughputOf(t, 3)
-	r.spoil = func(set *record.Set, _ int) {
-		if set.Set.Number == 3 && (r.executed[2] == 0 || len(r.groups[1].PIDs()) > 0) {
-			t.Error("other nodes run while set 3 is measured")
-		}
-	}
-	r.want(t.Context(), allPass, 1, 1, 1, 1)
-}
-
-func TestNoOverlapOnABusyMachine(t *testing.T) {
-	r := newOverlapRun(t)
-	r.contention = func() float64 {
-		r.release()
-		return launch.BusyMachine
-	}
-	if r.want(t.Context(), allPass, 1, 1, 1, 1); len(r.groups) != 1 {
-		t.Errorf("%d groups", len(r.groups))
 	}
 }
 
