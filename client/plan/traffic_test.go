@@ -30,7 +30,7 @@ func TestTrafficFitsEveryBank(t *testing.T) {
 	}
 	for seed, course := range courses {
 		for _, restarts := range []bool{false, true} {
-			recipe := fmt.Sprintf("Traffic Sets,Seed,Restarts,Version\n8,%d,%t,2\n", seed, restarts)
+			recipe := fmt.Sprintf("Traffic Sets,Seed,Restarts,Version\n8,%d,%t,3\n", seed, restarts)
 			p, err := readRecipe(t, recipe, Options{Course: course, Unattended: true})
 			if err != nil {
 				t.Fatalf("%s: %v", course, err)
@@ -54,7 +54,7 @@ func TestTrafficFitsEveryBank(t *testing.T) {
 
 // Other sets would let the sections of every stored grade run again.
 func TestShippedTrafficStaysTheSame(t *testing.T) {
-	for name, want := range map[string]string{"traffic.csv": "5fefc24bbe5d", "traffic-restarts.csv": "ac31ee473c51"} {
+	for name, want := range map[string]string{"traffic.csv": "0c52aa9e0bdb", "traffic-restarts.csv": "4e0522e0c958"} {
 		p, err := new(Options).Read(filepath.Join("..", "..", "testsets", name))
 		if err != nil {
 			t.Fatal(err)
@@ -77,6 +77,18 @@ func TestTrafficWithoutVersionKeepsItsSets(t *testing.T) {
 	}
 }
 
+func TestTrafficOfVersion2KeepsItsSets(t *testing.T) {
+	for row, want := range map[string]string{"7,1,no,2": "5fefc24bbe5d", "7,2,yes,2": "ac31ee473c51"} {
+		p, err := readRecipe(t, "Traffic Sets,Seed,Restarts,Version\n"+row, Options{})
+		if err != nil {
+			t.Fatal(err)
+		}
+		if got := fmt.Sprintf("%.6x", sha256.Sum256(p.Inputs[0].Data)); got != want {
+			t.Errorf("%s has the hash %s, want %s", row, got, want)
+		}
+	}
+}
+
 func TestBadRecipes(t *testing.T) {
 	const header = "Traffic Sets,Seed,Restarts\n"
 	for text, want := range map[string]string{
@@ -87,7 +99,7 @@ func TestBadRecipes(t *testing.T) {
 		header + "1,-1,no\n":        `t.csv:2:3: Seed is "-1"`,
 		header + "1,1\n":            `Restarts is "", want yes or no`,
 
-		"Version," + header + "3,1,1,no": `Version is "3", want a number from 1 to 2`,
+		"Version," + header + "4,1,1,no": `Version is "4", want a number from 1 to 3`,
 	} {
 		if _, err := readRecipe(t, text, Options{}); err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("%q: %v, want %q", text, err, want)

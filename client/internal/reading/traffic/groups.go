@@ -59,8 +59,24 @@ func (s *script) drawAmount(sender, receiver int64) int64 {
 	if s.version > 1 {
 		uses := func(tenths int64) int { return s.used[use{sender, tenths}] + s.used[use{receiver, tenths}] }
 		tenths = slices.MinFunc([]int64{tenths, 1, 3, 2, 5, 4}, func(a, b int64) int { return cmp.Compare(uses(a), uses(b)) })
+		tenths = s.unsentAmount(sender, receiver, tenths)
 		s.used[use{sender, tenths}]++
 		s.used[use{receiver, tenths}]++
 	}
 	return max(s.bank.Balance(sender)/10, 1) * tenths
+}
+
+// transfer is a transfer of a set. The amount of a stream's transfer is in tenths of the sender's initial balance.
+type transfer struct{ sender, receiver, amount int64 }
+
+// unsentAmount returns the smallest amount from preferred on that no transfer of the set has sent from the sender to the
+// receiver, and notes it as sent. If one of several equal transfers goes wrong, no balance tells which. Before version 3 it
+// returns preferred.
+func (s *script) unsentAmount(sender, receiver, preferred int64) int64 {
+	amount := preferred
+	for s.version > 2 && s.sent[transfer{sender, receiver, amount}] {
+		amount++
+	}
+	s.sent[transfer{sender, receiver, amount}] = true
+	return amount
 }

@@ -17,7 +17,7 @@ import (
 // Recipe is a file that stands for generated sets:
 //
 //	Traffic Sets,Seed,Restarts,Version
-//	7,1,no,2
+//	7,1,no,3
 type Recipe struct {
 	Sets     int
 	Seed     uint64
@@ -30,7 +30,7 @@ const (
 	maxSets = 200
 	// maxRecipe spares a large test set a second reading.
 	maxRecipe = 64 << 10
-	example   = "write the header Traffic Sets,Seed,Restarts,Version and one row such as 7,1,no,2"
+	example   = "write the header Traffic Sets,Seed,Restarts,Version and one row such as 7,1,no,3"
 )
 
 // complaints collects the errors of a file.

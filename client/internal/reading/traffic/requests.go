@@ -77,7 +77,7 @@ func (s *script) resendAll() {
 // demandWithin adds a transfer in each cluster that the bank must execute. No stream locks its items.
 func (s *script) demandWithin() {
 	for _, one := range s.shards {
-		s.demand(one.item(0, 0), one.item(0, 1))
+		s.demand(one, 0, one, 1)
 	}
 }
 
@@ -85,12 +85,27 @@ func (s *script) demandWithin() {
 func (s *script) demandAcross() {
 	for i, one := range s.shards {
 		next := s.shards[(i+1)%len(s.shards)]
-		s.demand(one.item(0, 2), next.item(0, 3))
+		s.demand(one, 2, next, 3)
 	}
 }
 
-func (s *script) demand(sender, receiver int64) {
-	if sender != receiver {
-		s.add("(%s, %s, 1)", s.bank.ItemName(sender), s.bank.ItemName(receiver))
+// demandedItems is how many items of a cluster's first pool one round of demands takes.
+const demandedItems = 6
+
+// demand adds a transfer that the bank must execute, between the items at two places in the first pools of two clusters. It
+// returns the sender. From version 3 on, a transfer that the set has had already moves on to the next free items.
+func (s *script) demand(home *shard, from int, away *shard, to int) (sender int64) {
+	var next transfer
+	for skipped := 0; skipped < s.size; skipped += demandedItems {
+		next = transfer{home.item(0, from+skipped), away.item(0, to+skipped), 1}
+		if s.version < 3 || !s.sent[next] {
+			break
+		}
 	}
+
+	s.sent[next] = true
+	if next.sender != next.receiver {
+		s.add("(%s, %s, 1)", s.bank.ItemName(next.sender), s.bank.ItemName(next.receiver))
+	}
+	return next.sender
 }

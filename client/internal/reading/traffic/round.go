@@ -43,8 +43,8 @@ func (s *script) round(strikes []strike, pace int) {
 // knows. The items of the stream would mostly be locked there.
 func (s *script) useSuccessor(one *shard) {
 	s.addRows("Wait(leader C.followers) within 8s", one)
-	s.demand(one.item(0, 4), one.item(0, 5))
-	s.add("Start(%s) at %s.leader within 5s", s.bank.ItemName(one.item(0, 4)), one.id)
+	sender := s.demand(one, 4, one, 5)
+	s.add("Start(%s) at %s.leader within 5s", s.bank.ItemName(sender), one.id)
 }
 
 // serveUnderCuts demands transfers of the majorities: first while a node of each cluster is out of reach, and then while a

@@ -20,8 +20,9 @@ const Delay = "10ms"
 const (
 	// maxClusters take part in a set. With more, fewer transfers would meet each fault.
 	maxClusters = 3
-	// latestVersion has the groups and amounts of groups.go. Version 1 draws both freely.
-	latestVersion = 2
+	// latestVersion repeats no transfer if it can. Version 2 has the groups and amounts of groups.go, and version 1 draws both
+	// freely.
+	latestVersion = 3
 	// pools are those of two rounds, and of the transfers that the bank must execute.
 	pools = 3
 	// cycle is the number of kinds of set.
@@ -50,6 +51,7 @@ type script struct {
 	layout
 	version  int
 	used     map[use]int
+	sent     map[transfer]bool
 	bank     *topology.Topology
 	rng      *rand.Rand
 	shards   []*shard
@@ -69,7 +71,7 @@ func Set(bank *topology.Topology, seed uint64, number int, restarts bool) (title
 }
 
 func (r *Recipe) set(bank *topology.Topology, number int) (title string, commands []string) {
-	s := &script{bank: bank, version: r.Version, used: map[use]int{}, rng: rand.New(rand.NewPCG(r.Seed, uint64(number)))}
+	s := &script{bank: bank, version: r.Version, used: map[use]int{}, sent: map[transfer]bool{}, rng: rand.New(rand.NewPCG(r.Seed, uint64(number)))}
 	s.chooseShards()
 	s.deck = deckOf(r.Seed, number, r.Restarts)
 	s.demandWithin()

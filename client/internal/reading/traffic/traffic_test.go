@@ -73,3 +73,21 @@ func FuzzRecipe(f *testing.F) {
 		}
 	})
 }
+
+func TestOnlyEarlierVersionsRepeatATransfer(t *testing.T) {
+	transferText := regexp.MustCompile(`\(\d+, \d+, \d+\)`)
+	for version, wantRepeats := range map[int]bool{2: true, 3: false} {
+		for clusters := 1; clusters <= 3; clusters++ {
+			bank := *topology.Default()
+			bank.Clusters = bank.Clusters[:clusters]
+			for number := 1; number <= cycle; number++ {
+				_, commands := (&Recipe{Seed: 1, Version: version}).set(&bank, number)
+				transfers := transferText.FindAllString(strings.Join(commands, "\n"), -1)
+				slices.Sort(transfers)
+				if repeats := len(slices.Compact(slices.Clone(transfers))) < len(transfers); repeats != wantRepeats {
+					t.Errorf("version %d, %d clusters, set %d: repeats is %t", version, clusters, number, repeats)
+				}
+			}
+		}
+	}
+}
